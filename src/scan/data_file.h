@@ -15,7 +15,8 @@
 extern BfStatus
 bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 				  const BfProjection *columns, BfReader **out, BfError *err) BF_MUST_CHECK;
-/* The same with a filter, whose ranges of rows spare reading but do not narrow an Avro file. */
+/* The same with a filter, whose ranges of rows spare reading but do not narrow a file without row
+ * groups. */
 extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 										   const BfProjection *columns, const BfRowFilter *what,
 										   BfReader **out, BfError *err) BF_MUST_CHECK;

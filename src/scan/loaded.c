@@ -3,8 +3,8 @@
  */
 #include "scan/loaded.h"
 
-#include "exec/read/counted.h"
-#include "exec/read/parquet_reader.h"
+#include "format/format.h"
+
 #include "exec/read/retyped.h"
 
 #define FILE_BYTES_MAX ((size_t) 2 << 30)
@@ -35,11 +35,11 @@ typedef struct LoadReader
 static BfStatus
 open_file(LoadReader *r, const BfIceLoadedFile *f, BfError *err)
 {
-	const BfRowClaim says = {.n = f->is.record_count};
+	const BfFileAccess access = {.ref = bf_ice_file(r->table, f->is.path, f->is.file_size)};
+	BfFileRead read = {.filter = &r->filter, .verify_checksums = true};
 	BfRange whole = f->entries;
 	BfRangeSet wanted;
-	const BfProjection *columns;
-	BfParquetFile *file;
+	BfOpenFile *file;
 
 	BF_TRY(bf_rangeset_intersect(r->arena, r->entries, &(BfRangeSet){1, &whole}, &wanted, err));
 	if (wanted.n == 0)
@@ -52,13 +52,11 @@ open_file(LoadReader *r, const BfIceLoadedFile *f, BfError *err)
 		r->positions.ranges[i] =
 			(BfRange){wanted.ranges[i].first - whole.first, wanted.ranges[i].last - whole.first};
 	r->filter.rows = bf_rangeset_count(&wanted) < f->is.record_count ? &r->positions : NULL;
-	BF_TRY(bf_exec_parquet_open(r->arena, bf_ice_file(r->table, f->is.path, f->is.file_size), NULL,
-								&file, err));
-	BF_TRY(bf_counted_check("file", f->is.path, bf_parquet_n_rows(file), says, err));
-	bf_parquet_verify_checksums(file, true);
-	BF_TRY(bf_exec_hide_retyped(r->arena, bf_parquet_schema(file), r->columns, &columns, err));
-	return bf_exec_parquet_reader_filtered(r->arena, file, columns, NULL, 0, -1, &r->filter, NULL,
-										   &r->rows, err);
+	BF_TRY(bf_file_open(r->arena, bf_file_format_written(), access, &file, err));
+	BF_TRY(bf_file_expect_rows(file, f->is.record_count, err));
+	BF_TRY(bf_exec_hide_retyped(r->arena, file->schema, r->columns, &read.projection, err));
+	read.end_group = file->n_groups;
+	return bf_file_read(r->arena, file, &read, &r->rows, err);
 }
 
 /* Each file counts its dictionaries anew, and has them where the last one had its own. */

@@ -7,6 +7,8 @@
  */
 #include "scan/work.h"
 
+#include "format/format.h"
+
 /* Pieces that keep a process busy for some tenths of a second; logs take longer for a byte. */
 #define PIECE_BYTES (INT64_C(32) * 1024 * 1024)
 #define PIECE_LOG_BYTES (INT64_C(8) * 1024 * 1024)
@@ -143,8 +145,7 @@ bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out, Bf
 			continue;
 		if (u->ledger_id >= 0)
 			BF_TRY(bf_scan_unit_cut_ranges(out, err));
-		else if (!l->tiers[u->tier].log &&
-				 (u->file == NULL || u->file->format == BF_ICE_FORMAT_PARQUET))
+		else if (!l->tiers[u->tier].log && (u->file == NULL || bf_file_format_of(u->file)->splits))
 			BF_TRY(bf_scan_unit_cut_file(out, err));
 	}
 	return BF_OK;

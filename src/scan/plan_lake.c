@@ -12,6 +12,8 @@
  */
 #include "scan/work.h"
 
+#include "format/format.h"
+
 const BfScanTier bf_scan_lake_tiers[BF_SCAN_LAKE_TIERS + 1] = {
 	[BF_SCAN_PARQUET] = {"parquet", "Parquet Files", "Parquet Rows", false},
 	[BF_SCAN_OFFLOAD] = {"offload", "Offloaded Ledgers", "Offloaded Rows", true},
@@ -206,7 +208,7 @@ bf_scan_add_file(BfScanList *l, const BfIceDataFile *f, const BfScanPart *part, 
 	u->part = part;
 	u->rows = bf_ice_rows(f->record_count, f->file_size);
 	u->bytes = f->file_size;
-	if (bf_scan_unit_keep(l) && f->format == BF_ICE_FORMAT_PARQUET)
+	if (bf_scan_unit_keep(l) && bf_file_format_of(f)->splits)
 		BF_TRY(bf_scan_unit_cut_file(l, err));
 	return BF_OK;
 }

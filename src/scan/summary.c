@@ -6,7 +6,6 @@
 #include <math.h>
 
 #include "base/map.h"
-#include "parquet/prune.h"
 
 /* Nobody draws from more than that. */
 #define DOMAIN_MAX 1e18
@@ -284,24 +283,16 @@ bf_summary_add(BfColumnSummary *s, const BfColumnPart *part, BfError *err)
 }
 
 BfStatus
-bf_summary_add_parquet(BfColumnSummary *s, const BfParquetFile *f, int32_t field, int32_t step,
-					   BfError *err)
+bf_summary_add_file(BfColumnSummary *s, const BfOpenFile *f, int32_t field, int32_t step,
+					BfError *err)
 {
-	BF_ASSERT(step > 0 && field >= 0 && field < bf_parquet_schema(f)->n_fields);
-	for (int32_t rg = 0; rg < bf_parquet_n_row_groups(f); rg += step)
+	BF_ASSERT(step > 0 && field >= 0 && field < f->schema->n_fields);
+	for (int32_t group = 0; group < f->n_groups; group += step)
 	{
-		BfColumnPart part = {.distinct = -1, .bytes = -1};
-		BfParquetValues values;
+		BfColumnPart part;
 
-		if (!bf_parquet_row_group_stats(f, rg, field, &part.stats))
-			continue;
-		if (bf_parquet_row_group_values(f, rg, field, &values))
-		{
-			part.distinct = values.distinct;
-			part.bytes = values.bytes;
-			part.coding = values.has_dictionary ? BF_PART_DICTIONARY : BF_PART_PLAIN;
-		}
-		BF_TRY(bf_summary_add(s, &part, err));
+		if (f->format->row_groups->statistics(f, group, field, &part))
+			BF_TRY(bf_summary_add(s, &part, err));
 	}
 	return BF_OK;
 }

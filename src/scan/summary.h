@@ -19,7 +19,7 @@
 #ifndef BF_SCAN_SUMMARY_H
 #define BF_SCAN_SUMMARY_H
 
-#include "parquet/parquet.h"
+#include "format/format.h"
 #include "vec/pred.h"
 
 /* Parts whose bounds are remembered one by one: of more, some. */
@@ -27,21 +27,6 @@
 #define BF_SUMMARY_POINTS 101
 /* Longer bounds are not looked at. */
 #define BF_SUMMARY_BOUND_BYTES 256
-
-typedef enum BfPartCoding
-{
-	BF_PART_CODING_UNKNOWN,
-	BF_PART_PLAIN,	   /* without a dictionary: writers give it up when there are many values */
-	BF_PART_DICTIONARY /* perhaps not for all values */
-} BfPartCoding;
-
-typedef struct BfColumnPart
-{
-	BfColumnStats stats; /* row_count must be known */
-	int64_t distinct;	 /* different values that are not NULL; -1 = unknown */
-	int64_t bytes;		 /* encoded, before compression; -1 = unknown */
-	BfPartCoding coding;
-} BfColumnPart;
 
 /* A part's bounds as numbers that are ordered as the values are. */
 typedef struct BfSummaryRange
@@ -96,8 +81,8 @@ extern void bf_summary_begin(BfColumnSummary *s, BfArena *a, BfType type);
 extern BfStatus
 bf_summary_add(BfColumnSummary *s, const BfColumnPart *part, BfError *err) BF_MUST_CHECK;
 /* Each so many-th row group of a file, whose column has the summary's type. */
-extern BfStatus bf_summary_add_parquet(BfColumnSummary *s, const BfParquetFile *f, int32_t field,
-									   int32_t step, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_summary_add_file(BfColumnSummary *s, const BfOpenFile *f, int32_t field,
+									int32_t step, BfError *err) BF_MUST_CHECK;
 /* Of a table with so many rows, of which parts may be all or some. Points refer to the arena. */
 extern void bf_summary_estimate(const BfColumnSummary *s, double table_rows, BfColumnEstimate *out);
 

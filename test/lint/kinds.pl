@@ -14,7 +14,8 @@ except('src/pg/catalog/option/option_list.h: "iceberg" is the word of a format',
 	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/job.c)), # a job, and its directory
 	'src/pg/server/sql.c: "postgres" is the word of a format', # a style of intervals
 	'src/pg/convert/literal.c: "postgres" is the word of a format', # likewise
-	'src/pg/ddl/utility/copy.c: "parquet" is the word of a format', # of COPY
+	map({ "src/pg/ddl/utility/$_: \"parquet\" is the word of a format" } qw(copy.c staging.c)), # of COPY
+	'src/pg/admin/inspect/show_files.c: "parquet" is the word of a format', # of bifang.parquet_metadata()
 	map({ "src/pg/ddl/utility/create.c: $_" } '"iceberg" is the word of a format', 'a kind of tables is told by comparing "iceberg"'), # an access method
 	'src/pg/server/settings.c: a kind of tables is told by comparing "off"', # of a setting
 	'src/pg/scan/read/import.c: formats or kinds are compared'); # with the default, whichever that is

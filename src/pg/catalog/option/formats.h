@@ -46,10 +46,12 @@ typedef struct BifangFormat
 	bool transactions;	  /* of producers: records may be aborted, or not committed yet */
 	bool cluster;		  /* rows are asked of brokers, by the backend itself */
 	uint32 option_groups; /* BifangOptionGroup bits */
-	bool needs_location;  /* without one there is no table */
-	bool values;		  /* values of records can be decoded into columns */
-	bool ledgers;		  /* a topic is a list of ledgers */
-	bool database;		  /* a server of it is a source of mirrors, and has no foreign tables */
+	/* Of a table over plain files; else NULL. */
+	const struct BfFileFormat *file_format;
+	bool needs_location; /* without one there is no table */
+	bool values;		 /* values of records can be decoded into columns */
+	bool ledgers;		 /* a topic is a list of ledgers */
+	bool database;		 /* a server of it is a source of mirrors, and has no foreign tables */
 	/* Makes one in the current context, which lives as long as the statement. NULL: tables are lake
 	 * tables, or read only. */
 	BifangSink *(*sink)(struct RelationData *rel, const struct BifangOptions *o);

@@ -213,7 +213,7 @@ set_values(Row *r, int kind, Oid op, const FormData_pg_attribute *att, Datum *va
 
 /* The one value of all rows as the most common one, or points between which rows are spread. */
 static void
-set_points(Row *r, const BifangKnownColumn *c, const BfColumnEstimate *e,
+set_points(Row *r, const BfStatisticsColumn *c, const BfColumnEstimate *e,
 		   const FormData_pg_attribute *att)
 {
 	Oid base = getBaseType(att->atttypid);
@@ -255,7 +255,7 @@ distinct_of(const BfColumnEstimate *e)
 }
 
 static HeapTuple
-form_tuple(TupleDesc desc, Oid relid, const BifangKnownColumn *c, const BfColumnEstimate *e,
+form_tuple(TupleDesc desc, Oid relid, const BfStatisticsColumn *c, const BfColumnEstimate *e,
 		   const FormData_pg_attribute *att)
 {
 	Row r;
@@ -280,7 +280,7 @@ form_tuple(TupleDesc desc, Oid relid, const BifangKnownColumn *c, const BfColumn
 /* Of the attributes those of which pg_statistic has nothing and this backend nothing either; facts
  * about rows are no columns. */
 static int
-ask_for(Relation rel, List *attrs, const OfTable *have, BifangKnownColumn *out)
+ask_for(Relation rel, List *attrs, const OfTable *have, BfStatisticsColumn *out)
 {
 	Oid relid = RelationGetRelid(rel);
 	int n = 0;
@@ -299,7 +299,7 @@ ask_for(Relation rel, List *attrs, const OfTable *have, BifangKnownColumn *out)
 		bifang_column_options_get(relid, attnum, &o);
 		if (o.meta != BF_FACT_NONE)
 			continue;
-		out[n++] = (BifangKnownColumn){
+		out[n++] = (BfStatisticsColumn){
 			.attnum = attnum,
 			.name = bifang_to_utf8(bifang_column_name(&o, NameStr(att->attname))),
 			.occurrence = o.occurrence,
@@ -312,7 +312,7 @@ ask_for(Relation rel, List *attrs, const OfTable *have, BifangKnownColumn *out)
 
 /* Tuples of the columns, NULL of those of which nothing is known, in the current context. */
 static HeapTuple *
-make_tuples(Relation rel, const BifangKnown *k, double rows)
+make_tuples(Relation rel, const BfStatistics *k, double rows)
 {
 	Relation statistic = table_open(StatisticRelationId, AccessShareLock);
 	HeapTuple *tuples = palloc0((Size) (k->n + 1) * sizeof *tuples);
@@ -320,7 +320,7 @@ make_tuples(Relation rel, const BifangKnown *k, double rows)
 
 	for (int i = 0; i < k->n; i++)
 	{
-		const BifangKnownColumn *c = &k->columns[i];
+		const BfStatisticsColumn *c = &k->columns[i];
 
 		if (c->field == NULL)
 			continue;
@@ -335,7 +335,7 @@ make_tuples(Relation rel, const BifangKnown *k, double rows)
 }
 
 static void
-keep(OfTable *t, const BifangKnown *k, HeapTuple *tuples)
+keep(OfTable *t, const BfStatistics *k, HeapTuple *tuples)
 {
 	MemoryContext old = MemoryContextSwitchTo(t->cxt);
 	OfColumn *columns = palloc((Size) (t->n + k->n) * sizeof *columns);
@@ -365,7 +365,7 @@ bifang_statistics_renew(Relation rel, const BifangWorklist *w, List *attrs, doub
 {
 	Oid relid = RelationGetRelid(rel);
 	OfTable *t = find_table(relid);
-	BifangKnown k = {0};
+	BfStatistics k = {0};
 	HeapTuple *tuples;
 	uint64 mark;
 

@@ -113,7 +113,7 @@ explain_count(const char *label, int64 value, ExplainState *es)
 static void
 explain_read(const BifangWorklist *w, const BfReadCounters *n, ExplainState *es)
 {
-	if (reads(w, false) && !bifang_format_takes(&w->kind->format, BIFANG_OPTIONS_TEXT))
+	if (reads(w, false) && bifang_worklist_has_row_groups(w))
 	{
 		explain_topic(n, BF_COUNTERS_PARQUET, es);
 		explain_topic(n, BF_COUNTERS_PRUNED, es);

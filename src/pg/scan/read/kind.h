@@ -24,10 +24,10 @@
 
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/feeds.h"
-#include "pg/scan/read/known.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/version.h"
+#include "scan/statistics.h"
 
 struct BifangImport;
 struct BifangListing;
@@ -140,7 +140,7 @@ typedef struct BifangKind
 	uint64 (*news)(const BifangWorklist *w);
 	/* Answers what is known of the columns without reading anything; the work list is planned.
 	 * NULL, and then `news` is too: nothing is, ever. */
-	void (*known)(const BifangWorklist *w, BifangKnown *k);
+	void (*known)(const BifangWorklist *w, BfStatistics *k);
 
 	/* ---- feeds; NULL unless format.cluster ---- */
 

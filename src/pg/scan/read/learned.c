@@ -6,8 +6,6 @@
 #include "utils/hsearch.h"
 #include "utils/memutils.h"
 
-#include "parquet/prune.h"
-
 /* As many as writers put into a row group by default, or less. */
 #define GROUP_ROWS 131072.0
 /* Pages of several columns don't end together: what has to be decoded for a row, about. */
@@ -31,29 +29,31 @@ static HTAB *tables;
 
 /* A writer says so of all integers or of none. */
 static bool
-has_exact_bounds(const BfParquetFile *file)
+has_exact_bounds(const BfOpenFile *file)
 {
-	const BfSchema *schema = bf_parquet_schema(file);
+	const BfSchema *schema = file->schema;
 
 	for (int32 i = 0; i < schema->n_fields; i++)
 	{
 		BfStorage storage = bf_type_storage(schema->fields[i].type);
-		BfColumnStats stats;
+		BfColumnPart part;
 
 		if ((storage == BF_STORE_I32 || storage == BF_STORE_I64) &&
-			bf_parquet_row_group_stats(file, 0, i, &stats) && stats.has_min)
-			return stats.exact;
+			file->format->row_groups->statistics(file, 0, i, &part) && part.stats.has_min)
+			return part.stats.exact;
 	}
 	return false;
 }
 
 void
-bifang_learned_file(Oid relid, const BfParquetFile *file)
+bifang_learned_file(Oid relid, const BfOpenFile *file)
 {
-	int32 n = Min(bf_parquet_n_row_groups(file), GROUPS_MAX);
+	int32 n = Min(file->n_groups, GROUPS_MAX);
 	Learned *t;
 	bool found;
 
+	if (file->format->row_groups == NULL)
+		return;
 	if (tables == NULL)
 	{
 		HASHCTL how = {.keysize = sizeof(Oid), .entrysize = sizeof(Learned)};
@@ -69,10 +69,10 @@ bifang_learned_file(Oid relid, const BfParquetFile *file)
 	if (t->groups >= GROUPS_ENOUGH)
 		return;
 	for (int32 i = 0; i < n; i++)
-		t->rows += (double) bf_parquet_row_group_rows(file, i);
+		t->rows += (double) file->format->row_groups->rows(file, i);
 	t->groups += n;
 	t->inexact |= n > 0 && !has_exact_bounds(file);
-	t->indexed += n > 0 && bf_parquet_row_group_indexed(file, 0) ? n : 0;
+	t->indexed += n > 0 && file->format->row_groups->has_page_index(file, 0) ? n : 0;
 	Assert(t->indexed <= t->groups);
 }
 

@@ -14,7 +14,6 @@
 
 #include "utils/memutils.h"
 
-#include "io/stream.h"
 #include "pg/catalog/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -83,30 +82,23 @@ announce(BfArena *a, BfFileRef ref, BfStoreRange range)
 }
 
 static void
-announce_end(BfArena *a, BfFileRef ref, int64 bytes)
-{
-	announce(a, ref, (BfStoreRange){Max(ref.size - bytes, 0), bytes});
-}
-
-static void
 announce_file(const BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BfFileRef ref = bifang_unit_file(s->work, u);
+	const BfStoreRange range =
+		bifang_unit_format(s->work, u)->first_read(bifang_footer_cache(), ref);
 	bool is_first = s->prefetch->n_done == 0 && list_length(s->prefetch->files) == 1;
 
-	if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT))
-		announce(a, ref, (BfStoreRange){0, BF_STREAM_HEAD_BYTES});
-	else if (u->file != NULL && u->file->format == BF_ICE_FORMAT_AVRO)
-		announce_end(a, ref, ref.size);
-	else if (bf_footer_peek(bifang_footer_cache(), ref.store, ref.uri, ref.size) == NULL)
-		announce_end(a, ref, BF_PARQUET_TAIL_BYTES);
+	if (range.len > 0)
+		announce(a, ref, range);
 	/* Delete files of a whole partition are read once, for the first file that needs them. */
 	for (int32 i = 0;
 		 u->file != NULL && i < (is_first ? bf_ice_n_deletes(u->file) : u->file->own.n); i++)
 	{
 		const BfIceDeleteFile *d = bf_ice_delete(u->file, i);
 
-		announce_end(a, bf_file_ref_immutable(ref.store, d->path, d->file_size), d->file_size);
+		announce(a, bf_file_ref_immutable(ref.store, d->path, d->file_size),
+				 (BfStoreRange){0, d->file_size});
 	}
 }
 

@@ -5,7 +5,6 @@
 
 #include "utils/memutils.h"
 
-#include "exec/read/parquet_reader.h"
 #include "pg/scan/read/internal.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/lanes.h"
@@ -208,40 +207,49 @@ first_row_group(const BifangScan *s, const BfScanUnit *u, int64 groups, int64 pi
 	return (int32) (groups * piece / u->pieces);
 }
 
-void
-bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u, BfParquetFile *file,
-							const BfProjection *projection, const BfConstants *constants,
-							const BfRowFilter *filter)
+static void
+choose_row_groups(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *file,
+				  BfFileRead *read, BfRowFilter *once)
 {
-	int64 groups = u->n_groups > 0 ? u->n_groups : bf_parquet_n_row_groups(file);
-	int32 first = u->first_group + first_row_group(s, u, groups, u->piece);
-	int32 end = u->first_group + first_row_group(s, u, groups, u->piece + 1);
-	BfRowFilter once = *filter;
+	int64 groups = u->n_groups > 0 ? u->n_groups : file->n_groups;
+
+	read->first_group = u->first_group + first_row_group(s, u, groups, u->piece);
+	read->end_group = u->first_group + first_row_group(s, u, groups, u->piece + 1);
+	ask_footer(s, read->projection, once);
+	/* The best row groups are often neighbours, and would all be one thread's. */
+	if (u->pieces > 1 && once->bound != NULL)
+	{
+		Assert(s->open.kept == NULL && u->n_groups == 0);
+		once->shares = u->pieces;
+		once->share = s->pred.bound.last_first ? u->pieces - 1 - u->piece : u->piece;
+		read->first_group = 0;
+		read->end_group = (int32) groups;
+	}
+	if (s->open.kept == NULL)
+		read->filter = once;
+}
+
+void
+bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOpenFile *file,
+					  BfFileRead read)
+{
+	BfRowFilter once = *read.filter;
 	BfError err;
 
 	Assert(u->piece >= 0 && u->piece < u->pieces);
-	ask_footer(s, projection, &once);
-	/* The best row groups are often neighbours, and would all be one thread's. */
-	if (u->pieces > 1 && once.bound != NULL)
+	read.verify_checksums = s->options.verify_checksums;
+	read.piece = (BfFlatPiece){u->piece, u->pieces, u->bytes};
+	read.kept = s->open.kept;
+	read.n_rows_estimated = u->rows;
+	read.is_for_thread = s->open.for_thread;
+	read.counters = &s->open.count->parquet;
+	if (file->format->row_groups != NULL)
 	{
-		Assert(s->open.kept == NULL && u->n_groups == 0);
-		once.shares = u->pieces;
-		once.share = s->pred.bound.last_first ? u->pieces - 1 - u->piece : u->piece;
-		first = 0;
-		end = (int32) groups;
+		choose_row_groups(s, u, file, &read, &once);
+		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);
 	}
-	s->open.file = file;
-	bf_parquet_share_pages(file, bifang_stash(BIFANG_STASH_PAGES));
 	bf_error_clear(&err);
-	if (s->open.kept != NULL)
-		BIFANG_CHECK(bf_keep_row_groups(a, s->open.kept, file, projection, constants, first, end,
-										filter, &s->open.count->parquet, &s->open.reader, &err),
-					 &err);
-	else
-		BIFANG_CHECK(bf_exec_parquet_reader_filtered(a, file, projection, constants, first, end,
-													 &once, &s->open.count->parquet,
-													 &s->open.reader, &err),
-					 &err);
+	BIFANG_CHECK(bf_file_read(a, file, &read, &s->open.reader, &err), &err);
 }
 
 void

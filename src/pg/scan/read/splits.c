@@ -26,8 +26,7 @@ bifang_scan_thread_rows(const BifangScan *s)
 	for (int i = 0; l->tiers[i].name != NULL; i++)
 		if (l->tiers[i].log)
 			rows += bifang_scan_by_key(s) ? 0 : (double) l->totals.rows_of_tier[i];
-		else if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT) ||
-				 (!by_footers && s->cols.n_vectors > 0))
+		else if (!bifang_worklist_has_row_groups(s->work) || (!by_footers && s->cols.n_vectors > 0))
 			rows += (double) l->totals.rows_of_tier[i] * (l->n_units == 1 ? 1 - s->use.pruned : 1);
 	return rows;
 }
@@ -121,9 +120,6 @@ bifang_splits_open(BifangSplits *p, int64 thread_rows)
 void
 bifang_split_as_task(BifangSplit *split, BfTask *task)
 {
-	/* Only the backend may use the cache of pages for the next scan. */
-	if (split->open.for_thread && split->open.file != NULL)
-		bf_parquet_keep_pages(split->open.file, NULL);
 	task->data = split;
 	task->owner_only = !split->open.for_thread;
 }

@@ -75,7 +75,6 @@ typedef struct BifangScanOpen
 	int32 lineage_vector;
 	BifangSource source;	/* key 0: its rows have no ctid */
 	const BfSchema *schema; /* of its values: the table's, or by name one field per vector */
-	BfParquetFile *file;	/* NULL: it reads none */
 	BfRowBound *bound;		/* NULL: none */
 	BfReadCounters *count;	/* what its reader adds to */
 	bool for_thread; /* the reader calls nothing of the server's, and changes nothing shared */

@@ -4,7 +4,7 @@
  *   projection -> bifang_scan_filter -> bf_filter_projection -> a reader of the core
  *              -> bifang_scan_read_through -> s->reader
  *
- * or, of Parquet files, bifang_scan_row_filter and bifang_scan_open_row_groups. Where a scan runs
+ * or, of files, bifang_scan_row_filter and bifang_scan_read_file. Where a scan runs
  * again, what it decoded before may be there still (exec/keep/keep.h): bifang_scan_keep says what
  * the rows of the unit depend on, bifang_scan_read_again may have them all.
  */
@@ -34,10 +34,10 @@ extern void bifang_scan_read_through(BifangScan *s, BfArena *a, BfFilter *f, BfR
  * are. */
 extern BfRowFilter bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred,
 										  int32 n_fields, BfDeletes *deletes);
-/* The reader of the unit's piece of a Parquet file. `constants` may be NULL. */
-extern void bifang_scan_open_row_groups(BifangScan *s, BfArena *a, const BfScanUnit *u,
-										BfParquetFile *file, const BfProjection *projection,
-										const BfConstants *constants, const BfRowFilter *filter);
+/* The reader of the unit's split of a file. Of `read` the caller sets the projection, the filter,
+ * and perhaps the constants and the declared columns. */
+extern void bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u,
+								  const BfOpenFile *file, BfFileRead read);
 /* Are ledgers asked for some values of their key? */
 extern bool bifang_scan_by_key(const BifangScan *s);
 /* Is that cheaper than to keep them whole for the runs to come? */

@@ -5,6 +5,7 @@
 
 #include "utils/memutils.h"
 
+#include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/error.h"
@@ -123,4 +124,27 @@ bifang_unit_file(const BifangWorklist *w, const BfScanUnit *u)
 	if (!w->kind->format.lake)
 		return bf_file_ref(w->store, u->path);
 	return bf_file_ref_immutable(w->store, u->path, u->file != NULL ? u->file->file_size : 0);
+}
+
+const BfFileFormat *
+bifang_unit_format(const BifangWorklist *w, const BfScanUnit *u)
+{
+	return u->file != NULL ? bf_file_format_of(u->file) : w->kind->format.file_format;
+}
+
+BfStatus
+bifang_unit_open(const BifangWorklist *w, BfArena *a, const BfScanUnit *u, BfIoCounters *io,
+				 BfOpenFile **out, BfError *err)
+{
+	const BfFileAccess access = {bifang_unit_file(w, u), bifang_footer_cache(), io, w->files};
+
+	return bf_file_open(a, bifang_unit_format(w, u), access, out, err);
+}
+
+bool
+bifang_worklist_has_row_groups(const BifangWorklist *w)
+{
+	const BfFileFormat *format = w->kind->format.file_format;
+
+	return format == NULL || format->row_groups != NULL;
 }

@@ -15,9 +15,9 @@
 
 #include "postgres.h"
 
+#include "format/format.h"
 #include "utils/snapshot.h"
 
-#include "parquet/parquet.h"
 #include "pg/catalog/option/options.h"
 #include "scan/work.h"
 
@@ -38,6 +38,7 @@ typedef struct BifangWorklist
 	int32 key_id;			/* field id of the column that its ledgers have an index of; 0 = none */
 	const struct BifangKey *primary; /* by which rows can be looked up; NULL = none */
 	int64 unindexed_rows; /* of an estimate with that: those that are scanned anyway; -1 = all */
+	BfFileSet *files;	  /* of a table over plain files; else NULL */
 	void *own;			  /* the kind's */
 	/* Warns of what the scan has met, when it ends; may be NULL. */
 	void (*at_end)(const struct BifangWorklist *w);
@@ -98,6 +99,14 @@ bifang_source_file(const BifangWorklist *w, const BfScanSource *source)
 /* The file of a unit; of a live ledger, its directory. */
 extern BfFileRef bifang_unit_file(const BifangWorklist *w, const BfScanUnit *u);
 
+/* The format of a unit that is a data file or a plain file. */
+extern const BfFileFormat *bifang_unit_format(const BifangWorklist *w, const BfScanUnit *u);
+/* Opens such a unit's file, with the backend's cache of footers. `io` may be NULL. */
+extern BfStatus bifang_unit_open(const BifangWorklist *w, BfArena *a, const BfScanUnit *u,
+								 BfIoCounters *io, BfOpenFile **out, BfError *err) BF_MUST_CHECK;
+/* May the table have files with row groups, whose footers can answer a query? */
+extern bool bifang_worklist_has_row_groups(const BifangWorklist *w);
+
 static inline const char *
 bifang_unit_tier(const BifangWorklist *w, const BfScanUnit *u)
 {
@@ -110,7 +119,7 @@ bifang_unit_tier(const BifangWorklist *w, const BfScanUnit *u)
  * one of them was read. Nothing here decides a result. */
 
 /* A file of the table is open. */
-extern void bifang_learned_file(Oid relid, const BfParquetFile *file);
+extern void bifang_learned_file(Oid relid, const BfOpenFile *file);
 /* Rows of what is read or left out as a whole: pages with an index, else row groups; a guess where
  * nothing is known of the table. */
 extern double bifang_learned_unit_rows(Oid relid);

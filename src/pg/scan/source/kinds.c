@@ -12,35 +12,43 @@
 #include "pg/scan/source/pulsar/pulsar.h"
 #include "pg/scan/source/rocketmq/rocketmq.h"
 
-/* In the order in which people are told of them. */
-static const BifangKind *const kinds[] = {
-	&bifang_kind_lake,			&bifang_kind_files,		&bifang_kind_csv,	&bifang_kind_json,
-	&bifang_kind_offload_files, &bifang_kind_kafka_dir, &bifang_kind_kafka, &bifang_kind_rocketmq,
-	&bifang_kind_pulsar,		&bifang_kind_database,
+#define KINDS_MAX 32
+
+/* People are told of lake tables, of plain files, and then of these in their order. */
+static const BifangKind *const others[] = {
+	&bifang_kind_offload_files, &bifang_kind_kafka_dir, &bifang_kind_kafka,
+	&bifang_kind_rocketmq,		&bifang_kind_pulsar,	&bifang_kind_database,
 };
+
+static const BifangFormat *
+format_of(const BifangKind *kind)
+{
+	StaticAssertStmt(offsetof(BifangKind, format) == 0, "a kind is found by its format");
+	Assert(kind->format.name != NULL && kind->format.is != NULL && kind->import != NULL);
+	Assert(kind->format.database || (kind->tiers[0].name != NULL && kind->open != NULL &&
+									 kind->plan != NULL && kind->open_unit != NULL));
+	return &kind->format;
+}
 
 void
 bifang_kinds_init(void)
 {
-	static const BifangFormat *formats[lengthof(kinds) + 1];
+	static const BifangFormat *formats[KINDS_MAX + 1];
+	int n = 0;
 
-	StaticAssertStmt(offsetof(BifangKind, format) == 0, "a kind is found by its format");
-	for (int i = 0; i < (int) lengthof(kinds); i++)
-	{
-		Assert(kinds[i]->format.name != NULL && kinds[i]->format.is != NULL);
-		Assert(kinds[i]->import != NULL);
-		Assert(kinds[i]->format.database ||
-			   (kinds[i]->tiers[0].name != NULL && kinds[i]->open != NULL &&
-				kinds[i]->plan != NULL && kinds[i]->open_unit != NULL));
-		formats[i] = &kinds[i]->format;
-	}
+	formats[n++] = format_of(&bifang_kind_lake);
+	for (const BifangKind *kind = bifang_file_kinds; kind->format.name != NULL; kind++)
+		formats[n++] = format_of(kind);
+	for (int i = 0; i < (int) lengthof(others); i++)
+		formats[n++] = format_of(others[i]);
+	Assert(n <= KINDS_MAX);
 	bifang_formats_set(formats);
 }
 
 void
 bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
 {
-	for (int i = 0; i < (int) lengthof(kinds); i++)
-		if (kinds[i]->outbox != NULL)
-			kinds[i]->outbox(step, subid);
+	for (const BifangFormat *const *format = bifang_formats(); *format != NULL; format++)
+		if (((const BifangKind *) *format)->outbox != NULL)
+			((const BifangKind *) *format)->outbox(step, subid);
 }

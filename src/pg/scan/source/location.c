@@ -14,6 +14,8 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/pins.h"
 
 static List *
@@ -78,7 +80,7 @@ bifang_expand_location(BifangListing *listing, const char *location, const char 
 }
 
 List *
-bifang_location_entries(BifangListing *listing, const BifangFileType *type, const char *location,
+bifang_location_entries(BifangListing *listing, const BfFileFormat *type, const char *location,
 						int elevel)
 {
 	BfPathKind kind = bifang_path_kind(listing, location);
@@ -95,7 +97,7 @@ bifang_location_entries(BifangListing *listing, const BifangFileType *type, cons
 }
 
 List *
-bifang_expand_tree(BifangListing *listing, const BifangFileType *type, const char *location,
+bifang_expand_tree(BifangListing *listing, const BfFileFormat *type, const char *location,
 				   int elevel)
 {
 	List *paths = bifang_walk_trees(listing,
@@ -110,7 +112,7 @@ bifang_expand_tree(BifangListing *listing, const BifangFileType *type, const cha
 }
 
 void
-bifang_report_other_files(const BifangFileType *type, const char *location, List *skipped,
+bifang_report_other_files(const BfFileFormat *type, const char *location, List *skipped,
 						  bool nothing_else)
 {
 	int n = list_length(skipped);
@@ -130,8 +132,19 @@ bifang_report_other_files(const BifangFileType *type, const char *location, List
 								  type->extensions[0])));
 }
 
+bool
+bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file)
+{
+	BfError err = {0};
+	bool counts;
+
+	CHECK_FOR_INTERRUPTS();
+	BIFANG_CHECK(bf_file_counts(bifang_host(), type, location, file, &counts, &err), &err);
+	return counts;
+}
+
 List *
-bifang_files_among(BifangListing *listing, const BifangFileType *type, const char *location,
+bifang_files_among(BifangListing *listing, const BfFileFormat *type, const char *location,
 				   List *paths)
 {
 	List *files = NIL;
@@ -148,7 +161,7 @@ bifang_files_among(BifangListing *listing, const BifangFileType *type, const cha
 }
 
 List *
-bifang_require_files(BifangListing *listing, const BifangFileType *type, const char *location,
+bifang_require_files(BifangListing *listing, const BfFileFormat *type, const char *location,
 					 List *paths)
 {
 	List *files = bifang_files_among(listing, type, location, paths);
@@ -160,7 +173,7 @@ bifang_require_files(BifangListing *listing, const BifangFileType *type, const c
 List *
 bifang_files_of_format(const BifangFormat *format, BifangListing *listing, const char *location)
 {
-	const BifangFileType *type = bifang_file_type(format);
+	const BfFileFormat *type = format->file_format;
 
 	return bifang_require_files(listing, type, location,
 								bifang_expand_tree(listing, type, location, ERROR));

@@ -9,11 +9,11 @@
 
 #include "postgres.h"
 
+#include "format/file_set.h"
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
 #include "iceberg/table/table.h"
-#include "pg/scan/source/file_type.h"
 #include "pg/server/storage/listing.h"
 
 /* Paths that a location names: itself, what matches a glob, or, with `suffix`, the files of a
@@ -29,10 +29,10 @@ extern List *bifang_pinned_location(BifangListing *listing, const char *location
 
 /* The entries of a directory, the matches of a glob, or the file itself. Raises if there is none.
  */
-extern List *bifang_location_entries(BifangListing *listing, const BifangFileType *type,
+extern List *bifang_location_entries(BifangListing *listing, const BfFileFormat *type,
 									 const char *location, int elevel);
 /* The files among those entries and below them, of any content. Raises if there is none. */
-extern List *bifang_expand_tree(BifangListing *listing, const BifangFileType *type,
+extern List *bifang_expand_tree(BifangListing *listing, const BfFileFormat *type,
 								const char *location, int elevel);
 /* The files that were pinned for the location under the snapshot, as BfFileRef *; NIL if none were.
  * Those of a store come with the size and version that they had. */
@@ -41,14 +41,16 @@ bifang_pinned_files(BfStore *store, const char *location, const char *what, Snap
 /* Pins the paths, and returns them as that function does. */
 extern List *bifang_pin_files(BifangListing *listing, const char *location, const char *what,
 							  Snapshot snap, List *paths);
+/* As bf_file_counts, raising its errors. */
+extern bool bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file);
 /* Warns of the skipped files, if there are any; raises if the location has nothing else. */
-extern void bifang_report_other_files(const BifangFileType *type, const char *location,
-									  List *skipped, bool nothing_else);
+extern void bifang_report_other_files(const BfFileFormat *type, const char *location, List *skipped,
+									  bool nothing_else);
 /* The paths that count as files of the type, with a warning about the others. */
-extern List *bifang_files_among(BifangListing *listing, const BifangFileType *type,
+extern List *bifang_files_among(BifangListing *listing, const BfFileFormat *type,
 								const char *location, List *paths);
 /* The same, but raises if there is none. */
-extern List *bifang_require_files(BifangListing *listing, const BifangFileType *type,
+extern List *bifang_require_files(BifangListing *listing, const BfFileFormat *type,
 								  const char *location, List *paths);
 
 /* Raises when nobody can say. */

@@ -3,11 +3,11 @@
  */
 #include "pg/server/storage/storage.h"
 
+#include "format/format.h"
+
 #include "io/publish.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-
-#define MAGIC_BYTES 4
 
 static BfArena *
 call_arena(void)
@@ -61,42 +61,13 @@ bifang_store_put(BfStore *store, const char *path, const char *text, BfStoreCrea
 	return status == BF_OK;
 }
 
-/* Either end is enough, so that a damaged Parquet file is reported by its reader. */
-static BfStatus
-find_magic(BfArena *a, BfFileRef ref, bool *found, BfError *err)
-{
-	BfStoreFile *file;
-	BfStoreInfo info;
-
-	if (ref.size == BF_STORE_SIZE_UNKNOWN)
-	{
-		if (bf_store_stat(a, ref.store, ref.uri, &info, err) != BF_OK)
-			return bf_is_uri(ref.uri) ? err->code : BF_OK;
-		if (info.file.kind != BF_PATH_FILE)
-			return BF_OK;
-		ref = bf_file_ref_listed(ref.store, ref.uri, &info);
-	}
-	if (ref.size < MAGIC_BYTES)
-		return BF_OK;
-	BF_TRY(bf_store_open(a, ref, &file, err));
-	for (int end = 1; end >= 0 && !*found && bf_store_size(file) >= MAGIC_BYTES; end--)
-	{
-		char magic[MAGIC_BYTES];
-
-		BF_TRY(bf_store_read(file, end * (bf_store_size(file) - MAGIC_BYTES), magic, sizeof magic,
-							 err));
-		*found = memcmp(magic, "PAR1", MAGIC_BYTES) == 0 || memcmp(magic, "PARE", MAGIC_BYTES) == 0;
-	}
-	return BF_OK;
-}
-
 bool
 bifang_has_parquet_magic(BfFileRef file, int elevel)
 {
 	BfArena *a = call_arena();
 	BfError err = {0};
 	bool found = false;
-	BfStatus status = find_magic(a, file, &found, &err);
+	BfStatus status = bf_file_format_written()->recognize(a, file, &found, &err);
 
 	if (status != BF_OK && (elevel >= ERROR || status == BF_ERR_CANCEL))
 		bifang_report(&err);

@@ -1,68 +1,18 @@
 /*
- * pg/scan/source/files/columns.c: where the columns of a table are in one Parquet file.
+ * pg/scan/source/files/columns.c: where the columns of a table are in one plain file.
  *
- * Columns are found by name: exactly, else without regard to case when only one matches; of several
- * of one name the first, or the one that the option occurrence says. They come in the file's own
- * types, which may differ from file to file; the scan converts from those.
- *
- * A directory's key and a missing column become fields that the file lacks. The reader fills them
- * with their initial default.
+ * The file's format finds a column. A directory's key and a missing column become fields that the
+ * file lacks, which the reader fills with their initial default.
  */
 #include "pg/scan/source/files/internal.h"
 
 #include "pg/convert/typemap.h"
+#include "pg/scan/read/state.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 
-/* Nested fields too: in files of tables their ids would be looked for, and some files have none. */
-static BfStatus
-without_ids(BfArena *a, BfField *f, BfError *err)
-{
-	BfField *children;
-
-	f->id = 0;
-	if (f->n_children == 0)
-		return BF_OK;
-	BF_NEW(a, children, f->n_children, err);
-	memcpy(children, f->children, (size_t) f->n_children * sizeof *children);
-	f->children = children;
-	for (int32_t i = 0; i < f->n_children; i++)
-		BF_TRY(without_ids(a, &children[i], err));
-	return BF_OK;
-}
-
-/* -1: there are not as many of exactly that name. */
-static int32_t
-find_occurrence(const BfSchema *s, const char *name, int32_t occurrence)
-{
-	for (int32_t i = 0; i < s->n_fields; i++)
-		if (strcmp(s->fields[i].name, name) == 0 && --occurrence == 0)
-			return i;
-	return -1;
-}
-
-/* One that its name doesn't find: by its id, or by its place where the file has no ids at all. */
-static BfStatus
-by_place(BfArena *a, BfParquetFile *file, int32_t column, BfField *f, BfError *err)
-{
-	if (bf_parquet_has_field_ids(file))
-		return BF_OK;
-	BF_TRY(without_ids(a, f, err));
-	f->id = column + 1;
-	return BF_OK;
-}
-
-const BifangHiveKey *
-bifang_files_key_for(List *keys, const BifangFileColumn *c, bool in_file)
-{
-	const BifangHiveKey *key = c->occurrence == 1 ? bifang_hive_find(keys, c->name) : NULL;
-
-	return key != NULL && (!in_file || (key->wins && !key->may_be_null)) ? key : NULL;
-}
-
-BfField
-bifang_files_key_field(BfArena *a, const char *path, const BifangFileColumn *c,
-					   const BifangHiveKey *key)
+static BfField
+key_field(BfArena *a, const char *path, const BifangFileColumn *c, const BfHiveKey *key)
 {
 	/* The name must not find a column of the file. */
 	BfField f = {.name = psprintf("%s/", key->directory)};
@@ -75,14 +25,14 @@ bifang_files_key_field(BfArena *a, const char *path, const BifangFileColumn *c,
 					bifang_shown(key->directory), bifang_pg_type_text(c->typid, c->typmod)),
 			 errhint("Declare column \"%s\" as text, or set option \"hive_partitioning\" to "
 					 "false to ignore the names of directories.",
-					 bifang_shown(c->name))));
+					 bifang_shown(c->is.name))));
 	f.type = f.initial_default.type;
 	f.has_default = !f.initial_default.is_null;
 	return f;
 }
 
-void
-bifang_files_check_missing(const BifangOptions *o, const char *path, const BifangFileColumn *c)
+static void
+check_missing(const BifangOptions *o, const char *path, const BfFileColumn *c)
 {
 	if (o->missing_columns == BIFANG_MISSING_ERROR)
 		ereport(ERROR,
@@ -98,58 +48,49 @@ bifang_files_check_missing(const BifangOptions *o, const char *path, const Bifan
 																				  : "null")));
 }
 
-static BfField
-missing_field(const BifangOptions *o, const char *path, const BifangFileColumn *c)
-{
-	bifang_files_check_missing(o, path, c);
-	/* With its own name, a column that matches several columns of the file stays an error. */
-	return (BfField){.name = c->occurrence == 1 ? c->name : psprintf("%s/", c->name),
-					 .type = BF_TYPE(NULL)};
-}
-
-static BfStatus
-new_schema(BfArena *a, int32 n, BfSchema **out, BfError *err)
-{
-	BF_NEW(a, *out, 1, err);
-	BF_NEW(a, (*out)->fields, n, err);
-	(*out)->n_fields = n;
-	return BF_OK;
-}
-
 BfSchema *
-bifang_files_columns(BfArena *a, const BifangOptions *o, const BifangHiveLayout *layout,
-					 const char *path, BfParquetFile *file, const BifangFileColumn *columns,
-					 int32 n)
+bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,
+					 const BifangFileColumn *columns, int32 n, BfFileRead *read)
 {
-	const BfSchema *from = bf_parquet_schema(file);
-	List *keys = bifang_hive_keys(layout, path);
-	BfSchema *schema;
+	const BfFileFormat *format = file->format;
+	const char *path = file->access.ref.uri;
+	int32 *declared = palloc((Size) (n + 1) * sizeof *declared);
+	BfSchema *schema = palloc(sizeof *schema);
 	BfError err = {0};
+	BfHiveKeys keys;
 
-	BIFANG_CHECK(new_schema(a, n, &schema, &err), &err);
+	*schema = (BfSchema){.n_fields = n, .fields = bifang_fields_new(n)};
+	BIFANG_CHECK(bf_hive_keys(a, &file->access.set->layout, path, &keys, &err), &err);
 	for (int32 i = 0; i < n; i++)
 	{
 		const BifangFileColumn *c = &columns[i];
-		bool first = c->occurrence == 1;
-		int32 column = first ? bf_fields_find(from->fields, from->n_fields, c->name)
-							 : find_occurrence(from, c->name, c->occurrence);
-		const BifangHiveKey *key = bifang_files_key_for(keys, c, column >= 0);
 		BfField *f = &schema->fields[i];
+		const BfHiveKey *key;
+		bool found;
 
+		BIFANG_CHECK(format->column(a, file, &c->is, f, &found, &err), &err);
+		key = bf_file_key_for(keys, &c->is, found);
+		declared[i] = key != NULL ? -1 : c->is.declared;
 		if (key != NULL)
 		{
-			*f = bifang_files_key_field(a, path, c, key);
-			f->has_default &=
-				!key->may_be_null || strncmp(bf_parquet_created_by(file), "DuckDB", 6) != 0;
+			*f = key_field(a, path, c, key);
+			f->has_default &= !key->may_be_null || format->means_null_key == NULL ||
+							  !format->means_null_key(file);
 		}
-		else if (column < 0)
-			*f = missing_field(o, path, c);
-		else
-		{
-			*f = from->fields[column];
-			BIFANG_CHECK(first ? without_ids(a, f, &err) : by_place(a, file, column, f, &err),
-						 &err);
-		}
+		else if (!found && file->needs_columns)
+			check_missing(o, path, &c->is);
 	}
+	read->declared = declared;
 	return schema;
+}
+
+BifangFileColumn
+bifang_files_column_of(const BifangScan *s, const BifangColumn *c)
+{
+	const int32 *declared = bifang_files_work(s->work)->declared;
+
+	return (BifangFileColumn){
+		{s->cols.names[c->vector], c->occurrence, declared != NULL ? declared[c->attnum] : -1},
+		c->typid,
+		c->typmod};
 }

@@ -4,45 +4,40 @@
 #include "pg/scan/source/files/files.h"
 
 #include "access/parallel.h"
+#include "format/parquet/parquet.h"
+#include "format/text/text.h"
 #include "miscadmin.h"
 
+#include "pg/catalog/cache.h"
 #include "pg/scan/source/files/internal.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
-/* A guess for files that this backend has not opened yet. */
-#define COMPRESSED_ROW_BYTES 24
-#define TEXT_ROW_BYTES 100
-
 static const BfScanTier csv_tiers[2] = {{"csv", "CSV Files", "CSV Rows", false}};
 static const BfScanTier json_tiers[2] = {{"json", "JSON Files", "JSON Rows", false}};
-
-static int64
-guess_rows(const BifangOptions *o, const BfScanSource *f)
-{
-	bool is_text = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) &&
-				   bifang_uncompressed_length(f->path) == strlen(f->path);
-
-	return f->bytes / (is_text ? TEXT_ROW_BYTES : COMPRESSED_ROW_BYTES) + 1;
-}
 
 static void
 join_files(BifangWorklist *w, const BifangOptions *o)
 {
+	const BfFileFormat *format = o->format->file_format;
 	BifangFilesWork *work = palloc(sizeof *work);
 	Size n = (Size) w->pins->n_sources;
+	BfFileRef *files = palloc_extended(n * sizeof *files, MCXT_ALLOC_HUGE);
 
-	*work = (BifangFilesWork){
-		.location = pstrdup(o->location),
-		.layout = bifang_hive_layout(o, w->pins->sources[0].path),
-		.flat = bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) ? bifang_flat_table(o) : NULL,
-		.pruned = palloc0(n * sizeof(bool)),
-		.checked = palloc0(n * sizeof(bool)),
-		.foreign = palloc0(n * sizeof(bool))};
+	for (Size i = 0; i < n; i++)
+		files[i] = bifang_source_file(w, &w->pins->sources[i]);
+	*work = (BifangFilesWork){.set = {bifang_host(), format, pstrdup(o->location),
+									  bifang_hive_layout(o, w->pins->sources[0].path), files,
+									  (int32) n},
+							  .pruned = palloc0(n * sizeof(bool)),
+							  .checked = palloc0(n * sizeof(bool)),
+							  .foreign = palloc0(n * sizeof(bool))};
+	if (format->is_text)
+		bifang_flat_declare(work, o);
 	w->own = work;
-	w->announce_unit =
-		bifang_format_takes(o->format, BIFANG_OPTIONS_TEXT) ? NULL : bifang_files_announce_unit;
+	w->files = &work->set;
+	w->announce_unit = format->row_groups != NULL ? bifang_files_announce_unit : NULL;
 }
 
 static List *
@@ -79,7 +74,7 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 		f->bytes = bf_is_uri(file->uri) ? file->size : key.info.size;
 		f->counted = bifang_files_remembered(&key, &f->rows);
 		if (!f->counted)
-			f->rows = guess_rows(o, f);
+			f->rows = bf_file_guess_rows(o->format->file_format, f->path, f->bytes);
 	}
 	join_files(w, o);
 }
@@ -89,7 +84,7 @@ static void
 check_contents(const BifangWorklist *w)
 {
 	BifangFilesWork *work = bifang_files_work(w);
-	const BifangFileType *type = bifang_file_type(&w->kind->format);
+	const BfFileFormat *type = w->kind->format.file_format;
 	List *skipped = NIL;
 	int32 n_foreign = 0;
 
@@ -100,7 +95,7 @@ check_contents(const BifangWorklist *w)
 		if (!work->pruned[i] && !work->checked[i])
 		{
 			work->checked[i] = true;
-			work->foreign[i] = !bifang_file_counts(type, work->location,
+			work->foreign[i] = !bifang_file_counts(type, work->set.location,
 												   bifang_source_file(w, &w->pins->sources[i]));
 			if (work->foreign[i])
 				skipped = lappend(skipped, unconstify(char *, path));
@@ -108,7 +103,8 @@ check_contents(const BifangWorklist *w)
 		n_foreign += work->foreign[i];
 	}
 	if (!IsParallelWorker())
-		bifang_report_other_files(type, work->location, skipped, n_foreign == w->pins->n_sources);
+		bifang_report_other_files(type, work->set.location, skipped,
+								  n_foreign == w->pins->n_sources);
 }
 
 static void
@@ -128,56 +124,56 @@ plan_files(BifangWorklist *w, uint32 prune)
 			w->list.totals.pruned++;
 		else if (!work->foreign[i])
 			left.sources[left.n_sources++] = w->pins->sources[i];
-	BIFANG_CHECK(bf_scan_plan_files(&w->list, &left, true, &err), &err);
+	BIFANG_CHECK(bf_scan_plan_files(&w->list, &left, work->set.format->splits, &err), &err);
 }
 
-const BifangKind bifang_kind_files = {
-	.format = {.name = "parquet",
-			   .is = "plain Parquet files",
-			   .location = "file, directory or glob",
-			   .option_groups = BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_CHECKSUMS,
-			   .read_path = bifang_files_read_path,
-			   .needs_location = true},
-	.tiers = bf_scan_file_tiers,
-	.open = open_files,
-	.join = join_files,
-	.prune = bifang_files_prune,
-	.look = bifang_files_look,
-	.plan = plan_files,
-	.open_unit = bifang_files_open_unit,
-	.news = bifang_files_news,
-	.known = bifang_files_known,
-	.import = bifang_files_import,
-};
+static uint64
+statistics_version(const BifangWorklist *w)
+{
+	return bf_statistics_files_version(
+		&(BfStatisticsFiles){bifang_footer_cache(), w->store, w->pins});
+}
 
-const BifangKind bifang_kind_csv = {
-	.format = {.name = "csv",
-			   .is = "CSV files",
-			   .location = "file, directory or glob",
-			   .option_groups =
-				   BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT | BIFANG_OPTIONS_DELIMITED,
-			   .needs_location = true},
-	.tiers = csv_tiers,
-	.open = open_files,
-	.join = join_files,
-	.prune = bifang_files_prune,
-	.plan = plan_files,
-	.open_unit = bifang_files_open_unit,
-	.import = bifang_files_import,
-};
+static void
+statistics(const BifangWorklist *w, BfStatistics *k)
+{
+	const BfStatisticsFiles from = {bifang_footer_cache(), w->store, w->pins};
+	BfError err = {0};
 
-const BifangKind bifang_kind_json = {
-	.format = {.name = "json",
-			   .is = "JSON files",
-			   .location = "file, directory or glob",
-			   .option_groups =
-				   BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT | BIFANG_OPTIONS_MEMBERS,
-			   .needs_location = true},
-	.tiers = json_tiers,
-	.open = open_files,
-	.join = join_files,
-	.prune = bifang_files_prune,
-	.plan = plan_files,
-	.open_unit = bifang_files_open_unit,
-	.import = bifang_files_import,
+	BIFANG_CHECK(bf_statistics_of_files(&from, k, &err), &err);
+}
+
+/* The members that all kinds of plain files have, and those of a format with row groups. */
+#define LOCATION .location = "file, directory or glob", .needs_location = true
+#define FUNCTIONS                                                                            \
+	.open = open_files, .join = join_files, .prune = bifang_files_prune, .plan = plan_files, \
+	.open_unit = bifang_files_open_unit, .import = bifang_files_import
+#define FOOTERS .look = bifang_files_look, .news = statistics_version, .known = statistics
+#define TEXT_OPTIONS (BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT)
+
+const BifangKind bifang_file_kinds[] = {
+	{.format = {.name = "parquet",
+				.is = "plain Parquet files",
+				.file_format = &bf_format_parquet,
+				.option_groups = BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_CHECKSUMS,
+				.read_path = bifang_files_read_path,
+				LOCATION},
+	 .tiers = bf_scan_file_tiers,
+	 FUNCTIONS,
+	 FOOTERS},
+	{.format = {.name = "csv",
+				.is = "CSV files",
+				.file_format = &bf_format_csv,
+				.option_groups = TEXT_OPTIONS | BIFANG_OPTIONS_DELIMITED,
+				LOCATION},
+	 .tiers = csv_tiers,
+	 FUNCTIONS},
+	{.format = {.name = "json",
+				.is = "JSON files",
+				.file_format = &bf_format_json,
+				.option_groups = TEXT_OPTIONS | BIFANG_OPTIONS_MEMBERS,
+				LOCATION},
+	 .tiers = json_tiers,
+	 FUNCTIONS},
+	{.format.name = NULL},
 };

@@ -12,8 +12,7 @@
 
 #include "pg/scan/read/kind.h"
 
-extern const BifangKind bifang_kind_files;
-extern const BifangKind bifang_kind_csv;
-extern const BifangKind bifang_kind_json;
+/* One for each file format. The last has no name. */
+extern const BifangKind bifang_file_kinds[];
 
 #endif

@@ -11,7 +11,6 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"
-#include "miscadmin.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/syscache.h"
@@ -22,22 +21,9 @@
 #include "pg/scan/source/values.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
-#include "pg/server/error.h"
-#include "pg/server/host.h"
 
 #define HIGH_BYTES 128
 #define PAIRS (HIGH_BYTES * 256)
-/* Files that are searched for decimal commas: if a value is in doubt, and if a later one may be. */
-#define SURVEY_FILES 500
-#define BRIEF_SURVEY_FILES 8
-
-struct BifangFlatTable
-{
-	BfFlatColumn *columns;
-	int32 n_columns;
-	int32 *numbers; /* of columns, by attribute number */
-	BfFlatOptions options;
-};
 
 /* ---- options ---- */
 
@@ -83,34 +69,36 @@ characters_of(int encoding)
 	return kept[encoding] = characters;
 }
 
-BfFlatOptions
+const BfFlatOptions *
 bifang_flat_options(const BifangOptions *o)
 {
 	const uint8 escape = o->escape != 0 ? o->escape : o->quote;
 	const uint16 *characters = o->encoding != PG_UTF8 ? characters_of(o->encoding) : NULL;
+	BfFlatOptions *options = palloc(sizeof *options);
 
 	if (o->delimiter != 0 && (o->delimiter == o->quote || o->delimiter == escape))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"delimiter\" must differ from \"quote\" and \"escape\"")));
-	return (BfFlatOptions){.json = bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS),
-						   .header = o->header,
-						   .delimiter = o->delimiter,
-						   .quote = o->quote,
-						   .escape = escape,
-						   .null = o->null != NULL ? pstrdup(bifang_to_utf8(o->null)) : "",
-						   .decimal_separator = (uint8) o->decimal_separator,
-						   .date_order = o->date_order,
-						   .code_page = characters,
-						   .code_pairs =
-							   characters != NULL && pg_encoding_max_length(o->encoding) > 1
-								   ? characters + HIGH_BYTES
-								   : NULL,
-						   .checks_text = o->invalid_text == BIFANG_TEXT_ERROR,
-						   .allows_missing = o->missing_columns == BIFANG_MISSING_NULL,
-						   .allows_narrow = o->missing_columns != BIFANG_MISSING_ERROR,
-						   .zone_dir = bifang_zone_dir(),
-						   .record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
-						   .chunk_bytes = BF_FLAT_CHUNK_BYTES};
+	*options =
+		(BfFlatOptions){.json = bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS),
+						.header = o->header,
+						.delimiter = o->delimiter,
+						.quote = o->quote,
+						.escape = escape,
+						.null = o->null != NULL ? pstrdup(bifang_to_utf8(o->null)) : "",
+						.decimal_separator = (uint8) o->decimal_separator,
+						.date_order = o->date_order,
+						.code_page = characters,
+						.code_pairs = characters != NULL && pg_encoding_max_length(o->encoding) > 1
+										  ? characters + HIGH_BYTES
+										  : NULL,
+						.checks_text = o->invalid_text == BIFANG_TEXT_ERROR,
+						.allows_missing = o->missing_columns == BIFANG_MISSING_NULL,
+						.allows_narrow = o->missing_columns != BIFANG_MISSING_ERROR,
+						.zone_dir = bifang_zone_dir(),
+						.record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
+						.chunk_bytes = BF_FLAT_CHUNK_BYTES};
+	return options;
 }
 
 /* ---- columns ---- */
@@ -206,20 +194,20 @@ literal_of_column(const BfField *f, const BifangOptions *o, Oid typid)
 	return may_be_empty(base) ? (BfFlatLiteral){.content = BF_FLAT_OR_EMPTY} : literal_of(typid);
 }
 
-BifangFlatTable *
-bifang_flat_table(const BifangOptions *o)
+void
+bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 {
 	Relation rel = table_open(o->relid, AccessShareLock);
 	const int n = RelationGetNumberOfAttributes(rel);
-	BifangFlatTable *t = palloc0(sizeof *t);
+	BfFlatColumn *columns = palloc0((Size) (n + 1) * sizeof *columns);
+	BfFlatTable *t = &work->set.declared;
 
-	t->options = bifang_flat_options(o);
-	t->columns = palloc0((Size) (n + 1) * sizeof *t->columns);
-	t->numbers = palloc0((Size) (n + 1) * sizeof *t->numbers);
+	*t = (BfFlatTable){bifang_flat_options(o), columns, 0};
+	work->declared = palloc0((Size) (n + 1) * sizeof *work->declared);
 	for (int i = 0; i < n; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
-		BfFlatColumn *c = &t->columns[t->n_columns];
+		BfFlatColumn *c = &columns[t->n_columns];
 		BifangColumnOptions co;
 
 		if (att->attisdropped || bifang_is_virtual(att->attgenerated))
@@ -237,113 +225,7 @@ bifang_flat_table(const BifangOptions *o)
 		c->member = (BfValueMember){.unit = co.unit, .may_quote = bifang_values_may_quote(att)};
 		if (co.member != NULL && bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));
-		t->numbers[att->attnum] = t->n_columns++;
+		work->declared[att->attnum] = t->n_columns++;
 	}
 	table_close(rel, NoLock);
-	return t;
-}
-
-/* ---- a file ---- */
-
-BfStatus
-bifang_flat_open(const BifangWorklist *w, BfArena *a, BfFileRef ref, BfIoCounters *counters,
-				 BfFlatFile **out, BfError *err)
-{
-	const BifangFilesWork *work = bifang_files_work(w);
-	const BifangFlatTable *t = work->flat;
-	List *keys = bifang_hive_keys(&work->layout, ref.uri);
-	BfFlatColumn *columns;
-	BfSource *source;
-
-	BF_NEW(a, columns, t->n_columns, err);
-	for (int32 i = 0; i < t->n_columns; i++)
-	{
-		columns[i] = t->columns[i];
-		columns[i].in_path =
-			columns[i].occurrence == 1 && bifang_hive_find(keys, columns[i].field.name) != NULL;
-	}
-	BF_TRY(bf_source_open_file(a, ref, counters, &source, err));
-	return bf_flat_open(a, source, (BfFlatTable){&t->options, columns, t->n_columns}, out, err);
-}
-
-/* Reads the heads of up to `most` files, which are spread over the table. A file that cannot be
- * read fails only the scans that need it. */
-static void
-survey(const BifangWorklist *w, int32 most)
-{
-	BifangFilesWork *work = bifang_files_work(w);
-	const int32 n_files = w->pins->n_sources;
-	const int32 n = Min(n_files, most);
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang survey", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
-
-	for (int32 i = 0; i < n && n > 1 && work->n_surveyed < n; i++)
-	{
-		const BfFileRef ref =
-			bifang_source_file(w, &w->pins->sources[(int64) i * (n_files - 1) / (n - 1)]);
-		BfArena *a = bifang_arena(cxt, "head of a file", BIFANG_ARENA_MAX_SCAN);
-		BfFlatFile *file;
-		BfError err = {0};
-
-		if (bifang_file_counts(bifang_file_type(&w->kind->format), work->location, ref) &&
-			bifang_flat_open(w, a, ref, NULL, &file, &err) == BF_OK && bf_flat_has_comma(file))
-			work->has_comma = true;
-		MemoryContextReset(cxt);
-		CHECK_FOR_INTERRUPTS();
-	}
-	work->n_surveyed = Max(work->n_surveyed, n);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
-}
-
-void
-bifang_flat_settle_points(const BifangWorklist *w, BfFlatFile *file, const int32 *numbers, int32 n)
-{
-	BfFlatPoint point = BF_POINT_SETTLED;
-
-	for (int32 i = 0; i < n; i++)
-		if (numbers[i] >= 0)
-			point = Max(point, bf_flat_point(file, numbers[i]));
-	if (point == BF_POINT_SETTLED)
-		return;
-	survey(w, point == BF_POINT_GUESSED ? SURVEY_FILES : BRIEF_SURVEY_FILES);
-	if (bifang_files_work(w)->has_comma)
-		bf_flat_doubt_point(file);
-}
-
-bool
-bifang_flat_has(const BifangWorklist *w, const BfFlatFile *file, AttrNumber attnum)
-{
-	return bf_flat_has(file, bifang_files_work(w)->flat->numbers[attnum]);
-}
-
-BfSchema *
-bifang_flat_columns(const BifangScan *s, BfArena *a, const char *path, const BfFlatFile *file,
-					int32 *numbers)
-{
-	const BifangFilesWork *work = bifang_files_work(s->work);
-	List *keys = bifang_hive_keys(&work->layout, path);
-	BfSchema *schema = palloc0(sizeof *schema);
-
-	schema->fields = bifang_fields_new(s->cols.n_vectors);
-	schema->n_fields = s->cols.n_vectors;
-	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
-	{
-		BifangFileColumn column;
-		const BifangHiveKey *key;
-		int32 number;
-
-		if (c->vector < 0)
-			continue;
-		column = (BifangFileColumn){s->cols.names[c->vector], c->occurrence, c->typid, c->typmod};
-		number = work->flat->numbers[c->attnum];
-		key = bifang_files_key_for(keys, &column, bf_flat_has(file, number));
-		numbers[c->vector] = key != NULL ? -1 : number;
-		schema->fields[c->vector] = key != NULL ? bifang_files_key_field(a, path, &column, key)
-												: work->flat->columns[number].field;
-		if (key == NULL && !bf_flat_has(file, number) && bf_flat_needs_columns(file))
-			bifang_files_check_missing(&s->options, path, &column);
-	}
-	return schema;
 }

@@ -20,7 +20,6 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "exec/read/parquet_reader.h"
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
@@ -39,7 +38,7 @@ PG_FUNCTION_INFO_V1(bifang_read_parquet);
 typedef struct Reading
 {
 	BifangOptions options;
-	BifangHiveLayout layout;
+	BfFileSet set;		   /* without its files */
 	ReturnSetInfo *result; /* NULL: `visit` gets the rows */
 	BifangRowVisitor visit;
 	void *arg;
@@ -61,6 +60,8 @@ begin_path(const char *path, const char *function, Reading *r)
 	bifang_check_path_role(function);
 	*r = (Reading){.rows_left = PG_INT64_MAX};
 	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
+	r->options.format = bifang_format_find("parquet");
+	r->set.format = r->options.format->file_format;
 	r->options.location = bifang_to_utf8(bifang_location(path, "path"));
 	r->listing = bifang_listing(bifang_store_of_argument(r->options.location));
 }
@@ -77,11 +78,11 @@ static List *
 parquet_files(Reading *r)
 {
 	const char *location = r->options.location;
-	List *paths = bifang_require_files(
-		r->listing, &bifang_parquet_files, location,
-		bifang_expand_tree(r->listing, &bifang_parquet_files, location, ERROR));
+	List *paths =
+		bifang_require_files(r->listing, r->set.format, location,
+							 bifang_expand_tree(r->listing, r->set.format, location, ERROR));
 
-	r->layout = bifang_hive_layout(&r->options, linitial(paths));
+	r->set.layout = bifang_hive_layout(&r->options, linitial(paths));
 	return paths;
 }
 
@@ -91,7 +92,7 @@ schema_of(const Reading *r, List *paths)
 	BfError err = {0};
 	bool uneven;
 	const BfSchema *schema =
-		bifang_files_schema(r->listing, &r->options, &r->layout, paths, &uneven, &err);
+		bifang_files_schema(r->listing, &r->options, &r->set.layout, paths, &uneven, &err);
 
 	if (schema == NULL)
 		bifang_report(&err);
@@ -200,9 +201,9 @@ describe_file(Reading *r, const char *path)
 		BifangFileColumn *c = &r->columns[i];
 		char *name = pstrdup(bifang_shown(schema->fields[i].name));
 
-		*c = (BifangFileColumn){.name = schema->fields[i].name, .occurrence = 1};
+		*c = (BifangFileColumn){{schema->fields[i].name, 1}};
 		for (int32 k = 0; k < i; k++)
-			c->occurrence += strcmp(r->columns[k].name, c->name) == 0;
+			c->is.occurrence += strcmp(r->columns[k].is.name, c->is.name) == 0;
 		if (!bifang_type_default(&schema->fields[i], &c->typid, &c->typmod))
 			c->typid = TEXTOID;
 		truncate_identifier(name, (int) strlen(name), false);
@@ -250,17 +251,18 @@ read_file(Reading *r, const char *path)
 	int32 n = r->desc->natts;
 	int32 *fields = palloc((Size) (n + 1) * sizeof *fields);
 	BfProjection *projection = palloc(sizeof *projection);
-	BfParquetFile *file;
+	const BfFileAccess access = {.ref = bifang_listing_file(r->listing, path), .set = &r->set};
+	BfFileRead read = {.projection = projection, .verify_checksums = r->options.verify_checksums};
+	BfOpenFile *file;
 	BfReader *reader;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_exec_parquet_open(a, bifang_listing_file(r->listing, path), NULL, &file, &err),
-				 &err);
-	bf_parquet_verify_checksums(file, r->options.verify_checksums);
-	*projection = (BfProjection){
-		.schema = bifang_files_columns(a, &r->options, &r->layout, path, file, r->columns, n),
-		.fields = fields,
-		.n_fields = n};
+	BIFANG_CHECK(bf_file_open(a, r->set.format, access, &file, &err), &err);
+	read.end_group = file->n_groups;
+	*projection =
+		(BfProjection){.schema = bifang_files_columns(a, &r->options, file, r->columns, n, &read),
+					   .fields = fields,
+					   .n_fields = n};
 	r->outs = palloc((Size) (n + 1) * sizeof(BifangOut *));
 	r->casts = palloc((Size) (n + 1) * sizeof(ExprState *));
 	for (int32 i = 0; i < n; i++)
@@ -277,8 +279,7 @@ read_file(Reading *r, const char *path)
 		r->outs[i] = bifang_out_new(CurrentMemoryContext, &what);
 		bifang_out_begin(r->outs[i], path);
 	}
-	BIFANG_CHECK(bf_exec_parquet_reader_over(a, file, projection, NULL, 0, -1, NULL, &reader, &err),
-				 &err);
+	BIFANG_CHECK(bf_file_read(a, file, &read, &reader, &err), &err);
 	put_rows(r, reader);
 }
 
@@ -319,7 +320,7 @@ bifang_preview_parquet(PG_FUNCTION_ARGS)
 static void
 read_columns(Reading *r, TupleDesc desc)
 {
-	List *paths = bifang_expand_tree(r->listing, &bifang_parquet_files, r->options.location, ERROR);
+	List *paths = bifang_expand_tree(r->listing, r->set.format, r->options.location, ERROR);
 
 	r->desc = desc;
 	r->columns = palloc((Size) (desc->natts + 1) * sizeof *r->columns);
@@ -327,13 +328,12 @@ read_columns(Reading *r, TupleDesc desc)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
 
-		r->columns[i] = (BifangFileColumn){bifang_to_utf8(NameStr(att->attname)), 1, att->atttypid,
-										   att->atttypmod};
+		r->columns[i] = (BifangFileColumn){
+			{bifang_to_utf8(NameStr(att->attname)), 1}, att->atttypid, att->atttypmod};
 	}
 	(void) bifang_files_check_plain(r->listing, &r->options, paths, ERROR);
-	r->layout = bifang_hive_layout(&r->options, linitial(paths));
-	read_files(r,
-			   bifang_require_files(r->listing, &bifang_parquet_files, r->options.location, paths));
+	r->set.layout = bifang_hive_layout(&r->options, linitial(paths));
+	read_files(r, bifang_require_files(r->listing, r->set.format, r->options.location, paths));
 }
 
 Datum

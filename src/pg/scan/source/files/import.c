@@ -18,10 +18,10 @@
 
 #define AS_TABLE_HINT "Set option \"as_table\" to a name to import all files as one table."
 
-static const BifangFileType *
+static const BfFileFormat *
 type_of(const BifangImport *im)
 {
-	return bifang_file_type(im->options.format);
+	return im->options.format->file_format;
 }
 
 static const char *
@@ -29,7 +29,7 @@ table_name(const BifangImport *im, const char *path)
 {
 	const char *base = bifang_base_name(path);
 
-	return bifang_import_name(pnstrdup(base, bifang_stem_length(type_of(im), base)));
+	return bifang_import_name(pnstrdup(base, bf_file_stem_length(type_of(im), base)));
 }
 
 /* Tables read their files as the import did. */
@@ -49,7 +49,7 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 			 List *paths)
 {
 	BifangOptions o = im->options;
-	BifangHiveLayout layout;
+	BfHiveLayout layout;
 	const BfSchema *schema;
 	BfError err = {0};
 	bool uneven;
@@ -133,7 +133,7 @@ static void
 import_entries(BifangImport *im, BifangListing *listing)
 {
 	List *entries = bifang_location_entries(listing, type_of(im), im->options.location, WARNING);
-	const BifangHiveLayout layout = bifang_hive_layout(&im->options, linitial(entries));
+	const BfHiveLayout layout = bifang_hive_layout(&im->options, linitial(entries));
 	List *files = NIL;
 	List *directories = NIL;
 	bool partitions = false;
@@ -148,9 +148,9 @@ import_entries(BifangImport *im, BifangListing *listing)
 		if (bifang_path_kind(listing, lfirst(lc)) != BF_PATH_DIR)
 		{
 			files = lappend(files, lfirst(lc));
-			named_files |= bifang_stem_length(type_of(im), name) < strlen(name);
+			named_files |= bf_file_stem_length(type_of(im), name) < strlen(name);
 		}
-		else if (layout.mode != BIFANG_HIVE_OFF && bifang_hive_is_key(name))
+		else if (!layout.is_off && bf_hive_is_key(name))
 			partitions = true;
 		else
 			directories = lappend(directories, lfirst(lc));

@@ -4,8 +4,8 @@
  * The conditions are translated with each column in the type that a key would have. A key then is
  * the lower and the upper bound of its column in all files below the directory.
  *
- * Where a file's own column takes precedence over the key (hive.h), the key bounds nothing. One
- * file is opened to see whether the files have such a column, a matching file if there is one.
+ * Where a file's own column takes precedence over the key (format/hive.h), the key bounds nothing.
+ * One file is opened to see whether the files have such a column, a matching file if there is one.
  */
 #include "pg/scan/source/files/internal.h"
 
@@ -14,9 +14,9 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "pg/catalog/cache.h"
 #include "pg/scan/read/unit.h"
 #include "pg/scan/source/location.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 
 typedef struct Pruner
@@ -30,7 +30,7 @@ typedef struct Pruner
 	/* The directory that is being tested. */
 	MemoryContext cxt;
 	BfArena *arena;
-	List *keys;
+	BfHiveKeys keys;
 } Pruner;
 
 static bool
@@ -66,7 +66,7 @@ stats_of(void *arg, int32_t field, BfColumnStats *stats)
 {
 	Pruner *p = arg;
 	const BifangColumn *c = &p->scan->cols.list[field];
-	const BifangHiveKey *key = bifang_hive_find(p->keys, p->scan->cols.names[c->vector]);
+	const BfHiveKey *key = bf_hive_find(p->keys, p->scan->cols.names[c->vector]);
 	BfValue value;
 
 	if (key == NULL || (!key->wins && p->in_files[field]) ||
@@ -87,11 +87,12 @@ static bool
 directory_may_match(Pruner *p, const char *path)
 {
 	MemoryContext old = MemoryContextSwitchTo(p->cxt);
+	BfError err = {0};
 	bool may;
 
 	CHECK_FOR_INTERRUPTS();
-	p->keys = bifang_hive_keys(&p->work->layout, path);
-	may = p->keys == NIL || bf_pred_may_match(p->pred, stats_of, p);
+	BIFANG_CHECK(bf_hive_keys(p->arena, &p->work->set.layout, path, &p->keys, &err), &err);
+	may = p->keys.n == 0 || bf_pred_may_match(p->pred, stats_of, p);
 	MemoryContextSwitchTo(old);
 	MemoryContextReset(p->cxt);
 	bf_arena_reset(p->arena);
@@ -128,25 +129,24 @@ mark_files(Pruner *p)
 
 /* Returns false if the file cannot be opened. */
 static bool
-look_at_file(Pruner *p, BfFileRef ref)
+look_at_file(Pruner *p, const BfScanSource *source)
 {
 	const BifangScanColumns *cols = &p->scan->cols;
-	BfParquetFile *parquet = NULL;
-	BfFlatFile *flat = NULL;
-	BfError ignored = {0};
+	BfError err = {0};
+	BfOpenFile *file;
 
-	if ((p->work->flat != NULL
-			 ? bifang_flat_open(p->scan->work, p->arena, ref, NULL, &flat, &ignored)
-			 : bf_footer_open(bifang_footer_cache(), p->arena, ref, NULL, &parquet, &ignored)) !=
-		BF_OK)
+	if (bifang_unit_open(p->scan->work, p->arena, &(BfScanUnit){.source = source}, NULL, &file,
+						 &err) != BF_OK)
 		return false;
 	for (int32 i = 0; i < cols->n; i++)
-		if (p->in_files[i] && flat != NULL)
-			p->in_files[i] = bifang_flat_has(p->scan->work, flat, cols->list[i].attnum);
-		else if (p->in_files[i])
-			p->in_files[i] = bf_fields_find(bf_parquet_schema(parquet)->fields,
-											bf_parquet_schema(parquet)->n_fields,
-											cols->names[cols->list[i].vector]) >= 0;
+		if (p->in_files[i])
+		{
+			const BifangFileColumn c = bifang_files_column_of(p->scan, &cols->list[i]);
+
+			BIFANG_CHECK(
+				file->format->column(p->arena, file, &c.is, &(BfField){0}, &p->in_files[i], &err),
+				&err);
+		}
 	return true;
 }
 
@@ -162,7 +162,7 @@ look_at_one(Pruner *p, bool pruned)
 		CHECK_FOR_INTERRUPTS();
 		if (p->work->pruned[i] != pruned)
 			continue;
-		opened = look_at_file(p, bifang_source_file(p->scan->work, &pins->sources[i]));
+		opened = look_at_file(p, &pins->sources[i]);
 		bf_arena_reset(p->arena);
 	}
 	return opened;

@@ -9,6 +9,9 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
+/* Of a table of more files planning reads no footers: a scan that leaves most of them out would
+ * have to wait for all. */
+#define LOOK_FILES_MAX 8
 #define SEEN_MAX 20000
 #define SEEN_BYTES_MAX ((size_t) 16 << 20)
 
@@ -52,4 +55,40 @@ bifang_files_remembered(const BfFileKey *key, int64 *rows)
 	if (known != NULL)
 		*rows = *known;
 	return known != NULL;
+}
+
+/* ---- footers that nobody has read yet ---- */
+
+/* Leaves the footer in the cache. A file in a partition may be pruned, and must then stay closed.
+ */
+static void
+look_at(const BifangWorklist *w, BfArena *a, BfScanSource *s, Oid relid)
+{
+	BfError ignored = {0};
+	BfOpenFile *file;
+	BfHiveKeys keys;
+
+	if (bf_hive_keys(a, &w->files->layout, s->path, &keys, &ignored) != BF_OK ||
+		(keys.n > 0 && keys.all[keys.n - 1].below) ||
+		bifang_unit_open(w, a, &(BfScanUnit){.source = s}, NULL, &file, &ignored) != BF_OK)
+		return;
+	s->rows = file->n_rows;
+	s->counted = true;
+	bifang_files_remember(w, s, s->rows);
+	bifang_learned_file(relid, file);
+}
+
+void
+bifang_files_look(BifangWorklist *w, Oid relid)
+{
+	BfScanPins *pins = w->pins;
+	BfArena *a;
+
+	if (pins->n_sources > LOOK_FILES_MAX)
+		return;
+	a = bifang_arena(CurrentMemoryContext, "footers of a plan", BIFANG_ARENA_MAX_METADATA);
+	for (int64 i = 0; i < pins->n_sources; i++)
+		if (!pins->sources[i].counted)
+			look_at(w, a, &pins->sources[i], relid);
+	bifang_arena_free(a);
 }

@@ -3,24 +3,22 @@
  */
 #include "pg/scan/source/files/internal.h"
 
-#include "exec/read/parquet_reader.h"
-#include "pg/catalog/cache.h"
 #include "pg/scan/read/unit.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/error.h"
 
 /* Returns one field for each vector of the scan. */
-static BfSchema *
-choose_columns(const BifangScan *s, BfArena *a, const char *path, BfParquetFile *file)
+static const BfSchema *
+choose_columns(const BifangScan *s, BfArena *a, const BfOpenFile *file, BfFileRead *read)
 {
 	BifangFileColumn *columns = palloc((Size) (s->cols.n_vectors + 1) * sizeof *columns);
+	const BfSchema *schema;
 
 	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
 		if (c->vector >= 0)
-			columns[c->vector] =
-				(BifangFileColumn){s->cols.names[c->vector], c->occurrence, c->typid, c->typmod};
-	return bifang_files_columns(a, &s->options, &bifang_files_work(s->work)->layout, path, file,
-								columns, s->cols.n_vectors);
+			columns[c->vector] = bifang_files_column_of(s, c);
+	schema = bifang_files_columns(a, &s->options, file, columns, s->cols.n_vectors, read);
+	return file->format->is_text ? schema : bifang_scan_narrow_schema(s, schema);
 }
 
 /* ---- files that are read again ---- */
@@ -94,64 +92,28 @@ ask(BifangScan *s, BfArena *a, const BfSchema *schema, BfProjection *projection,
 	*filter = bifang_scan_row_filter(s, a, bifang_scan_pred(s, a), s->cols.n_vectors, NULL);
 }
 
-/* Once in a scan. */
 static void
-tell_of_title(BifangFilesWork *work, const BfFlatFile *file)
+open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projection)
 {
-	BfError note = {0};
-
-	if (work->told_of_title || !bf_flat_doubts_title(file, &note))
-		return;
-	bifang_warn(NOTICE, &note);
-	work->told_of_title = true;
-}
-
-static void
-open_flat(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projection)
-{
-	int32 *numbers = palloc((Size) (s->cols.n_vectors + 1) * sizeof *numbers);
-	BfRowFilter what;
-	BfFlatFile *file;
-	BfFilter *filter;
-	BfReader *reader;
-	BfError err = {0};
-
-	BIFANG_CHECK(
-		bifang_flat_open(s->work, a, bifang_unit_file(s->work, u), &s->open.count->io, &file, &err),
-		&err);
-	if (u->piece == 0)
-		tell_of_title(bifang_files_work(s->work), file);
-	s->open.schema = bifang_flat_columns(s, a, u->path, file, numbers);
-	bifang_flat_settle_points(s->work, file, numbers, s->cols.n_vectors);
-	note_schema(s, s->open.schema);
-	ask(s, a, s->open.schema, projection, &what);
-	BIFANG_CHECK(bf_filter_new(a, projection, &what, &filter, &err), &err);
-	BIFANG_CHECK(bf_flat_reader(file, bf_filter_projection(filter), numbers,
-								(BfFlatPiece){u->piece, u->pieces, u->bytes}, &reader, &err),
-				 &err);
-	bifang_scan_read_through(s, a, filter, reader);
-}
-
-static void
-open_parquet(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projection)
-{
+	BifangFilesWork *work = bifang_files_work(s->work);
 	BfRowFilter filter;
-	BfParquetFile *file;
-	BfSchema *schema;
+	BfFileRead read = {.projection = projection, .filter = &filter};
+	BfOpenFile *file;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u),
-								&s->open.count->io, &file, &err),
-				 &err);
-	schema = choose_columns(s, a, u->path, file);
-	bf_parquet_verify_checksums(file, s->options.verify_checksums);
-	bifang_files_remember(s->work, u->source, bf_parquet_n_rows(file));
+	BIFANG_CHECK(bifang_unit_open(s->work, a, u, &s->open.count->io, &file, &err), &err);
+	if (file->notice != NULL && u->piece == 0 && !work->has_given_notice)
+	{
+		bifang_warn(NOTICE, file->notice);
+		work->has_given_notice = true;
+	}
+	s->open.schema = choose_columns(s, a, file, &read);
+	if (file->n_rows >= 0)
+		bifang_files_remember(s->work, u->source, file->n_rows);
 	bifang_learned_file(s->relid, file);
-	*schema = *bifang_scan_narrow_schema(s, schema);
-	note_schema(s, schema);
-	ask(s, a, schema, projection, &filter);
-	bifang_scan_open_row_groups(s, a, u, file, projection, NULL, &filter);
-	s->open.schema = schema;
+	note_schema(s, s->open.schema);
+	ask(s, a, s->open.schema, projection, &filter);
+	bifang_scan_read_file(s, a, u, file, read);
 }
 
 void
@@ -172,10 +134,7 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 			return;
 		}
 	}
-	if (bifang_format_takes(s->options.format, BIFANG_OPTIONS_TEXT))
-		open_flat(s, a, u, projection);
-	else
-		open_parquet(s, a, u, projection);
+	open_file(s, a, u, projection);
 }
 
 /* A predicate is made for each file's own types when the file is opened. Without it, row groups
@@ -186,13 +145,12 @@ bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64
 {
 	int32 *fields = palloc((Size) s->cols.n_vectors * sizeof *fields);
 	BfProjection projection = {.fields = fields};
-	BfParquetFile *file;
+	BfOpenFile *file;
 
 	if (s->pred.push != NULL || s->pred.keys != NIL)
 		return BF_OK;
-	BF_TRY(
-		bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u), NULL, &file, err));
-	projection.schema = bf_parquet_schema(file);
+	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
+	projection.schema = file->schema;
 	for (int32 i = 0; i < s->cols.n_vectors; i++)
 	{
 		int32 field = bf_schema_find_name(projection.schema, s->cols.names[i]);
@@ -200,5 +158,6 @@ bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64
 		if (field >= 0 && projection.schema->fields[field].n_children == 0)
 			fields[projection.n_fields++] = field;
 	}
-	return bf_exec_parquet_announce(a, file, &projection, NULL, NULL, 0, bytes, err);
+	return file->format->row_groups->prefetch(a, file, &(BfFileRead){.projection = &projection},
+											  bytes, err);
 }

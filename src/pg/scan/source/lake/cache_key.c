@@ -1,6 +1,7 @@
 /*
- * pg/scan/source/lake/cache_key.c: texts that are equal only if a scan gets the same rows of a
- * file.
+ * pg/scan/source/lake/cache_key.c: the aggregate cache's keys for data files and their sections.
+ *
+ * Two keys are equal only if two scans get the same rows.
  */
 #include "pg/scan/source/lake/internal.h"
 
@@ -8,6 +9,7 @@
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "scan/sections.h"
 
 static void
 add_text(StringInfo key, const char *text)
@@ -114,4 +116,41 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	else
 		add_pending_deletes(s, f, key);
 	return true;
+}
+
+List *
+bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min)
+{
+	const BifangLakeWork *lake = bifang_lake_work(s->work);
+	const BfSectionRule rule = {
+		s->cols.schema,
+		s->work->schema->n_fields,
+		s->pred.prune,
+		conditions,
+		s->work->misses,
+		rows_min,
+		bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path))};
+	List *sections = NIL;
+	BfError err = {0};
+	BfOpenFile *file;
+	BfScanUnit *all;
+	BfArena *a;
+	int32 n;
+
+	if (bf_file_format_of(u->file)->row_groups == NULL || (conditions == 0 && !rule.is_changing))
+		return NIL;
+	bifang_check_file_access(s->relid, lake->point.table, u->file);
+	a = bifang_arena(CurrentMemoryContext, "sections", BIFANG_ARENA_MAX_SCAN);
+	BIFANG_CHECK(bifang_unit_open(s->work, a, u, &s->count.io, &file, &err), &err);
+	BIFANG_CHECK(bf_scan_sections(a, file, u, &rule, &all, &n, &err), &err);
+	if (n > 0)
+	{
+		const BfRows deleted = bifang_lake_deleted_rows(s, a, u);
+
+		bf_scan_sections_digest(all, n, &deleted);
+	}
+	for (int32 i = 0; i < n; i++)
+		sections = lappend(sections, memcpy(palloc(sizeof *all), &all[i], sizeof *all));
+	bifang_arena_free(a);
+	return sections;
 }

@@ -57,10 +57,6 @@ extern const BfSchema *bifang_lake_columns(BifangWorklist *w);
 extern int32
 bifang_lake_column(const BifangWorklist *w, const char *relname, int32 field_id, const char *name);
 
-/* known.c; of BifangKind */
-extern uint64 bifang_lake_news(const BifangWorklist *w);
-extern void bifang_lake_known(const BifangWorklist *w, BifangKnown *k);
-
 /* lookup.c */
 /* Sets w->primary if the index of a primary key can serve the scan. */
 extern void bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o);
@@ -102,11 +98,9 @@ extern void bifang_lake_import(BifangImport *im);
 /* time_travel.c: for a read as of a time, a NOTICE with the time of the snapshot. */
 extern void bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o);
 
-/* sections.c */
+/* cache_key.c */
 extern List *
 bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min);
-
-/* cache_key.c */
 extern void bifang_lake_identify_columns(const BifangScan *s, StringInfo key);
 extern bool bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key);
 

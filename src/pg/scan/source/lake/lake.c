@@ -284,6 +284,39 @@ table_rows(const BifangWorklist *w)
 	return (double) t->rows * (double) c->files / Max(left, 1.0);
 }
 
+static BfStatisticsLake
+statistics_source(const BifangWorklist *w)
+{
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+
+	return (BfStatisticsLake){{bifang_footer_cache(), w->store, w->pins},
+							  w->list.arena,
+							  p->table,
+							  &p->at,
+							  w->schema,
+							  bifang_manifest_cache()};
+}
+
+static uint64
+statistics_version(const BifangWorklist *w)
+{
+	const BfStatisticsLake from = statistics_source(w);
+	uint64_t version;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_statistics_lake_version(&from, &version, &err), &err);
+	return version;
+}
+
+static void
+statistics(const BifangWorklist *w, BfStatistics *k)
+{
+	const BfStatisticsLake from = statistics_source(w);
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_statistics_of_lake(&from, k, &err), &err);
+}
+
 /* ---- people ---- */
 
 static void
@@ -358,8 +391,8 @@ const BifangKind bifang_kind_lake = {
 	.open_unit = bifang_lake_open_unit,
 	.files = &file_calls,
 	.table_rows = table_rows,
-	.news = bifang_lake_news,
-	.known = bifang_lake_known,
+	.news = statistics_version,
+	.known = statistics,
 	.explain = explain_lake,
 	.import = bifang_lake_import,
 };

@@ -151,7 +151,7 @@ add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows, BfError *e
 {
 	BfScanUnit *u;
 
-	if (f->format != BF_ICE_FORMAT_PARQUET)
+	if (bf_file_format_of(f)->row_groups == NULL)
 		return bf_scan_add_file(l, f, NULL, err);
 	BF_TRY(bf_scan_unit_add(l, BF_SCAN_PARQUET, f->path, &u, err));
 	u->file = f;

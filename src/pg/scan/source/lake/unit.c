@@ -3,12 +3,8 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "exec/read/avro_reader.h"
-#include "exec/read/counted.h"
 #include "exec/read/lineage.h"
-#include "exec/read/parquet_reader.h"
 #include "iceberg/commit/commit.h"
-#include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/unit.h"
@@ -121,13 +117,12 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	BifangLakeWork *lake = bifang_lake_work(s->work);
 	const BfIceDataFile *f = u->file;
-	BfRowClaim says = {.n = s->options.verify_checksums ? f->record_count : -1};
 	BfConstants *constants = palloc(sizeof *constants);
 	int32 n_fields = s->work->schema->n_fields;
 	BfDeletes *deletes;
 	BfProjection *projection;
 	BfRowFilter filter;
-	BfParquetFile *file;
+	BfOpenFile *file;
 	BfError err;
 
 	bifang_check_file_access(s->relid, lake->point.table, f);
@@ -143,26 +138,13 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	if (bifang_scan_read_row_groups_again(s, a, projection, &filter))
 		return;
 	bf_error_clear(&err);
-	if (f->format == BF_ICE_FORMAT_AVRO)
-	{
-		BfFilter *rows = bifang_scan_filter(s, a, projection, n_fields, deletes);
-		BfReader *avro;
-
-		BIFANG_CHECK(bf_exec_avro_reader(a, bifang_unit_file(s->work, u),
-										 bf_filter_projection(rows), constants, &s->open.count->io,
-										 &avro, &err),
-					 &err);
-		BIFANG_CHECK(bf_counted_reader(a, avro, says, &avro, &err), &err);
-		bifang_scan_read_through(s, a, rows, avro);
-		return;
-	}
-	BIFANG_CHECK(bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u),
-								&s->open.count->io, &file, &err),
-				 &err);
-	BIFANG_CHECK(bf_counted_check("file", u->path, bf_parquet_n_rows(file), says, &err), &err);
-	bf_parquet_verify_checksums(file, s->options.verify_checksums);
+	BIFANG_CHECK(bifang_unit_open(s->work, a, u, &s->open.count->io, &file, &err), &err);
+	if (s->options.verify_checksums)
+		BIFANG_CHECK(bf_file_expect_rows(file, f->record_count, &err), &err);
 	bifang_learned_file(s->relid, file);
-	bifang_scan_open_row_groups(s, a, u, file, projection, constants, &filter);
+	bifang_scan_read_file(
+		s, a, u, file,
+		(BfFileRead){.projection = projection, .constants = constants, .filter = &filter});
 }
 
 /* What the ledger's directory does not have of the unit; NULL = nothing. In the unit's memory. */
@@ -294,14 +276,13 @@ bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 
 	const BfConstants constants = {f->n_constants, f->constant_ids, f->constants};
 	const BfProjection projection = {
 		.schema = s->cols.schema, .fields = s->cols.numbers, .n_fields = s->cols.n_vectors};
-	BfParquetFile *file;
-	const BfPred *pred;
+	BfOpenFile *file;
+	BfRowFilter filter = {.prune = s->pred.prune};
+	const BfFileRead read = {.projection = &projection, .constants = &constants, .filter = &filter};
 
-	if (f->format != BF_ICE_FORMAT_PARQUET || is_looked_up(s, u) || u->n_groups > 0)
+	if (bf_file_format_of(f)->row_groups == NULL || is_looked_up(s, u) || u->n_groups > 0)
 		return BF_OK;
-	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &pred, err));
-	BF_TRY(
-		bf_footer_open(bifang_footer_cache(), a, bifang_unit_file(s->work, u), NULL, &file, err));
-	return bf_exec_parquet_announce(a, file, &projection, &constants, pred, s->pred.prune, bytes,
-									err);
+	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &filter.pred, err));
+	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
+	return file->format->row_groups->prefetch(a, file, &read, bytes, err);
 }

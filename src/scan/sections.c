@@ -1,0 +1,115 @@
+/*
+ * scan/sections.c: see sections.h.
+ */
+#include "scan/sections.h"
+
+#include "base/map.h"
+#include "base/minmax.h"
+#include "scan/pred.h"
+
+#define BLOCK_ROWS 16384
+
+/* For each row group, sets the bits of the conditions that all its rows fulfil. */
+static BfStatus
+find_matches(BfArena *a, const BfOpenFile *file, const BfIceDataFile *f, const BfSectionRule *rule,
+			 uint32_t *matches, BfError *err)
+{
+	const BfConstants constants = {f->n_constants, f->constant_ids, f->constants};
+	const BfProjection none = {.schema = rule->schema};
+	BfRowFilter misses = {.prune = rule->prune};
+	const BfFileRead read = {.projection = &none, .constants = &constants, .filter = &misses};
+	bool *may_miss;
+
+	BF_NEW(a, may_miss, file->n_groups, err);
+	for (int i = 0; i < BF_ICE_MISSES_MAX; i++)
+	{
+		if ((rule->conditions >> i & 1) == 0)
+			continue;
+		BF_TRY(bf_scan_pred_below(a, rule->misses[i], rule->n_fields, &misses.pred, err));
+		BF_TRY(file->format->row_groups->may_match(a, file, &read, may_miss, err));
+		for (int32_t g = 0; g < file->n_groups; g++)
+			matches[g] |= (uint32_t) !may_miss[g] << i;
+	}
+	return BF_OK;
+}
+
+/* Neighbours that gain nothing by being apart stay together. */
+static void
+add_section(BfScanUnit *all, int32_t *n, const BfScanUnit *next, const BfScanUnit *whole,
+			bool is_changing)
+{
+	if (*n == 0 || is_changing || all[*n - 1].matches != whole->matches ||
+		next->matches != whole->matches)
+		all[(*n)++] = *next;
+	else
+	{
+		all[*n - 1].n_groups += next->n_groups;
+		all[*n - 1].rows += next->rows;
+	}
+}
+
+BfStatus
+bf_scan_sections(BfArena *a, const BfOpenFile *file, const BfScanUnit *whole,
+				 const BfSectionRule *rule, BfScanUnit **out, int32_t *n, BfError *err)
+{
+	BfScanUnit next = *whole;
+	int64_t left = file->n_rows;
+	uint32_t *matches;
+
+	*n = 0;
+	BF_NEW_RAW(a, *out, file->n_groups, err);
+	BF_NEW(a, matches, file->n_groups, err);
+	BF_TRY(find_matches(a, file, whole->file, rule, matches, err));
+	for (int32_t g = 0; g < file->n_groups; g++)
+	{
+		const int64_t rows = file->format->row_groups->rows(file, g);
+
+		if (next.n_groups++ == 0)
+		{
+			next.first_group = g;
+			next.rows = 0;
+			next.matches = UINT32_MAX;
+		}
+		next.matches &= whole->matches | matches[g];
+		next.rows += rows;
+		left -= rows;
+		if (g + 1 < file->n_groups && (next.rows < rule->rows_min || left < rule->rows_min))
+			continue;
+		add_section(*out, n, &next, whole, rule->is_changing);
+		next.n_groups = 0;
+	}
+	*n = *n > 1 ? *n : 0;
+	for (int32_t i = 0; i < *n; i++)
+		(*out)[i].bytes =
+			(int64_t) ((double) whole->bytes * (double) (*out)[i].rows / (double) whole->rows);
+	return BF_OK;
+}
+
+static void
+digest_deletes(const BfRows *deleted, int64_t first, BfScanUnit *section)
+{
+	uint64_t bits[BLOCK_ROWS / 64];
+
+	section->deleted[0] = 0;
+	section->deleted[1] = 1;
+	if (bf_rows_from(deleted, (uint64_t) first) ==
+		bf_rows_from(deleted, (uint64_t) (first + section->rows)))
+		return;
+	for (int64_t at = 0; at < section->rows; at += BLOCK_ROWS)
+	{
+		memset(bits, 0xff, sizeof bits);
+		bf_rows_clear(deleted, (uint64_t) (first + at),
+					  (int32_t) BF_MIN(BLOCK_ROWS, section->rows - at), bits);
+		for (int i = 0; i < 2; i++)
+			section->deleted[i] = bf_hash(section->deleted[i], bits, sizeof bits);
+	}
+}
+
+void
+bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRows *deleted)
+{
+	int64_t first = 0;
+
+	for (int32_t i = 0; i < n; first += sections[i++].rows)
+		digest_deletes(deleted, first, &sections[i]);
+}
