@@ -25,8 +25,9 @@ my %may = (
 	mirror => [@ground, 'mirror'],
 	format => [@fourth, 'format'],
 	scan => [@fourth, qw(format scan)],
+	follow => [@fourth, qw(format scan follow)],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine format write policy mirror scan catalogs pg)]);
+	pg => [@fourth, qw(engine format write policy mirror scan follow catalogs pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

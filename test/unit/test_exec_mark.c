@@ -62,8 +62,8 @@ TEST(mark_record_is_read_whole_or_not_at_all)
 	EXPECT(memcmp(&r.scheme, &by_key, sizeof by_key) == 0 && r.has_values && r.shape == 99);
 	EXPECT(r.seen == 12 && r.file_sequence == -1);
 	EXPECT_STR(r.covered, "3:0-9");
-	REQUIRE(r.marks.n == 2);
-	EXPECT(memcmp(r.marks.all, marks, sizeof marks) == 0);
-	EXPECT(bf_digests_find(r.marks, INT64_MAX) == &r.marks.all[1]);
-	EXPECT(bf_digests_find(r.marks, 1) == NULL);
+	REQUIRE(r.digests.n == 2);
+	EXPECT(memcmp(r.digests.all, marks, sizeof marks) == 0);
+	EXPECT(bf_digests_find(r.digests, INT64_MAX) == &r.digests.all[1]);
+	EXPECT(bf_digests_find(r.digests, 1) == NULL);
 }

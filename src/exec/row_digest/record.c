@@ -29,10 +29,10 @@ bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err)
 	BF_TRY(bf_buffer_append(out, &r->shape, sizeof r->shape, err));
 	BF_TRY(bf_buffer_uvarint(out, strlen(r->covered), err));
 	BF_TRY(bf_buffer_append(out, r->covered, strlen(r->covered), err));
-	BF_TRY(bf_buffer_uvarint(out, (uint64_t) r->marks.n, err));
-	for (int64_t i = 0; i < r->marks.n; i++)
+	BF_TRY(bf_buffer_uvarint(out, (uint64_t) r->digests.n, err));
+	for (int64_t i = 0; i < r->digests.n; i++)
 	{
-		const BfDigestedRow *m = &r->marks.all[i];
+		const BfDigestedRow *m = &r->digests.all[i];
 		const BfRowDigest digests[] = {m->identity, m->values};
 
 		BF_NEVER(err, m->row <= row);
@@ -74,8 +74,8 @@ read_marks(BfArena *a, BfCursor *c, BfDigestRecord *out, BfError *err)
 
 	BF_TRY(bf_cursor_uvarint(c, &n, err));
 	BF_DATA(err, n <= bf_cursor_left(c) / size, bf_cursor_offset(c), "too few bytes for the marks");
-	BF_NEW(a, out->marks.all, n, err);
-	for (BfDigestedRow *m = out->marks.all; (uint64_t) out->marks.n < n; m++, out->marks.n++)
+	BF_NEW(a, out->digests.all, n, err);
+	for (BfDigestedRow *m = out->digests.all; (uint64_t) out->digests.n < n; m++, out->digests.n++)
 	{
 		const uint8_t *digests;
 		uint64_t distance;

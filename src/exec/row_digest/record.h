@@ -22,7 +22,7 @@ typedef struct BfDigestRecord
 	int64_t seen;		   /* the catalog's last sequence number */
 	int64_t file_sequence; /* of the snapshot that added the data file */
 	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
-	BfDigestedRows marks;  /* by row */
+	BfDigestedRows digests; /* by row */
 } BfDigestRecord;
 
 extern BfStatus

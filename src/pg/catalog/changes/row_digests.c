@@ -120,12 +120,13 @@ bifang_marks_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 	BfDigestRecord part = *r;
 
 	part.covered = "";
-	for (int64 done = 0; done < r->marks.n; done += part.marks.n)
+	for (int64 done = 0; done < r->digests.n; done += part.digests.n)
 	{
 		TM_FailureData failure;
 		ItemPointerData tid;
 
-		part.marks = (BfDigestedRows){r->marks.all + done, Min(r->marks.n - done, LOCK_MARKS_MAX)};
+		part.digests =
+			(BfDigestedRows){r->digests.all + done, Min(r->digests.n - done, LOCK_MARKS_MAX)};
 		tid = insert(rel, id_of_locks(table_id, exclusive), &part, cid);
 		if (table_tuple_delete(rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
 							   false) != TM_Ok)

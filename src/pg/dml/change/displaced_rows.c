@@ -27,7 +27,7 @@ compare_found(const ListCell *a, const ListCell *b)
 
 	if (x->source.key != y->source.key)
 		return x->source.key < y->source.key ? -1 : 1;
-	return (x->mark.row > y->mark.row) - (x->mark.row < y->mark.row);
+	return (x->digest.row > y->digest.row) - (x->digest.row < y->digest.row);
 }
 
 static const BifangFoundRow *
@@ -56,7 +56,7 @@ store_digests(const Storing *s, const BifangDisplaced *d, const BifangChange *co
 	BfDigestRecord r = bifang_digest_record(s->lake, &d->record.scheme, file, s->seen);
 
 	r.has_values = d->record.has_values;
-	r.marks = marks;
+	r.digests = marks;
 	if (r.scheme.kind != BF_DIGEST_KEY)
 	{
 		r.scheme.kind = BF_DIGEST_VALUES;
@@ -78,7 +78,7 @@ store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 
 	for (int i = 0; i < n; i++)
 	{
-		marks.all[i] = found_at(d, start + i)->mark;
+		marks.all[i] = found_at(d, start + i)->digest;
 		rows[i] = (BifangTakenRow){marks.all[i].row, found_at(d, start + i)->ordinal};
 	}
 	copy.snapshot_id = s->seen;

@@ -14,7 +14,8 @@
 static const BfRowDigest *
 digest_of(const BfDigestRecord *r, int64 i)
 {
-	return r->scheme.kind == BF_DIGEST_KEY ? &r->marks.all[i].identity : &r->marks.all[i].values;
+	return r->scheme.kind == BF_DIGEST_KEY ? &r->digests.all[i].identity
+										   : &r->digests.all[i].values;
 }
 
 /* Files that one snapshot has added exist side by side, so their rows are different ones. */
@@ -24,7 +25,7 @@ add_rows(BfMap *rivals, const BfDigestRecord *r)
 	BfError err = {0};
 	int64_t *unused;
 
-	for (int64 i = 0; i < r->marks.n; i++)
+	for (int64 i = 0; i < r->digests.n; i++)
 	{
 		const BfRowDigest *digest = digest_of(r, i);
 
@@ -95,7 +96,7 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 void
 bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own)
 {
-	for (int64 i = 0; i < own->marks.n; i++)
+	for (int64 i = 0; i < own->digests.n; i++)
 	{
 		const BfRowDigest *digest = digest_of(own, i);
 		const int64_t *file_sequence = bf_map_find(rivals, digest, sizeof *digest,

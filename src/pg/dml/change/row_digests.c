@@ -170,7 +170,7 @@ read_digests(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDa
 	if (rows == NULL ? m->n_whole_rows > WHOLE_ROWS_MAX : bf_rows_cardinality(rows) > FILE_ROWS_MAX)
 		return false;
 	if (bifang_digests_of_file(a, m->table, f, (BfDigestRequest){&r->scheme, true, rows}, false,
-							   &r->marks, &err) != BF_OK)
+							   &r->digests, &err) != BF_OK)
 	{
 		if (err.code == BF_ERR_CANCEL ||
 			(rows != NULL && m->is_statement && err.code != BF_ERR_UNSUPPORTED))
@@ -181,7 +181,7 @@ read_digests(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDa
 		return true;
 	bf_rows_init(&deleted, a);
 	bifang_file_deleted_rows(m->table, f, &deleted);
-	bf_digests_remove(&r->marks, &deleted);
+	bf_digests_remove(&r->digests, &deleted);
 	return true;
 }
 
@@ -226,7 +226,7 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 		/* The record still tells when the file was there. */
 		all.scheme = (BfDigestScheme){.kind = BF_DIGEST_VALUES};
 		all.has_values = false;
-		all.marks.n = 0;
+		all.digests.n = 0;
 	}
 	foreach (lc, of->changes)
 	{
@@ -235,9 +235,9 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 
 		r.seen = c->snapshot_id;
 		if (m->key != NULL)
-			r.marks = digests_of_keys(m, c);
+			r.digests = digests_of_keys(m, c);
 		else if (c != of->truncated && list_length(of->changes) > 1)
-			r.marks = digests_of_change(a, all.marks, c);
+			r.digests = digests_of_change(a, all.digests, c);
 		bifang_marks_insert(c->id, &r, m->cid);
 	}
 }

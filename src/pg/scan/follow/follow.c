@@ -91,10 +91,10 @@ add_found(BifangFollow *f, const BifangSought *w, const BifangMatch *m)
 	BifangFoundRow *found = palloc(sizeof *found);
 	BfError err = {0};
 
-	*found = (BifangFoundRow){m->source, m->file, w->is.ordinal, w->mark};
-	found->mark.row = m->mark.row;
+	*found = (BifangFoundRow){m->source, m->file, w->is.ordinal, w->digest};
+	found->digest.row = m->digest.row;
 	w->of->is.found = lappend(w->of->is.found, found);
-	BIFANG_CHECK(bf_rows_add(found_in(f, m->source), (uint64) m->mark.row, &err), &err);
+	BIFANG_CHECK(bf_rows_add(found_in(f, m->source), (uint64) m->digest.row, &err), &err);
 }
 
 /* Can the row be anywhere but in a file that was added after the change? */
@@ -137,7 +137,7 @@ static bool
 could_be_taken(const BifangMatch *m, const BifangSuspect *by)
 {
 	return m->file != NULL ||
-		   bf_rangeset_contains(bf_coverage_of(&by->returned, m->source.key), m->mark.row);
+		   bf_rangeset_contains(bf_coverage_of(&by->returned, m->source.key), m->digest.row);
 }
 
 static BifangMatch *
@@ -148,7 +148,7 @@ claim_free(Run *r, const BifangSought *w)
 	while (r->next_free < r->end && (r->next_free->is_taken || r->next_free->is_claimed))
 		r->next_free++;
 	for (BifangMatch *m = r->next_free; m < r->end; m++)
-		if (!m->is_taken && !m->is_claimed && (!compares || m->mark.values == w->mark.values) &&
+		if (!m->is_taken && !m->is_claimed && (!compares || m->digest.values == w->digest.values) &&
 			could_be_taken(m, w->of))
 		{
 			m->is_claimed = true;
@@ -201,7 +201,7 @@ needs_values(const Group *g, const BifangMatches *m)
 			compares && (bf_ice_others_change_rows(&w->of->others) || w->of->was_set_back);
 	}
 	for (int64 i = 1; i < m->n; i++)
-		is_doubtful |= m->all[i].mark.identity == m->all[i - 1].mark.identity;
+		is_doubtful |= m->all[i].digest.identity == m->all[i - 1].digest.identity;
 	return g->scheme.kind != BF_DIGEST_VALUES && has_values && is_doubtful;
 }
 
@@ -215,10 +215,10 @@ pair(BifangFollow *f, const Group *g, BifangMatches m)
 	for (BifangSought *first = g->all, *end; first < g->all + g->n; first = end)
 	{
 		CHECK_FOR_INTERRUPTS();
-		for (end = first; end < g->all + g->n && end->mark.identity == first->mark.identity;)
+		for (end = first; end < g->all + g->n && end->digest.identity == first->digest.identity;)
 			end++;
 		r.first = r.next_free = r.next_taken = r.end;
-		while (r.end < m.all + m.n && r.end->mark.identity == first->mark.identity)
+		while (r.end < m.all + m.n && r.end->digest.identity == first->digest.identity)
 			r.end++;
 		pair_run(f, g, first, end, r);
 	}
@@ -234,8 +234,8 @@ compare_wanted(const void *a, const void *b)
 	const BifangSought *y = b;
 
 	CHECK_FOR_INTERRUPTS();
-	if (x->mark.identity != y->mark.identity)
-		return x->mark.identity < y->mark.identity ? -1 : 1;
+	if (x->digest.identity != y->digest.identity)
+		return x->digest.identity < y->digest.identity ? -1 : 1;
 	if (x->of != y->of)
 		return x->of->is.change->id < y->of->is.change->id ? -1 : 1;
 	return (x->is.row > y->is.row) - (x->is.row < y->is.row);
@@ -293,8 +293,8 @@ marking_of(Group *g)
 
 	qsort(g->all, (size_t) g->n, sizeof *g->all, compare_wanted);
 	for (int64 i = 0; i < g->n; i++)
-		if (i == 0 || g->all[i].mark.identity != g->all[i - 1].mark.identity)
-			identities[what.n_identities++] = g->all[i].mark.identity;
+		if (i == 0 || g->all[i].digest.identity != g->all[i - 1].digest.identity)
+			identities[what.n_identities++] = g->all[i].digest.identity;
 	return what;
 }
 
@@ -317,7 +317,7 @@ use_values(Group *g)
 {
 	g->scheme.kind = BF_DIGEST_VALUES;
 	for (BifangSought *w = g->all; w < g->all + g->n; w++)
-		w->mark.identity = w->mark.values;
+		w->digest.identity = w->digest.values;
 }
 
 /* Could a deleted row have been inserted again, or a missing one have been updated? */
@@ -393,7 +393,7 @@ add_wanted(BifangFollow *f, Group *g, BifangSuspect *s)
 
 	for (int64 i = 0; i < s->n_rows; i++)
 	{
-		const BfDigestedRow *mark = bf_digests_find(s->is.record.marks, s->rows[i].row);
+		const BfDigestedRow *mark = bf_digests_find(s->is.record.digests, s->rows[i].row);
 
 		if (mark != NULL && is_searched)
 			g->all[g->n++] = (BifangSought){s, s->rows[i], *mark};

@@ -99,7 +99,7 @@ has_row(State *s, const BfDigestRequest *what, const BifangSought *row)
 {
 	const BfIceDataFile *own = bifang_file_in(&s->is->files, row->of->is.change->source);
 
-	return s->has[index_of(what, row->mark.identity)] ||
+	return s->has[index_of(what, row->digest.identity)] ||
 		   (own != NULL && !bf_rows_has(deleted_of(s, own), (uint64) row->is.row));
 }
 

@@ -157,8 +157,8 @@ compare_identities(const void *a, const void *b)
 	const BifangMatch *y = b;
 
 	CHECK_FOR_INTERRUPTS();
-	if (x->mark.identity != y->mark.identity)
-		return x->mark.identity < y->mark.identity ? -1 : 1;
+	if (x->digest.identity != y->digest.identity)
+		return x->digest.identity < y->digest.identity ? -1 : 1;
 	if (x->is_spared != y->is_spared)
 		return x->is_spared ? 1 : -1;
 	if (sequence_of(x) != sequence_of(y))
@@ -213,10 +213,10 @@ bifang_follow_values(BifangFollow *f, const BfDigestScheme *scheme, BifangMatche
 
 		bf_rows_init(&rows, a);
 		for (end = start; end < m->n && ordered[end]->file == ordered[start]->file; end++)
-			BIFANG_CHECK(bf_rows_add(&rows, (uint64) ordered[end]->mark.row, &err), &err);
+			BIFANG_CHECK(bf_rows_add(&rows, (uint64) ordered[end]->digest.row, &err), &err);
 		marks = marks_of_file(f, a, ordered[start]->file, &(BfDigestRequest){scheme, true, &rows});
 		for (int64 i = 0; i < Min(marks.n, end - start); i++)
-			ordered[start + i]->mark.values = marks.all[i].values;
+			ordered[start + i]->digest.values = marks.all[i].values;
 		bf_arena_reset(a);
 	}
 	pfree(ordered);

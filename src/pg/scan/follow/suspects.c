@@ -117,7 +117,7 @@ static void
 collect_whole(BifangFollow *f, BifangSuspect *s)
 {
 	Collecting c = begin_collecting(f, s);
-	const BfDigestedRows *marks = &s->is.record.marks;
+	const BfDigestedRows *marks = &s->is.record.digests;
 	BfRows earlier;
 
 	bf_rows_init(&earlier, f->arena);
@@ -197,7 +197,7 @@ read_marks(BifangFollow *f, const BfIceDataFile *file, const BfRows *rows, BfDig
 	if (OidIsValid(f->in->relid))
 		bifang_check_file_access(f->in->relid, f->table, file);
 	if (bifang_digests_of_file(f->arena, f->table, file, (BfDigestRequest){&r->scheme, true, rows},
-							   true, &r->marks, &err) == BF_OK)
+							   true, &r->digests, &err) == BF_OK)
 		return true;
 	if (err.code != BF_ERR_NOTFOUND && err.code != BF_ERR_UNSUPPORTED)
 		bifang_report(&err);
@@ -235,7 +235,7 @@ mark_from_file(BifangFollow *f, const List *suspects)
 		return;
 	bf_rows_init(&rows, f->arena);
 	bifang_file_deleted_rows(f->table, file, &rows);
-	bf_digests_remove(&r.marks, &rows);
+	bf_digests_remove(&r.digests, &rows);
 	foreach (lc, suspects)
 	{
 		BifangSuspect *s = lfirst(lc);
