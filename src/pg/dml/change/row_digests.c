@@ -4,6 +4,7 @@
 #include "pg/dml/change/row_digests.h"
 
 #include "access/xact.h"
+#include "follow/file_digests.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
@@ -169,8 +170,8 @@ read_digests(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDa
 	m->n_whole_rows += rows == NULL ? bf_ice_rows(f->record_count, f->file_size) : 0;
 	if (rows == NULL ? m->n_whole_rows > WHOLE_ROWS_MAX : bf_rows_cardinality(rows) > FILE_ROWS_MAX)
 		return false;
-	if (bifang_digests_of_file(a, m->table, f, (BfDigestRequest){&r->scheme, true, rows}, false,
-							   &r->digests, &err) != BF_OK)
+	if (bf_file_digests(a, m->table, f, (BfDigestRequest){&r->scheme, true, rows}, NULL,
+						&r->digests, &err) != BF_OK)
 	{
 		if (err.code == BF_ERR_CANCEL ||
 			(rows != NULL && m->is_statement && err.code != BF_ERR_UNSUPPORTED))

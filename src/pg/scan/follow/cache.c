@@ -8,6 +8,7 @@
 
 #include "utils/memutils.h"
 
+#include "base/map.h"
 #include "pg/catalog/changes/withdrawn.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -16,14 +17,14 @@
 #define TABLES_MAX 8
 
 /* With a memory context of its own. */
-typedef struct Kept
+typedef struct Entry
 {
 	int64 table_id;
 	uint64 digest;
 	BifangFollowed is;
-} Kept;
+} Entry;
 
-static Kept *tables[TABLES_MAX];
+static Entry *tables[TABLES_MAX];
 /* Readers ask only whether a file is deleted whole, and not by which change. */
 static const BifangChange whole_file = {.kind = BIFANG_CHANGE_TRUNCATE};
 
@@ -63,21 +64,21 @@ add_to_digest(uint64 digest, const BifangChange *c)
 }
 
 static uint64
-digest_of(const BifangFollowing *in, const List *suspects)
+digest_of(const BifangFollowing *in, const List *candidates)
 {
 	const BfIceTable *t = in->lake->table;
 	uint64 digest = bf_hash(in->relid, t->metadata_path, strlen(t->metadata_path));
 	ListCell *lc;
 
-	foreach (lc, suspects)
-		digest = add_to_digest(digest, ((const BifangSuspect *) lfirst(lc))->is.change);
+	foreach (lc, candidates)
+		digest = add_to_digest(digest, lfirst(lc));
 	foreach (lc, in->changes)
 		if (((const BifangChange *) lfirst(lc))->snapshot_id != bifang_change_seen(t->metadata))
 			digest = add_to_digest(digest, lfirst(lc));
 	return digest;
 }
 
-static Kept **
+static Entry **
 place_of(int64 table_id)
 {
 	static unsigned int turn = 0;
@@ -89,19 +90,19 @@ place_of(int64 table_id)
 }
 
 static void
-keep(Kept **place, const Kept *like)
+store(Entry **place, const Entry *like)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang followed rows", ALLOCSET_SMALL_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	Kept *kept = palloc(sizeof *kept);
+	Entry *entry = palloc(sizeof *entry);
 
-	*kept = (Kept){like->table_id, like->digest, copy_result(&like->is)};
+	*entry = (Entry){like->table_id, like->digest, copy_result(&like->is)};
 	MemoryContextSwitchTo(caller);
 	MemoryContextSetParent(cxt, TopMemoryContext);
 	if (*place != NULL)
 		MemoryContextDelete(GetMemoryChunkContext(*place));
-	*place = kept;
+	*place = entry;
 }
 
 /* Scans do not read these changes, so even the rows that are in their places count as found. */
@@ -130,14 +131,14 @@ add_withdrawn(List *places, const BifangFollowing *in, const List *withdrawn)
 	return bifang_touched_with(places, more);
 }
 
-static Kept
+static Entry
 find(BifangFollowing *in, const BfIceTable *t)
 {
-	Kept now = {in->table_id};
+	Entry now = {in->table_id};
 	bool has_files = false;
 	const List *withdrawn = bifang_changes_withdrawn(t->metadata, in->table_id, in->snap);
-	List *suspects;
-	Kept **place;
+	List *candidates;
+	Entry **place;
 	ListCell *lc;
 
 	in->changes = list_concat(bifang_changes_pending(in->table_id, in->snap, false), withdrawn);
@@ -146,10 +147,10 @@ find(BifangFollowing *in, const BfIceTable *t)
 	if (!has_files)
 		return now;
 	in->lake = bifang_lake_of(CurrentMemoryContext, t, t->metadata_path);
-	suspects = bifang_suspects(in);
-	if (suspects == NIL && withdrawn == NIL)
+	candidates = bifang_follow_candidates(in);
+	if (candidates == NIL && withdrawn == NIL)
 		return now;
-	now.digest = digest_of(in, suspects);
+	now.digest = digest_of(in, candidates);
 	place = bifang_change_cache ? place_of(in->table_id) : NULL;
 	if (place != NULL && *place != NULL && (*place)->table_id == now.table_id &&
 		(*place)->digest == now.digest)
@@ -158,7 +159,7 @@ find(BifangFollowing *in, const BfIceTable *t)
 	if (withdrawn != NIL)
 		now.is.places = add_withdrawn(now.is.places, in, withdrawn);
 	if (place != NULL)
-		keep(place, &now);
+		store(place, &now);
 	return now;
 }
 
@@ -168,7 +169,7 @@ bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot s
 	BifangFollowing in = {.relid = relid, .table_id = table_id, .snap = snap, .seen = -1};
 	BifangFollowed result = {0};
 	MemoryContext cxt, caller;
-	Kept found;
+	Entry found;
 
 	if (!bf_ice_is_local_copy(t->metadata))
 		return result;

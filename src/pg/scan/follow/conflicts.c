@@ -11,7 +11,7 @@
  * The second line of either is the reason. The first note keeps the table stopped after the traces
  * of the conflict have expired. Monitoring shows both.
  */
-#include "pg/scan/follow/follow.h"
+#include "pg/scan/follow/internal.h"
 
 #include "access/xlog.h"
 

@@ -1,487 +1,328 @@
 /*
- * pg/scan/follow/follow.c: displaced rows are paired with the rows that have their marks.
+ * pg/scan/follow/follow.c: the catalog's side of follow/follow.h.
  *
- * Files that were added after the change are searched first. Older files and the log are searched
- * only for rows that no delete of another engine can explain.
+ * Each callback of the core is a function that may raise, inside a guard.
  */
 #include "pg/scan/follow/internal.h"
 
 #include "miscadmin.h"
+#include "utils/snapmgr.h"
 
-#include "pg/scan/follow/follow.h"
+#include "follow/follow.h"
+#include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/changes/row_digests.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/scan/read/stored_rows.h"
+#include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/stashes.h"
 
-/* The displaced rows whose marks have one scheme. */
-typedef struct Group
+typedef struct Supply
 {
-	BfDigestScheme scheme;
-	BifangSought *all;
-	int64 n;
-} Group;
+	const BifangFollowing *in;
+	BfFollowInput core;
+	BfArena *arena;
+	List *touched; /* of the changes */
+	List *spared;  /* likewise */
+	BifangTaken *taken;
+	BifangDeleted *deleted;
+} Supply;
 
-/* The matches of one identity. The cursors pass over those that cannot be used any more. */
-typedef struct Run
+#define RETURN_GUARDED(statement, err)          \
+	do                                          \
+	{                                           \
+		volatile BfStatus status = BF_OK;       \
+                                                \
+		BIFANG_GUARDED(status, statement, err); \
+		return status;                          \
+	} while (0)
+
+/* ---- callbacks ---- */
+
+static int64_t
+file_key(const BfIceTable *t, const char *path)
 {
-	BifangMatch *first;
-	BifangMatch *end;
-	BifangMatch *next_free;
-	BifangMatch *next_taken;
-	bool compares; /* the matches have their values */
-} Run;
-
-/* ---- outcomes ---- */
-
-static const char *
-reason_of(const BifangFollow *f, const BifangSuspect *s)
-{
-	const BfIceSnapshot *culprit = s->others.culprit;
-
-	if (culprit == NULL || s->was_set_back)
-		return psprintf("main %s snapshot " INT64_FORMAT
-						", which lacks data files from which rows were deleted or updated here",
-						s->others.is_cut ? "is at" : "was set to",
-						f->table->metadata->snapshots.current_id);
-	return psprintf(
-		"snapshot " INT64_FORMAT
-		" (%s) changed data files from which rows were deleted or updated here, and %s",
-		culprit->id, culprit->operation != NULL ? bifang_shown(culprit->operation) : "unknown",
-		s->has_marks ? "one of those rows too" : "nothing tells where those rows are now");
+	return bifang_source_of_file(t, path).key;
 }
 
-/* A state that is older than the change says nothing about it. */
-static void
-add_conflict(BifangFollow *f, const BifangSuspect *s)
+static BifangSource
+source_of(const Supply *s, const BfIceDataFile *file, int64 ledger_id)
 {
-	const BfIceMetadata *m = f->table->metadata;
-	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-
-	if (f->out.conflict != NULL)
-		return;
-	f->out.conflict = reason_of(f, s);
-	if (bf_ice_is_local_copy(m) && bf_ice_local_sequence(m) > s->seen && head != NULL &&
-		!s->was_set_back)
-		bifang_store_row_conflict(f->table, s->is.change,
-								  s->others.culprit != NULL
-									  ? s->others.culprit->sequence_number
-									  : Min(head->sequence_number, bf_ice_local_sequence(m)),
-								  f->out.conflict);
+	return file != NULL ? bifang_source_of_file(s->core.table, file->path)
+						: (BifangSource){ledger_id, NULL};
 }
 
-static BfRows *
-found_in(BifangFollow *f, BifangSource source)
+static BfStatus
+check_file(void *arg, const BfIceDataFile *file, BfError *err)
 {
-	BifangTouched *place = bifang_touched_find(f->out.places, source);
-	BfRows *rows;
+	const Supply *s = arg;
 
-	if (place != NULL)
-		return unconstify(BfRows *, place->followed);
-	rows = palloc(sizeof *rows);
-	bf_rows_init(rows, f->arena);
-	place = palloc(sizeof *place);
-	*place = (BifangTouched){.source = source, .followed = rows};
-	f->out.places = bifang_touched_with(f->out.places, list_make1(place));
-	return rows;
+	if (!OidIsValid(s->in->relid))
+		return BF_OK;
+	RETURN_GUARDED(bifang_check_file_access(s->in->relid, s->core.table, file), err);
 }
 
-static void
-add_found(BifangFollow *f, const BifangSought *w, const BifangMatch *m)
+static BfStatus
+new_scheme(void *arg, BfDigestScheme *out, BfError *err)
 {
-	BifangFoundRow *found = palloc(sizeof *found);
+	const Supply *s = arg;
+
+	RETURN_GUARDED(*out = bifang_digest_scheme(s->in->table_id, s->core.table->schema, s->in->snap),
+				   err);
+}
+
+static BfStatus
+stored_digests(void *arg, BfArena *a, const BfFollowChange *c, BfDigestRecord *out, bool *found,
+			   BfError *err)
+{
+	RETURN_GUARDED(*found = bifang_marks_find(a, c->id, ((Supply *) arg)->in->snap, out), err);
+}
+
+static BfStatus
+visit_rows(void *arg, const BfFollowChange *c, BfFollowRowVisit visit, void *visit_arg,
+		   BfError *err)
+{
+	const Supply *s = arg;
+
+	RETURN_GUARDED(bifang_deleted_visit(s->deleted, c->id, s->in->snap, visit, visit_arg), err);
+}
+
+static BfStatus
+single_rows(void *arg, const BfFollowChange *c, BfRows *out, BfError *err)
+{
+	const Supply *s = arg;
+	const BifangTouched *of =
+		bifang_touched_find(s->touched, ((const BifangChange *) c->own)->source);
+
+	RETURN_GUARDED(bifang_deleted_rows(of->changes, 0, s->in->snap, out), err);
+}
+
+/* Returns whether a change takes the whole file. */
+static bool
+find_taken(const Supply *s, const BfIceDataFile *file, BifangSource source, BfRows *taken,
+		   BfRows *spared)
+{
+	const BifangTouched *touched = bifang_touched_find(s->touched, source);
+	const BifangTouched *of_spared = bifang_touched_find(s->spared, source);
+	const BfDeletes *deletes;
+	SnapshotData dirty;
 	BfError err = {0};
 
-	*found = (BifangFoundRow){m->source, m->file, w->is.ordinal, w->digest};
-	found->digest.row = m->digest.row;
-	w->of->is.found = lappend(w->of->is.found, found);
-	BIFANG_CHECK(bf_rows_add(found_in(f, m->source), (uint64) m->digest.row, &err), &err);
-}
-
-/* Can the row be anywhere but in a file that was added after the change? */
-static bool
-may_be_older(const BifangSuspect *s)
-{
-	return s->file == NULL && (!bf_ice_others_change_rows(&s->others) || s->was_set_back ||
-							   s->returned.n > 0 || s->is.record.file_sequence > s->seen);
-}
-
-/* Without a key, only the other engine's snapshots tell a delete from an update. */
-static void
-settle_missing(BifangFollow *f, const BifangSuspect *s)
-{
-	if (s->is.change->kind == BIFANG_CHANGE_BEFORE || !bf_ice_others_change_rows(&s->others) ||
-		s->was_set_back || s->returned.n > 0 ||
-		(s->is.record.scheme.kind != BF_DIGEST_KEY && s->others.updates))
-		add_conflict(f, s);
-}
-
-/* ---- pairing ---- */
-
-/* A copy's row may be in the log again, where the copy's origin has taken it. */
-static bool
-claim_own_entry(Run *r, const BifangSought *w)
-{
-	const BifangSource origin = bifang_change_origin(w->of->is.change)->source;
-
-	while (r->next_taken < r->end &&
-		   (!r->next_taken->is_taken || r->next_taken->is_claimed || r->next_taken->file != NULL))
-		r->next_taken++;
-	for (BifangMatch *m = r->next_taken; origin.file == NULL && m < r->end; m++)
-		if (m->is_taken && !m->is_claimed && m->source.key == origin.key)
-			return m->is_claimed = true;
+	InitDirtySnapshot(dirty);
+	if (of_spared != NULL)
+		bifang_deleted_rows(of_spared->changes, 0, &dirty, spared);
+	if (file != NULL && touched != NULL && touched->truncated != NULL)
+		return true;
+	deletes = file != NULL ? bifang_taken_of_file(s->taken, s->arena, file, NULL)
+						   : bifang_taken_of_ledger(s->taken, source.key);
+	if (deletes != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, taken, &err), &err);
 	return false;
 }
 
-/* A change has taken only what main had then. Later versions of its row may be in the log too. */
-static bool
-could_be_taken(const BifangMatch *m, const BifangSuspect *by)
+static BfStatus
+taken_rows(void *arg, const BfIceDataFile *file, int64_t ledger_id, BfRows *taken, bool *is_whole,
+		   BfRows *spared, BfError *err)
 {
-	return m->file != NULL ||
-		   bf_rangeset_contains(bf_coverage_of(&by->returned, m->source.key), m->digest.row);
+	RETURN_GUARDED(*is_whole =
+					   find_taken(arg, file, source_of(arg, file, ledger_id), taken, spared),
+				   err);
 }
 
-static BifangMatch *
-claim_free(Run *r, const BifangSought *w)
+static BfReader *
+open_ledger(const Supply *s, BfArena *a, int64 ledger_id, const BfRangeSet *wanted,
+			const BfProjection *columns)
 {
-	const bool compares = r->compares && w->of->is.record.has_values;
-
-	while (r->next_free < r->end && (r->next_free->is_taken || r->next_free->is_claimed))
-		r->next_free++;
-	for (BifangMatch *m = r->next_free; m < r->end; m++)
-		if (!m->is_taken && !m->is_claimed && (!compares || m->digest.values == w->digest.values) &&
-			could_be_taken(m, w->of))
-		{
-			m->is_claimed = true;
-			return m;
-		}
-	return NULL;
-}
-
-/* Two changes may have taken one row, each under another state of the table. */
-static void
-pair_run(BifangFollow *f, const Group *g, BifangSought *first, const BifangSought *end, Run r)
-{
-	bool has_free = false, has_gone = false;
-
-	for (BifangSought *w = first; w < end; w++)
-	{
-		const bool is_own = claim_own_entry(&r, w);
-		const BifangMatch *m = is_own ? NULL : claim_free(&r, w);
-
-		if (m != NULL && w->of->file != NULL)
-			add_conflict(f, w->of);
-		else if (m != NULL)
-			add_found(f, w, m);
-		w->of = is_own || m != NULL ? NULL : w->of;
-	}
-	for (const BifangMatch *m = r.first; m < r.end; m++)
-	{
-		has_free |= !m->is_taken && !m->is_claimed;
-		has_gone |= m->is_taken || g->scheme.kind != BF_DIGEST_VALUES;
-	}
-	for (BifangSought *w = first; w < end; w++)
-	{
-		w->has_met_other |= has_free;
-		w->has_met_taken |= has_gone;
-	}
-}
-
-/* Values tell whether a row was updated, and which of several with one key is meant. */
-static bool
-needs_values(const Group *g, const BifangMatches *m)
-{
-	bool has_values = false, is_doubtful = false;
-
-	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
-	{
-		const bool compares = w->of->is.record.has_values && w->of->file == NULL;
-
-		has_values |= compares;
-		is_doubtful |=
-			compares && (bf_ice_others_change_rows(&w->of->others) || w->of->was_set_back);
-	}
-	for (int64 i = 1; i < m->n; i++)
-		is_doubtful |= m->all[i].digest.identity == m->all[i - 1].digest.identity;
-	return g->scheme.kind != BF_DIGEST_VALUES && has_values && is_doubtful;
-}
-
-static void
-pair(BifangFollow *f, const Group *g, BifangMatches m)
-{
-	Run r = {.end = m.all, .compares = needs_values(g, &m)};
-
-	if (r.compares)
-		bifang_follow_values(f, &g->scheme, &m);
-	for (BifangSought *first = g->all, *end; first < g->all + g->n; first = end)
-	{
-		CHECK_FOR_INTERRUPTS();
-		for (end = first; end < g->all + g->n && end->digest.identity == first->digest.identity;)
-			end++;
-		r.first = r.next_free = r.next_taken = r.end;
-		while (r.end < m.all + m.n && r.end->digest.identity == first->digest.identity)
-			r.end++;
-		pair_run(f, g, first, end, r);
-	}
-	pfree(m.all);
-}
-
-/* ---- searching ---- */
-
-static int
-compare_wanted(const void *a, const void *b)
-{
-	const BifangSought *x = a;
-	const BifangSought *y = b;
-
-	CHECK_FOR_INTERRUPTS();
-	if (x->digest.identity != y->digest.identity)
-		return x->digest.identity < y->digest.identity ? -1 : 1;
-	if (x->of != y->of)
-		return x->of->is.change->id < y->of->is.change->id ? -1 : 1;
-	return (x->is.row > y->is.row) - (x->is.row < y->is.row);
-}
-
-/* Leaves the rows that are not settled, and that `stays` accepts. The others are updated, taken
- * twice or missing. Only a row id is unique among the versions of a row. */
-static void
-narrow(BifangFollow *f, Group *g, bool (*stays)(const BifangSuspect *s))
-{
-	int64 n = 0;
-
-	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
-	{
-		const bool is_decided =
-			g->scheme.kind == BF_DIGEST_ROW_ID && (w->has_met_other || w->has_met_taken);
-
-		if (w->of == NULL)
-			continue;
-		if (!is_decided && stays != NULL && stays(w->of))
-			g->all[n++] = *w;
-		else if (w->has_met_other)
-			add_conflict(f, w->of);
-		else if (!w->has_met_taken)
-			settle_missing(f, w->of);
-	}
-	g->n = n;
-}
-
-static BfCoverage
-returned_entries(BifangFollow *f, const Group *g)
-{
-	BfCoverage all = {0};
+	const BifangLedger *l = bifang_catalog_ledger(ledger_id, s->in->snap);
+	BfRangeSet *entries = palloc(sizeof *entries);
+	BfReader *reader = NULL;
 	BfError err = {0};
+	BfRangeSet lost;
 
-	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
-		for (int32 i = 0; (w == g->all || w[-1].of != w->of) && i < w->of->returned.n; i++)
-		{
-			const struct BfCoverageItem *item = &w->of->returned.items[i];
-
-			if (!bf_rangeset_equal(bf_coverage_of(&all, item->ledger_id), &item->ranges))
-				BIFANG_CHECK(
-					bf_coverage_add(f->arena, &all, item->ledger_id, &item->ranges, &all, &err),
-					&err);
-		}
-	return all;
+	if (l == NULL || l->state == BIFANG_LEDGER_TRIMMED || !OidIsValid(s->in->relid))
+		return NULL;
+	lost = bifang_ledger_lost(a, l);
+	BIFANG_CHECK(bf_rangeset_subtract(a, wanted, &lost, entries, &err), &err);
+	if (entries->n > 0)
+		BIFANG_CHECK(bifang_ledger_rows(a, s->in->relid, s->core.table, l, s->in->snap, entries,
+										columns, &reader, &err),
+					 &err);
+	return reader;
 }
 
-/* Sorts the group. */
-static BfDigestRequest
-marking_of(Group *g)
+static BfStatus
+ledger_rows(void *arg, BfArena *a, int64_t ledger_id, const BfRangeSet *entries,
+			const BfProjection *columns, BfReader **out, BfError *err)
 {
-	BfRowDigest *identities = palloc_extended(sizeof *identities * (Size) g->n, MCXT_ALLOC_HUGE);
-	BfDigestRequest what = {&g->scheme, .identities = identities};
-
-	qsort(g->all, (size_t) g->n, sizeof *g->all, compare_wanted);
-	for (int64 i = 0; i < g->n; i++)
-		if (i == 0 || g->all[i].digest.identity != g->all[i - 1].digest.identity)
-			identities[what.n_identities++] = g->all[i].digest.identity;
-	return what;
+	RETURN_GUARDED(*out = open_ledger(arg, a, ledger_id, entries, columns), err);
 }
 
-static void
-search(BifangFollow *f, Group *g, int64 seen, bool older)
+static const BfFollowSupply callbacks = {file_key,	 check_file,  new_scheme, stored_digests,
+										 visit_rows, single_rows, taken_rows, ledger_rows};
+
+/* ---- the input ---- */
+
+/* Returns NULL if no change may have displaced rows. */
+static BfFollow *
+begin(Supply *s)
 {
-	BfCoverage returned = {0};
-	BfDigestRequest what;
-
-	if (g->n == 0)
-		return;
-	what = marking_of(g);
-	if (older)
-		returned = returned_entries(f, g);
-	pair(f, g, bifang_follow_search(f, &what, seen, older, &returned));
-}
-
-static void
-use_values(Group *g)
-{
-	g->scheme.kind = BF_DIGEST_VALUES;
-	for (BifangSought *w = g->all; w < g->all + g->n; w++)
-		w->digest.identity = w->digest.values;
-}
-
-/* Could a deleted row have been inserted again, or a missing one have been updated? */
-static bool
-needs_history(const Group *g)
-{
-	bool is_doubtful = false;
-
-	for (const BifangSought *w = g->all; w < g->all + g->n; w++)
-	{
-		if (g->scheme.kind == BF_DIGEST_ROW_ID && !w->of->is.record.has_values)
-			return false;
-		is_doubtful |= w->of->others.deletes && (w->of->others.appends || w->of->others.updates);
-	}
-	return is_doubtful;
-}
-
-/* Settles the rows that a snapshot of another engine has deleted. Row ids cannot prove that,
- * because not every engine keeps them. */
-static void
-ask_history(BifangFollow *f, Group *g, int64 seen)
-{
-	BfDigestRequest what;
-	bool is_known;
-
-	if (g->scheme.kind == BF_DIGEST_ROW_ID)
-		use_values(g);
-	what = marking_of(g);
-	is_known = bifang_follow_deleters(f, &what, seen, g->all, g->n);
-	for (BifangSought *w = g->all; w < g->all + g->n; w++)
-	{
-		w->of->others.updates &= !is_known;
-		if (w->deleter == NULL)
-			continue;
-		if (w->of->is.change->kind == BIFANG_CHANGE_BEFORE ||
-			(g->scheme.kind != BF_DIGEST_KEY && bf_ice_updates_rows(w->deleter)))
-		{
-			w->of->others.culprit = w->deleter;
-			add_conflict(f, w->of);
-		}
-		w->of = NULL;
-	}
-}
-
-/* Where its file is still there, another row with the same values is not the row. */
-static bool
-can_be_elsewhere(const BifangSuspect *s)
-{
-	return s->file == NULL || s->is.record.scheme.kind == BF_DIGEST_KEY ||
-		   (s->is.record.scheme.kind == BF_DIGEST_ROW_ID && s->others.is_cut && !s->others.deletes);
-}
-
-static bool
-can_go_by_values(const BifangSuspect *s)
-{
-	return s->file == NULL && s->is.record.has_values;
-}
-
-/* Not every engine keeps row ids when it rewrites a file, and rows of the log have none. */
-static void
-go_by_values(BifangFollow *f, Group *g, int64 seen)
-{
-	narrow(f, g, can_go_by_values);
-	use_values(g);
-	search(f, g, seen, false);
-}
-
-/* Another engine's delete of a row that was updated here is a conflict, wherever its key is. */
-static void
-add_wanted(BifangFollow *f, Group *g, BifangSuspect *s)
-{
-	const bool is_searched = s->file == NULL || s->is.change->kind != BIFANG_CHANGE_BEFORE;
-
-	for (int64 i = 0; i < s->n_rows; i++)
-	{
-		const BfDigestedRow *mark = bf_digests_find(s->is.record.digests, s->rows[i].row);
-
-		if (mark != NULL && is_searched)
-			g->all[g->n++] = (BifangSought){s, s->rows[i], *mark};
-		else if (mark != NULL || s->is.change->kind == BIFANG_CHANGE_BEFORE)
-			settle_missing(f, s);
-	}
-}
-
-static bool
-is_of_group(const Group *g, const BifangSuspect *s)
-{
-	return memcmp(&s->is.record.scheme, &g->scheme, sizeof g->scheme) == 0;
-}
-
-/* Follows the suspects that have the first one's scheme, and returns the others. */
-static List *
-follow_group(BifangFollow *f, const List *suspects)
-{
-	Group g = {((const BifangSuspect *) linitial(suspects))->is.record.scheme};
-	int64 seen = PG_INT64_MAX, n = 0;
-	List *others = NIL;
+	const BifangFollowing *in = s->in;
+	BfFollowChange *changes =
+		palloc_extended(sizeof *changes * (Size) list_length(in->changes), MCXT_ALLOC_HUGE);
+	BfFollow *f = NULL;
+	BfError err = {0};
+	int32 n = 0;
 	ListCell *lc;
 
-	foreach (lc, suspects)
-		n += is_of_group(&g, lfirst(lc)) ? ((const BifangSuspect *) lfirst(lc))->n_rows : 0;
-	g.all = palloc_extended(sizeof *g.all * (Size) n, MCXT_ALLOC_HUGE);
-	foreach (lc, suspects)
+	foreach (lc, in->changes)
 	{
-		BifangSuspect *s = lfirst(lc);
+		const BifangChange *c = lfirst(lc);
+		const BifangSource origin = bifang_change_origin(c)->source;
 
-		if (!is_of_group(&g, s))
-			others = lappend(others, s);
-		else
-		{
-			seen = Min(seen, s->seen);
-			add_wanted(f, &g, s);
-		}
+		if (c->source.file != NULL && !bifang_change_is_superseded(c))
+			changes[n++] = (BfFollowChange){.own = c,
+											.id = c->id,
+											.file_key = c->source.key,
+											.seen = in->seen >= 0 ? in->seen : c->snapshot_id,
+											.origin_ledger = origin.file == NULL ? origin.key : -1,
+											.is_update = c->kind == BIFANG_CHANGE_BEFORE,
+											.is_whole = c->kind == BIFANG_CHANGE_TRUNCATE,
+											.drops_file = bifang_change_drops_file(c)};
 	}
-	if (needs_history(&g))
-		ask_history(f, &g, seen);
-	narrow(f, &g, can_be_elsewhere);
-	search(f, &g, seen, false);
-	if (g.scheme.kind == BF_DIGEST_ROW_ID)
-		go_by_values(f, &g, seen);
-	narrow(f, &g, may_be_older);
-	search(f, &g, seen, true);
-	narrow(f, &g, NULL);
-	pfree(g.all);
-	return others;
+	if (n == 0)
+		return NULL;
+	s->core = (BfFollowInput){in->lake->table,
+							  in->lake->plan,
+							  changes,
+							  n,
+							  bifang_manifest_cache(),
+							  bifang_stash(BIFANG_STASH_PREDICATES),
+							  &callbacks,
+							  s};
+	s->arena = bifang_arena(CurrentMemoryContext, "following", BIFANG_ARENA_MAX_SCAN);
+	BIFANG_CHECK(bf_follow_new(s->arena, &s->core, &f, &err), &err);
+	return f;
+}
+
+List *
+bifang_follow_candidates(const BifangFollowing *in)
+{
+	Supply s = {in};
+	List *changes = NIL;
+
+	(void) begin(&s);
+	for (int32 i = 0; i < s.core.n_changes; i++)
+		if (s.core.changes[i].may_be_displaced)
+			changes = lappend(changes, unconstify(void *, s.core.changes[i].own));
+	bifang_arena_free(s.arena);
+	return changes;
+}
+
+/* ---- the result ---- */
+
+static const char *
+reason_of(const BfIceMetadata *m, const BfFollowConflict *c)
+{
+	if (c->culprit == NULL || c->was_set_back)
+		return psprintf("main %s snapshot " INT64_FORMAT
+						", which lacks data files from which rows were deleted or updated here",
+						c->is_history_cut ? "is at" : "was set to", m->snapshots.current_id);
+	return psprintf("snapshot " INT64_FORMAT
+					" (%s) changed data files from which rows were deleted or updated here, and %s",
+					c->culprit->id,
+					c->culprit->operation != NULL ? bifang_shown(c->culprit->operation) : "unknown",
+					c->has_digests ? "one of those rows too"
+								   : "nothing tells where those rows are now");
+}
+
+/* Returns the reason, and stores it. A state that is older than the change says nothing about it.
+ */
+static const char *
+report_conflict(const BfIceTable *t, const BfFollowConflict *c)
+{
+	const BfIceMetadata *m = t->metadata;
+	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	const char *reason = reason_of(m, c);
+
+	if (bf_ice_is_local_copy(m) && bf_ice_local_sequence(m) > c->seen && head != NULL &&
+		!c->was_set_back)
+		bifang_store_row_conflict(t, c->change->own,
+								  c->culprit != NULL
+									  ? c->culprit->sequence_number
+									  : Min(head->sequence_number, bf_ice_local_sequence(m)),
+								  reason);
+	return reason;
+}
+
+static BifangFollowed
+result_of(const Supply *s, const BfFollowResult *r)
+{
+	const BfFollowChange *changes = s->core.changes;
+	BifangDisplaced **by_change =
+		palloc_extended(sizeof *by_change * (Size) s->core.n_changes, MCXT_ALLOC_HUGE);
+	BifangFoundRow *found = palloc_extended(sizeof *found * (Size) r->n_rows, MCXT_ALLOC_HUGE);
+	BifangFollowed out = {0};
+
+	for (int32 i = 0; i < s->core.n_changes; i++)
+		if (changes[i].record != NULL)
+		{
+			by_change[i] = palloc(sizeof(BifangDisplaced));
+			*by_change[i] =
+				(BifangDisplaced){changes[i].own, changes[i].has_lost_file, *changes[i].record};
+			out.displaced = lappend(out.displaced, by_change[i]);
+		}
+	for (int64 i = 0; i < r->n_rows; i++)
+	{
+		const BfFollowRow *row = &r->rows[i];
+		BifangDisplaced *d = by_change[row->change - changes];
+
+		CHECK_FOR_INTERRUPTS();
+		found[i] = (BifangFoundRow){source_of(s, row->file, row->key), row->file, row->ordinal,
+									row->digest};
+		d->found = lappend(d->found, &found[i]);
+	}
+	for (const BfFollowPlace *p = r->places; p != NULL; p = p->next)
+	{
+		BifangDisplaced *d = p->whole != NULL ? by_change[p->whole - changes] : NULL;
+		BifangTouched *place = palloc(sizeof *place);
+
+		*place = (BifangTouched){.source = source_of(s, p->file, p->key),
+								 .truncated = d != NULL ? d->change : NULL,
+								 .followed = d != NULL ? NULL : &p->rows};
+		out.places = lappend(out.places, place);
+		if (d != NULL)
+			d->whole = lappend(d->whole, unconstify(BfIceDataFile *, p->file));
+	}
+	out.places = bifang_touched_with(NIL, out.places);
+	return out;
 }
 
 BifangFollowed
 bifang_follow(const BifangFollowing *in)
 {
-	BifangFollow *f;
-	List *suspects = bifang_suspects(in), *marked = NIL;
-	ListCell *lc;
+	Supply s = {in};
+	BfFollow *f = begin(&s);
+	BifangFollowed out = {0};
+	BfFollowResult result;
+	BfError err = {0};
 
-	if (suspects == NIL)
-		return (BifangFollowed){0};
-	f = palloc(sizeof *f);
-	*f = (BifangFollow){
-		.in = in,
-		.table = in->lake->table,
-		.arena = bifang_arena(CurrentMemoryContext, "displaced rows", BIFANG_ARENA_MAX_SCAN),
-		.touched = bifang_touched(in->changes),
-		.spared = bifang_touched(in->spared)};
-	f->deletes = bifang_delete_set_new(CurrentMemoryContext, f->table, true, NULL, &f->counters);
-	f->taken = bifang_taken_new(CurrentMemoryContext, f->table, NULL, f->touched, in->snap);
-	bf_map_init(&f->deleted, f->arena, 0);
-	suspects = bifang_suspects_examine(f, suspects);
-	if (suspects != NIL && bf_ice_is_local_copy(f->table->metadata))
-		f->out.conflict = bifang_stored_conflict_of(f->table, in->changes);
-	foreach (lc, suspects)
+	if (f == NULL)
 	{
-		BifangSuspect *s = lfirst(lc);
-
-		f->out.displaced = lappend(f->out.displaced, &s->is);
-		if (s->is_settled)
-			continue;
-		if (s->has_marks)
-			marked = lappend(marked, s);
-		else if (s->file != NULL)
-			settle_missing(f, s);
-		else
-			add_conflict(f, s);
+		bifang_arena_free(s.arena);
+		return out;
 	}
-	while (marked != NIL)
-		marked = follow_group(f, marked);
-	return f->out;
+	s.touched = bifang_touched(in->changes);
+	s.spared = bifang_touched(in->spared);
+	s.taken = bifang_taken_new(CurrentMemoryContext, s.core.table, NULL, s.touched, in->snap);
+	s.deleted = bifang_deleted_open_to_read();
+	BIFANG_CHECK(bf_follow_run(f, &result, &err), &err);
+	bifang_deleted_close(s.deleted);
+	out = result_of(&s, &result);
+	if (out.displaced != NIL && bf_ice_is_local_copy(s.core.table->metadata))
+		out.conflict = bifang_stored_conflict_of(s.core.table, in->changes);
+	if (out.conflict == NULL && result.conflict.change != NULL)
+		out.conflict = report_conflict(s.core.table, &result.conflict);
+	return out;
 }

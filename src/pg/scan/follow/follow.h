@@ -1,17 +1,8 @@
 /*
  * pg/scan/follow/follow.h: deletes follow their rows through the rewrites of other engines.
  *
- * A change names its rows by file and position. A row is displaced if the table no longer has that
- * file, or if another engine has deleted that position. It is then searched by its mark
- * (exec/row_digest/row_digest.h):
- *
- *   found as it was                     the change takes it there
- *   found with other values             a conflict: the other engine has updated it
- *   not found, and it was deleted here  nothing is left to do, if the other engine deleted rows
- *   not found otherwise                 a conflict
- *
- * Nothing is stored but the note of a conflict (conflicts.c), so this works on a standby. README.md
- * has the invariants.
+ * The core finds the rows (follow/follow.h). Nothing is stored here but a conflict (conflicts.c),
+ * so this works on a standby.
  */
 #ifndef BIFANG_PG_SCAN_FOLLOW_H
 #define BIFANG_PG_SCAN_FOLLOW_H
@@ -43,7 +34,7 @@ typedef struct BifangFoundRow
 	BifangSource source;
 	const BfIceDataFile *file; /* NULL: the row is in the log again */
 	int64 ordinal;
-	BfDigestedRow mark;
+	BfDigestedRow digest;
 } BifangFoundRow;
 
 /* A change with displaced rows. */
@@ -72,28 +63,17 @@ bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot s
 
 /* ---- row digests (row_digests.c) ---- */
 
-/* By the primary key if the table has one, and else by values. */
+/* Rows are identified by the primary key if the table has one, and else by values. */
 extern BfDigestScheme bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
-/* A record with values and without marks, for a file of the lake. It has row ids in place of values
- * where the file's are final. */
+/* As bf_file_digest_record (follow/file_digests.h), in the current context. */
 extern BfDigestRecord bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme,
 										   const BfIceDataFile *f, int64 seen);
-/* Applies no deletes. With `shares`, all backends keep the result in the predicate cache. */
-extern BfStatus bifang_digests_of_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
-									   BfDigestRequest what, bool shares, BfDigestedRows *out,
-									   BfError *err) BF_MUST_CHECK;
 
 /* ---- stored conflicts (conflicts.c) ---- */
 
-/* These two do nothing on a standby, and raise no error if the directory cannot be written. */
-extern void bifang_store_row_conflict(const BfIceTable *t, const BifangChange *c,
-									  int64 sequence_number, const char *why);
+/* Does nothing on a standby, and raises no error if the directory cannot be written. */
 extern void bifang_store_catalog_conflict(const BfIceTable *t, const char *why);
-
-/* The reason of a noted conflict of one of these changes, unless main was set back to before the
- * other engine's snapshot. NULL = there is none. */
-extern const char *bifang_stored_conflict_of(const BfIceTable *t, const List *changes);
-/* The reason of any note that still holds for the local copy. */
+/* The reason of any stored conflict that still holds for the local copy. */
 extern const char *bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap);
 
 #endif
