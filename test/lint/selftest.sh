@@ -404,6 +404,17 @@ plant src/pg/scan/source/files/plant14.c 'plant' <<<'static int a = strcmp(kind,
 unset 'planted[-1]' # its own
 judge test/lint/kinds.pl
 
+# --- formats.pl ---------------------------------------------------------------------------------
+plant src/scan/plant.c 'BF_ICE_FORMAT_AVRO tells a file format' <<<'static int a = u->file->format > BF_ICE_FORMAT_AVRO;'
+plant src/pg/scan/read/plant2.c 'bf_format_csv is the row of a file format' <<<'static const void *a = &bf_format_csv;'
+plant src/pg/query/plant3.c 'bf_parquet_n_rows belongs to one file format' <<<'static int a = bf_parquet_n_rows(file->own);'
+plant src/pg/scan/source/lake/plant4.c 'bf_exec_avro_reader belongs to one file format' <<<'static void *a = bf_exec_avro_reader;'
+plant src/follow/plant5.c 'file formats are compared' <<<'static int a = bf_file_format_of(&files[i]) == wanted;'
+plant src/pg/scan/read/plant6.c 'file formats are compared' <<<'static int a = wanted != w->kind->format.file_format;'
+plant src/format/plant7.c 'the name of a file format is compared' <<<'static int a = strcmp(file->format->name, wanted);'
+plant src/pg/scan/source/files/files.c 'file formats are compared' <<<'static int a = wanted == &bf_format_json;'
+judge test/lint/formats.pl
+
 # --- files.pl -----------------------------------------------------------------------------------
 plant src/iceberg/plant.c 'host->stat reaches only local files' <<<'static int a = host->stat(host, path, &info, err);'
 plant src/iceberg/plant2.c 'bf_source_open reaches only local files' <<<'static int a = bf_source_open(a, path, NULL, &s, err);'
