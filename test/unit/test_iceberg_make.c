@@ -448,9 +448,10 @@ put_metadata(const MakeTable *t, BfBuffer *b)
 							 "%s{\"snapshot-id\":%lld,\"sequence-number\":%lld,"
 							 "\"timestamp-ms\":%lld,\"manifest-list\":"
 							 "\"file://%s/metadata/snap-%d-%lld.avro\","
-							 "\"summary\":{\"operation\":\"append\"%s}",
+							 "\"summary\":{\"operation\":\"%s\"%s}",
 							 i > 0 ? "," : "", (long long) s->id, (long long) s->sequence,
 							 (long long) s->timestamp_ms, t->dir, serial, (long long) s->id,
+							 i > 0 && t->operation != NULL ? t->operation : "append",
 							 s->summary != NULL ? s->summary : ""));
 		if (s->parent_id != 0)
 			TRY(bf_buffer_printf(b, &test_err, ",\"parent-snapshot-id\":%lld",

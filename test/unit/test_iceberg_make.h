@@ -79,6 +79,7 @@ typedef struct MakeTable
 	int32_t schema_id;
 	int32_t n_snapshots;
 	const MakeSnapshot *snapshots;
+	const char *operation; /* of the snapshots after the first; NULL = append */
 } MakeTable;
 
 /* Writes all of it, then loads it. NULL, and the test has failed, when something went wrong. */
