@@ -146,7 +146,7 @@ add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfRangeSet *co
 					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
 }
 
-/* Files that were merged keep the sequence number of the oldest. Returns BifangDigest.waiting. */
+/* Files that were merged keep the sequence number of the oldest. Returns BfLakeDigest.waiting. */
 static BfBacklogPart
 add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake, Snapshot snap)
 {
@@ -234,7 +234,7 @@ has_rows(const BifangLedger *l)
 }
 
 static void
-add_waiting(BfBacklog *b, const BifangDigest *d)
+add_waiting(BfBacklog *b, const BfLakeDigest *d)
 {
 	b->unpublished = b->uncommitted;
 	if (d->waiting.rows > 0)
@@ -242,12 +242,12 @@ add_waiting(BfBacklog *b, const BifangDigest *d)
 }
 
 static void
-digest_coverage(BifangDigest *d, int64 ledger_id, const BfRangeSet *covered)
+digest_coverage(BfLakeDigest *d, int64 ledger_id, const BfRangeSet *covered)
 {
 	if (covered->n == 0)
 		return;
 	d->is_whole &=
-		covered->n == 1 && covered->ranges[0].first == 0 && d->n_ledgers < BIFANG_DIGEST_LEDGERS;
+		covered->n == 1 && covered->ranges[0].first == 0 && d->n_ledgers < BF_DIGEST_LEDGERS;
 	if (!d->is_whole)
 		return;
 	d->ledgers[d->n_ledgers].id = ledger_id;
@@ -255,7 +255,7 @@ digest_coverage(BifangDigest *d, int64 ledger_id, const BfRangeSet *covered)
 }
 
 void
-bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BifangDigest *d)
+bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BfLakeDigest *d)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang backlog", ALLOCSET_DEFAULT_SIZES);
@@ -265,7 +265,7 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 	ListCell *lc;
 
 	bf_backlog_clear(out);
-	*d = (BifangDigest){.pointer = bifang_pointer_hash(row), .is_whole = true};
+	*d = (BfLakeDigest){.pointer = bifang_pointer_hash(row), .is_whole = true};
 	add_deleted(out, row->id, snap);
 	if (bifang_catalog_some_ledgers(row->id, 0, 1, snap) != NIL)
 		d->parquet_below = bifang_ledgers_parquet_below(
@@ -294,13 +294,13 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 void
 bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out)
 {
-	BifangDigest unused;
+	BfLakeDigest unused;
 
 	bifang_backlog_digest(row, snap, out, &unused);
 }
 
 bool
-bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BifangDigest *d, BfBacklog *b)
+bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BfLakeDigest *d, BfBacklog *b)
 {
 	BfArena *arena;
 	ListCell *lc;

@@ -11,28 +11,11 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/log/ledgers.h"
-#include "policy/policy.h"
+#include "policy/task.h"
 
 /* schedule.c: the schedule that the table's options and the settings ask of maintenance. With NULL,
  * that of the settings alone. */
 extern void bifang_limits_of(const BifangOptions *o, BfPolicyLimits *l);
-
-#define BIFANG_DIGEST_LEDGERS 32
-
-/* All that a backlog needs of one state of a table's metadata. */
-typedef struct BifangDigest
-{
-	uint64 pointer;		   /* bifang_pointer_hash() */
-	bool is_whole;		   /* false: the coverage did not fit, and the metadata has to be read */
-	int64 parquet_below;   /* ledgers below this are done */
-	BfBacklogPart waiting; /* rows of logical files; since: when the oldest was acknowledged */
-	int32 n_ledgers;
-	struct
-	{
-		int64 id;
-		int64 last; /* the lake names the entries up to this one */
-	} ledgers[BIFANG_DIGEST_LEDGERS];
-} BifangDigest;
 
 extern uint64 bifang_pointer_hash(const BifangLakeTable *row);
 /* Estimated from the ledger's last segment. */
@@ -44,10 +27,10 @@ extern int64 bifang_backlog_ledger_bytes(const BifangLedger *l);
 extern void bifang_backlog_of(const BifangLakeTable *row, Snapshot snap, BfBacklog *out);
 /* The same, with the digest of the metadata. */
 extern void
-bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BifangDigest *d);
+bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BfLakeDigest *d);
 /* Brings the rows and deletes of such a backlog up to date from catalog rows alone. False: the
  * digest is not good for the table's metadata any more. */
-extern bool bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BifangDigest *d,
+extern bool bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BfLakeDigest *d,
 								 BfBacklog *b);
 /* Adds what no row waits for, and what takes longer to find: files to write again, history to end.
  * Nothing of a table that was never inserted into here. Sets look_at to when time alone adds more.

@@ -35,8 +35,6 @@ typedef enum BifangFigure
 	BIFANG_FIGURE_COUNT
 } BifangFigure;
 
-#define BIFANG_FIGURES_SET BIFANG_FIGURE_BUSY_US
-
 typedef struct BifangActivity
 {
 	_Atomic uint64 key; /* 0: the place is free */

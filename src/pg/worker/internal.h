@@ -8,6 +8,7 @@
 
 #include "postmaster/bgworker.h"
 
+#include "pg/catalog/tables/tables.h"
 #include "pg/worker/task.h"
 
 #define BIFANG_LIBRARY "bifang_fdw"
@@ -15,18 +16,18 @@
 /* listing.c */
 
 /* In a transaction. Returns `o` enlarged by the database's tables. */
-extern BifangOutcome *bifang_list_tables(BifangOutcome *o);
+extern BfJobOutcome *bifang_list_tables(BfJobOutcome *o);
 
 /* survey.c */
 
 /* Is it a lake table that workers maintain? Then finds its row. */
 extern bool bifang_is_maintained(const BifangOptions *o, BifangLakeTable *row);
 /* In a transaction. Brings o->seen up to date. False: the table is locked or gone. */
-extern bool bifang_look(const BifangSubject *b, BifangOutcome *o);
+extern bool bifang_look(const BfJobSubject *b, BfJobOutcome *o);
 /* Takes in what other engines have committed to an outside catalog. Returns the error, or NULL. */
-extern char *bifang_follow_now(const BifangSubject *b, BifangSeen *seen);
+extern char *bifang_follow_now(const BfJobSubject *b, BfSurvey *seen);
 /* The same, if it is time. */
-extern char *bifang_follow_if_due(const BifangSubject *b, BifangSeen *seen);
+extern char *bifang_follow_if_due(const BfJobSubject *b, BfSurvey *seen);
 
 /* process.c */
 
@@ -62,7 +63,7 @@ extern BfJobEnd bifang_end_of(const char *error);
 #define BIFANG_HINT_BYTES 512
 extern char bifang_last_hint[BIFANG_HINT_BYTES];
 /* Writes into bifang.job that something failed, which is tried again at that time. */
-extern void bifang_tell_failure(const BifangSubject *b, BfJobKind job, const char *error,
+extern void bifang_tell_failure(const BfJobSubject *b, BfJobKind job, const char *error,
 								int32 failures, int64 started, int64 retry_at);
 
 /* follower.c */
@@ -75,11 +76,11 @@ extern void bifang_followers_start(void);
 /* In the job's transaction. False: it is not done, because somebody else is at the table.
  * `obstacle` may then say who that is. */
 extern bool
-bifang_do_job(const BifangSubject *b, BfJobKind job, BifangSetback *setback, const char **obstacle);
+bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const char **obstacle);
 
 /* run.c */
 
 /* The result is palloc'd. */
-extern BifangOutcome *bifang_run_task(const BifangTask *task);
+extern BfJobOutcome *bifang_run_task(const BfJobTask *task);
 
 #endif

@@ -74,7 +74,7 @@ is_trusted(Oid function)
 }
 
 static void
-call(const BifangSubject *b, BfJobKind job, Node *context)
+call(const BfJobSubject *b, BfJobKind job, Node *context)
 {
 	const JobFunction *f = &jobs[job];
 	Oid types[3] = {REGCLASSOID, f->more[0], f->more[1]};
@@ -102,7 +102,7 @@ call(const BifangSubject *b, BfJobKind job, Node *context)
 
 /* False: somebody else has it, or it is gone. */
 static bool
-lock_subject(const BifangSubject *b, BfJobKind job)
+lock_subject(const BfJobSubject *b, BfJobKind job)
 {
 	ListCell *lc;
 
@@ -117,7 +117,7 @@ lock_subject(const BifangSubject *b, BfJobKind job)
 
 /* Would it end in waiting for a base backup? */
 static bool
-meets_backup(const BifangSubject *b)
+meets_backup(const BfJobSubject *b)
 {
 	BifangOptions o;
 
@@ -146,7 +146,7 @@ commit_and_raise(const ErrorData *failure)
 }
 
 static void
-remove_garbage(const BifangSubject *b)
+remove_garbage(const BfJobSubject *b)
 {
 	BifangGarbageJob garbage = {.type = T_Invalid};
 
@@ -156,7 +156,7 @@ remove_garbage(const BifangSubject *b)
 }
 
 bool
-bifang_do_job(const BifangSubject *b, BfJobKind job, BifangSetback *setback, const char **obstacle)
+bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const char **obstacle)
 {
 	BifangIdentitySwitch before;
 

@@ -10,6 +10,9 @@
  * waits five seconds for them to leave.
  */
 #include "pg/maintain/lag.h"
+#include "pg/maintain/backlog.h"
+#include "pg/server/changed.h"
+#include "pg/server/host.h"
 #include "pg/worker/internal.h"
 
 #include <signal.h>
@@ -79,9 +82,9 @@ take_signals(Launcher *l)
 static bool
 needs_watching(void)
 {
-	bool needs = bf_pool_count(&bifang_pool, NULL) > 0;
+	bool needs = bf_pool_count(&bifang_roster.pool, NULL) > 0;
 
-	for (const BfPoolDatabase *d = bifang_pool.databases; d != NULL; d = d->next)
+	for (const BfPoolDatabase *d = bifang_roster.pool.databases; d != NULL; d = d->next)
 		needs |= d->closed;
 	return needs;
 }
@@ -89,7 +92,7 @@ needs_watching(void)
 static void
 watch_databases(Launcher *l, int64 now)
 {
-	const BifangRosterDatabase *d;
+	const BfRosterDatabase *d;
 
 	l->watched_at = now;
 	if (bifang_worker)
@@ -97,7 +100,7 @@ watch_databases(Launcher *l, int64 now)
 	else
 		bifang_roster_give_up();
 	bifang_pool_terminate(false);
-	d = (const BifangRosterDatabase *) bifang_pool.databases;
+	d = (const BfRosterDatabase *) bifang_roster.pool.databases;
 	if (bifang_worker && OidIsValid(l->only) && (d == NULL || d->n_absent >= ABSENT_MAX))
 		proc_exit(0);
 }
@@ -108,13 +111,16 @@ end_nap(Launcher *l, int64 now)
 {
 	int room;
 
+	bifang_limits_of(NULL, &bifang_roster.defaults);
+	bifang_roster.list_interval = bifang_worker_launch_interval_s * USECS_PER_SEC;
 	watch_databases(l, now);
 	pgstat_clear_snapshot();
-	room = bf_pool_count(&bifang_pool, NULL) + bifang_free_worker_slots();
-	bifang_pool.size = Max(1, Min(bifang_max_workers, room));
-	bifang_pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
+	room = bf_pool_count(&bifang_roster.pool, NULL) + bifang_free_worker_slots();
+	bifang_roster.pool.size = Max(1, Min(bifang_max_workers, room));
+	bifang_roster.pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
 	bifang_report_activity(now);
-	bifang_roster_notice(l->has_reloaded || now < l->napped_at, now);
+	bf_roster_notice(&bifang_roster, bifang_changed_count, l->has_reloaded || now < l->napped_at,
+					 now);
 	l->has_reloaded = false;
 	l->napped_at = now;
 }
@@ -139,7 +145,7 @@ do_round(Launcher *l, int64 now)
 {
 	int64 wake;
 
-	if (l->has_reloaded || now < l->napped_at || now >= l->napped_at + bifang_pool.nap)
+	if (l->has_reloaded || now < l->napped_at || now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
 	else if (needs_watching() && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
@@ -147,14 +153,14 @@ do_round(Launcher *l, int64 now)
 	say_whether_it_runs(l);
 	if (needs_watching())
 		wake = Min(wake, l->watched_at + WATCH_US);
-	return Min(wake, l->napped_at + bifang_pool.nap);
+	return Min(wake, l->napped_at + bifang_roster.pool.nap);
 }
 
 static bool
 has_busy_worker(void)
 {
 	for (int i = 0; i < BF_POOL_WORKERS_MAX; i++)
-		if (bifang_pool.workers[i].state == BF_WORKER_BUSY)
+		if (bifang_roster.pool.workers[i].state == BF_WORKER_BUSY)
 			return true;
 	return false;
 }
@@ -173,6 +179,7 @@ bifang_launcher_main(Datum arg)
 	if (OidIsValid(l.only) && !bifang_claim_worker(l.only, BIFANG_ROLE_LAUNCHER))
 		proc_exit(0);
 	before_shmem_exit(at_exit, 0);
+	bifang_roster.host = bifang_host();
 	MemoryContextSwitchTo(TopMemoryContext);
 	for (;;)
 	{

@@ -29,6 +29,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/maintain/backlog.h"
 #include "pg/table/commit/intents.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
@@ -36,12 +37,12 @@
 
 typedef struct Listing
 {
-	HTAB *tables;	 /* BifangListed by the table's number */
+	HTAB *tables;	 /* BfListedTable by the table's number */
 	uint64 database; /* a hash of what all definitions depend on */
 	Oid relid;		 /* at hand */
 } Listing;
 
-StaticAssertDecl(offsetof(BifangListed, subject.table_id) == 0, "the key comes first");
+StaticAssertDecl(offsetof(BfListedTable, subject.table_id) == 0, "the key comes first");
 
 /* Adds the version of a row of the system catalogs, if there is one, and releases it. */
 static uint64
@@ -97,22 +98,22 @@ definition_of(const Listing *l, const BifangOptions *o)
 }
 
 /* NULL: it is listed already. */
-static BifangListed *
+static BfListedTable *
 add(const Listing *l, int64 table_id, Oid serverid, const char *ns, const char *name)
 {
 	const ForeignServer *server = GetForeignServerExtended(serverid, FSV_MISSING_OK);
 	bool found;
-	BifangListed *t = hash_search(l->tables, &table_id, HASH_ENTER, &found);
+	BfListedTable *t = hash_search(l->tables, &table_id, HASH_ENTER, &found);
 
 	if (found)
 		return NULL;
-	*t = (BifangListed){
+	*t = (BfListedTable){
 		.subject.table_id = table_id, .definition = 1, .undelivered_at = BF_TIME_NEVER};
 	snprintf(t->subject.name, sizeof t->subject.name, "%s%s%s", ns, ns[0] != '\0' ? "." : "", name);
 	if (server != NULL)
 	{
 		t->subject.server.oid = serverid;
-		namestrcpy(&t->subject.server.name, server->servername);
+		strlcpy(t->subject.server.name, server->servername, BF_NAME_BYTES);
 	}
 	for (BfJobKind job = 0; job < BF_JOB_COUNT; job++)
 		t->past[job].started = BF_TIME_NEVER;
@@ -127,7 +128,7 @@ add_foreign_table(void *arg)
 	const char *ns = get_namespace_name(get_rel_namespace(l->relid));
 	BifangLakeTable row;
 	BifangOptions o;
-	BifangListed *t;
+	BfListedTable *t;
 	uint64 definition;
 
 	if (name == NULL || ns == NULL || !bifang_table_is_ours(l->relid))
@@ -173,7 +174,7 @@ add_intents(const Listing *l)
 	foreach (lc, OidIsValid(bifang_rows_find("catalog_intent")) ? bifang_intents(0) : NIL)
 	{
 		const BifangLakeTable *row = &((const BifangIntent *) lfirst(lc))->table;
-		BifangListed *t;
+		BfListedTable *t;
 
 		(void) add(l, row->id, bifang_catalog_server(row->catalog), row->ns, row->name);
 		t = hash_search(l->tables, &row->id, HASH_FIND, NULL);
@@ -191,7 +192,7 @@ add_past(const Listing *l)
 	{
 		const BifangWork *w = lfirst(lc);
 		const BfJobKind job = bf_job_find(w->kind);
-		BifangListed *t = hash_search(l->tables, &w->table_id, HASH_FIND, NULL);
+		BfListedTable *t = hash_search(l->tables, &w->table_id, HASH_FIND, NULL);
 
 		if (t == NULL && w->error != NULL)
 			bifang_catalog_forget_run(w);
@@ -200,13 +201,13 @@ add_past(const Listing *l)
 	}
 }
 
-BifangOutcome *
-bifang_list_tables(BifangOutcome *o)
+BfJobOutcome *
+bifang_list_tables(BfJobOutcome *o)
 {
 	HASHCTL how = {
-		.keysize = sizeof(int64), .entrysize = sizeof(BifangListed), .hcxt = CurrentMemoryContext};
+		.keysize = sizeof(int64), .entrysize = sizeof(BfListedTable), .hcxt = CurrentMemoryContext};
 	Listing l = {hash_create("bifang list", 64, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT)};
-	const BifangListed *t;
+	const BfListedTable *t;
 	HASH_SEQ_STATUS each;
 
 	if (!OidIsValid(bifang_rows_find("work")))
@@ -219,7 +220,7 @@ bifang_list_tables(BifangOutcome *o)
 	add_foreign_tables(&l);
 	add_intents(&l);
 	add_past(&l);
-	o = repalloc_huge(o, offsetof(BifangOutcome, listed) +
+	o = repalloc_huge(o, offsetof(BfJobOutcome, listed) +
 							 sizeof *t * (Size) hash_get_num_entries(l.tables));
 	hash_seq_init(&each, l.tables);
 	while ((t = hash_seq_search(&each)) != NULL)

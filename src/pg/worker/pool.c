@@ -13,16 +13,18 @@
 #include "storage/proc.h"
 #include "utils/memutils.h"
 
+#include "pg/server/changed.h"
+#include "pg/server/error.h"
 #include "pg/worker/internal.h"
 
-StaticAssertDecl(2 * sizeof(BifangTask) < BIFANG_QUEUE_BYTES, "a task is sent without waiting");
+StaticAssertDecl(2 * sizeof(BfJobTask) < BIFANG_QUEUE_BYTES, "a task is sent without waiting");
 
 typedef struct Process
 {
 	BackgroundWorkerHandle *handle;
 	dsm_segment *segment; /* NULL: it was let go */
 	shm_mq_handle *queues[BIFANG_QUEUES];
-	BifangStamp stamp;
+	BfRosterStamp stamp;
 	bool is_outdated; /* it gets no further task */
 } Process;
 
@@ -38,7 +40,7 @@ bifang_pool_is_stuck(void)
 static Oid
 database_of(const BfPoolJob *job)
 {
-	return ((const BifangRosterDatabase *) job->table->database)->oid;
+	return ((const BfRosterDatabase *) job->table->database)->oid;
 }
 
 /* ---- one process ---- */
@@ -86,12 +88,12 @@ static void
 assign(const BfPoolStep *step, int64 now)
 {
 	Process *p = &processes[step->worker];
-	const BifangTask task = bifang_roster_task(&step->job, &p->stamp);
+	const BfJobTask task = bf_roster_task(&step->job, bifang_changed_count, &p->stamp);
 
 	pg_atomic_write_u32(&((BifangWorkerShared *) dsm_segment_address(p->segment))->interrupted, 0);
 	/* A worker that has just ended is found by collect(). */
 	(void) shm_mq_send(p->queues[BIFANG_QUEUE_TASKS], sizeof task, &task, true, true);
-	bf_pool_began(&bifang_pool, step, now);
+	bf_pool_began(&bifang_roster.pool, step, now);
 }
 
 static void
@@ -108,12 +110,12 @@ start_and_assign(const BfPoolStep *step, int64 now)
 	}
 	else
 	{
-		if (!is_stuck && bf_pool_count(&bifang_pool, NULL) == 0)
+		if (!is_stuck && bf_pool_count(&bifang_roster.pool, NULL) == 0)
 			ereport(WARNING, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
 							  errmsg("no background worker slot is free for maintenance"),
 							  errhint("Increase max_worker_processes.")));
-		is_stuck = bf_pool_count(&bifang_pool, NULL) == 0;
-		bf_pool_refused(&bifang_pool, now);
+		is_stuck = bf_pool_count(&bifang_roster.pool, NULL) == 0;
+		bf_pool_refused(&bifang_roster.pool, now);
 	}
 }
 
@@ -131,21 +133,23 @@ interrupt(const Process *p)
 /* ---- outcomes ---- */
 
 static void
-finish(int32 worker, const BifangOutcome *o, int64 now)
+finish(int32 worker, const BfJobOutcome *o, int64 now)
 {
-	const BfPoolWorker *w = &bifang_pool.workers[worker];
-	const BifangRosterServer *s = (const BifangRosterServer *) w->job.server;
+	const BfPoolWorker *w = &bifang_roster.pool.workers[worker];
+	const BfRosterServer *s = (const BfRosterServer *) w->job.server;
 	const int64 began = w->since;
 	const int32 silences = s->pool.silences;
+	BfError err = {0};
 
-	((BifangRosterServer *) w->job.server)->unreported_us += Max(now - began, 0);
-	bf_pool_ended(&bifang_pool, worker, o->end, now);
+	((BfRosterServer *) w->job.server)->unreported_us += Max(now - began, 0);
+	bf_pool_ended(&bifang_roster.pool, worker, o->end, now);
 	if (o->unanswered)
 		(void) bf_pool_note_silence(w->job.table->server, began, now);
 	if (s->pool.silences > silences && s->pool.pause > 0)
 		ereport(LOG, (errmsg("maintenance that needs server \"%s\" pauses for %d seconds",
-							 NameStr(s->is.name), (int) (s->pool.pause / USECS_PER_SEC))));
-	bifang_roster_learn(&w->job, processes[worker].stamp, o, now);
+							 s->is.name, (int) (s->pool.pause / USECS_PER_SEC))));
+	BIFANG_CHECK(bf_roster_learn(&bifang_roster, &w->job, processes[worker].stamp, o, now, &err),
+				 &err);
 }
 
 static void
@@ -157,19 +161,19 @@ collect(int32 worker, int64 now)
 	void *message;
 	Size bytes;
 
-	if (bifang_pool.workers[worker].state == BF_WORKER_BUSY &&
+	if (bifang_roster.pool.workers[worker].state == BF_WORKER_BUSY &&
 		shm_mq_receive(p->queues[BIFANG_QUEUE_OUTCOMES], &bytes, &message, true) == SHM_MQ_SUCCESS)
 		finish(worker, message, now);
-	if (p->is_outdated && bifang_pool.workers[worker].state == BF_WORKER_IDLE)
+	if (p->is_outdated && bifang_roster.pool.workers[worker].state == BF_WORKER_IDLE)
 	{
-		bifang_pool.workers[worker].state = BF_WORKER_LEAVING;
+		bifang_roster.pool.workers[worker].state = BF_WORKER_LEAVING;
 		let_go(p);
 	}
 	if (!has_ended)
 		return;
 	let_go(p);
 	pfree(p->handle);
-	bf_pool_gone(&bifang_pool, worker, now);
+	bf_pool_gone(&bifang_roster.pool, worker, now);
 }
 
 int64
@@ -177,11 +181,11 @@ bifang_pool_work(int64 now)
 {
 	Assert(CurrentMemoryContext == TopMemoryContext);
 	for (int32 i = 0; i < BF_POOL_WORKERS_MAX; i++)
-		if (bifang_pool.workers[i].state != BF_WORKER_ABSENT)
+		if (bifang_roster.pool.workers[i].state != BF_WORKER_ABSENT)
 			collect(i, now);
 	for (;;)
 	{
-		const BfPoolStep step = bf_pool_next(&bifang_pool, now);
+		const BfPoolStep step = bf_pool_next(&bifang_roster.pool, now);
 
 		switch (step.action)
 		{
@@ -206,7 +210,7 @@ bifang_pool_terminate(bool all)
 {
 	for (int32 i = 0; i < BF_POOL_WORKERS_MAX; i++)
 	{
-		const BfPoolWorker *w = &bifang_pool.workers[i];
+		const BfPoolWorker *w = &bifang_roster.pool.workers[i];
 
 		if (w->state == BF_WORKER_BUSY && (all || w->database->closed))
 			TerminateBackgroundWorker(processes[i].handle);

@@ -21,8 +21,8 @@
 
 typedef struct Run
 {
-	const BifangTask *task;
-	BifangOutcome *outcome;
+	const BfJobTask *task;
+	BfJobOutcome *outcome;
 	int64 started;
 	char *activity;
 	BifangWork work;	  /* as it is while it runs */
@@ -71,7 +71,7 @@ was_ingested_since(const BifangWork *w, Oid relid)
 /* A run that has not ended may be running, or may have taken the server down. Its row stays for as
  * long as the job has any work, so that the pause holds. */
 static bool
-is_needless(const BifangWork *w, const BifangSeen *seen)
+is_needless(const BifangWork *w, const BfSurvey *seen)
 {
 	const BfPolicyTable table = {.backlog = seen->backlog, .limits = seen->limits};
 	const BfJobKind job = bf_job_find(w->kind);
@@ -86,7 +86,7 @@ static void
 look_at_table(void *arg)
 {
 	const Run *r = arg;
-	BifangOutcome *o = r->outcome;
+	BfJobOutcome *o = r->outcome;
 	ListCell *lc;
 
 	o->looked = bifang_look(&r->task->subject, o);
@@ -108,7 +108,7 @@ look_at_table(void *arg)
 static BfJobEnd
 look(Run *r)
 {
-	const BifangSubject *b = &r->task->subject;
+	const BfJobSubject *b = &r->task->subject;
 	const char *error;
 
 	if (b->table_id == 0)
@@ -173,7 +173,7 @@ note_setback(Run *r, int32 failures, const char *reason)
 static BfJobEnd
 run_job(Run *r)
 {
-	const BifangTask *task = r->task;
+	const BfJobTask *task = r->task;
 	const int32 failures = task->past.failures;
 	const char *name = bf_job_name(task->job);
 	const char *error;
@@ -208,8 +208,8 @@ run_job(Run *r)
 static void
 look_after_job(Run *r)
 {
-	const BifangTask *task = r->task;
-	BifangOutcome *o = r->outcome;
+	const BfJobTask *task = r->task;
+	BfJobOutcome *o = r->outcome;
 
 	if (bf_job_asks_server(task->job))
 		o->seen.whole_at = 0;
@@ -224,8 +224,8 @@ look_after_job(Run *r)
 		note_setback(r, 0, "moved no rows");
 }
 
-BifangOutcome *
-bifang_run_task(const BifangTask *task)
+BfJobOutcome *
+bifang_run_task(const BfJobTask *task)
 {
 	Run r = {.task = task,
 			 .outcome = palloc(sizeof *r.outcome),
@@ -234,7 +234,7 @@ bifang_run_task(const BifangTask *task)
 	BfJobEnd end;
 
 	*r.outcome =
-		(BifangOutcome){.idle = task->past.idle, .setback = task->setback, .seen = task->seen};
+		(BfJobOutcome){.idle = task->past.idle, .setback = task->setback, .seen = task->seen};
 	if (task->job == BF_JOB_LOOK)
 		end = look(&r);
 	else if (task->job == BF_JOB_DELIVER)

@@ -1,59 +1,15 @@
 /*
- * pg/worker/scheduler.h: what the files of the scheduler share. All of it lives in
- * TopMemoryContext.
+ * pg/worker/scheduler.h: what the files of the scheduler share.
  */
 #ifndef BIFANG_PG_WORKER_SCHEDULER_H
 #define BIFANG_PG_WORKER_SCHEDULER_H
 
 #include "postgres.h"
 
-#include "nodes/pg_list.h"
-#include "utils/hsearch.h"
-
-#include "pg/server/activity.h"
 #include "pg/worker/task.h"
+#include "policy/roster.h"
 
-/* Each of these begins with what policy/pool.h knows of it. */
-
-typedef struct BifangRosterServer
-{
-	BfPoolServer pool;
-	BifangServerName is;
-	int64 unreported_us;			   /* of its jobs */
-	int64 figures[BIFANG_FIGURES_SET]; /* report.c */
-} BifangRosterServer;
-
-typedef struct BifangRosterTable
-{
-	BfPoolTable pool;
-	BifangSubject subject;
-	BifangSeen seen;
-	BifangSetback setbacks[2]; /* of urgent jobs, and of background jobs */
-	uint64 definition;
-	uint32 changes;	 /* its counter (pg/server/changed.h) before the last look */
-	uint32 renewals; /* how often something has called for a look at its metadata */
-	bool is_listed;	 /* by the last list; otherwise it goes when its jobs have ended */
-} BifangRosterTable;
-
-typedef struct BifangRosterDatabase
-{
-	BfPoolDatabase pool;
-	Oid oid;
-	HTAB *tables;			/* BifangRosterTable by the table's number */
-	List *servers;			/* BifangRosterServer * */
-	BifangRosterTable *own; /* the jobs of the database */
-	bool is_found;			/* in pg_database; otherwise it goes when its workers have left */
-	int32 n_absent;			/* lists in a row that found no extension */
-} BifangRosterDatabase;
-
-/* What was known of a table when a task began. */
-typedef struct BifangStamp
-{
-	uint32 changes;
-	uint32 renewals;
-} BifangStamp;
-
-extern BfPool bifang_pool;
+extern BfRoster bifang_roster;
 
 /* roster.c */
 
@@ -63,15 +19,7 @@ extern void bifang_roster_find_databases(Oid only);
 extern bool bifang_database_is_wanted(Oid database);
 /* Has all databases closed and forgotten. */
 extern void bifang_roster_give_up(void);
-/* Makes a look due at each table that has changed; with `all`, at every table and its metadata. */
-extern void bifang_roster_notice(bool all, int64 now);
-extern BifangTask bifang_roster_task(const BfPoolJob *job, BifangStamp *stamp);
-/* After bf_pool_ended(). */
-extern void
-bifang_roster_learn(const BfPoolJob *job, BifangStamp stamp, const BifangOutcome *o, int64 now);
-
-/* report.c */
-
+/* Publishes the figures of each server in pg/server/activity.h. */
 extern void bifang_report_activity(int64 now);
 
 /* pool.c */

@@ -19,7 +19,7 @@
 
 /* False: there will be none. */
 static bool
-await_task(shm_mq_handle *tasks, BifangTask *task)
+await_task(shm_mq_handle *tasks, BfJobTask *task)
 {
 	static uint32 event = 0;
 	shm_mq_result result;
@@ -44,9 +44,9 @@ await_task(shm_mq_handle *tasks, BifangTask *task)
 }
 
 static bool
-serve(const BifangTask *task, shm_mq_handle *outcomes)
+serve(const BfJobTask *task, shm_mq_handle *outcomes)
 {
-	const BifangOutcome *o;
+	const BfJobOutcome *o;
 
 	if (ConfigReloadPending)
 	{
@@ -59,7 +59,7 @@ serve(const BifangTask *task, shm_mq_handle *outcomes)
 	o = bifang_run_task(task);
 	HOLD_CANCEL_INTERRUPTS();
 	return shm_mq_send(outcomes,
-					   offsetof(BifangOutcome, listed) + sizeof *o->listed * (Size) o->n_listed, o,
+					   offsetof(BfJobOutcome, listed) + sizeof *o->listed * (Size) o->n_listed, o,
 					   false, true) == SHM_MQ_SUCCESS;
 }
 
@@ -70,7 +70,7 @@ bifang_worker_main(Datum arg)
 	MemoryContext cxt =
 		AllocSetContextCreate(TopMemoryContext, "bifang task", ALLOCSET_DEFAULT_SIZES);
 	shm_mq_handle *queues[BIFANG_QUEUES];
-	BifangTask task;
+	BfJobTask task;
 
 	if (segment == NULL)
 		proc_exit(0);

@@ -104,7 +104,7 @@ bifang_in_transaction(BifangWorkFn work, void *arg, const char *activity)
 
 typedef struct Failure
 {
-	const BifangSubject *subject;
+	const BfJobSubject *subject;
 	BfJobKind kind;
 	const char *error;
 	int32 failures;
@@ -130,7 +130,7 @@ static void
 write_failure(void *arg)
 {
 	const Failure *f = arg;
-	const BifangSubject *b = f->subject;
+	const BfJobSubject *b = f->subject;
 	BifangJob job = {.kind = bf_job_name(f->kind),
 					 .table_id = b->table_id,
 					 .table_uuid = "",
@@ -156,7 +156,7 @@ write_failure(void *arg)
 }
 
 void
-bifang_tell_failure(const BifangSubject *b, BfJobKind job, const char *error, int32 failures,
+bifang_tell_failure(const BfJobSubject *b, BfJobKind job, const char *error, int32 failures,
 					int64 started, int64 retry_at)
 {
 	Failure f = {b, job, error, failures, started, retry_at};

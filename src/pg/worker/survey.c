@@ -2,7 +2,7 @@
  * pg/worker/survey.c: what a table has, as its owner sees it.
  *
  * While the table's metadata and definition stay the same, a look reads catalog rows alone
- * (BifangDigest). So rows that trickle into a thousand tables cost no request and no parsing.
+ * (BfLakeDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
@@ -23,13 +23,6 @@
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
-/* An outside catalog is asked once in so many pauses. That doubles while it has no news, which by
- * default ends at three hours. Queries and jobs ask it themselves. */
-#define FOLLOW_PAUSES 6
-#define FOLLOW_PAUSES_MAX 1080
-#define FOLLOW_DOUBLINGS_MAX 8
-/* A session that has an older library, or no shared memory, does not tell of its changes. */
-#define UNASKED_PAUSES 60
 #define WHOLE_LOOK_US USECS_PER_DAY
 
 bool
@@ -41,16 +34,9 @@ bifang_is_maintained(const BifangOptions *o, BifangLakeTable *row)
 
 /* ---- outside catalogs ---- */
 
-static int64
-next_follow(const BifangSeen *seen)
-{
-	return seen->followed_at +
-		   seen->limits.pause * Min(FOLLOW_PAUSES << seen->follows_in_vain, FOLLOW_PAUSES_MAX);
-}
-
 typedef struct Follow
 {
-	const BifangSubject *subject;
+	const BfJobSubject *subject;
 	bool has_news;
 } Follow;
 
@@ -58,7 +44,7 @@ static void
 follow(void *arg)
 {
 	Follow *f = arg;
-	const BifangSubject *b = f->subject;
+	const BfJobSubject *b = f->subject;
 	BifangIdentitySwitch before;
 	BifangOptions o;
 
@@ -72,7 +58,7 @@ follow(void *arg)
 }
 
 char *
-bifang_follow_now(const BifangSubject *b, BifangSeen *seen)
+bifang_follow_now(const BfJobSubject *b, BfSurvey *seen)
 {
 	const int64 now = GetCurrentTimestamp();
 	Follow f = {b, false};
@@ -81,26 +67,25 @@ bifang_follow_now(const BifangSubject *b, BifangSeen *seen)
 	if (!b->outside)
 		return NULL;
 	error = bifang_in_transaction(follow, &f, "bifang: ask a catalog");
-	seen->follows_in_vain = f.has_news || seen->followed_at == 0
-								? 0
-								: Min(seen->follows_in_vain + 1, FOLLOW_DOUBLINGS_MAX);
-	seen->followed_at = now;
+	bf_survey_followed(seen, f.has_news, now);
 	return error;
 }
 
 char *
-bifang_follow_if_due(const BifangSubject *b, BifangSeen *seen)
+bifang_follow_if_due(const BfJobSubject *b, BfSurvey *seen)
 {
 	const int64 now = GetCurrentTimestamp();
 
-	return seen->followed_at <= now && now < next_follow(seen) ? NULL : bifang_follow_now(b, seen);
+	return seen->followed_at <= now && now < bf_survey_next_follow(seen)
+			   ? NULL
+			   : bifang_follow_now(b, seen);
 }
 
 /* ---- a look ---- */
 
 /* Once, when it begins. */
 static void
-warn_of_lag(const BifangSubject *b, BifangSeen *seen, int64 now)
+warn_of_lag(const BfJobSubject *b, BfSurvey *seen, int64 now)
 {
 	BfLagOver over = bf_lag_over(&seen->backlog.uncommitted, &seen->limits.lag, now);
 
@@ -112,7 +97,7 @@ warn_of_lag(const BifangSubject *b, BifangSeen *seen, int64 now)
 
 /* A single mirror ingests after every pause, unless its table has an interval of its own. */
 static void
-add_sources(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen)
+add_sources(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen)
 {
 	const BifangMirrorProgress mirror = bifang_mirror_progress(o->relid);
 	const List *feeds = bifang_feeds_of(o->relid, false);
@@ -120,7 +105,7 @@ add_sources(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen
 	bifang_backlog_add_feeds(o->relid, row, &seen->backlog);
 	seen->source.oid = feeds == NIL ? InvalidOid : ((BifangOptions *) linitial(feeds))->serverid;
 	if (feeds != NIL)
-		namestrcpy(&seen->source.name, GetForeignServer(seen->source.oid)->servername);
+		strlcpy(seen->source.name, GetForeignServer(seen->source.oid)->servername, BF_NAME_BYTES);
 	if (!mirror.is_single)
 		return;
 	seen->backlog.feeds++;
@@ -130,7 +115,7 @@ add_sources(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen
 }
 
 static void
-look_at_all(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen, int64 now)
+look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, int64 now)
 {
 	bifang_limits_of(o, &seen->limits);
 	bifang_backlog_digest(row, GetActiveSnapshot(), &seen->backlog, &seen->digest);
@@ -139,26 +124,14 @@ look_at_all(const BifangOptions *o, const BifangLakeTable *row, BifangSeen *seen
 	seen->whole_at = Min(seen->backlog.look_at, now + WHOLE_LOOK_US);
 }
 
-static void
-plan_next_look(const BifangSubject *b, BifangSeen *seen, bool is_in_use, int64 now)
-{
-	int64 at = Min(seen->whole_at, now + UNASKED_PAUSES * seen->limits.pause);
-
-	if (b->outside)
-		at = Min(at, next_follow(seen));
-	if (seen->limits.lag.age > 0 && seen->backlog.uncommitted.rows > 0 && !seen->lags)
-		at = Min(at, seen->backlog.uncommitted.since + seen->limits.lag.age);
-	seen->backlog.look_at = is_in_use ? now : at;
-}
-
 /* A prepared transaction does not tell when it commits, so a table is looked at again while
  * somebody has it. That is asked before the snapshot is taken. */
 bool
-bifang_look(const BifangSubject *b, BifangOutcome *outcome)
+bifang_look(const BfJobSubject *b, BfJobOutcome *outcome)
 {
 	const int64 now = GetCurrentTimestamp();
 	const bool is_in_use = bifang_table_is_in_use(b->table_id);
-	BifangSeen seen = outcome->seen;
+	BfSurvey seen = outcome->seen;
 	BifangIdentitySwitch before;
 	BifangLakeTable row;
 	BifangOptions o;
@@ -179,7 +152,7 @@ bifang_look(const BifangSubject *b, BifangOutcome *outcome)
 			look_at_all(&o, &row, &seen, now);
 		seen.backlog.deliver_at = b->outside && bifang_intents_exist(row.id) ? now : BF_TIME_NEVER;
 		warn_of_lag(b, &seen, now);
-		plan_next_look(b, &seen, is_in_use, now);
+		seen.backlog.look_at = is_in_use ? now : bf_survey_next_look(&seen, b->outside, now);
 		outcome->seen = seen;
 	}
 	bifang_become_again(before);

@@ -1,27 +1,6 @@
 /*
- * pg/worker/worker.h: background maintenance: a scheduler and its pool of workers.
- *
- *   postmaster -- launcher --task--> worker of a database -- one job at a time
- *                          <-outcome-
- *
- * The launcher is the scheduler. It is connected to no database, and waits for no lock and no
- * network. All that it knows of tables, workers have told it.
- *
- *   launcher.c   the scheduler's loop, and bifang.start_worker()
- *   roster.c     its databases, servers and tables, and which of them have changed
- *   report.c     what it publishes in bifang.activity
- *   pool.c       its workers: processes and their queues; policy/pool.h decides
- *   serve.c      a worker's loop
- *   run.c        one task, and what is remembered of it
- *   job.c        what each kind of job does
- *   listing.c    which tables a database has
- *   survey.c     what a table has
- *   delivery.c    delivery to outside catalogs
- *   follower.c   the processes of a schema's mirrors
- *   step.c       a transaction, and the record of a failure
- *   process.c    registering a process, and its connection
- *
- * What has to survive is in the database: a new scheduler goes on where the last one ended.
+ * pg/worker/worker.h: background maintenance: a scheduler and its pool of workers, the processes of
+ * mirrors, and delivery to outside catalogs. README.md has the design.
  */
 #ifndef BIFANG_PG_WORKER_WORKER_H
 #define BIFANG_PG_WORKER_WORKER_H

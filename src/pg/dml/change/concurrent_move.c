@@ -33,7 +33,7 @@ static struct
 {
 	int64 table_id; /* 0: no job is running */
 	List *moves;	/* BifangMoves *, in TopTransactionContext */
-	BifangSetback *setback;
+	BfJobSetback *setback;
 	bool gave_way;
 } job;
 
@@ -56,7 +56,7 @@ give_way(void)
 BIFANG_NORETURN static void
 lose_patience(uint64 statement)
 {
-	*job.setback = (BifangSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
+	*job.setback = (BfJobSetback){statement, Min(2 * patience_ms(), PATIENCE_MS_MAX)};
 	give_way();
 }
 
@@ -165,7 +165,7 @@ take_turn(void)
 /* ---- the job ---- */
 
 void
-bifang_concurrent_move_begin(int64 table_id, BifangSetback *setback)
+bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback)
 {
 	Assert(job.table_id == 0 && table_id > 0);
 	job.table_id = table_id;
@@ -181,7 +181,7 @@ bifang_concurrent_move_finish(void)
 	{
 		take_turn();
 		follow(true);
-		*job.setback = (BifangSetback){0};
+		*job.setback = (BfJobSetback){0};
 	}
 	foreach (lc, job.moves)
 		bifang_moves_free(lfirst(lc));

@@ -17,6 +17,7 @@
 #include "exec/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/error.h"
+#include "policy/task.h"
 
 /* ---- moves.c: where the rows of a job have gone ---- */
 
@@ -57,16 +58,9 @@ extern bool bifang_moves_follow(BifangMoves *m, bool running);
 
 /* ---- concurrent_move.c: the worker's job ---- */
 
-/* What a table's next job has to know of one that gave way. All zeros: no job gave way. */
-typedef struct BifangSetback
-{
-	uint64 statement;  /* that was in the way, as bifang_rows_holders names it; 0: no single one */
-	int64 patience_ms; /* how long the next job waits for running statements */
-} BifangSetback;
-
 /* Begins a job in the current transaction. *setback is that of the table's last job. It is updated
  * for the next one, and must outlive an error. */
-extern void bifang_concurrent_move_begin(int64 table_id, BifangSetback *setback);
+extern void bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback);
 /* Is a job running on that table in this backend? */
 extern bool bifang_concurrent_move_is_on(int64 table_id);
 /* Waits for BIFANG_TABLE_MAINTAIN, and gives way to whoever wants to alter or drop the table. */
