@@ -23,11 +23,12 @@ my %may = (
 	write => [@fourth, qw(engine write)],
 	policy => [@ground, 'policy'],
 	mirror => [@ground, 'mirror'],
+	inspect => [@fourth, 'inspect'],
 	format => [@fourth, 'format'],
 	scan => [@fourth, qw(format scan)],
 	follow => [@fourth, qw(format scan follow)],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine format write policy mirror scan follow catalogs pg)]);
+	pg => [@fourth, qw(engine format write policy mirror inspect scan follow catalogs pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

@@ -8,7 +8,7 @@
 
 #include "funcapi.h"
 
-#include "iceberg/plan/audit.h"
+#include "inspect/lake.h"
 #include "pg/table/table.h"
 
 typedef struct BifangCheck
@@ -21,7 +21,7 @@ typedef struct BifangCheck
 	BfArena *scratch; /* whoever needs it resets it first */
 	Snapshot snap;
 	BifangTable t;
-	BfIceAudit lake;
+	BfLakeCheck lake;
 	int32 n_ledgers;
 	BifangLedger **ledgers; /* ascending ids */
 } BifangCheck;
@@ -31,14 +31,9 @@ extern void bifang_check_found(BifangCheck *c, const char *severity, const char 
 							   const char *fmt, ...) BF_PRINTF(4, 5);
 /* NULL: the table has none of that id. */
 extern const BifangLedger *bifang_check_ledger(const BifangCheck *c, int64 id);
-extern char *bifang_check_ledger_name(int64 id);
-/* As many as a person reads. */
-extern char *bifang_check_ranges_text(const BfRangeSet *s);
 
 /* check_lake.c: the files that the lake names, and the entries that those name. */
 extern void bifang_check_lake(BifangCheck *c);
-/* check_engines.c: what other engines cannot read, or have removed. */
-extern void bifang_check_engines(BifangCheck *c);
 /* check_missed.c: rows that other engines' deletes did not see. */
 extern void bifang_check_missed(BifangCheck *c);
 /* check_bytes.c: what was acknowledged of a ledger that has entries. */

@@ -39,7 +39,7 @@ check_vectors(BifangCheck *c)
 		if (l != NULL && l->state != BIFANG_LEDGER_TRIMMED)
 			(void) was_read(
 				c, bifang_read_ledger_vector(c->scratch, c->t.ice, &d.items[i], &rows, &err),
-				bifang_check_ledger_name(l->id), &err);
+				bf_ledger_subject(l->id).text, &err);
 	}
 }
 

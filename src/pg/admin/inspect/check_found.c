@@ -30,26 +30,6 @@ bifang_check_found(BifangCheck *c, const char *severity, const char *subject, co
 	tuplestore_putvalues(c->rsinfo->setResult, c->rsinfo->setDesc, values, nulls);
 }
 
-char *
-bifang_check_ledger_name(int64 id)
-{
-	return psprintf("ledger " INT64_FORMAT, id);
-}
-
-char *
-bifang_check_ranges_text(const BfRangeSet *s)
-{
-	StringInfoData text;
-
-	initStringInfo(&text);
-	for (int32_t i = 0; i < s->n && text.len < 200; i++)
-		appendStringInfo(&text, "%s" INT64_FORMAT "-" INT64_FORMAT, i == 0 ? "" : ", ",
-						 s->ranges[i].first, s->ranges[i].last);
-	if (text.len >= 200)
-		appendStringInfoString(&text, ", ...");
-	return text.data;
-}
-
 const BifangLedger *
 bifang_check_ledger(const BifangCheck *c, int64 id)
 {

@@ -25,16 +25,15 @@
 #include "postgres.h"
 
 #include "access/xact.h"
-#include "common/string.h"
 #include "fmgr.h"
 #include "funcapi.h"
+#include "inspect/ledger.h"
+#include "inspect/metadata_files.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
 
-#include "exec/read/ledger_schema.h"
-#include "log/kafka/segment.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/cache.h"
@@ -110,33 +109,6 @@ set_problem(Finding *f, int64 ledger_id, const BfError *err)
 							  bifang_shown(err->object), bifang_shown(err->text));
 }
 
-/* The place behind the last whole batch. */
-static BfStatus
-find_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err)
-{
-	BfLogDir *d;
-	BfLogWalk *walk;
-	BfRange last;
-	const BfRangeSet set = {1, &last};
-	const uint8_t *batch;
-	BfBatchHeader h;
-	const char *path;
-	int64_t start, position;
-
-	*end = (BfLedgerEnd){0, 0, 0};
-	BF_TRY(bf_log_dir_open(a, dir, NULL, &d, err));
-	BF_TRY(bf_log_dir_bounds(d, &start, &end->entry, err));
-	if (end->entry == 0)
-		return BF_OK;
-	last = (BfRange){end->entry - 1, end->entry - 1};
-	BF_TRY(bf_log_walk_new(a, d, &set, true, &walk, err));
-	BF_TRY(bf_log_walk_next(walk, &h, &batch, &position, &path, err));
-	Assert(batch != NULL && h.last_offset + 1 == end->entry);
-	end->segment = strtoi64(strrchr(path, '/') + 1, NULL, 10);
-	end->position = position + h.total_bytes;
-	return BF_OK;
-}
-
 static void
 set_end(Recovery *r, Finding *f, const Live *live, BifangLedger *l)
 {
@@ -145,7 +117,7 @@ set_end(Recovery *r, Finding *f, const Live *live, BifangLedger *l)
 
 	if (end.entry < 0)
 	{
-		if (find_end(r->arena, live->dir, &end, &err) != BF_OK)
+		if (bf_inspect_end(r->arena, live->dir, &end, &err) != BF_OK)
 			set_problem(f, live->id, &err);
 		if (end.entry > 0)
 			ereport(NOTICE, (errmsg("the end of ledger " INT64_FORMAT " is not known", live->id),
@@ -400,33 +372,6 @@ has_uuid(void *arg, const BifangLakeTable *row)
 	return f->row.id == 0;
 }
 
-/* -1: it is no metadata file. */
-static int64
-version_of(const char *name)
-{
-	if (!pg_str_endswith(name, ".metadata.json") && !pg_str_endswith(name, ".metadata.json.gz"))
-		return -1;
-	return strtoi64(name + (name[0] == 'v'), NULL, 10);
-}
-
-static char *
-ask_for_choice(const List *names, int64 highest, const char *known)
-{
-	StringInfoData text;
-	ListCell *lc;
-
-	initStringInfo(&text);
-	foreach (lc, names)
-		if (version_of(lfirst(lc)) == highest)
-			appendStringInfo(&text, "%s \"%s\"", text.len == 0 ? "whether" : " or",
-							 bifang_shown(lfirst(lc)));
-	appendStringInfoString(&text, " was committed is not known");
-	if (known != NULL)
-		appendStringInfo(&text, "; \"%s\" was", bifang_shown(known));
-	appendStringInfoString(&text, "; say which file counts with metadata => 'its name'");
-	return text.data;
-}
-
 /* A name. With a problem it is the newest, whose numbers of ledgers are reserved, or NULL. */
 static const char *
 choose_metadata(const Recovery *r, Finding *f)
@@ -436,43 +381,26 @@ choose_metadata(const Recovery *r, Finding *f)
 		f->mark.guest_of != NULL || (bf_is_uri(f->dir) && f->mark.metadata[0] != '\0')
 			? f->mark.metadata
 			: bifang_witness_read(r->store, f->dir);
-	const char *known = NULL;
-	const char *newest = NULL;
-	int n = 0;
-	int64 highest = 0;
-	ListCell *lc;
+	const char **all = palloc(sizeof *all * (Size) list_length(names));
+	/* Others may have gone on with a registered table after its catalog took leave. */
+	const BfMetadataFiles files = {all, list_length(names), r->chosen, witnessed,
+								   strcmp(witnessed, f->mark.metadata) == 0 &&
+									   f->mark.guest_of == NULL};
+	const char *name;
+	const char *question;
+	BfError err = {0};
 
-	foreach (lc, names)
-	{
-		char *name = lfirst(lc);
-
-		if (version_of(name) < 0)
-			continue;
-		if (strcmp(name, r->chosen) == 0)
-			return name;
-		if (strcmp(name, witnessed) == 0)
-			known = name;
-		if (version_of(name) >= highest)
-			newest = name;
-		highest = version_of(newest);
-		n++;
-	}
-	/* A catalog that has taken leave knew that no later one counts, unless others may have gone on
-	 * with the table. */
-	if (known != NULL && (version_of(known) == highest ||
-						  (strcmp(known, f->mark.metadata) == 0 && f->mark.guest_of == NULL)))
-		return known;
-	/* A table that was made, and no more. */
-	if (witnessed[0] == '\0' && highest == 0 && n == 1)
-		return newest;
-	if (n == 0)
+	for (int i = 0; i < list_length(names); i++)
+		all[i] = list_nth(names, i);
+	BIFANG_CHECK(bf_choose_metadata_file(r->arena, &files, &name, &question, &err), &err);
+	if (name == NULL)
 		f->problem = pstrdup("it has no metadata file");
-	else if (strcmp(witnessed, BIFANG_WITNESS_PURGED) == 0)
+	else if (question != NULL && strcmp(witnessed, BIFANG_WITNESS_PURGED) == 0)
 		f->problem = psprintf("it was dropped with purge; metadata => '%s' takes what is left",
-							  bifang_shown(newest));
-	else
-		f->problem = ask_for_choice(names, highest, known);
-	return newest;
+							  bifang_shown(name));
+	else if (question != NULL)
+		f->problem = pstrdup(bifang_shown(question));
+	return name;
 }
 
 /* False: it can't be read as a table. */

@@ -26,14 +26,11 @@
 #include "utils/timestamp.h"
 #include "utils/tuplestore.h"
 
-#include "exec/read/ledger_reader.h"
 #include "log/offload/gone.h"
-#include "log/ledger/live.h"
+#include "pg/admin/stored_ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/key/entries.h"
-#include "pg/catalog/store/access.h"
-#include "pg/catalog/log/tail.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/private_files.h"
@@ -60,13 +57,11 @@ typedef struct Repair
 static bool
 schema_is_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
-	bool offloaded = l->state == BIFANG_LEDGER_OFFLOADED;
+	const BfStoredLedger stored = bifang_stored_ledger(r->t.ice->location.store, l, snap);
 	BfSchema *schema;
 	BfError err = {0};
 	BfStatus status =
-		bf_exec_ledger_schema(r->arena, offloaded ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-							  bifang_ledger_file_uncached(r->t.ice->location.store, l),
-							  bifang_ledger_tail(l, snap), &schema, &err);
+		bf_exec_ledger_schema(r->arena, stored.place, stored.file, stored.tail, &schema, &err);
 
 	if (status == BF_OK)
 		return false;
@@ -78,36 +73,11 @@ schema_is_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone
 	return true;
 }
 
-/* Reads the tail from `entry` on: as far as it is good, *good; err says why no further. */
-static BfStatus
-read_tail(Repair *r, const BifangLedger *l, const BfLogTail *tail, int64 entry, int64 *good,
-		  BfError *err)
-{
-	BfRange range = {entry, l->end_entry - 1};
-	const BfRangeSet rest = {1, &range};
-	BfLiveWalk *walk;
-
-	*good = entry;
-	BF_TRY(bf_live_walk_new(r->arena, l->live_dir, tail, &rest, NULL, &walk, err));
-	for (;;)
-	{
-		BfBatchHeader h;
-		const uint8_t *batch;
-		const char *path;
-		int64_t position;
-
-		BF_TRY(bf_live_walk_next(walk, &h, &batch, &position, &path, err));
-		if (batch == NULL)
-			return BF_OK;
-		*good = h.last_offset + 1;
-	}
-}
-
 /* Of a range in bifang.tail what is behind a damaged place is gone. */
 static void
 find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
-	const BfLogTail *tail = bifang_ledger_tail(l, snap);
+	const BfStoredLedger stored = bifang_stored_ledger(NULL, l, snap);
 	List *found = NIL;
 	int64 entry = l->files_entry;
 	ListCell *lc;
@@ -118,7 +88,7 @@ find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *g
 		BfGone *one = palloc(sizeof *one);
 		int64 good;
 		BfError err = {0};
-		BfStatus status = read_tail(r, l, tail, entry, &good, &err);
+		BfStatus status = bf_inspect_tail(r->arena, &stored, entry, &good, &err);
 
 		if (status == BF_OK)
 			break;

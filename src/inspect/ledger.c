@@ -1,0 +1,160 @@
+/*
+ * inspect/ledger.c: see ledger.h.
+ */
+#include "inspect/ledger.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "log/kafka/segment.h"
+#include "log/ledger/live.h"
+
+typedef struct Walk
+{
+	BfArena *arena;
+	BfLiveWalk *live; /* NULL: the ledger is offloaded */
+	BfOffloadWalk *offloaded;
+	int64_t next;			/* the entry that must come next */
+	int64_t files_position; /* where the last batch of the live files ends */
+	const char *problem;
+} Walk;
+
+static BfStatus
+open_walk(Walk *w, const BfStoredLedger *l, const BfRangeSet *entries, BfError *err)
+{
+	BfOffloadFile *file;
+
+	w->next = entries->ranges[0].first;
+	if (l->place == BF_LEDGER_LIVE)
+		return bf_live_walk_new(w->arena, l->file.uri, l->tail, entries, NULL, &w->live, err);
+	BF_TRY(bf_offload_open(w->arena, l->file, NULL, &file, err));
+	return bf_offload_walk_new(w->arena, file, entries, &w->offloaded, err);
+}
+
+/* Stops at the end, or at a batch that does not have the next entries. */
+static BfStatus
+walk_batches(Walk *w, BfError *err)
+{
+	const uint8_t *batch;
+	const char *path;
+	BfBatchHeader h;
+	int64_t position;
+
+	for (;;)
+	{
+		BF_TRY(bf_check_cancel(bf_arena_host(w->arena), err));
+		if (w->live != NULL)
+			BF_TRY(bf_live_walk_next(w->live, &h, &batch, &position, &path, err));
+		else
+			BF_TRY(bf_offload_walk_next(w->offloaded, &h, &batch, &position, &path, err));
+		if (batch == NULL)
+			return BF_OK;
+		if (h.base_offset != w->next || h.last_offset < h.base_offset ||
+			h.n_records != h.last_offset - h.base_offset + 1)
+			break;
+		w->next = h.last_offset + 1;
+		if (w->live != NULL && !bf_live_walk_in_tail(w->live))
+			w->files_position = position + h.total_bytes;
+	}
+	BF_TRY_PTR(w->arena, w->problem,
+			   bf_arena_printf(w->arena,
+							   "batch of entries %" PRId64 " to %" PRId64
+							   " with %d records where entry %" PRId64 " was expected",
+							   h.base_offset, h.last_offset, h.n_records, w->next),
+			   err);
+	return BF_OK;
+}
+
+static BfStatus
+check_range(Walk *w, const BfStoredLedger *l, BfRange *range, BfError *err)
+{
+	const BfRangeSet entries = {1, range};
+	BfArena *a = w->arena;
+
+	BF_TRY(open_walk(w, l, &entries, err));
+	BF_TRY(walk_batches(w, err));
+	if (w->problem != NULL)
+		return BF_OK;
+	if (w->live != NULL && range->first < l->files_entry && w->next >= l->files_entry &&
+		w->files_position != l->end_position)
+		BF_TRY_PTR(a, w->problem,
+				   bf_arena_printf(a, "ends at byte %" PRId64 " where %" PRId64 " was acknowledged",
+								   w->files_position, l->end_position),
+				   err);
+	else if (w->next <= range->last)
+		BF_TRY_PTR(a, w->problem,
+				   bf_arena_printf(a, "ends at entry %" PRId64 ", acknowledged were %" PRId64,
+								   w->next, range->last + 1),
+				   err);
+	return BF_OK;
+}
+
+BfStatus
+bf_inspect_batches(BfArena *a, const BfStoredLedger *l, const BfRangeSet *entries,
+				   const char **problem, BfError *err)
+{
+	Walk w = {.arena = a};
+	BfStatus status = BF_OK;
+	BfSchema *schema;
+
+	for (int32_t i = 0; i < entries->n && status == BF_OK && w.problem == NULL; i++)
+		status = check_range(&w, l, &entries->ranges[i], err);
+	if (status == BF_OK && w.problem == NULL && entries->n > 0)
+		status = bf_exec_ledger_schema(a, l->place, l->file, l->tail, &schema, err);
+	*problem = w.problem;
+	if (status == BF_OK || status == BF_ERR_CANCEL || status == BF_ERR_NOMEM ||
+		status == BF_ERR_HOST)
+		return status;
+	BF_TRY_PTR(a, *problem, bf_arena_printf(a, "\"%s\": %s", err->object, err->text), err);
+	return BF_OK;
+}
+
+BfStatus
+bf_inspect_tail(BfArena *a, const BfStoredLedger *l, int64_t entry, int64_t *intact_end,
+				BfError *err)
+{
+	BfRange range = {entry, l->end_entry - 1};
+	const BfRangeSet rest = {1, &range};
+	BfLiveWalk *walk;
+
+	*intact_end = entry;
+	BF_TRY(bf_live_walk_new(a, l->file.uri, l->tail, &rest, NULL, &walk, err));
+	for (;;)
+	{
+		BfBatchHeader h;
+		const uint8_t *batch;
+		const char *path;
+		int64_t position;
+
+		BF_TRY(bf_live_walk_next(walk, &h, &batch, &position, &path, err));
+		if (batch == NULL)
+			return BF_OK;
+		*intact_end = h.last_offset + 1;
+	}
+}
+
+BfStatus
+bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err)
+{
+	BfLogDir *d;
+	BfLogWalk *walk;
+	BfRange last;
+	const BfRangeSet set = {1, &last};
+	const uint8_t *batch;
+	BfBatchHeader h;
+	const char *path;
+	int64_t start, position;
+
+	*end = (BfLedgerEnd){0, 0, 0};
+	BF_TRY(bf_log_dir_open(a, dir, NULL, &d, err));
+	BF_TRY(bf_log_dir_bounds(d, &start, &end->entry, err));
+	if (end->entry == 0)
+		return BF_OK;
+	last = (BfRange){end->entry - 1, end->entry - 1};
+	BF_TRY(bf_log_walk_new(a, d, &set, true, &walk, err));
+	BF_TRY(bf_log_walk_next(walk, &h, &batch, &position, &path, err));
+	BF_ASSERT(batch != NULL && h.last_offset + 1 == end->entry);
+	end->segment = strtoll(strrchr(path, '/') + 1, NULL, 10);
+	end->position = position + h.total_bytes;
+	return BF_OK;
+}

@@ -1,0 +1,33 @@
+/*
+ * inspect/ledger.h: reads the batches of a ledger to find out how much of it is intact.
+ */
+#ifndef BF_INSPECT_LEDGER_H
+#define BF_INSPECT_LEDGER_H
+
+#include "exec/read/ledger_schema.h"
+#include "log/ledger/writer.h"
+
+/* Where a ledger is stored, and what was acknowledged of it. */
+typedef struct BfStoredLedger
+{
+	BfLedgerPlace place;
+	BfFileRef file;		   /* the offload file, or the directory of the live files */
+	const BfLogTail *tail; /* the entries from files_entry on */
+	int64_t files_entry;
+	int64_t end_entry;
+	int64_t end_position; /* of the entries before files_entry, in the last live file */
+} BfStoredLedger;
+
+/* Verifies the checksum of each batch that has these entries, that no entry is missing, and that
+ * the schema can be read. *problem is NULL, or says what is damaged. Fails only if the host does.
+ */
+extern BfStatus bf_inspect_batches(BfArena *a, const BfStoredLedger *l, const BfRangeSet *entries,
+								   const char **problem, BfError *err) BF_MUST_CHECK;
+/* Reads a live ledger from `entry` to its end. Sets *intact_end also if it fails. */
+extern BfStatus bf_inspect_tail(BfArena *a, const BfStoredLedger *l, int64_t entry,
+								int64_t *intact_end, BfError *err) BF_MUST_CHECK;
+/* Finds the place behind the last whole batch in a ledger's directory. */
+extern BfStatus
+bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err) BF_MUST_CHECK;
+
+#endif
