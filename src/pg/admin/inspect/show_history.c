@@ -8,6 +8,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/show.h"
 
+#include "inspect/contents.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/fmgrprotos.h"
@@ -52,14 +53,9 @@ put_refs(BifangShow *r, const BfIceMetadata *m, int64 snapshot_id)
 static bool
 is_shown(const char *key, bool with_partitions)
 {
-	static const char *const counters[] = {"added-", "deleted-", "removed-", "total-"};
-
-	if (!bifang_inspects_for_monitor())
-		return with_partitions || strncmp(key, "partitions.", strlen("partitions.")) != 0;
-	for (size_t i = 0; i < lengthof(counters); i++)
-		if (strncmp(key, counters[i], strlen(counters[i])) == 0)
-			return true;
-	return false;
+	if (bifang_inspects_for_monitor())
+		return bf_inspect_is_counter(key);
+	return with_partitions || strncmp(key, "partitions.", strlen("partitions.")) != 0;
 }
 
 static void
@@ -142,21 +138,6 @@ bifang_refs(PG_FUNCTION_ARGS)
 	return bifang_inspect_each(fcinfo, show_refs);
 }
 
-/* Is it main's head or before that? */
-static bool
-is_ancestor(const BfIceMetadata *m, int64 id)
-{
-	const BfIceSnapshot *s = bf_ice_snapshot(m, m->snapshots.current_id);
-
-	for (int32 i = 0; s != NULL && i <= m->snapshots.n; i++)
-	{
-		if (s->id == id)
-			return true;
-		s = bf_ice_ancestor(m, s);
-	}
-	return false;
-}
-
 static void
 show_history(BifangShow *r, const BifangOptions *o)
 {
@@ -170,7 +151,7 @@ show_history(BifangShow *r, const BifangOptions *o)
 		bifang_show_time_ms(r, m->snapshot_log.ms[i]);
 		bifang_show(r, Int64GetDatum(m->snapshot_log.ids[i]));
 		bifang_show_count(r, s == NULL ? -1 : s->parent_id);
-		bifang_show(r, BoolGetDatum(is_ancestor(m, m->snapshot_log.ids[i])));
+		bifang_show(r, BoolGetDatum(bf_inspect_is_on_main(m, m->snapshot_log.ids[i])));
 		bifang_show_end_row(r);
 	}
 }

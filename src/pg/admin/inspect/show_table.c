@@ -7,6 +7,7 @@
  */
 #include "pg/catalog/show.h"
 
+#include "inspect/contents.h"
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
@@ -16,31 +17,6 @@
 #include "pg/admin/inspect/visible.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-
-static const char *
-format_text(BfIceFormat f)
-{
-	switch (f)
-	{
-		case BF_ICE_FORMAT_PARQUET: return "parquet";
-		case BF_ICE_FORMAT_AVRO: return "avro";
-		case BF_ICE_FORMAT_LOG: return "log";
-		case BF_ICE_FORMAT_ORC: return "orc";
-		case BF_ICE_FORMAT_OTHER: return "other";
-	}
-	return "?";
-}
-
-static BfRangeSet
-without(BfArena *a, const BfRangeSet *ranges, const BfRangeSet *gone)
-{
-	BfRangeSet left;
-	BfError err;
-
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_rangeset_subtract(a, ranges, gone, &left, &err), &err);
-	return left;
-}
 
 /* What repair() found to be gone. */
 static BfCoverage
@@ -70,18 +46,18 @@ put_data_file(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage
 {
 	int64 rows = f->record_count;
 	BfRangeSet left = {0};
+	BfError err;
 
 	if (f->logical)
 	{
-		left = without(a, &f->log.ranges, bf_coverage_of(&plan->covered_parquet, f->log.ledger_id));
-		left = without(a, &left, bf_coverage_of(lost, f->log.ledger_id));
+		BIFANG_CHECK(bf_inspect_logical_entries(a, plan, lost, &f->log, &left, &err), &err);
 		if (left.n == 0)
 			return;
 		rows = bf_rangeset_count(&left);
 	}
 	bifang_show_text(r, f->logical						? "logical"
 						: f->format < BF_ICE_FORMAT_LOG ? "parquet"
-														: format_text(f->format));
+														: bf_inspect_format_name(f->format));
 	bifang_show_text(r, bifang_visible_path(f->path));
 	if (f->logical)
 	{
@@ -104,17 +80,11 @@ static void
 put_live(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage *lost,
 		 const BifangLedger *ledger)
 {
-	BfRange whole = {0, ledger->end_entry - 1};
-	BfRangeSet all;
 	BfRangeSet live;
 	BfError err;
 
-	if (ledger->end_entry <= 0)
-		return;
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_rangeset_make(a, &whole, 1, &all, &err), &err);
-	live = without(a, &all, bf_coverage_of(&plan->covered, ledger->id));
-	live = without(a, &live, bf_coverage_of(lost, ledger->id));
+	BIFANG_CHECK(bf_inspect_live_entries(a, plan, lost, ledger->id, ledger->end_entry, &live, &err),
+				 &err);
 	if (live.n == 0)
 		return;
 	Assert(live.ranges[live.n - 1].last < ledger->end_entry);
@@ -138,19 +108,9 @@ all_files(const BfIceTable *t, const BfIcePoint *at)
 	BfIceScan scan = {.point = *at, .cache = bifang_manifest_cache()};
 	BfArena *a = bifang_arena(CurrentMemoryContext, "files", BIFANG_ARENA_MAX_METADATA);
 	BfIcePlan *plan;
-	BfStatus status;
-	BfError err;
+	BfError err = {0};
 
-	bf_error_clear(&err);
-	status = bf_ice_plan_scan(a, t, &scan, &plan, &err);
-	if (status == BF_ERR_UNSUPPORTED)
-	{
-		scan.cache = NULL;
-		scan.listing = true;
-		bf_error_clear(&err);
-		status = bf_ice_plan_scan(a, t, &scan, &plan, &err);
-	}
-	BIFANG_CHECK(status, &err);
+	BIFANG_CHECK(bf_inspect_files(a, t, scan, &plan, &err), &err);
 	return plan;
 }
 
@@ -201,76 +161,54 @@ bifang_manifest(PG_FUNCTION_ARGS)
 	return bifang_inspect_each(fcinfo, show_manifest);
 }
 
-/* Ids of the partition columns whose values the caller may not read. */
-static List *
+/* The partition columns whose values the caller may not read. */
+static BfHiddenFields
 hidden_sources(const BifangOptions *o, const BfIceTable *t)
 {
-	List *hidden = NIL;
+	BfHiddenFields hidden = {0, palloc(0)};
 
 	for (int32 i = 0; i < t->metadata->specs.n; i++)
 	{
 		const BfIceSpec *spec = &t->metadata->specs.all[i];
 
+		hidden.ids = repalloc(hidden.ids, (Size) (hidden.n + spec->n_fields) * sizeof *hidden.ids);
 		for (int32 f = 0; f < spec->n_fields; f++)
 			if (!bifang_sees_field(o, t->schema, spec->fields[f].source_id))
-				hidden = lappend_int(hidden, spec->fields[f].source_id);
+				hidden.ids[hidden.n++] = spec->fields[f].source_id;
 	}
 	return hidden;
 }
 
 /* The plan of all files at the point that the table's options and settings name. */
 static const BfIcePlan *
-lake_plan(const BifangOptions *o, BifangPoint *point, List **hidden)
+lake_plan(const BifangOptions *o, BifangPoint *point, BfHiddenFields *hidden)
 {
 	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), point);
 	*hidden = hidden_sources(o, point->table);
 	return all_files(point->table, &point->at);
 }
 
-/* `ts_day=2024-02-29/country=DE`; NULL without partitions. Hidden columns are left out. */
-static char *
-partition_text(const BfIceTable *t, const BfIceDataFile *f, const List *hidden)
-{
-	const BfIceSpec *spec = bf_ice_spec(t->metadata, f->spec_id);
-	StringInfoData s;
-
-	if (spec == NULL || f->n_partition == 0)
-		return NULL;
-	initStringInfo(&s);
-	for (int32 i = 0; i < Min(f->n_partition, spec->n_fields); i++)
-	{
-		BfBuffer b;
-		BfError err;
-
-		if (list_member_int(hidden, spec->fields[i].source_id))
-			continue;
-		bf_error_clear(&err);
-		bf_buffer_init(&b, bifang_host(), 1 << 20);
-		appendStringInfo(&s, "%s%s=", s.len == 0 ? "" : "/", spec->fields[i].name);
-		if (bf_transform_human(spec->fields[i].transform, &f->partition[i], &b, &err) == BF_OK)
-			appendBinaryStringInfo(&s, (const char *) b.data, (int) b.len);
-		else
-			appendStringInfoChar(&s, '?');
-		bf_buffer_free(&b);
-	}
-	return s.len > 0 ? s.data : NULL;
-}
-
 static void
 show_files(BifangShow *r, const BifangOptions *o)
 {
 	BifangPoint point;
-	List *hidden;
+	BfHiddenFields hidden;
 	const BfIcePlan *plan = lake_plan(o, &point, &hidden);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "partition", BIFANG_ARENA_MAX_METADATA);
+	const char *partition;
+	BfError err = {0};
 
 	for (int32 i = 0; i < plan->n_files; i++)
 	{
 		const BfIceDataFile *f = &plan->files[i];
 
 		CHECK_FOR_INTERRUPTS();
+		bf_arena_reset(a);
+		BIFANG_CHECK(
+			bf_inspect_partition_text(a, point.table->metadata, f, hidden, &partition, &err), &err);
 		bifang_show_text(r, bifang_visible_path(f->path));
-		bifang_show_text(r, format_text(f->format));
-		bifang_show_text(r, partition_text(point.table, f, hidden));
+		bifang_show_text(r, bf_inspect_format_name(f->format));
+		bifang_show_text(r, partition);
 		bifang_show(r, Int32GetDatum(f->spec_id));
 		bifang_show_count(r, f->record_count);
 		bifang_show_count(r, f->file_size);
@@ -290,70 +228,31 @@ bifang_files(PG_FUNCTION_ARGS)
 	return bifang_inspect_each(fcinfo, show_files);
 }
 
-typedef struct Partition
-{
-	char *text;
-	int32 spec_id;
-	int64 files;
-	int64 rows;
-	int64 bytes;
-	int64 with_deletes;
-} Partition;
-
-static int
-compare_partitions(const void *a, const void *b)
-{
-	const Partition *x = a;
-	const Partition *y = b;
-	int c = x->spec_id < y->spec_id ? -1 : x->spec_id > y->spec_id;
-
-	if (c == 0)
-		c = strcmp(x->text == NULL ? "" : x->text, y->text == NULL ? "" : y->text);
-	return c;
-}
-
 static void
 show_partitions(BifangShow *r, const BifangOptions *o)
 {
 	BifangPoint point;
-	List *hidden;
+	BfHiddenFields hidden;
 	const BfIcePlan *plan = lake_plan(o, &point, &hidden);
-	int32 n = plan->n_files;
-	Partition *all = palloc_extended((Size) (n + 1) * sizeof *all, MCXT_ALLOC_HUGE);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "partitions", BIFANG_ARENA_MAX_SCAN);
+	BfPartitionTotal *all;
+	BfError err = {0};
+	int32 n;
 
-	for (int32 i = 0; i < n; i++)
+	BIFANG_CHECK(bf_inspect_partitions(a, point.table->metadata, plan, hidden, &all, &n, &err),
+				 &err);
+	for (const BfPartitionTotal *sum = all; sum < all + n; sum++)
 	{
-		const BfIceDataFile *f = &plan->files[i];
-
-		all[i] = (Partition){partition_text(point.table, f, hidden),
-							 f->spec_id,
-							 1,
-							 f->record_count,
-							 f->file_size,
-							 bf_ice_n_deletes(f) > 0};
-	}
-	qsort(all, (size_t) n, sizeof *all, compare_partitions);
-	for (int32 i = 0; i < n;)
-	{
-		Partition sum = all[i];
-
 		CHECK_FOR_INTERRUPTS();
-		for (i++; i < n && compare_partitions(&sum, &all[i]) == 0; i++)
-		{
-			sum.files += all[i].files;
-			sum.rows = sum.rows < 0 || all[i].rows < 0 ? -1 : sum.rows + all[i].rows;
-			sum.bytes += all[i].bytes;
-			sum.with_deletes += all[i].with_deletes;
-		}
-		Assert(sum.files > 0 && sum.with_deletes <= sum.files);
-		bifang_show_text(r, sum.text);
-		bifang_show(r, Int32GetDatum(sum.spec_id));
-		bifang_show_count(r, sum.files);
-		bifang_show_count(r, sum.rows);
-		bifang_show_count(r, sum.bytes);
-		bifang_show_count(r, sum.with_deletes);
+		bifang_show_text(r, sum->text);
+		bifang_show(r, Int32GetDatum(sum->spec_id));
+		bifang_show_count(r, sum->files);
+		bifang_show_count(r, sum->rows);
+		bifang_show_count(r, sum->bytes);
+		bifang_show_count(r, sum->files_with_deletes);
 		bifang_show_end_row(r);
 	}
+	bifang_arena_free(a);
 }
 
 PG_FUNCTION_INFO_V1(bifang_partitions);
@@ -383,32 +282,19 @@ put_manifest(BifangShow *r, const BfIceManifest *m)
 }
 
 static void
-put_manifests(BifangShow *r, const BfIceTable *t, const BfIceSnapshot *s)
+show_manifests(BifangShow *r, const BifangOptions *o)
 {
-	BfArena *a;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "manifests", BIFANG_ARENA_MAX_METADATA);
+	BifangPoint point;
 	BfIceManifest *list;
-	const char *path;
 	int32 n;
-	BfError err;
+	BfError err = {0};
 
-	if (s == NULL || s->manifest_list == NULL)
-		return;
-	a = bifang_arena(CurrentMemoryContext, "manifests", BIFANG_ARENA_MAX_METADATA);
-	bf_error_clear(&err);
-	BIFANG_CHECK(bf_location_resolve(a, &t->location, s->manifest_list, &path, &err), &err);
-	BIFANG_CHECK(bf_ice_read_list_of(a, s, bf_ice_file(t, path, 0), NULL, &list, &n, &err), &err);
+	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), &point);
+	BIFANG_CHECK(bf_inspect_manifests(a, point.table, point.at.main, &list, &n, &err), &err);
 	for (int32 i = 0; i < n; i++)
 		put_manifest(r, &list[i]);
 	bifang_arena_free(a);
-}
-
-static void
-show_manifests(BifangShow *r, const BifangOptions *o)
-{
-	BifangPoint point;
-
-	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), &point);
-	put_manifests(r, point.table, point.at.main);
 }
 
 PG_FUNCTION_INFO_V1(bifang_manifests);

@@ -9,6 +9,7 @@
 
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"
+#include "inspect/contents.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -80,25 +81,12 @@ bifang_table_size(PG_FUNCTION_ARGS)
 
 /* ---- what the table keeps besides its rows ---- */
 
-/* Snapshots say what they have removed. The oldest one's files are garbage already. */
 static int64
 history_bytes(const BifangLakeTable *row)
 {
-	const BfIceMetadata *m =
+	return bf_inspect_history_bytes(
 		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location)
-			->metadata;
-	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-	int64 bytes = 0;
-
-	for (int32 i = 0; s != NULL && i < m->snapshots.n; i++)
-	{
-		const char *removed = bf_ice_summary(s, "removed-files-size");
-
-		s = bf_ice_snapshot(m, s->parent_id);
-		if (s != NULL && removed != NULL)
-			bytes += Min(Max(strtoi64(removed, NULL, 10), 0), PG_INT64_MAX - bytes);
-	}
-	return bytes;
+			->metadata);
 }
 
 static int64
