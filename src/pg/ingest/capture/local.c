@@ -188,34 +188,26 @@ end_snapshot(BifangUpstream *u)
 static void
 check_leaf(const BifangPageRange *f, Relation rel)
 {
-	ListCell *column;
-	ListCell *attnum;
-
 	if (rel == NULL || rel->rd_rel->relfilenode != f->leaf->filenode)
 		bifang_upstream_refuse_changed(f->shape);
-	forboth(column, f->shape->columns, attnum, f->leaf->attnums)
-	{
-		if (TupleDescAttr(RelationGetDescr(rel), lfirst_int(attnum) - 1)->atttypid !=
-			((const BifangSourceColumn *) lfirst(column))->typid)
+	for (int i = 0; i < f->shape->n_columns; i++)
+		if (TupleDescAttr(RelationGetDescr(rel), (int) f->leaf->attnums.all[i] - 1)->atttypid !=
+			f->shape->columns[i].typid)
 			bifang_upstream_refuse_changed(f->shape);
-	}
 }
 
 static void
 put_row(const BifangPageRange *f, TupleTableSlot *row, StringInfo message)
 {
-	ListCell *column;
-	ListCell *attnum;
-
 	slot_getallattrs(row);
 	bifang_message_begin(message, 'I', f->leaf->relid);
 	pq_sendbyte(message, 'N');
-	pq_sendint16(message, (uint16) list_length(f->shape->columns));
-	forboth(column, f->shape->columns, attnum, f->leaf->attnums)
+	pq_sendint16(message, (uint16) f->shape->n_columns);
+	for (int k = 0; k < f->shape->n_columns; k++)
 	{
-		const int i = lfirst_int(attnum) - 1;
+		const int i = (int) f->leaf->attnums.all[k] - 1;
 
-		if (row->tts_isnull[i] || ((const BifangSourceColumn *) lfirst(column))->target == 0)
+		if (row->tts_isnull[i] || f->shape->columns[k].target == 0)
 			pq_sendbyte(message, BF_PG_VALUE_NULL);
 		else
 			bifang_message_add_value(message, TupleDescAttr(row->tts_tupleDescriptor, i),

@@ -21,31 +21,25 @@ bifang_set_rules(const BifangMirrorSet *set)
 	return OidIsValid(set->schema) ? &of_schema : &of_single;
 }
 
-BifangShape *
+BfSourceShape *
 bifang_mirror_shape(BifangMirror *m)
 {
-	ListCell *column;
-	ListCell *target;
-
 	if (m->has.shape != NULL || m->has.stored == 0)
 		return m->has.shape;
 	m->has.shape = bifang_shape_parse(DatumGetJsonbPCopy(m->has.stored));
-	forboth(column, m->has.shape->columns, target, m->has.targets)
-	{
-		((BifangSourceColumn *) lfirst(column))->target = (AttrNumber) lfirst_int(target);
-	}
+	for (int i = 0; i < Min(m->has.shape->n_columns, list_length(m->has.targets)); i++)
+		m->has.shape->columns[i].target = (AttrNumber) list_nth_int(m->has.targets, i);
 	return m->has.shape;
 }
 
 void
-bifang_mirror_set_shape(BifangMirror *m, BifangShape *shape)
+bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape)
 {
-	const BifangShape *old = bifang_mirror_shape(m);
+	const BfSourceShape *old = bifang_mirror_shape(m);
 	List *targets = NIL;
-	ListCell *lc;
 
-	foreach (lc, shape->columns)
-		targets = lappend_int(targets, ((const BifangSourceColumn *) lfirst(lc))->target);
+	for (int i = 0; i < shape->n_columns; i++)
+		targets = lappend_int(targets, shape->columns[i].target);
 	m->is_changed |= old == NULL || !bifang_json_equal(old->json, shape->json) ||
 					 !equal(targets, m->has.targets);
 	m->has.stored = PointerGetDatum(shape->json);

@@ -32,12 +32,12 @@ typedef struct BifangMirrored
 {
 	Datum stored; /* the shape as jsonb, perhaps toasted; 0: there is none */
 	List *targets;
-	List *fields;		/* the targets' fields in the lake table; NIL: release 0.4 stored none */
-	BifangShape *shape; /* see bifang_mirror_shape() */
-	bool by_names;		/* the shape's numbers, and the targets, may mean other columns by now */
-	List *left_out;		/* String: columns that stay out, whether the source has them or not */
-	const char *kept;	/* a condition of mirror/bounds.h, for rows of dropped partitions */
-	List *pending;		/* leaves of the shape whose rows it lacks */
+	List *fields;		  /* the targets' fields in the lake table; NIL: release 0.4 stored none */
+	BfSourceShape *shape; /* see bifang_mirror_shape() */
+	bool by_names;		  /* the shape's numbers, and the targets, may mean other columns by now */
+	List *left_out;		  /* String: columns that stay out, whether the source has them or not */
+	const char *kept;	  /* a condition of mirror/bounds.h, for rows of dropped partitions */
+	List *pending;		  /* leaves of the shape whose rows it lacks */
 	/* The last copy has the transactions of this snapshot, in these leaves. NIL: no change that is
 	 * still to be applied is older. */
 	List *copied_under;
@@ -158,8 +158,8 @@ bifang_set_id(const BifangMirrorSet *set)
 }
 
 /* With its targets; NULL if it has none. */
-extern BifangShape *bifang_mirror_shape(BifangMirror *m);
-extern void bifang_mirror_set_shape(BifangMirror *m, BifangShape *shape);
+extern BfSourceShape *bifang_mirror_shape(BifangMirror *m);
+extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
 /* Is a copy of all of it, or of new leaves, to be made? */
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
 /* Are its changes applied or held? */

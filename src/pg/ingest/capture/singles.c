@@ -64,34 +64,31 @@ numbers_of(Datum array, int *n)
 static void
 read_arrays(Row *r)
 {
-	BifangShape *shape = palloc0(sizeof *shape);
+	BfSourceShape *shape = palloc0(sizeof *shape);
 	int n;
 	const Datum *v = numbers_of(r->columns, &n);
 
 	shape->relid = r->mirror.source;
-	for (int i = 0; i < Min(list_length(r->names), n / NUMBERS_PER_COLUMN); i++)
+	shape->n_columns = Min(list_length(r->names), n / NUMBERS_PER_COLUMN);
+	shape->columns = palloc((Size) shape->n_columns * sizeof *shape->columns);
+	for (int i = 0; i < shape->n_columns; i++, v += NUMBERS_PER_COLUMN)
 	{
-		BifangSourceColumn *c = palloc(sizeof *c);
-
-		*c = (BifangSourceColumn){.attnum = (AttrNumber) DatumGetInt64(v[0]),
-								  .name = strVal(list_nth(r->names, i)),
-								  .typid = (Oid) DatumGetInt64(v[1]),
-								  .typmod = (int32) DatumGetInt64(v[2]),
-								  .target = (AttrNumber) DatumGetInt64(v[3])};
-		shape->columns = lappend(shape->columns, c);
-		r->mirror.has.targets = lappend_int(r->mirror.has.targets, c->target);
-		v += NUMBERS_PER_COLUMN;
+		shape->columns[i] = (BfSourceColumn){.attnum = (AttrNumber) DatumGetInt64(v[0]),
+											 .name = strVal(list_nth(r->names, i)),
+											 .typid = (Oid) DatumGetInt64(v[1]),
+											 .typmod = (int32) DatumGetInt64(v[2]),
+											 .target = (AttrNumber) DatumGetInt64(v[3])};
+		r->mirror.has.targets = lappend_int(r->mirror.has.targets, shape->columns[i].target);
 	}
 	v = numbers_of(r->leaves, &n);
-	for (int i = 0; i < n / NUMBERS_PER_LEAF; i++, v += NUMBERS_PER_LEAF)
+	shape->n_leaves = n / NUMBERS_PER_LEAF;
+	shape->leaves = palloc((Size) shape->n_leaves * sizeof *shape->leaves);
+	for (int i = 0; i < shape->n_leaves; i++, v += NUMBERS_PER_LEAF)
 	{
-		BifangLeaf *leaf = palloc(sizeof *leaf);
-
-		*leaf = (BifangLeaf){.relid = (Oid) DatumGetInt64(v[0]),
-							 .filenode = (Oid) DatumGetInt64(v[1]),
-							 .toast_filenode = (Oid) DatumGetInt64(v[2])};
-		shape->leaves = lappend(shape->leaves, leaf);
-		if (!OidIsValid(leaf->filenode))
+		shape->leaves[i] = (BfSourceLeaf){.relid = (Oid) DatumGetInt64(v[0]),
+										  .filenode = (Oid) DatumGetInt64(v[1]),
+										  .toast_filenode = (Oid) DatumGetInt64(v[2])};
+		if (!OidIsValid(shape->leaves[i].filenode))
 			r->mirror.state = BIFANG_MIRROR_OUTDATED;
 	}
 	r->mirror.leaves = bifang_shape_leaf_oids(shape);
@@ -110,23 +107,22 @@ add_numbers(ArrayBuildState *array, const int64 *numbers, int n)
 static void
 write_arrays(Row *r)
 {
-	const BifangShape *shape = bifang_mirror_shape(&r->mirror);
+	const BfSourceShape *shape = bifang_mirror_shape(&r->mirror);
 	const bool lacks_rows = bifang_mirror_lacks_rows(&r->mirror);
 	ArrayBuildState *columns = initArrayResult(INT8OID, CurrentMemoryContext, false);
 	ArrayBuildState *leaves = initArrayResult(INT8OID, CurrentMemoryContext, false);
-	ListCell *lc;
 
-	foreach (lc, shape->columns)
+	for (int i = 0; i < shape->n_columns; i++)
 	{
-		const BifangSourceColumn *c = lfirst(lc);
+		const BfSourceColumn *c = &shape->columns[i];
 
 		r->names = lappend(r->names, makeString(pstrdup(c->name)));
 		add_numbers(columns, (const int64[]){c->attnum, c->typid, c->typmod, c->target},
 					NUMBERS_PER_COLUMN);
 	}
-	foreach (lc, lacks_rows ? NIL : shape->leaves)
+	for (int i = 0; !lacks_rows && i < shape->n_leaves; i++)
 	{
-		const BifangLeaf *leaf = lfirst(lc);
+		const BfSourceLeaf *leaf = &shape->leaves[i];
 
 		add_numbers(leaves, (const int64[]){leaf->relid, leaf->filenode, leaf->toast_filenode},
 					NUMBERS_PER_LEAF);
@@ -228,7 +224,7 @@ bool
 bifang_single_follow_name(BifangMirrorSet *set)
 {
 	BifangMirror *m = linitial(set->mirrors);
-	const BifangShape *shape = bifang_mirror_shape(m);
+	const BfSourceShape *shape = bifang_mirror_shape(m);
 	Oid named;
 
 	if (m->follows == NULL)

@@ -40,7 +40,7 @@ bifang_upstream_give_way(const BifangUpstream *u)
 }
 
 void
-bifang_upstream_refuse_changed(const BifangShape *shape)
+bifang_upstream_refuse_changed(const BfSourceShape *shape)
 {
 	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 					errmsg("table \"%s\" was altered while it was read", shape->name),

@@ -27,8 +27,8 @@ typedef struct BifangReadLimit
 /* The rows of a leaf from one place up to another. Items count from 1, so 0 begins a page. */
 typedef struct BifangPageRange
 {
-	const BifangShape *shape; /* columns without a target come as NULL */
-	const BifangLeaf *leaf;
+	const BfSourceShape *shape; /* columns without a target come as NULL */
+	const BfSourceLeaf *leaf;
 	ItemPointerData first;
 	ItemPointerData end;
 	BifangInbox *rows; /* gets an 'I' for each row, with the shape's columns; NULL: only measure */
@@ -104,7 +104,7 @@ extern void bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position);
 /* Raises a lock timeout if somebody waits to change or drop the set. */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
 /* Raises what `fetch` does for a table that has changed. */
-extern void bifang_upstream_refuse_changed(const BifangShape *shape) BIFANG_NORETURN;
+extern void bifang_upstream_refuse_changed(const BfSourceShape *shape) BIFANG_NORETURN;
 /* Raises unless the role may read all rows of a table of this database. */
 extern void bifang_source_check_rights(Oid relid, Oid role);
 

@@ -112,7 +112,7 @@ may_round(Oid typid, int32 from, int32 to)
 
 /* Equal values must be equal here too, and for a range have the same order. */
 static bool
-compares_alike(const BifangSourceColumn *c, Oid target, bool is_range)
+compares_alike(const BfSourceColumn *c, Oid target, bool is_range)
 {
 	Oid typid;
 	int32 typmod;
@@ -124,7 +124,7 @@ compares_alike(const BifangSourceColumn *c, Oid target, bool is_range)
 	if (OidIsValid(collation) && (is_range || !get_collation_isdeterministic(collation)))
 		return false;
 	if (c->base >= FirstGenbkiObjectId)
-		return !is_range && c->facts != NIL;
+		return !is_range && c->type_parts.n > 0;
 	typid = getBaseTypeAndTypmod(typid, &typmod);
 	return typid == c->base && !may_round(typid, c->base_typmod, typmod);
 }
@@ -140,17 +140,17 @@ parse(const char *values)
 }
 
 static char *
-level_condition(const BifangShape *shape, const BifangBound *bound, Oid target)
+level_condition(const BfSourceShape *shape, const BfSourceBound *bound, Oid target)
 {
 	const PartitionBoundSpec *spec = parse(bound->values);
-	Level l = {NIL, spec != NULL && !spec->is_default && bound->key != NIL};
+	Level l = {NIL, spec != NULL && !spec->is_default && bound->key.n > 0};
 	const bool is_range = l.is_exact && spec->strategy == PARTITION_STRATEGY_RANGE;
 	char *condition;
 	ListCell *lc;
 
-	foreach (lc, bound->key)
+	for (int i = 0; i < bound->key.n; i++)
 	{
-		const BifangSourceColumn *c = bifang_shape_column_named(shape, strVal(lfirst(lc)));
+		const BfSourceColumn *c = bf_shape_column_named(shape, bound->key.all[i]);
 
 		if (!compares_alike(c, target, is_range))
 			return NULL;
@@ -168,7 +168,7 @@ level_condition(const BifangShape *shape, const BifangBound *bound, Oid target)
 
 /* Mapped values may lie outside the bounds that their originals had. */
 static bool
-may_have_mapped_key(const BifangBound *bound, Oid target)
+may_have_mapped_key(const BfSourceBound *bound, Oid target)
 {
 	BifangOptions o;
 
@@ -179,16 +179,15 @@ may_have_mapped_key(const BifangBound *bound, Oid target)
 }
 
 static char *
-own_condition(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+own_condition(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target)
 {
 	char *all = NULL;
-	ListCell *lc;
 
-	foreach (lc, leaf->bounds)
+	for (int i = 0; i < leaf->n_bounds; i++)
 	{
-		char *level = level_condition(shape, lfirst(lc), target);
+		char *level = level_condition(shape, &leaf->bounds[i], target);
 
-		if (level == NULL || may_have_mapped_key(lfirst(lc), target))
+		if (level == NULL || may_have_mapped_key(&leaf->bounds[i], target))
 			return NULL;
 		all = all != NULL ? psprintf("%s AND %s", all, level) : level;
 	}
@@ -196,16 +195,15 @@ own_condition(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
 }
 
 char *
-bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target)
+bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target)
 {
 	StringInfoData all;
-	ListCell *lc;
 
 	initStringInfo(&all);
-	foreach (lc, shape->leaves)
+	for (int i = 0; i < shape->n_leaves; i++)
 	{
-		const char *own = list_member_oid(leaves, ((const BifangLeaf *) lfirst(lc))->relid)
-							  ? own_condition(shape, lfirst(lc), target)
+		const char *own = list_member_oid(leaves, shape->leaves[i].relid)
+							  ? own_condition(shape, &shape->leaves[i], target)
 							  : "";
 
 		if (own == NULL)
@@ -217,7 +215,7 @@ bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target)
 
 /* A default partition has the rows that no other one has. */
 char *
-bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target)
+bifang_bounds_of_some(const BfSourceShape *shape, const List *leaves, Oid target)
 {
 	char *own = bifang_bounds_of_all(shape, leaves, target);
 	const char *others;
@@ -230,27 +228,26 @@ bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target)
 }
 
 char *
-bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target)
+bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target)
 {
 	return bifang_bounds_of_some(shape, list_make1_oid(leaf->relid), target);
 }
 
 List *
-bifang_bounds_vague(const BifangShape *shape, Oid target)
+bifang_bounds_vague(const BfSourceShape *shape, Oid target)
 {
 	List *vague = NIL;
-	ListCell *lc;
 
-	foreach (lc, shape->leaves)
-		if (own_condition(shape, lfirst(lc), target) == NULL)
-			vague = lappend_oid(vague, ((const BifangLeaf *) lfirst(lc))->relid);
+	for (int i = 0; i < shape->n_leaves; i++)
+		if (own_condition(shape, &shape->leaves[i], target) == NULL)
+			vague = lappend_oid(vague, shape->leaves[i].relid);
 	return vague;
 }
 
 /* ---- conditions ---- */
 
 static void
-refuse_lost_column(const BifangShape *shape)
+refuse_lost_column(const BfSourceShape *shape)
 {
 	ereport(ERROR,
 			(errcode(ERRCODE_UNDEFINED_COLUMN),
@@ -263,7 +260,8 @@ refuse_lost_column(const BifangShape *shape)
 
 /* Writes either the target's names, or the numbers in `now`. */
 static char *
-replace_columns(const char *condition, const BifangShape *shape, Oid target, const BifangShape *now)
+replace_columns(const char *condition, const BfSourceShape *shape, Oid target,
+				const BfSourceShape *now)
 {
 	StringInfoData s;
 
@@ -271,10 +269,10 @@ replace_columns(const char *condition, const BifangShape *shape, Oid target, con
 	for (const char *at; (at = strchr(condition, COLUMN_BEGIN)) != NULL;)
 	{
 		char *end;
-		const BifangSourceColumn *c = bifang_shape_column(shape, (int) strtol(at + 1, &end, 10));
+		const BfSourceColumn *c = bf_shape_column(shape, (int) strtol(at + 1, &end, 10));
 
 		if (c != NULL && now != NULL)
-			c = bifang_shape_column_named(now, c->name);
+			c = bf_shape_column_named(now, c->name);
 		if (c == NULL || (now == NULL && c->target <= 0))
 			refuse_lost_column(now != NULL ? now : shape);
 		appendBinaryStringInfo(&s, condition, (int) (at - condition));
@@ -289,13 +287,13 @@ replace_columns(const char *condition, const BifangShape *shape, Oid target, con
 }
 
 char *
-bifang_bounds_sql(const char *condition, const BifangShape *shape, Oid target)
+bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target)
 {
 	return replace_columns(condition, shape, target, NULL);
 }
 
 void
-bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target)
+bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target)
 {
 	(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
 										   bifang_qualified_name(target),
@@ -303,7 +301,7 @@ bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target
 }
 
 ExprState *
-bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation target)
+bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target)
 {
 	const char *sql =
 		psprintf("SELECT WHERE %s", bifang_bounds_sql(condition, shape, RelationGetRelid(target)));
@@ -322,7 +320,7 @@ bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation 
 }
 
 char *
-bifang_bounds_renumber(const char *condition, const BifangShape *old, const BifangShape *now)
+bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now)
 {
 	return condition != NULL ? replace_columns(condition, old, InvalidOid, now) : NULL;
 }

@@ -15,24 +15,24 @@
 #include "pg/ingest/capture/shape.h"
 
 /* NULL: the mirror's values do not tell, as for a hash or an expression. The shape has targets. */
-extern char *bifang_bounds_of(const BifangShape *shape, const BifangLeaf *leaf, Oid target);
+extern char *bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target);
 /* The same for the leaves with these OIDs. */
-extern char *bifang_bounds_of_some(const BifangShape *shape, const List *leaves, Oid target);
+extern char *bifang_bounds_of_some(const BfSourceShape *shape, const List *leaves, Oid target);
 /* The same, but NULL if one of them is vague. */
-extern char *bifang_bounds_of_all(const BifangShape *shape, const List *leaves, Oid target);
+extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target);
 /* The OIDs of the leaves whose own bounds do not tell their rows, such as a default partition. */
-extern List *bifang_bounds_vague(const BifangShape *shape, Oid target);
+extern List *bifang_bounds_vague(const BfSourceShape *shape, Oid target);
 
 /* With the names of the mirror's columns. */
-extern char *bifang_bounds_sql(const char *condition, const BifangShape *shape, Oid target);
+extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);
 /* Deletes the mirror's rows that meet the condition. */
-extern void bifang_bounds_delete(const char *condition, const BifangShape *shape, Oid target);
+extern void bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target);
 /* For ExecQual(), with a row of the mirror as the scan tuple. */
 extern ExprState *
-bifang_bounds_compile(const char *condition, const BifangShape *shape, Relation target);
+bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target);
 /* For the columns of the same names in another shape. NULL gives NULL. */
 extern char *
-bifang_bounds_renumber(const char *condition, const BifangShape *old, const BifangShape *now);
+bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 
 /* Adds a dropped leaf's rows to those that are kept, which may be NULL. */
 extern char *bifang_bounds_keep(const char *kept, Oid leaf, const char *condition);

@@ -73,7 +73,7 @@ prepare_cast(void *arg)
 }
 
 static ExprState *
-cast_of(Column *column, const BifangSourceColumn *c, Relation target, bool is_key)
+cast_of(Column *column, const BfSourceColumn *c, Relation target, bool is_key)
 {
 	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), column->index);
 	CaseTestExpr *value = makeNode(CaseTestExpr);
@@ -104,7 +104,7 @@ cast_of(Column *column, const BifangSourceColumn *c, Relation target, bool is_ke
 
 /* The labels of an enum may be gone, and the cast of inet adds a netmask that its text lacks. */
 static void
-choose_parsed_type(Column *column, const BifangSourceColumn *c, Form_pg_attribute att)
+choose_parsed_type(Column *column, const BfSourceColumn *c, Form_pg_attribute att)
 {
 	column->typmod = c->typmod;
 	column->parsed = getBaseTypeAndTypmod(c->typid, &column->typmod);
@@ -117,8 +117,8 @@ choose_parsed_type(Column *column, const BifangSourceColumn *c, Form_pg_attribut
 }
 
 static void
-add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BifangSourceColumn *c,
-		   int position, BifangBadValues bad_values)
+add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BfSourceColumn *c, int position,
+		   BifangBadValues bad_values)
 {
 	Relation target = cast->keys.rel;
 	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), c->target - 1);
@@ -159,32 +159,30 @@ new_slot(Relation target)
 }
 
 BifangRowCast *
-bifang_row_cast_new(const BifangMirrorSet *set, const BifangShape *shape, Relation target)
+bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Relation target)
 {
 	BifangRowCast *cast = palloc0(sizeof *cast);
 	BifangOptions o;
 	ListCell *lc;
 
 	bifang_options_get(RelationGetRelid(target), &o);
-	cast->columns = palloc((Size) list_length(shape->columns) * sizeof *cast->columns);
+	cast->columns = palloc((Size) shape->n_columns * sizeof *cast->columns);
 	cast->keys = bifang_row_key_columns(target);
 	cast->row_memory = CreateStandaloneExprContext();
 	cast->key_memory = CreateStandaloneExprContext();
 	cast->row = new_slot(target);
 	cast->key = new_slot(target);
 	for (int i = 0; i < cast->keys.n; i++)
-		foreach (lc, shape->columns)
-			if (((const BifangSourceColumn *) lfirst(lc))->target == cast->keys.attnums[i])
-				cast->key_positions = lappend_int(cast->key_positions, foreach_current_index(lc));
+		for (int k = 0; k < shape->n_columns; k++)
+			if (shape->columns[k].target == cast->keys.attnums[i])
+				cast->key_positions = lappend_int(cast->key_positions, k);
 	if (list_length(cast->key_positions) != cast->keys.n)
 		elog(ERROR, "a key column of mirror \"%s\" has no source", RelationGetRelationName(target));
 	foreach (lc, cast->key_positions)
-		add_column(cast, set, list_nth(shape->columns, lfirst_int(lc)), lfirst_int(lc),
-				   o.bad_values);
-	foreach (lc, shape->columns)
-		if (((const BifangSourceColumn *) lfirst(lc))->target > 0 &&
-			!list_member_int(cast->key_positions, foreach_current_index(lc)))
-			add_column(cast, set, lfirst(lc), foreach_current_index(lc), o.bad_values);
+		add_column(cast, set, &shape->columns[lfirst_int(lc)], lfirst_int(lc), o.bad_values);
+	for (int i = 0; i < shape->n_columns; i++)
+		if (shape->columns[i].target > 0 && !list_member_int(cast->key_positions, i))
+			add_column(cast, set, &shape->columns[i], i, o.bad_values);
 	return cast;
 }
 

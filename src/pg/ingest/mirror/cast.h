@@ -18,7 +18,7 @@ typedef struct BifangRowCast BifangRowCast;
 
 /* The shape has its targets. Raises if there is no cast. */
 extern BifangRowCast *
-bifang_row_cast_new(const BifangMirrorSet *set, const BifangShape *shape, Relation target);
+bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Relation target);
 /* `values` are in the order of the shape's columns. The result is a virtual slot that lives until
  * the next call. Unchanged values are NULL in it, and are added to *unchanged. */
 extern TupleTableSlot *

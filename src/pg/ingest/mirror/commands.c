@@ -40,7 +40,7 @@ PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 static bool
 without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
 {
-	BifangSourceColumn c = {.base = att->atttypid, .base_typmod = att->atttypmod};
+	BfSourceColumn c = {.base = att->atttypid, .base_typmod = att->atttypmod};
 	bool found = false;
 
 	for (Oid inner = c.base; OidIsValid(inner);)

@@ -43,7 +43,7 @@ is_whole(const BifangCopy *c)
 }
 
 static void
-check_published(const BifangCopy *c, const BifangLeaf *leaf)
+check_published(const BifangCopy *c, const BfSourceLeaf *leaf)
 {
 	const char *why = "it is not in the publication";
 	ListCell *lc;
@@ -62,10 +62,10 @@ check_published(const BifangCopy *c, const BifangLeaf *leaf)
 }
 
 /* The changes of another leaf may have been read past. */
-static BifangShape *
+static BfSourceShape *
 checked_shape(BifangCopy *c)
 {
-	BifangShape *shape = c->json != NULL ? bifang_shape_parse(c->json) : NULL;
+	BfSourceShape *shape = c->json != NULL ? bifang_shape_parse(c->json) : NULL;
 	ListCell *lc;
 
 	if (shape == NULL)
@@ -77,7 +77,7 @@ checked_shape(BifangCopy *c)
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
 	foreach (lc, c->leaves)
-		check_published(c, bifang_shape_leaf(shape, lfirst_oid(lc)));
+		check_published(c, bf_shape_leaf(shape, lfirst_oid(lc)));
 	return shape;
 }
 
@@ -85,13 +85,13 @@ void
 bifang_copy_measure(void *copy)
 {
 	BifangCopy *c = copy;
-	const BifangShape *shape = checked_shape(c);
+	const BfSourceShape *shape = checked_shape(c);
 	ListCell *lc;
 
 	c->bytes = 0;
 	foreach (lc, c->leaves)
 	{
-		BifangPageRange f = {.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))};
+		BifangPageRange f = {.shape = shape, .leaf = bf_shape_leaf(shape, lfirst_oid(lc))};
 
 		bifang_read_pages(c->run, &f);
 		c->bytes += f.leaf_bytes;
@@ -231,7 +231,7 @@ copy_all(BifangCopy *c, BifangMirror *m)
 static void
 delete_old_rows(const BifangCopy *c)
 {
-	const BifangShape *shape = c->plan->shape;
+	const BfSourceShape *shape = c->plan->shape;
 	const char *condition = bifang_bounds_of_some(shape, c->leaves, c->target);
 
 	if (condition == NULL)
@@ -243,13 +243,13 @@ delete_old_rows(const BifangCopy *c)
 static void
 copy_partitions(BifangCopy *c, BifangMirror *m)
 {
-	const BifangShape *shape = c->plan->shape;
+	const BfSourceShape *shape = c->plan->shape;
 	ListCell *lc;
 
 	if (c->plan->alters || c->plan->needs_copy || c->plan->name != NULL ||
-		!bifang_shape_follows(bifang_mirror_shape(m), shape, c->leaves) ||
+		!bf_shape_follows(bifang_mirror_shape(m), shape, bifang_source_ids(c->leaves)) ||
 		bifang_mirror_shape(m)->natts != shape->natts ||
-		list_length(bifang_mirror_shape(m)->columns) != list_length(shape->columns))
+		bifang_mirror_shape(m)->n_columns != shape->n_columns)
 		bifang_upstream_refuse_changed(shape);
 	bifang_target_alter(c->run, c->plan, c->target);
 	if (shape->via_root && m->has.kept == NULL)

@@ -21,7 +21,7 @@
 
 typedef struct Taking
 {
-	const BifangShape *shape;
+	const BfSourceShape *shape;
 	BifangInbox *rows;
 	StringInfoData message;
 } Taking;
@@ -66,14 +66,13 @@ static void
 take_row(void *arg, TupleTableSlot *row)
 {
 	Taking *t = arg;
-	ListCell *lc;
 
 	bifang_message_begin(&t->message, 'I', t->shape->relid);
 	pq_sendbyte(&t->message, 'N');
-	pq_sendint16(&t->message, (uint16) list_length(t->shape->columns));
-	foreach (lc, t->shape->columns)
+	pq_sendint16(&t->message, (uint16) t->shape->n_columns);
+	for (int k = 0; k < t->shape->n_columns; k++)
 	{
-		const int i = ((const BifangSourceColumn *) lfirst(lc))->target - 1;
+		const int i = t->shape->columns[k].target - 1;
 
 		if (i < 0 || row->tts_isnull[i])
 			pq_sendbyte(&t->message, BF_PG_VALUE_NULL);
@@ -85,44 +84,20 @@ take_row(void *arg, TupleTableSlot *row)
 	bifang_inbox_put(t->rows, InvalidTransactionId, t->message.data, t->message.len);
 }
 
-static bool
-has_bounds_of(const BifangLeaf *a, const BifangLeaf *b)
-{
-	bool same = list_length(a->bounds) == list_length(b->bounds);
-
-	for (int i = 0; same && i < list_length(a->bounds); i++)
-		same = strcmp(((BifangBound *) list_nth(a->bounds, i))->values,
-					  ((BifangBound *) list_nth(b->bounds, i))->values) == 0;
-	return same;
-}
-
-/* After a restore, the leaves have other OIDs, and only their bounds can be compared. */
-static bool
-is_dropped(const BifangLeaf *leaf, const BifangShape *now, bool by_names)
-{
-	ListCell *lc;
-
-	foreach (lc, now->leaves)
-		if (((const BifangLeaf *) lfirst(lc))->relid == leaf->relid ||
-			(by_names && has_bounds_of(leaf, lfirst(lc))))
-			return false;
-	return true;
-}
-
 static void
 keep_dropped_since(BifangMirror *m, BifangPlan *p)
 {
-	const BifangShape *old = bifang_mirror_shape(m);
-	ListCell *lc;
+	const BfSourceShape *old = bifang_mirror_shape(m);
 
 	if (old == NULL || old->json == NULL || old->relid != p->shape->relid || !keeps(m->target))
 		return;
-	foreach (lc, old->leaves)
+	for (int i = 0; i < old->n_leaves; i++)
 	{
-		const BifangLeaf *leaf = lfirst(lc);
-		const char *condition = leaf->bounds != NIL && is_dropped(leaf, p->shape, m->has.by_names)
-									? bifang_bounds_of(old, leaf, m->target)
-									: NULL;
+		const BfSourceLeaf *leaf = &old->leaves[i];
+		const char *condition =
+			leaf->n_bounds > 0 && bf_shape_has_dropped(p->shape, leaf, m->has.by_names)
+				? bifang_bounds_of(old, leaf, m->target)
+				: NULL;
 
 		if (condition != NULL && m->has.by_names)
 			condition = bifang_bounds_renumber(condition, old, p->shape);
@@ -132,7 +107,7 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 }
 
 static bool
-has_rows(Oid target, const BifangShape *shape, const char *condition)
+has_rows(Oid target, const BfSourceShape *shape, const char *condition)
 {
 	return bifang_capture_execute(psprintf("SELECT FROM ONLY %s WHERE %s LIMIT 1",
 										   bifang_qualified_name(target),
@@ -143,8 +118,7 @@ void
 bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 {
 	const char *condition =
-		p->kept != NULL ? bifang_bounds_of(p->shape, bifang_shape_leaf(p->shape, leaf), target)
-						: NULL;
+		p->kept != NULL ? bifang_bounds_of(p->shape, bf_shape_leaf(p->shape, leaf), target) : NULL;
 
 	if (condition == NULL)
 		return;
@@ -169,12 +143,11 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 		if (((BifangPlannedColumn *) lfirst(lc))->source != NULL)
 			((BifangPlannedColumn *) lfirst(lc))->source->target =
 				((BifangPlannedColumn *) lfirst(lc))->attnum;
-	foreach (lc, p->shape->leaves)
-		if (bifang_bounds_kept(p->kept, ((const BifangLeaf *) lfirst(lc))->relid) ||
+	for (int i = 0; i < p->shape->n_leaves; i++)
+		if (bifang_bounds_kept(p->kept, p->shape->leaves[i].relid) ||
 			(bifang_mirror_shape(m) != NULL &&
-			 bifang_shape_leaf(bifang_mirror_shape(m), ((const BifangLeaf *) lfirst(lc))->relid) ==
-				 NULL))
-			bifang_kept_rows_admit(p, m->target, ((const BifangLeaf *) lfirst(lc))->relid);
+			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
+			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);
@@ -224,7 +197,7 @@ static void
 restore(void *arg)
 {
 	Restoring *r = arg;
-	const BifangShape *shape = r->plan->shape;
+	const BfSourceShape *shape = r->plan->shape;
 	Relation rel = table_open(r->relid, NoLock);
 	HASHCTL how = {
 		.keysize = offsetof(Copied, n), .entrysize = sizeof(Copied), .hcxt = CurrentMemoryContext};

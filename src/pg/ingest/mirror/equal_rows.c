@@ -53,19 +53,18 @@ typedef struct Applying
 /* ---- rows as text ---- */
 
 BifangRowText *
-bifang_row_text_new(const BifangShape *shape, Relation target)
+bifang_row_text_new(const BfSourceShape *shape, Relation target)
 {
 	BifangRowText *t = palloc(sizeof *t);
-	const Size n_max = (Size) list_length(shape->columns);
+	const Size n_max = (Size) shape->n_columns;
 	int n = 0;
-	ListCell *lc;
 
 	t->attnums = palloc(n_max * sizeof *t->attnums);
 	t->values = palloc(n_max * sizeof *t->values);
 	t->nulls = palloc(n_max * sizeof *t->nulls);
-	foreach (lc, shape->columns)
-		if (((const BifangSourceColumn *) lfirst(lc))->target > 0)
-			t->attnums[n++] = ((const BifangSourceColumn *) lfirst(lc))->target;
+	for (int i = 0; i < shape->n_columns; i++)
+		if (shape->columns[i].target > 0)
+			t->attnums[n++] = shape->columns[i].target;
 	t->desc = CreateTemplateTupleDesc(n);
 	for (int i = 0; i < n; i++)
 		TupleDescInitEntry(t->desc, (AttrNumber) (i + 1), "value",

@@ -78,17 +78,17 @@ static bool
 excludes_any(const List *names, const BifangSourceTables *tables)
 {
 	ListCell *lc;
-	ListCell *column;
 
 	foreach (lc, tables->all)
 	{
 		const BifangSourceTable *t = lfirst(lc);
+		const BfSourceShape *shape;
 
 		if (excludes(names, t->name, NULL))
 			return true;
-		foreach (column,
-				 matches(linitial(names), t->name) ? bifang_shape_parse(t->json)->columns : NIL)
-			if (excludes(names, t->name, ((const BifangSourceColumn *) lfirst(column))->name))
+		shape = matches(linitial(names), t->name) ? bifang_shape_parse(t->json) : NULL;
+		for (int i = 0; shape != NULL && i < shape->n_columns; i++)
+			if (excludes(names, t->name, shape->columns[i].name))
 				return true;
 	}
 	return false;

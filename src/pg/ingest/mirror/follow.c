@@ -47,30 +47,9 @@ typedef struct Following
 static void
 complete_old_shape(BifangMirror *m, Jsonb *json)
 {
-	const BifangShape *old = bifang_mirror_shape(m);
-	BifangShape *now = bifang_shape_parse(json);
-	bool same = list_length(old->columns) == list_length(now->columns) &&
-				list_length(old->leaves) == list_length(now->leaves);
-	ListCell *lc;
+	BfSourceShape *now = bifang_shape_parse(json);
 
-	foreach (lc, old->columns)
-	{
-		const BifangSourceColumn *a = lfirst(lc);
-		BifangSourceColumn *b = bifang_shape_column(now, a->attnum);
-
-		same &= b != NULL && strcmp(a->name, b->name) == 0 && a->typid == b->typid &&
-				a->typmod == b->typmod;
-		if (same)
-			b->target = a->target;
-	}
-	foreach (lc, old->leaves)
-	{
-		const BifangLeaf *a = lfirst(lc);
-		const BifangLeaf *b = bifang_shape_leaf(now, a->relid);
-
-		same &= b != NULL && a->filenode == b->filenode && a->toast_filenode == b->toast_filenode;
-	}
-	if (same)
+	if (bf_shape_take_targets(bifang_mirror_shape(m), now))
 		bifang_mirror_set_shape(m, now);
 }
 
@@ -79,7 +58,7 @@ complete_old_shape(BifangMirror *m, Jsonb *json)
 /* Before the foreign table is altered, and before any change: another leaf may have got rows within
  * these bounds since. Returns whether the leaf's last changes count. */
 static bool
-drop_leaf(const Following *f, const BifangShape *old, const BifangLeaf *leaf)
+drop_leaf(const Following *f, const BfSourceShape *old, const BfSourceLeaf *leaf)
 {
 	const Oid target = f->mirror->target;
 	const char *condition = bifang_bounds_of(old, leaf, target);
@@ -104,9 +83,9 @@ drop_leaf(const Following *f, const BifangShape *old, const BifangLeaf *leaf)
 /* A stream names a partition only before its first change. A short-lived one may have more changes
  * than this round has read, so the next round needs a new stream, which names it again. */
 static bool
-needs_routing(const Following *f, const BifangShape *old)
+needs_routing(const Following *f, const BfSourceShape *old)
 {
-	const BifangShape *now = f->plan->shape;
+	const BfSourceShape *now = f->plan->shape;
 
 	if (!now->via_root)
 		return false;
@@ -123,22 +102,21 @@ needs_routing(const Following *f, const BifangShape *old)
 /* Returns the leaves whose changes count. Those that are dropped come first, because another leaf
  * may have taken over their keys. */
 static List *
-follow_leaves(Following *f, const BifangShape *old)
+follow_leaves(Following *f, const BfSourceShape *old)
 {
-	const BifangShape *now = f->plan->shape;
+	const BfSourceShape *now = f->plan->shape;
 	const List *vague = f->is_routed ? bifang_bounds_vague(old, f->mirror->target) : NIL;
 	List *counted = NIL;
-	ListCell *lc;
 
-	foreach (lc, old->leaves)
+	for (int i = 0; i < old->n_leaves; i++)
 	{
-		const BifangLeaf *leaf = lfirst(lc);
+		const BfSourceLeaf *leaf = &old->leaves[i];
 
 		/* A vague leaf keeps its old rows while it waits for its copy. */
 		if (list_member_oid(f->mirror->has.pending, leaf->relid) &&
 			!list_member_oid(vague, leaf->relid))
 			continue;
-		if (bifang_shape_leaf(now, leaf->relid) != NULL)
+		if (bf_shape_leaf(now, leaf->relid) != NULL)
 			counted = lappend_oid(counted, leaf->relid);
 		else if (drop_leaf(f, old, leaf) && !f->is_routed)
 			counted = lcons_oid(leaf->relid, counted);
@@ -211,7 +189,7 @@ follow(void *arg)
 {
 	Following *f = arg;
 	const BifangRun *r = f->run;
-	const BifangShape *old = bifang_mirror_shape(f->mirror);
+	const BfSourceShape *old = bifang_mirror_shape(f->mirror);
 	BifangMirror counted = *f->mirror;
 	BifangIdentitySwitch before;
 
@@ -222,7 +200,8 @@ follow(void *arg)
 	bifang_target_lock(r, list_make1_oid(f->mirror->target), RowExclusiveLock);
 	before = bifang_become_owner(f->mirror->target);
 	f->plan = bifang_plan(r->set, f->mirror, f->json);
-	if (f->plan->needs_copy || !bifang_shape_follows(old, f->plan->shape, f->mirror->has.pending))
+	if (f->plan->needs_copy ||
+		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending)))
 	{
 		f->plan->needs_copy = true;
 		bifang_become_again(before);
@@ -231,7 +210,7 @@ follow(void *arg)
 	f->is_routed = needs_routing(f, old);
 	counted.leaves = follow_leaves(f, old);
 	bifang_target_alter(r, f->plan, f->mirror->target);
-	if (f->plan->alters || list_length(f->plan->fields) != list_length(f->plan->shape->columns))
+	if (f->plan->alters || list_length(f->plan->fields) != f->plan->shape->n_columns)
 		bifang_target_find_fields(f->plan, f->mirror->target);
 	f->replay = (BifangReplay){.run = r,
 							   .mirror = &counted,
@@ -292,22 +271,6 @@ warn_of_copies(void *arg)
 					 "the same identity.")));
 }
 
-static bool
-lacks_identity(const BifangShape *shape)
-{
-	const bool has_key = bifang_shape_key(shape) != NIL;
-	ListCell *lc;
-
-	foreach (lc, shape->leaves)
-	{
-		const char identity = ((const BifangLeaf *) lfirst(lc))->identity;
-
-		if (identity == REPLICA_IDENTITY_NOTHING || (identity != REPLICA_IDENTITY_FULL && !has_key))
-			return true;
-	}
-	return !bifang_shape_leaves_log(shape, bifang_shape_key(shape));
-}
-
 /* A copy cures a value that cannot be cast, once the source has another. One that the lake refuses
  * needs no copy, because only the last change of a key is written. */
 static void
@@ -322,7 +285,7 @@ record_failure(Following *f, const ErrorData *error)
 		 f->plan->key == NIL))
 	{
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
-		if (f->plan != NULL && lacks_identity(f->plan->shape))
+		if (f->plan != NULL && bf_shape_lacks_identity(f->plan->shape))
 			(void) bifang_mirror_attempt(r, m->target, warn_of_copies, f);
 		return;
 	}

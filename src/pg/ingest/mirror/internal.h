@@ -109,11 +109,11 @@ extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
 /* Calls `take` for each row of these leaves under the upstream's snapshot. The columns of `shape`
  * have their targets. Returns the number of rows. */
 typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
-extern int64 bifang_read_source(const BifangRun *r, const BifangShape *shape, const List *leaves,
+extern int64 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *leaves,
 								Relation target, BifangRowFn take, void *arg);
 
 /* The same for rows in an inbox, under the shape's OID. */
-extern void bifang_read_rows(const BifangRun *r, const BifangShape *shape, BifangInbox *rows,
+extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows,
 							 Relation target, BifangRowFn take, void *arg);
 
 /* schema_calls.c */

@@ -77,14 +77,12 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 static List *
 left_out_of(BifangMirror *m)
 {
-	const BifangShape *shape = m != NULL ? bifang_mirror_shape(m) : NULL;
+	const BfSourceShape *shape = m != NULL ? bifang_mirror_shape(m) : NULL;
 	List *names = m != NULL ? list_copy(m->has.left_out) : NIL;
-	ListCell *lc;
 
-	foreach (lc, shape != NULL ? shape->columns : NIL)
-		if (((const BifangSourceColumn *) lfirst(lc))->target == 0)
-			names = list_append_unique(
-				names, makeString(pstrdup(((const BifangSourceColumn *) lfirst(lc))->name)));
+	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
+		if (shape->columns[i].target == 0)
+			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
 	return names;
 }
 
@@ -92,13 +90,12 @@ left_out_of(BifangMirror *m)
 static List *
 inherited_left_out(const BifangMirrorSet *set, BifangMirror *former, const BifangSourceTable *t)
 {
+	const BfSourceShape *shape = former != NULL ? bifang_shape_parse(t->json) : NULL;
 	List *names = left_out_of(former);
-	ListCell *lc;
 
-	foreach (lc, former != NULL ? bifang_shape_parse(t->json)->columns : NIL)
-		if (bifang_is_excluded(set, former->name, ((const BifangSourceColumn *) lfirst(lc))->name))
-			names = list_append_unique(
-				names, makeString(pstrdup(((const BifangSourceColumn *) lfirst(lc))->name)));
+	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
+		if (bifang_is_excluded(set, former->name, shape->columns[i].name))
+			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
 	return names;
 }
 
@@ -327,16 +324,15 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 static void
 admit_columns(BifangMirror *m, const List *patterns)
 {
-	const BifangShape *shape = bifang_mirror_shape(m);
+	const BfSourceShape *shape = bifang_mirror_shape(m);
 	ListCell *lc;
 
-	foreach (lc, shape != NULL ? shape->columns : NIL)
+	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
 	{
-		BifangSourceColumn *c = lfirst(lc);
+		BfSourceColumn *c = &shape->columns[i];
 
 		if (c->target == 0 && bifang_patterns_match(patterns, m->name, c->name))
-			lfirst_int(list_nth_cell(m->has.targets, foreach_current_index(lc))) = c->target =
-				BIFANG_TARGET_ADMITTED;
+			lfirst_int(list_nth_cell(m->has.targets, i)) = c->target = BIFANG_TARGET_ADMITTED;
 	}
 	foreach (lc, m->has.left_out)
 		if (bifang_patterns_match(patterns, m->name, strVal(lfirst(lc))))

@@ -27,11 +27,11 @@ typedef struct Planning
 	const BifangMirrorSet *set;
 	const BifangMirror *mirror;
 	BifangPlan *plan;
-	const BifangShape *stored; /* NULL: the mirror has none */
-	const BifangShape *old;	   /* the same, with the numbers that its columns have now */
-	List *old_key;			   /* BifangPlannedColumn * */
-	bool is_partial;		   /* the mirror leaves out a column */
-	bool keeps_definition;	   /* as in BifangSetRules */
+	const BfSourceShape *stored; /* NULL: the mirror has none */
+	const BfSourceShape *old;	 /* the same, with the numbers that its columns have now */
+	List *old_key;				 /* BifangPlannedColumn * */
+	bool is_partial;			 /* the mirror leaves out a column */
+	bool keeps_definition;		 /* as in BifangSetRules */
 } Planning;
 
 /* ---- types ---- */
@@ -54,7 +54,7 @@ is_storable(BifangColumnType type, bool is_key)
 }
 
 BifangColumnType
-bifang_portable_type(const BifangSourceColumn *c, bool is_key)
+bifang_portable_type(const BfSourceColumn *c, bool is_key)
 {
 	BifangColumnType type = {c->base, c->base_typmod, c->n_dims};
 
@@ -69,7 +69,7 @@ bifang_portable_type(const BifangSourceColumn *c, bool is_key)
 }
 
 static BifangColumnType
-declared_type(const BifangSourceColumn *c, bool is_key)
+declared_type(const BfSourceColumn *c, bool is_key)
 {
 	BifangColumnType type = {c->typid, c->typmod, c->n_dims};
 
@@ -83,8 +83,8 @@ declared_type(const BifangSourceColumn *c, bool is_key)
 static void
 plan_type(const Planning *p, BifangPlannedColumn *column)
 {
-	const BifangSourceColumn *c = column->source;
-	const BifangSourceColumn *old = p->old != NULL ? bifang_shape_column(p->old, c->attnum) : NULL;
+	const BfSourceColumn *c = column->source;
+	const BfSourceColumn *old = p->old != NULL ? bf_shape_column(p->old, c->attnum) : NULL;
 	const bool is_key = list_member_ptr(p->plan->key, column);
 	const BifangColumnType had = column->type;
 	BifangColumnType wanted;
@@ -187,16 +187,16 @@ targets_by_fields(const Planning *p)
 	List *fields = NIL;
 	ListCell *lc;
 
-	if (list_length(has->fields) != list_length(p->stored->columns))
+	if (list_length(has->fields) != p->stored->n_columns)
 		return NIL;
 	foreach (lc, p->plan->columns)
 		fields = lappend_int(fields,
 							 bifang_field_of_column(p->mirror->target,
 													((BifangPlannedColumn *) lfirst(lc))->attnum));
-	foreach (lc, p->stored->columns)
+	for (int k = 0; k < p->stored->n_columns; k++)
 	{
-		const BifangSourceColumn *c = lfirst(lc);
-		const int field = list_nth_int(has->fields, foreach_current_index(lc));
+		const BfSourceColumn *c = &p->stored->columns[k];
+		const int field = list_nth_int(has->fields, k);
 		int target = TARGET_GONE;
 
 		for (int i = 0; field > 0 && i < list_length(fields); i++)
@@ -228,7 +228,7 @@ target_by_name(const Planning *p, const char *name, int former)
 	}
 	column = n_targets == list_length(p->plan->columns) ? list_nth(p->plan->columns, place) : NULL;
 	if (column != NULL && column->attnum <= former &&
-		bifang_shape_column_named(p->stored, column->name) == NULL)
+		bf_shape_column_named(p->stored, column->name) == NULL)
 		return column->attnum;
 	ereport(WARNING, (errmsg("mirror \"%s\" no longer has a column for \"%s\"",
 							 get_rel_name(p->mirror->target), name),
@@ -241,42 +241,38 @@ static void
 find_targets(const Planning *p)
 {
 	const List *by_fields = targets_by_fields(p);
-	ListCell *column;
-	ListCell *former;
 
-	forboth(column, p->stored->columns, former, p->mirror->has.targets)
+	for (int i = 0; i < Min(p->stored->n_columns, list_length(p->mirror->has.targets)); i++)
 	{
-		BifangSourceColumn *c = lfirst(column);
+		BfSourceColumn *c = &p->stored->columns[i];
+		const int former = list_nth_int(p->mirror->has.targets, i);
 
-		if (lfirst_int(former) > 0)
-			c->target =
-				(AttrNumber) (by_fields != NIL
-								  ? list_nth_int(by_fields,
-												 list_cell_number(p->stored->columns, column))
-								  : target_by_name(p, c->name, lfirst_int(former)));
+		if (former > 0)
+			c->target = (AttrNumber) (by_fields != NIL ? list_nth_int(by_fields, i)
+													   : target_by_name(p, c->name, former));
 	}
 }
 
 /* A column whose name is gone was renamed if its number has a new name, and else dropped. */
-static const BifangShape *
+static const BfSourceShape *
 renumbered(const Planning *p)
 {
-	const BifangShape *now = p->plan->shape;
-	BifangShape *old = palloc0(sizeof *old);
-	ListCell *lc;
+	const BfSourceShape *now = p->plan->shape;
+	const Size bytes = (Size) p->stored->n_columns * sizeof(BfSourceColumn);
+	BfSourceShape *old = palloc0(sizeof *old);
 
-	foreach (lc, p->stored->columns)
+	old->n_columns = p->stored->n_columns;
+	old->columns = memcpy(palloc(bytes), p->stored->columns, bytes);
+	for (int i = 0; i < old->n_columns; i++)
 	{
-		BifangSourceColumn *c = memcpy(palloc(sizeof *c), lfirst(lc), sizeof *c);
-		const BifangSourceColumn *same_name = bifang_shape_column_named(now, c->name);
-		const BifangSourceColumn *same_number = bifang_shape_column(now, c->attnum);
+		BfSourceColumn *c = &old->columns[i];
+		const BfSourceColumn *same_name = bf_shape_column_named(now, c->name);
+		const BfSourceColumn *same_number = bf_shape_column(now, c->attnum);
 
 		if (same_name != NULL)
 			c->attnum = same_name->attnum;
-		else if (same_number != NULL &&
-				 bifang_shape_column_named(p->stored, same_number->name) != NULL)
+		else if (same_number != NULL && bf_shape_column_named(p->stored, same_number->name) != NULL)
 			c->attnum = InvalidAttrNumber;
-		old->columns = lappend(old->columns, c);
 	}
 	return old;
 }
@@ -284,7 +280,7 @@ renumbered(const Planning *p)
 /* ---- columns ---- */
 
 static bool
-is_excluded(const Planning *p, const BifangSourceColumn *c)
+is_excluded(const Planning *p, const BfSourceColumn *c)
 {
 	return bifang_is_excluded(p->set, p->mirror->name, c->name);
 }
@@ -301,21 +297,21 @@ remember_left_out(Planning *p, const char *name)
 static void
 find_left_out(Planning *p)
 {
-	const BifangShape *now = p->plan->shape;
+	const BfSourceShape *now = p->plan->shape;
 	ListCell *lc;
 
 	foreach (lc, p->mirror->has.left_out)
 		remember_left_out(p, strVal(lfirst(lc)));
-	foreach (lc, p->old != NULL ? p->old->columns : NIL)
+	for (int i = 0; p->old != NULL && i < p->old->n_columns; i++)
 	{
-		const BifangSourceColumn *old = lfirst(lc);
-		const BifangSourceColumn *c = bifang_shape_column(now, old->attnum);
+		const BfSourceColumn *old = &p->old->columns[i];
+		const BfSourceColumn *c = bf_shape_column(now, old->attnum);
 
 		if (old->target == BIFANG_TARGET_ADMITTED || column_at(p, old->target) != NULL)
 			continue;
 		if (c != NULL)
 			p->is_partial |= column_named(p, c->name) == NULL;
-		else if (old->target == 0 || (bifang_shape_column_named(now, old->name) != NULL &&
+		else if (old->target == 0 || (bf_shape_column_named(now, old->name) != NULL &&
 									  (!p->keeps_definition || get_typisdefined(old->typid))))
 			remember_left_out(p, old->name);
 	}
@@ -339,12 +335,10 @@ drop_column(const Planning *p, BifangPlannedColumn *column)
 static void
 follow_old_columns(const Planning *p)
 {
-	ListCell *lc;
-
-	foreach (lc, p->old != NULL ? p->old->columns : NIL)
+	for (int i = 0; p->old != NULL && i < p->old->n_columns; i++)
 	{
-		const BifangSourceColumn *old = lfirst(lc);
-		BifangSourceColumn *c = bifang_shape_column(p->plan->shape, old->attnum);
+		const BfSourceColumn *old = &p->old->columns[i];
+		BfSourceColumn *c = bf_shape_column(p->plan->shape, old->attnum);
 		BifangPlannedColumn *column = column_at(p, old->target);
 
 		if (column == NULL)
@@ -387,7 +381,7 @@ free_names(const Planning *p)
 }
 
 static bool
-is_wanted(const Planning *p, const BifangSourceColumn *c, const BifangSourceColumn *old)
+is_wanted(const Planning *p, const BfSourceColumn *c, const BfSourceColumn *old)
 {
 	if (p->old == NULL)
 		return (!OidIsValid(p->mirror->target) || !p->keeps_definition) &&
@@ -402,9 +396,9 @@ is_wanted(const Planning *p, const BifangSourceColumn *c, const BifangSourceColu
 }
 
 static void
-follow_new_column(const Planning *p, BifangSourceColumn *c)
+follow_new_column(const Planning *p, BfSourceColumn *c)
 {
-	const BifangSourceColumn *old = p->old != NULL ? bifang_shape_column(p->old, c->attnum) : NULL;
+	const BfSourceColumn *old = p->old != NULL ? bf_shape_column(p->old, c->attnum) : NULL;
 	BifangPlannedColumn *column = column_named(p, c->name);
 
 	/* One that was kept for a view must not get what stays out. */
@@ -440,10 +434,10 @@ plan_columns(Planning *p)
 	find_left_out(p);
 	follow_old_columns(p);
 	free_names(p);
-	foreach (lc, p->plan->shape->columns)
-		if (column_of(p, ((BifangSourceColumn *) lfirst(lc))->attnum) == NULL &&
-			!is_excluded(p, lfirst(lc)))
-			follow_new_column(p, lfirst(lc));
+	for (int i = 0; i < p->plan->shape->n_columns; i++)
+		if (column_of(p, p->plan->shape->columns[i].attnum) == NULL &&
+			!is_excluded(p, &p->plan->shape->columns[i]))
+			follow_new_column(p, &p->plan->shape->columns[i]);
 	/* A table that a set takes over may have any columns. */
 	foreach (lc, p->old == NULL && !p->keeps_definition ? p->plan->columns : NIL)
 	{
@@ -465,7 +459,7 @@ source_attnums(const List *key)
 
 	foreach (lc, key)
 	{
-		const BifangSourceColumn *c = ((const BifangPlannedColumn *) lfirst(lc))->source;
+		const BfSourceColumn *c = ((const BifangPlannedColumn *) lfirst(lc))->source;
 
 		if (c == NULL)
 			return NIL;
@@ -477,14 +471,14 @@ source_attnums(const List *key)
 static List *
 key_of_source(const Planning *p)
 {
+	const BfSourceIds attnums = bf_shape_key(p->plan->shape);
 	List *key = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_shape_key(p->plan->shape))
+	for (int i = 0; i < attnums.n; i++)
 	{
-		if (column_of(p, lfirst_int(lc)) == NULL)
+		if (column_of(p, (int) attnums.all[i]) == NULL)
 			return NIL;
-		key = lappend(key, column_of(p, lfirst_int(lc)));
+		key = lappend(key, column_of(p, (int) attnums.all[i]));
 	}
 	return key;
 }
@@ -492,13 +486,12 @@ key_of_source(const Planning *p)
 static bool
 had_key_of_source(const Planning *p)
 {
-	const List *key = p->stored->json != NULL ? bifang_shape_key(p->stored) : NIL;
-	bool same = p->stored->json != NULL && list_length(key) == list_length(p->old_key);
-	ListCell *lc;
+	const BfSourceIds key = bf_shape_key(p->stored);
+	bool same = p->stored->json != NULL && key.n == list_length(p->old_key);
 
-	foreach (lc, key)
+	for (int i = 0; i < key.n; i++)
 	{
-		const BifangSourceColumn *c = bifang_shape_column(p->stored, lfirst_int(lc));
+		const BfSourceColumn *c = bf_shape_column(p->stored, (int) key.all[i]);
 
 		same &= c != NULL && list_member_ptr(p->old_key, column_at(p, c->target));
 	}
@@ -509,13 +502,12 @@ static void
 plan_key(const Planning *p)
 {
 	BifangPlan *plan = p->plan;
-	const List *attnums = source_attnums(p->old_key);
-	const List *uniques = attnums != NIL ? bifang_shape_uniques(plan->shape, attnums) : NIL;
+	const BfSourceIds attnums = bifang_source_ids(source_attnums(p->old_key));
 	List *of_source = key_of_source(p);
 
 	plan->key = p->old_key;
 	if (!p->keeps_definition || !OidIsValid(p->mirror->target) ||
-		(p->old_key != NIL && uniques == NIL) ||
+		(p->old_key != NIL && !bf_shape_is_unique(plan->shape, attnums)) ||
 		(p->stored != NULL && of_source != NIL && had_key_of_source(p)))
 		plan->key = of_source;
 	if (list_length(plan->key) == list_length(p->old_key) &&
@@ -524,8 +516,7 @@ plan_key(const Planning *p)
 	plan->needs_empty = plan->key != p->old_key;
 	/* Without one index all along, two rows may have had one key. */
 	if (plan->key != NIL && p->stored != NULL &&
-		list_length(list_difference_oid(uniques, bifang_shape_uniques(p->stored, attnums))) ==
-			list_length(uniques))
+		!bf_shape_stayed_unique(p->stored, plan->shape, attnums))
 		plan->needs_copy = true;
 }
 

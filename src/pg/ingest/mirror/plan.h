@@ -22,7 +22,7 @@ typedef struct BifangPlannedColumn
 	const char *old_name; /* NULL likewise */
 	const char *name;
 	BifangColumnType type;
-	BifangSourceColumn *source; /* NULL: it has none */
+	BfSourceColumn *source; /* NULL: it has none */
 	bool is_dropped;
 	bool is_retyped;
 	bool is_computed;	  /* generated, or a metadata column */
@@ -31,9 +31,9 @@ typedef struct BifangPlannedColumn
 
 typedef struct BifangPlan
 {
-	BifangShape *shape; /* target.c sets its targets */
-	List *columns;		/* BifangPlannedColumn * */
-	List *key;			/* some of them */
+	BfSourceShape *shape; /* target.c sets its targets */
+	List *columns;		  /* BifangPlannedColumn * */
+	List *key;			  /* some of them */
 	List *left_out;
 	const char *kept;
 	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
@@ -48,6 +48,6 @@ extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Json
 /* As for the option primary_key; NULL: there is none. */
 extern char *bifang_plan_key(const BifangPlan *p);
 /* Built-in, and such that a lake table can have it. */
-extern BifangColumnType bifang_portable_type(const BifangSourceColumn *c, bool is_key);
+extern BifangColumnType bifang_portable_type(const BfSourceColumn *c, bool is_key);
 
 #endif

@@ -66,10 +66,10 @@ take_chunk(void *arg, const char *data, int length)
 }
 
 static Reading
-reading_of(const BifangRun *r, const BifangShape *shape, Relation target, BifangRowFn take,
+reading_of(const BifangRun *r, const BfSourceShape *shape, Relation target, BifangRowFn take,
 		   void *arg)
 {
-	Reading reading = {bifang_row_cast_new(r->set, shape, target), list_length(shape->columns),
+	Reading reading = {bifang_row_cast_new(r->set, shape, target), shape->n_columns,
 					   bifang_set_is_local(r->set), take, arg};
 
 	initStringInfo(&reading.message);
@@ -129,7 +129,7 @@ read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *re
 }
 
 int64
-bifang_read_source(const BifangRun *r, const BifangShape *shape, const List *leaves,
+bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *leaves,
 				   Relation target, BifangRowFn take, void *arg)
 {
 	Reading reading = reading_of(r, shape, target, take, arg);
@@ -140,15 +140,15 @@ bifang_read_source(const BifangRun *r, const BifangShape *shape, const List *lea
 
 	error_context_stack = &context;
 	foreach (lc, leaves)
-		read_leaf(
-			r, &(BifangPageRange){.shape = shape, .leaf = bifang_shape_leaf(shape, lfirst_oid(lc))},
-			rows, &reading);
+		read_leaf(r,
+				  &(BifangPageRange){.shape = shape, .leaf = bf_shape_leaf(shape, lfirst_oid(lc))},
+				  rows, &reading);
 	error_context_stack = context.previous;
 	return reading.rows;
 }
 
 void
-bifang_read_rows(const BifangRun *r, const BifangShape *shape, BifangInbox *rows, Relation target,
+bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows, Relation target,
 				 BifangRowFn take, void *arg)
 {
 	Reading reading = reading_of(r, shape, target, take, arg);

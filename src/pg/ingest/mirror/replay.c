@@ -29,7 +29,7 @@ typedef struct Reader
 	const BfPgLayout *layout;
 	bool is_skipped;
 	bool is_copied;
-	const int *positions; /* NULL: not needed yet */
+	int *positions; /* NULL: not needed yet */
 	bool has_identity;
 	BfPgChange as_sent;
 
@@ -98,19 +98,17 @@ place_columns(Reader *r)
 	int n_logged = 0;
 	ListCell *lc;
 
-	r->positions = bifang_shape_place(r->replay->old, r->replay->now, r->layout);
-	if (r->positions == NULL)
+	r->positions = palloc((Size) r->layout->n * sizeof *r->positions);
+	if (!bf_shape_place(r->replay->old, r->replay->now, r->layout, r->positions))
 		bifang_replay_refuse("A change has columns that the table had only for a while.");
 	for (int i = 0; i < r->layout->n; i++)
 		n_logged += r->layout->columns[i].is_logged &&
 					(key == NIL || list_member_int(key, r->positions[i]));
 	foreach (lc, key)
-		attnums = lappend_int(
-			attnums,
-			((BifangSourceColumn *) list_nth(r->replay->now->columns, lfirst_int(lc)))->attnum);
+		attnums = lappend_int(attnums, r->replay->now->columns[lfirst_int(lc)].attnum);
 	r->has_identity = n_logged == (key != NIL ? list_length(key) : r->layout->n) &&
-					  bifang_shape_leaves_log(r->replay->old, attnums) &&
-					  bifang_shape_leaves_log(r->replay->now, attnums);
+					  bf_shape_leaves_log(r->replay->old, bifang_source_ids(attnums)) &&
+					  bf_shape_leaves_log(r->replay->now, bifang_source_ids(attnums));
 	r->as_sent.old = palloc((Size) r->layout->n * sizeof *r->as_sent.old);
 	r->as_sent.new = palloc((Size) r->layout->n * sizeof *r->as_sent.new);
 	MemoryContextSwitchTo(caller);
@@ -120,7 +118,7 @@ place_columns(Reader *r)
 static BfPgValue *
 arrange(const Reader *r, const BfPgValue *sent, BfPgValue *values)
 {
-	for (int i = 0; i < list_length(r->replay->now->columns); i++)
+	for (int i = 0; i < r->replay->now->n_columns; i++)
 		values[i].kind = BF_PG_VALUE_NULL;
 	for (int i = 0; i < r->layout->n; i++)
 		if (r->positions[i] >= 0)
@@ -136,44 +134,26 @@ check_labels(const Reader *r)
 
 	foreach (lc, r->new != NULL ? r->doubted : NIL)
 		if (r->new[lfirst_int(lc)].kind == BF_PG_VALUE_TEXT &&
-			!bifang_column_has_labels(list_nth(r->replay->now->columns, lfirst_int(lc)),
-									  r->new[lfirst_int(lc)].data))
+			!bf_column_has_labels(&r->replay->now->columns[lfirst_int(lc)],
+								  r->new[lfirst_int(lc)].data))
 			bifang_replay_refuse("A value was written while its type was being altered.");
 }
 
-static List *
-doubted_columns(const BifangReplay *replay)
+static void
+find_special_columns(Reader *r)
 {
-	List *positions = NIL;
-	ListCell *lc;
+	const BifangReplay *replay = r->replay;
+	const bool tests_rows = replay->counted != NULL || replay->uncopied != NULL;
 
-	foreach (lc, replay->now->columns)
+	for (int i = 0; i < replay->now->n_columns; i++)
 	{
-		const BifangSourceColumn *c = lfirst(lc);
-		const BifangSourceColumn *old = bifang_shape_column(replay->old, c->attnum);
+		const BfSourceColumn *c = &replay->now->columns[i];
 
-		if (c->target > 0 && !equal(c->facts, old != NULL ? old->facts : NIL))
-			positions = lappend_int(positions, foreach_current_index(lc));
+		if (c->target > 0 && bf_shape_type_has_changed(replay->old, c))
+			r->doubted = lappend_int(r->doubted, i);
+		if (tests_rows && bf_shape_is_partitioned_by(replay->now, c))
+			r->bounded = lappend_int(r->bounded, i);
 	}
-	return positions;
-}
-
-static List *
-bounded_columns(const BifangShape *shape)
-{
-	List *names = NIL;
-	List *positions = NIL;
-	ListCell *lc;
-	ListCell *bound;
-
-	foreach (lc, shape->leaves)
-		foreach (bound, ((const BifangLeaf *) lfirst(lc))->bounds)
-			names = list_concat_unique(names, ((const BifangBound *) lfirst(bound))->key);
-	foreach (lc, names)
-		for (int i = 0; i < list_length(shape->columns); i++)
-			if (list_nth(shape->columns, i) == bifang_shape_column_named(shape, strVal(lfirst(lc))))
-				positions = lappend_int(positions, i);
-	return positions;
 }
 
 /* An UPDATE stays within its leaf. A DELETE has only the columns of its leaf's replica identity,
@@ -269,16 +249,14 @@ take_chunk(void *arg, const char *data, int length)
 static void
 read_changes(Reader *r)
 {
-	const Size bytes = (Size) list_length(r->replay->now->columns) * sizeof(BfPgValue);
+	const Size bytes = (Size) r->replay->now->n_columns * sizeof(BfPgValue);
 
 	r->replay->n_changes = 0;
-	r->doubted = doubted_columns(r->replay);
+	find_special_columns(r);
 	r->change_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang change", ALLOCSET_DEFAULT_SIZES);
 	r->layout_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang layout", ALLOCSET_SMALL_SIZES);
-	if (r->replay->counted != NULL || r->replay->uncopied != NULL)
-		r->bounded = bounded_columns(r->replay->now);
 	r->test_memory = CreateStandaloneExprContext();
 	r->room[0] = palloc(bytes);
 	r->room[1] = palloc(bytes);
@@ -309,9 +287,8 @@ search_chunk(void *arg, const char *data, int length)
 	for (int offset = 0; !s->found && bifang_chunk_next(data, length, &offset, &xid, &s->message);)
 		if (s->message.data[0] == 'P' &&
 			!(was_copied(replay, replay->old->relid) && is_in_copy(replay, xid)))
-			s->found =
-				bifang_shape_leaf(replay->old, bifang_message_partition(&s->message)) == NULL &&
-				bifang_shape_leaf(replay->now, bifang_message_partition(&s->message)) == NULL;
+			s->found = bf_shape_leaf(replay->old, bifang_message_partition(&s->message)) == NULL &&
+					   bf_shape_leaf(replay->now, bifang_message_partition(&s->message)) == NULL;
 }
 
 bool

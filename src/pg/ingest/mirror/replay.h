@@ -19,10 +19,10 @@ typedef struct BifangReplay
 {
 	const BifangRun *run;
 	const BifangMirror *mirror;
-	const BifangShape *old;
-	const BifangShape *now; /* with its targets */
-	List *skipped;			/* leaves whose changes do not count */
-	List *until;			/* a snapshot, if only the transactions that it sees count */
+	const BfSourceShape *old;
+	const BfSourceShape *now; /* with its targets */
+	List *skipped;			  /* leaves whose changes do not count */
+	List *until;			  /* a snapshot, if only the transactions that it sees count */
 	/* Where changes do not name their leaves, tests of their rows stand in for lists of leaves. */
 	ExprState *counted;	 /* NULL: every row counts */
 	ExprState *uncopied; /* for transactions that the last copy has; NULL: no row counts */
@@ -45,7 +45,7 @@ extern void bifang_replay_refuse(const char *why);
 extern void bifang_replay_by_values(BifangReplay *r, Relation target);
 /* The text of a row's mirrored columns, as ROW(...)::text has it. */
 typedef struct BifangRowText BifangRowText;
-extern BifangRowText *bifang_row_text_new(const BifangShape *shape, Relation target);
+extern BifangRowText *bifang_row_text_new(const BfSourceShape *shape, Relation target);
 extern char *bifang_row_text(BifangRowText *t, TupleTableSlot *row);
 
 #endif

@@ -178,7 +178,7 @@ describe_source(const BifangMirrorSet *set)
 						errmsg("the table to mirror was dropped concurrently")));
 	if (IsCatalogRelationOid(relid) || relid < FirstNormalObjectId ||
 		bifang_is_member(RelationRelationId, relid))
-		bifang_shape_check(&(BifangShape){
+		bifang_shape_check(&(BfSourceShape){
 			.name = get_rel_name(relid),
 			.problem = "System tables and the tables of this extension cannot be mirrored."});
 	bifang_shape_check(bifang_shape_parse(json));
@@ -215,24 +215,25 @@ check_target(Oid relid, bool replace)
 
 /* Later, a mirror whose key is not unique takes the source's. At first that is a mistake. */
 static void
-check_key(const BifangShape *shape, Oid relid)
+check_key(const BfSourceShape *shape, Oid relid)
 {
 	Relation target = relation_open(relid, NoLock);
 	List *attnums = NIL;
+	const BfSourceLeaf *leaf;
 	ListCell *lc;
 
 	foreach (lc, bifang_key_attnums(target))
 	{
 		const char *name = get_attname(relid, (AttrNumber) lfirst_int(lc), false);
 
-		if (bifang_shape_column_named(shape, name) == NULL)
+		if (bf_shape_column_named(shape, name) == NULL)
 			ereport(ERROR,
 					(errcode(ERRCODE_UNDEFINED_COLUMN),
 					 errmsg("table \"%s\" has no column for key column \"%s\" of mirror \"%s\"",
 							shape->name, name, RelationGetRelationName(target))));
-		attnums = lappend_int(attnums, bifang_shape_column_named(shape, name)->attnum);
+		attnums = lappend_int(attnums, bf_shape_column_named(shape, name)->attnum);
 	}
-	if (attnums != NIL && bifang_shape_uniques(shape, attnums) == NIL)
+	if (attnums != NIL && !bf_shape_is_unique(shape, bifang_source_ids(attnums)))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("the primary key of mirror \"%s\" is not unique in table \"%s\"",
@@ -240,15 +241,12 @@ check_key(const BifangShape *shape, Oid relid)
 				 errhint("The table needs a primary key or unique index on those columns that "
 						 "is not deferrable. Otherwise give the mirror the table's key with "
 						 "bifang.set_primary_key().")));
-	foreach (lc, attnums != NIL ? shape->leaves : NIL)
-		if (((const BifangLeaf *) lfirst(lc))->identity != REPLICA_IDENTITY_FULL &&
-			(((const BifangLeaf *) lfirst(lc))->identity == REPLICA_IDENTITY_NOTHING ||
-			 list_difference_int(attnums, bifang_shape_key(shape)) != NIL))
-			ereport(
-				ERROR,
+	leaf = attnums != NIL ? bf_shape_leaf_without(shape, bifang_source_ids(attnums)) : NULL;
+	if (leaf != NULL)
+		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("the replica identity of %s lacks a column of the key of mirror \"%s\"",
-						((const BifangLeaf *) lfirst(lc))->name, RelationGetRelationName(target)),
+						leaf->name, RelationGetRelationName(target)),
 				 errhint("Set the table's REPLICA IDENTITY to DEFAULT, to FULL, or to an "
 						 "index on that key.")));
 	relation_close(target, NoLock);

@@ -170,12 +170,10 @@ bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, Li
 void
 bifang_target_find_fields(BifangPlan *p, Oid relid)
 {
-	ListCell *lc;
-
 	p->fields = NIL;
-	foreach (lc, p->shape->columns)
+	for (int i = 0; i < p->shape->n_columns; i++)
 	{
-		const AttrNumber target = ((const BifangSourceColumn *) lfirst(lc))->target;
+		const AttrNumber target = p->shape->columns[i].target;
 
 		p->fields = lappend_int(p->fields, target > 0 ? bifang_field_of_column(relid, target) : 0);
 	}

@@ -138,7 +138,7 @@ put_changes(Verifying *v, BifangReplay *replay, Snapshot snap)
 static void
 put_mirror(Verifying *v, BifangMirror *m, List *until, Snapshot snap)
 {
-	const BifangShape *shape = bifang_mirror_shape(m);
+	const BfSourceShape *shape = bifang_mirror_shape(m);
 	const char *kept =
 		m->has.kept != NULL ? bifang_bounds_sql(m->has.kept, shape, m->target) : NULL;
 	BifangReplay replay = {.run = &v->run,

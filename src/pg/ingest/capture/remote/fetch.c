@@ -75,7 +75,7 @@ bifang_remote_end_snapshot(BifangUpstream *u)
 static void
 put_row(const BifangPageRange *f, const char *line, int length, StringInfo message)
 {
-	const int n = list_length(f->shape->columns);
+	const int n = f->shape->n_columns;
 	const BfView fields = {(const uint8_t *) line, (uint32) length - 1};
 	size_t written;
 
@@ -101,12 +101,11 @@ static char *
 select_sql(const BifangPageRange *f)
 {
 	StringInfoData list;
-	ListCell *lc;
 
 	initStringInfo(&list);
-	foreach (lc, f->shape->columns)
+	for (int i = 0; i < f->shape->n_columns; i++)
 	{
-		const BifangSourceColumn *c = lfirst(lc);
+		const BfSourceColumn *c = &f->shape->columns[i];
 
 		appendStringInfo(&list, "%s%s", list.len > 0 ? ", " : "",
 						 c->target != 0 ? quote_identifier(c->name) : "NULL");
@@ -133,12 +132,12 @@ pages_sql(const BifangUpstream *u, const BifangPageRange *f)
 static bool
 has_columns(const BifangWire *w, const BifangPageRange *f)
 {
-	bool same = PQnfields(w->result) == list_length(f->shape->columns);
+	bool same = PQnfields(w->result) == f->shape->n_columns;
 
 	for (int i = 0; same && i < PQnfields(w->result); i++)
-		same = ((const BifangSourceColumn *) list_nth(f->shape->columns, i))->target == 0 ||
+		same = f->shape->columns[i].target == 0 ||
 			   (PQftable(w->result, i) == f->leaf->relid &&
-				PQftablecol(w->result, i) == list_nth_int(f->leaf->attnums, i));
+				PQftablecol(w->result, i) == (int) f->leaf->attnums.all[i]);
 	return same;
 }
 

@@ -1,0 +1,149 @@
+/*
+ * mirror/shape.h: the structure of a mirror's source table, and whether changes can lead from
+ * one structure to another.
+ *
+ * Logical decoding reports rows but no DDL. So a mirror stores the shape that its rows have, and
+ * compares it with the source's catalog. All OIDs are the source's. Those of built-in types are the
+ * same on every server. No function here allocates.
+ */
+#ifndef BF_MIRROR_SHAPE_H
+#define BF_MIRROR_SHAPE_H
+
+#include "mirror/pgoutput.h"
+
+/* Attribute numbers or OIDs. */
+typedef struct BfSourceIds
+{
+	int32_t n;
+	uint32_t *all;
+} BfSourceIds;
+
+typedef struct BfSourceTexts
+{
+	int32_t n;
+	const char **all;
+} BfSourceTexts;
+
+typedef struct BfSourceColumn
+{
+	int16_t attnum;
+	const char *name;
+	uint32_t typid;
+	int32_t typmod;
+	uint32_t collation;
+	uint32_t base; /* the type without domains; for an array, that of its elements */
+	int32_t base_typmod;
+	int32_t n_dims; /* 0: it is no array */
+	/* What the text of its values depends on: "<OID>:<xmin>:<label>" for each label of an enum, and
+	 * the members of each composite type. */
+	BfSourceTexts type_parts;
+	bool has_default; /* rows that are older than the column have a value */
+	int16_t target;	  /* its attribute number in the mirror; 0: the column is not mirrored */
+} BfSourceColumn;
+
+/* A partition's place in its parent. */
+typedef struct BfSourceBound
+{
+	/* The parent's partition key. It has "" for an expression, and for a column whose equal values
+	 * can differ, by its collation, its operator class or its members. */
+	BfSourceTexts key;
+	const char *values; /* FOR VALUES ..., or DEFAULT */
+} BfSourceBound;
+
+/* A table that stores rows of the source: the source itself, or a partition. */
+typedef struct BfSourceLeaf
+{
+	uint32_t relid;
+	const char *name;		 /* qualified and quoted */
+	uint32_t filenode;		 /* TRUNCATE and every rewrite change it */
+	uint32_t toast_filenode; /* 0: it has no TOAST table */
+	const char *attached;	 /* each ATTACH on its path changes this text */
+	const char *published;	 /* each entry into the publication changes it; NULL: it is in none */
+	char identity;			 /* relreplident */
+	BfSourceIds logged;	 /* with via_root, the source's attribute numbers of its identity's index */
+	BfSourceIds order;	 /* the source's attribute numbers, in the leaf's order */
+	BfSourceIds attnums; /* the leaf's own numbers, in the order of the source's columns */
+	int32_t n_bounds;
+	BfSourceBound *bounds; /* from the top down */
+} BfSourceLeaf;
+
+/* An index that keeps columns unique at all times. */
+typedef struct BfSourceUnique
+{
+	uint32_t id; /* REINDEX keeps it, if the index has a constraint */
+	BfSourceIds attnums;
+	bool is_primary;
+	bool is_identity;
+	bool has_no_nulls;
+} BfSourceUnique;
+
+typedef struct BfSourceShape
+{
+	/* The host's form of the shape. NULL: release 0.3 stored it, with only columns and file nodes.
+	 */
+	void *json;
+	uint32_t relid;
+	const char *schema;
+	const char *name;
+	int32_t natts;		 /* with dropped columns */
+	bool via_root;		 /* changes of partitions come as changes of the source */
+	const char *problem; /* why it cannot be mirrored; NULL: it can */
+	BfSourceIds attnums; /* of its columns */
+	int32_t n_columns;
+	BfSourceColumn *columns;
+	int32_t n_leaves;
+	BfSourceLeaf *leaves;
+	int32_t n_uniques;
+	BfSourceUnique *uniques;
+} BfSourceShape;
+
+/* Sets the leaf's `order`. A leaf that numbers its columns as the source does comes without
+ * `attnums`, and gets the shape's. `room` is for as many numbers as the leaf comes with. */
+extern void bf_shape_order_leaf(const BfSourceShape *shape, BfSourceLeaf *leaf, uint32_t *room);
+
+/* ---- one shape ---- */
+
+/* These return NULL if the shape has no such part. */
+extern BfSourceColumn *bf_shape_column(const BfSourceShape *shape, int32_t attnum);
+extern BfSourceColumn *bf_shape_column_named(const BfSourceShape *shape, const char *name);
+extern const BfSourceLeaf *bf_shape_leaf(const BfSourceShape *shape, uint32_t relid);
+
+/* The attribute numbers of the columns that identify a row in the WAL. There may be none. */
+extern BfSourceIds bf_shape_key(const BfSourceShape *shape);
+/* Does an index keep these columns unique? */
+extern bool bf_shape_is_unique(const BfSourceShape *shape, BfSourceIds attnums);
+/* A change that is published via the root names the root's identity, but has the columns of its
+ * leaf's. Does every leaf's identity have these columns? No columns stand for the whole row. */
+extern bool bf_shape_leaves_log(const BfSourceShape *shape, BfSourceIds attnums);
+/* Returns a leaf whose UPDATE and DELETE would lack one of these columns, or NULL. */
+extern const BfSourceLeaf *bf_shape_leaf_without(const BfSourceShape *shape, BfSourceIds attnums);
+/* Could an UPDATE or DELETE fail to say which row it has changed? */
+extern bool bf_shape_lacks_identity(const BfSourceShape *shape);
+extern bool bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourceColumn *c);
+/* Is the text a label of the column's enum, or an array of its labels? */
+extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text);
+
+/* ---- two shapes of one table ---- */
+
+/* Can the changes in the WAL take rows of the shape `old` to those of `now`? The rows of the leaves
+ * `pending` are not copied yet. */
+extern bool
+bf_shape_follows(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds pending);
+/* Sets, for each column of a change that was made between such shapes, its position in `now`, or
+ * -1. Returns false if the positions are not certain. */
+extern bool bf_shape_place(const BfSourceShape *old, const BfSourceShape *now,
+						   const BfPgLayout *layout, int32_t *positions);
+/* Has one and the same index kept these columns unique in both shapes? */
+extern bool
+bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums);
+/* Has the type of a column of the newer shape other labels or members than it had in `old`? */
+extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
+/* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
+ * accepts a leaf with the same bounds. */
+extern bool
+bf_shape_has_dropped(const BfSourceShape *now, const BfSourceLeaf *leaf, bool by_bounds);
+/* If nothing has changed since release 0.3 stored `old`, gives `now` its targets and returns true.
+ */
+extern bool bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now);
+
+#endif
