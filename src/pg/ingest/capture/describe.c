@@ -1,172 +1,14 @@
 /*
  * pg/ingest/capture/describe.c: see describe.h.
- *
- * A column that not every version has is read through to_jsonb().
  */
 #include "pg/ingest/capture/describe.h"
 
+#include "mirror/catalog_query.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-/* `roots`, `pub` and `pub_schema` come before these. */
-static const char tree_sql[] =
-	"tree (root, oid, path, attached, bounds) AS ("
-	" SELECT oid, oid, ARRAY[oid], '', '[]'::jsonb FROM roots"
-	" UNION ALL"
-	" SELECT t.root, c.oid, t.path || c.oid, t.attached || i.xmin::text || ' ',"
-	"  t.bounds || jsonb_build_object('values', pg_get_expr(c.relpartbound, 0), 'key', ("
-	"   SELECT jsonb_agg(a.attname ORDER BY k.n)"
-	"   FROM pg_partitioned_table p"
-	"   CROSS JOIN unnest(p.partattrs::int2[]) WITH ORDINALITY k (attnum, n)"
-	"   LEFT JOIN pg_attribute a ON a.attrelid = p.partrelid AND a.attnum = k.attnum"
-	"    AND NOT EXISTS (SELECT FROM pg_collation WHERE oid = p.partcollation[k.n - 1]"
-	"     AND NOT collisdeterministic)"
-	"    AND EXISTS (SELECT FROM pg_opclass o JOIN pg_type y ON y.oid = o.opcintype"
-	"     WHERE o.oid = p.partclass[k.n - 1] AND o.opcdefault"
-	"      AND (y.typtype <> 'p' OR y.typname = 'anyenum'))"
-	"   WHERE p.partrelid = t.oid))"
-	" FROM tree t JOIN pg_inherits i ON i.inhparent = t.oid"
-	" JOIN pg_class c ON c.oid = i.inhrelid AND c.relispartition"
-	" WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true'),"
-	"pub_table AS ("
-	" SELECT r.oid, r.prrelid, to_jsonb(r) ->> 'prqual' IS NOT NULL AS has_filter,"
-	"  nullif(to_jsonb(r) -> 'prattrs', 'null') AS attnums"
-	" FROM pg_publication_rel r JOIN pub p ON p.oid = r.prpubid),"
-	"nodes AS ("
-	" SELECT t.*, c.relname, c.relkind, c.relpersistence, c.relam, c.relfilenode, c.relreplident,"
-	"  (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace),"
-	"  (SELECT relfilenode FROM pg_class WHERE oid = c.reltoastrelid) AS toast,"
-	"  (SELECT p.xmin::text || ' ' || string_agg(m.id::text, ' ' ORDER BY m.id) FROM ("
-	"    SELECT p.oid WHERE p.puballtables"
-	"    UNION SELECT oid FROM pub_table WHERE prrelid = ANY (t.path)"
-	"    UNION SELECT s.oid FROM pub_schema s JOIN pg_class a ON a.relnamespace = s.pnnspid"
-	"     WHERE a.oid = ANY (t.path)"
-	"    UNION SELECT d.xmin::text::oid FROM pub_schema s JOIN pg_depend d ON refobjid = pnnspid"
-	"     WHERE classid = 'pg_class'::regclass AND objid = ANY (t.path)) m (id)) AS published"
-	" FROM tree t JOIN pg_class c ON c.oid = t.oid LEFT JOIN pub p ON true),";
-
-/* Its argument says whether stored generated columns are sent. */
-#define COLUMNS_SQL                                                                            \
-	"cols AS ("                                                                                \
-	" SELECT a.* FROM roots r JOIN pg_attribute a ON a.attrelid = r.oid"                       \
-	" LEFT JOIN pub_table l ON l.prrelid = r.oid"                                              \
-	" WHERE a.attnum > 0 AND NOT a.attisdropped AND coalesce(l.attnums @> to_jsonb(a.attnum)," \
-	"  a.attgenerated = '' OR a.attgenerated = 's' AND %s)),"
-
-static const char types_sql[] =
-	"peeled (type, base, typmod, is_array, depth) AS ("
-	" SELECT DISTINCT atttypid, atttypid, -1, false, 0 FROM cols"
-	" UNION ALL"
-	" SELECT p.type, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END,"
-	"  greatest(p.typmod, t.typtypmod), p.is_array OR t.typtype <> 'd', p.depth + 1"
-	" FROM peeled p JOIN pg_type t ON t.oid = p.base"
-	" WHERE t.typtype = 'd' OR NOT p.is_array AND t.typinput = 'array_in'::regproc"
-	"  AND t.typdelim = ','),"
-	"parts (type, part) AS ("
-	" SELECT DISTINCT atttypid, atttypid FROM cols WHERE atttypid >= 16384"
-	" UNION"
-	" SELECT p.type, n.part FROM parts p JOIN pg_type t ON t.oid = p.part, LATERAL ("
-	"  VALUES (t.typbasetype), (t.typelem)"
-	"  UNION ALL SELECT rngsubtype FROM pg_range r"
-	"   WHERE t.typtype IN ('r', 'm') AND t.oid::text IN (rngtypid::text,"
-	"    to_jsonb(r) ->> 'rngmultitypid')"
-	"  UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid) n (part)"
-	" WHERE n.part >= 16384),"
-	"types AS MATERIALIZED ("
-	" SELECT DISTINCT ON (type) *, ("
-	"  SELECT jsonb_agg(fact ORDER BY id) FROM parts p, LATERAL ("
-	"   SELECT oid, oid || ':' || xmin || ':' || enumlabel FROM pg_enum WHERE enumtypid = p.part"
-	"   UNION ALL"
-	"   SELECT t.oid, t.oid || ':' || string_agg(attisdropped::text, ' ' ORDER BY attnum)"
-	"   FROM pg_type t JOIN pg_attribute ON attrelid = t.typrelid AND attnum > 0"
-	"   WHERE t.oid = p.part GROUP BY t.oid) f (id, fact)"
-	"  WHERE p.type = peeled.type) AS facts"
-	" FROM peeled ORDER BY type, depth DESC),";
-
-static const char parts_sql[] =
-	"leaf_cols AS MATERIALIZED ("
-	" SELECT n.root, n.oid, c.attnum, a.attnum AS own, a.atthasmissing"
-	" FROM nodes n JOIN cols c ON c.attrelid = n.root"
-	" JOIN pg_attribute a ON a.attrelid = n.oid AND a.attname = c.attname WHERE n.relkind <> 'p'),"
-	"described AS ("
-	" SELECT c.attrelid AS root, jsonb_agg(jsonb_build_object('attnum', c.attnum, 'name', "
-	"c.attname,"
-	"  'type', c.atttypid, 'typmod', c.atttypmod, 'collation', c.attcollation, 'base', t.base,"
-	"  'base_typmod', greatest(c.atttypmod, t.typmod), 'facts', t.facts,"
-	"  'dimensions', CASE WHEN t.is_array THEN greatest(c.attndims, 1) END,"
-	"  'has_default', (c.attrelid, c.attnum) IN ("
-	"   SELECT root, attnum FROM leaf_cols WHERE atthasmissing)) ORDER BY c.attnum) AS columns"
-	" FROM cols c JOIN types t ON t.type = c.atttypid GROUP BY 1),"
-	"leaves AS ("
-	" SELECT n.root, jsonb_agg(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"
-	"  'name', n.relname, 'filenode', n.relfilenode, 'toast', n.toast, 'attached', n.attached,"
-	"  'published', n.published, 'identity', n.relreplident, 'bounds', n.bounds,"
-	"  'attnums', o.attnums, 'logged', CASE WHEN n.oid <> n.root AND (SELECT pubviaroot FROM pub)"
-	"  THEN (SELECT jsonb_agg(r.attnum ORDER BY r.attnum) FROM pg_index i"
-	"   JOIN pg_attribute a ON a.attrelid = n.oid"
-	"    AND a.attnum = ANY ((i.indkey::int2[])[0:i.indnkeyatts - 1])"
-	"   JOIN pg_attribute r ON r.attrelid = n.root AND r.attname = a.attname"
-	"   WHERE i.indrelid = n.oid AND CASE n.relreplident WHEN 'i' THEN i.indisreplident"
-	"    WHEN 'd' THEN i.indisprimary END) END) ORDER BY n.oid) AS leaves,"
-	"  bool_or(n.published IS NOT NULL) AS is_published, min(CASE"
-	"  WHEN n.relkind <> 'r' OR n.relam <> (SELECT oid FROM pg_am WHERE amname = 'heap')"
-	"   THEN 'Only heap tables, and partitioned tables of them, can be mirrored.'"
-	"  WHEN n.relpersistence <> 'p'"
-	"   THEN 'Changes of temporary and unlogged tables are not in the WAL.'"
-	"  WHEN NOT (SELECT pubinsert AND pubupdate AND pubdelete FROM pub)"
-	"   THEN 'The publication leaves out inserts, updates or deletes.'"
-	"  WHEN EXISTS (SELECT FROM pub_table WHERE prrelid = ANY (n.path)"
-	"    AND (has_filter OR attnums IS NOT NULL AND prrelid <> n.root))"
-	"   THEN 'The publication has a row filter for it, or a column list for a partition.'"
-	"  END) AS problem"
-	" FROM nodes n LEFT JOIN ("
-	"  SELECT oid, jsonb_agg(own ORDER BY attnum) AS attnums FROM leaf_cols"
-	"  GROUP BY oid HAVING bool_or(own <> attnum)) o ON o.oid = n.oid"
-	" WHERE n.relkind <> 'p' GROUP BY 1)";
-
-/* Its argument says which tables count. */
-#define TABLES_SQL                                                                               \
-	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"            \
-	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"           \
-	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"      \
-	"  'leaves', l.leaves, 'problem', CASE"                                                      \
-	"   WHEN n.relkind = 'p' AND n.published IS NULL AND (SELECT pubviaroot FROM pub)"           \
-	"   THEN 'The publication has publish_via_partition_root, but only some partitions.'"        \
-	"   ELSE l.problem END, 'uniques', ("                                                        \
-	"   SELECT jsonb_agg(jsonb_build_object('id', coalesce(k.oid, i.indexrelid), 'attnums', "    \
-	"x.key,"                                                                                     \
-	"    'primary', i.indisprimary, 'identity', i.indisreplident, 'not_null', NOT EXISTS ("      \
-	"     SELECT FROM pg_attribute WHERE attrelid = n.oid AND attnum = ANY (x.key)"              \
-	"      AND NOT attnotnull)) ORDER BY coalesce(k.oid, i.indexrelid))"                         \
-	"   FROM pg_index i"                                                                         \
-	"   CROSS JOIN LATERAL (SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]) x (key)"             \
-	"   LEFT JOIN pg_constraint k ON k.conrelid = n.oid AND k.conindid = i.indexrelid"           \
-	"    AND k.contype IN ('p', 'u')"                                                            \
-	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"          \
-	"    AND NOT i.indisexclusion AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"         \
-	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid" \
-	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
-
-/* A new version of a catalog's row has another xmin. */
-static const char digest_sql[] =
-	"rels (oid) AS ("
-	" SELECT oid FROM roots UNION SELECT inhrelid FROM rels JOIN pg_inherits ON inhparent = oid),"
-	"wide AS ("
-	" SELECT c.oid, c.reltoastrelid FROM rels JOIN pg_class c USING (oid)"
-	" UNION ALL SELECT oid, 0 FROM pg_class WHERE relkind = 'c')"
-	" SELECT count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text, id)), 0) FROM ("
-	"  SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.oid"
-	"  UNION ALL SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.reltoastrelid"
-	"  UNION ALL SELECT attnum, a.xmin FROM wide JOIN pg_attribute a ON attrelid = oid"
-	"   WHERE attnum > 0"
-	"  UNION ALL SELECT indexrelid::int8, i.xmin FROM rels JOIN pg_index i ON indrelid = oid"
-	"  UNION ALL SELECT oid::int8, i.xmin FROM rels JOIN pg_inherits i ON inhrelid = oid"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_enum"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication"
-	"  UNION ALL SELECT oid::int8, xmin FROM pub_schema"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication_rel"
-	" ) versions (id, xmin)";
+#include "pg/server/host.h"
 
 char *
 bifang_oid_array(const List *oids)
@@ -180,44 +22,31 @@ bifang_oid_array(const List *oids)
 	return psprintf("'{%s}'::oid[]", s.data);
 }
 
-/* The tables of extensions belong to those. */
-static char *
-head_sql(const BifangUpstream *u, const BifangMirrorSet *set, const List *relids)
+/* `build` is a function of mirror/catalog_query.h. Without `relids` it asks for the set's tables.
+ */
+static const List *
+ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_snapshot,
+	BfStatus (*build)(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err))
 {
 	const char *publication = set->asked.publication != NULL ? set->asked.publication : set->slot;
-	const char *roots;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "catalog query", BIFANG_ARENA_MAX_METADATA);
+	BfCatalogQuery q = {.version = u->version, .only_published = set->asked.publication != NULL};
+	const List *rows;
+	const char *sql;
+	BfError err = {0};
 
 	if (relids == NIL && !bifang_set_rules(set)->follows_schema)
 		relids = list_make1_oid(((const BifangMirror *) linitial(set->mirrors))->source);
 	if (relids != NIL)
-		roots = psprintf("oid = ANY (%s)", bifang_oid_array(relids));
+		q.relids = bifang_oid_array(relids);
 	else
-		roots = psprintf("relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = %s) AND "
-						 "relkind IN ('r', 'p') AND NOT relispartition AND oid >= 16384 AND NOT "
-						 "EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND "
-						 "objid = c.oid AND deptype = 'e')",
-						 quote_literal_cstr(set->asked.source_schema));
-	return psprintf("WITH RECURSIVE roots AS (SELECT oid FROM pg_class c WHERE %s), "
-					"pub AS (SELECT xmin, * FROM pg_publication WHERE %s), pub_schema AS (%s),",
-					roots,
-					bifang_set_is_local(set)
-						? "false"
-						: psprintf("pubname = %s", quote_literal_cstr(publication)),
-					u->version >= 150000
-						? "SELECT s.xmin, s.oid, pnnspid FROM pg_publication_namespace s, pub p "
-						  "WHERE pnpubid = p.oid"
-						: "SELECT xmin, oid, oid AS pnnspid FROM pub WHERE false");
-}
-
-static char *
-tables_sql(const BifangUpstream *u, const BifangMirrorSet *set, const List *relids)
-{
-	return psprintf(
-		"%s%s" COLUMNS_SQL "%s%s" TABLES_SQL, head_sql(u, set, relids), tree_sql,
-		bifang_set_is_local(set) ? "true"
-								 : "(SELECT to_jsonb(pub) ->> 'pubgencols' = 's' FROM pub)",
-		types_sql, parts_sql,
-		set->asked.publication != NULL ? "(l.is_published OR n.published IS NOT NULL)" : "true");
+		q.schema = quote_literal_cstr(set->asked.source_schema);
+	if (!bifang_set_is_local(set))
+		q.publication = quote_literal_cstr(publication);
+	BIFANG_CHECK(build(a, &q, &sql, &err), &err);
+	rows = u->calls->query(u, sql, in_snapshot);
+	bifang_arena_free(a);
+	return rows;
 }
 
 static BifangSourceTables *
@@ -253,14 +82,13 @@ tables_of(const List *texts, const char *digest)
 const BifangSourceTables *
 bifang_describe(BifangUpstream *u, const BifangMirrorSet *set)
 {
-	const List *rows =
-		u->calls->query(u, psprintf("%s%s", head_sql(u, set, NIL), digest_sql), false);
+	const List *rows = ask(u, set, NIL, false, bf_catalog_query_digest);
 	const char *digest = rows != NIL ? strVal(linitial(rows)) : "";
 
 	if (u->tables == NULL || strcmp(u->tables->digest, digest) != 0)
 	{
 		BifangSourceTables *now =
-			tables_of(u->calls->query(u, tables_sql(u, set, NIL), false), digest);
+			tables_of(ask(u, set, NIL, false, bf_catalog_query_shapes), digest);
 
 		if (u->tables != NULL)
 			MemoryContextSetParent(u->tables->cxt, TopTransactionContext);
@@ -274,7 +102,7 @@ bifang_describe(BifangUpstream *u, const BifangMirrorSet *set)
 const BifangSourceTables *
 bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const List *relids)
 {
-	return tables_of(u->calls->query(u, tables_sql(u, set, relids), true), "");
+	return tables_of(ask(u, set, relids, true, bf_catalog_query_shapes), "");
 }
 
 Jsonb *

@@ -1,7 +1,5 @@
 /*
  * pg/ingest/capture/describe.h: the shapes of a set's tables, as the source's catalog has them.
- *
- * The queries lock no table, and run on PostgreSQL 13 and later.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H
 #define BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H

@@ -1,12 +1,5 @@
 /*
- * pg/ingest/capture/inbox.h: changes that were read from a source and are not applied yet.
- *
- * Nothing may be written to the database while WAL is decoded, and one table's failure must not
- * undo the others. So changes are sorted into a queue for each leaf, which spills to disk.
- *
- * A queue is a series of chunks, and a chunk one of { length:4 xid:4 message } in the machine's
- * byte order. A queue begins with the layout of its changes, so it can be stored and read by
- * itself.
+ * pg/ingest/capture/inbox.h: an inbox of changes (mirror/inbox.h) with its temporary file.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_INBOX_H
 #define BIFANG_PG_INGEST_CAPTURE_INBOX_H

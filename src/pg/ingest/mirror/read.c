@@ -3,6 +3,7 @@
  */
 #include "pg/ingest/mirror/internal.h"
 
+#include "mirror/copy_pace.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
@@ -11,12 +12,6 @@
 #include "pg/ingest/mirror/cast.h"
 #include "pg/server/progress.h"
 
-/* A chunk holds its table's lock, so its size follows the time and the bytes that the last took. */
-#define FIRST_PAGES 8
-#define PAGE_ITEMS \
-	256 /* a page of large values is read in parts; the last one has all further items */
-#define CHUNK_BYTES (4 << 20)
-#define CHUNK_MS 200
 #define LOCKED_PAUSE_MS 20
 
 typedef struct Reading
@@ -77,53 +72,30 @@ reading_of(const BifangRun *r, const BfSourceShape *shape, Relation target, Bifa
 	return reading;
 }
 
-/* Returns the items that the chunk counts as. */
-static int64
-advance(BifangPageRange *f, int64 items)
-{
-	const int64 page = ItemPointerGetBlockNumberNoCheck(&f->end);
-	const int64 item = f->end.ip_posid;
-	const int64 pages = item == 0 ? items / PAGE_ITEMS : 0;
-
-	f->first = f->end;
-	if (item + items < PAGE_ITEMS)
-		ItemPointerSet(&f->end, (BlockNumber) page, (OffsetNumber) (item + items));
-	else
-		ItemPointerSet(&f->end, (BlockNumber) Min(page + Max(pages, 1), MaxBlockNumber), 0);
-	return pages > 0 ? pages * PAGE_ITEMS : Min(items, PAGE_ITEMS - item);
-}
-
 static void
 read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *reading)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
-	int64 pages;
-	int64 page_bytes;
-	int64 most;
+	BfCopyPace pace;
 
 	bifang_read_pages(r, f);
-	pages = f->leaf_pages;
-	page_bytes = Max(f->leaf_bytes / Max(pages, 1), BLCKSZ);
-	most = Max((int64) 2 * CHUNK_BYTES * PAGE_ITEMS / page_bytes, 1);
 	f->rows = rows;
-	for (int64 items = Min(FIRST_PAGES * PAGE_ITEMS, most);
-		 ItemPointerGetBlockNumberNoCheck(&f->end) < pages;)
+	for (pace = bf_copy_pace(f->leaf_pages, f->leaf_bytes, BLCKSZ); bf_copy_pace_next(&pace);)
 	{
 		const TimestampTz began = GetCurrentTimestamp();
-		const int64 taken = advance(f, items);
 		MemoryContext caller = MemoryContextSwitchTo(cxt);
-		int64 load;
 
+		ItemPointerSet(&f->first, pace.first.page, pace.first.item);
+		ItemPointerSet(&f->end, pace.end.page, pace.end.item);
 		bifang_read_pages(r, f);
 		MemoryContextSwitchTo(caller);
 		MemoryContextReset(cxt);
-		load = Max(bifang_inbox_bytes(rows) / CHUNK_BYTES,
-				   TimestampDifferenceMilliseconds(began, GetCurrentTimestamp()) / CHUNK_MS);
+		bf_copy_pace_adjust(&pace, bifang_inbox_bytes(rows),
+							TimestampDifferenceMilliseconds(began, GetCurrentTimestamp()));
 		bifang_inbox_visit(rows, f->leaf->relid, take_chunk, reading);
 		bifang_inbox_clear(rows);
-		bifang_progress_add(0, taken * page_bytes / PAGE_ITEMS);
-		items = load == 0 ? Min(2 * items, most) : Max(items / load, 1);
+		bifang_progress_add(0, pace.bytes);
 	}
 	MemoryContextDelete(cxt);
 }

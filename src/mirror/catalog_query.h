@@ -1,0 +1,28 @@
+/*
+ * mirror/catalog_query.h: the SQL that asks a source for the shapes of its tables (shape.h).
+ *
+ * It locks no table, and runs on PostgreSQL 13 and later.
+ */
+#ifndef BF_MIRROR_CATALOG_QUERY_H
+#define BF_MIRROR_CATALOG_QUERY_H
+
+#include "base/arena.h"
+
+/* Texts are SQL, quoted by the caller. */
+typedef struct BfCatalogQuery
+{
+	int32_t version;		 /* of the source, as 150004 */
+	const char *relids;		 /* an array of the tables' OIDs; NULL: all tables of `schema` */
+	const char *schema;		 /* a literal */
+	const char *publication; /* a literal; NULL: changes are decoded without one */
+	bool only_published;	 /* tables outside the publication are left out */
+} BfCatalogQuery;
+
+/* A query with one JSON text for each table, by ascending OID. */
+extern BfStatus bf_catalog_query_shapes(BfArena *a, const BfCatalogQuery *q, const char **out,
+										BfError *err) BF_MUST_CHECK;
+/* A much cheaper query with one text, which any DDL of these tables changes. */
+extern BfStatus bf_catalog_query_digest(BfArena *a, const BfCatalogQuery *q, const char **out,
+										BfError *err) BF_MUST_CHECK;
+
+#endif

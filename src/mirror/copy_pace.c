@@ -1,0 +1,59 @@
+/*
+ * mirror/copy_pace.c: see copy_pace.h.
+ */
+#include "mirror/copy_pace.h"
+
+#define FIRST_PAGES 8
+#define PAGE_ITEMS 256 /* the last part of a page has all further items */
+#define PAGE_MAX (UINT32_MAX - 1)
+#define CHUNK_BYTES (4 << 20)
+#define CHUNK_MS 200
+
+static int64_t
+least(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t
+greatest(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+BfCopyPace
+bf_copy_pace(int64_t pages, int64_t bytes, int32_t block_bytes)
+{
+	BfCopyPace p = {.pages = pages,
+					.page_bytes = greatest(bytes / greatest(pages, 1), block_bytes)};
+
+	p.items_max = greatest((int64_t) 2 * CHUNK_BYTES * PAGE_ITEMS / p.page_bytes, 1);
+	p.items = least((int64_t) FIRST_PAGES * PAGE_ITEMS, p.items_max);
+	return p;
+}
+
+bool
+bf_copy_pace_next(BfCopyPace *p)
+{
+	const BfHeapPlace at = p->end;
+	const int64_t pages = at.item == 0 ? p->items / PAGE_ITEMS : 0;
+	const int64_t items = pages > 0 ? pages * PAGE_ITEMS : least(p->items, PAGE_ITEMS - at.item);
+
+	if (at.page >= p->pages)
+		return false;
+	p->first = at;
+	if (at.item + p->items < PAGE_ITEMS)
+		p->end.item = (uint16_t) (at.item + p->items);
+	else
+		p->end = (BfHeapPlace){(uint32_t) least(at.page + greatest(pages, 1), PAGE_MAX), 0};
+	p->bytes = items * p->page_bytes / PAGE_ITEMS;
+	return true;
+}
+
+void
+bf_copy_pace_adjust(BfCopyPace *p, int64_t bytes, int64_t ms)
+{
+	const int64_t load = greatest(bytes / CHUNK_BYTES, ms / CHUNK_MS);
+
+	p->items = load == 0 ? least(2 * p->items, p->items_max) : greatest(p->items / load, 1);
+}
