@@ -3,6 +3,9 @@
  */
 #include "policy/retention.h"
 
+#include <string.h>
+
+#include "base/ascii.h"
 #include "base/sort.h"
 
 #define HOUR ((int64_t) 3600 * 1000000)
@@ -79,4 +82,42 @@ bf_retention_wait(const BfRetention *r, int64_t last_run_ago)
 	if (next == BF_TIME_NEVER)
 		return next;
 	return next > r->limit ? next - r->limit : 0;
+}
+
+/* ---- the text of an age ---- */
+
+#define DIGITS "0123456789"
+
+/* Does what follows a number tell its unit beyond doubt? A number before a time of day is days. */
+static bool
+has_clear_unit(const char *rest)
+{
+	size_t n = 0;
+
+	while (*rest != '\0' && !bf_ascii_digit(*rest) && !bf_ascii_letter(*rest))
+		rest++;
+	if (bf_ascii_digit(*rest))
+		return rest[strspn(rest, DIGITS)] == ':';
+	while (bf_ascii_letter(rest[n]))
+		n++;
+	return n > 1 || (n == 1 && bf_ascii_lower(*rest) != 'm');
+}
+
+/* An interval reads '6M' as minutes and '90' as seconds. The forms 'P6M', '1-6' and '12:30' have
+ * their units by position. */
+bool
+bf_retention_age_is_ambiguous(const char *age)
+{
+	if (age[0] == 'P')
+		return !bf_ascii_letter(age[strlen(age) - 1]);
+	while (*(age += strcspn(age, DIGITS)) != '\0')
+	{
+		const size_t n = strspn(age, DIGITS ".");
+		const bool has_position = (age[n] == ':' || age[n] == '-') && bf_ascii_digit(age[n + 1]);
+
+		if (!has_position && !has_clear_unit(age + n))
+			return true;
+		age += strspn(age, has_position ? DIGITS ".:-" : DIGITS ".");
+	}
+	return false;
 }

@@ -41,4 +41,7 @@ extern int64_t bf_retention_cutoff(const BfRetention *r);
  * `last_run_ago`, or that is BF_TIME_NEVER. */
 extern int64_t bf_retention_wait(const BfRetention *r, int64_t last_run_ago);
 
+/* Could a user have meant this valid text of an interval otherwise than the server reads it? */
+extern bool bf_retention_age_is_ambiguous(const char *age);
+
 #endif

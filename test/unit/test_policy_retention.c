@@ -78,3 +78,15 @@ TEST(retention_pauses_for_rows_that_stay)
 	EXPECT_EQ(bf_retention_wait(&r, HOUR), 47 * HOUR);
 	EXPECT_EQ(bf_retention_cutoff(&r), r.limit);
 }
+
+TEST(retention_ambiguous_ages)
+{
+	static const char *const clear[] = {"6 months", "90s", "1 day 12:30", "3 04:00",
+										"1-6",		"P6M", "1.5 h"};
+	static const char *const ambiguous[] = {"6M", "90", "1 year 6 m", "1 day 5", "P6"};
+
+	for (size_t i = 0; i < sizeof clear / sizeof *clear; i++)
+		EXPECT(!bf_retention_age_is_ambiguous(clear[i]));
+	for (size_t i = 0; i < sizeof ambiguous / sizeof *ambiguous; i++)
+		EXPECT(bf_retention_age_is_ambiguous(ambiguous[i]));
+}

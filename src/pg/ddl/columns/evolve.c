@@ -36,7 +36,7 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "iceberg/commit/commit.h"
+#include "iceberg/commit/change_list.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/declared.h"
@@ -276,8 +276,7 @@ typedef struct Alteration
 	const Columns *before;
 	const Columns *now;
 	BifangTable t;
-	BfIceColumnChange *changes;
-	int n;
+	BfIceChangeList changes;
 	/* By column: the change that adds it, and the field that a new one is bound to; NULL = none. */
 	BfIceColumnChange **adds;
 	const BfField **binds;
@@ -297,9 +296,9 @@ same_column(const Column *a, const Column *b)
 static bool
 same_columns(const Columns *a, const Columns *b)
 {
-	if (a->n != b->n)
+	if (a->changes.n != b->n)
 		return false;
-	for (int i = 0; i < a->n; i++)
+	for (int i = 0; i < a->changes.n; i++)
 		if (!same_column(&a->all[i], &b->all[i]))
 			return false;
 	return true;
@@ -324,16 +323,6 @@ is_shared(const Alteration *a, const BfField *field, int except)
 		if (i != except && a->now->all[i].name != NULL && find_field(a, &a->now->all[i]) == field)
 			return true;
 	return false;
-}
-
-static BfIceColumnChange *
-add_change(Alteration *a, BfIceColumnChangeKind kind, int32 id)
-{
-	BfIceColumnChange *change = &a->changes[a->n++];
-
-	Assert(a->n <= CHANGES_PER_COLUMN * a->now->n && id >= 0);
-	*change = (BfIceColumnChange){.kind = kind, .id = id};
-	return change;
 }
 
 static void
@@ -362,7 +351,7 @@ change_type(Alteration *a, const BfField *field, const Column *now)
 				 errhint("Iceberg tables change int to long, float to double and decimals to more "
 						 "digits before the point. For anything else add a column and drop the "
 						 "old one.")));
-	add_change(a, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
+	bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = to->type;
 }
 
 static void
@@ -370,25 +359,26 @@ change_not_null(Alteration *a, const BfField *field, bool not_null)
 {
 	if (field->required != not_null &&
 		(!not_null || field->has_default || bifang_field_is_in_all_files(&a->t, field->id)))
-		(void) add_change(a, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
+		(void) bf_ice_changes_add(
+			&a->changes, not_null ? BF_ICE_COLUMN_REQUIRE : BF_ICE_COLUMN_RELAX, field->id);
 }
 
 /* Other engines store a field's write-default where they are given no value. */
 static void
 change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
 {
+	const BfIceColumnChange *promotion =
+		bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id);
 	BfField wanted = *field;
 
 	if (a->t.ice->metadata->format_version < 3)
 		return;
-	for (int k = 0; k < a->n; k++)
-		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id &&
-			field->n_children == 0)
-			wanted.type = a->changes[k].field.type;
+	if (promotion != NULL && field->n_children == 0)
+		wanted.type = promotion->field.type;
 	wanted.write_default =
 		bifang_write_default(arena, a->now->relid, (AttrNumber) (i + 1), &wanted);
 	if (wanted.write_default != NULL || field->write_default != NULL)
-		add_change(a, BF_ICE_COLUMN_DEFAULT, field->id)->field = wanted;
+		bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_DEFAULT, field->id)->field = wanted;
 }
 
 static void
@@ -400,7 +390,7 @@ drop_column(Alteration *a, const BfField *field)
 	if (local || OidIsValid(kept.user))
 		a->kept = lappend(a->kept, memcpy(palloc(sizeof kept), &kept, sizeof kept));
 	else
-		(void) add_change(a, BF_ICE_COLUMN_DROP, field->id);
+		(void) bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_DROP, field->id);
 }
 
 static void
@@ -424,7 +414,8 @@ compare_column(Alteration *a, BfArena *arena, int i)
 		if (bifang_columns_are_local(&a->t))
 			a->renamed_here = lappend_int(a->renamed_here, i);
 		else
-			add_change(a, BF_ICE_COLUMN_RENAME, field->id)->field.name = now->name;
+			bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_RENAME, field->id)->field.name =
+				now->name;
 	}
 	if (before->typid != now->typid || before->typmod != now->typmod)
 		change_type(a, field, now);
@@ -458,11 +449,8 @@ bind_column(Alteration *a, int i, const BfField *field)
 static bool
 goes_away(const Alteration *a, const BfField *field)
 {
-	for (int i = 0; i < a->n; i++)
-		if (a->changes[i].id == field->id && (a->changes[i].kind == BF_ICE_COLUMN_DROP ||
-											  a->changes[i].kind == BF_ICE_COLUMN_RENAME))
-			return true;
-	return false;
+	return bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_DROP, field->id) != NULL ||
+		   bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_RENAME, field->id) != NULL;
 }
 
 static void
@@ -483,7 +471,7 @@ add_column(Alteration *a, int i)
 		ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
 						errmsg("lake table %s.%s has no column with field id %d", a->t.row.ns,
 							   a->t.row.name, now->field_id)));
-	change = add_change(a, BF_ICE_COLUMN_ADD, 0);
+	change = bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
 	bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
 	change->field.required = now->not_null;
@@ -558,9 +546,8 @@ is_redeclared(const Alteration *a, int i)
 	const Column *now = &a->now->all[i];
 	const BfField *field = find_field(a, now);
 
-	for (int k = 0; field != NULL && k < a->n; k++)
-		if (a->changes[k].kind == BF_ICE_COLUMN_PROMOTE && a->changes[k].id == field->id)
-			return is_domain(now->typid) || is_domain(get_element_type(now->typid));
+	if (field != NULL && bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id) != NULL)
+		return is_domain(now->typid) || is_domain(get_element_type(now->typid));
 	return field != NULL && (before->typid != now->typid || before->typmod != now->typmod);
 }
 
@@ -716,7 +703,7 @@ finish(const Alteration *a)
 			ereport(NOTICE, (errmsg("column \"%s\" already exists in lake table %s.%s and is used",
 									bifang_shown(a->binds[i]->name), a->t.row.ns, a->t.row.name)));
 	}
-	if (a->n > 0)
+	if (a->changes.n > 0)
 		ereport(NOTICE,
 				(errmsg("columns of lake table %s.%s are changed", a->t.row.ns, a->t.row.name)));
 	CommandCounterIncrement();
@@ -764,12 +751,10 @@ prepare_columns(void *arg, BifangUpdate *update)
 	bifang_commit_open(now->relid, &a->t);
 	if (IsolationUsesXactSnapshot())
 		check_newest(&a->t, now->relid);
-	a->changes = bf_arena_alloc_array(arena, CHANGES_PER_COLUMN * n, sizeof *a->changes);
-	if (a->changes == NULL)
-	{
-		(void) bf_arena_fail(arena, 0, &err);
-		bifang_report(&err);
-	}
+	a->changes.n_max = CHANGES_PER_COLUMN * (int32) n;
+	a->changes.all = bf_arena_alloc_array(arena, (Size) a->changes.n_max, sizeof *a->changes.all);
+	if (a->changes.all == NULL)
+		BIFANG_CHECK(bf_arena_fail(arena, 0, &err), &err);
 	a->adds = palloc0(sizeof(void *) * n);
 	a->binds = palloc0(sizeof(void *) * n);
 	Assert(before->n <= now->n);
@@ -778,9 +763,10 @@ prepare_columns(void *arg, BifangUpdate *update)
 	for (int i = before->n; i < now->n; i++)
 		add_column(a, i);
 	check_rows(a, arena);
-	if (a->n == 0)
+	if (a->changes.n == 0)
 		return;
-	if (bf_ice_change_columns(arena, a->t.ice, a->changes, a->n, &metadata_path, &err) != BF_OK)
+	if (bf_ice_change_columns(arena, a->t.ice, a->changes.all, a->changes.n, &metadata_path,
+							  &err) != BF_OK)
 		report_change(a, &err);
 	bifang_commit_propose(update, &a->t, metadata_path);
 }

@@ -10,7 +10,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
-#include "base/ascii.h"
+#include "policy/retention.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/jobs.h"
 #include "pg/maintain/lake.h"
@@ -67,47 +67,11 @@ follow_rename(const RenameStmt *stmt)
 	}
 }
 
-#define DIGITS "0123456789"
-
-/* Does what follows a number tell its unit beyond doubt? A number before a time of day is days. */
-static bool
-has_clear_unit(const char *rest)
-{
-	size_t n = 0;
-
-	while (*rest != '\0' && !bf_ascii_digit(*rest) && !isalpha((unsigned char) *rest))
-		rest++;
-	if (bf_ascii_digit(*rest))
-		return rest[strspn(rest, DIGITS)] == ':';
-	while (isalpha((unsigned char) rest[n]))
-		n++;
-	return n > 0 && pg_strncasecmp(rest, "m", n) != 0;
-}
-
-/* An interval reads '6M' as minutes and '90' as seconds. The forms 'P6M', '1-6' and '12:30' have
- * their units by position. */
-static bool
-is_ambiguous(const char *age)
-{
-	if (age[0] == 'P')
-		return !isalpha((unsigned char) age[strlen(age) - 1]);
-	while (*(age += strcspn(age, DIGITS)) != '\0')
-	{
-		const size_t n = strspn(age, DIGITS ".");
-		const bool has_position = (age[n] == ':' || age[n] == '-') && bf_ascii_digit(age[n + 1]);
-
-		if (!has_position && !has_clear_unit(age + n))
-			return true;
-		age += strspn(age, has_position ? DIGITS ".:-" : DIGITS ".");
-	}
-	return false;
-}
-
 /* Only a new value is asked. A stored one keeps its meaning. */
 static void
 check_new_age(const char *age)
 {
-	if (is_ambiguous(age))
+	if (bf_retention_age_is_ambiguous(age))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("ambiguous value for option \"retention\": \"%s\"", age),
 						errdetail("An interval reads \"m\" as minutes, and a number without a unit "

@@ -8,7 +8,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "iceberg/commit/commit.h"
+#include "iceberg/commit/change_list.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/tables/layout.h"
@@ -21,33 +21,15 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
-/* It is dropped, added, renamed, and no longer required. */
-#define CHANGES_PER_FIELD 4
-
 typedef struct Changes
 {
 	const BifangRedefinition *asked;
 	TupleDesc desc;
-	BfIceIdentifier old_key;
-	const BfSchema *schema;
-	BfIceColumnChange *all;
-	int32 n;
-	BfIceColumnChange **adds; /* by position among the columns */
+	BfIceRedefinition plan;
+	BfIceChangeList list;
 } Changes;
 
 /* ---- types ---- */
-
-static bool
-same_type(const BfField *a, const BfField *b)
-{
-	bool same = bf_type_equal(a->type, b->type) && a->n_children == b->n_children;
-
-	for (int32 i = 0; same && i < a->n_children; i++)
-		same = same_type(&a->children[i], &b->children[i]) &&
-			   (a->type.kind != BF_KIND_STRUCT ||
-				strcmp(a->children[i].name, b->children[i].name) == 0);
-	return same;
-}
 
 static BfField *
 stored_as(const char *name, BifangColumnType type)
@@ -65,7 +47,7 @@ bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key)
 	const BfField *a = stored_as("", from);
 	const BfField *b = stored_as("", to);
 
-	return same_type(a, b) || (!is_key && bf_ice_type_promotable(a->type, b->type));
+	return bf_ice_same_type(a, b) || (!is_key && bf_ice_type_promotable(a->type, b->type));
 }
 
 /* ---- fields ---- */
@@ -109,104 +91,51 @@ bifang_bind_field(Oid relid, AttrNumber attnum, int32 field_id)
 
 /* ---- the schema ---- */
 
-static BfIceColumnChange *
-add_change(Changes *c, BfIceColumnChangeKind kind, int32 id)
-{
-	c->all[c->n] = (BfIceColumnChange){.kind = kind, .id = id};
-	return &c->all[c->n++];
-}
-
-static bool
-has_change(const Changes *c, BfIceColumnChangeKind kind, int32 id)
-{
-	for (int32 i = 0; i < c->n; i++)
-		if (c->all[i].kind == kind && c->all[i].id == id)
-			return true;
-	return false;
-}
-
 static void
-drop_field(Changes *c, int32 id)
+describe_changes(Changes *c)
 {
-	if (bf_schema_find_id(c->schema, id) >= 0 && !has_change(c, BF_ICE_COLUMN_DROP, id))
-		(void) add_change(c, BF_ICE_COLUMN_DROP, id);
-}
+	const BifangRedefinition *r = c->asked;
+	int32 *dropped = palloc((Size) list_length(r->dropped) * sizeof *dropped);
 
-static BfField *
-wanted_field(const Changes *c, const BifangRedefined *column)
-{
-	Form_pg_attribute att = TupleDescAttr(c->desc, column->attnum - 1);
-	BifangColumnOptions options;
-
-	return stored_as(lake_name(c->asked->relid, column->attnum, &options),
-					 (BifangColumnType){att->atttypid, att->atttypmod, att->attndims});
-}
-
-/* Returns the change that adds its field, or NULL. */
-static BfIceColumnChange *
-change_column(Changes *c, const BifangRedefined *column)
-{
-	const int32 at = bf_schema_find_id(c->schema, column->field_id);
-	const BfField *old = at >= 0 ? &c->schema->fields[at] : NULL;
-	const BfField *wanted = wanted_field(c, column);
-	BfIceColumnChange *add;
-
-	if (old != NULL && (!column->is_retyped || same_type(old, wanted) ||
-						bf_ice_type_promotable(old->type, wanted->type)))
+	c->plan =
+		(BfIceRedefinition){palloc((Size) list_length(r->columns) * sizeof *c->plan.columns),
+							list_length(r->columns), dropped, list_length(r->dropped), r->is_empty};
+	for (int i = 0; i < c->plan.n_dropped; i++)
+		dropped[i] = list_nth_int(r->dropped, i);
+	for (int i = 0; i < c->plan.n_columns; i++)
 	{
-		if (column->is_retyped && !same_type(old, wanted))
-			add_change(c, BF_ICE_COLUMN_PROMOTE, old->id)->field.type = wanted->type;
-		if (column->is_renamed && strcmp(old->name, wanted->name) != 0)
-			add_change(c, BF_ICE_COLUMN_RENAME, old->id)->field.name = wanted->name;
-		return NULL;
-	}
-	if (old != NULL && !c->asked->is_empty)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("column \"%s\" of the lake table cannot become of type %s",
-							   bifang_shown(old->name), bifang_type_text(wanted->type))));
-	add = add_change(c, BF_ICE_COLUMN_ADD, 0);
-	add->field = *wanted;
-	add->before_id = old != NULL ? old->id : 0;
-	if (old != NULL)
-		drop_field(c, old->id);
-	return add;
-}
+		const BifangRedefined *column = list_nth(r->columns, i);
+		Form_pg_attribute att = TupleDescAttr(c->desc, column->attnum - 1);
+		const BifangColumnType type = {att->atttypid, att->atttypmod, att->attndims};
+		BifangColumnOptions options;
 
-/* A field that no column has would give its old values to a new column of its name. */
-static void
-free_names(Changes *c)
-{
-	for (int32 i = 0, n = c->n; i < n; i++)
-	{
-		const int32 at =
-			c->all[i].kind == BF_ICE_COLUMN_ADD || c->all[i].kind == BF_ICE_COLUMN_RENAME
-				? bf_schema_find_name(c->schema, c->all[i].field.name)
-				: -1;
-
-		if (at >= 0 && !has_change(c, BF_ICE_COLUMN_RENAME, c->schema->fields[at].id))
-			drop_field(c, c->schema->fields[at].id);
+		c->plan.columns[i] = (BfIceNewColumn){
+			column->field_id, stored_as(lake_name(r->relid, column->attnum, &options), type),
+			column->is_renamed, column->is_retyped};
 	}
+	c->list.n_max = bf_ice_redefinition_changes_max(&c->plan);
+	c->list.all = palloc0((Size) (c->list.n_max + 1) * sizeof *c->list.all);
+	c->list.all = (BfIceColumnChange *) TYPEALIGN(_Alignof(BfIceColumnChange), c->list.all);
 }
 
 static const char *
 write_columns(void *arg, BfArena *a, const BifangTable *t)
 {
 	Changes *c = arg;
+	const BfSchema *schema = t->ice->schema;
+	const BfIceNewColumn *refused = bf_ice_plan_redefinition(schema, &c->plan, &c->list);
 	const char *path = NULL;
 	BfError err = {0};
-	ListCell *lc;
 
-	c->schema = t->ice->schema;
-	c->n = 0;
-	for (int32 i = 0; c->asked->is_empty && i < c->old_key.n; i++)
-		(void) add_change(c, BF_ICE_COLUMN_RELAX, c->old_key.ids[i]);
-	foreach (lc, c->asked->columns)
-		c->adds[foreach_current_index(lc)] = change_column(c, lfirst(lc));
-	foreach (lc, c->asked->dropped)
-		drop_field(c, lfirst_int(lc));
-	free_names(c);
-	if (c->n > 0)
-		BIFANG_CHECK(bf_ice_change_columns(a, t->ice, c->all, c->n, &path, &err), &err);
+	if (refused != NULL)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("column \"%s\" of the lake table cannot become of type %s",
+					bifang_shown(schema->fields[bf_schema_find_id(schema, refused->field_id)].name),
+					bifang_type_text(refused->wanted->type))));
+	if (c->list.n > 0)
+		BIFANG_CHECK(bf_ice_change_columns(a, t->ice, c->list.all, c->list.n, &path, &err), &err);
 	return path;
 }
 
@@ -236,19 +165,15 @@ bifang_redefine(const BifangRedefinition *r)
 {
 	Relation rel = relation_open(r->relid, NoLock);
 	Changes c = {.asked = r, .desc = CreateTupleDescCopy(RelationGetDescr(rel))};
-	const Size n_max = (Size) (CHANGES_PER_FIELD * list_length(r->columns) +
-							   list_length(r->dropped) + BF_ICE_IDENTIFIER_MAX);
 	BifangTable t;
 	ListCell *lc;
 
 	relation_close(rel, NoLock);
-	c.all = palloc0((n_max + 1) * sizeof *c.all);
-	c.all = (BfIceColumnChange *) TYPEALIGN(_Alignof(BfIceColumnChange), c.all);
-	c.adds = (BfIceColumnChange **) palloc0(n_max * sizeof *c.adds);
+	describe_changes(&c);
 	(void) bifang_table_begin_work(r->relid, "ALTER FOREIGN TABLE");
 	bifang_outside_follow_table(r->relid);
 	bifang_open_newest(r->relid, &t);
-	c.old_key = bf_ice_identifier(t.ice->metadata);
+	c.plan.old_key = bf_ice_identifier(t.ice->metadata);
 	if (r->is_empty)
 		bifang_primary_key_of_empty(r->relid, NULL);
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_columns, .arg = &c});
@@ -256,7 +181,7 @@ bifang_redefine(const BifangRedefinition *r)
 	foreach (lc, r->columns)
 	{
 		BifangRedefined *column = lfirst(lc);
-		const BfIceColumnChange *add = c.adds[foreach_current_index(lc)];
+		const BfIceColumnChange *add = c.plan.columns[foreach_current_index(lc)].add;
 		Declared d = {add != NULL ? add->id : column->field_id,
 					  TupleDescAttr(c.desc, column->attnum - 1)};
 

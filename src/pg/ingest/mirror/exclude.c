@@ -7,33 +7,7 @@
 
 #include "utils/varlena.h"
 
-/* After a mismatch, only the last * needs to take one more character. */
-static bool
-matches(const char *pattern, const char *name)
-{
-	const char *star = NULL;
-	const char *taken = NULL;
-
-	while (*name != '\0')
-		if (*pattern == '*')
-		{
-			star = ++pattern;
-			taken = name;
-		}
-		else if (*pattern == *name)
-		{
-			pattern++;
-			name++;
-		}
-		else if (star != NULL)
-		{
-			pattern = star;
-			name = ++taken;
-		}
-		else
-			return false;
-	return pattern[strspn(pattern, "*")] == '\0';
-}
+#include "base/wildcard.h"
 
 static List *
 names_of(const char *pattern)
@@ -53,8 +27,9 @@ names_of(const char *pattern)
 static bool
 excludes(const List *names, const char *table, const char *column)
 {
-	return (list_length(names) == 2) == (column != NULL) && matches(linitial(names), table) &&
-		   (column == NULL || matches(lsecond(names), column));
+	return (list_length(names) == 2) == (column != NULL) &&
+		   bf_wildcard_match(linitial(names), table) &&
+		   (column == NULL || bf_wildcard_match(lsecond(names), column));
 }
 
 bool
@@ -86,7 +61,7 @@ excludes_any(const List *names, const BifangSourceTables *tables)
 
 		if (excludes(names, t->name, NULL))
 			return true;
-		shape = matches(linitial(names), t->name) ? bifang_shape_parse(t->json) : NULL;
+		shape = bf_wildcard_match(linitial(names), t->name) ? bifang_shape_parse(t->json) : NULL;
 		for (int i = 0; shape != NULL && i < shape->n_columns; i++)
 			if (excludes(names, t->name, shape->columns[i].name))
 				return true;

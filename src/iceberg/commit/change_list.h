@@ -1,0 +1,57 @@
+/*
+ * iceberg/commit/change_list.h: collects the changes for bf_ice_change_columns(), and plans them
+ * for a table that is given new columns as a whole.
+ */
+#ifndef BF_ICEBERG_COMMIT_CHANGE_LIST_H
+#define BF_ICEBERG_COMMIT_CHANGE_LIST_H
+
+#include "iceberg/commit/commit.h"
+#include "iceberg/spec/identifier.h"
+
+/* The caller provides the room. */
+typedef struct BfIceChangeList
+{
+	BfIceColumnChange *all;
+	int32_t n;
+	int32_t n_max;
+} BfIceChangeList;
+
+/* Returns the new change, whose field the caller fills in. */
+extern BfIceColumnChange *
+bf_ice_changes_add(BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id);
+/* The first change of that kind for the field, or NULL. */
+extern const BfIceColumnChange *
+bf_ice_changes_find(const BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id);
+
+/* Do the fields have the same type at every depth, and their structs the same names of members? */
+extern bool bf_ice_same_type(const BfField *a, const BfField *b);
+
+typedef struct BfIceNewColumn
+{
+	int32_t field_id; /* that the column has had; 0: it is new */
+	const BfField *wanted;
+	bool is_renamed;
+	bool is_retyped;
+	const BfIceColumnChange *add; /* the result: the change that gives it a new field, or NULL */
+} BfIceNewColumn;
+
+typedef struct BfIceRedefinition
+{
+	BfIceNewColumn *columns; /* other fields stay, unless a column needs their name */
+	int32_t n_columns;
+	const int32_t *dropped; /* field ids */
+	int32_t n_dropped;
+	/* No file has a row. Only then is a field replaced whose type Iceberg cannot change, and the
+	 * fields of `old_key` become optional. */
+	bool is_empty;
+	BfIceIdentifier old_key;
+} BfIceRedefinition;
+
+/* The room that the list needs. */
+extern int32_t bf_ice_redefinition_changes_max(const BfIceRedefinition *r);
+/* Replaces the list's changes. Returns NULL, or a column whose type cannot change under its rows.
+ */
+extern const BfIceNewColumn *
+bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfIceChangeList *list);
+
+#endif
