@@ -16,31 +16,26 @@
 #include "access/relation.h"
 #include "access/table.h"
 #include "access/xact.h"
-#include "catalog/namespace.h"
 #include "catalog/partition.h"
 #include "catalog/pg_class.h"
-#include "catalog/pg_inherits.h"
 #include "catalog/pg_type.h"
 #include "commands/event_trigger.h"
-#include "commands/tablecmds.h"
 #include "datatype/timestamp.h"
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
 #include "parser/parse_coerce.h"
-#include "rewrite/rewriteHandler.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/change_list.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/feeds.h"
 #include "pg/catalog/key/declared.h"
 #include "pg/catalog/log/ledgers.h"
+#include "pg/ddl/columns/noted.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/sql.h"
 #include "pg/table/commit/commit.h"
@@ -59,7 +54,6 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/outside/outside.h"
-#include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -71,194 +65,6 @@ PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 
 /* Another name, another type, another NOT NULL and another DEFAULT. */
 #define CHANGES_PER_COLUMN 4
-
-/* A column of a foreign table, by its number; one that is dropped or a fact about rows has no name.
- */
-typedef struct Column
-{
-	const char *name; /* by which it is looked for in the lake, in UTF-8 */
-	bool named;		  /* by an option */
-	int32 field_id;	  /* its option, 0 = none */
-	Oid typid;
-	int32 typmod;
-	int n_dims;
-	bool not_null;
-	const Node *default_expr; /* NULL = none */
-} Column;
-
-typedef struct Columns
-{
-	Oid relid;
-	int n;
-	Column *all;
-} Columns;
-
-/* The columns that tables had before a command that is still running. */
-typedef struct Before
-{
-	const Node *command;
-	List *tables; /* Columns * */
-	struct Before *outer;
-} Before;
-
-static MemoryContext before_cxt; /* of the transaction; NULL = nothing runs */
-static Before *running;
-
-/* Before the command --------------------------------------------------------------------------- */
-
-static void
-forget_all(void *arg)
-{
-	before_cxt = NULL;
-	running = NULL;
-}
-
-static MemoryContext
-transaction_context(void)
-{
-	static MemoryContextCallback callback;
-
-	if (before_cxt == NULL)
-	{
-		before_cxt =
-			AllocSetContextCreate(TopTransactionContext, "bifang columns", ALLOCSET_SMALL_SIZES);
-		callback = (MemoryContextCallback){.func = forget_all};
-		MemoryContextRegisterResetCallback(before_cxt, &callback);
-	}
-	return before_cxt;
-}
-
-static Columns *
-columns_of(Oid relid)
-{
-	Relation rel = relation_open(relid, NoLock);
-	TupleDesc desc = RelationGetDescr(rel);
-	Columns *c = palloc0(sizeof *c);
-
-	Assert(rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE);
-	c->relid = relid;
-	c->n = desc->natts;
-	c->all = palloc0(sizeof *c->all * (Size) Max(c->n, 1));
-	for (int i = 0; i < c->n; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(desc, i);
-		Column *column = &c->all[i];
-		BifangColumnOptions options = {0};
-
-		if (att->attisdropped)
-			continue;
-		bifang_column_options_get(relid, att->attnum, &options);
-		if (options.meta != BF_FACT_NONE)
-			continue;
-		column->name = pstrdup(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
-		column->named = options.column_name != NULL;
-		column->field_id = options.field_id;
-		column->typid = att->atttypid;
-		column->typmod = att->atttypmod;
-		column->n_dims = att->attndims;
-		column->not_null = bifang_has_no_nulls(rel, att->attnum);
-		if (att->atthasdef)
-			column->default_expr = build_column_default(rel, att->attnum);
-	}
-	relation_close(rel, NoLock);
-	return c;
-}
-
-/* Is it the foreign table of a lake table that statements here can change? */
-static bool
-is_managed(Oid relid)
-{
-	BifangOptions o;
-
-	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE || !bifang_table_is_ours(relid))
-		return false;
-	bifang_options_get(relid, &o);
-	return bifang_table_is_managed(&o) && o.ns != NULL && o.table != NULL;
-}
-
-static bool
-changes_columns(const AlterTableStmt *stmt)
-{
-	ListCell *lc;
-
-	foreach (lc, stmt->cmds)
-		switch (lfirst_node(AlterTableCmd, lc)->subtype)
-		{
-			case AT_AddColumn:
-			case AT_DropColumn:
-			case AT_AlterColumnType:
-			case AT_ColumnDefault:
-			case AT_SetNotNull:
-			case AT_DropNotNull:
-			case AT_AddConstraint: /* NOT NULL may be one */
-			case AT_DropConstraint:
-			case AT_ValidateConstraint:
-			case AT_AlterConstraint: return true;
-			default: break;
-		}
-	return false;
-}
-
-/* The relation whose columns the command changes and the lock that it takes; NULL: it is another
- * command. */
-static const RangeVar *
-changed_relation(const Node *command, LOCKMODE *lock)
-{
-	*lock = AccessExclusiveLock;
-	if (IsA(command, RenameStmt) && ((const RenameStmt *) command)->renameType == OBJECT_COLUMN)
-		return ((const RenameStmt *) command)->relation;
-	if (!IsA(command, AlterTableStmt) || !changes_columns((const AlterTableStmt *) command))
-		return NULL;
-	*lock = AlterTableGetLockLevel(((const AlterTableStmt *) command)->cmds);
-	return ((const AlterTableStmt *) command)->relation;
-}
-
-/* Of a command that failed, whose memory this one has by chance. */
-static void
-forget(const Node *command)
-{
-	for (Before **at = &running; *at != NULL;)
-		if ((*at)->command == command)
-			*at = (*at)->outer;
-		else
-			at = &(*at)->outer;
-}
-
-/* Ordinary tables that nothing inherits from are not even locked. */
-static void
-note_columns(const Node *command)
-{
-	LOCKMODE lock;
-	const RangeVar *relation = changed_relation(command, &lock);
-	Oid relid = relation == NULL ? InvalidOid : RangeVarGetRelid(relation, NoLock, true);
-	MemoryContext old;
-	List *relids;
-	Before *b;
-	ListCell *lc;
-
-	forget(command);
-	if (!OidIsValid(relid) ||
-		(get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE && !has_subclass(relid)))
-		return;
-	relid = RangeVarGetRelidExtended(relation, lock, RVR_MISSING_OK, RangeVarCallbackOwnsRelation,
-									 NULL);
-	if (!OidIsValid(relid))
-		return;
-	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
-	foreach (lc, IsA(command, RenameStmt) ? relids : NIL)
-		bifang_feeds_check_rename(lfirst_oid(lc), ((const RenameStmt *) command)->subname);
-	old = MemoryContextSwitchTo(transaction_context());
-	b = palloc0(sizeof *b);
-	b->command = command;
-	b->outer = running;
-	foreach (lc, relids)
-		if (is_managed(lfirst_oid(lc)))
-			b->tables = lappend(b->tables, columns_of(lfirst_oid(lc)));
-	MemoryContextSwitchTo(old);
-	Assert(running == b->outer);
-	if (b->tables != NIL)
-		running = b;
-}
 
 /* Changes -------------------------------------------------------------------------------------- */
 
@@ -273,8 +79,8 @@ typedef struct KeptColumn
 typedef struct Alteration
 {
 	const Node *command;
-	const Columns *before;
-	const Columns *now;
+	const BifangNotedColumns *before;
+	const BifangNotedColumns *now;
 	BifangTable t;
 	BfIceChangeList changes;
 	/* By column: the change that adds it, and the field that a new one is bound to; NULL = none. */
@@ -285,7 +91,7 @@ typedef struct Alteration
 } Alteration;
 
 static bool
-same_column(const Column *a, const Column *b)
+same_column(const BifangNotedColumn *a, const BifangNotedColumn *b)
 {
 	if (a->name == NULL || b->name == NULL)
 		return a->name == b->name;
@@ -294,11 +100,11 @@ same_column(const Column *a, const Column *b)
 }
 
 static bool
-same_columns(const Columns *a, const Columns *b)
+same_columns(const BifangNotedColumns *a, const BifangNotedColumns *b)
 {
-	if (a->changes.n != b->n)
+	if (a->n != b->n)
 		return false;
-	for (int i = 0; i < a->changes.n; i++)
+	for (int i = 0; i < a->n; i++)
 		if (!same_column(&a->all[i], &b->all[i]))
 			return false;
 	return true;
@@ -306,7 +112,7 @@ same_columns(const Columns *a, const Columns *b)
 
 /* The lake's column; NULL = it has none. */
 static const BfField *
-find_field(const Alteration *a, const Column *c)
+find_field(const Alteration *a, const BifangNotedColumn *c)
 {
 	const BfSchema *schema = a->t.ice->schema;
 	int32_t at = c->field_id > 0 ? bf_schema_find_id(schema, c->field_id)
@@ -326,7 +132,7 @@ is_shared(const Alteration *a, const BfField *field, int except)
 }
 
 static void
-change_type(Alteration *a, const BfField *field, const Column *now)
+change_type(Alteration *a, const BfField *field, const BifangNotedColumn *now)
 {
 	BfField stored = {.name = now->name};
 	const BfField *from = field;
@@ -396,8 +202,8 @@ drop_column(Alteration *a, const BfField *field)
 static void
 compare_column(Alteration *a, BfArena *arena, int i)
 {
-	const Column *before = &a->before->all[i];
-	const Column *now = &a->now->all[i];
+	const BifangNotedColumn *before = &a->before->all[i];
+	const BifangNotedColumn *now = &a->now->all[i];
 	const BfField *field = before->name == NULL ? NULL : find_field(a, before);
 
 	if (field == NULL || same_column(before, now))
@@ -429,7 +235,7 @@ compare_column(Alteration *a, BfArena *arena, int i)
 static void
 bind_column(Alteration *a, int i, const BfField *field)
 {
-	const Column *now = &a->now->all[i];
+	const BifangNotedColumn *now = &a->now->all[i];
 
 	if (!bifang_out_can_read(field, now->typid, now->typmod))
 		ereport(
@@ -456,7 +262,7 @@ goes_away(const Alteration *a, const BfField *field)
 static void
 add_column(Alteration *a, int i)
 {
-	const Column *now = &a->now->all[i];
+	const BifangNotedColumn *now = &a->now->all[i];
 	const BfField *field = now->name == NULL ? NULL : find_field(a, now);
 	BfIceColumnChange *change;
 
@@ -513,7 +319,7 @@ upgrade_hint(const Alteration *a, const BfField *field)
 static void
 check_added(const Alteration *a, BfArena *arena, int i, const char *column)
 {
-	const Column *now = &a->now->all[i];
+	const BifangNotedColumn *now = &a->now->all[i];
 	BfField *field = &a->adds[i]->field;
 	const char *why =
 		bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
@@ -542,8 +348,8 @@ check_added(const Alteration *a, BfArena *arena, int i, const char *column)
 static bool
 is_redeclared(const Alteration *a, int i)
 {
-	const Column *before = &a->before->all[i];
-	const Column *now = &a->now->all[i];
+	const BifangNotedColumn *before = &a->before->all[i];
+	const BifangNotedColumn *now = &a->now->all[i];
 	const BfField *field = find_field(a, now);
 
 	if (field != NULL && bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id) != NULL)
@@ -553,7 +359,7 @@ is_redeclared(const Alteration *a, int i)
 
 /* Of the values themselves, or of an array's elements. */
 static Oid
-value_type(const Column *c, int32 *typmod)
+value_type(const BifangNotedColumn *c, int32 *typmod)
 {
 	Oid typid;
 
@@ -654,7 +460,7 @@ check_rows(const Alteration *a, BfArena *arena)
 /* The lake table ------------------------------------------------------------------------------- */
 
 static bool
-requires_more(const Columns *before, const Columns *now)
+requires_more(const BifangNotedColumns *before, const BifangNotedColumns *now)
 {
 	for (int i = 0; i < now->n; i++)
 		if (now->all[i].not_null && (i >= before->n || !before->all[i].not_null))
@@ -740,8 +546,8 @@ static void
 prepare_columns(void *arg, BifangUpdate *update)
 {
 	Alteration *a = arg;
-	const Columns *before = a->before;
-	const Columns *now = a->now;
+	const BifangNotedColumns *before = a->before;
+	const BifangNotedColumns *now = a->now;
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "columns", BIFANG_ARENA_MAX_METADATA);
 	Size n = (Size) Max(now->n, 1);
 	const char *metadata_path;
@@ -775,7 +581,7 @@ prepare_columns(void *arg, BifangUpdate *update)
 static const char *
 write_declared_type(void *arg, BfArena *arena, const BifangTable *t)
 {
-	const Column *column = arg;
+	const BifangNotedColumn *column = arg;
 	const BfSchema *schema = t->ice->schema;
 	int32 f = column->field_id > 0 ? bf_schema_find_id(schema, column->field_id)
 								   : bf_schema_find_name(schema, column->name);
@@ -792,11 +598,11 @@ write_declared_type(void *arg, BfArena *arena, const BifangTable *t)
 }
 
 static void
-record_declared_types(const Columns *before, const Columns *now)
+record_declared_types(const BifangNotedColumns *before, const BifangNotedColumns *now)
 {
 	for (int i = 0; i < now->n; i++)
 	{
-		Column *c = &now->all[i];
+		BifangNotedColumn *c = &now->all[i];
 
 		if (c->name != NULL && (i >= before->n || before->all[i].typid != c->typid ||
 								before->all[i].typmod != c->typmod))
@@ -806,13 +612,13 @@ record_declared_types(const Columns *before, const Columns *now)
 }
 
 static void
-change_table(const Node *command, const Columns *before)
+change_table(const Node *command, const BifangNotedColumns *before)
 {
-	const Columns *now = columns_of(before->relid);
+	const BifangNotedColumns *now = bifang_columns_now(before->relid);
 	Alteration a = {.command = command, .before = before, .now = now};
 	int64 table_id;
 
-	if (same_columns(before, now) || !is_managed(before->relid))
+	if (same_columns(before, now) || !bifang_columns_reach_lake(before->relid))
 		return;
 	/* Nobody may be writing NULLs to what is to have none. */
 	if (requires_more(before, now))
@@ -845,17 +651,9 @@ change_table(const Node *command, const Columns *before)
 static void
 change_tables(const Node *command)
 {
-	Before **at = &running;
-	Before *b;
 	ListCell *lc;
 
-	while (*at != NULL && (*at)->command != command)
-		at = &(*at)->outer;
-	b = *at;
-	if (b == NULL)
-		return;
-	*at = b->outer;
-	foreach (lc, b->tables)
+	foreach (lc, bifang_columns_before(command))
 		change_table(command, lfirst(lc));
 }
 
@@ -886,8 +684,8 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 		PG_RETURN_NULL();
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 	{
-		bifang_check_types_used(trigger->parsetree, is_managed);
-		note_columns(trigger->parsetree);
+		bifang_check_types_used(trigger->parsetree, bifang_columns_reach_lake);
+		bifang_columns_note(trigger->parsetree);
 	}
 	else
 	{

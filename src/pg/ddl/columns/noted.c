@@ -1,0 +1,197 @@
+/*
+ * pg/ddl/columns/noted.c: see noted.h.
+ */
+#include "pg/ddl/columns/noted.h"
+
+#include "access/relation.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_inherits.h"
+#include "commands/tablecmds.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/rel.h"
+
+#include "pg/catalog/feeds.h"
+#include "pg/server/columns.h"
+#include "pg/server/encoding.h"
+#include "pg/table/table.h"
+
+/* The columns that tables had before a command that is still running. */
+typedef struct Before
+{
+	const Node *command;
+	List *tables; /* BifangNotedColumns * */
+	struct Before *outer;
+} Before;
+
+static MemoryContext before_cxt; /* of the transaction; NULL = nothing runs */
+static Before *running;
+
+static void
+forget_all(void *arg)
+{
+	before_cxt = NULL;
+	running = NULL;
+}
+
+static MemoryContext
+transaction_context(void)
+{
+	static MemoryContextCallback callback;
+
+	if (before_cxt == NULL)
+	{
+		before_cxt =
+			AllocSetContextCreate(TopTransactionContext, "bifang columns", ALLOCSET_SMALL_SIZES);
+		callback = (MemoryContextCallback){.func = forget_all};
+		MemoryContextRegisterResetCallback(before_cxt, &callback);
+	}
+	return before_cxt;
+}
+
+BifangNotedColumns *
+bifang_columns_now(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = RelationGetDescr(rel);
+	BifangNotedColumns *c = palloc0(sizeof *c);
+
+	Assert(rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE);
+	c->relid = relid;
+	c->n = desc->natts;
+	c->all = palloc0(sizeof *c->all * (Size) Max(c->n, 1));
+	for (int i = 0; i < c->n; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+		BifangNotedColumn *column = &c->all[i];
+		BifangColumnOptions options = {0};
+
+		if (att->attisdropped)
+			continue;
+		bifang_column_options_get(relid, att->attnum, &options);
+		if (options.meta != BF_FACT_NONE)
+			continue;
+		column->name = pstrdup(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+		column->named = options.column_name != NULL;
+		column->field_id = options.field_id;
+		column->typid = att->atttypid;
+		column->typmod = att->atttypmod;
+		column->n_dims = att->attndims;
+		column->not_null = bifang_has_no_nulls(rel, att->attnum);
+		if (att->atthasdef)
+			column->default_expr = build_column_default(rel, att->attnum);
+	}
+	relation_close(rel, NoLock);
+	return c;
+}
+
+bool
+bifang_columns_reach_lake(Oid relid)
+{
+	BifangOptions o;
+
+	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE || !bifang_table_is_ours(relid))
+		return false;
+	bifang_options_get(relid, &o);
+	return bifang_table_is_managed(&o) && o.ns != NULL && o.table != NULL;
+}
+
+static bool
+changes_columns(const AlterTableStmt *stmt)
+{
+	ListCell *lc;
+
+	foreach (lc, stmt->cmds)
+		switch (lfirst_node(AlterTableCmd, lc)->subtype)
+		{
+			case AT_AddColumn:
+			case AT_DropColumn:
+			case AT_AlterColumnType:
+			case AT_ColumnDefault:
+			case AT_SetNotNull:
+			case AT_DropNotNull:
+			case AT_AddConstraint: /* NOT NULL may be one */
+			case AT_DropConstraint:
+			case AT_ValidateConstraint:
+			case AT_AlterConstraint: return true;
+			default: break;
+		}
+	return false;
+}
+
+/* The relation whose columns the command changes and the lock that it takes; NULL: it is another
+ * command. */
+static const RangeVar *
+changed_relation(const Node *command, LOCKMODE *lock)
+{
+	*lock = AccessExclusiveLock;
+	if (IsA(command, RenameStmt) && ((const RenameStmt *) command)->renameType == OBJECT_COLUMN)
+		return ((const RenameStmt *) command)->relation;
+	if (!IsA(command, AlterTableStmt) || !changes_columns((const AlterTableStmt *) command))
+		return NULL;
+	*lock = AlterTableGetLockLevel(((const AlterTableStmt *) command)->cmds);
+	return ((const AlterTableStmt *) command)->relation;
+}
+
+/* Of a command that failed, whose memory this one has by chance. */
+static void
+forget(const Node *command)
+{
+	for (Before **at = &running; *at != NULL;)
+		if ((*at)->command == command)
+			*at = (*at)->outer;
+		else
+			at = &(*at)->outer;
+}
+
+/* Ordinary tables that nothing inherits from are not even locked. */
+void
+bifang_columns_note(const Node *command)
+{
+	LOCKMODE lock;
+	const RangeVar *relation = changed_relation(command, &lock);
+	Oid relid = relation == NULL ? InvalidOid : RangeVarGetRelid(relation, NoLock, true);
+	MemoryContext old;
+	List *relids;
+	Before *b;
+	ListCell *lc;
+
+	forget(command);
+	if (!OidIsValid(relid) ||
+		(get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE && !has_subclass(relid)))
+		return;
+	relid = RangeVarGetRelidExtended(relation, lock, RVR_MISSING_OK, RangeVarCallbackOwnsRelation,
+									 NULL);
+	if (!OidIsValid(relid))
+		return;
+	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
+	foreach (lc, IsA(command, RenameStmt) ? relids : NIL)
+		bifang_feeds_check_rename(lfirst_oid(lc), ((const RenameStmt *) command)->subname);
+	old = MemoryContextSwitchTo(transaction_context());
+	b = palloc0(sizeof *b);
+	b->command = command;
+	b->outer = running;
+	foreach (lc, relids)
+		if (bifang_columns_reach_lake(lfirst_oid(lc)))
+			b->tables = lappend(b->tables, bifang_columns_now(lfirst_oid(lc)));
+	MemoryContextSwitchTo(old);
+	Assert(running == b->outer);
+	if (b->tables != NIL)
+		running = b;
+}
+
+List *
+bifang_columns_before(const Node *command)
+{
+	Before **at = &running;
+	Before *b;
+
+	while (*at != NULL && (*at)->command != command)
+		at = &(*at)->outer;
+	b = *at;
+	if (b == NULL)
+		return NIL;
+	*at = b->outer;
+	return b->tables;
+}
