@@ -3,7 +3,6 @@
  */
 #include "inspect/findings.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 
 #define TEXT_BYTES_MAX 1024
@@ -34,7 +33,7 @@ bf_ledger_subject(int64_t id)
 {
 	BfShortText out;
 
-	snprintf(out.text, sizeof out.text, "ledger %" PRId64, id);
+	snprintf(out.text, sizeof out.text, "ledger %lld", (long long) id);
 	return out;
 }
 
@@ -45,8 +44,8 @@ bf_ranges_text(const BfRangeSet *s)
 	size_t n = 0;
 
 	for (int32_t i = 0; i < s->n && n < RANGES_TEXT_ENOUGH; i++)
-		n += (size_t) snprintf(out.text + n, sizeof out.text - n, "%s%" PRId64 "-%" PRId64,
-							   i == 0 ? "" : ", ", s->ranges[i].first, s->ranges[i].last);
+		n += (size_t) snprintf(out.text + n, sizeof out.text - n, "%s%lld-%lld", i == 0 ? "" : ", ",
+							   (long long) s->ranges[i].first, (long long) s->ranges[i].last);
 	if (n >= RANGES_TEXT_ENOUGH)
 		snprintf(out.text + n, sizeof out.text - n, ", ...");
 	return out;

@@ -3,8 +3,6 @@
  */
 #include "inspect/lake.h"
 
-#include <inttypes.h>
-
 #include "base/ascii.h"
 #include "base/sort.h"
 #include "exec/read/parquet_reader.h"
@@ -60,8 +58,8 @@ check_file(void *arg, const BfIceAuditFile *f, BfError *err)
 	if (f->file_size <= 0 || info.file.size == f->file_size)
 		return BF_OK;
 	return bf_found(&c->findings, err, "error", subject,
-					"lost: \"%s\" has %" PRId64 " bytes, the manifest says %" PRId64, f->path,
-					info.file.size, f->file_size);
+					"lost: \"%s\" has %lld bytes, the manifest says %lld", f->path,
+					(long long) info.file.size, (long long) f->file_size);
 }
 
 /* ---- entries ---- */
@@ -74,8 +72,8 @@ check_overlaps(BfLakeCheck *c, BfError *err)
 
 	if (c->audit.n_doubled > 0)
 		BF_TRY(bf_found(&c->findings, err, "error", "data file",
-						"overlap: \"%s\" is named twice; there are %" PRId64 " such names",
-						c->audit.doubled, c->audit.n_doubled));
+						"overlap: \"%s\" is named twice; there are %lld such names",
+						c->audit.doubled, (long long) c->audit.n_doubled));
 	for (int32_t i = 0; i < twice->n; i++)
 		BF_TRY(bf_found(&c->findings, err, "error",
 						bf_ledger_subject(twice->items[i].ledger_id).text,
@@ -96,8 +94,8 @@ check_beyond(BfLakeCheck *c, const BfLedgerExtent *l, const BfRangeSet *covered,
 	if (beyond.n == 0)
 		return BF_OK;
 	return bf_found(&c->findings, err, "error", bf_ledger_subject(l->id).text,
-					"beyond: entries %s are covered but the end is %" PRId64,
-					bf_ranges_text(&beyond).text, l->end_entry);
+					"beyond: entries %s are covered but the end is %lld",
+					bf_ranges_text(&beyond).text, (long long) l->end_entry);
 }
 
 static BfStatus
@@ -222,10 +220,9 @@ bf_inspect_encodings(BfLakeCheck *c, bool (*is_ours)(const char *name), const ch
 	if (r.n_files == 0)
 		return BF_OK;
 	return bf_found(&c->findings, err, "warning", "data file",
-					"encoding: Spark's Iceberg reader refuses %" PRId64
-					" of the data files; write them again with bifang.optimize(%s, rewrite => "
-					"'all'); \"%s\" has %s",
-					r.n_files, table_sql, r.path, r.encoding);
+					"encoding: Spark's Iceberg reader refuses %lld of the data files; write them "
+					"again with bifang.optimize(%s, rewrite => 'all'); \"%s\" has %s",
+					(long long) r.n_files, table_sql, r.path, r.encoding);
 }
 
 BfStatus

@@ -3,7 +3,6 @@
  */
 #include "inspect/ledger.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 
 #include "log/kafka/segment.h"
@@ -56,12 +55,12 @@ walk_batches(Walk *w, BfError *err)
 		if (w->live != NULL && !bf_live_walk_in_tail(w->live))
 			w->files_position = position + h.total_bytes;
 	}
-	BF_TRY_PTR(w->arena, w->problem,
-			   bf_arena_printf(w->arena,
-							   "batch of entries %" PRId64 " to %" PRId64
-							   " with %d records where entry %" PRId64 " was expected",
-							   h.base_offset, h.last_offset, h.n_records, w->next),
-			   err);
+	BF_TRY_PTR(
+		w->arena, w->problem,
+		bf_arena_printf(
+			w->arena, "batch of entries %lld to %lld with %d records where entry %lld was expected",
+			(long long) h.base_offset, (long long) h.last_offset, h.n_records, (long long) w->next),
+		err);
 	return BF_OK;
 }
 
@@ -78,13 +77,13 @@ check_range(Walk *w, const BfStoredLedger *l, BfRange *range, BfError *err)
 	if (w->live != NULL && range->first < l->files_entry && w->next >= l->files_entry &&
 		w->files_position != l->end_position)
 		BF_TRY_PTR(a, w->problem,
-				   bf_arena_printf(a, "ends at byte %" PRId64 " where %" PRId64 " was acknowledged",
-								   w->files_position, l->end_position),
+				   bf_arena_printf(a, "ends at byte %lld where %lld was acknowledged",
+								   (long long) w->files_position, (long long) l->end_position),
 				   err);
 	else if (w->next <= range->last)
 		BF_TRY_PTR(a, w->problem,
-				   bf_arena_printf(a, "ends at entry %" PRId64 ", acknowledged were %" PRId64,
-								   w->next, range->last + 1),
+				   bf_arena_printf(a, "ends at entry %lld, acknowledged were %lld",
+								   (long long) w->next, (long long) range->last + 1),
 				   err);
 	return BF_OK;
 }
