@@ -9,7 +9,6 @@
 #include "fmgr.h"
 #include "utils/snapmgr.h"
 
-#include "pg/ingest/capture/registry.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/job/ingest.h"
 #include "pg/maintain/lake.h"

@@ -404,7 +404,7 @@ bifang_check_server_catalog(BifangServerCheck *t)
 	t->target = o->catalog_uri != NULL	  ? o->catalog_uri
 				: o->catalog_host != NULL ? o->catalog_host
 										  : o->catalog_name;
-	p.arena = bifang_arena(CurrentMemoryContext, "catalog trial", BIFANG_ARENA_MAX_METADATA);
+	p.arena = bifang_arena(CurrentMemoryContext, "catalog check", BIFANG_ARENA_MAX_METADATA);
 	logged_in = try_step(&p, plan, BF_ACCESS_LOGIN);
 	for (BfAccessStep step = BF_ACCESS_LIST; step < BF_ACCESS_STEPS; step++)
 		if (plan->steps[step] != NULL && logged_in)

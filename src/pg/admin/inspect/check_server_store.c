@@ -134,7 +134,7 @@ try_place(BifangServerCheck *t, const BifangOptions *o, const char *dir, const c
 	Place *p = palloc(sizeof *p);
 	const ErrorData *no_role, *error;
 
-	*p = (Place){*o, bifang_arena(CurrentMemoryContext, "trial", BIFANG_ARENA_MAX_METADATA),
+	*p = (Place){*o, bifang_arena(CurrentMemoryContext, "store check", BIFANG_ARENA_MAX_METADATA),
 				 .check = {.dir = dir, .known_file = file, .read_only = read_only}};
 	no_role = read_only == NULL ? bifang_attempt(check_writing, &p->options) : NULL;
 	if (no_role != NULL)
