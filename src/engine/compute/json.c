@@ -3,6 +3,8 @@
  */
 #include "engine/compute/json.h"
 
+#include "base/ascii.h"
+
 #include <string.h>
 
 typedef struct Step
@@ -93,4 +95,29 @@ bf_json_number_stays(BfView number)
 		is_zero &= number.ptr[i] <= '0';
 	}
 	return *number.ptr != '-' || !is_zero;
+}
+
+BfStatus
+bf_json_path_add(BfBuffer *path, uint32_t position, const char *key, BfError *err)
+{
+	uint8_t head[BF_JSON_STEP_BYTES];
+
+	bf_store32le(head, position);
+	bf_store32le(head + sizeof position, key == NULL ? BF_JSON_NO_STEP : (uint32_t) strlen(key));
+	BF_TRY(bf_buffer_append(path, head, sizeof head, err));
+	return key == NULL ? BF_OK : bf_buffer_append(path, key, strlen(key), err);
+}
+
+BfStatus
+bf_json_path_add_name(BfBuffer *path, const char *name, BfError *err)
+{
+	const size_t digits_max = 9;
+	const size_t n = strlen(name);
+	int64_t position;
+
+	if (n > 0 && n <= digits_max && bf_ascii_number(name, n, INT32_MAX, &position) == n)
+		return bf_json_path_add(path, (uint32_t) position, name, err);
+	if (name[strspn(name, "0123456789+- \t\n\r\v\f")] == '\0')
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "a name in a path may be a number");
+	return bf_json_path_add(path, BF_JSON_NO_STEP, name, err);
 }

@@ -27,4 +27,11 @@ extern bool bf_json_is_plain(BfView text);
 /* Does jsonb print the number as it is written? */
 extern bool bf_json_number_stays(BfView number);
 
+/* These append a step to a path. `key` may be NULL. */
+extern BfStatus
+bf_json_path_add(BfBuffer *path, uint32_t position, const char *key, BfError *err) BF_MUST_CHECK;
+/* A name of #>, which is a key and may also be a position. Fails with BF_ERR_UNSUPPORTED if
+ * PostgreSQL might read it as a number in another way. */
+extern BfStatus bf_json_path_add_name(BfBuffer *path, const char *name, BfError *err) BF_MUST_CHECK;
+
 #endif

@@ -146,14 +146,14 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 		granule.args[0] = column.expr;
 		call->coarse |= granule.value.v.i > 1;
 		call->forms[op.n_args] = column.form;
-		op.args[op.n_args++] = granule.value.v.i > 1 ? bifang_emit(c, granule) : column.expr;
+		op.args[op.n_args++] = granule.value.v.i > 1 ? bf_emit(c->builder, granule) : column.expr;
 	}
 	call->expr = e;
 	call->term.form = bifang_form(exprType((Node *) e), -1);
 	if (call->term.form.type == NUMERICOID)
 		call->term.form = bifang_form_numeric(expected_scale((Node *) e));
 	op.kind = call->term.form.kind;
-	call->term.expr = bifang_emit(c, op);
+	call->term.expr = bf_emit(c->builder, op);
 	if (c->node != NULL && call->term.expr != BF_EXPR_NONE)
 		prepare(call, c);
 	c->calls = lappend(c->calls, call);

@@ -6,11 +6,12 @@
  */
 #include "pg/expr/compute/internal.h"
 
-#include "mb/pg_wchar.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
-#include "engine/regex/regex.h"
+#include "engine/build/characters.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 
 typedef struct Class
 {
@@ -21,19 +22,6 @@ typedef struct Class
 
 static List *classes;
 
-static Datum
-all_characters(void)
-{
-	text *all = palloc(VARHDRSZ + (Size) BF_REGEX_CODE_END * MAX_MULTIBYTE_CHAR_LEN);
-	unsigned char *end = (unsigned char *) VARDATA(all);
-
-	for (pg_wchar code = 1; code < BF_REGEX_CODE_END; code++)
-		if (!is_utf16_surrogate_first(code) && !is_utf16_surrogate_second(code))
-			end += pg_utf_mblen(unicode_to_utf8(code, end));
-	SET_VARSIZE(all, end - (unsigned char *) all);
-	return PointerGetDatum(all);
-}
-
 static void
 find_members(Class *c)
 {
@@ -41,17 +29,15 @@ find_members(Class *c)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang class members", ALLOCSET_SMALL_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	const char *others = psprintf("[^%s]+", bf_regex_class_name(c->number));
-	const unsigned char *p = (const unsigned char *) TextDatumGetCString(DirectFunctionCall4Coll(
-		textregexreplace, c->collation, all_characters(), CStringGetTextDatum(others),
-		CStringGetTextDatum(""), CStringGetTextDatum("g")));
+	const char *all;
+	BfError err = {0};
 
-	for (; *p != '\0'; p += pg_utf_mblen(p))
-	{
-		const pg_wchar code = utf8_to_unicode(p);
-
-		Assert(code < BF_REGEX_CODE_END);
-		c->members[code / 8] |= 1 << code % 8;
-	}
+	BIFANG_CHECK(bf_class_sample(bifang_arena(cxt, "characters", SIZE_MAX), &all, &err), &err);
+	bf_class_members(
+		TextDatumGetCString(DirectFunctionCall4Coll(
+			textregexreplace, c->collation, CStringGetTextDatum(all), CStringGetTextDatum(others),
+			CStringGetTextDatum(""), CStringGetTextDatum("g"))),
+		c->members);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 }

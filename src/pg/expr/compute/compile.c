@@ -5,6 +5,7 @@
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -26,16 +27,15 @@ BifangCompiler *
 bifang_compiler_new(ScanState *node, bool may_call)
 {
 	BifangCompiler *c = palloc0(sizeof *c);
-	BfError err;
+	BfBuilder *b = c->builder = palloc0(sizeof *b);
 
-	c->arena = bifang_arena(CurrentMemoryContext, "expressions", BIFANG_ARENA_MAX_SCAN);
 	c->node = node;
-
 	c->may_call = may_call;
-	bf_error_clear(&err);
-	BIFANG_CHECK(
-		bf_program_new(c->arena, Max((size_t) work_mem * 1024, MEMO_BYTES_MIN), &c->program, &err),
-		&err);
+	b->arena = bifang_arena(CurrentMemoryContext, "expressions", BIFANG_ARENA_MAX_SCAN);
+	b->single_byte = GetDatabaseEncoding() != PG_UTF8;
+	BIFANG_CHECK(bf_program_new(b->arena, Max((size_t) work_mem * 1024, MEMO_BYTES_MIN),
+								&b->program, &b->err),
+				 &b->err);
 	return c;
 }
 
@@ -52,23 +52,10 @@ constant(BifangCompiler *c, Oid type, NullableDatum d)
 		form = bifang_form_numeric(-1);
 		(void) bifang_form_cell(&form, d, &cell);
 	}
-	return (BifangTerm){bifang_emit(c, (BfExpr){BF_OP_CONST, form.kind, .value = cell}), form};
+	return (BifangTerm){bf_emit(c->builder, (BfExpr){BF_OP_CONST, form.kind, .value = cell}), form};
 }
 
 /* ---- logic ---- */
-
-static int32
-negated(BifangCompiler *c, int32 truth, bool negate)
-{
-	return negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth;
-}
-
-static int32
-join(BifangCompiler *c, bool is_or, int32 x, int32 y)
-{
-	return negated(
-		c, bifang_emit_relation(c, BF_OP_AND, negated(c, x, is_or), negated(c, y, is_or)), is_or);
-}
 
 static int32
 logic(BifangCompiler *c, const BoolExpr *e)
@@ -76,9 +63,9 @@ logic(BifangCompiler *c, const BoolExpr *e)
 	int32 truth = bifang_compile_condition(c, linitial(e->args));
 
 	for (int i = 1; i < list_length(e->args) && truth != BF_EXPR_NONE; i++)
-		truth =
-			join(c, e->boolop == OR_EXPR, truth, bifang_compile_condition(c, list_nth(e->args, i)));
-	return negated(c, truth, e->boolop == NOT_EXPR);
+		truth = bf_emit_junction(c->builder, e->boolop == OR_EXPR, truth,
+								 bifang_compile_condition(c, list_nth(e->args, i)));
+	return bf_emit_not_if(c->builder, truth, e->boolop == NOT_EXPR);
 }
 
 static int32
@@ -86,20 +73,22 @@ null_test(BifangCompiler *c, const NullTest *e)
 {
 	if (e->argisrow)
 		return BF_EXPR_NONE;
-	return negated(c, bifang_emit_test(c, BF_OP_IS_NULL, bifang_compile(c, e->arg).expr),
-				   e->nulltesttype == IS_NOT_NULL);
+	return bf_emit_not_if(c->builder,
+						  bf_emit_test(c->builder, BF_OP_IS_NULL, bifang_compile(c, e->arg).expr),
+						  e->nulltesttype == IS_NOT_NULL);
 }
 
 static int32
 boolean_test(BifangCompiler *c, const BooleanTest *e)
 {
 	BoolTestType t = e->booltesttype;
-	int32 truth =
-		negated(c, bifang_compile_condition(c, e->arg), t == IS_FALSE || t == IS_NOT_FALSE);
+	int32 truth = bf_emit_not_if(c->builder, bifang_compile_condition(c, e->arg),
+								 t == IS_FALSE || t == IS_NOT_FALSE);
 
-	truth = bifang_emit_test(
-		c, t == IS_UNKNOWN || t == IS_NOT_UNKNOWN ? BF_OP_IS_NULL : BF_OP_IS_TRUE, truth);
-	return negated(c, truth, t == IS_NOT_TRUE || t == IS_NOT_FALSE || t == IS_NOT_UNKNOWN);
+	truth = bf_emit_test(
+		c->builder, t == IS_UNKNOWN || t == IS_NOT_UNKNOWN ? BF_OP_IS_NULL : BF_OP_IS_TRUE, truth);
+	return bf_emit_not_if(c->builder, truth,
+						  t == IS_NOT_TRUE || t == IS_NOT_FALSE || t == IS_NOT_UNKNOWN);
 }
 
 static int32
@@ -136,7 +125,7 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 						   makeConst(TEXTOID, -1, e->inputcollid, -1, d.value, d.isnull, false)),
 				e->inputcollid);
 		one = bifang_term_truth(c, test);
-		truth = first ? one : join(c, e->useOr, truth, one);
+		truth = first ? one : bf_emit_junction(c->builder, e->useOr, truth, one);
 	}
 	return truth;
 }
@@ -147,10 +136,8 @@ distinct(BifangCompiler *c, const DistinctExpr *e)
 	BifangTerm x = bifang_compile(c, linitial(e->args));
 	BifangTerm y = bifang_compile(c, lsecond(e->args));
 	int32 equal = bifang_term_truth(c, bifang_term_operator(c, e->opno, e->inputcollid, x, y));
-	int32 nulls = join(c, false, bifang_emit_test(c, BF_OP_IS_NULL, x.expr),
-					   bifang_emit_test(c, BF_OP_IS_NULL, y.expr));
 
-	return negated(c, join(c, true, bifang_emit_test(c, BF_OP_IS_TRUE, equal), nulls), true);
+	return bf_emit_distinct(c->builder, equal, x.expr, y.expr);
 }
 
 /* ---- choices ---- */
@@ -158,7 +145,7 @@ distinct(BifangCompiler *c, const DistinctExpr *e)
 static bool
 is_null(BifangCompiler *c, BifangTerm t)
 {
-	return bf_program_expr(c->program, t.expr)->value.is_null;
+	return bf_program_expr(c->builder->program, t.expr)->value.is_null;
 }
 
 static BifangTerm
@@ -172,13 +159,13 @@ choice(BifangCompiler *c, int32 condition, BifangTerm x, BifangTerm y)
 		return x.form.type == NUMERICOID
 				   ? choice(c, condition, bifang_term_general(c, x), bifang_term_general(c, y))
 				   : BIFANG_NO_TERM;
-	t.expr = bifang_emit_if(c, t.form.kind, condition, bifang_term_scaled(c, x, t.form.scale),
-							bifang_term_scaled(c, y, t.form.scale));
+	t.expr = bf_emit_if(c->builder, t.form.kind, condition, bifang_term_scaled(c, x, t.form.scale),
+						bifang_term_scaled(c, y, t.form.scale));
 	t.ragged =
 		x.ragged || y.ragged || (x.form.scale != y.form.scale && !is_null(c, x) && !is_null(c, y));
 	if (t.ragged)
-		t.digits = bifang_emit_if(c, BF_LANE_INT, condition, bifang_term_digits(c, x),
-								  bifang_term_digits(c, y));
+		t.digits = bf_emit_if(c->builder, BF_LANE_INT, condition, bifang_term_digits(c, x),
+							  bifang_term_digits(c, y));
 	return t;
 }
 
@@ -225,7 +212,7 @@ coalesce(BifangCompiler *c, const CoalesceExpr *e)
 	{
 		BifangTerm x = bifang_compile(c, list_nth(e->args, i));
 
-		t = choice(c, bifang_emit_test(c, BF_OP_IS_NULL, x.expr), t, x);
+		t = choice(c, bf_emit_test(c->builder, BF_OP_IS_NULL, x.expr), t, x);
 	}
 	return t;
 }
@@ -246,13 +233,16 @@ extreme(BifangCompiler *c, const MinMaxExpr *e)
 			t.form.scale == y.form.scale && !t.ragged && !y.ragged &&
 			bifang_form_orders(&t.form, InvalidOid))
 		{
-			t.expr = bifang_emit_math(c, least ? BF_MATH_LEAST : BF_MATH_GREATEST, BF_LANE_INT,
-									  t.expr, y.expr);
+			t.expr = bf_emit_math(c->builder, least ? BF_MATH_LEAST : BF_MATH_GREATEST, BF_LANE_INT,
+								  t.expr, y.expr);
 			continue;
 		}
 		better =
 			bifang_term_comparison(c, BF_OP_LESS, e->inputcollid, least ? y : t, least ? t : y);
-		t = choice(c, join(c, true, bifang_emit_test(c, BF_OP_IS_NULL, t.expr), better), y, t);
+		t = choice(c,
+				   bf_emit_junction(c->builder, true,
+									bf_emit_test(c->builder, BF_OP_IS_NULL, t.expr), better),
+				   y, t);
 	}
 	return t;
 }
@@ -321,7 +311,7 @@ function(BifangCompiler *c, const FuncExpr *e)
 		e->funcid != F_OCTET_LENGTH_TEXT)
 		return cast(c, e);
 	length.args[0] = bifang_compile(c, linitial(e->args)).expr;
-	return (BifangTerm){bifang_emit(c, length), bifang_form(INT4OID, -1)};
+	return (BifangTerm){bf_emit(c->builder, length), bifang_form(INT4OID, -1)};
 }
 
 static BifangTerm
@@ -421,6 +411,7 @@ bifang_compile(BifangCompiler *c, Expr *e)
 	c->parts = &own;
 	t = compile_anew(c, e);
 	c->parts = siblings;
+	BIFANG_CHECK(c->builder->status, &c->builder->err);
 	if (siblings == NULL || IsA(e, Const))
 		return t;
 	at = siblings->n++ % PARTS_KEPT;
@@ -443,7 +434,8 @@ bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause)
 
 	if (before == BF_EXPR_NONE)
 		return truth;
-	return bifang_emit_relation(c, BF_OP_AND, bifang_emit_test(c, BF_OP_IS_TRUE, before), truth);
+	return bf_emit_relation(c->builder, BF_OP_AND, bf_emit_test(c->builder, BF_OP_IS_TRUE, before),
+							truth);
 }
 
 /* Rows without a value show no digits, so that they have no say in those of a sum. */
@@ -457,12 +449,14 @@ bifang_compile_lanes(BifangCompiler *c, BifangTerm t, const BifangField *f, int3
 		lanes[0] = f->form.type == NUMERICOID ? bifang_term_general(c, t).expr : t.expr;
 		return lanes[0] != BF_EXPR_NONE;
 	}
-	lanes[0] = bifang_emit(
-		c, (BfExpr){BF_OP_FITTING, BF_LANE_INT, 1, {bifang_term_scaled(c, t, f->form.scale)}});
-	lanes[1] = bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_BYTES, .value.is_null = true});
+	lanes[0] =
+		bf_emit(c->builder,
+				(BfExpr){BF_OP_FITTING, BF_LANE_INT, 1, {bifang_term_scaled(c, t, f->form.scale)}});
+	lanes[1] = bf_emit_null(c->builder, BF_LANE_BYTES);
 	if (f->ragged)
-		lanes[2] = bifang_emit_if(c, BF_LANE_INT, bifang_emit_test(c, BF_OP_IS_NULL, t.expr),
-								  bifang_emit_int(c, 0), bifang_term_digits(c, t));
+		lanes[2] =
+			bf_emit_if(c->builder, BF_LANE_INT, bf_emit_test(c->builder, BF_OP_IS_NULL, t.expr),
+					   bf_emit_int(c->builder, 0), bifang_term_digits(c, t));
 	return lanes[0] != BF_EXPR_NONE && lanes[1] != BF_EXPR_NONE &&
 		   (!f->ragged || lanes[2] != BF_EXPR_NONE);
 }

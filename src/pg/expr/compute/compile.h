@@ -17,7 +17,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/pathnodes.h"
 
-#include "engine/compute/expr.h"
+#include "engine/build/builder.h"
 #include "pg/expr/compute/form.h"
 
 /* A compiled expression. */
@@ -35,9 +35,8 @@ typedef struct BifangParts BifangParts;
 
 typedef struct BifangCompiler
 {
-	BfArena *arena;
-	BfProgram *program;
-	ScanState *node; /* that runs its calls; NULL in the planner */
+	BfBuilder *builder; /* has the program and its arena */
+	ScanState *node;	/* that runs its calls; NULL in the planner */
 	/* BifangField *, by attribute number. NIL: Vars are columns of a table, and `inputs` has their
 	 * attribute numbers, by the program's numbers of inputs. */
 	List *fields;

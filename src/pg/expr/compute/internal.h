@@ -2,7 +2,7 @@
  * pg/expr/compute/internal.h: what the files of compile.h share.
  *
  *   compile.c (the tree) --> operators.c, numbers.c, texts.c, regexes.c, times.c, call.c
- *                        --> zones.c --> terms.c (single operations)
+ *                        --> zones.c, terms.c --> engine/build (single operations and formulas)
  *
  * What cannot be computed is BF_EXPR_NONE, and so is whatever is made of it.
  */
@@ -11,14 +11,12 @@
 
 #include "pg/expr/compute/compile.h"
 
-#include "lib/stringinfo.h"
 #include "pgtime.h"
 
-#include "engine/compute/numbers.h"
+#include "engine/build/texts.h"
+#include "engine/build/times.h"
 
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
-/* Up to here every integer is a double. */
-#define BIFANG_EXACT_DOUBLE_MAX ((INT64CONST(1) << 53) - 1)
 
 /* compile.c: forgets the newer calls, whose expression is computed in another way. */
 extern void bifang_drop_calls(BifangCompiler *c, int n_kept);
@@ -26,6 +24,7 @@ extern void bifang_drop_calls(BifangCompiler *c, int n_kept);
 /* terms.c */
 /* NULL: the expression is no constant, or NULL. */
 extern const Const *bifang_constant(const Expr *e);
+extern const char *bifang_constant_text(const Expr *e);
 /* Of a call or an operator; else InvalidOid and NIL. */
 extern Oid bifang_function_of(const Expr *e);
 extern List *bifang_arguments_of(const Expr *e);
@@ -33,25 +32,6 @@ extern List *bifang_arguments_of(const Expr *e);
 extern int64 bifang_greatest_of(Oid type);
 /* Is it an integer, or a numeric as INT? */
 extern bool bifang_term_is_exact(BifangTerm t);
-extern int32 bifang_emit(BifangCompiler *c, BfExpr e);
-extern int32 bifang_emit_int(BifangCompiler *c, int64 value);
-extern int32 bifang_emit_input(BifangCompiler *c, BfLaneKind kind, int32 lane);
-extern int32 bifang_emit_float(BifangCompiler *c, double value);
-extern int32 bifang_emit_bytes(BifangCompiler *c, BfView bytes);
-extern int32 bifang_emit_like(BifangCompiler *c, int32 text, BfView pattern);
-extern void bifang_append_step(StringInfo steps, int64 start, int64 value);
-extern int32 bifang_emit_step(BifangCompiler *c, int32 x, const StringInfoData *steps);
-/* With one argument, y is x. */
-extern int32 bifang_emit_math(BifangCompiler *c, BfMath f, BfLaneKind kind, int32 x, int32 y);
-/* Of INTs, with a result from low to high. */
-extern int32
-bifang_emit_within(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 low, int64 high);
-/* Of INTs, with a result from -most - 1 to most. */
-extern int32 bifang_emit_arithmetic(BifangCompiler *c, BfOp op, int32 x, int32 y, int64 most);
-/* What gives TRUTH. */
-extern int32 bifang_emit_test(BifangCompiler *c, BfOp op, int32 x);
-extern int32 bifang_emit_relation(BifangCompiler *c, BfOp op, int32 x, int32 y);
-extern int32 bifang_emit_if(BifangCompiler *c, BfLaneKind kind, int32 condition, int32 x, int32 y);
 extern BifangTerm bifang_term_column(BifangCompiler *c, const Var *var);
 extern BifangTerm bifang_term_of_truth(BifangCompiler *c, int32 truth);
 extern int32 bifang_term_truth(BifangCompiler *c, BifangTerm t);
@@ -102,16 +82,11 @@ extern BifangTerm bifang_term_regex_function(BifangCompiler *c, Expr *e);
 extern BifangTerm bifang_term_regex_element(BifangCompiler *c, const SubscriptingRef *e);
 
 /* zones.c */
-/* A timestamp plus microseconds, if that is a finite timestamp. */
-extern int32 bifang_emit_shift(BifangCompiler *c, int32 time, int32 by);
-extern int32 bifang_emit_finite(BifangCompiler *c, int32 time);
-/* A time of UTC as a local time, or the reverse. Without a zone it stays as it is. */
-extern int32 bifang_emit_zone(BifangCompiler *c, int32 time, const pg_tz *zone, bool to_local);
-extern int32 bifang_emit_midnight(BifangCompiler *c, int32 days);
+extern const BfZoneRules *bifang_zone_rules(const pg_tz *tz);
 /* A date or a timestamp as a timestamp of this type. */
 extern int32 bifang_term_as_time(BifangCompiler *c, BifangTerm t, Oid type);
 /* NULL: the name is no constant, or only the server knows what it means. */
-extern const pg_tz *bifang_named_zone(const Expr *name);
+extern const BfZoneRules *bifang_named_zone(const Expr *name);
 
 /* case_table.c */
 typedef enum BifangCase

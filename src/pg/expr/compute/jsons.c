@@ -12,9 +12,6 @@
 #include "utils/fmgroids.h"
 
 #include "engine/compute/json.h"
-#include "engine/compute/text.h"
-
-#define POSITION_DIGITS_MAX 9
 
 typedef enum Output
 {
@@ -44,54 +41,37 @@ output_of(Oid function)
 	}
 }
 
-static void
-append_step(StringInfo path, uint32 position, const char *key)
+/* Fails with BF_ERR_UNSUPPORTED for a step that only the server can take. */
+static BfStatus
+add_steps(BfBuffer *path, const Const *k, BfError *err)
 {
-	uint8 head[BF_JSON_STEP_BYTES];
-
-	bf_store32le(head, position);
-	bf_store32le(head + sizeof position, key == NULL ? BF_JSON_NO_STEP : (uint32) strlen(key));
-	appendBinaryStringInfo(path, (const char *) head, sizeof head);
-	appendStringInfoString(path, key == NULL ? "" : key);
-}
-
-/* A name that the server might read as a number in another way than this is declined. */
-static bool
-append_name(StringInfo path, const char *name)
-{
-	const size_t digits = strspn(name, "0123456789");
-	const bool is_position = digits > 0 && digits <= POSITION_DIGITS_MAX && name[digits] == '\0';
-
-	append_step(path, is_position ? (uint32) pg_strtoint32(name) : BF_JSON_NO_STEP, name);
-	return is_position || name[strspn(name, "0123456789+- \t\n\r\v\f")] != '\0';
-}
-
-static bool
-append_steps(StringInfo path, const Const *k)
-{
-	bool is_plain = true;
 	Datum *names;
 	int n;
 
 	if (k->consttype == TEXTOID)
-		append_step(path, BF_JSON_NO_STEP, TextDatumGetCString(k->constvalue));
-	else if (k->consttype == INT4OID)
-		append_step(path, (uint32) DatumGetInt32(k->constvalue), NULL);
-	if (k->consttype != TEXTARRAYOID)
-		return k->consttype == TEXTOID ||
-			   (k->consttype == INT4OID && DatumGetInt32(k->constvalue) >= 0);
-	if (array_contains_nulls(DatumGetArrayTypeP(k->constvalue)))
-		return false;
+		return bf_json_path_add(path, BF_JSON_NO_STEP, TextDatumGetCString(k->constvalue), err);
+	if (k->consttype == INT4OID && DatumGetInt32(k->constvalue) >= 0)
+		return bf_json_path_add(path, (uint32) DatumGetInt32(k->constvalue), NULL, err);
+	if (k->consttype != TEXTARRAYOID || array_contains_nulls(DatumGetArrayTypeP(k->constvalue)))
+		return BF_ERR_UNSUPPORTED;
 	deconstruct_array(DatumGetArrayTypeP(k->constvalue), TEXTOID, -1, false, TYPALIGN_INT, &names,
 					  NULL, &n);
 	for (int i = 0; i < n; i++)
-		is_plain &= append_name(path, TextDatumGetCString(names[i]));
-	return is_plain && n > 0;
+		BF_TRY(bf_json_path_add_name(path, TextDatumGetCString(names[i]), err));
+	return n > 0 ? BF_OK : BF_ERR_UNSUPPORTED;
+}
+
+static bool
+append_steps(BfBuilder *b, BfBuffer *path, const Const *k)
+{
+	const BfStatus status = add_steps(path, k, &b->err);
+
+	return status != BF_ERR_UNSUPPORTED && bf_builder_check(b, status);
 }
 
 /* Returns the text that a value of json or jsonb is a member of, and appends the path to it. */
 static int32
-text_of(BifangCompiler *c, Expr *e, bool is_last, StringInfo path)
+text_of(BifangCompiler *c, Expr *e, bool is_last, BfBuffer *path)
 {
 	const CoerceViaIO *cast = (const CoerceViaIO *) e;
 	List *args = bifang_arguments_of(e);
@@ -102,7 +82,7 @@ text_of(BifangCompiler *c, Expr *e, bool is_last, StringInfo path)
 		const Const *k = bifang_constant(lsecond(args));
 		const int32 text = k == NULL ? BF_EXPR_NONE : text_of(c, linitial(args), false, path);
 
-		return text != BF_EXPR_NONE && append_steps(path, k) ? text : BF_EXPR_NONE;
+		return text != BF_EXPR_NONE && append_steps(c->builder, path, k) ? text : BF_EXPR_NONE;
 	}
 	if (IsA(e, CoerceViaIO) &&
 		(exprType((Node *) cast->arg) == TEXTOID || exprType((Node *) cast->arg) == VARCHAROID))
@@ -114,14 +94,17 @@ text_of(BifangCompiler *c, Expr *e, bool is_last, StringInfo path)
 BifangTerm
 bifang_term_json_function(BifangCompiler *c, Expr *e)
 {
-	BfExpr op = {BF_OP_TEXT, BF_LANE_BYTES, 2};
-	StringInfoData path;
+	BfBuilder *b = c->builder;
+	BfTextFunction f;
+	BfBuffer *path;
+	int32 text;
 
 	if (output_of(bifang_function_of(e)) != OUTPUT_TEXT || GetDatabaseEncoding() != PG_UTF8)
 		return BIFANG_NO_TERM;
-	initStringInfo(&path);
-	op.low = exprType(linitial(bifang_arguments_of(e))) == JSONOID ? BF_TEXT_JSON : BF_TEXT_JSONB;
-	op.args[0] = text_of(c, e, true, &path);
-	op.args[1] = bifang_emit_bytes(c, (BfView){(const uint8 *) path.data, (uint32) path.len});
-	return (BifangTerm){bifang_emit(c, op), bifang_form(TEXTOID, -1)};
+	if (!bf_builder_check(b, bf_buffer_new(b->arena, UINT32_MAX, &path, &b->err)))
+		return BIFANG_NO_TERM;
+	f = exprType(linitial(bifang_arguments_of(e))) == JSONOID ? BF_TEXT_JSON : BF_TEXT_JSONB;
+	text = text_of(c, e, true, path);
+	return (BifangTerm){bf_emit_text_with(b, f, text, (BfView){path->data, (uint32) path->len}),
+						bifang_form(TEXTOID, -1)};
 }

@@ -11,10 +11,6 @@
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 
-/* Up to this scale, the double nearest to a decimal is no false tie between two singles. */
-#define SINGLE_SCALE_MAX 8
-/* The digits of the greatest power of ten that a lane holds. */
-#define DIGITS_MAX 18
 /* The server rounds a quotient to no fewer significant digits. */
 #define QUOTIENT_DIGITS 16
 #define FUNCIDS_MAX 12
@@ -44,58 +40,28 @@ static const struct
 	{BF_MATH_POWER, {F_POWER_FLOAT8_FLOAT8, F_POW_FLOAT8_FLOAT8, F_DPOW}},
 };
 
-static int32
-at_most(BifangCompiler *c, int32 x, int64 most)
-{
-	return most == PG_INT64_MAX
-			   ? x
-			   : bifang_emit_arithmetic(c, BF_OP_ADD, x, bifang_emit_int(c, 0), most);
-}
-
-/* An INT that must have no more digits. */
-static int32
-of_digits(BifangCompiler *c, int32 x, int digits)
-{
-	const int64 most = digits > DIGITS_MAX ? PG_INT64_MAX : (int64) bf_power_of_ten(digits) - 1;
-
-	return bifang_emit_within(c, BF_OP_ADD, x, bifang_emit_int(c, 0), -most, most);
-}
-
-/* An INT times a power of ten. */
-static int32
-shifted(BifangCompiler *c, int32 x, int digits)
-{
-	if (digits > DIGITS_MAX)
-		return BF_EXPR_NONE;
-	return bifang_term_scaled(c, (BifangTerm){x, bifang_form_numeric(0)}, digits);
-}
-
 /* ---- rounding ---- */
 
 /* x / y with so many digits behind the point, unscaled. The dividend has at most `precision`. */
 static int32
 quotient(BifangCompiler *c, BfMath way, BifangTerm x, BifangTerm y, int digits, int precision)
 {
-	const int shift = digits + y.form.scale - x.form.scale;
-	BfExpr e = {BF_OP_QUOTIENT, BF_LANE_INT, 2, .low = way};
-
 	if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
 		return BF_EXPR_NONE;
-	e.args[0] = of_digits(c, shifted(c, x.expr, Max(shift, 0)), precision);
-	e.args[1] = shifted(c, y.expr, Max(-shift, 0));
-	return bifang_emit(c, e);
+	return bf_emit_quotient(c->builder, way, x.expr, y.expr, digits + y.form.scale - x.form.scale,
+							precision);
 }
 
 static int32
 rounded_term(BifangCompiler *c, BfMath way, BifangTerm x, int digits)
 {
-	const BifangTerm one = {bifang_emit_int(c, 1), bifang_form_numeric(0)};
+	const BifangTerm one = {bf_emit_int(c->builder, 1), bifang_form_numeric(0)};
 
 	if (x.form.kind == BF_LANE_BYTES)
 		return bifang_emit_unscaled(c, x, way, digits);
 	if (bifang_term_is_exact(x) && digits >= x.form.scale)
 		return bifang_term_scaled(c, x, digits);
-	return quotient(c, way, x, one, digits, DIGITS_MAX + 1);
+	return quotient(c, way, x, one, digits, BF_LANE_DIGITS_MAX + 1);
 }
 
 /*
@@ -125,7 +91,7 @@ rounded(BifangCompiler *c, BfMath way, Expr *e, int digits)
 	}
 	decimal.args[0] = x.expr;
 	decimal.single = funcid == F_NUMERIC_FLOAT4;
-	return digits < 0 ? BF_EXPR_NONE : bifang_emit(c, decimal);
+	return digits < 0 ? BF_EXPR_NONE : bf_emit(c->builder, decimal);
 }
 
 static BifangTerm
@@ -135,10 +101,11 @@ rounding_function(BifangCompiler *c, BfMath way, List *args)
 	const int digits = k == NULL ? 0 : DatumGetInt32(k->constvalue);
 
 	if ((k == NULL && list_length(args) == 2) || digits > BIFANG_FORM_SCALE_MAX ||
-		digits < -DIGITS_MAX)
+		digits < -BF_LANE_DIGITS_MAX)
 		return BIFANG_NO_TERM;
-	return (BifangTerm){shifted(c, rounded(c, way, linitial(args), digits), Max(-digits, 0)),
-						bifang_form_numeric(Max(digits, 0))};
+	return (BifangTerm){
+		bf_emit_scaled(c->builder, rounded(c, way, linitial(args), digits), Max(-digits, 0)),
+		bifang_form_numeric(Max(digits, 0))};
 }
 
 /* ---- casts ---- */
@@ -153,50 +120,40 @@ declared(BifangCompiler *c, List *args)
 
 	if (t.form.kind != BF_LANE_INT)
 		return BIFANG_NO_TERM;
-	t.expr = of_digits(c, rounded(c, BF_MATH_ROUND, linitial(args), t.form.scale),
-					   (typmod - VARHDRSZ) >> 16);
+	t.expr = bf_emit_of_digits(c->builder, rounded(c, BF_MATH_ROUND, linitial(args), t.form.scale),
+							   (typmod - VARHDRSZ) >> 16);
 	return t;
-}
-
-/* The quotient of two exact doubles is the nearest one, as when the digits are read. */
-static int32
-numeric_as_float(BifangCompiler *c, BifangTerm x, bool single)
-{
-	BfExpr whole = {BF_OP_CONVERT, BF_LANE_FLOAT, 1, {at_most(c, x.expr, BIFANG_EXACT_DOUBLE_MAX)}};
-	BfExpr divide = {BF_OP_DIVIDE, BF_LANE_FLOAT, 2, {bifang_emit(c, whole)}, .single = single};
-
-	divide.args[1] = bifang_emit_float(c, (double) bf_power_of_ten(x.form.scale));
-	return single && x.form.scale > SINGLE_SCALE_MAX ? BF_EXPR_NONE : bifang_emit(c, divide);
 }
 
 static int32
 cast_to_float(BifangCompiler *c, BifangTerm x, bool single)
 {
-	BfExpr e = {BF_OP_CONVERT, BF_LANE_FLOAT, 1, {x.expr}, .single = single};
+	BfBuilder *b = c->builder;
 
-	if (x.form.kind == BF_LANE_FLOAT && !single)
-		return x.expr;
+	if (x.form.kind == BF_LANE_FLOAT)
+		return single ? bf_emit_floats(b, BF_OP_MULTIPLY, x.expr, bf_emit_float(b, 1), true)
+					  : x.expr;
 	if (x.form.kind == BF_LANE_BYTES && x.form.type == NUMERICOID && !single)
 		return bifang_term_numeric(c, BF_NUMERIC_TO_FLOAT, x, x).expr;
-	if (x.form.kind == BF_LANE_FLOAT)
-		e = (BfExpr){
-			BF_OP_MULTIPLY, BF_LANE_FLOAT, 2, {x.expr, bifang_emit_float(c, 1)}, .single = true};
-	else if (!bifang_term_is_exact(x))
+	if (!bifang_term_is_exact(x))
 		return BF_EXPR_NONE;
-	return x.form.type == NUMERICOID ? numeric_as_float(c, x, single) : bifang_emit(c, e);
+	return x.form.type == NUMERICOID ? bf_emit_decimal_as_float(b, x.expr, x.form.scale, single)
+									 : bf_emit_as_float(b, x.expr, single);
 }
 
 static int32
 cast_to_integer(BifangCompiler *c, BifangTerm x, int64 most)
 {
 	if (x.form.kind == BF_LANE_FLOAT)
-		return at_most(c, bifang_emit_math(c, BF_MATH_NEAREST_INT, BF_LANE_INT, x.expr, x.expr),
-					   most);
+		return bf_emit_at_most(
+			c->builder, bf_emit_math(c->builder, BF_MATH_NEAREST_INT, BF_LANE_INT, x.expr, x.expr),
+			most);
 	if (x.form.type == BOOLOID)
 		return x.expr;
 	if (!bifang_term_is_exact(x))
 		return BF_EXPR_NONE;
-	return bifang_greatest_of(x.form.type) <= most ? x.expr : at_most(c, x.expr, most);
+	return bifang_greatest_of(x.form.type) <= most ? x.expr
+												   : bf_emit_at_most(c->builder, x.expr, most);
 }
 
 BifangTerm
@@ -208,8 +165,8 @@ bifang_term_cast(BifangCompiler *c, const FuncExpr *e)
 
 	if (e->funcid == F_INT2_NUMERIC || e->funcid == F_INT4_NUMERIC || e->funcid == F_INT8_NUMERIC)
 	{
-		t.expr =
-			at_most(c, rounded(c, BF_MATH_ROUND, linitial(e->args), 0), bifang_greatest_of(to));
+		t.expr = bf_emit_at_most(c->builder, rounded(c, BF_MATH_ROUND, linitial(e->args), 0),
+								 bifang_greatest_of(to));
 		return t;
 	}
 	if (to != NUMERICOID && t.form.kind != BF_LANE_FLOAT && bifang_greatest_of(to) == 0)
@@ -241,7 +198,7 @@ bucket_bound(BifangCompiler *c, Expr *e, const BifangForm *form, int64 *out)
 	scaled = bifang_term_scaled(c, t, form->scale);
 	if (scaled == BF_EXPR_NONE)
 		return false;
-	bound = bf_program_expr(c->program, scaled)->value;
+	bound = bf_program_expr(c->builder->program, scaled)->value;
 	*out = form->kind == BF_LANE_FLOAT ? bf_float_rank(bound.v.f) : bound.v.i;
 	if (form->kind == BF_LANE_FLOAT)
 		return bound.v.f > -FLOAT_BOUND_MAX && bound.v.f < FLOAT_BOUND_MAX;
@@ -267,7 +224,7 @@ width_bucket(BifangCompiler *c, List *args)
 	const Const *k = bifang_constant(lfourth(args));
 	const int32 count = k == NULL ? 0 : DatumGetInt32(k->constvalue);
 	const BifangTerm x = bifang_compile(c, linitial(args));
-	StringInfoData steps;
+	BfStep steps[BUCKETS_MAX + 3] = {{PG_INT64_MIN, 0}};
 	int64 start;
 	int64 end;
 
@@ -275,8 +232,6 @@ width_bucket(BifangCompiler *c, List *args)
 		count > BUCKETS_MAX || !bucket_bound(c, lsecond(args), &x.form, &start) ||
 		!bucket_bound(c, lthird(args), &x.form, &end) || start >= end)
 		return BIFANG_NO_TERM;
-	initStringInfo(&steps);
-	bifang_append_step(&steps, PG_INT64_MIN, 0);
 	for (int32 bucket = 1; bucket <= count + 1; bucket++)
 	{
 		for (int64 last = end; start < last;)
@@ -288,10 +243,11 @@ width_bucket(BifangCompiler *c, List *args)
 			else
 				start = middle + 1;
 		}
-		bifang_append_step(&steps, start, bucket);
+		steps[bucket] = (BfStep){start, bucket};
 	}
-	bifang_append_step(&steps, PG_INT64_MAX, 0); /* the rank of NaN, which is an error */
-	return (BifangTerm){bifang_emit_step(c, x.expr, &steps), bifang_form(INT4OID, -1)};
+	steps[count + 2] = (BfStep){PG_INT64_MAX, 0}; /* the rank of NaN, which is an error */
+	return (BifangTerm){bf_emit_step(c->builder, x.expr, steps, count + 3),
+						bifang_form(INT4OID, -1)};
 }
 
 /* ---- functions ---- */
@@ -307,15 +263,16 @@ math(BifangCompiler *c, BfMath f, Oid type, List *args)
 	t = bifang_compile(c, linitial(args));
 	if (t.form.kind == BF_LANE_BYTES && f == BF_MATH_NEGATE)
 		return bifang_term_numeric(c, BF_NUMERIC_SUBTRACT,
-								   (BifangTerm){bifang_emit_int(c, 0), bifang_form_numeric(0)}, t);
+								   (BifangTerm){bf_emit_int(c->builder, 0), bifang_form_numeric(0)},
+								   t);
 	if (t.form.kind == BF_LANE_BYTES)
 		return f == BF_MATH_ABS ? bifang_term_numeric(c, BF_NUMERIC_ABS, t, t) : BIFANG_NO_TERM;
 	y = f == BF_MATH_POWER ? bifang_compile(c, lsecond(args)).expr : t.expr;
-	t.expr = bifang_emit_math(c, f, t.form.kind, t.expr, y);
+	t.expr = bf_emit_math(c->builder, f, t.form.kind, t.expr, y);
 	if (f == BF_MATH_SIGN && type == NUMERICOID)
 		return (BifangTerm){t.expr, bifang_form_numeric(0)};
 	if (bifang_greatest_of(type) > 0)
-		t.expr = at_most(c, t.expr, bifang_greatest_of(type));
+		t.expr = bf_emit_at_most(c->builder, t.expr, bifang_greatest_of(type));
 	return t;
 }
 
@@ -335,9 +292,9 @@ bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args)
 		case F_WIDTH_BUCKET_NUMERIC_NUMERIC_NUMERIC_INT4: return width_bucket(c, args);
 		case F_DIV:
 			x = bifang_compile(c, linitial(args));
-			return (BifangTerm){
-				quotient(c, BF_MATH_TRUNC, x, bifang_compile(c, lsecond(args)), 0, DIGITS_MAX + 1),
-				bifang_form_numeric(0)};
+			return (BifangTerm){quotient(c, BF_MATH_TRUNC, x, bifang_compile(c, lsecond(args)), 0,
+										 BF_LANE_DIGITS_MAX + 1),
+								bifang_form_numeric(0)};
 		case F_MOD_INT2_INT2:
 		case F_MOD_INT4_INT4:
 		case F_MOD_INT8_INT8:

@@ -8,6 +8,8 @@
 #include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 
+#include "pg/server/error.h"
+
 /* sqrt() gets so many digits for each character of its argument. */
 #define ROOT_DIGITS_FACTOR 4
 
@@ -25,7 +27,7 @@ emit_general(BifangCompiler *c, BifangTerm t, int32 unscaled)
 
 	e.low = t.ragged ? BF_NUMERIC_ROUND : BF_NUMERIC_OF_INT;
 	e.value.v.i = t.ragged ? BF_MATH_TRUNC : 0;
-	return bifang_emit(c, e);
+	return bf_emit(c->builder, e);
 }
 
 /* The large values of a field are in its overflow lane already. */
@@ -37,15 +39,16 @@ bifang_term_general(BifangCompiler *c, BifangTerm t)
 
 	if (t.expr == BF_EXPR_NONE || t.form.kind == BF_LANE_BYTES)
 		return t;
-	e = bf_program_expr(c->program, t.expr);
+	e = bf_program_expr(c->builder->program, t.expr);
 	if (t.ragged || e->op != BF_OP_FITTING ||
-		bf_program_expr(c->program, e->args[0])->op != BF_OP_INPUT)
+		bf_program_expr(c->builder->program, e->args[0])->op != BF_OP_INPUT)
 		return general_term(emit_general(c, t, t.expr));
-	overflow = bifang_emit_input(c, BF_LANE_BYTES,
-								 (int32) bf_program_expr(c->program, e->args[0])->value.v.i + 1);
-	return general_term(bifang_emit_if(c, BF_LANE_BYTES,
-									   bifang_emit_test(c, BF_OP_IS_NULL, overflow),
-									   emit_general(c, t, e->args[0]), overflow));
+	overflow =
+		bf_emit_input(c->builder, BF_LANE_BYTES,
+					  (int32) bf_program_expr(c->builder->program, e->args[0])->value.v.i + 1);
+	return general_term(bf_emit_if(c->builder, BF_LANE_BYTES,
+								   bf_emit_test(c->builder, BF_OP_IS_NULL, overflow),
+								   emit_general(c, t, e->args[0]), overflow));
 }
 
 BifangTerm
@@ -62,7 +65,7 @@ bifang_term_numeric(BifangCompiler *c, BfNumericFunction f, BifangTerm x, Bifang
 	e.args[1] = y.expr;
 	e.high = x.form.scale;
 	e.value.v.i = y.form.scale;
-	return general_term(bifang_emit(c, e));
+	return general_term(bf_emit(c->builder, e));
 }
 
 int32
@@ -72,7 +75,7 @@ bifang_emit_unscaled(BifangCompiler *c, BifangTerm x, BfMath way, int digits)
 					  {x.expr},		 .value.v.i = way, .low = BF_NUMERIC_TO_INT,
 					  .high = digits};
 
-	return digits < 0 ? BF_EXPR_NONE : bifang_emit(c, e);
+	return digits < 0 ? BF_EXPR_NONE : bf_emit(c->builder, e);
 }
 
 BifangTerm
@@ -89,8 +92,8 @@ bifang_term_parsed(BifangCompiler *c, const CoerceViaIO *e)
 	t = bifang_compile(c, e->arg);
 	integer.args[0] = t.expr;
 	if (most > 0)
-		return (BifangTerm){bifang_emit_arithmetic(c, BF_OP_ADD, bifang_emit(c, integer),
-												   bifang_emit_int(c, 0), most),
+		return (BifangTerm){bf_emit_arithmetic(c->builder, BF_OP_ADD, bf_emit(c->builder, integer),
+											   bf_emit_int(c->builder, 0), most),
 							bifang_form(e->resulttype, -1)};
 	t = bifang_term_numeric(c, BF_NUMERIC_PARSE, t, t);
 	return e->resulttype == NUMERICOID
@@ -106,12 +109,15 @@ bifang_compile_surrogate(BifangCompiler *c, const Var *column, BifangSurrogate h
 	BfExpr e = {BF_OP_NUMERIC, BF_LANE_BYTES, 1, .low = BF_NUMERIC_KEY};
 
 	if (t.form.kind == BF_LANE_FLOAT)
-		return bifang_emit_math(c, BF_MATH_CANONICAL, BF_LANE_FLOAT, t.expr, t.expr);
-	t.ragged = false;
-	if (how == BIFANG_SURROGATE_HASH)
+		e = (BfExpr){BF_OP_MATH, BF_LANE_FLOAT, 2, {t.expr, t.expr}, .low = BF_MATH_CANONICAL};
+	else if (how == BIFANG_SURROGATE_HASH)
 		e = (BfExpr){BF_OP_NUMERIC, BF_LANE_INT, 1, .low = BF_NUMERIC_HASH};
-	e.args[0] = bifang_term_general(c, t).expr;
-	return bifang_emit(c, e);
+	t.ragged = false;
+	if (t.form.kind != BF_LANE_FLOAT)
+		e.args[0] = bifang_term_general(c, t).expr;
+	t.expr = bf_emit(c->builder, e);
+	BIFANG_CHECK(c->builder->status, &c->builder->err);
+	return t.expr;
 }
 
 /* Roots --------------------------------------------------------------------------------------- */

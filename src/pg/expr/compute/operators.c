@@ -5,16 +5,12 @@
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"
-#include "lib/stringinfo.h"
 #include "parser/parse_coerce.h"
 #include "utils/array.h"
 #include "utils/lsyscache.h"
 
 #include "pg/convert/in.h"
 #include "pg/server/version.h"
-
-/* Of a numeric that a lane can hold. */
-#define DIGITS_MAX 18
 
 typedef struct Operator
 {
@@ -51,17 +47,16 @@ numeric_arithmetic(BifangCompiler *c, BfOp op, BifangTerm x, BifangTerm y)
 		!bifang_term_is_exact(y))
 		return op == BF_OP_MODULO ? BIFANG_NO_TERM
 								  : bifang_term_numeric(c, BF_NUMERIC_ADD + (op - BF_OP_ADD), x, y);
-	t.expr =
-		bifang_emit_arithmetic(c, op, product ? x.expr : bifang_term_scaled(c, x, scale),
-							   product ? y.expr : bifang_term_scaled(c, y, scale), PG_INT64_MAX);
+	t.expr = bf_emit_arithmetic(c->builder, op, product ? x.expr : bifang_term_scaled(c, x, scale),
+								product ? y.expr : bifang_term_scaled(c, y, scale), PG_INT64_MAX);
 	if (t.ragged)
 	{
 		int32 a = bifang_term_digits(c, x);
 		int32 b = bifang_term_digits(c, y);
 
-		t.digits = product ? bifang_emit_arithmetic(c, BF_OP_ADD, a, b, PG_INT64_MAX)
-						   : bifang_emit_if(c, BF_LANE_INT,
-											bifang_emit_relation(c, BF_OP_LESS, a, b), b, a);
+		t.digits = product ? bf_emit_arithmetic(c->builder, BF_OP_ADD, a, b, PG_INT64_MAX)
+						   : bf_emit_if(c->builder, BF_LANE_INT,
+										bf_emit_relation(c->builder, BF_OP_LESS, a, b), b, a);
 	}
 	return t;
 }
@@ -72,14 +67,13 @@ bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, Bifan
 	BifangTerm t = {.form = bifang_form(type, -1)};
 
 	if (x.form.kind == BF_LANE_FLOAT && y.form.kind == BF_LANE_FLOAT)
-		t.expr = bifang_emit(
-			c, (BfExpr){op, BF_LANE_FLOAT, 2, {x.expr, y.expr}, .single = type == FLOAT4OID});
+		t.expr = bf_emit_floats(c->builder, op, x.expr, y.expr, type == FLOAT4OID);
 	else if (x.form.type == NUMERICOID && y.form.type == NUMERICOID)
 		return numeric_arithmetic(c, op, x, y);
 	else if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
 		return BIFANG_NO_TERM;
 	else
-		t.expr = bifang_emit_arithmetic(c, op, x.expr, y.expr, bifang_greatest_of(type));
+		t.expr = bf_emit_arithmetic(c->builder, op, x.expr, y.expr, bifang_greatest_of(type));
 	return t;
 }
 
@@ -103,15 +97,16 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 		x.form.kind == BF_LANE_FLOAT || (bifang_term_is_exact(x) && bifang_term_is_exact(y));
 
 	if (x.form.type == NUMERICOID && y.form.type == NUMERICOID && !numbers)
-		return bifang_emit_relation(c, op, bifang_term_numeric(c, BF_NUMERIC_COMPARE, x, y).expr,
-									bifang_emit_int(c, 0));
+		return bf_emit_relation(c->builder, op,
+								bifang_term_numeric(c, BF_NUMERIC_COMPARE, x, y).expr,
+								bf_emit_int(c->builder, 0));
 	widen_time(c, &x, y);
 	widen_time(c, &y, x);
 	if (x.form.kind != y.form.kind || (x.form.type != y.form.type && !numbers) ||
 		!(op == BF_OP_LESS ? bifang_form_orders : bifang_form_equates)(&x.form, collation))
 		return BF_EXPR_NONE;
-	return bifang_emit_relation(c, op, bifang_term_scaled(c, x, scale),
-								bifang_term_scaled(c, y, scale));
+	return bf_emit_relation(c->builder, op, bifang_term_scaled(c, x, scale),
+							bifang_term_scaled(c, y, scale));
 }
 
 /* Arithmetic is known only with a number as the result. */
@@ -146,36 +141,23 @@ bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, B
 		return bifang_term_arithmetic(c, o->op, get_op_rettype(opno), x, y);
 	Assert(get_op_rettype(opno) == BOOLOID);
 	truth = bifang_term_comparison(c, o->op, collation, o->swap ? y : x, o->swap ? x : y);
-	return bifang_term_of_truth(c, o->negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth);
+	return bifang_term_of_truth(c, o->negate ? bf_emit_test(c->builder, BF_OP_NOT, truth) : truth);
 }
 
 /* ---- sets ---- */
 
 /* An element at the scale of `form`. false: the lane cannot hold it. */
 static bool
-append_member(StringInfo list, const BifangForm *form, const BifangForm *own, Datum element)
+member_of(const BifangForm *form, const BifangForm *own, NullableDatum element, BfCell *out)
 {
 	bf_i128 unscaled;
 	const char *why;
-	uint8 length[4];
-	BfCell cell;
 
-	if (own->type == NUMERICOID)
-	{
-		if (!bifang_numeric_unscaled(element, DIGITS_MAX, form->scale, &unscaled, &why))
-			return false;
-		cell.v.i = (int64) unscaled;
-	}
-	else if (!bifang_form_cell(own, (NullableDatum){element, false}, &cell))
+	if (element.isnull || own->type != NUMERICOID)
+		return bifang_form_cell(own, element, out);
+	if (!bifang_numeric_unscaled(element.value, BF_LANE_DIGITS_MAX, form->scale, &unscaled, &why))
 		return false;
-	if (form->kind == BF_LANE_INT)
-	{
-		appendBinaryStringInfo(list, (const char *) &cell.v.i, sizeof cell.v.i);
-		return true;
-	}
-	bf_store32le(length, cell.v.view.len);
-	appendBinaryStringInfo(list, (const char *) length, sizeof length);
-	appendBinaryStringInfo(list, (const char *) cell.v.view.ptr, (int) cell.v.view.len);
+	*out = (BfCell){.v.i = (int64) unscaled};
 	return true;
 }
 
@@ -196,28 +178,16 @@ bifang_term_in_set(BifangCompiler *c, const ScalarArrayOpExpr *e, BifangTerm x, 
 	ArrayType *array = DatumGetArrayTypeP(elements);
 	const BifangForm own = bifang_form(ARR_ELEMTYPE(array), -1);
 	ArrayIterator iterator = array_create_iterator(array, 0, NULL);
-	BfExpr in = {BF_OP_IN, BF_LANE_TRUTH, 1, {x.expr}};
-	StringInfoData list;
+	BfCell *members;
 	NullableDatum d;
-	int32 absent;
+	int32 n = 0;
 
 	if (x.expr == BF_EXPR_NONE || !tests_membership(e, &x.form, &own))
 		return BF_EXPR_NONE;
-	initStringInfo(&list);
+	members = palloc_extended(ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array)) * sizeof *members,
+							  MCXT_ALLOC_HUGE);
 	while (array_iterate(iterator, &d.value, &d.isnull))
-		if (!d.isnull && !append_member(&list, &x.form, &own, d.value))
+		if (!member_of(&x.form, &own, d, &members[n++]))
 			return BF_EXPR_NONE;
-	if (list.len == 0)
-		return BF_EXPR_NONE;
-	in.value.v.view = (BfView){(const uint8 *) list.data, (uint32) list.len};
-	absent = bifang_emit_test(c, BF_OP_NOT, bifang_emit(c, in));
-	if (array_contains_nulls(array))
-	{
-		const int32 null =
-			bifang_emit(c, (BfExpr){BF_OP_CONST, BF_LANE_INT, .value.is_null = true});
-
-		absent = bifang_emit_relation(c, BF_OP_AND, absent,
-									  bifang_emit_relation(c, BF_OP_EQUAL, null, null));
-	}
-	return e->useOr ? bifang_emit_test(c, BF_OP_NOT, absent) : absent;
+	return bf_emit_not_if(c->builder, bf_emit_in(c->builder, x.expr, members, n), !e->useOr);
 }

@@ -14,14 +14,9 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
-#include "engine/compute/text.h"
-#include "engine/regex/regex.h"
 #include "pg/server/error.h"
 
-/* Fewer literal bytes rule out too few rows. */
-#define LITERAL_BYTES_MIN 3
 #define WHOLE_MATCH 1U
-#define FIRST_GROUP 2U
 
 /* A call whose first two arguments are a text and a pattern. */
 typedef struct Use
@@ -30,14 +25,6 @@ typedef struct Use
 	const char *flags; /* NULL: they are no constant */
 	bool may_be_global;
 } Use;
-
-static const char *
-text_of(const Expr *e)
-{
-	const Const *k = bifang_constant(e);
-
-	return k == NULL ? NULL : TextDatumGetCString(k->constvalue);
-}
 
 static bool
 server_matches(PGFunction test, Oid collation, const char *text, const char *pattern)
@@ -51,7 +38,7 @@ compile_with(BifangCompiler *c, const char *pattern, const BfRegexOptions *optio
 {
 	const BfView bytes = {(const uint8 *) pattern, (uint32) strlen(pattern)};
 	BfError err = {0};
-	const BfStatus status = bf_regex_compile(c->arena, bytes, options, out, &err);
+	const BfStatus status = bf_regex_compile(c->builder->arena, bytes, options, out, &err);
 
 	if (status == BF_ERR_UNSUPPORTED)
 		return false;
@@ -64,7 +51,7 @@ compile_with(BifangCompiler *c, const char *pattern, const BfRegexOptions *optio
 static bool
 compile_regex(BifangCompiler *c, const Use *use, uint32 parts, BfRegex *out)
 {
-	const char *pattern = text_of(lsecond(bifang_arguments_of(use->call)));
+	const char *pattern = bifang_constant_text(lsecond(bifang_arguments_of(use->call)));
 	const Oid collation = exprInputCollation((Node *) use->call);
 	BfRegexOptions options = {.parts = parts};
 
@@ -93,36 +80,7 @@ subject(BifangCompiler *c, const Use *use)
 	return bifang_compile(c, linitial(bifang_arguments_of(use->call))).expr;
 }
 
-static int32
-run(BifangCompiler *c, BfTextFunction f, int32 text, const BfRegex *regex, int32 last)
-{
-	BfExpr e = {BF_OP_TEXT, f == BF_TEXT_REGEX_TEST ? BF_LANE_INT : BF_LANE_BYTES, 3, .low = f};
-
-	if (regex->automata.len == 0)
-		return BF_EXPR_NONE;
-	e.args[0] = text;
-	e.args[1] = bifang_emit_bytes(c, regex->automata);
-	e.args[2] = last;
-	return bifang_emit(c, e);
-}
-
 /* ---- tests ---- */
-
-static bool
-rules_out_rows(BfView like)
-{
-	uint32 literals = 0;
-
-	for (uint32 i = 0; i < like.len; i++)
-		literals += like.ptr[i] != 0;
-	return literals >= LITERAL_BYTES_MIN;
-}
-
-static int32
-negated_if(BifangCompiler *c, int32 truth, bool negate)
-{
-	return negate ? bifang_emit_test(c, BF_OP_NOT, truth) : truth;
-}
 
 /* Has the text a match? `call` is how the server can be asked: 1 if the call tells the same, -1 if
  * it tells the opposite, and 0 if it does not tell. */
@@ -135,16 +93,16 @@ matches(BifangCompiler *c, const Use *use, int32 text, int call)
 
 	if (text == BF_EXPR_NONE || !compile_regex(c, use, 0, &regex))
 		return BF_EXPR_NONE;
-	like = bifang_emit_like(c, text, regex.like);
+	like = bf_emit_wildcards(c->builder, text, regex.like);
 	if (regex.like_exact)
 		return like;
-	if (regex.automata.len == 0 && call != 0 && c->may_call && rules_out_rows(regex.like))
-		truth = negated_if(c, bifang_term_truth(c, bifang_term_call(c, use->call)), call < 0);
+	if (regex.automata.len == 0 && call != 0 && c->may_call && bf_regex_rules_out_rows(&regex))
+		truth = bf_emit_not_if(c->builder, bifang_term_truth(c, bifang_term_call(c, use->call)),
+							   call < 0);
 	else
-		truth =
-			bifang_emit_relation(c, BF_OP_LESS, bifang_emit_int(c, 0),
-								 run(c, BF_TEXT_REGEX_TEST, text, &regex, bifang_emit_int(c, 0)));
-	return rules_out_rows(regex.like) ? bifang_emit_relation(c, BF_OP_AND, like, truth) : truth;
+		truth = bf_emit_regex_test(c->builder, text, &regex);
+	return bf_regex_rules_out_rows(&regex) ? bf_emit_relation(c->builder, BF_OP_AND, like, truth)
+										   : truth;
 }
 
 static BifangTerm
@@ -153,7 +111,7 @@ test(BifangCompiler *c, Expr *call, const char *flags, bool negate)
 	const Use use = {call, flags};
 
 	return bifang_term_of_truth(
-		c, negated_if(c, matches(c, &use, subject(c, &use), negate ? -1 : 1), negate));
+		c, bf_emit_not_if(c->builder, matches(c, &use, subject(c, &use), negate ? -1 : 1), negate));
 }
 
 /* ---- texts ---- */
@@ -162,7 +120,6 @@ test(BifangCompiler *c, Expr *call, const char *flags, bool negate)
 static BifangTerm
 part(BifangCompiler *c, const Use *use, int group)
 {
-	const BfExpr null = {BF_OP_CONST, BF_LANE_BYTES, .value.is_null = true};
 	BfRegex regex;
 	int32 text;
 	int32 found;
@@ -174,50 +131,23 @@ part(BifangCompiler *c, const Use *use, int group)
 		!compile_regex(c, use, WHOLE_MATCH | 1U << group, &regex))
 		return BIFANG_NO_TERM;
 	text = subject(c, use);
-	found = run(c, BF_TEXT_REGEX_PART, text, &regex, bifang_emit_int(c, group));
-	return (BifangTerm){
-		bifang_emit_if(c, BF_LANE_BYTES, matches(c, use, text, 0), found, bifang_emit(c, null)),
-		bifang_form(TEXTOID, -1)};
-}
-
-/* A backslash before any other character stands for itself. */
-static BfView
-replacement(const char *given, uint32 *parts)
-{
-	uint8 *to = palloc(strlen(given) + 1);
-	uint32 n = 0;
-
-	for (const char *p = given; *p != '\0'; p++)
-		if (p[0] == '\\' && (p[1] == '&' || (p[1] >= '1' && p[1] <= '9')))
-		{
-			const int group = *++p == '&' ? 0 : *p - '0';
-
-			*parts |= 1U << group;
-			to[n++] = 0;
-			to[n++] = (uint8) group;
-		}
-		else
-		{
-			to[n++] = (uint8) *p;
-			p += p[0] == '\\' && p[1] == '\\';
-		}
-	return (BfView){to, n};
+	found = bf_emit_regex_part(c->builder, text, &regex, group);
+	return (BifangTerm){bf_emit_if(c->builder, BF_LANE_BYTES, matches(c, use, text, 0), found,
+								   bf_emit_null(c->builder, BF_LANE_BYTES)),
+						bifang_form(TEXTOID, -1)};
 }
 
 static BifangTerm
 replaced(BifangCompiler *c, const Use *use)
 {
-	const char *given = text_of(lthird(bifang_arguments_of(use->call)));
-	uint32 parts = WHOLE_MATCH;
-	const BfView by = replacement(given == NULL ? "" : given, &parts);
+	const char *given = bifang_constant_text(lthird(bifang_arguments_of(use->call)));
 	BfRegex regex;
 
-	if (given == NULL || !compile_regex(c, use, parts, &regex))
+	if (given == NULL || !compile_regex(c, use, bf_replacement_parts(given), &regex))
 		return BIFANG_NO_TERM;
-	return (BifangTerm){
-		run(c, strchr(use->flags, 'g') != NULL ? BF_TEXT_REGEX_REPLACE_ALL : BF_TEXT_REGEX_REPLACE,
-			subject(c, use), &regex, bifang_emit_bytes(c, by)),
-		bifang_form(TEXTOID, -1)};
+	return (BifangTerm){bf_emit_regex_replace(c->builder, subject(c, use), &regex, given,
+											  strchr(use->flags, 'g') != NULL),
+						bifang_form(TEXTOID, -1)};
 }
 
 BifangTerm
@@ -232,12 +162,13 @@ bifang_term_regex_function(BifangCompiler *c, Expr *e)
 		case F_TEXTREGEXNE: return test(c, e, "", true);
 		case F_TEXTICREGEXEQ: return test(c, e, "i", false);
 		case F_TEXTICREGEXNE: return test(c, e, "i", true);
-		case F_REGEXP_LIKE_TEXT_TEXT_TEXT: return test(c, e, text_of(llast(args)), false);
+		case F_REGEXP_LIKE_TEXT_TEXT_TEXT:
+			return test(c, e, bifang_constant_text(llast(args)), false);
 		case F_SUBSTRING_TEXT_TEXT: return part(c, &(Use){e, ""}, 1);
 		case F_REGEXP_SUBSTR_TEXT_TEXT: return part(c, &(Use){e, ""}, 0);
 		case F_REGEXP_REPLACE_TEXT_TEXT_TEXT: return replaced(c, &(Use){e, ""});
 		case F_REGEXP_REPLACE_TEXT_TEXT_TEXT_TEXT:
-			return replaced(c, &(Use){e, text_of(llast(args)), true});
+			return replaced(c, &(Use){e, bifang_constant_text(llast(args)), true});
 		default: return BIFANG_NO_TERM;
 	}
 }
@@ -257,6 +188,6 @@ bifang_term_regex_element(BifangCompiler *c, const SubscriptingRef *e)
 		DatumGetInt32(k->constvalue) < 1)
 		return BIFANG_NO_TERM;
 	if (funcid == F_REGEXP_MATCH_TEXT_TEXT_TEXT)
-		use.flags = text_of(llast(bifang_arguments_of(e->refexpr)));
+		use.flags = bifang_constant_text(llast(bifang_arguments_of(e->refexpr)));
 	return part(c, &use, DatumGetInt32(k->constvalue));
 }

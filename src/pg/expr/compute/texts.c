@@ -11,17 +11,15 @@
 #include "utils/formatting.h"
 #include "utils/lsyscache.h"
 
-#include "engine/compute/text.h"
-
 #define SMALL_SIGMA "\xcf\x83"
 #define FINAL_SIGMA "\xcf\x82"
 
-/* Those whose arguments are passed as they are. */
+/* The functions whose arguments are passed as they are. */
 static const struct
 {
 	Oid funcid;
 	BfTextFunction function;
-	bool searches; /* so its collation matters */
+	bool searches; /* it looks for a text, so its collation matters */
 } plain_functions[] = {
 	{F_LENGTH_TEXT, BF_TEXT_LENGTH},
 	{F_CHAR_LENGTH_TEXT, BF_TEXT_LENGTH},
@@ -45,35 +43,18 @@ is_deterministic(Oid collation)
 	return OidIsValid(collation) && get_collation_isdeterministic(collation);
 }
 
-static BfExpr
-operation(BfTextFunction f, int32 n_args)
-{
-	return (BfExpr){BF_OP_TEXT, f <= BF_TEXT_MATCH ? BF_LANE_INT : BF_LANE_BYTES, n_args, .low = f,
-					.single = GetDatabaseEncoding() != PG_UTF8};
-}
-
-static int32
-emit_with_bytes(BifangCompiler *c, BfTextFunction f, int32 text, BfView bytes)
-{
-	BfExpr e = operation(f, 2);
-
-	e.args[0] = text;
-	e.args[1] = bifang_emit_bytes(c, bytes);
-	return bifang_emit(c, e);
-}
-
 static int32
 argument(BifangCompiler *c, List *args, int i)
 {
 	return bifang_compile(c, list_nth(args, i)).expr;
 }
 
-/* NULL: it is no constant, or NULL. */
+/* Returns NULL unless the argument compiles to a constant that is not NULL. */
 static const char *
 constant_text(BifangCompiler *c, List *args, int i)
 {
 	int32 expr = argument(c, args, i);
-	const BfExpr *e = expr == BF_EXPR_NONE ? NULL : bf_program_expr(c->program, expr);
+	const BfExpr *e = expr == BF_EXPR_NONE ? NULL : bf_program_expr(c->builder->program, expr);
 
 	if (e == NULL || e->op != BF_OP_CONST || e->value.is_null)
 		return NULL;
@@ -93,27 +74,24 @@ change_case(BifangCompiler *c, int32 text, Oid collation, BifangCase to)
 
 	if (text == BF_EXPR_NONE || !bifang_case_table(collation, to, &table))
 		return BF_EXPR_NONE;
-	return emit_with_bytes(c, BF_TEXT_CASE, text, table);
+	return bf_emit_text_with(c->builder, BF_TEXT_CASE, text, table);
 }
 
 static int32
 trim(BifangCompiler *c, List *args, bool left, bool right)
 {
 	const char *set = list_length(args) == 1 ? " " : constant_text(c, args, 1);
-	int32 text = set != NULL && pg_is_ascii(set) ? argument(c, args, 0) : BF_EXPR_NONE;
 
-	if (left && text != BF_EXPR_NONE)
-		text = emit_with_bytes(c, BF_TEXT_TRIM_LEFT, text, view_of(set));
-	if (right && text != BF_EXPR_NONE)
-		text = emit_with_bytes(c, BF_TEXT_TRIM_RIGHT, text, view_of(set));
-	return text;
+	if (set == NULL || !pg_is_ascii(set))
+		return BF_EXPR_NONE;
+	return bf_emit_trim(c->builder, argument(c, args, 0), set, left, right);
 }
 
 /* concat() of texts, which leaves out those that are NULL. */
 static int32
 concatenation(BifangCompiler *c, List *args)
 {
-	BfExpr e = operation(BF_TEXT_CONCAT, 2);
+	int32 all = BF_EXPR_NONE;
 
 	for (int i = 0; i < list_length(args); i++)
 	{
@@ -122,14 +100,14 @@ concatenation(BifangCompiler *c, List *args)
 		int32 text = type == TEXTOID || type == VARCHAROID ? argument(c, args, i) : BF_EXPR_NONE;
 
 		if (k != NULL && type == UNKNOWNOID)
-			text = bifang_emit_bytes(c, view_of(DatumGetCString(k->constvalue)));
+			text = bf_emit_bytes(c->builder, view_of(DatumGetCString(k->constvalue)));
 		else if (k == NULL)
-			text = bifang_emit_if(c, BF_LANE_BYTES, bifang_emit_test(c, BF_OP_IS_NULL, text),
-								  bifang_emit_bytes(c, view_of("")), text);
-		e.args[1] = text;
-		e.args[0] = i == 0 ? text : bifang_emit(c, e);
+			text =
+				bf_emit_if(c->builder, BF_LANE_BYTES, bf_emit_test(c->builder, BF_OP_IS_NULL, text),
+						   bf_emit_bytes(c->builder, view_of("")), text);
+		all = i == 0 ? text : bf_emit_text(c->builder, BF_TEXT_CONCAT, (int32[]){all, text}, 2);
 	}
-	return e.args[0];
+	return all;
 }
 
 /* An explicit cast to varchar(n) cuts the text off. */
@@ -138,53 +116,18 @@ cast_to_length(BifangCompiler *c, List *args)
 {
 	const Const *typmod = bifang_constant(lsecond(args));
 	const Const *is_explicit = bifang_constant(lthird(args));
-	BfExpr e = operation(BF_TEXT_LEFT, 2);
+	int32 operands[2];
 
 	if (typmod == NULL || DatumGetInt32(typmod->constvalue) < VARHDRSZ || is_explicit == NULL ||
 		!DatumGetBool(is_explicit->constvalue))
 		return BIFANG_NO_TERM;
-	e.args[0] = argument(c, args, 0);
-	e.args[1] = bifang_emit_int(c, DatumGetInt32(typmod->constvalue) - VARHDRSZ);
-	return (BifangTerm){bifang_emit(c, e), bifang_form(VARCHAROID, -1)};
+	operands[0] = argument(c, args, 0);
+	operands[1] = bf_emit_int(c->builder, DatumGetInt32(typmod->constvalue) - VARHDRSZ);
+	return (BifangTerm){bf_emit_text(c->builder, BF_TEXT_LEFT, operands, 2),
+						bifang_form(VARCHAROID, -1)};
 }
 
 /* ---- patterns ---- */
-
-static int32
-emit_on_pair(BifangCompiler *c, BfTextFunction f, int32 text, int32 other)
-{
-	BfExpr e = operation(f, 2);
-
-	e.args[0] = text;
-	e.args[1] = other;
-	return bifang_emit_relation(c, BF_OP_EQUAL, bifang_emit(c, e), bifang_emit_int(c, 1));
-}
-
-/* With `_`, the texts are first searched as if it were `%`, which is faster and leaves few. */
-static int32
-like(BifangCompiler *c, int32 text, const char *pattern)
-{
-	uint8 *loose = palloc(strlen(pattern) + 1);
-	bool has_underscore = false;
-	uint32 n = 0;
-	int32 truth;
-
-	for (const char *p = pattern; *p != '\0'; p++, n++)
-	{
-		char byte = *p;
-
-		if (byte == '\\' && *++p == '\0')
-			return BF_EXPR_NONE;
-		has_underscore |= byte == '_';
-		loose[n] = byte == '%' || byte == '_' ? 0 : (uint8) *p;
-	}
-	truth = bifang_emit_like(c, text, (BfView){loose, n});
-	if (!has_underscore)
-		return truth;
-	return bifang_emit_relation(
-		c, BF_OP_AND, truth,
-		emit_on_pair(c, BF_TEXT_MATCH, text, bifang_emit_bytes(c, view_of(pattern))));
-}
 
 /* Only a pattern with a small sigma can tell the final one from the other. */
 static BifangCase
@@ -210,11 +153,7 @@ constant_pattern_test(BifangCompiler *c, Oid funcid, int32 text, const char *pat
 		pattern = str_tolower(pattern, strlen(pattern), collation);
 		text = change_case(c, text, collation, case_for(pattern));
 	}
-	/* The zero byte that ends a prefix is the wildcard. */
-	return funcid == F_STARTS_WITH
-			   ? bifang_emit_like(c, text,
-								  (BfView){(const uint8 *) pattern, (uint32) strlen(pattern) + 1})
-			   : like(c, text, pattern);
+	return bf_emit_pattern(c->builder, text, pattern, funcid == F_STARTS_WITH);
 }
 
 static int32
@@ -225,8 +164,7 @@ computed_pattern_test(BifangCompiler *c, Oid funcid, int32 text, int32 pattern, 
 		text = change_case(c, text, collation, BIFANG_CASE_LOWER);
 		pattern = change_case(c, pattern, collation, BIFANG_CASE_LOWER);
 	}
-	return emit_on_pair(c, funcid == F_STARTS_WITH ? BF_TEXT_POSITION : BF_TEXT_MATCH, text,
-						pattern);
+	return bf_emit_computed_pattern(c->builder, text, pattern, funcid == F_STARTS_WITH);
 }
 
 static BifangTerm
@@ -243,7 +181,7 @@ pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 				? constant_pattern_test(c, funcid, text, pattern, collation)
 				: computed_pattern_test(c, funcid, text, argument(c, args, 1), collation);
 	if (funcid == F_TEXTNLIKE || funcid == F_TEXTICNLIKE)
-		truth = bifang_emit_test(c, BF_OP_NOT, truth);
+		truth = bf_emit_test(c->builder, BF_OP_NOT, truth);
 	return bifang_term_of_truth(c, truth);
 }
 
@@ -254,15 +192,17 @@ plain_function(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 {
 	for (size_t i = 0; i < lengthof(plain_functions); i++)
 	{
-		BfExpr e = operation(plain_functions[i].function, list_length(args));
+		const BfTextFunction f = plain_functions[i].function;
+		int32 operands[BF_EXPR_ARGS_MAX];
 
 		if (plain_functions[i].funcid != funcid ||
 			(plain_functions[i].searches && !is_deterministic(collation)))
 			continue;
-		for (int32 k = 0; k < e.n_args; k++)
-			e.args[k] = argument(c, args, k);
-		return (BifangTerm){bifang_emit(c, e),
-							bifang_form(e.kind == BF_LANE_INT ? INT4OID : TEXTOID, -1)};
+		for (int32 k = 0; k < list_length(args); k++)
+			operands[k] = argument(c, args, k);
+		return (BifangTerm){
+			bf_emit_text(c->builder, f, operands, list_length(args)),
+			bifang_form(bf_text_result_kind(f) == BF_LANE_INT ? INT4OID : TEXTOID, -1)};
 	}
 	return BIFANG_NO_TERM;
 }

@@ -1,8 +1,7 @@
 /*
  * pg/expr/compute/times.c: functions, arithmetic and casts of dates as operations; see internal.h.
  *
- * A timestamp with a zone is shifted to local time first (zones.c), and a result is shifted back.
- * Where a function takes a zone, NULL stands for a timestamp without one.
+ * This file picks the arguments apart, and engine/build/times.h has the formulas.
  */
 #include "pg/expr/compute/internal.h"
 
@@ -14,60 +13,12 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-#include "engine/compute/calendar.h"
-
-#define NONE (-1)
-#define DAYS_SINCE_1970 (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE)
-#define MICROS_SCALE 6
-/* Intervals and distances of up to about 1000 years cannot overflow. */
-#define MONTHS_MAX 12000
-#define DAYS_MAX 365000
-#define MICROS_MAX (DAYS_MAX * USECS_PER_DAY)
-
-typedef struct Unit
-{
-	const char *name;
-	int field;	   /* of extract */
-	int start;	   /* of date_trunc ... */
-	int64 seconds; /* ... or else its step */
-} Unit;
-
-static const Unit units[] = {
-	{"epoch", NONE, NONE},
-	{"second", BF_CALENDAR_MICROSECOND, NONE, 1},
-	{"minute", BF_CALENDAR_MINUTE, NONE, SECS_PER_MINUTE},
-	{"hour", BF_CALENDAR_HOUR, NONE, SECS_PER_HOUR},
-	{"day", BF_CALENDAR_DAY, NONE, SECS_PER_DAY},
-	{"dow", BF_CALENDAR_DOW, NONE},
-	{"isodow", BF_CALENDAR_ISODOW, NONE},
-	{"doy", BF_CALENDAR_DOY, NONE},
-	{"week", BF_CALENDAR_WEEK, BF_CALENDAR_WEEK_START},
-	{"month", BF_CALENDAR_MONTH, BF_CALENDAR_MONTH_START},
-	{"quarter", BF_CALENDAR_QUARTER, BF_CALENDAR_QUARTER_START},
-	{"year", BF_CALENDAR_YEAR, BF_CALENDAR_YEAR_START},
-	{"isoyear", BF_CALENDAR_ISOYEAR, NONE},
-};
-static const Unit *const epoch = &units[0];
-
-/* An interval whose days and time are expressions. */
-typedef struct Span
-{
-	int32 months;
-	bool has_days;
-	int32 days; /* in microseconds */
-	int32 time;
-} Span;
-
-static const Unit *
+static const BfTimeUnit *
 unit_of(const Expr *e)
 {
-	const Const *k = bifang_constant(e);
-	const char *name = k == NULL ? "" : TextDatumGetCString(k->constvalue);
+	const char *name = bifang_constant_text(e);
 
-	for (size_t i = 0; i < lengthof(units); i++)
-		if (pg_strcasecmp(name, units[i].name) == 0)
-			return &units[i];
-	return NULL;
+	return name == NULL ? NULL : bf_time_unit(name);
 }
 
 static Oid
@@ -76,10 +27,10 @@ type_of(const Expr *e)
 	return getBaseType(exprType((const Node *) e));
 }
 
-static const pg_tz *
+static const BfZoneRules *
 zone_of(const Expr *e)
 {
-	return type_of(e) == TIMESTAMPTZOID ? session_timezone : NULL;
+	return type_of(e) == TIMESTAMPTZOID ? bifang_zone_rules(session_timezone) : NULL;
 }
 
 static int32
@@ -91,52 +42,19 @@ operand(BifangCompiler *c, Expr *e)
 static int32
 local_time(BifangCompiler *c, Expr *e)
 {
-	return bifang_emit_zone(c, operand(c, e), zone_of(e), true);
-}
-
-/* With a constant, in 64 bits. */
-static int32
-with(BifangCompiler *c, BfOp op, int32 x, int64 y)
-{
-	return bifang_emit_arithmetic(c, op, x, bifang_emit_int(c, y), PG_INT64_MAX);
-}
-
-static int32
-difference(BifangCompiler *c, int32 x, int32 y)
-{
-	return bifang_emit_arithmetic(c, BF_OP_SUBTRACT, x, y, PG_INT64_MAX);
-}
-
-static int32
-calendar(BifangCompiler *c, int32 x, int field, bool of_days)
-{
-	return bifang_emit(
-		c, (BfExpr){BF_OP_CALENDAR, BF_LANE_INT, 1, {x}, .low = field, .single = of_days});
+	return bf_emit_zone(c->builder, operand(c, e), zone_of(e), true);
 }
 
 /* ---- truncating ---- */
 
-/* Units below a day keep the offset that the time has. */
 static int32
-truncated(BifangCompiler *c, List *args, const pg_tz *zone)
+truncated(BifangCompiler *c, List *args, const BfZoneRules *zone)
 {
-	const Unit *u = unit_of(linitial(args));
-	BfExpr down = {BF_OP_FLOOR, BF_LANE_INT, 1, .low = MIN_TIMESTAMP, .high = END_TIMESTAMP - 1};
-	int32 time;
-	int32 local;
+	const BfTimeUnit *u = unit_of(linitial(args));
 
-	if (u == NULL || (u->start == NONE && u->seconds == 0))
+	if (u == NULL || (u->start < 0 && u->seconds == 0))
 		return BF_EXPR_NONE;
-	time = operand(c, lsecond(args));
-	local = bifang_emit_zone(c, time, zone, true);
-	if (u->start != NONE)
-		return bifang_emit_zone(c, bifang_emit_midnight(c, calendar(c, local, u->start, false)),
-								zone, false);
-	down.args[0] = local;
-	down.value.v.i = u->seconds * USECS_PER_SEC;
-	if (u->seconds == SECS_PER_DAY || local == time)
-		return bifang_emit_zone(c, bifang_emit(c, down), zone, false);
-	return bifang_emit_shift(c, bifang_emit(c, down), difference(c, time, local));
+	return bf_emit_truncated(c->builder, u, operand(c, lsecond(args)), zone);
 }
 
 /* Some minor versions before 15.7 and 16.3 put the start of a bin before the origin into the bin
@@ -150,48 +68,35 @@ bins_are_right(void)
 												 TimestampGetDatum(0), TimestampGetDatum(2))) == 0;
 }
 
-static const Interval *
-constant_interval(const Expr *e)
+static bool
+constant_interval(const Expr *e, BfTimeInterval *out)
 {
 	const Const *k = bifang_constant(e);
 	const Interval *v = k == NULL ? NULL : DatumGetIntervalP(k->constvalue);
 
-	if (v == NULL || v->month < -MONTHS_MAX || v->month > MONTHS_MAX || v->day < -DAYS_MAX ||
-		v->day > DAYS_MAX || v->time < -MICROS_MAX || v->time > MICROS_MAX)
-		return NULL;
-	return v;
+	if (v != NULL)
+		*out = (BfTimeInterval){v->month, v->day, v->time};
+	return v != NULL && bf_interval_is_moderate(*out);
 }
 
 static int32
 binned(BifangCompiler *c, List *args)
 {
-	const Interval *v = constant_interval(linitial(args));
-	const int64 stride = v == NULL || v->month != 0 ? 0 : v->day * USECS_PER_DAY + v->time;
-	BfExpr bins = {BF_OP_QUOTIENT, BF_LANE_INT, 2, .low = BF_MATH_FLOOR};
-	int32 origin;
+	BfTimeInterval v;
+	const int64 stride =
+		constant_interval(linitial(args), &v) && v.months == 0 ? v.days * USECS_PER_DAY + v.us : 0;
 
 	if (stride <= 0 || !bins_are_right())
 		return BF_EXPR_NONE;
-	origin = bifang_emit_finite(c, operand(c, lthird(args)));
-	bins.args[0] = difference(c, bifang_emit_finite(c, operand(c, lsecond(args))), origin);
-	bins.args[1] = bifang_emit_int(c, stride);
-	return bifang_emit_shift(c, origin, with(c, BF_OP_MULTIPLY, bifang_emit(c, bins), stride));
+	return bf_emit_binned(c->builder, stride, operand(c, lsecond(args)), operand(c, lthird(args)));
 }
 
 /* ---- arithmetic ---- */
 
-/* A date plus or minus days, if that is a date. */
-static int32
-date_plus(BifangCompiler *c, BfOp op, int32 date, int32 days)
-{
-	return bifang_emit_within(c, op, date, days, DATETIME_MIN_JULIAN - POSTGRES_EPOCH_JDATE,
-							  DATE_END_JULIAN - POSTGRES_EPOCH_JDATE - 1);
-}
-
 static int32
 finite_date(BifangCompiler *c, Expr *date)
 {
-	return date_plus(c, BF_OP_ADD, operand(c, date), bifang_emit_int(c, 0));
+	return bf_emit_finite_date(c->builder, operand(c, date));
 }
 
 /* The whole number that a double was cast from. */
@@ -208,66 +113,28 @@ whole_factor(BifangCompiler *c, Expr *e)
 	return bifang_term_is_exact(t) && t.form.scale == 0 ? t.expr : BF_EXPR_NONE;
 }
 
-/* A constant, or a whole multiple of a constant without months. */
-static bool
-span_of(BifangCompiler *c, Expr *e, int sign, Span *out)
-{
-	const Oid funcid = bifang_function_of(e);
-	const bool multiple = funcid == F_INTERVAL_MUL || funcid == F_MUL_D_INTERVAL;
-	const int at = funcid == F_MUL_D_INTERVAL;
-	const Interval *v = constant_interval(multiple ? list_nth(bifang_arguments_of(e), at) : e);
-	int32 factor;
-
-	if (v == NULL || (multiple && v->month != 0))
-		return false;
-	*out = (Span){v->month * sign, v->day != 0, bifang_emit_int(c, v->day * USECS_PER_DAY * sign),
-				  bifang_emit_int(c, v->time * sign)};
-	if (!multiple)
-		return true;
-	factor = whole_factor(c, list_nth(bifang_arguments_of(e), 1 - at));
-	out->days = bifang_emit_arithmetic(c, BF_OP_MULTIPLY, out->days, factor, MICROS_MAX);
-	/* The server multiplies doubles. */
-	out->time =
-		bifang_emit_arithmetic(c, BF_OP_MULTIPLY, out->time, factor, BIFANG_EXACT_DOUBLE_MAX);
-	return true;
-}
-
-/* Months are added to the local time, then days to the local time, then the rest. */
+/* The interval is a constant, or a whole multiple of a constant without months. */
 static int32
 plus_interval(BifangCompiler *c, List *args, int sign)
 {
-	const pg_tz *zone = zone_of(linitial(args));
-	BfExpr months = {BF_OP_CALENDAR, BF_LANE_INT, 1, .low = BF_CALENDAR_DAYS_OF_MONTHS};
+	const Oid funcid = bifang_function_of(lsecond(args));
+	List *factors = bifang_arguments_of(lsecond(args));
+	const bool multiple = funcid == F_INTERVAL_MUL || funcid == F_MUL_D_INTERVAL;
+	const int at = funcid == F_MUL_D_INTERVAL;
+	BfTimeInterval v;
+	int32 factor;
 	int32 time;
-	int32 later;
-	Span span;
 
-	if (!span_of(c, lsecond(args), sign, &span))
+	if (!constant_interval(multiple ? list_nth(factors, at) : lsecond(args), &v) ||
+		(multiple && v.months != 0))
 		return BF_EXPR_NONE;
+	factor = multiple ? whole_factor(c, list_nth(factors, 1 - at)) : BF_EXPR_NONE;
 	time = operand(c, linitial(args));
-	time = type_of(linitial(args)) == DATEOID ? bifang_emit_midnight(c, time)
-											  : bifang_emit_finite(c, time);
-	if (span.months != 0)
-	{
-		months.args[0] = bifang_emit_zone(c, time, zone, true);
-		months.value.v.i = span.months;
-		later = bifang_emit_shift(c, months.args[0],
-								  with(c, BF_OP_MULTIPLY, bifang_emit(c, months), USECS_PER_DAY));
-		time = bifang_emit_zone(c, later, zone, false);
-	}
-	if (span.has_days)
-	{
-		later = bifang_emit_shift(c, bifang_emit_zone(c, time, zone, true), span.days);
-		later = bifang_emit_zone(c, later, zone, false);
-		/* Without days to add, a local time that occurs twice keeps its offset. */
-		if (zone != NULL && !IsA(lsecond(args), Const))
-			later = bifang_emit_if(
-				c, BF_LANE_INT,
-				bifang_emit_relation(c, BF_OP_EQUAL, span.days, bifang_emit_int(c, 0)), time,
-				later);
-		time = later;
-	}
-	return bifang_emit_shift(c, time, span.time);
+	time = type_of(linitial(args)) == DATEOID ? bf_emit_midnight(c->builder, time)
+											  : bf_emit_finite(c->builder, time);
+	return bf_emit_plus_interval(c->builder, time, zone_of(linitial(args)),
+								 (BfTimeInterval){v.months * sign, v.days * sign, v.us * sign},
+								 multiple ? &factor : NULL);
 }
 
 /* ---- fields ---- */
@@ -280,80 +147,44 @@ epoch_of(BifangCompiler *c, Expr *e)
 	int32 x;
 
 	if (type_of(e) == DATEOID)
-	{
-		x = with(c, BF_OP_ADD, finite_date(c, e), DAYS_SINCE_1970);
-		return (BifangTerm){with(c, BF_OP_MULTIPLY, x, SECS_PER_DAY), bifang_form_numeric(0)};
-	}
+		return (BifangTerm){bf_emit_epoch_of_date(c->builder, operand(c, e)),
+							bifang_form_numeric(0)};
 	if (type_of(e) != INTERVALOID)
-		x = bifang_emit_within(c, BF_OP_ADD, operand(c, e),
-							   bifang_emit_int(c, DAYS_SINCE_1970 * USECS_PER_DAY), MIN_TIMESTAMP,
-							   PG_INT64_MAX - 1);
+		x = bf_emit_epoch_of_time(c->builder, operand(c, e));
 	else if (funcid == F_TIMESTAMP_MI || funcid == F_TIMESTAMPTZ_MI)
 	{
-		x = bifang_emit_finite(c, operand(c, linitial(args)));
-		x = difference(c, x, bifang_emit_finite(c, operand(c, lsecond(args))));
+		x = bf_emit_finite(c->builder, operand(c, linitial(args)));
+		x = bf_emit_difference(c->builder, x,
+							   bf_emit_finite(c->builder, operand(c, lsecond(args))));
 	}
 	else
 		return BIFANG_NO_TERM;
-	return (BifangTerm){x, bifang_form_numeric(MICROS_SCALE)};
+	return (BifangTerm){x, bifang_form_numeric(BF_MICROS_SCALE)};
 }
 
 static BifangTerm
 extracted(BifangCompiler *c, List *args)
 {
-	const Unit *u = unit_of(linitial(args));
+	const BfTimeUnit *u = unit_of(linitial(args));
 	const Oid type = type_of(lsecond(args));
 
-	if (u == epoch)
+	if (u != NULL && u->field < 0)
 		return epoch_of(c, lsecond(args));
 	if (u == NULL || type == INTERVALOID || (type == DATEOID && u->field >= BF_CALENDAR_HOUR))
 		return BIFANG_NO_TERM;
 	return (BifangTerm){
-		calendar(c, local_time(c, lsecond(args)), u->field, type == DATEOID),
-		bifang_form_numeric(u->field == BF_CALENDAR_MICROSECOND ? MICROS_SCALE : 0)};
+		bf_emit_calendar(c->builder, local_time(c, lsecond(args)), u->field, type == DATEOID),
+		bifang_form_numeric(u->field == BF_CALENDAR_MICROSECOND ? BF_MICROS_SCALE : 0)};
 }
 
-static int32
-as_double(BifangCompiler *c, int32 x)
-{
-	return bifang_emit(c, (BfExpr){BF_OP_CONVERT, BF_LANE_FLOAT, 1, {x}});
-}
-
-static int32
-of_doubles(BifangCompiler *c, BfOp op, int32 x, int32 y)
-{
-	return bifang_emit(c, (BfExpr){op, BF_LANE_FLOAT, 2, {x, y}});
-}
-
-/* The server adds the fraction to the seconds of a minute, but divides an epoch as a whole. */
 static int32
 date_part(BifangCompiler *c, List *args)
 {
 	const BifangTerm t = extracted(c, args);
-	int32 million;
 
 	if (t.form.scale == 0)
-		return as_double(c, t.expr);
-	million = bifang_emit_float(c, USECS_PER_SEC);
-	if (unit_of(linitial(args)) == epoch)
-		return of_doubles(c, BF_OP_DIVIDE, as_double(c, t.expr), million);
-	return of_doubles(c, BF_OP_ADD, as_double(c, with(c, BF_OP_DIVIDE, t.expr, USECS_PER_SEC)),
-					  of_doubles(c, BF_OP_DIVIDE,
-								 as_double(c, with(c, BF_OP_MODULO, t.expr, USECS_PER_SEC)),
-								 million));
-}
-
-/* The server tests the range before it rounds, so the range here is a little narrower. */
-static int32
-time_of_epoch(BifangCompiler *c, Expr *seconds)
-{
-	int32 x = operand(c, seconds);
-
-	x = of_doubles(c, BF_OP_SUBTRACT, x, bifang_emit_float(c, DAYS_SINCE_1970 * SECS_PER_DAY));
-	x = of_doubles(c, BF_OP_MULTIPLY, x, bifang_emit_float(c, USECS_PER_SEC));
-	return bifang_emit_within(
-		c, BF_OP_ADD, bifang_emit_math(c, BF_MATH_NEAREST_INT, BF_LANE_INT, x, x),
-		bifang_emit_int(c, 0), MIN_TIMESTAMP + USECS_PER_DAY, END_TIMESTAMP - USECS_PER_DAY);
+		return bf_emit_as_float(c->builder, t.expr, false);
+	return bf_emit_seconds(c->builder, t.expr, unit_of(linitial(args))->field < 0);
 }
 
 /* ---- functions ---- */
@@ -362,14 +193,14 @@ static int32
 in_named_zone(BifangCompiler *c, Oid funcid, List *args)
 {
 	const bool truncates = funcid == F_DATE_TRUNC_TEXT_TIMESTAMPTZ_TEXT;
-	const pg_tz *zone = bifang_named_zone(truncates ? lthird(args) : linitial(args));
+	const BfZoneRules *zone = bifang_named_zone(truncates ? lthird(args) : linitial(args));
 
 	if (zone == NULL)
 		return BF_EXPR_NONE;
 	if (truncates)
 		return truncated(c, args, zone);
-	return bifang_emit_zone(c, operand(c, lsecond(args)), zone,
-							funcid == F_TIMEZONE_TEXT_TIMESTAMPTZ);
+	return bf_emit_zone(c->builder, operand(c, lsecond(args)), zone,
+						funcid == F_TIMEZONE_TEXT_TIMESTAMPTZ);
 }
 
 static int32
@@ -388,10 +219,12 @@ time_function(BifangCompiler *c, Oid funcid, List *args)
 		case F_DATE_BIN_INTERVAL_TIMESTAMPTZ_TIMESTAMPTZ: return binned(c, args);
 		case F_DATE_PART_TEXT_TIMESTAMP:
 		case F_DATE_PART_TEXT_TIMESTAMPTZ: return date_part(c, args);
-		case F_TO_TIMESTAMP_FLOAT8: return time_of_epoch(c, linitial(args));
+		case F_TO_TIMESTAMP_FLOAT8:
+			return bf_emit_time_of_epoch(c->builder, operand(c, linitial(args)));
 		case F_DATE_TIMESTAMP:
 		case F_DATE_TIMESTAMPTZ:
-			return calendar(c, local_time(c, linitial(args)), BF_CALENDAR_DAY_START, false);
+			return bf_emit_calendar(c->builder, local_time(c, linitial(args)),
+									BF_CALENDAR_DAY_START, false);
 		case F_TIMESTAMP_TIMESTAMPTZ: return local_time(c, linitial(args));
 		case F_TIMESTAMP_DATE:
 		case F_TIMESTAMPTZ_DATE:
@@ -407,11 +240,11 @@ time_function(BifangCompiler *c, Oid funcid, List *args)
 		case F_DATE_PLI:
 		case F_DATE_MII:
 			x = finite_date(c, linitial(args));
-			return date_plus(c, funcid == F_DATE_PLI ? BF_OP_ADD : BF_OP_SUBTRACT, x,
-							 operand(c, lsecond(args)));
+			return bf_emit_date_plus(c->builder, funcid == F_DATE_PLI ? BF_OP_ADD : BF_OP_SUBTRACT,
+									 x, operand(c, lsecond(args)));
 		case F_DATE_MI:
 			x = finite_date(c, linitial(args));
-			return difference(c, x, finite_date(c, lsecond(args)));
+			return bf_emit_difference(c->builder, x, finite_date(c, lsecond(args)));
 		default: return BF_EXPR_NONE;
 	}
 }

@@ -157,7 +157,8 @@ bifang_lanes_new(BifangScan *s, const BifangCompiler *c)
 		rules[i].kinds = bifang_lane_has_json_text(column) ? 0 : rules[i].kinds;
 	}
 	l->scan = s;
-	BIFANG_CHECK(bf_feed_new(c->arena, c->program, rules, n, &l->feed, &err), &err);
+	BIFANG_CHECK(bf_feed_new(c->builder->arena, c->builder->program, rules, n, &l->feed, &err),
+				 &err);
 	return l;
 }
 

@@ -142,7 +142,7 @@ bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **res
 			c, lfirst(lc), *results == NIL ? NULL : list_nth(*results, foreach_current_index(lc)),
 			&made, lanes);
 	*results = made.fields;
-	what.program = compiled ? c->program : NULL;
+	what.program = compiled ? c->builder->program : NULL;
 	what.results = lanes;
 	what.shape = bifang_flow_shape(&made);
 	what.fallback = new_fallback(c, conditions, exprs, list_copy(made.fields));

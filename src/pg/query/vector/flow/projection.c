@@ -228,6 +228,7 @@ bifang_flow_surrogate(BifangFlow *f, const Expr *var, BifangSurrogate how)
 	BfLaneKind *kind = palloc(sizeof *kind);
 
 	*result = bifang_compile_surrogate(c, (const Var *) var, how);
-	*kind = bf_program_expr(c->program, *result)->kind;
-	return add_lanes(f, &(BfEvaluation){c->program, .results = result, .shape = {1, kind}});
+	*kind = bf_program_expr(c->builder->program, *result)->kind;
+	return add_lanes(f,
+					 &(BfEvaluation){c->builder->program, .results = result, .shape = {1, kind}});
 }

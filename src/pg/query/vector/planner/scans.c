@@ -101,7 +101,7 @@ threads_do_the_work(PlannerInfo *root, RelOptInfo *rel)
 		if (!IsA(lfirst(lc), Var))
 			(void) bifang_compile(c, lfirst(lc));
 	cost += bifang_calls_cost(root, c, rel->rows);
-	bifang_arena_free(c->arena);
+	bifang_arena_free(c->builder->arena);
 	return cost < rel->tuples * cpu_tuple_cost;
 }
 
