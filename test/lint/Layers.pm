@@ -58,7 +58,7 @@ my %subfolders = (
 	scan => [qw(read follow source)],
 	'scan/source' => [qw(. database files kafka kafka_dir lake offload_files pulsar rocketmq)],
 	query => [qw(. planner executor subquery vector)],
-	'query/vector' => [qw(flow node executor planner)],
+	'query/vector' => [qw(fragment node executor planner)],
 	dml => [qw(. change keys apply files load)],
 	maintain => [qw(gc . optimize)],
 	ddl => [qw(options export tables columns . move utility)],
@@ -77,7 +77,7 @@ my %rooms = (
 	'src/iceberg' => [qw(spec table plan commit outside)],
 	'src/log' => [qw(kafka ledger offload)],
 	'src/pg/scan' => [qw(read follow source)],
-	'src/pg/query/vector' => [qw(flow node executor planner)]);
+	'src/pg/query/vector' => [qw(fragment node executor planner)]);
 
 my %rank = map { $pg[$_][0] => $_ } 0 .. $#pg;
 

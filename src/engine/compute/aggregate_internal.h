@@ -24,7 +24,7 @@ typedef struct BfiFold
 	const BfLane *values;			  /* of the batch; NULL: none */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
 	int64_t *missed_rows;			  /* for states of rows; NULL before the first */
-	BfBuffer *seen;					  /* see pick.c */
+	BfBuffer *seen;					  /* see aggregate_pick.c */
 	uint64_t seen_epoch;
 	BfArena *shown; /* of the last states of numerics; NULL before the first */
 } BfiFold;
@@ -50,7 +50,7 @@ struct BfAggregate
 	BfGroups *groups;  /* NULL: no row has come */
 	BfBuffer *counts;  /* int64_t by group */
 	BfArena *texts;	   /* owned by `arena`; of picks */
-	BfBuffer *leaders; /* see pick.c */
+	BfBuffer *leaders; /* see aggregate_pick.c */
 	BfiFold *folds;
 	BfLane *lanes;				 /* of states */
 	BfLaneRoom *rooms;			 /* by key, likewise; without data until they are needed */

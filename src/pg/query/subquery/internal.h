@@ -1,7 +1,7 @@
 /*
  * pg/query/subquery/internal.h: what the files of subquery.h share.
  *
- *   plan.c (the hook) --> places.c --> aggregates.c, exists.c --> split.c --> traits.c, sources.c
+ *   plan.c (the hook) --> sublinks.c --> aggregates.c, exists.c --> split.c --> traits.c, sources.c
  */
 #ifndef BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
 #define BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
@@ -54,7 +54,7 @@ typedef struct BifangLevel
 	BifangRewritePass *pass;
 	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
 	bool wants_guard; /* a condition may rely on a subquery for that */
-	List *done;		  /* places.c: the subqueries that are left joins already */
+	List *done;		  /* sublinks.c: the subqueries that are left joins already */
 } BifangLevel;
 
 /* An equality between a subquery and its query. The columns of both sides are of level 0. */
@@ -136,7 +136,7 @@ extern Node *bifang_in_as_semi_join(BifangLevel *level, const SubLink *link, boo
 extern Node *bifang_in_as_left_join(BifangLevel *level, const SubLink *link, bool exact);
 extern Node *bifang_exists_as_left_join(BifangLevel *level, const SubLink *link);
 
-/* places.c; `limited`: the query's consumer may stop early; `repeated`: it may run many times. */
+/* sublinks.c; `limited`: the query's consumer may stop early; `repeated`: it may run many times. */
 extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass,
 									  bool limited, bool repeated);
 /* ctes.c: of the scope's query. */

@@ -2,7 +2,7 @@
  * pg/query/vector/executor/internal.h: what the files of this folder share.
  *
  *   rewrite.c --> statement.c, jit.c      before the plan starts
- *   shell.c   --> explain.c               while it runs
+ *   custom_scan.c   --> explain.c               while it runs
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_EXECUTOR_INTERNAL_H
 #define BIFANG_PG_QUERY_VECTOR_EXECUTOR_INTERNAL_H
@@ -13,7 +13,7 @@
 extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
 /* jit.c: the flags that the executor's own part of the plan is worth. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);
-/* shell.c */
+/* custom_scan.c */
 extern Node *bifang_shell_state(CustomScan *plan);
 
 /* explain.c */

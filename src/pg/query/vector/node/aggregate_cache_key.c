@@ -13,7 +13,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 #include "pg/server/storage/storage.h"
-#include "pg/query/vector/flow/flow.h"
+#include "pg/query/vector/fragment/fragment.h"
 
 /* No stash takes larger entries than one of this size. */
 #define STASH_KB_COUNTED (256 * 1024)

@@ -59,7 +59,7 @@ extern Expr *bifang_calls_add(BifangCalls *all, const BifangCall *call, List *va
 extern Expr *bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var);
 extern const BfCall *bifang_calls_array(const BifangCalls *all);
 
-/* windowing.c */
+/* window_calls.c */
 
 typedef struct BifangWindow
 {

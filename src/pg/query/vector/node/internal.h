@@ -91,7 +91,7 @@ bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *colum
 extern BifangFlow *bifang_subplan_flow(BifangNode *n, const SubPlan *subplan);
 extern Bitmapset *bifang_all_columns(const Plan *plan);
 
-/* joining.c */
+/* join_sides.c */
 
 /* In its expressions, OUTER_VAR is the first side, and INNER_VAR the second. */
 typedef struct BifangJoin

@@ -17,7 +17,7 @@
 #include "nodes/extensible.h"
 
 #include "pg/server/dependence.h"
-#include "pg/query/vector/flow/keys.h"
+#include "pg/query/vector/fragment/keys.h"
 
 /* Below this cost, the executor is done before an engine has been set up. */
 #define BIFANG_VECTOR_COST_MIN 100.0

@@ -1,5 +1,5 @@
 /*
- * engine/compute/feed_made.c: lanes of numerics and arrays, which a feed makes; see feed.h.
+ * engine/compute/feed_convert.c: lanes of numerics and arrays, which a feed makes; see feed.h.
  *
  * Any failure declines the batch, also a lack of memory. The caller then converts it in another
  * way.

@@ -1,8 +1,8 @@
 /*
- * pg/query/vector/flow/projection.c: makes fields of expressions, and drops those not needed; see
- * flow.h.
+ * pg/query/vector/fragment/projection.c: makes fields of expressions, and drops those not needed;
+ * see fragment.h.
  */
-#include "pg/query/vector/flow/flow.h"
+#include "pg/query/vector/fragment/fragment.h"
 
 #include "engine/operator/project.h"
 

@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/windowing.c: a window over a flow; see calls.h.
+ * pg/query/vector/node/window_calls.c: a window over a flow; see calls.h.
  */
 #include "pg/query/vector/node/calls.h"
 

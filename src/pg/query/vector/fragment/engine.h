@@ -1,12 +1,12 @@
 /*
- * pg/query/vector/flow/engine.h: the core's engine of one execution of a statement.
+ * pg/query/vector/fragment/engine.h: the core's engine of one execution of a statement.
  *
  * Threads go on while the backend is elsewhere, and an error there deletes memory contexts in no
  * order that one could rely on. So all that threads use is in a context outside of the query's. It
  * goes after the threads have been joined, when the query's context goes.
  */
-#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_ENGINE_H
-#define BIFANG_PG_QUERY_VECTOR_FLOW_ENGINE_H
+#ifndef BIFANG_PG_QUERY_VECTOR_FRAGMENT_ENGINE_H
+#define BIFANG_PG_QUERY_VECTOR_FRAGMENT_ENGINE_H
 
 #include "postgres.h"
 

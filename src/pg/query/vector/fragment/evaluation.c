@@ -1,8 +1,8 @@
 /*
- * pg/query/vector/flow/evaluation.c: expressions as a program, and as the server's fallback; see
- * flow.h.
+ * pg/query/vector/fragment/evaluation.c: expressions as a program, and as the server's fallback;
+ * see fragment.h.
  */
-#include "pg/query/vector/flow/flow.h"
+#include "pg/query/vector/fragment/fragment.h"
 
 #include "executor/executor.h"
 #include "miscadmin.h"

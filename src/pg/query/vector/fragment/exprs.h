@@ -1,8 +1,8 @@
 /*
- * pg/query/vector/flow/exprs.h: makes expressions of built-in operators and functions.
+ * pg/query/vector/fragment/exprs.h: makes expressions of built-in operators and functions.
  */
-#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_EXPRS_H
-#define BIFANG_PG_QUERY_VECTOR_FLOW_EXPRS_H
+#ifndef BIFANG_PG_QUERY_VECTOR_FRAGMENT_EXPRS_H
+#define BIFANG_PG_QUERY_VECTOR_FRAGMENT_EXPRS_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/query/vector/flow/exprs.c: see exprs.h.
+ * pg/query/vector/fragment/exprs.c: see exprs.h.
  */
-#include "pg/query/vector/flow/exprs.h"
+#include "pg/query/vector/fragment/exprs.h"
 
 #include "catalog/namespace.h"
 #include "optimizer/optimizer.h"

@@ -1,7 +1,7 @@
 /*
- * pg/query/vector/flow/flow.c: see flow.h.
+ * pg/query/vector/fragment/fragment.c: see fragment.h.
  */
-#include "pg/query/vector/flow/flow.h"
+#include "pg/query/vector/fragment/fragment.h"
 
 #include "miscadmin.h"
 

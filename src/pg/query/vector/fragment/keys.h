@@ -1,11 +1,11 @@
 /*
- * pg/query/vector/flow/keys.h: fields as the keys of groups and orders.
+ * pg/query/vector/fragment/keys.h: fields as the keys of groups and orders.
  */
-#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_KEYS_H
-#define BIFANG_PG_QUERY_VECTOR_FLOW_KEYS_H
+#ifndef BIFANG_PG_QUERY_VECTOR_FRAGMENT_KEYS_H
+#define BIFANG_PG_QUERY_VECTOR_FRAGMENT_KEYS_H
 
 #include "engine/sort/order.h"
-#include "pg/query/vector/flow/flow.h"
+#include "pg/query/vector/fragment/fragment.h"
 
 /* A key takes at most so many lanes. */
 #define BIFANG_KEY_LANES_MAX 2

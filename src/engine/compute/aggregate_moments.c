@@ -1,5 +1,5 @@
 /*
- * engine/compute/folds.c: the folds of spreads and of numerics; see aggregate.h.
+ * engine/compute/aggregate_moments.c: the folds of spreads and of numerics; see aggregate.h.
  */
 #include "engine/compute/aggregate_internal.h"
 #include "engine/compute/float_sum.h"

@@ -1,5 +1,6 @@
 /*
- * engine/compute/pick.c: folds that keep the first row of each group in an order; see aggregate.h.
+ * engine/compute/aggregate_pick.c: folds that keep the first row of each group in an order; see
+ * aggregate.h.
  *
  * A batch first finds each group's best row, its leader, and then stores only the leaders. A text
  * stays in its room while it fits there, so a group takes memory for about its longest text.

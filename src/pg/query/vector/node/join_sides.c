@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/joining.c: the hash join of two flows; see internal.h.
+ * pg/query/vector/node/join_sides.c: the hash join of two flows; see internal.h.
  *
  * Keys whose bits do not tell whether they are equal are joined by their hashes, and their operator
  * becomes one more condition.

@@ -1,5 +1,5 @@
 /*
- * pg/query/subquery/places.c: finds the subqueries that one query runs for each row of its FROM,
+ * pg/query/subquery/sublinks.c: finds the subqueries that one query runs for each row of its FROM,
  * and replaces them as their place allows; see subquery.h.
  */
 #include "pg/query/subquery/internal.h"

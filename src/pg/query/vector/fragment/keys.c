@@ -1,7 +1,7 @@
 /*
- * pg/query/vector/flow/keys.c: see keys.h.
+ * pg/query/vector/fragment/keys.c: see keys.h.
  */
-#include "pg/query/vector/flow/keys.h"
+#include "pg/query/vector/fragment/keys.h"
 
 #include "utils/builtins.h"
 #include "utils/typcache.h"

@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/executor/shell.c: a shell as a node of the executor.
+ * pg/query/vector/executor/custom_scan.c: a shell as a node of the executor.
  *
  * The topmost of neighbouring shells builds the operators of all, and returns their rows. The
  * others only hold their inputs, and pass rescans on.

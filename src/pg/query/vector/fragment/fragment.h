@@ -1,5 +1,6 @@
 /*
- * pg/query/vector/flow/flow.h: the rows of a plan node, while operators for them are being built.
+ * pg/query/vector/fragment/fragment.h: the rows of a plan node, while operators for them are being
+ * built.
  *
  *   lanes of an operator -> fields -> outputs
  *
@@ -10,14 +11,14 @@
  * In the expressions that these functions take, a Var of INDEX_VAR stands for a field, and any
  * other for an output. Everything is allocated in the engine's context, which must be the current.
  */
-#ifndef BIFANG_PG_QUERY_VECTOR_FLOW_FLOW_H
-#define BIFANG_PG_QUERY_VECTOR_FLOW_FLOW_H
+#ifndef BIFANG_PG_QUERY_VECTOR_FRAGMENT_FRAGMENT_H
+#define BIFANG_PG_QUERY_VECTOR_FRAGMENT_FRAGMENT_H
 
 #include "engine/operator/evaluator.h"
 #include "pg/expr/compute/compile.h"
 #include "pg/server/error.h"
-#include "pg/query/vector/flow/engine.h"
-#include "pg/query/vector/flow/exprs.h"
+#include "pg/query/vector/fragment/engine.h"
+#include "pg/query/vector/fragment/exprs.h"
 
 typedef struct BifangFlow
 {

@@ -1,7 +1,7 @@
 /*
- * pg/query/vector/flow/engine.c: see engine.h.
+ * pg/query/vector/fragment/engine.c: see engine.h.
  */
-#include "pg/query/vector/flow/engine.h"
+#include "pg/query/vector/fragment/engine.h"
 
 #include "utils/memutils.h"
 
