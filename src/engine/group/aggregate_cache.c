@@ -35,19 +35,19 @@ typedef struct Run
 } Run;
 
 static void
-put(const Run *r, const BfMemoFile *f, int64_t kind)
+put(const Run *r, const BfCachedFile *f, int64_t kind)
 {
 	const BfView parts[] = {{(const uint8_t *) &kind, sizeof kind},
 							{r->entry->data, (uint32_t) r->entry->len}};
 
-	bf_stash_put(r->how->memo->stash, &(BfStashKey){.of = f->key}, parts, kind == KEPT ? 2 : 1);
+	bf_stash_put(r->how->cache->stash, &(BfStashKey){.of = f->key}, parts, kind == KEPT ? 2 : 1);
 }
 
 /* Leaves an entry that is KEPT in r->entry. */
 static BfStatus
-look_up(Run *r, const BfMemoFile *f, Kind *out, BfError *err)
+look_up(Run *r, const BfCachedFile *f, Kind *out, BfError *err)
 {
-	BfStash *stash = r->how->memo->stash;
+	BfStash *stash = r->how->cache->stash;
 	const BfStashKey key = {.of = f->key};
 	int64_t kind = UNKNOWN;
 	const int64_t length = bf_stash_get(stash, &key, 0, &kind, sizeof kind);
@@ -79,7 +79,7 @@ add_kept(Run *r, BfError *err)
 		bf_chunk_set(&r->out.chunk, r->out.lanes, (int32_t) head[0]);
 		BF_TRY(r->how->add(r->how->whole, 0, &r->out.chunk, err));
 	}
-	r->how->memo->n_answered++;
+	r->how->cache->n_answered++;
 	return BF_OK;
 }
 
@@ -113,9 +113,9 @@ consume(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err)
 }
 
 static BfStatus
-read_file(Run *r, const BfMemoFile *f, bool keeps, BfError *err)
+read_file(Run *r, const BfCachedFile *f, bool keeps, BfError *err)
 {
-	BfMemo *m = r->how->memo;
+	BfGroupCache *m = r->how->cache;
 	const int64_t most = m->stash_bytes / STASH_PARTS;
 
 	r->entry->len = 0;
@@ -136,16 +136,16 @@ read_file(Run *r, const BfMemoFile *f, bool keeps, BfError *err)
 static bool
 takes_all_apart(const BfiRecalling *how)
 {
-	return how->memo->adds_floats && (how->in_order || !how->memo->has_threads);
+	return how->cache->adds_floats && (how->in_order || !how->cache->has_threads);
 }
 
 static BfStatus
-read_rows_before(Run *r, const BfMemoFile *f, BfError *err)
+read_rows_before(Run *r, const BfCachedFile *f, BfError *err)
 {
-	BfMemo *m = r->how->memo;
+	BfGroupCache *m = r->how->cache;
 	BfOperator *input = r->how->whole->inputs[0];
 
-	m->reading = BF_MEMO_REST;
+	m->reading = BF_GROUP_CACHE_REST;
 	m->rest_before = (int32_t) (f - m->files);
 	if (f->follows_others || m->rest_before > m->rest_after + 1)
 	{
@@ -157,13 +157,13 @@ read_rows_before(Run *r, const BfMemoFile *f, BfError *err)
 }
 
 static BfStatus
-take_file(Run *r, BfMemoFile *f, BfError *err)
+take_file(Run *r, BfCachedFile *f, BfError *err)
 {
 	Kind kind = TOO_MANY;
 
 	if (f->key.len > 0)
 		BF_TRY(look_up(r, f, &kind, err));
-	r->how->memo->n_noted += kind == UNKNOWN;
+	r->how->cache->n_noted += kind == UNKNOWN;
 	if (kind == UNKNOWN)
 		put(r, f, SEEN);
 	else if (kind == SEEN && f->rows <= r->too_many_up_to)
@@ -174,7 +174,7 @@ take_file(Run *r, BfMemoFile *f, BfError *err)
 	if (r->how->in_order)
 		BF_TRY(read_rows_before(r, f, err));
 	if (kind == KEPT || kind == SEEN)
-		r->how->memo->n_idle_runs = 0;
+		r->how->cache->n_idle_runs = 0;
 	return kind == KEPT ? add_kept(r, err) : read_file(r, f, kind == SEEN, err);
 }
 
@@ -202,7 +202,7 @@ digest_of_filters(const BfOperator *op)
 BfStatus
 bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
 {
-	BfMemo *m = how->memo;
+	BfGroupCache *m = how->cache;
 	Run *r;
 
 	m->may_keep &= m->n_idle_runs < IDLE_RUNS_MAX;
@@ -220,12 +220,12 @@ bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
 	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->entry, err));
 	m->is_running = true;
 	m->rest_after = -1;
-	for (BfMemoFile *f = m->files; f < m->files + m->n_files; f++)
+	for (BfCachedFile *f = m->files; f < m->files + m->n_files; f++)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		BF_TRY(take_file(r, f, err));
 	}
-	m->reading = BF_MEMO_REST;
+	m->reading = BF_GROUP_CACHE_REST;
 	m->rest_before = m->n_files;
 	if (m->rest_after >= 0 || how->whole->inputs[0]->arena == NULL)
 		how->rewind(how->whole);

@@ -15,36 +15,36 @@
 #include "base/stash.h"
 
 /* A smaller file is read faster than it is taken by itself. */
-#define BF_MEMO_ROWS_MIN 8192
+#define BF_GROUP_CACHE_ROWS_MIN 8192
 /* The same for sums of floats. Unless threads leave the order of the rows open, such a file is
  * always taken by itself, so floats are added in the same parts with and without a stash. */
-#define BF_MEMO_FLOAT_ROWS_MIN 50000
+#define BF_GROUP_CACHE_FLOAT_ROWS_MIN 50000
 
-#define BF_MEMO_REST (-1)
+#define BF_GROUP_CACHE_REST (-1)
 
-typedef struct BfMemoFile
+typedef struct BfCachedFile
 {
 	int64_t rows;
 	BfView key;			 /* of all that its groups depend on; empty: they are not kept */
 	bool follows_others; /* rows of no file may come between the file before and it */
 	bool is_apart;		 /* the grouping's: it is not among the rest */
-} BfMemoFile;
+} BfCachedFile;
 
-typedef struct BfMemo
+typedef struct BfGroupCache
 {
 	bool may_keep;
 	bool adds_floats;
 	/* Sets the next five, once the input has started. */
-	BfStatus (*list)(struct BfMemo *m, BfError *err);
+	BfStatus (*list)(struct BfGroupCache *m, BfError *err);
 	BfStash *stash; /* may be NULL */
 	int64_t stash_bytes;
-	BfMemoFile *files;
+	BfCachedFile *files;
 	int32_t n_files;
 	bool has_threads; /* the input would be read on threads */
 
 	/* The grouping's. While it runs, the input keeps its files, and gives the rows of `reading`. */
 	bool is_running;
-	int32_t reading;	/* a file, or BF_MEMO_REST */
+	int32_t reading;	/* a file, or BF_GROUP_CACHE_REST */
 	int32_t rest_after; /* the rest lies between these two files, which may be -1 and n_files */
 	int32_t rest_before;
 	uint64_t filters;	 /* a digest of the runtime filters that the input has from above */
@@ -52,6 +52,6 @@ typedef struct BfMemo
 	int64_t n_answered;
 	int64_t n_stored;
 	int64_t n_noted;
-} BfMemo;
+} BfGroupCache;
 
 #endif

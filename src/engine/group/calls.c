@@ -7,7 +7,7 @@
 typedef struct Builder
 {
 	BfArena *arena;
-	BfiFolding *to;
+	BfiAccumulators *to;
 	BfShape input;
 	int32_t shift;
 	BfStatus status;
@@ -224,12 +224,13 @@ add_call(Builder *b, const BfCall *call, int32_t *folds, BfError *err)
 }
 
 BfStatus
-bfi_folding_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift, BfiFolding *out,
-				 BfError *err)
+bfi_accumulators_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
+					  BfiAccumulators *out, BfError *err)
 {
 	Builder b = {a, out, input, shift, BF_OK, err};
 
-	*out = (BfiFolding){.what.n_keys = how->n_keys, .n_calls = how->n_calls, .calls = how->calls};
+	*out =
+		(BfiAccumulators){.what.n_keys = how->n_keys, .n_calls = how->n_calls, .calls = how->calls};
 	BF_TRY(bf_program_new(a, 0, &out->what.program, err));
 	BF_NEW(a, out->what.keys, how->n_keys, err);
 	BF_NEW(a, out->what.folds, how->n_calls * BFI_CALL_FOLDS_MAX + 1, err);

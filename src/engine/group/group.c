@@ -48,8 +48,8 @@ prepare_last_stage(BfArena *a, const BfGrouping *how, BfShape input, int32_t **f
 		kinds[wider.n_keys + i] = input.kinds[i];
 	wider.keys = *first_lanes;
 	*out = (BfiStaging){.in_order = how->in_order, .n_sets = how->n_sets, .sets = how->sets};
-	return bfi_folding_init(a, &wider, (BfShape){wider.n_keys + input.n_lanes, kinds}, wider.n_keys,
-							&out->folding, err);
+	return bfi_accumulators_init(a, &wider, (BfShape){wider.n_keys + input.n_lanes, kinds},
+								 wider.n_keys, &out->accumulators, err);
 }
 
 BfStatus
@@ -63,15 +63,15 @@ bf_group_new(BfOperator *input, const BfGrouping *how, BfOperator **out, BfError
 	BfShape shape;
 
 	BF_TRY(shape_of_results(a, how, input->shape, &shape, err));
-	BF_TRY(bfi_folding_init(a, how, input->shape, 0, &first.folding, err));
-	if (first.folding.n_sets == 0 && !first.folding.has_percentiles)
-		first.memo = how->memo;
+	BF_TRY(bfi_accumulators_init(a, how, input->shape, 0, &first.accumulators, err));
+	if (first.accumulators.n_sets == 0 && !first.accumulators.has_percentiles)
+		first.cache = how->cache;
 	if (how->n_sets == 0)
 		return bfi_stage_new(input, &first, shape, out, err);
 	BF_TRY(prepare_last_stage(a, how, input->shape, &first_lanes, &last, err));
 	last.takes_states = first.gives_states = how->n_keys > 0 && !how->in_order &&
-											 first.folding.n_sets == 0 &&
-											 !first.folding.has_percentiles;
+											 first.accumulators.n_sets == 0 &&
+											 !first.accumulators.has_percentiles;
 	if (last.takes_states)
 	{
 		BF_TRY(bfi_stage_new(input, &first, shape, &input, err));

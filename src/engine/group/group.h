@@ -27,7 +27,7 @@ typedef struct BfGrouping
 	const uint32_t *sets; /* a bit for each key that the set has */
 	bool in_order;		  /* each group takes its rows in their order, as sums of floats need */
 	BfUnseen *unseen;	  /* its NULLs are by lane; may be NULL */
-	BfMemo *memo;		  /* may be NULL; it is not used where groups cannot be merged */
+	BfGroupCache *cache;  /* may be NULL; it is not used where groups cannot be merged */
 } BfGrouping;
 
 /* Its lanes are the keys, with grouping sets the set's number, and the results of the calls. A set

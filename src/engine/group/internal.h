@@ -17,7 +17,7 @@
 #define BFI_CALL_FOLDS_MAX 3
 
 /* The calls as folds of a program, whose inputs are the lanes of the rows. */
-typedef struct BfiFolding
+typedef struct BfiAccumulators
 {
 	BfAggregation what;
 	int32_t n_sets;
@@ -27,17 +27,18 @@ typedef struct BfiFolding
 	int32_t (*folds)[BFI_CALL_FOLDS_MAX]; /* by call; -1: none */
 	bool has_percentiles;
 	bool needs_owner; /* for a collation */
-} BfiFolding;
+} BfiAccumulators;
 
 /* The calls' lanes stand `shift` lanes later in the input. */
-extern BfStatus bfi_folding_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
-								 BfiFolding *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_accumulators_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
+					  BfiAccumulators *out, BfError *err) BF_MUST_CHECK;
 
 /* results.c ----------------------------------------------------------------------------------- */
 
 typedef struct BfiResults BfiResults;
 
-extern BfStatus bfi_results_new(BfArena *a, const BfiFolding *folding, int32_t n_lanes,
+extern BfStatus bfi_results_new(BfArena *a, const BfiAccumulators *accumulators, int32_t n_lanes,
 								BfiResults **out, BfError *err) BF_MUST_CHECK;
 /* Makes the operator's lanes, which borrow from the states. */
 extern BfStatus
@@ -59,7 +60,7 @@ extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MU
 
 typedef struct BfiRecalling
 {
-	BfMemo *memo;
+	BfGroupCache *cache;
 	bool in_order;
 	BfOperator *of_file; /* gives the states of the input's rows */
 	BfOperator *whole;
@@ -76,12 +77,12 @@ extern BfStatus bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err) BF
 
 typedef struct BfiStaging
 {
-	BfiFolding folding;
+	BfiAccumulators accumulators;
 	bool takes_states; /* in place of rows */
 	bool gives_states; /* in place of results */
 	bool in_order;
 	BfUnseen *unseen;
-	BfMemo *memo;
+	BfGroupCache *cache;
 	/* The grouping sets without keys get a group. Their number is the last key. */
 	int32_t n_sets;
 	const uint32_t *sets;

@@ -7,7 +7,7 @@
 
 struct BfiResults
 {
-	const BfiFolding *folding;
+	const BfiAccumulators *accumulators;
 	BfFetcher out;
 	BfArena *bytes;
 	const BfStates *states;
@@ -15,11 +15,11 @@ struct BfiResults
 };
 
 BfStatus
-bfi_results_new(BfArena *a, const BfiFolding *folding, int32_t n_lanes, BfiResults **out,
+bfi_results_new(BfArena *a, const BfiAccumulators *accumulators, int32_t n_lanes, BfiResults **out,
 				BfError *err)
 {
 	BF_NEW(a, *out, 1, err);
-	(*out)->folding = folding;
+	(*out)->accumulators = accumulators;
 	BF_TRY(bf_arena_child(a, "long sums", SIZE_MAX, &(*out)->bytes, err));
 	return bf_fetcher_init(a, n_lanes, &(*out)->out, err);
 }
@@ -167,8 +167,8 @@ bfi_results_make(BfiResults *r, const BfStates *s, const BfLane **out, BfError *
 	r->states = s;
 	for (r->n = 0; r->n < s->n_keys; r->n++)
 		r->out.lanes[r->n] = s->lanes[r->n];
-	for (int32_t i = 0; i < r->folding->n_calls; i++)
-		BF_TRY(add_call(r, &r->folding->calls[i], r->folding->folds[i], err));
+	for (int32_t i = 0; i < r->accumulators->n_calls; i++)
+		BF_TRY(add_call(r, &r->accumulators->calls[i], r->accumulators->folds[i], err));
 	*out = r->out.lanes;
 	return BF_OK;
 }

@@ -93,7 +93,8 @@ collect(void *delivery, BfError *err)
 	{
 		if (s->roll_ups[g->rolling] == NULL)
 			BF_TRY(bf_roll_up_new(s->state.arena, &g->collecting.what,
-								  &g->how.folding.sets[g->rolling], &s->roll_ups[g->rolling], err));
+								  &g->how.accumulators.sets[g->rolling], &s->roll_ups[g->rolling],
+								  err));
 		s->states = bf_roll_up(s->roll_ups[g->rolling], &s->states);
 	}
 	return bf_collector_add(s->collector, &s->states, err);
@@ -105,7 +106,8 @@ consume(BfOperator *op, int32_t slot, const BfChunk *chunk, BfError *err)
 	Delivery d = {(Stage *) op, NULL, chunk};
 
 	BF_TRY(collecting_state((Stage *) op, slot, &d.state, err));
-	return d.stage->how.folding.needs_owner ? bf_owner_call(collect, &d, err) : collect(&d, err);
+	return d.stage->how.accumulators.needs_owner ? bf_owner_call(collect, &d, err)
+												 : collect(&d, err);
 }
 
 static BfStatus
@@ -232,11 +234,11 @@ start(BfOperator *op, BfError *err)
 	BF_TRY(bf_operator_start(op->inputs[0], err));
 	share_memory(g);
 	g->rolling = -1;
-	if (g->how.memo != NULL)
+	if (g->how.cache != NULL)
 		BF_TRY(bfi_recall(op->arena, &g->recalling, err));
 	BF_TRY(bf_drain(op->inputs[0], g->how.in_order, consume, op, err));
-	if (g->how.memo != NULL)
-		g->how.memo->is_running = false;
+	if (g->how.cache != NULL)
+		g->how.cache->is_running = false;
 	BF_TRY(add_empty_groups(g, err));
 	for (g->rolling = 0; g->rolling < g->collecting.n_sets; g->rolling++)
 	{
@@ -270,7 +272,7 @@ next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
 						 : bf_parts_size(g->inputs, g->n_inputs, (int32_t) task->number).rows;
 		task->source = g->table != NULL || task->rows > 0 ? op : NULL;
 	}
-	task->owner_only = g->table == NULL && g->how.folding.needs_owner;
+	task->owner_only = g->table == NULL && g->how.accumulators.needs_owner;
 	return BF_OK;
 }
 
@@ -302,7 +304,8 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	if (g->how.gives_states)
 		return BF_OK;
 	if (s->results == NULL)
-		BF_TRY(bfi_results_new(state->arena, &g->how.folding, op->shape.n_lanes, &s->results, err));
+		BF_TRY(bfi_results_new(state->arena, &g->how.accumulators, op->shape.n_lanes, &s->results,
+							   err));
 	return bfi_results_make(s->results, &s->states, &s->chunk.lanes, err);
 }
 
@@ -343,7 +346,7 @@ make_stage(BfEngine *e, BfOperator *input, const BfiStaging *how, Stage **out, B
 {
 	static const BfMethods methods = {sizeof(State), start, next_task, .next = next,
 									  .push_filter = push_filter};
-	const BfAggregation *what = &how->folding.what;
+	const BfAggregation *what = &how->accumulators.what;
 	BfLaneKind *kinds;
 	Stage *g;
 
@@ -353,7 +356,7 @@ make_stage(BfEngine *e, BfOperator *input, const BfiStaging *how, Stage **out, B
 		kinds[i] = bf_aggregation_kind(what, i);
 	g->how = *how;
 	g->collecting = (BfCollecting){
-		.what = *what, .in_order = how->in_order, .keeps_rows = how->folding.has_percentiles};
+		.what = *what, .in_order = how->in_order, .keeps_rows = how->accumulators.has_percentiles};
 	g->collecting.shape =
 		(BfPartsShape){what->n_keys > 0 || g->collecting.keeps_rows ? e->spool : NULL,
 					   &g->op.count.spilled_bytes,
@@ -370,7 +373,7 @@ static BfStatus
 make_sets(Stage *g, BfError *err)
 {
 	BfEngine *e = g->op.engine;
-	const BfiFolding *f = &g->how.folding;
+	const BfiAccumulators *f = &g->how.accumulators;
 
 	BF_NEW(e->arena, g->sets, f->n_sets, err);
 	BF_NEW(e->arena, g->of_sets, f->n_sets, err);
@@ -381,7 +384,7 @@ make_sets(Stage *g, BfError *err)
 	{
 		BfiStaging set = {.gives_states = true};
 
-		BF_TRY(bf_set_aggregation(e->arena, &f->what, &f->sets[i], &set.folding.what, err));
+		BF_TRY(bf_set_aggregation(e->arena, &f->what, &f->sets[i], &set.accumulators.what, err));
 		BF_TRY(make_stage(e, NULL, &set, &g->sets[i], err));
 		g->sets[i]->whole = g;
 		g->of_sets[i] = g->sets[i]->collecting;
@@ -396,14 +399,14 @@ BfStatus
 bfi_stage_new(BfOperator *input, const BfiStaging *how, BfShape shape, BfOperator **out,
 			  BfError *err)
 {
-	const BfiStaging of_file = {how->folding, .gives_states = true, .in_order = how->in_order};
+	const BfiStaging of_file = {how->accumulators, .gives_states = true, .in_order = how->in_order};
 	Stage *part = NULL;
 	Stage *g;
 
-	if (how->memo != NULL)
+	if (how->cache != NULL)
 		BF_TRY(make_stage(input->engine, input, &of_file, &part, err));
 	BF_TRY(make_stage(input->engine, input, how, &g, err));
-	g->recalling = (BfiRecalling){how->memo,  how->in_order, (BfOperator *) part, &g->op,
+	g->recalling = (BfiRecalling){how->cache, how->in_order, (BfOperator *) part, &g->op,
 								  add_states, consume,		 rewind_input};
 	if (!how->gives_states)
 		g->op.shape = shape;

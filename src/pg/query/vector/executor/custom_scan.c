@@ -1,7 +1,7 @@
 /*
- * pg/query/vector/executor/custom_scan.c: a shell as a node of the executor.
+ * pg/query/vector/executor/custom_scan.c: a substitute as a node of the executor.
  *
- * The topmost of neighbouring shells builds the operators of all, and returns their rows. The
+ * The topmost of neighbouring substitutes builds the operators of all, and returns their rows. The
  * others only hold their inputs, and pass rescans on.
  */
 #include "pg/query/vector/executor/internal.h"
@@ -43,14 +43,14 @@ build_operators(State *s)
 	MemoryContext old = MemoryContextSwitchTo(e->cxt);
 	PlanState *ps = &s->node.css.ss.ps;
 	const int n = list_length(ps->plan->targetlist);
-	BifangFlow *f =
-		bifang_build(&s->node, ps, &s->node.shell->place, (BifangWant){bms_add_range(NULL, 1, n)});
+	BifangFragment *f = bifang_build(&s->node, ps, &s->node.substitute->place,
+									 (BifangWant){bms_add_range(NULL, 1, n)});
 
-	(void) bifang_flow_compute_all(f, NIL);
+	(void) bifang_fragment_compute_all(f, NIL);
 	s->op = f->op;
 	s->fields = palloc(n * sizeof *s->fields);
 	for (int i = 0; i < n; i++)
-		s->fields[i] = bifang_flow_field(f, list_nth(f->outputs, i));
+		s->fields[i] = bifang_fragment_field(f, list_nth(f->outputs, i));
 	e->streams = lappend(e->streams, &s->stream);
 	MemoryContextSwitchTo(old);
 }
@@ -60,12 +60,12 @@ static void
 begin(CustomScanState *node, EState *estate, int eflags)
 {
 	State *s = (State *) node;
-	const Plan *plan = bifang_shell_node(s->node.shell);
+	const Plan *plan = bifang_replaced_node(s->node.substitute);
 	const int jit_flags = estate->es_jit_flags;
 	ListCell *lc;
 
 	s->node.engine = bifang_engine_of(estate);
-	foreach (lc, s->node.shell->scan.custom_plans)
+	foreach (lc, s->node.substitute->scan.custom_plans)
 		node->custom_ps =
 			lappend(node->custom_ps, ExecInitNode(lfirst(lc), estate, eflags & ~EXEC_FLAG_REWIND));
 	estate->es_jit_flags = 0;
@@ -73,7 +73,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 		(Node *) list_make3(plan->targetlist, plan->qual,
 							IsA(plan, HashJoin) ? ((const Join *) plan)->joinqual : NIL),
 		&node->ss.ps);
-	if (!s->node.shell->place.on_vectors)
+	if (!s->node.substitute->place.on_vectors)
 		build_operators(s);
 	estate->es_jit_flags = jit_flags;
 }
@@ -101,9 +101,10 @@ next_chunk(State *s)
 {
 	BfEngine *core = s->node.engine->core;
 	BfError err = {0};
-	BfStatus status = s->stream == NULL ? bf_stream_open(s->op, !s->node.shell->place.stops_early,
-														 &s->stream, &err)
-										: BF_OK;
+	BfStatus status =
+		s->stream == NULL
+			? bf_stream_open(s->op, !s->node.substitute->place.stops_early, &s->stream, &err)
+			: BF_OK;
 
 	if (status == BF_OK)
 		status = bf_stream_next(s->stream, &s->chunk, &err);
@@ -173,7 +174,7 @@ rescan(CustomScanState *node)
 
 	end_run(s);
 	s->ended = false;
-	foreach (lc, s->node.shell->keeps ? NIL : node->custom_ps)
+	foreach (lc, s->node.substitute->keeps ? NIL : node->custom_ps)
 	{
 		if (node->ss.ps.chgParam != NULL)
 			UpdateChangedParamSet(lfirst(lc), node->ss.ps.chgParam);
@@ -192,13 +193,13 @@ end(CustomScanState *node)
 }
 
 Node *
-bifang_shell_state(CustomScan *plan)
+bifang_substitute_state(CustomScan *plan)
 {
 	static const CustomExecMethods methods = {
-		"bifang", begin, exec, end, rescan, .ExplainCustomScan = bifang_explain_shell};
+		"bifang", begin, exec, end, rescan, .ExplainCustomScan = bifang_explain_substitute};
 	State *s = (State *) newNode(sizeof *s, T_CustomScanState);
 
 	s->node.css.methods = &methods;
-	s->node.shell = (const BifangShell *) plan;
+	s->node.substitute = (const BifangSubstitute *) plan;
 	return (Node *) s;
 }

@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/executor/explain.c: what EXPLAIN says of a shell; see internal.h.
+ * pg/query/vector/executor/explain.c: what EXPLAIN says of a substitute; see internal.h.
  */
 #include "pg/query/vector/executor/internal.h"
 
@@ -17,7 +17,8 @@
 static bool
 returns_rows(const PlanState *ps)
 {
-	return bifang_shell_of(ps->plan) != NULL && !bifang_shell_of(ps->plan)->place.on_vectors;
+	return bifang_substitute_of(ps->plan) != NULL &&
+		   !bifang_substitute_of(ps->plan)->place.on_vectors;
 }
 
 static void
@@ -88,20 +89,20 @@ explain_counts(const BifangNode *n, ExplainState *es)
 			inputs = lappend(inputs, bifang_engine_built(n->engine, lfirst(lc))->op);
 	if (own != NULL)
 		add_up(own->op, inputs, &sums);
-	foreach (lc, IsA(bifang_shell_node(n->shell), CteScan) ? n->engine->built : NIL)
+	foreach (lc, IsA(bifang_replaced_node(n->substitute), CteScan) ? n->engine->built : NIL)
 		if (((BifangBuilt *) lfirst(lc))->plan_id ==
-			((CteScan *) bifang_shell_node(n->shell))->ctePlanId)
+			((CteScan *) bifang_replaced_node(n->substitute))->ctePlanId)
 			sums.spilled += ((BifangBuilt *) lfirst(lc))->kept->count.spilled_bytes;
 	bifang_explain_counters("Rows",
 							(BfNamedCounter[]){{"removed", sums.rejected},
 											   {"partitioned", sums.partitioned},
 											   {"one by one", sums.one_by_one}},
 							3, es);
-	if (n->memo != NULL && n->memo->aggregate == n)
+	if (n->cache != NULL && n->cache->aggregate == n)
 		bifang_explain_counters("Aggregate Cache",
-								(BfNamedCounter[]){{"files answered", n->memo->core.n_answered},
-												   {"files stored", n->memo->core.n_stored},
-												   {"files noted", n->memo->core.n_noted}},
+								(BfNamedCounter[]){{"files answered", n->cache->core.n_answered},
+												   {"files stored", n->cache->core.n_stored},
+												   {"files noted", n->cache->core.n_noted}},
 								3, es);
 	if (sums.spilled > 0)
 		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);
@@ -164,7 +165,7 @@ show_order(const Showing *s, const List *keys)
 }
 
 static void
-show_join(const Showing *s, const BifangShell *shell)
+show_join(const Showing *s, const BifangSubstitute *substitute)
 {
 	static const char *const types[] = {
 		[JOIN_INNER] = "Inner", [JOIN_LEFT] = "Left", [JOIN_FULL] = "Full",
@@ -177,14 +178,14 @@ show_join(const Showing *s, const BifangShell *shell)
 						: bifang_is_right_semi(type) ? "Right Semi"
 													 : "Right Anti",
 						s->es);
-	ExplainPropertyText("Hashed Input", shell->swapped ? "first" : "second", s->es);
+	ExplainPropertyText("Hashed Input", substitute->swapped ? "first" : "second", s->es);
 	if (!IsA(linitial(linitial_node(OpExpr, join->hashclauses)->args), Const))
 		show_conditions(s, "Hash Cond", join->hashclauses);
 	show_conditions(s, "Join Filter", join->join.joinqual);
 }
 
 static void
-show_keys(const Showing *s, const BifangShell *shell)
+show_keys(const Showing *s, const BifangSubstitute *substitute)
 {
 	static const char *const commands[] = {[SETOPCMD_INTERSECT] = "Intersect",
 										   [SETOPCMD_INTERSECT_ALL] = "Intersect All",
@@ -203,7 +204,7 @@ show_keys(const Showing *s, const BifangShell *shell)
 		show_columns(s, "Partition Key", ((const WindowAgg *) p)->partNumCols,
 					 ((const WindowAgg *) p)->partColIdx);
 	else if (IsA(p, HashJoin))
-		show_join(s, shell);
+		show_join(s, substitute);
 	else if (IsA(p, SetOp))
 		ExplainPropertyText("Command", commands[((const SetOp *) p)->cmd], s->es);
 	else if (IsA(p, CteScan))
@@ -211,17 +212,17 @@ show_keys(const Showing *s, const BifangShell *shell)
 							rt_fetch(((const Scan *) p)->scanrelid, s->es->rtable)->ctename, s->es);
 	else if (IsA(p, Result))
 		show_conditions(s, "One-Time Filter", (List *) ((const Result *) p)->resconstantqual);
-	show_order(s, shell->presorted ? NIL : shell->order);
+	show_order(s, substitute->presorted ? NIL : substitute->order);
 }
 
 void
-bifang_explain_shell(CustomScanState *node, List *ancestors, ExplainState *es)
+bifang_explain_substitute(CustomScanState *node, List *ancestors, ExplainState *es)
 {
 	const BifangNode *n = (const BifangNode *) node;
-	Plan *plan = bifang_shell_node(n->shell);
+	Plan *plan = bifang_replaced_node(n->substitute);
 	const Showing s = {es, plan, set_deparse_context_plan(es->deparse_cxt, plan, ancestors)};
 
-	show_keys(&s, n->shell);
+	show_keys(&s, n->substitute);
 	show_conditions(&s, "Filter", plan->qual);
 	if (!es->analyze)
 		return;

@@ -14,11 +14,12 @@ extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
 /* jit.c: the flags that the executor's own part of the plan is worth. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);
 /* custom_scan.c */
-extern Node *bifang_shell_state(CustomScan *plan);
+extern Node *bifang_substitute_state(CustomScan *plan);
 
 /* explain.c */
 /* Gives the operators' counts to the nodes that the executor has not run. */
 extern void bifang_count_nodes(const BifangEngine *e);
-extern void bifang_explain_shell(CustomScanState *node, List *ancestors, struct ExplainState *es);
+extern void
+bifang_explain_substitute(CustomScanState *node, List *ancestors, struct ExplainState *es);
 
 #endif

@@ -24,7 +24,7 @@ executor_cost(Plan *plan)
 		own -= (*(Plan **) lfirst(lc))->total_cost;
 		below += executor_cost(*(Plan **) lfirst(lc));
 	}
-	if (bifang_shell_of(plan) != NULL || bifang_plan_is_our_scan(plan) || IsA(plan, Append) ||
+	if (bifang_substitute_of(plan) != NULL || bifang_plan_is_our_scan(plan) || IsA(plan, Append) ||
 		IsA(plan, MergeAppend))
 		own = 0;
 	return Min(Max(own, 0) + below, plan->total_cost);

@@ -1,6 +1,6 @@
 /*
- * pg/query/vector/executor/rewrite.c: puts shells (pg/query/vector/node/node.h) into a plan when it
- * starts.
+ * pg/query/vector/executor/rewrite.c: puts substitutes (pg/query/vector/node/node.h) into a plan
+ * when it starts.
  *
  * The plan may be a cached one, so a copy is changed. That way each execution follows the settings
  * and privileges of its own moment, and a session's first query needs no preloading.
@@ -117,7 +117,8 @@ note_refusal(Plan *plan, const char *label, const char *refusal)
 	return true;
 }
 
-/* Shells -------------------------------------------------------------------------------------- */
+/* Substitutes
+ * -------------------------------------------------------------------------------------- */
 
 static bool
 is_worth_it(const Plan *plan, const BifangNodeDemands *place)
@@ -137,20 +138,21 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 }
 
 /* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. */
-static BifangShell *
-try_shell(Plan *plan, BifangNodeDemands place)
+static BifangSubstitute *
+try_substitute(Plan *plan, BifangNodeDemands place)
 {
 	const BifangNodeKind *kind = bifang_node_kind(plan);
 	const char *refusal;
-	BifangShell *s;
+	BifangSubstitute *s;
 	ListCell *lc;
 
-	/* All readers of a shared CTE must become shells. None is ever asked to return to a mark. */
+	/* All readers of a shared CTE must become substitutes. None is ever asked to return to a mark.
+	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
 		!is_switched_on(plan, &place) || (kind->is_active && !is_worth_it(plan, &place)) ||
 		!bifang_plan_reads_ours(plan, place.statement->stmt->subplans))
 		return NULL;
-	s = (BifangShell *) newNode(sizeof *s, T_CustomScan);
+	s = (BifangSubstitute *) newNode(sizeof *s, T_CustomScan);
 	s->scan.scan.plan.lefttree = plan;
 	s->kind = kind;
 	s->place = place;
@@ -175,7 +177,7 @@ try_shell(Plan *plan, BifangNodeDemands place)
 		return refusal == NULL ? s : NULL;
 	/* A node that only passes rows on follows its input. */
 	s->below[0].on_vectors = false;
-	refusal = try_shell(*s->inputs[0], s->below[0]) == NULL ? "" : NULL;
+	refusal = try_substitute(*s->inputs[0], s->below[0]) == NULL ? "" : NULL;
 	s->below[0].on_vectors = true;
 	return refusal == NULL ? s : NULL;
 }
@@ -192,11 +194,11 @@ note_cte_reader(const CteScan *scan, const BifangNodeDemands *place)
 }
 
 static Plan *
-finish_shell(BifangShell *s)
+finish_substitute(BifangSubstitute *s)
 {
-	Plan *plan = bifang_shell_node(s);
+	Plan *plan = bifang_replaced_node(s);
 
-	s->methods = (CustomScanMethods){s->kind->name, bifang_shell_state};
+	s->methods = (CustomScanMethods){s->kind->name, bifang_substitute_state};
 	bifang_custom_cover(&s->scan, plan, &s->methods);
 	if (IsA(plan, SubqueryScan) || IsA(plan, CteScan))
 		s->scan.custom_relids = bms_make_singleton((int) ((Scan *) plan)->scanrelid);
@@ -226,7 +228,7 @@ complete_params(Plan *plan, const BifangStatement *s)
 static Plan *
 rewrite(Plan *plan, BifangNodeDemands place)
 {
-	BifangShell *shell;
+	BifangSubstitute *substitute;
 	ListCell *lc;
 
 	check_stack_depth();
@@ -236,9 +238,9 @@ rewrite(Plan *plan, BifangNodeDemands place)
 		plan = plan->lefttree;
 	complete_params(plan, place.statement);
 	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
-	shell = try_shell(plan, place);
-	if (shell != NULL)
-		return finish_shell(shell);
+	substitute = try_substitute(plan, place);
+	if (substitute != NULL)
+		return finish_substitute(substitute);
 	foreach (lc, bifang_plan_is_closed(plan) ? NIL : bifang_plan_inputs(plan))
 	{
 		Plan **input = lfirst(lc);

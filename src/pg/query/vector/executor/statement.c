@@ -11,7 +11,7 @@
 typedef struct Survey
 {
 	List *init_plans;	 /* SubPlan * */
-	List *cte_scans;	 /* that shells can replace */
+	List *cte_scans;	 /* that substitutes can replace */
 	Bitmapset *unshared; /* the plan ids of other CTE scans */
 } Survey;
 

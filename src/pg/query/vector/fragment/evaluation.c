@@ -63,7 +63,7 @@ fall_back(BfFallback *core, const BfLane *inputs, int32_t row, bool *passes, BfC
 }
 
 static ExprContext *
-new_row(const BifangFlow *f)
+new_row(const BifangFragment *f)
 {
 	TupleDesc desc = CreateTemplateTupleDesc(list_length(f->fields));
 	ExprContext *row = CreateExprContext(f->engine->estate);
@@ -78,7 +78,7 @@ new_row(const BifangFlow *f)
 }
 
 BifangCompiler *
-bifang_flow_compiler(const BifangFlow *f)
+bifang_fragment_compiler(const BifangFragment *f)
 {
 	BifangCompiler *c = bifang_compiler_new(f->host, true);
 
@@ -106,7 +106,7 @@ new_fallback(const BifangCompiler *c, List *conditions, List *exprs, List *resul
 
 /* Adds the field of a result, and sets the expressions of its lanes. */
 static bool
-compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFlow *results,
+compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFragment *results,
 			   int32 *lanes)
 {
 	const BifangTerm t = bifang_compile(c, e);
@@ -117,23 +117,23 @@ compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFlow
 		field.form = t.expr != BF_EXPR_NONE ? t.form : bifang_form_numeric(-1);
 		field.ragged = t.ragged;
 	}
-	field = *bifang_flow_field(results, bifang_flow_append(results, field));
+	field = *bifang_fragment_field(results, bifang_fragment_append(results, field));
 	return bifang_compile_lanes(c, t, &field, lanes + field.lane);
 }
 
 BfEvaluation
-bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **results)
+bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List **results)
 {
 	BfEvaluation what = {.has_condition = conditions != NIL, .condition = BF_EXPR_NONE};
 	int32 *lanes = palloc(list_length(exprs) * BIFANG_FIELD_LANES_MAX * sizeof *lanes);
 	bool compiled = conditions == NIL || bifang_vector_filters;
-	BifangFlow made = {0};
+	BifangFragment made = {0};
 	BifangCompiler *c;
 	ListCell *lc;
 
 	if (conditions == NIL && exprs == NIL)
 		return what;
-	c = bifang_flow_compiler(f);
+	c = bifang_fragment_compiler(f);
 	foreach (lc, conditions)
 		compiled = compiled && (what.condition = bifang_compile_clause(c, what.condition,
 																	   lfirst(lc))) != BF_EXPR_NONE;
@@ -144,7 +144,7 @@ bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **res
 	*results = made.fields;
 	what.program = compiled ? c->builder->program : NULL;
 	what.results = lanes;
-	what.shape = bifang_flow_shape(&made);
+	what.shape = bifang_fragment_shape(&made);
 	what.fallback = new_fallback(c, conditions, exprs, list_copy(made.fields));
 	return what;
 }

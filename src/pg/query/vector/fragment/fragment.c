@@ -5,10 +5,10 @@
 
 #include "miscadmin.h"
 
-BifangFlow *
-bifang_flow_new(BifangEngine *engine, ScanState *host)
+BifangFragment *
+bifang_fragment_new(BifangEngine *engine, ScanState *host)
 {
-	BifangFlow *f = palloc0(sizeof *f);
+	BifangFragment *f = palloc0(sizeof *f);
 
 	f->engine = engine;
 	f->host = host;
@@ -16,7 +16,7 @@ bifang_flow_new(BifangEngine *engine, ScanState *host)
 }
 
 Expr *
-bifang_flow_add(BifangFlow *f, BifangField field)
+bifang_fragment_add(BifangFragment *f, BifangField field)
 {
 	f->fields = lappend(f->fields, memcpy(palloc(sizeof field), &field, sizeof field));
 	return (Expr *) makeVar(INDEX_VAR, (AttrNumber) list_length(f->fields), field.type,
@@ -30,14 +30,14 @@ end_of(const BifangField *field)
 }
 
 Expr *
-bifang_flow_append(BifangFlow *f, BifangField field)
+bifang_fragment_append(BifangFragment *f, BifangField field)
 {
 	field.lane = f->fields == NIL ? 0 : end_of(llast(f->fields));
-	return bifang_flow_add(f, field);
+	return bifang_fragment_add(f, field);
 }
 
 Expr *
-bifang_flow_output(BifangFlow *f, Expr *e)
+bifang_fragment_output(BifangFragment *f, Expr *e)
 {
 	f->outputs = lappend(f->outputs, e);
 	return (Expr *) makeVar(OUTER_VAR, (AttrNumber) list_length(f->outputs), bifang_type_of(e),
@@ -45,14 +45,14 @@ bifang_flow_output(BifangFlow *f, Expr *e)
 }
 
 const BifangField *
-bifang_flow_field(const BifangFlow *f, const Expr *var)
+bifang_fragment_field(const BifangFragment *f, const Expr *var)
 {
 	Assert(IsA(var, Var) && ((const Var *) var)->varno == INDEX_VAR);
 	return list_nth(f->fields, ((const Var *) var)->varattno - 1);
 }
 
 BfShape
-bifang_flow_shape(const BifangFlow *f)
+bifang_fragment_shape(const BifangFragment *f)
 {
 	const int32 n = f->fields == NIL ? 0 : end_of(llast(f->fields));
 	BfLaneKind *kinds = palloc(n * sizeof *kinds);
@@ -67,7 +67,7 @@ bifang_flow_shape(const BifangFlow *f)
 /* Expressions --------------------------------------------------------------------------------- */
 
 static Node *
-resolve(Node *node, BifangFlow *f)
+resolve(Node *node, BifangFragment *f)
 {
 	const Var *var = (const Var *) node;
 
@@ -81,9 +81,9 @@ resolve(Node *node, BifangFlow *f)
 }
 
 void *
-bifang_flow_resolve(const BifangFlow *f, void *e)
+bifang_fragment_resolve(const BifangFragment *f, void *e)
 {
-	return resolve(e, unconstify(BifangFlow *, f));
+	return resolve(e, unconstify(BifangFragment *, f));
 }
 
 typedef struct Search
@@ -122,7 +122,7 @@ bifang_numbers_of(const List *list)
 }
 
 int32
-bifang_flow_cut(BifangFlow *f)
+bifang_fragment_cut(BifangFragment *f)
 {
 	f->fields = list_truncate(f->fields,
 							  Max(bms_prev_member(bifang_columns_of(f->outputs, 0, NULL), -1), 0));
@@ -130,7 +130,7 @@ bifang_flow_cut(BifangFlow *f)
 }
 
 void
-bifang_flow_drop_others(BifangFlow *f, const Bitmapset *columns, int n)
+bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *columns, int n)
 {
 	List *outputs = NIL;
 

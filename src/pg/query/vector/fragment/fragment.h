@@ -20,7 +20,7 @@
 #include "pg/query/vector/fragment/engine.h"
 #include "pg/query/vector/fragment/exprs.h"
 
-typedef struct BifangFlow
+typedef struct BifangFragment
 {
 	BifangEngine *engine;
 	ScanState *host; /* the node that runs its calls of the server */
@@ -28,7 +28,7 @@ typedef struct BifangFlow
 	List *fields;  /* BifangField * */
 	List *outputs; /* Expr *, by column number; NULL for one that is not needed */
 	bool in_order; /* each run gives its rows in the same order, which is the executor's */
-} BifangFlow;
+} BifangFragment;
 
 /* For a call of the core that has `&err` as its last argument. */
 #define BIFANG_BUILD(call)        \
@@ -40,46 +40,46 @@ typedef struct BifangFlow
 	} while (0)
 
 /* It has no operator yet. */
-extern BifangFlow *bifang_flow_new(BifangEngine *engine, ScanState *host);
+extern BifangFragment *bifang_fragment_new(BifangEngine *engine, ScanState *host);
 /* Adds a field, and returns a Var for it. */
-extern Expr *bifang_flow_add(BifangFlow *f, BifangField field);
+extern Expr *bifang_fragment_add(BifangFragment *f, BifangField field);
 /* The same, in the lanes behind those of the last field. */
-extern Expr *bifang_flow_append(BifangFlow *f, BifangField field);
+extern Expr *bifang_fragment_append(BifangFragment *f, BifangField field);
 /* Adds an output, and returns a Var for it. */
-extern Expr *bifang_flow_output(BifangFlow *f, Expr *e);
+extern Expr *bifang_fragment_output(BifangFragment *f, Expr *e);
 /* Of a Var that stands for a field. */
-extern const BifangField *bifang_flow_field(const BifangFlow *f, const Expr *var);
+extern const BifangField *bifang_fragment_field(const BifangFragment *f, const Expr *var);
 /* Of its fields, if those follow each other from lane 0 on. */
-extern BfShape bifang_flow_shape(const BifangFlow *f);
+extern BfShape bifang_fragment_shape(const BifangFragment *f);
 /* Puts the outputs in place of their Vars. It takes an expression or a list, and NULL. */
-extern void *bifang_flow_resolve(const BifangFlow *f, void *e);
+extern void *bifang_fragment_resolve(const BifangFragment *f, void *e);
 /* Leaves n outputs, and of those only these columns. */
-extern void bifang_flow_drop_others(BifangFlow *f, const Bitmapset *columns, int n);
+extern void bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *columns, int n);
 /* Forgets the last fields that no output needs, and returns the number of the others' lanes. */
-extern int32 bifang_flow_cut(BifangFlow *f);
+extern int32 bifang_fragment_cut(BifangFragment *f);
 
 /* projection.c */
 
 /* Drops the rows that fail the conditions, and makes fields of the expressions. Returns Vars for
  * those, and NULL for NULL. The fields that the outputs need come first, and others are dropped. */
-extern List *bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs);
+extern List *bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs);
 /* The same, but the outputs become fields too. */
-extern List *bifang_flow_compute_all(BifangFlow *f, List *exprs);
+extern List *bifang_fragment_compute_all(BifangFragment *f, List *exprs);
 /* Computes these outputs now, and those that have grown large. Each use of an output copies its
  * expression, so a chain of projections would otherwise grow exponentially. */
-extern void bifang_flow_settle(BifangFlow *f, const Bitmapset *columns);
+extern void bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns);
 /* Makes these fields of the outputs that are not NULL, in their order. */
-extern void bifang_flow_conform(BifangFlow *f, const List *fields);
+extern void bifang_fragment_conform(BifangFragment *f, const List *fields);
 /* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */
-extern Expr *bifang_flow_extend(BifangFlow *f, Expr *e);
+extern Expr *bifang_fragment_extend(BifangFragment *f, Expr *e);
 /* Adds a lane behind the operator's others, and returns its number. */
-extern int32 bifang_flow_surrogate(BifangFlow *f, const Expr *var, BifangSurrogate how);
+extern int32 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how);
 
 /* evaluation.c. The expressions are over the fields. If *results is NIL, it gets the fields in
  * which the values come. Else the values get those forms. */
 extern BfEvaluation
-bifang_evaluation(const BifangFlow *f, List *conditions, List *exprs, List **results);
-extern BifangCompiler *bifang_flow_compiler(const BifangFlow *f);
+bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List **results);
+extern BifangCompiler *bifang_fragment_compiler(const BifangFragment *f);
 
 /* The columns that the Vars of an expression or a list stand for. `varno` 0: any. */
 extern Bitmapset *bifang_columns_of(const void *e, int varno, Bitmapset *found);

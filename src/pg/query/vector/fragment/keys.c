@@ -80,12 +80,12 @@ is_general(const BifangField *field)
 }
 
 List *
-bifang_equality_lanes(BifangFlow *f, const Expr *var, List *lanes)
+bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 {
-	const BifangField *field = bifang_flow_field(f, var);
+	const BifangField *field = bifang_fragment_field(f, var);
 
 	if (field->form.kind == BF_LANE_FLOAT || is_general(field))
-		return lappend_int(lanes, bifang_flow_surrogate(f, var, BIFANG_SURROGATE_KEY));
+		return lappend_int(lanes, bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY));
 	lanes = lappend_int(lanes, field->lane);
 	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, field->lane + 1) : lanes;
 }
@@ -135,13 +135,13 @@ append_key(List *order, BfSortKey key)
 }
 
 List *
-bifang_order_lanes(BifangFlow *f, const Expr *var, const BifangRowKey *key, List *order)
+bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order)
 {
-	const BifangField *field = bifang_flow_field(f, var);
+	const BifangField *field = bifang_fragment_field(f, var);
 	BfSortKey lane = {field->lane, bifang_row_key_descends(key), key->nulls_first};
 
 	if (is_general(field))
-		lane.lane = bifang_flow_surrogate(f, var, BIFANG_SURROGATE_KEY);
+		lane.lane = bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY);
 	else
 		lane.collation = bifang_collation_of(field, key->collation);
 	order = append_key(order, lane);

@@ -28,11 +28,11 @@ extern bool bifang_row_key_orders(const BifangRowKey *key);
 extern bool bifang_row_key_descends(const BifangRowKey *key);
 
 /* Appends lanes to an IntList that have equal bits for equal values of a field. It may add a lane
- * to the flow. */
-extern List *bifang_equality_lanes(BifangFlow *f, const Expr *var, List *lanes);
+ * to the fragment. */
+extern List *bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes);
 /* Likewise, appends a BfSortKey * for each lane that orders the field. */
 extern List *
-bifang_order_lanes(BifangFlow *f, const Expr *var, const BifangRowKey *key, List *order);
+bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order);
 extern BfOrder bifang_order_of(const List *order);
 /* The order of a field's BYTES. NULL: that of memcmp. */
 extern const BfCollation *bifang_collation_of(const BifangField *field, Oid collation);

@@ -24,7 +24,7 @@ append_lanes(List *lanes, const BifangField *field, int32 first)
 }
 
 static bool
-is_identity(const BifangFlow *f, const List *lanes)
+is_identity(const BifangFragment *f, const List *lanes)
 {
 	for (int i = 0; i < list_length(lanes); i++)
 		if (list_nth_int(lanes, i) != i)
@@ -33,7 +33,7 @@ is_identity(const BifangFlow *f, const List *lanes)
 }
 
 static void
-add_project(BifangFlow *f, const List *kept, const BfEvaluation *what)
+add_project(BifangFragment *f, const List *kept, const BfEvaluation *what)
 {
 	if (what->has_condition || what->shape.n_lanes > 0 || !is_identity(f, kept))
 		BIFANG_BUILD(
@@ -42,9 +42,9 @@ add_project(BifangFlow *f, const List *kept, const BfEvaluation *what)
 
 /* A field that has the values of an expression which is a Var, under the expression's type. */
 static BifangField
-relabelled(const BifangFlow *f, const Expr *e)
+relabelled(const BifangFragment *f, const Expr *e)
 {
-	const BifangField *from = bifang_flow_field(f, bifang_bare(e));
+	const BifangField *from = bifang_fragment_field(f, bifang_bare(e));
 	BifangField field = bifang_field_of((const Node *) e);
 
 	field.form = field.form.type == from->form.type ? from->form : field.form;
@@ -54,9 +54,9 @@ relabelled(const BifangFlow *f, const Expr *e)
 }
 
 static bool
-can_keep(const BifangFlow *f, const Expr *e, const BifangField *wanted)
+can_keep(const BifangFragment *f, const Expr *e, const BifangField *wanted)
 {
-	const BifangField *own = is_field(e) ? bifang_flow_field(f, bifang_bare(e)) : NULL;
+	const BifangField *own = is_field(e) ? bifang_fragment_field(f, bifang_bare(e)) : NULL;
 
 	return own != NULL &&
 		   (wanted == NULL ||
@@ -64,11 +64,12 @@ can_keep(const BifangFlow *f, const Expr *e, const BifangField *wanted)
 			 own->form.as_text == wanted->form.as_text && own->ragged == wanted->ragged));
 }
 
-/* Afterwards the flow has one field for each expression, and no other lane. Returns their Vars. */
+/* Afterwards the fragment has one field for each expression, and no other lane. Returns their Vars.
+ */
 static List *
-project(BifangFlow *f, List *conditions, List *exprs, const List *wanted)
+project(BifangFragment *f, List *conditions, List *exprs, const List *wanted)
 {
-	const BifangFlow before = *f;
+	const BifangFragment before = *f;
 	List *computed = NIL;
 	List *results = NIL;
 	List *kept = NIL;
@@ -82,7 +83,8 @@ project(BifangFlow *f, List *conditions, List *exprs, const List *wanted)
 		Expr *e = list_nth(exprs, i);
 
 		if (can_keep(f, e, wanted == NIL ? NULL : list_nth(wanted, i)))
-			kept = append_lanes(kept, bifang_flow_field(f, bifang_bare(e)), relabelled(f, e).lane);
+			kept =
+				append_lanes(kept, bifang_fragment_field(f, bifang_bare(e)), relabelled(f, e).lane);
 		else
 		{
 			computed = lappend(computed, e);
@@ -101,7 +103,7 @@ project(BifangFlow *f, List *conditions, List *exprs, const List *wanted)
 
 		order = append_lanes(order, &field, is_kept ? n_passed : list_length(kept) + field.lane);
 		n_passed += is_kept ? bifang_field_lanes(&field) : 0;
-		vars = lappend(vars, bifang_flow_append(f, field));
+		vars = lappend(vars, bifang_fragment_append(f, field));
 	}
 	add_project(f, order, &(BfEvaluation){0});
 	return vars;
@@ -133,9 +135,9 @@ carry(Node *node, Carrying *c)
 }
 
 List *
-bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs)
+bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs)
 {
-	List *computed = bifang_flow_resolve(f, exprs);
+	List *computed = bifang_fragment_resolve(f, exprs);
 	Carrying c = {computed};
 	List *vars = NIL;
 	ListCell *lc;
@@ -144,7 +146,7 @@ bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs)
 	foreach (lc, computed)
 		if (lfirst(lc) != NULL)
 			c.exprs = list_append_unique(c.exprs, lfirst(lc));
-	c.vars = project(f, bifang_flow_resolve(f, conditions), c.exprs, NIL);
+	c.vars = project(f, bifang_fragment_resolve(f, conditions), c.exprs, NIL);
 	foreach (lc, computed)
 		vars = lappend(vars, lfirst(lc) == NULL
 								 ? NULL
@@ -154,13 +156,13 @@ bifang_flow_compute(BifangFlow *f, List *conditions, List *exprs)
 }
 
 List *
-bifang_flow_compute_all(BifangFlow *f, List *exprs)
+bifang_fragment_compute_all(BifangFragment *f, List *exprs)
 {
 	const int n = list_length(f->outputs);
-	List *all = list_concat_copy(f->outputs, bifang_flow_resolve(f, exprs));
+	List *all = list_concat_copy(f->outputs, bifang_fragment_resolve(f, exprs));
 
 	f->outputs = NIL;
-	all = bifang_flow_compute(f, NIL, all);
+	all = bifang_fragment_compute(f, NIL, all);
 	f->outputs = list_truncate(list_copy(all), n);
 	return list_copy_tail(all, n);
 }
@@ -172,7 +174,7 @@ exceeds(Node *node, int *nodes_left)
 }
 
 void
-bifang_flow_settle(BifangFlow *f, const Bitmapset *columns)
+bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns)
 {
 	List *exprs = NIL;
 	ListCell *lc;
@@ -182,11 +184,11 @@ bifang_flow_settle(BifangFlow *f, const Bitmapset *columns)
 			exceeds(lfirst(lc), &(int){OUTPUT_NODES_MAX}))
 			exprs = lappend(exprs, lfirst(lc));
 	if (exprs != NIL)
-		(void) bifang_flow_compute(f, NIL, exprs);
+		(void) bifang_fragment_compute(f, NIL, exprs);
 }
 
 void
-bifang_flow_conform(BifangFlow *f, const List *fields)
+bifang_fragment_conform(BifangFragment *f, const List *fields)
 {
 	List *exprs = NIL;
 	ListCell *lc;
@@ -199,7 +201,7 @@ bifang_flow_conform(BifangFlow *f, const List *fields)
 
 /* Returns the first lane of the results. */
 static int32
-add_lanes(BifangFlow *f, const BfEvaluation *what)
+add_lanes(BifangFragment *f, const BfEvaluation *what)
 {
 	List *all = NIL;
 
@@ -210,20 +212,20 @@ add_lanes(BifangFlow *f, const BfEvaluation *what)
 }
 
 Expr *
-bifang_flow_extend(BifangFlow *f, Expr *e)
+bifang_fragment_extend(BifangFragment *f, Expr *e)
 {
 	List *results = NIL;
 	const BfEvaluation what = bifang_evaluation(f, NIL, list_make1(e), &results);
 	BifangField field = *(const BifangField *) linitial(results);
 
 	field.lane = add_lanes(f, &what);
-	return bifang_flow_add(f, field);
+	return bifang_fragment_add(f, field);
 }
 
 int32
-bifang_flow_surrogate(BifangFlow *f, const Expr *var, BifangSurrogate how)
+bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how)
 {
-	BifangCompiler *c = bifang_flow_compiler(f);
+	BifangCompiler *c = bifang_fragment_compiler(f);
 	int32 *result = palloc(sizeof *result);
 	BfLaneKind *kind = palloc(sizeof *kind);
 

@@ -15,7 +15,7 @@
  * expressions, and a key one. */
 #define ARGUMENTS_MAX ((BF_PROGRAM_EXPRS_MAX - 2 * BF_GROUPS_KEYS_MAX) / 5)
 
-/* What the node computes for each group, and where that stands among the flow's outputs. */
+/* What the node computes for each group, and where that stands among the fragment's outputs. */
 typedef struct Shape
 {
 	BifangGrouping grouping;
@@ -128,7 +128,7 @@ count_arguments(List *exprs, BifangGrouping g)
  * keys that it has left out of the sort, because a condition fixes them or equates them with
  * others. The direction of those is known only if all of the sort's keys ascend. */
 static const char *
-restore_order_of_sets(BifangShell *s, const List *keys)
+restore_order_of_sets(BifangSubstitute *s, const List *keys)
 {
 	const List *sorted = list_truncate(bifang_order_of_plan(*s->inputs[0]), list_length(keys));
 	bool ascends = true;
@@ -158,9 +158,9 @@ restore_order_of_sets(BifangShell *s, const List *keys)
 }
 
 static const char *
-accept_calls(BifangShell *s, const BifangGrouping *g, const List *aggregates)
+accept_calls(BifangSubstitute *s, const BifangGrouping *g, const List *aggregates)
 {
-	const Plan *plan = bifang_shell_node(s);
+	const Plan *plan = bifang_replaced_node(s);
 	const char *refusal = bifang_calls_refusal(aggregates);
 	ListCell *lc;
 
@@ -179,9 +179,9 @@ accept_calls(BifangShell *s, const BifangGrouping *g, const List *aggregates)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const Plan *plan = bifang_shell_node(s);
+	const Plan *plan = bifang_replaced_node(s);
 	List *exprs = list_make2(plan->qual, plan->targetlist);
 	const BifangGrouping g = keys_of(plan);
 	const char *refusal = bifang_equality_refusal(g.keys, BF_GROUPING_KEYS_MAX);
@@ -293,18 +293,18 @@ sorts(const BifangGrouping *g)
 	return false;
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const Plan *plan = bifang_shell_node(n->shell);
+	const Plan *plan = bifang_replaced_node(n->substitute);
 	List *exprs = list_make3(plan->qual, bifang_targets(plan, columns),
-							 bifang_row_key_exprs(n->shell->order));
+							 bifang_row_key_exprs(n->substitute->order));
 	Shape s = {keys_of(plan), bifang_find_calls(exprs, NIL)};
 	BifangGrouping *g = &s.grouping;
 	BifangWant want = {
 		bifang_columns_of(list_make2(exprs, bifang_row_key_exprs(g->keys)), 0, NULL)};
 	List *order = NIL;
-	BifangFlow *f;
+	BifangFragment *f;
 	ListCell *lc;
 
 	if (has_lost_its_keys(plan, g))
@@ -315,13 +315,14 @@ build(BifangNode *n, Bitmapset *columns)
 		g->calls = lappend(g->calls, bifang_call_of(lfirst(lc)));
 	want.footers = g->footers = footers_for(g);
 	if (!sorts(g))
-		bifang_memo_begin(n, list_make3(bifang_row_key_exprs(g->keys), g->others, s.aggregates));
-	g->memo = n->memo;
-	f = bifang_build(n, linitial(n->css.custom_ps), &n->shell->below[0], want);
-	bifang_group_flow(f, g);
+		bifang_group_cache_begin(
+			n, list_make3(bifang_row_key_exprs(g->keys), g->others, s.aggregates));
+	g->cache = n->cache;
+	f = bifang_build(n, linitial(n->css.custom_ps), &n->substitute->below[0], want);
+	bifang_add_group(f, g);
 	exprs = (List *) over_groups((Node *) exprs, &s);
 	f = bifang_finish(n, f, linitial(exprs), list_concat_copy(lsecond(exprs), lthird(exprs)));
-	foreach (lc, n->shell->order)
+	foreach (lc, n->substitute->order)
 	{
 		const BifangRowKey *key = lfirst(lc);
 
@@ -332,7 +333,7 @@ build(BifangNode *n, Bitmapset *columns)
 	}
 	f->outputs = list_truncate(f->outputs, list_length(plan->targetlist));
 	if (order != NIL)
-		bifang_sort_flow(n, f, order);
+		bifang_add_sort(n, f, order);
 	return f;
 }
 

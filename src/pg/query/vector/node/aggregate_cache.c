@@ -16,9 +16,9 @@
 #define PROBES_PER_HASHED_ROW 40
 
 static bool
-gives_hashed_rows(const BifangShell *s)
+gives_hashed_rows(const BifangSubstitute *s)
 {
-	const JoinType type = ((const Join *) bifang_shell_node(s))->jointype;
+	const JoinType type = ((const Join *) bifang_replaced_node(s))->jointype;
 
 	return type != JOIN_INNER &&
 		   (s->swapped ? type != JOIN_RIGHT
@@ -29,8 +29,8 @@ gives_hashed_rows(const BifangShell *s)
 static PlanState *
 step_down(const BifangNode *n, bool joins)
 {
-	const BifangShell *s = n->shell;
-	const Plan *plan = bifang_shell_node(s);
+	const BifangSubstitute *s = n->substitute;
+	const Plan *plan = bifang_replaced_node(s);
 
 	if (s->keeps)
 		return NULL;
@@ -50,7 +50,7 @@ step_down(const BifangNode *n, bool joins)
 static PlanState *
 follow(PlanState *ps, bool joins, List **path)
 {
-	for (; ps != NULL && bifang_shell_of(ps->plan) != NULL;
+	for (; ps != NULL && bifang_substitute_of(ps->plan) != NULL;
 		 ps = step_down((BifangNode *) ps, joins))
 		*path = lappend(*path, ps);
 	return ps;
@@ -58,7 +58,7 @@ follow(PlanState *ps, bool joins, List **path)
 
 /* Returns the expressions of the path. */
 static List *
-claim(BifangMemo *m, const List *path)
+claim(BifangGroupCache *m, const List *path)
 {
 	List *exprs = NIL;
 	ListCell *lc;
@@ -66,32 +66,32 @@ claim(BifangMemo *m, const List *path)
 	foreach (lc, path)
 	{
 		BifangNode *n = lfirst(lc);
-		const Plan *plan = bifang_shell_node(n->shell);
+		const Plan *plan = bifang_replaced_node(n->substitute);
 		const HashJoin *join = IsA(plan, HashJoin) ? (const HashJoin *) plan : NULL;
 
-		n->memo = m;
+		n->cache = m;
 		exprs = lappend(exprs, list_make4(plan->targetlist, plan->qual,
 										  join != NULL ? join->hashclauses : NIL,
 										  join != NULL ? join->join.joinqual : NIL));
-		if (n->shell->kind == &bifang_join_kind)
+		if (n->substitute->kind == &bifang_join_kind)
 			appendStringInfo(&m->forms, "{%d %d}", (int) ((const Join *) plan)->jointype,
-							 n->shell->swapped);
+							 n->substitute->swapped);
 	}
 	return exprs;
 }
 
 static void
-add_source(BifangMemo *m, const List *above, PlanState *input, int branch)
+add_source(BifangGroupCache *m, const List *above, PlanState *input, int branch)
 {
 	List *path = NIL;
 	PlanState *ps = follow(input, false, &path);
 	BifangScan *scan = ps != NULL ? bifang_scan_of(ps) : NULL;
-	BifangMemoSource *source;
+	BifangCachedScan *source;
 
 	if (scan == NULL || bifang_kind_of(bifang_scan_options(scan))->files == NULL)
 		return;
 	source = palloc(sizeof *source);
-	*source = (BifangMemoSource){{bifang_memo_is_reading, bifang_memo_units},
+	*source = (BifangCachedScan){{bifang_group_cache_is_reading, bifang_group_cache_units},
 								 m,
 								 ps,
 								 lappend(claim(m, path), ps->plan->targetlist),
@@ -102,11 +102,11 @@ add_source(BifangMemo *m, const List *above, PlanState *input, int branch)
 }
 
 void
-bifang_memo_begin(BifangNode *aggregate, List *exprs)
+bifang_group_cache_begin(BifangNode *aggregate, List *exprs)
 {
 	List *path = NIL;
 	PlanState *ps = follow(linitial(aggregate->css.custom_ps), true, &path);
-	BifangMemo *m = palloc0(sizeof *m);
+	BifangGroupCache *m = palloc0(sizeof *m);
 	const List *inputs = NIL;
 	ListCell *lc;
 
@@ -118,14 +118,15 @@ bifang_memo_begin(BifangNode *aggregate, List *exprs)
 		add_source(m, path, lfirst(lc), foreach_current_index(lc));
 	if (m->sources == NIL)
 		return;
-	m->core = (BfMemo){.may_keep = bifang_aggregate_cache_kb > 0, .list = bifang_memo_list};
+	m->core =
+		(BfGroupCache){.may_keep = bifang_aggregate_cache_kb > 0, .list = bifang_group_cache_list};
 	m->aggregate = aggregate;
 	m->cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang aggregate cache", ALLOCSET_SMALL_SIZES);
 	initStringInfo(&m->forms);
-	bifang_memo_write_settings(&m->forms);
-	m->exprs = lappend(claim(m, path), bifang_memo_find_thresholds(m, exprs));
+	bifang_group_cache_write_settings(&m->forms);
+	m->exprs = lappend(claim(m, path), bifang_group_cache_find_thresholds(m, exprs));
 	foreach (lc, m->sources)
-		bifang_memo_ask(lfirst(lc));
-	aggregate->memo = m;
+		bifang_group_cache_ask(lfirst(lc));
+	aggregate->cache = m;
 }

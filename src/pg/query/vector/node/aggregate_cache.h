@@ -20,10 +20,10 @@
 #include "engine/group/aggregate_cache.h"
 #include "pg/query/vector/node/node.h"
 
-typedef struct BifangMemoSource
+typedef struct BifangCachedScan
 {
 	BifangTaskChoice choice; /* first: it stands for the whole */
-	struct BifangMemo *memo;
+	struct BifangGroupCache *cache;
 	PlanState *ps;
 	List *exprs;	/* of the nodes between it and the Append, without its conditions */
 	int branch;		/* of the Append */
@@ -32,8 +32,8 @@ typedef struct BifangMemoSource
 	/* Of a run. */
 	bool is_wanted;	  /* the Append has not pruned it */
 	List *units;	  /* BfScanUnit *: all, with sections in place of a file at an edge */
-	int32 first_file; /* of the memo's; negative: they are not listed */
-} BifangMemoSource;
+	int32 first_file; /* of the cache's; negative: they are not listed */
+} BifangCachedScan;
 
 typedef struct BifangThreshold
 {
@@ -43,9 +43,9 @@ typedef struct BifangThreshold
 	const char *digest; /* of that, with the settings */
 } BifangThreshold;
 
-typedef struct BifangMemo
+typedef struct BifangGroupCache
 {
-	BfMemo core; /* first: it stands for the whole */
+	BfGroupCache core; /* first: it stands for the whole */
 	BifangNode *aggregate;
 	List *exprs;		  /* of the aggregate and the path that all sources share */
 	StringInfoData forms; /* what the lanes on that path mean */
@@ -58,59 +58,59 @@ typedef struct BifangMemo
 	List *files;   /* BfScanUnit *, of core.files */
 	List *of_file; /* their sources */
 	List *places;  /* their numbers among those sources' units */
-} BifangMemo;
+} BifangGroupCache;
 
-/* Before the aggregate's input is built. Gives it and each node on the path their `memo`, unless
+/* Before the aggregate's input is built. Gives it and each node on the path their `cache`, unless
  * the input is of another shape. `exprs` are its keys and calls. */
-extern void bifang_memo_begin(BifangNode *aggregate, List *exprs);
+extern void bifang_group_cache_begin(BifangNode *aggregate, List *exprs);
 
 /* aggregate_cache_files.c */
 
 /* NULL if that scan is none of them, or `m` is NULL. */
-extern BifangMemoSource *bifang_memo_source(const BifangMemo *m, const PlanState *ps);
+extern BifangCachedScan *bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps);
 /* The core's `list`. */
-extern BfStatus bifang_memo_list(BfMemo *core, BfError *err);
+extern BfStatus bifang_group_cache_list(BfGroupCache *core, BfError *err);
 /* When the Append starts: adds the inputs that this run leaves out. */
-extern void bifang_memo_prune(BifangMemo *m, bool *pruned, int n_inputs);
+extern void bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs);
 /* The two methods of a source's BifangTaskChoice. */
-extern bool bifang_memo_is_reading(const BifangTaskChoice *choice);
-extern BfScanList bifang_memo_units(const BifangTaskChoice *choice);
+extern bool bifang_group_cache_is_reading(const BifangTaskChoice *choice);
+extern BfScanList bifang_group_cache_units(const BifangTaskChoice *choice);
 
 /* aggregate_cache_key.c */
 
-/* Notes what the lanes of the flow's fields and outputs mean. */
-extern void bifang_memo_add_flow(BifangMemo *m, const BifangFlow *f);
+/* Notes what the lanes of the fragment's fields and outputs mean. */
+extern void bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f);
 /* For the side that a join on the path hashes. */
-extern void bifang_memo_add_digest(BifangMemo *m, BifangFlow *f);
+extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f);
 /* Sets the stash, and the keys of those files whose groups can be kept. */
-extern void bifang_memo_make_keys(BifangMemo *m);
+extern void bifang_group_cache_make_keys(BifangGroupCache *m);
 
 /* aggregate_cache_thresholds.c */
 
 /* Returns the expressions with a placeholder for each threshold. */
-extern List *bifang_memo_find_thresholds(BifangMemo *m, List *exprs);
+extern List *bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs);
 /* Has the scan note for each file whether its bounds decide them. */
-extern void bifang_memo_ask(const BifangMemoSource *source);
+extern void bifang_group_cache_ask(const BifangCachedScan *source);
 /* The bits of u->matches, and both bits of each threshold that is decided. */
-extern uint32 bifang_memo_settled(const BfScanUnit *u);
-/* The digest of a threshold in this run; NULL as bifang_memo_write's false. */
-extern char *bifang_memo_threshold_digest(const BifangMemo *m, OpExpr *test);
+extern uint32 bifang_group_cache_settled(const BfScanUnit *u);
+/* The digest of a threshold in this run; NULL as bifang_group_cache_write's false. */
+extern char *bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpExpr *test);
 /* Appends what the unit's key has for the thresholds, whose digests in this run are given. */
-extern void bifang_memo_write_thresholds(StringInfo key, const BifangMemo *m, const List *digests,
-										 const BfScanUnit *u);
+extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m,
+												const List *digests, const BfScanUnit *u);
 
 /* aggregate_cache_text.c */
 
 /* Is it computed by safe functions, and from nothing that changes while the plan runs? */
-extern bool bifang_memo_is_fixed(Node *e);
+extern bool bifang_group_cache_is_fixed(Node *e);
 /* In the current memory context. Evaluating may raise an error. */
-extern Const *bifang_memo_value(Node *e, PlanState *ps);
+extern Const *bifang_group_cache_value(Node *e, PlanState *ps);
 /* Appends an expression or a list, with the values of all that does not depend on a row. False: the
  * text would not decide its results. Evaluating may raise an error. */
-extern bool bifang_memo_write(StringInfo key, void *e, PlanState *ps);
+extern bool bifang_group_cache_write(StringInfo key, void *e, PlanState *ps);
 /* Appends the settings that functions depend on. Some read them when they are compiled. */
-extern void bifang_memo_write_settings(StringInfo key);
+extern void bifang_group_cache_write_settings(StringInfo key);
 /* Appends the role, and the scan's options and columns. False: as above. */
-extern bool bifang_memo_write_scan(StringInfo key, const BifangScan *s);
+extern bool bifang_group_cache_write_scan(StringInfo key, const BifangScan *s);
 
 #endif

@@ -17,13 +17,13 @@
 /* A condition that more files leave open is no window, and their footers stay unread. */
 #define EDGES_MAX 8
 
-BifangMemoSource *
-bifang_memo_source(const BifangMemo *m, const PlanState *ps)
+BifangCachedScan *
+bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps)
 {
 	ListCell *lc;
 
 	foreach (lc, m != NULL ? m->sources : NIL)
-		if (((BifangMemoSource *) lfirst(lc))->ps == ps)
+		if (((BifangCachedScan *) lfirst(lc))->ps == ps)
 			return lfirst(lc);
 	return NULL;
 }
@@ -58,14 +58,14 @@ windows_of(BifangScan *s)
 			!is_range(bifang_scan_worklist(s)->misses[i]))
 			continue;
 		for (const BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
-			n_edges += (bifang_memo_settled(u) >> i & 1) == 0 && has_sections(s, u);
+			n_edges += (bifang_group_cache_settled(u) >> i & 1) == 0 && has_sections(s, u);
 		windows |= (uint32) (n_edges <= EDGES_MAX) << i;
 	}
 	return windows;
 }
 
 static void
-list_units(BifangMemoSource *source)
+list_units(BifangCachedScan *source)
 {
 	BifangScan *s = source->choice.scan;
 	const BfScanList *l = &bifang_scan_worklist(s)->list;
@@ -76,7 +76,7 @@ list_units(BifangMemoSource *source)
 	{
 		List *sections = has_sections(s, u)
 							 ? bifang_scan_worklist(s)->kind->files->sections(
-								   s, u, windows & ~bifang_memo_settled(u), SECTION_ROWS_MIN)
+								   s, u, windows & ~bifang_group_cache_settled(u), SECTION_ROWS_MIN)
 							 : NIL;
 
 		CHECK_FOR_INTERRUPTS();
@@ -86,9 +86,10 @@ list_units(BifangMemoSource *source)
 }
 
 static void
-add_files(BifangMemo *m, BifangMemoSource *source)
+add_files(BifangGroupCache *m, BifangCachedScan *source)
 {
-	const int64 rows_min = m->core.adds_floats ? BF_MEMO_FLOAT_ROWS_MIN : BF_MEMO_ROWS_MIN;
+	const int64 rows_min =
+		m->core.adds_floats ? BF_GROUP_CACHE_FLOAT_ROWS_MIN : BF_GROUP_CACHE_ROWS_MIN;
 	ListCell *lc;
 
 	source->first_file = list_length(m->files);
@@ -106,17 +107,17 @@ add_files(BifangMemo *m, BifangMemoSource *source)
 }
 
 static bool
-follows_others(const BifangMemo *m, int32 file)
+follows_others(const BifangGroupCache *m, int32 file)
 {
 	const int place = list_nth_int(m->places, file);
 
-	if (((const BifangMemoSource *) list_nth(m->of_file, file))->first_file == file)
+	if (((const BifangCachedScan *) list_nth(m->of_file, file))->first_file == file)
 		return place > 0 || m->append != NULL;
 	return place > list_nth_int(m->places, file - 1) + 1;
 }
 
 static void
-find_files(BifangMemo *m)
+find_files(BifangGroupCache *m)
 {
 	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
 	double rows = 0;
@@ -126,7 +127,7 @@ find_files(BifangMemo *m)
 	m->files = m->of_file = m->places = NIL;
 	foreach (lc, m->sources)
 	{
-		BifangMemoSource *source = lfirst(lc);
+		BifangCachedScan *source = lfirst(lc);
 
 		source->first_file = -1;
 		if (source->choice.scan == NULL || bifang_scan_use(source->choice.scan)->extremes)
@@ -140,23 +141,24 @@ find_files(BifangMemo *m)
 	m->core.n_files = list_length(m->files);
 	m->core.files = palloc0((Size) m->core.n_files * sizeof *m->core.files);
 	for (int32 i = 0; i < m->core.n_files; i++)
-		m->core.files[i] = (BfMemoFile){.rows = ((const BfScanUnit *) list_nth(m->files, i))->rows,
-										.follows_others = follows_others(m, i)};
+		m->core.files[i] =
+			(BfCachedFile){.rows = ((const BfScanUnit *) list_nth(m->files, i))->rows,
+						   .follows_others = follows_others(m, i)};
 	if (m->files != NIL)
-		bifang_memo_make_keys(m);
+		bifang_group_cache_make_keys(m);
 	MemoryContextSwitchTo(caller);
 }
 
 /* An Append would start its inputs one after the other. */
 BfStatus
-bifang_memo_list(BfMemo *core, BfError *err)
+bifang_group_cache_list(BfGroupCache *core, BfError *err)
 {
-	BifangMemo *m = (BifangMemo *) core;
+	BifangGroupCache *m = (BifangGroupCache *) core;
 	volatile BfStatus status = BF_OK;
 
 	for (int i = 0; i < list_length(m->sources); i++)
 	{
-		BifangMemoSource *source = list_nth(m->sources, i);
+		BifangCachedScan *source = list_nth(m->sources, i);
 
 		if (source->is_wanted && source->op != NULL)
 			BF_TRY(bf_operator_start(source->op, err));
@@ -167,23 +169,23 @@ bifang_memo_list(BfMemo *core, BfError *err)
 }
 
 /* NULL if there is no such file. */
-static const BifangMemoSource *
-source_of(const BifangMemo *m, int32 file)
+static const BifangCachedScan *
+source_of(const BifangGroupCache *m, int32 file)
 {
 	return file >= 0 && file < m->core.n_files ? list_nth(m->of_file, file) : NULL;
 }
 
 void
-bifang_memo_prune(BifangMemo *m, bool *pruned, int n_inputs)
+bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs)
 {
-	const bool is_rest = m->core.reading == BF_MEMO_REST;
-	const BifangMemoSource *first;
-	const BifangMemoSource *last;
+	const bool is_rest = m->core.reading == BF_GROUP_CACHE_REST;
+	const BifangCachedScan *first;
+	const BifangCachedScan *last;
 	ListCell *lc;
 
 	foreach (lc, m->core.is_running ? NIL : m->sources)
 	{
-		BifangMemoSource *source = lfirst(lc);
+		BifangCachedScan *source = lfirst(lc);
 
 		source->is_wanted = !pruned[source->branch];
 	}
@@ -203,19 +205,19 @@ add_unit(BfScanList *list, const BfScanUnit *u)
 }
 
 bool
-bifang_memo_is_reading(const BifangTaskChoice *choice)
+bifang_group_cache_is_reading(const BifangTaskChoice *choice)
 {
-	const BifangMemoSource *source = (const BifangMemoSource *) choice;
+	const BifangCachedScan *source = (const BifangCachedScan *) choice;
 
-	return source->memo->core.is_running && source->first_file >= 0;
+	return source->cache->core.is_running && source->first_file >= 0;
 }
 
 BfScanList
-bifang_memo_units(const BifangTaskChoice *choice)
+bifang_group_cache_units(const BifangTaskChoice *choice)
 {
-	const BifangMemoSource *source = (const BifangMemoSource *) choice;
-	const BifangMemo *m = source->memo;
-	const BfMemo *c = &m->core;
+	const BifangCachedScan *source = (const BifangCachedScan *) choice;
+	const BifangGroupCache *m = source->cache;
+	const BfGroupCache *c = &m->core;
 	BfScanList list = bifang_scan_worklist(source->choice.scan)->list;
 	int32 file = Max(source->first_file, c->rest_after + 1);
 	int first =
@@ -223,7 +225,7 @@ bifang_memo_units(const BifangTaskChoice *choice)
 	int end = source_of(m, c->rest_before) == source ? list_nth_int(m->places, c->rest_before)
 													 : list_length(source->units);
 
-	if (c->reading != BF_MEMO_REST)
+	if (c->reading != BF_GROUP_CACHE_REST)
 	{
 		first = list_nth_int(m->places, c->reading);
 		end = first + 1;

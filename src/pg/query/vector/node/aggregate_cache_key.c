@@ -28,13 +28,13 @@ typedef struct Common
 
 typedef struct Keying
 {
-	BifangMemo *memo;
+	BifangGroupCache *cache;
 	Common *commons;  /* at the first file of each source */
 	List *thresholds; /* their digests */
 } Keying;
 
 void
-bifang_memo_add_flow(BifangMemo *m, const BifangFlow *f)
+bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f)
 {
 	ListCell *lc;
 
@@ -50,13 +50,13 @@ bifang_memo_add_flow(BifangMemo *m, const BifangFlow *f)
 }
 
 void
-bifang_memo_add_digest(BifangMemo *m, BifangFlow *f)
+bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f)
 {
 	BfDigest *digest = palloc0(sizeof *digest);
 
 	if (!m->core.may_keep)
 		return;
-	bifang_memo_add_flow(m, f);
+	bifang_group_cache_add_fragment(m, f);
 	m->digests = lappend(m->digests, digest);
 	BIFANG_BUILD(bf_digest_new(f->op, digest, &f->op, &err));
 }
@@ -71,7 +71,7 @@ digest_of(StringInfo text)
 }
 
 static const char *
-shared_path(const BifangMemo *m, StringInfo text)
+shared_path(const BifangGroupCache *m, StringInfo text)
 {
 	ListCell *lc;
 
@@ -85,13 +85,14 @@ shared_path(const BifangMemo *m, StringInfo text)
 						 (unsigned long long) d->sums[0], (unsigned long long) d->sums[1]);
 	}
 	appendStringInfo(text, "%llx ", (unsigned long long) m->core.filters);
-	bifang_memo_write_settings(text);
+	bifang_group_cache_write_settings(text);
 	appendBinaryStringInfo(text, m->forms.data, m->forms.len);
-	return bifang_memo_write(text, m->exprs, &m->aggregate->css.ss.ps) ? digest_of(text) : NULL;
+	return bifang_group_cache_write(text, m->exprs, &m->aggregate->css.ss.ps) ? digest_of(text)
+																			  : NULL;
 }
 
 static Common
-common_of(const BifangMemoSource *source, const char *shared, StringInfo text)
+common_of(const BifangCachedScan *source, const char *shared, StringInfo text)
 {
 	const ForeignScan *plan = (const ForeignScan *) source->ps->plan;
 	Common c = {0};
@@ -100,14 +101,14 @@ common_of(const BifangMemoSource *source, const char *shared, StringInfo text)
 	resetStringInfo(text);
 	foreach (lc, plan->scan.plan.qual)
 	{
-		if (!bifang_memo_write(text, lfirst(lc), source->ps))
+		if (!bifang_group_cache_write(text, lfirst(lc), source->ps))
 			return c;
 		c.conditions = lappend(c.conditions, digest_of(text));
 		c.pushed = lappend_int(c.pushed, bifang_position_in(plan->fdw_exprs, lfirst(lc)));
 	}
 	appendStringInfoString(text, shared);
-	if (bifang_memo_write(text, source->exprs, source->ps) &&
-		bifang_memo_write_scan(text, source->choice.scan))
+	if (bifang_group_cache_write(text, source->exprs, source->ps) &&
+		bifang_group_cache_write_scan(text, source->choice.scan))
 		c.path = digest_of(text);
 	return c;
 }
@@ -116,21 +117,22 @@ static void
 find_commons(void *keying)
 {
 	Keying *k = keying;
-	MemoryContext caller = MemoryContextSwitchTo(k->memo->cxt);
+	MemoryContext caller = MemoryContextSwitchTo(k->cache->cxt);
 	StringInfo text = makeStringInfo();
-	const char *shared = shared_path(k->memo, text);
+	const char *shared = shared_path(k->cache, text);
 	ListCell *lc;
 
-	foreach (lc, k->memo->thresholds)
+	foreach (lc, k->cache->thresholds)
 	{
 		const BifangThreshold *t = lfirst(lc);
 
-		k->thresholds = lappend(k->thresholds, bifang_memo_threshold_digest(k->memo, t->test));
+		k->thresholds =
+			lappend(k->thresholds, bifang_group_cache_threshold_digest(k->cache, t->test));
 		shared = llast(k->thresholds) != NULL ? shared : NULL;
 	}
-	for (int32 i = 0; shared != NULL && i < k->memo->core.n_files; i++)
+	for (int32 i = 0; shared != NULL && i < k->cache->core.n_files; i++)
 	{
-		const BifangMemoSource *source = list_nth(k->memo->of_file, i);
+		const BifangCachedScan *source = list_nth(k->cache->of_file, i);
 
 		if (source->first_file == i)
 			k->commons[i] = common_of(source, shared, text);
@@ -159,7 +161,7 @@ key_of(const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
 
 /* An error in a value may be one that the query never meets. */
 void
-bifang_memo_make_keys(BifangMemo *m)
+bifang_group_cache_make_keys(BifangGroupCache *m)
 {
 	Keying k = {m, palloc0((Size) m->core.n_files * sizeof *k.commons)};
 	StringInfo text = makeStringInfo();
@@ -171,13 +173,13 @@ bifang_memo_make_keys(BifangMemo *m)
 		return;
 	for (int32 i = 0; i < m->core.n_files; i++)
 	{
-		const BifangMemoSource *source = list_nth(m->of_file, i);
+		const BifangCachedScan *source = list_nth(m->of_file, i);
 		const Common *c = &k.commons[source->first_file];
 
 		CHECK_FOR_INTERRUPTS();
 		if (c->path == NULL)
 			continue;
-		bifang_memo_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
+		bifang_group_cache_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
 		m->core.files[i].key = key_of(c, source->choice.scan, list_nth(m->files, i), text);
 	}
 }

@@ -180,14 +180,14 @@ is_open(Node *node, Writing *w)
 }
 
 bool
-bifang_memo_is_fixed(Node *e)
+bifang_group_cache_is_fixed(Node *e)
 {
 	return !is_open(e, NULL);
 }
 
 /* In the current memory context, like all that an error may leave behind. */
 Const *
-bifang_memo_value(Node *node, PlanState *ps)
+bifang_group_cache_value(Node *node, PlanState *ps)
 {
 	ExprContext *context = CreateStandaloneExprContext();
 	bool isnull;
@@ -253,7 +253,7 @@ with_values(Node *node, Writing *w)
 	if (!is_open(node, w))
 	{
 		write_catalog_state(node, w);
-		return shortened(IsA(node, Const) ? (Const *) node : bifang_memo_value(node, w->ps));
+		return shortened(IsA(node, Const) ? (Const *) node : bifang_group_cache_value(node, w->ps));
 	}
 	w->is_safe = is_plain(node) && !check_functions_in_node(node, needs_more_than_settings, NULL) &&
 				 !prints_more_than_settings(node);
@@ -266,7 +266,7 @@ with_values(Node *node, Writing *w)
 
 /* Where something stands in the query's text does not matter. */
 bool
-bifang_memo_write(StringInfo key, void *e, PlanState *ps)
+bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 {
 	static const char place[] = " :location ";
 	Writing w = {key, ps, true};
@@ -284,7 +284,7 @@ bifang_memo_write(StringInfo key, void *e, PlanState *ps)
 }
 
 void
-bifang_memo_write_settings(StringInfo key)
+bifang_group_cache_write_settings(StringInfo key)
 {
 	for (int i = 0; i < (int) lengthof(settings); i++)
 		appendStringInfo(key, "%s\n", GetConfigOption(settings[i], false, false));
@@ -317,7 +317,7 @@ write_type(StringInfo key, Oid typid)
 }
 
 bool
-bifang_memo_write_scan(StringInfo key, const BifangScan *s)
+bifang_group_cache_write_scan(StringInfo key, const BifangScan *s)
 {
 	const BifangOptions *o = bifang_scan_options(s);
 	const ForeignTable *table = GetForeignTable(o->relid);

@@ -27,7 +27,7 @@
 static bool
 is_time(Node *e)
 {
-	return TypeCategory(exprType(e)) == TYPCATEGORY_DATETIME && bifang_memo_is_fixed(e);
+	return TypeCategory(exprType(e)) == TYPCATEGORY_DATETIME && bifang_group_cache_is_fixed(e);
 }
 
 static Node *
@@ -46,14 +46,14 @@ column_of(Node *node)
 
 	if (!IsA(node, OpExpr) || e->opresulttype != BOOLOID || list_length(e->args) != 2 ||
 		is_time(linitial(e->args)) == is_time(lsecond(e->args)) ||
-		!bifang_memo_is_fixed(with_column(node, makeBoolConst(false, true))))
+		!bifang_group_cache_is_fixed(with_column(node, makeBoolConst(false, true))))
 		return NULL;
 	columns = pull_var_clause((Node *) e->args, 0);
 	return list_length(columns) == 1 ? linitial(columns) : NULL;
 }
 
 static Node *
-with_placeholders(Node *node, BifangMemo *m)
+with_placeholders(Node *node, BifangGroupCache *m)
 {
 	const Var *column = node != NULL ? column_of(node) : NULL;
 	BifangThreshold *t;
@@ -76,21 +76,21 @@ with_placeholders(Node *node, BifangMemo *m)
 }
 
 char *
-bifang_memo_threshold_digest(const BifangMemo *m, OpExpr *test)
+bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpExpr *test)
 {
 	StringInfo text = makeStringInfo();
 
-	bifang_memo_write_settings(text);
-	return bifang_memo_write(text, test, &m->aggregate->css.ss.ps)
+	bifang_group_cache_write_settings(text);
+	return bifang_group_cache_write(text, test, &m->aggregate->css.ss.ps)
 			   ? bifang_store_principal(text->data, (size_t) text->len)
 			   : NULL;
 }
 
 static void
-fix_times(void *memo)
+fix_times(void *cache)
 {
-	const BifangMemo *m = memo;
-	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(memo));
+	const BifangGroupCache *m = cache;
+	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(cache));
 	ListCell *lc;
 
 	foreach (lc, m->thresholds)
@@ -99,8 +99,8 @@ fix_times(void *memo)
 		OpExpr *fixed = copyObject(t->test);
 		ListCell *time = list_nth_cell(fixed->args, is_time(lsecond(fixed->args)));
 
-		lfirst(time) = bifang_memo_value(lfirst(time), &m->aggregate->css.ss.ps);
-		t->digest = bifang_memo_threshold_digest(m, fixed);
+		lfirst(time) = bifang_group_cache_value(lfirst(time), &m->aggregate->css.ss.ps);
+		t->digest = bifang_group_cache_threshold_digest(m, fixed);
 		t->fixed = t->digest != NULL ? fixed : NULL;
 	}
 	MemoryContextSwitchTo(caller);
@@ -108,7 +108,7 @@ fix_times(void *memo)
 
 /* An error in a time may be one that the query never meets. */
 List *
-bifang_memo_find_thresholds(BifangMemo *m, List *exprs)
+bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs)
 {
 	const int eflags = m->aggregate->css.ss.ps.state->es_top_eflags;
 
@@ -132,15 +132,15 @@ passed_column(const Plan *plan, const Var *column)
 
 /* NULL if the column is not simply one of the scan. */
 static const Var *
-column_in_scan(const BifangMemoSource *source, const Var *column)
+column_in_scan(const BifangCachedScan *source, const Var *column)
 {
 	ListCell *lc;
 
 	foreach (lc, column->varattno > 0 ? source->path : NIL)
 	{
-		const BifangShell *s = ((const BifangNode *) lfirst(lc))->shell;
+		const BifangSubstitute *s = ((const BifangNode *) lfirst(lc))->substitute;
 
-		column = passed_column(bifang_shell_node(s), column);
+		column = passed_column(bifang_replaced_node(s), column);
 		if (column == NULL ||
 			(s->n_inputs == 2 && column->varno != (s->swapped ? INNER_VAR : OUTER_VAR)))
 			return NULL;
@@ -158,12 +158,12 @@ question(Expr *clause, const Var *column)
 }
 
 void
-bifang_memo_ask(const BifangMemoSource *source)
+bifang_group_cache_ask(const BifangCachedScan *source)
 {
 	BifangScanUse *use = bifang_scan_use(bifang_scan_of(source->ps));
 	ListCell *lc;
 
-	foreach (lc, source->memo->thresholds)
+	foreach (lc, source->cache->thresholds)
 	{
 		const BifangThreshold *t = lfirst(lc);
 		const Var *column = t->fixed != NULL ? column_in_scan(source, t->column) : NULL;
@@ -179,15 +179,15 @@ bifang_memo_ask(const BifangMemoSource *source)
 /* ---- the answers ---- */
 
 uint32
-bifang_memo_settled(const BfScanUnit *u)
+bifang_group_cache_settled(const BfScanUnit *u)
 {
 	return u->matches | (u->matches & TRUE_BITS) << 1 | (u->matches >> 1 & TRUE_BITS);
 }
 
 /* In a cursor, the time or the settings may have changed since the scan was asked. */
 void
-bifang_memo_write_thresholds(StringInfo key, const BifangMemo *m, const List *digests,
-							 const BfScanUnit *u)
+bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m, const List *digests,
+									const BfScanUnit *u)
 {
 	for (int i = 0; i < list_length(digests); i++)
 	{

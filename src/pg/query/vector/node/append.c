@@ -1,7 +1,7 @@
 /*
  * pg/query/vector/node/append.c: Append, and MergeAppend where no order is needed.
  *
- * These get no shell. The server sets them up and prunes their partitions, but they never run.
+ * These get no substitute. The server sets them up and prunes their partitions, but they never run.
  */
 #include "pg/query/vector/node/internal.h"
 
@@ -15,7 +15,7 @@ typedef struct Pruning
 {
 	BfInputChoice core;			/* first: it stands for the whole */
 	PartitionPruneState *state; /* may be NULL */
-	BifangMemo *memo;			/* likewise */
+	BifangGroupCache *cache;	/* likewise */
 	int n_inputs;
 	bool *pruned; /* by the server, in this run of the node above */
 } Pruning;
@@ -45,27 +45,27 @@ prune(BfInputChoice *core, bool *pruned, BfError *err)
 	const Pruning *p = (const Pruning *) core;
 	volatile BfStatus status = BF_OK;
 
-	if (p->state != NULL && (p->memo == NULL || !p->memo->core.is_running))
+	if (p->state != NULL && (p->cache == NULL || !p->cache->core.is_running))
 		BIFANG_GUARDED(status, find_pruned(p, p->pruned), err);
 	if (p->state != NULL)
 		memcpy(pruned, p->pruned, (Size) p->n_inputs * sizeof *pruned);
-	if (p->memo != NULL)
-		bifang_memo_prune(p->memo, pruned, p->n_inputs);
+	if (p->cache != NULL)
+		bifang_group_cache_prune(p->cache, pruned, p->n_inputs);
 	return status;
 }
 
-/* A form that holds the values of all flows in this column. */
+/* A form that holds the values of all fragments in this column. */
 static void
-widen(BifangField *field, const List *flows, int column)
+widen(BifangField *field, const List *fragments, int column)
 {
 	bool first = true;
 	ListCell *lc;
 
-	foreach (lc, flows)
+	foreach (lc, fragments)
 	{
-		const BifangFlow *f = lfirst(lc);
+		const BifangFragment *f = lfirst(lc);
 		const Expr *e = list_nth(f->outputs, column);
-		const BifangField *own = IsA(e, Const) ? NULL : bifang_flow_field(f, e);
+		const BifangField *own = IsA(e, Const) ? NULL : bifang_fragment_field(f, e);
 
 		if (own == NULL)
 			continue;
@@ -80,7 +80,7 @@ widen(BifangField *field, const List *flows, int column)
 
 /* A constant NULL fits any form, so it stays a constant. */
 static void
-compute_outputs(BifangFlow *f)
+compute_outputs(BifangFragment *f)
 {
 	List *exprs = NIL;
 	ListCell *lc;
@@ -91,41 +91,41 @@ compute_outputs(BifangFlow *f)
 
 		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : lfirst(lc));
 	}
-	exprs = bifang_flow_compute(f, NIL, exprs);
+	exprs = bifang_fragment_compute(f, NIL, exprs);
 	foreach (lc, exprs)
 		if (lfirst(lc) != NULL)
 			lfirst(list_nth_cell(f->outputs, foreach_current_index(lc))) = lfirst(lc);
 }
 
-BifangFlow *
-bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice)
+BifangFragment *
+bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice *choice)
 {
-	BifangFlow *all = bifang_flow_new(n->engine, &n->css.ss);
-	BfOperator **inputs = palloc(list_length(flows) * sizeof *inputs);
+	BifangFragment *all = bifang_fragment_new(n->engine, &n->css.ss);
+	BfOperator **inputs = palloc(list_length(fragments) * sizeof *inputs);
 	ListCell *lc;
 
-	foreach (lc, flows)
+	foreach (lc, fragments)
 		compute_outputs(lfirst(lc));
 	foreach (lc, like)
 	{
 		BifangField field = lfirst(lc) == NULL ? (BifangField){0} : bifang_field_of(lfirst(lc));
 
 		if (field.form.type == NUMERICOID || field.form.type == JSONBOID)
-			widen(&field, flows, foreach_current_index(lc));
+			widen(&field, fragments, foreach_current_index(lc));
 		all->outputs =
-			lappend(all->outputs, lfirst(lc) == NULL ? NULL : bifang_flow_append(all, field));
+			lappend(all->outputs, lfirst(lc) == NULL ? NULL : bifang_fragment_append(all, field));
 	}
 	all->in_order = true;
-	foreach (lc, flows)
+	foreach (lc, fragments)
 	{
-		BifangFlow *f = lfirst(lc);
+		BifangFragment *f = lfirst(lc);
 
-		bifang_flow_conform(f, all->fields);
+		bifang_fragment_conform(f, all->fields);
 		inputs[foreach_current_index(lc)] = f->op;
 		all->in_order &= f->in_order;
 	}
-	BIFANG_BUILD(bf_append_new(n->engine->core, inputs, list_length(flows), bifang_flow_shape(all),
-							   choice, &all->op, &err));
+	BIFANG_BUILD(bf_append_new(n->engine->core, inputs, list_length(fragments),
+							   bifang_fragment_shape(all), choice, &all->op, &err));
 	return all;
 }
 
@@ -141,21 +141,21 @@ bifang_append_inputs(const PlanState *ps)
 	return inputs;
 }
 
-BifangFlow *
-bifang_append_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+BifangFragment *
+bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	PartitionPruneState *state = IsA(ps, AppendState) ? ((AppendState *) ps)->as_prune_state
 													  : ((MergeAppendState *) ps)->ms_prune_state;
-	List *flows = bifang_append_inputs(ps);
+	List *fragments = bifang_append_inputs(ps);
 	Pruning *p = palloc(sizeof *p);
 	ListCell *lc;
 
 	*p = (Pruning){{prune},
-				   flows != NIL && state != NULL && state->do_exec_prune ? state : NULL,
-				   n->memo != NULL && n->memo->append == ps ? n->memo : NULL,
-				   list_length(flows),
-				   palloc0(list_length(flows) * sizeof *p->pruned)};
-	foreach (lc, flows)
+				   fragments != NIL && state != NULL && state->do_exec_prune ? state : NULL,
+				   n->cache != NULL && n->cache->append == ps ? n->cache : NULL,
+				   list_length(fragments),
+				   palloc0(list_length(fragments) * sizeof *p->pruned)};
+	foreach (lc, fragments)
 		lfirst(lc) = bifang_build(n, lfirst(lc), place, want);
-	return bifang_union_of(n, flows, bifang_targets(ps->plan, want.columns), &p->core);
+	return bifang_union_of(n, fragments, bifang_targets(ps->plan, want.columns), &p->core);
 }

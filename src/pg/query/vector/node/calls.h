@@ -45,10 +45,10 @@ extern bool bifang_call_sorts(const BifangCall *call);
 /* The calls of one operator of the core. */
 typedef struct BifangCalls
 {
-	BifangFlow *input;
-	BifangFlow *results; /* gets a field for each */
-	int32 n_lanes;		 /* of the operator so far */
-	List *list;			 /* BfCall * */
+	BifangFragment *input;
+	BifangFragment *results; /* gets a field for each */
+	int32 n_lanes;			 /* of the operator so far */
+	List *list;				 /* BfCall * */
 } BifangCalls;
 
 /* The expressions that must be fields. */
@@ -70,7 +70,7 @@ typedef struct BifangWindow
 } BifangWindow;
 
 /* Adds an output for each call, and returns Vars for them. Of the others, only `kept` stay. */
-extern List *bifang_window_flow(BifangFlow *f, const BifangWindow *w, const Bitmapset *kept);
+extern List *bifang_add_window(BifangFragment *f, const BifangWindow *w, const Bitmapset *kept);
 
 /* grouping.c */
 
@@ -80,13 +80,13 @@ typedef struct BifangGrouping
 	List *sets;	  /* Bitmapset * of positions among the keys; NIL: there are no grouping sets */
 	List *others; /* Expr * that have one value in each group */
 	List *calls;
-	BifangFooters *footers;	 /* may be NULL */
-	double bytes_expected;	 /* of the input */
-	struct BifangMemo *memo; /* may be NULL */
+	BifangFooters *footers;			/* may be NULL */
+	double bytes_expected;			/* of the input */
+	struct BifangGroupCache *cache; /* may be NULL */
 } BifangGrouping;
 
 /* The outputs become the keys, the others, the calls, and with grouping sets the set's number. */
-extern void bifang_group_flow(BifangFlow *f, const BifangGrouping *g);
+extern void bifang_add_group(BifangFragment *f, const BifangGrouping *g);
 
 static inline double
 bifang_bytes_of(const Plan *plan)

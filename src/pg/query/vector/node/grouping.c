@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/grouping.c: the groups of a flow; see calls.h.
+ * pg/query/vector/node/grouping.c: the groups of a fragment; see calls.h.
  *
  * A call that needs each group's rows together goes through a window first, whose partitions are
  * the groups:
@@ -17,12 +17,12 @@
 /* Windows ------------------------------------------------------------------------------------- */
 
 static List *
-window_over_groups(BifangFlow *f, const BifangGrouping *g, List *order, List *calls)
+window_over_groups(BifangFragment *f, const BifangGrouping *g, List *order, List *calls)
 {
 	const BifangWindow w = {
 		g->keys, order, calls, {.stable = order == NIL, .bytes_expected = g->bytes_expected}};
 
-	return bifang_window_flow(f, &w, bms_add_range(NULL, 1, list_length(f->outputs)));
+	return bifang_add_window(f, &w, bms_add_range(NULL, 1, list_length(f->outputs)));
 }
 
 /* The keys are NULL in the rows that FILTER leaves out, and those rows are no peers of others. */
@@ -49,7 +49,7 @@ filtered_order(const BifangCall *call)
 }
 
 static void
-drop_repeats(BifangFlow *f, const BifangGrouping *g, BifangCall *call)
+drop_repeats(BifangFragment *f, const BifangGrouping *g, BifangCall *call)
 {
 	BifangCall peers = {BF_CALL_NEW_PEERS, .type = INT8OID};
 	Expr *is_first = bifang_null_check(
@@ -79,7 +79,7 @@ have_same_order(const BifangCall *a, const BifangCall *b)
 
 /* Lists of the same order share a window, so that their ties agree. */
 static void
-make_lists(BifangFlow *f, const BifangGrouping *g, const BifangCall *first)
+make_lists(BifangFragment *f, const BifangGrouping *g, const BifangCall *first)
 {
 	List *calls = NIL;
 	List *values;
@@ -98,7 +98,7 @@ make_lists(BifangFlow *f, const BifangGrouping *g, const BifangCall *first)
 
 /* Lists without an order of their own come first, while the rows have that of the input. */
 static void
-sort_for_calls(BifangFlow *f, const BifangGrouping *g)
+sort_for_calls(BifangFragment *f, const BifangGrouping *g)
 {
 	ListCell *lc;
 
@@ -141,7 +141,7 @@ masks_of(const List *sets, const Keys *keys)
 static Expr *
 key_value(BifangCalls *calls, const Expr *var, const Keys *keys, int k, bool has_sets)
 {
-	BifangField field = *bifang_flow_field(calls->input, var);
+	BifangField field = *bifang_fragment_field(calls->input, var);
 	const int32 lane = list_nth_int(keys->firsts, k);
 	const bool is_whole = list_nth_int(keys->lanes, lane) == field.lane && !field.ragged;
 	Expr *value = is_whole ? NULL : bifang_calls_pick(calls, (BfCall){BF_CALL_ANY}, var);
@@ -153,36 +153,36 @@ key_value(BifangCalls *calls, const Expr *var, const Keys *keys, int k, bool has
 		return value;
 	field = is_whole ? field : (BifangField){of_lane, -1, InvalidOid, bifang_form(of_lane, -1)};
 	field.lane = lane;
-	return is_whole ? bifang_flow_add(calls->results, field)
-					: bifang_either(
-						  bifang_null_check(bifang_flow_add(calls->results, field), IS_NOT_NULL),
-						  value, NULL);
+	return is_whole ? bifang_fragment_add(calls->results, field)
+					: bifang_either(bifang_null_check(bifang_fragment_add(calls->results, field),
+													  IS_NOT_NULL),
+									value, NULL);
 }
 
 /* Scans count NULLs by the lanes that their columns have here. */
 static BfUnseen *
-unseen_of(BifangFlow *f, BifangFooters *footers, const List *columns)
+unseen_of(BifangFragment *f, BifangFooters *footers, const List *columns)
 {
 	ListCell *lc;
 
 	foreach (lc, footers->numbers)
 		*(int32 *) lfirst(lc) =
-			bifang_flow_field(f, list_nth(columns, *(int32 *) lfirst(lc) - 1))->lane;
+			bifang_fragment_field(f, list_nth(columns, *(int32 *) lfirst(lc) - 1))->lane;
 	return &footers->unseen;
 }
 
 /* 1.5 equals 1.50, and 0 equals -0. The order of the rows decides which of them a group shows. */
 static bool
-shows_ties(const BifangFlow *f, const Expr *var, bool is_key)
+shows_ties(const BifangFragment *f, const Expr *var, bool is_key)
 {
-	const BifangField *field = bifang_flow_field(f, var);
+	const BifangField *field = bifang_fragment_field(f, var);
 
 	return field->ragged || (field->form.type == NUMERICOID && field->form.kind == BF_LANE_BYTES) ||
 		   (is_key && field->form.kind == BF_LANE_FLOAT);
 }
 
 static bool
-depends_on_order(const BifangFlow *f, const BifangGrouping *g, const List *vars)
+depends_on_order(const BifangFragment *f, const BifangGrouping *g, const List *vars)
 {
 	int at = list_length(g->keys) + list_length(g->others);
 	bool depends = false;
@@ -204,46 +204,46 @@ depends_on_order(const BifangFlow *f, const BifangGrouping *g, const List *vars)
 
 /* Returns Vars for the keys, the others, and the arguments of the calls. */
 static List *
-compute_arguments(BifangFlow *f, const BifangGrouping *g, BfGrouping *how)
+compute_arguments(BifangFragment *f, const BifangGrouping *g, BfGrouping *how)
 {
 	List *exprs = list_concat(bifang_row_key_exprs(g->keys), g->others);
 	ListCell *lc;
 
 	foreach (lc, g->calls)
 		exprs = list_concat(exprs, bifang_call_arguments(lfirst(lc)));
-	exprs = bifang_flow_resolve(f, exprs);
+	exprs = bifang_fragment_resolve(f, exprs);
 	f->outputs = g->footers != NULL ? f->outputs : NIL;
-	exprs = bifang_flow_compute_all(f, exprs);
+	exprs = bifang_fragment_compute_all(f, exprs);
 	how->in_order = f->in_order && depends_on_order(f, g, exprs);
 	how->unseen = g->footers != NULL ? unseen_of(f, g->footers, f->outputs) : NULL;
 	return exprs;
 }
 
 static void
-use_memo(const BifangGrouping *g, const BifangFlow *f, BfGrouping *how)
+use_cache(const BifangGrouping *g, const BifangFragment *f, BfGrouping *how)
 {
-	BifangMemo *memo = g->memo;
+	BifangGroupCache *cache = g->cache;
 	ListCell *lc;
 
 	foreach (lc, g->calls)
-		memo->core.adds_floats |= bifang_call_adds_floats(lfirst(lc));
-	bifang_memo_add_flow(memo, f);
-	appendStringInfo(&memo->forms, "%d %d", how->in_order, how->n_keys);
-	appendBinaryStringInfo(&memo->forms, (const char *) how->keys,
+		cache->core.adds_floats |= bifang_call_adds_floats(lfirst(lc));
+	bifang_group_cache_add_fragment(cache, f);
+	appendStringInfo(&cache->forms, "%d %d", how->in_order, how->n_keys);
+	appendBinaryStringInfo(&cache->forms, (const char *) how->keys,
 						   how->n_keys * (int) sizeof *how->keys);
 	for (const BfCall *c = how->calls; c < how->calls + how->n_calls; c++)
 	{
-		appendStringInfo(&memo->forms, "[%d %d %d %d]", c->kind, c->scale, c->single, c->n_lanes);
-		appendBinaryStringInfo(&memo->forms, (const char *) c->lanes,
+		appendStringInfo(&cache->forms, "[%d %d %d %d]", c->kind, c->scale, c->single, c->n_lanes);
+		appendBinaryStringInfo(&cache->forms, (const char *) c->lanes,
 							   c->n_lanes * (int) sizeof *c->lanes);
 	}
-	how->memo = &memo->core;
+	how->cache = &cache->core;
 }
 
 void
-bifang_group_flow(BifangFlow *f, const BifangGrouping *g)
+bifang_add_group(BifangFragment *f, const BifangGrouping *g)
 {
-	BifangFlow *results = bifang_flow_new(f->engine, f->host);
+	BifangFragment *results = bifang_fragment_new(f->engine, f->host);
 	BfGrouping how = {.n_sets = list_length(g->sets)};
 	BifangCalls calls = {f, results};
 	Keys keys = {NIL, list_make1_int(0)};
@@ -278,17 +278,17 @@ bifang_group_flow(BifangFlow *f, const BifangGrouping *g)
 	}
 	if (g->sets != NIL)
 		results->outputs = lappend(
-			results->outputs,
-			bifang_flow_add(results, (BifangField){INT8OID, -1, InvalidOid,
-												   bifang_form(INT8OID, -1), .lane = how.n_keys}));
+			results->outputs, bifang_fragment_add(results, (BifangField){INT8OID, -1, InvalidOid,
+																		 bifang_form(INT8OID, -1),
+																		 .lane = how.n_keys}));
 	how.keys = bifang_numbers_of(keys.lanes);
 	how.sets = masks_of(g->sets, &keys);
 	how.n_calls = list_length(calls.list);
 	how.calls = bifang_calls_array(&calls);
 	if (how.unseen != NULL)
 		how.unseen->nulls = palloc0(f->op->shape.n_lanes * sizeof *how.unseen->nulls);
-	if (g->memo != NULL)
-		use_memo(g, f, &how);
+	if (g->cache != NULL)
+		use_cache(g, f, &how);
 	BIFANG_BUILD(bf_group_new(f->op, &how, &results->op, &err));
 	bifang_engine_allow_node(f->engine);
 	*f = *results;

@@ -23,13 +23,14 @@ extern const BifangNodeKind bifang_window_kind;
 
 /* kinds.c */
 
-extern BifangFlow *bifang_input(BifangNode *n, int input, Bitmapset *columns);
+extern BifangFragment *bifang_input(BifangNode *n, int input, Bitmapset *columns);
 /* For a node that reads all of its inputs before it gives a row. */
-extern void bifang_reads_all(BifangShell *s, bool ordered);
+extern void bifang_reads_all(BifangSubstitute *s, bool ordered);
 /* The expressions of these columns of a plan, and NULL for the others. */
 extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
-/* Keeps the rows that pass the conditions, and makes the targets the flow's outputs. */
-extern BifangFlow *bifang_finish(BifangNode *n, BifangFlow *f, List *conditions, List *targets);
+/* Keeps the rows that pass the conditions, and makes the targets the fragment's outputs. */
+extern BifangFragment *
+bifang_finish(BifangNode *n, BifangFragment *f, List *conditions, List *targets);
 
 /* plans.c */
 
@@ -45,10 +46,10 @@ extern bool bifang_has_subplan(const void *e);
 
 /* sort.c */
 
-extern void bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys);
+extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
 /* For a node whose input is sorted by n keys, and whose rows keep that order. Sets s->order if
  * they have to be sorted again. Returns NULL or a refusal. */
-extern const char *bifang_restore_order(BifangShell *s, int n_keys);
+extern const char *bifang_restore_order(BifangSubstitute *s, int n_keys);
 
 /* limit.c: `raises` errors for negative numbers. */
 extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool raises);
@@ -64,31 +65,31 @@ struct BifangFooters
 };
 
 /* Returns NULL if the scan has to give rows. */
-extern BifangFlow *
-bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
+extern BifangFragment *
+bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
 /* rows.c; with `rewinds`, the plan is rescanned before it is read. */
-extern BifangFlow *
-bifang_rows_flow(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
+extern BifangFragment *
+bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
 
 /* append.c */
 
 /* The PlanStates below an Append or a MergeAppend. */
 extern List *bifang_append_inputs(const PlanState *ps);
-extern BifangFlow *
-bifang_append_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
-/* The flows have outputs where `like` has expressions. `choice` may be NULL. */
-extern BifangFlow *
-bifang_union_of(BifangNode *n, List *flows, const List *like, BfInputChoice *choice);
+extern BifangFragment *
+bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
+/* The fragments have outputs where `like` has expressions. `choice` may be NULL. */
+extern BifangFragment *
+bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice *choice);
 
 /* materialize.c */
 
-/* Computes the flow's rows once, for all runs and readers. */
-extern void bifang_keep_flow(BifangFlow *f, BifangBuilt *built, bool ordered);
-extern BifangFlow *
-bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns);
+/* Computes the fragment's rows once, for all runs and readers. */
+extern void bifang_materialize(BifangFragment *f, BifangBuilt *built, bool ordered);
+extern BifangFragment *
+bifang_read_materialized(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns);
 /* The rows of a hashed subplan. */
-extern BifangFlow *bifang_subplan_flow(BifangNode *n, const SubPlan *subplan);
+extern BifangFragment *bifang_build_subplan(BifangNode *n, const SubPlan *subplan);
 extern Bitmapset *bifang_all_columns(const Plan *plan);
 
 /* join_sides.c */
@@ -96,7 +97,7 @@ extern Bitmapset *bifang_all_columns(const Plan *plan);
 /* In its expressions, OUTER_VAR is the first side, and INNER_VAR the second. */
 typedef struct BifangJoin
 {
-	BifangFlow *sides[2];
+	BifangFragment *sides[2];
 	Bitmapset *columns[2]; /* that come out */
 	BfJoinRows rows[2];
 	bool pairs;
@@ -105,14 +106,14 @@ typedef struct BifangJoin
 	List *conditions;
 	bool null_aware;
 	bool keeps_table;
-	struct BifangMemo *memo; /* wants a digest of the hashed side; may be NULL */
-	bool keeps_order;		 /* of the first side, which is not hashed */
+	struct BifangGroupCache *cache; /* wants a digest of the hashed side; may be NULL */
+	bool keeps_order;				/* of the first side, which is not hashed */
 	double build_rows;
 	int n_first; /* is set: the second side's columns follow so many */
 } BifangJoin;
 
 /* The last output is the mark, if there is one. */
-extern BifangFlow *bifang_join_flows(BifangJoin *j);
+extern BifangFragment *bifang_build_join(BifangJoin *j);
 /* An expression or a list over the sides, as one over the outputs of the join. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
 
@@ -120,8 +121,9 @@ extern void *bifang_over_join(const BifangJoin *j, void *e);
 
 extern bool
 bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement, bool is_guarded);
-/* Joins the flow with the subplans of a list of expressions, and puts their marks in their place.
+/* Joins the fragment with the subplans of a list of expressions, and puts their marks in their
+ * place.
  */
-extern List *bifang_mark_subplans(BifangNode *n, BifangFlow **f, List *exprs);
+extern List *bifang_mark_subplans(BifangNode *n, BifangFragment **f, List *exprs);
 
 #endif

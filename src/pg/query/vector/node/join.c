@@ -58,9 +58,9 @@ size_of(const Plan *plan)
 
 /* A subquery among the results becomes a left join, and people expect the rows to stay in place. */
 static bool
-keeps_order(const BifangShell *s)
+keeps_order(const BifangSubstitute *s)
 {
-	const Join *join = bifang_shell_node(s);
+	const Join *join = bifang_replaced_node(s);
 
 	return s->place.ordered && join->jointype == JOIN_LEFT &&
 		   size_of(join->plan.righttree) < (double) get_hash_memory_limit();
@@ -88,9 +88,9 @@ may_fail_behind_match(const HashJoin *join)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	HashJoin *join = bifang_shell_node(s);
+	HashJoin *join = bifang_replaced_node(s);
 	Plan *plan = &join->join.plan;
 	const bool is_inner = join->join.jointype == JOIN_INNER;
 	List *targets = bifang_targets(plan, bms_difference(bifang_all_columns(plan), s->place.unused));
@@ -136,17 +136,17 @@ set_type(BifangJoin *j, JoinType type)
 		j->rows[hidden_side(type) == OUTER_VAR] = BF_JOIN_MATCHED;
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const BifangShell *s = n->shell;
-	const HashJoin *join = bifang_shell_node(s);
+	const BifangSubstitute *s = n->substitute;
+	const HashJoin *join = bifang_replaced_node(s);
 	List *targets = (List *) without_hidden((Node *) bifang_targets(&join->join.plan, columns),
 											&(Replacing){join});
 	BifangJoin j = {
 		.build = !s->swapped, .equalities = join->hashclauses, .conditions = join->join.joinqual};
 	List *later = join->join.plan.qual;
-	BifangFlow *f;
+	BifangFragment *f;
 
 	if (bifang_has_subplan(j.conditions))
 	{
@@ -154,8 +154,8 @@ build(BifangNode *n, Bitmapset *columns)
 		j.conditions = NIL;
 	}
 	set_type(&j, join->join.jointype);
-	j.memo = n->memo;
-	j.keeps_table = n->memo != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
+	j.cache = n->cache;
+	j.keeps_table = n->cache != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
 	j.build_rows = (*s->inputs[j.build])->plan_rows;
 	for (int side = 0; side < 2; side++)
 	{
@@ -166,7 +166,7 @@ build(BifangNode *n, Bitmapset *columns)
 			n, side,
 			bifang_columns_of(list_make2(j.equalities, j.conditions), varno, j.columns[side]));
 	}
-	f = bifang_join_flows(&j);
+	f = bifang_build_join(&j);
 	return bifang_finish(n, f, bifang_over_join(&j, later), bifang_over_join(&j, targets));
 }
 

@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/join_sides.c: the hash join of two flows; see internal.h.
+ * pg/query/vector/node/join_sides.c: the hash join of two fragments; see internal.h.
  *
  * Keys whose bits do not tell whether they are equal are joined by their hashes, and their operator
  * becomes one more condition.
@@ -118,8 +118,8 @@ add_equality(BifangJoin *j, Keys *keys, const OpExpr *op)
 	test = copyObjectImpl(op);
 	for (int side = 0; side < 2; side++)
 	{
-		Var *operand = (Var *) bifang_flow_output(
-			j->sides[side], bifang_flow_resolve(j->sides[side], list_nth(op->args, side)));
+		Var *operand = (Var *) bifang_fragment_output(
+			j->sides[side], bifang_fragment_resolve(j->sides[side], list_nth(op->args, side)));
 
 		operand->varno = side == 0 ? OUTER_VAR : INNER_VAR;
 		lfirst(list_nth_cell(test->args, side)) = operand;
@@ -224,11 +224,11 @@ set_keys(BifangJoin *j, BfJoining *how)
 	foreach (lc, j->equalities)
 		add_equality(j, &keys, lfirst(lc));
 	for (int side = 0; side < 2; side++)
-		keys.exprs[side] = bifang_flow_compute_all(j->sides[side], keys.exprs[side]);
+		keys.exprs[side] = bifang_fragment_compute_all(j->sides[side], keys.exprs[side]);
 	for (int k = 0; k < list_length(keys.kinds); k++)
 	{
-		const BifangForm x = bifang_flow_field(j->sides[0], list_nth(keys.exprs[0], k))->form;
-		const BifangForm y = bifang_flow_field(j->sides[1], list_nth(keys.exprs[1], k))->form;
+		const BifangForm x = bifang_fragment_field(j->sides[0], list_nth(keys.exprs[0], k))->form;
+		const BifangForm y = bifang_fragment_field(j->sides[1], list_nth(keys.exprs[1], k))->form;
 		const KeyKind kind = list_nth_int(keys.kinds, k);
 		const bool as_they_are = kind == KEY_BITS || (x.kind == BF_LANE_INT &&
 													  y.kind == BF_LANE_INT && x.scale == y.scale);
@@ -238,9 +238,9 @@ set_keys(BifangJoin *j, BfJoining *how)
 			const Expr *var = list_nth(keys.exprs[side], k);
 
 			lanes[side] = lappend_int(
-				lanes[side],
-				as_they_are ? bifang_flow_field(j->sides[side], var)->lane
-							: bifang_flow_surrogate(j->sides[side], var, BIFANG_SURROGATE_HASH));
+				lanes[side], as_they_are ? bifang_fragment_field(j->sides[side], var)->lane
+										 : bifang_fragment_surrogate(j->sides[side], var,
+																	 BIFANG_SURROGATE_HASH));
 		}
 	}
 	how->n_keys = list_length(keys.kinds);
@@ -261,8 +261,8 @@ add_bound(const BifangJoin *j, const OpExpr *op, BfJoinRange *range)
 		!compares_sides(op, operands))
 		return;
 	for (int side = 0; side < 2; side++)
-		fields[side] = bifang_flow_field(
-			j->sides[side], bifang_flow_resolve(j->sides[side], bifang_bare(operands[side])));
+		fields[side] = bifang_fragment_field(
+			j->sides[side], bifang_fragment_resolve(j->sides[side], bifang_bare(operands[side])));
 	if (fields[0]->form.kind == BF_LANE_BYTES || fields[0]->form.kind != fields[1]->form.kind ||
 		fields[0]->form.scale != fields[1]->form.scale ||
 		!bifang_form_orders(&fields[0]->form, InvalidOid) ||
@@ -298,11 +298,12 @@ range_of(const BifangJoin *j)
 
 /* The join ------------------------------------------------------------------------------------ */
 
-/* A flow with these columns of the sides. Sets the lanes that it takes, with room for a mark. */
-static BifangFlow *
+/* A fragment with these columns of the sides. Sets the lanes that it takes, with room for a mark.
+ */
+static BifangFragment *
 gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32 *n_lanes)
 {
-	BifangFlow *f = bifang_flow_new(j->sides[0]->engine, j->sides[0]->host);
+	BifangFragment *f = bifang_fragment_new(j->sides[0]->engine, j->sides[0]->host);
 	ListCell *lc;
 
 	*lanes = palloc(
@@ -314,12 +315,13 @@ gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32
 		{
 			const BifangField *field =
 				lfirst(lc) != NULL && bms_is_member(foreach_current_index(lc) + 1, columns[side])
-					? bifang_flow_field(j->sides[side], lfirst(lc))
+					? bifang_fragment_field(j->sides[side], lfirst(lc))
 					: NULL;
 
 			for (int32 i = 0; field != NULL && i < bifang_field_lanes(field); i++)
 				(*lanes)[(*n_lanes)++] = (BfJoinLane){side == j->build, field->lane + i};
-			f->outputs = lappend(f->outputs, field == NULL ? NULL : bifang_flow_append(f, *field));
+			f->outputs =
+				lappend(f->outputs, field == NULL ? NULL : bifang_fragment_append(f, *field));
 		}
 	return f;
 }
@@ -330,17 +332,17 @@ set_test(const BifangJoin *j, BfJoining *how)
 	Bitmapset *columns[] = {bifang_columns_of(j->conditions, OUTER_VAR, NULL),
 							bifang_columns_of(j->conditions, INNER_VAR, NULL)};
 	BfJoinLane *lanes;
-	const BifangFlow *tested = gather(j, columns, &lanes, &how->n_tested);
+	const BifangFragment *tested = gather(j, columns, &lanes, &how->n_tested);
 
 	how->tested = lanes;
-	how->test =
-		bifang_evaluation(tested, bifang_flow_resolve(tested, bifang_over_join(j, j->conditions)),
-						  NIL, &(List *){NIL});
+	how->test = bifang_evaluation(
+		tested, bifang_fragment_resolve(tested, bifang_over_join(j, j->conditions)), NIL,
+		&(List *){NIL});
 	how->range = range_of(j);
 }
 
-BifangFlow *
-bifang_join_flows(BifangJoin *j)
+BifangFragment *
+bifang_build_join(BifangJoin *j)
 {
 	BfJoining how = {j->pairs,
 					 j->rows[!j->build],
@@ -350,7 +352,7 @@ bifang_join_flows(BifangJoin *j)
 					 .never_spills = j->keeps_order,
 					 .build_rows_expected = j->build_rows};
 	BfJoinLane *lanes;
-	BifangFlow *f;
+	BifangFragment *f;
 
 	j->conditions = list_copy(j->conditions);
 	set_keys(j, &how);
@@ -360,13 +362,13 @@ bifang_join_flows(BifangJoin *j)
 	if (how.probe_rows == BF_JOIN_MARKED)
 	{
 		lanes[how.n_outputs++] = (BfJoinLane){false, BF_JOIN_MARK};
-		f->outputs = lappend(f->outputs,
-							 bifang_flow_append(f, bifang_field_of(makeBoolConst(false, false))));
+		f->outputs = lappend(
+			f->outputs, bifang_fragment_append(f, bifang_field_of(makeBoolConst(false, false))));
 	}
 	how.outputs = lanes;
 	f->in_order = j->keeps_order && j->sides[0]->in_order;
-	if (j->memo != NULL)
-		bifang_memo_add_digest(j->memo, j->sides[j->build]);
+	if (j->cache != NULL)
+		bifang_group_cache_add_digest(j->cache, j->sides[j->build]);
 	BIFANG_BUILD(bf_join_new(j->sides[!j->build]->op, j->sides[j->build]->op, &how, &f->op, &err));
 	bifang_engine_allow_node(f->engine);
 	if (j->keeps_table)

@@ -33,60 +33,61 @@ bifang_node_kind(const Plan *plan)
 	}
 }
 
-static BifangFlow *
-flow_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+static BifangFragment *
+fragment_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
-	const BifangShell *shell = bifang_shell_of(ps->plan);
-	BifangFlow *f = NULL;
+	const BifangSubstitute *substitute = bifang_substitute_of(ps->plan);
+	BifangFragment *f = NULL;
 
-	if (shell != NULL)
-		f = shell->kind->build((BifangNode *) ps, want.columns);
+	if (substitute != NULL)
+		f = substitute->kind->build((BifangNode *) ps, want.columns);
 	else if (bifang_appends_on_vectors(ps->plan, place))
-		f = bifang_append_flow(reader, ps, place, want);
+		f = bifang_build_append(reader, ps, place, want);
 	else if (bifang_scan_of(ps) != NULL)
-		f = bifang_scan_flow(reader, ps, place, want);
+		f = bifang_build_scan(reader, ps, place, want);
 	return f;
 }
 
-BifangFlow *
+BifangFragment *
 bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
-	const BifangShell *shell = bifang_shell_of(ps->plan);
-	const Plan *plan = shell != NULL ? bifang_shell_node(shell) : ps->plan;
+	const BifangSubstitute *substitute = bifang_substitute_of(ps->plan);
+	const Plan *plan = substitute != NULL ? bifang_replaced_node(substitute) : ps->plan;
 	const Bitmapset *with_effects = bifang_columns_with_effects(place->statement, plan);
 	BifangBuilt *built;
-	BifangFlow *f;
+	BifangFragment *f;
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
-	f = flow_of(reader, ps, place,
-				with_effects == NULL ? want : (BifangWant){bms_union(want.columns, with_effects)});
+	f = fragment_of(reader, ps, place,
+					with_effects == NULL ? want
+										 : (BifangWant){bms_union(want.columns, with_effects)});
 	if (f == NULL)
-		return bifang_rows_flow(reader, ps, want.columns, false);
-	bifang_flow_settle(f, with_effects);
+		return bifang_build_rows(reader, ps, want.columns, false);
+	bifang_fragment_settle(f, with_effects);
 	if (with_effects != NULL)
-		bifang_flow_drop_others(f, want.columns, list_length(f->outputs));
+		bifang_fragment_drop_others(f, want.columns, list_length(f->outputs));
 	/* A join's filter would drop rows before these expressions are computed. */
 	if (with_effects != NULL || bifang_conditions_have_effects(place->statement, plan))
 		reader->engine->core->uses_filters = false;
 	built = palloc0(sizeof *built);
 	*built = (BifangBuilt){ps, f->op};
 	reader->engine->built = lappend(reader->engine->built, built);
-	if (shell == NULL || !shell->keeps)
+	if (substitute == NULL || !substitute->keeps)
 		return f;
-	bifang_keep_flow(f, built, place->ordered);
-	return bifang_kept_flow(reader, built, want.columns);
+	bifang_materialize(f, built, place->ordered);
+	return bifang_read_materialized(reader, built, want.columns);
 }
 
-BifangFlow *
+BifangFragment *
 bifang_input(BifangNode *n, int input, Bitmapset *columns)
 {
-	return bifang_build(n, list_nth(n->css.custom_ps, input), &n->shell->below[input],
+	return bifang_build(n, list_nth(n->css.custom_ps, input), &n->substitute->below[input],
 						(BifangWant){columns});
 }
 
 void
-bifang_reads_all(BifangShell *s, bool ordered)
+bifang_reads_all(BifangSubstitute *s, bool ordered)
 {
 	for (int i = 0; i < s->n_inputs; i++)
 	{
@@ -108,8 +109,8 @@ bifang_targets(const Plan *plan, const Bitmapset *columns)
 }
 
 /* The conditions before the first subplan spare its join some rows. */
-BifangFlow *
-bifang_finish(BifangNode *n, BifangFlow *f, List *conditions, List *targets)
+BifangFragment *
+bifang_finish(BifangNode *n, BifangFragment *f, List *conditions, List *targets)
 {
 	if (bifang_has_subplan(conditions) || bifang_has_subplan(targets))
 	{
@@ -118,13 +119,13 @@ bifang_finish(BifangNode *n, BifangFlow *f, List *conditions, List *targets)
 		while (n_plain < list_length(conditions) &&
 			   !bifang_has_subplan(list_nth(conditions, n_plain)))
 			n_plain++;
-		(void) bifang_flow_compute(f, list_truncate(list_copy(conditions), n_plain), NIL);
+		(void) bifang_fragment_compute(f, list_truncate(list_copy(conditions), n_plain), NIL);
 		conditions = bifang_mark_subplans(n, &f, list_copy_tail(conditions, n_plain));
 		targets = bifang_mark_subplans(n, &f, targets);
 	}
-	conditions = bifang_flow_resolve(f, conditions);
-	f->outputs = bifang_flow_resolve(f, targets);
+	conditions = bifang_fragment_resolve(f, conditions);
+	f->outputs = bifang_fragment_resolve(f, targets);
 	if (conditions != NIL)
-		(void) bifang_flow_compute(f, conditions, NIL);
+		(void) bifang_fragment_compute(f, conditions, NIL);
 	return f;
 }

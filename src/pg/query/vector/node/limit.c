@@ -58,9 +58,9 @@ bifang_row_range(BifangNode *n, const Limit *limit, bool raises)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const Limit *limit = bifang_shell_node(s);
+	const Limit *limit = bifang_replaced_node(s);
 
 	s->below[0].ordered = true;
 	s->below[0].stops_early |= limit->limitCount != NULL;
@@ -71,13 +71,13 @@ accept_node(BifangShell *s)
 									 false);
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	BifangFlow *f = bifang_input(n, 0, columns);
+	BifangFragment *f = bifang_input(n, 0, columns);
 
-	BIFANG_BUILD(
-		bf_limit_new(f->op, bifang_row_range(n, bifang_shell_node(n->shell), true), &f->op, &err));
+	BIFANG_BUILD(bf_limit_new(f->op, bifang_row_range(n, bifang_replaced_node(n->substitute), true),
+							  &f->op, &err));
 	return f;
 }
 

@@ -15,7 +15,7 @@
 typedef struct Marking
 {
 	BifangNode *node;
-	BifangFlow *flow;
+	BifangFragment *fragment;
 } Marking;
 
 static List *
@@ -101,27 +101,27 @@ static Node *
 mark(Node *node, Marking *m)
 {
 	const SubPlan *subplan = (const SubPlan *) node;
-	BifangJoin j = {{m->flow}, .rows = {BF_JOIN_MARKED}, .build = 1};
+	BifangJoin j = {{m->fragment}, .rows = {BF_JOIN_MARKED}, .build = 1};
 
 	if (node == NULL || !IsA(node, SubPlan))
 		return expression_tree_mutator(node, mark, m);
-	j.sides[1] = bifang_subplan_flow(m->node, subplan);
-	j.columns[0] = bms_add_range(NULL, 1, list_length(m->flow->outputs));
+	j.sides[1] = bifang_build_subplan(m->node, subplan);
+	j.columns[0] = bms_add_range(NULL, 1, list_length(m->fragment->outputs));
 	j.equalities = (List *) over_subplan((Node *) equalities_of(subplan), subplan);
 	j.null_aware = !subplan->unknownEqFalse;
 	j.keeps_table = true;
-	j.keeps_order = m->node->shell->place.ordered;
-	m->flow = bifang_join_flows(&j);
-	return (Node *) makeVar(OUTER_VAR, (AttrNumber) list_length(m->flow->outputs), BOOLOID, -1,
+	j.keeps_order = m->node->substitute->place.ordered;
+	m->fragment = bifang_build_join(&j);
+	return (Node *) makeVar(OUTER_VAR, (AttrNumber) list_length(m->fragment->outputs), BOOLOID, -1,
 							InvalidOid, 0);
 }
 
 List *
-bifang_mark_subplans(BifangNode *n, BifangFlow **f, List *exprs)
+bifang_mark_subplans(BifangNode *n, BifangFragment **f, List *exprs)
 {
 	Marking m = {n, *f};
 
 	exprs = (List *) mark((Node *) exprs, &m);
-	*f = m.flow;
+	*f = m.fragment;
 	return exprs;
 }

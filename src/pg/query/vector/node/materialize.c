@@ -13,25 +13,25 @@ bifang_all_columns(const Plan *plan)
 }
 
 void
-bifang_keep_flow(BifangFlow *f, BifangBuilt *built, bool ordered)
+bifang_materialize(BifangFragment *f, BifangBuilt *built, bool ordered)
 {
 	ListCell *lc;
 
-	(void) bifang_flow_compute_all(f, NIL);
+	(void) bifang_fragment_compute_all(f, NIL);
 	foreach (lc, f->outputs)
-		built->fields = lappend(built->fields,
-								lfirst(lc) == NULL
-									? NULL
-									: unconstify(BifangField *, bifang_flow_field(f, lfirst(lc))));
+		built->fields = lappend(
+			built->fields, lfirst(lc) == NULL
+							   ? NULL
+							   : unconstify(BifangField *, bifang_fragment_field(f, lfirst(lc))));
 	built->in_order = ordered && f->in_order;
 	BIFANG_BUILD(bf_materialize_new(f->op, ordered, &built->kept, &err));
 	bifang_engine_allow_node(f->engine);
 }
 
-BifangFlow *
-bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns)
+BifangFragment *
+bifang_read_materialized(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns)
 {
-	BifangFlow *f = bifang_flow_new(n->engine, &n->css.ss);
+	BifangFragment *f = bifang_fragment_new(n->engine, &n->css.ss);
 	List *lanes = NIL;
 	ListCell *lc;
 
@@ -42,7 +42,7 @@ bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *colum
 
 		for (int32 i = 0; field != NULL && i < bifang_field_lanes(field); i++)
 			lanes = lappend_int(lanes, field->lane + i);
-		f->outputs = lappend(f->outputs, field == NULL ? NULL : bifang_flow_append(f, *field));
+		f->outputs = lappend(f->outputs, field == NULL ? NULL : bifang_fragment_append(f, *field));
 	}
 	BIFANG_BUILD(bf_materialized_reader_new(built->kept, bifang_numbers_of(lanes),
 											list_length(lanes), &f->op, &err));
@@ -54,54 +54,55 @@ bifang_kept_flow(BifangNode *n, const BifangBuilt *built, const Bitmapset *colum
 static const BifangBuilt *
 kept_subplan(BifangNode *n, int plan_id, bool is_cte)
 {
-	BifangStatement *statement = n->shell->place.statement;
+	BifangStatement *statement = n->substitute->place.statement;
 	PlanState *ps = list_nth(n->engine->estate->es_subplanstates, plan_id - 1);
 	const BifangNodeDemands place = {statement, true,
 									 bms_is_member(plan_id, statement->ordered_ctes),
 									 bms_is_member(plan_id, statement->early_ctes)};
 	BifangBuilt *built;
-	BifangFlow *f;
+	BifangFragment *f;
 	ListCell *lc;
 
 	foreach (lc, n->engine->built)
 		if (((BifangBuilt *) lfirst(lc))->plan_id == plan_id)
 			return lfirst(lc);
 	f = is_cte ? bifang_build(n, ps, &place, (BifangWant){bifang_all_columns(ps->plan)})
-			   : bifang_rows_flow(n, ps, bifang_all_columns(ps->plan), true);
+			   : bifang_build_rows(n, ps, bifang_all_columns(ps->plan), true);
 	built = palloc0(sizeof *built);
 	built->plan_id = plan_id;
-	bifang_keep_flow(f, built, place.ordered);
+	bifang_materialize(f, built, place.ordered);
 	n->engine->built = lappend(n->engine->built, built);
 	return built;
 }
 
 /* The executor may run the same subplan for another node, so it is read as rows. */
-BifangFlow *
-bifang_subplan_flow(BifangNode *n, const SubPlan *subplan)
+BifangFragment *
+bifang_build_subplan(BifangNode *n, const SubPlan *subplan)
 {
-	return bifang_kept_flow(n, kept_subplan(n, subplan->plan_id, false),
-							bms_add_range(NULL, 1, list_length(subplan->paramIds)));
+	return bifang_read_materialized(n, kept_subplan(n, subplan->plan_id, false),
+									bms_add_range(NULL, 1, list_length(subplan->paramIds)));
 }
 
 /* Whether all scans of a CTE are accepted has been found out before. */
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const int plan_id = ((const CteScan *) bifang_shell_node(s))->ctePlanId;
+	const int plan_id = ((const CteScan *) bifang_replaced_node(s))->ctePlanId;
 
 	return bms_is_member(plan_id, s->place.statement->shared_ctes) ? NULL
 																   : "the executor runs the CTE";
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const CteScan *scan = bifang_shell_node(n->shell);
+	const CteScan *scan = bifang_replaced_node(n->substitute);
 	List *targets = bifang_targets(&scan->scan.plan, columns);
 	const Bitmapset *needed = bifang_columns_of(list_make2(scan->scan.plan.qual, targets), 0, NULL);
 
-	return bifang_finish(n, bifang_kept_flow(n, kept_subplan(n, scan->ctePlanId, true), needed),
-						 scan->scan.plan.qual, targets);
+	return bifang_finish(
+		n, bifang_read_materialized(n, kept_subplan(n, scan->ctePlanId, true), needed),
+		scan->scan.plan.qual, targets);
 }
 
 const BifangNodeKind bifang_cte_kind = {"Vector CTE Scan", true, accept_node, build};

@@ -1,13 +1,13 @@
 /*
  * pg/query/vector/node/node.h: the plan nodes that run on vectors.
  *
- * A shell is a CustomScan that stands in the place of one of the server's nodes. It keeps that node
- * as its outer plan, which never runs, and has the node's inputs as its custom plans.
+ * A substitute is a CustomScan that takes the place of one of the server's nodes. It keeps that
+ * node as its outer plan, which never runs, and has the node's inputs as its custom plans.
  *
  *   accept   before the plan starts: can vectors do it here, and what does it ask of its inputs?
- *   build    when the plan starts: adds operators to the flows of its inputs
+ *   build    when the plan starts: adds operators to the fragments of its inputs
  *
- * Only the topmost of neighbouring shells returns rows.
+ * Only the topmost of neighbouring substitutes returns rows.
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_NODE_NODE_H
 #define BIFANG_PG_QUERY_VECTOR_NODE_NODE_H
@@ -29,7 +29,7 @@ typedef struct BifangStatement
 	BifangDependence whole;		/* of all its plans together */
 	Bitmapset *fixed_params;	/* that keep their first value */
 	Bitmapset *volatile_params; /* whose init plans are volatile */
-	Bitmapset *shared_ctes;		/* plan ids; all their readers are shells */
+	Bitmapset *shared_ctes;		/* plan ids; all their readers are substitutes */
 	Bitmapset *ordered_ctes;	/* of those: a reader needs their order */
 	Bitmapset *early_ctes;		/* of those: a reader may stop early */
 } BifangStatement;
@@ -50,7 +50,7 @@ typedef struct BifangNodeDemands
 
 typedef struct BifangNodeKind BifangNodeKind;
 
-typedef struct BifangShell
+typedef struct BifangSubstitute
 {
 	CustomScan scan;
 	CustomScanMethods methods;
@@ -65,15 +65,15 @@ typedef struct BifangShell
 	List *order;	/* BifangRowKey *, over the first input */
 	bool presorted; /* the input comes in the order that the server's node needs */
 	bool swapped;	/* a join's table has the outer input */
-} BifangShell;
+} BifangSubstitute;
 
 typedef struct BifangNode
 {
 	CustomScanState css;
-	const BifangShell *shell;
+	const BifangSubstitute *substitute;
 	BifangEngine *engine;
-	struct BifangMemo
-		*memo; /* of the aggregate that it is or feeds (aggregate_cache.h); may be NULL */
+	struct BifangGroupCache
+		*cache; /* of the aggregate that it is or feeds (aggregate_cache.h); may be NULL */
 } BifangNode;
 
 typedef struct BifangFooters BifangFooters;
@@ -90,21 +90,21 @@ struct BifangNodeKind
 	const char *name;
 	bool is_active; /* it gains by vectors even if its parent takes rows */
 	/* Returns NULL, or why the server has to run the node. */
-	const char *(*accept)(BifangShell *s);
-	BifangFlow *(*build)(BifangNode *n, Bitmapset *columns);
+	const char *(*accept)(BifangSubstitute *s);
+	BifangFragment *(*build)(BifangNode *n, Bitmapset *columns);
 };
 
 static inline void *
-bifang_shell_node(const BifangShell *s)
+bifang_replaced_node(const BifangSubstitute *s)
 {
 	return s->scan.scan.plan.lefttree;
 }
 
 /* Returns NULL if the plan is none. */
-static inline const BifangShell *
-bifang_shell_of(const Plan *plan)
+static inline const BifangSubstitute *
+bifang_substitute_of(const Plan *plan)
 {
-	const BifangShell *s = (const BifangShell *) plan;
+	const BifangSubstitute *s = (const BifangSubstitute *) plan;
 
 	return IsA(plan, CustomScan) && s->scan.methods == &s->methods ? s : NULL;
 }
@@ -114,7 +114,7 @@ bifang_shell_of(const Plan *plan)
 /* Returns NULL if vectors have nothing for such a node. */
 extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
 /* Builds the operators of a plan that the node reads, or of the node itself. */
-extern BifangFlow *
+extern BifangFragment *
 bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
 /* plans.c */
@@ -152,8 +152,9 @@ extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *pla
 extern bool bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs);
 /* The columns of the node that must be computed even if nobody reads them. */
 extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Plan *plan);
-/* After `accept`: returns NULL if the shell calls volatile functions as often as the executor. */
-extern const char *bifang_effects_refusal(const BifangShell *s);
+/* After `accept`: returns NULL if the substitute calls volatile functions as often as the executor.
+ */
+extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 
 /* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);

@@ -20,7 +20,7 @@ bifang_plan_inputs(Plan *plan)
 {
 	List *inputs = bifang_plan_children(plan);
 
-	return bifang_shell_of(plan) != NULL ? list_delete_ptr(inputs, &plan->lefttree) : inputs;
+	return bifang_substitute_of(plan) != NULL ? list_delete_ptr(inputs, &plan->lefttree) : inputs;
 }
 
 bool

@@ -20,9 +20,9 @@ gate_of(const Plan *plan)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const Plan *plan = bifang_shell_node(s);
+	const Plan *plan = bifang_replaced_node(s);
 	BifangNodeDemands own = s->place;
 	const char *refusal = bifang_expression_refusal(gate_of(plan), &own, false);
 
@@ -44,12 +44,13 @@ test_gate(BfInputChoice *core, bool *pruned, BfError *err)
 	return status;
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const Plan *plan = bifang_shell_node(n->shell);
+	const Plan *plan = bifang_replaced_node(n->substitute);
 	List *targets = bifang_targets(plan, columns);
-	BifangFlow *f = bifang_input(n, 0, bifang_columns_of(list_make2(plan->qual, targets), 0, NULL));
+	BifangFragment *f =
+		bifang_input(n, 0, bifang_columns_of(list_make2(plan->qual, targets), 0, NULL));
 	Gate *gate;
 
 	f = bifang_finish(n, f, plan->qual, targets);

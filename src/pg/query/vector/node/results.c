@@ -110,7 +110,7 @@ static Expr *
 result_like(BifangCalls *all, BifangField field, int32 lane)
 {
 	field.lane = lane;
-	return bifang_flow_add(all->results, field);
+	return bifang_fragment_add(all->results, field);
 }
 
 static Expr *
@@ -132,7 +132,7 @@ over_fields(const BifangCalls *all, BfCall call, const List *vars)
 {
 	for (call.n_lanes = 0; call.n_lanes < list_length(vars); call.n_lanes++)
 		call.lanes[call.n_lanes] =
-			bifang_flow_field(all->input, list_nth(vars, call.n_lanes))->lane;
+			bifang_fragment_field(all->input, list_nth(vars, call.n_lanes))->lane;
 	return call;
 }
 
@@ -140,7 +140,7 @@ over_fields(const BifangCalls *all, BfCall call, const List *vars)
 Expr *
 bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var)
 {
-	const BifangField *field = bifang_flow_field(all->input, var);
+	const BifangField *field = bifang_fragment_field(all->input, var);
 	const int32 first = all->n_lanes;
 
 	for (int32 i = 0; how.kind == BF_CALL_ANY && i < bifang_field_lanes(field); i++)
@@ -161,7 +161,7 @@ add_count(BifangCalls *all, const List *vars)
 static Expr *
 add_sum(BifangCalls *all, const Expr *var)
 {
-	BifangField field = *bifang_flow_field(all->input, var);
+	BifangField field = *bifang_fragment_field(all->input, var);
 	const BfCall sum = {BF_CALL_SUM, .scale = field.form.scale,
 						.single = field.form.type == FLOAT4OID};
 	const int32 lane =
@@ -183,9 +183,9 @@ add_extreme(BifangCalls *all, const BifangCall *call, Expr *var)
 	const BifangField *field;
 	BfCall how = {call->kind};
 
-	if (bifang_flow_field(all->input, var)->ragged)
-		var = bifang_flow_extend(all->input, general(var));
-	field = bifang_flow_field(all->input, var);
+	if (bifang_fragment_field(all->input, var)->ragged)
+		var = bifang_fragment_extend(all->input, general(var));
+	field = bifang_fragment_field(all->input, var);
 	if (OidIsValid(call->collation) || field->form.type == NUMERICOID)
 		how.collation = bifang_collation_of(field, call->collation);
 	how.descending = call->kind == BF_CALL_MODE && bifang_row_key_descends(linitial(call->order));

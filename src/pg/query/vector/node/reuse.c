@@ -71,23 +71,24 @@ bifang_columns_with_effects(const BifangStatement *s, const Plan *plan)
 }
 
 static bool
-reads_effects_ahead(const BifangShell *s)
+reads_effects_ahead(const BifangSubstitute *s)
 {
 	for (int i = 0; i < s->n_inputs; i++)
 		if (s->below[i].stops_early && bifang_plan_has_effects(s->place.statement, *s->inputs[i]))
 			return true;
 	return s->place.stops_early &&
-		   bifang_columns_with_effects(s->place.statement, bifang_shell_node(s)) != NULL;
+		   bifang_columns_with_effects(s->place.statement, bifang_replaced_node(s)) != NULL;
 }
 
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
  * Programs read the settings when they are compiled. Partitions share the plan of a hashed
  * subquery, and each learns of new parameters only if it is rescanned just before its first row. */
 const char *
-bifang_effects_refusal(const BifangShell *s)
+bifang_effects_refusal(const BifangSubstitute *s)
 {
 	const BifangStatement *statement = s->place.statement;
-	const BifangDependence d = bifang_plan_dependence(statement->dependences, bifang_shell_node(s));
+	const BifangDependence d =
+		bifang_plan_dependence(statement->dependences, bifang_replaced_node(s));
 
 	if (d.reads_settings && statement->whole.sets_settings)
 		return "the statement changes a setting";

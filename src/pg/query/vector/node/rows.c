@@ -81,7 +81,7 @@ has_declared_scales(Plan *plan)
 
 	if (IsA(plan, FunctionScan) || IsA(plan, TableFuncScan) || IsA(plan, CteScan) ||
 		IsA(plan, WorkTableScan) || (IsA(plan, ForeignScan) && !bifang_plan_is_our_scan(plan)) ||
-		(IsA(plan, CustomScan) && bifang_shell_of(plan) == NULL))
+		(IsA(plan, CustomScan) && bifang_substitute_of(plan) == NULL))
 		return false;
 	foreach (lc, bifang_plan_inputs(plan))
 		if (!has_declared_scales(*(Plan **) lfirst(lc)))
@@ -89,10 +89,10 @@ has_declared_scales(Plan *plan)
 	return true;
 }
 
-BifangFlow *
-bifang_rows_flow(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds)
+BifangFragment *
+bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds)
 {
-	BifangFlow *f = bifang_flow_new(n->engine, &n->css.ss);
+	BifangFragment *f = bifang_fragment_new(n->engine, &n->css.ss);
 	const bool trusted = has_declared_scales(ps->plan);
 	Supply *s = palloc(sizeof *s);
 	List *numbers = NIL;
@@ -108,10 +108,10 @@ bifang_rows_flow(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool re
 			continue;
 		field = bifang_field_of(lfirst(lc));
 		field.form = trusted ? field.form : bifang_form(field.form.type, -1);
-		lfirst(lc) = bifang_flow_append(f, field);
+		lfirst(lc) = bifang_fragment_append(f, field);
 		numbers = lappend_int(numbers, foreach_current_index(lc) + 1);
 	}
-	shape = bifang_flow_shape(f);
+	shape = bifang_fragment_shape(f);
 	*s = (Supply){{fill},
 				  ps,
 				  rewinds,

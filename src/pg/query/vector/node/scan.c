@@ -11,7 +11,7 @@
 
 /* Makes fields of those of the table's columns that have none. The outputs are by attribute. */
 static void
-add_columns(BifangFlow *f, TupleDesc table, const Bitmapset *attnums, List **columns,
+add_columns(BifangFragment *f, TupleDesc table, const Bitmapset *attnums, List **columns,
 			const BifangScan *scan)
 {
 	for (int attnum = -1; (attnum = bms_next_member(attnums, attnum)) >= 0;)
@@ -24,7 +24,7 @@ add_columns(BifangFlow *f, TupleDesc table, const Bitmapset *attnums, List **col
 			continue;
 		*columns = lappend(*columns, bifang_scan_needed_column(scan, (AttrNumber) attnum));
 		field.form.as_text = bifang_lane_has_json_text(llast(*columns));
-		lfirst(list_nth_cell(f->outputs, attnum - 1)) = bifang_flow_append(f, field);
+		lfirst(list_nth_cell(f->outputs, attnum - 1)) = bifang_fragment_append(f, field);
 	}
 }
 
@@ -43,7 +43,7 @@ top_of(const ForeignScan *plan)
 }
 
 static BfScanSupply *
-new_supply(const BifangFlow *f, PlanState *ps, const List *columns, BifangMemoSource *memo)
+new_supply(const BifangFragment *f, PlanState *ps, const List *columns, BifangCachedScan *cache)
 {
 	return bifang_scan_supply(bifang_scan_of(ps),
 							  &(BifangSupplySpec){.engine = f->engine->core,
@@ -52,15 +52,15 @@ new_supply(const BifangFlow *f, PlanState *ps, const List *columns, BifangMemoSo
 												  .group = &f->engine->scans,
 												  .columns = columns,
 												  .fields = f->fields,
-												  .n_lanes = bifang_flow_shape(f).n_lanes,
+												  .n_lanes = bifang_fragment_shape(f).n_lanes,
 												  .top = top_of((ForeignScan *) ps->plan),
-												  .choice = memo != NULL ? &memo->choice : NULL});
+												  .choice = cache != NULL ? &cache->choice : NULL});
 }
 
 static void
-set_test(const BifangFlow *f, List *conditions, BfScanning *how)
+set_test(const BifangFragment *f, List *conditions, BfScanning *how)
 {
-	List *resolved = bifang_flow_resolve(f, conditions);
+	List *resolved = bifang_fragment_resolve(f, conditions);
 	const Bitmapset *fields = bifang_columns_of(resolved, 0, NULL);
 	List *lanes = NIL;
 
@@ -73,8 +73,8 @@ set_test(const BifangFlow *f, List *conditions, BfScanning *how)
 
 /* Each column that is needed must be one of the table's own. */
 static void
-use_footers(const BifangFlow *f, const List *targets, BifangFooters *footers, BifangScanUse *use,
-			BfScanning *how)
+use_footers(const BifangFragment *f, const List *targets, BifangFooters *footers,
+			BifangScanUse *use, BfScanning *how)
 {
 	int32 *numbers =
 		memset(palloc(how->n_outputs * sizeof *numbers), -1, how->n_outputs * sizeof *numbers);
@@ -89,7 +89,7 @@ use_footers(const BifangFlow *f, const List *targets, BifangFooters *footers, Bi
 			continue;
 		if (!IsA(lfirst(lc), Var))
 			return;
-		number = &numbers[bifang_flow_field(f, bifang_flow_resolve(f, lfirst(lc)))->lane];
+		number = &numbers[bifang_fragment_field(f, bifang_fragment_resolve(f, lfirst(lc)))->lane];
 		if (*number >= 0)
 			return;
 		*number = foreach_current_index(lc) + 1;
@@ -102,18 +102,18 @@ use_footers(const BifangFlow *f, const List *targets, BifangFooters *footers, Bi
 	use->null_counts = footers->counts_values;
 }
 
-BifangFlow *
-bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+BifangFragment *
+bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
 	ForeignScanState *node = (ForeignScanState *) ps;
 	BifangScan *scan = bifang_scan_of(ps);
 	TupleDesc table = RelationGetDescr(node->ss.ss_currentRelation);
 	List *targets = bifang_targets(ps->plan, want.columns);
-	BifangFlow *f = bifang_flow_new(n->engine, &n->css.ss);
+	BifangFragment *f = bifang_fragment_new(n->engine, &n->css.ss);
 	List *later = list_copy(ps->plan->qual);
 	List *first = NIL;
 	List *columns = NIL;
-	BifangMemoSource *memo = bifang_memo_source(n->memo, ps);
+	BifangCachedScan *cache = bifang_group_cache_source(n->cache, ps);
 	BfScanning how = {0};
 	int n_fields;
 
@@ -125,17 +125,17 @@ bifang_scan_flow(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, B
 	while (list_length(f->outputs) < table->natts)
 		f->outputs = lappend(f->outputs, NULL);
 	add_columns(f, table, bifang_columns_of(list_make2(later, targets), 0, NULL), &columns, scan);
-	how.n_outputs = bifang_flow_shape(f).n_lanes;
+	how.n_outputs = bifang_fragment_shape(f).n_lanes;
 	n_fields = list_length(f->fields);
 	add_columns(f, table, bifang_columns_of(first, 0, NULL), &columns, scan);
-	how.inputs = bifang_flow_shape(f);
-	how.supply = new_supply(f, ps, columns, memo);
+	how.inputs = bifang_fragment_shape(f);
+	how.supply = new_supply(f, ps, columns, cache);
 	set_test(f, first, &how);
 	if (want.footers != NULL && ps->plan->qual == NIL)
 		use_footers(f, targets, want.footers, bifang_scan_use(scan), &how);
 	BIFANG_BUILD(bf_scan_new(n->engine->core, &how, &f->op, &err));
-	if (memo != NULL)
-		memo->op = f->op;
+	if (cache != NULL)
+		cache->op = f->op;
 	for (int i = n_fields; i < list_length(columns); i++)
 		lfirst(list_nth_cell(f->outputs, ((BifangColumn *) list_nth(columns, i))->attnum - 1)) =
 			NULL;

@@ -27,9 +27,9 @@ keys_of(const SetOp *op)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const SetOp *op = bifang_shell_node(s);
+	const SetOp *op = bifang_replaced_node(s);
 	const char *refusal = bifang_equality_refusal(keys_of(op), BF_GROUPING_KEYS_MAX);
 
 	bifang_reads_all(s, false);
@@ -38,24 +38,25 @@ accept_node(BifangShell *s)
 }
 
 /* The keys, and a column that is 1 in the rows of the right side and else 0. */
-static BifangFlow *
+static BifangFragment *
 both_sides(BifangNode *n, const SetOp *op, List *keys)
 {
-	List *flows = NIL;
+	List *fragments = NIL;
 	List *columns = NIL;
 
-	for (int side = 0; side < n->shell->n_inputs; side++)
+	for (int side = 0; side < n->substitute->n_inputs; side++)
 	{
-		Expr *flag = n->shell->n_inputs == 1
+		Expr *flag = n->substitute->n_inputs == 1
 						 ? bifang_column_of(op->plan.lefttree, bifang_setop_flag(op))
 						 : bifang_number(INT4OID, side);
 
 		columns = lappend(bifang_row_key_exprs(keys), flag);
-		flows = lappend(flows,
-						bifang_finish(n, bifang_input(n, side, bifang_columns_of(columns, 0, NULL)),
-									  NIL, columns));
+		fragments = lappend(
+			fragments, bifang_finish(n, bifang_input(n, side, bifang_columns_of(columns, 0, NULL)),
+									 NIL, columns));
 	}
-	return list_length(flows) == 1 ? linitial(flows) : bifang_union_of(n, flows, columns, NULL);
+	return list_length(fragments) == 1 ? linitial(fragments)
+									   : bifang_union_of(n, fragments, columns, NULL);
 }
 
 static Expr *
@@ -72,7 +73,7 @@ copies_of(const SetOp *op, Expr *all, Expr *right)
 }
 
 static Expr *
-output_of(const BifangFlow *f, int position)
+output_of(const BifangFragment *f, int position)
 {
 	const Node *e = list_nth(f->outputs, position);
 
@@ -81,11 +82,11 @@ output_of(const BifangFlow *f, int position)
 }
 
 /* The keys are the node's first columns. */
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const SetOp *op = bifang_shell_node(n->shell);
-	BifangFlow *f = both_sides(n, op, keys_of(op));
+	const SetOp *op = bifang_replaced_node(n->substitute);
+	BifangFragment *f = both_sides(n, op, keys_of(op));
 	BifangCall all = {BF_CALL_COUNT, .type = INT8OID};
 	BifangCall right = {BF_CALL_SUM, .type = INT8OID,
 						.args = list_make1(output_of(f, op->numCols))};
@@ -95,26 +96,26 @@ build(BifangNode *n, Bitmapset *columns)
 	for (int i = 0; i < op->numCols; i++)
 		g.keys =
 			lappend(g.keys, bifang_row_key_new(output_of(f, i), InvalidOid, InvalidOid, false));
-	bifang_group_flow(f, &g);
+	bifang_add_group(f, &g);
 	copies =
 		copies_of(op, list_nth(f->outputs, op->numCols), list_nth(f->outputs, op->numCols + 1));
 	f->outputs = list_truncate(f->outputs, op->numCols);
 	if (op->cmd == SETOPCMD_INTERSECT || op->cmd == SETOPCMD_EXCEPT)
-		(void) bifang_flow_compute(
+		(void) bifang_fragment_compute(
 			f, list_make1(bifang_operation(">", copies, bifang_number(INT8OID, 0))), NIL);
 	else
 	{
-		BfUnnesting how = {
-			.lane = bifang_flow_field(f, linitial(bifang_flow_compute_all(f, list_make1(copies))))
-						->lane};
+		BfUnnesting how = {.lane = bifang_fragment_field(f, linitial(bifang_fragment_compute_all(
+																f, list_make1(copies))))
+									   ->lane};
 
-		how.n_kept = bifang_flow_cut(f);
+		how.n_kept = bifang_fragment_cut(f);
 		BIFANG_BUILD(bf_unnest_new(f->op, how, &f->op, &err));
 	}
-	if (n->shell->order != NIL)
-		bifang_sort_flow(n, f, n->shell->order);
+	if (n->substitute->order != NIL)
+		bifang_add_sort(n, f, n->substitute->order);
 	f->outputs = lappend(f->outputs, bifang_number(INT4OID, 0));
-	bifang_flow_drop_others(f, columns, list_length(op->plan.targetlist));
+	bifang_fragment_drop_others(f, columns, list_length(op->plan.targetlist));
 	return f;
 }
 

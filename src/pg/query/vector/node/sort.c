@@ -9,19 +9,20 @@
 
 /* Under a limit, the outputs are computed only for the rows that are left. */
 void
-bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys)
+bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys)
 {
-	const bool may_skip = bifang_top_n && !bifang_plan_has_effects(n->shell->place.statement,
-																   bifang_shell_node(n->shell));
-	const Limit *limit = may_skip ? n->shell->place.limit : NULL;
+	const bool may_skip =
+		bifang_top_n && !bifang_plan_has_effects(n->substitute->place.statement,
+												 bifang_replaced_node(n->substitute));
+	const Limit *limit = may_skip ? n->substitute->place.limit : NULL;
 	List *exprs = bifang_row_key_exprs(keys);
-	List *vars =
-		limit != NULL ? bifang_flow_compute(f, NIL, exprs) : bifang_flow_compute_all(f, exprs);
+	List *vars = limit != NULL ? bifang_fragment_compute(f, NIL, exprs)
+							   : bifang_fragment_compute_all(f, exprs);
 	List *order = NIL;
 
 	for (int i = 0; i < list_length(keys); i++)
 		order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
-	BIFANG_BUILD(bf_sort_new(f->op, bifang_order_of(order), bifang_flow_cut(f), false,
+	BIFANG_BUILD(bf_sort_new(f->op, bifang_order_of(order), bifang_fragment_cut(f), false,
 							 limit == NULL ? NULL : bifang_row_range(n, limit, false), &f->op,
 							 &err));
 	bifang_engine_allow_node(n->engine);
@@ -30,7 +31,7 @@ bifang_sort_flow(BifangNode *n, BifangFlow *f, const List *keys)
 
 /* An input without any order counts as sorted if a condition fixes all keys. */
 const char *
-bifang_restore_order(BifangShell *s, int n_keys)
+bifang_restore_order(BifangSubstitute *s, int n_keys)
 {
 	if (!s->place.ordered || n_keys == 0 || bifang_plan_is_our_scan(*s->inputs[0]) ||
 		IsA(*s->inputs[0], HashJoin))
@@ -43,9 +44,9 @@ bifang_restore_order(BifangShell *s, int n_keys)
 
 /* An incremental sort of rows that come one by one may end long before they do. */
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const Plan *plan = bifang_shell_node(s);
+	const Plan *plan = bifang_replaced_node(s);
 
 	s->order = bifang_order_of_plan(plan);
 	bifang_reads_all(s, false);
@@ -54,23 +55,23 @@ accept_node(BifangShell *s)
 	return bifang_order_refusal(s->order);
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	List *exprs = bifang_row_key_exprs(n->shell->order);
-	BifangFlow *f = bifang_input(n, 0, bifang_columns_of(exprs, 0, columns));
+	List *exprs = bifang_row_key_exprs(n->substitute->order);
+	BifangFragment *f = bifang_input(n, 0, bifang_columns_of(exprs, 0, columns));
 	List *keys = NIL;
 	ListCell *lc;
 
-	foreach (lc, n->shell->order)
+	foreach (lc, n->substitute->order)
 	{
 		const BifangRowKey *key = lfirst(lc);
 
-		keys = lappend(keys, bifang_row_key_new(bifang_flow_resolve(f, key->expr), key->op,
+		keys = lappend(keys, bifang_row_key_new(bifang_fragment_resolve(f, key->expr), key->op,
 												key->collation, key->nulls_first));
 	}
-	f = bifang_finish(n, f, NIL, bifang_targets(bifang_shell_node(n->shell), columns));
-	bifang_sort_flow(n, f, keys);
+	f = bifang_finish(n, f, NIL, bifang_targets(bifang_replaced_node(n->substitute), columns));
+	bifang_add_sort(n, f, keys);
 	return f;
 }
 

@@ -15,9 +15,9 @@ keys_of(const Unique *u)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const Unique *u = bifang_shell_node(s);
+	const Unique *u = bifang_replaced_node(s);
 	const char *refusal = bifang_equality_refusal(keys_of(u), BF_PARTS_KEYS_MAX);
 
 	s->order = bifang_order_of_plan(u->plan.lefttree);
@@ -29,12 +29,13 @@ accept_node(BifangShell *s)
 	return refusal != NULL ? refusal : bifang_order_refusal(s->order);
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	const Unique *u = bifang_shell_node(n->shell);
-	List *restored =
-		n->shell->place.ordered ? list_truncate(list_copy(n->shell->order), u->numCols) : NIL;
+	const Unique *u = bifang_replaced_node(n->substitute);
+	List *restored = n->substitute->place.ordered
+						 ? list_truncate(list_copy(n->substitute->order), u->numCols)
+						 : NIL;
 	Bitmapset *kept = bifang_columns_of(bifang_row_key_exprs(restored), 0, columns);
 	BifangCall number = {BF_CALL_ROW_NUMBER, .type = INT8OID};
 	BifangWindow w = {
@@ -42,11 +43,11 @@ build(BifangNode *n, Bitmapset *columns)
 		NIL,
 		list_make1(&number),
 		{.first_rows = bifang_top_n, .bytes_expected = bifang_bytes_of(u->plan.lefttree)}};
-	BifangFlow *f;
+	BifangFragment *f;
 	Expr *is_first;
 	ListCell *lc;
 
-	foreach (lc, n->shell->order)
+	foreach (lc, n->substitute->order)
 		if (!list_member(bifang_row_key_exprs(w.partition), ((BifangRowKey *) lfirst(lc))->expr))
 			w.order = lappend(w.order, lfirst(lc));
 	f = bifang_input(
@@ -54,11 +55,11 @@ build(BifangNode *n, Bitmapset *columns)
 		bifang_columns_of(
 			list_make2(bifang_row_key_exprs(w.partition), bifang_row_key_exprs(w.order)), 0, kept));
 	is_first =
-		bifang_operation("=", linitial(bifang_window_flow(f, &w, kept)), bifang_number(INT8OID, 1));
+		bifang_operation("=", linitial(bifang_add_window(f, &w, kept)), bifang_number(INT8OID, 1));
 	f = bifang_finish(n, f, list_make1(is_first), bifang_targets(&u->plan, kept));
 	if (restored != NIL)
-		bifang_sort_flow(n, f, restored);
-	bifang_flow_drop_others(f, columns, list_length(f->outputs));
+		bifang_add_sort(n, f, restored);
+	bifang_fragment_drop_others(f, columns, list_length(f->outputs));
 	return f;
 }
 

@@ -112,9 +112,9 @@ is_plain_join(const Unnesting *u)
 }
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	Unnesting u = unnesting_of(bifang_shell_node(s));
+	Unnesting u = unnesting_of(bifang_replaced_node(s));
 
 	if (u.call == NULL || type_is_rowtype(u.call->funcresulttype) ||
 		!bifang_may_execute(u.call->funcid) ||
@@ -132,10 +132,10 @@ accept_node(BifangShell *s)
 		&s->place, false);
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	Unnesting u = unnesting_of(bifang_shell_node(n->shell));
+	Unnesting u = unnesting_of(bifang_replaced_node(n->substitute));
 	const int n_columns = list_length(u.plan->lefttree->targetlist);
 	List *array = (List *) over_input((Node *) u.call->args, &u);
 	List *conditions =
@@ -143,20 +143,20 @@ build(BifangNode *n, Bitmapset *columns)
 	List *targets = (List *) over_input((Node *) bifang_targets(u.plan, columns), &u);
 	Bitmapset *kept = bms_int_members(bifang_columns_of(list_make2(conditions, targets), 0, NULL),
 									  bifang_all_columns(u.plan->lefttree));
-	BifangFlow *f = bifang_input(n, 0, bifang_columns_of(array, 0, kept));
+	BifangFragment *f = bifang_input(n, 0, bifang_columns_of(array, 0, kept));
 	BfUnnesting how = {.layout = bifang_array_layout(u.call->funcresulttype),
 					   .keeps_empty = keeps_empty(&u)};
 	BifangField element = bifang_field_of(element_column(&u, false));
 	Expr *number;
 
-	array = bifang_flow_resolve(f, array);
-	bifang_flow_drop_others(f, kept, n_columns);
-	how.lane = bifang_flow_field(f, linitial(bifang_flow_compute_all(f, array)))->lane;
-	how.n_kept = bifang_flow_cut(f);
+	array = bifang_fragment_resolve(f, array);
+	bifang_fragment_drop_others(f, kept, n_columns);
+	how.lane = bifang_fragment_field(f, linitial(bifang_fragment_compute_all(f, array)))->lane;
+	how.n_kept = bifang_fragment_cut(f);
 	BIFANG_BUILD(bf_unnest_new(f->op, how, &f->op, &err));
 	element.form = bifang_form(element.form.type, -1);
-	number = bifang_flow_append(f, bifang_field_of(element_column(&u, true)));
-	f->outputs = lappend(lappend(f->outputs, bifang_flow_append(f, element)), number);
+	number = bifang_fragment_append(f, bifang_field_of(element_column(&u, true)));
+	f->outputs = lappend(lappend(f->outputs, bifang_fragment_append(f, element)), number);
 	return bifang_finish(n, f, conditions, targets);
 }
 

@@ -213,9 +213,9 @@ with_late_arguments(Node *node, void *context)
 /* The node ------------------------------------------------------------------------------------ */
 
 static const char *
-accept_node(BifangShell *s)
+accept_node(BifangSubstitute *s)
 {
-	const WindowAgg *w = bifang_shell_node(s);
+	const WindowAgg *w = bifang_replaced_node(s);
 	const char *refusal = bifang_calls_refusal(bifang_find_calls(w->plan.targetlist, NIL));
 
 	if (refusal == NULL)
@@ -283,10 +283,10 @@ with_values(Node *node, Values *v)
 	return expression_tree_mutator(node, with_values, v);
 }
 
-static BifangFlow *
+static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
-	WindowAgg *node = bifang_shell_node(n->shell);
+	WindowAgg *node = bifang_replaced_node(n->substitute);
 	List *bounds =
 		node->topWindow ? (List *) over_input((Node *) node->runCondition, &node->plan) : NIL;
 	List *exprs =
@@ -294,9 +294,9 @@ build(BifangNode *n, Bitmapset *columns)
 														 bifang_targets(&node->plan, columns)),
 									 NULL);
 	Values values = {bifang_find_calls(exprs, NIL)};
-	BifangWindow w = {partition_of(node), n->shell->order};
+	BifangWindow w = {partition_of(node), n->substitute->order};
 	Bitmapset *kept = bifang_columns_of(with_values((Node *) exprs, &values), 0, NULL);
-	BifangFlow *f;
+	BifangFragment *f;
 	ListCell *lc;
 
 	foreach (lc, values.functions)
@@ -305,9 +305,9 @@ build(BifangNode *n, Bitmapset *columns)
 		kept = bifang_columns_of(((BifangCall *) llast(w.calls))->otherwise, 0, kept);
 	}
 	(void) set_frame(node, &w.how);
-	w.how.sorted = n->shell->presorted;
-	w.how.stable = bifang_shell_of(node->plan.lefttree) != NULL &&
-				   bifang_shell_of(node->plan.lefttree)->kind == &bifang_window_kind;
+	w.how.sorted = n->substitute->presorted;
+	w.how.stable = bifang_substitute_of(node->plan.lefttree) != NULL &&
+				   bifang_substitute_of(node->plan.lefttree)->kind == &bifang_window_kind;
 	w.how.first_rows = first_rows_of(bounds, w.calls);
 	w.how.bytes_expected = bifang_bytes_of(node->plan.lefttree);
 	f = bifang_input(n, 0,
@@ -315,7 +315,7 @@ build(BifangNode *n, Bitmapset *columns)
 												  bifang_row_key_exprs(w.order)),
 									   0, NULL));
 	if (w.calls != NIL)
-		values.vars = bifang_window_flow(f, &w, kept);
+		values.vars = bifang_add_window(f, &w, kept);
 	exprs = (List *) with_values((Node *) exprs, &values);
 	return bifang_finish(n, f, linitial(exprs), lsecond(exprs));
 }

@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/window_calls.c: a window over a flow; see calls.h.
+ * pg/query/vector/node/window_calls.c: a window over a fragment; see calls.h.
  */
 #include "pg/query/vector/node/calls.h"
 
@@ -20,7 +20,7 @@ append_plain(List *order, const List *lanes)
 
 /* Of rows that are sorted already, only their peers matter, and the direction of a range. */
 static void
-set_order(BifangFlow *f, const BifangWindow *w, const List *vars, BfWindowing *how)
+set_order(BifangFragment *f, const BifangWindow *w, const List *vars, BfWindowing *how)
 {
 	const int n_partition = list_length(w->partition);
 	List *order = NIL;
@@ -39,12 +39,12 @@ set_order(BifangFlow *f, const BifangWindow *w, const List *vars, BfWindowing *h
 }
 
 List *
-bifang_window_flow(BifangFlow *f, const BifangWindow *w, const Bitmapset *kept)
+bifang_add_window(BifangFragment *f, const BifangWindow *w, const Bitmapset *kept)
 {
 	List *exprs = list_concat(bifang_row_key_exprs(w->partition), bifang_row_key_exprs(w->order));
 	int at = list_length(exprs);
 	BfWindowing how = w->how;
-	BifangFlow results;
+	BifangFragment results;
 	BifangCalls calls = {f, &results};
 	List *values = NIL;
 	List *vars;
@@ -52,12 +52,12 @@ bifang_window_flow(BifangFlow *f, const BifangWindow *w, const Bitmapset *kept)
 
 	foreach (lc, w->calls)
 		exprs = list_concat(exprs, bifang_call_arguments(lfirst(lc)));
-	exprs = bifang_flow_resolve(f, exprs);
-	bifang_flow_drop_others(f, kept, list_length(f->outputs));
-	vars = bifang_flow_compute(f, NIL, exprs);
+	exprs = bifang_fragment_resolve(f, exprs);
+	bifang_fragment_drop_others(f, kept, list_length(f->outputs));
+	vars = bifang_fragment_compute(f, NIL, exprs);
 	results = *f;
 	results.fields = list_copy(f->fields);
-	calls.n_lanes = how.n_kept = bifang_flow_cut(&results);
+	calls.n_lanes = how.n_kept = bifang_fragment_cut(&results);
 	set_order(f, w, vars, &how);
 	foreach (lc, w->calls)
 	{
@@ -65,8 +65,8 @@ bifang_window_flow(BifangFlow *f, const BifangWindow *w, const Bitmapset *kept)
 		Expr *value =
 			bifang_calls_add(&calls, lfirst(lc), list_truncate(list_copy_tail(vars, at), n));
 
-		values =
-			lappend(values, bifang_flow_output(&results, bifang_flow_resolve(&results, value)));
+		values = lappend(
+			values, bifang_fragment_output(&results, bifang_fragment_resolve(&results, value)));
 		at += n;
 	}
 	how.n_calls = list_length(calls.list);
