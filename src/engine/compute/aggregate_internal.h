@@ -18,18 +18,20 @@ typedef struct BfiFold
 	BfFoldKind kind;
 	bool floats;
 	bool texts;
-	BfBuffer *results;				  /* BfiWord by group, or BfView; empty for COUNT */
-	BfBuffer *extras;				  /* BF_STATE_EXTRA by group; empty for folds that have none */
-	BfBuffer *missed;				  /* int64_t by group, as far as any was */
+	BfBuffer *results; /* BfiWord by group, or BfView; empty for COUNT */
+	BfBuffer *extras;  /* BF_STATE_EXTRA by group; empty for folds that have none */
+	/* int64_t by group: the rows without a value. It ends at the last group that has one. */
+	BfBuffer *missed;
 	const BfLane *values;			  /* of the batch; NULL: none */
-	uint64_t rows[BF_VALIDITY_WORDS]; /* that it takes of the batch */
+	uint64_t rows[BF_VALIDITY_WORDS]; /* the batch's rows that the accumulator takes */
 	int64_t *missed_rows;			  /* for states of rows; NULL before the first */
 	BfBuffer *seen;					  /* see aggregate_pick.c */
 	uint64_t seen_epoch;
 	BfArena *shown; /* of the last states of numerics; NULL before the first */
 } BfiFold;
 
-/* Such a fold does not count its values, and its result is NULL if it has had none. */
+/* An accumulator that keeps NULLs does not count its values. Its result is NULL if it has had
+ * none. */
 static inline bool
 bfi_fold_keeps_nulls(const BfiFold *f)
 {
@@ -70,12 +72,13 @@ extern BfStatus bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int3
 /* Folds f->values, of f->rows, into the groups `ids`. Not for a count or a spread. */
 extern BfStatus
 bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Likewise for BF_FOLD_NUMERIC. */
+/* Adds f->values to the sums of a BF_FOLD_NUMERIC. */
 extern BfStatus
 bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_aggregate_numerics(BfAggregate *g, BfiFold *f, uint32_t first, int32_t n,
 									   BfLane *out, BfError *err) BF_MUST_CHECK;
-/* Before the batch is counted. `states`: whose results f->values are; NULL for rows. */
+/* Adds a batch to a BF_FOLD_SPREAD, before the batch is counted. If f->values are results of other
+ * groups, `states` has those groups. For rows it is NULL. */
 extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
 										  int32_t n, BfError *err) BF_MUST_CHECK;
 /* Folds f->values of all picks, of these rows, into the groups g->ids. */

@@ -1,5 +1,6 @@
 /*
- * engine/compute/aggregate_moments.c: the folds of spreads and of numerics; see aggregate.h.
+ * engine/compute/aggregate_moments.c: the accumulators of variances, and of sums of numerics; see
+ * aggregate.h.
  */
 #include "engine/compute/aggregate_internal.h"
 #include "engine/compute/float_sum.h"
@@ -75,8 +76,8 @@ add_single(const BfiFold *f, uint32_t group, double before, BfSpread more)
 	return fits;
 }
 
-/* A group's values are its rows less the missed ones, so for the moment each value makes those
- * fewer. The first of three paired folds does the work of all. */
+/* A group has `counts - missed` values. `counts` lacks this batch, so each value lowers `missed`,
+ * which is restored at the end. The first of three paired accumulators does the work of all. */
 BfStatus
 bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, int32_t n,
 						  BfError *err)

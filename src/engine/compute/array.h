@@ -18,7 +18,7 @@
 
 #include "engine/compute/lane.h"
 
-/* Of the elements. */
+/* The type of an array's elements, and how they are stored. */
 typedef struct BfArrayLayout
 {
 	uint32_t type;
@@ -38,7 +38,7 @@ typedef struct BfArrayReader
 
 /* The array comes from the server or from a writer, and is not checked. */
 extern BfArrayReader bf_array_read(const BfArrayLayout *layout, BfView array);
-/* While next < n. The cell borrows from the array. */
+/* Returns the next element, and needs next < n. The cell borrows from the array. */
 extern BfCell bf_array_next(BfArrayReader *r);
 
 typedef struct BfArrayWriter

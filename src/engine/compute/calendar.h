@@ -26,7 +26,7 @@ typedef enum BfCalendarField
 	BF_CALENDAR_MONTH_START,
 	BF_CALENDAR_WEEK_START,
 	BF_CALENDAR_DAY_START,
-	/* Of microseconds only. */
+	/* These fields need microseconds as their input. */
 	BF_CALENDAR_HOUR,
 	BF_CALENDAR_MINUTE,
 	BF_CALENDAR_MICROSECOND /* of the minute */

@@ -34,7 +34,7 @@ bf_chunk_set(BfChunk *c, const BfLane *lanes, int32_t n)
 	bf_bits_first(c->rows, n, BF_VALIDITY_WORDS);
 }
 
-/* After its bits have changed. */
+/* Counts the selected rows again, after their bits have changed. */
 static inline void
 bf_chunk_recount(BfChunk *c)
 {

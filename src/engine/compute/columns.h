@@ -35,7 +35,7 @@ typedef struct BfColumns
 	uint32_t expected; /* rows for which memory is taken at once; the caller may set it */
 } BfColumns;
 
-/* What one writer remembers of its input's dictionaries. */
+/* The dictionaries of its input that one writer has already copied. */
 typedef struct BfColumnsWriter BfColumnsWriter;
 
 extern BfStatus
@@ -86,7 +86,7 @@ bf_column_view(const BfColumn *c, uint32_t row)
 	return bf_column_entries(c)[bf_column_codes(c)[row]];
 }
 
-/* Of a row that is not 0. */
+/* The value in a row, which must not be row 0. */
 extern BfCell bf_column_cell(const BfColumn *c, uint32_t row);
 
 /* Makes a lane of n rows. `may_lack`: a row that counts may be 0. See bf_lane_gather for `room`. */
@@ -105,7 +105,7 @@ typedef struct BfFetcher
 
 extern BfStatus
 bf_fetcher_init(BfArena *a, int32_t n_lanes, BfFetcher *f, BfError *err) BF_MUST_CHECK;
-/* Of the listed rows, or without a list of those from `first` on. The result is f->chunk. */
+/* Fetches the listed rows into f->chunk, or without a list the rows from `first` on. */
 extern BfStatus bf_columns_fetch(const BfColumns *c, const uint32_t *rows, uint32_t first,
 								 int32_t n, BfFetcher *f, BfError *err) BF_MUST_CHECK;
 

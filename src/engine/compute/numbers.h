@@ -12,16 +12,16 @@
 
 typedef enum BfMath
 {
-	/* Of FLOATs, and also the ways to round. */
+	/* These functions take FLOATs, and also name the ways to round. */
 	BF_MATH_TRUNC,
 	BF_MATH_FLOOR,
 	BF_MATH_CEIL,
 	BF_MATH_ROUND, /* a tie of FLOATs goes to the even number, one of decimals away from zero */
-	/* Of an INT or a FLOAT. */
+	/* These functions take an INT or a FLOAT. */
 	BF_MATH_NEGATE,
 	BF_MATH_ABS,
 	BF_MATH_SIGN,
-	/* Of FLOATs. */
+	/* These functions take FLOATs. */
 	BF_MATH_SQRT,
 	BF_MATH_LN,
 	BF_MATH_LOG10,
@@ -29,7 +29,7 @@ typedef enum BfMath
 	BF_MATH_POWER,
 	BF_MATH_CANONICAL,	 /* one form for 0 and -0, and one for all NaNs */
 	BF_MATH_NEAREST_INT, /* the result is an INT */
-	/* Of two INTs. The result is NULL only if both are. */
+	/* These functions take two INTs. The result is NULL only if both are. */
 	BF_MATH_LEAST,
 	BF_MATH_GREATEST
 } BfMath;

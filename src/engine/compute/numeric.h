@@ -64,7 +64,7 @@ extern BfView bf_numeric_key(BfView numeric, uint8_t *to);
 extern bool bf_decimal_rescale(BfDecimal *d, int32_t greater_scale);
 extern bool bf_decimal_add(BfDecimal a, BfDecimal b, BfDecimal *out);
 extern bool bf_decimal_multiply(BfDecimal a, BfDecimal b, BfDecimal *out);
-/* Also false for a divisor of 0. */
+/* Division also returns false for a divisor of 0. */
 extern bool bf_decimal_divide(BfDecimal a, BfDecimal b, BfDecimal *out);
 /* The square root, rounded to the scale of its argument. */
 extern bool bf_decimal_root(BfDecimal a, BfDecimal *out);

@@ -10,7 +10,7 @@
 #define BFI_NUMERIC_BASE_DIGITS 4
 #define BFI_NUMERIC_HEAD_BYTES_MAX 4
 
-/* In ascending order. */
+/* The classes of numerics, in ascending order. */
 typedef enum BfiNumericClass
 {
 	BFI_NUMERIC_MINUS_INFINITY,
@@ -70,7 +70,7 @@ bfi_numeric_digit(const BfiNumeric *n, int32_t i)
 
 /* Writes the header of a finite numeric, and returns its length. */
 extern uint32_t bfi_numeric_put_head(const BfiNumeric *n, uint8_t *to);
-/* The same with its digits, which may lie in `to` behind the longest header. */
+/* Writes a finite numeric with its digits, which may lie in `to` behind the longest header. */
 extern BfView bfi_numeric_put(const BfiNumeric *n, uint8_t *to);
 
 /* The scale, weight and number of digits that suffice for the sum of two finite numerics. */

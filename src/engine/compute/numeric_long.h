@@ -13,7 +13,8 @@
 
 #define BF_LONG_NUMERIC_BYTES 320
 
-/* For BF_NUMERIC_ADD, _SUBTRACT, _MULTIPLY, _DIVIDE and _ABS. Also false for a divisor of 0. */
+/* Applies BF_NUMERIC_ADD, _SUBTRACT, _MULTIPLY, _DIVIDE or _ABS. It also returns false for a
+ * divisor of 0. */
 extern bool bf_long_apply(BfNumericFunction f, BfView a, BfView b, uint8_t *to, BfView *out);
 /* The scale may be greater than the numeric's, or negative. */
 extern bool bf_long_round(BfView numeric, int64_t scale, BfMath way, uint8_t *to, BfView *out);

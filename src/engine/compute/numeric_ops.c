@@ -32,7 +32,7 @@ round_to(BfDecimal *d, int64_t scale, BfMath way)
 	return scale >= 0 || bf_decimal_rescale(d, 0);
 }
 
-/* Of the functions whose result is a numeric. */
+/* Computes one row of a function whose result is a numeric. */
 static inline bool
 decimal_result(const BfExpr *e, const BfLane *x, const BfLane *y, int64_t row, BfDecimal *out)
 {
@@ -104,7 +104,7 @@ typedef struct Decoded
 	BfDecimal value;
 } Decoded;
 
-/* Of a numeric and an unscaled INT. */
+/* Compares a numeric with an unscaled INT. */
 static inline bool
 compare_with_int(BfView numeric, BfDecimal other, Decoded *last, int64_t *out)
 {
@@ -140,7 +140,7 @@ compare(const BfExpr *e, const BfLane *x, const BfLane *y, int64_t row, Decoded 
 	return true;
 }
 
-/* Of the other functions whose result is an INT or a FLOAT. */
+/* Computes one row of another function, whose result is an INT or a FLOAT. */
 static inline bool
 number_result(const BfExpr *e, const BfLane *x, int64_t row, uint8_t *scratch, void *out)
 {
@@ -177,7 +177,7 @@ numeric_at(const BfLane *l, int64_t row, int64_t scale, uint8_t *room)
 			   : bf_lane_view(l, row);
 }
 
-/* For a row that 128 bits do not suffice for. A numeric is made in `to`. */
+/* Computes a row for which 128 bits do not suffice. A numeric result is made in `to`. */
 static bool
 compute_long_row(BfiNode *node, const BfLane *x, const BfLane *y, int64_t row, uint8_t *to)
 {

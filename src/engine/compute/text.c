@@ -20,7 +20,8 @@
 #define MATCH_STEPS_MAX 100000000
 /* A search for a regular expression can take many steps for each byte. */
 #define REGEX_BYTES_UNCHECKED 128
-/* Of a larger dictionary, such as a column of a join's table, few entries may be in use. */
+/* A function runs over a dictionary of at most so many entries. Of a larger one, such as a column
+ * of a join's table, few entries may be in use. */
 #define ENTRIES_MAX 131072
 #define HIGH_BITS UINT64_C(0x8080808080808080)
 #define EACH_BYTE UINT64_C(0x0101010101010101)

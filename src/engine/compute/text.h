@@ -47,7 +47,8 @@ typedef enum BfTextFunction
 	/* The member at a path (json.h) as ->> gives it, for json and for jsonb; UTF-8 only. */
 	BF_TEXT_JSON,
 	BF_TEXT_JSONB,
-	/* Of automata. The part with this number of the first match; empty if there is no match. */
+	/* These functions take automata. This one gives the part with that number of the first match,
+	 * which is empty if there is no match. */
 	BF_TEXT_REGEX_PART,
 	/* In the replacement, a zero byte and the number of a part stand for that part. */
 	BF_TEXT_REGEX_REPLACE,

@@ -16,8 +16,9 @@
 
 /* A smaller file is read faster than it is taken by itself. */
 #define BF_GROUP_CACHE_ROWS_MIN 8192
-/* The same for sums of floats. Unless threads leave the order of the rows open, such a file is
- * always taken by itself, so floats are added in the same parts with and without a stash. */
+/* The least rows of such a file if floats are summed. Unless threads leave the order of the rows
+ * open, such a file is always aggregated by itself, so float sums are the same with the cache on or
+ * off. */
 #define BF_GROUP_CACHE_FLOAT_ROWS_MIN 50000
 
 #define BF_GROUP_CACHE_REST (-1)

@@ -13,10 +13,11 @@
 #include "engine/operator/call.h"
 #include "engine/operator/scan.h"
 
-/* With the number of a grouping set, and the values of a distinct count. */
+/* The most keys of a grouping. It leaves room for the number of a grouping set, and for the values
+ * of a distinct count. */
 #define BF_GROUPING_KEYS_MAX (BF_GROUPS_KEYS_MAX - 1 - BF_CALL_LANES_MAX)
 
-/* All of it is borrowed. */
+/* The keys and calls of a grouping. All arrays are borrowed. */
 typedef struct BfGrouping
 {
 	int32_t n_keys;
@@ -30,8 +31,8 @@ typedef struct BfGrouping
 	BfGroupCache *cache;  /* may be NULL; it is not used where groups cannot be merged */
 } BfGrouping;
 
-/* Its lanes are the keys, with grouping sets the set's number, and the results of the calls. A set
- * without keys has a group even without rows. */
+/* The operator's lanes are the keys, with grouping sets the set's number, and the results of the
+ * calls. A set without keys has a group even without rows. */
 extern BfStatus bf_group_new(BfOperator *input, const BfGrouping *how, BfOperator **out,
 							 BfError *err) BF_MUST_CHECK;
 

@@ -32,7 +32,7 @@ extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, 
 /* Sets the lanes of states that have NULL keys and no rows. */
 extern void bf_states_of_nothing(const BfAggregation *what, BfLane *lanes);
 
-/* One for each thread. The set is borrowed. */
+/* Each thread needs its own roll-up. The set is borrowed. */
 extern BfStatus bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
 							   BfRollUp **out, BfError *err) BF_MUST_CHECK;
 /* The result borrows from the set's groups, and stays until the next call. */

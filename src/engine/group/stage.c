@@ -165,7 +165,7 @@ add_unseen(const Stage *g, BfError *err)
 
 /* Finishing ----------------------------------------------------------------------------------- */
 
-/* Of the stage, or of one of its sets. */
+/* Lists the collectors of the stage, or of one of its sets. */
 static int32_t
 list_collectors(const Stage *g, int32_t set, BfCollector **list)
 {

@@ -84,7 +84,7 @@ find_tags(const BfJoinTable *t, const int64_t *hashes, uint64_t *at, uint64_t ro
 	return hits;
 }
 
-/* Of a word's rows, those whose match has another key. */
+/* Returns the rows of one word whose match has another key. */
 static inline uint64_t
 find_strangers(const BfJoinTable *t, const BfLane *const *keys, int64_t first, uint64_t rows,
 			   const uint32_t *matches)

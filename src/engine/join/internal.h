@@ -74,7 +74,7 @@ typedef struct BfiJoinBuild
 {
 	BfOperator op;
 	const BfJoining *how;
-	/* Of the run. */
+	/* The members of one run. */
 	BfJoinTable *table;
 	size_t held_bytes;	 /* of the budget */
 	bool failed;		 /* the table may have half a chunk; that worker has the error */
@@ -94,7 +94,7 @@ extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJ
 
 typedef struct BfiProber BfiProber;
 
-/* For a partition that is joined with one part of its table after another. */
+/* One pass of a partition that is joined with one part of its table after another. */
 typedef struct BfiJoinPass
 {
 	uint64_t *matched; /* the chunk's rows that have had a match; it is updated. NULL: one pass. */

@@ -24,7 +24,7 @@ typedef struct Join
 	BfOperator op;
 	BfJoining how;
 	BfiJoinBuild *build;
-	/* Of the run. */
+	/* The members of one run. */
 	Phase phase;
 	BfiJoinSide side; /* the probe side's partitions */
 	int64_t next;	  /* partition, or row of the table */

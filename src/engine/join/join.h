@@ -20,7 +20,7 @@
 #include "engine/operator/evaluator.h"
 
 #define BF_JOIN_KEYS_MAX 16
-/* As a lane of the probe side: 1 if the row has a match, else 0. */
+/* BF_JOIN_MARK stands for a lane of the probe side that is 1 if the row has a match, and else 0. */
 #define BF_JOIN_MARK (-1)
 #define BF_JOIN_NO_LANE (-2)
 
@@ -50,7 +50,7 @@ typedef struct BfJoinRange
 	int32_t at_least;
 } BfJoinRange;
 
-/* All of it is borrowed. */
+/* The keys, test and results of a join. All arrays are borrowed. */
 typedef struct BfJoining
 {
 	bool pairs;

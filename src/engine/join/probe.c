@@ -37,7 +37,7 @@ struct BfiProber
 	BfFetcher out;
 	BfBuffer *entries;	/* uint32_t by code of the one key: its match plus 1; 0: not looked up */
 	uint64_t epochs[2]; /* of that dictionary, and of the table */
-	/* Of the chunk. */
+	/* The members that belong to the current chunk. */
 	Phase phase;
 	const BfJoinTable *table;
 	const BfChunk *chunk;

@@ -40,7 +40,7 @@ typedef struct BfJoinTable
 
 extern BfStatus bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape,
 								  BfJoinTable **out, BfError *err) BF_MUST_CHECK;
-/* About the memory that it takes once it is indexed. */
+/* Estimates the memory that the table takes once it is indexed. */
 extern size_t bf_join_table_bytes(const BfJoinTable *t);
 extern BfStatus bf_join_table_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
 extern void bf_join_table_forget_matches(BfJoinTable *t);

@@ -11,7 +11,7 @@ typedef struct Append
 {
 	BfOperator op;
 	BfInputChoice *choice;
-	/* Of the run. */
+	/* The members of one run. */
 	bool *pruned;
 	int32_t *n_open; /* tasks, by input */
 	int32_t current;

@@ -15,22 +15,23 @@
 
 typedef enum BfCallKind
 {
-	/* For groups and windows. */
+	/* These calls work in groups and in windows. */
 	BF_CALL_COUNT, /* of a lane's values, or without one of rows */
 	BF_CALL_SUM,   /* of INT, with an overflow lane as second result; of FLOAT; of numerics */
 	BF_CALL_MIN,   /* a second lane is the overflow lane of the first, and has a result too */
 	BF_CALL_MAX,
 	BF_CALL_SPREAD, /* of FLOAT: the count, the sum and the squared deviations */
-	/* For groups. */
+	/* These calls work only in groups. */
 	BF_CALL_PAIRED, /* of x and y: the count, sum and deviations of each, and their co-deviations */
-	BF_CALL_ANY,	/* such calls that follow each other give the values of one row */
+	/* Any value of the group. Adjacent calls take theirs from the same row. */
+	BF_CALL_ANY,
 	BF_CALL_BIT_AND,
 	BF_CALL_BIT_OR,
 	BF_CALL_BIT_XOR,
 	BF_CALL_PERCENTILE,
 	BF_CALL_COUNT_DISTINCT, /* of one lane's values; of several lanes, NULLs count too */
 	BF_CALL_MODE,
-	/* For windows. */
+	/* These calls work only in windows. */
 	BF_CALL_ROW_NUMBER,
 	BF_CALL_RANK,
 	BF_CALL_DENSE_RANK,

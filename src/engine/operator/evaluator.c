@@ -14,7 +14,7 @@ struct BfEvaluator
 	BfCounters *count;
 	BfArena *arena;
 	BfProgram *program;
-	/* For doubtful rows; NULL before the first. */
+	/* Memory for the rows that the host computes; NULL before the first. */
 	BfArena *bytes;
 	BfLaneRoom *rooms;
 	BfCell *cells;

@@ -19,7 +19,8 @@ typedef struct BfFallback
 					BfCell *results, BfError *err);
 } BfFallback;
 
-/* All of it is borrowed. The program's inputs are the lanes of the chunks. */
+/* A condition and results. All pointers are borrowed. The program's inputs are the lanes of the
+ * chunks. */
 typedef struct BfEvaluation
 {
 	const BfProgram *program; /* NULL: the host computes all rows */
@@ -32,7 +33,7 @@ typedef struct BfEvaluation
 
 typedef struct BfEvaluator BfEvaluator;
 
-/* One for each worker. */
+/* Each worker needs its own evaluator. */
 extern BfStatus bf_evaluator_new(BfArena *a, const BfEvaluation *what, BfCounters *count,
 								 BfEvaluator **out, BfError *err) BF_MUST_CHECK;
 

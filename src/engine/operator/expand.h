@@ -6,7 +6,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* All of it is borrowed. */
+/* The grouping sets and their keys. All arrays are borrowed. */
 typedef struct BfExpanding
 {
 	const int32_t *keys; /* lanes */
@@ -16,7 +16,8 @@ typedef struct BfExpanding
 	int32_t first_kept; /* lane */
 } BfExpanding;
 
-/* Its lanes are the keys, which are NULL outside the set, the set's number, and the kept lanes. */
+/* The operator's lanes are the keys, which are NULL outside the set, the set's number, and the kept
+ * lanes. */
 extern BfStatus
 bf_expand_new(BfOperator *input, BfExpanding how, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -9,7 +9,7 @@ typedef struct Limit
 {
 	BfOperator op;
 	BfRowRange *range;
-	/* Of the run. */
+	/* The members of one run. */
 	int64_t to_skip;
 	int64_t to_give;
 	bool has_given_task;

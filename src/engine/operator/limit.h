@@ -6,7 +6,8 @@
 
 #include "engine/pipeline/operator.h"
 
-/* Which rows are wanted. The host says so when an operator starts, since parameters may decide. */
+/* The range of the wanted rows. The host reads it when an operator starts, since parameters may
+ * decide. */
 typedef struct BfRowRange
 {
 	/* *count = INT64_MAX: all that follow. */

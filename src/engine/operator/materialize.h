@@ -10,7 +10,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* It keeps its rows as long as the engine, and is read only through readers. */
+/* The operator holds its rows as long as the engine lives, and is read only through readers. */
 extern BfStatus
 bf_materialize_new(BfOperator *input, bool in_order, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -6,7 +6,8 @@
 
 #include "engine/operator/evaluator.h"
 
-/* Its lanes are the listed ones of the input, and then the results. The list is borrowed. */
+/* The operator's lanes are the listed ones of the input, and then the results. The list is
+ * borrowed. */
 extern BfStatus
 bf_project_new(BfOperator *input, const int32_t *kept, int32_t n_kept, const BfEvaluation *what,
 			   BfOperator **out, BfError *err) BF_MUST_CHECK;

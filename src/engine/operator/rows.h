@@ -7,7 +7,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* Where the host puts rows. */
+/* The buffer into which the host puts rows. */
 typedef struct BfRowBuffer BfRowBuffer;
 
 /* The owner's thread calls these. */

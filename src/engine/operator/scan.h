@@ -51,7 +51,7 @@ typedef struct BfUnseen
 	_Atomic int64_t *nulls; /* by a number that the aggregate and the scans agree on */
 } BfUnseen;
 
-/* All of it is borrowed. */
+/* The columns and the condition of a scan. All pointers are borrowed. */
 typedef struct BfScanning
 {
 	BfScanSupply *supply;

@@ -16,7 +16,8 @@ typedef struct BfUnnesting
 	bool keeps_empty;	  /* a row without elements comes once, with NULLs */
 } BfUnnesting;
 
-/* Its lanes are the kept ones, the element's number from 1, and of arrays the element. */
+/* The operator's lanes are the kept ones, the element's number from 1, and for arrays the
+ * element. */
 extern BfStatus
 bf_unnest_new(BfOperator *input, BfUnnesting how, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

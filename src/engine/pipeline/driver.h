@@ -33,12 +33,13 @@ typedef struct BfStreamLimits
 	size_t queue_bytes; /* for the chunks of each task */
 } BfStreamLimits;
 
-/* For an owner that has much to do with each chunk. It leaves all tasks to threads if it can. */
+/* Opens a stream for an owner that has much to do with each chunk. The owner leaves all tasks to
+ * threads if it can. */
 extern BfStatus bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out,
 										  BfError *err) BF_MUST_CHECK;
 /* The next chunk that has rows, or NULL at the end. A task's error comes after its earlier rows. */
 extern BfStatus bf_stream_next(BfStream *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
-/* Also stops the input. Sets *s to NULL, which it may be. */
+/* Closes the stream and stops its input. *s may be NULL, and is NULL afterwards. */
 extern void bf_stream_close(BfStream **s);
 
 #endif

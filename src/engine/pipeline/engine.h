@@ -32,7 +32,7 @@ extern void bf_engine_rest(BfEngine *e);
 /* Cancels and joins the threads. Afterwards operators can only be stopped. */
 extern void bf_engine_halt(BfEngine *e);
 
-/* For short work of a sink on what its workers share. */
+/* A sink holds this lock for short work on the data that its workers share. */
 extern void bf_engine_lock(BfEngine *e);
 extern void bf_engine_unlock(BfEngine *e);
 

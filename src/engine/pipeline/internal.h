@@ -115,7 +115,7 @@ struct BfThreadPool
 	void *threads[BF_SLOTS_MAX];
 };
 
-/* These need the lock. */
+/* The following functions need the pool's lock. */
 
 /* Makes the run's first waiting job a running one. Returns NULL if there is none for this worker.
  */
@@ -125,7 +125,7 @@ extern void bfi_pool_leave(BfiJob *job, bool done);
 /* The owner waits for a signal from a thread, but no longer than a cancel may be delayed. */
 extern void bfi_pool_await_threads(BfThreadPool *p);
 
-/* These need it not to be held. */
+/* The following functions must be called without the lock. */
 
 /* Pulls one chunk, and consumes or queues it. Returns whether the job is done. */
 extern bool bfi_pool_step(BfiJob *job);

@@ -70,7 +70,7 @@ typedef struct BfMethods
 	/* Gives the task's next chunk, or NULL at its end. It returns soon, if need be with no row. */
 	BfStatus (*next)(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out,
 					 BfError *err);
-	/* Of a task that it has made or passed on. Its source is told first. */
+	/* Ends a task that the operator has made or passed on. The task's source is told first. */
 	void (*end_task)(BfOperator *op, BfTask *task);
 	/* Forgets the run, before its states and its memory are freed. */
 	void (*stop)(BfOperator *op);
@@ -82,7 +82,7 @@ typedef struct BfMethods
 	const BfChunk *(*copy)(const BfChunk *chunk, const BfTask *task, void *to);
 } BfMethods;
 
-/* For EXPLAIN. */
+/* An operator's counters, for EXPLAIN. */
 typedef struct BfCounters
 {
 	int64_t starts;
@@ -106,24 +106,24 @@ struct BfOperator
 	BfOperator *parent;
 	bool keeps; /* its run outlasts those of its parents, because its rows never change */
 	BfCounters count;
-	/* Of the run. */
+	/* The members of one run. */
 	BfArena *arena; /* only the owner's thread allocates there; NULL: it is not running */
 	int32_t n_filters;
 	BfLaneFilter filters[BF_FILTERS_MAX];
 	BfState *states[BF_SLOTS_MAX];
 };
 
-/* For constructors. The operator has `bytes` of zeros, and lives as long as the engine. */
+/* Makes an operator for a constructor. It has `bytes` of zeros, and lives as long as the engine. */
 extern BfStatus
 bf_operator_new(BfEngine *e, const BfMethods *methods, size_t bytes, BfOperator *const *inputs,
 				int32_t n_inputs, void *out, BfError *err) BF_MUST_CHECK;
-/* Gives it a shape, whose kinds the constructor fills in. */
+/* Gives the operator a shape, whose kinds the constructor fills in. */
 extern BfStatus
 bf_operator_shape(BfOperator *op, int32_t n_lanes, BfLaneKind **kinds, BfError *err) BF_MUST_CHECK;
 
-/* Does nothing if it is running. */
+/* Starts the operator, unless it is running. */
 extern BfStatus bf_operator_start(BfOperator *op, BfError *err) BF_MUST_CHECK;
-/* Starts it if need be. */
+/* Gets the next task, and starts the operator if need be. */
 extern BfStatus
 bf_operator_next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_operator_next(BfOperator *op, int32_t slot, BfTask *task, const BfChunk **out,
@@ -138,7 +138,7 @@ extern void bf_operator_drop_states(BfOperator *op);
 
 /* Lets the operator drop the rows that fail the filter, as early as it can, until it is stopped. */
 extern void bf_operator_push_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
-/* For a push_filter that keeps the filter, for an operator that tests its filters itself. */
+/* The push_filter method of an operator that tests its filters itself. It only notes the filter. */
 extern bool bf_operator_keep_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
 
 /* A chunk without rows. */

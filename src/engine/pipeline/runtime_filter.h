@@ -14,7 +14,7 @@
 #include "engine/compute/hash.h"
 #include "engine/compute/key_set.h"
 
-/* Of one operator; it ignores further ones. */
+/* The most filters of one operator, which ignores further ones. */
 #define BF_FILTERS_MAX 16
 
 typedef struct BfRuntimeFilter
@@ -26,7 +26,7 @@ typedef struct BfRuntimeFilter
 	atomic_bool nulls_pass;
 	bool narrows;	 /* it is of a top-N sort */
 	bool descending; /* then: `low` rises */
-	/* Of a join. */
+	/* The members of a join's filter. */
 	const int64_t *values; /* all keys, if they are few; else NULL */
 	int32_t n_values;
 	BfIntKeySet set;	 /* without bits, the range is all that is known */

@@ -7,9 +7,9 @@
 
 #include "base/map.h"
 
-/* Of all automata of a pattern. This bounds the time to plan a query. */
+/* The most states of all automata of a pattern. This bounds the time to plan a query. */
 #define STATES_MAX 1024
-/* Of a row. A byte holds the number of a column. */
+/* The most columns of a row. A byte holds the number of a column. */
 #define WIDTH_MAX 256
 
 typedef struct State

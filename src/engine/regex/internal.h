@@ -23,7 +23,7 @@
 #define BFI_DEAD 0
 #define BFI_UNKNOWN 1
 
-/* Of positions, or of bytes. */
+/* A set of positions, or of bytes. */
 typedef struct BfiBits
 {
 	uint64_t words[4];

@@ -74,9 +74,9 @@ extern BfStatus bf_regex_compile(BfArena *a, BfView pattern, const BfRegexOption
 								 BfRegex *out, BfError *err) BF_MUST_CHECK;
 
 extern void bf_regex_begin(BfRegexSearch *s, const void *automata, BfView text);
-/* For automata without parts. */
+/* Tests for a match, with automata that have no parts. */
 extern BfRegexAnswer bf_regex_test(BfRegexSearch *s);
-/* For automata with parts: the first match that starts at this byte or later. */
+/* Finds the first match that starts at this byte or later, with automata that have parts. */
 extern BfRegexAnswer bf_regex_find(BfRegexSearch *s, uint32_t from);
 
 #endif

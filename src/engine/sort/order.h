@@ -39,7 +39,7 @@ bf_order_compare_texts(const BfSortKey *key, BfView a, BfView b, int *result, Bf
 	return BF_OK;
 }
 
-/* The same for a row of some lanes and a row of others. */
+/* Compares a row of some lanes with a row of other lanes, with the same result. */
 extern BfStatus bf_order_compare(BfOrder order, const BfLane *a, int32_t a_row, const BfLane *b,
 								 int32_t b_row, int *result, BfError *err) BF_MUST_CHECK;
 

@@ -12,7 +12,7 @@ typedef struct Sort
 	BfSorting how;
 	bool stable;
 	BfRowRange *range;
-	/* Of the run. */
+	/* The members of one run. */
 	BfRuntimeFilter filter; /* without a maker: it is not used */
 	BfSorter *all;			/* NULL: there is no row, or its task has been given */
 } Sort;

@@ -10,8 +10,8 @@
 #include "engine/operator/limit.h"
 #include "engine/sort/order.h"
 
-/* With a `range`, which is borrowed, it may leave out the rows behind that. Its lanes are the first
- * `n_kept` of the input. */
+/* With a `range`, which is borrowed, the sort may leave out the rows behind it. The operator's
+ * lanes are the first `n_kept` of the input. */
 extern BfStatus bf_sort_new(BfOperator *input, BfOrder order, int32_t n_kept, bool stable,
 							BfRowRange *range, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

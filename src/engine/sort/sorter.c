@@ -28,7 +28,7 @@ struct BfSorter
 	BfArena *of_runs; /* has the tapes and the merge */
 	BfTape *tape;	  /* NULL until needed */
 	BfBuffer *runs;	  /* BfRun */
-	/* With a limit. */
+	/* The members of a sort with a limit. */
 	BfTop top;		  /* without a heap: it is not used */
 	BfColumns *spare; /* NULL until the rows have been cut, as is the next */
 	BfColumns *last;  /* a row that at least `limit` rows equal or precede */

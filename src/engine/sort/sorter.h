@@ -10,7 +10,7 @@
 
 #include "engine/sort/merge.h"
 
-/* All of it is borrowed. */
+/* The order and the limit of a sort. All pointers are borrowed. */
 typedef struct BfSorting
 {
 	BfOrder order;
@@ -27,9 +27,10 @@ typedef struct BfSorter BfSorter;
 extern BfStatus
 bf_sorter_new(BfArena *a, const BfSorting *how, BfSorter **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
-/* Takes the rows and the memory's share of another one, which must stay. */
+/* Takes over the rows and the memory budget of another sorter, which must not be freed. */
 extern BfStatus bf_sorter_absorb(BfSorter *s, BfSorter *from, BfError *err) BF_MUST_CHECK;
-/* After the last row. *out = NULL at the end. See bf_merge_new for the thread. */
+/* Gives the sorted rows, once all have been added. *out = NULL at the end. See bf_merge_new for the
+ * thread. */
 extern BfStatus bf_sorter_next(BfSorter *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 /* Forgets the rows, but keeps the memory. */
 extern void bf_sorter_reset(BfSorter *s);
@@ -38,7 +39,7 @@ extern void bf_sorter_reset(BfSorter *s);
  * false if any can. */
 extern bool bf_sorter_bound(const BfSorter *s, int64_t *worst);
 
-/* That it holds. */
+/* The number of rows that the sorter holds. */
 extern int64_t bf_sorter_rows(const BfSorter *s);
 
 #endif

@@ -65,7 +65,7 @@ typedef struct Field
 	size_t width;
 } Field;
 
-/* What a writer needs until it is flushed. */
+/* The buffers that a writer needs until it is flushed. */
 typedef struct Writing
 {
 	uint8_t *open;	 /* a chunk for each partition */
@@ -351,7 +351,7 @@ part_of(const BfParts *p, const int64_t *hashes, size_t row)
 	return p->shape.n_parts == 1 ? 0 : bf_hash_range(hashes[row], (uint32_t) p->shape.n_parts);
 }
 
-/* Of short rows without BYTES; one copy for each small number of fields. */
+/* Writes short rows without BYTES. It is inlined once for each small number of fields. */
 static inline __attribute__((always_inline)) BfStatus
 write_short(BfParts *p, const int64_t *hashes, const uint16_t *list, int32_t n, const int n_fields,
 			BfError *err)

@@ -35,7 +35,8 @@ bf_parts_new(BfArena *a, const BfPartsShape *shape, BfParts **out, BfError *err)
 /* Adds those of n rows whose bits are set. */
 extern BfStatus bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 							   BfError *err) BF_MUST_CHECK;
-/* The same, but the partitions are ranges of these hashes (engine/compute/hash.h). */
+/* Adds rows like bf_parts_write, but the partitions are ranges of these hashes
+ * (engine/compute/hash.h). */
 extern BfStatus bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes,
 									  const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Empties and frees the writer's buffers. More rows may follow. */
@@ -48,16 +49,16 @@ typedef struct BfPartSize
 	size_t bytes;
 } BfPartSize;
 
-/* Of a partition of all these, which are flushed. */
+/* The size of one partition in all BfParts of the list, which are flushed. */
 extern BfPartSize bf_parts_size(BfParts *const *list, int32_t n, int32_t part);
 /* The number of partitions for so many bytes, if a writer's buffers may take `buffer_bytes`. */
 extern int32_t bf_parts_count_for(double bytes, size_t buffer_bytes);
 
 extern BfStatus bf_parts_reader_new(BfArena *a, const BfPartsShape *shape, BfPartsReader **out,
 									BfError *err) BF_MUST_CHECK;
-/* To a partition of all these, one after another. The list is borrowed. */
+/* Makes the reader read one partition of each BfParts of the list in turn. The list is borrowed. */
 extern void bf_parts_seek(BfPartsReader *r, BfParts *const *list, int32_t n, int32_t part);
-/* To its first row again. */
+/* Makes the reader start its partition again. */
 extern void bf_parts_rewind(BfPartsReader *r);
 /* The partition's next rows, which stay until the next call. *n = 0: there are no more. */
 extern BfStatus

@@ -54,7 +54,7 @@ extern size_t bf_spool_extent_bytes(const BfSpool *s);
 extern int64_t bf_spool_take_extent(BfSpool *s);
 extern void bf_spool_give_extent(BfSpool *s, int64_t position);
 
-/* Where stored bytes are. */
+/* The place of stored bytes, in memory or in the file. */
 typedef struct BfPlace
 {
 	const uint8_t *memory; /* NULL: they are in the file */
@@ -65,7 +65,8 @@ typedef struct BfPlace
 /* Stores bytes for one thread. Its memory and extents are given back with its arena. */
 typedef struct BfSpoolWriter BfSpoolWriter;
 
-/* It may use `own_bytes` outside the budget. *spilled counts the bytes that go to the file. */
+/* The writer may use `own_bytes` outside the budget. *spilled counts the bytes that go to the
+ * file. */
 extern BfStatus
 bf_spool_writer_new(BfArena *a, BfSpool *s, size_t own_bytes, _Atomic int64_t *spilled,
 					BfSpoolWriter **out, BfError *err) BF_MUST_CHECK;

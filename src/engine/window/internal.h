@@ -15,7 +15,8 @@ typedef struct BfiSpans
 	int64_t end[BF_BATCH_ROWS];
 } BfiSpans;
 
-/* Where the rows of one chunk after another stand. Both ends of a frame only move on. */
+/* The partitions, peers and frames of the rows of one chunk after another. Both ends of a frame
+ * only move on. */
 typedef struct BfiFrames
 {
 	BfSheet *sheet;
@@ -31,9 +32,9 @@ typedef struct BfiFrames
 } BfiFrames;
 
 extern BfStatus bfi_frames_new(BfSheet *sheet, BfiFrames **out, BfError *err) BF_MUST_CHECK;
-/* For a sheet that has been filled anew. */
+/* Starts again, for a sheet that has been filled anew. */
 extern void bfi_frames_rewind(BfiFrames *f);
-/* To the next n rows. */
+/* Finds the frames of the next n rows. */
 extern void bfi_frames_advance(BfiFrames *f, int32_t n);
 
 typedef struct BfiSliding BfiSliding;

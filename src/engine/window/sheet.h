@@ -12,7 +12,7 @@
 #include "engine/spill/tape.h"
 #include "engine/window/window.h"
 
-/* What a row is the first of. */
+/* The kinds of groups that can begin at a row. */
 typedef enum BfSheetEdge
 {
 	BF_EDGE_NONE,
@@ -20,7 +20,7 @@ typedef enum BfSheetEdge
 	BF_EDGE_PARTITION
 } BfSheetEdge;
 
-/* As the lane of a cursor. */
+/* A cursor with this lane reads where partitions and peers begin. */
 #define BF_SHEET_EDGES (-1)
 
 typedef struct BfSheet
@@ -82,7 +82,7 @@ bf_sheet_seek(BfSheetCursor *c, int64_t row)
 	return (int32_t) (row - c->page->first);
 }
 
-/* Its bytes stay until the cursor has moved on by two pages. */
+/* The bytes of the cell stay until the cursor has moved on by two pages. */
 static inline BfCell
 bf_sheet_cell(BfSheetCursor *c, int64_t row)
 {

@@ -14,7 +14,7 @@ typedef struct Window
 	BfOperator op;
 	BfWindowing how;
 	bool needs_owner;
-	/* Of the run. */
+	/* The members of one run. */
 	size_t worker_bytes;
 	BfPartsShape shape;
 	BfParts *parts[BF_SLOTS_MAX];

@@ -27,7 +27,7 @@ typedef struct BfFrameBound
 	int64_t offset; /* negative for PRECEDING */
 } BfFrameBound;
 
-/* All of it is borrowed. */
+/* The partitions, order, frame and calls of a window. All pointers are borrowed. */
 typedef struct BfWindowing
 {
 	BfOrder order;
@@ -45,7 +45,7 @@ typedef struct BfWindowing
 	double bytes_expected;
 } BfWindowing;
 
-/* Its lanes are the kept ones, and the results of the calls. */
+/* The operator's lanes are the kept ones, and the results of the calls. */
 extern BfStatus bf_window_new(BfOperator *input, const BfWindowing *how, BfOperator **out,
 							  BfError *err) BF_MUST_CHECK;
 

@@ -110,7 +110,7 @@ rounding_function(BifangCompiler *c, BfMath way, List *args)
 
 /* ---- casts ---- */
 
-/* To numeric(p,s). */
+/* A cast to numeric(p,s). */
 static BifangTerm
 declared(BifangCompiler *c, List *args)
 {

@@ -39,7 +39,8 @@ typedef struct BifangMonotonicStep
 extern BifangMonotonicStep *bifang_step_new(BifangStepKind kind, Expr *name);
 /* Appends the steps of the call, and returns its date or timestamp. NULL: it is not monotonic. */
 extern Node *bifang_steps_add(List **steps, const FuncExpr *call);
-/* After their names were evaluated: are all known, and is each step monotonic? */
+/* Once the units and zones of the steps are evaluated: are all known, and is each step
+ * monotonic? */
 extern bool bifang_steps_are_usable(const List *steps);
 
 /* Below the earliest threshold the result is less than `result`. From the latest on it is not. */

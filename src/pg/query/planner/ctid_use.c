@@ -60,7 +60,8 @@ has_tid_type(const Node *node)
 	}
 }
 
-/* What an expression can make of a ctid without revealing it: a comparison, a count, or a ctid. */
+/* Does the expression use a ctid without revealing it? It may compare it, count it, or give a
+ * ctid. */
 static bool
 keeps_tid_inside(const Node *node)
 {
@@ -131,7 +132,7 @@ puts_out_tid(const List *targets)
 	return false;
 }
 
-/* Is it a sort key only of windows in which any order is as good as that of the ctids? */
+/* Is the target a sort key only of windows in which any order is as good as that of the ctids? */
 static bool
 only_orders_windows(const Query *query, const TargetEntry *target)
 {

@@ -16,13 +16,14 @@
 
 struct ResultRelInfo;
 
-/* For a scan with these clauses. Raises 0A000. */
+/* Checks the query of a scan that has these clauses. Raises 0A000. */
 extern void
 bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses);
-/* For the RETURNING list of a statement that changes the foreign table. */
+/* Checks the RETURNING list of a statement that changes the foreign table. */
 extern void bifang_check_ctid_returned(PlannerInfo *root, Index result_relation);
-/* For a row that is written with RETURNING. The executor would take xmin, xmax and the like from a
- * tuple header that nobody has filled. A parent's statement may still return them for heap rows. */
+/* Refuses system columns for a row that is written with RETURNING. The executor would take xmin,
+ * xmax and the like from a tuple header that nobody has filled. A parent's statement may still
+ * return them for heap rows. */
 extern void bifang_check_header_returned(const struct ResultRelInfo *rri);
 
 #endif

@@ -8,7 +8,8 @@
 
 #include "nodes/pathnodes.h"
 
-/* For each of the attributes a List of paths, which are Lists of String; NIL: all of it. */
+/* Returns a List of paths for each attribute, or NIL if all of its value is needed. A path is a
+ * List of String. */
 extern List *bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs, List *clauses);
 
 #endif

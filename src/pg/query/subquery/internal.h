@@ -30,7 +30,7 @@ typedef struct BifangScope
 	const struct BifangScope *outer; /* NULL at the top */
 } BifangScope;
 
-/* What a query reads, through views and CTEs. */
+/* The tables and CTEs that a query reads, also through views and CTEs. */
 typedef struct BifangSources
 {
 	List *tables; /* OidList, with partitions and children */
@@ -80,7 +80,7 @@ extern List *bifang_entry_tables(const RangeTblEntry *rte);
 /* Finds the query of a subquery in FROM, or of a CTE that the server will treat as one. */
 extern bool
 bifang_entry_scope(const RangeTblEntry *rte, const BifangScope *scope, BifangScope *inner);
-/* Without `everywhere`, only of the FROM clauses. */
+/* Finds the query's sources. Without `everywhere`, it looks only at the FROM clauses. */
 extern BifangSources bifang_sources_of(const BifangScope *scope, bool everywhere);
 /* Are there only small heap tables, functions and VALUES? */
 extern bool bifang_sources_are_small(const BifangSources *sources);
@@ -96,15 +96,15 @@ extern Node *bifang_conjunction(List *clauses);
 /* Moves the wanted conditions of inner joins to WHERE, unless an outer join is in the way. */
 extern void bifang_hoist_conditions(Query *q, bool (*wanted)(Node *));
 extern RangeTblEntry *bifang_subquery_entry(Query *subquery, const char *name);
-/* Has it no more than SELECT, FROM and WHERE? */
+/* Has the query no more than SELECT, FROM and WHERE? */
 extern bool bifang_query_is_plain(const Query *q);
 /* Like bifang_may_fail, for a part of the query's FROM and WHERE. */
 extern bool bifang_rows_may_fail(Node *node, const BifangScope *scope);
-/* The same for the select lists of the query and of the subqueries in its FROM. */
+/* Like bifang_may_fail, for the select lists of the query and of the subqueries in its FROM. */
 extern bool bifang_results_may_fail(const BifangScope *scope);
 /* Is it unsafe to run the CTEs of a subquery to their end? */
 extern bool bifang_ctes_may_fail(const BifangLevel *level, Query *subquery);
-/* Is it an OR or a CASE like `$1 = 'all' OR EXISTS (... $1::int ...)`? */
+/* Is the expression an OR or a CASE like `$1 = 'all' OR EXISTS (... $1::int ...)`? */
 extern bool bifang_parameter_is_guard(Node *node);
 /* Might a second run give other rows? Without a scope, every CTE might. */
 extern bool bifang_may_vary(Node *node, const BifangScope *scope);
@@ -113,7 +113,8 @@ extern bool bifang_may_vary(Node *node, const BifangScope *scope);
 /* Takes apart `rows`, which is a copy of a plain subquery. False: it has another correlation than
  * equalities, or might fail for the rows of keys that the query does not have. */
 extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split);
-/* False: the clause is no equality that a join with groups can test. */
+/* Adds a clause to the equalities. Returns false if it is no equality that a join with groups can
+ * test. */
 extern bool bifang_split_add_equality(BifangSplit *split, Node *clause, int inner);
 /* Decides whether the rewrite is made, which must not fail afterwards. */
 extern bool bifang_split_is_chosen(BifangLevel *level, const BifangSplit *split);
@@ -122,27 +123,27 @@ extern Var *bifang_split_output(const Query *q, const BifangSplit *split, Node *
 /* Adds the groups to the query's FROM. An inner join returns its condition, which belongs in WHERE.
  * A left join returns the test whether a row has met a group. */
 extern Node *bifang_split_join(Query *q, const BifangSplit *split, JoinType type);
-/* The same test as a subquery, for the server to pull up or to run once. */
+/* The test whether a row meets a group, as a subquery for the server to pull up or to run once. */
 extern Node *bifang_split_exists(const BifangSplit *split);
 extern Node *bifang_null_test(Node *value, NullTestType type);
 
 /* aggregates.c and exists.c return what takes the place of their argument, or NULL. */
-/* For a condition of WHERE that has only this subquery. */
+/* Rewrites a condition of WHERE that has only this subquery. */
 extern Node *bifang_aggregate_as_inner_join(BifangLevel *level, Node *clause, const SubLink *link);
 extern Node *bifang_aggregate_as_left_join(BifangLevel *level, const SubLink *link);
-/* For a condition of WHERE that is an IN or a NOT IN. */
+/* Rewrites a condition of WHERE that is an IN or a NOT IN. */
 extern Node *bifang_in_as_semi_join(BifangLevel *level, const SubLink *link, bool negated);
-/* Without `exact`, the result is false in place of NULL. */
+/* Rewrites any IN. Without `exact`, the result is false in place of NULL. */
 extern Node *bifang_in_as_left_join(BifangLevel *level, const SubLink *link, bool exact);
 extern Node *bifang_exists_as_left_join(BifangLevel *level, const SubLink *link);
 
 /* sublinks.c; `limited`: the query's consumer may stop early; `repeated`: it may run many times. */
 extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass,
 									  bool limited, bool repeated);
-/* ctes.c: of the scope's query. */
+/* ctes.c: adds the conditions of their readers to the CTEs of the scope's query. */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
-/* Can it return its first rows before it has read all? */
+/* Can the query return its first rows before it has read all? */
 extern bool bifang_query_streams(const Query *q);
 
 #endif

@@ -65,7 +65,7 @@ is_correlated(Node *node)
 	return contain_vars_of_level(node, 1);
 }
 
-/* Has it more than ordinary columns and functions of one row? */
+/* Has the expression more than ordinary columns and functions of one row? */
 static bool
 is_special(Node *node, void *context)
 {

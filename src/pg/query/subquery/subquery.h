@@ -40,10 +40,10 @@
 
 /* Can an expression raise an error for some rows only? Columns of outer queries count too. */
 extern bool bifang_may_fail(Node *node, void *context);
-/* Has it what fails for ordinary values, such as a division, a cast of text or a user's function?
- * People put conditions before those, but not before a sum that might overflow. */
+/* Can the expression fail for ordinary values, as a division, a cast of text or a user's function
+ * can? People put conditions before those, but not before a sum that might overflow. */
 extern bool bifang_wants_guard(Node *node, void *context);
-/* Does it convert a parameter, or divide by one, which can fail for all rows? */
+/* Does the expression convert a parameter, or divide by one, which can fail for all rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);
 
 #endif

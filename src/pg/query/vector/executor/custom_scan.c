@@ -15,7 +15,7 @@
 typedef struct State
 {
 	BifangNode node; /* first: it stands for the whole */
-	/* Of the topmost one. */
+	/* The members of the topmost substitute, which returns rows. */
 	BfOperator *op;
 	const BifangField **fields; /* by column */
 	BfStream *stream;

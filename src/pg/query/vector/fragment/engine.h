@@ -36,7 +36,7 @@ typedef struct BifangEngine
 	MemoryContextCallback callback;
 } BifangEngine;
 
-/* Makes it at the first call. */
+/* Returns the engine of the execution, and makes it at the first call. */
 extern BifangEngine *bifang_engine_of(EState *estate);
 /* Adds what PostgreSQL would allow a node that keeps rows to the budget. */
 extern void bifang_engine_allow_node(BifangEngine *e);

@@ -16,11 +16,11 @@ bifang_type_of(const Expr *e)
 	return exprType((const Node *) e);
 }
 
-/* Of any type of number. */
+/* A constant of any numeric type. */
 extern Expr *bifang_number(Oid type, int64 value);
 extern Expr *bifang_null_like(const Expr *e);
 extern Expr *bifang_function_call(Oid function, List *args);
-/* Of two values of one type. */
+/* An operator of pg_catalog over two values of one type. */
 extern Expr *bifang_operation(const char *name, Expr *x, Expr *y);
 /* Returns NULL if there is no such cast, or if it would check a domain. */
 extern Expr *bifang_cast(Expr *e, Oid type);
@@ -28,9 +28,9 @@ extern Expr *bifang_null_check(Expr *e, NullTestType test);
 /* CASE; without a condition it is `then`, and `otherwise` may be NULL. */
 extern Expr *bifang_either(Expr *condition, Expr *then, Expr *otherwise);
 extern Expr *bifang_coalesce(Expr *x, Expr *y);
-/* Without the casts that change no bit. */
+/* The expression without the casts that change no bit. */
 extern Expr *bifang_bare(const Expr *e);
-/* Returns false unless it is an integer constant that is not NULL. */
+/* Returns false unless the expression is an integer constant that is not NULL. */
 extern bool bifang_integer_of(const Expr *e, int64 *out);
 
 #endif

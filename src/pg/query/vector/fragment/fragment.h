@@ -30,7 +30,7 @@ typedef struct BifangFragment
 	bool in_order; /* each run gives its rows in the same order, which is the executor's */
 } BifangFragment;
 
-/* For a call of the core that has `&err` as its last argument. */
+/* Makes a call of the core that has `&err` as its last argument, and raises its error. */
 #define BIFANG_BUILD(call)        \
 	do                            \
 	{                             \
@@ -39,17 +39,17 @@ typedef struct BifangFragment
 		BIFANG_CHECK(call, &err); \
 	} while (0)
 
-/* It has no operator yet. */
+/* Makes a fragment that has no operator yet. */
 extern BifangFragment *bifang_fragment_new(BifangEngine *engine, ScanState *host);
 /* Adds a field, and returns a Var for it. */
 extern Expr *bifang_fragment_add(BifangFragment *f, BifangField field);
-/* The same, in the lanes behind those of the last field. */
+/* Adds a field in the lanes behind those of the last field, and returns a Var for it. */
 extern Expr *bifang_fragment_append(BifangFragment *f, BifangField field);
 /* Adds an output, and returns a Var for it. */
 extern Expr *bifang_fragment_output(BifangFragment *f, Expr *e);
-/* Of a Var that stands for a field. */
+/* The field that a Var stands for. */
 extern const BifangField *bifang_fragment_field(const BifangFragment *f, const Expr *var);
-/* Of its fields, if those follow each other from lane 0 on. */
+/* The shape of the fragment's fields, which must follow each other from lane 0 on. */
 extern BfShape bifang_fragment_shape(const BifangFragment *f);
 /* Puts the outputs in place of their Vars. It takes an expression or a list, and NULL. */
 extern void *bifang_fragment_resolve(const BifangFragment *f, void *e);
@@ -63,7 +63,7 @@ extern int32 bifang_fragment_cut(BifangFragment *f);
 /* Drops the rows that fail the conditions, and makes fields of the expressions. Returns Vars for
  * those, and NULL for NULL. The fields that the outputs need come first, and others are dropped. */
 extern List *bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs);
-/* The same, but the outputs become fields too. */
+/* Makes fields of the expressions, and of the outputs too. */
 extern List *bifang_fragment_compute_all(BifangFragment *f, List *exprs);
 /* Computes these outputs now, and those that have grown large. Each use of an output copies its
  * expression, so a chain of projections would otherwise grow exponentially. */
@@ -86,7 +86,7 @@ extern Bitmapset *bifang_columns_of(const void *e, int varno, Bitmapset *found);
 /* An IntList as an array. */
 extern int32 *bifang_numbers_of(const List *list);
 
-/* Of the first equal expression; -1 if there is none. */
+/* The position of the first equal expression in the list, or -1. */
 extern int bifang_position_in(const List *list, const void *e);
 
 #endif

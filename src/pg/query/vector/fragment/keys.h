@@ -22,7 +22,7 @@ extern BifangRowKey *bifang_row_key_new(Expr *e, Oid op, Oid collation, bool nul
 /* The expressions of a list of keys. */
 extern List *bifang_row_key_exprs(const List *keys);
 
-/* Can lanes tell what its operator does? */
+/* Can a comparison of lanes tell what the key's operator does? */
 extern bool bifang_row_key_equates(const BifangRowKey *key);
 extern bool bifang_row_key_orders(const BifangRowKey *key);
 extern bool bifang_row_key_descends(const BifangRowKey *key);
@@ -30,7 +30,7 @@ extern bool bifang_row_key_descends(const BifangRowKey *key);
 /* Appends lanes to an IntList that have equal bits for equal values of a field. It may add a lane
  * to the fragment. */
 extern List *bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes);
-/* Likewise, appends a BfSortKey * for each lane that orders the field. */
+/* Appends a BfSortKey * for each lane that orders the field. It may add a lane to the fragment. */
 extern List *
 bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order);
 extern BfOrder bifang_order_of(const List *order);

@@ -29,7 +29,7 @@ typedef struct BifangCachedScan
 	int branch;		/* of the Append */
 	List *path;		/* the nodes from the aggregate's input to it, without the Append */
 	BfOperator *op; /* NULL: it is not read on vectors */
-	/* Of a run. */
+	/* The members of one run. */
 	bool is_wanted;	  /* the Append has not pruned it */
 	List *units;	  /* BfScanUnit *: all, with sections in place of a file at an edge */
 	int32 first_file; /* of the cache's; negative: they are not listed */
@@ -53,22 +53,22 @@ typedef struct BifangGroupCache
 	PlanState *append;	  /* may be NULL */
 	List *sources;
 	List *thresholds;
-	/* Of a run. */
+	/* The members of one run. */
 	MemoryContext cxt;
 	List *files;   /* BfScanUnit *, of core.files */
 	List *of_file; /* their sources */
 	List *places;  /* their numbers among those sources' units */
 } BifangGroupCache;
 
-/* Before the aggregate's input is built. Gives it and each node on the path their `cache`, unless
- * the input is of another shape. `exprs` are its keys and calls. */
+/* Gives the aggregate and each node on the path their `cache`, unless the input is of another
+ * shape. It is called before the input is built. `exprs` are the aggregate's keys and calls. */
 extern void bifang_group_cache_begin(BifangNode *aggregate, List *exprs);
 
 /* aggregate_cache_files.c */
 
-/* NULL if that scan is none of them, or `m` is NULL. */
+/* Returns the cache's source for a scan, or NULL if there is none. `m` may be NULL. */
 extern BifangCachedScan *bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps);
-/* The core's `list`. */
+/* The `list` method of the core's cache. */
 extern BfStatus bifang_group_cache_list(BfGroupCache *core, BfError *err);
 /* When the Append starts: adds the inputs that this run leaves out. */
 extern void bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs);
@@ -80,7 +80,7 @@ extern BfScanList bifang_group_cache_units(const BifangTaskChoice *choice);
 
 /* Notes what the lanes of the fragment's fields and outputs mean. */
 extern void bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f);
-/* For the side that a join on the path hashes. */
+/* Adds a digest of the side that a join on the path hashes. */
 extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f);
 /* Sets the stash, and the keys of those files whose groups can be kept. */
 extern void bifang_group_cache_make_keys(BifangGroupCache *m);
@@ -89,7 +89,7 @@ extern void bifang_group_cache_make_keys(BifangGroupCache *m);
 
 /* Returns the expressions with a placeholder for each threshold. */
 extern List *bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs);
-/* Has the scan note for each file whether its bounds decide them. */
+/* Makes the scan note for each file whether its bounds decide the thresholds. */
 extern void bifang_group_cache_ask(const BifangCachedScan *source);
 /* The bits of u->matches, and both bits of each threshold that is decided. */
 extern uint32 bifang_group_cache_settled(const BfScanUnit *u);
@@ -101,9 +101,10 @@ extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGrou
 
 /* aggregate_cache_text.c */
 
-/* Is it computed by safe functions, and from nothing that changes while the plan runs? */
+/* Is the expression computed by safe functions, and from nothing that changes while the plan
+ * runs? */
 extern bool bifang_group_cache_is_fixed(Node *e);
-/* In the current memory context. Evaluating may raise an error. */
+/* Evaluates a fixed expression in the current memory context, which may raise an error. */
 extern Const *bifang_group_cache_value(Node *e, PlanState *ps);
 /* Appends an expression or a list, with the values of all that does not depend on a row. False: the
  * text would not decide its results. Evaluating may raise an error. */

@@ -1,8 +1,9 @@
 /*
- * pg/query/vector/node/aggregate_cache_files.c: the units that an aggregate can take one by one;
- * see aggregate_cache.h.
+ * pg/query/vector/node/aggregate_cache_files.c: splits a scan into the files that are aggregated
+ * one by one; see aggregate_cache.h.
  *
- * They depend on nothing that the cache holds, so floats are added in the same parts without it.
+ * The split does not depend on the cache's contents, so float sums are the same with the cache on
+ * or off.
  */
 #include "pg/query/vector/node/aggregate_cache.h"
 

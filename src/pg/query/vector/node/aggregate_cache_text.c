@@ -89,7 +89,8 @@ is_unknown(Oid function, void *arg)
 	return function >= FirstGenbkiObjectId || func_volatile(function) == PROVOLATILE_VOLATILE;
 }
 
-/* Not age(), nor what has a timetz or reads a text: those look at the clock. */
+/* The list has neither age() nor functions that have a timetz or read a text, because those look at
+ * the clock. */
 static bool
 needs_more_than_settings(Oid function, void *arg)
 {
@@ -185,7 +186,7 @@ bifang_group_cache_is_fixed(Node *e)
 	return !is_open(e, NULL);
 }
 
-/* In the current memory context, like all that an error may leave behind. */
+/* The value lies in the current memory context, like all that an error may leave behind. */
 Const *
 bifang_group_cache_value(Node *node, PlanState *ps)
 {

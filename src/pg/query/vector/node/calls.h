@@ -30,14 +30,14 @@ typedef struct BifangCall
 
 /* calls.c */
 
-/* Of an Aggref or a WindowFunc. Returns NULL if vectors cannot compute it. */
+/* The call for an Aggref or a WindowFunc. Returns NULL if vectors cannot compute it. */
 extern BifangCall *bifang_call_of(Node *node);
 /* Appends the different Aggrefs or WindowFuncs of an expression or a list. */
 extern List *bifang_find_calls(void *e, List *found);
 /* Returns NULL, or which of those vectors cannot compute. */
 extern const char *bifang_calls_refusal(const List *nodes);
 extern bool bifang_call_adds_floats(const BifangCall *call);
-/* Does it need each group's rows together, and so a window? */
+/* Does the call need each group's rows together, and so a window? */
 extern bool bifang_call_sorts(const BifangCall *call);
 
 /* results.c */
@@ -55,7 +55,7 @@ typedef struct BifangCalls
 extern List *bifang_call_arguments(const BifangCall *call);
 /* `vars` are those fields. Returns the call's value, as an expression over the results. */
 extern Expr *bifang_calls_add(BifangCalls *all, const BifangCall *call, List *vars);
-/* The same for a call that gives a field of one of the rows. */
+/* Adds a call that gives a field of one of the rows, and returns its value. */
 extern Expr *bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var);
 extern const BfCall *bifang_calls_array(const BifangCalls *all);
 

@@ -24,7 +24,7 @@ extern const BifangNodeKind bifang_window_kind;
 /* kinds.c */
 
 extern BifangFragment *bifang_input(BifangNode *n, int input, Bitmapset *columns);
-/* For a node that reads all of its inputs before it gives a row. */
+/* Sets the demands of a node that reads all of its inputs before it gives a row. */
 extern void bifang_reads_all(BifangSubstitute *s, bool ordered);
 /* The expressions of these columns of a plan, and NULL for the others. */
 extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
@@ -47,8 +47,8 @@ extern bool bifang_has_subplan(const void *e);
 /* sort.c */
 
 extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
-/* For a node whose input is sorted by n keys, and whose rows keep that order. Sets s->order if
- * they have to be sorted again. Returns NULL or a refusal. */
+/* Keeps the order of a node whose input is sorted by n keys. Sets s->order if the rows have to be
+ * sorted again. Returns NULL or a refusal. */
 extern const char *bifang_restore_order(BifangSubstitute *s, int n_keys);
 
 /* limit.c: `raises` errors for negative numbers. */
@@ -94,7 +94,8 @@ extern Bitmapset *bifang_all_columns(const Plan *plan);
 
 /* join_sides.c */
 
-/* In its expressions, OUTER_VAR is the first side, and INNER_VAR the second. */
+/* A join of two fragments. In its expressions, OUTER_VAR is the first side, and INNER_VAR the
+ * second. */
 typedef struct BifangJoin
 {
 	BifangFragment *sides[2];

@@ -13,7 +13,7 @@
 /* What a row of the table costs beside its columns, in bytes. */
 #define ROW_BYTES 24
 
-/* Of a semi join, the input that gives no rows; else 0. */
+/* Returns the input of a semi join that gives no rows, and 0 for other joins. */
 static int
 hidden_side(JoinType type)
 {

@@ -158,7 +158,8 @@ says_both_are_null(const Expr *e, const OpExpr *op)
 	return list_length(args) == 2;
 }
 
-/* Of `a IS NOT DISTINCT FROM b`, or of `a = b OR (a IS NULL AND b IS NULL)`; else NULL. */
+/* Returns the equality in `a IS NOT DISTINCT FROM b`, or in `a = b OR (a IS NULL AND b IS NULL)`;
+ * else NULL. */
 static const OpExpr *
 null_safe_equality(const Expr *e)
 {

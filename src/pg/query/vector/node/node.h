@@ -100,7 +100,7 @@ bifang_replaced_node(const BifangSubstitute *s)
 	return s->scan.scan.plan.lefttree;
 }
 
-/* Returns NULL if the plan is none. */
+/* Returns NULL if the plan is no substitute. */
 static inline const BifangSubstitute *
 bifang_substitute_of(const Plan *plan)
 {
@@ -121,7 +121,7 @@ bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, 
 
 /* The places where a node has its inputs, as a List of Plan **. */
 extern List *bifang_plan_inputs(Plan *plan);
-/* Must its inputs stay as they are? Workers or another extension run them. */
+/* Must the plan's inputs stay as they are? Workers or another extension run them. */
 static inline bool
 bifang_plan_is_closed(const Plan *plan)
 {
@@ -130,7 +130,7 @@ bifang_plan_is_closed(const Plan *plan)
 }
 
 extern bool bifang_plan_is_our_scan(const Plan *plan);
-/* Does it read one of our tables? `subplans` are those of its statement. */
+/* Does the plan read one of our tables? `subplans` are those of its statement. */
 extern bool bifang_plan_reads_ours(Plan *plan, const List *subplans);
 /* The known order of a plan's rows, over its columns. NULL stands for a key that it lacks. */
 extern List *bifang_order_of_plan(const Plan *plan);
@@ -143,7 +143,7 @@ bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool ma
 
 /* Can computing a row call a volatile function? Then no row may be read ahead. */
 extern bool bifang_plan_has_effects(const BifangStatement *s, const Plan *plan);
-/* The same of the node's own conditions. */
+/* Can the node's own conditions call a volatile function? */
 extern bool bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan);
 /* Has the plan a parameter that can change, so that it may run again? */
 extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);

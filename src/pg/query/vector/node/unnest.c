@@ -82,7 +82,7 @@ over_input(Node *node, Unnesting *u)
 	return expression_tree_mutator(node, over_input, u);
 }
 
-/* Those that decide which elements a row has. */
+/* The conditions that decide which elements a row has. */
 static List *
 join_conditions(const Unnesting *u)
 {

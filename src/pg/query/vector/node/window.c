@@ -21,7 +21,7 @@
 
 /* Frames -------------------------------------------------------------------------------------- */
 
-/* In the unit of the key's lane. A day is no fixed time in a zone. */
+/* Sets *out to a frame's offset in the unit of the key's lane. A day is no fixed time in a zone. */
 static bool
 range_offset(const Const *k, Oid type, int64 *out)
 {

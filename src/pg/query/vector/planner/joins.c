@@ -25,7 +25,7 @@
 #define LOOK_UP_COST_MAX 25.0
 /* A loop must be the cheaper way even with so many times as many rows. */
 #define ROWS_FACTOR 30.0
-/* Of a pair that is tested, in units of cpu_operator_cost. */
+/* The cost of a pair that is tested, in units of cpu_operator_cost. */
 #define PAIR_COST 0.25
 
 /* A join with the side first that keeps its rows. */
