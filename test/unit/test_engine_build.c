@@ -3,6 +3,8 @@
  */
 #include "base/ascii.h"
 #include "engine/build/characters.h"
+#include "engine/build/decimals.h"
+#include "engine/build/functions.h"
 #include "engine/build/texts.h"
 #include "engine/build/times.h"
 #include "unit/lib/runner.h"
@@ -103,6 +105,36 @@ TEST(engine_build_numbers_and_sets)
 			  1);
 	EXPECT_EQ(b->status, BF_OK);
 	EXPECT(!bf_builder_check(b, BF_ERR_NOMEM) && bf_emit_int(b, 7) == BF_EXPR_NONE);
+}
+
+TEST(engine_build_decimals)
+{
+	BfBuilder *b = new_builder();
+	const BfScaled price = {.expr = bf_emit_int(b, 125), .kind = BF_LANE_INT, .scale = 2};
+	const BfScaled three = {.expr = bf_emit_int(b, 3), .kind = BF_LANE_INT};
+	const int32_t never = bf_emit_relation(b, BF_OP_EQUAL, price.expr, three.expr);
+	const BfScaled chosen = bf_emit_choice(b, never, price, three);
+	const BfScaled product = bf_emit_decimal_arithmetic(b, BF_OP_MULTIPLY, chosen, price);
+	const BfScaled third = bf_emit_decimal_arithmetic(b, BF_OP_DIVIDE, price, three);
+
+	EXPECT_EQ(int_of(b, bf_emit_decimal_arithmetic(b, BF_OP_SUBTRACT, price, three).expr), -175);
+	EXPECT(chosen.ragged && int_of(b, chosen.expr) == 300 && int_of(b, chosen.digits) == 0);
+	EXPECT(product.scale == 4 && int_of(b, product.expr) == 37500);
+	EXPECT_EQ(int_of(b, bf_emit_digits(b, product)), 2);
+	EXPECT_EQ(int_of(b, bf_emit_rounded(b, BF_MATH_ROUND, price, 1)), 13);
+	EXPECT_EQ(third.kind, BF_LANE_BYTES);
+	EXPECT_EQ(int_of(b, bf_emit_rounded(b, BF_MATH_ROUND, third, 3)), 417);
+	EXPECT_EQ(
+		int_of(b, bf_emit_rounded(b, BF_MATH_TRUNC, bf_emit_choice(b, never, third, price), 1)),
+		12);
+	EXPECT_EQ(bf_emit_decimal_arithmetic(b, BF_OP_MODULO, third, three).expr, BF_EXPR_NONE);
+}
+
+TEST(engine_build_names_functions)
+{
+	EXPECT_EQ(bf_function_named("avg", true)->kind, BF_CALL_SUM);
+	EXPECT_EQ(bf_function_named("lead", false)->kind, BF_CALL_SHIFTED);
+	EXPECT(bf_function_named("rank", true) == NULL && bf_function_named("xmlagg", true) == NULL);
 }
 
 TEST(engine_build_times_in_a_zone)

@@ -142,31 +142,15 @@ distinct(BifangCompiler *c, const DistinctExpr *e)
 
 /* ---- choices ---- */
 
-static bool
-is_null(BifangCompiler *c, BifangTerm t)
-{
-	return bf_program_expr(c->builder->program, t.expr)->value.is_null;
-}
-
 static BifangTerm
 choice(BifangCompiler *c, int32 condition, BifangTerm x, BifangTerm y)
 {
-	BifangTerm t = {.form = x.form.scale >= y.form.scale ? x.form : y.form};
+	BfScaled t;
 
-	if (x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE)
+	if (x.form.kind != y.form.kind && x.form.type != NUMERICOID)
 		return BIFANG_NO_TERM;
-	if (x.form.kind != y.form.kind)
-		return x.form.type == NUMERICOID
-				   ? choice(c, condition, bifang_term_general(c, x), bifang_term_general(c, y))
-				   : BIFANG_NO_TERM;
-	t.expr = bf_emit_if(c->builder, t.form.kind, condition, bifang_term_scaled(c, x, t.form.scale),
-						bifang_term_scaled(c, y, t.form.scale));
-	t.ragged =
-		x.ragged || y.ragged || (x.form.scale != y.form.scale && !is_null(c, x) && !is_null(c, y));
-	if (t.ragged)
-		t.digits = bf_emit_if(c->builder, BF_LANE_INT, condition, bifang_term_digits(c, x),
-							  bifang_term_digits(c, y));
-	return t;
+	t = bf_emit_choice(c->builder, condition, bifang_scaled(x), bifang_scaled(y));
+	return x.form.type == NUMERICOID ? bifang_numeric_term(t) : (BifangTerm){t.expr, x.form};
 }
 
 /* Of `CASE x WHEN`, whose conditions have a placeholder for x. */
@@ -438,25 +422,13 @@ bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause)
 							truth);
 }
 
-/* Rows without a value show no digits, so that they have no say in those of a sum. */
 bool
 bifang_compile_lanes(BifangCompiler *c, BifangTerm t, const BifangField *f, int32 *lanes)
 {
 	if (t.expr == BF_EXPR_NONE || f->form.as_text)
 		return false;
-	if (!bifang_form_is_scaled(&f->form))
-	{
-		lanes[0] = f->form.type == NUMERICOID ? bifang_term_general(c, t).expr : t.expr;
-		return lanes[0] != BF_EXPR_NONE;
-	}
-	lanes[0] =
-		bf_emit(c->builder,
-				(BfExpr){BF_OP_FITTING, BF_LANE_INT, 1, {bifang_term_scaled(c, t, f->form.scale)}});
-	lanes[1] = bf_emit_null(c->builder, BF_LANE_BYTES);
-	if (f->ragged)
-		lanes[2] =
-			bf_emit_if(c->builder, BF_LANE_INT, bf_emit_test(c->builder, BF_OP_IS_NULL, t.expr),
-					   bf_emit_int(c->builder, 0), bifang_term_digits(c, t));
-	return lanes[0] != BF_EXPR_NONE && lanes[1] != BF_EXPR_NONE &&
-		   (!f->ragged || lanes[2] != BF_EXPR_NONE);
+	if (bifang_form_is_scaled(&f->form))
+		return bf_emit_decimal_lanes(c->builder, bifang_scaled(t), f->form.scale, f->ragged, lanes);
+	lanes[0] = f->form.type == NUMERICOID ? bifang_term_general(c, t).expr : t.expr;
+	return lanes[0] != BF_EXPR_NONE;
 }

@@ -13,14 +13,13 @@
 
 #include "postgres.h"
 
+#include "catalog/pg_type_d.h"
 #include "nodes/nodes.h"
 
-#include "engine/compute/lane.h"
-#include "catalog/pg_type_d.h"
+#include "engine/build/decimals.h"
 #include "engine/compute/array.h"
 
-/* With more digits behind the point, too few of 64 bits are left for those before it. */
-#define BIFANG_FORM_SCALE_MAX 10
+#define BIFANG_FORM_SCALE_MAX BF_DECIMAL_LANE_SCALE_MAX
 
 typedef struct BifangForm
 {

@@ -13,10 +13,24 @@
 
 #include "pgtime.h"
 
+#include "engine/build/decimals.h"
 #include "engine/build/texts.h"
 #include "engine/build/times.h"
 
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
+
+static inline BfScaled
+bifang_scaled(BifangTerm t)
+{
+	return (BfScaled){t.expr, t.form.kind, t.form.scale, t.ragged, t.digits};
+}
+
+static inline BifangTerm
+bifang_numeric_term(BfScaled x)
+{
+	return (BifangTerm){x.expr, bifang_form_numeric(x.kind == BF_LANE_INT ? x.scale : -1), x.ragged,
+						x.digits};
+}
 
 /* compile.c: forgets the newer calls, whose expression is computed in another way. */
 extern void bifang_drop_calls(BifangCompiler *c, int n_kept);
@@ -35,9 +49,6 @@ extern bool bifang_term_is_exact(BifangTerm t);
 extern BifangTerm bifang_term_column(BifangCompiler *c, const Var *var);
 extern BifangTerm bifang_term_of_truth(BifangCompiler *c, int32 truth);
 extern int32 bifang_term_truth(BifangCompiler *c, BifangTerm t);
-extern int32 bifang_term_digits(BifangCompiler *c, BifangTerm t);
-/* An INT at a scale that is no less than its own; others as they are. */
-extern int32 bifang_term_scaled(BifangCompiler *c, BifangTerm t, int scale);
 
 /* operators.c: the server's own operators, as far as there are operations for them. */
 extern bool bifang_operator_is_known(Oid opno);
@@ -67,8 +78,6 @@ extern BifangTerm bifang_term_general(BifangCompiler *c, BifangTerm t);
 /* Of two such. With one argument, y is x. */
 extern BifangTerm
 bifang_term_numeric(BifangCompiler *c, BfNumericFunction f, BifangTerm x, BifangTerm y);
-/* A general one with so many digits behind the point, unscaled. */
-extern int32 bifang_emit_unscaled(BifangCompiler *c, BifangTerm x, BfMath way, int digits);
 extern BifangTerm bifang_term_parsed(BifangCompiler *c, const CoerceViaIO *e);
 /* Of an expression that bifang_root_of has made. */
 extern BifangTerm bifang_term_root(BifangCompiler *c, Expr *e);

@@ -55,13 +55,7 @@ quotient(BifangCompiler *c, BfMath way, BifangTerm x, BifangTerm y, int digits, 
 static int32
 rounded_term(BifangCompiler *c, BfMath way, BifangTerm x, int digits)
 {
-	const BifangTerm one = {bf_emit_int(c->builder, 1), bifang_form_numeric(0)};
-
-	if (x.form.kind == BF_LANE_BYTES)
-		return bifang_emit_unscaled(c, x, way, digits);
-	if (bifang_term_is_exact(x) && digits >= x.form.scale)
-		return bifang_term_scaled(c, x, digits);
-	return quotient(c, way, x, one, digits, BF_LANE_DIGITS_MAX + 1);
+	return bf_emit_rounded(c->builder, way, bifang_scaled(x), digits);
 }
 
 /*
@@ -195,7 +189,7 @@ bucket_bound(BifangCompiler *c, Expr *e, const BifangForm *form, int64 *out)
 
 	if (t.expr == BF_EXPR_NONE || t.form.kind != form->kind || t.form.scale > form->scale)
 		return false;
-	scaled = bifang_term_scaled(c, t, form->scale);
+	scaled = bf_emit_scaled(c->builder, t.expr, form->scale - t.form.scale);
 	if (scaled == BF_EXPR_NONE)
 		return false;
 	bound = bf_program_expr(c->builder->program, scaled)->value;

@@ -13,69 +13,16 @@
 /* sqrt() gets so many digits for each character of its argument. */
 #define ROOT_DIGITS_FACTOR 4
 
-static BifangTerm
-general_term(int32 expr)
-{
-	return (BifangTerm){expr, bifang_form_numeric(-1)};
-}
-
-static int32
-emit_general(BifangCompiler *c, BifangTerm t, int32 unscaled)
-{
-	BfExpr e = {
-		BF_OP_NUMERIC, BF_LANE_BYTES, 1 + t.ragged, {unscaled, t.digits}, .high = t.form.scale};
-
-	e.low = t.ragged ? BF_NUMERIC_ROUND : BF_NUMERIC_OF_INT;
-	e.value.v.i = t.ragged ? BF_MATH_TRUNC : 0;
-	return bf_emit(c->builder, e);
-}
-
-/* The large values of a field are in its overflow lane already. */
 BifangTerm
 bifang_term_general(BifangCompiler *c, BifangTerm t)
 {
-	const BfExpr *e;
-	int32 overflow;
-
-	if (t.expr == BF_EXPR_NONE || t.form.kind == BF_LANE_BYTES)
-		return t;
-	e = bf_program_expr(c->builder->program, t.expr);
-	if (t.ragged || e->op != BF_OP_FITTING ||
-		bf_program_expr(c->builder->program, e->args[0])->op != BF_OP_INPUT)
-		return general_term(emit_general(c, t, t.expr));
-	overflow =
-		bf_emit_input(c->builder, BF_LANE_BYTES,
-					  (int32) bf_program_expr(c->builder->program, e->args[0])->value.v.i + 1);
-	return general_term(bf_emit_if(c->builder, BF_LANE_BYTES,
-								   bf_emit_test(c->builder, BF_OP_IS_NULL, overflow),
-								   emit_general(c, t, e->args[0]), overflow));
+	return bifang_numeric_term(bf_emit_general(c->builder, bifang_scaled(t)));
 }
 
 BifangTerm
 bifang_term_numeric(BifangCompiler *c, BfNumericFunction f, BifangTerm x, BifangTerm y)
 {
-	BfExpr e = {BF_OP_NUMERIC, BF_LANE_BYTES, 2, .low = f};
-
-	x = x.ragged ? bifang_term_general(c, x) : x;
-	y = y.ragged ? bifang_term_general(c, y) : y;
-	e.kind = f == BF_NUMERIC_TO_FLOAT  ? BF_LANE_FLOAT
-			 : f == BF_NUMERIC_COMPARE ? BF_LANE_INT
-									   : BF_LANE_BYTES;
-	e.args[0] = x.expr;
-	e.args[1] = y.expr;
-	e.high = x.form.scale;
-	e.value.v.i = y.form.scale;
-	return general_term(bf_emit(c->builder, e));
-}
-
-int32
-bifang_emit_unscaled(BifangCompiler *c, BifangTerm x, BfMath way, int digits)
-{
-	const BfExpr e = {BF_OP_NUMERIC, BF_LANE_INT,	   1,
-					  {x.expr},		 .value.v.i = way, .low = BF_NUMERIC_TO_INT,
-					  .high = digits};
-
-	return digits < 0 ? BF_EXPR_NONE : bf_emit(c->builder, e);
+	return bifang_numeric_term(bf_emit_numeric(c->builder, f, bifang_scaled(x), bifang_scaled(y)));
 }
 
 BifangTerm

@@ -34,33 +34,6 @@ static const Operator operators[] = {
 	{">=", BF_OP_LESS, .negate = true},
 };
 
-/* A product shows as many digits as its factors together, a sum or a rest as many as the longer
- * term. */
-static BifangTerm
-numeric_arithmetic(BifangCompiler *c, BfOp op, BifangTerm x, BifangTerm y)
-{
-	bool product = op == BF_OP_MULTIPLY;
-	int scale = product ? x.form.scale + y.form.scale : Max(x.form.scale, y.form.scale);
-	BifangTerm t = {.form = bifang_form_numeric(scale), .ragged = x.ragged || y.ragged};
-
-	if (op == BF_OP_DIVIDE || t.form.kind != BF_LANE_INT || !bifang_term_is_exact(x) ||
-		!bifang_term_is_exact(y))
-		return op == BF_OP_MODULO ? BIFANG_NO_TERM
-								  : bifang_term_numeric(c, BF_NUMERIC_ADD + (op - BF_OP_ADD), x, y);
-	t.expr = bf_emit_arithmetic(c->builder, op, product ? x.expr : bifang_term_scaled(c, x, scale),
-								product ? y.expr : bifang_term_scaled(c, y, scale), PG_INT64_MAX);
-	if (t.ragged)
-	{
-		int32 a = bifang_term_digits(c, x);
-		int32 b = bifang_term_digits(c, y);
-
-		t.digits = product ? bf_emit_arithmetic(c->builder, BF_OP_ADD, a, b, PG_INT64_MAX)
-						   : bf_emit_if(c->builder, BF_LANE_INT,
-										bf_emit_relation(c->builder, BF_OP_LESS, a, b), b, a);
-	}
-	return t;
-}
-
 BifangTerm
 bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, BifangTerm y)
 {
@@ -69,7 +42,8 @@ bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, Bifan
 	if (x.form.kind == BF_LANE_FLOAT && y.form.kind == BF_LANE_FLOAT)
 		t.expr = bf_emit_floats(c->builder, op, x.expr, y.expr, type == FLOAT4OID);
 	else if (x.form.type == NUMERICOID && y.form.type == NUMERICOID)
-		return numeric_arithmetic(c, op, x, y);
+		return bifang_numeric_term(
+			bf_emit_decimal_arithmetic(c->builder, op, bifang_scaled(x), bifang_scaled(y)));
 	else if (!bifang_term_is_exact(x) || !bifang_term_is_exact(y))
 		return BIFANG_NO_TERM;
 	else
@@ -105,8 +79,9 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 	if (x.form.kind != y.form.kind || (x.form.type != y.form.type && !numbers) ||
 		!(op == BF_OP_LESS ? bifang_form_orders : bifang_form_equates)(&x.form, collation))
 		return BF_EXPR_NONE;
-	return bf_emit_relation(c->builder, op, bifang_term_scaled(c, x, scale),
-							bifang_term_scaled(c, y, scale));
+	return bf_emit_relation(c->builder, op,
+							bf_emit_scaled(c->builder, x.expr, scale - x.form.scale),
+							bf_emit_scaled(c->builder, y.expr, scale - y.form.scale));
 }
 
 /* Arithmetic is known only with a number as the result. */

@@ -58,13 +58,10 @@ bifang_term_is_exact(BifangTerm t)
 static BifangTerm
 field_term(BifangCompiler *c, const BifangField *f)
 {
-	BifangTerm t = {bf_emit_input(c->builder, f->form.kind, f->lane), f->form, f->ragged};
-
-	if (bifang_form_is_scaled(&f->form))
-		t.expr = bf_emit(c->builder, (BfExpr){BF_OP_FITTING, BF_LANE_INT, 1, {t.expr}});
-	if (f->ragged)
-		t.digits = bf_emit_input(c->builder, BF_LANE_INT, f->lane + 2);
-	return t;
+	if (!bifang_form_is_scaled(&f->form))
+		return (BifangTerm){bf_emit_input(c->builder, f->form.kind, f->lane), f->form};
+	return bifang_numeric_term(
+		bf_emit_decimal_input(c->builder, f->lane, f->form.scale, f->ragged));
 }
 
 BifangTerm
@@ -97,16 +94,4 @@ bifang_term_truth(BifangCompiler *c, BifangTerm t)
 {
 	Assert(t.expr == BF_EXPR_NONE || t.form.type == BOOLOID);
 	return bf_emit_truth(c->builder, t.expr);
-}
-
-int32
-bifang_term_digits(BifangCompiler *c, BifangTerm t)
-{
-	return t.ragged ? t.digits : bf_emit_int(c->builder, t.form.scale);
-}
-
-int32
-bifang_term_scaled(BifangCompiler *c, BifangTerm t, int scale)
-{
-	return bf_emit_scaled(c->builder, t.expr, scale - t.form.scale);
 }

@@ -108,8 +108,7 @@ bifang_integer_of(const Expr *e, int64 *out)
 {
 	const Const *k = (const Const *) e;
 
-	if (!IsA(e, Const) || k->constisnull ||
-		(k->consttype != INT2OID && k->consttype != INT4OID && k->consttype != INT8OID))
+	if (!IsA(e, Const) || k->constisnull || !bifang_is_integer(k->consttype))
 		return false;
 	*out = k->consttype == INT2OID	 ? DatumGetInt16(k->constvalue)
 		   : k->consttype == INT4OID ? DatumGetInt32(k->constvalue)

@@ -16,6 +16,12 @@ bifang_type_of(const Expr *e)
 	return exprType((const Node *) e);
 }
 
+static inline bool
+bifang_is_integer(Oid type)
+{
+	return type == INT2OID || type == INT4OID || type == INT8OID;
+}
+
 /* A constant of any numeric type. */
 extern Expr *bifang_number(Oid type, int64 value);
 extern Expr *bifang_null_like(const Expr *e);

@@ -1,13 +1,5 @@
 /*
  * pg/query/vector/node/calls.c: the aggregates and window functions that vectors have; see calls.h.
- *
- * A formula is in postfix notation. The letters A to F are the results of the call's kind:
- *
- *   sum      count, sum
- *   spread   count, sum, and the squared deviations; of exact numbers the sum of the squares
- *   paired   count, the sum and deviations of x, those of y, and the co-deviations
- *
- * `a b ?` is a where b is not 0, and else NULL. `a b |` is COALESCE(a, b), and `r` the square root.
  */
 #include "pg/query/vector/node/calls.h"
 
@@ -22,91 +14,25 @@
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
 
+#include "engine/build/functions.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define FRACTIONS_MAX 100
 
-#define SAMPLE(root) "C A1- /" root " A1- ? A ?", "AC* BB* - AA1-* /" root " AC* BB* - ? 0| AA1-* ?"
-#define POPULATION(root) "C A /" root " A ?", "AC* BB* - AA* /" root " AC* BB* - ? 0| A ?"
-
-typedef struct Function
-{
-	const char *name;
-	BfCallKind kind;
-	const char *formula;
-	const char *exact_formula; /* for integers and numerics, if it is another */
-} Function;
-
-static const Function aggregates[] = {
-	{"count", BF_CALL_COUNT},
-	{"sum", BF_CALL_SUM},
-	{"avg", BF_CALL_SUM, "B0+ A /", "B A /"},
-	{"min", BF_CALL_MIN},
-	{"max", BF_CALL_MAX},
-	{"bool_and", BF_CALL_MIN},
-	{"every", BF_CALL_MIN},
-	{"bool_or", BF_CALL_MAX},
-	{"variance", BF_CALL_SPREAD, SAMPLE("")},
-	{"var_samp", BF_CALL_SPREAD, SAMPLE("")},
-	{"var_pop", BF_CALL_SPREAD, POPULATION("")},
-	{"stddev", BF_CALL_SPREAD, SAMPLE("r")},
-	{"stddev_samp", BF_CALL_SPREAD, SAMPLE("r")},
-	{"stddev_pop", BF_CALL_SPREAD, POPULATION("r")},
-	{"regr_count", BF_CALL_PAIRED},
-	{"regr_avgx", BF_CALL_PAIRED, "B A /"},
-	{"regr_avgy", BF_CALL_PAIRED, "D A /"},
-	{"regr_sxx", BF_CALL_PAIRED, "C A ?"},
-	{"regr_syy", BF_CALL_PAIRED, "E A ?"},
-	{"regr_sxy", BF_CALL_PAIRED, "F A ?"},
-	{"regr_slope", BF_CALL_PAIRED, "F C / C ?"},
-	{"regr_intercept", BF_CALL_PAIRED, "D BF* C / - A / C ?"},
-	{"regr_r2", BF_CALL_PAIRED, "FF* CE* / E ? 1| C ?"},
-	{"covar_pop", BF_CALL_PAIRED, "F A / A ?"},
-	{"covar_samp", BF_CALL_PAIRED, "F A1- / A1- ? A ?"},
-	{"corr", BF_CALL_PAIRED, "F CE* r / C ? E ?"},
-	{"bit_and", BF_CALL_BIT_AND},
-	{"bit_or", BF_CALL_BIT_OR},
-	{"bit_xor", BF_CALL_BIT_XOR},
-	{"percentile_cont", BF_CALL_PERCENTILE},
-	{"percentile_disc", BF_CALL_PERCENTILE},
-	{"mode", BF_CALL_MODE},
-	{"string_agg", BF_CALL_CONCAT},
-	{"array_agg", BF_CALL_ARRAY},
-	{NULL},
-};
-
-static const Function window_functions[] = {
-	{"row_number", BF_CALL_ROW_NUMBER}, {"rank", BF_CALL_RANK},
-	{"dense_rank", BF_CALL_DENSE_RANK}, {"percent_rank", BF_CALL_PERCENT_RANK},
-	{"cume_dist", BF_CALL_CUME_DIST},	{"ntile", BF_CALL_NTILE},
-	{"lag", BF_CALL_SHIFTED},			{"lead", BF_CALL_SHIFTED},
-	{"first_value", BF_CALL_NTH},		{"nth_value", BF_CALL_NTH},
-	{"last_value", BF_CALL_LAST},		{NULL},
-};
-
 /* The server raises the error for a function that the user may not call. */
-static const Function *
-function_of(const Function *list, Oid oid)
+static const BfNamedFunction *
+function_of(Oid oid, bool is_aggregate)
 {
-	const char *name =
-		oid < FirstGenbkiObjectId && bifang_may_execute(oid) ? get_func_name(oid) : "";
-
-	while (list->name != NULL && strcmp(list->name, name) != 0)
-		list++;
-	return list->name != NULL ? list : NULL;
+	return oid < FirstGenbkiObjectId && bifang_may_execute(oid)
+			   ? bf_function_named(get_func_name(oid), is_aggregate)
+			   : NULL;
 }
 
 static BifangForm
 form_of(const BifangCall *call)
 {
 	return bifang_field_of(linitial(call->args)).form;
-}
-
-static bool
-is_integer(Oid type)
-{
-	return type == INT2OID || type == INT4OID || type == INT8OID;
 }
 
 bool
@@ -142,7 +68,7 @@ takes_its_type(const BifangCall *call)
 	{
 		case BF_CALL_SUM:
 		case BF_CALL_SPREAD:
-			return is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
+			return bifang_is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
 				   (form.type == NUMERICOID && (call->kind == BF_CALL_SUM ||
 												!has_unbounded_column(linitial(call->args), NULL)));
 		case BF_CALL_MIN:
@@ -152,7 +78,7 @@ takes_its_type(const BifangCall *call)
 					bifang_equal_by_bits(&form, linitial(call->args), call->collation));
 		case BF_CALL_BIT_AND:
 		case BF_CALL_BIT_OR:
-		case BF_CALL_BIT_XOR: return is_integer(form.type);
+		case BF_CALL_BIT_XOR: return bifang_is_integer(form.type);
 		case BF_CALL_MODE:
 			return form.kind != BF_LANE_FLOAT &&
 				   (form.type != NUMERICOID || exprTypmod(linitial(call->args)) >= 0);
@@ -164,7 +90,7 @@ takes_its_type(const BifangCall *call)
 }
 
 static BifangCall *
-new_call(const Function *f, Oid function, Oid type, Oid collation, List *args, Expr *filter)
+new_call(const BfNamedFunction *f, Oid function, Oid type, Oid collation, List *args, Expr *filter)
 {
 	BifangCall *call = palloc0(sizeof *call);
 
@@ -264,9 +190,8 @@ takes_percentile(BifangCall *call, const Aggref *a)
 static BifangCall *
 call_of_aggregate(const Aggref *a)
 {
-	const Function *f = a->aggsplit == AGGSPLIT_SIMPLE && !a->aggvariadic
-							? function_of(aggregates, a->aggfnoid)
-							: NULL;
+	const BfNamedFunction *f =
+		a->aggsplit == AGGSPLIT_SIMPLE && !a->aggvariadic ? function_of(a->aggfnoid, true) : NULL;
 	BifangCall *call;
 	List *args = NIL;
 	ListCell *lc;
@@ -300,7 +225,7 @@ bifang_aggregate_is_supported(Aggref *a)
 static BifangCall *
 call_of_window(const WindowFunc *w)
 {
-	const Function *f = function_of(w->winagg ? aggregates : window_functions, w->winfnoid);
+	const BfNamedFunction *f = function_of(w->winfnoid, w->winagg);
 	BifangCall *call =
 		f == NULL ? NULL
 				  : new_call(f, w->winfnoid, w->wintype, w->inputcollid, w->args, w->aggfilter);

@@ -59,12 +59,6 @@ is_named(const OpExpr *op, const char *name)
 		   strcmp(get_opname(op->opno), name) == 0;
 }
 
-static bool
-is_integer(Oid type)
-{
-	return type == INT2OID || type == INT4OID || type == INT8OID;
-}
-
 static BifangForm
 form_of(const OpExpr *op, int arg)
 {
@@ -80,7 +74,7 @@ equal_by_bits(const OpExpr *op)
 	if (!is_named(op, "=") || x.type == NUMERICOID ||
 		(x.type == BPCHAROID && exprTypmod(linitial(op->args)) != exprTypmod(lsecond(op->args))))
 		return false;
-	return (x.type == y.type || (is_integer(x.type) && is_integer(y.type))) &&
+	return (x.type == y.type || (bifang_is_integer(x.type) && bifang_is_integer(y.type))) &&
 		   bifang_equal_by_bits(&x, linitial(op->args), op->inputcollid);
 }
 
@@ -269,7 +263,7 @@ add_bound(const BifangJoin *j, const OpExpr *op, BfJoinRange *range)
 		!bifang_form_orders(&fields[0]->form, InvalidOid) ||
 		fields[0]->form.type != form_of(op, operands[0] != linitial(op->args)).type ||
 		(fields[0]->form.type != fields[1]->form.type &&
-		 !(is_integer(fields[0]->form.type) && is_integer(fields[1]->form.type))))
+		 !(bifang_is_integer(fields[0]->form.type) && bifang_is_integer(fields[1]->form.type))))
 		return;
 	if (less == (operands[j->build] == linitial(op->args)))
 	{

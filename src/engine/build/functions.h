@@ -1,0 +1,28 @@
+/*
+ * engine/build/functions.h: PostgreSQL's aggregates and window functions, as calls of the engine.
+ *
+ * A formula is in postfix notation. The letters A to F are the results of the call's kind:
+ *
+ *   sum      count, sum
+ *   spread   count, sum, and the squared deviations; of exact numbers the sum of the squares
+ *   paired   count, the sum and deviations of x, those of y, and the co-deviations
+ *
+ * `a b ?` is a where b is not 0, and else NULL. `a b |` is COALESCE(a, b), and `r` the square root.
+ */
+#ifndef BF_ENGINE_BUILD_FUNCTIONS_H
+#define BF_ENGINE_BUILD_FUNCTIONS_H
+
+#include "engine/operator/call.h"
+
+typedef struct BfNamedFunction
+{
+	const char *name;
+	BfCallKind kind;
+	const char *formula;	   /* NULL: the value is the call's first result */
+	const char *exact_formula; /* for integers and numerics; NULL: the same */
+} BfNamedFunction;
+
+/* Finds an aggregate, or a function that only windows have. NULL: the engine has none. */
+extern const BfNamedFunction *bf_function_named(const char *name, bool is_aggregate);
+
+#endif
