@@ -10,6 +10,20 @@
 #define NS_PER_US 1000
 #define NS_PER_DAY INT64_C(86400000000000)
 
+BfPredKind
+bf_pred_negated(BfPredKind op)
+{
+	switch (op)
+	{
+		case BF_PRED_LT: return BF_PRED_GE;
+		case BF_PRED_LE: return BF_PRED_GT;
+		case BF_PRED_EQ: return BF_PRED_NE;
+		case BF_PRED_GE: return BF_PRED_LT;
+		case BF_PRED_GT: return BF_PRED_LE;
+		default: return BF_PRED_EQ;
+	}
+}
+
 /* ---- nodes ---- */
 
 /* Returns NULL after a failure. */

@@ -53,6 +53,9 @@ typedef struct BfNumberSpan
 	bool outside; /* the numbers that are not in the span are meant */
 } BfNumberSpan;
 
+/* The operator that is true where this one is false. */
+extern BfPredKind bf_pred_negated(BfPredKind op);
+
 /* FALSE, TRUE or UNKNOWN. */
 extern BfPred *bf_pred_constant(BfPredMaker *m, BfPredKind kind);
 /* AND or OR. The array is copied, and a single child stands for itself. */

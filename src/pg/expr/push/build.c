@@ -38,7 +38,7 @@ build_array(Build *b, const BifangCond *c, const BifangPushColumn *column, Datum
 	NullableDatum d;
 	int32 n = 0;
 
-	Assert(c->cmp.op != 0);
+	Assert(c->cmp.op != BF_PRED_FALSE);
 	while (array_iterate(elements, &d.value, &d.isnull))
 	{
 		CHECK_FOR_INTERRUPTS();
@@ -112,7 +112,7 @@ build_comparison(Build *b, const BifangCond *c, const BifangPushColumn *column)
 	if (!v->known || !bifang_steps_are_usable(c->cmp.steps))
 		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (c->kind == BIFANG_COND_DISTINCT && v->isnull)
-		return bf_pred_null_test(&b->maker, column, c->cmp.op == BTEqualStrategyNumber);
+		return bf_pred_null_test(&b->maker, column, c->cmp.op == BF_PRED_EQ);
 	switch (c->kind)
 	{
 		case BIFANG_COND_LIKE:
@@ -123,8 +123,7 @@ build_comparison(Build *b, const BifangCond *c, const BifangPushColumn *column)
 		case BIFANG_COND_DISTINCT:
 			both[0] = bifang_push_compare(&b->maker, column, c->cmp, v->datum);
 			both[1] = bf_pred_null_test(&b->maker, column, true);
-			return bf_pred_join(&b->maker, BF_PRED_OR, both,
-								c->cmp.op == BTEqualStrategyNumber ? 1 : 2);
+			return bf_pred_join(&b->maker, BF_PRED_OR, both, c->cmp.op == BF_PRED_EQ ? 1 : 2);
 		default: return bifang_push_compare(&b->maker, column, c->cmp, v->datum);
 	}
 }
@@ -189,13 +188,13 @@ build_misses(Build *b, const BifangCond *c)
 		case BIFANG_COND_NULL: opposite.kind = BIFANG_COND_NOT_NULL; return build(b, &opposite);
 		case BIFANG_COND_NOT_NULL: opposite.kind = BIFANG_COND_NULL; return build(b, &opposite);
 		case BIFANG_COND_DISTINCT:
-			opposite.cmp.op = bifang_push_negated(c->cmp.op);
+			opposite.cmp.op = bf_pred_negated(c->cmp.op);
 			return build(b, &opposite);
 		case BIFANG_COND_COMPARE:
 		case BIFANG_COND_ARRAY:
 			if (c->loose || !has_no_null_value(b, c))
 				break;
-			opposite.cmp.op = bifang_push_negated(c->cmp.op);
+			opposite.cmp.op = bf_pred_negated(c->cmp.op);
 			opposite.any = !c->any;
 			either[0] = build(b, &opposite);
 			opposite.kind = BIFANG_COND_NULL;

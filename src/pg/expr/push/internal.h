@@ -11,18 +11,13 @@
 
 #include "pg/expr/push/pushdown.h"
 
-#include "access/stratnum.h"
-
-/* Operators are btree strategy numbers, and this one. */
-#define BIFANG_PUSH_NE (BTMaxStrategyNumber + 1)
-
 /* One comparison: `domain` is the type in which it is made, the column's or what it was cast to. */
 typedef struct BifangComparison
 {
 	Oid domain;
-	int op;
-	List *steps; /* of BifangMonotonicStep: the function of the column that is compared
-					(monotonic.h) */
+	BfPredKind op; /* BF_PRED_EQ to BF_PRED_GE */
+	List *steps;   /* of BifangMonotonicStep: the function of the column that is compared
+					  (monotonic.h) */
 	Oid value_type;
 } BifangComparison;
 
@@ -94,9 +89,6 @@ extern BifangCond *bifang_push_parse(BifangPushParse *p, Node *node, bool negate
 /* early_subqueries.c: gives the value's parameters their values. Returns false if a subquery would
  * fail, or if that cannot be tried. */
 extern bool bifang_push_run_subqueries(Expr *value, ExprContext *context);
-
-/* The operator that is true where this one is false. */
-extern int bifang_push_negated(int op);
 
 /* value.c */
 /* Can values of that type be compared in that domain? */

@@ -1,7 +1,7 @@
 /*
  * pg/expr/push/monotonic.c: see monotonic.h.
  *
- * The calendar and the zones are the server's: thresholds are found by calling its functions.
+ * The offsets of zones are found by calling the server's functions. scan/period.h has the calendar.
  */
 #include "pg/expr/push/monotonic.h"
 
@@ -12,16 +12,16 @@
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
+#include "scan/period.h"
+
 #define EPOCH_US ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY)
-/* Farther from the epoch than any time. */
-#define ENDLESS (((bf_i128) 1) << 90)
-/* Days since 2000 between which the server's functions do not overflow. */
-#define DAY_MIN ((int64) -1800000)
-#define DAY_MAX ((int64) 100000000)
+#define TIME_MIN ((bf_i128) BF_PERIOD_DAY_MIN * USECS_PER_DAY)
+#define TIME_MAX ((bf_i128) BF_PERIOD_DAY_MAX * USECS_PER_DAY)
 /* A zone in POSIX form can be a week from UTC, and a local time is converted from a day before. */
 #define ZONE_REACH (9 * USECS_PER_DAY)
 #define STEPS_MAX 3
 #define NO_NAME (-1)
+#define NO_UNIT (-1)
 
 typedef struct Function
 {
@@ -56,30 +56,21 @@ static const Function functions[] = {
 	{F_DATE_PART_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BIFANG_STEP_PART, BIFANG_STEP_TO_LOCAL}},
 };
 
-typedef struct Unit
-{
-	int token;
-	bool truncates;	 /* date_trunc takes it */
-	bool counts;	 /* as a field it never starts again */
-	int64 length_us; /* 0: it is made of whole days, by the calendar */
-} Unit;
-
-static const Unit units[] = {
-	{DTK_MICROSEC, true, false, 1},
-	{DTK_MILLISEC, true, false, 1000},
-	{DTK_SECOND, true, false, USECS_PER_SEC},
-	{DTK_MINUTE, true, false, USECS_PER_MINUTE},
-	{DTK_HOUR, true, false, USECS_PER_HOUR},
-	{DTK_DAY, true, false, USECS_PER_DAY},
-	{DTK_WEEK, true, false, 0},
-	{DTK_MONTH, true, false, 0},
-	{DTK_QUARTER, true, false, 0},
-	{DTK_YEAR, true, true, 0},
-	{DTK_ISOYEAR, false, true, 0},
-	{DTK_DECADE, true, true, 0},
-	{DTK_CENTURY, true, true, 0},
-	{DTK_MILLENNIUM, true, true, 0},
-};
+/* The server's token for each period. */
+static const int tokens[BF_PERIOD_COUNT] = {[BF_PERIOD_MICROSECOND] = DTK_MICROSEC,
+											[BF_PERIOD_MILLISECOND] = DTK_MILLISEC,
+											[BF_PERIOD_SECOND] = DTK_SECOND,
+											[BF_PERIOD_MINUTE] = DTK_MINUTE,
+											[BF_PERIOD_HOUR] = DTK_HOUR,
+											[BF_PERIOD_DAY] = DTK_DAY,
+											[BF_PERIOD_WEEK] = DTK_WEEK,
+											[BF_PERIOD_MONTH] = DTK_MONTH,
+											[BF_PERIOD_QUARTER] = DTK_QUARTER,
+											[BF_PERIOD_YEAR] = DTK_YEAR,
+											[BF_PERIOD_ISOYEAR] = DTK_ISOYEAR,
+											[BF_PERIOD_DECADE] = DTK_DECADE,
+											[BF_PERIOD_CENTURY] = DTK_CENTURY,
+											[BF_PERIOD_MILLENNIUM] = DTK_MILLENNIUM};
 
 /* ---- steps ---- */
 
@@ -89,8 +80,8 @@ has_unit(BifangStepKind kind)
 	return kind == BIFANG_STEP_TRUNC || kind == BIFANG_STEP_PART;
 }
 
-/* NULL: the step is not monotonic with the unit of that name. */
-static const Unit *
+/* Returns the BfPeriod of that name, or NO_UNIT if the step is not monotonic with it. */
+static int
 find_unit(BifangStepKind kind, Datum name)
 {
 	const char *given = TextDatumGetCString(name);
@@ -100,11 +91,10 @@ find_unit(BifangStepKind kind, Datum name)
 
 	if (type == UNKNOWN_FIELD && kind == BIFANG_STEP_PART)
 		type = DecodeSpecial(0, lower, &token);
-	for (size_t i = 0; i < lengthof(units) && type == UNITS; i++)
-		if (units[i].token == token &&
-			(kind == BIFANG_STEP_TRUNC ? units[i].truncates : units[i].counts))
-			return &units[i];
-	return NULL;
+	for (int i = 0; i < BF_PERIOD_COUNT && type == UNITS; i++)
+		if (tokens[i] == token && bf_period_is_monotonic(i, kind == BIFANG_STEP_PART))
+			return i;
+	return NO_UNIT;
 }
 
 BifangMonotonicStep *
@@ -126,7 +116,7 @@ is_useless_unit(BifangStepKind kind, const Expr *name)
 {
 	const Const *c = (const Const *) name;
 
-	return IsA(name, Const) && (c->constisnull || find_unit(kind, c->constvalue) == NULL);
+	return IsA(name, Const) && (c->constisnull || find_unit(kind, c->constvalue) == NO_UNIT);
 }
 
 Node *
@@ -162,55 +152,10 @@ bifang_steps_are_usable(const List *steps)
 
 		if (s->name != NULL && (!s->name->known || s->name->isnull))
 			return false;
-		if (s->name != NULL && has_unit(s->kind) && find_unit(s->kind, s->name->datum) == NULL)
+		if (s->name != NULL && has_unit(s->kind) && find_unit(s->kind, s->name->datum) == NO_UNIT)
 			return false;
 	}
 	return true;
-}
-
-/* ---- units ---- */
-
-static bf_i128
-round_up(bf_i128 time, int64 length)
-{
-	return (time / length + (time % length > 0)) * length;
-}
-
-static bf_i128
-midnight(int64 day)
-{
-	return (bf_i128) day * USECS_PER_DAY + EPOCH_US;
-}
-
-static bf_i128
-result_on(const BifangMonotonicStep *s, int64 day)
-{
-	const Datum time = TimestampGetDatum(day * USECS_PER_DAY);
-
-	if (s->kind == BIFANG_STEP_PART)
-		return (int64) DatumGetFloat8(DirectFunctionCall2(timestamp_part, s->name->datum, time));
-	return DatumGetTimestamp(DirectFunctionCall2(timestamp_trunc, s->name->datum, time)) + EPOCH_US;
-}
-
-/* A binary search for the first day. */
-static bf_i128
-calendar_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
-{
-	int64 low = DAY_MIN;
-	int64 high = DAY_MAX;
-
-	while (low < high)
-	{
-		const int64 middle = low + (high - low) / 2;
-
-		if (result_on(s, middle) < result)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	if (low == (latest ? DAY_MAX : DAY_MIN))
-		return latest ? ENDLESS : -ENDLESS;
-	return midnight(low);
 }
 
 /* ---- zones ---- */
@@ -283,9 +228,9 @@ zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
 	Offsets o;
 
-	if (latest ? result > midnight(DAY_MAX) : result < midnight(DAY_MIN))
-		return latest ? ENDLESS : -ENDLESS;
-	result = Max(midnight(DAY_MIN), Min(result, midnight(DAY_MAX)));
+	if (latest ? result > TIME_MAX : result < TIME_MIN)
+		return latest ? BF_TIME_ENDLESS : -BF_TIME_ENDLESS;
+	result = Max(TIME_MIN, Min(result, TIME_MAX));
 	o = offsets_near(s, (TimestampTz) (result - EPOCH_US));
 	if (s->kind == BIFANG_STEP_TO_LOCAL)
 		return result - (latest ? o.least : o.most);
@@ -297,14 +242,12 @@ zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 static bf_i128
 step_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
-	int64 length_us;
-
 	if (s->kind == BIFANG_STEP_DAY)
-		return round_up(result, USECS_PER_DAY);
+		return bf_period_threshold(BF_PERIOD_DAY, false, result, latest);
 	if (!has_unit(s->kind))
 		return zone_threshold(s, result, latest);
-	length_us = find_unit(s->kind, s->name->datum)->length_us;
-	return length_us > 0 ? round_up(result, length_us) : calendar_threshold(s, result, latest);
+	return bf_period_threshold(find_unit(s->kind, s->name->datum), s->kind == BIFANG_STEP_PART,
+							   result, latest);
 }
 
 bf_i128

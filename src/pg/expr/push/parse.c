@@ -7,6 +7,7 @@
  */
 #include "pg/expr/push/internal.h"
 
+#include "access/stratnum.h"
 #include "catalog/pg_collation.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
@@ -172,46 +173,27 @@ bytewise_equality(Oid collation)
 	return OidIsValid(collation) && get_collation_isdeterministic(collation);
 }
 
-/* The operator as one of the column's order, the column at its left; 0: something else. */
-static int
-operator_number(Oid op, Oid domain, Oid collation)
+/* The operator as one of the column's order, the column at its left; FALSE: something else. */
+static BfPredKind
+operator_kind(Oid op, Oid domain, Oid collation)
 {
+	static const BfPredKind of_strategy[BTMaxStrategyNumber + 1] = {
+		BF_PRED_FALSE, BF_PRED_LT, BF_PRED_LE, BF_PRED_EQ, BF_PRED_GE, BF_PRED_GT};
 	Oid family = lookup_type_cache(domain, TYPECACHE_BTREE_OPFAMILY)->btree_opf;
-	int strategy;
+	BfPredKind kind;
 
 	if (!OidIsValid(op) || !OidIsValid(family))
-		return 0;
-	strategy = get_op_opfamily_strategy(op, family);
-	if (strategy == 0)
-	{
-		Oid negator = get_negator(op);
-
-		if (OidIsValid(negator) &&
-			get_op_opfamily_strategy(negator, family) == BTEqualStrategyNumber)
-			strategy = BIFANG_PUSH_NE;
-	}
-	if (domain == TEXTOID && strategy != 0)
-	{
-		bool equality = strategy == BTEqualStrategyNumber || strategy == BIFANG_PUSH_NE;
-
-		if (equality ? !bytewise_equality(collation) : !bytewise_order(collation))
-			return 0;
-	}
-	return strategy;
-}
-
-int
-bifang_push_negated(int op)
-{
-	switch (op)
-	{
-		case BTLessStrategyNumber: return BTGreaterEqualStrategyNumber;
-		case BTLessEqualStrategyNumber: return BTGreaterStrategyNumber;
-		case BTEqualStrategyNumber: return BIFANG_PUSH_NE;
-		case BTGreaterEqualStrategyNumber: return BTLessStrategyNumber;
-		case BTGreaterStrategyNumber: return BTLessEqualStrategyNumber;
-		default: return BTEqualStrategyNumber;
-	}
+		return BF_PRED_FALSE;
+	kind = of_strategy[get_op_opfamily_strategy(op, family)];
+	if (kind == BF_PRED_FALSE && OidIsValid(get_negator(op)) &&
+		get_op_opfamily_strategy(get_negator(op), family) == BTEqualStrategyNumber)
+		kind = BF_PRED_NE;
+	if (domain != TEXTOID || kind == BF_PRED_FALSE)
+		return kind;
+	return (kind == BF_PRED_EQ || kind == BF_PRED_NE ? bytewise_equality
+													 : bytewise_order)(collation)
+			   ? kind
+			   : BF_PRED_FALSE;
 }
 
 /* column op value in a BifangCond without kind; NULL when it is something else. */
@@ -244,12 +226,12 @@ parse_comparison(BifangPushParse *p, Oid op, Oid collation, Node *left, Node *ri
 	c->cmp.value_type = type;
 	if (!bifang_push_comparable(c->cmp.domain, type))
 		return NULL;
-	c->cmp.op = operator_number(op, c->cmp.domain, collation);
-	if (c->cmp.op == 0)
+	c->cmp.op = operator_kind(op, c->cmp.domain, collation);
+	if (c->cmp.op == BF_PRED_FALSE)
 		return NULL;
 	if (negate)
-		c->cmp.op = bifang_push_negated(c->cmp.op);
-	Assert(c->cmp.op > 0 && c->cmp.op <= BIFANG_PUSH_NE);
+		c->cmp.op = bf_pred_negated(c->cmp.op);
+	Assert(c->cmp.op >= BF_PRED_EQ && c->cmp.op <= BF_PRED_GE);
 	/* The operator converts the column's side. */
 	if (type == TIMESTAMPTZOID && c->cmp.domain != TIMESTAMPTZOID)
 		c->cmp.steps = lcons(bifang_step_new(BIFANG_STEP_FROM_LOCAL, NULL), c->cmp.steps);
@@ -327,7 +309,7 @@ parse_distinct(BifangPushParse *p, OpExpr *e, bool negate)
 	BifangCond *c = parse_comparison(p, e->opno, e->inputcollid, linitial(e->args),
 									 lsecond(e->args), !negate, false);
 
-	if (c == NULL || (c->cmp.op != BTEqualStrategyNumber && c->cmp.op != BIFANG_PUSH_NE))
+	if (c == NULL || (c->cmp.op != BF_PRED_EQ && c->cmp.op != BF_PRED_NE))
 		return unknown();
 	c->kind = BIFANG_COND_DISTINCT;
 	return c;
@@ -359,10 +341,10 @@ parse_row_compare(BifangPushParse *p, RowCompareExpr *e, bool negate)
 		return unknown();
 	switch (c->cmp.op)
 	{
-		case BTLessStrategyNumber: c->cmp.op = BTLessEqualStrategyNumber; break;
-		case BTGreaterStrategyNumber: c->cmp.op = BTGreaterEqualStrategyNumber; break;
-		case BTLessEqualStrategyNumber:
-		case BTGreaterEqualStrategyNumber: break;
+		case BF_PRED_LT: c->cmp.op = BF_PRED_LE; break;
+		case BF_PRED_GT: c->cmp.op = BF_PRED_GE; break;
+		case BF_PRED_LE:
+		case BF_PRED_GE: break;
 		default: return unknown();
 	}
 	c->loose = true;
@@ -390,7 +372,7 @@ column_is(BifangPushParse *p, AttrNumber attnum, bool value)
 	BifangCond *c = cond_new(BIFANG_COND_COMPARE);
 
 	c->attnum = attnum;
-	c->cmp = (BifangComparison){BOOLOID, BTEqualStrategyNumber, NIL, BOOLOID};
+	c->cmp = (BifangComparison){BOOLOID, BF_PRED_EQ, NIL, BOOLOID};
 	c->value = add_value(p, (Expr *) makeBoolConst(value, false));
 	return c;
 }

@@ -26,20 +26,6 @@ not_null(BfPredMaker *m, const BifangPushColumn *c)
 	return bf_pred_null_test(m, c, false);
 }
 
-static BfPredKind
-kind_of(int op)
-{
-	switch (op)
-	{
-		case BTLessStrategyNumber: return BF_PRED_LT;
-		case BTLessEqualStrategyNumber: return BF_PRED_LE;
-		case BTEqualStrategyNumber: return BF_PRED_EQ;
-		case BTGreaterEqualStrategyNumber: return BF_PRED_GE;
-		case BTGreaterStrategyNumber: return BF_PRED_GT;
-		default: return BF_PRED_NE;
-	}
-}
-
 /* ---- numbers ---- */
 
 static bool
@@ -76,13 +62,12 @@ compare_number(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison
 
 	if (kind == BF_KIND_FLOAT16 || kind == BF_KIND_FLOAT32 || kind == BF_KIND_FLOAT64)
 		return !is_float ? not_null(m, c)
-						 : bf_pred_float(m, c, kind_of(cmp->op),
+						 : bf_pred_float(m, c, cmp->op,
 										 type == FLOAT4OID ? DatumGetFloat4(value)
 														   : DatumGetFloat8(value));
 	if (scale != 0 && is_float)
 		return not_null(m, c);
-	return bf_pred_numbers(m, c,
-						   bf_number_span(kind_of(cmp->op), scaled_value(type, value, scale)));
+	return bf_pred_numbers(m, c, bf_number_span(cmp->op, scaled_value(type, value, scale)));
 }
 
 /* ---- dates and times ---- */
@@ -137,7 +122,7 @@ compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *
 {
 	const BfFloor at = is_number(cmp->value_type) ? scaled_value(cmp->value_type, value, 0)
 												  : (BfFloor){time_position(cmp, value), true};
-	BfNumberSpan i = bf_number_span(kind_of(cmp->op), at);
+	BfNumberSpan i = bf_number_span(cmp->op, at);
 	const bool is_empty = i.low > i.high;
 
 	if (!is_empty && i.low != BF_SPAN_NO_LOW)
@@ -189,7 +174,7 @@ compare_bytes(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison 
 {
 	if (cmp->domain == TEXTOID && (!same_text(c) || c->type.kind == BF_KIND_UUID))
 		return not_null(m, c);
-	return bf_pred_bytes(m, c, kind_of(cmp->op),
+	return bf_pred_bytes(m, c, cmp->op,
 						 cmp->value_type == UUIDOID ? (BfView){DatumGetUUIDP(value)->data, UUID_LEN}
 													: view_of(value));
 }
@@ -232,5 +217,5 @@ bifang_push_compare(BfPredMaker *m, const BifangPushColumn *c, BifangComparison 
 		return compare_bytes(m, c, &cmp, value);
 	if (c->type.kind != BF_KIND_BOOL)
 		return not_null(m, c);
-	return bf_pred_leaf(m, c, kind_of(cmp.op), &(BfValue){.v.u8 = DatumGetBool(value)}, 1);
+	return bf_pred_leaf(m, c, cmp.op, &(BfValue){.v.u8 = DatumGetBool(value)}, 1);
 }

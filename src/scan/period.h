@@ -1,0 +1,46 @@
+/*
+ * scan/period.h: the times at which date_trunc and extract reach a value.
+ *
+ * These functions never decrease, so their result reaches a given value from one time on: the
+ * threshold. A comparison of the result thus becomes a range of the column. Times are microseconds
+ * since 1970 without a zone, and the calendar is PostgreSQL's, in which no year has the number 0.
+ */
+#ifndef BF_SCAN_PERIOD_H
+#define BF_SCAN_PERIOD_H
+
+#include "vec/type.h"
+
+/* Farther from 1970 than any time. */
+#define BF_TIME_ENDLESS (((bf_i128) 1) << 90)
+/* The days since 1970 between which thresholds are searched. PostgreSQL's functions of times do not
+ * overflow there. */
+#define BF_PERIOD_DAY_MIN INT64_C(-1789043)
+#define BF_PERIOD_DAY_MAX INT64_C(100010957)
+
+typedef enum BfPeriod
+{
+	BF_PERIOD_MICROSECOND,
+	BF_PERIOD_MILLISECOND,
+	BF_PERIOD_SECOND,
+	BF_PERIOD_MINUTE,
+	BF_PERIOD_HOUR,
+	BF_PERIOD_DAY,
+	BF_PERIOD_WEEK,
+	BF_PERIOD_MONTH,
+	BF_PERIOD_QUARTER,
+	BF_PERIOD_YEAR,
+	BF_PERIOD_ISOYEAR,
+	BF_PERIOD_DECADE,
+	BF_PERIOD_CENTURY,
+	BF_PERIOD_MILLENNIUM,
+	BF_PERIOD_COUNT
+} BfPeriod;
+
+/* Is there such a function that never decreases? With `extracts` it gives the period's number, and
+ * else its start. The number of a month starts again each year. */
+extern bool bf_period_is_monotonic(BfPeriod period, bool extracts);
+/* The first time whose result is at least `result`. Beyond the searched days, the answer errs to
+ * the late side with `latest`, and else to the early side. */
+extern bf_i128 bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest);
+
+#endif

@@ -1,0 +1,45 @@
+/*
+ * The thresholds of date_trunc and extract, also before the year 1.
+ */
+#include "scan/period.h"
+
+#include "base/civil.h"
+#include "unit/lib/runner.h"
+
+#define DAY_US INT64_C(86400000000)
+
+/* The year 0 is 1 BC. */
+static bf_i128
+midnight(int64_t year, int month, int day)
+{
+	return (bf_i128) bf_days_from_civil(year, month, day) * DAY_US;
+}
+
+TEST(scan_period_of_a_truncated_time)
+{
+	const bf_i128 time = midnight(2021, 5, 12) + 1;
+
+	EXPECT(bf_period_threshold(BF_PERIOD_SECOND, false, -1500000, false) == -1000000);
+	EXPECT(bf_period_threshold(BF_PERIOD_DAY, false, time, false) == midnight(2021, 5, 13));
+	EXPECT(bf_period_threshold(BF_PERIOD_WEEK, false, time, false) == midnight(2021, 5, 17));
+	EXPECT(bf_period_threshold(BF_PERIOD_MONTH, false, time, false) == midnight(2021, 6, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_QUARTER, false, time, false) == midnight(2021, 7, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_DECADE, false, time, false) == midnight(2030, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_CENTURY, false, time, false) == midnight(2101, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_CENTURY, false, midnight(-150, 1, 1), false) ==
+		   midnight(-99, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, false, BF_TIME_ENDLESS, true) == BF_TIME_ENDLESS);
+}
+
+TEST(scan_period_of_an_extracted_number)
+{
+	EXPECT(!bf_period_is_monotonic(BF_PERIOD_MONTH, true));
+	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, true, 2021, false) == midnight(2021, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, true, -1, false) == midnight(0, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, true, 0, false) == midnight(1, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_ISOYEAR, true, 2021, false) == midnight(2021, 1, 4));
+	EXPECT(bf_period_threshold(BF_PERIOD_DECADE, true, -1, false) == midnight(-10, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_CENTURY, true, 21, false) == midnight(2001, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_MILLENNIUM, true, -1, false) == midnight(-999, 1, 1));
+	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, true, -5000, false) == -BF_TIME_ENDLESS);
+}
