@@ -133,3 +133,21 @@ bf_scan_cost(const BfScanEstimate *e, const BfCostUnits *u)
 					   (c->early + c->late) * u->operation * DATUM_COST_FACTOR + e->condition_cost);
 	return (BfScanCost){startup, run};
 }
+
+/* Bytes are rounded as they were for the sample, so the same files have as many rows as it found.
+ */
+void
+bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_bytes)
+{
+	int64_t total = 0;
+
+	for (int32_t i = 0; i < pins->n_sources; i++)
+		total += pins->sources[i].bytes;
+	if (bytes == 0 || total <= 0)
+		return;
+	rows = rows * (double) (total / page_bytes + 1) * (double) page_bytes / bytes;
+	for (BfScanSource *s = pins->sources; s < pins->sources + pins->n_sources; s++)
+		if (!s->counted)
+			s->rows = (int64_t) rint(
+				fmin(rows * (double) s->bytes / (double) total, (double) INT64_MAX / 2));
+}

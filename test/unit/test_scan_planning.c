@@ -96,3 +96,15 @@ TEST(scan_order_is_proved)
 	EXPECT_EQ(first_in_order(false, (const int64_t[]){9, 5, 1, 2}, 3), -1);
 	EXPECT_EQ(first_in_order(false, (const int64_t[]){5, 9, 1, 2}, 1), -1);
 }
+
+TEST(scan_pins_take_the_density_of_a_sample)
+{
+	BfScanSource sources[] = {{.bytes = 300, .rows = 1},
+							  {.bytes = 600, .rows = 7, .counted = true}};
+	BfScanPins pins = {.n_sources = 2, .sources = sources};
+
+	bf_scan_pins_estimate(&pins, 90, 0, 1000);
+	EXPECT_EQ(sources[0].rows, 1);
+	bf_scan_pins_estimate(&pins, 90, 1000, 1000);
+	EXPECT(sources[0].rows == 30 && sources[1].rows == 7);
+}

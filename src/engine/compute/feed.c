@@ -214,3 +214,28 @@ bf_feed_batch(BfFeed *f, const BfBatch *b, int64_t reader)
 			return false;
 	return true;
 }
+
+void
+bf_feed_rows_in_batch(const BfFeed *f, const uint64_t *rows, uint64_t *out)
+{
+	memset(out, 0, BF_VALIDITY_WORDS * sizeof *out);
+	if (f->list == NULL)
+		memcpy(out, rows, (size_t) bf_lane_words(f->n) * sizeof *out);
+	else
+		BF_EACH_ROW(rows, f->n, bf_validity_set(out, f->list[i], true));
+}
+
+bool
+bf_feed_stored_value(const BfFeedRule *rule, int64_t value, BfType type, BfValue *out)
+{
+	*out = (BfValue){.type = type};
+	if (!bf_feed_takes(rule, type) || __builtin_sub_overflow(value, rule->plus, &value))
+		return false;
+	switch (bf_type_storage(type))
+	{
+		case BF_STORE_I32: out->v.i32 = (int32_t) value; return out->v.i32 == value;
+		case BF_STORE_I64: out->v.i64 = value; return true;
+		case BF_STORE_I128: out->v.i128 = value; return true;
+		default: return false;
+	}
+}

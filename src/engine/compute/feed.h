@@ -80,5 +80,9 @@ extern bool bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input);
 extern void bf_feed_begin_in_place(BfFeed *f, const BfBatch *b, int64_t reader);
 /* Begins so, and loads all inputs. */
 extern bool bf_feed_batch(BfFeed *f, const BfBatch *b, int64_t reader);
+/* Sets the bits of the batch's rows that these rows of the lanes are. */
+extern void bf_feed_rows_in_batch(const BfFeed *f, const uint64_t *rows, uint64_t *out);
+/* The value of that type which the rule would take as this INT. false: there is none. */
+extern bool bf_feed_stored_value(const BfFeedRule *rule, int64_t value, BfType type, BfValue *out);
 
 #endif

@@ -89,13 +89,7 @@ feed_selected(State *s, bool in_place)
 static void
 compact(State *s)
 {
-	const uint16_t *list = s->feed->list;
-
-	memset(s->selected, 0, sizeof s->selected);
-	if (list == NULL)
-		memcpy(s->selected, s->chunk.rows, (size_t) bf_lane_words(s->chunk.n) * sizeof(uint64_t));
-	else
-		BF_EACH_ROW(s->chunk.rows, s->chunk.n, bf_validity_set(s->selected, list[i], true));
+	bf_feed_rows_in_batch(s->feed, s->chunk.rows, s->selected);
 	feed_selected(s, false);
 }
 

@@ -3,96 +3,65 @@
  */
 #include "pg/scan/read/ctid.h"
 
-#include "utils/hsearch.h"
 #include "utils/memutils.h"
 
-#define STRETCH_ROWS 32768
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "scan/rows.h"
 
-typedef struct StretchKey
-{
-	int64 source;
-	int64 first_row;
-} StretchKey;
-
-typedef struct Stretch
-{
-	StretchKey key;
-	const char *file;
-	BlockNumber block;
-} Stretch;
-
-/* In the transaction's memory. */
-static struct
-{
-	HTAB *by_key;
-	List *by_block;
-	const Stretch *last;
-	MemoryContextCallback at_end;
-} stretches;
+/* In the transaction's memory; NULL before the first ctid. */
+static BfRowBlocks *blocks;
 
 static void
 forget(void *arg)
 {
-	memset(&stretches, 0, sizeof stretches);
+	blocks = NULL;
 }
 
-static const Stretch *
-stretch_of(StretchKey key, const char *file)
+static void
+begin_transaction(void)
 {
-	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
-	Stretch *s;
+	MemoryContextCallback *at_end = MemoryContextAlloc(TopTransactionContext, sizeof *at_end);
+	BfRowBlocks *fresh = MemoryContextAlloc(TopTransactionContext, sizeof *fresh);
+	BfError err = {0};
 
-	if (stretches.by_key == NULL)
-	{
-		HASHCTL ctl = {
-			.keysize = sizeof key, .entrysize = sizeof *s, .hcxt = TopTransactionContext};
-
-		stretches.by_key =
-			hash_create("bifang ctids", 16, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
-		stretches.at_end.func = forget;
-		MemoryContextRegisterResetCallback(TopTransactionContext, &stretches.at_end);
-	}
-	s = hash_search(stretches.by_key, &key, HASH_FIND, NULL);
-	if (s == NULL)
-	{
-		Stretch fresh = {key, file == NULL ? NULL : pstrdup(file),
-						 (BlockNumber) list_length(stretches.by_block)};
-
-		/* Whichever fails, no half-made entry is found later. */
-		stretches.by_block = lappend(stretches.by_block, NULL);
-		llast(stretches.by_block) = s = hash_search(stretches.by_key, &key, HASH_ENTER, NULL);
-		*s = fresh;
-	}
-	else if (file != NULL && strcmp(s->file, file) != 0)
-		elog(ERROR, "paths of two data files have the same hash");
-	MemoryContextSwitchTo(old);
-	return s;
+	BIFANG_CHECK(
+		bf_row_blocks_init(bifang_arena(TopTransactionContext, "ctids", SIZE_MAX), fresh, &err),
+		&err);
+	*at_end = (MemoryContextCallback){forget};
+	MemoryContextRegisterResetCallback(TopTransactionContext, at_end);
+	blocks = fresh;
 }
 
 ItemPointerData
 bifang_ctid_of(BifangSource source, int64 row)
 {
-	StretchKey key = {source.key, row - row % STRETCH_ROWS};
 	ItemPointerData ctid;
+	BfStatus status;
+	uint32 block;
+	BfError err;
 
 	Assert(row >= 0 && (source.key < 0) == (source.file != NULL));
-	if (stretches.last == NULL || memcmp(&stretches.last->key, &key, sizeof key) != 0)
-		stretches.last = stretch_of(key, source.file);
-	ItemPointerSet(&ctid, stretches.last->block,
-				   (OffsetNumber) (row % STRETCH_ROWS + FirstOffsetNumber));
+	if (blocks == NULL)
+		begin_transaction();
+	bf_error_clear(&err);
+	status = bf_row_blocks_find(blocks, source.key, source.file, row, &block, &err);
+	if (status == BF_ERR_CONFLICT)
+		elog(ERROR, "%s", err.text);
+	BIFANG_CHECK(status, &err);
+	ItemPointerSet(&ctid, block, (OffsetNumber) (row % BF_BLOCK_ROWS + FirstOffsetNumber));
 	return ctid;
 }
 
 bool
 bifang_ctid_row(ItemPointer ctid, BifangSource *source, int64 *row)
 {
-	const Stretch *s;
+	BfRowBlock block;
 
 	if (!ItemPointerIsValid(ctid))
 		return false;
-	Assert(ItemPointerGetBlockNumber(ctid) < (BlockNumber) list_length(stretches.by_block));
-	s = list_nth(stretches.by_block, (int) ItemPointerGetBlockNumber(ctid));
-	*source = (BifangSource){s->key.source, s->file};
-	*row = s->key.first_row + ItemPointerGetOffsetNumber(ctid) - FirstOffsetNumber;
+	block = bf_row_blocks_at(blocks, ItemPointerGetBlockNumber(ctid));
+	*source = (BifangSource){block.source, block.file};
+	*row = block.first_row + ItemPointerGetOffsetNumber(ctid) - FirstOffsetNumber;
 	return true;
 }

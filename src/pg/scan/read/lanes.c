@@ -4,7 +4,6 @@
 #include "pg/scan/read/lanes.h"
 
 #include "catalog/pg_type.h"
-#include "common/int.h"
 #include "datatype/timestamp.h"
 #include "mb/pg_wchar.h"
 #include "utils/memutils.h"
@@ -127,16 +126,7 @@ bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out
 {
 	BfFeedRule rule = rule_of_form(form);
 
-	*out = (BfValue){.type = type};
-	if (!bf_feed_takes(&rule, type) || pg_sub_s64_overflow(value, rule.plus, &value))
-		return false;
-	switch (bf_type_storage(type))
-	{
-		case BF_STORE_I32: out->v.i32 = (int32) value; return out->v.i32 == value;
-		case BF_STORE_I64: out->v.i64 = value; return true;
-		case BF_STORE_I128: out->v.i128 = value; return true;
-		default: return false;
-	}
+	return bf_feed_stored_value(&rule, value, type, out);
 }
 
 BifangLanes *

@@ -3,8 +3,6 @@
  */
 #include "pg/scan/read/internal.h"
 
-#include <math.h>
-
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
@@ -13,6 +11,7 @@
 #include "pg/scan/read/unit.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "scan/cost.h"
 
 /* ---- making one ---- */
 
@@ -102,25 +101,6 @@ bifang_scan_counters(BifangScan *s)
 
 /* ---- units ---- */
 
-/* Where nobody has counted rows, ANALYZE knew better than a guess by size. It told of whole pages,
- * so bytes are rounded as it did: of the files that it saw there are as many rows as it found. */
-static void
-take_analyzed(const BifangScan *s, BfScanPins *pins)
-{
-	int64 bytes = 0;
-	double rows;
-
-	for (int64 i = 0; i < pins->n_sources; i++)
-		bytes += pins->sources[i].bytes;
-	if (s->analyzed_bytes == 0 || bytes <= 0)
-		return;
-	rows = s->analyzed_rows * (double) (bytes / BLCKSZ + 1) * BLCKSZ / s->analyzed_bytes;
-	for (int64 i = 0; i < pins->n_sources; i++)
-		if (!pins->sources[i].counted)
-			pins->sources[i].rows = (int64) rint(Min(
-				rows * (double) pins->sources[i].bytes / (double) bytes, (double) INT64_MAX / 2));
-}
-
 void
 bifang_scan_take_store(BifangScan *s)
 {
@@ -148,7 +128,7 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 					  : bifang_worklist_open(s->cxt, &s->options, snapshot);
 		if (s->estimate && s->work->kind->look != NULL)
 			s->work->kind->look(s->work, s->relid);
-		take_analyzed(s, s->work->pins);
+		bf_scan_pins_estimate(s->work->pins, s->analyzed_rows, s->analyzed_bytes, BLCKSZ);
 		MemoryContextSwitchTo(old);
 	}
 	return s->work;

@@ -8,6 +8,7 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "scan/rows.h"
 
 #define UNIX_MSECS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -21,14 +22,6 @@
 /* A slice is made by columns and read by rows, so it is to stay in the CPU's cache. */
 #define SLICE_DATUMS 4096
 #define SLICE_ROWS_MIN 256
-
-static void
-fill_same(BifangColumn *c, int32 n, Datum value, bool isnull)
-{
-	memset(c->isnull, isnull, (size_t) n);
-	for (int32 i = 0; i < n; i++)
-		c->values[i] = value;
-}
 
 /* The same for all rows of a unit, so made once. */
 static Datum
@@ -45,83 +38,28 @@ unit_text(BifangScan *s, BifangColumn *c, const char *text)
 	return c->text;
 }
 
-/* What the file says of the row, else what is true of all rows that it says nothing of. */
-static void
-fill_lineage(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows, int32 vector, int64 base,
-			 bool by_row)
-{
-	const BfVector *v = s->open.lineage_vector < 0 ? NULL : &s->open.batch->cols[vector];
-	BfValue value;
-
-	Assert(v == NULL || v->storage == BF_STORE_I64);
-	for (int32 i = 0; i < rows->n; i++)
-	{
-		c->isnull[i] = false;
-		if (v != NULL && bf_vector_get(v, bifang_row(rows, i), &value))
-			c->values[i] = Int64GetDatum(value.v.i64);
-		else if (v == NULL || base < 0)
-			c->isnull[i] = true;
-		else
-			c->values[i] =
-				Int64GetDatum(base + (by_row ? s->open.batch->first_row + bifang_row(rows, i) : 0));
-	}
-}
-
 static void
 fill_meta(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
-	const BfBatch *b = s->open.batch;
-	int32 n = rows->n;
+	const BfScanUnit *u = s->open.unit;
+	const BfTaskRows of = {u,		   s->open.batch, s->open.lineage_vector,
+						   rows->list, rows->first,	  rows->n};
+	Datum text;
 
-	Assert(c->kind == BIFANG_FROM_META && s->open.unit != NULL);
-	switch ((BfFact) c->number)
+	StaticAssertStmt(sizeof(Datum) == sizeof(int64), "an int64 is its own Datum");
+	Assert(c->kind == BIFANG_FROM_META && u != NULL);
+	if (bf_fact_type((BfFact) c->number).kind != BF_KIND_STRING)
 	{
-		case BF_FACT_LEDGER:
-			fill_same(c, n, Int64GetDatum(s->open.unit->ledger_id), s->open.unit->ledger_id < 0);
-			break;
-		case BF_FACT_ENTRY:
-			for (int32 i = 0; i < n; i++)
-			{
-				c->isnull[i] = b->entry == NULL;
-				c->values[i] =
-					b->entry == NULL ? (Datum) 0 : Int64GetDatum(b->entry[bifang_row(rows, i)]);
-			}
-			break;
-		case BF_FACT_TIMESTAMP:
-			for (int32 i = 0; i < n; i++)
-			{
-				int64 ms = b->timestamp == NULL ? -1 : b->timestamp[bifang_row(rows, i)];
-
-				c->isnull[i] = ms < 0 || ms > PG_INT64_MAX / 1000;
-				c->values[i] = c->isnull[i] ? (Datum) 0 : Int64GetDatum((ms - UNIX_MSECS) * 1000);
-			}
-			break;
-		case BF_FACT_TIER:
-			fill_same(c, n, unit_text(s, c, bifang_unit_tier(s->work, s->open.unit)), false);
-			break;
-		case BF_FACT_FILE: fill_same(c, n, unit_text(s, c, s->open.unit->path), false); break;
-		case BF_FACT_CHANGE:
-			fill_same(c, n, unit_text(s, c, bf_scan_unit_change(s->open.unit)), false);
-			break;
-		case BF_FACT_POS:
-			for (int32 i = 0; i < n; i++)
-			{
-				c->isnull[i] = b->first_row < 0;
-				c->values[i] = Int64GetDatum(b->first_row + bifang_row(rows, i));
-			}
-			break;
-		case BF_FACT_ROW_ID:
-			fill_lineage(s, c, rows, s->open.lineage_vector,
-						 s->open.unit->file == NULL ? -1 : s->open.unit->file->first_row_id, true);
-			break;
-		case BF_FACT_SEQUENCE:
-			fill_lineage(s, c, rows, s->open.lineage_vector + 1,
-						 s->open.unit->file == NULL ? -1 : s->open.unit->file->sequence_number,
-						 false);
-			break;
-		case BF_FACT_NONE:
-		case BF_FACT_COUNT: break;
+		bf_fact_numbers(&of, (BfFact) c->number, UNIX_MSECS, (int64_t *) c->values, c->isnull);
+		return;
 	}
+	text = unit_text(s, c,
+					 c->number == BF_FACT_TIER	 ? bifang_unit_tier(s->work, u)
+					 : c->number == BF_FACT_FILE ? u->path
+												 : bf_scan_unit_change(u));
+	memset(c->isnull, false, (size_t) rows->n);
+	for (int32 i = 0; i < rows->n; i++)
+		c->values[i] = text;
 }
 
 static void
@@ -161,13 +99,7 @@ bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 	Assert(l->at == 0 && b != &l->narrowed);
 	if (n == bf_batch_n(b))
 		return;
-	if (f->list == NULL)
-		memcpy(l->wanted, f->rows, sizeof l->wanted);
-	else
-	{
-		memset(l->wanted, 0, sizeof l->wanted);
-		BF_EACH_ROW(f->rows, f->n, bf_validity_set(l->wanted, f->list[i], true));
-	}
+	bf_feed_rows_in_batch(f, f->rows, l->wanted);
 	l->narrowed = *b;
 	l->narrowed.selected = l->wanted;
 	l->narrowed.n_selected = n;

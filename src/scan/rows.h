@@ -1,0 +1,54 @@
+/*
+ * scan/rows.h: the metadata columns and the short identifiers of a scan's rows.
+ *
+ * A row's identifier has a block and an offset, which fit the 48 bits of PostgreSQL's ctid. A file
+ * and a position do not fit there. So stretches of rows get block numbers as scans come across
+ * them.
+ */
+#ifndef BF_SCAN_ROWS_H
+#define BF_SCAN_ROWS_H
+
+#include "base/map.h"
+#include "scan/work.h"
+
+/* Some rows of a task's batch. */
+typedef struct BfTaskRows
+{
+	const BfScanUnit *task;
+	const BfBatch *batch;
+	int32_t lineage_vector; /* has row_id, and the next one the sequence number; -1: none has */
+	const uint16_t *list;	/* NULL: all rows from `first` on */
+	int32_t first;
+	int32_t n;
+} BfTaskRows;
+
+/* Sets the values of a metadata column that is no text. A time has microseconds since `epoch_ms`.
+ */
+extern void bf_fact_numbers(const BfTaskRows *rows, BfFact fact, int64_t epoch_ms, int64_t *values,
+							bool *is_null);
+
+#define BF_BLOCK_ROWS 32768
+
+/* The rows of one block. */
+typedef struct BfRowBlock
+{
+	int64_t source; /* a ledger, or the hash of a file */
+	int64_t first_row;
+	const char *file; /* NULL: it is a ledger */
+} BfRowBlock;
+
+typedef struct BfRowBlocks
+{
+	BfMap numbers;
+	BfBuffer *blocks; /* BfRowBlock */
+	uint32_t last;	  /* the number that was found last */
+} BfRowBlocks;
+
+extern BfStatus bf_row_blocks_init(BfArena *a, BfRowBlocks *b, BfError *err) BF_MUST_CHECK;
+/* The number of the row's block, which is new if it has to be. The path is copied.
+ * BF_ERR_CONFLICT: two files have the same hash. */
+extern BfStatus bf_row_blocks_find(BfRowBlocks *b, int64_t source, const char *file, int64_t row,
+								   uint32_t *number, BfError *err) BF_MUST_CHECK;
+extern BfRowBlock bf_row_blocks_at(const BfRowBlocks *b, uint32_t number);
+
+#endif
