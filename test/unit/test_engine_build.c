@@ -190,9 +190,11 @@ TEST(engine_build_texts)
 	EXPECT_EQ(options.parts, 3);
 	REQUIRE_OK(bf_regex_compile(b->arena, (BfView){(const uint8_t *) "([ab])_", 7}, &options,
 								&regex, &test_err));
-	EXPECT_EQ(truth_of(b, bf_emit_regex_test(b, word, &regex)), 1);
 	EXPECT(
 		is_text(b, bf_emit_regex_replace(b, word, &regex, "<\\1\\\\2\\&>", false), " <a\\2a_>b "));
+	REQUIRE_OK(bf_regex_compile(b->arena, (BfView){(const uint8_t *) "[ab]_", 5},
+								&(BfRegexOptions){.ascii_classes = true}, &regex, &test_err));
+	EXPECT_EQ(truth_of(b, bf_emit_regex_test(b, word, &regex)), 1);
 }
 
 TEST(engine_build_tables_of_characters)
