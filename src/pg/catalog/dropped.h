@@ -10,6 +10,7 @@
 #include "access/htup.h"
 #include "datatype/timestamp.h"
 #include "nodes/pg_list.h"
+#include "storage/itemptr.h"
 
 #include "pg/catalog/tables/aliases.h"
 
@@ -17,7 +18,7 @@ typedef struct BifangDropped
 {
 	BifangLakeTable table; /* as it stood in the catalog */
 	TimestampTz dropped_at;
-	HeapTuple tuple;
+	ItemPointerData row;
 } BifangDropped;
 
 extern void bifang_dropped_insert(const BifangLakeTable *t);

@@ -3,23 +3,22 @@
  */
 #include "pg/catalog/identity.h"
 
-#include "access/table.h"
-#include "access/xact.h"
 #include "access/xlog.h"
 #include "miscadmin.h"
-#include "utils/builtins.h"
 #include "utils/memutils.h"
-#include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/changed.h"
 
-enum
+typedef struct Row
 {
-	IDENTITY_CATALOG = 1,
-	IDENTITY_SYSTEM,
-	IDENTITY_NATTS = IDENTITY_SYSTEM
-};
+	const char *catalog_id;
+	const char *system;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(catalog_id), AT(system)};
+static const BifangFields fields = BIFANG_FIELDS("identity", Row, BIFANG_NO_MEMBER, columns);
 
 /* Neither changes behind a backend's back but by another CREATE EXTENSION, which makes another
  * table, or towards "adopted". */
@@ -51,33 +50,23 @@ static void
 read_identity(void)
 {
 	Oid relid = bifang_rows_relid("identity");
-	Relation rel;
-	Snapshot snap;
-	BifangRows rows;
-	HeapTuple tuple;
-	Datum values[IDENTITY_NATTS];
-	bool nulls[IDENTITY_NATTS];
+	BifangCursor c;
+	Row row;
 	bool own;
 
 	if (known.relid == relid && known.adopted)
 		return;
 	known.relid = InvalidOid;
-	rel = table_open(relid, AccessShareLock);
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
-	tuple = bifang_rows_next(&rows);
-	if (!HeapTupleIsValid(tuple))
+	bifang_cursor_open(&c, &fields, &(BifangLookup){0});
+	if (!bifang_cursor_next(&c, &row))
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("the row of \"bifang.identity\" is missing"),
 						errdetail("It identifies the directories that this database owns.")));
-	bifang_rows_read(rel, tuple, IDENTITY_NATTS, values, nulls);
-	keep(&known.catalog_id, bifang_rows_text(values, nulls, IDENTITY_CATALOG));
-	keep(&known.system, bifang_rows_text(values, nulls, IDENTITY_SYSTEM));
+	keep(&known.catalog_id, row.catalog_id);
+	keep(&known.system, row.system);
 	/* What this transaction wrote may never have been. */
-	own = TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data));
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	table_close(rel, AccessShareLock);
+	own = bifang_cursor_is_own(&c);
+	bifang_cursor_close(&c);
 	known.adopted = strcmp(known.system, system_text()) == 0;
 	if (!own)
 		known.relid = relid;
@@ -134,22 +123,13 @@ bifang_catalog_check_adopted(void)
 void
 bifang_catalog_set_adopted(void)
 {
-	Relation rel = bifang_rows_open("identity", RowExclusiveLock);
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	BifangRows rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
-	HeapTuple old = bifang_rows_next(&rows);
-	Datum values[IDENTITY_NATTS] = {0};
-	bool nulls[IDENTITY_NATTS] = {false};
-	bool replace[IDENTITY_NATTS] = {false};
+	const Row row = {.system = system_text()};
+	BifangCursor c;
 
-	if (!HeapTupleIsValid(old) || !bifang_rows_lock(rel, old))
+	bifang_cursor_open(&c, &fields, &(BifangLookup){.lock = RowExclusiveLock});
+	if (!bifang_cursor_next(&c, NULL) || !bifang_rows_lock(c.rel, c.tuple))
 		bifang_rows_refuse();
-	values[BIFANG_SLOT(IDENTITY_SYSTEM)] = CStringGetTextDatum(system_text());
-	replace[BIFANG_SLOT(IDENTITY_SYSTEM)] = true;
-	bifang_rows_update(rel, &old->t_self,
-					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	table_close(rel, NoLock);
+	bifang_cursor_update(&c, &row, &row.system, NULL);
+	bifang_cursor_close(&c);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
 }

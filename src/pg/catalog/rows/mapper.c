@@ -404,17 +404,19 @@ bifang_cursor_delete(const BifangCursor *c)
 	bifang_rows_delete(c->rel, &c->tuple->t_self);
 }
 
-void
+int64
 bifang_fields_delete_all(const BifangFields *f, const BifangLookup *lookup)
 {
 	BifangLookup writing = *lookup;
+	int64 n = 0;
 	BifangCursor c;
 
 	writing.lock = RowExclusiveLock;
 	bifang_cursor_open(&c, f, &writing);
-	while (bifang_cursor_next(&c, NULL))
+	for (; bifang_cursor_next(&c, NULL); n++)
 		bifang_cursor_delete(&c);
 	bifang_cursor_close(&c);
+	return n;
 }
 
 static ItemPointerData

@@ -44,6 +44,7 @@
 #define BIFANG_NO_MEMBER (8 << 24)
 #define BIFANG_NOW (9 << 24)
 
+/* For a cursor that reads single values and deletes, the table's name is enough. */
 typedef struct BifangFields
 {
 	const char *table;
@@ -143,8 +144,8 @@ extern void bifang_cursor_close(BifangCursor *c);
 extern ItemPointerData
 bifang_fields_insert_at(const BifangFields *f, const void *object, CommandId cid);
 extern void bifang_fields_insert(const BifangFields *f, const void *object);
-/* Deletes all rows of a look-up, whose `lock` is ignored. */
-extern void bifang_fields_delete_all(const BifangFields *f, const BifangLookup *lookup);
+/* Deletes all rows of a look-up, whose `lock` is ignored, and returns their number. */
+extern int64 bifang_fields_delete_all(const BifangFields *f, const BifangLookup *lookup);
 /* Locks and deletes the row of a struct that was read. Returns false if another transaction has
  * changed the row, or, without `wait`, has locked it. */
 extern bool bifang_fields_take(const BifangFields *f, const void *object, bool wait);

@@ -8,14 +8,12 @@
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/array.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 #include "utils/xid8.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/remove.h"
 
@@ -23,16 +21,27 @@
 
 enum
 {
-	GARBAGE_PATH = 1,
-	GARBAGE_IS_DIR,
-	GARBAGE_XID,
-	GARBAGE_REASON,
-	GARBAGE_QUEUED,
-	GARBAGE_TABLE_ID,
-	GARBAGE_BYTES,
-	GARBAGE_WRITERS,
-	GARBAGE_NATTS = GARBAGE_WRITERS
+	GARBAGE_QUEUED = 5, /* the last column before release 0.4 */
+	GARBAGE_BYTES = 7
 };
+
+typedef struct Row
+{
+	BifangGarbage g;
+	Datum writers;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(g.path) | BIFANG_AS_PATH,
+							   AT(g.is_dir),
+							   AT(g.xid),
+							   AT(g.reason),
+							   AT(g.queued_at),
+							   AT(g.table_id),
+							   AT(g.bytes) | BIFANG_NULL_IF_ZERO,
+							   AT(writers)};
+static const BifangFields fields = {"garbage",		   sizeof(Row), AT(g.row),
+									lengthof(columns), columns,		GARBAGE_QUEUED};
 
 static Datum
 writers_datum(const BifangGarbage *g)
@@ -48,27 +57,10 @@ writers_datum(const BifangGarbage *g)
 static ItemPointerData
 insert_row(const BifangGarbage *g, FullTransactionId xid)
 {
-	Relation rel = bifang_rows_open("garbage", RowExclusiveLock);
-	BifangInserter *inserter = bifang_inserter_begin(rel);
-	ItemPointerData row;
-	Datum values[GARBAGE_NATTS] = {0};
-	bool nulls[GARBAGE_NATTS] = {false};
+	Row row = {*g, g->writers != NULL ? writers_datum(g) : 0};
 
-	values[BIFANG_SLOT(GARBAGE_PATH)] = bifang_rows_path_datum(bifang_rows_stored_path(g->path));
-	values[BIFANG_SLOT(GARBAGE_IS_DIR)] = BoolGetDatum(g->is_dir);
-	values[BIFANG_SLOT(GARBAGE_XID)] = FullTransactionIdGetDatum(xid);
-	values[BIFANG_SLOT(GARBAGE_REASON)] = CStringGetTextDatum(g->reason);
-	values[BIFANG_SLOT(GARBAGE_QUEUED)] = TimestampTzGetDatum(g->queued_at);
-	values[BIFANG_SLOT(GARBAGE_TABLE_ID)] = Int64GetDatum(g->table_id);
-	values[BIFANG_SLOT(GARBAGE_BYTES)] = Int64GetDatum(g->bytes);
-	nulls[BIFANG_SLOT(GARBAGE_BYTES)] = g->bytes <= 0;
-	nulls[BIFANG_SLOT(GARBAGE_WRITERS)] = g->writers == NULL;
-	if (g->writers != NULL)
-		values[BIFANG_SLOT(GARBAGE_WRITERS)] = writers_datum(g);
-	row = bifang_inserter_put(inserter, values, nulls, GetCurrentCommandId(true));
-	bifang_inserter_end(inserter);
-	table_close(rel, NoLock);
-	return row;
+	row.g.xid = xid;
+	return bifang_fields_insert_at(&fields, &row, GetCurrentCommandId(true));
 }
 
 void
@@ -92,69 +84,33 @@ bifang_catalog_insert_garbage_since(const char *path, bool is_dir, const char *r
 }
 
 /* The scripts that update earlier releases read the queue before it has its last columns. */
-static bool
-knows_tables(Relation rel)
+static BifangLookup
+of_table(int64 table_id, Snapshot snap, LOCKMODE lock)
 {
-	return RelationGetDescr(rel)->natts != GARBAGE_QUEUED;
-}
-
-static BifangGarbage *
-garbage_from_tuple(Relation rel, HeapTuple tuple)
-{
-	BifangGarbage *g = palloc0(sizeof *g);
-	Datum values[GARBAGE_NATTS];
-	bool nulls[GARBAGE_NATTS];
-
-	bifang_rows_read(rel, tuple, knows_tables(rel) ? GARBAGE_NATTS : GARBAGE_QUEUED, values, nulls);
-	g->path = bifang_rows_full_path(bifang_rows_text(values, nulls, GARBAGE_PATH));
-	g->is_dir = DatumGetBool(values[BIFANG_SLOT(GARBAGE_IS_DIR)]);
-	g->xid = DatumGetFullTransactionId(values[BIFANG_SLOT(GARBAGE_XID)]);
-	g->reason = bifang_rows_text(values, nulls, GARBAGE_REASON);
-	g->row = tuple->t_self;
-	g->queued_at = DatumGetTimestampTz(values[BIFANG_SLOT(GARBAGE_QUEUED)]);
-	if (!knows_tables(rel))
-		return g;
-	g->table_id = DatumGetInt64(values[BIFANG_SLOT(GARBAGE_TABLE_ID)]);
-	if (!nulls[BIFANG_SLOT(GARBAGE_BYTES)])
-		g->bytes = DatumGetInt64(values[BIFANG_SLOT(GARBAGE_BYTES)]);
-	if (!nulls[BIFANG_SLOT(GARBAGE_WRITERS)])
-	{
-		ArrayType *ids = DatumGetArrayTypePCopy(values[BIFANG_SLOT(GARBAGE_WRITERS)]);
-
-		g->writers = (int64 *) ARR_DATA_PTR(ids);
-		g->n_writers = ARR_HASNULL(ids) ? 0 : ArrayGetNItems(ARR_NDIM(ids), ARR_DIMS(ids));
-	}
-	return g;
-}
-
-static BifangRows
-begin_rows_of(Relation rel, int64 table_id, Snapshot snap)
-{
-	ScanKeyData key;
-
-	bifang_rows_key_int8(&key, GARBAGE_TABLE_ID, table_id);
-	if (table_id == 0 && !knows_tables(rel))
-		return bifang_rows_begin(rel, NULL, snap, 0, NULL);
-	return bifang_rows_begin(rel, INDEX, snap, 1, &key);
+	return (BifangLookup){table_id == 0 && !bifang_rows_exist(INDEX) ? NULL : INDEX,
+						  {BIFANG_IS(table_id)},
+						  snap,
+						  .lock = lock};
 }
 
 List *
 bifang_catalog_garbage(int64 table_id)
 {
-	Relation rel = bifang_rows_open("garbage", AccessShareLock);
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	BifangRows rows = begin_rows_of(rel, table_id, snap);
-	HeapTuple tuple;
-	List *found = NIL;
+	/* The lock stays, so that the rows keep their places. */
+	const BifangLookup lookup = of_table(table_id, NULL, AccessShareLock);
+	List *found = bifang_fields_list(&fields, &lookup);
+	ListCell *lc;
 
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	foreach (lc, found)
 	{
-		CHECK_FOR_INTERRUPTS();
-		found = lappend(found, garbage_from_tuple(rel, tuple));
+		Row *row = lfirst(lc);
+		ArrayType *ids = (ArrayType *) DatumGetPointer(row->writers);
+
+		if (ids == NULL)
+			continue;
+		row->g.writers = (int64 *) ARR_DATA_PTR(ids);
+		row->g.n_writers = ARR_HASNULL(ids) ? 0 : ArrayGetNItems(ARR_NDIM(ids), ARR_DIMS(ids));
 	}
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	table_close(rel, NoLock); /* the rows keep their places */
 	return found;
 }
 
@@ -172,16 +128,8 @@ bifang_catalog_lock_garbage(const BifangGarbage *g)
 bool
 bifang_catalog_delete_garbage(const BifangGarbage *g)
 {
-	ItemPointerData row = g->row;
-	Relation rel;
-
-	Assert(ItemPointerIsValid(&row));
-	if (!bifang_catalog_lock_garbage(g))
-		return false;
-	rel = bifang_rows_open("garbage", RowExclusiveLock);
-	bifang_rows_delete(rel, &row);
-	table_close(rel, NoLock);
-	return true;
+	Assert(ItemPointerIsValid(&g->row));
+	return bifang_fields_take(&fields, g, false);
 }
 
 bool
@@ -195,37 +143,32 @@ bifang_catalog_move_garbage(BifangGarbage *g)
 
 /* 0: no row has a greater table_id. */
 static int64
-next_table(Relation rel, int64 after, Snapshot snap)
+next_table(int64 after, Snapshot snap)
 {
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
-	int64 id = 0;
+	Row row = {0};
 
-	ScanKeyInit(&key, GARBAGE_TABLE_ID, BTGreaterStrategyNumber, F_INT8GT, Int64GetDatum(after));
-	rows = bifang_rows_begin(rel, INDEX, snap, 1, &key);
-	if (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		id = garbage_from_tuple(rel, tuple)->table_id;
-	bifang_rows_end(&rows);
-	return id;
+	(void) bifang_fields_find(
+		&fields,
+		&(BifangLookup){
+			INDEX, {BIFANG_BETWEEN(after + 1, PG_INT64_MAX)}, snap, .lock = AccessShareLock},
+		&row);
+	return row.g.table_id;
 }
 
 void
 bifang_catalog_forget_garbage(void)
 {
-	Relation rel = bifang_rows_open("garbage", AccessShareLock);
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangLakeTable row;
 	ListCell *lc;
 
-	for (int64 id = 0; (id = next_table(rel, id, snap)) != 0;)
+	for (int64 id = 0; (id = next_table(id, snap)) != 0;)
 		foreach (lc, bifang_catalog_table_by_id(id, snap, &row) ? NIL : bifang_catalog_garbage(id))
 		{
 			CHECK_FOR_INTERRUPTS();
 			(void) bifang_catalog_delete_garbage(lfirst(lc));
 		}
 	UnregisterSnapshot(snap);
-	table_close(rel, NoLock);
 }
 
 bool
@@ -250,20 +193,13 @@ bifang_catalog_is_queued(int64 table_id, const char *path)
 int64
 bifang_garbage_bytes(int64 table_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("garbage", AccessShareLock);
-	BifangRows rows = begin_rows_of(rel, table_id, snap);
-	HeapTuple tuple;
+	const BifangLookup lookup = of_table(table_id, snap, NoLock);
 	int64 sum = 0;
+	BifangCursor c;
 
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		bool is_null;
-		Datum bytes = heap_getattr(tuple, GARBAGE_BYTES, RelationGetDescr(rel), &is_null);
-
-		CHECK_FOR_INTERRUPTS();
-		sum += is_null ? 0 : DatumGetInt64(bytes);
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_open(&c, &fields, &lookup);
+	while (bifang_cursor_next(&c, NULL))
+		sum += DatumGetInt64(bifang_cursor_value(&c, GARBAGE_BYTES));
+	bifang_cursor_close(&c);
 	return sum;
 }
