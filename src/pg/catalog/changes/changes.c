@@ -8,36 +8,40 @@
 #include "access/xact.h"
 #include "commands/sequence.h"
 #include "common/hashfn.h"
-#include "miscadmin.h"
 #include "storage/procarray.h"
-#include "utils/builtins.h"
 #include "utils/hsearch.h"
 #include "utils/snapmgr.h"
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/conflicts.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/version.h"
 
 enum
 {
-	CHANGE_TABLE = 1,
-	CHANGE_LANE,
-	CHANGE_ID,
-	CHANGE_STATEMENT,
-	CHANGE_LEDGER,
-	CHANGE_FIRST,
-	CHANGE_END,
-	CHANGE_ORDINAL,
-	CHANGE_SEQUENCE,
+	CHANGE_ID = 3,
+	CHANGE_SEQUENCE = 9,
 	CHANGE_SNAPSHOT,
-	CHANGE_MADE,
-	CHANGE_KIND,
-	CHANGE_FILE,
-	CHANGE_DETAIL,
-	CHANGE_NATTS = CHANGE_DETAIL
+	CHANGE_DETAIL = 14
 };
+
+#define AT(member) BIFANG_MEMBER(BifangChange, member)
+static const Size columns[] = {AT(table_id),
+							   AT(lane),
+							   AT(id),
+							   AT(statement_id),
+							   AT(source.key),
+							   AT(first_entry),
+							   AT(end_entry),
+							   AT(first_ordinal),
+							   AT(sequence_number),
+							   AT(snapshot_id),
+							   AT(made_at),
+							   AT(kind),
+							   AT(source.file) | BIFANG_AS_TEXT,
+							   AT(detail) | BIFANG_AS_VIEW};
+static const BifangFields fields = BIFANG_FIELDS("change", BifangChange, BIFANG_NO_MEMBER, columns);
 
 /* The hash is that of hash partitions, which no release changes. */
 static BifangSource
@@ -59,40 +63,14 @@ bifang_source_of_file(const BfIceTable *t, const char *path)
 
 /* ---- rows ---- */
 
-static Datum
-bytes_datum(const void *bytes, size_t n)
-{
-	return PointerGetDatum(cstring_to_text_with_len(bytes, (int) n));
-}
-
-static int64
-number_in(const Datum *values, int att)
-{
-	return DatumGetInt64(values[BIFANG_SLOT(att)]);
-}
-
+/* NULL: there are no more. */
 static BifangChange *
-change_of(Relation rel, HeapTuple tuple)
+next_change(BifangCursor *rows)
 {
-	BifangChange *c = palloc(sizeof *c);
-	Datum values[CHANGE_NATTS];
-	bool nulls[CHANGE_NATTS];
+	BifangChange *c = bifang_cursor_next(rows, NULL) ? bifang_cursor_row(rows) : NULL;
 
-	bifang_rows_read(rel, tuple, CHANGE_NATTS, values, nulls);
-	*c = (BifangChange){.table_id = number_in(values, CHANGE_TABLE),
-						.lane = number_in(values, CHANGE_LANE),
-						.id = number_in(values, CHANGE_ID),
-						.statement_id = number_in(values, CHANGE_STATEMENT),
-						.kind = DatumGetChar(values[BIFANG_SLOT(CHANGE_KIND)]),
-						.source = {number_in(values, CHANGE_LEDGER), NULL},
-						.first_entry = number_in(values, CHANGE_FIRST),
-						.end_entry = number_in(values, CHANGE_END),
-						.first_ordinal = number_in(values, CHANGE_ORDINAL),
-						.sequence_number = number_in(values, CHANGE_SEQUENCE),
-						.snapshot_id = number_in(values, CHANGE_SNAPSHOT),
-						.made_at = number_in(values, CHANGE_MADE)};
-	if (!nulls[BIFANG_SLOT(CHANGE_FILE)])
-		c->source = source_named(bifang_rows_text(values, nulls, CHANGE_FILE));
+	if (c != NULL && c->source.file != NULL)
+		c->source = source_named(c->source.file);
 	return c;
 }
 
@@ -132,35 +110,19 @@ void
 bifang_changes_insert(BifangChange *c, CommandId cid)
 {
 	Relation append = bifang_rows_open("append", AccessShareLock);
-	Relation rel = bifang_rows_open("change", RowExclusiveLock);
-	const char *file = c->source.file;
-	int64 id = new_change_id(c);
-	int64 statement_id = c->statement_id != 0 ? c->statement_id : id;
-	Datum values[CHANGE_NATTS] = {
-		Int64GetDatum(c->table_id),
-		Int64GetDatum(c->lane),
-		Int64GetDatum(id),
-		Int64GetDatum(statement_id),
-		Int64GetDatum(file == NULL ? c->source.key : -1),
-		Int64GetDatum(c->first_entry),
-		Int64GetDatum(c->end_entry),
-		Int64GetDatum(c->first_ordinal),
-		Int64GetDatum(0),
-		Int64GetDatum(c->snapshot_id),
-		TimestampTzGetDatum(GetCurrentTimestamp()),
-		CharGetDatum(c->kind),
-		file == NULL ? (Datum) 0 : bytes_datum(file, strlen(file)),
-		c->detail.ptr == NULL ? (Datum) 0 : bytes_datum(c->detail.ptr, c->detail.len)};
-	bool nulls[CHANGE_NATTS] = {[BIFANG_SLOT(CHANGE_FILE)] = file == NULL,
-								[BIFANG_SLOT(CHANGE_DETAIL)] = c->detail.ptr == NULL};
+	BifangChange row = *c;
 
-	Assert((file != NULL) == (c->source.key < 0) && c->first_entry <= c->end_entry);
-	bifang_rows_insert_at(rel, values, nulls, cid);
+	Assert((c->source.file != NULL) == (c->source.key < 0) && c->first_entry <= c->end_entry);
+	row.id = new_change_id(c);
+	row.statement_id = c->statement_id != 0 ? c->statement_id : row.id;
+	row.source.key = c->source.file == NULL ? c->source.key : -1;
+	row.sequence_number = 0;
+	row.made_at = GetCurrentTimestamp();
+	(void) bifang_fields_insert_at(&fields, &row, cid);
 	bifang_conflicts_write(append, c->table_id);
 	note_command(cid);
-	c->id = id;
-	c->statement_id = statement_id;
-	table_close(rel, NoLock);
+	c->id = row.id;
+	c->statement_id = row.statement_id;
 	table_close(append, AccessShareLock);
 }
 
@@ -246,50 +208,50 @@ link_copies(List *changes, List **without)
 
 /* ---- reading ---- */
 
-static BifangRows
-by_sequence(Relation rel, int64 table_id, int64 low, int64 high, Snapshot snap)
-{
-	ScanKeyData keys[3];
-
-	bifang_rows_key_int8(&keys[0], CHANGE_TABLE, table_id);
-	bifang_rows_key_between(&keys[1], CHANGE_SEQUENCE, low, high);
-	return bifang_rows_begin(rel, "change_sequence_idx", snap, 3, keys);
-}
-
-static BifangRows
-by_id(Relation rel, const BifangChange *of_lane, int64 low, int64 high, Snapshot snap)
-{
-	ScanKeyData keys[4];
-
-	bifang_rows_key_int8(&keys[0], CHANGE_TABLE, of_lane->table_id);
-	bifang_rows_key_int8(&keys[1], CHANGE_LANE, of_lane->lane);
-	bifang_rows_key_between(&keys[2], CHANGE_ID, low, high);
-	return bifang_rows_begin(rel, "change_pkey", snap, 4, keys);
-}
+#define BY_SEQUENCE(table_id, low, high)               \
+	"change_sequence_idx",                             \
+	{                                                  \
+		BIFANG_IS(table_id), BIFANG_BETWEEN(low, high) \
+	}
+#define BY_ID(table_id, lane, low, high)                                \
+	"change_pkey",                                                      \
+	{                                                                   \
+		BIFANG_IS(table_id), BIFANG_IS(lane), BIFANG_BETWEEN(low, high) \
+	}
 
 static List *
-append_all(List *changes, Relation rel, BifangRows rows)
+read_all(const BifangLookup *lookup, bool reads)
 {
-	HeapTuple tuple;
+	List *changes = NIL;
+	BifangCursor rows;
+	BifangChange *c;
 
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
-		changes = lappend(changes, change_of(rel, tuple));
-	bifang_rows_end(&rows);
+	bifang_cursor_open(&rows, &fields, lookup);
+	rows.rows.tell_conflicts = reads;
+	while ((c = next_change(&rows)) != NULL)
+		changes = lappend(changes, c);
+	bifang_cursor_close(&rows);
 	return changes;
+}
+
+static BifangChange *
+read_first(const BifangLookup *lookup)
+{
+	BifangCursor rows;
+	BifangChange *c;
+
+	bifang_cursor_open(&rows, &fields, lookup);
+	c = next_change(&rows);
+	bifang_cursor_close(&rows);
+	return c;
 }
 
 static List *
 with_sequences(int64 table_id, int64 low, int64 high, Snapshot snap, bool reads,
 			   List **without_origin)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	BifangRows rows = by_sequence(rel, table_id, low, high, snap);
-	List *changes;
-
-	rows.tell_conflicts = reads;
-	changes = append_all(NIL, rel, rows);
-	table_close(rel, AccessShareLock);
-	return link_copies(changes, without_origin);
+	return link_copies(read_all(&(BifangLookup){BY_SEQUENCE(table_id, low, high), snap}, reads),
+					   without_origin);
 }
 
 List *
@@ -323,24 +285,22 @@ bifang_changes_published(int64 table_id, int64 from, Snapshot snap)
 List *
 bifang_changes_of_snapshot(int64 table_id, int64 snapshot_id, int64 sequence_number, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	BifangRows rows = by_sequence(rel, table_id, 1, sequence_number + 1, snap);
 	int64 found = 0;
 	bool is_past = false;
-	HeapTuple tuple;
+	BifangCursor rows;
+	BifangChange *c;
 
-	while (!is_past && (tuple = bifang_rows_previous(&rows)) != NULL)
+	bifang_cursor_open(
+		&rows, &fields,
+		&(BifangLookup){BY_SEQUENCE(table_id, 1, sequence_number + 1), snap, .backward = true});
+	while (!is_past && (c = next_change(&rows)) != NULL)
 	{
-		BifangChange *c = change_of(rel, tuple);
-
-		CHECK_FOR_INTERRUPTS();
 		if (c->snapshot_id == snapshot_id && c->source.file != NULL)
 			found = c->sequence_number;
 		is_past = found != 0 && c->snapshot_id != snapshot_id;
 		pfree(c);
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&rows);
 	return found == 0 ? NIL : with_sequences(table_id, found, found, snap, false, &(List *){NIL});
 }
 
@@ -348,20 +308,10 @@ bifang_changes_of_snapshot(int64 table_id, int64 snapshot_id, int64 sequence_num
 static BifangChange *
 last_of_lanes(int64 table_id, int64 low, int64 high, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	ScanKeyData keys[3];
-	BifangRows rows;
-	HeapTuple tuple;
-	BifangChange *c;
+	BifangChange *c = read_first(&(BifangLookup){
+		"change_pkey", {BIFANG_IS(table_id), BIFANG_BETWEEN(low, high)}, snap, .backward = true});
 
-	bifang_rows_key_int8(&keys[0], CHANGE_TABLE, table_id);
-	bifang_rows_key_between(&keys[1], CHANGE_LANE, low, high);
-	rows = bifang_rows_begin(rel, "change_pkey", snap, 3, keys);
-	tuple = bifang_rows_previous(&rows);
-	c = tuple == NULL ? NULL : change_of(rel, tuple);
 	Assert(c == NULL || (c->lane >= low && c->lane <= high));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
 	return c;
 }
 
@@ -380,16 +330,7 @@ bifang_changes_last(int64 table_id, Snapshot snap)
 BifangChange *
 bifang_changes_up_to(int64 table_id, int64 lane, int64 id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	BifangRows rows = by_id(rel, &(BifangChange){.table_id = table_id, .lane = lane}, 0, id, snap);
-	BifangChange *c;
-	HeapTuple tuple;
-
-	tuple = bifang_rows_previous(&rows);
-	c = tuple != NULL ? change_of(rel, tuple) : NULL;
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return c;
+	return read_first(&(BifangLookup){BY_ID(table_id, lane, 0, id), snap, .backward = true});
 }
 
 int64
@@ -403,18 +344,12 @@ bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap)
 List *
 bifang_changes_of_lane(int64 table_id, int64 lane, int64 after, int64 up_to, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	const BifangChange of_lane = {.table_id = table_id, .lane = lane};
-	List *changes = append_all(NIL, rel, by_id(rel, &of_lane, after + 1, up_to, snap));
-
-	table_close(rel, AccessShareLock);
-	return changes;
+	return read_all(&(BifangLookup){BY_ID(table_id, lane, after + 1, up_to), snap}, false);
 }
 
 List *
 bifang_changes_between(int64 table_id, Snapshot then, Snapshot now)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
 	List *changes = NIL;
 	ListCell *lc;
 
@@ -424,9 +359,9 @@ bifang_changes_between(int64 table_id, Snapshot then, Snapshot now)
 		int64 seen = bifang_changes_lane_end(table_id, last->lane, then);
 
 		if (seen < last->id)
-			changes = append_all(changes, rel, by_id(rel, last, seen + 1, last->id, now));
+			changes = list_concat(
+				changes, bifang_changes_of_lane(table_id, last->lane, seen, last->id, now));
 	}
-	table_close(rel, AccessShareLock);
 	return changes;
 }
 
@@ -440,14 +375,17 @@ refuse_missing(const BifangChange *c)
 
 /* A copy. */
 static HeapTuple
-tuple_of(Relation rel, const BifangChange *c, Snapshot snap)
+tuple_of(const BifangChange *c, Snapshot snap)
 {
-	BifangRows rows = by_id(rel, c, c->id, c->id, snap);
-	HeapTuple tuple = heap_copytuple(bifang_rows_next(&rows));
+	BifangCursor rows;
+	HeapTuple tuple;
 
-	if (tuple == NULL)
+	bifang_cursor_open(&rows, &fields,
+					   &(BifangLookup){BY_ID(c->table_id, c->lane, c->id, c->id), snap});
+	if (!bifang_cursor_next(&rows, NULL))
 		refuse_missing(c);
-	bifang_rows_end(&rows);
+	tuple = heap_copytuple(rows.tuple);
+	bifang_cursor_close(&rows);
 	return tuple;
 }
 
@@ -456,8 +394,7 @@ bifang_changes_detail(const BifangChange *c, Snapshot snap)
 {
 	Relation rel = bifang_rows_open("change", AccessShareLock);
 	bool isnull;
-	Datum value =
-		heap_getattr(tuple_of(rel, c, snap), CHANGE_DETAIL, RelationGetDescr(rel), &isnull);
+	Datum value = heap_getattr(tuple_of(c, snap), CHANGE_DETAIL, RelationGetDescr(rel), &isnull);
 	bytea *bytes = isnull ? NULL : DatumGetByteaPP(value);
 
 	table_close(rel, AccessShareLock);
@@ -484,22 +421,23 @@ void
 bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap, int64 *ledger_id,
 						 int64 *entry)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	int64 statement_id = change_of(rel, tuple_of(rel, before, snap))->statement_id;
-	BifangRows rows = by_id(rel, before, before->id + 1, PG_INT64_MAX, snap);
-	const BifangChange *c;
+	const BifangChange *c = bifang_changes_up_to(before->table_id, before->lane, before->id, snap);
+	int64 statement_id;
+	BifangCursor rows;
 
+	if (c == NULL || c->id != before->id)
+		refuse_missing(before);
+	statement_id = c->statement_id;
+	bifang_cursor_open(&rows, &fields,
+					   &(BifangLookup){BY_ID(c->table_id, c->lane, c->id + 1, PG_INT64_MAX), snap});
 	do
 	{
-		HeapTuple tuple = bifang_rows_next(&rows);
-
-		if (tuple == NULL)
+		c = next_change(&rows);
+		if (c == NULL)
 			refuse_missing(before);
-		c = change_of(rel, tuple);
 	} while (c->kind != BIFANG_CHANGE_AFTER || c->statement_id != statement_id ||
 			 ordinal >= c->first_ordinal + c->end_entry - c->first_entry);
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&rows);
 	*ledger_id = c->source.key;
 	*entry = entry_of_ordinal(c, ordinal, snap);
 }
@@ -519,7 +457,7 @@ bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapsho
 	Assert(sequence_number >= 0);
 	foreach (lc, changes)
 	{
-		HeapTuple old = tuple_of(rel, lfirst(lc), snap);
+		HeapTuple old = tuple_of(lfirst(lc), snap);
 		HeapTuple tuple = heap_modify_tuple_by_cols(old, RelationGetDescr(rel), lengthof(atts),
 													atts, values, nulls);
 
@@ -535,24 +473,21 @@ void
 bifang_changes_delete(int64 table_id, int64 low, int64 high, bool known_to_all,
 					  BifangChangeGoes goes)
 {
-	Relation rel = bifang_rows_open("change", RowExclusiveLock);
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	TransactionId horizon = GetOldestNonRemovableTransactionId(rel);
-	BifangRows rows = by_sequence(rel, table_id, low, high, snap);
-	HeapTuple tuple;
+	TransactionId horizon;
+	BifangCursor rows;
 
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
+	bifang_cursor_open(&rows, &fields,
+					   &(BifangLookup){BY_SEQUENCE(table_id, low, high), .lock = RowExclusiveLock});
+	horizon = GetOldestNonRemovableTransactionId(rows.rel);
+	while (bifang_cursor_next(&rows, NULL))
 	{
-		bool isnull;
-
-		if (known_to_all && !TransactionIdPrecedes(HeapTupleHeaderGetXmin(tuple->t_data), horizon))
+		if (known_to_all &&
+			!TransactionIdPrecedes(HeapTupleHeaderGetXmin(rows.tuple->t_data), horizon))
 			continue;
-		goes(DatumGetInt64(heap_getattr(tuple, CHANGE_ID, RelationGetDescr(rel), &isnull)), snap);
-		bifang_rows_delete(rel, &tuple->t_self);
+		goes(DatumGetInt64(bifang_cursor_value(&rows, CHANGE_ID)), rows.snap);
+		bifang_cursor_delete(&rows);
 	}
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	table_close(rel, NoLock);
+	bifang_cursor_close(&rows);
 	CommandCounterIncrement();
 }
 
@@ -576,7 +511,7 @@ bifang_changes_delete_void(int64 table_id, BifangChangeGoes goes)
 		const BifangChange *c = lfirst(lc);
 
 		goes(c->id, snap);
-		bifang_rows_delete(rel, &tuple_of(rel, c, snap)->t_self);
+		bifang_rows_delete(rel, &tuple_of(c, snap)->t_self);
 	}
 	UnregisterSnapshot(snap);
 	table_close(rel, NoLock);

@@ -12,7 +12,7 @@
 
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/changes/row_locks.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/settings.h"
 
 enum
@@ -517,17 +517,10 @@ bifang_deleted_count(const List *changes, int64 most, Snapshot snap)
 static void
 delete_rows(int64 change_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("deleted", RowExclusiveLock);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	static const BifangFields records = {"deleted"};
 
-	bifang_rows_key_int8(&key, DELETED_CHANGE, change_id);
-	rows = bifang_rows_begin(rel, "deleted_change_idx", snap, 1, &key);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
-		bifang_rows_delete(rel, &tuple->t_self);
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
+	bifang_fields_delete_all(&records,
+							 &(BifangLookup){"deleted_change_idx", {BIFANG_IS(change_id)}, snap});
 	bifang_marks_delete(change_id);
 }
 

@@ -8,39 +8,37 @@
 #include "access/xact.h"
 #include "fmgr.h"
 #include "utils/memutils.h"
-#include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
 /* So few are not toasted, which a tuple that its own command deletes must not be. */
 #define LOCK_MARKS_MAX 32
 
-enum
+#define COLUMN_DIGESTS 2
+
+typedef struct Row
 {
-	MARK_CHANGE = 1,
-	MARK_BYTES,
-	MARK_NATTS = MARK_BYTES
-};
+	int64 change_id;
+	BfView digests;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(change_id), AT(digests) | BIFANG_AS_VIEW};
+static const BifangFields fields = BIFANG_FIELDS("row_mark", Row, BIFANG_NO_MEMBER, columns);
 
 static ItemPointerData
-insert(Relation rel, int64 id, const BfDigestRecord *r, CommandId cid)
+insert(int64 id, const BfDigestRecord *r, CommandId cid)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_METADATA);
-	BifangInserter *in = bifang_inserter_begin(rel);
-	bool nulls[MARK_NATTS] = {false};
 	ItemPointerData tid;
 	BfBuffer *bytes;
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
-	BIFANG_CHECK(bf_buffer_append(bytes, (char[VARHDRSZ]){0}, VARHDRSZ, &err), &err);
 	BIFANG_CHECK(bf_digest_record_write(r, bytes, &err), &err);
-	SET_VARSIZE(bytes->data, bytes->len);
-	tid = bifang_inserter_put(in, (Datum[]){Int64GetDatum(id), PointerGetDatum(bytes->data)}, nulls,
-							  cid);
-	bifang_inserter_end(in);
+	tid = bifang_fields_insert_at(&fields, &(Row){id, {bytes->data, (uint32) bytes->len}}, cid);
 	bifang_arena_free(a);
 	return tid;
 }
@@ -48,25 +46,16 @@ insert(Relation rel, int64 id, const BfDigestRecord *r, CommandId cid)
 void
 bifang_marks_insert(int64 change_id, const BfDigestRecord *r, CommandId cid)
 {
-	Relation rel;
-
-	if (!bifang_rows_exist("row_mark"))
-		return;
-	rel = bifang_rows_open("row_mark", RowExclusiveLock);
-	(void) insert(rel, change_id, r, cid);
-	table_close(rel, NoLock);
+	if (bifang_rows_exist("row_mark"))
+		(void) insert(change_id, r, cid);
 }
 
 static void
-read_record(BfArena *a, Relation rel, HeapTuple tuple, BfDigestRecord *out)
+read_record(BfArena *a, const BifangCursor *c, BfDigestRecord *out)
 {
-	Datum values[MARK_NATTS];
-	bool nulls[MARK_NATTS];
+	bytea *bytes = DatumGetByteaPCopy(bifang_cursor_value(c, COLUMN_DIGESTS));
 	BfError err = {0};
-	bytea *bytes;
 
-	bifang_rows_read(rel, tuple, MARK_NATTS, values, nulls);
-	bytes = DatumGetByteaPCopy(values[BIFANG_SLOT(MARK_BYTES)]);
 	if (bf_digest_record_read(a, (BfView){(uint8 *) VARDATA(bytes), VARSIZE(bytes) - VARHDRSZ}, out,
 							  &err) != BF_OK)
 	{
@@ -79,22 +68,17 @@ read_record(BfArena *a, Relation rel, HeapTuple tuple, BfDigestRecord *out)
 bool
 bifang_marks_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out)
 {
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
-	Relation rel;
+	BifangCursor c;
+	bool found;
 
 	if (!bifang_rows_exist("row_mark"))
 		return false;
-	rel = bifang_rows_open("row_mark", AccessShareLock);
-	bifang_rows_key_int8(&key, MARK_CHANGE, change_id);
-	rows = bifang_rows_begin(rel, "row_mark_idx", snap, 1, &key);
-	tuple = bifang_rows_next(&rows);
-	if (tuple != NULL && out != NULL)
-		read_record(a, rel, tuple, out);
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return tuple != NULL;
+	bifang_cursor_open(&c, &fields, &(BifangLookup){"row_mark_idx", {BIFANG_IS(change_id)}, snap});
+	found = bifang_cursor_next(&c, NULL);
+	if (found && out != NULL)
+		read_record(a, &c, out);
+	bifang_cursor_close(&c);
+	return found;
 }
 
 void
@@ -138,22 +122,18 @@ bifang_marks_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 List *
 bifang_marks_of_locks(BfArena *a, int64 table_id, bool exclusive)
 {
-	Relation rel = bifang_rows_open("row_mark", AccessShareLock);
+	const int64 id = id_of_locks(table_id, exclusive);
 	List *records = NIL;
-	SnapshotData dirty;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
-	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&key, MARK_CHANGE, id_of_locks(table_id, exclusive));
-	rows = bifang_rows_begin(rel, "row_mark_idx", &dirty, 1, &key);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
+	bifang_cursor_open(
+		&c, &fields,
+		&(BifangLookup){"row_mark_idx", {BIFANG_IS(id)}, .sees = BIFANG_SEES_UNCOMMITTED});
+	while (bifang_cursor_next(&c, NULL))
 	{
 		records = lappend(records, palloc(sizeof(BfDigestRecord)));
-		read_record(a, rel, tuple, llast(records));
+		read_record(a, &c, llast(records));
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 	return records;
 }

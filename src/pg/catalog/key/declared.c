@@ -3,7 +3,6 @@
  */
 #include "pg/catalog/key/declared.h"
 
-#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "utils/array.h"
@@ -11,24 +10,21 @@
 
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/key/runs.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 
-enum
+typedef struct Row
 {
-	KEY_TABLE = 1,
-	KEY_FIELDS,
-	KEY_NATTS = KEY_FIELDS
-};
+	int64 table_id;
+	Datum field_ids;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(table_id), AT(field_ids) | BIFANG_AS_DATUM};
+static const BifangFields fields = BIFANG_FIELDS("primary_key", Row, BIFANG_NO_MEMBER, columns);
 
 static void
-read_ids(Relation rel, HeapTuple tuple, BfIceIdentifier *out)
+read_ids(ArrayType *ids, BfIceIdentifier *out)
 {
-	Datum values[KEY_NATTS];
-	bool nulls[KEY_NATTS];
-	ArrayType *ids;
-
-	bifang_rows_read(rel, tuple, KEY_NATTS, values, nulls);
-	ids = DatumGetArrayTypeP(values[BIFANG_SLOT(KEY_FIELDS)]);
 	out->n = ArrayGetNItems(ARR_NDIM(ids), ARR_DIMS(ids));
 	if (out->n < 1 || out->n > BF_ICE_IDENTIFIER_MAX || ARR_HASNULL(ids))
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
@@ -39,23 +35,17 @@ read_ids(Relation rel, HeapTuple tuple, BfIceIdentifier *out)
 bool
 bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out)
 {
-	Relation rel;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	Row row;
 
 	if (!bifang_rows_exist("primary_key"))
 		return false;
-	rel = bifang_rows_open("primary_key", AccessShareLock);
-	bifang_rows_key_int8(&key, KEY_TABLE, table_id);
-	rows = bifang_rows_begin(rel, "primary_key_pkey", snap, 1, &key);
-	tuple = bifang_rows_next(&rows);
 	out->table_id = table_id;
-	if (tuple != NULL)
-		read_ids(rel, tuple, &out->is);
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return tuple != NULL;
+	if (!bifang_fields_find(&fields,
+							&(BifangLookup){"primary_key_pkey", {BIFANG_IS(table_id)}, snap}, &row))
+		return false;
+	read_ids(DatumGetArrayTypeP(row.field_ids), &out->is);
+	pfree(DatumGetPointer(row.field_ids));
+	return true;
 }
 
 bool
@@ -88,18 +78,15 @@ bifang_key_forget(int64 table_id)
 void
 bifang_key_declare(int64 table_id, const BfIceIdentifier *is)
 {
-	Relation rel = bifang_rows_open("primary_key", RowExclusiveLock);
 	Datum ids[BF_ICE_IDENTIFIER_MAX];
-	Datum values[KEY_NATTS] = {Int64GetDatum(table_id)};
-	bool nulls[KEY_NATTS] = {false};
+	Row row = {table_id};
 
 	Assert(is->n > 0);
 	bifang_key_forget(table_id);
 	for (int32 i = 0; i < is->n; i++)
 		ids[i] = Int32GetDatum(is->ids[i]);
-	values[BIFANG_SLOT(KEY_FIELDS)] =
+	row.field_ids =
 		PointerGetDatum(construct_array(ids, is->n, INT4OID, sizeof(int32), true, TYPALIGN_INT));
-	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, NoLock);
+	bifang_fields_insert(&fields, &row);
 	CommandCounterIncrement();
 }

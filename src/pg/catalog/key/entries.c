@@ -7,12 +7,11 @@
 #include "access/tableam.h"
 #include "access/xact.h"
 #include "commands/sequence.h"
-#include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
@@ -25,14 +24,17 @@ enum
 	ENTRY_NATTS = ENTRY_KEY
 };
 
-enum
+typedef struct StateRow
 {
-	STATE_TABLE = 1,
-	STATE_GENERATION,
-	STATE_FORMAT,
-	STATE_MOVED,
-	STATE_NATTS = STATE_MOVED
-};
+	BifangKeyState state;
+	int64 table_id;
+} StateRow;
+
+#define AT(member) BIFANG_MEMBER(StateRow, member)
+static const Size state_columns[] = {AT(table_id), AT(state.generation), AT(state.format),
+									 AT(state.moved)};
+static const BifangFields state_fields =
+	BIFANG_FIELDS("key_index", StateRow, BIFANG_NO_MEMBER, state_columns);
 
 struct BifangKeyEntries
 {
@@ -181,58 +183,38 @@ bifang_key_entries_drop(int64 table_id)
 bool
 bifang_key_state_find(int64 table_id, Snapshot snap, BifangKeyState *out)
 {
-	Relation rel = bifang_rows_open("key_index", AccessShareLock);
-	Datum values[STATE_NATTS];
-	bool nulls[STATE_NATTS];
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	StateRow row = {0};
+	const bool found = bifang_fields_find(
+		&state_fields, &(BifangLookup){"key_index_pkey", {BIFANG_IS(table_id)}, snap}, &row);
 
-	*out = (BifangKeyState){0};
-	bifang_rows_key_int8(&key, STATE_TABLE, table_id);
-	rows = bifang_rows_begin(rel, "key_index_pkey", snap, 1, &key);
-	tuple = bifang_rows_next(&rows);
-	if (tuple != NULL)
-	{
-		bifang_rows_read(rel, tuple, STATE_NATTS, values, nulls);
-		*out = (BifangKeyState){DatumGetInt64(values[BIFANG_SLOT(STATE_GENERATION)]),
-								DatumGetInt64(values[BIFANG_SLOT(STATE_FORMAT)]),
-								bifang_rows_text(values, nulls, STATE_MOVED)};
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return tuple != NULL;
+	*out = row.state;
+	return found;
 }
 
-static Datum
-coverage_datum(const BfCoverage *c)
+static char *
+coverage_text(const BfCoverage *c)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "coverage", BIFANG_ARENA_MAX_METADATA);
 	BfBuffer *text;
 	BfError err = {0};
-	Datum datum;
+	char *copy;
 
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &text, &err), &err);
 	BIFANG_CHECK(bf_coverage_format(c, text, &err), &err);
-	datum = PointerGetDatum(
-		cstring_to_text_with_len(text->len > 0 ? (const char *) text->data : "", (int) text->len));
+	copy = pnstrdup(text->len > 0 ? (const char *) text->data : "", text->len);
 	bifang_arena_free(a);
-	return datum;
+	return copy;
 }
 
 void
 bifang_key_state_set(const BifangKey *key, const BfCoverage *moved)
 {
-	Relation rel = bifang_rows_open("key_index", RowExclusiveLock);
-	Datum values[STATE_NATTS] = {
-		Int64GetDatum(key->table_id),
-		Int64GetDatum(nextval_internal(bifang_rows_relid("key_run_id_seq"), false)),
-		Int64GetDatum(key->format), coverage_datum(moved)};
-	bool nulls[STATE_NATTS] = {false};
+	const StateRow row = {{nextval_internal(bifang_rows_relid("key_run_id_seq"), false),
+						   key->format, coverage_text(moved)},
+						  key->table_id};
 
 	CommandCounterIncrement();
 	bifang_rows_delete_of("key_index", "key_index_pkey", key->table_id);
-	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, NoLock);
+	bifang_fields_insert(&state_fields, &row);
 	CommandCounterIncrement();
 }

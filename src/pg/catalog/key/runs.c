@@ -5,22 +5,34 @@
 
 #include "access/table.h"
 #include "access/xact.h"
-#include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/version.h"
 
+/* The two columns that are read only for whole runs. */
 enum
 {
-	RUN_TABLE = 1,
-	RUN_ID,
-	RUN_FORMAT,
-	RUN_ITEMS,
-	RUN_FILES,
-	RUN_FENCES,
-	RUN_NATTS = RUN_FENCES
+	RUN_FILES = 5,
+	RUN_FENCES
 };
+
+typedef struct Row
+{
+	BifangKeyRun run;
+	int64 table_id;
+	BfView files;
+	BfView fences;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(table_id),
+							   AT(run.id),
+							   AT(run.format),
+							   AT(run.n_items),
+							   AT(files) | BIFANG_AS_VIEW,
+							   AT(fences) | BIFANG_AS_VIEW};
+static const BifangFields fields = BIFANG_FIELDS("key_run", Row, BIFANG_NO_MEMBER, columns);
 
 static void
 read_files(Datum files, BifangKeyRun *run)
@@ -57,52 +69,39 @@ read_fences(Datum fences, BifangKeyRun *run)
 List *
 bifang_key_runs(int64 table_id, Snapshot snap, bool whole)
 {
-	Relation rel = bifang_rows_open("key_run", AccessShareLock);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
 	List *runs = NIL;
+	BifangCursor c;
 
-	bifang_rows_key_int8(&key, RUN_TABLE, table_id);
-	rows = bifang_rows_begin(rel, "key_run_pkey", snap, 1, &key);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
+	bifang_cursor_open(&c, &fields, &(BifangLookup){"key_run_pkey", {BIFANG_IS(table_id)}, snap});
+	while (bifang_cursor_next(&c, NULL))
 	{
-		BifangKeyRun *run = palloc(sizeof *run);
-		Datum values[RUN_NATTS];
-		bool nulls[RUN_NATTS];
+		BifangKeyRun *run = bifang_cursor_row(&c);
 
-		bifang_rows_read(rel, tuple, RUN_NATTS, values, nulls);
-		*run = (BifangKeyRun){.id = DatumGetInt64(values[BIFANG_SLOT(RUN_ID)]),
-							  .format = DatumGetInt64(values[BIFANG_SLOT(RUN_FORMAT)]),
-							  .n_items = DatumGetInt64(values[BIFANG_SLOT(RUN_ITEMS)])};
 		if (snap->snapshot_type == SNAPSHOT_DIRTY)
 			run->running = snap->xmin;
 		if (whole)
 		{
-			read_files(values[BIFANG_SLOT(RUN_FILES)], run);
-			read_fences(values[BIFANG_SLOT(RUN_FENCES)], run);
+			read_files(bifang_cursor_value(&c, RUN_FILES), run);
+			read_fences(bifang_cursor_value(&c, RUN_FENCES), run);
 		}
 		runs = lappend(runs, run);
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 	return runs;
 }
 
-static Datum
-files_datum(const int64 *files, int32 n)
+static BfView
+files_bytes(const int64 *files, int32 n)
 {
-	Size size = VARHDRSZ + (Size) n * sizeof *files;
-	bytea *bytes = palloc(size);
+	uint8 *bytes = palloc((Size) n * sizeof *files);
 
-	SET_VARSIZE(bytes, size);
 	for (int32 i = 0; i < n; i++)
-		bf_store64le((uint8 *) VARDATA(bytes) + (Size) i * sizeof *files, (uint64) files[i]);
-	return PointerGetDatum(bytes);
+		bf_store64le(bytes + (Size) i * sizeof *files, (uint64) files[i]);
+	return (BfView){bytes, (uint32) n * sizeof *files};
 }
 
-static Datum
-fences_datum(const BifangKeyRun *run)
+static BfView
+fences_bytes(const BifangKeyRun *run)
 {
 	StringInfoData bytes;
 
@@ -112,41 +111,24 @@ fences_datum(const BifangKeyRun *run)
 		appendStringInfoChar(&bytes, (char) run->fences[i].len);
 		appendBinaryStringInfo(&bytes, (const char *) run->fences[i].bytes, run->fences[i].len);
 	}
-	return PointerGetDatum(cstring_to_text_with_len(bytes.data, bytes.len));
+	return (BfView){(const uint8 *) bytes.data, (uint32) bytes.len};
 }
 
 void
 bifang_key_run_insert(int64 table_id, const BifangKeyRun *run, CommandId cid)
 {
-	Relation rel = bifang_rows_open("key_run", RowExclusiveLock);
-	Datum values[RUN_NATTS] = {Int64GetDatum(table_id),
-							   Int64GetDatum(run->id),
-							   Int64GetDatum(run->format),
-							   Int64GetDatum(run->n_items),
-							   files_datum(run->files, run->n_files),
-							   fences_datum(run)};
-	bool nulls[RUN_NATTS] = {false};
-
-	bifang_rows_insert_at(rel, values, nulls, cid);
-	table_close(rel, NoLock);
+	(void) bifang_fields_insert_at(
+		&fields, &(Row){*run, table_id, files_bytes(run->files, run->n_files), fences_bytes(run)},
+		cid);
 	CommandCounterIncrement();
 }
 
 void
 bifang_key_run_delete(int64 table_id, int64 run_id)
 {
-	Relation rel = bifang_rows_open("key_run", RowExclusiveLock);
-	ScanKeyData keys[2];
-	BifangRows rows;
-	HeapTuple tuple;
-
-	bifang_rows_key_int8(&keys[0], RUN_TABLE, table_id);
-	bifang_rows_key_int8(&keys[1], RUN_ID, run_id);
-	rows = bifang_rows_begin(rel, "key_run_pkey", SnapshotSelf, 2, keys);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
-		bifang_rows_delete(rel, &tuple->t_self);
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
+	bifang_fields_delete_all(
+		&fields,
+		&(BifangLookup){"key_run_pkey", {BIFANG_IS(table_id), BIFANG_IS(run_id)}, SnapshotSelf});
 	bifang_rows_delete_of("key_block", "key_block_idx", run_id);
 }
 

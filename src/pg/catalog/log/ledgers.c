@@ -9,15 +9,13 @@
 #include "catalog/pg_authid.h"
 #include "commands/sequence.h"
 #include "miscadmin.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "log/rangeset.h"
 #include "pg/catalog/rows/conflicts.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/server/pins.h"
 
@@ -26,25 +24,30 @@ void (*bifang_catalog_before_ledgers)(int64 table_id) = NULL;
 enum
 {
 	LEDGER_ID = 1,
-	LEDGER_UUID,
-	LEDGER_NAMESPACE,
-	LEDGER_TABLE,
-	LEDGER_STATE,
-	LEDGER_SCHEMA_ID,
-	LEDGER_ORIGIN,
-	LEDGER_DIRECTORY,
-	LEDGER_OFFLOAD_PATH,
-	LEDGER_CREATED,
-	LEDGER_CLOSED,
-	LEDGER_OFFLOADED,
-	LEDGER_LOST,
-	LEDGER_TABLE_ID,
-	LEDGER_CATALOG,
-	LEDGER_AVRO_SCHEMA,
-	LEDGER_RELEASED,
-	LEDGER_TIMELINE,
-	LEDGER_NATTS = LEDGER_TIMELINE
+	LEDGER_STATE = 5,
+	LEDGER_RELEASED = 17
 };
+
+/* A ledger with the two columns that most readers do without. */
+typedef struct Row
+{
+	BifangLedger l;
+	TimestampTz offloaded_at;
+	const char *avro_schema; /* a bytea, since it is UTF-8 in any database */
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+#define COLUMNS(offloaded_at, avro_schema)                                                      \
+	{                                                                                           \
+		AT(l.id), AT(l.table_uuid), AT(l.ns), AT(l.table), AT(l.state), AT(l.schema_id),        \
+			AT(l.origin), AT(l.live_dir) | BIFANG_AS_PATH, AT(l.offload_path) | BIFANG_AS_PATH, \
+			AT(l.created_at), AT(l.closed_at), offloaded_at, AT(l.lost), AT(l.table_id),        \
+			AT(l.catalog), avro_schema, AT(l.released), AT(l.timeline)                          \
+	}
+static const Size columns[] = COLUMNS(BIFANG_NO_MEMBER, AT(l.in_wal) | BIFANG_AS_PRESENCE);
+static const Size all_columns[] = COLUMNS(AT(offloaded_at), AT(avro_schema) | BIFANG_AS_TEXT);
+static const BifangFields fields = BIFANG_FIELDS("ledger", BifangLedger, BIFANG_NO_MEMBER, columns);
+static const BifangFields all_fields = BIFANG_FIELDS("ledger", Row, BIFANG_NO_MEMBER, all_columns);
 
 enum
 {
@@ -56,6 +59,9 @@ enum
 	APPEND_NATTS = APPEND_WRITTEN
 };
 
+/* Every commit reads or writes a row of it, so its tuples are handled directly. */
+static const BifangFields appends = {"append"};
+
 const char *
 bifang_catalog_origin(void)
 {
@@ -65,36 +71,6 @@ bifang_catalog_origin(void)
 	if (origin[0] == '\0')
 		snprintf(origin, sizeof origin, UINT64_FORMAT "/%u", GetSystemIdentifier(), MyDatabaseId);
 	return origin;
-}
-
-static BifangLedger *
-ledger_from_tuple(Relation rel, HeapTuple tuple)
-{
-	Datum values[LEDGER_NATTS];
-	bool nulls[LEDGER_NATTS];
-	BifangLedger *l = palloc0(sizeof *l);
-
-	bifang_rows_read(rel, tuple, LEDGER_NATTS, values, nulls);
-	l->id = DatumGetInt64(values[BIFANG_SLOT(LEDGER_ID)]);
-	l->table_id = DatumGetInt64(values[BIFANG_SLOT(LEDGER_TABLE_ID)]);
-	l->table_uuid = bifang_rows_text(values, nulls, LEDGER_UUID);
-	l->catalog = bifang_rows_text(values, nulls, LEDGER_CATALOG);
-	l->ns = bifang_rows_text(values, nulls, LEDGER_NAMESPACE);
-	l->table = bifang_rows_text(values, nulls, LEDGER_TABLE);
-	l->state = DatumGetChar(values[BIFANG_SLOT(LEDGER_STATE)]);
-	l->schema_id = DatumGetInt32(values[BIFANG_SLOT(LEDGER_SCHEMA_ID)]);
-	l->timeline = DatumGetUInt32(values[BIFANG_SLOT(LEDGER_TIMELINE)]);
-	l->origin = bifang_rows_text(values, nulls, LEDGER_ORIGIN);
-	l->live_dir = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_DIRECTORY));
-	l->offload_path = bifang_rows_full_path(bifang_rows_text(values, nulls, LEDGER_OFFLOAD_PATH));
-	l->in_wal = !nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)];
-	l->released = DatumGetBool(values[BIFANG_SLOT(LEDGER_RELEASED)]);
-	l->lost = bifang_rows_text(values, nulls, LEDGER_LOST);
-	l->created_at = DatumGetTimestampTz(values[BIFANG_SLOT(LEDGER_CREATED)]);
-	l->closed_at = nulls[BIFANG_SLOT(LEDGER_CLOSED)]
-					   ? 0
-					   : DatumGetTimestampTz(values[BIFANG_SLOT(LEDGER_CLOSED)]);
-	return l;
 }
 
 BfRangeSet
@@ -212,52 +188,47 @@ bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap)
 }
 
 static bool
-is_skipped(Relation rel, HeapTuple tuple, int64 done_below)
+is_skipped(const BifangCursor *c, int64 done_below)
 {
-	bool isnull;
-	char state = DatumGetChar(heap_getattr(tuple, LEDGER_STATE, RelationGetDescr(rel), &isnull));
+	char state = DatumGetChar(bifang_cursor_value(c, LEDGER_STATE));
 
-	return DatumGetInt64(heap_getattr(tuple, LEDGER_ID, RelationGetDescr(rel), &isnull)) <
-			   done_below &&
+	return DatumGetInt64(bifang_cursor_value(c, LEDGER_ID)) < done_below &&
 		   (state == BIFANG_LEDGER_OFFLOADED || state == BIFANG_LEDGER_TRIMMED);
 }
 
-/* By table or by id, whichever key is given. */
+/* With their ends. */
 static List *
-read_ledgers(const char *index_name, int n_keys, ScanKey key, int64 done_below, int n_max,
-			 Snapshot snap)
+read_ledgers(const BifangLookup *lookup, int64 done_below, int n_max)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	Ends ends = open_ends();
-	BifangRows rows = bifang_rows_begin(rel, index_name, snap, n_keys, key);
 	List *result = NIL;
-	HeapTuple tuple;
+	BifangCursor c;
+	Ends ends;
 
-	while (list_length(result) < n_max && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	bifang_cursor_open(&c, &fields, lookup);
+	ends = open_ends();
+	while (list_length(result) < n_max && bifang_cursor_next(&c, NULL))
 	{
 		BifangLedger *l;
 
-		if (is_skipped(rel, tuple, done_below))
+		if (is_skipped(&c, done_below))
 			continue;
-		l = ledger_from_tuple(rel, tuple);
-		ledger_set_end(&ends, l, snap, false);
+		l = bifang_cursor_row(&c);
+		ledger_set_end(&ends, l, c.snap, false);
 		result = lappend(result, l);
 	}
-	bifang_rows_end(&rows);
 	close_ends(&ends);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 	return result;
 }
 
 List *
 bifang_catalog_ledgers_from(int64 table_id, int64 first_id, Snapshot snap)
 {
-	ScanKeyData keys[2];
-
-	bifang_rows_key_int8(&keys[0], LEDGER_TABLE_ID, table_id);
-	ScanKeyInit(&keys[1], LEDGER_ID, BTGreaterEqualStrategyNumber, F_INT8GE,
-				Int64GetDatum(first_id));
-	return read_ledgers("ledger_table_idx", 2, keys, 0, PG_INT32_MAX, snap);
+	return read_ledgers(
+		&(BifangLookup){"ledger_table_idx",
+						{BIFANG_IS(table_id), BIFANG_BETWEEN(first_id, PG_INT64_MAX)},
+						snap},
+		0, PG_INT32_MAX);
 }
 
 List *
@@ -269,37 +240,30 @@ bifang_catalog_ledgers(int64 table_id, Snapshot snap)
 List *
 bifang_catalog_some_ledgers(int64 table_id, int64 done_below, int n_max, Snapshot snap)
 {
-	ScanKeyData key;
-
 	if (bifang_catalog_before_ledgers != NULL)
 		bifang_catalog_before_ledgers(table_id);
-	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	return read_ledgers("ledger_table_idx", 1, &key, done_below, n_max, snap);
+	return read_ledgers(&(BifangLookup){"ledger_table_idx", {BIFANG_IS(table_id)}, snap},
+						done_below, n_max);
 }
 
 /* Ledgers that the snapshot doesn't show have writers, too, also those that were released since. */
 static void
 tell_unseen(int64 table_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	Ends ends = open_ends();
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
+	Ends ends;
 
-	bifang_rows_key_int8(&key, LEDGER_TABLE_ID, table_id);
-	rows = bifang_rows_begin(rel, "ledger_table_idx", SnapshotAny, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	bifang_cursor_open(&c, &fields,
+					   &(BifangLookup){"ledger_table_idx", {BIFANG_IS(table_id)}, SnapshotAny});
+	ends = open_ends();
+	while (bifang_cursor_next(&c, NULL))
 	{
-		bool isnull;
-		BifangLedger l = {
-			.id = DatumGetInt64(heap_getattr(tuple, LEDGER_ID, RelationGetDescr(rel), &isnull))};
+		BifangLedger l = {.id = DatumGetInt64(bifang_cursor_value(&c, LEDGER_ID))};
 
 		ledger_set_end(&ends, &l, snap, true);
 	}
-	bifang_rows_end(&rows);
 	close_ends(&ends);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 }
 
 List *
@@ -321,90 +285,58 @@ bifang_catalog_read_ledgers(int64 table_id, Snapshot snap)
 List *
 bifang_catalog_all_ledgers(Snapshot snap)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	BifangRows rows = bifang_rows_begin(rel, NULL, snap, 0, NULL);
-	List *result = NIL;
-	HeapTuple tuple;
-
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		CHECK_FOR_INTERRUPTS();
-		result = lappend(result, ledger_from_tuple(rel, tuple));
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return result;
+	return bifang_fields_list(&fields, &(BifangLookup){.snap = snap});
 }
 
 /* Rows by the first column of an index, also those of transactions that still run. */
 static List *
-with_uncommitted(const char *index, AttrNumber column, int64 value)
+with_uncommitted(const char *index, int64 value)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	List *result = NIL;
-	SnapshotData dirty;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
-
-	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&key, column, value);
-	rows = bifang_rows_begin(rel, index, &dirty, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		result = lappend(result, ledger_from_tuple(rel, tuple));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return result;
+	return bifang_fields_list(
+		&fields, &(BifangLookup){index, {BIFANG_IS(value)}, .sees = BIFANG_SEES_UNCOMMITTED});
 }
 
 List *
 bifang_catalog_ledger_versions(int64 ledger_id)
 {
-	return with_uncommitted("ledger_pkey", LEDGER_ID, ledger_id);
+	return with_uncommitted("ledger_pkey", ledger_id);
 }
 
 BifangLedger *
 bifang_catalog_ledger_at_rest(int64 ledger_id)
 {
-	Relation rel = bifang_rows_open("ledger", RowShareLock);
 	BifangLedger *l = NULL;
-	SnapshotData dirty;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
-	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	rows = bifang_rows_begin(rel, "ledger_pkey", &dirty, 1, &key);
-	tuple = bifang_rows_next(&rows);
-	if (tuple != NULL && !TransactionIdIsValid(dirty.xmin) && !TransactionIdIsValid(dirty.xmax))
-		l = ledger_from_tuple(rel, tuple);
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
+	bifang_cursor_open(&c, &fields,
+					   &(BifangLookup){"ledger_pkey",
+									   {BIFANG_IS(ledger_id)},
+									   .sees = BIFANG_SEES_UNCOMMITTED,
+									   .lock = RowShareLock});
+	if (bifang_cursor_next(&c, NULL) && !TransactionIdIsValid(c.dirty.xmin) &&
+		!TransactionIdIsValid(c.dirty.xmax))
+		l = bifang_cursor_row(&c);
+	bifang_cursor_close(&c);
 	return l;
 }
 
 void
 bifang_catalog_sign_ledger(int64 ledger_id)
 {
-	Relation rel = bifang_rows_open("ledger", RowShareLock);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	rows = bifang_rows_begin(rel, "ledger_pkey", SnapshotSelf, 1, &key);
-	tuple = bifang_rows_next(&rows);
-	if (tuple == NULL || !bifang_rows_share(rel, tuple))
+	bifang_cursor_open(
+		&c, &fields,
+		&(BifangLookup){"ledger_pkey", {BIFANG_IS(ledger_id)}, SnapshotSelf, .lock = RowShareLock});
+	if (!bifang_cursor_next(&c, NULL) || !bifang_rows_share(c.rel, c.tuple))
 		bifang_rows_refuse();
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
+	bifang_cursor_close(&c);
 }
 
 List *
 bifang_catalog_there_or_coming(int64 table_id)
 {
-	return with_uncommitted("ledger_table_idx", LEDGER_TABLE_ID, table_id);
+	return with_uncommitted("ledger_table_idx", table_id);
 }
 
 List *
@@ -419,31 +351,18 @@ bifang_catalog_open_or_coming(int64 table_id)
 List *
 bifang_catalog_open_ledgers(int64 table_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	ScanKeyData keys[2];
-	BifangRows rows;
-	List *result = NIL;
-	HeapTuple tuple;
-
-	bifang_rows_key_int8(&keys[0], LEDGER_TABLE_ID, table_id);
-	ScanKeyEntryInitialize(&keys[1], 0, LEDGER_STATE, BTEqualStrategyNumber, InvalidOid, InvalidOid,
-						   F_CHAREQ, CharGetDatum(BIFANG_LEDGER_OPEN));
-	rows = bifang_rows_begin(rel, "ledger_state_idx", snap, 2, keys);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		result = lappend(result, ledger_from_tuple(rel, tuple));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return result;
+	return bifang_fields_list(
+		&fields, &(BifangLookup){"ledger_state_idx",
+								 {BIFANG_IS(table_id), BIFANG_IS_CHAR(BIFANG_LEDGER_OPEN)},
+								 snap});
 }
 
 BifangLedger *
 bifang_catalog_ledger(int64 ledger_id, Snapshot snap)
 {
-	ScanKeyData key;
-	List *found;
+	List *found =
+		read_ledgers(&(BifangLookup){"ledger_pkey", {BIFANG_IS(ledger_id)}, snap}, 0, PG_INT32_MAX);
 
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	found = read_ledgers("ledger_pkey", 1, &key, 0, PG_INT32_MAX, snap);
 	Assert(list_length(found) <= 1);
 	return found == NIL ? NULL : linitial(found);
 }
@@ -472,68 +391,32 @@ bifang_catalog_reserve_ledger_ids(int64 id)
 void
 bifang_catalog_insert_ledger(const BifangLedger *l, const char *schema_json, CommandId cid)
 {
-	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
-	Datum values[LEDGER_NATTS] = {0};
-	bool nulls[LEDGER_NATTS] = {false};
+	const TimestampTz now = GetCurrentTimestamp();
+	Row row = {*l, l->state == BIFANG_LEDGER_OFFLOADED ? now : 0, schema_json};
 
 	Assert(l->id > 0 && l->table_id > 0 && l->live_dir[0] == '/');
 	Assert((l->state == BIFANG_LEDGER_OFFLOADED) == (l->offload_path != NULL));
-	values[BIFANG_SLOT(LEDGER_ID)] = Int64GetDatum(l->id);
-	values[BIFANG_SLOT(LEDGER_UUID)] = CStringGetTextDatum(l->table_uuid);
-	values[BIFANG_SLOT(LEDGER_NAMESPACE)] = CStringGetTextDatum(l->ns);
-	values[BIFANG_SLOT(LEDGER_TABLE)] = CStringGetTextDatum(l->table);
-	values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(l->state);
-	values[BIFANG_SLOT(LEDGER_SCHEMA_ID)] = Int32GetDatum(l->schema_id);
-	values[BIFANG_SLOT(LEDGER_TIMELINE)] = UInt32GetDatum(l->timeline);
-	values[BIFANG_SLOT(LEDGER_ORIGIN)] = CStringGetTextDatum(l->origin);
-	values[BIFANG_SLOT(LEDGER_DIRECTORY)] =
-		bifang_rows_path_datum(bifang_rows_stored_path(l->live_dir));
-	nulls[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = l->offload_path == NULL;
-	if (l->offload_path != NULL)
-		values[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] =
-			bifang_rows_path_datum(bifang_rows_stored_path(l->offload_path));
-	values[BIFANG_SLOT(LEDGER_CREATED)] = TimestampTzGetDatum(GetCurrentTimestamp());
-	values[BIFANG_SLOT(LEDGER_CLOSED)] = values[BIFANG_SLOT(LEDGER_OFFLOADED)] =
-		values[BIFANG_SLOT(LEDGER_CREATED)];
-	nulls[BIFANG_SLOT(LEDGER_CLOSED)] = l->state == BIFANG_LEDGER_OPEN;
-	nulls[BIFANG_SLOT(LEDGER_OFFLOADED)] = l->state != BIFANG_LEDGER_OFFLOADED;
-	nulls[BIFANG_SLOT(LEDGER_LOST)] = l->lost == NULL;
-	if (l->lost != NULL)
-		values[BIFANG_SLOT(LEDGER_LOST)] = CStringGetTextDatum(l->lost);
-	values[BIFANG_SLOT(LEDGER_TABLE_ID)] = Int64GetDatum(l->table_id);
-	values[BIFANG_SLOT(LEDGER_CATALOG)] = CStringGetTextDatum(l->catalog);
-	values[BIFANG_SLOT(LEDGER_RELEASED)] = BoolGetDatum(l->released);
 	Assert(l->in_wal == (schema_json != NULL));
-	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = schema_json == NULL;
-	if (schema_json != NULL) /* bytea, since it is UTF-8 in any database; both are laid out alike */
-		values[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = CStringGetTextDatum(schema_json);
-	bifang_rows_insert_at(rel, values, nulls, cid);
-	table_close(rel, NoLock);
+	row.l.created_at = now;
+	row.l.closed_at = l->state == BIFANG_LEDGER_OPEN ? 0 : now;
+	(void) bifang_fields_insert_at(&all_fields, &row, cid);
 }
 
 /* The row that the transaction sees, locked, provided that it is the newest. Whoever changes
  * ledgers holds a lock of the table, so nobody else is at it; but with one snapshot for the whole
  * transaction somebody may have changed it since. A new version of ours would then be visible
- * beside the old one. */
-static HeapTuple
-lock_ledger_row(Relation rel, int64 ledger_id)
+ * beside the old one. Opens the cursor at the row, and returns its state. */
+static char
+lock_ledger_row(BifangCursor *c, int64 ledger_id)
 {
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	HeapTuple found = NULL;
-	HeapTuple tuple;
-	ScanKeyData key;
-	BifangRows rows;
-
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	rows = bifang_rows_begin(rel, "ledger_pkey", snap, 1, &key);
-	tuple = bifang_rows_next(&rows);
-	if (HeapTupleIsValid(tuple) && bifang_rows_lock(rel, tuple))
-		found = heap_copytuple(tuple);
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	if (found == NULL)
+	bifang_cursor_open(c, &all_fields,
+					   &(BifangLookup){"ledger_pkey",
+									   {BIFANG_IS(ledger_id)},
+									   .sees = BIFANG_SEES_WORK,
+									   .lock = RowExclusiveLock});
+	if (!bifang_cursor_next(c, NULL) || !bifang_rows_lock(c->rel, c->tuple))
 		bifang_rows_refuse();
-	return found;
+	return DatumGetChar(bifang_cursor_value(c, LEDGER_STATE));
 }
 
 /* The edges of a ledger's states; nothing leads back. */
@@ -548,87 +431,69 @@ may_become(char from, char to)
 void
 bifang_catalog_update_ledger(const BifangLedger *l)
 {
-	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
-	HeapTuple old = lock_ledger_row(rel, l->id);
-	Datum values[LEDGER_NATTS] = {0};
-	bool nulls[LEDGER_NATTS] = {false};
-	bool replace[LEDGER_NATTS] = {false};
-	AttrNumber stamp = l->state == BIFANG_LEDGER_OFFLOADED ? LEDGER_OFFLOADED : LEDGER_CLOSED;
-	char state = ledger_from_tuple(rel, old)->state;
+	BifangCursor c;
+	const char state = lock_ledger_row(&c, l->id);
+	Row row = {*l, GetCurrentTimestamp()};
 
 	if (!may_become(state, l->state))
 		elog(ERROR, "ledger " INT64_FORMAT " cannot go from state \"%c\" to \"%c\"", l->id, state,
 			 l->state);
 	Assert((l->state == BIFANG_LEDGER_OFFLOADED) == (l->offload_path != NULL));
-	values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(l->state);
-	replace[BIFANG_SLOT(LEDGER_STATE)] = true;
-	values[BIFANG_SLOT(stamp)] = TimestampTzGetDatum(GetCurrentTimestamp());
-	replace[BIFANG_SLOT(stamp)] = true;
-	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
-	replace[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = l->state != BIFANG_LEDGER_CLOSED;
-	if (l->offload_path != NULL)
-	{
-		values[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] =
-			bifang_rows_path_datum(bifang_rows_stored_path(l->offload_path));
-		replace[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = true;
-	}
-	bifang_rows_update(rel, &old->t_self,
-					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
-	table_close(rel, NoLock);
+	row.l.closed_at = row.offloaded_at;
+	if (l->state == BIFANG_LEDGER_CLOSED)
+		bifang_cursor_update(&c, &row, &row.l.state, &row.l.closed_at, NULL);
+	else if (l->state == BIFANG_LEDGER_OFFLOADED)
+		bifang_cursor_update(&c, &row, &row.l.state, &row.offloaded_at, &row.avro_schema,
+							 &row.l.offload_path, NULL);
+	else
+		bifang_cursor_update(&c, &row, &row.l.state, &row.l.closed_at, &row.avro_schema, NULL);
+	bifang_cursor_close(&c);
 }
 
 /* Replaces one column; an open ledger is closed along with it. */
 static void
-set_and_close(int64 ledger_id, int column, const char *value)
+set_and_close(Row *row, const char *const *member)
 {
-	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
-	HeapTuple old = lock_ledger_row(rel, ledger_id);
-	Datum values[LEDGER_NATTS] = {0};
-	bool nulls[LEDGER_NATTS] = {false};
-	bool replace[LEDGER_NATTS] = {false};
+	BifangCursor c;
+	const char state = lock_ledger_row(&c, row->l.id);
 
-	Assert(value[0] != '\0');
-	values[BIFANG_SLOT(column)] = CStringGetTextDatum(value);
-	replace[BIFANG_SLOT(column)] = true;
-	if (ledger_from_tuple(rel, old)->state == BIFANG_LEDGER_OPEN)
-	{
-		values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(BIFANG_LEDGER_CLOSED);
-		values[BIFANG_SLOT(LEDGER_CLOSED)] = TimestampTzGetDatum(GetCurrentTimestamp());
-		replace[BIFANG_SLOT(LEDGER_STATE)] = replace[BIFANG_SLOT(LEDGER_CLOSED)] = true;
-	}
-	bifang_rows_update(rel, &old->t_self,
-					   heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace));
-	table_close(rel, NoLock);
+	Assert(**member != '\0');
+	row->l.state = BIFANG_LEDGER_CLOSED;
+	row->l.closed_at = GetCurrentTimestamp();
+	if (state == BIFANG_LEDGER_OPEN)
+		bifang_cursor_update(&c, row, member, &row->l.state, &row->l.closed_at, NULL);
+	else
+		bifang_cursor_update(&c, row, member, NULL);
+	bifang_cursor_close(&c);
 }
 
 void
 bifang_catalog_set_lost(const BifangLedger *l, const char *lost)
 {
-	set_and_close(l->id, LEDGER_LOST, lost);
+	Row row = {{.id = l->id, .lost = lost}};
+
+	set_and_close(&row, &row.l.lost);
 }
 
 void
 bifang_catalog_adopt_ledger(const BifangLedger *l)
 {
-	set_and_close(l->id, LEDGER_ORIGIN, bifang_catalog_origin());
+	Row row = {{.id = l->id, .origin = bifang_catalog_origin()}};
+
+	set_and_close(&row, &row.l.origin);
 }
 
 void
 bifang_catalog_release_ledger(int64 ledger_id)
 {
-	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
-	HeapTuple old = lock_ledger_row(rel, ledger_id);
-	Datum values[LEDGER_NATTS];
-	bool nulls[LEDGER_NATTS];
+	const Row row = {{.state = BIFANG_LEDGER_TRIMMED, .released = true}};
+	BifangCursor c;
 
-	bifang_rows_read(rel, old, LEDGER_NATTS, values, nulls);
-	Assert(!DatumGetBool(values[BIFANG_SLOT(LEDGER_RELEASED)]));
-	values[BIFANG_SLOT(LEDGER_STATE)] = CharGetDatum(BIFANG_LEDGER_TRIMMED);
-	values[BIFANG_SLOT(LEDGER_RELEASED)] = BoolGetDatum(true);
-	nulls[BIFANG_SLOT(LEDGER_OFFLOAD_PATH)] = nulls[BIFANG_SLOT(LEDGER_LOST)] = true;
-	nulls[BIFANG_SLOT(LEDGER_AVRO_SCHEMA)] = true;
-	bifang_rows_update(rel, &old->t_self, heap_form_tuple(RelationGetDescr(rel), values, nulls));
-	table_close(rel, NoLock);
+	(void) lock_ledger_row(&c, ledger_id);
+	Assert(!DatumGetBool(bifang_cursor_value(&c, LEDGER_RELEASED)));
+	bifang_cursor_update(&c, &row, &row.l.state, &row.l.released, &row.l.offload_path, &row.l.lost,
+						 &row.avro_schema, NULL);
+	bifang_cursor_close(&c);
 }
 
 void
@@ -650,38 +515,24 @@ bifang_ledgers_check_released(const List *ledgers, int64 released)
 void
 bifang_catalog_delete_ledger(int64 ledger_id)
 {
-	Relation rel = bifang_rows_open("ledger", RowExclusiveLock);
-	HeapTuple old = lock_ledger_row(rel, ledger_id);
+	BifangCursor c;
 
-	bifang_rows_delete(rel, &old->t_self);
-	table_close(rel, NoLock);
+	(void) lock_ledger_row(&c, ledger_id);
+	bifang_cursor_delete(&c);
+	bifang_cursor_close(&c);
 }
 
 /* Ends ---------------------------------------------------------------------------------------- */
 
 /* NULL: its directory has it. */
-static char *
+static const char *
 avro_schema(int64 ledger_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("ledger", AccessShareLock);
-	char *json = NULL;
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	Row row = {0};
 
-	bifang_rows_key_int8(&key, LEDGER_ID, ledger_id);
-	rows = bifang_rows_begin(rel, "ledger_pkey", snap, 1, &key);
-	if (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		Datum values[LEDGER_NATTS];
-		bool nulls[LEDGER_NATTS];
-
-		bifang_rows_read(rel, tuple, LEDGER_NATTS, values, nulls);
-		json = bifang_rows_text(values, nulls, LEDGER_AVRO_SCHEMA);
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return json;
+	(void) bifang_fields_find(&all_fields,
+							  &(BifangLookup){"ledger_pkey", {BIFANG_IS(ledger_id)}, snap}, &row);
+	return row.avro_schema;
 }
 
 const BfLogTail *
@@ -724,79 +575,59 @@ bifang_catalog_insert_append(const BifangLedger *l, BfLedgerEnd end, int64 writt
 int64
 bifang_catalog_written_at(int64 ledger_id, int64 entry, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("append", AccessShareLock);
 	int64 in_tail = bifang_catalog_tail_written_at(ledger_id, entry, snap);
 	int64 in_files = PG_INT64_MAX;
-	ScanKeyData keys[2];
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
-	bifang_rows_key_int8(&keys[0], APPEND_LEDGER, ledger_id);
-	ScanKeyEntryInitialize(&keys[1], 0, APPEND_END, BTGreaterStrategyNumber, InvalidOid, InvalidOid,
-						   F_INT8GT, Int64GetDatum(entry));
-	rows = bifang_rows_begin(rel, "append_pkey", snap, 2, keys);
-	tuple = bifang_rows_next(&rows);
-	if (HeapTupleIsValid(tuple))
-	{
-		Datum values[APPEND_NATTS];
-		bool nulls[APPEND_NATTS];
-
-		bifang_rows_read(rel, tuple, APPEND_NATTS, values, nulls);
-		in_files = DatumGetTimestampTz(values[BIFANG_SLOT(APPEND_WRITTEN)]);
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_open(
+		&c, &appends,
+		&(BifangLookup){
+			"append_pkey", {BIFANG_IS(ledger_id), BIFANG_BETWEEN(entry + 1, PG_INT64_MAX)}, snap});
+	if (bifang_cursor_next(&c, NULL))
+		in_files = DatumGetTimestampTz(bifang_cursor_value(&c, APPEND_WRITTEN));
+	bifang_cursor_close(&c);
 	return Min(in_tail, in_files);
 }
 
 BfLedgerEnd *
 bifang_catalog_appends(int64 ledger_id, Snapshot snap, int32 *n)
 {
-	Relation rel = bifang_rows_open("append", AccessShareLock);
 	int32 room = 64;
 	BfLedgerEnd *ends = palloc(sizeof *ends * (Size) room);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
 	*n = 0;
-	bifang_rows_key_int8(&key, APPEND_LEDGER, ledger_id);
-	rows = bifang_rows_begin(rel, "append_pkey", snap, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	bifang_cursor_open(&c, &appends, &(BifangLookup){"append_pkey", {BIFANG_IS(ledger_id)}, snap});
+	while (bifang_cursor_next(&c, NULL))
 	{
-		CHECK_FOR_INTERRUPTS();
 		if (*n == room)
 			ends = repalloc_huge(ends, sizeof *ends * (Size) (room *= 2));
-		end_from_tuple(rel, tuple, &ends[(*n)++]);
+		end_from_tuple(c.rel, c.tuple, &ends[(*n)++]);
 		Assert(*n == 1 || ends[*n - 1].entry > ends[*n - 2].entry);
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 	return ends;
 }
 
 int64
 bifang_catalog_prune_appends(int64 ledger_id, int64 keep_end, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("append", RowExclusiveLock);
-	ScanKeyData keys[2];
-	BifangRows rows;
-	HeapTuple tuple;
 	int64 deleted = 0;
+	BifangCursor c;
 
 	/* The row of the end itself stays. */
 	Assert(keep_end > 0);
-	bifang_rows_key_int8(&keys[0], APPEND_LEDGER, ledger_id);
-	ScanKeyEntryInitialize(&keys[1], 0, APPEND_END, BTLessStrategyNumber, InvalidOid, InvalidOid,
-						   F_INT8LT, Int64GetDatum(keep_end));
-	rows = bifang_rows_begin(rel, "append_pkey", snap, 2, keys);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		if (bifang_rows_lock(rel, tuple))
+	bifang_cursor_open(&c, &appends,
+					   &(BifangLookup){"append_pkey",
+									   {BIFANG_IS(ledger_id), BIFANG_BETWEEN(0, keep_end - 1)},
+									   snap,
+									   .lock = RowExclusiveLock});
+	while (bifang_cursor_next(&c, NULL))
+		if (bifang_rows_lock(c.rel, c.tuple))
 		{
-			bifang_rows_delete(rel, &tuple->t_self);
+			bifang_cursor_delete(&c);
 			deleted++;
 		}
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
+	bifang_cursor_close(&c);
 	return deleted;
 }

@@ -10,13 +10,12 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "miscadmin.h"
-#include "utils/builtins.h"
 #include "utils/expandeddatum.h"
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/conflicts.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/log/tail_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
@@ -143,22 +142,10 @@ bifang_catalog_insert_tail(int64 ledger_id, int64 table_id, int64 first, int64 e
 int64
 bifang_catalog_delete_tail(int64 ledger_id, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("tail", RowExclusiveLock);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
-	int64 deleted = 0;
+	static const BifangFields rows = {"tail"};
+	const int64 deleted =
+		bifang_fields_delete_all(&rows, &(BifangLookup){"tail_pkey", {BIFANG_IS(ledger_id)}, snap});
 
-	bifang_rows_key_int8(&key, TAIL_LEDGER, ledger_id);
-	rows = bifang_rows_begin(rel, "tail_pkey", snap, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		CHECK_FOR_INTERRUPTS();
-		bifang_rows_delete(rel, &tuple->t_self);
-		deleted++;
-	}
-	bifang_rows_end(&rows);
-	table_close(rel, NoLock);
 	bifang_catalog_delete_tail_keys(ledger_id, snap);
 	return deleted;
 }

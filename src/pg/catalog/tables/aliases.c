@@ -3,28 +3,19 @@
  */
 #include "pg/catalog/tables/aliases.h"
 
-#include "access/table.h"
-#include "access/xact.h"
-#include "utils/builtins.h"
-#include "utils/snapmgr.h"
-
-#include "pg/catalog/rows/rows.h"
-
-enum
-{
-	ALIAS_TABLE = 1,
-	ALIAS_CATALOG,
-	ALIAS_NAMESPACE,
-	ALIAS_NAME,
-	ALIAS_NATTS = ALIAS_NAME
-};
+#include "pg/catalog/rows/mapper.h"
 
 typedef struct Row
 {
 	int64 table_id; /* 0: none was found */
+	const char *catalog;
 	BifangName alias;
 	ItemPointerData place;
 } Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(table_id), AT(catalog), AT(alias.ns), AT(alias.name)};
+static const BifangFields fields = BIFANG_FIELDS("table_alias", Row, AT(place), columns);
 
 static bool
 has_aliases(void)
@@ -33,44 +24,19 @@ has_aliases(void)
 }
 
 static Row
-find_row(const char *index, int n_keys, ScanKey keys)
+find_row(const BifangLookup *lookup)
 {
 	Row row = {0};
-	Snapshot snap;
-	Relation rel;
-	BifangRows rows;
-	HeapTuple tuple;
 
-	if (!has_aliases())
-		return row;
-	rel = bifang_rows_open("table_alias", AccessShareLock);
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	rows = bifang_rows_begin(rel, index, snap, n_keys, keys);
-	tuple = bifang_rows_next(&rows);
-	if (HeapTupleIsValid(tuple))
-	{
-		Datum values[ALIAS_NATTS];
-		bool nulls[ALIAS_NATTS];
-
-		bifang_rows_read(rel, tuple, ALIAS_NATTS, values, nulls);
-		row.table_id = DatumGetInt64(values[BIFANG_SLOT(ALIAS_TABLE)]);
-		row.alias.ns = bifang_rows_text(values, nulls, ALIAS_NAMESPACE);
-		row.alias.name = bifang_rows_text(values, nulls, ALIAS_NAME);
-		row.place = tuple->t_self;
-	}
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	table_close(rel, AccessShareLock);
+	if (has_aliases())
+		(void) bifang_fields_find(&fields, lookup, &row);
 	return row;
 }
 
 static Row
 row_of(int64 table_id)
 {
-	ScanKeyData key;
-
-	bifang_rows_key_int8(&key, ALIAS_TABLE, table_id);
-	return find_row("table_alias_pkey", 1, &key);
+	return find_row(&(BifangLookup){"table_alias_pkey", {BIFANG_IS(table_id)}});
 }
 
 BifangName
@@ -84,48 +50,28 @@ bifang_alias_of(const BifangLakeTable *t)
 int64
 bifang_alias_holder(const char *catalog, BifangName alias)
 {
-	ScanKeyData keys[3];
+	const BifangLookup by_name = {
+		"table_alias_name_idx",
+		{BIFANG_IS_TEXT(catalog), BIFANG_IS_TEXT(alias.ns), BIFANG_IS_TEXT(alias.name)}};
 
-	bifang_rows_key_text(&keys[0], ALIAS_CATALOG, catalog);
-	bifang_rows_key_text(&keys[1], ALIAS_NAMESPACE, alias.ns);
-	bifang_rows_key_text(&keys[2], ALIAS_NAME, alias.name);
-	return find_row("table_alias_name_idx", 3, keys).table_id;
+	return find_row(&by_name).table_id;
 }
 
 void
 bifang_alias_delete(int64 table_id)
 {
-	Row row = row_of(table_id);
-	Relation rel;
+	const Row row = row_of(table_id);
 
-	if (row.table_id == 0)
-		return;
-	rel = bifang_rows_open("table_alias", RowExclusiveLock);
-	bifang_rows_delete(rel, &row.place);
-	table_close(rel, NoLock);
-	CommandCounterIncrement();
+	if (row.table_id != 0)
+		bifang_fields_delete(&fields, &row);
 }
 
 void
 bifang_alias_set(int64 table_id, const char *catalog, BifangName alias)
 {
-	Datum values[ALIAS_NATTS] = {0};
-	bool nulls[ALIAS_NATTS] = {false};
-	Relation rel;
-
 	if (!has_aliases())
 		return;
 	bifang_alias_delete(table_id);
-	values[BIFANG_SLOT(ALIAS_TABLE)] = Int64GetDatum(table_id);
-	values[BIFANG_SLOT(ALIAS_CATALOG)] = CStringGetTextDatum(catalog);
-	nulls[BIFANG_SLOT(ALIAS_NAMESPACE)] = nulls[BIFANG_SLOT(ALIAS_NAME)] = alias.name == NULL;
-	if (alias.name != NULL)
-	{
-		values[BIFANG_SLOT(ALIAS_NAMESPACE)] = CStringGetTextDatum(alias.ns);
-		values[BIFANG_SLOT(ALIAS_NAME)] = CStringGetTextDatum(alias.name);
-	}
-	rel = bifang_rows_open("table_alias", RowExclusiveLock);
-	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, NoLock);
-	CommandCounterIncrement();
+	bifang_fields_write(&fields,
+						&(Row){table_id, catalog, alias.name != NULL ? alias : (BifangName){0}});
 }

@@ -3,16 +3,14 @@
  */
 #include "pg/catalog/tables/tables.h"
 
-#include "access/table.h"
 #include "access/xact.h"
 #include "commands/sequence.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
-#include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/release.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/backup.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
@@ -21,36 +19,35 @@
 
 enum
 {
-	TABLES_CATALOG = 1,
-	TABLES_NAMESPACE,
-	TABLES_NAME,
-	TABLES_LOCATION,
-	TABLES_PREVIOUS,
-	TABLES_TYPE,
-	TABLES_ID,
-	TABLES_UUID,
-	TABLES_MADE_BY,
-	TABLES_NATTS = TABLES_MADE_BY
+	TABLES_ID = 7,
+	TABLES_UUID /* the last column before release 0.5 */
 };
 
-/* An extension before version 0.5 lacks the last column. */
+typedef struct Row
+{
+	BifangLakeTable t;	  /* without metadata_location */
+	const char *location; /* as it is stored */
+	const char *previous;
+	const char *type;
+	const char *made_by;
+} Row;
+
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(t.catalog), AT(t.ns), AT(t.name), AT(location), AT(previous),
+							   AT(type),	  AT(t.id), AT(t.uuid), AT(made_by)};
+static const BifangFields fields = {"iceberg_tables",  sizeof(Row), BIFANG_NO_MEMBER,
+									lengthof(columns), columns,		TABLES_UUID};
+
 static void
-read_row(Relation rel, HeapTuple tuple, Datum *values, bool *nulls)
+open_named(BifangCursor *c, const BifangLakeTable *t, Snapshot snap, LOCKMODE lock)
 {
-	bifang_rows_read(rel, tuple,
-					 RelationGetDescr(rel)->natts == TABLES_UUID ? TABLES_UUID : TABLES_NATTS,
-					 values, nulls);
-}
-
-static BifangRows
-begin_table_scan(Relation rel, const char *catalog, const char *ns, const char *name, Snapshot snap)
-{
-	ScanKeyData keys[3];
-
-	bifang_rows_key_text(&keys[0], TABLES_CATALOG, catalog);
-	bifang_rows_key_text(&keys[1], TABLES_NAMESPACE, ns);
-	bifang_rows_key_text(&keys[2], TABLES_NAME, name);
-	return bifang_rows_begin(rel, "iceberg_tables_pkey", snap, 3, keys);
+	bifang_cursor_open(c, &fields,
+					   &(BifangLookup){"iceberg_tables_pkey",
+									   {BIFANG_IS_TEXT(t->catalog), BIFANG_IS_TEXT(t->ns),
+										BIFANG_IS_TEXT(t->name)},
+									   snap,
+									   BIFANG_SEES_WORK,
+									   lock});
 }
 
 /* Of a location, which other programs read too and which is kept whole, the part in the embedded
@@ -88,23 +85,16 @@ lake_path(const char *location)
 
 /* Fills in the rest of t, if this is the row of a table and not of a view. */
 static bool
-take_table(Relation rel, HeapTuple tuple, BifangLakeTable *t)
+take_table(const Row *row, BifangLakeTable *t)
 {
-	Datum values[TABLES_NATTS];
-	bool nulls[TABLES_NATTS];
-	char *type;
-
-	read_row(rel, tuple, values, nulls);
-	type = bifang_rows_text(values, nulls, TABLES_TYPE);
-	if (type != NULL && strcmp(type, "TABLE") != 0)
+	if (row->type != NULL && strcmp(row->type, "TABLE") != 0)
 		return false;
-	if (nulls[BIFANG_SLOT(TABLES_LOCATION)])
+	if (row->location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("catalog row of lake table %s.%s has no metadata location", t->ns,
 							   t->name)));
-	t->metadata_location = lake_path(bifang_rows_text(values, nulls, TABLES_LOCATION));
-	t->id = DatumGetInt64(values[BIFANG_SLOT(TABLES_ID)]);
-	t->uuid = bifang_rows_text(values, nulls, TABLES_UUID);
+	*t = row->t;
+	t->metadata_location = lake_path(row->location);
 	return true;
 }
 
@@ -112,85 +102,50 @@ bool
 bifang_catalog_find_table(const char *catalog, const BifangOptions *o, Snapshot snap,
 						  BifangLakeTable *out)
 {
-	Relation rel;
-	BifangRows rows;
-	HeapTuple tuple;
 	bool found = false;
+	BifangCursor c;
+	Row row;
 
-	out->catalog = pstrdup(catalog);
-	out->ns = pstrdup(o->ns);
-	out->name = pstrdup(o->table);
-	out->metadata_location = NULL;
-	out->id = 0;
-	out->uuid = NULL;
-
-	rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	rows = begin_table_scan(rel, catalog, o->ns, o->table, snap);
-	while (!found && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-		found = take_table(rel, tuple, out);
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	*out = (BifangLakeTable){
+		.catalog = pstrdup(catalog), .ns = pstrdup(o->ns), .name = pstrdup(o->table)};
+	open_named(&c, out, snap, NoLock);
+	while (!found && bifang_cursor_next(&c, &row))
+		found = take_table(&row, out);
+	bifang_cursor_close(&c);
 	return found;
 }
 
 bool
 bifang_catalog_has_tables(const char *catalog, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	ScanKeyData key;
-	BifangRows rows;
-	bool found;
-
-	bifang_rows_key_text(&key, TABLES_CATALOG, catalog);
-	rows = bifang_rows_begin(rel, "iceberg_tables_pkey", snap, 1, &key);
-	found = HeapTupleIsValid(bifang_rows_next(&rows));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return found;
+	return bifang_fields_find(
+		&fields, &(BifangLookup){"iceberg_tables_pkey", {BIFANG_IS_TEXT(catalog)}, snap}, NULL);
 }
 
 static void
-visit_tables(Snapshot snap, ScanKey id, BifangTableVisit visit, void *arg)
+visit_tables(const BifangLookup *lookup, BifangTableVisit visit, void *arg)
 {
-	Relation rel = bifang_rows_open("iceberg_tables", AccessShareLock);
-	BifangRows rows = bifang_rows_begin(rel, id != NULL ? "iceberg_tables_table_id_key" : NULL,
-										snap, id != NULL, id);
-	HeapTuple tuple;
 	bool more = true;
+	BifangCursor c;
+	Row row;
 
-	while (more && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	bifang_cursor_open(&c, &fields, lookup);
+	while (more && bifang_cursor_next(&c, &row))
 	{
-		Datum values[TABLES_NATTS];
-		bool nulls[TABLES_NATTS];
-		BifangLakeTable row;
-		char *location;
-
-		CHECK_FOR_INTERRUPTS();
-		read_row(rel, tuple, values, nulls);
-		location = bifang_rows_text(values, nulls, TABLES_LOCATION);
 		/* Other engines may keep tables here that are no local files, and what one of them wrote
 		 * must not be in the way of the others. */
-		row.metadata_location = location == NULL ? NULL : bifang_catalog_find_path(location);
-		if (row.metadata_location == NULL)
-			continue;
-		row.id = DatumGetInt64(values[BIFANG_SLOT(TABLES_ID)]);
-		row.uuid = bifang_rows_text(values, nulls, TABLES_UUID);
-		row.catalog = bifang_rows_text(values, nulls, TABLES_CATALOG);
-		row.ns = bifang_rows_text(values, nulls, TABLES_NAMESPACE);
-		row.name = bifang_rows_text(values, nulls, TABLES_NAME);
-		more = visit(arg, &row);
+		row.t.metadata_location =
+			row.location == NULL ? NULL : bifang_catalog_find_path(row.location);
+		if (row.t.metadata_location != NULL)
+			more = visit(arg, &row.t);
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 }
 
 void
 bifang_catalog_visit_tables(BifangTableVisit visit, void *arg)
 {
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-
-	visit_tables(snap, NULL, visit, arg);
-	UnregisterSnapshot(snap);
+	visit_tables(&(BifangLookup){0}, visit, arg);
 }
 
 static bool
@@ -203,11 +158,9 @@ take_first(void *arg, const BifangLakeTable *row)
 bool
 bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out)
 {
-	ScanKeyData key;
-
 	*out = (BifangLakeTable){0};
-	bifang_rows_key_int8(&key, TABLES_ID, id);
-	visit_tables(snap, &key, take_first, out);
+	visit_tables(&(BifangLookup){"iceberg_tables_table_id_key", {BIFANG_IS(id)}, snap}, take_first,
+				 out);
 	return out->metadata_location != NULL;
 }
 
@@ -246,7 +199,7 @@ bifang_catalog_table_at(const char *metadata_path, Snapshot snap, BifangLakeTabl
 {
 	LakePointer p = {metadata_path, out, false};
 
-	visit_tables(snap, NULL, is_of_table, &p);
+	visit_tables(&(BifangLookup){.snap = snap}, is_of_table, &p);
 	return p.found;
 }
 
@@ -264,8 +217,8 @@ bifang_catalog_check_uuid(const BifangLakeTable *t, const char *uuid)
 					 "bifang.drop_table() without purge and then bifang.register_table().")));
 }
 
-static Datum
-location_datum(const char *path)
+static const char *
+stored_location(const char *path)
 {
 	const char *location = bf_is_uri(path) ? path : psprintf("file://%s", path);
 
@@ -273,7 +226,7 @@ location_datum(const char *path)
 		ereport(ERROR, (errcode(ERRCODE_NAME_TOO_LONG),
 						errmsg("metadata location of %d bytes is longer than the catalog's %d",
 							   (int) strlen(location), BIFANG_LOCATION_MAX)));
-	return bifang_rows_path_datum(location);
+	return TextDatumGetCString(bifang_rows_path_datum(location));
 }
 
 /* A dropped table keeps its number, because its ledgers and rows still carry it. */
@@ -294,52 +247,29 @@ new_table_id(void)
 void
 bifang_catalog_insert_table(BifangLakeTable *t)
 {
-	Relation rel = bifang_rows_open("iceberg_tables", RowExclusiveLock);
-	Datum values[TABLES_NATTS];
-	bool nulls[TABLES_NATTS] = {false};
-
 	bifang_catalog_check_names(t);
 	bifang_backup_wait(t->metadata_location);
 	if (t->id == 0)
 		t->id = new_table_id();
-	values[BIFANG_SLOT(TABLES_CATALOG)] = CStringGetTextDatum(t->catalog);
-	values[BIFANG_SLOT(TABLES_NAMESPACE)] = CStringGetTextDatum(t->ns);
-	values[BIFANG_SLOT(TABLES_NAME)] = CStringGetTextDatum(t->name);
-	values[BIFANG_SLOT(TABLES_LOCATION)] = location_datum(t->metadata_location);
-	nulls[BIFANG_SLOT(TABLES_PREVIOUS)] = true;
-	values[BIFANG_SLOT(TABLES_TYPE)] = CStringGetTextDatum("TABLE");
-	values[BIFANG_SLOT(TABLES_ID)] = Int64GetDatum(t->id);
-	values[BIFANG_SLOT(TABLES_UUID)] = CStringGetTextDatum(t->uuid);
-	values[BIFANG_SLOT(TABLES_MADE_BY)] = CStringGetTextDatum(BIFANG_VERSION);
-	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, NoLock);
+	bifang_fields_insert(
+		&fields, &(Row){*t, stored_location(t->metadata_location), NULL, "TABLE", BIFANG_VERSION});
 }
 
-/* Finds the row that still points at t->metadata_location and locks it. NULL: it does not. */
-static HeapTuple
-lock_table_row(Relation rel, const BifangLakeTable *t)
+/* Opens the cursor at the row that still points at t->metadata_location, and locks that. False: it
+ * does not. */
+static bool
+lock_table_row(BifangCursor *c, const BifangLakeTable *t)
 {
 	bool old = IsolationUsesXactSnapshot();
-	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
-	BifangRows rows = begin_table_scan(rel, t->catalog, t->ns, t->name, snap);
-	HeapTuple found = NULL;
-	HeapTuple tuple;
+	bool found = false;
+	Row row;
 
-	while (found == NULL && HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
-	{
-		Datum values[TABLES_NATTS];
-		bool nulls[TABLES_NATTS];
-		char *location;
-
-		read_row(rel, tuple, values, nulls);
-		location = bifang_rows_text(values, nulls, TABLES_LOCATION);
-		if (location != NULL && strcmp(lake_path(location), t->metadata_location) == 0 &&
-			bifang_rows_lock(rel, tuple))
-			found = heap_copytuple(tuple);
-	}
-	bifang_rows_end(&rows);
-	UnregisterSnapshot(snap);
-	if (found == NULL && old)
+	open_named(c, t, NULL, RowExclusiveLock);
+	while (!found && bifang_cursor_next(c, &row))
+		found = row.location != NULL &&
+				strcmp(lake_path(row.location), t->metadata_location) == 0 &&
+				bifang_rows_lock(c->rel, c->tuple);
+	if (!found && old)
 		bifang_rows_refuse();
 	return found;
 }
@@ -347,41 +277,32 @@ lock_table_row(Relation rel, const BifangLakeTable *t)
 bool
 bifang_catalog_move_pointer(const BifangLakeTable *t, const char *new_location)
 {
-	Relation rel = bifang_rows_open("iceberg_tables", RowExclusiveLock);
-	HeapTuple old;
+	BifangCursor c;
+	bool found;
 
 	bifang_backup_wait(new_location);
-	old = lock_table_row(rel, t);
-	if (old != NULL)
+	found = lock_table_row(&c, t);
+	if (found)
 	{
-		Datum values[TABLES_NATTS] = {0};
-		bool nulls[TABLES_NATTS] = {false};
-		bool replace[TABLES_NATTS] = {false};
-		HeapTuple tuple;
+		const Row row = {*t, stored_location(new_location),
+						 psprintf("file://%s", t->metadata_location)};
 
-		values[BIFANG_SLOT(TABLES_LOCATION)] = location_datum(new_location);
-		values[BIFANG_SLOT(TABLES_PREVIOUS)] =
-			CStringGetTextDatum(psprintf("file://%s", t->metadata_location));
-		replace[BIFANG_SLOT(TABLES_LOCATION)] = replace[BIFANG_SLOT(TABLES_PREVIOUS)] = true;
-		values[BIFANG_SLOT(TABLES_UUID)] = CStringGetTextDatum(t->uuid);
-		replace[BIFANG_SLOT(TABLES_UUID)] = true;
-		tuple = heap_modify_tuple(old, RelationGetDescr(rel), values, nulls, replace);
-		bifang_rows_update(rel, &old->t_self, tuple);
+		bifang_cursor_update(&c, &row, &row.location, &row.previous, &row.t.uuid, NULL);
 	}
-	table_close(rel, NoLock);
-	return old != NULL;
+	bifang_cursor_close(&c);
+	return found;
 }
 
 bool
 bifang_catalog_delete_table(const BifangLakeTable *t)
 {
-	Relation rel = bifang_rows_open("iceberg_tables", RowExclusiveLock);
-	HeapTuple old = lock_table_row(rel, t);
+	BifangCursor c;
+	const bool found = lock_table_row(&c, t);
 
-	if (old != NULL)
-		bifang_rows_delete(rel, &old->t_self);
-	table_close(rel, NoLock);
-	return old != NULL;
+	if (found)
+		bifang_cursor_delete(&c);
+	bifang_cursor_close(&c);
+	return found;
 }
 
 void

@@ -3,7 +3,6 @@
  */
 #include "pg/catalog/tables/walls.h"
 
-#include "access/table.h"
 #include "access/xact.h"
 #include "access/xlog.h"
 #include "foreign/foreign.h"
@@ -15,32 +14,28 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/log/ledgers.h"
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
-
-/* Both tables begin alike. */
-enum
-{
-	CATALOG_NAME = 1,
-	CATALOG_SERVER,
-	CATALOG_SERVER_NAME,
-	CATALOG_OWNER_NAME,
-	CATALOG_ORIGIN,
-	SHARE_NATTS = CATALOG_ORIGIN,
-	CATALOG_BY_NAME,
-	CATALOG_NATTS = CATALOG_BY_NAME
-};
 
 typedef struct Row
 {
-	char *catalog;
+	const char *catalog;
 	Oid server; /* that it means; InvalidOid: none */
 	Oid stored; /* as the row has it */
-	char *server_name;
-	char *owner_name; /* of the server */
-	bool here;		  /* the stored oid means something */
+	const char *server_name;
+	const char *origin;
+	const char *owner_name; /* of the server */
+	bool here;				/* the stored oid means something */
 	bool by_name;
 } Row;
+
+/* Both tables begin alike. */
+#define AT(member) BIFANG_MEMBER(Row, member)
+static const Size columns[] = {AT(catalog),	   AT(stored), AT(server_name),
+							   AT(owner_name), AT(origin), AT(by_name)};
+static const BifangFields catalogs = BIFANG_FIELDS("catalog", Row, BIFANG_NO_MEMBER, columns);
+static const BifangFields shares = {"catalog_share",	   sizeof(Row), BIFANG_NO_MEMBER,
+									lengthof(columns) - 1, columns,		lengthof(columns) - 1};
 
 /* A restored extension has another table, though database and cluster may be the same. */
 static char *
@@ -72,68 +67,27 @@ server_by_name(const Row *row)
 	return s != NULL && is_owners(row, s) ? s->serverid : InvalidOid;
 }
 
-static Row
-read_row(Relation rel, HeapTuple tuple, int natts)
-{
-	Datum values[CATALOG_NATTS];
-	bool nulls[CATALOG_NATTS];
-	Row r;
-
-	bifang_rows_read(rel, tuple, natts, values, nulls);
-	r.catalog = bifang_rows_text(values, nulls, CATALOG_NAME);
-	r.stored = DatumGetObjectId(values[BIFANG_SLOT(CATALOG_SERVER)]);
-	r.server_name = bifang_rows_text(values, nulls, CATALOG_SERVER_NAME);
-	r.owner_name = bifang_rows_text(values, nulls, CATALOG_OWNER_NAME);
-	r.here = strcmp(bifang_rows_text(values, nulls, CATALOG_ORIGIN), origin_here()) == 0;
-	r.by_name = natts == CATALOG_NATTS && DatumGetBool(values[BIFANG_SLOT(CATALOG_BY_NAME)]);
-	if (!OidIsValid(r.stored))
-		r.server = InvalidOid;
-	else if (!r.here)
-		r.server = server_by_name(&r);
-	else
-		r.server = SearchSysCacheExists1(FOREIGNSERVEROID, ObjectIdGetDatum(r.stored)) ? r.stored
-																					   : InvalidOid;
-	return r;
-}
-
-/* Visits rows of one of the two tables, of one catalog or of all, as of now; the table is locked
- * already when they are to be changed. */
-typedef struct Visit
-{
-	Relation rel;
-	BifangRows rows;
-	Snapshot snap;
-	int natts;
-} Visit;
-
-static Visit
-visit_begin(const char *table, LOCKMODE mode)
-{
-	Visit v = {.natts = strcmp(table, "catalog") == 0 ? CATALOG_NATTS : SHARE_NATTS};
-
-	v.rel = bifang_rows_open(table, mode);
-	v.snap = RegisterSnapshot(GetCatalogSnapshot(RelationGetRelid(v.rel)));
-	v.rows = bifang_rows_begin(v.rel, NULL, v.snap, 0, NULL);
-	return v;
-}
-
-static HeapTuple
-visit_next(Visit *v, Row *row)
-{
-	HeapTuple tuple = bifang_rows_next(&v->rows);
-
-	if (HeapTupleIsValid(tuple))
-		*row = read_row(v->rel, tuple, v->natts);
-	return tuple;
-}
-
-/* The lock stays: by it DROP EXTENSION waits for whoever has looked a table up. */
+/* Visits the rows of one of the two tables as of now; the table is locked already when they are to
+ * be changed. The lock stays: by it DROP EXTENSION waits for whoever has looked a table up. */
 static void
-visit_end(Visit *v)
+visit_begin(BifangCursor *v, const BifangFields *table, LOCKMODE mode)
 {
-	bifang_rows_end(&v->rows);
-	UnregisterSnapshot(v->snap);
-	table_close(v->rel, NoLock);
+	bifang_cursor_open(v, table, &(BifangLookup){.sees = BIFANG_SEES_CATALOG, .lock = mode});
+}
+
+static bool
+visit_next(BifangCursor *v, Row *r)
+{
+	if (!bifang_cursor_next(v, r))
+		return false;
+	r->here = strcmp(r->origin, origin_here()) == 0;
+	if (!OidIsValid(r->stored))
+		r->server = InvalidOid;
+	else if (!r->here)
+		r->server = server_by_name(r);
+	else if (SearchSysCacheExists1(FOREIGNSERVEROID, ObjectIdGetDatum(r->stored)))
+		r->server = r->stored;
+	return true;
 }
 
 /* Who stands how ------------------------------------------------------------------------------ */
@@ -163,13 +117,14 @@ has_content(const char *name)
 static bool
 is_shared(const char *name, Oid serverid)
 {
-	Visit v = visit_begin("catalog_share", AccessShareLock);
+	BifangCursor v;
 	bool found = false;
 	Row row;
 
-	while (!found && HeapTupleIsValid(visit_next(&v, &row)))
+	visit_begin(&v, &shares, AccessShareLock);
+	while (!found && visit_next(&v, &row))
 		found = row.server == serverid && strcmp(row.catalog, name) == 0;
-	visit_end(&v);
+	bifang_cursor_close(&v);
 	return found;
 }
 
@@ -179,17 +134,18 @@ BifangCatalog
 bifang_catalog_named(const BifangOptions *o, const char *name)
 {
 	BifangCatalog c = {.name = pstrdup(name), .standing = BIFANG_CATALOG_FREE};
-	Visit v = visit_begin("catalog", AccessShareLock);
+	BifangCursor v;
 	bool known = false;
 	Row row;
 
-	while (!known && HeapTupleIsValid(visit_next(&v, &row)))
+	visit_begin(&v, &catalogs, AccessShareLock);
+	while (!known && visit_next(&v, &row))
 		if (strcmp(row.catalog, name) == 0)
 		{
 			known = true;
 			c.owner = row.server;
 		}
-	visit_end(&v);
+	bifang_cursor_close(&v);
 	if (OidIsValid(c.owner))
 		c.standing = c.owner == o->serverid			? BIFANG_CATALOG_OWN
 					 : is_shared(name, o->serverid) ? BIFANG_CATALOG_SHARED
@@ -203,14 +159,15 @@ bifang_catalog_named(const BifangOptions *o, const char *name)
 static char *
 own_by_name(Oid serverid)
 {
-	Visit v = visit_begin("catalog", AccessShareLock);
+	BifangCursor v;
 	char *name = NULL;
 	Row row;
 
-	while (name == NULL && HeapTupleIsValid(visit_next(&v, &row)))
+	visit_begin(&v, &catalogs, AccessShareLock);
+	while (name == NULL && visit_next(&v, &row))
 		if (row.server == serverid && row.by_name)
-			name = row.catalog;
-	visit_end(&v);
+			name = unconstify(char *, row.catalog);
+	bifang_cursor_close(&v);
 	return name;
 }
 
@@ -261,50 +218,39 @@ bifang_catalog_enter(const BifangOptions *o)
 
 /* Changing ------------------------------------------------------------------------------------ */
 
-static void
-fill_server(Datum *values, Oid serverid)
+static Row
+row_of_server(Oid serverid)
 {
-	ForeignServer *s = GetForeignServer(serverid);
+	const ForeignServer *s = GetForeignServer(serverid);
 
-	values[BIFANG_SLOT(CATALOG_SERVER)] = ObjectIdGetDatum(serverid);
-	values[BIFANG_SLOT(CATALOG_SERVER_NAME)] = CStringGetTextDatum(s->servername);
-	values[BIFANG_SLOT(CATALOG_OWNER_NAME)] = CStringGetTextDatum(role_name(s->owner));
-	values[BIFANG_SLOT(CATALOG_ORIGIN)] = CStringGetTextDatum(origin_here());
+	return (Row){.stored = serverid,
+				 .server_name = s->servername,
+				 .owner_name = role_name(s->owner),
+				 .origin = origin_here()};
 }
 
 static void
-insert_row(const char *table, const char *name, Oid serverid, bool by_name)
+insert_row(const BifangFields *table, const char *name, Oid serverid, bool by_name)
 {
-	Relation rel = bifang_rows_open(table, RowExclusiveLock);
-	Datum values[CATALOG_NATTS] = {0};
-	bool nulls[CATALOG_NATTS] = {false};
+	Row row = row_of_server(serverid);
 
-	values[BIFANG_SLOT(CATALOG_NAME)] = CStringGetTextDatum(name);
-	fill_server(values, serverid);
-	values[BIFANG_SLOT(CATALOG_BY_NAME)] = BoolGetDatum(by_name);
-	bifang_rows_insert(rel, values, nulls);
-	table_close(rel, NoLock);
+	row.catalog = name;
+	row.by_name = by_name;
+	bifang_fields_insert(table, &row);
 	CommandCounterIncrement();
 }
 
 /* serverid InvalidOid: of no server any more. */
 static void
-update_server(Visit *v, HeapTuple tuple, Oid serverid)
+update_server(const BifangCursor *v, Oid serverid)
 {
-	Datum values[CATALOG_NATTS] = {0};
-	bool nulls[CATALOG_NATTS] = {false};
-	bool replace[CATALOG_NATTS] = {false};
+	const Row row = OidIsValid(serverid) ? row_of_server(serverid) : (Row){.origin = origin_here()};
 
-	replace[BIFANG_SLOT(CATALOG_SERVER)] = replace[BIFANG_SLOT(CATALOG_ORIGIN)] = true;
 	if (OidIsValid(serverid))
-	{
-		fill_server(values, serverid);
-		replace[BIFANG_SLOT(CATALOG_SERVER_NAME)] = replace[BIFANG_SLOT(CATALOG_OWNER_NAME)] = true;
-	}
+		bifang_cursor_update(v, &row, &row.stored, &row.origin, &row.server_name, &row.owner_name,
+							 NULL);
 	else
-		values[BIFANG_SLOT(CATALOG_ORIGIN)] = CStringGetTextDatum(origin_here());
-	tuple = heap_modify_tuple(tuple, RelationGetDescr(v->rel), values, nulls, replace);
-	bifang_rows_update(v->rel, &tuple->t_self, tuple);
+		bifang_cursor_update(v, &row, &row.stored, &row.origin, NULL);
 }
 
 /* Changes of whose catalogs are come one after the other; who reads them need not wait. */
@@ -317,20 +263,20 @@ lock_catalogs(void)
 
 /* Rows of the catalog: those of one server, or all. */
 static bool
-delete_rows(const char *table, const char *name, Oid serverid)
+delete_rows(const BifangFields *table, const char *name, Oid serverid)
 {
-	Visit v = visit_begin(table, RowExclusiveLock);
-	HeapTuple tuple;
+	BifangCursor v;
 	bool found = false;
 	Row row;
 
-	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
+	visit_begin(&v, table, RowExclusiveLock);
+	while (visit_next(&v, &row))
 		if (strcmp(row.catalog, name) == 0 && (!OidIsValid(serverid) || row.server == serverid))
 		{
-			bifang_rows_delete(v.rel, &tuple->t_self);
+			bifang_cursor_delete(&v);
 			found = true;
 		}
-	visit_end(&v);
+	bifang_cursor_close(&v);
 	CommandCounterIncrement();
 	return found;
 }
@@ -374,9 +320,9 @@ void
 bifang_catalog_give(const char *name, const BifangOptions *to)
 {
 	lock_catalogs();
-	(void) delete_rows("catalog", name, InvalidOid);
-	(void) delete_rows("catalog_share", name, InvalidOid);
-	insert_row("catalog", name, to->serverid, !to->names_catalog);
+	(void) delete_rows(&catalogs, name, InvalidOid);
+	(void) delete_rows(&shares, name, InvalidOid);
+	insert_row(&catalogs, name, to->serverid, !to->names_catalog);
 }
 
 void
@@ -384,14 +330,14 @@ bifang_catalog_share(const char *name, Oid serverid)
 {
 	lock_catalogs();
 	if (!is_shared(name, serverid))
-		insert_row("catalog_share", name, serverid, false);
+		insert_row(&shares, name, serverid, false);
 }
 
 bool
 bifang_catalog_unshare(const char *name, Oid serverid)
 {
 	lock_catalogs();
-	return delete_rows("catalog_share", name, serverid);
+	return delete_rows(&shares, name, serverid);
 }
 
 /* Servers that change ------------------------------------------------------------------------- */
@@ -406,21 +352,21 @@ means_server(const Row *row, Oid serverid, const char *name)
 void
 bifang_catalog_server_changed(Oid serverid, const char *old_name)
 {
-	const char *tables[] = {"catalog", "catalog_share"};
+	const BifangFields *const tables[] = {&catalogs, &shares};
 	const ForeignServer *s = GetForeignServer(serverid);
 	const char *name = old_name != NULL ? old_name : s->servername;
 
 	lock_catalogs();
 	for (int i = 0; i < (int) lengthof(tables); i++)
 	{
-		Visit v = visit_begin(tables[i], RowExclusiveLock);
-		HeapTuple tuple;
+		BifangCursor v;
 		Row row;
 
-		while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
+		visit_begin(&v, tables[i], RowExclusiveLock);
+		while (visit_next(&v, &row))
 			if (means_server(&row, serverid, name) && (row.here || is_owners(&row, s)))
-				update_server(&v, tuple, serverid);
-		visit_end(&v);
+				update_server(&v, serverid);
+		bifang_cursor_close(&v);
 	}
 	CommandCounterIncrement();
 }
@@ -439,35 +385,35 @@ is_stale(const Row *row)
 
 /* False: some are not what they should be, or were not before `change` put them right. */
 static bool
-visit_names(const char *table, bool change)
+visit_names(const BifangFields *table, bool change)
 {
-	Visit v = visit_begin(table, change ? RowExclusiveLock : AccessShareLock);
+	BifangCursor v;
 	bool fresh = true;
-	HeapTuple tuple;
 	Row row;
 
-	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
+	visit_begin(&v, table, change ? RowExclusiveLock : AccessShareLock);
+	while (visit_next(&v, &row))
 		if (is_stale(&row))
 		{
 			fresh = false;
 			if (change)
-				update_server(&v, tuple, row.server);
+				update_server(&v, row.server);
 		}
-	visit_end(&v);
+	bifang_cursor_close(&v);
 	return fresh;
 }
 
 void
 bifang_catalog_refresh_names(void)
 {
-	if (visit_names("catalog", false) && visit_names("catalog_share", false))
+	if (visit_names(&catalogs, false) && visit_names(&shares, false))
 		return;
 	/* As lock_catalogs() does, but nobody waits for it. */
 	if (!ConditionalLockRelationOid(bifang_rows_relid("catalog"), ShareRowExclusiveLock) ||
 		!ConditionalLockRelationOid(bifang_rows_relid("catalog_share"), ShareRowExclusiveLock))
 		return;
-	(void) visit_names("catalog", true);
-	(void) visit_names("catalog_share", true);
+	(void) visit_names(&catalogs, true);
+	(void) visit_names(&shares, true);
 	CommandCounterIncrement();
 }
 
@@ -475,17 +421,18 @@ bifang_catalog_refresh_names(void)
 static bool
 has_catalog_or_share(Oid serverid, const char *name)
 {
-	const char *tables[] = {"catalog", "catalog_share"};
+	const BifangFields *const tables[] = {&catalogs, &shares};
 	bool found = false;
 
 	for (int i = 0; i < (int) lengthof(tables); i++)
 	{
-		Visit v = visit_begin(tables[i], AccessShareLock);
+		BifangCursor v;
 		Row row;
 
-		while (!found && HeapTupleIsValid(visit_next(&v, &row)))
+		visit_begin(&v, tables[i], AccessShareLock);
+		while (!found && visit_next(&v, &row))
 			found = means_server(&row, serverid, name);
-		visit_end(&v);
+		bifang_cursor_close(&v);
 	}
 	return found;
 }
@@ -494,32 +441,31 @@ List *
 bifang_catalog_server_dropped(Oid serverid, const char *name)
 {
 	List *left = NIL;
-	HeapTuple tuple;
-	Visit v;
+	BifangCursor v;
 	Row row;
 
 	if (!has_catalog_or_share(serverid, name))
 		return NIL;
 	lock_catalogs();
-	v = visit_begin("catalog", RowExclusiveLock);
-	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
+	visit_begin(&v, &catalogs, RowExclusiveLock);
+	while (visit_next(&v, &row))
 	{
 		if (!means_server(&row, serverid, name))
 			continue;
 		if (has_content(row.catalog))
 		{
-			update_server(&v, tuple, InvalidOid);
-			left = lappend(left, row.catalog);
+			update_server(&v, InvalidOid);
+			left = lappend(left, unconstify(char *, row.catalog));
 		}
 		else
-			bifang_rows_delete(v.rel, &tuple->t_self);
+			bifang_cursor_delete(&v);
 	}
-	visit_end(&v);
-	v = visit_begin("catalog_share", RowExclusiveLock);
-	while (HeapTupleIsValid(tuple = visit_next(&v, &row)))
+	bifang_cursor_close(&v);
+	visit_begin(&v, &shares, RowExclusiveLock);
+	while (visit_next(&v, &row))
 		if (means_server(&row, serverid, name))
-			bifang_rows_delete(v.rel, &tuple->t_self);
-	visit_end(&v);
+			bifang_cursor_delete(&v);
+	bifang_cursor_close(&v);
 	CommandCounterIncrement();
 	return left;
 }
@@ -527,17 +473,17 @@ bifang_catalog_server_dropped(Oid serverid, const char *name)
 Oid
 bifang_catalog_server(const char *name)
 {
-	Visit v;
+	BifangCursor v;
 	Oid server = InvalidOid;
 	Row row;
 
 	/* An update from release 0.1 reads tables before it has made this one. */
 	if (!OidIsValid(bifang_rows_find("catalog")))
 		return InvalidOid;
-	v = visit_begin("catalog", AccessShareLock);
-	while (HeapTupleIsValid(visit_next(&v, &row)))
+	visit_begin(&v, &catalogs, AccessShareLock);
+	while (visit_next(&v, &row))
 		if (strcmp(row.catalog, name) == 0)
 			server = row.server;
-	visit_end(&v);
+	bifang_cursor_close(&v);
 	return server;
 }
