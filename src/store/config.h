@@ -2,7 +2,7 @@
  * store/config.h: how stores are reached, and with which credentials.
  *
  * A configuration is made from one server and one user mapping, and never changes afterwards. Its
- * members have the names of their SQL options (pg/catalog/option/option_list.h, which describes
+ * members have the names of their SQL options (options/list.h, which describes
  * them). Text that is not given is NULL. All pointers are borrowed.
  */
 #ifndef BF_STORE_CONFIG_H

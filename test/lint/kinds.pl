@@ -9,8 +9,7 @@ use lib $FindBin::Bin;
 use Source;
 chdir "$FindBin::Bin/../.." or die;
 
-except('src/pg/catalog/option/option_list.h: "iceberg" is the word of a format', # the default of option format
-	'src/pg/admin/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
+except('src/pg/admin/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
 	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c server/remove.h worker/job.c)), # a job, and its directory
 	'src/pg/server/sql.c: "postgres" is the word of a format', # a style of intervals
 	'src/pg/convert/literal.c: "postgres" is the word of a format', # likewise

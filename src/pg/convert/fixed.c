@@ -24,7 +24,7 @@
 static void
 int_out_of_range(BifangOut *o, int64 value, bool *isnull)
 {
-	if (o->out_of_range == BIFANG_RANGE_NULL)
+	if (o->out_of_range == BF_RANGE_NULL)
 		o->refused = true;
 	else
 		bifang_out_of_range(o, psprintf(INT64_FORMAT, value));

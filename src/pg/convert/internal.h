@@ -105,8 +105,8 @@ struct BifangOut
 	BfType from; /* of the vectors: JSON for variants */
 	const char *column;
 	BfMembers members;
-	BifangTextPolicy invalid_text;
-	BifangRangePolicy out_of_range;
+	BfTextPolicy invalid_text;
+	BfRangePolicy out_of_range;
 	bool hide_values;
 	BifangFlatFn flat;
 	BifangViewFn view; /* VIEW storage: one value; `flat` is then run by it */

@@ -271,13 +271,13 @@ put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, St
 static void
 put_key(BifangOut *o, const BfField *f, const BfVector *v, int32 row, StringInfo s)
 {
-	BifangTextPolicy policy = o->invalid_text;
+	BfTextPolicy policy = o->invalid_text;
 	int start = s->len;
 	char *text;
 
 	/* A key can't become NULL. */
-	if (policy == BIFANG_TEXT_NULL)
-		o->invalid_text = BIFANG_TEXT_REPLACE;
+	if (policy == BF_INVALID_TEXT_NULL)
+		o->invalid_text = BF_INVALID_TEXT_REPLACE;
 	bifang_json_value(o, f, v, row, s);
 	o->invalid_text = policy;
 	if (strcmp(s->data + start, "null") == 0)

@@ -80,7 +80,7 @@ bifang_out_of_range(BifangOut *o, const char *value)
 					o->to.typid == INTERVALOID;
 
 	Assert(!o->refused);
-	if (o->out_of_range == BIFANG_RANGE_NULL)
+	if (o->out_of_range == BF_RANGE_NULL)
 	{
 		o->refused = true;
 		return;

@@ -38,8 +38,9 @@
 
 #include "postgres.h"
 
+#include "options/words.h"
+
 #include "base/json_pick.h"
-#include "pg/convert/policy.h"
 #include "vec/batch.h"
 
 /* As the `doc` of a STRING field: the declared type's input function reads it, as in COPY. */
@@ -55,8 +56,8 @@ typedef struct BifangOutWhat
 	int32 typmod;
 	const char *column;
 	const char *file; /* NULL: errors of making it don't name one */
-	BifangTextPolicy invalid_text;
-	BifangRangePolicy out_of_range;
+	BfTextPolicy invalid_text;
+	BfRangePolicy out_of_range;
 	bool hide_values;  /* errors name neither the value nor its file: the row may be a hidden one */
 	BfMembers members; /* borrowed; others may be missing in jsonb, are NULL in a composite value */
 	Oid chooser;	   /* of the type, for bifang_author_of_column() */

@@ -197,9 +197,9 @@ converted_text(BifangOut *o, BfView v)
 		v = (BfView){v.ptr + n, v.len - (uint32) n};
 		if (v.len == 0)
 			break;
-		if (o->invalid_text == BIFANG_TEXT_ERROR)
+		if (o->invalid_text == BF_INVALID_TEXT_ERROR)
 			lacks_character(o, (const char *) v.ptr);
-		if (o->invalid_text == BIFANG_TEXT_NULL)
+		if (o->invalid_text == BF_INVALID_TEXT_NULL)
 		{
 			o->refused = true;
 			return (BfView){NULL, 0};
@@ -221,9 +221,9 @@ checked_text(BifangOut *o, BfView v)
 	check_datum_length(o, v.len);
 	if (unlikely(!bf_kernels()->is_text(v.ptr, v.len)))
 	{
-		if (o->invalid_text == BIFANG_TEXT_ERROR)
+		if (o->invalid_text == BF_INVALID_TEXT_ERROR)
 			bad_text(o, v);
-		if (o->invalid_text == BIFANG_TEXT_NULL)
+		if (o->invalid_text == BF_INVALID_TEXT_NULL)
 		{
 			o->refused = true;
 			return (BfView){NULL, 0};
@@ -310,13 +310,13 @@ bifang_checked_json(BifangOut *o, BfView v)
 
 	if (o->refused || o->to.typid != JSONBOID || (bad = bad_escape(t.ptr, end)) == NULL)
 		return t;
-	if (o->invalid_text == BIFANG_TEXT_ERROR)
+	if (o->invalid_text == BF_INVALID_TEXT_ERROR)
 		ereport(ERROR, (errcode(ERRCODE_UNTRANSLATABLE_CHARACTER),
 						errmsg("value of column \"%s\" in \"%s\" has %.6s, which jsonb cannot hold",
 							   o->column, o->file, (const char *) bad),
 						errhint("Declare the column as json or text, or see option "
 								"\"invalid_text\".")));
-	if (o->invalid_text == BIFANG_TEXT_NULL)
+	if (o->invalid_text == BF_INVALID_TEXT_NULL)
 	{
 		o->refused = true;
 		return (BfView){NULL, 0};

@@ -87,7 +87,7 @@ check_returning(const ModifyTable *plan, Relation rel)
 	if (plan == NULL || !bifang_returns_old((Node *) plan->returningLists))
 		return;
 	bifang_options_get(RelationGetRelid(rel), &o);
-	if (o.on_conflict == BIFANG_CONFLICT_UPDATE)
+	if (o.on_conflict == BF_CONFLICT_UPDATE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("INSERT into foreign table \"%s\" cannot return the old row",
 							   RelationGetRelationName(rel)),

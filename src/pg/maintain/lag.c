@@ -56,14 +56,14 @@ bifang_lag_limits(const BifangOptions *o, BfLagLimits *out)
 	out->age = (seconds > 0 ? seconds : bifang_lag_age_max_s) * USECS_PER_SEC;
 }
 
-static BifangLagAction
+static BfLagAction
 action_of(const BifangOptions *o)
 {
-	if (o->lag_action != BIFANG_LAG_AS_SET)
+	if (o->lag_action != BF_LAG_AS_SET)
 		return o->lag_action;
-	return strcmp(bifang_lag_action, "wait") == 0	 ? BIFANG_LAG_WAIT
-		   : strcmp(bifang_lag_action, "error") == 0 ? BIFANG_LAG_ERROR
-													 : BIFANG_LAG_WARN;
+	return strcmp(bifang_lag_action, "wait") == 0	 ? BF_LAG_WAIT
+		   : strcmp(bifang_lag_action, "error") == 0 ? BF_LAG_ERROR
+													 : BF_LAG_WARN;
 }
 
 char *
@@ -180,13 +180,12 @@ is_in_its_own_way(Oid relid, int64 table_id)
 		   bifang_table_is_locked(table_id, BIFANG_TABLE_DROP);
 }
 
-static BifangLagAction
+static BfLagAction
 action_now(Oid relid, const BifangTable *t)
 {
-	BifangLagAction action = action_of(&t->options);
+	BfLagAction action = action_of(&t->options);
 
-	return action == BIFANG_LAG_WAIT && is_in_its_own_way(relid, t->row.id) ? BIFANG_LAG_WARN
-																			: action;
+	return action == BF_LAG_WAIT && is_in_its_own_way(relid, t->row.id) ? BF_LAG_WARN : action;
 }
 
 static void
@@ -242,8 +241,8 @@ bifang_lag_check(Oid relid, const BifangTable *t)
 	if (over != BF_LAG_WITHIN)
 		switch (action_now(relid, t))
 		{
-			case BIFANG_LAG_ERROR: refuse(t, &b, over, ERROR); break;
-			case BIFANG_LAG_WAIT: wait_for_lake(relid, t, &limits, &b, over); break;
+			case BF_LAG_ERROR: refuse(t, &b, over, ERROR); break;
+			case BF_LAG_WAIT: wait_for_lake(relid, t, &limits, &b, over); break;
 			default:
 				if (!last.warned)
 					refuse(t, &b, over, WARNING);

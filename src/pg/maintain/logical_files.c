@@ -49,9 +49,9 @@ bifang_logical_files_set(Oid relid, bool private_branch)
 void
 bifang_logical_files_follow(const BifangTable *t)
 {
-	bool wanted = t->options.logical_files == BIFANG_LOGICAL_PRIVATE;
+	bool wanted = t->options.logical_files == BF_LOGICAL_PRIVATE;
 
-	if (t->options.logical_files != BIFANG_LOGICAL_AS_IS &&
+	if (t->options.logical_files != BF_LOGICAL_AS_IS &&
 		wanted != bf_ice_is_private(t->ice->metadata))
 		bifang_logical_files_set(t->options.relid, wanted);
 }

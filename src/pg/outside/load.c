@@ -44,9 +44,9 @@ bifang_outside_names_alike(const BifangOptions *o, const BifangLakeTable *row)
 bool
 bifang_outside_is_maintained(const BifangOptions *o, const BfIceMetadata *m)
 {
-	if (!bf_ice_is_local_copy(m) || o->lake_maintenance == BIFANG_MAINTENANCE_ON)
+	if (!bf_ice_is_local_copy(m) || o->lake_maintenance == BF_MAINTENANCE_ON)
 		return true;
-	return o->lake_maintenance == BIFANG_MAINTENANCE_AUTO &&
+	return o->lake_maintenance == BF_MAINTENANCE_AUTO &&
 		   bf_ice_property(m, BF_ICE_LOCAL_CREATED) != NULL;
 }
 

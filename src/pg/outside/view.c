@@ -349,10 +349,10 @@ void
 bifang_outside_init(void)
 {
 	static const BifangCatalogReads catalogs[] = {
-		[BIFANG_CATALOG_LOCAL] = {0},
-		[BIFANG_CATALOG_REST] = {bifang_outside_view, bifang_rest_store},
-		[BIFANG_CATALOG_HIVE] = {bifang_outside_view},
-		[BIFANG_CATALOG_SQL] = {bifang_outside_view}};
+		[BF_CATALOG_LOCAL] = {0},
+		[BF_CATALOG_REST] = {bifang_outside_view, bifang_rest_store},
+		[BF_CATALOG_HIVE] = {bifang_outside_view},
+		[BF_CATALOG_SQL] = {bifang_outside_view}};
 
 	bifang_catalog_reads_set(catalogs);
 }

@@ -11,6 +11,7 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 #include "nodes/pg_list.h"
 
 static int
@@ -224,4 +225,34 @@ bifang_warn(int elevel, const BfError *err)
 {
 	Assert(elevel < ERROR);
 	emit(elevel, err);
+}
+
+BfRefusal *
+bifang_refusal(void)
+{
+	static BfRefusal refusal;
+
+	if (refusal.arena == NULL)
+		refusal.arena = bifang_arena(TopMemoryContext, "refusal", BIFANG_ARENA_MAX_METADATA);
+	bf_arena_reset(refusal.arena);
+	refusal.message = NULL;
+	return &refusal;
+}
+
+void
+bifang_check_refusal(BfStatus status, const BfRefusal *r)
+{
+	static const int sqlstates[] = {[BF_REFUSED_VALUE] = ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE,
+									[BF_REFUSED_NAME] = ERRCODE_FDW_INVALID_OPTION_NAME,
+									[BF_REFUSED_MISSING] = ERRCODE_FDW_OPTION_NAME_NOT_FOUND,
+									[BF_REFUSED_UNSUPPORTED] = ERRCODE_FEATURE_NOT_SUPPORTED,
+									[BF_REFUSED_ARGUMENT] = ERRCODE_INVALID_PARAMETER_VALUE};
+
+	if (status == BF_OK)
+		return;
+	if (r->message == NULL)
+		bifang_report(&r->err);
+	ereport(ERROR, (errcode(sqlstates[r->kind]), errmsg("%s", r->message),
+					r->detail != NULL ? errdetail("%s", r->detail) : 0,
+					r->hint != NULL ? errhint("%s", r->hint) : 0));
 }

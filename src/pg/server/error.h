@@ -21,7 +21,7 @@
 
 #include "postgres.h"
 
-#include "base/status.h"
+#include "options/refusal.h"
 
 /* The server's own spelling changed in PostgreSQL 18. */
 #define BIFANG_NORETURN __attribute__((noreturn))
@@ -37,6 +37,11 @@ extern BfStatus bifang_defer_error(BfError *err);
 extern void bifang_serve_interrupts(void);
 /* Core errors raised below `elevel` ERROR: a WARNING or LOG line, returns. */
 extern void bifang_warn(int elevel, const BfError *err);
+
+/* An empty refusal, whose arena is reset by the next call. */
+extern BfRefusal *bifang_refusal(void);
+/* Raises the refusal unless the status is BF_OK. */
+extern void bifang_check_refusal(BfStatus status, const BfRefusal *r);
 
 #define BIFANG_CHECK(expr, err)        \
 	do                                 \

@@ -234,7 +234,7 @@ bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap)
 {
 	const BifangOptions *o = &b->table.options;
 
-	if (o->out_of_range != BIFANG_RANGE_ERROR || o->invalid_text != BIFANG_TEXT_ERROR)
+	if (o->out_of_range != BF_RANGE_ERROR || o->invalid_text != BF_INVALID_TEXT_ERROR)
 		return "With its option out_of_range or invalid_text, replaced values would be written "
 			   "back.";
 	b = as_read(b, rel, snap);

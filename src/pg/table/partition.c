@@ -9,7 +9,7 @@
 #include "utils/builtins.h"
 
 #include "base/ascii.h"
-#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

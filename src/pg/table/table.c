@@ -450,7 +450,7 @@ bifang_table_target(const BifangTable *t)
 						  .ns = t->row.ns,
 						  .table = t->row.name,
 						  .live_dir = t->options.live_dir,
-						  .in_wal = t->options.log_storage == BIFANG_LOG_WAL,
+						  .in_wal = t->options.log_storage == BF_LOG_WAL,
 						  .keeps_batches = (spec != NULL && spec->n_fields > 0) ||
 										   bf_ice_identifier(t->ice->metadata).n > 0,
 						  .schema = t->ice->schema};

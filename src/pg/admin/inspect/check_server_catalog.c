@@ -340,14 +340,14 @@ static const Procedure of_remote = {
 static const Procedure *
 plan_of(const BifangOptions *o)
 {
-	static const Procedure *const plans[] = {[BIFANG_CATALOG_LOCAL] = &of_local,
-											 [BIFANG_CATALOG_REST] = &of_rest,
-											 [BIFANG_CATALOG_HIVE] = &of_hive,
-											 [BIFANG_CATALOG_SQL] = &of_sql};
+	static const Procedure *const plans[] = {[BF_CATALOG_LOCAL] = &of_local,
+											 [BF_CATALOG_REST] = &of_rest,
+											 [BF_CATALOG_HIVE] = &of_hive,
+											 [BF_CATALOG_SQL] = &of_sql};
 
 	if (o->remote_catalog)
 		return &of_remote;
-	if (o->catalog == BIFANG_CATALOG_REST && o->catalog_auth == BIFANG_AUTH_SIGV4)
+	if (o->catalog == BF_CATALOG_REST && o->catalog_auth == BF_AUTH_SIGV4)
 		return strcmp(o->catalog_signing_name, "s3tables") == 0 ? &of_s3tables : &of_glue;
 	return plans[o->catalog];
 }

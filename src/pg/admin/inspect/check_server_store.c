@@ -183,8 +183,7 @@ void
 bifang_check_server_stores(BifangServerCheck *t)
 {
 	const BifangOptions *o = &t->options;
-	const bool embedded =
-		strcmp(o->warehouse, psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir)) == 0;
+	const bool embedded = strcmp(o->warehouse, psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir)) == 0;
 	const char *p = o->allowed_locations != NULL ? o->allowed_locations : "";
 
 	if (!embedded)
@@ -193,7 +192,7 @@ bifang_check_server_stores(BifangServerCheck *t)
 	{
 		/* Not every role may know where the data directory is. */
 		t->part = "warehouse";
-		t->target = BIFANG_EMBEDDED_WAREHOUSE;
+		t->target = BF_EMBEDDED_WAREHOUSE;
 		try_place(t, o, o->warehouse, NULL, t->read_only);
 	}
 	if (o->offload_location != NULL)

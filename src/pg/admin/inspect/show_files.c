@@ -72,8 +72,8 @@ put_bound(BifangShow *r, const BfValue *value, bool known)
 											   .typid = typid,
 											   .typmod = -1,
 											   .column = "bound",
-											   .invalid_text = BIFANG_TEXT_REPLACE,
-											   .out_of_range = BIFANG_RANGE_NULL});
+											   .invalid_text = BF_INVALID_TEXT_REPLACE,
+											   .out_of_range = BF_RANGE_NULL});
 	bifang_out_begin(out, "statistics");
 	bifang_out_convert(out, &v, &(BifangRowNumbers){.n = 1}, &datum, &isnull);
 	getTypeOutputInfo(typid, &fn, &varlena);

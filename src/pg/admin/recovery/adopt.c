@@ -234,7 +234,7 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 static const char *
 place_here(const char *metadata_path)
 {
-	const char *embedded = strstr(metadata_path, "/" BIFANG_EMBEDDED_WAREHOUSE "/");
+	const char *embedded = strstr(metadata_path, "/" BF_EMBEDDED_WAREHOUSE "/");
 	BifangFileId id;
 
 	if (embedded == NULL || bf_is_uri(metadata_path) ||

@@ -210,8 +210,8 @@ note_table(Oid relid)
 
 	/* An option that the dump itself has must not be taken for an assumption. Both came with 0.4.
 	 */
-	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
-	if (o.compatibility != BIFANG_RULES_CURRENT || o.direct_load != BIFANG_DIRECT_AUTO)
+	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
+	if (o.compatibility != BF_RULES_CURRENT || o.direct_load != BF_DIRECT_AUTO)
 		return;
 	rel = bifang_rows_open("restored_table", RowExclusiveLock);
 	bifang_rows_insert(rel, values, nulls);

@@ -39,19 +39,19 @@ static const struct
 static bool
 alters_lake_table(const BifangOptions *o)
 {
-	return bifang_table_is_managed(o) && o->alter_columns == BIFANG_ALTER_AS_MADE;
+	return bifang_table_is_managed(o) && o->alter_columns == BF_ALTER_AS_MADE;
 }
 
 static bool
 has_current_rules(const BifangOptions *o)
 {
-	return o->compatibility == BIFANG_RULES_CURRENT;
+	return o->compatibility == BF_RULES_CURRENT;
 }
 
 static bool
 may_load_directly(const BifangOptions *o)
 {
-	return bifang_table_is_managed(o) && o->direct_load == BIFANG_DIRECT_AUTO;
+	return bifang_table_is_managed(o) && o->direct_load == BF_DIRECT_AUTO;
 }
 
 static const struct
@@ -128,7 +128,7 @@ bifang_release_keep_rules(Oid relid, BifangRelease last)
 
 	/* Options that contradict each other are for the table's queries to report. */
 	bifang_server_options_get(table->serverid, &o);
-	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(table->options, BF_ON_TABLE, &o);
 	for (int i = 0; i < (int) lengthof(rules); i++)
 		if (rules[i].last == last && rules[i].needs_it(&o))
 			changed |= change_options(

@@ -76,7 +76,7 @@ oauth_login(const BifangOptions *o, BfLoginKind kind, const char *url, const cha
 static BfLogin
 cloud_login(const BifangOptions *o, const BifangLoginOptions *mapping)
 {
-	const bool azure = o->catalog_auth == BIFANG_AUTH_AZURE;
+	const bool azure = o->catalog_auth == BF_AUTH_AZURE;
 	const char *secret = azure ? mapping->azure_client_secret : mapping->gcs_service_account_key;
 	const bool has_scope = o->catalog_scope != NULL && o->catalog_scope[0] != '\0';
 
@@ -93,9 +93,9 @@ cloud_login(const BifangOptions *o, const BifangLoginOptions *mapping)
 BfLogin
 bifang_catalog_login(const BifangOptions *o, const BifangLoginOptions *mapping)
 {
-	if (o->catalog_auth == BIFANG_AUTH_SIGV4)
+	if (o->catalog_auth == BF_AUTH_SIGV4)
 		return aws_login(o, mapping, o->catalog_region);
-	if (o->catalog_auth != BIFANG_AUTH_OAUTH)
+	if (o->catalog_auth != BF_AUTH_OAUTH)
 		return cloud_login(o, mapping);
 	if (mapping->catalog_client_secret == NULL)
 		return (BfLogin){.kind = BF_LOGIN_NONE};

@@ -8,7 +8,7 @@
 #include "postgres.h"
 
 #include "net/token/token.h"
-#include "pg/catalog/option/option_list.h"
+#include "pg/catalog/option/options.h"
 
 /* The kind is BF_LOGIN_NONE for a fixed token and for Signature V4, which uses `aws`. */
 extern BfLogin bifang_catalog_login(const BifangOptions *o, const BifangLoginOptions *mapping);

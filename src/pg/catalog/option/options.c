@@ -11,20 +11,23 @@
 #include "foreign/fdwapi.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "options/combinations.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
+#include "utils/varlena.h"
 
 #include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/release.h"
+#include "pg/server/error.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 
 void
 bifang_import_options_get(List *options, BifangOptions *io)
 {
-	bifang_option_check(options, BIFANG_ON_IMPORT);
-	bifang_option_take(options, BIFANG_ON_IMPORT, io);
-	bifang_option_check_format(options, BIFANG_ON_IMPORT, io->format);
+	bifang_option_check(options, BF_ON_IMPORT);
+	bifang_option_take(options, BF_ON_IMPORT, io);
+	bifang_option_check_format(options, BF_ON_IMPORT, io->format);
 }
 
 void
@@ -34,72 +37,26 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 	ForeignServer *server = GetForeignServer(serverid);
 
 	if (defaults.format == NULL)
-		bifang_option_defaults(BIFANG_ON_SERVER | BIFANG_ON_TABLE, &defaults);
+		bifang_option_defaults(BF_ON_SERVER | BF_ON_TABLE, &defaults);
 	*out = defaults;
 	out->serverid = serverid;
 	out->userid = GetUserId();
-	bifang_option_take(server->options, BIFANG_ON_SERVER, out);
-	out->remote_catalog = out->catalog_host != NULL && out->catalog == BIFANG_CATALOG_LOCAL;
+	bifang_option_take(server->options, BF_ON_SERVER, out);
+	out->remote_catalog = out->catalog_host != NULL && out->catalog == BF_CATALOG_LOCAL;
 	out->own_dirs = out->warehouse != NULL || out->offload_location != NULL ||
 					out->live_dir != NULL || out->location_map != NULL;
 	out->names_catalog = out->catalog_name != NULL;
 	if (!out->names_catalog)
 		out->catalog_name = server->servername;
 	if (out->warehouse == NULL)
-		out->warehouse = psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir);
-	if (out->log_storage == BIFANG_LOG_AS_SET)
+		out->warehouse = psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir);
+	if (out->log_storage == BF_LOG_AS_SET)
 		out->log_storage = out->live_dir == NULL && strcmp(bifang_log_storage, "wal") == 0
-							   ? BIFANG_LOG_WAL
-							   : BIFANG_LOG_FILES;
+							   ? BF_LOG_WAL
+							   : BF_LOG_FILES;
 	if (out->live_dir == NULL)
 		out->live_dir = psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId);
 	Assert(out->live_dir[0] == '/');
-}
-
-/* `word` is "value" or "key". */
-static void
-check_encoding(const BifangOptions *o, const char *word, BfValueEncoding e, const char *schema)
-{
-	bool from_registry = bf_values_have_schemas(e.format) && e.framing == BF_FRAMING_CONFLUENT &&
-						 o->schema_registry != NULL;
-
-	if (bf_values_have_schemas(e.format) != (schema != NULL || from_registry))
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"%s_schema\" is required for Avro and protobuf %ss, "
-							   "and not allowed for others",
-							   word, word),
-						errhint("With option \"%s_framing\", the schemas can come from the "
-								"server's \"schema_registry\" instead.",
-								word)));
-	if (e.message != NULL && e.format != BF_VALUES_PROTOBUF)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"%s_message\" needs %ss in protobuf", word, word)));
-	if (e.format == BF_VALUES_BYTES && e.framing != BF_FRAMING_NONE)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"%s_framing\" needs option \"%s\"", word, word)));
-}
-
-static void
-check_decoding(const BifangOptions *o)
-{
-	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&
-		(o->bad_records != BF_BAD_ERROR || o->bad_members != BF_BAD_MEMBER_RECORD))
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-			 errmsg(
-				 "options \"bad_records\" and \"bad_members\" need option \"value\" or \"key\"")));
-	if (o->envelope != BF_ENVELOPE_NONE && (!o->feeds_parent || !bf_values_have_members(o->value)))
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("option \"envelope\" needs option \"feeds_parent\", and values in "
-							   "JSON, Avro or protobuf")));
-	if (o->value_rows == BF_VALUE_ROWS_ARRAY && !bf_values_have_members(o->value))
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("value_rows 'array' needs values in JSON, Avro or protobuf")));
-	if (o->value_rows == BF_VALUE_ROWS_LINES && o->value != BF_VALUES_JSON &&
-		o->value != BF_VALUES_TEXT)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("value_rows 'lines' needs values in JSON or text")));
 }
 
 void
@@ -115,6 +72,8 @@ bifang_options_refuse_database(const BifangOptions *o)
 static void
 check_together(const BifangOptions *o)
 {
+	BfRefusal *r = bifang_refusal();
+
 	if (o->format->database)
 		bifang_options_refuse_database(o);
 	if ((o->as_of_snapshot != NULL) + (o->as_of_timestamp != NULL) + (o->ref != NULL) > 1)
@@ -130,11 +89,7 @@ check_together(const BifangOptions *o)
 					"of the catalog",
 					get_rel_name(o->relid)),
 			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
-	check_encoding(o, "value", (BfValueEncoding){o->value, o->value_framing, o->value_message},
-				   o->value_schema);
-	check_encoding(o, "key", (BfValueEncoding){o->key, o->key_framing, o->key_message},
-				   o->key_schema);
-	check_decoding(o);
+	bifang_check_refusal(bf_options_check_records(&o->values, r), r);
 	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
@@ -152,7 +107,7 @@ follow_compatibility(BifangOptions *o)
 {
 	char *location;
 
-	if (o->compatibility != BIFANG_RULES_0_2 || o->location == NULL)
+	if (o->compatibility != BF_RULES_0_2 || o->location == NULL)
 		return;
 	o->location = location = pstrdup(o->location);
 	for (char *at = strstr(location, "/**/"); at != NULL; at = strstr(at, "/**/"))
@@ -169,7 +124,7 @@ bifang_options_get(Oid foreigntableid, BifangOptions *out)
 	bifang_server_options_get(table->serverid, out);
 	out->relid = foreigntableid;
 	server_map = out->location_map;
-	bifang_option_take(table->options, BIFANG_ON_TABLE, out);
+	bifang_option_take(table->options, BF_ON_TABLE, out);
 	out->own_map = out->location_map != server_map;
 	Assert(out->format != NULL && OidIsValid(out->serverid) && OidIsValid(out->userid));
 	check_together(out);
@@ -180,16 +135,16 @@ void
 bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out)
 {
 	memset(out, 0, sizeof *out);
-	bifang_option_defaults(BIFANG_ON_COLUMN, out);
-	bifang_option_take(GetForeignColumnOptions(foreigntableid, attnum), BIFANG_ON_COLUMN, out);
+	bifang_option_defaults(BF_ON_COLUMN, out);
+	bifang_option_take(GetForeignColumnOptions(foreigntableid, attnum), BF_ON_COLUMN, out);
 }
 
 void
 bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out)
 {
 	memset(out, 0, sizeof *out);
-	bifang_option_defaults(BIFANG_ON_MAPPING, out);
-	bifang_option_take(GetUserMapping(userid, serverid)->options, BIFANG_ON_MAPPING, out);
+	bifang_option_defaults(BF_ON_MAPPING, out);
+	bifang_option_take(GetUserMapping(userid, serverid)->options, BF_ON_MAPPING, out);
 }
 
 void
@@ -203,7 +158,7 @@ bifang_login_options_find(Oid userid, Oid serverid, BifangLoginOptions *out)
 	else
 	{
 		memset(out, 0, sizeof *out);
-		bifang_option_defaults(BIFANG_ON_MAPPING, out);
+		bifang_option_defaults(BF_ON_MAPPING, out);
 	}
 }
 
@@ -258,6 +213,22 @@ void
 bifang_options_check_write(const BifangOptions *o)
 {
 	check_use(o, ROLE_PG_WRITE_SERVER_FILES);
+}
+
+char *
+bifang_spelled_list(const char *text)
+{
+	const BfView list = bf_spelled_list(text);
+
+	return pnstrdup((const char *) list.ptr, list.len);
+}
+
+List *
+bifang_spelled_names(const char *text)
+{
+	List *names;
+
+	return SplitIdentifierString(bifang_spelled_list(text), ',', &names) ? names : NIL;
 }
 
 bool

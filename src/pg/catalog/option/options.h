@@ -1,6 +1,6 @@
 /*
- * pg/catalog/option/options.h: the options of one object, as option_list.h describes them: read,
- * completed from the server's, and whether they may be used.
+ * pg/catalog/option/options.h: the options of one object, as options/list.h describes them:
+ * read, completed from the server's, and whether they may be used.
  */
 #ifndef BIFANG_PG_CATALOG_OPTIONS_H
 #define BIFANG_PG_CATALOG_OPTIONS_H
@@ -10,8 +10,37 @@
 #include "access/attnum.h"
 #include "utils/rel.h"
 
-#include "pg/catalog/option/option_list.h"
+#include "options/options.h"
+#include "pg/catalog/option/formats.h"
 #include "pg/server/roles.h"
+#include "store/store.h"
+
+/* Options of a foreign table and of its server, or of a server alone. */
+typedef struct BifangOptions
+{
+	union
+	{
+		BfTableOptions values;
+		struct
+		{
+			BF_TABLE_OPTION_PARTS(BF_OPTION_PART)
+		};
+	};
+	/* What no row says. */
+	Oid relid; /* InvalidOid when only a server's options were asked for */
+	Oid serverid;
+	Oid userid;			 /* whose user mapping counts; the current user */
+	BfStore *store;		 /* a scan's own, which counts its requests; else NULL (store/access.h) */
+	bool names_catalog;	 /* the server has option catalog_name */
+	bool own_dirs;		 /* the server names directories itself */
+	bool own_map;		 /* the table has a location map itself, not its server */
+	bool local_only;	 /* an outside catalog is not asked for the commits of other engines */
+	bool remote_catalog; /* another database has the catalog: see remote.h */
+	const BifangFormat *format; /* that format_name means */
+} BifangOptions;
+
+typedef BfLoginOptions BifangLoginOptions;
+typedef BfColumnOptions BifangColumnOptions;
 
 /* Oids of the server's foreign tables, or of all for InvalidOid. Ascending: the order of locks and
  * messages must not depend on where VACUUM has left room. */
@@ -50,9 +79,14 @@ bifang_options_own(const BifangOptions *o)
 static inline bool
 bifang_options_outside(const BifangOptions *o)
 {
-	return o->catalog != BIFANG_CATALOG_LOCAL && o->location == NULL &&
+	return o->catalog != BF_CATALOG_LOCAL && o->location == NULL &&
 		   (o->format->lake || !OidIsValid(o->relid));
 }
+
+/* A list without the parentheses that SQL would have around it. Palloc'd. */
+extern char *bifang_spelled_list(const char *text);
+/* The identifiers of such a list (char *), as SQL reads them. NIL: it is none. */
+extern List *bifang_spelled_names(const char *text);
 
 /* Is the relation a foreign table of this wrapper? */
 extern bool bifang_table_is_ours(Oid relid);

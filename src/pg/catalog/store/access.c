@@ -79,8 +79,8 @@ principal_of(const BifangOptions *o, const BifangLoginOptions *login)
 	StringInfoData s;
 
 	initStringInfo(&s);
-	BIFANG_STORE_OPTIONS(DESCRIBE_SETTING)
-	BIFANG_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
+	BF_STORE_OPTIONS(DESCRIBE_SETTING)
+	BF_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
 	describe_number(&s, "of_superuser", bifang_login_trusts_server(o, login));
 	return bifang_store_principal(s.data, (size_t) s.len);
 }
@@ -88,8 +88,8 @@ principal_of(const BifangOptions *o, const BifangLoginOptions *login)
 static void
 keep_config(BfStoreConfig *c, const BifangOptions *o, const BifangLoginOptions *login)
 {
-	BIFANG_STORE_OPTIONS(KEEP_SETTING)
-	BIFANG_STORE_LOGIN_OPTIONS(KEEP_LOGIN)
+	BF_STORE_OPTIONS(KEEP_SETTING)
+	BF_STORE_LOGIN_OPTIONS(KEEP_LOGIN)
 	c->settings.of_superuser = bifang_login_trusts_server(o, login);
 }
 
@@ -364,7 +364,7 @@ has_credentials(Oid serverid)
 
 	bifang_login_options_find(GetUserId(), serverid, &found);
 	initStringInfo(&s);
-	BIFANG_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
+	BF_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
 	return s.len > 0;
 }
 

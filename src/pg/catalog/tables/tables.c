@@ -65,7 +65,7 @@ bifang_catalog_find_path(const char *location)
 	if (path == NULL)
 		return NULL;
 	path = bifang_to_utf8(path);
-	in_lake = strstr(path, "/" BIFANG_EMBEDDED_WAREHOUSE "/");
+	in_lake = strstr(path, "/" BF_EMBEDDED_WAREHOUSE "/");
 	if (in_lake == NULL || bf_is_uri(path) || bifang_rows_stored_path(path) != path)
 		return path;
 	own = psprintf("%s%s", DataDir, in_lake);

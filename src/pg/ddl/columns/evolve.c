@@ -399,8 +399,8 @@ check_cast(const Alteration *a, int i, const char *column)
 		why = "Its values would not be rounded.";
 	else if (converts_literal(from, to))
 		why = "Its values are stored as text, which the new type may read as other values.";
-	else if (to != TEXTOID && (a->t.options.out_of_range != BIFANG_RANGE_ERROR ||
-							   a->t.options.invalid_text != BIFANG_TEXT_ERROR))
+	else if (to != TEXTOID && (a->t.options.out_of_range != BF_RANGE_ERROR ||
+							   a->t.options.invalid_text != BF_INVALID_TEXT_ERROR))
 		why = "With option out_of_range or invalid_text, values that don't fit would go unnoticed.";
 	if (why != NULL && bifang_has_any_row(a->now->relid))
 		ereport(ERROR,

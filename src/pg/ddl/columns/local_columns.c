@@ -20,8 +20,8 @@ bifang_columns_are_local(const BifangTable *t)
 {
 	const BfIceMetadata *m = t->ice->metadata;
 
-	if (t->options.alter_columns != BIFANG_ALTER_AS_MADE)
-		return t->options.alter_columns == BIFANG_ALTER_LOCAL;
+	if (t->options.alter_columns != BF_ALTER_AS_MADE)
+		return t->options.alter_columns == BF_ALTER_LOCAL;
 	/* Every later version gives a new table both properties. */
 	return !bf_ice_is_local_copy(m) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL &&
 		   bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) == NULL;

@@ -28,7 +28,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/columns/validate.h"
@@ -291,9 +291,9 @@ suspend_on_conflict(BifangReplacement *t)
 	BifangOptions o;
 
 	bifang_options_get(t->relid, &o);
-	if (o.on_conflict == BIFANG_CONFLICT_ERROR)
+	if (o.on_conflict == BF_CONFLICT_ERROR)
 		return;
-	t->on_conflict = o.on_conflict == BIFANG_CONFLICT_UPDATE ? "update" : "ignore";
+	t->on_conflict = o.on_conflict == BF_CONFLICT_UPDATE ? "update" : "ignore";
 	set_on_conflict(t, "error");
 }
 

@@ -81,9 +81,9 @@ check_table(Oid relid, const BifangOptions *server)
 	ErrorContextCallback context = {
 		.callback = name_table, .arg = &relid, .previous = error_context_stack};
 
-	bifang_option_take(options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(options, BF_ON_TABLE, &o);
 	error_context_stack = &context;
-	bifang_option_check_format(options, BIFANG_ON_TABLE, o.format);
+	bifang_option_check_format(options, BF_ON_TABLE, o.format);
 	error_context_stack = context.previous;
 	return o.format;
 }
@@ -120,7 +120,7 @@ check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 		foreach (option, options)
 			if (((DefElem *) lfirst(option))->defaction != DEFELEM_DROP)
 				kept = lappend(kept, lfirst(option));
-		bifang_option_check_format(kept, BIFANG_ON_COLUMN, format);
+		bifang_option_check_format(kept, BF_ON_COLUMN, format);
 	}
 }
 

@@ -42,7 +42,7 @@ bifang_logical_files_altered(Oid relid)
 	if (!is_bound(&o))
 		return;
 	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
-	if (o.logical_files == BIFANG_LOGICAL_AS_IS)
+	if (o.logical_files == BF_LOGICAL_AS_IS)
 		bifang_logical_files_set(relid, false);
 }
 

@@ -62,7 +62,7 @@ check_value(const char *key, const char *value)
 static void
 warn_of_near_miss(const char *key)
 {
-	BifangNearest nearest = {key};
+	BfNearest nearest = {key};
 
 	for (const char *const *name = bf_ice_common_properties; *name != NULL; name++)
 		bifang_nearest_offer(&nearest, *name);

@@ -215,7 +215,7 @@ check_column_options(Oid relid, const BifangFormat *format)
 	for (int i = 0; i < desc->natts; i++)
 		if (!TupleDescAttr(desc, i)->attisdropped)
 			bifang_option_check_format(GetForeignColumnOptions(relid, (AttrNumber) (i + 1)),
-									   BIFANG_ON_COLUMN, format);
+									   BF_ON_COLUMN, format);
 	relation_close(rel, NoLock);
 }
 
@@ -345,7 +345,7 @@ bind_table(Oid relid)
 	bool found;
 
 	bifang_options_get(relid, &o);
-	bifang_option_check_format(GetForeignTable(relid)->options, BIFANG_ON_TABLE, o.format);
+	bifang_option_check_format(GetForeignTable(relid)->options, BF_ON_TABLE, o.format);
 	check_column_options(relid, o.format);
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
 		bifang_check_new_owner(relid);

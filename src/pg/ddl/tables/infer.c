@@ -80,7 +80,7 @@ bifang_infer_columns(const BifangOptions *o)
 	const ErrorData *error;
 	DefElem *missing;
 
-	if (bifang_session_restores_dump() || o->compatibility == BIFANG_RULES_0_2 ||
+	if (bifang_session_restores_dump() || o->compatibility == BF_RULES_0_2 ||
 		has_columns_or_parent(o->relid))
 		return;
 	error = bifang_attempt(import, &in);

@@ -4,7 +4,7 @@
 #include "pg/ddl/tables/key.h"
 
 #include "exec/read/ledger_keys.h"
-#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/option/options.h"
 #include "pg/server/encoding.h"
 
 /* By the name as it is, or else as SQL reads it. */

@@ -20,7 +20,7 @@ bifang_owns_lake_table(Oid relid)
 {
 	BifangOptions o = {0};
 
-	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	return o.managed;
 }
 

@@ -142,11 +142,11 @@ is_bound_to(Oid relid, const BifangLakeTable *row)
 	const ForeignTable *table = GetForeignTable(relid);
 	BifangOptions o = {0};
 
-	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(table->options, BF_ON_TABLE, &o);
 	if (o.table == NULL || strcmp(o.table, row->name) != 0)
 		return false;
 	bifang_server_options_get(table->serverid, &o);
-	bifang_option_take(table->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(table->options, BF_ON_TABLE, &o);
 	return bifang_options_own(&o) && o.ns != NULL &&
 		   bifang_name_equal((BifangName){o.ns, o.table}, (BifangName){row->ns, row->name}) &&
 		   strcmp(bifang_catalog_of(&o).name, row->catalog) == 0;
@@ -184,7 +184,7 @@ may_withhold(Oid relid)
 	BifangLakeTable row;
 	BifangOptions o;
 
-	return bifang_find_bound(relid, &o, &row) && o.compatibility == BIFANG_RULES_0_2 &&
+	return bifang_find_bound(relid, &o, &row) && o.compatibility == BF_RULES_0_2 &&
 		   bifang_table_is_managed(&o);
 }
 

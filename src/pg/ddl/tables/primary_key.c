@@ -14,7 +14,7 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/identify.h"
-#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"

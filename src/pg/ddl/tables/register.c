@@ -212,7 +212,7 @@ table_directory(const char *metadata_path)
 static bool
 is_found_there(Oid relid, BifangOptions o, const BifangLakeTable *row)
 {
-	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	return o.format->lake && o.location != NULL &&
 		   (bifang_same_file(o.location, row->metadata_location) ||
 			bifang_same_file(o.location, table_directory(row->metadata_location)));

@@ -122,7 +122,7 @@ bifang_follow_rename(Oid relid, BifangName old)
 	if (bifang_name_equal(old, now) || !bifang_find_bound(relid, &o, &row))
 		return;
 	name = bifang_alias_of(&row);
-	if (o.compatibility == BIFANG_RULES_0_2 && !bifang_owns_lake_table(relid) &&
+	if (o.compatibility == BF_RULES_0_2 && !bifang_owns_lake_table(relid) &&
 		bifang_name_equal(name, (BifangName){row.ns, row.name}))
 	{
 		/* The name stays, and can be withheld again if this table had it. */

@@ -136,10 +136,9 @@ writing_of(Relation rel)
 
 	bifang_options_get(RelationGetRelid(rel), &o);
 	bifang_table_check_managed(&o, "insert into");
-	if (o.on_conflict == BIFANG_CONFLICT_ERROR)
+	if (o.on_conflict == BF_CONFLICT_ERROR)
 		return BIFANG_WRITING_COPY;
-	return o.on_conflict == BIFANG_CONFLICT_UPDATE ? BIFANG_WRITING_CHANGES
-												   : BIFANG_WRITING_MISSING;
+	return o.on_conflict == BF_CONFLICT_UPDATE ? BIFANG_WRITING_CHANGES : BIFANG_WRITING_MISSING;
 }
 
 /* The writer's snapshot is newer than the statement's, which the query has to use. */

@@ -49,7 +49,7 @@ typedef struct Guard
 	EState *estate;
 	ResultRelInfo *rri;
 	BifangKey key;
-	BifangOnConflict action;
+	BfOnConflict action;
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
 
@@ -107,7 +107,7 @@ begin_searching(Guard *u)
 	if (u->index->key.format != u->key.format)
 		bifang_rows_refuse();
 	bifang_key_index_begin(u->index, true);
-	if (u->action == BIFANG_CONFLICT_UPDATE)
+	if (u->action == BF_CONFLICT_UPDATE)
 		u->unbound = bifang_unbound_find(u->to, u->index);
 	u->deleter.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
 	u->deleter.digester =
@@ -447,14 +447,14 @@ admit(BifangKeyGuard *guard, TupleTableSlot *slot)
 
 	if (null_column != InvalidAttrNumber)
 		bifang_keys_refuse_null(u->rri, null_column);
-	if (u->action == BIFANG_CONFLICT_UPDATE)
+	if (u->action == BF_CONFLICT_UPDATE)
 		replaces = take_rows(u, &key, true);
 	else
 		rows = latch_and_search(u, &key);
 	if (rows == NIL)
 		make_entry(u, &key, replaces);
 	bifang_unlatch_key(u->key.table_id, hash_of(&key));
-	if (rows != NIL && u->action == BIFANG_CONFLICT_ERROR)
+	if (rows != NIL && u->action == BF_CONFLICT_ERROR)
 		bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
 	check_shown(u, rows);
 	MemoryContextSwitchTo(caller);
@@ -493,18 +493,18 @@ end_statement(BifangKeyGuard *guard)
 	bifang_turn_end_look(u->key.table_id, u->deleter.deleted != NULL);
 }
 
-static BifangOnConflict
+static BfOnConflict
 action_of(const BifangOptions *o, BifangKeyUse use)
 {
 	switch (use)
 	{
 		case BIFANG_KEY_INSERT: return o->on_conflict;
-		case BIFANG_KEY_DO_NOTHING: return BIFANG_CONFLICT_IGNORE;
-		case BIFANG_KEY_APPLY: return BIFANG_CONFLICT_UPDATE;
+		case BIFANG_KEY_DO_NOTHING: return BF_CONFLICT_IGNORE;
+		case BIFANG_KEY_APPLY: return BF_CONFLICT_UPDATE;
 		case BIFANG_KEY_UNIQUE:
 		case BIFANG_KEY_UPDATE: break;
 	}
-	return BIFANG_CONFLICT_ERROR;
+	return BF_CONFLICT_ERROR;
 }
 
 static void
@@ -524,13 +524,13 @@ BifangKeyGuard *
 bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use)
 {
 	const BifangBinding *to = bifang_modify_binding(m);
-	BifangOnConflict action = action_of(&to->table.options, use);
+	BfOnConflict action = action_of(&to->table.options, use);
 	BifangKey key;
 	Guard *u;
 
 	if (!bifang_keys_of_table(&to->table, &key))
 	{
-		if (action != BIFANG_CONFLICT_ERROR && use != BIFANG_KEY_DO_NOTHING)
+		if (action != BF_CONFLICT_ERROR && use != BIFANG_KEY_DO_NOTHING)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					 errmsg("foreign table \"%s\" has no primary key to resolve conflicts by",
@@ -539,11 +539,11 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 		return NULL;
 	}
 	check_columns(to, rri->ri_RelationDesc, &key);
-	if (action == BIFANG_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
+	if (action == BF_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
 		bifang_keys_check_may_replace(estate, rri);
 	u = palloc0(sizeof *u);
 	u->guard = (BifangKeyGuard){admit, note_written, place_again, end_statement,
-								action == BIFANG_CONFLICT_ERROR};
+								action == BF_CONFLICT_ERROR};
 	u->modify = m;
 	u->to = to;
 	u->estate = estate;

@@ -74,7 +74,7 @@ option_in(List *options, const char *name)
 static bool
 asks_for_wal(const BifangOptions *o)
 {
-	return o->log_storage == BIFANG_LOG_WAL &&
+	return o->log_storage == BF_LOG_WAL &&
 		   (option_in(GetForeignTable(o->relid)->options, "log_storage") != NULL ||
 			option_in(GetForeignServer(o->serverid)->options, "log_storage") != NULL);
 }
@@ -111,10 +111,10 @@ takes_loads(const BifangTable *t)
 	const BifangOptions *o = &t->options;
 
 	/* Tables of earlier releases get their option only from the update. */
-	if (o->direct_load == BIFANG_DIRECT_OFF || location_of(t->ice) == NULL ||
+	if (o->direct_load == BF_DIRECT_OFF || location_of(t->ice) == NULL ||
 		!bifang_rows_exist("release"))
 		return false;
-	if (o->direct_load != BIFANG_DIRECT_ON &&
+	if (o->direct_load != BF_DIRECT_ON &&
 		(asks_for_wal(o) || is_in_data_directory(location_of(t->ice)) ||
 		 is_in_data_directory(t->ice->location.found)))
 		return false;

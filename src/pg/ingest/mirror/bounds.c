@@ -173,7 +173,7 @@ may_have_mapped_key(const BfSourceBound *bound, Oid target)
 	BifangOptions o;
 
 	bifang_options_get(target, &o);
-	return o.bad_values != BIFANG_BAD_VALUE_ERROR &&
+	return o.bad_values != BF_BAD_VALUE_ERROR &&
 		   (strstr(bound->values, "VALUE)") != NULL || strstr(bound->values, "nfinity") != NULL ||
 			strstr(bound->values, "NaN") != NULL || strstr(bound->values, "NULL") != NULL);
 }

@@ -51,7 +51,7 @@ keeps(Oid target)
 	BifangOptions o;
 
 	bifang_options_get(target, &o);
-	return o.dropped_partitions == BIFANG_DROPPED_KEEP;
+	return o.dropped_partitions == BF_DROPPED_KEEP;
 }
 
 void

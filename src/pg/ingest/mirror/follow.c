@@ -65,9 +65,9 @@ drop_leaf(const Following *f, const BfSourceShape *old, const BfSourceLeaf *leaf
 	BifangOptions o;
 
 	bifang_options_get(target, &o);
-	if (o.dropped_partitions == BIFANG_DROPPED_KEEP && condition != NULL)
+	if (o.dropped_partitions == BF_DROPPED_KEEP && condition != NULL)
 		f->plan->kept = bifang_bounds_keep(f->plan->kept, leaf->relid, condition);
-	else if (o.dropped_partitions == BIFANG_DROPPED_KEEP)
+	else if (o.dropped_partitions == BF_DROPPED_KEEP)
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",
 						get_rel_name(target), leaf->name),
@@ -77,7 +77,7 @@ drop_leaf(const Following *f, const BfSourceShape *old, const BfSourceLeaf *leaf
 		bifang_bounds_delete(condition, old, target);
 	else
 		bifang_replay_refuse(NO_BOUNDS);
-	return o.dropped_partitions == BIFANG_DROPPED_KEEP;
+	return o.dropped_partitions == BF_DROPPED_KEEP;
 }
 
 /* A stream names a partition only before its first change. A short-lived one may have more changes

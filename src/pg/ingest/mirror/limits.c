@@ -19,7 +19,7 @@
 
 struct BifangValueLimits
 {
-	BifangBadValues how;
+	BfBadValues how;
 	Oid typid;	   /* of the value, or of its elements */
 	BfType stored; /* likewise */
 	int64 tick;	   /* the microseconds between two of its times */
@@ -27,14 +27,14 @@ struct BifangValueLimits
 };
 
 BifangValueLimits *
-bifang_value_limits(Form_pg_attribute att, BifangBadValues how)
+bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 {
 	BifangValueLimits l = {how, .tick = 1};
 	int32 typmod = att->atttypmod;
 	BfField *field = bifang_fields_new(1);
 
 	field->name = "";
-	if (how == BIFANG_BAD_VALUE_ERROR ||
+	if (how == BF_BAD_VALUE_ERROR ||
 		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, field) != NULL)
 		return NULL;
 	for (; field->type.kind == BF_KIND_LIST; field = field->children)
@@ -66,7 +66,7 @@ exceeds(const BifangValueLimits *l, Datum *value, bool *isnull)
 		*isnull = true;
 	else
 		return false;
-	*isnull |= l->how == BIFANG_BAD_VALUE_NULL;
+	*isnull |= l->how == BF_BAD_VALUE_NULL;
 	return true;
 }
 

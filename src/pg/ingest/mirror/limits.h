@@ -16,7 +16,7 @@
 typedef struct BifangValueLimits BifangValueLimits;
 
 /* NULL: no value of the column is mapped. */
-extern BifangValueLimits *bifang_value_limits(Form_pg_attribute att, BifangBadValues how);
+extern BifangValueLimits *bifang_value_limits(Form_pg_attribute att, BfBadValues how);
 /* The value itself, if the lake can hold it. */
 extern Datum bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull);
 

@@ -147,7 +147,7 @@ check_options(const BifangMirrorSet *set)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("options must be a JSON object")));
 	options = bifang_set_options(set);
-	bifang_option_check(options, BIFANG_ON_TABLE);
+	bifang_option_check(options, BF_ON_TABLE);
 	foreach (lc, options)
 		for (int i = 0; i < (int) lengthof(ours); i++)
 			if (strcmp(lfirst_node(DefElem, lc)->defname, ours[i]) == 0)

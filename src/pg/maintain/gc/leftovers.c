@@ -203,7 +203,7 @@ look_at_dropped(Look *l)
 static void
 look_at_warehouses(Look *l)
 {
-	List *seen = list_make1(makeString(psprintf("%s/" BIFANG_EMBEDDED_WAREHOUSE, DataDir)));
+	List *seen = list_make1(makeString(psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir)));
 	ListCell *lc;
 
 	look_at_tables(l, strVal(linitial(seen)), 1);

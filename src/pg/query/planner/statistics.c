@@ -165,8 +165,8 @@ convert_points(const BfField *field, const BfValue *points, int n, Oid typid, Da
 						  .typid = typid,
 						  .typmod = -1,
 						  .column = "",
-						  .invalid_text = BIFANG_TEXT_NULL,
-						  .out_of_range = BIFANG_RANGE_NULL};
+						  .invalid_text = BF_INVALID_TEXT_NULL,
+						  .out_of_range = BF_RANGE_NULL};
 	BfVector v = {.type = field->type,
 				  .storage = bf_type_storage(field->type),
 				  .form = BF_VEC_FLAT,

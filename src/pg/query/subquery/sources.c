@@ -18,7 +18,6 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
-#include "pg/catalog/option/spelling.h"
 #include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
 

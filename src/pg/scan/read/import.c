@@ -258,7 +258,7 @@ append_default(BifangImport *im, const BfField *f, const char *name)
 static bool
 is_plain(const BifangImport *im)
 {
-	return im->options.compatibility == BIFANG_RULES_0_2;
+	return im->options.compatibility == BF_RULES_0_2;
 }
 
 /* Column definitions; false (with a WARNING) when one of them cannot be declared. */

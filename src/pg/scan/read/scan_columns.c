@@ -261,9 +261,9 @@ bifang_scan_column(const BifangScan *s, AttrNumber attnum)
 BifangPushColumn
 bifang_scan_push_policy(const BifangScan *s, const BifangColumn *c)
 {
-	return (BifangPushColumn){.loses = s->options.out_of_range == BIFANG_RANGE_NULL ||
-									   s->options.invalid_text == BIFANG_TEXT_NULL,
-							  .changes = s->options.invalid_text == BIFANG_TEXT_REPLACE &&
+	return (BifangPushColumn){.loses = s->options.out_of_range == BF_RANGE_NULL ||
+									   s->options.invalid_text == BF_INVALID_TEXT_NULL,
+							  .changes = s->options.invalid_text == BF_INVALID_TEXT_REPLACE &&
 										 is_text(c->typid)};
 }
 

@@ -177,8 +177,7 @@ footer_tells(const BifangScan *s, const BfProjection *p, const BifangColumn *c)
 
 	return rule.kind == BF_LANE_INT && rule.vector >= 0 &&
 		   bf_feed_takes(&rule, p->schema->fields[p->fields[rule.vector]].type) &&
-		   s->options.out_of_range != BIFANG_RANGE_NULL &&
-		   (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
+		   s->options.out_of_range != BF_RANGE_NULL && (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
 }
 
 static void

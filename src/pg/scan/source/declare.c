@@ -272,7 +272,7 @@ bifang_records_check_columns(Oid relid)
 	BfError err;
 
 	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
-	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	o.relid = relid;
 	if (!o.format->values || !bf_values_have_members(o.value))
 		return;

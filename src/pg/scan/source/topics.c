@@ -47,7 +47,7 @@ bifang_topic_import(BifangImport *im, const char *topic)
 		(im->options.location != NULL && !bifang_import_location(im, im->options.location)))
 		return;
 	bifang_import_option(im, "topic", bifang_shown(topic));
-	if (im->options.isolation != BIFANG_READ_COMMITTED)
+	if (im->options.isolation != BF_READ_COMMITTED)
 		bifang_import_option(im, "isolation", "read_uncommitted");
 	bifang_import_end(im);
 }

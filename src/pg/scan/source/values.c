@@ -152,7 +152,7 @@ bifang_values_try_type(BfField *f, const BifangOptions *o, Form_pg_attribute att
 {
 	if (bifang_type_try_member(att->atttypid, att->atttypmod, att->attndims, f) != NULL)
 		return false;
-	refine(f, att->atttypid, att->atttypmod, o->compatibility != BIFANG_RULES_0_2);
+	refine(f, att->atttypid, att->atttypmod, o->compatibility != BF_RULES_0_2);
 	return true;
 }
 
@@ -241,7 +241,7 @@ set_registry_login(BfRegistrySource *source, const BifangOptions *o)
 						 .proxy_user = bifang_to_utf8_or_null(login.registry_proxy_user),
 						 .proxy_password = bifang_to_utf8_or_null(login.registry_proxy_password),
 						 .timeout_s = o->registry_timeout};
-	if (o->registry_auth != BIFANG_REGISTRY_OAUTH)
+	if (o->registry_auth != BF_REGISTRY_OAUTH)
 		return;
 	source->settings.user = source->settings.password = NULL;
 	source->tokens = tokens = palloc(sizeof *tokens);
@@ -285,7 +285,7 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
 					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
 					   .is_key = of_key,
-					   .is_literal = !of_key && o->compatibility == BIFANG_RULES_0_2 &&
+					   .is_literal = !of_key && o->compatibility == BF_RULES_0_2 &&
 									 o->envelope == BF_ENVELOPE_NONE};
 
 	if (bf_values_have_schemas(s.encoding.format) && schemas == NULL)

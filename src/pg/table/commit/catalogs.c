@@ -58,10 +58,10 @@ static const BifangCatalogKind remote_catalog = {.list = bifang_remote_visit_tab
 const BifangCatalogKind *
 bifang_catalog_kind(const BifangOptions *o)
 {
-	static const BifangCatalogKind *const kinds[] = {[BIFANG_CATALOG_LOCAL] = &bifang_local_catalog,
-													 [BIFANG_CATALOG_REST] = &bifang_rest_catalog,
-													 [BIFANG_CATALOG_HIVE] = &bifang_hive_catalog,
-													 [BIFANG_CATALOG_SQL] = &bifang_sql_catalog};
+	static const BifangCatalogKind *const kinds[] = {[BF_CATALOG_LOCAL] = &bifang_local_catalog,
+													 [BF_CATALOG_REST] = &bifang_rest_catalog,
+													 [BF_CATALOG_HIVE] = &bifang_hive_catalog,
+													 [BF_CATALOG_SQL] = &bifang_sql_catalog};
 
 	return o->remote_catalog ? &remote_catalog : kinds[o->catalog];
 }

@@ -146,7 +146,7 @@ bifang_choices_refused(const BifangTable *t)
 	else if ((error = bifang_attempt(find_data_place, unconstify(BifangTable *, t))) != NULL)
 		refused = lappend(refused, psprintf("INSERT: %s", error->message));
 	bifang_arena_free(a);
-	if (t->options.compatibility != BIFANG_RULES_0_2)
+	if (t->options.compatibility != BF_RULES_0_2)
 		return refused;
 	for (int update = 0; update <= 1; update++)
 	{

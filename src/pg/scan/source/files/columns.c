@@ -34,7 +34,7 @@ key_field(BfArena *a, const char *path, const BifangFileColumn *c, const BfHiveK
 static void
 check_missing(const BifangOptions *o, const char *path, const BfFileColumn *c)
 {
-	if (o->missing_columns == BIFANG_MISSING_ERROR)
+	if (o->missing_columns == BF_MISSING_ERROR)
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_FILE),
 				 c->occurrence == 1

@@ -343,7 +343,7 @@ bifang_read_parquet(PG_FUNCTION_ARGS)
 	Reading r;
 
 	begin_reading(fcinfo, "bifang.read_parquet", &r);
-	bifang_option_take(list_make1(makeDefElem("missing_columns", missing, -1)), BIFANG_ON_TABLE,
+	bifang_option_take(list_make1(makeDefElem("missing_columns", missing, -1)), BF_ON_TABLE,
 					   &r.options);
 	r.options.raw_files = PG_GETARG_BOOL(2);
 	InitMaterializedSRF(fcinfo, 0);

@@ -65,15 +65,15 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 	im->valid_json = bifang_format_takes(o.format, BIFANG_OPTIONS_MEMBERS);
 	if (!bifang_import_begin(im, name, schema) || !bifang_import_location(im, location))
 		return;
-	if (uneven || o.missing_columns != BIFANG_MISSING_ERROR)
+	if (uneven || o.missing_columns != BF_MISSING_ERROR)
 		bifang_import_option(im, "missing_columns",
 							 bifang_format_takes(o.format, BIFANG_OPTIONS_DELIMITED) &&
-									 o.missing_columns != BIFANG_MISSING_NULL
+									 o.missing_columns != BF_MISSING_NULL
 								 ? "per_file"
 								 : "null");
-	if (o.hive_partitioning != BIFANG_HIVE_AUTO)
+	if (o.hive_partitioning != BF_HIVE_AUTO)
 		bifang_import_option(im, "hive_partitioning",
-							 o.hive_partitioning == BIFANG_HIVE_ON ? "true" : "false");
+							 o.hive_partitioning == BF_HIVE_ON ? "true" : "false");
 	if (o.raw_files)
 		bifang_import_option(im, "raw_files", "true");
 	pass_options(im);
@@ -187,7 +187,7 @@ bifang_files_import(BifangImport *im)
 		import_whole(im, listing, im->own_table);
 	else if (im->options.as_table != NULL)
 		import_whole(im, listing, bifang_import_name(bifang_to_utf8(im->options.as_table)));
-	else if (im->options.compatibility == BIFANG_RULES_0_2)
+	else if (im->options.compatibility == BF_RULES_0_2)
 		(void) import_files(im, listing, bifang_files_of(listing, &im->options));
 	else
 		import_entries(im, listing);

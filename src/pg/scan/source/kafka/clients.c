@@ -52,7 +52,7 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 						 .timeout_s = o->broker_timeout,
 						 .batch_bytes = produces ? o->broker_batch_size : 0,
 						 .idempotent = produces && o->broker_idempotence,
-						 .committed = o->isolation == BIFANG_READ_COMMITTED,
+						 .committed = o->isolation == BF_READ_COMMITTED,
 						 .produces = produces};
 	const char *server = GetForeignServer(o->serverid)->servername;
 	BifangLoginOptions login;

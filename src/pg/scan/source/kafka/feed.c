@@ -212,7 +212,7 @@ go_without(const BifangOptions *o, const BfError *err)
 {
 	MemoryContext old;
 
-	if (o->brokers_down == BIFANG_DOWN_ERROR)
+	if (o->brokers_down == BF_DOWN_ERROR)
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_CONNECTION_FAILURE),
@@ -236,7 +236,7 @@ reach_topic(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m)
 {
 	BfError err = {0};
 
-	if (o->brokers_down == BIFANG_DOWN_WARN && list_member_oid(*left_out(), o->relid))
+	if (o->brokers_down == BF_DOWN_WARN && list_member_oid(*left_out(), o->relid))
 		return false;
 	if (bifang_moment_try(o, snap, m, &err) == BF_OK)
 		return true;

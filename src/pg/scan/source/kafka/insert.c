@@ -264,7 +264,7 @@ bifang_kafka_sink(Relation rel, const BifangOptions *o)
 	const char *topic = bifang_to_utf8(o->topic);
 
 	in->sink = (BifangSink){add_row, end_insert};
-	in->own_box = o->deliver == BIFANG_DELIVER_AT_STATEMENT;
+	in->own_box = o->deliver == BF_DELIVER_AT_STATEMENT;
 	if (!in->own_box && IsolationIsSerializable())
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot insert into foreign table \"%s\" in a serializable "

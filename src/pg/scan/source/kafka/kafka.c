@@ -92,7 +92,7 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part
 {
 	BfKafkaSettings settings = bifang_kafka_settings(&s->options, false);
 	BfKafkaFetchedHow how = {.name = s->open.unit->path,
-							 .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL,
+							 .time_or_null = s->options.out_of_range == BF_RANGE_NULL,
 							 .n_fetched = &s->open.count->log.entries_decoded};
 	BfReader *log;
 	BfError err;

@@ -124,7 +124,7 @@ void
 bifang_kafka_dir_fix_end(const BifangWorklist *w, const BifangOptions *o, BfScanSource *f,
 						 BfIoCounters *io)
 {
-	bool committed = o->isolation == BIFANG_READ_COMMITTED;
+	bool committed = o->isolation == BF_READ_COMMITTED;
 	BfArena *a;
 	BfLogDir *dir;
 	BfLogCounters counters = {0};

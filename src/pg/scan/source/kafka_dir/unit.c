@@ -17,8 +17,8 @@ kafka_range(const BifangScan *s, const BfScanUnit *u)
 					  .offsets = &u->ranges,
 					  .pinned = u->source->offset_start >= 0,
 					  .pinned_start = u->source->offset_start,
-					  .none_open = s->options.isolation == BIFANG_READ_COMMITTED,
-					  .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL};
+					  .none_open = s->options.isolation == BF_READ_COMMITTED,
+					  .time_or_null = s->options.out_of_range == BF_RANGE_NULL};
 
 	bifang_records_times(s, u, &r.time_first_ms, &r.time_last_ms);
 	return r;
@@ -45,7 +45,7 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *rang
 		columns[i] = (BfKafkaColumn) fields->fields[i];
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_exec_kafka_reader(a, u->path, u->source->partition,
-									  s->options.isolation == BIFANG_READ_COMMITTED, range, columns,
+									  s->options.isolation == BF_READ_COMMITTED, range, columns,
 									  fields->n_fields, &s->open.count->log, &log, &err),
 				 &err);
 	return log;

@@ -63,7 +63,7 @@ import_table(BifangImport *im, const char *name, const char *topic, const char *
 		bifang_import_option(im, "topic", topic);
 	if (ledgers != NULL)
 		bifang_import_option(im, "ledgers", ledgers);
-	if (im->options.isolation != BIFANG_READ_COMMITTED)
+	if (im->options.isolation != BF_READ_COMMITTED)
 		bifang_import_option(im, "isolation", "read_uncommitted");
 	bifang_import_end(im);
 }

@@ -73,8 +73,7 @@ open_messages(BifangScan *s, BfArena *a, const BfProjection *fields, const void 
 	BfError err;
 
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_exec_pulsar_reader(a, part, fields,
-									   s->options.out_of_range == BIFANG_RANGE_NULL,
+	BIFANG_CHECK(bf_exec_pulsar_reader(a, part, fields, s->options.out_of_range == BF_RANGE_NULL,
 									   &s->open.count->log, &messages, &err),
 				 &err);
 	return messages;
@@ -86,7 +85,7 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	const BfScanPins *pins = s->work->pins;
 	const BfPulsarStore *store = bf_scan_pulsar_store(pins);
 	BfPulsarPart part = {store, &store->ledgers[u->source - pins->sources], u->ranges,
-						 s->options.isolation == BIFANG_READ_COMMITTED, s->work->store};
+						 s->options.isolation == BF_READ_COMMITTED, s->work->store};
 
 	Assert(part.ledger->id == u->ledger_id);
 	/* Ledgers share entry logs. */

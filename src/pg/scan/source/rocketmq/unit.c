@@ -62,7 +62,7 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *stor
 						 .share = {&own->spans, &u->ranges, u->source->offset_end, &own->reached},
 						 .columns = fields->fields,
 						 .n_columns = fields->n_fields,
-						 .time_or_null = s->options.out_of_range == BIFANG_RANGE_NULL,
+						 .time_or_null = s->options.out_of_range == BF_RANGE_NULL,
 						 .name = u->path,
 						 .n_rows = &s->open.count->log.entries_decoded};
 	BfReader *log;

@@ -6,9 +6,9 @@
 #include "pg/table/commit/catalogs.h"
 
 #include "miscadmin.h"
+#include "options/combinations.h"
 
 #include "catalogs/hive/hive.h"
-#include "pg/catalog/option/outside.h"
 #include "pg/table/commit/driver/socket.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -27,7 +27,8 @@ typedef struct Connection
 static void
 open_connection(Connection *c, const BifangOptions *o)
 {
-	ListCell *lc;
+	BfHiveAddress *first;
+	BfRefusal r = {0};
 
 	*c = (Connection){
 		.o = o,
@@ -35,9 +36,10 @@ open_connection(Connection *c, const BifangOptions *o)
 		.hive = {.net = bifang_net_host(),
 				 .user = bifang_to_utf8(GetUserNameFromId(o->userid, false)),
 				 .timeout_s = o->catalog_timeout}};
-	foreach (lc, bifang_hive_addresses(o->catalog_uri))
+	r.arena = c->arena;
+	bifang_check_refusal(bf_hive_addresses(o->catalog_uri, &first, &r), &r);
+	for (const BfHiveAddress *to = first; to != NULL; to = to->next)
 	{
-		const BifangAddress *to = lfirst(lc);
 		BfStatus status = bifang_socket_connect(c->arena, to->host, to->port, o->catalog_timeout,
 												&c->hive.wire, &c->err);
 

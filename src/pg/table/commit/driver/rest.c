@@ -47,17 +47,17 @@ settings_of(const BifangOptions *o)
 	BifangLoginOptions login;
 
 	bifang_login_options_find(o->userid, o->serverid, &login);
-	return (BfRestSettings){
-		.uri = o->catalog_uri,
-		.warehouse = o->catalog_warehouse,
-		.ca_file = o->catalog_sslrootcert,
-		.proxy = o->catalog_proxy,
-		.headers = o->catalog_headers,
-		.timeout_s = o->catalog_timeout,
-		.token = login.catalog_token,
-		.login = bifang_catalog_login(o, &login),
-		.aws_service = o->catalog_auth == BIFANG_AUTH_SIGV4 ? o->catalog_signing_name : NULL,
-		.delegation = o->catalog_delegation};
+	return (BfRestSettings){.uri = o->catalog_uri,
+							.warehouse = o->catalog_warehouse,
+							.ca_file = o->catalog_sslrootcert,
+							.proxy = o->catalog_proxy,
+							.headers = o->catalog_headers,
+							.timeout_s = o->catalog_timeout,
+							.token = login.catalog_token,
+							.login = bifang_catalog_login(o, &login),
+							.aws_service =
+								o->catalog_auth == BF_AUTH_SIGV4 ? o->catalog_signing_name : NULL,
+							.delegation = o->catalog_delegation};
 }
 
 /* Returns a text that stands for the settings. With `keep`, their texts are copied too. */

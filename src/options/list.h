@@ -1,228 +1,100 @@
 /*
- * pg/catalog/option/option_list.h: the options, one row each, and the structs that the rows make.
+ * options/list.h: the options, one row each, and the structs that the rows make.
  *
  *   X(member, name, type, where it may stand, default, who may set it, which tables, help)
  *
- * A row makes a member of a struct and an entry of the table in option_table.c, so there is no
- * member without a row, no row that goes nowhere and none of another C type than its value. Adding
- * an option is adding a row; adding a type is a BIFANG_TYPE_... here and a type_... in
- * option_table.c.
+ * A row makes a member of a struct and an entry of the table in table.c, so there is no member
+ * without a row, no row that goes nowhere and none of another C type than its value. Adding an
+ * option is adding a row; adding a type is a BF_OPTION_TYPE_... here and a row in parse.c.
  *
  *   default   VALUE("true") is what the member has when the option is not given; TOLD("...") only
  *             says what is done then
- *   tables    LAKES, LOGS, FILES, PARQUET: those whose format (formats.h) says that they are such
- * make use of it, and on no others it may be set; ALL
+ *   tables    a BfOptionScope (options.h): such tables make use of it, and on no others it may be
+ *             set; ALL
  */
-#ifndef BIFANG_PG_CATALOG_OPTION_LIST_H
-#define BIFANG_PG_CATALOG_OPTION_LIST_H
-
-#include "postgres.h"
+#ifndef BF_OPTIONS_LIST_H
+#define BF_OPTIONS_LIST_H
 
 #include "exec/value/format.h"
-#include "pg/catalog/option/formats.h"
-#include "pg/convert/policy.h"
+#include "options/words.h"
 #include "scan/facts.h"
-#include "store/store.h"
-
-typedef enum BifangIsolation
-{
-	BIFANG_READ_COMMITTED, /* default */
-	BIFANG_READ_UNCOMMITTED
-} BifangIsolation;
-
-typedef enum BifangDeliver
-{
-	BIFANG_DELIVER_AT_COMMIT,
-	BIFANG_DELIVER_AT_STATEMENT
-} BifangDeliver;
-
-typedef enum BifangBrokersDown
-{
-	BIFANG_DOWN_ERROR,
-	BIFANG_DOWN_WARN
-} BifangBrokersDown;
-
-typedef enum BifangLagAction
-{
-	BIFANG_LAG_AS_SET, /* the setting says */
-	BIFANG_LAG_WARN,
-	BIFANG_LAG_WAIT,
-	BIFANG_LAG_ERROR
-} BifangLagAction;
-
-typedef enum BifangAlterColumns
-{
-	BIFANG_ALTER_AS_MADE, /* by the version that made the lake table */
-	BIFANG_ALTER_LAKE,
-	BIFANG_ALTER_LOCAL
-} BifangAlterColumns;
-
-/* Whose rules a table follows, where releases differ (docs/upgrading.md). */
-typedef enum BifangCompatibility
-{
-	BIFANG_RULES_CURRENT,
-	BIFANG_RULES_0_2
-} BifangCompatibility;
-
-typedef enum BifangDirectLoad
-{
-	BIFANG_DIRECT_AUTO,
-	BIFANG_DIRECT_ON,
-	BIFANG_DIRECT_OFF
-} BifangDirectLoad;
-
-typedef enum BifangLogStorage
-{
-	BIFANG_LOG_AS_SET, /* by live_dir and the setting; none is left so (options.c) */
-	BIFANG_LOG_FILES,
-	BIFANG_LOG_WAL
-} BifangLogStorage;
-
-typedef enum BifangLogicalFiles
-{
-	BIFANG_LOGICAL_AS_IS, /* as the lake table has it */
-	BIFANG_LOGICAL_BRANCH,
-	BIFANG_LOGICAL_PRIVATE
-} BifangLogicalFiles;
-
-typedef enum BifangOnConflict
-{
-	BIFANG_CONFLICT_ERROR,
-	BIFANG_CONFLICT_UPDATE,
-	BIFANG_CONFLICT_IGNORE
-} BifangOnConflict;
-
-typedef enum BifangCatalogType
-{
-	BIFANG_CATALOG_LOCAL,
-	BIFANG_CATALOG_REST,
-	BIFANG_CATALOG_HIVE,
-	BIFANG_CATALOG_SQL
-} BifangCatalogType;
-
-typedef enum BifangCatalogAuth
-{
-	BIFANG_AUTH_OAUTH,
-	BIFANG_AUTH_SIGV4,
-	BIFANG_AUTH_AZURE,
-	BIFANG_AUTH_GOOGLE
-} BifangCatalogAuth;
-
-typedef enum BifangRegistryAuth
-{
-	BIFANG_REGISTRY_BASIC,
-	BIFANG_REGISTRY_OAUTH
-} BifangRegistryAuth;
-
-typedef enum BifangMaintenance
-{
-	BIFANG_MAINTENANCE_AUTO, /* for tables that were created from here */
-	BIFANG_MAINTENANCE_ON,
-	BIFANG_MAINTENANCE_OFF
-} BifangMaintenance;
-
-typedef enum BifangMissingColumns
-{
-	BIFANG_MISSING_ERROR,
-	BIFANG_MISSING_PER_FILE, /* NULL, but a CSV record must have all fields of its file */
-	BIFANG_MISSING_NULL
-} BifangMissingColumns;
-
-typedef enum BifangBadValues
-{
-	BIFANG_BAD_VALUE_ERROR,
-	BIFANG_BAD_VALUE_NULL,
-	BIFANG_BAD_VALUE_LIMIT
-} BifangBadValues;
-
-typedef enum BifangDroppedPartitions
-{
-	BIFANG_DROPPED_DELETE,
-	BIFANG_DROPPED_KEEP
-} BifangDroppedPartitions;
-
-typedef enum BifangHiveMode
-{
-	BIFANG_HIVE_AUTO,
-	BIFANG_HIVE_ON,
-	BIFANG_HIVE_OFF
-} BifangHiveMode;
 
 /* Where lake tables are when the server has no option warehouse, below the data directory. Short:
  * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
  * files have names of up to 68 (create.c). */
-#define BIFANG_EMBEDDED_WAREHOUSE "bifang/lake"
+#define BF_EMBEDDED_WAREHOUSE "bifang/lake"
 
 /* Types of options, as C types. Pointers are NULL where there is neither option nor default. */
-#define BIFANG_TYPE_TEXT const char *	  /* not empty */
-#define BIFANG_TYPE_ANY const char *	  /* any text, also an empty one */
-#define BIFANG_TYPE_PATH const char *	  /* absolute and local; file:// is allowed and gone here */
-#define BIFANG_TYPE_LOCATION const char * /* a path, or the URI of a place in a store */
-#define BIFANG_TYPE_PREFIXES const char * /* such URIs, with commas between them */
-#define BIFANG_TYPE_URL_STYLE const char * /* a word of S3's */
-#define BIFANG_TYPE_SSE const char *	   /* likewise */
-#define BIFANG_TYPE_INT int32			   /* positive */
-#define BIFANG_TYPE_SECONDS int32		   /* positive; it may be written in another unit */
-#define BIFANG_TYPE_BYTES int32			   /* likewise */
-#define BIFANG_TYPE_MEGABYTES int32		   /* likewise */
-#define BIFANG_TYPE_PORT const char *	   /* 1 to 65535, as text */
-#define BIFANG_TYPE_MODE int32			   /* permissions of a file; 0 = none are given */
-#define BIFANG_TYPE_BOOL bool
-#define BIFANG_TYPE_INT8 const char *		 /* a bigint, as text */
-#define BIFANG_TYPE_TIME const char *		 /* a timestamptz, as text */
-#define BIFANG_TYPE_AGE const char *		 /* a positive interval, as text */
-#define BIFANG_TYPE_MAP const char *		 /* prefixes and directories */
-#define BIFANG_TYPE_SSLMODE const char *	 /* a word of libpq's */
-#define BIFANG_TYPE_PROTOCOL const char *	 /* a word of Kafka's */
-#define BIFANG_TYPE_MECHANISM const char *	 /* likewise */
-#define BIFANG_TYPE_COMPRESSION const char * /* likewise */
-#define BIFANG_TYPE_URL const char *		 /* of HTTP, with nothing secret in it */
-#define BIFANG_TYPE_URLS const char *		 /* such ones, with commas between them */
-#define BIFANG_TYPE_TOKEN const char *		 /* fit for a header of HTTP */
-#define BIFANG_TYPE_GOOGLE_KEY const char *	 /* the key file of a service account */
-#define BIFANG_TYPE_IDS const char *		 /* of ledgers, with commas between them */
-#define BIFANG_TYPE_CHARACTER uint8			 /* of ASCII; 0 = none is given */
-#define BIFANG_TYPE_QUOTE uint8				 /* likewise; it may be empty */
-#define BIFANG_TYPE_ENCODING int			 /* PostgreSQL's number */
+#define BF_OPTION_TYPE_TEXT const char * /* not empty */
+#define BF_OPTION_TYPE_ANY const char *	 /* any text, also an empty one */
+#define BF_OPTION_TYPE_PATH const char * /* absolute and local; file:// is allowed and gone here \
+										  */
+#define BF_OPTION_TYPE_LOCATION const char *  /* a path, or the URI of a place in a store */
+#define BF_OPTION_TYPE_PREFIXES const char *  /* such URIs, with commas between them */
+#define BF_OPTION_TYPE_URL_STYLE const char * /* a word of S3's */
+#define BF_OPTION_TYPE_SSE const char *		  /* likewise */
+#define BF_OPTION_TYPE_INT int32_t			  /* positive */
+#define BF_OPTION_TYPE_SECONDS int32_t		  /* positive; it may be written in another unit */
+#define BF_OPTION_TYPE_BYTES int32_t		  /* likewise */
+#define BF_OPTION_TYPE_MEGABYTES int32_t	  /* likewise */
+#define BF_OPTION_TYPE_PORT const char *	  /* 1 to 65535, as text */
+#define BF_OPTION_TYPE_MODE int32_t			  /* permissions of a file; 0 = none are given */
+#define BF_OPTION_TYPE_BOOL bool
+#define BF_OPTION_TYPE_INT8 const char *		/* a bigint, as text */
+#define BF_OPTION_TYPE_TIME const char *		/* a timestamptz, as text */
+#define BF_OPTION_TYPE_AGE const char *			/* a positive interval, as text */
+#define BF_OPTION_TYPE_MAP const char *			/* prefixes and directories */
+#define BF_OPTION_TYPE_SSLMODE const char *		/* a word of libpq's */
+#define BF_OPTION_TYPE_PROTOCOL const char *	/* a word of Kafka's */
+#define BF_OPTION_TYPE_MECHANISM const char *	/* likewise */
+#define BF_OPTION_TYPE_COMPRESSION const char * /* likewise */
+#define BF_OPTION_TYPE_URL const char *			/* of HTTP, with nothing secret in it */
+#define BF_OPTION_TYPE_URLS const char *		/* such ones, with commas between them */
+#define BF_OPTION_TYPE_TOKEN const char *		/* fit for a header of HTTP */
+#define BF_OPTION_TYPE_GOOGLE_KEY const char *	/* the key file of a service account */
+#define BF_OPTION_TYPE_IDS const char *			/* of ledgers, with commas between them */
+#define BF_OPTION_TYPE_CHARACTER uint8_t		/* of ASCII; 0 = none is given */
+#define BF_OPTION_TYPE_QUOTE uint8_t			/* likewise; it may be empty */
+#define BF_OPTION_TYPE_ENCODING int				/* PostgreSQL's number */
 /* One of some words each. */
-#define BIFANG_TYPE_HEADER BfFlatHeader
-#define BIFANG_TYPE_DATE_ORDER BfDateOrder
-#define BIFANG_TYPE_DECIMAL_SEPARATOR int
-#define BIFANG_TYPE_DIRECT_LOAD BifangDirectLoad
-#define BIFANG_TYPE_ALTER_COLUMNS BifangAlterColumns
-#define BIFANG_TYPE_CATALOG BifangCatalogType
-#define BIFANG_TYPE_CATALOG_AUTH BifangCatalogAuth
-#define BIFANG_TYPE_REGISTRY_AUTH BifangRegistryAuth
-#define BIFANG_TYPE_COMPATIBILITY BifangCompatibility
-#define BIFANG_TYPE_MAINTENANCE BifangMaintenance
-#define BIFANG_TYPE_DELIVER BifangDeliver
-#define BIFANG_TYPE_FORMAT const BifangFormat *
-#define BIFANG_TYPE_HIVE_MODE BifangHiveMode
-#define BIFANG_TYPE_MISSING_COLUMNS BifangMissingColumns
-#define BIFANG_TYPE_ISOLATION BifangIsolation
-#define BIFANG_TYPE_LAG_ACTION BifangLagAction
-#define BIFANG_TYPE_LOG_STORAGE BifangLogStorage
-#define BIFANG_TYPE_LOGICAL_FILES BifangLogicalFiles
-#define BIFANG_TYPE_ON_CONFLICT BifangOnConflict
-#define BIFANG_TYPE_TEXT_POLICY BifangTextPolicy
-#define BIFANG_TYPE_RANGE_POLICY BifangRangePolicy
-#define BIFANG_TYPE_META BfFact
-#define BIFANG_TYPE_VALUE_FORMAT BfValueFormat
-#define BIFANG_TYPE_FRAMING BfValueFraming
-#define BIFANG_TYPE_VALUE_ROWS BfValueRows
-#define BIFANG_TYPE_ENVELOPE BfEnvelope
-#define BIFANG_TYPE_TIME_UNIT BfTimeUnit
-#define BIFANG_TYPE_BROKERS_DOWN BifangBrokersDown
-#define BIFANG_TYPE_BAD_MEMBERS BfBadMembers
-#define BIFANG_TYPE_BAD_RECORDS BfBadRecords
-#define BIFANG_TYPE_BAD_VALUES BifangBadValues
-#define BIFANG_TYPE_DROPPED_PARTITIONS BifangDroppedPartitions
+#define BF_OPTION_TYPE_HEADER BfFlatHeader
+#define BF_OPTION_TYPE_DATE_ORDER BfDateOrder
+#define BF_OPTION_TYPE_DECIMAL_SEPARATOR int
+#define BF_OPTION_TYPE_DIRECT_LOAD BfDirectLoad
+#define BF_OPTION_TYPE_ALTER_COLUMNS BfAlterColumns
+#define BF_OPTION_TYPE_CATALOG BfCatalogType
+#define BF_OPTION_TYPE_CATALOG_AUTH BfCatalogAuth
+#define BF_OPTION_TYPE_REGISTRY_AUTH BfRegistryAuth
+#define BF_OPTION_TYPE_COMPATIBILITY BfCompatibility
+#define BF_OPTION_TYPE_MAINTENANCE BfMaintenance
+#define BF_OPTION_TYPE_DELIVER BfDeliver
+#define BF_OPTION_TYPE_FORMAT const char *
+#define BF_OPTION_TYPE_HIVE_MODE BfHiveMode
+#define BF_OPTION_TYPE_MISSING_COLUMNS BfMissingColumns
+#define BF_OPTION_TYPE_ISOLATION BfIsolation
+#define BF_OPTION_TYPE_LAG_ACTION BfLagAction
+#define BF_OPTION_TYPE_LOG_STORAGE BfLogStorage
+#define BF_OPTION_TYPE_LOGICAL_FILES BfLogicalFiles
+#define BF_OPTION_TYPE_ON_CONFLICT BfOnConflict
+#define BF_OPTION_TYPE_TEXT_POLICY BfTextPolicy
+#define BF_OPTION_TYPE_RANGE_POLICY BfRangePolicy
+#define BF_OPTION_TYPE_META BfFact
+#define BF_OPTION_TYPE_VALUE_FORMAT BfValueFormat
+#define BF_OPTION_TYPE_FRAMING BfValueFraming
+#define BF_OPTION_TYPE_VALUE_ROWS BfValueRows
+#define BF_OPTION_TYPE_ENVELOPE BfEnvelope
+#define BF_OPTION_TYPE_TIME_UNIT BfTimeUnit
+#define BF_OPTION_TYPE_BROKERS_DOWN BfBrokersDown
+#define BF_OPTION_TYPE_BAD_MEMBERS BfBadMembers
+#define BF_OPTION_TYPE_BAD_RECORDS BfBadRecords
+#define BF_OPTION_TYPE_BAD_VALUES BfBadValues
+#define BF_OPTION_TYPE_DROPPED_PARTITIONS BfDroppedPartitions
 
 /* clang-format off */
 
 /* What the table is and where. */
-#define BIFANG_PLACE_OPTIONS(X) \
-	X(format, "format", FORMAT, ON_SERVER | ON_TABLE | ON_IMPORT, \
+#define BF_PLACE_OPTIONS(X) \
+	X(format_name, "format", FORMAT, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  VALUE("iceberg"), ANYONE, ALL, \
 	  "Source type: {formats}. On a server it is the default for its tables.")                     \
 	X(location, "location", LOCATION, ON_TABLE | ON_IMPORT, \
@@ -244,7 +116,7 @@ typedef enum BifangHiveMode
 	  "CREATE never binds to an existing one. On a server it is the default for new tables.")
 
 /* How a folder of Parquet files is read. */
-#define BIFANG_FOLDER_OPTIONS(X) \
+#define BF_FOLDER_OPTIONS(X) \
 	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, FILES, \
 	  "Handling of a file that lacks a column: raise an error or return NULL. With 'null', a CSV " \
@@ -262,7 +134,7 @@ typedef enum BifangHiveMode
 	  "Imports all files of the location as one table with this name.")
 
 /* How CSV and JSON files are written. */
-#define BIFANG_TEXT_FILE_OPTIONS(X) \
+#define BF_TEXT_FILE_OPTIONS(X) \
 	X(header, "header", HEADER, ON_TABLE | ON_IMPORT, \
 	  VALUE("auto"), ANYONE, DELIMITED, \
 	  "Whether a line has the names of the columns. Without one, they are read by position.") \
@@ -289,7 +161,7 @@ typedef enum BifangHiveMode
 	  "Whether the day or the month comes first in a date like 01/02/2024.")
 
 /* What of a log counts. */
-#define BIFANG_LOG_OPTIONS(X) \
+#define BF_LOG_OPTIONS(X) \
 	X(topic, "topic", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LOGS, \
 	  "The topic to read. With a location, it is needed only if the location has several "         \
@@ -317,7 +189,7 @@ typedef enum BifangHiveMode
 	  "With read_uncommitted, records of aborted and open transactions are shown.")
 
 /* How a lake table is written. */
-#define BIFANG_WRITE_OPTIONS(X) \
+#define BF_WRITE_OPTIONS(X) \
 	X(log_storage, "log_storage", LOG_STORAGE, ON_SERVER | ON_TABLE, \
 	  TOLD("files with live_dir, else setting bifang.log_storage"), ANYONE, LAKES, \
 	  "Where new rows stay until they are offloaded: in bifang.tail (wal), which standbys and"     \
@@ -349,7 +221,7 @@ typedef enum BifangHiveMode
 	  "Column that gets an index for look-ups.")
 
 /* What the values of records are. */
-#define BIFANG_RECORD_OPTIONS(X) \
+#define BF_RECORD_OPTIONS(X) \
 	X(value, "value", VALUE_FORMAT, ON_TABLE | ON_IMPORT, \
 	  VALUE("bytes"), ANYONE, RECORDS, \
 	  "Format of record values. With JSON, Avro and Protobuf, members of the value can be "        \
@@ -396,7 +268,7 @@ typedef enum BifangHiveMode
 	  "reason in the column value_error, or skip the record.")
 
 /* What background workers do for a lake table. */
-#define BIFANG_WORKER_OPTIONS(X) \
+#define BF_WORKER_OPTIONS(X) \
 	X(worker, "worker", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
 	  "Background workers maintain the table.")                                                    \
@@ -429,7 +301,7 @@ typedef enum BifangHiveMode
 	  "Seconds after which committed rows are written as Parquet.")
 
 /* How far the lake may be behind, and what INSERT does then. */
-#define BIFANG_LAG_OPTIONS(X) \
+#define BF_LAG_OPTIONS(X) \
 	X(lag_rows_max, "lag_rows_max", INT, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.lag_rows_max"), ANYONE, LAKES, \
 	  "Maximum number of rows that are not yet committed to the lake.")                            \
@@ -446,7 +318,7 @@ typedef enum BifangHiveMode
 
 /* Where in the table's history: at most one of the first four; without them, settings say if they
  * may. */
-#define BIFANG_HISTORY_OPTIONS(X) \
+#define BF_HISTORY_OPTIONS(X) \
 	X(as_of_snapshot, "as_of_snapshot", INT8, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Id of the snapshot to read. Makes the table read-only.")                                    \
@@ -465,7 +337,7 @@ typedef enum BifangHiveMode
 	  "bifang.as_of_timestamp, bifang.ref and bifang.changes_since.")
 
 /* What becomes of what was recorded: paths, values, bytes. */
-#define BIFANG_VALUE_OPTIONS(X) \
+#define BF_VALUE_OPTIONS(X) \
 	X(location_map, "location_map", MAP, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, LAKES, \
 	  "Maps path prefixes in the metadata to directories or URIs, such as "                        \
@@ -484,9 +356,9 @@ typedef enum BifangHiveMode
 	  "against its manifest entry.")
 
 /* Where the server keeps its tables. */
-#define BIFANG_SERVER_OPTIONS(X) \
+#define BF_SERVER_OPTIONS(X) \
 	X(warehouse, "warehouse", LOCATION, ON_SERVER, \
-	  TOLD(BIFANG_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
+	  TOLD(BF_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
 	  "Directory or URI that holds the server's lake tables.")                                     \
 	X(offload_location, "offload_location", LOCATION, ON_SERVER, \
 	  TOLD("each table's own directory"), READERS, ALL, \
@@ -503,7 +375,7 @@ typedef enum BifangHiveMode
 	  "Name of the server's Iceberg catalog.")
 
 /* Mirrors, and the server that they follow. */
-#define BIFANG_MIRROR_OPTIONS(X) \
+#define BF_MIRROR_OPTIONS(X) \
 	X(bad_values, "bad_values", BAD_VALUES, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, LAKES, \
 	  "What a mirror does with a value that the lake cannot hold, such as infinity: stop, store "  \
@@ -534,7 +406,7 @@ typedef enum BifangHiveMode
 	  "Seconds of silence after which a connection to host counts as lost.")
 
 /* Where another database has the server's catalog. All of it needs the host. */
-#define BIFANG_REMOTE_OPTIONS(X) \
+#define BF_REMOTE_OPTIONS(X) \
 	X(catalog_host, "catalog_host", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "Host, address or socket directory of another PostgreSQL server that holds the catalog."     \
@@ -562,8 +434,8 @@ typedef enum BifangHiveMode
 	  VALUE("10"), ANYONE, ALL, \
 	  "Seconds to wait for the connection to a catalog, and for each response.")
 
-/* Which outside catalog has the server's tables (outside.h). */
-#define BIFANG_OUTSIDE_OPTIONS(X) \
+/* Which outside catalog has the server's tables. */
+#define BF_OUTSIDE_OPTIONS(X) \
 	X(catalog, "catalog", CATALOG, ON_SERVER, \
 	  VALUE("local"), ANYONE, ALL, \
 	  "Where the server's tables are registered: in this database, an Iceberg REST catalog, a "    \
@@ -620,7 +492,7 @@ typedef enum BifangHiveMode
 	  "Directory or URI of a new table in an outside catalog. Used only at creation.")
 
 /* Where the brokers of a cluster are. */
-#define BIFANG_BROKER_OPTIONS(X) \
+#define BF_BROKER_OPTIONS(X) \
 	X(brokers, "brokers", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, CLUSTERS, \
 	  "Bootstrap brokers of the cluster, such as 'host:9092,other:9092'.")                         \
@@ -683,7 +555,7 @@ typedef enum BifangHiveMode
 	  " transaction rolls back later.")
 
 /* Where schemas of values are. */
-#define BIFANG_REGISTRY_OPTIONS(X) \
+#define BF_REGISTRY_OPTIONS(X) \
 	X(schema_registry, "schema_registry", URLS, ON_SERVER, \
 	  NO_DEFAULT, READERS, RECORDS, \
 	  "Registry that has the schemas of framed values, for tables without value_schema. "          \
@@ -706,7 +578,7 @@ typedef enum BifangHiveMode
 	  "Seconds to wait for each answer of the registry, and to go on retrying.")
 
 /* Who asks catalog, brokers and registry. */
-#define BIFANG_LOGIN_OPTIONS(X) \
+#define BF_LOGIN_OPTIONS(X) \
 	X(user, "user", TEXT, ON_MAPPING, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "User name for the connection to host or catalog_host.")                                     \
@@ -772,7 +644,7 @@ typedef enum BifangHiveMode
 	  "Password of registry_proxy_user.")
 
 /* How stores are reached. Each row has a member of its name in BfStoreSettings. */
-#define BIFANG_STORE_OPTIONS(X) \
+#define BF_STORE_OPTIONS(X) \
 	X(allowed_locations, "allowed_locations", PREFIXES, ON_SERVER, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "URI prefixes that the server may reach besides its warehouse and offload_location. "        \
@@ -818,7 +690,7 @@ typedef enum BifangHiveMode
 	  "WebHDFS addresses of the namenodes for hdfs:// locations.")
 
 /* Who asks stores. Each row has a member of its name in BfStoreCredentials. */
-#define BIFANG_STORE_LOGIN_OPTIONS(X) \
+#define BF_STORE_LOGIN_OPTIONS(X) \
 	X(anonymous, "anonymous", BOOL, ON_MAPPING, \
 	  VALUE("false"), ANYONE, ALL, \
 	  "Sends requests to stores without credentials.")                                             \
@@ -884,7 +756,7 @@ typedef enum BifangHiveMode
 	  "Delegation token for HDFS.")
 
 /* What a column is. */
-#define BIFANG_COLUMN_OPTIONS(X) \
+#define BF_COLUMN_OPTIONS(X) \
 	X(field_id, "field_id", INT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Iceberg field id of the column. Without it, the column is matched by name.")                \
@@ -915,61 +787,51 @@ typedef enum BifangHiveMode
 	  "file.")
 
 /* Options of tables, by subject. */
-#define BIFANG_TABLE_OPTION_PARTS(PART) \
-	PART(BIFANG_PLACE_OPTIONS) \
-	PART(BIFANG_FOLDER_OPTIONS) \
-	PART(BIFANG_TEXT_FILE_OPTIONS) \
-	PART(BIFANG_LOG_OPTIONS) \
-	PART(BIFANG_WRITE_OPTIONS) \
-	PART(BIFANG_RECORD_OPTIONS) \
-	PART(BIFANG_WORKER_OPTIONS) \
-	PART(BIFANG_LAG_OPTIONS) \
-	PART(BIFANG_HISTORY_OPTIONS) \
-	PART(BIFANG_VALUE_OPTIONS) \
-	PART(BIFANG_SERVER_OPTIONS) \
-	PART(BIFANG_STORE_OPTIONS) \
-	PART(BIFANG_MIRROR_OPTIONS) \
-	PART(BIFANG_REMOTE_OPTIONS) \
-	PART(BIFANG_OUTSIDE_OPTIONS) \
-	PART(BIFANG_BROKER_OPTIONS) \
-	PART(BIFANG_REGISTRY_OPTIONS)
+#define BF_TABLE_OPTION_PARTS(PART) \
+	PART(BF_PLACE_OPTIONS) \
+	PART(BF_FOLDER_OPTIONS) \
+	PART(BF_TEXT_FILE_OPTIONS) \
+	PART(BF_LOG_OPTIONS) \
+	PART(BF_WRITE_OPTIONS) \
+	PART(BF_RECORD_OPTIONS) \
+	PART(BF_WORKER_OPTIONS) \
+	PART(BF_LAG_OPTIONS) \
+	PART(BF_HISTORY_OPTIONS) \
+	PART(BF_VALUE_OPTIONS) \
+	PART(BF_SERVER_OPTIONS) \
+	PART(BF_STORE_OPTIONS) \
+	PART(BF_MIRROR_OPTIONS) \
+	PART(BF_REMOTE_OPTIONS) \
+	PART(BF_OUTSIDE_OPTIONS) \
+	PART(BF_BROKER_OPTIONS) \
+	PART(BF_REGISTRY_OPTIONS)
 
 /* clang-format on */
 
-#define BIFANG_OPTION_MEMBER(member, name, type, ...) BIFANG_TYPE_##type member;
-#define BIFANG_OPTION_PART(list)   \
-	struct                         \
-	{                              \
-		list(BIFANG_OPTION_MEMBER) \
+#define BF_OPTION_MEMBER(member, name, type, ...) BF_OPTION_TYPE_##type member;
+#define BF_OPTION_PART(list)   \
+	struct                     \
+	{                          \
+		list(BF_OPTION_MEMBER) \
 	};
 
 /* Options of a foreign table and of its server, or of a server alone. */
-typedef struct BifangOptions
+typedef struct BfTableOptions
 {
-	/* What no row says. */
-	Oid relid; /* InvalidOid when only a server's options were asked for */
-	Oid serverid;
-	Oid userid;			 /* whose user mapping counts; the current user */
-	BfStore *store;		 /* a scan's own, which counts its requests; else NULL (store/access.h) */
-	bool names_catalog;	 /* the server has option catalog_name */
-	bool own_dirs;		 /* the server names directories itself */
-	bool own_map;		 /* the table has a location map itself, not its server */
-	bool local_only;	 /* an outside catalog is not asked for the commits of other engines */
-	bool remote_catalog; /* another database has the catalog: see remote.h */
-	BIFANG_TABLE_OPTION_PARTS(BIFANG_OPTION_PART)
-} BifangOptions;
+	BF_TABLE_OPTION_PARTS(BF_OPTION_PART)
+} BfTableOptions;
 
 /* Options of a user mapping. */
-typedef struct BifangLoginOptions
+typedef struct BfLoginOptions
 {
-	BIFANG_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
-	BIFANG_STORE_LOGIN_OPTIONS(BIFANG_OPTION_MEMBER)
-} BifangLoginOptions;
+	BF_LOGIN_OPTIONS(BF_OPTION_MEMBER)
+	BF_STORE_LOGIN_OPTIONS(BF_OPTION_MEMBER)
+} BfLoginOptions;
 
 /* Options of a column; field_id 0 = match by name. */
-typedef struct BifangColumnOptions
+typedef struct BfColumnOptions
 {
-	BIFANG_COLUMN_OPTIONS(BIFANG_OPTION_MEMBER)
-} BifangColumnOptions;
+	BF_COLUMN_OPTIONS(BF_OPTION_MEMBER)
+} BfColumnOptions;
 
 #endif
