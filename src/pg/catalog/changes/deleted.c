@@ -83,16 +83,18 @@ bifang_deleted_close(BifangDeleted *d)
 static int64
 number_of_stretch(int64 row)
 {
-	return WHOLE_FILE - 1 - row / BIFANG_STRETCH_ROWS;
+	return WHOLE_FILE - 1 - row / BF_DELETE_RANGE_ROWS;
 }
 
 /* The record's rows from `low` to `high`. */
 static void
-visit_record(Relation rel, HeapTuple tuple, int64 low, int64 high, BifangStretchVisit visit,
+visit_record(Relation rel, HeapTuple tuple, int64 low, int64 high, BifangDeletedVisit visit,
 			 void *arg)
 {
 	const int64 number = number_of(rel, tuple, DELETED_ROW);
 	const int64 ordinal = number_of(rel, tuple, DELETED_ORDINAL);
+	BfDeleteBitmapReader reader;
+	BfRowAndSuccessor found;
 	const bytea *bytes;
 	bool isnull;
 	Datum value;
@@ -105,23 +107,29 @@ visit_record(Relation rel, HeapTuple tuple, int64 low, int64 high, BifangStretch
 		return;
 	value = heap_getattr(tuple, DELETED_BITMAP, RelationGetDescr(rel), &isnull);
 	bytes = isnull ? NULL : DatumGetByteaPP(value);
-	bifang_stretch_visit(
-		isnull ? (BfView){NULL, 0}
-			   : (BfView){(const uint8 *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)},
-		(BifangTakenRow){(WHOLE_FILE - 1 - number) * BIFANG_STRETCH_ROWS, ordinal}, low, high,
-		visit, arg);
+	if (isnull ||
+		!bf_delete_bitmap_open(
+			&reader,
+			(BfView){(const uint8 *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)},
+			(BfRowAndSuccessor){(WHOLE_FILE - 1 - number) * BF_DELETE_RANGE_ROWS, ordinal}, low,
+			high))
+		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+						errmsg("a bitmap in \"bifang.deleted\" is damaged"),
+						errhint("Restore the database from a backup.")));
+	while (bf_delete_bitmap_next(&reader, &found))
+		visit(arg, found.row, found.ordinal);
 }
 
 static void
 note_ordinal(void *arg, int64 row, int64 ordinal)
 {
-	*(BifangTakenRow *) arg = (BifangTakenRow){row, ordinal};
+	*(BfRowAndSuccessor *) arg = (BfRowAndSuccessor){row, ordinal};
 }
 
 static bool
 record_has(const BifangDeleted *d, HeapTuple tuple, int64 row, int64 *ordinal)
 {
-	BifangTakenRow found = {-1, -1};
+	BfRowAndSuccessor found = {-1, -1};
 
 	visit_record(d->rel, tuple, row, row, note_ordinal, &found);
 	*ordinal = found.ordinal;
@@ -385,21 +393,21 @@ insert_record(BifangDeleted *d, const BifangChange *c, int64 number, int64 ordin
 }
 
 void
-bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BifangTakenRow *rows, int n,
+bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BfRowAndSuccessor *rows, int n,
 					  CommandId cid)
 {
 	const bool bitmaps = bifang_enable_delete_bitmaps && bifang_deleted_takes_many(d);
-	uint8 room[BIFANG_STRETCH_BYTES_MAX];
+	uint8 room[BF_DELETE_BITMAP_BYTES_MAX];
 
 	Assert(rows->row >= 0 &&
 		   c->kind == (rows->ordinal < 0 ? BIFANG_CHANGE_DELETE : BIFANG_CHANGE_BEFORE));
 	for (int done = 0; done < n;)
 	{
-		const BifangTakenRow *first = &rows[done];
+		const BfRowAndSuccessor *first = &rows[done];
 		BfView bitmap = {NULL, 0};
 
 		if (bitmaps && n - done >= BIFANG_BITMAP_ROWS_MIN)
-			done += bifang_stretch_write(first, n - done, room, &bitmap);
+			done += bf_delete_bitmap_write(first, n - done, room, &bitmap);
 		else
 			done++;
 		insert_record(d, c, bitmap.ptr != NULL ? number_of_stretch(first->row) : first->row,
@@ -417,14 +425,14 @@ bifang_deleted_insert_file(BifangDeleted *d, const BifangChange *c, CommandId ci
 /* ---- the rows of changes ---- */
 
 static void
-visit_rows(Relation rel, HeapTuple tuple, BifangStretchVisit visit, void *arg)
+visit_rows(Relation rel, HeapTuple tuple, BifangDeletedVisit visit, void *arg)
 {
 	if (number_of(rel, tuple, DELETED_ROW) != WHOLE_FILE)
 		visit_record(rel, tuple, 0, PG_INT64_MAX, visit, arg);
 }
 
 void
-bifang_deleted_visit(BifangDeleted *d, int64 change_id, Snapshot snap, BifangStretchVisit visit,
+bifang_deleted_visit(BifangDeleted *d, int64 change_id, Snapshot snap, BifangDeletedVisit visit,
 					 void *arg)
 {
 	BifangRows rows = rows_of_change(d, change_id, snap);

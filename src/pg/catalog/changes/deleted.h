@@ -6,19 +6,21 @@
  *
  *   row_number >= 0   that row
  *   -1                the whole data file
- *   -2 - n            the rows that its bitmap has of the n-th stretch (delete_bitmap.h)
+ *   -2 - n            the rows that its bitmap has of the n-th stretch of BF_DELETE_RANGE_ROWS
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_DELETED_H
 #define BIFANG_PG_CATALOG_CHANGES_DELETED_H
 
 #include "postgres.h"
 
+#include "exec/delete/delete_bitmap.h"
 #include "exec/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/changes/delete_bitmap.h"
 
 /* Fewer rows of a stretch get a record each, so that a stretch has few bitmaps to search. */
 #define BIFANG_BITMAP_ROWS_MIN 8
+
+typedef void (*BifangDeletedVisit)(void *arg, int64 row, int64 ordinal);
 
 /* The table and its indexes, open for one statement. */
 typedef struct BifangDeleted BifangDeleted;
@@ -62,12 +64,12 @@ extern BifangRowFate bifang_deleted_fate(BifangDeleted *d, int64 table_id, int64
 extern bool bifang_deleted_takes_many(const BifangDeleted *d);
 /* The rows ascend within one stretch. */
 extern void bifang_deleted_insert(BifangDeleted *d, const BifangChange *c,
-								  const BifangTakenRow *rows, int n, CommandId cid);
+								  const BfRowAndSuccessor *rows, int n, CommandId cid);
 extern void bifang_deleted_insert_file(BifangDeleted *d, const BifangChange *c, CommandId cid);
 
 /* Here and below, a change that takes a whole file has no rows. */
 extern void bifang_deleted_visit(BifangDeleted *d, int64 change_id, Snapshot snap,
-								 BifangStretchVisit visit, void *arg);
+								 BifangDeletedVisit visit, void *arg);
 /* Adds the rows that changes of that kind have taken; of kind 0: that any has taken. */
 extern void bifang_deleted_rows(const List *changes, char kind, Snapshot snap, BfRows *out);
 /* The same of changes by their ids. */

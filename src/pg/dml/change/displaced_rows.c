@@ -37,12 +37,12 @@ found_at(const BifangDisplaced *d, int i)
 }
 
 static void
-store_rows(const Storing *s, const BifangChange *copy, const BifangTakenRow *rows, int n)
+store_rows(const Storing *s, const BifangChange *copy, const BfRowAndSuccessor *rows, int n)
 {
 	for (int start = 0, end; start < n; start = end)
 	{
-		for (end = start; end < n && rows[end].row / BIFANG_STRETCH_ROWS ==
-										 rows[start].row / BIFANG_STRETCH_ROWS;)
+		for (end = start; end < n && rows[end].row / BF_DELETE_RANGE_ROWS ==
+										 rows[start].row / BF_DELETE_RANGE_ROWS;)
 			end++;
 		bifang_deleted_insert(s->deleted, copy, rows + start, end - start, s->cid);
 	}
@@ -73,7 +73,7 @@ store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 {
 	const BifangFoundRow *first = found_at(d, start);
 	BifangChange copy = bifang_change_copy(d->change, first->source);
-	BifangTakenRow *rows = palloc_extended(sizeof *rows * (Size) n, MCXT_ALLOC_HUGE);
+	BfRowAndSuccessor *rows = palloc_extended(sizeof *rows * (Size) n, MCXT_ALLOC_HUGE);
 	BfDigestedRows marks = {palloc_extended(sizeof *marks.all * (Size) n, MCXT_ALLOC_HUGE), n};
 
 	for (int i = 0; i < n; i++)

@@ -227,7 +227,7 @@ typedef struct Follower
 typedef struct Copied
 {
 	Follower *by;
-	BifangTakenRow is;
+	BfRowAndSuccessor is;
 } Copied;
 
 /* A row that a change has taken, or that is locked. */
@@ -382,7 +382,7 @@ compare_copied(const void *a, const void *b)
 static void
 store_copied(Following *f)
 {
-	BifangTakenRow *rows = palloc(sizeof *rows * (Size) f->n_copied);
+	BfRowAndSuccessor *rows = palloc(sizeof *rows * (Size) f->n_copied);
 
 	qsort(f->copied, (size_t) f->n_copied, sizeof *f->copied, compare_copied);
 	for (int start = 0, n; start < f->n_copied; start += n)
@@ -429,9 +429,9 @@ copy_row(Following *f, const Taken *taken, int64 offset)
 		by->copy.snapshot_id = Max(by->change->snapshot_id, f->moves->seen);
 		bifang_changes_insert(&by->copy, cid);
 	}
-	if (f->n_copied == BIFANG_STRETCH_ROWS ||
+	if (f->n_copied == BF_DELETE_RANGE_ROWS ||
 		(f->n_copied > 0 &&
-		 f->copied->is.row / BIFANG_STRETCH_ROWS != (f->position + offset) / BIFANG_STRETCH_ROWS))
+		 f->copied->is.row / BF_DELETE_RANGE_ROWS != (f->position + offset) / BF_DELETE_RANGE_ROWS))
 		store_copied(f);
 	f->copied[f->n_copied++] = (Copied){by, {f->position + offset, taken->ordinal}};
 }
@@ -441,7 +441,7 @@ copy_rows(Following *f)
 {
 	const BifangMoves *m = f->moves;
 
-	f->copied = palloc(sizeof *f->copied * BIFANG_STRETCH_ROWS);
+	f->copied = palloc(sizeof *f->copied * BF_DELETE_RANGE_ROWS);
 	seek_run(m, 0);
 	for (int64 n = 0; n < m->n_final; n++)
 	{

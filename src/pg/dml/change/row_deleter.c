@@ -82,7 +82,7 @@ insert_change(BifangRowDeleter *t, BifangSource source, char kind, int64 end_ent
 
 /* Records rows that are latched and free, and ascend within the range of one bitmap. */
 static void
-record_rows(BifangRowDeleter *t, BifangSource source, const BifangTakenRow *rows, int n)
+record_rows(BifangRowDeleter *t, BifangSource source, const BfRowAndSuccessor *rows, int n)
 {
 	OfSource *of = of_source(t, source);
 	BifangChange *c = rows->ordinal < 0 ? &of->deletes : &of->replaces;
@@ -110,7 +110,7 @@ bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 or
 	bifang_latch_row(wanted.table_id, source.key, row);
 	is_free = bifang_row_is_free(t->deleted, t->locks, &wanted, seen, taker);
 	if (is_free)
-		record_rows(t, source, &(BifangTakenRow){row, ordinal}, 1);
+		record_rows(t, source, &(BfRowAndSuccessor){row, ordinal}, 1);
 	bifang_unlatch_row(wanted.table_id, source.key, row);
 	return is_free;
 }
@@ -153,7 +153,7 @@ next_group(Group *g, BifangRowToDelete **end)
 	g->rows += g->n;
 	g->n = 0;
 	while (g->rows + g->n < end && g->rows[g->n]->source.key == g->rows[0]->source.key &&
-		   g->rows[g->n]->row / BIFANG_STRETCH_ROWS == g->rows[0]->row / BIFANG_STRETCH_ROWS)
+		   g->rows[g->n]->row / BF_DELETE_RANGE_ROWS == g->rows[0]->row / BF_DELETE_RANGE_ROWS)
 		g->n++;
 	return g->n > 0;
 }
@@ -181,7 +181,7 @@ sort_batch(BifangRowToDelete *rows, int n, BifangRowToDelete **sorted)
 static void
 note_taker(void *arg, int64 row, const BifangTaker *taker)
 {
-	uint8 *state = &((Group *) arg)->states[row % BIFANG_STRETCH_ROWS];
+	uint8 *state = &((Group *) arg)->states[row % BF_DELETE_RANGE_ROWS];
 
 	*state = Max(*state, taker->own ? ROW_OWN : ROW_BUSY);
 }
@@ -194,7 +194,7 @@ find_states(BifangRowDeleter *t, Group *g, int64 low, int64 high, Snapshot seen)
 
 	bifang_deleted_find_all(t->deleted, t->like.table_id, source, low, high, seen, note_taker, g);
 	foreach (lc, bifang_row_locks_of_others(t->locks, t->like.table_id, source, low, high))
-		g->states[((const BifangRowLock *) lfirst(lc))->row % BIFANG_STRETCH_ROWS] = ROW_BUSY;
+		g->states[((const BifangRowLock *) lfirst(lc))->row % BF_DELETE_RANGE_ROWS] = ROW_BUSY;
 }
 
 /* Marks the rows that can be taken, and moves *stop back to a row that another transaction has. */
@@ -204,13 +204,13 @@ check_group(BifangRowDeleter *t, Group *g, Snapshot seen, BifangRowToDelete **st
 	const bool is_whole = of_source(t, g->rows[0]->source)->is_whole;
 
 	for (int i = 0; i < g->n; i++)
-		g->states[g->rows[i]->row % BIFANG_STRETCH_ROWS] = ROW_FREE;
+		g->states[g->rows[i]->row % BF_DELETE_RANGE_ROWS] = ROW_FREE;
 	if (!is_whole && g->n >= BIFANG_BITMAP_ROWS_MIN)
 		find_states(t, g, g->rows[0]->row, g->rows[g->n - 1]->row, seen);
 	for (int i = 0; i < g->n; i++)
 	{
 		BifangRowToDelete *w = g->rows[i];
-		uint8 *state = &g->states[w->row % BIFANG_STRETCH_ROWS];
+		uint8 *state = &g->states[w->row % BF_DELETE_RANGE_ROWS];
 
 		if (!is_whole && g->n < BIFANG_BITMAP_ROWS_MIN)
 			find_states(t, g, w->row, w->row, seen);
@@ -227,8 +227,8 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 {
 	BifangRowToDelete **sorted = palloc(sizeof *sorted * (Size) n);
 	int64 *ordinals = palloc(sizeof *ordinals * (Size) n);
-	BifangTakenRow *taken = palloc(sizeof *taken * (Size) Min(n, BIFANG_STRETCH_ROWS));
-	uint8 *states = palloc0(BIFANG_STRETCH_ROWS);
+	BfRowAndSuccessor *taken = palloc(sizeof *taken * (Size) Min(n, BF_DELETE_RANGE_ROWS));
+	uint8 *states = palloc0(BF_DELETE_RANGE_ROWS);
 	BifangRowToDelete *stop;
 
 	bifang_deleter_open(t);
@@ -249,7 +249,7 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 
 		for (int i = 0; i < g.n; i++)
 			if (g.rows[i]->taken)
-				taken[n_taken++] = (BifangTakenRow){g.rows[i]->row, ordinals[g.rows[i] - rows]};
+				taken[n_taken++] = (BfRowAndSuccessor){g.rows[i]->row, ordinals[g.rows[i] - rows]};
 		if (n_taken > 0 && !of_source(t, g.rows[0]->source)->is_whole)
 			record_rows(t, g.rows[0]->source, taken, n_taken);
 	}

@@ -9,9 +9,9 @@
 
 #include "postgres.h"
 
+#include "exec/delete/delete_bitmap.h"
 #include "exec/row_digest/record.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/changes/delete_bitmap.h"
 #include "pg/scan/read/taken.h"
 
 typedef struct BifangFollowing
