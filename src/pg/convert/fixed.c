@@ -13,8 +13,8 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "pg/convert/numeric_out.h"
 #include "vec/iso.h"
+#include "vec/server_numeric.h"
 
 /* 4713-11-24 BC, PostgreSQL's first instant, and its last date, in Unix terms. */
 #define UNIX_USECS_MIN (MIN_TIMESTAMP + BIFANG_UNIX_USECS)
@@ -176,6 +176,15 @@ u64_int(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, 
 }
 /* ---- numeric ---- */
 
+Datum
+bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale)
+{
+	void *result = palloc(bf_server_numeric_room(n, scale));
+
+	(void) bf_server_numeric_bytes(result, bytes, n, scale);
+	return PointerGetDatum(result);
+}
+
 /* Does numeric(p,s) take it unchanged? */
 static bool
 numeric_fits(BifangOut *o, Datum num)
@@ -229,7 +238,7 @@ bifang_numeric_fits_always(const BifangOut *o, int precision, int scale)
 					 bool *isnull)                                                           \
 	{                                                                                        \
 		int scale = o->from.scale;                                                           \
-		bifang_bump_reserve(o, o->bump, (size_t) n *BIFANG_NUMERIC_BYTES);                   \
+		bifang_bump_reserve(o, o->bump, (size_t) n *BF_SERVER_NUMERIC_BYTES);                \
 		(void) scale;                                                                        \
 		for (int32 i = 0; i < n; i++)                                                        \
 		{                                                                                    \
@@ -249,15 +258,16 @@ bifang_numeric_fits_always(const BifangOut *o, int precision, int scale)
 		}                                                                                    \
 	}
 
-NUMERIC_LOOP(i32_numeric, bifang_numeric_i64(to, vec->data.i32[first + i], 0), false)
-NUMERIC_LOOP(i32_numeric_fit, bifang_numeric_i64(to, vec->data.i32[first + i], 0), true)
-NUMERIC_LOOP(i64_numeric, bifang_numeric_i64(to, vec->data.i64[first + i], 0), false)
-NUMERIC_LOOP(i64_numeric_fit, bifang_numeric_i64(to, vec->data.i64[first + i], 0), true)
-NUMERIC_LOOP(u64_numeric, bifang_numeric_i128(to, (uint64) vec->data.i64[first + i], 0), false)
-NUMERIC_LOOP(u64_numeric_fit, bifang_numeric_i128(to, (uint64) vec->data.i64[first + i], 0), true)
-NUMERIC_LOOP(d64_numeric_fit, bifang_numeric_i64(to, vec->data.i64[first + i], scale), true)
-NUMERIC_LOOP(d128_numeric, bifang_numeric_i128(to, vec->data.i128[first + i], scale), false)
-NUMERIC_LOOP(d128_numeric_fit, bifang_numeric_i128(to, vec->data.i128[first + i], scale), true)
+NUMERIC_LOOP(i32_numeric, bf_server_numeric_i64(to, vec->data.i32[first + i], 0), false)
+NUMERIC_LOOP(i32_numeric_fit, bf_server_numeric_i64(to, vec->data.i32[first + i], 0), true)
+NUMERIC_LOOP(i64_numeric, bf_server_numeric_i64(to, vec->data.i64[first + i], 0), false)
+NUMERIC_LOOP(i64_numeric_fit, bf_server_numeric_i64(to, vec->data.i64[first + i], 0), true)
+NUMERIC_LOOP(u64_numeric, bf_server_numeric_i128(to, (uint64) vec->data.i64[first + i], 0), false)
+NUMERIC_LOOP(u64_numeric_fit, bf_server_numeric_i128(to, (uint64) vec->data.i64[first + i], 0),
+			 true)
+NUMERIC_LOOP(d64_numeric_fit, bf_server_numeric_i64(to, vec->data.i64[first + i], scale), true)
+NUMERIC_LOOP(d128_numeric, bf_server_numeric_i128(to, vec->data.i128[first + i], scale), false)
+NUMERIC_LOOP(d128_numeric_fit, bf_server_numeric_i128(to, vec->data.i128[first + i], scale), true)
 
 /* The hot one. */
 static void
@@ -265,9 +275,9 @@ d64_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *valu
 {
 	size_t used;
 
-	bifang_bump_reserve(o, o->bump, (size_t) n * BIFANG_NUMERIC_BYTES);
-	used =
-		bifang_numerics_i64(o->bump->at, vec->data.i64 + first, isnull, n, o->from.scale, values);
+	bifang_bump_reserve(o, o->bump, (size_t) n * BF_SERVER_NUMERIC_BYTES);
+	used = bf_server_numerics_i64(o->bump->at, vec->data.i64 + first, isnull, n, o->from.scale,
+								  values);
 	o->bump->at += used;
 	o->bump->left -= used;
 }
@@ -317,9 +327,9 @@ decimal_int(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *valu
 			unit *= 10;
 		if (v % unit != 0 || v / unit > max || v / unit < -(bf_i128) max - 1)
 		{
-			char num[BIFANG_NUMERIC_BYTES];
+			char num[BF_SERVER_NUMERIC_BYTES];
 
-			bifang_numeric_i128(num, v, o->from.scale);
+			bf_server_numeric_i128(num, v, o->from.scale);
 			bifang_out_of_range(
 				o, DatumGetCString(DirectFunctionCall1(numeric_out, PointerGetDatum(num))));
 			bifang_out_nulled(o, &isnull[i]);

@@ -31,8 +31,8 @@
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
-#include "pg/convert/numeric_out.h"
 #include "pg/server/encoding.h"
+#include "vec/server_numeric.h"
 
 static void
 put_chars(StringInfo s, const char *text, size_t n)
@@ -126,10 +126,10 @@ put_double(double d, bool single, StringInfo s)
 static void
 put_decimal(bf_i128 n, int scale, StringInfo s)
 {
-	char num[BIFANG_NUMERIC_BYTES];
+	char num[BF_SERVER_NUMERIC_BYTES];
 	char *text;
 
-	bifang_numeric_i128(num, n, scale);
+	bf_server_numeric_i128(num, n, scale);
 	text = DatumGetCString(DirectFunctionCall1(numeric_out, PointerGetDatum(num)));
 	appendStringInfoString(s, text);
 	pfree(text);

@@ -6,11 +6,11 @@
 #include "utils/fmgrprotos.h"
 #include "utils/jsonb.h"
 
-#include "pg/convert/numeric_out.h"
 #include "pg/server/version.h"
+#include "vec/server_numeric.h"
 
 /* Beside its text: two entries, padding, and a numeric or a container's header. */
-#define NODE_BYTES (3 * sizeof(JEntry) + BIFANG_NUMERIC_BYTES)
+#define NODE_BYTES (3 * sizeof(JEntry) + BF_SERVER_NUMERIC_BYTES)
 #define INT64_DIGITS 18
 
 static char *
@@ -51,7 +51,7 @@ put_number(BfView text, char *to)
 		else
 			n = n * 10 + (text.ptr[i] - '0');
 	}
-	return to + bifang_numeric_i64(to, negative ? -n : n, scale);
+	return to + bf_server_numeric_i64(to, negative ? -n : n, scale);
 }
 
 /* Shorter names first; of equal ones the last of the text, which is the one that counts. */

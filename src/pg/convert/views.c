@@ -5,20 +5,19 @@
 
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"
-#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/numeric.h"
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
-#include "base/ascii.h"
 #include "kernels/kernels.h"
 #include "pg/convert/jsonb_out.h"
-#include "pg/convert/numeric_out.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/version.h"
+#include "vec/server_numeric.h"
+#include "vec/server_text.h"
 
 /* ---- values of variable length, one at a time ---- */
 
@@ -49,76 +48,6 @@ varlena_begin(BifangOut *o, uint32 len, Datum *out)
 	SET_VARSIZE(p, len + VARHDRSZ);
 	*out = PointerGetDatum(p);
 	return p + VARHDRSZ;
-}
-
-/* Bytes that are neither NUL nor above 0x7f, the common case, are text in every encoding. These
- * helpers gather a bit per byte that is something else; they may do so for a 0x01 too. */
-#define ASCII_HIGH UINT64CONST(0x8080808080808080)
-#define ASCII_ONES UINT64CONST(0x0101010101010101)
-
-static inline uint64
-not_ascii(uint64 w)
-{
-	return w | (w - ASCII_ONES);
-}
-
-static inline bool
-plain_ascii(const uint8 *p, uint32 len)
-{
-	uint64 bad = 0;
-
-	if (len >= 8)
-	{
-		const uint8 *last = p + len - 8;
-
-		for (; p < last; p += 8)
-			bad |= not_ascii(bf_load64le(p));
-		bad |= not_ascii(bf_load64le(last));
-	}
-	else
-		for (; len > 0; len--, p++)
-			bad |= (uint64) *p | ((uint64) *p - 1);
-	return (bad & ASCII_HIGH) == 0;
-}
-
-/* memcpy of a short run in pieces that overlap, and plain_ascii of it at once: a call, or the
- * string instruction that the compiler likes, costs more than most values do. */
-static inline bool
-copy_ascii(char *to, const uint8 *from, uint32 len)
-{
-	uint64 bad = 0;
-	uint64 w;
-
-	if (len >= 8)
-	{
-		uint32 i = 0;
-
-		for (; i + 8 < len; i += 8)
-		{
-			w = bf_load64le(from + i);
-			bf_store64le(to + i, w);
-			bad |= not_ascii(w);
-		}
-		w = bf_load64le(from + len - 8);
-		bf_store64le(to + len - 8, w);
-		bad |= not_ascii(w);
-	}
-	else if (len >= 4)
-	{
-		uint32 a = bf_load32le(from);
-		uint32 b = bf_load32le(from + len - 4);
-
-		bf_store32le(to, a);
-		bf_store32le(to + len - 4, b);
-		bad = not_ascii((uint64) a << 32 | b);
-	}
-	else
-		for (uint32 i = 0; i < len; i++)
-		{
-			to[i] = (char) from[i];
-			bad |= (uint64) from[i] | ((uint64) from[i] - 1);
-		}
-	return (bad & ASCII_HIGH) == 0;
 }
 
 static void bad_text(const BifangOut *o, BfView v) BIFANG_NORETURN;
@@ -216,7 +145,7 @@ converted_text(BifangOut *o, BfView v)
 static inline BfView
 checked_text(BifangOut *o, BfView v)
 {
-	if (likely(plain_ascii(v.ptr, v.len)))
+	if (likely(bf_plain_ascii(v.ptr, v.len)))
 		return v;
 	check_datum_length(o, v.len);
 	if (unlikely(!bf_kernels()->is_text(v.ptr, v.len)))
@@ -241,25 +170,6 @@ bifang_checked_text(BifangOut *o, BfView v)
 
 /* ---- JSON that jsonb refuses ---- */
 
-/* The code unit of the escape at p, `\uXXXX`; -1: none. */
-static int
-unicode_escape(const uint8 *p, const uint8 *end)
-{
-	int unit = 0;
-
-	if (end - p < 6 || p[0] != '\\' || p[1] != 'u')
-		return -1;
-	for (int i = 2; i < 6; i++)
-	{
-		int digit = bf_ascii_hex(p[i]);
-
-		if (digit < 0)
-			return -1;
-		unit = unit * 16 + digit;
-	}
-	return unit;
-}
-
 /* Does the database have the character? */
 static bool
 has_character(pg_wchar c)
@@ -280,23 +190,13 @@ has_character(pg_wchar c)
 static const uint8 *
 bad_escape(const uint8 *p, const uint8 *end)
 {
-	while ((p = memchr(p, '\\', (size_t) (end - p))) != NULL)
-	{
-		int unit = unicode_escape(p, end);
-		int next = unit >= 0xd800 && unit < 0xdc00 ? unicode_escape(p + 6, end) : -1;
-		bool pair = next >= 0xdc00 && next < 0xe000;
+	const uint8 *escape;
+	uint32 code;
 
-		if (unit == 0 || (unit >= 0xd800 && unit < 0xe000 && !pair))
-			return p;
-		if (unit > 0 &&
-			!has_character(pair ? surrogate_pair_to_codepoint((pg_wchar) unit, (pg_wchar) next)
-								: (pg_wchar) unit))
-			return p;
-		p += next >= 0 ? 12 : unit >= 0 ? 6 : 2;
-		if (p >= end)
-			break;
-	}
-	return NULL;
+	while ((escape = bf_json_next_escape(&p, end, &code)) != NULL && code != 0 &&
+		   has_character(code))
+		;
+	return escape;
 }
 
 /* Text of a JSON value, as option invalid_text wants it where the type is jsonb. */
@@ -574,14 +474,14 @@ copy_views(BifangOut *o, const BfView *data, int32 n, Datum *values, bool *isnul
 		if (isnull[i])
 			continue;
 		if (likely(v.len <= VARATT_SHORT_MAX - VARHDRSZ_SHORT) &&
-			likely(copy_ascii(to + VARHDRSZ_SHORT, v.ptr, v.len) || !text))
+			likely(bf_copy_ascii(to + VARHDRSZ_SHORT, v.ptr, v.len) || !text))
 		{
 			SET_VARSIZE_SHORT(to, v.len + VARHDRSZ_SHORT);
 			values[i] = PointerGetDatum(to);
 			to += v.len + VARHDRSZ_SHORT;
 			continue;
 		}
-		if (text && !plain_ascii(v.ptr, v.len) &&
+		if (text && !bf_plain_ascii(v.ptr, v.len) &&
 			(GetDatabaseEncoding() != PG_UTF8 || !bf_kernels()->is_text(v.ptr, v.len)))
 		{
 			values[i] = o->view(o, v); /* may be of another length: not in this block */

@@ -11,9 +11,9 @@
 #include "utils/numeric.h"
 
 #include "pg/convert/in.h"
-#include "pg/convert/numeric_out.h"
 #include "pg/server/version.h"
 #include "engine/compute/numeric.h"
+#include "vec/server_numeric.h"
 #include "access/tupmacs.h"
 
 BifangForm
@@ -64,13 +64,13 @@ bifang_numeric_scale(Datum numeric)
 Datum
 bifang_numeric_of(bf_i128 unscaled, int scale)
 {
-	void *numeric = palloc(BIFANG_NUMERIC_BYTES);
+	void *numeric = palloc(BF_SERVER_NUMERIC_BYTES);
 
 	Assert(scale >= 0 && scale <= 2 * BIFANG_FORM_SCALE_MAX);
 	if (unscaled == (int64) unscaled)
-		bifang_numeric_i64(numeric, (int64) unscaled, scale);
+		bf_server_numeric_i64(numeric, (int64) unscaled, scale);
 	else
-		bifang_numeric_i128(numeric, unscaled, scale);
+		bf_server_numeric_i128(numeric, unscaled, scale);
 	return PointerGetDatum(numeric);
 }
 
