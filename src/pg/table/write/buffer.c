@@ -20,6 +20,7 @@ prepare_partitions(BifangBuffer *b, const BifangBinding *to)
 {
 	const BfIceMetadata *md = to->table.ice->metadata;
 	const BfIceSpec *spec = bf_ice_spec(md, md->specs.default_id);
+	BfError err = {0};
 
 	if (spec == NULL || spec->n_fields == 0)
 		return;
@@ -31,7 +32,8 @@ prepare_partitions(BifangBuffer *b, const BifangBinding *to)
 					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 					 errmsg("lake table %s.%s is partitioned by an unknown transform \"%s\"",
 							to->table.row.ns, to->table.row.name, spec->fields[i].transform_text)));
-	b->groups = bifang_groups_new(b->arena, spec, to->target.schema);
+	BIFANG_CHECK(bf_partition_groups_new(b->arena, spec, to->target.schema, &b->groups, &err),
+				 &err);
 }
 
 /* Room for a few rows: clearing that for a full batch takes longer than a small transaction. */

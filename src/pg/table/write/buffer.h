@@ -11,9 +11,9 @@
 #include "postgres.h"
 
 #include "executor/tuptable.h"
+#include "write/partition_groups.h"
 
 #include "pg/table/binding.h"
-#include "pg/table/write/groups.h"
 
 typedef struct BifangBuffer
 {
@@ -22,8 +22,8 @@ typedef struct BifangBuffer
 	BfArena *arena;		   /* the batch */
 	BfArena *bytes;		   /* its strings */
 	BfBatch *batch;
-	int32 room;			  /* rows */
-	BifangGroups *groups; /* of its rows, by partition; NULL = there is one */
+	int32 room;				   /* rows */
+	BfPartitionGroups *groups; /* of its rows, by partition; NULL = there is one */
 } BifangBuffer;
 
 /* An empty one, under the current context. */

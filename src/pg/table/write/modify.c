@@ -211,9 +211,8 @@ append_in_pieces(BifangModify *m, const int32 *rows, int32 n)
 }
 
 static void
-append_rows(void *arg, const int32 *rows, int32 n)
+append_rows(Appending *a, const int32 *rows, int32 n)
 {
-	Appending *a = arg;
 	BifangModify *m = a->m;
 
 	if (m->guard != NULL)
@@ -227,6 +226,21 @@ append_rows(void *arg, const int32 *rows, int32 n)
 	else if (a->order != NULL)
 		memcpy(a->order + a->n, rows, (size_t) n * sizeof *rows);
 	a->n += n;
+}
+
+static void
+append_groups(Appending *a, const BifangBuffer *b)
+{
+	BfError err = {0};
+	int32 n_groups, n;
+
+	BIFANG_CHECK(bf_partition_groups_split(b->groups, b->batch, &n_groups, &err), &err);
+	for (int32 i = 0; i < n_groups; i++)
+	{
+		const int32 *rows = bf_partition_group(b->groups, i, &n);
+
+		append_rows(a, rows, n);
+	}
 }
 
 static void
@@ -251,7 +265,7 @@ write_out(BifangModify *m)
 	if (m->changer != NULL || m->guard != NULL)
 		a.order = MemoryContextAlloc(b->row_cxt, (size_t) b->batch->n_rows * sizeof *a.order);
 	if (b->groups != NULL)
-		bifang_groups_split(b->groups, b->batch, append_rows, &a);
+		append_groups(&a, b);
 	else
 		append_rows(&a, NULL, b->batch->n_rows);
 	Assert(a.n == b->batch->n_rows);
