@@ -1,9 +1,8 @@
 /*
  * pg/server/storage/listing.h: directories, wherever they are.
  *
- * A store has keys and no directories, and each question costs a request. A listing remembers the
- * answers, so that a walk over a tree lists it once and takes sizes, times and versions from that.
- * It never forgets: it is for one walk. Local paths are passed to the file system each time.
+ * A listing serves one walk over a tree. It remembers what a store has answered (store/listing.h),
+ * and passes local paths to the file system each time.
  *
  * The listing NULL reaches local paths only. Names are palloc'd.
  */
