@@ -7,21 +7,17 @@
 #include "access/htup_details.h"
 #include "access/table.h"
 #include "catalog/pg_inherits.h"
-#include "lib/stringinfo.h"
 #include "storage/lmgr.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/rel.h"
 
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
-
-#define TRUNCATED "truncated@"
-#define KEYS "keys@"
-#define SCHEMAS "schemas@"
-#define PARTITIONS_MAX 1000000
+#include "pg/server/host.h"
 
 /* ---- tables ---- */
 
@@ -223,120 +219,42 @@ bifang_feed_trust(BifangFeedPast *past, int32 partition)
 	return &past->trust[partition];
 }
 
-static void
-append_past(StringInfo text, const BifangFeedPast *past)
-{
-	const BifangFeedTruncate *t = &past->truncate;
-
-	if (t->happened)
-		appendStringInfo(text, " " TRUNCATED "%d:%lld:%lld:%lld", t->partition,
-						 (long long) t->order.timestamp_ms, (long long) t->order.lsn,
-						 (long long) t->order.event_ns);
-	for (int32 p = 0; p < past->n_trust; p++)
-	{
-		const BfEventTrust *trust = &past->trust[p];
-
-		if (trust->excess > 0 || trust->n_keys > 0)
-			appendStringInfo(text, " " KEYS "%d:%d", p, trust->excess);
-		for (int32 i = 0; i < trust->n_keys; i++)
-			appendStringInfo(text, ":%u", trust->keys[i]);
-	}
-	if (past->has_schema_ids)
-		appendStringInfo(text, " " SCHEMAS "%lld:%lld", (long long) past->schema_ids[0],
-						 (long long) past->schema_ids[1]);
-}
-
 char *
 bifang_feed_mark_text(const BifangFeedMark *mark)
 {
-	StringInfoData text;
+	BfError err = {0};
+	BfBuffer *bytes;
+	BfArena *a;
+	char *text;
 
 	if (mark->n == 0)
 		return NULL;
-	initStringInfo(&text);
-	appendStringInfoString(&text, mark->all ? "all" : "some");
-	append_past(&text, &mark->past);
-	for (int32 i = 0; i < mark->n; i++)
-		appendStringInfo(&text, " " INT64_FORMAT "/%s", mark->offsets[i], mark->witnesses[i]);
-	return text.data;
+	a = bifang_arena(CurrentMemoryContext, "ingest offsets", BIFANG_ARENA_MAX_METADATA);
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
+	BIFANG_CHECK(bf_ingest_offsets_write(mark, bytes, &err), &err);
+	text = pnstrdup((const char *) bytes->data, bytes->len);
+	bifang_arena_free(a);
+	return text;
 }
 
-static int64
-next_number(char **numbers)
-{
-	return strtoi64(*numbers + (**numbers == ':' || **numbers == '@'), numbers, 10);
-}
-
-static bool
-read_trust(char *numbers, BifangFeedPast *past)
-{
-	int64 partition = next_number(&numbers);
-	BfEventTrust *trust;
-
-	if (partition < 0 || partition >= PARTITIONS_MAX)
-		return false;
-	trust = bifang_feed_trust(past, (int32) partition);
-	trust->excess = (int32) next_number(&numbers);
-	while (*numbers == ':' && trust->n_keys < BF_EVENT_DOUBTED_KEYS)
-		trust->keys[trust->n_keys++] = (uint32) next_number(&numbers);
-	return trust->excess >= 0;
-}
-
-/* False: it is no word of the past. */
-static bool
-read_past(char *word, BifangFeedPast *past)
-{
-	char *numbers = strchr(word, '@');
-	BifangFeedTruncate *t = &past->truncate;
-
-	if (strncmp(word, TRUNCATED, strlen(TRUNCATED)) == 0)
-	{
-		t->happened = true;
-		t->partition = (int32) next_number(&numbers);
-		t->order.timestamp_ms = next_number(&numbers);
-		t->order.lsn = next_number(&numbers);
-		t->order.event_ns = next_number(&numbers);
-	}
-	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
-		return read_trust(numbers, past);
-	else if (strncmp(word, SCHEMAS, strlen(SCHEMAS)) == 0)
-	{
-		past->has_schema_ids = true;
-		past->schema_ids[0] = next_number(&numbers);
-		past->schema_ids[1] = next_number(&numbers);
-	}
-	else
-		return false;
-	return true;
-}
-
-/* Other engines can change properties: it is a mark if it is written as we would. */
 BifangFeedMark
 bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
 {
 	const char *text = bf_ice_property(t->metadata, bifang_feed_property(feed));
 	BifangFeedMark mark = {0};
-	char *word;
-	char *rest;
+	BfError err = {0};
+	BfStatus status;
 
 	if (text == NULL)
 		return mark;
-	mark.offsets = palloc(sizeof *mark.offsets * (strlen(text) / 2 + 1));
-	mark.witnesses = palloc(sizeof *mark.witnesses * (strlen(text) / 2 + 1));
-	word = strtok_r(pstrdup(text), " ", &rest);
-	mark.all = word != NULL && strcmp(word, "all") == 0;
-	word = word != NULL ? strtok_r(NULL, " ", &rest) : NULL;
-	while (word != NULL && read_past(word, &mark.past))
-		word = strtok_r(NULL, " ", &rest);
-	for (; word != NULL && word[0] != '-' && strchr(word, '/') != NULL;
-		 word = strtok_r(NULL, " ", &rest))
-	{
-		mark.offsets[mark.n] = strtoi64(word, NULL, 10);
-		mark.witnesses[mark.n++] = strchr(word, '/') + 1;
-	}
-	if (mark.n == 0 || strcmp(bifang_feed_mark_text(&mark), text) != 0)
+	status = bf_ingest_offsets_parse(
+		bifang_arena(CurrentMemoryContext, "ingest offsets", BIFANG_ARENA_MAX_METADATA), text,
+		&mark, &err);
+	if (status == BF_ERR_CORRUPT)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("\"%s\": property \"%s\" is not a valid list of ingest offsets",
 							   t->metadata_path, bifang_shown(bifang_feed_property(feed)))));
+	BIFANG_CHECK(status, &err);
+	mark.past = bifang_feed_past_copy(&mark.past);
 	return mark;
 }

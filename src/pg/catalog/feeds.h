@@ -9,15 +9,7 @@
  *
  * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
  * records (ingest/job/ingest.c). Every snapshot therefore has each record on exactly one side.
- *
- *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ... of each
- * partition
- *
- * After all|some come those of these words that apply (apply/events.h has the reasons):
- *
- *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
- *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
- *   schemas@<value's id>:<key's id>                        the last that were assumed, or -1
+ * exec/value/ingest_offsets.h has its text.
  */
 #ifndef BIFANG_PG_CATALOG_FEEDS_H
 #define BIFANG_PG_CATALOG_FEEDS_H
@@ -26,35 +18,13 @@
 
 #include "utils/snapshot.h"
 
-#include "exec/value/event.h"
+#include "exec/value/ingest_offsets.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
 
-typedef struct BifangFeedTruncate
-{
-	bool happened;
-	int32 partition;
-	BfEventOrder order;
-} BifangFeedTruncate;
-
-/* What the ingested records mean for those that follow. */
-typedef struct BifangFeedPast
-{
-	BifangFeedTruncate truncate;
-	int32 n_trust; /* partitions beyond are without doubt */
-	BfEventTrust *trust;
-	bool has_schema_ids;
-	int64 schema_ids[2];
-} BifangFeedPast;
-
-typedef struct BifangFeedMark
-{
-	int32 n; /* partitions; 0: nothing was ever ingested */
-	int64 *offsets;
-	bool all;		  /* that there was then */
-	char **witnesses; /* words of the kind's, by which it knows each partition again */
-	BifangFeedPast past;
-} BifangFeedMark;
+typedef BfIngestTruncate BifangFeedTruncate;
+typedef BfIngestPast BifangFeedPast;
+typedef BfIngestOffsets BifangFeedMark;
 
 /* What a feed has beyond its mark. */
 typedef struct BifangFeedLag

@@ -7,11 +7,9 @@
 #include <inttypes.h>
 #include <sys/stat.h>
 
-#include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "base/ascii.h"
 #include "io/source.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
@@ -60,39 +58,19 @@ bifang_mark_identity(void)
 
 /* Writing ------------------------------------------------------------------------------------- */
 
-static void
-append_line(StringInfo text, const char *key, const char *value)
-{
-	if (value == NULL || value[0] == '\0')
-		return;
-	appendStringInfo(text, "%s ", key);
-	for (const char *p = value; *p != '\0'; p++)
-		if (*p == '%' || *p == '\n')
-			appendStringInfo(text, "%%%02X", (unsigned int) *p);
-		else
-			appendStringInfoChar(text, *p);
-	appendStringInfoChar(text, '\n');
-}
-
 char *
 bifang_mark_text(const BifangMark *m)
 {
-	StringInfoData text;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	BfBuffer *bytes;
+	char *text;
 
-	Assert(m->uuid[0] != '\0' && strchr(m->uuid, '\n') == NULL && strchr(m->origin, '/') != NULL);
-	initStringInfo(&text);
-	appendStringInfo(&text, "%s\n%s\n%s\n", m->uuid, m->origin, m->identity);
-	append_line(&text, "catalog", m->catalog_id);
-	append_line(&text, "namespace", m->ns);
-	append_line(&text, "name", m->name);
-	if (m->end.entry >= 0)
-		appendStringInfo(&text, "end " INT64_FORMAT " " INT64_FORMAT " " INT64_FORMAT "\n",
-						 m->end.entry, m->end.segment, m->end.position);
-	append_line(&text, "lost", m->lost);
-	append_line(&text, "metadata", m->metadata);
-	append_line(&text, "guest", m->guest_of);
-	append_line(&text, "heir", m->heir);
-	return text.data;
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
+	BIFANG_CHECK(bf_owner_marker_write(m, bytes, &err), &err);
+	text = pnstrdup((const char *) bytes->data, bytes->len);
+	bifang_arena_free(a);
+	return text;
 }
 
 BifangMark
@@ -175,77 +153,6 @@ bifang_mark_set_last_ledger(int64 id)
 
 /* Reading ------------------------------------------------------------------------------------- */
 
-/* Cuts a line off the text; NULL at its end. */
-static char *
-next_line(char **text)
-{
-	char *line = *text;
-	char *end = line != NULL ? strchr(line, '\n') : NULL;
-
-	if (end == NULL)
-		return NULL;
-	*end = '\0';
-	*text = end + 1;
-	return line;
-}
-
-static const char *
-decoded(const char *value)
-{
-	StringInfoData text;
-
-	initStringInfo(&text);
-	for (; *value != '\0'; value++)
-		if (strncmp(value, "%25", 3) == 0 || strncmp(value, "%0A", 3) == 0)
-		{
-			appendStringInfoChar(&text, value[1] == '2' ? '%' : '\n');
-			value += 2;
-		}
-		else
-			appendStringInfoChar(&text, *value);
-	return text.data;
-}
-
-/* Three numbers; anything else is not an end. */
-static void
-take_end(BifangMark *m, const char *text)
-{
-	BfLedgerEnd end;
-	int64_t *const numbers[] = {&end.entry, &end.segment, &end.position};
-
-	for (int i = 0; i < 3; i++)
-	{
-		size_t digits = bf_ascii_number(text, strlen(text), PG_INT64_MAX, numbers[i]);
-
-		if (digits == 0 || *numbers[i] < 0 || text[digits] != (i < 2 ? ' ' : '\0'))
-			return;
-		text += digits + 1;
-	}
-	if (end.entry >= end.segment)
-		m->end = end;
-}
-
-static void
-take_line(BifangMark *m, const char *line)
-{
-	if (strncmp(line, "end ", 4) == 0)
-		take_end(m, line + 4);
-	else if (strncmp(line, "lost ", 5) == 0)
-		m->lost = decoded(line + 5);
-	else if (strncmp(line, "metadata ", 9) == 0)
-		m->metadata = decoded(line + 9);
-	else if (strncmp(line, "guest ", 6) == 0)
-		m->guest_of = decoded(line + 6);
-	else if (strncmp(line, "heir ", 5) == 0)
-		m->heir = decoded(line + 5);
-	else if (strncmp(line, "catalog ", 8) == 0)
-		m->catalog_id = decoded(line + 8);
-	else if (strncmp(line, "namespace ", 10) == 0)
-		m->ns = decoded(line + 10);
-	else if (strncmp(line, "name ", 5) == 0)
-		m->name = decoded(line + 5);
-}
-
 static void
 forget_marks(void *arg)
 {
@@ -317,28 +224,18 @@ bifang_mark_read(BfStore *store, const char *dir, BifangMark *out)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
 	char *text = NULL;
-	char *line;
 	BfError err = {0};
 	BfView bytes;
 	BfStatus status = read_bytes(arena, store, dir, &bytes, &err);
 
-	*out = (BifangMark){
-		.catalog_id = "", .ns = "", .name = "", .end = {.entry = -1}, .lost = "", .metadata = ""};
 	if (status == BF_OK)
 		text = pnstrdup((const char *) bytes.ptr, bytes.len);
 	bifang_arena_free(arena);
 	if (status == BF_ERR_CANCEL || (bf_is_uri(dir) && status != BF_OK && status != BF_ERR_NOTFOUND))
 		bifang_report(&err);
-	if (status != BF_OK)
-		return status == BF_ERR_NOTFOUND ? BIFANG_MARK_NONE : BIFANG_MARK_UNREADABLE;
-	out->uuid = next_line(&text);
-	out->origin = next_line(&text);
-	out->identity = next_line(&text);
-	if (out->identity == NULL)
-		return BIFANG_MARK_NONE;
-	while ((line = next_line(&text)) != NULL)
-		take_line(out, line);
-	return BIFANG_MARK_READ;
+	if (bf_owner_marker_parse(text, out))
+		return BIFANG_MARK_READ;
+	return status == BF_OK || status == BF_ERR_NOTFOUND ? BIFANG_MARK_NONE : BIFANG_MARK_UNREADABLE;
 }
 
 const char *

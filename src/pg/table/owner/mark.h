@@ -30,25 +30,11 @@
 
 #include "postgres.h"
 
-#include "log/ledger/writer.h"
+#include "log/ledger/owner_marker.h"
 #include "pg/server/remove.h"
 #include "store/store.h"
 
-typedef struct BifangMark
-{
-	const char *uuid;
-	const char *origin;
-	const char *identity;
-	const char *catalog_id; /* "" = it does not say */
-	const char *ns;			/* likewise */
-	const char *name;
-	/* Said by a catalog that goes (pg/admin/recovery/leave.c), taken back when it goes on. */
-	BfLedgerEnd end;	  /* entry -1 = not said */
-	const char *lost;	  /* "" = nothing, or not said */
-	const char *metadata; /* likewise */
-	const char *guest_of; /* NULL = not said */
-	const char *heir;	  /* likewise */
-} BifangMark;
+typedef BfOwnerMarker BifangMark;
 
 /* Has its catalog taken leave? */
 static inline bool
