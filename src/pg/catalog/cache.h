@@ -1,9 +1,7 @@
 /*
  * pg/catalog/cache.h: Iceberg metadata and file lists, kept by this backend between queries.
  *
- * An entry is one metadata file, known by its key (io/identity.h), with its table and
- * location map. Metadata files are written once, so an entry never grows stale; a new commit is
- * another entry, which takes the place of the older ones of its directory. They take at most
+ * The entries are those of iceberg/plan/table_cache.h. They take at most
  * bifang.metadata_cache, least recently used ones go first; one that a query uses is pinned until
  * the query's memory context goes. Manifests have a cache of their own.
  */
