@@ -14,6 +14,7 @@
 #ifndef BF_EXEC_VALUE_INGEST_OFFSETS_H
 #define BF_EXEC_VALUE_INGEST_OFFSETS_H
 
+#include "base/bytes.h"
 #include "exec/value/event.h"
 
 typedef struct BfIngestTruncate

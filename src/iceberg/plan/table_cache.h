@@ -9,7 +9,8 @@
 #define BF_ICEBERG_PLAN_TABLE_CACHE_H
 
 #include "base/lru.h"
-#include "iceberg/plan/plan.h"
+#include "iceberg/plan/cache.h"
+#include "iceberg/table/table.h"
 
 typedef struct BfIceCachedTable
 {

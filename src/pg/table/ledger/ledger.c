@@ -74,7 +74,7 @@ writer_new(const BifangTarget *target)
 	BifangWriter *w = MemoryContextAllocZero(cxt, sizeof *w);
 
 	w->cxt = cxt;
-	w->table_id = target->table_id;
+	w->ledger.table_id = target->table_id;
 	w->key_id = target->key_id;
 	w->subid = GetCurrentSubTransactionId();
 	w->merges = !target->keeps_batches;
@@ -355,7 +355,7 @@ bifang_writer_exists(int64 table_id)
 	dlist_iter it;
 
 	dlist_foreach(it, &writers) found |=
-		dlist_container(BifangWriter, node, it.cur)->table_id == table_id;
+		dlist_container(BifangWriter, node, it.cur)->ledger.table_id == table_id;
 	return found;
 }
 
@@ -370,7 +370,8 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 	{
 		w = dlist_container(BifangWriter, node, it.cur);
 		if (!w->retired && !w->broken && suits(&w->ledger, target) &&
-			w->ledger.timeline == GetWALInsertionTimeLine() && w->table_id == target->table_id)
+			w->ledger.timeline == GetWALInsertionTimeLine() &&
+			w->ledger.table_id == target->table_id)
 			return w;
 	}
 
@@ -573,7 +574,7 @@ bifang_writer_retire(int64 ledger_id)
 	if (w == NULL)
 		return false;
 	if (bifang_catalog_before_ledgers != NULL)
-		bifang_catalog_before_ledgers(w->table_id);
+		bifang_catalog_before_ledgers(w->ledger.table_id);
 	w->retired = true;
 	if (w->log != NULL)
 		BIFANG_CHECK(bf_ledger_writer_sync(w->log->writer, &err), &err);

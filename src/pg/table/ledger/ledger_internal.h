@@ -35,7 +35,6 @@ struct BifangWriter
 	MemoryContext cxt;
 	BifangLog *log;		 /* owned; NULL = its files were not needed yet */
 	BifangLedger ledger; /* strings in cxt */
-	int64 table_id;
 	int32 key_id;
 	bool updates;  /* an UPDATE has written to it */
 	int64 indexed; /* its key index was brought up to this entry in this transaction; 0 = not yet */

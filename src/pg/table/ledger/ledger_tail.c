@@ -122,7 +122,7 @@ bifang_tail_record(BifangWriter *w)
 
 	Assert(!w->in_files && from >= 0 && (size_t) from + batches.len == w->batches.len);
 	Assert(w->recorded.entry < w->end.entry);
-	bifang_catalog_insert_tail(w->ledger.id, w->table_id, w->recorded.entry, w->end.entry,
+	bifang_catalog_insert_tail(w->ledger.id, w->ledger.table_id, w->recorded.entry, w->end.entry,
 							   w->end.tail_bytes, batches, w->newest_ms, w->cid);
 	w->recorded = w->end;
 	if (may_be_needed_again(w))

@@ -24,6 +24,7 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/write/buffer.h"
