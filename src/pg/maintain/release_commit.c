@@ -6,7 +6,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/work/jobs.h"
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/release.h"
 #include "pg/server/error.h"

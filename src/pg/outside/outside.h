@@ -10,7 +10,7 @@
 #include "postgres.h"
 
 #include "pg/table/commit/catalogs.h"
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 #include "pg/table/table.h"
 
 /* What bifang.sync() may give up. */

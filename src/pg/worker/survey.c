@@ -18,7 +18,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/roles.h"
 #include "pg/table/table.h"

@@ -30,7 +30,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/spi.h"
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/apply.h"
 #include "pg/table/table.h"

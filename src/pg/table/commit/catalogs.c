@@ -9,7 +9,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/store/access.h"
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 #include "pg/table/owner/witness.h"
 
 static void

@@ -1,7 +1,7 @@
 /*
- * pg/table/commit/intents.c: see intents.h.
+ * pg/catalog/work/intents.c: see intents.h.
  */
-#include "pg/table/commit/intents.h"
+#include "pg/catalog/work/intents.h"
 
 #include "access/xact.h"
 #include "miscadmin.h"

@@ -1,13 +1,13 @@
 /*
- * pg/table/commit/intents.h: rows of bifang.catalog_intent: what outside catalogs have yet to be
+ * pg/catalog/work/intents.h: rows of bifang.catalog_intent: what outside catalogs have yet to be
  * told.
  *
  * A transaction that changes a local copy inserts a row, and its commit is flushed whatever
  * synchronous_commit says. Only committed rows are delivered, and a row is deleted in the
  * transaction that learns that the catalog has the change. Rows are read as of now.
  */
-#ifndef BIFANG_PG_TABLE_COMMIT_INTENTS_H
-#define BIFANG_PG_TABLE_COMMIT_INTENTS_H
+#ifndef BIFANG_PG_CATALOG_WORK_INTENTS_H
+#define BIFANG_PG_CATALOG_WORK_INTENTS_H
 
 #include "postgres.h"
 

@@ -1,5 +1,5 @@
 /*
- * pg/table/partition.c: see partition.h.
+ * pg/table/write/partition.c: see partition.h.
  */
 #include "pg/table/partition.h"
 
