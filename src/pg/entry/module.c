@@ -14,8 +14,8 @@
 #include "pg/server/jansson.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
+#include "pg/table/write/modify.h"
 #include "pg/worker/worker.h"
-#include "pg/table/write/xact.h"
 
 PG_MODULE_MAGIC;
 

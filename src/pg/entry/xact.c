@@ -21,7 +21,7 @@
 #include "pg/server/activity.h"
 #include "pg/server/changed.h"
 #include "pg/table/owner/witness.h"
-#include "pg/table/write/xact.h"
+#include "pg/table/write/modify.h"
 #include "pg/worker/worker.h"
 
 static void

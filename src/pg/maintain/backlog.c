@@ -13,7 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/changes/deleted.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/backlog.h"
 

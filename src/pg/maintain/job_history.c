@@ -27,7 +27,6 @@
 #include "pg/server/storage/storage.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
-#include "pg/table/uploads.h"
 
 BifangJobHistory
 bifang_job_history_begin(Oid relid)

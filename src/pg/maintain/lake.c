@@ -31,10 +31,10 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/feeds.h"
+#include "pg/catalog/key/key.h"
 #include "pg/dml/change/moves.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/key/declared.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/amend.h"
 #include "pg/table/commit/commit.h"

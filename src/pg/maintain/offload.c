@@ -41,7 +41,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/owner.h"
-#include "pg/table/uploads.h"
+#include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_roll);

@@ -14,7 +14,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/catalog_reads.h"
 #include "pg/server/cache.h"
-#include "pg/table/commit/driver/rest.h"
+#include "pg/table/commit/catalogs.h"
 #include "pg/outside/internal.h"
 
 #include <sys/stat.h>
@@ -33,7 +33,6 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/point.h"
-#include "pg/catalog/changes/withdrawn.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"

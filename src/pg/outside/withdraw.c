@@ -14,7 +14,7 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/table/history.h"
-#include "pg/catalog/changes/withdrawn.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/server/host.h"
 
 uint64 bifang_outside_withdrawals = 0;

@@ -25,7 +25,6 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
-#include "pg/server/role_settings.h"
 #include "pg/server/roles.h"
 
 #define DEFAULT_SEARCH_PATH "\"$user\", public"

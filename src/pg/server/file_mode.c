@@ -1,7 +1,7 @@
 /*
- * pg/server/file_mode.c: see file_mode.h.
+ * pg/server/file_mode.c: see files.h.
  */
-#include "pg/server/file_mode.h"
+#include "pg/server/files.h"
 
 #include <dirent.h>
 #include <sys/stat.h>

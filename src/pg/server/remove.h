@@ -43,7 +43,7 @@ extern bool bifang_is_table_file(const char *name);
 
 /* What is ours and in no manifest has a name that Iceberg's search for orphan files passes over.
  * The old ones are those of version 0.1. */
-#define BIFANG_OWNER_FILE "_table" /* pg/table/owner/mark.h */
+#define BIFANG_OWNER_FILE "_table" /* pg/table/owner/owner.h */
 #define BIFANG_OLD_OWNER_FILE "table"
 #define BIFANG_OFFLOAD_DIR "_offload"
 #define BIFANG_OLD_OFFLOAD_DIR "offload"

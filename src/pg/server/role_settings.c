@@ -1,7 +1,7 @@
 /*
- * pg/server/role_settings.c: see role_settings.h.
+ * pg/server/role_settings.c: see roles.h.
  */
-#include "pg/server/role_settings.h"
+#include "pg/server/roles.h"
 
 #include "access/genam.h"
 #include "access/htup_details.h"

@@ -34,4 +34,10 @@ extern void bifang_check_option_role(Oid user, Oid role, const char *option);
 /* For SQL functions that take a path: the current user needs pg_read_server_files. */
 extern void bifang_check_path_role(const char *function);
 
+/* ---- settings stored by ALTER ROLE and ALTER DATABASE ---- */
+
+/* The stored value with which that role's sessions begin in this database, or NULL. InvalidOid
+ * stands for a role without settings of its own. */
+extern const char *bifang_role_setting(Oid role, const char *name);
+
 #endif

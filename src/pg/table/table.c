@@ -20,7 +20,6 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
-#include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"

@@ -10,7 +10,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/table/ledger/ledger.h"
 #include "pg/table/ledger/locks.h"
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 
 typedef struct BifangTable
 {
@@ -75,5 +75,24 @@ extern void bifang_table_check_owner(Oid relid);
 extern void bifang_table_set_job(const BifangTable *t, BifangJob *job);
 /* What a writer of the table needs to know; strings are borrowed from t. */
 extern BifangTarget bifang_table_target(const BifangTable *t);
+
+/* ---- overlapping uploads ---- */
+
+/* Maintenance whose uploads overlap (store/outbox.h).
+ *
+ * Between the two calls, rows of this transaction may name files that are not durable yet. Nobody
+ * else sees those rows, and the second call comes before the commit. Each ownership marker in a
+ * store is read only once meanwhile. */
+
+typedef struct BifangUploads BifangUploads;
+
+/* With `holds`, Iceberg's metadata stays in memory to the end, also that of a local table. Returns
+ * NULL if a caller further out has begun already, or if the setting is off. An abort of the current
+ * (sub)transaction ends it. */
+extern BifangUploads *bifang_uploads_begin(bool holds);
+/* Makes the files durable. NULL is allowed, also below. */
+extern void bifang_uploads_wait(const BifangUploads *u);
+/* Waits likewise. */
+extern void bifang_uploads_end(BifangUploads *u);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/table/uploads.c: see uploads.h.
+ * pg/table/uploads.c: see table.h.
  */
-#include "pg/table/uploads.h"
+#include "pg/table/table.h"
 
 #include "utils/memutils.h"
 
@@ -9,7 +9,7 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 #include "store/outbox.h"
 
 struct BifangUploads

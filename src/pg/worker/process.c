@@ -14,7 +14,7 @@
 #include "utils/guc.h"
 #include "utils/memutils.h"
 
-#include "pg/server/role_settings.h"
+#include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 

@@ -3,7 +3,7 @@
  */
 #include "pg/admin/inspect/check.h"
 
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"

@@ -12,7 +12,6 @@
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/table/commit/catalogs.h"
-#include "pg/table/commit/driver/rest.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

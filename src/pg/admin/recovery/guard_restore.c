@@ -18,7 +18,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_restore);
 

@@ -5,7 +5,7 @@
  * The catalog goes, ledgers and tables stay where they are. Ledgers don't say themselves which of
  * their bytes were acknowledged: behind the end may be rows of a transaction that a crash ended.
  * Nor do tables say which of their metadata files counts. So the marks are told
- * (pg/table/owner/mark.h), under a lock that keeps writers out until the command has ended. Should
+ * (pg/table/owner/owner.h), under a lock that keeps writers out until the command has ended. Should
  * it roll back, whoever goes on with a directory takes the word back (bifang_owner_claim).
  */
 #include "postgres.h"

@@ -3,7 +3,7 @@
  *
  * For who comes back after DROP EXTENSION, lost the catalog, or brings directories from elsewhere.
  *
- *   table    a directory in the server's warehouse with a mark (pg/table/owner/mark.h) of no
+ *   table    a directory in the server's warehouse with a mark (pg/table/owner/owner.h) of no
  * catalog that lives; its metadata is the last that is known to be committed
  *            (pg/table/owner/witness.h). If there is a later one, either may lack rows that the
  * other has: the caller must name one, `force` or not Tables without a mark are known from

@@ -29,7 +29,6 @@
 #include "log/offload/gone.h"
 #include "pg/admin/stored_ledger.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/key/declared.h"
 #include "pg/catalog/key/entries.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/lake.h"

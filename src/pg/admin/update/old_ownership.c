@@ -2,7 +2,8 @@
  * pg/admin/update/old_ownership.c: ownership markers for the directories of version 0.1.
  *
  * That version put only the table's uuid into a ledger's directory, and nothing into a table's.
- * Garbage removal, drop_table() with purge and recover() all need a marker (pg/table/owner/mark.h).
+ * Garbage removal, drop_table() with purge and recover() all need a marker
+ * (pg/table/owner/owner.h).
  */
 #include "pg/admin/update/old_objects.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/changes/withdrawn.c: see withdrawn.h.
+ * pg/catalog/changes/withdrawn.c: see changes.h.
  */
-#include "pg/catalog/changes/withdrawn.h"
+#include "pg/catalog/changes/changes.h"
 
 List *
 bifang_changes_withdrawn(const BfIceMetadata *m, int64 table_id, Snapshot snap)

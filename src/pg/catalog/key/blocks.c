@@ -1,7 +1,7 @@
 /*
- * pg/catalog/key/blocks.c: see blocks.h.
+ * pg/catalog/key/blocks.c: see runs.h.
  */
-#include "pg/catalog/key/blocks.h"
+#include "pg/catalog/key/runs.h"
 
 #include "access/table.h"
 #include "access/xact.h"

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/key/declared.c: see declared.h.
+ * pg/catalog/key/declared.c: see key.h.
  */
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 
 #include "access/xact.h"
 #include "catalog/pg_type.h"

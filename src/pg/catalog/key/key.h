@@ -7,6 +7,7 @@
 #include "postgres.h"
 
 #include "utils/rel.h"
+#include "utils/snapshot.h"
 
 #include "exec/key_index/key.h"
 #include "iceberg/spec/identifier.h"
@@ -33,5 +34,22 @@ extern char *bifang_key_text(const BfIceIdentifier *is, const BfSchema *schema);
 extern bool bifang_key_encode(const BifangKey *key, const BfValue *values, BfPkKey *out);
 /* The same of a row of the vectors of the key's columns. */
 extern bool bifang_key_of_row(const BifangKey *key, const BfVector *cols, int32 row, BfPkKey *out);
+
+/* ---- the declared key ---- */
+
+/* Rows of bifang.primary_key, which say whose keys are enforced.
+ *
+ * A lake table has a primary key here if it has such a row. Identifier fields alone do not give it
+ * one: another engine can change them at any time, but a row changes only under the table's
+ * exclusive lock, so every writer that adds rows knows the key. */
+
+/* False: the table has none. A caller that has locked the table may pass SnapshotSelf. */
+extern bool bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out);
+/* For a caller that has locked the table. The field may be NULL. */
+extern bool bifang_key_has_field(int64 table_id, const BfField *field);
+
+/* Both need the table's exclusive lock, and remove the index of an earlier key. */
+extern void bifang_key_declare(int64 table_id, const BfIceIdentifier *is);
+extern void bifang_key_forget(int64 table_id);
 
 #endif

@@ -51,4 +51,24 @@ extern bool bifang_catalog_is_queued(int64 table_id, const char *path);
 /* The size of a table's queued files, as far as it is known. */
 extern int64 bifang_garbage_bytes(int64 table_id, Snapshot snap);
 
+/* ---- sweeps ---- */
+
+/* Rows of bifang.sweep: the state in which the worker's garbage removal has left each table. */
+
+typedef struct BifangSweepRecord
+{
+	int64 table_id;
+	const char *swept_metadata; /* the table's pointer at the last sweep */
+	TimestampTz swept_at;
+	const char *searched_metadata; /* at the last sweep that listed its files */
+	TimestampTz searched_at;
+	TimestampTz waiting_since; /* the earliest grace period that still runs; DT_NOEND = none */
+} BifangSweepRecord;
+
+/* As of now; palloc'd. False: the table was never swept. */
+extern bool bifang_sweep_record_find(int64 table_id, BifangSweepRecord *out);
+extern void bifang_sweep_record_set(const BifangSweepRecord *record);
+/* Deletes the rows of tables that have left the catalog. */
+extern void bifang_sweep_records_forget(void);
+
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/work/sweeps.c: see sweeps.h.
+ * pg/catalog/work/sweeps.c: see queue.h.
  */
-#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/work/queue.h"
 
 #include "access/xact.h"
 

@@ -9,7 +9,7 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/server/file_mode.h"
+#include "pg/server/files.h"
 #include "pg/table/owner/owner.h"
 
 typedef struct Sharing

@@ -63,8 +63,8 @@
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/settings.h"
-#include "pg/table/partition.h"
 #include "pg/table/table.h"
+#include "pg/table/write/choices.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);

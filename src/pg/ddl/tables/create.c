@@ -44,14 +44,13 @@
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/server/file_mode.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/listing.h"
-#include "pg/table/partition.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/write/choices.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);

@@ -18,7 +18,7 @@ typedef struct BifangNewColumns BifangNewColumns;
  * for a type that cannot be stored. */
 extern BifangNewColumns *bifang_columns_of_relation(Oid relid);
 /* Writes the metadata of a new table and its catalog row; field ids are given by position.
- * `partition_by` as in pg/table/partition.h. Returns the uuid. */
+ * `partition_by` as in pg/table/write/choices.h. Returns the uuid. */
 extern const char *
 bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by);
 /* Inserts the catalog row. Its name becomes the table's SQL name (names.h). */

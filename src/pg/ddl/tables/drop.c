@@ -16,11 +16,11 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/key/declared.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"

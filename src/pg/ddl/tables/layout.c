@@ -23,7 +23,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/table/partition.h"
+#include "pg/table/write/choices.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_partitioning);
 PG_FUNCTION_INFO_V1(bifang_set_key);

@@ -24,7 +24,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/tables.h"

@@ -10,7 +10,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 
 const char *
 bifang_rollback_revives(int64 table_id, const BfIceSnapshot *returned)

@@ -1,7 +1,7 @@
 /*
  * pg/dml/change/truncate.c: TRUNCATE: one change for each file and ledger, and no row is read.
  */
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/key/runs.h"
 #include "pg/dml/change/change.h"
 

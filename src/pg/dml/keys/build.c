@@ -8,8 +8,8 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/key/blocks.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
 #include "pg/dml/keys/merge.h"

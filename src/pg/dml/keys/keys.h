@@ -8,7 +8,7 @@
 
 #include "utils/rel.h"
 
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/table/table.h"
 

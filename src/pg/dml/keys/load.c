@@ -9,8 +9,8 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/key/blocks.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/rows.h"

@@ -12,7 +12,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/table/write/modify.h"
 

@@ -7,7 +7,7 @@
 #include "lib/binaryheap.h"
 #include "miscadmin.h"
 
-#include "pg/catalog/key/blocks.h"
+#include "pg/catalog/key/runs.h"
 
 #define GROWTH 8
 

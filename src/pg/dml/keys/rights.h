@@ -8,7 +8,7 @@
 
 #include "nodes/execnodes.h"
 
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/server/error.h"
 #include "pg/table/binding.h"
 

@@ -8,7 +8,7 @@
 #include "common/hashfn.h"
 #include "utils/memutils.h"
 
-#include "pg/catalog/key/blocks.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/dml/keys/rows.h"
 
 static uint64

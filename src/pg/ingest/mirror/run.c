@@ -19,7 +19,7 @@
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 #include "pg/table/write/modify.h"
 
 #define RETRY_MS 250

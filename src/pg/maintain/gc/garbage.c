@@ -17,7 +17,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/work/queue.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/orphans.h"
@@ -28,7 +28,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
-#include "pg/server/storage/cache_file.h"
+#include "pg/server/storage/storage.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 

@@ -15,7 +15,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/tables/tables.h"
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 
 /* Taken back when the transaction aborts. */
 extern void bifang_guest_note(const BifangLakeTable *row);

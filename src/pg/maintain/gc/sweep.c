@@ -10,7 +10,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/work/sweeps.h"
+#include "pg/catalog/work/queue.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/garbage.h"
 #include "pg/maintain/gc/orphans.h"

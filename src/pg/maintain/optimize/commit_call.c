@@ -14,7 +14,7 @@
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/outside/outside.h"
 #include "pg/server/progress.h"
-#include "pg/table/uploads.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_commit);
 

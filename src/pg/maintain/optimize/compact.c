@@ -27,7 +27,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
-#include "pg/table/uploads.h"
+#include "pg/table/table.h"
 
 #define FUNCTION "bifang.optimize()"
 

@@ -42,7 +42,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/table/uploads.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_optimize);
 

@@ -9,7 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "base/map.h"
-#include "pg/catalog/key/blocks.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"

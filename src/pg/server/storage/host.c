@@ -1,7 +1,6 @@
 /*
  * pg/server/storage/host.c: what the stores of a backend share; see storage.h.
  */
-#include "pg/server/storage/cache_file.h"
 #include "pg/server/storage/storage.h"
 
 #include <pthread.h>

@@ -16,9 +16,12 @@
 #include "nodes/pg_list.h"
 
 #include "catalogs/catalog.h"
+#include "catalogs/rest/rest.h"
 #include "iceberg/outside/outside.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/error.h"
+#include "store/store.h"
 
 /* A private property of a local copy: the catalog took no commits when the local copy was made. */
 #define BIFANG_READ_ONLY_PROPERTY "bifang.mirror.read-only"
@@ -113,5 +116,12 @@ extern void bifang_catalog_load_file(const BifangOptions *o, BfArena *a, const c
 /* Writes the metadata file that the update leads to, and returns its location. No abort removes
  * the file, because the catalog may have taken it. */
 extern const char *bifang_catalog_write_file(const BifangUpdate *update, BfArena *a);
+
+/* ---- sessions of a REST catalog, and stores with what it vends ---- */
+
+/* The session of o->userid, which lives as long as the backend. */
+extern BfRest *bifang_rest_session(const BifangOptions *o);
+/* A BifangStoreVended (pg/catalog/store/access.h). The store lives as long as the backend. */
+extern BfStore *bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/table/owner/mark.c: see mark.h.
+ * pg/table/owner/mark.c: see owner.h.
  */
-#include "pg/table/owner/mark.h"
+#include "pg/table/owner/owner.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

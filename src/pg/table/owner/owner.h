@@ -1,7 +1,7 @@
 /*
  * pg/table/owner/owner.h: whose directory is it?
  *
- * The mark in a directory (pg/table/owner/mark.h) says so. A copy of the cluster has the same
+ * The mark in a directory (log/ledger/owner_marker.h) says so. A copy of the cluster has the same
  * names, numbers and system identifier, but its data directory was made by somebody else at another
  * time: where both reach one directory, it belongs to the one that is written in it. A directory
  * inside of the data directory was copied along with it, so that this doesn't matter there. A
@@ -16,8 +16,53 @@
 
 #include "postgres.h"
 
+#include "log/ledger/owner_marker.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/table/owner/mark.h"
+#include "pg/server/remove.h"
+#include "store/store.h"
+
+/* ---- the marker ---- */
+
+typedef BfOwnerMarker BifangMark;
+
+/* Has its catalog taken leave? */
+static inline bool
+bifang_mark_has_left(const BifangMark *m)
+{
+	return m->end.entry >= 0 || m->metadata[0] != '\0';
+}
+
+typedef enum BifangMarkState
+{
+	BIFANG_MARK_NONE, /* no such file, or none that can be understood */
+	BIFANG_MARK_READ,
+	BIFANG_MARK_UNREADABLE /* there may be one */
+} BifangMarkState;
+
+/* Strings are palloc'd. `store` may be NULL for a local directory. If a store does not answer, this
+ * raises: taking that for another owner would let a copy of the cluster write as a guest. */
+extern BifangMarkState bifang_mark_read(BfStore *store, const char *dir, BifangMark *out);
+/* While the context lives, a mark that was found in a store is not fetched again. */
+extern void bifang_marks_remember(MemoryContext cxt);
+/* A mark of this database; strings are borrowed. */
+extern BifangMark bifang_mark_ours(const char *uuid, const char *ns, const char *name);
+/* The file's text; palloc'd. */
+extern char *bifang_mark_text(const BifangMark *m);
+/* In place of what is there. A directory that isn't there is left so. */
+extern void bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m);
+/* In a ledger's directory of version 0.1 the mark is just the table's uuid. NULL: there is no such.
+ */
+extern const char *bifang_mark_old_uuid(const char *dir);
+/* Gives a mark of version 0.1 the name of today, if there is one. */
+extern void bifang_mark_rename(const char *dir);
+/* The greatest number of a ledger that a catalog of this database had when it was dropped: ledgers
+ * that come back keep their numbers. 0 = there was none, or it did not say. */
+extern int64 bifang_mark_last_ledger(void);
+extern void bifang_mark_set_last_ledger(int64 id);
+/* What tells this data directory from a copy of it; lives as long as the backend. */
+extern const char *bifang_mark_identity(void);
+
+/* ---- the owner ---- */
 
 typedef enum BifangOwner
 {

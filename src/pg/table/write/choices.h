@@ -7,6 +7,10 @@
 
 #include "postgres.h"
 
+#include "nodes/pg_list.h"
+#include "utils/array.h"
+
+#include "iceberg/spec/sort_order.h"
 #include "pg/table/table.h"
 
 /* Raises an error that names a property which cannot be followed. `only`: the one property that is
@@ -35,5 +39,20 @@ extern BifangDataPlace bifang_load_place(BfArena *a, const BifangTable *t);
 /* Raises nothing. */
 extern BfStatus bifang_new_data_path(BfArena *a, BifangDataPlace place, const char *suffix,
 									 const char **path, BfError *err) BF_MUST_CHECK;
+
+/* ---- partitioning and order ---- */
+
+/* options/layout.h has the grammar of their elements. */
+
+/* Elements as a List of char *. */
+extern List *bifang_partition_list(ArrayType *elements);
+extern List *bifang_partition_split(const char *text);
+
+/* The spec over a schema whose field ids are set; palloc'd. Raises for unknown columns, unknown
+ * transforms and types that a transform does not take. */
+extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
+/* The other way. NULL: it has no fields, or one that cannot be written so. */
+extern char *bifang_partition_text(const BfSchema *schema, const BfIceSpec *spec);
+extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
 
 #endif

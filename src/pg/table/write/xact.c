@@ -1,12 +1,11 @@
 /*
- * pg/table/write/xact.c: see xact.h.
+ * pg/table/write/xact.c: see modify.h.
  */
-#include "pg/table/write/xact.h"
+#include "pg/table/write/modify.h"
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/files.h"
 #include "pg/table/ledger/ledger.h"
-#include "pg/table/write/modify.h"
 #include "pg/table/owner/witness.h"
 
 /* The transaction is being prepared: its outcome is no longer ours, so the files stay as they are

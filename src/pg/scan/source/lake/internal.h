@@ -5,7 +5,7 @@
 #define BIFANG_PG_SCAN_LAKE_INTERNAL_H
 
 #include "log/ledger/live.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/scan/read/import.h"

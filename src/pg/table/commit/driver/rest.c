@@ -4,7 +4,7 @@
  * A backend keeps one session for each server, role and set of options, so that a query costs no
  * request for the configuration.
  */
-#include "pg/table/commit/driver/rest.h"
+#include "pg/table/commit/catalogs.h"
 
 #include "utils/memutils.h"
 
@@ -12,7 +12,6 @@
 #include "catalogs/rest/vendor.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/catalog/store/access.h"
-#include "pg/table/commit/catalogs.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/net.h"
