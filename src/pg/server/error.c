@@ -11,7 +11,6 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
-#include "pg/server/host.h"
 #include "nodes/pg_list.h"
 
 static int
@@ -225,18 +224,6 @@ bifang_warn(int elevel, const BfError *err)
 {
 	Assert(elevel < ERROR);
 	emit(elevel, err);
-}
-
-BfRefusal *
-bifang_refusal(void)
-{
-	static BfRefusal refusal;
-
-	if (refusal.arena == NULL)
-		refusal.arena = bifang_arena(TopMemoryContext, "refusal", BIFANG_ARENA_MAX_METADATA);
-	bf_arena_reset(refusal.arena);
-	refusal.message = NULL;
-	return &refusal;
 }
 
 void

@@ -38,8 +38,6 @@ extern void bifang_serve_interrupts(void);
 /* Core errors raised below `elevel` ERROR: a WARNING or LOG line, returns. */
 extern void bifang_warn(int elevel, const BfError *err);
 
-/* An empty refusal, whose arena is reset by the next call. */
-extern BfRefusal *bifang_refusal(void);
 /* Raises the refusal unless the status is BF_OK. */
 extern void bifang_check_refusal(BfStatus status, const BfRefusal *r);
 

@@ -225,3 +225,15 @@ bifang_arena_free(BfArena *a)
 	}
 	Assert(false); /* not made by bifang_arena, or freed before */
 }
+
+BfRefusal *
+bifang_refusal(void)
+{
+	static BfRefusal refusal;
+
+	if (refusal.arena == NULL)
+		refusal.arena = bifang_arena(TopMemoryContext, "refusal", BIFANG_ARENA_MAX_METADATA);
+	bf_arena_reset(refusal.arena);
+	refusal.message = NULL;
+	return &refusal;
+}

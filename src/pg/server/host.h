@@ -12,7 +12,7 @@
 
 #include "postgres.h"
 
-#include "base/arena.h"
+#include "options/refusal.h"
 
 /* Bounds for arenas whose content is sized by data from outside. */
 #define BIFANG_ARENA_MAX_METADATA ((size_t) 1 << 30) /* manifests, footers, schemas */
@@ -26,6 +26,8 @@ extern const BfHost *bifang_host(void);
 extern BfArena *bifang_arena(MemoryContext cxt, const char *name, size_t bytes_max);
 /* Frees such an arena before its context goes; the context's callback then does nothing. */
 extern void bifang_arena_free(BfArena *a);
+/* An empty refusal, whose arena is reset by the next call. */
+extern BfRefusal *bifang_refusal(void);
 
 /* From now on the query is cancelled, and *gave_way set, when another session waits for this
  * lock, which the backend holds in ShareUpdateExclusiveLock mode. The queue is looked at whenever

@@ -35,7 +35,6 @@
 #include "utils/rel.h"
 
 #include "pg/admin/hooks.h"
-#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"

@@ -16,7 +16,7 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit.h"
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/maintain/amend.h"

@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/spi.h"
 #include "pg/table/table.h"

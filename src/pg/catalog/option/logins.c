@@ -3,15 +3,11 @@
  */
 #include "pg/catalog/option/logins.h"
 
-#include "catalog/pg_authid.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
-#include "utils/acl.h"
 
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
-#include "pg/server/host.h"
-#include "pg/server/net.h"
 #include "pg/server/stashes.h"
 
 #define ICEBERG_SCOPE "catalog"
@@ -153,27 +149,4 @@ bifang_registry_login(const BifangOptions *o, const BifangLoginOptions *mapping)
 	if (id == NULL || secret == NULL)
 		refuse_mapping(o, "registry_auth 'oauth2'", "registry_user and registry_password");
 	return kafka_oauth_login(o, "registry_auth 'oauth2'", id, secret);
-}
-
-void
-bifang_check_google_key(const char *option, const char *text)
-{
-	BfArena *a = bifang_arena(CurrentMemoryContext, "key file", BIFANG_ARENA_MAX_METADATA);
-	BfError err = {0};
-	bool names_host;
-	const BfStatus status =
-		bf_token_check_google_key(bifang_net_host(), a, bifang_to_utf8(text), &names_host, &err);
-
-	bifang_arena_free(a);
-	if (status == BF_ERR_VALUE)
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
-						errmsg("invalid value for option \"%s\": %s", option, err.text),
-						errhint("Give the whole content of the key file, not its name.")));
-	if (status != BF_OK)
-		bifang_report(&err);
-	if (names_host && !has_privs_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES))
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-						errmsg("permission denied for option \"%s\"", option),
-						errdetail("A key whose token_uri is not Google's needs the privileges of "
-								  "role \"pg_read_server_files\".")));
 }

@@ -21,7 +21,5 @@ extern void bifang_store_login_prepare(const BifangLoginOptions *mapping);
 
 /* May a token of the server's own identity go to the addresses in the server's options? */
 extern bool bifang_login_trusts_server(const BifangOptions *o, const BifangLoginOptions *mapping);
-/* Raises unless the text is a service account's key file that the current role may set. */
-extern void bifang_check_google_key(const char *option, const char *text);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/option/option_table.c: see option_table.h.
+ * pg/catalog/option/option_table.c: see options.h.
  */
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 
 #include "access/genam.h"
 #include "access/htup_details.h"
@@ -18,19 +18,21 @@
 #include "nodes/makefuncs.h"
 #include "options/combinations.h"
 #include "options/location.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 #include "utils/timestamp.h"
 
 #include "base/ascii.h"
-#include "pg/catalog/option/logins.h"
-#include "pg/catalog/option/options.h"
+#include "net/token/token.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
+#include "pg/server/host.h"
+#include "pg/server/net.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 
@@ -165,6 +167,30 @@ format_named(const BfOption *d, const char *value)
 	return f;
 }
 
+/* Raises unless the text is a service account's key file that the current role may set. */
+static void
+check_google_key(const char *option, const char *text)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "key file", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	bool names_host;
+	const BfStatus status =
+		bf_token_check_google_key(bifang_net_host(), a, bifang_to_utf8(text), &names_host, &err);
+
+	bifang_arena_free(a);
+	if (status == BF_ERR_VALUE)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("invalid value for option \"%s\": %s", option, err.text),
+						errhint("Give the whole content of the key file, not its name.")));
+	if (status != BF_OK)
+		bifang_report(&err);
+	if (names_host && !has_privs_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied for option \"%s\"", option),
+						errdetail("A key whose token_uri is not Google's needs the privileges of "
+								  "role \"pg_read_server_files\".")));
+}
+
 /* `out` is the struct of the option's place. */
 static void
 take(const BfOption *d, const char *value, void *out)
@@ -202,7 +228,7 @@ check(const BfOption *d, const char *value)
 	else if (d->type->rest == BF_REST_AGE)
 		check_age(d, value);
 	else if (d->type->rest == BF_REST_GOOGLE_KEY)
-		bifang_check_google_key(d->name, value);
+		check_google_key(d->name, value);
 }
 
 /* The table ----------------------------------------------------------------------------------- */

@@ -16,9 +16,9 @@
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
-#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 

@@ -8,6 +8,7 @@
 #include "postgres.h"
 
 #include "access/attnum.h"
+#include "nodes/pg_list.h"
 #include "utils/rel.h"
 
 #include "options/options.h"
@@ -112,5 +113,21 @@ bifang_options_ask_registry(const BifangOptions *o)
  * the default warehouse needs none. Raises 42501. */
 extern void bifang_options_check_read(const BifangOptions *o);
 extern void bifang_options_check_write(const BifangOptions *o);
+
+/* ---- lists of DefElem, by the table of options/options.h ---- */
+
+/* Raises unless the current user may set all of them there; `place` 0 has none. */
+extern void bifang_option_check(List *options, int place);
+/* Raises when one of them is of no use for tables of that format. What was set before, and what a
+ * dump sets again, is let be: it does nothing there. */
+extern void
+bifang_option_check_format(List *options, BfOptionPlace place, const BifangFormat *format);
+/* Is it an option of tables that only CSV and JSON files make use of? */
+extern bool bifang_option_is_of_text(const char *name);
+/* Defaults into the struct of the places; what has none is 0 or NULL. */
+extern void bifang_option_defaults(int places, void *out);
+/* Values of the options that the place has into its struct; those of other names are left out.
+ * Pointers go to the list's own strings, or are palloc'd. */
+extern void bifang_option_take(List *options, BfOptionPlace place, void *io);
 
 #endif

@@ -28,7 +28,6 @@
 #include "utils/rel.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/spi.h"
 

@@ -42,7 +42,7 @@
 #include "utils/varlena.h"
 
 #include "pg/catalog/cache.h"
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/out.h"

@@ -10,7 +10,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"

@@ -9,7 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/attempt.h"
 #include "pg/table/table.h"

@@ -19,7 +19,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"

@@ -25,12 +25,12 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/sql.h"
-#include "pg/catalog/option/option_table.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"

@@ -11,7 +11,7 @@
 #include "utils/lsyscache.h"
 
 #include "base/ascii.h"
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/source/values.h"

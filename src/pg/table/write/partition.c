@@ -13,6 +13,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "vec/key.h"
 
 List *

@@ -10,7 +10,7 @@
 #include "commands/defrem.h"
 #include "miscadmin.h"
 
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"
