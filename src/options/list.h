@@ -27,8 +27,9 @@
 /* Types of options, as C types. Pointers are NULL where there is neither option nor default. */
 #define BF_OPTION_TYPE_TEXT const char * /* not empty */
 #define BF_OPTION_TYPE_ANY const char *	 /* any text, also an empty one */
-#define BF_OPTION_TYPE_PATH const char * /* absolute and local; file:// is allowed and gone here \
-										  */
+#define BF_OPTION_TYPE_PATH                                              \
+	const char * /* absolute and local; file:// is allowed and gone here \
+				  */
 #define BF_OPTION_TYPE_LOCATION const char *  /* a path, or the URI of a place in a store */
 #define BF_OPTION_TYPE_PREFIXES const char *  /* such URIs, with commas between them */
 #define BF_OPTION_TYPE_URL_STYLE const char * /* a word of S3's */
@@ -74,7 +75,7 @@
 #define BF_OPTION_TYPE_ISOLATION BfIsolation
 #define BF_OPTION_TYPE_LAG_ACTION BfLagAction
 #define BF_OPTION_TYPE_LOG_STORAGE BfLogStorage
-#define BF_OPTION_TYPE_LOGICAL_FILES BfLogicalFiles
+#define BF_OPTION_TYPE_LOGICAL_FILES BfLogicalFilesMode
 #define BF_OPTION_TYPE_ON_CONFLICT BfOnConflict
 #define BF_OPTION_TYPE_TEXT_POLICY BfTextPolicy
 #define BF_OPTION_TYPE_RANGE_POLICY BfRangePolicy

@@ -58,12 +58,12 @@ typedef enum BfLogStorage
 	BF_LOG_WAL
 } BfLogStorage;
 
-typedef enum BfLogicalFiles
+typedef enum BfLogicalFilesMode
 {
 	BF_LOGICAL_AS_IS, /* as the lake table has it */
 	BF_LOGICAL_BRANCH,
 	BF_LOGICAL_PRIVATE
-} BfLogicalFiles;
+} BfLogicalFilesMode;
 
 typedef enum BfOnConflict
 {

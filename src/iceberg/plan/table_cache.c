@@ -28,7 +28,7 @@ drop_older(BfLru *cache, const BfLruItem *newest)
 	size_t n = slash == NULL ? 0 : (size_t) (slash - newest->path) + 1;
 	BfLruItem *older;
 
-	Assert(newest->kept);
+	BF_ASSERT(newest->kept);
 	for (BfLruItem *item = cache->newest; item != NULL; item = older)
 	{
 		older = item->older;

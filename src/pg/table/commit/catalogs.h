@@ -16,7 +16,6 @@
 #include "nodes/pg_list.h"
 
 #include "catalogs/catalog.h"
-#include "catalogs/rest/rest.h"
 #include "iceberg/outside/outside.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/tables.h"
@@ -120,7 +119,7 @@ extern const char *bifang_catalog_write_file(const BifangUpdate *update, BfArena
 /* ---- sessions of a REST catalog, and stores with what it vends ---- */
 
 /* The session of o->userid, which lives as long as the backend. */
-extern BfRest *bifang_rest_session(const BifangOptions *o);
+extern struct BfRest *bifang_rest_session(const BifangOptions *o);
 /* A BifangStoreVended (pg/catalog/store/access.h). The store lives as long as the backend. */
 extern BfStore *bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own);
 

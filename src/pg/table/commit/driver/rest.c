@@ -9,6 +9,7 @@
 #include "utils/memutils.h"
 
 #include "base/map.h"
+#include "catalogs/rest/rest.h"
 #include "catalogs/rest/vendor.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/catalog/store/access.h"

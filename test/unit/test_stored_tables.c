@@ -1,0 +1,97 @@
+/* What is known of tables in a store: listings, the cache of loaded tables, and groups of rows. */
+#include "iceberg/commit/commit.h"
+#include "iceberg/plan/table_cache.h"
+#include "store/driver.h"
+#include "store/listing.h"
+#include "unit/lib/runner.h"
+#include "write/partition_groups.h"
+
+#define BUCKET "bifang-test://bucket"
+
+static BfField fields[] = {{.id = 1, .name = "id", .type = {.kind = BF_KIND_INT64}}};
+static const BfSchema schema = {.n_fields = 1, .fields = fields};
+
+static BfStatus
+put(BfStore *store, const char *uri)
+{
+	BfStoreWriter *w;
+
+	BF_TRY(bf_store_create(test_arena(), store, uri, BF_STORE_REPLACE, &w, &test_err));
+	BF_TRY(bf_store_write(w, "abc", 3, &test_err));
+	return bf_store_finish(w, &test_err);
+}
+
+TEST(stored_listing)
+{
+	BfStoreHost host = {.schemes = bf_store_schemes, .test_dir = test_dir()};
+	BfStore store = {.host = &host, .config.principal = "test"};
+	const BfListed *dir;
+	BfPathInfo info;
+	BfListing *l;
+
+	REQUIRE_OK(put(&store, BUCKET "/t/d/a.csv"));
+	REQUIRE_OK(put(&store, BUCKET "/u.csv"));
+	REQUIRE_OK(bf_listing_new(test_arena(), &store, &l, &test_err));
+	REQUIRE_OK(bf_listing_stat(l, BUCKET "/t", &info, &test_err));
+	EXPECT_EQ(info.kind, BF_PATH_DIR);
+	REQUIRE(bf_listing_find(l, BUCKET "/t/d/a.csv") != NULL);
+	EXPECT(bf_listing_find(l, BUCKET "/u.csv") == NULL);
+	REQUIRE_OK(bf_listing_stat(l, BUCKET "/u.csv", &info, &test_err));
+	EXPECT(info.kind == BF_PATH_FILE && info.size == 3);
+
+	/* What was listed is not asked for again. */
+	REQUIRE_OK(put(&store, BUCKET "/t/d/b.csv"));
+	REQUIRE_OK(bf_listing_stat(l, BUCKET "/t/d/b.csv", &info, &test_err));
+	EXPECT_EQ(info.kind, BF_PATH_MISSING);
+	REQUIRE_OK(bf_listing_read(l, BUCKET "/t/d", false, &dir, &test_err));
+	EXPECT(strcmp(dir->first->path, BUCKET "/t/d/a.csv") == 0 && dir->first->next == NULL);
+}
+
+TEST(stored_table_cache)
+{
+	static BfLru cache;
+	BfIceCachedTable *e, *again;
+	const char *path;
+
+	bf_lru_init(&cache, test_host(), 1 << 20, NULL);
+	REQUIRE_OK(bf_ice_create(test_arena(), NULL, test_path("t"), NULL, &schema, NULL, NULL, NULL, 0,
+							 &path, &test_err));
+	EXPECT(bf_ice_cached_find(&cache, path, "") == NULL);
+	REQUIRE_OK(bf_ice_cached_open(&cache, NULL, path, "", true, &e, &test_err));
+	REQUIRE_OK(bf_ice_cached_open(&cache, NULL, path, "", true, &again, &test_err));
+	EXPECT(again == e && bf_ice_cached_find(&cache, path, "") == e);
+	EXPECT(bf_ice_cached_entry(&cache, e->table) == e);
+	EXPECT(bf_ice_cached_find(&cache, path, "s3://b=/x") == NULL);
+	bf_lru_pin(&e->item);
+	REQUIRE_OK(bf_ice_cached_plan(&cache, e, e->table, NULL, &test_err));
+	EXPECT(e->plan != NULL);
+	bf_lru_unpin(&e->item);
+	EXPECT_EQ(bf_ice_cached_open(&cache, NULL, test_path("none.json"), "", true, &e, &test_err),
+			  BF_ERR_NOTFOUND);
+	EXPECT_EQ(cache.n, 1);
+	bf_lru_clear(&cache);
+}
+
+TEST(stored_partition_groups)
+{
+	BfIcePartitionField field = {.source_id = 1, .transform = {.kind = BF_TRANSFORM_IDENTITY}};
+	const BfIceSpec spec = {.n_fields = 1, .fields = &field};
+	int64_t ids[] = {7, 7, 5, 7, 9, 5};
+	BfPartitionGroups *g;
+	const int32_t *rows;
+	int32_t n_groups, n;
+	BfBatch *b;
+
+	REQUIRE_OK(bf_batch_new(test_arena(), fields, 1, &b, &test_err));
+	b->cols[0].form = BF_VEC_FLAT;
+	b->cols[0].data.i64 = ids;
+	b->n_rows = b->cols[0].n = 6;
+	REQUIRE_OK(bf_partition_groups_new(test_arena(), &spec, &schema, &g, &test_err));
+	REQUIRE_OK(bf_partition_groups_split(g, b, &n_groups, &test_err));
+	REQUIRE(n_groups == 3);
+	rows = bf_partition_group(g, 1, &n);
+	EXPECT(n == 2 && rows[0] == 2 && rows[1] == 5);
+	b->n_rows = 2;
+	REQUIRE_OK(bf_partition_groups_split(g, b, &n_groups, &test_err));
+	EXPECT(n_groups == 1 && bf_partition_group(g, 0, &n) == NULL && n == 2);
+}
