@@ -246,28 +246,42 @@ check_length(BifangRemote *r, const BifangRemoteParams *p, int64 bytes, int most
 					psprintf("At most %d MB are taken.", most >> 20));
 }
 
-/* Sleeps until the socket is ready. False: it took too long. */
-static bool
-wait_socket(BifangRemote *r, int wanted, TimestampTz deadline)
+/* Sleeps until the socket is ready, and looks at it at least once. Returns the events that it is
+ * ready for, or 0 at the deadline. */
+static int
+wait_socket(PGconn *conn, int wanted, TimestampTz deadline, uint32 wait_event)
 {
-	int events = WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH | wanted;
-
 	for (;;)
 	{
-		long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
-		int rc;
+		const long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
+		const int rc =
+			WaitLatchOrSocket(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH | wanted,
+							  PQsocket(conn), left, wait_event);
 
-		if (left <= 0)
-			return false;
-		rc = WaitLatchOrSocket(MyLatch, events, PQsocket(r->conn), left, PG_WAIT_EXTENSION);
-		if (rc & WL_LATCH_SET)
-		{
-			ResetLatch(MyLatch);
-			CHECK_FOR_INTERRUPTS();
-		}
-		if (rc & wanted)
-			return true;
+		ResetLatch(MyLatch);
+		CHECK_FOR_INTERRUPTS();
+		if ((rc & wanted) != 0 || left <= 0)
+			return rc & wanted;
 	}
+}
+
+BifangRemoteInput
+bifang_remote_await(PGconn *conn, TimestampTz deadline, uint32 wait_event)
+{
+	int ready;
+
+	do
+	{
+		const int flushed = PQflush(conn);
+
+		if (flushed < 0 || PQsocket(conn) < 0)
+			return BIFANG_INPUT_LOST;
+		ready = wait_socket(conn, WL_SOCKET_READABLE | (flushed > 0 ? WL_SOCKET_WRITEABLE : 0),
+							deadline, wait_event);
+	} while (ready == WL_SOCKET_WRITEABLE);
+	return ready == 0			  ? BIFANG_INPUT_NONE
+		   : PQconsumeInput(conn) ? BIFANG_INPUT_READ
+								  : BIFANG_INPUT_LOST;
 }
 
 static TimestampTz
@@ -326,9 +340,10 @@ poll_connection(BifangRemote *r, const BifangRemoteParams *p)
 		if (state == PGRES_POLLING_FAILED)
 			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
 						"could not connect to", NULL);
-		if (!wait_socket(r,
-						 state == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
-						 deadline))
+		if (GetCurrentTimestamp() >= deadline ||
+			wait_socket(r->conn,
+						state == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
+						deadline, PG_WAIT_EXTENSION) == 0)
 			return false;
 		state = PQconnectPoll(r->conn);
 	}
@@ -472,10 +487,15 @@ receive(BifangRemote *r, const BifangRemoteParams *p)
 	{
 		while (PQisBusy(r->conn))
 		{
-			if (!wait_socket(r, WL_SOCKET_READABLE, deadline))
+			const BifangRemoteInput input =
+				GetCurrentTimestamp() < deadline
+					? bifang_remote_await(r->conn, deadline, PG_WAIT_EXTENSION)
+					: BIFANG_INPUT_NONE;
+
+			if (input == BIFANG_INPUT_NONE)
 				fail_remote(r, p, ERRCODE_CONNECTION_FAILURE, "no answer from",
 							psprintf("There was none within %d s.", p->timeout));
-			if (!PQconsumeInput(r->conn))
+			if (input == BIFANG_INPUT_LOST)
 				return false;
 		}
 		check_length(r, p, r->longest_notice, BIFANG_REMOTE_ANSWER_MAX);
@@ -512,6 +532,15 @@ exchange(BifangRemote *r, const BifangRemoteParams *p, const char *sql, int n,
 		   PQsetSingleRowMode(r->conn) && receive(r, p);
 }
 
+int
+bifang_remote_sqlstate(const PGresult *result)
+{
+	const char *s = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+
+	return s != NULL && strlen(s) == 5 ? MAKE_SQLSTATE(s[0], s[1], s[2], s[3], s[4])
+									   : ERRCODE_CONNECTION_FAILURE;
+}
+
 static int
 hint_of(int sqlstate)
 {
@@ -533,13 +562,10 @@ static void refuse(BifangRemote *r, const BifangRemoteParams *p) BIFANG_NORETURN
 static void
 refuse(BifangRemote *r, const BifangRemoteParams *p)
 {
-	const char *state = PQresultErrorField(r->result, PG_DIAG_SQLSTATE);
 	const char *primary = PQresultErrorField(r->result, PG_DIAG_MESSAGE_PRIMARY);
-	int sqlstate = ERRCODE_CONNECTION_FAILURE;
+	const int sqlstate = bifang_remote_sqlstate(r->result);
 	char *text = bifang_remote_clean_text(p, primary != NULL ? primary : PQerrorMessage(r->conn));
 
-	if (state != NULL && strlen(state) == 5)
-		sqlstate = MAKE_SQLSTATE(state[0], state[1], state[2], state[3], state[4]);
 	close_remote(r);
 	ereport(ERROR, (errcode(sqlstate),
 					errmsg("could not read the catalog of server \"%s\": %s", p->server, text),

@@ -13,6 +13,7 @@
 
 #include "postgres.h"
 
+#include "datatype/timestamp.h"
 #include "lib/ilist.h"
 
 #include "base/bytes.h"
@@ -64,6 +65,20 @@ extern void bifang_remote_add_param(BifangRemoteParams *p, const char *keyword, 
 extern char *bifang_remote_clean_text(const BifangRemoteParams *p, const char *text);
 /* A connection that belongs to the caller, who ends it with PQfinish() and ReleaseExternalFD(). */
 extern struct pg_conn *bifang_remote_connect(const BifangRemoteParams *p);
+
+typedef enum BifangRemoteInput
+{
+	BIFANG_INPUT_READ,
+	BIFANG_INPUT_NONE, /* by the deadline */
+	BIFANG_INPUT_LOST
+} BifangRemoteInput;
+
+/* The one way to wait for another server: sends what libpq has buffered, and reads what arrives.
+ * It serves interrupts. */
+extern BifangRemoteInput
+bifang_remote_await(struct pg_conn *conn, TimestampTz deadline, uint32 wait_event);
+/* Of an error result; that of a connection failure if it has none. */
+extern int bifang_remote_sqlstate(const struct pg_result *result);
 
 /* Asks, over the transaction's connection or a new one. The answer is r->result until the next; one
  * that is longer than the maximum raises when it is. The limit is looked at by rows; a single

@@ -5,9 +5,7 @@
 
 #include "libpq-fe.h"
 #include "mb/pg_wchar.h"
-#include "miscadmin.h"
 #include "storage/fd.h"
-#include "storage/latch.h"
 #include "utils/pg_lsn.h"
 #include "utils/timestamp.h"
 
@@ -65,27 +63,20 @@ await_input(BifangWire *w, int wait_ms)
 
 	for (;;)
 	{
-		const long left = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), deadline);
-		const int flushed = PQflush(w->conn);
-		int rc;
+		const TimestampTz now = GetCurrentTimestamp();
+		const TimestampTz look_at = TimestampTzPlusMilliseconds(now, LOOK_MS);
+		const BifangRemoteInput input =
+			bifang_remote_await(w->conn, w->is_patient ? look_at : Min(deadline, look_at),
+								bifang_wait_event(&event, "BifangMirrorSource"));
 
-		if (flushed < 0 || PQsocket(w->conn) < 0)
+		if (input == BIFANG_INPUT_LOST)
 			refuse_lost(w);
-		rc = WaitLatchOrSocket(MyLatch,
-							   WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH |
-								   WL_SOCKET_READABLE | (flushed > 0 ? WL_SOCKET_WRITEABLE : 0),
-							   PQsocket(w->conn), w->is_patient ? LOOK_MS : Min(left, LOOK_MS),
-							   bifang_wait_event(&event, "BifangMirrorSource"));
-		ResetLatch(MyLatch);
-		CHECK_FOR_INTERRUPTS();
-		if ((rc & WL_SOCKET_READABLE) != 0 && !PQconsumeInput(w->conn))
-			refuse_lost(w);
-		if ((rc & WL_SOCKET_READABLE) != 0)
+		if (input == BIFANG_INPUT_READ)
 			return true;
 		bifang_upstream_give_way(&w->source->upstream);
-		if (left <= 0 && wait_ms >= 0)
+		if (now >= deadline && wait_ms >= 0)
 			return false;
-		if (left <= 0 && !w->is_patient)
+		if (now >= deadline && !w->is_patient)
 			bifang_wire_refuse_silence(w);
 	}
 }
@@ -170,10 +161,7 @@ bifang_wire_run(BifangWire *w, const char *sql)
 int
 bifang_wire_sqlstate(const BifangWire *w)
 {
-	const char *s = PQresultErrorField(w->result, PG_DIAG_SQLSTATE);
-
-	return s != NULL && strlen(s) == 5 ? MAKE_SQLSTATE(s[0], s[1], s[2], s[3], s[4])
-									   : ERRCODE_CONNECTION_FAILURE;
+	return bifang_remote_sqlstate(w->result);
 }
 
 bool
