@@ -1,9 +1,12 @@
 /* What is known of tables in a store: listings, the cache of loaded tables, and groups of rows. */
 #include "iceberg/commit/commit.h"
 #include "iceberg/plan/table_cache.h"
+#include "log/ledger/recent.h"
 #include "store/driver.h"
 #include "store/listing.h"
+#include "options/store_config.h"
 #include "unit/lib/runner.h"
+#include "write/file_names.h"
 #include "write/partition_groups.h"
 
 #define BUCKET "bifang-test://bucket"
@@ -94,4 +97,46 @@ TEST(stored_partition_groups)
 	b->n_rows = 2;
 	REQUIRE_OK(bf_partition_groups_split(g, b, &n_groups, &test_err));
 	EXPECT(n_groups == 1 && bf_partition_group(g, 0, &n) == NULL && n == 2);
+}
+
+TEST(stored_file_names)
+{
+	const char *path;
+
+	REQUIRE_OK(bf_new_data_path(test_arena(), (BfDataPlace){"/d", true, true}, BF_DATA_FILE_SUFFIX,
+								&path, &test_err));
+	EXPECT(strncmp(path + strlen("/d/0000/0000/0000"), "/_bifang-", 9) == 0);
+	EXPECT(bf_is_data_file(strrchr(path, '/') + 1) && !bf_is_data_file("bifang-1.parquet"));
+	EXPECT(bf_is_table_file("v1.metadata.json.tmp.0123456789abcdef") &&
+		   !bf_is_table_file("notes.txt"));
+	EXPECT(bf_is_ledger_file("00000000000000000000.log") && bf_is_ledger_file(BF_OWNER_FILE));
+	EXPECT(!bf_is_ledger_file("00000000000000000000.log.old") && !bf_is_ledger_file("a.log"));
+}
+
+TEST(stored_recent_ledgers)
+{
+	BfRecentLedgers all = {0};
+
+	for (int64_t table = 1; table <= BF_RECENT_TABLES_MAX + 1; table++)
+		bf_recent_leave(&all, (BfRecentLedger){table, 100 + table, 0, 0});
+	bf_recent_leave(&all, (BfRecentLedger){2, 7, 0, 0});
+	EXPECT_EQ(bf_recent_ledger(&all, 1).ledger_id, 0);
+	EXPECT_EQ(bf_recent_ledger(&all, 2).ledger_id, 7);
+	EXPECT_EQ(bf_recent_ledger(&all, 3).ledger_id, 103);
+}
+
+TEST(stored_store_options)
+{
+	static const char expected[] = "store_timeout=5\ns3_region=2:eu\nhdfs_user=1:u\n";
+	const BfTableOptions o = {.s3_region = "eu", .store_timeout = 5};
+	const BfLoginOptions login = {.hdfs_user = "u"};
+	BfStoreConfig c = {0};
+	BfBuffer *b;
+
+	REQUIRE_OK(bf_buffer_new(test_arena(), 1000, &b, &test_err));
+	REQUIRE_OK(bf_store_options_describe(&o, &login, b, &test_err));
+	EXPECT(b->len == strlen(expected) && memcmp(b->data, expected, b->len) == 0);
+	REQUIRE_OK(bf_store_options_copy(test_arena(), &o, &login, &c, &test_err));
+	EXPECT(c.settings.store_timeout == 5 && c.settings.s3_region != o.s3_region);
+	EXPECT_STR(c.credentials.hdfs_user, "u");
 }

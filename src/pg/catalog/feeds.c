@@ -225,16 +225,13 @@ bifang_feed_mark_text(const BifangFeedMark *mark)
 	BfError err = {0};
 	BfBuffer *bytes;
 	BfArena *a;
-	char *text;
 
 	if (mark->n == 0)
 		return NULL;
 	a = bifang_arena(CurrentMemoryContext, "ingest offsets", BIFANG_ARENA_MAX_METADATA);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
 	BIFANG_CHECK(bf_ingest_offsets_write(mark, bytes, &err), &err);
-	text = pnstrdup((const char *) bytes->data, bytes->len);
-	bifang_arena_free(a);
-	return text;
+	return bifang_arena_last_text(a, bytes);
 }
 
 BifangFeedMark

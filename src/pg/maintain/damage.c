@@ -16,7 +16,7 @@ is_of(const BifangLedger *l, const char *path)
 	size_t n = strlen(place);
 
 	if (bifang_ledger_is_load(l) && strrchr(path, '/') != NULL &&
-		bifang_is_data_file(strrchr(path, '/') + 1))
+		bf_is_data_file(strrchr(path, '/') + 1))
 		return true;
 	return strncmp(path, place, n) == 0 && (path[n] == '\0' || path[n] == '/');
 }

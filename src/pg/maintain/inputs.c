@@ -245,7 +245,7 @@ candidates(const BifangLake *lake, BfRewrite rewrite, bool is_routine)
 		const BfIceDataFile *f = &lake->plan->files[i];
 
 		if (!f->logical && bf_ice_can_compact(m, f) &&
-			(all || bifang_is_data_file(strrchr(f->path, '/') + 1)))
+			(all || bf_is_data_file(strrchr(f->path, '/') + 1)))
 			inputs.all[inputs.n++] = (BifangInput){
 				.file = f, .is_outdated = repartitions && f->spec_id != current.spec_id};
 	}

@@ -226,6 +226,15 @@ bifang_arena_free(BfArena *a)
 	Assert(false); /* not made by bifang_arena, or freed before */
 }
 
+char *
+bifang_arena_last_text(BfArena *a, const BfBuffer *text)
+{
+	char *copy = pnstrdup(text->len > 0 ? (const char *) text->data : "", text->len);
+
+	bifang_arena_free(a);
+	return copy;
+}
+
 BfRefusal *
 bifang_refusal(void)
 {

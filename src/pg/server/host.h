@@ -14,6 +14,8 @@
 
 #include "options/refusal.h"
 
+#include "base/bytes.h"
+
 /* Bounds for arenas whose content is sized by data from outside. */
 #define BIFANG_ARENA_MAX_METADATA ((size_t) 1 << 30) /* manifests, footers, schemas */
 #define BIFANG_ARENA_MAX_SCAN ((size_t) 2 << 30)	 /* decode buffers of one scan */
@@ -26,6 +28,8 @@ extern const BfHost *bifang_host(void);
 extern BfArena *bifang_arena(MemoryContext cxt, const char *name, size_t bytes_max);
 /* Frees such an arena before its context goes; the context's callback then does nothing. */
 extern void bifang_arena_free(BfArena *a);
+/* Returns a palloc'd copy of a text in the arena, and frees the arena. */
+extern char *bifang_arena_last_text(BfArena *a, const BfBuffer *text);
 /* An empty refusal, whose arena is reset by the next call. */
 extern BfRefusal *bifang_refusal(void);
 

@@ -12,15 +12,10 @@
 #include "storage/fd.h"
 
 #include "base/map.h"
-#include "io/publish.h"
-#include "log/kafka/segment.h"
 #include "pg/server/host.h"
 #include "store/driver.h"
-#include "store/local/local.h"
 
 #define DEPTH_MAX 32
-#define UUID_CHARACTERS 36
-#define TMP_DIGITS 16
 
 /* Identity ------------------------------------------------------------------------------------ */
 
@@ -97,108 +92,6 @@ bifang_in_data_directory(const char *path)
 	return inside;
 }
 
-/* Names --------------------------------------------------------------------------------------- */
-
-static bool
-ends_in(const char *name, size_t len, const char *suffix)
-{
-	size_t n = strlen(suffix);
-
-	return len > n && memcmp(name + len - n, suffix, n) == 0;
-}
-
-const char *
-bifang_unhidden(const char *name)
-{
-	size_t n = strlen(BF_PUBLISH_HIDDEN);
-
-	return strncmp(name, BF_PUBLISH_HIDDEN, n) == 0 ? name + n : name;
-}
-
-size_t
-bifang_final_length(const char *name)
-{
-	size_t len = strlen(name);
-	size_t from = len - TMP_DIGITS;
-
-	if (len <= TMP_DIGITS + 5 || memcmp(name + from - 5, ".tmp.", 5) != 0 ||
-		strspn(name + from, "0123456789abcdef") != TMP_DIGITS)
-		return len;
-	return from - 5;
-}
-
-bool
-bifang_is_data_file(const char *found)
-{
-	const char *unhidden = bifang_unhidden(found);
-	const char *name = unhidden + (unhidden[0] == '_'); /* as the files of a direct load begin */
-	size_t len = bifang_final_length(name);
-	const char *suffix = ends_in(name, len, BIFANG_VECTOR_FILE_SUFFIX) ? BIFANG_VECTOR_FILE_SUFFIX
-																	   : BIFANG_DATA_FILE_SUFFIX;
-
-	return len == strlen(BIFANG_DATA_FILE_PREFIX) + UUID_CHARACTERS + strlen(suffix) &&
-		   strncmp(name, BIFANG_DATA_FILE_PREFIX, strlen(BIFANG_DATA_FILE_PREFIX)) == 0 &&
-		   ends_in(name, len, suffix);
-}
-
-static bool
-is_mark(const char *name, size_t len)
-{
-	const char *mark = len == strlen(BIFANG_OWNER_FILE) ? BIFANG_OWNER_FILE : BIFANG_OLD_OWNER_FILE;
-
-	return len == strlen(mark) && memcmp(name, mark, len) == 0;
-}
-
-static bool
-is_ledger_name(const char *name, size_t len)
-{
-	static const char *const segment[] = {".log", ".index", ".timeindex", ".keyindex"};
-	const char *suffix;
-	int64_t base;
-
-	if (bf_segment_name(name, &base, &suffix))
-		for (int i = 0; i < (int) lengthof(segment); i++)
-			if (suffix + strlen(segment[i]) == name + len &&
-				strncmp(suffix, segment[i], strlen(segment[i])) == 0)
-				return true;
-	return (len == 11 && memcmp(name, "schema.json", 11) == 0) || is_mark(name, len);
-}
-
-/* What Iceberg's writers and we make in a table's directories. */
-static bool
-is_table_name(const char *name, size_t len)
-{
-	static const char *const made[] = {".parquet", ".avro",		   ".orc",			 ".puffin",
-									   ".bfo",	   ".stats",	   ".metadata.json", ".json.gz",
-									   ".crc",	   ".branch.json", ".catalog.json"};
-
-	for (int i = 0; i < (int) lengthof(made); i++)
-		if (ends_in(name, len, made[i]))
-			return true;
-	return strcmp(name, "version-hint.text") == 0 || strcmp(name, "_SUCCESS") == 0 ||
-		   strcmp(name, BIFANG_WITNESS_FILE) == 0 || strcmp(name, BIFANG_NEXT_WITNESS_FILE) == 0;
-}
-
-bool
-bifang_is_table_file(const char *name)
-{
-	return is_table_name(name, bifang_final_length(name));
-}
-
-static bool
-is_ours(const char *name, BifangRemoveKind kind)
-{
-	size_t len = bifang_final_length(name);
-
-	switch (kind)
-	{
-		case BIFANG_REMOVE_LEDGER: return is_ledger_name(name, len);
-		case BIFANG_REMOVE_TABLE:
-		case BIFANG_REMOVE_FILE: return is_table_name(name, len);
-	}
-	return false;
-}
-
 /* Removing ------------------------------------------------------------------------------------ */
 
 typedef struct Removal
@@ -261,7 +154,7 @@ remove_entries(Removal *r, DIR *d, const char *path, int depth)
 				return;
 			if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0)
 				continue;
-			if (r->kind == BIFANG_REMOVE_LEDGER && is_mark(e->d_name, strlen(e->d_name)))
+			if (r->kind == BIFANG_REMOVE_LEDGER && bf_is_owner_marker(e->d_name, strlen(e->d_name)))
 			{
 				marked = true;
 				continue;
@@ -273,8 +166,8 @@ remove_entries(Removal *r, DIR *d, const char *path, int depth)
 	}
 	if (marked && r->first.code == BF_OK && r->out->kept == kept && sync_removals(r, path))
 	{
-		remove_entry(r, dirfd(d), path, BIFANG_OLD_OWNER_FILE, depth);
-		remove_entry(r, dirfd(d), path, BIFANG_OWNER_FILE, depth);
+		remove_entry(r, dirfd(d), path, BF_OLD_OWNER_FILE, depth);
+		remove_entry(r, dirfd(d), path, BF_OWNER_FILE, depth);
 	}
 }
 
@@ -330,7 +223,7 @@ remove_entry(Removal *r, int at, const char *dir, const char *name, int depth)
 			 (root ? r->kind != BIFANG_REMOVE_FILE : r->kind == BIFANG_REMOVE_TABLE))
 		remove_dir(r, at, dir, name, depth);
 	else if (!S_ISREG(st.st_mode) || (root && r->kind != BIFANG_REMOVE_FILE) ||
-			 !is_ours(name, r->kind))
+			 !(r->kind == BIFANG_REMOVE_LEDGER ? bf_is_ledger_file(name) : bf_is_table_file(name)))
 		keep(r, dir, name);
 	else if (unlinkat(at, name, 0) != 0 && errno != ENOENT)
 		fail(r, dir, name, "remove file");

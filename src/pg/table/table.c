@@ -240,7 +240,7 @@ void
 bifang_table_mark_offload_root(const BfIceTable *t, const BifangMark *ours)
 {
 	const char *root = bifang_table_offload_root(t);
-	const char *path = root != NULL ? psprintf("%s/" BIFANG_OWNER_FILE, root) : NULL;
+	const char *path = root != NULL ? psprintf("%s/" BF_OWNER_FILE, root) : NULL;
 
 	if (path != NULL &&
 		bifang_store_put(t->location.store, path, bifang_mark_text(ours), BF_STORE_IF_ABSENT))
@@ -268,17 +268,17 @@ bifang_table_offload_dir(const BfIceTable *t)
 
 	/* Where guests put theirs the owner would never look for it again. */
 	if (state == BIFANG_MARK_UNREADABLE)
-		ereport(ERROR, (errcode(ERRCODE_IO_ERROR),
-						errmsg("could not read \"%s/" BIFANG_OWNER_FILE "\"",
-							   bifang_shown(t->location.found)),
-						errdetail("The file is the directory's ownership marker.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_IO_ERROR),
+				 errmsg("could not read \"%s/" BF_OWNER_FILE "\"", bifang_shown(t->location.found)),
+				 errdetail("The file is the directory's ownership marker.")));
 	if (state == BIFANG_MARK_READ
 			? bifang_owner_by(&m, t->location.found, t->metadata->uuid) == BIFANG_OWNER_OURS
 			: bifang_table_is_own(t))
-		return psprintf("%s/" BIFANG_OFFLOAD_DIR, own_offload_root(t));
+		return psprintf("%s/" BF_OFFLOAD_DIR, own_offload_root(t));
 	sub = pstrdup(bifang_catalog_origin());
 	*strchr(sub, '/') = '-';
-	return psprintf("%s/" BIFANG_OFFLOAD_DIR "/%s", t->location.found, sub);
+	return psprintf("%s/" BF_OFFLOAD_DIR "/%s", t->location.found, sub);
 }
 
 bool

@@ -100,7 +100,7 @@ make_directory(const BifangLedger *l, Snapshot snap)
 {
 	const BifangMark ours = bifang_mark_ours(l->table_uuid, l->ns, l->table);
 
-	put_file(l->live_dir, BIFANG_OWNER_FILE, bifang_mark_text(&ours));
+	put_file(l->live_dir, BF_OWNER_FILE, bifang_mark_text(&ours));
 	if (bifang_owner_has_directory(l))
 		put_file(l->live_dir, BF_LEDGER_SCHEMA_FILE, bifang_ledger_tail(l, snap)->schema_json);
 }

@@ -325,7 +325,7 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 		int64 id = bifang_ledger_of_name(name, ".bfo");
 
 		CHECK_FOR_INTERRUPTS();
-		if (id < f->released || bifang_final_length(name) != strlen(name))
+		if (id < f->released || bf_name_final_length(name) != strlen(name))
 			continue;
 		if (bifang_is_load_file(name))
 			add_load(r, f, id, psprintf("%s/%s", dir, name));
@@ -338,8 +338,8 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 static void
 add_all_offloads(Recovery *r, Finding *f)
 {
-	const char *dirs[] = {psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, f->dir),
-						  psprintf("%s/" BIFANG_OFFLOAD_DIR, f->dir)};
+	const char *dirs[] = {psprintf("%s/" BF_OLD_OFFLOAD_DIR, f->dir),
+						  psprintf("%s/" BF_OFFLOAD_DIR, f->dir)};
 	BifangMark m;
 	ListCell *lc;
 
@@ -348,7 +348,7 @@ add_all_offloads(Recovery *r, Finding *f)
 	if (f->offload_root != NULL &&
 		bifang_mark_read(r->store, f->offload_root, &m) == BIFANG_MARK_READ &&
 		strcmp(m.uuid, f->mark.uuid) == 0)
-		add_offloads(r, f, psprintf("%s/" BIFANG_OFFLOAD_DIR, f->offload_root), NULL);
+		add_offloads(r, f, psprintf("%s/" BF_OFFLOAD_DIR, f->offload_root), NULL);
 	for (int i = 0; i < (int) lengthof(dirs); i++)
 		foreach (lc, bifang_names_in(r->listing, dirs[i]))
 		{

@@ -197,13 +197,10 @@ coverage_text(const BfCoverage *c)
 	BfArena *a = bifang_arena(CurrentMemoryContext, "coverage", BIFANG_ARENA_MAX_METADATA);
 	BfBuffer *text;
 	BfError err = {0};
-	char *copy;
 
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &text, &err), &err);
 	BIFANG_CHECK(bf_coverage_format(c, text, &err), &err);
-	copy = pnstrdup(text->len > 0 ? (const char *) text->data : "", text->len);
-	bifang_arena_free(a);
-	return copy;
+	return bifang_arena_last_text(a, text);
 }
 
 void

@@ -6,8 +6,8 @@
 #include "catalog/pg_foreign_server.h"
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
-#include "lib/stringinfo.h"
 #include "miscadmin.h"
+#include "options/store_config.h"
 #include "utils/acl.h"
 #include "utils/memutils.h"
 #include "utils/syscache.h"
@@ -19,6 +19,7 @@
 #include "pg/server/activity.h"
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
@@ -41,66 +42,17 @@ static List *stores = NIL;
 
 /* ---- from options to a configuration ---- */
 
-static void
-describe_text(StringInfo s, const char *name, const char *value)
-{
-	if (value != NULL)
-		appendStringInfo(s, "%s=%zu:%s\n", name, strlen(value), value);
-}
-
-static void
-describe_number(StringInfo s, const char *name, int32 value)
-{
-	if (value != 0)
-		appendStringInfo(s, "%s=%d\n", name, value);
-}
-
-static const char *
-kept_text(const char *value)
-{
-	return value != NULL ? MemoryContextStrdup(TopMemoryContext, value) : NULL;
-}
-
-static int32
-kept_number(int32 value)
-{
-	return value;
-}
-
-#define BY_TYPE(value, what) _Generic((value), const char * : what##_text, default : what##_number)
-#define DESCRIBE_SETTING(member, name, ...) BY_TYPE(o->member, describe)(&s, name, o->member);
-#define DESCRIBE_LOGIN(member, name, ...) BY_TYPE(login->member, describe)(&s, name, login->member);
-#define KEEP_SETTING(member, ...) c->settings.member = BY_TYPE(o->member, kept)(o->member);
-#define KEEP_LOGIN(member, ...) c->credentials.member = BY_TYPE(login->member, kept)(login->member);
-
+/* Palloc'd. With `o` NULL, only the credentials are described. */
 static char *
-principal_of(const BifangOptions *o, const BifangLoginOptions *login)
+describe(const BfTableOptions *o, const BifangLoginOptions *login)
 {
-	StringInfoData s;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "store", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	BfBuffer *bytes;
 
-	initStringInfo(&s);
-	BF_STORE_OPTIONS(DESCRIBE_SETTING)
-	BF_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
-	describe_number(&s, "of_superuser", bifang_login_trusts_server(o, login));
-	return bifang_store_principal(s.data, (size_t) s.len);
-}
-
-static void
-keep_config(BfStoreConfig *c, const BifangOptions *o, const BifangLoginOptions *login)
-{
-	BF_STORE_OPTIONS(KEEP_SETTING)
-	BF_STORE_LOGIN_OPTIONS(KEEP_LOGIN)
-	c->settings.of_superuser = bifang_login_trusts_server(o, login);
-}
-
-static List *
-append_for_good(List *list, void *item)
-{
-	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
-
-	list = lappend(list, item);
-	MemoryContextSwitchTo(old);
-	return list;
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
+	BIFANG_CHECK(bf_store_options_describe(o, login, bytes, &err), &err);
+	return bifang_arena_last_text(a, bytes);
 }
 
 static const char *
@@ -114,7 +66,10 @@ configured_store(Oid serverid, Oid userid)
 {
 	BifangLoginOptions login;
 	BifangOptions o;
-	const char *principal;
+	const char *text, *principal;
+	bool is_trusted;
+	BfError err = {0};
+	MemoryContext caller;
 	BfStore *store;
 	ListCell *lc;
 
@@ -124,14 +79,22 @@ configured_store(Oid serverid, Oid userid)
 		o.allowed_locations =
 			with_location(with_location(o.allowed_locations, o.warehouse), o.offload_location);
 	bifang_store_login_prepare(&login);
-	principal = principal_of(&o, &login);
+	is_trusted = bifang_login_trusts_server(&o, &login);
+	text = psprintf("%s%s", describe(&o.values, &login), is_trusted ? "of_superuser=1\n" : "");
+	principal = bifang_store_principal(text, strlen(text));
 	foreach (lc, stores)
 		if (strcmp(((BfStore *) lfirst(lc))->config.principal, principal) == 0)
 			return lfirst(lc);
-	store = MemoryContextAllocZero(TopMemoryContext, sizeof *store);
-	store->config.principal = kept_text(principal);
-	keep_config(&store->config, &o, &login);
-	stores = append_for_good(stores, store);
+	caller = MemoryContextSwitchTo(TopMemoryContext);
+	store = palloc0(sizeof *store);
+	store->config.principal = pstrdup(principal);
+	store->config.settings.of_superuser = is_trusted;
+	BIFANG_CHECK(
+		bf_store_options_copy(bifang_arena(TopMemoryContext, "store", BIFANG_ARENA_MAX_METADATA),
+							  &o.values, &login, &store->config, &err),
+		&err);
+	stores = lappend(stores, store);
+	MemoryContextSwitchTo(caller);
 	return store;
 }
 
@@ -358,14 +321,10 @@ covers(Oid serverid, const char *path)
 static bool
 has_credentials(Oid serverid)
 {
-	BifangLoginOptions found;
-	const BifangLoginOptions *login = &found;
-	StringInfoData s;
+	BifangLoginOptions login;
 
-	bifang_login_options_find(GetUserId(), serverid, &found);
-	initStringInfo(&s);
-	BF_STORE_LOGIN_OPTIONS(DESCRIBE_LOGIN)
-	return s.len > 0;
+	bifang_login_options_find(GetUserId(), serverid, &login);
+	return describe(NULL, &login)[0] != '\0';
 }
 
 BfStore *

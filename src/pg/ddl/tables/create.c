@@ -302,7 +302,7 @@ enter_table(const BifangOptions *o, BifangLakeTable *row, const char *metadata_p
 	ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
 	bifang_owner_claim(t->location.store, t->location.found, &ours);
 	/* Removed before the directory that it is in. */
-	bifang_remove_on_abort(psprintf("%s/" BIFANG_OWNER_FILE, t->location.found), 0);
+	bifang_remove_on_abort(psprintf("%s/" BF_OWNER_FILE, t->location.found), 0);
 	bifang_table_mark_offload_root(t, &ours);
 	bifang_witness(row->uuid, metadata_path);
 }

@@ -23,11 +23,11 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 	BfDeleteWritten is;
 	BfError err = {0};
 
-	BIFANG_CHECK(bifang_new_data_path(to->arena,
-									  to->dir != NULL ? (BifangDataPlace){to->dir, false}
-													  : bifang_data_place(to->arena, to->t),
-									  vector ? BIFANG_VECTOR_FILE_SUFFIX : BIFANG_DATA_FILE_SUFFIX,
-									  &thinned->path, &err),
+	BIFANG_CHECK(bf_new_data_path(to->arena,
+								  to->dir != NULL ? (BfDataPlace){to->dir, false}
+												  : bifang_data_place(to->arena, to->t),
+								  vector ? BF_VECTOR_FILE_SUFFIX : BF_DATA_FILE_SUFFIX,
+								  &thinned->path, &err),
 				 &err);
 	if (!to->outlast_abort)
 		bifang_remove_on_abort(thinned->path, 0);

@@ -21,7 +21,7 @@ typedef struct BifangFileWriterSpec
 {
 	const BfIceTable *table; /* borrowed, like the layout */
 	const BfFileLayout *layout;
-	BifangDataPlace place;
+	BfDataPlace place;
 	int64 target_bytes;
 	BifangMoves *moves; /* is told the origin of each written row; may be NULL */
 	/* A statement's writer encodes on threads. It may get rows within a subtransaction of one of

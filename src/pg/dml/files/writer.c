@@ -46,7 +46,7 @@ next_name(void *arg, const char **path, BfError *err)
 {
 	const BifangFileWriter *w = arg;
 
-	return bifang_new_data_path(w->arena, w->spec.place, BIFANG_DATA_FILE_SUFFIX, path, err);
+	return bf_new_data_path(w->arena, w->spec.place, BF_DATA_FILE_SUFFIX, path, err);
 }
 
 BifangFileWriter *

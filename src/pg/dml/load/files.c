@@ -40,7 +40,7 @@ bifang_load_files_new(const BifangTable *t)
 {
 	const BfIceMetadata *m = t->ice->metadata;
 	BifangLoadFiles *f = palloc0(sizeof *f);
-	BifangDataPlace place;
+	BfDataPlace place;
 	BfError err = {0};
 
 	f->table = t->ice;

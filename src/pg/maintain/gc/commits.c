@@ -86,7 +86,7 @@ without_private_prefix(const char *name)
 static Kind
 kind_of(const char *name)
 {
-	size_t len = bifang_final_length(name);
+	size_t len = bf_name_final_length(name);
 	size_t digits;
 
 	if (ends_in(name, len, ".metadata.json") && strspn(name, "0123456789") > 0)
@@ -138,7 +138,7 @@ bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIc
 	ListCell *lc;
 
 	if (search.is_ours && !bf_is_uri(t->location.found)) /* release 0.1 had no stores */
-		dirs = lappend(dirs, psprintf("%s/" BIFANG_OLD_OFFLOAD_DIR, t->location.found));
+		dirs = lappend(dirs, psprintf("%s/" BF_OLD_OFFLOAD_DIR, t->location.found));
 	foreach (lc, dirs)
 		if (bifang_is_reached_directly(bifang_parent_of(lfirst(lc)), lfirst(lc)))
 			search.offload_dirs = lappend(search.offload_dirs, lfirst(lc));
@@ -436,7 +436,7 @@ add_candidates(HTAB *candidates, BifangFileSearch *search, const char *dir)
 	foreach (lc, bifang_names_to_sweep(search, dir))
 	{
 		const char *name = lfirst(lc);
-		Kind kind = strlen(name) < NAME_BYTES ? kind_of(bifang_unhidden(name)) : OTHER;
+		Kind kind = strlen(name) < NAME_BYTES ? kind_of(bf_name_unhidden(name)) : OTHER;
 		Candidate *c;
 
 		if (kind == OTHER)

@@ -35,7 +35,7 @@ place_of(const char *uuid)
 static char *
 path_of(const char *uuid)
 {
-	return psprintf("%s/" BIFANG_OWNER_FILE, place_of(uuid));
+	return psprintf("%s/" BF_OWNER_FILE, place_of(uuid));
 }
 
 static bool

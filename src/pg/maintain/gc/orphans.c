@@ -141,7 +141,7 @@ search(const Search *s, const char *dir, List *names)
 		if (!is_orphan(s->table_id, id, g.path, s->is_dir, &known))
 			continue;
 		Assert(bifang_ledger_is_locked(id));
-		if (!s->is_dir && !known && name[bifang_final_length(name)] == '\0' &&
+		if (!s->is_dir && !known && name[bf_name_final_length(name)] == '\0' &&
 			!bifang_witness_doubts(s->store, g.path))
 			s->unknown(s->arg, &g);
 		else if (ours)

@@ -55,10 +55,10 @@ bifang_ledger_of_name(const char *name, const char *suffix)
 		return -1;
 	if (*end == '-')
 		end += 1 + strspn(end + 1, "0123456789");
-	n = bifang_final_length(name) - (size_t) (end - name);
+	n = bf_name_final_length(name) - (size_t) (end - name);
 	/* A load file stands where an offload file would. */
-	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BIFANG_LOAD_FILE_SUFFIX))
-		suffix = BIFANG_LOAD_FILE_SUFFIX;
+	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BF_LOAD_FILE_SUFFIX))
+		suffix = BF_LOAD_FILE_SUFFIX;
 	return n == strlen(suffix) && memcmp(end, suffix, n) == 0 ? id : -1;
 }
 

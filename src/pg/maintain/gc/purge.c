@@ -26,7 +26,7 @@
 static bool
 may_exist(const BfIceTable *t, const char *name, const char *path)
 {
-	const bool is_old = strcmp(name, BIFANG_OLD_OFFLOAD_DIR) == 0;
+	const bool is_old = strcmp(name, BF_OLD_OFFLOAD_DIR) == 0;
 	BifangFileId id;
 
 	if (!is_old && strcmp(name, BF_ICE_PRIVATE_DIR) != 0)
@@ -62,7 +62,7 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	bifang_witness_purge(t->metadata->uuid, t->location.found);
 	if (root != NULL &&
 		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
-		bifang_catalog_insert_garbage_since(psprintf("%s/" BIFANG_OFFLOAD_DIR, root), true,
+		bifang_catalog_insert_garbage_since(psprintf("%s/" BF_OFFLOAD_DIR, root), true,
 											"table dropped", dropped_at);
 	/* Only the known subdirectories are queued, because other files in the table's directory are
 	 * not ours. */

@@ -41,7 +41,7 @@ only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
 
 	(void) kind;
 	(void) err;
-	*only &= strcmp(name, BIFANG_OWNER_FILE) == 0 || strcmp(name, BIFANG_OLD_OWNER_FILE) == 0;
+	*only &= strcmp(name, BF_OWNER_FILE) == 0 || strcmp(name, BF_OLD_OWNER_FILE) == 0;
 	return BF_OK;
 }
 
@@ -55,8 +55,8 @@ remove_table_directory(const char *dir)
 
 	Assert(dir[0] == '/' && dir[1] != '\0');
 	if (host->list(host, dir, only_owner, &only, &err) == BF_OK && only &&
-		host->unlink(host, psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir), &err) == BF_OK &&
-		host->unlink(host, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err) == BF_OK &&
+		host->unlink(host, psprintf("%s/" BF_OLD_OWNER_FILE, dir), &err) == BF_OK &&
+		host->unlink(host, psprintf("%s/" BF_OWNER_FILE, dir), &err) == BF_OK &&
 		host->rmdir(host, dir, &err) == BF_OK &&
 		host->sync_dir(host, bifang_parent_of(dir), &err) == BF_OK)
 		return;

@@ -26,7 +26,7 @@ add_objects(BifangListing *l, const char *dir, HTAB *named, List *paths, BifangR
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_listing_knows_directory(l, path))
 			paths = add_objects(l, path, named, paths, out);
-		else if (bifang_is_table_file(lfirst(lc)) && bifang_file_id(path, &id) &&
+		else if (bf_is_table_file(lfirst(lc)) && bifang_file_id(path, &id) &&
 				 !bifang_is_named(named, id))
 			paths = lappend(paths, path);
 		else if (out->kept++ == 0)
@@ -44,6 +44,6 @@ bifang_remove_table_part(BfStore *store, const char *part, HTAB *named, BifangRe
 	out->kept = 0;
 	bifang_store_remove(store, add_objects(bifang_listing(store), part, named, NIL, out));
 	left = bifang_names_in(bifang_listing(store), dir);
-	if (list_length(left) == 1 && strcmp(linitial(left), BIFANG_OWNER_FILE) == 0)
-		bifang_store_remove(store, list_make1(psprintf("%s/" BIFANG_OWNER_FILE, dir)));
+	if (list_length(left) == 1 && strcmp(linitial(left), BF_OWNER_FILE) == 0)
+		bifang_store_remove(store, list_make1(psprintf("%s/" BF_OWNER_FILE, dir)));
 }

@@ -74,7 +74,7 @@ find_ours(Search *s, const char *dir)
 		const char *name = lfirst(lc);
 
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_is_data_file(name))
+		if (bf_is_data_file(name))
 			add_candidate(s, psprintf("%s/%s", dir, name));
 		else
 			others = true;

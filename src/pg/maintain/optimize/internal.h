@@ -30,7 +30,7 @@ typedef struct BifangPass
 	int64 target_bytes;
 	BifangInputs inputs;
 	BfFileLayout layout;
-	BifangDataPlace place;
+	BfDataPlace place;
 	BfDeleteSet *deletes; /* of the partition that is read */
 	BifangTaken *taken;	  /* deleted entries */
 	BifangSort *spool;	  /* NULL: each input is read by itself */

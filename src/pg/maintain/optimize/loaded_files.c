@@ -168,8 +168,7 @@ path_on_main(const BifangPass *p, const BfIceNewFile *f)
 
 	if (!bf_ice_is_local_copy(p->lake->table->metadata))
 		return f->path;
-	BIFANG_CHECK(bifang_new_data_path(p->arena, p->place, BIFANG_DATA_FILE_SUFFIX, &path, &err),
-				 &err);
+	BIFANG_CHECK(bf_new_data_path(p->arena, p->place, BF_DATA_FILE_SUFFIX, &path, &err), &err);
 	bifang_remove_on_abort(path, 1);
 	a = bifang_arena(CurrentMemoryContext, "copy of a loaded file", BIFANG_ARENA_MAX_SCAN);
 	BIFANG_CHECK(copy_bytes(a, p->lake->table, f, path, &err), &err);

@@ -52,7 +52,7 @@ bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIceDataFile *f)
 bool
 bifang_is_load_file(const char *offload_path)
 {
-	return pg_str_endswith(offload_path, BIFANG_LOAD_FILE_SUFFIX);
+	return pg_str_endswith(offload_path, BF_LOAD_FILE_SUFFIX);
 }
 
 bool

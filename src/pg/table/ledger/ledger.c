@@ -22,13 +22,13 @@
 #include "utils/snapmgr.h"
 
 #include "io/publish.h"
+#include "log/ledger/recent.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
-#include "pg/table/ledger/recent.h"
 
 #define NUMBERS_TRIED_MAX 100000
 
@@ -42,6 +42,7 @@
 
 /* Memory of the list's members hangs on TopTransactionContext. */
 static dlist_head writers = DLIST_STATIC_INIT(writers);
+static BfRecentLedgers recent;
 /* Opening ------------------------------------------------------------------------------------- */
 
 static BifangNextEntry
@@ -116,6 +117,15 @@ ledger_full(BifangNextEntry end)
 		   end.files.position + end.tail_bytes >= (int64) bifang_ledger_kb_max * 1024;
 }
 
+/* Does the ledger end where this backend left it? */
+static bool
+is_as_left(const BifangLedger *l)
+{
+	const BfRecentLedger r = bf_recent_ledger(&recent, l->table_id);
+
+	return r.ledger_id == l->id && r.end_entry == l->end_entry && r.files_entry == l->files_entry;
+}
+
 /* Of who has its lock. NULL: it is not ours to write. */
 static BifangLedger *
 read_ledger(const BifangTarget *target, int64 ledger_id)
@@ -159,7 +169,7 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 
 		bifang_owner_claim(NULL, l->live_dir, &ours);
 	}
-	if (good && !bifang_recent_is_unchanged(l))
+	if (good && !is_as_left(l))
 		bifang_catalog_sign_ledger(ledger_id);
 	if (good)
 		return l;
@@ -176,7 +186,7 @@ make_directory(const BifangTarget *target, const char *dir)
 	const BifangMark mark = bifang_mark_ours(target->table_uuid, target->ns, target->table);
 	const char *owner = bifang_mark_text(&mark);
 	BfError err = {0};
-	BfStatus status = bf_publish_bytes(arena, NULL, psprintf("%s/" BIFANG_OWNER_FILE, dir), owner,
+	BfStatus status = bf_publish_bytes(arena, NULL, psprintf("%s/" BF_OWNER_FILE, dir), owner,
 									   strlen(owner), &err);
 
 	/* Whose it is comes first: a directory that doesn't say so holds no rows. */
@@ -276,8 +286,8 @@ bifang_ledger_of_load(const BifangTarget *target, const char *dir, int64 rows, i
 	l->in_wal = false;
 	l->state = BIFANG_LEDGER_OFFLOADED;
 	/* Caches know an object by its name, and numbers come again after a restore. */
-	l->offload_path = psprintf("%s/" INT64_FORMAT "-" INT64_FORMAT BIFANG_LOAD_FILE_SUFFIX, dir,
-							   l->id, (int64) bifang_host()->now_us(bifang_host()));
+	l->offload_path = psprintf("%s/" INT64_FORMAT "-" INT64_FORMAT BF_LOAD_FILE_SUFFIX, dir, l->id,
+							   (int64) bifang_host()->now_us(bifang_host()));
 	l->end_entry = l->files_entry = rows;
 	l->end_position = bytes;
 	bifang_catalog_insert_ledger(l, NULL, cid);
@@ -325,7 +335,7 @@ write_ledger(const BifangTarget *target, int64 ledger_id)
 static BifangWriter *
 write_free_ledger(const BifangTarget *target)
 {
-	int64 last = bifang_recent_ledger_id(target->table_id);
+	int64 last = bf_recent_ledger(&recent, target->table_id).ledger_id;
 	BifangWriter *w = last != 0 ? write_ledger(target, last) : NULL;
 	Snapshot snap;
 	List *ledgers;
@@ -666,9 +676,8 @@ bifang_writers_sync(void)
 static void
 leave_for_next(BifangWriter *w)
 {
-	w->ledger.end_entry = w->end.entry;
-	w->ledger.files_entry = w->end.files.entry;
-	bifang_recent_leave(&w->ledger);
+	bf_recent_leave(&recent, (BfRecentLedger){w->ledger.table_id, w->ledger.id, w->end.entry,
+											  w->end.files.entry});
 }
 
 /* Runs in commit and abort: nothing here may raise. */

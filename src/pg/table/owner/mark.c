@@ -64,13 +64,10 @@ bifang_mark_text(const BifangMark *m)
 	BfArena *a = bifang_arena(CurrentMemoryContext, "mark", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
 	BfBuffer *bytes;
-	char *text;
 
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
 	BIFANG_CHECK(bf_owner_marker_write(m, bytes, &err), &err);
-	text = pnstrdup((const char *) bytes->data, bytes->len);
-	bifang_arena_free(a);
-	return text;
+	return bifang_arena_last_text(a, bytes);
 }
 
 BifangMark
@@ -91,7 +88,7 @@ void
 bifang_mark_rename(const char *dir)
 {
 	const BfHost *host = bifang_host();
-	const char *old = psprintf("%s/" BIFANG_OLD_OWNER_FILE, dir);
+	const char *old = psprintf("%s/" BF_OLD_OWNER_FILE, dir);
 	BfPathInfo info;
 	BfError err = {0};
 	BfStatus status;
@@ -99,7 +96,7 @@ bifang_mark_rename(const char *dir)
 	BIFANG_CHECK(host->stat(host, old, &info, &err), &err);
 	if (info.kind != BF_PATH_FILE)
 		return;
-	status = host->rename(host, old, psprintf("%s/" BIFANG_OWNER_FILE, dir), &err);
+	status = host->rename(host, old, psprintf("%s/" BF_OWNER_FILE, dir), &err);
 	if (status != BF_OK && status != BF_ERR_NOTFOUND) /* another was quicker */
 		bifang_report(&err);
 }
@@ -114,7 +111,7 @@ bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m)
 		bifang_mark_rename(dir);
 	}
 	fetched.marks = NIL;
-	(void) bifang_store_put(store, psprintf("%s/" BIFANG_OWNER_FILE, dir), bifang_mark_text(m),
+	(void) bifang_store_put(store, psprintf("%s/" BF_OWNER_FILE, dir), bifang_mark_text(m),
 							BF_STORE_REPLACE);
 }
 
@@ -201,8 +198,7 @@ recall(const BfStore *store, const char *dir, BfView *bytes)
 static BfStatus
 read_bytes(BfArena *a, BfStore *store, const char *dir, BfView *bytes, BfError *err)
 {
-	static const char *const names[] = {BIFANG_OWNER_FILE, BIFANG_OLD_OWNER_FILE,
-										BIFANG_OWNER_FILE};
+	static const char *const names[] = {BF_OWNER_FILE, BF_OLD_OWNER_FILE, BF_OWNER_FILE};
 	BfStatus status = BF_ERR_NOTFOUND;
 	int n = bf_is_uri(dir) ? 1 : (int) lengthof(names);
 

@@ -132,7 +132,7 @@ mark_info(const char *dir, BfPathInfo *info)
 	BfError err = {0};
 
 	return !bf_is_uri(dir) &&
-		   snprintf(path, sizeof path, "%s/" BIFANG_OWNER_FILE, dir) < (int) sizeof path &&
+		   snprintf(path, sizeof path, "%s/" BF_OWNER_FILE, dir) < (int) sizeof path &&
 		   host->stat(host, path, info, &err) == BF_OK && info->kind == BF_PATH_FILE;
 }
 
@@ -159,7 +159,7 @@ bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 	if (state == BIFANG_MARK_NONE && bf_is_uri(dir))
 	{
 		/* Of two that claim it at once, one wins. */
-		if (bifang_store_put(store, psprintf("%s/" BIFANG_OWNER_FILE, dir), bifang_mark_text(ours),
+		if (bifang_store_put(store, psprintf("%s/" BF_OWNER_FILE, dir), bifang_mark_text(ours),
 							 BF_STORE_IF_ABSENT))
 			return;
 		state = bifang_mark_read(store, dir, &m);
@@ -185,11 +185,11 @@ bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 			break;
 		case BIFANG_OWNER_NONE:
 		case BIFANG_OWNER_OTHER:
-			refuse(dir, "another database", "File \"" BIFANG_OWNER_FILE "\" in it says so.");
+			refuse(dir, "another database", "File \"" BF_OWNER_FILE "\" in it says so.");
 			break;
 		case BIFANG_OWNER_FORMER:
 			refuse(dir, "a catalog that this database had before",
-				   "File \"" BIFANG_OWNER_FILE "\" in it says so.");
+				   "File \"" BF_OWNER_FILE "\" in it says so.");
 			break;
 		case BIFANG_OWNER_COPY: bifang_owner_refuse_copy(dir); break;
 	}

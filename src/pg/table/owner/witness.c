@@ -48,7 +48,7 @@ table_dir_of(const char *metadata_path)
 static char *
 path_in(const char *table_dir)
 {
-	return psprintf("%s/metadata/" BIFANG_WITNESS_FILE, table_dir);
+	return psprintf("%s/metadata/" BF_COMMIT_MARKER_FILE, table_dir);
 }
 
 static const char *
@@ -88,8 +88,8 @@ say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
 	d = palloc(sizeof *d);
 	d->subid = GetCurrentSubTransactionId();
 	d->dir = psprintf("%s/metadata", table_dir);
-	d->path = psprintf("%s/" BIFANG_WITNESS_FILE, d->dir);
-	d->next = psprintf("%s/" BIFANG_NEXT_WITNESS_FILE, d->dir);
+	d->path = psprintf("%s/" BF_COMMIT_MARKER_FILE, d->dir);
+	d->next = psprintf("%s/" BF_NEXT_COMMIT_MARKER_FILE, d->dir);
 	d->text = pstrdup(text);
 	due = lappend(due, d);
 	MemoryContextSwitchTo(old);
@@ -244,8 +244,8 @@ bifang_witness_doubts_any(BfStore *store, const char *table_dir)
 	List *names;
 	ListCell *lc;
 
-	if (bifang_listing_read(bifang_listing(store), psprintf("%s/" BIFANG_OFFLOAD_DIR, table_dir),
-							false, &names, &err) != BF_OK)
+	if (bifang_listing_read(bifang_listing(store), psprintf("%s/" BF_OFFLOAD_DIR, table_dir), false,
+							&names, &err) != BF_OK)
 		return false;
 	foreach (lc, names)
 		if (pg_str_endswith(lfirst(lc), BIFANG_DOUBT_SUFFIX))

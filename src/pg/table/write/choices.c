@@ -18,10 +18,6 @@
 #include "pg/server/remove.h"
 #include "pg/table/commit/catalogs.h"
 
-/* Each has four bits of the file's uuid as its name. Java has a fourth, with which a path in the
- * embedded warehouse would be too long for a base backup. */
-#define SPREAD_DIRS 3
-
 BIFANG_NORETURN static void
 refuse(const BifangTable *t, const char *verb, const BfError *err)
 {
@@ -57,10 +53,10 @@ has_location(const BifangTable *t)
 	return !bf_ice_is_local_copy(t->ice->metadata) || t->ice->location.shared != NULL;
 }
 
-BifangDataPlace
+BfDataPlace
 bifang_data_place(BfArena *a, const BifangTable *t)
 {
-	BifangDataPlace place = {
+	BfDataPlace place = {
 		.spread = bf_ice_property_bool(t->ice->metadata, "write.object-storage.enabled", false)};
 	const char *key;
 	BfError err = {0};
@@ -79,13 +75,13 @@ bifang_data_place(BfArena *a, const BifangTable *t)
 	return place;
 }
 
-BifangDataPlace
+BfDataPlace
 bifang_load_place(BfArena *a, const BifangTable *t)
 {
-	BifangDataPlace place = bifang_data_place(a, t);
+	BfDataPlace place = bifang_data_place(a, t);
 
 	if (bf_ice_is_local_copy(t->ice->metadata))
-		place = (BifangDataPlace){.dir = psprintf("%s/data", t->ice->location.found)};
+		place = (BfDataPlace){.dir = psprintf("%s/data", t->ice->location.found)};
 	else if (strcmp(place.dir, psprintf("%s/data", t->ice->location.found)) == 0)
 		place.dir = psprintf("%s/" BF_ICE_PRIVATE_DIR, t->ice->location.found);
 	place.hidden = true;
@@ -158,32 +154,4 @@ bifang_choices_refused(const BifangTable *t)
 		refused = lappend(refused, pstrdup("bifang.expire(): table property \"" BF_ICE_GC_ENABLED
 										   "\" is \"false\""));
 	return refused;
-}
-
-BfStatus
-bifang_new_data_path(BfArena *a, BifangDataPlace place, const char *suffix, const char **path,
-					 BfError *err)
-{
-	const BfHost *host = bf_arena_host(a);
-	uint8_t random[16];
-	char uuid[BF_UUID_TEXT_BYTES];
-	char dirs[SPREAD_DIRS * sizeof "0101/"];
-	char *end = dirs;
-
-	BF_TRY(host->random(host, random, sizeof random, err));
-	random[6] = (uint8_t) ((random[6] & 0x0f) | 0x40);
-	random[8] = (uint8_t) ((random[8] & 0x3f) | 0x80);
-	bf_uuid_text(uuid, random);
-	for (int i = 0; place.spread && i < SPREAD_DIRS; i++)
-	{
-		for (int bit = 0; bit < 4; bit++)
-			*end++ = (random[i] >> bit & 1) != 0 ? '1' : '0';
-		*end++ = '/';
-	}
-	*end = '\0';
-	BF_TRY_PTR(a, *path,
-			   bf_arena_printf(a, "%s/%s%s" BIFANG_DATA_FILE_PREFIX "%s%s", place.dir, dirs,
-							   place.hidden ? BF_ICE_PRIVATE_PREFIX : "", uuid, suffix),
-			   err);
-	return BF_OK;
 }

@@ -9,6 +9,7 @@
 
 #include "nodes/pg_list.h"
 #include "utils/array.h"
+#include "write/file_names.h"
 
 #include "iceberg/spec/sort_order.h"
 #include "pg/table/table.h"
@@ -22,23 +23,12 @@ extern void bifang_choices_check_change(const BifangTable *t, bool update);
  * database's encoding. For a table of a later release, only refusals that stop new rows. */
 extern List *bifang_choices_refused(const BifangTable *t);
 
-/* Where new data and delete files go. */
-typedef struct BifangDataPlace
-{
-	const char *dir;
-	bool spread; /* over directories below it, as write.object-storage.enabled asks */
-	bool hidden; /* under names that other engines' removal of orphan files passes over */
-} BifangDataPlace;
-
 /* A directory that a property names takes the privileges of the table's owner to read and write
  * the server's files. */
-extern BifangDataPlace bifang_data_place(BfArena *a, const BifangTable *t);
+extern BfDataPlace bifang_data_place(BfArena *a, const BifangTable *t);
 /* Where the files of a direct load wait for a snapshot, safe from the removal of orphan files. For
  * a table of an outside catalog that is the server's own warehouse. */
-extern BifangDataPlace bifang_load_place(BfArena *a, const BifangTable *t);
-/* Raises nothing. */
-extern BfStatus bifang_new_data_path(BfArena *a, BifangDataPlace place, const char *suffix,
-									 const char **path, BfError *err) BF_MUST_CHECK;
+extern BfDataPlace bifang_load_place(BfArena *a, const BifangTable *t);
 
 /* ---- partitioning and order ---- */
 

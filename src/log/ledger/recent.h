@@ -1,0 +1,33 @@
+/*
+ * log/ledger/recent.h: the ledgers that a process wrote last, one for each of a few tables.
+ *
+ * A writer tries that ledger first, so that concurrent sessions each stay with one.
+ */
+#ifndef BF_LOG_LEDGER_RECENT_H
+#define BF_LOG_LEDGER_RECENT_H
+
+#include "base/status.h"
+
+#define BF_RECENT_TABLES_MAX 16
+
+typedef struct BfRecentLedger
+{
+	int64_t table_id;
+	int64_t ledger_id;
+	int64_t end_entry;
+	int64_t files_entry;
+} BfRecentLedger;
+
+/* Begins as zeroes. */
+typedef struct BfRecentLedgers
+{
+	BfRecentLedger tables[BF_RECENT_TABLES_MAX];
+	unsigned int turn;
+} BfRecentLedgers;
+
+/* Returns zeroes if the table has none. */
+extern BfRecentLedger bf_recent_ledger(const BfRecentLedgers *all, int64_t table_id);
+/* Notes where a commit has left the ledger. */
+extern void bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left);
+
+#endif
