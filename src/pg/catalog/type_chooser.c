@@ -3,34 +3,22 @@
  */
 #include "pg/catalog/type_chooser.h"
 
-#include "access/table.h"
 #include "access/transam.h"
 #include "miscadmin.h"
-#include "utils/fmgroids.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/roles.h"
-
-#define ATT_MIRROR_TARGET 1
 
 static bool
 is_single_mirror(Oid relid)
 {
-	ScanKeyData key;
-	BifangRows rows;
-	Relation rel;
-	bool found;
+	static const BifangFields mirrors = {"mirror"};
 
-	if (!bifang_rows_exist("mirror"))
-		return false;
-	rel = bifang_rows_open("mirror", AccessShareLock);
-	ScanKeyInit(&key, ATT_MIRROR_TARGET, BTEqualStrategyNumber, F_OIDEQ, ObjectIdGetDatum(relid));
-	rows = bifang_rows_begin(rel, "mirror_pkey", SnapshotSelf, 1, &key);
-	found = HeapTupleIsValid(bifang_rows_next(&rows));
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
-	return found;
+	return bifang_rows_exist("mirror") &&
+		   bifang_fields_find(&mirrors,
+							  &(BifangLookup){"mirror_pkey", {BIFANG_IS_OID(relid)}, SnapshotSelf},
+							  NULL);
 }
 
 /* The mirrors of a schema have no domains. */

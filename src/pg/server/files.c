@@ -29,12 +29,6 @@ checked_copy(const char *path, bool may_be_uri, const char *what)
 }
 
 char *
-bifang_find_local_path(const char *path)
-{
-	return bf_location_is_valid(path, false) ? normal_copy(path) : NULL;
-}
-
-char *
 bifang_local_path(const char *path, const char *what)
 {
 	return checked_copy(path, false, what);

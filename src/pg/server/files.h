@@ -9,12 +9,11 @@
 /* file:///x, file:/x and /x as /x without repeated or trailing slashes; anything else that is not
  * absolute raises, naming `what`. */
 extern char *bifang_local_path(const char *path, const char *what);
-/* The same; NULL where that raises: other programs' rows name files too. */
-extern char *bifang_find_local_path(const char *path);
 
 /* As bifang_local_path, but a URI of a known store is allowed, too. It is returned with its scheme
  * in lower case and without trailing slashes. */
 extern char *bifang_location(const char *path, const char *what);
+/* The same; NULL where that raises: other programs' rows name files too. */
 extern char *bifang_find_location(const char *path);
 
 /* A file that only the current (sub)transaction's rows name: removed when that aborts, and with it

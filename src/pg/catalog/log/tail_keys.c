@@ -8,25 +8,26 @@
 #include "utils/datum.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/error.h"
 
-enum
-{
-	KEYS_LEDGER = 1,
-	KEYS_POSITION,
-	KEYS_LAST,
-	KEYS_WRITTEN,
-	KEYS_RUN,
-	KEYS_NATTS = KEYS_RUN
-};
+#define COLUMN_RUN 5
 
 typedef struct Run
 {
 	ItemPointerData row;
+	int64 ledger_id;
 	int64 position;
-	Datum bytes;
+	int64 last;
+	TimestampTz written_at;
+	BfView written;
+	Datum bytes; /* as it is stored, so that a slice can be read */
 } Run;
+
+#define AT(member) BIFANG_MEMBER(Run, member)
+static const Size columns[] = {AT(ledger_id), AT(position), AT(last), AT(written_at),
+							   AT(written) | BIFANG_AS_VIEW};
+static const BifangFields fields = BIFANG_FIELDS("tail_keys", Run, AT(row), columns);
 
 typedef struct Keys
 {
@@ -46,30 +47,20 @@ written_at(const Keys *k, int64 entry)
 static void
 list_runs(Keys *k)
 {
-	Relation rel = bifang_rows_open("tail_keys", AccessShareLock);
-	ScanKeyData key;
-	BifangRows rows;
-	HeapTuple tuple;
+	BifangCursor c;
 
-	bifang_rows_key_int8(&key, KEYS_LEDGER, k->ledger_id);
-	rows = bifang_rows_begin(rel, "tail_keys_pkey", k->snap, 1, &key);
-	while (HeapTupleIsValid(tuple = bifang_rows_next(&rows)))
+	bifang_cursor_open(&c, &fields,
+					   &(BifangLookup){"tail_keys_pkey", {BIFANG_IS(k->ledger_id)}, k->snap});
+	while (bifang_cursor_next(&c, NULL))
 	{
-		Run *r = palloc(sizeof *r);
-		Datum values[KEYS_NATTS];
-		bool nulls[KEYS_NATTS];
+		Run *r = bifang_cursor_row(&c);
 
-		bifang_rows_read(rel, tuple, KEYS_NATTS, values, nulls);
-		*r = (Run){tuple->t_self, DatumGetInt64(values[BIFANG_SLOT(KEYS_POSITION)]),
-				   datumCopy(values[BIFANG_SLOT(KEYS_RUN)], false, -1)};
+		r->bytes = datumCopy(bifang_cursor_value(&c, COLUMN_RUN), false, -1);
 		k->runs = lappend(k->runs, r);
-		if (k->when != NULL && r->position == k->size &&
-			DatumGetTimestampTz(values[BIFANG_SLOT(KEYS_WRITTEN)]) ==
-				written_at(k, DatumGetInt64(values[BIFANG_SLOT(KEYS_LAST)])))
+		if (k->when != NULL && r->position == k->size && r->written_at == written_at(k, r->last))
 			k->size += (int64) toast_raw_datum_size(r->bytes) - VARHDRSZ;
 	}
-	bifang_rows_end(&rows);
-	table_close(rel, AccessShareLock);
+	bifang_cursor_close(&c);
 }
 
 /* What the row does not have is zeroes, which no checksum takes. */
@@ -103,18 +94,11 @@ static void
 replace_rows(Keys *k, int64 position, BfView bytes, int64 last)
 {
 	Relation rel = bifang_rows_open("tail_keys", RowExclusiveLock);
-	bytea *run = palloc((Size) bytes.len + VARHDRSZ);
-	Datum values[KEYS_NATTS] = {Int64GetDatum(k->ledger_id), Int64GetDatum(position),
-								Int64GetDatum(last), TimestampTzGetDatum(written_at(k, last)),
-								PointerGetDatum(run)};
-	bool nulls[KEYS_NATTS] = {false};
+	const Run run = {.ledger_id = k->ledger_id, position, last, written_at(k, last), bytes};
 
 	Assert(position >= 0 && bytes.len > 0);
-	SET_VARSIZE(run, bytes.len + VARHDRSZ);
-	memcpy(VARDATA(run), bytes.ptr, bytes.len);
 	delete_from(rel, k, position);
-	bifang_rows_insert(rel, values, nulls);
-	pfree(run);
+	bifang_fields_insert(&fields, &run);
 	table_close(rel, NoLock);
 }
 

@@ -190,6 +190,8 @@ make_keys(Relation index, const BifangLookup *lookup, ScanKey keys)
 			bifang_rows_key_int8(&keys[n], column, m->low);
 		else if (m->type == TEXTOID)
 			bifang_rows_key_text(&keys[n], column, m->text);
+		else if (m->type == OIDOID)
+			ScanKeyInit(&keys[n], column, BTEqualStrategyNumber, F_OIDEQ, ObjectIdGetDatum(m->low));
 		else if (m->type == CHAROID)
 			ScanKeyInit(&keys[n], column, BTEqualStrategyNumber, F_CHAREQ, CharGetDatum(m->low));
 		else

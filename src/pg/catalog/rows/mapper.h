@@ -76,6 +76,7 @@ typedef struct BifangKeyMatch
 #define BIFANG_IS(number) {INT8OID, number, number}
 #define BIFANG_BETWEEN(low, high) {INT8ARRAYOID, low, high}
 #define BIFANG_IS_CHAR(c) {CHAROID, c}
+#define BIFANG_IS_OID(oid) {OIDOID, oid}
 #define BIFANG_IS_TEXT(string) {TEXTOID, .text = string}
 /* clang-format on */
 

@@ -144,12 +144,6 @@ bifang_rows_read(Relation rel, HeapTuple tuple, int natts, Datum *values, bool *
 	heap_deform_tuple(tuple, RelationGetDescr(rel), values, nulls);
 }
 
-char *
-bifang_rows_text(const Datum *values, const bool *nulls, int att)
-{
-	return nulls[BIFANG_SLOT(att)] ? NULL : TextDatumGetCString(values[BIFANG_SLOT(att)]);
-}
-
 BifangRows
 bifang_rows_begin_on(Relation rel, Relation index, Snapshot snap, int n_keys, ScanKey keys)
 {

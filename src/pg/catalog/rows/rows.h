@@ -1,5 +1,5 @@
 /*
- * pg/catalog/rows/rows.h: rows of the extension's own tables, for the files of this folder.
+ * pg/catalog/rows/rows.h: tuples of the extension's own tables. Most files use mapper.h instead.
  *
  * Reads go through BifangRows under the snapshot given by the caller; writes form a tuple, insert
  * it and its index entries. Constraints other than unique indexes are not run by these paths, so
@@ -39,7 +39,6 @@ extern void bifang_rows_key_between(ScanKey keys, AttrNumber att, int64 low, int
 
 /* The row's columns; raises unless the table has as many as this library knows. */
 extern void bifang_rows_read(Relation rel, HeapTuple tuple, int natts, Datum *values, bool *nulls);
-extern char *bifang_rows_text(const Datum *values, const bool *nulls, int att);
 
 /* A scan of rows that the snapshot shows: those that match the keys in the order of the index, or
  * all of them where that is NULL. A row lives until the next one. To a SERIALIZABLE transaction it
