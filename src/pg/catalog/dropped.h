@@ -22,7 +22,8 @@ typedef struct BifangDropped
 } BifangDropped;
 
 extern void bifang_dropped_insert(const BifangLakeTable *t);
-/* The newest rows, as BifangDropped *. Before ALTER EXTENSION UPDATE there are none. */
+/* All dropped tables as of now, as BifangDropped *. Before ALTER EXTENSION UPDATE there are none.
+ */
 extern List *bifang_dropped_tables(void);
 /* The table of that name which was dropped last; NULL if there is none. */
 extern const BifangDropped *bifang_dropped_last(const char *catalog, BifangName name);

@@ -17,7 +17,7 @@
 #include "iceberg/table/table.h"
 
 extern char *bifang_declared_key(int32 field_id);
-/* The property's value, in UTF-8; NULL if the field needs none. */
+/* Returns the property's value in UTF-8, or NULL if the field needs no property. */
 extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod);
 /* The recorded type as SQL; NULL if there is none that can be used. */
 extern char *bifang_declared_type(const BfIceMetadata *m, const BfField *field);

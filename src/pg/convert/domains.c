@@ -22,7 +22,7 @@ typedef struct Checks
 	ExprContext *econtext;
 } Checks;
 
-/* Also of the domains below it. */
+/* The names of the NOT VALID constraints of a domain and of its base domains. */
 static List *
 names_not_valid(Oid domain)
 {

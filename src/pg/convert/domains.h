@@ -8,7 +8,7 @@
 
 #include "postgres.h"
 
-/* As domain_check(). *state begins as NULL, and then lives in cxt. */
+/* Checks a value as domain_check() does. *state begins as NULL, and then lives in cxt. */
 extern void
 bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryContext cxt);
 

@@ -26,9 +26,9 @@
 #define BIFANG_LITERAL_NAMES 8 /* the search path */
 #define BIFANG_LITERAL_ALL 15
 
-/* Never 0. */
+/* Returns the bits that the type's text depends on, which are never 0. */
 extern int bifang_literal_needs(Oid typid);
-/* Returns the argument for bifang_literal_end. An abort also restores the session's settings. */
+/* Fixes those settings until bifang_literal_end, whose argument it returns, or until an abort. */
 extern int bifang_literal_begin(int needs);
 extern void bifang_literal_end(int level);
 

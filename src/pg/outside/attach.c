@@ -21,7 +21,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 
-/* The first file of a new directory takes the directory along. */
+/* An abort removes the file, and with the first file of a new directory also the directory. */
 static void
 remove_on_abort(const BifangOptions *o, const char *metadata_path, int parents)
 {
@@ -60,7 +60,7 @@ as_uri(const char *location)
 	return location[0] == '/' ? psprintf("file://%s", location) : location;
 }
 
-/* NULL: the catalog chooses. */
+/* Returns a new table's location, or NULL if the catalog chooses it. */
 static const char *
 new_location(const BifangOptions *o, const char *name)
 {

@@ -21,16 +21,17 @@ extern const char *bifang_outside_begin(const BifangOptions *o, const char *meta
 extern void bifang_outside_check_creation(const BifangOptions *o);
 /* Has the catalog yet to create the row's table, and at another location than the options give? */
 extern bool bifang_outside_needs_relocation(const BifangOptions *o, const BifangLakeTable *row);
-/* Has that table created at the options' location. */
+/* Arranges that the catalog creates the table at the options' location. */
 extern void bifang_outside_relocate(const BifangOptions *o);
-/* For a table of an outside catalog, notes that the catalog has to do the same. `to` is of a
- * rename. Raises if the catalog cannot. False: the catalog is not told, as of a drop in a copy. */
+/* Notes that the table's outside catalog has to do the same. `to` is a rename's new name. Raises if
+ * the catalog cannot. Returns false if the catalog is not told, as for a drop in a database's copy.
+ */
 extern bool bifang_outside_intend(const BifangOptions *o, const BifangLakeTable *row,
 								  BifangIntentKind kind, BifangName to);
 
 /* The newest undelivered drop of a table with the options' name; NULL = none. */
 extern const BifangIntent *bifang_outside_waiting_drop(const BifangOptions *o);
-/* False: the waiting drop has been delivered meanwhile. */
+/* Replaces an undelivered drop. Returns false if it has been delivered meanwhile. */
 extern bool
 bifang_outside_replace_drop(const BifangOptions *o, const BifangIntent *waiting, bool purge);
 

@@ -21,7 +21,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
-/* So often a request is sent whose outcome stays unknown while the table does not change. */
+/* How often a request is sent whose outcome stays unknown while the table does not change. */
 #define SENDS_MAX 3
 
 /* ---- commits ---- */
@@ -73,7 +73,7 @@ merge(Step *s, const BfIceOutside *outside)
 	s->failure.reason = NULL;
 }
 
-/* False: the catalog does not have the table yet. */
+/* Loads the table. Returns false if the catalog does not have it yet. */
 static bool
 load(Step *s)
 {
@@ -185,7 +185,7 @@ step_done(void *arg, const BifangUpdate *update)
 		s->name.ns = NULL;
 }
 
-/* False: the catalog has everything. *name and *taken go from one step to the next. */
+/* Returns false if nothing is left to deliver. *name and *taken go from one step to the next. */
 static bool
 take_step(const BifangOptions *o, BfCatalogName *name, const char **taken)
 {
@@ -265,7 +265,7 @@ same_name(BfCatalogName x, BfCatalogName y)
 	return strcmp(x.ns, y.ns) == 0 && strcmp(x.table, y.table) == 0;
 }
 
-/* Otherwise the next CREATE of that name could bind to the table that has just left it. */
+/* Waits until the table has left its old name, or the next CREATE of that name could bind to it. */
 static void
 await_leaving(void *arg)
 {

@@ -48,8 +48,8 @@ is_late(const BifangTable *t, BfArena *a, const BfIceOutside *outside)
 	return bf_ice_outside_is_late(outside, &local.base);
 }
 
-/* False: the catalog has the local copy's base or an older state, or not the table yet. A state
- * that stays older is taken `in_any_case`. */
+/* Returns false if the catalog has the local copy's base or an older state, or lacks the table.
+ * With `in_any_case`, a state that stays older counts as news. */
 static bool
 has_news(const BifangTable *t, BfArena *a, bool in_any_case, BfIceOutside *out)
 {
@@ -69,7 +69,7 @@ has_news(const BifangTable *t, BfArena *a, bool in_any_case, BfIceOutside *out)
 	}
 }
 
-/* Who has waited for the lock asks again: the answer may be older than the local copy's new base.
+/* After a wait for the lock, the catalog is asked again, since the local copy's base may be newer.
  */
 static bool
 follow(const BifangOptions *o, BfIceMerge *how)
@@ -159,7 +159,7 @@ bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard)
 	return how.n_given_up;
 }
 
-/* False: the changes have got copies, which the snapshot does not show. */
+/* Returns false if the changes have got copies, which the snapshot does not show. */
 static bool
 are_in_place(const BifangTable *t, const List *changes, Snapshot snap, bool is_forced)
 {

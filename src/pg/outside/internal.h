@@ -29,8 +29,8 @@ typedef struct BifangSearch
 extern BfCatalogName bifang_outside_name(const char *ns, const char *table);
 /* Could a catalog that ignores case take the options' name for the row's? */
 extern bool bifang_outside_names_alike(const BifangOptions *o, const BifangLakeTable *row);
-/* For a caller whose answer may be late: pauses before the next load, longer each time, and counts
- * in *n_waits. False: the catalog's answers are never late, or it has had about three seconds. */
+/* Pauses before a load is repeated, longer each time, and counts in *n_waits. Returns false if the
+ * catalog's answers are never late, or after about three seconds. */
 extern bool bifang_outside_wait(const BifangOptions *o, int *n_waits);
 /* A search that needs no metadata if the catalog has the local copy's base. */
 extern BifangSearch
@@ -46,7 +46,7 @@ bifang_outside_merged(const BifangLakeTable *row, BfArena *a, const BfIceTable *
 					  const BfIceOutside *outside, BfIceMerge *how);
 extern void bifang_outside_merge(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
 								 const BfIceOutside *outside, BfIceMerge *how);
-/* Makes it the table's metadata, which needs no delivery. */
+/* Commits the local copy as the table's metadata. That commit needs no delivery. */
 extern void bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLocalCopy *local);
 /* Raises the error that stops a table. */
 extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why) BIFANG_NORETURN;
@@ -57,7 +57,8 @@ extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why)
  * even if the catalog has no news. */
 extern bool
 bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable *t, int32 n_max);
-/* After a merge that has withdrawn snapshots. `seen` is the sequence number of their base. */
+/* Makes the changes of withdrawn snapshots pending again. `seen` is their base's sequence number.
+ */
 extern void bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *local,
 									const BfIceMerge *how, int64 seen);
 
@@ -65,7 +66,7 @@ extern void bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *
 
 /* The greatest sequence number of the catalog that a change of a data file has seen; -1 = none. */
 extern int64 bifang_outside_newest_seen(const List *changes);
-/* Raises if main has rows that a pending change has taken in the log. */
+/* Raises if main has rows that a pending change has deleted in the log. */
 extern void bifang_outside_check_log(const BifangLakeTable *row, BfStore *store,
 									 const char *metadata_path, const List *changes, Snapshot snap);
 

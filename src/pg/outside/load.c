@@ -113,7 +113,7 @@ refuse_upper_case(const BifangOptions *o)
 bool
 bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out)
 {
-	/* They are read first: one that is delivered meanwhile is gone afterwards. */
+	/* The intents are read first, because one that is delivered meanwhile is gone afterwards. */
 	List *intents = bifang_intents(0);
 	BifangLoaded loaded = {0};
 	ListCell *lc;

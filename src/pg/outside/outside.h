@@ -29,9 +29,8 @@ extern bool bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside
 /* For work on a row without a foreign table: the options of its server, with the user whose mapping
  * opens its store. Raises if that server has no outside catalog. */
 extern BifangOptions bifang_outside_options(const BifangLakeTable *row);
-/* Do we compact the table, expire its snapshots and remove its files? True unless it is a local
- * copy.
- */
+/* Do we compact the table, expire its snapshots and remove its files? Only local copies can opt
+ * out. */
 extern bool bifang_outside_is_maintained(const BifangOptions *o, const BfIceMetadata *m);
 
 /* view.c */
@@ -52,13 +51,13 @@ extern void bifang_outside_remove_old_views(void);
 extern bool bifang_outside_follow(const BifangOptions *o);
 /* The same for a foreign table. */
 extern void bifang_outside_follow_table(Oid relid);
-/* The same where the catalog may be down, or in conflict with the local copy. */
+/* The same without an error if the catalog is down, or in conflict with the local copy. */
 extern void bifang_outside_try_to_follow(Oid relid);
 /* A registered snapshot under which the local copy has the data files of all pending changes.
  * Raises if another engine has changed them meanwhile. The table is locked for maintenance. */
 extern Snapshot bifang_outside_snapshot_to_publish(Oid relid);
-/* Follows whatever conflicts there are, and lets this transaction publish the pending changes all
- * the same. Returns how many of the local copy's changes were given up. */
+/* Follows the catalog in spite of conflicts, and lets this transaction publish the pending changes.
+ * Returns how many of the local copy's changes were given up. */
 extern int32 bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard);
 
 /* withdraw.c */

@@ -44,7 +44,7 @@
 /* After a change of options or credentials, the catalog has to be asked again. */
 #define WATCHED (BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)
 
-/* With a memory context of its own. */
+/* A catalog's last answer for one table and role, in a memory context of its own. */
 typedef struct Answer
 {
 	int64 table_id;
@@ -204,8 +204,8 @@ is_fresh(const Answer *answer, const BifangOptions *o)
 
 /* ---- asking ---- */
 
-/* Is it the state that a new snapshot shows too? A standby cannot know. A parallel operation may
- * take no new snapshot. */
+/* Does a new snapshot show the same pointer? A standby cannot know. A parallel operation may take
+ * no new snapshot. */
 static bool
 is_newest(const BifangOptions *o, const BifangLakeTable *row)
 {
@@ -217,7 +217,7 @@ is_newest(const BifangOptions *o, const BifangLakeTable *row)
 	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
 }
 
-/* NULL: the local copy is to be read as it is. */
+/* Writes the merged metadata. Returns NULL if the local copy is to be read as it is. */
 static char *
 write_view(const BifangSearch *s, BfArena *a, const BfIceTable *t)
 {
@@ -288,7 +288,7 @@ ask(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t, Ans
 	return kept;
 }
 
-/* Is it older than what a statement with a pending change has seen? */
+/* Is the answer older than what a statement with a pending change has seen? */
 static bool
 is_behind(const Answer *answer, const BfIceTable *t, int64 seen)
 {

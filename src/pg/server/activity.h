@@ -16,7 +16,7 @@
 /* In the order of the columns of bifang.activity_rows(). */
 typedef enum BifangFigure
 {
-	/* The scheduler sets these after each nap. */
+	/* The scheduler sets these figures each time it wakes up. */
 	BIFANG_FIGURE_TABLES,
 	BIFANG_FIGURE_FAILING_TABLES,
 	BIFANG_FIGURE_RUNNING_JOBS,
@@ -45,9 +45,9 @@ typedef struct BifangActivity
 /* At the end of a transaction: adds its requests to the totals. */
 extern void bifang_activity_count(void);
 
-/* NULL: the server has no totals. */
+/* Returns NULL if the server has no totals. */
 extern BifangActivity *bifang_activity_find(Oid database, Oid serverid);
-/* Makes them if need be, and brings the name up to date. Never NULL. */
+/* Returns the server's totals, which are made if need be, and updates their name. */
 extern BifangActivity *bifang_activity_of(Oid database, Oid serverid, const char *name);
 /* The same for a server of this database, in a transaction. */
 extern BifangActivity *bifang_activity_of_server(Oid serverid);
@@ -57,10 +57,10 @@ extern void bifang_activity_follow(BfStore *store, Oid serverid);
 
 /* Frees the totals of a database that is gone. */
 extern void bifang_activity_forget_database(Oid database);
-/* Frees those of this database's servers that are gone. */
+/* Frees the totals of this database's dropped servers. */
 extern void bifang_activity_forget_servers(void);
 
-/* All places, also the free ones. */
+/* Returns all slots for totals, also the free ones. */
 extern BifangActivity *bifang_activities(int *n);
 extern Oid bifang_activity_database(const BifangActivity *a);
 

@@ -8,7 +8,7 @@
 
 #include "nodes/nodes.h"
 
-/* Does it call only built-in functions? Those leave nothing behind when they raise an error. */
+/* Does the expression call only built-in functions? Those leave nothing behind after an error. */
 extern bool bifang_is_built_in(const Node *e);
 /* Can an error of the expression be kept for later (bifang_defer_error)? */
 extern bool bifang_may_defer_errors(const Node *e);

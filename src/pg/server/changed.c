@@ -14,7 +14,7 @@
 static Bitmapset *noted = NULL; /* places of counters; in TopTransactionContext */
 static bool wrote = false;
 
-/* The tables of a database have consecutive numbers, and so do not meet. */
+/* The tables of a database have consecutive numbers, and so get different counters. */
 static int
 place_of(Oid database, int64 table_id)
 {

@@ -10,19 +10,19 @@
 
 #include "postgres.h"
 
-/* In place of a table: which tables the database has, their options, or what they have to tell an
- * outside catalog. */
+/* The counter for the list of tables: which ones the database has, their options, and what they
+ * have to tell an outside catalog. */
 #define BIFANG_CHANGED_LIST 0
 
 /* Notes whether the transaction has written anything, so it follows all writes before a commit. */
 extern void bifang_changed_before_commit(void);
 /* Tells the scheduler of the noted tables if the transaction was committed or prepared. */
 extern void bifang_changed_end(bool kept);
-/* The current transaction may change the table. */
+/* Notes that the current transaction may change the table. */
 extern void bifang_changed_note(int64 table_id);
 /* Raises the counter at once. */
 extern void bifang_changed_tell(int64 table_id);
-/* Without shared memory, each call returns another number. */
+/* Returns the table's counter. Without shared memory, each call returns another number. */
 extern uint32 bifang_changed_count(Oid database, int64 table_id);
 
 #endif

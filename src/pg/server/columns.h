@@ -20,7 +20,7 @@ bifang_is_virtual(char attgenerated)
 
 /* Raises 0A000 if a table that is to be written has such a column. */
 extern void bifang_refuse_virtual_columns(Relation rel);
-/* Has it a NOT NULL constraint that was validated? One that is NOT VALID binds only new rows. */
+/* Has the column a validated NOT NULL constraint? One that is NOT VALID binds only new rows. */
 extern bool bifang_has_no_nulls(Relation rel, AttrNumber attnum);
 extern bool bifang_check_is_enforced(const ConstrCheck *check);
 /* Does a RETURNING list, or a list of them, mention the old row? */

@@ -34,7 +34,7 @@ typedef struct BifangDependences BifangDependences;
 extern BifangDependences *bifang_dependences_new(const PlannedStmt *stmt);
 /* An init plan does not make a plan volatile, because it runs again only for new parameters. */
 extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Plan *plan);
-/* Takes an expression or a list, and NULL. */
+/* The same for an expression, a list or NULL. */
 extern BifangDependence bifang_expression_dependence(BifangDependences *all, const void *e);
 
 /* The node's own expressions, as a list that may contain lists and NULLs. */

@@ -12,9 +12,9 @@
 /* Other users may be able to write in these directories, so no link is followed. */
 #define BIFANG_MODE_OPEN_FLAGS (O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
 
-/* Mode 0 forgets the directory. */
+/* Gives a directory its mode. Mode 0 forgets the directory. */
 extern void bifang_host_mode_set(const char *dir, int mode);
-/* 0: the server's own. With `also_above`, a directory above such a one has its mode, too. */
+/* Returns a path's mode, or 0. With `also_above`, a directory's parents have its mode too. */
 extern int bifang_host_mode_of(const char *path, bool also_above);
 
 /* These return false with errno. */

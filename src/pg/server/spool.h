@@ -9,8 +9,7 @@
 
 #include "engine/spill/spool.h"
 
-/* Threads may use it as long as the context exists. Its users' arenas must be freed before it is.
- */
+/* Threads may use the spool while `cxt` exists. Its users' arenas must be freed before `cxt`. */
 extern BfSpool *bifang_spool_new(MemoryContext cxt);
 /* Tells the server how large the file has become. */
 extern BfStatus bifang_spool_tend(BfSpool *s, BfError *err) BF_MUST_CHECK;

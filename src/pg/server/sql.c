@@ -79,7 +79,7 @@ bifang_capture_fix_settings(void)
 			bifang_capture_set(s->name, s->value);
 }
 
-/* Not every version has all of them. */
+/* The other server's version may lack some of the settings. */
 char *
 bifang_capture_settings_sql(void)
 {

@@ -9,12 +9,12 @@
 /* Runs a statement and returns the number of rows that it processed. */
 extern uint64 bifang_capture_execute(const char *sql);
 extern char *bifang_qualified_name(Oid relid);
-/* Until the current GUC nest level ends. */
+/* Changes a setting until the current GUC nest level ends. */
 extern void bifang_capture_set(const char *setting, const char *value);
 
 /* Fixes the settings that text output and look-ups depend on, likewise. */
 extern void bifang_capture_fix_settings(void);
-/* A statement that fixes them for a session on another server. */
+/* Returns a statement that fixes these settings for a session on another server. */
 extern char *bifang_capture_settings_sql(void);
 
 #endif

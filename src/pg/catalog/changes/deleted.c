@@ -529,7 +529,7 @@ delete_rows(int64 change_id, Snapshot snap)
 
 	bifang_fields_delete_all(&records,
 							 &(BifangLookup){"deleted_change_idx", {BIFANG_IS(change_id)}, snap});
-	bifang_marks_delete(change_id);
+	bifang_row_digests_delete(change_id);
 }
 
 void

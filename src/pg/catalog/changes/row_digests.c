@@ -13,8 +13,8 @@
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
-/* So few are not toasted, which a tuple that its own command deletes must not be. */
-#define LOCK_MARKS_MAX 32
+/* A lock's tuple has so few digests that it is not toasted, since its own command deletes it. */
+#define LOCK_DIGESTS_MAX 32
 
 #define COLUMN_DIGESTS 2
 
@@ -31,7 +31,7 @@ static const BifangFields fields = BIFANG_FIELDS("row_mark", Row, BIFANG_NO_MEMB
 static ItemPointerData
 insert(int64 id, const BfDigestRecord *r, CommandId cid)
 {
-	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_METADATA);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "row digests", BIFANG_ARENA_MAX_METADATA);
 	ItemPointerData tid;
 	BfBuffer *bytes;
 	BfError err = {0};
@@ -44,7 +44,7 @@ insert(int64 id, const BfDigestRecord *r, CommandId cid)
 }
 
 void
-bifang_marks_insert(int64 change_id, const BfDigestRecord *r, CommandId cid)
+bifang_row_digests_insert(int64 change_id, const BfDigestRecord *r, CommandId cid)
 {
 	if (bifang_rows_exist("row_mark"))
 		(void) insert(change_id, r, cid);
@@ -66,7 +66,7 @@ read_record(BfArena *a, const BifangCursor *c, BfDigestRecord *out)
 }
 
 bool
-bifang_marks_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out)
+bifang_row_digests_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out)
 {
 	BifangCursor c;
 	bool found;
@@ -82,7 +82,7 @@ bifang_marks_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *ou
 }
 
 void
-bifang_marks_delete(int64 change_id)
+bifang_row_digests_delete(int64 change_id)
 {
 	if (bifang_rows_exist("row_mark"))
 		bifang_rows_delete_of("row_mark", "row_mark_idx", change_id);
@@ -97,7 +97,7 @@ id_of_locks(int64 table_id, bool exclusive)
 }
 
 void
-bifang_marks_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
+bifang_row_digests_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 {
 	Relation rel = bifang_rows_open("row_mark", RowExclusiveLock);
 	const CommandId cid = GetCurrentCommandId(true);
@@ -120,7 +120,7 @@ bifang_marks_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 }
 
 List *
-bifang_marks_of_locks(BfArena *a, int64 table_id, bool exclusive)
+bifang_row_digests_of_locks(BfArena *a, int64 table_id, bool exclusive)
 {
 	const int64 id = id_of_locks(table_id, exclusive);
 	List *records = NIL;

@@ -65,7 +65,7 @@ lock_of(const BifangRowLocks *l, HeapTuple tuple)
 						   DatumGetBool(values[BIFANG_SLOT(LOCK_EXCLUSIVE)])};
 }
 
-/* A copy can be so old that its short id belongs to another transaction by now. */
+/* Does the lock's holder still run? A copied lock can be so old that its 32-bit id was reused. */
 static bool
 counts(const BifangRowLock *lock)
 {

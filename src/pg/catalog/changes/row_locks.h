@@ -29,17 +29,17 @@ typedef struct BifangRowLocks BifangRowLocks;
 
 extern BifangRowLocks *bifang_row_locks_open(void);
 extern void bifang_row_locks_close(BifangRowLocks *l);
-/* Another running transaction whose lock excludes the wanted one; else invalid. The caller has
- * latched the row (table/ledger/locks.h), and keeps it so until it has locked or taken it. */
+/* Returns another running transaction whose lock excludes the wanted one, or an invalid id. The
+ * caller has latched the row (table/ledger/locks.h) until it has locked or deleted it. */
 extern TransactionId bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted);
 /* Rows `low` to `high` that other running transactions have locked, as BifangRowLock *. */
 extern List *
 bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int64 low, int64 high);
-/* For the current subtransaction, whatever `holder` says. */
+/* Locks the row for the current subtransaction, whatever `holder` says. */
 extern void bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted);
 
-/* For whoever moves rows, while no statement runs on the table: BifangRowLock * of all that count.
- * Copies whose holders have ended are deleted. */
+/* Returns all locks in force, as BifangRowLock *, for a job that moves rows while no statement runs
+ * on the table. Copies whose holders have ended are deleted. */
 extern List *bifang_row_locks_held(BifangRowLocks *l, int64 table_id);
 extern void bifang_row_locks_copy(BifangRowLocks *l, const BifangRowLock *at_new_place);
 extern void bifang_row_locks_drop(int64 table_id);

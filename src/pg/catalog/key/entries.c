@@ -126,8 +126,8 @@ bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key, int64 ledger_id,
 	return bifang_inserter_put(e->inserter, values, nulls, cid);
 }
 
-/* In the name of the next command, because a command cannot delete what it has inserted. That one
- * therefore still sees the entry, which is harmless. */
+/* The delete gets the next command's id, because a command cannot delete what it has inserted. The
+ * next command therefore still sees the entry, which is harmless. */
 void
 bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid)
 {
@@ -138,7 +138,7 @@ bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid)
 							  InvalidSnapshot, false, &failure, false);
 }
 
-/* NULL: all of them. */
+/* With `covered` NULL, all entries of the table are removed. */
 static void
 remove_covered(int64 table_id, const BfCoverage *covered, Snapshot snap)
 {

@@ -18,7 +18,7 @@
 #include "log/rangeset.h"
 #include "pg/catalog/key/key.h"
 
-/* In place of a ledger, while the row is buffered and its entry number is not known. */
+/* The ledger id of an entry whose row is still buffered, and so has no entry number yet. */
 #define BIFANG_KEY_UNPLACED 0
 
 typedef struct BifangKeyEntry
@@ -35,11 +35,11 @@ typedef struct BifangKeyEntries BifangKeyEntries;
 
 extern BifangKeyEntries *bifang_key_entries_open(int64 table_id, bool writes);
 extern void bifang_key_entries_close(BifangKeyEntries *e);
-/* BifangKeyEntry *, palloc'd. With a NULL snapshot: those of running transactions too. */
+/* The key's entries, as BifangKeyEntry *. A NULL snapshot also finds uncommitted ones. */
 extern List *bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap);
 extern ItemPointerData bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key,
 											  int64 ledger_id, int64 entry, CommandId cid);
-/* Does nothing if another transaction is deleting it, or has. */
+/* Deletes an entry, unless another transaction is deleting it or has done so. */
 extern void bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid);
 /* Removes the entries of the covered rows that the snapshot shows. */
 extern void bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot snap);
@@ -53,12 +53,12 @@ typedef struct BifangKeyState
 } BifangKeyState;
 
 extern bool bifang_key_state_find(int64 table_id, Snapshot snap, BifangKeyState *out);
-/* The caller has the lock of the index, or the table's exclusive lock. */
+/* Replaces the table's state. The caller has the index's lock, or the table's exclusive lock. */
 extern void bifang_key_state_set(const BifangKey *key, const BfCoverage *moved);
 /* Removes the entries and the state, under the table's exclusive lock. */
 extern void bifang_key_entries_drop(int64 table_id);
 
-/* A bytea in the caller's memory. */
+/* Room for a key as a bytea, so that it needs no allocation. */
 typedef union BifangKeyDatum
 {
 	int32 align;

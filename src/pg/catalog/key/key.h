@@ -22,7 +22,7 @@ typedef struct BifangKey
 	int64 format;						 /* index rows with another number have other bytes */
 } BifangKey;
 
-/* False: the schema lacks a field, or has it with a type that no key takes. */
+/* Finds the key's fields. Returns false if one is missing, or has a type that no key takes. */
 extern bool bifang_key_resolve(BifangKey *key, const BfSchema *schema);
 extern void bifang_key_refuse_lost(const char *ns, const char *table) BIFANG_NORETURN;
 /* The column of a foreign table that is bound to the field, or InvalidAttrNumber. */
@@ -30,9 +30,9 @@ extern AttrNumber bifang_key_column(Relation rel, const BfField *field);
 /* The lake's names of the fields as an SQL list, such as a, "B". NULL: they cannot be a key. */
 extern char *bifang_key_text(const BfIceIdentifier *is, const BfSchema *schema);
 
-/* From one value for each column. False: one of them is NULL. */
+/* Encodes a key from one value for each column. Returns false if one of them is NULL. */
 extern bool bifang_key_encode(const BifangKey *key, const BfValue *values, BfPkKey *out);
-/* The same of a row of the vectors of the key's columns. */
+/* The same for one row of the vectors of the key's columns. */
 extern bool bifang_key_of_row(const BifangKey *key, const BfVector *cols, int32 row, BfPkKey *out);
 
 /* ---- the declared key ---- */
@@ -43,9 +43,9 @@ extern bool bifang_key_of_row(const BifangKey *key, const BfVector *cols, int32 
  * one: another engine can change them at any time, but a row changes only under the table's
  * exclusive lock, so every writer that adds rows knows the key. */
 
-/* False: the table has none. A caller that has locked the table may pass SnapshotSelf. */
+/* Returns false if the table has no key. A caller that has locked it may pass SnapshotSelf. */
 extern bool bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out);
-/* For a caller that has locked the table. The field may be NULL. */
+/* Is the field, which may be NULL, part of the key? The caller has locked the table. */
 extern bool bifang_key_has_field(int64 table_id, const BfField *field);
 
 /* Both need the table's exclusive lock, and remove the index of an earlier key. */

@@ -46,7 +46,7 @@ read_files(Datum files, BifangKeyRun *run)
 			(int64) bf_load64le((const uint8 *) VARDATA_ANY(bytes) + (Size) i * sizeof(int64));
 }
 
-/* Each is stored as its length in one byte, and its bytes. */
+/* Each fence is stored as its length in one byte, followed by its bytes. */
 static void
 read_fences(Datum fences, BifangKeyRun *run)
 {

@@ -39,11 +39,11 @@ bifang_run_is_of_load(const BifangKeyRun *run)
 	return run->n_files == 1 && run->files[0] > 0;
 }
 
-/* BifangKeyRun *, oldest first, palloc'd. Only `whole` ones have files and fences. */
+/* The table's runs, as BifangKeyRun *, oldest first. Files and fences are read only if `whole`. */
 extern List *bifang_key_runs(int64 table_id, Snapshot snap, bool whole);
-/* Commands after `cid` see it, and so does the next one. */
+/* Inserts the run's row. Commands after `cid` see it, and so does the next command. */
 extern void bifang_key_run_insert(int64 table_id, const BifangKeyRun *run, CommandId cid);
-/* The caller has the lock of the index, or the table's exclusive lock. */
+/* Deletes a run and its blocks. The caller has the index's lock, or the table's exclusive lock. */
 extern void bifang_key_run_delete(int64 table_id, int64 run_id);
 extern void bifang_key_runs_drop(int64 table_id);
 
@@ -57,9 +57,7 @@ typedef struct BifangKeyBlocks
 extern BifangKeyBlocks bifang_key_blocks_open(void);
 extern void bifang_key_blocks_close(BifangKeyBlocks *b);
 
-/* ---- the items of a run, in bifang.key_block ---- */
-
-/* ---- reading ---- */
+/* ---- reading the items of a run ---- */
 
 /* The items of a run, in order. */
 typedef struct BifangRunReader
@@ -75,11 +73,11 @@ typedef struct BifangRunReader
 	void *copy; /* of a block that was toasted; else NULL */
 } BifangRunReader;
 
-/* Starts at the first key that is not below `from`, which is borrowed, and may end at any greater
- * one, or with NULL at the first of all. */
+/* Starts at the first key that is not below `from`, which is borrowed. The reader may then end at
+ * any greater key. With `from` NULL, it reads the whole run. */
 extern void bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
 							 const BfPkKey *from, Snapshot snap);
-/* False: there are no more. */
+/* Steps to the next item. Returns false at the end. */
 extern bool bifang_run_next(BifangRunReader *r);
 extern void bifang_run_end(BifangRunReader *r);
 
@@ -89,7 +87,7 @@ typedef struct BifangRunWriter BifangRunWriter;
 
 /* Commands after `cid` will see the run. */
 extern BifangRunWriter *bifang_run_create(const BifangKey *key, CommandId cid);
-/* In the order of keys. */
+/* Items must be added in the order of their keys. */
 extern void bifang_run_add(BifangRunWriter *w, const BfPkItem *item);
 /* The next command sees the run. */
 extern void bifang_run_finish(BifangRunWriter *w, int64 *files, int32 n_files);

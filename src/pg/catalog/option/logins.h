@@ -10,13 +10,13 @@
 #include "net/token/token.h"
 #include "pg/catalog/option/options.h"
 
-/* The kind is BF_LOGIN_NONE for a fixed token and for Signature V4, which uses `aws`. */
+/* A REST catalog's login. Its kind is BF_LOGIN_NONE for a fixed token, and for Signature V4. */
 extern BfLogin bifang_catalog_login(const BifangOptions *o, const BifangLoginOptions *mapping);
-/* For the mechanisms OAUTHBEARER and AWS_MSK_IAM. */
+/* The brokers' login, for the mechanisms OAUTHBEARER and AWS_MSK_IAM. */
 extern BfLogin bifang_broker_login(const BifangOptions *o, const BifangLoginOptions *mapping);
-/* For registry_auth 'oauth2'. */
+/* The schema registry's login, for registry_auth 'oauth2'. */
 extern BfLogin bifang_registry_login(const BifangOptions *o, const BifangLoginOptions *mapping);
-/* A store's driver makes its login itself, perhaps on a thread. This comes before. */
+/* Sets up the sharing of tokens before a store's driver logs in, which may be on a thread. */
 extern void bifang_store_login_prepare(const BifangLoginOptions *mapping);
 
 /* May a token of the server's own identity go to the addresses in the server's options? */

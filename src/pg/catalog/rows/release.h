@@ -20,7 +20,7 @@ typedef enum BifangRelease
 	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_5
 } BifangRelease;
 
-/* Of a version such as "0.4"; it can be beyond the current one. */
+/* Returns the number of a version such as "0.4". It can be beyond the current release. */
 extern int bifang_release_of_version(const char *version);
 /* Raises an error if the database's extension is newer than this library, which might take a new
  * stored form for an old one. The answer is kept until a relation changes. */

@@ -184,7 +184,7 @@ compare_bound(const ListCell *x, const ListCell *y)
 	return order != 0 ? order : (a->relid > b->relid) - (a->relid < b->relid);
 }
 
-/* Sorted by name. Kept between calls, because garbage removal asks for every row of the catalog. */
+/* All foreign tables, sorted by lake name. Garbage removal asks for every row of the catalog. */
 static List *
 bound_tables(void)
 {

@@ -1,10 +1,10 @@
 /*
  * pg/catalog/store/access.h: whose user mapping opens a store.
  *
- *   a query                                  the querying user's, or the view owner's
- *   INSERT and maintenance of a foreign table   its owner's
- *   work on a catalog row                    the owner's of a foreign table that is bound to the
- * row, else the server owner's, else the current user's
+ *   a query                         that of the querying user, or of the view's owner
+ *   writes to a foreign table       that of its owner
+ *   work on a catalog row           that of the owner of a foreign table that is bound to the row,
+ *                                   else that of the server's owner, else the current user's
  *
  * A user without a mapping gets a store without credentials. The stores live as long as the
  * backend, and none is NULL unless said so.
@@ -23,19 +23,19 @@ extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /* The user for work on a catalog row of that server. */
 extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
 
-/* For o->userid. If o->store is set, that is returned. */
+/* The store of o->userid, or o->store if that is set. */
 extern BfStore *bifang_store_of(const BifangOptions *o);
-/* For the owner of o->relid, or for o->userid if the options are those of a server. */
+/* The store of the owner of o->relid, or of o->userid if the options are those of a server. */
 extern BfStore *bifang_store_of_owner(const BifangOptions *o);
-/* NULL if the row's catalog has no server. */
+/* The store for work on a catalog row. Returns NULL if the row's catalog has no server. */
 extern BfStore *bifang_store_of_row(const BifangLakeTable *row);
-/* For a path below some server's warehouse or offload_location whose table may be gone. NULL for a
- * local path, and if no server has it. */
+/* The store for a path below some server's warehouse or offload_location, whose table may be gone.
+ * Returns NULL for a local path, and if no server has the path. */
 extern BfStore *bifang_store_of_place(const char *path);
 extern Oid bifang_server_of_place(const char *path);
-/* For a path that the current user passes to a function: by the server whose warehouse or
- * allowed_locations cover it, else by the only server on which the user has a store's credentials.
- * NULL for a local path. Raises if there is no such server. */
+/* The store for a path that the current user passes to a function. The server is the one whose
+ * warehouse or allowed_locations cover the path, or else the only one on which the user has a
+ * store's credentials. Returns NULL for a local path. Raises if there is no such server. */
 extern BfStore *bifang_store_of_argument(const char *path);
 
 /* The offload file of a ledger, or else its directory. */
@@ -46,7 +46,7 @@ bifang_ledger_file(BfStore *store, const BifangLedger *l)
 											   : bf_file_ref(NULL, l->live_dir);
 }
 
-/* The same past every cache, for whoever checks that the bytes are still there. */
+/* The same file without caching, for checks that its bytes are still there. */
 static inline BfFileRef
 bifang_ledger_file_uncached(BfStore *store, const BifangLedger *l)
 {

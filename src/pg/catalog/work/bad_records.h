@@ -10,7 +10,7 @@
 
 #include "exec/value/decode.h"
 
-/* Of one lake table. */
+/* A selection among the bad records of one lake table. */
 typedef struct BifangBadRecords
 {
 	int64 table_id;
@@ -24,7 +24,7 @@ typedef struct BifangBadRecords
 extern bool bifang_bad_records_are_kept(void);
 extern void bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
 									 const BfBadRecord *record);
-/* Returns how many it has deleted. */
+/* Deletes the selected records, and returns their number. */
 extern int64 bifang_bad_records_delete(const BifangBadRecords *which);
 
 #endif

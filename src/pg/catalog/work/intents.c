@@ -31,7 +31,7 @@ static const char *const kinds[] = {[BIFANG_INTENT_COMMIT] = "commit",
 									[BIFANG_INTENT_DROP] = "drop",
 									[BIFANG_INTENT_PURGE] = "purge"};
 
-/* In TopTransactionContext. */
+/* The tables for which this transaction has made intents, in TopTransactionContext. */
 static List *made = NIL;
 
 static void

@@ -18,7 +18,7 @@
 
 typedef enum BifangIntentKind
 {
-	BIFANG_INTENT_COMMIT, /* the local copy says what; the first one may create the table */
+	BIFANG_INTENT_COMMIT, /* delivers the local copy's state, and may create the table */
 	BIFANG_INTENT_RENAME,
 	BIFANG_INTENT_DROP,
 	BIFANG_INTENT_PURGE
@@ -36,9 +36,9 @@ typedef struct BifangIntent
 	ItemPointerData row;
 } BifangIntent;
 
-/* The role is the foreign table's owner, or the current user where the options name no table. */
+/* The intent's role is the foreign table's owner, or the current user if there is no table. */
 extern void bifang_intent_insert(const BifangIntent *intent, const BifangOptions *o);
-/* BifangIntent *, palloc'd, oldest first. With the table 0, those of all tables. */
+/* The table's intents, as BifangIntent *, oldest first. The table 0 stands for all tables. */
 extern List *bifang_intents(int64 table_id);
 extern bool bifang_intents_exist(int64 table_id);
 

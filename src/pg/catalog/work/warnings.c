@@ -46,7 +46,7 @@ warnings_of(int64 table_id)
 		&(BifangLookup){"warning_table_idx", {BIFANG_IS(table_id)}, .lock = RowExclusiveLock});
 }
 
-/* NULL: there is room for another one. */
+/* Returns the warning that a new message replaces, or NULL if there is room for another one. */
 static Stored *
 replaced_by(const List *stored, const char *message)
 {

@@ -64,7 +64,7 @@ store_digests(const Storing *s, const BifangDisplaced *d, const BifangChange *co
 			marks.all[i].identity = marks.all[i].values;
 	}
 	if (r.has_values || r.scheme.kind == BF_DIGEST_KEY)
-		bifang_marks_insert(copy->id, &r, s->cid);
+		bifang_row_digests_insert(copy->id, &r, s->cid);
 }
 
 /* Stores a copy of the change for the n rows from `start` on, which have one source. */

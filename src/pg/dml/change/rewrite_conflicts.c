@@ -42,7 +42,7 @@ add_locked(BfMap *rivals, const BifangClaimant *c, bool exclusive)
 {
 	ListCell *lc;
 
-	foreach (lc, bifang_marks_of_locks(rivals->arena, c->table_id, exclusive))
+	foreach (lc, bifang_row_digests_of_locks(rivals->arena, c->table_id, exclusive))
 		if (((const BfDigestRecord *) lfirst(lc))->seen != c->seen)
 			add_rows(rivals, lfirst(lc));
 }
@@ -84,8 +84,8 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 		BfDigestRecord r;
 
 		if (other->source.file != NULL && other->snapshot_id != c->seen &&
-			other->statement_id != c->statement_id && bifang_marks_find(a, other->id, &dirty, &r) &&
-			(r.has_values || !c->is_upsert))
+			other->statement_id != c->statement_id &&
+			bifang_row_digests_find(a, other->id, &dirty, &r) && (r.has_values || !c->is_upsert))
 			add_rows(out, &r);
 	}
 	add_locked(out, c, true);

@@ -252,7 +252,7 @@ digest_locked(BifangRowDigester *m, const BfRows *rows, const BfIceDataFile *f)
 	*r = bifang_digest_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
 	if (read_digests(m, m->arena, rows, f, r))
 	{
-		bifang_marks_lock(m->lock.table_id, m->lock.exclusive, r);
+		bifang_row_digests_lock(m->lock.table_id, m->lock.exclusive, r);
 		m->lock_records = lappend(m->lock_records, r);
 	}
 	MemoryContextSwitchTo(caller);
@@ -303,7 +303,8 @@ check_conflicts(const BifangRowDigester *m)
 													own == NULL && !m->lock.exclusive},
 								  &rivals);
 	foreach (lc, rivals.n > 0 ? m->changes : NIL)
-		if (bifang_marks_find(m->arena, ((const BifangChange *) lfirst(lc))->id, SnapshotSelf, &r))
+		if (bifang_row_digests_find(m->arena, ((const BifangChange *) lfirst(lc))->id, SnapshotSelf,
+									&r))
 			bifang_rewrite_conflicts_check(&rivals, &r);
 	foreach (lc, m->lock_records)
 		bifang_rewrite_conflicts_check(&rivals, lfirst(lc));
@@ -326,13 +327,13 @@ lacks_digests(const BifangRowDigester *m, const BifangChange *c)
 {
 	BfDigestRecord r;
 
-	if (!bifang_marks_find(m->arena, c->id, SnapshotSelf, &r))
+	if (!bifang_row_digests_find(m->arena, c->id, SnapshotSelf, &r))
 		return c->origin != NULL;
 	if (r.scheme.kind != BF_DIGEST_VALUES || !r.has_values ||
 		r.shape == bf_digest_shape(m->table->schema, r.scheme.last_id) ||
 		c->snapshot_id != bifang_change_seen(m->table->metadata))
 		return false;
-	bifang_marks_delete(c->id);
+	bifang_row_digests_delete(c->id);
 	return true;
 }
 

@@ -25,7 +25,7 @@ static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static char path[MAXPGPATH];
 static atomic_int descriptor = -1;
 
-/* Under the mutex. The descriptor keeps its number, because other threads may be reading. */
+/* Needs the mutex. The descriptor keeps its number, because other threads may be reading. */
 static bool
 reopen(void)
 {

@@ -13,7 +13,7 @@
 
 typedef struct BifangListing BifangListing;
 
-/* In the current memory context. Makes no request. */
+/* Makes an empty listing in the current memory context, without a request. */
 extern BifangListing *bifang_listing(BfStore *store);
 extern BfStore *bifang_listing_store(const BifangListing *l);
 
@@ -27,7 +27,7 @@ extern BfStatus bifang_listing_keys(BifangListing *l, const char *dir, bool deep
 									BfError *err) BF_MUST_CHECK;
 /* As bifang_listing_read, but raises its errors. */
 extern List *bifang_names_in(BifangListing *l, const char *dir);
-/* For work on many directories: one that cannot be read gives a WARNING, and has no names. */
+/* The same for a walk over many directories: an unreadable one gives a WARNING and no names. */
 extern List *bifang_names_if_readable(BifangListing *l, const char *dir);
 
 /* A prefix of keys is a BF_PATH_DIR. Raises if the answer cannot be had. */

@@ -12,7 +12,7 @@
 
 #include "store/store.h"
 
-/* With the current values of the settings. It lives as long as the backend. */
+/* The stores' host, with the current values of the settings. It lives as long as the backend. */
 extern BfStoreHost *bifang_store_host(void);
 /* A SHA-256 of the text, as BfStoreConfig.principal wants it. Palloc'd. */
 extern char *bifang_store_principal(const char *text, size_t n);
@@ -37,7 +37,7 @@ extern bool bifang_has_parquet_magic(BfFileRef file, int elevel);
  * It may be removed at any time. Its callbacks run on scan threads too, so they use a plain
  * descriptor and nothing of the server's. */
 
-/* In that directory, or with "" in the data directory. The file is opened at its first use. */
+/* The file in that directory, or with "" in the data directory. It is opened at its first use. */
 extern const BfCacheFile *bifang_cache_file(const char *directory);
 /* Empties the file, for all processes. Warns if it cannot. */
 extern void bifang_cache_file_empty(const char *directory);

@@ -5,8 +5,9 @@
  * mend. Only commit.c calls `commit`.
  *
  * A transaction always commits to this database's catalog. Where the table is the local copy of one
- * in an outside catalog (iceberg/outside/outside.h), that commit leaves an intent (intents.h), and
- * pg/outside/ calls the outside catalog's row after the transaction has committed.
+ * in an outside catalog (iceberg/outside/outside.h), that commit leaves an intent
+ * (catalog/work/intents.h), and pg/outside/ calls the outside catalog's row after the transaction
+ * has committed.
  */
 #ifndef BIFANG_PG_TABLE_COMMIT_CATALOGS_H
 #define BIFANG_PG_TABLE_COMMIT_CATALOGS_H
@@ -91,10 +92,10 @@ extern const BifangCatalogKind bifang_local_catalog;
 /* The catalog that a server's options name. */
 extern const BifangCatalogKind *bifang_catalog_kind(const BifangOptions *o);
 
-/* False: the server's options or its outside catalog rule the change out. `may_ask` allows a
- * request to the catalog. */
+/* Returns false if the server's options or its outside catalog rule the change out. `may_ask`
+ * allows a request to the catalog. */
 extern bool bifang_catalog_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask);
-/* The same with an error. */
+/* The same test, which raises an error. */
 extern void
 bifang_catalog_check_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask);
 /* Raises if the table is a local copy whose commits could not be delivered. It makes a request only
@@ -120,7 +121,8 @@ extern const char *bifang_catalog_write_file(const BifangUpdate *update, BfArena
 
 /* The session of o->userid, which lives as long as the backend. */
 extern struct BfRest *bifang_rest_session(const BifangOptions *o);
-/* A BifangStoreVended (pg/catalog/store/access.h). The store lives as long as the backend. */
+/* The table's store, with the credentials that the catalog vends. It lives as long as the backend.
+ */
 extern BfStore *bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own);
 
 #endif

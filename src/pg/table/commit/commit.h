@@ -21,7 +21,7 @@ typedef struct BifangCommitter
 {
 	/* Makes the update from the table's newest state, or leaves it empty. */
 	void (*prepare)(void *arg, BifangUpdate *update);
-	/* The catalog has taken it; may be NULL. */
+	/* Called once the catalog has taken the update; may be NULL. */
 	void (*done)(void *arg, const BifangUpdate *update);
 	void *arg;
 	const char *purpose; /* ends the message when all attempts fail: " to commit"; may be NULL */
@@ -31,7 +31,7 @@ typedef struct BifangCommitter
 	void (*failed)(void *arg, BfCatalogAnswer answer);
 } BifangCommitter;
 
-/* False: there was nothing to commit. Raises 40001 when the catalog takes none of ten attempts. */
+/* Returns false if there was nothing to commit. Raises 40001 after ten failed attempts. */
 extern bool bifang_commit_run(const BifangCommitter *c);
 
 /* Opens the lake table of a foreign table for one attempt, in the current memory context. */

@@ -19,12 +19,12 @@
 extern void bifang_choices_check(const BifangTable *t, const char *only);
 /* The same for a DELETE or an UPDATE. */
 extern void bifang_choices_check_change(const BifangTable *t, bool update);
-/* What the table refuses that release 0.2 did, each as "DELETE: table property ...", in the
- * database's encoding. For a table of a later release, only refusals that stop new rows. */
+/* The writes that release 0.2 allowed and the table refuses, each as "DELETE: table property ...",
+ * in the database's encoding. For a table of a later release, only refusals that stop new rows. */
 extern List *bifang_choices_refused(const BifangTable *t);
 
-/* A directory that a property names takes the privileges of the table's owner to read and write
- * the server's files. */
+/* Where new data and delete files go. If a property names the directory, the table's owner needs
+ * the privileges to read and write the server's files. */
 extern BfDataPlace bifang_data_place(BfArena *a, const BifangTable *t);
 /* Where the files of a direct load wait for a snapshot, safe from the removal of orphan files. For
  * a table of an outside catalog that is the server's own warehouse. */
@@ -41,7 +41,7 @@ extern List *bifang_partition_split(const char *text);
 /* The spec over a schema whose field ids are set; palloc'd. Raises for unknown columns, unknown
  * transforms and types that a transform does not take. */
 extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
-/* The other way. NULL: it has no fields, or one that cannot be written so. */
+/* Returns a spec as such a text, or NULL if it has no fields, or one that cannot be written so. */
 extern char *bifang_partition_text(const BfSchema *schema, const BfIceSpec *spec);
 extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
 

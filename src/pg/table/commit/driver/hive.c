@@ -51,7 +51,7 @@ open_connection(Connection *c, const BifangOptions *o)
 	bifang_catalog_report(o, &c->err);
 }
 
-/* False: BF_ERR_NOTFOUND, where that is `allowed`. */
+/* Closes the connection and raises its error. Returns false for a missing object, if `allowed`. */
 static bool
 finish(Connection *c, BfStatus status, bool allowed)
 {

@@ -38,7 +38,7 @@ typedef struct VendedStore
 	BfStore store;
 } VendedStore;
 
-/* In TopMemoryContext. Stores may still use one whose options have changed, so none is freed. */
+/* In TopMemoryContext. No session is freed, since stores may still use one with old options. */
 static List *sessions = NIL;
 
 static BfRestSettings
@@ -193,7 +193,7 @@ bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own)
 
 /* ---- the row ---- */
 
-/* False: BF_ERR_NOTFOUND. */
+/* Returns false for BF_ERR_NOTFOUND, and raises any other failure. */
 static bool
 found(const BifangOptions *o, BfStatus status, const BfError *err)
 {
