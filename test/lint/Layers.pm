@@ -28,7 +28,8 @@ my %may = (
 	scan => [@fourth, qw(format scan)],
 	follow => [@fourth, qw(format scan follow)],
 	catalogs => [@third, qw(iceberg catalogs)],
-	pg => [@fourth, qw(engine format write policy mirror inspect scan follow catalogs pg)]);
+	options => [@fourth, qw(scan catalogs options)],
+	pg => [@fourth, qw(engine format write policy mirror inspect scan follow catalogs options pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

@@ -49,6 +49,6 @@ bifang_check_lake(BifangCheck *c)
 						   "lost: the table was set back to before it was released");
 	report(c, bf_inspect_lake(&c->lake, &err), &err);
 	check_choices(c);
-	report(c, bf_inspect_encodings(&c->lake, bifang_is_data_file, table, &err), &err);
+	report(c, bf_inspect_encodings(&c->lake, bf_is_data_file, table, &err), &err);
 	report(c, bf_inspect_private_branch(&c->lake, &err), &err);
 }

@@ -83,7 +83,7 @@ keep_rules(Oid relid)
 	if (!bifang_release_keep_rules(relid, BIFANG_RELEASE_0_2) || !read_differently)
 		return;
 	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
-	bifang_option_take(GetForeignTable(relid)->options, BIFANG_ON_TABLE, &o);
+	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	if (o.value != BF_VALUES_BYTES ||
 		(o.format->file_format != NULL && !bifang_format_takes(o.format, BIFANG_OPTIONS_TEXT)))
 		ereport(WARNING,

@@ -110,8 +110,8 @@ bifang_row_digests_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 		ItemPointerData tid;
 
 		part.digests =
-			(BfDigestedRows){r->digests.all + done, Min(r->digests.n - done, LOCK_MARKS_MAX)};
-		tid = insert(rel, id_of_locks(table_id, exclusive), &part, cid);
+			(BfDigestedRows){r->digests.all + done, Min(r->digests.n - done, LOCK_DIGESTS_MAX)};
+		tid = insert(id_of_locks(table_id, exclusive), &part, cid);
 		if (table_tuple_delete(rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
 							   false) != TM_Ok)
 			elog(ERROR, "could not delete the marks of locked rows");

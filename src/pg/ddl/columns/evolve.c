@@ -33,7 +33,7 @@
 
 #include "iceberg/commit/change_list.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/key/declared.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/ddl/columns/noted.h"
 #include "pg/dml/keys/keys.h"

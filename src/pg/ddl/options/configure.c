@@ -10,7 +10,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/properties.h"
-#include "pg/catalog/option/spelling.h"
+#include "pg/catalog/option/options.h"
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -64,7 +64,7 @@ warn_of_near_miss(const char *key)
 	BfNearest nearest = {key};
 
 	for (const char *const *name = bf_ice_common_properties; *name != NULL; name++)
-		bifang_nearest_offer(&nearest, *name);
+		bf_nearest_offer(&nearest, *name);
 	if (nearest.name != NULL && strcmp(nearest.name, key) != 0)
 		ereport(WARNING, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						  errmsg("property \"%s\" is set, but has no effect here", key),

@@ -79,7 +79,7 @@ store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 	for (int i = 0; i < n; i++)
 	{
 		marks.all[i] = found_at(d, start + i)->digest;
-		rows[i] = (BifangTakenRow){marks.all[i].row, found_at(d, start + i)->ordinal};
+		rows[i] = (BfRowAndSuccessor){marks.all[i].row, found_at(d, start + i)->ordinal};
 	}
 	copy.snapshot_id = s->seen;
 	bifang_changes_insert(&copy, s->cid);

@@ -239,7 +239,7 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 			r.digests = digests_of_keys(m, c);
 		else if (c != of->truncated && list_length(of->changes) > 1)
 			r.digests = digests_of_change(a, all.digests, c);
-		bifang_marks_insert(c->id, &r, m->cid);
+		bifang_row_digests_insert(c->id, &r, m->cid);
 	}
 }
 

@@ -118,7 +118,7 @@ choose_parsed_type(Column *column, const BfSourceColumn *c, Form_pg_attribute at
 
 static void
 add_column(BifangRowCast *cast, const BifangMirrorSet *set, const BfSourceColumn *c, int position,
-		   BifangBadValues bad_values)
+		   BfBadValues bad_values)
 {
 	Relation target = cast->keys.rel;
 	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), c->target - 1);

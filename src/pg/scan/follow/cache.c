@@ -9,7 +9,7 @@
 #include "utils/memutils.h"
 
 #include "base/map.h"
-#include "pg/catalog/changes/withdrawn.h"
+#include "pg/catalog/changes/changes.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

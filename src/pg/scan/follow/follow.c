@@ -77,7 +77,8 @@ static BfStatus
 stored_digests(void *arg, BfArena *a, const BfFollowChange *c, BfDigestRecord *out, bool *found,
 			   BfError *err)
 {
-	RETURN_GUARDED(*found = bifang_marks_find(a, c->id, ((Supply *) arg)->in->snap, out), err);
+	RETURN_GUARDED(*found = bifang_row_digests_find(a, c->id, ((Supply *) arg)->in->snap, out),
+				   err);
 }
 
 static BfStatus

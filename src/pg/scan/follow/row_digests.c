@@ -4,7 +4,6 @@
 #include "pg/scan/follow/follow.h"
 
 #include "follow/file_digests.h"
-#include "pg/catalog/key/declared.h"
 #include "pg/catalog/key/key.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -92,9 +92,9 @@ bifang_flat_options(const BifangOptions *o)
 						.code_pairs = characters != NULL && pg_encoding_max_length(o->encoding) > 1
 										  ? characters + HIGH_BYTES
 										  : NULL,
-						.checks_text = o->invalid_text == BIFANG_TEXT_ERROR,
-						.allows_missing = o->missing_columns == BIFANG_MISSING_NULL,
-						.allows_narrow = o->missing_columns != BIFANG_MISSING_ERROR,
+						.checks_text = o->invalid_text == BF_INVALID_TEXT_ERROR,
+						.allows_missing = o->missing_columns == BF_MISSING_NULL,
+						.allows_narrow = o->missing_columns != BF_MISSING_ERROR,
 						.zone_dir = bifang_zone_dir(),
 						.record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
 						.chunk_bytes = BF_FLAT_CHUNK_BYTES};

@@ -20,7 +20,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/catalog/option/option_table.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/typemap.h"
@@ -59,7 +59,7 @@ begin_path(const char *path, const char *function, Reading *r)
 {
 	bifang_check_path_role(function);
 	*r = (Reading){.rows_left = PG_INT64_MAX};
-	bifang_option_defaults(BIFANG_ON_TABLE, &r->options);
+	bifang_option_defaults(BF_ON_TABLE, &r->options);
 	r->options.format = bifang_format_find("parquet");
 	r->set.format = r->options.format->file_format;
 	r->options.location = bifang_to_utf8(bifang_location(path, "path"));

@@ -32,8 +32,8 @@ bifang_hive_layout(const BifangOptions *o, const char *path)
 {
 	BfPathKind kind = kind_of_location(o->location, path);
 
-	return (BfHiveLayout){.is_off = o->hive_partitioning == BIFANG_HIVE_OFF,
-						  .always_wins = o->hive_partitioning == BIFANG_HIVE_ON,
+	return (BfHiveLayout){.is_off = o->hive_partitioning == BF_HIVE_OFF,
+						  .always_wins = o->hive_partitioning == BF_HIVE_ON,
 						  .base = kind == BF_PATH_MISSING ? bifang_pattern_base(o->location)
 														  : strlen(o->location),
 						  .is_directory = kind == BF_PATH_DIR};

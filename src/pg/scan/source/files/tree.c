@@ -115,7 +115,7 @@ check_iceberg(const Check *c, const char *path)
 bool
 bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel)
 {
-	const Check c = {elevel, o->format->file_format->name, o->compatibility == BIFANG_RULES_0_2};
+	const Check c = {elevel, o->format->file_format->name, o->compatibility == BF_RULES_0_2};
 	const char *previous = "";
 	ListCell *lc;
 
@@ -152,7 +152,7 @@ List *
 bifang_files_of(BifangListing *listing, const BifangOptions *o)
 {
 	const BfFileFormat *type = o->format->file_format;
-	List *paths = o->compatibility == BIFANG_RULES_0_2
+	List *paths = o->compatibility == BF_RULES_0_2
 					  ? bifang_expand_location(listing, o->location, type->extensions[0], ERROR)
 					  : bifang_expand_tree(listing, type, o->location, ERROR);
 
