@@ -810,10 +810,10 @@
 /* clang-format on */
 
 #define BF_OPTION_MEMBER(member, name, type, ...) BF_OPTION_TYPE_##type member;
-#define BF_OPTION_PART(list)   \
+#define BF_OPTION_PART(LIST)   \
 	struct                     \
 	{                          \
-		list(BF_OPTION_MEMBER) \
+		LIST(BF_OPTION_MEMBER) \
 	};
 
 /* Options of a foreign table and of its server, or of a server alone. */

@@ -27,7 +27,7 @@
 #define TABLE_ROW(...) ROW(BfTableOptions, __VA_ARGS__)
 #define LOGIN_ROW(...) ROW(BfLoginOptions, __VA_ARGS__)
 #define COLUMN_ROW(...) ROW(BfColumnOptions, __VA_ARGS__)
-#define PART_ROWS(list) list(TABLE_ROW)
+#define PART_ROWS(LIST) LIST(TABLE_ROW)
 
 /* clang-format off */
 const BfOption bf_options[] = {
@@ -47,7 +47,7 @@ const BfOption bf_options[] = {
 	PLACES_WITHIN(ON_SERVER | ON_TABLE | ON_IMPORT, name, places)
 #define LOGIN_PLACES(member, name, type, places, ...) PLACES_WITHIN(ON_MAPPING, name, places)
 #define COLUMN_PLACES(member, name, type, places, ...) PLACES_WITHIN(ON_COLUMN, name, places)
-#define PART_PLACES(list) list(TABLE_PLACES)
+#define PART_PLACES(LIST) LIST(TABLE_PLACES)
 
 BF_TABLE_OPTION_PARTS(PART_PLACES)
 BF_LOGIN_OPTIONS(LOGIN_PLACES)
