@@ -7,7 +7,7 @@
 #include "foreign/fdwapi.h"
 #include "nodes/makefuncs.h"
 
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
 #include "pg/entry/insert.h"
 #include "pg/query/fdw.h"

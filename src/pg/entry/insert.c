@@ -10,7 +10,7 @@
 #include "parser/parsetree.h"
 
 #include "pg/ddl/tables/restore.h"
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lag.h"
 #include "pg/query/planner/ctid_use.h"

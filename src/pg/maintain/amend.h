@@ -25,10 +25,4 @@ extern bool bifang_amend(Oid relid, const BifangAmendment *what);
 /* With rights and locks, of a table or all of its partitions; `function` is for messages. */
 extern void bifang_amend_all(Oid relid, const char *function, const BifangAmendment *what);
 
-/* logical_files.c: shows the branch bifang to other engines or hides it, as the option
- * logical_files says. The table is locked for maintenance. */
-extern void bifang_logical_files_follow(const BifangTable *t);
-/* Shows or hides the branch, whatever the option says. */
-extern void bifang_logical_files_set(Oid relid, bool private_branch);
-
 #endif

@@ -31,6 +31,12 @@ extern void bifang_commit_table(Oid relid, bool will_move, BifangCommitResult *r
 /* The one row of a function whose type is a row type. */
 extern Datum bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls);
 
+/* logical_files.c: shows the branch bifang to other engines or hides it, as the option
+ * logical_files says. The table is locked for maintenance. */
+extern void bifang_logical_files_follow(const BifangTable *t);
+/* Shows or hides the branch, whatever the option says. */
+extern void bifang_logical_files_set(Oid relid, bool private_branch);
+
 /* ---- partitions.c: the lake tables that a function on a table works on ---- */
 
 /* Foreign tables, by oid: the partitions of a partitioned table at any depth that are lake tables

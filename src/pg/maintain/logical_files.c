@@ -6,7 +6,7 @@
  * so a table catches up with a server's option that another role has changed. Without the option it
  * stays as it is: several foreign tables may be bound to it.
  */
-#include "pg/maintain/amend.h"
+#include "pg/maintain/lake.h"
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/private.h"

@@ -29,7 +29,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/release.h"

@@ -26,7 +26,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/work/work.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/server/backup.h"
 #include "pg/server/roles.h"
 #include "pg/table/ledger/locks.h"

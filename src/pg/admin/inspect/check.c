@@ -40,7 +40,7 @@
 
 #include "base/sort.h"
 #include "pg/catalog/cache.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"

@@ -32,7 +32,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/maintain/publish.h"

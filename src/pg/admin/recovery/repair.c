@@ -30,7 +30,7 @@
 #include "pg/admin/stored_ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/entries.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/private_files.h"
 #include "pg/scan/read/stored_rows.h"

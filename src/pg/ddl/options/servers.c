@@ -29,6 +29,7 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/maintain/lake.h"
 #include "pg/server/spi.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/ddl/options/alter.h"

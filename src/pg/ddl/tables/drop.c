@@ -27,7 +27,7 @@
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
 #include "pg/table/write/modify.h"

@@ -19,7 +19,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/outside/attach.h"
 
 PG_FUNCTION_INFO_V1(bifang_rename_table);

@@ -9,7 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/dml/apply/key_values.h"
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
 

@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/dml/change/batch.h"
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"

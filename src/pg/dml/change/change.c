@@ -10,7 +10,7 @@
  *                               UPDATE the same with the new version, if the statement means that
  * too
  */
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 
 #include "access/xact.h"
 #include "catalog/pg_type.h"

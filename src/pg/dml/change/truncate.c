@@ -3,7 +3,7 @@
  */
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/key/runs.h"
-#include "pg/dml/change/change.h"
+#include "pg/dml/change/statements.h"
 
 #include "access/xact.h"
 #include "miscadmin.h"

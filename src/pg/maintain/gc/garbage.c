@@ -7,7 +7,7 @@
  * queue row is deleted in the same transaction; should that roll back, the next run finds nothing
  * to remove and deletes the row again.
  */
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 
 #include "access/xact.h"
 #include "fmgr.h"

@@ -9,7 +9,7 @@
  *                            databases that are no more
  *   a table's directory      in the embedded warehouse and those of servers, one or two levels down
  */
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 
 #include "commands/dbcommands.h"
 #include "fmgr.h"

@@ -6,7 +6,7 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"

@@ -13,7 +13,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

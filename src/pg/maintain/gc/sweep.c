@@ -12,7 +12,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/maintain/gc/garbage.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/orphans.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/maintain/gc/file_queue.h"

@@ -1,9 +1,9 @@
 /*
- * pg/dml/change/change.h: DELETE, UPDATE, TRUNCATE and row locks as the executor calls them; see
- * README.md here.
+ * pg/dml/change/statements.h: DELETE, UPDATE, TRUNCATE and row locks as the executor calls them;
+ * see README.md here.
  */
-#ifndef BIFANG_PG_DML_CHANGE_CHANGE_H
-#define BIFANG_PG_DML_CHANGE_CHANGE_H
+#ifndef BIFANG_PG_DML_CHANGE_STATEMENTS_H
+#define BIFANG_PG_DML_CHANGE_STATEMENTS_H
 
 #include "postgres.h"
 

@@ -1,8 +1,8 @@
 /*
- * pg/maintain/gc/garbage.h: garbage removal, for the folders above.
+ * pg/maintain/gc/gc.h: garbage removal, for the folders above.
  */
-#ifndef BIFANG_PG_MAINTAIN_GC_GARBAGE_H
-#define BIFANG_PG_MAINTAIN_GC_GARBAGE_H
+#ifndef BIFANG_PG_MAINTAIN_GC_GC_H
+#define BIFANG_PG_MAINTAIN_GC_GC_H
 
 #include "postgres.h"
 
