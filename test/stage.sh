@@ -47,7 +47,7 @@ echo "include $ROOT/Makefile" >"$objects/Makefile"
 if [ -n "${SANITIZE:-}" ]; then
 	SANITIZE='' CHECKED=1 "$ROOT/test/stage.sh" objects 9>&-
 	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|policy)/' |
-		grep -vE '^src/pg/(aggregate|commit|compute|join|mirror|scan/read|server|storage)/' | xargs cp -u --parents -t "$objects")
+		grep -vE '^src/pg/(expr/compute|ingest/mirror|scan/read|server|table/commit)/' | xargs cp -u --parents -t "$objects")
 fi
 make --no-print-directory -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
 	PG_CONFIG="$PG_CONFIG" with_llvm=no COPT="$flags" all-lib 9>&- | show_progress 9>&-

@@ -3,6 +3,7 @@
 #   test/lint/linters.sh [FILE ...]
 # Their rules are in .clang-tidy, ruff.toml, .shellcheckrc and .perlcriticrc. `make linters` installs them first.
 # With SINCE=<commit>, clang's path analyzer, which takes most of the time, leaves out the files that are as they were then.
+# CI takes the commit from test/lint/analyzed.txt.
 # Ends with `N passed, N failed, N skipped`, where a file is one test.
 cd "$(dirname "$0")/../.." || exit 2
 PATH=$PATH:$PWD/build/linters/bin
