@@ -10,6 +10,7 @@
 
 #include "base/map.h"
 #include "pg/catalog/changes/changes.h"
+#include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -19,12 +20,11 @@
 /* With a memory context of its own. */
 typedef struct Entry
 {
-	int64 table_id;
 	uint64 digest;
 	BifangFollowed is;
 } Entry;
 
-static Entry *tables[TABLES_MAX];
+static BifangCache tables = {0, TABLES_MAX};
 /* Readers ask only whether a file is deleted whole, and not by which change. */
 static const BifangChange whole_file = {.kind = BIFANG_CHANGE_TRUNCATE};
 
@@ -78,31 +78,17 @@ digest_of(const BifangFollowing *in, const List *candidates)
 	return digest;
 }
 
-static Entry **
-place_of(int64 table_id)
-{
-	static unsigned int turn = 0;
-
-	for (int i = 0; i < TABLES_MAX; i++)
-		if (tables[i] == NULL || tables[i]->table_id == table_id)
-			return &tables[i];
-	return &tables[turn++ % TABLES_MAX];
-}
-
 static void
-store(Entry **place, const Entry *like)
+store(const char *key, const Entry *like)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang followed rows", ALLOCSET_SMALL_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	Entry *entry = palloc(sizeof *entry);
 
-	*entry = (Entry){like->table_id, like->digest, copy_result(&like->is)};
+	*entry = (Entry){like->digest, copy_result(&like->is)};
 	MemoryContextSwitchTo(caller);
-	MemoryContextSetParent(cxt, TopMemoryContext);
-	if (*place != NULL)
-		MemoryContextDelete(GetMemoryChunkContext(*place));
-	*place = entry;
+	(void) bifang_cache_put(&tables, key, bifang_cache_version(0), entry, cxt);
 }
 
 /* Scans do not read these changes, so even the rows that are in their places count as found. */
@@ -134,11 +120,12 @@ add_withdrawn(List *places, const BifangFollowing *in, const List *withdrawn)
 static Entry
 find(BifangFollowing *in, const BfIceTable *t)
 {
-	Entry now = {in->table_id};
+	Entry now = {0};
 	bool has_files = false;
 	const List *withdrawn = bifang_changes_withdrawn(t->metadata, in->table_id, in->snap);
 	List *candidates;
-	Entry **place;
+	const BifangCacheEntry *cached;
+	const char *key;
 	ListCell *lc;
 
 	in->changes = list_concat(bifang_changes_pending(in->table_id, in->snap, false), withdrawn);
@@ -151,15 +138,15 @@ find(BifangFollowing *in, const BfIceTable *t)
 	if (candidates == NIL && withdrawn == NIL)
 		return now;
 	now.digest = digest_of(in, candidates);
-	place = bifang_change_cache ? place_of(in->table_id) : NULL;
-	if (place != NULL && *place != NULL && (*place)->table_id == now.table_id &&
-		(*place)->digest == now.digest)
-		return **place;
+	key = psprintf(INT64_FORMAT, in->table_id);
+	cached = bifang_change_cache ? bifang_cache_find(&tables, key) : NULL;
+	if (cached != NULL && ((const Entry *) cached->value)->digest == now.digest)
+		return *(const Entry *) cached->value;
 	now.is = bifang_follow(in);
 	if (withdrawn != NIL)
 		now.is.places = add_withdrawn(now.is.places, in, withdrawn);
-	if (place != NULL)
-		store(place, &now);
+	if (bifang_change_cache)
+		store(key, &now);
 	return now;
 }
 

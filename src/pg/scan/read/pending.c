@@ -2,29 +2,31 @@
  * pg/scan/read/pending.c: a session's cache of the pending changes of tables; see taken.h.
  *
  * Reading all pending changes for each scan would make n single-row updates cost n * n. So a
- * session keeps them for a few tables, and a scan reads only what has been added since.
+ * session caches them for a few tables, and a scan reads only what has been added since.
  *
  * In a lane, changes become visible in the order of their ids (catalog/changes/changes.h). So what
- * was kept is a part of what a snapshot shows if the snapshot shows the last kept change of each
- * lane, and the table's pointer is the same: publishing a change moves the pointer. Otherwise all
- * is read anew, as after a rollback or for an older snapshot.
+ * was cached is a part of what a snapshot shows if the snapshot shows the last cached change of
+ * each lane, and the table's pointer is the same: publishing a change moves the pointer. Otherwise
+ * all is read anew, as after a rollback or for an older snapshot.
  *
- * Nothing is kept for a scan that cannot see all changes of its own transaction, since those of
+ * Nothing is cached for a scan that cannot see all changes of its own transaction, since those of
  * nested statements are not in that order, nor under SERIALIZABLE, where reading the changes is
  * what detects conflicts.
  *
- * What is kept only grows, and each scan notes how much of it is its own. So a cursor goes on with
- * its part while later statements add more.
+ * An entry only grows, and each scan notes how many of its changes it may see. So a cursor goes on
+ * with its part while later statements add more.
  */
 #include "pg/scan/read/taken.h"
 
 #include "access/parallel.h"
 #include "access/xact.h"
 #include "miscadmin.h"
+#include "utils/builtins.h"
 #include "utils/memutils.h"
 
 #include "base/sort.h"
 #include "pg/catalog/changes/deleted.h"
+#include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -33,7 +35,7 @@
 #define FIRST_IDS 4
 
 /* The changes of one file or ledger. */
-struct BifangKeptSource
+struct BifangCachedSource
 {
 	BifangSource source;
 	const BifangChange *truncated; /* the latest such one; NULL = none */
@@ -52,63 +54,47 @@ typedef struct Table
 	const char *metadata_path;
 	BfArena *arena;
 	List *lane_ends; /* BifangChange *: the last of each lane, pending or not */
-	List *sources;	 /* BifangKeptSource *, in the order of bifang_touched */
+	List *sources;	 /* BifangCachedSource *, in the order of bifang_touched */
 	int64 n_changes;
 	int64 awaited; /* as bifang_changes_pending_awaited tells it */
 	bool whole;	   /* false while it is extended, and after an error in that */
-	int holds;	   /* of `tables` and of scans */
 } Table;
 
-static Table *tables[TABLES_MAX];
+/* The value is NULL for a table whose changes were forgotten. */
+static BifangCache tables = {0, TABLES_MAX};
 
 /* ---- tables ---- */
 
-static void
-let_go(void *arg)
+/* NULL: nothing is cached of it. */
+static BifangCacheEntry *
+entry_of(int64 table_id)
 {
-	Table *t = arg;
+	char key[MAXINT8LEN + 1];
+	BifangCacheEntry *entry;
 
-	if (--t->holds == 0)
-		MemoryContextDelete(GetMemoryChunkContext(t));
+	pg_lltoa(table_id, key);
+	entry = bifang_cache_find(&tables, key);
+	return entry != NULL && entry->value != NULL ? entry : NULL;
 }
 
-static void
-forget(Table **place)
+static BifangCacheEntry *
+replace(int64 table_id, Table *t)
 {
-	if (*place != NULL)
-		let_go(*place);
-	*place = NULL;
-}
-
-/* NULL: nothing is kept of it. */
-static Table **
-place_of(int64 table_id)
-{
-	for (int i = 0; i < TABLES_MAX; i++)
-		if (tables[i] != NULL && tables[i]->id == table_id)
-			return &tables[i];
-	return NULL;
+	return bifang_cache_put(&tables, psprintf(INT64_FORMAT, table_id), bifang_cache_version(0), t,
+							t != NULL ? GetMemoryChunkContext(t) : NULL);
 }
 
 static Table *
 new_table(int64 table_id, const char *metadata_path)
 {
-	static unsigned int turn = 0;
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang pending changes", ALLOCSET_SMALL_SIZES);
 	Table *t = MemoryContextAlloc(cxt, sizeof *t);
-	Table **place = NULL;
 
 	*t = (Table){.id = table_id,
 				 .metadata_path = MemoryContextStrdup(cxt, metadata_path),
-				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
-				 .holds = 1};
-	for (int i = 0; i < TABLES_MAX && place == NULL; i++)
-		place = tables[i] == NULL ? &tables[i] : NULL;
-	place = place != NULL ? place : &tables[turn++ % TABLES_MAX];
-	forget(place);
-	MemoryContextSetParent(cxt, TopMemoryContext);
-	return *place = t;
+				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA)};
+	return t;
 }
 
 /* 0: it has none. */
@@ -123,7 +109,7 @@ lane_end(const Table *t, int64 lane)
 	return 0;
 }
 
-/* Does the snapshot show all that is kept? An extension that was created anew repeats the ids. */
+/* Does the snapshot show all that is cached? An extension that was created anew repeats the ids. */
 static bool
 is_shown(const Table *t, const char *metadata_path, Snapshot snap)
 {
@@ -146,16 +132,16 @@ is_shown(const Table *t, const char *metadata_path, Snapshot snap)
 
 /* ---- adding changes; the table's memory context is current ---- */
 
-static BifangKeptSource *
+static BifangCachedSource *
 source_at(const Table *t, int i)
 {
 	return list_nth(t->sources, i);
 }
 
-static BifangKeptSource *
-kept_source(Table *t, BifangSource source)
+static BifangCachedSource *
+cached_source(Table *t, BifangSource source)
 {
-	BifangKeptSource *s;
+	BifangCachedSource *s;
 	int at;
 
 	BF_SEARCH(int, at, list_length(t->sources), i,
@@ -164,7 +150,7 @@ kept_source(Table *t, BifangSource source)
 		bifang_source_compare(source_at(t, at)->source, source) == 0)
 		return source_at(t, at);
 	s = palloc(sizeof *s);
-	*s = (BifangKeptSource){
+	*s = (BifangCachedSource){
 		.source = {source.key, source.file == NULL ? NULL : pstrdup(source.file)},
 		.ids = palloc(FIRST_IDS * sizeof *s->ids),
 		.n_ids_max = FIRST_IDS};
@@ -187,12 +173,12 @@ copy_change(const BifangChange *c, BifangSource source)
 static void
 add_change(Table *t, const BifangChange *c)
 {
-	BifangKeptSource *s;
+	BifangCachedSource *s;
 
 	t->n_changes++;
 	if (c->kind == BIFANG_CHANGE_AFTER || bifang_change_is_superseded(c))
 		return;
-	s = kept_source(t, c->source);
+	s = cached_source(t, c->source);
 	if (c->kind == BIFANG_CHANGE_TRUNCATE)
 	{
 		if (s->truncated == NULL || s->truncated->id < c->id)
@@ -255,18 +241,19 @@ catch_up(Table *t, Snapshot snap)
 }
 
 /* NULL: no change is pending. */
-static Table *
+static BifangCacheEntry *
 table_under(int64 table_id, const char *metadata_path, Snapshot snap)
 {
-	Table **place = place_of(table_id);
+	BifangCacheEntry *entry = entry_of(table_id);
 	List *changes;
 	int64 awaited;
 	Table *t;
 
-	if (place != NULL && is_shown(*place, metadata_path, snap) && catch_up(*place, snap))
-		return *place;
-	if (place != NULL)
-		forget(place);
+	if (entry != NULL && is_shown(entry->value, metadata_path, snap) &&
+		catch_up(entry->value, snap))
+		return entry;
+	if (entry != NULL)
+		(void) replace(table_id, NULL);
 	changes = bifang_changes_pending_awaited(table_id, snap, &awaited);
 	if (changes == NIL)
 		return NULL;
@@ -274,32 +261,32 @@ table_under(int64 table_id, const char *metadata_path, Snapshot snap)
 	t->awaited = awaited;
 	extend(t, changes, bifang_changes_last(table_id, snap));
 	list_free_deep(changes);
-	return t;
+	return replace(table_id, t);
 }
 
 static void
 add_rows(const BifangTouched *of, Snapshot snap, BfRows *out)
 {
-	BifangKeptSource *s = of->kept;
+	BifangCachedSource *s = of->cached;
 	BfError err = {0};
 
 	/* A later scan has read rows that this one must not lose, or has begun to. */
-	if (s->n_begun > of->n_kept)
+	if (s->n_begun > of->n_cached)
 	{
-		bifang_deleted_rows_of_ids(s->ids, of->n_kept, snap, out);
+		bifang_deleted_rows_of_ids(s->ids, of->n_cached, snap, out);
 		return;
 	}
-	s->n_begun = of->n_kept;
-	if (s->n_read < of->n_kept)
-		bifang_deleted_rows_of_ids(s->ids + s->n_read, of->n_kept - s->n_read, snap, &s->rows);
-	s->n_read = of->n_kept;
+	s->n_begun = of->n_cached;
+	if (s->n_read < of->n_cached)
+		bifang_deleted_rows_of_ids(s->ids + s->n_read, of->n_cached - s->n_read, snap, &s->rows);
+	s->n_read = of->n_cached;
 	BIFANG_CHECK(bf_rows_add_all(out, &s->rows, &err), &err);
 }
 
 List *
 bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap, int64 *n_changes)
 {
-	MemoryContextCallback *release;
+	BifangCacheEntry *entry;
 	List *touched = NIL;
 	ListCell *lc;
 	Table *t;
@@ -312,24 +299,22 @@ bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap,
 		*n_changes = list_length(changes);
 		return bifang_touched(changes);
 	}
-	t = table_under(table_id, metadata_path, snap);
+	entry = table_under(table_id, metadata_path, snap);
+	t = entry != NULL ? entry->value : NULL;
 	*n_changes = t == NULL ? 0 : t->n_changes;
 	if (t == NULL)
 		return NIL;
-	release = palloc(sizeof *release);
-	*release = (MemoryContextCallback){.func = let_go, .arg = t};
-	MemoryContextRegisterResetCallback(CurrentMemoryContext, release);
-	t->holds++;
+	bifang_cache_pin(CurrentMemoryContext, tables.lru, &entry->item);
 	foreach (lc, t->sources)
 	{
-		BifangKeptSource *s = lfirst(lc);
+		BifangCachedSource *s = lfirst(lc);
 		BifangTouched *of = palloc(sizeof *of);
 
 		*of = (BifangTouched){.source = s->source,
 							  .truncated = s->truncated,
-							  .kept = s,
-							  .n_kept = s->n_ids,
-							  .add_kept_rows = add_rows};
+							  .cached = s,
+							  .n_cached = s->n_ids,
+							  .add_cached_rows = add_rows};
 		touched = lappend(touched, of);
 	}
 	return touched;
@@ -338,8 +323,8 @@ bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap,
 void
 bifang_pending_grows(const BifangChange *c)
 {
-	Table **place = place_of(c->table_id);
+	const BifangCacheEntry *entry = entry_of(c->table_id);
 
-	if (place != NULL && c->id <= lane_end(*place, c->lane))
-		forget(place);
+	if (entry != NULL && c->id <= lane_end(entry->value, c->lane))
+		(void) replace(c->table_id, NULL);
 }

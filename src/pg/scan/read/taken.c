@@ -221,8 +221,8 @@ bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
 	BfError err = {0};
 
 	BIFANG_CHECK(begin_rows(a, of, &rows, &err), &err);
-	if (of->kept != NULL)
-		of->add_kept_rows(of, snap, rows);
+	if (of->cached != NULL)
+		of->add_cached_rows(of, snap, rows);
 	else if (rows_told(of).ptr == NULL)
 		bifang_deleted_rows(of->changes, 0, snap, rows);
 	if (of->followed != NULL)

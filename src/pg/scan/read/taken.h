@@ -29,7 +29,7 @@ extern void bifang_file_deleted_rows(const BfIceTable *t, const BfIceDataFile *f
 
 /* ---- pending changes ---- */
 
-typedef struct BifangKeptSource BifangKeptSource;
+typedef struct BifangCachedSource BifangCachedSource;
 
 /* The changes of one file or ledger. */
 typedef struct BifangTouched
@@ -37,10 +37,10 @@ typedef struct BifangTouched
 	BifangSource source;
 	List *changes;
 	const BifangChange *truncated; /* the one of them that reaches furthest; NULL = none is */
-	/* In place of `changes`: the first n_kept of those that the session keeps (pending.c). */
-	BifangKeptSource *kept;
-	int64 n_kept;
-	void (*add_kept_rows)(const struct BifangTouched *of, Snapshot snap, BfRows *out);
+	/* In place of `changes`: the first n_cached of those that the session caches (pending.c). */
+	BifangCachedSource *cached;
+	int64 n_cached;
+	void (*add_cached_rows)(const struct BifangTouched *of, Snapshot snap, BfRows *out);
 	/* Rows of changes that name another file (follow/follow.h); NULL = none. */
 	const BfRows *followed;
 } BifangTouched;
@@ -64,7 +64,7 @@ extern BfRows *bifang_truncated_entries(BfArena *a, const BifangChange *c, Snaps
  * the snapshot. *n_changes: how many changes are pending. */
 extern List *
 bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap, int64 *n_changes);
-/* A running statement adds a row to its change, which a nested scan may have kept already. */
+/* A running statement adds a row to its change, which a nested scan may have cached already. */
 extern void bifang_pending_grows(const BifangChange *c);
 
 /* ---- vectors of ledgers ---- */

@@ -14,6 +14,7 @@
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
 #include "pg/server/shared.h"
 
@@ -23,7 +24,6 @@
 typedef struct BifangKeyCache
 {
 	BifangKeyCover cover;
-	int64 table_id;
 	int64 format;
 	int64 generation;
 	const char *metadata_path;
@@ -31,10 +31,9 @@ typedef struct BifangKeyCache
 	BfIceLedgerDeletes vectors;
 	BfMap deleted;	 /* a source's key -> BfRows * */
 	BfMap unindexed; /* has the keys of those files as sources */
-	int holds;
 } Cache;
 
-static Cache *caches[TABLES_MAX];
+static BifangCache caches = {0, TABLES_MAX};
 
 /* ---- what the index covers ---- */
 
@@ -158,37 +157,16 @@ find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 
 /* ---- keeping it ---- */
 
-static void
-let_go(void *arg)
-{
-	Cache *c = arg;
-
-	if (--c->holds == 0)
-		MemoryContextDelete(GetMemoryChunkContext(c));
-}
-
-static Cache **
-place_of(int64 table_id)
-{
-	static unsigned int turn = 0;
-
-	for (int i = 0; i < TABLES_MAX; i++)
-		if (caches[i] == NULL || caches[i]->table_id == table_id)
-			return &caches[i];
-	return &caches[turn++ % TABLES_MAX];
-}
-
 /* Without a state nothing tells of a TRUNCATE. */
 static bool
 is_current(const Cache *c, const BifangKeyIndex *x, const BifangKeyState *state)
 {
 	List *runs;
 
-	if (c == NULL || c->table_id != x->key.table_id || c->format != x->key.format ||
-		state->moved == NULL || c->generation != state->generation ||
+	if (c->format != x->key.format || state->moved == NULL || c->generation != state->generation ||
 		strcmp(c->metadata_path, x->lake->table->metadata_path) != 0)
 		return false;
-	runs = bifang_key_runs(c->table_id, x->snap, false);
+	runs = bifang_key_runs(x->key.table_id, x->snap, false);
 	for (int i = 0; i < Min(list_length(runs), c->cover.n_runs); i++)
 		if (((const BifangKeyRun *) list_nth(runs, i))->id != c->cover.runs[i].run.id)
 			return false;
@@ -203,18 +181,15 @@ new_cache(const BifangKeyIndex *x, const BifangKeyState *state)
 	Cache *c = MemoryContextAlloc(cxt, sizeof *c);
 	BfError err = {0};
 
-	*c = (Cache){.table_id = x->key.table_id,
-				 .format = x->key.format,
+	*c = (Cache){.format = x->key.format,
 				 .generation = state->generation,
 				 .metadata_path = MemoryContextStrdup(cxt, x->lake->table->metadata_path),
-				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA),
-				 .holds = 1};
+				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA)};
 	bf_map_init(&c->deleted, c->arena, 0);
 	bf_map_init(&c->unindexed, c->arena, 0);
 	BIFANG_CHECK(bf_ice_ledger_deletes(c->arena, x->lake->table->metadata, NULL, &c->vectors, &err),
 				 &err);
 	find_cover(x, state, c);
-	MemoryContextSetParent(cxt, TopMemoryContext);
 	return c;
 }
 
@@ -222,25 +197,22 @@ BifangKeyIndex *
 bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapshot snap)
 {
 	BifangKeyIndex *x = palloc(sizeof *x);
-	MemoryContextCallback *release = palloc(sizeof *release);
-	Cache **place = place_of(key->table_id);
+	const char *name = psprintf(INT64_FORMAT, key->table_id);
+	BifangCacheEntry *entry = bifang_cache_find(&caches, name);
 	BifangKeyState state;
 
 	*x = (BifangKeyIndex){.key = *key, .relid = relid, .lake = lake, .snap = snap};
 	(void) bifang_key_state_find(key->table_id, snap, &state);
-	if (!is_current(*place, x, &state))
+	if (entry == NULL || !is_current(entry->value, x, &state))
 	{
 		Cache *fresh = new_cache(x, &state);
 
-		if (*place != NULL)
-			let_go(*place);
-		*place = fresh;
+		entry = bifang_cache_put(&caches, name, bifang_cache_version(0), fresh,
+								 GetMemoryChunkContext(fresh));
 	}
-	x->cache = *place;
+	bifang_cache_pin(CurrentMemoryContext, caches.lru, &entry->item);
+	x->cache = entry->value;
 	x->cover = &x->cache->cover;
-	*release = (MemoryContextCallback){.func = let_go, .arg = x->cache};
-	MemoryContextRegisterResetCallback(CurrentMemoryContext, release);
-	x->cache->holds++;
 	x->followed = bifang_follow_pending(lake->table, relid, key->table_id, snap).places;
 	return x;
 }

@@ -3,11 +3,10 @@
  */
 #include "pg/scan/source/schema_cache.h"
 
-#include "utils/inval.h"
-#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "base/map.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
 
 #define CACHE_BYTES_MAX ((size_t) 16 << 20)
@@ -18,19 +17,12 @@ typedef struct Identity
 {
 	Oid serverid;
 	Oid userid;
-	uint64 changes; /* when the scan read its options */
+	uint64 version; /* of servers and user mappings, when the scan read its options */
 } Identity;
 
 static BfArena *arena; /* NULL: nothing is kept */
 static BfMap answers;  /* identity and path -> BfView * */
 static TimestampTz begun_at;
-static uint64 changes = 0; /* of servers and user mappings; 0 = nobody tells yet */
-
-static void
-count_change(Datum arg, int cache, uint32 hash)
-{
-	changes++;
-}
 
 static void
 forget_all(void)
@@ -45,7 +37,7 @@ static size_t
 make_key(const Identity *who, const char *path, char *key)
 {
 	int n = snprintf(key, KEY_BYTES_MAX, "%u %u " UINT64_FORMAT " %s", who->serverid, who->userid,
-					 who->changes, path);
+					 who->version, path);
 
 	return n < KEY_BYTES_MAX ? (size_t) n : 0;
 }
@@ -105,12 +97,7 @@ bifang_schema_cache(Oid serverid, Oid userid)
 {
 	Identity *who = palloc(sizeof *who);
 
-	if (changes == 0)
-	{
-		CacheRegisterSyscacheCallback(FOREIGNSERVEROID, count_change, (Datum) 0);
-		CacheRegisterSyscacheCallback(USERMAPPINGOID, count_change, (Datum) 0);
-		changes++;
-	}
-	*who = (Identity){serverid, userid, changes};
+	*who = (Identity){serverid, userid,
+					  bifang_cache_version(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)};
 	return (BfRegistryCache){who, find, keep};
 }
