@@ -7,10 +7,6 @@
 #include "io/identity.h"
 #include "scan/data_file.h"
 
-/* Rows that are nearer to each other are read as one range. */
-#define GAP_ROWS 1024
-#define CONTAINER_ROWS 65536
-
 /* The rows of an undelivered file get other ids when its snapshot is rebased. */
 BfStatus
 bf_file_digest_record(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
@@ -35,18 +31,6 @@ bf_file_digest_record(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 }
 
 static BfStatus
-reach_row(void *arg, uint64_t row, BfError *err)
-{
-	BfRangeSet *set = arg;
-
-	(void) err;
-	if (set->n == 0 || (int64_t) row > set->ranges[set->n - 1].last + GAP_ROWS)
-		set->ranges[set->n++].first = (int64_t) row;
-	set->ranges[set->n - 1].last = (int64_t) row;
-	return BF_OK;
-}
-
-static BfStatus
 read_file(BfArena *a, BfArena *scratch, const BfIceTable *t, const BfIceDataFile *f,
 		  const BfDigestRequest *what, BfDigestedRows *out, BfError *err)
 {
@@ -61,8 +45,7 @@ read_file(BfArena *a, BfArena *scratch, const BfIceTable *t, const BfIceDataFile
 	if (what->rows != NULL)
 	{
 		BF_NEW(scratch, ranges, 1, err);
-		BF_NEW(scratch, ranges->ranges, (size_t) what->rows->n * (CONTAINER_ROWS / GAP_ROWS), err);
-		BF_TRY(bf_rows_visit(what->rows, reach_row, ranges, err));
+		BF_TRY(bf_scan_ranges_around(scratch, what->rows, ranges, err));
 		filter->rows = ranges;
 	}
 	BF_TRY(bf_scan_data_file_filtered(scratch, t, f, columns, filter, &reader, err));

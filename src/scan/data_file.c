@@ -5,6 +5,30 @@
 
 #include "format/format.h"
 
+/* Rows that are nearer to each other are read as one range. */
+#define GAP_ROWS 1024
+#define CONTAINER_ROWS 65536
+
+static BfStatus
+reach_row(void *arg, uint64_t row, BfError *err)
+{
+	BfRangeSet *set = arg;
+
+	(void) err;
+	if (set->n == 0 || (int64_t) row > set->ranges[set->n - 1].last + GAP_ROWS)
+		set->ranges[set->n++].first = (int64_t) row;
+	set->ranges[set->n - 1].last = (int64_t) row;
+	return BF_OK;
+}
+
+BfStatus
+bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err)
+{
+	out->n = 0;
+	BF_NEW(a, out->ranges, (size_t) rows->n * (CONTAINER_ROWS / GAP_ROWS), err);
+	return bf_rows_visit(rows, reach_row, out, err);
+}
+
 BfStatus
 bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 						   const BfProjection *columns, const BfRowFilter *what, BfReader **out,

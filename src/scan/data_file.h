@@ -20,5 +20,8 @@ bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 										   const BfProjection *columns, const BfRowFilter *what,
 										   BfReader **out, BfError *err) BF_MUST_CHECK;
+/* Ranges that a reader is asked for to get these rows. They include small gaps. */
+extern BfStatus
+bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -12,6 +12,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/source/lake/remainder.h"
+#include "scan/change_feed.h"
 
 typedef struct BifangServed BifangServed;
 
@@ -28,7 +29,7 @@ typedef struct BifangLakeWork
 	BifangTaken *taken;
 	const BfPosition *since;	 /* NULL: rows are read, not changes */
 	const BifangRemainder *rest; /* of a read point; NULL: the table is read */
-	List *parts;				 /* what has changed since; see changes.c */
+	const BfChangeFeed *changes; /* since then */
 	/* For look-ups by primary key. */
 	Oid relid;
 	BifangKey key;
