@@ -6,6 +6,7 @@
 #include "format/format.h"
 
 #include "exec/read/retyped.h"
+#include "scan/data_file.h"
 
 #define FILE_BYTES_MAX ((size_t) 2 << 30)
 
@@ -146,5 +147,72 @@ bf_scan_loaded(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const B
 		r->timestamp[i] = load->time_ms;
 	BF_TRY(bf_arena_child(a, "loaded file", FILE_BYTES_MAX, &r->arena, err));
 	*out = &r->base;
+	return BF_OK;
+}
+
+/* ---- damage ---- */
+
+static BfStatus
+read_all(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const BfRangeSet *entries,
+		 BfError *err)
+{
+	BfProjection columns = {.schema = t->schema, .n_fields = t->schema->n_fields};
+	const BfBatch *batch;
+	BfReader *reader;
+	int32_t *fields;
+
+	BF_NEW(a, fields, columns.n_fields, err);
+	for (int32_t i = 0; i < columns.n_fields; i++)
+		fields[i] = i;
+	columns.fields = fields;
+	BF_TRY(bf_scan_loaded(a, t, load, entries, &columns, NULL, &reader, err));
+	do
+		BF_TRY(reader->next(reader, &batch, err));
+	while (batch != NULL);
+	return BF_OK;
+}
+
+/* Returns the error unless it means damage. */
+static BfStatus
+add_damage(BfArena *a, BfRange entries, BfGoneList *out, BfError *err)
+{
+	char *why;
+
+	if (err->code != BF_ERR_CORRUPT && err->code != BF_ERR_NOTFOUND)
+		return err->code;
+	BF_TRY_PTR(a, why, bf_arena_printf(a, "\"%s\": %s", err->object, err->text), err);
+	out->items[out->n++] = (BfGone){entries, why};
+	bf_error_clear(err);
+	return BF_OK;
+}
+
+BfStatus
+bf_scan_loaded_damage(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const char *path,
+					  int64_t n_entries, const BfRangeSet *entries, BfGoneList *out, BfError *err)
+{
+	BfArena *rows;
+	char *why;
+
+	*out = (BfGoneList){0};
+	BF_NEW(a, out->items, load != NULL ? load->n_files + 1 : 1, err);
+	if (load == NULL)
+		return add_damage(a, (BfRange){0, n_entries - 1}, out, err);
+	BF_TRY(bf_arena_child(a, "loaded rows", BF_SCAN_READER_BYTES_MAX, &rows, err));
+	for (int32_t i = 0; i < load->n_files; i++)
+	{
+		BfRange of_file = load->files[i].entries;
+		BfRangeSet wanted;
+
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
+		BF_TRY(bf_rangeset_intersect(a, entries, &(BfRangeSet){1, &of_file}, &wanted, err));
+		if (wanted.n > 0 && read_all(rows, t, load, &wanted, err) != BF_OK)
+			BF_TRY(add_damage(
+				a, (BfRange){wanted.ranges[0].first, wanted.ranges[wanted.n - 1].last}, out, err));
+		bf_arena_reset(rows);
+	}
+	if (load->rows >= n_entries)
+		return BF_OK;
+	BF_TRY_PTR(a, why, bf_arena_printf(a, "\"%s\" is cut short", path), err);
+	out->items[out->n++] = (BfGone){{load->rows, n_entries - 1}, why};
 	return BF_OK;
 }

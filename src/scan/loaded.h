@@ -7,6 +7,7 @@
 #include "exec/filter/filter.h"
 #include "exec/reader.h"
 #include "iceberg/commit/loaded.h"
+#include "log/offload/gone.h"
 
 /* As a ledger's reader, but batches may have rows that are not selected. Of `where`, which may be
  * NULL, only the predicate counts, and rows that fail it may still come. An entry that no file has
@@ -15,5 +16,12 @@ extern BfStatus
 bf_scan_loaded(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const BfRangeSet *entries,
 			   const BfProjection *columns, const BfRowFilter *where, BfReader **out,
 			   BfError *err) BF_MUST_CHECK;
+
+/* Reads those entries of a load of n_entries, and lists the entries whose files are missing or
+ * damaged. `load` is NULL if reading the load file at `path` has failed with *err. */
+extern BfStatus
+bf_scan_loaded_damage(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const char *path,
+					  int64_t n_entries, const BfRangeSet *entries, BfGoneList *out,
+					  BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -90,34 +90,6 @@ bifang_ledger_rows(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedge
 
 /* ---- damage ---- */
 
-static BfStatus
-read_all(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const BfRangeSet *entries,
-		 BfError *err)
-{
-	BfProjection columns = {.schema = t->schema, .n_fields = t->schema->n_fields};
-	const BfBatch *batch;
-	BfReader *reader;
-	int32 *fields;
-
-	BF_NEW(a, fields, columns.n_fields, err);
-	for (int32 i = 0; i < columns.n_fields; i++)
-		fields[i] = i;
-	columns.fields = fields;
-	BF_TRY(bf_scan_loaded(a, t, load, entries, &columns, NULL, &reader, err));
-	do
-		BF_TRY(reader->next(reader, &batch, err));
-	while (batch != NULL);
-	return BF_OK;
-}
-
-static BfGone
-gone_by(BfRange entries, const BfError *err)
-{
-	if (err->code != BF_ERR_CORRUPT && err->code != BF_ERR_NOTFOUND)
-		bifang_report(err);
-	return (BfGone){entries, psprintf("\"%s\": %s", err->object, err->text)};
-}
-
 void
 bifang_load_gone(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedger *l,
 				 const BfRangeSet *entries, BfGoneList *out)
@@ -129,33 +101,9 @@ bifang_load_gone(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedger 
 	if (entries->n == 0)
 		return;
 	if (bifang_load_file_read(a, relid, t, l->offload_path, &load, &err) != BF_OK)
-	{
-		out->items = palloc(sizeof *out->items);
-		out->items[out->n++] = gone_by((BfRange){0, l->end_entry - 1}, &err);
-		return;
-	}
-	out->items = palloc(sizeof *out->items * (Size) (load->n_files + 1));
-	for (int32 i = 0; i < load->n_files; i++)
-	{
-		BfRangeSet wanted;
-		BfArena *rows;
-
-		CHECK_FOR_INTERRUPTS();
-		bf_error_clear(&err);
-		BIFANG_CHECK(bf_rangeset_intersect(a, entries, &(BfRangeSet){1, &load->files[i].entries},
-										   &wanted, &err),
-					 &err);
-		if (wanted.n == 0)
-			continue;
-		rows = bifang_arena(CurrentMemoryContext, "loaded rows", BIFANG_ARENA_MAX_SCAN);
-		if (read_all(rows, t, load, &wanted, &err) != BF_OK)
-			out->items[out->n++] =
-				gone_by((BfRange){wanted.ranges[0].first, wanted.ranges[wanted.n - 1].last}, &err);
-		bifang_arena_free(rows);
-	}
-	if (load->rows < l->end_entry)
-		out->items[out->n++] = (BfGone){{load->rows, l->end_entry - 1},
-										psprintf("\"%s\" is cut short", l->offload_path)};
+		load = NULL;
+	BIFANG_CHECK(
+		bf_scan_loaded_damage(a, t, load, l->offload_path, l->end_entry, entries, out, &err), &err);
 }
 
 /* ---- garbage ---- */

@@ -9,96 +9,48 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "exec/key_index/pred_values.h"
 #include "pg/scan/source/key_index.h"
+#include "pg/server/error.h"
 
 /* A look-up costs as much as scanning so many rows. A few keys are looked up in any table. */
 #define ROWS_PER_KEY 500
 #define FEW_KEYS 16
-#define KEYS_MAX 100000
+#define KEYS_MAX (BF_PK_ANY_VALUE - 1)
 #define HEAP_KEPT_BYTES ((Size) 2 << 20)
-#define ANY_VALUE (KEYS_MAX + 1)
 
 /* ---- the keys of a predicate ---- */
 
-typedef struct Column
-{
-	int32 field;
-	BfType type;
-	List *values; /* const BfValue * */
-} Column;
-
+/* The number of combinations of the columns' values, or BF_PK_ANY_VALUE. */
 static int64
-count_of_leaf(const BfPred *p, const Column *c)
-{
-	if (p->field != c->field || p->n_values < 1 || p->values[0].is_null ||
-		!bf_pk_takes(p->values[0].type) || bf_pk_class(p->values[0].type) != bf_pk_class(c->type))
-		return ANY_VALUE;
-	return p->kind == BF_PRED_EQ ? 1 : Min(p->n_values, ANY_VALUE);
-}
-
-/* How many values of the column the rows that pass may have. With `collect` they are added to it.
- */
-static int64
-values_of(const BfPred *p, Column *c, int depth, bool collect)
-{
-	const BfPred *best = NULL;
-	int64 n = p->kind == BF_PRED_OR || p->kind == BF_PRED_FALSE ? 0 : ANY_VALUE;
-
-	if (depth > BF_PRED_DEPTH_MAX)
-		return ANY_VALUE;
-	if (p->kind == BF_PRED_EQ || p->kind == BF_PRED_IN)
-	{
-		n = count_of_leaf(p, c);
-		for (int64 i = 0; collect && i < n; i++)
-			c->values = lappend(c->values, &p->values[i]);
-	}
-	for (int32 i = 0; i < p->n_children; i++)
-	{
-		int64 of_child = values_of(p->children[i], c, depth + 1, collect && p->kind == BF_PRED_OR);
-
-		if (p->kind == BF_PRED_OR)
-			n = Min(n + of_child, ANY_VALUE);
-		else if (of_child < n)
-		{
-			n = of_child;
-			best = p->children[i];
-		}
-	}
-	if (collect && best != NULL)
-		(void) values_of(best, c, depth + 1, true);
-	return n;
-}
-
-/* The number of combinations of the columns' values, or ANY_VALUE. */
-static int64
-count_keys(const BifangWorklist *w, Column *columns)
+count_keys(const BifangWorklist *w, BfPkValues *columns)
 {
 	int64 n = 1;
 
-	for (int32 i = 0; i < w->primary->is.n && n < ANY_VALUE; i++)
+	for (int32 i = 0; i < w->primary->is.n && n < BF_PK_ANY_VALUE; i++)
 	{
 		int32 field = w->primary->fields[i];
 		int64 values;
 
-		columns[i] = (Column){field, w->schema->fields[field].type, NIL};
-		values = values_of(w->list.pred, &columns[i], 0, false);
-		n = values == ANY_VALUE ? ANY_VALUE : Min(n * values, ANY_VALUE);
+		columns[i] = (BfPkValues){field, w->schema->fields[field].type};
+		values = bf_pk_count_values(w->list.pred, &columns[i]);
+		n = values == BF_PK_ANY_VALUE ? BF_PK_ANY_VALUE : Min(n * values, BF_PK_ANY_VALUE);
 	}
 	return n;
 }
 
 static BfPkKey
-nth_key(const BifangKey *key, const Column *columns, int64 n)
+nth_key(const BifangKey *key, const BfPkValues *columns, int64 n)
 {
 	BfValue values[BF_ICE_IDENTIFIER_MAX];
 	BfPkKey out = {0};
 
 	for (int32 i = 0; i < key->is.n; i++)
 	{
-		int count = list_length(columns[i].values);
+		int count = columns[i].n;
 
 		Assert(count > 0);
-		values[i] = *(const BfValue *) list_nth(columns[i].values, (int) (n % count));
+		values[i] = *columns[i].all[n % count];
 		n /= count;
 	}
 	(void) bifang_key_encode(key, values, &out);
@@ -121,7 +73,7 @@ compare_places(const ListCell *a, const ListCell *b)
 
 /* False: a running statement of this backend has a key whose place is not known. */
 static bool
-find_places(BifangKeyIndex *x, const Column *columns, int64 n_keys, List **out)
+find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, List **out)
 {
 	bool placed = true;
 	ListCell *lc;
@@ -277,7 +229,7 @@ bool
 bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
-	Column columns[BF_ICE_IDENTIFIER_MAX] = {0};
+	BfPkValues columns[BF_ICE_IDENTIFIER_MAX] = {0};
 	List *places = NIL;
 	BifangKeyIndex *x;
 	int64 n_keys;
@@ -292,12 +244,16 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 	if (w->list.how != BF_SCAN_UNITS || w->list.pred == NULL)
 		return false;
 	n_keys = count_keys(w, columns);
-	x = n_keys < ANY_VALUE ? index_of(w) : NULL;
+	x = n_keys < BF_PK_ANY_VALUE ? index_of(w) : NULL;
 	if (x == NULL ||
 		(n_keys > FEW_KEYS && n_keys > FEW_KEYS + rows_of(w, x->lake->plan) / ROWS_PER_KEY))
 		return false;
 	for (int32 i = 0; i < w->primary->is.n; i++)
-		(void) values_of(w->list.pred, &columns[i], 0, true);
+	{
+		BfError err = {0};
+
+		BIFANG_CHECK(bf_pk_list_values(w->list.arena, w->list.pred, &columns[i], &err), &err);
+	}
 	if (!find_places(x, columns, n_keys, &places))
 		return false;
 	if (x->cover->n_unindexed > 0)
