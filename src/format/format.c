@@ -1,32 +1,7 @@
 /*
- * format/format.c: the table of file formats, and what their readers share; see format.h.
+ * format/format.c: what the readers of all formats share; see format.h.
  */
 #include "format/format.h"
-
-#include "format/avro/avro.h"
-#include "format/parquet/parquet.h"
-#include "format/text/text.h"
-
-static const BfFileFormat *const formats[] = {
-	&bf_format_parquet, &bf_format_avro, &bf_format_csv, &bf_format_json, NULL,
-};
-
-const BfFileFormat *
-bf_file_format_of(const BfIceDataFile *f)
-{
-	const BfFileFormat *const *format = formats;
-
-	while (*format != NULL && (*format)->in_manifests != f->format)
-		format++;
-	BF_ASSERT(*format != NULL && f->format != BF_ICE_FORMAT_OTHER);
-	return *format;
-}
-
-const BfFileFormat *
-bf_file_format_written(void)
-{
-	return &bf_format_parquet;
-}
 
 BfStatus
 bf_file_open(BfArena *a, const BfFileFormat *format, BfFileAccess access, BfOpenFile **out,
@@ -67,13 +42,4 @@ bf_file_read(BfArena *a, const BfOpenFile *f, const BfFileRead *read, BfReader *
 	if (read->kept != NULL)
 		return bf_keep_reader(a, read->kept, filter, read->n_rows_estimated, below, out, err);
 	return bf_filter_reader(a, filter, below, out, err);
-}
-
-bool
-bf_file_peek(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out)
-{
-	for (const BfFileFormat *const *format = formats; *format != NULL; format++)
-		if ((*format)->row_groups != NULL && (*format)->row_groups->peek(footers, ref, out))
-			return true;
-	return false;
 }

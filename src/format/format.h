@@ -155,11 +155,6 @@ struct BfFileFormat
 	const BfRowGroupCalls *row_groups; /* NULL: it has none */
 };
 
-/* The format of a data file that a plan has accepted, and that is no logical file. */
-extern const BfFileFormat *bf_file_format_of(const BfIceDataFile *f);
-/* The format of the data files that we write. */
-extern const BfFileFormat *bf_file_format_written(void);
-
 extern BfStatus bf_file_open(BfArena *a, const BfFileFormat *format, BfFileAccess access,
 							 BfOpenFile **out, BfError *err) BF_MUST_CHECK;
 /* Another number of rows is BF_ERR_CORRUPT: at once, or else when the reader ends. A negative
@@ -169,9 +164,6 @@ extern BfStatus bf_file_expect_rows(BfOpenFile *f, int64_t n, BfError *err) BF_M
  */
 extern BfStatus bf_file_read(BfArena *a, const BfOpenFile *f, const BfFileRead *read,
 							 BfReader **out, BfError *err) BF_MUST_CHECK;
-/* Finds the footer of a file with that path and size in the cache, without a look at the file.
- * *out serves for statistics only, and only until the cache changes. */
-extern bool bf_file_peek(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out);
 
 /* The range for a format that first reads the end of a file. */
 static inline BfStoreRange

@@ -3,8 +3,6 @@
  */
 #include "scan/change_feed.h"
 
-#include <inttypes.h>
-
 #include "iceberg/spec/shared.h"
 #include "scan/data_file.h"
 
@@ -29,7 +27,7 @@ typedef struct BfFeedState
 
 #define REFUSE(f, err, ...) \
 	return ((f)->is_unknown = true, bf_error((err), BF_ERR_NOTFOUND, __VA_ARGS__))
-#define EXPIRED "Snapshot %" PRId64 " has expired."
+#define EXPIRED "Snapshot %lld has expired."
 
 static BfStatus
 history_of(BfChangeFeed *f, const char *branch, int64_t from, int64_t sequence_number,
@@ -42,14 +40,14 @@ history_of(BfChangeFeed *f, const char *branch, int64_t from, int64_t sequence_n
 	/* Commits of other engines may stand before it that the position did not have. */
 	if (bf_ice_is_local_copy(m) && strcmp(branch, BF_ICE_BRANCH_MAIN) == 0 && then != NULL &&
 		sequence_number > 0 && then->sequence_number != sequence_number)
-		REFUSE(f, err, "Snapshot %" PRId64 " was rebased when it was delivered.", from);
+		REFUSE(f, err, "Snapshot %lld was rebased when it was delivered.", (long long) from);
 	if (since.expired != -1)
-		REFUSE(f, err, EXPIRED, since.expired);
+		REFUSE(f, err, EXPIRED, (long long) since.expired);
 	if (!since.whole && bf_ice_is_local_copy(m) && since.n == 1 && since.oldest->parent_id == -1)
-		REFUSE(f, err, "The catalog shows no history before snapshot %" PRId64 ".",
-			   since.oldest->id);
+		REFUSE(f, err, "The catalog shows no history before snapshot %lld.",
+			   (long long) since.oldest->id);
 	if (!since.whole)
-		REFUSE(f, err, "Branch %s has not come from snapshot %" PRId64 ".", branch, from);
+		REFUSE(f, err, "Branch %s has not come from snapshot %lld.", branch, (long long) from);
 	*out = since;
 	return BF_OK;
 }
@@ -59,7 +57,7 @@ add(BfChangeFeed *f, Part part, BfError *err)
 {
 	BF_ASSERT((part.file == NULL) != (part.ledger == NULL));
 	if (part.ledger != NULL && bf_rangeset_overlaps(&part.ranges, &part.ledger->lost))
-		REFUSE(f, err, "Entries of ledger %" PRId64 " are lost.", part.ledger->id);
+		REFUSE(f, err, "Entries of ledger %lld are lost.", (long long) part.ledger->id);
 	if (part.file == NULL && part.ranges.n == 0)
 		return BF_OK;
 	BF_TRY_PTR(f->arena, *f->parts_end, bf_arena_memdup(f->arena, &part, sizeof part), err);
@@ -102,7 +100,7 @@ state_of(BfChangeFeed *f, int64_t snapshot_id, const State **out, BfError *err)
 	if (*out != NULL)
 		return BF_OK;
 	if (scan.point.main == NULL && snapshot_id != -1)
-		REFUSE(f, err, EXPIRED, snapshot_id);
+		REFUSE(f, err, EXPIRED, (long long) snapshot_id);
 	BF_TRY(bf_ice_plan_scan(f->arena, f->table, &scan, &plan, err));
 	BF_NEW(f->arena, state, 1, err);
 	*state = (State){.snapshot_id = snapshot_id, .plan = plan};
@@ -206,7 +204,7 @@ check_ledgers_are_kept(BfChangeFeed *f, BfIceSince main, BfIceSince branch, BfEr
 		branch.n > 0 && bf_ice_gap(branch.oldest).ancestor_id != branch.oldest->parent_id;
 
 	if (thinned && keeper != -1 && bf_ice_snapshot(f->table->metadata, keeper) == NULL)
-		REFUSE(f, err, EXPIRED, keeper);
+		REFUSE(f, err, EXPIRED, (long long) keeper);
 	return BF_OK;
 }
 
@@ -296,7 +294,7 @@ bf_change_feed_add_new_entries(BfChangeFeed *f, const BfScanLedger *l, const BfR
 	Part updates = {.rows.change = BF_CHANGE_AFTER, .ledger = l};
 
 	if (fresh.first > l->end)
-		REFUSE(f, err, "It is beyond the end of ledger %" PRId64 ".", l->id);
+		REFUSE(f, err, "It is beyond the end of ledger %lld.", (long long) l->id);
 	if (fresh.first == l->end)
 		return BF_OK;
 	BF_TRY(bf_rangeset_make(f->arena, updated, n, &updates.ranges, err));
@@ -314,7 +312,7 @@ bf_change_feed_add_old_entries(BfChangeFeed *f, int64_t ledger_id, BfRows *rows,
 				 .ledger = bf_scan_pins_ledger(f->pins, ledger_id)};
 
 	if (part.ledger == NULL || part.ledger->place == BF_SCAN_GONE)
-		REFUSE(f, err, "Ledger %" PRId64 " was released.", ledger_id);
+		REFUSE(f, err, "Ledger %lld was released.", (long long) ledger_id);
 	BF_TRY(bf_scan_ranges_around(f->arena, rows, &part.ranges, err));
 	return add(f, part, err);
 }

@@ -3,7 +3,7 @@
  */
 #include "scan/loaded.h"
 
-#include "format/format.h"
+#include "format/formats.h"
 
 #include "exec/read/retyped.h"
 #include "scan/data_file.h"

@@ -7,7 +7,7 @@
  */
 #include "scan/work.h"
 
-#include "format/format.h"
+#include "format/formats.h"
 
 /* Pieces that keep a process busy for some tenths of a second; logs take longer for a byte. */
 #define PIECE_BYTES (INT64_C(32) * 1024 * 1024)

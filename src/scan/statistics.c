@@ -3,6 +3,8 @@
  */
 #include "scan/statistics.h"
 
+#include "format/formats.h"
+
 #include "base/map.h"
 #include "base/minmax.h"
 #include "iceberg/plan/known.h"

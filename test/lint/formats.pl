@@ -9,7 +9,7 @@ use Source;
 chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 
 # The two tables that list the rows: that of all formats, and that of the source types over plain files.
-my %lists_rows = map { $_ => 1 } qw(src/format/format.c src/pg/scan/source/files/files.c);
+my %lists_rows = map { $_ => 1 } qw(src/format/formats.c src/pg/scan/source/files/files.c);
 
 # Its hint tells a user who gave a Parquet file as the location of an Iceberg table which format to ask for.
 except('src/pg/scan/source/lake/import.c: bifang_has_parquet_magic belongs to one file format');
@@ -26,7 +26,7 @@ my @rules = (
 	[ qr/$row\s*[!=]=(?!\s*NULL\b)|[!=]=\s*&?$member$row/, 'file formats are compared' ],
 	[ qr/\w*(?:cmp|strstr|same|equal)\w*\s*\([^;]*?(?:$row|\btype)->name\b/, 'the name of a file format is compared' ]);
 
-my @files = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/scan src/follow)), grep { $_ ne 'src/format/format.c' } glob 'src/format/*.c');
+my @files = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/scan src/follow)), grep { $_ ne 'src/format/formats.c' } glob 'src/format/*.c');
 
 for my $file (@files)
 {

@@ -58,7 +58,7 @@ for my $file (@files)
 	{
 		$at++;
 		next if $line =~ /^\s*#\s*include/;
-		while ($line =~ /(?<![\w.])(?<!->)([A-Za-z_]\w*)\s*\(/g)
+		while ($line =~ /(?<![\w.])(?<!->)([A-Za-z_]\w*)\s*\((?!\*\w+\)\s*\()/g)
 		{
 			my $name = $1;
 			next if $words{$name} || $pure{$name} || $defined{$name} || $local{$name} || $name =~ /^[A-Z][A-Z0-9_]*$/;

@@ -28,7 +28,7 @@ bifang_cache_version(int watched)
 {
 	uint64 version = 0;
 
-	Assert(watched > 0 && watched < 1 << lengthof(syscaches));
+	Assert(watched >= 0 && watched < 1 << lengthof(syscaches));
 	for (; watched != 0; watched &= watched - 1)
 	{
 		const int bit = pg_rightmost_one_pos32(watched);

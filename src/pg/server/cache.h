@@ -30,7 +30,8 @@ typedef enum BifangWatched
 /* A number that grows when one of the watched catalogs changes. It is never 0. */
 extern uint64 bifang_cache_version(int watched);
 
-/* A static variable, of which the owner initializes the first two members. */
+/* A static variable, of which the owner initializes the first two members. If it watches nothing,
+ * the owner checks each value itself. */
 typedef struct BifangCache
 {
 	int watched;

@@ -5,6 +5,8 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
+#include "format/formats.h"
+
 #include "pg/scan/read/state.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"

@@ -6,6 +6,7 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
+#include "format/formats.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 

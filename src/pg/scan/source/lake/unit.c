@@ -3,6 +3,8 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
+#include "format/formats.h"
+
 #include "exec/read/lineage.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/log/ledgers.h"
