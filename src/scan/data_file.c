@@ -54,3 +54,35 @@ bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 {
 	return bf_scan_data_file_filtered(a, t, f, columns, NULL, out, err);
 }
+
+/* A file of unknown size is left alone, since opening it would wait. */
+static BfStatus
+announce(BfArena *a, BfFileRef ref, BfStoreRange range, BfError *err)
+{
+	BfStoreFile *file;
+	BfStatus status;
+
+	if (!bf_is_uri(ref.uri) || ref.size <= 0 || range.len <= 0)
+		return BF_OK;
+	status = bf_store_open(a, ref, &file, err);
+	if (status == BF_OK)
+		(void) bf_store_prefetch(file, &range, 1);
+	else if (status != BF_ERR_CANCEL)
+		bf_error_clear(err);
+	return status == BF_ERR_CANCEL ? status : BF_OK;
+}
+
+BfStatus
+bf_scan_prefetch_file(BfArena *a, const BfFileFormat *format, const BfFileAccess *access,
+					  const BfIceDataFile *f, bool all_deletes, BfError *err)
+{
+	BF_TRY(announce(a, access->ref, format->first_read(access->footers, access->ref), err));
+	for (int32_t i = 0; f != NULL && i < (all_deletes ? bf_ice_n_deletes(f) : f->own.n); i++)
+	{
+		const BfIceDeleteFile *d = bf_ice_delete(f, i);
+
+		BF_TRY(announce(a, bf_file_ref_immutable(access->ref.store, d->path, d->file_size),
+						(BfStoreRange){0, d->file_size}, err));
+	}
+	return BF_OK;
+}

@@ -1,10 +1,12 @@
 /*
- * scan/data_file.h: all rows of one data file of a lake table, for maintenance.
+ * scan/data_file.h: reading and prefetching one data file.
  */
 #ifndef BF_SCAN_DATA_FILE_H
 #define BF_SCAN_DATA_FILE_H
 
 #include "exec/filter/filter.h"
+
+#include "format/format.h"
 #include "iceberg/table/table.h"
 
 /* Limits of the arenas that this layer makes: for metadata, and for the buffers of a reader. */
@@ -23,5 +25,11 @@ extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, cons
 /* Ranges that a reader is asked for to get these rows. They include small gaps. */
 extern BfStatus
 bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+
+/* Starts to fetch what opening a remote file will read, for as long as `a` lives. Of a lake table's
+ * file `f`, also its own delete files or all of them. The only error is a cancel. */
+extern BfStatus
+bf_scan_prefetch_file(BfArena *a, const BfFileFormat *format, const BfFileAccess *access,
+					  const BfIceDataFile *f, bool all_deletes, BfError *err) BF_MUST_CHECK;
 
 #endif

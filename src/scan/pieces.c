@@ -9,6 +9,8 @@
 
 #include "format/formats.h"
 
+#include "base/minmax.h"
+
 /* Pieces that keep a process busy for some tenths of a second; logs take longer for a byte. */
 #define PIECE_BYTES (INT64_C(32) * 1024 * 1024)
 #define PIECE_LOG_BYTES (INT64_C(8) * 1024 * 1024)
@@ -149,4 +151,23 @@ bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out, Bf
 			BF_TRY(bf_scan_unit_cut_file(out, err));
 	}
 	return BF_OK;
+}
+
+BfRangeSet
+bf_scan_ranges_slice(const BfRangeSet *set, int64_t first, int64_t end, BfRange *room)
+{
+	BfRangeSet slice = {0, room};
+	int64_t before = 0;
+
+	for (int32_t i = 0; i < set->n && before < end; i++)
+	{
+		const BfRange r = set->ranges[i];
+		const int64_t n = r.last - r.first + 1;
+
+		if (BF_MAX(first, before) < BF_MIN(end, before + n))
+			slice.ranges[slice.n++] = (BfRange){r.first + BF_MAX(first - before, 0),
+												r.first + BF_MIN(end - before, n) - 1};
+		before += n;
+	}
+	return slice;
 }

@@ -186,6 +186,9 @@ extern bool bf_scan_unit_hull(const BfScanList *l, const BfScanUnit *u, int32_t 
 /* The units of a list again, files and ledgers in about n pieces altogether; without totals. */
 extern BfStatus bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out,
 								 BfError *err) BF_MUST_CHECK;
+/* The entries that come `first` to `end - 1` in the order of the set. `room` has set->n ranges. */
+extern BfRangeSet
+bf_scan_ranges_slice(const BfRangeSet *set, int64_t first, int64_t end, BfRange *room);
 /* Into how many pieces all units would be cut. */
 extern int64_t bf_scan_list_pieces(const BfScanList *l);
 /* What tells lists apart: those who share one by numbers must have made the same. Never 0. */

@@ -7,6 +7,7 @@
 #include "base/map.h"
 #include "follow/follow.h"
 
+#include "follow/stored_conflict.h"
 #include "unit/lib/parquet_make.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
@@ -179,4 +180,21 @@ TEST(follow_leaves_a_change_of_a_present_file_alone)
 
 	REQUIRE_OK(follow(old_values, N_OLD, &c, NULL, &r));
 	EXPECT(!c.may_be_displaced && r.places == NULL);
+}
+
+TEST(follow_stores_a_conflict_in_the_tables_directory)
+{
+	const BfIceTable *t = make_table(
+		&(MakeTable){.version = 2, .schemas = SCHEMAS, .specs = "[{\"spec-id\":0,\"fields\":[]}]"});
+	BfRowConflict c;
+
+	REQUIRE(t != NULL);
+	REQUIRE_OK(bf_conflict_of_rows(test_arena(), t, &c, &test_err));
+	EXPECT(c.why == NULL);
+	REQUIRE_OK(
+		bf_conflict_store_rows(test_arena(), t, &(BfRowConflict){7, -2, 5, "a\nb"}, &test_err));
+	REQUIRE_OK(bf_conflict_of_rows(test_arena(), t, &c, &test_err));
+	REQUIRE(c.why != NULL);
+	EXPECT(c.change_id == 7 && c.lane == -2 && c.sequence_number == 5 &&
+		   strcmp(c.why, "a\nb") == 0);
 }

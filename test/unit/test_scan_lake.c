@@ -108,3 +108,12 @@ TEST(scan_keys_come_from_the_narrowest_condition)
 	REQUIRE_OK(bf_pk_list_values(test_arena(), &either, &column, &test_err));
 	EXPECT(column.n == 3 && column.all[2] == &values[2]);
 }
+
+TEST(scan_slices_count_entries_across_ranges)
+{
+	BfRange all[] = {{0, 2}, {10, 14}}, room[2];
+	const BfRangeSet slice = bf_scan_ranges_slice(&(BfRangeSet){2, all}, 2, 5, room);
+
+	REQUIRE(slice.n == 2);
+	EXPECT(room[0].first == 2 && room[0].last == 2 && room[1].first == 10 && room[1].last == 11);
+}

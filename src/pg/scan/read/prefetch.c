@@ -18,6 +18,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "scan/data_file.h"
 
 #define FILES_FIRST 16
 #define FILES_MAX 64
@@ -65,41 +66,17 @@ ignore_failure(BfStatus status, const BfError *err)
 		bifang_report(err);
 }
 
-/* A file of unknown size is left alone, since opening it would wait. */
-static void
-announce(BfArena *a, BfFileRef ref, BfStoreRange range)
-{
-	BfStoreFile *file;
-	BfError err = {0};
-	BfStatus status;
-
-	if (!bf_is_uri(ref.uri) || ref.size <= 0)
-		return;
-	status = bf_store_open(a, ref, &file, &err);
-	if (status == BF_OK)
-		(void) bf_store_prefetch(file, &range, 1);
-	ignore_failure(status, &err);
-}
-
+/* Delete files of a whole partition are read once, for the first file that needs them. */
 static void
 announce_file(const BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	BfFileRef ref = bifang_unit_file(s->work, u);
-	const BfStoreRange range =
-		bifang_unit_format(s->work, u)->first_read(bifang_footer_cache(), ref);
+	const BfFileAccess access = {bifang_unit_file(s->work, u), bifang_footer_cache()};
 	bool is_first = s->prefetch->n_done == 0 && list_length(s->prefetch->files) == 1;
+	BfError err = {0};
 
-	if (range.len > 0)
-		announce(a, ref, range);
-	/* Delete files of a whole partition are read once, for the first file that needs them. */
-	for (int32 i = 0;
-		 u->file != NULL && i < (is_first ? bf_ice_n_deletes(u->file) : u->file->own.n); i++)
-	{
-		const BfIceDeleteFile *d = bf_ice_delete(u->file, i);
-
-		announce(a, bf_file_ref_immutable(ref.store, d->path, d->file_size),
-				 (BfStoreRange){0, d->file_size});
-	}
+	BIFANG_CHECK(
+		bf_scan_prefetch_file(a, bifang_unit_format(s->work, u), &access, u->file, is_first, &err),
+		&err);
 }
 
 static bool

@@ -32,7 +32,7 @@ typedef struct BifangRecordsWatcher
 	Snapshot snap;
 	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
 	void *arg;
-	int64 *schema_ids; /* for bifang_values_follow_ids */
+	int64 *schema_ids; /* for bf_value_doubts_continue */
 } BifangRecordsWatcher;
 
 /* For as long as the memory context lives. The table's kind must use no threads. */

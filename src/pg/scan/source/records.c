@@ -27,7 +27,7 @@ warn_at_end(const BifangWorklist *w)
 	const BfValueSpec *values = ((const BifangRecords *) w->own)->values;
 
 	if (watch != NULL && watch->watcher.snap == w->snap)
-		bifang_values_follow_ids(values, watch->watcher.schema_ids);
+		bf_value_doubts_continue((BfValueDoubts *) values->seen, watch->watcher.schema_ids);
 	bifang_values_warn(values);
 }
 

@@ -4,7 +4,6 @@
 #include "pg/catalog/option/logins.h"
 #include "pg/scan/source/values.h"
 
-#include <stdatomic.h>
 #include <sys/stat.h>
 
 #include "access/table.h"
@@ -308,45 +307,17 @@ scan_source(const BifangOptions *o, bool of_key)
 	return s;
 }
 
-typedef struct Seen
-{
-	BfValueSeen calls; /* first: what the decoders have */
-	/* Of values and of keys, the first two ids that were assumed; -1 = none yet. */
-	_Atomic int64_t ids[2][2];
-	const char *_Atomic doubted[BF_DOUBTS]; /* the first such column */
-} Seen;
-
-static void
-note_assumed_id(BfValueSeen *seen, bool of_key, int64_t id)
-{
-	for (int i = 0; i < 2; i++)
-	{
-		_Atomic int64_t *kept = &((Seen *) seen)->ids[of_key][i];
-		int64_t other = atomic_load(kept);
-
-		if ((other < 0 && atomic_compare_exchange_strong(kept, &other, id)) || other == id)
-			return;
-	}
-}
-
-static void
-note_doubt(BfValueSeen *seen, BfValueDoubt doubt, const char *column)
-{
-	if (atomic_load(&((Seen *) seen)->doubted[doubt]) == NULL)
-		atomic_store(&((Seen *) seen)->doubted[doubt], column);
-}
-
 static BfValueSeen *
 new_seen(void)
 {
-	Seen *seen = palloc(sizeof *seen);
+	BfValueDoubts *seen = palloc(sizeof *seen);
 
-	*seen = (Seen){{note_assumed_id, note_doubt}, {{-1, -1}, {-1, -1}}, {NULL}};
+	bf_value_doubts_init(seen);
 	return &seen->calls;
 }
 
 static void
-warn_of_schema(const BfValueSource *source, Seen *seen)
+warn_of_schema(const BfValueSource *source, BfValueDoubts *seen)
 {
 	const char *word = source->is_key ? "key" : "value";
 	const BfError *failure =
@@ -429,26 +400,9 @@ warn_of_doubt(BfValueDoubt doubt, const char *column)
 }
 
 void
-bifang_values_follow_ids(const BfValueSpec *spec, int64 last[2])
-{
-	Seen *seen = (Seen *) spec->seen;
-
-	for (int of_key = 0; of_key < 2; of_key++)
-	{
-		int64 first = atomic_load(&seen->ids[of_key][0]);
-		int64 second = atomic_load(&seen->ids[of_key][1]);
-
-		if (first >= 0 && last[of_key] >= 0)
-			note_assumed_id(spec->seen, of_key, last[of_key]);
-		if (first >= 0)
-			last[of_key] = second >= 0 ? second : first;
-	}
-}
-
-void
 bifang_values_warn(const BfValueSpec *spec)
 {
-	Seen *seen = (Seen *) spec->seen;
+	BfValueDoubts *seen = (BfValueDoubts *) spec->seen;
 
 	warn_of_schema(&spec->key, seen);
 	warn_of_schema(&spec->value, seen);

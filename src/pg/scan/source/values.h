@@ -10,6 +10,7 @@
 #include "catalog/pg_attribute.h"
 
 #include "exec/value/decode.h"
+#include "exec/value/doubts.h"
 #include "pg/catalog/option/options.h"
 #include "pg/scan/source/log_tables.h"
 
@@ -49,9 +50,6 @@ extern bool
 bifang_values_row_hides(const BifangOptions *o, const BifangColumnOptions *co, const char *name);
 /* The field that a column of the table reads; -1: it is no field of the records. */
 extern int32 bifang_values_field(const BfValueSpec *spec, Oid relid, AttrNumber attnum);
-/* For a scan that continues earlier ones: `last` has the ids of values and of keys for which they
- * assumed a schema, or -1. They count as met, and are replaced by this scan's. */
-extern void bifang_values_follow_ids(const BfValueSpec *spec, int64 last[2]);
 /* Warns of what the scan has had to assume: a unit, a member, or the schema of an id. */
 extern void bifang_values_warn(const BfValueSpec *spec);
 /* The field that a column of this name reads; -1: it is for the log to say. */

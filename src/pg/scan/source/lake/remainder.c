@@ -273,26 +273,6 @@ bifang_remainder_of_scan(BifangWorklist *w, const BifangOptions *o)
 
 /* Planning ------------------------------------------------------------------------------------ */
 
-/* The entries that come `first` to `end - 1` in the order of the set. */
-static BfRangeSet
-slice_of(const BfRangeSet *set, int64 first, int64 end)
-{
-	BfRangeSet slice = {0, palloc(sizeof(BfRange) * (Size) set->n)};
-	int64 before = 0;
-
-	for (int32 i = 0; i < set->n && before < end; i++)
-	{
-		const BfRange r = set->ranges[i];
-		const int64 n = r.last - r.first + 1;
-
-		if (Max(first, before) < Min(end, before + n))
-			slice.ranges[slice.n++] =
-				(BfRange){r.first + Max(first - before, 0), r.first + Min(end - before, n) - 1};
-		before += n;
-	}
-	return slice;
-}
-
 static BfRows *
 deleted_later(const BifangWorklist *w, const BifangRemainder *rest, int64 ledger_id)
 {
@@ -359,7 +339,8 @@ bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest)
 	foreach (lc, rest->ledgers)
 	{
 		const Entries *e = lfirst(lc);
-		const BfRangeSet slice = slice_of(&e->ranges, first, first + per_piece);
+		const BfRangeSet slice = bf_scan_ranges_slice(&e->ranges, first, first + per_piece,
+													  palloc(sizeof(BfRange) * (Size) e->ranges.n));
 
 		if (slice.n > 0)
 			plan_entries(w, rest, e->ledger, slice);

@@ -1,0 +1,24 @@
+/*
+ * exec/value/doubts.h: collects what the decoders of one scan have had to assume, on any thread.
+ */
+#ifndef BF_EXEC_VALUE_DOUBTS_H
+#define BF_EXEC_VALUE_DOUBTS_H
+
+#include <stdatomic.h>
+
+#include "exec/value/decode.h"
+
+typedef struct BfValueDoubts
+{
+	BfValueSeen calls; /* first: what the decoders have */
+	/* Of values and of keys, the first two ids that were assumed; -1 = none yet. */
+	_Atomic int64_t ids[2][2];
+	const char *_Atomic doubted[BF_DOUBTS]; /* the first such column */
+} BfValueDoubts;
+
+extern void bf_value_doubts_init(BfValueDoubts *d);
+/* For a scan that continues earlier ones: `last` has the ids of values and of keys for which they
+ * assumed a schema, or -1. They count as met, and are replaced by this scan's. */
+extern void bf_value_doubts_continue(BfValueDoubts *d, int64_t last[2]);
+
+#endif
