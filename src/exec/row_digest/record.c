@@ -111,12 +111,12 @@ bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *er
 }
 
 const BfDigestedRow *
-bf_digests_find(BfDigestedRows marks, int64_t row)
+bf_digests_find(BfDigestedRows digests, int64_t row)
 {
 	int64_t at;
 
-	BF_SEARCH(int64_t, at, marks.n, i, marks.all[i].row < row);
-	return at < marks.n && marks.all[at].row == row ? &marks.all[at] : NULL;
+	BF_SEARCH(int64_t, at, digests.n, i, digests.all[i].row < row);
+	return at < digests.n && digests.all[at].row == row ? &digests.all[at] : NULL;
 }
 
 void

@@ -1,10 +1,10 @@
 /*
- * exec/row_digest/record.h: the marks of one change's rows, as they are stored.
+ * exec/row_digest/record.h: the digests of one change's rows, as they are stored.
  *
  *     version = 1, kind, has_values, last_id, n_key, key_ids, seen, file_sequence   zigzag varints
  *     shape                                                                         uint64 LE
- *     length of the coverage, the coverage, number of marks
- *     for each mark: the distance from the row before, the identity, perhaps the values
+ *     length of the coverage, the coverage, number of digests
+ *     for each row: the distance from the row before, the identity, perhaps the values
  *
  * A digest takes 16 little-endian bytes. Where the identity is made of the values, it stands alone.
  */
@@ -13,7 +13,7 @@
 
 #include "exec/row_digest/row_digest.h"
 
-/* The table's state when the marks were made is part of the record. */
+/* The table's state when the digests were made is part of the record. */
 typedef struct BfDigestRecord
 {
 	BfDigestScheme scheme;
@@ -30,7 +30,7 @@ bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err) BF_
 extern BfStatus
 bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *err) BF_MUST_CHECK;
 /* NULL: that row has none. */
-extern const BfDigestedRow *bf_digests_find(BfDigestedRows marks, int64_t row);
+extern const BfDigestedRow *bf_digests_find(BfDigestedRows digests, int64_t row);
 /* Leaves out the digests of these rows. */
 extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
 

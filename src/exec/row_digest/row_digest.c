@@ -9,7 +9,7 @@
 #include "base/sort.h"
 #include "exec/read/lineage.h"
 
-#define MARKS_BYTES_MAX ((size_t) 1 << 30)
+#define DIGESTS_BYTES_MAX ((size_t) 1 << 30)
 
 /* ---- schemes ---- */
 
@@ -202,7 +202,7 @@ bf_digest_columns(BfArena *a, const BfDigestRequest *m, const BfSchema *schema, 
 
 typedef struct Reading
 {
-	const BfDigestRequest *marking;
+	const BfDigestRequest *request;
 	const BfProjection *columns;
 	int32_t key_columns[BF_DIGEST_KEY_MAX];
 } Reading;
@@ -210,7 +210,7 @@ typedef struct Reading
 static BfRowDigest
 values_of(const Reading *r, const BfBatch *b, int32_t row)
 {
-	const BfDigestScheme *scheme = r->marking->scheme;
+	const BfDigestScheme *scheme = r->request->scheme;
 
 	return digest_of_fields(r->columns->schema->fields,
 							r->columns->n_fields - (scheme->kind == BF_DIGEST_ROW_ID), b->cols, row,
@@ -220,7 +220,7 @@ values_of(const Reading *r, const BfBatch *b, int32_t row)
 static BfRowDigest
 identity_of(const Reading *r, const BfBatch *b, int32_t row)
 {
-	const BfDigestRequest *m = r->marking;
+	const BfDigestRequest *m = r->request;
 	BfRowDigest sum = 0;
 	BfValue own;
 
@@ -249,24 +249,24 @@ is_wanted(const BfDigestRequest *m, BfRowDigest identity)
 }
 
 static BfStatus
-mark_batch(const Reading *r, const BfBatch *b, BfBuffer *out, BfError *err)
+digest_batch(const Reading *r, const BfBatch *b, BfBuffer *out, BfError *err)
 {
-	const BfDigestRequest *m = r->marking;
+	const BfDigestRequest *m = r->request;
 
 	for (int32_t row = bf_batch_next(b, 0); row >= 0; row = bf_batch_next(b, row + 1))
 	{
-		BfDigestedRow mark = {.row = b->entry != NULL ? b->entry[row] : b->first_row + row};
+		BfDigestedRow digested = {.row = b->entry != NULL ? b->entry[row] : b->first_row + row};
 
-		if (m->rows != NULL && !bf_rows_has(m->rows, (uint64_t) mark.row))
+		if (m->rows != NULL && !bf_rows_has(m->rows, (uint64_t) digested.row))
 			continue;
-		mark.identity = identity_of(r, b, row);
-		if (!is_wanted(m, mark.identity))
+		digested.identity = identity_of(r, b, row);
+		if (!is_wanted(m, digested.identity))
 			continue;
 		if (m->scheme->kind == BF_DIGEST_VALUES)
-			mark.values = mark.identity;
+			digested.values = digested.identity;
 		else if (m->values)
-			mark.values = values_of(r, b, row);
-		BF_TRY(bf_buffer_append(out, &mark, sizeof mark, err));
+			digested.values = values_of(r, b, row);
+		BF_TRY(bf_buffer_append(out, &digested, sizeof digested, err));
 	}
 	return BF_OK;
 }
@@ -277,21 +277,21 @@ bf_digests_read(BfArena *a, const BfDigestRequest *m, const BfProjection *column
 {
 	Reading r = {m, columns, {0}};
 	const BfBatch *batch;
-	BfBuffer *marks;
+	BfBuffer *digests;
 
 	for (int32_t i = 0; i < m->scheme->n_key; i++)
 		r.key_columns[i] =
 			reads_values(m) ? bf_schema_find_id(columns->schema, m->scheme->key_ids[i]) : i;
-	BF_TRY(bf_buffer_new(a, MARKS_BYTES_MAX, &marks, err));
+	BF_TRY(bf_buffer_new(a, DIGESTS_BYTES_MAX, &digests, err));
 	for (;;)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		BF_TRY(reader->next(reader, &batch, err));
 		if (batch == NULL)
 			break;
-		BF_TRY(mark_batch(&r, batch, marks, err));
+		BF_TRY(digest_batch(&r, batch, digests, err));
 	}
-	*out = (BfDigestedRows){(BfDigestedRow *) (void *) marks->data,
-							(int64_t) (marks->len / sizeof(BfDigestedRow))};
+	*out = (BfDigestedRows){(BfDigestedRow *) (void *) digests->data,
+							(int64_t) (digests->len / sizeof(BfDigestedRow))};
 	return BF_OK;
 }

@@ -1,8 +1,8 @@
 /*
- * exec/row_digest/row_digest.h: marks, by which a row is found again after another engine has
+ * exec/row_digest/row_digest.h: digests by which a row is found again after another engine has
  * rewritten its file.
  *
- * A mark has the row's identity: a digest of its primary key, its row id in format version 3, or
+ * A row's identity is a digest of its primary key, its row id in format version 3, or
  * else a digest of all its values. Beside a key or row id, the digest of the values tells whether
  * the row is still the same.
  *
@@ -28,7 +28,7 @@ typedef enum BfDigestKind
 	BF_DIGEST_VALUES
 } BfDigestKind;
 
-/* How marks are made. It has no padding, and unused members are 0, so memcmp compares two. */
+/* How digests are made. It has no padding, and unused members are 0, so memcmp compares two. */
 typedef struct BfDigestScheme
 {
 	int32_t kind;	 /* BfDigestKind */
@@ -62,7 +62,7 @@ extern bool bf_digest_scheme_fit(BfDigestScheme *scheme, const BfSchema *schema)
 extern BfRowDigest
 bf_digest_of_key(const BfDigestScheme *scheme, const BfVector *cols, int32_t row);
 
-/* What to mark of a reader's rows. */
+/* Which digests are wanted of a reader's rows. */
 typedef struct BfDigestRequest
 {
 	const BfDigestScheme *scheme;
@@ -76,7 +76,7 @@ typedef struct BfDigestRequest
 /* The columns that the reader has to give. */
 extern BfStatus bf_digest_columns(BfArena *a, const BfDigestRequest *m, const BfSchema *schema,
 								  BfProjection *out, BfError *err) BF_MUST_CHECK;
-/* The marks come in the reader's order, and live in `a`. */
+/* The digests come in the reader's order, and live in `a`. */
 extern BfStatus bf_digests_read(BfArena *a, const BfDigestRequest *m, const BfProjection *columns,
 								BfReader *reader, BfDigestedRows *out, BfError *err) BF_MUST_CHECK;
 

@@ -17,7 +17,7 @@
 
 #define TABLES_MAX 8
 
-/* With a memory context of its own. */
+/* The last result for one table, in a memory context of its own. */
 typedef struct Entry
 {
 	uint64 digest;

@@ -38,8 +38,8 @@
 struct BifangCachedSource
 {
 	BifangSource source;
-	const BifangChange *truncated; /* the latest such one; NULL = none */
-	int64 *ids;					   /* of those that take rows one by one */
+	const BifangChange *truncated; /* the latest TRUNCATE; NULL = none */
+	int64 *ids;					   /* of the changes that take rows one by one */
 	int64 n_ids;
 	int64 n_ids_max;
 	BfRows rows; /* of the first n_read of them; after an error also some of the first n_begun */
@@ -47,7 +47,7 @@ struct BifangCachedSource
 	int64 n_begun;
 };
 
-/* With a memory context of its own. */
+/* The pending changes of one table, in a memory context of their own. */
 typedef struct Table
 {
 	int64 id;
@@ -65,7 +65,7 @@ static BifangCache tables = {0, TABLES_MAX};
 
 /* ---- tables ---- */
 
-/* NULL: nothing is cached of it. */
+/* Returns NULL if no changes of the table are cached. */
 static BifangCacheEntry *
 entry_of(int64 table_id)
 {
@@ -97,7 +97,7 @@ new_table(int64 table_id, const char *metadata_path)
 	return t;
 }
 
-/* 0: it has none. */
+/* The id of the lane's last cached change; 0: it has none. */
 static int64
 lane_end(const Table *t, int64 lane)
 {

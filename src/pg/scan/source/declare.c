@@ -107,7 +107,7 @@ pass_options(BifangImport *im, const BifangOptions *o)
 		bifang_import_option(im, "key_framing", "confluent");
 }
 
-/* False: no schema declares any. */
+/* Returns false if no schema declares members. */
 static bool
 find_members(const BifangOptions *o, const char *table, BfValueColumns *out)
 {

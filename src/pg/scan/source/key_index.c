@@ -66,7 +66,7 @@ is_still_moved(BfArena *a, const char *text, const BfCoverage *in_parquet)
 	return rest.n == 0 && moved.whole_below <= in_parquet->whole_below;
 }
 
-/* Takes its files out of `open`, which maps the key of a source to its index in the plan. */
+/* Takes the run's files out of `open`, which maps the key of a source to its index in the plan. */
 static void
 match_run(const BifangKeyIndex *x, const BifangKeyRun *run, BfMap *open, BifangIndexedRun *out)
 {
@@ -155,9 +155,9 @@ find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 	MemoryContextDelete(scratch);
 }
 
-/* ---- keeping it ---- */
+/* ---- the session's cache ---- */
 
-/* Without a state nothing tells of a TRUNCATE. */
+/* A key without a stored state is never current, because nothing would show a TRUNCATE. */
 static bool
 is_current(const Cache *c, const BifangKeyIndex *x, const BifangKeyState *state)
 {

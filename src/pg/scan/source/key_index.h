@@ -84,7 +84,7 @@ extern void bifang_key_index_end(BifangKeyIndex *x);
 extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
 /* Is that entry of a ledger a row of the table? */
 extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry);
-/* False: it is one of the unindexed files. */
+/* Does a run have the data file? */
 extern bool bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f);
 
 /* Tells writers that a load has inserted its run. */

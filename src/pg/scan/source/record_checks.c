@@ -43,9 +43,9 @@ typedef struct Check
 	ExprState *state;
 } Check;
 
-typedef struct Judge
+typedef struct Checker
 {
-	BfValueJudge calls; /* first: what the decoder has */
+	BfValueJudge calls; /* first, because the decoder has only this */
 	const BfValueSpec *spec;
 	MemoryContext cxt;
 	const char *table;
@@ -59,43 +59,43 @@ typedef struct Judge
 	const BfVector *vector;
 	int32 row;
 	const Check *check;
-	bool can_catch; /* all errors of the attempt, including one that another has replaced */
-} Judge;
+	bool can_catch; /* every error of the work can be caught, also one that another has replaced */
+} Checker;
 
-/* ---- verdicts ---- */
+/* ---- checks ---- */
 
 static void
 note_origin(void *arg)
 {
 	const ErrorContextCallback *inmost = error_context_stack;
 
-	((Judge *) arg)->can_catch &=
+	((Checker *) arg)->can_catch &=
 		inmost->callback == note_origin ||
 		(inmost->callback == bifang_out_context && inmost->previous->callback == note_origin);
 }
 
 /* Returns the error of bad data that ended the work, in the row's memory, or NULL. */
 static ErrorData *
-attempt(Judge *j, void (*work)(Judge *j))
+try_work(Checker *checker, void (*work)(Checker *checker))
 {
-	ErrorContextCallback origin = {error_context_stack, note_origin, j};
-	MemoryContext old = MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+	ErrorContextCallback origin = {error_context_stack, note_origin, checker};
+	MemoryContext old = MemoryContextSwitchTo(checker->econtext->ecxt_per_tuple_memory);
 	ErrorData *volatile error = NULL;
 
-	j->can_catch = true;
+	checker->can_catch = true;
 	PG_TRY();
 	{
 		error_context_stack = &origin;
-		work(j);
+		work(checker);
 	}
 	PG_CATCH();
 	{
 		int category = ERRCODE_TO_CATEGORY(geterrcode());
 
-		if (!j->can_catch || (category != ERRCODE_DATA_EXCEPTION &&
-							  category != ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION))
+		if (!checker->can_catch || (category != ERRCODE_DATA_EXCEPTION &&
+									category != ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION))
 			PG_RE_THROW();
-		MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+		MemoryContextSwitchTo(checker->econtext->ecxt_per_tuple_memory);
 		error = CopyErrorData();
 		FlushErrorState();
 	}
@@ -106,43 +106,44 @@ attempt(Judge *j, void (*work)(Judge *j))
 
 /* Where the bad record ends the statement, the server's error keeps its SQLSTATE. */
 static void
-raise_for_record(const Judge *j, const ErrorData *error)
+raise_for_record(const Checker *checker, const ErrorData *error)
 {
 	ereport(ERROR,
 			(errcode(error->sqlerrcode), errmsg_internal("%s", error->message),
-			 errdetail("The record has offset %lld in \"%s\".", (long long) j->calls.entry,
-					   bifang_shown(j->unit)),
+			 errdetail("The record has offset %lld in \"%s\".", (long long) checker->calls.entry,
+					   bifang_shown(checker->unit)),
 			 errhint("Set option \"bad_records\" of \"%s\" to 'skip' to read past bad records.",
-					 j->table)));
+					 checker->table)));
 }
 
 static void
-convert_value(Judge *j)
+convert_value(Checker *checker)
 {
-	Column *c = j->column;
-	TupleTableSlot *slot = j->econtext->ecxt_scantuple;
+	Column *c = checker->column;
+	TupleTableSlot *slot = checker->econtext->ecxt_scantuple;
 
 	if (c->out == NULL)
 	{
-		c->out = bifang_out_new(j->cxt, &c->what);
-		bifang_out_begin(c->out, j->unit);
+		c->out = bifang_out_new(checker->cxt, &c->what);
+		bifang_out_begin(c->out, checker->unit);
 	}
-	(void) bifang_out_convert(c->out, j->vector, &(BifangRowNumbers){.first = j->row, .n = 1},
+	(void) bifang_out_convert(c->out, checker->vector,
+							  &(BifangRowNumbers){.first = checker->row, .n = 1},
 							  &slot->tts_values[c->index], &slot->tts_isnull[c->index]);
 	if (c->not_null && slot->tts_isnull[c->index])
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_NOT_NULL_VIOLATION),
 			 errmsg("null value in column \"%s\" of relation \"%s\" violates not-null constraint",
-					c->what.column, j->table)));
+					c->what.column, checker->table)));
 }
 
 /* A reason quotes no value, since the role may not have the right to all columns. */
 static void
-judge_column(Judge *j, BfError *err)
+check_column(Checker *checker, BfError *err)
 {
-	Column *c = j->column;
-	const ErrorData *error = attempt(j, convert_value);
+	Column *c = checker->column;
+	const ErrorData *error = try_work(checker, convert_value);
 	bool is_null = error != NULL && error->sqlerrcode == ERRCODE_NOT_NULL_VIOLATION;
 
 	if (error == NULL)
@@ -150,9 +151,10 @@ judge_column(Judge *j, BfError *err)
 	/* The conversion may have been left halfway. */
 	bifang_out_free(c->out);
 	c->out = NULL;
-	if (j->spec->bad_records == BF_BAD_ERROR && (j->spec->bad_members != BF_BAD_MEMBER_NULL ||
-												 is_null || c->field <= j->spec->reason_field))
-		raise_for_record(j, error);
+	if (checker->spec->bad_records == BF_BAD_ERROR &&
+		(checker->spec->bad_members != BF_BAD_MEMBER_NULL || is_null ||
+		 c->field <= checker->spec->reason_field))
+		raise_for_record(checker, error);
 	if (is_null)
 		bf_error(err, BF_ERR_CORRUPT, "the value violates a not-null constraint");
 	else
@@ -163,77 +165,78 @@ judge_column(Judge *j, BfError *err)
 static void
 run_check(void *arg)
 {
-	const Judge *j = arg;
+	const Checker *checker = arg;
 
-	if (!ExecCheck(j->check->state, j->econtext))
+	if (!ExecCheck(checker->check->state, checker->econtext))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("new row for relation \"%s\" violates check constraint \"%s\"",
-							   j->table, j->check->name)));
+							   checker->table, checker->check->name)));
 }
 
 static void
-run_check_as_author(Judge *j)
+run_check_as_author(Checker *checker)
 {
-	bifang_run_as_author(j->check->author, run_check, j);
+	bifang_run_as_author(checker->check->author, run_check, checker);
 }
 
 static void
-judge_checks(Judge *j, BfError *err)
+check_constraints(Checker *checker, BfError *err)
 {
-	for (int i = 0; i < list_length(j->checks) && err->code == BF_OK; i++)
+	for (int i = 0; i < list_length(checker->checks) && err->code == BF_OK; i++)
 	{
 		const ErrorData *error;
 
-		j->check = list_nth(j->checks, i);
-		error = attempt(j, run_check_as_author);
-		if (error != NULL && j->spec->bad_records == BF_BAD_ERROR)
-			raise_for_record(j, error);
+		checker->check = list_nth(checker->checks, i);
+		error = try_work(checker, run_check_as_author);
+		if (error != NULL && checker->spec->bad_records == BF_BAD_ERROR)
+			raise_for_record(checker, error);
 		if (error != NULL)
 			bf_error(err, BF_ERR_CORRUPT, "the row violates check constraint \"%s\"",
-					 bifang_to_utf8(j->check->name));
+					 bifang_to_utf8(checker->check->name));
 	}
 }
 
 static BfStatus
-guarded(Judge *j, void (*verdict)(Judge *j, BfError *err), BfError *err)
+guarded(Checker *checker, void (*test)(Checker *checker, BfError *err), BfError *err)
 {
 	volatile BfStatus status = BF_OK;
 	MemoryContext old;
 
-	ResetExprContext(j->econtext);
-	old = MemoryContextSwitchTo(j->econtext->ecxt_per_tuple_memory);
+	ResetExprContext(checker->econtext);
+	old = MemoryContextSwitchTo(checker->econtext->ecxt_per_tuple_memory);
 	err->code = BF_OK;
-	BIFANG_GUARDED(status, verdict(j, err), err);
+	BIFANG_GUARDED(status, test(checker, err), err);
 	MemoryContextSwitchTo(old);
 	return status != BF_OK ? status : err->code;
 }
 
 static BfStatus
-judge_value(BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row, BfError *err)
+check_value(BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row, BfError *err)
 {
-	Judge *j = (Judge *) judge;
+	Checker *checker = (Checker *) judge;
 	ListCell *lc;
 
-	j->vector = v;
-	j->row = row;
-	foreach (lc, j->columns)
+	checker->vector = v;
+	checker->row = row;
+	foreach (lc, checker->columns)
 	{
-		j->column = lfirst(lc);
-		if (j->column->field == field)
-			BF_TRY(guarded(j, judge_column, err));
+		checker->column = lfirst(lc);
+		if (checker->column->field == field)
+			BF_TRY(guarded(checker, check_column, err));
 	}
 	return BF_OK;
 }
 
 static BfStatus
-judge_row(BfValueJudge *judge, BfError *err)
+check_row(BfValueJudge *judge, BfError *err)
 {
-	Judge *j = (Judge *) judge;
+	Checker *checker = (Checker *) judge;
 
-	return j->checks != NIL && !judge->is_partial ? guarded(j, judge_checks, err) : BF_OK;
+	return checker->checks != NIL && !judge->is_partial ? guarded(checker, check_constraints, err)
+														: BF_OK;
 }
 
-/* ---- making one ---- */
+/* ---- making a checker ---- */
 
 /* Can a value that the decoder has accepted fail to become a value of the type? */
 static bool
@@ -282,9 +285,10 @@ plan_check(void *arg)
 	check->state = ExecInitCheck(make_ands_implicit(check->expr), NULL);
 }
 
-/* Returns the attributes that they read, as pull_varattnos numbers them. */
+/* Adds the CHECK constraints. Returns the attributes that they read, as pull_varattnos numbers
+ * them. */
 static Bitmapset *
-add_checks(Judge *j, Oid relid, const TupleConstr *constr)
+add_checks(Checker *checker, Oid relid, const TupleConstr *constr)
 {
 	Bitmapset *read = NULL;
 
@@ -300,26 +304,27 @@ add_checks(Judge *j, Oid relid, const TupleConstr *constr)
 		*check = (Check){pstrdup(constr->check[i].ccname), expr,
 						 bifang_author_of_expression(relid, (Node *) expr)};
 		bifang_run_as_author(check->author, plan_check, check);
-		j->checks = lappend(j->checks, check);
+		checker->checks = lappend(checker->checks, check);
 		pull_varattnos((Node *) check->expr, 1, &read);
 	}
 	return read;
 }
 
 static void
-add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
+add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_rows)
 {
-	Bitmapset *read = whole_rows ? add_checks(j, s->options.relid, desc->constr) : NULL;
-	bool *wants = palloc0((Size) j->spec->schema.n_fields * sizeof *wants);
+	Bitmapset *read = whole_rows ? add_checks(checker, s->options.relid, desc->constr) : NULL;
+	bool *wants = palloc0((Size) checker->spec->schema.n_fields * sizeof *wants);
 
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
 		int32 field =
-			att->attisdropped ? -1 : bifang_values_field(j->spec, att->attrelid, att->attnum);
-		bool is_member = field > j->spec->reason_field;
-		bool not_null = whole_rows &&
-						(att->attnotnull || (field >= 0 && j->spec->members[field].in_primary_key));
+			att->attisdropped ? -1 : bifang_values_field(checker->spec, att->attrelid, att->attnum);
+		bool is_member = field > checker->spec->reason_field;
+		bool not_null =
+			whole_rows &&
+			(att->attnotnull || (field >= 0 && checker->spec->members[field].in_primary_key));
 		const BfField *f;
 		Column *c;
 
@@ -327,7 +332,7 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 			continue;
 		f = &s->open.schema->fields[field];
 		if (!(not_null ||
-			  may_refuse(att->atttypid, att->atttypmod, field >= j->spec->reason_field) ||
+			  may_refuse(att->atttypid, att->atttypmod, field >= checker->spec->reason_field) ||
 			  may_be_ragged(f) || bms_is_member(-FirstLowInvalidHeapAttributeNumber, read) ||
 			  bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, read)) ||
 			!bifang_out_can_read(f, att->atttypid, att->atttypmod))
@@ -340,14 +345,14 @@ add_columns(Judge *j, const BifangScan *s, TupleDesc desc, bool whole_rows)
 							   .invalid_text = s->options.invalid_text,
 							   .out_of_range = s->options.out_of_range,
 							   .chooser = bifang_type_chooser(s->options.relid, att->atttypid),
-							   .hide_values = !j->ingesting},
+							   .hide_values = !checker->ingesting},
 					  .field = field,
 					  .index = i,
 					  .not_null = not_null};
-		j->columns = lappend(j->columns, c);
+		checker->columns = lappend(checker->columns, c);
 		wants[field] = true;
 	}
-	j->calls.wants = wants;
+	checker->calls.wants = wants;
 }
 
 BfValueJudge *
@@ -358,7 +363,7 @@ bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool inge
 	MemoryContext old;
 	Relation rel;
 	TupleDesc desc;
-	Judge *j;
+	Checker *checker;
 
 	if (spec->schema.n_fields == spec->reason_field ||
 		!(whole_rows || spec->bad_records != BF_BAD_ERROR ||
@@ -367,18 +372,18 @@ bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool inge
 	old = MemoryContextSwitchTo(s->open.cxt);
 	rel = table_open(s->options.relid, AccessShareLock);
 	desc = CreateTupleDescCopyConstr(RelationGetDescr(rel));
-	j = palloc(sizeof *j);
-	*j = (Judge){.calls = {.value = judge_value, .row = whole_rows ? judge_row : NULL},
-				 .spec = spec,
-				 .cxt = s->open.cxt,
-				 .table = pstrdup(RelationGetRelationName(rel)),
-				 .unit = s->open.unit->path,
-				 .ingesting = ingesting,
-				 .econtext = CreateStandaloneExprContext()};
+	checker = palloc(sizeof *checker);
+	*checker = (Checker){.calls = {.value = check_value, .row = whole_rows ? check_row : NULL},
+						 .spec = spec,
+						 .cxt = s->open.cxt,
+						 .table = pstrdup(RelationGetRelationName(rel)),
+						 .unit = s->open.unit->path,
+						 .ingesting = ingesting,
+						 .econtext = CreateStandaloneExprContext()};
 	table_close(rel, NoLock);
-	j->econtext->ecxt_scantuple =
+	checker->econtext->ecxt_scantuple =
 		ExecStoreAllNullTuple(MakeSingleTupleTableSlot(desc, &TTSOpsVirtual));
-	add_columns(j, s, desc, whole_rows);
+	add_columns(checker, s, desc, whole_rows);
 	MemoryContextSwitchTo(old);
-	return j->columns != NIL || j->checks != NIL ? &j->calls : NULL;
+	return checker->columns != NIL || checker->checks != NIL ? &checker->calls : NULL;
 }

@@ -14,8 +14,9 @@
 #include "exec/value/decode.h"
 #include "pg/scan/read/scan.h"
 
-/* For the scan's open unit, in its memory context; NULL: there is nothing to check. It is for no
- * thread. While `ingesting`, a row that is bad and not tolerated raises an error with its offset.
+/* Makes the checks for the scan's open task, in its memory context; NULL: there is nothing to
+ * check. Only the backend may run them. While `ingesting`, a row that is bad and not tolerated
+ * raises an error with its offset.
  */
 extern BfValueJudge *
 bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting);

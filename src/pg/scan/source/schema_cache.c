@@ -20,7 +20,7 @@ typedef struct Identity
 	uint64 version; /* of servers and user mappings, when the scan read its options */
 } Identity;
 
-static BfArena *arena; /* NULL: nothing is kept */
+static BfArena *arena; /* NULL: nothing is cached */
 static BfMap answers;  /* identity and path -> BfView * */
 static TimestampTz begun_at;
 
@@ -32,7 +32,7 @@ forget_all(void)
 	arena = NULL;
 }
 
-/* 0: the path is too long to be kept. */
+/* Returns the key's length, or 0 if the path is too long to be cached. */
 static size_t
 make_key(const Identity *who, const char *path, char *key)
 {
@@ -74,7 +74,7 @@ put(const char *key, size_t n, BfView answer, BfError *err)
 
 /* A cache that is full starts over. */
 static void
-keep(void *arg, const char *path, BfView answer)
+store(void *arg, const char *path, BfView answer)
 {
 	char key[KEY_BYTES_MAX];
 	size_t n = make_key(arg, path, key);
@@ -99,5 +99,5 @@ bifang_schema_cache(Oid serverid, Oid userid)
 
 	*who = (Identity){serverid, userid,
 					  bifang_cache_version(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)};
-	return (BfRegistryCache){who, find, keep};
+	return (BfRegistryCache){who, find, store};
 }

@@ -27,7 +27,7 @@
 
 /* ---- options ---- */
 
-/* 0 if the bytes are no character. */
+/* Returns the Unicode character of the bytes, or 0 if they are none. */
 static uint16
 character_of(Oid conversion, int encoding, unsigned char *bytes, int n)
 {
@@ -44,13 +44,13 @@ character_of(Oid conversion, int encoding, unsigned char *bytes, int n)
 static const uint16 *
 characters_of(int encoding)
 {
-	static const uint16 *kept[_PG_LAST_ENCODING_];
+	static const uint16 *cached[_PG_LAST_ENCODING_];
 	const int n = HIGH_BYTES + (pg_encoding_max_length(encoding) > 1 ? PAIRS : 0);
 	Oid conversion;
 	uint16 *characters;
 
-	if (kept[encoding] != NULL)
-		return kept[encoding];
+	if (cached[encoding] != NULL)
+		return cached[encoding];
 	conversion = FindDefaultConversionProc(encoding, PG_UTF8);
 	if (!OidIsValid(conversion))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FUNCTION),
@@ -66,7 +66,7 @@ characters_of(int encoding)
 			characters[HIGH_BYTES + 256 * i + bytes[1]] =
 				character_of(conversion, encoding, bytes, 2);
 	}
-	return kept[encoding] = characters;
+	return cached[encoding] = characters;
 }
 
 const BfFlatOptions *
@@ -136,7 +136,7 @@ has_dates(Oid typid)
 	}
 }
 
-/* Where a value of that type has money and dates. */
+/* Describes where the text of a value of that type has money and dates. */
 static BfFlatLiteral
 literal_of(Oid typid)
 {

@@ -109,7 +109,7 @@ same_directory(const char *a, const char *b)
 
 /* Returns whether a file is ruled out. */
 static bool
-mark_files(Pruner *p)
+prune_files(Pruner *p)
 {
 	const BfScanPins *pins = p->scan->work->pins;
 	bool *pruned = p->work->pruned;
@@ -203,10 +203,10 @@ bifang_files_prune(BifangScan *s)
 	p.arena = bifang_arena(cxt, "directory keys", BIFANG_ARENA_MAX_METADATA);
 	p.in_files = palloc0((Size) s->cols.n * sizeof *p.in_files);
 	p.pred = bifang_pushdown_pred(s->pred.push, s->pred.arena, column_of, &p);
-	if (p.pred != NULL && mark_files(&p) && p.assumed)
+	if (p.pred != NULL && prune_files(&p) && p.assumed)
 	{
 		find_columns_in_files(&p);
-		(void) mark_files(&p);
+		(void) prune_files(&p);
 	}
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);

@@ -58,7 +58,7 @@ nth_key(const BifangKey *key, const BfPkValues *columns, int64 n)
 	return out;
 }
 
-/* ---- their rows ---- */
+/* ---- the rows of the keys ---- */
 
 /* Files come first, as in any plan. */
 static int

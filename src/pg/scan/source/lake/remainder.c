@@ -60,7 +60,8 @@ uncovered(BfArena *a, const BfScanLedger *l, int64 end, const BfCoverage *covere
 	return left;
 }
 
-/* Copies may be added at any time, so they do not count. */
+/* Counts the changes that statements made. Copies may be added at any time, so they do not count.
+ */
 static int64
 count_origins(const List *changes)
 {

@@ -17,35 +17,36 @@
 
 #define UNIX_EPOCH_MS ((int64) (UNIX_EPOCH_JDATE - POSTGRES_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
-typedef struct Told
+typedef struct Reported
 {
 	Oid relid;
 	int64 ms;
-} Told;
+} Reported;
 
 static TimestampTz statement;
-static List *told = NIL; /* Told *, in TopMemoryContext; of that statement */
+static List *reported = NIL; /* Reported *, in TopMemoryContext; of that statement */
 
 static bool
-is_news(Oid relid, int64 ms)
+is_unreported(Oid relid, int64 ms)
 {
 	MemoryContext caller;
 	ListCell *lc;
-	Told *t;
+	Reported *t;
 
 	if (statement != GetCurrentStatementStartTimestamp())
 	{
-		list_free_deep(told);
-		told = NIL;
+		list_free_deep(reported);
+		reported = NIL;
 		statement = GetCurrentStatementStartTimestamp();
 	}
-	foreach (lc, told)
-		if (((const Told *) lfirst(lc))->relid == relid && ((const Told *) lfirst(lc))->ms == ms)
+	foreach (lc, reported)
+		if (((const Reported *) lfirst(lc))->relid == relid &&
+			((const Reported *) lfirst(lc))->ms == ms)
 			return false;
 	caller = MemoryContextSwitchTo(TopMemoryContext);
 	t = palloc(sizeof *t);
-	*t = (Told){relid, ms};
-	told = lappend(told, t);
+	*t = (Reported){relid, ms};
+	reported = lappend(reported, t);
 	MemoryContextSwitchTo(caller);
 	return true;
 }
@@ -74,7 +75,7 @@ bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 	if (!p->at.past || !OidIsValid(o->relid))
 		return;
 	wanted = bifang_point_wanted(o);
-	if (wanted.kind != BF_ICE_AT_TIME || !is_news(o->relid, wanted.time_ms))
+	if (wanted.kind != BF_ICE_AT_TIME || !is_unreported(o->relid, wanted.time_ms))
 		return;
 	made = time_text(state_ms(&p->at, wanted.time_ms));
 	if (p->at.main != NULL && bf_ice_was_thinned(p->table->metadata, p->at.main, wanted.time_ms))
