@@ -121,3 +121,13 @@ bf_file_key_for(BfHiveKeys keys, const BfFileColumn *c, bool is_in_file)
 
 	return key != NULL && (!is_in_file || (key->wins && !key->may_be_null)) ? key : NULL;
 }
+
+bool
+bf_file_same_types(const BfField *a, const BfField *b, int32_t n)
+{
+	for (int32_t i = 0; i < n; i++)
+		if (!bf_type_equal(a[i].type, b[i].type) || a[i].n_children != b[i].n_children ||
+			!bf_file_same_types(a[i].children, b[i].children, a[i].n_children))
+			return false;
+	return true;
+}

@@ -36,5 +36,7 @@ extern int64_t bf_file_guess_rows(const BfFileFormat *format, const char *path, 
 
 /* The key that gives the column its value, in place of the file; NULL: none does. */
 extern const BfHiveKey *bf_file_key_for(BfHiveKeys keys, const BfFileColumn *c, bool is_in_file);
+/* Have the n fields of two files the same types, at every depth? */
+extern bool bf_file_same_types(const BfField *a, const BfField *b, int32_t n);
 
 #endif

@@ -15,7 +15,8 @@ my %lists_rows = map { $_ => 1 } qw(src/format/formats.c src/pg/scan/source/file
 except('src/pg/scan/source/lake/import.c: bifang_has_parquet_magic belongs to one file format');
 
 my $arguments = qr/(\((?:[^()]++|(?-1))*+\))/;
-my $row = qr/(?:\bfile_format|\b(?:file|f|set)(?:->|\.)format|\bbf_format_\w+|\b(?:bf_file_format_\w+|bifang_unit_format)\s*$arguments)(?!\w|->|\.)/;
+my $of_row = qr/(?:\bfile_format|\b(?:file|f|set)(?:->|\.)format|\bbf_format_\w+|\b(?:bf_file_format_\w+|bifang_unit_format)\s*$arguments)/;
+my $row = qr/$of_row(?!\w|->|\.)/;
 my $member = qr/(?:\w+(?:->|\.))*/;
 
 # Each has a pattern, a complaint in which %s is the first match, and whether the two tables may do it.
@@ -24,7 +25,7 @@ my @rules = (
 	[ qr/\b(bf_format_\w+)/, '%s is the row of a file format', 1 ],
 	[ qr/\b(bf_(?:exec_)?(?:parquet|avro|flat|orc)_\w+|bf_footer_(?:open|peek)|bf_keep_row_groups|bifang_has_parquet_magic|Bf(?:Parquet|Flat)File)\b/, '%s belongs to one file format' ],
 	[ qr/$row\s*[!=]=(?!\s*NULL\b)|[!=]=\s*&?$member$row/, 'file formats are compared' ],
-	[ qr/\w*(?:cmp|strstr|same|equal)\w*\s*\([^;]*?(?:$row|\btype)->name\b/, 'the name of a file format is compared' ]);
+	[ qr/\w*(?:cmp|strstr|same|equal)\w*\s*\([^;]*?(?:$of_row|\btype)(?:->|\.)name\b/, 'the name of a file format is compared' ]);
 
 my @files = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/scan src/follow)), grep { $_ ne 'src/format/formats.c' } glob 'src/format/*.c');
 

@@ -4,7 +4,6 @@
 #include "pg/scan/read/worklist.h"
 
 #include "utils/hsearch.h"
-#include "utils/memutils.h"
 
 /* As many as writers put into a row group by default, or less. */
 #define GROUP_ROWS 131072.0

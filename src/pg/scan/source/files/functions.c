@@ -77,10 +77,7 @@ begin_reading(FunctionCallInfo fcinfo, const char *function, Reading *r)
 static List *
 parquet_files(Reading *r)
 {
-	const char *location = r->options.location;
-	List *paths =
-		bifang_require_files(r->listing, r->set.format, location,
-							 bifang_expand_tree(r->listing, r->set.format, location, ERROR));
+	List *paths = bifang_files_of_format(r->options.format, r->listing, r->options.location);
 
 	r->set.layout = bifang_hive_layout(&r->options, linitial(paths));
 	return paths;

@@ -35,16 +35,6 @@ copy_field(const BfField *f)
 	return copy;
 }
 
-static bool
-same_types(const BfField *a, const BfField *b, int32 n)
-{
-	for (int32 i = 0; i < n; i++)
-		if (!bf_type_equal(a[i].type, b[i].type) || a[i].n_children != b[i].n_children ||
-			!same_types(a[i].children, b[i].children, a[i].n_children))
-			return false;
-	return true;
-}
-
 /* What is kept of a file has the types that it had then. If it is another file by now, nothing of
  * that counts. */
 static void
@@ -59,7 +49,7 @@ note_schema(BifangScan *s, const BfSchema *schema)
 		return;
 	if (before != NULL)
 	{
-		if (!same_types(before->fields, schema->fields, schema->n_fields))
+		if (!bf_file_same_types(before->fields, schema->fields, schema->n_fields))
 			s->open.kept = NULL;
 		return;
 	}

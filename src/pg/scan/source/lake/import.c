@@ -16,7 +16,6 @@
 #include "pg/scan/source/location.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
-#include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"

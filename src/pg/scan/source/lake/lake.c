@@ -13,7 +13,6 @@
 #include "pg/scan/read/taken.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
-#include "pg/server/host.h"
 #include "scan/pred.h"
 
 /* ---- pins ---- */

@@ -8,7 +8,6 @@
 
 #include "format/formats.h"
 #include "miscadmin.h"
-#include "utils/memutils.h"
 
 #include "exec/key_index/pred_values.h"
 #include "pg/scan/source/key_index.h"
