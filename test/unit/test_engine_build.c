@@ -147,11 +147,11 @@ TEST(engine_build_times_in_a_zone)
 
 	EXPECT_EQ(int_of(b, bf_emit_zone(b, after, &zone, true)), CHANGE_US + 3 * HOUR_US + 5);
 	EXPECT_EQ(int_of(b, bf_emit_zone(b, skipped, &zone, false)), CHANGE_US + 5);
-	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_time_unit("Day"), after, &zone)),
+	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_date_part_named("Day"), after, &zone)),
 			  10 * BF_DAY_US - HOUR_US);
-	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_time_unit("hour"), after, &zone)),
+	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_date_part_named("hour"), after, &zone)),
 			  CHANGE_US + HOUR_US);
-	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_time_unit("month"), after, NULL)), 0);
+	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_date_part_named("month"), after, NULL)), 0);
 	EXPECT_EQ(
 		int_of(b, bf_emit_plus_interval(b, before, &zone, (BfTimeInterval){.days = 1}, &twice)),
 		CHANGE_US + 35 * HOUR_US);

@@ -16,7 +16,7 @@
 #define DAYS_MAX 365000
 #define MICROS_MAX (DAYS_MAX * BF_DAY_US)
 
-static const BfTimeUnit units[] = {
+static const BfDatePart units[] = {
 	{"epoch", NONE, NONE, 0},
 	{"second", BF_CALENDAR_MICROSECOND, NONE, 1},
 	{"minute", BF_CALENDAR_MINUTE, NONE, MINUTE_SECONDS},
@@ -32,8 +32,8 @@ static const BfTimeUnit units[] = {
 	{"isoyear", BF_CALENDAR_ISOYEAR, NONE, 0},
 };
 
-const BfTimeUnit *
-bf_time_unit(const char *name)
+const BfDatePart *
+bf_date_part_named(const char *name)
 {
 	for (size_t i = 0; i < sizeof units / sizeof *units; i++)
 		if (bf_ascii_same(name, units[i].name))
@@ -97,7 +97,7 @@ bf_emit_calendar(BfBuilder *b, int32_t x, int field, bool of_date)
 
 /* Units below a day keep the offset that the time has. */
 int32_t
-bf_emit_truncated(BfBuilder *b, const BfTimeUnit *unit, int32_t time, const BfZoneRules *zone)
+bf_emit_truncated(BfBuilder *b, const BfDatePart *unit, int32_t time, const BfZoneRules *zone)
 {
 	const int32_t local = bf_emit_zone(b, time, zone, true);
 	int32_t start;
@@ -227,7 +227,7 @@ bf_emit_time_of_epoch(BfBuilder *b, int32_t seconds)
 int64_t
 bf_unit_granule(const char *unit)
 {
-	const BfTimeUnit *u = bf_time_unit(unit);
+	const BfDatePart *u = bf_date_part_named(unit);
 
 	if (u == NULL)
 		return bf_ascii_same(unit, "decade") || bf_ascii_same(unit, "century") ? BF_DAY_SECONDS : 0;

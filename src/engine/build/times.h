@@ -15,13 +15,13 @@
 #define BF_MICROS_SCALE 6
 
 /* A unit of date_trunc and extract. */
-typedef struct BfTimeUnit
+typedef struct BfDatePart
 {
 	const char *name;
 	int field;		 /* the BfCalendarField of extract; negative for the epoch */
 	int start;		 /* the BfCalendarField of date_trunc, or negative ... */
 	int64_t seconds; /* ... and then its step; 0: date_trunc does not take the unit */
-} BfTimeUnit;
+} BfDatePart;
 
 typedef struct BfTimeInterval
 {
@@ -31,7 +31,7 @@ typedef struct BfTimeInterval
 } BfTimeInterval;
 
 /* In any case of letters. Returns NULL if programs have no such unit. */
-extern const BfTimeUnit *bf_time_unit(const char *name);
+extern const BfDatePart *bf_date_part_named(const char *name);
 /* Is it so short that adding it cannot overflow? The functions below take no others. */
 extern bool bf_interval_is_moderate(BfTimeInterval v);
 
@@ -43,7 +43,7 @@ extern int32_t bf_emit_midnight(BfBuilder *b, int32_t date);
 extern int32_t bf_emit_calendar(BfBuilder *b, int32_t x, int field, bool of_date);
 /* date_trunc, with a unit that it takes. */
 extern int32_t
-bf_emit_truncated(BfBuilder *b, const BfTimeUnit *unit, int32_t time, const BfZoneRules *zone);
+bf_emit_truncated(BfBuilder *b, const BfDatePart *unit, int32_t time, const BfZoneRules *zone);
 /* date_bin, with a positive stride. */
 extern int32_t bf_emit_binned(BfBuilder *b, int64_t stride_us, int32_t time, int32_t origin);
 

@@ -13,12 +13,12 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-static const BfTimeUnit *
+static const BfDatePart *
 unit_of(const Expr *e)
 {
 	const char *name = bifang_constant_text(e);
 
-	return name == NULL ? NULL : bf_time_unit(name);
+	return name == NULL ? NULL : bf_date_part_named(name);
 }
 
 static Oid
@@ -50,7 +50,7 @@ local_time(BifangCompiler *c, Expr *e)
 static int32
 truncated(BifangCompiler *c, List *args, const BfZoneRules *zone)
 {
-	const BfTimeUnit *u = unit_of(linitial(args));
+	const BfDatePart *u = unit_of(linitial(args));
 
 	if (u == NULL || (u->start < 0 && u->seconds == 0))
 		return BF_EXPR_NONE;
@@ -165,7 +165,7 @@ epoch_of(BifangCompiler *c, Expr *e)
 static BifangTerm
 extracted(BifangCompiler *c, List *args)
 {
-	const BfTimeUnit *u = unit_of(linitial(args));
+	const BfDatePart *u = unit_of(linitial(args));
 	const Oid type = type_of(lsecond(args));
 
 	if (u != NULL && u->field < 0)

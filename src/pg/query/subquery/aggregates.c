@@ -12,7 +12,7 @@ typedef struct Rewrite
 {
 	Query *query;
 	JoinType type;
-	BifangSplit split;
+	BifangUncorrelated split;
 	Node *result;	  /* the subquery's expression of aggregates */
 	List *aggregates; /* Aggref *: those of the expression */
 } Rewrite;

@@ -14,8 +14,8 @@
 typedef struct Membership
 {
 	BifangLevel *level;
-	BifangSplit list;  /* without y = x */
-	BifangSplit match; /* with it */
+	BifangUncorrelated list;  /* without y = x */
+	BifangUncorrelated match; /* with it */
 } Membership;
 
 /* A copy without DISTINCT and ORDER BY, or NULL if it has more than SELECT, FROM and WHERE then. */
@@ -40,7 +40,7 @@ Node *
 bifang_exists_as_left_join(BifangLevel *level, const SubLink *link)
 {
 	Query *rows = contain_vars_of_level(link->subselect, 1) ? plain_rows(link) : NULL;
-	BifangSplit split;
+	BifangUncorrelated split;
 
 	if (rows == NULL || !bifang_split_subquery(level, rows, &split) ||
 		!bifang_split_is_chosen(level, &split))
@@ -71,7 +71,7 @@ can_run_again(const BifangLevel *level, Node *list)
 /* A list that is not correlated can have any form, since it stands in a FROM. Its results must not
  * fail, because y = x may be tested before its own conditions. */
 static bool
-wrap_list(const BifangLevel *level, const SubLink *link, BifangSplit *split, List **outputs)
+wrap_list(const BifangLevel *level, const SubLink *link, BifangUncorrelated *split, List **outputs)
 {
 	Query *listed = copyObject((Query *) link->subselect);
 	const BifangScope scope = {listed, &level->scope};
@@ -83,7 +83,7 @@ wrap_list(const BifangLevel *level, const SubLink *link, BifangSplit *split, Lis
 		return false;
 	IncrementVarSublevelsUp((Node *) listed, 1, 1);
 	from->rtindex = 1;
-	*split = (BifangSplit){makeNode(Query)};
+	*split = (BifangUncorrelated){makeNode(Query)};
 	split->rows->commandType = CMD_SELECT;
 	split->rows->canSetTag = true;
 	split->rows->rtable = list_make1(bifang_subquery_entry(listed, BIFANG_LISTED_NAME));
@@ -105,11 +105,11 @@ with_outputs(Node *node, List *outputs)
 	return expression_tree_mutator(node, with_outputs, outputs);
 }
 
-static BifangSplit
-copy_split(const BifangSplit *split)
+static BifangUncorrelated
+copy_split(const BifangUncorrelated *split)
 {
-	return (BifangSplit){copyObject(split->rows), list_copy(split->equalities), split->tests,
-						 split->correlated};
+	return (BifangUncorrelated){copyObject(split->rows), list_copy(split->equalities), split->tests,
+								split->correlated};
 }
 
 /* The server hashes a short list and tests it early in the scan, where it guards other conditions.
@@ -155,7 +155,7 @@ begin_membership(Membership *m, BifangLevel *level, const SubLink *link, bool ex
 static Expr *
 any_where(const Membership *m, Node *condition)
 {
-	const BifangSplit split = copy_split(&m->list);
+	const BifangUncorrelated split = copy_split(&m->list);
 
 	split.rows->jointree->quals = make_and_qual(split.rows->jointree->quals, condition);
 	return (Expr *) (split.correlated ? bifang_split_join(m->level->scope.query, &split, JOIN_LEFT)

@@ -65,13 +65,13 @@ typedef struct BifangEquality
 } BifangEquality;
 
 /* A subquery, and apart from it all that refers to its query. */
-typedef struct BifangSplit
+typedef struct BifangUncorrelated
 {
 	Query *rows;	  /* has only FROM and WHERE at first */
 	List *equalities; /* BifangEquality * */
 	List *tests;	  /* its conditions on the query's columns alone */
 	bool correlated;  /* more than by the comparison of IN */
-} BifangSplit;
+} BifangUncorrelated;
 
 /* sources.c */
 extern bool bifang_relation_is_ours(Oid relid);
@@ -112,19 +112,20 @@ extern bool bifang_may_vary(Node *node, const BifangScope *scope);
 /* split.c */
 /* Takes apart `rows`, which is a copy of a plain subquery. False: it has another correlation than
  * equalities, or might fail for the rows of keys that the query does not have. */
-extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split);
+extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split);
 /* Adds a clause to the equalities. Returns false if it is no equality that a join with groups can
  * test. */
-extern bool bifang_split_add_equality(BifangSplit *split, Node *clause, int inner);
+extern bool bifang_split_add_equality(BifangUncorrelated *split, Node *clause, int inner);
 /* Decides whether the rewrite is made, which must not fail afterwards. */
-extern bool bifang_split_is_chosen(BifangLevel *level, const BifangSplit *split);
+extern bool bifang_split_is_chosen(BifangLevel *level, const BifangUncorrelated *split);
 /* Adds an output to the groups, and returns it as a column of the next join's result. */
-extern Var *bifang_split_output(const Query *q, const BifangSplit *split, Node *e, JoinType type);
+extern Var *
+bifang_split_output(const Query *q, const BifangUncorrelated *split, Node *e, JoinType type);
 /* Adds the groups to the query's FROM. An inner join returns its condition, which belongs in WHERE.
  * A left join returns the test whether a row has met a group. */
-extern Node *bifang_split_join(Query *q, const BifangSplit *split, JoinType type);
+extern Node *bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type);
 /* The test whether a row meets a group, as a subquery for the server to pull up or to run once. */
-extern Node *bifang_split_exists(const BifangSplit *split);
+extern Node *bifang_split_exists(const BifangUncorrelated *split);
 extern Node *bifang_null_test(Node *value, NullTestType type);
 
 /* aggregates.c and exists.c return what takes the place of their argument, or NULL. */

@@ -93,7 +93,7 @@ grouping_of(const Node *key)
 
 /* The equalities that can be hashed are NULL exactly where an argument is. */
 bool
-bifang_split_add_equality(BifangSplit *split, Node *clause, int inner)
+bifang_split_add_equality(BifangUncorrelated *split, Node *clause, int inner)
 {
 	BifangEquality *e = palloc(sizeof *e);
 	Oid grouping;
@@ -114,7 +114,7 @@ bifang_split_add_equality(BifangSplit *split, Node *clause, int inner)
 }
 
 static bool
-add_correlated(BifangSplit *split, Node *clause)
+add_correlated(BifangUncorrelated *split, Node *clause)
 {
 	const List *args = is_opclause(clause) ? ((OpExpr *) clause)->args : NIL;
 	BifangEquality e = {(OpExpr *) clause};
@@ -148,13 +148,13 @@ factored_conjuncts(Node *quals)
 }
 
 bool
-bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split)
+bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split)
 {
 	const BifangScope scope = {rows, &level->scope};
 	List *own = NIL;
 	ListCell *lc;
 
-	*split = (BifangSplit){rows, .correlated = true};
+	*split = (BifangUncorrelated){rows, .correlated = true};
 	rows->targetList = NIL;
 	bifang_hoist_conditions(rows, is_correlated);
 	foreach (lc, factored_conjuncts(rows->jointree->quals))
@@ -170,7 +170,7 @@ bifang_split_subquery(const BifangLevel *level, Query *rows, BifangSplit *split)
 
 /* The server runs a list that is not correlated once, so its estimates need no allowance. */
 bool
-bifang_split_is_chosen(BifangLevel *level, const BifangSplit *split)
+bifang_split_is_chosen(BifangLevel *level, const BifangUncorrelated *split)
 {
 	const BifangScope scope = {split->rows, &level->scope};
 	double doubt = split->correlated ? level->doubt : Min(level->doubt, 1);
@@ -233,7 +233,7 @@ conditions_of_table(const Query *q, int rtindex, JoinType type)
 }
 
 static void
-restrict_keys(const Query *q, const BifangSplit *split, JoinType type)
+restrict_keys(const Query *q, const BifangUncorrelated *split, JoinType type)
 {
 	const int table =
 		bms_next_member(pull_varnos(NULL, outer_side(linitial(split->equalities))), -1);
@@ -271,7 +271,7 @@ restrict_keys(const Query *q, const BifangSplit *split, JoinType type)
 
 /* The groups will be the query's next entry, and a left join the one after it. */
 Var *
-bifang_split_output(const Query *q, const BifangSplit *split, Node *e, JoinType type)
+bifang_split_output(const Query *q, const BifangUncorrelated *split, Node *e, JoinType type)
 {
 	List **outputs = &split->rows->targetList;
 	const int number = list_length(*outputs) + 1;
@@ -287,7 +287,7 @@ bifang_split_output(const Query *q, const BifangSplit *split, Node *e, JoinType 
 
 /* Groups are made by the collation that the equality compares by. */
 static Var *
-add_key(const Query *q, const BifangSplit *split, const BifangEquality *e)
+add_key(const Query *q, const BifangUncorrelated *split, const BifangEquality *e)
 {
 	Node *key = inner_side(e);
 	SortGroupClause *group = grouping_of(key);
@@ -322,7 +322,7 @@ add_left_join(Query *q, RangeTblRef *right, Node *quals)
 }
 
 Node *
-bifang_split_join(Query *q, const BifangSplit *split, JoinType type)
+bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 {
 	RangeTblRef *ref = makeNode(RangeTblRef);
 	List *clauses = copyObjectImpl(split->tests);
@@ -352,7 +352,7 @@ bifang_split_join(Query *q, const BifangSplit *split, JoinType type)
 }
 
 Node *
-bifang_split_exists(const BifangSplit *split)
+bifang_split_exists(const BifangUncorrelated *split)
 {
 	List *clauses = (List *) moved(split->tests, 1);
 	ListCell *lc;

@@ -57,7 +57,7 @@ open_task(BfSplitSupply *supply, BfTask *task, BfError *err)
 	if (r->current == NULL)
 		BIFANG_GUARDED(status, r->current = open_split(r), err);
 	if (r->current != NULL)
-		bifang_split_as_task(r->current, task);
+		bifang_splits_make_task(r->current, task);
 	r->current = NULL;
 	return status;
 }

@@ -118,7 +118,7 @@ bifang_splits_open(BifangSplits *p, int64 thread_rows)
 }
 
 void
-bifang_split_as_task(BifangSplit *split, BfTask *task)
+bifang_splits_make_task(BifangSplit *split, BfTask *task)
 {
 	task->data = split;
 	task->owner_only = !split->open.for_thread;

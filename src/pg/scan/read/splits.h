@@ -37,7 +37,7 @@ extern BifangSplits *bifang_splits_new(BifangScan *s, int32 n);
  * `thread_rows` gets a reader that threads can run, if its source type has one. */
 extern BifangSplit *bifang_splits_open(BifangSplits *p, int64 thread_rows);
 /* Hands an open split over to the engine. */
-extern void bifang_split_as_task(BifangSplit *split, BfTask *task);
+extern void bifang_splits_make_task(BifangSplit *split, BfTask *task);
 /* Makes the split the one that the scan's `open` stands for. */
 extern void bifang_splits_enter(BifangSplits *p, BifangSplit *split);
 extern void bifang_splits_close(BifangSplits *p, BifangSplit *split);

@@ -184,7 +184,7 @@ open_split(Supply *s, BfDemand demand, BfTask *task)
 	if (split == NULL)
 		return;
 	bifang_splits_enter(s->splits, split);
-	bifang_split_as_task(split, task);
+	bifang_splits_make_task(split, task);
 	/* The first split of a table that is worth threads starts them. */
 	task->rows = s->has_threads ? Max(split->open.unit->rows, bifang_thread_rows_min) : 0;
 }
