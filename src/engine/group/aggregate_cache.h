@@ -27,8 +27,10 @@ typedef struct BfCachedFile
 {
 	int64_t rows;
 	BfView key;			 /* of all that its groups depend on; empty: they are not kept */
+	int32_t input;		 /* of the Append that it belongs to; 0 if there is none */
+	int32_t place;		 /* its number among all tasks of that input */
 	bool follows_others; /* rows of no file may come between the file before and it */
-	bool is_apart;		 /* the grouping's: it is not among the rest */
+	bool is_apart;		 /* the grouping has taken it by itself, so it is not among the rest */
 } BfCachedFile;
 
 typedef struct BfGroupCache
@@ -54,5 +56,24 @@ typedef struct BfGroupCache
 	int64_t n_stored;
 	int64_t n_noted;
 } BfGroupCache;
+
+/* The tasks of one input that the current run reads. */
+typedef struct BfCacheTasks
+{
+	int32_t input;
+	int32_t place; /* the next one to look at */
+	int32_t end;
+	int32_t file; /* the first file that may have that place or a later one */
+} BfCacheTasks;
+
+/* Sets follows_others of all files, which are in the order of their inputs and places. */
+extern void bf_group_cache_link_files(BfGroupCache *c, bool has_several_inputs);
+/* Can the current run have rows of the input? */
+extern bool bf_group_cache_reads_input(const BfGroupCache *c, int32_t input);
+/* For such an input, which has n tasks, and whose files begin at `first_file`. */
+extern BfCacheTasks
+bf_group_cache_tasks(const BfGroupCache *c, int32_t input, int32_t first_file, int32_t n);
+/* Returns the place of the next task, or -1 at the end. */
+extern int32_t bf_group_cache_next_task(const BfGroupCache *c, BfCacheTasks *t);
 
 #endif

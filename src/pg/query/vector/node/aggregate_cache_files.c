@@ -107,16 +107,6 @@ add_files(BifangGroupCache *m, BifangCachedScan *source)
 	}
 }
 
-static bool
-follows_others(const BifangGroupCache *m, int32 file)
-{
-	const int place = list_nth_int(m->places, file);
-
-	if (((const BifangCachedScan *) list_nth(m->of_file, file))->first_file == file)
-		return place > 0 || m->append != NULL;
-	return place > list_nth_int(m->places, file - 1) + 1;
-}
-
 static void
 find_files(BifangGroupCache *m)
 {
@@ -144,7 +134,9 @@ find_files(BifangGroupCache *m)
 	for (int32 i = 0; i < m->core.n_files; i++)
 		m->core.files[i] =
 			(BfCachedFile){.rows = ((const BfScanUnit *) list_nth(m->files, i))->rows,
-						   .follows_others = follows_others(m, i)};
+						   .input = ((const BifangCachedScan *) list_nth(m->of_file, i))->branch,
+						   .place = list_nth_int(m->places, i)};
+	bf_group_cache_link_files(&m->core, m->append != NULL);
 	if (m->files != NIL)
 		bifang_group_cache_make_keys(m);
 	MemoryContextSwitchTo(caller);
@@ -169,19 +161,9 @@ bifang_group_cache_list(BfGroupCache *core, BfError *err)
 	return status;
 }
 
-/* NULL if there is no such file. */
-static const BifangCachedScan *
-source_of(const BifangGroupCache *m, int32 file)
-{
-	return file >= 0 && file < m->core.n_files ? list_nth(m->of_file, file) : NULL;
-}
-
 void
 bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs)
 {
-	const bool is_rest = m->core.reading == BF_GROUP_CACHE_REST;
-	const BifangCachedScan *first;
-	const BifangCachedScan *last;
 	ListCell *lc;
 
 	foreach (lc, m->core.is_running ? NIL : m->sources)
@@ -190,19 +172,8 @@ bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs)
 
 		source->is_wanted = !pruned[source->branch];
 	}
-	if (!m->core.is_running)
-		return;
-	first = source_of(m, is_rest ? m->core.rest_after : m->core.reading);
-	last = source_of(m, is_rest ? m->core.rest_before : m->core.reading);
-	for (int i = 0; i < n_inputs; i++)
-		pruned[i] |= (first != NULL && i < first->branch) || (last != NULL && i > last->branch);
-}
-
-static void
-add_unit(BfScanList *list, const BfScanUnit *u)
-{
-	list->units[list->n_units++] = *u;
-	bf_scan_list_count(list, u->tier, 1, u->rows, u->bytes);
+	for (int i = 0; m->core.is_running && i < n_inputs; i++)
+		pruned[i] |= !bf_group_cache_reads_input(&m->core, i);
 }
 
 bool
@@ -218,30 +189,19 @@ bifang_group_cache_units(const BifangTaskChoice *choice)
 {
 	const BifangCachedScan *source = (const BifangCachedScan *) choice;
 	const BifangGroupCache *m = source->cache;
-	const BfGroupCache *c = &m->core;
 	BfScanList list = bifang_scan_worklist(source->choice.scan)->list;
-	int32 file = Max(source->first_file, c->rest_after + 1);
-	int first =
-		source_of(m, c->rest_after) == source ? list_nth_int(m->places, c->rest_after) + 1 : 0;
-	int end = source_of(m, c->rest_before) == source ? list_nth_int(m->places, c->rest_before)
-													 : list_length(source->units);
+	BfCacheTasks tasks = bf_group_cache_tasks(&m->core, source->branch, source->first_file,
+											  list_length(source->units));
 
-	if (c->reading != BF_GROUP_CACHE_REST)
-	{
-		first = list_nth_int(m->places, c->reading);
-		end = first + 1;
-		file = c->n_files;
-	}
-	list.units = MemoryContextAlloc(m->cxt, (Size) (end - first) * sizeof *list.units);
+	list.units = MemoryContextAlloc(m->cxt, (Size) (tasks.end - tasks.place) * sizeof *list.units);
 	list.n_units = 0;
 	list.totals = (BfScanTotals){.exact = list.totals.exact};
-	for (int i = first; i < end; i++)
+	for (int32 place; (place = bf_group_cache_next_task(&m->core, &tasks)) >= 0;)
 	{
-		const bool is_file = source_of(m, file) == source && list_nth_int(m->places, file) == i;
+		const BfScanUnit *u = list_nth(source->units, place);
 
-		if (!is_file || !c->files[file].is_apart)
-			add_unit(&list, list_nth(source->units, i));
-		file += is_file;
+		list.units[list.n_units++] = *u;
+		bf_scan_list_count(&list, u->tier, 1, u->rows, u->bytes);
 	}
 	return list;
 }
