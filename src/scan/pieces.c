@@ -171,3 +171,13 @@ bf_scan_ranges_slice(const BfRangeSet *set, int64_t first, int64_t end, BfRange 
 	}
 	return slice;
 }
+
+int32_t
+bf_scan_piece_start(const BfScanUnit *u, int64_t groups, int64_t piece, bool tapers)
+{
+	const int64_t left = u->pieces - piece;
+
+	return u->first_group + (int32_t) (tapers
+										   ? groups - groups * left * left / u->pieces / u->pieces
+										   : groups * piece / u->pieces);
+}

@@ -501,3 +501,25 @@ bf_estimate_take_counted(BfColumnEstimate *e, int64_t distinct, int64_t counted_
 	e->unique = (double) distinct >= then * not_null * COUNT_UNIQUE_PART;
 	e->distinct = fmax(fmin((double) distinct, rows * not_null), 1);
 }
+
+void
+bf_partition_sum_add(BfPartitionSum *s, double rows, float null_fraction, int32_t width,
+					 float distinct)
+{
+	const double values = distinct < 0 ? (double) -distinct * rows : (double) distinct;
+
+	s->repeats |= -distinct < (1 - null_fraction) * (float) COUNT_UNIQUE_PART;
+	s->rows += rows;
+	s->nulls += rows * (double) null_fraction;
+	s->width += rows * width;
+	s->distinct = values <= 0 || s->distinct < 0 ? -1 : s->distinct + values;
+	s->most = fmax(s->most, values);
+}
+
+double
+bf_partition_sum_distinct(const BfPartitionSum *s, bool apart)
+{
+	if (!s->repeats)
+		return s->nulls / s->rows - 1;
+	return s->distinct < 0 ? 0 : apart ? s->distinct : s->most;
+}

@@ -91,4 +91,21 @@ extern void bf_summary_estimate(const BfColumnSummary *s, double table_rows, BfC
 extern void
 bf_estimate_take_counted(BfColumnEstimate *e, int64_t distinct, int64_t counted_rows, double rows);
 
+/* A column over the partitions of a table. It starts as all zeros. A number of different values has
+ * the form of pg_statistic: 0 is unknown, and a negative one is a share of the rows. */
+typedef struct BfPartitionSum
+{
+	double rows;
+	double nulls;
+	double width;	 /* of all rows together */
+	double distinct; /* the sum over the partitions; negative: unknown */
+	double most;	 /* different values in one partition */
+	bool repeats;	 /* some partition has a value twice */
+} BfPartitionSum;
+
+extern void bf_partition_sum_add(BfPartitionSum *s, double rows, float null_fraction, int32_t width,
+								 float distinct);
+/* With `apart`, no value is in two partitions. The sum must have rows. */
+extern double bf_partition_sum_distinct(const BfPartitionSum *s, bool apart);
+
 #endif

@@ -189,6 +189,9 @@ extern BfStatus bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfS
 /* The entries that come `first` to `end - 1` in the order of the set. `room` has set->n ranges. */
 extern BfRangeSet
 bf_scan_ranges_slice(const BfRangeSet *set, int64_t first, int64_t end, BfRange *room);
+/* The first row group of a piece of the unit, which has `groups` of them. With `tapers` the pieces
+ * get smaller and smaller, so that no thread waits long for another's last one. */
+extern int32_t bf_scan_piece_start(const BfScanUnit *u, int64_t groups, int64_t piece, bool tapers);
 /* Into how many pieces all units would be cut. */
 extern int64_t bf_scan_list_pieces(const BfScanList *l);
 /* What tells lists apart: those who share one by numbers must have made the same. Never 0. */

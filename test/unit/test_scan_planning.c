@@ -108,3 +108,24 @@ TEST(scan_pins_take_the_density_of_a_sample)
 	bf_scan_pins_estimate(&pins, 90, 1000, 1000);
 	EXPECT(sources[0].rows == 30 && sources[1].rows == 7);
 }
+
+TEST(scan_partitions_add_up)
+{
+	BfPartitionSum s = {0};
+
+	bf_partition_sum_add(&s, 100, 0.5F, 4, -0.5F);
+	EXPECT(bf_partition_sum_distinct(&s, false) == -0.5);
+	bf_partition_sum_add(&s, 100, 0, 4, 20);
+	EXPECT(bf_partition_sum_distinct(&s, true) == 70 && bf_partition_sum_distinct(&s, false) == 50);
+	bf_partition_sum_add(&s, 100, 0, 4, 0);
+	EXPECT(bf_partition_sum_distinct(&s, true) == 0);
+}
+
+TEST(scan_splits_taper)
+{
+	const BfScanUnit task = {.first_group = 10, .pieces = 4};
+
+	EXPECT_EQ(bf_scan_piece_start(&task, 16, 1, false), 14);
+	EXPECT_EQ(bf_scan_piece_start(&task, 16, 1, true), 17);
+	EXPECT_EQ(bf_scan_piece_start(&task, 16, 4, true), 26);
+}

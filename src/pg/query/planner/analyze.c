@@ -23,14 +23,19 @@
 /* Units that are read at least, when there are more. */
 #define UNITS_WANTED 64
 
+typedef struct Numbered
+{
+	HeapTuple row;
+	int64 order;
+} Numbered;
+
 typedef struct Sampler
 {
 	BifangScan *scan;
 	TupleDesc desc;
 	Datum *values;
 	bool *isnull;
-	HeapTuple *rows;
-	int64 *order; /* row number of each sampled row */
+	Numbered *rows; /* the sample, with the number of each row */
 	int n;
 	int target;
 	int32 step; /* between the units that are read */
@@ -39,11 +44,11 @@ typedef struct Sampler
 	ReservoirStateData state;
 } Sampler;
 
-static HeapTuple
+static Numbered
 form_row(Sampler *sm)
 {
 	bifang_scan_copy_row(sm->scan, sm->values, sm->isnull);
-	return heap_form_tuple(sm->desc, sm->values, sm->isnull);
+	return (Numbered){heap_form_tuple(sm->desc, sm->values, sm->isnull), (int64) sm->seen};
 }
 
 static void
@@ -51,10 +56,7 @@ sample_row(Sampler *sm)
 {
 	Assert(sm->n <= sm->target);
 	if (sm->n < sm->target)
-	{
-		sm->order[sm->n] = (int64) sm->seen;
 		sm->rows[sm->n++] = form_row(sm);
-	}
 	else
 	{
 		if (sm->skip < 0)
@@ -64,20 +66,13 @@ sample_row(Sampler *sm)
 			int k = (int) (sm->target * sampler_random_fract(&sm->state.randstate));
 
 			Assert(k >= 0 && k < sm->n);
-			heap_freetuple(sm->rows[k]);
+			heap_freetuple(sm->rows[k].row);
 			sm->rows[k] = form_row(sm);
-			sm->order[k] = (int64) sm->seen;
 		}
 		sm->skip -= 1;
 	}
 	sm->seen += 1;
 }
-
-typedef struct Numbered
-{
-	HeapTuple row;
-	int64 order;
-} Numbered;
 
 static int
 compare_order(const void *a, const void *b)
@@ -86,19 +81,6 @@ compare_order(const void *a, const void *b)
 	int64 y = ((const Numbered *) b)->order;
 
 	return (x > y) - (x < y);
-}
-
-static void
-sort_rows(Sampler *sm)
-{
-	Numbered *all = palloc((Size) (sm->n + 1) * sizeof *all);
-
-	for (int i = 0; i < sm->n; i++)
-		all[i] = (Numbered){sm->rows[i], sm->order[i]};
-	qsort(all, (size_t) sm->n, sizeof *all, compare_order);
-	for (int i = 0; i < sm->n; i++)
-		sm->rows[i] = all[i].row;
-	pfree(all);
 }
 
 /* Rows of the whole table, by what was seen of it. */
@@ -143,7 +125,7 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 			 double *totaldeadrows)
 {
 	TupleDesc desc = RelationGetDescr(relation);
-	Sampler sm = {.desc = desc, .rows = rows, .target = targrows, .skip = -1};
+	Sampler sm = {.desc = desc, .target = targrows, .skip = -1};
 	Snapshot snapshot = RegisterSnapshot(GetTransactionSnapshot());
 	BifangOptions o = options_of(relation);
 	List *attrs = NIL;
@@ -157,7 +139,7 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 	bifang_scan_set_purpose(sm.scan, BIFANG_SCAN_SAMPLE);
 	sm.values = palloc0((Size) desc->natts * sizeof(Datum));
 	sm.isnull = palloc((Size) desc->natts * sizeof(bool));
-	sm.order = palloc((Size) targrows * sizeof(int64));
+	sm.rows = palloc((Size) targrows * sizeof *sm.rows);
 	memset(sm.isnull, true, (size_t) desc->natts);
 	reservoir_init_selection_state(&sm.state, targrows);
 	bifang_scan_restart(sm.scan);
@@ -169,7 +151,9 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 		for (BifangSlice *slice = bifang_scan_slice(sm.scan); slice->row < slice->n; slice->row++)
 			sample_row(&sm);
 	}
-	sort_rows(&sm);
+	qsort(sm.rows, (size_t) sm.n, sizeof *sm.rows, compare_order);
+	for (int i = 0; i < sm.n; i++)
+		rows[i] = sm.rows[i].row;
 	*totalrows = total_rows(&sm);
 	*totaldeadrows = 0;
 	bifang_scan_free(sm.scan);

@@ -13,9 +13,7 @@
 #include "utils/typcache.h"
 
 #include "pg/catalog/option/options.h"
-
-/* Of so many values all are different. */
-#define UNIQUE_PART 0.99f
+#include "scan/summary.h"
 
 /* Between which values one partition's are. */
 typedef struct Bounds
@@ -28,12 +26,7 @@ typedef struct Sum
 {
 	BifangColumnStatsFn known;
 	bool ours; /* a partition is one of which files told */
-	bool unique;
-	double rows;
-	double nulls;
-	double width;
-	double distinct; /* of all partitions together, were they apart; -1 = unknown */
-	double most;	 /* of one of them */
+	BfPartitionSum all;
 	/* Of partitions that have any values; n_bounds = -1: not known of all, or nobody asks. */
 	int n_bounds;
 	int max_bounds;
@@ -113,18 +106,12 @@ add_leaf(Sum *s, const RelOptInfo *rel, Oid relid, AttrNumber attnum)
 {
 	HeapTuple tuple = leaf_stats(s, relid, attnum);
 	Form_pg_statistic stats;
-	double distinct;
 
 	if (tuple == NULL)
 		return false;
 	stats = (Form_pg_statistic) GETSTRUCT(tuple);
-	distinct = stats->stadistinct < 0 ? -stats->stadistinct * rel->tuples : stats->stadistinct;
-	s->unique &= -stats->stadistinct >= (1 - stats->stanullfrac) * UNIQUE_PART;
-	s->rows += rel->tuples;
-	s->nulls += rel->tuples * stats->stanullfrac;
-	s->width += rel->tuples * stats->stawidth;
-	s->distinct = distinct <= 0 || s->distinct < 0 ? -1 : s->distinct + distinct;
-	s->most = Max(s->most, distinct);
+	bf_partition_sum_add(&s->all, rel->tuples, stats->stanullfrac, stats->stawidth,
+						 stats->stadistinct);
 	if (stats->stanullfrac < 1)
 		add_bounds(s, tuple);
 	heap_freetuple(tuple);
@@ -191,25 +178,22 @@ is_key(const RelOptInfo *rel, AttrNumber attnum)
 }
 
 static HeapTuple
-form_tuple(const Sum *s, Oid relid, AttrNumber attnum, bool add_up)
+form_tuple(const BfPartitionSum *s, Oid relid, AttrNumber attnum, bool add_up)
 {
 	Relation statistic = table_open(StatisticRelationId, AccessShareLock);
-	double distinct = s->distinct < 0 ? 0 : add_up ? s->distinct : s->most;
-	double nulls = s->nulls / s->rows;
 	Datum values[Natts_pg_statistic] = {0};
 	bool isnull[Natts_pg_statistic];
 	HeapTuple tuple;
 
 	for (int i = 0; i < Natts_pg_statistic; i++)
 		isnull[i] = i >= Anum_pg_statistic_stanumbers1 - 1;
-	if (s->unique)
-		distinct = nulls - 1;
 	values[Anum_pg_statistic_starelid - 1] = ObjectIdGetDatum(relid);
 	values[Anum_pg_statistic_staattnum - 1] = Int16GetDatum(attnum);
 	values[Anum_pg_statistic_stainherit - 1] = BoolGetDatum(true);
-	values[Anum_pg_statistic_stanullfrac - 1] = Float4GetDatum((float4) nulls);
+	values[Anum_pg_statistic_stanullfrac - 1] = Float4GetDatum((float4) (s->nulls / s->rows));
 	values[Anum_pg_statistic_stawidth - 1] = Int32GetDatum((int32) (s->width / s->rows));
-	values[Anum_pg_statistic_stadistinct - 1] = Float4GetDatum((float4) distinct);
+	values[Anum_pg_statistic_stadistinct - 1] =
+		Float4GetDatum((float4) bf_partition_sum_distinct(s, add_up));
 	tuple = heap_form_tuple(RelationGetDescr(statistic), values, isnull);
 	table_close(statistic, AccessShareLock);
 	return tuple;
@@ -220,7 +204,7 @@ bifang_statistics_of_parent(PlannerInfo *root, Index varno, AttrNumber attnum,
 							BifangColumnStatsFn known)
 {
 	const RangeTblEntry *rte = root->simple_rte_array[varno];
-	Sum s = {.known = known, .unique = true};
+	Sum s = {.known = known};
 	TypeCacheEntry *type;
 	bool key;
 	Oid typid;
@@ -236,7 +220,7 @@ bifang_statistics_of_parent(PlannerInfo *root, Index varno, AttrNumber attnum,
 	key = is_key(root->simple_rel_array[varno], attnum);
 	if (key || !OidIsValid(type->cmp_proc))
 		s.n_bounds = -1;
-	if (!add_children(root, &s, varno, attnum) || !s.ours || s.rows <= 0)
+	if (!add_children(root, &s, varno, attnum) || !s.ours || s.all.rows <= 0)
 		return NULL;
-	return form_tuple(&s, rte->relid, attnum, s.unique || key || apart(&s));
+	return form_tuple(&s.all, rte->relid, attnum, !s.all.repeats || key || apart(&s));
 }

@@ -195,25 +195,14 @@ ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
 	}
 }
 
-/* Where pieces taper, no thread waits long for another's last one. */
-static int32
-first_row_group(const BifangScan *s, const BfScanUnit *u, int64 groups, int64 piece)
-{
-	int64 left = u->pieces - piece;
-
-	if (s->use.tapers)
-		return (int32) (groups - groups * left * left / u->pieces / u->pieces);
-	return (int32) (groups * piece / u->pieces);
-}
-
 static void
 choose_row_groups(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *file,
 				  BfFileRead *read, BfRowFilter *once)
 {
 	int64 groups = u->n_groups > 0 ? u->n_groups : file->n_groups;
 
-	read->first_group = u->first_group + first_row_group(s, u, groups, u->piece);
-	read->end_group = u->first_group + first_row_group(s, u, groups, u->piece + 1);
+	read->first_group = bf_scan_piece_start(u, groups, u->piece, s->use.tapers);
+	read->end_group = bf_scan_piece_start(u, groups, u->piece + 1, s->use.tapers);
 	ask_footer(s, read->projection, once);
 	/* The best row groups are often neighbours, and would all be one thread's. */
 	if (u->pieces > 1 && once->bound != NULL)
