@@ -66,7 +66,7 @@ bifang_followers_start(void)
 		bifang_start_follower(lfirst_oid(lc));
 }
 
-/* It finds a deadlock before the application does, and is the one to give way. */
+/* A mirror's process finds a deadlock before the application does, and is the one to give way. */
 static Argument
 begin_process(Oid database)
 {
@@ -103,7 +103,7 @@ start_copier(Oid schema)
 	return start("bifang_copier_main", "bifang mirror copy", (Argument){schema});
 }
 
-/* The next list of the database's tables starts another one. */
+/* The next list of the database's tables starts another follower. */
 static void
 ask_for_successor(int code, Datum arg)
 {

@@ -100,7 +100,7 @@ call(const BfJobSubject *b, BfJobKind job, Node *context)
 	(void) FunctionCallInvoke(arguments);
 }
 
-/* False: somebody else has it, or it is gone. */
+/* False: another process has the table, or the table is gone. */
 static bool
 lock_subject(const BfJobSubject *b, BfJobKind job)
 {
@@ -115,7 +115,7 @@ lock_subject(const BfJobSubject *b, BfJobKind job)
 		   bifang_try_lock_table(b->table_id, BIFANG_TABLE_MAINTAIN);
 }
 
-/* Would it end in waiting for a base backup? */
+/* Would the job have to wait for a base backup? */
 static bool
 meets_backup(const BfJobSubject *b)
 {
@@ -125,7 +125,7 @@ meets_backup(const BfJobSubject *b)
 	return bifang_backup_copies(o.warehouse);
 }
 
-/* What garbage removal has done stands, also if a part of it has failed. */
+/* The work of garbage removal is committed, also if a part of it has failed. */
 static void
 commit_and_raise(const ErrorData *failure)
 {

@@ -72,7 +72,7 @@ with_table(uint64 hash, Oid relid, Oid owner)
 					SearchSysCache2(USERMAPPINGUSERSERVER, ObjectIdGetDatum(InvalidOid), server));
 }
 
-/* It changes with ALTER EXTENSION ... UPDATE. */
+/* The version of the extension's row changes with ALTER EXTENSION ... UPDATE. */
 static uint64
 extension_row_version(void)
 {
@@ -84,7 +84,7 @@ extension_row_version(void)
 	return HeapTupleIsValid(tuple) ? HeapTupleHeaderGetRawXmin(tuple->t_data) : 0;
 }
 
-/* Its children may be topics that feed it. */
+/* The table's children may be topics that feed it. */
 static uint64
 definition_of(const Listing *l, const BifangOptions *o)
 {
@@ -97,7 +97,7 @@ definition_of(const Listing *l, const BifangOptions *o)
 	return hash_combine64(hash, bifang_mirror_progress(o->relid).is_single) | 1;
 }
 
-/* NULL: it is listed already. */
+/* Adds a table to the list. NULL: it is listed already. */
 static BfListedTable *
 add(const Listing *l, int64 table_id, Oid serverid, const char *ns, const char *name)
 {
@@ -146,7 +146,7 @@ add_foreign_table(void *arg)
 	t->pointer = bifang_pointer_hash(&row);
 }
 
-/* What is wrong with one table is in no other's way. */
+/* An error in one table does not keep the others from the list. */
 static void
 add_foreign_tables(Listing *l)
 {

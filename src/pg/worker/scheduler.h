@@ -15,9 +15,10 @@ extern BfRoster bifang_roster;
 
 /* Brings the databases up to date with pg_database. With an oid, only that one counts. */
 extern void bifang_roster_find_databases(Oid only);
-/* Is it being dropped, renamed, moved or copied, which waits until nobody is connected to it? */
+/* Is the database being dropped, renamed, moved or copied, which waits until nobody is connected to
+ * it? */
 extern bool bifang_database_is_wanted(Oid database);
-/* Has all databases closed and forgotten. */
+/* Closes all databases, and forgets those that have no worker. */
 extern void bifang_roster_give_up(void);
 /* Publishes the figures of each server in pg/server/activity.h. */
 extern void bifang_report_activity(int64 now);
@@ -29,7 +30,8 @@ extern void bifang_report_activity(int64 now);
 extern int64 bifang_pool_work(int64 now);
 /* Ends the workers of closed databases, or of all, whatever they are doing. */
 extern void bifang_pool_terminate(bool all);
-/* After a reload. Each worker leaves when its task is done, so that later tasks get new settings.
+/* Call it after a reload. Each worker then leaves when its task is done, so that later tasks get
+ * new settings.
  */
 extern void bifang_pool_renew(void);
 /* Is there no worker, and could the last one not be started? */

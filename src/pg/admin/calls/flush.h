@@ -8,7 +8,7 @@
 
 #include "pg/maintain/optimize/optimize.h"
 
-/* Checks rights, takes the locks, and adds to `sum`. */
+/* Flushes one table, with the checks and locks of the function, and adds the result to `sum`. */
 extern void bifang_flush_table(Oid relid, BifangOptimizeResult *sum);
 
 #endif

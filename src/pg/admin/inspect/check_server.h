@@ -19,8 +19,8 @@ typedef struct BifangServerCheck
 	BifangShow rows;
 	BifangOptions options; /* the server's */
 	const char *read_only; /* why nothing may be written; NULL = it may */
-	const char *part;	   /* of the next rows */
-	const char *target;	   /* likewise, in the database's encoding */
+	const char *part;	   /* the first column of the next rows */
+	const char *target;	   /* their second column, in the database's encoding */
 
 	/* A table of an outside catalog that could be loaded; `table.location` NULL = none. UTF-8. */
 	struct

@@ -12,7 +12,8 @@
 #include "datatype/timestamp.h"
 
 extern bool bifang_server_is_silent(Oid serverid);
-/* After a failure: the server is silent if more than wait_ms have passed since it was asked. */
+/* Call it after a failure. The server counts as silent if more than wait_ms have passed since it
+ * was asked. */
 extern void bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms);
 
 /* As bifang_attempt(), but with a short store_timeout. Returns why the work failed

@@ -26,12 +26,12 @@ enum
 	DUMPED_XMIN /* of its membership in the extension */
 };
 
-/* What a role may not read. */
+/* The dumped tables and sequences that a role may not read. */
 typedef struct Unreadable
 {
 	StringInfoData names;
-	int first_release; /* of those relations */
-	int last_readable; /* the latest release of the others */
+	int first_release; /* the oldest release that added one of them */
+	int last_readable; /* the newest release whose tables the role can read */
 	bool all_new;	   /* the running update has created them all */
 } Unreadable;
 

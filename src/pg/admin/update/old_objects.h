@@ -19,8 +19,9 @@ typedef enum BifangOldRows
 	BIFANG_OLD_ROWS_RESTORE
 } BifangOldRows;
 
-/* Gives such ledgers and jobs to their tables. Those of dropped tables get a number of no table,
- * under which bifang.register_table() finds them. Doing it twice changes nothing. */
+/* Gives the ledgers and jobs that lack a table_id to their tables. Those of dropped tables get a
+ * number of no table, under which bifang.register_table() finds them. Doing it twice changes
+ * nothing. */
 extern void bifang_old_rows_link(BifangOldRows when);
 /* For a dump of 0.1: gives each catalog to the server of its name, else to the oldest server that
  * names it. */
@@ -45,9 +46,9 @@ extern void bifang_old_tables_of_third(void);
 
 /* ---- dumpers.c ---- */
 
-/* Grants SELECT on the remaining ones to each role that may read all of an earlier release. A role
- * from which one of them was withheld gets nothing. An update names both kinds of roles.
- * The caller is a superuser. */
+/* Grants SELECT on the newer dumped tables to each role that may read all those of an earlier
+ * release. A role from which one of those was withheld gets nothing. An update names both kinds of
+ * roles. The caller is a superuser. */
 extern void bifang_dumpers_extend(bool updating);
 
 #endif

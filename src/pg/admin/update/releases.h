@@ -29,7 +29,7 @@ extern BifangRelease bifang_release_of_dumped(const char *name);
 /* Gives a table of that release or an earlier one the options for the rules that ended with that
  * release. Returns false if it needs none, or has them. */
 extern bool bifang_release_keep_rules(Oid relid, BifangRelease last);
-/* Takes them away again. */
+/* Takes those options away again. */
 extern void bifang_release_drop_rules(Oid relid, BifangRelease last);
 
 #endif

@@ -15,7 +15,7 @@
 /* The oids of the writable lake tables among a table and its descendants, which it locks. NIL for
  * InvalidOid. */
 extern List *bifang_lake_family(Oid parent);
-/* At the end of a command. Raises 0A000. */
+/* Raises 0A000 if a subcommand could leave wrong rows in a lake table. */
 extern void bifang_check_subcommands(const Node *command);
 
 /* ---- constraints.c ---- */
@@ -23,12 +23,12 @@ extern void bifang_check_subcommands(const Node *command);
 /* The CHECK constraint that holds the rows of a moved partition within its bounds. */
 #define BIFANG_MOVE_BOUNDS "bifang_move_bounds"
 
-/* At the end of a command, when its foreign tables are bound. Raises 23514. */
+/* Raises 23514 if rows violate a new constraint. The command's foreign tables must be bound. */
 extern void bifang_validate_constraints(const Node *command);
 
 /* ---- retention.c ---- */
 
-/* At the end of a command. The option follows a renamed column. Raises if the command has left a
+/* The option retention_column follows a renamed column. Raises if the command has left a
  * table with a retention that the worker cannot apply. */
 extern void bifang_retention_follow(const Node *command);
 

@@ -22,7 +22,7 @@ typedef struct BifangQuery
  * bifang_spi_end(). */
 extern BifangQuery bifang_query_prepare(const char *text);
 
-/* `source` has the column, or is NULL. */
+/* The dimensions that an array column was declared with. `source` has the column, or is NULL. */
 extern int bifang_declared_dimensions(Relation source, Form_pg_attribute att);
 /* A result has no dimensions of arrays. These take them from the columns and constructors that the
  * query names. */

@@ -18,7 +18,7 @@ typedef struct BifangReplacement
 	const char *server;		 /* NULL: the replacement is a heap table */
 	Datum options;			 /* of a lake table, as jsonb */
 	Oid relid;				 /* from bifang_replacement_create on */
-	const char *on_conflict; /* which it gets after the copy; NULL: the default */
+	const char *on_conflict; /* the option that it gets after the copy; NULL: the default */
 } BifangReplacement;
 
 /* Raises if the partition or its parent has something that the replacement could not keep. */
@@ -26,7 +26,7 @@ extern void bifang_replacement_check(const BifangReplacement *t);
 /* The part of that check which other engines can change: a heap table would get all values. */
 extern void bifang_replacement_check_values(const BifangReplacement *t);
 extern void bifang_replacement_create(BifangReplacement *t);
-/* For a heap table that has its rows. */
+/* Builds the indexes of a heap table, once it has its rows. */
 extern void bifang_replacement_build_indexes(const BifangReplacement *t);
 /* Drops the partition, and attaches the replacement with its name and privileges. */
 extern void bifang_replacement_take_place(const BifangReplacement *t);

@@ -10,9 +10,10 @@
 
 /* ---- alter_branch.c ---- */
 
-/* Do the options of a command (DefElem *) add, set or drop it? */
+/* Do the options of a command (DefElem *) add, set or drop logical_files? */
 extern bool bifang_logical_files_is_among(List *options);
-/* After such a command on the foreign table. Dropping the option brings the branch back. */
+/* Applies that option after such a command on the foreign table. Dropping the option brings the
+ * branch back. */
 extern void bifang_logical_files_altered(Oid relid);
 /* After any ALTER SERVER: the same for its tables that have no such option themselves. */
 extern void bifang_logical_files_server_altered(Oid serverid, List *changes);

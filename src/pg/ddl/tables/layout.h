@@ -19,15 +19,15 @@
 
 #include "pg/table/table.h"
 
-/* Does one of the options of a command (DefElem *) belong to these? */
+/* Does a command change one of the three options (DefElem *)? */
 extern bool bifang_layout_is_among(const List *options);
 /* Has the foreign table a lake table that can be changed from here? */
 extern bool bifang_layout_can_change(Oid relid);
-/* After ALTER ... OPTIONS with these changes (DefElem *). */
+/* Applies the changes (DefElem *) of an ALTER ... OPTIONS to the lake table. */
 extern void bifang_layout_altered(Oid relid, const List *options);
-/* For a foreign table that is bound to an existing lake table. Raises if they differ. */
+/* Raises if a foreign table's options differ from the existing lake table that it is bound to. */
 extern void bifang_layout_bind(const BifangOptions *o, const BifangLakeTable *row);
-/* After columns were renamed or dropped. */
+/* Rewrites the options after columns were renamed or dropped. */
 extern void bifang_layout_renew_options(Oid relid);
 
 #endif

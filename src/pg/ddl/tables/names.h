@@ -33,15 +33,15 @@ bifang_name_equal(BifangName a, BifangName b)
 		   strcmp(a.name, b.name) == 0;
 }
 
-/* The catalog's row as of now. */
+/* Looks up the table's row in the catalog, under the latest snapshot. */
 extern bool bifang_lookup_now(const BifangOptions *o, BifangLakeTable *row);
 
 extern BifangName bifang_name_of_relation(Oid relid);
 /* Finds the lake table with this SQL name. */
 extern bool bifang_name_find(const char *catalog, BifangName name, BifangLakeTable *row);
-/* Makes it the SQL name of the table. The table that had it is left without one. */
+/* Makes `name` the table's SQL name. The table that had it is left without one. */
 extern void bifang_name_give(const BifangLakeTable *row, BifangName name);
-/* Afterwards no table has this SQL name. */
+/* Takes this SQL name from the table that has it. */
 extern void bifang_name_give_up(const char *catalog, BifangName name);
 /* The foreign table of release 0.2 that withholds the lake table's SQL name, or InvalidOid.
  * `ns_given`: the new table names the namespace by an option, so schemas do not matter. */

@@ -16,7 +16,7 @@
 extern bool bifang_owns_lake_table(Oid relid);
 /* Raises 42501 if the catalog is shared with the server, and not the current user's. */
 extern void bifang_check_catalog_owner(const BifangOptions *o);
-/* For a foreign table that claims a lake table which it did not make. Raises unless the current
+/* Checks a foreign table that claims a lake table which it did not make. Raises unless the current
  * user could call bifang.drop_table() or is restoring its own table, or if another foreign table
  * owns the lake table. */
 extern void bifang_check_new_owner(Oid relid);
@@ -27,8 +27,8 @@ extern void bifang_check_new_owner(Oid relid);
 extern void bifang_refuse_running_insert(const BifangLakeTable *row);
 /* Deletes the table's row and alias. The caller holds BIFANG_TABLE_DROP. */
 extern void bifang_remove_from_catalog(const BifangLakeTable *row);
-/* Just before a foreign table of this wrapper is dropped. The lake table of a managed table is
- * dropped with it; of any other a NOTICE says that it stays. */
+/* Call it just before a foreign table of this wrapper is dropped. The lake table of a managed table
+ * is dropped with it; of any other a NOTICE says that it stays. */
 extern void bifang_follow_drop(Oid relid);
 /* What DROP FOREIGN TABLE does to the lake table of a managed table. */
 extern void bifang_drop_managed(const BifangOptions *o);
@@ -42,11 +42,11 @@ extern void bifang_follow_rename(Oid relid, BifangName old);
 
 /* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
 extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
-/* Did this session keep it? With `as_owner`, only if the foreign table was managed and the current
- * user dropped it. */
+/* Did this session keep the lake table? With `as_owner`, only if the foreign table was managed and
+ * the current user dropped it. */
 extern bool bifang_restored_table_has(const BifangLakeTable *row, bool as_owner);
-/* Did any session keep it within a day? The jobs and sections of a restore have sessions of their
- * own. Only the first call says so. */
+/* Did any session keep the lake table within a day? The jobs and sections of a restore have
+ * sessions of their own. Only the first call says so. */
 extern bool bifang_restored_table_take(const BifangLakeTable *row);
 
 #endif

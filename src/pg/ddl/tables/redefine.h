@@ -42,7 +42,7 @@ typedef struct BifangRedefinition
 extern void bifang_redefine(const BifangRedefinition *r);
 /* Can rows of the one type stay as they are under the other? */
 extern bool bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key);
-/* 0: the lake table has none. */
+/* The id of the column's field; 0: the lake table has none. */
 extern int32 bifang_field_of_column(Oid relid, AttrNumber attnum);
 extern void bifang_bind_field(Oid relid, AttrNumber attnum, int32 field_id);
 

@@ -16,19 +16,20 @@
 
 typedef struct BifangDecoder BifangDecoder;
 
-/* For the transactions that commit from u->reached on. Sets *out before anything can fail. */
+/* Makes a decoder for the transactions that commit from u->reached on. Sets *out before anything
+ * can fail. */
 extern void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
-/* Does it pass on the changes of all these leaves, in the files that they have now? */
+/* Does the decoder pass on the changes of all these leaves, in the files that they have now? */
 extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
-/* The limit's end is flushed. */
+/* Decodes into the upstream's inbox. The WAL must be flushed up to the limit's end. */
 extern void bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit);
 extern void bifang_decoder_confirm(const BifangDecoder *d);
-/* The WAL that a new decoder would read again. */
+/* The bytes of WAL that a new decoder would have to read again. */
 extern int64 bifang_decoder_backlog(const BifangDecoder *d);
 extern void bifang_decoder_free(BifangDecoder *d, bool after_error);
 
-/* The server looks it up by name. */
+/* The server looks this function up by name. */
 extern PGDLLEXPORT void _PG_output_plugin_init(OutputPluginCallbacks *callbacks);
 
 #endif

@@ -23,15 +23,15 @@ typedef struct BifangSourceTables
 	List *all; /* BifangSourceTable * */
 } BifangSourceTables;
 
-/* As they are now. While their digest stays, the result is u->tables again. One that is replaced
- * lives until the transaction ends. */
+/* Returns the tables as they are now. While their digest stays the same, the result is u->tables
+ * again. A result that is replaced lives until the transaction ends. */
 extern const BifangSourceTables *bifang_describe(BifangUpstream *u, const BifangMirrorSet *set);
-/* Some of them, under the upstream's snapshot. */
+/* Returns the given tables under the upstream's snapshot. */
 extern const BifangSourceTables *
 bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const List *relids);
-/* NULL if there is none. */
+/* The description of one table, or NULL. */
 extern Jsonb *bifang_source_json(const BifangSourceTables *tables, Oid relid);
-/* As SQL: '{1,2}'::oid[] */
+/* Writes OIDs as SQL: '{1,2}'::oid[] */
 extern char *bifang_oid_array(const List *oids);
 
 #endif

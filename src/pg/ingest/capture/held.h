@@ -12,9 +12,9 @@
 #include "pg/ingest/capture/inbox.h"
 #include "pg/ingest/capture/set.h"
 
-/* Adds the mirror's changes in the inbox. */
+/* Stores the changes that the inbox has for the mirror. */
 extern void bifang_held_add(BifangMirror *m, BifangInbox *in);
-/* The chunks that are held for the mirror, and then those in the inbox. */
+/* Visits the chunks that are held for the mirror, and then those in the inbox. */
 extern void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);
 extern bool bifang_held_exist(const BifangMirror *m, BifangInbox *in);

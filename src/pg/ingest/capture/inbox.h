@@ -11,9 +11,9 @@
 typedef struct BifangInbox BifangInbox;
 typedef void (*BifangChunkFn)(void *arg, const char *data, int length);
 
-/* It lives as long as the current memory context. */
+/* The inbox lives as long as the current memory context. */
 extern BifangInbox *bifang_inbox_new(void);
-/* Takes a message of message.h. A layout stays for all later changes of its table. */
+/* Adds a message of mirror/pgoutput.h. A layout stays for all later changes of its table. */
 extern void bifang_inbox_put(BifangInbox *in, TransactionId xid, const char *message, int length);
 extern int64 bifang_inbox_bytes(const BifangInbox *in);
 extern bool bifang_inbox_has(BifangInbox *in, Oid leaf);

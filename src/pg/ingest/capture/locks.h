@@ -11,24 +11,24 @@
 
 typedef enum BifangSetLock
 {
-	BIFANG_SET_ALTER,	/* of who changes or drops the set; background work gives way to it */
-	BIFANG_SET_COPY,	/* of who copies the mirrors in the state COPYING */
-	BIFANG_SET_STREAM,	/* of who reads the slot, or changes the set's rows */
-	BIFANG_SET_FOLLOWER /* of the set's background process */
+	BIFANG_SET_ALTER,	/* held to change or drop the set; background work gives way to it */
+	BIFANG_SET_COPY,	/* held to copy the mirrors in the state COPYING */
+	BIFANG_SET_STREAM,	/* held to read the slot, or to change the set's rows */
+	BIFANG_SET_FOLLOWER /* held by the set's follower */
 } BifangSetLock;
 
-/* To the end of the transaction. False: `wait` is false, and somebody has it. */
+/* Takes the lock until the transaction ends. False: `wait` is false, and another process has it. */
 extern bool bifang_set_lock(Oid id, BifangSetLock lock, bool wait);
 extern void bifang_set_unlock(Oid id, BifangSetLock lock);
-/* The same across transactions, without waiting. */
+/* Takes the lock for the session, without waiting. */
 extern bool bifang_set_claim(Oid id, BifangSetLock lock);
 extern void bifang_set_release(Oid id, BifangSetLock lock);
-/* Does another process have it? */
+/* Does another process have the lock? */
 extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
 /* Does somebody wait for the lock that this process has claimed? */
 extern bool bifang_set_is_wanted(Oid id, BifangSetLock lock);
 
-/* Serves interrupts, and may return early. */
+/* Sleeps, and serves interrupts. It may return early. */
 extern void bifang_mirror_pause(int ms);
 
 /* A transaction is in the WAL a moment before snapshots see it. Returns when snapshots see all

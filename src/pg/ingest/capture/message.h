@@ -20,11 +20,12 @@ extern Oid bifang_message_relid(const char *data, int length);
 /* The partition that a 'P' names. */
 extern Oid bifang_message_partition(StringInfo message);
 extern BfPgLayout *bifang_message_layout(StringInfo message);
-/* Raises unless the rows have `n` columns. It writes zero bytes into the message. */
+/* Reads a change, and raises unless its rows have `n` columns. This writes zero bytes into the
+ * message. */
 extern void bifang_message_change(StringInfo message, int n, bool is_local, BfPgChange *change);
 
 extern void bifang_message_begin(StringInfo message, char kind, Oid relid);
-/* A value of a column of this database, as 'd' or 't'. */
+/* Appends a value of a column of this database, as 'd' or 't'. */
 extern void bifang_message_add_value(StringInfo message, Form_pg_attribute att, Datum value);
 extern void bifang_message_add_text(StringInfo message, Oid typid, Datum value);
 /* The value of a 'd', palloc'd if it needs that. */

@@ -11,18 +11,19 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* BifangMirrorSet * of all schemas as they are now, without their mirrors. */
+/* Returns the sets of all schemas (BifangMirrorSet *) as they are now, without their mirrors. */
 extern List *bifang_schema_sets(void);
-/* With its mirrors; NULL if the schema has no set. */
+/* Returns the schema's set with its mirrors, or NULL. */
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* The schema of the set that has the table; InvalidOid: none has. */
 extern Oid bifang_schema_of_mirror(Oid target);
 
-/* Of either kind. A set can be stored once after it was read. */
+/* Stores a set of either kind. That is possible once after it was read. */
 extern void bifang_set_store(BifangMirrorSet *set);
-/* Before its schema gets that name. */
+/* Stores the name that the set's schema is about to get. */
 extern void bifang_set_rename(const BifangMirrorSet *set, const char *schema);
-/* Of a schema. A slot of this database is dropped when the transaction commits. */
+/* Deletes the rows of a schema's set. A slot of this database is dropped when the transaction
+ * commits. */
 extern void bifang_set_delete(BifangMirrorSet *set);
 
 #endif

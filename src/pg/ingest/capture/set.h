@@ -18,7 +18,7 @@
 
 typedef enum BifangMirrorState
 {
-	BIFANG_MIRROR_FOLLOWING, /* it shows the set's moment */
+	BIFANG_MIRROR_FOLLOWING, /* it shows the source's state at the set's position */
 	BIFANG_MIRROR_WAITING,	 /* its changes could not be applied, and are held (held.h) */
 	BIFANG_MIRROR_OUTDATED,	 /* it needs a copy, so its changes are not held */
 	BIFANG_MIRROR_COPYING,	 /* another process copies it, and its changes are held */
@@ -27,7 +27,7 @@ typedef enum BifangMirrorState
 	BIFANG_MIRROR_STATES
 } BifangMirrorState;
 
-/* What a mirror has of its source. */
+/* Which columns and rows of its source a mirror has. */
 typedef struct BifangMirrored
 {
 	Datum stored; /* the shape as jsonb, perhaps toasted; 0: there is none */
@@ -53,17 +53,17 @@ typedef struct BifangFailures
 
 typedef struct BifangMirror
 {
-	Oid schema;		  /* of its set */
-	const char *name; /* of its source; NULL for a single mirror */
+	Oid schema;		  /* the schema of its set */
+	const char *name; /* the name of its source; NULL for a single mirror */
 	Oid source;
 	Oid target; /* InvalidOid: it was never copied */
 	BifangMirrorState state;
-	List *leaves; /* whose changes are read */
+	List *leaves; /* the OIDs of the tables whose changes are read */
 	BifangMirrored has;
-	XLogRecPtr applied_lsn; /* its moment, while it does not follow */
+	XLogRecPtr applied_lsn; /* its own position, while it does not follow the set */
 	TimestampTz applied_at;
 	int64 held_bytes;
-	int64 copy_bytes; /* of the copy that is due; negative: not measured */
+	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
 	BifangFailures trouble;
 	const char *follows; /* of a single mirror; see singles.h */
 
@@ -103,12 +103,12 @@ typedef struct BifangMirrorSet
 	BifangMirroring asked;
 	const char *holder; /* the database, in this copy of the cluster, that the slot serves */
 	const char *slot;
-	const char *history;	/* of the source, up to applied_lsn; NULL: there is no slot yet */
+	const char *history;	/* identifies the source's WAL; NULL: there is no slot yet */
 	XLogRecPtr slot_start;	/* no two slots of the set have the same */
 	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before it */
-	TimestampTz applied_at; /* the source's state of that time */
+	TimestampTz applied_at; /* when the source had that state */
 	bool caught_up;			/* the last run read the WAL to its end */
-	const char *digest;		/* of the source's catalog at that moment */
+	const char *digest;		/* the digest of the source's catalog then */
 	BifangSlotReport report;
 	const char *error;
 
@@ -149,7 +149,7 @@ bifang_set_is_local(const BifangMirrorSet *set)
 	return !OidIsValid(set->asked.source_server);
 }
 
-/* What its locks are named by. */
+/* The OID that names the set's locks. */
 static inline Oid
 bifang_set_id(const BifangMirrorSet *set)
 {
@@ -157,19 +157,20 @@ bifang_set_id(const BifangMirrorSet *set)
 								   : ((const BifangMirror *) linitial(set->mirrors))->target;
 }
 
-/* With its targets; NULL if it has none. */
+/* The mirror's stored shape, with the targets of its columns; NULL if it has none. */
 extern BfSourceShape *bifang_mirror_shape(BifangMirror *m);
 extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
-/* Is a copy of all of it, or of new leaves, to be made? */
+/* Does the mirror need a copy of its whole source, or of new leaves? */
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
-/* Are its changes applied or held? */
+/* Are the mirror's changes applied or held? */
 extern bool bifang_mirror_takes_changes(const BifangMirror *m);
-/* Tells that its rows are replaced, because another table has the name of its source. */
+/* Warns that the mirror's rows are replaced, because another table has the name of its source. */
 extern void bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name);
-/* NULL if the set has none. */
+/* The mirror with that foreign table, or NULL. */
 extern BifangMirror *bifang_set_mirror(const BifangMirrorSet *set, Oid target);
 
-/* A snapshot of a source is a list of OIDs: xmin, xmax, and the running transactions. */
+/* Does the snapshot see the transaction? A snapshot of a source is a list of OIDs: xmin, xmax, and
+ * the running transactions. */
 extern bool bifang_xids_have(const List *snapshot, TransactionId xid);
 
 #endif

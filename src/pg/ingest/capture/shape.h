@@ -14,9 +14,9 @@
 
 #include "pg/ingest/capture/message.h"
 
-/* No column has a target yet. */
+/* Parses a shape. None of its columns has a target yet. */
 extern BfSourceShape *bifang_shape_parse(Jsonb *json);
-/* A member of such an object; NULL if it is null. */
+/* A member of a JSON object as text; NULL if it is null. */
 extern char *bifang_shape_member(Jsonb *json, const char *key);
 extern bool bifang_json_equal(const Jsonb *a, const Jsonb *b);
 

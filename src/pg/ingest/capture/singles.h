@@ -15,11 +15,11 @@
 #define BIFANG_FOLLOWS_NAME "name"
 #define BIFANG_FOLLOWS_TABLE "table"
 
-/* BifangMirrorSet * of all single mirrors as they are now. */
+/* Returns all single mirrors (BifangMirrorSet *) as they are now. */
 extern List *bifang_singles(void);
-/* NULL if the table is no single mirror. */
+/* Returns the table's set, or NULL if the table is no single mirror. */
 extern BifangMirrorSet *bifang_single_of(Oid target);
-/* Not stored yet. */
+/* Makes a single mirror that is not stored yet. */
 extern BifangMirrorSet *bifang_single_new(Oid source, Oid target);
 extern void bifang_single_store(const BifangMirrorSet *set);
 /* Deletes the row, and drops the slot when the transaction commits. */

@@ -31,14 +31,15 @@ typedef enum BifangSlotState
 extern void bifang_slot_check_server(void);
 /* The same, and if no slot is free. */
 extern void bifang_slot_check_room(void);
-/* Palloc'd. No other slot has it, on any server. */
+/* Returns a random name that no other slot has, on any server. */
 extern char *bifang_slot_new_name(void);
-/* Must come before the transaction's first write, and waits for running transactions. Returns the
- * slot's name. The slot decodes the transactions that commit from *start on. */
+/* Creates a slot. This must come before the transaction's first write, and waits for running
+ * transactions. Returns the slot's name. The slot decodes the transactions that commit from *start
+ * on. */
 extern char *bifang_slot_create(XLogRecPtr *start);
-/* Does nothing if the slot is missing or foreign by then. */
+/* Drops the slot after the commit, unless it is missing or foreign by then. */
 extern void bifang_slot_drop_at_commit(const char *name);
-/* The same at once, for a slot that is of no use whatever becomes of the transaction. */
+/* Drops the slot at once, for a slot that is of no use whatever becomes of the transaction. */
 extern void bifang_slot_drop_lost(const char *name);
 
 /* *confirmed is set for a usable slot. */

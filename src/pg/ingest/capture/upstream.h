@@ -40,9 +40,11 @@ typedef struct BifangPageRange
 
 typedef struct BifangUpstreamCalls
 {
-	/* String of each row. `in_snapshot`: under the one that is begun, else under a new one. */
+	/* Returns the first column of each row as a String. With `in_snapshot` the query runs under the
+	 * snapshot of begin_snapshot. */
 	List *(*query)(BifangUpstream *u, const char *sql, bool in_snapshot);
-	/* Would a new one, of the current user, be the same? Raises if there could be none. */
+	/* Would a new upstream of the current user have the same connection? Raises if that user could
+	 * have none. */
 	bool (*is_current)(BifangUpstream *u, const BifangMirrorSet *set);
 	/* Raises if the source cannot serve a new set. */
 	void (*check)(BifangUpstream *u, const BifangMirrorSet *set);
@@ -68,16 +70,17 @@ typedef struct BifangUpstreamCalls
 	/* The source may forget the transactions before `confirmed`. */
 	void (*confirm)(BifangUpstream *u);
 
-	/* Before a copy of these leaves, which would lack what open transactions have written. It and
-	 * the next raise a lock timeout if they would have to wait for longer. NULL: never needed. */
+	/* Waits for the open transactions that have written these leaves, because a copy would lack
+	 * their rows. This function and the next raise a lock timeout if they would have to wait for
+	 * longer. NULL: never needed. */
 	void (*await_writers)(BifangUpstream *u, const List *leaves, int patience_ms);
-	/* A snapshot (set.h) that sees all that was read. */
+	/* Begins a snapshot (set.h) that sees every transaction that was read. */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
-	/* False: the leaf is locked. Raises if it is not as the shape says. */
+	/* Reads a range of pages. False: the leaf is locked. Raises if it is not as the shape says. */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
 	void (*end_snapshot)(BifangUpstream *u);
 
-	/* Raises nothing if `after_error`. */
+	/* Closes the upstream. With `after_error` it raises nothing. */
 	void (*close)(BifangUpstream *u, bool after_error);
 } BifangUpstreamCalls;
 
@@ -92,14 +95,15 @@ struct BifangUpstream
 	const char *history; /* the set's, at `reached`; NULL: it stays as it is */
 	bool hides_truncate; /* no message tells of a TRUNCATE */
 	XLogRecPtr confirmed;
-	TimestampTz last_commit;		   /* of those that were read */
-	int64 n_changes;				   /* by the last read */
+	TimestampTz last_commit;		   /* the time of the last commit that was read */
+	int64 n_changes;				   /* changes that the last read has found */
 	struct BifangSourceTables *tables; /* describe.c */
 	TimestampTz unpublished_at;		   /* when `publish` has last failed; 0: it has not */
 };
 
 extern void bifang_upstream_free(BifangUpstream *u, bool after_error);
-/* The position must be committed here, and is made durable first. */
+/* Lets the source forget its WAL before the position. That must be committed here, and is made
+ * durable first. */
 extern void bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position);
 /* Raises a lock timeout if somebody waits to change or drop the set. */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
@@ -108,7 +112,7 @@ extern void bifang_upstream_refuse_changed(const BfSourceShape *shape) BIFANG_NO
 /* Raises unless the role may read all rows of a table of this database. */
 extern void bifang_source_check_rights(Oid relid, Oid role);
 
-/* Their caller sets `cxt` and `inbox`. */
+/* These make an upstream, whose `cxt` and `inbox` the caller sets. */
 extern BifangUpstream *bifang_local_upstream(void);
 extern BifangUpstream *bifang_remote_upstream(const BifangMirrorSet *set);
 

@@ -14,7 +14,8 @@
 
 #include "pg/ingest/capture/shape.h"
 
-/* NULL: the mirror's values do not tell, as for a hash or an expression. The shape has targets. */
+/* The condition for a leaf's rows. NULL: the mirror's values do not tell them, as for a hash or an
+ * expression. The shape must have its targets. */
 extern char *bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target);
 /* The same for the leaves with these OIDs. */
 extern char *bifang_bounds_of_some(const BfSourceShape *shape, const List *leaves, Oid target);
@@ -23,20 +24,20 @@ extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves
 /* The OIDs of the leaves whose own bounds do not tell their rows, such as a default partition. */
 extern List *bifang_bounds_vague(const BfSourceShape *shape, Oid target);
 
-/* With the names of the mirror's columns. */
+/* The condition as SQL, with the names of the mirror's columns. */
 extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);
 /* Deletes the mirror's rows that meet the condition. */
 extern void bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target);
-/* For ExecQual(), with a row of the mirror as the scan tuple. */
+/* Compiles the condition for ExecQual(), with a row of the mirror as the scan tuple. */
 extern ExprState *
 bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target);
-/* For the columns of the same names in another shape. NULL gives NULL. */
+/* Rewrites the condition for the columns of the same names in another shape. NULL gives NULL. */
 extern char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 
 /* Adds a dropped leaf's rows to those that are kept, which may be NULL. */
 extern char *bifang_bounds_keep(const char *kept, Oid leaf, const char *condition);
-/* Takes out the rows of a leaf that the source has. */
+/* Removes from the kept rows those of a leaf that the source has again. */
 extern char *bifang_bounds_release(const char *kept, Oid leaf, const char *condition);
 /* Could the kept rows and those of the condition be the same, judging by their text? */
 extern bool bifang_bounds_may_meet(const char *kept, const char *condition);

@@ -16,14 +16,14 @@
 
 typedef struct BifangRowCast BifangRowCast;
 
-/* The shape has its targets. Raises if there is no cast. */
+/* The shape must have its targets. Raises if a column has no cast. */
 extern BifangRowCast *
 bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Relation target);
 /* `values` are in the order of the shape's columns. The result is a virtual slot that lives until
  * the next call. Unchanged values are NULL in it, and are added to *unchanged. */
 extern TupleTableSlot *
 bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchanged);
-/* Only the key, into a slot of its own. NULL: a part of it is missing. */
+/* Converts only the key, into a slot of its own. NULL: a part of the key is missing. */
 extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values);
 /* The positions of the key's columns among the shape's. */
 extern const List *bifang_row_cast_key_positions(const BifangRowCast *cast);

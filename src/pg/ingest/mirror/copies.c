@@ -37,7 +37,7 @@ goes_with(const BifangMirror *a, const BifangMirror *b)
 		   a->trouble.error == NULL && b->trouble.error == NULL;
 }
 
-/* Lists of mirrors. Those that have been visible come first. */
+/* Returns lists of mirrors. Mirrors that have a foreign table come first. */
 static List *
 due_groups(const BifangRun *r)
 {
@@ -103,7 +103,7 @@ being_copied(const BifangMirrorSet *set)
 	return group;
 }
 
-/* From now on its changes are read. */
+/* From now on the mirror's changes are read. */
 static void
 watch(const BifangRun *r, BifangMirror *m)
 {
@@ -149,7 +149,7 @@ call_copier(BifangRun *r)
 
 /* ---- copies under one snapshot ---- */
 
-/* BifangCopy * for each mirror. */
+/* Begins a snapshot, and returns a BifangCopy for each mirror. */
 static List *
 begin_copies(BifangRun *r, const List *mirrors)
 {

@@ -61,7 +61,7 @@ bifang_kept_rows_choose(BifangMirror *m)
 		m->has.kept = NULL;
 }
 
-/* As text, which the column's new type may read. */
+/* Values are kept as text, which the column's new type may read. */
 static void
 take_row(void *arg, TupleTableSlot *row)
 {

@@ -9,14 +9,16 @@
 
 #include "pg/ingest/mirror/internal.h"
 
-/* Forgets them, if the mirror's option no longer asks for them. */
+/* Forgets the kept rows if the mirror's option does not ask for them. */
 extern void bifang_kept_rows_choose(BifangMirror *m);
-/* Reads them as rows of the plan's shape, with those of partitions that were dropped since the
- * mirror's shape, which are added to the plan's. NULL: there are none. */
+/* Reads the kept rows as rows of the plan's shape. Partitions that were dropped since the mirror's
+ * shape are added to the plan's kept rows first. NULL: there are none. */
 extern BifangInbox *bifang_kept_rows_take(BifangMirror *m, BifangPlan *p);
-/* Before a leaf that is new to the mirror is copied. One that comes back replaces its kept rows. */
+/* Call it before a leaf that is new to the mirror is copied. A leaf that comes back replaces its
+ * kept rows. */
 extern void bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf);
-/* A row is left out if the source has its key, or without a key an equal row. */
+/* Writes the kept rows back after a copy. A row is left out if the source has its key, or without a
+ * key an equal row. */
 extern void
 bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid);
 

@@ -35,7 +35,7 @@ struct BifangRowText
 typedef struct Removed
 {
 	const char *text;
-	int64 count; /* negative: so many are to be inserted again */
+	int64 count; /* negative: so many equal rows must be inserted again */
 	MinimalTuple row;
 } Removed;
 

@@ -24,7 +24,7 @@
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/roles.h"
 
-/* Beyond it, a mirror that is waiting gets a new copy instead. */
+/* Above this size of held changes, a mirror that is waiting gets a new copy instead. */
 #define HELD_BYTES_MAX ((int64) 256 << 20)
 
 #define NO_BOUNDS "The rows of a partition cannot be told from the others."
@@ -251,7 +251,7 @@ record(const Following *f)
 	f->run->rows += f->replay.n_changes;
 }
 
-/* A worker says it once. */
+/* A worker gives this warning once for each mirror. */
 static void
 warn_of_copies(void *arg)
 {

@@ -15,7 +15,7 @@
 
 /* run.c */
 
-/* Its memory is a child of `parent`. */
+/* Connects to the set's source. The upstream's memory is a child of `parent`. */
 extern BifangUpstream *bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent);
 /* What BifangMirrorSet.holder is in this database. */
 extern char *bifang_set_holder(const BifangMirrorSet *set);
@@ -26,7 +26,8 @@ extern const char *bifang_round_open(BifangRun *r);
  * later, after a pause that grows with its failures and with the time since `began`. */
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
-/* `error` NULL: the work begins, and counts as failed until it has ended. */
+/* Counts a failure, and sets the time of the next attempt. With `error` NULL the work begins, and
+ * counts as failed until it has ended. */
 extern void bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began);
 /* Brings the source's publication up to date with the mirrors. */
 extern void bifang_round_publish(BifangRun *r);
@@ -44,7 +45,8 @@ extern void bifang_members_check_targets(BifangMirrorSet *set);
 /* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
  * The next copy replaces its rows. Raises if its owner would get rows that it may not read. */
 extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
-/* What has these names now no longer stays out, unless the set excludes it by name. */
+/* Lets in the tables and columns that match these patterns now, unless the set excludes them by
+ * name. */
 extern void bifang_members_admit(BifangMirrorSet *set, const List *patterns);
 
 /* exclude.c */
@@ -64,7 +66,8 @@ extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
 
 /* Makes the copies that are due and are the runner's. False: it has made none. */
 extern bool bifang_copies_make(BifangRun *r);
-/* The copier's. Then it has BIFANG_SET_STREAM, and the set as it is now. */
+/* Makes the copier's copies. Afterwards the run holds BIFANG_SET_STREAM, and has read the set
+ * again. */
 extern bool bifang_copies_make_large(BifangRun *r);
 
 /* copy.c */
@@ -72,7 +75,7 @@ extern bool bifang_copies_make_large(BifangRun *r);
 typedef struct BifangCopy
 {
 	BifangRun *run;
-	BifangMirror *mirror; /* is not changed before bifang_copy_record() */
+	BifangMirror *mirror; /* it is not changed before bifang_copy_record() */
 	Jsonb *json;		  /* its source under the snapshot; NULL: that is gone */
 	List *snapshot;
 
@@ -92,18 +95,18 @@ extern void bifang_copy_measure(void *copy);
 extern void bifang_copy_rows(void *copy);
 /* Queries of the mirror may have to wait from here to the commit. */
 extern void bifang_copy_finish(void *copy);
-/* `m` is the copy's mirror, perhaps read again. */
+/* Notes a finished copy in its mirror `m`, which may have been read again. */
 extern void bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror *m);
 
 /* DefElem: the options that the user has given for its foreign tables. */
 extern List *bifang_set_options(const BifangMirrorSet *set);
 
-/* Copies beyond it are left to the copier. */
+/* Copies above this size are left to the copier. */
 #define BIFANG_SMALL_COPY_BYTES (16 << 20)
 
 /* read.c */
 
-/* Waits for a locked leaf as long as the runner may. */
+/* Reads a range of pages, and waits for a locked leaf as long as the runner may. */
 extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
 
 /* Calls `take` for each row of these leaves under the upstream's snapshot. The columns of `shape`
@@ -120,14 +123,14 @@ extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, Bif
 
 /* Raises unless the current user may change the schema's set. Takes all its locks. */
 extern BifangMirrorSet *bifang_set_take(Oid schema);
-/* With what it has on the source. */
+/* Deletes the set, and its slot and publication on the source. */
 extern void bifang_set_end(BifangMirrorSet *set);
 /* bifang.ingest() of one of its mirrors; `reload`: after a new copy. */
 extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload);
 
 /* single_calls.c */
 
-/* Raises if the table is no single mirror. */
+/* Returns the table's set, and raises if the table is no single mirror. */
 extern BifangMirrorSet *bifang_single_existing(Oid relid);
 
 #endif

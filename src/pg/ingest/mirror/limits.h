@@ -15,9 +15,9 @@
 
 typedef struct BifangValueLimits BifangValueLimits;
 
-/* NULL: no value of the column is mapped. */
+/* Prepares the mapping of a column's values. NULL: none of them is mapped. */
 extern BifangValueLimits *bifang_value_limits(Form_pg_attribute att, BfBadValues how);
-/* The value itself, if the lake can hold it. */
+/* Returns the value itself if the lake can hold it, and otherwise its substitute. */
 extern Datum bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull);
 
 #endif

@@ -19,7 +19,7 @@
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirror/views.h"
 
-/* As a column's target: the mirror had the column, and has dropped it. */
+/* The target of a column if the mirror had the column, and has dropped it. */
 #define TARGET_GONE MaxAttrNumber
 
 typedef struct Planning
@@ -93,7 +93,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
 		return;
-	/* Its owner has declared the column so. */
+	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && had.typid == c->typid && had.typmod == c->typmod)
 		return;
 	wanted = p->keeps_definition ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
@@ -450,7 +450,7 @@ plan_columns(Planning *p)
 
 /* ---- the key ---- */
 
-/* Of their sources; NIL if one has none. */
+/* The attribute numbers of the columns' sources; NIL if one has none. */
 static List *
 source_attnums(const List *key)
 {

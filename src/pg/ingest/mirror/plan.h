@@ -13,7 +13,7 @@
 #include "pg/ingest/capture/set.h"
 #include "pg/ddl/tables/redefine.h"
 
-/* As the target of a column that was left out, and is to be mirrored now. */
+/* The target of a column that was left out, and is to be mirrored from now on. */
 #define BIFANG_TARGET_ADMITTED (-1)
 
 typedef struct BifangPlannedColumn
@@ -33,21 +33,21 @@ typedef struct BifangPlan
 {
 	BfSourceShape *shape; /* target.c sets its targets */
 	List *columns;		  /* BifangPlannedColumn * */
-	List *key;			  /* some of them */
+	List *key;			  /* the columns of the key */
 	List *left_out;
 	const char *kept;
 	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
-	const char *name; /* that the foreign table gets; NULL: it keeps its name */
-	bool alters;	  /* its columns or its key */
+	const char *name; /* the foreign table's new name; NULL: it keeps its name */
+	bool alters;	  /* the mirror's columns or its key change */
 	bool needs_copy;
 	bool needs_empty; /* the lake table can change so only without rows */
 } BifangPlan;
 
-/* Changes nothing. The mirror's foreign table is locked, if it has one. */
+/* Makes the plan, and changes nothing. The mirror's foreign table must be locked, if it has one. */
 extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
-/* As for the option primary_key; NULL: there is none. */
+/* The key as the value of the option primary_key; NULL: there is none. */
 extern char *bifang_plan_key(const BifangPlan *p);
-/* Built-in, and such that a lake table can have it. */
+/* A built-in type for the column that a lake table can store. */
 extern BifangColumnType bifang_portable_type(const BfSourceColumn *c, bool is_key);
 
 #endif

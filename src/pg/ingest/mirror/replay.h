@@ -32,16 +32,18 @@ typedef struct BifangReplay
 
 /* Did a partition that neither shape has send changes as its root's? It needs no cast. */
 extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
-/* For a mirror with a key. */
+/* Puts the changes of a mirror with a key into a delta. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
-/* For one without: the rows that the changes remove, or those that they add. */
+/* For a mirror without a key: passes on the rows that the changes remove, or those that they add.
+ */
 extern void bifang_replay_rows(BifangReplay *r, bool removed, BifangRowFn take, void *arg);
-/* For a BifangDeltaSpec. */
+/* The row_is_missing of a BifangDeltaSpec. It raises BIFANG_NEEDS_COPY. */
 extern void bifang_replay_lacks_row(void *arg, int32 origin, const char *key);
 /* Raises BIFANG_NEEDS_COPY. */
 extern void bifang_replay_refuse(const char *why);
 
-/* equal_rows.c: applies them to a mirror without a key, in which equal rows are interchangeable. */
+/* equal_rows.c: applies the changes to a mirror without a key, in which equal rows are
+ * interchangeable. */
 extern void bifang_replay_by_values(BifangReplay *r, Relation target);
 /* The text of a row's mirrored columns, as ROW(...)::text has it. */
 typedef struct BifangRowText BifangRowText;

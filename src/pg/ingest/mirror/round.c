@@ -17,8 +17,8 @@
 #include "pg/server/settings.h"
 
 #define READ_MS 1000
-#define DESCRIBE_MS 2000 /* while there is no WAL */
-#define PUBLISH_MS 5000	 /* after a failure */
+#define DESCRIBE_MS 2000 /* how often an idle source's catalog is read again */
+#define PUBLISH_MS 5000	 /* how soon a failed change of the publication is tried again */
 
 /* ---- the slot ---- */
 

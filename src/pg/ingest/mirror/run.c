@@ -25,7 +25,7 @@
 #define RETRY_MS 250
 #define RETRY_DOUBLINGS_MAX 8
 #define PASSING_DOUBLINGS_MAX 4
-#define RETRY_PAUSES 4 /* times the duration of the attempt */
+#define RETRY_PAUSES 4 /* a pause is at least so many times as long as the attempt */
 #define RETRY_MS_MAX 3600000
 
 static bool is_running = false;

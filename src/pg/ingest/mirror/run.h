@@ -13,7 +13,7 @@
 
 typedef enum BifangRunner
 {
-	BIFANG_RUNNER_CALLER, /* of a function, or a job of the pool */
+	BIFANG_RUNNER_CALLER, /* a session that calls a function, or a job of the pool */
 	BIFANG_RUNNER_FOLLOWER,
 	BIFANG_RUNNER_COPIER
 } BifangRunner;
@@ -27,16 +27,16 @@ typedef struct BifangRun
 	bool copies_all; /* whatever their sizes; the runner has BIFANG_SET_COPY */
 	bool renews_slot;
 	int64 at_most;	 /* changes, after which the next commit ends the round */
-	int patience_ms; /* with a source's locks; negative: any */
+	int patience_ms; /* how long it waits for a source's locks; negative: for ever */
 
-	const BifangSourceTables *tables; /* at the set's position */
-	bool is_published;				  /* for these tables */
-	List *unpublished;				  /* the result of that */
+	const BifangSourceTables *tables; /* the source's tables at the set's position */
+	bool is_published;				  /* the publication has these tables */
+	List *unpublished;				  /* the leaves that could not be published, and why */
 	TimestampTz read_at;			  /* the moment of the changes that were read */
 	bool must_store;
 
 	/* Results. */
-	int64 rows; /* that were copied, and changes that were applied */
+	int64 rows; /* rows that were copied, plus changes that were applied */
 	bool is_stored;
 	bool has_more; /* another round has work at once */
 	bool wants_copier;
@@ -50,17 +50,17 @@ extern void bifang_run(BifangRun *r, void (*work)(BifangRun *r));
 /* Frees the upstream, if there is one. */
 extern void bifang_run_disconnect(BifangRun *r, bool after_error);
 
-/* These are such work. The runner of a round has BIFANG_SET_STREAM. */
+/* Work for bifang_run(): one round. The runner holds BIFANG_SET_STREAM. */
 extern void bifang_run_round(BifangRun *r);
-/* The runner has BIFANG_SET_COPY. */
+/* Work for bifang_run(): the copier's copies. The runner holds BIFANG_SET_COPY. */
 extern void bifang_run_copies(BifangRun *r);
-/* After that has failed; the set is stored. */
+/* Notes that those copies have failed, and stores the set. */
 extern void
 bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, TimestampTz began);
 
 /* Raises if the set belongs to another database, of which this one is a copy. */
 extern void bifang_set_check_holder(const BifangMirrorSet *set);
-/* Message, detail and hint. */
+/* An error's message, detail and hint as one text. */
 extern char *bifang_error_text(const ErrorData *error);
 
 /* Ingests a mirror of either kind. Returns the rows that it copied plus the changes that it

@@ -257,7 +257,7 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 	AtEOXact_GUC(true, level);
 }
 
-/* While the foreign table is as it was. */
+/* This must be called before the foreign table is altered. */
 static BifangRedefinition
 redefinition_of(const BifangPlan *p, Oid relid)
 {

@@ -15,26 +15,28 @@
 
 #include "pg/ingest/mirror/internal.h"
 
-/* Those that make or alter a table set the targets of the plan's shape to its columns. */
+/* The functions that make or alter a table set the targets of the plan's shape to its columns. */
 
-/* `options` are DefElem. */
+/* Creates the foreign table. `options` are DefElem. */
 extern Oid
 bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, List *options);
-/* The foreign table and its lake table. If the plan needs that, the caller has emptied the lake. */
+/* Alters the foreign table and its lake table. If the plan needs that, the caller has emptied the
+ * lake. */
 extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
-/* The lake table alone. Returns the shadow table. */
+/* Alters only the lake table, and returns the shadow table. */
 extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
 extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
 /* Gives one column a type that its values have in the lake already. */
 extern void bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type);
 
-/* Background work never stands in a lock's queue for long, because queries would wait behind it. */
+/* Locks tables. Background work never stands in a lock's queue for long, because queries would wait
+ * behind it. */
 extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode);
 /* Adds or sets options; a DefElem without a value drops one. */
 extern void bifang_target_set_options(Oid relid, const List *options);
-/* Puts all its rows where other engines read them. */
 /* Sets the plan's fields, once the foreign table has its columns. */
 extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
+/* Puts all the table's rows where other engines read them. */
 extern void bifang_target_flush(Oid relid);
 /* Calls `take` for each row that meets the condition. */
 extern void

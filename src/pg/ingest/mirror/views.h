@@ -11,9 +11,10 @@
 #include "access/attnum.h"
 #include "nodes/pg_list.h"
 
-/* The views on the table, and those on these, each behind all that it reads. */
+/* The views that read the table, directly or through other views. Each comes after the views that
+ * it reads. */
 extern List *bifang_views_on(Oid relid);
-/* Frees the table of the views, which the caller has locked. Returns their definitions. */
+/* Removes the dependencies of the views, which the caller has locked. Returns their definitions. */
 extern List *bifang_views_detach(const List *views);
 extern void bifang_views_attach(const List *views, const List *definitions);
 /* Would DROP COLUMN need CASCADE? */

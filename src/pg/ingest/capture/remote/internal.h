@@ -51,12 +51,12 @@ typedef struct BifangRemoteSource
 	char history[2 * BIFANG_HISTORY_BYTES];
 	BifangLastCommit last;
 
-	/* Of the stream. */
+	/* The state of the stream. */
 	bool is_streaming;
 	NameData slot;
 	NameData publication;
-	int encoding;			 /* of its texts */
-	int unanswered_ms;		 /* after which the server may have ended it */
+	int encoding;			 /* the encoding of the stream's texts */
+	int unanswered_ms;		 /* after so long without a status, the server may end the stream */
 	TimestampTz answered_at; /* when the server last got a status */
 	XLogRecPtr told;		 /* the position that the server has as confirmed */
 } BifangRemoteSource;
@@ -116,7 +116,8 @@ extern void bifang_remote_recode(BfView message, int encoding, StringInfo to);
 /* publication.c */
 
 extern const char *bifang_publication_name(const BifangMirrorSet *set);
-/* Its OID as text; "" if there is none. Raises if a given one does not publish all changes. */
+/* The publication's OID as text; "" if there is none. Raises if a given one does not publish all
+ * changes. */
 extern char *bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set);
 extern void bifang_publication_create(BifangRemoteSource *s, const BifangMirrorSet *set);
 extern void bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set);
