@@ -61,6 +61,8 @@ typedef struct BfStoreDriver
 	/* Any number of files of one scheme and authority. Missing ones are BF_OK. */
 	BfStatus (*remove)(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *err);
 
+	/* Of a store that is reached by HTTP (remote/request.h); otherwise NULL. */
+	const struct BfProtocol *protocol;
 	int64_t gap_bytes;	  /* two ranges that are closer are better read as one */
 	int32_t requests_max; /* at a time */
 } BfStoreDriver;

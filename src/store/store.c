@@ -123,6 +123,7 @@ resolve(BfArena *a, const BfStore *store, const char *name, BfUri *uri,
 	BF_TRY_PTR(a, copy, bf_arena_strdup(a, name), err);
 	if (bf_uri_parse(a, copy, uri, err) != BF_OK || driver_of(store, uri, driver, err) != BF_OK)
 		return bf_error_object(err, name);
+	uri->protocol = (*driver)->protocol;
 	return BF_OK;
 }
 

@@ -18,6 +18,8 @@ typedef struct BfUri
 	const char *scheme;	   /* in lower case; "" for a local path */
 	const char *authority; /* the bucket, container@account or host:port; "" for a local path */
 	const char *key;	   /* without the first slash, perhaps empty; a local path as it is */
+	/* Of the driver that the store has found for it (driver.h); NULL from bf_uri_parse. */
+	const struct BfProtocol *protocol;
 } BfUri;
 
 /* Does the name begin with a scheme and "://"? */

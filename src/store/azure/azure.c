@@ -107,20 +107,6 @@ static const BfProtocol protocol = {.name = "Azure Storage",
 									.authorize = bfi_azure_authorize,
 									.upload = &upload};
 
-static BfStatus
-open_file(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file, int64_t *size,
-		  BfError *err)
-{
-	return bf_fetch_open(a, (BfTarget){&protocol, ref->store, uri, false}, ref, file, size, err);
-}
-
-static BfStatus
-create_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how, void **writer,
-			BfError *err)
-{
-	return bf_upload_create(a, (BfTarget){&protocol, store, uri, false}, how, writer, err);
-}
-
 static bool
 is_true(const char *text)
 {
@@ -200,13 +186,6 @@ list_files(BfArena *a, BfStore *store, const BfUri *uri, bool recursive, BfStore
 	return bf_object_list_pages(store, list_page, &l, err);
 }
 
-static BfStatus
-remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *err)
-{
-	(void) a;
-	return bf_object_remove_each((BfTarget){&protocol, store, uris, false}, NULL, uris, n, err);
-}
-
-const BfStoreDriver bf_store_azure = {BF_FETCH_MEMBERS,		 BF_UPLOAD_MEMBERS, .open = open_file,
-									  .create = create_file, .stat = stat_file, .list = list_files,
-									  .remove = remove_files};
+const BfStoreDriver bf_store_azure = {BF_FETCH_MEMBERS,		 BF_UPLOAD_MEMBERS,
+									  .protocol = &protocol, .stat = stat_file,
+									  .list = list_files,	 .remove = bf_object_remove_files};

@@ -44,19 +44,5 @@ judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
 
 static const BfProtocol protocol = {.name = "the web server", .address = address, .judge = judge};
 
-static BfStatus
-open_file(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file, int64_t *size,
-		  BfError *err)
-{
-	return bf_fetch_open(a, (BfTarget){&protocol, ref->store, uri, false}, ref, file, size, err);
-}
-
-static BfStatus
-stat_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info, BfError *err)
-{
-	BfHttpResponse answer;
-
-	return bf_object_stat(a, (BfTarget){&protocol, store, uri, false}, info, &answer, err);
-}
-
-const BfStoreDriver bf_store_https = {BF_FETCH_MEMBERS, .open = open_file, .stat = stat_file};
+const BfStoreDriver bf_store_https = {BF_FETCH_MEMBERS, .protocol = &protocol,
+									  .stat = bf_object_stat_file};

@@ -56,9 +56,10 @@ find_size(BfArena *a, BfiObject *o, File *f, BfError *err)
 }
 
 BfStatus
-bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file, int64_t *size,
+bf_fetch_open(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file, int64_t *size,
 			  BfError *err)
 {
+	const BfTarget to = bf_target_of(ref->store, uri);
 	BfiObject like = {.to = to, .size = ref->size, .immutable = ref->immutable};
 	BfCached sized;
 	File *f;

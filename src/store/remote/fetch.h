@@ -14,7 +14,7 @@
 
 #include "store/remote/request.h"
 
-extern BfStatus bf_fetch_open(BfArena *a, BfTarget to, const BfFileRef *ref, void **file,
+extern BfStatus bf_fetch_open(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file,
 							  int64_t *size, BfError *err) BF_MUST_CHECK;
 extern void bf_fetch_prefetch(void *file, const BfStoreRange *ranges, int32_t n);
 extern BfStatus
@@ -23,9 +23,9 @@ bf_fetch_read(void *file, int64_t pos, void *buf, size_t len, BfError *err) BF_M
 extern BfStatus bf_fetch_size(void *file, int64_t *size, BfError *err) BF_MUST_CHECK;
 extern void bf_fetch_close(void *file);
 
-#define BF_FETCH_MEMBERS                                                         \
-	.prefetch = bf_fetch_prefetch, .read = bf_fetch_read, .size = bf_fetch_size, \
-	.close = bf_fetch_close, .gap_bytes = BF_REMOTE_GAP_BYTES,                   \
+#define BF_FETCH_MEMBERS                                                              \
+	.open = bf_fetch_open, .prefetch = bf_fetch_prefetch, .read = bf_fetch_read,      \
+	.size = bf_fetch_size, .close = bf_fetch_close, .gap_bytes = BF_REMOTE_GAP_BYTES, \
 	.requests_max = BF_REMOTE_REQUESTS_MAX
 
 #endif

@@ -292,3 +292,18 @@ bf_object_list_pages(BfStore *store, BfListPage page, void *arg, BfError *err)
 	bf_arena_free(before);
 	return status;
 }
+
+BfStatus
+bf_object_stat_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info, BfError *err)
+{
+	BfHttpResponse answer;
+
+	return bf_object_stat(a, bf_target_of(store, uri), info, &answer, err);
+}
+
+BfStatus
+bf_object_remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *err)
+{
+	(void) a;
+	return n > 0 ? bf_object_remove_each(bf_target_of(store, uris), NULL, uris, n, err) : BF_OK;
+}

@@ -44,4 +44,10 @@ typedef BfStatus (*BfListPage)(void *arg, BfArena *a, const char **marker, BfErr
 extern BfStatus
 bf_object_list_pages(BfStore *store, BfListPage page, void *arg, BfError *err) BF_MUST_CHECK;
 
+/* The `stat` and `remove` of a driver whose store needs only HEAD and DELETE for them. */
+extern BfStatus bf_object_stat_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info,
+									BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_object_remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n,
+									   BfError *err) BF_MUST_CHECK;
+
 #endif

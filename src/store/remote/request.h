@@ -31,6 +31,13 @@ typedef struct BfTarget
 	bool whole_bucket; /* the request is not for the URI's key */
 } BfTarget;
 
+/* The target of a request for the URI's key. */
+static inline BfTarget
+bf_target_of(BfStore *store, const BfUri *uri)
+{
+	return (BfTarget){uri->protocol, store, uri, false};
+}
+
 struct BfProtocol
 {
 	const char *name; /* for messages */

@@ -83,8 +83,10 @@ bf_upload_check_absent(const BfUpload *u, BfArena *a, BfError *err)
 }
 
 BfStatus
-bf_upload_create(BfArena *a, BfTarget to, BfStoreCreate how, void **writer, BfError *err)
+bf_upload_create(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how, void **writer,
+				 BfError *err)
 {
+	const BfTarget to = bf_target_of(store, uri);
 	const BfHost *host = bf_arena_host(a);
 	uint8_t random[BF_UPLOAD_MARK_BYTES];
 	Writer *w;

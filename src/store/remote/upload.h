@@ -46,8 +46,8 @@ struct BfUploadSteps
 };
 
 /* The members of BfStoreDriver. */
-extern BfStatus bf_upload_create(BfArena *a, BfTarget to, BfStoreCreate how, void **writer,
-								 BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_upload_create(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how,
+								 void **writer, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_upload_write(void *writer, const void *bytes, size_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_upload_finish(void *writer, BfError *err) BF_MUST_CHECK;
@@ -55,9 +55,9 @@ extern BfStatus bf_upload_send(void *writer, BfView bytes, BfError *err) BF_MUST
 extern BfStatus bf_upload_step(void *writer, bool *done, BfError *err) BF_MUST_CHECK;
 extern void bf_upload_abort(void *writer, bool may_wait);
 
-#define BF_UPLOAD_MEMBERS                                                         \
-	.write = bf_upload_write, .finish = bf_upload_finish, .send = bf_upload_send, \
-	.step = bf_upload_step, .abort = bf_upload_abort
+#define BF_UPLOAD_MEMBERS                                                             \
+	.create = bf_upload_create, .write = bf_upload_write, .finish = bf_upload_finish, \
+	.send = bf_upload_send, .step = bf_upload_step, .abort = bf_upload_abort
 
 /* The outcome of the finished request that makes the object appear. */
 extern BfStatus bf_upload_outcome(const BfUpload *u, const BfRemote *r, BfError *err) BF_MUST_CHECK;

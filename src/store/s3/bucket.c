@@ -90,11 +90,12 @@ list_page(void *arg, BfArena *a, const char **marker, BfError *err)
 }
 
 BfStatus
-bf_bucket_list(BfArena *a, BfTarget to, bool recursive, BfStoreEntry each, void *arg, BfError *err)
+bf_bucket_list(BfArena *a, BfStore *store, const BfUri *uri, bool recursive, BfStoreEntry each,
+			   void *arg, BfError *err)
 {
+	const BfTarget to = {uri->protocol, store, uri, true};
 	Listing l = {.to = to, .prefix = "", .recursive = recursive, .each = each, .arg = arg};
 
-	l.to.whole_bucket = true;
 	if (to.uri->key[0] != '\0')
 		BF_TRY_PTR(a, l.prefix, bf_arena_printf(a, "%s/", to.uri->key), err);
 	return bf_object_list_pages(to.store, list_page, &l, err);

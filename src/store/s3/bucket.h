@@ -13,8 +13,8 @@
 #include "store/remote/upload.h"
 
 /* As the driver's list. */
-extern BfStatus bf_bucket_list(BfArena *a, BfTarget to, bool recursive, BfStoreEntry each,
-							   void *arg, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_bucket_list(BfArena *a, BfStore *store, const BfUri *uri, bool recursive,
+							   BfStoreEntry each, void *arg, BfError *err) BF_MUST_CHECK;
 
 /* Make the requests that describe the object, to which a driver adds its headers. */
 extern BfStatus bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out,

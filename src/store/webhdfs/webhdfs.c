@@ -31,20 +31,6 @@ static const BfProtocol protocol = {.name = "WebHDFS",
 									.upload = &bfi_hdfs_upload};
 
 static BfStatus
-open_file(BfArena *a, const BfUri *uri, const BfFileRef *ref, void **file, int64_t *size,
-		  BfError *err)
-{
-	return bf_fetch_open(a, (BfTarget){&protocol, ref->store, uri, false}, ref, file, size, err);
-}
-
-static BfStatus
-create_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how, void **writer,
-			BfError *err)
-{
-	return bf_upload_create(a, (BfTarget){&protocol, store, uri, false}, how, writer, err);
-}
-
-static BfStatus
 stat_file(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info, BfError *err)
 {
 	BF_TRY(bfi_hdfs_status(a, (BfTarget){&protocol, store, uri, false}, info, err));
@@ -142,6 +128,6 @@ remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *
 								 err);
 }
 
-const BfStoreDriver bf_store_webhdfs = {
-	BF_FETCH_MEMBERS,  BF_UPLOAD_MEMBERS,  .open = open_file,	  .create = create_file,
-	.stat = stat_file, .list = list_files, .remove = remove_files};
+const BfStoreDriver bf_store_webhdfs = {BF_FETCH_MEMBERS,	   BF_UPLOAD_MEMBERS,
+										.protocol = &protocol, .stat = stat_file,
+										.list = list_files,	   .remove = remove_files};
