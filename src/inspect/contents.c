@@ -3,8 +3,7 @@
  */
 #include "inspect/contents.h"
 
-#include <stdlib.h>
-
+#include "base/ascii.h"
 #include "base/sort.h"
 #include "base/text.h"
 #include "iceberg/table/history.h"
@@ -218,8 +217,10 @@ bf_inspect_history_bytes(const BfIceMetadata *m)
 	for (int32_t i = 0; s != NULL && i < m->snapshots.n; i++)
 	{
 		const char *text = bf_ice_summary(s, "removed-files-size");
-		const int64_t removed = text != NULL ? strtoll(text, NULL, 10) : 0;
+		int64_t removed = 0;
 
+		if (text != NULL)
+			(void) bf_ascii_number(text, strlen(text), INT64_MAX, &removed);
 		s = bf_ice_snapshot(m, s->parent_id);
 		if (s != NULL && removed > 0)
 			bytes = removed < INT64_MAX - bytes ? bytes + removed : INT64_MAX;

@@ -3,8 +3,6 @@
  */
 #include "inspect/ledger.h"
 
-#include <stdlib.h>
-
 #include "log/kafka/segment.h"
 #include "log/ledger/live.h"
 
@@ -141,7 +139,7 @@ bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err)
 	const BfRangeSet set = {1, &last};
 	const uint8_t *batch;
 	BfBatchHeader h;
-	const char *path;
+	const char *path, *suffix;
 	int64_t start, position;
 
 	*end = (BfLedgerEnd){0, 0, 0};
@@ -153,7 +151,8 @@ bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err)
 	BF_TRY(bf_log_walk_new(a, d, &set, true, &walk, err));
 	BF_TRY(bf_log_walk_next(walk, &h, &batch, &position, &path, err));
 	BF_ASSERT(batch != NULL && h.last_offset + 1 == end->entry);
-	end->segment = strtoll(strrchr(path, '/') + 1, NULL, 10);
+	if (!bf_segment_name(strrchr(path, '/') + 1, &end->segment, &suffix))
+		BF_FAIL(err, BF_ERR_CORRUPT, "\"%.200s\" is not the name of a segment", path);
 	end->position = position + h.total_bytes;
 	return BF_OK;
 }

@@ -3,8 +3,7 @@
  */
 #include "inspect/metadata_files.h"
 
-#include <stdlib.h>
-
+#include "base/ascii.h"
 #include "base/text.h"
 
 #define QUESTION_BYTES_MAX ((size_t) 1 << 30)
@@ -20,9 +19,13 @@ ends_with(const char *name, const char *suffix)
 static int64_t
 version_of(const char *name)
 {
+	const char *digits = name + (name[0] == 'v');
+	int64_t version;
+
 	if (!ends_with(name, ".metadata.json") && !ends_with(name, ".metadata.json.gz"))
 		return -1;
-	return strtoll(name + (name[0] == 'v'), NULL, 10);
+	(void) bf_ascii_number(digits, strlen(digits), INT64_MAX, &version);
+	return version < 0 ? INT64_MAX : version;
 }
 
 static BfStatus
