@@ -50,15 +50,6 @@ bf_same_file(const BfPathInfo *a, const BfPathInfo *b)
  * listing and is returned. The order is that of strcmp on the names. */
 typedef BfStatus (*BfListEntry)(void *arg, const char *name, BfPathKind kind, BfError *err);
 
-/* The threads of the host program. Only the pool of engine/pipeline starts them. */
-typedef struct BfThreads
-{
-	/* Runs `work` on another thread. Returns NULL if there is none to be had. */
-	void *(*start)(void (*work)(void *arg), void *arg);
-	/* Cancels such a thread, and waits for its end. */
-	void (*join)(void *thread);
-} BfThreads;
-
 /* One of several calls that share some work. The call with the number 0 is the owner's. */
 typedef void (*BfWorkFn)(void *arg, int32_t number);
 
@@ -71,6 +62,16 @@ typedef struct BfHelpers
 	/* Makes up to n calls at once, and waits for all of them. */
 	void (*run)(const BfHost *h, int32_t n, BfWorkFn fn, void *arg);
 } BfHelpers;
+
+/* The threads of the host program. Only the pool of engine/pipeline starts them. */
+typedef struct BfThreads
+{
+	/* Runs `work` on another thread. Returns NULL if there is none to be had. */
+	void *(*start)(void (*work)(void *arg), void *arg);
+	/* Cancels such a thread, and waits for its end. */
+	void (*join)(void *thread);
+	const BfHelpers *helpers; /* may be NULL */
+} BfThreads;
 
 struct BfHost
 {
@@ -115,8 +116,14 @@ struct BfHost
 	/* Polled in every loop that can run for more than a millisecond. */
 	bool (*cancelled)(const BfHost *h);
 	const BfThreads *threads; /* NULL: there are none */
-	const BfHelpers *helpers; /* likewise */
 };
+
+/* Returns NULL if the host has none. */
+static inline const BfHelpers *
+bf_host_helpers(const BfHost *h)
+{
+	return h->threads != NULL ? h->threads->helpers : NULL;
+}
 
 /* BF_ERR_CANCEL when the host wants us to stop. */
 static inline BfStatus

@@ -56,7 +56,7 @@ decompress(void *arg, int32_t thread)
 void
 bfi_first_pages(BfiShared *shared, BfiColumn *const *columns, int32_t n_needed, int32_t n)
 {
-	const BfHelpers *helpers = bf_arena_host(shared->arena)->helpers;
+	const BfHelpers *helpers = bf_host_helpers(bf_arena_host(shared->arena));
 	int threads = helpers == NULL ? 1 : 1 + helpers->spare(shared->file->n_rows);
 	BfError ignored = {0};
 	Work w = {bf_arena_host(shared->arena), .codecs[0] = shared->codecs};

@@ -149,10 +149,9 @@ static BfHost host = {
 };
 
 void
-bifang_host_lend(const BfThreads *threads, const BfHelpers *helpers)
+bifang_host_lend(const BfThreads *threads)
 {
 	host.threads = threads;
-	host.helpers = helpers;
 }
 
 const BfHost *

@@ -71,6 +71,6 @@ extern BfStatus bifang_host_rmdir(const BfHost *h, const char *dir, BfError *err
 extern bool bifang_host_is_on_thread(void);
 /* While deferred, `cancelled` serves no interrupt and reports only cancels and terminations. */
 extern void bifang_host_defer_interrupts(bool deferred);
-extern void bifang_host_lend(const BfThreads *threads, const BfHelpers *helpers);
+extern void bifang_host_lend(const BfThreads *threads);
 
 #endif

@@ -185,10 +185,10 @@ bifang_workers_max(void)
 void
 bifang_threads_init(void)
 {
-	static const BfThreads threads = {start, join};
 	static const BfHelpers helpers = {spare, run};
+	static const BfThreads threads = {start, join, &helpers};
 
-	bifang_host_lend(&threads, &helpers);
+	bifang_host_lend(&threads);
 }
 
 /* ---- files ---- */

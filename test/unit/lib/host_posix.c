@@ -523,7 +523,7 @@ void
 test_host_init(TestHost *h)
 {
 	/* Readers get no helpers, so that their faults come in one order. */
-	static const BfThreads threads = {threads_start, threads_join};
+	static const BfThreads threads = {threads_start, threads_join, NULL};
 
 	memset(h, 0, sizeof *h);
 	h->random_state = 1;
