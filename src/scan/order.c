@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "base/sort.h"
 #include "vec/bits.h"
 
 /* The ranks of a task's first and last rows. first > last: the task has no rows. */
@@ -73,7 +74,7 @@ bf_order_proof_arrange(BfOrderProof *p)
 {
 	const int32_t n = p->list->n_units;
 
-	qsort(p->spans, (size_t) n, sizeof *p->spans, compare_spans);
+	bf_sort(p->spans, (size_t) n, sizeof *p->spans, compare_spans);
 	for (int32_t i = 1; i < n; i++)
 		if (p->spans[i - 1].last > p->spans[i].first)
 			return false;

@@ -14,12 +14,12 @@ use Source;
 chdir "$FindBin::Bin/../.." or die;
 
 my %words = map { $_ => 1 } qw(if for while switch return sizeof defined offsetof
-	va_start va_end va_copy va_arg _Static_assert _Alignof _Generic _Pragma void int bool char
+	va_start va_end va_copy va_arg _Static_assert _Alignas _Alignof _Generic _Pragma void int bool char
 	int8_t int16_t int32_t int64_t uint8_t uint16_t uint32_t uint64_t bf_i128 size_t double float);
 my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp strncmp strchr strrchr strstr
 	strspn strcspn strnlen snprintf vsnprintf bsearch
 	strtod strtof
-	isnan isinf isfinite signbit fabs floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
+	isnan isinf isfinite signbit fabs fmin fmax nextafterf floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
 my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|net|store|iceberg|catalogs)$/, qr/^json_/],
