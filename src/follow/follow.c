@@ -7,7 +7,6 @@
 #include "follow/internal.h"
 
 #include "base/minmax.h"
-#include "base/sort.h"
 
 /* The displaced rows whose digests have one scheme. */
 typedef struct Group
@@ -277,7 +276,8 @@ request_of(Group *g, BfDigestRequest *what, BfError *err)
 	bf_arena_reset(g->scratch);
 	BF_NEW_RAW(g->scratch, identities, g->n, err);
 	*what = (BfDigestRequest){.scheme = &g->scheme, .identities = identities};
-	bf_sort(g->all, (size_t) g->n, sizeof *g->all, compare_wanted);
+	BF_TRY(bfi_follow_sort(bf_arena_host(g->scratch), g->all, g->n, sizeof *g->all, compare_wanted,
+						   err));
 	for (int64_t i = 0; i < g->n; i++)
 		if (i == 0 || g->all[i].digest.identity != g->all[i - 1].digest.identity)
 			identities[what->n_identities++] = g->all[i].digest.identity;

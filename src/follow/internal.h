@@ -5,6 +5,7 @@
 #define BF_FOLLOW_INTERNAL_H
 
 #include "base/map.h"
+#include "base/sort.h"
 #include "follow/file_digests.h"
 #include "follow/follow.h"
 #include "iceberg/table/others.h"
@@ -118,6 +119,10 @@ extern BfStatus bfi_follow_grow(BfArena *a, void *array, size_t size, int64_t n,
 /* Finds the place in the result, or adds it. */
 extern BfStatus bfi_follow_place(BfFollow *f, const BfIceDataFile *file, int64_t key,
 								 BfFollowPlace **out, BfError *err) BF_MUST_CHECK;
+
+/* sort.c: as bf_sort, but polls for a cancellation. `compare` must tell all elements apart. */
+extern BfStatus bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size,
+								BfCompare compare, BfError *err) BF_MUST_CHECK;
 
 /* snapshots.c */
 

@@ -4,7 +4,6 @@
 #include "follow/internal.h"
 
 #include "base/minmax.h"
-#include "base/sort.h"
 
 /* One call of bfi_follow_search. */
 typedef struct Search
@@ -129,8 +128,8 @@ bfi_follow_search(BfFollow *f, BfArena *a, const BfDigestRequest *what, int64_t 
 		BF_TRY(search_ledger(&s, *what, &returned->items[i], err));
 		bf_arena_reset(s.scratch);
 	}
-	bf_sort(out->all, (size_t) out->n, sizeof *out->all, compare_identities);
-	return BF_OK;
+	return bfi_follow_sort(bf_arena_host(a), out->all, out->n, sizeof *out->all, compare_identities,
+						   err);
 }
 
 BfStatus

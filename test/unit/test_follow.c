@@ -7,7 +7,9 @@
 #include "base/map.h"
 #include "follow/follow.h"
 
+#include "follow/internal.h"
 #include "follow/stored_conflict.h"
+#include "unit/lib/host_posix.h"
 #include "unit/lib/parquet_make.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
@@ -180,6 +182,40 @@ TEST(follow_leaves_a_change_of_a_present_file_alone)
 
 	REQUIRE_OK(follow(old_values, N_OLD, &c, NULL, &r));
 	EXPECT(!c.may_be_displaced && r.places == NULL);
+}
+
+#define N_SORTED 100003 /* a prime */
+
+static int64_t n_compared;
+
+static int
+compare_counted(const void *a, const void *b)
+{
+	n_compared++;
+	return (*(const int64_t *) a > *(const int64_t *) b) -
+		   (*(const int64_t *) a < *(const int64_t *) b);
+}
+
+TEST(follow_sorts_many_rows_and_can_be_cancelled)
+{
+	static int64_t all[N_SORTED];
+	int64_t n_misplaced = 0;
+	TestHost h;
+
+	for (int64_t i = 0; i < N_SORTED; i++)
+		all[i] = i * 7919 % N_SORTED;
+	test_host_init(&h);
+	test_fault_arm(&h, TEST_FAULT_CANCEL, 3, true);
+	n_compared = 0;
+	EXPECT_EQ(bfi_follow_sort(&h.host, all, N_SORTED, sizeof *all, compare_counted, &test_err),
+			  BF_ERR_CANCEL);
+	EXPECT(n_compared < N_SORTED);
+	bf_error_clear(&test_err);
+	REQUIRE_OK(
+		bfi_follow_sort(test_host(), all, N_SORTED, sizeof *all, compare_counted, &test_err));
+	for (int64_t i = 0; i < N_SORTED; i++)
+		n_misplaced += all[i] != i;
+	EXPECT_EQ(n_misplaced, 0);
 }
 
 TEST(follow_stores_a_conflict_in_the_tables_directory)
