@@ -111,7 +111,7 @@ bfi_follow_find(const BfMap *map, int64_t key)
 	return found != NULL ? (void *) (intptr_t) *found : NULL;
 }
 
-/* follow.c */
+/* collect.c */
 
 /* Makes room for `more` elements behind the first n of an array, whose address `array` is. */
 extern BfStatus bfi_follow_grow(BfArena *a, void *array, size_t size, int64_t n, int64_t more,

@@ -19,6 +19,7 @@
 
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/upsert.h"
+#include "pg/expr/push/pushdown.h"
 #include "pg/scan/read/scan.h"
 
 static Form_pg_attribute

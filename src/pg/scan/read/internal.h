@@ -5,6 +5,7 @@
 #define BIFANG_PG_SCAN_INTERNAL_H
 
 #include "engine/compute/feed.h"
+#include "pg/expr/compute/form.h"
 #include "pg/scan/read/state.h"
 
 /* scan_columns.c */
@@ -38,7 +39,16 @@ extern void bifang_scan_fill_slice(BifangScan *s);
 /* Of a new batch only those rows stay that still count in its feed. */
 extern void bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f);
 
-/* stored_order.c: raises if the new slice is out of order. */
+/* The order that stored_order.c has proved of a scan. */
+struct BifangStoredOrder
+{
+	const BifangColumn *column;
+	BifangForm form;
+	bool descending;
+	int64 rank; /* of the last row */
+};
+
+/* scan_slice.c: raises if the new slice is out of order. */
 extern void bifang_scan_check_order(BifangScan *s);
 
 /* prefetch.c */

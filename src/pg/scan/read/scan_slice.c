@@ -8,6 +8,7 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "scan/order.h"
 #include "scan/rows.h"
 
 #define UNIX_MSECS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
@@ -198,4 +199,24 @@ bifang_scan_take_batch(BifangScan *s)
 {
 	s->cut.at = bf_batch_n(s->open.batch);
 	s->count.rows_out += s->cut.at;
+}
+
+/* Somebody may replace a plain file between the two passes. */
+void
+bifang_scan_check_order(BifangScan *s)
+{
+	BifangStoredOrder *o = s->order;
+
+	for (int32 row = 0; row < s->slice.n; row++)
+	{
+		const NullableDatum d = {o->column->values[row], o->column->isnull[row]};
+		BfCell cell;
+
+		if (d.isnull || !bifang_form_cell(&o->form, d, &cell) ||
+			bf_order_rank(cell.v.i, o->descending) < o->rank)
+			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+							errmsg("files of \"%s\" have changed while they were read", s->relname),
+							errhint("Run the query again.")));
+		o->rank = bf_order_rank(cell.v.i, o->descending);
+	}
 }

@@ -15,14 +15,6 @@
 /* So many values are read in the time that it takes to sort a row. */
 #define VALUES_PER_ROW 20
 
-struct BifangStoredOrder
-{
-	const BifangColumn *column;
-	BifangForm form;
-	bool descending;
-	int64 rank; /* of the last row */
-};
-
 /* Reads the column alone, with a second scan over the same work list. */
 static bool
 tasks_are_in_order(BifangScan *of, Relation rel, Var *column, BfOrderProof *proof)
@@ -74,24 +66,4 @@ bifang_scan_order_by(BifangScan *s, Relation rel, Snapshot snapshot, Var *column
 									bifang_form(column->vartype, column->vartypmod), descending,
 									PG_INT64_MIN};
 	return true;
-}
-
-/* Somebody may replace a plain file between the two passes. */
-void
-bifang_scan_check_order(BifangScan *s)
-{
-	BifangStoredOrder *o = s->order;
-
-	for (int32 row = 0; row < s->slice.n; row++)
-	{
-		const NullableDatum d = {o->column->values[row], o->column->isnull[row]};
-		BfCell cell;
-
-		if (d.isnull || !bifang_form_cell(&o->form, d, &cell) ||
-			bf_order_rank(cell.v.i, o->descending) < o->rank)
-			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-							errmsg("files of \"%s\" have changed while they were read", s->relname),
-							errhint("Run the query again.")));
-		o->rank = bf_order_rank(cell.v.i, o->descending);
-	}
 }
