@@ -8,13 +8,11 @@
  */
 #include "pg/ddl/columns/validate.h"
 
-#include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
-#include "catalog/pg_constraint.h"
 #include "nodes/makefuncs.h"
 #include "parser/parse_type.h"
 #include "storage/lmgr.h"
@@ -23,7 +21,6 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
-#include "utils/syscache.h"
 
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
@@ -33,6 +30,9 @@
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
+
+/* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
+static Oid in_bounds;
 
 static bool
 is_violated(Oid relid, const char *condition)
@@ -104,16 +104,19 @@ check_family(Oid parent, void (*check)(Oid relid))
 		check(lfirst_oid(lc));
 }
 
-/* A table that replaces a partition has had the bounds as a constraint since this transaction
- * created it. The default partition has no rows within bounds that another partition had. */
-static bool
-is_being_moved(Oid relid)
+void
+bifang_attach_unchecked(Oid relid, void (*attach)(const char *sql), const char *sql)
 {
-	const Oid check = get_relation_constraint_oid(relid, BIFANG_MOVE_BOUNDS, true);
-	HeapTuple tuple = SearchSysCacheCopy1(CONSTROID, ObjectIdGetDatum(check));
-
-	return HeapTupleIsValid(tuple) && ((Form_pg_constraint) GETSTRUCT(tuple))->convalidated &&
-		   TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data));
+	in_bounds = relid;
+	PG_TRY();
+	{
+		attach(sql);
+	}
+	PG_FINALLY();
+	{
+		in_bounds = InvalidOid;
+	}
+	PG_END_TRY();
 }
 
 /* A new partition also narrows the constraint of the default partition. */
@@ -122,7 +125,7 @@ validate_new_partition(Oid relid)
 {
 	Oid others;
 
-	if (!OidIsValid(relid) || !get_rel_relispartition(relid) || is_being_moved(relid))
+	if (!OidIsValid(relid) || !get_rel_relispartition(relid) || relid == in_bounds)
 		return;
 	check_family(relid, validate_partition);
 	others = get_default_partition_oid(get_partition_parent(relid, true));

@@ -20,9 +20,9 @@ extern void bifang_check_subcommands(const Node *command);
 
 /* ---- constraints.c ---- */
 
-/* The CHECK constraint that holds the rows of a moved partition within its bounds. */
-#define BIFANG_MOVE_BOUNDS "bifang_move_bounds"
-
+/* Calls attach(sql), which attaches a table in the place of a partition with the same bounds. The
+ * caller vouches for the table's rows, so neither it nor the default partition is scanned. */
+extern void bifang_attach_unchecked(Oid relid, void (*attach)(const char *sql), const char *sql);
 /* Raises 23514 if rows violate a new constraint. The command's foreign tables must be bound. */
 extern void bifang_validate_constraints(const Node *command);
 

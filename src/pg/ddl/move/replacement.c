@@ -40,6 +40,7 @@
 #include "pg/server/sql.h"
 #include "pg/table/binding.h"
 
+#define BOUNDS_CHECK "bifang_move_bounds"
 /* A foreign table has no replica identity, so its lake table remembers that of the heap table. */
 #define IDENTITY_PROPERTY "postgresql.replica-identity"
 #define RUNNING (BIFANG_LITERAL_ALL & ~BIFANG_LITERAL_NAMES)
@@ -355,8 +356,8 @@ bifang_replacement_create(BifangReplacement *t)
 	else
 		restore_replica_identity(t);
 	add_constraints(t, "contype = 'c' AND convalidated");
-	alter(t, psprintf("ADD CONSTRAINT " BIFANG_MOVE_BOUNDS " CHECK (%s)",
-					  bounds != NULL ? bounds : "true"));
+	alter(t,
+		  psprintf("ADD CONSTRAINT " BOUNDS_CHECK " CHECK (%s)", bounds != NULL ? bounds : "true"));
 }
 
 static const char *
@@ -509,9 +510,11 @@ bifang_replacement_take_place(const BifangReplacement *t)
 				 bifang_qualified_name(t->partition)));
 	take_name(t, name);
 	/* Nobody else could write the new table, and its CHECK constraint has seen every row. */
-	run(psprintf("ALTER TABLE %s ATTACH PARTITION %s %s", bifang_qualified_name(t->parent),
-				 bifang_qualified_name(t->relid), bounds));
-	alter(t, "DROP CONSTRAINT " BIFANG_MOVE_BOUNDS);
+	bifang_attach_unchecked(t->relid, run,
+							psprintf("ALTER TABLE %s ATTACH PARTITION %s %s",
+									 bifang_qualified_name(t->parent),
+									 bifang_qualified_name(t->relid), bounds));
+	alter(t, "DROP CONSTRAINT " BOUNDS_CHECK);
 	foreach (lc, triggers)
 		alter(t, lfirst(lc));
 }

@@ -25,6 +25,9 @@ like(sql(q{CREATE TABLE q (a int, b text) PARTITION BY LIST (b); CREATE TABLE q_
 	CREATE TABLE q_low PARTITION OF q_rest FOR VALUES IN (1, 2) PARTITION BY LIST (a); CREATE TABLE q_1 PARTITION OF q_low FOR VALUES IN (1); INSERT INTO q_1 VALUES (1, 'x');
 	CREATE TABLE q_y PARTITION OF q FOR VALUES IN ('y'); CREATE TABLE q_2 USING bifang AS SELECT 2 AS a, 'y' AS b; ALTER TABLE q_low ATTACH PARTITION q_2 FOR VALUES IN (2)}),
 	qr/^23514/x, "a new lake partition is checked against its ancestors' present bounds");
+like(sql(q{CREATE TABLE m (a int) PARTITION BY LIST (a); CREATE TABLE m_1 USING bifang AS SELECT 2 AS a;
+	BEGIN; ALTER TABLE m_1 ADD CONSTRAINT bifang_move_bounds CHECK (true); ALTER TABLE m ATTACH PARTITION m_1 FOR VALUES IN (1); ROLLBACK}),
+	qr/^23514/x, 'also if it has a constraint with the name that a move uses');
 
 # ---- domains
 
