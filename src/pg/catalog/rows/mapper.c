@@ -333,6 +333,7 @@ form_row(const BifangFields *f, Relation rel, const void *object, const char *sc
 	TupleDesc desc = RelationGetDescr(rel);
 	Datum values[COLUMNS_MAX];
 	bool nulls[COLUMNS_MAX];
+	HeapTuple tuple;
 
 	if (desc->natts > f->n)
 		elog(ERROR, "\"bifang.%s\" has more columns than this library knows", f->table);
@@ -340,7 +341,12 @@ form_row(const BifangFields *f, Relation rel, const void *object, const char *sc
 		values[i] = field_value(TupleDescAttr(desc, i), f->offsets[i], object, &nulls[i]);
 	if (schema != NULL)
 		values[0] = name_datum(schema);
-	return heap_form_tuple(desc, values, nulls);
+	tuple = heap_form_tuple(desc, values, nulls);
+	/* Views can be large, and a statement can write many. */
+	for (int i = 0; i < desc->natts; i++)
+		if (FORM_OF(f->offsets[i]) == BIFANG_AS_VIEW && !nulls[i])
+			pfree(DatumGetPointer(values[i]));
+	return tuple;
 }
 
 static ItemPointerData
