@@ -13,8 +13,10 @@ typedef struct Span
 {
 	int64_t first;
 	int64_t last;
-	BfScanUnit task;
+	const BfScanUnit *task; /* a copy, outside of the list */
 } Span;
+
+_Static_assert(sizeof(Span) <= BF_SORT_ELEMENT_BYTES_MAX, "bf_sort takes it");
 
 struct BfOrderProof
 {
@@ -27,12 +29,17 @@ BfStatus
 bf_order_proof_new(BfArena *a, BfScanList *list, bool descending, BfOrderProof **out, BfError *err)
 {
 	BfOrderProof *p;
+	BfScanUnit *copies;
 
 	BF_NEW_RAW(a, p, 1, err);
 	*p = (BfOrderProof){.list = list, .descending = descending};
 	BF_NEW_RAW(a, p->spans, list->n_units, err);
+	BF_NEW_RAW(a, copies, list->n_units, err);
 	for (int32_t i = 0; i < list->n_units; i++)
-		p->spans[i] = (Span){INT64_MAX, INT64_MIN, list->units[i]};
+	{
+		copies[i] = list->units[i];
+		p->spans[i] = (Span){INT64_MAX, INT64_MIN, &copies[i]};
+	}
 	*out = p;
 	return BF_OK;
 }
@@ -79,6 +86,6 @@ bf_order_proof_arrange(BfOrderProof *p)
 		if (p->spans[i - 1].last > p->spans[i].first)
 			return false;
 	for (int32_t i = 0; i < n; i++)
-		p->list->units[i] = p->spans[i].task;
+		p->list->units[i] = *p->spans[i].task;
 	return true;
 }
