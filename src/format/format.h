@@ -88,7 +88,6 @@ typedef struct BfFileRead
 	BfKept *kept;				 /* the rescan cache's entry for the split; may be NULL */
 	int64_t n_rows_estimated;	 /* for that cache */
 	BfStash *shared_pages;		 /* may be NULL */
-	bool is_for_thread;			 /* the reader must not use the process's own caches */
 	BfParquetCounters *counters; /* of row groups and pages; may be NULL */
 } BfFileRead;
 
@@ -111,6 +110,8 @@ typedef struct BfRowGroupCalls
 	bool (*peek)(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out);
 	/* A number that grows when readers have added to the statistics of a cached footer. */
 	int64_t (*statistics_version)(const BfOpenFile *f);
+	/* From now on, the file's readers use none of the process's own caches. */
+	void (*give_to_thread)(const BfOpenFile *f);
 } BfRowGroupCalls;
 
 struct BfFileFormat

@@ -161,8 +161,6 @@ read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, 
 		BF_TRY(bf_exec_parquet_reader_filtered(a, f->own, r->projection, r->constants,
 											   r->first_group, r->end_group, r->filter, r->counters,
 											   out, err));
-	if (r->is_for_thread)
-		bf_parquet_keep_pages(f->own, NULL);
 	return BF_OK;
 }
 
@@ -230,6 +228,12 @@ statistics_version(const BfOpenFile *f)
 	return bf_parquet_n_dictionaries_known(f->own);
 }
 
+static void
+give_to_thread(const BfOpenFile *f)
+{
+	bf_parquet_keep_pages(f->own, NULL);
+}
+
 static const BfRowGroupCalls row_groups = {
 	.rows = group_rows,
 	.statistics = statistics,
@@ -238,6 +242,7 @@ static const BfRowGroupCalls row_groups = {
 	.prefetch = prefetch,
 	.peek = peek,
 	.statistics_version = statistics_version,
+	.give_to_thread = give_to_thread,
 };
 
 const BfFileFormat bf_format_parquet = {

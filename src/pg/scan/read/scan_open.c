@@ -229,12 +229,12 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	read.piece = (BfFlatPiece){u->piece, u->pieces, u->bytes};
 	read.kept = s->open.kept;
 	read.n_rows_estimated = u->rows;
-	read.is_for_thread = s->open.for_thread;
 	read.counters = &s->open.count->parquet;
 	if (file->format->row_groups != NULL)
 	{
 		choose_row_groups(s, u, file, &read, &once);
 		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);
+		s->open.file = memcpy(MemoryContextAlloc(s->open.cxt, sizeof *file), file, sizeof *file);
 	}
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_file_read(a, file, &read, &s->open.reader, &err), &err);

@@ -73,10 +73,11 @@ typedef struct BifangScanOpen
 	BfReader *reader;
 	const BfType *types; /* by name: of its vectors */
 	int32 lineage_vector;
-	BifangSource source;	/* key 0: its rows have no ctid */
-	const BfSchema *schema; /* of its values: the table's, or by name one field per vector */
-	BfRowBound *bound;		/* NULL: none */
-	BfReadCounters *count;	/* what its reader adds to */
+	BifangSource source;		   /* key 0: its rows have no ctid */
+	const BfSchema *schema;		   /* of its values: the table's, or by name one field per vector */
+	const struct BfOpenFile *file; /* NULL: it reads no row groups */
+	BfRowBound *bound;			   /* NULL: none */
+	BfReadCounters *count;		   /* what its reader adds to */
 	bool for_thread; /* the reader calls nothing of the server's, and changes nothing shared */
 	const BfBatch *batch;
 	int64 number; /* among the scan's units, from 1; 0: it has not been entered */
