@@ -1,7 +1,7 @@
 /*
  * sql/bifang_fdw--0.4.sql: all objects of version 0.4, for CREATE EXTENSION.
  *
- * bifang_fdw--0.3--0.4.sql must lead to the same objects; test/tap/t/upgrade/update.pl compares them.
+ * bifang_fdw--0.3--0.4.sql must lead to the same objects; test/tap/t/023_update.pl compares them.
  * The C code reads columns by position, so a new column goes last in both.
  */
 
