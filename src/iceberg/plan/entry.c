@@ -150,6 +150,13 @@ make_deletes(const BfiEntries *r, BfArena *keep, const BfIceFile *f, const BfiEn
 	return BF_OK;
 }
 
+/* Each of these has a row in src/format, which lies above this layer. */
+bool
+bfi_data_format_is_read(const BfiEntry *e)
+{
+	return strcmp(e->format, "PARQUET") == 0 || strcmp(e->format, "AVRO") == 0;
+}
+
 /* Formats that are met all the time need no memory. */
 static BfStatus
 keep_format(BfArena *keep, const char *format, const char **out, BfError *err)
@@ -284,7 +291,7 @@ visit_collect(void *arg, const BfIceFile *file, BfError *err)
 		BF_TRY(make_entry(c->reader, c->keep, c->scratch, file, d->n > 0 ? e - 1 : NULL, e, err));
 		d->has_logical |= e->logical;
 		d->plain &= e->content == BF_ICE_DATA && !e->logical && e->sequence_number >= 0 &&
-					(strcmp(e->format, "PARQUET") == 0 || strcmp(e->format, "AVRO") == 0);
+					bfi_data_format_is_read(e);
 		d->n++;
 		BF_ASSERT(!d->plain || !d->has_logical);
 	}

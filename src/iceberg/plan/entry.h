@@ -87,4 +87,7 @@ extern BfStatus
 bfi_entries_manifests(BfiEntries *r, BfArena *a, const BfIceSnapshot *s, const BfIceManifest **out,
 					  int32_t *n, BfError *err) BF_MUST_CHECK;
 
+/* Can a scan read a data file of the entry's format? */
+extern bool bfi_data_format_is_read(const BfiEntry *e);
+
 #endif

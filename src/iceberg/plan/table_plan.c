@@ -220,7 +220,7 @@ fill_file(PlanBuild *b, const BfiEntry *from, BfIceDataFile *f, BfError *err)
 	if (b->scan->stats && b->pruner != NULL)
 		BF_TRY(fill_stats(b, from, f, err));
 	f->format = format_of(from);
-	BF_ASSERT(f->format < BF_ICE_FORMAT_ORC || b->scan->listing);
+	BF_ASSERT(from->logical || bfi_data_format_is_read(from) || b->scan->listing);
 	f->path = from->path;
 	f->n_partition = from->n_partition;
 	f->partition = from->partition;
@@ -314,8 +314,7 @@ visit_data(void *arg, const BfiEntry *e, BfError *err)
 	}
 	if (b->second_ref && !e->logical)
 		return BF_OK;
-	if (!e->logical && strcmp(e->format, "PARQUET") != 0 && strcmp(e->format, "AVRO") != 0 &&
-		!b->scan->listing)
+	if (!e->logical && !bfi_data_format_is_read(e) && !b->scan->listing)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "data files of format %.40s are not read: %.300s",
 				e->format, e->path);
 	return add_file(b, e, err);
