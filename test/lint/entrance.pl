@@ -2,7 +2,7 @@
 # The server enters the extension in one place, and calls only go down from there.
 #
 # - Only pg/entry installs a hook or a transaction callback.
-# - No variable outside a function points to a function or a table of them, so no folder can call upward unseen. The exceptions are
+# - No global or static variable points to a function or a table of them, so no folder can call upward unseen. The exceptions are
 #   in %calls_upward, and the hooks of other extensions that pg/entry passes calls on to.
 # - Only pg/server connects to SPI.
 # - Only the engine's pool and the network clients start threads.
@@ -17,10 +17,19 @@ chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 my %calls_upward = map { $_ => 1 }
 	qw(src/pg/catalog/log/ledgers.c:bifang_catalog_before_ledgers src/pg/catalog/option/formats.c:known src/pg/catalog/tables/catalog_reads.c:catalogs);
 
+# The functions of OpenSSL, which is loaded at first use.
+except('src/net/http/digest.c: crypto is a global pointer to a function; pass the function down as an argument');
+
+# These only forget what they kept in the transaction's memory, in any order.
+my $forgets_memory = join '|', map { quotemeta "pg/$_.c" } qw(catalog/work/intents ddl/events scan/read/ctid scan/source/kafka/clients server/error);
+
 # Each rule has a pattern, the paths below src that may match it, and the complaint.
 my @rules = (
 	[qr/(?<![\w.>])(\w+_hook)\b/, qr{^(?!pg/)|^pg/entry/}, 'is set outside pg/entry'],
 	[qr/\b(Register(?:Xact|SubXact|ResourceRelease)Callback)\b/, qr{^pg/entry/}, 'is called outside pg/entry'],
+	[qr/\b(MemoryContextRegisterResetCallback)\s*\(\s*(?:Top|Cur)TransactionContext/, $forgets_memory, 'acts as a transaction callback outside pg/entry'],
+	[qr/\b(load_external_function|lookup_external_function)\b/, qr{^pg/entry/}, 'calls by name, past the order of the folders'],
+	[qr/(?:->|\.)(threads)(?:->|\.)(?:start|join)\b/, qr{^engine/pipeline/pool\.c$}, 'starts a thread; use the pool of src/engine'],
 	[qr/\b(SPI_connect\w*)\b/, qr{^pg/server/}, 'is called outside pg/server; use pg/server/spi.h'],
 	[qr/\b(pthread_create|thrd_create)\b/, qr{^pg/server/threads\.c$}, 'starts a thread; use the pool of src/engine'],
 	[qr/\b(bifang_thread_create)\b/, qr{^pg/server/(?:threads\.[ch]|net\.c)$}, 'starts a thread; use the pool of src/engine'],
@@ -63,7 +72,7 @@ sub function_types
 	return %types;
 }
 
-# The names of the structs that have a pointer to a function among their members.
+# The names of src/pg's structs that have a pointer to a function among their members.
 sub tables_of_functions
 {
 	my @files = @_;
@@ -71,7 +80,7 @@ sub tables_of_functions
 
 	for my $code (map { code($_) } @files)
 	{
-		while ($code =~ /\bstruct\s+(\w+)\s*\{([^{}]*)\}/g)
+		while ($code =~ /\bstruct\s+(Bifang\w+)\s*\{([^{}]*)\}/g)
 		{
 			my ($name, $members) = ($1, $2);
 
@@ -89,16 +98,17 @@ sub pointer_in
 	my @words = $head =~ /\w+/g;
 
 	return $head =~ /^[^(]*\(\s*\*\s*(?:volatile\s+)?(\w+)\s*(?:\[[^]]*\]\s*)?\)\s*\(/ ? $1 : undef if $head =~ /\(/;
-	return $name if $head =~ /\bconst\b.*\*\s*\w+\s*$/s && grep { $is_table->{$_} } @words;
-	return $head !~ /\bconst\b/ && grep({ $is_function_type->{$_} || /_hook_type$|^PGFunction$|Callback$/ } @words) ? $name : undef;
+	return $name if ($head !~ /\bconst\b/ || $head =~ /\*\s*\w+\s*$/) && grep { $is_table->{$_} } @words;
+	return $head !~ /\bconst\b/ && grep({ $is_function_type->{$_} || /_hook_type$|^PGFunction$|XactCallback$/ } @words) ? $name : undef;
 }
 
 sub check_pointers
 {
 	my ($file, @types) = @_;
 	my @names = code($file) =~ /^(?:static\s+)?struct\s*\w*\s*\{[^{}]*\(\s*\*\s*\w+\s*\)\s*\([^{}]*\}\s*(\w+)/mg;
+	my @in_functions = code($file) =~ /^[ \t]+(static\s[^;{=]*)/mg;
 
-	for my $head (map { s/=.*//sr } grep { !/^(?:typedef|extern)\b/ } map { $_->{text} } declarations($file))
+	for my $head (map { s/=.*//sr } grep { !/^(?:typedef|extern)\b|^struct \w+\s*$/ } @in_functions, map { $_->{text} } declarations($file))
 	{
 		push @names, pointer_in($head, @types) // () if $file !~ m{^src/pg/entry/} || $head !~ /^static \w+_type\b/;
 	}
@@ -112,5 +122,5 @@ my %is_function_type = function_types(@sources);
 my %is_table = tables_of_functions(@sources);
 
 check_rules($_) for @sources;
-check_pointers($_, \%is_function_type, \%is_table) for grep { m{^src/pg/} } @sources;
+check_pointers($_, \%is_function_type, \%is_table) for @sources;
 finish();

@@ -114,6 +114,7 @@ sub types_of
 		$name = $1 if $text =~ /^typedef [^(]*\( ?\* ?(\w+)/;
 		$types{$name} //= $text =~ /^typedef (?:struct|union) $name $name ?$/ ? '' : $text if defined $name;
 		$types{$tag} = $text if defined $tag;
+		$types{$_} = $text for $text =~ /^typedef [^(]*$/ ? $text =~ /(\w+) ?,/g : ();
 	}
 	return %types;
 }

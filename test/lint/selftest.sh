@@ -185,6 +185,12 @@ plant src/pg/table/plant3.c 'bifang_plant is a global pointer to a function' <<<
 plant src/pg/table/plant4.c 'next is a global pointer to a function' <<<'static planner_hook_type next;'
 plant src/pg/table/plant5.c 'rules is a global pointer to a function' <<<'static const BifangWriteRules *rules;'
 plant src/pg/table/plant6.c 'upward is a global pointer to a function' <<<'static struct { void (*call)(void); } upward;'
+plant src/pg/table/plant7.c 'bifang_rules is a global pointer to a function' <<<'BifangWriteRules bifang_rules;'
+plant src/pg/table/plant8.c 'up is a global pointer to a function' <<<$'void bifang_plant(void)\n{\n\tstatic void (*up)(void);\n}'
+plant src/vec/plant.c 'bf_plant is a global pointer to a function' <<<'void (*bf_plant)(void);'
+plant src/exec/plant.c 'threads starts a thread' <<<'void bf_plant(void) { backend->threads->start(run, NULL); }'
+plant src/pg/dml/plant4.c 'acts as a transaction callback' <<<'void bifang_plant(void) { MemoryContextRegisterResetCallback(TopTransactionContext, c); }'
+plant src/pg/dml/plant5.c 'calls by name' <<<'void bifang_plant(void) { load_external_function("bifang_fdw", "up", true, NULL); }'
 judge test/lint/entrance.pl
 
 # --- interfaces.pl ------------------------------------------------------------------------------
@@ -209,6 +215,7 @@ sed -i 's/\[worker => qw(server/& convert/' test/lint/Layers.pm
 planted+=('test/lint/Layers.pm:|pg/worker may use pg/convert, and does not')
 plant src/pg/worker/plant.h 'BifangSetback is another type' <<<'typedef struct BifangSetback { int a; } BifangSetback;'
 plant src/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
+plant src/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
 plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
 seq 127000 >src/pg/worker/plant2.c
 planted+=('src/pg:|lines, not below 127000')
@@ -413,6 +420,10 @@ plant src/follow/plant5.c 'file formats are compared' <<<'static int a = bf_file
 plant src/pg/scan/read/plant6.c 'file formats are compared' <<<'static int a = wanted != w->kind->format.file_format;'
 plant src/format/plant7.c 'the name of a file format is compared' <<<'static int a = strcmp(file->format->name, wanted);'
 plant src/pg/scan/source/files/files.c 'file formats are compared' <<<'static int a = wanted == &bf_format_json;'
+plant src/pg/scan/plant_local.c 'the name of a file format is compared' <<<'int a(const BfFileFormat *format) { return strcmp(format->name, "CSV"); }'
+plant src/pg/scan/plant_local2.c 'file formats are compared' <<<'int a(const BfFileFormat *format) { return format == other; }'
+plant src/pg/scan/plant_ending.c 'the name of a file format is compared' <<<'static int a = strcmp(file->format->extensions[0], ".parquet");'
+plant src/pg/dml/plant_row.c 'bf_format_parquet is the row of a file format' <<<'static int a = f->format == &bf_format_parquet;'
 judge test/lint/formats.pl
 
 # --- files.pl -----------------------------------------------------------------------------------
