@@ -7,7 +7,7 @@ test-sanitized: ## Unit tests and fuzz replay under AddressSanitizer and UBSan
 test-races: ## Joins, threads and catalog clients in a server, under ThreadSanitizer
 	@SANITIZE=thread test/all.sh server
 
-test-memory: ## The same under AddressSanitizer
+test-memory: ## Joins, threads and catalog clients in a server, under AddressSanitizer
 	@SANITIZE=address test/all.sh server
 
 test-sql: ## SQL, isolation and differential tests on another server (PG=18, PG=cassert)

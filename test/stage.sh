@@ -5,7 +5,7 @@
 set -e
 . "$(dirname "$0")/lib.sh"
 
-# Counts make's lines `compiling FILE`, and passes other lines on. A terminal shows each file, and a log every hundredth.
+# Counts make's lines `compiling FILE`, and passes other lines on. A terminal shows each file, and a log the first and every fiftieth.
 show_progress() {
 	local line n=0 all
 	all=$(find "$ROOT/src" -name '*.c' | wc -l)
@@ -17,7 +17,7 @@ show_progress() {
 		n=$((n + 1))
 		if [ -t 1 ]; then
 			printf '\r\033[K[%d of at most %d] %s' "$n" "$all" "$line"
-		elif ((n % 100 == 0)); then
+		elif ((n == 1 || n % 50 == 0)); then
 			echo "[$n of at most $all] $line"
 		fi
 	done

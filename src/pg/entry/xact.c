@@ -1,5 +1,6 @@
 /*
  * pg/entry/xact.c: what happens at COMMIT, PREPARE TRANSACTION and ROLLBACK, in this order.
+ * README.md lists the steps.
  *
  *   before_commit    may raise, which aborts the transaction
  *                    -- the server writes the commit record --
@@ -27,16 +28,16 @@
 static void
 before_commit(void)
 {
-	/* 1. Steps that an abort can take back. */
+	/* Steps that an abort can take back. */
 	bifang_slots_persist();
 	bifang_delivery_prepare();
 	bifang_outside_remove_old_views();
-	/* 2. The ledgers' bytes become durable. A failed sync fails the transaction. */
+	/* The ledgers' bytes become durable. A failed sync fails the transaction. */
 	bifang_writes_make_durable();
 	bifang_witness_before_commit();
-	/* 3. Kafka cannot take records back, so it gets them after every other step that can fail. */
+	/* Kafka cannot take records back, so it gets them after every other step that can fail. */
 	bifang_outboxes(BIFANG_OUTBOX_SEND, InvalidSubTransactionId);
-	/* 4. The steps above may have been the transaction's first write. */
+	/* The steps above may have been the transaction's first write. */
 	bifang_changed_before_commit();
 }
 

@@ -3,11 +3,12 @@
  */
 #include "pg/server/sql.h"
 
-#include "executor/spi.h"
 #include "lib/stringinfo.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+
+#include "pg/server/spi.h"
 
 typedef struct Setting
 {
@@ -48,13 +49,7 @@ static const Setting settings[] = {
 uint64
 bifang_capture_execute(const char *sql)
 {
-	uint64 rows;
-
-	if (SPI_connect() != SPI_OK_CONNECT || SPI_execute(sql, false, 0) < 0)
-		elog(ERROR, "could not execute \"%s\"", sql);
-	rows = SPI_processed;
-	SPI_finish();
-	return rows;
+	return bifang_spi(sql).processed;
 }
 
 char *
