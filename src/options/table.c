@@ -42,7 +42,7 @@ const BfOption bf_options[] = {
 /* A row stands only in places whose struct has its member. */
 #define PLACES_WITHIN(all, name, places)                                                      \
 	_Static_assert((places) != 0 && ((places) & ~(all)) == 0, "option " name " in another's " \
-																			 "place");
+															  "place");
 #define TABLE_PLACES(member, name, type, places, ...) \
 	PLACES_WITHIN(ON_SERVER | ON_TABLE | ON_IMPORT, name, places)
 #define LOGIN_PLACES(member, name, type, places, ...) PLACES_WITHIN(ON_MAPPING, name, places)

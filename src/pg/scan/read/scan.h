@@ -50,8 +50,8 @@ typedef struct BifangColumn
 	int32 occurrence;	/* among columns of that name */
 	int32 field_id;		/* 0 = by name */
 	BifangSourceKind kind;
-	int32 number;		   /* field or BfFact; after binding */
-	int32 vector;		   /* number of the batch's vector; -1 for META */
+	int32 number;	/* field or BfFact; after binding */
+	int32 vector;	/* number of the batch's vector; -1 for META */
 	BifangOut *out; /* NULL for META, and before the first unit */
 	BfType out_type;
 	BfMembers members; /* that are wanted of its values */
