@@ -26,7 +26,7 @@
 #define USECS_TO_UNIX ((int64) DAYS_TO_UNIX * USECS_PER_DAY)
 
 /* numeric -------------------------------------------------------------------------------------
- * The stored form, as numeric_out.h describes it; fixed since 9.1 by pg_upgrade. */
+ * The stored form, as vec/server_numeric.h describes it; fixed since 9.1 by pg_upgrade. */
 
 #define NUM_SPECIAL 0xC000
 #define NUM_SHORT 0x8000

@@ -4,11 +4,11 @@
  *
  * Who rewrites a file copies the rows that only PostgreSQL knows to be deleted, and they would be
  * back. Every commit of theirs is an UPDATE of bifang.iceberg_tables, so a trigger lets the pending
- * changes follow their rows in that transaction (displaced_rows.h), and refuses a commit that
+ * changes follow their rows in that transaction (displaced_rows.c), and refuses a commit that
  * changes one of those rows. Appends neither wait nor fail. Our own commits fire no trigger.
  *
  * A second trigger keeps the boundary between main and the log (iceberg/table/boundary.h), refuses
- * rollbacks that bring rows back (rollback.h), and lets their DROP TABLE wait for our writers as
+ * rollbacks that bring rows back (rollback.c), and lets their DROP TABLE wait for our writers as
  * ours does.
  */
 #include "postgres.h"

@@ -9,13 +9,13 @@
 #include "pg/table/table.h"
 
 /* Waits until nobody moves rows of the table, and keeps it so until bifang_turn_end_statement.
- * False: the rows are not where the snapshot shows them any more (snapshot.h). */
+ * False: the rows are not where the snapshot shows them any more (snapshot.c). */
 extern bool bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapshot snap);
 /* Holds the turn once more, for the executor's node. Where the statement has not got its turn yet,
  * takes it, and raises 40001 if the rows have moved. */
 extern void bifang_turn_begin_statement(const BifangOptions *o, int64 table_id, Snapshot snap);
 /* Once for each call of the two above. Until the transaction ends, only a worker moves the
- * changed or locked rows (concurrent_move.h). */
+ * changed or locked rows (moves.h). */
 extern void bifang_turn_end_statement(int64 table_id);
 /* The turn of a statement that looks at the newest state, whatever its snapshot shows. Unless it
  * has `changed` rows, the turn ends with the statement. */

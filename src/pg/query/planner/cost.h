@@ -2,7 +2,7 @@
  * pg/query/planner/cost.h: the planner's estimates for the cost of a scan (scan/cost.h).
  *
  * How large row groups are and whether pages have an index is what this backend has seen of the
- * table's files (learned.h), else a guess.
+ * table's files (scan/read/learned.c), else a guess.
  */
 #ifndef BIFANG_PG_QUERY_PLANNER_COST_H
 #define BIFANG_PG_QUERY_PLANNER_COST_H

@@ -1,5 +1,5 @@
 /*
- * pg/table/write/partition.c: see partition.h.
+ * pg/table/write/partition.c: see choices.h.
  */
 #include "pg/table/write/choices.h"
 
