@@ -103,8 +103,12 @@ look_at(BfFollow *f, BfArena *a, const BfIceSnapshot *snapshot, Inquiry *q, BfEr
 	BF_TRY(read_state(f, a, &before, q->what, q->seen, err));
 	if (before.has != NULL)
 		BF_TRY(read_state(f, a, &after, q->what, q->seen, err));
-	q->is_known &= after.has != NULL;
-	for (BfiDisplacedRow *row = q->rows; after.has != NULL && row < q->rows + q->n; row++)
+	if (before.has == NULL || after.has == NULL)
+	{
+		q->is_known = false;
+		return BF_OK;
+	}
+	for (BfiDisplacedRow *row = q->rows; row < q->rows + q->n; row++)
 	{
 		bool was_there = false, is_there = true;
 

@@ -16,13 +16,13 @@
 #define TOLD(text) .told = text
 
 #define ROW(target, m, n, t, p, standard, r, k, text) \
-	{.name = n,                                       \
+	{.name = (n),                                     \
 	 .type = &bfi_option_##t,                         \
-	 .places = p,                                     \
+	 .places = (p),                                   \
 	 standard,                                        \
 	 .setter = BF_SETTER_##r,                         \
 	 .scope = BF_SCOPE_##k,                           \
-	 .about = text,                                   \
+	 .about = (text),                                 \
 	 .offset = offsetof(target, m)},
 #define TABLE_ROW(...) ROW(BfTableOptions, __VA_ARGS__)
 #define LOGIN_ROW(...) ROW(BfLoginOptions, __VA_ARGS__)

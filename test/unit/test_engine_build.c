@@ -209,7 +209,7 @@ TEST(engine_build_tables_of_characters)
 	upper = bf_arena_strdup(b->arena, sample);
 	for (char *p = upper; *p != '\0'; p++)
 		*p = (char) bf_ascii_upper(*p);
-	memcpy(strstr(upper, "\xc3\x9f"), "SS", 2);
+	memset(strstr(upper, "\xc3\x9f"), 'S', 2);
 	REQUIRE_OK(bf_case_table(b->arena, sample, upper, true, true, &table, &test_err));
 	EXPECT_EQ(table.ptr[0], BF_CASE_ASCII_UPPER);
 	EXPECT(is_text(b, bf_emit_text_with(b, BF_TEXT_CASE, text(b, "ma\xc3\x9f"), table), "MASS"));

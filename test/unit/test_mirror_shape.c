@@ -28,7 +28,7 @@ shape_of(const char *letters)
 						 .columns = zeroed(n * sizeof *s->columns),
 						 .n_leaves = 1,
 						 .leaves = zeroed(sizeof *s->leaves)};
-	for (int16_t attnum = 1; attnum <= s->natts; attnum++)
+	for (int16_t attnum = 1; attnum <= (int16_t) s->natts; attnum++)
 		if (letters[attnum - 1] != '-')
 		{
 			s->attnums.all[s->attnums.n++] = (uint32_t) attnum;

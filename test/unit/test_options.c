@@ -209,5 +209,7 @@ TEST(options_layout)
 		   e.nulls_first);
 	EXPECT(bf_layout_parse("a desc nulls last", true, &e, refusal()) == BF_OK && !e.nulls_first);
 	EXPECT(bf_layout_parse("a last", true, &e, refusal()) == BF_ERR_VALUE);
-	EXPECT(bf_layout_next(&rest).len == 12 && bf_layout_next(&rest).len == 6 && rest == NULL);
+	EXPECT_EQ(bf_layout_next(&rest).len, 12);
+	EXPECT_EQ(bf_layout_next(&rest).len, 6);
+	EXPECT(rest == NULL);
 }

@@ -77,7 +77,7 @@ typedef struct BifangKeyMatch
 #define BIFANG_BETWEEN(low, high) {INT8ARRAYOID, low, high}
 #define BIFANG_IS_CHAR(c) {CHAROID, c}
 #define BIFANG_IS_OID(oid) {OIDOID, oid}
-#define BIFANG_IS_TEXT(string) {TEXTOID, .text = string}
+#define BIFANG_IS_TEXT(string) {TEXTOID, .text = (string)}
 /* clang-format on */
 
 /* The snapshot that a look-up takes for itself, once it has locked the table. */

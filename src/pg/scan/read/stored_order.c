@@ -54,7 +54,7 @@ bifang_scan_order_by(BifangScan *s, Relation rel, Snapshot snapshot, Var *column
 		return false;
 	Assert(s->count.units_read == 0 && s->turn.shared == NULL);
 	list = &bifang_scan_work(s, snapshot)->list;
-	if (rows * VALUES_PER_ROW < list->totals.rows)
+	if (rows * VALUES_PER_ROW < (double) list->totals.rows)
 		return false;
 	BIFANG_CHECK(bf_order_proof_new(bifang_arena(s->cxt, "stored order", SIZE_MAX), list,
 									descending, &proof, &err),
