@@ -113,9 +113,9 @@ sub large_records
 	for my $kilobytes (200, 400, 800)
 	{
 		app("UPDATE t SET v = v + 1; SELECT pg_logical_emit_message(false, 'noise', repeat('x', $kilobytes * 1024)); UPDATE t SET v = v + 1");
-		await($lake, 'SELECT sum(v) = ' . app('SELECT sum(v) FROM t') . ' FROM copy.t');
+		await($lake, 'SELECT sum(v) = ' . app('SELECT sum(v) FROM t') . ' FROM copy.t') or die "the follower stopped at a record of $kilobytes kB\n";
 	}
-	unlike(slurp_file($lake->logfile), qr/terminated by signal/, 'a follower survives large WAL records');
+	unlike(slurp_file($lake->logfile), qr/terminated by signal|could not find block/, 'a follower survives large WAL records');
 	return $batch->quit;
 }
 
