@@ -49,7 +49,8 @@ if [ -n "${SANITIZE:-}" ]; then
 	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|policy)/' |
 		grep -vE '^src/pg/(expr/compute|ingest/mirror|scan/read|server|table/commit)/' | xargs cp -u --parents -t "$objects")
 fi
-make --no-print-directory -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
+# Without -r, make spends two seconds on looking for built-in rules.
+make --no-print-directory -r -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
 	PG_CONFIG="$PG_CONFIG" with_llvm=no COPT="$flags" all-lib 9>&- | show_progress 9>&-
 [ "${PIPESTATUS[0]}" = 0 ] || die "the extension does not build"
 # Other tests may be using the stage.

@@ -2,6 +2,7 @@
 # TAP tests with PostgreSQL::Test: test/tap/t/<feature>/<name>.pl, each with servers of its own.
 #   test/tap.sh [test ...]          a test is `mirrors`, `mirrors/locks` or the path of a file
 #   TAP_JOBS=4 test/tap.sh          how many run at once; much of their time is waiting
+#   TAP_BAIL=1 test/tap.sh          each file ends at its first failure
 #   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
@@ -54,7 +55,7 @@ mkdir -p "$dir/tmp"
 cp -r "$ROOT/test/tap/." "$dir/"
 for f in $files; do cp "$f" "$dir/t/$(name_of "$f")"; done
 cp -r "$ROOT/README.md" "$ROOT/docs" "$dir/"
-make --no-print-directory -s -C "$ROOT" large-table >/dev/null || die "the tool for large tables cannot be built"
+make --no-print-directory -r -s -C "$ROOT" large-table >/dev/null || die "the tool for large tables cannot be built"
 cp "$ROOT/build/core/large_table" "$dir/tmp/"
 chmod -R a+rX "$dir"
 if [ "$(id -u)" = 0 ]; then chown -R "$SERVER_USER" "$dir"; fi
@@ -69,7 +70,7 @@ export BIFANG_TEST_DATA="$RUN/data" BIFANG_CORPUS LANG=C.UTF-8
 run_one() {
 	local name=$1 began=$SECONDS rc
 	echo "# $name"
-	as_server perl -I "$modules" -I "$dir" "$dir/t/$name" 2>&1
+	as_server perl -I "$modules" -I "$dir" ${TAP_BAIL:+-MBail} "$dir/t/$name" 2>&1
 	rc=$?
 	echo "# $name took $((SECONDS - began)) s"
 	[ $rc = 0 ] && touch "$dir/$name.passed" && return

@@ -4,6 +4,8 @@
 #   test/mutants/run.pl [--check] [glob ...]
 # --check only says which mutants don't fit the sources any more. JOBS=n is for make, TIMEOUT=s the longest that one
 # test may take. What hangs was not seen to fail: it counts as failed and is named apart.
+# COPIES=n copies of the sources run side by side. RESUME=1 leaves out the mutants that earlier runs have seen.
+# BASELINE=0 does not run each test on the unchanged sources first.
 use strict;
 use warnings;
 use Cwd qw(abs_path);
@@ -11,14 +13,20 @@ use Fcntl qw(:flock);
 use File::Basename qw(dirname);
 use File::Copy qw(copy);
 use File::Path qw(make_path);
+use List::Util qw(min);
 use POSIX qw(:sys_wait_h setpgid);
 use Time::HiRes qw(sleep time);
 
 my $root = abs_path(dirname(__FILE__) . '/../..');
-my $tree = "$root/build/mutants/tree";
-my $logs = "$root/build/mutants/log";
+my $work = "$root/build/mutants";
+my $logs = "$work/log";
+my $results = "$work/results";
+my $tree;    # the copy in which this process works
+my $has_ccache = grep { -x "$_/ccache" } split /:/, $ENV{PATH};
 my $jobs = $ENV{JOBS} || 2;
-my $timeout = $ENV{TIMEOUT} || 300;
+# Tests wait for much of their time. Without ccache, each copy would compile everything again.
+my $copies = $ENV{COPIES} || ($has_ccache ? 2 * $jobs : 1);
+my $timeout = $ENV{TIMEOUT} || 900;
 my $interrupted = 0;
 
 sub slurp { my ($path) = @_; open my $f, '<:raw', $path or die "$path: $!\n"; local $/; my $s = <$f>; return $s // ''; }
@@ -119,8 +127,8 @@ sub wanted {
 sub commands {
 	my ($test) = @_;
 	my ($kind, @args) = split ' ', $test;
-	my $make = "make --no-print-directory -s -j$jobs CORE_CC='$root/build/mutants/cc'";
-	my @stage = ("CC='$root/build/mutants/cc' MAKEFLAGS='CC=$root/build/mutants/cc' JOBS=$jobs test/stage.sh");
+	my $make = "make --no-print-directory -r -s -j$jobs CORE_CC='$work/cc'";
+	my @stage = ("CC='$work/cc' MAKEFLAGS='CC=$work/cc' JOBS=$jobs test/stage.sh");
 	my $args = join ' ', map { m{^[\w.=*/-]+$} ? $_ : return } @args;
 	my %known = (
 		unit => [ ["$make build/core/unit"], "build/core/unit $args" ],
@@ -128,7 +136,7 @@ sub commands {
 		fuzz => [ [ "$make build/fuzz/replay-$args TARGET=$args" ], "$make fuzz-replay TARGET=$args" ],
 		regress => [ \@stage, "test/regress.sh $args" ],
 		isolation => [ \@stage, "test/isolation.sh $args" ],
-		tap => [ [ @stage, "$make large-table" ], "test/tap.sh $args" ],
+		tap => [ [ @stage, "$make large-table" ], "TAP_BAIL=1 test/tap.sh $args" ],
 		diff => [ \@stage, "env $args test/diff/run.sh" ],
 		lint => [ [], "test/lint/run.sh $args" ],
 		package => [ [], "test/package.sh $args" ]);
@@ -200,14 +208,33 @@ sub refresh {
 	return;
 }
 
-# Objects are found again by content; a mutant may leave a variable unused.
+# The compiler of the copies. ccache finds the objects of unchanged files, also those of another copy. The files that
+# MUTATED names are compiled quickly and without warnings, since a mutant may leave a variable unused.
 sub write_compiler {
-	my $cc = grep({ -x "$_/ccache" } split /:/, $ENV{PATH}) ? 'ccache gcc' : 'gcc';
-	my $text = "#!/bin/sh\nexec $cc \"\$@\" -w\n";
-	my $path = "$root/build/mutants/cc";
-	spill($path, $text) unless -f $path && slurp($path) eq $text;
-	chmod 0755, $path;
+	my $cc = $has_ccache ? "env CCACHE_BASEDIR='$root' CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 ccache gcc" : 'gcc';
+	my $linker = grep({ -x "$_/ld.gold" } split /:/, $ENV{PATH}) ? '-fuse-ld=gold' : '';
+	my $text = <<~"SCRIPT";
+		#!/bin/sh
+		case " \$* " in *" -c "*) ;; *) exec gcc "\$@" $linker -Wl,-S ;; esac
+		for file in \$MUTATED; do
+			case "\$*" in *"\$file"*) exec $cc "\$@" -w -O1 -g0 ;; esac
+		done
+		exec $cc "\$@"
+		SCRIPT
+	spill("$work/cc", $text) unless -f "$work/cc" && slurp("$work/cc") eq $text;
+	chmod 0755, "$work/cc";
 	return;
+}
+
+# The first failure in a log. A reader can tell from it whether the test failed for the mutant's reason.
+sub first_failure {
+	my ($log) = @_;
+	my $text = slurp($log);
+	my ($line) = $text =~ /^((?:not ok \d|FAIL\b).*)$/m;
+	# Otherwise the first line that differs from the expected output, or what a TAP file died of.
+	($line) = $text =~ /^@@ .*\n(?: .*\n)*(?:-.*\n)*?(\+.*|-.*(?=\n ))/m unless defined $line;
+	($line) = $text =~ /^(?:# )?(?:\[[\d:.]+\]\(\S+\) )?(.*(?:ERROR|FATAL|died|timed out| at \S+ line \d+).*)$/m unless defined $line;
+	return defined $line ? ', ' . substr($line, 0, 160) : '';
 }
 
 # What became of a mutant: (verdict, text).
@@ -220,15 +247,17 @@ sub verdict {
 	return ('FAIL', "its test fails without it: $m->{test}") if $base eq 'failed' || $base eq 'hung';
 	return ('skip', "its test skips: $m->{test}") if $base eq 'skipped';
 	spill("$tree/$_", $changed->{$_}) for keys %$changed;
+	# A changed header changes every file that includes it.
+	local $ENV{MUTATED} = join ' ', map { /\.h$/ ? 'src/' : $_ } keys %$changed;
 	my $result = build($m->{test}, $log) ? try($m->{test}, $log) : 'uncompiled';
 	spill("$tree/$_", $files->{$_}) for keys %$changed;
-	return ('ok', "seen by $m->{test}") if $result eq 'failed';
+	return ('ok', "seen by $m->{test}" . first_failure($log)) if $result eq 'failed';
 	return ('FAIL', "HUNG $m->{test} for $timeout s: $m->{promise}") if $result eq 'hung';
 	return ('FAIL', "does not compile, see $log") if $result eq 'uncompiled';
 	return ('FAIL', "SURVIVED $m->{test}: $m->{promise}");
 }
 
-sub say_line { my ($what, $name, $text) = @_; printf "%-4s %s: %s\n", $what, $name, $text; return; }
+sub line { my ($what, $name, $text) = @_; return sprintf "%-4s %s: %s\n", $what, $name, $text; }
 
 sub check {
 	my ($mutants) = @_;
@@ -237,37 +266,109 @@ sub check {
 	my $failed = 0;
 	for my $m (@$mutants) {
 		next if eval { mutate($m, \%files) };
-		say_line('FAIL', $m->{name}, $@ =~ s/\n//r);
+		print line('FAIL', $m->{name}, $@ =~ s/\n//r);
 		$failed++;
 	}
 	printf "%d passed, %d failed, 0 skipped\n", @$mutants - $failed, $failed;
 	return $failed == 0;
 }
 
+# Takes a lock of the run, and holds it as long as the handle lives. Returns no handle if $how forbids to wait.
+sub locked {
+	my ($name, $how) = @_;
+	open my $lock, '>', "$work/$name" or die "$work/$name: $!\n";
+	return flock($lock, LOCK_EX | ($how // 0)) ? $lock : undef;
+}
+
+# What became of each mutant so far: name => ok, FAIL or skip. A later line replaces an earlier one.
+sub recorded {
+	return map { /^(\w+) +(\S+): / ? ($2, $1) : () } -f $results ? split /\n/, slurp($results) : ();
+}
+
+sub record {
+	my ($line) = @_;
+	open my $f, '>>', $results or die "$results: $!\n";
+	print {$_} $line for $f, \*STDOUT;
+	close $f or die "$results: $!\n";
+	return;
+}
+
+# The mutants of each test together. TAP tests take longest, so they start first, those with many mutants ahead.
+sub groups {
+	my %by_test;
+	push @{ $by_test{ $_->{test} } }, $_ for @_;
+	my %weight = map { $_ => /^tap / ? scalar @{ $by_test{$_} } : 0 } keys %by_test;
+	return @by_test{ sort { $weight{$b} <=> $weight{$a} || $a cmp $b } keys %by_test };
+}
+
+# The number of the next group that no copy has taken.
+sub take_group {
+	my $lock = locked('next.lock');
+	my $next = slurp("$work/next");
+	spill("$work/next", $next + 1);
+	return $next;
+}
+
+# What the test says of the unchanged sources. One copy at a time builds, so that the others find its objects.
+sub baseline {
+	my ($test) = @_;
+	my ($kind) = split ' ', $test;
+	my $log = "$logs/test." . ($test =~ s/[^\w.-]/_/gr) . '.log';
+	unlink $log;
+	my $lock = locked("$kind.lock");
+	my $built = build($test, $log);
+	undef $lock;
+	return 'failed' unless $built;
+	return ($ENV{BASELINE} // 1) ? try($test, $log) : 'passed';
+}
+
+# Works through groups in one copy, until none is left.
+sub run_groups {
+	my ($groups) = @_;
+	my %files;
+	make_path($tree);
+	refresh(\%files);
+	while (!$interrupted && (my $group = $groups->[ take_group() ])) {
+		my $base = baseline($group->[0]{test});
+		for my $m (@$group) {
+			my $began = time;
+			my ($what, $text) = $interrupted ? () : verdict($m, \%files, $base);
+			return if $interrupted;
+			record(line($what, $m->{name}, sprintf '%s (%.0f s)', $text, time - $began));
+		}
+	}
+	return;
+}
+
 sub run_all {
 	my ($mutants) = @_;
-	make_path($tree, $logs);
-	open my $lock, '>', "$root/build/mutants/lock" or die "build/mutants/lock: $!\n";
-	flock $lock, LOCK_EX | LOCK_NB or die "another run is using build/mutants\n";
+	make_path($logs);
+	my $lock = locked('lock', LOCK_NB) or die "another run is using build/mutants\n";
 	write_compiler();
-	my (%files, %base, %count);
-	refresh(\%files);
-	# Mutants of one test together: it runs unchanged first.
-	$SIG{INT} = $SIG{TERM} = sub { $interrupted ||= 1 };
-	for my $m (sort { $a->{test} cmp $b->{test} || $a->{name} cmp $b->{name} } @$mutants) {
-		my $began = time;
-		my $log = "$logs/test." . ($m->{test} =~ s/[^\w.-]/_/gr) . '.log';
-		if (!defined $base{ $m->{test} }) {
-			unlink $log;
-			$base{ $m->{test} } = build($m->{test}, $log) ? try($m->{test}, $log) : 'failed';
+	unlink $results unless $ENV{RESUME};
+	my %earlier = recorded();
+	my @groups = groups(grep { ($earlier{ $_->{name} } // '') ne 'ok' } @$mutants);
+	spill("$work/next", 0);
+	my @children;
+	$SIG{INT} = $SIG{TERM} = sub { $interrupted ||= 1; kill 'TERM', @children };
+	for my $copy (1 .. min($copies, scalar @groups)) {
+		my $pid = fork // die "fork: $!\n";
+		if ($pid == 0) {
+			@children = ();
+			$tree = "$work/tree$copy";
+			run_groups(\@groups);
+			exit 0;
 		}
-		my ($what, $text) = verdict($m, \%files, $base{ $m->{test} });
-		last if $interrupted;
-		say_line($what, $m->{name}, sprintf '%s (%.0f s)', $text, time - $began);
-		$count{$what}++;
+		push @children, $pid;
 	}
-	printf "%d passed, %d failed, %d skipped\n", $count{ok} // 0, $count{FAIL} // 0, $count{skip} // 0;
-	return !$count{FAIL} && $count{ok} && !$interrupted;
+	waitpid $_, 0 for @children;
+
+	my %now = recorded();
+	my %count = (ok => 0, FAIL => 0, skip => 0, none => 0);
+	$count{ $now{ $_->{name} } // 'none' }++ for @$mutants;
+	print "$count{none} mutants did not run; RESUME=1 goes on with them\n" if $count{none};
+	printf "%d passed, %d failed, %d skipped\n", @count{qw(ok FAIL skip)};
+	return $count{ok} && !$count{FAIL} && !$count{none};
 }
 
 $| = 1;
