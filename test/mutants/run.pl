@@ -177,11 +177,19 @@ sub build {
 	return 1;
 }
 
+# A TAP file that is ended by a signal does not stop its servers.
+sub stop_tap_servers {
+	my $run = -f "$tree/build/run.path" ? slurp("$tree/build/run.path") =~ s/\n//r : "$tree/build";
+	kill 'QUIT', slurp($_) =~ /^(\d+)/ for glob "'$run'/tap/tmp*/*/pgdata/postmaster.pid";
+	return;
+}
+
 # passed, failed, hung or skipped; a server that a broken test left behind is stopped.
 sub try {
 	my ($test, $log) = @_;
 	my $rc = run(commands($test)->[1], $log);
 	run("for s in build/servers/*/data/postmaster.pid; do [ ! -e \"\$s\" ] || { s=\${s%/data/*}; test/server.sh stop \"\${s##*/}\" immediate; }; done", $log);
+	stop_tap_servers() if !defined $rc;
 	return 'hung' if !defined $rc;
 	return 'failed' if $rc != 0;
 	return 'skipped' if slurp($log) =~ /^0 passed, 0 failed, [1-9]\d* skipped$/m;
