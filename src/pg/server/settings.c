@@ -5,8 +5,10 @@
 
 #include <limits.h>
 
+#include "catalog/namespace.h"
 #include "utils/datetime.h"
 #include "utils/guc.h"
+#include "utils/rls.h"
 #include "utils/timestamp.h"
 
 #include "base/stash.h"
@@ -569,15 +571,10 @@ bool bifang_translating;
 bool
 bifang_session_restores_dump(void)
 {
-	const char *check_bodies = GetConfigOption("check_function_bodies", true, false);
-	const char *row_security = GetConfigOption("row_security", true, false);
-	const char *search_path = GetConfigOption("search_path", true, false);
-
 	/* --enable-row-security leaves row_security on. */
-	return !bifang_translating && check_bodies != NULL && strcmp(check_bodies, "off") == 0 &&
-		   row_security != NULL &&
-		   (strcmp(row_security, "off") == 0 || client_min_messages == WARNING) &&
-		   search_path != NULL && (search_path[0] == '\0' || strcmp(search_path, "\"\"") == 0);
+	return !bifang_translating && !check_function_bodies &&
+		   (!row_security || client_min_messages == WARNING) &&
+		   (namespace_search_path[0] == '\0' || strcmp(namespace_search_path, "\"\"") == 0);
 }
 
 static void

@@ -134,8 +134,13 @@ bifang_options_get(Oid foreigntableid, BifangOptions *out)
 void
 bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out)
 {
-	memset(out, 0, sizeof *out);
-	bifang_option_defaults(BF_ON_COLUMN, out);
+	static BifangColumnOptions defaults;
+	static bool has_defaults;
+
+	if (!has_defaults)
+		bifang_option_defaults(BF_ON_COLUMN, &defaults);
+	has_defaults = true;
+	*out = defaults;
 	bifang_option_take(GetForeignColumnOptions(foreigntableid, attnum), BF_ON_COLUMN, out);
 }
 

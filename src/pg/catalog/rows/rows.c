@@ -70,6 +70,10 @@ known_relid(const char *name)
 	if (made_at != before)
 		n_relids = 0;
 	made_at = before;
+	/* The linker merges equal literals, so their addresses nearly always find the name. */
+	for (int i = 0; i < n_relids; i++)
+		if (relids[i].name == name)
+			return relids[i].relid;
 	for (int i = 0; i < n_relids; i++)
 		if (relids[i].name[0] == name[0] && strcmp(relids[i].name, name) == 0)
 			return relids[i].relid;
