@@ -8,6 +8,7 @@
 # BASELINE=0 does not run each test on the unchanged sources first.
 use strict;
 use warnings;
+use feature 'state';
 use Cwd qw(abs_path);
 use Fcntl qw(:flock);
 use File::Basename qw(dirname);
@@ -27,6 +28,7 @@ my $jobs = $ENV{JOBS} || 2;
 # Tests wait for much of their time. Without ccache, each copy would compile everything again.
 my $copies = $ENV{COPIES} || ($has_ccache ? 2 * $jobs : 1);
 my $timeout = $ENV{TIMEOUT} || 900;
+my $runs_baseline = $ENV{BASELINE} // 1;
 my $interrupted = 0;
 
 sub slurp { my ($path) = @_; open my $f, '<:raw', $path or die "$path: $!\n"; local $/; my $s = <$f>; return $s // ''; }
@@ -321,13 +323,15 @@ sub take_group {
 sub baseline {
 	my ($test) = @_;
 	my ($kind) = split ' ', $test;
+	state %is_built;
+	return 'passed' if !$runs_baseline && $is_built{$kind};
 	my $log = "$logs/test." . ($test =~ s/[^\w.-]/_/gr) . '.log';
 	unlink $log;
 	my $lock = locked("$kind.lock");
-	my $built = build($test, $log);
+	$is_built{$kind} = build($test, $log);
 	undef $lock;
-	return 'failed' unless $built;
-	return ($ENV{BASELINE} // 1) ? try($test, $log) : 'passed';
+	return 'failed' unless $is_built{$kind};
+	return $runs_baseline ? try($test, $log) : 'passed';
 }
 
 # Works through groups in one copy, until none is left.
