@@ -14,7 +14,7 @@ use Fcntl qw(:flock);
 use File::Basename qw(dirname);
 use File::Copy qw(copy);
 use File::Path qw(make_path);
-use List::Util qw(min);
+use List::Util qw(first min);
 use POSIX qw(:sys_wait_h setpgid);
 use Time::HiRes qw(sleep time);
 
@@ -33,6 +33,7 @@ my $interrupted = 0;
 
 sub slurp { my ($path) = @_; open my $f, '<:raw', $path or die "$path: $!\n"; local $/; my $s = <$f>; return $s // ''; }
 sub spill { my ($path, $text) = @_; open my $f, '>:raw', $path or die "$path: $!\n"; print $f $text; close $f or die "$path: $!\n"; return; }
+sub append { my ($path, $text) = @_; open my $f, '>>', $path or die "$path: $!\n"; print $f $text; close $f or die "$path: $!\n"; return; }
 
 # What git would keep; without git, as in a release that was unpacked, all but what was built.
 sub paths {
@@ -145,9 +146,27 @@ sub commands {
 	return @args || $kind eq 'diff' ? $known{$kind} : undef;
 }
 
-# Runs a command in the copy; its exit status, or undef when it took too long or was interrupted.
+# The first line that a running regression test has printed and its expected file lacks, if there is one.
+sub first_difference {
+	for my $name (@_) {
+		my $result = "$tree/build/regress/results/$name.out";
+		next unless -f $result;
+		my $got = slurp($result) =~ s/[^\n]+\z//r;
+		my $expected = slurp("$tree/expected/$name.out");
+		next if $got eq substr($expected, 0, length $got);
+		my @expected = split /\n/, $expected;
+		my @got = split /\n/, $got, -1;
+		my $at = first { $_ > $#expected || $got[$_] ne $expected[$_] } 0 .. $#got;
+		return sprintf "FAIL %s.out:%d: %s\n", $name, $at + 1, $got[$at] =~ s/\s+/ /gr;
+	}
+	return '';
+}
+
+# Runs a command in the copy; its exit status, or undef when it took too long or was interrupted. The command is ended
+# as soon as one of the named regression tests differs from its expected output.
 sub run {
-	my ($command, $log) = @_;
+	my ($command, $log, @watched) = @_;
+	unlink map { "$tree/build/regress/results/$_.out" } @watched;
 	my $until = $interrupted ? time + 60 : time + $timeout;
 	my $pid = fork // die "fork: $!\n";
 	if ($pid == 0) {
@@ -158,16 +177,19 @@ sub run {
 		open STDERR, '>&', \*STDOUT;
 		exec 'bash', '-c', $command or die "bash: $!\n";
 	}
-	my $late = 0;
+	my ($late, $difference) = (0, '');
 	while (waitpid($pid, WNOHANG) == 0) {
-		sleep 0.05;
+		sleep @watched ? 0.25 : 0.05;
+		$until = 0 if !$difference && ($difference = first_difference(@watched));
 		$until = 0 if $interrupted == 1 && ++$interrupted;
 		next if time < $until;
 		# Tests that have servers stop them when they are asked to end.
 		kill $late++ ? 'KILL' : 'TERM', -$pid;
 		$until = time + 20;
 	}
-	return $late ? undef : $?;
+	return $late ? undef : $? unless $difference;
+	append($log, $difference);
+	return 1;
 }
 
 sub build {
@@ -189,7 +211,7 @@ sub stop_tap_servers {
 # passed, failed, hung or skipped; a server that a broken test left behind is stopped.
 sub try {
 	my ($test, $log) = @_;
-	my $rc = run(commands($test)->[1], $log);
+	my $rc = run(commands($test)->[1], $log, $test =~ /^regress (.*)/ ? split ' ', $1 : ());
 	run("for s in build/servers/*/data/postmaster.pid; do [ ! -e \"\$s\" ] || { s=\${s%/data/*}; test/server.sh stop \"\${s##*/}\" immediate; }; done", $log);
 	stop_tap_servers() if !defined $rc;
 	return 'hung' if !defined $rc;
@@ -240,7 +262,7 @@ sub write_compiler {
 sub first_failure {
 	my ($log) = @_;
 	my $text = slurp($log);
-	my ($line) = $text =~ /^((?:not ok \d|FAIL\b).*)$/m;
+	my ($line) = $text =~ /((?:^not ok \d|\bFAIL ).*)$/m;
 	# Otherwise the first line that differs from the expected output, or what a TAP file died of.
 	($line) = $text =~ /^@@ .*\n(?: .*\n)*(?:-.*\n)*?(\+.*|-.*(?=\n ))/m unless defined $line;
 	($line) = $text =~ /^(?:# )?(?:\[[\d:.]+\]\(\S+\) )?(.*(?:ERROR|FATAL|died|timed out| at \S+ line \d+).*)$/m unless defined $line;
@@ -295,14 +317,6 @@ sub recorded {
 	return map { /^(\w+) +(\S+): / ? ($2, $1) : () } -f $results ? split /\n/, slurp($results) : ();
 }
 
-sub record {
-	my ($line) = @_;
-	open my $f, '>>', $results or die "$results: $!\n";
-	print {$_} $line for $f, \*STDOUT;
-	close $f or die "$results: $!\n";
-	return;
-}
-
 # The mutants of each test together. TAP tests take longest, so they start first, those with many mutants ahead.
 sub groups {
 	my %by_test;
@@ -346,7 +360,9 @@ sub run_groups {
 			my $began = time;
 			my ($what, $text) = $interrupted ? () : verdict($m, \%files, $base);
 			return if $interrupted;
-			record(line($what, $m->{name}, sprintf '%s (%.0f s)', $text, time - $began));
+			my $line = line($what, $m->{name}, sprintf '%s (%.0f s)', $text, time - $began);
+			append($results, $line);
+			print $line;
 		}
 	}
 	return;
