@@ -91,8 +91,13 @@ is(sql('SELECT count(*) FROM t WHERE w = 11'), '1', 'until there is room');
 is(sql('SELECT count(*) FROM t WHERE w = 12'), '0', 'what was cancelled is not there');
 
 # A transaction that has written, and what it found out then is old.
-my ($held, $room) = outcome($node, "SET statement_timeout = '60s'; BEGIN; INSERT INTO t VALUES (13, 1); SELECT bifang.commit('t') IS NOT NULL; INSERT INTO t SELECT 13, g FROM generate_series(1, 50) g; SELECT pg_sleep(0.5); INSERT INTO t VALUES (13, 2); COMMIT");
-is($held, 0, 'its own rows do not hold it up');
+for my $between ('', "SELECT bifang.commit('t');")
+{
+	sql("SELECT bifang.commit('t')");
+	($rc, undef, $err) = outcome($node, "SET statement_timeout = '60s'; BEGIN; INSERT INTO t VALUES (13, 1); $between
+		INSERT INTO t SELECT 13, g FROM generate_series(1, 50) g; SELECT pg_sleep(0.5); INSERT INTO t VALUES (13, 2); COMMIT");
+	is($rc, 0, 'its own rows do not hold it up' . ($between ? ', also after a commit to the lake' : '')) or diag($err);
+}
 
 # A transaction that has the table for itself would wait for its own end.
 for my $own ("ALTER FOREIGN TABLE t OPTIONS (ADD roll_age '100000')", "SELECT bifang.roll('t')")
