@@ -60,7 +60,14 @@ is(rows('heir'), '5', 'the table that had the name last');
 is(sql($orders), $before, 'a registered table');
 like(complaint(q{SELECT bifang.drop_table('lake', 'public', 'orders', true)}), qr/not known to belong/, 'whose files are still not ours');
 
-sql('INSERT INTO t (i) VALUES (3); DROP SCHEMA bifang CASCADE');
+# A transaction that has only read so far writes while the command waits for it.
+my $writer = $node->background_psql('postgres', on_error_stop => 0);
+$writer->query_safe('BEGIN; SELECT count(*) FROM t');
+$dropper = start_script($node, 'DROP SCHEMA bifang CASCADE');
+$node->poll_query_until('postgres', 'SELECT count(*) > 0 FROM pg_locks WHERE NOT granted') or die;
+$writer->query('INSERT INTO t (i) VALUES (3); COMMIT');
+unlike($writer->{stderr} . (finish_script($dropper))[1], qr/ERROR/, 'a writer that begins meanwhile commits, and the command ends');
+$writer->quit;
 sql("CREATE ROLE keeper SUPERUSER; SET ROLE keeper; $server");
 come_back();
 is(rows('t'), '1 2 3', 'dropped with its schema');
