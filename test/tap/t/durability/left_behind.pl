@@ -45,18 +45,21 @@ sub kept
 is(kept('SELECT add(2000)'), '', 'a writer that is kept');
 my $dir = ledger_dir('t');
 my $log = "$dir/00000000000000000000.log";
-append_to_file($log, 'left by a transaction that was lost');
+# The next batch is too short to overwrite all of these bytes.
+append_to_file($log, 'left by a transaction that was lost' x 100);
 is(kept('SELECT add(1)'), '', 'bytes that another one left behind');
+is(index(slurp_file($log), 'left by a transaction'), -1, 'are cut off');
 is(kept('SELECT count(*), sum(i) FROM t'), '2001|2001001', 'are none of its rows');
 is(found('t'), 'nothing', 'and don\'t stand before them');
 is(kept('SELECT add(2000)'), '', 'kept again');
-my $size = -s "$dir/00000000000000000000.timeindex";
-append_to_file("$dir/00000000000000000000.timeindex", "\xff" x 12);
+append_to_file("$dir/00000000000000000000.timeindex", "\xff" x 120);
 is(kept('SELECT add(1)'), '', 'an index that has grown');
 is(kept('SELECT count(*) FROM t'), '4002', 'all rows');
 isnt(slurp_file("$dir/00000000000000000000.timeindex") =~ /\xff{12}/ ? 'there' : 'gone', 'there', 'without what is not its own');
+my $size = -s $log;
 rename($log, "$log.away");
 is(kept('SELECT add(1)'), '', 'a log that is gone is passed over');
+is(-s "$log.away", $size, 'and not written through the file that was kept open');
 ok(!-e $log, 'and not made anew, empty');
 rename("$log.away", $log);
 is(kept('SELECT add(1)'), '', 'back again');
