@@ -1,5 +1,6 @@
 /* Plans with a predicate, at points of a table's history, and over a cache of manifests. */
 #include "iceberg/commit/internal.h"
+#include "iceberg/table/history.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 
@@ -519,6 +520,46 @@ TEST(iceberg_plan_at_time_of_expired_branch)
 	REQUIRE(t != NULL);
 	when.time_ms = 349;
 	EXPECT_STR(at(t, when, &p), "one");
+}
+
+#define COVERS(parquet) \
+	",\"" BF_ICE_COVERED "\":\"7:0-9\",\"" BF_ICE_COVERED_PARQUET "\":\"" parquet "\""
+
+/* At 200 a flush moved the logical file to main's snapshot 2, which was thinned later. Snapshot 12
+ * of the branch has no logical file, so with main's snapshot 1 it would lack those rows. */
+TEST(iceberg_plan_at_time_of_thinned_main)
+{
+	MakeFile files[] = {data_file("one", NULL, NULL), data_file("two", NULL, NULL),
+						data_file("bifang://d/t/7_0-9.log", NULL, NULL)};
+	MakeManifest m[] = {manifest("m1", 1, &files[0], 1), manifest("m2", 1, &files[1], 1),
+						manifest("m3", 1, &files[2], 1)};
+	MakeManifest *flushed[] = {&m[0], &m[1]}, *branch[] = {&m[0], &m[2]};
+	MakeSnapshot snapshots[] = {
+		{1, 0, 1, 100, 0, NULL, 1, flushed},
+		{11, 1, 2, 100, 0, COVERS(""), 2, branch},
+		{12, 11, 4, 200, 0, COVERS("7:0-9"), 2, flushed},
+		{3, 2, 5, 300, 0, ",\"" BF_ICE_THINNED "\":\"1,3,200,0,0\"", 2, flushed}};
+	MakeTable table = {
+		.version = 2,
+		.schemas = schemas("long"),
+		.specs = SPECS,
+		.current = 3,
+		.refs = "{\"main\":{\"snapshot-id\":3,\"type\":\"branch\"},\"bifang\":{\"snapshot-id\":12,"
+				"\"type\":\"branch\"}}",
+		.log =
+			"[{\"timestamp-ms\":100,\"snapshot-id\":1},{\"timestamp-ms\":300,\"snapshot-id\":3}]",
+		.n_snapshots = 4,
+		.snapshots = snapshots};
+	BfIceAt when = {.kind = BF_ICE_AT_TIME, .time_ms = 199};
+	BfIceTable *t = make_table(&table);
+	BfIcePlan *p;
+
+	REQUIRE(t != NULL);
+	EXPECT_STR(at(t, when, &p), "one,7_0-9.log");
+	when.time_ms = 200;
+	EXPECT_STR(at(t, when, &p), "one,7_0-9.log");
+	when.time_ms = 300;
+	EXPECT_STR(at(t, when, &p), "one,two");
 }
 
 /* --- The cache ---------------------------------------------------------------------------------

@@ -190,12 +190,13 @@ is(sql(q{SELECT * FROM bifang.manifest('m')}), '', 'is not told of');
 is(sql('SELECT count(*) FROM m'), '0', 'the table has none');
 
 # A ledger that is open for writers is closed: nobody appends behind a hole.
-sql(q{CREATE FOREIGN TABLE open (i int) SERVER lake; INSERT INTO open SELECT generate_series(1, 10000)});
+sql('CREATE FOREIGN TABLE open (i int) SERVER lake;' . 'INSERT INTO open SELECT generate_series(1, 1000);' x 10);
 my $open = sql(q{SELECT ledger_id FROM bifang.ledger WHERE table_name = 'open'});
 is(sql("SELECT state FROM bifang.ledger WHERE ledger_id = $open"), 'o', 'an open ledger');
 overwrite("$live/$open/00000000000000000000.log", int((-s "$live/$open/00000000000000000000.log") / 2), 'junk');
-is(sql(q{SELECT count(*) > 0 FROM bifang.repair('open')}), 't', 'whose bytes are not what they should be');
+is(sql(q{SELECT min(first_entry) > 0 AND max(last_entry) < 9999 FROM bifang.repair('open')}), 't', 'whose bytes are not what they should be');
 is(sql("SELECT state FROM bifang.ledger WHERE ledger_id = $open"), 'c', 'is closed with what is left');
+is(sql(q{SELECT rows FROM bifang.commit('open')}), sql('SELECT count(*) FROM open'), 'a commit names the rows around the hole, and no others');
 
 # What a backup copied while a transaction was there that was rolled back then. Where others ended in its place is known as
 # long as nobody has read their bytes, whatever is called before repair().

@@ -83,6 +83,8 @@ only_ann('SET ROLE bob; SET search_path = pg_temp; SELECT count(t) FROM public.k
 only_ann('SELECT * FROM bifang.check()', 1);
 only_ann(q{SELECT bifang.set_primary_key('estimated', 'id, v'); ALTER FOREIGN TABLE estimated ADD CHECK (v > 0)}, 1);
 only_ann("ANALYZE $_", $_ eq 'keyed') for qw(keyed mirror borrowing);
+# The mirror has the range as text, so this table brings the type itself to a superuser's ANALYZE.
+only_ann('CREATE TABLE ranges (m measured) USING bifang; INSERT INTO ranges VALUES (measured(1, 2)), (measured(2, 4)); ANALYZE ranges');
 for my $table (qw(keyed mirror))
 {
 	only_ann("SELECT bifang.$_('$table')") for qw(commit roll offload flush optimize expire reindex table_size manifest);

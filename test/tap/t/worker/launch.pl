@@ -9,6 +9,7 @@ use Lake;
 my %quick = (
 	'bifang.max_workers' => 1,
 	'restart_after_crash' => 'on',
+	'log_lock_waits' => 'on',
 	'bifang.log_storage' => 'files',
 	'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s',
@@ -86,12 +87,15 @@ is(sql($runs), $before, 'and nothing is done that need not be');
 sql(both(3, 3));
 my $hand = $node->background_psql('postgres', on_error_stop => 0);
 $hand->query_safe("BEGIN; SELECT bifang.commit('t')");
+my $logged = -s $node->logfile;
 sql(both(4, 3000));
 my $commits = sql("SELECT count(*) FROM bifang.jobs WHERE kind = 'commit'");
 $garbage = sql("SELECT started_at FROM bifang.work WHERE kind = 'garbage'");
 becomes("SELECT started_at > '$garbage'::timestamptz + interval '3 s' FROM bifang.work WHERE kind = 'garbage'", 'a job by hand holds up no other table');
 is(sql("SELECT count(*) FROM bifang.jobs WHERE kind = 'commit'"), $commits, 'but its own');
 is(sql('SELECT count(*) FROM bifang.jobs WHERE error IS NOT NULL'), '0', 'which is no error');
+# The scheduler would interrupt a waiting worker in the end, so the other jobs alone prove little.
+unlike(slurp_file($node->logfile, $logged), qr/still waiting for/, 'and the worker has not waited for the table');
 $hand->query_safe('COMMIT');
 $hand->quit;
 becomes($in_lake, 'then it goes on');
@@ -101,7 +105,7 @@ is(differences($node), $same, 'with all rows');
 
 sql(both(5, 3));
 my $pid = worker_pid();
-my $logged = -s $node->logfile;
+$logged = -s $node->logfile;
 kill 'KILL', $pid;
 $node->wait_for_log(qr/reinitializing/, $logged);
 comes_back();
@@ -144,6 +148,10 @@ becomes($in_lake, 'after a restart, too');
 is(differences($node), $same, 'all rows');
 
 # ---- databases ----
+
+# While no other database needs the only worker, it would never leave by itself.
+becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang worker'", 'the only database has the worker');
+is($node->psql('template1', 'BEGIN; ALTER DATABASE postgres RENAME TO taken; ROLLBACK'), 0, 'which leaves when the database is renamed');
 
 my $of_other = "SELECT count(*) = 1 FROM bifang.activity WHERE database = 'other'";
 sql('CREATE DATABASE other');
