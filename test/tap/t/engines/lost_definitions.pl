@@ -30,23 +30,26 @@ sub fill
 		SELECT bifang.commit('%s'); INSERT INTO %s VALUES (4, 'd')}));
 }
 
-# Gives the table a schema and a spec of the id 1. With `cleans`, those of the id 0 go.
+# Gives the table a schema and a spec of the id 1. With `cleans`, those of the id 0 go. With `keeps_schema` too, only that spec goes.
 sub they_define
 {
 	my (%new) = @_;
+	my $removes_schema = $new{cleans} && !$new{keeps_schema};
 	my $schema = { type => 'struct', 'schema-id' => 1, fields => [ map { { id => $_->[0], name => $_->[1], type => $_->[2], required => JSON::PP::false } }
 		[ 1, 'id', 'int' ], [ 2, 'v', $new{type} // 'string' ] ] };
 	my $spec = { 'spec-id' => 1, fields => [ { 'source-id' => 1, 'field-id' => 1001, name => 'id', transform => 'identity' } ] };
 
 	return $peer->update($table, { action => 'add-schema', schema => $schema }, { action => 'set-current-schema', 'schema-id' => 1 },
 		{ action => 'add-spec', spec => $spec }, { action => 'set-default-spec', 'spec-id' => 1 },
-		$new{cleans} ? ({ action => 'remove-partition-specs', 'spec-ids' => [0] }, { action => 'remove-schemas', 'schema-ids' => [0] }) : ())
+		$new{cleans} ? { action => 'remove-partition-specs', 'spec-ids' => [0] } : (),
+		$removes_schema ? { action => 'remove-schemas', 'schema-ids' => [0] } : ())
 		if $server eq 'cat';
 	my $old = ours(on(q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = '%s'})) =~ s{^file://}{}r;
 	my $new = $old =~ s{[^/]*$}{'0' . (1000 + ++$count) . '-theirs.metadata.json'}er;
 	my $m = decode_json(slurp_file($old));
 
-	@$m{qw(schemas partition-specs)} = ([], []) if $new{cleans};
+	$m->{'partition-specs'} = [] if $new{cleans};
+	$m->{schemas} = [] if $removes_schema;
 	push @{ $m->{schemas} }, $schema;
 	push @{ $m->{'partition-specs'} }, $spec;
 	@$m{qw(current-schema-id default-spec-id last-partition-id)} = (1, 1, 1001);
@@ -79,12 +82,15 @@ for my $catalog (qw(cat own))
 	is(rows(), '2b', "$server: rows are read after the spec of an emptied logical manifest is removed");
 	flushes_to('2b');
 
-	new_table(q{, partition_by 'v'});
-	fill();
-	they_define(cleans => 1);
-	is(rows(), '1aaaa 2b 3c*5000 4d', "$server: rows are read after the spec and the schema of their logical files are removed");
-	is(ours(on(q{SELECT * FROM bifang.check('%s') WHERE severity <> 'notice'})), '', '... and checked');
-	flushes_to('1aaaa 2b 3c*5000 4d');
+	for my $removed ('the spec', 'the spec and the schema')
+	{
+		new_table(q{, partition_by 'v'});
+		fill();
+		they_define(cleans => 1, keeps_schema => $removed eq 'the spec');
+		is(rows(), '1aaaa 2b 3c*5000 4d', "$server: rows are read after the removal of $removed of their logical files");
+		is(ours(on(q{SELECT * FROM bifang.check('%s') WHERE severity <> 'notice'})), '', '... and checked');
+		flushes_to('1aaaa 2b 3c*5000 4d');
+	}
 
 	for my $partitioning ('', q{, partition_by 'v'})
 	{
