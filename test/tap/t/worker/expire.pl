@@ -45,6 +45,12 @@ commits(3);
 is(sql(q{SELECT count(*) FROM bifang.snapshots('t')}), '4', 'commits look after it then');
 is(differences($node), $same, 'all rows');
 
+# This flush ends the older snapshots itself, so only the ledger is left for the worker.
+sql(q{CREATE FOREIGN TABLE flushed (i int) SERVER lake; SELECT bifang.set_property('flushed', 'history.expire.max-snapshot-age-ms', '0');
+	INSERT INTO flushed VALUES (1); SELECT bifang.flush('flushed')});
+ok($node->poll_query_until('postgres', q{SELECT bool_and(released) FROM bifang.ledger WHERE table_name = 'flushed'}),
+	'a ledger is released although no snapshot is due');
+
 # History that another engine made long ago stays where its table does not say how long.
 my $orders = PostgreSQL::Test::Utils::tempdir() . '/orders';
 system('cp', '-r', "$ENV{BIFANG_TEST_DATA}/shop/orders", $orders) == 0 or die 'cp';
