@@ -113,7 +113,7 @@ options_of(Relation relation)
 }
 
 /* The server calls a range type's function subtype_diff for the sampled values, as the table's
- * owner. A mirror's owner has not chosen its types. */
+ * owner, who may have more rights than the type's author. */
 static bool
 may_be_sampled(const FormData_pg_attribute *column)
 {
