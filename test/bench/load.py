@@ -45,7 +45,8 @@ def load(cursor, duck, directory, table):
     times = timed(pid, lambda: [cursor.execute(step) for step in steps])
     (wal,) = ask(cursor, f"SELECT pg_current_wal_insert_lsn() - '{lsn}'")
     (size,) = ask(cursor, f"SELECT parquet_bytes FROM bifang.tables WHERE table_name = '{table}'")
-    written = ask(duck, DIGEST.format(f"'{directory}/lake/public/{table}/data/*.parquet'"))
+    (files,) = ask(cursor, f"SELECT array_agg(file) FROM bifang.files('{table}')")
+    written = duck.execute(DIGEST.format("read_parquet(?)"), [files]).fetchone()
     if written != ask(duck, DIGEST.format(f"'{directory}/source.parquet'")):
         sys.exit("DIFFERENT: DuckDB reads other rows from the table's files")
     return *times, int(wal) / size
