@@ -48,6 +48,25 @@ sub in_zones
 my $pivot = sub { my ($n, $call) = @_; 'SELECT md5(p::text) FROM (SELECT ' . join(', ', map { "$call FILTER (WHERE buyer = $_)" } 1 .. $n) . ' FROM sales WHERE id < 3000) p' };
 my $cleaned = 'SELECT a.id, b.id FROM y a, y b WHERE a.n = 5 AND b.n = 6';
 
+# Returns cases in which a CTE's condition protects a cast from its readers' conditions. A short NOT IN stays a condition of the scan.
+# NOT EXISTS becomes a join, so a condition that moved into the CTE would be tested before it.
+sub guarded_ctes
+{
+	my ($name, $guard) = @_;
+	my @equated = (
+		'v JOIN buyers b ON b.id = m', 'v LEFT JOIN buyers b ON b.id = m', 'v, buyers c, buyers b WHERE b.id = c.id AND c.id = m', 'buyers b WHERE b.id IN (SELECT m FROM v)',
+		'buyers b, LATERAL (SELECT FROM v WHERE m = b.id) l', 'v, LATERAL (SELECT id FROM buyers WHERE id = v.m) b', '(SELECT id, id AS same FROM buyers) b JOIN v ON same = m',
+		'v, buyers b GROUP BY b.id, m HAVING b.id = m', 'buyers b, v WHERE NOT b.id <> m');
+	my $view = "v AS (SELECT id, ref::int AS m FROM sales s WHERE $guard)";
+	my $readers = 'SELECT a.id, b.id FROM y a, y b WHERE a.n = 5 AND b.n = 5';
+
+	return (
+		[ "$name in a CTE that casts", "WITH y AS (SELECT id, ref::int AS n FROM sales s WHERE $guard) $cleaned", '5|6' ],
+		[ "$name in a CTE that casts in VALUES", "WITH y AS (SELECT id, n FROM sales s, LATERAL (VALUES (ref::int)) v (n) WHERE $guard) $cleaned", '5|6' ],
+		[ "$name in a CTE that casts in a function", "WITH y AS (SELECT id, n FROM numbered() s JOIN sales USING (id) WHERE $guard) $cleaned", '5|6' ],
+		map { [ "$name in a CTE whose column is equated with a cast: $_", "WITH $view, y AS (SELECT b.id, b.id AS n FROM $_) $readers", '5|5' ] } @equated);
+}
+
 # The name, the query, and its output if that is short.
 my @cases = (
 	[ 'an unused volatile column', counting(q{SELECT count(*) FROM (SELECT nextval('calls') FROM sales WHERE till = 1) s}), 'f, 3200, 3200' ],
@@ -73,16 +92,10 @@ my @cases = (
 	[ 'a total behind a fixed key', 'SELECT till, count(DISTINCT buyer) FROM sales WHERE till = 3 GROUP BY ROLLUP (till) ORDER BY till', '3|100, |100' ],
 	[ 'a subtotal behind a fixed key', 'SELECT till, day, count(DISTINCT buyer) FROM sales WHERE till = 3 GROUP BY ROLLUP (till, day) ORDER BY till, day OFFSET 39' ],
 	[ 'subtotals of equated keys', q{SET work_mem = '64kB'; SELECT s.buyer, b.id, count(DISTINCT day) FROM sales s JOIN buyers b ON b.id = s.buyer GROUP BY ROLLUP (1, 2) ORDER BY 1, 2 LIMIT 5} ],
-	[ 'a CTE that casts in VALUES', "WITH y AS (SELECT id, n FROM sales, LATERAL (VALUES (ref::int)) v (n) WHERE ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
-	[ 'a CTE that casts in a function', "WITH y AS (SELECT id, n FROM numbered() f JOIN sales USING (id) WHERE f.ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
-	(map { [ "a CTE whose column is equated with a cast: $_", "WITH v AS (SELECT id, ref::int AS m FROM sales WHERE ref NOT IN (TABLE unwanted)), y AS (SELECT b.id, b.id AS n FROM $_)
-		SELECT a.id, b.id FROM y a, y b WHERE a.n = 5 AND b.n = 5", '5|5' ] }
-		'v JOIN buyers b ON b.id = m', 'v LEFT JOIN buyers b ON b.id = m', 'v, buyers c, buyers b WHERE b.id = c.id AND c.id = m', 'buyers b WHERE b.id IN (SELECT m FROM v)',
-		'buyers b, LATERAL (SELECT FROM v WHERE m = b.id) l', 'v, LATERAL (SELECT id FROM buyers WHERE id = v.m) b', '(SELECT id, id AS same FROM buyers) b JOIN v ON same = m',
-		'v, buyers b GROUP BY b.id, m HAVING b.id = m', 'buyers b, v WHERE NOT b.id <> m'),
+	guarded_ctes('NOT IN', 's.ref NOT IN (TABLE unwanted)'),
+	guarded_ctes('NOT EXISTS', 'NOT EXISTS (SELECT FROM unwanted u WHERE u.ref = s.ref)'),
 	[ 'NOT IN before a cast', 'SELECT count(*) FROM sales WHERE ref NOT IN (TABLE unwanted) AND ref::int = 5', 1 ],
 	[ 'NOT IN in a view that casts', 'SELECT count(*) FROM (SELECT ref::int AS m FROM sales WHERE ref NOT IN (TABLE unwanted)) v WHERE m < 5', 4 ],
-	[ 'a CTE that cleans its rows', "WITH y AS (SELECT id, ref::int AS n FROM sales WHERE ref NOT IN (TABLE unwanted)) $cleaned", '5|6' ],
 	[ 'a CTE over a view that cleans its rows', "WITH v AS (SELECT id, ref::int AS n FROM sales s WHERE NOT EXISTS (SELECT FROM unwanted u WHERE u.ref = s.ref)),
 		y AS (SELECT id, n FROM v JOIN buyers USING (id) UNION ALL SELECT 0, 0) $cleaned", '5|6' ],
 	[ 'an aggregate of an outer query', 'SELECT count(*) FROM (SELECT FROM sales s GROUP BY till HAVING EXISTS
