@@ -113,6 +113,7 @@ is(sql('SELECT name FROM twins WHERE answer IS NULL'), q{}, 'all queries have ro
 # Dear operators make vectors pay for so few rows.
 my $eager = 'SET cpu_operator_cost = 0.05;';
 my $of_executor = 'Node Type: "(Aggregate|Sort|WindowAgg|Unique|SetOp|Hash Join|Merge Join|Nested Loop|CTE Scan|ProjectSet)"';
+is(sql("$eager SELECT count(DISTINCT wide) FROM l.docs"), 3000, 'numerics beyond 64 bits are distinct');
 is(sql("$eager SET work_mem = '$_'; SELECT name FROM twins WHERE answer('l', query) IS DISTINCT FROM answer"), q{}, "the twins' answers with $_") for qw(64MB 64kB);
 is(sql("$eager SELECT name, node FROM twins, substring(plan(query, false) FROM '$of_executor') node WHERE node IS NOT NULL AND name !~ '^seam'"), q{}, 'all run on vectors');
 like(sql(qq{$eager SET work_mem = '64kB'; SELECT plan(\$q\$@{[ on($_, '(SELECT id * 9 + u, k, v, s FROM t, unnest(ARRAY[1, 2, 3, 4, 5, 6, 7, 8]) u)') ]}\$q\$)}), qr/Spilled:\ [1-9]/x, "$_ spills")
