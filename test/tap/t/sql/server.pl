@@ -118,7 +118,7 @@ SKIP:
 
 	append_to_file("$dir/stand_in.c", 'void *json_object(void); void *parse(void) { return json_object(); }'
 		. join '', map { $_ eq 'json_object' ? 'void *json_object(void) { return 0; }' : "void $_(void) {}" } @functions);
-	system_or_bail(qw(cc -shared -fPIC -Wl,-soname,libjansson.so.4,--default-symver -o), "$dir/libjansson.so.4", "$dir/stand_in.c");
+	system_or_bail(qw(cc -shared -fPIC), '-Wl,-soname,libjansson.so.4,--default-symver', '-o', "$dir/libjansson.so.4", "$dir/stand_in.c");
 	$node->stop;
 	$node->append_conf('postgresql.conf', "shared_preload_libraries = ''");
 	local $ENV{LD_LIBRARY_PATH} = join ':', $dir, $ENV{LD_LIBRARY_PATH} // ();
