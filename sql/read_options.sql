@@ -44,6 +44,15 @@ ALTER FOREIGN TABLE changed OPTIONS (ADD namespace 'a', ADD "table" 'b');
 ALTER FOREIGN TABLE changed OPTIONS (DROP location);
 SELECT * FROM changed;
 
+-- The validator lets a restore pass. The contradiction is then found when the table's options are read.
+BEGIN;
+SET LOCAL check_function_bodies = off;
+SET LOCAL row_security = off;
+SET LOCAL search_path = '';
+CREATE FOREIGN TABLE ro.restored (a int) SERVER s
+	OPTIONS (format 'iceberg', location :'orders', namespace 'a', "table" 'b');
+ROLLBACK;
+
 -- All spellings of a local path, and what is none.
 \set p1 'file://' :orders '/'
 \set p2 'file:' :orders

@@ -54,6 +54,16 @@ SELECT g, x.n FROM generate_series(1, 3) g CROSS JOIN LATERAL (SELECT count(*) +
 RESET enable_hashjoin;
 RESET enable_mergejoin;
 
+-- A parallel scan that runs once does not read a ledger whole to keep it for rescans.
+CREATE FOREIGN TABLE long (a int) SERVER rrw OPTIONS (namespace 'rr', "table" 'long');
+INSERT INTO long SELECT g FROM generate_series(1, 100000) g;
+SELECT bifang.roll('long') AS rolled;
+SELECT ledgers FROM bifang.offload('long');
+INSERT INTO long VALUES (0);
+SELECT substring(l FROM 'Parallel|batches skipped') AS plan
+FROM plan_lines('SELECT count(*) FROM long WHERE a > 70000', true, 'Parallel|batches skipped') l;
+SELECT bifang.drop_table('rrw', 'rr', 'long', true);
+
 -- Processes whose lists of units differ don't share one: rows would be read twice or not at all. Here
 -- it is a function that claims to be stable and isn't.
 ALTER FOREIGN TABLE own ADD COLUMN l bigint OPTIONS (meta 'ledger');
