@@ -105,6 +105,7 @@ SET work_mem = '64kB';
 SET enable_sort = off;
 SET cpu_operator_cost = 1;
 SELECT how('SELECT id % 15000, sum(price) FROM t GROUP BY 1');
+SELECT plan_lines('SELECT id % 15000, sum(price) FROM t GROUP BY 1', true, 'Spilled') ~ 'Spilled: [1-9]';
 SELECT how('SELECT id % 12000, sum(f), min(k), max(k) FROM t GROUP BY 1');
 RESET work_mem;
 RESET enable_sort;
