@@ -160,8 +160,9 @@ ok($node->poll_query_until('postgres', $waits, 0), 'it ends when its client has 
 topic('resting', 1);
 peer('produce resting 0 5000 x');
 sql('BEGIN; DECLARE c CURSOR FOR SELECT "offset" FROM resting; MOVE 10 c');
-peer('request_errors fetch 29');
-sql('SELECT pg_sleep(0.3)');
+# The cursor's last request may still be on its way, and would get the error. It is lost with the connection.
+peer('down 1', 'up 1', 'request_errors fetch 29');
+sql('SELECT pg_sleep(0.5)');
 like($node->safe_psql('postgres', q{DO 'BEGIN PERFORM count(*) FROM resting; EXCEPTION WHEN insufficient_privilege THEN PERFORM set_config(''my.fetch'', ''refused'', false); END';
 	SELECT current_setting('my.fetch', true)}), qr/refused/, 'a resting cursor sends no fetch request, so the next one is that of another session');
 is(sql('MOVE 4989 c; FETCH ALL c; END'), 4999, 'and the cursor goes on to its end');
