@@ -95,8 +95,9 @@ is(sql(q{UPDATE a SET n = 1; BEGIN; ALTER FOREIGN TABLE a_m RENAME TO renamed; S
 is(after('a', q{ALTER TABLE a DROP id, ADD id serial PRIMARY KEY}), '1 1|0|0', 'a key that is replaced');
 is(sql(q{SELECT count(*) FROM bifang.check('a_m') WHERE severity = 'error'}), 0, 'the mirror is sound');
 
-is(mirrored('narrow', q{(id int PRIMARY KEY); INSERT INTO narrow VALUES (1), (2)}) . ' ' . after('narrow', 'TRUNCATE narrow; INSERT INTO narrow VALUES (3)'), '2 1 1|0|0',
+is(mirrored('narrow', q{(id int PRIMARY KEY, n int); INSERT INTO narrow VALUES (1), (2)}) . ' ' . after('narrow', 'TRUNCATE narrow; INSERT INTO narrow VALUES (3, 3)'), '2 1 1|0|0',
 	'TRUNCATE of a table that has no TOAST table');
+is(after('narrow', 'ALTER TABLE narrow ALTER n TYPE int USING n + 1'), '1 1|0|0', 'and a rewrite of that table');
 sql('DROP FOREIGN TABLE narrow_m');
 
 # ---- partitions
@@ -121,6 +122,8 @@ said($other, 'INSERT INTO c VALUES (1), (1); COMMIT');
 finish_script($creating);
 is(after('c', 'INSERT INTO c VALUES (1)'), '1 3|0|0', 'a transaction between the slot and the copy counts once');
 is(after('c', 'DELETE FROM c WHERE ctid = (SELECT min(ctid) FROM c)'), '2 2|0|0', 'a DELETE without a key needs a copy');
+# The run stops reading after the DELETE, so it reads the INSERT only after the copy.
+is(after('c', q{DELETE FROM c; INSERT INTO c VALUES (1), (1); SELECT bifang.ingest('c_m', 1)}), '2 0 2|0|0', 'a transaction that a copy includes is not applied again');
 is(sql(q{SELECT bifang.reload_mirror('c_m')}) . ' ' . differs('c') . ' ' . slots(), '2 2|0|0 3', 'a reload replaces the rows and the slot');
 
 # ---- slots
