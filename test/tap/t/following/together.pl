@@ -60,7 +60,7 @@ for my $what (qw(rebased withdrawn))
 	my @orphans = undeliverable(delete_one(1) . $flush);
 	ours(delete_one(3));
 	theirs("DELETE FROM t WHERE i = 3; $compact");
-	ours($flush);
+	push @orphans, undeliverable($flush);
 	unlink @orphans if $what eq 'withdrawn';
 	they_change(insert(9));
 	agrees("a $what snapshot keeps its deletes behind a commit that had nothing left to delete");
