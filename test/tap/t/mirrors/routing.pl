@@ -27,11 +27,16 @@ app(q{CREATE TYPE mood AS ENUM ('calm'); CREATE TABLE e (k int, id int, m mood, 
 	CREATE UNIQUE INDEX of_root_code ON of_root (k, code); ALTER TABLE of_root REPLICA IDENTITY USING INDEX of_root_code; INSERT INTO of_root VALUES (1, 1, 10);
 	CREATE TABLE whole (k int, id int) PARTITION BY LIST (k); ALTER TABLE whole REPLICA IDENTITY FULL; CREATE TABLE whole1 PARTITION OF whole (PRIMARY KEY (id)) FOR VALUES IN (1);
 	CREATE TABLE whole0 PARTITION OF whole (PRIMARY KEY (id)) FOR VALUES IN (NULL); INSERT INTO whole VALUES (1, 1), (NULL, 1);
-	CREATE PUBLICATION p FOR TABLE e, n, of_leaf, of_root, whole WITH (publish_via_partition_root)});
+	CREATE TABLE briefly (k int, id int) PARTITION BY LIST (k); ALTER TABLE briefly REPLICA IDENTITY FULL; CREATE TABLE briefly1 PARTITION OF briefly (PRIMARY KEY (id)) FOR VALUES IN (1);
+	ALTER TABLE briefly1 REPLICA IDENTITY FULL; INSERT INTO briefly VALUES (1, 1), (1, 2);
+	CREATE PUBLICATION p FOR TABLE e, n, briefly, of_leaf, of_root, whole WITH (publish_via_partition_root)});
 sql("SELECT bifang.mirror_schema($arguments, 'p')");
 await_following($lake, $source);
 app('BEGIN; CREATE TABLE n2 PARTITION OF n FOR VALUES IN (2); DELETE FROM n1 WHERE id = 1; COMMIT');
 follows('n', 'a DELETE without the partition key counts beside a new partition');
+app('BEGIN; CREATE TABLE briefly2 PARTITION OF briefly FOR VALUES IN (2); ALTER TABLE briefly2 REPLICA IDENTITY FULL;
+	ALTER TABLE briefly1 REPLICA IDENTITY DEFAULT; DELETE FROM briefly1 WHERE id = 1; ALTER TABLE briefly1 REPLICA IDENTITY FULL; COMMIT');
+follows('briefly', 'also if the replica identity lacked the partition key only for a moment');
 app('UPDATE of_leaf SET id = 3; UPDATE of_root SET code = 11; DELETE FROM whole WHERE k = 1');
 follows($_, "$_: a partition with another identity than its root") for qw(of_leaf of_root whole);
 
