@@ -113,7 +113,8 @@ for my $step ("SELECT bifang.commit('t')", "SELECT bifang.roll('t'), bifang.offl
 {
 	like((outcome($standby, $step))[2], qr/another copy of this cluster/, "a copy of the cluster is refused: $step");
 }
-like((outcome($standby, "SET bifang.test_store_faults = 'fail=$_'; SELECT bifang.commit('t')"))[2], qr/ERROR/, "also if request $_ fails") for 1 .. 3;
+# The first requests are for the metadata file, and those for the ownership marker follow.
+like((outcome($standby, "SET bifang.test_store_faults = 'fail=$_'; SELECT bifang.commit('t')"))[2], qr/ERROR/, "also if request $_ fails") for 1 .. 10;
 outcome($standby, 'SELECT txid_current(); SELECT bifang.remove_garbage();' x 3);
 is(state_of_store(), $before, 'it has written and removed nothing');
 $node->stop;
