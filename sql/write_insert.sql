@@ -116,6 +116,14 @@ INSERT INTO seen VALUES (22, -1);
 WITH w AS (INSERT INTO seen VALUES (23, -1), (24, -1) RETURNING id)
 SELECT (SELECT count(*) FROM w) AS inserted, (SELECT count(*) FROM seen) AS before;
 ROLLBACK;
+-- The same holds for rows that go into a ledger's files.
+BEGIN;
+SET LOCAL bifang.tail_limit = 0;
+CREATE FOREIGN TABLE seen_in_files (id int) SERVER wi OPTIONS (log_storage 'files');
+INSERT INTO seen_in_files VALUES (1);
+WITH w AS (INSERT INTO seen_in_files VALUES (2), (3) RETURNING id)
+SELECT (SELECT count(*) FROM w) AS inserted, (SELECT count(*) FROM seen_in_files) AS before;
+ROLLBACK;
 
 -- Triggers read the table that they are fired for, before and after, also inside subtransactions.
 CREATE TABLE log (what text, id int, n bigint);

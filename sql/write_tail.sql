@@ -188,6 +188,14 @@ SELECT files, rows FROM bifang.commit('parts');
 SELECT p, count(*), sum(i) FROM parts GROUP BY p ORDER BY p;
 SELECT i FROM parts WHERE p = 'b' ORDER BY i;
 ROLLBACK;
+-- The four batches stay apart when they are settled. The offload file has them as the ledger's files do.
+BEGIN;
+SELECT FROM bifang.settle('parts');
+SELECT FROM bifang.roll('parts');
+SELECT entries FROM bifang.offload('parts');
+SELECT f.batches FROM bifang.ledger l, bifang.offload_file(current_setting('data_directory') || '/' || offload_path) f
+	WHERE l.ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE table_name = 'parts') AND offload_path IS NOT NULL;
+ROLLBACK;
 INSERT INTO parts SELECT g, chr(97 + g % 3) FROM generate_series(6, 3000) g;
 SELECT count(*) FROM bifang.tail WHERE ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE table_name = 'parts');
 SELECT files, rows FROM bifang.commit('parts');

@@ -22,6 +22,13 @@ INSERT INTO t SELECT generate_series(31, 35);
 SELECT (bifang.commit('t')).rows, (bifang.optimize('t')).rows;
 SELECT count(*), count(DISTINCT row_id) AS ids, max(row_id) < (SELECT (json->'next-row-id')::bigint FROM metadata) AS below_next FROM t;
 TABLE before EXCEPT TABLE t;
+-- A row that was never rewritten inherits its id from a manifest, which the next commit keeps.
+INSERT INTO t VALUES (36);
+SELECT FROM bifang.flush('t');
+INSERT INTO before SELECT * FROM t WHERE id = 36 RETURNING row_id IS NOT NULL AS has_id;
+INSERT INTO t VALUES (37);
+SELECT FROM bifang.flush('t');
+TABLE before EXCEPT TABLE t;
 SELECT json->'format-version' AS version, json->'properties' ? 'format-version' AS is_property,
 	(json->'next-row-id')::bigint = (SELECT sum((s->'added-rows')::bigint) FROM jsonb_array_elements(json->'snapshots') s) AS adds_up FROM metadata;
 SELECT * FROM bifang.check('t');

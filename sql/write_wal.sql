@@ -93,6 +93,15 @@ UPDATE bifang.tail SET batches = '' WHERE ledger_id = (SELECT max(ledger_id) FRO
 CALL put(5000);
 SELECT first_entry, last_entry FROM bifang.repair('t');
 SELECT (SELECT count(*) FROM twin) - count(*) AS gone FROM t;
+-- The statement has several batches, and the one that finds the damage is too small to fill a row of the tail.
+SET bifang.tail_limit = '1kB';
+RESET bifang.ledger_size_max;
+SELECT FROM bifang.roll('t');
+CALL put(1);
+UPDATE bifang.tail SET batches = '' WHERE ledger_id = (SELECT max(ledger_id) FROM ledger);
+CALL put(20000, 0);
+SELECT first_entry, last_entry FROM bifang.repair('t');
+SELECT (SELECT count(*) FROM twin) - count(*) AS gone FROM t;
 
 SELECT bifang.drop_table('wal', 'wal', 't', purge => true);
 SELECT count(*) FROM bifang.tail WHERE ledger_id NOT IN (SELECT ledger_id FROM bifang.ledger);
