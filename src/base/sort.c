@@ -13,6 +13,8 @@
 
 #define INSERTION_MAX 12
 #define MEDIAN_OF_NINE_MIN 128
+/* Larger elements are moved in pieces. */
+#define PIECE_BYTES 128
 
 typedef struct Sort
 {
@@ -29,9 +31,8 @@ at(const Sort *s, uint8_t *base, size_t i)
 static void
 swap(const Sort *s, uint8_t *x, uint8_t *y)
 {
-	uint8_t t[BF_SORT_ELEMENT_BYTES_MAX];
+	uint8_t t[PIECE_BYTES];
 
-	BF_ASSERT(s->size <= sizeof t);
 	/* Of known sizes a swap is a few instructions. */
 	switch (s->size)
 	{
@@ -46,9 +47,14 @@ swap(const Sort *s, uint8_t *x, uint8_t *y)
 			memcpy(y, t, 8);
 			break;
 		default:
-			memcpy(t, x, s->size);
-			memmove(x, y, s->size);
-			memcpy(y, t, s->size);
+			for (size_t done = 0; done < s->size; done += sizeof t)
+			{
+				const size_t piece = s->size - done < sizeof t ? s->size - done : sizeof t;
+
+				memcpy(t, x + done, piece);
+				memmove(x + done, y + done, piece);
+				memcpy(y + done, t, piece);
+			}
 			break;
 	}
 }
@@ -65,7 +71,7 @@ is_sorted(const Sort *s, uint8_t *base, size_t n)
 static void
 insertion_sort(const Sort *s, uint8_t *base, size_t n)
 {
-	uint8_t t[BF_SORT_ELEMENT_BYTES_MAX];
+	uint8_t t[PIECE_BYTES];
 
 	for (size_t i = 1; i < n; i++)
 	{
@@ -73,6 +79,8 @@ insertion_sort(const Sort *s, uint8_t *base, size_t n)
 
 		while (k > 0 && s->compare(at(s, base, k - 1), at(s, base, i)) > 0)
 			k--;
+		for (; s->size > sizeof t && k < i; k++)
+			swap(s, at(s, base, k), at(s, base, i));
 		if (k == i)
 			continue;
 		memcpy(t, at(s, base, i), s->size);
@@ -196,7 +204,7 @@ bf_sort(void *base, size_t n, size_t size, BfCompare compare)
 {
 	Sort s = {size, compare};
 
-	BF_ASSERT(size > 0 && size <= BF_SORT_ELEMENT_BYTES_MAX);
+	BF_ASSERT(size > 0);
 	if (n > 1 && !is_sorted(&s, base, n))
 		sort_range(&s, base, n, 2 * (64 - __builtin_clzll(n)));
 }

@@ -18,9 +18,7 @@
 /* Below, at or above 0 as *x comes before, with or after *y. */
 typedef int (*BfCompare)(const void *x, const void *y);
 
-#define BF_SORT_ELEMENT_BYTES_MAX 128
-
-/* n elements of `size` bytes, at most BF_SORT_ELEMENT_BYTES_MAX each. */
+/* n elements of `size` bytes. */
 extern void bf_sort(void *base, size_t n, size_t size, BfCompare compare);
 
 /* Sets `out` to the first i in [0, n) for which `before(i)`, an expression of `i`, does not hold;

@@ -120,7 +120,8 @@ extern BfStatus bfi_follow_grow(BfArena *a, void *array, size_t size, int64_t n,
 extern BfStatus bfi_follow_place(BfFollow *f, const BfIceDataFile *file, int64_t key,
 								 BfFollowPlace **out, BfError *err) BF_MUST_CHECK;
 
-/* sort.c: as bf_sort, but polls for a cancellation. `compare` must tell all elements apart. */
+/* sort.c: as bf_sort, but polls for a cancellation. `compare` must tell all elements apart, and an
+ * element has at most 128 bytes. */
 extern BfStatus bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size,
 								BfCompare compare, BfError *err) BF_MUST_CHECK;
 

@@ -9,6 +9,7 @@
 /* bf_sort takes some milliseconds for so many elements. */
 #define SHORT_MAX 16384
 #define SAMPLE 31
+#define ELEMENT_BYTES_MAX 128
 /* Medians of samples halve a range, so this is reached only if most elements compare equal. */
 #define DIVISIONS_MAX 64
 
@@ -23,8 +24,8 @@ typedef struct Sort
 static BfStatus
 divide(const Sort *s, uint8_t *base, size_t n, size_t *n_before, BfError *err)
 {
-	_Alignas(16) uint8_t sample[SAMPLE * BF_SORT_ELEMENT_BYTES_MAX];
-	uint8_t moved[BF_SORT_ELEMENT_BYTES_MAX];
+	_Alignas(16) uint8_t sample[SAMPLE * ELEMENT_BYTES_MAX];
+	uint8_t moved[ELEMENT_BYTES_MAX];
 	const size_t size = s->size;
 
 	for (size_t i = 0; i < SAMPLE; i++)
@@ -63,6 +64,6 @@ BfStatus
 bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size, BfCompare compare,
 				BfError *err)
 {
-	BF_ASSERT(n >= 0 && size <= BF_SORT_ELEMENT_BYTES_MAX);
+	BF_NEVER(err, n < 0 || size > ELEMENT_BYTES_MAX);
 	return sort_range(&(Sort){host, size, compare}, base, (size_t) n, DIVISIONS_MAX, err);
 }

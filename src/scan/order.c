@@ -16,8 +16,6 @@ typedef struct Span
 	const BfScanUnit *task; /* a copy, outside of the list */
 } Span;
 
-_Static_assert(sizeof(Span) <= BF_SORT_ELEMENT_BYTES_MAX, "bf_sort takes it");
-
 struct BfOrderProof
 {
 	BfScanList *list;

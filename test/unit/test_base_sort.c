@@ -94,7 +94,7 @@ check_sort(Pattern p, uint32_t n, size_t size)
 
 TEST(base_sort_sorts)
 {
-	static const size_t sizes[] = {4, 8, 12, 16, 40, 72, BF_SORT_ELEMENT_BYTES_MAX};
+	static const size_t sizes[] = {4, 8, 12, 16, 40, 72, 128, 132, 256, 1000};
 
 	for (int p = 0; p < PATTERNS && !test_failed(); p++)
 		for (size_t k = 0; k < sizeof sizes / sizeof sizes[0]; k++)

@@ -12,7 +12,6 @@
 _Static_assert(3 * PART_BYTES_MAX < (size_t) 1 << 30, "a store can be copied in one piece");
 _Static_assert(sizeof(BfPulsarStore) % 8 == 0 && sizeof(BfPulsarLedger) % 8 == 0,
 			   "runs are aligned");
-_Static_assert(sizeof(BfiPulsarRun) <= BF_SORT_ELEMENT_BYTES_MAX, "runs can be sorted");
 
 typedef struct Builder
 {
