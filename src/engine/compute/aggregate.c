@@ -136,7 +136,7 @@ bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint6
 						  int32_t n, BfError *err)
 {
 	uint32_t known = bf_aggregate_groups(g);
-	bool in_order = g->what.n_folds > 0 || g->what.keeps_order;
+	bool in_order = g->what.n_folds > 0;
 	size_t now;
 
 	if (g->groups == NULL)

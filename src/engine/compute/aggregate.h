@@ -74,7 +74,6 @@ typedef struct BfAggregation
 	int32_t n_folds;
 	BfFold *folds;
 	size_t bytes_max;
-	bool keeps_order;  /* groups are numbered as they first come, also without folds */
 	bool of_partition; /* keys are far apart, so no large array is made for their range */
 } BfAggregation;
 
