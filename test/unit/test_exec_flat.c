@@ -203,6 +203,8 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 										 COLUMN("town", .kind = BF_KIND_STRING)};
 	static const BfFlatColumn days[] = {COLUMN("id", .kind = BF_KIND_INT64),
 										COLUMN("day", .kind = BF_KIND_DATE)};
+	static const BfFlatColumn births[] = {COLUMN("name", .kind = BF_KIND_STRING),
+										  COLUMN("day", .kind = BF_KIND_DATE)};
 	static const BfFlatColumn times[] = {COLUMN("id", .kind = BF_KIND_INT64),
 										 COLUMN("at", .kind = BF_KIND_TIMESTAMPTZ)};
 	static const BfFlatColumn floats[] = {COLUMN("id", .kind = BF_KIND_INT64),
@@ -225,6 +227,8 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 				 {numbers, "id,host\n1,a\nid,host,n\n2,b,6\n3,c,7\n", TWO_HEADERS},
 				 {days, "a,b\n1,20260105\nid,day\n", "line 2: " FITS},
 				 {days, "a,b\n1,infinity\nid,day\n", "line 2: " FITS},
+				 {births, "a,b\nAnn,20260105\nname,day\n", "line 2: " FITS},
+				 {births, "a,b\nAnn,infinity\nname,day\n", "line 2: " FITS},
 				 {times, "a,b\n1,1767225600000\nid,at\n", "line 2: " FITS},
 				 {times, "a,b\n1,2026-01-05 10:00:00 Europe/Oslo\nid,at\n", "line 2: " FITS},
 				 {floats, "a,b\n1,1e5\nid,x\n", "line 2: " FITS},

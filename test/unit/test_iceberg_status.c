@@ -143,14 +143,12 @@ TEST(iceberg_status_row_ids)
 TEST(iceberg_status_counts_are_completed)
 {
 	BfArena *a = test_arena();
-	MakeFile files[] = {file_of(BF_ICE_ADDED, "a", 1, 1),
-						file_of(BF_ICE_EXISTING, "b", 1, 10),
-						file_of(BF_ICE_EXISTING, "c", 1, 20),
-						file_of(BF_ICE_DELETED, "d", 1, 100),
-						file_of(BF_ICE_DELETED, "e", 1, 200),
-						file_of(BF_ICE_DELETED, "f", 1, 300),
-						file_of(BF_ICE_EXISTING, "uncounted", 1, -1)};
-	MakeManifest m = {.name = "m", .sequence = 2, .snapshot_id = 1, .n_files = 7, .files = files};
+	MakeFile files[] = {
+		file_of(BF_ICE_ADDED, "a", 1, 1),	  file_of(BF_ICE_EXISTING, "b", 1, 10),
+		file_of(BF_ICE_EXISTING, "c", 1, 20), file_of(BF_ICE_DELETED, "d", 1, 100),
+		file_of(BF_ICE_DELETED, "e", 1, 200), file_of(BF_ICE_DELETED, "f", 1, 300),
+		file_of(BF_ICE_DELETED, "g", 1, 400), file_of(BF_ICE_EXISTING, "uncounted", 1, -1)};
+	MakeManifest m = {.name = "m", .sequence = 2, .snapshot_id = 1, .n_files = 8, .files = files};
 	MakeManifest *one[] = {&m};
 	MakeSnapshot snapshot = {1, 0, 9, 5, 0, NULL, 1, one};
 	MakeTable table = {.version = 2,
@@ -178,10 +176,10 @@ TEST(iceberg_status_counts_are_completed)
 		found++;
 		EXPECT_EQ(manifests[i].added_files, 1);
 		EXPECT_EQ(manifests[i].existing_files, 3);
-		EXPECT_EQ(manifests[i].deleted_files, 3);
+		EXPECT_EQ(manifests[i].deleted_files, 4);
 		EXPECT_EQ(manifests[i].added_rows, 1);
 		EXPECT_EQ(manifests[i].existing_rows, 30);
-		EXPECT_EQ(manifests[i].deleted_rows, 600);
+		EXPECT_EQ(manifests[i].deleted_rows, 1000);
 	}
 	EXPECT_EQ(found, 1);
 }
