@@ -176,6 +176,12 @@ TEST(parquet_write_nan_and_zero)
 	EXPECT(m.has_upper && m.upper.v.f64 == 0 && !signbit(m.upper.v.f64));
 	EXPECT(s.has_min && signbit(s.min.v.f64) && s.has_max && !signbit(s.max.v.f64));
 	EXPECT(m.nans == 0 && !s.may_have_nan);
+	/* The bounds cover both zeroes, also where the column has only one of them. */
+	for (int i = 0; i < 2; i++)
+	{
+		said_of(&zeroes[i], 1, &m, &s);
+		EXPECT(s.has_min && signbit(s.min.v.f64) && s.has_max && !signbit(s.max.v.f64));
+	}
 	said_of(mixed, 4, &m, &s);
 	EXPECT(m.lower.v.f64 == -3 && m.upper.v.f64 == 2 && m.nans == 2);
 	EXPECT(s.min.v.f64 == -3 && s.max.v.f64 == 2 && s.may_have_nan);
