@@ -16,7 +16,6 @@ except('src/pg/admin/inspect/show_table.c: "parquet" is the word of a format', #
 	map({ "src/pg/ddl/utility/$_: \"parquet\" is the word of a format" } qw(copy.c staging.c)), # of COPY
 	'src/pg/admin/inspect/show_files.c: "parquet" is the word of a format', # of bifang.parquet_metadata()
 	map({ "src/pg/ddl/utility/create.c: $_" } '"iceberg" is the word of a format', 'a kind of tables is told by comparing "iceberg"'), # an access method
-	'src/pg/server/settings.c: a kind of tables is told by comparing "off"', # of a setting
 	'src/pg/scan/read/import.c: formats or kinds are compared'); # with the default, whichever that is
 
 my (%folder, %word);
