@@ -4,6 +4,7 @@
  */
 #include "iceberg/spec/file_metrics.h"
 #include "iceberg/commit/internal.h"
+#include "unit/lib/faults.h"
 #include "unit/lib/host_posix.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
@@ -318,7 +319,7 @@ TEST(iceberg_moved_fault_at_every_call)
 
 	REQUIRE(t != NULL);
 	for (int kind = TEST_FAULT_ALLOC; kind < TEST_FAULT_COUNT; kind++)
-		for (int64_t call = 1;; call += kind == TEST_FAULT_ALLOC && call > 40 ? 23 : 1)
+		for (int64_t call = 1;; call++)
 		{
 			TestHost h;
 			BfStatus status;
@@ -342,4 +343,42 @@ TEST(iceberg_moved_fault_at_every_call)
 			REQUIRE(call < 20000);
 		}
 	EXPECT_EQ(plan(a, load(a, t->metadata_path))->total_rows, 17);
+}
+
+static const char *metadata_before;
+
+/* The key is so long that the buffer of the metadata's text has to grow for it. */
+static BfStatus
+set_long_property(const BfHost *host)
+{
+	static char key[100000];
+	BfArena *a = bf_arena_new(host, "scenario", (size_t) 64 << 20);
+	const char *path = NULL;
+	BfStatus status;
+	BfIceTable *t;
+
+	if (a == NULL)
+		return BF_ERR_NOMEM;
+	memset(key, 'k', sizeof key - 1);
+	status = bf_ice_load(a, NULL, metadata_before, NULL, &t, &test_err);
+	if (status == BF_OK)
+		status = bf_ice_set_property(a, t, key, "value", &path, &test_err);
+	if (status == BF_OK)
+	{
+		const BfIceTable *after = load(test_arena(), path);
+
+		EXPECT(after != NULL && bf_ice_property(after->metadata, key) != NULL);
+		status = test_host()->unlink(test_host(), path, &test_err);
+	}
+	bf_arena_free(a);
+	return status;
+}
+
+TEST(iceberg_metadata_is_whole_or_not_written)
+{
+	const BfIceTable *t = filled(test_arena());
+
+	REQUIRE(t != NULL);
+	metadata_before = t->metadata_path;
+	test_faults_of_kind(TEST_FAULT_ALLOC, set_long_property, false);
 }
