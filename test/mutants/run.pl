@@ -213,7 +213,7 @@ sub try {
 	my ($test, $log) = @_;
 	my $rc = run(commands($test)->[1], $log, $test =~ /^regress (.*)/ ? split ' ', $1 : ());
 	run("for s in build/servers/*/data/postmaster.pid; do [ ! -e \"\$s\" ] || { s=\${s%/data/*}; test/server.sh stop \"\${s##*/}\" immediate; }; done", $log);
-	stop_tap_servers() if !defined $rc;
+	stop_tap_servers() if !defined $rc && $test =~ /^tap /;
 	return 'hung' if !defined $rc;
 	return 'failed' if $rc != 0;
 	return 'skipped' if slurp($log) =~ /^0 passed, 0 failed, [1-9]\d* skipped$/m;
