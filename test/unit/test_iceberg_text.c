@@ -77,3 +77,45 @@ TEST(iceberg_text_does_not_depend_on_the_earlier_version)
 				EXPECT(after == NULL && after_err.offset == alone_err.offset);
 		}
 }
+
+#define SNAPSHOT(id, value)                                                        \
+	"{\"snapshot-id\":" #id ",\"timestamp-ms\":" #id "0,\"manifest-list\":\"l" #id \
+	"\",\"summary\":{\"k\":" value "}}"
+#define LOGGED(id) "{\"snapshot-id\":" #id ",\"timestamp-ms\":" #id "0}"
+#define TABLE(snapshots, log)                                                               \
+	"{\"format-version\":1,\"location\":\"/t\",\"last-updated-ms\":1,\"last-column-id\":0," \
+	"\"schema\":{\"type\":\"struct\",\"fields\":[]},\"partition-spec\":[],"                 \
+	"\"snapshots\":[" snapshots "],\"snapshot-log\":[" log "]}"
+
+/* The text of a number in a summary belongs to an arena, not to the shared tree. */
+TEST(iceberg_snapshots_outlast_the_earlier_version)
+{
+	static const char first[] =
+		TABLE(SNAPSHOT(1, "\"a\"") "," SNAPSHOT(2, "\"b\"") "," SNAPSHOT(3, "33"),
+			  LOGGED(1) "," LOGGED(2) "," LOGGED(3));
+	static const char second[] =
+		TABLE(SNAPSHOT(2, "\"b\"") "," SNAPSHOT(3, "33") "," SNAPSHOT(4, "\"d\""),
+			  LOGGED(2) "," LOGGED(3) "," LOGGED(4));
+	static const char *const values[] = {"b", "33", "d"};
+	BfArena *a = bf_arena_new(bf_arena_host(test_arena()), "earlier", (size_t) 1 << 20);
+	BfIceMetadata *earlier, *m;
+
+	REQUIRE(a != NULL);
+	REQUIRE_OK(bf_ice_metadata_parse(a, first, strlen(first), &earlier, &test_err));
+	REQUIRE_OK(bfi_metadata_parse_after(test_arena(),
+										(BfView){(const uint8_t *) second, sizeof second - 1},
+										earlier, &m, &test_err));
+	EXPECT(m->snapshots.all[0].summary_values != earlier->snapshots.all[1].summary_values);
+	EXPECT(bf_ice_summary(&m->snapshots.all[1], "k") !=
+		   bf_ice_summary(&earlier->snapshots.all[2], "k"));
+	bf_arena_free(a);
+	REQUIRE(m->snapshots.n == 3 && m->snapshot_log.n == 3);
+	for (int32_t i = 0; i < 3; i++)
+	{
+		const BfIceSnapshot *s = &m->snapshots.all[i];
+
+		EXPECT(s->id == i + 2 && s->timestamp_ms == s->id * 10);
+		EXPECT(strcmp(bf_ice_summary(s, "k"), values[i]) == 0);
+		EXPECT(m->snapshot_log.ids[i] == s->id && m->snapshot_log.ms[i] == s->timestamp_ms);
+	}
+}

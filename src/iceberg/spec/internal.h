@@ -32,6 +32,9 @@
 /* `root` is borrowed. */
 extern BfStatus
 bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
+/* The same, without parsing the items of history that the tree shares with `earlier` again. */
+extern BfStatus bfi_metadata_of_tree_after(BfArena *a, json_t *root, const BfIceMetadata *earlier,
+										   BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 
 /* The same as bf_ice_metadata_parse. The result shares items of history with `earlier`, which is
  * another version of the table or NULL. */
@@ -43,6 +46,8 @@ extern BfStatus bfi_metadata_parse_after(BfArena *a, BfView bytes, const BfIceMe
 /* The lists that grow with each commit. Versions share their items, so nobody changes one. */
 #define BFI_HISTORY_LISTS 3
 extern const char *const bfi_history_keys[BFI_HISTORY_LISTS];
+/* So many items of an earlier version's list may have been removed in one place. */
+#define BFI_REMOVED_ITEMS_MAX 64
 
 /* Appends compact JSON. False: there is no room for it. */
 extern bool bfi_json_write(const json_t *json, BfBuffer *out);

@@ -262,6 +262,15 @@ parse_specs(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 	return bfi_json_get_i32(root, "", "last-partition-id", false, &m->specs.last_partition_id, err);
 }
 
+static bool
+has_only_strings(json_t *object)
+{
+	for (void *it = json_object_iter(object); it != NULL; it = json_object_iter_next(object, it))
+		if (!json_is_string(json_object_iter_value(it)))
+			return false;
+	return true;
+}
+
 static BfStatus
 parse_snapshot(BfArena *a, const json_t *json, const char *where, int32_t version, BfIceSnapshot *s,
 			   BfError *err)
@@ -301,6 +310,7 @@ parse_snapshot(BfArena *a, const json_t *json, const char *where, int32_t versio
 		return BF_OK;
 	BF_TRY(bfi_json_text_map(a, summary, where, &s->n_summary, &s->summary_keys, &s->summary_values,
 							 err));
+	s->is_in_tree = s->manifest_list != NULL && has_only_strings(summary);
 	s->operation = bf_ice_summary(s, "operation");
 	sequence = bf_ice_summary(s, BFI_V1_SEQUENCE);
 	if (sequence != NULL && s->sequence_number == 0)
@@ -327,12 +337,58 @@ name_bad_snapshot(BfArena *a, const json_t *json, int32_t at, int32_t version, B
 	BF_FAIL(err, BF_ERR_CORRUPT, "%s cannot be read", where);
 }
 
-/* `known` is the list that m's snapshots were parsed from before, or NULL. */
-static BfStatus
-parse_snapshots(BfArena *a, const json_t *root, const json_t *known, BfIceMetadata *m, BfError *err)
+/* A list of history of which another version has parsed the items. */
+typedef struct Parsed
 {
-	const BfIceSnapshot *parsed = m->snapshots.all;
-	size_t n_reused = 0;
+	const BfIceMetadata *by; /* NULL = there is none */
+	const json_t *list;
+	size_t next; /* the first item that may still come */
+} Parsed;
+
+static Parsed
+parsed_by(const BfIceMetadata *earlier, const char *key)
+{
+	return (Parsed){earlier, earlier != NULL ? json_object_get(earlier->json, key) : NULL, 0};
+}
+
+/* The place of that very item in the other version; -1 = it is not known there. */
+static int32_t
+find_parsed(Parsed *p, const json_t *item)
+{
+	const size_t n = json_array_size(p->list);
+
+	for (size_t i = p->next; i < n && i <= p->next + BFI_REMOVED_ITEMS_MAX; i++)
+		if (json_array_get(p->list, i) == item)
+		{
+			p->next = i + 1;
+			return (int32_t) i;
+		}
+	return -1;
+}
+
+/* The arena of `from` may end first. */
+static BfStatus
+copy_snapshot(BfArena *a, const BfIceSnapshot *from, BfIceSnapshot *to, BfError *err)
+{
+	const size_t n = (size_t) from->n_summary;
+	const char **texts;
+
+	BF_NEW(a, texts, 2 * n, err);
+	*to = *from;
+	to->summary_keys = texts;
+	to->summary_values = texts + n;
+	for (size_t i = 0; i < n; i++)
+	{
+		texts[i] = from->summary_keys[i];
+		texts[n + i] = from->summary_values[i];
+	}
+	return BF_OK;
+}
+
+static BfStatus
+parse_snapshots(BfArena *a, const json_t *root, Parsed parsed, BfIceMetadata *m, BfError *err)
+{
+	const BfIceSnapshot *known = parsed.by != NULL ? parsed.by->snapshots.all : NULL;
 	json_t *list;
 	IdIndex *ids;
 
@@ -344,9 +400,12 @@ parse_snapshots(BfArena *a, const json_t *root, const json_t *known, BfIceMetada
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 	{
 		const json_t *item = json_array_get(list, (size_t) i);
+		const int32_t at = known != NULL ? find_parsed(&parsed, item) : -1;
 
-		if (item == json_array_get(known, n_reused))
-			m->snapshots.all[i] = parsed[n_reused++];
+		if (at >= 0 && parsed.by == m)
+			m->snapshots.all[i] = known[at];
+		else if (at >= 0 && known[at].is_in_tree)
+			BF_TRY(copy_snapshot(a, &known[at], &m->snapshots.all[i], err));
 		else if (parse_snapshot(a, item, "snapshots", m->format_version, &m->snapshots.all[i],
 								err) != BF_OK)
 			return name_bad_snapshot(a, item, i, m->format_version, err);
@@ -411,7 +470,7 @@ parse_refs(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 }
 
 static BfStatus
-parse_snapshot_log(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
+parse_snapshot_log(BfArena *a, const json_t *root, Parsed parsed, BfIceMetadata *m, BfError *err)
 {
 	json_t *list;
 
@@ -422,7 +481,14 @@ parse_snapshot_log(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *er
 	for (int32_t i = 0; i < m->snapshot_log.n; i++)
 	{
 		const json_t *item = json_array_get(list, (size_t) i);
+		const int32_t at = parsed.by != NULL ? find_parsed(&parsed, item) : -1;
 
+		if (at >= 0)
+		{
+			m->snapshot_log.ms[i] = parsed.by->snapshot_log.ms[at];
+			m->snapshot_log.ids[i] = parsed.by->snapshot_log.ids[at];
+			continue;
+		}
 		BF_TRY(bfi_json_get_i64(item, "snapshot-log", "timestamp-ms", true, &m->snapshot_log.ms[i],
 								err));
 		BF_TRY(bfi_json_get_i64(item, "snapshot-log", "snapshot-id", true, &m->snapshot_log.ids[i],
@@ -432,7 +498,8 @@ parse_snapshot_log(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *er
 }
 
 static BfStatus
-parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
+parse_table(BfArena *a, const json_t *root, const BfIceMetadata *earlier, BfIceMetadata *m,
+			BfError *err)
 {
 	json_t *properties;
 	const char *mapping;
@@ -469,9 +536,9 @@ parse_table(BfArena *a, const json_t *root, BfIceMetadata *m, BfError *err)
 	mapping = bf_ice_property(m, "schema.name-mapping.default");
 	if (mapping != NULL)
 		BF_TRY(bfi_name_mapping_apply(a, mapping, m->schemas.all, m->schemas.n, err));
-	BF_TRY(parse_snapshots(a, root, NULL, m, err));
+	BF_TRY(parse_snapshots(a, root, parsed_by(earlier, "snapshots"), m, err));
 	BF_TRY(parse_refs(a, root, m, err));
-	return parse_snapshot_log(a, root, m, err);
+	return parse_snapshot_log(a, root, parsed_by(earlier, "snapshot-log"), m, err);
 }
 
 BfStatus
@@ -490,11 +557,18 @@ bfi_metadata_parse_after(BfArena *a, BfView bytes, const BfIceMetadata *earlier,
 	json_t *root;
 
 	BF_TRY(load_tree(a, bytes.ptr, bytes.len, earlier != NULL ? earlier->json : NULL, &root, err));
-	return bfi_metadata_of_tree(a, root, out, err);
+	return bfi_metadata_of_tree_after(a, root, earlier, out, err);
 }
 
 BfStatus
 bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err)
+{
+	return bfi_metadata_of_tree_after(a, root, NULL, out, err);
+}
+
+BfStatus
+bfi_metadata_of_tree_after(BfArena *a, json_t *root, const BfIceMetadata *earlier,
+						   BfIceMetadata **out, BfError *err)
 {
 	BfIceMetadata *m;
 
@@ -502,7 +576,7 @@ bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err
 		BF_FAIL_AT(err, BF_ERR_CORRUPT, 0, "table metadata: a JSON object expected");
 	BF_NEW(a, m, 1, err);
 	m->json = root;
-	BF_TRY(parse_table(a, root, m, err));
+	BF_TRY(parse_table(a, root, earlier, m, err));
 	BF_ASSERT(m->format_version >= 1 && m->format_version <= 3);
 	BF_ASSERT(bf_ice_spec(m, m->specs.default_id) != NULL);
 	BF_ASSERT((m->snapshots.current_id == -1) == (bf_ice_ref(m, BF_ICE_BRANCH_MAIN) == NULL));
@@ -514,7 +588,7 @@ BfStatus
 bfi_metadata_add_snapshots(BfArena *a, BfIceMetadata *m, const json_t *before, BfError *err)
 {
 	BF_ASSERT(json_array_size(before) == (size_t) m->snapshots.n);
-	BF_TRY(parse_snapshots(a, m->json, before, m, err));
+	BF_TRY(parse_snapshots(a, m->json, (Parsed){m, before, 0}, m, err));
 	m->refs.n = 0;
 	return parse_refs(a, m->json, m, err);
 }

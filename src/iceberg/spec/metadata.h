@@ -38,6 +38,7 @@ typedef struct BfIceSnapshot
 	const char **manifests;
 	int32_t schema_id; /* -1 = not recorded */
 	bool encrypted;	   /* v3: the manifest list has a key-id */
+	bool is_in_tree;   /* all its texts are those of the JSON tree */
 	int32_t n_summary; /* `operation` is among them */
 	const char **summary_keys;
 	const char **summary_values;

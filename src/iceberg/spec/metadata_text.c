@@ -17,9 +17,6 @@
  */
 #include "iceberg/spec/internal.h"
 
-/* So many items of an earlier list may have been removed in one place. */
-#define REMOVED_ITEMS_MAX 64
-
 const char *const bfi_history_keys[BFI_HISTORY_LISTS] = {"snapshots", "snapshot-log",
 														 "metadata-log"};
 
@@ -183,7 +180,7 @@ take_item(Scan *s, size_t at, size_t *length, BfError *err)
 	const json_t *list = json_object_get(s->earlier, s->list);
 
 	*length = 0;
-	for (size_t i = s->next; i < json_array_size(list) && i <= s->next + REMOVED_ITEMS_MAX; i++)
+	for (size_t i = s->next; i < json_array_size(list) && i <= s->next + BFI_REMOVED_ITEMS_MAX; i++)
 	{
 		const Taken taken = {s->list, s->index, json_array_get(list, i)};
 		Output o = {.expected = {s->text.ptr + at, (uint32_t) (s->text.len - at)}};
