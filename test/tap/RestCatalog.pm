@@ -151,6 +151,15 @@ sub set_ref
 	return;
 }
 
+sub remove_ref
+{
+	my (undef, $m, $u) = @_;
+
+	delete $m->{refs}{ $u->{'ref-name'} };
+	$m->{'current-snapshot-id'} = -1 if $u->{'ref-name'} eq 'main';
+	return;
+}
+
 sub keep_snapshots
 {
 	my ($m, $keeps) = @_;
@@ -167,7 +176,7 @@ sub current
 my %actions = (
 	'add-snapshot' => sub { add_snapshot(@_[ 0, 1 ], $_[2]{snapshot}) },
 	'set-snapshot-ref' => \&set_ref,
-	'remove-snapshot-ref' => sub { delete $_[1]{refs}{ $_[2]{'ref-name'} } },
+	'remove-snapshot-ref' => \&remove_ref,
 	'remove-snapshots' => sub { my $id = $_[2]{'snapshot-ids'}[0]; keep_snapshots($_[1], sub { $_[0] != $id }) },
 	'set-properties' => sub { %{ $_[1]{properties} } = (%{ $_[1]{properties} }, %{ $_[2]{updates} }) },
 	'remove-properties' => sub { delete @{ $_[1]{properties} }{ @{ $_[2]{removals} } } },

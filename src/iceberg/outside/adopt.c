@@ -71,6 +71,8 @@ covered_before(const Adoption *x, const BfIceSnapshot *s)
 	if (x->noted != NULL && (s->id == x->m->outside->snapshots.current_id ||
 							 s->sequence_number > x->m->base->last_sequence_number))
 		return x->noted;
+	if (known == NULL && x->m->replaced != NULL)
+		return x->m->replaced;
 	for (int32_t steps = 0; known != NULL && steps < x->old->snapshots.n; steps++)
 	{
 		if (s->id == x->m->outside->snapshots.current_id || s->sequence_number == 0 ||
@@ -79,6 +81,17 @@ covered_before(const Adoption *x, const BfIceSnapshot *s)
 		known = bf_ice_snapshot(x->old, known->parent_id);
 	}
 	return "";
+}
+
+/* An engine that replaces the table removes main, and the rows that main had are gone. */
+static const char *
+covered_when_replaced(const Adoption *x)
+{
+	const BfIceSnapshot *former = former_head(x);
+
+	if (x->m->outside->snapshots.current_id != -1 || former == NULL)
+		return bf_ice_property(x->old, BF_ICE_LOCAL_REPLACED);
+	return x->noted != NULL ? x->noted : covered_by(former);
 }
 
 static const char *
@@ -284,6 +297,7 @@ bfi_merge_adopt(BfiMerge *m, BfError *err)
 	BF_TRY(validate_rollback(&x, err));
 	if (m->how->unchanged)
 		return BF_OK;
+	m->replaced = covered_when_replaced(&x);
 	BF_TRY(adopt_all(&x, err));
 	return m->how->later_id != 0 ? bfi_local_set_main(m->root, head, -1, err) : BF_OK;
 }

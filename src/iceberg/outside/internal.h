@@ -28,6 +28,7 @@ typedef struct BfiMerge
 	const json_t *base_tree;
 	json_t *root;		   /* the result, which begins as a copy of `outside` */
 	BfIceTable table;	   /* the result as parsed last */
+	const char *replaced;  /* BF_ICE_LOCAL_REPLACED of the result; NULL = none */
 	bool lost_definitions; /* FORCE: what was written under ours cannot stay */
 } BfiMerge;
 

@@ -31,6 +31,8 @@ put_identity(BfiMerge *m, const BfIceOutside *outside, BfError *err)
 	BF_TRY(bfi_json_set(properties, BF_ICE_LOCAL_LOCATION, json_string(m->outside->location), err));
 	BF_TRY(bfi_commit_set_count(properties, BF_ICE_LOCAL_SEQUENCE, m->outside->last_sequence_number,
 								err));
+	if (m->replaced != NULL)
+		BF_TRY(bfi_json_set(properties, BF_ICE_LOCAL_REPLACED, json_string(m->replaced), err));
 	BF_TRY(bfi_json_set(m->root, "table-uuid", json_string(old->uuid), err));
 	BF_TRY(bfi_json_set(m->root, "location", json_string(old->location), err));
 	BF_TRY(

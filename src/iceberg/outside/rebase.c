@@ -10,10 +10,12 @@
 /* Java refuses a snapshot that is a minute older than the table's last change. */
 #define AGE_MS_MAX 30000
 
+/* `s` = NULL: before main's first snapshot. */
 static const char *
-covered_by(const BfIceSnapshot *s)
+covered_by(const BfIceMetadata *m, const BfIceSnapshot *s)
 {
-	const char *text = s != NULL ? bf_ice_summary(s, BF_ICE_COVERED_PARQUET) : NULL;
+	const char *text = s != NULL ? bf_ice_summary(s, BF_ICE_COVERED_PARQUET)
+								 : bf_ice_property(m, BF_ICE_LOCAL_REPLACED);
 
 	return text != NULL ? text : "";
 }
@@ -67,8 +69,8 @@ replay(BfiMerge *m, const BfIceSnapshot *s, BfError *err)
 		err,
 		!__builtin_add_overflow(now->last_sequence_number + 1, others > 0 ? others : 0, &sequence),
 		-1, "sequence numbers exceed 2^63");
-	if (strcmp(covered_by(bf_ice_ref(now, BF_ICE_BRANCH_MAIN)),
-			   covered_by(bf_ice_snapshot(m->old->metadata, s->parent_id))) == 0)
+	if (strcmp(covered_by(now, bf_ice_ref(now, BF_ICE_BRANCH_MAIN)),
+			   covered_by(m->old->metadata, bf_ice_snapshot(m->old->metadata, s->parent_id))) == 0)
 		return bfi_merge_replay(m, s, sequence, err);
 	if (m->how->mode != BF_ICE_MERGE_FORCE)
 		BF_FAIL(err, BF_ERR_CONFLICT,

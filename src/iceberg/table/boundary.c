@@ -19,9 +19,9 @@ or_nothing(const char *text)
 const char *
 bf_ice_covered_without_main(const BfIceMetadata *m)
 {
-	return m->snapshots.current_id == -1 && !bf_ice_is_local_copy(m)
-			   ? or_nothing(bf_ice_property(m, BF_ICE_COVERED_PARQUET))
-			   : "";
+	const char *key = bf_ice_is_local_copy(m) ? BF_ICE_LOCAL_REPLACED : BF_ICE_COVERED_PARQUET;
+
+	return m->snapshots.current_id == -1 ? or_nothing(bf_ice_property(m, key)) : "";
 }
 
 /* Some engines strike out parents that expire. Version 1 has no sequence numbers to tell by. */

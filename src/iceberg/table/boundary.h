@@ -18,7 +18,7 @@
 
 /* The text of the coverage before main's first snapshot. An engine that replaces the table can
  * remove main. The entries that it had then stay covered, and are gone. A local copy also loses
- * main when its first snapshots are withdrawn, so there the entries are live again. */
+ * main when its first snapshots are withdrawn. Their entries are live again. */
 extern const char *bf_ice_covered_without_main(const BfIceMetadata *m);
 /* The entries that main has as Parquet where `head` (NULL = none) is its head. */
 extern BfStatus bf_ice_covered_parquet(BfArena *a, const BfIceTable *t, const BfIceSnapshot *head,

@@ -11,7 +11,8 @@
 int64_t
 bf_ice_released(const BfIceMetadata *m)
 {
-	return m->snapshots.current_id == -1 && bf_ice_is_local_copy(m)
+	return m->snapshots.current_id == -1 && bf_ice_is_local_copy(m) &&
+				   bf_ice_property(m, BF_ICE_LOCAL_REPLACED) == NULL
 			   ? 0
 			   : bf_ice_property_number(m, BF_ICE_RELEASED, 0, INT64_MAX, 0);
 }
