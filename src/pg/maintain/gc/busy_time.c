@@ -25,7 +25,7 @@ newest_first(const ListCell *x, const ListCell *y)
 }
 
 int64
-bifang_busy_since(BifangListing *listing, List *metadata_files, bool was_busy)
+bifang_busy_since(BifangListing *listing, List *metadata_files, const char *current, bool was_busy)
 {
 	int64 *times = palloc(sizeof *times * (Size) (list_length(metadata_files) + 1));
 	int64 before_gap = PG_INT64_MIN;
@@ -39,8 +39,13 @@ bifang_busy_since(BifangListing *listing, List *metadata_files, bool was_busy)
 		const BfPathInfo info = bifang_listing_stat(listing, lfirst(lc));
 
 		CHECK_FOR_INTERRUPTS();
-		if (info.kind != BF_PATH_FILE)
+		if (info.kind != BF_PATH_FILE || version_of(lfirst(lc)) > version_of(current))
 			continue;
+		if (n > 0 && version_of(lfirst(lc)) == version)
+		{
+			times[n - 1] = Max(times[n - 1], info.mtime_us);
+			continue;
+		}
 		if (n > 0 && version_of(lfirst(lc)) < version - 1)
 		{
 			/* The files of one commit are uploaded together, in any order. */

@@ -8,6 +8,9 @@
  *   version   7        8      9 ... 108    109 ... 700    701 ... 1100
  *             quiet           100 commits  removed        still there
  *             keep the grace period      | disposable
+ *
+ * A restore gives versions up, and their files stay for days. So no version above the current one
+ * counts, and of two files with one version only the later one.
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
 #define BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
@@ -20,6 +23,7 @@
 
 /* Returns a time of the store's clock, in microseconds. `metadata_files` has the paths of all of
  * them, and is sorted here. `was_busy`: missing versions may have been removed as disposable. */
-extern int64 bifang_busy_since(BifangListing *listing, List *metadata_files, bool was_busy);
+extern int64
+bifang_busy_since(BifangListing *listing, List *metadata_files, const char *current, bool was_busy);
 
 #endif

@@ -533,8 +533,8 @@ bifang_files_of_failed_commits(BifangFileSearch *search)
 		add_candidates(candidates, search,
 					   psprintf("%s/" BF_ICE_PRIVATE_DIR, search->t->location.found));
 	if (search->is_busy)
-		search->busy_since_us =
-			bifang_busy_since(search->listing, metadata_files(candidates), search->was_busy);
+		search->busy_since_us = bifang_busy_since(search->listing, metadata_files(candidates),
+												  row->metadata_location, search->was_busy);
 	if (find_named(candidates, search))
 	{
 		hash_seq_init(&seq, candidates);
