@@ -622,7 +622,8 @@ write_list(const Thinning *t, const char *key, BfError *err)
 			continue;
 		BF_TRY(bfi_json_append(left, json_incref(item), err));
 		if (node != NULL && node->mark != NULL && json_object_get(item, "summary") != NULL)
-			BF_TRY(write_summary(node, left, err));
+			BF_TRY(t->job->age_ms >= 0 ? write_summary(node, left, err)
+									   : put_summary(node, left, BF_ICE_ROUTINE, node->mark, err));
 	}
 	return bfi_json_set(t->commit.root, key, json_incref(left), err);
 }
@@ -736,7 +737,8 @@ thin(Thinning *t, BfIceThinning *out, BfError *err)
 	if (!mark_job(t))
 		return BF_OK;
 	BF_TRY(bfi_commit_begin(&t->commit, err));
-	choose(t);
+	if (t->job->age_ms >= 0)
+		choose(t);
 	BF_TRY(write_list(t, "snapshots", err));
 	BF_TRY(write_list(t, "snapshot-log", err));
 	BF_TRY(follow_seen(t, out, err));

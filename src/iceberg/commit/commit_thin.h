@@ -62,7 +62,7 @@ typedef struct BfIceRoutine
 {
 	int64_t heads_sequence; /* bf_ice_heads_sequence() before the job */
 	const char *seen_path;	/* the newest metadata file that other transactions can see */
-	int64_t age_ms;			/* rule 2 */
+	int64_t age_ms;			/* rule 2; below 0: the job's snapshots are only marked */
 	const BfIceAt *fixed;	/* rule 1: the points to which foreign tables are fixed */
 	int32_t n_fixed;
 	bool is_short;	  /* counts bound the history */

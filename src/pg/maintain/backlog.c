@@ -389,6 +389,19 @@ add_unindexed(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)
 					   bifang_snapshot_time(bf_ice_ref(lake->table->metadata, BF_ICE_BRANCH_MAIN)));
 }
 
+bool
+bifang_compaction_only_indexes(const BifangOptions *o, const BifangLakeTable *row,
+							   const BfIceMetadata *m)
+{
+	BfBacklog b;
+
+	bifang_backlog_of(row, GetActiveSnapshot(), &b);
+	if (engines_work_until(&b, m) <= GetCurrentTimestamp())
+		return false;
+	add_unindexed(&b, o, row);
+	return b.files.rows > 0;
+}
+
 /* Adds the files and the history. Returns whether the worker may compact the table at all. */
 static bool
 add_lake_upkeep(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)

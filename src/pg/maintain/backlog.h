@@ -44,6 +44,11 @@ extern bool bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, cons
 extern void
 bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b);
 
+/* Is the job `compact` due for the index of the primary key, while rewriting files has to wait for
+ * another engine? `m` is the table's metadata. */
+extern bool bifang_compaction_only_indexes(const BifangOptions *o, const BifangLakeTable *row,
+										   const BfIceMetadata *m);
+
 /* The jobs that the worker would run on a table, if it did not wait for their time. */
 typedef struct BifangUpkeep
 {

@@ -193,19 +193,24 @@ thin(const BifangJobHistory *routine)
 	if (job.seen_path == NULL)
 		return;
 	bifang_commit_open(routine->relid, &t);
-	if (bf_ice_is_local_copy(t.ice->metadata) ||
-		!bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true))
+	if (bf_ice_is_local_copy(t.ice->metadata))
 		return;
-	job.age_ms = bifang_thin_age(&t.options).seconds * 1000;
-	if (job.age_ms < 0)
+	job.age_ms = bf_ice_property_bool(t.ice->metadata, BF_ICE_GC_ENABLED, true)
+					 ? bifang_thin_age(&t.options).seconds * 1000
+					 : -1;
+	/* The mark of a flush for a load also holds compaction back. */
+	if (job.age_ms < 0 && !job.is_for_load)
 		return;
 	job.is_short = bifang_history_is_short(&t);
 	job.heads_sequence = bf_ice_heads_sequence(
 		bifang_lake_table(CurrentMemoryContext, t.ice->location.store, job.seen_path)->metadata);
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
 	load_whole(arena, &t);
-	add_barrier(arena, &t, &job);
-	find_fixed(&t, &job);
+	if (job.age_ms >= 0)
+	{
+		add_barrier(arena, &t, &job);
+		find_fixed(&t, &job);
+	}
 	BIFANG_CHECK(bf_ice_thin(arena, t.ice, &job, &thinned, &err), &err);
 	if (thinned.metadata_path == NULL)
 		return;

@@ -19,6 +19,7 @@
 #include "pg/dml/change/moves.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
+#include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/internal.h"
 #include "pg/outside/outside.h"
@@ -37,6 +38,7 @@ typedef struct Compaction
 	BifangTable read; /* the table whose files were read */
 	BifangTable now;
 	BifangPass pass;
+	bool only_indexes;
 	int64_t snapshot_id; /* -1: the new files cannot be used */
 } Compaction;
 
@@ -156,7 +158,8 @@ stage(Compaction *c, Snapshot snap)
 	if (awaits_truncation(c->read.row.id, snap))
 		bifang_give_way();
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, c->relid);
-	choose_inputs(c, snap);
+	if (!c->only_indexes)
+		choose_inputs(c, snap);
 	/* The job is also due for files that the index of the primary key lacks. */
 	if (c->pass.inputs.n == 0)
 	{
@@ -180,15 +183,16 @@ bifang_compact_concurrently(Oid relid)
 	Snapshot snap;
 	bool possible;
 
-	if (!bifang_enable_concurrent_compaction)
-		return false;
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang compact", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(cxt);
 	uploads = bifang_uploads_begin(false);
 	(void) bifang_table_begin_work(relid, FUNCTION);
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, cxt, &c.read);
-	possible = bifang_pointer_first_left() == NULL &&
+	c.only_indexes =
+		bifang_compaction_only_indexes(&c.read.options, &c.read.row, c.read.ice->metadata);
+	possible = (bifang_enable_concurrent_compaction || c.only_indexes) &&
+			   bifang_pointer_first_left() == NULL &&
 			   bifang_outside_is_maintained(&c.read.options, c.read.ice->metadata);
 	if (possible)
 		stage(&c, snap);
