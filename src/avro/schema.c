@@ -9,6 +9,7 @@
 #include <jansson.h>
 
 #include "avro/datum.h"
+#include "avro/recent.h"
 #include "base/ascii.h"
 
 #define NAME_BUCKETS 512
@@ -481,11 +482,16 @@ load(const Parser *p, const char *json, size_t n, json_t **out, BfError *err)
 	if (n > BF_AVRO_SCHEMA_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "Avro schema is longer than %zu bytes",
 				BF_AVRO_SCHEMA_BYTES_MAX);
+	*out = p->datum == NULL ? bfi_avro_recent_tree(json, n) : NULL;
+	if (*out != NULL)
+		return BF_OK;
 	/* The default of bytes may have zero bytes. */
 	*out =
 		json_loadb(json, n, JSON_DECODE_ANY | (p->datum != NULL ? JSON_ALLOW_NUL : 0), &json_err);
 	if (*out == NULL) /* without json_err.text, which quotes what stands there */
 		BF_FAIL_AT(err, BF_ERR_CORRUPT, json_err.position, "Avro schema is not JSON");
+	if (p->datum == NULL)
+		bfi_avro_remember_tree(json, n, *out);
 	return BF_OK;
 }
 
