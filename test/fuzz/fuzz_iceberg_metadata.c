@@ -37,7 +37,7 @@ check_text(BfArena *a, const BfIceMetadata *m, const char *text)
 	BfError err = {0};
 
 	if (bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &written, &err) != BF_OK ||
-		!bfi_json_write(m->json, written))
+		!bfi_json_write(m->json, NULL, written))
 		return;
 	FUZZ_CHECK(written->len == strlen(text) && memcmp(written->data, text, written->len) == 0);
 	if (bfi_metadata_parse_after(a, (BfView){written->data, (uint32_t) written->len}, m, &later,

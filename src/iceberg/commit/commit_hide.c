@@ -31,7 +31,7 @@ write_file(BfiCommit *c, const json_t *file, int64_t *number, BfError *err)
 	BfBuffer *text;
 
 	BF_TRY(bf_buffer_new(c->arena, 2 * BF_ICE_JSON_BYTES_MAX, &text, err));
-	if (!bfi_json_write(file, text))
+	if (!bfi_json_write(file, c->table->metadata->history_text, text))
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for JSON text");
 	if (text->len > BF_ICE_JSON_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the table's private branch would have more than %zu bytes",

@@ -17,13 +17,14 @@ bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err)
 }
 
 static BfStatus
-render(BfArena *a, const void *root, BfView *out, BfError *err)
+write_text(BfArena *a, const json_t *root, const BfIceHistoryText *earlier, BfView *out,
+		   BfError *err)
 {
 	BfBuffer *text;
 	bool whole;
 
 	BF_TRY(bf_buffer_new(a, 2 * BF_ICE_JSON_BYTES_MAX, &text, err));
-	whole = bfi_json_write(root, text);
+	whole = bfi_json_write(root, earlier, text);
 	if (text->len > BF_ICE_JSON_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_LIMIT, "the table's metadata would have more than %zu bytes",
 				BF_ICE_JSON_BYTES_MAX);
@@ -33,10 +34,23 @@ render(BfArena *a, const void *root, BfView *out, BfError *err)
 	return BF_OK;
 }
 
-static void
-release(void *root)
+/* A draft is a list of the tree and, if it is made already, its text. */
+static BfStatus
+render(BfArena *a, const void *draft, BfView *out, BfError *err)
 {
-	json_decref(root);
+	const json_t *text = json_array_get(draft, 1);
+
+	if (text == NULL)
+		return write_text(a, json_array_get(draft, 0), NULL, out, err);
+	*out = (BfView){NULL, (uint32_t) json_string_length(text)};
+	BF_TRY_PTR(a, out->ptr, bf_arena_memdup(a, json_string_value(text), out->len), err);
+	return BF_OK;
+}
+
+static void
+release(void *draft)
+{
+	json_decref(draft);
 }
 
 static BfStatus
@@ -60,7 +74,7 @@ bfi_metadata_publish(BfArena *a, BfStore *store, const char *dir, int64_t versio
 	BfView text;
 
 	BF_ASSERT(json_is_object(root));
-	BF_TRY(render(a, root, &text, err));
+	BF_TRY(write_text(a, root, NULL, &text, err));
 	BF_TRY(new_name(a, dir, version, &name, err));
 	/* Whoever lists the directory may take the file for the table's current one. */
 	BF_TRY(bf_outbox_wait(bf_outbox_of(store), err));
@@ -79,17 +93,41 @@ bfi_commit_put(const BfiCommit *c, const char *path, BfView bytes, BfError *err)
 			   : bf_publish_bytes(c->arena, store, path, bytes.ptr, bytes.len, err);
 }
 
+/* The text is cheap while the earlier version is there, which may end before the draft does. */
+static BfStatus
+add_text(const BfiCommit *c, json_t *draft, BfError *err)
+{
+	BfArena *scratch;
+	BfStatus status;
+	BfView text;
+
+	if (c->table->metadata->history_text == NULL)
+		return BF_OK;
+	BF_TRY_PTR(c->arena, scratch,
+			   bf_arena_new(bf_arena_host(c->arena), "metadata text", BFI_WORK_BYTES_MAX), err);
+	status = write_text(scratch, c->root, c->table->metadata->history_text, &text, err);
+	if (status == BF_OK)
+		status =
+			bfi_json_append(draft, json_stringn_nocheck((const char *) text.ptr, text.len), err);
+	bf_arena_free(scratch);
+	return status;
+}
+
 BfStatus
 bfi_commit_put_metadata(const BfiCommit *c, int64_t version, const char **path, BfError *err)
 {
 	BfStore *store = c->table->location.store;
+	json_t *draft;
 
 	if (!bf_outbox_holds(store))
 		return bfi_metadata_publish(c->arena, store, c->dir, version, c->root, path, err);
 	BF_TRY(new_name(c->arena, c->dir, version, path, err));
-	return bf_outbox_hold(
-		store, *path, (BfDraft){json_incref(c->root), c->table->metadata_bytes, render, release},
-		err);
+	draft = json_pack("[O]", c->root);
+	BF_TRY(bfi_json_own(c->arena, draft, err));
+	BF_TRY(add_text(c, draft, err));
+	return bf_outbox_hold(store, *path,
+						  (BfDraft){json_incref(draft), c->table->metadata_bytes, render, release},
+						  err);
 }
 
 bool

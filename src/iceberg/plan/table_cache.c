@@ -3,6 +3,7 @@
  */
 #include "iceberg/plan/table_cache.h"
 
+#include "iceberg/spec/internal.h"
 #include "iceberg/spec/metadata_lean.h"
 #include "iceberg/spec/shared.h"
 #include "io/identity.h"
@@ -12,6 +13,8 @@
 #define WHOLE_BYTES_MAX ((size_t) 8 * 1024 * 1024)
 /* What the JSON tree takes, which no arena counts, in terms of the file's size. */
 #define TREE_FACTOR 8
+/* A table that has changed keeps the text of its history too, if its file is no larger. */
+#define TEXT_BYTES_MAX ((int64_t) 2 * 1024 * 1024)
 #define ENTRY_BYTES_MAX ((size_t) 1 << 30)
 
 static BfIceCachedTable *
@@ -93,6 +96,8 @@ fill(BfIceCachedTable *e, BfFileRef file, const char *map, const BfIceMetadata *
 	/* A commit, and the comparison of a local copy with its catalog, need the tree. */
 	if (wants_lean && !bf_ice_is_local_copy(table->metadata))
 		BF_TRY(bf_ice_metadata_make_lean(a, table->metadata, &e->tree_text_bytes, err));
+	else if (earlier != NULL && table->metadata_bytes <= TEXT_BYTES_MAX)
+		BF_TRY(bfi_history_keep_text(a, table->metadata, earlier, err));
 	return BF_OK;
 }
 

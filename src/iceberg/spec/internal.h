@@ -46,23 +46,28 @@ extern BfStatus bfi_metadata_parse_after(BfArena *a, BfView bytes, const BfIceMe
 /* The lists that grow with each commit. Versions share their items, so nobody changes one. */
 #define BFI_HISTORY_LISTS 3
 extern const char *const bfi_history_keys[BFI_HISTORY_LISTS];
-/* So many items of an earlier version's list may have been removed in one place. */
-#define BFI_REMOVED_ITEMS_MAX 64
 
-/* Appends compact JSON. False: there is no room for it. */
-extern bool bfi_json_write(const json_t *json, BfBuffer *out);
-/* Returns a new tree that shares items with the tree `earlier`. NULL: it would share none, or the
- * text cannot be parsed. */
-extern json_t *bfi_json_parse_after(const BfHost *host, BfView text, const json_t *earlier);
+/* The place of that very item in another version's list, or -1. A search begins at *next, which
+ * starts at 0, and gives up after a few items. */
+extern int32_t bfi_history_find(const json_t *list, size_t *next, const json_t *item);
+/* Sets m->history_text. Nobody may change m's lists afterwards. */
+extern BfStatus bfi_history_keep_text(BfArena *a, BfIceMetadata *m, const BfIceMetadata *earlier,
+									  BfError *err) BF_MUST_CHECK;
+/* Appends an object as compact JSON. `earlier` may be NULL. False: there is no room for it. */
+extern bool bfi_json_write(const json_t *json, const BfIceHistoryText *earlier, BfBuffer *out);
+/* Returns a new tree that shares items with the tree of `earlier`. NULL: it would share none, or
+ * the text cannot be parsed. */
+extern json_t *bfi_json_parse_after(const BfHost *host, BfView text, const BfIceMetadata *earlier);
 
 /* metadata_json.c */
 
 /* Loads bounded JSON text; the tree is freed with the arena. `what` names it in messages. */
 extern BfStatus bfi_json_load(BfArena *a, const void *text, size_t n, const char *what,
 							  json_t **out, BfError *err) BF_MUST_CHECK;
-/* The same for table metadata. `earlier` is NULL, or a tree for bfi_json_parse_after. */
-extern BfStatus bfi_json_load_after(BfArena *a, const void *text, size_t n, const json_t *earlier,
-									const char *what, json_t **out, BfError *err) BF_MUST_CHECK;
+/* The same for table metadata. `earlier` is NULL, or a version for bfi_json_parse_after. */
+extern BfStatus
+bfi_json_load_after(BfArena *a, const void *text, size_t n, const BfIceMetadata *earlier,
+					const char *what, json_t **out, BfError *err) BF_MUST_CHECK;
 /* Ties a new reference to the arena; NULL means that Jansson had no memory. */
 extern BfStatus bfi_json_own(BfArena *a, json_t *json, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_json_int(const json_t *value, const char *where, const char *key, int64_t min,

@@ -34,7 +34,7 @@ plain_text(BfArena *a, const void *bytes, size_t n, BfBuffer *buf, BfView *out, 
 
 /* The text is not needed once the tree is there. */
 static BfStatus
-load_tree(BfArena *a, const void *bytes, size_t n, const json_t *earlier, json_t **root,
+load_tree(BfArena *a, const void *bytes, size_t n, const BfIceMetadata *earlier, json_t **root,
 		  BfError *err)
 {
 	BfBuffer buf;
@@ -351,21 +351,6 @@ parsed_by(const BfIceMetadata *earlier, const char *key)
 	return (Parsed){earlier, earlier != NULL ? json_object_get(earlier->json, key) : NULL, 0};
 }
 
-/* The place of that very item in the other version; -1 = it is not known there. */
-static int32_t
-find_parsed(Parsed *p, const json_t *item)
-{
-	const size_t n = json_array_size(p->list);
-
-	for (size_t i = p->next; i < n && i <= p->next + BFI_REMOVED_ITEMS_MAX; i++)
-		if (json_array_get(p->list, i) == item)
-		{
-			p->next = i + 1;
-			return (int32_t) i;
-		}
-	return -1;
-}
-
 /* The arena of `from` may end first. */
 static BfStatus
 copy_snapshot(BfArena *a, const BfIceSnapshot *from, BfIceSnapshot *to, BfError *err)
@@ -400,7 +385,7 @@ parse_snapshots(BfArena *a, const json_t *root, Parsed parsed, BfIceMetadata *m,
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 	{
 		const json_t *item = json_array_get(list, (size_t) i);
-		const int32_t at = known != NULL ? find_parsed(&parsed, item) : -1;
+		const int32_t at = known != NULL ? bfi_history_find(parsed.list, &parsed.next, item) : -1;
 
 		if (at >= 0 && parsed.by == m)
 			m->snapshots.all[i] = known[at];
@@ -481,7 +466,8 @@ parse_snapshot_log(BfArena *a, const json_t *root, Parsed parsed, BfIceMetadata 
 	for (int32_t i = 0; i < m->snapshot_log.n; i++)
 	{
 		const json_t *item = json_array_get(list, (size_t) i);
-		const int32_t at = parsed.by != NULL ? find_parsed(&parsed, item) : -1;
+		const int32_t at =
+			parsed.by != NULL ? bfi_history_find(parsed.list, &parsed.next, item) : -1;
 
 		if (at >= 0)
 		{
@@ -556,7 +542,7 @@ bfi_metadata_parse_after(BfArena *a, BfView bytes, const BfIceMetadata *earlier,
 {
 	json_t *root;
 
-	BF_TRY(load_tree(a, bytes.ptr, bytes.len, earlier != NULL ? earlier->json : NULL, &root, err));
+	BF_TRY(load_tree(a, bytes.ptr, bytes.len, earlier, &root, err));
 	return bfi_metadata_of_tree_after(a, root, earlier, out, err);
 }
 

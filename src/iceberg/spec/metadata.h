@@ -97,6 +97,8 @@ typedef struct BfIceSnapshotLog
 	int64_t *ids;
 } BfIceSnapshotLog;
 
+typedef struct BfIceHistoryText BfIceHistoryText;
+
 /* As it was parsed; all of it lasts as long as the arena. */
 typedef struct BfIceMetadata
 {
@@ -114,7 +116,8 @@ typedef struct BfIceMetadata
 	BfIceProperties properties;
 	BfIceSnapshotLog snapshot_log;
 	void *json; /* json_t *, owned by the arena's clean-up; for iceberg/commit/commit.c */
-	bool lean;	/* the tree lacks its history (metadata_lean.h) */
+	const BfIceHistoryText *history_text; /* metadata_text.c; NULL = not kept */
+	bool lean;							  /* the tree lacks its history (metadata_lean.h) */
 } BfIceMetadata;
 
 extern BfStatus bf_ice_metadata_parse(BfArena *a, const void *bytes, size_t n, BfIceMetadata **out,

@@ -169,8 +169,8 @@ bfi_json_load(BfArena *a, const void *text, size_t n, const char *what, json_t *
 }
 
 BfStatus
-bfi_json_load_after(BfArena *a, const void *text, size_t n, const json_t *earlier, const char *what,
-					json_t **out, BfError *err)
+bfi_json_load_after(BfArena *a, const void *text, size_t n, const BfIceMetadata *earlier,
+					const char *what, json_t **out, BfError *err)
 {
 	json_t *shared = NULL;
 	BfBuffer narrowed;

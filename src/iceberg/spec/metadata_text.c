@@ -14,11 +14,63 @@
  *
  * An item is taken only if writing it gives exactly the bytes of the file. So the result does not
  * depend on what the earlier tree is.
+ *
+ * The nodes of an old item lie all over the heap, which makes walking them slow. So a version can
+ * keep the text of each item, for comparing and for writing.
  */
 #include "iceberg/spec/internal.h"
 
+/* So many items of an earlier list may have been removed in one place. */
+#define REMOVED_ITEMS_MAX 64
+
 const char *const bfi_history_keys[BFI_HISTORY_LISTS] = {"snapshots", "snapshot-log",
 														 "metadata-log"};
+
+/* The text of each item of a list, in the list's order. */
+typedef struct ListText
+{
+	const json_t *list; /* borrowed from the version's tree */
+	size_t *ends;		/* of each item in `bytes` */
+	const uint8_t *bytes;
+} ListText;
+
+struct BfIceHistoryText
+{
+	ListText lists[BFI_HISTORY_LISTS];
+};
+
+/* NULL: the version has no text of such a list. */
+static const ListText *
+list_text(const BfIceHistoryText *history, const char *key)
+{
+	for (int i = 0; history != NULL && i < BFI_HISTORY_LISTS; i++)
+		if (strcmp(key, bfi_history_keys[i]) == 0)
+			return &history->lists[i];
+	return NULL;
+}
+
+static BfView
+item_text(const ListText *t, size_t i)
+{
+	const size_t start = i > 0 ? t->ends[i - 1] : 0;
+
+	BF_ASSERT(i < json_array_size(t->list));
+	return (BfView){t->bytes + start, (uint32_t) (t->ends[i] - start)};
+}
+
+int32_t
+bfi_history_find(const json_t *list, size_t *next, const json_t *item)
+{
+	const size_t n = json_array_size(list);
+
+	for (size_t i = *next; i < n && i <= *next + REMOVED_ITEMS_MAX; i++)
+		if (json_array_get(list, i) == item)
+		{
+			*next = i + 1;
+			return (int32_t) i;
+		}
+	return -1;
+}
 
 /* Writing ------------------------------------------------------------------------------------- */
 
@@ -123,13 +175,111 @@ put_value(Output *o, json_t *json)
 		put_by_jansson(o, json);
 }
 
+/* How many bytes at the start of `text` are those of the item; 0 = it does not stand there. */
+static size_t
+length_at(BfView text, json_t *item)
+{
+	Output o = {.expected = text};
+
+	put_value(&o, item);
+	return o.has_failed ? 0 : text.len - o.expected.len;
+}
+
+/* `known` may be NULL, and *next is as for bfi_history_find. */
+static void
+put_item(Output *o, json_t *item, const ListText *known, size_t *next)
+{
+	const int32_t at = known != NULL ? bfi_history_find(known->list, next, item) : -1;
+	BfView text;
+
+	if (at < 0)
+	{
+		put_value(o, item);
+		return;
+	}
+	text = item_text(known, (size_t) at);
+	BF_ASSERT(length_at(text, item) == text.len);
+	put((const char *) text.ptr, text.len, o);
+}
+
+static void
+put_list(Output *o, const json_t *list, const ListText *known)
+{
+	size_t next = 0;
+
+	put("[", 1, o);
+	for (size_t i = 0; i < json_array_size(list); i++)
+	{
+		put(",", i > 0, o);
+		put_item(o, json_array_get(list, i), known, &next);
+	}
+	put("]", 1, o);
+}
+
 bool
-bfi_json_write(const json_t *json, BfBuffer *out)
+bfi_json_write(const json_t *json, const BfIceHistoryText *earlier, BfBuffer *out)
 {
 	Output o = {.buffer = out};
+	bool is_first = true;
+	const char *key;
+	json_t *value;
 
-	put_value(&o, (json_t *) json);
+	BF_ASSERT(json_is_object(json));
+	put("{", 1, &o);
+	json_object_foreach((json_t *) json, key, value)
+	{
+		put(",", !is_first, &o);
+		is_first = false;
+		put_string(&o, key, strlen(key));
+		put(":", 1, &o);
+		if (json_is_array(value))
+			put_list(&o, value, list_text(earlier, key));
+		else
+			put_value(&o, value);
+	}
+	put("}", 1, &o);
 	return !o.has_failed;
+}
+
+static BfStatus
+keep_list(BfArena *a, BfBuffer *scratch, const ListText *known, ListText *t, BfError *err)
+{
+	Output o = {.buffer = scratch};
+	size_t next = 0;
+
+	scratch->len = 0;
+	BF_NEW(a, t->ends, json_array_size(t->list), err);
+	for (size_t i = 0; i < json_array_size(t->list); i++)
+	{
+		put_item(&o, json_array_get(t->list, i), known, &next);
+		t->ends[i] = scratch->len;
+	}
+	if (o.has_failed)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for JSON text");
+	if (scratch->len > 0)
+		BF_TRY_PTR(a, t->bytes, bf_arena_memdup(a, scratch->data, scratch->len), err);
+	return BF_OK;
+}
+
+BfStatus
+bfi_history_keep_text(BfArena *a, BfIceMetadata *m, const BfIceMetadata *earlier, BfError *err)
+{
+	BfIceHistoryText *history;
+	BfStatus status = BF_OK;
+	BfBuffer scratch;
+
+	BF_ASSERT(!m->lean);
+	BF_NEW(a, history, 1, err);
+	bf_buffer_init(&scratch, bf_arena_host(a), BF_ICE_JSON_BYTES_MAX);
+	for (int i = 0; status == BF_OK && i < BFI_HISTORY_LISTS; i++)
+	{
+		history->lists[i].list = json_object_get(m->json, bfi_history_keys[i]);
+		status = keep_list(a, &scratch, list_text(earlier->history_text, bfi_history_keys[i]),
+						   &history->lists[i], err);
+	}
+	bf_buffer_free(&scratch);
+	m->history_text = status == BF_OK ? history : NULL;
+	return status;
 }
 
 /* Reading ------------------------------------------------------------------------------------- */
@@ -144,7 +294,7 @@ typedef struct Taken
 typedef struct Scan
 {
 	BfView text;
-	const json_t *earlier;
+	const BfIceMetadata *earlier;
 	BfBuffer *rest;	 /* the text up to `copied`, without the items that are taken */
 	BfBuffer *taken; /* Taken */
 	size_t copied;
@@ -173,22 +323,29 @@ note_key(Scan *s, size_t at, size_t end)
 			s->list = bfi_history_keys[i];
 }
 
+static size_t
+length_of_known(BfView text, BfView item)
+{
+	return item.len <= text.len && memcmp(text.ptr, item.ptr, item.len) == 0 ? item.len : 0;
+}
+
 /* *length = 0: the earlier list lacks the object that begins at `at`. */
 static BfStatus
 take_item(Scan *s, size_t at, size_t *length, BfError *err)
 {
-	const json_t *list = json_object_get(s->earlier, s->list);
+	const json_t *list = json_object_get(s->earlier->json, s->list);
+	const ListText *known = list_text(s->earlier->history_text, s->list);
+	const BfView text = {s->text.ptr + at, (uint32_t) (s->text.len - at)};
 
 	*length = 0;
-	for (size_t i = s->next; i < json_array_size(list) && i <= s->next + BFI_REMOVED_ITEMS_MAX; i++)
+	for (size_t i = s->next; i < json_array_size(list) && i <= s->next + REMOVED_ITEMS_MAX; i++)
 	{
 		const Taken taken = {s->list, s->index, json_array_get(list, i)};
-		Output o = {.expected = {s->text.ptr + at, (uint32_t) (s->text.len - at)}};
 
-		put_value(&o, taken.item);
-		if (o.has_failed)
+		*length = known != NULL ? length_of_known(text, item_text(known, i))
+								: length_at(text, taken.item);
+		if (*length == 0)
 			continue;
-		*length = s->text.len - at - o.expected.len;
 		BF_TRY(bf_buffer_append(s->rest, s->text.ptr + s->copied, at - s->copied, err));
 		BF_TRY(bf_buffer_append(s->rest, "{}", 2, err));
 		s->copied = at + *length;
@@ -245,7 +402,7 @@ put_taken(const Scan *s, json_t *root)
 }
 
 json_t *
-bfi_json_parse_after(const BfHost *host, BfView text, const json_t *earlier)
+bfi_json_parse_after(const BfHost *host, BfView text, const BfIceMetadata *earlier)
 {
 	BfBuffer rest, taken;
 	Scan s = {.text = text, .earlier = earlier, .rest = &rest, .taken = &taken};

@@ -19,7 +19,7 @@ load_metadata(BfArena *a, BfArena *scratch, BfFileRef file, const BfIceMetadata 
 	if (draft != NULL)
 	{
 		t->metadata_bytes = draft->bytes;
-		BF_TRY(bfi_metadata_copy(a, draft->object, &root, err));
+		BF_TRY(bfi_metadata_copy(a, json_array_get(draft->object, 0), &root, err));
 		return bfi_metadata_of_tree_after(a, root, earlier, &t->metadata, err);
 	}
 	BF_TRY(bf_source_read_file(scratch, file, BF_ICE_JSON_BYTES_MAX, io, &bytes, err));
