@@ -26,7 +26,9 @@ sub flush_often
 sql(q{DROP FOREIGN TABLE t, p; CREATE FOREIGN TABLE b (id int) SERVER lake OPTIONS (logical_files 'private')});
 flush_often(1);
 $node->backup('early');
-flush_often(400);
+$clock->start_worker;
+flush_often(500);
+$clock->pass_time($_) for 151, 301, 151;
 $clock->finish;
 
 my $restored = PostgreSQL::Test::Cluster->new('restored');
