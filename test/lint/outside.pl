@@ -27,7 +27,7 @@ my @library = (
 	[qr/^(exec|engine)$/, qr/^XXH3_128bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
-	[qr/^(base|net|store|parquet|exec|engine|scan)$/, qr/^atomic_/],
+	[qr/^(base|avro|net|store|parquet|exec|engine|scan)$/, qr/^atomic_/],
 	# The libraries of net are loaded at first use: it knows the types of their functions, and calls none by name.
 	[qr/^net$/, qr/^(__typeof__|CURLcode)$/],
 	[qr/./, qr/^__has_/],

@@ -9,40 +9,54 @@
 #define TWO "{\"id\":2,\"s\":{}}"
 #define THREE "{\"id\":3}"
 
-static json_t *
-loaded(const char *text, const json_t *earlier, BfError *err)
+/* A version that has nothing but its tree. NULL: the text is refused. */
+static BfIceMetadata *
+loaded(const char *text, const BfIceMetadata *earlier, BfError *err)
 {
+	BfIceMetadata *m = bf_arena_alloc(test_arena(), sizeof *m);
 	json_t *json;
 
 	bf_error_clear(err);
 	if (bfi_json_load_after(test_arena(), text, strlen(text), earlier, "t", &json, err) != BF_OK)
 		return NULL;
-	return json;
+	*m = (BfIceMetadata){.json = json};
+	return m;
+}
+
+static bool
+is_written_as(const BfIceMetadata *m, const BfIceMetadata *earlier, const char *text)
+{
+	BfBuffer *out;
+
+	return bf_buffer_new(test_arena(), 1000, &out, &test_err) == BF_OK &&
+		   bfi_json_write(m->json, earlier->history_text, out) && out->len == strlen(text) &&
+		   memcmp(out->data, text, out->len) == 0;
 }
 
 static json_t *
-snapshot(const json_t *root, size_t i)
+snapshot(const BfIceMetadata *m, size_t i)
 {
-	return json_array_get(json_object_get(root, "snapshots"), i);
+	return json_array_get(json_object_get(m->json, "snapshots"), i);
 }
 
 TEST(iceberg_text_is_written_as_by_jansson)
 {
 	static const char text[] = "{\"a\":[0,9223372036854775807,-9223372036854775808,0.5,true,false,"
 							   "null,[],{}],\"\":\"\",\"\\\"\\n\xc3\xa4\":\"\\\\ \\u0001\x7f/~\"}";
+	const BfIceMetadata *m = loaded(text, NULL, &test_err);
 	BfBuffer *out;
 
-	REQUIRE_OK(bf_buffer_new(test_arena(), 1000, &out, &test_err));
-	REQUIRE(bfi_json_write(loaded(text, NULL, &test_err), out));
-	EXPECT(out->len == strlen(text) && memcmp(out->data, text, out->len) == 0);
+	REQUIRE(m != NULL);
+	EXPECT(is_written_as(m, m, text));
 	REQUIRE_OK(bf_buffer_new(test_arena(), strlen(text) - 1, &out, &test_err));
-	EXPECT(!bfi_json_write(loaded(text, NULL, &test_err), out));
+	EXPECT(!bfi_json_write(m->json, NULL, out));
 }
 
 TEST(iceberg_text_shares_history)
 {
-	const json_t *earlier = loaded("{\"snapshots\":[" ONE "," TWO "," THREE "]}", NULL, &test_err);
-	const json_t *later =
+	const BfIceMetadata *earlier =
+		loaded("{\"snapshots\":[" ONE "," TWO "," THREE "]}", NULL, &test_err);
+	const BfIceMetadata *later =
 		loaded("{\"x\":[1,2],\"snapshots\":[{\"id\":0,\"l\":[1,2]}," ONE "," THREE ",{\"id\":4}]}",
 			   earlier, &test_err);
 
@@ -51,31 +65,66 @@ TEST(iceberg_text_shares_history)
 	EXPECT(snapshot(later, 2) == snapshot(earlier, 2));
 }
 
-/* Each byte of the text in turn is changed, or is its end. */
-TEST(iceberg_text_does_not_depend_on_the_earlier_version)
+/* Each version takes the text of its items from the one before. */
+TEST(iceberg_text_of_history_is_handed_on)
 {
-	static const char whole[] = "{\"x\":\"snapshots\",\"y\":[" ONE "],\"snapshots\":[" ONE "," TWO
-								"],\"metadata-log\":[7," THREE "]}";
-	static const char bytes[] = "{}[],:\"\\1 ";
-	const json_t *earlier = loaded(whole, NULL, &test_err);
+	static const char *const texts[] = {
+		"{\"snapshots\":[" ONE "," TWO "],\"metadata-log\":[" THREE "]}",
+		"{\"snapshots\":[" ONE "," TWO "," THREE "],\"metadata-log\":[]}",
+		"{\"snapshots\":[{\"id\":0}," TWO "," THREE "],\"snapshot-log\":[" ONE "]}",
+		"{\"snapshot-log\":[" ONE ",7],\"snapshots\":[" THREE "," ONE "]}", "{}"};
+	static const BfIceMetadata none = {0};
+	const BfIceMetadata *earlier = &none;
 
-	REQUIRE(earlier != NULL);
-	for (size_t at = 0; at < sizeof whole - 1; at++)
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+	{
+		BfIceMetadata *m = loaded(texts[i], earlier, &test_err);
+
+		REQUIRE(m != NULL);
+		EXPECT(i != 2 || snapshot(m, 2) == snapshot(earlier, 2));
+		EXPECT(is_written_as(m, earlier, texts[i]));
+		REQUIRE_OK(bfi_history_keep_text(test_arena(), m, earlier, &test_err));
+		EXPECT(is_written_as(m, m, texts[i]));
+		earlier = m;
+	}
+}
+
+/* Each byte of the text in turn is changed, or is its end. */
+static void
+change_each_byte(const char *whole, const BfIceMetadata *earlier)
+{
+	static const char bytes[] = "{}[],:\"\\1 ";
+	char *text = bf_arena_strdup(test_arena(), whole);
+
+	for (size_t at = 0; whole[at] != '\0'; at++)
+	{
 		for (size_t i = 0; i < sizeof bytes; i++)
 		{
-			char text[sizeof whole];
+			const BfIceMetadata *alone, *after;
 			BfError alone_err, after_err;
-			const json_t *alone, *after;
 
-			memcpy(text, whole, sizeof whole);
 			text[at] = bytes[i];
 			alone = loaded(text, NULL, &alone_err);
 			after = loaded(text, earlier, &after_err);
 			if (alone != NULL)
-				EXPECT(json_equal(alone, after));
+				EXPECT(after != NULL && json_equal(alone->json, after->json));
 			else
 				EXPECT(after == NULL && after_err.offset == alone_err.offset);
 		}
+		text[at] = whole[at];
+	}
+}
+
+TEST(iceberg_text_does_not_depend_on_the_earlier_version)
+{
+	static const char whole[] = "{\"x\":\"snapshots\",\"y\":[" ONE "],\"snapshots\":[" ONE "," TWO
+								"],\"metadata-log\":[7," THREE "]}";
+	BfIceMetadata *earlier = loaded(whole, NULL, &test_err);
+
+	REQUIRE(earlier != NULL);
+	change_each_byte(whole, earlier);
+	REQUIRE_OK(bfi_history_keep_text(test_arena(), earlier, earlier, &test_err));
+	change_each_byte(whole, earlier);
 }
 
 #define SNAPSHOT(id, value)                                                        \
