@@ -49,8 +49,8 @@ bifang_busy_since(BifangListing *listing, List *metadata_files, const char *curr
 		if (n > 0 && version_of(lfirst(lc)) < version - 1)
 		{
 			/* The files of one commit are uploaded together, in any order. */
-			before_gap = info.mtime_us + PAUSE_US;
-			break;
+			before_gap = Max(before_gap, info.mtime_us + PAUSE_US);
+			continue;
 		}
 		version = version_of(lfirst(lc));
 		times[n++] = info.mtime_us;

@@ -10,7 +10,7 @@
  *             keep the grace period      | disposable
  *
  * A restore gives versions up, and their files stay for days. So no version above the current one
- * counts, and of two files with one version only the later one.
+ * counts. Of two files with one version, and of all before a gap, the latest one does.
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
 #define BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
