@@ -87,11 +87,9 @@ covered_before(const Adoption *x, const BfIceSnapshot *s)
 static const char *
 covered_when_replaced(const Adoption *x)
 {
-	const BfIceSnapshot *former = former_head(x);
-
-	if (x->m->outside->snapshots.current_id != -1 || former == NULL)
+	if (x->m->removed_head == NULL)
 		return bf_ice_property(x->old, BF_ICE_LOCAL_REPLACED);
-	return x->noted != NULL ? x->noted : covered_by(former);
+	return x->noted != NULL ? x->noted : covered_by(x->m->removed_head);
 }
 
 static const char *
@@ -188,21 +186,50 @@ validate_main(Adoption *x, int64_t *head, BfError *err)
 	return BF_OK;
 }
 
-/* A later snapshot of ours that the catalog does not show may still be an ancestor of main. */
+/* A later snapshot of ours that the catalog does not show may still be an ancestor of main. One
+ * that it shows beside main was rolled back, unless the table has been replaced since. */
 static BfStatus
 validate_last(const Adoption *x, BfError *err)
 {
+	const BfIceMetadata *outside = x->m->outside;
 	BfIceMerge *how = x->m->how;
-	int64_t last = bfi_local_last(x->m->outside, x->old->uuid);
+	int64_t last = bfi_local_last(outside, x->old->uuid);
+	BfIceFork fork;
 
 	if (last <= 0 || last == bfi_local_last(x->m->base, x->old->uuid) ||
-		bf_ice_snapshot(x->old, last) != NULL || bf_ice_snapshot(x->m->outside, last) != NULL ||
-		how->mode == BF_ICE_MERGE_FORCE)
+		bf_ice_snapshot(x->old, last) != NULL || how->mode == BF_ICE_MERGE_FORCE)
+		return BF_OK;
+	BF_TRY(bf_ice_fork(x->m->arena, x->old, former_head(x), outside, &fork, err));
+	if (bf_ice_snapshot(outside, last) != NULL && outside->snapshots.current_id != -1 &&
+		(how->later_id != 0 || fork.move != BF_ICE_MOVE_UNKNOWN))
 		return BF_OK;
 	if (how->mode == BF_ICE_MERGE_SYNC)
 		return refuse_later(last, err);
 	how->later_id = last;
 	how->unchanged = true;
+	return BF_OK;
+}
+
+/* Main can go back to the history from before a replacement. It then lacks what came later there,
+ * and its keys may have been used again. */
+static BfStatus
+fork_of_replaced(const Adoption *x, const BfIceSnapshot **from, BfIceFork *fork, BfError *err)
+{
+	const char *text = bf_ice_property(x->old, BF_ICE_LOCAL_REPLACED_HEAD);
+	const BfIceSnapshot *removed = NULL;
+	BfIceFork other;
+	int64_t id;
+
+	if (text != NULL && bf_ascii_integer(text, strlen(text), &id) > 0)
+		removed = bf_ice_snapshot(x->old, id);
+	if (removed == NULL || fork->publisher != NULL || (*from != NULL && !fork->incomplete))
+		return BF_OK;
+	BF_TRY(bf_ice_fork(x->m->arena, x->old, removed, x->m->outside, &other, err));
+	if (other.move == BF_ICE_MOVE_UNKNOWN)
+		return BF_OK;
+	*from = *from != NULL ? *from : removed;
+	fork->publisher = other.publisher;
+	fork->incomplete = true;
 	return BF_OK;
 }
 
@@ -229,6 +256,7 @@ validate_rollback(Adoption *x, BfError *err)
 		BF_FAIL(err, BF_ERR_CONFLICT,
 				"main was set back from snapshot %lld, and the snapshots since then have expired",
 				(long long) from->id);
+	BF_TRY(fork_of_replaced(x, &from, &fork, err));
 	if (fork.publisher != NULL || (fork.incomplete && bf_ice_identifier(x->old).n > 0))
 		BF_FAIL(
 			err, BF_ERR_CONFLICT,
@@ -297,6 +325,7 @@ bfi_merge_adopt(BfiMerge *m, BfError *err)
 	BF_TRY(validate_rollback(&x, err));
 	if (m->how->unchanged)
 		return BF_OK;
+	m->removed_head = m->outside->snapshots.current_id == -1 ? former_head(&x) : NULL;
 	m->replaced = covered_when_replaced(&x);
 	BF_TRY(adopt_all(&x, err));
 	return m->how->later_id != 0 ? bfi_local_set_main(m->root, head, -1, err) : BF_OK;

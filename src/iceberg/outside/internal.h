@@ -26,10 +26,11 @@ typedef struct BfiMerge
 	bool is_new; /* the base was never in the catalog */
 	const json_t *old_tree;
 	const json_t *base_tree;
-	json_t *root;		   /* the result, which begins as a copy of `outside` */
-	BfIceTable table;	   /* the result as parsed last */
-	const char *replaced;  /* BF_ICE_LOCAL_REPLACED of the result; NULL = none */
-	bool lost_definitions; /* FORCE: what was written under ours cannot stay */
+	json_t *root;					   /* the result, which begins as a copy of `outside` */
+	BfIceTable table;				   /* the result as parsed last */
+	const char *replaced;			   /* BF_ICE_LOCAL_REPLACED of the result; NULL = none */
+	const BfIceSnapshot *removed_head; /* of the old main, if this merge finds it removed */
+	bool lost_definitions;			   /* FORCE: what was written under ours cannot stay */
 } BfiMerge;
 
 /* definitions.c */

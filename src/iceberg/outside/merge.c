@@ -33,6 +33,9 @@ put_identity(BfiMerge *m, const BfIceOutside *outside, BfError *err)
 								err));
 	if (m->replaced != NULL)
 		BF_TRY(bfi_json_set(properties, BF_ICE_LOCAL_REPLACED, json_string(m->replaced), err));
+	if (m->removed_head != NULL)
+		BF_TRY(
+			bfi_commit_set_count(properties, BF_ICE_LOCAL_REPLACED_HEAD, m->removed_head->id, err));
 	BF_TRY(bfi_json_set(m->root, "table-uuid", json_string(old->uuid), err));
 	BF_TRY(bfi_json_set(m->root, "location", json_string(old->location), err));
 	BF_TRY(

@@ -20,8 +20,9 @@
 #define BF_ICE_LOCAL_CREATED "bifang.mirror.created"   /* the table was created from here */
 #define BF_ICE_LOCAL_HOME "bifang.mirror.home" /* of a view: the local copy's own directory */
 #define BF_ICE_LOCAL_VIEW "bifang.mirror.view" /* of a view: the directory that it lies in */
-/* The coverage that the catalog's main had when an engine last removed it. */
+/* The coverage and the head that the catalog's main had when an engine last removed it. */
 #define BF_ICE_LOCAL_REPLACED "bifang.mirror.replaced"
+#define BF_ICE_LOCAL_REPLACED_HEAD "bifang.mirror.replaced-head"
 
 #define BF_ICE_LOCAL_BASE_SUFFIX ".catalog.json"
 
