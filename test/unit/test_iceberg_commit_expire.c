@@ -370,3 +370,13 @@ TEST(iceberg_expire_with_commits)
 	EXPECT_EQ(p->total_rows, 80);
 	EXPECT_STR(coverage_text(&p->covered), "7:0-79");
 }
+
+TEST(iceberg_expire_of_age_zero_takes_this_millisecond)
+{
+	static const char *const snapshots[] = {"1 0 0", "2 1 0", NULL};
+	const BfIceTable *t = made(snapshots, 2, "{}", "[]", "{}");
+	BfIceExpired gone;
+
+	EXPECT(expired(t, 1, 1, INT64_MAX, &gone) == NULL);
+	EXPECT(expired(t, 0, 1, INT64_MAX, &gone) != NULL && gone.snapshots == 1);
+}

@@ -129,11 +129,11 @@ find(const Expiry *e, int64_t id)
 
 /* ---- what stays ---- */
 
-/* Is `ms` longer ago than `age`? */
+/* Is `ms` longer ago than `age`? An age of 0 also takes what was made in this millisecond. */
 static bool
 is_older(const Expiry *e, int64_t ms, int64_t age)
 {
-	return ms < e->c->now_ms && e->c->now_ms - ms > age;
+	return ms <= e->c->now_ms && (age == 0 || e->c->now_ms - ms > age);
 }
 
 static BfStatus
