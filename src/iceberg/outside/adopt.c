@@ -14,6 +14,8 @@
 #include "iceberg/table/history.h"
 
 #define ACCEPTED "accepted" /* as the value of BF_ICE_FOREIGN: it was a conflict once */
+#define LACKS_CHANGES \
+	"main was set to snapshot %lld, which lacks the deletes and updates of snapshot %lld"
 
 typedef struct Adoption
 {
@@ -213,23 +215,27 @@ validate_last(const Adoption *x, BfError *err)
 /* Main can go back to the history from before a replacement. It then lacks what came later there,
  * and its keys may have been used again. */
 static BfStatus
-fork_of_replaced(const Adoption *x, const BfIceSnapshot **from, BfIceFork *fork, BfError *err)
+validate_return(const Adoption *x, BfError *err)
 {
 	const char *text = bf_ice_property(x->old, BF_ICE_LOCAL_REPLACED_HEAD);
 	const BfIceSnapshot *removed = NULL;
-	BfIceFork other;
+	const long long head = x->m->outside->snapshots.current_id;
+	BfIceFork fork;
 	int64_t id;
 
 	if (text != NULL && bf_ascii_integer(text, strlen(text), &id) > 0)
 		removed = bf_ice_snapshot(x->old, id);
-	if (removed == NULL || fork->publisher != NULL || (*from != NULL && !fork->incomplete))
+	if (removed == NULL)
 		return BF_OK;
-	BF_TRY(bf_ice_fork(x->m->arena, x->old, removed, x->m->outside, &other, err));
-	if (other.move == BF_ICE_MOVE_UNKNOWN)
-		return BF_OK;
-	*from = *from != NULL ? *from : removed;
-	fork->publisher = other.publisher;
-	fork->incomplete = true;
+	BF_TRY(bf_ice_fork(x->m->arena, x->old, removed, x->m->outside, &fork, err));
+	if (fork.publisher != NULL)
+		BF_FAIL(err, BF_ERR_CONFLICT, LACKS_CHANGES, head, (long long) fork.publisher->id);
+	if (fork.move != BF_ICE_MOVE_UNKNOWN && bf_ice_identifier(x->old).n > 0)
+		BF_FAIL(err, BF_ERR_CONFLICT,
+				"main was set to snapshot %lld, whose keys may have been used again since the "
+				"table was "
+				"replaced",
+				head);
 	return BF_OK;
 }
 
@@ -256,13 +262,10 @@ validate_rollback(Adoption *x, BfError *err)
 		BF_FAIL(err, BF_ERR_CONFLICT,
 				"main was set back from snapshot %lld, and the snapshots since then have expired",
 				(long long) from->id);
-	BF_TRY(fork_of_replaced(x, &from, &fork, err));
 	if (fork.publisher != NULL || (fork.incomplete && bf_ice_identifier(x->old).n > 0))
-		BF_FAIL(
-			err, BF_ERR_CONFLICT,
-			"main was set to snapshot %lld, which lacks the deletes and updates of snapshot %lld",
-			(long long) head->id, (long long) (fork.publisher != NULL ? fork.publisher : from)->id);
-	return BF_OK;
+		BF_FAIL(err, BF_ERR_CONFLICT, LACKS_CHANGES, (long long) head->id,
+				(long long) (fork.publisher != NULL ? fork.publisher : from)->id);
+	return from == NULL || fork.incomplete ? validate_return(x, err) : BF_OK;
 }
 
 /* ---- summaries ---- */

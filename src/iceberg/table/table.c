@@ -7,7 +7,8 @@
 #include "iceberg/spec/shared.h"
 #include "store/outbox.h"
 
-/* What this process has just committed is not parsed: the outbox has its tree. */
+/* What this process has just committed is not parsed: its tree is the first item of the
+ * outbox's draft (commit/commit_metadata.c). */
 static BfStatus
 load_metadata(BfArena *a, BfArena *scratch, BfFileRef file, const BfIceMetadata *earlier,
 			  BfIceTable *t, BfIoCounters *io, BfError *err)

@@ -93,6 +93,6 @@ $head = head('k');
 remove_main('k');
 ours(q{SELECT bifang.sync('k'); INSERT INTO k VALUES (1)});
 set_main($head, 'k');
-like(said('SELECT FROM k'), qr/main[ ]was[ ]set[ ]to[ ]snapshot/x, 'a key that was used again does not come back unnoticed');
+like(said('SELECT FROM k'), qr/keys[ ]may[ ]have[ ]been[ ]used[ ]again/x, 'a key that was used again does not come back unnoticed');
 
 done_testing();
