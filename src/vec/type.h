@@ -144,6 +144,9 @@ typedef struct BfField
 	BfValue initial_default;
 	/* What new rows get whose writer does not know the column; has no parts. NULL = NULL. */
 	const BfValue *write_default;
+	/* Only these members of the field's JSON documents are wanted, so a reader may give member
+	 * vectors (json/members.h) in place of texts. NULL: texts are wanted. */
+	const struct BfMemberTree *members;
 } BfField;
 
 /* A top-level column list; `schema_id` is Iceberg's. */

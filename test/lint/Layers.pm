@@ -7,13 +7,14 @@ use Exporter 'import';
 our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals pg_folder pg_folders pg_may_use);
 
 my @ground = qw(base kernels);
-my @second = (@ground, qw(vec codec net store io));
+my @second = (@ground, qw(vec json codec net store io));
 my @third = (@second, qw(parquet avro log));
 my @fourth = (@third, qw(iceberg exec));
 my %may = (
 	base => ['base'],
 	kernels => [@ground],
 	(map { $_ => [@ground, $_] } qw(vec codec)),
+	json => [@ground, qw(vec json)],
 	net => [@ground, qw(vec codec net)],
 	store => [@ground, qw(codec net store)],
 	io => [@ground, qw(codec net store io)],

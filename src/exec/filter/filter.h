@@ -21,6 +21,7 @@
 #include "exec/filter/deletes.h"
 #include "exec/filter/misses.h"
 #include "exec/reader.h"
+#include "json/members.h"
 
 /* Added to by whoever filters; for EXPLAIN. */
 typedef struct BfFilterCounters
@@ -68,6 +69,11 @@ typedef struct BfRowFilter
 	 * are integers of some kind. Such batches (BfBatch.n_unseen) don't go through the predicate. */
 	bool extremes;
 	bool null_counts; /* with extremes: and how many values each column has */
+	/* A further predicate, for readers of files that have members as columns. Its fields are indexes
+	 * into `member_columns`. All of it is borrowed; NULL: there is none. */
+	const BfPred *member_pred;
+	const BfMemberColumn *member_columns;
+	int32_t n_member_columns;
 } BfRowFilter;
 
 typedef struct BfFilter BfFilter;

@@ -1,0 +1,122 @@
+/*
+ * json/members.h: members of JSON documents as columns.
+ *
+ * A member is the value at a path of object keys. A tree lists members, each before those inside
+ * it, and node 0 is the document itself. The values of one member stand in four columns, its parts.
+ * A row has a value in at most one part, and in none if the document lacks the member:
+ *
+ *   PART     TYPE    HOLDS
+ *   INTEGER  INT64   a number that is written as the integer prints, such as -12
+ *   DECIMAL  INT64   a number with 1 to 7 digits after its point: 8 * (number * 10^7) + digits
+ *   STRING   STRING  a string, without its quotes and escapes
+ *   JSON     JSON    the text of any value. An object is only "{}", unless the node is `whole`.
+ *
+ * A value may stand in the JSON part although another part could hold it. Only objects have
+ * members, so the nodes inside an array or a scalar are missing. Node 0 uses its STRING part in
+ * another way: it has the whole text of a document that the picker declined, and then no other part
+ * of any node has a value.
+ *
+ *   {"a": {"b": 1.50}, "c": [1]}     node   0     a     a.b          c      d
+ *                                    part   JSON  JSON  DECIMAL      JSON   none
+ *                                    value  {}    {}    120000002    [1]
+ *
+ * A *member vector* stands for a vector of documents. It has the kind STRUCT and the validity of
+ * the documents. Its child BF_MEMBER_PARTS * node + part is that part, in any form, DICT included.
+ */
+#ifndef BF_JSON_MEMBERS_H
+#define BF_JSON_MEMBERS_H
+
+#include "vec/batch.h"
+
+#define BF_MEMBER_DECIMAL_SCALE 7
+#define BF_MEMBER_DECIMAL_SHIFT 3
+/* The longest text of a number in the parts INTEGER and DECIMAL. */
+#define BF_MEMBER_NUMBER_BYTES 24
+
+typedef enum BfMemberPart
+{
+	BF_MEMBER_INTEGER,
+	BF_MEMBER_DECIMAL,
+	BF_MEMBER_STRING,
+	BF_MEMBER_JSON,
+	BF_MEMBER_PARTS
+} BfMemberPart;
+
+typedef struct BfMemberNode
+{
+	BfView name;	 /* the key in its parent, without escapes */
+	int32_t parent;	 /* -1 for node 0 */
+	int32_t n_nodes; /* this node and all that are inside it */
+	bool whole;		 /* the text of an object is wanted too; such a node has none inside it */
+} BfMemberNode;
+
+typedef struct BfMemberTree
+{
+	int32_t n;
+	BfMemberNode *nodes;
+} BfMemberTree;
+
+/* One part of one member of a table's column, as a field of a predicate. */
+typedef struct BfMemberColumn
+{
+	int32_t field; /* the documents, as an index into the schema of the scan's projection */
+	int32_t n_names;
+	const BfView *names;
+	BfMemberPart part;
+} BfMemberColumn;
+
+extern const BfView bf_member_object; /* "{}" */
+
+extern BfType bf_member_part_type(BfMemberPart part);
+/* Returns the node inside `parent` that has the name, or -1. */
+extern int32_t bf_member_child(const BfMemberTree *tree, int32_t parent, BfView name);
+
+/* ---- from documents to members ---- */
+
+typedef struct BfMemberHit
+{
+	int32_t node;
+	BfView text; /* as the JSON part would hold it */
+} BfMemberHit;
+
+/* Finds a tree's members in one pass, which also checks the syntax of the whole document. It serves
+ * one thread, and borrows the tree. */
+typedef struct BfMemberPicker BfMemberPicker;
+
+extern BfStatus bf_member_picker_new(BfArena *a, const BfMemberTree *tree, BfMemberPicker **out,
+									 BfError *err) BF_MUST_CHECK;
+/* Sets *hits to the members that the document has, in no order, until the next call. Returns their
+ * number, or 0 if it declines. It declines all that jsonb refuses, except invalid UTF-8, which is
+ * the caller's concern. It also declines a key of the tree that repeats, and extreme depths, keys
+ * and numbers. */
+extern int32_t bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits);
+/* Did an object at this node have a key that the tree lacks, in any document so far? */
+extern bool bf_member_picker_met_others(const BfMemberPicker *p, int32_t node);
+
+/* Returns the best part for the text of a hit, and sets *number for INTEGER and DECIMAL. The value
+ * of the part STRING is made by bf_json_string (walk.h). */
+extern BfMemberPart bf_member_part_of(BfView text, int64_t *number);
+
+/* ---- from members to documents ---- */
+
+/* The value of a member in one row. `part` is BF_MEMBER_PARTS if the member is missing. */
+typedef struct BfMemberValue
+{
+	BfMemberPart part;
+	int64_t number; /* INTEGER and DECIMAL */
+	BfView text;	/* STRING and JSON */
+} BfMemberValue;
+
+typedef BfMemberValue (*BfMemberOf)(const void *arg, int32_t node);
+
+/* Writes the text of a number, and returns its end. */
+extern uint8_t *bf_member_print_number(BfMemberPart part, int64_t number, uint8_t *to);
+/* Appends the text of a node's value, which must not be missing. Its objects have only the tree's
+ * members. */
+extern BfStatus bf_member_text(const BfMemberTree *tree, int32_t node, BfMemberOf of,
+							   const void *arg, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* The same for the document in a row of a member vector, which must not be NULL. */
+extern BfStatus bf_member_vector_text(const BfMemberTree *tree, const BfVector *v, int32_t row,
+									  BfBuffer *out, BfError *err) BF_MUST_CHECK;
+
+#endif
