@@ -29,6 +29,7 @@
 #include "vec/batch.h"
 
 #define BF_MEMBER_DECIMAL_SCALE 7
+#define BF_MEMBER_DECIMAL_ONE 10000000
 #define BF_MEMBER_DECIMAL_SHIFT 3
 /* The longest text of a number in the parts INTEGER and DECIMAL. */
 #define BF_MEMBER_NUMBER_BYTES 24
@@ -66,6 +67,26 @@ typedef struct BfMemberColumn
 } BfMemberColumn;
 
 extern const BfView bf_member_object; /* "{}" */
+
+/* Returns the digits of a value of the part DECIMAL, and sets how many follow the point. */
+static inline int64_t
+bf_member_unscaled(int64_t decimal, int *scale)
+{
+	const int64_t n = decimal >> BF_MEMBER_DECIMAL_SHIFT;
+
+	/* Constant divisors become multiplications. */
+	switch (*scale = (int) (decimal & ((1 << BF_MEMBER_DECIMAL_SHIFT) - 1)))
+	{
+		case 0: return n / 10000000;
+		case 1: return n / 1000000;
+		case 2: return n / 100000;
+		case 3: return n / 10000;
+		case 4: return n / 1000;
+		case 5: return n / 100;
+		case 6: return n / 10;
+		default: return n;
+	}
+}
 
 extern BfType bf_member_part_type(BfMemberPart part);
 /* Returns the node inside `parent` that has the name, or -1. */

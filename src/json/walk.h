@@ -40,8 +40,8 @@ bf_json_walk(BfView value)
 	return (BfJsonWalk){value.ptr + 1, value.ptr + value.len, *value.ptr == '{'};
 }
 
-/* Sets the next element, or the next key with its value. The key is a string value, with its quotes.
- * Returns false at the end. */
+/* Sets the next element, or the next key with its value. The key is a string value, with its
+ * quotes. Returns false at the end. */
 extern bool bf_json_next(BfJsonWalk *w, BfView *key, BfView *value);
 /* Removes the blanks around a document. */
 extern BfView bf_json_trim(BfView text);
