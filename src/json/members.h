@@ -88,6 +88,13 @@ bf_member_unscaled(int64_t decimal, int *scale)
 	}
 }
 
+/* Can a column of the type have its members in columns? */
+static inline bool
+bf_type_holds_documents(BfType type)
+{
+	return type.kind == BF_KIND_STRING || type.kind == BF_KIND_JSON || type.kind == BF_KIND_VARIANT;
+}
+
 extern BfType bf_member_part_type(BfMemberPart part);
 /* Returns the node inside `parent` that has the name, or -1. */
 extern int32_t bf_member_child(const BfMemberTree *tree, int32_t parent, BfView name);
@@ -111,6 +118,8 @@ extern BfStatus bf_member_picker_new(BfArena *a, const BfMemberTree *tree, BfMem
  * the caller's concern. It also declines a key of the tree that repeats, and extreme depths, keys
  * and numbers. */
 extern int32_t bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits);
+/* Would a picker that wants the whole document take it? */
+extern bool bf_json_is_usual(BfView text);
 /* Did an object at this node have a key that the tree lacks, in any document so far? */
 extern bool bf_member_picker_met_others(const BfMemberPicker *p, int32_t node);
 

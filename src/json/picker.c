@@ -210,6 +210,19 @@ bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits)
 }
 
 bool
+bf_json_is_usual(BfView text)
+{
+	const uint8_t *at = text.ptr;
+	uint8_t first;
+
+	if (text.len == 0)
+		return false;
+	first = bf_json_peek(&at, text.ptr + text.len);
+	at = skip_value(first, at, text.ptr + text.len, 0);
+	return at != NULL && bf_json_peek(&at, text.ptr + text.len) == 0 && at == text.ptr + text.len;
+}
+
+bool
 bf_member_picker_met_others(const BfMemberPicker *p, int32_t node)
 {
 	return p->seen[node].met_others;

@@ -1,0 +1,76 @@
+/*
+ * json/test.h: conditions on a JSON value, as data.
+ *
+ * `?`, `@>`, equality with a scalar and the simple filters of lax SQL/JSON paths all become such
+ * tests. A test is true, false or unknown of one value:
+ *
+ *   KIND         IS
+ *   TRUE         always true
+ *   AND, OR      of x and y, as in SQL
+ *   NOT          of x, likewise
+ *   IS_TRUE      x, with false in place of unknown
+ *   KEY          x of the member `text` of an object; false if there is no such member
+ *   ELEMENTS     the OR of x over the elements of an array; false of other values
+ *   UNWRAP       the same of an array, and x itself of other values
+ *   IS_KIND      whether the value is an array, or an object
+ *   COMPARE      the comparison with a scalar, by the rules of SQL/JSON paths. JSON's null equals
+ *                only itself, and is neither less nor greater. Other values of different types, and
+ *                arrays and objects, give unknown.
+ *   STARTS_WITH  whether a string begins with `text`; unknown of other values
+ *
+ *   $.a ? (@ > 1)     UNWRAP(KEY a (UNWRAP(IS_TRUE(UNWRAP(COMPARE > 1)))))
+ *   @> '{"a": [1]}'   KEY a (ELEMENTS(IS_TRUE(COMPARE = 1)))
+ */
+#ifndef BF_JSON_TEST_H
+#define BF_JSON_TEST_H
+
+#include "base/json_pick.h"
+#include "json/members.h"
+#include "vec/pred_make.h"
+
+/* No test may be deeper, since it is followed by recursion. */
+#define BF_JSON_TEST_DEPTH_MAX 100
+
+typedef enum BfJsonTestKind
+{
+	BF_JSON_TEST_TRUE,
+	BF_JSON_TEST_AND,
+	BF_JSON_TEST_OR,
+	BF_JSON_TEST_NOT,
+	BF_JSON_TEST_IS_TRUE,
+	BF_JSON_TEST_KEY,
+	BF_JSON_TEST_ELEMENTS,
+	BF_JSON_TEST_UNWRAP,
+	BF_JSON_TEST_IS_KIND,
+	BF_JSON_TEST_COMPARE,
+	BF_JSON_TEST_STARTS_WITH
+} BfJsonTestKind;
+
+typedef struct BfJsonTest
+{
+	BfJsonTestKind kind;
+	const struct BfJsonTest *x;
+	const struct BfJsonTest *y;
+	BfJsonKind type; /* that IS_KIND asks for, or that the scalar of COMPARE has */
+	BfPredKind op;	 /* BF_PRED_EQ to BF_PRED_GE */
+	BfView text;	 /* a key, a string without escapes, or a number without an exponent */
+	/* That number, as the parts INTEGER and DECIMAL count: times 1, and times 10^7. */
+	BfFloor floors[2];
+} BfJsonTest;
+
+/* In this order AND is the least of two answers, and OR the greatest. */
+typedef enum BfJsonAnswer
+{
+	BF_JSON_NO,
+	BF_JSON_UNKNOWN,
+	BF_JSON_YES,
+	BF_JSON_DECLINED /* the server must decide */
+} BfJsonAnswer;
+
+/* Makes a comparison with a number, whose text it borrows. */
+extern BfJsonTest bf_json_test_number(BfPredKind op, const char *number);
+
+/* Tests a value that is not missing. An object must have all members that the test asks for. */
+extern BfJsonAnswer bf_json_test(const BfJsonTest *t, const BfMemberValue *value);
+
+#endif

@@ -1,0 +1,46 @@
+/*
+ * json/values.h: PostgreSQL's operators that take a part of one JSON value.
+ *
+ * The texts have been checked, as in walk.h. Whatever is rare is declined, so that the server
+ * decides.
+ */
+#ifndef BF_JSON_VALUES_H
+#define BF_JSON_VALUES_H
+
+#include "json/members.h"
+#include "json/walk.h"
+
+/* Of a value that is not missing. */
+static inline BfJsonKind
+bf_member_kind(const BfMemberValue *v)
+{
+	return v->part == BF_MEMBER_JSON	 ? bf_json_kind(v->text)
+		   : v->part == BF_MEMBER_STRING ? BF_JSON_STRING
+										 : BF_JSON_NUMBER;
+}
+
+/* A step of `->` has a key or a position, and a step of `#>` may have both. */
+typedef struct BfJsonStep
+{
+	bool has_key;
+	bool has_position;
+	BfView key;
+	int32_t position; /* a negative one counts from the end */
+} BfJsonStep;
+
+/* Makes the step for a name of `#>`, which it borrows. Returns false if PostgreSQL might read the
+ * name as a number in another way. */
+extern bool bf_json_step_of_name(const char *name, BfJsonStep *out);
+
+/* Moves a value along a step; it may become missing. With `lax`, the step is one of an SQL/JSON
+ * path. Returns false if it declines. */
+extern bool bf_json_follow(BfMemberValue *value, const BfJsonStep *step, bool lax);
+
+/* Finds the last member of an object that has the key, and returns the number of such members. */
+extern int32_t bf_json_find(BfView object, BfView key, BfView *value);
+extern int64_t bf_json_count(BfView array);
+
+/* Does jsonb print the value as it is written? */
+extern bool bf_json_prints_as_written(BfView value);
+
+#endif
