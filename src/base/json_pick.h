@@ -22,6 +22,7 @@ typedef struct BfMembers
 	BfView name; /* of the value in its object; a zero byte follows */
 	int32_t n;	 /* 0: all of it */
 	struct BfMembers *list;
+	bool is_shallow; /* with n = 0: the members of an object may be left out */
 } BfMembers;
 
 typedef enum BfJsonKind

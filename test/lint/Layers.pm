@@ -55,7 +55,7 @@ my @pg = (
 # The subfolders of each divided folder of src/pg, from the bottom to the top. "." stands for the folder's own files.
 my %subfolders = (
 	server => [qw(. storage)],
-	expr => [qw(push compute)],
+	expr => [qw(. json push compute)],
 	catalog => [qw(rows option changes log tables remote store work . key)],
 	table => [qw(owner ledger . commit write)],
 	'table/commit' => [qw(. driver)],

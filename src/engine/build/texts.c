@@ -32,6 +32,7 @@ bf_text_result_kind(BfTextFunction f)
 		case BF_TEXT_LENGTH:
 		case BF_TEXT_POSITION:
 		case BF_TEXT_MATCH:
+		case BF_TEXT_TIME:
 		case BF_TEXT_REGEX_TEST: return BF_LANE_INT;
 		case BF_TEXT_SUBSTRING:
 		case BF_TEXT_LEFT:
@@ -42,8 +43,6 @@ bf_text_result_kind(BfTextFunction f)
 		case BF_TEXT_CASE:
 		case BF_TEXT_CONCAT:
 		case BF_TEXT_REPLACE:
-		case BF_TEXT_JSON:
-		case BF_TEXT_JSONB:
 		case BF_TEXT_REGEX_PART:
 		case BF_TEXT_REGEX_REPLACE:
 		case BF_TEXT_REGEX_REPLACE_ALL: break;

@@ -3,6 +3,7 @@
  */
 #include "engine/compute/internal.h"
 
+#include "engine/compute/json.h"
 #include "engine/compute/numeric.h"
 
 #define LABELS_MAX 64
@@ -45,7 +46,8 @@ same_expr(const BfExpr *a, const BfExpr *b)
 	return a->op == b->op && a->kind == b->kind && a->n_args == b->n_args &&
 		   memcmp(a->args, b->args, (size_t) a->n_args * sizeof *a->args) == 0 &&
 		   a->low == b->low && a->high == b->high && a->single == b->single &&
-		   a->function == b->function && a->value.is_null == b->value.is_null &&
+		   a->function == b->function && a->json == b->json &&
+		   a->value.is_null == b->value.is_null &&
 		   (a->value.is_null || (has_bytes(a) ? bf_view_equal(a->value.v.view, b->value.v.view)
 											  : a->value.v.i == b->value.v.i));
 }
@@ -402,6 +404,10 @@ compute(BfProgram *p, BfiNode *node, BfError *err)
 		BF_TRY(bf_program_compute(p, e->args[i], node->rows, &args[i], err));
 	if (e->op == BF_OP_CALL)
 		return bfi_compute_call(p->arena, node, args, p->n, err);
+	if (e->op == BF_OP_JSON)
+		return bfi_compute_json(p->arena, node,
+								e->n_args > 0 ? args[0] : p->inputs + e->json->first_input,
+								p->batch, p->n, err);
 	if (e->op == BF_OP_TEXT || e->op == BF_OP_NUMERIC)
 		return apply_text(p, node, args, err);
 	BF_NEVER(err, e->n_args != 1 && e->n_args != 2);

@@ -38,6 +38,7 @@ typedef enum BfOp
 	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */
 	BF_OP_LENGTH,	/* BYTES to INT: how many */
 	BF_OP_TEXT,		/* the function `low` of text.h */
+	BF_OP_JSON,		/* the call `json` (json.h) */
 	BF_OP_CALENDAR, /* the field `low` (calendar.h) of microseconds, or of days if `single` */
 	/* Of two of one kind, but TRUTH. */
 	BF_OP_EQUAL,
@@ -68,7 +69,8 @@ typedef struct BfExpr
 	int64_t low;
 	int64_t high;
 	bool single; /* a FLOAT result is rounded to 32 bits; DECIMAL: the argument has 32 bits */
-	BfFunction *function; /* borrowed */
+	BfFunction *function;		   /* borrowed */
+	const struct BfJsonCall *json; /* likewise */
 } BfExpr;
 
 typedef struct BfProgram BfProgram;

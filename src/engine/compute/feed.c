@@ -5,7 +5,6 @@
 
 #include "kernels/kernels.h"
 #include "engine/compute/feed_internal.h"
-#include "engine/compute/json.h"
 
 /* Texts that are looked at as one; a letter that is not ASCII costs a second look at as many. */
 #define RUN_TEXTS 128
@@ -95,8 +94,8 @@ is_text(const BfFeedRule *rule, BfView v)
 										: count_odd_bytes(v.ptr, v.len) == 0;
 }
 
-static bool
-are_plain(const BfFeedRule *rule, const BfView *texts, int32_t n)
+bool
+bfi_feed_are_texts(const BfFeedRule *rule, const BfView *texts, int32_t n)
 {
 	for (int32_t first = 0; rule->bytes != BF_FEED_BINARY && first < n; first += RUN_TEXTS)
 	{
@@ -116,9 +115,9 @@ static bool
 are_taken(const BfFeedRule *rule, const BfView *texts, const uint64_t *valid, int32_t n)
 {
 	for (int32_t i = 0; rule->bytes == BF_FEED_JSON && i < n; i++)
-		if (bf_valid(valid, i) && !bf_json_is_plain(texts[i]))
+		if (bf_valid(valid, i) && !bf_json_is_usual(texts[i]))
 			return false;
-	return are_plain(rule, texts, n);
+	return bfi_feed_are_texts(rule, texts, n);
 }
 
 static bool
@@ -170,20 +169,12 @@ bf_feed_begin(BfFeed *f, const BfBatch *b, int64_t reader)
 }
 
 bool
-bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input)
+bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v)
 {
 	BfFeedInput *in = &f->inputs[input];
 	const BfFeedRule *rule = &in->rule;
-	const BfVector *v = rule->kinds == 0 ? NULL : &b->cols[rule->vector];
 	BfLane *l = &f->lanes[input];
 
-	if (v == NULL || !bf_feed_takes(rule, v->type) ||
-		(v->form == BF_VEC_DICT && v->storage != BF_STORE_VIEW))
-		return false;
-	if (rule->overflows)
-		l[1] = bf_lane_nulls(BF_LANE_BYTES);
-	if (rule->bytes >= BF_FEED_NUMERIC)
-		return bfi_feed_make(f, input, v);
 	if (!bf_lane_of_vector(v, f->list, f->n, rule->plus, &in->room, l) ||
 		(l->kind == BF_LANE_INT && (l->low < rule->low || l->high > rule->high)))
 		return rule->overflows && bfi_feed_make(f, input, v);
@@ -192,6 +183,22 @@ bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input)
 		return true;
 	return l->codes != NULL ? entries_are_plain(in, v, l)
 							: are_taken(rule, l->data.views, l->valid, f->n);
+}
+
+bool
+bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input)
+{
+	const BfFeedRule *rule = &f->inputs[input].rule;
+	const BfVector *v = rule->kinds == 0 ? NULL : &b->cols[rule->vector];
+
+	if (v != NULL && rule->members != NULL)
+		return bfi_feed_members(f, input, v);
+	if (v == NULL || !bf_feed_takes(rule, v->type) ||
+		(v->form == BF_VEC_DICT && v->storage != BF_STORE_VIEW))
+		return false;
+	if (rule->overflows)
+		f->lanes[input + 1] = bf_lane_nulls(BF_LANE_BYTES);
+	return (rule->bytes >= BF_FEED_NUMERIC ? bfi_feed_make : bfi_feed_take)(f, input, v);
 }
 
 void
@@ -210,7 +217,7 @@ bf_feed_batch(BfFeed *f, const BfBatch *b, int64_t reader)
 {
 	bf_feed_begin_in_place(f, b, reader);
 	for (int32_t i = 0; i < f->n_inputs; i += 1 + f->inputs[i].rule.overflows)
-		if (!bf_feed_load(f, b, i))
+		if (f->inputs[i].rule.follows == 0 && !bf_feed_load(f, b, i))
 			return false;
 	return true;
 }

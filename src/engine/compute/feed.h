@@ -9,6 +9,7 @@
 
 #include "engine/compute/expr.h"
 #include "engine/compute/array.h"
+#include "json/members.h"
 
 /* What bytes must be. Texts have no zero byte. */
 typedef enum BfFeedBytes
@@ -37,6 +38,9 @@ typedef struct BfFeedRule
 	bool
 		overflows; /* INT: the next input is its overflow lane (numeric.h), and is loaded with it */
 	BfArrayLayout array;
+	const BfMemberTree *members; /* the input is a member lane (json.h) of this tree; else NULL */
+	bool has_member_vectors;	 /* a vector of the kind STRUCT is a member vector of that tree */
+	int32_t follows; /* the input is loaded with the one that is so many places before it */
 } BfFeedRule;
 
 typedef struct BfFeedInput
@@ -51,6 +55,7 @@ typedef struct BfFeedInput
 	BfArena *made;	 /* of bytes that the feed has made; NULL before the first */
 	BfView *entries; /* made of the dictionary */
 	BfBuffer *arrays;
+	BfMemberPicker *picker; /* NULL before the first texts */
 } BfFeedInput;
 
 typedef struct BfFeed
@@ -69,6 +74,8 @@ typedef struct BfFeed
 
 extern BfStatus bf_feed_new(BfArena *a, BfProgram *p, const BfFeedRule *rules, int32_t n,
 							BfFeed **out, BfError *err) BF_MUST_CHECK;
+/* Makes the rules for all member lanes of a tree from the first one, which takes their texts. */
+extern void bf_feed_member_rules(const BfMemberTree *tree, BfFeedRule *rules);
 extern bool bf_feed_takes(const BfFeedRule *rule, BfType type);
 
 /* Begins the program's next batch, with lanes of the rows that count. `reader`: any number that

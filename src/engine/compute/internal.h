@@ -9,6 +9,7 @@
 
 #define BFI_DAYS_KEPT 4096
 
+typedef struct BfiJsons BfiJsons;
 typedef struct BfiMemo BfiMemo;
 typedef struct BfiSet BfiSet;
 typedef struct BfiTexts BfiTexts;
@@ -26,6 +27,7 @@ typedef struct BfiNode
 	BfArena *results;				  /* NUMERIC */
 	BfiMemo *memo;					  /* CALL */
 	BfiTexts *texts;				  /* TEXT */
+	BfiJsons *jsons;				  /* JSON */
 	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */
 	BfiSet *set;					  /* IN */
 	BfBuffer *matches;				  /* LIKE, IN: a bit for each of so many entries ... */
@@ -68,6 +70,10 @@ bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *er
 
 extern BfStatus
 bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
+
+/* `documents` is a lane of texts, or the first member lane. */
+extern BfStatus bfi_compute_json(BfArena *a, BfiNode *node, const BfLane *documents, uint64_t batch,
+								 int32_t n, BfError *err) BF_MUST_CHECK;
 
 /* Starts over when the memo is larger than that. Not while its results are in use. */
 extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);

@@ -1,37 +1,82 @@
 /*
- * engine/compute/json.h: members of JSON texts, as PostgreSQL's operators find them.
+ * engine/compute/json.h: the functions of BF_OP_JSON, which are PostgreSQL's.
  *
- * Whatever is rare is declined, so that the server decides: what base/json_pick.h declines, keys on
- * the path that repeat, and members that are objects or arrays.
+ * An operation finds a value in each document, and computes a function of that value. Its documents
+ * are the texts of its one argument. Without an argument they are *member lanes*: inputs of the
+ * program that hold the parts of a tree's members (json/members.h), in the order of a member
+ * vector's children. No document stands whole in node 0's STRING part there.
  *
- * A path is a sequence of steps:
- *
- *   OFFSET  SIZE  DESCRIPTION
- *   0       4     the position in an array; BF_JSON_NO_STEP: an array has no such member
- *   4       4     the length of the key in an object, n; BF_JSON_NO_STEP: likewise, and n is 0
- *   8       n     that key
+ * A missing value gives NULL. Where PostgreSQL raises an error, and for whatever is rare, there is
+ * BF_ERR_VALUE.
  */
 #ifndef BF_ENGINE_COMPUTE_JSON_H
 #define BF_ENGINE_COMPUTE_JSON_H
 
-#include "base/json_pick.h"
+#include "engine/compute/lane.h"
+#include "json/test.h"
+#include "json/values.h"
 
-#define BF_JSON_NO_STEP UINT32_MAX
-#define BF_JSON_STEP_BYTES 8
+typedef enum BfJsonFunction
+{
+	/* BYTES */
+	BF_JSON_VALUE,	 /* a JSON text of the value */
+	BF_JSON_AS_TEXT, /* as ->> gives it */
+	BF_JSON_TYPEOF,
+	BF_JSON_AS_NUMERIC,
+	/* INT */
+	BF_JSON_AS_INT,
+	BF_JSON_AS_BOOLEAN,
+	BF_JSON_LENGTH, /* of an array */
+	BF_JSON_TEST,	/* 1, 0, or NULL for unknown */
+	/* FLOAT */
+	BF_JSON_AS_DOUBLE,
+	BF_JSON_AS_REAL
+} BfJsonFunction;
 
-/* Sets the kind and the text of the value at the path. A value that is missing counts as null.
- * Returns false if it declines. */
-extern bool bf_json_member(BfView text, BfView path, BfJsonNode *member);
-/* Would both of the server's types take the text? */
-extern bool bf_json_is_plain(BfView text);
-/* Does jsonb print the number as it is written? */
-extern bool bf_json_number_stays(BfView number);
+/* The way from a JSON value to a value of SQL. */
+typedef enum BfJsonConversion
+{
+	BF_JSON_BY_TEXT,	 /* the type reads the result of ->> */
+	BF_JSON_BY_CAST,	 /* a cast of jsonb */
+	BF_JSON_BY_NULL_CAST /* the same, where JSON's null becomes NULL */
+} BfJsonConversion;
 
-/* These append a step to a path. `key` may be NULL. */
-extern BfStatus
-bf_json_path_add(BfBuffer *path, uint32_t position, const char *key, BfError *err) BF_MUST_CHECK;
-/* A name of #>, which is a key and may also be a position. Fails with BF_ERR_UNSUPPORTED if
- * PostgreSQL might read it as a number in another way. */
-extern BfStatus bf_json_path_add_name(BfBuffer *path, const char *name, BfError *err) BF_MUST_CHECK;
+typedef struct BfJsonCall
+{
+	BfJsonFunction function;
+	BfJsonConversion conversion;
+	const BfJsonTest *test;
+	/* The members in the lanes. For texts, the tree is the beginning of the path, or NULL if the
+	 * texts have been checked. */
+	const BfMemberTree *tree;
+	int32_t first_input;
+	int32_t node; /* the member at which the steps begin */
+	int32_t n_steps;
+	const BfJsonStep *steps;
+	bool keeps_text; /* the documents are json, and no jsonb */
+	bool is_lax;	 /* the path is that of JSON_VALUE, which takes only strings and numbers */
+} BfJsonCall;
+
+static inline BfLaneKind
+bf_json_result_kind(BfJsonFunction f)
+{
+	return f < BF_JSON_AS_INT ? BF_LANE_BYTES : f < BF_JSON_AS_DOUBLE ? BF_LANE_INT : BF_LANE_FLOAT;
+}
+
+/* The kind of a member lane, counted from the first one. */
+static inline BfLaneKind
+bf_member_lane_kind(int32_t lane)
+{
+	return lane % BF_MEMBER_PARTS <= BF_MEMBER_DECIMAL ? BF_LANE_INT : BF_LANE_BYTES;
+}
+
+/* A row of member lanes, as the argument of bf_member_in_lanes, which is a BfMemberOf. */
+typedef struct BfMemberRow
+{
+	const BfLane *lanes;
+	int32_t row;
+} BfMemberRow;
+
+extern BfMemberValue bf_member_in_lanes(const void *row, int32_t node);
 
 #endif

@@ -10,7 +10,7 @@
 #include "engine/compute/internal.h"
 #include "engine/regex/regex.h"
 #include "kernels/kernels.h"
-#include "engine/compute/json.h"
+#include "vec/iso.h"
 
 #define ARGS_MAX 3
 #define BLOCK_BYTES_MIN ((size_t) 16 << 10)
@@ -457,39 +457,6 @@ regex_test(const BfCell *args, int64_t *out, BfError *err)
 	return BF_OK;
 }
 
-/* ---- JSON ---- */
-
-/* A result that points here stands for NULL. */
-static const uint8_t no_member;
-
-static BfStatus
-json_text(BfTextFunction f, BfiTexts *t, BfView text, BfView path, BfView *out, BfError *err)
-{
-	static const BfView words[] = {[BF_JSON_NULL] = {&no_member, 0},
-								   [BF_JSON_FALSE] = {(const uint8_t *) "false", 5},
-								   [BF_JSON_TRUE] = {(const uint8_t *) "true", 4}};
-	BfJsonNode member;
-
-	if (!bf_json_member(text, path, &member) ||
-		(f == BF_TEXT_JSONB && member.kind == BF_JSON_NUMBER && !bf_json_number_stays(member.text)))
-		BF_FAIL(err, BF_ERR_VALUE, "a JSON text needs the server");
-	*out = member.kind <= BF_JSON_TRUE ? words[member.kind] : member.text;
-	if (member.kind != BF_JSON_ESCAPED)
-		return BF_OK;
-	BF_TRY(reserve(t, member.text.len, err));
-	*out = finish(t, bf_json_unescape(member.text, t->at));
-	return BF_OK;
-}
-
-static void
-mark_missing_members(BfiNode *node, int32_t n)
-{
-	for (int32_t i = 0; i < n; i++)
-		node->room.valid[i / 64] &=
-			~((uint64_t) (bf_lane_view(&node->lane, i).ptr == &no_member) << i % 64);
-	node->lane.valid = node->room.valid;
-}
-
 /* ---- one value ---- */
 
 static inline BfStatus
@@ -506,6 +473,10 @@ compute_number(const BfExpr *e, const BfCell *args, int64_t *out, BfError *err)
 			*out = at < 0 ? 0 : 1 + count_characters(text.ptr, (uint32_t) at, e->single);
 			break;
 		case BF_TEXT_REGEX_TEST: return regex_test(args, out, err);
+		case BF_TEXT_TIME:
+			if (!bf_iso_parse((BfKind) args[1].v.i, text, out))
+				BF_FAIL(err, BF_ERR_VALUE, "a time is not in the usual form");
+			break;
 		default:
 			BF_ASSERT(e->low == BF_TEXT_MATCH);
 			return like_test(text, args[1].v.view, e->single, out, err);
@@ -550,9 +521,6 @@ compute_bytes(const BfExpr *e, BfiTexts *t, const BfCell *args, BfView *out, BfE
 			BF_TRY(reserve(t, (size_t) text.len + args[1].v.view.len, err));
 			*out = finish(t, put(put(t->at, text), args[1].v.view));
 			return BF_OK;
-		case BF_TEXT_JSON:
-		case BF_TEXT_JSONB:
-			return json_text((BfTextFunction) e->low, t, text, args[1].v.view, out, err);
 		case BF_TEXT_REPLACE: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
 		default: return regex_bytes((BfTextFunction) e->low, t, args, out, err);
 	}
@@ -679,8 +647,6 @@ bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *er
 	if (status == BF_ERR_VALUE)
 		status = compute_rows(node, call, cells, err);
 	BF_TRY(status);
-	if (node->expr.low == BF_TEXT_JSON || node->expr.low == BF_TEXT_JSONB)
-		mark_missing_members(node, call->n);
 	if (node->expr.kind == BF_LANE_INT)
 		bf_kernels()->bounds(node->room.data, call->n, &node->lane.low, &node->lane.high);
 	return BF_OK;

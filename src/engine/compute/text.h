@@ -34,6 +34,7 @@ typedef enum BfTextFunction
 	BF_TEXT_POSITION,	/* of a part */
 	BF_TEXT_MATCH,		/* 1 if it matches a pattern of LIKE, else 0 */
 	BF_TEXT_REGEX_TEST, /* the same for automata of engine/regex/regex.h */
+	BF_TEXT_TIME,		/* by bf_iso_parse (vec/iso.h), whose kind is the second argument */
 	/* BYTES */
 	BF_TEXT_SUBSTRING, /* from a start, and perhaps of a length */
 	BF_TEXT_LEFT,
@@ -44,9 +45,6 @@ typedef enum BfTextFunction
 	BF_TEXT_CASE, /* by a case table; UTF-8 only */
 	BF_TEXT_CONCAT,
 	BF_TEXT_REPLACE,
-	/* The member at a path (json.h) as ->> gives it, for json and for jsonb; UTF-8 only. */
-	BF_TEXT_JSON,
-	BF_TEXT_JSONB,
 	/* These functions take automata. This one gives the part with that number of the first match,
 	 * which is empty if there is no match. */
 	BF_TEXT_REGEX_PART,

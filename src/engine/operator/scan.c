@@ -115,8 +115,8 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 		compact(s);
 	for (int32_t i = 0; i < n && !s->too_large; i++)
 	{
-		const int32_t input =
-			inputs[i] - (inputs[i] > 0 && s->scan->rules[inputs[i] - 1].overflows);
+		const int32_t input = inputs[i] - s->scan->rules[inputs[i]].follows -
+							  (inputs[i] > 0 && s->scan->rules[inputs[i] - 1].overflows);
 		Request r = {s->scan->how.supply,
 					 {s->task->data, &s->narrowed, s->feed, input, s->bytes, false}};
 

@@ -137,3 +137,18 @@ bifang_jsonb_write(char *to, const BfJsonNode *nodes)
 	SET_VARSIZE(to, put_container(nodes, parts, to + VARHDRSZ) - to);
 	return VARSIZE(to);
 }
+
+Datum
+bifang_jsonb_of_text(BfView text)
+{
+	static BfJsonNode nodes[BF_JSON_NODES_MAX];
+	char *made;
+
+	if (!bf_json_pick(text, &(BfMembers){.n = 0}, nodes) || nodes->kind < BF_JSON_ARRAY)
+		return DirectFunctionCall1(
+			jsonb_in,
+			CStringGetDatum(pnstrdup(text.len == 0 ? "" : (const char *) text.ptr, text.len)));
+	made = palloc(bifang_jsonb_room(nodes, text));
+	(void) bifang_jsonb_write(made, nodes);
+	return PointerGetDatum(made);
+}

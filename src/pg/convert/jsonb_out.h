@@ -14,4 +14,7 @@ extern size_t bifang_jsonb_room(const BfJsonNode *nodes, BfView text);
 /* Returns the bytes used. `to` is 4-byte aligned. */
 extern size_t bifang_jsonb_write(char *to, const BfJsonNode *nodes);
 
+/* Makes a jsonb of any JSON text in the database's encoding, in the current context. */
+extern Datum bifang_jsonb_of_text(BfView text);
+
 #endif

@@ -89,6 +89,7 @@ bool bifang_vector_joins;
 bool bifang_vector_join_rows;
 bool bifang_vector_groups;
 bool bifang_subquery_joins;
+bool bifang_member_columns;
 bool bifang_vector_filters;
 bool bifang_join_filters;
 bool bifang_top_n;
@@ -521,6 +522,9 @@ static const Setting settings[] = {
 	 FLAG(bifang_subquery_joins, true)},
 	{"bifang.vector_groups", "Includes percentiles, modes and DISTINCT ON.", NULL,
 	 FLAG(bifang_vector_groups, true)},
+	{"bifang.member_columns",
+	 "Reads members of JSON documents from their own columns in data files.", NULL,
+	 FLAG(bifang_member_columns, true)},
 	{"bifang.vector_filters",
 	 "Tests conditions with arithmetic, several columns or patterns on vectors.", NULL,
 	 FLAG(bifang_vector_filters, true)},

@@ -39,6 +39,7 @@ extern bool bifang_vector_joins;
 extern bool bifang_vector_join_rows;
 extern bool bifang_vector_groups;
 extern bool bifang_subquery_joins;
+extern bool bifang_member_columns;
 extern bool bifang_vector_filters;
 extern bool bifang_join_filters;
 extern bool bifang_top_n;

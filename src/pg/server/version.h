@@ -375,4 +375,38 @@ bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
 #define BIFANG_ACL_MAINTAIN 0
 #endif
 
+/* From 18 on, a cast of jsonb makes NULL of JSON's null, and no error. */
+#define BIFANG_JSON_NULL_CASTS (PG_VERSION_NUM >= 180000)
+
+/* A JSON_VALUE or a JSON_EXISTS without variables. Version 17 brought them. */
+typedef struct BifangJsonQuery
+{
+	Expr *document;
+	Expr *path;
+	bool is_exists;
+	bool is_null_on_empty;
+} BifangJsonQuery;
+
+#if PG_VERSION_NUM >= 170000
+#define bifang_is_json_behavior(node) IsA(node, JsonBehavior)
+
+static inline bool
+bifang_json_query_of(const Expr *e, BifangJsonQuery *out)
+{
+	const JsonExpr *q = (const JsonExpr *) e;
+
+	if (!IsA(e, JsonExpr) || (q->op != JSON_VALUE_OP && q->op != JSON_EXISTS_OP) ||
+		q->passing_values != NIL || q->returning->typmod >= 0 ||
+		(q->on_error != NULL && !IsA(q->on_error->expr, Const)))
+		return false;
+	*out = (BifangJsonQuery){(Expr *) q->formatted_expr, (Expr *) q->path_spec,
+							 q->op == JSON_EXISTS_OP,
+							 q->on_empty != NULL && q->on_empty->btype == JSON_BEHAVIOR_NULL};
+	return true;
+}
+#else
+#define bifang_is_json_behavior(node) false
+#define bifang_json_query_of(e, out) false
+#endif
+
 #endif

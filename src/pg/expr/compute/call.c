@@ -5,6 +5,7 @@
 
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
@@ -12,6 +13,7 @@
 #include "utils/fmgroids.h"
 #include "utils/selfuncs.h"
 
+#include "pg/expr/json/use.h"
 #include "pg/server/built_in.h"
 #include "pg/server/error.h"
 
@@ -25,7 +27,7 @@ typedef struct Call
 	BfFunction function; /* first: it stands for the whole */
 	Expr *expr;
 	BifangTerm term;
-	List *columns; /* Var *, by argument */
+	List *arguments; /* Expr *: columns, and values that are taken from documents */
 	BifangForm forms[BF_EXPR_ARGS_MAX];
 	bool coarse; /* an argument is rounded to its granule */
 	ExprState *state;
@@ -38,15 +40,12 @@ evaluate(Call *call, const BfCell *args, BfCell *out)
 {
 	TupleTableSlot *row = call->econtext->ecxt_scantuple;
 	NullableDatum d;
-	ListCell *lc;
 
-	foreach (lc, call->columns)
+	for (int i = 0; i < list_length(call->arguments); i++)
 	{
-		int i = foreach_current_index(lc);
-
 		d = bifang_form_datum(&call->forms[i], args[i]);
-		row->tts_values[lfirst_node(Var, lc)->varattno - 1] = d.value;
-		row->tts_isnull[lfirst_node(Var, lc)->varattno - 1] = d.isnull;
+		row->tts_values[i] = d.value;
+		row->tts_isnull[i] = d.isnull;
 	}
 	d.value = ExecEvalExpr(call->state, call->econtext, &d.isnull);
 	return bifang_form_cell(&call->term.form, d, out);
@@ -70,18 +69,56 @@ call_server(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
 	return status;
 }
 
+typedef struct Search
+{
+	BifangCompiler *compiler;
+	List *arguments;
+} Search;
+
+/* A member has fewer distinct values than its document, and is cheaper to make. */
+static BifangTerm
+member_argument(BifangCompiler *c, Expr *e)
+{
+	BifangJsonUse use;
+
+	if (exprType((Node *) e) == JSONBOID)
+		return bifang_compile_as_text(c, e);
+	return bifang_json_use(e, &use) && use.call.function == BF_JSON_AS_TEXT && !use.call.is_lax &&
+				   IsA(use.source, Var) && !use.call.keeps_text
+			   ? bifang_term_json(c, e)
+			   : BIFANG_NO_TERM;
+}
+
+static bool
+is_expression(const Node *node)
+{
+	return IsA(node, Var) || IsA(node, OpExpr) || IsA(node, FuncExpr) || IsA(node, SubscriptingRef);
+}
+
 /* true: the expression depends on more than columns and parameters. */
 static bool
-find_columns(Node *node, List **columns)
+find_arguments(Node *node, Search *s)
 {
 	if (node == NULL)
 		return false;
 	if (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan) || IsA(node, PlaceHolderVar) ||
 		IsA(node, GroupingFunc) || IsA(node, CurrentOfExpr))
 		return true;
-	if (IsA(node, Var))
-		*columns = list_append_unique(*columns, node);
-	return expression_tree_walker(node, find_columns, columns);
+	if (!IsA(node, Var) &&
+		(!is_expression(node) || member_argument(s->compiler, (Expr *) node).expr == BF_EXPR_NONE))
+		return expression_tree_walker(node, find_arguments, s);
+	s->arguments = list_append_unique(s->arguments, node);
+	return false;
+}
+
+static Node *
+over_arguments(Node *node, List *arguments)
+{
+	for (int i = 0; node != NULL && i < list_length(arguments); i++)
+		if (equal(node, list_nth(arguments, i)))
+			return (Node *) makeVar(INDEX_VAR, (AttrNumber) (i + 1), exprType(node),
+									exprTypmod(node), exprCollation(node), 0);
+	return expression_tree_mutator(node, over_arguments, arguments);
 }
 
 /* Digits behind the point of a numeric, where all results will have the same; else -1. Results are
@@ -119,9 +156,11 @@ prepare(Call *call, const BifangCompiler *c)
 {
 	call->function.call = call_server;
 	call->defers_errors = bifang_may_defer_errors((Node *) call->expr);
-	call->state = ExecInitExpr(call->expr, &c->node->ps);
+	call->state =
+		ExecInitExpr((Expr *) over_arguments((Node *) call->expr, call->arguments), &c->node->ps);
 	call->econtext = CreateExprContext(c->node->ps.state);
-	call->econtext->ecxt_scantuple = c->row->ecxt_scantuple;
+	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(
+		MakeTupleTableSlot(ExecTypeFromExprList(call->arguments), &TTSOpsVirtual));
 }
 
 BifangTerm
@@ -129,19 +168,26 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 {
 	Call *call = palloc0(sizeof *call);
 	BfExpr op = {BF_OP_CALL, .function = &call->function};
+	Search found = {c};
 	ListCell *lc;
 
 	foreach (lc, c->calls)
 		if (equal(((Call *) lfirst(lc))->expr, e))
 			return ((Call *) lfirst(lc))->term;
-	if (find_columns((Node *) e, &call->columns) || list_length(call->columns) > BF_EXPR_ARGS_MAX ||
+	if (find_arguments((Node *) e, &found) || list_length(found.arguments) > BF_EXPR_ARGS_MAX ||
 		contain_volatile_functions((Node *) e) || expression_returns_set((Node *) e))
 		return BIFANG_NO_TERM;
-	foreach (lc, call->columns)
+	call->arguments = found.arguments;
+	foreach (lc, call->arguments)
 	{
-		BifangTerm column = bifang_term_column(c, lfirst(lc));
-		BfExpr granule = bifang_granule(e, lfirst(lc));
+		BifangTerm column = member_argument(c, lfirst(lc));
+		BfExpr granule = {.value.v.i = 1};
 
+		if (column.expr == BF_EXPR_NONE)
+		{
+			column = bifang_term_column(c, lfirst_node(Var, lc));
+			granule = bifang_granule(e, lfirst(lc));
+		}
 		column = column.ragged ? bifang_term_general(c, column) : column;
 		granule.args[0] = column.expr;
 		call->coarse |= granule.value.v.i > 1;
@@ -169,7 +215,7 @@ bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows)
 	foreach (lc, c->calls)
 	{
 		const Call *call = lfirst(lc);
-		double n = estimate_num_groups(root, call->columns, rows, NULL, NULL);
+		double n = estimate_num_groups(root, call->arguments, rows, NULL, NULL);
 		QualCost cost;
 
 		cost_qual_eval_node(&cost, (Node *) call->expr, root);

@@ -71,10 +71,14 @@ logic(BifangCompiler *c, const BoolExpr *e)
 static int32
 null_test(BifangCompiler *c, const NullTest *e)
 {
+	BifangTerm t;
+
 	if (e->argisrow)
 		return BF_EXPR_NONE;
-	return bf_emit_not_if(c->builder,
-						  bf_emit_test(c->builder, BF_OP_IS_NULL, bifang_compile(c, e->arg).expr),
+	t = bifang_term_jsonb(c, e->arg, BF_JSON_TYPEOF);
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_compile(c, e->arg);
+	return bf_emit_not_if(c->builder, bf_emit_test(c->builder, BF_OP_IS_NULL, t.expr),
 						  e->nulltesttype == IS_NOT_NULL);
 }
 
@@ -250,8 +254,6 @@ by_function(BifangCompiler *c, Expr *e)
 		t = bifang_term_time_function(c, funcid, args);
 	if (t.expr == BF_EXPR_NONE)
 		t = bifang_term_regex_function(c, e);
-	if (t.expr == BF_EXPR_NONE)
-		t = bifang_term_json_function(c, e);
 	return t;
 }
 
@@ -310,13 +312,12 @@ relabel(BifangCompiler *c, const RelabelType *e)
 	return t.form.type == type ? t : BIFANG_NO_TERM;
 }
 
-/* A jsonb that stands as its text is no value for other operations. */
 static BifangTerm
-column(BifangCompiler *c, const Var *var)
+parsed(BifangCompiler *c, const CoerceViaIO *e)
 {
-	const BifangTerm t = bifang_term_column(c, var);
+	const BifangTerm t = bifang_term_parsed(c, e);
 
-	return t.form.as_text ? BIFANG_NO_TERM : t;
+	return t.expr != BF_EXPR_NONE ? t : bifang_term_parsed_time(c, e);
 }
 
 static BifangTerm
@@ -326,14 +327,14 @@ operations(BifangCompiler *c, const void *e)
 
 	switch (nodeTag(e))
 	{
-		case T_Var: return column(c, e);
+		case T_Var: return bifang_term_column(c, e);
 		case T_Const:
 			return constant(c, k->consttype, (NullableDatum){k->constvalue, k->constisnull});
 		case T_OpExpr:
 		case T_NullIfExpr: return binary(c, e);
 		case T_FuncExpr: return function(c, e);
 		case T_RelabelType: return relabel(c, e);
-		case T_CoerceViaIO: return bifang_term_parsed(c, e);
+		case T_CoerceViaIO: return parsed(c, e);
 		case T_CaseExpr: return cases(c, e);
 		case T_CoalesceExpr: return coalesce(c, e);
 		case T_SubscriptingRef: return bifang_term_regex_element(c, e);
@@ -371,8 +372,10 @@ static BifangTerm
 compile_anew(BifangCompiler *c, Expr *e)
 {
 	const int calls = list_length(c->calls);
-	const BifangTerm t = operations(c, e);
+	BifangTerm t = bifang_term_json(c, e);
 
+	if (t.expr == BF_EXPR_NONE)
+		t = operations(c, e);
 	if (t.expr != BF_EXPR_NONE && (!t.ragged || t.digits != BF_EXPR_NONE))
 		return t;
 	bifang_drop_calls(c, calls);
@@ -422,10 +425,16 @@ bifang_compile_clause(BifangCompiler *c, int32 before, Expr *clause)
 							truth);
 }
 
+BifangTerm
+bifang_compile_as_text(BifangCompiler *c, Expr *jsonb)
+{
+	return bifang_term_jsonb(c, jsonb, BF_JSON_VALUE);
+}
+
 bool
 bifang_compile_lanes(BifangCompiler *c, BifangTerm t, const BifangField *f, int32 *lanes)
 {
-	if (t.expr == BF_EXPR_NONE || f->form.as_text)
+	if (t.expr == BF_EXPR_NONE || f->form.as_text != t.form.as_text || f->form.members != NULL)
 		return false;
 	if (bifang_form_is_scaled(&f->form))
 		return bf_emit_decimal_lanes(c->builder, bifang_scaled(t), f->form.scale, f->ragged, lanes);

@@ -2,10 +2,10 @@
  * pg/expr/compute/compile.h: from SQL expressions to a program of the core.
  *
  * Arithmetic and comparisons of numbers, dates, times and texts, constant patterns,
- * their common functions and casts, logic, CASE and its relatives, and constant IN lists become
- * operations on lanes. Any other expression that is not volatile becomes a call: the server
- * evaluates it, once for each distinct combination of its columns' values. Operations never raise
- * an error; calls raise what the server would.
+ * their common functions and casts, uses of JSON documents, logic, CASE and its relatives, and
+ * constant IN lists become operations on lanes. Any other expression that is not volatile becomes a
+ * call: the server evaluates it, once for each distinct combination of its columns' values.
+ * Operations never raise an error; calls raise what the server would.
  *
  * The planner compiles to learn what the calls cost.
  */
@@ -41,7 +41,10 @@ typedef struct BifangCompiler
 	 * attribute numbers, by the program's numbers of inputs. */
 	List *fields;
 	List *inputs;
-	ExprContext *row; /* for calls; it has a slot for the fields */
+	/* BfMemberTree *, by attribute number, for those columns of a table that stand as member lanes.
+	 * Such a column has an entry in `inputs` for each lane. */
+	List *trees;
+	List *jsons; /* the operations on documents that were compiled */
 	bool may_call;
 	List *calls;
 	BifangParts *parts; /* of the expression that is being compiled; else NULL */
@@ -50,6 +53,8 @@ typedef struct BifangCompiler
 /* In the current context. */
 extern BifangCompiler *bifang_compiler_new(ScanState *node, bool may_call);
 extern BifangTerm bifang_compile(BifangCompiler *c, Expr *e);
+/* A jsonb as its text, if it is taken from a column that stands as members or as text. */
+extern BifangTerm bifang_compile_as_text(BifangCompiler *c, Expr *jsonb);
 /* A boolean expression as TRUTH. */
 extern int32 bifang_compile_condition(BifangCompiler *c, Expr *e);
 /* `before` (BF_EXPR_NONE: nothing) and the clause, which sees only rows that have passed. */

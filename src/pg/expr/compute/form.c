@@ -11,6 +11,8 @@
 #include "utils/numeric.h"
 
 #include "pg/convert/in.h"
+#include "pg/convert/jsonb_out.h"
+#include "pg/expr/compute/documents.h"
 #include "pg/server/version.h"
 #include "engine/compute/numeric.h"
 #include "vec/server_numeric.h"
@@ -125,10 +127,7 @@ bifang_form_datum(const BifangForm *f, BfCell cell)
 	if (cell.is_null)
 		return d;
 	if (f->as_text)
-		d.value = DirectFunctionCall1(
-			jsonb_in,
-			CStringGetDatum(pnstrdup(cell.v.view.len == 0 ? "" : (const char *) cell.v.view.ptr,
-									 cell.v.view.len)));
+		d.value = bifang_jsonb_of_text(cell.v.view);
 	else if (f->kind == BF_LANE_BYTES)
 		d.value = bytes_datum(f, cell.v.view);
 	else if (f->kind == BF_LANE_FLOAT)
@@ -194,7 +193,10 @@ bifang_field_cells(const BifangField *f, NullableDatum d, BfCell *cells)
 
 	if (!bifang_form_is_scaled(&f->form))
 	{
-		(void) bifang_form_cell(&f->form, d, cells);
+		if (f->form.members != NULL)
+			bifang_document_cells(f->form.members, d, cells);
+		else
+			(void) bifang_form_cell(&f->form, d, cells);
 		return;
 	}
 	for (int32 i = 0; i < bifang_field_lanes(f); i++)
@@ -215,6 +217,8 @@ bifang_field_datum(const BifangField *f, const BfLane *lanes, int32 row)
 	const BfCell cell = bf_lane_cell(&lanes[f->lane], row);
 	Datum numeric;
 
+	if (f->form.members != NULL)
+		return bifang_document_datum(f->form.members, lanes + f->lane, row);
 	if (cell.is_null || !bifang_form_is_scaled(&f->form))
 		return bifang_form_datum(&f->form, cell);
 	numeric = bf_numeric_overflows(cell.v.i)

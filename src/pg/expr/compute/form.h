@@ -18,6 +18,7 @@
 
 #include "engine/build/decimals.h"
 #include "engine/compute/array.h"
+#include "engine/compute/json.h"
 
 #define BIFANG_FORM_SCALE_MAX BF_DECIMAL_LANE_SCALE_MAX
 
@@ -28,6 +29,7 @@ typedef struct BifangForm
 	int16 length;
 	int scale;	  /* 0 but for numeric */
 	bool as_text; /* a jsonb stands as its text, from which members are taken faster */
+	const BfMemberTree *members; /* a field has only these of a jsonb, as member lanes; or NULL */
 } BifangForm;
 
 extern BifangForm bifang_form(Oid type, int32 typmod);
@@ -47,8 +49,6 @@ extern bool bifang_equal_by_bits(const BifangForm *f, const Node *e, Oid collati
 extern Datum bifang_numeric_of(bf_i128 unscaled, int scale);
 /* Digits behind the point; -1 for NaN and the infinities. */
 extern int bifang_numeric_scale(Datum numeric);
-
-#define BIFANG_FIELD_LANES_MAX 3
 
 /* A column of chunks (engine/compute/chunk.h). A numeric in an INT lane has its overflow lane
  * (engine/compute/numeric.h) next. If it is ragged, a third lane says how many digits it shows. */
@@ -71,6 +71,8 @@ bifang_form_is_scaled(const BifangForm *f)
 static inline int32
 bifang_field_lanes(const BifangField *f)
 {
+	if (f->form.members != NULL)
+		return BF_MEMBER_PARTS * f->form.members->n;
 	return 1 + bifang_form_is_scaled(&f->form) + f->ragged;
 }
 
@@ -78,6 +80,8 @@ bifang_field_lanes(const BifangField *f)
 static inline BfLaneKind
 bifang_field_kind(const BifangField *f, int32 lane)
 {
+	if (f->form.members != NULL)
+		return bf_member_lane_kind(lane);
 	return lane == 1 ? BF_LANE_BYTES : f->form.kind;
 }
 

@@ -16,6 +16,7 @@
 #include "engine/build/decimals.h"
 #include "engine/build/texts.h"
 #include "engine/build/times.h"
+#include "pg/expr/nodes.h"
 
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
 
@@ -36,17 +37,13 @@ bifang_numeric_term(BfScaled x)
 extern void bifang_drop_calls(BifangCompiler *c, int n_kept);
 
 /* terms.c */
-/* NULL: the expression is no constant, or NULL. */
-extern const Const *bifang_constant(const Expr *e);
-extern const char *bifang_constant_text(const Expr *e);
-/* Of a call or an operator; else InvalidOid and NIL. */
-extern Oid bifang_function_of(const Expr *e);
-extern List *bifang_arguments_of(const Expr *e);
 /* 0: it is no integer type. */
 extern int64 bifang_greatest_of(Oid type);
 /* Is it an integer, or a numeric as INT? */
 extern bool bifang_term_is_exact(BifangTerm t);
 extern BifangTerm bifang_term_column(BifangCompiler *c, const Var *var);
+/* Sets the field of a column that stands as JSON text or as members. Returns false for others. */
+extern bool bifang_document_field(BifangCompiler *c, const Var *var, BifangField *out);
 extern BifangTerm bifang_term_of_truth(BifangCompiler *c, int32 truth);
 extern int32 bifang_term_truth(BifangCompiler *c, BifangTerm t);
 
@@ -70,6 +67,8 @@ extern BifangTerm bifang_term_number_function(BifangCompiler *c, Oid funcid, Lis
 extern BifangTerm bifang_term_cast(BifangCompiler *c, const FuncExpr *e);
 extern BifangTerm
 bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
+/* Of a text that is read as a date or a timestamp. */
+extern BifangTerm bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e);
 extern BifangTerm bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args);
 
 /* numerics.c: numerics in BYTES lanes, which may have any scale. They are called general ones. */
@@ -82,8 +81,11 @@ extern BifangTerm bifang_term_parsed(BifangCompiler *c, const CoerceViaIO *e);
 /* Of an expression that bifang_root_of has made. */
 extern BifangTerm bifang_term_root(BifangCompiler *c, Expr *e);
 
-/* jsons.c: of an operator whose result is a text. */
-extern BifangTerm bifang_term_json_function(BifangCompiler *c, Expr *e);
+/* jsons.c */
+/* Of a use of a document whose result is neither json nor jsonb. */
+extern BifangTerm bifang_term_json(BifangCompiler *c, Expr *e);
+/* Of a jsonb that is a column or a member of one: its text, or its type's name. */
+extern BifangTerm bifang_term_jsonb(BifangCompiler *c, Expr *e, BfJsonFunction function);
 
 /* regexes.c */
 extern BifangTerm bifang_term_regex_function(BifangCompiler *c, Expr *e);

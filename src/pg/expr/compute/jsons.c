@@ -1,110 +1,171 @@
 /*
- * pg/expr/compute/jsons.c: members of JSON as operations; see internal.h.
+ * pg/expr/compute/jsons.c: uses of JSON documents (pg/expr/json/use.h) as operations; see
+ * internal.h.
  *
- * A chain of operators becomes one path. It starts at a text, so neither json nor jsonb is made.
+ * An operation starts at member lanes or at a text, so neither json nor jsonb is made.
  */
 #include "pg/expr/compute/internal.h"
 
 #include "mb/pg_wchar.h"
 #include "nodes/nodeFuncs.h"
-#include "utils/array.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
 
-#include "engine/compute/json.h"
+#include "pg/expr/json/use.h"
 
-typedef enum Output
+typedef struct Compiled
 {
-	OUTPUT_NONE,
-	OUTPUT_JSON,
-	OUTPUT_TEXT
-} Output;
+	const Expr *e;
+	BfJsonFunction function;
+	int32 expr;
+} Compiled;
 
-static Output
-output_of(Oid function)
+static void
+set_steps(BfJsonCall *call, const List *steps, int first)
 {
-	switch (function)
-	{
-		case F_JSON_OBJECT_FIELD:
-		case F_JSON_ARRAY_ELEMENT:
-		case F_JSON_EXTRACT_PATH:
-		case F_JSONB_OBJECT_FIELD:
-		case F_JSONB_ARRAY_ELEMENT:
-		case F_JSONB_EXTRACT_PATH: return OUTPUT_JSON;
-		case F_JSON_OBJECT_FIELD_TEXT:
-		case F_JSON_ARRAY_ELEMENT_TEXT:
-		case F_JSON_EXTRACT_PATH_TEXT:
-		case F_JSONB_OBJECT_FIELD_TEXT:
-		case F_JSONB_ARRAY_ELEMENT_TEXT:
-		case F_JSONB_EXTRACT_PATH_TEXT: return OUTPUT_TEXT;
-		default: return OUTPUT_NONE;
-	}
+	BfJsonStep *list = palloc(list_length(steps) * sizeof *list);
+
+	for (int i = first; i < list_length(steps); i++)
+		list[call->n_steps++] = *(const BfJsonStep *) list_nth(steps, i);
+	call->steps = list;
 }
 
-/* Fails with BF_ERR_UNSUPPORTED for a step that only the server can take. */
-static BfStatus
-add_steps(BfBuffer *path, const Const *k, BfError *err)
+static const BfJsonStep *
+key_step(const List *steps, int i)
 {
-	Datum *names;
-	int n;
+	const BfJsonStep *step = i < list_length(steps) ? list_nth(steps, i) : NULL;
 
-	if (k->consttype == TEXTOID)
-		return bf_json_path_add(path, BF_JSON_NO_STEP, TextDatumGetCString(k->constvalue), err);
-	if (k->consttype == INT4OID && DatumGetInt32(k->constvalue) >= 0)
-		return bf_json_path_add(path, (uint32) DatumGetInt32(k->constvalue), NULL, err);
-	if (k->consttype != TEXTARRAYOID || array_contains_nulls(DatumGetArrayTypeP(k->constvalue)))
-		return BF_ERR_UNSUPPORTED;
-	deconstruct_array(DatumGetArrayTypeP(k->constvalue), TEXTOID, -1, false, TYPALIGN_INT, &names,
-					  NULL, &n);
-	for (int i = 0; i < n; i++)
-		BF_TRY(bf_json_path_add_name(path, TextDatumGetCString(names[i]), err));
-	return n > 0 ? BF_OK : BF_ERR_UNSUPPORTED;
+	return step != NULL && !step->has_position ? step : NULL;
 }
 
+/* Does the tree have all that a path of bifang_json_paths asks for? */
 static bool
-append_steps(BfBuilder *b, BfBuffer *path, const Const *k)
+has_path(const BfMemberTree *tree, const List *path)
 {
-	const BfStatus status = add_steps(path, k, &b->err);
+	int32 node = 0;
+	ListCell *lc;
 
-	return status != BF_ERR_UNSUPPORTED && bf_builder_check(b, status);
+	foreach (lc, path)
+	{
+		if (tree->nodes[node].whole || !IsA(lfirst(lc), String))
+			return true;
+		node = bf_member_child(
+			tree, node,
+			(BfView){(const uint8 *) strVal(lfirst(lc)), (uint32) strlen(strVal(lfirst(lc)))});
+		if (node < 0)
+			return false;
+	}
+	return tree->nodes[node].whole;
 }
 
-/* Returns the text that a value of json or jsonb is a member of, and appends the path to it. */
-static int32
-text_of(BifangCompiler *c, Expr *e, bool is_last, BfBuffer *path)
+static void
+start_at_member(const BifangJsonUse *use, const BifangField *field, BfJsonCall *call)
 {
-	const CoerceViaIO *cast = (const CoerceViaIO *) e;
-	List *args = bifang_arguments_of(e);
-	BifangTerm t;
+	const BfJsonStep *step;
+	int n = 0;
+	ListCell *lc;
 
-	if (is_last || output_of(bifang_function_of(e)) == OUTPUT_JSON)
-	{
-		const Const *k = bifang_constant(lsecond(args));
-		const int32 text = k == NULL ? BF_EXPR_NONE : text_of(c, linitial(args), false, path);
+	call->tree = field->form.members;
+	call->first_input = field->lane;
+	foreach (lc, bifang_json_paths(use))
+		if (!has_path(call->tree, lfirst(lc)))
+			elog(ERROR, "a member of a JSON document is missing on vectors");
+	for (; !call->tree->nodes[call->node].whole && (step = key_step(use->steps, n)) != NULL; n++)
+		call->node = bf_member_child(call->tree, call->node, step->key);
+	set_steps(call, use->steps, n);
+}
 
-		return text != BF_EXPR_NONE && append_steps(c->builder, path, k) ? text : BF_EXPR_NONE;
-	}
-	if (IsA(e, CoerceViaIO) &&
+/* The pass that checks a text also follows the first keys. */
+static void
+start_at_unchecked(const BifangJsonUse *use, BfJsonCall *call)
+{
+	BfMemberTree *tree = palloc(sizeof *tree);
+
+	while (key_step(use->steps, call->node) != NULL)
+		call->node++;
+	*tree = (BfMemberTree){call->node + 1, palloc((call->node + 1) * sizeof *tree->nodes)};
+	for (int32 i = 0; i < tree->n; i++)
+		tree->nodes[i] = (BfMemberNode){i == 0 ? (BfView){0} : key_step(use->steps, i - 1)->key,
+										i - 1, tree->n - i, i == call->node};
+	call->tree = tree;
+	set_steps(call, use->steps, call->node);
+}
+
+/* The use says which members must be there, and `function` what is computed. */
+static int32
+emit(BifangCompiler *c, const BifangJsonUse *use, BfJsonFunction function)
+{
+	const CoerceViaIO *cast = (const CoerceViaIO *) use->source;
+	BfJsonCall *call = memcpy(palloc(sizeof *call), &use->call, sizeof *call);
+	BfExpr e = {BF_OP_JSON, bf_json_result_kind(function), 1, .json = call};
+	BifangField field;
+
+	call->function = function;
+	if (IsA(cast, CoerceViaIO) &&
 		(exprType((Node *) cast->arg) == TEXTOID || exprType((Node *) cast->arg) == VARCHAROID))
-		return bifang_compile(c, cast->arg).expr;
-	t = IsA(e, Var) ? bifang_term_column(c, (Var *) e) : BIFANG_NO_TERM;
-	return t.form.type == JSONOID || t.form.as_text ? t.expr : BF_EXPR_NONE;
+	{
+		e.args[0] = bifang_compile(c, cast->arg).expr;
+		start_at_unchecked(use, call);
+		return bf_emit(c->builder, e);
+	}
+	if (!IsA(use->source, Var) || !bifang_document_field(c, (Var *) use->source, &field))
+		return BF_EXPR_NONE;
+	e.n_args = field.form.members == NULL;
+	if (field.form.members != NULL)
+		start_at_member(use, &field, call);
+	else if (field.form.as_text)
+		set_steps(call, use->steps, 0);
+	else
+		start_at_unchecked(use, call);
+	e.args[0] = e.n_args > 0 ? bf_emit_input(c->builder, BF_LANE_BYTES, field.lane) : 0;
+	return bf_emit(c->builder, e);
+}
+
+/* A program tells calls apart by their addresses, so equal expressions are found here. */
+static int32
+emit_once(BifangCompiler *c, const Expr *e, const BifangJsonUse *use, BfJsonFunction function)
+{
+	Compiled *known;
+	ListCell *lc;
+
+	if (GetDatabaseEncoding() != PG_UTF8)
+		return BF_EXPR_NONE;
+	if (!IsA(use->source, Var))
+		return emit(c, use, function);
+	foreach (lc, c->jsons)
+		if ((known = lfirst(lc))->function == function && equal(known->e, e))
+			return known->expr;
+	known = palloc(sizeof *known);
+	*known = (Compiled){e, function, emit(c, use, function)};
+	c->jsons = lappend(c->jsons, known);
+	return known->expr;
 }
 
 BifangTerm
-bifang_term_json_function(BifangCompiler *c, Expr *e)
+bifang_term_json(BifangCompiler *c, Expr *e)
 {
-	BfBuilder *b = c->builder;
-	BfTextFunction f;
-	BfBuffer *path;
-	int32 text;
+	BifangJsonUse use;
+	BifangTerm t;
 
-	if (output_of(bifang_function_of(e)) != OUTPUT_TEXT || GetDatabaseEncoding() != PG_UTF8)
+	if (!bifang_json_use(e, &use) || use.call.function == BF_JSON_VALUE)
 		return BIFANG_NO_TERM;
-	if (!bf_builder_check(b, bf_buffer_new(b->arena, UINT32_MAX, &path, &b->err)))
-		return BIFANG_NO_TERM;
-	f = exprType(linitial(bifang_arguments_of(e))) == JSONOID ? BF_TEXT_JSON : BF_TEXT_JSONB;
-	text = text_of(c, e, true, path);
-	return (BifangTerm){bf_emit_text_with(b, f, text, (BfView){path->data, (uint32) path->len}),
-						bifang_form(TEXTOID, -1)};
+	t = (BifangTerm){emit_once(c, e, &use, use.call.function),
+					 bifang_form(exprType((Node *) e), -1)};
+	if (use.call.function == BF_JSON_AS_INT && t.form.type != INT8OID)
+		t.expr = bf_emit_at_most(c->builder, t.expr, bifang_greatest_of(t.form.type));
+	return t;
+}
+
+BifangTerm
+bifang_term_jsonb(BifangCompiler *c, Expr *e, BfJsonFunction function)
+{
+	BifangTerm t = {BF_EXPR_NONE, bifang_form(JSONBOID, -1)};
+	BifangJsonUse use;
+
+	if (exprType((Node *) e) != JSONBOID)
+		return t;
+	use = bifang_json_use_of_value(e, BF_JSON_TYPEOF);
+	if (!IsA(use.source, Var))
+		return t;
+	t.form.as_text = true;
+	t.expr = emit_once(c, e, &use, function);
+	return t;
 }

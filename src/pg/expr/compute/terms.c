@@ -1,43 +1,9 @@
 /*
- * pg/expr/compute/terms.c: constants, columns and booleans as terms; see internal.h.
+ * pg/expr/compute/terms.c: columns and booleans as terms; see internal.h.
  */
 #include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
-#include "utils/builtins.h"
-#include "utils/lsyscache.h"
-
-const Const *
-bifang_constant(const Expr *e)
-{
-	return IsA(e, Const) && !((const Const *) e)->constisnull ? (const Const *) e : NULL;
-}
-
-const char *
-bifang_constant_text(const Expr *e)
-{
-	const Const *k = bifang_constant(e);
-
-	return k == NULL ? NULL : TextDatumGetCString(k->constvalue);
-}
-
-Oid
-bifang_function_of(const Expr *e)
-{
-	const OpExpr *op = (const OpExpr *) e;
-
-	if (IsA(e, OpExpr))
-		return OidIsValid(op->opfuncid) ? op->opfuncid : get_opcode(op->opno);
-	return IsA(e, FuncExpr) ? ((const FuncExpr *) e)->funcid : InvalidOid;
-}
-
-List *
-bifang_arguments_of(const Expr *e)
-{
-	if (IsA(e, OpExpr))
-		return ((const OpExpr *) e)->args;
-	return IsA(e, FuncExpr) ? ((const FuncExpr *) e)->args : NIL;
-}
 
 int64
 bifang_greatest_of(Oid type)
@@ -64,21 +30,56 @@ field_term(BifangCompiler *c, const BifangField *f)
 		bf_emit_decimal_input(c->builder, f->lane, f->form.scale, f->ragged));
 }
 
+static int32
+first_input(BifangCompiler *c, AttrNumber attnum, int32 n_lanes)
+{
+	int32 input = 0;
+
+	while (input < list_length(c->inputs) && list_nth_int(c->inputs, input) != attnum)
+		input++;
+	while (list_length(c->inputs) < input + n_lanes)
+		c->inputs = lappend_int(c->inputs, attnum);
+	return input;
+}
+
+/* A jsonb that stands as its text or as members is no value for other operations. */
 BifangTerm
 bifang_term_column(BifangCompiler *c, const Var *var)
 {
+	BifangField document;
 	BifangForm form;
-	int input = 0;
 
-	if (var->varattno <= 0 || var->varlevelsup != 0)
+	if (var->varattno <= 0 || var->varlevelsup != 0 ||
+		(var->vartype == JSONBOID && bifang_document_field(c, var, &document)))
 		return BIFANG_NO_TERM;
 	if (c->fields != NIL)
 		return field_term(c, list_nth(c->fields, var->varattno - 1));
 	form = bifang_form(var->vartype, var->vartypmod);
-	c->inputs = list_append_unique_int(c->inputs, var->varattno);
-	while (list_nth_int(c->inputs, input) != var->varattno)
-		input++;
-	return (BifangTerm){bf_emit_input(c->builder, form.kind, input), form};
+	return (BifangTerm){bf_emit_input(c->builder, form.kind, first_input(c, var->varattno, 1)),
+						form};
+}
+
+/* The planner takes each jsonb for a text. */
+bool
+bifang_document_field(BifangCompiler *c, const Var *var, BifangField *out)
+{
+	const bool is_planning = c->node == NULL && c->may_call;
+
+	if (var->varattno <= 0 || var->varlevelsup != 0)
+		return false;
+	if (c->fields != NIL)
+	{
+		*out = *(const BifangField *) list_nth(c->fields, var->varattno - 1);
+		return out->form.type == JSONOID || out->form.as_text || out->form.members != NULL;
+	}
+	*out = bifang_field_of((const Node *) var);
+	out->form.as_text = is_planning;
+	if (var->varattno <= list_length(c->trees))
+		out->form.members = list_nth(c->trees, var->varattno - 1);
+	if (out->form.type != JSONOID && !is_planning && out->form.members == NULL)
+		return false;
+	out->lane = first_input(c, var->varattno, bifang_field_lanes(out));
+	return true;
 }
 
 /* Booleans are INTs like their Datums. The conversion is never run for one that is only tested. */

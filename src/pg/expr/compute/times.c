@@ -5,6 +5,8 @@
  */
 #include "pg/expr/compute/internal.h"
 
+#include "pg/expr/json/use.h"
+
 #include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
@@ -263,4 +265,26 @@ bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args)
 	x = time_function(c, funcid, args);
 	return x == BF_EXPR_NONE ? BIFANG_NO_TERM
 							 : (BifangTerm){x, bifang_form(get_func_rettype(funcid), -1)};
+}
+
+/* The text of a date or a timestamp that has another form is left to the server, row by row. */
+BifangTerm
+bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e)
+{
+	const Oid type = e->resulttype;
+	const int64 days = POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE;
+	BifangJsonUse use;
+	int32 args[2];
+
+	if ((type != DATEOID && type != TIMESTAMPOID && type != TIMESTAMPTZOID) ||
+		!bifang_json_use(e->arg, &use) || use.call.function != BF_JSON_AS_TEXT)
+		return BIFANG_NO_TERM;
+	args[0] = bifang_compile(c, e->arg).expr;
+	args[1] = bf_emit_int(c->builder, type == DATEOID		 ? BF_KIND_DATE
+									  : type == TIMESTAMPOID ? BF_KIND_TIMESTAMP
+															 : BF_KIND_TIMESTAMPTZ);
+	return (BifangTerm){
+		bf_emit_difference(c->builder, bf_emit_text(c->builder, BF_TEXT_TIME, args, lengthof(args)),
+						   bf_emit_int(c->builder, type == DATEOID ? days : days * USECS_PER_DAY)),
+		bifang_form(type, -1)};
 }

@@ -6,6 +6,8 @@
 #include "pgtime.h"
 #include "utils/fmgroids.h"
 
+#include "pg/expr/json/use.h"
+#include "pg/query/planner/members.h"
 #include "pg/scan/read/vectors.h"
 #include "pg/server/settings.h"
 
@@ -45,8 +47,26 @@ bifang_sieve_new(ForeignScanState *node, BifangScan *s)
 static bool
 predicate_suffices(const ForeignScan *plan, const Node *clause)
 {
-	return list_member(plan->fdw_exprs, clause) && !IsA(clause, BoolExpr) &&
+	return list_member(plan->fdw_exprs, clause) && !bifang_json_is_used(clause) &&
+		   !IsA(clause, BoolExpr) &&
 		   !(IsA(clause, OpExpr) && ((const OpExpr *) clause)->opfuncid == F_TEXTLIKE);
+}
+
+/* Returns the members that stand for each column, by attribute number. */
+static List *
+trees_of(const BifangSieve *v, List *clauses)
+{
+	List *trees = NIL;
+
+	while (list_length(trees) < v->node->ss.ss_ScanTupleSlot->tts_tupleDescriptor->natts)
+	{
+		const BifangColumn *c = bifang_scan_column(v->scan, (AttrNumber) (list_length(trees) + 1));
+
+		trees = lappend(trees, c == NULL
+								   ? NULL
+								   : unconstify(BfMemberTree *, bifang_members_tested(c, clauses)));
+	}
+	return trees;
 }
 
 static void
@@ -58,6 +78,7 @@ prepare(BifangSieve *v)
 	int n = bifang_vector_filters ? list_length(clauses) : 0;
 
 	v->compiler = bifang_compiler_new(NULL, false);
+	v->compiler->trees = trees_of(v, clauses);
 	while (n > 0 && predicate_suffices(plan, list_nth(clauses, n - 1)))
 		n--;
 	v->zone = session_timezone;

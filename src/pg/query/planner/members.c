@@ -2,121 +2,53 @@
  * pg/query/planner/members.c: of which members of a jsonb or composite column a query can take
  * notice.
  *
- * Where every mention of a column is below ->, ->>, #>, #>>, ?, @> or a subscript with constants,
- * or the selection of an attribute, a value with those members alone gives the same results. The
- * plan stays as it is: the scan makes smaller values, and of structs it reads less.
+ * Where every mention of a column is the source of a use (pg/expr/json/use.h), or below the
+ * selection of an attribute, a value with those members alone gives the same results. The plan
+ * stays as it is: the scan makes smaller values, and reads less.
  */
 #include "pg/query/planner/members.h"
 
 #include "catalog/pg_type.h"
-#include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/parsetree.h"
-#include "utils/array.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
-#include "utils/jsonb.h"
 #include "utils/lsyscache.h"
 
-#include "base/json_pick.h"
+#include "pg/expr/json/use.h"
+#include "pg/scan/read/members.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256
 
 typedef struct Uses
 {
-	int varno;
+	int varno; /* 0: any */
 	AttrNumber attno;
 	List *paths;
 } Uses;
 
 static bool
-is_constant(const Node *node, Oid typid)
-{
-	return IsA(node, Const) && ((const Const *) node)->consttype == typid &&
-		   !((const Const *) node)->constisnull;
-}
-
-/* A text or an array of them onto the path. */
-static bool
-add_names(List **path, const Node *node)
-{
-	Datum *names;
-	bool *nulls = NULL;
-	int n = 1;
-
-	if (is_constant(node, TEXTOID))
-		names = &((Const *) node)->constvalue;
-	else if (is_constant(node, TEXTARRAYOID))
-		deconstruct_array(DatumGetArrayTypeP(((const Const *) node)->constvalue), TEXTOID, -1,
-						  false, TYPALIGN_INT, &names, &nulls, &n);
-	else
-		return false;
-	for (int i = 0; i < n; i++)
-	{
-		if ((nulls != NULL && nulls[i]) || list_length(*path) >= BF_JSON_DEPTH_MAX)
-			return false;
-		*path = lappend(*path, makeString(TextDatumGetCString(names[i])));
-	}
-	return true;
-}
-
-static bool
 is_column(const Uses *u, const Node *node)
 {
-	return IsA(node, Var) && ((const Var *) node)->varno == u->varno &&
+	return IsA(node, Var) && (u->varno == 0 || ((const Var *) node)->varno == u->varno) &&
 		   ((const Var *) node)->varattno == u->attno && ((const Var *) node)->varlevelsup == 0;
 }
 
-/* Does the expression depend on nothing but what the column has at one path? */
+/* A test for NULL and jsonb_array_elements see as much of an object as jsonb_typeof does. */
 static bool
-path_of(const Uses *u, Node *node, List **path)
+note_use(Uses *u, Node *node)
 {
-	check_stack_depth();
-	if (IsA(node, OpExpr))
-	{
-		const OpExpr *op = (OpExpr *) node;
+	Expr *value = IsA(node, NullTest)					   ? ((NullTest *) node)->arg
+				  : bifang_json_is_elements((Expr *) node) ? linitial(((FuncExpr *) node)->args)
+														   : NULL;
+	BifangJsonUse use;
 
-		return (op->opfuncid == F_JSONB_OBJECT_FIELD || op->opfuncid == F_JSONB_OBJECT_FIELD_TEXT ||
-				op->opfuncid == F_JSONB_EXTRACT_PATH || op->opfuncid == F_JSONB_EXTRACT_PATH_TEXT ||
-				op->opfuncid == F_JSONB_EXISTS) &&
-			   path_of(u, linitial(op->args), path) && add_names(path, lsecond(op->args));
-	}
-	if (IsA(node, SubscriptingRef))
-	{
-		const SubscriptingRef *ref = (SubscriptingRef *) node;
-		bool is = ref->refassgnexpr == NULL && path_of(u, (Node *) ref->refexpr, path);
-
-		for (int i = 0; is && i < list_length(ref->refupperindexpr); i++)
-			is = add_names(path, list_nth(ref->refupperindexpr, i));
-		return is;
-	}
-	*path = NIL;
-	return is_column(u, node) && exprType(node) == JSONBOID;
-}
-
-/* `column @> '{...}'` asks for the members that the constant has. */
-static bool
-note_containment(Uses *u, const OpExpr *op)
-{
-	JsonbIteratorToken token;
-	JsonbIterator *it;
-	JsonbValue v;
-	Jsonb *pattern;
-	List *path;
-
-	if (op->opfuncid != F_JSONB_CONTAINS || !is_constant(lsecond(op->args), JSONBOID) ||
-		!path_of(u, linitial(op->args), &path))
+	if (value != NULL && exprType((Node *) value) == JSONBOID)
+		use = bifang_json_use_of_value(value, BF_JSON_TYPEOF);
+	else if (!bifang_json_use((Expr *) node, &use))
 		return false;
-	pattern = DatumGetJsonbP(lsecond_node(Const, op->args)->constvalue);
-	if (!JB_ROOT_IS_OBJECT(pattern) || JB_ROOT_COUNT(pattern) == 0)
+	if (!is_column(u, (Node *) use.source) || exprType((Node *) use.source) != JSONBOID)
 		return false;
-	it = JsonbIteratorInit(&pattern->root);
-	while ((token = JsonbIteratorNext(&it, &v, true)) != WJB_DONE)
-		if (token == WJB_KEY)
-			u->paths = lappend(
-				u->paths,
-				lappend(list_copy(path), makeString(pnstrdup(v.val.string.val, v.val.string.len))));
+	u->paths = list_concat(u->paths, bifang_json_paths(&use));
 	return true;
 }
 
@@ -139,20 +71,29 @@ static bool
 needs_all(Node *node, void *arg)
 {
 	Uses *u = arg;
-	List *path;
 
-	if (node == NULL || (IsA(node, OpExpr) && note_containment(u, (OpExpr *) node)) ||
+	if (node == NULL || note_use(u, node) ||
 		(IsA(node, FieldSelect) && note_attribute(u, (FieldSelect *) node)))
 		return false;
 	if (IsA(node, Query))
 		return true;
 	if (IsA(node, Var))
-		return is_column(u, node) ||
-			   (((Var *) node)->varno == u->varno && ((Var *) node)->varattno == 0);
-	if (!path_of(u, node, &path))
-		return expression_tree_walker(node, needs_all, u);
-	u->paths = lappend(u->paths, path);
-	return path == NIL;
+		return is_column(u, node) || ((u->varno == 0 || ((Var *) node)->varno == u->varno) &&
+									  ((Var *) node)->varattno == 0);
+	return expression_tree_walker(node, needs_all, u);
+}
+
+/* The walk does not enter a subquery that was not merged into the query. */
+static bool
+has_lateral_subquery(const Query *q)
+{
+	ListCell *lc;
+
+	foreach (lc, q->rtable)
+		if (lfirst_node(RangeTblEntry, lc)->lateral &&
+			lfirst_node(RangeTblEntry, lc)->subquery != NULL)
+			return true;
+	return false;
 }
 
 /* By what stands above the scan, which speaks of a partition's columns as its parent's. */
@@ -161,7 +102,8 @@ query_needs_all(PlannerInfo *root, Uses *u)
 {
 	Query *q = root->parse;
 
-	if (q->commandType != CMD_SELECT || root->rowMarks != NIL || root->hasLateralRTEs)
+	if ((q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) || root->rowMarks != NIL ||
+		has_lateral_subquery(q))
 		return true;
 	while (root->append_rel_array != NULL && root->append_rel_array[u->varno] != NULL)
 	{
@@ -196,4 +138,15 @@ bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs, List *claus
 		result = lappend(result, all || list_length(u.paths) > PATHS_MAX ? NIL : u.paths);
 	}
 	return result;
+}
+
+const BfMemberTree *
+bifang_members_tested(const BifangColumn *c, List *conditions)
+{
+	Uses u = {0, c->attnum};
+
+	if (c->tree != NULL || c->typid != JSONBOID || needs_all((Node *) conditions, &u) ||
+		list_length(u.paths) > PATHS_MAX)
+		return c->tree;
+	return bifang_member_tree(bifang_members_of(u.paths));
 }

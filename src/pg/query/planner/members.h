@@ -8,8 +8,14 @@
 
 #include "nodes/pathnodes.h"
 
-/* Returns a List of paths for each attribute, or NIL if all of its value is needed. A path is a
- * List of String. */
+#include "pg/scan/read/scan.h"
+
+/* Returns a List of paths for each attribute, or NIL if all of its value is needed. The paths are
+ * those of pg/expr/json/use.h. */
 extern List *bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs, List *clauses);
+
+/* Returns the members of a scan's column that can stand for it in these conditions of the scan, or
+ * NULL if there are none. */
+extern const BfMemberTree *bifang_members_tested(const BifangColumn *c, List *conditions);
 
 #endif

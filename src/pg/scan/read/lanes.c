@@ -92,12 +92,6 @@ take_lists(Oid type, int32 typmod, BfFeedRule *rule)
 	rule->array = bifang_array_layout(get_element_type(type));
 }
 
-bool
-bifang_lane_has_json_text(const BifangColumn *c)
-{
-	return c->typid == JSONBOID && c->members.n > 0 && GetDatabaseEncoding() == PG_UTF8;
-}
-
 BfFeedRule
 bifang_lane_rule(const BifangColumn *c)
 {
@@ -109,7 +103,7 @@ bifang_lane_rule(const BifangColumn *c)
 	else
 		rule.precision_max = (c->typmod - VARHDRSZ) >> 16;
 	take_lists(form.type, c->typmod, &rule);
-	if ((form.type == JSONOID || bifang_lane_has_json_text(c)) && GetDatabaseEncoding() == PG_UTF8)
+	if (form.type == JSONOID && GetDatabaseEncoding() == PG_UTF8)
 		rule =
 			(BfFeedRule){KIND(STRING) | KIND(JSON), .bytes = BF_FEED_JSON, .kind = BF_LANE_BYTES};
 	if (c->vector < 0 || c->typid != form.type)
@@ -119,6 +113,15 @@ bifang_lane_rule(const BifangColumn *c)
 	rule.vector = c->vector;
 	rule.text_bytes_max = (c->typmod >= VARHDRSZ ? (uint32) c->typmod : MaxAllocSize) - VARHDRSZ;
 	return rule;
+}
+
+void
+bifang_lane_member_rules(const BifangColumn *c, const BfMemberTree *tree, BfFeedRule *rules)
+{
+	*rules = (BfFeedRule){c->vector < 0 ? 0 : KIND(STRING) | KIND(JSON), .vector = c->vector,
+						  .text_bytes_max = MaxAllocSize - VARHDRSZ,
+						  .has_member_vectors = tree == c->tree};
+	bf_feed_member_rules(tree, rules);
 }
 
 bool
@@ -140,11 +143,14 @@ bifang_lanes_new(BifangScan *s, const BifangCompiler *c)
 	Assert(s->cols.bound);
 	for (int32 i = 0; i < n; i++)
 	{
-		const BifangColumn *column =
-			bifang_scan_needed_column(s, (AttrNumber) list_nth_int(c->inputs, i));
+		const int attnum = list_nth_int(c->inputs, i);
+		const BifangColumn *column = bifang_scan_needed_column(s, (AttrNumber) attnum);
+		const BfMemberTree *tree = c->trees == NIL ? NULL : list_nth(c->trees, attnum - 1);
 
-		rules[i] = bifang_lane_rule(column);
-		rules[i].kinds = bifang_lane_has_json_text(column) ? 0 : rules[i].kinds;
+		if (tree == NULL)
+			rules[i] = bifang_lane_rule(column);
+		else if (i == 0 || list_nth_int(c->inputs, i - 1) != attnum)
+			bifang_lane_member_rules(column, tree, &rules[i]);
 	}
 	l->scan = s;
 	BIFANG_CHECK(bf_feed_new(c->builder->arena, c->builder->program, rules, n, &l->feed, &err),
@@ -187,9 +193,9 @@ bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum)
 }
 
 static void
-put_row(BfScanConversion *to, const BifangField *field, const BifangColumn *c, int32 row)
+put_row(BfScanConversion *to, const BifangField *field, const BifangColumn *c, int32 row,
+		BfCell *cells)
 {
-	BfCell cells[2];
 	BfError err = {0};
 
 	bifang_field_cells(field, (NullableDatum){c->values[row], c->isnull[row]}, cells);
@@ -209,6 +215,7 @@ void
 bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field, BfScanConversion *to)
 {
 	const BifangRowNumbers rows = {.list = to->feed->list, .n = to->feed->n};
+	BfCell *cells = palloc(bifang_field_lanes(field) * sizeof *cells);
 
 	s->open.batch = to->batch;
 	to->too_large = bifang_scan_rows_that_fit(s, c, &rows) < rows.n;
@@ -216,7 +223,7 @@ bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field, B
 		return;
 	bifang_scan_fill_column(s, c, &rows);
 	for (int32 row = 0; row < rows.n; row++)
-		put_row(to, field, c, row);
+		put_row(to, field, c, row, cells);
 	for (int32 i = 0; i < bifang_field_lanes(field); i++)
 		to->feed->lanes[to->input + i] = bf_lane_close(&to->feed->inputs[to->input + i].room,
 													   bifang_field_kind(field, i), rows.n);

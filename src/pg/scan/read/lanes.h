@@ -21,6 +21,9 @@ extern void bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangFie
 
 /* Which values of the column are taken straight from the vector. */
 extern BfFeedRule bifang_lane_rule(const BifangColumn *c);
+/* Sets a rule for each member lane of the tree. */
+extern void
+bifang_lane_member_rules(const BifangColumn *c, const BfMemberTree *tree, BfFeedRule *rules);
 /* The value in the lake of an INT of a column declared so; false: there is none. */
 extern bool bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out);
 

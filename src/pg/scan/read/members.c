@@ -3,12 +3,23 @@
  */
 #include "pg/scan/read/members.h"
 
+#include "mb/pg_wchar.h"
 #include "nodes/value.h"
 #include "utils/builtins.h"
 
 #include "base/ascii.h"
 #include "pg/server/encoding.h"
 
+/* Beyond so many, members would need too many lanes. */
+#define TREE_NODES_MAX 128
+
+static int
+compare_names(const ListCell *a, const ListCell *b)
+{
+	return strcmp(strVal(lfirst(a)), strVal(lfirst(b)));
+}
+
+/* The names are sorted, so that all partitions of a table have equal trees. */
 BfMembers
 bifang_members_of(List *paths)
 {
@@ -19,7 +30,10 @@ bifang_members_of(List *paths)
 	if (paths == NIL || list_member_ptr(paths, NIL))
 		return m;
 	foreach (lc, paths)
-		names = list_append_unique(names, linitial(lfirst(lc)));
+		if (IsA(linitial(lfirst(lc)), String))
+			names = list_append_unique(names, linitial(lfirst(lc)));
+	list_sort(names, compare_names);
+	m.is_shallow = names == NIL;
 	m.list = palloc((Size) list_length(names) * sizeof *m.list);
 	for (; m.n < list_length(names); m.n++)
 	{
@@ -27,13 +41,39 @@ bifang_members_of(List *paths)
 		List *below = NIL;
 
 		foreach (lc, paths)
-			if (strcmp(strVal(linitial(lfirst(lc))), name) == 0)
+			if (equal(linitial(lfirst(lc)), list_nth(names, m.n)))
 				below = lappend(below, list_copy_tail(lfirst(lc), 1));
 		Assert(below != NIL);
 		m.list[m.n] = bifang_members_of(below);
 		m.list[m.n].name = (BfView){(const uint8 *) name, (uint32) strlen(name)};
 	}
 	return m;
+}
+
+static bool
+add_nodes(BfMemberTree *tree, const BfMembers *m, int32 parent)
+{
+	const int32 own = tree->n;
+
+	if (tree->n++ == TREE_NODES_MAX)
+		return false;
+	for (int32 i = 0; i < m->n; i++)
+		if (!add_nodes(tree, &m->list[i], own))
+			return false;
+	tree->nodes[own] = (BfMemberNode){m->name, parent, tree->n - own, m->n == 0 && !m->is_shallow};
+	return true;
+}
+
+const BfMemberTree *
+bifang_member_tree(BfMembers m)
+{
+	BfMemberTree *tree;
+
+	if ((m.n == 0 && !m.is_shallow) || GetDatabaseEncoding() != PG_UTF8)
+		return NULL;
+	tree = palloc(sizeof *tree);
+	*tree = (BfMemberTree){0, palloc(TREE_NODES_MAX * sizeof *tree->nodes)};
+	return add_nodes(tree, &m, -1) ? tree : NULL;
 }
 
 List *

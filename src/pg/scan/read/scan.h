@@ -21,6 +21,7 @@
 #include "utils/snapshot.h"
 
 #include "base/json_pick.h"
+#include "json/members.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/out.h"
 #include "pg/expr/push/pushdown.h"
@@ -54,8 +55,10 @@ typedef struct BifangColumn
 	int32 vector;	/* number of the batch's vector; -1 for META */
 	BifangOut *out; /* NULL for META, and before the first unit */
 	BfType out_type;
-	BfMembers members; /* that are wanted of its values */
-	Datum *values;	   /* of the current slice */
+	BfMembers members;		  /* that are wanted of its values */
+	const BfMemberTree *tree; /* the same members, of a jsonb; NULL: it has no member lanes */
+	BfBuffer *texts;		  /* of the current slice, if it is made of a member vector */
+	Datum *values;			  /* of the current slice */
 	bool *isnull;
 	bool has_nulls; /* in the current slice; isnull is filled in any case */
 	Datum text;		/* META: tier or file of the unit ... */

@@ -16,6 +16,7 @@
 #include "pg/scan/read/unit.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/settings.h"
 
 static void
 check_meta_type(const BifangColumn *c)
@@ -115,8 +116,11 @@ void
 bifang_scan_want_members(BifangScan *s, List *paths)
 {
 	Assert(!s->cols.bound && list_length(paths) == s->cols.n);
-	for (int32 i = 0; i < s->cols.n; i++)
-		s->cols.list[i].members = bifang_members_of(list_nth(paths, i));
+	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		c->members = bifang_members_of(list_nth(paths, (int) (c - s->cols.list)));
+		c->tree = c->typid == JSONBOID ? bifang_member_tree(c->members) : NULL;
+	}
 }
 
 void
@@ -141,9 +145,11 @@ bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 
 	for (const BifangColumn *c = s->cols.list; c < end; c++)
 	{
+		BfField *field;
 		int readers = 0;
 
-		for (const BifangColumn *other = s->cols.list; c->members.n > 0 && other < end; other++)
+		for (const BifangColumn *other = s->cols.list;
+			 (c->members.n > 0 || c->tree != NULL) && other < end; other++)
 			readers += other->vector == c->vector;
 		if (readers != 1)
 			continue;
@@ -154,8 +160,10 @@ bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 			narrow = memcpy(palloc(sizeof *all), all, sizeof *all);
 			narrow->fields = memcpy(palloc(bytes), all->fields, bytes);
 		}
-		bifang_members_narrow(&narrow->fields[c->kind == BIFANG_FROM_FIELD ? c->number : c->vector],
-							  &c->members);
+		field = &narrow->fields[c->kind == BIFANG_FROM_FIELD ? c->number : c->vector];
+		bifang_members_narrow(field, &c->members);
+		if (bifang_member_columns && bf_type_holds_documents(field->type))
+			field->members = c->tree;
 	}
 	return narrow != NULL ? narrow : all;
 }

@@ -8,6 +8,8 @@
 #include "utils/memutils.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "scan/order.h"
 #include "scan/rows.h"
 
@@ -107,10 +109,50 @@ bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 	s->open.batch = &l->narrowed;
 }
 
+static bool
+has_member_vector(const BifangScan *s, const BifangColumn *c)
+{
+	return c->tree != NULL && c->vector >= 0 && bf_type_holds_documents(c->out_type) &&
+		   s->open.batch->cols[c->vector].type.kind == BF_KIND_STRUCT;
+}
+
+/* The documents are made of texts that have only the wanted members. */
+static void
+fill_from_members(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
+{
+	const BfVector *members = &s->open.batch->cols[c->vector];
+	static BfView views[BF_BATCH_ROWS];
+	uint64 valid[BF_VALIDITY_WORDS] = {0};
+	const BfVector texts = {BF_TYPE(JSON), BF_STORE_VIEW, .n = rows->n, .validity = valid,
+							.data.view = views};
+	BfError err = {0};
+	size_t done = 0;
+
+	if (c->texts == NULL)
+		BIFANG_CHECK(bf_buffer_new(bifang_arena(s->cxt, "documents", BIFANG_ARENA_MAX_SCAN),
+								   BIFANG_ARENA_MAX_SCAN, &c->texts, &err),
+					 &err);
+	c->texts->len = 0;
+	for (int32 i = 0; i < rows->n; i++)
+	{
+		const size_t before = c->texts->len;
+
+		bf_validity_set(valid, i, bf_valid(members->validity, bifang_row(rows, i)));
+		if (bf_valid(valid, i) &&
+			bf_member_vector_text(c->tree, members, bifang_row(rows, i), c->texts, &err) != BF_OK)
+			BIFANG_CHECK(bf_error_object(&err, s->open.reader->name(s->open.reader)), &err);
+		views[i].len = (uint32) (c->texts->len - before);
+	}
+	for (int32 i = 0; i < rows->n; done += views[i++].len)
+		views[i].ptr = views[i].len == 0 ? NULL : c->texts->data + done;
+	c->has_nulls =
+		bifang_out_convert(c->out, &texts, &(BifangRowNumbers){.n = rows->n}, c->values, c->isnull);
+}
+
 int32
 bifang_scan_rows_that_fit(const BifangScan *s, const BifangColumn *c, const BifangRowNumbers *rows)
 {
-	return c->vector < 0
+	return c->vector < 0 || has_member_vector(s, c)
 			   ? rows->n
 			   : bifang_out_fit(c->out, &s->open.batch->cols[c->vector], rows, SLICE_BYTES);
 }
@@ -121,6 +163,8 @@ bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *
 	c->has_nulls = true;
 	if (c->vector < 0)
 		fill_meta(s, c, rows);
+	else if (has_member_vector(s, c))
+		fill_from_members(s, c, rows);
 	else
 		c->has_nulls =
 			bifang_out_convert(c->out, &s->open.batch->cols[c->vector], rows, c->values, c->isnull);

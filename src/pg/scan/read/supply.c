@@ -23,7 +23,7 @@ typedef struct Supply
 	BfScanSupply core; /* first: it stands for the whole */
 	BifangScan *scan;
 	BifangSupplySpec spec;
-	const BifangField **fields; /* by lane; NULL for an overflow lane */
+	const BifangField **fields; /* by lane; NULL but for a field's first */
 	BifangColumn **columns;		/* likewise */
 	BfFeedRule *rules;
 	MemoryContext batch_cxt;
@@ -103,6 +103,12 @@ plan_run(Supply *s, const BfLaneFilter *filters, int32 n_filters)
 	(void) bifang_scan_work(scan, s->spec.estate->es_snapshot);
 	for (int32 i = 0; i < s->spec.n_lanes; i++)
 	{
+		if (s->fields[i] != NULL && s->fields[i]->form.members != NULL)
+		{
+			bifang_lane_member_rules(s->columns[i], s->fields[i]->form.members, &s->rules[i]);
+			i += bifang_field_lanes(s->fields[i]) - 1;
+			continue;
+		}
 		s->rules[i] = s->fields[i] == NULL ? (BfFeedRule){.kind = BF_LANE_BYTES}
 										   : bifang_lane_rule(s->columns[i]);
 		s->rules[i].overflows = s->fields[i] != NULL && bifang_form_is_scaled(&s->fields[i]->form);

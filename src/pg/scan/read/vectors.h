@@ -15,8 +15,6 @@
 
 /* Raises an error if the scan does not fill the column. */
 extern BifangColumn *bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum);
-/* Is the column a jsonb of which only members are wanted? Its lane then has texts (BifangForm). */
-extern bool bifang_lane_has_json_text(const BifangColumn *c);
 
 /* ---- conditions on the batches of a row scan ---- */
 

@@ -83,12 +83,12 @@ bifang_fragment_compiler(const BifangFragment *f)
 	BifangCompiler *c = bifang_compiler_new(f->host, true);
 
 	c->fields = list_copy(f->fields);
-	c->row = new_row(f);
 	return c;
 }
 
 static BfFallback *
-new_fallback(const BifangCompiler *c, List *conditions, List *exprs, List *results)
+new_fallback(const BifangCompiler *c, ExprContext *row, List *conditions, List *exprs,
+			 List *results)
 {
 	const Node *all = (Node *) list_make2(conditions, exprs);
 	Fallback *f = palloc(sizeof *f);
@@ -96,7 +96,7 @@ new_fallback(const BifangCompiler *c, List *conditions, List *exprs, List *resul
 	*f = (Fallback){{fall_back},
 					c->fields,
 					bifang_columns_of(all, 0, NULL),
-					c->row,
+					row,
 					ExecInitQual(conditions, &c->node->ps),
 					ExecInitExprList(exprs, &c->node->ps),
 					results,
@@ -107,9 +107,10 @@ new_fallback(const BifangCompiler *c, List *conditions, List *exprs, List *resul
 /* Adds the field of a result, and sets the expressions of its lanes. */
 static bool
 compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFragment *results,
-			   int32 *lanes)
+			   int32 **lanes)
 {
-	const BifangTerm t = bifang_compile(c, e);
+	const BifangTerm t =
+		(wanted != NULL && wanted->form.as_text ? bifang_compile_as_text : bifang_compile)(c, e);
 	BifangField field = wanted != NULL ? *wanted : bifang_field_of((Node *) e);
 
 	if (wanted == NULL && field.form.type == NUMERICOID)
@@ -118,14 +119,15 @@ compile_result(BifangCompiler *c, Expr *e, const BifangField *wanted, BifangFrag
 		field.ragged = t.ragged;
 	}
 	field = *bifang_fragment_field(results, bifang_fragment_append(results, field));
-	return bifang_compile_lanes(c, t, &field, lanes + field.lane);
+	*lanes = repalloc(*lanes, (field.lane + bifang_field_lanes(&field)) * sizeof **lanes);
+	return bifang_compile_lanes(c, t, &field, *lanes + field.lane);
 }
 
 BfEvaluation
 bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List **results)
 {
 	BfEvaluation what = {.has_condition = conditions != NIL, .condition = BF_EXPR_NONE};
-	int32 *lanes = palloc(list_length(exprs) * BIFANG_FIELD_LANES_MAX * sizeof *lanes);
+	int32 *lanes = palloc(sizeof *lanes);
 	bool compiled = conditions == NIL || bifang_vector_filters;
 	BifangFragment made = {0};
 	BifangCompiler *c;
@@ -140,11 +142,11 @@ bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List *
 	foreach (lc, exprs)
 		compiled &= compile_result(
 			c, lfirst(lc), *results == NIL ? NULL : list_nth(*results, foreach_current_index(lc)),
-			&made, lanes);
+			&made, &lanes);
 	*results = made.fields;
 	what.program = compiled ? c->builder->program : NULL;
 	what.results = lanes;
 	what.shape = bifang_fragment_shape(&made);
-	what.fallback = new_fallback(c, conditions, exprs, list_copy(made.fields));
+	what.fallback = new_fallback(c, new_row(f), conditions, exprs, list_copy(made.fields));
 	return what;
 }

@@ -72,6 +72,8 @@ extern void bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns);
 extern void bifang_fragment_conform(BifangFragment *f, const List *fields);
 /* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */
 extern Expr *bifang_fragment_extend(BifangFragment *f, Expr *e);
+/* The same for a jsonb, whose field then has its text. */
+extern Expr *bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb);
 /* Adds a lane behind the operator's others, and returns its number. */
 extern int32 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how);
 

@@ -5,6 +5,7 @@
 #include "pg/query/vector/fragment/fragment.h"
 
 #include "engine/operator/project.h"
+#include "pg/expr/compute/documents.h"
 
 /* The nodes of an expression that may stay an output. */
 #define OUTPUT_NODES_MAX 100
@@ -61,7 +62,8 @@ can_keep(const BifangFragment *f, const Expr *e, const BifangField *wanted)
 	return own != NULL &&
 		   (wanted == NULL ||
 			(own->form.kind == wanted->form.kind && own->form.scale == wanted->form.scale &&
-			 own->form.as_text == wanted->form.as_text && own->ragged == wanted->ragged));
+			 own->form.as_text == wanted->form.as_text && own->ragged == wanted->ragged &&
+			 bifang_same_members(own->form.members, wanted->form.members)));
 }
 
 /* Afterwards the fragment has one field for each expression, and no other lane. Returns their Vars.
@@ -211,15 +213,29 @@ add_lanes(BifangFragment *f, const BfEvaluation *what)
 	return list_length(all);
 }
 
-Expr *
-bifang_fragment_extend(BifangFragment *f, Expr *e)
+static Expr *
+extend(BifangFragment *f, Expr *e, List *results)
 {
-	List *results = NIL;
 	const BfEvaluation what = bifang_evaluation(f, NIL, list_make1(e), &results);
 	BifangField field = *(const BifangField *) linitial(results);
 
 	field.lane = add_lanes(f, &what);
 	return bifang_fragment_add(f, field);
+}
+
+Expr *
+bifang_fragment_extend(BifangFragment *f, Expr *e)
+{
+	return extend(f, e, NIL);
+}
+
+Expr *
+bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb)
+{
+	BifangField field = bifang_field_of((Node *) jsonb);
+
+	field.form.as_text = true;
+	return extend(f, jsonb, list_make1(&field));
 }
 
 int32

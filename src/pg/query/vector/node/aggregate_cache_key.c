@@ -45,6 +45,13 @@ bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f)
 		appendStringInfo(&m->forms, "(%u %d %u %d %d %d %d %d)", field->type, field->typmod,
 						 field->collation, field->form.kind, field->form.scale, field->form.as_text,
 						 field->ragged, field->lane);
+		for (int32 i = 0; field->form.members != NULL && i < field->form.members->n; i++)
+		{
+			const BfMemberNode *node = &field->form.members->nodes[i];
+
+			appendStringInfo(&m->forms, "%d %d %u ", node->parent, node->whole, node->name.len);
+			appendBinaryStringInfo(&m->forms, (const char *) node->name.ptr, (int) node->name.len);
+		}
 	}
 	m->exprs = lappend(m->exprs, list_copy(f->outputs));
 }

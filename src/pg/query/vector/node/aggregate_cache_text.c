@@ -22,9 +22,11 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "pg/expr/json/use.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/authors.h"
 #include "pg/server/storage/storage.h"
+#include "pg/server/version.h"
 
 #define VALUE_BYTES_MAX 256
 
@@ -48,6 +50,15 @@ typedef struct Writing
 } Writing;
 
 /* ---- expressions ---- */
+
+/* The engine computes only those that depend on no setting. */
+static bool
+is_plain_json_query(const Node *node)
+{
+	BifangJsonUse use;
+
+	return bifang_is_json_behavior(node) || bifang_json_use((Expr *) node, &use);
+}
 
 static bool
 is_plain(const Node *node)
@@ -79,7 +90,7 @@ is_plain(const Node *node)
 		case T_SubscriptingRef:
 			return ((const SubscriptingRef *) node)->refcontainertype == JSONBOID ||
 				   type_is_array(((const SubscriptingRef *) node)->refcontainertype);
-		default: return false;
+		default: return is_plain_json_query(node);
 	}
 }
 
@@ -249,7 +260,7 @@ with_values(Node *node, Writing *w)
 	if (node == NULL || !w->is_safe)
 		return node;
 	if (IsA(node, List) || IsA(node, TargetEntry) || IsA(node, SortGroupClause) ||
-		IsA(node, CaseWhen))
+		IsA(node, CaseWhen) || bifang_is_json_behavior(node))
 		return expression_tree_mutator(node, with_values, w);
 	if (!is_open(node, w))
 	{

@@ -70,7 +70,7 @@ widen(BifangField *field, const List *fragments, int column)
 		if (own == NULL)
 			continue;
 		field->ragged |= own->ragged || (!first && own->form.scale != field->form.scale);
-		if (first || (own->form.kind == BF_LANE_BYTES && !field->form.as_text) ||
+		if (first || (own->form.kind == BF_LANE_BYTES && field->form.members == NULL) ||
 			(field->form.kind == BF_LANE_INT && own->form.scale > field->form.scale))
 			field->form = own->form;
 		first = false;

@@ -301,9 +301,7 @@ gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32
 	BifangFragment *f = bifang_fragment_new(j->sides[0]->engine, j->sides[0]->host);
 	ListCell *lc;
 
-	*lanes = palloc(
-		((bms_num_members(columns[0]) + bms_num_members(columns[1])) * BIFANG_FIELD_LANES_MAX + 1) *
-		sizeof **lanes);
+	*lanes = palloc(sizeof **lanes);
 	*n_lanes = 0;
 	for (int side = 0; side < 2; side++)
 		foreach (lc, j->sides[side]->outputs)
@@ -313,6 +311,9 @@ gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32
 					? bifang_fragment_field(j->sides[side], lfirst(lc))
 					: NULL;
 
+			if (field != NULL)
+				*lanes =
+					repalloc(*lanes, (*n_lanes + bifang_field_lanes(field) + 1) * sizeof **lanes);
 			for (int32 i = 0; field != NULL && i < bifang_field_lanes(field); i++)
 				(*lanes)[(*n_lanes)++] = (BfJoinLane){side == j->build, field->lane + i};
 			f->outputs =

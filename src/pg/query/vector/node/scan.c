@@ -5,25 +5,28 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "pg/query/executor/node.h"
+#include "pg/query/planner/members.h"
 #include "pg/query/planner/plan.h"
 #include "pg/query/planner/top.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 
-/* Makes fields of those of the table's columns that have none. The outputs are by attribute. */
+/* Makes fields of those of the table's columns that have none. The outputs are by attribute. If
+ * `conditions` are given, the fields serve only those. */
 static void
 add_columns(BifangFragment *f, TupleDesc table, const Bitmapset *attnums, List **columns,
-			const BifangScan *scan)
+			const BifangScan *scan, List *conditions)
 {
 	for (int attnum = -1; (attnum = bms_next_member(attnums, attnum)) >= 0;)
 	{
 		const FormData_pg_attribute *a = TupleDescAttr(table, attnum - 1);
+		BifangColumn *column = bifang_scan_needed_column(scan, (AttrNumber) attnum);
 		BifangField field = {a->atttypid, a->atttypmod, a->attcollation,
 							 bifang_form(a->atttypid, a->atttypmod)};
 
-		if (list_nth(f->outputs, attnum - 1) != NULL)
+		field.form.members = bifang_members_tested(column, conditions);
+		if (list_nth(f->outputs, attnum - 1) != NULL && field.form.members == column->tree)
 			continue;
-		*columns = lappend(*columns, bifang_scan_needed_column(scan, (AttrNumber) attnum));
-		field.form.as_text = bifang_lane_has_json_text(llast(*columns));
+		*columns = lappend(*columns, column);
 		lfirst(list_nth_cell(f->outputs, attnum - 1)) = bifang_fragment_append(f, field);
 	}
 }
@@ -115,6 +118,7 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, 
 	List *columns = NIL;
 	BifangCachedScan *cache = bifang_group_cache_source(n->cache, ps);
 	BfScanning how = {0};
+	List *outputs;
 	int n_fields;
 
 	if (bifang_scan_slice(scan)->ctids != NULL ||
@@ -124,10 +128,12 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, 
 		first = lappend(first, linitial(later));
 	while (list_length(f->outputs) < table->natts)
 		f->outputs = lappend(f->outputs, NULL);
-	add_columns(f, table, bifang_columns_of(list_make2(later, targets), 0, NULL), &columns, scan);
+	add_columns(f, table, bifang_columns_of(list_make2(later, targets), 0, NULL), &columns, scan,
+				NIL);
+	outputs = list_copy(f->outputs);
 	how.n_outputs = bifang_fragment_shape(f).n_lanes;
 	n_fields = list_length(f->fields);
-	add_columns(f, table, bifang_columns_of(first, 0, NULL), &columns, scan);
+	add_columns(f, table, bifang_columns_of(first, 0, NULL), &columns, scan, first);
 	how.inputs = bifang_fragment_shape(f);
 	how.supply = new_supply(f, ps, columns, cache);
 	set_test(f, first, &how);
@@ -136,9 +142,7 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, 
 	BIFANG_BUILD(bf_scan_new(n->engine->core, &how, &f->op, &err));
 	if (cache != NULL)
 		cache->op = f->op;
-	for (int i = n_fields; i < list_length(columns); i++)
-		lfirst(list_nth_cell(f->outputs, ((BifangColumn *) list_nth(columns, i))->attnum - 1)) =
-			NULL;
+	f->outputs = outputs;
 	f->fields = list_truncate(f->fields, n_fields);
 	f->in_order = true;
 	return bifang_finish(n, f, later, targets);

@@ -1,0 +1,40 @@
+/*
+ * pg/expr/json/use.h: an expression that takes something from a JSON document, taken apart.
+ *
+ *   (doc -> 'order' ->> 'total')::int     source doc, steps order and total, function AS_INT
+ *   doc -> 'tags' ? 'new'                 source doc, step tags, function TEST
+ *
+ * The planner learns from a use which members it needs, a predicate is made of it, and a program
+ * computes it. Keys, patterns and paths must be constants. Everything is in the current context.
+ */
+#ifndef BIFANG_PG_EXPR_JSON_USE_H
+#define BIFANG_PG_EXPR_JSON_USE_H
+
+#include "postgres.h"
+
+#include "nodes/primnodes.h"
+
+#include "engine/compute/json.h"
+
+typedef struct BifangJsonUse
+{
+	Expr *source;	 /* of type json or jsonb; no step can be taken from it */
+	List *steps;	 /* BfJsonStep * */
+	BfJsonCall call; /* without its tree, node and steps */
+	Oid type;		 /* of the result */
+} BifangJsonUse;
+
+/* Returns false if the expression is no use. A source alone is none. */
+extern bool bifang_json_use(Expr *e, BifangJsonUse *out);
+/* Makes a use of any expression of type jsonb, with that function. */
+extern BifangJsonUse bifang_json_use_of_value(Expr *jsonb, BfJsonFunction function);
+/* Does the expression have a use anywhere? */
+extern bool bifang_json_is_used(const Node *e);
+/* Is it jsonb_array_elements, or its text form? */
+extern bool bifang_json_is_elements(const Expr *e);
+
+/* Returns the members of the source on which the result depends. A path is a List of String. If a
+ * Boolean follows its names, then the members of an object at that path do not matter. */
+extern List *bifang_json_paths(const BifangJsonUse *use);
+
+#endif
