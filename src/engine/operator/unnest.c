@@ -3,8 +3,10 @@
  */
 #include "engine/operator/unnest.h"
 
+#include "base/owner.h"
 #include "engine/compute/columns.h"
 #include "engine/pipeline/engine.h"
+#include "json/walk.h"
 
 typedef struct Unnest
 {
@@ -19,6 +21,9 @@ typedef struct State
 	const BfChunk *input; /* NULL: all of it has been given */
 	int32_t row;
 	BfArrayReader elements; /* of that row; of a count only `next` and `n` */
+	BfJsonWalk walk;		/* of JSON, which counts in `elements` only as far as it has read ... */
+	BfView ahead;			/* ... and has read this element last */
+	bool is_stuck;			/* the row is no JSON array */
 	BfFetcher out;
 } State;
 
@@ -33,7 +38,25 @@ begin(BfOperator *op, BfState *state, BfError *err)
 	return BF_OK;
 }
 
-/* Returns false if the chunk has no further row. */
+static inline void
+read_json_ahead(State *s)
+{
+	s->elements.n += bf_json_next(&s->walk, &s->ahead, &s->ahead);
+}
+
+static bool
+enter_json(State *s, BfView value)
+{
+	s->ahead = bf_json_trim(value);
+	s->is_stuck = bf_json_kind(s->ahead) != BF_JSON_ARRAY;
+	if (s->is_stuck)
+		return false;
+	s->walk = bf_json_walk(s->ahead);
+	read_json_ahead(s);
+	return true;
+}
+
+/* Returns false if the chunk has no further row that can be entered. */
 static bool
 enter_next_row(const Unnest *u, State *s)
 {
@@ -43,6 +66,8 @@ enter_next_row(const Unnest *u, State *s)
 	s->elements = (BfArrayReader){0};
 	if (s->row < 0 || !bf_valid(lane->valid, s->row))
 		return s->row >= 0;
+	if (u->how.refuse_json != NULL)
+		return enter_json(s, bf_lane_view(lane, s->row));
 	if (u->of_arrays)
 		s->elements = bf_array_read(&u->how.layout, bf_lane_view(lane, s->row));
 	else
@@ -68,6 +93,12 @@ take_elements(const Unnest *u, State *s, uint16_t *list)
 			if (s->elements.n > 0 || !u->how.keeps_empty)
 				continue;
 		}
+		else if (u->how.refuse_json != NULL)
+		{
+			element = (BfCell){.v.view = s->ahead};
+			s->elements.next++;
+			read_json_ahead(s);
+		}
 		else if (u->of_arrays)
 			element = bf_array_next(&s->elements);
 		else
@@ -81,6 +112,21 @@ take_elements(const Unnest *u, State *s, uint16_t *list)
 	return n;
 }
 
+typedef struct Refusal
+{
+	BfFunction *function;
+	BfCell value;
+} Refusal;
+
+static BfStatus
+refuse(void *refusal, BfError *err)
+{
+	Refusal *r = refusal;
+
+	return r->function->call(r->function, &r->value, &(BfCell){0}, err);
+}
+
+/* A value that is no array fails after the rows before it. */
 static BfStatus
 next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
 {
@@ -89,6 +135,8 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	uint16_t list[BF_BATCH_ROWS];
 	int32_t n;
 
+	if (s->is_stuck)
+		return bf_owner_call(refuse, &(Refusal){u->how.refuse_json, {.v.view = s->ahead}}, err);
 	if (s->input == NULL)
 	{
 		BF_TRY(bf_operator_next(op->inputs[0], state->slot, task, out, err));

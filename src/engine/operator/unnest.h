@@ -6,6 +6,7 @@
 #define BF_ENGINE_OPERATOR_UNNEST_H
 
 #include "engine/compute/array.h"
+#include "engine/compute/expr.h"
 #include "engine/pipeline/operator.h"
 
 typedef struct BfUnnesting
@@ -13,7 +14,10 @@ typedef struct BfUnnesting
 	int32_t n_kept;		  /* the first lanes of the input */
 	int32_t lane;		  /* of arrays, or an INT of counts; NULL counts as none */
 	BfArrayLayout layout; /* of arrays */
-	bool keeps_empty;	  /* a row without elements comes once, with NULLs */
+	/* If this is set, the arrays and their elements are JSON texts that have been checked. The
+	 * function gets a value that is no array, and returns the error. */
+	BfFunction *refuse_json;
+	bool keeps_empty; /* a row without elements comes once, with NULLs */
 } BfUnnesting;
 
 /* The operator's lanes are the kept ones, the element's number from 1, and for arrays the

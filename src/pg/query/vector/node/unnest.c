@@ -1,17 +1,22 @@
 /*
- * pg/query/vector/node/unnest.c: unnest() of one array, among the results (ProjectSet) or in FROM
- * (a NestLoop over a FunctionScan).
+ * pg/query/vector/node/unnest.c: unnest() of one array, or jsonb_array_elements(), among the
+ * results (ProjectSet) or in FROM (a NestLoop over a FunctionScan).
  */
 #include "pg/query/vector/node/internal.h"
 
 #include "access/transam.h"
 #include "catalog/pg_proc.h"
+#include "executor/executor.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
+#include "utils/array.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
 #include "engine/operator/unnest.h"
+#include "json/walk.h"
+#include "pg/expr/json/use.h"
 #include "pg/server/version.h"
 
 #define NO_UNNEST "it is no unnest() of one array"
@@ -41,7 +46,8 @@ unnesting_of(const Plan *plan)
 		if (expression_returns_set((Node *) lfirst_node(TargetEntry, lc)->expr))
 			calls = lappend(calls, lfirst_node(TargetEntry, lc)->expr);
 	if (list_length(calls) == 1 && IsA(linitial(calls), FuncExpr) &&
-		linitial_node(FuncExpr, calls)->funcid == F_UNNEST_ANYARRAY)
+		(linitial_node(FuncExpr, calls)->funcid == F_UNNEST_ANYARRAY ||
+		 (bifang_json_is_elements(linitial(calls)) && GetDatabaseEncoding() == PG_UTF8)))
 		u.call = linitial(calls);
 	return u;
 }
@@ -132,10 +138,51 @@ accept_node(BifangSubstitute *s)
 		&s->place, false);
 }
 
+/* JSON ---------------------------------------------------------------------------------------- */
+
+/* This is the server's own error. */
+static void
+raise_no_array(BfView value)
+{
+	ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+					bf_json_kind(value) == BF_JSON_OBJECT
+						? errmsg("cannot extract elements from an object")
+						: errmsg("cannot extract elements from a scalar")));
+}
+
+static BfStatus
+refuse_json(BfFunction *f, const BfCell *args, BfCell *out, BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED_BY(bifang_defer_error, status, raise_no_array(args->v.view), err);
+	return status;
+}
+
+/* Adds the field of the elements, which has their texts. The result takes the empty path of that
+ * field, so that no operator meets a text where it expects a jsonb. */
+static Expr *
+append_json_element(BifangFragment *f, const FuncExpr *call)
+{
+	BifangField field = {JSONBOID, -1, InvalidOid, bifang_form(JSONBOID, -1)};
+	Const *path = makeConst(TEXTARRAYOID, -1, InvalidOid, -1,
+							PointerGetDatum(construct_empty_array(TEXTOID)), false, false);
+
+	field.form.as_text = true;
+	return (Expr *) makeFuncExpr(
+		call->funcresulttype == JSONBOID ? F_JSONB_EXTRACT_PATH : F_JSONB_EXTRACT_PATH_TEXT,
+		call->funcresulttype, list_make2(bifang_fragment_append(f, field), path), call->funccollid,
+		InvalidOid, COERCE_EXPLICIT_CALL);
+}
+
+/* The node ------------------------------------------------------------------------------------ */
+
 static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
+	static BfFunction refusal = {refuse_json};
 	Unnesting u = unnesting_of(bifang_replaced_node(n->substitute));
+	const bool of_json = bifang_json_is_elements((const Expr *) u.call);
 	const int n_columns = list_length(u.plan->lefttree->targetlist);
 	List *array = (List *) over_input((Node *) u.call->args, &u);
 	List *conditions =
@@ -145,18 +192,23 @@ build(BifangNode *n, Bitmapset *columns)
 									  bifang_all_columns(u.plan->lefttree));
 	BifangFragment *f = bifang_input(n, 0, bifang_columns_of(array, 0, kept));
 	BfUnnesting how = {.layout = bifang_array_layout(u.call->funcresulttype),
+					   .refuse_json = of_json ? &refusal : NULL,
 					   .keeps_empty = keeps_empty(&u)};
 	BifangField element = bifang_field_of(element_column(&u, false));
 	Expr *number;
 
 	array = bifang_fragment_resolve(f, array);
+	if (of_json)
+		array = list_make1(bifang_fragment_extend_as_text(f, linitial(array)));
 	bifang_fragment_drop_others(f, kept, n_columns);
 	how.lane = bifang_fragment_field(f, linitial(bifang_fragment_compute_all(f, array)))->lane;
 	how.n_kept = bifang_fragment_cut(f);
 	BIFANG_BUILD(bf_unnest_new(f->op, how, &f->op, &err));
 	element.form = bifang_form(element.form.type, -1);
 	number = bifang_fragment_append(f, bifang_field_of(element_column(&u, true)));
-	f->outputs = lappend(lappend(f->outputs, bifang_fragment_append(f, element)), number);
+	f->outputs = lappend(lappend(f->outputs, of_json ? append_json_element(f, u.call)
+													 : bifang_fragment_append(f, element)),
+						 number);
 	return bifang_finish(n, f, conditions, targets);
 }
 
