@@ -4,6 +4,7 @@
 #include "pg/expr/push/internal.h"
 
 #include "catalog/pg_type.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
@@ -18,7 +19,12 @@ typedef struct Build
 	BfPredMaker maker;
 	BifangPushColumnOf column_of;
 	void *arg;
+	BfRowFilter *filter; /* gets the predicate on members; NULL: that on columns is built */
+	BifangPushMembers members;
 } Build;
+
+/* A longer list of values makes no predicate on a member. */
+#define MEMBER_VALUES_MAX 32
 
 static int
 array_size(Datum array)
@@ -77,8 +83,7 @@ never_true(const Build *b, const BifangCond *c)
 {
 	const BifangPushValue *v;
 
-	if (c->kind == BIFANG_COND_NULL || c->kind == BIFANG_COND_NOT_NULL ||
-		c->kind == BIFANG_COND_DISTINCT)
+	if (c->value < 0 || c->kind == BIFANG_COND_DISTINCT)
 		return false;
 	v = list_nth(b->p->values, c->value);
 	if (!v->known)
@@ -129,6 +134,27 @@ build_comparison(Build *b, const BifangCond *c, const BifangPushColumn *column)
 }
 
 static BfPred *
+build_member(Build *b, const BifangCond *c, int32 field)
+{
+	const BifangPushValue *v = c->value < 0 ? NULL : list_nth(b->p->values, c->value);
+	BfPred *leaves[MEMBER_VALUES_MAX];
+	ArrayIterator elements;
+	NullableDatum d;
+	int32 n = 0;
+
+	if (c->kind == BIFANG_COND_DISTINCT || (v != NULL && !v->known) ||
+		(c->kind == BIFANG_COND_ARRAY && array_size(v->datum) > MEMBER_VALUES_MAX))
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+	if (c->kind != BIFANG_COND_ARRAY)
+		return bifang_push_member(&b->members, field, c, v != NULL ? v->datum : 0);
+	elements = array_create_iterator(DatumGetArrayTypeP(v->datum), 0, NULL);
+	while (array_iterate(elements, &d.value, &d.isnull))
+		if (!d.isnull)
+			leaves[n++] = bifang_push_member(&b->members, field, c, d.value);
+	return bf_pred_join(&b->maker, c->any ? BF_PRED_OR : BF_PRED_AND, leaves, n);
+}
+
+static BfPred *
 build(Build *b, const BifangCond *c)
 {
 	BifangPushColumn column;
@@ -149,11 +175,16 @@ build(Build *b, const BifangCond *c)
 												   : BF_PRED_FALSE);
 		default: break;
 	}
+	if ((c->member != NULL) != (b->filter != NULL))
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (never_true(b, c))
 		return bf_pred_constant(&b->maker, BF_PRED_FALSE);
 	Assert(c->attnum > 0);
 	if (!b->column_of(b->arg, c->attnum, &column))
 		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+	if (c->member != NULL)
+		return bf_type_holds_documents(column.type) ? build_member(b, c, column.field)
+													: bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (c->kind == BIFANG_COND_NULL || c->kind == BIFANG_COND_NOT_NULL)
 		return bf_pred_null_test(&b->maker, &column, c->kind == BIFANG_COND_NULL);
 	return build_comparison(b, c, &column);
@@ -213,12 +244,14 @@ build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang predicate", ALLOCSET_SMALL_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	const BfPred *result;
+	BfPred *result;
 	BfError err;
 
 	Assert(b->p->evaluated);
 	bf_error_clear(b->maker.err = &err);
 	result = how(b, &(BifangCond){.kind = BIFANG_COND_AND, .children = b->p->conds});
+	if (b->filter != NULL)
+		bifang_push_members_finish(&b->members, result, b->filter);
 	BIFANG_CHECK(b->maker.status, &err);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
@@ -229,6 +262,29 @@ const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg)
 {
 	return p == NULL || p->conds == NIL ? NULL : build_all(&(Build){p, {a}, column_of, arg}, build);
+}
+
+static bool
+has_member(const List *conds)
+{
+	ListCell *lc;
+
+	check_stack_depth();
+	foreach (lc, conds)
+		if (((BifangCond *) lfirst(lc))->member != NULL ||
+			has_member(((BifangCond *) lfirst(lc))->children))
+			return true;
+	return false;
+}
+
+void
+bifang_pushdown_members(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of,
+						void *arg, BfRowFilter *filter)
+{
+	Build b = {p, {a}, column_of, arg, filter, {&b.maker}};
+
+	if (p != NULL && has_member(p->conds) && GetDatabaseEncoding() == PG_UTF8)
+		(void) build_all(&b, build);
 }
 
 const BfPred *

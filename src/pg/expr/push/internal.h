@@ -11,6 +11,8 @@
 
 #include "pg/expr/push/pushdown.h"
 
+#include "pg/expr/json/use.h"
+
 /* One comparison: `domain` is the type in which it is made, the column's or what it was cast to. */
 typedef struct BifangComparison
 {
@@ -34,7 +36,8 @@ typedef enum BifangCondKind
 	BIFANG_COND_ARRAY,	  /* column op ANY/ALL (array) */
 	BIFANG_COND_LIKE,
 	BIFANG_COND_PREFIX,
-	BIFANG_COND_HAS /* the column is an array with the text, or with any or all of the texts */
+	BIFANG_COND_TEST, /* a member passes the test of its use */
+	BIFANG_COND_HAS	  /* the column is an array with the text, or with any or all of the texts */
 } BifangCondKind;
 
 typedef struct BifangCond
@@ -44,6 +47,7 @@ typedef struct BifangCond
 	bool any;	 /* ARRAY, HAS: any, not all */
 	bool loose;	 /* COMPARE: the clause may be false where this is true */
 	AttrNumber attnum;
+	const BifangJsonUse *member; /* of the column, which it stands in place of; else NULL */
 	BifangComparison cmp;
 	int value;	 /* number of the value */
 	List *names; /* of BifangPushValue: the units and zones of cmp.steps */
@@ -90,7 +94,23 @@ extern BifangCond *bifang_push_parse(BifangPushParse *p, Node *node, bool negate
  * fail, or if that cannot be tried. */
 extern bool bifang_push_run_subqueries(Expr *value, ExprContext *context);
 
+/* members.c */
+typedef struct BifangPushMembers
+{
+	BfPredMaker *maker;
+	Bitmapset *fields; /* that have the documents */
+	List *columns;	   /* BfMemberColumn *: the fields of the predicate */
+} BifangPushMembers;
+
+/* `value` is one that is not NULL, if the condition has any. For an array it is one element. */
+extern BfPred *
+bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value);
+/* Gives the complete predicate and its columns to the filter. */
+extern void bifang_push_members_finish(BifangPushMembers *all, BfPred *pred, BfRowFilter *filter);
+
 /* value.c */
+/* A number times 10^scale, rounded down. The scale of a float is 0. */
+extern BfFloor bifang_push_floor(Oid type, Datum value, int scale);
 /* Can values of that type be compared in that domain? */
 extern bool bifang_push_comparable(Oid domain, Oid value_type);
 

@@ -11,6 +11,7 @@
 #include "catalog/pg_collation.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
+#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
@@ -101,6 +102,27 @@ names_of(const List *steps)
 	return names;
 }
 
+static bool
+is_own_column(const BifangPushParse *p, const Node *node)
+{
+	return IsA(node, Var) && ((const Var *) node)->varno == (int) p->varno &&
+		   ((const Var *) node)->varlevelsup == 0 && ((const Var *) node)->varattno > 0;
+}
+
+/* If the node is a use of a jsonb column, sets c->member and c->attnum. */
+static bool
+match_member(const BifangPushParse *p, Node *node, BifangCond *c)
+{
+	BifangJsonUse use;
+
+	if (!bifang_json_use((Expr *) node, &use) || !is_own_column(p, (Node *) use.source) ||
+		exprType((Node *) use.source) != JSONBOID)
+		return false;
+	c->member = memcpy(palloc(sizeof use), &use, sizeof use);
+	c->attnum = ((Var *) use.source)->varattno;
+	return true;
+}
+
 /* A column of the relation, perhaps in casts and monotonic functions: its number and the type that
  * is compared. */
 static bool
@@ -138,9 +160,7 @@ match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *doma
 		else
 			break;
 	}
-	if (!IsA(node, Var) || ((Var *) node)->varno != (int) p->varno ||
-		((Var *) node)->varlevelsup != 0 || ((Var *) node)->varattno <= 0 ||
-		(rounds && *steps == NIL))
+	if (!is_own_column(p, node) || (rounds && *steps == NIL))
 		return false;
 	foreach (lc, names_of(*steps))
 		if (!is_value(p, (Node *) ((BifangPushValue *) lfirst(lc))->expr))
@@ -159,6 +179,18 @@ is_column(const BifangPushParse *p, Node *node, AttrNumber *attnum)
 	List *steps;
 
 	return match_column(p, node, attnum, &domain, &steps) && names_of(steps) == NIL;
+}
+
+/* The side of a comparison that has a column or a member. */
+static bool
+match_side(const BifangPushParse *p, Node *node, BifangCond *c)
+{
+	if (match_column(p, node, &c->attnum, &c->cmp.domain, &c->cmp.steps))
+		return true;
+	c->cmp.steps = NIL;
+	while (IsA(node, FuncExpr) && is_exact_cast(((FuncExpr *) node)->funcid))
+		node = linitial(((FuncExpr *) node)->args);
+	return match_member(p, node, c);
 }
 
 static bool
@@ -204,7 +236,7 @@ parse_comparison(BifangPushParse *p, Oid op, Oid collation, Node *left, Node *ri
 	BifangCond *c = cond_new(BIFANG_COND_COMPARE);
 	Oid type;
 
-	if (!match_column(p, left, &c->attnum, &c->cmp.domain, &c->cmp.steps))
+	if (!match_side(p, left, c))
 	{
 		Node *swap = left;
 
@@ -213,7 +245,7 @@ parse_comparison(BifangPushParse *p, Oid op, Oid collation, Node *left, Node *ri
 		left = right;
 		right = swap;
 		op = get_commutator(op);
-		if (!match_column(p, left, &c->attnum, &c->cmp.domain, &c->cmp.steps))
+		if (!match_side(p, left, c))
 			return NULL;
 	}
 	if (!is_value(p, right))
@@ -246,9 +278,8 @@ parse_like(BifangPushParse *p, Node *left, Node *right, Oid collation, BifangCon
 {
 	BifangCond *c = cond_new(kind);
 
-	if (!match_column(p, left, &c->attnum, &c->cmp.domain, &c->cmp.steps) ||
-		c->cmp.domain != TEXTOID || exprType(right) != TEXTOID || !is_value(p, right) ||
-		!bytewise_equality(collation))
+	if (!match_side(p, left, c) || c->cmp.domain != TEXTOID || exprType(right) != TEXTOID ||
+		!is_value(p, right) || !bytewise_equality(collation))
 		return unknown();
 	c->value = add_value(p, (Expr *) right);
 	return c;
@@ -415,9 +446,31 @@ parse_bool_test(BifangPushParse *p, BooleanTest *e, bool negate)
 	return c;
 }
 
+/* A use that is a boolean, or a test of a use for NULL. Returns NULL for other nodes. */
+static BifangCond *
+parse_member(BifangPushParse *p, Node *node, bool negate)
+{
+	const NullTest *test = IsA(node, NullTest) ? (const NullTest *) node : NULL;
+	BifangCond found = {0};
+	BifangCond *c;
+
+	if (!match_member(p, test != NULL ? (Node *) test->arg : node, &found))
+		return NULL;
+	if (test != NULL)
+		c = null_test(found.attnum, (test->nulltesttype == IS_NULL) != negate);
+	else if (found.member->call.function == BF_JSON_TEST)
+		c = negate ? unknown() : cond_new(BIFANG_COND_TEST);
+	else
+		c = column_is(p, found.attnum, !negate);
+	c->attnum = found.attnum;
+	c->member = found.member;
+	return c;
+}
+
 BifangCond *
 bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 {
+	BifangCond *member;
 	AttrNumber attnum;
 
 	check_stack_depth();
@@ -429,6 +482,8 @@ bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 		c->value = add_value(p, (Expr *) node);
 		return c;
 	}
+	if ((member = parse_member(p, node, negate)) != NULL)
+		return member;
 	switch (nodeTag(node))
 	{
 		case T_BoolExpr: return parse_connective(p, (BoolExpr *) node, negate);
@@ -461,9 +516,9 @@ bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 	}
 }
 
-/* Could it ever leave out a row? */
+/* Could it ever leave out a row, by columns or else by members? */
 static bool
-is_useful(const BifangCond *c, bool lists)
+is_useful(const BifangCond *c, bool lists, bool members)
 {
 	ListCell *lc;
 
@@ -473,24 +528,37 @@ is_useful(const BifangCond *c, bool lists)
 		case BIFANG_COND_HAS: return lists;
 		case BIFANG_COND_AND:
 			foreach (lc, c->children)
-				if (is_useful(lfirst(lc), lists))
+				if (is_useful(lfirst(lc), lists, members))
 					return true;
 			return false;
 		case BIFANG_COND_OR:
 			foreach (lc, c->children)
-				if (!is_useful(lfirst(lc), lists))
+				if (!is_useful(lfirst(lc), lists, members))
 					return false;
 			return true;
-		default: return true;
+		case BIFANG_COND_VALUE: return true;
+		default: return (c->member != NULL) == members;
 	}
 }
 
-bool
-bifang_push_clause(RelOptInfo *rel, RestrictInfo *rinfo, bool lists)
+static bool
+is_pushed(RelOptInfo *rel, RestrictInfo *rinfo, bool lists, bool members)
 {
 	BifangPushParse p = {.varno = rel->relid};
 
 	if (rinfo->pseudoconstant || !restriction_is_securely_promotable(rinfo, rel))
 		return false;
-	return is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists);
+	return is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists, members);
+}
+
+bool
+bifang_push_clause(RelOptInfo *rel, RestrictInfo *rinfo, bool lists)
+{
+	return is_pushed(rel, rinfo, lists, false);
+}
+
+bool
+bifang_push_member_clause(RelOptInfo *rel, RestrictInfo *rinfo)
+{
+	return GetDatabaseEncoding() == PG_UTF8 && is_pushed(rel, rinfo, false, true);
 }

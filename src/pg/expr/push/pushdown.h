@@ -21,6 +21,9 @@
  *   AND OR NOT                                       the same; NOT is pushed down to the leaves
  *   no column of the table at all                    TRUE or FALSE
  *
+ * A use of a jsonb column (pg/expr/json/use.h) may stand in place of a column. Such conditions are
+ * UNKNOWN in the BfPred, and make a second predicate, over the columns of members (members.c).
+ *
  * A column may stand in a cast that keeps order and value (integer to numeric, date to timestamp,
  * varchar to text ...). A date or timestamp may also stand in ::date, date_trunc, extract(year) and
  * AT TIME ZONE (monotonic.h); the session's time zone is read when the scan starts. Numbers are
@@ -36,6 +39,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/pathnodes.h"
 
+#include "exec/filter/filter.h"
 #include "vec/pred_make.h"
 
 /* What a foreign table's column is in the lake. */
@@ -50,6 +54,9 @@ typedef struct BifangPushdown BifangPushdown;
  * `lists`: the table has an index on the elements of a list. */
 extern bool bifang_push_clause(RelOptInfo *rel, RestrictInfo *rinfo, bool lists);
 
+/* The same for data files that have members of documents as columns. */
+extern bool bifang_push_member_clause(RelOptInfo *rel, RestrictInfo *rinfo);
+
 /* Clauses over range table entry `varno`, lives in the current context. node NULL: only constants
  * have values. */
 extern BifangPushdown *bifang_pushdown_new(List *clauses, Index varno, PlanState *node);
@@ -59,7 +66,11 @@ extern bool bifang_pushdown_eval(BifangPushdown *p, bool explain);
 /* NULL: every row may match. Values are copied into the arena. */
 extern const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg);
-/* The opposite: it may match each row for which a clause is FALSE or NULL. `p` may be NULL. */
+/* Sets the filter's predicate on members, if the clauses have one. `p` may be NULL. */
+extern void bifang_pushdown_members(const BifangPushdown *p, BfArena *a,
+									BifangPushColumnOf column_of, void *arg, BfRowFilter *filter);
+/* The opposite of bifang_pushdown_pred: it may match each row for which a clause is FALSE or NULL.
+ * `p` may be NULL. */
 extern const BfPred *bifang_pushdown_misses(const BifangPushdown *p, BfArena *a,
 											BifangPushColumnOf column_of, void *arg);
 /* The same for one clause. NULL: it has fewer. */

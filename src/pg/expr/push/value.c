@@ -35,9 +35,8 @@ is_number(Oid t)
 		   t == FLOAT8OID;
 }
 
-/* The value times 10^scale, rounded down. The scale of a float is 0. */
-static BfFloor
-scaled_value(Oid type, Datum value, int scale)
+BfFloor
+bifang_push_floor(Oid type, Datum value, int scale)
 {
 	switch (type)
 	{
@@ -67,7 +66,7 @@ compare_number(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison
 														   : DatumGetFloat8(value));
 	if (scale != 0 && is_float)
 		return not_null(m, c);
-	return bf_pred_numbers(m, c, bf_number_span(cmp->op, scaled_value(type, value, scale)));
+	return bf_pred_numbers(m, c, bf_number_span(cmp->op, bifang_push_floor(type, value, scale)));
 }
 
 /* ---- dates and times ---- */
@@ -120,7 +119,7 @@ time_position(const BifangComparison *cmp, Datum value)
 static BfPred *
 compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *cmp, Datum value)
 {
-	const BfFloor at = is_number(cmp->value_type) ? scaled_value(cmp->value_type, value, 0)
+	const BfFloor at = is_number(cmp->value_type) ? bifang_push_floor(cmp->value_type, value, 0)
 												  : (BfFloor){time_position(cmp, value), true};
 	BfNumberSpan i = bf_number_span(cmp->op, at);
 	const bool is_empty = i.low > i.high;

@@ -476,7 +476,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 
 	bifang_check_ctid_use(root, rel, &((RelInfo *) rel->fdw_private)->options, clauses);
 	foreach (lc, scan_clauses)
-		if (is_pushed(rel, lfirst(lc)))
+		if (is_pushed(rel, lfirst(lc)) || (list_member_ptr(rel->baserestrictinfo, lfirst(lc)) &&
+										   bifang_push_member_clause(rel, lfirst(lc))))
 			pushed = lappend(pushed, copyObject(lfirst_node(RestrictInfo, lc)->clause));
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =

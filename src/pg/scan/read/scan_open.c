@@ -120,6 +120,7 @@ BfRowFilter
 bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fields,
 					   BfDeletes *deletes)
 {
+	BfRowFilter filter;
 	const BfPred *below;
 	int32 n_keys = 0;
 	BfError err;
@@ -133,12 +134,15 @@ bifang_scan_row_filter(BifangScan *s, BfArena *a, const BfPred *pred, int32 n_fi
 	BIFANG_CHECK(bf_scan_pred_below(a, pred, n_fields, &below, &err), &err);
 	below = with_bound(s, &m, below, n_fields);
 	BIFANG_CHECK(m.status, &err);
-	return (BfRowFilter){.pred = below,
-						 .prune = s->pred.prune,
-						 .cache = predicate_cache(s, below),
-						 .deletes = deletes,
-						 .counters = &s->open.count->filter,
-						 .bound = s->open.bound};
+	filter = (BfRowFilter){.pred = below,
+						   .prune = s->pred.prune,
+						   .cache = predicate_cache(s, below),
+						   .deletes = deletes,
+						   .counters = &s->open.count->filter,
+						   .bound = s->open.bound};
+	if (bifang_member_columns)
+		bifang_pushdown_members(s->pred.push, a, bifang_scan_push_column, s, &filter);
+	return filter;
 }
 
 BfFilter *
