@@ -332,6 +332,10 @@ bench-bi-growth: stage ## Time and memory of the same queries on ten times the r
 bench-load: stage ## A direct load beside DuckDB's COPY, and its WAL (ROWS=5000000)
 	@test/bench/load.sh
 
+.PHONY: bench-json
+bench-json: stage ## Members of JSON documents beside DuckDB; their load and size beside release 0.4 (ROWS=2000000)
+	@test/bench/json.sh
+
 .PHONY: bench-keys
 bench-keys: stage ## Upserts, look-ups and index size beside a heap and PyIceberg (KEYS=10000000)
 	@test/bench/keys.sh
