@@ -1,0 +1,50 @@
+/*
+ * json/choice.h: which members of some documents are worth a column.
+ *
+ * The paths of a sample are counted, and a member is chosen if all of this holds:
+ *
+ *   - At least 1 in 2048 documents has it, and at least 16 do. Inside a *map*, which is an object
+ *     with more than 768 different keys, 1 in 64 must have it.
+ *   - It lies at most 8 keys deep, and its key has at most 255 bytes.
+ *   - Its values that are no objects have at most 512 bytes on average.
+ *   - It is among the `members_max` most frequent of those members.
+ *
+ * Nothing is chosen from fewer than 200 documents, or if most of them are no objects. The choice
+ * depends only on the documents and their order, and its memory is bounded whatever keys they have.
+ */
+#ifndef BF_JSON_CHOICE_H
+#define BF_JSON_CHOICE_H
+
+#include "json/members.h"
+#include "json/walk.h"
+
+#define BF_CHOICE_MEMBERS_MAX 1024
+#define BF_CHOICE_DEPTH_MAX 8
+#define BF_CHOICE_NAME_BYTES_MAX 255
+#define BF_CHOICE_DOCUMENTS_MIN 200
+
+/* The values that a member has in the sample. */
+typedef struct BfMemberCounts
+{
+	int32_t n;
+	int32_t kinds[BF_JSON_OBJECT + 1]; /* by bf_json_kind */
+	int32_t parts[BF_MEMBER_PARTS];	   /* by bf_member_part_of */
+	int32_t scale_max;				   /* most digits after the point in the part DECIMAL */
+	int64_t bytes;					   /* of the values that are no objects */
+} BfMemberCounts;
+
+typedef struct BfMemberChoice
+{
+	/* It has node 0 alone if nothing was chosen. No node is `whole`, and the nodes inside one
+	 * ascend by the bytes of their names. */
+	BfMemberTree tree;
+	BfMemberCounts *counts; /* by node */
+} BfMemberChoice;
+
+/* Chooses at most members_max <= BF_CHOICE_MEMBERS_MAX members of n texts, which need not be JSON.
+ * The result lives in `a` and borrows nothing. */
+extern BfStatus
+bf_member_choose(BfArena *a, const BfView *documents, int32_t n, int32_t members_max,
+				 BfMemberChoice *out, BfError *err) BF_MUST_CHECK;
+
+#endif
