@@ -256,3 +256,22 @@ bf_base64_decode(BfView text, uint8_t *room, BfView *out)
 	BF_ASSERT(out->len <= text.len);
 	return text.len % 4 != 1;
 }
+
+bool
+bf_utf8_is_valid(BfView text)
+{
+	const uint64_t high_bits = UINT64_C(0x8080808080808080);
+
+	for (uint32_t at = 0, n; at < text.len; at += n)
+	{
+		const uint8_t *p = text.ptr + at;
+
+		if (text.len - at >= 16 && ((bf_load64le(p) | bf_load64le(p + 8)) & high_bits) == 0)
+			n = 16;
+		else if (*p < 0x80)
+			n = 1;
+		else if ((n = bf_utf8_length(p, text.len - at)) == 0)
+			return false;
+	}
+	return true;
+}

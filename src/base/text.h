@@ -67,5 +67,6 @@ extern BfStatus bf_text_uuid(BfBuffer *b, const uint8_t *uuid, BfError *err) BF_
 /* Bytes of the well-formed UTF-8 character at p, where left > 0 can be read; 0 = there is none
  * (RFC 3629: no longer forms than needed, no surrogates, nothing past U+10FFFF). */
 extern uint32_t bf_utf8_length(const uint8_t *p, size_t left);
+extern bool bf_utf8_is_valid(BfView text);
 
 #endif

@@ -49,15 +49,6 @@ typedef struct Trie
 
 /* ---- counting ---- */
 
-static bool
-is_utf8(BfView text)
-{
-	for (uint32_t at = 0, n; at < text.len; at += n)
-		if ((n = bf_utf8_length(text.ptr + at, text.len - at)) == 0)
-			return false;
-	return true;
-}
-
 /* Sets *out to the path of a key in an object, or to 0 if it is not counted. */
 static BfStatus
 find_path(Trie *t, int32_t parent, BfView key, int32_t *out, BfError *err)
@@ -82,7 +73,7 @@ find_path(Trie *t, int32_t parent, BfView key, int32_t *out, BfError *err)
 		}
 	}
 	if (t->n == PATHS_MAX || t->paths[parent].n_keys == KEYS_MAX ||
-		name.len > BF_CHOICE_NAME_BYTES_MAX || !is_utf8(name))
+		name.len > BF_CHOICE_NAME_BYTES_MAX || !bf_utf8_is_valid(name))
 		return BF_OK;
 	BF_TRY_PTR(t->arena, name.ptr, bf_arena_memdup(t->arena, name.ptr, name.len), err);
 	t->paths[t->n] = (Path){.name = name, .parent = parent, .depth = t->paths[parent].depth + 1};
