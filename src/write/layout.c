@@ -3,10 +3,12 @@
  */
 #include "write/layout.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/ascii.h"
+#include "base/minmax.h"
 #include "exec/read/lineage.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/spec/identifier.h"
@@ -111,6 +113,34 @@ choose_bloom_filters(BfArena *a, const BfIceTable *t, const BfSchema *schema,
 	return BF_OK;
 }
 
+static bool
+has_documents(const BfIceMetadata *m, const BfField *f)
+{
+	char key[sizeof BF_DECLARED_TYPE_KEY + 12];
+
+	(void) snprintf(key, sizeof key, BF_DECLARED_TYPE_KEY "%d", f->id);
+	return f->type.kind == BF_KIND_STRING && property_is(m, key, "pg_catalog.jsonb");
+}
+
+/* The texts of a row group are held until it ends, and their members take up to as much again. They
+ * may use the memory that a table without an order does not need for sorting. */
+static BfStatus
+choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, size_t spare_bytes,
+				 BfParquetWriteOptions *o, BfError *err)
+{
+	int32_t *columns;
+
+	if (property_is(m, BF_JSON_MEMBERS_KEY, "false"))
+		return BF_OK;
+	BF_NEW(a, columns, schema->n_fields, err);
+	for (int32_t i = 0; i < schema->n_fields; i++)
+		if (has_documents(m, &schema->fields[i]))
+			columns[o->n_documents++] = i;
+	o->documents = columns;
+	o->document_bytes = BF_MIN(2 * o->row_group_bytes, spare_bytes / 2);
+	return BF_OK;
+}
+
 /* Parquet knows no transforms, and has no place for NaN and -0 in its order. */
 static BfStatus
 tell_order(BfArena *a, const BfSchema *schema, const BfIceSortOrder *order,
@@ -212,6 +242,8 @@ bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_byte
 	BF_TRY(choose_codec(m, &out->parquet, err));
 	choose_sizes(m, memory_bytes, &out->parquet);
 	BF_TRY(choose_bloom_filters(a, t, stored, &out->parquet, err));
+	BF_TRY(choose_documents(a, m, stored, memory_bytes / (out->order.n_fields > 0 ? 4 : 2),
+							&out->parquet, err));
 	BF_TRY(tell_order(a, schema, &out->order, &out->parquet, err));
 	/* Iceberg's vectorized reader, which Spark uses, takes only plain and dictionary pages. */
 	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");

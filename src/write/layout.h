@@ -14,6 +14,10 @@
 
 #define BF_TARGET_FILE_BYTES_MAX ((int64_t) 1 << 40)
 
+/* Table properties. The first is followed by a field's id; see pg/convert/declared.h. */
+#define BF_DECLARED_TYPE_KEY "bifang.declared-type."
+#define BF_JSON_MEMBERS_KEY "write.parquet.json-members.enabled"
+
 typedef struct BfFileLayout
 {
 	BfProjection columns; /* the table's stored columns, and with `lineage` those of row lineage */

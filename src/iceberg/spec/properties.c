@@ -82,6 +82,7 @@ const char *const bf_ice_common_properties[] = {
 	"write.parquet.compression-level",
 	"write.parquet.dict-size-bytes",
 	"write.parquet.encodings",
+	"write.parquet.json-members.enabled",
 	"write.parquet.page-row-limit",
 	"write.parquet.page-size-bytes",
 	"write.parquet.row-group-size-bytes",

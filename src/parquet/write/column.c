@@ -31,6 +31,9 @@ bfi_column_new(BfParquetWriter *w, BfiColumnOut *c, const BfiLeafOut *leaf, BfEr
 	for (int32_t i = 0; i < w->options.n_bloom; i++)
 		if (w->options.bloom[i] == leaf->top && leaf->physical != BFI_BOOLEAN)
 			BF_TRY(bfi_bloom_new(w, &c->bloom, err));
+	for (int32_t i = 0; i < w->options.n_documents; i++)
+		if (w->options.documents[i] == leaf->top)
+			return bfi_documents_new(a, &c->documents, err);
 	return BF_OK;
 }
 
@@ -258,6 +261,8 @@ bfi_column_append(BfParquetWriter *w, BfiColumnOut *c, const BfiPiece *piece, Bf
 	BfiPiece p = *piece;
 
 	BF_ASSERT((leaf->max_rep > 0) == (p.rep != NULL));
+	if (c->documents != NULL)
+		BF_TRY(bfi_documents_hold(c->documents, piece, err));
 	while (p.n_levels > 0)
 	{
 		bool alike =

@@ -87,16 +87,6 @@ bfi_footer_bytes(const BfiFooterOut *f)
 	return f->metas->len + f->column_indexes->len + f->offset_indexes->len + 256;
 }
 
-static BfStatus
-put_bytes(BfParquetWriter *w, const void *bytes, size_t n, BfError *err)
-{
-	if (n == 0)
-		return BF_OK;
-	BF_TRY(w->output.write(w->output.arg, bytes, n, err));
-	w->at += (int64_t) n;
-	return BF_OK;
-}
-
 /* ---- indexes ---- */
 
 static const BfiPageOut *
@@ -353,12 +343,12 @@ write_chunk(BfParquetWriter *w, BfiColumnOut *c, ChunkWritten *at, BfError *err)
 
 		BF_TRY(bfi_page_dictionary_put(w, c, &header, &body, &raw, err));
 		at->raw += raw;
-		BF_TRY(put_bytes(w, header.ptr, header.len, err));
-		BF_TRY(put_bytes(w, body.ptr, body.len, err));
+		BF_TRY(bfi_output_put(w, header.ptr, header.len, err));
+		BF_TRY(bfi_output_put(w, body.ptr, body.len, err));
 	}
 	BF_ASSERT(c->fill.n_levels == 0);
 	at->data = w->at;
-	BF_TRY(put_bytes(w, c->chunk.pages->data, c->chunk.pages->len, err));
+	BF_TRY(bfi_output_put(w, c->chunk.pages->data, c->chunk.pages->len, err));
 	at->stored = w->at - at->start;
 	return BF_OK;
 }
@@ -374,7 +364,7 @@ write_bloom(BfParquetWriter *w, BfiColumnOut *c, ChunkWritten *at, BfError *err)
 	BF_TRY(bfi_bloom_bytes(w, c->bloom, out, err));
 	at->bloom = w->at;
 	at->bloom_bytes = (int32_t) out->len;
-	return put_bytes(w, out->data, out->len, err);
+	return bfi_output_put(w, out->data, out->len, err);
 }
 
 static BfStatus
@@ -425,7 +415,6 @@ static void
 put_chunk(BfiThriftOut *t, const BfiFooterOut *f, const ChunkParts *p, int64_t column_indexes,
 		  int64_t offset_indexes)
 {
-	bfi_put_element_struct(t);
 	bfi_put_i64(t, 2, 0); /* file_offset, which parquet.thrift deprecates */
 	bfi_put_embedded(t, 3, f->metas->data + p->meta, p->meta_bytes);
 	if (p->offset_index_bytes > 0)
@@ -438,7 +427,29 @@ put_chunk(BfiThriftOut *t, const BfiFooterOut *f, const ChunkParts *p, int64_t c
 		bfi_put_i64(t, 6, column_indexes + (int64_t) p->column_index);
 		bfi_put_i32(t, 7, (int32_t) p->column_index_bytes);
 	}
-	bfi_put_struct_end(t);
+}
+
+BfStatus
+bfi_footer_lone_chunk(BfParquetWriter *w, BfiColumnOut *c, BfBuffer *out, BfError *err)
+{
+	BfiFooterOut *f = w->footer;
+	ChunkParts parts = {0};
+	ChunkWritten at;
+	BfiThriftOut t;
+
+	f->metas->len = f->column_indexes->len = f->offset_indexes->len = out->len = 0;
+	BF_TRY(write_chunk(w, c, &at, err));
+	BF_TRY(keep_meta(w, c, &at, &parts, err));
+	if (w->options.page_index && c->chunk.index->len > sizeof(BfiPageOut))
+	{
+		BF_TRY(keep_column_index(f, c, &parts, err));
+		BF_TRY(keep_offset_index(f, c, at.data, &parts, err));
+	}
+	bfi_thrift_begin(&t, out, err);
+	put_chunk(&t, f, &parts, w->at, w->at + parts.column_index_bytes);
+	BF_TRY(bfi_thrift_end(&t));
+	BF_TRY(bfi_output_put(w, f->column_indexes->data, f->column_indexes->len, err));
+	return bfi_output_put(w, f->offset_indexes->data, f->offset_indexes->len, err);
 }
 
 /* The first leaf of each sort column; those below a nested one were refused. */
@@ -486,7 +497,11 @@ put_row_groups(BfiThriftOut *t, const BfParquetWriter *w, int64_t column_indexes
 		bfi_put_element_struct(t);
 		bfi_put_list(t, 1, BFI_T_STRUCT, (size_t) w->n_leaves);
 		for (int32_t i = 0; i < w->n_leaves; i++)
+		{
+			bfi_put_element_struct(t);
 			put_chunk(t, f, parts++, column_indexes, offset_indexes);
+			bfi_put_struct_end(t);
+		}
 		bfi_put_i64(t, 2, group->raw);
 		bfi_put_i64(t, 3, group->rows);
 		put_sorting(t, w);
@@ -545,14 +560,15 @@ bfi_footer_write(BfParquetWriter *w, BfError *err)
 	int64_t offset_indexes;
 	uint32_t len;
 
-	BF_TRY(put_bytes(w, f->column_indexes->data, f->column_indexes->len, err));
+	BF_TRY(bfi_output_put(w, f->column_indexes->data, f->column_indexes->len, err));
 	offset_indexes = w->at;
-	BF_TRY(put_bytes(w, f->offset_indexes->data, f->offset_indexes->len, err));
+	BF_TRY(bfi_output_put(w, f->offset_indexes->data, f->offset_indexes->len, err));
 	BF_ASSERT(w->group_rows == 0 || w->failed);
 	out->len = 0;
 	BF_TRY(put_file_meta(w, column_indexes, offset_indexes, out, err));
 	len = (uint32_t) out->len;
+	BF_TRY(bfi_directory_write(w, (BfView){out->data, len}, err));
 	BF_TRY(bf_buffer_append(out, &len, sizeof len, err));
 	BF_TRY(bf_buffer_append(out, "PAR1", 4, err));
-	return put_bytes(w, out->data, out->len, err);
+	return bfi_output_put(w, out->data, out->len, err);
 }

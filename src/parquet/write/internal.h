@@ -7,6 +7,8 @@
 #ifndef BF_PARQUET_WRITE_INTERNAL_H
 #define BF_PARQUET_WRITE_INTERNAL_H
 
+#include "json/choice.h"
+#include "parquet/directory.h"
 #include "parquet/encode.h"
 #include "parquet/format.h"
 #include "parquet/write/thrift_out.h"
@@ -256,6 +258,7 @@ typedef struct BfiChunkOut
 } BfiChunkOut;
 
 typedef struct BfiBloomOut BfiBloomOut;
+typedef struct BfiDocumentsOut BfiDocumentsOut;
 
 typedef struct BfiColumnOut
 {
@@ -263,7 +266,8 @@ typedef struct BfiColumnOut
 	BfiDictOut dict;
 	BfiFill fill;
 	BfiChunkOut chunk;
-	BfiBloomOut *bloom; /* NULL: none */
+	BfiBloomOut *bloom;			/* NULL: none */
+	BfiDocumentsOut *documents; /* NULL: its members are not stored */
 	/* Of the file. */
 	BfiRange range;
 	int64_t bytes;
@@ -304,12 +308,16 @@ struct BfParquetWriter
 	size_t unchecked_bytes; /* of those, since sizes were last looked at */
 	bool checks_sizes;		/* they are looked at after the current piece */
 	int64_t expected_rows;	/* that a row group is likely to have; 0 = not known yet */
+	bool races_briefly;		/* encodings race on the beginning of a page */
 	struct BfiFooterOut *footer;
-	BfiShare *share; /* NULL: no threads have helped yet */
-	bool failed;	 /* or closed */
+	struct BfiDirectoryOut *directory; /* NULL: no column has documents */
+	BfiShare *share;				   /* NULL: no threads have helped yet */
+	bool failed;					   /* or closed */
 };
 
 extern BfStatus bfi_scratch_new(BfArena *a, BfiScratch *s, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_output_put(BfParquetWriter *w, const void *bytes, size_t n, BfError *err) BF_MUST_CHECK;
 extern size_t bfi_raw_bytes(const BfVector *v, int32_t first, int32_t end);
 extern bool bfi_row_group_is_full(const BfParquetWriter *w);
 extern BfStatus bfi_row_group_end(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
@@ -391,6 +399,10 @@ extern BfStatus bfi_footer_new(BfArena *a, BfiFooterOut **out, BfError *err) BF_
 /* Writes the chunks and filters of a row group whose columns are finished, and keeps what the
  * footer has to say of them. */
 extern BfStatus bfi_footer_row_group(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
+/* Writes a finished chunk that belongs to no row group, and its page index. `out` gets its
+ * ColumnChunk. The writer's footer serves as scratch space. */
+extern BfStatus bfi_footer_lone_chunk(BfParquetWriter *w, BfiColumnOut *c, BfBuffer *out,
+									  BfError *err) BF_MUST_CHECK;
 /* Page indexes and footer. */
 extern BfStatus bfi_footer_write(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
 extern int32_t bfi_footer_row_groups(const BfiFooterOut *f);
@@ -399,6 +411,54 @@ extern BfStatus bfi_footer_splits(BfArena *a, const BfiFooterOut *f, const int64
 								  BfError *err) BF_MUST_CHECK;
 /* Bytes that will come behind the row groups, about. */
 extern size_t bfi_footer_bytes(const BfiFooterOut *f);
+
+/* ---- members of documents ---- */
+
+#define BFI_NODE_PARTS (BFI_PART_DOCUMENTS + 1)
+
+/* The values of one part of a member in a row group. */
+typedef struct BfiPartOut
+{
+	int32_t n;
+	int32_t next_row; /* behind the last that has a value */
+	BfBuffer gaps;	  /* as BFI_PRESENCE_GAPS */
+	BfBuffer values;  /* a zigzag varint for a number; a varint and so many bytes for a text */
+} BfiPartOut;
+
+typedef struct BfiMembersOut
+{
+	BfMemberTree tree;
+	int32_t n_rows;
+	uint8_t *flags;	   /* by node: BFI_NODE_OBJECTS and BFI_NODE_CLOSED */
+	BfiPartOut *parts; /* BFI_NODE_PARTS for each node */
+} BfiMembersOut;
+
+static inline BfiPartOut *
+bfi_parts_of(const BfiMembersOut *m, int32_t node)
+{
+	return m->parts + (size_t) node * BFI_NODE_PARTS;
+}
+
+extern BfStatus bfi_documents_new(BfArena *a, BfiDocumentsOut **out, BfError *err) BF_MUST_CHECK;
+/* Copies the texts of a piece of a flat column. */
+extern BfStatus
+bfi_documents_hold(BfiDocumentsOut *d, const BfiPiece *p, BfError *err) BF_MUST_CHECK;
+extern size_t bfi_documents_bytes(const BfiDocumentsOut *d);
+/* Sets *out to the members of the held texts, which live in `a`, or to NULL if none is chosen. */
+extern BfStatus bfi_documents_members(BfArena *a, const BfiDocumentsOut *d, BfiMembersOut **out,
+									  BfError *err) BF_MUST_CHECK;
+extern void bfi_documents_clear(BfiDocumentsOut *d);
+
+typedef struct BfiDirectoryOut BfiDirectoryOut;
+
+extern BfStatus
+bfi_directory_new(BfParquetWriter *w, BfiDirectoryOut **out, BfError *err) BF_MUST_CHECK;
+/* Writes the member columns of the row group that has just been written. */
+extern BfStatus bfi_directory_row_group(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
+/* `d` may be NULL. */
+extern size_t bfi_directory_bytes(const BfiDirectoryOut *d);
+/* Writes the directory, if the file has members. `footer` is the FileMetaData that will follow. */
+extern BfStatus bfi_directory_write(BfParquetWriter *w, BfView footer, BfError *err) BF_MUST_CHECK;
 
 /* ---- Bloom filters ---- */
 

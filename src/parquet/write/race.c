@@ -44,6 +44,8 @@ static const Racer racers[] = {
 
 /* The quickest tells encodings apart as well as any. */
 #define RACE_LEVEL 1
+/* A brief race, for the hundreds of small chunks of members, encodes only so many values. */
+#define BRIEF_VALUES 512
 
 /* Bytes of something, as they are and compressed. */
 typedef struct Bytes
@@ -76,8 +78,11 @@ static BfStatus
 race_values(BfParquetWriter *w, BfiNative *native, BfiChunkOut *k, Bytes *best, BfError *err)
 {
 	bool counts_bytes = k->codec == BF_CODEC_ZSTD || k->codec == BF_CODEC_GZIP;
+	const int32_t n = native->n;
 	double fewest = INFINITY;
 
+	if (w->races_briefly && n > BRIEF_VALUES)
+		native->n = BRIEF_VALUES;
 	for (int32_t i = 0; i < N_RACERS; i++)
 	{
 		const Racer *r = &racers[i];
@@ -100,6 +105,9 @@ race_values(BfParquetWriter *w, BfiNative *native, BfiChunkOut *k, Bytes *best, 
 		}
 	}
 	BF_ASSERT(fewest < INFINITY);
+	best->raw *= (double) n / native->n;
+	best->packed *= (double) n / native->n;
+	native->n = n;
 	native->aligned = k->aligned;
 	return BF_OK;
 }
@@ -168,7 +176,8 @@ race_dictionary(BfParquetWriter *w, BfiColumnOut *c, const BfiNative *native, do
 	entries = different(n, half, c->dict.n, rows);
 	BF_ASSERT(c->dict.n > 0 && entries >= c->dict.n);
 	each = (double) c->dict.plain->len / c->dict.n;
-	if (entries * each > (double) w->options.dictionary_bytes)
+	if (entries * each > (double) w->options.dictionary_bytes ||
+		(w->races_briefly && entries > rows / 2))
 		return BF_OK;
 	codes.values = c->fill.codes->data;
 	w->scratch.encoded->len = 0;
@@ -216,8 +225,8 @@ choose_level(BfParquetWriter *w, BfiColumnOut *c, const BfiNative *values, BfErr
 	BfiNative codes = {.n = values->n, .values = c->fill.codes->data};
 	Bytes slow, quick;
 
-	c->chunk.level = w->options.level;
-	if (c->chunk.codec != BF_CODEC_ZSTD)
+	c->chunk.level = w->races_briefly ? RACE_LEVEL : w->options.level;
+	if (c->chunk.codec != BF_CODEC_ZSTD || w->races_briefly)
 		return BF_OK;
 	w->scratch.encoded->len = 0;
 	BF_TRY(bfi_encode_values(dict ? BFI_RLE_DICTIONARY : c->chunk.encoding, dict ? &codes : values,

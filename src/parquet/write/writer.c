@@ -18,6 +18,7 @@ const BfParquetWriteOptions bf_parquet_write_defaults = {
 	.row_group_bytes = (size_t) 32 << 20,
 	.row_group_rows = 1 << 20,
 	.dictionary_bytes = (size_t) 1 << 20,
+	.document_bytes = (size_t) 64 << 20,
 	.page_version = 1,
 	.page_index = true,
 	.checksums = true,
@@ -45,7 +46,7 @@ check_options(const BfSchema *schema, const BfParquetWriteOptions *o, BfError *e
 						bf_codec_name(o->codec));
 	if (o->page_bytes < 1 || o->page_rows < 1 || o->row_group_bytes < 1 || o->row_group_rows < 1 ||
 		o->page_bytes > SCRATCH_BYTES_MAX / 4 || o->dictionary_bytes > SCRATCH_BYTES_MAX / 4 ||
-		o->page_rows > 1 << 24)
+		o->page_rows > 1 << 24 || o->document_bytes > SCRATCH_BYTES_MAX)
 		return bf_error(err, BF_ERR_VALUE, "sizes of pages or row groups are out of range");
 	if (o->page_version != 1 && o->page_version != 2)
 		return bf_error(err, BF_ERR_VALUE, "data pages of version %d", o->page_version);
@@ -58,6 +59,11 @@ check_options(const BfSchema *schema, const BfParquetWriteOptions *o, BfError *e
 	for (int32_t i = 0; i < o->n_bloom; i++)
 		if (!is_flat_column(schema, o->bloom[i]))
 			return bf_error(err, BF_ERR_VALUE, "a Bloom filter of column number %d", o->bloom[i]);
+	for (int32_t i = 0; i < o->n_documents; i++)
+		if (!is_flat_column(schema, o->documents[i]) ||
+			(schema->fields[o->documents[i]].type.kind != BF_KIND_STRING &&
+			 schema->fields[o->documents[i]].type.kind != BF_KIND_JSON))
+			return bf_error(err, BF_ERR_VALUE, "documents in column number %d", o->documents[i]);
 	for (int32_t i = 0; i < o->n_sort; i++)
 		if (!is_flat_column(schema, o->sort[i].column))
 			return bf_error(err, BF_ERR_VALUE, "sorted by column number %d", o->sort[i].column);
@@ -107,9 +113,20 @@ bf_parquet_writer_new(BfArena *a, BfOutput output, const BfSchema *schema,
 	BF_TRY(new_columns(w, err));
 	BF_TRY(bfi_shred_new(a, &w->shred, err));
 	BF_TRY(bfi_footer_new(a, &w->footer, err));
-	BF_TRY(output.write(output.arg, "PAR1", 4, err));
-	w->at = 4;
+	if (w->options.n_documents > 0)
+		BF_TRY(bfi_directory_new(w, &w->directory, err));
+	BF_TRY(bfi_output_put(w, "PAR1", 4, err));
 	*out = w;
+	return BF_OK;
+}
+
+BfStatus
+bfi_output_put(BfParquetWriter *w, const void *bytes, size_t n, BfError *err)
+{
+	if (n == 0)
+		return BF_OK;
+	BF_TRY(w->output.write(w->output.arg, bytes, n, err));
+	w->at += (int64_t) n;
 	return BF_OK;
 }
 
@@ -131,6 +148,7 @@ bfi_row_group_end(BfParquetWriter *w, BfError *err)
 		if (bfi_column_finish(w, &w->columns[i], err) != BF_OK)
 			return bf_error_column(err, w->leaves[i].path[0]);
 	BF_TRY(bfi_footer_row_group(w, err));
+	BF_TRY(bfi_directory_row_group(w, err));
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		bfi_column_begin(w, &w->columns[i]);
 	w->expected_rows = w->group_rows;
@@ -199,7 +217,12 @@ limit_piece(BfParquetWriter *w, const BfBatch *batch, BfiRows *rows)
 bool
 bfi_row_group_is_full(const BfParquetWriter *w)
 {
-	return held_bytes(w) >= w->options.row_group_bytes ||
+	size_t documents = 0;
+
+	for (int32_t i = 0; i < w->n_leaves; i++)
+		if (w->columns[i].documents != NULL)
+			documents += bfi_documents_bytes(w->columns[i].documents);
+	return held_bytes(w) >= w->options.row_group_bytes || documents > w->options.document_bytes ||
 		   (w->group_bytes >= GROUP_RAW_BYTES && w->group_bytes >= w->options.row_group_bytes);
 }
 
@@ -275,7 +298,7 @@ bf_parquet_writer_rows(const BfParquetWriter *w)
 int64_t
 bf_parquet_writer_bytes(const BfParquetWriter *w)
 {
-	size_t n = bfi_footer_bytes(w->footer);
+	size_t n = bfi_footer_bytes(w->footer) + bfi_directory_bytes(w->directory);
 
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		n += w->columns[i].chunk.pages->len;

@@ -66,6 +66,12 @@ typedef struct BfParquetWriteOptions
 	int32_t n_bloom;
 	double bloom_false; /* how often a filter may say "perhaps" of what is not there; 0.01 */
 
+	/* Columns of JSON texts whose frequent members are stored as columns too (../directory.h), by
+	 * index into the schema. A row group also ends when it holds document_bytes of these texts. */
+	const int32_t *documents;
+	int32_t n_documents;
+	size_t document_bytes; /* 64 MiB */
+
 	/* What the rows are sorted by, if they are: only said in the file. */
 	const BfParquetSort *sort;
 	int32_t n_sort;
