@@ -43,3 +43,14 @@ bf_file_read(BfArena *a, const BfOpenFile *f, const BfFileRead *read, BfReader *
 		return bf_keep_reader(a, read->kept, filter, read->n_rows_estimated, below, out, err);
 	return bf_filter_reader(a, filter, below, out, err);
 }
+
+BfStatus
+bf_file_member_places(BfArena *a, const BfOpenFile *f, const BfField *field, bool *in_columns,
+					  bool *in_text, BfError *err)
+{
+	if (f->format->row_groups != NULL)
+		return f->format->row_groups->member_places(a, f, field, in_columns, in_text, err);
+	for (int32_t node = 0; node < field->members->n; node++)
+		in_text[node] = true;
+	return BF_OK;
+}

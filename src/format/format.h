@@ -106,6 +106,9 @@ typedef struct BfRowGroupCalls
 	/* Starts to fetch what a reader of the remote file needs first, and sets *bytes to its size. */
 	BfStatus (*prefetch)(BfArena *a, const BfOpenFile *f, const BfFileRead *read, int64_t *bytes,
 						 BfError *err);
+	/* As bf_file_member_places. */
+	BfStatus (*member_places)(BfArena *a, const BfOpenFile *f, const BfField *field,
+							  bool *in_columns, bool *in_text, BfError *err);
 	/* As bf_file_peek. */
 	bool (*peek)(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out);
 	/* A number that grows when readers have added to the statistics of a cached footer. */
@@ -165,6 +168,12 @@ extern BfStatus bf_file_expect_rows(BfOpenFile *f, int64_t n, BfError *err) BF_M
  */
 extern BfStatus bf_file_read(BfArena *a, const BfOpenFile *f, const BfFileRead *read,
 							 BfReader **out, BfError *err) BF_MUST_CHECK;
+
+/* For each node of field->members: sets in_columns[node] if some row group can give it without the
+ * documents' texts, and in_text[node] if some cannot. Nothing is cleared, so calls for several
+ * files add up. `field` is as in a projection. A remote file may be read. */
+extern BfStatus bf_file_member_places(BfArena *a, const BfOpenFile *f, const BfField *field,
+									  bool *in_columns, bool *in_text, BfError *err) BF_MUST_CHECK;
 
 /* The range for a format that first reads the end of a file. */
 static inline BfStoreRange

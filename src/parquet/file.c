@@ -42,13 +42,33 @@ tail_of(const BfSource *source)
 	return (BfStoreRange){size - len, len};
 }
 
+/* Copies the footer, and what a directory of members has in front of it. The n bytes at `read` end
+ * where the footer does. */
+static BfStatus
+keep_footer(BfParquetFile *f, uint32_t len, const uint8_t *read, size_t n, BfError *err)
+{
+	const size_t before =
+		f->footer.pos < (int64_t) sizeof(BfiDirectoryTrailer) ? 0 : sizeof(BfiDirectoryTrailer);
+	uint8_t *copy;
+
+	if (len + before <= n)
+	{
+		BF_TRY_PTR(f->arena, copy, bf_arena_memdup(f->arena, read + n - len, len), err);
+		f->footer.bytes = (BfView){copy, len};
+		return bfi_directory_open(f, read, n - len, err);
+	}
+	BF_NEW_RAW(f->arena, copy, before + len, err);
+	BF_TRY(bf_source_read(f->source, f->footer.pos - (int64_t) before, copy, before + len, err));
+	f->footer.bytes = (BfView){copy + before, len};
+	return bfi_directory_open(f, copy, before, err);
+}
+
 static BfStatus
 read_footer(BfParquetFile *f, BfError *err)
 {
 	int64_t size;
 	int64_t tail;
 	const uint8_t *p;
-	uint8_t *copy;
 	uint32_t len;
 
 	BF_TRY(bf_source_confirm_size(f->source, tail_of(f->source), err));
@@ -70,13 +90,7 @@ read_footer(BfParquetFile *f, BfError *err)
 				   f->limits.footer_bytes_max);
 	f->footer.pos = size - TAIL_BYTES - (int64_t) len;
 	BF_ASSERT(f->footer.pos >= 0 && f->footer.pos + (int64_t) len < size);
-	BF_NEW_RAW(f->arena, copy, len, err);
-	if ((int64_t) len + TAIL_BYTES <= tail)
-		memcpy(copy, p + tail - TAIL_BYTES - len, len);
-	else
-		BF_TRY(bf_source_read(f->source, f->footer.pos, copy, len, err));
-	f->footer.bytes = (BfView){copy, len};
-	return BF_OK;
+	return keep_footer(f, len, p, (size_t) tail - TAIL_BYTES, err);
 }
 
 /* Walks the columns of a row group, noting where each chunk begins. */
@@ -324,7 +338,7 @@ bf_parquet_open_known(BfArena *a, const BfParquetFile *known, BfSource *source, 
 	f->arena = a;
 	f->source = source;
 	*out = f;
-	return BF_OK;
+	return bfi_directory_reopen(f, err);
 }
 
 BfStatus

@@ -8,8 +8,10 @@
 #ifndef BF_PARQUET_INTERNAL_H
 #define BF_PARQUET_INTERNAL_H
 
+#include "parquet/directory.h"
 #include "parquet/encoding/encoding.h"
 #include "parquet/format.h"
+#include "parquet/members.h"
 #include "parquet/parquet.h"
 #include "parquet/prune.h"
 #include "vec/mapping.h"
@@ -166,6 +168,15 @@ typedef struct BfiChunkStats
 	int64_t max;
 } BfiChunkStats;
 
+/* Where the directory of members is (directory.h). It has no entries if the file has none. */
+typedef struct BfiDirectory
+{
+	int64_t pos;
+	BfiDirectoryTrailer trailer;
+	const uint8_t *bytes; /* the blocks and the table, in the footer's arena; NULL: not kept */
+	BfBuffer *fetched;	  /* the same for one opening of a remote file, once it is read; or NULL */
+} BfiDirectory;
+
 /* As the footer has it; all of it lasts as long as the arena. */
 struct BfParquetFile
 {
@@ -176,7 +187,9 @@ struct BfParquetFile
 	BfStash *stash;			/* borrowed; NULL: no pages are shared */
 	BfView identity;
 	BfiFooter footer;
-	int64_t n_rows; /* sum over the row groups */
+	BfiDirectory directory;
+	bool is_of_members; /* made by bfi_member_chunks_new */
+	int64_t n_rows;		/* sum over the row groups */
 	int32_t n_row_groups;
 	BfiRowGroup *row_groups;
 	uint32_t *chunk_at; /* row group * n_leaves + leaf: where its ColumnChunk is in the footer */
@@ -487,6 +500,60 @@ extern BfStatus bfi_levels_seek(BfiColumn *c, int64_t row, BfError *err) BF_MUST
 /* The levels and values of the next n rows: c->levels->used levels then are the batch's. last: the
  * row group has no more. */
 extern BfStatus bfi_levels_read(BfiColumn *c, int32_t n, bool last, BfError *err) BF_MUST_CHECK;
+
+/* Is it worth reading only the rows whose bits are set? */
+extern bool bfi_rows_are_sparse(const uint64_t *rows, int32_t n);
+
+/* ---- members of documents (directory.c) ---- */
+
+typedef struct BfiMemberNode
+{
+	BfView name;
+	uint8_t flags;
+	BfCursor parts;
+	BfCursor inside; /* the nodes */
+} BfiMemberNode;
+
+typedef struct BfiMemberPart
+{
+	int64_t n_values;
+	BfiPresence presence; /* zero if all rows have a value */
+	bool is_constant;
+	BfView bytes; /* the constant, or the ColumnChunk */
+} BfiMemberPart;
+
+static inline BfValue
+bfi_member_constant(const BfiMemberPart *p, BfType type)
+{
+	return type.kind == BF_KIND_INT64
+			   ? (BfValue){.type = type, .v.i64 = (int64_t) bf_load64le(p->bytes.ptr)}
+			   : (BfValue){.type = type, .v.view = p->bytes};
+}
+
+/* Looks for a directory in the n bytes before the footer, which has been read. */
+extern BfStatus
+bfi_directory_open(BfParquetFile *f, const uint8_t *before, size_t n, BfError *err) BF_MUST_CHECK;
+/* For a copy of an open file that has got another source and arena. */
+extern BfStatus bfi_directory_reopen(BfParquetFile *f, BfError *err) BF_MUST_CHECK;
+/* Sets *out to the block of a column in a row group, which may lie in `room`. It is empty if there
+ * is none. */
+extern BfStatus bfi_directory_block(const BfParquetFile *f, int32_t rg, int32_t field,
+									BfBuffer *room, BfCursor *out, BfError *err) BF_MUST_CHECK;
+/* These decode what is at the cursor, and leave it behind that. */
+extern BfStatus bfi_directory_node(BfCursor *c, BfiMemberNode *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_directory_part(const BfParquetFile *f, BfCursor *c, int64_t n_rows, int part,
+								   BfiMemberPart *out, BfError *err) BF_MUST_CHECK;
+/* Fills `bits` with a bit for each row, of which n_values are set, and BFI_SLACK bytes. */
+extern BfStatus
+bfi_presence_read(const BfiShared *shared, const BfiMemberPart *part, int64_t n_rows,
+				  BfBuffer *room, BfBuffer *bits, BfError *err) BF_MUST_CHECK;
+/* Makes a file by which n chunks of members are read as ordinary ones. It has a leaf for each
+ * BfMemberPart, a row group for each chunk, and a block of the directory as its footer. */
+extern BfStatus bfi_member_chunks_new(BfArena *a, const BfParquetFile *f, int32_t n,
+									  BfParquetFile *out, BfError *err) BF_MUST_CHECK;
+/* Makes a part of the block the chunk of leaf `part` in row group i of that file. */
+extern void bfi_member_chunks_set(BfParquetFile *chunks, const BfCursor *block, int32_t i, int part,
+								  const BfiMemberPart *is);
 
 /* ---- nested columns ---- */
 

@@ -49,7 +49,8 @@ static BfStashKey
 key_of(const BfiColumn *c)
 {
 	return (BfStashKey){c->file->identity,
-						{c->page.at, c->chunk.rg, c->leaf_index, c->file->limits.verify_crc}};
+						{c->page.at, c->file->is_of_members ? -1 : c->chunk.rg, c->leaf_index,
+						 c->file->limits.verify_crc}};
 }
 
 static const BfiKeptPage *

@@ -125,6 +125,10 @@ typedef struct BfParquetCounters
 {
 	int64_t row_groups_read;
 	int64_t row_groups_by_footer; /* of which that said all that was wanted */
+	/* Once for each column of which only members were wanted: they came from their own columns, or
+	 * the documents were read. */
+	int64_t row_groups_by_members;
+	int64_t row_groups_by_text;
 	int64_t pages_read;
 	int64_t pages_decompressed;
 	int64_t pages_side_by_side; /* at the same time, on threads of the host */
@@ -151,6 +155,9 @@ extern BfStatus bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const i
 										   const BfMapping *const *mappings, int32_t n_columns,
 										   BfParquetCounters *counters, BfParquetScan **out,
 										   BfError *err) BF_MUST_CHECK;
+/* Leaves a column out of what is announced from now on, and out of the row groups that the scan is
+ * positioned at. Its vector is unspecified there. */
+extern void bf_parquet_scan_omit(BfParquetScan *s, int32_t column, bool omitted);
 /* Positions the scan at the start of a row group; any order, also again. */
 extern BfStatus bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err) BF_MUST_CHECK;
 /* The next at most BF_BATCH_ROWS rows of the row group; *out = NULL at its end. Valid until the

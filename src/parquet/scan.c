@@ -11,6 +11,8 @@ typedef struct ScanColumn
 	int32_t leaf; /* -1: nested */
 	BfiColumn flat;
 	BfiNested *nested;
+	bool omitted; /* bf_parquet_scan_omit */
+	bool absent;  /* it was omitted when the row group began */
 } ScanColumn;
 
 struct BfParquetScan
@@ -88,8 +90,32 @@ leave_pages(void *arg)
 	const BfParquetScan *s = arg;
 
 	for (int32_t i = 0; i < s->n_columns && s->row < s->n_rows; i++)
-		if (s->columns[i].nested == NULL)
+		if (s->columns[i].nested == NULL && !s->columns[i].absent)
 			bfi_kept_leave(&s->columns[i].flat);
+}
+
+static void
+list_leaves(BfParquetScan *s)
+{
+	s->remote.n = 0;
+	for (const ScanColumn *c = s->columns; c < s->columns + s->n_columns; c++)
+	{
+		if (c->omitted)
+			continue;
+		if (c->nested != NULL)
+			bfi_nested_leaves(c->nested, &s->remote);
+		else
+			s->remote.leaves[s->remote.n++] = c->leaf;
+	}
+}
+
+void
+bf_parquet_scan_omit(BfParquetScan *s, int32_t column, bool omitted)
+{
+	BF_ASSERT(column >= 0 && column < s->n_columns);
+	s->columns[column].omitted = omitted;
+	if (s->remote.leaves != NULL)
+		list_leaves(s);
 }
 
 static BfStatus
@@ -101,11 +127,7 @@ find_leaves(BfArena *a, BfParquetScan *s, BfError *err)
 	for (int32_t i = 0; i < s->n_columns; i++)
 		n += s->columns[i].nested != NULL ? f->tree.n_leaves : 1;
 	BF_NEW_RAW(a, s->remote.leaves, n, err);
-	for (int32_t i = 0; i < s->n_columns; i++)
-		if (s->columns[i].nested != NULL)
-			bfi_nested_leaves(s->columns[i].nested, &s->remote);
-		else
-			s->remote.leaves[s->remote.n++] = s->columns[i].leaf;
+	list_leaves(s);
 	return BF_OK;
 }
 
@@ -203,6 +225,8 @@ bf_parquet_check_rows(BfParquetFile *f, int32_t rg, BfError *err)
 static int64_t
 text_bytes(const ScanColumn *c)
 {
+	if (c->absent)
+		return 0;
 	return c->nested != NULL ? bfi_nested_text_bytes(c->nested) : c->flat.chunk.text_bytes;
 }
 
@@ -237,9 +261,13 @@ bf_parquet_scan_row_group(BfParquetScan *s, int32_t rg, BfError *err)
 	for (int32_t i = 0; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];
-		BfStatus status = c->nested != NULL ? bfi_nested_open(c->nested, rg, err)
-											: bfi_column_open(&c->flat, rg, err);
+		BfStatus status;
 
+		c->absent = c->omitted;
+		if (c->absent)
+			continue;
+		status = c->nested != NULL ? bfi_nested_open(c->nested, rg, err)
+								   : bfi_column_open(&c->flat, rg, err);
 		if (status != BF_OK)
 			return in_column(s->file, c, -1, err);
 	}
@@ -305,7 +333,7 @@ expect_columns(BfParquetScan *s, int32_t first, int32_t end)
 	int32_t n = 0;
 
 	for (int32_t i = first; i < s->n_columns; i++)
-		if (s->columns[i].nested == NULL)
+		if (s->columns[i].nested == NULL && !s->columns[i].absent)
 		{
 			s->flats[n++] = &s->columns[i].flat;
 			n_needed += i < end;
@@ -326,6 +354,8 @@ choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 		bool early = i < s->n_early || (wide && c->nested != NULL);
 		int32_t room = *n;
 
+		if (c->absent)
+			continue;
 		if (early)
 			BF_TRY(seek_column(s, c, s->row, err));
 		if (c->nested == NULL)
@@ -382,7 +412,8 @@ next_early(BfParquetScan *s, int32_t n, BfError *err)
 	s->batch.n_rows = n;
 	s->row += n;
 	for (int32_t i = 0; i < s->n_early; i++)
-		BF_TRY(read_column(s, i, NULL, err));
+		if (!s->columns[i].absent)
+			BF_TRY(read_column(s, i, NULL, err));
 	s->shared.counters->rows_decoded += n;
 	return BF_OK;
 }
@@ -420,8 +451,8 @@ bf_parquet_scan_next(BfParquetScan *s, const BfBatch **out, BfError *err)
 /* Reading by runs of wanted rows costs something per run, as much as some ten values: is it worth
  * it?
  */
-static bool
-is_sparse(const uint64_t *rows, int32_t n)
+bool
+bfi_rows_are_sparse(const uint64_t *rows, int32_t n)
 {
 	int32_t wanted = 0;
 	int32_t runs = 0;
@@ -449,7 +480,7 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 	if (!s->late_begun)
 		expect_columns(s, s->n_early, s->n_columns);
 	s->late_begun = true;
-	first = rows != NULL && is_sparse(rows, s->batch.n_rows)
+	first = rows != NULL && bfi_rows_are_sparse(rows, s->batch.n_rows)
 				? bf_bits_next(rows, s->batch.n_rows, 0)
 				: -1;
 	if (first < 0)
@@ -460,9 +491,12 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 	for (int32_t i = s->n_early; i < s->n_columns; i++)
 	{
 		ScanColumn *c = &s->columns[i];
-		BfStatus status = seek_column(s, c, c->nested == NULL ? start + first : start, err);
+		BfStatus status;
 		int32_t room; /* more or less: the batch has its rows already */
 
+		if (c->absent)
+			continue;
+		status = seek_column(s, c, c->nested == NULL ? start + first : start, err);
 		if (status == BF_OK && c->nested != NULL &&
 			bfi_nested_begin(c->nested, s->batch.n_rows, &room, err) != BF_OK)
 			status = in_column(s->file, c, -1, err);
@@ -506,7 +540,7 @@ bf_parquet_scan_dictionary(BfParquetScan *s, int32_t column, const BfVector **ou
 
 	BF_ASSERT(column >= 0 && column < s->n_columns);
 	*out = NULL;
-	if (c->nested != NULL || !c->flat.chunk.all_dictionary)
+	if (c->nested != NULL || c->absent || !c->flat.chunk.all_dictionary)
 		return BF_OK;
 	if (bfi_page_dictionary(&c->flat, err) != BF_OK)
 		return in_column(s->file, c, -1, err);

@@ -182,6 +182,19 @@ bf_filter_decides(const BfFilter *f, int32_t i)
 	return f->decides[i];
 }
 
+bool
+bf_filter_is_key(const BfFilter *f, int32_t i)
+{
+	int32_t n_keys = 0;
+
+	if (f->deletes != NULL)
+		(void) bf_deletes_fields(f->deletes, &n_keys);
+	for (int32_t k = 0; k < n_keys; k++)
+		if (f->delete_columns[k] == i)
+			return true;
+	return false;
+}
+
 const BfPred *
 bf_filter_bounds(const BfFilter *f)
 {
@@ -225,9 +238,10 @@ static const BfVector *
 pred_column(void *arg, int32_t field)
 {
 	const BfFilter *f = arg;
+	const BfVector *v = &f->batch->cols[f->pred_columns[field]];
 
 	BF_ASSERT(f->pred_columns[field] >= 0);
-	return &f->batch->cols[f->pred_columns[field]];
+	return v->n > 0 ? v : NULL;
 }
 
 static const BfVector *

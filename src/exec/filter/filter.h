@@ -69,8 +69,8 @@ typedef struct BfRowFilter
 	 * are integers of some kind. Such batches (BfBatch.n_unseen) don't go through the predicate. */
 	bool extremes;
 	bool null_counts; /* with extremes: and how many values each column has */
-	/* A further predicate, for readers of files that have members as columns. Its fields are indexes
-	 * into `member_columns`. All of it is borrowed; NULL: there is none. */
+	/* A further predicate, for readers of files that have members as columns. Its fields are
+	 * indexes into `member_columns`. All of it is borrowed; NULL: there is none. */
 	const BfPred *member_pred;
 	const BfMemberColumn *member_columns;
 	int32_t n_member_columns;
@@ -89,6 +89,8 @@ extern const BfProjection *bf_filter_projection(const BfFilter *f);
 extern int32_t bf_filter_n_outputs(const BfFilter *f);
 /* Is the i-th column of that one of those that decide? */
 extern bool bf_filter_decides(const BfFilter *f, int32_t i);
+/* Do equality deletes compare that column? */
+extern bool bf_filter_is_key(const BfFilter *f, int32_t i);
 /* What rows must be like, for whoever knows bounds of some of them; NULL: bounds don't count. */
 extern const BfPred *bf_filter_bounds(const BfFilter *f);
 /* The predicate cache for the file that is read, or NULL. Narrowing notes misses there from now on:
@@ -99,7 +101,8 @@ extern BfStatus bf_filter_misses(BfArena *a, BfFilter *f, const BfMissesFile *fi
 extern bool bf_filter_any(const BfFilter *f);
 /* Which rows of a batch count: sets their bits, of BF_VALIDITY_WORDS words, and clears all others;
  * *n = how many. The batch has the vectors of the projection, of which only those that decide are
- * looked at; rows that it does not select itself don't count. */
+ * looked at; rows that it does not select itself don't count. A vector of the predicate that has no
+ * rows may match in all. */
 extern BfStatus bf_filter_narrow(BfFilter *f, const BfBatch *b, uint64_t *rows, int32_t *n,
 								 BfError *err) BF_MUST_CHECK;
 

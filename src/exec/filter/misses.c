@@ -59,6 +59,21 @@ spell_value(Spelling *s, const BfValue *v)
 }
 
 static void
+spell_member(Spelling *s, const BfMemberColumn *member)
+{
+	const int32_t n_names = member != NULL ? member->n_names : -1;
+
+	put(s, &n_names, sizeof n_names);
+	if (member != NULL)
+		put(s, &member->part, sizeof member->part);
+	for (int32_t i = 0; i < n_names; i++)
+	{
+		put(s, &member->names[i].len, sizeof member->names[i].len);
+		put(s, member->names[i].ptr, member->names[i].len);
+	}
+}
+
+static void
 spell_leaf(Spelling *s, const BfPred *p)
 {
 	int32_t column = s->file->column_of(s->file->arg, p->field);
@@ -66,6 +81,7 @@ spell_leaf(Spelling *s, const BfPred *p)
 	BF_ASSERT(p->field >= 0 && p->field < s->schema->n_fields);
 	s->refused |= column < 0;
 	put(s, &column, sizeof column);
+	spell_member(s, s->file->member_of != NULL ? s->file->member_of(s->file->arg, p->field) : NULL);
 	put(s, &s->schema->fields[p->field].type, sizeof(BfType));
 	put(s, &p->n_values, sizeof p->n_values);
 	for (int32_t i = 0; i < p->n_values && !s->refused; i++)

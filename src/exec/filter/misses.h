@@ -15,6 +15,7 @@
 
 #include "base/rangeset.h"
 #include "base/stash.h"
+#include "json/members.h"
 #include "vec/pred.h"
 
 typedef struct BfMisses BfMisses;
@@ -26,6 +27,8 @@ typedef struct BfMissesFile
 	/* The file's column that a field of the predicate is; -1: none. */
 	int32_t (*column_of)(const void *arg, int32_t field);
 	const void *arg;
+	/* The member of that column that the field is, or NULL. The function may be NULL too. */
+	const BfMemberColumn *(*member_of)(const void *arg, int32_t field);
 } BfMissesFile;
 
 /* *out = NULL where nothing can be kept: the predicate is very long, or about a column that the

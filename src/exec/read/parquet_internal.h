@@ -12,23 +12,53 @@
 #include "base/rangeset.h"
 #include "exec/read/parquet_reader.h"
 #include "exec/read/resolve.h"
-#include "parquet/prune.h"
+#include "parquet/members.h"
 #include "vec/mapping.h"
+
+/* A reader asks about the members of its current row group, and of those that it announces. */
+typedef enum BfiLook
+{
+	BFI_LOOK_HERE,
+	BFI_LOOK_AHEAD,
+	BFI_LOOKS
+} BfiLook;
+
+/* A column of documents of which members are wanted; see parquet_members.c. */
+typedef struct BfiDocuments
+{
+	int32_t field;	/* of the table's schema */
+	int32_t column; /* of the file */
+	int32_t input;	/* of the documents themselves; -1: only the predicate wants members */
+	const BfMemberTree *tree; /* NULL: that input is always text */
+	int32_t n_parts;
+	BfMemberColumn *parts;
+	bool *in_pred;	   /* by part */
+	bool *marked;	   /* by part; scratch */
+	BfVector *vectors; /* by part; one without rows has not been read for this batch */
+	BfParquetMembers *readers[BFI_LOOKS]; /* NULL: the file has no members */
+	bool by_members[BFI_LOOKS];			  /* the row group has the whole tree */
+} BfiDocuments;
 
 typedef struct BfiInput
 {
-	BfiResolved is;
-	int32_t scan_column; /* -1: constant, or not read */
+	BfiResolved is;				  /* of a member, only the `column` of its documents, and `want` */
+	int32_t scan_column;		  /* -1: constant, or not read */
+	const BfMemberColumn *member; /* of the predicate; NULL: the input is a column */
+	BfiDocuments *documents;	  /* that the input is, or is a member of; may be NULL */
+	int32_t part;				  /* of a member, among those of its documents */
 } BfiInput;
 
 /* What the file is asked before its rows are. */
 typedef struct BfiParquetPred
 {
-	const BfPred *tree;		/* NULL: nothing is pruned */
-	uint32_t prune;			/* of BF_PRUNE_ */
-	int32_t n_fields;		/* of the table's schema */
-	int32_t *inputs;		/* per field of the table's schema, -1: not in the predicate */
-	int32_t ranked;			/* the field by which row groups are in order */
+	const BfPred *tree;			   /* NULL: nothing is pruned */
+	uint32_t prune;				   /* of BF_PRUNE_ */
+	int32_t n_fields;			   /* of the table's schema */
+	int32_t *inputs;			   /* per field of the table's schema, -1: not in the predicate */
+	int32_t ranked;				   /* the field by which row groups are in order */
+	const BfMemberColumn *members; /* the schema's fields from first_member on */
+	int32_t first_member;
+	int32_t n_members;
 	const BfRangeSet *only; /* the positions that are read; NULL: the tree decides */
 } BfiParquetPred;
 
@@ -85,11 +115,14 @@ typedef struct BfiParquetReader
 	int32_t n_columns; /* inputs whose vectors are wanted */
 	int32_t n_inputs;
 	BfiInput *inputs;
+	int32_t n_documents;
+	BfiDocuments *documents;
 	int32_t n_outputs;
 	BfBatch batch;	/* of n_columns vectors, the outputs first */
 	uint64_t *rows; /* BF_VALIDITY_WORDS: which of the batch count */
 } BfiParquetReader;
 
+extern BfiColumns bfi_parquet_columns(const BfParquetFile *file);
 /* Inputs and the scan. */
 extern BfStatus bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants,
 									BfError *err) BF_MUST_CHECK;
@@ -108,9 +141,37 @@ extern BfStatus
 bfi_parquet_prune_join(BfArena *a, bool both, const BfRangeSet *x, const BfRangeSet *y,
 					   int64_t n_rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_parquet_prune(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;
-/* The same for any row group, by its statistics alone. Nothing is read or counted. */
+/* The same for any row group, by its statistics alone. It reads at most the directory of members,
+ * whose BFI_LOOK_AHEAD is that row group afterwards, and counts nothing. */
 extern bool bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number);
 /* The same by dictionaries, once the row group has been opened. */
 extern BfStatus
 bfi_parquet_prune_by_dictionary(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;
+
+/* ---- members of documents ---- */
+
+/* Makes the filter's member columns fields of the projection's schema, and its predicate on them a
+ * part of the ordinary one. */
+extern BfStatus
+bfi_parquet_add_member_pred(BfArena *a, BfiParquetReader *r, BfProjection *projection,
+							BfRowFilter *filter, BfError *err) BF_MUST_CHECK;
+/* Fills r->documents, once the inputs are resolved. */
+extern BfStatus
+bfi_parquet_members_new(BfArena *a, BfiParquetReader *r, BfError *err) BF_MUST_CHECK;
+/* Finds the members of a row group, and makes the scan omit the texts that they replace. */
+extern BfStatus
+bfi_parquet_members_seek(BfiParquetReader *r, BfiLook look, int32_t rg, BfError *err) BF_MUST_CHECK;
+/* The reader of an input that is a member. NULL: only the documents have it in that row group. */
+extern BfParquetMembers *bfi_parquet_member_reader(const BfiInput *in, BfiLook look);
+/* Counts the current row group as read. */
+extern void bfi_parquet_members_count(const BfiParquetReader *r);
+/* Announces the parts that the predicate has, or the others. Returns their size. */
+extern int64_t bfi_parquet_members_announce(const BfiParquetReader *r, BfiLook look, bool of_pred);
+extern void bfi_parquet_members_begin_batch(const BfiParquetReader *r);
+/* The batch's vector of a member, or a member vector without its children's values. */
+extern BfStatus bfi_parquet_member_column(const BfiParquetReader *r, const BfiInput *in,
+										  BfVector *out, BfError *err) BF_MUST_CHECK;
+/* Reads the children of member vectors, for the rows that the batch selects. */
+extern BfStatus bfi_parquet_members_read(const BfiParquetReader *r, BfError *err) BF_MUST_CHECK;
+
 #endif

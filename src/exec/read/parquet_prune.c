@@ -14,6 +14,7 @@ typedef struct Prune
 	BfParquetBloom **blooms;
 	bool *looked; /* per input: for its pages or filter */
 	int32_t page;
+	BfiLook look;
 	BfStatus status; /* of callbacks, which can't fail */
 	BfError *err;
 } Prune;
@@ -71,6 +72,12 @@ row_group_stats(void *arg, int32_t field, BfColumnStats *s)
 
 	if (in == NULL)
 		return false;
+	if (in->member != NULL)
+	{
+		const BfParquetMembers *m = bfi_parquet_member_reader(in, p->look);
+
+		return m != NULL && bf_parquet_member_stats(m, in->part, s);
+	}
 	if (in->is.mapping == NULL)
 		constant_stats(&in->is.constant, bf_parquet_row_group_rows(p->r->file, p->r->group.number),
 					   s);
@@ -109,6 +116,18 @@ all_rows(Prune *p, BfRangeSet *out, BfError *err)
 }
 
 static BfStatus
+find_pages(Prune *p, const BfiInput *in, const BfParquetPages **out, BfError *err)
+{
+	const BfiParquetReader *r = p->r;
+	BfParquetMembers *m;
+
+	if (in->member == NULL)
+		return bf_parquet_pages(r->file, r->group.arena, r->group.number, in->is.column, out, err);
+	m = bfi_parquet_member_reader(in, BFI_LOOK_HERE);
+	return m == NULL ? BF_OK : bf_parquet_member_pages(m, r->group.arena, in->part, out, err);
+}
+
+static BfStatus
 leaf_ranges(Prune *p, const BfPred *pred, BfRangeSet *out, BfError *err)
 {
 	BfiInput *in = input_of(p->r, pred->field);
@@ -117,14 +136,16 @@ leaf_ranges(Prune *p, const BfPred *pred, BfRangeSet *out, BfError *err)
 	int32_t n = 0;
 	int32_t input;
 
-	if (in == NULL || in->is.mapping == NULL)
+	if (in == NULL || (in->is.mapping == NULL && in->member == NULL))
 		return all_rows(p, out, err);
+	/* Most parts of a member have no pages, and must not widen an OR. */
+	if (in->member != NULL && !bf_pred_may_match(pred, row_group_stats, p))
+		return BF_OK;
 	input = p->r->pred.inputs[pred->field];
 	if (!p->looked[input])
 	{
 		p->looked[input] = true;
-		BF_TRY(bf_parquet_pages(p->r->file, p->r->group.arena, p->r->group.number, in->is.column,
-								&p->pages[input], err));
+		BF_TRY(find_pages(p, in, &p->pages[input], err));
 	}
 	pages = p->pages[input];
 	if (pages == NULL || pages->n > BF_RANGESET_RANGES_MAX)
@@ -280,10 +301,14 @@ bool
 bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number)
 {
 	int32_t current = r->group.number;
-	Prune p = {.r = r};
+	Prune p = {.r = r, .look = BFI_LOOK_AHEAD};
+	BfError ignored = {0};
 	bool may;
 
 	BF_ASSERT(r->order == NULL);
+	/* Reading the row group will tell what is wrong. */
+	if (bfi_parquet_members_seek(r, BFI_LOOK_AHEAD, number, &ignored) != BF_OK)
+		return true;
 	if (r->pred.tree == NULL || (r->pred.prune & BF_PRUNE_ROW_GROUP) == 0)
 		return true;
 	r->group.number = number;
@@ -333,7 +358,7 @@ any_entry(BfiParquetReader *r, const BfPred *leaf, BfiInput *in, const BfVector 
 {
 	size_t size = bf_storage_size(dict->storage);
 
-	BF_ASSERT(in->is.mapping != NULL && dict->form == BF_VEC_FLAT);
+	BF_ASSERT((in->is.mapping != NULL || in->member != NULL) && dict->form == BF_VEC_FLAT);
 
 	*may = false;
 	for (int32_t first = 0; first < dict->n && !*may; first += BF_BATCH_ROWS)
@@ -343,7 +368,9 @@ any_entry(BfiParquetReader *r, const BfPred *leaf, BfiInput *in, const BfVector 
 
 		part.n = dict->n - first < BF_BATCH_ROWS ? dict->n - first : BF_BATCH_ROWS;
 		part.data.raw = (uint8_t *) dict->data.raw + (size_t) first * size;
-		BF_TRY(bf_mapping_apply(in->is.mapping, &part, &promoted, err));
+		promoted = part;
+		if (in->member == NULL)
+			BF_TRY(bf_mapping_apply(in->is.mapping, &part, &promoted, err));
 		memset(r->rows, 0xff, BF_VALIDITY_WORDS * sizeof *r->rows);
 		BF_TRY(bf_pred_filter(leaf, part.n, the_vector, &promoted, r->group.arena, r->rows, err));
 		for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
@@ -356,13 +383,18 @@ static BfStatus
 dictionary_leaf(BfiParquetReader *r, const BfPred *leaf, bool *may, BfError *err)
 {
 	BfiInput *in = input_of(r, leaf->field);
-	const BfVector *dict;
+	BfParquetMembers *m =
+		in != NULL && in->member != NULL ? bfi_parquet_member_reader(in, BFI_LOOK_HERE) : NULL;
+	const BfVector *dict = NULL;
 	BfStatus status;
 
-	*may = true;
-	if (in == NULL || in->scan_column < 0 || leaf->kind == BF_PRED_IS_NULL)
+	*may = m == NULL || bf_pred_may_match(leaf, row_group_stats, &(Prune){.r = r});
+	if (!*may || in == NULL || leaf->kind == BF_PRED_IS_NULL)
 		return BF_OK;
-	BF_TRY(bf_parquet_scan_dictionary(r->scan, in->scan_column, &dict, err));
+	if (m != NULL)
+		BF_TRY(bf_parquet_member_dictionary(m, in->part, &dict, err));
+	else if (in->scan_column >= 0)
+		BF_TRY(bf_parquet_scan_dictionary(r->scan, in->scan_column, &dict, err));
 	if (dict == NULL)
 		return BF_OK;
 	status = any_entry(r, leaf, in, dict, may, err);

@@ -22,6 +22,8 @@ fill_column(BfiParquetReader *r, int32_t i, const BfBatch *from, BfError *err)
 	BF_ASSERT(v != NULL || in->is.mapping == NULL);
 	BF_ASSERT(in->scan_column < from->n_cols);
 
+	if (in->member != NULL || (in->documents != NULL && in->documents->by_members[BFI_LOOK_HERE]))
+		return bfi_parquet_member_column(r, in, &r->batch.cols[i], err);
 	if (bfi_resolved_vector(&in->is, v, from->n_rows, &r->batch.cols[i], err) != BF_OK)
 		return bf_error_object(err, r->name);
 	return BF_OK;
@@ -58,6 +60,9 @@ announce_indexes(const BfiParquetReader *r, const BfPred *pred, int depth, int32
 	if (pred->field < 0 || pred->field >= r->pred.n_fields || r->pred.inputs[pred->field] < 0)
 		return false;
 	in = &r->inputs[r->pred.inputs[pred->field]];
+	if (in->member != NULL && bfi_parquet_member_reader(in, BFI_LOOK_AHEAD) != NULL)
+		return equals && bf_parquet_member_has_many_values(
+							 bfi_parquet_member_reader(in, BFI_LOOK_AHEAD), in->part);
 	if (in->is.mapping == NULL)
 		return false;
 	*bytes += bf_parquet_announce_indexes(r->file, rg, in->is.column,
@@ -70,14 +75,17 @@ static void
 announce_group(BfiParquetReader *r, int32_t rg)
 {
 	int64_t chunks = bf_parquet_scan_bytes(r->scan, rg);
-	int64_t bytes = 0;
+	int64_t bytes = bfi_parquet_members_announce(r, BFI_LOOK_AHEAD, true);
 	bool lookup = r->pred.tree != NULL && announce_indexes(r, r->pred.tree, 0, rg, &bytes) &&
 				  chunks >= LOOKUP_BYTES_MIN;
 
 	if (r->ahead.skips)
 		bf_parquet_scan_announce_offsets(r->scan, rg);
 	if (!lookup)
+	{
 		bf_parquet_scan_announce(r->scan, rg);
+		chunks += bfi_parquet_members_announce(r, BFI_LOOK_AHEAD, false);
+	}
 	r->ahead.whole[rg] = !lookup;
 	r->ahead.sizes[rg] = bytes + (lookup ? 0 : chunks);
 	r->ahead.bytes += r->ahead.sizes[rg];
@@ -113,6 +121,9 @@ announce_current(BfiParquetReader *r, BfError *err)
 {
 	if (r->ahead.sizes == NULL || r->ahead.whole[r->group.number])
 		return BF_OK;
+	if (r->ahead.next <= r->group.number)
+		(void) bfi_parquet_members_announce(r, BFI_LOOK_HERE, true);
+	(void) bfi_parquet_members_announce(r, BFI_LOOK_HERE, false);
 	if (!r->group.all_rows && (r->pred.prune & BF_PRUNE_PAGE) != 0)
 		return bf_parquet_scan_announce_rows(r->scan, r->group.number, &r->group.rows, err);
 	bf_parquet_scan_announce(r->scan, r->group.number);
@@ -124,7 +135,7 @@ begin_announcing(BfArena *a, BfiParquetReader *r, const BfRowFilter *filter, BfE
 {
 	BF_NEW(a, r->ahead.sizes, bf_parquet_n_row_groups(r->file), err);
 	BF_NEW(a, r->ahead.whole, bf_parquet_n_row_groups(r->file), err);
-	r->ahead.skips = filter != NULL && (filter->pred != NULL || filter->deletes != NULL);
+	r->ahead.skips = filter->pred != NULL || filter->deletes != NULL;
 	announce_ahead(r);
 	return BF_OK;
 }
@@ -175,6 +186,7 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	pass_announced(r);
 	r->group.all_rows = true;
 	r->group.range = 0;
+	BF_TRY(bfi_parquet_members_seek(r, BFI_LOOK_HERE, r->group.number, err));
 	if (r->pred.only != NULL)
 		BF_TRY(choose_rows(r, &may, err));
 	else if (r->pred.tree != NULL)
@@ -192,7 +204,9 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	BF_TRY(bf_parquet_scan_row_group(r->scan, r->group.number, err));
 	if (r->pred.only == NULL && r->pred.tree != NULL && (r->pred.prune & BF_PRUNE_DICTIONARY) != 0)
 		BF_TRY(bfi_parquet_prune_by_dictionary(r, &may, err));
-	if (!may)
+	if (may)
+		bfi_parquet_members_count(r);
+	else
 		r->counters->row_groups_read--;
 	r->group.open = may;
 	return BF_OK;
@@ -255,6 +269,7 @@ next_narrowed(BfiParquetReader *r, const BfBatch **in, int32_t *n, BfError *err)
 		r->batch.n_rows = *n = (*in)->n_rows;
 		r->batch.first_row = (*in)->first_row;
 		r->batch.selected = NULL;
+		bfi_parquet_members_begin_batch(r);
 		if (!bf_filter_any(r->filter))
 			return BF_OK;
 		BF_TRY(fill_columns(r, true, *in, err));
@@ -284,6 +299,7 @@ reader_next(BfReader *base, const BfBatch **out, BfError *err)
 	BF_ASSERT(n > 0 && n <= in->n_rows && r->batch.first_row >= 0);
 	BF_TRY(bf_parquet_scan_rest(r->scan, r->batch.selected, err));
 	BF_TRY(fill_columns(r, false, in, err));
+	BF_TRY(bfi_parquet_members_read(r, err));
 	*out = &r->batch;
 	return BF_OK;
 }
@@ -319,6 +335,8 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 								const BfRowFilter *filter, BfParquetCounters *counters,
 								BfReader **out, BfError *err)
 {
+	BfRowFilter joined = filter != NULL ? *filter : (BfRowFilter){0};
+	BfProjection columns = *projection;
 	BfiParquetReader *r;
 
 	BF_NEW(a, r, 1, err);
@@ -327,13 +345,11 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	r->file = file;
 	r->name = bf_parquet_name(file);
 	r->counters = counters != NULL ? counters : &r->no_counters;
-	if (filter != NULL)
-	{
-		r->pred.tree = filter->pred;
-		r->pred.prune = filter->prune;
-		r->pred.only = filter->rows;
-	}
-	BF_TRY(bf_filter_new(a, projection, filter, &r->filter, err));
+	BF_TRY(bfi_parquet_add_member_pred(a, r, &columns, &joined, err));
+	r->pred.tree = joined.pred;
+	r->pred.prune = joined.prune;
+	r->pred.only = joined.rows;
+	BF_TRY(bf_filter_new(a, &columns, &joined, &r->filter, err));
 	r->n_outputs = projection->n_fields;
 	BF_TRY(bf_arena_child(a, "Parquet row group", RG_BYTES_MAX, &r->group.arena, err));
 	BF_TRY(bfi_parquet_resolve(a, r, constants, err));
@@ -344,7 +360,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	if (filter != NULL && filter->extremes && filter->deletes == NULL)
 		BF_TRY(bfi_parquet_extremes_new(a, r, filter->null_counts, err));
 	if (bf_parquet_is_remote(file))
-		BF_TRY(begin_announcing(a, r, filter, err));
+		BF_TRY(begin_announcing(a, r, &joined, err));
 	*out = &r->base;
 	return BF_OK;
 }
@@ -395,10 +411,14 @@ bf_exec_parquet_allows(BfArena *a, BfParquetFile *file, const BfProjection *proj
 
 BfStatus
 bf_exec_parquet_announce(BfArena *a, BfParquetFile *file, const BfProjection *projection,
-						 const BfConstants *constants, const BfPred *pred, uint32_t prune,
-						 int64_t *bytes, BfError *err)
+						 const BfConstants *constants, const BfRowFilter *of, int64_t *bytes,
+						 BfError *err)
 {
-	const BfRowFilter filter = {.pred = pred, .prune = prune};
+	const BfRowFilter filter = {.pred = of->pred,
+								.prune = of->prune,
+								.member_pred = of->member_pred,
+								.member_columns = of->member_columns,
+								.n_member_columns = of->n_member_columns};
 	BfArena *scratch = bf_arena_new(bf_arena_host(a), "announcing reader", RG_BYTES_MAX);
 	BfReader *reader;
 	BfStatus status;

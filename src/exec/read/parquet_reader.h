@@ -15,6 +15,11 @@
  * Batches say by `selected` which rows count; the number of a row in the file, first_row + row,
  * does not depend on what was passed over. Batches without any such row are not given out.
  *
+ * A field with `members` has a member vector (json/members.h) in each row group that has all of its
+ * nodes as columns or knows them to be missing, and else its texts. A member vector has its parts
+ * only in the rows that count. The texts are always read if the predicate compares them or equality
+ * deletes do. BfRowFilter.member_pred is used as the predicate is.
+ *
  * Of a table with ids and without a name mapping, a file without ids was there before the table:
  * its columns are numbered from 1, whatever they are called, as Java does it, and
  * BfParquetCounters.files_by_position tells. Members of structs have no number: an error.
@@ -60,10 +65,15 @@ bf_exec_parquet_allows(BfArena *a, BfParquetFile *file, const BfProjection *proj
 					   BfError *err) BF_MUST_CHECK;
 
 /* Announces what a reader of a remote file would announce first, and sets *bytes to its size. The
- * announcement lasts as long as the file's source. `pred` may be NULL. */
+ * announcement lasts as long as the file's source. Of the filter, only the predicates count. */
 extern BfStatus
 bf_exec_parquet_announce(BfArena *a, BfParquetFile *file, const BfProjection *projection,
-						 const BfConstants *constants, const BfPred *pred, uint32_t prune,
-						 int64_t *bytes, BfError *err) BF_MUST_CHECK;
+						 const BfConstants *constants, const BfRowFilter *of, int64_t *bytes,
+						 BfError *err) BF_MUST_CHECK;
+
+/* As bf_file_member_places (format/format.h). */
+extern BfStatus
+bf_exec_parquet_member_places(BfArena *a, BfParquetFile *file, const BfField *field,
+							  bool *in_columns, bool *in_text, BfError *err) BF_MUST_CHECK;
 
 #endif

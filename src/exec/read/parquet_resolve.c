@@ -3,19 +3,40 @@
  */
 #include "exec/read/parquet_internal.h"
 
+BfiColumns
+bfi_parquet_columns(const BfParquetFile *file)
+{
+	return (BfiColumns){.schema = bf_parquet_schema(file),
+						.has_ids = bf_parquet_has_field_ids(file),
+						.numbered = true,
+						.what = "file"};
+}
+
+static const BfMemberColumn *
+member_of(const void *arg, int32_t field)
+{
+	const BfiParquetPred *pred = &((const BfiParquetReader *) arg)->pred;
+	const int32_t i = field - pred->first_member;
+
+	return i >= 0 && i < pred->n_members ? &pred->members[i] : NULL;
+}
+
 static BfStatus
-resolve_input(BfArena *a, BfiParquetReader *r, const BfField *want, const BfConstants *constants,
+resolve_input(BfArena *a, BfiParquetReader *r, int32_t field, const BfConstants *constants,
 			  BfiInput *in, BfError *err)
 {
-	const BfiColumns columns = {.schema = bf_parquet_schema(r->file),
-								.has_ids = bf_parquet_has_field_ids(r->file),
-								.numbered = true,
-								.what = "file"};
+	const BfField *fields = bf_filter_projection(r->filter)->schema->fields;
+	const BfiColumns columns = bfi_parquet_columns(r->file);
+	const BfField *want;
 
 	in->scan_column = -1;
+	in->member = member_of(r, field);
+	want = &fields[in->member != NULL ? in->member->field : field];
 	if (bfi_resolve(a, &columns, want, constants, &in->is, err) != BF_OK)
 		return bf_error_object(err, r->name);
 	r->by_position |= bfi_unknown_by_id(&columns, want);
+	if (in->member != NULL)
+		in->is = (BfiResolved){.want = &fields[field], .column = in->is.column};
 	return BF_OK;
 }
 
@@ -26,7 +47,6 @@ add_unread(BfArena *a, BfiParquetReader *r, const BfProjection *p, const int32_t
 {
 	for (int32_t k = 0; k < n_pred; k++)
 	{
-		const BfField *want = &p->schema->fields[pred_fields[k]];
 		int32_t i = 0;
 
 		BF_ASSERT(pred_fields[k] >= 0 && pred_fields[k] < p->schema->n_fields);
@@ -35,7 +55,7 @@ add_unread(BfArena *a, BfiParquetReader *r, const BfProjection *p, const int32_t
 		if (i == r->n_columns)
 		{
 			i = r->n_inputs++;
-			BF_TRY(resolve_input(a, r, want, constants, &r->inputs[i], err));
+			BF_TRY(resolve_input(a, r, pred_fields[k], constants, &r->inputs[i], err));
 		}
 		r->pred.inputs[pred_fields[k]] = i;
 	}
@@ -57,8 +77,7 @@ add_inputs(BfArena *a, BfiParquetReader *r, const BfConstants *constants, BfErro
 	for (int32_t i = 0; i < p->schema->n_fields; i++)
 		r->pred.inputs[i] = -1;
 	for (int32_t i = 0; i < p->n_fields; i++)
-		BF_TRY(
-			resolve_input(a, r, &p->schema->fields[p->fields[i]], constants, &r->inputs[i], err));
+		BF_TRY(resolve_input(a, r, p->fields[i], constants, &r->inputs[i], err));
 	r->n_columns = r->n_inputs = p->n_fields;
 	BF_TRY(add_unread(a, r, p, pred_fields, n_pred, constants, err));
 	r->counters->files_by_position += r->by_position;
@@ -116,12 +135,13 @@ BfStatus
 bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants, BfError *err)
 {
 	const BfMissesFile file = {bf_parquet_identity(r->file), bf_parquet_verifies_checksums(r->file),
-							   column_of, r};
+							   column_of, r, member_of};
 
 	BF_TRY(add_inputs(a, r, constants, err));
 	BF_TRY(bf_filter_misses(a, r->filter, &file, &r->misses, err));
 	BF_NEW(a, r->batch.cols, r->n_columns, err);
 	BF_ASSERT(r->n_outputs <= r->n_columns && r->n_columns <= r->n_inputs);
 	r->batch.n_cols = r->n_outputs;
+	BF_TRY(bfi_parquet_members_new(a, r, err));
 	return make_scan(a, r, err);
 }

@@ -4,7 +4,7 @@
 #include "format/parquet/parquet.h"
 
 #include "exec/read/parquet_reader.h"
-#include "parquet/prune.h"
+#include "parquet/members.h"
 
 #define MAGIC_BYTES 4
 
@@ -148,13 +148,26 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	return BF_OK;
 }
 
+/* The rescan cache holds no member vectors, and reading them again costs less than parsing texts.
+ */
+static bool
+may_give_members(const BfOpenFile *f, const BfFileRead *r)
+{
+	const BfProjection *p = r->projection;
+
+	for (int32_t i = 0; i < p->schema->n_fields && bf_parquet_has_members(f->own); i++)
+		if (p->schema->fields[i].members != NULL)
+			return true;
+	return false;
+}
+
 static BfStatus
 read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, BfError *err)
 {
 	bf_parquet_verify_checksums(f->own, r->verify_checksums);
 	if (r->shared_pages != NULL)
 		bf_parquet_share_pages(f->own, r->shared_pages);
-	if (r->kept != NULL)
+	if (r->kept != NULL && !may_give_members(f, r))
 		BF_TRY(bf_keep_row_groups(a, r->kept, f->own, r->projection, r->constants, r->first_group,
 								  r->end_group, r->filter, r->counters, out, err));
 	else
@@ -206,8 +219,14 @@ prefetch(BfArena *a, const BfOpenFile *f, const BfFileRead *r, int64_t *bytes, B
 {
 	const BfRowFilter filter = r->filter != NULL ? *r->filter : (BfRowFilter){0};
 
-	return bf_exec_parquet_announce(a, f->own, r->projection, r->constants, filter.pred,
-									filter.prune, bytes, err);
+	return bf_exec_parquet_announce(a, f->own, r->projection, r->constants, &filter, bytes, err);
+}
+
+static BfStatus
+member_places(BfArena *a, const BfOpenFile *f, const BfField *field, bool *in_columns,
+			  bool *in_text, BfError *err)
+{
+	return bf_exec_parquet_member_places(a, f->own, field, in_columns, in_text, err);
 }
 
 static bool
@@ -240,6 +259,7 @@ static const BfRowGroupCalls row_groups = {
 	.has_page_index = has_page_index,
 	.may_match = may_match,
 	.prefetch = prefetch,
+	.member_places = member_places,
 	.peek = peek,
 	.statistics_version = statistics_version,
 	.give_to_thread = give_to_thread,

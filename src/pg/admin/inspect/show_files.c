@@ -16,6 +16,7 @@
 
 #include "log/offload/offload.h"
 #include "log/kafka/segment.h"
+#include "parquet/members.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/out.h"
@@ -85,17 +86,8 @@ put_bound(BifangShow *r, const BfValue *value, bool known)
 }
 
 static void
-put_chunk(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *path, int32 rg, int32 leaf)
+put_chunk(BifangShow *r, const BfParquetFile *f, const char *path, int32 rg, BfParquetChunkInfo c)
 {
-	BfParquetChunkInfo c;
-	BfError err;
-
-	bf_error_clear(&err);
-	if (bf_parquet_chunk_info(f, a, rg, leaf, &c, &err) != BF_OK)
-	{
-		bf_error_object(&err, path);
-		bifang_report(&err);
-	}
 	bifang_show_text(r, path);
 	bifang_show(r, Int32GetDatum(rg));
 	bifang_show(r, Int64GetDatum(bf_parquet_row_group_rows(f, rg)));
@@ -111,6 +103,36 @@ put_chunk(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *path, i
 	put_bound(r, &c.max, c.has_max);
 	bifang_show_text(r, bf_parquet_created_by(f));
 	bifang_show_end_row(r);
+}
+
+static void
+check_in_file(BfStatus status, const char *path, BfError *err)
+{
+	if (status == BF_OK)
+		return;
+	bf_error_object(err, path);
+	bifang_report(err);
+}
+
+/* The members of documents follow the columns. */
+static void
+put_row_group(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *path, int32 rg)
+{
+	const BfArenaMark mark = bf_arena_mark(a);
+	const BfParquetChunkInfo *members = NULL;
+	BfParquetChunkInfo c;
+	BfError err = {0};
+	int32 n = 0;
+
+	for (int32 leaf = 0; leaf < bf_parquet_n_leaves(f); leaf++)
+	{
+		check_in_file(bf_parquet_chunk_info(f, a, rg, leaf, &c, &err), path, &err);
+		put_chunk(r, f, path, rg, c);
+	}
+	check_in_file(bf_parquet_member_infos(f, a, rg, &members, &n, &err), path, &err);
+	for (int32 i = 0; i < n; i++)
+		put_chunk(r, f, path, rg, members[i]);
+	bf_arena_rewind(a, mark);
 }
 
 PG_FUNCTION_INFO_V1(bifang_parquet_metadata);
@@ -130,22 +152,16 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 		BfSource *source;
 		BfParquetFile *f;
 		BfError err;
-		BfStatus status;
 
 		CHECK_FOR_INTERRUPTS();
 		bf_error_clear(&err);
 		BIFANG_CHECK(
 			bf_source_open_file(a, bifang_listing_file(listing, lfirst(lc)), NULL, &source, &err),
 			&err);
-		status = bf_parquet_open(a, source, &bf_parquet_default_limits, &f, &err);
-		if (status != BF_OK)
-		{
-			bf_error_object(&err, lfirst(lc));
-			bifang_report(&err);
-		}
+		check_in_file(bf_parquet_open(a, source, &bf_parquet_default_limits, &f, &err), lfirst(lc),
+					  &err);
 		for (int32 rg = 0; rg < bf_parquet_n_row_groups(f); rg++)
-			for (int32 leaf = 0; leaf < bf_parquet_n_leaves(f); leaf++)
-				put_chunk(&r, f, a, lfirst(lc), rg, leaf);
+			put_row_group(&r, f, a, lfirst(lc), rg);
 		bifang_arena_free(a);
 	}
 	return (Datum) 0;
