@@ -50,6 +50,7 @@
 	X(offload)               \
 	X(parquet)               \
 	X(parquet_decode)        \
+	X(parquet_members)       \
 	X(parquet_prune)         \
 	X(parquet_write)         \
 	X(pgoutput)              \
@@ -96,6 +97,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(legacy, 2000)                 \
 	X(offload, 40000)               \
 	X(parquet, 1000)                \
+	X(parquet_members, 150)         \
 	X(parquet_prune, 400)           \
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \
