@@ -72,6 +72,10 @@ list_of(const BfReadCounters *n, BfCounterTopic topic)
 		case BF_COUNTERS_PARQUET:
 		case BF_COUNTERS_PRUNED:
 		case BF_COUNTERS_SKIPPED: return list_of_parquet(n, topic);
+		case BF_COUNTERS_DOCUMENTS:
+			return (BfCounterList){"Row Groups of Documents",
+								   .counters = {{"from columns", n->parquet.row_groups_by_members},
+												{"from text", n->parquet.row_groups_by_text}}};
 		case BF_COUNTERS_LOG: return list_of_log(n);
 		case BF_COUNTERS_DELETES:
 			return (BfCounterList){"Deletes", .counters = {{"files", n->deletes.files_read},

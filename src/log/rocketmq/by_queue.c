@@ -59,8 +59,8 @@ configured_queues(BfArena *a, BfRocketStore *s, int64_t *out, BfError *err)
 {
 	BfMembers counts[] = {{.name = {(const uint8_t *) "readQueueNums", 13}},
 						  {.name = {(const uint8_t *) "writeQueueNums", 14}}};
-	BfMembers topic = {s->topic, 2, counts};
-	BfMembers table = {{(const uint8_t *) "topicConfigTable", 16}, 1, &topic};
+	BfMembers topic = {s->topic, 2, counts, false};
+	BfMembers table = {{(const uint8_t *) "topicConfigTable", 16}, 1, &topic, false};
 	BfMembers root = {.n = 1, .list = &table};
 	BfJsonNode *nodes;
 	const char *path;

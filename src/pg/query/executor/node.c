@@ -63,6 +63,7 @@ new_scan(ForeignScanState *node, int eflags)
 		bifang_scan_set_purpose(s, BIFANG_SCAN_RESCANS);
 	use = bifang_scan_use(s);
 	use->threads = !node->ss.ps.plan->parallel_aware && !IsParallelWorker();
+	use->explains = node->ss.ps.state->es_instrument != 0;
 	use->pruned = intVal(list_nth(plan->fdw_private, BIFANG_PLAN_PRUNED)) / 1000.0;
 	use->sparse = boolVal(list_nth(plan->fdw_private, BIFANG_PLAN_SPARSE));
 	return s;

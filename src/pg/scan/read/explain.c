@@ -11,6 +11,30 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/members.h"
 
+static char *
+path_of(const BifangColumn *c, int32 node)
+{
+	const BfMemberNode *n = &c->tree->nodes[node];
+
+	return node == 0 ? pstrdup(quote_identifier(c->name))
+					 : psprintf("%s.%s", path_of(c, n->parent),
+								quote_identifier((const char *) n->name.ptr));
+}
+
+/* A member may be in both lists, if row groups differ. */
+static void
+explain_places(const BifangScan *s, bool in_text, ExplainState *es)
+{
+	List *shown = NIL;
+
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		for (int32 i = 0; c->places != NULL && i < c->tree->n; i++)
+			if (c->tree->nodes[i].n_nodes == 1 && c->places[in_text * c->tree->n + i])
+				shown = lappend(shown, path_of(c, i));
+	if (shown != NIL)
+		ExplainPropertyList(in_text ? "Members Only in Text" : "Members in Columns", shown, es);
+}
+
 void
 bifang_scan_explain_members(const BifangScan *s, ExplainState *es)
 {
@@ -20,6 +44,8 @@ bifang_scan_explain_members(const BifangScan *s, ExplainState *es)
 		shown = bifang_members_shown(shown, quote_identifier(c->name), &c->members);
 	if (shown != NIL)
 		ExplainPropertyList("Members", shown, es);
+	explain_places(s, false, es);
+	explain_places(s, true, es);
 }
 
 void
@@ -118,6 +144,8 @@ explain_read(const BifangWorklist *w, const BfReadCounters *n, ExplainState *es)
 		explain_topic(n, BF_COUNTERS_PARQUET, es);
 		explain_topic(n, BF_COUNTERS_PRUNED, es);
 		explain_topic(n, BF_COUNTERS_SKIPPED, es);
+		if (n->parquet.row_groups_by_members + n->parquet.row_groups_by_text > 0)
+			explain_topic(n, BF_COUNTERS_DOCUMENTS, es);
 		explain_count("Files with Columns by Position", n->parquet.files_by_position, es);
 	}
 	if (reads(w, true))

@@ -57,8 +57,9 @@ typedef struct BifangColumn
 	BfType out_type;
 	BfMembers members;		  /* that are wanted of its values */
 	const BfMemberTree *tree; /* the same members, of a jsonb; NULL: it has no member lanes */
-	BfBuffer *texts;		  /* of the current slice, if it is made of a member vector */
-	Datum *values;			  /* of the current slice */
+	bool *places;	 /* for EXPLAIN, by node: was it in columns? Then again: was it only in text? */
+	BfBuffer *texts; /* of the current slice, if it is made of a member vector */
+	Datum *values;	 /* of the current slice */
 	bool *isnull;
 	bool has_nulls; /* in the current slice; isnull is filled in any case */
 	Datum text;		/* META: tier or file of the unit ... */
@@ -85,6 +86,7 @@ typedef struct BifangScanUse
 	bool conditions;  /* likewise for each of the first pushed conditions, and then for `asked` */
 	List *asked;	  /* BifangPushdown * of one clause with constants, or NULL */
 	bool sparse;	  /* it will read all rows, and expects few */
+	bool explains;	  /* EXPLAIN ANALYZE will show it */
 	bool tapers;	  /* the pieces of a file are to get smaller and smaller */
 	double pruned;	  /* the part of the rows of files that the planner expects not to be read */
 } BifangScanUse;

@@ -32,6 +32,19 @@ begin_keeping(BifangScan *s)
 				 &err);
 }
 
+/* The cache has the texts of documents, and columns of members are read faster than those are
+ * parsed. But with a predicate the cache finds few rows at once. */
+static bool
+reads_members_instead(const BifangScan *s, const BfScanUnit *u)
+{
+	bool any = false;
+
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		any |= c->tree != NULL;
+	return any && bifang_member_columns && u->file != NULL &&
+		   (s->pred.tree == NULL || s->pred.tree->kind == BF_PRED_UNKNOWN);
+}
+
 void
 bifang_scan_keep(BifangScan *s, const BfScanUnit *u, const void *more, size_t n)
 {
@@ -40,7 +53,7 @@ bifang_scan_keep(BifangScan *s, const BfScanUnit *u, const void *more, size_t n)
 	BfError err;
 
 	Assert(s->open.unit == u && s->open.kept == NULL);
-	if (!s->again || bifang_rescan_kb == 0)
+	if (!s->again || bifang_rescan_kb == 0 || reads_members_instead(s, u))
 		return;
 	if (s->keep == NULL)
 		begin_keeping(s);
@@ -221,6 +234,25 @@ choose_row_groups(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *fi
 		read->filter = once;
 }
 
+static void
+note_member_places(BifangScan *s, BfArena *a, const BfOpenFile *file, const BfProjection *p)
+{
+	BfError err = {0};
+
+	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+	{
+		const BfField *field =
+			c->tree != NULL && c->vector >= 0 ? &p->schema->fields[p->fields[c->vector]] : NULL;
+
+		if (field == NULL || field->members == NULL)
+			continue;
+		if (c->places == NULL)
+			c->places = MemoryContextAllocZero(s->cxt, 2 * c->tree->n * sizeof *c->places);
+		BIFANG_CHECK(bf_file_member_places(a, file, field, c->places, c->places + c->tree->n, &err),
+					 &err);
+	}
+}
+
 void
 bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOpenFile *file,
 					  BfFileRead read)
@@ -237,6 +269,8 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	if (file->format->row_groups != NULL)
 	{
 		choose_row_groups(s, u, file, &read, &once);
+		if (s->use.explains)
+			note_member_places(s, a, file, read.projection);
 		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);
 		s->open.file = memcpy(MemoryContextAlloc(s->open.cxt, sizeof *file), file, sizeof *file);
 	}
