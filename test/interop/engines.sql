@@ -61,3 +61,11 @@ SELECT bifang.set_property('third', 'format-version', '3');
 INSERT INTO third VALUES (1), (2);
 SELECT flushed('third');
 INSERT INTO third VALUES (3);
+
+-- Files with further columns for the members of documents, whose field ids no schema has.
+\ir documents.sql
+CREATE FOREIGN TABLE documents (id int, doc jsonb, after text) SERVER lake;
+INSERT INTO documents SELECT i, document(i), 'a' || i % 3 FROM generate_series(1, 4000) i;
+SELECT flushed('documents');
+DELETE FROM documents WHERE id % 100 = 7;
+COMMENT ON FOREIGN TABLE documents IS $$id = 77; doc IS NULL; after = 'a1' AND id > 3900$$;

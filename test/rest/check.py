@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Real clients against bifang_rest. run.sh starts the server, and describes the arguments and the variables.
 
-Each engine takes up to three steps:
+Each engine takes up to four steps:
 
-    reads     after each commit in PostgreSQL, the engine's next query equals a heap twin
-    writes    its changes and its maintenance work on a default table, and PostgreSQL imports the tables that it creates
-    crashes   the same changes run beside upserts, while the server and the program are killed
+    reads      after each commit in PostgreSQL, the engine's next query equals a heap twin
+    documents  it reads jsonb as strings from files with member columns, and queries on members give the same after its compaction
+    writes     its changes and its maintenance work on a default table, and PostgreSQL imports the tables that it creates
+    crashes    the same changes run beside upserts, while the server and the program are killed
 """
 
 import collections
@@ -32,7 +33,7 @@ from read_all import check, counts, finish
 HERE = Path(__file__).parent
 PEERS, WORK, LOGS = (Path(os.environ[name]) for name in ("PEERS", "WORK", "LOGS"))
 COMMITS, KILLS = int(os.environ.get("REST_COMMITS", "200")), int(os.environ.get("REST_KILLS", "8"))
-STEPS = os.environ.get("STEPS", "reads writes crashes").split()
+STEPS = os.environ.get("STEPS", "reads documents writes crashes").split()
 PATIENCE_SECONDS = 300
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"]
 UMASK = "<configuration><property><name>fs.permissions.umask-mode</name><value>007</value></property></configuration>"
@@ -82,6 +83,13 @@ CREATES = {
     "spark": CREATE,
     "trino": CREATE,
 }
+MEMBER_QUERIES = [
+    "SELECT doc -> 'order' ->> 'state', sum(doc['order']['total']::int), sum((doc #>> '{order,price}')::numeric)::text FROM {t} GROUP BY 1",
+    "SELECT id, doc::text FROM {t} WHERE (doc ->> 'time')::bigint > 1767225607900",
+    """SELECT id FROM {t} WHERE doc @> '{"order": {"state": "lost"}}' AND doc @? '$.order.total ? (@ > 900)'""",
+    "SELECT doc ? 'note', jsonb_typeof(doc -> 'note'), doc ->> 'note', count(*) FROM {t} GROUP BY 1, 2, 3",
+    "SELECT tag, count(*) FROM {t}, jsonb_array_elements_text(doc -> 'tags') tag GROUP BY 1",
+]
 
 
 def sql(query: str, *arguments: Any) -> list[tuple[Any, ...]]:
@@ -229,6 +237,50 @@ def slow_join(engine: Engine) -> None:
     threading.Timer(6.5, holder.close).start()
     answer = engine.run("SELECT slow.id, second.id FROM lake.public.slow LEFT JOIN lake.public.second USING (id) ORDER BY 1")
     check("a slow load leaves the next table fresh", answer, {"rows": [[1, 1], [2, 2]]})
+
+
+# ---- documents ----
+
+
+def documents(engine: Engine) -> None:
+    table = f"{engine.name}_documents"
+
+    def change(statement: str) -> None:
+        sql("; ".join(statement.replace("{t}", name) for name in (table, f"{table}_twin")))
+
+    def files() -> set[str]:
+        return {file for (file,) in sql("SELECT file FROM bifang.files(%s) WHERE format = 'parquet'", table)}
+
+    def compare(when: str) -> None:
+        rows, expected = engine.rows(table), sql(f"SELECT id, doc::text FROM {table}_twin")
+        wrong = rows if isinstance(rows, str) else (len(rows), list(set(rows) ^ set(expected))[:2])
+        check(f"{engine.name} reads documents {when}", wrong, (len(expected), []))
+        for query in MEMBER_QUERIES:
+            ours, twin = (collections.Counter(sql(query.replace("{t}", name))) for name in (table, f"{table}_twin"))
+            check(f"{query} {when}: rows too many, rows missing", (list(ours - twin)[:2], list(twin - ours)[:2]), ([], []))
+
+    sql(
+        f"""{(HERE.parent / "interop/documents.sql").read_text()}
+        CREATE FOREIGN TABLE {table} (id int, doc jsonb) SERVER lake OPTIONS (worker 'false'); CREATE TABLE {table}_twin (LIKE {table});
+        ALTER FOREIGN TABLE {table} OWNER TO engine"""
+    )
+    for first in 1, 4001:
+        change(f"INSERT INTO {{t}} SELECT i, document(i) FROM generate_series({first}, {first + 3999}) i")
+        sql("SELECT bifang.flush(%s)", table)
+    compare("as they were written")
+    change("DELETE FROM {t} WHERE doc ->> 'user' = 'u7'; UPDATE {t} SET doc = jsonb_set(doc, '{order,total}', '-1') WHERE doc ->> 'user' = 'u8'")
+    sql("SELECT bifang.flush(%s)", table)
+    compare("after deletes")
+    if "compact" in CHANGES.get(engine.name, {}):
+        before = files()
+        check(f"{engine.name} compacts documents", engine.run(CHANGES[engine.name]["compact"].format(t=table)).get("error"), None)
+        check(f"files of ours that {engine.name} has left", files() & before, set())
+        change("INSERT INTO {t} SELECT i, document(i) FROM generate_series(8001, 12000) i")
+        sql("SELECT bifang.flush(%s)", table)
+        compare(f"in a file of {engine.name} and one of ours")
+        sql("SELECT bifang.optimize(%s, rewrite => 'all')", table)
+        compare("after our compaction")
+    check_table(table)
 
 
 # ---- writes ----
@@ -448,6 +500,8 @@ def run_part(name: str, program: Program) -> None:
                 reads(engine)
             if "reads" in STEPS and name == "duckdb":
                 slow_join(engine)
+            if "documents" in STEPS:
+                documents(engine)
             if "writes" in STEPS and name in CHANGES:
                 writes(engine)
             if "crashes" in STEPS and name in CHANGES:

@@ -4,7 +4,7 @@
 #   test/rest/run.sh quick          the first four, with 20 commits: for CI
 #   REST_COMMITS                    how many commits each engine must see (200)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
-#   STEPS                           only these steps of an engine: reads writes crashes
+#   STEPS                           only these steps of an engine: reads documents writes crashes
 #   PEERS                           where the engines are installed (build/catalogs)
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
