@@ -258,23 +258,17 @@ build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 	return result;
 }
 
+static bool
+has_useful(const BifangPushdown *p, bool members)
+{
+	return p != NULL && bifang_push_is_useful(&(BifangCond){BIFANG_COND_AND, .children = p->conds},
+											  true, members);
+}
+
 const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg)
 {
-	return p == NULL || p->conds == NIL ? NULL : build_all(&(Build){p, {a}, column_of, arg}, build);
-}
-
-static bool
-has_member(const List *conds)
-{
-	ListCell *lc;
-
-	check_stack_depth();
-	foreach (lc, conds)
-		if (((BifangCond *) lfirst(lc))->member != NULL ||
-			has_member(((BifangCond *) lfirst(lc))->children))
-			return true;
-	return false;
+	return has_useful(p, false) ? build_all(&(Build){p, {a}, column_of, arg}, build) : NULL;
 }
 
 void
@@ -283,7 +277,7 @@ bifang_pushdown_members(const BifangPushdown *p, BfArena *a, BifangPushColumnOf 
 {
 	Build b = {p, {a}, column_of, arg, filter, {&b.maker}};
 
-	if (p != NULL && has_member(p->conds) && GetDatabaseEncoding() == PG_UTF8)
+	if (has_useful(p, true) && GetDatabaseEncoding() == PG_UTF8)
 		(void) build_all(&b, build);
 }
 

@@ -89,6 +89,8 @@ typedef struct BifangPushParse
 
 /* parse.c: negate = NOT of the node. */
 extern BifangCond *bifang_push_parse(BifangPushParse *p, Node *node, bool negate);
+/* Could it ever leave out a row, by columns or else by members? `lists` is as in pushdown.h. */
+extern bool bifang_push_is_useful(const BifangCond *c, bool lists, bool members);
 
 /* early_subqueries.c: gives the value's parameters their values. Returns false if a subquery would
  * fail, or if that cannot be tried. */

@@ -516,9 +516,8 @@ bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 	}
 }
 
-/* Could it ever leave out a row, by columns or else by members? */
-static bool
-is_useful(const BifangCond *c, bool lists, bool members)
+bool
+bifang_push_is_useful(const BifangCond *c, bool lists, bool members)
 {
 	ListCell *lc;
 
@@ -528,12 +527,12 @@ is_useful(const BifangCond *c, bool lists, bool members)
 		case BIFANG_COND_HAS: return lists;
 		case BIFANG_COND_AND:
 			foreach (lc, c->children)
-				if (is_useful(lfirst(lc), lists, members))
+				if (bifang_push_is_useful(lfirst(lc), lists, members))
 					return true;
 			return false;
 		case BIFANG_COND_OR:
 			foreach (lc, c->children)
-				if (!is_useful(lfirst(lc), lists, members))
+				if (!bifang_push_is_useful(lfirst(lc), lists, members))
 					return false;
 			return true;
 		case BIFANG_COND_VALUE: return true;
@@ -548,7 +547,8 @@ is_pushed(RelOptInfo *rel, RestrictInfo *rinfo, bool lists, bool members)
 
 	if (rinfo->pseudoconstant || !restriction_is_securely_promotable(rinfo, rel))
 		return false;
-	return is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists, members);
+	return bifang_push_is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists,
+								 members);
 }
 
 bool

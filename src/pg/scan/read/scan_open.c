@@ -41,8 +41,7 @@ reads_members_instead(const BifangScan *s, const BfScanUnit *u)
 
 	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
 		any |= c->tree != NULL;
-	return any && bifang_member_columns && u->file != NULL &&
-		   (s->pred.tree == NULL || s->pred.tree->kind == BF_PRED_UNKNOWN);
+	return any && bifang_member_columns && u->file != NULL && s->pred.tree == NULL;
 }
 
 void

@@ -142,13 +142,15 @@ sub agree
 
 	$err =~ s/^psql:<stdin>:(\d+):/$lines[$1 - 1]\n /gmx;
 	ok($out . $err eq q{}, "$rel with $mode: " . @queries . ' queries') or diag("seed $seed, settings $ENV{PGOPTIONS}\n" . substr("$out\n$err", 0, 6000));
-	$node->poll_query_until('utf8', 'SELECT true') if $err;
+	BAIL_OUT('the server has crashed') if $err =~ /server\ closed/x;
 	return;
 }
 
 {
 	local $ENV{PGOPTIONS} = $eager;
 	like(sql(q{EXPLAIN SELECT doc ->> 'state', count(*) FROM flushed GROUP BY 1}), qr/Vector\ Aggregate/x, 'groups are made on vectors');
+	my $plan = sql(q{EXPLAIN (ANALYZE) SELECT doc ->> 'state', count(*) FROM flushed GROUP BY 1});
+	like($plan, qr/Members\ in\ Columns:\ doc[.]state\n.*Documents:\ from\ columns=3\n/sx, 'a frequent member comes from its columns');
 }
 
 # All queries run on Parquet's member columns. The fixed ones run in every tier, and each of the others in one more tier and mode.

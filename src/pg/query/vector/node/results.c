@@ -136,17 +136,19 @@ over_fields(const BifangCalls *all, BfCall call, const List *vars)
 	return call;
 }
 
-/* BF_CALL_ANY takes one lane at a time. */
+/* BF_CALL_ANY takes one lane at a time, and so does a window that takes members from another row.
+ */
 Expr *
 bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var)
 {
 	const BifangField *field = bifang_fragment_field(all->input, var);
+	const int32 n =
+		how.kind == BF_CALL_ANY || field->form.members != NULL ? 1 : bifang_field_lanes(field);
 	const int32 first = all->n_lanes;
 
-	for (int32 i = 0; how.kind == BF_CALL_ANY && i < bifang_field_lanes(field); i++)
-		(void) add_call(all, (BfCall){BF_CALL_ANY, 1, {field->lane + i}});
-	if (how.kind != BF_CALL_ANY)
-		(void) add_call(all, over_lanes(how, field, bifang_field_lanes(field)));
+	for (BifangField part = *field; part.lane < field->lane + bifang_field_lanes(field);
+		 part.lane += n)
+		(void) add_call(all, over_lanes(how, &part, n));
 	return result_like(all, *field, first);
 }
 
