@@ -5,9 +5,11 @@
 
 #include "base/ascii.h"
 #include "json/walk.h"
+#include "vec/powers.h"
 
 /* With so many digits before its point, a decimal still fits. */
 #define DECIMAL_WHOLE_DIGITS 11
+#define DIGITS_MAX 19
 
 const BfView bf_member_object = {(const uint8_t *) "{}", 2};
 
@@ -30,30 +32,43 @@ bf_member_child(const BfMemberTree *tree, int32_t parent, BfView name)
 	return -1;
 }
 
+/* Adds digits to a number, and returns where they end. More than DIGITS_MAX would overflow. */
+static inline uint32_t
+take_digits(BfView text, uint32_t at, uint64_t *number)
+{
+	for (; at < text.len && bf_ascii_digit(text.ptr[at]); at++)
+		*number = *number * 10 + (uint64_t) (text.ptr[at] - '0');
+	return at;
+}
+
 /* A negative zero does not print as it is written. */
 BfMemberPart
 bf_member_part_of(BfView text, int64_t *number)
 {
 	const BfJsonKind kind = bf_json_kind(text);
 	const bool negative = kind == BF_JSON_NUMBER && *text.ptr == '-';
-	uint32_t whole;
-	uint32_t digits;
-	int64_t fraction;
+	uint64_t size = 0;
+	uint32_t point;
+	uint32_t scale;
 
 	if (kind != BF_JSON_NUMBER)
 		return kind == BF_JSON_STRING ? BF_MEMBER_STRING : BF_MEMBER_JSON;
-	whole = (uint32_t) bf_ascii_integer(text.ptr, text.len, number);
-	if (whole == text.len)
-		return negative && *number == 0 ? BF_MEMBER_JSON : BF_MEMBER_INTEGER;
-	digits = text.len - whole - 1;
-	if (whole == 0 || whole - negative > DECIMAL_WHOLE_DIGITS || text.ptr[whole] != '.' ||
-		digits == 0 || digits > BF_MEMBER_DECIMAL_SCALE ||
-		bf_ascii_number(text.ptr + whole + 1, digits, INT32_MAX, &fraction) != digits ||
-		(negative && *number == 0 && fraction == 0))
+	point = take_digits(text, negative, &size);
+	if (point == negative ||
+		point - negative > (point == text.len ? DIGITS_MAX : DECIMAL_WHOLE_DIGITS))
 		return BF_MEMBER_JSON;
-	fraction *= (int64_t) bf_power_of_ten((int32_t) (BF_MEMBER_DECIMAL_SCALE - digits));
-	*number = *number * BF_MEMBER_DECIMAL_ONE + (negative ? -fraction : fraction);
-	*number = *number * (1 << BF_MEMBER_DECIMAL_SHIFT) + digits;
+	scale = point == text.len ? 0 : text.len - point - 1;
+	if (point < text.len &&
+		(text.ptr[point] != '.' || scale == 0 || scale > BF_MEMBER_DECIMAL_SCALE ||
+		 take_digits(text, point + 1, &size) < text.len))
+		return BF_MEMBER_JSON;
+	if (size > (uint64_t) INT64_MAX + negative || (negative && size == 0))
+		return BF_MEMBER_JSON;
+	*number = (int64_t) (negative ? 0 - size : size);
+	if (scale == 0)
+		return BF_MEMBER_INTEGER;
+	*number *= bf_powers_of_ten[BF_MEMBER_DECIMAL_SCALE - scale] << BF_MEMBER_DECIMAL_SHIFT;
+	*number += scale;
 	return BF_MEMBER_DECIMAL;
 }
 

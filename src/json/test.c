@@ -93,15 +93,19 @@ static inline BfJsonAnswer
 compare(const BfJsonTest *t, const BfMemberValue *v)
 {
 	const BfJsonKind kind = bf_member_kind(v);
+	BfMemberPart part = v->part;
+	int64_t number = v->number;
 	int order = (int) kind - (int) t->type;
 
 	if (kind != t->type && !(is_boolean(kind) && is_boolean(t->type)))
 		return kind == BF_JSON_NULL || t->type == BF_JSON_NULL ? answer_of(t->op == BF_PRED_NE)
 															   : BF_JSON_UNKNOWN;
-	if (v->part <= BF_MEMBER_DECIMAL)
+	if (kind == BF_JSON_NUMBER && part == BF_MEMBER_JSON)
+		part = bf_member_part_of(v->text, &number);
+	if (part <= BF_MEMBER_DECIMAL)
 	{
-		const BfFloor *at = &t->floors[v->part];
-		const int64_t n = v->number >> (v->part == BF_MEMBER_DECIMAL ? BF_MEMBER_DECIMAL_SHIFT : 0);
+		const BfFloor *at = &t->floors[part];
+		const int64_t n = number >> (part == BF_MEMBER_DECIMAL ? BF_MEMBER_DECIMAL_SHIFT : 0);
 
 		order = n > at->floor ? 1 : n == at->floor && at->exact ? 0 : -1;
 	}

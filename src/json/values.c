@@ -22,35 +22,6 @@ bf_json_step_of_name(const char *name, BfJsonStep *out)
 	return out->has_position || n == 0 || name[strspn(name, "0123456789+- \t\n\r\v\f")] != '\0';
 }
 
-int32_t
-bf_json_find(BfView object, BfView key, BfView *value)
-{
-	BfJsonWalk w = bf_json_walk(object);
-	BfView name = {0};
-	BfView inner;
-	int32_t n = 0;
-
-	while (bf_json_next(&w, &name, &inner))
-		if (name.len >= key.len + 2 && bf_json_string_compare(name, key) == 0)
-		{
-			*value = inner;
-			n++;
-		}
-	return n;
-}
-
-int64_t
-bf_json_count(BfView array)
-{
-	BfJsonWalk w = bf_json_walk(array);
-	BfView ignored;
-	int64_t n = 0;
-
-	while (bf_json_next(&w, &ignored, &ignored))
-		n++;
-	return n;
-}
-
 static bool
 find_element(BfView array, int64_t position, BfView *element)
 {

@@ -36,10 +36,6 @@ extern bool bf_json_step_of_name(const char *name, BfJsonStep *out);
  * path. Returns false if it declines. */
 extern bool bf_json_follow(BfMemberValue *value, const BfJsonStep *step, bool lax);
 
-/* Finds the last member of an object that has the key, and returns the number of such members. */
-extern int32_t bf_json_find(BfView object, BfView key, BfView *value);
-extern int64_t bf_json_count(BfView array);
-
 /* Does jsonb print the value as it is written? */
 extern bool bf_json_prints_as_written(BfView value);
 

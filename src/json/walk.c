@@ -7,58 +7,201 @@
 
 #define CHARACTER_BYTES_MAX 4
 
+#define EACH_BYTE BF_JSON_EACH_BYTE(1)
+
+typedef uint8_t Bytes __attribute__((vector_size(16)));
+typedef uint64_t Words __attribute__((vector_size(16)));
+
 /* Returns the end of the string that begins at p. */
-static inline const uint8_t *
+static BF_JSON_INLINED const uint8_t *
 skip_string(const uint8_t *p, const uint8_t *end)
 {
 	for (p++; (p = bf_json_plain_run(p, end)) < end; p += end - p > 1 && *p == '\\' ? 2 : 1)
-		if (*p == '"')
+		if (BF_LIKELY(*p == '"'))
 			return p + 1;
 	return end;
 }
 
-static inline const uint8_t *
-skip_value(const uint8_t *p, const uint8_t *end)
+static inline Bytes
+bytes_at(const uint8_t *p)
 {
-	int64_t depth = 0;
+	Bytes bytes;
 
-	if (*p == '"')
-		return skip_string(p, end);
-	if ((*p | ' ') != '{')
+	memcpy(&bytes, p, sizeof bytes);
+	return bytes;
+}
+
+/* Marks brackets, braces and backslashes. The first two differ in one bit. */
+static inline Words
+stops_in(Bytes bytes)
+{
+	return (Words) (((bytes | ' ') == '{') | ((bytes | ' ') == '}') | (bytes == '\\'));
+}
+
+/* Moves to the next of those, or near the end, and adds the quotes on the way. */
+static inline const uint8_t *
+skip_to_bracket(const uint8_t *p, const uint8_t *end, uint64_t *n_quotes)
+{
+	for (; end - p >= (ptrdiff_t) sizeof(Bytes); p += sizeof(Bytes))
 	{
-		for (p++; p<end && * p> ' ' && *p != ',' && (*p | ' ') != '}';)
-			p++;
-		return p;
+		const Words stops = stops_in(bytes_at(p));
+		const Words quotes = (Words) (bytes_at(p) == '"') & EACH_BYTE;
+
+		if ((stops[0] | stops[1]) != 0)
+		{
+			const bool late = stops[0] == 0;
+			const uint64_t first = late ? stops[1] : stops[0];
+			const uint64_t before = (first - 1) & ~first;
+
+			*n_quotes +=
+				(late ? quotes[0] + (quotes[1] & before) : quotes[0] & before) * EACH_BYTE >> 56;
+			return p + (late ? 8 : 0) + __builtin_ctzll(first) / 8;
+		}
+		*n_quotes += (quotes[0] + quotes[1]) * EACH_BYTE >> 56;
 	}
-	/* Square brackets and braces differ in one bit. */
-	do
-	{
-		depth += ((*p | ' ') == '{') - ((*p | ' ') == '}');
-		p = *p == '"' ? skip_string(p, end) : p + 1;
-	} while (depth > 0 && p < end);
 	return p;
 }
 
-/* Takes the value at w->at, and the comma or colon behind it. */
-static inline bool
-take(BfJsonWalk *w, BfView *value)
+static const uint8_t *
+skip_container(const uint8_t *p, const uint8_t *end)
 {
-	const uint8_t first = bf_json_peek(&w->at, w->end);
+	uint64_t n_quotes = 0;
+	int64_t depth = 1;
 
-	if (first == 0 || (first | ' ') == '}')
+	for (p++; depth > 0 && (p = skip_to_bracket(p, end, &n_quotes)) < end; p++)
+	{
+		n_quotes += *p == '"';
+		if (n_quotes % 2 == 0)
+			depth += ((*p | ' ') == '{') - ((*p | ' ') == '}');
+		else if (*p == '\\' && end - p > 1)
+			p++;
+	}
+	return p;
+}
+
+/* Takes the value at *at, and the comma or colon behind it. */
+static BF_JSON_INLINED bool
+take(const uint8_t **at, const uint8_t *end, BfView *value)
+{
+	const uint8_t *p = *at;
+	const uint8_t first = bf_json_peek(&p, end);
+	const uint8_t *start = p;
+
+	if (first == '"')
+		p = skip_string(p, end);
+	else if ((first | ' ') == '{')
+		p = skip_container(p, end);
+	else if (first == 0 || (first | ' ') == '}')
 		return false;
-	value->ptr = w->at;
-	w->at = skip_value(w->at, w->end);
-	value->len = (uint32_t) (w->at - value->ptr);
-	if (bf_json_peek(&w->at, w->end) == ',' || (w->at < w->end && *w->at == ':'))
-		w->at++;
+	else
+		for (p++; p<end && * p> ' ' && *p != ',' && (*p | ' ') != '}';)
+			p++;
+	*value = (BfView){start, (uint32_t) (p - start)};
+	if (bf_json_peek(&p, end) == ',' || (p < end && *p == ':'))
+		p += 1 + (end - p > 1 && p[1] == ' ');
+	*at = p;
 	return true;
 }
 
 bool
 bf_json_next(BfJsonWalk *w, BfView *key, BfView *value)
 {
-	return (!w->is_object || take(w, key)) && take(w, value);
+	return (!w->is_object || take(&w->at, w->end, key)) && take(&w->at, w->end, value);
+}
+
+/* A key that is longer than the text may have escapes. */
+static inline bool
+is_key(BfView key, BfView text)
+{
+	uint32_t same = 0;
+
+	if (key.len < text.len + 2)
+		return false;
+	while (same < text.len && key.ptr[same + 1] == text.ptr[same] && text.ptr[same] != '\\' &&
+		   text.ptr[same] != '"')
+		same++;
+	if (key.ptr[same + 1] == '\\')
+		return bf_json_string_compare(key, text) == 0;
+	return same == text.len && key.len == text.len + 2;
+}
+
+/*
+ * Without nested values and escapes, a name in quotes before a colon is a key of the object, since
+ * no letter follows the end of a string. Returns -1 if the object has those, or is too short.
+ */
+static inline int32_t
+find_in_flat(BfView object, BfView key, BfView *value)
+{
+	const uint8_t *end = object.ptr + object.len;
+	const uint32_t span = key.len + 1; /* from quote to quote */
+	const uint8_t *done = object.ptr;
+	const uint8_t *last;
+	int32_t n = 0;
+
+	if (key.len == 0 || span > sizeof(Bytes) || object.len < 2 + span + sizeof(Bytes) ||
+		!bf_ascii_letter(*key.ptr))
+		return -1;
+	last = end - 1 - span - sizeof(Bytes);
+	for (const uint8_t *p = object.ptr + 1;; p = last - p > 16 ? p + sizeof(Bytes) : last)
+	{
+		const Words stops = stops_in(bytes_at(p)) | stops_in(bytes_at(p + span));
+		const Words places = (Words) ((bytes_at(p) == '"') & (bytes_at(p + 1) == *key.ptr) &
+									  (bytes_at(p + span) == '"')) &
+							 EACH_BYTE;
+
+		if ((stops[0] | stops[1]) != 0)
+			return -1;
+		for (uint64_t left = places[0] | places[1] << 1; left != 0; left &= left - 1)
+		{
+			const int bit = __builtin_ctzll(left);
+			const uint8_t *quote = p + bit / 8 + bit % 2 * 8;
+			const uint8_t *at = quote + span + 1;
+
+			if (quote <= done || !is_key((BfView){quote, span + 1}, key) ||
+				bf_json_peek(&at, end) != ':')
+				continue;
+			if (n++ > 0)
+				return -1;
+			at++;
+			if (!take(&at, end, value))
+				return -1;
+		}
+		if (p == last)
+			return n;
+		done = p + sizeof(Bytes) - 1;
+	}
+}
+
+int32_t
+bf_json_find(BfView object, BfView key, BfView *value)
+{
+	const uint8_t *at = object.ptr + 1;
+	BfView name;
+	BfView inner;
+	int32_t n = find_in_flat(object, key, value);
+
+	if (n >= 0)
+		return n;
+	n = 0;
+	while (take(&at, object.ptr + object.len, &name) && take(&at, object.ptr + object.len, &inner))
+		if (is_key(name, key))
+		{
+			*value = inner;
+			n++;
+		}
+	return n;
+}
+
+int64_t
+bf_json_count(BfView array)
+{
+	const uint8_t *at = array.ptr + 1;
+	BfView ignored;
+	int64_t n = 0;
+
+	while (take(&at, array.ptr + array.len, &ignored))
+		n++;
+	return n;
 }
 
 BfView
@@ -124,7 +267,10 @@ bf_json_string_compare(BfView string, BfView text)
 	const BfView inside = bf_json_inside(string);
 	uint32_t same = 0;
 
-	for (const uint8_t *p = inside.ptr; inside.len > 0 && p < inside.ptr + inside.len;)
+	while (same < inside.len && same < text.len && inside.ptr[same] == text.ptr[same] &&
+		   text.ptr[same] != '\\')
+		same++;
+	for (const uint8_t *p = inside.ptr + same; inside.len > 0 && p < inside.ptr + inside.len;)
 	{
 		uint8_t bytes[CHARACTER_BYTES_MAX];
 		const uint8_t *end = put_next(&p, inside.ptr + inside.len, bytes);

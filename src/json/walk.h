@@ -41,8 +41,11 @@ bf_json_walk(BfView value)
 }
 
 /* Sets the next element, or the next key with its value. The key is a string value, with its
- * quotes. Returns false at the end. */
+ * quotes; for an array it may be NULL. Returns false at the end. */
 extern bool bf_json_next(BfJsonWalk *w, BfView *key, BfView *value);
+/* Finds the last member of an object that has the key, and returns the number of such members. */
+extern int32_t bf_json_find(BfView object, BfView key, BfView *value);
+extern int64_t bf_json_count(BfView array);
 /* Removes the blanks around a document. */
 extern BfView bf_json_trim(BfView text);
 

@@ -47,7 +47,7 @@ typedef struct BfJsonCall
 	BfJsonConversion conversion;
 	const BfJsonTest *test;
 	/* The members in the lanes. For texts, the tree is the beginning of the path, or NULL if the
-	 * texts have been checked. */
+	 * texts have been checked and have no blanks around them. */
 	const BfMemberTree *tree;
 	int32_t first_input;
 	int32_t node; /* the member at which the steps begin */

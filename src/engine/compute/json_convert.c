@@ -5,9 +5,12 @@
 
 #include "engine/compute/numeric.h"
 #include "json/walk.h"
+#include "vec/powers.h"
+#include "vec/server_numeric.h"
 
 #include <math.h>
 
+#define INLINED inline __attribute__((always_inline))
 #define WORD(letters)                                    \
 	{                                                    \
 		(const uint8_t *) (letters), sizeof(letters) - 1 \
@@ -15,13 +18,16 @@
 /* The bits of a double that a real lacks. */
 #define LOST_BITS 29
 
-_Static_assert(BFI_JSON_RESULT_BYTES >= BF_NUMERIC_BYTES &&
-				   BFI_JSON_RESULT_BYTES >= BF_MEMBER_NUMBER_BYTES,
+/* The bytes that a result may need beside those of its value, as a multiple of a word. */
+#define RESULT_BYTES BF_SERVER_NUMERIC_BYTES
+#define BLOCK_BYTES_MIN ((size_t) 16 << 10)
+
+_Static_assert(RESULT_BYTES >= BF_NUMERIC_BYTES && RESULT_BYTES >= BF_MEMBER_NUMBER_BYTES,
 			   "a result has room for any number");
 
 static const BfView words[] = {[BF_JSON_FALSE] = WORD("false"), [BF_JSON_TRUE] = WORD("true")};
 
-static bool
+static INLINED bool
 as_text(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, uint8_t *room, BfView *out)
 {
 	*out = v->text;
@@ -37,7 +43,7 @@ as_text(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, uint8_t
 
 /* A cast of jsonb takes no string. A zero with a sign is left to the server, since floats have it.
  */
-static bool
+static INLINED bool
 as_decimal(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, BfDecimal *out)
 {
 	BfView text = v->text;
@@ -59,7 +65,7 @@ as_decimal(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, BfDe
 }
 
 /* A cast of jsonb rounds a tie away from zero, and the text of an integer has no point. */
-static bool
+static INLINED bool
 as_int(const BfJsonCall *call, BfDecimal d, int64_t *out)
 {
 	if (d.scale > 0)
@@ -76,14 +82,18 @@ as_int(const BfJsonCall *call, BfDecimal d, int64_t *out)
 }
 
 /* Rounding twice errs only where the double lies halfway between two reals. */
-static bool
-as_float(const BfJsonCall *call, BfDecimal d, double *out)
+static INLINED bool
+as_float(BfJsonFunction function, BfDecimal d, double *out)
 {
 	uint64_t bits;
 
-	if (!bf_decimal_to_float(d, out))
+	if (d.scale == 0 && d.value == (int64_t) d.value)
+		*out = (double) (int64_t) d.value;
+	else if (d.scale <= BF_POWER_OF_TEN_MAX && d.value == (int32_t) d.value)
+		*out = (double) (int32_t) d.value / (double) bf_powers_of_ten[d.scale];
+	else if (!bf_decimal_to_float(d, out))
 		return false;
-	if (call->function == BF_JSON_AS_DOUBLE)
+	if (function == BF_JSON_AS_DOUBLE)
 		return true;
 	memcpy(&bits, out, sizeof bits);
 	*out = (double) (float) *out;
@@ -91,7 +101,7 @@ as_float(const BfJsonCall *call, BfDecimal d, double *out)
 		   (d.value == 0 || isnormal((float) *out));
 }
 
-static bool
+static INLINED bool
 as_boolean(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, int64_t *out)
 {
 	BfView text;
@@ -104,53 +114,174 @@ as_boolean(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, int6
 	return *out || bf_view_equal(text, words[BF_JSON_FALSE]);
 }
 
-static bool
-convert(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, uint8_t *room, BfCell *out)
+/* A lane has a numeric without its length word. */
+static INLINED BfView
+as_numeric(BfDecimal d, uint8_t *room)
+{
+	const size_t word = sizeof(uint32_t);
+
+	if (d.value != (int64_t) d.value)
+		return bf_numeric_encode(d, room);
+	return (BfView){room + word,
+					(uint32_t) (bf_server_numeric_i64(room, (int64_t) d.value, d.scale) - word)};
+}
+
+/* Converts a value that is not JSON's null. */
+static INLINED bool
+as_value(const BfJsonCall *call, BfJsonFunction function, const BfMemberValue *v, BfJsonKind kind,
+		 uint8_t *room, BfCell *out)
 {
 	BfDecimal d;
 
-	out->is_null = kind == BF_JSON_NULL;
-	if (out->is_null)
-		return call->conversion != BF_JSON_BY_CAST;
 	if (call->is_lax && kind != BF_JSON_STRING && kind != BF_JSON_NUMBER &&
-		call->function != BF_JSON_AS_BOOLEAN)
+		function != BF_JSON_AS_BOOLEAN)
 		return false;
-	if (call->function == BF_JSON_AS_TEXT)
+	if (function == BF_JSON_AS_TEXT)
 		return as_text(call, v, kind, room, &out->v.view);
-	if (call->function == BF_JSON_AS_BOOLEAN)
+	if (function == BF_JSON_AS_BOOLEAN)
 		return as_boolean(call, v, kind, &out->v.i);
 	if (!as_decimal(call, v, kind, &d))
 		return false;
-	if (call->function == BF_JSON_AS_INT)
+	if (function == BF_JSON_AS_INT)
 		return as_int(call, d, &out->v.i);
-	if (call->function != BF_JSON_AS_NUMERIC)
-		return as_float(call, d, &out->v.f);
-	out->v.view = bf_numeric_encode(d, room);
+	if (function != BF_JSON_AS_NUMERIC)
+		return as_float(function, d, &out->v.f);
+	out->v.view = as_numeric(d, room);
 	return true;
 }
 
-bool
-bfi_json_convert(const BfJsonCall *call, const BfMemberValue *value, uint8_t *room, BfCell *out)
+/* Returns false if it declines. A result may be made at `room`. */
+static INLINED bool
+convert(const BfJsonCall *call, BfJsonFunction function, const BfMemberValue *v, uint8_t *room,
+		BfCell *out)
 {
 	static const BfView types[] = {
 		[BF_JSON_NULL] = WORD("null"),	   [BF_JSON_FALSE] = WORD("boolean"),
 		[BF_JSON_TRUE] = WORD("boolean"),  [BF_JSON_NUMBER] = WORD("number"),
 		[BF_JSON_STRING] = WORD("string"), [BF_JSON_ARRAY] = WORD("array"),
 		[BF_JSON_OBJECT] = WORD("object")};
-	const BfJsonKind kind = bf_member_kind(value);
+	const BfJsonKind kind = bf_member_kind(v);
 	BfJsonAnswer answer;
 
-	*out = (BfCell){.is_null = false};
-	switch (call->function)
+	switch (function)
 	{
+		case BF_JSON_VALUE: out->v.view = v->text; return true;
 		case BF_JSON_TYPEOF: out->v.view = types[kind]; return true;
 		case BF_JSON_LENGTH:
-			out->v.i = kind == BF_JSON_ARRAY ? bf_json_count(value->text) : 0;
+			out->v.i = kind == BF_JSON_ARRAY ? bf_json_count(v->text) : 0;
 			return kind == BF_JSON_ARRAY;
 		case BF_JSON_TEST:
-			answer = bf_json_test(call->test, value);
-			*out = (BfCell){answer == BF_JSON_UNKNOWN, .v.i = answer == BF_JSON_YES};
+			answer = bf_json_test(call->test, v);
+			out->is_null = answer == BF_JSON_UNKNOWN;
+			out->v.i = answer == BF_JSON_YES;
 			return answer != BF_JSON_DECLINED;
-		default: return convert(call, value, kind, room, out);
+		default:
+			out->is_null = kind == BF_JSON_NULL;
+			return out->is_null ? call->conversion != BF_JSON_BY_CAST
+								: as_value(call, function, v, kind, room, out);
+	}
+}
+
+/* ---- lanes ---- */
+
+BfStatus
+bfi_json_decline(BfiNode *node, int64_t row, BfError *err)
+{
+	if (node->doubts == NULL)
+		BF_FAIL(err, BF_ERR_VALUE, "a JSON value needs the server");
+	bf_validity_set(node->doubts, (int32_t) row, true);
+	return BF_OK;
+}
+
+/* The rest of a block for the bytes of results. */
+typedef struct Block
+{
+	uint8_t *at;
+	size_t left;
+} Block;
+
+static INLINED BfStatus
+convert_row(BfiNode *node, BfJsonFunction function, BfMemberValue v, int64_t row, Block *block,
+			BfError *err)
+{
+	const bool makes_bytes = function == BF_JSON_AS_TEXT || function == BF_JSON_AS_NUMERIC;
+	BfArena *arena = node->jsons->arena;
+	BfCell cell = {.is_null = false};
+
+	if (v.text.len > BFI_JSON_LONG_BYTES)
+		BF_TRY(bf_check_cancel(bf_arena_host(arena), err));
+	if (makes_bytes && block->left < (size_t) v.text.len + RESULT_BYTES)
+	{
+		block->left = v.text.len + BLOCK_BYTES_MIN;
+		BF_TRY_PTR(arena, block->at, bf_arena_alloc(arena, block->left), err);
+	}
+	if (!convert(node->expr.json, function, &v, block->at, &cell))
+		return bfi_json_decline(node, row, err);
+	if (cell.is_null)
+		return BF_OK;
+	node->room.valid[row / 64] |= UINT64_C(1) << row % 64;
+	if (bf_json_result_kind(function) == BF_LANE_BYTES)
+		((BfView *) node->room.data)[row] = cell.v.view;
+	else
+		memcpy((int64_t *) node->room.data + row, &cell.v, sizeof(int64_t));
+	if (function == BF_JSON_AS_NUMERIC || (makes_bytes && cell.v.view.ptr == block->at))
+	{
+		const size_t used = function == BF_JSON_AS_NUMERIC ? RESULT_BYTES : cell.v.view.len;
+
+		block->at += used;
+		block->left -= used;
+	}
+	return BF_OK;
+}
+
+/* The compiler makes a loop of this for each function and part. */
+static INLINED BfStatus
+convert_rows(BfiNode *node, BfJsonFunction function, const BfLane *values, BfMemberPart part,
+			 const uint64_t *rows, int32_t n, BfError *err)
+{
+	Block block = {NULL, 0};
+
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
+		{
+			const int64_t row = w * 64 + __builtin_ctzll(left);
+
+			BF_TRY(convert_row(node, function, bfi_member_at(values, part, row), row, &block, err));
+		}
+	return BF_OK;
+}
+
+static INLINED BfStatus
+convert_part(BfiNode *node, const BfLane *values, BfMemberPart part, const uint64_t *rows,
+			 int32_t n, BfError *err)
+{
+#define LOOP(function) \
+	case function: return convert_rows(node, function, values, part, rows, n, err)
+
+	switch (node->expr.json->function)
+	{
+		LOOP(BF_JSON_VALUE);
+		LOOP(BF_JSON_AS_TEXT);
+		LOOP(BF_JSON_TYPEOF);
+		LOOP(BF_JSON_AS_NUMERIC);
+		LOOP(BF_JSON_AS_INT);
+		LOOP(BF_JSON_AS_BOOLEAN);
+		LOOP(BF_JSON_LENGTH);
+		LOOP(BF_JSON_TEST);
+		LOOP(BF_JSON_AS_DOUBLE);
+		default: return convert_rows(node, BF_JSON_AS_REAL, values, part, rows, n, err);
+	}
+}
+
+BfStatus
+bfi_json_convert(BfiNode *node, const BfLane *values, BfMemberPart part, const uint64_t *rows,
+				 int32_t n, BfError *err)
+{
+	switch (part)
+	{
+		case BF_MEMBER_INTEGER: return convert_part(node, values, BF_MEMBER_INTEGER, rows, n, err);
+		case BF_MEMBER_DECIMAL: return convert_part(node, values, BF_MEMBER_DECIMAL, rows, n, err);
+		case BF_MEMBER_STRING: return convert_part(node, values, BF_MEMBER_STRING, rows, n, err);
+		default: return convert_part(node, values, BF_MEMBER_JSON, rows, n, err);
 	}
 }

@@ -7,13 +7,15 @@
 #include "engine/compute/internal.h"
 #include "engine/compute/json.h"
 
+/* From this length on, a value is worth a check for a cancel. */
+#define BFI_JSON_LONG_BYTES 1024
+
 /* The value in a row of one part's lane, which is not NULL there. */
 static inline BfMemberValue
-bfi_member_at(const BfLane *parts, BfMemberPart part, int64_t row)
+bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row)
 {
-	return part <= BF_MEMBER_DECIMAL
-			   ? (BfMemberValue){part, .number = parts[part].data.ints[row]}
-			   : (BfMemberValue){part, .text = bf_lane_view(&parts[part], row)};
+	return part <= BF_MEMBER_DECIMAL ? (BfMemberValue){part, .number = l->data.ints[row]}
+									 : (BfMemberValue){part, .text = bf_lane_view(l, row)};
 }
 
 /* Sets `out` to those of the rows that have a value in the lane. Returns false if there is none. */
@@ -46,12 +48,21 @@ typedef struct BfiJsonTesting
 extern void bfi_json_test_lanes(BfiJsonTesting *s, const BfJsonTest *t, int32_t node,
 								const uint64_t *rows, BfiJsonAnswers *out);
 
-/* The bytes that a result may need beside those of its value. */
-#define BFI_JSON_RESULT_BYTES 32
+/* The memory of one operation. */
+struct BfiJsons
+{
+	BfArena *arena; /* owned by the program's; has the bytes of a batch's results */
+	uint64_t batch;
+	BfBuffer *text;
+	BfMemberPicker *picker; /* NULL unless texts are checked here */
+	BfLaneRoom found;		/* the texts at the end of the steps */
+};
 
-/* Computes a function other than BF_JSON_VALUE of a value that is not missing. Returns false if it
- * declines. A result may lie at `room`, which has the bytes of the value's text and those above. */
-extern bool
-bfi_json_convert(const BfJsonCall *call, const BfMemberValue *value, uint8_t *room, BfCell *out);
+/* Makes the row doubtful, or fails if the program is strict. */
+extern BfStatus bfi_json_decline(BfiNode *node, int64_t row, BfError *err) BF_MUST_CHECK;
+/* Puts the function of one part's values into the node's room, for these rows, which all have a
+ * value. The function is BF_JSON_VALUE only for the part JSON. */
+extern BfStatus bfi_json_convert(BfiNode *node, const BfLane *values, BfMemberPart part,
+								 const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -21,16 +21,15 @@ note(BfiJsonTesting *s, BfiJsonAnswers *out, int64_t row, BfJsonAnswer answer)
 
 /* Each entry of a small dictionary is tested once. */
 static void
-test_part(BfiJsonTesting *s, const BfJsonTest *t, const BfLane *parts, BfMemberPart part,
+test_part(BfiJsonTesting *s, const BfJsonTest *t, const BfLane *l, BfMemberPart part,
 		  const uint64_t *rows, BfiJsonAnswers *out)
 {
-	const BfLane *l = &parts[part];
 	uint8_t known[BF_BATCH_ROWS]; /* 1 + the answer */
 
 	if (l->codes == NULL || l->n_entries > BF_BATCH_ROWS)
 	{
 		BF_EACH_ROW(rows, s->n, {
-			const BfMemberValue v = bfi_member_at(parts, part, i);
+			const BfMemberValue v = bfi_member_at(l, part, i);
 
 			note(s, out, i, bf_json_test(t, &v));
 		});
@@ -40,7 +39,7 @@ test_part(BfiJsonTesting *s, const BfJsonTest *t, const BfLane *parts, BfMemberP
 	BF_EACH_ROW(rows, s->n, {
 		if (known[l->codes[i]] == 0)
 		{
-			const BfMemberValue v = bfi_member_at(parts, part, i);
+			const BfMemberValue v = bfi_member_at(l, part, i);
 
 			known[l->codes[i]] = (uint8_t) (1 + bf_json_test(t, &v));
 		}
@@ -58,7 +57,7 @@ test_rows(BfiJsonTesting *s, const BfJsonTest *t, int32_t node, const uint64_t *
 
 	for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
 		if (bfi_rows_with_value(&parts[part], rows, s->n, own))
-			test_part(s, t, parts, part, own, out);
+			test_part(s, t, &parts[part], part, own, out);
 }
 
 /* Sets `out` to those of the rows whose value is an array, or an object. */

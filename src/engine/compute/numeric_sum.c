@@ -44,10 +44,17 @@ bf_numeric_sum_add(BfArena *a, BfNumericSum *sum, BfView numeric, BfError *err)
 {
 	BfDecimal total;
 	BfDecimal term;
+	bool is_short;
 
 	sum->any = true;
-	if (BF_LIKELY(bf_numeric_decode(numeric, &term) &&
-				  bf_decimal_add((BfDecimal){sum->value, sum->scale}, term, &total)))
+	is_short = bf_numeric_decode(numeric, &term);
+	if (BF_LIKELY(is_short && term.scale == sum->scale && term.value == (int64_t) term.value &&
+				  sum->value == (int64_t) sum->value))
+	{
+		sum->value += (int64_t) term.value;
+		return BF_OK;
+	}
+	if (is_short && bf_decimal_add((BfDecimal){sum->value, sum->scale}, term, &total))
 	{
 		sum->value = total.value;
 		sum->scale = total.scale;

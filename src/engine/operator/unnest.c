@@ -21,8 +21,8 @@ typedef struct State
 	const BfChunk *input; /* NULL: all of it has been given */
 	int32_t row;
 	BfArrayReader elements; /* of that row; of a count only `next` and `n` */
-	BfJsonWalk walk;		/* of JSON, which counts in `elements` only as far as it has read ... */
-	BfView ahead;			/* ... and has read this element last */
+	BfJsonWalk walk; /* of a JSON array, of which `elements` has only `next` */
+	BfView value; /* of that row */
 	bool is_stuck;			/* the row is no JSON array */
 	BfFetcher out;
 } State;
@@ -38,25 +38,7 @@ begin(BfOperator *op, BfState *state, BfError *err)
 	return BF_OK;
 }
 
-static inline void
-read_json_ahead(State *s)
-{
-	s->elements.n += bf_json_next(&s->walk, &s->ahead, &s->ahead);
-}
-
-static bool
-enter_json(State *s, BfView value)
-{
-	s->ahead = bf_json_trim(value);
-	s->is_stuck = bf_json_kind(s->ahead) != BF_JSON_ARRAY;
-	if (s->is_stuck)
-		return false;
-	s->walk = bf_json_walk(s->ahead);
-	read_json_ahead(s);
-	return true;
-}
-
-/* Returns false if the chunk has no further row that can be entered. */
+/* Returns false if the chunk has no further row. */
 static bool
 enter_next_row(const Unnest *u, State *s)
 {
@@ -66,8 +48,6 @@ enter_next_row(const Unnest *u, State *s)
 	s->elements = (BfArrayReader){0};
 	if (s->row < 0 || !bf_valid(lane->valid, s->row))
 		return s->row >= 0;
-	if (u->how.refuse_json != NULL)
-		return enter_json(s, bf_lane_view(lane, s->row));
 	if (u->of_arrays)
 		s->elements = bf_array_read(&u->how.layout, bf_lane_view(lane, s->row));
 	else
@@ -93,12 +73,6 @@ take_elements(const Unnest *u, State *s, uint16_t *list)
 			if (s->elements.n > 0 || !u->how.keeps_empty)
 				continue;
 		}
-		else if (u->how.refuse_json != NULL)
-		{
-			element = (BfCell){.v.view = s->ahead};
-			s->elements.next++;
-			read_json_ahead(s);
-		}
 		else if (u->of_arrays)
 			element = bf_array_next(&s->elements);
 		else
@@ -109,6 +83,56 @@ take_elements(const Unnest *u, State *s, uint16_t *list)
 			bf_lane_put(&rooms[1], u->how.layout.kind, n, element);
 		list[n++] = (uint16_t) s->row;
 	}
+	return n;
+}
+
+/* Returns false if the chunk has no further row, or if that is no array. */
+static bool
+enter_next_json(const Unnest *u, State *s)
+{
+	const BfLane *lane = &s->input->lanes[u->how.lane];
+
+	s->row = bf_bits_next(s->input->rows, s->input->n, s->row + 1);
+	s->elements.next = 0;
+	s->walk = (BfJsonWalk){NULL, NULL, false};
+	if (s->row < 0 || !bf_valid(lane->valid, s->row))
+		return s->row >= 0;
+	s->value = bf_lane_view(lane, s->row);
+	s->is_stuck = bf_json_kind(s->value) != BF_JSON_ARRAY;
+	if (!s->is_stuck)
+		s->walk = bf_json_walk(s->value);
+	return !s->is_stuck;
+}
+
+/* The same as take_elements, for JSON. Number 0 stands for the row of an empty array. */
+static int32_t
+take_json_elements(const Unnest *u, State *s, uint16_t *list)
+{
+	BfLaneRoom *rooms = &s->out.rooms[u->how.n_kept];
+	int64_t *numbers = rooms[0].data;
+	BfView *elements = rooms[1].data;
+	int32_t n = 0;
+
+	memset(rooms[0].valid, 0xff, sizeof rooms[0].valid);
+	for (bool is_new = false; n < BF_BATCH_ROWS;)
+	{
+		const bool found = s->walk.at != NULL && bf_json_next(&s->walk, NULL, &elements[n]);
+
+		if (found || (is_new && u->how.keeps_empty))
+		{
+			numbers[n] = found ? ++s->elements.next : 0;
+			if (!found)
+			{
+				elements[n] = (BfView){NULL, 0};
+				bf_validity_set(rooms[0].valid, n, false);
+			}
+			list[n++] = (uint16_t) s->row;
+			is_new = false;
+		}
+		else if (!(is_new = enter_next_json(u, s)))
+			break;
+	}
+	memcpy(rooms[1].valid, rooms[0].valid, sizeof rooms[1].valid);
 	return n;
 }
 
@@ -136,7 +160,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	int32_t n;
 
 	if (s->is_stuck)
-		return bf_owner_call(refuse, &(Refusal){u->how.refuse_json, {.v.view = s->ahead}}, err);
+		return bf_owner_call(refuse, &(Refusal){u->how.refuse_json, {.v.view = s->value}}, err);
 	if (s->input == NULL)
 	{
 		BF_TRY(bf_operator_next(op->inputs[0], state->slot, task, out, err));
@@ -145,7 +169,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 		s->input = *out;
 		s->row = -1;
 	}
-	n = take_elements(u, s, list);
+	n = (u->how.refuse_json != NULL ? take_json_elements : take_elements)(u, s, list);
 	for (int32_t i = 0; n > 0 && i < op->shape.n_lanes; i++)
 		if (i < u->how.n_kept)
 			BF_TRY(bf_lane_gather(state->arena, &s->input->lanes[i], list, n, &s->out.rooms[i],

@@ -14,7 +14,7 @@ typedef struct BfUnnesting
 	int32_t n_kept;		  /* the first lanes of the input */
 	int32_t lane;		  /* of arrays, or an INT of counts; NULL counts as none */
 	BfArrayLayout layout; /* of arrays */
-	/* If this is set, the arrays and their elements are JSON texts that have been checked. The
+	/* If this is set, the arrays and their elements are JSON texts as in json/walk.h. The
 	 * function gets a value that is no array, and returns the error. */
 	BfFunction *refuse_json;
 	bool keeps_empty; /* a row without elements comes once, with NULLs */
