@@ -51,7 +51,7 @@ bfi_directory_reopen(BfParquetFile *f, BfError *err)
 
 	d->fetched = NULL;
 	if (d->trailer.n_entries == 0 || d->bytes != NULL || all_bytes(d) > FETCHED_BYTES_MAX ||
-		!bf_parquet_is_remote(f))
+		!bf_source_is_remote(f->source))
 		return BF_OK;
 	return bf_buffer_new(f->arena, FETCHED_BYTES_MAX, &d->fetched, err);
 }

@@ -135,9 +135,9 @@ choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, siz
 	BF_NEW(a, columns, schema->n_fields, err);
 	for (int32_t i = 0; i < schema->n_fields; i++)
 		if (has_documents(m, &schema->fields[i]))
-			columns[o->n_documents++] = i;
-	o->documents = columns;
-	o->document_bytes = BF_MIN(2 * o->row_group_bytes, spare_bytes / 2);
+			columns[o->documents.n++] = i;
+	o->documents.columns = columns;
+	o->documents.bytes = BF_MIN(2 * o->row_group_bytes, spare_bytes / 2);
 	return BF_OK;
 }
 

@@ -60,7 +60,7 @@ TEST(parquet_members_are_those_of_the_documents)
 		o.codec = round % 3 == 0 ? BF_CODEC_NONE : round % 3 == 1 ? BF_CODEC_ZSTD : BF_CODEC_SNAPPY;
 		o.page_rows = round % 4 == 0 ? 20000 : 1 + docs_below(&d, 700);
 		o.page_version = 1 + round % 2;
-		o.document_bytes = (size_t) 1 << (16 + round % 6);
+		o.documents.bytes = (size_t) 1 << (16 + round % 6);
 		EXPECT(docs_make(a, &d, 10000, round % 2 ? 40 : 0, &test_err) == BF_OK &&
 			   bf_buffer_new(a, ARENA_BYTES, &bytes, &test_err) == BF_OK &&
 			   docs_write(a, &d, &o, 1000, bytes, &test_err) == BF_OK &&
@@ -180,7 +180,7 @@ TEST(parquet_members_do_not_depend_on_batches)
 	BfBuffer *bytes[2];
 	BfParquetFile *f;
 
-	o.document_bytes = 200000;
+	o.documents.bytes = 200000;
 	REQUIRE_OK(docs_make(a, &d, 7000, 50, &test_err));
 	for (int i = 0; i < 2; i++)
 	{
@@ -283,7 +283,7 @@ peak_of_writing(const Docs *d)
 	TestHost h;
 	BfArena *a;
 
-	o.document_bytes = (size_t) 1 << 20;
+	o.documents.bytes = (size_t) 1 << 20;
 	test_host_init(&h);
 	a = bf_arena_new(&h.host, "writer", ARENA_BYTES);
 	EXPECT(bf_buffer_new(test_arena(), ARENA_BYTES, &bytes, &test_err) == BF_OK &&

@@ -132,8 +132,8 @@ docs_options(void)
 	static const int32_t documents = 1;
 	BfParquetWriteOptions o = bf_parquet_write_defaults;
 
-	o.documents = &documents;
-	o.n_documents = 1;
+	o.documents.columns = &documents;
+	o.documents.n = 1;
 	return o;
 }
 

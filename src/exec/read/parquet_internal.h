@@ -39,6 +39,12 @@ typedef struct BfiDocuments
 	bool by_members[BFI_LOOKS];			  /* the row group has the whole tree */
 } BfiDocuments;
 
+typedef struct BfiDocumentList
+{
+	int32_t n;
+	BfiDocuments *all;
+} BfiDocumentList;
+
 typedef struct BfiInput
 {
 	BfiResolved is;				  /* of a member, only the `column` of its documents, and `want` */
@@ -100,7 +106,6 @@ typedef struct BfiParquetReader
 	BfParquetScan *scan;
 	BfParquetCounters *counters; /* never NULL */
 	BfParquetCounters no_counters;
-	bool by_position; /* columns are found by their place in the file */
 	int32_t rg_next;
 	int32_t rg_step;
 	int32_t rg_end;
@@ -115,14 +120,21 @@ typedef struct BfiParquetReader
 	int32_t n_columns; /* inputs whose vectors are wanted */
 	int32_t n_inputs;
 	BfiInput *inputs;
-	int32_t n_documents;
-	BfiDocuments *documents;
+	BfiDocumentList documents;
 	int32_t n_outputs;
 	BfBatch batch;	/* of n_columns vectors, the outputs first */
 	uint64_t *rows; /* BF_VALIDITY_WORDS: which of the batch count */
 } BfiParquetReader;
 
-extern BfiColumns bfi_parquet_columns(const BfParquetFile *file);
+static inline BfiColumns
+bfi_parquet_columns(const BfParquetFile *file)
+{
+	return (BfiColumns){.schema = bf_parquet_schema(file),
+						.has_ids = bf_parquet_has_field_ids(file),
+						.numbered = true,
+						.what = "file"};
+}
+
 /* Inputs and the scan. */
 extern BfStatus bfi_parquet_resolve(BfArena *a, BfiParquetReader *r, const BfConstants *constants,
 									BfError *err) BF_MUST_CHECK;

@@ -131,7 +131,7 @@ static BfStatus
 add_documents(BfArena *a, BfiParquetReader *r, int32_t field, int32_t column, int32_t input,
 			  BfError *err)
 {
-	BfiDocuments *d = &r->documents[r->n_documents++];
+	BfiDocuments *d = &r->documents.all[r->documents.n++];
 
 	*d = (BfiDocuments){.field = field, .column = column, .input = input};
 	if (input >= 0 && !compares(r->pred.tree, field, 0) && !bf_filter_is_key(r->filter, input))
@@ -145,11 +145,11 @@ add_documents(BfArena *a, BfiParquetReader *r, int32_t field, int32_t column, in
 static BfStatus
 add_predicate_part(BfArena *a, BfiParquetReader *r, BfiInput *in, BfError *err)
 {
-	BfiDocuments *d = r->documents;
+	BfiDocuments *d = r->documents.all;
 
-	while (d < r->documents + r->n_documents && d->field != in->member->field)
+	while (d < r->documents.all + r->documents.n && d->field != in->member->field)
 		d++;
-	if (d == r->documents + r->n_documents)
+	if (d == r->documents.all + r->documents.n)
 		BF_TRY(add_documents(a, r, in->member->field, in->is.column, -1, err));
 	in->documents = d;
 	for (in->part = 0; in->part < d->n_parts; in->part++)
@@ -169,7 +169,7 @@ bfi_parquet_members_new(BfArena *a, BfiParquetReader *r, BfError *err)
 
 	for (const BfiInput *in = r->inputs; in < r->inputs + r->n_inputs; in++)
 		n += in->member != NULL || in->is.want->members != NULL;
-	BF_NEW(a, r->documents, n, err);
+	BF_NEW(a, r->documents.all, n, err);
 	for (int32_t i = 0; i < r->n_columns; i++)
 		if (r->inputs[i].is.mapping != NULL && r->inputs[i].is.want->members != NULL)
 			BF_TRY(add_documents(a, r, p->fields[i], r->inputs[i].is.column, i, err));
@@ -178,7 +178,7 @@ bfi_parquet_members_new(BfArena *a, BfiParquetReader *r, BfError *err)
 	for (BfiInput *in = r->inputs; in < r->inputs + r->n_inputs; in++)
 		if (in->member != NULL && in->is.column >= 0)
 			BF_TRY(add_predicate_part(a, r, in, err));
-	for (BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 	{
 		BF_NEW(a, d->vectors, d->n_parts, err);
 		for (BfiLook look = 0; look < BFI_LOOKS; look++)
@@ -213,7 +213,7 @@ bfi_parquet_members_seek(BfiParquetReader *r, BfiLook look, int32_t rg, BfError 
 {
 	BfStatus status = BF_OK;
 
-	for (BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 	{
 		if (d->readers[look] == NULL)
 			continue;
@@ -239,7 +239,7 @@ bfi_parquet_member_reader(const BfiInput *in, BfiLook look)
 void
 bfi_parquet_members_count(const BfiParquetReader *r)
 {
-	for (const BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 	{
 		r->counters->row_groups_by_members += d->by_members[BFI_LOOK_HERE];
 		r->counters->row_groups_by_text += d->input >= 0 && !d->by_members[BFI_LOOK_HERE];
@@ -251,7 +251,7 @@ bfi_parquet_members_announce(const BfiParquetReader *r, BfiLook look, bool of_pr
 {
 	int64_t bytes = 0;
 
-	for (const BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 	{
 		if (d->readers[look] == NULL)
 			continue;
@@ -268,7 +268,7 @@ bfi_parquet_members_announce(const BfiParquetReader *r, BfiLook look, bool of_pr
 void
 bfi_parquet_members_begin_batch(const BfiParquetReader *r)
 {
-	for (const BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 		for (int32_t i = 0; i < d->n_parts; i++)
 			d->vectors[i].n = 0;
 }
@@ -317,7 +317,7 @@ bfi_parquet_member_column(const BfiParquetReader *r, const BfiInput *in, BfVecto
 BfStatus
 bfi_parquet_members_read(const BfiParquetReader *r, BfError *err)
 {
-	for (const BfiDocuments *d = r->documents; d < r->documents + r->n_documents; d++)
+	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 		if (d->by_members[BFI_LOOK_HERE] && d->input < r->n_outputs)
 			for (int32_t i = 0; i < validity_part(d); i++)
 				BF_TRY(read_part(r, d, i, r->batch.selected, err));

@@ -3,15 +3,6 @@
  */
 #include "exec/read/parquet_internal.h"
 
-BfiColumns
-bfi_parquet_columns(const BfParquetFile *file)
-{
-	return (BfiColumns){.schema = bf_parquet_schema(file),
-						.has_ids = bf_parquet_has_field_ids(file),
-						.numbered = true,
-						.what = "file"};
-}
-
 static const BfMemberColumn *
 member_of(const void *arg, int32_t field)
 {
@@ -34,7 +25,6 @@ resolve_input(BfArena *a, BfiParquetReader *r, int32_t field, const BfConstants 
 	want = &fields[in->member != NULL ? in->member->field : field];
 	if (bfi_resolve(a, &columns, want, constants, &in->is, err) != BF_OK)
 		return bf_error_object(err, r->name);
-	r->by_position |= bfi_unknown_by_id(&columns, want);
 	if (in->member != NULL)
 		in->is = (BfiResolved){.want = &fields[field], .column = in->is.column};
 	return BF_OK;
@@ -62,6 +52,18 @@ add_unread(BfArena *a, BfiParquetReader *r, const BfProjection *p, const int32_t
 	return BF_OK;
 }
 
+/* Are columns found by their place in the file? */
+static bool
+is_by_position(const BfiParquetReader *r)
+{
+	const BfiColumns columns = bfi_parquet_columns(r->file);
+
+	for (int32_t i = 0; i < r->n_inputs; i++)
+		if (bfi_unknown_by_id(&columns, r->inputs[i].is.want))
+			return true;
+	return false;
+}
+
 static BfStatus
 add_inputs(BfArena *a, BfiParquetReader *r, const BfConstants *constants, BfError *err)
 {
@@ -80,7 +82,7 @@ add_inputs(BfArena *a, BfiParquetReader *r, const BfConstants *constants, BfErro
 		BF_TRY(resolve_input(a, r, p->fields[i], constants, &r->inputs[i], err));
 	r->n_columns = r->n_inputs = p->n_fields;
 	BF_TRY(add_unread(a, r, p, pred_fields, n_pred, constants, err));
-	r->counters->files_by_position += r->by_position;
+	r->counters->files_by_position += is_by_position(r);
 	return BF_OK;
 }
 

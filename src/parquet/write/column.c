@@ -31,8 +31,8 @@ bfi_column_new(BfParquetWriter *w, BfiColumnOut *c, const BfiLeafOut *leaf, BfEr
 	for (int32_t i = 0; i < w->options.n_bloom; i++)
 		if (w->options.bloom[i] == leaf->top && leaf->physical != BFI_BOOLEAN)
 			BF_TRY(bfi_bloom_new(w, &c->bloom, err));
-	for (int32_t i = 0; i < w->options.n_documents; i++)
-		if (w->options.documents[i] == leaf->top)
+	for (int32_t i = 0; i < w->options.documents.n; i++)
+		if (w->options.documents.columns[i] == leaf->top)
 			return bfi_documents_new(a, &c->documents, err);
 	return BF_OK;
 }

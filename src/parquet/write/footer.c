@@ -87,6 +87,16 @@ bfi_footer_bytes(const BfiFooterOut *f)
 	return f->metas->len + f->column_indexes->len + f->offset_indexes->len + 256;
 }
 
+BfStatus
+bfi_output_put(BfParquetWriter *w, const void *bytes, size_t n, BfError *err)
+{
+	if (n == 0)
+		return BF_OK;
+	BF_TRY(w->output.write(w->output.arg, bytes, n, err));
+	w->at += (int64_t) n;
+	return BF_OK;
+}
+
 /* ---- indexes ---- */
 
 static const BfiPageOut *
@@ -552,13 +562,12 @@ put_file_meta(const BfParquetWriter *w, int64_t column_indexes, int64_t offset_i
 }
 
 BfStatus
-bfi_footer_write(BfParquetWriter *w, BfError *err)
+bfi_footer_make(BfParquetWriter *w, BfView *footer, BfError *err)
 {
 	const BfiFooterOut *f = w->footer;
 	BfBuffer *out = w->scratch.encoded;
 	int64_t column_indexes = w->at;
 	int64_t offset_indexes;
-	uint32_t len;
 
 	BF_TRY(bfi_output_put(w, f->column_indexes->data, f->column_indexes->len, err));
 	offset_indexes = w->at;
@@ -566,9 +575,6 @@ bfi_footer_write(BfParquetWriter *w, BfError *err)
 	BF_ASSERT(w->group_rows == 0 || w->failed);
 	out->len = 0;
 	BF_TRY(put_file_meta(w, column_indexes, offset_indexes, out, err));
-	len = (uint32_t) out->len;
-	BF_TRY(bfi_directory_write(w, (BfView){out->data, len}, err));
-	BF_TRY(bf_buffer_append(out, &len, sizeof len, err));
-	BF_TRY(bf_buffer_append(out, "PAR1", 4, err));
-	return bfi_output_put(w, out->data, out->len, err);
+	*footer = (BfView){out->data, (uint32_t) out->len};
+	return BF_OK;
 }

@@ -403,8 +403,8 @@ extern BfStatus bfi_footer_row_group(BfParquetWriter *w, BfError *err) BF_MUST_C
  * ColumnChunk. The writer's footer serves as scratch space. */
 extern BfStatus bfi_footer_lone_chunk(BfParquetWriter *w, BfiColumnOut *c, BfBuffer *out,
 									  BfError *err) BF_MUST_CHECK;
-/* Page indexes and footer. */
-extern BfStatus bfi_footer_write(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
+/* Writes the page indexes, and makes the FileMetaData in the scratch. */
+extern BfStatus bfi_footer_make(BfParquetWriter *w, BfView *footer, BfError *err) BF_MUST_CHECK;
 extern int32_t bfi_footer_row_groups(const BfiFooterOut *f);
 /* Where each begins. */
 extern BfStatus bfi_footer_splits(BfArena *a, const BfiFooterOut *f, const int64_t **out,

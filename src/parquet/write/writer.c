@@ -18,7 +18,7 @@ const BfParquetWriteOptions bf_parquet_write_defaults = {
 	.row_group_bytes = (size_t) 32 << 20,
 	.row_group_rows = 1 << 20,
 	.dictionary_bytes = (size_t) 1 << 20,
-	.document_bytes = (size_t) 64 << 20,
+	.documents.bytes = (size_t) 64 << 20,
 	.page_version = 1,
 	.page_index = true,
 	.checksums = true,
@@ -46,7 +46,7 @@ check_options(const BfSchema *schema, const BfParquetWriteOptions *o, BfError *e
 						bf_codec_name(o->codec));
 	if (o->page_bytes < 1 || o->page_rows < 1 || o->row_group_bytes < 1 || o->row_group_rows < 1 ||
 		o->page_bytes > SCRATCH_BYTES_MAX / 4 || o->dictionary_bytes > SCRATCH_BYTES_MAX / 4 ||
-		o->page_rows > 1 << 24 || o->document_bytes > SCRATCH_BYTES_MAX)
+		o->page_rows > 1 << 24 || o->documents.bytes > SCRATCH_BYTES_MAX)
 		return bf_error(err, BF_ERR_VALUE, "sizes of pages or row groups are out of range");
 	if (o->page_version != 1 && o->page_version != 2)
 		return bf_error(err, BF_ERR_VALUE, "data pages of version %d", o->page_version);
@@ -59,11 +59,12 @@ check_options(const BfSchema *schema, const BfParquetWriteOptions *o, BfError *e
 	for (int32_t i = 0; i < o->n_bloom; i++)
 		if (!is_flat_column(schema, o->bloom[i]))
 			return bf_error(err, BF_ERR_VALUE, "a Bloom filter of column number %d", o->bloom[i]);
-	for (int32_t i = 0; i < o->n_documents; i++)
-		if (!is_flat_column(schema, o->documents[i]) ||
-			(schema->fields[o->documents[i]].type.kind != BF_KIND_STRING &&
-			 schema->fields[o->documents[i]].type.kind != BF_KIND_JSON))
-			return bf_error(err, BF_ERR_VALUE, "documents in column number %d", o->documents[i]);
+	for (int32_t i = 0; i < o->documents.n; i++)
+		if (!is_flat_column(schema, o->documents.columns[i]) ||
+			(schema->fields[o->documents.columns[i]].type.kind != BF_KIND_STRING &&
+			 schema->fields[o->documents.columns[i]].type.kind != BF_KIND_JSON))
+			return bf_error(err, BF_ERR_VALUE, "documents in column number %d",
+							o->documents.columns[i]);
 	for (int32_t i = 0; i < o->n_sort; i++)
 		if (!is_flat_column(schema, o->sort[i].column))
 			return bf_error(err, BF_ERR_VALUE, "sorted by column number %d", o->sort[i].column);
@@ -113,20 +114,10 @@ bf_parquet_writer_new(BfArena *a, BfOutput output, const BfSchema *schema,
 	BF_TRY(new_columns(w, err));
 	BF_TRY(bfi_shred_new(a, &w->shred, err));
 	BF_TRY(bfi_footer_new(a, &w->footer, err));
-	if (w->options.n_documents > 0)
+	if (w->options.documents.n > 0)
 		BF_TRY(bfi_directory_new(w, &w->directory, err));
 	BF_TRY(bfi_output_put(w, "PAR1", 4, err));
 	*out = w;
-	return BF_OK;
-}
-
-BfStatus
-bfi_output_put(BfParquetWriter *w, const void *bytes, size_t n, BfError *err)
-{
-	if (n == 0)
-		return BF_OK;
-	BF_TRY(w->output.write(w->output.arg, bytes, n, err));
-	w->at += (int64_t) n;
 	return BF_OK;
 }
 
@@ -222,7 +213,7 @@ bfi_row_group_is_full(const BfParquetWriter *w)
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		if (w->columns[i].documents != NULL)
 			documents += bfi_documents_bytes(w->columns[i].documents);
-	return held_bytes(w) >= w->options.row_group_bytes || documents > w->options.document_bytes ||
+	return held_bytes(w) >= w->options.row_group_bytes || documents > w->options.documents.bytes ||
 		   (w->group_bytes >= GROUP_RAW_BYTES && w->group_bytes >= w->options.row_group_bytes);
 }
 
@@ -345,6 +336,18 @@ column_metrics(BfParquetWriter *w, const BfiColumnOut *c, BfParquetColumnMetrics
 	return BF_OK;
 }
 
+static BfStatus
+write_end(BfParquetWriter *w, BfError *err)
+{
+	BfView footer;
+
+	BF_TRY(bfi_footer_make(w, &footer, err));
+	BF_TRY(bfi_directory_write(w, footer, err));
+	BF_TRY(bfi_output_put(w, footer.ptr, footer.len, err));
+	BF_TRY(bfi_output_put(w, &footer.len, sizeof footer.len, err));
+	return bfi_output_put(w, "PAR1", 4, err);
+}
+
 BfStatus
 bf_parquet_writer_close(BfParquetWriter *w, BfParquetWritten *out, BfError *err)
 {
@@ -354,7 +357,7 @@ bf_parquet_writer_close(BfParquetWriter *w, BfParquetWritten *out, BfError *err)
 	w->failed = true;
 	if (w->group_rows > 0)
 		BF_TRY(bfi_row_group_end(w, err));
-	BF_TRY(bfi_footer_write(w, err));
+	BF_TRY(write_end(w, err));
 	*out = (BfParquetWritten){.bytes = w->at,
 							  .rows = w->rows,
 							  .n_row_groups = bfi_footer_row_groups(w->footer),

@@ -40,6 +40,14 @@ typedef struct BfParquetSort
 	bool nulls_first;
 } BfParquetSort;
 
+/* Columns of JSON texts whose frequent members are stored as columns too (../directory.h). */
+typedef struct BfParquetDocuments
+{
+	const int32_t *columns; /* of the schema; STRING or JSON */
+	int32_t n;
+	size_t bytes; /* a row group also ends when it holds so many of these texts; 64 MiB */
+} BfParquetDocuments;
+
 typedef struct BfParquetWriteOptions
 {
 	BfCodec codec; /* ZSTD; NONE, SNAPPY, GZIP and LZ4_RAW are written, too */
@@ -66,11 +74,7 @@ typedef struct BfParquetWriteOptions
 	int32_t n_bloom;
 	double bloom_false; /* how often a filter may say "perhaps" of what is not there; 0.01 */
 
-	/* Columns of JSON texts whose frequent members are stored as columns too (../directory.h), by
-	 * index into the schema. A row group also ends when it holds document_bytes of these texts. */
-	const int32_t *documents;
-	int32_t n_documents;
-	size_t document_bytes; /* 64 MiB */
+	BfParquetDocuments documents;
 
 	/* What the rows are sorted by, if they are: only said in the file. */
 	const BfParquetSort *sort;
