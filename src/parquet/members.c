@@ -76,6 +76,12 @@ bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemb
 	return BF_OK;
 }
 
+void
+bf_parquet_members_set_sparse(BfParquetMembers *m)
+{
+	m->shared.sparse = true;
+}
+
 static BfStatus
 in_documents(const BfParquetMembers *m, BfError *err)
 {

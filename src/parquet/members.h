@@ -37,6 +37,8 @@ extern BfStatus
 bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemberColumn *parts,
 					   int32_t n_parts, uint32_t prune, BfParquetCounters *counters,
 					   BfParquetMembers **out, BfError *err) BF_MUST_CHECK;
+/* As bf_parquet_scan_set_sparse. */
+extern void bf_parquet_members_set_sparse(BfParquetMembers *m);
 /* Goes to the start of any row group. After a failure every place is TEXT. */
 extern BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err) BF_MUST_CHECK;

@@ -184,6 +184,8 @@ bfi_parquet_members_new(BfArena *a, BfiParquetReader *r, BfError *err)
 		for (BfiLook look = 0; look < BFI_LOOKS; look++)
 			BF_TRY(bf_parquet_members_new(a, r->file, d->column, d->parts, d->n_parts,
 										  r->pred.prune, r->counters, &d->readers[look], err));
+		if (r->pred.only != NULL)
+			bf_parquet_members_set_sparse(d->readers[BFI_LOOK_HERE]);
 	}
 	return BF_OK;
 }

@@ -148,17 +148,30 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	return BF_OK;
 }
 
-/* The rescan cache holds no member vectors, and reading them again costs less than parsing texts.
- */
-static bool
-may_give_members(const BfOpenFile *f, const BfFileRead *r)
+/* The rescan cache holds no member vectors, so it asks for the texts. */
+static BfStatus
+read_kept(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, BfError *err)
 {
-	const BfProjection *p = r->projection;
+	const BfSchema *table = r->projection->schema;
+	BfProjection *texts;
+	BfSchema *schema;
 
-	for (int32_t i = 0; i < p->schema->n_fields && bf_parquet_has_members(f->own); i++)
-		if (p->schema->fields[i].members != NULL)
-			return true;
-	return false;
+	BF_NEW(a, texts, 1, err);
+	*texts = *r->projection;
+	if (bf_parquet_has_members(f->own))
+	{
+		BF_NEW(a, schema, 1, err);
+		*schema = *table;
+		BF_NEW_RAW(a, schema->fields, table->n_fields, err);
+		for (int32_t i = 0; i < table->n_fields; i++)
+		{
+			schema->fields[i] = table->fields[i];
+			schema->fields[i].members = NULL;
+		}
+		texts->schema = schema;
+	}
+	return bf_keep_row_groups(a, r->kept, f->own, texts, r->constants, r->first_group, r->end_group,
+							  r->filter, r->counters, out, err);
 }
 
 static BfStatus
@@ -167,14 +180,10 @@ read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, 
 	bf_parquet_verify_checksums(f->own, r->verify_checksums);
 	if (r->shared_pages != NULL)
 		bf_parquet_share_pages(f->own, r->shared_pages);
-	if (r->kept != NULL && !may_give_members(f, r))
-		BF_TRY(bf_keep_row_groups(a, r->kept, f->own, r->projection, r->constants, r->first_group,
-								  r->end_group, r->filter, r->counters, out, err));
-	else
-		BF_TRY(bf_exec_parquet_reader_filtered(a, f->own, r->projection, r->constants,
-											   r->first_group, r->end_group, r->filter, r->counters,
-											   out, err));
-	return BF_OK;
+	if (r->kept != NULL)
+		return read_kept(a, f, r, out, err);
+	return bf_exec_parquet_reader_filtered(a, f->own, r->projection, r->constants, r->first_group,
+										   r->end_group, r->filter, r->counters, out, err);
 }
 
 /* ---- row groups ---- */
