@@ -123,11 +123,14 @@ has_documents(const BfIceMetadata *m, const BfField *f)
 }
 
 /* The texts of a row group are held until it ends, and their members take up to as much again. They
- * may use the memory that a table without an order does not need for sorting. */
+ * get a quarter of the memory, or the half for sorting if rows need no order and no grouping. */
 static BfStatus
-choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, size_t spare_bytes,
-				 BfParquetWriteOptions *o, BfError *err)
+choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, size_t memory_bytes,
+				 BfFileLayout *layout, BfError *err)
 {
+	const bool sorts =
+		layout->order.n_fields > 0 || bf_ice_spec(m, m->specs.default_id)->n_fields > 0;
+	BfParquetWriteOptions *o = &layout->parquet;
 	int32_t *columns;
 
 	if (property_is(m, BF_JSON_MEMBERS_KEY, "false"))
@@ -137,7 +140,7 @@ choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, siz
 		if (has_documents(m, &schema->fields[i]))
 			columns[o->documents.n++] = i;
 	o->documents.columns = columns;
-	o->documents.bytes = BF_MIN(2 * o->row_group_bytes, spare_bytes / 2);
+	o->documents.bytes = BF_MIN(2 * o->row_group_bytes, memory_bytes / (sorts ? 8 : 4));
 	return BF_OK;
 }
 
@@ -242,8 +245,7 @@ bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_byte
 	BF_TRY(choose_codec(m, &out->parquet, err));
 	choose_sizes(m, memory_bytes, &out->parquet);
 	BF_TRY(choose_bloom_filters(a, t, stored, &out->parquet, err));
-	BF_TRY(choose_documents(a, m, stored, memory_bytes / (out->order.n_fields > 0 ? 4 : 2),
-							&out->parquet, err));
+	BF_TRY(choose_documents(a, m, stored, memory_bytes, out, err));
 	BF_TRY(tell_order(a, schema, &out->order, &out->parquet, err));
 	/* Iceberg's vectorized reader, which Spark uses, takes only plain and dictionary pages. */
 	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");
