@@ -218,6 +218,44 @@ TEST(parquet_members_of_a_doubtful_directory_are_ignored)
 	}
 }
 
+/* The texts are read if something compares them. */
+TEST(parquet_members_beside_tests_of_the_document)
+{
+	BfArena *a = test_arena();
+	BfValue value = STRING("");
+	BfParquetFile *f;
+	BfBuffer *bytes;
+	BfKeySet *keys;
+	BfBatch *none;
+	int64_t n_documents = 0;
+	Docs d;
+
+	REQUIRE_OK(make_file(a, &d, 3000, 20, &bytes, &f));
+	for (int32_t row = 0; row < d.n; row++)
+		n_documents += d.texts[row].ptr != NULL;
+	for (int i = 0; i < 3; i++)
+	{
+		const BfField key = {.id = 2, .name = "doc", .type = BF_TYPE(STRING)};
+		const BfPred pred = {i == 1 ? BF_PRED_GE : BF_PRED_NOT_NULL, 1, i == 1, .values = &value};
+		DocsQuery q = {.filter = {.pred = &pred, .prune = BF_PRUNE_ALL}};
+
+		if (i == 2)
+		{
+			REQUIRE_OK(bf_key_set_new(a, &key, 1, 0, 4096, &keys, &test_err));
+			REQUIRE_OK(bf_batch_new(a, &key, 1, &none, &test_err));
+			none->n_rows = none->cols[0].n = 1;
+			none->cols[0].data.view[0] = DOCS_TEXT("no row");
+			REQUIRE_OK(bf_key_set_add(keys, none, 2, &test_err));
+			REQUIRE_OK(bf_deletes_new(a, 1, &q.filter.deletes, &test_err));
+			REQUIRE_OK(bf_deletes_add_keys(a, q.filter.deletes, keys, &test_err));
+		}
+		docs_want(&q, "n", NULL, false);
+		REQUIRE_OK(docs_read(a, &d, f, &q, &test_err));
+		EXPECT_EQ(q.n_rows, n_documents);
+		EXPECT_EQ(q.counters.row_groups_by_members, i == 0);
+	}
+}
+
 /* ---- the choice ---- */
 
 /* Each text is made of the format and its row's number modulo `period`, twice. */
@@ -273,6 +311,28 @@ TEST(parquet_members_choice)
 		EXPECT_EQ(c.tree.n - 1, cases[i].n_members);
 		EXPECT_EQ(c.tree.nodes[0].n_nodes, c.tree.n);
 	}
+}
+
+/* It is longer than the bytes that opening the file reads. */
+TEST(parquet_members_in_a_long_directory)
+{
+	BfArena *a = test_arena();
+	BfParquetWriteOptions o = docs_options();
+	DocsQuery q = {.filter.prune = BF_PRUNE_ALL};
+	BfParquetFile *f;
+	BfBuffer *bytes;
+	Docs d;
+
+	o.row_group_rows = 1000;
+	REQUIRE_OK(make_alike(a, "{\"%0200d\": 1, \"n\": %d}", 20000, 25, &d));
+	REQUIRE_OK(bf_buffer_new(a, ARENA_BYTES, &bytes, &test_err));
+	REQUIRE_OK(docs_write(a, &d, &o, BF_BATCH_ROWS, bytes, &test_err));
+	EXPECT(bf_load32le(bytes->data + docs_trailer(bytes)) > BF_PARQUET_TAIL_BYTES);
+	REQUIRE_OK(docs_open(a, bytes, &f, &test_err));
+	docs_want(&q, "n", NULL, false);
+	docs_where(&q, "n", BF_MEMBER_INTEGER, BF_PRED_EQ, INTEGER(7));
+	check(a, &d, f, &q);
+	EXPECT(q.counters.row_groups_by_members == 20 && q.n_rows == 800);
 }
 
 static int64_t
