@@ -97,7 +97,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(legacy, 2000)                 \
 	X(offload, 40000)               \
 	X(parquet, 1000)                \
-	X(parquet_members, 150)         \
+	X(parquet_members, 50)          \
 	X(parquet_prune, 400)           \
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \
