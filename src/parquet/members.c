@@ -467,16 +467,16 @@ wanted_values(const uint64_t *validity, const uint64_t *rows, int32_t n, uint64_
 	}
 }
 
-#define SCATTER(type)                                                         \
-	do                                                                        \
-	{                                                                         \
-		const type *from = dense;                                             \
-		type *to = memset(r->spread, 0, (size_t) n * sizeof *to);             \
-                                                                              \
-		for (int32_t w = 0; w * 64 < n; w++)                                  \
-			for (uint64_t left = r->validity[w]; left != 0; left &= left - 1) \
-				to[w * 64 + __builtin_ctzll(left)] = *from++;                 \
-	} while (0)
+/* It is inlined with a constant size, so each copy is one move. */
+static inline void
+scatter(Reading *r, int32_t n, const uint8_t *from, size_t size)
+{
+	uint8_t *to = memset(r->spread, 0, (size_t) n * size);
+
+	for (size_t w = 0; w * 64 < (size_t) n; w++)
+		for (uint64_t left = r->validity[w]; left != 0; left &= left - 1, from += size)
+			memcpy(to + (w * 64 + (size_t) __builtin_ctzll(left)) * size, from, size);
+}
 
 /* Turns a vector of values into one of n rows. */
 static void
@@ -489,11 +489,11 @@ spread(Reading *r, int32_t n, BfVector *v)
 		bfi_spread(r->validity, 0, n, dense, r->spread,
 				   has_codes ? sizeof *v->codes : bf_storage_size(v->storage));
 	else if (has_codes)
-		SCATTER(uint32_t);
+		scatter(r, n, dense, sizeof(uint32_t));
 	else if (v->storage == BF_STORE_I64)
-		SCATTER(int64_t);
+		scatter(r, n, dense, sizeof(int64_t));
 	else
-		SCATTER(BfView);
+		scatter(r, n, dense, sizeof(BfView));
 	if (has_codes)
 		v->codes = r->spread;
 	else

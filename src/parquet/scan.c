@@ -238,10 +238,12 @@ share_text_bytes(BfParquetScan *s, BfError *err)
 
 	for (int32_t i = 0; i < s->n_columns; i++)
 	{
-		sum += text_bytes(&s->columns[i]);
-		n += text_bytes(&s->columns[i]) > 0;
+		const int64_t bytes = text_bytes(&s->columns[i]);
+
+		sum += bytes;
+		n += bytes > 0;
 	}
-	s->text_share = sum > BFI_WIDE_BYTES ? BATCH_TEXT_BYTES / n : 0;
+	s->text_share = n > 0 && sum > BFI_WIDE_BYTES ? BATCH_TEXT_BYTES / n : 0;
 	if (s->text_share == 0 || s->shared.header != NULL)
 		return BF_OK;
 	return bf_buffer_new(s->shared.arena, HEADER_BUFFER_MAX, &s->shared.header, err);

@@ -279,7 +279,7 @@ docs_is_same(BfMemberPicker *picker, BfView text, const BfVector *v, int32_t row
 	if (v->storage == BF_STORE_VIEW)
 		return text.ptr == NULL || bf_view_equal(got.v.view, text);
 	if (bf_vector_get(&v->children[BF_MEMBER_STRING], row, &got))
-		return bf_view_equal(got.v.view, text);
+		return text.ptr != NULL && bf_view_equal(got.v.view, text);
 	for (int32_t i = 0; i < v->n_children; i++)
 	{
 		if (!docs_part(picker, text, i / BF_MEMBER_PARTS, (BfMemberPart) (i % BF_MEMBER_PARTS),

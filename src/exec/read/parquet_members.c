@@ -151,6 +151,7 @@ add_predicate_part(BfArena *a, BfiParquetReader *r, BfiInput *in, BfError *err)
 		d++;
 	if (d == r->documents.all + r->documents.n)
 		BF_TRY(add_documents(a, r, in->member->field, in->is.column, -1, err));
+	BF_ASSERT(d->parts != NULL);
 	in->documents = d;
 	for (in->part = 0; in->part < d->n_parts; in->part++)
 		if (is_same_part(&d->parts[in->part], in->member))
