@@ -223,7 +223,8 @@ docs_any_query(Docs *d, DocsQuery *q)
 
 /* ---- what must come out ---- */
 
-/* Sets *out to a part of a node in a document, and returns false if the document is declined. */
+/* Sets *out to a part of a node in a document, and returns false if the document is declined.
+ * Without `room` each value is in the part JSON, as that of a member from the text is. */
 static inline bool
 docs_part(BfMemberPicker *picker, BfView text, int32_t node, BfMemberPart part, uint8_t *room,
 		  BfValue *out)
@@ -237,7 +238,7 @@ docs_part(BfMemberPicker *picker, BfView text, int32_t node, BfMemberPart part, 
 		int64_t number = 0;
 		BfMemberPart is = bf_member_part_of(hits[i].text, &number);
 
-		if (node == 0 && is == BF_MEMBER_STRING)
+		if (room == NULL || (node == 0 && is == BF_MEMBER_STRING))
 			is = BF_MEMBER_JSON;
 		if (hits[i].node != node || is != part)
 			continue;
@@ -282,8 +283,12 @@ docs_is_same(BfMemberPicker *picker, BfView text, const BfVector *v, int32_t row
 		return text.ptr != NULL && bf_view_equal(got.v.view, text);
 	for (int32_t i = 0; i < v->n_children; i++)
 	{
-		if (!docs_part(picker, text, i / BF_MEMBER_PARTS, (BfMemberPart) (i % BF_MEMBER_PARTS),
-					   room, &expected) &&
+		const int32_t node = i / BF_MEMBER_PARTS;
+		const bool in_json =
+			bf_vector_get(&v->children[BF_MEMBER_PARTS * node + BF_MEMBER_JSON], row, &got);
+
+		if (!docs_part(picker, text, node, (BfMemberPart) (i % BF_MEMBER_PARTS),
+					   in_json ? NULL : room, &expected) &&
 			text.ptr != NULL)
 			return false;
 		if (bf_vector_get(&v->children[i], row, &got) == expected.is_null ||

@@ -12,6 +12,7 @@
 #include "base/rangeset.h"
 #include "exec/read/parquet_reader.h"
 #include "exec/read/resolve.h"
+#include "json/search.h"
 #include "parquet/members.h"
 #include "vec/mapping.h"
 
@@ -36,7 +37,11 @@ typedef struct BfiDocuments
 	bool *marked;	   /* by part; scratch */
 	BfVector *vectors; /* by part; one without rows has not been read for this batch */
 	BfParquetMembers *readers[BFI_LOOKS]; /* NULL: the file has no members */
-	bool by_members[BFI_LOOKS];			  /* the row group has the whole tree */
+	bool by_members[BFI_LOOKS];			  /* the row group gives member vectors */
+	bool *lacking[BFI_LOOKS];			  /* by node: it is searched in the texts */
+	bool reads_text[BFI_LOOKS];
+	BfMemberSearch *search; /* NULL before the first */
+	BfArena *arena;
 } BfiDocuments;
 
 typedef struct BfiDocumentList
@@ -184,6 +189,7 @@ extern void bfi_parquet_members_begin_batch(const BfiParquetReader *r);
 extern BfStatus bfi_parquet_member_column(const BfiParquetReader *r, const BfiInput *in,
 										  BfVector *out, BfError *err) BF_MUST_CHECK;
 /* Reads the children of member vectors, for the rows that the batch selects. */
-extern BfStatus bfi_parquet_members_read(const BfiParquetReader *r, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_parquet_members_read(const BfiParquetReader *r, const BfBatch *from,
+										 BfError *err) BF_MUST_CHECK;
 
 #endif

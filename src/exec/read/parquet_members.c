@@ -3,7 +3,8 @@
  *
  * For each column of documents the reader has one list of parts: those of the wanted tree in the
  * order of a member vector's children, then the documents' validity, then the parts that only the
- * predicate has. A part is read once for each batch, whoever wants it.
+ * predicate has. A part is read once for each batch, whoever wants it. Members that a row group
+ * has no columns for are searched in the texts (json/search.h).
  *
  * The predicate's member columns become further fields of the schema. So the filter and the pruning
  * treat the two predicates as one.
@@ -84,6 +85,8 @@ list_parts(BfArena *a, BfiDocuments *d, int32_t n_more, BfError *err)
 	BF_NEW(a, d->parts, room, err);
 	BF_NEW(a, d->in_pred, room, err);
 	BF_NEW(a, d->marked, room, err);
+	for (BfiLook look = 0; look < BFI_LOOKS; look++)
+		BF_NEW(a, d->lacking[look], validity_part(d) / BF_MEMBER_PARTS, err);
 	for (int32_t node = 0; d->tree != NULL && node < d->tree->n; node++)
 	{
 		const BfMemberNode *is = &d->tree->nodes[node];
@@ -133,7 +136,7 @@ add_documents(BfArena *a, BfiParquetReader *r, int32_t field, int32_t column, in
 {
 	BfiDocuments *d = &r->documents.all[r->documents.n++];
 
-	*d = (BfiDocuments){.field = field, .column = column, .input = input};
+	*d = (BfiDocuments){.field = field, .column = column, .input = input, .arena = a};
 	if (input >= 0 && !compares(r->pred.tree, field, 0) && !bf_filter_is_key(r->filter, input))
 		d->tree = r->inputs[input].is.want->members;
 	if (input >= 0)
@@ -202,13 +205,22 @@ has_node(const BfParquetMembers *m, const BfMemberTree *tree, int32_t node)
 		   !(tree->nodes[node].whole && bf_parquet_member_has_objects(m, part));
 }
 
+/* Sets the nodes that only the texts have, and returns whether there is one. */
 static bool
-has_tree(const BfiDocuments *d, BfiLook look)
+find_lacking(const BfParquetMembers *m, const BfMemberTree *tree, bool *lacking)
 {
-	for (int32_t node = 0; d->tree != NULL && node < d->tree->n; node++)
-		if (!has_node(d->readers[look], d->tree, node))
-			return false;
-	return d->tree != NULL;
+	bool any = false;
+
+	for (int32_t node = 0; node < tree->n; node++)
+		any |= lacking[node] =
+			(node > 0 && lacking[tree->nodes[node].parent]) || !has_node(m, tree, node);
+	return any;
+}
+
+static bool
+is_lacking(const BfiDocuments *d, BfiLook look, int32_t part)
+{
+	return part < validity_part(d) && d->lacking[look][part / BF_MEMBER_PARTS];
 }
 
 BfStatus
@@ -223,9 +235,11 @@ bfi_parquet_members_seek(BfiParquetReader *r, BfiLook look, int32_t rg, BfError 
 		/* A look ahead goes on without the members that failed. */
 		if (bf_parquet_members_seek(d->readers[look], rg, err) != BF_OK)
 			status = err->code;
-		d->by_members[look] = has_tree(d, look);
-		if (d->tree != NULL)
-			bf_parquet_scan_omit(r->scan, r->inputs[d->input].scan_column, d->by_members[look]);
+		if (d->tree == NULL)
+			continue;
+		d->reads_text[look] = find_lacking(d->readers[look], d->tree, d->lacking[look]);
+		d->by_members[look] = !d->lacking[look][0];
+		bf_parquet_scan_omit(r->scan, r->inputs[d->input].scan_column, !d->reads_text[look]);
 	}
 	return status;
 }
@@ -244,8 +258,10 @@ bfi_parquet_members_count(const BfiParquetReader *r)
 {
 	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 	{
-		r->counters->row_groups_by_members += d->by_members[BFI_LOOK_HERE];
-		r->counters->row_groups_by_text += d->input >= 0 && !d->by_members[BFI_LOOK_HERE];
+		const bool alone = d->by_members[BFI_LOOK_HERE] && !d->reads_text[BFI_LOOK_HERE];
+
+		r->counters->row_groups_by_members += alone;
+		r->counters->row_groups_by_text += d->input >= 0 && !alone;
 	}
 }
 
@@ -260,7 +276,8 @@ bfi_parquet_members_announce(const BfiParquetReader *r, BfiLook look, bool of_pr
 			continue;
 		for (int32_t i = 0; i < d->n_parts; i++)
 			d->marked[i] = of_pred ? d->in_pred[i]
-								   : !d->in_pred[i] && d->by_members[look] && i <= validity_part(d);
+								   : !d->in_pred[i] && d->by_members[look] &&
+										 i <= validity_part(d) && !is_lacking(d, look, i);
 		bytes += bf_parquet_members_announce(d->readers[look], d->marked);
 	}
 	return bytes;
@@ -317,13 +334,30 @@ bfi_parquet_member_column(const BfiParquetReader *r, const BfiInput *in, BfVecto
 	return BF_OK;
 }
 
-BfStatus
-bfi_parquet_members_read(const BfiParquetReader *r, BfError *err)
+static BfStatus
+read_tree(const BfiParquetReader *r, BfiDocuments *d, const BfBatch *from, BfError *err)
 {
-	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
+	BfiInput *in = &r->inputs[d->input];
+	BfVector texts;
+
+	for (int32_t i = 0; i < validity_part(d); i++)
+		if (!is_lacking(d, BFI_LOOK_HERE, i))
+			BF_TRY(read_part(r, d, i, r->batch.selected, err));
+	if (!d->reads_text[BFI_LOOK_HERE])
+		return BF_OK;
+	if (d->search == NULL)
+		BF_TRY(bf_member_search_new(d->arena, d->tree, &d->search, err));
+	BF_TRY(bfi_resolved_vector(&in->is, &from->cols[in->scan_column], from->n_rows, &texts, err));
+	return bf_member_search(d->search, d->lacking[BFI_LOOK_HERE], &texts, r->batch.selected,
+							d->vectors, err);
+}
+
+BfStatus
+bfi_parquet_members_read(const BfiParquetReader *r, const BfBatch *from, BfError *err)
+{
+	for (BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 		if (d->by_members[BFI_LOOK_HERE] && d->input < r->n_outputs)
-			for (int32_t i = 0; i < validity_part(d); i++)
-				BF_TRY(read_part(r, d, i, r->batch.selected, err));
+			BF_TRY(read_tree(r, d, from, err));
 	return BF_OK;
 }
 
@@ -346,8 +380,9 @@ bf_exec_parquet_member_places(BfArena *a, BfParquetFile *file, const BfField *fi
 	for (int32_t rg = 0; rg < bf_parquet_n_row_groups(file); rg++)
 	{
 		BF_TRY(bf_parquet_members_seek(m, rg, err));
+		(void) find_lacking(m, d.tree, *d.lacking);
 		for (int32_t node = 0; node < d.tree->n; node++)
-			(has_node(m, d.tree, node) ? in_columns : in_text)[node] = true;
+			(!(*d.lacking)[node] ? in_columns : in_text)[node] = true;
 	}
 	return BF_OK;
 }

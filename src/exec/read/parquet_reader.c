@@ -299,7 +299,7 @@ reader_next(BfReader *base, const BfBatch **out, BfError *err)
 	BF_ASSERT(n > 0 && n <= in->n_rows && r->batch.first_row >= 0);
 	BF_TRY(bf_parquet_scan_rest(r->scan, r->batch.selected, err));
 	BF_TRY(fill_columns(r, false, in, err));
-	BF_TRY(bfi_parquet_members_read(r, err));
+	BF_TRY(bfi_parquet_members_read(r, in, err));
 	*out = &r->batch;
 	return BF_OK;
 }

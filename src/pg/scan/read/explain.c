@@ -32,7 +32,7 @@ explain_places(const BifangScan *s, bool in_text, ExplainState *es)
 			if (c->tree->nodes[i].n_nodes == 1 && c->places[in_text * c->tree->n + i])
 				shown = lappend(shown, path_of(c, i));
 	if (shown != NIL)
-		ExplainPropertyList(in_text ? "Members Only in Text" : "Members in Columns", shown, es);
+		ExplainPropertyList(in_text ? "Members from Text" : "Members from Columns", shown, es);
 }
 
 void

@@ -150,7 +150,7 @@ sub agree
 	local $ENV{PGOPTIONS} = $eager;
 	like(sql(q{EXPLAIN SELECT doc ->> 'state', count(*) FROM flushed GROUP BY 1}), qr/Vector\ Aggregate/x, 'groups are made on vectors');
 	my $plan = sql(q{EXPLAIN (ANALYZE) SELECT doc ->> 'state', count(*) FROM flushed GROUP BY 1});
-	like($plan, qr/Members\ in\ Columns:\ doc[.]state\n.*Documents:\ from\ columns=3\n/sx, 'a frequent member comes from its columns');
+	like($plan, qr/Members\ from\ Columns:\ doc[.]state\n.*Documents:\ from\ columns=3\n/sx, 'a frequent member comes from its columns');
 }
 
 # All queries run on Parquet's member columns. The fixed ones run in every tier, and each of the others in one more tier and mode.
