@@ -44,6 +44,7 @@
 	X(iceberg_metadata)      \
 	X(iceberg_serve)         \
 	X(index)                 \
+	X(json_members)          \
 	X(keys)                  \
 	X(legacy)                \
 	X(logical)               \
@@ -93,6 +94,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(iceberg_manifest_list, 15000) \
 	X(iceberg_metadata, 10000)      \
 	X(iceberg_serve, 6000)          \
+	X(json_members, 50000)          \
 	X(keys, 2000)                   \
 	X(legacy, 2000)                 \
 	X(offload, 40000)               \

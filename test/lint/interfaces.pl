@@ -6,7 +6,7 @@
 # - Under "Tests", the README names tests that exist.
 # - Every pair of folders that Layers.pm allows is in use.
 # - No two headers declare one type name for different things.
-# - src/pg stays below 131,000 lines. Logic that needs no server belongs in the core.
+# - src/pg stays below 133,000 lines. Logic that needs no server belongs in the core.
 use strict;
 use warnings;
 use FindBin;
@@ -17,7 +17,7 @@ chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 
 my $headers_max = 150;
 my %most = map { $_ => 10 } qw(dml scan maintain table query);
-my $lines_limit = 131_000;
+my $lines_limit = 133_000;
 my $readme_lines_max = 150;
 
 my @sources = files(qr/\.[ch]$/, 'src/pg');

@@ -94,7 +94,7 @@ bfi_feed_members(BfFeed *f, int32_t first, const BfVector *v)
 {
 	if (v->type.kind == BF_KIND_STRUCT)
 		return f->inputs[first].rule.has_member_vectors && load_vector(f, first, v);
-	return bf_feed_takes(&f->inputs[first].rule, v->type) && pick_texts(f, first, v);
+	return (f->inputs[first].rule.kinds >> v->type.kind & 1) != 0 && pick_texts(f, first, v);
 }
 
 void

@@ -8,8 +8,6 @@
 #include "vec/powers.h"
 #include "vec/server_numeric.h"
 
-#include <math.h>
-
 #define INLINED inline __attribute__((always_inline))
 #define WORD(letters)                                    \
 	{                                                    \
@@ -81,7 +79,8 @@ as_int(const BfJsonCall *call, BfDecimal d, int64_t *out)
 	return *out == d.value;
 }
 
-/* Rounding twice errs only where the double lies halfway between two reals. */
+/* Rounding twice errs only where the double lies halfway between two reals. With few digits no
+ * real underflows. */
 static INLINED bool
 as_float(BfJsonFunction function, BfDecimal d, double *out)
 {
@@ -97,8 +96,7 @@ as_float(BfJsonFunction function, BfDecimal d, double *out)
 		return true;
 	memcpy(&bits, out, sizeof bits);
 	*out = (double) (float) *out;
-	return bits << (64 - LOST_BITS) != UINT64_C(1) << 63 &&
-		   (d.value == 0 || isnormal((float) *out));
+	return bits << (64 - LOST_BITS) != UINT64_C(1) << 63 && d.scale <= BF_POWER_OF_TEN_MAX;
 }
 
 static INLINED bool

@@ -21,8 +21,8 @@ typedef struct State
 	const BfChunk *input; /* NULL: all of it has been given */
 	int32_t row;
 	BfArrayReader elements; /* of that row; of a count only `next` and `n` */
-	BfJsonWalk walk; /* of a JSON array, of which `elements` has only `next` */
-	BfView value; /* of that row */
+	BfJsonWalk walk;		/* of a JSON array, of which `elements` has only `next` */
+	BfView value;			/* of that row */
 	bool is_stuck;			/* the row is no JSON array */
 	BfFetcher out;
 } State;

@@ -232,9 +232,9 @@ compare_text(Place at, const BifangCond *c, Datum value)
 	else if (strchr(given, '.') != NULL)
 		p = either(at, p, has(at, BF_MEMBER_DECIMAL));
 	return either(at, p,
-				  has_json(at, strcmp(given, "true") == 0	? WORD(TRUE)
+				  has_json(at, strcmp(given, "true") == 0	 ? WORD(TRUE)
 							   : strcmp(given, "false") == 0 ? WORD(FALSE)
-															: 0));
+															 : 0));
 }
 
 /* The numbers whose floats may compare so with a value. */

@@ -14,7 +14,6 @@
 #include "utils/lsyscache.h"
 
 #include "pg/expr/json/use.h"
-#include "pg/scan/read/members.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256
@@ -148,5 +147,5 @@ bifang_members_tested(const BifangColumn *c, List *conditions)
 	if (c->tree != NULL || c->typid != JSONBOID || needs_all((Node *) conditions, &u) ||
 		list_length(u.paths) > PATHS_MAX)
 		return c->tree;
-	return bifang_member_tree(bifang_members_of(u.paths));
+	return bifang_member_tree(u.paths);
 }

@@ -65,8 +65,9 @@ add_nodes(BfMemberTree *tree, const BfMembers *m, int32 parent)
 }
 
 const BfMemberTree *
-bifang_member_tree(BfMembers m)
+bifang_member_tree(List *paths)
 {
+	const BfMembers m = bifang_members_of(paths);
 	BfMemberTree *tree;
 
 	if ((m.n == 0 && !m.is_shallow) || GetDatabaseEncoding() != PG_UTF8)

@@ -9,12 +9,10 @@
 #include "nodes/pg_list.h"
 
 #include "base/json_pick.h"
-#include "json/members.h"
+#include "pg/scan/read/scan.h"
 
 /* One attribute's paths as a tree, which borrows their names. */
 extern BfMembers bifang_members_of(List *paths);
-/* The same members of a jsonb for readers and lanes. Returns NULL if these cannot take them. */
-extern const BfMemberTree *bifang_member_tree(BfMembers m);
 /* Appends them as `column.member.member`, for EXPLAIN. */
 extern List *bifang_members_shown(List *shown, const char *column, const BfMembers *m);
 /* Gives a copy of a struct's field fewer children. */

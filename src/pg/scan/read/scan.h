@@ -119,6 +119,8 @@ extern BifangScanUse *bifang_scan_use(BifangScan *s);
 extern void bifang_scan_read_as(BifangScan *s, Oid userid);
 /* Values need have only these members: for each column a List of paths, or NIL for all. */
 extern void bifang_scan_want_members(BifangScan *s, List *paths);
+/* The members at the paths of one jsonb, for lanes. Returns NULL if lanes cannot take them. */
+extern const BfMemberTree *bifang_member_tree(List *paths);
 /* Values have the base types of domains, whose constraints are not checked. */
 extern void bifang_scan_want_base_types(BifangScan *s);
 /* Slices say which rows they are of (ctid.h). */

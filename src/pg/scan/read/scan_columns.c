@@ -118,8 +118,10 @@ bifang_scan_want_members(BifangScan *s, List *paths)
 	Assert(!s->cols.bound && list_length(paths) == s->cols.n);
 	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
 	{
-		c->members = bifang_members_of(list_nth(paths, (int) (c - s->cols.list)));
-		c->tree = c->typid == JSONBOID ? bifang_member_tree(c->members) : NULL;
+		List *own = list_nth(paths, (int) (c - s->cols.list));
+
+		c->members = bifang_members_of(own);
+		c->tree = c->typid == JSONBOID ? bifang_member_tree(own) : NULL;
 	}
 }
 
