@@ -332,6 +332,10 @@ SELECT count(*), sum(id) FROM TBL WHERE doc ->> 'late' IS NULL AND NOT doc ? 'ea
 SELECT count(*), sum(id) FROM TBL WHERE doc @> '{"o": {"p": {"q": 1.000}}}' OR doc -> 'tags' @> '"lost"' OR doc @> '["state"]'
 SELECT doc @? '$.o.a ? (@ > 3)', doc @@ 'strict $.o.a > 3', doc @? '$.items[*] ? (@.qty > 3 && @.sku starts with "a")', sum(id) FROM TBL GROUP BY 1, 2, 3
 SELECT e, count(*), sum(jsonb_array_length(doc -> 'items')) FROM TBL, jsonb_array_elements_text(doc -> 'tags') e GROUP BY 1
+SELECT min(id), count(*), count(DISTINCT doc -> 'scales'), count(DISTINCT doc['items']) FROM TBL GROUP BY doc -> 'edge', doc -> 'small'
+SELECT array_agg(first) FROM (SELECT min(id) AS first FROM TBL GROUP BY doc ->> 'state', doc -> 'mixed' ORDER BY doc ->> 'state', doc -> 'mixed' DESC) q
+SELECT jsonb_path_query_first(doc, '$.o.*')::text, doc @? '$.items[0].sku ? (@ like_regex "b")', doc @? '$.o.a ? (@ == $.small)', count(*) FROM TBL GROUP BY 1, 2, 3
+SELECT id, lag(doc ->> 'edge') OVER (ORDER BY id), count(*) OVER (PARTITION BY doc -> 'scales') FROM TBL
 SELECT count(*) FROM TBL WHERE (doc ->> 'x1')::int > 100
 SELECT count(*) FROM TBL, jsonb_array_elements(doc -> 'nums')
 END

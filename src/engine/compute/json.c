@@ -1,12 +1,14 @@
 /*
  * engine/compute/json.c: finds the values of BF_OP_JSON in its documents; see json.h.
  *
- * If all values stand in one part that already is the result, its lane is borrowed. Else the steps
- * are followed, and json_convert.c converts the values of each part.
+ * If all values stand in one part that already is the result, its lane is borrowed. If that part
+ * has a small dictionary, each entry is converted once. Else the steps are followed, and
+ * json_convert.c converts the values of each part.
  */
 #include "engine/compute/json_internal.h"
 
 #include "json/walk.h"
+#include "kernels/kernels.h"
 
 BfMemberValue
 bf_member_in_lanes(const void *row, int32_t node)
@@ -80,6 +82,79 @@ compute_part(BfiNode *node, const BfLane *l, BfMemberPart part, int32_t n, BfErr
 							BF_MEMBER_JSON, j->found.valid, n, err);
 }
 
+/* ---- dictionaries ---- */
+
+/* The results for the entries of a small dictionary. */
+typedef struct BfiJsonEntries
+{
+	BfiNode node; /* its rows are the entries; it is strict, and has its own memory */
+	BfiJsons jsons;
+	uint64_t of_epoch;
+	int32_t n;
+	bool are_known; /* no entry was declined */
+} BfiJsonEntries;
+
+static BfStatus
+convert_entries(BfArena *a, BfiNode *node, const BfLane *l, BfMemberPart part, BfError *err)
+{
+	BfiJsonEntries *e = node->jsons->entries;
+	BfStatus status;
+
+	if (e == NULL)
+	{
+		BF_NEW(a, e, 1, err);
+		e->node = (BfiNode){.expr = node->expr, .jsons = &e->jsons};
+		BF_TRY(bf_lane_room(a, node->expr.kind, &e->node.room, err));
+		BF_TRY(bf_arena_child(a, "results for a dictionary", SIZE_MAX, &e->jsons.arena, err));
+		node->jsons->entries = e;
+	}
+	if (e->of_epoch == l->epoch && e->n == l->n_entries)
+		return BF_OK;
+	e->of_epoch = l->epoch;
+	e->n = l->n_entries;
+	bf_arena_reset(e->jsons.arena);
+	bf_bits_first(e->node.rows, e->n, BF_VALIDITY_WORDS);
+	memset(e->node.room.valid, 0, sizeof e->node.room.valid);
+	memset(e->node.room.data, 0, (size_t) e->n * bf_lane_value_bytes(node->expr.kind));
+	status = bfi_json_convert(&e->node, &(BfLane){BF_LANE_BYTES, .data.views = l->data.views}, part,
+							  e->node.rows, e->n, err);
+	e->are_known = status == BF_OK;
+	e->node.lane = bf_lane_close(&e->node.room, node->expr.kind, e->n);
+	e->node.lane.epoch = bf_lane_new_epoch();
+	return status == BF_ERR_VALUE ? BF_OK : status;
+}
+
+/* Makes the node's lane of a part's dictionary. *done stays false if that does not serve. */
+static BfStatus
+compute_by_entries(BfArena *a, BfiNode *node, const BfLane *l, BfMemberPart part, int32_t n,
+				   bool *done, BfError *err)
+{
+	const BfLane *results;
+
+	if (l->codes == NULL || l->n_entries == 0 || l->n_entries > n || l->epoch == 0 ||
+		node->expr.json->n_steps > 0 || node->jsons->picker != NULL)
+		return BF_OK;
+	BF_TRY(convert_entries(a, node, l, part, err));
+	if (!(*done = node->jsons->entries->are_known))
+		return BF_OK;
+	results = &node->jsons->entries->node.lane;
+	node->lane = *results;
+	node->lane.valid = results->valid == NULL ? l->valid : node->room.valid;
+	for (int32_t i = 0; results->valid != NULL && i < n; i++)
+		bf_validity_set(node->room.valid, i,
+						bf_valid(l->valid, i) && bf_valid(results->valid, (int32_t) l->codes[i]));
+	if (results->kind == BF_LANE_BYTES)
+	{
+		node->lane.codes = l->codes;
+		node->lane.n_entries = l->n_entries;
+		return BF_OK;
+	}
+	bf_kernels()->gather64(results->data.raw, l->codes, n, node->room.data);
+	node->lane.data.raw = node->room.data;
+	node->lane.epoch = 0;
+	return BF_OK;
+}
+
 /* ---- member lanes ---- */
 
 /* A lax path looks into the arrays on its way. */
@@ -106,29 +181,39 @@ static bool
 gives_nothing(const BfJsonCall *call, const BfLane *parts, BfMemberPart part)
 {
 	const BfLane *l = &parts[part];
+	const bool keeps_null = call->function == BF_JSON_VALUE || call->function == BF_JSON_TYPEOF ||
+							call->function == BF_JSON_LENGTH || call->conversion == BF_JSON_BY_CAST;
 
 	return bf_lane_is_absent(l) ||
-		   (part == BF_MEMBER_JSON && call->conversion != BF_JSON_BY_CAST && l->codes != NULL &&
-			l->n_entries == 1 && bf_json_kind(*l->data.views) == BF_JSON_NULL);
+		   (part == BF_MEMBER_JSON && !keeps_null && l->codes != NULL && l->n_entries == 1 &&
+			bf_json_kind(*l->data.views) == BF_JSON_NULL);
+}
+
+/* Returns the one part that alone decides the result, or BF_MEMBER_PARTS. */
+static BfMemberPart
+only_part(const BfJsonCall *call, const BfLane *parts)
+{
+	BfMemberPart only = BF_MEMBER_PARTS;
+
+	if (call->n_steps > 0 || call->function == BF_JSON_TEST ||
+		(call->function == BF_JSON_VALUE && call->tree->nodes[call->node].n_nodes > 1))
+		return BF_MEMBER_PARTS;
+	for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
+		if (!gives_nothing(call, parts, part))
+		{
+			if (only != BF_MEMBER_PARTS)
+				return BF_MEMBER_PARTS;
+			only = part;
+		}
+	return only;
 }
 
 static bool
-borrow(BfiNode *node, const BfLane *parts)
+is_result(BfJsonFunction function, BfMemberPart part)
 {
-	const BfJsonCall *call = node->expr.json;
-	const bool is_leaf = call->tree->nodes[call->node].n_nodes == 1;
-	const BfMemberPart own = call->function == BF_JSON_AS_INT			  ? BF_MEMBER_INTEGER
-							 : call->function == BF_JSON_AS_TEXT		  ? BF_MEMBER_STRING
-							 : call->function == BF_JSON_VALUE && is_leaf ? BF_MEMBER_JSON
-																		  : BF_MEMBER_PARTS;
-
-	if (call->n_steps > 0 || own == BF_MEMBER_PARTS)
-		return false;
-	for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
-		if (part != own && !gives_nothing(call, parts, part))
-			return false;
-	node->lane = parts[own];
-	return true;
+	return (function == BF_JSON_AS_INT && part == BF_MEMBER_INTEGER) ||
+		   (function == BF_JSON_AS_TEXT && part == BF_MEMBER_STRING) ||
+		   (function == BF_JSON_VALUE && part == BF_MEMBER_JSON);
 }
 
 static BfStatus
@@ -221,13 +306,24 @@ bfi_compute_json(BfArena *a, BfiNode *node, const BfLane *documents, uint64_t ba
 {
 	const BfJsonCall *call = node->expr.json;
 	const bool has_members = node->expr.n_args == 0;
+	const BfLane *parts = documents + (has_members ? BF_MEMBER_PARTS * (ptrdiff_t) call->node : 0);
+	const BfMemberPart only = has_members ? only_part(call, parts) : BF_MEMBER_JSON;
+	const BfLane *values = parts + (has_members ? only : 0);
+	bool done = false;
 
 	BF_ASSERT(node->expr.kind == bf_json_result_kind(call->function));
 	if (has_members && call->is_lax)
 		BF_TRY(decline_arrays_around(node, documents, n, err));
-	if (has_members && borrow(node, documents + BF_MEMBER_PARTS * (ptrdiff_t) call->node))
+	if (only != BF_MEMBER_PARTS && has_members && is_result(call->function, only))
+	{
+		node->lane = *values;
 		return BF_OK;
+	}
 	BF_TRY(begin(a, node, batch, err));
+	if (only != BF_MEMBER_PARTS)
+		BF_TRY(compute_by_entries(a, node, values, only, n, &done, err));
+	if (done)
+		return BF_OK;
 	memset(node->room.valid, 0, sizeof node->room.valid);
 	memset(node->room.data, 0, (size_t) n * bf_lane_value_bytes(node->expr.kind));
 	BF_TRY(has_members ? compute_members(node, documents, n, err)

@@ -39,6 +39,22 @@ as_text(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, uint8_t
 	return true;
 }
 
+static INLINED bool
+as_json(const BfMemberValue *v, uint8_t *room, BfView *out)
+{
+	*out = v->text;
+	if (v->part <= BF_MEMBER_DECIMAL)
+		*out = (BfView){room, (uint32_t) (bf_member_print_number(v->part, v->number, room) - room)};
+	if (v->part != BF_MEMBER_STRING)
+		return true;
+	for (uint32_t i = 0; i < v->text.len; i++)
+		if ((room[i + 1] = v->text.ptr[i]) < ' ' || room[i + 1] == '"' || room[i + 1] == '\\')
+			return false;
+	room[0] = room[v->text.len + 1] = '"';
+	*out = (BfView){room, v->text.len + 2};
+	return true;
+}
+
 /* A cast of jsonb takes no string. A zero with a sign is left to the server, since floats have it.
  */
 static INLINED bool
@@ -163,7 +179,8 @@ convert(const BfJsonCall *call, BfJsonFunction function, const BfMemberValue *v,
 
 	switch (function)
 	{
-		case BF_JSON_VALUE: out->v.view = v->text; return true;
+		case BF_JSON_VALUE: return as_json(v, room, &out->v.view);
+		case BF_JSON_KEY: out->v.view = bfi_jsonb_key(v->text, room); return true;
 		case BF_JSON_TYPEOF: out->v.view = types[kind]; return true;
 		case BF_JSON_LENGTH:
 			out->v.i = kind == BF_JSON_ARRAY ? bf_json_count(v->text) : 0;
@@ -202,15 +219,17 @@ static INLINED BfStatus
 convert_row(BfiNode *node, BfJsonFunction function, BfMemberValue v, int64_t row, Block *block,
 			BfError *err)
 {
-	const bool makes_bytes = function == BF_JSON_AS_TEXT || function == BF_JSON_AS_NUMERIC;
+	const bool makes_bytes =
+		bf_json_result_kind(function) == BF_LANE_BYTES && function != BF_JSON_TYPEOF;
+	const size_t bytes = (size_t) v.text.len * (function == BF_JSON_KEY ? 3 : 1);
 	BfArena *arena = node->jsons->arena;
 	BfCell cell = {.is_null = false};
 
 	if (v.text.len > BFI_JSON_LONG_BYTES)
 		BF_TRY(bf_check_cancel(bf_arena_host(arena), err));
-	if (makes_bytes && block->left < (size_t) v.text.len + RESULT_BYTES)
+	if (makes_bytes && block->left < bytes + RESULT_BYTES)
 	{
-		block->left = v.text.len + BLOCK_BYTES_MIN;
+		block->left = bytes + BLOCK_BYTES_MIN;
 		BF_TRY_PTR(arena, block->at, bf_arena_alloc(arena, block->left), err);
 	}
 	if (!convert(node->expr.json, function, &v, block->at, &cell))
@@ -262,6 +281,7 @@ convert_part(BfiNode *node, const BfLane *values, BfMemberPart part, const uint6
 		LOOP(BF_JSON_AS_TEXT);
 		LOOP(BF_JSON_TYPEOF);
 		LOOP(BF_JSON_AS_NUMERIC);
+		LOOP(BF_JSON_KEY);
 		LOOP(BF_JSON_AS_INT);
 		LOOP(BF_JSON_AS_BOOLEAN);
 		LOOP(BF_JSON_LENGTH);

@@ -54,14 +54,18 @@ struct BfiJsons
 	BfArena *arena; /* owned by the program's; has the bytes of a batch's results */
 	uint64_t batch;
 	BfBuffer *text;
-	BfMemberPicker *picker; /* NULL unless texts are checked here */
-	BfLaneRoom found;		/* the texts at the end of the steps */
+	BfMemberPicker *picker;			/* NULL unless texts are checked here */
+	struct BfiJsonEntries *entries; /* NULL before the first dictionary */
+	BfLaneRoom found;				/* the texts at the end of the steps */
 };
+
+/* The key of BF_JSON_KEY. The room has three times the value's bytes, and 16 more. */
+extern BfView bfi_jsonb_key(BfView jsonb, uint8_t *room);
 
 /* Makes the row doubtful, or fails if the program is strict. */
 extern BfStatus bfi_json_decline(BfiNode *node, int64_t row, BfError *err) BF_MUST_CHECK;
 /* Puts the function of one part's values into the node's room, for these rows, which all have a
- * value. The function is BF_JSON_VALUE only for the part JSON. */
+ * value. BF_JSON_VALUE declines a string that needs escapes. */
 extern BfStatus bfi_json_convert(BfiNode *node, const BfLane *values, BfMemberPart part,
 								 const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 

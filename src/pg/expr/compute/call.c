@@ -206,6 +206,22 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 	return call->term;
 }
 
+/* Statistics know only whole documents, so a member gets the server's guess for a column. */
+static double
+distinct_arguments(PlannerInfo *root, const Call *call, double rows)
+{
+	List *columns = NIL;
+	double n = 1;
+	ListCell *lc;
+
+	foreach (lc, call->arguments)
+		if (IsA(lfirst(lc), Var))
+			columns = lappend(columns, lfirst(lc));
+		else
+			n *= DEFAULT_NUM_DISTINCT;
+	return n * estimate_num_groups(root, columns, rows, NULL, NULL);
+}
+
 Cost
 bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows)
 {
@@ -215,7 +231,7 @@ bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows)
 	foreach (lc, c->calls)
 	{
 		const Call *call = lfirst(lc);
-		double n = estimate_num_groups(root, call->arguments, rows, NULL, NULL);
+		double n = distinct_arguments(root, call, rows);
 		QualCost cost;
 
 		cost_qual_eval_node(&cost, (Node *) call->expr, root);

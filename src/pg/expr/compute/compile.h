@@ -67,7 +67,7 @@ bifang_compile_lanes(BifangCompiler *c, BifangTerm t, const BifangField *f, int3
 /* Values that stand for others as keys. They are computed for every row without fail. */
 typedef enum BifangSurrogate
 {
-	BIFANG_SURROGATE_KEY, /* of a float or a numeric: equal for equal values, and in their order */
+	BIFANG_SURROGATE_KEY, /* equal for equal values; of a float or a numeric in their order too */
 	BIFANG_SURROGATE_HASH /* of a numeric: an INT that is equal for equal values */
 } BifangSurrogate;
 

@@ -52,15 +52,18 @@ bifang_term_parsed(BifangCompiler *c, const CoerceViaIO *e)
 int32
 bifang_compile_surrogate(BifangCompiler *c, const Var *column, BifangSurrogate how)
 {
+	static const BfJsonCall key_of_jsonb = {BF_JSON_KEY};
 	BifangTerm t = bifang_term_column(c, column);
 	BfExpr e = {BF_OP_NUMERIC, BF_LANE_BYTES, 1, .low = BF_NUMERIC_KEY};
 
-	if (t.form.kind == BF_LANE_FLOAT)
+	if (t.form.type == JSONBOID)
+		e = (BfExpr){BF_OP_JSON, BF_LANE_BYTES, 1, {t.expr}, .json = &key_of_jsonb};
+	else if (t.form.kind == BF_LANE_FLOAT)
 		e = (BfExpr){BF_OP_MATH, BF_LANE_FLOAT, 2, {t.expr, t.expr}, .low = BF_MATH_CANONICAL};
 	else if (how == BIFANG_SURROGATE_HASH)
 		e = (BfExpr){BF_OP_NUMERIC, BF_LANE_INT, 1, .low = BF_NUMERIC_HASH};
 	t.ragged = false;
-	if (t.form.kind != BF_LANE_FLOAT)
+	if (e.op == BF_OP_NUMERIC)
 		e.args[0] = bifang_term_general(c, t).expr;
 	t.expr = bf_emit(c->builder, e);
 	BIFANG_CHECK(c->builder->status, &c->builder->err);

@@ -334,3 +334,27 @@ bifang_steps_of_path(Datum path, List **steps)
 	}
 	return true;
 }
+
+/* The path must name the document only at its start. The method keyvalue() shows the places of
+ * objects in their document. */
+List *
+bifang_prefix_of_path(Datum path)
+{
+	const char *printed = DatumGetCString(DirectFunctionCall1(jsonpath_out, path));
+	List *steps = NIL;
+	JsonPathItem item;
+	JsonPathItem next;
+
+	(void) begin_lax(path, &item);
+	if (item.type != jpiRoot || strchr(printed, '$') != strrchr(printed, '$') ||
+		strstr(printed, "keyvalue") != NULL)
+		return NIL;
+	for (; jspGetNext(&item, &next) && next.type == jpiKey; item = next)
+	{
+		BfJsonStep *step = palloc(sizeof *step);
+
+		*step = (BfJsonStep){.has_key = true, .key = key_of(&next)};
+		steps = lappend(steps, step);
+	}
+	return steps;
+}

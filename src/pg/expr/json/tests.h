@@ -25,4 +25,7 @@ extern const BfJsonTest *bifang_test_path(Datum path, bool is_predicate);
  * other path. */
 extern bool bifang_steps_of_path(Datum path, List **steps);
 
+/* Returns the keys, as BfJsonSteps, below which lies all that any path looks at. */
+extern List *bifang_prefix_of_path(Datum path);
+
 #endif

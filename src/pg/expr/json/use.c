@@ -288,6 +288,29 @@ bifang_json_use(Expr *e, BifangJsonUse *out)
 	return true;
 }
 
+bool
+bifang_json_use_of_path(Expr *e, BifangJsonUse *out)
+{
+	const List *args = bifang_arguments_of(e);
+
+	switch (bifang_function_of(e))
+	{
+		case F_JSONB_PATH_EXISTS:
+		case F_JSONB_PATH_EXISTS_OPR:
+		case F_JSONB_PATH_QUERY:
+		case F_JSONB_PATH_QUERY_ARRAY:
+		case F_JSONB_PATH_QUERY_FIRST: break;
+		default: return false;
+	}
+	for (int i = 1; i < list_length(args); i++)
+		if (bifang_constant(list_nth(args, i)) == NULL)
+			return false;
+	*out = bifang_json_use_of_value(linitial(args), BF_JSON_VALUE);
+	out->steps =
+		list_concat(out->steps, bifang_prefix_of_path(lsecond_node(Const, args)->constvalue));
+	return true;
+}
+
 static bool
 has_use(Node *node, BifangJsonUse *use)
 {

@@ -28,6 +28,9 @@ typedef struct BifangJsonUse
 extern bool bifang_json_use(Expr *e, BifangJsonUse *out);
 /* Makes a use of any expression of type jsonb, with that function. */
 extern BifangJsonUse bifang_json_use_of_value(Expr *jsonb, BfJsonFunction function);
+/* For a function of a constant SQL/JSON path, makes a use of the value below which the path stays.
+ * Returns false for other expressions. Such a use says only which members are needed. */
+extern bool bifang_json_use_of_path(Expr *e, BifangJsonUse *out);
 /* Does the expression have a use anywhere? */
 extern bool bifang_json_is_used(const Node *e);
 /* Is it jsonb_array_elements, or its text form? */

@@ -43,7 +43,7 @@ note_use(Uses *u, Node *node)
 
 	if (value != NULL && exprType((Node *) value) == JSONBOID)
 		use = bifang_json_use_of_value(value, BF_JSON_TYPEOF);
-	else if (!bifang_json_use((Expr *) node, &use))
+	else if (!bifang_json_use((Expr *) node, &use) && !bifang_json_use_of_path((Expr *) node, &use))
 		return false;
 	if (!is_column(u, (Node *) use.source) || exprType((Node *) use.source) != JSONBOID)
 		return false;

@@ -4,14 +4,19 @@
 #include "pg/query/vector/fragment/keys.h"
 
 #include "utils/builtins.h"
+#include "utils/jsonb.h"
+#include "utils/memutils.h"
 #include "utils/typcache.h"
 #include "utils/varlena.h"
+
+#include "pg/expr/json/use.h"
 
 typedef struct Collation
 {
 	BfCollation core; /* first: it stands for the whole */
 	Oid oid;
 	bool ignores_padding;
+	bool of_jsonb;
 } Collation;
 
 BifangRowKey *
@@ -48,12 +53,22 @@ has_equality(const BifangRowKey *key, const BifangForm *form)
 		   bifang_equal_by_bits(form, (Node *) key->expr, key->collation);
 }
 
+/* The executor is faster with whole documents. */
+static bool
+is_member(const BifangRowKey *key)
+{
+	BifangJsonUse use;
+
+	return exprType((Node *) key->expr) == JSONBOID &&
+		   bifang_json_use(key->origin != NULL ? key->origin : key->expr, &use);
+}
+
 bool
 bifang_row_key_equates(const BifangRowKey *key)
 {
 	const BifangForm form = bifang_field_of((Node *) key->expr).form;
 
-	return has_equality(key, &form) &&
+	return (has_equality(key, &form) || is_member(key)) &&
 		   (!OidIsValid(key->op) || key->op == operators_of(key)->eq_opr);
 }
 
@@ -65,6 +80,12 @@ bifang_row_key_orders(const BifangRowKey *key)
 	return has_equality(key, &form) &&
 		   (form.kind != BF_LANE_INT || bifang_form_orders(&form, InvalidOid)) &&
 		   (key->op == operators_of(key)->lt_opr || bifang_row_key_descends(key));
+}
+
+bool
+bifang_row_key_orders_groups(const BifangRowKey *key)
+{
+	return is_member(key) && (key->op == operators_of(key)->lt_opr || bifang_row_key_descends(key));
 }
 
 bool
@@ -84,7 +105,7 @@ bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 {
 	const BifangField *field = bifang_fragment_field(f, var);
 
-	if (field->form.kind == BF_LANE_FLOAT || is_general(field))
+	if (field->form.kind == BF_LANE_FLOAT || is_general(field) || field->form.type == JSONBOID)
 		return lappend_int(lanes, bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY));
 	lanes = lappend_int(lanes, field->lane);
 	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, field->lane + 1) : lanes;
@@ -103,12 +124,33 @@ compare_texts(const Collation *c, BfView a, BfView b)
 							  : varstr_cmp(x, (int) a.len, y, (int) b.len, c->oid);
 }
 
+/* The value of a NULL row is empty. */
+static int
+compare_jsonbs(BfView a, BfView b)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang comparison", ALLOCSET_SMALL_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const int order = a.len == 0 || b.len == 0
+						  ? bf_view_compare(a, b)
+						  : compareJsonbContainers(memcpy(palloc(a.len), a.ptr, a.len),
+												   memcpy(palloc(b.len), b.ptr, b.len));
+
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
+	return order;
+}
+
 static BfStatus
 compare(const BfCollation *c, BfView a, BfView b, int *order, BfError *err)
 {
 	volatile BfStatus status = BF_OK;
 
-	BIFANG_GUARDED(status, *order = compare_texts((const Collation *) c, a, b), err);
+	BIFANG_GUARDED(status,
+				   *order = ((const Collation *) c)->of_jsonb
+								? compare_jsonbs(a, b)
+								: compare_texts((const Collation *) c, a, b),
+				   err);
 	return status;
 }
 
@@ -122,7 +164,8 @@ bifang_collation_of(const BifangField *field, Oid collation)
 	if (field->form.kind != BF_LANE_BYTES || bifang_form_orders(&field->form, collation))
 		return NULL;
 	c = palloc(sizeof *c);
-	*c = (Collation){{compare, true}, collation, field->form.type == BPCHAROID};
+	*c = (Collation){
+		{compare, true}, collation, field->form.type == BPCHAROID, field->form.type == JSONBOID};
 	return &c->core;
 }
 

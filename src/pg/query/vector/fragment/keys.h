@@ -16,6 +16,7 @@ typedef struct BifangRowKey
 	Oid op; /* its equality, or its order; InvalidOid: the type's own equality */
 	Oid collation;
 	bool nulls_first;
+	Expr *origin; /* that computes the column `expr` in a node below; may be NULL */
 } BifangRowKey;
 
 extern BifangRowKey *bifang_row_key_new(Expr *e, Oid op, Oid collation, bool nulls_first);
@@ -25,6 +26,9 @@ extern List *bifang_row_key_exprs(const List *keys);
 /* Can a comparison of lanes tell what the key's operator does? */
 extern bool bifang_row_key_equates(const BifangRowKey *key);
 extern bool bifang_row_key_orders(const BifangRowKey *key);
+/* Can it be the last key of an order in which no two rows tie? That holds for a jsonb too, although
+ * a sort would tell 1 from 1.0. */
+extern bool bifang_row_key_orders_groups(const BifangRowKey *key);
 extern bool bifang_row_key_descends(const BifangRowKey *key);
 
 /* Appends lanes to an IntList that have equal bits for equal values of a field. It may add a lane

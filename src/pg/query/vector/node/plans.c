@@ -117,6 +117,19 @@ bifang_column_of(const Plan *input, AttrNumber column)
 	return (Expr *) makeVarFromTargetEntry(OUTER_VAR, get_tle_by_resno(input->targetlist, column));
 }
 
+static Expr *
+origin_of(const Plan *plan, AttrNumber column)
+{
+	Expr *e = get_tle_by_resno(plan->targetlist, column)->expr;
+	const List *inputs = bifang_plan_inputs(unconstify(Plan *, plan));
+
+	if (bifang_substitute_of(plan) != NULL)
+		return origin_of(plan->lefttree, column);
+	return IsA(e, Var) && ((Var *) e)->varno == OUTER_VAR && inputs != NIL
+			   ? origin_of(*(Plan **) linitial(inputs), ((Var *) e)->varattno)
+			   : e;
+}
+
 List *
 bifang_keys_of(const Plan *input, int n, const AttrNumber *columns, const Oid *ops,
 			   const Oid *collations)
@@ -124,9 +137,14 @@ bifang_keys_of(const Plan *input, int n, const AttrNumber *columns, const Oid *o
 	List *keys = NIL;
 
 	for (int i = 0; i < n; i++)
-		keys = lappend(keys,
-					   bifang_row_key_new(bifang_column_of(input, columns[i]),
-										  ops == NULL ? InvalidOid : ops[i], collations[i], false));
+	{
+		BifangRowKey *key =
+			bifang_row_key_new(bifang_column_of(input, columns[i]),
+							   ops == NULL ? InvalidOid : ops[i], collations[i], false);
+
+		key->origin = bifang_type_of(key->expr) == JSONBOID ? origin_of(input, columns[i]) : NULL;
+		keys = lappend(keys, key);
+	}
 	return keys;
 }
 

@@ -39,6 +39,8 @@ bifang_restore_order(BifangSubstitute *s, int n_keys)
 	s->order = list_truncate(bifang_order_of_plan(*s->inputs[0]), n_keys);
 	if (s->order == NIL || list_member_ptr(s->order, NULL))
 		return "the groups must come in the order of an index or a merge join";
+	if (list_length(s->order) == n_keys && bifang_row_key_orders_groups(llast(s->order)))
+		return bifang_order_refusal(list_truncate(list_copy(s->order), n_keys - 1));
 	return bifang_order_refusal(s->order);
 }
 
