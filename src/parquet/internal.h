@@ -597,8 +597,8 @@ extern BfStatus bfi_variant_check(const BfField *f, BfError *err) BF_MUST_CHECK;
  * the field's children name them. *text's content is replaced, `views` point into it. Slots at
  * which `parts` is NULL are left alone. */
 extern BfStatus
-bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuffer *text,
-				  BfView *views, BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
+bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool keeps_types,
+				  BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
 
 /* What an earlier scan has left of the page at c->chunk.next_page; NULL: nothing. */
 extern const BfiKeptPage *bfi_kept_find(BfiColumn *c);

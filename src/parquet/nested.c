@@ -25,9 +25,10 @@ typedef struct Node
 {
 	const BfiShape *shape;
 	const BfField *field;
-	int32_t guide; /* index of the leaf's stream; -1: no leaf below is read */
-	bool wanted;   /* false: a NULL constant */
-	BfKind kind;   /* the field's, but for a struct that is read as a variant */
+	int32_t guide;	  /* index of the leaf's stream; -1: no leaf below is read */
+	bool wanted;	  /* false: a NULL constant */
+	BfKind kind;	  /* the field's, but for a struct that is read as a variant */
+	bool keeps_types; /* VARIANT: as in BfField */
 	BfBuffer *data;
 	BfBuffer *validity;
 	BfBuffer *offsets; /* VARIANT: the texts */
@@ -149,6 +150,7 @@ build(BfArena *a, Plan *p, Node *n, const BfiShape *shape, const BfField *field,
 	}
 	if (n->kind == BF_KIND_VARIANT)
 	{
+		n->keeps_types = mapping != NULL && bf_mapping_keeps_types(mapping);
 		BF_TRY(bfi_variant_check(field, err));
 		BF_TRY(bf_buffer_new(a, bytes_max, &n->scratch, err));
 	}
@@ -323,7 +325,7 @@ assemble_variant(BfiNested *t, Node *node, int32_t n, BfVector *out, BfError *er
 	node->data->len = 0;
 	BF_TRY(bf_buffer_reserve(node->data, ((size_t) n + 1) * sizeof(BfView), err));
 	memset(node->data->data, 0, (size_t) n * sizeof(BfView));
-	BF_TRY(bfi_variant_texts(node->field, out, n, node->offsets,
+	BF_TRY(bfi_variant_texts(node->field, out, n, node->keeps_types, node->offsets,
 							 (BfView *) (void *) node->data->data, node->scratch, err));
 	out->type = BF_TYPE(JSON);
 	out->storage = BF_STORE_VIEW;

@@ -14,14 +14,6 @@
 #include "base/text.h"
 #include "parquet/variant.h"
 
-enum
-{
-	BASIC_PRIMITIVE,
-	BASIC_SHORT_TEXT,
-	BASIC_OBJECT,
-	BASIC_ARRAY
-};
-
 /* Primitive types by id; size -1: a u32 length and so many bytes. */
 static const struct
 {
@@ -38,6 +30,7 @@ static const struct
 };
 #define N_PRIMITIVES (sizeof primitives / sizeof primitives[0])
 #define PRIMITIVE_TRUE 1
+#define PRIMITIVE_DECIMAL4 8U
 
 _Static_assert(N_PRIMITIVES == 21, "the types 0 to 20 of the specification");
 
@@ -148,7 +141,7 @@ member_bytes(const BfiVariantObject *o, uint32_t i, BfView *out, BfError *err)
 BfStatus
 bfi_variant_object(BfView value, BfiVariantObject *out, BfError *err)
 {
-	if (value.len == 0 || (value.ptr[0] & 3) != BASIC_OBJECT)
+	if (value.len == 0 || (value.ptr[0] & 3) != BFI_VARIANT_OBJECT)
 		return damaged(err, "a shredded object's other members are no object");
 	return container(value, true, out, err);
 }
@@ -209,6 +202,7 @@ load_primitive(uint32_t id, const uint8_t *p, BfValue *out, BfError *err)
 	out->type.kind = primitives[id].kind;
 	switch (primitives[id].kind)
 	{
+		case BF_KIND_NULL: break;
 		case BF_KIND_BOOL: out->v.u8 = id == PRIMITIVE_TRUE; break;
 		case BF_KIND_INT8: out->v.i32 = (int8_t) p[0]; break;
 		case BF_KIND_INT16: out->v.i32 = (int16_t) bf_load16le(p); break;
@@ -234,58 +228,128 @@ load_primitive(uint32_t id, const uint8_t *p, BfValue *out, BfError *err)
 	return BF_OK;
 }
 
-static BfStatus
-primitive_text(BfView v, BfBuffer *out, size_t *used, BfError *err)
+BfStatus
+bfi_variant_load(BfView v, BfValue *out, size_t *used, BfError *err)
 {
-	uint32_t id = v.ptr[0] >> 2;
-	BfValue value;
-	size_t size;
+	const uint32_t id = v.ptr[0] >> 2;
+	BfKind kind = BF_KIND_STRING;
+	uint32_t head = 1;
+	uint32_t len = id;
 
-	BF_ASSERT(v.len > 0 && (v.ptr[0] & 3) == BASIC_PRIMITIVE);
-	if (id >= N_PRIMITIVES)
-		return bf_error(err, BF_ERR_UNSUPPORTED, "a variant of the unknown type %u", id);
-	size = primitives[id].size >= 0 ? (size_t) primitives[id].size : 4;
-	if (v.len - 1 < size)
-		return damaged(err, "a value is cut short");
-	*used = 1 + size;
-	if (primitives[id].kind == BF_KIND_NULL)
-		return bf_buffer_append(out, "null", 4, err);
-	if (primitives[id].size >= 0)
-		BF_TRY(load_primitive(id, v.ptr + 1, &value, err));
-	else
+	BF_ASSERT(v.len > 0 && bfi_variant_basic(v.ptr[0]) < BFI_VARIANT_OBJECT);
+	if (bfi_variant_basic(v.ptr[0]) == BFI_VARIANT_PRIMITIVE)
 	{
-		uint32_t len = bf_load32le(v.ptr + 1);
-
-		if (len > v.len - 5)
-			return damaged(err, "a text is cut short");
-		value = (BfValue){.type = {.kind = primitives[id].kind}, .v.view = {v.ptr + 5, len}};
-		*used += len;
+		if (id >= N_PRIMITIVES)
+			return bf_error(err, BF_ERR_UNSUPPORTED, "a variant of the unknown type %u", id);
+		head += primitives[id].size >= 0 ? (uint32_t) (uint8_t) primitives[id].size : 4U;
+		if (v.len < head)
+			return damaged(err, "a value is cut short");
+		*used = head;
+		if (primitives[id].size >= 0)
+			return load_primitive(id, v.ptr + 1, out, err);
+		kind = primitives[id].kind;
+		len = bf_load32le(v.ptr + 1);
 	}
-	BF_ASSERT(*used <= v.len);
-	return bfi_json_value(out, &value, err);
+	if (len > v.len - head)
+		return damaged(err, "a text is cut short");
+	*out = (BfValue){.type = {.kind = kind}, .v.view = {v.ptr + head, len}};
+	*used = head + len;
+	return BF_OK;
+}
+
+static BfStatus
+store_decimal(BfBuffer *out, const BfValue *v, BfError *err)
+{
+	const uint32_t id = PRIMITIVE_DECIMAL4 + (v->type.precision > 9) + (v->type.precision > 18);
+	const bf_i128 n = v->type.precision <= 18 ? v->v.i64 : v->v.i128;
+	uint8_t bytes[2 + sizeof n] = {(uint8_t) (id << 2), (uint8_t) v->type.scale};
+
+	memcpy(bytes + 2, &n, sizeof n);
+	return bf_buffer_append(out, bytes, 1 + (size_t) primitives[id].size, err);
+}
+
+BfStatus
+bfi_variant_store(BfBuffer *out, const BfValue *v, BfError *err)
+{
+	uint8_t bytes[1 + sizeof v->v.i64];
+	uint32_t id = PRIMITIVE_TRUE;
+
+	if (v->type.kind == BF_KIND_DECIMAL)
+		return store_decimal(out, v, err);
+	while (id < N_PRIMITIVES && primitives[id].kind != v->type.kind)
+		id++;
+	BF_NEVER(err, id == N_PRIMITIVES);
+	bytes[0] = (uint8_t) ((id + (v->type.kind == BF_KIND_BOOL && !v->v.u8)) << 2);
+	if (primitives[id].size >= 0 && v->type.kind != BF_KIND_UUID)
+	{
+		/* The machine is little-endian, so a narrow integer is the first bytes of its storage. */
+		memcpy(bytes + 1, &v->v, sizeof v->v.i64);
+		return bf_buffer_append(out, bytes, 1 + (size_t) primitives[id].size, err);
+	}
+	bf_store32le(bytes + 1, v->v.view.len);
+	BF_TRY(bf_buffer_append(out, bytes, v->type.kind == BF_KIND_UUID ? 1 : 5, err));
+	return bf_buffer_append(out, v->v.view.ptr, v->v.view.len, err);
+}
+
+static bool
+is_json(const BfValue *v)
+{
+	switch (v->type.kind)
+	{
+		case BF_KIND_BOOL:
+		case BF_KIND_INT8:
+		case BF_KIND_INT16:
+		case BF_KIND_INT32:
+		case BF_KIND_INT64: return true;
+		case BF_KIND_DECIMAL:
+			return v->type.precision <= 18 || (v->v.i128 < bf_power_of_ten(BF_VARIANT_DIGITS_MAX) &&
+											   v->v.i128 > -bf_power_of_ten(BF_VARIANT_DIGITS_MAX));
+		case BF_KIND_STRING: return v->v.view.len == 0 || *v->v.view.ptr != BF_VARIANT_TAG;
+		default: return false;
+	}
+}
+
+BfStatus
+bfi_variant_text(BfBuffer *out, const BfValue *v, bool keeps_types, BfError *err)
+{
+	static const uint8_t digits[] = "0123456789abcdef";
+	size_t start;
+	size_t n;
+
+	if (!keeps_types || is_json(v))
+		return bfi_json_value(out, v, err);
+	BF_TRY(bf_buffer_u8(out, '"', err));
+	BF_TRY(bf_buffer_u8(out, BF_VARIANT_TAG, err));
+	start = out->len;
+	BF_TRY(bfi_variant_store(out, v, err));
+	n = out->len - start;
+	BF_TRY(bf_buffer_grow(out, start + 2 * n, err));
+	while (n-- > 0)
+	{
+		const uint8_t byte = out->data[start + n];
+
+		out->data[start + 2 * n] = digits[byte >> 4];
+		out->data[start + 2 * n + 1] = digits[byte & 15];
+	}
+	return bf_buffer_u8(out, '"', err);
 }
 
 BfStatus
 bfi_variant_value(const BfiVariantNames *names, BfView value, int depth, BfBuffer *out,
 				  size_t *used, BfError *err)
 {
-	uint32_t len;
+	BfValue primitive;
 
 	if (value.len == 0)
 		return damaged(err, "a value of no bytes");
-	if (depth > BFI_VARIANT_DEPTH_MAX)
+	if (depth > BF_VARIANT_DEPTH_MAX)
 		return bf_error(err, BF_ERR_LIMIT, "a variant is nested deeper than %d",
-						BFI_VARIANT_DEPTH_MAX);
-	switch (value.ptr[0] & 3)
-	{
-		case BASIC_OBJECT: return container_text(names, value, true, depth, out, used, err);
-		case BASIC_ARRAY: return container_text(names, value, false, depth, out, used, err);
-		case BASIC_SHORT_TEXT:
-			len = value.ptr[0] >> 2;
-			if (len > value.len - 1)
-				return damaged(err, "a text is cut short");
-			*used = 1 + len;
-			return bf_text_json(out, (BfView){value.ptr + 1, len}, BF_JSON_KEEP, err);
-		default: return primitive_text(value, out, used, err);
-	}
+						BF_VARIANT_DEPTH_MAX);
+	if (bfi_variant_basic(value.ptr[0]) >= BFI_VARIANT_OBJECT)
+		return container_text(names, value, bfi_variant_basic(value.ptr[0]) == BFI_VARIANT_OBJECT,
+							  depth, out, used, err);
+	BF_TRY(bfi_variant_load(value, &primitive, used, err));
+	if (primitive.type.kind == BF_KIND_NULL)
+		return bf_buffer_append(out, "null", 4, err);
+	return bfi_variant_text(out, &primitive, names->keeps_types, err);
 }

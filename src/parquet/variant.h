@@ -17,9 +17,29 @@
 #ifndef BF_PARQUET_VARIANT_H
 #define BF_PARQUET_VARIANT_H
 
-#include "vec/batch.h"
+#include "parquet/variant_text.h"
 
-#define BFI_VARIANT_DEPTH_MAX 100
+#define BFI_VARIANT_SHORT_MAX 63
+
+/* The first bytes of some primitives. */
+#define BFI_VARIANT_NULL_HEADER (0 << 2)
+#define BFI_VARIANT_TRUE_HEADER (1 << 2)
+#define BFI_VARIANT_FALSE_HEADER (2 << 2)
+#define BFI_VARIANT_LONG_TEXT_HEADER (16 << 2)
+
+typedef enum BfiVariantBasic
+{
+	BFI_VARIANT_PRIMITIVE,
+	BFI_VARIANT_SHORT_TEXT,
+	BFI_VARIANT_OBJECT,
+	BFI_VARIANT_ARRAY
+} BfiVariantBasic;
+
+static inline BfiVariantBasic
+bfi_variant_basic(uint8_t header)
+{
+	return (BfiVariantBasic) (header & 3);
+}
 
 /* The dictionary of names.
  *
@@ -33,6 +53,7 @@ typedef struct BfiVariantNames
 	uint32_t offset_size;
 	uint32_t n;
 	uint32_t n_bytes;
+	bool keeps_types; /* the caller wants tagged values (variant_text.h) */
 } BfiVariantNames;
 
 extern BfStatus
@@ -58,6 +79,15 @@ extern BfStatus
 bfi_variant_member(const BfiVariantNames *names, const BfiVariantObject *o, uint32_t i,
 				   BfView *name, BfView *value, BfError *err) BF_MUST_CHECK;
 
+/* Reads a primitive or a short text, whose bytes stay where they are. Null has the kind NULL. */
+extern BfStatus
+bfi_variant_load(BfView value, BfValue *out, size_t *used, BfError *err) BF_MUST_CHECK;
+/* The reverse: appends the encoding of a value that is not null. */
+extern BfStatus bfi_variant_store(BfBuffer *out, const BfValue *v, BfError *err) BF_MUST_CHECK;
+
+/* The same as bfi_json_value, but a value that JSON lacks is tagged if its type is to be kept. */
+extern BfStatus
+bfi_variant_text(BfBuffer *out, const BfValue *v, bool keeps_types, BfError *err) BF_MUST_CHECK;
 /* Appends a value of a primitive type, as the table above says; not NULL. */
 extern BfStatus bfi_json_value(BfBuffer *out, const BfValue *v, BfError *err) BF_MUST_CHECK;
 

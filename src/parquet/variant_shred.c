@@ -76,9 +76,9 @@ check_pair(const BfField *f, int depth, BfError *err)
 	int32_t value = child_named(f, "value");
 	int32_t typed = child_named(f, "typed_value");
 
-	if (depth > BFI_VARIANT_DEPTH_MAX)
+	if (depth > BF_VARIANT_DEPTH_MAX)
 		return bf_error(err, BF_ERR_LIMIT, "a variant is shredded deeper than %d",
-						BFI_VARIANT_DEPTH_MAX);
+						BF_VARIANT_DEPTH_MAX);
 	if (f->type.kind != BF_KIND_STRUCT && f->type.kind != BF_KIND_VARIANT)
 		return bf_error(err, BF_ERR_UNSUPPORTED,
 						"part \"%.100s\" of a shredded variant is no group", f->name);
@@ -267,7 +267,7 @@ typed_text(Texts *t, const Pair *p, int32_t i, int depth, BfError *err)
 	if (v->type.kind != BF_KIND_LIST)
 	{
 		bf_vector_get(v, i, &value);
-		return bfi_json_value(t->out, &value, err);
+		return bfi_variant_text(t->out, &value, t->names->keeps_types, err);
 	}
 	BF_ASSERT(v->n_children == 1 && p->typed_field->n_children == 1);
 	bf_vector_items(v, i, &first, &end);
@@ -306,8 +306,8 @@ pair_text(Texts *t, const BfField *field, const BfVector *v, int32_t i, int dept
 }
 
 BfStatus
-bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuffer *text,
-				  BfView *views, BfBuffer *scratch, BfError *err)
+bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool keeps_types,
+				  BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err)
 {
 	const BfVector *metadata = &parts->children[child_named(field, "metadata")];
 	BfiVariantNames names;
@@ -323,6 +323,7 @@ bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuff
 		if (!has(metadata, i))
 			return damaged(err, "it has no metadata");
 		BF_TRY(bfi_variant_names(metadata->data.view[i], &names, err));
+		names.keeps_types = keeps_types;
 		scratch->len = 0;
 		BF_TRY(pair_text(&t, field, parts, i, 1, err));
 		BF_NEVER(err, text->len - from > UINT32_MAX);

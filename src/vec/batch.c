@@ -121,18 +121,11 @@ give_buffers(BfArena *a, BfVector *v, int32_t capacity, int32_t used, BfError *e
 	return BF_OK;
 }
 
-/* Variants travel as text. */
-static BfType
-vector_type(BfType type)
-{
-	return type.kind == BF_KIND_VARIANT ? BF_TYPE(JSON) : type;
-}
-
 static void
 begin(BfVector *v, BfType type)
 {
 	memset(v, 0, sizeof *v);
-	v->type = vector_type(type);
+	v->type = bf_vector_type(type);
 	v->storage = bf_type_storage(v->type);
 }
 
@@ -225,7 +218,7 @@ bf_vector_set_const(BfVector *v, const BfValue *value, int32_t n)
 {
 	BF_ASSERT(v->own_validity != NULL && v->capacity > 0);
 	BF_ASSERT(n >= 0);
-	BF_ASSERT(value->is_null || bf_type_storage(vector_type(value->type)) == v->storage);
+	BF_ASSERT(value->is_null || bf_type_storage(bf_vector_type(value->type)) == v->storage);
 	bf_vector_restore(v);
 	v->form = BF_VEC_CONST;
 	v->n = n;

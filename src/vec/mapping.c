@@ -20,7 +20,8 @@ struct BfMapping
 	int32_t from;	/* index in the parent's children of the file; -1: none */
 	BfArena *arena; /* borrowed: own's buffers grow in it */
 	BfType type;
-	BfVector own; /* MAP_PROMOTED: its buffers; MAP_CONSTANT: the value */
+	bool keeps_types; /* as the wanted field has it */
+	BfVector own;	  /* MAP_PROMOTED: its buffers; MAP_CONSTANT: the value */
 	int32_t n_children;
 	BfMapping *children;
 	BfVector *vectors; /* what the result's children are */
@@ -265,6 +266,7 @@ build(BfArena *a, const BfField *from, const BfField *to, bool file_has_ids, BfM
 {
 	m->arena = a;
 	m->type = to->type;
+	m->keeps_types = to->keeps_types;
 	m->from = 0;
 	if (bf_type_storage(to->type) == BF_STORE_NESTED && from->type.kind == to->type.kind &&
 		to->type.kind != BF_KIND_VARIANT)
@@ -303,6 +305,12 @@ bool
 bf_mapping_is_variant(const BfMapping *m)
 {
 	return m->kind == MAP_VARIANT;
+}
+
+bool
+bf_mapping_keeps_types(const BfMapping *m)
+{
+	return m->keeps_types;
 }
 
 int32_t

@@ -41,6 +41,7 @@ extern BfStatus bf_mapping_new(BfArena *a, const BfField *from, const BfField *t
 extern bool bf_mapping_is_identity(const BfMapping *m);
 /* The file's struct holds a variant's parts: bf_mapping_apply wants the texts made of them. */
 extern bool bf_mapping_is_variant(const BfMapping *m);
+extern bool bf_mapping_keeps_types(const BfMapping *m);
 /* 0 of leaves and variants. */
 extern int32_t bf_mapping_n_children(const BfMapping *m);
 /* Of which field of the file a member of a STRUCT comes (-1: none), and its own mapping; LIST, MAP:

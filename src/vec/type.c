@@ -121,6 +121,16 @@ bf_fields_find_around(const BfField *fields, int32_t n, int32_t id)
 	return -1;
 }
 
+bool
+bf_fields_have_variant(const BfField *fields, int32_t n)
+{
+	for (int32_t i = 0; i < n; i++)
+		if (fields[i].type.kind == BF_KIND_VARIANT ||
+			bf_fields_have_variant(fields[i].children, fields[i].n_children))
+			return true;
+	return false;
+}
+
 void
 bf_fields_number(BfField *fields, int32_t n, int32_t *last)
 {

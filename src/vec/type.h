@@ -94,6 +94,13 @@ typedef struct BfType
 
 #define BF_TYPE(k) ((BfType){.kind = BF_KIND_##k})
 
+/* The type of a field's vectors. Variants travel as text. */
+static inline BfType
+bf_vector_type(BfType t)
+{
+	return t.kind == BF_KIND_VARIANT ? BF_TYPE(JSON) : t;
+}
+
 extern BfStorage bf_type_storage(BfType t);
 /* Bytes of one value in a flat vector: 0 for NONE and NESTED. */
 extern size_t bf_storage_size(BfStorage s);
@@ -133,6 +140,8 @@ typedef struct BfField
 	const char *name; /* borrowed from the arena of the schema */
 	BfType type;
 	bool required;
+	/* A variant is read in order to be written again (parquet/variant_text.h). */
+	bool keeps_types;
 	const char *doc;			/* NULL = none */
 	const char *const *aliases; /* names to find it by in files without ids (name mapping) */
 	int32_t n_aliases;
@@ -165,6 +174,9 @@ extern int32_t bf_fields_find_around(const BfField *fields, int32_t n, int32_t i
 /* As names are meant in SQL: exactly, else the only one that differs in the case of ASCII letters
  * alone. */
 extern int32_t bf_fields_find(const BfField *fields, int32_t n, const char *name);
+
+/* Is one of them a variant, or has one inside? */
+extern bool bf_fields_have_variant(const BfField *fields, int32_t n);
 
 /* Gives ids behind *last: to the fields of one level first, then to what is nested in them, as
  * Iceberg's own libraries do. */

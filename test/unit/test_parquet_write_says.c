@@ -474,9 +474,8 @@ try_type(BfType type)
 
 TEST(parquet_write_types_refused)
 {
-	EXPECT_FAIL(try_type(BF_TYPE(VARIANT)), BF_ERR_UNSUPPORTED, -1);
-	EXPECT_STR(test_err.column, "c");
 	EXPECT_FAIL(try_type(BF_TYPE(STRUCT)), BF_ERR_UNSUPPORTED, -1);
+	EXPECT_STR(test_err.column, "c");
 	EXPECT_FAIL(try_type(BF_TYPE(FIXED)), BF_ERR_UNSUPPORTED, -1);
 	EXPECT_FAIL(try_type(BF_TYPE(DECIMAL)), BF_ERR_UNSUPPORTED, -1);
 }

@@ -310,6 +310,7 @@ struct BfParquetWriter
 	int64_t expected_rows;	/* that a row group is likely to have; 0 = not known yet */
 	bool races_briefly;		/* encodings race on the beginning of a page */
 	struct BfiFooterOut *footer;
+	struct BfiVariantRows *variants;   /* NULL: the schema has none */
 	struct BfiDirectoryOut *directory; /* NULL: no column has documents */
 	BfiShare *share;				   /* NULL: no threads have helped yet */
 	bool failed;					   /* or closed */

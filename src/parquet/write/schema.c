@@ -195,8 +195,6 @@ check_leaf(const BfField *f, BfError *err)
 	char name[64];
 
 	bf_type_name(f->type, name, sizeof name);
-	if (f->type.kind == BF_KIND_VARIANT)
-		return bf_error(err, BF_ERR_UNSUPPORTED, "writing type %s", name);
 	if (f->type.kind == BF_KIND_FIXED && f->type.length <= 0)
 		return bf_error(err, BF_ERR_UNSUPPORTED, "writing values of %d bytes", f->type.length);
 	if (f->type.kind == BF_KIND_DECIMAL && (f->type.precision < 1 || f->type.precision > 1000 ||
@@ -208,11 +206,18 @@ check_leaf(const BfField *f, BfError *err)
 static BfStatus
 walk_field(Walk *k, const BfField *f, const char *name, int def, int rep, int depth, BfError *err);
 
+/* A variant has its columns as children here (variant.h). */
+static bool
+is_struct(const BfField *f)
+{
+	return f->type.kind == BF_KIND_STRUCT || f->type.kind == BF_KIND_VARIANT;
+}
+
 /* What is below a list or map has the names of the format. */
 static const char *
 name_in_file(const BfField *parent, int32_t i)
 {
-	if (parent->type.kind == BF_KIND_STRUCT)
+	if (is_struct(parent))
 		return parent->children[i].name;
 	if (parent->type.kind == BF_KIND_LIST)
 		return "element";
@@ -224,7 +229,7 @@ walk_children(Walk *k, const BfField *f, int def, int rep, int depth, BfError *e
 {
 	int32_t n_path = k->n_path;
 
-	if (f->type.kind == BF_KIND_STRUCT)
+	if (is_struct(f))
 	{
 		if (f->n_children == 0)
 			BF_FAIL(err, BF_ERR_UNSUPPORTED, "writing a struct without fields");
@@ -245,8 +250,7 @@ walk_children(Walk *k, const BfField *f, int def, int rep, int depth, BfError *e
 static bool
 is_nested(const BfField *f)
 {
-	return f->type.kind == BF_KIND_STRUCT || f->type.kind == BF_KIND_LIST ||
-		   f->type.kind == BF_KIND_MAP;
+	return bf_type_storage(f->type) == BF_STORE_NESTED;
 }
 
 static BfStatus
@@ -334,6 +338,11 @@ put_logical(BfiThriftOut *t, const Physical *p, BfType type)
 			bfi_put_bool(t, 2, p->bits > 0);
 			bfi_put_struct_end(t);
 			break;
+		case BFI_LOGICAL_VARIANT:
+			bfi_put_struct(t, id);
+			bfi_put_i8(t, 1, 1); /* the version of its specification */
+			bfi_put_struct_end(t);
+			break;
 		case BFI_LOGICAL_TIME:
 		case BFI_LOGICAL_TIMESTAMP: put_unit(t, id, p); break;
 		default: bfi_put_empty(t, id); break;
@@ -359,7 +368,7 @@ static void
 put_group(BfiThriftOut *t, const BfField *f, const char *name)
 {
 	bool list = f->type.kind == BF_KIND_LIST;
-	bool repeated = f->type.kind != BF_KIND_STRUCT;
+	bool repeated = !is_struct(f);
 
 	bfi_put_element_struct(t);
 	put_element(t, name, f->required ? BFI_REQUIRED : BFI_OPTIONAL, repeated ? 1 : f->n_children,
@@ -374,6 +383,8 @@ put_group(BfiThriftOut *t, const BfField *f, const char *name)
 		bfi_put_empty(t, list ? 3 : 2);
 		bfi_put_struct_end(t);
 	}
+	else if (f->type.kind == BF_KIND_VARIANT)
+		put_logical(t, &(Physical){.logical = BFI_LOGICAL_VARIANT}, f->type);
 	bfi_put_struct_end(t);
 	if (repeated)
 	{

@@ -339,7 +339,7 @@ shred_field(Walk *k, const BfField *field, const BfVector *v, const Slots *slots
 		v = &none;
 	}
 	BF_ASSERT(v->form != BF_VEC_DICT && bf_type_storage(field->type) == v->storage);
-	if (field->type.kind == BF_KIND_STRUCT)
+	if (field->type.kind == BF_KIND_STRUCT || field->type.kind == BF_KIND_VARIANT)
 		BF_TRY(shred_struct(k, field, v, slots, def, rep, err));
 	else if (field->type.kind == BF_KIND_LIST || field->type.kind == BF_KIND_MAP)
 		BF_TRY(shred_list(k, field, v, slots, def, rep, err));

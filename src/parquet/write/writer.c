@@ -3,6 +3,7 @@
 #include "parquet/write/writer.h"
 
 #include "parquet/write/internal.h"
+#include "parquet/write/variant.h"
 
 #define SCRATCH_BYTES_MAX ((size_t) 1 << 30)
 #define SCRATCH_ARENA_BYTES_MAX ((size_t) 1 << 32)
@@ -97,6 +98,18 @@ new_columns(BfParquetWriter *w, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+begin_file(BfParquetWriter *w, BfError *err)
+{
+	BF_TRY(bfi_scratch_new(w->arena, &w->scratch, err));
+	BF_TRY(new_columns(w, err));
+	BF_TRY(bfi_shred_new(w->arena, &w->shred, err));
+	BF_TRY(bfi_footer_new(w->arena, &w->footer, err));
+	if (w->options.documents.n > 0)
+		BF_TRY(bfi_directory_new(w, &w->directory, err));
+	return bfi_output_put(w, "PAR1", 4, err);
+}
+
 BfStatus
 bf_parquet_writer_new(BfArena *a, BfOutput output, const BfSchema *schema,
 					  const BfParquetWriteOptions *options, BfParquetWriter **out, BfError *err)
@@ -110,15 +123,9 @@ bf_parquet_writer_new(BfArena *a, BfOutput output, const BfSchema *schema,
 	w->schema = schema;
 	w->options = options != NULL ? *options : bf_parquet_write_defaults;
 	BF_TRY(check_options(schema, &w->options, err));
-	BF_TRY(bfi_scratch_new(a, &w->scratch, err));
-	BF_TRY(new_columns(w, err));
-	BF_TRY(bfi_shred_new(a, &w->shred, err));
-	BF_TRY(bfi_footer_new(a, &w->footer, err));
-	if (w->options.documents.n > 0)
-		BF_TRY(bfi_directory_new(w, &w->directory, err));
-	BF_TRY(bfi_output_put(w, "PAR1", 4, err));
+	BF_TRY(bfi_variant_rows_new(a, schema, &w->options, &w->variants, err));
 	*out = w;
-	return BF_OK;
+	return w->variants != NULL ? BF_OK : begin_file(w, err);
 }
 
 static size_t
@@ -159,7 +166,7 @@ bfi_raw_bytes(const BfVector *v, int32_t first, int32_t end)
 	for (int32_t row = first; row < end; row++)
 	{
 		int32_t at = v->form == BF_VEC_CONST ? 0 : row;
-		bool items = v->type.kind != BF_KIND_STRUCT;
+		bool items = v->type.kind == BF_KIND_LIST || v->type.kind == BF_KIND_MAP;
 
 		if (!bf_valid(v->validity, at))
 			continue;
@@ -266,6 +273,38 @@ write_rows(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+write_held(BfParquetWriter *w, BfError *err)
+{
+	BfBatch batch;
+
+	if (w->footer == NULL)
+	{
+		BF_TRY(bfi_variant_rows_choose(w->variants, &w->schema, err));
+		BF_TRY(begin_file(w, err));
+	}
+	do
+	{
+		BF_TRY(bfi_variant_rows_next(w->variants, &batch, err));
+		BF_TRY(write_rows(w, &batch, err));
+	} while (batch.n_rows > 0);
+	return BF_OK;
+}
+
+static BfStatus
+hold_rows(BfParquetWriter *w, const BfBatch *batch, BfError *err)
+{
+	for (int32_t row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
+	{
+		bool is_full;
+
+		BF_TRY(bfi_variant_rows_hold(w->variants, batch, row, &is_full, err));
+		if (is_full)
+			BF_TRY(write_held(w, err));
+	}
+	return BF_OK;
+}
+
 BfStatus
 bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 {
@@ -274,8 +313,9 @@ bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 	BF_NEVER(err,
 			 w->failed || batch->n_cols != w->schema->n_fields || batch->n_rows > BF_BATCH_ROWS);
 	for (int32_t i = 0; i < batch->n_cols; i++)
-		BF_NEVER(err, !bf_type_equal(batch->cols[i].type, w->schema->fields[i].type));
-	status = write_rows(w, batch, err);
+		BF_NEVER(err, !bf_type_equal(bf_vector_type(batch->cols[i].type),
+									 bf_vector_type(w->schema->fields[i].type)));
+	status = w->variants != NULL ? hold_rows(w, batch, err) : write_rows(w, batch, err);
 	w->failed = status != BF_OK;
 	return status;
 }
@@ -283,14 +323,16 @@ bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 int64_t
 bf_parquet_writer_rows(const BfParquetWriter *w)
 {
-	return w->rows;
+	return w->rows + bfi_variant_rows_count(w->variants);
 }
 
 int64_t
 bf_parquet_writer_bytes(const BfParquetWriter *w)
 {
-	size_t n = bfi_footer_bytes(w->footer) + bfi_directory_bytes(w->directory);
+	size_t n = bfi_variant_rows_bytes(w->variants);
 
+	if (w->footer != NULL)
+		n += bfi_footer_bytes(w->footer) + bfi_directory_bytes(w->directory);
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		n += w->columns[i].chunk.pages->len;
 	return w->at + (int64_t) n;
@@ -355,6 +397,8 @@ bf_parquet_writer_close(BfParquetWriter *w, BfParquetWritten *out, BfError *err)
 
 	BF_NEVER(err, w->failed);
 	w->failed = true;
+	if (w->variants != NULL)
+		BF_TRY(write_held(w, err));
 	if (w->group_rows > 0)
 		BF_TRY(bfi_row_group_end(w, err));
 	BF_TRY(write_end(w, err));
@@ -366,6 +410,7 @@ bf_parquet_writer_close(BfParquetWriter *w, BfParquetWritten *out, BfError *err)
 	BF_NEW(w->arena, columns, w->n_leaves, err);
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		BF_TRY(column_metrics(w, &w->columns[i], &columns[i], err));
+	bfi_variant_metrics(w, columns);
 	out->columns = columns;
 	return BF_OK;
 }

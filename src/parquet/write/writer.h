@@ -17,11 +17,14 @@
  * the end. One that outgrows dictionary_bytes, or what it saves, is left for the best of the
  * others.
  *
+ * A variant comes as JSON text (../variant_text.h). Its columns are chosen by the first rows, of
+ * which up to 8 MiB are held.
+ *
  * The same batches with the same options give the same bytes, however they are cut into batches.
  *
  * After a failure the writer can't be used, and what went to the output is no file. BF_ERR_VALUE: a
  * value does not fit its type (a NULL in a required field, a decimal with too many digits);
- * BF_ERR_UNSUPPORTED: a type that we don't write (VARIANT, structs without fields);
+ * BF_ERR_UNSUPPORTED: a type that we don't write (structs without fields);
  * BF_ERR_LIMIT: a page beyond 1 GiB, or more pages or row groups than the format can count.
  */
 #ifndef BF_PARQUET_WRITE_WRITER_H
@@ -64,6 +67,7 @@ typedef struct BfParquetWriteOptions
 	/* Also those that Spark 3.5 fails on, whoever wrote them: DELTA_LENGTH_BYTE_ARRAY, the shortest
 	 * for most texts, and BYTE_STREAM_SPLIT. */
 	bool all_encodings;
+	bool shreds_variants; /* those at the top of the schema */
 	int32_t page_version; /* 1 or 2; 1 */
 	bool page_index;
 	bool checksums;
@@ -97,7 +101,8 @@ extern BfStatus
 bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
 
 /*
- * The same for several batches without nested columns, with threads that take a column each:
+ * The same for several batches without nested columns or variants, with threads that take a column
+ * each:
  *
  *     bf_parquet_writer_share(w, batches, n, lanes, err)
  *     bf_parquet_writer_help(w, lane)     on any threads, at least one, each with its own lane
@@ -119,7 +124,8 @@ extern int64_t bf_parquet_writer_rows(const BfParquetWriter *w);
  * size. */
 extern int64_t bf_parquet_writer_bytes(const BfParquetWriter *w);
 
-/* Of a leaf column in the whole file: what Iceberg's manifests have. */
+/* Of a leaf column in the whole file: what Iceberg's manifests have. The first leaf of a variant at
+ * the top of the schema stands for all of it, and has bounds without values if it is shredded. */
 typedef struct BfParquetColumnMetrics
 {
 	int32_t field_id; /* 0 = none */
