@@ -75,7 +75,7 @@ bf_avro_decoder_new(BfArena *a, const BfSchema *writer, const int32_t *columns, 
 		BF_NEVER(err, columns[i] < 0 || columns[i] >= writer->n_fields);
 		BF_NEVER(err, d->steps[columns[i]].column >= 0);
 		d->steps[columns[i]].column = i;
-		d->types[i] = writer->fields[columns[i]].type;
+		d->types[i] = bf_vector_type(writer->fields[columns[i]].type);
 	}
 	*out = d;
 	return BF_OK;

@@ -27,7 +27,8 @@ prepare(BfArena *a, const BfField *f, const BfVector *v, Column *c, BfError *err
 {
 	*c = (Column){.field = f, .vector = v, .values = v->form == BF_VEC_DICT ? v->dict : v};
 	BF_TRY(bfi_row_type(f->type, &c->type, err));
-	BF_NEVER(err, v->storage != BF_STORE_NONE && v->storage != bf_type_storage(f->type));
+	BF_NEVER(err,
+			 v->storage != BF_STORE_NONE && v->storage != bf_type_storage(bf_vector_type(f->type)));
 	if (f->type.kind == BF_KIND_DECIMAL)
 		c->limit = bf_power_of_ten(f->type.precision);
 	if (v->storage != BF_STORE_NESTED || v->n_children != f->n_children)

@@ -51,6 +51,7 @@ static const BfiRowType row_types[BF_KIND_COUNT] = {
 	[BF_KIND_STRUCT] = {BFI_ROW_RECORD, 0, "record", NULL, false, false},
 	[BF_KIND_LIST] = {BFI_ROW_ARRAY, 0, "array", NULL, false, false},
 	[BF_KIND_MAP] = {BFI_ROW_ARRAY, 0, "array", "map", false, false},
+	[BF_KIND_VARIANT] = {BFI_ROW_BYTES, 0, "string", "variant-json", false, false},
 };
 
 BfStatus
@@ -409,7 +410,8 @@ field_from_avro(SchemaRead *r, const BfAvroSchema *type, int depth, BfField *f, 
 		type = type->children[1];
 	}
 	BF_TRY(type_from_avro(type, &f->type, err));
-	if (bf_type_storage(f->type) == BF_STORE_NESTED && depth <= BF_AVRO_ROW_DEPTH_MAX)
+	if (bf_type_storage(bf_vector_type(f->type)) == BF_STORE_NESTED &&
+		depth <= BF_AVRO_ROW_DEPTH_MAX)
 		BF_TRY(children_from_avro(r, type, depth + 1, f, err));
 	return bfi_row_field(f, depth, &row, err);
 }

@@ -14,6 +14,7 @@
  *   BINARY          bytes                      DECIMAL(p <= 38)             fixed[least], decimal
  *   NULL            null                       STRUCT                       record
  *   LIST            array                      MAP                          array of records, map
+ *   VARIANT         string, variant-json: its text as jsonb prints it. Iceberg has no such type.
  *
  * Timestamps carry adjust-to-utc, fields field-id, the record schema-id. `least` is the fewest
  * bytes that hold every number of p digits; numbers are big-endian two's complement. JSON and ENUM

@@ -448,7 +448,8 @@ map_columns(BfArena *a, LedgerReader *r, const BfSchema *ledger, const BfProject
 	{
 		decoded[i] = ledger->fields[fields[i]];
 		/* Lists of numbers, too: what is held bounds how many items a batch has. */
-		if (bf_type_storage(decoded[i].type) == BF_STORE_VIEW || decoded[i].n_children > 0)
+		if (bf_type_storage(bf_vector_type(decoded[i].type)) == BF_STORE_VIEW ||
+			decoded[i].n_children > 0)
 			r->rows.has_views = true;
 	}
 	r->rows.counting = n == 0 && !projection->want_entry;
