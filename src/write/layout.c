@@ -12,6 +12,7 @@
 #include "exec/read/lineage.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/spec/identifier.h"
+#include "parquet/variant_text.h"
 
 #define TARGET_BYTES ((int64_t) 128 << 20)
 #define SCRATCH_BYTES_MAX ((size_t) 1 << 30)
@@ -101,7 +102,7 @@ choose_bloom_filters(BfArena *a, const BfIceTable *t, const BfSchema *schema,
 					  ? !property_is(t->metadata, enabled_key, "false")
 					  : property_is(t->metadata, enabled_key, "true");
 		bf_arena_rewind(a, mark);
-		if (f->n_children > 0 || f->type.kind == BF_KIND_BOOL || !enabled)
+		if (bf_type_storage(f->type) == BF_STORE_NESTED || f->type.kind == BF_KIND_BOOL || !enabled)
 			continue;
 		if (!(wanted >= BLOOM_FALSE_MIN && wanted < 1))
 			wanted = bf_parquet_write_defaults.bloom_false;
@@ -233,6 +234,7 @@ bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_byte
 	BF_NEW(a, stored, 1, err);
 	*stored = *t->schema;
 	BF_TRY(leave_out_unknown(a, &stored->fields, &stored->n_fields, true, err));
+	BF_TRY(bf_variant_keep_types(a, &stored->fields, stored->n_fields, err));
 	schema = stored;
 	if (lineage)
 		BF_TRY(bf_lineage_schema(a, stored, &schema, err));
@@ -251,6 +253,7 @@ bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_byte
 	out->parquet.all_encodings = property_is(m, PARQUET "encodings", "all");
 	out->parquet.basic_encodings =
 		!out->parquet.all_encodings && !property_is(m, PARQUET "encodings", "delta");
+	out->parquet.shreds_variants = property_is(m, BF_ICE_SHRED_VARIANTS, "true");
 	out->parquet.page_version = property_is(m, PARQUET "page-version", "v2") ? 2 : 1;
 	return BF_OK;
 }

@@ -23,6 +23,8 @@
 #define BF_ICE_DATA_PATH "write.data.path"
 #define BF_ICE_METADATA_PATH "write.metadata.path"
 #define BF_ICE_GC_ENABLED "gc.enabled"
+/* A table gets it, as "true", with the first variant that we give it. */
+#define BF_ICE_SHRED_VARIANTS "write.parquet.shred-variants"
 
 /* Can new rows become files as the table wants them? `only`: the one property that is looked at;
  * NULL = all. */

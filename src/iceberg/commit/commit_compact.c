@@ -29,12 +29,12 @@ partition_can_be_written(const BfIceMetadata *m, int32_t spec_id, const BfValue 
 	return spec != NULL && bfi_spec_is_writable(m, spec) && bfi_partition_is_whole(values, n);
 }
 
-/* Variants are read as text, and geometries without their reference system. */
+/* Geometries are read without their reference system. */
 static bool
 would_change(const BfField *fields, int32_t n)
 {
 	for (int32_t i = 0; i < n; i++)
-		if (fields[i].type.kind == BF_KIND_VARIANT || fields[i].type.kind == BF_KIND_GEOMETRY ||
+		if (fields[i].type.kind == BF_KIND_GEOMETRY ||
 			would_change(fields[i].children, fields[i].n_children))
 			return true;
 	return false;

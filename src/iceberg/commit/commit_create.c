@@ -183,15 +183,18 @@ bf_ice_create_identified(BfArena *a, BfStore *store, const char *dir, const char
 	char uuid[37];
 	json_t *root;
 	const char *metadata_dir;
+	const int version = bf_fields_have_variant(schema->fields, schema->n_fields) ? 3 : 2;
 
 	BF_TRY(assign_schema(&c, schema, err));
+	if (version == 3)
+		BF_TRY(bfi_check_lineage_names(schema->fields, schema->n_fields, err));
 	BF_TRY(assign_spec(&c, spec, err));
 	if (location == NULL)
 		BF_TRY_PTR(a, location, bf_arena_printf(a, "%s%s", bf_is_uri(dir) ? "" : "file://", dir),
 				   err);
 	BF_TRY(bfi_uuid(host, uuid, err));
-	root = json_pack("{s:i, s:s, s:s, s:i, s:I, s:i, s:i, s:i, s:i, s:i, s:i}", "format-version", 2,
-					 "table-uuid", uuid, "location", location, "last-sequence-number", 0,
+	root = json_pack("{s:i, s:s, s:s, s:i, s:I, s:i, s:i, s:i, s:i, s:i, s:i}", "format-version",
+					 version, "table-uuid", uuid, "location", location, "last-sequence-number", 0,
 					 "last-updated-ms", (json_int_t) (host->now_us(host) / 1000), "last-column-id",
 					 c.last_column_id, "current-schema-id", 0, "default-spec-id", 0,
 					 "last-partition-id", c.last_partition_id, "default-sort-order-id", 0,
@@ -199,7 +202,11 @@ bf_ice_create_identified(BfArena *a, BfStore *store, const char *dir, const char
 	if (root == NULL)
 		BF_FAIL(err, BF_ERR_VALUE, "the table's location is not UTF-8");
 	BF_TRY(bfi_json_own(a, root, err));
+	if (version == 3)
+		BF_TRY(bfi_json_set(root, "next-row-id", json_integer(0), err));
 	BF_TRY(put_lists(&c, root, properties->keys, properties->values, properties->n, err));
+	if (version == 3)
+		BF_TRY(bfi_shred_variants(root, err));
 	BF_TRY_PTR(a, metadata_dir, bf_arena_printf(a, "%s/metadata", dir), err);
 	return bfi_metadata_publish(a, store, metadata_dir, 0, root, metadata_path, err);
 }

@@ -8,6 +8,7 @@
  * What would make a file that is there unreadable, or a row of it wrong, is refused: types that
  * Iceberg does not promote, columns that partitions, sort order or identifier ask for.
  */
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 
 #include "iceberg/commit/commit_internal.h"
@@ -301,6 +302,17 @@ set_write_default(Evolution *e, json_t *json, const BfField *f, const BfValue *v
 	return bfi_json_set(json, "write-default", json_incref(text), err);
 }
 
+BfStatus
+bfi_shred_variants(json_t *root, BfError *err)
+{
+	json_t *properties;
+
+	BF_TRY(bfi_json_child(root, "properties", false, &properties, err));
+	if (json_object_get(properties, BF_ICE_SHRED_VARIANTS) != NULL)
+		return BF_OK;
+	return bfi_json_set(properties, BF_ICE_SHRED_VARIANTS, json_string("true"), err);
+}
+
 static BfStatus
 add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 {
@@ -309,6 +321,16 @@ add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 	size_t at = 0;
 
 	BF_ASSERT(change->id == 0);
+	if (e->c.table->metadata->format_version < 3 && bf_fields_have_variant(&change->field, 1))
+	{
+		(void) bf_error(err, BF_ERR_UNSUPPORTED, "type variant needs Iceberg format version 3");
+		err->hint = "If all engines read version 3, first set \"format-version\" to 3 with "
+					"bifang.set_property().";
+		return bf_error_column(err, change->field.name);
+	}
+	if (bf_fields_have_variant(&change->field, 1) &&
+		!bf_fields_have_variant(e->c.table->schema->fields, e->c.table->schema->n_fields))
+		BF_TRY(bfi_shred_variants(e->c.root, err));
 	bf_fields_number(&change->field, 1, &e->last_id);
 	change->id = change->field.id;
 	BF_TRY(bfi_schema_json(&one, &schema, err));

@@ -129,4 +129,7 @@ extern BfStatus bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host
 /* Puts those keys back. */
 extern BfStatus bfi_metadata_end_v1(json_t *root, BfError *err) BF_MUST_CHECK;
 
+/* Sets BF_ICE_SHRED_VARIANTS in the metadata, unless it has a value. */
+extern BfStatus bfi_shred_variants(json_t *root, BfError *err) BF_MUST_CHECK;
+
 #endif

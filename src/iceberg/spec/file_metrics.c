@@ -91,7 +91,8 @@ typedef struct Selection
 	BfArena *arena;
 	const BfIceMetadata *metadata;
 	BfIceMetricsColumn usual;
-	int32_t left; /* columns that may still get the usual mode */
+	bool variants; /* they have metrics */
+	int32_t left;  /* columns that may still get the usual mode */
 	BfIceMetricsColumn *columns;
 	int32_t n;
 } Selection;
@@ -102,7 +103,8 @@ select_column(Selection *s, const BfField *f, const char *name, int32_t top, BfE
 	BfIceMetricsColumn c = s->usual;
 	const char *key;
 
-	if (bf_type_storage(f->type) == BF_STORE_NESTED || bf_type_storage(f->type) == BF_STORE_NONE)
+	if (bf_type_storage(bf_vector_type(f->type)) == BF_STORE_NESTED ||
+		bf_type_storage(f->type) == BF_STORE_NONE)
 		return BF_OK;
 	if (s->left-- <= 0)
 		c.kind = BF_ICE_METRICS_NONE;
@@ -113,7 +115,7 @@ select_column(Selection *s, const BfField *f, const char *name, int32_t top, BfE
 	c.field_id = f->id;
 	if (f->type.kind == BF_KIND_UUID && c.kind != BF_ICE_METRICS_NONE)
 		c.kind = BF_ICE_METRICS_COUNTS;
-	if (c.kind != BF_ICE_METRICS_NONE)
+	if (c.kind != BF_ICE_METRICS_NONE && (f->type.kind != BF_KIND_VARIANT || s->variants))
 		s->columns[s->n++] = c;
 	return BF_OK;
 }
@@ -160,6 +162,7 @@ select_all(BfArena *a, const BfIceMetadata *m, bool members, BfIceMetricsColumn 
 	Selection s = {a, m, .usual = {.kind = BF_ICE_METRICS_TRUNCATE, .length = DEFAULT_LENGTH}};
 	bool given = parse_mode(bf_ice_property(m, "write.metadata.metrics.default"), &s.usual);
 
+	s.variants = members;
 	s.left = given ? INT32_MAX : inferred_columns(m);
 	BF_NEW(a, s.columns, count_fields(schema->fields, schema->n_fields), err);
 	for (int32_t i = 0; i < schema->n_fields; i++)
@@ -269,6 +272,15 @@ bound_of(MetricsWrite *w, int32_t i, bool upper, BfView *out, bool *has, BfError
 	*has = false;
 	if (c->kind == BF_ICE_METRICS_COUNTS || w->bounds[i].values == 0)
 		return BF_OK;
+	if (w->bounds[i].type.kind == BF_KIND_VARIANT)
+	{
+		/* Metadata without names, and an object without members. */
+		static const uint8_t no_paths[] = {1, 0, 0, 2, 0, 0};
+
+		*has = w->bounds[i].has;
+		*out = (BfView){no_paths, sizeof no_paths};
+		return BF_OK;
+	}
 	if (upper)
 		BF_TRY(bf_bounds_upper(w->arena, &w->bounds[i], length, &v, has, err));
 	else

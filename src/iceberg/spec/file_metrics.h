@@ -11,7 +11,8 @@
  * A mode that can't be understood is as good as none given. Logical files have metrics of the
  * columns at the top of the schema that are not nested, Parquet files also of the members of
  * structs, whose <name> has dots. UUIDs have counts alone: their order is not the same to
- * everybody.
+ * everybody. A variant has counts in Parquet files. A shredded one also has bounds that name no
+ * path: Iceberg's reader for Spark takes a file without them for one that is not shredded.
  */
 #ifndef BF_ICEBERG_FILE_METRICS_H
 #define BF_ICEBERG_FILE_METRICS_H

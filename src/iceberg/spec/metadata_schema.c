@@ -37,7 +37,7 @@ static const struct
 	{"uuid", BF_KIND_UUID, 16, true},
 	{"binary", BF_KIND_BINARY, 0, true},
 	{"unknown", BF_KIND_NULL, 0, false},
-	{"variant", BF_KIND_VARIANT, 0, false},
+	{"variant", BF_KIND_VARIANT, 0, true},
 	/* With or without parameters; their bounds are points, which bf_ice_bound_value doesn't read.
 	 */
 	{"geometry", BF_KIND_GEOMETRY, 0, false},
@@ -464,7 +464,7 @@ type_json(const BfField *f)
 	}
 }
 
-/* Can a version 2 table have this column? */
+/* Can we give a table this column? The caller knows that a variant needs version 3. */
 static BfStatus
 check_writable(const BfField *f, int32_t depth, BfError *err)
 {

@@ -86,6 +86,7 @@ const char *const bf_ice_common_properties[] = {
 	"write.parquet.page-row-limit",
 	"write.parquet.page-size-bytes",
 	"write.parquet.row-group-size-bytes",
+	"write.parquet.shred-variants",
 	"write.target-file-size-bytes",
 	"write.update.isolation-level",
 	"write.update.mode",
