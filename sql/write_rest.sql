@@ -175,7 +175,7 @@ SELECT left(failure($$SELECT ask('updateTable', at('rc:t'), change('{"action": "
 SELECT ask('updateTable', at('rc:t'), change('{"action": "add-schema", "schema": {"type": "struct", "fields": []}}'));
 INSERT INTO closed VALUES (43);
 SELECT ask('updateTable', at('rc:closed'), change('{"action": "upgrade-format-version", "format-version": 3}',
-	'{"action": "add-schema", "schema": {"type": "struct", "fields": [{"id": 2, "name": "v", "type": "variant", "required": false}]}}', '{"action": "set-current-schema", "schema-id": -1}'));
+	'{"action": "add-schema", "schema": {"type": "struct", "fields": [{"id": 1, "name": "id", "type": "int", "required": false}, {"id": 2, "name": "v", "type": "variant", "required": false}]}}', '{"action": "set-current-schema", "schema-id": -1}'));
 CALL rewrite_metadata('rc', 'nested', '', '{"location": "file:///elsewhere"}');
 SELECT ask('updateTable', at('rc:nested'), property('k', 'v'));
 

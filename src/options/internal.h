@@ -48,6 +48,7 @@ extern const BfOptionType bfi_option_DATE_ORDER;
 extern const BfOptionType bfi_option_DECIMAL_SEPARATOR;
 extern const BfOptionType bfi_option_LAG_ACTION;
 extern const BfOptionType bfi_option_DIRECT_LOAD;
+extern const BfOptionType bfi_option_LAKE_TYPE;
 extern const BfOptionType bfi_option_ALTER_COLUMNS;
 extern const BfOptionType bfi_option_COMPATIBILITY;
 extern const BfOptionType bfi_option_CATALOG;

@@ -74,6 +74,7 @@
 #define BF_OPTION_TYPE_MISSING_COLUMNS BfMissingColumns
 #define BF_OPTION_TYPE_ISOLATION BfIsolation
 #define BF_OPTION_TYPE_LAG_ACTION BfLagAction
+#define BF_OPTION_TYPE_LAKE_TYPE BfLakeType
 #define BF_OPTION_TYPE_LOG_STORAGE BfLogStorage
 #define BF_OPTION_TYPE_LOGICAL_FILES BfLogicalFilesMode
 #define BF_OPTION_TYPE_ON_CONFLICT BfOnConflict
@@ -764,6 +765,9 @@
 	X(field_id, "field_id", INT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Iceberg field id of the column. Without it, the column is matched by name.")                \
+	X(lake_type, "lake_type", LAKE_TYPE, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Stores a new jsonb column as Iceberg's variant, and not as a string.")                      \
 	X(column_name, "column_name", ANY, ON_COLUMN, \
 	  TOLD("the column's name in SQL"), ANYONE, ALL, \
 	  "Name of the column in the source, if it differs from the SQL name.")                        \

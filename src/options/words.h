@@ -51,6 +51,12 @@ typedef enum BfDirectLoad
 	BF_DIRECT_OFF
 } BfDirectLoad;
 
+typedef enum BfLakeType
+{
+	BF_LAKE_TYPE_USUAL, /* the column's type in SQL says */
+	BF_LAKE_TYPE_VARIANT
+} BfLakeType;
+
 typedef enum BfLogStorage
 {
 	BF_LOG_AS_SET, /* by live_dir and the setting; none is left so (options.c) */

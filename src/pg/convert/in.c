@@ -17,7 +17,9 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "log/kafka/batch.h"
+#include "parquet/variant_text.h"
 #include "pg/server/authors.h"
+#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
 #include "vec/powers.h"
@@ -391,6 +393,39 @@ store_output(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *
 	pfree(text);
 }
 
+static void
+check_variant(const BifangColumnIn *c, BfView text)
+{
+	char path[BF_VARIANT_PATH_BYTES];
+	BfError err;
+
+	bf_error_clear(&err);
+	if (bf_variant_check(text, path, &err) == BF_OK)
+		return;
+	ereport(ERROR,
+			(errcode(err.code == BF_ERR_VALUE ? ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE
+											  : ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+			 errmsg("column \"%s\" cannot store this document as a variant: %s", c->name, err.text),
+			 errdetail("The value is at %s.", bifang_shown(path)),
+			 errhint("%s, or use a jsonb column without option \"lake_type\".",
+					 err.code == BF_ERR_VALUE ? "Round the number, write it as a string"
+											  : "Split the document")));
+}
+
+/* The text is as jsonb prints it, whatever the declared type. */
+static void
+store_variant(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
+{
+	char *json;
+
+	if (c->typid != JSONBOID)
+		d = DirectFunctionCall1(jsonb_in, CStringGetDatum(TextDatumGetCString(d)));
+	json = DatumGetCString(DirectFunctionCall1(jsonb_out, d));
+	put_text(v, row, json, (int) strlen(json), bytes);
+	pfree(json);
+	check_variant(c, v->data.view[row]);
+}
+
 void
 bifang_in_store_default(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
@@ -452,6 +487,12 @@ choose_store(BifangColumnIn *c, Oid typid)
 	Oid out;
 	bool varlena;
 
+	if (c->field->type.kind == BF_KIND_VARIANT)
+	{
+		c->typid = typid;
+		c->store = store_variant;
+		return;
+	}
 	for (int i = 0; i < (int) lengthof(stores); i++)
 		if (stores[i].typid == typid &&
 			(typid != NUMERICOID || c->field->type.kind == BF_KIND_DECIMAL))

@@ -201,10 +201,16 @@ store_value(const BifangColumnIn *c, BfVector *v, int32 row, JsonbValue *json, B
 {
 	const BfKind kind = c->field->type.kind;
 	JsonbContainer *inside = json->type == jbvBinary ? json->val.binary.data : NULL;
+	const bool is_null = json->type == jbvNull && !(kind == BF_KIND_VARIANT && c->field->required);
 
-	bifang_in_begin_part(c, v, row, json->type == jbvNull);
-	if (json->type == jbvNull)
+	bifang_in_begin_part(c, v, row, is_null);
+	if (is_null)
 		return;
+	if (kind == BF_KIND_VARIANT)
+	{
+		c->store(c, v, row, JsonbPGetDatum(JsonbValueToJsonb(json)), bytes);
+		return;
+	}
 	if (v->storage != BF_STORE_NESTED)
 	{
 		store_text(c, v, row, leaf_text(c, json), bytes);

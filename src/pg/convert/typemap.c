@@ -313,6 +313,17 @@ bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
 						errdetail("%s", why)));
 }
 
+void
+bifang_type_variant(Oid typid, int32 typmod, BfField *field)
+{
+	if (getBaseType(typid) != JSONBOID)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+						errmsg("column \"%s\" of type %s cannot be stored as a variant",
+							   bifang_shown(field->name), bifang_pg_type_text(typid, typmod)),
+						errhint("Declare it as jsonb, or leave out option \"lake_type\".")));
+	field->type = BF_TYPE(VARIANT);
+}
+
 static bool
 is_integer(BfKind k)
 {
@@ -326,6 +337,8 @@ bifang_type_can_write(BfType t, Oid typid, int32 typmod)
 	BfType from;
 
 	typid = getBaseTypeAndTypmod(typid, &typmod);
+	if (t.kind == BF_KIND_VARIANT)
+		return typid == JSONBOID || typid == JSONOID || typid == TEXTOID;
 	if (typid == NUMERICOID)
 		return t.kind == BF_KIND_DECIMAL || t.kind == BF_KIND_STRING;
 	if ((typid == BYTEAOID && t.kind == BF_KIND_FIXED) ||

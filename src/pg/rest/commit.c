@@ -60,23 +60,12 @@ new_on_main(const BfIceMetadata *base, const BfIceMetadata *next)
 	return bf_ice_since(next, BF_ICE_BRANCH_MAIN, bf_ice_head_id(base, BF_ICE_BRANCH_MAIN));
 }
 
-static bool
-has_variant(const BfField *fields, int32 n)
-{
-	for (int32 i = 0; i < n; i++)
-		if (fields[i].type.kind == BF_KIND_VARIANT ||
-			has_variant(fields[i].children, fields[i].n_children))
-			return true;
-	return false;
-}
-
 static void
 check_rows(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
 		   const BfIceMetadata *next)
 {
 	const BifangLakeTable *row = &t->table.row;
 	const BfIceSince since = new_on_main(base, next);
-	const BfSchema *schema = bf_ice_current_schema(next);
 
 	if (!since.whole)
 		bifang_rest_require(r, t, BIFANG_REST_ALTER, "roll back");
@@ -84,14 +73,6 @@ check_rows(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
 		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
 						   "The rows of table %s.%s cannot be changed, because its foreign table "
 						   "has the option read_only",
-						   row->ns, row->name);
-	/* No flush can write such a column. The engine's next load flushes under the old schema. */
-	if (has_variant(schema->fields, schema->n_fields) &&
-		!has_variant(t->table.ice->schema->fields, t->table.ice->schema->n_fields) &&
-		bifang_has_unpublished(row))
-		bifang_rest_refuse(r, BIFANG_REST_COMMIT_FAILED,
-						   "Table %s.%s has rows that must be flushed before it gets a column of "
-						   "type variant",
 						   row->ns, row->name);
 }
 

@@ -69,7 +69,7 @@ bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField
 	BfError err = {0};
 
 	relation_close(rel, NoLock);
-	if (expr == NULL || att.attgenerated != '\0' || field->n_children > 0)
+	if (expr == NULL || att.attgenerated != '\0' || bf_type_storage(field->type) == BF_STORE_NESTED)
 		return NULL;
 	value = bifang_value_as_author(relid, expr);
 	if (value == NULL || value->constisnull)

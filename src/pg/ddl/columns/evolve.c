@@ -47,6 +47,7 @@
 #include "pg/ddl/options/apply.h"
 #include "pg/ddl/columns/defaults.h"
 #include "pg/ddl/columns/local_columns.h"
+#include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/maintain/amend.h"
@@ -96,7 +97,8 @@ same_column(const BifangNotedColumn *a, const BifangNotedColumn *b)
 	if (a->name == NULL || b->name == NULL)
 		return a->name == b->name;
 	return strcmp(a->name, b->name) == 0 && a->typid == b->typid && a->typmod == b->typmod &&
-		   a->not_null == b->not_null && equal(a->default_expr, b->default_expr);
+		   a->is_variant == b->is_variant && a->not_null == b->not_null &&
+		   equal(a->default_expr, b->default_expr);
 }
 
 static bool
@@ -138,6 +140,8 @@ change_type(Alteration *a, const BfField *field, const BifangNotedColumn *now)
 	const BfField *from = field;
 	const BfField *to = &stored;
 
+	if (field->type.kind == BF_KIND_VARIANT && getBaseType(now->typid) == JSONBOID)
+		return;
 	bifang_type_stored(now->typid, now->typmod, now->n_dims, &stored);
 	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
 	{
@@ -214,6 +218,8 @@ compare_column(Alteration *a, BfArena *arena, int i)
 			drop_column(a, field);
 		return;
 	}
+	if (now->is_variant && !before->is_variant)
+		bifang_check_variant_field(field, &a->t.row);
 	if (!now->named && !before->named && strcmp(before->name, now->name) != 0 &&
 		strcmp(field->name, now->name) != 0)
 	{
@@ -245,6 +251,8 @@ bind_column(Alteration *a, int i, const BfField *field)
 					"%s",
 					bifang_shown(field->name), a->t.row.ns, a->t.row.name,
 					bifang_type_text(field->type), bifang_pg_type_text(now->typid, now->typmod))));
+	if (now->is_variant)
+		bifang_check_variant_field(field, &a->t.row);
 	Assert(i >= a->before->n && a->adds[i] == NULL);
 	if (now->not_null)
 		change_not_null(a, field, true);
@@ -279,7 +287,10 @@ add_column(Alteration *a, int i)
 							   a->t.row.name, now->field_id)));
 	change = bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
-	bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
+	if (now->is_variant)
+		bifang_type_variant(now->typid, now->typmod, &change->field);
+	else
+		bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
 	change->field.required = now->not_null;
 	a->adds[i] = change;
 }
@@ -306,7 +317,7 @@ upgrade_hint(const Alteration *a, const BfField *field)
 {
 	Oid relid = a->now->relid;
 
-	if (a->t.ice->metadata->format_version >= 3 || field->n_children > 0)
+	if (a->t.ice->metadata->format_version >= 3 || bf_type_storage(field->type) == BF_STORE_NESTED)
 		return "";
 	while (get_rel_relispartition(relid))
 		relid = get_partition_parent(relid, true);

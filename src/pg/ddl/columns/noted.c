@@ -13,6 +13,7 @@
 #include "utils/rel.h"
 
 #include "pg/catalog/feeds.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/table/table.h"
@@ -75,6 +76,7 @@ bifang_columns_now(Oid relid)
 		column->name = pstrdup(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
 		column->named = options.column_name != NULL;
 		column->field_id = options.field_id;
+		column->is_variant = options.lake_type == BF_LAKE_TYPE_VARIANT;
 		column->typid = att->atttypid;
 		column->typmod = att->atttypmod;
 		column->n_dims = att->attndims;
@@ -115,6 +117,11 @@ changes_columns(const AlterTableStmt *stmt)
 			case AT_DropConstraint:
 			case AT_ValidateConstraint:
 			case AT_AlterConstraint: return true;
+			case AT_AlterColumnGenericOptions:
+				if (bifang_option_in((List *) lfirst_node(AlterTableCmd, lc)->def, "lake_type") !=
+					NULL)
+					return true;
+				break;
 			default: break;
 		}
 	return false;

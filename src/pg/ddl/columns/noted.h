@@ -14,6 +14,7 @@ typedef struct BifangNotedColumn
 	const char *name; /* by which it is looked for in the lake, in UTF-8 */
 	bool named;		  /* by an option */
 	int32 field_id;	  /* its option, 0 = none */
+	bool is_variant;  /* by its option lake_type */
 	Oid typid;
 	int32 typmod;
 	int n_dims;

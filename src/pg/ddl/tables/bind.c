@@ -71,6 +71,19 @@ PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
 
 /* Columns ------------------------------------------------------------------------------------- */
 
+void
+bifang_check_variant_field(const BfField *field, const BifangLakeTable *row)
+{
+	if (field->type.kind != BF_KIND_VARIANT)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+			 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot become variant",
+					bifang_shown(field->name), row->ns, row->name, bifang_type_text(field->type)),
+			 errhint("Add a column with option \"lake_type\", fill it by UPDATE, and drop the old "
+					 "one.")));
+}
+
 static void
 bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const BifangLakeTable *row)
 {
@@ -96,6 +109,8 @@ bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const Bifa
 						bifang_type_text(schema->fields[f].type),
 						bifang_pg_type_text(att->atttypid, att->atttypmod)),
 				 errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
+	if (options.lake_type == BF_LAKE_TYPE_VARIANT)
+		bifang_check_variant_field(&schema->fields[f], row);
 	if (options.field_id == 0 && schema->fields[f].id > 0)
 		bifang_add_column_option(relid, att->attnum, "field_id",
 								 psprintf("%d", schema->fields[f].id));

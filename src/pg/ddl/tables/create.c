@@ -69,7 +69,7 @@ struct BifangNewColumns
 
 static void
 add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, int n_dims,
-		  bool required)
+		  bool required, BfLakeType lake_type)
 {
 	int32 i = columns->schema.n_fields++;
 	BfField *f = &columns->schema.fields[i];
@@ -77,7 +77,10 @@ add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, 
 	Assert(f->name == NULL);
 	f->name = bifang_to_utf8(name);
 	f->required = required;
-	bifang_type_stored(typid, typmod, n_dims, f);
+	if (lake_type == BF_LAKE_TYPE_VARIANT)
+		bifang_type_variant(typid, typmod, f);
+	else
+		bifang_type_stored(typid, typmod, n_dims, f);
 	columns->declared[i] = bifang_declared_value(f, typid, typmod);
 }
 
@@ -109,7 +112,8 @@ bifang_columns_of_relation(Oid relid)
 			bifang_column_options_get(relid, att->attnum, &options);
 		if (options.meta == BF_FACT_NONE)
 			add_field(columns, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
-					  att->atttypmod, att->attndims, bifang_has_no_nulls(rel, att->attnum));
+					  att->atttypmod, att->attndims, bifang_has_no_nulls(rel, att->attnum),
+					  options.lake_type);
 	}
 	relation_close(rel, AccessShareLock);
 	return columns;
@@ -132,6 +136,15 @@ is_not_null(const ColumnDef *column)
 								   column->colname)));
 	}
 	return column->is_not_null;
+}
+
+static BfLakeType
+lake_type_of(const ColumnDef *column)
+{
+	BifangColumnOptions options = {0};
+
+	bifang_option_take(column->fdwoptions, BF_ON_COLUMN, &options);
+	return options.lake_type;
 }
 
 /* "id bigint not null, ts timestamptz" as the server's own grammar reads it. */
@@ -163,7 +176,8 @@ columns_of_text(const char *text)
 							errmsg("lake tables have columns only, no table constraints")));
 		typenameTypeIdAndMod(NULL, column->typeName, &typid, &typmod);
 		add_field(columns, column->colname, typid, typmod,
-				  list_length(column->typeName->arrayBounds), is_not_null(column));
+				  list_length(column->typeName->arrayBounds), is_not_null(column),
+				  lake_type_of(column));
 	}
 	return columns;
 }

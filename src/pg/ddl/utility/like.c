@@ -10,6 +10,7 @@
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "commands/comment.h"
+#include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "utils/acl.h"
@@ -203,6 +204,25 @@ copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *st
 	}
 }
 
+static void
+copy_lake_types(Oid source, List *elements)
+{
+	ListCell *lc;
+
+	foreach (lc, elements)
+	{
+		ColumnDef *column = lfirst(lc);
+		DefElem *option;
+
+		if (!IsA(column, ColumnDef))
+			continue;
+		option = bifang_option_in(
+			GetForeignColumnOptions(source, get_attnum(source, column->colname)), "lake_type");
+		if (option != NULL)
+			column->fdwoptions = list_make1(option);
+	}
+}
+
 /* CREATE FOREIGN TABLE may name files, or a lake table that exists with another layout. */
 List *
 bifang_utility_expand_like(CreateForeignTableStmt *stmt)
@@ -218,13 +238,18 @@ bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 	{
 		const TableLikeClause *like = lfirst(lc);
 		Relation source = IsA(like, TableLikeClause) ? open_source(like) : NULL;
+		List *own;
 
 		if (source == NULL)
 		{
 			elements = lappend(elements, lfirst(lc));
 			continue;
 		}
-		elements = list_concat(elements, elements_of(like, RelationGetRelid(source)));
+		own = elements_of(like, RelationGetRelid(source));
+		if (is_new && bifang_table_is_ours(RelationGetRelid(source)) &&
+			(like->options & CREATE_TABLE_LIKE_STORAGE) != 0)
+			copy_lake_types(RelationGetRelid(source), own);
+		elements = list_concat(elements, own);
 		elements = list_concat(elements, constraint_of(key_of(like, source, !has_own_key)));
 		if (is_new && bifang_table_is_ours(RelationGetRelid(source)))
 			copy_options(like, RelationGetRelid(source), stmt);

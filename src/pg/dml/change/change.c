@@ -30,6 +30,7 @@
 #include "pg/dml/change/fetch.h"
 #include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
+#include "pg/dml/change/variant_types.h"
 #include "pg/dml/change/whole_files.h"
 #include "pg/server/error.h"
 #include "pg/table/write/choices.h"
@@ -46,6 +47,7 @@ typedef struct Statement
 	AttrNumber whole_row;
 	BifangRowDeleter deleter;
 	BifangBatch *batch; /* NULL: there are none */
+	BifangVariantGuard *variants;
 	/* From the first row on. */
 	MemoryContext row_cxt;
 	BifangFetch fetch;
@@ -183,7 +185,12 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.cxt = estate->es_query_cxt,
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
+	{
 		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
+		s->variants =
+			bifang_variant_guard_new(bifang_modify_binding(rri->ri_FdwState),
+									 ExecGetUpdatedCols(rri, estate), estate->es_snapshot);
+	}
 	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
 		begin_taking_early(s);
 }
@@ -321,6 +328,8 @@ take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
 	caller = MemoryContextSwitchTo(s->row_cxt);
 	bifang_deleter_record(&s->deleter);
 	taken = bifang_batch_has_taken(s->batch) || take_newest(s, &v, old);
+	if (taken)
+		bifang_variant_guard_check(s->variants, v.source, v.row);
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(s->row_cxt);
 	return taken ? v.planned : NULL;

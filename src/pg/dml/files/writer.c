@@ -4,7 +4,7 @@
  *   put --> [sort.c, if the table has an order] --> [write/encoder.h] --> exec/write/data_files.h
  *
  * Maintenance does without the encoder: it runs beside the application, and is to take one CPU and
- * no more than bifang.optimize_memory.
+ * no more than bifang.optimize_memory. Threads cannot share the columns of variants.
  */
 #include "pg/dml/files/files.h"
 
@@ -64,7 +64,7 @@ bifang_file_writer_new(const BifangFileWriterSpec *spec)
 	*w = (BifangFileWriter){.spec = *spec, .cxt = CurrentMemoryContext};
 	w->arena = bifang_arena(w->cxt, "data files", BIFANG_ARENA_MAX_SCAN);
 	BIFANG_CHECK(bf_data_files_new(w->arena, &what, &w->files, &err), &err);
-	if (spec->of_statement)
+	if (spec->of_statement && !bf_fields_have_variant(what.schema->fields, what.schema->n_fields))
 		BIFANG_CHECK(bf_encoder_new(w->arena, w->files, &what,
 									Max(bifang_threads_for(PG_INT32_MAX) - 1, 0), &w->encoder,
 									&err),

@@ -167,6 +167,13 @@ column_name(const BifangImport *im, const char *table, const BfSchema *schema, i
 	return name;
 }
 
+/* Release 0.2 declared neither the types that a table was created with nor defaults. */
+static bool
+is_plain(const BifangImport *im)
+{
+	return im->options.compatibility == BF_RULES_0_2;
+}
+
 /* What says which column it is, when its name in SQL does not, and that its type is a guess. */
 static void
 append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const char *name)
@@ -177,7 +184,10 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 
 	if (has_id(im, f))
 	{
-		appendStringInfo(&im->command, " OPTIONS (field_id '%d')", f->id);
+		appendStringInfo(&im->command, " OPTIONS (field_id '%d'%s)", f->id,
+						 im->lake != NULL && !is_plain(im) && f->type.kind == BF_KIND_VARIANT
+							 ? ", lake_type 'variant'"
+							 : "");
 		return;
 	}
 	if (im->columns != NULL && (im->columns[i].member != NULL || im->columns[i].option != NULL))
@@ -252,13 +262,6 @@ append_default(BifangImport *im, const BfField *f, const char *name)
 		ereport(WARNING, (errmsg("column \"%s\" of table \"%s\" is imported without its default",
 								 name, im->table),
 						  errdetail("PostgreSQL cannot hold the value.")));
-}
-
-/* Release 0.2 declared neither the types that a table was created with nor defaults. */
-static bool
-is_plain(const BifangImport *im)
-{
-	return im->options.compatibility == BF_RULES_0_2;
 }
 
 /* Column definitions; false (with a WARNING) when one of them cannot be declared. */

@@ -47,9 +47,8 @@ new_batch(BifangBuffer *b, const BifangBinding *to, BfError *err)
 	{
 		const BfField *f = to->cols[i].field;
 
-		BF_TRY(bf_vector_init_field(
-			b->arena, &b->batch->cols[i], f,
-			bf_type_storage(f->type) == BF_STORE_NESTED ? BF_BATCH_ROWS : FEW_ROWS, err));
+		BF_TRY(bf_vector_init_field(b->arena, &b->batch->cols[i], f,
+									f->n_children > 0 ? BF_BATCH_ROWS : FEW_ROWS, err));
 	}
 	return BF_OK;
 }
