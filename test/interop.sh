@@ -3,7 +3,7 @@
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
 #   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random keys pyiceberg turns engines fresh
-#                                     transfers stream spark clients;
+#                                     transfers stream spark clients variant;
 #                                     only when named: trino points points-bench logic smith cluster install
 #   install: only installs the packages of the usual steps, and needs no build
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
@@ -12,6 +12,7 @@
 #   stream: Spark's streaming read gets every row of STREAM_FLUSHES flushes once (30; in full 300)
 #   points: Spark with two executors, and Trino, follow the manual's recipes for read points; points-bench times them
 #   clients: dbt, SQLAlchemy, pandas, ADBC, Django and JDBC follow the recipes of docs/clients.md
+#   variant: Spark 4 and DuckDB read our variants, we read theirs, and Spark's values keep their types
 #   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
 #   TRINO_HOME                        where Trino is installed; else it comes from conda-forge
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
@@ -77,7 +78,7 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-clients protobuf connect folders sql kafka random keys pyiceberg turns engines fresh transfers stream spark} beside=
+steps=${*:-clients variant protobuf connect folders sql kafka random keys pyiceberg turns engines fresh transfers stream spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
@@ -97,6 +98,7 @@ declare -A packages=(
 	[duckdb-reader]='duckdb==1.5.5 duckdb-extension-iceberg==1.5.5 duckdb-extension-avro==1.5.5 pytz'
 	[clickhouse]=chdb
 	[spark]=pyspark==3.5.6
+	[spark4]=pyspark==4.1.0
 )
 packages[clients]+=' psycopg[binary]==3.3.11 adbc-driver-postgresql==1.13.0 pyarrow==27.0.0'
 
@@ -147,6 +149,15 @@ clients() (
 	"$1" test/interop/clients.py "$(command -v javac >/dev/null && jar org.postgresql:postgresql:42.7.4)"
 )
 
+# A server of its own, which JDBC can reach. The arguments are Spark's interpreter and those of variants.py.
+variant() (
+	trap 'test/server.sh drop variant' EXIT
+	eval "$(test/server.sh env variant)"
+	test/server.sh start variant fresh listen_addresses=127.0.0.1 fsync=off || return
+	install -d -m 777 "$(test/server.sh path variant)/lake"
+	PGBIN=$PGBIN "$1" -B test/interop/variants.py "$(test/server.sh path variant)/lake" "${@:2}"
+)
+
 # A step tries again to install what is missing, and reports it.
 if wanted install; then
 	for name in "${!packages[@]}"; do venv "$name"; done
@@ -159,6 +170,15 @@ if wanted clients; then
 		skip "clients: they cannot be installed: $(tail -1 build/venv/clients.log)"
 	fi
 	[ "$steps" != clients ] || finish
+fi
+if wanted variant; then
+	if command -v java >/dev/null && python=$(venv spark4) && driver=$(jar org.postgresql:postgresql:42.7.4) &&
+		iceberg=$(jar org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0); then
+		step variant variant "$python" "$iceberg:$driver" "$(venv duckdb-reader)"
+	else
+		skip "variant: Spark 4.1.0 with Iceberg 1.12.0 cannot be had (PyPI, Maven and Java 17 are needed)"
+	fi
+	[ "$steps" != variant ] || finish
 fi
 if wanted cluster; then
 	step cluster test/interop/kafka_cluster.sh
