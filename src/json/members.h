@@ -64,6 +64,7 @@ typedef struct BfMemberColumn
 	int32_t n_names;
 	const BfView *names;
 	BfMemberPart part;
+	bool whole; /* as in BfMemberNode; a predicate takes either text of an object */
 } BfMemberColumn;
 
 extern const BfView bf_member_object; /* "{}" */

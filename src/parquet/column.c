@@ -16,10 +16,23 @@
 /* With fewer rows than this left in the page, copying its views costs less than a short batch. */
 #define ROOM_MIN 512
 
+#define INDEX_BYTES_MAX ((size_t) 64 << 20)
+
 /* What a window may need beyond a page and the usual read: a page's header, and slack. */
 #define WINDOW_EXTRA ((size_t) 17 << 20)
 /* Most small pages take one read. */
 #define SPARSE_WINDOW_BYTES ((size_t) 5 << 10)
+
+BfStatus
+bfi_shared_prepare(BfiShared *s, BfError *err)
+{
+	BF_TRY(
+		bf_arena_child(s->arena, "page index of members", INDEX_BYTES_MAX, &s->index_arena, err));
+	BF_TRY(bf_codec_context_new(s->arena, &s->codecs, err));
+	BF_NEW_RAW(s->arena, s->native, BF_BATCH_ROWS * 16, err);
+	BF_NEW_RAW(s->arena, s->dense, (BF_BATCH_ROWS + 1) * 16, err);
+	return BF_OK;
+}
 
 /* What flat columns and leaves of nested ones have in common. */
 static BfStatus
@@ -198,6 +211,29 @@ codes_to_views(BfiColumn *c, int32_t n)
 	c->batch.vec.form = BF_VEC_FLAT;
 }
 
+/* The same as read_validity for a leaf inside groups, which members of variants are read from. */
+static BfStatus
+read_deep_validity(BfiColumn *c, int32_t start, int32_t k, uint32_t *ones, BfError *err)
+{
+	uint32_t *levels = (uint32_t *) (void *) c->shared->native;
+	const bool has_values = c->page.n_values > 0;
+
+	*ones = 0;
+	BF_TRY(has_values ? bfi_rle_u32(&c->page.def, levels, (uint32_t) k, err)
+					  : bfi_rle_skip(&c->page.def, (uint32_t) k, err));
+	for (int32_t at = 0; at < k; at += 64)
+	{
+		const int32_t n = k - at < 64 ? k - at : 64;
+		uint64_t bits = 0;
+
+		for (int32_t i = 0; has_values && i < n; i++)
+			bits |= (uint64_t) (levels[at + i] == (uint32_t) c->leaf->max_def) << i;
+		bfi_put_bits(c->batch.validity, (uint32_t) (start + at), bits, (uint32_t) n);
+		*ones += (uint32_t) __builtin_popcountll(bits);
+	}
+	return BF_OK;
+}
+
 /* The validity bits of rows [start, start + k); *ones = how many are set. Bits exist from the first
  * NULL of a batch on. */
 static BfStatus
@@ -216,6 +252,8 @@ read_validity(BfiColumn *c, int32_t start, int32_t k, uint32_t *ones, BfError *e
 		bfi_set_bits(c->batch.validity, 0, (uint32_t) start);
 		c->batch.vec.validity = c->batch.validity;
 	}
+	if (c->leaf->max_def > 1)
+		return read_deep_validity(c, start, k, ones, err);
 	return bfi_rle_bits(&c->page.def, c->batch.validity, (uint32_t) start, (uint32_t) k, ones, err);
 }
 

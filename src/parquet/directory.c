@@ -59,6 +59,9 @@ bfi_directory_reopen(BfParquetFile *f, BfError *err)
 bool
 bf_parquet_has_members(const BfParquetFile *f)
 {
+	for (int32_t i = 0; i < f->tree.schema.n_fields; i++)
+		if (f->tree.shapes[i].leaf < 0 && bf_field_holds_variant(&f->tree.schema.fields[i]))
+			return true;
 	return f->directory.trailer.n_entries > 0;
 }
 

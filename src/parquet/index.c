@@ -319,10 +319,9 @@ bf_parquet_row_group_indexed(const BfParquetFile *f, int32_t rg)
 }
 
 BfStatus
-bf_parquet_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t field,
-				 const BfParquetPages **out, BfError *err)
+bfi_leaf_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t leaf, const BfParquetPages **out,
+			   BfError *err)
 {
-	int32_t leaf = f->tree.shapes[field].leaf;
 	BfiColumnChunk chunk;
 	BfiOffsetIndex *index;
 	BfParquetPages *pages;
@@ -331,7 +330,7 @@ bf_parquet_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t field,
 	uint8_t *copy;
 	BfError ignored;
 
-	BF_ASSERT(rg >= 0 && rg < f->n_row_groups && field >= 0 && field < f->tree.schema.n_fields);
+	BF_ASSERT(rg >= 0 && rg < f->n_row_groups);
 	*out = NULL;
 	bf_error_clear(&ignored);
 	if (leaf < 0 || f->tree.leaves[leaf].problem != NULL ||
@@ -356,4 +355,12 @@ bf_parquet_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t field,
 	pages->stats = stats;
 	*out = pages;
 	return BF_OK;
+}
+
+BfStatus
+bf_parquet_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t field,
+				 const BfParquetPages **out, BfError *err)
+{
+	BF_ASSERT(field >= 0 && field < f->tree.schema.n_fields);
+	return bfi_leaf_pages(f, a, rg, f->tree.shapes[field].leaf, out, err);
 }

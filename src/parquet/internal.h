@@ -501,6 +501,13 @@ extern BfStatus bfi_levels_seek(BfiColumn *c, int64_t row, BfError *err) BF_MUST
  * row group has no more. */
 extern BfStatus bfi_levels_read(BfiColumn *c, int32_t n, bool last, BfError *err) BF_MUST_CHECK;
 
+/* Makes the scratch space, the codecs and the arena of indexes, for a reader of members. */
+extern BfStatus bfi_shared_prepare(BfiShared *s, BfError *err) BF_MUST_CHECK;
+/* As bf_parquet_row_group_stats and bf_parquet_pages, of any leaf outside of lists. */
+extern bool bfi_leaf_stats(const BfParquetFile *f, int32_t rg, int32_t leaf, BfColumnStats *out);
+extern BfStatus bfi_leaf_pages(BfParquetFile *f, BfArena *a, int32_t rg, int32_t leaf,
+							   const BfParquetPages **out, BfError *err) BF_MUST_CHECK;
+
 /* Is it worth reading only the rows whose bits are set? */
 extern bool bfi_rows_are_sparse(const uint64_t *rows, int32_t n);
 

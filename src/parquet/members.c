@@ -11,9 +11,8 @@
  */
 #include "parquet/members.h"
 
-#include "parquet/internal.h"
+#include "parquet/variant_members.h"
 
-#define INDEX_BYTES_MAX ((size_t) 64 << 20)
 #define RANGES_MAX 64
 /* With fewer values than one in so many rows, spreading goes from value to value. */
 #define SCATTER_ROWS 4
@@ -53,6 +52,7 @@ struct BfParquetMembers
 	BfParquetFile chunks; /* bfi_member_chunks_new */
 	BfiShared shared;
 	BfParquetCounters no_counters;
+	BfiVariantMembers *variant; /* not NULL: the column is a variant, and this answers for it */
 };
 
 BfStatus
@@ -66,9 +66,11 @@ bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemb
 	BF_NEW(a, m, 1, err);
 	*m = (BfParquetMembers){.file = f, .field = field, .wanted = parts, .n_parts = n_parts};
 	m->shared = (BfiShared){.arena = a,
-							.file = &m->chunks,
+							.file = f,
 							.counters = counters != NULL ? counters : &m->no_counters,
 							.use_index = (prune & BF_PRUNE_PAGE) != 0};
+	BF_TRY(bfi_variant_members_new(a, &m->shared, field, parts, n_parts, &m->variant, err));
+	m->shared.file = &m->chunks;
 	BF_NEW(a, m->parts, n_parts, err);
 	BF_TRY(bf_buffer_new(a, f->limits.footer_bytes_max, &m->block, err));
 	BF_TRY(bfi_member_chunks_new(a, f, n_parts, &m->chunks, err));
@@ -79,7 +81,7 @@ bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemb
 void
 bf_parquet_members_set_sparse(BfParquetMembers *m)
 {
-	m->shared.sparse = true;
+	(m->variant != NULL ? &m->variant->shared : &m->shared)->sparse = true;
 }
 
 static BfStatus
@@ -87,6 +89,12 @@ in_documents(const BfParquetMembers *m, BfError *err)
 {
 	bf_error_column(err, m->file->tree.schema.fields[m->field].name);
 	return bf_error_object(err, bf_parquet_name(m->file));
+}
+
+static BfStatus
+of_variant(const BfParquetMembers *m, BfStatus status, BfError *err)
+{
+	return status == BF_OK ? BF_OK : in_documents(m, err);
 }
 
 /* ---- what a row group has ---- */
@@ -168,10 +176,24 @@ forget_parts(BfParquetMembers *m)
 	}
 }
 
+static void
+seek_variant(BfParquetMembers *m, int32_t rg)
+{
+	bfi_variant_members_seek(m->variant, rg);
+	for (int32_t i = 0; i < m->n_parts; i++)
+		m->parts[i] = (Part){.place = bfi_variant_member_place(m->variant, i),
+							 .has_objects = m->variant->member_of[i]->object_def > 0};
+}
+
 BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err)
 {
 	m->n_rows = bf_parquet_row_group_rows(m->file, rg);
+	if (m->variant != NULL)
+	{
+		seek_variant(m, rg);
+		return BF_OK;
+	}
 	m->chunks.limits = m->file->limits;
 	m->chunks.identity = m->file->identity;
 	m->chunks.stash = m->file->stash;
@@ -216,6 +238,8 @@ bf_parquet_member_stats(const BfParquetMembers *m, int32_t i, BfColumnStats *out
 	const Part *p = &m->parts[i];
 
 	BF_ASSERT(p->place != BF_MEMBER_IN_TEXT);
+	if (m->variant != NULL)
+		return bfi_variant_member_stats(m->variant, i, out);
 	*out = (BfColumnStats){.known = true};
 	if (has_chunk(p))
 	{
@@ -259,6 +283,8 @@ bf_parquet_members_announce(const BfParquetMembers *m, const bool *wanted)
 	int64_t bytes = 0;
 	int32_t n = 0;
 
+	if (m->variant != NULL)
+		return bfi_variant_members_announce(m->variant, wanted);
 	for (int32_t i = 0; i < m->n_parts; i++)
 	{
 		const Part *p = &m->parts[i];
@@ -284,7 +310,7 @@ bf_parquet_members_announce(const BfParquetMembers *m, const bool *wanted)
 bool
 bf_parquet_member_has_many_values(const BfParquetMembers *m, int32_t i)
 {
-	return has_chunk(&m->parts[i]) &&
+	return m->variant == NULL && has_chunk(&m->parts[i]) &&
 		   bf_parquet_has_many_values(&m->chunks, i, (int32_t) m->wanted[i].part);
 }
 
@@ -298,11 +324,7 @@ begin_reading(BfParquetMembers *m, Part *p, BfError *err)
 	if (s->dense == NULL)
 	{
 		BF_TRY(bf_buffer_new(s->arena, m->file->limits.page_bytes_max, &m->room, err));
-		BF_TRY(bf_arena_child(s->arena, "page index of members", INDEX_BYTES_MAX, &s->index_arena,
-							  err));
-		BF_TRY(bf_codec_context_new(s->arena, &s->codecs, err));
-		BF_NEW_RAW(s->arena, s->native, BF_BATCH_ROWS * 16, err);
-		BF_NEW_RAW(s->arena, s->dense, (BF_BATCH_ROWS + 1) * 16, err);
+		BF_TRY(bfi_shared_prepare(s, err));
 	}
 	if (p->reading == NULL)
 		BF_NEW(s->arena, p->reading, 1, err);
@@ -349,6 +371,8 @@ bf_parquet_member_dictionary(BfParquetMembers *m, int32_t i, const BfVector **ou
 	BfiColumn *c;
 
 	*out = NULL;
+	if (m->variant != NULL)
+		return of_variant(m, bfi_variant_member_dictionary(m->variant, i, out, err), err);
 	if (!has_chunk(p))
 		return BF_OK;
 	if (begin_reading(m, p, err) != BF_OK || open_column(m, i, err) != BF_OK)
@@ -410,6 +434,8 @@ bf_parquet_member_pages(BfParquetMembers *m, BfArena *a, int32_t i, const BfParq
 	Part *p = &m->parts[i];
 
 	*out = NULL;
+	if (m->variant != NULL)
+		return of_variant(m, bfi_variant_member_pages(m->variant, a, i, out, err), err);
 	if (!has_chunk(p))
 		return BF_OK;
 	if (bf_parquet_pages(&m->chunks, a, i, (int32_t) m->wanted[i].part, out, err) != BF_OK ||
@@ -594,6 +620,8 @@ bf_parquet_member_read(BfParquetMembers *m, int32_t i, int64_t row, int32_t n, c
 	BF_ASSERT(m->parts[i].place != BF_MEMBER_IN_TEXT);
 	BF_ASSERT(n > 0 && n <= BF_BATCH_ROWS && row >= 0 && row + n <= m->n_rows);
 	bf_vector_set_null(out, type_of(m, i), n);
+	if (m->parts[i].place == BF_MEMBER_STORED && m->variant != NULL)
+		return of_variant(m, bfi_variant_member_read(m->variant, i, row, n, out, err), err);
 	if (m->parts[i].place == BF_MEMBER_STORED && read_part(m, i, row, n, rows, out, err) != BF_OK)
 		return in_documents(m, err);
 	return BF_OK;

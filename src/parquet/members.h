@@ -3,7 +3,7 @@
  *
  * A member reader has a list of parts of one column of documents, and stands at one row group. It
  * says for each part whether the row group has it, and gives what a scan and prune.h give of an
- * ordinary column. directory.h has the layout.
+ * ordinary column. directory.h has the layout, and variant_members.h that of variants.
  *
  *     bf_parquet_members_new(a, f, field, parts, n, ...)
  *     bf_parquet_members_seek(m, rg)            reads only the directory
@@ -44,7 +44,8 @@ extern BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err) BF_MUST_CHECK;
 
 extern BfMemberPlace bf_parquet_member_place(const BfParquetMembers *m, int32_t i);
-/* Is the part's member an object in some row? */
+/* May the part's member be an object in some row, of which the JSON part has only "{}" although
+ * the part is `whole`? */
 extern bool bf_parquet_member_has_objects(const BfParquetMembers *m, int32_t i);
 /* As bf_parquet_row_group_stats. The bytes of bounds are valid until the next seek. */
 extern bool bf_parquet_member_stats(const BfParquetMembers *m, int32_t i, BfColumnStats *out);

@@ -218,12 +218,11 @@ keep_stats(const BfColumnStats *s, BfiChunkStats *kept)
 }
 
 bool
-bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, BfColumnStats *out)
+bfi_leaf_stats(const BfParquetFile *f, int32_t rg, int32_t leaf, BfColumnStats *out)
 {
-	int32_t leaf = f->tree.shapes[field].leaf;
 	BfiChunkStats *kept;
 
-	BF_ASSERT(rg >= 0 && rg < f->n_row_groups && field >= 0 && field < f->tree.schema.n_fields);
+	BF_ASSERT(rg >= 0 && rg < f->n_row_groups);
 	memset(out, 0, sizeof *out);
 	if (leaf < 0 || f->tree.leaves[leaf].problem != NULL)
 		return false;
@@ -246,6 +245,13 @@ bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, Bf
 	if (bf_storage_size(f->tree.leaves[leaf].storage) <= sizeof kept->min)
 		keep_stats(out, kept);
 	return true;
+}
+
+bool
+bf_parquet_row_group_stats(const BfParquetFile *f, int32_t rg, int32_t field, BfColumnStats *out)
+{
+	BF_ASSERT(field >= 0 && field < f->tree.schema.n_fields);
+	return bfi_leaf_stats(f, rg, f->tree.shapes[field].leaf, out);
 }
 
 bool

@@ -154,6 +154,26 @@ bfi_variant_member(const BfiVariantNames *names, const BfiVariantObject *o, uint
 	return member_bytes(o, i, value, err);
 }
 
+/* Not all writers keep the order of names, so the search is linear. */
+BfStatus
+bfi_variant_find(const BfiVariantNames *names, BfView value, BfView name, BfView *out, BfError *err)
+{
+	BfiVariantObject o = {0};
+
+	*out = (BfView){NULL, 0};
+	if (bfi_variant_basic(value.ptr[0]) == BFI_VARIANT_OBJECT)
+		BF_TRY(container(value, true, &o, err));
+	for (uint32_t i = 0; i < o.n; i++)
+	{
+		BfView own = {NULL, 0};
+
+		BF_TRY(name_of(names, load_uint(o.ids + (size_t) i * o.id_size, o.id_size), &own, err));
+		if (bf_view_equal(own, name))
+			return member_bytes(&o, i, out, err);
+	}
+	return BF_OK;
+}
+
 static BfStatus
 container_text(const BfiVariantNames *names, BfView v, bool is_object, int depth, BfBuffer *out,
 			   size_t *used, BfError *err)

@@ -79,6 +79,11 @@ extern BfStatus
 bfi_variant_member(const BfiVariantNames *names, const BfiVariantObject *o, uint32_t i,
 				   BfView *name, BfView *value, BfError *err) BF_MUST_CHECK;
 
+/* Sets *out to the value of a member. It has no pointer if there is none, or `value` is no object.
+ */
+extern BfStatus bfi_variant_find(const BfiVariantNames *names, BfView value, BfView name,
+								 BfView *out, BfError *err) BF_MUST_CHECK;
+
 /* Reads a primitive or a short text, whose bytes stay where they are. Null has the kind NULL. */
 extern BfStatus
 bfi_variant_load(BfView value, BfValue *out, size_t *used, BfError *err) BF_MUST_CHECK;

@@ -260,6 +260,12 @@ has_variant_parts(const BfField *f)
 		   (value < 0 || f->children[value].type.kind == BF_KIND_BINARY);
 }
 
+bool
+bf_field_holds_variant(const BfField *f)
+{
+	return f->type.kind == BF_KIND_VARIANT || has_variant_parts(f);
+}
+
 static BfStatus
 build(BfArena *a, const BfField *from, const BfField *to, bool file_has_ids, BfMapping *m,
 	  BfError *err)

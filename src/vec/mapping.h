@@ -39,6 +39,8 @@ extern BfStatus bf_mapping_new(BfArena *a, const BfField *from, const BfField *t
 							   bool file_has_ids, BfMapping **out, BfError *err) BF_MUST_CHECK;
 /* Nothing to do: vectors of `from` are vectors of `to`. */
 extern bool bf_mapping_is_identity(const BfMapping *m);
+/* Can a field of a file be read as a variant? */
+extern bool bf_field_holds_variant(const BfField *f);
 /* The file's struct holds a variant's parts: bf_mapping_apply wants the texts made of them. */
 extern bool bf_mapping_is_variant(const BfMapping *m);
 extern bool bf_mapping_keeps_types(const BfMapping *m);

@@ -185,7 +185,7 @@ static inline void
 docs_where(DocsQuery *q, const char *name, BfMemberPart part, BfPredKind kind, BfValue value)
 {
 	q->names[0] = DOCS_TEXT(name);
-	q->columns[0] = (BfMemberColumn){1, 1, q->names, part};
+	q->columns[0] = (BfMemberColumn){1, 1, q->names, part, false};
 	q->columns[1] = (BfMemberColumn){.field = 1, .part = BF_MEMBER_STRING};
 	q->value = value;
 	q->leaves[0] = (BfPred){.kind = kind, .n_values = kind < BF_PRED_IS_NULL, .values = &q->value};

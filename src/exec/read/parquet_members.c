@@ -99,7 +99,7 @@ list_parts(BfArena *a, BfiDocuments *d, int32_t n_more, BfError *err)
 		for (int32_t i = 0; i < n_names; i++)
 			names[i] = i + 1 < n_names ? outer->names[i] : is->name;
 		for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
-			d->parts[d->n_parts++] = (BfMemberColumn){d->field, n_names, names, part};
+			d->parts[d->n_parts++] = (BfMemberColumn){d->field, n_names, names, part, is->whole};
 	}
 	d->parts[d->n_parts++] = (BfMemberColumn){.field = d->field, .part = BF_PARQUET_DOCUMENTS};
 	return BF_OK;
