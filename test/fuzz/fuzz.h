@@ -69,6 +69,7 @@
 	X(segment)               \
 	X(source)                \
 	X(values)                \
+	X(variant)               \
 	X(vec_key)
 
 /* Weak, so that a program can be linked with some of them only (`make fuzz-replay TARGET=<name>`).
@@ -112,7 +113,8 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(rocketmq, 100)                \
 	X(segment, 1000)                \
 	X(source, 2000)                 \
-	X(values, 1000)
+	X(values, 1000)                 \
+	X(variant, 300)
 
 #define FUZZ_SECONDS_MAX 10
 #define FUZZ_INPUT_MAX ((size_t) 256 * 1024)

@@ -68,9 +68,9 @@ def metadata(table: str) -> str:
 
 def check_members(table: str) -> None:
     """Members that come from shredded columns equal those of the whole documents."""
-    whole = f"(SELECT id, doc FROM {table} OFFSET 0) w"
-    for query in f"SELECT {MEMBERS} FROM %s ORDER BY id", "SELECT count(*) FROM %s WHERE (doc->>'n')::numeric < 50":
-        check(f"{query} of {table}", ours(query % table), ours(query % whole))
+    for query in f"SELECT {MEMBERS} FROM {table} ORDER BY id", f"SELECT count(*) FROM {table} WHERE (doc->>'n')::numeric < 50":
+        check(query, ours(query), ours("SET bifang.member_columns = off", query))
+        check("... from columns", "from columns" in "".join(ours(f"EXPLAIN ANALYZE {query}")), True)
 
 
 def start_spark() -> SparkSession:

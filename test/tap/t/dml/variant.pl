@@ -90,6 +90,28 @@ both(q{INSERT INTO $t VALUES (9, (repeat('[', 100) || repeat(']', 100))::jsonb),
 sql(q{SELECT bifang.flush('v'), bifang.optimize('v', rewrite => 'all')});
 is(sql(differ('v')), 0, 'the deepest documents are read again');
 
+sub plan_of { return sql("EXPLAIN (ANALYZE, COSTS off, TIMING off) $_[0]"); }
+sql(qq{CREATE FOREIGN TABLE pruned (doc $variant) SERVER lake; SELECT bifang.set_property('pruned', 'write.parquet.row-group-limit', '1000');} . q{
+	INSERT INTO pruned SELECT jsonb_build_object('n', nullif(g, g / 7 * 7), 'price', round(g / 4.0, 2), 'kind', 'k' || g / 1000, 'rare' || g, g) FROM generate_series(0, 4999) g;
+	SELECT bifang.flush('pruned')});
+like(plan_of("SELECT count(*) FROM pruned WHERE $_"), qr/Row Groups of Documents: from columns=1\n/, "$_ reads one row group's columns")
+	for q{doc->>'kind' = 'k3'}, q{(doc->>'n')::int BETWEEN 10 AND 20}, q{doc @> '{"price": 300.25}'};
+is(sql(q{SELECT sum((doc->'rare4321')::int) FROM pruned}), 4321, 'a rare member is found in the binary values');
+
+# Odd rows have dates, doubles and binaries in doc, and row 4 has them in l.
+my $theirs = PostgreSQL::Test::Utils::tempdir() . '/theirs';
+system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/variant_types", $theirs);
+sql("SELECT bifang.register_table('lake', 'x', 'theirs', '$theirs'); IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO public; CREATE TABLE before AS TABLE theirs");
+like(plan_of(q{SELECT sum((doc->'n')::int) FROM theirs}), qr/Documents: from columns=1\n/, "Spark's members come from columns");
+for my $when ('before', 'after')
+{
+	is(sql(q{SELECT sum((doc->'n')::int), max(doc->>'day'), sum((doc->'ratio')::numeric), max(doc#>>'{raw,0}') FROM theirs}), '445500|2024-02-29|1125.00|AP8=', "their members $when a compaction");
+	like(said("UPDATE theirs SET id = id WHERE id = $_->[0]"), qr/column "$_->[1]" has a value of a type that jsonb lacks/, "... and no UPDATE changes their types in $_->[1]")
+		for [ 1, 'doc' ], [ 8999, 'doc' ], [ 4, 'l' ];
+	sql(q{UPDATE theirs SET id = id WHERE id IN (6, 8998); UPDATE theirs SET doc = doc WHERE id = 3; SELECT bifang.flush('theirs'), bifang.optimize('theirs', rewrite => 'all')});
+}
+is(sql('SELECT count(*) FROM ((TABLE theirs EXCEPT ALL TABLE before) UNION ALL (TABLE before EXCEPT ALL TABLE theirs)) d'), 0, 'other updates keep the rows');
+
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump.sql';
 $node->command_ok([ 'pg_dump', '--schema-only', '-f', $dump, $node->connstr('postgres') ], 'dump');
 sql('CREATE DATABASE copy');

@@ -42,13 +42,15 @@ COPY lines FROM '$dir/rows.json' (FORMAT csv, QUOTE e'\\x02', DELIMITER e'\\x03'
 CREATE TABLE heap AS SELECT (line ->> 'id')::int AS id, (line ->> 'k')::int AS k, (line -> 'doc')::jsonb AS doc, line -> 'js' AS js FROM lines;
 -- In a file or a record, a member that is null makes a column NULL.
 CREATE TABLE heap_of_records AS SELECT id, k, nullif(doc, 'null') AS doc, CASE WHEN doc <> 'null' THEN js END AS js FROM heap;
+-- A variant holds neither very long numbers nor very deep values.
+CREATE TABLE heap_of_variants AS SELECT id, k, CASE WHEN doc::text !~ '[0-9.]{39}' AND NOT doc \@? 'strict \$.**{100}' THEN doc END AS doc, js FROM heap;
 CREATE TABLE states AS SELECT unnest('{open,paid,none}'::text[]) AS name;
 CREATE TABLE heap_sink (id int, value text, doc jsonb);
 CREATE FOREIGN TABLE lake_sink (id int, value text, doc jsonb) SERVER lake;
 
-CREATE PROCEDURE new_table(name text) LANGUAGE plpgsql AS \$\$
+CREATE PROCEDURE new_table(name text, columns text = '$columns') LANGUAGE plpgsql AS \$\$
 BEGIN
-	EXECUTE format('CREATE FOREIGN TABLE %I ($columns) SERVER lake', name);
+	EXECUTE format('CREATE FOREIGN TABLE %I (%s) SERVER lake', name, columns);
 	PERFORM bifang.set_property(name::regclass, 'write.parquet.row-group-limit', '1100'), bifang.set_property(name::regclass, 'write.parquet.page-row-limit', '200');
 END\$\$;
 END
@@ -71,6 +73,9 @@ my %tiers = (
 		DELETE FROM TBL WHERE doc \@> '{"seq": "gone"}'; UPDATE TBL t SET doc = h.doc FROM heap h WHERE h.id = t.id AND t.doc ->> 'state' = 'old'},
 	parent => "CREATE TABLE TBL ($columns) PARTITION BY RANGE (id); CREATE TABLE TBL_new PARTITION OF TBL DEFAULT; CALL new_table('TBL_old');
 		ALTER TABLE TBL ATTACH PARTITION TBL_old FOR VALUES FROM (0) TO ($rows * 0.8); INSERT INTO TBL TABLE heap; $flush",
+	variant => "CALL new_table('TBL', 'id int, k int, doc jsonb OPTIONS (lake_type ''variant''), js json');
+		INSERT INTO TBL SELECT * FROM heap_of_variants WHERE id % 30 > 0; $flush; INSERT INTO TBL SELECT * FROM heap_of_variants WHERE id % 60 = 0; $flush;
+		INSERT INTO TBL SELECT * FROM heap_of_variants WHERE id % 60 = 30",
 	# Stored text that jsonb has not normalized, as other writers leave it.
 	declared => "CALL new_table('TBL_text'); ALTER FOREIGN TABLE TBL_text DROP doc, ADD doc json; INSERT INTO TBL_text SELECT id, k, js, js FROM heap;
 		SELECT bifang.flush('TBL_text'); CREATE FOREIGN TABLE TBL ($columns) SERVER lake OPTIONS (table 'TBL_text')",
@@ -156,6 +161,7 @@ sub agree
 # All queries run on Parquet's member columns. The fixed ones run in every tier, and each of the others in one more tier and mode.
 local $DocumentQueries::has_json_value = sql('SHOW server_version_num') >= 170_000;
 my %runs;
+my %twins = (file => 'heap_of_records', topic => 'heap_of_records', variant => 'heap_of_variants');
 my @tiers = sort keys %tiers;
 my @modes = sort keys %modes;
 my @edges = shuffle(edge_queries());
@@ -171,7 +177,7 @@ for my $query (@edges, map { random_query() } 1 .. $queries)
 }
 for my $tier (@tiers)
 {
-	agree($tier, $tier =~ /file|topic/x ? 'heap_of_records' : 'heap', $_, @{ $runs{$tier}{$_} }) for sort keys %{ $runs{$tier} };
+	agree($tier, $twins{$tier} // 'heap', $_, @{ $runs{$tier}{$_} }) for sort keys %{ $runs{$tier} };
 }
 cmp_ok(sql(q{SELECT avg((cardinality(rows) > 0 AND rows[1] !~ '^(ERROR|\(0,)')::int) FROM expected}), '>', 0.5, 'most queries find rows');
 

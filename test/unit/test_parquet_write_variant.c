@@ -1,0 +1,301 @@
+/*
+ * Variants that we write are read as they were, shredded or not, and their members are those of
+ * their texts. Generated documents are in the reader's form: no blanks, and members in order.
+ */
+#include "base/text.h"
+#include "unit/lib/runner.h"
+#include "unit/test_parquet_variants.h"
+
+#define ROWS 1500
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+#define TAGGED(digits) "\"\xff" digits "\""
+
+static BfView
+view_of(const char *text)
+{
+	return (BfView){(const uint8_t *) text, (uint32_t) strlen(text)};
+}
+
+static const char *const odd_values[] = {
+	"null",
+	"[]",
+	"{}",
+	"[null,[1.0],{\"a\":{}}]",
+	"{\"\":1,\"A\":2,\"d\":{\"x\":3}}",
+	"\"\"",
+	"\"\\\"\\\\u0000\\u0001\xc3\xa9\"",
+	"127",
+	"-129",
+	"32768",
+	"-2147483649",
+	"9223372036854775807",
+	"-9223372036854775809",
+	"0.000",
+	"-1.5",
+	"99999999999.9999999",
+	"100000000000.5",
+	"0.12345678",
+	"99999999999999999999999999999999999999",
+	"-0.99999999999999999999999999999999999999",
+	"\"0123456789012345678901234567890123456789012345678901234567890123\"",
+	"false"};
+
+/* A date, a timestamp, a double, a float, a binary, a UUID, a time, nanoseconds, and text that is
+ * no UTF-8. */
+static const char *const tagged_values[] = {
+	TAGGED("2c01000000"),		  TAGGED("300100000000000000"),
+	TAGGED("1c000000000000f83f"), TAGGED("380000c03f"),
+	TAGGED("3c0200000000ff"),	  TAGGED("50000102030405060708090a0b0c0d0e0f"),
+	TAGGED("440100000000000000"), TAGGED("4c0100000000000000"),
+	TAGGED("4001000000ff")};
+
+/* How the values of one file are made. */
+typedef struct Style
+{
+	uint64_t usual[4]; /* the kind of most values, by the member's name */
+	uint64_t odd_one_in;
+	uint64_t n_odd; /* the first so many odd values are used */
+	bool has_tags;
+} Style;
+
+static BfStatus put_object(BfBuffer *b, const Style *s, int32_t row, int depth);
+
+static BfStatus
+put_value(BfBuffer *b, const Style *s, int name, int32_t row, int depth)
+{
+	const uint64_t kind = s->usual[(name + depth) % 4];
+
+	if (test_random_below(s->odd_one_in) == 0)
+		return bf_text_put(b, odd_values[test_random_below(s->n_odd)], &test_err);
+	if (name == 2 && depth < 3)
+		return put_object(b, s, row, depth + 1);
+	if (s->has_tags && kind >= 5)
+		return bf_text_put(b, tagged_values[kind - 5], &test_err);
+	switch (kind % 6)
+	{
+		case 0: return bf_text_number(b, row - 100, &test_err);
+		case 1: return bf_buffer_printf(b, &test_err, "\"s%d\"", row / 50);
+		case 2: return bf_text_decimal(b, row - 700, 2, &test_err);
+		case 3: return bf_text_decimal(b, row, 1 + row % 3, &test_err);
+		case 4: return bf_text_put(b, row > 900 ? "true" : "false", &test_err);
+		default:
+			return depth < 3 ? put_object(b, s, row, depth + 1) : bf_text_put(b, "[1]", &test_err);
+	}
+}
+
+static BfStatus
+put_object(BfBuffer *b, const Style *s, int32_t row, int depth)
+{
+	const char *before = "";
+
+	BF_TRY(bf_text_put(b, "{", &test_err));
+	for (int name = 0; name < 4; name++)
+	{
+		/* The member d is too rare for a column. */
+		if (name == 3 ? test_random_below(200) > 0 : test_random_below(8) == 0)
+			continue;
+		BF_TRY(bf_buffer_printf(b, &test_err, "%s\"%c\":", before, 'a' + name));
+		BF_TRY(put_value(b, s, name, row, depth));
+		before = ",";
+	}
+	return bf_text_put(b, "}", &test_err);
+}
+
+static BfStatus
+make_documents(BfArena *a, bool has_tags, BfView *texts)
+{
+	Style s = {.odd_one_in = test_random_below(3) == 0 ? 1 << 30 : 12,
+			   .n_odd = test_random_below(2) == 0 ? 1 : COUNT(odd_values),
+			   .has_tags = has_tags};
+	BfBuffer *b;
+
+	for (int i = 0; i < 4; i++)
+		s.usual[i] = test_random_below(5 + COUNT(tagged_values));
+	BF_TRY(bf_buffer_new(a, 1 << 20, &b, &test_err));
+	for (int32_t row = 0; row < ROWS; row++)
+	{
+		b->len = 0;
+		BF_TRY(put_value(b, &s, 2, row, 0));
+		texts[row] = (BfView){bf_arena_memdup(a, b->data, b->len), (uint32_t) b->len};
+		if (test_random_below(s.odd_one_in) == 0)
+			texts[row] = (BfView){NULL, 0};
+	}
+	return BF_OK;
+}
+
+static BfParquetWriteOptions
+some_options(void)
+{
+	BfParquetWriteOptions o = bf_parquet_write_defaults;
+
+	o.shreds_variants = test_random_below(5) > 0;
+	o.page_rows = 50 + (int32_t) test_random_below(400);
+	o.row_group_rows = 400 + (int64_t) test_random_below(ROWS);
+	o.page_version = 1 + (int32_t) test_random_below(2);
+	if (test_random_below(3) == 0)
+		o.row_group_bytes = 30000;
+	return o;
+}
+
+static void
+write_and_read(BfArena *a, bool has_tags, VariantMembers *m)
+{
+	const BfParquetWriteOptions o = some_options();
+	BfView texts[ROWS];
+	BfBuffer *bytes;
+	BfBuffer *again;
+	BfParquetFile *f;
+	BfView *read;
+
+	REQUIRE_OK(make_documents(a, has_tags, texts));
+	REQUIRE_OK(variants_write(a, texts, ROWS, BF_BATCH_ROWS, &o, &bytes, &test_err));
+	REQUIRE_OK(variants_write(a, texts, ROWS, 7, &o, &again, &test_err));
+	EXPECT(bytes->len == again->len && memcmp(bytes->data, again->data, bytes->len) == 0);
+	REQUIRE_OK(variants_open(a, bytes->data, bytes->len, &f, &test_err));
+	REQUIRE_OK(variants_read(a, f, 0, true, &read, &test_err));
+	for (int32_t row = 0; row < ROWS; row++)
+		REQUIRE(bf_view_equal(read[row], texts[row]));
+	REQUIRE_OK(variants_read(a, f, 0, false, &read, &test_err));
+	REQUIRE_OK(variant_members_new(a, f, 0, m, &test_err));
+	REQUIRE_OK(
+		variant_members_compare(a, f, m, read, 1 + (int32_t) test_random_below(600), &test_err));
+}
+
+TEST(parquet_write_variant_round_trips)
+{
+	int64_t n_compared = 0;
+	int64_t n_bounded = 0;
+
+	for (int round = 0; round < test_rounds(80) && !test_failed(); round++)
+	{
+		BfArena *a = bf_arena_new(test_host(), "round", (size_t) 1 << 30);
+		VariantMembers m = {0};
+
+		write_and_read(a, round % 2 == 1, &m);
+		n_compared += m.n_compared;
+		n_bounded += m.n_bounded;
+		bf_arena_free(a);
+	}
+	EXPECT(n_compared > 1000 * test_rounds(80) && n_bounded > n_compared / 10);
+}
+
+/* Conditions on a member prune although it has JSON's nulls. */
+TEST(parquet_write_variant_statistics)
+{
+	BfArena *a = test_arena();
+	BfParquetWriteOptions o = bf_parquet_write_defaults;
+	const BfColumnStats *of_a;
+	BfView texts[300];
+	VariantMembers m;
+	BfBuffer *bytes;
+	BfParquetFile *f;
+
+	o.shreds_variants = true;
+	for (int i = 0; i < 300; i++)
+		texts[i] = view_of(i % 3 == 0 ? "{\"a\":null}" : bf_arena_printf(a, "{\"a\":%d.50}", i));
+	REQUIRE_OK(variants_write(a, texts, 300, 300, &o, &bytes, &test_err));
+	REQUIRE_OK(variants_open(a, bytes->data, bytes->len, &f, &test_err));
+	REQUIRE_OK(variant_members_new(a, f, 0, &m, &test_err));
+	REQUIRE_OK(variant_seek(a, &m, 0, &test_err));
+	of_a = &m.stats[BF_MEMBER_PARTS];
+	EXPECT_EQ(of_a[BF_MEMBER_INTEGER].null_count, 300);
+	EXPECT_EQ(of_a[BF_MEMBER_STRING].null_count, 300);
+	EXPECT_EQ(of_a[BF_MEMBER_DECIMAL].min.v.i64, 8 * 15000000 + 2);
+	EXPECT(bf_view_equal(of_a[BF_MEMBER_JSON].max.v.view, view_of("null")));
+	EXPECT_EQ(m.stats[VARIANT_PARTS - 2].null_count, 300);
+}
+
+/* The bytes follow VariantEncoding.md. */
+TEST(parquet_write_variant_bytes)
+{
+	static const uint8_t metadata[] = {0x11, 2, 0, 1, 2, 'a', 'b'};
+	static const uint8_t value[] = {2, 2, 0, 1, 0, 6, 16, 0x20, 2,	  150,	0, 0,
+									0, 3, 2, 0, 2, 5, 5,  'x',	0x10, 0x2c, 1};
+	const BfView text = view_of("{\"b\": [\"x\", 300], \"a\": 1.50}");
+	BfParquetWriteOptions o = bf_parquet_write_defaults;
+	BfBuffer *bytes;
+
+	o.codec = BF_CODEC_NONE;
+	REQUIRE_OK(variants_write(test_arena(), &text, 1, 1, &o, &bytes, &test_err));
+	EXPECT(memmem(bytes->data, bytes->len, metadata, sizeof metadata) != NULL);
+	EXPECT(memmem(bytes->data, bytes->len, value, sizeof value) != NULL);
+}
+
+TEST(parquet_write_variant_refused)
+{
+	static const struct
+	{
+		const char *text;
+		BfStatus code;
+		const char *path;
+	} cases[] = {
+		{"[0, {\"k\": 100000000000000000000000000000000000000}]", BF_ERR_VALUE, "$[1].\"k\""},
+		{"{\"a\": [], \"b\": 0.000000000000000000000000000000000000001}", BF_ERR_VALUE, "$.\"b\""},
+		{"1.00000000000000000000000000000000000000", BF_ERR_VALUE, "$"},
+		{TAGGED("2c01000000"), BF_ERR_CORRUPT, "$"},
+		{"[1,]", BF_ERR_CORRUPT, "$[1]"},
+		{"1e3", BF_ERR_CORRUPT, "$"},
+	};
+	char path[BF_VARIANT_PATH_BYTES];
+	char deep[2 * BF_VARIANT_DEPTH_MAX + 2];
+
+	for (size_t i = 0; i < COUNT(cases); i++)
+	{
+		EXPECT_FAIL(bf_variant_check(view_of(cases[i].text), path, &test_err), cases[i].code, -1);
+		EXPECT_STR(path, cases[i].path);
+	}
+	memset(deep, '[', sizeof deep / 2);
+	memset(deep + sizeof deep / 2, ']', sizeof deep / 2);
+	EXPECT_FAIL(bf_variant_check((BfView){(uint8_t *) deep, sizeof deep}, path, &test_err),
+				BF_ERR_LIMIT, -1);
+	REQUIRE_OK(bf_variant_check((BfView){(uint8_t *) deep + 1, sizeof deep - 2}, path, &test_err));
+}
+
+/* Other writers' variants keep their types when we write them again, and their members are those of
+ * their texts. */
+static void
+check_foreign(BfArena *a, BfParquetFile *f, int32_t field, int *n_checked)
+{
+	const int32_t n = (int32_t) bf_parquet_n_rows(f);
+	VariantMembers m;
+	BfParquetFile *ours;
+	BfBuffer *bytes;
+	BfView *before;
+	BfView *after;
+
+	if (variants_read(a, f, field, false, &before, &test_err) != BF_OK)
+		return;
+	REQUIRE_OK(variant_members_new(a, f, field, &m, &test_err));
+	REQUIRE_OK(variant_members_compare(a, f, &m, before, BF_BATCH_ROWS, &test_err));
+	REQUIRE_OK(variants_read(a, f, field, true, &before, &test_err));
+	REQUIRE_OK(variants_write(a, before, n, 100, NULL, &bytes, &test_err));
+	REQUIRE_OK(variants_open(a, bytes->data, bytes->len, &ours, &test_err));
+	REQUIRE_OK(variants_read(a, ours, 0, true, &after, &test_err));
+	for (int32_t row = 0; row < n; row++)
+		EXPECT(bf_view_equal(before[row], after[row]));
+	++*n_checked;
+}
+
+TEST(parquet_write_variant_of_others)
+{
+	BfArena *a = test_arena();
+	int n_checked = 0;
+
+	for (int i = 0; i <= (test_corpus() != NULL ? 138 : 0); i++)
+	{
+		const char *path =
+			i == 0 ? "test/data/parquet_nested/plain_variants.parquet"
+				   : bf_arena_printf(a, "%s/parquet-testing/shredded_variant/case-%03d.parquet",
+									 test_corpus(), i);
+		BfSource *source;
+		BfParquetFile *f;
+
+		if (bf_source_open_file(a, (BfFileRef){.uri = path, .size = BF_STORE_SIZE_UNKNOWN}, NULL,
+								&source, &test_err) != BF_OK ||
+			bf_parquet_open(a, source, NULL, &f, &test_err) != BF_OK)
+			continue;
+		for (int32_t field = 0; field < bf_parquet_schema(f)->n_fields; field++)
+			check_foreign(a, f, field, &n_checked);
+	}
+	EXPECT(n_checked >= (test_corpus() != NULL ? 120 : 4));
+}
