@@ -62,11 +62,11 @@ bfi_json_value(BfBuffer *out, const BfValue *v, BfError *err)
 {
 	switch (v->type.kind)
 	{
-		case BF_KIND_BOOL: return bf_buffer_printf(out, err, "%s", v->v.u8 ? "true" : "false");
+		case BF_KIND_BOOL: return bf_text_put(out, v->v.u8 ? "true" : "false", err);
 		case BF_KIND_INT8:
 		case BF_KIND_INT16:
-		case BF_KIND_INT32: return bf_buffer_printf(out, err, "%d", v->v.i32);
-		case BF_KIND_INT64: return bf_buffer_printf(out, err, "%lld", (long long) v->v.i64);
+		case BF_KIND_INT32: return bf_text_number(out, v->v.i32, err);
+		case BF_KIND_INT64: return bf_text_number(out, v->v.i64, err);
 		case BF_KIND_FLOAT32: return number(out, (double) v->v.f32, true, err);
 		case BF_KIND_FLOAT64: return number(out, v->v.f64, false, err);
 		case BF_KIND_DECIMAL:

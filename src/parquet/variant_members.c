@@ -360,20 +360,89 @@ bfi_variant_member_dictionary(BfiVariantMembers *m, int32_t i, const BfVector **
 
 /* ---- parts ---- */
 
-/* Makes a part a flat vector, unless it is one. */
+/* The JSON part is a dictionary of these, until it gets another text. */
+typedef enum Word
+{
+	WORD_OBJECT,
+	WORD_NULL,
+	WORD_FALSE,
+	WORD_TRUE,
+	N_WORDS
+} Word;
+
+static const BfView words[N_WORDS] = {{(const uint8_t *) "{}", 2},
+									  {(const uint8_t *) "null", 4},
+									  {(const uint8_t *) "false", 5},
+									  {(const uint8_t *) "true", 4}};
+
+/* Gives a part that has no values its room. */
 static BfStatus
-open_part(Rows r, BfiVariantMember *member, BfMemberPart part, BfError *err)
+begin_part(Rows r, BfiVariantMember *member, BfMemberPart part, BfError *err)
 {
 	BfVector *room = &member->rooms[part];
 
-	if (member->parts[part].form != BF_VEC_CONST)
-		return BF_OK;
 	if (room->own_validity == NULL)
 		BF_TRY(bf_vector_init(r.of->shared.arena, room, bf_member_part_type(part), err));
 	memset(room->validity, 0, BF_VALIDITY_WORDS * sizeof *room->validity);
-	memset(room->data.raw, 0, (size_t) r.n * bf_storage_size(room->storage));
 	room->n = r.n;
 	member->parts[part] = *room;
+	return BF_OK;
+}
+
+static BfStatus
+make_flat(Rows r, BfiVariantMember *member, BfMemberPart part, BfError *err)
+{
+	BfVector *v = &member->parts[part];
+
+	if (v->form == BF_VEC_CONST)
+		BF_TRY(begin_part(r, member, part, err));
+	memset(v->data.raw, 0, (size_t) r.n * bf_storage_size(v->storage));
+	for (int32_t row = 0; v->form == BF_VEC_DICT && row < r.n; row++)
+		if (bf_valid(v->validity, row))
+			v->data.view[row] = words[v->codes[row]];
+	v->form = BF_VEC_FLAT;
+	return BF_OK;
+}
+
+static inline BfStatus
+open_part(Rows r, BfiVariantMember *member, BfMemberPart part, BfError *err)
+{
+	return member->parts[part].form == BF_VEC_FLAT ? BF_OK : make_flat(r, member, part, err);
+}
+
+static BfStatus
+begin_words(Rows r, BfiVariantMember *member, BfError *err)
+{
+	BfVector *v = &member->parts[BF_MEMBER_JSON];
+
+	if (r.of->words.n == 0)
+		r.of->words = (BfVector){.type = BF_TYPE(JSON),
+								 .storage = BF_STORE_VIEW,
+								 .n = N_WORDS,
+								 .data.raw = (void *) (uintptr_t) words,
+								 .dict_epoch = ++r.of->shared.epoch};
+	if (member->codes == NULL)
+		BF_NEW_RAW(r.of->shared.arena, member->codes, BF_BATCH_ROWS, err);
+	BF_TRY(begin_part(r, member, BF_MEMBER_JSON, err));
+	v->form = BF_VEC_DICT;
+	v->codes = memset(member->codes, 0, (size_t) r.n * sizeof *member->codes);
+	v->dict = &r.of->words;
+	v->dict_epoch = r.of->words.dict_epoch;
+	return BF_OK;
+}
+
+static inline BfStatus
+put_word(Rows r, BfiVariantMember *member, int32_t row, Word word, BfError *err)
+{
+	BfVector *v = &member->parts[BF_MEMBER_JSON];
+
+	if (v->form == BF_VEC_CONST)
+		BF_TRY(begin_words(r, member, err));
+	bf_validity_set(v->validity, row, true);
+	if (v->form == BF_VEC_DICT)
+		v->codes[row] = word;
+	else
+		v->data.view[row] = words[word];
 	return BF_OK;
 }
 
@@ -431,10 +500,8 @@ put_primitive(Rows r, BfiVariantMember *member, unsigned allowed, int32_t row, c
 
 	switch (v->type.kind)
 	{
-		case BF_KIND_NULL: return put_view(r, member, BF_MEMBER_JSON, row, NAME("null"), err);
-		case BF_KIND_BOOL:
-			return put_view(r, member, BF_MEMBER_JSON, row, v->v.u8 ? NAME("true") : NAME("false"),
-							err);
+		case BF_KIND_NULL: return put_word(r, member, row, WORD_NULL, err);
+		case BF_KIND_BOOL: return put_word(r, member, row, v->v.u8 ? WORD_TRUE : WORD_FALSE, err);
 		case BF_KIND_INT8:
 		case BF_KIND_INT16:
 		case BF_KIND_INT32:
@@ -478,13 +545,22 @@ put_typed(Rows r, BfiVariantMember *member, const uint64_t *rows, BfError *err)
 		member->parts[own] = *v;
 		return BF_OK;
 	}
-	for (int32_t row = -1; (row = bf_bits_next(rows, r.n, row + 1)) >= 0;)
+	for (int32_t row = 0; row < r.n; row++)
 	{
+		int64_t decimal;
+
+		if (!bf_valid(rows, row))
+			continue;
 		if (v->storage == BF_STORE_I64)
 			value.v.i64 = v->data.i64[row];
+		else if (v->storage == BF_STORE_U8)
+			value.v.u8 = v->data.u8[row];
 		else
 			(void) bf_vector_get(v, row, &value);
-		BF_TRY(put_primitive(r, member, parts_of(member), row, &value, err));
+		if (v->type.kind == BF_KIND_DECIMAL && bfi_variant_decimal(&value, &decimal))
+			BF_TRY(put_number(r, member, BF_MEMBER_DECIMAL, row, decimal, err));
+		else
+			BF_TRY(put_primitive(r, member, parts_of(member), row, &value, err));
 	}
 	return BF_OK;
 }
@@ -524,7 +600,7 @@ put_binary(Rows r, BfiVariantMember *member, unsigned allowed, int32_t row, BfEr
 		BF_DATA(err, member->object_def == 0, -1,
 				"a variant is damaged: an object is not in the columns that are meant for it");
 		if (!member->whole)
-			return put_view(r, member, BF_MEMBER_JSON, row, bf_member_object, err);
+			return put_word(r, member, row, WORD_OBJECT, err);
 	}
 	BF_TRY(read_names(r, row, &names, err));
 	r.of->text->len = 0;
@@ -532,20 +608,14 @@ put_binary(Rows r, BfiVariantMember *member, unsigned allowed, int32_t row, BfEr
 	return put_text(r, member, row, err);
 }
 
+/* They are the first values of the part, and their code is 0. */
 static BfStatus
-put_all(Rows r, BfiVariantMember *member, const uint64_t *rows, BfView text, BfError *err)
+put_objects(Rows r, BfiVariantMember *member, const uint64_t *rows, BfError *err)
 {
-	BfVector *v = &member->parts[BF_MEMBER_JSON];
-
 	if (bf_bits_next(rows, r.n, 0) < 0)
 		return BF_OK;
-	BF_TRY(open_part(r, member, BF_MEMBER_JSON, err));
-	for (int32_t w = 0; w * 64 < r.n; w++)
-	{
-		v->validity[w] |= rows[w];
-		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
-			v->data.view[w * 64 + __builtin_ctzll(left)] = text;
-	}
+	BF_TRY(begin_words(r, member, err));
+	memcpy(member->parts[BF_MEMBER_JSON].validity, rows, BF_VALIDITY_WORDS * sizeof *rows);
 	return BF_OK;
 }
 
@@ -556,7 +626,7 @@ read_typed(Rows r, BfiVariantMember *member, uint64_t *typed, BfError *err)
 	if (member->object_def > 0)
 	{
 		BF_TRY(rows_at_level(r, member->guide, member->object_def, typed, err));
-		return put_all(r, member, typed, bf_member_object, err);
+		return put_objects(r, member, typed, err);
 	}
 	BF_TRY(rows_with_value(r, member->typed, typed, err));
 	return bf_bits_next(typed, r.n, 0) < 0 ? BF_OK : put_typed(r, member, typed, err);
@@ -583,12 +653,14 @@ read_member(Rows r, BfiVariantMember *member, BfError *err)
 	{
 		BF_DATA(err, member->object_def > 0 || (binary[w] & typed[w]) == 0, -1,
 				"a variant is damaged: it has both a value and a typed value");
-		others[w] &= ~binary[w];
+		/* Only a member can be missing. */
+		for (uint64_t left = others[w] & ~binary[w]; left != 0 && member->path->n_names == 0;
+			 left &= left - 1)
+			BF_TRY(put_word(r, member, w * 64 + __builtin_ctzll(left), WORD_NULL, err));
 		for (uint64_t left = binary[w] & ~typed[w]; left != 0; left &= left - 1)
 			BF_TRY(put_binary(r, member, allowed, w * 64 + __builtin_ctzll(left), err));
 	}
-	/* Only a member can be missing. */
-	return member->path->n_names == 0 ? put_all(r, member, others, NAME("null"), err) : BF_OK;
+	return BF_OK;
 }
 
 BfStatus

@@ -20,6 +20,9 @@
 #define BF_PARQUET_VARIANT_MEMBERS_H
 
 #include "parquet/internal.h"
+#include "vec/powers.h"
+
+#define BFI_VARIANT_INT64_DIGITS 18
 
 /* A leaf that members share. */
 typedef struct BfiVariantLeaf
@@ -45,6 +48,7 @@ typedef struct BfiVariantMember
 	int64_t row;		   /* the first of the batch that `parts` have; -1: none */
 	BfVector parts[BF_MEMBER_PARTS];
 	BfVector rooms[BF_MEMBER_PARTS]; /* without buffers until a value needs them */
+	uint32_t *codes;				 /* of the JSON part; NULL until it needs them */
 	BfArena *texts;					 /* owned; of the batch */
 } BfiVariantMember;
 
@@ -63,6 +67,7 @@ typedef struct BfiVariantMembers
 	int32_t rg;
 	int32_t *announced; /* scratch: leaves */
 	BfBuffer *text;		/* scratch */
+	BfVector words;		/* the dictionary of JSON parts */
 	uint64_t documents[BF_VALIDITY_WORDS];
 } BfiVariantMembers;
 
@@ -76,7 +81,23 @@ bfi_variant_is_looked_up(const BfiVariantMember *member)
 extern BfMemberPart
 bfi_variant_own_part(const BfiVariantMembers *m, const BfiVariantMember *member);
 /* Returns false if the part DECIMAL cannot hold a decimal. */
-extern bool bfi_variant_decimal(const BfValue *v, int64_t *out);
+static inline bool
+bfi_variant_decimal(const BfValue *v, int64_t *out)
+{
+	const int32_t scale = v->type.scale;
+	const bf_i128 n = v->type.precision <= BFI_VARIANT_INT64_DIGITS ? v->v.i64 : v->v.i128;
+	int64_t limit;
+
+	if (scale < 1 || scale > BF_MEMBER_DECIMAL_SCALE)
+		return false;
+	limit = bf_powers_of_ten[BFI_VARIANT_INT64_DIGITS - BF_MEMBER_DECIMAL_SCALE + scale];
+	if (n <= -limit || n >= limit)
+		return false;
+	*out = (int64_t) n * bf_powers_of_ten[BF_MEMBER_DECIMAL_SCALE - scale] *
+			   (1 << BF_MEMBER_DECIMAL_SHIFT) +
+		   scale;
+	return true;
+}
 
 /* Sets *out to NULL if the field is no variant that can be read. */
 extern BfStatus bfi_variant_members_new(BfArena *a, const BfiShared *shared, int32_t field,

@@ -150,8 +150,15 @@ has(const BfVector *v, int32_t i)
 static bool
 is_missing(const BfField *field, const BfVector *v, int32_t i)
 {
-	Pair p = pair_of(field, v);
+	bool has_any = false;
+	Pair p;
 
+	/* Most members of a wide variant are missing, and need no search for their columns. */
+	for (int32_t c = 0; c < v->n_children; c++)
+		has_any |= has(&v->children[c], i);
+	if (!has_any)
+		return true;
+	p = pair_of(field, v);
 	return !has(v, i) || (!has(p.value, i) && !has(p.typed, i));
 }
 
@@ -180,10 +187,16 @@ add_member(Texts *t, BfView name, BfView value, int32_t child, BfError *err)
 static bool
 is_column(const BfField *typed, BfView name)
 {
-	for (int32_t i = 0; i < typed->n_children; i++)
-		if (strlen(typed->children[i].name) == name.len &&
-			memcmp(typed->children[i].name, name.ptr, name.len) == 0)
+	for (const BfField *f = typed->children; f < typed->children + typed->n_children; f++)
+	{
+		uint32_t same = 0;
+
+		while (same < name.len && f->name[same] != '\0' &&
+			   (uint8_t) f->name[same] == name.ptr[same])
+			same++;
+		if (same == name.len && f->name[same] == '\0')
 			return true;
+	}
 	return false;
 }
 
@@ -197,10 +210,10 @@ collect(Texts *t, const Pair *p, int32_t i, BfView rest, BfError *err)
 	for (int32_t c = 0; c < p->typed_field->n_children; c++)
 	{
 		const BfField *f = &p->typed_field->children[c];
-		BfView name = {(const uint8_t *) f->name, (uint32_t) strlen(f->name)};
 
 		if (!is_missing(f, &p->typed->children[c], i))
-			BF_TRY(add_member(t, name, (BfView){NULL, 0}, c, err));
+			BF_TRY(add_member(t, (BfView){(const uint8_t *) f->name, (uint32_t) strlen(f->name)},
+							  (BfView){NULL, 0}, c, err));
 	}
 	if (rest.len == 0)
 		return BF_OK;

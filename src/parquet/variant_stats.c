@@ -7,9 +7,6 @@
  */
 #include "parquet/variant.h"
 #include "parquet/variant_members.h"
-#include "vec/powers.h"
-
-#define DECIMAL_DIGITS 18
 
 BfMemberPart
 bfi_variant_own_part(const BfiVariantMembers *m, const BfiVariantMember *member)
@@ -25,24 +22,6 @@ bfi_variant_own_part(const BfiVariantMembers *m, const BfiVariantMember *member)
 		case BF_KIND_STRING: return member->path->n_names > 0 ? BF_MEMBER_STRING : BF_MEMBER_PARTS;
 		default: return BF_MEMBER_PARTS;
 	}
-}
-
-bool
-bfi_variant_decimal(const BfValue *v, int64_t *out)
-{
-	const int32_t scale = v->type.scale;
-	const bf_i128 n = v->type.precision <= DECIMAL_DIGITS ? v->v.i64 : v->v.i128;
-	int64_t limit;
-
-	if (scale < 1 || scale > BF_MEMBER_DECIMAL_SCALE)
-		return false;
-	limit = bf_powers_of_ten[DECIMAL_DIGITS - BF_MEMBER_DECIMAL_SCALE + scale];
-	if (n <= -limit || n >= limit)
-		return false;
-	*out = (int64_t) n * bf_powers_of_ten[BF_MEMBER_DECIMAL_SCALE - scale] *
-			   (1 << BF_MEMBER_DECIMAL_SHIFT) +
-		   scale;
-	return true;
 }
 
 BfMemberPlace
