@@ -267,6 +267,7 @@ sub create
 		schemas => [ $body->{schema} ], 'current-schema-id' => 0, 'partition-specs' => [$spec], 'default-spec-id' => 0,
 		'sort-orders' => [ { 'order-id' => 0, fields => [] } ], 'default-sort-order-id' => 0, properties => $body->{properties} // {},
 		'current-snapshot-id' => -1, refs => {}, snapshots => [], 'snapshot-log' => []);
+	$m{'next-row-id'} = 0 if $m{'format-version'} > 2;
 
 	refuse(409, 'Table already exists') if $tables{$key};
 	$m{properties}{'write.data.path'} = sprintf $self->access('data_path'), $count if $self->access('data_path') && !$body->{location};

@@ -185,12 +185,11 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.cxt = estate->es_query_cxt,
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
-	{
 		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
+	if (mtstate->operation == CMD_UPDATE)
 		s->variants =
 			bifang_variant_guard_new(bifang_modify_binding(rri->ri_FdwState),
 									 ExecGetUpdatedCols(rri, estate), estate->es_snapshot);
-	}
 	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
 		begin_taking_early(s);
 }
