@@ -205,6 +205,42 @@ TEST(parquet_write_variant_statistics)
 	EXPECT_EQ(m.stats[VARIANT_PARTS - 2].null_count, 300);
 }
 
+/* Another writer may leave an integer beside a narrower column of integers. */
+TEST(parquet_write_variant_beside_narrow_column)
+{
+	BfField columns[] = {{.name = "metadata", .type = BF_TYPE(BINARY)},
+						 {.name = "value", .type = BF_TYPE(BINARY)},
+						 {.name = "typed_value", .type = BF_TYPE(INT32)}};
+	BfField field = {.name = "doc", .type = BF_TYPE(STRUCT), .children = columns, .n_children = 3};
+	const BfSchema schema = {.n_fields = 1, .fields = &field};
+	const BfView texts[] = {view_of("7"), view_of("4294967296")};
+	BfArena *a = test_arena();
+	BfParquetWritten written;
+	BfParquetWriter *w;
+	VariantMembers m;
+	BfParquetFile *f;
+	BfBuffer *bytes;
+	BfVector *parts;
+	BfBatch *b;
+
+	REQUIRE_OK(bf_batch_new(a, &field, 1, &b, &test_err));
+	parts = b->cols->children;
+	b->n_rows = b->cols->n = parts[0].n = parts[1].n = parts[2].n = 2;
+	parts[0].data.view[0] = parts[0].data.view[1] = (BfView) VARIANT_NAME("\1\0\0");
+	parts[1].data.view[1] = (BfView) VARIANT_NAME("\x18\0\0\0\0\1\0\0\0");
+	parts[2].data.i32[0] = 7;
+	bf_validity_set(parts[1].validity, 0, false);
+	bf_validity_set(parts[2].validity, 1, false);
+	REQUIRE_OK(bf_buffer_new(a, 1 << 20, &bytes, &test_err));
+	REQUIRE_OK(bf_parquet_writer_new(a, bf_output_buffer(bytes), &schema, NULL, &w, &test_err));
+	REQUIRE_OK(bf_parquet_writer_write(w, b, &test_err));
+	REQUIRE_OK(bf_parquet_writer_close(w, &written, &test_err));
+	REQUIRE_OK(variants_open(a, bytes->data, bytes->len, &f, &test_err));
+	REQUIRE_OK(variant_members_new(a, f, 0, &m, &test_err));
+	REQUIRE_OK(variant_members_compare(a, f, &m, texts, 2, &test_err));
+	EXPECT_EQ(m.n_compared, 2);
+}
+
 /* The bytes follow VariantEncoding.md. */
 TEST(parquet_write_variant_bytes)
 {
