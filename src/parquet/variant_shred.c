@@ -76,9 +76,9 @@ check_pair(const BfField *f, int depth, BfError *err)
 	int32_t value = child_named(f, "value");
 	int32_t typed = child_named(f, "typed_value");
 
-	if (depth > BFI_VARIANT_DEPTH_MAX)
+	if (depth > BF_VARIANT_DEPTH_MAX)
 		return bf_error(err, BF_ERR_LIMIT, "a variant is shredded deeper than %d",
-						BFI_VARIANT_DEPTH_MAX);
+						BF_VARIANT_DEPTH_MAX);
 	if (f->type.kind != BF_KIND_STRUCT && f->type.kind != BF_KIND_VARIANT)
 		return bf_error(err, BF_ERR_UNSUPPORTED,
 						"part \"%.100s\" of a shredded variant is no group", f->name);
@@ -150,8 +150,15 @@ has(const BfVector *v, int32_t i)
 static bool
 is_missing(const BfField *field, const BfVector *v, int32_t i)
 {
-	Pair p = pair_of(field, v);
+	bool has_any = false;
+	Pair p;
 
+	/* Most members of a wide variant are missing, and need no search for their columns. */
+	for (int32_t c = 0; c < v->n_children; c++)
+		has_any |= has(&v->children[c], i);
+	if (!has_any)
+		return true;
+	p = pair_of(field, v);
 	return !has(v, i) || (!has(p.value, i) && !has(p.typed, i));
 }
 
@@ -180,10 +187,16 @@ add_member(Texts *t, BfView name, BfView value, int32_t child, BfError *err)
 static bool
 is_column(const BfField *typed, BfView name)
 {
-	for (int32_t i = 0; i < typed->n_children; i++)
-		if (strlen(typed->children[i].name) == name.len &&
-			memcmp(typed->children[i].name, name.ptr, name.len) == 0)
+	for (const BfField *f = typed->children; f < typed->children + typed->n_children; f++)
+	{
+		uint32_t same = 0;
+
+		while (same < name.len && f->name[same] != '\0' &&
+			   (uint8_t) f->name[same] == name.ptr[same])
+			same++;
+		if (same == name.len && f->name[same] == '\0')
 			return true;
+	}
 	return false;
 }
 
@@ -197,10 +210,10 @@ collect(Texts *t, const Pair *p, int32_t i, BfView rest, BfError *err)
 	for (int32_t c = 0; c < p->typed_field->n_children; c++)
 	{
 		const BfField *f = &p->typed_field->children[c];
-		BfView name = {(const uint8_t *) f->name, (uint32_t) strlen(f->name)};
 
 		if (!is_missing(f, &p->typed->children[c], i))
-			BF_TRY(add_member(t, name, (BfView){NULL, 0}, c, err));
+			BF_TRY(add_member(t, (BfView){(const uint8_t *) f->name, (uint32_t) strlen(f->name)},
+							  (BfView){NULL, 0}, c, err));
 	}
 	if (rest.len == 0)
 		return BF_OK;
@@ -267,7 +280,7 @@ typed_text(Texts *t, const Pair *p, int32_t i, int depth, BfError *err)
 	if (v->type.kind != BF_KIND_LIST)
 	{
 		bf_vector_get(v, i, &value);
-		return bfi_json_value(t->out, &value, err);
+		return bfi_variant_text(t->out, &value, t->names->keeps_types, err);
 	}
 	BF_ASSERT(v->n_children == 1 && p->typed_field->n_children == 1);
 	bf_vector_items(v, i, &first, &end);
@@ -306,8 +319,8 @@ pair_text(Texts *t, const BfField *field, const BfVector *v, int32_t i, int dept
 }
 
 BfStatus
-bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuffer *text,
-				  BfView *views, BfBuffer *scratch, BfError *err)
+bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool keeps_types,
+				  BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err)
 {
 	const BfVector *metadata = &parts->children[child_named(field, "metadata")];
 	BfiVariantNames names;
@@ -323,6 +336,7 @@ bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, BfBuff
 		if (!has(metadata, i))
 			return damaged(err, "it has no metadata");
 		BF_TRY(bfi_variant_names(metadata->data.view[i], &names, err));
+		names.keeps_types = keeps_types;
 		scratch->len = 0;
 		BF_TRY(pair_text(&t, field, parts, i, 1, err));
 		BF_NEVER(err, text->len - from > UINT32_MAX);
