@@ -434,7 +434,8 @@ static const Setting settings[] = {
 	 "partition, are compacted.",
 	 NULL, WORKER_SECONDS(bifang_worker_compact_age_s, 86400, 0)},
 	{"bifang.optimize_memory", "Sets the memory that optimize may use for rows.",
-	 "Half is for sorting, which spills to temporary files. A row group takes at most an eighth.",
+	 "Half is for sorting, which spills to temporary files. A row group takes at most an eighth, "
+	 "and its JSON documents a quarter.",
 	 KB(bifang_optimize_kb, 262144, 1024, MAX_KILOBYTES)},
 	{"bifang.job_size_max",
 	 "Sets the maximum size of the log that one commit, offload or optimize processes.",
