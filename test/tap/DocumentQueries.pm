@@ -155,8 +155,10 @@ sub json_value
 	my $type = pick('text', 'text', @TYPES);
 	my $default = $type =~ /int|num|float|text/x ? q{DEFAULT '-7'} : 'NULL';
 	my $path = literal(pick(q{}, 'strict ') . json_path(any_path()));
+	my $call = "JSON_VALUE(${t}doc, $path" . ($type eq 'text' ? q{} : " RETURNING $type") . pick(q{}, " $default ON EMPTY", " $default ON ERROR") . ')';
 
-	return ("JSON_VALUE(${t}doc, $path" . ($type eq 'text' ? q{} : " RETURNING $type") . pick(q{}, " $default ON EMPTY", " $default ON ERROR") . ')', $type);
+	# PostgreSQL 18.6 gives a NULL document the default if the row before it got that.
+	return ($call =~ /DEFAULT/x ? "CASE WHEN ${t}doc IS NOT NULL THEN $call END" : $call, $type);
 }
 
 # An expression that never fails, and its type.

@@ -397,7 +397,7 @@ bifang_json_query_of(const Expr *e, BifangJsonQuery *out)
 
 	if (!IsA(e, JsonExpr) || (q->op != JSON_VALUE_OP && q->op != JSON_EXISTS_OP) ||
 		q->passing_values != NIL || q->returning->typmod >= 0 ||
-		(q->on_error != NULL && !IsA(q->on_error->expr, Const)))
+		(q->on_error != NULL && q->on_error->expr != NULL && !IsA(q->on_error->expr, Const)))
 		return false;
 	*out = (BifangJsonQuery){(Expr *) q->formatted_expr, (Expr *) q->path_spec,
 							 q->op == JSON_EXISTS_OP,
