@@ -530,9 +530,9 @@ TEST(avro_rows_schema_refused)
 
 TEST(avro_rows_unsupported_types)
 {
-	static const BfKind kinds[] = {BF_KIND_INT8,   BF_KIND_INT16,  BF_KIND_UINT32, BF_KIND_UINT64,
-								   BF_KIND_STRUCT, BF_KIND_LIST,   BF_KIND_MAP,	   BF_KIND_INTERVAL,
-								   BF_KIND_INT96,  BF_KIND_VARIANT};
+	static const BfKind kinds[] = {
+		BF_KIND_INT8, BF_KIND_INT16, BF_KIND_UINT32,   BF_KIND_UINT64, BF_KIND_STRUCT,
+		BF_KIND_LIST, BF_KIND_MAP,	 BF_KIND_INTERVAL, BF_KIND_INT96,  BF_KIND_GEOMETRY};
 	BfArena *a = test_arena();
 	const char *json;
 

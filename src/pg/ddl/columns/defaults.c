@@ -49,6 +49,8 @@ static const char *
 set_default(BfArena *arena, Form_pg_attribute att, Datum value, const BfIceMetadata *m,
 			BfField *field)
 {
+	if (field->type.kind == BF_KIND_VARIANT)
+		return "Variants of Iceberg have no defaults.";
 	if (bf_type_storage(field->type) == BF_STORE_NESTED)
 		return "Lists and structs of Iceberg have no defaults.";
 	if (m->format_version < 3)
