@@ -157,11 +157,12 @@ bfi_variant_members_new(BfArena *a, const BfiShared *shared, int32_t field,
 {
 	const BfParquetFile *f = shared->file;
 	const Group variant = {&f->tree.schema.fields[field], &f->tree.shapes[field]};
+	const Group metadata = child_of(variant, NAME("metadata"));
 	BfiVariantMembers *m;
 	BfError ignored;
 
 	*out = NULL;
-	if (!bf_field_holds_variant(variant.field) ||
+	if (metadata.shape == NULL || !bf_field_holds_variant(variant.field) ||
 		bfi_variant_check(variant.field, &ignored) != BF_OK)
 		return BF_OK;
 	BF_NEW(a, m, 1, err);
@@ -172,7 +173,7 @@ bfi_variant_members_new(BfArena *a, const BfiShared *shared, int32_t field,
 	BF_NEW(a, m->member_of, n_parts, err);
 	BF_NEW(a, m->members, n_parts, err);
 	BF_NEW(a, m->leaves, LEAVES_OF_MEMBER * n_parts + 1, err);
-	m->metadata = use_leaf(m, child_of(variant, NAME("metadata")).shape->leaf, true);
+	m->metadata = use_leaf(m, metadata.shape->leaf, true);
 	for (int32_t i = 0; i < n_parts; i++)
 		m->member_of[i] = use_member(m, variant, &parts[i]);
 	BF_NEW(a, m->announced, m->n_leaves, err);
