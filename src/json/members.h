@@ -20,7 +20,7 @@
  *                                    part   JSON  JSON  DECIMAL      JSON   none
  *                                    value  {}    {}    120000002    [1]
  *
- * A *member vector* stands for a vector of documents. It has the kind STRUCT and the validity of
+ * A *member vector* stands for a vector of documents. It has the type below, and the validity of
  * the documents. Its child BF_MEMBER_PARTS * node + part is that part, in any form, DICT included.
  */
 #ifndef BF_JSON_MEMBERS_H
@@ -87,6 +87,15 @@ bf_member_unscaled(int64_t decimal, int *scale)
 		case 6: return n / 10;
 		default: return n;
 	}
+}
+
+/* The length tells a member vector from a struct that is read as JSON. */
+#define BF_MEMBER_VECTOR_TYPE ((BfType){.kind = BF_KIND_STRUCT, .length = BF_MEMBER_PARTS})
+
+static inline bool
+bf_is_member_vector(const BfVector *v)
+{
+	return v->type.kind == BF_KIND_STRUCT && v->type.length == BF_MEMBER_PARTS;
 }
 
 /* Can a column of the type have its members in columns? */

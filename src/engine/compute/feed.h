@@ -39,7 +39,6 @@ typedef struct BfFeedRule
 		overflows; /* INT: the next input is its overflow lane (numeric.h), and is loaded with it */
 	BfArrayLayout array;
 	const BfMemberTree *members; /* the input is a member lane (json.h) of this tree; else NULL */
-	bool has_member_vectors;	 /* a vector of the kind STRUCT is a member vector of that tree */
 	int32_t follows; /* the input is loaded with the one that is so many places before it */
 } BfFeedRule;
 

@@ -92,8 +92,8 @@ pick_texts(BfFeed *f, int32_t first, const BfVector *v)
 bool
 bfi_feed_members(BfFeed *f, int32_t first, const BfVector *v)
 {
-	if (v->type.kind == BF_KIND_STRUCT)
-		return f->inputs[first].rule.has_member_vectors && load_vector(f, first, v);
+	if (bf_is_member_vector(v))
+		return load_vector(f, first, v);
 	return (f->inputs[first].rule.kinds >> v->type.kind & 1) != 0 && pick_texts(f, first, v);
 }
 

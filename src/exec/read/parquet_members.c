@@ -325,7 +325,7 @@ bfi_parquet_member_column(const BfiParquetReader *r, const BfiInput *in, BfVecto
 	BF_TRY(read_part(r, d, validity_part(d), NULL, err));
 	validity = &d->vectors[validity_part(d)];
 	/* The validity of a NULL constant has a clear bit for every row. */
-	*out = (BfVector){.type = BF_TYPE(STRUCT),
+	*out = (BfVector){.type = BF_MEMBER_VECTOR_TYPE,
 					  .storage = BF_STORE_NESTED,
 					  .n = r->batch.n_rows,
 					  .validity = validity->validity,

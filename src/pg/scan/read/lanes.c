@@ -119,8 +119,7 @@ void
 bifang_lane_member_rules(const BifangColumn *c, const BfMemberTree *tree, BfFeedRule *rules)
 {
 	*rules = (BfFeedRule){c->vector < 0 ? 0 : KIND(STRING) | KIND(JSON), .vector = c->vector,
-						  .text_bytes_max = MaxAllocSize - VARHDRSZ,
-						  .has_member_vectors = tree == c->tree};
+						  .text_bytes_max = MaxAllocSize - VARHDRSZ};
 	bf_feed_member_rules(tree, rules);
 }
 

@@ -112,8 +112,7 @@ bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 static bool
 has_member_vector(const BifangScan *s, const BifangColumn *c)
 {
-	return c->tree != NULL && c->vector >= 0 && bf_type_holds_documents(c->out_type) &&
-		   s->open.batch->cols[c->vector].type.kind == BF_KIND_STRUCT;
+	return c->vector >= 0 && bf_is_member_vector(&s->open.batch->cols[c->vector]);
 }
 
 /* The documents are made of texts that have only the wanted members. */
