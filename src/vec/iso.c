@@ -7,6 +7,10 @@
 #include "base/civil.h"
 #include "vec/powers.h"
 
+#include <math.h>
+
+#define MICROS_DIGITS 6
+
 /* "2024-02-29", proleptic Gregorian; *bc: the year counts down from 1. */
 static void
 date_text(int64_t days, char *out, size_t size, bool *bc)
@@ -100,7 +104,7 @@ take_date(BfCursor *c, int64_t *days)
 static inline bool
 take_time(BfCursor *c, int64_t *micros)
 {
-	const size_t digits_max = 6;
+	const size_t digits_max = 9;
 	int64_t hour;
 	int64_t minute;
 	int64_t second;
@@ -117,8 +121,11 @@ take_time(BfCursor *c, int64_t *micros)
 			return false;
 		c->pos += 1 + digits;
 	}
-	*micros = *micros * bf_powers_of_ten[digits_max - digits] +
-			  ((hour * 60 + minute) * 60 + second) * bf_powers_of_ten[digits_max];
+	/* The server rounds the fraction as a double. */
+	*micros = digits <= MICROS_DIGITS
+				  ? *micros * bf_powers_of_ten[MICROS_DIGITS - digits]
+				  : (int64_t) rint((double) *micros / (double) bf_powers_of_ten[digits] * 1e6);
+	*micros += ((hour * 60 + minute) * 60 + second) * bf_powers_of_ten[MICROS_DIGITS];
 	return true;
 }
 
@@ -132,7 +139,7 @@ take_zone(BfCursor *c, int64_t *seconds)
 	if (*c->pos == 'Z')
 		c->pos++;
 	else if (!take_field(c, "+-", 2, 14, &hours) ||
-			 (bf_cursor_left(c) > 0 && !take_field(c, ":", 2, 59, &minutes)))
+			 (bf_cursor_left(c) > 0 && !take_field(c, *c->pos == ':' ? ":" : "", 2, 59, &minutes)))
 		return false;
 	*seconds = sign * (hours * 60 + minutes) * 60;
 	return bf_cursor_left(c) == 0;
@@ -144,11 +151,16 @@ bf_iso_parse(BfKind kind, BfView text, int64_t *out)
 	BfCursor c = bf_cursor(text.ptr, text.len, 0);
 	int64_t micros = 0;
 	int64_t zone = 0;
+	bool has_zone;
 
-	if (!take_date(&c, out) || (bf_cursor_left(&c) > 0 && !take_time(&c, &micros)) ||
-		(bf_cursor_left(&c) > 0 ? !take_zone(&c, &zone) : kind == BF_KIND_TIMESTAMPTZ))
+	if (!take_date(&c, out) || (bf_cursor_left(&c) > 0 && !take_time(&c, &micros)))
 		return false;
-	if (kind != BF_KIND_DATE)
+	has_zone = bf_cursor_left(&c) > 0;
+	if (has_zone ? !take_zone(&c, &zone) : kind == BF_KIND_TIMESTAMPTZ)
+		return false;
+	if (kind == BF_KIND_BOOL)
+		*out = has_zone;
+	else if (kind != BF_KIND_DATE)
 		*out = (*out * BF_SECONDS_PER_DAY - (kind == BF_KIND_TIMESTAMPTZ ? zone : 0)) * 1000000 +
 			   micros;
 	return true;

@@ -14,9 +14,9 @@
 extern bool bf_iso_text(BfKind kind, int64_t v, char *out, size_t size);
 
 /* Reads the common forms of a DATE, a TIMESTAMP or a TIMESTAMPTZ as PostgreSQL does, whatever its
- * settings are: "2024-02-29", then perhaps "T23:59:59" with a T or a blank, up to six digits of a
- * fraction, and a zone "Z", "+01" or "+01:00". A TIMESTAMPTZ must have a zone, and the others
- * ignore it. Returns false for any other text. */
+ * settings are: "2024-02-29", then perhaps "T23:59:59" with a T or a blank, up to nine digits of a
+ * fraction, and a zone "Z", "+01", "+0100" or "+01:00". A TIMESTAMPTZ must have a zone, and the
+ * others ignore it. The kind BOOL asks whether there is one. Returns false for any other text. */
 extern bool bf_iso_parse(BfKind kind, BfView text, int64_t *out);
 
 #endif

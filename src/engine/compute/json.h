@@ -23,6 +23,7 @@ typedef enum BfJsonFunction
 	BF_JSON_AS_TEXT, /* as ->> gives it */
 	BF_JSON_TYPEOF,
 	BF_JSON_AS_NUMERIC,
+	BF_JSON_AS_UUID,
 	BF_JSON_KEY, /* equal bytes for equal values; its argument is a stored jsonb, and no text */
 	/* INT */
 	BF_JSON_AS_INT,

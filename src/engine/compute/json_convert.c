@@ -3,6 +3,7 @@
  */
 #include "engine/compute/json_internal.h"
 
+#include "base/ascii.h"
 #include "engine/compute/numeric.h"
 #include "json/walk.h"
 #include "vec/powers.h"
@@ -128,6 +129,28 @@ as_boolean(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, int6
 	return *out || bf_view_equal(text, words[BF_JSON_FALSE]);
 }
 
+/* Takes only the standard form, with four hyphens. */
+static bool
+as_uuid(BfView text, uint8_t *room, BfView *out)
+{
+	static const uint8_t places[] = {0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+	int wrong = 0;
+
+	if (text.len != 36 || text.ptr[8] != '-' || text.ptr[13] != '-' || text.ptr[18] != '-' ||
+		text.ptr[23] != '-')
+		return false;
+	for (size_t i = 0; i < sizeof places; i++)
+	{
+		const int high = bf_ascii_hex(text.ptr[places[i]]);
+		const int low = bf_ascii_hex(text.ptr[places[i] + 1]);
+
+		wrong |= high | low;
+		room[i] = (uint8_t) (high * 16 + low);
+	}
+	*out = (BfView){room, sizeof places};
+	return wrong >= 0;
+}
+
 /* A lane has a numeric without its length word. */
 static INLINED BfView
 as_numeric(BfDecimal d, uint8_t *room)
@@ -152,6 +175,10 @@ as_value(const BfJsonCall *call, BfJsonFunction function, const BfMemberValue *v
 		return false;
 	if (function == BF_JSON_AS_TEXT)
 		return as_text(call, v, kind, room, &out->v.view);
+	if (function == BF_JSON_AS_UUID)
+		return kind == BF_JSON_STRING &&
+			   as_uuid(v->part == BF_MEMBER_JSON ? bf_json_inside(v->text) : v->text, room,
+					   &out->v.view);
 	if (function == BF_JSON_AS_BOOLEAN)
 		return as_boolean(call, v, kind, &out->v.i);
 	if (!as_decimal(call, v, kind, &d))
@@ -281,6 +308,7 @@ convert_part(BfiNode *node, const BfLane *values, BfMemberPart part, const uint6
 		LOOP(BF_JSON_AS_TEXT);
 		LOOP(BF_JSON_TYPEOF);
 		LOOP(BF_JSON_AS_NUMERIC);
+		LOOP(BF_JSON_AS_UUID);
 		LOOP(BF_JSON_KEY);
 		LOOP(BF_JSON_AS_INT);
 		LOOP(BF_JSON_AS_BOOLEAN);

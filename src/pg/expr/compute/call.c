@@ -81,6 +81,10 @@ member_argument(BifangCompiler *c, Expr *e)
 {
 	BifangJsonUse use;
 
+	if (bifang_json_is_time((Node *) e))
+		return member_argument(c, ((CoerceViaIO *) e)->arg).expr == BF_EXPR_NONE
+				   ? BIFANG_NO_TERM
+				   : bifang_term_parsed_time(c, (CoerceViaIO *) e);
 	if (exprType((Node *) e) == JSONBOID)
 		return bifang_compile_as_text(c, e);
 	return bifang_json_use(e, &use) && use.call.function == BF_JSON_AS_TEXT && !use.call.is_lax &&
@@ -92,7 +96,8 @@ member_argument(BifangCompiler *c, Expr *e)
 static bool
 is_expression(const Node *node)
 {
-	return IsA(node, Var) || IsA(node, OpExpr) || IsA(node, FuncExpr) || IsA(node, SubscriptingRef);
+	return IsA(node, Var) || IsA(node, OpExpr) || IsA(node, FuncExpr) ||
+		   IsA(node, SubscriptingRef) || IsA(node, CoerceViaIO);
 }
 
 /* true: the expression depends on more than columns and parameters. */
@@ -106,7 +111,10 @@ find_arguments(Node *node, Search *s)
 		return true;
 	if (!IsA(node, Var) &&
 		(!is_expression(node) || member_argument(s->compiler, (Expr *) node).expr == BF_EXPR_NONE))
+	{
+		s->compiler->parses_times |= bifang_json_is_time(node);
 		return expression_tree_walker(node, find_arguments, s);
+	}
 	s->arguments = list_append_unique(s->arguments, node);
 	return false;
 }
@@ -152,12 +160,11 @@ expected_scale(const Node *node)
 
 /* Each call has its own memory, since a result must stay until the next one. */
 static void
-prepare(Call *call, const BifangCompiler *c)
+prepare(Call *call, Expr *over, const BifangCompiler *c)
 {
 	call->function.call = call_server;
 	call->defers_errors = bifang_may_defer_errors((Node *) call->expr);
-	call->state =
-		ExecInitExpr((Expr *) over_arguments((Node *) call->expr, call->arguments), &c->node->ps);
+	call->state = ExecInitExpr(over, &c->node->ps);
 	call->econtext = CreateExprContext(c->node->ps.state);
 	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(
 		MakeTupleTableSlot(ExecTypeFromExprList(call->arguments), &TTSOpsVirtual));
@@ -169,6 +176,7 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 	Call *call = palloc0(sizeof *call);
 	BfExpr op = {BF_OP_CALL, .function = &call->function};
 	Search found = {c};
+	Expr *over;
 	ListCell *lc;
 
 	foreach (lc, c->calls)
@@ -178,16 +186,14 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 		contain_volatile_functions((Node *) e) || expression_returns_set((Node *) e))
 		return BIFANG_NO_TERM;
 	call->arguments = found.arguments;
+	over = (Expr *) over_arguments((Node *) e, call->arguments);
 	foreach (lc, call->arguments)
 	{
 		BifangTerm column = member_argument(c, lfirst(lc));
-		BfExpr granule = {.value.v.i = 1};
+		BfExpr granule = bifang_granule(over, (Var *) over_arguments(lfirst(lc), call->arguments));
 
 		if (column.expr == BF_EXPR_NONE)
-		{
 			column = bifang_term_column(c, lfirst_node(Var, lc));
-			granule = bifang_granule(e, lfirst(lc));
-		}
 		column = column.ragged ? bifang_term_general(c, column) : column;
 		granule.args[0] = column.expr;
 		call->coarse |= granule.value.v.i > 1;
@@ -201,7 +207,7 @@ bifang_term_call(BifangCompiler *c, Expr *e)
 	op.kind = call->term.form.kind;
 	call->term.expr = bf_emit(c->builder, op);
 	if (c->node != NULL && call->term.expr != BF_EXPR_NONE)
-		prepare(call, c);
+		prepare(call, over, c);
 	c->calls = lappend(c->calls, call);
 	return call->term;
 }

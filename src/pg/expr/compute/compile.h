@@ -46,6 +46,7 @@ typedef struct BifangCompiler
 	List *trees;
 	List *jsons; /* the operations on documents that were compiled */
 	bool may_call;
+	bool parses_times; /* a call casts a member to a time */
 	List *calls;
 	BifangParts *parts; /* of the expression that is being compiled; else NULL */
 } BifangCompiler;

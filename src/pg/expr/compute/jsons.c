@@ -36,7 +36,7 @@ key_step(const List *steps, int i)
 	return step != NULL && !step->has_position ? step : NULL;
 }
 
-/* Does the tree have all that a path of bifang_json_paths asks for? */
+/* Does the tree have the member at a path of bifang_json_paths? */
 static bool
 has_path(const BfMemberTree *tree, const List *path)
 {
@@ -53,7 +53,7 @@ has_path(const BfMemberTree *tree, const List *path)
 		if (node < 0)
 			return false;
 	}
-	return tree->nodes[node].whole;
+	return true;
 }
 
 static void

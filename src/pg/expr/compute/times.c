@@ -267,24 +267,35 @@ bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args)
 							 : (BifangTerm){x, bifang_form(get_func_rettype(funcid), -1)};
 }
 
-/* The text of a date or a timestamp that has another form is left to the server, row by row. */
+/* `since` is 2000, counted from 1970 in the kind's unit. */
+static int32
+parsed_as(BifangCompiler *c, int32 text, BfKind kind, int64 since)
+{
+	const int32 args[] = {text, bf_emit_int(c->builder, kind)};
+	const int32 value = bf_emit_text(c->builder, BF_TEXT_TIME, args, lengthof(args));
+
+	return since == 0 ? value
+					  : bf_emit_difference(c->builder, value, bf_emit_int(c->builder, since));
+}
+
+/* A text that has another form is left to the server, row by row. */
 BifangTerm
 bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e)
 {
-	const Oid type = e->resulttype;
 	const int64 days = POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE;
-	BifangJsonUse use;
-	int32 args[2];
+	BifangTerm t = {.form = bifang_form(e->resulttype == DATEOID ? DATEOID : TIMESTAMPOID, -1)};
+	int32 text;
 
-	if ((type != DATEOID && type != TIMESTAMPOID && type != TIMESTAMPTZOID) ||
-		!bifang_json_use(e->arg, &use) || use.call.function != BF_JSON_AS_TEXT)
+	if (!bifang_json_is_time((const Node *) e))
 		return BIFANG_NO_TERM;
-	args[0] = bifang_compile(c, e->arg).expr;
-	args[1] = bf_emit_int(c->builder, type == DATEOID		 ? BF_KIND_DATE
-									  : type == TIMESTAMPOID ? BF_KIND_TIMESTAMP
-															 : BF_KIND_TIMESTAMPTZ);
-	return (BifangTerm){
-		bf_emit_difference(c->builder, bf_emit_text(c->builder, BF_TEXT_TIME, args, lengthof(args)),
-						   bf_emit_int(c->builder, type == DATEOID ? days : days * USECS_PER_DAY)),
-		bifang_form(type, -1)};
+	text = bifang_compile(c, e->arg).expr;
+	t.expr = e->resulttype == DATEOID ? parsed_as(c, text, BF_KIND_DATE, days)
+									  : parsed_as(c, text, BF_KIND_TIMESTAMP, days * USECS_PER_DAY);
+	if (e->resulttype != TIMESTAMPTZOID)
+		return t;
+	return (BifangTerm){bf_emit_if(c->builder, BF_LANE_INT,
+								   bf_emit_truth(c->builder, parsed_as(c, text, BF_KIND_BOOL, 0)),
+								   parsed_as(c, text, BF_KIND_TIMESTAMPTZ, days * USECS_PER_DAY),
+								   bifang_term_as_time(c, t, TIMESTAMPTZOID)),
+						bifang_form(TIMESTAMPTZOID, -1)};
 }

@@ -6,6 +6,7 @@
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
@@ -154,18 +155,49 @@ converts_to(Oid type, BfJsonFunction *out)
 		case NUMERICOID: *out = BF_JSON_AS_NUMERIC; return true;
 		case FLOAT4OID: *out = BF_JSON_AS_REAL; return true;
 		case FLOAT8OID: *out = BF_JSON_AS_DOUBLE; return true;
+		case UUIDOID: *out = BF_JSON_AS_UUID; return true;
 		case BOOLOID: *out = BF_JSON_AS_BOOLEAN; return true;
 		default: return false;
 	}
+}
+
+/* The functions that build a jsonb are stable only for the sake of other types than these. */
+static bool
+is_built_of_constants(const Node *node)
+{
+	const Oid function = bifang_function_of((const Expr *) node);
+	const List *args = bifang_arguments_of((const Expr *) node);
+	const Const *k = bifang_constant((const Expr *) node);
+	const bool is_object = function == F_JSONB_BUILD_OBJECT_ANY;
+	ListCell *lc;
+
+	if (k != NULL)
+		return k->consttype == TEXTOID || k->consttype == UNKNOWNOID ||
+			   k->consttype == VARCHAROID || k->consttype == INT4OID || k->consttype == INT8OID ||
+			   k->consttype == INT2OID || k->consttype == NUMERICOID || k->consttype == BOOLOID ||
+			   k->consttype == JSONBOID;
+	if ((!is_object && function != F_JSONB_BUILD_ARRAY_ANY && function != F_TO_JSONB) ||
+		(is_object && list_length(args) % 2 != 0))
+		return false;
+	check_stack_depth();
+	foreach (lc, args)
+		if (!is_built_of_constants(lfirst(lc)) ||
+			(is_object && foreach_current_index(lc) % 2 == 0 && exprType(lfirst(lc)) == JSONBOID))
+			return false;
+	return true;
 }
 
 /* `args` are those of a function of two or more arguments. */
 static const BfJsonTest *
 test_of(Oid function, const List *args, int constant)
 {
-	const Const *k = bifang_constant(list_nth(args, constant));
+	Expr *operand = list_nth(args, constant);
+	const Const *k = bifang_constant(operand);
 	List *keys = NIL;
 
+	if (k == NULL && (function == F_JSONB_CONTAINS || function == F_JSONB_EQ) &&
+		is_built_of_constants((Node *) operand))
+		k = bifang_constant(evaluate_expr(operand, JSONBOID, -1, InvalidOid));
 	/* Variables are not taken, and their argument may be an error. */
 	if (k == NULL || (list_length(args) == 4 && (bifang_constant(lthird(args)) == NULL ||
 												 bifang_constant(lfourth(args)) == NULL)))
@@ -322,6 +354,31 @@ bool
 bifang_json_is_used(const Node *e)
 {
 	return has_use(unconstify(Node *, e), &(BifangJsonUse){0});
+}
+
+bool
+bifang_json_is_time(const Node *e)
+{
+	const CoerceViaIO *cast = (const CoerceViaIO *) e;
+	BifangJsonUse use;
+
+	return IsA(e, CoerceViaIO) &&
+		   (cast->resulttype == DATEOID || cast->resulttype == TIMESTAMPOID ||
+			cast->resulttype == TIMESTAMPTZOID) &&
+		   use_of(cast->arg, &use) && use.call.function == BF_JSON_AS_TEXT;
+}
+
+static bool
+has_time(Node *node, void *context)
+{
+	return node != NULL &&
+		   (bifang_json_is_time(node) || expression_tree_walker(node, has_time, NULL));
+}
+
+bool
+bifang_json_has_time(const Node *e)
+{
+	return has_time(unconstify(Node *, e), NULL);
 }
 
 bool

@@ -33,6 +33,10 @@ extern BifangJsonUse bifang_json_use_of_value(Expr *jsonb, BfJsonFunction functi
 extern bool bifang_json_use_of_path(Expr *e, BifangJsonUse *out);
 /* Does the expression have a use anywhere? */
 extern bool bifang_json_is_used(const Node *e);
+/* Is it the text of a member, cast to a date or a timestamp? */
+extern bool bifang_json_is_time(const Node *e);
+/* Does the expression have such a cast anywhere? */
+extern bool bifang_json_has_time(const Node *e);
 /* Is it jsonb_array_elements, or its text form? */
 extern bool bifang_json_is_elements(const Expr *e);
 
