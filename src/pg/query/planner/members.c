@@ -9,11 +9,15 @@
 #include "pg/query/planner/members.h"
 
 #include "catalog/pg_type.h"
+#include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/restrictinfo.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 
 #include "pg/expr/json/use.h"
+#include "pg/expr/nodes.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256
@@ -43,6 +47,9 @@ note_use(Uses *u, Node *node)
 
 	if (value != NULL && exprType((Node *) value) == JSONBOID)
 		use = bifang_json_use_of_value(value, BF_JSON_TYPEOF);
+	else if (IsA(node, NullTest) && bifang_json_use(value, &use) &&
+			 use.call.function == BF_JSON_AS_TEXT)
+		use.call.function = BF_JSON_TYPEOF;
 	else if (!bifang_json_use((Expr *) node, &use) && !bifang_json_use_of_path((Expr *) node, &use))
 		return false;
 	if (!is_column(u, (Node *) use.source) || exprType((Node *) use.source) != JSONBOID)
@@ -95,29 +102,48 @@ has_lateral_subquery(const Query *q)
 	return false;
 }
 
-/* By what stands above the scan, which speaks of a partition's columns as its parent's. */
+static bool is_needed_above(PlannerInfo *root, Uses *u);
+
+/* The parent's columns are expressions of a partition's or of a branch of UNION ALL. */
+static bool
+is_needed_by_parent(PlannerInfo *root, Uses *u, const AppendRelInfo *child)
+{
+	ListCell *lc;
+
+	foreach (lc, child->translated_vars)
+	{
+		Uses parent = {(int) child->parent_relid, (AttrNumber) (foreach_current_index(lc) + 1)};
+
+		if (lfirst(lc) != NULL && is_column(u, lfirst(lc)) ? is_needed_above(root, &parent)
+														   : needs_all(lfirst(lc), u))
+			return true;
+		u->paths = list_concat(u->paths, parent.paths);
+	}
+	return false;
+}
+
+/* Does anything above the scan need all of the column? */
+static bool
+is_needed_above(PlannerInfo *root, Uses *u)
+{
+	const AppendRelInfo *child =
+		root->append_rel_array == NULL ? NULL : root->append_rel_array[u->varno];
+
+	check_stack_depth();
+	if (child != NULL)
+		return is_needed_by_parent(root, u, child);
+	return needs_all((Node *) root->processed_tlist, u) ||
+		   query_tree_walker(root->parse, needs_all, u,
+							 QTW_IGNORE_RC_SUBQUERIES | QTW_IGNORE_JOINALIASES);
+}
+
 static bool
 query_needs_all(PlannerInfo *root, Uses *u)
 {
-	Query *q = root->parse;
+	const Query *q = root->parse;
 
-	if ((q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) || root->rowMarks != NIL ||
-		has_lateral_subquery(q))
-		return true;
-	while (root->append_rel_array != NULL && root->append_rel_array[u->varno] != NULL)
-	{
-		const AppendRelInfo *child = root->append_rel_array[u->varno];
-
-		if (!OidIsValid(child->parent_reloid))
-			return true;
-		Assert(u->attno <= child->num_child_cols);
-		u->varno = (int) child->parent_relid;
-		u->attno = child->parent_colnos[u->attno - 1];
-		if (u->attno == 0)
-			return true;
-	}
-	return needs_all((Node *) root->processed_tlist, u) ||
-		   query_tree_walker(q, needs_all, u, QTW_IGNORE_RC_SUBQUERIES | QTW_IGNORE_JOINALIASES);
+	return (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) ||
+		   root->rowMarks != NIL || has_lateral_subquery(q) || is_needed_above(root, u);
 }
 
 List *
@@ -148,4 +174,36 @@ bifang_members_tested(const BifangColumn *c, List *conditions)
 		list_length(u.paths) > PATHS_MAX)
 		return c->tree;
 	return bifang_member_tree(u.paths);
+}
+
+static bool
+has_parameter(Node *node, void *context)
+{
+	return node != NULL && ((IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN) ||
+							expression_tree_walker(node, has_parameter, NULL));
+}
+
+/* Does an operator or a function take a document, and a parameter beside it? */
+static bool
+has_open_key(Node *node, void *context)
+{
+	const SubscriptingRef *ref = (const SubscriptingRef *) node;
+	List *args;
+
+	if (node == NULL)
+		return false;
+	args = IsA(node, SubscriptingRef) ? lcons(ref->refexpr, list_copy(ref->refupperindexpr))
+									  : bifang_arguments_of((Expr *) node);
+	return (args != NIL && exprType(linitial(args)) == JSONBOID &&
+			contain_var_clause(linitial(args)) &&
+			has_parameter((Node *) list_copy_tail(args, 1), NULL)) ||
+		   expression_tree_walker(node, has_open_key, NULL);
+}
+
+bool
+bifang_members_lack_parameters(PlannerInfo *root, const RelOptInfo *rel)
+{
+	return root->glob->boundParams == NULL &&
+		   (has_open_key((Node *) extract_actual_clauses(rel->baserestrictinfo, false), NULL) ||
+			has_open_key((Node *) root->processed_tlist, NULL));
 }
