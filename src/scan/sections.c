@@ -16,7 +16,7 @@ find_matches(BfArena *a, const BfOpenFile *file, const BfIceDataFile *f, const B
 {
 	const BfConstants constants = {f->n_constants, f->constant_ids, f->constants};
 	const BfProjection none = {.schema = rule->schema};
-	BfRowFilter misses = {.prune = rule->prune};
+	BfRowFilter misses;
 	const BfFileRead read = {.projection = &none, .constants = &constants, .filter = &misses};
 	bool *may_miss;
 
@@ -25,12 +25,27 @@ find_matches(BfArena *a, const BfOpenFile *file, const BfIceDataFile *f, const B
 	{
 		if ((rule->conditions >> i & 1) == 0)
 			continue;
-		BF_TRY(bf_scan_pred_below(a, rule->misses[i], rule->n_fields, &misses.pred, err));
+		misses = rule->member_misses[i];
+		misses.prune = rule->prune;
+		if (misses.member_pred == NULL)
+			BF_TRY(bf_scan_pred_below(a, rule->misses[i], rule->n_fields, &misses.pred, err));
 		BF_TRY(file->format->row_groups->may_match(a, file, &read, may_miss, err));
 		for (int32_t g = 0; g < file->n_groups; g++)
 			matches[g] |= (uint32_t) !may_miss[g] << i;
 	}
 	return BF_OK;
+}
+
+static uint32_t
+settled_by_members(const BfSectionRule *rule, const uint32_t *matches, int32_t n_groups)
+{
+	uint32_t settled = 0;
+
+	for (int i = 0; i < BF_ICE_MISSES_MAX; i++)
+		settled |= (uint32_t) (rule->member_misses[i].member_pred != NULL) << i;
+	for (int32_t g = 0; g < n_groups; g++)
+		settled &= matches[g];
+	return settled;
 }
 
 /* Neighbours that gain nothing by being apart stay together. */
@@ -49,8 +64,8 @@ add_section(BfScanUnit *all, int32_t *n, const BfScanUnit *next, const BfScanUni
 }
 
 BfStatus
-bf_scan_sections(BfArena *a, const BfOpenFile *file, const BfScanUnit *whole,
-				 const BfSectionRule *rule, BfScanUnit **out, int32_t *n, BfError *err)
+bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const BfSectionRule *rule,
+				 BfScanUnit **out, int32_t *n, BfError *err)
 {
 	BfScanUnit next = *whole;
 	int64_t left = file->n_rows;
@@ -60,6 +75,7 @@ bf_scan_sections(BfArena *a, const BfOpenFile *file, const BfScanUnit *whole,
 	BF_NEW_RAW(a, *out, file->n_groups, err);
 	BF_NEW(a, matches, file->n_groups, err);
 	BF_TRY(find_matches(a, file, whole->file, rule, matches, err));
+	whole->matches |= settled_by_members(rule, matches, file->n_groups);
 	for (int32_t g = 0; g < file->n_groups; g++)
 	{
 		const int64_t rows = file->format->row_groups->rows(file, g);

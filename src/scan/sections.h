@@ -15,16 +15,18 @@ typedef struct BfSectionRule
 	const BfSchema *schema; /* that the conditions are about */
 	int32_t n_fields;		/* of the table; the metadata columns come behind them */
 	uint32_t prune;
-	uint32_t conditions;		 /* the bits of BfScanUnit.matches that are asked for */
-	const BfPred *const *misses; /* by bit: matches the rows that fail the condition */
-	int64_t rows_min;			 /* of a section */
-	bool is_changing;			 /* rows of the file are being deleted */
+	uint32_t conditions;			  /* the bits of BfScanUnit.matches that are asked for */
+	const BfPred *const *misses;	  /* by bit: matches the rows that fail the condition */
+	const BfRowFilter *member_misses; /* likewise, for the conditions that are on members */
+	int64_t rows_min;				  /* of a section */
+	bool is_changing;				  /* rows of the file are being deleted */
 } BfSectionRule;
 
-/* Cuts the task of a whole data file with row groups. *n is 0 if that gains nothing. */
-extern BfStatus bf_scan_sections(BfArena *a, const BfOpenFile *file, const BfScanUnit *whole,
-								 const BfSectionRule *rule, BfScanUnit **out, int32_t *n,
-								 BfError *err) BF_MUST_CHECK;
+/* Cuts the task of a whole data file with row groups. *n is 0 if that gains nothing. The task
+ * itself gets the bits of the conditions on members that all its rows fulfil. */
+extern BfStatus
+bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const BfSectionRule *rule,
+				 BfScanUnit **out, int32_t *n, BfError *err) BF_MUST_CHECK;
 /* Gives each of a file's sections the digest of its deleted rows. */
 extern void bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRows *deleted);
 

@@ -338,6 +338,11 @@ SELECT min(id), count(*), count(DISTINCT doc -> 'scales'), count(DISTINCT doc['i
 SELECT array_agg(first) FROM (SELECT min(id) AS first FROM TBL GROUP BY doc ->> 'state', doc -> 'mixed' ORDER BY doc ->> 'state', doc -> 'mixed' DESC) q
 SELECT jsonb_path_query_first(doc, '$.o.*')::text, doc @? '$.items[0].sku ? (@ like_regex "b")', doc @? '$.o.a ? (@ == $.small)', count(*) FROM TBL GROUP BY 1, 2, 3
 SELECT id, lag(doc ->> 'edge') OVER (ORDER BY id), count(*) OVER (PARTITION BY doc -> 'scales') FROM TBL
+SELECT (doc ->> 'at')::timestamptz, (doc ->> 'at')::timestamp, (doc ->> 'at')::date, (doc ->> 'uid')::uuid, count(*) FROM TBL GROUP BY 1, 2, 3, 4
+SELECT to_char((doc ->> 'at')::timestamptz, 'YYYY HH24'), extract(dow FROM (doc ->> 'at')::date), count(*) FROM TBL GROUP BY 1, 2
+SELECT doc @> jsonb_build_object('o', jsonb_build_object('a', 1), 'tags', jsonb_build_array('open')), doc -> 'scales' = to_jsonb(1.5), sum(id) FROM TBL GROUP BY 1, 2
+SELECT d ->> 'state', v ->> 'a', count(*) FROM (SELECT doc, doc -> 'o' FROM TBL UNION ALL SELECT doc -> 'o', doc FROM TBL WHERE id < 99) u (d, v) GROUP BY 1, 2
+SELECT g, (SELECT count(*) FROM TBL WHERE doc -> 'o' ->> 'a' = g::text), (SELECT max(doc ->> 'state') FROM TBL WHERE k = g) FROM generate_series(1, 4) g
 SELECT count(*) FROM TBL WHERE (doc ->> 'x1')::int > 100
 SELECT count(*) FROM TBL, jsonb_array_elements(doc -> 'nums')
 END

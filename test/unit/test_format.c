@@ -212,9 +212,10 @@ TEST(format_sections_need_only_the_row)
 	static const BfRowGroupCalls calls = {.rows = ten_rows, .may_match = the_last_two_miss};
 	static const BfFileFormat toy = {.name = "toy", .row_groups = &calls};
 	const BfOpenFile file = {.format = &toy, .n_rows = 40, .n_groups = 4};
-	const BfScanUnit whole = {.file = &(BfIceDataFile){0}, .rows = 40, .bytes = 400};
+	BfScanUnit whole = {.file = &(BfIceDataFile){0}, .rows = 40, .bytes = 400};
 	const BfPred *misses[1] = {NULL};
-	BfSectionRule rule = {.conditions = 1, .misses = misses, .rows_min = 10};
+	const BfRowFilter none[BF_ICE_MISSES_MAX] = {{0}};
+	BfSectionRule rule = {.conditions = 1, .misses = misses, .member_misses = none, .rows_min = 10};
 	BfScanUnit *all;
 	BfRows deleted;
 	int32_t n;

@@ -124,7 +124,7 @@ read_file(Run *r, const BfCachedFile *f, bool keeps, BfError *err)
 	m->reading = (int32_t) (f - m->files);
 	r->how->rewind(r->how->whole);
 	BF_TRY(bf_drain(r->how->of_file, true, consume, &r->sink, err));
-	if (!keeps)
+	if (!keeps || (m->is_unrepeatable != NULL && *m->is_unrepeatable))
 		return BF_OK;
 	put(r, f, r->groups_left >= 0 ? KEPT : TOO_MANY);
 	m->n_stored += r->groups_left >= 0;

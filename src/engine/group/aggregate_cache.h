@@ -37,6 +37,7 @@ typedef struct BfGroupCache
 {
 	bool may_keep;
 	bool adds_floats;
+	const bool *is_unrepeatable; /* once the host sets this, no groups are kept; may be NULL */
 	/* Sets the next five, once the input has started. */
 	BfStatus (*list)(struct BfGroupCache *m, BfError *err);
 	BfStash *stash; /* may be NULL */

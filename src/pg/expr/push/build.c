@@ -236,6 +236,25 @@ build_misses(Build *b, const BifangCond *c)
 	return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 }
 
+/* The one clause is a window on a member. A row that the opposite comparison does not match, and
+ * that has a value, passes. */
+static BfPred *
+build_member_misses(Build *b, const BifangCond *all)
+{
+	const BifangCond *c = linitial(all->children);
+	BifangPushColumn column;
+	BifangCond opposite = *c;
+
+	if (c->kind != BIFANG_COND_COMPARE || c->member == NULL || c->loose || c->cmp.op < BF_PRED_LT ||
+		!has_no_null_value(b, c) || !b->column_of(b->arg, c->attnum, &column) ||
+		!bf_type_holds_documents(column.type))
+		return NULL;
+	opposite.cmp.op = bf_pred_negated(c->cmp.op);
+	return bifang_push_member_or_null(
+		&b->members, column.field, &opposite,
+		((BifangPushValue *) list_nth(b->p->values, c->value))->datum);
+}
+
 /* ---- all clauses ---- */
 
 static const BfPred *
@@ -271,13 +290,19 @@ bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf col
 	return has_useful(p, false) ? build_all(&(Build){p, {a}, column_of, arg}, build) : NULL;
 }
 
+bool
+bifang_pushdown_has_members(const BifangPushdown *p)
+{
+	return has_useful(p, true) && GetDatabaseEncoding() == PG_UTF8;
+}
+
 void
 bifang_pushdown_members(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of,
 						void *arg, BfRowFilter *filter)
 {
 	Build b = {p, {a}, column_of, arg, filter, {&b.maker}};
 
-	if (has_useful(p, true) && GetDatabaseEncoding() == PG_UTF8)
+	if (bifang_pushdown_has_members(p))
 		(void) build_all(&b, build);
 }
 
@@ -300,4 +325,18 @@ bifang_pushdown_misses_of(const BifangPushdown *p, int clause, BfArena *a,
 		return NULL;
 	one.conds = list_make1(list_nth(p->conds, clause));
 	return bifang_pushdown_misses(&one, a, column_of, arg);
+}
+
+void
+bifang_pushdown_member_misses(const BifangPushdown *p, int clause, BfArena *a,
+							  BifangPushColumnOf column_of, void *arg, BfRowFilter *filter)
+{
+	BifangPushdown one;
+	Build b = {&one, {a}, column_of, arg, filter, {&b.maker}};
+
+	if (!bifang_pushdown_has_members(p) || clause >= list_length(p->conds))
+		return;
+	one = *p;
+	one.conds = list_make1(list_nth(p->conds, clause));
+	(void) build_all(&b, build_member_misses);
 }

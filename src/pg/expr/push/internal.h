@@ -107,6 +107,9 @@ typedef struct BifangPushMembers
 /* `value` is one that is not NULL, if the condition has any. For an array it is one element. */
 extern BfPred *
 bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value);
+/* The same for a comparison, but it may also match a row in which the comparison is NULL. */
+extern BfPred *
+bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value);
 /* Gives the complete predicate and its columns to the filter. */
 extern void bifang_push_members_finish(BifangPushMembers *all, BfPred *pred, BfRowFilter *filter);
 

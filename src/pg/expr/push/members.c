@@ -344,6 +344,21 @@ bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Dat
 					  : compare(at, c, value));
 }
 
+BfPred *
+bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value)
+{
+	BfPred *matches = bifang_push_member(all, field, c, value);
+	BfPred *untyped = NULL;
+	Place at = {all, field};
+	ListCell *lc;
+
+	foreach (lc, c->member->steps)
+		at = inside(at, &((const BfJsonStep *) lfirst(lc))->key);
+	for (BfMemberPart part = 0; part < BF_MEMBER_JSON; part++)
+		untyped = join(at, BF_PRED_AND, untyped, null_test(at, part, true));
+	return either(at, matches, untyped);
+}
+
 static void *
 copy_to(BfPredMaker *m, const void *bytes, size_t n)
 {

@@ -66,6 +66,8 @@ extern bool bifang_pushdown_eval(BifangPushdown *p, bool explain);
 /* NULL: every row may match. Values are copied into the arena. */
 extern const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg);
+/* Do the clauses make a predicate on members? `p` may be NULL. */
+extern bool bifang_pushdown_has_members(const BifangPushdown *p);
 /* Sets the filter's predicate on members, if the clauses have one. `p` may be NULL. */
 extern void bifang_pushdown_members(const BifangPushdown *p, BfArena *a,
 									BifangPushColumnOf column_of, void *arg, BfRowFilter *filter);
@@ -76,5 +78,10 @@ extern const BfPred *bifang_pushdown_misses(const BifangPushdown *p, BfArena *a,
 /* The same for one clause. NULL: it has fewer. */
 extern const BfPred *bifang_pushdown_misses_of(const BifangPushdown *p, int clause, BfArena *a,
 											   BifangPushColumnOf column_of, void *arg);
+/* Where that clause compares a member with a number, sets the filter's predicate on members to the
+ * same opposite. */
+extern void
+bifang_pushdown_member_misses(const BifangPushdown *p, int clause, BfArena *a,
+							  BifangPushColumnOf column_of, void *arg, BfRowFilter *filter);
 
 #endif

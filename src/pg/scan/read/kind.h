@@ -68,8 +68,9 @@ typedef struct BifangFileCalls
 	void (*identify_columns)(const BifangScan *s, StringInfo key);
 	bool (*identify_unit)(BifangScan *s, const BfScanUnit *u, StringInfo key);
 	/* Such a unit in sections (BfScanUnit *) of rows_min rows or more, if some of them fulfil more
-	 * of `conditions` than it does, or its rows are being deleted; else NIL. */
-	List *(*sections)(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min);
+	 * of `conditions` than it does, or its rows are being deleted; else NIL. The unit learns which
+	 * conditions on members it fulfils. */
+	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
 } BifangFileCalls;
 
 /* What becomes of the records that a transaction holds back for another system. */

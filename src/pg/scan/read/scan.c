@@ -184,6 +184,10 @@ bifang_scan_work(BifangScan *s, Snapshot snapshot)
 			bifang_pushdown_misses(s->pred.push, s->pred.arena, bifang_scan_push_column, s);
 	for (int i = 0; s->use.conditions && i < BIFANG_FIRST_ASKED + list_length(s->use.asked); i++)
 		s->work->misses[i] = misses_of_bit(s, i);
+	memset(s->work->member_misses, 0, sizeof s->work->member_misses);
+	for (int i = 0; s->use.conditions && bifang_member_columns && i < BIFANG_FIRST_ASKED; i++)
+		bifang_pushdown_member_misses(s->pred.push, i, s->pred.arena, bifang_scan_push_column, s,
+									  &s->work->member_misses[i]);
 	if (s->work->kind->prune != NULL)
 		s->work->kind->prune(s);
 	bifang_worklist_plan(s->work, s->pred.tree, s->pred.prune,

@@ -32,16 +32,13 @@ begin_keeping(BifangScan *s)
 				 &err);
 }
 
-/* The cache has the texts of documents, and columns of members are read faster than those are
- * parsed. But with a predicate the cache finds few rows at once. */
+/* The cache has the texts of documents, so each run would parse all of them to test a condition on
+ * a member. But it finds the rows for a condition on a column at once. */
 static bool
-reads_members_instead(const BifangScan *s, const BfScanUnit *u)
+searches_members_instead(const BifangScan *s, const BfScanUnit *u)
 {
-	bool any = false;
-
-	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
-		any |= c->tree != NULL;
-	return any && bifang_member_columns && u->file != NULL && s->pred.tree == NULL;
+	return bifang_member_columns && u->file != NULL && s->pred.tree == NULL &&
+		   bifang_pushdown_has_members(s->pred.push);
 }
 
 void
@@ -52,7 +49,7 @@ bifang_scan_keep(BifangScan *s, const BfScanUnit *u, const void *more, size_t n)
 	BfError err;
 
 	Assert(s->open.unit == u && s->open.kept == NULL);
-	if (!s->again || bifang_rescan_kb == 0 || reads_members_instead(s, u))
+	if (!s->again || bifang_rescan_kb == 0 || searches_members_instead(s, u))
 		return;
 	if (s->keep == NULL)
 		begin_keeping(s);

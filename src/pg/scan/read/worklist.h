@@ -19,6 +19,7 @@
 #include "utils/snapshot.h"
 
 #include "pg/catalog/option/options.h"
+#include "exec/filter/filter.h"
 #include "scan/work.h"
 
 struct BifangKey;
@@ -55,6 +56,7 @@ typedef struct BifangWorklist
 	/* Lake tables: the BfIceScan.misses of the next plan, and the files that a DELETE took whole.
 	 */
 	const BfPred *misses[BF_ICE_MISSES_MAX];
+	BfRowFilter member_misses[BF_ICE_MISSES_MAX]; /* the same for windows on members of documents */
 	int64 files_dropped;
 	/* Planned; in a context of its own. */
 	MemoryContext plan_cxt;

@@ -33,6 +33,7 @@ typedef struct BifangEngine
 	List *built;   /* BifangBuilt *, inputs first */
 	List *streams; /* BfStream ** of the nodes that return rows */
 	BifangScanGroup scans;
+	bool has_parsed_times; /* the server may have cast a member such as "now" to a time */
 	MemoryContextCallback callback;
 } BifangEngine;
 

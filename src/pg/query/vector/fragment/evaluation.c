@@ -7,6 +7,7 @@
 #include "executor/executor.h"
 #include "miscadmin.h"
 
+#include "pg/expr/json/use.h"
 #include "pg/server/built_in.h"
 #include "pg/server/settings.h"
 
@@ -20,6 +21,7 @@ typedef struct Fallback
 	List *exprs; /* ExprState * */
 	List *results;
 	bool defers_errors;
+	bool *has_parsed_times; /* the engine's; NULL: the expressions have no such cast */
 } Fallback;
 
 static bool
@@ -56,6 +58,8 @@ fall_back(BfFallback *core, const BfLane *inputs, int32_t row, bool *passes, BfC
 	volatile BfStatus status = BF_OK;
 
 	ResetExprContext(f->row);
+	if (f->has_parsed_times != NULL)
+		*f->has_parsed_times = true;
 	BIFANG_GUARDED_BY(f->defers_errors ? bifang_defer_error : bifang_keep_error, status,
 					  *passes = evaluate_row(f, inputs, row, results), err);
 	MemoryContextSwitchTo(old);
@@ -87,7 +91,7 @@ bifang_fragment_compiler(const BifangFragment *f)
 }
 
 static BfFallback *
-new_fallback(const BifangCompiler *c, ExprContext *row, List *conditions, List *exprs,
+new_fallback(const BifangCompiler *c, const BifangFragment *of, List *conditions, List *exprs,
 			 List *results)
 {
 	const Node *all = (Node *) list_make2(conditions, exprs);
@@ -96,11 +100,12 @@ new_fallback(const BifangCompiler *c, ExprContext *row, List *conditions, List *
 	*f = (Fallback){{fall_back},
 					c->fields,
 					bifang_columns_of(all, 0, NULL),
-					row,
+					new_row(of),
 					ExecInitQual(conditions, &c->node->ps),
 					ExecInitExprList(exprs, &c->node->ps),
 					results,
-					bifang_may_defer_errors(all)};
+					bifang_may_defer_errors(all),
+					bifang_json_has_time(all) ? &of->engine->has_parsed_times : NULL};
 	return &f->core;
 }
 
@@ -147,6 +152,7 @@ bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List *
 	what.program = compiled ? c->builder->program : NULL;
 	what.results = lanes;
 	what.shape = bifang_fragment_shape(&made);
-	what.fallback = new_fallback(c, new_row(f), conditions, exprs, list_copy(made.fields));
+	f->engine->has_parsed_times |= c->parses_times;
+	what.fallback = new_fallback(c, f, conditions, exprs, list_copy(made.fields));
 	return what;
 }

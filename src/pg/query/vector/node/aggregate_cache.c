@@ -38,6 +38,8 @@ step_down(const BifangNode *n, bool joins)
 		return IsA(plan, Result) && ((const Result *) plan)->resconstantqual != NULL
 				   ? NULL
 				   : linitial(n->css.custom_ps);
+	if (s->kind == &bifang_unnest_kind)
+		return linitial(n->css.custom_ps);
 	if (!joins || s->kind != &bifang_join_kind || s->place.repeats || gives_hashed_rows(s) ||
 		(*s->inputs[!s->swapped])->plan_rows > BF_DIGEST_ROWS_MAX ||
 		(*s->inputs[!s->swapped])->plan_rows * PROBES_PER_HASHED_ROW >
@@ -70,6 +72,11 @@ claim(BifangGroupCache *m, const List *path)
 		const HashJoin *join = IsA(plan, HashJoin) ? (const HashJoin *) plan : NULL;
 
 		n->cache = m;
+		if (n->substitute->kind == &bifang_unnest_kind)
+		{
+			exprs = lappend(exprs, bifang_unnest_exprs(plan));
+			continue;
+		}
 		exprs = lappend(exprs, list_make4(plan->targetlist, plan->qual,
 										  join != NULL ? join->hashclauses : NIL,
 										  join != NULL ? join->join.joinqual : NIL));
@@ -118,8 +125,9 @@ bifang_group_cache_begin(BifangNode *aggregate, List *exprs)
 		add_source(m, path, lfirst(lc), foreach_current_index(lc));
 	if (m->sources == NIL)
 		return;
-	m->core =
-		(BfGroupCache){.may_keep = bifang_aggregate_cache_kb > 0, .list = bifang_group_cache_list};
+	m->core = (BfGroupCache){.may_keep = bifang_aggregate_cache_kb > 0,
+							 .is_unrepeatable = &aggregate->engine->has_parsed_times,
+							 .list = bifang_group_cache_list};
 	m->aggregate = aggregate;
 	m->cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang aggregate cache", ALLOCSET_SMALL_SIZES);

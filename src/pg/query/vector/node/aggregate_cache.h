@@ -2,7 +2,7 @@
  * pg/query/vector/node/aggregate_cache.h: the aggregate cache, which keeps an aggregate's groups of
  * each data file (engine/group/aggregate_cache.h).
  *
- *   aggregate <- projections, and joins that hash their other side <- the scan of a lake table,
+ *   aggregate <- projections, unnests, joins that hash their other side <- a lake table's scan,
  *                                             or an Append <- projections <- such scans and others
  *
  * A file's key has the expressions on that path with their parameters, the settings and the role, a

@@ -65,20 +65,36 @@ windows_of(BifangScan *s)
 	return windows;
 }
 
+/* Manifests know nothing of members, so only its footer can settle such a window for a file. */
+static uint32
+windows_on_members(BifangScan *s)
+{
+	uint32 windows = 0;
+
+	for (int i = 0; i < BF_ICE_MISSES_MAX; i++)
+		windows |= (uint32) (bifang_scan_worklist(s)->member_misses[i].member_pred != NULL) << i;
+	return windows;
+}
+
 static void
 list_units(BifangCachedScan *source)
 {
 	BifangScan *s = source->choice.scan;
 	const BfScanList *l = &bifang_scan_worklist(s)->list;
 	const uint32 windows = windows_of(s);
+	const uint32 of_members = windows_on_members(s);
 
 	source->units = NIL;
 	for (BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
 	{
-		List *sections = has_sections(s, u)
-							 ? bifang_scan_worklist(s)->kind->files->sections(
-								   s, u, windows & ~bifang_group_cache_settled(u), SECTION_ROWS_MIN)
-							 : NIL;
+		const BifangFileCalls *files = bifang_scan_worklist(s)->kind->files;
+		const uint32 open =
+			of_members | (has_sections(s, u) ? windows & ~bifang_group_cache_settled(u) : 0);
+		List *sections =
+			has_sections(s, u) || (of_members != 0 && u->rows >= BF_GROUP_CACHE_ROWS_MIN &&
+								   files->identify_unit(s, u, NULL))
+				? files->sections(s, u, open, SECTION_ROWS_MIN)
+				: NIL;
 
 		CHECK_FOR_INTERRUPTS();
 		source->units =

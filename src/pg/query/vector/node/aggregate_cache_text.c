@@ -3,7 +3,8 @@
  * aggregate_cache.h.
  *
  * Only what is known to be safe is written: built-in functions that are immutable, and those of
- * times that depend on nothing but the settings below.
+ * times that depend on nothing but the settings below. The engine reads the text of a member as a
+ * time only in such forms, and nothing is kept once the server has read one.
  */
 #include "pg/query/vector/node/aggregate_cache.h"
 
@@ -267,8 +268,10 @@ with_values(Node *node, Writing *w)
 		write_catalog_state(node, w);
 		return shortened(IsA(node, Const) ? (Const *) node : bifang_group_cache_value(node, w->ps));
 	}
-	w->is_safe = is_plain(node) && !check_functions_in_node(node, needs_more_than_settings, NULL) &&
-				 !prints_more_than_settings(node);
+	w->is_safe =
+		bifang_json_is_time(node) ||
+		(is_plain(node) && !check_functions_in_node(node, needs_more_than_settings, NULL) &&
+		 !prints_more_than_settings(node));
 	if (!w->is_safe)
 		return node;
 	write_catalog_state(node, w);

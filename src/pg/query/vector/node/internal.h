@@ -19,6 +19,8 @@ extern const BifangNodeKind bifang_setop_kind;
 extern const BifangNodeKind bifang_sort_kind;
 extern const BifangNodeKind bifang_unique_kind;
 extern const BifangNodeKind bifang_unnest_kind;
+/* All that decides the rows of such a node, over the columns of its input. */
+extern List *bifang_unnest_exprs(const Plan *plan);
 extern const BifangNodeKind bifang_window_kind;
 
 /* kinds.c */

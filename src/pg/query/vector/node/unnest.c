@@ -117,6 +117,24 @@ is_plain_join(const Unnesting *u)
 						  : ((const Join *) u->plan)->jointype == JOIN_INNER;
 }
 
+List *
+bifang_unnest_exprs(const Plan *plan)
+{
+	Unnesting u = unnesting_of(plan);
+	List *all = list_make4(u.call->args, join_conditions(&u), plan->qual, plan->targetlist);
+
+	all = lappend(lappend(all, bifang_number(INT8OID, u.call->funcid)),
+				  bifang_number(INT8OID, keeps_empty(&u)));
+	return (List *) over_input((Node *) all, &u);
+}
+
+/* The function that takes a whole JSON element; see append_json_element. */
+static Oid
+element_function(const FuncExpr *call)
+{
+	return call->funcresulttype == JSONBOID ? F_JSONB_EXTRACT_PATH : F_JSONB_EXTRACT_PATH_TEXT;
+}
+
 static const char *
 accept_node(BifangSubstitute *s)
 {
@@ -124,6 +142,8 @@ accept_node(BifangSubstitute *s)
 
 	if (u.call == NULL || type_is_rowtype(u.call->funcresulttype) ||
 		!bifang_may_execute(u.call->funcid) ||
+		(bifang_json_is_elements((const Expr *) u.call) &&
+		 !bifang_may_execute(element_function(u.call))) ||
 		(u.scan != NULL &&
 		 (!is_plain_join(&u) ||
 		  bifang_columns_with_effects(s->place.statement, &u.scan->scan.plan) != NULL)))
@@ -131,11 +151,7 @@ accept_node(BifangSubstitute *s)
 	s->n_inputs = 1;
 	if (u.scan != NULL)
 		s->scan.custom_relids = bms_make_singleton((int) u.scan->scan.scanrelid);
-	return bifang_expression_refusal(
-		over_input((Node *) list_make4(u.call->args, join_conditions(&u), u.plan->qual,
-									   u.plan->targetlist),
-				   &u),
-		&s->place, false);
+	return bifang_expression_refusal(bifang_unnest_exprs(u.plan), &s->place, false);
 }
 
 /* JSON ---------------------------------------------------------------------------------------- */
@@ -169,10 +185,9 @@ append_json_element(BifangFragment *f, const FuncExpr *call)
 							PointerGetDatum(construct_empty_array(TEXTOID)), false, false);
 
 	field.form.as_text = true;
-	return (Expr *) makeFuncExpr(
-		call->funcresulttype == JSONBOID ? F_JSONB_EXTRACT_PATH : F_JSONB_EXTRACT_PATH_TEXT,
-		call->funcresulttype, list_make2(bifang_fragment_append(f, field), path), call->funccollid,
-		InvalidOid, COERCE_EXPLICIT_CALL);
+	return (Expr *) makeFuncExpr(element_function(call), call->funcresulttype,
+								 list_make2(bifang_fragment_append(f, field), path),
+								 call->funccollid, InvalidOid, COERCE_EXPLICIT_CALL);
 }
 
 /* The node ------------------------------------------------------------------------------------ */

@@ -70,7 +70,7 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 }
 
 List *
-bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int64 rows_min)
+bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min)
 {
 	const BifangLakeWork *lake = bifang_lake_work(s->work);
 	const BfSectionRule rule = {
@@ -79,6 +79,7 @@ bifang_lake_sections(BifangScan *s, const BfScanUnit *u, uint32 conditions, int6
 		s->pred.prune,
 		conditions,
 		s->work->misses,
+		s->work->member_misses,
 		rows_min,
 		bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path))};
 	List *sections = NIL;

@@ -1,0 +1,72 @@
+# Members of JSON documents in the aggregate cache and in the plans of other statements. A struct that is read as jsonb has none.
+use strict;
+use warnings;
+use Test::More;
+use Lake;
+use Peer;
+
+my $node = new_lake('json_plans', fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'error', TimeZone => 'UTC');
+my $session = open_session($node);
+
+sub sql { my ($sql) = @_; return said($session, $sql); }
+sub plan_of { my ($query) = @_; return sql('EXPLAIN (ANALYZE) ' . $query =~ s/TBL/events/grx); }
+sub answered { my ($query) = @_; return (plan_of($query) =~ /files\ answered=(\d+)/x)[0] // 0; }
+sub third { my ($query) = @_; answered($query) for 1, 2; return answered($query); }
+sub digest { my ($query, $rel) = @_; return sql('SELECT count(*), sum(hashtext(q::text)) FROM (' . $query =~ s/TBL/$rel/grx . ') q'); }
+
+sub agrees
+{
+	my ($query, $ours, $theirs) = @_;
+	my $expected = digest($query, $theirs // 'heap');
+
+	return is(join(q{ }, map { digest($query, $ours // 'events') } 1 .. 3), $expected =~ /^\d+\|/x ? "$expected $expected $expected" : 'rows', $query);
+}
+
+# Four files of 10,000 rows. One row of the third has no "n", and one of the fourth has it as a text.
+sql(<<'END');
+CREATE TABLE heap AS SELECT g AS id, jsonb_strip_nulls(jsonb_build_object('k', g % 3, 'tags', jsonb_build_array(g % 2, g % 5),
+	'n', CASE g WHEN 25000 THEN NULL WHEN 35000 THEN '"7"' ELSE to_jsonb(g) END,
+	'at', timestamptz '2026-03-28Z' + g * interval '5 s', 'local', timestamp '2026-03-28' + g * interval '5 s',
+	'when', CASE WHEN g % 10000 = 5 THEN 'now' ELSE '2026-01-01' END)) AS doc FROM generate_series(0, 39999) g;
+CREATE FOREIGN TABLE events (id int, doc jsonb) SERVER lake OPTIONS (partition_by 'truncate(10000, id)');
+INSERT INTO events TABLE heap; SELECT bifang.flush('events'); ANALYZE events, heap
+END
+
+for my $query (q{SELECT date_trunc('hour', (doc ->> 'at')::timestamptz), count(*) FROM TBL GROUP BY 1},
+	q{SELECT (doc ->> 'at')::date, max((doc ->> 'local')::timestamptz) FROM TBL GROUP BY 1},
+	q{SELECT tag, count(*) FROM TBL, jsonb_array_elements_text(doc -> 'tags') tag GROUP BY 1},
+	q{SELECT tag, count(*) FROM TBL, jsonb_array_elements_text(doc -> 'tags') tag WHERE tag <> '1' GROUP BY 1})
+{
+	for my $zone ('UTC', 'Europe/Berlin')
+	{
+		sql("SET TimeZone = '$zone'");
+		is(third($query), 4, "the cache answers in $zone");
+		agrees($query);
+	}
+}
+
+my $latest = q{SELECT max((doc ->> 'when')::timestamptz) = now() FROM events};
+is(join(q{}, map { sql($latest) } 1 .. 4), 'tttt', 'a member that says "now" is read each time');
+
+my $window = q{SELECT doc ->> 'k', count(*) FROM TBL WHERE (doc ->> 'n')::int > %d GROUP BY 1};
+is(join(q{ }, map { answered(sprintf $window, $_) } 101 .. 104), '0 0 1 1', 'a moving window on a member keeps the file whose rows all pass');
+agrees(sprintf $window, $_) for 5, 105, 9999, 10_000, 24_000;
+
+sql(q{PREPARE keyed (jsonb) AS SELECT count(*) FROM events WHERE doc @> $1});
+sql(q{EXECUTE keyed ('{"k": 1}')}) for 1 .. 7;
+like(plan_of(q{EXECUTE keyed ('{"n": 77}')}), qr/Members:\ doc[.]n\n/x, 'a prepared statement whose pattern is a parameter keeps its members');
+like(plan_of(q{SELECT doc ->> 'k' FROM TBL UNION ALL SELECT doc ->> 'n' FROM TBL}), qr/Members:\ doc[.]k\n.*Members:\ doc[.]n\n/sx, 'so does a UNION ALL');
+like(plan_of(q{SELECT id FROM TBL WHERE doc @> jsonb_build_object('n', 77)}), qr/Members:\ doc[.]n\n/x, '... and a pattern that is built of constants');
+
+sql(<<'END');
+CREATE TYPE pair AS (a bigint, b bigint, s text, t text);
+CREATE FOREIGN TABLE structs (doc pair) SERVER lake;
+INSERT INTO structs SELECT (g % 10, g % 3, NULL, 'x' || g % 2)::pair FROM generate_series(1, 6000) g; SELECT bifang.flush('structs');
+CREATE FOREIGN TABLE declared (doc jsonb) SERVER lake OPTIONS (table 'structs');
+CREATE TABLE declared_heap AS SELECT to_jsonb(doc) AS doc FROM structs
+END
+agrees($_, 'declared', 'declared_heap')
+	for q{SELECT sum((doc ->> 'a')::int) FROM TBL}, q{SELECT count(*) FROM TBL WHERE doc ->> 'b' = '1' AND doc ->> 's' IS NULL},
+	q{SELECT doc ->> 't', jsonb_typeof(doc), count(doc ->> 's'), sum((doc ->> 'a')::int), sum((doc ->> 'b')::int) FROM TBL WHERE doc ? 'b' GROUP BY 1, 2};
+
+done_testing();
