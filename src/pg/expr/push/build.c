@@ -23,9 +23,6 @@ typedef struct Build
 	BifangPushMembers members;
 } Build;
 
-/* A longer list of values makes no predicate on a member. */
-#define MEMBER_VALUES_MAX 32
-
 static int
 array_size(Datum array)
 {
@@ -137,13 +134,13 @@ static BfPred *
 build_member(Build *b, const BifangCond *c, int32 field)
 {
 	const BifangPushValue *v = c->value < 0 ? NULL : list_nth(b->p->values, c->value);
-	BfPred *leaves[MEMBER_VALUES_MAX];
+	BfPred *leaves[BIFANG_MEMBER_VALUES_MAX];
 	ArrayIterator elements;
 	NullableDatum d;
 	int32 n = 0;
 
 	if (c->kind == BIFANG_COND_DISTINCT || (v != NULL && !v->known) ||
-		(c->kind == BIFANG_COND_ARRAY && array_size(v->datum) > MEMBER_VALUES_MAX))
+		(c->kind == BIFANG_COND_ARRAY && array_size(v->datum) > BIFANG_MEMBER_VALUES_MAX))
 		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (c->kind != BIFANG_COND_ARRAY)
 		return bifang_push_member(&b->members, field, c, v != NULL ? v->datum : 0);

@@ -219,6 +219,8 @@ compare_text(Place at, const BifangCond *c, Datum value)
 	const char *given = TextDatumGetCString(value);
 	const BfView view = {(const uint8 *) given, (uint32) strlen(given)};
 	int64_t number = 0;
+	const BfMemberPart part = bf_member_part_of(view, &number);
+	const int64_t decimal = number >> BF_MEMBER_DECIMAL_SHIFT;
 	BfPred *p;
 
 	if (c->kind == BIFANG_COND_LIKE || c->kind == BIFANG_COND_PREFIX)
@@ -227,8 +229,10 @@ compare_text(Place at, const BifangCond *c, Datum value)
 		p = bifang_push_compare(at.all->maker, &strings, c->cmp, value);
 	if (c->cmp.op != BF_PRED_EQ || c->member->call.is_lax)
 		return either(at, p, either(at, has_number(at), has_json(at, BOOLEANS)));
-	if (bf_member_part_of(view, &number) == BF_MEMBER_INTEGER)
+	if (part == BF_MEMBER_INTEGER)
 		p = either(at, p, integers_in(at, (BfNumberSpan){number, number}));
+	else if (part == BF_MEMBER_DECIMAL)
+		p = either(at, p, decimals_in(at, (BfNumberSpan){decimal, decimal}));
 	else if (strchr(given, '.') != NULL)
 		p = either(at, p, has(at, BF_MEMBER_DECIMAL));
 	return either(at, p,

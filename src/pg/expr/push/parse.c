@@ -115,6 +115,9 @@ match_member(const BifangPushParse *p, Node *node, BifangCond *c)
 {
 	BifangJsonUse use;
 
+	/* COLLATE and casts between text and varchar change no value. */
+	while (IsA(node, RelabelType) && (exprType(node) == TEXTOID || exprType(node) == VARCHAROID))
+		node = (Node *) ((RelabelType *) node)->arg;
 	if (!bifang_json_use((Expr *) node, &use) || !is_own_column(p, (Node *) use.source) ||
 		exprType((Node *) use.source) != JSONBOID)
 		return false;

@@ -66,6 +66,8 @@ extern bool bifang_pushdown_eval(BifangPushdown *p, bool explain);
 /* NULL: every row may match. Values are copied into the arena. */
 extern const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg);
+/* A longer list of values makes no predicate on a member. */
+#define BIFANG_MEMBER_VALUES_MAX 128
 /* Do the clauses make a predicate on members? `p` may be NULL. */
 extern bool bifang_pushdown_has_members(const BifangPushdown *p);
 /* Sets the filter's predicate on members, if the clauses have one. `p` may be NULL. */

@@ -176,6 +176,12 @@ bifang_members_tested(const BifangColumn *c, List *conditions)
 	return bifang_member_tree(u.paths);
 }
 
+bool
+bifang_members_suffice(Node *e, const Var *column)
+{
+	return !needs_all(e, &(Uses){column->varno, column->varattno});
+}
+
 static bool
 has_parameter(Node *node, void *context)
 {

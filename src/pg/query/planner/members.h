@@ -18,6 +18,9 @@ extern List *bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs
  * NULL if there are none. */
 extern const BfMemberTree *bifang_members_tested(const BifangColumn *c, List *conditions);
 
+/* Does the expression need only members of that column, or nothing of it? */
+extern bool bifang_members_suffice(Node *e, const Var *column);
+
 /* Is this a generic plan, in which a key, a pattern or a path is a parameter? It needs whole
  * documents, where a custom plan would not. */
 extern bool bifang_members_lack_parameters(PlannerInfo *root, const RelOptInfo *rel);

@@ -84,6 +84,8 @@ bifang_entry_scope(const RangeTblEntry *rte, const BifangScope *scope, BifangSco
 extern BifangSources bifang_sources_of(const BifangScope *scope, bool everywhere);
 /* Are there only small heap tables, functions and VALUES? */
 extern bool bifang_sources_are_small(const BifangSources *sources);
+/* Has it lake tables, and do all its scans in one statement see the same rows? */
+extern bool bifang_entry_is_stable_lake(const RangeTblEntry *rte);
 /* Might the query find the rows that have some value of `key` without a scan? */
 extern bool bifang_may_look_up(const BifangScope *scope, Node *key);
 /* Could WHERE CURRENT OF work with a cursor for it? */
@@ -143,6 +145,12 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
 									  bool limited, bool repeated);
 /* ctes.c: adds the conditions of their readers to the CTEs of the scope's query. */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
+
+/* first_rows.c */
+/* Does the query return whole documents, and take the first in the order of a member? */
+extern bool bifang_wants_first_documents(const Query *q);
+/* Where that pays, adds a condition that finds those rows by the member alone. */
+extern void bifang_find_first_documents(Query *q, BifangRewritePass *pass);
 
 /* Can the query return its first rows before it has read all? */
 extern bool bifang_query_streams(const Query *q);

@@ -24,6 +24,7 @@ has_subqueries(Node *node, void *context)
 	if (node == NULL || !IsA(node, Query))
 		return node != NULL && expression_tree_walker(node, has_subqueries, NULL);
 	return ((Query *) node)->hasSubLinks || ((Query *) node)->cteList != NIL ||
+		   bifang_wants_first_documents((Query *) node) ||
 		   query_tree_walker((Query *) node, has_subqueries, NULL, 0);
 }
 
@@ -50,6 +51,8 @@ visit(Node *node, const Visit *around)
 		!contain_volatile_functions((Node *) q->jointree))
 		bifang_rewrite_subqueries(&scope, around->pass, around->limited || q->limitCount != NULL,
 								  within.repeated);
+	if (!within.repeated)
+		bifang_find_first_documents(q, around->pass);
 	return false;
 }
 

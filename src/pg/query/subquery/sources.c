@@ -150,6 +150,28 @@ bifang_sources_are_small(const BifangSources *sources)
 	return true;
 }
 
+bool
+bifang_entry_is_stable_lake(const RangeTblEntry *rte)
+{
+	bool has_lake = false;
+	ListCell *lc;
+
+	foreach (lc, bifang_entry_tables(rte))
+	{
+		BifangOptions o;
+
+		if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_FOREIGN_TABLE)
+			continue;
+		if (!bifang_relation_is_ours(lfirst_oid(lc)))
+			return false;
+		bifang_options_get(lfirst_oid(lc), &o);
+		if (!bifang_options_own(&o))
+			return false;
+		has_lake = true;
+	}
+	return has_lake;
+}
+
 /* Look-ups ------------------------------------------------------------------------------------ */
 
 static bool

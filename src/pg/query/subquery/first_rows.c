@@ -1,0 +1,146 @@
+/*
+ * pg/query/subquery/first_rows.c: finds the first rows by members, before their whole documents are
+ * read; see internal.h.
+ *
+ *   SELECT doc FROM t WHERE c ORDER BY (doc->>'n')::int LIMIT 10
+ *
+ * gets this condition, which the first rows fulfil, and which cannot fail:
+ *
+ *   doc->>'n' IS NULL OR
+ *   doc->>'n' = ANY (ARRAY(SELECT doc->>'n' FROM t WHERE c ORDER BY (doc->>'n')::int LIMIT 10))
+ */
+#include "pg/query/subquery/internal.h"
+
+#include "catalog/pg_collation.h"
+#include "catalog/pg_operator.h"
+#include "catalog/pg_type.h"
+#include "utils/array.h"
+#include "utils/fmgroids.h"
+
+#include "pg/expr/json/use.h"
+#include "pg/expr/nodes.h"
+#include "pg/query/planner/members.h"
+#include "pg/server/settings.h"
+
+#define FIRST_ROWS_MAX 1000
+
+/* Of LIMIT or OFFSET. */
+static bool
+is_few(Node *count)
+{
+	const Const *k = bifang_constant((Expr *) eval_const_expressions(NULL, count));
+
+	return k != NULL && DatumGetInt64(k->constvalue) <= FIRST_ROWS_MAX;
+}
+
+/* Finds the outermost member of a jsonb column, as a text or as a jsonb. */
+static bool
+find_member(Node *node, Expr **found)
+{
+	BifangJsonUse use;
+
+	if (node == NULL)
+		return false;
+	if (!bifang_json_use((Expr *) node, &use) || use.call.is_lax || use.steps == NIL ||
+		(use.call.function != BF_JSON_AS_TEXT && use.call.function != BF_JSON_VALUE) ||
+		IsA(node, CoerceViaIO) || !IsA(use.source, Var) ||
+		((const Var *) use.source)->varlevelsup != 0 || exprType((Node *) use.source) != JSONBOID)
+		return expression_tree_walker(node, find_member, found);
+	*found = (Expr *) node;
+	return true;
+}
+
+static Expr *
+text_of(Expr *member)
+{
+	Const *path = makeConst(TEXTARRAYOID, -1, DEFAULT_COLLATION_OID, -1,
+							PointerGetDatum(construct_empty_array(TEXTOID)), false, false);
+
+	return exprType((Node *) member) == TEXTOID
+			   ? copyObject(member)
+			   : (Expr *) makeFuncExpr(F_JSONB_EXTRACT_PATH_TEXT, TEXTOID,
+									   list_make2(copyObject(member), path), DEFAULT_COLLATION_OID,
+									   DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
+}
+
+/* Returns NULL unless only the query's results need the whole document. */
+static Expr *
+ordering_member(const Query *q)
+{
+	List *keys = get_sortgrouplist_exprs(q->sortClause, q->targetList);
+	Expr *member = NULL;
+	BifangJsonUse use;
+
+	if (!find_member(linitial(keys), &member) || !bifang_json_use(member, &use))
+		return NULL;
+	return bifang_members_suffice((Node *) list_make2(keys, q->jointree), (Var *) use.source) &&
+				   !bifang_members_suffice((Node *) q->targetList, (Var *) use.source)
+			   ? member
+			   : NULL;
+}
+
+bool
+bifang_wants_first_documents(const Query *q)
+{
+	return q->commandType == CMD_SELECT && q->sortClause != NIL && q->limitCount != NULL &&
+		   bifang_top_n && bifang_member_columns && list_length(q->rtable) == 1 &&
+		   linitial_node(RangeTblEntry, q->rtable)->rtekind == RTE_RELATION &&
+		   linitial_node(RangeTblEntry, q->rtable)->tablesample == NULL && !q->hasAggs &&
+		   !q->hasWindowFuncs && !q->hasTargetSRFs && !q->hasSubLinks && q->groupClause == NIL &&
+		   q->groupingSets == NIL && q->havingQual == NULL && q->distinctClause == NIL &&
+		   q->rowMarks == NIL && q->cteList == NIL && ordering_member(q) != NULL;
+}
+
+/* Returns the text of the member in each of the query's rows, as an array. */
+static SubLink *
+first_texts(const Query *q, Expr *member)
+{
+	Query *first = copyObject(unconstify(Query *, q));
+	List *targets = list_make1(makeTargetEntry(text_of(member), 1, pstrdup("member"), false));
+	SubLink *link = makeNode(SubLink);
+	ListCell *lc;
+
+	foreach (lc, first->targetList)
+	{
+		TargetEntry *key = lfirst(lc);
+
+		if (key->ressortgroupref == 0)
+			continue;
+		key->resno = (AttrNumber) (list_length(targets) + 1);
+		key->resjunk = true;
+		targets = lappend(targets, key);
+	}
+	first->targetList = targets;
+	IncrementVarSublevelsUp((Node *) first, 1, 1);
+	link->subLinkType = ARRAY_SUBLINK;
+	link->subselect = (Node *) first;
+	link->location = -1;
+	return link;
+}
+
+void
+bifang_find_first_documents(Query *q, BifangRewritePass *pass)
+{
+	ScalarArrayOpExpr *among;
+	Expr *member;
+
+	if (!bifang_wants_first_documents(q) || !is_few(q->limitCount) ||
+		(q->limitOffset != NULL && !is_few(q->limitOffset)) ||
+		contain_volatile_functions((Node *) q) ||
+		!bifang_entry_is_stable_lake(linitial(q->rtable)))
+		return;
+	member = ordering_member(q);
+	among = makeNode(ScalarArrayOpExpr);
+	among->opno = TextEqualOperator;
+	among->opfuncid = F_TEXTEQ;
+	among->useOr = true;
+	among->inputcollid = DEFAULT_COLLATION_OID;
+	among->args = list_make2(text_of(member), first_texts(q, member));
+	among->location = -1;
+	q->jointree->quals = make_and_qual(
+		q->jointree->quals,
+		(Node *) make_orclause(
+			list_make2(bifang_null_test((Node *) text_of(member), IS_NULL), among)));
+	q->hasSubLinks = true;
+	pass->changed = true;
+}
