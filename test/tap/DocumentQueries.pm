@@ -343,6 +343,15 @@ SELECT to_char((doc ->> 'at')::timestamptz, 'YYYY HH24'), extract(dow FROM (doc 
 SELECT doc @> jsonb_build_object('o', jsonb_build_object('a', 1), 'tags', jsonb_build_array('open')), doc -> 'scales' = to_jsonb(1.5), sum(id) FROM TBL GROUP BY 1, 2
 SELECT d ->> 'state', v ->> 'a', count(*) FROM (SELECT doc, doc -> 'o' FROM TBL UNION ALL SELECT doc -> 'o', doc FROM TBL WHERE id < 99) u (d, v) GROUP BY 1, 2
 SELECT g, (SELECT count(*) FROM TBL WHERE doc -> 'o' ->> 'a' = g::text), (SELECT max(doc ->> 'state') FROM TBL WHERE k = g) FROM generate_series(1, 4) g
+SELECT doc FROM TBL WHERE doc ->> 'scales' IN ('1.50', '-0.5', '0.0', '0.0000001', '1.23456789') AND k < 20
+SELECT * FROM TBL ORDER BY (doc ->> 'price')::numeric DESC NULLS LAST, id LIMIT 7 OFFSET 3
+SELECT doc, id FROM TBL WHERE doc ->> 'turns' = '3' ORDER BY doc['o']['a'], 2 DESC LIMIT 100
+SELECT t FROM TBL t WHERE doc ? 'at' ORDER BY (doc ->> 'at')::timestamptz DESC FETCH FIRST 2 ROWS WITH TIES
+SELECT g, (SELECT array_agg(doc ORDER BY id) FROM (SELECT id, doc FROM TBL WHERE k > g ORDER BY doc ->> 'name' DESC, id LIMIT 3) q) FROM generate_series(1, 3) g
+SELECT * FROM generate_series(1, 3) g, LATERAL (SELECT doc FROM TBL WHERE k = g ORDER BY (doc -> 'seq')::int * g NULLS LAST, id LIMIT 2) l
+SELECT doc FROM TBL WHERE id <> 0 AND jsonb_typeof(doc -> 'x1') = 'number' ORDER BY (doc ->> 'x1')::int, id LIMIT 5
+SELECT id FROM TBL WHERE (doc ->> 'name') COLLATE "C" > 'a' AND (doc ->> 'state')::varchar <> 'open'
+SELECT doc FROM TBL WHERE jsonb_path_exists(doc, '$.o.p') ORDER BY doc ->> 'num', id LIMIT 5
 SELECT count(*) FROM TBL WHERE (doc ->> 'x1')::int > 100
 SELECT count(*) FROM TBL, jsonb_array_elements(doc -> 'nums')
 END

@@ -6,8 +6,8 @@
  *
  * gets this condition, which the first rows fulfil, and which cannot fail:
  *
- *   doc->>'n' IS NULL OR
  *   doc->>'n' = ANY (ARRAY(SELECT doc->>'n' FROM t WHERE c ORDER BY (doc->>'n')::int LIMIT 10))
+ *   OR doc->>'n' IS NULL
  */
 #include "pg/query/subquery/internal.h"
 
@@ -19,18 +19,19 @@
 
 #include "pg/expr/json/use.h"
 #include "pg/expr/nodes.h"
+#include "pg/expr/push/pushdown.h"
 #include "pg/query/planner/members.h"
 #include "pg/server/settings.h"
 
-#define FIRST_ROWS_MAX 1000
-
-/* Of LIMIT or OFFSET. */
-static bool
-is_few(Node *count)
+/* Of LIMIT or OFFSET; too many if it is not known. */
+static int64
+number_of(Node *count)
 {
 	const Const *k = bifang_constant((Expr *) eval_const_expressions(NULL, count));
 
-	return k != NULL && DatumGetInt64(k->constvalue) <= FIRST_ROWS_MAX;
+	return k == NULL || (uint64) DatumGetInt64(k->constvalue) > PG_INT32_MAX
+			   ? PG_INT32_MAX
+			   : DatumGetInt64(k->constvalue);
 }
 
 /* Finds the outermost member of a jsonb column, as a text or as a jsonb. */
@@ -63,20 +64,30 @@ text_of(Expr *member)
 									   DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
 }
 
-/* Returns NULL unless only the query's results need the whole document. */
+/* Returns NULL unless only the query's results need the whole document. Uses are recognized only in
+ * simplified expressions. */
 static Expr *
 ordering_member(const Query *q)
 {
-	List *keys = get_sortgrouplist_exprs(q->sortClause, q->targetList);
+	List *targets = (List *) eval_const_expressions(NULL, (Node *) q->targetList);
+	List *keys = get_sortgrouplist_exprs(q->sortClause, targets);
+	Node *conditions = eval_const_expressions(NULL, q->jointree->quals);
 	Expr *member = NULL;
 	BifangJsonUse use;
 
 	if (!find_member(linitial(keys), &member) || !bifang_json_use(member, &use))
 		return NULL;
-	return bifang_members_suffice((Node *) list_make2(keys, q->jointree), (Var *) use.source) &&
-				   !bifang_members_suffice((Node *) q->targetList, (Var *) use.source)
+	return bifang_members_suffice((Node *) list_make2(keys, conditions), (Var *) use.source) &&
+				   !bifang_members_suffice((Node *) targets, (Var *) use.source)
 			   ? member
 			   : NULL;
+}
+
+static bool
+has_document(Node *node, void *context)
+{
+	return node != NULL && (IsA(node, Var) ? exprType(node) == JSONBOID
+										   : expression_tree_walker(node, has_document, NULL));
 }
 
 bool
@@ -88,12 +99,13 @@ bifang_wants_first_documents(const Query *q)
 		   linitial_node(RangeTblEntry, q->rtable)->tablesample == NULL && !q->hasAggs &&
 		   !q->hasWindowFuncs && !q->hasTargetSRFs && !q->hasSubLinks && q->groupClause == NIL &&
 		   q->groupingSets == NIL && q->havingQual == NULL && q->distinctClause == NIL &&
-		   q->rowMarks == NIL && q->cteList == NIL && ordering_member(q) != NULL;
+		   q->rowMarks == NIL && q->cteList == NIL &&
+		   has_document(get_sortgroupclause_expr(linitial(q->sortClause), q->targetList), NULL);
 }
 
-/* Returns the text of the member in each of the query's rows, as an array. */
+/* Returns the text of the member in each of the first `n` rows, as an array. */
 static SubLink *
-first_texts(const Query *q, Expr *member)
+first_texts(const Query *q, Expr *member, int64 n)
 {
 	Query *first = copyObject(unconstify(Query *, q));
 	List *targets = list_make1(makeTargetEntry(text_of(member), 1, pstrdup("member"), false));
@@ -111,6 +123,9 @@ first_texts(const Query *q, Expr *member)
 		targets = lappend(targets, key);
 	}
 	first->targetList = targets;
+	first->limitOffset = NULL;
+	first->limitCount = (Node *) makeConst(INT8OID, -1, InvalidOid, sizeof n, Int64GetDatum(n),
+										   false, FLOAT8PASSBYVAL);
 	IncrementVarSublevelsUp((Node *) first, 1, 1);
 	link->subLinkType = ARRAY_SUBLINK;
 	link->subselect = (Node *) first;
@@ -123,24 +138,25 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 {
 	ScalarArrayOpExpr *among;
 	Expr *member;
+	int64 n;
 
-	if (!bifang_wants_first_documents(q) || !is_few(q->limitCount) ||
-		(q->limitOffset != NULL && !is_few(q->limitOffset)) ||
-		contain_volatile_functions((Node *) q) ||
-		!bifang_entry_is_stable_lake(linitial(q->rtable)))
+	if (!bifang_wants_first_documents(q) || !bifang_entry_is_stable_lake(linitial(q->rtable)) ||
+		contain_volatile_functions((Node *) q))
 		return;
-	member = ordering_member(q);
+	n = number_of(q->limitCount) + (q->limitOffset == NULL ? 0 : number_of(q->limitOffset));
+	if (n > BIFANG_MEMBER_VALUES_MAX || (member = ordering_member(q)) == NULL)
+		return;
 	among = makeNode(ScalarArrayOpExpr);
 	among->opno = TextEqualOperator;
 	among->opfuncid = F_TEXTEQ;
 	among->useOr = true;
 	among->inputcollid = DEFAULT_COLLATION_OID;
-	among->args = list_make2(text_of(member), first_texts(q, member));
+	among->args = list_make2(text_of(member), first_texts(q, member, n));
 	among->location = -1;
-	q->jointree->quals = make_and_qual(
-		q->jointree->quals,
-		(Node *) make_orclause(
-			list_make2(bifang_null_test((Node *) text_of(member), IS_NULL), among)));
+	q->jointree->quals =
+		make_and_qual(q->jointree->quals,
+					  (Node *) make_orclause(
+						  list_make2(among, bifang_null_test((Node *) text_of(member), IS_NULL))));
 	q->hasSubLinks = true;
 	pass->changed = true;
 }

@@ -147,7 +147,7 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
 /* first_rows.c */
-/* Does the query return whole documents, and take the first in the order of a member? */
+/* Does the query take the first rows of one table, in an order that depends on a document? */
 extern bool bifang_wants_first_documents(const Query *q);
 /* Where that pays, adds a condition that finds those rows by the member alone. */
 extern void bifang_find_first_documents(Query *q, BifangRewritePass *pass);

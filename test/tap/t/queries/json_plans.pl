@@ -58,6 +58,10 @@ like(plan_of(q{EXECUTE keyed ('{"n": 77}')}), qr/Members:\ doc[.]n\n/x, 'a prepa
 like(plan_of(q{SELECT doc ->> 'k' FROM TBL UNION ALL SELECT doc ->> 'n' FROM TBL}), qr/Members:\ doc[.]k\n.*Members:\ doc[.]n\n/sx, 'so does a UNION ALL');
 like(plan_of(q{SELECT id FROM TBL WHERE doc @> jsonb_build_object('n', 77)}), qr/Members:\ doc[.]n\n/x, '... and a pattern that is built of constants');
 
+my $newest = q{SELECT * FROM TBL ORDER BY doc ->> 'at' DESC LIMIT 3};
+like(plan_of($newest), qr/InitPlan.*Members\ from\ Columns:\ doc[.]at\n.*row\ groups=1\ /sx, 'the first documents are found by their member');
+agrees($newest);
+
 sql(<<'END');
 CREATE TYPE pair AS (a bigint, b bigint, s text, t text);
 CREATE FOREIGN TABLE structs (doc pair) SERVER lake;
