@@ -161,3 +161,35 @@ TEST(exec_data_files_fail)
 	REQUIRE_OK(host->list(host, test_path("data"), count_name, &n_files, &test_err));
 	EXPECT_EQ(n_files, 1);
 }
+
+/* One batch has row groups for a footer of 100 MB, which no reader of ours would take. */
+TEST(exec_data_files_end_at_a_large_footer)
+{
+	BfArena *a = test_arena();
+	BfField long_names[] = {fields[0], fields[1]};
+	Names names = {0, false};
+	BfParquetWriteOptions options = bf_parquet_write_defaults;
+	BfDataFilesWhat what = {.schema = &(BfSchema){.n_fields = 2, .fields = long_names},
+							.parquet = &options,
+							.target_bytes = INT64_MAX,
+							.name = next_name,
+							.arg = &names};
+	const BfDataFile *files;
+	BfDataFiles *d;
+	int32_t n;
+
+	long_names[1].name = bf_arena_printf(a, "%100000d", 1);
+	options.row_group_rows = 1;
+	REQUIRE_OK(bf_data_files_new(a, &what, &d, &test_err));
+	REQUIRE_OK(bf_data_files_write(d, batch_of(a, 0, 1000), &test_err));
+	REQUIRE_OK(bf_data_files_write(d, batch_of(a, 1000, 10), &test_err));
+	REQUIRE_OK(bf_data_files_end(d, &test_err));
+	files = bf_data_files_all(d, &n);
+	EXPECT_EQ(rows_in(files[0].path), 1000);
+	EXPECT_EQ(n, 2);
+
+	options.n_keys = 1;
+	options.keys = options.key_values = &(const char *){bf_arena_printf(a, "%*d", 32 << 20, 1)};
+	REQUIRE_OK(bf_data_files_write(d, batch_of(a, 0, 1), &test_err));
+	EXPECT_FAIL(bf_data_files_end(d, &test_err), BF_ERR_LIMIT, -1);
+}

@@ -142,7 +142,8 @@ bf_data_files_writer(BfDataFiles *d, BfParquetWriter **out, BfError *err)
 BfStatus
 bf_data_files_written(BfDataFiles *d, BfError *err)
 {
-	if (bf_parquet_writer_bytes(d->writer) >= d->what.target_bytes)
+	if (bf_parquet_writer_bytes(d->writer) >= d->what.target_bytes ||
+		bf_parquet_writer_is_full(d->writer))
 		return bf_data_files_end(d, err);
 	return BF_OK;
 }

@@ -24,7 +24,7 @@ typedef struct BfDataFilesWhat
 {
 	const BfSchema *schema;				  /* of the batches, with the field ids of the table */
 	const BfParquetWriteOptions *parquet; /* NULL = its defaults */
-	int64_t target_bytes;				  /* a file ends when it has about as many */
+	int64_t target_bytes;				  /* a file ends at about as many, or at a large footer */
 	BfStore *store;						  /* may be NULL for local paths */
 										  /* The next file's path; what it points to stays. */
 	BfStatus (*name)(void *arg, const char **path, BfError *err);

@@ -7,10 +7,13 @@
  * Of a chunk that was written only bytes are kept: its ColumnMetaData and its indexes as they will
  * stand in the file.
  */
+#include "parquet/parquet.h"
 #include "parquet/write/internal.h"
 
 #define ROW_GROUPS_MAX INT16_MAX
 #define KEPT_BYTES_MAX ((size_t) 1 << 30)
+/* What a ColumnChunk has beside its ColumnMetaData, at most. */
+#define CHUNK_EXTRA_BYTES 40
 
 /* Where in the buffers the parts of a chunk are; no bytes: it has none. */
 typedef struct ChunkParts
@@ -85,6 +88,24 @@ size_t
 bfi_footer_bytes(const BfiFooterOut *f)
 {
 	return f->metas->len + f->column_indexes->len + f->offset_indexes->len + 256;
+}
+
+bool
+bfi_footer_is_large(const BfiFooterOut *f, size_t directory_bytes)
+{
+	const size_t large = bf_parquet_default_limits.footer_bytes_max / 4;
+
+	return f->metas->len + f->chunks->len / sizeof(ChunkParts) * CHUNK_EXTRA_BYTES >= large ||
+		   directory_bytes >= large || bfi_footer_row_groups(f) > ROW_GROUPS_MAX / 2;
+}
+
+static BfStatus
+check_readable(size_t footer_bytes, BfError *err)
+{
+	if (footer_bytes > bf_parquet_default_limits.footer_bytes_max)
+		BF_FAIL(err, BF_ERR_LIMIT, "the footer would have more than the %zu bytes that can be read",
+				bf_parquet_default_limits.footer_bytes_max);
+	return BF_OK;
 }
 
 BfStatus
@@ -416,6 +437,7 @@ bfi_footer_row_group(BfParquetWriter *w, BfError *err)
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		BF_TRY(keep_chunk(w, &w->columns[i], &at[i], err));
 	bf_arena_rewind(w->scratch.arena, mark);
+	BF_TRY(check_readable(w->footer->metas->len, err));
 	return bf_buffer_append(w->footer->groups, &g, sizeof g, err);
 }
 
@@ -575,6 +597,7 @@ bfi_footer_make(BfParquetWriter *w, BfView *footer, BfError *err)
 	BF_ASSERT(w->group_rows == 0 || w->failed);
 	out->len = 0;
 	BF_TRY(put_file_meta(w, column_indexes, offset_indexes, out, err));
+	BF_TRY(check_readable(out->len, err));
 	*footer = (BfView){out->data, (uint32_t) out->len};
 	return BF_OK;
 }

@@ -2,6 +2,7 @@
  */
 #include "parquet/write/writer.h"
 
+#include "base/minmax.h"
 #include "parquet/write/internal.h"
 #include "parquet/write/variant.h"
 
@@ -138,6 +139,22 @@ held_bytes(const BfParquetWriter *w)
 	return n;
 }
 
+bool
+bf_parquet_writer_is_full(const BfParquetWriter *w)
+{
+	return w->footer != NULL && bfi_footer_is_large(w->footer, bfi_directory_bytes(w->directory));
+}
+
+/* The rows that still come into a full file must add little to its footer. */
+static void
+enlarge_row_groups(BfParquetWriteOptions *o)
+{
+	const BfParquetWriteOptions *usual = &bf_parquet_write_defaults;
+
+	o->row_group_rows = BF_MAX(o->row_group_rows, usual->row_group_rows);
+	o->row_group_bytes = BF_MAX(o->row_group_bytes, usual->row_group_bytes);
+}
+
 BfStatus
 bfi_row_group_end(BfParquetWriter *w, BfError *err)
 {
@@ -147,6 +164,8 @@ bfi_row_group_end(BfParquetWriter *w, BfError *err)
 			return bf_error_column(err, w->leaves[i].path[0]);
 	BF_TRY(bfi_footer_row_group(w, err));
 	BF_TRY(bfi_directory_row_group(w, err));
+	if (bf_parquet_writer_is_full(w))
+		enlarge_row_groups(&w->options);
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		bfi_column_begin(w, &w->columns[i]);
 	w->expected_rows = w->group_rows;

@@ -25,7 +25,8 @@
  * After a failure the writer can't be used, and what went to the output is no file. BF_ERR_VALUE: a
  * value does not fit its type (a NULL in a required field, a decimal with too many digits);
  * BF_ERR_UNSUPPORTED: a type that we don't write (structs without fields);
- * BF_ERR_LIMIT: a page beyond 1 GiB, or more pages or row groups than the format can count.
+ * BF_ERR_LIMIT: a page beyond 1 GiB, more pages or row groups than the format can count, or a
+ * footer that our reader would refuse.
  */
 #ifndef BF_PARQUET_WRITE_WRITER_H
 #define BF_PARQUET_WRITE_WRITER_H
@@ -123,6 +124,10 @@ extern int64_t bf_parquet_writer_rows(const BfParquetWriter *w);
 /* How long the file would be if it were closed now, about: for whoever begins another one at some
  * size. */
 extern int64_t bf_parquet_writer_bytes(const BfParquetWriter *w);
+/* The footer or the directory of members has a quarter of the bytes that a reader takes, or the
+ * file has half of the row groups that it can count. The caller should close it. If more rows come,
+ * their row groups have at least the default sizes. */
+extern bool bf_parquet_writer_is_full(const BfParquetWriter *w);
 
 /* Of a leaf column in the whole file: what Iceberg's manifests have. The first leaf of a variant at
  * the top of the schema stands for all of it, and has bounds without values if it is shredded. */
