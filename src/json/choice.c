@@ -29,6 +29,8 @@
 /* An escape takes at most six bytes for one. */
 #define KEY_BYTES_MAX (6 * BF_CHOICE_NAME_BYTES_MAX + 2)
 
+const BfMemberLimits bf_member_widest_limits = {BF_CHOICE_MEMBERS_MAX, RARITY_MAX, UINT32_MAX};
+
 typedef struct Path
 {
 	BfView name;
@@ -149,6 +151,16 @@ is_worth_a_column(const Trie *t, const Path *p, int32_t n, int32_t n_sampled)
 		   p->counts.bytes <= count * MEAN_BYTES_MAX;
 }
 
+static bool
+keeps_limits(const Trie *t, const Path *p, int32_t n_sampled, BfMemberLimits limits)
+{
+	uint32_t path_bytes = 0;
+
+	for (const Path *step = p; step->parent >= 0; step = &t->paths[step->parent])
+		path_bytes += step->name.len;
+	return (int64_t) p->counts.n * limits.rarity >= n_sampled && path_bytes <= limits.path_bytes;
+}
+
 /* An object comes before its members, because it is at least as frequent. */
 static int
 compare_frequencies(const void *x, const void *y)
@@ -186,7 +198,7 @@ add_nodes(BfArena *a, Trie *t, Path *p, Path *const *chosen, int32_t n_chosen, B
 }
 
 static BfStatus
-choose(BfArena *a, Trie *t, const BfView *documents, int32_t n, int32_t members_max,
+choose(BfArena *a, Trie *t, const BfView *documents, int32_t n, BfMemberLimits limits,
 	   BfMemberChoice *out, BfError *err)
 {
 	const int32_t n_sampled = BF_MIN(n, BF_MAX(SAMPLE_MIN, BF_MIN(SAMPLE_MAX, n / 4)));
@@ -203,10 +215,11 @@ choose(BfArena *a, Trie *t, const BfView *documents, int32_t n, int32_t members_
 	}
 	BF_NEW_RAW(t->arena, chosen, t->n, err);
 	for (int32_t i = 1; i < t->n && t->paths[0].counts.kinds[BF_JSON_OBJECT] * 2 >= n_sampled; i++)
-		if (is_worth_a_column(t, &t->paths[i], n, n_sampled))
+		if (is_worth_a_column(t, &t->paths[i], n, n_sampled) &&
+			keeps_limits(t, &t->paths[i], n_sampled, limits))
 			chosen[n_chosen++] = &t->paths[i];
 	bf_sort(chosen, (size_t) n_chosen, sizeof(Path *), compare_frequencies);
-	n_chosen = BF_MIN(n_chosen, members_max);
+	n_chosen = BF_MIN(n_chosen, limits.members);
 	bf_sort(chosen, (size_t) n_chosen, sizeof(Path *), compare_names);
 	*out = (BfMemberChoice){0};
 	BF_NEW(a, out->tree.nodes, n_chosen + 1, err);
@@ -215,16 +228,16 @@ choose(BfArena *a, Trie *t, const BfView *documents, int32_t n, int32_t members_
 }
 
 BfStatus
-bf_member_choose(BfArena *a, const BfView *documents, int32_t n, int32_t members_max,
+bf_member_choose(BfArena *a, const BfView *documents, int32_t n, BfMemberLimits limits,
 				 BfMemberChoice *out, BfError *err)
 {
 	Trie t = {0};
 	BfStatus status;
 
-	BF_ASSERT(n >= 0 && members_max >= 0 && members_max <= BF_CHOICE_MEMBERS_MAX);
+	BF_ASSERT(n >= 0 && limits.members >= 0 && limits.members <= BF_CHOICE_MEMBERS_MAX);
 	BF_TRY_PTR(a, t.arena, bf_arena_new(bf_arena_host(a), "paths of documents", SCRATCH_BYTES_MAX),
 			   err);
-	status = choose(a, &t, documents, n, members_max, out, err);
+	status = choose(a, &t, documents, n, limits, out, err);
 	bf_arena_free(t.arena);
 	return status;
 }

@@ -7,7 +7,7 @@
  *     with more than 768 different keys, 1 in 64 must have it.
  *   - It lies at most 8 keys deep, and its key has at most 255 bytes.
  *   - Its values that are no objects have at most 512 bytes on average.
- *   - It is among the `members_max` most frequent of those members.
+ *   - It keeps the caller's limits, and is among the most frequent of those members.
  *
  * Nothing is chosen from fewer than 200 documents, or if most of them are no objects. The choice
  * depends only on the documents and their order, and its memory is bounded whatever keys they have.
@@ -41,10 +41,20 @@ typedef struct BfMemberChoice
 	BfMemberCounts *counts; /* by node */
 } BfMemberChoice;
 
-/* Chooses at most members_max <= BF_CHOICE_MEMBERS_MAX members of n texts, which need not be JSON.
- * The result lives in `a` and borrows nothing. */
+typedef struct BfMemberLimits
+{
+	int32_t members;	 /* at most BF_CHOICE_MEMBERS_MAX */
+	int32_t rarity;		 /* 1 in so many documents must have a member */
+	uint32_t path_bytes; /* of all keys that lead to a member */
+} BfMemberLimits;
+
+/* They add nothing to the rules above. */
+extern const BfMemberLimits bf_member_widest_limits;
+
+/* Chooses members of n texts, which need not be JSON. The result lives in `a` and borrows nothing.
+ */
 extern BfStatus
-bf_member_choose(BfArena *a, const BfView *documents, int32_t n, int32_t members_max,
+bf_member_choose(BfArena *a, const BfView *documents, int32_t n, BfMemberLimits limits,
 				 BfMemberChoice *out, BfError *err) BF_MUST_CHECK;
 
 #endif

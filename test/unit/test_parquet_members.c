@@ -307,7 +307,7 @@ TEST(parquet_members_choice)
 		Docs d;
 
 		REQUIRE_OK(make_alike(a, cases[i].format, cases[i].n, cases[i].period, &d));
-		REQUIRE_OK(bf_member_choose(a, d.texts, d.n, BF_CHOICE_MEMBERS_MAX, &c, &test_err));
+		REQUIRE_OK(bf_member_choose(a, d.texts, d.n, bf_member_widest_limits, &c, &test_err));
 		EXPECT_EQ(c.tree.n - 1, cases[i].n_members);
 		EXPECT_EQ(c.tree.nodes[0].n_nodes, c.tree.n);
 	}

@@ -205,6 +205,54 @@ TEST(parquet_write_variant_statistics)
 	EXPECT_EQ(m.stats[VARIANT_PARTS - 2].null_count, 300);
 }
 
+/* Writes n copies of a column whose documents have `n_keys` of `period` keys. Returns the number of
+ * shredded members. */
+static int32_t
+members_of(int32_t n_columns, int key_bytes, int n_keys, int period)
+{
+	BfArena *a = test_arena();
+	BfParquetWriteOptions o = bf_parquet_write_defaults;
+	BfField fields[8];
+	const BfSchema schema = {.n_fields = n_columns, .fields = fields};
+	BfParquetWritten written;
+	BfParquetWriter *w;
+	BfBuffer *bytes;
+	BfBatch *b;
+
+	o.shreds_variants = true;
+	for (int32_t c = 0; c < n_columns; c++)
+		fields[c] = (BfField){.name = bf_arena_printf(a, "c%d", c), .type = BF_TYPE(VARIANT)};
+	if (bf_batch_new(a, fields, n_columns, &b, &test_err) != BF_OK)
+		return -1;
+	for (; b->n_rows < 1000; b->cols->n = ++b->n_rows)
+	{
+		const char *text = "";
+
+		for (int k = 0; k < n_keys; k++)
+			text = bf_arena_printf(a, "%s,\"%*d\":1", text, key_bytes,
+								   (b->n_rows * n_keys + k) % period);
+		b->cols->data.view[b->n_rows] = view_of(bf_arena_printf(a, "{%s}", text + 1));
+		bf_validity_set(b->cols->validity, b->n_rows, true);
+	}
+	for (int32_t c = 1; c < n_columns; c++)
+		b->cols[c] = b->cols[0];
+	if (bf_buffer_new(a, 1 << 26, &bytes, &test_err) != BF_OK ||
+		bf_parquet_writer_new(a, bf_output_buffer(bytes), &schema, &o, &w, &test_err) != BF_OK ||
+		bf_parquet_writer_write(w, b, &test_err) != BF_OK ||
+		bf_parquet_writer_close(w, &written, &test_err) != BF_OK)
+		return -1;
+	return written.n_columns / 2 - n_columns;
+}
+
+TEST(parquet_write_variant_members_are_bounded)
+{
+	EXPECT_EQ(members_of(1, 1, 10, 300), 256);
+	EXPECT_EQ(members_of(8, 1, 10, 300), 512);
+	EXPECT_EQ(members_of(1, 1, 1, 40), 0);
+	EXPECT_EQ(members_of(1, 128, 1, 1), 1);
+	EXPECT_EQ(members_of(1, 129, 1, 1), 0);
+}
+
 /* Another writer may leave an integer beside a narrower column of integers. */
 TEST(parquet_write_variant_beside_narrow_column)
 {

@@ -186,13 +186,13 @@ choose(BfArena *a, const BfView *texts, int32_t n_rows, BfMemberChoice *out, BfE
 	while (n < n_rows && texts[n].ptr != NULL)
 		n++;
 	if (n == n_rows)
-		return bf_member_choose(a, texts, n, BF_CHOICE_MEMBERS_MAX, out, err);
+		return bf_member_choose(a, texts, n, bf_member_widest_limits, out, err);
 	BF_NEW_RAW(a, values, n_rows, err);
 	n = 0;
 	for (int32_t row = 0; row < n_rows; row++)
 		if (texts[row].ptr != NULL)
 			values[n++] = texts[row];
-	return bf_member_choose(a, values, n, BF_CHOICE_MEMBERS_MAX, out, err);
+	return bf_member_choose(a, values, n, bf_member_widest_limits, out, err);
 }
 
 BfStatus

@@ -6,6 +6,7 @@
  * portions, which makes their vectors flat and the file independent of how they were batched.
  * Variants inside structs, lists and maps are not shredded.
  */
+#include "base/minmax.h"
 #include "json/choice.h"
 #include "parquet/write/internal.h"
 #include "parquet/write/variant.h"
@@ -14,8 +15,13 @@
 #define FIRST_BYTES ((size_t) 8 << 20)
 #define PORTION_BYTES ((size_t) 1 << 20)
 #define BYTES_MAX ((size_t) 1 << 30)
-/* Every reader pays for each column whenever it wants a whole document. */
-#define MEMBERS_MAX 256
+/* A member costs the writer, and every reader of whole documents, time in each row, also in the
+ * rows that lack it. Its columns hold buffers, and each of their chunks has its path in the footer.
+ */
+#define COLUMN_MEMBERS_MAX 256
+#define FILE_MEMBERS_MAX 512
+#define RARITY_MAX 32
+#define PATH_BYTES_MAX 128
 /* Held rows are taken to become this many times smaller in the file. */
 #define COMPRESSION 4
 
@@ -31,6 +37,7 @@ struct BfiVariantRows
 	BfBatch *unpacked;
 	BfArena *scratch; /* owned; of one batch */
 	BfiVariantDocument document;
+	int32_t n_members; /* that the variants have got so far */
 };
 
 static bool
@@ -82,10 +89,22 @@ unpack(BfiVariantRows *r, size_t *row, BfError *err)
 
 /* ---- choosing columns ---- */
 
+/* The variants from `column` on have equal shares of the members that earlier ones have left. */
+static int32_t
+share_of_members(const BfiVariantRows *r, int32_t column)
+{
+	int32_t n = 1;
+
+	for (int32_t i = column + 1; i < r->schema->n_fields; i++)
+		n += r->schema->fields[i].type.kind == BF_KIND_VARIANT;
+	return BF_MIN(COLUMN_MEMBERS_MAX, (FILE_MEMBERS_MAX - r->n_members) / n);
+}
+
 static BfStatus
 choose_members(BfiVariantRows *r, int32_t column, BfField *group, BfError *err)
 {
 	const BfVector *texts = &r->unpacked->cols[column];
+	const BfMemberLimits limits = {share_of_members(r, column), RARITY_MAX, PATH_BYTES_MAX};
 	BfMemberChoice choice;
 	BfView *sample;
 	int32_t n = 0;
@@ -99,7 +118,8 @@ choose_members(BfiVariantRows *r, int32_t column, BfField *group, BfError *err)
 			if (bf_valid(texts->validity, i))
 				sample[n++] = texts->data.view[i];
 	}
-	BF_TRY(bf_member_choose(r->scratch, sample, n, MEMBERS_MAX, &choice, err));
+	BF_TRY(bf_member_choose(r->scratch, sample, n, limits, &choice, err));
+	r->n_members += choice.tree.n - 1;
 	return bfi_variant_columns(r->arena, &r->document, &choice.tree, sample, n, group, err);
 }
 
