@@ -473,6 +473,13 @@ extern int32_t bfi_column_room(const BfiColumn *c);
 /* The bytes of text that batches may have to copy out of the chunk's pages, at most
  * BFI_WIDE_BYTES + 1. */
 extern int64_t bfi_wide_chunk_bytes(const BfiLeaf *leaf, const BfiColumnMetaData *m);
+/* The pages of text that a batch of wide rows spans, and the text that is made of its variants. */
+#define BFI_BATCH_TEXT_BYTES ((int64_t) 8 << 20)
+/* The rows of the first batch that makes text of variants. */
+#define BFI_VARIANT_FIRST_ROWS 32
+/* The last batch could have `room` rows, and its n rows gave so many bytes of text of variants.
+ * Returns the rows that the next one may have. */
+extern int32_t bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes);
 /* Lowers *n so that the pages of a flat column's rows from `row` on have about bytes_max bytes at
  * most, or are one page. `row` never goes back. */
 extern BfStatus
@@ -592,6 +599,8 @@ extern BfStatus bfi_nested_seek(BfiNested *t, int64_t row, BfError *err) BF_MUST
 extern int64_t bfi_nested_items_per_row(const BfiNested *t);
 /* The sum of text_bytes over its leaves. */
 extern int64_t bfi_nested_text_bytes(const BfiNested *t);
+/* The rows that the next batch may have, for the texts of its variants. */
+extern int32_t bfi_nested_variant_room(const BfiNested *t);
 extern const BfVector *bfi_nested_vector(const BfiNested *t);
 /* The leaf whose reading failed last, -1: none. */
 extern int32_t bfi_nested_failed_leaf(const BfiNested *t);
@@ -603,9 +612,9 @@ extern BfStatus bfi_variant_check(const BfField *f, BfError *err) BF_MUST_CHECK;
 /* Texts of the n slots of a variant: `parts` is the STRUCT of metadata, value and typed_value as
  * the field's children name them. *text's content is replaced, `views` point into it. Slots at
  * which `parts` is NULL are left alone. */
-extern BfStatus
-bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool keeps_types,
-				  BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_variant_texts(const BfHost *host, const BfField *field, const BfVector *parts,
+								  int32_t n, bool keeps_types, BfBuffer *text, BfView *views,
+								  BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
 
 /* What an earlier scan has left of the page at c->chunk.next_page; NULL: nothing. */
 extern const BfiKeptPage *bfi_kept_find(BfiColumn *c);

@@ -84,6 +84,12 @@ bf_parquet_members_set_sparse(BfParquetMembers *m)
 	(m->variant != NULL ? &m->variant->shared : &m->shared)->sparse = true;
 }
 
+int32_t
+bf_parquet_members_room(BfParquetMembers *m)
+{
+	return m->variant != NULL ? bfi_variant_members_room(m->variant) : BF_BATCH_ROWS;
+}
+
 static BfStatus
 in_documents(const BfParquetMembers *m, BfError *err)
 {

@@ -39,6 +39,9 @@ bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemb
 					   BfParquetMembers **out, BfError *err) BF_MUST_CHECK;
 /* As bf_parquet_scan_set_sparse. */
 extern void bf_parquet_members_set_sparse(BfParquetMembers *m);
+/* The rows that the next batch should have at most, since members of variants may become long
+ * texts. It is called once before each batch. */
+extern int32_t bf_parquet_members_room(BfParquetMembers *m);
 /* Goes to the start of any row group. After a failure every place is TEXT. */
 extern BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err) BF_MUST_CHECK;

@@ -42,9 +42,11 @@ struct BfiNested
 {
 	BfiShared *shared; /* borrowed */
 	int32_t n_streams;
-	BfiColumn *streams; /* one per leaf that is read, in the file's order */
-	int32_t failed;		/* index of a stream */
-	BfBuffer *marks;	/* scratch: a byte per slot */
+	BfiColumn *streams;	  /* one per leaf that is read, in the file's order */
+	int32_t failed;		  /* index of a stream */
+	BfBuffer *marks;	  /* scratch: a byte per slot */
+	int32_t variant_room; /* rows of the next batch; 0: no variant is read */
+	size_t variant_bytes; /* of the batch's texts */
 	Node root;
 	BfVector vector;
 };
@@ -164,6 +166,8 @@ static void
 choose_guides(BfiNested *t, Node *n)
 {
 	BF_ASSERT(n->shape->leaf_first <= n->shape->leaf_end);
+	if (n->kind == BF_KIND_VARIANT)
+		t->variant_room = BFI_VARIANT_FIRST_ROWS;
 	for (int32_t i = 0; i < t->n_streams; i++)
 	{
 		const BfiColumn *c = &t->streams[i];
@@ -325,8 +329,10 @@ assemble_variant(BfiNested *t, Node *node, int32_t n, BfVector *out, BfError *er
 	node->data->len = 0;
 	BF_TRY(bf_buffer_reserve(node->data, ((size_t) n + 1) * sizeof(BfView), err));
 	memset(node->data->data, 0, (size_t) n * sizeof(BfView));
-	BF_TRY(bfi_variant_texts(node->field, out, n, node->keeps_types, node->offsets,
-							 (BfView *) (void *) node->data->data, node->scratch, err));
+	BF_TRY(bfi_variant_texts(bf_arena_host(t->shared->arena), node->field, out, n,
+							 node->keeps_types, node->offsets, (BfView *) (void *) node->data->data,
+							 node->scratch, err));
+	t->variant_bytes += node->offsets->len;
 	out->type = BF_TYPE(JSON);
 	out->storage = BF_STORE_VIEW;
 	out->data.raw = node->data->data;
@@ -399,12 +405,15 @@ bfi_nested_read(BfiNested *t, int32_t n, bool last, BfError *err)
 		t->failed = i;
 		BF_TRY(bfi_levels_read(&t->streams[i], n, last, err));
 	}
+	t->variant_bytes = 0;
 	if (assemble(t, &t->root, n, &t->vector, err) != BF_OK)
 	{
 		if (err->offset < 0 && t->failed >= 0)
 			err->offset = t->streams[t->failed].page.at;
 		return err->code;
 	}
+	if (t->variant_room > 0)
+		t->variant_room = bfi_wide_variant_room(t->variant_room, n, t->variant_bytes);
 	t->failed = -1;
 	return BF_OK;
 }
@@ -445,6 +454,12 @@ bfi_nested_text_bytes(const BfiNested *t)
 	for (int32_t i = 0; i < t->n_streams; i++)
 		sum += t->streams[i].chunk.text_bytes;
 	return sum;
+}
+
+int32_t
+bfi_nested_variant_room(const BfiNested *t)
+{
+	return t->variant_room > 0 ? t->variant_room : BF_BATCH_ROWS;
 }
 
 const BfVector *

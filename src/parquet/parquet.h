@@ -180,6 +180,8 @@ bf_parquet_scan_next(BfParquetScan *s, const BfBatch **out, BfError *err) BF_MUS
 extern void bf_parquet_scan_set_early(BfParquetScan *s, int32_t n_early, bool use_index);
 /* Only a few scattered rows will be read, so nothing is read or decompressed in advance. */
 extern void bf_parquet_scan_set_sparse(BfParquetScan *s);
+/* The following batches have at most n rows. */
+extern void bf_parquet_scan_set_rows_max(BfParquetScan *s, int32_t n);
 /* To a row of the row group, not before the next one. */
 extern void bf_parquet_scan_seek(BfParquetScan *s, int64_t row);
 /* *out = NULL at `end` or at the end of the row group. */

@@ -1,6 +1,7 @@
 /*
  * A scan: some columns of a file, row group by row group, batch by batch.
  */
+#include "base/minmax.h"
 #include "parquet/internal.h"
 
 /* Offset indexes of the columns of one row group. */
@@ -22,6 +23,7 @@ struct BfParquetScan
 	BfParquetCounters no_counters; /* counts for a caller that does not */
 	int32_t n_columns;
 	ScanColumn *columns;
+	int32_t rows_max;	/* of a batch: bf_parquet_scan_set_rows_max */
 	int32_t n_early;	/* columns that bf_parquet_scan_next_early reads */
 	int64_t row;		/* of the row group: the next */
 	int64_t n_rows;		/* of the row group */
@@ -35,8 +37,6 @@ struct BfParquetScan
 	BfBatch batch;
 };
 
-/* The pages of text that a batch of wide rows spans. */
-#define BATCH_TEXT_BYTES ((int64_t) 8 << 20)
 #define HEADER_BUFFER_MAX ((size_t) 32 << 20)
 
 /* Rows of the first batch of a scan: whoever wants one row has not decoded two thousand. */
@@ -141,6 +141,7 @@ bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 	BF_ASSERT(n_columns >= 0);
 	BF_NEW(a, s, 1, err);
 	s->file = f;
+	s->rows_max = BF_BATCH_ROWS;
 	s->n_columns = s->n_early = n_columns;
 	s->shared.arena = a;
 	s->shared.file = f;
@@ -243,7 +244,7 @@ share_text_bytes(BfParquetScan *s, BfError *err)
 		sum += bytes;
 		n += bytes > 0;
 	}
-	s->text_share = n > 0 && sum > BFI_WIDE_BYTES ? BATCH_TEXT_BYTES / n : 0;
+	s->text_share = n > 0 && sum > BFI_WIDE_BYTES ? BFI_BATCH_TEXT_BYTES / n : 0;
 	if (s->text_share == 0 || s->shared.header != NULL)
 		return BF_OK;
 	return bf_buffer_new(s->shared.arena, HEADER_BUFFER_MAX, &s->shared.header, err);
@@ -358,6 +359,8 @@ choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 
 		if (c->absent)
 			continue;
+		if (c->nested != NULL)
+			room = *n = BF_MIN(*n, bfi_nested_variant_room(c->nested));
 		if (early)
 			BF_TRY(seek_column(s, c, s->row, err));
 		if (c->nested == NULL)
@@ -424,7 +427,7 @@ BfStatus
 bf_parquet_scan_next_early(BfParquetScan *s, int64_t end, const BfBatch **out, BfError *err)
 {
 	int64_t left = (end < s->n_rows ? end : s->n_rows) - s->row;
-	int32_t most = s->begun ? BF_BATCH_ROWS : FIRST_ROWS;
+	int32_t most = BF_MIN(s->rows_max, s->begun ? BF_BATCH_ROWS : FIRST_ROWS);
 	BfStatus status;
 
 	*out = NULL;
@@ -526,6 +529,13 @@ bf_parquet_scan_set_early(BfParquetScan *s, int32_t n_early, bool use_index)
 	BF_ASSERT(n_early >= 0 && n_early <= s->n_columns);
 	s->n_early = n_early;
 	s->shared.use_index = use_index && s->shared.index_arena != NULL;
+}
+
+void
+bf_parquet_scan_set_rows_max(BfParquetScan *s, int32_t n)
+{
+	BF_ASSERT(n > 0);
+	s->rows_max = n;
 }
 
 void

@@ -6,10 +6,12 @@
  */
 #include "parquet/variant_members.h"
 
+#include "base/minmax.h"
 #include "parquet/levels.h"
 #include "parquet/variant.h"
 
-/* Nothing bounds a batch of members in bytes, so a larger chunk is left to the reader of texts. */
+/* Nothing bounds the pages that a batch of members spans, so a larger chunk is left to the reader
+ * of texts. */
 #define CHUNK_BYTES_MAX ((int64_t) 256 << 20)
 #define GUIDES_COMPARED 8
 #define LEAVES_OF_MEMBER 3
@@ -144,6 +146,7 @@ use_member(BfiVariantMembers *m, Group variant, const BfMemberColumn *path)
 	if (member == m->members + m->n_members)
 	{
 		m->members[m->n_members++].path = path;
+		member->room = BFI_VARIANT_FIRST_ROWS;
 		find_pair(m, variant, member);
 	}
 	member->whole |= path->whole;
@@ -207,6 +210,19 @@ bfi_variant_members_seek(BfiVariantMembers *m, int32_t rg)
 		member->in_text = member->needs_text || !can_read(m, member->value) ||
 						  !can_read(m, member->typed) || !can_read(m, m->metadata);
 	}
+}
+
+int32_t
+bfi_variant_members_room(BfiVariantMembers *m)
+{
+	int32_t room = BF_BATCH_ROWS;
+
+	/* A member that has not been read may never be, so it limits only the first batch. */
+	for (const BfiVariantMember *member = m->members; member < m->members + m->n_members; member++)
+		if (!member->in_text && (member->texts != NULL || !m->has_begun))
+			room = BF_MIN(room, member->room);
+	m->has_begun = true;
+	return room;
 }
 
 static void
@@ -476,6 +492,8 @@ put_text(Rows r, BfiVariantMember *member, int32_t row, BfError *err)
 	uint8_t *copy;
 	uint32_t len = 0;
 
+	BF_TRY(bf_check_cancel(bf_arena_host(member->texts), err));
+	member->text_bytes += text->len;
 	BF_NEW_RAW(member->texts, copy, text->len, err);
 	for (size_t i = 0; i < text->len; i++)
 	{
@@ -681,12 +699,14 @@ bfi_variant_member_read(BfiVariantMembers *m, int32_t i, int64_t row, int32_t n,
 	{
 		if (member->texts == NULL)
 			BF_TRY(bf_arena_child(m->shared.arena, "members of variants",
-								  m->shared.file->limits.page_bytes_max, &member->texts, err));
+								  2 * m->shared.file->limits.page_bytes_max, &member->texts, err));
 		bf_arena_reset(member->texts);
+		member->text_bytes = 0;
 		for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
 			bf_vector_set_null(&member->parts[part], bf_member_part_type(part), n);
 		BF_TRY(read_member(r, member, err));
 		member->row = row;
+		member->room = bfi_wide_variant_room(member->room, n, member->text_bytes);
 	}
 	*out = member->parts[m->wanted[i].part];
 	return BF_OK;

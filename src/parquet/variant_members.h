@@ -50,6 +50,8 @@ typedef struct BfiVariantMember
 	BfVector rooms[BF_MEMBER_PARTS]; /* without buffers until a value needs them */
 	uint32_t *codes;				 /* of the JSON part; NULL until it needs them */
 	BfArena *texts;					 /* owned; of the batch */
+	size_t text_bytes;				 /* in `texts` */
+	int32_t room;					 /* rows of the next batch */
 } BfiVariantMember;
 
 typedef struct BfiVariantMembers
@@ -65,6 +67,7 @@ typedef struct BfiVariantMembers
 	int32_t n_leaves;
 	BfiVariantLeaf *metadata;
 	int32_t rg;
+	bool has_begun;		/* the room of a batch has been asked for */
 	int32_t *announced; /* scratch: leaves */
 	BfBuffer *text;		/* scratch */
 	BfVector words;		/* the dictionary of JSON parts */
@@ -104,6 +107,7 @@ extern BfStatus bfi_variant_members_new(BfArena *a, const BfiShared *shared, int
 										const BfMemberColumn *parts, int32_t n_parts,
 										BfiVariantMembers **out, BfError *err) BF_MUST_CHECK;
 extern void bfi_variant_members_seek(BfiVariantMembers *m, int32_t rg);
+extern int32_t bfi_variant_members_room(BfiVariantMembers *m);
 extern BfMemberPlace bfi_variant_member_place(const BfiVariantMembers *m, int32_t i);
 extern BfStatus bfi_variant_member_read(BfiVariantMembers *m, int32_t i, int64_t row, int32_t n,
 										BfVector *out, BfError *err) BF_MUST_CHECK;

@@ -319,8 +319,8 @@ pair_text(Texts *t, const BfField *field, const BfVector *v, int32_t i, int dept
 }
 
 BfStatus
-bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool keeps_types,
-				  BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err)
+bfi_variant_texts(const BfHost *host, const BfField *field, const BfVector *parts, int32_t n,
+				  bool keeps_types, BfBuffer *text, BfView *views, BfBuffer *scratch, BfError *err)
 {
 	const BfVector *metadata = &parts->children[child_named(field, "metadata")];
 	BfiVariantNames names;
@@ -333,6 +333,7 @@ bfi_variant_texts(const BfField *field, const BfVector *parts, int32_t n, bool k
 	{
 		if (!bf_valid(parts->validity, i))
 			continue;
+		BF_TRY(bf_check_cancel(host, err));
 		if (!has(metadata, i))
 			return damaged(err, "it has no metadata");
 		BF_TRY(bfi_variant_names(metadata->data.view[i], &names, err));

@@ -6,7 +6,12 @@
  * of its bytes. In a row group with much text, each flat text column therefore reads the headers of
  * its pages ahead of the scan and ends the batch where they exceed the column's share. No page is
  * decompressed for that, so pages without wanted rows are still skipped.
+ *
+ * No page tells the size of a variant's text, because names and equal values are stored once. So
+ * the batches of variants begin small, and each has as many rows as the text of the previous one
+ * suggests. Our writer also bounds the text of a row group, in case the sizes jump.
  */
+#include "base/minmax.h"
 #include "parquet/internal.h"
 
 /* Most headers fit. Old writers put whole values into them, as statistics. */
@@ -18,6 +23,8 @@
 #define PREFIXED_PAGE_BYTES ((int64_t) 1 << 20)
 /* With fewer stored bytes for each value, a full batch of such pages has at most 64 MiB. */
 #define PREFIXED_VALUE_BYTES 256
+/* A batch of variants has at most this many times the rows of the previous one. */
+#define VARIANT_GROWTH 8
 
 static bool
 has_prefixes(const BfiColumnMetaData *m)
@@ -133,4 +140,13 @@ bfi_wide_room(BfiColumn *c, int64_t row, int64_t bytes_max, int32_t *n, BfError 
 	if (end - row < *n)
 		*n = (int32_t) (end - row);
 	return BF_OK;
+}
+
+int32_t
+bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes)
+{
+	const int64_t fit = BFI_BATCH_TEXT_BYTES * n / ((int64_t) bytes + 1);
+	const int32_t most = BF_MIN(BF_BATCH_ROWS, BF_MAX(room, VARIANT_GROWTH * n));
+
+	return fit < most ? BF_MAX(1, (int32_t) fit) : most;
 }

@@ -253,6 +253,46 @@ TEST(parquet_write_variant_members_are_bounded)
 	EXPECT_EQ(members_of(1, 129, 1, 1), 0);
 }
 
+/* A name is stored once, and equal documents are one entry of a dictionary. */
+TEST(parquet_write_variant_is_bounded_by_its_text)
+{
+	BfArena *a = test_arena();
+	const BfMemberColumn member = {0, 1, &(BfView) VARIANT_NAME("a"), BF_MEMBER_JSON, true};
+	const char *text = "1";
+	BfView texts[700];
+	BfParquetScan *scan;
+	BfParquetFile *f;
+	BfBuffer *bytes;
+	const BfBatch *b;
+	BfParquetMembers *m;
+	BfVector v;
+
+	for (int i = 0; i < 20; i++)
+		text = bf_arena_printf(a, "{\"%10000d\":%s}", 1, text);
+	text = bf_arena_printf(a, "{\"a\":[%s]}", text);
+	for (size_t i = 0; i < COUNT(texts); i++)
+		texts[i] = view_of(text);
+	REQUIRE_OK(variants_write(a, texts, COUNT(texts), 100, NULL, &bytes, &test_err));
+	REQUIRE_OK(variants_open(a, bytes->data, bytes->len, &f, &test_err));
+	EXPECT_EQ(bf_parquet_n_row_groups(f), 2);
+	REQUIRE_OK(variants_scan(a, f, 0, false, &scan, &test_err));
+	REQUIRE_OK(bf_parquet_scan_row_group(scan, 0, &test_err));
+	for (int i = 0; i < 3; i++)
+	{
+		REQUIRE_OK(bf_parquet_scan_next(scan, &b, &test_err));
+		REQUIRE(b != NULL && (size_t) b->n_rows * texts->len <= 8 << 20);
+	}
+	REQUIRE_OK(bf_parquet_members_new(a, f, 0, &member, 1, 0, NULL, &m, &test_err));
+	REQUIRE_OK(bf_parquet_members_seek(m, 0, &test_err));
+	for (int32_t row = 0; row < 100; row += v.n)
+	{
+		const int32_t n = bf_parquet_members_room(m);
+
+		REQUIRE((size_t) n * texts->len <= 8 << 20);
+		REQUIRE_OK(bf_parquet_member_read(m, 0, row, n, NULL, &v, &test_err));
+	}
+}
+
 /* Another writer may leave an integer beside a narrower column of integers. */
 TEST(parquet_write_variant_beside_narrow_column)
 {

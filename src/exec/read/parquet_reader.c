@@ -5,6 +5,7 @@
  * indexes. A look-up of single values announces only the indexes, and the pages once those have
  * been asked: that costs a round trip, and saves nearly all bytes.
  */
+#include "base/minmax.h"
 #include "exec/read/parquet_internal.h"
 
 /* Page indexes of a row group's columns. */
@@ -212,10 +213,26 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	return BF_OK;
 }
 
+static void
+limit_batch(const BfiParquetReader *r)
+{
+	int32_t n = BF_BATCH_ROWS;
+
+	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
+		if (d->readers[BFI_LOOK_HERE] != NULL)
+		{
+			const int32_t room = bf_parquet_members_room(d->readers[BFI_LOOK_HERE]);
+
+			n = BF_MIN(n, room);
+		}
+	bf_parquet_scan_set_rows_max(r->scan, n);
+}
+
 /* Early columns of the next rows of the row group that may match; *out = NULL: no more. */
 static BfStatus
 next_in_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 {
+	limit_batch(r);
 	if (r->group.all_rows)
 		return bf_parquet_scan_next_early(r->scan, INT64_MAX, out, err);
 	for (*out = NULL; r->group.range < r->group.rows.n; r->group.range++)

@@ -305,6 +305,7 @@ struct BfParquetWriter
 	int64_t rows;			/* in the file, the open row group included */
 	int64_t group_rows;		/* in the open row group */
 	size_t group_bytes;		/* of its texts and list items, as they came */
+	size_t variant_bytes;	/* of its variants, as the texts that readers make of them */
 	size_t unchecked_bytes; /* of those, since sizes were last looked at */
 	bool checks_sizes;		/* they are looked at after the current piece */
 	int64_t expected_rows;	/* that a row group is likely to have; 0 = not known yet */

@@ -373,3 +373,30 @@ bfi_shred_column(BfParquetWriter *w, const BfField *field, const BfVector *v, co
 		return shred_nested(w, field, v, rows, leaf, err);
 	return shred_flat(w, field, v, rows, leaf, err);
 }
+
+/* The bytes of the texts in rows [first, end) of a vector, and 8 for each item of a list. */
+size_t
+bfi_raw_bytes(const BfVector *v, int32_t first, int32_t end)
+{
+	size_t n = 0;
+
+	if (v->storage != BF_STORE_VIEW && v->storage != BF_STORE_NESTED)
+		return 0;
+	for (int32_t row = first; row < end; row++)
+	{
+		int32_t at = v->form == BF_VEC_CONST ? 0 : row;
+		bool items = v->type.kind == BF_KIND_LIST || v->type.kind == BF_KIND_MAP;
+
+		if (!bf_valid(v->validity, at))
+			continue;
+		if (v->storage == BF_STORE_VIEW)
+			n += v->form == BF_VEC_DICT ? v->dict->data.view[v->codes[at]].len
+										: v->data.view[at].len;
+		else if (items)
+			n += 8 * (size_t) (v->offsets[at + 1] - v->offsets[at]);
+		for (int32_t i = 0; v->storage == BF_STORE_NESTED && i < v->n_children; i++)
+			n += items ? bfi_raw_bytes(&v->children[i], v->offsets[at], v->offsets[at + 1])
+					   : bfi_raw_bytes(&v->children[i], at, at + 1);
+	}
+	return n;
+}

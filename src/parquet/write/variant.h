@@ -101,8 +101,9 @@ extern BfStatus bfi_variant_rows_hold(BfiVariantRows *r, const BfBatch *batch, i
 extern BfStatus
 bfi_variant_rows_choose(BfiVariantRows *r, const BfSchema **out, BfError *err) BF_MUST_CHECK;
 /* Takes the next held rows, as a batch of that schema, until the next call. The last has no rows.
- */
-extern BfStatus bfi_variant_rows_next(BfiVariantRows *r, BfBatch *out, BfError *err) BF_MUST_CHECK;
+ * *text_bytes is the size that their variants had as texts. */
+extern BfStatus bfi_variant_rows_next(BfiVariantRows *r, BfBatch *out, size_t *text_bytes,
+									  BfError *err) BF_MUST_CHECK;
 /* The number of held rows, and about their bytes in the file. `r` may be NULL. */
 extern int64_t bfi_variant_rows_count(const BfiVariantRows *r);
 extern size_t bfi_variant_rows_bytes(const BfiVariantRows *r);

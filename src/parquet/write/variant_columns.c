@@ -157,6 +157,7 @@ bfi_variant_columns(BfArena *a, BfiVariantDocument *d, const BfMemberTree *membe
 	BF_NEW(a, votes, tree->n, err);
 	for (int32_t i = 0; tree->n > 1 && i < n_sample; i++)
 	{
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		BF_TRY(bfi_variant_read(d, sample[i], err));
 		vote(d, tree, 0, bfi_variant_node(d, 0), votes);
 	}
@@ -275,6 +276,7 @@ bfi_variant_vector(BfArena *a, BfiVariantDocument *d, const BfField *group, cons
 	{
 		if (!bf_valid(texts->validity, r.number))
 			continue;
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		BF_TRY(bfi_variant_read(d, texts->data.view[r.number], err));
 		BF_TRY(bfi_variant_metadata(d, a, &out->children->data.view[r.number], err));
 		BF_TRY(put_pair(&r, bfi_variant_node(d, 0), group->children + 1, group->n_children - 1,

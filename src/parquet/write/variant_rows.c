@@ -173,11 +173,15 @@ convert(BfiVariantRows *r, const BfField *stored, const BfVector *v, BfVector *o
 }
 
 BfStatus
-bfi_variant_rows_next(BfiVariantRows *r, BfBatch *out, BfError *err)
+bfi_variant_rows_next(BfiVariantRows *r, BfBatch *out, size_t *text_bytes, BfError *err)
 {
 	BF_ASSERT(r->stored.fields != NULL);
 	BF_TRY(unpack(r, &r->n_given, err));
 	*out = *r->unpacked;
+	*text_bytes = 0;
+	for (int32_t i = 0; i < out->n_cols; i++)
+		if (lacks_columns(&r->schema->fields[i], 1))
+			*text_bytes += bfi_raw_bytes(&out->cols[i], 0, out->n_rows);
 	if (out->n_rows == 0)
 	{
 		r->held->len = r->starts->len = r->n_given = 0;

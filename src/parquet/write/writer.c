@@ -170,35 +170,8 @@ bfi_row_group_end(BfParquetWriter *w, BfError *err)
 		bfi_column_begin(w, &w->columns[i]);
 	w->expected_rows = w->group_rows;
 	w->group_rows = 0;
-	w->group_bytes = w->unchecked_bytes = 0;
+	w->group_bytes = w->variant_bytes = w->unchecked_bytes = 0;
 	return BF_OK;
-}
-
-/* The bytes of the texts in rows [first, end) of a vector, and 8 for each item of a list. */
-size_t
-bfi_raw_bytes(const BfVector *v, int32_t first, int32_t end)
-{
-	size_t n = 0;
-
-	if (v->storage != BF_STORE_VIEW && v->storage != BF_STORE_NESTED)
-		return 0;
-	for (int32_t row = first; row < end; row++)
-	{
-		int32_t at = v->form == BF_VEC_CONST ? 0 : row;
-		bool items = v->type.kind == BF_KIND_LIST || v->type.kind == BF_KIND_MAP;
-
-		if (!bf_valid(v->validity, at))
-			continue;
-		if (v->storage == BF_STORE_VIEW)
-			n += v->form == BF_VEC_DICT ? v->dict->data.view[v->codes[at]].len
-										: v->data.view[at].len;
-		else if (items)
-			n += 8 * (size_t) (v->offsets[at + 1] - v->offsets[at]);
-		for (int32_t i = 0; v->storage == BF_STORE_NESTED && i < v->n_children; i++)
-			n += items ? bfi_raw_bytes(&v->children[i], v->offsets[at], v->offsets[at + 1])
-					   : bfi_raw_bytes(&v->children[i], at, at + 1);
-	}
-	return n;
 }
 
 static size_t
@@ -295,6 +268,7 @@ write_rows(BfParquetWriter *w, const BfBatch *batch, BfError *err)
 static BfStatus
 write_held(BfParquetWriter *w, BfError *err)
 {
+	size_t text_bytes;
 	BfBatch batch;
 
 	if (w->footer == NULL)
@@ -304,8 +278,11 @@ write_held(BfParquetWriter *w, BfError *err)
 	}
 	do
 	{
-		BF_TRY(bfi_variant_rows_next(w->variants, &batch, err));
+		BF_TRY(bfi_variant_rows_next(w->variants, &batch, &text_bytes, err));
 		BF_TRY(write_rows(w, &batch, err));
+		w->variant_bytes += w->group_rows > 0 ? text_bytes : 0;
+		if (w->variant_bytes >= GROUP_RAW_BYTES)
+			BF_TRY(bfi_row_group_end(w, err));
 	} while (batch.n_rows > 0);
 	return BF_OK;
 }

@@ -18,7 +18,8 @@
  * others.
  *
  * A variant comes as JSON text (../variant_text.h). Its columns are chosen by the first rows, of
- * which up to 8 MiB are held.
+ * which up to 8 MiB are held. A row group ends at 128 MiB of these texts, however small they are
+ * stored.
  *
  * The same batches with the same options give the same bytes, however they are cut into batches.
  *

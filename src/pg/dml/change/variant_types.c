@@ -1,8 +1,9 @@
 /*
  * pg/dml/change/variant_types.c: see variant_types.h.
  *
- * The variants of a file are read again with their types, a window of rows at a time. Each window
- * is read once, in whatever order the statement finds its rows.
+ * The variants of a file are read again with their types, a window of rows at a time. The first
+ * rows that the statement finds in a window are read alone. After them the whole window is read
+ * once, in whatever order the statement finds the others.
  */
 #include "pg/dml/change/variant_types.h"
 
@@ -20,6 +21,7 @@
 #include "scan/data_file.h"
 
 #define WINDOW_ROWS 8192
+#define LONE_ROWS 2
 
 struct BifangVariantGuard
 {
@@ -32,7 +34,8 @@ struct BifangVariantGuard
 	const BifangLake *lake; /* NULL before the first row of a data file */
 	BfMap files;			/* the key of a source -> its place in the lake's plan */
 	/* A file's place and a window's number -> for each row 1 + the first column with a tagged
-	 * value, or 0, as int16; NULL if no row has one. */
+	 * value, or 0, as int16; NULL if no row has one. Before the window is read, -1 - the rows that
+	 * were read alone. */
 	BfMap windows;
 };
 
@@ -92,10 +95,10 @@ first_tagged(const BifangVariantGuard *g, const BfBatch *b, int32 row)
 }
 
 static int16 *
-read_window(const BifangVariantGuard *g, const BfIceDataFile *f, int64 first)
+read_rows(const BifangVariantGuard *g, const BfIceDataFile *f, int64 first, int32 n)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "variants", BIFANG_ARENA_MAX_SCAN);
-	const BfRangeSet rows = {1, &(BfRange){first, first + WINDOW_ROWS - 1}};
+	const BfRangeSet rows = {1, &(BfRange){first, first + n - 1}};
 	const BfRowFilter filter = {.rows = &rows};
 	int16 *tagged = NULL;
 	const BfBatch *b;
@@ -118,10 +121,10 @@ read_window(const BifangVariantGuard *g, const BfIceDataFile *f, int64 first)
 			const int64 at = b->first_row + row - first;
 			const int16 column = first_tagged(g, b, row);
 
-			if (column == 0 || at < 0 || at >= WINDOW_ROWS)
+			if (column == 0 || at < 0 || at >= n)
 				continue;
 			if (tagged == NULL)
-				tagged = MemoryContextAllocZero(g->cxt, sizeof *tagged * WINDOW_ROWS);
+				tagged = MemoryContextAllocZero(g->cxt, sizeof *tagged * (Size) n);
 			tagged[at] = column;
 		}
 	}
@@ -160,8 +163,17 @@ bifang_variant_guard_check(BifangVariantGuard *g, BifangSource source, int64 row
 		elog(ERROR, "data file \"%s\" is not in the statement's snapshot", source.file);
 	BIFANG_CHECK(bf_map_put_number(&g->windows, *file << 32 | row / WINDOW_ROWS, -1, &window, &err),
 				 &err);
-	if (*window == -1)
-		*window = (intptr_t) read_window(g, &g->lake->plan->files[*file], row - row % WINDOW_ROWS);
+	if (*window < 0 && *window >= -LONE_ROWS)
+	{
+		--*window;
+		tagged = read_rows(g, &g->lake->plan->files[*file], row, 1);
+		if (tagged != NULL)
+			refuse(g, *tagged);
+		return;
+	}
+	if (*window < 0)
+		*window = (intptr_t) read_rows(g, &g->lake->plan->files[*file], row - row % WINDOW_ROWS,
+									   WINDOW_ROWS);
 	tagged = (const int16 *) (intptr_t) *window;
 	if (tagged != NULL && tagged[row % WINDOW_ROWS] != 0)
 		refuse(g, tagged[row % WINDOW_ROWS]);

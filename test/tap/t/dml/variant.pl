@@ -108,6 +108,7 @@ for my $when ('before', 'after')
 	is(sql(q{SELECT sum((doc->'n')::int), max(doc->>'day'), sum((doc->'ratio')::numeric), max(doc#>>'{raw,0}') FROM theirs}), '445500|2024-02-29|1125.00|AP8=', "their members $when a compaction");
 	like(said("UPDATE theirs SET id = id WHERE id = $_->[0]"), qr/column "$_->[1]" has a value of a type that jsonb lacks/, "... and no UPDATE changes their types in $_->[1]")
 		for [ 1, 'doc' ], [ 8999, 'doc' ], [ 4, 'l' ];
+	like(said('UPDATE theirs SET id = id WHERE id IN (6, 8, 10, 11)'), qr/type that jsonb lacks/, '... also after other rows');
 	sql(q{UPDATE theirs SET id = id WHERE id IN (6, 8998); UPDATE theirs SET doc = doc WHERE id = 3; SELECT bifang.flush('theirs'), bifang.optimize('theirs', rewrite => 'all')});
 }
 is(sql('SELECT count(*) FROM ((TABLE theirs EXCEPT ALL TABLE before) UNION ALL (TABLE before EXCEPT ALL TABLE theirs)) d'), 0, 'other updates keep the rows');
