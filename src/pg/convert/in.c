@@ -412,15 +412,11 @@ check_variant(const BifangColumnIn *c, BfView text)
 											  : "Split the document")));
 }
 
-/* The text is as jsonb prints it, whatever the declared type. */
 static void
 store_variant(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {
-	char *json;
+	char *json = DatumGetCString(DirectFunctionCall1(jsonb_out, d));
 
-	if (c->typid != JSONBOID)
-		d = DirectFunctionCall1(jsonb_in, CStringGetDatum(TextDatumGetCString(d)));
-	json = DatumGetCString(DirectFunctionCall1(jsonb_out, d));
 	put_text(v, row, json, (int) strlen(json), bytes);
 	pfree(json);
 	check_variant(c, v->data.view[row]);
@@ -489,7 +485,6 @@ choose_store(BifangColumnIn *c, Oid typid)
 
 	if (c->field->type.kind == BF_KIND_VARIANT)
 	{
-		c->typid = typid;
 		c->store = store_variant;
 		return;
 	}
@@ -530,8 +525,13 @@ bifang_in_choose_leaf(BifangColumnIn *c, Oid typid, int32 typmod)
 	if (bifang_type_can_write(c->field->type, base, base_typmod))
 		choose_store(c, base);
 	if (c->store == NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-				 errmsg("column \"%s\" of type %s cannot be written to the lake's type %s", c->name,
-						bifang_pg_type_text(typid, typmod), bifang_type_text(c->field->type))));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+			 errmsg("column \"%s\" of type %s cannot be written to the lake's type %s", c->name,
+					bifang_pg_type_text(typid, typmod), bifang_type_text(c->field->type)),
+			 c->field->type.kind == BF_KIND_VARIANT
+				 ? errhint(
+					   "Declare it as jsonb, since a variant does not keep the text of a document.")
+				 : 0));
 }

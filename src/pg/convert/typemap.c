@@ -338,7 +338,7 @@ bifang_type_can_write(BfType t, Oid typid, int32 typmod)
 
 	typid = getBaseTypeAndTypmod(typid, &typmod);
 	if (t.kind == BF_KIND_VARIANT)
-		return typid == JSONBOID || typid == JSONOID || typid == TEXTOID;
+		return typid == JSONBOID;
 	if (typid == NUMERICOID)
 		return t.kind == BF_KIND_DECIMAL || t.kind == BF_KIND_STRING;
 	if ((typid == BYTEAOID && t.kind == BF_KIND_FIXED) ||

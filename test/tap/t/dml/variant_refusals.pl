@@ -21,4 +21,11 @@ my @early = ("CREATE FOREIGN TABLE v (doc $variant) SERVER lake", "ALTER TABLE t
 like(said($_, 'old'), qr/variant.*HINT:  Run ALTER EXTENSION/s, "before the update: $_") for @early;
 is(said("ALTER EXTENSION bifang_fdw UPDATE; $early[0]; $early[1]; INSERT INTO v VALUES ('1')", 'old'), '', '... but after it');
 
+for my $type (qw(text json))
+{
+	sql(qq{CREATE FOREIGN TABLE as_$type (id int, doc $type) SERVER lake OPTIONS ("table" 'v')});
+	like(said("INSERT INTO as_$type VALUES (2, '2')"), qr/cannot be written.*HINT:  Declare it as jsonb/s, "$type would not keep its text");
+	is(sql("SELECT doc FROM as_$type WHERE id = 1"), '[1]', '... but can be read');
+}
+
 done_testing();
