@@ -422,6 +422,20 @@ store_variant(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena 
 	check_variant(c, v->data.view[row]);
 }
 
+bool
+bifang_variant_can_hold(Datum jsonb)
+{
+	char *json = DatumGetCString(DirectFunctionCall1(jsonb_out, jsonb));
+	const char *utf8 = bifang_to_utf8(json);
+	char path[BF_VARIANT_PATH_BYTES];
+	BfError err = {0};
+	const BfStatus status =
+		bf_variant_check((BfView){(const uint8 *) utf8, (uint32) strlen(utf8)}, path, &err);
+
+	pfree(json);
+	return status == BF_OK;
+}
+
 void
 bifang_in_store_default(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *bytes)
 {

@@ -68,6 +68,9 @@ bifang_in_store(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, bool i
 		v->data.view[row] = (BfView){NULL, 0};
 }
 
+/* Can a variant hold the jsonb value? */
+extern bool bifang_variant_can_hold(Datum jsonb);
+
 /* The unscaled value of a numeric at `scale`. False: it is not exact there, not finite, or needs
  * more than `precision` (at most 38) digits; *why says which. */
 extern bool

@@ -4,8 +4,10 @@
 #include "pg/table/binding.h"
 
 #include "access/xact.h"
+#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
@@ -35,6 +37,15 @@ static BifangCache bindings = {BIFANG_WATCH_SERVERS | BIFANG_WATCH_FOREIGN_TABLE
 							   KEPT_MAX};
 
 /* Making one ---------------------------------------------------------------------------------- */
+
+static int32_t
+find_field(const BfSchema *schema, Form_pg_attribute att, const BifangColumnOptions *options)
+{
+	return options->field_id > 0
+			   ? bf_schema_find_id(schema, options->field_id)
+			   : bf_schema_find_name(
+					 schema, bifang_to_utf8(bifang_column_name(options, NameStr(att->attname))));
+}
 
 /* Pairs the lake's fields with the relation's columns: by field id where the column has one, else
  * by name. */
@@ -68,10 +79,7 @@ bind_columns(BifangBinding *b, Relation rel)
 			b->meta[b->n_meta++] = att->attnum;
 			continue;
 		}
-		f = options.field_id > 0
-				? bf_schema_find_id(schema, options.field_id)
-				: bf_schema_find_name(
-					  schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+		f = find_field(schema, att, &options);
 		if (f < 0)
 			ereport(ERROR, (errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
 							errmsg("lake table %s.%s has no column \"%s\"", b->table.row.ns,
@@ -262,4 +270,22 @@ bifang_binding_is_own(Relation rel)
 		return true;
 	bifang_options_get(RelationGetRelid(rel), &o);
 	return bifang_options_own(&o);
+}
+
+bool
+bifang_column_is_variant(Form_pg_attribute att, Snapshot snap)
+{
+	BifangColumnOptions options;
+	BifangTable t = {0};
+	int32_t f;
+
+	if (getBaseType(att->atttypid) != JSONBOID)
+		return false;
+	bifang_options_get(att->attrelid, &t.options);
+	snap = RegisterSnapshot(snap);
+	bifang_table_open_named(&t, snap);
+	UnregisterSnapshot(snap);
+	bifang_column_options_get(att->attrelid, att->attnum, &options);
+	f = find_field(t.ice->schema, att, &options);
+	return f >= 0 && t.ice->schema->fields[f].type.kind == BF_KIND_VARIANT;
 }

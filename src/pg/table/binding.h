@@ -35,6 +35,9 @@ extern const BifangBinding *bifang_binding(Relation rel, const char *verb, bool 
 /* Why a row that is read under the snapshot cannot replace the stored one, as a sentence. NULL: it
  * has all values. A binding that has only its `table` will do. */
 extern const char *bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap);
+/* Is the column of a lake table a jsonb that is stored as a variant, with or without the option
+ * lake_type? */
+extern bool bifang_column_is_variant(Form_pg_attribute att, Snapshot snap);
 /* Do its options name a table of this database's catalog? */
 extern bool bifang_binding_is_own(Relation rel);
 

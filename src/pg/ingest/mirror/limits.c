@@ -11,7 +11,9 @@
 #include "utils/lsyscache.h"
 #include "utils/numeric.h"
 
+#include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
+#include "pg/table/binding.h"
 
 #define FIRST_DAY (date2j(1, 1, 1) - POSTGRES_EPOCH_JDATE)
 #define LAST_DAY (date2j(9999, 12, 31) - POSTGRES_EPOCH_JDATE)
@@ -39,7 +41,8 @@ bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 		return NULL;
 	for (; field->type.kind == BF_KIND_LIST; field = field->children)
 		l.n_dims++;
-	l.stored = field->type;
+	l.stored =
+		bifang_column_is_variant(att, bifang_work_snapshot()) ? BF_TYPE(VARIANT) : field->type;
 	l.typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
 	if (l.n_dims > 0)
 		l.typid = getBaseTypeAndTypmod(get_element_type(l.typid), &typmod);
@@ -62,7 +65,8 @@ exceeds(const BifangValueLimits *l, Datum *value, bool *isnull)
 		*value = TimestampGetDatum((LAST_DAY + 1) * USECS_PER_DAY - l->tick);
 	else if (l->typid == TIMEOID && DatumGetTimeADT(*value) >= USECS_PER_DAY)
 		*value = TimeADTGetDatum(USECS_PER_DAY - l->tick);
-	else if (l->stored.kind == BF_KIND_DECIMAL && numeric_is_nan(DatumGetNumeric(*value)))
+	else if ((l->stored.kind == BF_KIND_DECIMAL && numeric_is_nan(DatumGetNumeric(*value))) ||
+			 (l->stored.kind == BF_KIND_VARIANT && !bifang_variant_can_hold(*value)))
 		*isnull = true;
 	else
 		return false;

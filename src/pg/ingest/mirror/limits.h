@@ -1,8 +1,8 @@
 /*
  * pg/ingest/mirror/limits.h: the option bad_values, for values that convert/in.h would refuse.
  *
- * The limits of dates and timestamps are the years 1 and 9999, which every engine reads. NaN and
- * arrays of another form have no limit, and become NULL.
+ * The limits of dates and timestamps are the years 1 and 9999, which every engine reads. NaN,
+ * arrays of another form and documents that a variant cannot hold have no limit, and become NULL.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_LIMITS_H
 #define BIFANG_PG_INGEST_MIRROR_LIMITS_H
