@@ -159,8 +159,10 @@ bfi_parquet_prune_join(BfArena *a, bool both, const BfRangeSet *x, const BfRange
 					   int64_t n_rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_parquet_prune(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;
 /* The same for any row group, by its statistics alone. It reads at most the directory of members,
- * whose BFI_LOOK_AHEAD is that row group afterwards, and counts nothing. */
+ * whose BFI_LOOK_AHEAD is that row group if it is allowed, and counts nothing. */
 extern bool bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number);
+/* Do the statistics of ordinary columns spare a reader of members the row group's directory? */
+extern bool bfi_parquet_columns_exclude(BfiParquetReader *r, int32_t number);
 /* The same by dictionaries, once the row group has been opened. */
 extern BfStatus
 bfi_parquet_prune_by_dictionary(BfiParquetReader *r, bool *may, BfError *err) BF_MUST_CHECK;

@@ -15,6 +15,7 @@ typedef struct Prune
 	bool *looked; /* per input: for its pages or filter */
 	int32_t page;
 	BfiLook look;
+	bool ignores_members;
 	BfStatus status; /* of callbacks, which can't fail */
 	BfError *err;
 } Prune;
@@ -70,7 +71,7 @@ row_group_stats(void *arg, int32_t field, BfColumnStats *s)
 	Prune *p = arg;
 	const BfiInput *in = input_of(p->r, field);
 
-	if (in == NULL)
+	if (in == NULL || (in->member != NULL && p->ignores_members))
 		return false;
 	if (in->member != NULL)
 	{
@@ -297,24 +298,38 @@ prune(BfiParquetReader *r, bool *may, BfError *err)
 	return prune_by_index(&p, may, err);
 }
 
-bool
-bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number)
+static bool
+may_match(Prune p, int32_t number)
 {
-	int32_t current = r->group.number;
-	Prune p = {.r = r, .look = BFI_LOOK_AHEAD};
-	BfError ignored = {0};
+	BfiParquetReader *r = p.r;
+	const int32_t current = r->group.number;
 	bool may;
 
-	BF_ASSERT(r->order == NULL);
-	/* Reading the row group will tell what is wrong. */
-	if (bfi_parquet_members_seek(r, BFI_LOOK_AHEAD, number, &ignored) != BF_OK)
-		return true;
 	if (r->pred.tree == NULL || (r->pred.prune & BF_PRUNE_ROW_GROUP) == 0)
 		return true;
 	r->group.number = number;
 	may = bf_pred_may_match(r->pred.tree, row_group_stats, &p);
 	r->group.number = current;
 	return may;
+}
+
+bool
+bfi_parquet_columns_exclude(BfiParquetReader *r, int32_t number)
+{
+	return r->documents.n > 0 && !may_match((Prune){.r = r, .ignores_members = true}, number);
+}
+
+bool
+bfi_parquet_statistics_allow(BfiParquetReader *r, int32_t number)
+{
+	BfError ignored = {0};
+
+	BF_ASSERT(r->order == NULL);
+	if (bfi_parquet_columns_exclude(r, number))
+		return false;
+	/* Reading the row group will tell what is wrong. */
+	return bfi_parquet_members_seek(r, BFI_LOOK_AHEAD, number, &ignored) != BF_OK ||
+		   may_match((Prune){.r = r, .look = BFI_LOOK_AHEAD}, number);
 }
 
 static BfStatus

@@ -187,6 +187,11 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 	pass_announced(r);
 	r->group.all_rows = true;
 	r->group.range = 0;
+	if (r->pred.only == NULL && bfi_parquet_columns_exclude(r, r->group.number))
+	{
+		r->counters->row_groups_by_statistics++;
+		return BF_OK;
+	}
 	BF_TRY(bfi_parquet_members_seek(r, BFI_LOOK_HERE, r->group.number, err));
 	if (r->pred.only != NULL)
 		BF_TRY(choose_rows(r, &may, err));

@@ -89,4 +89,11 @@ for ([ $sum, 800020000 ], [ "$sum WHERE doc->>'n' = '12345'", 12345 ])
 	ok($bytes < $size / 3 && $requests <= 16, '... without the documents, in few requests') or diag "$size\n$plan";
 }
 
+sql(q{CREATE FOREIGN TABLE wide (id int, doc jsonb) SERVER lake; SELECT bifang.set_property('wide', 'write.parquet.row-group-limit', '250');
+	INSERT INTO wide SELECT i, (SELECT jsonb_object_agg(repeat('k', 250) || (i * 40 + k) % 600, 1) FROM generate_series(1, 40) k) FROM generate_series(1, 8500) i;
+	SELECT bifang.flush('wide')});
+my $plan = sql(q{SET bifang.enable_store_cache = off; EXPLAIN (ANALYZE, BUFFERS) SELECT id FROM wide WHERE id = 7000 AND doc ? 'a'});
+# EXPLAIN itself reads the blocks of all 31 row groups, to say where the members are.
+cmp_ok(($plan =~ /Store: requests=(\d+)/)[0], '<', 31 + 15, 'the directory of a row group that other columns exclude is not read') or diag $plan;
+
 done_testing();
