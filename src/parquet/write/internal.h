@@ -305,6 +305,7 @@ struct BfParquetWriter
 	int64_t rows;			/* in the file, the open row group included */
 	int64_t group_rows;		/* in the open row group */
 	size_t group_bytes;		/* of its texts and list items, as they came */
+	size_t variant_bytes;	/* of its variants, as the texts that readers make of them */
 	size_t unchecked_bytes; /* of those, since sizes were last looked at */
 	bool checks_sizes;		/* they are looked at after the current piece */
 	int64_t expected_rows;	/* that a row group is likely to have; 0 = not known yet */
@@ -412,6 +413,7 @@ extern BfStatus bfi_footer_splits(BfArena *a, const BfiFooterOut *f, const int64
 								  BfError *err) BF_MUST_CHECK;
 /* Bytes that will come behind the row groups, about. */
 extern size_t bfi_footer_bytes(const BfiFooterOut *f);
+extern bool bfi_footer_is_large(const BfiFooterOut *f, size_t directory_bytes);
 
 /* ---- members of documents ---- */
 
