@@ -16,7 +16,9 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/type_chooser.h"
+#include "pg/convert/in.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/state.h"
@@ -25,6 +27,7 @@
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/table/binding.h"
 
 typedef struct Column
 {
@@ -33,6 +36,7 @@ typedef struct Column
 	int32 field;
 	int index; /* in the slot */
 	bool not_null;
+	bool is_variant; /* in the table that is fed */
 } Column;
 
 typedef struct Check
@@ -136,6 +140,11 @@ convert_value(Checker *checker)
 			(errcode(ERRCODE_NOT_NULL_VIOLATION),
 			 errmsg("null value in column \"%s\" of relation \"%s\" violates not-null constraint",
 					c->what.column, checker->table)));
+	if (c->is_variant && !slot->tts_isnull[c->index] &&
+		!bifang_variant_can_hold(slot->tts_values[c->index]))
+		ereport(ERROR,
+				(errcode(ERRCODE_DATA_EXCEPTION),
+				 errmsg("column \"%s\" cannot store this document as a variant", c->what.column)));
 }
 
 /* A reason quotes no value, since the role may not have the right to all columns. */
@@ -159,7 +168,9 @@ check_column(Checker *checker, BfError *err)
 		bf_error(err, BF_ERR_CORRUPT, "the value violates a not-null constraint");
 	else
 		bf_error(err, BF_ERR_CORRUPT, "the value does not fit type %s",
-				 bifang_to_utf8(bifang_pg_type_text(c->what.typid, c->what.typmod)));
+				 c->is_variant
+					 ? "variant"
+					 : bifang_to_utf8(bifang_pg_type_text(c->what.typid, c->what.typmod)));
 }
 
 static void
@@ -310,6 +321,24 @@ add_checks(Checker *checker, Oid relid, const TupleConstr *constr)
 	return read;
 }
 
+static bool
+feeds_variant(const BifangScan *s, Form_pg_attribute att)
+{
+	Relation parent;
+	AttrNumber attnum;
+	bool is_variant;
+
+	if (!s->options.feeds_parent || getBaseType(att->atttypid) != JSONBOID)
+		return false;
+	parent = table_open(bifang_feed_parent(&s->options)->relid, AccessShareLock);
+	attnum = get_attnum(RelationGetRelid(parent), NameStr(att->attname));
+	is_variant =
+		attnum > 0 && bifang_column_is_variant(TupleDescAttr(RelationGetDescr(parent), attnum - 1),
+											   s->work->snap);
+	table_close(parent, NoLock);
+	return is_variant;
+}
+
 static void
 add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_rows)
 {
@@ -325,13 +354,15 @@ add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_ro
 		bool not_null =
 			whole_rows &&
 			(att->attnotnull || (field >= 0 && checker->spec->members[field].in_primary_key));
+		bool is_variant;
 		const BfField *f;
 		Column *c;
 
 		if (field < 0 || !(is_member || whole_rows))
 			continue;
 		f = &s->open.schema->fields[field];
-		if (!(not_null ||
+		is_variant = feeds_variant(s, att);
+		if (!(not_null || is_variant ||
 			  may_refuse(att->atttypid, att->atttypmod, field >= checker->spec->reason_field) ||
 			  may_be_ragged(f) || bms_is_member(-FirstLowInvalidHeapAttributeNumber, read) ||
 			  bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, read)) ||
@@ -348,7 +379,8 @@ add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_ro
 							   .hide_values = !checker->ingesting},
 					  .field = field,
 					  .index = i,
-					  .not_null = not_null};
+					  .not_null = not_null,
+					  .is_variant = is_variant};
 		checker->columns = lappend(checker->columns, c);
 		wants[field] = true;
 	}
