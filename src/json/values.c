@@ -38,7 +38,7 @@ find_element(BfView array, int64_t position, BfView *element)
 bool
 bf_json_follow(BfMemberValue *value, const BfJsonStep *step, bool lax)
 {
-	const BfView text = value->text;
+	const BfView text = {value->text.ptr, value->text.len};
 	const BfJsonKind kind = bf_member_kind(value);
 	const bool is_first_or_last =
 		step->has_position && (step->position == 0 || step->position == -1);

@@ -4,6 +4,8 @@
 #include "json/walk.h"
 
 #include "base/json_tokens.h"
+#include "base/minmax.h"
+#include "kernels/kernels.h"
 
 #define CHARACTER_BYTES_MAX 4
 
@@ -62,12 +64,32 @@ skip_to_bracket(const uint8_t *p, const uint8_t *end, uint64_t *n_quotes)
 	return p;
 }
 
+/* Marks the first bytes from p on. Returns false if there are too few, or the CPU cannot. */
+static BF_JSON_INLINED bool
+mark(const uint8_t *p, const uint8_t *end, uint8_t wanted, BfJsonMarks *out)
+{
+	const BfKernels *k = bf_kernels();
+
+	if (k->mark_json == NULL || end - p < BF_MARKED_BYTES_MIN)
+		return false;
+	k->mark_json(p, (uint32_t) BF_MIN(end - p, BF_MARKED_BYTES_MAX), wanted, out);
+	return true;
+}
+
 static const uint8_t *
 skip_container(const uint8_t *p, const uint8_t *end)
 {
 	uint64_t n_quotes = 0;
 	int64_t depth = 1;
+	BfJsonMarks m;
 
+	if (mark(p, end, 0, &m) && m.stops > 1)
+	{
+		const int stop = __builtin_ctzll(m.stops - 1);
+
+		if ((p[stop] | ' ') == '}' && __builtin_popcountll(m.quotes << (63 - stop)) % 2 == 0)
+			return p + stop + 1;
+	}
 	for (p++; depth > 0 && (p = skip_to_bracket(p, end, &n_quotes)) < end; p++)
 	{
 		n_quotes += *p == '"';
@@ -172,8 +194,48 @@ find_in_flat(BfView object, BfView key, BfView *value)
 	}
 }
 
-int32_t
-bf_json_find(BfView object, BfView key, BfView *value)
+/* The same by the marks of a short object. It takes one blank at most after a colon, and none
+ * before a colon or a comma. */
+static BF_JSON_INLINED int32_t
+find_in_short(BfView object, BfView key, BfView *value)
+{
+	const uint8_t *text = object.ptr;
+	const uint32_t span = key.len + 1;
+	const uint32_t last = object.len - 1;
+	uint64_t places;
+	uint64_t ends;
+	uint32_t at;
+	BfJsonMarks m;
+
+	if (object.len > BF_MARKED_BYTES_MAX || key.len == 0 || span >= object.len ||
+		!bf_ascii_letter(*key.ptr) || !mark(text, text + object.len, *key.ptr, &m) ||
+		m.stops != (UINT64_C(1) << last | 1))
+		return -1;
+	places = m.quotes & m.wanted >> 1 & m.quotes >> span;
+	for (at = 0; places != 0; places &= places - 1)
+	{
+		const uint32_t first = (uint32_t) __builtin_ctzll(places) + 1;
+		uint32_t same = 1;
+
+		while (same < key.len && text[first + same] == key.ptr[same])
+			same++;
+		if (same < key.len || (uint32_t) __builtin_ctzll(m.quotes >> first) != key.len)
+			continue;
+		if (at > 0 || text[first + span] != ':')
+			return -1;
+		at = first + span + 1;
+	}
+	if (at == 0 || at >= last)
+		return at == 0 ? 0 : -1;
+	at += text[at] == ' ';
+	ends = text[at] == '"' ? m.quotes >> at << 1 & ~UINT64_C(3) : (m.commas | m.stops) >> at;
+	value->ptr = text + at;
+	value->len = ends == 0 ? 0 : (uint32_t) __builtin_ctzll(ends);
+	return value->len > 0 && text[at] > ' ' && text[at + value->len - 1] > ' ' ? 1 : -1;
+}
+
+static __attribute__((noinline)) int32_t
+find_in_any(BfView object, BfView key, BfView *value)
 {
 	const uint8_t *at = object.ptr + 1;
 	BfView name;
@@ -190,6 +252,14 @@ bf_json_find(BfView object, BfView key, BfView *value)
 			n++;
 		}
 	return n;
+}
+
+int32_t
+bf_json_find(BfView object, BfView key, BfView *value)
+{
+	const int32_t n = find_in_short(object, key, value);
+
+	return n >= 0 ? n : find_in_any(object, key, value);
 }
 
 int64_t

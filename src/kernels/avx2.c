@@ -267,6 +267,38 @@ find(const uint8_t *text, size_t n, BfView needle)
 	rest = i < n ? bfi_kernels_scalar()->find(text + i, n - i, needle) : -1;
 	return rest < 0 ? -1 : (int64_t) i + rest;
 }
+
+/* The stops are the three bytes from "[" on, and those from "{" on. */
+static inline BFI_TARGET BfJsonMarks
+marks_of(__m256i bytes, uint8_t wanted)
+{
+#define BITS(v) ((uint32_t) _mm256_movemask_epi8(v))
+#define BITS_OF(byte) BITS(_mm256_cmpeq_epi8(bytes, _mm256_set1_epi8((char) (byte))))
+	const __m256i lifted = _mm256_add_epi8(_mm256_or_si256(bytes, _mm256_set1_epi8(' ')),
+										   _mm256_set1_epi8(INT8_MAX - '}'));
+
+	return (BfJsonMarks){BITS_OF('"'), BITS_OF(','),
+						 BITS(_mm256_cmpgt_epi8(lifted, _mm256_set1_epi8(INT8_MAX - 3))),
+						 BITS_OF(wanted)};
+}
+
+/* Two loads overlap, so that none passes the end. */
+static BFI_TARGET void
+mark_json(const uint8_t *text, uint32_t n, uint8_t wanted, BfJsonMarks *out)
+{
+	const uint32_t half = n >= 32 ? 32 : 16;
+	const uint32_t shift = n - half;
+	const uint64_t kept = n >= 32 ? UINT32_MAX : UINT16_MAX;
+	const BfJsonMarks low = marks_of(n >= 32 ? LOAD(text) : LOAD_TWICE(text), wanted);
+	const BfJsonMarks high =
+		marks_of(n >= 32 ? LOAD(text + shift) : LOAD_TWICE(text + shift), wanted);
+
+	BF_ASSERT(n >= BF_MARKED_BYTES_MIN && n <= BF_MARKED_BYTES_MAX);
+	out->quotes = (low.quotes & kept) | (high.quotes & kept) << shift;
+	out->commas = (low.commas & kept) | (high.commas & kept) << shift;
+	out->stops = (low.stops & kept) | (high.stops & kept) << shift;
+	out->wanted = (low.wanted & kept) | (high.wanted & kept) << shift;
+}
 #endif
 
 bool
@@ -288,6 +320,7 @@ bfi_kernels_avx2(BfKernels *k)
 	k->bounds = bounds;
 	k->count_bits = count_bits;
 	k->find = find;
+	k->mark_json = mark_json;
 	return __builtin_cpu_supports("avx2");
 #else
 	return false;

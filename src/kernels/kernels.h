@@ -21,6 +21,18 @@ typedef struct BfNearNumbers
 	uint8_t high[BF_NEAR_MAX];
 } BfNearNumbers;
 
+#define BF_MARKED_BYTES_MIN 16
+#define BF_MARKED_BYTES_MAX 64
+
+/* A bit for each such byte of a short JSON text. */
+typedef struct BfJsonMarks
+{
+	uint64_t quotes;
+	uint64_t commas;
+	uint64_t stops; /* brackets, braces, backslashes and vertical bars */
+	uint64_t wanted;
+} BfJsonMarks;
+
 typedef struct BfKernels
 {
 	const char *name;
@@ -62,6 +74,8 @@ typedef struct BfKernels
 	int64_t (*find)(const uint8_t *text, size_t n, BfView needle);
 	/* Is it UTF-8 without a zero byte? */
 	bool (*is_text)(const uint8_t *text, size_t n);
+	/* Of 16 to 64 bytes. NULL on the levels that have no instruction for a bit of each byte. */
+	void (*mark_json)(const uint8_t *text, uint32_t n, uint8_t wanted, BfJsonMarks *out);
 	/* The register of CRC-32C after these bytes; nothing is inverted. */
 	uint32_t (*crc32c)(uint32_t state, const uint8_t *p, size_t n);
 } BfKernels;

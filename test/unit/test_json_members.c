@@ -4,6 +4,7 @@
 #include "json/search.h"
 #include "json/test.h"
 #include "json/values.h"
+#include "kernels/kernels.h"
 #include "unit/lib/runner.h"
 #include "vec/iso.h"
 
@@ -49,6 +50,52 @@ TEST(json_picker_declines_what_jsonb_refuses)
 	EACH(i, refused)
 	EXPECT(!bf_json_is_usual(TEXT(refused[i])));
 	EXPECT(bf_json_is_usual(TEXT(" [\"\\ud83d\\ude00\", {\"\": -1.0e+3}]\n")));
+}
+
+#define ANY_OF(array) (array)[test_random_below(sizeof(array) / sizeof *(array))]
+
+static BfView
+short_object(char *room, size_t size)
+{
+	static const char *const keys[] = {"a", "ab", "ac", "b", "abc", "\\u0061", "", "a, b"};
+	static const char *const values[] = {
+		"1",		 "-1.50",	 "null",  "\"a\"",		 "\"ab\"",
+		"\"\"",		 "\"a, b\"", "\"}\"", "\"a|\"",		 "\"\\\"a\\\": 1\"",
+		"{\"a\":2}", "[\"ab\"]", "\"é\"", "123456789012"};
+	static const char *const blanks[] = {"", "", "", "", "", " ", " ", " ", "\n", "  "};
+	int n = snprintf(room, size, "{");
+
+	for (uint64_t left = 1 + test_random_below(5); left > 0; left--)
+		n += snprintf(room + n, size - (size_t) n, "%s\"%s\"%s:%s%s%s%s", ANY_OF(blanks),
+					  ANY_OF(keys), test_random_below(9) == 0 ? " " : "", ANY_OF(blanks),
+					  ANY_OF(values), test_random_below(9) == 0 ? " " : "", left > 1 ? "," : "}");
+	return (BfView){bf_arena_memdup(test_arena(), room, (size_t) n), (uint32_t) n};
+}
+
+TEST(json_members_are_found_alike_by_marks_and_by_walking)
+{
+	static const char *const keys[] = {"a", "ab", "ac", "abc", "a, b", "a\": 1, \"b", "a\":1,\"b"};
+	char room[256];
+
+	for (int i = 0; i < 200000; i++)
+	{
+		const BfView object = short_object(room, sizeof room);
+		const char *key = ANY_OF(keys);
+		BfView values[2] = {{0}, {0}};
+		int64_t found[2];
+		int64_t counts[2];
+
+		(void) snprintf(room, sizeof room, "[%.*s, 1, \"]\"]", (int) object.len, object.ptr);
+		for (int simd = 0; simd < 2; simd++)
+		{
+			bf_kernels_use_simd(simd);
+			found[simd] = bf_json_find(object, TEXT(key), &values[simd]);
+			counts[simd] = bf_json_count(TEXT(room));
+		}
+		REQUIRE(found[0] == found[1] && counts[0] == 3 && counts[1] == 3);
+		REQUIRE(found[0] == 0 ||
+				(values[0].ptr == values[1].ptr && values[0].len == values[1].len));
+	}
 }
 
 TEST(json_texts_are_kept_only_as_jsonb_prints_them)
