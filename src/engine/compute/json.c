@@ -15,11 +15,12 @@ bf_member_in_lanes(const void *row, int32_t node)
 {
 	const BfMemberRow *at = row;
 	const BfLane *parts = at->lanes + BF_MEMBER_PARTS * (ptrdiff_t) node;
+	BfMemberValue value = {.part = BF_MEMBER_PARTS};
 
-	for (BfMemberPart part = 0; part < BF_MEMBER_PARTS; part++)
+	for (BfMemberPart part = 0; part < value.part; part++)
 		if (bf_valid(parts[part].valid, at->row))
-			return bfi_member_at(&parts[part], part, at->row);
-	return (BfMemberValue){.part = BF_MEMBER_PARTS};
+			bfi_member_at(&parts[part], part, at->row, &value);
+	return value;
 }
 
 /* ---- steps ---- */
@@ -48,16 +49,17 @@ follow_steps(BfiNode *node, const BfLane *l, BfMemberPart part, const uint64_t *
 	BfiJsons *j = node->jsons;
 
 	BF_EACH_ROW(rows, n, {
-		BfMemberValue value = bfi_member_at(l, part, i);
+		BfMemberValue value;
 		bool is_known = true;
 
+		bfi_member_at(l, part, i, &value);
 		if (value.text.len > BFI_JSON_LONG_BYTES)
 			BF_TRY(bf_check_cancel(bf_arena_host(j->arena), err));
 		if (j->picker != NULL)
 			is_known = pick(node, &value);
 		for (int32_t k = 0; k < call->n_steps && is_known && value.part != BF_MEMBER_PARTS; k++)
 			is_known = bf_json_follow(&value, &call->steps[k], call->is_lax);
-		((BfView *) j->found.data)[i] = value.text;
+		bfi_copy_view((BfView *) j->found.data + i, &value.text);
 		if (!is_known)
 			BF_TRY(bfi_json_decline(node, i, err));
 		else if (value.part != BF_MEMBER_PARTS)

@@ -56,6 +56,28 @@ as_json(const BfMemberValue *v, uint8_t *room, BfView *out)
 	return true;
 }
 
+/* Reads a JSON number of at most 18 bytes without a sign or an exponent. */
+static INLINED bool
+as_short_decimal(BfView number, BfDecimal *out)
+{
+	const uint8_t *end = number.ptr + number.len;
+	const uint8_t *point = end - 1;
+	uint64_t value = 0;
+
+	if (number.len > BF_POWER_OF_TEN_MAX)
+		return false;
+	for (const uint8_t *p = number.ptr; p < end; p++)
+		if (*p >= '0' && *p <= '9')
+			value = value * 10 + *p - '0';
+		else if (*p == '.')
+			point = p;
+		else
+			return false;
+	out->value = value;
+	out->scale = (int32_t) (end - 1 - point);
+	return true;
+}
+
 /* A cast of jsonb takes no string. A zero with a sign is left to the server, since floats have it.
  */
 static INLINED bool
@@ -71,6 +93,8 @@ as_decimal(const BfJsonCall *call, const BfMemberValue *v, BfJsonKind kind, BfDe
 		out->scale = scale;
 		return true;
 	}
+	if (kind == BF_JSON_NUMBER && as_short_decimal(text, out))
+		return true;
 	if (kind != BF_JSON_NUMBER && (kind != BF_JSON_STRING || call->conversion != BF_JSON_BY_TEXT))
 		return false;
 	if (kind == BF_JSON_STRING && v->part == BF_MEMBER_JSON)
@@ -153,14 +177,14 @@ as_uuid(BfView text, uint8_t *room, BfView *out)
 
 /* A lane has a numeric without its length word. */
 static INLINED BfView
-as_numeric(BfDecimal d, uint8_t *room)
+as_numeric(const BfDecimal *d, uint8_t *room)
 {
 	const size_t word = sizeof(uint32_t);
 
-	if (d.value != (int64_t) d.value)
-		return bf_numeric_encode(d, room);
+	if (d->value != (int64_t) d->value)
+		return bf_numeric_encode(*d, room);
 	return (BfView){room + word,
-					(uint32_t) (bf_server_numeric_i64(room, (int64_t) d.value, d.scale) - word)};
+					(uint32_t) (bf_server_numeric_i64(room, (int64_t) d->value, d->scale) - word)};
 }
 
 /* Converts a value that is not JSON's null. */
@@ -184,10 +208,10 @@ as_value(const BfJsonCall *call, BfJsonFunction function, const BfMemberValue *v
 	if (!as_decimal(call, v, kind, &d))
 		return false;
 	if (function == BF_JSON_AS_INT)
-		return as_int(call, d, &out->v.i);
+		return as_int(call, (BfDecimal){d.value, d.scale}, &out->v.i);
 	if (function != BF_JSON_AS_NUMERIC)
 		return as_float(function, d, &out->v.f);
-	out->v.view = as_numeric(d, room);
+	out->v.view = as_numeric(&d, room);
 	return true;
 }
 
@@ -243,29 +267,29 @@ typedef struct Block
 } Block;
 
 static INLINED BfStatus
-convert_row(BfiNode *node, BfJsonFunction function, BfMemberValue v, int64_t row, Block *block,
-			BfError *err)
+convert_row(BfiNode *node, BfJsonFunction function, const BfMemberValue *v, int64_t row,
+			Block *block, BfError *err)
 {
 	const bool makes_bytes =
 		bf_json_result_kind(function) == BF_LANE_BYTES && function != BF_JSON_TYPEOF;
-	const size_t bytes = (size_t) v.text.len * (function == BF_JSON_KEY ? 3 : 1);
+	const size_t bytes = (size_t) v->text.len * (function == BF_JSON_KEY ? 3 : 1);
 	BfArena *arena = node->jsons->arena;
 	BfCell cell = {.is_null = false};
 
-	if (v.text.len > BFI_JSON_LONG_BYTES)
+	if (v->text.len > BFI_JSON_LONG_BYTES)
 		BF_TRY(bf_check_cancel(bf_arena_host(arena), err));
 	if (makes_bytes && block->left < bytes + RESULT_BYTES)
 	{
 		block->left = bytes + BLOCK_BYTES_MIN;
 		BF_TRY_PTR(arena, block->at, bf_arena_alloc(arena, block->left), err);
 	}
-	if (!convert(node->expr.json, function, &v, block->at, &cell))
+	if (!convert(node->expr.json, function, v, block->at, &cell))
 		return bfi_json_decline(node, row, err);
 	if (cell.is_null)
 		return BF_OK;
 	node->room.valid[row / 64] |= UINT64_C(1) << row % 64;
 	if (bf_json_result_kind(function) == BF_LANE_BYTES)
-		((BfView *) node->room.data)[row] = cell.v.view;
+		bfi_copy_view((BfView *) node->room.data + row, &cell.v.view);
 	else
 		memcpy((int64_t *) node->room.data + row, &cell.v, sizeof(int64_t));
 	if (function == BF_JSON_AS_NUMERIC || (makes_bytes && cell.v.view.ptr == block->at))
@@ -289,8 +313,10 @@ convert_rows(BfiNode *node, BfJsonFunction function, const BfLane *values, BfMem
 		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
 		{
 			const int64_t row = w * 64 + __builtin_ctzll(left);
+			BfMemberValue v;
 
-			BF_TRY(convert_row(node, function, bfi_member_at(values, part, row), row, &block, err));
+			bfi_member_at(values, part, row, &v);
+			BF_TRY(convert_row(node, function, &v, row, &block, err));
 		}
 	return BF_OK;
 }

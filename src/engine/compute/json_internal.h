@@ -10,12 +10,23 @@
 /* From this length on, a value is worth a check for a cancel. */
 #define BFI_JSON_LONG_BYTES 1024
 
-/* The value in a row of one part's lane, which is not NULL there. */
-static inline BfMemberValue
-bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row)
+/* A processor stalls if it loads a whole view whose two fields it has just stored. */
+static inline void
+bfi_copy_view(BfView *to, const BfView *from)
 {
-	return part <= BF_MEMBER_DECIMAL ? (BfMemberValue){part, .number = l->data.ints[row]}
-									 : (BfMemberValue){part, .text = bf_lane_view(l, row)};
+	to->ptr = from->ptr;
+	to->len = from->len;
+}
+
+/* Gets the value in a row of one part's lane, which is not NULL there. */
+static inline void
+bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row, BfMemberValue *out)
+{
+	const BfView text = part <= BF_MEMBER_DECIMAL ? (BfView){0} : bf_lane_view(l, row);
+
+	out->part = part;
+	out->number = part <= BF_MEMBER_DECIMAL ? l->data.ints[row] : 0;
+	bfi_copy_view(&out->text, &text);
 }
 
 /* Sets `out` to those of the rows that have a value in the lane. Returns false if there is none. */

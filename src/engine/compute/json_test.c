@@ -29,8 +29,9 @@ test_part(BfiJsonTesting *s, const BfJsonTest *t, const BfLane *l, BfMemberPart 
 	if (l->codes == NULL || l->n_entries > BF_BATCH_ROWS)
 	{
 		BF_EACH_ROW(rows, s->n, {
-			const BfMemberValue v = bfi_member_at(l, part, i);
+			BfMemberValue v;
 
+			bfi_member_at(l, part, i, &v);
 			note(s, out, i, bf_json_test(t, &v));
 		});
 		return;
@@ -39,8 +40,9 @@ test_part(BfiJsonTesting *s, const BfJsonTest *t, const BfLane *l, BfMemberPart 
 	BF_EACH_ROW(rows, s->n, {
 		if (known[l->codes[i]] == 0)
 		{
-			const BfMemberValue v = bfi_member_at(l, part, i);
+			BfMemberValue v;
 
+			bfi_member_at(l, part, i, &v);
 			known[l->codes[i]] = (uint8_t) (1 + bf_json_test(t, &v));
 		}
 		note(s, out, i, (BfJsonAnswer) (known[l->codes[i]] - 1));

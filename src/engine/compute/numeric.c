@@ -4,6 +4,7 @@
 #include "engine/compute/numeric.h"
 
 #include "engine/compute/numeric_internal.h"
+#include "vec/server_numeric.h"
 #include "vec/type.h"
 
 #define BASE BFI_NUMERIC_BASE
@@ -109,8 +110,8 @@ put_digits(uint16_t *digits, int32_t n, uint64_t value, int32_t at_least)
 	return n;
 }
 
-BfView
-bf_numeric_encode(BfDecimal d, uint8_t *to)
+static BfView
+encode_long(BfDecimal d, uint8_t *to)
 {
 	const uint64_t four_digits = (uint64_t) BASE * BASE * BASE * BASE;
 	const int32_t fraction = (d.scale + BASE_DIGITS - 1) / BASE_DIGITS;
@@ -139,6 +140,22 @@ bf_numeric_encode(BfDecimal d, uint8_t *to)
 	for (; count > first; len += sizeof *digits)
 		memcpy(to + len, &digits[--count], sizeof *digits);
 	return (BfView){to, len};
+}
+
+BfView
+bf_numeric_encode_parts(bf_i128 value, int32_t scale, uint8_t *to)
+{
+	const size_t word = sizeof(uint32_t);
+	uint8_t stored[BF_SERVER_NUMERIC_BYTES];
+	size_t size;
+
+	if (value != (int32_t) value || scale > BASE_DIGITS)
+		return encode_long((BfDecimal){value, scale}, to);
+	/* A header and at most four digits follow the server's length word. */
+	size = bf_server_numeric_i64(stored, (int64_t) value, scale) - word;
+	memcpy(to, stored + word, sizeof(uint16_t));
+	memcpy(to + sizeof(uint16_t), stored + word + sizeof(uint16_t), 4 * sizeof(uint16_t));
+	return (BfView){to, (uint32_t) size};
 }
 
 bool

@@ -48,7 +48,15 @@ extern int32_t bf_numeric_scale(BfView numeric);
 /* Returns false if the numeric is not finite or too long. */
 extern bool bf_numeric_decode(BfView numeric, BfDecimal *out);
 /* Writes at most BF_NUMERIC_BYTES. */
-extern BfView bf_numeric_encode(BfDecimal d, uint8_t *to);
+extern BfView bf_numeric_encode_parts(bf_i128 value, int32_t scale, uint8_t *to);
+
+/* A decimal that is passed whole goes through memory, which stalls the processor. */
+static inline BfView
+bf_numeric_encode(BfDecimal d, uint8_t *to)
+{
+	return bf_numeric_encode_parts(d.value, d.scale, to);
+}
+
 /* Reads digits with an optional sign and point. Returns false for any other text. */
 extern bool bf_decimal_parse(BfView text, BfDecimal *out);
 

@@ -47,19 +47,30 @@ decimal_result(const BfExpr *e, const BfLane *x, const BfLane *y, int64_t row, B
 		a.value = x->data.ints[row];
 	else if (!bf_numeric_decode(bf_lane_view(x, row), &a))
 		return false;
-	*out = a;
 	switch (e->low)
 	{
-		case BF_NUMERIC_ROUND: return round_to(out, y->data.ints[row], (BfMath) e->value.v.i);
+		case BF_NUMERIC_ROUND:
+			*out = a;
+			return round_to(out, y->data.ints[row], (BfMath) e->value.v.i);
 		case BF_NUMERIC_ROOT: return bf_decimal_root(a, out);
-		case BF_NUMERIC_ABS: out->value = a.value < 0 ? -a.value : a.value; return true;
-		case BF_NUMERIC_OF_INT: return true;
+		case BF_NUMERIC_ABS:
+			*out = (BfDecimal){a.value < 0 ? -a.value : a.value, a.scale};
+			return true;
+		case BF_NUMERIC_OF_INT: *out = a; return true;
 		default: break;
 	}
 	if (y->kind == BF_LANE_INT)
 		b = (BfDecimal){y->data.ints[row], (int32_t) e->value.v.i};
 	else if (!bf_numeric_decode(bf_lane_view(y, row), &b))
 		return false;
+	/* The product of two such values is short enough. */
+	if (e->low == BF_NUMERIC_MULTIPLY && a.value == (int32_t) a.value &&
+		b.value == (int64_t) b.value)
+	{
+		out->value = (bf_i128) (int64_t) a.value * (int64_t) b.value;
+		out->scale = a.scale + b.scale;
+		return out->scale <= BF_DECIMAL_SCALE_MAX;
+	}
 	b.value = e->low == BF_NUMERIC_SUBTRACT ? -b.value : b.value;
 	return e->low == BF_NUMERIC_MULTIPLY ? bf_decimal_multiply(a, b, out)
 		   : e->low == BF_NUMERIC_DIVIDE ? bf_decimal_divide(a, b, out)
