@@ -174,18 +174,19 @@ TEST(exec_data_files_end_at_a_large_footer)
 							.target_bytes = INT64_MAX,
 							.name = next_name,
 							.arg = &names};
+	const BfBatch *batch = batch_of(a, 0, 1000);
 	const BfDataFile *files;
 	BfDataFiles *d;
 	int32_t n;
 
-	long_names[1].name = bf_arena_printf(a, "%100000d", 1);
+	long_names[1].name = bf_arena_printf(a, "%*d", 11 << 20, 1);
 	options.row_group_rows = 1;
 	REQUIRE_OK(bf_data_files_new(a, &what, &d, &test_err));
-	REQUIRE_OK(bf_data_files_write(d, batch_of(a, 0, 1000), &test_err));
-	REQUIRE_OK(bf_data_files_write(d, batch_of(a, 1000, 10), &test_err));
+	for (int64_t rows = 0; rows < bf_parquet_write_defaults.row_group_rows + 2000; rows += 1000)
+		REQUIRE_OK(bf_data_files_write(d, batch, &test_err));
 	REQUIRE_OK(bf_data_files_end(d, &test_err));
 	files = bf_data_files_all(d, &n);
-	EXPECT_EQ(rows_in(files[0].path), 1000);
+	EXPECT(rows_in(files[0].path) > bf_parquet_write_defaults.row_group_rows);
 	EXPECT_EQ(n, 2);
 
 	options.n_keys = 1;

@@ -7,6 +7,7 @@
  * Of a chunk that was written only bytes are kept: its ColumnMetaData and its indexes as they will
  * stand in the file.
  */
+#include "base/minmax.h"
 #include "parquet/parquet.h"
 #include "parquet/write/internal.h"
 
@@ -90,13 +91,15 @@ bfi_footer_bytes(const BfiFooterOut *f)
 	return f->metas->len + f->column_indexes->len + f->offset_indexes->len + 256;
 }
 
-bool
-bfi_footer_is_large(const BfiFooterOut *f, size_t directory_bytes)
+size_t
+bfi_footer_quarters(const BfiFooterOut *f, size_t directory_bytes)
 {
-	const size_t large = bf_parquet_default_limits.footer_bytes_max / 4;
+	const size_t bytes = f->metas->len + f->chunks->len / sizeof(ChunkParts) * CHUNK_EXTRA_BYTES;
+	const size_t of_bytes =
+		4 * BF_MAX(bytes, directory_bytes) / bf_parquet_default_limits.footer_bytes_max;
+	const size_t of_groups = 4 * (size_t) bfi_footer_row_groups(f) / ROW_GROUPS_MAX;
 
-	return f->metas->len + f->chunks->len / sizeof(ChunkParts) * CHUNK_EXTRA_BYTES >= large ||
-		   directory_bytes >= large || bfi_footer_row_groups(f) > ROW_GROUPS_MAX / 2;
+	return BF_MAX(of_bytes, of_groups);
 }
 
 static BfStatus

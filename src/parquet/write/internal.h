@@ -413,7 +413,8 @@ extern BfStatus bfi_footer_splits(BfArena *a, const BfiFooterOut *f, const int64
 								  BfError *err) BF_MUST_CHECK;
 /* Bytes that will come behind the row groups, about. */
 extern size_t bfi_footer_bytes(const BfiFooterOut *f);
-extern bool bfi_footer_is_large(const BfiFooterOut *f, size_t directory_bytes);
+/* How many quarters of the limits for the footer, the directory or the row groups are used up. */
+extern size_t bfi_footer_quarters(const BfiFooterOut *f, size_t directory_bytes);
 
 /* ---- members of documents ---- */
 

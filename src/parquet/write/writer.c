@@ -142,10 +142,12 @@ held_bytes(const BfParquetWriter *w)
 bool
 bf_parquet_writer_is_full(const BfParquetWriter *w)
 {
-	return w->footer != NULL && bfi_footer_is_large(w->footer, bfi_directory_bytes(w->directory));
+	return w->footer != NULL &&
+		   bfi_footer_quarters(w->footer, bfi_directory_bytes(w->directory)) >= 2;
 }
 
-/* The rows that still come into a full file must add little to its footer. */
+/* Further rows must add little to a large footer. A file that ended here might be so small that
+ * each compaction would write it again. */
 static void
 enlarge_row_groups(BfParquetWriteOptions *o)
 {
@@ -164,7 +166,7 @@ bfi_row_group_end(BfParquetWriter *w, BfError *err)
 			return bf_error_column(err, w->leaves[i].path[0]);
 	BF_TRY(bfi_footer_row_group(w, err));
 	BF_TRY(bfi_directory_row_group(w, err));
-	if (bf_parquet_writer_is_full(w))
+	if (bfi_footer_quarters(w->footer, bfi_directory_bytes(w->directory)) > 0)
 		enlarge_row_groups(&w->options);
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		bfi_column_begin(w, &w->columns[i]);

@@ -125,9 +125,9 @@ extern int64_t bf_parquet_writer_rows(const BfParquetWriter *w);
 /* How long the file would be if it were closed now, about: for whoever begins another one at some
  * size. */
 extern int64_t bf_parquet_writer_bytes(const BfParquetWriter *w);
-/* The footer or the directory of members has a quarter of the bytes that a reader takes, or the
- * file has half of the row groups that it can count. The caller should close it. If more rows come,
- * their row groups have at least the default sizes. */
+/* The footer or the directory of members has half of the bytes that a reader takes, or the file has
+ * half of the row groups that it can count. The caller should close it. From a quarter on, row
+ * groups have at least the default sizes. */
 extern bool bf_parquet_writer_is_full(const BfParquetWriter *w);
 
 /* Of a leaf column in the whole file: what Iceberg's manifests have. The first leaf of a variant at
