@@ -480,6 +480,8 @@ extern int64_t bfi_wide_chunk_bytes(const BfiLeaf *leaf, const BfiColumnMetaData
 /* The last batch could have `room` rows, and its n rows gave so many bytes of text of variants.
  * Returns the rows that the next one may have. */
 extern int32_t bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes);
+/* The same for the case that a filter leaves no row of the batch to be read. */
+extern int32_t bfi_wide_unread_room(int32_t room);
 /* Lowers *n so that the pages of a flat column's rows from `row` on have about bytes_max bytes at
  * most, or are one page. `row` never goes back. */
 extern BfStatus
@@ -599,8 +601,9 @@ extern BfStatus bfi_nested_seek(BfiNested *t, int64_t row, BfError *err) BF_MUST
 extern int64_t bfi_nested_items_per_row(const BfiNested *t);
 /* The sum of text_bytes over its leaves. */
 extern int64_t bfi_nested_text_bytes(const BfiNested *t);
-/* The rows that the next batch may have, for the texts of its variants. */
-extern int32_t bfi_nested_variant_room(const BfiNested *t);
+/* The rows that the next batch may have, for the texts of its variants. It is called once before
+ * each batch. */
+extern int32_t bfi_nested_variant_room(BfiNested *t);
 extern const BfVector *bfi_nested_vector(const BfiNested *t);
 /* The leaf whose reading failed last, -1: none. */
 extern int32_t bfi_nested_failed_leaf(const BfiNested *t);

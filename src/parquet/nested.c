@@ -457,9 +457,12 @@ bfi_nested_text_bytes(const BfiNested *t)
 }
 
 int32_t
-bfi_nested_variant_room(const BfiNested *t)
+bfi_nested_variant_room(BfiNested *t)
 {
-	return t->variant_room > 0 ? t->variant_room : BF_BATCH_ROWS;
+	const int32_t room = t->variant_room;
+
+	t->variant_room = bfi_wide_unread_room(room);
+	return room > 0 ? room : BF_BATCH_ROWS;
 }
 
 const BfVector *

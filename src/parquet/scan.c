@@ -360,7 +360,11 @@ choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 		if (c->absent)
 			continue;
 		if (c->nested != NULL)
-			room = *n = BF_MIN(*n, bfi_nested_variant_room(c->nested));
+		{
+			const int32_t of_variants = bfi_nested_variant_room(c->nested);
+
+			room = *n = BF_MIN(*n, of_variants);
+		}
 		if (early)
 			BF_TRY(seek_column(s, c, s->row, err));
 		if (c->nested == NULL)

@@ -218,9 +218,12 @@ bfi_variant_members_room(BfiVariantMembers *m)
 	int32_t room = BF_BATCH_ROWS;
 
 	/* A member that has not been read may never be, so it limits only the first batch. */
-	for (const BfiVariantMember *member = m->members; member < m->members + m->n_members; member++)
+	for (BfiVariantMember *member = m->members; member < m->members + m->n_members; member++)
 		if (!member->in_text && (member->texts != NULL || !m->has_begun))
+		{
 			room = BF_MIN(room, member->room);
+			member->room = bfi_wide_unread_room(member->room);
+		}
 	m->has_begun = true;
 	return room;
 }

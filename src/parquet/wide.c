@@ -150,3 +150,9 @@ bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes)
 
 	return fit < most ? BF_MAX(1, (int32_t) fit) : most;
 }
+
+int32_t
+bfi_wide_unread_room(int32_t room)
+{
+	return BF_MIN(BF_BATCH_ROWS, 2 * room);
+}

@@ -291,6 +291,10 @@ TEST(parquet_write_variant_is_bounded_by_its_text)
 		REQUIRE((size_t) n * texts->len <= 8 << 20);
 		REQUIRE_OK(bf_parquet_member_read(m, 0, row, n, NULL, &v, &test_err));
 	}
+	/* Batches grow again while a filter leaves the member unread. */
+	for (int i = 0; i < 11; i++)
+		(void) bf_parquet_members_room(m);
+	EXPECT_EQ(bf_parquet_members_room(m), BF_BATCH_ROWS);
 }
 
 /* Another writer may leave an integer beside a narrower column of integers. */
