@@ -125,6 +125,9 @@ take_time(BfCursor *c, int64_t *micros)
 	*micros = digits <= MICROS_DIGITS
 				  ? *micros * bf_powers_of_ten[MICROS_DIGITS - digits]
 				  : (int64_t) rint((double) *micros / (double) bf_powers_of_ten[digits] * 1e6);
+	/* It also chooses the offset of a local time before it rounds. */
+	if (*micros == bf_powers_of_ten[MICROS_DIGITS])
+		return false;
 	*micros += ((hour * 60 + minute) * 60 + second) * bf_powers_of_ten[MICROS_DIGITS];
 	return true;
 }
