@@ -141,7 +141,8 @@ column_in_scan(const BifangCachedScan *source, const Var *column)
 		const BifangSubstitute *s = ((const BifangNode *) lfirst(lc))->substitute;
 
 		column = passed_column(bifang_replaced_node(s), column);
-		if (column == NULL ||
+		/* The inner side of a node with one input has the elements of an unnest. */
+		if (column == NULL || (s->n_inputs == 1 && column->varno == INNER_VAR) ||
 			(s->n_inputs == 2 && column->varno != (s->swapped ? INNER_VAR : OUTER_VAR)))
 			return NULL;
 	}
