@@ -352,6 +352,10 @@ SELECT * FROM generate_series(1, 3) g, LATERAL (SELECT doc FROM TBL WHERE k = g 
 SELECT doc FROM TBL WHERE id <> 0 AND jsonb_typeof(doc -> 'x1') = 'number' ORDER BY (doc ->> 'x1')::int, id LIMIT 5
 SELECT id FROM TBL WHERE (doc ->> 'name') COLLATE "C" > 'a' AND (doc ->> 'state')::varchar <> 'open'
 SELECT doc FROM TBL WHERE jsonb_path_exists(doc, '$.o.p') ORDER BY doc ->> 'num', id LIMIT 5
+SELECT EXISTS (SELECT * FROM TBL ORDER BY (doc ->> 'state')::int LIMIT 1)
+SELECT doc FROM (SELECT doc, 1 / 0 AS x FROM TBL ORDER BY doc ->> 'seq', id LIMIT 2) q
+SELECT id FROM TBL WHERE doc @? '$.o.a ? (@ > 5)' AND jsonb_typeof(doc -> 'o') = 'array'
+SELECT id FROM TBL WHERE doc @@ '$.items.qty == 14'
 SELECT count(*) FROM TBL WHERE (doc ->> 'x1')::int > 100
 SELECT count(*) FROM TBL, jsonb_array_elements(doc -> 'nums')
 END

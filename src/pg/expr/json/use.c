@@ -216,7 +216,8 @@ test_of(Oid function, const List *args, int constant)
 									  : NULL;
 		case F_JSONB_PATH_EXISTS:
 		case F_JSONB_PATH_MATCH:
-			if (!JB_ROOT_IS_OBJECT(DatumGetJsonbP(lthird_node(Const, args)->constvalue)))
+			if (list_length(args) != 4 ||
+				!JB_ROOT_IS_OBJECT(DatumGetJsonbP(lthird_node(Const, args)->constvalue)))
 				return NULL;
 			return bifang_test_path(k->constvalue, function == F_JSONB_PATH_MATCH);
 		case F_JSONB_PATH_EXISTS_OPR:

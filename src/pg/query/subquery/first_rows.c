@@ -13,7 +13,10 @@
 
 #include "catalog/pg_collation.h"
 #include "catalog/pg_operator.h"
+#include "catalog/pg_proc.h"
 #include "catalog/pg_type.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/array.h"
 #include "utils/fmgroids.h"
 
@@ -21,13 +24,23 @@
 #include "pg/expr/nodes.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/query/planner/members.h"
+#include "pg/server/version.h"
 #include "pg/server/settings.h"
 
-/* Of LIMIT or OFFSET; too many if it is not known. */
+/* Of LIMIT or OFFSET; too many if it is not known. No expression is computed here, since the
+ * planner may drop this query, and its errors with it. */
 static int64
-number_of(Node *count)
+number_of(Node *count, ParamListInfo params)
 {
-	const Const *k = bifang_constant((Expr *) eval_const_expressions(NULL, count));
+	PlannerGlobal glob = {.type = T_PlannerGlobal, .boundParams = params};
+	PlannerInfo root = {.type = T_PlannerInfo, .glob = &glob};
+	const Oid function = bifang_function_of((Expr *) count);
+	const Node *plain = function == F_INT8_INT4 || function == F_INT8_INT2
+							? linitial(((FuncExpr *) count)->args)
+							: count;
+	const Const *k = IsA(plain, Const) || IsA(plain, Param)
+						 ? bifang_constant((Expr *) eval_const_expressions(&root, count))
+						 : NULL;
 
 	return k == NULL || (uint64) DatumGetInt64(k->constvalue) > PG_INT32_MAX
 			   ? PG_INT32_MAX
@@ -64,30 +77,20 @@ text_of(Expr *member)
 									   DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
 }
 
-/* Returns NULL unless only the query's results need the whole document. Uses are recognized only in
- * simplified expressions. */
+/* Returns NULL unless only the query's results need the whole document. */
 static Expr *
 ordering_member(const Query *q)
 {
-	List *targets = (List *) eval_const_expressions(NULL, (Node *) q->targetList);
-	List *keys = get_sortgrouplist_exprs(q->sortClause, targets);
-	Node *conditions = eval_const_expressions(NULL, q->jointree->quals);
+	List *keys = get_sortgrouplist_exprs(q->sortClause, q->targetList);
 	Expr *member = NULL;
 	BifangJsonUse use;
 
 	if (!find_member(linitial(keys), &member) || !bifang_json_use(member, &use))
 		return NULL;
-	return bifang_members_suffice((Node *) list_make2(keys, conditions), (Var *) use.source) &&
-				   !bifang_members_suffice((Node *) targets, (Var *) use.source)
+	return bifang_members_suffice((Node *) list_make2(keys, q->jointree), (Var *) use.source) &&
+				   !bifang_members_suffice((Node *) q->targetList, (Var *) use.source)
 			   ? member
 			   : NULL;
-}
-
-static bool
-has_document(Node *node, void *context)
-{
-	return node != NULL && (IsA(node, Var) ? exprType(node) == JSONBOID
-										   : expression_tree_walker(node, has_document, NULL));
 }
 
 bool
@@ -99,8 +102,8 @@ bifang_wants_first_documents(const Query *q)
 		   linitial_node(RangeTblEntry, q->rtable)->tablesample == NULL && !q->hasAggs &&
 		   !q->hasWindowFuncs && !q->hasTargetSRFs && !q->hasSubLinks && q->groupClause == NIL &&
 		   q->groupingSets == NIL && q->havingQual == NULL && q->distinctClause == NIL &&
-		   q->rowMarks == NIL && q->cteList == NIL &&
-		   has_document(get_sortgroupclause_expr(linitial(q->sortClause), q->targetList), NULL);
+		   q->rowMarks == NIL && q->cteList == NIL && q->limitOption == LIMIT_OPTION_COUNT &&
+		   ordering_member(q) != NULL;
 }
 
 /* Returns the text of the member in each of the first `n` rows, as an array. */
@@ -126,11 +129,19 @@ first_texts(const Query *q, Expr *member, int64 n)
 	first->limitOffset = NULL;
 	first->limitCount = (Node *) makeConst(INT8OID, -1, InvalidOid, sizeof n, Int64GetDatum(n),
 										   false, FLOAT8PASSBYVAL);
-	IncrementVarSublevelsUp((Node *) first, 1, 1);
 	link->subLinkType = ARRAY_SUBLINK;
 	link->subselect = (Node *) first;
 	link->location = -1;
 	return link;
+}
+
+static bool
+is_correlated(const Query *q)
+{
+	Node *moved = copyObjectImpl(q);
+
+	IncrementVarSublevelsUp(moved, 1, 1);
+	return !equal(moved, q);
 }
 
 void
@@ -141,14 +152,19 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 	int64 n;
 
 	if (!bifang_wants_first_documents(q) || !bifang_entry_is_stable_lake(linitial(q->rtable)) ||
-		contain_volatile_functions((Node *) q))
+		contain_volatile_functions((Node *) q) || is_correlated(q) ||
+		!bifang_may_execute(F_TEXTEQ) || !bifang_may_execute(F_HASHTEXT) ||
+		!bifang_may_execute(F_JSONB_EXTRACT_PATH_TEXT))
 		return;
-	n = number_of(q->limitCount) + (q->limitOffset == NULL ? 0 : number_of(q->limitOffset));
-	if (n > BIFANG_MEMBER_VALUES_MAX || (member = ordering_member(q)) == NULL)
+	n = number_of(q->limitCount, pass->params) +
+		(q->limitOffset == NULL ? 0 : number_of(q->limitOffset, pass->params));
+	if (n > BIFANG_MEMBER_VALUES_MAX)
 		return;
+	member = ordering_member(q);
 	among = makeNode(ScalarArrayOpExpr);
 	among->opno = TextEqualOperator;
 	among->opfuncid = F_TEXTEQ;
+	among->hashfuncid = F_HASHTEXT; /* the array stays the same in a whole execution */
 	among->useOr = true;
 	among->inputcollid = DEFAULT_COLLATION_OID;
 	among->args = list_make2(text_of(member), first_texts(q, member, n));

@@ -41,9 +41,10 @@ typedef struct BifangSources
 /* One pass over a statement. A rewrite is doubtful if the subquery may be much cheaper. */
 typedef struct BifangRewritePass
 {
-	bool dares;	   /* to make doubtful rewrites too */
-	bool changed;  /* it has made a rewrite */
-	double factor; /* the greatest doubt about those that it has made; 0: there was none */
+	bool dares;			  /* to make doubtful rewrites too */
+	bool changed;		  /* it has made a rewrite */
+	double factor;		  /* the greatest doubt about those that it has made; 0: there was none */
+	ParamListInfo params; /* of a custom plan; may be NULL */
 } BifangRewritePass;
 
 /* A query whose own subqueries are being rewritten. */
@@ -147,7 +148,7 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
 /* first_rows.c */
-/* Does the query take the first rows of one table, in an order that depends on a document? */
+/* Does the query return whole documents, and take the first in the order of a member? */
 extern bool bifang_wants_first_documents(const Query *q);
 /* Where that pays, adds a condition that finds those rows by the member alone. */
 extern void bifang_find_first_documents(Query *q, BifangRewritePass *pass);

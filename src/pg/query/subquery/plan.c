@@ -16,6 +16,7 @@ typedef struct Visit
 	const BifangScope *scope;
 	bool limited;  /* by the queries around */
 	bool repeated; /* likewise */
+	bool tested;   /* by EXISTS, which drops its order */
 } Visit;
 
 static bool
@@ -39,6 +40,10 @@ visit(Node *node, const Visit *around)
 	if (node != NULL && IsA(node, CommonTableExpr) && ((CommonTableExpr *) node)->cterecursive)
 		return visit(((CommonTableExpr *) node)->ctequery,
 					 &(Visit){around->pass, around->scope, .repeated = true});
+	if (node != NULL && IsA(node, SubLink) && ((SubLink *) node)->subLinkType == EXISTS_SUBLINK)
+		return visit(
+			((SubLink *) node)->subselect,
+			&(Visit){around->pass, around->scope, around->limited, around->repeated, true});
 	if (node == NULL || !IsA(node, Query))
 		return node != NULL && expression_tree_walker(node, visit, (void *) around);
 	within.limited = (around->limited || q->limitCount != NULL) && bifang_query_streams(q) &&
@@ -51,7 +56,7 @@ visit(Node *node, const Visit *around)
 		!contain_volatile_functions((Node *) q->jointree))
 		bifang_rewrite_subqueries(&scope, around->pass, around->limited || q->limitCount != NULL,
 								  within.repeated);
-	if (!within.repeated)
+	if (!around->tested)
 		bifang_find_first_documents(q, around->pass);
 	return false;
 }
@@ -70,7 +75,7 @@ bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo pa
 					   planner_hook_type planner)
 {
 	const bool cursor = (options & CURSOR_OPT_FAST_PLAN) != 0;
-	BifangRewritePass all = {.dares = true};
+	BifangRewritePass all = {.dares = true, .params = params};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
 	Query *copy = NULL;
@@ -83,7 +88,7 @@ bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo pa
 	joined = planner(copy != NULL ? copy : q, text, options, params);
 	if (all.factor == 0)
 		return joined;
-	copy = rewritten(q, &(BifangRewritePass){.dares = false}, cursor);
+	copy = rewritten(q, &(BifangRewritePass){.params = params}, cursor);
 	plain = planner(copy != NULL ? copy : q, text, options, params);
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
 }

@@ -61,6 +61,16 @@ like(plan_of(q{SELECT id FROM TBL WHERE doc @> jsonb_build_object('n', 77)}), qr
 my $newest = q{SELECT * FROM TBL ORDER BY doc ->> 'at' DESC LIMIT 3};
 like(plan_of($newest), qr/InitPlan.*Members\ from\ Columns:\ doc[.]at\n.*row\ groups=1\ /sx, 'the first documents are found by their member');
 agrees($newest);
+sql(q{PREPARE page (int) AS SELECT * FROM events ORDER BY doc ->> 'at' LIMIT $1});
+like(plan_of('EXECUTE page (3)'), qr/InitPlan/x, '... also where the limit is a parameter');
+unlike(plan_of($_), qr/InitPlan/x, '... but not for many rows, or for each row of another table')
+	for 'EXECUTE page (300)', $newest =~ s/LIMIT\ 3/FETCH FIRST 3 ROWS WITH TIES/rx,
+	q{SELECT * FROM generate_series(1, 2) g, LATERAL (SELECT doc FROM TBL WHERE id < g ORDER BY doc ->> 'at' LIMIT 1) q};
+
+sql(q{CREATE TABLE visits_heap AS SELECT timestamptz '2026-01-01Z' AS ts, ARRAY[timestamptz '2026-06-01Z'] AS times FROM generate_series(1, 20000);
+	CREATE FOREIGN TABLE visits (ts timestamptz, times timestamptz[]) SERVER lake; INSERT INTO visits TABLE visits_heap; SELECT bifang.flush('visits')});
+agrees("SELECT ts, count(*) FILTER (WHERE e > '2026-$_-01') FROM TBL, unnest(times) e GROUP BY 1", 'visits', 'visits_heap') for '05', '07';
+agrees(q{SELECT count(*) FILTER (WHERE date '2026-01-01' + n::int > date '2026-01-02') FROM TBL, jsonb_array_elements(doc -> 'tags') WITH ORDINALITY e (e, n)});
 
 sql(<<'END');
 CREATE TYPE pair AS (a bigint, b bigint, s text, t text);
