@@ -57,9 +57,11 @@ bf_json_code_unit(const uint8_t *p, const uint8_t *end)
 		return -1;
 	for (int i = 2; i < 6; i++)
 	{
-		if (bf_ascii_hex(p[i]) < 0)
+		const int digit = bf_ascii_hex(p[i]);
+
+		if (digit < 0)
 			return -1;
-		unit = unit << 4 | bf_ascii_hex(p[i]);
+		unit = unit << 4 | digit;
 	}
 	return unit;
 }

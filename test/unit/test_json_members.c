@@ -9,7 +9,7 @@
 #include "vec/iso.h"
 
 #define TEXT(s) ((BfView){(const uint8_t *) (s), (uint32_t) strlen(s)})
-#define EACH(i, array) for (size_t i = 0; i < sizeof(array) / sizeof *(array); i++)
+#define EACH(i, array) for (size_t i = 0; (i) < sizeof(array) / sizeof *(array); (i)++)
 
 TEST(json_numbers_have_a_part_only_if_they_print_as_written)
 {
