@@ -150,16 +150,16 @@ put(BfVector *v, int32_t row, BfView text)
 
 /* The document joins those that stand whole in node 0. */
 static BfStatus
-put_declined(BfMemberSearch *s, int32_t i, BfVector *whole, BfError *err)
+put_declined(BfMemberSearch *s, int32_t i, const uint64_t *rows, BfVector *whole, BfError *err)
 {
 	BfValue value;
 
 	if (whole->own_data == NULL || whole->own_data != s->found->own_data)
 	{
 		BF_TRY(begin_vector(s, 0, whole->n, err));
-		for (int32_t k = 0; k < s->n; k++)
-			if (bf_vector_get(whole, s->rows[k], &value))
-				put(s->found, s->rows[k], value.v.view);
+		for (int32_t row = 0; row < whole->n; row++)
+			if (bf_valid(rows, row) && bf_vector_get(whole, row, &value))
+				put(s->found, row, value.v.view);
 		*whole = *s->found;
 	}
 	put(whole, s->rows[i], s->texts[i]);
@@ -190,7 +190,7 @@ bf_member_search(BfMemberSearch *s, const bool *lacking, const BfVector *texts,
 		const int32_t n = bf_member_pick(s->picker, s->texts[i], &hits);
 
 		if (n == 0)
-			BF_TRY(put_declined(s, i, &parts[BF_MEMBER_STRING], err));
+			BF_TRY(put_declined(s, i, rows, &parts[BF_MEMBER_STRING], err));
 		for (const BfMemberHit *hit = hits; hit < hits + n; hit++)
 			if (lacking[hit->node])
 				put(&s->found[hit->node], s->rows[i], hit->text);
