@@ -3,6 +3,7 @@
 #   test/tap.sh [test ...]          a test is `mirrors`, `mirrors/locks` or the path of a file
 #   TAP_JOBS=4 test/tap.sh          how many run at once; much of their time is waiting
 #   TAP_BAIL=1 test/tap.sh          each file ends at its first failure
+#   TAP_DIR=name test/tap.sh        works in a directory of that name, for a run beside another one
 #   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
@@ -49,7 +50,7 @@ pgxs=$("$PG_CONFIG" --pkglibdir)/pgxs
 # A server that was built without PostgreSQL::Test borrows the system's.
 modules=$pgxs/src/test/perl
 [ -d "$modules" ] || modules=$(find /usr/lib/postgresql/*/lib/pgxs/src/test/perl -maxdepth 0 | tail -1)
-dir=$RUN/tap
+dir=$RUN/${TAP_DIR:-tap}
 rm -rf "$dir"
 mkdir -p "$dir/tmp"
 cp -r "$ROOT/test/tap/." "$dir/"

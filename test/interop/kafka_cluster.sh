@@ -11,7 +11,7 @@ export BIFANG_KAFKA_JARS=$RUN/kafka-jars
 rm -rf "$BIFANG_KAFKA_JARS"
 cp -r "$work/jars-$version" "$BIFANG_KAFKA_JARS"
 chmod -R a+rX "$BIFANG_KAFKA_JARS"
-test/tap.sh "$script" | awk '{ print }
+TAP_DIR=tap-cluster test/tap.sh "$script" | awk '{ print }
 	/^ok .*# skip/ { sub(/.*# skip/, "SKIPPED:"); print; skipped++; next }
 	/^ok / { passed++ }
 	/^not ok / { failed++ }

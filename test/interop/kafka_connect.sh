@@ -33,7 +33,7 @@ rm -rf "$CONNECT_JARS"
 cp -r "$work/jars" "$CONNECT_JARS"
 cp test/interop/ConnectRecords.java "$CONNECT_JARS"
 chmod -R a+rX "$CONNECT_JARS"
-test/tap.sh test/interop/kafka_connect.pl | awk '{ print }
+TAP_DIR=tap-connect test/tap.sh test/interop/kafka_connect.pl | awk '{ print }
 	/^ok / { passed++ }
 	/^not ok / { failed++ }
 	END { printf "%d passed, %d failed, 0 skipped\n", passed, failed; exit failed > 0 || passed == 0 }'
