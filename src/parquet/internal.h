@@ -475,13 +475,18 @@ extern int32_t bfi_column_room(const BfiColumn *c);
 extern int64_t bfi_wide_chunk_bytes(const BfiLeaf *leaf, const BfiColumnMetaData *m);
 /* The pages of text that a batch of wide rows spans, and the text that is made of its variants. */
 #define BFI_BATCH_TEXT_BYTES ((int64_t) 8 << 20)
-/* The rows of the first batch that makes text of variants. */
-#define BFI_VARIANT_FIRST_ROWS 32
-/* The last batch could have `room` rows, and its n rows gave so many bytes of text of variants.
- * Returns the rows that the next one may have. */
-extern int32_t bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes);
-/* The same for the case that a filter leaves no row of the batch to be read. */
-extern int32_t bfi_wide_unread_room(int32_t room);
+/* How many rows a batch may have if it makes text of variants. */
+typedef struct BfiVariantRoom
+{
+	int32_t next;
+	int32_t fit; /* the rows whose text fills a batch, as far as that is known */
+} BfiVariantRoom;
+
+#define BFI_VARIANT_FIRST_ROOM ((BfiVariantRoom){.next = 32, .fit = 256})
+/* Returns the rows that the next batch may have. It is called once before each batch. */
+extern int32_t bfi_wide_take_room(BfiVariantRoom *room);
+/* The n rows of the batch were read, and gave so many bytes of text. */
+extern void bfi_wide_measure_room(BfiVariantRoom *room, int32_t n, size_t bytes);
 /* Lowers *n so that the pages of a flat column's rows from `row` on have about bytes_max bytes at
  * most, or are one page. `row` never goes back. */
 extern BfStatus

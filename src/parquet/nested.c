@@ -42,11 +42,11 @@ struct BfiNested
 {
 	BfiShared *shared; /* borrowed */
 	int32_t n_streams;
-	BfiColumn *streams;	  /* one per leaf that is read, in the file's order */
-	int32_t failed;		  /* index of a stream */
-	BfBuffer *marks;	  /* scratch: a byte per slot */
-	int32_t variant_room; /* rows of the next batch; 0: no variant is read */
-	size_t variant_bytes; /* of the batch's texts */
+	BfiColumn *streams;			 /* one per leaf that is read, in the file's order */
+	int32_t failed;				 /* index of a stream */
+	BfBuffer *marks;			 /* scratch: a byte per slot */
+	BfiVariantRoom variant_room; /* zeros: no variant is read */
+	size_t variant_bytes;		 /* of the batch's texts */
 	Node root;
 	BfVector vector;
 };
@@ -167,7 +167,7 @@ choose_guides(BfiNested *t, Node *n)
 {
 	BF_ASSERT(n->shape->leaf_first <= n->shape->leaf_end);
 	if (n->kind == BF_KIND_VARIANT)
-		t->variant_room = BFI_VARIANT_FIRST_ROWS;
+		t->variant_room = BFI_VARIANT_FIRST_ROOM;
 	for (int32_t i = 0; i < t->n_streams; i++)
 	{
 		const BfiColumn *c = &t->streams[i];
@@ -412,8 +412,8 @@ bfi_nested_read(BfiNested *t, int32_t n, bool last, BfError *err)
 			err->offset = t->streams[t->failed].page.at;
 		return err->code;
 	}
-	if (t->variant_room > 0)
-		t->variant_room = bfi_wide_variant_room(t->variant_room, n, t->variant_bytes);
+	if (t->variant_room.next > 0)
+		bfi_wide_measure_room(&t->variant_room, n, t->variant_bytes);
 	t->failed = -1;
 	return BF_OK;
 }
@@ -459,10 +459,7 @@ bfi_nested_text_bytes(const BfiNested *t)
 int32_t
 bfi_nested_variant_room(BfiNested *t)
 {
-	const int32_t room = t->variant_room;
-
-	t->variant_room = bfi_wide_unread_room(room);
-	return room > 0 ? room : BF_BATCH_ROWS;
+	return t->variant_room.next > 0 ? bfi_wide_take_room(&t->variant_room) : BF_BATCH_ROWS;
 }
 
 const BfVector *

@@ -146,10 +146,11 @@ use_member(BfiVariantMembers *m, Group variant, const BfMemberColumn *path)
 	if (member == m->members + m->n_members)
 	{
 		m->members[m->n_members++].path = path;
-		member->room = BFI_VARIANT_FIRST_ROWS;
+		member->room = BFI_VARIANT_FIRST_ROOM;
 		find_pair(m, variant, member);
 	}
 	member->whole |= path->whole;
+	member->has_values |= path->part != BF_PARQUET_DOCUMENTS;
 	return member;
 }
 
@@ -217,14 +218,13 @@ bfi_variant_members_room(BfiVariantMembers *m)
 {
 	int32_t room = BF_BATCH_ROWS;
 
-	/* A member that has not been read may never be, so it limits only the first batch. */
 	for (BfiVariantMember *member = m->members; member < m->members + m->n_members; member++)
-		if (!member->in_text && (member->texts != NULL || !m->has_begun))
+		if (member->has_values && !member->in_text)
 		{
-			room = BF_MIN(room, member->room);
-			member->room = bfi_wide_unread_room(member->room);
+			const int32_t of_member = bfi_wide_take_room(&member->room);
+
+			room = BF_MIN(room, of_member);
 		}
-	m->has_begun = true;
 	return room;
 }
 
@@ -709,7 +709,7 @@ bfi_variant_member_read(BfiVariantMembers *m, int32_t i, int64_t row, int32_t n,
 			bf_vector_set_null(&member->parts[part], bf_member_part_type(part), n);
 		BF_TRY(read_member(r, member, err));
 		member->row = row;
-		member->room = bfi_wide_variant_room(member->room, n, member->text_bytes);
+		bfi_wide_measure_room(&member->room, n, member->text_bytes);
 	}
 	*out = member->parts[m->wanted[i].part];
 	return BF_OK;

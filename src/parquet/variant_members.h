@@ -38,6 +38,7 @@ typedef struct BfiVariantMember
 {
 	const BfMemberColumn *path; /* borrowed */
 	bool whole;
+	bool has_values;	   /* more is wanted than which rows have a document */
 	int32_t n_shredded;	   /* names that lead to the pair */
 	BfiVariantLeaf *value; /* each of the three may be NULL */
 	BfiVariantLeaf *typed; /* of a primitive type */
@@ -51,7 +52,7 @@ typedef struct BfiVariantMember
 	uint32_t *codes;				 /* of the JSON part; NULL until it needs them */
 	BfArena *texts;					 /* owned; of the batch */
 	size_t text_bytes;				 /* in `texts` */
-	int32_t room;					 /* rows of the next batch */
+	BfiVariantRoom room;
 } BfiVariantMember;
 
 typedef struct BfiVariantMembers
@@ -67,7 +68,6 @@ typedef struct BfiVariantMembers
 	int32_t n_leaves;
 	BfiVariantLeaf *metadata;
 	int32_t rg;
-	bool has_begun;		/* the room of a batch has been asked for */
 	int32_t *announced; /* scratch: leaves */
 	BfBuffer *text;		/* scratch */
 	BfVector words;		/* the dictionary of JSON parts */

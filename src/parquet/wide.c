@@ -9,7 +9,8 @@
  *
  * No page tells the size of a variant's text, because names and equal values are stored once. So
  * the batches of variants begin small, and each has as many rows as the text of the previous one
- * suggests. Our writer also bounds the text of a row group, in case the sizes jump.
+ * suggests. While a filter leaves them unread, the last measure holds. Our writer also bounds the
+ * text of a row group, in case the sizes jump.
  */
 #include "base/minmax.h"
 #include "parquet/internal.h"
@@ -23,7 +24,7 @@
 #define PREFIXED_PAGE_BYTES ((int64_t) 1 << 20)
 /* With fewer stored bytes for each value, a full batch of such pages has at most 64 MiB. */
 #define PREFIXED_VALUE_BYTES 256
-/* A batch of variants has at most this many times the rows of the previous one. */
+/* A batch of variants has at most this many times the room of the previous one. */
 #define VARIANT_GROWTH 8
 
 static bool
@@ -143,16 +144,19 @@ bfi_wide_room(BfiColumn *c, int64_t row, int64_t bytes_max, int32_t *n, BfError 
 }
 
 int32_t
-bfi_wide_variant_room(int32_t room, int32_t n, size_t bytes)
+bfi_wide_take_room(BfiVariantRoom *room)
 {
-	const int64_t fit = BFI_BATCH_TEXT_BYTES * n / ((int64_t) bytes + 1);
-	const int32_t most = BF_MIN(BF_BATCH_ROWS, BF_MAX(room, VARIANT_GROWTH * n));
+	const int32_t n = room->next;
 
-	return fit < most ? BF_MAX(1, (int32_t) fit) : most;
+	room->next = BF_MIN(room->fit, VARIANT_GROWTH * n);
+	return n;
 }
 
-int32_t
-bfi_wide_unread_room(int32_t room)
+void
+bfi_wide_measure_room(BfiVariantRoom *room, int32_t n, size_t bytes)
 {
-	return BF_MIN(BF_BATCH_ROWS, 2 * room);
+	const int64_t fit = BFI_BATCH_TEXT_BYTES * n / ((int64_t) bytes + 1);
+
+	room->fit = fit < BF_BATCH_ROWS ? BF_MAX(1, (int32_t) fit) : BF_BATCH_ROWS;
+	room->next = BF_MIN(room->next, room->fit);
 }

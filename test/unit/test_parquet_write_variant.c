@@ -291,10 +291,14 @@ TEST(parquet_write_variant_is_bounded_by_its_text)
 		REQUIRE((size_t) n * texts->len <= 8 << 20);
 		REQUIRE_OK(bf_parquet_member_read(m, 0, row, n, NULL, &v, &test_err));
 	}
-	/* Batches grow again while a filter leaves the member unread. */
-	for (int i = 0; i < 11; i++)
-		(void) bf_parquet_members_room(m);
-	EXPECT_EQ(bf_parquet_members_room(m), BF_BATCH_ROWS);
+	/* While a filter leaves the member unread, the last measure holds. */
+	for (int i = 0; i < 12; i++)
+		REQUIRE((size_t) bf_parquet_members_room(m) * texts->len <= 8 << 20);
+	/* Without a measure, batches grow only a little. */
+	REQUIRE_OK(bf_parquet_members_new(a, f, 0, &member, 1, 0, NULL, &m, &test_err));
+	REQUIRE_OK(bf_parquet_members_seek(m, 0, &test_err));
+	for (int i = 0; i < 12; i++)
+		EXPECT_EQ(bf_parquet_members_room(m), i == 0 ? 32 : 256);
 }
 
 /* Another writer may leave an integer beside a narrower column of integers. */
