@@ -88,6 +88,16 @@ never_true(const Build *b, const BifangCond *c)
 	return v->isnull || (c->kind == BIFANG_COND_ARRAY && c->any && array_size(v->datum) == 0);
 }
 
+/* Is the comparison NULL only for a NULL in the column? */
+static bool
+has_no_null_value(const Build *b, const BifangCond *c)
+{
+	const BifangPushValue *v = list_nth(b->p->values, c->value);
+
+	return v->known && !v->isnull &&
+		   (c->kind != BIFANG_COND_ARRAY || !array_contains_nulls(DatumGetArrayTypeP(v->datum)));
+}
+
 static BfPred *build(Build *b, const BifangCond *c);
 static BfPred *build_misses(Build *b, const BifangCond *c);
 
@@ -152,6 +162,22 @@ build_member(Build *b, const BifangCond *c, int32 field)
 }
 
 static BfPred *
+build_or_null(Build *b, const BifangCond *c)
+{
+	BifangCond part = *c;
+	BfPred *either[2];
+
+	if (!has_no_null_value(b, c))
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+	part.or_null = false;
+	either[0] = build(b, &part);
+	part.kind = BIFANG_COND_NULL;
+	part.value = -1;
+	either[1] = build(b, &part);
+	return bf_pred_join(&b->maker, BF_PRED_OR, either, 2);
+}
+
+static BfPred *
 build(Build *b, const BifangCond *c)
 {
 	BifangPushColumn column;
@@ -172,6 +198,8 @@ build(Build *b, const BifangCond *c)
 												   : BF_PRED_FALSE);
 		default: break;
 	}
+	if (c->or_null)
+		return build_or_null(b, c);
 	if ((c->member != NULL) != (b->filter != NULL))
 		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (never_true(b, c))
@@ -188,16 +216,6 @@ build(Build *b, const BifangCond *c)
 }
 
 /* ---- the rows that a condition may leave out ---- */
-
-/* Is the comparison NULL only for a NULL in the column? */
-static bool
-has_no_null_value(const Build *b, const BifangCond *c)
-{
-	const BifangPushValue *v = list_nth(b->p->values, c->value);
-
-	return v->known && !v->isnull &&
-		   (c->kind != BIFANG_COND_ARRAY || !array_contains_nulls(DatumGetArrayTypeP(v->datum)));
-}
 
 static BfPred *
 build_misses(Build *b, const BifangCond *c)

@@ -43,9 +43,10 @@ typedef enum BifangCondKind
 typedef struct BifangCond
 {
 	BifangCondKind kind;
-	bool negate; /* VALUE */
-	bool any;	 /* ARRAY, HAS: any, not all */
-	bool loose;	 /* COMPARE: the clause may be false where this is true */
+	bool negate;  /* VALUE */
+	bool any;	  /* ARRAY, HAS: any, not all */
+	bool loose;	  /* COMPARE, ARRAY: the clause may be false where this is true */
+	bool or_null; /* ARRAY: a row also passes where the comparison is NULL */
 	AttrNumber attnum;
 	const BifangJsonUse *member; /* of the column, which it stands in place of; else NULL */
 	BifangComparison cmp;

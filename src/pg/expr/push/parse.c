@@ -440,6 +440,12 @@ parse_bool_test(BifangPushParse *p, BooleanTest *e, bool negate)
 		}
 	if (type == IS_TRUE || type == IS_FALSE)
 		return bifang_push_parse(p, (Node *) e->arg, type == IS_FALSE);
+	if (type == IS_NOT_FALSE && IsA(e->arg, ScalarArrayOpExpr))
+	{
+		c = parse_array(p, (ScalarArrayOpExpr *) e->arg, false);
+		c->or_null = c->loose = true;
+		return c->kind == BIFANG_COND_ARRAY ? c : unknown();
+	}
 	if (!column)
 		return unknown();
 	if (type == IS_UNKNOWN || type == IS_NOT_UNKNOWN)

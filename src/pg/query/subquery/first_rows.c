@@ -6,8 +6,10 @@
  *
  * gets this condition, which the first rows fulfil, and which cannot fail:
  *
- *   doc->>'n' = ANY (ARRAY(SELECT doc->>'n' FROM t WHERE c ORDER BY (doc->>'n')::int LIMIT 10))
- *   OR doc->>'n' IS NULL
+ *   (doc->>'n' = ANY (ARRAY(SELECT doc->>'n' FROM t WHERE c ORDER BY (doc->>'n')::int LIMIT 10)))
+ *   IS NOT FALSE
+ *
+ * The array is outside work_mem. So it has NULL in place of a long text, and then every row passes.
  */
 #include "pg/query/subquery/internal.h"
 
@@ -18,6 +20,7 @@
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/array.h"
+#include "utils/builtins.h"
 #include "utils/fmgroids.h"
 
 #include "pg/expr/json/use.h"
@@ -26,6 +29,8 @@
 #include "pg/query/planner/members.h"
 #include "pg/server/version.h"
 #include "pg/server/settings.h"
+
+#define TEXT_BYTES_MAX 8192
 
 /* Of LIMIT or OFFSET; too many if it is not known. No expression is computed here, since the
  * planner may drop this query, and its errors with it. */
@@ -77,6 +82,32 @@ text_of(Expr *member)
 									   DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
 }
 
+/* CASE WHEN text IS NULL THEN '' WHEN octet_length(text) < TEXT_BYTES_MAX THEN text END */
+static Expr *
+short_text_of(Expr *member)
+{
+	Expr *length = (Expr *) makeFuncExpr(F_OCTET_LENGTH_TEXT, INT4OID, list_make1(text_of(member)),
+										 InvalidOid, DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
+	Const *most = makeConst(INT4OID, -1, InvalidOid, sizeof(int32), Int32GetDatum(TEXT_BYTES_MAX),
+							false, true);
+	CaseWhen *missing = makeNode(CaseWhen);
+	CaseWhen *fits = makeNode(CaseWhen);
+	CaseExpr *e = makeNode(CaseExpr);
+
+	missing->expr = (Expr *) bifang_null_test((Node *) text_of(member), IS_NULL);
+	missing->result = (Expr *) makeConst(TEXTOID, -1, DEFAULT_COLLATION_OID, -1,
+										 CStringGetTextDatum(""), false, false);
+	fits->expr = make_opclause(Int4LessOperator, BOOLOID, false, length, (Expr *) most, InvalidOid,
+							   InvalidOid);
+	fits->result = text_of(member);
+	e->casetype = TEXTOID;
+	e->casecollid = DEFAULT_COLLATION_OID;
+	e->args = list_make2(missing, fits);
+	e->defresult = (Expr *) makeNullConst(TEXTOID, -1, DEFAULT_COLLATION_OID);
+	e->location = missing->location = fits->location = -1;
+	return (Expr *) e;
+}
+
 /* Returns NULL unless only the query's results need the whole document. */
 static Expr *
 ordering_member(const Query *q)
@@ -111,7 +142,7 @@ static SubLink *
 first_texts(const Query *q, Expr *member, int64 n)
 {
 	Query *first = copyObject(unconstify(Query *, q));
-	List *targets = list_make1(makeTargetEntry(text_of(member), 1, pstrdup("member"), false));
+	List *targets = list_make1(makeTargetEntry(short_text_of(member), 1, pstrdup("member"), false));
 	SubLink *link = makeNode(SubLink);
 	ListCell *lc;
 
@@ -148,13 +179,15 @@ void
 bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 {
 	ScalarArrayOpExpr *among;
+	BooleanTest *test;
 	Expr *member;
 	int64 n;
 
 	if (!bifang_wants_first_documents(q) || !bifang_entry_is_stable_lake(linitial(q->rtable)) ||
 		contain_volatile_functions((Node *) q) || is_correlated(q) ||
 		!bifang_may_execute(F_TEXTEQ) || !bifang_may_execute(F_HASHTEXT) ||
-		!bifang_may_execute(F_JSONB_EXTRACT_PATH_TEXT))
+		!bifang_may_execute(F_JSONB_EXTRACT_PATH_TEXT) ||
+		!bifang_may_execute(F_OCTET_LENGTH_TEXT) || !bifang_may_execute(F_INT4LT))
 		return;
 	n = number_of(q->limitCount, pass->params) +
 		(q->limitOffset == NULL ? 0 : number_of(q->limitOffset, pass->params));
@@ -169,10 +202,11 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 	among->inputcollid = DEFAULT_COLLATION_OID;
 	among->args = list_make2(text_of(member), first_texts(q, member, n));
 	among->location = -1;
-	q->jointree->quals =
-		make_and_qual(q->jointree->quals,
-					  (Node *) make_orclause(
-						  list_make2(among, bifang_null_test((Node *) text_of(member), IS_NULL))));
+	test = makeNode(BooleanTest);
+	test->arg = (Expr *) among;
+	test->booltesttype = IS_NOT_FALSE;
+	test->location = -1;
+	q->jointree->quals = make_and_qual(q->jointree->quals, (Node *) test);
 	q->hasSubLinks = true;
 	pass->changed = true;
 }

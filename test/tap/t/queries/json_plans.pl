@@ -67,6 +67,18 @@ unlike(plan_of($_), qr/InitPlan/x, '... but not for many rows, or for each row o
 	for 'EXECUTE page (300)', $newest =~ s/LIMIT\ 3/FETCH FIRST 3 ROWS WITH TIES/rx,
 	q{SELECT * FROM generate_series(1, 2) g, LATERAL (SELECT doc FROM TBL WHERE id < g ORDER BY doc ->> 'at' LIMIT 1) q};
 
+sql(q{CREATE TABLE bodies_heap AS SELECT g AS id, jsonb_build_object('n', g, 'body', repeat('x', g * 40)) AS doc FROM generate_series(1, 300) g;
+	CREATE FOREIGN TABLE bodies (id int, doc jsonb) SERVER lake; INSERT INTO bodies TABLE bodies_heap; SELECT bifang.flush('bodies')});
+my $by_size = q{SELECT * FROM TBL ORDER BY length(doc ->> 'body')};
+agrees("$by_size $_", 'bodies', 'bodies_heap') for 'LIMIT 3', 'DESC LIMIT 3', 'DESC LIMIT 20 OFFSET 90';
+like(plan_of("$by_size LIMIT 3" =~ s/TBL/bodies/rx), qr/Removed\ by\ Filter:\ 297/x, 'short members select the first documents');
+unlike(plan_of("$by_size DESC LIMIT 3" =~ s/TBL/bodies/rx), qr/Removed\ by\ Filter/x, '... and long ones are not collected');
+for my $list (q{'{5, 7}'}, q{'{5, NULL}'}, q{'{}'}, 'NULL')
+{
+	agrees("SELECT k, count(*) FROM (SELECT doc ->> 'k' FROM TBL WHERE ($_) IS NOT FALSE) q (k) GROUP BY 1")
+		for "doc ->> 'n' = ANY ($list)", "id = ANY ($list)", "id > ALL ($list)", "(doc ->> 'n')::int < ANY ($list)";
+}
+
 sql(q{CREATE TABLE visits_heap AS SELECT timestamptz '2026-01-01Z' AS ts, ARRAY[timestamptz '2026-06-01Z'] AS times FROM generate_series(1, 20000);
 	CREATE FOREIGN TABLE visits (ts timestamptz, times timestamptz[]) SERVER lake; INSERT INTO visits TABLE visits_heap; SELECT bifang.flush('visits')});
 agrees("SELECT ts, count(*) FILTER (WHERE e > '2026-$_-01') FROM TBL, unnest(times) e GROUP BY 1", 'visits', 'visits_heap') for '05', '07';
