@@ -1,12 +1,26 @@
 /*
- * pg/expr/nodes.h: constants and calls among the server's expression nodes.
+ * pg/expr/nodes.h: reads and makes the server's expression nodes.
  */
 #ifndef BIFANG_PG_EXPR_NODES_H
 #define BIFANG_PG_EXPR_NODES_H
 
 #include "postgres.h"
 
-#include "nodes/primnodes.h"
+#include "catalog/pg_type_d.h"
+#include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
+
+static inline Oid
+bifang_type_of(const Expr *e)
+{
+	return exprType((const Node *) e);
+}
+
+static inline bool
+bifang_is_integer(Oid type)
+{
+	return type == INT2OID || type == INT4OID || type == INT8OID;
+}
 
 /* These return NULL if the expression is no constant, or is NULL. */
 extern const Const *bifang_constant(const Expr *e);
@@ -14,5 +28,23 @@ extern const char *bifang_constant_text(const Expr *e);
 /* These take a call or an operator. For other nodes they return InvalidOid and NIL. */
 extern Oid bifang_function_of(const Expr *e);
 extern List *bifang_arguments_of(const Expr *e);
+
+/* A constant of any numeric type. */
+extern Expr *bifang_number(Oid type, int64 value);
+extern Expr *bifang_null_like(const Expr *e);
+extern Expr *bifang_function_call(Oid function, List *args);
+/* An operator of pg_catalog over two values of one type. */
+extern Expr *bifang_operation(const char *name, Expr *x, Expr *y);
+/* Returns NULL if there is no such cast, or if it would check a domain. */
+extern Expr *bifang_cast(Expr *e, Oid type);
+extern Expr *bifang_null_check(Expr *e, NullTestType test);
+extern Expr *bifang_truth_check(Expr *e, BoolTestType test);
+/* CASE; without a condition it is `then`, and `otherwise` may be NULL. */
+extern Expr *bifang_either(Expr *condition, Expr *then, Expr *otherwise);
+extern Expr *bifang_coalesce(Expr *x, Expr *y);
+/* The expression without the casts that change no bit. */
+extern Expr *bifang_bare(const Expr *e);
+/* Returns false unless the expression is an integer constant that is not NULL. */
+extern bool bifang_integer_of(const Expr *e, int64 *out);
 
 #endif

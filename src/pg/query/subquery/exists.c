@@ -167,15 +167,11 @@ static Expr *
 is_unknown(const Membership *m)
 {
 	const List *sides = ((BifangEquality *) llast(m->match.equalities))->test->args;
-	CaseExpr *unknown = makeNode(CaseExpr);
-	CaseWhen *when = makeNode(CaseWhen);
+	Expr *x_is_null = bifang_null_check(copyObjectImpl(linitial(sides)), IS_NULL);
+	Expr *y_is_null = bifang_null_check(copyObjectImpl(lsecond(sides)), IS_NULL);
+	Expr *has_rows = any_where(m, NULL);
 
-	when->expr = (Expr *) bifang_null_test(linitial(sides), IS_NULL);
-	when->result = any_where(m, NULL);
-	unknown->casetype = BOOLOID;
-	unknown->args = list_make1(when);
-	unknown->defresult = any_where(m, bifang_null_test(lsecond(sides), IS_NULL));
-	return (Expr *) unknown;
+	return bifang_either(x_is_null, has_rows, any_where(m, (Node *) y_is_null));
 }
 
 Node *

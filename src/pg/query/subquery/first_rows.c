@@ -24,7 +24,6 @@
 #include "utils/fmgroids.h"
 
 #include "pg/expr/json/use.h"
-#include "pg/expr/nodes.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/query/planner/members.h"
 #include "pg/server/version.h"
@@ -86,26 +85,14 @@ text_of(Expr *member)
 static Expr *
 short_text_of(Expr *member)
 {
-	Expr *length = (Expr *) makeFuncExpr(F_OCTET_LENGTH_TEXT, INT4OID, list_make1(text_of(member)),
-										 InvalidOid, DEFAULT_COLLATION_OID, COERCE_EXPLICIT_CALL);
-	Const *most = makeConst(INT4OID, -1, InvalidOid, sizeof(int32), Int32GetDatum(TEXT_BYTES_MAX),
-							false, true);
-	CaseWhen *missing = makeNode(CaseWhen);
-	CaseWhen *fits = makeNode(CaseWhen);
-	CaseExpr *e = makeNode(CaseExpr);
+	Const *most = makeConst(INT4OID, -1, InvalidOid, 4, Int32GetDatum(TEXT_BYTES_MAX), false, true);
+	Expr *fits = bifang_operation(
+		"<", bifang_function_call(F_OCTET_LENGTH_TEXT, list_make1(text_of(member))), (Expr *) most);
+	Const *empty =
+		makeConst(TEXTOID, -1, DEFAULT_COLLATION_OID, -1, CStringGetTextDatum(""), false, false);
 
-	missing->expr = (Expr *) bifang_null_test((Node *) text_of(member), IS_NULL);
-	missing->result = (Expr *) makeConst(TEXTOID, -1, DEFAULT_COLLATION_OID, -1,
-										 CStringGetTextDatum(""), false, false);
-	fits->expr = make_opclause(Int4LessOperator, BOOLOID, false, length, (Expr *) most, InvalidOid,
-							   InvalidOid);
-	fits->result = text_of(member);
-	e->casetype = TEXTOID;
-	e->casecollid = DEFAULT_COLLATION_OID;
-	e->args = list_make2(missing, fits);
-	e->defresult = (Expr *) makeNullConst(TEXTOID, -1, DEFAULT_COLLATION_OID);
-	e->location = missing->location = fits->location = -1;
-	return (Expr *) e;
+	return bifang_either(bifang_null_check(text_of(member), IS_NULL), (Expr *) empty,
+						 bifang_either(fits, text_of(member), NULL));
 }
 
 /* Returns NULL unless only the query's results need the whole document. */
@@ -158,8 +145,7 @@ first_texts(const Query *q, Expr *member, int64 n)
 	}
 	first->targetList = targets;
 	first->limitOffset = NULL;
-	first->limitCount = (Node *) makeConst(INT8OID, -1, InvalidOid, sizeof n, Int64GetDatum(n),
-										   false, FLOAT8PASSBYVAL);
+	first->limitCount = (Node *) bifang_number(INT8OID, n);
 	link->subLinkType = ARRAY_SUBLINK;
 	link->subselect = (Node *) first;
 	link->location = -1;
@@ -179,7 +165,6 @@ void
 bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 {
 	ScalarArrayOpExpr *among;
-	BooleanTest *test;
 	Expr *member;
 	int64 n;
 
@@ -202,11 +187,8 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 	among->inputcollid = DEFAULT_COLLATION_OID;
 	among->args = list_make2(text_of(member), first_texts(q, member, n));
 	among->location = -1;
-	test = makeNode(BooleanTest);
-	test->arg = (Expr *) among;
-	test->booltesttype = IS_NOT_FALSE;
-	test->location = -1;
-	q->jointree->quals = make_and_qual(q->jointree->quals, (Node *) test);
+	q->jointree->quals = make_and_qual(q->jointree->quals,
+									   (Node *) bifang_truth_check((Expr *) among, IS_NOT_FALSE));
 	q->hasSubLinks = true;
 	pass->changed = true;
 }

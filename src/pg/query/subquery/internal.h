@@ -8,11 +8,10 @@
 
 #include "postgres.h"
 
-#include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "rewrite/rewriteManip.h"
 
+#include "pg/expr/nodes.h"
 #include "pg/query/subquery/subquery.h"
 
 /* The aliases of the subqueries that the rewrites add. */
@@ -129,7 +128,6 @@ bifang_split_output(const Query *q, const BifangUncorrelated *split, Node *e, Jo
 extern Node *bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type);
 /* The test whether a row meets a group, as a subquery for the server to pull up or to run once. */
 extern Node *bifang_split_exists(const BifangUncorrelated *split);
-extern Node *bifang_null_test(Node *value, NullTestType type);
 
 /* aggregates.c and exists.c return what takes the place of their argument, or NULL. */
 /* Rewrites a condition of WHERE that has only this subquery. */

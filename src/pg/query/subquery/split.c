@@ -46,17 +46,6 @@ moved(const void *node, int levels)
 	return copy;
 }
 
-Node *
-bifang_null_test(Node *value, NullTestType type)
-{
-	NullTest *test = makeNode(NullTest);
-
-	test->arg = copyObject((Expr *) value);
-	test->nulltesttype = type;
-	test->location = -1;
-	return (Node *) test;
-}
-
 /* Taking apart -------------------------------------------------------------------------------- */
 
 static bool
@@ -348,7 +337,7 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 	}
 	add_left_join(q, ref, bifang_conjunction(clauses));
 	bifang_mark_nullable(key, list_length(q->rtable));
-	return bifang_null_test((Node *) key, IS_NOT_NULL);
+	return (Node *) bifang_null_check(copyObject((Expr *) key), IS_NOT_NULL);
 }
 
 Node *

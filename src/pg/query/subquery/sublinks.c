@@ -142,12 +142,7 @@ is_pulled_up(const SubLink *link, bool negated)
 static Node *
 in_one_piece(Node *clause)
 {
-	BooleanTest *test = makeNode(BooleanTest);
-
-	test->arg = (Expr *) clause;
-	test->booltesttype = IS_TRUE;
-	test->location = -1;
-	return (Node *) test;
+	return (Node *) bifang_truth_check((Expr *) clause, IS_TRUE);
 }
 
 static Node *

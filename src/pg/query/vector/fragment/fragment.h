@@ -18,7 +18,7 @@
 #include "pg/expr/compute/compile.h"
 #include "pg/server/error.h"
 #include "pg/query/vector/fragment/engine.h"
-#include "pg/query/vector/fragment/exprs.h"
+#include "pg/expr/nodes.h"
 
 typedef struct BifangFragment
 {
