@@ -482,7 +482,8 @@ typedef struct BfiVariantRoom
 	int32_t fit; /* the rows whose text fills a batch, as far as that is known */
 } BfiVariantRoom;
 
-#define BFI_VARIANT_FIRST_ROOM ((BfiVariantRoom){.next = 32, .fit = 256})
+#define BFI_VARIANT_FIRST_ROWS 32
+#define BFI_VARIANT_FIRST_ROOM ((BfiVariantRoom){.next = BFI_VARIANT_FIRST_ROWS, .fit = 256})
 /* Returns the rows that the next batch may have. It is called once before each batch. */
 extern int32_t bfi_wide_take_room(BfiVariantRoom *room);
 /* The n rows of the batch were read, and gave so many bytes of text. */

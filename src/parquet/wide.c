@@ -148,7 +148,8 @@ bfi_wide_take_room(BfiVariantRoom *room)
 {
 	const int32_t n = room->next;
 
-	room->next = BF_MIN(room->fit, VARIANT_GROWTH * n);
+	/* One large document must not leave a filter with batches of one row. */
+	room->next = BF_MIN(BF_MAX(room->fit, BFI_VARIANT_FIRST_ROWS), VARIANT_GROWTH * n);
 	return n;
 }
 

@@ -3,6 +3,7 @@
  * their texts. Generated documents are in the reader's form: no blanks, and members in order.
  */
 #include "base/text.h"
+#include "parquet/internal.h"
 #include "unit/lib/runner.h"
 #include "unit/test_parquet_variants.h"
 
@@ -299,6 +300,22 @@ TEST(parquet_write_variant_is_bounded_by_its_text)
 	REQUIRE_OK(bf_parquet_members_seek(m, 0, &test_err));
 	for (int i = 0; i < 12; i++)
 		EXPECT_EQ(bf_parquet_members_room(m), i == 0 ? 32 : 256);
+}
+
+TEST(parquet_variant_batches_recover_from_a_large_document)
+{
+	BfiVariantRoom room = BFI_VARIANT_FIRST_ROOM;
+
+	for (int i = 0; i < 3; i++)
+	{
+		(void) bfi_wide_take_room(&room);
+		bfi_wide_measure_room(&room, 1, 9 << 20);
+		EXPECT_EQ(room.next, 1);
+	}
+	EXPECT_EQ(bfi_wide_take_room(&room), 1);
+	EXPECT_EQ(bfi_wide_take_room(&room), 8);
+	EXPECT_EQ(bfi_wide_take_room(&room), 32);
+	EXPECT_EQ(bfi_wide_take_room(&room), 32);
 }
 
 /* Another writer may leave an integer beside a narrower column of integers. */

@@ -45,7 +45,7 @@ typedef struct BifangCond
 	BifangCondKind kind;
 	bool negate;  /* VALUE */
 	bool any;	  /* ARRAY, HAS: any, not all */
-	bool loose;	  /* COMPARE, ARRAY: the clause may be false where this is true */
+	bool loose;	  /* COMPARE, ARRAY: it only approximates the clause, so it has no opposite */
 	bool or_null; /* ARRAY: a row also passes where the comparison is NULL */
 	AttrNumber attnum;
 	const BifangJsonUse *member; /* of the column, which it stands in place of; else NULL */

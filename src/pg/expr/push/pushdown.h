@@ -13,6 +13,7 @@
  *   understood                                      becomes
  *   column = <> < <= > >= value, either way round    comparison, in the column's own type
  *   column = ANY (array), <> ALL (array), others     IN, NOT IN, OR and AND of comparisons
+ *   (column = ANY (array)) IS NOT FALSE, others      the same OR IS NULL, if no element is NULL
  *   column IS [NOT] NULL, [NOT] DISTINCT FROM        the same
  *   boolean column, IS [NOT] TRUE/FALSE/UNKNOWN      comparison
  *   column LIKE pattern, ^@, starts_with             prefix, or = without wildcards
