@@ -81,7 +81,7 @@ class Trial:
                 return collated.run(query)
 
         try:
-            found = difference(self.choice.queries[number], answer, expected, engine.run, run_collated)
+            found = difference(self.choice.queries[number], self.choice.peer_queries[number], answer, expected, engine.run, run_collated)
         except (psycopg.Error, duckdb.Error) as error:
             found = f"perhaps only in ties, but the query that breaks them failed: {error}"
         if found:
@@ -89,8 +89,8 @@ class Trial:
 
     def measure(self, number: int, ours: dict[str, Engine]) -> dict[str, float]:
         """Median milliseconds by engine. The engines take turns, since the speed of a shared machine drifts. A slow one has fewer turns."""
-        query = self.choice.queries[number]
-        expected = self.duckdb.run(query)
+        query, peer_query = self.choice.queries[number], self.choice.peer_queries[number]
+        expected = self.duckdb.run(peer_query)
         engines = ours | self.peers
         times: dict[str, list[float]] = {name: [] for name in engines}
         for turn in range(self.o.runs + 1):
@@ -98,7 +98,7 @@ class Trial:
                 if sum(times[name]) >= REPEAT_MS_MAX or (turn == 0 and engine is self.duckdb):
                     continue
                 try:
-                    answer, ms = self.timed(engine, query)
+                    answer, ms = self.timed(engine, query if name in ours else peer_query)
                 except psycopg.Error as error:
                     if not isinstance(error, psycopg.errors.QueryCanceled):
                         self.fail("ERROR", number, name, str(error))

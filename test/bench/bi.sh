@@ -1,5 +1,5 @@
 #!/bin/bash
-# make bench-bi: web analytics, star joins, TPC-H, TPC-DS, analysts' queries and dashboards, beside DuckDB and ClickHouse.
+# make bench-bi: web analytics, star joins, TPC-H, TPC-DS, analysts' queries, time series and dashboards, beside DuckDB and ClickHouse.
 # The arguments go to bi.py (see --help), which makes the files and tables that the chosen queries need:
 #   KEEP=1 test/bench/bi.sh --only tpcds:4,11 --settings stock --runs 3 --timeout 5
 #

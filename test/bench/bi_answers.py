@@ -82,9 +82,15 @@ def key_columns(keys: str, names: list[str]) -> list[int]:
     return columns
 
 
-def difference(query: str, ours: Answer, theirs: Answer, run_ours: Run, run_collated: Run) -> str:
-    """Returns the first difference, or an empty text."""
+def without_ties(query: str, width: int) -> str:
+    """The query, ordered by all its columns after its own keys."""
     body, keys, limit = split_query(query)
+    return f"{body}\nORDER BY {keys}{',' if keys else ''} {', '.join(str(n + 1) for n in range(width))}{limit}"
+
+
+def difference(query: str, peer_query: str, ours: Answer, theirs: Answer, run_ours: Run, run_collated: Run) -> str:
+    """Returns the first difference, or an empty text."""
+    _, keys, limit = split_query(query)
     columns = key_columns(keys, ours.names)
 
     def compare(rows: list[Row], expected: list[Row]) -> str:
@@ -95,9 +101,8 @@ def difference(query: str, ours: Answer, theirs: Answer, run_ours: Run, run_coll
     if not found or len(ours.rows) != len(theirs.rows):
         return found
     if not limit.strip():
-        return compare(ours.rows, run_collated(query).rows)
-    complete = f"{body}\nORDER BY {keys}{',' if keys else ''} {', '.join(str(n + 1) for n in range(len(ours.names)))}{limit}"
-    return compare(run_ours(complete).rows, run_collated(complete).rows)
+        return compare(ours.rows, run_collated(peer_query).rows)
+    return compare(run_ours(without_ties(query, len(ours.names))).rows, run_collated(without_ties(peer_query, len(ours.names))).rows)
 
 
 def column_sums(rows: list[Row]) -> list[float]:

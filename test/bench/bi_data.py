@@ -3,6 +3,7 @@
 `hits` is a month of web analytics. Visitors, pages and search phrases are skewed: a power of a uniform number picks them, so
 that a few are frequent and most are rare. `activity` is half a year of a shop's events, in visits of about ten events, by
 users who join over time. Both have 5 million rows at scale 1, and all their values come from hashes of the row number.
+`series` is a month of 6 million readings in the order of time. Its 1,000 sensors report at irregular times, and each has 60 tariffs.
 """
 
 import shutil
@@ -88,11 +89,28 @@ CAMPAIGNS = """
 SELECT i::int AS campaign, timestamp '2026-01-01' + to_hours(i * 108) AS starts, starts + to_hours(48 + (hash(i) % 120)::int) AS ends
 FROM range(40) t(i)
 """
+READINGS = """
+WITH r AS (SELECT i, (hash(i, 1) % 1000)::int AS sensor FROM range({rows} * 6 // 5) t(i))
+SELECT sensor, timestamp '2026-01-01' + to_microseconds(i * (2160000000000 // {rows})) AS ts,
+    round(hash(sensor, 2) % 80 + 5 * sin(i * 157.08 / {rows}) + skewed(i, 3, 10000, 4) / 1000, 3)::double AS value,
+    CASE hash(i, 4) % 200 WHEN 0 THEN 'fault' WHEN 1 THEN 'low battery' WHEN 2 THEN 'late' ELSE 'ok' END AS status
+FROM r
+"""
+SENSORS = """
+SELECT i::int AS id, word(i) || ' ' || i AS name, 'site ' || hash(i, 1) % 20 AS site, pick(i, 2, ['power', 'heat', 'flow', 'pressure', 'light'], 1) AS kind
+FROM range(1000) t(i)
+"""
+TARIFFS = """
+SELECT (i % 1000)::int AS sensor, timestamp '2026-01-01' + to_seconds(i // 1000 * 43200 + (hash(i, 1) % 43200)::bigint) AS since,
+    (10 + hash(i, 2) % 3000 / 100)::double AS price
+FROM range(60000) t(i)
+"""
 # The data sets other than tpch and tpcds, with the query of each table.
 TABLES = {
     "hits": {"hits": HITS},
     "events": {"events": EVENTS},
     "activity": {"activity": ACTIVITY, "users": USERS, "products": PRODUCTS, "channels": CHANNELS, "campaigns": CAMPAIGNS},
+    "series": {"readings": READINGS, "sensors": SENSORS, "tariffs": TARIFFS},
 }
 
 

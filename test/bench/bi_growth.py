@@ -49,11 +49,11 @@ def measure(database: str, search_path: str, query: str, timeout: float) -> tupl
 
 def duckdb_ms(choice: Choice, database: Database, scale: int) -> dict[int, float]:
     with closing(DuckDB(choice.files(database, scale))) as engine:
-        return {number: least_ms(engine, query) for number, query in choice.queries.items()}
+        return {number: least_ms(engine, choice.peer_queries[number]) for number in choice.queries}
 
 
 def main() -> None:
-    o = new_parser(__doc__, ["web", "star", "tpch", "analyst"], timeout=60).parse_args()
+    o = new_parser(__doc__, ["web", "star", "tpch", "analyst", "series"], timeout=60).parse_args()
     pin_to_cores()
     databases = [Database(name, o.directory) for name in o.settings]
     summary = [

@@ -14,6 +14,8 @@ from bi_tables import LOCALES, Database, Schema
 
 STORAGES = ("duckdb", "arrow", "lake")
 BOTH = ("DuckDB", "chdb")
+# In a file of queries, a line that begins so has the query above it in DuckDB's own syntax.
+PEER_PREFIX = "-- DuckDB: "
 
 
 @dataclass(frozen=True)
@@ -32,6 +34,7 @@ WORKLOADS = {
     "scans": Workload("scans", ("tpch", "events"), BOTH),
     "tpcds": Workload("tpcds", ("tpcds",), ("DuckDB",)),
     "analyst": Workload("analyst", ("activity",), ("DuckDB",)),
+    "series": Workload("series", ("series",), ("DuckDB",)),
     "dashboard": Workload("dashboard", ("activity",), ("DuckDB",)),
     "dashboard-partitions": Workload("dashboard", ("activity",), (), "months"),
     "dashboard-heap": Workload("dashboard", ("activity",), (), "hot"),
@@ -47,6 +50,7 @@ class Choice:
     workload: Workload
     storage: str
     queries: dict[int, str]
+    peer_queries: dict[int, str]  # the same queries, as the peers get them
 
     def schemas(self, scale: int = 1) -> list[Schema]:
         return [Schema(dataset, self.storage, scale) for dataset in self.workload.datasets]
@@ -68,6 +72,17 @@ def queries_of(suite: str) -> list[str]:
     else:
         texts = Path(__file__).with_name(f"bi_{suite}.sql").read_text().splitlines()
     return [text.strip().rstrip(";").rstrip() for text in texts]
+
+
+def both_forms(texts: list[str]) -> tuple[dict[int, str], dict[int, str]]:
+    """Our queries and those of the peers, by number."""
+    ours: dict[int, str] = {}
+    theirs: dict[int, str] = {}
+    for text in texts:
+        if not text.startswith(PEER_PREFIX):
+            ours[len(ours) + 1] = text
+        theirs[len(ours)] = text.removeprefix(PEER_PREFIX)
+    return ours, theirs
 
 
 def names_among(known: tuple[str, ...], text: str) -> list[str]:
@@ -100,12 +115,12 @@ def choices(o: argparse.Namespace) -> Iterator[Choice]:
     for names, numbers in o.only:
         for name in names:
             workload = WORKLOADS[name]
-            queries = dict(enumerate(queries_of(workload.suite), 1))
+            queries, peer_queries = both_forms(queries_of(workload.suite))
             if not set(numbers) <= set(queries):
                 raise SystemExit(f"{name} has the queries 1 to {len(queries)}")
             for storage in o.storage if workload.peers else ["lake"]:
                 label = f"{name}/{storage}" if workload.peers and storage != "duckdb" else name
-                yield Choice(label, workload, storage, {number: queries[number] for number in numbers or queries})
+                yield Choice(label, workload, storage, {number: queries[number] for number in numbers or queries}, peer_queries)
 
 
 def mean_and_worst(ratios: dict[int, float]) -> str:
