@@ -539,7 +539,7 @@ static const Setting settings[] = {
 	 "This applies only to files with exact bounds and no deleted rows.",
 	 FLAG(bifang_footer_answers, true)},
 	{"bifang.stored_order",
-	 "Skips the sort of ORDER BY if the rows are already stored in that order.", NULL,
+	 "Skips sorts that no ORDER BY asks for, and those of rows that are stored in order.", NULL,
 	 FLAG(bifang_stored_order, true)},
 	{"bifang.threads", "Reads and aggregates on threads.",
 	 "A session has at most max_parallel_workers_per_gather + 1; none if that setting is 0. All "

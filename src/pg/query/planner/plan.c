@@ -42,6 +42,7 @@
 #include "pg/query/planner/statistics.h"
 #include "pg/query/planner/top.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/server/built_in.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
@@ -463,6 +464,32 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel)
 
 /* ---- plan ---- */
 
+/* People expect the order of a view, a CTE or a function to last. A finished plan does not tell an
+ * ORDER BY from the sort of a window. */
+static bool
+asks_for_order(const Query *q)
+{
+	bool asks = q->sortClause != NIL;
+	ListCell *lc;
+
+	foreach (lc, q->cteList)
+		asks = asks || asks_for_order((const Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
+	foreach (lc, q->rtable)
+	{
+		const RangeTblEntry *rte = lfirst(lc);
+
+		asks = asks || (rte->subquery != NULL && asks_for_order(rte->subquery)) ||
+			   (rte->functions != NIL && !bifang_is_built_in((const Node *) rte->functions));
+	}
+	return asks;
+}
+
+static const Query *
+statement_of(const PlannerInfo *root)
+{
+	return root->parent_root == NULL ? root->parse : statement_of(root->parent_root);
+}
+
 ForeignScan *
 bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, ForeignPath *best_path,
 					 List *tlist, List *scan_clauses, Plan *outer_plan)
@@ -484,8 +511,9 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
 	return make_foreignscan(
 		tlist, clauses, rel->relid, pushed,
-		lappend(list_make5(attrs, bifang_top_plan(root, rel), NIL,
-						   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
-				makeBoolean(threads_search(root, rel))),
+		list_concat(list_make5(attrs, bifang_top_plan(root, rel), NIL,
+							   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
+					list_make2(makeBoolean(threads_search(root, rel)),
+							   makeBoolean(asks_for_order(statement_of(root))))),
 		NIL, NIL, outer_plan);
 }

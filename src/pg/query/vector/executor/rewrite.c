@@ -41,6 +41,15 @@ passes_all_rows(const Plan *plan)
 		   ((IsA(plan, Result) || IsA(plan, SubqueryScan)) && plan->qual == NIL);
 }
 
+/* Does it give the same rows, whatever the order of its inputs? */
+static bool
+takes_any_order(const Plan *plan)
+{
+	return IsA(plan, ModifyTable) || IsA(plan, Result) || IsA(plan, SubqueryScan) ||
+		   IsA(plan, ProjectSet) || IsA(plan, Append) || IsA(plan, HashJoin) ||
+		   IsA(plan, NestLoop) || IsA(plan, Material);
+}
+
 /* A sort takes ties by its own keys. */
 static bool
 has_keys_of_input(const Limit *limit)
@@ -82,6 +91,7 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 	below.on_vectors = bifang_appends_on_vectors(plan, &place);
 	below.limit = limit_below(plan, &place);
 	below.unused = NULL;
+	below.spares_sorts &= takes_any_order(plan);
 	if (below.on_vectors)
 		return below;
 	below.ordered = !IsA(plan, Sort) && !IsA(plan, Hash);
@@ -165,6 +175,7 @@ try_substitute(Plan *plan, BifangNodeDemands place)
 	{
 		s->below[s->n_inputs] = (BifangNodeDemands){place.statement, true, place.ordered,
 													place.stops_early, place.repeats && !s->keeps};
+		s->below[s->n_inputs].spares_sorts = place.spares_sorts && takes_any_order(plan);
 		s->inputs[s->n_inputs++] = lfirst(lc);
 	}
 	refusal = kind->accept(s);
@@ -189,6 +200,8 @@ note_cte_reader(const CteScan *scan, const BifangNodeDemands *place)
 
 	if (place->ordered)
 		statement->ordered_ctes = bms_add_member(statement->ordered_ctes, scan->ctePlanId);
+	if (bifang_needs_sorted_rows(place))
+		statement->sorted_ctes = bms_add_member(statement->sorted_ctes, scan->ctePlanId);
 	if (place->stops_early)
 		statement->early_ctes = bms_add_member(statement->early_ctes, scan->ctePlanId);
 }
@@ -256,9 +269,10 @@ rewrite_statement(PlannedStmt *stmt, int eflags)
 {
 	BifangStatement *s = bifang_statement_new(stmt, eflags);
 
-	stmt->planTree =
-		rewrite(stmt->planTree, (BifangNodeDemands){s, .ordered = true,
-													.scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0});
+	stmt->planTree = rewrite(
+		stmt->planTree,
+		(BifangNodeDemands){s, .ordered = true, .scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0,
+							.spares_sorts = bifang_stored_order && !s->asks_for_order});
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
@@ -267,7 +281,8 @@ rewrite_statement(PlannedStmt *stmt, int eflags)
 
 		if (bms_is_member(id, s->shared_ctes))
 			place = (BifangNodeDemands){s, true, bms_is_member(id, s->ordered_ctes),
-										bms_is_member(id, s->early_ctes)};
+										bms_is_member(id, s->early_ctes),
+										.spares_sorts = !bms_is_member(id, s->sorted_ctes)};
 		if (place.on_vectors)
 			(*plan)->parallel_safe = false;
 		if (*plan != NULL && !(stmt->parallelModeNeeded && (*plan)->parallel_safe))

@@ -6,6 +6,7 @@
 #include "executor/executor.h"
 #include "miscadmin.h"
 
+#include "pg/query/planner/plan.h"
 #include "pg/server/settings.h"
 
 typedef struct Survey
@@ -13,6 +14,7 @@ typedef struct Survey
 	List *init_plans;	 /* SubPlan * */
 	List *cte_scans;	 /* that substitutes can replace */
 	Bitmapset *unshared; /* the plan ids of other CTE scans */
+	bool asks_for_order;
 } Survey;
 
 static void
@@ -24,6 +26,9 @@ survey(Plan *plan, bool rewritable, Survey *s)
 	if (plan == NULL)
 		return;
 	s->init_plans = list_concat(s->init_plans, plan->initPlan);
+	s->asks_for_order |=
+		bifang_plan_is_our_scan(plan) &&
+		boolVal(list_nth(((ForeignScan *) plan)->fdw_private, BIFANG_PLAN_ORDER_BY));
 	if (IsA(plan, CteScan) && rewritable)
 		s->cte_scans = lappend(s->cte_scans, plan);
 	else if (IsA(plan, CteScan))
@@ -91,6 +96,7 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 			   bifang_vector_aggregates && only_reads && (eflags & EXEC_FLAG_BACKWARD) == 0,
 			   &found);
 	}
+	s->asks_for_order = found.asks_for_order;
 	classify_params(s, found.init_plans);
 	foreach (lc, found.cte_scans)
 	{

@@ -11,6 +11,8 @@
 #include "pg/query/vector/node/aggregate_cache.h"
 
 #define SETS_MAX 256
+/* So few groups come in the order that the server gives them, even if nobody has asked for it. */
+#define SORTED_GROUPS_MAX 10000
 /* The core has one program for all keys and arguments. An argument takes at most five of its
  * expressions, and a key one. */
 #define ARGUMENTS_MAX ((BF_PROGRAM_EXPRS_MAX - 2 * BF_GROUPS_KEYS_MAX) / 5)
@@ -195,7 +197,8 @@ accept_node(BifangSubstitute *s)
 		refusal = accept_calls(s, &g, bifang_find_calls(exprs, NIL));
 	if (refusal == NULL && count_arguments(exprs, g) > ARGUMENTS_MAX)
 		return "there are too many aggregates";
-	if (refusal == NULL && is_sorted(plan))
+	if (refusal == NULL && is_sorted(plan) &&
+		(!s->place.spares_sorts || plan->plan_rows <= SORTED_GROUPS_MAX))
 		refusal = g.sets != NIL ? restore_order_of_sets(s, g.keys)
 								: bifang_restore_order(s, list_length(g.keys));
 	return refusal != NULL ? refusal : bifang_expression_refusal(exprs, &s->place, false);

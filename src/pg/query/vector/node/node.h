@@ -31,7 +31,9 @@ typedef struct BifangStatement
 	Bitmapset *volatile_params; /* whose init plans are volatile */
 	Bitmapset *shared_ctes;		/* plan ids; all their readers are substitutes */
 	Bitmapset *ordered_ctes;	/* of those: a reader needs their order */
-	Bitmapset *early_ctes;		/* of those: a reader may stop early */
+	Bitmapset *sorted_ctes;		/* of those: a reader needs their sorts too */
+	Bitmapset *early_ctes;		/* of the shared ones: a reader may stop early */
+	bool asks_for_order;		/* it may have an ORDER BY that its rows must follow */
 } BifangStatement;
 
 /* What the nodes above ask of a node. */
@@ -46,7 +48,16 @@ typedef struct BifangNodeDemands
 	bool rechecked;		/* it runs again for single rows that others have changed */
 	const Limit *limit; /* that takes its first rows; may be NULL */
 	Bitmapset *unused;	/* columns that a join above does not need */
+	bool spares_sorts;	/* its order matters only in that stored rows should stay in place */
 } BifangNodeDemands;
+
+/* Must the rows come in the order that the sort of a window, of DISTINCT or of groups gives them?
+ */
+static inline bool
+bifang_needs_sorted_rows(const BifangNodeDemands *place)
+{
+	return place->ordered && !place->spares_sorts;
+}
 
 typedef struct BifangNodeKind BifangNodeKind;
 

@@ -33,7 +33,7 @@ static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
 	const Unique *u = bifang_replaced_node(n->substitute);
-	List *restored = n->substitute->place.ordered
+	List *restored = bifang_needs_sorted_rows(&n->substitute->place)
 						 ? list_truncate(list_copy(n->substitute->order), u->numCols)
 						 : NIL;
 	Bitmapset *kept = bifang_columns_of(bifang_row_key_exprs(restored), 0, columns);

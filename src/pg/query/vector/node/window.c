@@ -227,8 +227,8 @@ accept_node(BifangSubstitute *s)
 		return "the window may need only its first rows";
 	if ((s->place.stops_early || w->runCondition != NIL) && aggregates_may_fail(w))
 		return "an argument might fail for rows that are not wanted";
-	s->presorted =
-		s->place.ordered || w->partNumCols == 0 || has_further_keys(w) || !find_order(w, &s->order);
+	s->presorted = bifang_needs_sorted_rows(&s->place) || w->partNumCols == 0 ||
+				   has_further_keys(w) || !find_order(w, &s->order);
 	if (s->presorted)
 		s->order = presorted_order(w);
 	bifang_reads_all(s, s->presorted);
