@@ -10,6 +10,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/server/lists.h"
 
 #define AT(member) BIFANG_MEMBER(BifangDropped, member)
 static const Size columns[] = {AT(table.id),	  AT(table.uuid),
@@ -47,17 +48,12 @@ bifang_dropped_last(const char *catalog, BifangName name)
 {
 	List *all = bifang_dropped_tables();
 	const BifangDropped *last = NULL;
-	ListCell *lc;
 
-	foreach (lc, all)
-	{
-		const BifangDropped *d = lfirst(lc);
-
+	bifang_foreach (const BifangDropped, d, all)
 		if (strcmp(d->table.catalog, catalog) == 0 && strcmp(d->table.ns, name.ns) == 0 &&
 			strcmp(d->table.name, name.name) == 0 &&
 			(last == NULL || d->dropped_at > last->dropped_at))
 			last = d;
-	}
 	return last;
 }
 

@@ -14,6 +14,8 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "pg/server/lists.h"
+
 typedef struct Checks
 {
 	List *not_valid; /* String; NIL: the server checks all, and keeps its state in `extra` */
@@ -72,7 +74,6 @@ void
 bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryContext cxt)
 {
 	Checks *c = *state != NULL ? *state : new_checks(domain, cxt);
-	ListCell *lc;
 
 	*state = c;
 	if (c->not_valid == NIL)
@@ -82,10 +83,8 @@ bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryC
 	}
 	c->econtext->domainValue_datum = value;
 	c->econtext->domainValue_isNull = is_null;
-	foreach (lc, c->all.constraints)
+	bifang_foreach (const DomainConstraintState, one, c->all.constraints)
 	{
-		const DomainConstraintState *one = lfirst(lc);
-
 		if (one->constrainttype == DOM_CONSTRAINT_NOTNULL && is_null)
 			ereport(ERROR,
 					(errcode(ERRCODE_NOT_NULL_VIOLATION),

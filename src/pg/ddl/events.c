@@ -28,6 +28,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/scan/source/log_tables.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_table_command);
@@ -51,12 +52,11 @@ note_name(Oid relid)
 {
 	MemoryContext old;
 	Altered *a;
-	ListCell *lc;
 
 	if (!bifang_table_is_ours(relid))
 		return;
-	foreach (lc, transaction.altered)
-		if (((Altered *) lfirst(lc))->relid == relid)
+	bifang_foreach (Altered, altered, transaction.altered)
+		if (altered->relid == relid)
 			return;
 	old = MemoryContextSwitchTo(TopTransactionContext);
 	a = palloc(sizeof *a);
@@ -69,11 +69,10 @@ static void
 note_names_in_schema(Oid schema)
 {
 	List *tables = bifang_foreign_tables(InvalidOid);
-	ListCell *lc;
 
-	foreach (lc, tables)
-		if (get_rel_namespace(lfirst_oid(lc)) == schema)
-			note_name(lfirst_oid(lc));
+	bifang_foreach_oid (relid, tables)
+		if (get_rel_namespace(relid) == schema)
+			note_name(relid);
 }
 
 bool
@@ -135,16 +134,11 @@ static void
 end_command(const Node *command)
 {
 	List *altered = transaction.altered;
-	ListCell *lc;
 
 	transaction.altered = NIL;
-	foreach (lc, altered)
-	{
-		const Altered *a = lfirst(lc);
-
+	bifang_foreach (const Altered, a, altered)
 		if (bifang_table_is_ours(a->relid))
 			bifang_follow_rename(a->relid, a->old);
-	}
 	if (IsA(command, CreateForeignTableStmt))
 	{
 		bifang_restore_note_tables();

@@ -24,6 +24,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/table.h"
@@ -92,11 +93,9 @@ typedef struct Fixed
 static bool
 is_fixed(Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, GetForeignTable(relid)->options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, "as_of_snapshot") == 0 ||
-			strcmp(lfirst_node(DefElem, lc)->defname, "as_of_timestamp") == 0)
+	bifang_foreach_node (DefElem, option, GetForeignTable(relid)->options)
+		if (strcmp(option->defname, "as_of_snapshot") == 0 ||
+			strcmp(option->defname, "as_of_timestamp") == 0)
 			return true;
 	return false;
 }
@@ -126,12 +125,11 @@ static void
 find_fixed(const BifangTable *t, BfIceRoutine *job)
 {
 	Fixed f = {.table = t};
-	ListCell *lc;
 
 	initStringInfo(&f.points);
-	foreach (lc, bifang_foreign_tables(InvalidOid))
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 	{
-		f.relid = lfirst_oid(lc);
+		f.relid = relid;
 		if (SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(f.relid)) && is_fixed(f.relid))
 			(void) bifang_attempt(note_fixed, &f);
 	}

@@ -17,6 +17,7 @@
 #include "pg/table/commit/commit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 typedef struct Switch
 {
@@ -68,11 +69,9 @@ has_exposed_load(const BifangTable *t, Snapshot snap)
 	const char *data = psprintf("%s/data/", t->ice->location.found);
 	bool is_exposed = false;
 	BfError err = {0};
-	ListCell *lc;
 
-	foreach (lc, bifang_ledgers_at_work(t->row.id, t->ice, snap))
+	bifang_foreach (const BifangLedger, l, bifang_ledgers_at_work(t->row.id, t->ice, snap))
 	{
-		const BifangLedger *l = lfirst(lc);
 		BfIceLoaded *load;
 
 		if (is_exposed || !bifang_ledger_is_load(l))

@@ -14,21 +14,16 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 
 /* The changes of a lane become visible in the order of their ids. */
 static bool
 lacks_deletes(int64 table_id, Snapshot then, Snapshot now)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_changes_pending(table_id, now, false))
-	{
-		const BifangChange *c = lfirst(lc);
-
+	bifang_foreach (const BifangChange, c, bifang_changes_pending(table_id, now, false))
 		if (c->origin == NULL && c->id <= bifang_changes_lane_end(table_id, c->lane, then))
 			return true;
-	}
 	return false;
 }
 
@@ -51,7 +46,6 @@ lacks_rows(const BifangLakeTable *row, Snapshot then)
 	const BfIceTable *t;
 	BfCoverage on_main;
 	BfError err = {0};
-	ListCell *lc;
 	BfArena *a;
 
 	if (bifang_catalog_some_ledgers(row->id, 0, 1, then) == NIL)
@@ -61,13 +55,10 @@ lacks_rows(const BifangLakeTable *row, Snapshot then)
 	BIFANG_CHECK(
 		bf_ice_covered_parquet(a, t, bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN), &on_main, &err),
 		&err);
-	foreach (lc, bifang_catalog_some_ledgers(row->id, on_main.whole_below, PG_INT32_MAX, then))
-	{
-		const BifangLedger *l = lfirst(lc);
-
+	bifang_foreach (const BifangLedger, l,
+					bifang_catalog_some_ledgers(row->id, on_main.whole_below, PG_INT32_MAX, then))
 		if (l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED && lacks_entries(a, l, &on_main))
 			return true;
-	}
 	return false;
 }
 

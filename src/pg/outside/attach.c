@@ -20,6 +20,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* An abort removes the file, and with the first file of a new directory also the directory. */
 static void
@@ -247,17 +248,12 @@ const BifangIntent *
 bifang_outside_waiting_drop(const BifangOptions *o)
 {
 	const BifangIntent *newest = NULL;
-	ListCell *lc;
 
-	foreach (lc, bifang_options_outside(o) ? bifang_intents(0) : NIL)
-	{
-		const BifangIntent *intent = lfirst(lc);
-
+	bifang_foreach (const BifangIntent, intent, bifang_options_outside(o) ? bifang_intents(0) : NIL)
 		if ((intent->kind == BIFANG_INTENT_DROP || intent->kind == BIFANG_INTENT_PURGE) &&
 			strcmp(intent->table.ns, o->ns) == 0 && strcmp(intent->table.name, o->table) == 0 &&
 			strcmp(intent->table.catalog, bifang_catalog_of(o).name) == 0)
 			newest = intent;
-	}
 	return newest;
 }
 

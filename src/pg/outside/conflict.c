@@ -17,16 +17,16 @@
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 int64
 bifang_outside_newest_seen(const List *changes)
 {
 	int64 seen = -1;
-	ListCell *lc;
 
-	foreach (lc, changes)
-		if (((const BifangChange *) lfirst(lc))->source.file != NULL)
-			seen = Max(seen, ((const BifangChange *) lfirst(lc))->snapshot_id);
+	bifang_foreach (const BifangChange, c, changes)
+		if (c->source.file != NULL)
+			seen = Max(seen, c->snapshot_id);
 	return seen;
 }
 
@@ -65,13 +65,10 @@ bifang_outside_check_log(const BifangLakeTable *row, BfStore *store, const char 
 	const BfIceTable *t;
 	BfCoverage covered;
 	BfError err = {0};
-	ListCell *lc;
 	BfArena *a;
 
-	foreach (lc, changes)
+	bifang_foreach (BifangChange, c, changes)
 	{
-		BifangChange *c = lfirst(lc);
-
 		if (c->source.file != NULL || c->kind == BIFANG_CHANGE_AFTER || c->copied)
 			continue;
 		of_log = lappend(of_log, c);
@@ -84,9 +81,8 @@ bifang_outside_check_log(const BifangLakeTable *row, BfStore *store, const char 
 	BIFANG_CHECK(
 		bf_ice_covered_parquet(a, t, bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN), &covered, &err),
 		&err);
-	foreach (lc, of_log)
+	bifang_foreach (const BifangChange, c, of_log)
 	{
-		const BifangChange *c = lfirst(lc);
 		const BfRangeSet *ranges = bf_coverage_of(&covered, c->source.key);
 
 		CHECK_FOR_INTERRUPTS();

@@ -20,6 +20,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* How often a request is sent whose outcome stays unknown while the table does not change. */
 #define SENDS_MAX 3
@@ -338,14 +339,13 @@ bifang_outside_deliver(const BifangIntent *intent)
 	List *intents;
 	bool pending = false;
 	BifangOptions o;
-	ListCell *lc;
 
 	Assert(bifang_intents_made() == NIL);
 	bifang_catalog_check_adopted();
 	(void) bifang_lock_table(intent->table.id, BIFANG_TABLE_MAINTAIN);
 	intents = bifang_intents(intent->table.id);
-	foreach (lc, intents)
-		pending |= ((const BifangIntent *) lfirst(lc))->id == intent->id;
+	bifang_foreach (const BifangIntent, other, intents)
+		pending |= other->id == intent->id;
 	if (!pending)
 		return;
 	o = bifang_outside_options(&intent->table);
@@ -356,7 +356,7 @@ bifang_outside_deliver(const BifangIntent *intent)
 		deliver_commits(&o, intent);
 	else
 		deliver_name(&o, intent);
-	foreach (lc, intents)
-		if (settles(intent, lfirst(lc)))
-			bifang_intent_delete(lfirst(lc));
+	bifang_foreach (const BifangIntent, other, intents)
+		if (settles(intent, other))
+			bifang_intent_delete(other);
 }

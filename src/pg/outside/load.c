@@ -14,6 +14,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/net.h"
 
 BfCatalogName
@@ -116,15 +117,14 @@ bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out)
 	/* The intents are read first, because one that is delivered meanwhile is gone afterwards. */
 	List *intents = bifang_intents(0);
 	BifangLoaded loaded = {0};
-	ListCell *lc;
 
 	bifang_options_check_read(o);
 	refuse_upper_case(o);
 	if (!bifang_catalog_kind(o)->load(o, a, bifang_outside_name(o->ns, o->table), &loaded))
 		return false;
 	*out = loaded.outside;
-	foreach (lc, intents)
-		if (takes_it_away(lfirst(lc), o, out))
+	bifang_foreach (const BifangIntent, intent, intents)
+		if (takes_it_away(intent, o, out))
 			return false;
 	return true;
 }

@@ -35,6 +35,7 @@
 #include "pg/catalog/point.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/table/write/choices.h"
 
@@ -155,11 +156,8 @@ remember(const Answer *like)
 static Answer *
 last_answer(const BifangOptions *o, const BifangLakeTable *row, const char *base_version)
 {
-	ListCell *lc;
-
-	foreach (lc, answers)
+	bifang_foreach (Answer, answer, answers)
 	{
-		Answer *answer = lfirst(lc);
 		Answer like = *answer;
 
 		if (answer->table_id != row->id || answer->serverid != o->serverid ||

@@ -16,6 +16,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 uint64 bifang_outside_withdrawals = 0;
 
@@ -62,7 +63,6 @@ bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *local, const
 {
 	List *changes = NIL;
 	Snapshot snap;
-	ListCell *lc;
 
 	if (how->mode == BF_ICE_MERGE_READ)
 	{
@@ -71,9 +71,9 @@ bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *local, const
 	}
 	Assert(bifang_table_is_locked(row->id, BIFANG_TABLE_MAINTAIN));
 	snap = RegisterSnapshot(GetLatestSnapshot());
-	foreach (lc, bifang_changes_published(row->id, 1, snap))
-		if (is_withdrawn(how, ((const BifangChange *) lfirst(lc))->snapshot_id))
-			changes = lappend(changes, lfirst(lc));
+	bifang_foreach (BifangChange, c, bifang_changes_published(row->id, 1, snap))
+		if (is_withdrawn(how, c->snapshot_id))
+			changes = lappend(changes, c);
 	bifang_changes_publish(changes, 0, seen, snap);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();

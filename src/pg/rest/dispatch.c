@@ -32,6 +32,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_rest_request);
@@ -126,19 +127,17 @@ is_open(const BifangCatalog *catalog)
 static bool
 use_server(BifangRest *r, Oid serverid)
 {
-	ListCell *lc;
-
 	if (!catalog_of_server(serverid, &r->server, &r->catalog))
 		return false;
 	r->servers = NIL;
-	foreach (lc, bifang_servers())
+	bifang_foreach_oid (member, bifang_servers())
 	{
 		BifangCatalog other;
 		BifangOptions o;
 
-		if (catalog_of_server(lfirst_oid(lc), &o, &other) && is_open(&other) &&
+		if (catalog_of_server(member, &o, &other) && is_open(&other) &&
 			strcmp(other.name, r->catalog.name) == 0)
-			r->servers = lappend_oid(r->servers, lfirst_oid(lc));
+			r->servers = lappend_oid(r->servers, member);
 	}
 	r->has_usage = bifang_may_use_server(serverid, GetUserId());
 	r->owns_catalog = has_privs_of_role(
@@ -169,13 +168,12 @@ static const char *
 only_server(BifangRest *r)
 {
 	List *usable = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_servers())
-		if (use_server(r, lfirst_oid(lc)) && is_open(&r->catalog) && r->server.format->lake &&
+	bifang_foreach_oid (serverid, bifang_servers())
+		if (use_server(r, serverid) && is_open(&r->catalog) && r->server.format->lake &&
 			r->server.brokers == NULL &&
 			(r->has_usage || bifang_rest_visible_tables(r, NULL) != NIL))
-			usable = lappend_oid(usable, lfirst_oid(lc));
+			usable = lappend_oid(usable, serverid);
 	if (list_length(usable) != 1)
 		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
 						   "The request names no warehouse, and the role can use %d servers. Set "

@@ -17,6 +17,7 @@
 #include "pg/maintain/backlog.h"
 #include "pg/rest/flush_worker.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 
 /* Each setting that the role or its session has chosen, with the server's value. The settings of
  * the transaction and of the connection stay. */
@@ -40,11 +41,10 @@ static List *
 tables_to_flush(const BifangRestTable *t)
 {
 	List *relids = NIL;
-	ListCell *lc;
 
-	foreach (lc, t->foreign_tables)
-		if (follows_a_source(lfirst_oid(lc)))
-			relids = lappend_oid(relids, lfirst_oid(lc));
+	bifang_foreach_oid (relid, t->foreign_tables)
+		if (follows_a_source(relid))
+			relids = lappend_oid(relids, relid);
 	if (relids == NIL && bifang_has_unpublished(&t->table.row))
 		relids =
 			list_make1_oid(t->foreign_tables != NIL ? linitial_oid(t->foreign_tables) : InvalidOid);
@@ -109,12 +109,11 @@ open_locked(BifangRest *r, BifangName name)
 	{
 		const BifangRestTable *t = bifang_rest_open(r, name);
 		List *missing = list_difference_oid(t->foreign_tables, locked);
-		ListCell *lc;
 
 		if (missing == NIL || RecoveryInProgress())
 			return t;
-		foreach (lc, missing)
-			LockRelationOid(lfirst_oid(lc), AccessShareLock);
+		bifang_foreach_oid (relid, missing)
+			LockRelationOid(relid, AccessShareLock);
 		locked = list_concat(locked, missing);
 	}
 }
@@ -144,12 +143,11 @@ plan_flush(void *arg)
 {
 	Flush *p = arg;
 	const BifangRestTable *t = open_locked(p->request, bifang_rest_path_table(p->request));
-	ListCell *lc;
 
 	p->table_id = t->table.row.id;
 	p->relids = tables_to_flush(t);
-	foreach (lc, p->relids)
-		check_flush(p->request, &t->table.row, lfirst_oid(lc));
+	bifang_foreach_oid (relid, p->relids)
+		check_flush(p->request, &t->table.row, relid);
 	p->needs_worker = p->relids != NIL && follows_a_source(linitial_oid(p->relids));
 	if (p->needs_worker)
 		elog(ERROR, "the flush needs a worker");
@@ -160,14 +158,13 @@ bifang_rest_flush_table(BifangRest *r)
 {
 	Flush p = {r};
 	ErrorData *error = bifang_attempt(plan_flush, &p);
-	ListCell *lc;
 
 	if (error != NULL && !p.needs_worker)
 		ReThrowError(error);
-	foreach (lc, p.relids)
+	bifang_foreach_oid (relid, p.relids)
 		if (p.needs_worker)
-			bifang_rest_flush_in_worker(lfirst_oid(lc));
+			bifang_rest_flush_in_worker(relid);
 		else
-			flush_in_session(lfirst_oid(lc));
+			flush_in_session(relid);
 	r->etag = psprintf(INT64_FORMAT, p.table_id);
 }

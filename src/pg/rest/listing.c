@@ -11,6 +11,7 @@
 
 #include "pg/rest/operations.h"
 #include "pg/rest/privileges.h"
+#include "pg/server/lists.h"
 
 #define PAGE_SIZE_DEFAULT 1000
 
@@ -48,12 +49,11 @@ visible_namespaces(const BifangRest *r, const char *ns)
 {
 	List *names = NIL;
 	BifangSpiRows rows;
-	ListCell *lc;
 
 	if (!r->has_usage)
 	{
-		foreach (lc, bifang_rest_visible_tables(r, ns))
-			names = lappend(names, unconstify(char *, ((BifangLakeTable *) lfirst(lc))->ns));
+		bifang_foreach (BifangLakeTable, table, bifang_rest_visible_tables(r, ns))
+			names = lappend(names, unconstify(char *, table->ns));
 		return names;
 	}
 	/* clang-format off */
@@ -94,12 +94,6 @@ bifang_rest_has_members(const BifangRest *r, const char *ns)
 
 /* Pages ---------------------------------------------------------------------------------------- */
 
-static int
-compare_names(const ListCell *a, const ListCell *b)
-{
-	return strcmp(lfirst(a), lfirst(b));
-}
-
 static char *
 token_of(const char *name)
 {
@@ -118,25 +112,24 @@ page_of(BifangRest *r, List *names, const char **next)
 	const json_t *size = json_object_get(r->parameters, "pageSize");
 	const json_int_t n_max = size != NULL ? json_integer_value(size) : PAGE_SIZE_DEFAULT;
 	List *page = NIL;
-	ListCell *lc;
 
 	if (n_max < 1 || (token != NULL && token[strspn(token, "0123456789abcdef")] != '\0'))
 		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
 						   "The pageSize must be at least 1, and the pageToken must be empty or "
 						   "come from an earlier answer");
 	*next = NULL;
-	list_sort(names, compare_names);
-	foreach (lc, names)
+	list_sort(names, bifang_compare_texts);
+	bifang_foreach (char, name, names)
 	{
-		if ((page != NIL && strcmp(llast(page), lfirst(lc)) == 0) ||
-			(token != NULL && page == NIL && strcmp(token_of(lfirst(lc)), token) <= 0))
+		if ((page != NIL && strcmp(llast(page), name) == 0) ||
+			(token != NULL && page == NIL && strcmp(token_of(name), token) <= 0))
 			continue;
 		if (token != NULL && list_length(page) == n_max)
 		{
 			*next = token_of(llast(page));
 			break;
 		}
-		page = lappend(page, lfirst(lc));
+		page = lappend(page, name);
 	}
 	return page;
 }
@@ -160,22 +153,17 @@ bifang_rest_list_namespaces(BifangRest *r)
 	const size_t skipped = parent != NULL ? strlen(parent) + 1 : 0;
 	List *children = NIL;
 	const char *next;
-	ListCell *lc;
 
 	if (parent != NULL)
 		bifang_rest_require_namespace(r, parent);
-	foreach (lc, visible_namespaces(r, parent))
-	{
-		const char *name = lfirst(lc);
-
+	bifang_foreach (const char, name, visible_namespaces(r, parent))
 		if (strlen(name) >= skipped)
 			children = lappend(children, pnstrdup(name, skipped + strcspn(name + skipped, ".")));
-	}
 	appendStringInfoString(&r->answer, "{\"namespaces\":[");
-	foreach (lc, page_of(r, children, &next))
+	bifang_foreach (const char, child, page_of(r, children, &next))
 	{
-		appendStringInfoString(&r->answer, foreach_current_index(lc) > 0 ? "," : "");
-		bifang_rest_put_namespace(r, lfirst(lc));
+		appendStringInfoString(&r->answer, foreach_current_index(child) > 0 ? "," : "");
+		bifang_rest_put_namespace(r, child);
 	}
 	end_page(r, next);
 }
@@ -186,20 +174,20 @@ bifang_rest_list_tables(BifangRest *r)
 	const char *ns = bifang_rest_path_namespace(r);
 	List *names = NIL;
 	const char *next;
-	ListCell *lc;
 
-	foreach (lc, bifang_rest_visible_tables(r, ns))
-		if (strcmp(((BifangLakeTable *) lfirst(lc))->ns, ns) == 0)
-			names = lappend(names, unconstify(char *, ((BifangLakeTable *) lfirst(lc))->name));
+	bifang_foreach (BifangLakeTable, table, bifang_rest_visible_tables(r, ns))
+		if (strcmp(table->ns, ns) == 0)
+			names = lappend(names, unconstify(char *, table->name));
 	if (names == NIL)
 		bifang_rest_require_namespace(r, ns);
 	appendStringInfoString(&r->answer, "{\"identifiers\":[");
-	foreach (lc, page_of(r, names, &next))
+	bifang_foreach (const char, name, page_of(r, names, &next))
 	{
-		appendStringInfo(&r->answer, "%s{\"namespace\":", foreach_current_index(lc) > 0 ? "," : "");
+		appendStringInfo(&r->answer,
+						 "%s{\"namespace\":", foreach_current_index(name) > 0 ? "," : "");
 		bifang_rest_put_namespace(r, ns);
 		appendStringInfoString(&r->answer, ",\"name\":");
-		bifang_rest_put_text(r, lfirst(lc));
+		bifang_rest_put_text(r, name);
 		appendStringInfoChar(&r->answer, '}');
 	}
 	end_page(r, next);

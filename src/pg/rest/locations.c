@@ -16,6 +16,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
+#include "pg/server/lists.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 
@@ -141,7 +142,6 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	char *dir = bifang_find_location(location);
 	const char *same = canonical(r, dir);
 	bool is_new;
-	ListCell *lc;
 
 	if (dir == NULL || strstr(psprintf("%s/", dir), "/../") != NULL ||
 		strcmp(after_scheme(same), after_scheme(dir)) != 0)
@@ -158,9 +158,8 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	/* Of two requests for one directory, the second sees the first one's table. */
 	bifang_lock_uuid(same);
 	bifang_catalog_visit_tables(refuse_neighbour, &(Place){r, same, table_id});
-	foreach (lc, bifang_dropped_tables())
-		(void) refuse_neighbour(&(Place){r, same, table_id},
-								&((BifangDropped *) lfirst(lc))->table);
+	bifang_foreach (BifangDropped, dropped, bifang_dropped_tables())
+		(void) refuse_neighbour(&(Place){r, same, table_id}, &dropped->table);
 	is_new = is_table_place(r, same) && is_unused(bifang_store_of(&r->server), dir, uuid);
 	if (!may_write_anywhere() && !is_new)
 		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,

@@ -15,6 +15,7 @@
 #include "pg/rest/operations.h"
 #include "pg/rest/privileges.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 
 #define PROPERTIES "bifang.iceberg_namespace_properties"
 #define OF_NAMESPACE " WHERE catalog_name = $1 AND namespace = $2"
@@ -47,13 +48,11 @@ bifang_rest_keep_namespace(const BifangRest *r, const char *ns)
 static void
 put_keys(BifangRest *r, const char *member, List *keys)
 {
-	ListCell *lc;
-
 	appendStringInfo(&r->answer, "%c\"%s\":[", r->answer.len == 0 ? '{' : ',', member);
-	foreach (lc, keys)
+	bifang_foreach (const char, key, keys)
 	{
-		appendStringInfoString(&r->answer, foreach_current_index(lc) > 0 ? "," : "");
-		bifang_rest_put_text(r, lfirst(lc));
+		appendStringInfoString(&r->answer, foreach_current_index(key) > 0 ? "," : "");
+		bifang_rest_put_text(r, key);
 	}
 	appendStringInfoChar(&r->answer, ']');
 }

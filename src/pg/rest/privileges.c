@@ -20,6 +20,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 #define WRITING (ACL_INSERT | ACL_UPDATE | ACL_DELETE)
@@ -31,10 +32,9 @@ static List *
 bound_tables(const BifangRest *r, const BifangLakeTable *row)
 {
 	List *relids = NIL;
-	ListCell *lc;
 
-	foreach (lc, r->servers)
-		relids = list_concat(relids, bifang_tables_bound_to(row, lfirst_oid(lc)));
+	bifang_foreach_oid (serverid, r->servers)
+		relids = list_concat(relids, bifang_tables_bound_to(row, serverid));
 	return relids;
 }
 
@@ -181,16 +181,15 @@ right_of(const BifangRest *r, const BifangLakeTable *row, const BfIceTable *ice,
 {
 	BifangRestRight best = BIFANG_REST_NONE;
 	List *relids;
-	ListCell *lc;
 
 	if (r->owns_catalog || (r->has_usage && is_creator(row)))
 		return BIFANG_REST_DROP;
 	relids = bound_tables(r, row);
 	if (relids == NIL && r->has_usage)
 		return BIFANG_REST_ALTER;
-	foreach (lc, relids)
+	bifang_foreach_oid (relid, relids)
 	{
-		const BifangRestRight right = right_by_table(r, lfirst_oid(lc), ice, why);
+		const BifangRestRight right = right_by_table(r, relid, ice, why);
 
 		best = Max(best, right);
 	}
@@ -252,7 +251,6 @@ bifang_rest_open_row(BifangRest *r, BifangName name)
 {
 	BifangRestTable *t = palloc0(sizeof *t);
 	const char *why;
-	ListCell *lc;
 
 	t->table.options = bifang_rest_options(r, name);
 	if (!bifang_lookup_now(&t->table.options, &t->table.row))
@@ -260,14 +258,14 @@ bifang_rest_open_row(BifangRest *r, BifangName name)
 						   name.name);
 	t->right = right_of(r, &t->table.row, NULL, &why);
 	bifang_rest_require(r, t, BIFANG_REST_READ, "read");
-	foreach (lc, bound_tables(r, &t->table.row))
+	bifang_foreach_oid (relid, bound_tables(r, &t->table.row))
 	{
 		BifangOptions o;
 
-		if (!current_options(lfirst_oid(lc), &o))
+		if (!current_options(relid, &o))
 			continue;
 		t->is_read_only = o.read_only && (t->foreign_tables == NIL || t->is_read_only);
-		t->foreign_tables = lappend_oid(t->foreign_tables, lfirst_oid(lc));
+		t->foreign_tables = lappend_oid(t->foreign_tables, relid);
 	}
 	return t;
 }

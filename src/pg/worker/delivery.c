@@ -24,6 +24,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/outside/outside.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/worker/worker.h"
 
@@ -110,10 +111,9 @@ static Attempt
 attempt(const BifangIntent *intent, List **failed)
 {
 	Attempt a = {.intent = intent, .end = BF_END_DONE};
-	ListCell *lc;
 
-	foreach (lc, intent->kind == BIFANG_INTENT_COMMIT ? *failed : NIL)
-		if (((const BifangIntent *) lfirst(lc))->table.id == intent->table.id)
+	bifang_foreach (const BifangIntent, other, intent->kind == BIFANG_INTENT_COMMIT ? *failed : NIL)
+		if (other->table.id == intent->table.id)
 			return a;
 	a.error = bifang_in_transaction(
 		deliver, &a, psprintf("bifang: deliver %s.%s", intent->table.ns, intent->table.name));
@@ -132,11 +132,10 @@ bifang_deliver_table(int64 table_id)
 {
 	BfJobEnd end = BF_END_DONE;
 	List *failed = NIL;
-	ListCell *lc;
 
-	foreach (lc, pending_intents(table_id))
+	bifang_foreach (const BifangIntent, intent, pending_intents(table_id))
 	{
-		const BfJobEnd own = attempt(lfirst(lc), &failed).end;
+		const BfJobEnd own = attempt(intent, &failed).end;
 
 		if (own != BF_END_DONE)
 			end = own;
@@ -161,10 +160,8 @@ is_wanted(const Request *e, const BifangIntent *intent)
 static bool
 still_waits(const BifangIntent *intent)
 {
-	ListCell *lc;
-
-	foreach (lc, pending_intents(intent->table.id))
-		if (((const BifangIntent *) lfirst(lc))->id == intent->id)
+	bifang_foreach (const BifangIntent, other, pending_intents(intent->table.id))
+		if (other->id == intent->id)
 			return true;
 	return false;
 }
@@ -177,7 +174,6 @@ bifang_delivery_main(Datum arg)
 	dsm_segment *segment = dsm_attach(DatumGetUInt32(arg));
 	List *failed = NIL;
 	List *errors = NIL;
-	ListCell *lc;
 	Request *e;
 
 	if (segment == NULL)
@@ -185,17 +181,15 @@ bifang_delivery_main(Datum arg)
 	e = dsm_segment_address(segment);
 	is_delivery_worker = true;
 	bifang_worker_connect(e->database);
-	foreach (lc, pending_intents(0))
+	bifang_foreach (const BifangIntent, intent, pending_intents(0))
 	{
-		Attempt a = is_wanted(e, lfirst(lc)) ? attempt(lfirst(lc), &failed) : (Attempt){0};
+		Attempt a = is_wanted(e, intent) ? attempt(intent, &failed) : (Attempt){0};
 
 		if (a.error != NULL)
 			errors = lappend(errors, memcpy(palloc(sizeof a), &a, sizeof a));
 	}
-	foreach (lc, errors)
+	bifang_foreach (const Attempt, a, errors)
 	{
-		const Attempt *a = lfirst(lc);
-
 		if (!still_waits(a->intent))
 			continue;
 		strlcpy(e->error, a->error,

@@ -20,6 +20,7 @@
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/changed.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/worker/scheduler.h"
 #include "pg/worker/worker.h"
@@ -60,10 +61,8 @@ bifang_start_follower(Oid schema)
 void
 bifang_followers_start(void)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_mirrored_schemas())
-		bifang_start_follower(lfirst_oid(lc));
+	bifang_foreach_oid (schema, bifang_mirrored_schemas())
+		bifang_start_follower(schema);
 }
 
 /* A mirror's process finds a deadlock before the application does, and is the one to give way. */

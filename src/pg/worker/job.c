@@ -30,6 +30,7 @@
 #include "pg/catalog/work/work.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/server/backup.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/table.h"
@@ -126,12 +127,11 @@ lock_for_maintenance(const BfJobSubject *b, BfJobKind job)
 static bool
 lock_subject(const BfJobSubject *b, BfJobKind job)
 {
-	ListCell *lc;
-
 	if (!ConditionalLockRelationOid(b->relid, BIFANG_WORK_LOCK))
 		return false;
-	foreach (lc, job == BF_JOB_INGEST ? find_inheritance_children(b->relid, NoLock) : NIL)
-		if (!ConditionalLockRelationOid(lfirst_oid(lc), AccessShareLock))
+	bifang_foreach_oid (child,
+						job == BF_JOB_INGEST ? find_inheritance_children(b->relid, NoLock) : NIL)
+		if (!ConditionalLockRelationOid(child, AccessShareLock))
 			return false;
 	return get_rel_name(b->relid) != NULL && bifang_table_is_ours(b->relid) &&
 		   lock_for_maintenance(b, job);

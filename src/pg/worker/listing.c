@@ -33,6 +33,7 @@
 #include "pg/maintain/backlog.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 
 typedef struct Listing
@@ -90,10 +91,9 @@ definition_of(const Listing *l, const BifangOptions *o)
 {
 	const Oid owner = bifang_relation_owner(o->relid);
 	uint64 hash = with_table(hash_combine64(l->database, owner), o->relid, owner);
-	ListCell *lc;
 
-	foreach (lc, find_inheritance_children(o->relid, NoLock))
-		hash = with_table(hash, lfirst_oid(lc), owner);
+	bifang_foreach_oid (child, find_inheritance_children(o->relid, NoLock))
+		hash = with_table(hash, child, owner);
 	return hash_combine64(hash, bifang_mirror_progress(o->relid).is_single) | 1;
 }
 
@@ -150,14 +150,12 @@ add_foreign_table(void *arg)
 static void
 add_foreign_tables(Listing *l)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_foreign_tables(InvalidOid))
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 	{
 		const ErrorData *error;
 
 		CHECK_FOR_INTERRUPTS();
-		l->relid = lfirst_oid(lc);
+		l->relid = relid;
 		error = bifang_attempt(add_foreign_table, l);
 		if (error != NULL)
 			ereport(LOG,
@@ -169,11 +167,10 @@ add_foreign_tables(Listing *l)
 static void
 add_intents(const Listing *l)
 {
-	ListCell *lc;
-
-	foreach (lc, OidIsValid(bifang_rows_find("catalog_intent")) ? bifang_intents(0) : NIL)
+	bifang_foreach (const BifangIntent, other,
+					OidIsValid(bifang_rows_find("catalog_intent")) ? bifang_intents(0) : NIL)
 	{
-		const BifangLakeTable *row = &((const BifangIntent *) lfirst(lc))->table;
+		const BifangLakeTable *row = &other->table;
 		BfListedTable *t;
 
 		(void) add(l, row->id, bifang_catalog_server(row->catalog), row->ns, row->name);
@@ -186,11 +183,8 @@ add_intents(const Listing *l)
 static void
 add_past(const Listing *l)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_catalog_work(GetActiveSnapshot()))
+	bifang_foreach (const BifangWork, w, bifang_catalog_work(GetActiveSnapshot()))
 	{
-		const BifangWork *w = lfirst(lc);
 		const BfJobKind job = bf_job_find(w->kind);
 		BfListedTable *t = hash_search(l->tables, &w->table_id, HASH_FIND, NULL);
 

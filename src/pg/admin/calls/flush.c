@@ -21,6 +21,7 @@
 #include "pg/maintain/jobs.h"
 #include "pg/maintain/lake.h"
 #include "pg/outside/attach.h"
+#include "pg/server/lists.h"
 
 PG_FUNCTION_INFO_V1(bifang_flush);
 
@@ -144,10 +145,9 @@ bifang_flush(PG_FUNCTION_ARGS)
 	BifangOptimizeResult result = {0};
 	Datum values[4];
 	bool nulls[4] = {false};
-	ListCell *lc;
 
-	foreach (lc, tables)
-		bifang_flush_table(lfirst_oid(lc), &result);
+	bifang_foreach_oid (relid, tables)
+		bifang_flush_table(relid, &result);
 	values[0] = Int64GetDatum(result.snapshot_id);
 	nulls[0] = result.tables != 1;
 	values[1] = Int32GetDatum(result.files);

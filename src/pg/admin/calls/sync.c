@@ -21,6 +21,7 @@
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
+#include "pg/server/lists.h"
 
 PG_FUNCTION_INFO_V1(bifang_sync);
 PG_FUNCTION_INFO_V1(bifang_sync_server);
@@ -46,7 +47,6 @@ deliver(int64 table_id, const char *catalog)
 {
 	List *intents = bifang_intents(table_id);
 	int32 n = 0;
-	ListCell *lc;
 
 	if (bifang_intents_made() != NIL || IsolationUsesXactSnapshot())
 		ereport(ERROR,
@@ -54,10 +54,8 @@ deliver(int64 table_id, const char *catalog)
 				 errmsg("changes can be delivered only in a READ COMMITTED transaction that has "
 						"made none itself"),
 				 errdetail("A transaction's own changes are delivered when it has committed.")));
-	foreach (lc, intents)
+	bifang_foreach (const BifangIntent, intent, intents)
 	{
-		const BifangIntent *intent = lfirst(lc);
-
 		if (catalog != NULL && strcmp(intent->table.catalog, catalog) != 0)
 			continue;
 		bifang_outside_deliver(intent);
@@ -142,15 +140,14 @@ bifang_sync(PG_FUNCTION_ARGS)
 {
 	BifangDiscard discard = discard_of(text_to_cstring(PG_GETARG_TEXT_PP(1)));
 	int32 n = 0;
-	ListCell *lc;
 
-	foreach (lc, bifang_tables_of(PG_GETARG_OID(0)))
+	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
 	{
-		int64 table_id = bifang_table_begin_work(lfirst_oid(lc), "bifang.sync()");
+		int64 table_id = bifang_table_begin_work(relid, "bifang.sync()");
 		const uint64 withdrawals = bifang_outside_withdrawals;
 		BifangOptions o;
 
-		bifang_options_get(lfirst_oid(lc), &o);
+		bifang_options_get(relid, &o);
 		if (!bifang_options_outside(&o))
 			continue;
 		if (discard != BIFANG_DISCARD_NOTHING)

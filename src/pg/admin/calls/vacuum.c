@@ -26,6 +26,7 @@
 #include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
@@ -64,13 +65,13 @@ divide(const VacuumRelation *item, List **ours)
 		get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE && item->relation->inh;
 	const int n_before = list_length(*ours);
 	List *rest = NIL;
-	ListCell *lc;
 
-	foreach (lc, is_parent ? find_all_inheritors(relid, NoLock, NULL) : list_make1_oid(relid))
-		if (is_maintained(lfirst_oid(lc)))
-			*ours = lappend_oid(*ours, lfirst_oid(lc));
-		else if (get_rel_relkind(lfirst_oid(lc)) == RELKIND_RELATION)
-			rest = lappend(rest, makeVacuumRelation(name_of(lfirst_oid(lc)), lfirst_oid(lc), NIL));
+	bifang_foreach_oid (member, is_parent ? find_all_inheritors(relid, NoLock, NULL)
+										  : list_make1_oid(relid))
+		if (is_maintained(member))
+			*ours = lappend_oid(*ours, member);
+		else if (get_rel_relkind(member) == RELKIND_RELATION)
+			rest = lappend(rest, makeVacuumRelation(name_of(member), member, NIL));
 	return list_length(*ours) > n_before
 			   ? rest
 			   : list_make1(makeVacuumRelation(item->relation, InvalidOid, NIL));
@@ -217,10 +218,8 @@ run_analyze(void *arg)
 static bool
 samples_ours(Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, find_all_inheritors(relid, NoLock, NULL))
-		if (is_maintained(lfirst_oid(lc)))
+	bifang_foreach_oid (member, find_all_inheritors(relid, NoLock, NULL))
+		if (is_maintained(member))
 			return true;
 	return false;
 }
@@ -259,22 +258,20 @@ static List *
 analyze_items(const VacuumStmt *stmt)
 {
 	List *items = NIL;
-	ListCell *lc;
-	ListCell *part;
 
-	foreach (lc, stmt->rels)
+	bifang_foreach (const VacuumRelation, item, stmt->rels)
 	{
-		const VacuumRelation *item = lfirst(lc);
 		const Oid relid = RangeVarGetRelid(item->relation, NoLock, false);
 		const bool expands = get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE &&
 							 item->relation->inh && samples_ours(relid);
 
-		foreach (part, expands ? find_all_inheritors(relid, NoLock, NULL) : list_make1_oid(relid))
+		bifang_foreach_oid (member, expands ? find_all_inheritors(relid, NoLock, NULL)
+											: list_make1_oid(relid))
 		{
-			RangeVar *name = name_of(lfirst_oid(part));
+			RangeVar *name = name_of(member);
 
 			name->inh = !expands && item->relation->inh && has_subclass(relid);
-			items = lappend(items, makeVacuumRelation(name, lfirst_oid(part), item->va_cols));
+			items = lappend(items, makeVacuumRelation(name, member, item->va_cols));
 		}
 	}
 	return items;
@@ -300,15 +297,14 @@ bifang_vacuum(const BifangUtility *u, Node *stmt)
 	VacuumStmt *vacuum = copyObjectImpl(analyze);
 	List *ours = NIL;
 	List *items = NIL;
-	ListCell *lc;
 
 	/* PostgreSQL refuses a list of columns without ANALYZE. */
-	foreach (lc, analyze->rels)
-		if (lfirst_node(VacuumRelation, lc)->va_cols != NIL && !has_flag(analyze, "analyze"))
+	bifang_foreach_node (VacuumRelation, item, analyze->rels)
+		if (item->va_cols != NIL && !has_flag(analyze, "analyze"))
 			return false;
 	vacuum->rels = NIL;
-	foreach (lc, analyze->is_vacuumcmd ? analyze->rels : NIL)
-		vacuum->rels = list_concat(vacuum->rels, divide(lfirst(lc), &ours));
+	bifang_foreach (VacuumRelation, item, analyze->is_vacuumcmd ? analyze->rels : NIL)
+		vacuum->rels = list_concat(vacuum->rels, divide(item, &ours));
 	if (ours == NIL)
 		return false;
 	if (has_flag(analyze, "analyze"))
@@ -319,13 +315,13 @@ bifang_vacuum(const BifangUtility *u, Node *stmt)
 	next_transaction();
 	if (vacuum->rels != NIL)
 		pass(u, vacuum);
-	foreach (lc, ours)
-		maintain(lfirst_oid(lc), vacuum);
+	bifang_foreach_oid (relid, ours)
+		maintain(relid, vacuum);
 	next_transaction();
 	analyze->is_vacuumcmd = false;
 	analyze->options = analyze_options(analyze);
-	foreach (lc, items)
-		analyze_one(u, analyze, lfirst(lc));
+	bifang_foreach (VacuumRelation, item, items)
+		analyze_one(u, analyze, item);
 	if (ActiveSnapshotSet())
 		PopActiveSnapshot();
 	return true;

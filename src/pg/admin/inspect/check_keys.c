@@ -8,6 +8,7 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 
 #define SUBJECT "primary key"
 #define REMEDY "bifang.reindex() builds it again"
@@ -26,7 +27,6 @@ check_index(void *arg)
 		&((Checking *) arg)->key, c->relid,
 		bifang_lake_open(c->cxt, c->t.ice->location.store, c->t.ice->metadata_path), c->snap);
 	int64 missing = x->cover->has_log ? bifang_keys_missing_entries(x) : 0;
-	ListCell *lc;
 
 	if (!x->cover->has_log)
 		bifang_check_found(c, "warning", SUBJECT,
@@ -35,8 +35,8 @@ check_index(void *arg)
 		bifang_check_found(c, "error", SUBJECT,
 						   "wrong index: it lacks " INT64_FORMAT " rows of the log; " REMEDY,
 						   missing);
-	foreach (lc, bifang_keys_wrong_files(x))
-		bifang_check_found(c, "error", x->lake->plan->files[lfirst_int(lc)].path,
+	bifang_foreach_int (file, bifang_keys_wrong_files(x))
+		bifang_check_found(c, "error", x->lake->plan->files[file].path,
 						   "wrong index: the primary key's index does not have the keys of this "
 						   "file; " REMEDY);
 }

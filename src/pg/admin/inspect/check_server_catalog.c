@@ -16,6 +16,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 #define NAMESPACES_MAX 10
 #define TABLES_MAX 10
@@ -46,12 +47,7 @@ typedef struct Procedure
 static void
 add_namespace(Probe *p, const char *ns)
 {
-	ListCell *lc;
-
-	foreach (lc, p->namespaces)
-		if (strcmp(lfirst(lc), ns) == 0)
-			return;
-	if (list_length(p->namespaces) < NAMESPACES_MAX)
+	if (!bifang_has_text(p->namespaces, ns) && list_length(p->namespaces) < NAMESPACES_MAX)
 		p->namespaces = lappend(p->namespaces, pstrdup(ns));
 }
 
@@ -69,15 +65,13 @@ add_table(Probe *p, const char *ns, const char *table)
 static void
 add_bound_tables(Probe *p)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_foreign_tables(p->o->serverid))
+	bifang_foreach_oid (relid, bifang_foreign_tables(p->o->serverid))
 	{
 		BifangOptions o;
 
 		if (list_length(p->tables) == TABLES_MAX)
 			break;
-		bifang_options_get(lfirst_oid(lc), &o);
+		bifang_options_get(relid, &o);
 		if (!o.format->lake || o.location != NULL || o.ns == NULL || o.table == NULL)
 			continue;
 		add_namespace(p, bifang_to_utf8(o.ns));
@@ -88,16 +82,14 @@ add_bound_tables(Probe *p)
 static void
 list_tables(Probe *p)
 {
-	ListCell *lc;
-
-	foreach (lc, p->namespaces)
+	bifang_foreach (const char, ns, p->namespaces)
 	{
 		BfCatalogNames names;
 
-		if (!p->kind->names(p->o, p->arena, lfirst(lc), &names) || names.n == 0)
+		if (!p->kind->names(p->o, p->arena, ns, &names) || names.n == 0)
 			continue;
 		for (int32 i = 0; i < names.n && i < TABLES_MAX; i++)
-			add_table(p, lfirst(lc), names.all[i]);
+			add_table(p, ns, names.all[i]);
 		return;
 	}
 }
@@ -106,11 +98,9 @@ static void
 load_table(Probe *p)
 {
 	BifangServerCheck *t = p->check;
-	ListCell *lc;
 
-	foreach (lc, p->tables)
+	bifang_foreach (const BfCatalogName, name, p->tables)
 	{
-		const BfCatalogName *name = lfirst(lc);
 		BifangLoaded loaded = {.known = NULL};
 
 		if (!p->kind->load(p->o, p->arena, *name, &loaded))

@@ -18,6 +18,7 @@
 #include "pg/maintain/lag.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/activity.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_lag);
@@ -85,12 +86,10 @@ see_feed(const BifangOptions *feed)
 static void
 see_feeds(Seen *s)
 {
-	ListCell *lc;
-
 	s->feeds = bifang_feeds_of(s->options->relid, true);
-	foreach (lc, s->feeds)
+	bifang_foreach (const BifangOptions, feed, s->feeds)
 	{
-		BifangFeedBacklog f = see_feed(lfirst(lc));
+		BifangFeedBacklog f = see_feed(feed);
 
 		s->topic_offsets += Min(f.lag.offsets, PG_INT64_MAX - s->topic_offsets);
 		s->near_loss |= f.lag.near_loss;

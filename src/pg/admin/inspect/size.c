@@ -26,6 +26,7 @@
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/server/lists.h"
 #include "write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_size);
@@ -43,13 +44,12 @@ static void
 measure(void *arg)
 {
 	Sizes *sizes = arg;
-	ListCell *lc;
 
-	foreach (lc, bifang_show_lake_tables(sizes->relid))
+	bifang_foreach (const BifangOptions, table, bifang_show_lake_tables(sizes->relid))
 	{
 		MemoryContext cxt =
 			AllocSetContextCreate(CurrentMemoryContext, "bifang size", ALLOCSET_DEFAULT_SIZES);
-		BifangWorklist *w = bifang_worklist_open(cxt, lfirst(lc), GetActiveSnapshot());
+		BifangWorklist *w = bifang_worklist_open(cxt, table, GetActiveSnapshot());
 
 		CHECK_FOR_INTERRUPTS();
 		bifang_worklist_plan(w, NULL, BF_PRUNE_ALL, BF_SCAN_ESTIMATE);
@@ -96,11 +96,10 @@ static int64
 offloaded_bytes(const BifangLakeTable *row)
 {
 	int64 bytes = 0;
-	ListCell *lc;
 
-	foreach (lc, bifang_catalog_ledgers(row->id, GetActiveSnapshot()))
-		if (((const BifangLedger *) lfirst(lc))->state == BIFANG_LEDGER_OFFLOADED)
-			bytes += bifang_backlog_ledger_bytes(lfirst(lc));
+	bifang_foreach (const BifangLedger, l, bifang_catalog_ledgers(row->id, GetActiveSnapshot()))
+		if (l->state == BIFANG_LEDGER_OFFLOADED)
+			bytes += bifang_backlog_ledger_bytes(l);
 	return bytes;
 }
 
@@ -115,11 +114,9 @@ static int64
 bytes_in(BifangListing *listing, const char *dir)
 {
 	int64 bytes = 0;
-	ListCell *lc;
 
-	foreach (lc, bifang_names_in(listing, dir))
+	bifang_foreach (const char, name, bifang_names_in(listing, dir))
 	{
-		const char *name = lfirst(lc);
 		const BfPathInfo info = bifang_listing_stat(listing, psprintf("%s/%s", dir, name));
 
 		CHECK_FOR_INTERRUPTS();

@@ -40,6 +40,7 @@
 #include "pg/ddl/options/alter.h"
 #include "pg/admin/update/releases.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/spi.h"
 
@@ -238,15 +239,14 @@ Datum
 bifang_on_restore_command(PG_FUNCTION_ARGS)
 {
 	const Node *command;
-	ListCell *lc;
 
 	bifang_check_event(fcinfo, "bifang.on_restore_command()");
 	command = ((const EventTriggerData *) fcinfo->context)->parsetree;
 	if (IsBinaryUpgrade || !bifang_session_restores_dump())
 		PG_RETURN_NULL();
 	if (IsA(command, CreateForeignTableStmt))
-		foreach (lc, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
-			note_table(lfirst_oid(lc));
+		bifang_foreach_oid (relid, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
+			note_table(relid);
 	else if (IsA(command, CreateForeignServerStmt) && superuser())
 		forget_earlier_restores();
 	else if (IsA(command, GrantStmt) && superuser() &&

@@ -14,6 +14,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 
@@ -85,21 +86,18 @@ bifang_old_markers_replace(void)
 	List *ledgers = bifang_catalog_all_ledgers(snap);
 	List *queued = bifang_catalog_garbage(0);
 	int32 marked = 0;
-	ListCell *lc;
 
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (strcmp(l->origin, bifang_catalog_origin()) == 0)
 			marked += write_marker_of_ledger(l->live_dir, l->table_uuid, l->ns, l->table);
 	}
 	bifang_catalog_visit_tables(visit_table, &marked);
-	foreach (lc, queued)
+	bifang_foreach (const BifangGarbage, g, queued)
 	{
 		CHECK_FOR_INTERRUPTS();
-		marked += write_marker_of_queued(lfirst(lc));
+		marked += write_marker_of_queued(g);
 	}
 	UnregisterSnapshot(snap);
 	return marked;

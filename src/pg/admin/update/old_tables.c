@@ -24,6 +24,7 @@
 #include "pg/admin/update/releases.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/table/write/choices.h"
@@ -32,22 +33,18 @@ static List *
 tables_up_to(BifangRelease release)
 {
 	List *tables = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_foreign_tables(InvalidOid))
-		if (bifang_table_is_ours(lfirst_oid(lc)) &&
-			bifang_release_of_table(lfirst_oid(lc)) <= release)
-			tables = lappend_oid(tables, lfirst_oid(lc));
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
+		if (bifang_table_is_ours(relid) && bifang_release_of_table(relid) <= release)
+			tables = lappend_oid(tables, relid);
 	return tables;
 }
 
 void
 bifang_old_tables_of_first(void)
 {
-	ListCell *lc;
-
-	foreach (lc, tables_up_to(BIFANG_RELEASE_0_1))
-		(void) bifang_release_keep_rules(lfirst_oid(lc), BIFANG_RELEASE_0_1);
+	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_1))
+		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_1);
 }
 
 /* Rules ---------------------------------------------------------------------------------------- */
@@ -100,10 +97,8 @@ keep_rules(Oid relid)
 static bool
 has_old_table(const BifangLakeTable *row)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_bound_tables(row))
-		if (bifang_release_of_table(lfirst_oid(lc)) <= BIFANG_RELEASE_0_2)
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
+		if (bifang_release_of_table(relid) <= BIFANG_RELEASE_0_2)
 			return true;
 	return false;
 }
@@ -147,13 +142,12 @@ static bool
 was_given_its_table(Oid relid)
 {
 	bool has_table = false;
-	ListCell *lc;
 
-	foreach (lc, GetForeignTable(relid)->options)
+	bifang_foreach_node (DefElem, option, GetForeignTable(relid)->options)
 	{
-		if (strcmp(lfirst_node(DefElem, lc)->defname, "namespace") == 0)
+		if (strcmp(option->defname, "namespace") == 0)
 			break;
-		has_table |= strcmp(lfirst_node(DefElem, lc)->defname, "table") == 0;
+		has_table |= strcmp(option->defname, "table") == 0;
 	}
 	return has_table;
 }
@@ -193,7 +187,6 @@ tell_of_writes(void *arg)
 {
 	const Oid relid = *(const Oid *) arg;
 	BifangTable t;
-	ListCell *lc;
 
 	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &t);
 	if (t.ice->metadata->format_version == 1 && bifang_publish_is_due(t.row.id))
@@ -206,10 +199,10 @@ tell_of_writes(void *arg)
 									"set it with the next commit.")));
 		return;
 	}
-	foreach (lc, bifang_choices_refused(&t))
-		ereport(WARNING, (errmsg("foreign table %s refuses %s", bifang_qualified_name(relid),
-								 (char *) lfirst(lc)),
-						  errhint("Change the property with bifang.set_property().")));
+	bifang_foreach (const char, choice, bifang_choices_refused(&t))
+		ereport(WARNING,
+				(errmsg("foreign table %s refuses %s", bifang_qualified_name(relid), choice),
+				 errhint("Change the property with bifang.set_property().")));
 }
 
 static void
@@ -237,19 +230,18 @@ bifang_old_tables_of_second(void)
 	List *tables = tables_up_to(BIFANG_RELEASE_0_2);
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang old table", ALLOCSET_DEFAULT_SIZES);
-	ListCell *lc;
 
 	bifang_capture_set("search_path", "pg_catalog, pg_temp");
-	foreach (lc, tables)
-		keep_rules(lfirst_oid(lc));
+	bifang_foreach_oid (relid, tables)
+		keep_rules(relid);
 	give_names_back();
-	foreach (lc, tables)
+	bifang_foreach_oid (relid, tables)
 	{
 		MemoryContext old = MemoryContextSwitchTo(cxt);
 
 		CHECK_FOR_INTERRUPTS();
 		PushActiveSnapshot(GetLatestSnapshot());
-		look_at_lake_table(lfirst_oid(lc));
+		look_at_lake_table(relid);
 		PopActiveSnapshot();
 		MemoryContextSwitchTo(old);
 		MemoryContextReset(cxt);
@@ -260,8 +252,6 @@ bifang_old_tables_of_second(void)
 void
 bifang_old_tables_of_third(void)
 {
-	ListCell *lc;
-
-	foreach (lc, tables_up_to(BIFANG_RELEASE_0_3))
-		(void) bifang_release_keep_rules(lfirst_oid(lc), BIFANG_RELEASE_0_3);
+	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_3))
+		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_3);
 }

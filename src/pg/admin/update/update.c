@@ -17,6 +17,7 @@
 #include "pg/admin/update/releases.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/changed.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_check_update);
@@ -60,11 +61,9 @@ bifang_begin_update(PG_FUNCTION_ARGS)
 static void
 end_pauses(void)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_catalog_work(GetActiveSnapshot()))
-		if (((const BifangWork *) lfirst(lc))->failures > 0)
-			bifang_catalog_forget_run(lfirst(lc));
+	bifang_foreach (const BifangWork, work, bifang_catalog_work(GetActiveSnapshot()))
+		if (work->failures > 0)
+			bifang_catalog_forget_run(work);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
 }
 

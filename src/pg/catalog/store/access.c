@@ -21,6 +21,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 #define WATCHED                                                                   \
@@ -71,7 +72,6 @@ configured_store(Oid serverid, Oid userid)
 	BfError err = {0};
 	MemoryContext caller;
 	BfStore *store;
-	ListCell *lc;
 
 	bifang_server_options_get(serverid, &o);
 	bifang_login_options_find(userid, serverid, &login);
@@ -82,9 +82,9 @@ configured_store(Oid serverid, Oid userid)
 	is_trusted = bifang_login_trusts_server(&o, &login);
 	text = psprintf("%s%s", describe(&o.values, &login), is_trusted ? "of_superuser=1\n" : "");
 	principal = bifang_store_principal(text, strlen(text));
-	foreach (lc, stores)
-		if (strcmp(((BfStore *) lfirst(lc))->config.principal, principal) == 0)
-			return lfirst(lc);
+	bifang_foreach (BfStore, known, stores)
+		if (strcmp(known->config.principal, principal) == 0)
+			return known;
 	caller = MemoryContextSwitchTo(TopMemoryContext);
 	store = palloc0(sizeof *store);
 	store->config.principal = pstrdup(principal);
@@ -155,14 +155,13 @@ bound_of(Oid relid, MemoryContext cxt)
 {
 	const ForeignTable *table = GetForeignTable(relid);
 	Bound *b = MemoryContextAlloc(cxt, sizeof *b);
-	ListCell *lc;
 
 	*b = (Bound){table->serverid, relid, "", ""};
-	foreach (lc, table->options)
-		if (strcmp(((DefElem *) lfirst(lc))->defname, "namespace") == 0)
-			b->ns = MemoryContextStrdup(cxt, defGetString(lfirst(lc)));
-		else if (strcmp(((DefElem *) lfirst(lc))->defname, "table") == 0)
-			b->table = MemoryContextStrdup(cxt, defGetString(lfirst(lc)));
+	bifang_foreach (DefElem, option, table->options)
+		if (strcmp(option->defname, "namespace") == 0)
+			b->ns = MemoryContextStrdup(cxt, defGetString(option));
+		else if (strcmp(option->defname, "table") == 0)
+			b->table = MemoryContextStrdup(cxt, defGetString(option));
 	return b;
 }
 
@@ -193,19 +192,18 @@ bound_tables(void)
 	const BifangCacheEntry *entry = bifang_cache_find(&cache, "");
 	List *bound = NIL;
 	MemoryContext cxt;
-	ListCell *lc;
 
 	if (entry != NULL)
 		return entry->value;
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang bound tables", ALLOCSET_SMALL_SIZES);
-	foreach (lc, bifang_foreign_tables(InvalidOid))
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 	{
 		Bound *b;
 		MemoryContext old;
 
-		if (!SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(lfirst_oid(lc))))
+		if (!SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(relid)))
 			continue; /* dropped just now */
-		b = bound_of(lfirst_oid(lc), cxt);
+		b = bound_of(relid, cxt);
 		old = MemoryContextSwitchTo(cxt);
 		bound = lappend(bound, b);
 		MemoryContextSwitchTo(old);
@@ -245,11 +243,9 @@ user_of_server(Oid serverid)
 Oid
 bifang_user_of_row(const BifangLakeTable *row, Oid serverid)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_tables_bound_to(row, serverid))
+	bifang_foreach_oid (relid, bifang_tables_bound_to(row, serverid))
 	{
-		Oid owner = bifang_relation_owner(lfirst_oid(lc));
+		Oid owner = bifang_relation_owner(relid);
 
 		if (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid))
 			return owner;
@@ -283,13 +279,11 @@ is_below(const char *dir, const char *path)
 Oid
 bifang_server_of_place(const char *path)
 {
-	ListCell *lc;
-
-	foreach (lc, bf_is_uri(path) ? bifang_servers() : NIL)
+	bifang_foreach_oid (serverid, bf_is_uri(path) ? bifang_servers() : NIL)
 	{
 		BifangOptions o;
 
-		bifang_server_options_get(lfirst_oid(lc), &o);
+		bifang_server_options_get(serverid, &o);
 		if (is_below(o.warehouse, path) || is_below(o.offload_location, path))
 			return o.serverid;
 	}
@@ -332,14 +326,11 @@ bifang_store_of_argument(const char *path)
 {
 	List *with_credentials = NIL;
 	Oid covering = InvalidOid;
-	ListCell *lc;
 
 	if (!bf_is_uri(path))
 		return NULL;
-	foreach (lc, bifang_servers())
+	bifang_foreach_oid (serverid, bifang_servers())
 	{
-		Oid serverid = lfirst_oid(lc);
-
 		if (!bifang_may_use_server(serverid, GetUserId()))
 			continue;
 		if (covers(serverid, path) && (!OidIsValid(covering) || !has_credentials(covering)))

@@ -10,6 +10,7 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/changed.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 
 typedef struct Row
@@ -96,12 +97,9 @@ bifang_intents(int64 table_id)
 	const List *rows =
 		bifang_fields_list(&fields, &(BifangLookup){"catalog_intent_pkey", .snap = snap});
 	List *intents = NIL;
-	ListCell *lc;
 
-	foreach (lc, rows)
+	bifang_foreach (Row, row, rows)
 	{
-		Row *row = lfirst(lc);
-
 		for (int i = 0; i < (int) lengthof(kinds); i++)
 			if (strcmp(row->kind, kinds[i]) == 0)
 				row->i.kind = (BifangIntentKind) i;

@@ -7,6 +7,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/mapper.h"
+#include "pg/server/lists.h"
 
 #define TABLE_NAME "warning"
 #define DIGITS "0123456789"
@@ -51,12 +52,9 @@ static Stored *
 replaced_by(const List *stored, const char *message)
 {
 	Stored *oldest = NULL;
-	ListCell *lc;
 
-	foreach (lc, stored)
+	bifang_foreach (Stored, s, stored)
 	{
-		Stored *s = lfirst(lc);
-
 		if (bifang_warnings_are_alike(s->message, message))
 			return s;
 		if (oldest == NULL || s->at < oldest->at)
@@ -83,14 +81,13 @@ int64
 bifang_warnings_delete(int64 table_id, TimestampTz before)
 {
 	int64 n = 0;
-	ListCell *lc;
 
 	if (!bifang_rows_exist(TABLE_NAME))
 		return 0;
-	foreach (lc, warnings_of(table_id))
-		if (((const Stored *) lfirst(lc))->at < before)
+	bifang_foreach (const Stored, stored, warnings_of(table_id))
+		if (stored->at < before)
 		{
-			bifang_fields_delete(&fields, lfirst(lc));
+			bifang_fields_delete(&fields, stored);
 			n++;
 		}
 	CommandCounterIncrement();

@@ -27,6 +27,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
@@ -67,10 +68,8 @@ validate_checks(Oid relid)
 static const char *
 present_bounds(Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, lcons_oid(relid, get_partition_ancestors(relid)))
-		CacheInvalidateRelcacheByRelid(lfirst_oid(lc));
+	bifang_foreach_oid (member, lcons_oid(relid, get_partition_ancestors(relid)))
+		CacheInvalidateRelcacheByRelid(member);
 	CommandCounterIncrement();
 	return pg_get_partconstrdef_string(relid, get_rel_name(relid));
 }
@@ -98,10 +97,8 @@ refuse_virtual_columns(Oid relid)
 static void
 check_family(Oid parent, void (*check)(Oid relid))
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_lake_family(parent))
-		check(lfirst_oid(lc));
+	bifang_foreach_oid (member, bifang_lake_family(parent))
+		check(member);
 }
 
 void
@@ -143,10 +140,9 @@ is_valid_check(const Constraint *c)
 static bool
 adds_column_with(const AlterTableCmd *cmd, ConstrType type)
 {
-	ListCell *lc;
-
-	foreach (lc, cmd->subtype == AT_AddColumn ? ((ColumnDef *) cmd->def)->constraints : NIL)
-		if (lfirst_node(Constraint, lc)->contype == type)
+	bifang_foreach_node (Constraint, constraint,
+						 cmd->subtype == AT_AddColumn ? ((ColumnDef *) cmd->def)->constraints : NIL)
+		if (constraint->contype == type)
 			return true;
 	return false;
 }
@@ -156,12 +152,9 @@ validate_altered(const AlterTableStmt *stmt)
 {
 	Oid relid = RangeVarGetRelid(stmt->relation, NoLock, true);
 	bool checks = false;
-	ListCell *lc;
 
-	foreach (lc, OidIsValid(relid) ? stmt->cmds : NIL)
+	bifang_foreach (const AlterTableCmd, cmd, OidIsValid(relid) ? stmt->cmds : NIL)
 	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
 		checks |= cmd->subtype == AT_ValidateConstraint || adds_column_with(cmd, CONSTR_CHECK) ||
 				  (cmd->subtype == AT_AddConstraint && is_valid_check((Constraint *) cmd->def));
 		if (adds_column_with(cmd, CONSTR_GENERATED))
@@ -188,11 +181,10 @@ validate_domain(const AlterDomainStmt *stmt)
 	const bool narrows = stmt->subtype == 'O' || stmt->subtype == 'V' ||
 						 (stmt->subtype == 'C' && !((Constraint *) stmt->def)->skip_validation);
 	const Oid domain = typenameTypeId(NULL, makeTypeNameFromNameList(stmt->typeName));
-	ListCell *lc;
 
-	foreach (lc, narrows ? bifang_columns_of_type(domain, is_lake_table) : NIL)
+	bifang_foreach (const ObjectAddress, column,
+					narrows ? bifang_columns_of_type(domain, is_lake_table) : NIL)
 	{
-		const ObjectAddress *column = lfirst(lc);
 		BifangIdentitySwitch before;
 		const char *name;
 
@@ -224,13 +216,12 @@ bifang_validate_constraints(const Node *command)
 	{
 		/* The new table may be bound to a lake table that has rows. */
 		List *created = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
-		ListCell *lc;
 
-		foreach (lc, created)
+		bifang_foreach_oid (relid, created)
 		{
-			check_family(lfirst_oid(lc), refuse_virtual_columns);
-			check_family(lfirst_oid(lc), validate_checks);
-			validate_new_partition(lfirst_oid(lc));
+			check_family(relid, refuse_virtual_columns);
+			check_family(relid, validate_checks);
+			validate_new_partition(relid);
 		}
 	}
 }

@@ -14,6 +14,7 @@
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/server/lists.h"
 
 bool
 bifang_columns_are_local(const BifangTable *t)
@@ -61,12 +62,9 @@ Oid
 bifang_column_other_user(const BifangTable *t, const BfField *field)
 {
 	List *tables = bifang_foreign_tables(InvalidOid);
-	ListCell *lc;
 
-	foreach (lc, tables)
+	bifang_foreach_oid (relid, tables)
 	{
-		Oid relid = lfirst_oid(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (relid != t->options.relid && shows_table(relid, &t->row) &&
 			has_column(relid, t->ice->schema, field))

@@ -14,6 +14,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/jobs.h"
 #include "pg/maintain/lake.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
 
@@ -21,15 +22,9 @@
 static const char *
 value_in(const List *options, const char *name)
 {
-	ListCell *lc;
-
-	foreach (lc, options)
-	{
-		DefElem *def = lfirst_node(DefElem, lc);
-
+	bifang_foreach_node (DefElem, def, options)
 		if (def->defaction != DEFELEM_DROP && strcmp(def->defname, name) == 0)
 			return defGetString(def);
-	}
 	return NULL;
 }
 
@@ -51,18 +46,16 @@ family_of(const RangeVar *name)
 static void
 follow_rename(const RenameStmt *stmt)
 {
-	ListCell *lc;
-
-	foreach (lc, family_of(stmt->relation))
+	bifang_foreach_oid (relid, family_of(stmt->relation))
 	{
-		const char *column = option_of(lfirst_oid(lc), "retention_column");
+		const char *column = option_of(relid, "retention_column");
 		DefElem *change;
 
 		if (column == NULL || strcmp(column, stmt->subname) != 0)
 			continue;
 		change = bifang_option_change("retention_column", stmt->newname);
 		change->defaction = DEFELEM_SET;
-		bifang_alter_table_options(lfirst_oid(lc), list_make1(change));
+		bifang_alter_table_options(relid, list_make1(change));
 		CommandCounterIncrement();
 	}
 }
@@ -105,12 +98,9 @@ check_alteration(const AlterTableStmt *stmt)
 	bool changes_columns = false;
 	bool changes_options = false;
 	bool is_new = false;
-	ListCell *lc;
 
-	foreach (lc, stmt->cmds)
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
 	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
 		changes_columns |= cmd->subtype == AT_DropColumn || cmd->subtype == AT_AlterColumnType;
 		changes_options |= cmd->subtype == AT_GenericOptions;
 		is_new |=
@@ -118,8 +108,8 @@ check_alteration(const AlterTableStmt *stmt)
 	}
 	if (changes_options)
 		check_table(RangeVarGetRelid(stmt->relation, NoLock, true), is_new);
-	foreach (lc, changes_columns ? family_of(stmt->relation) : NIL)
-		check_table(lfirst_oid(lc), false);
+	bifang_foreach_oid (relid, changes_columns ? family_of(stmt->relation) : NIL)
+		check_table(relid, false);
 }
 
 void

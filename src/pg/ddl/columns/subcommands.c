@@ -14,6 +14,7 @@
 
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
@@ -99,16 +100,16 @@ List *
 bifang_lake_family(Oid parent)
 {
 	List *tables = NIL;
-	ListCell *lc;
 
-	foreach (lc, OidIsValid(parent) ? find_all_inheritors(parent, AccessShareLock, NULL) : NIL)
+	bifang_foreach_oid (
+		member, OidIsValid(parent) ? find_all_inheritors(parent, AccessShareLock, NULL) : NIL)
 	{
 		BifangLakeTable row;
 		BifangOptions o;
 
-		if (bifang_table_is_ours(lfirst_oid(lc)) && bifang_find_bound(lfirst_oid(lc), &o, &row) &&
+		if (bifang_table_is_ours(member) && bifang_find_bound(member, &o, &row) &&
 			bifang_table_is_managed(&o))
-			tables = lappend_oid(tables, lfirst_oid(lc));
+			tables = lappend_oid(tables, member);
 	}
 	return tables;
 }
@@ -139,21 +140,18 @@ void
 bifang_check_subcommands(const Node *command)
 {
 	const AlterTableStmt *stmt = (const AlterTableStmt *) command;
-	ListCell *lc;
-	ListCell *table;
 
 	if (!IsA(command, AlterTableStmt) || !bifang_create_on_ddl || bifang_session_restores_dump())
 		return;
-	foreach (lc, stmt->cmds)
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
 	{
-		const AlterTableCmd *cmd = lfirst(lc);
 		Oid relid;
 
 		if (effect_of(cmd->subtype) == EFFECT_NONE)
 			continue;
 		relid = RangeVarGetRelid(stmt->relation, NoLock, true);
-		foreach (table, bifang_lake_family(relid))
-			if (stmt->relation->inh || lfirst_oid(table) == relid)
-				check_table(lfirst_oid(table), cmd);
+		bifang_foreach_oid (member, bifang_lake_family(relid))
+			if (stmt->relation->inh || member == relid)
+				check_table(member, cmd);
 	}
 }

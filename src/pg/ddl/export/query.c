@@ -12,6 +12,7 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* ---- dimensions ---- */
@@ -22,11 +23,11 @@ bifang_declared_dimensions(Relation source, Form_pg_attribute att)
 {
 	const bool inherits = source != NULL && source->rd_rel->relispartition;
 	int n_dims = att->attndims;
-	ListCell *lc;
 
-	foreach (lc, inherits ? get_partition_ancestors(RelationGetRelid(source)) : NIL)
+	bifang_foreach_oid (ancestor,
+						inherits ? get_partition_ancestors(RelationGetRelid(source)) : NIL)
 	{
-		HeapTuple row = SearchSysCacheCopyAttName(lfirst_oid(lc), NameStr(att->attname));
+		HeapTuple row = SearchSysCacheCopyAttName(ancestor, NameStr(att->attname));
 
 		if (row != NULL)
 			n_dims = Max(n_dims, ((Form_pg_attribute) GETSTRUCT(row))->attndims);
@@ -62,13 +63,11 @@ dimensions_in_relation(Oid relid, AttrNumber column)
 static int
 dimensions_in_cte(const RangeTblEntry *rte, AttrNumber column, List *levels)
 {
-	ListCell *lc;
-
 	levels = list_copy_tail(levels, (int) rte->ctelevelsup);
-	foreach (lc, rte->self_reference ? NIL : linitial_node(Query, levels)->cteList)
-		if (strcmp(lfirst_node(CommonTableExpr, lc)->ctename, rte->ctename) == 0)
-			return dimensions_in_result((Query *) lfirst_node(CommonTableExpr, lc)->ctequery,
-										column, levels);
+	bifang_foreach_node (CommonTableExpr, cte,
+						 rte->self_reference ? NIL : linitial_node(Query, levels)->cteList)
+		if (strcmp(cte->ctename, rte->ctename) == 0)
+			return dimensions_in_result((Query *) cte->ctequery, column, levels);
 	return 0;
 }
 

@@ -34,6 +34,7 @@
 #include "pg/ddl/columns/validate.h"
 #include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/ownership.h"
+#include "pg/server/lists.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/spi.h"
@@ -263,13 +264,13 @@ create_heap_table(const BifangReplacement *t, Oid schema, const char *name, cons
 static void
 add_constraints(const BifangReplacement *t, const char *which)
 {
-	ListCell *lc;
-
-	foreach (lc, texts_of(t->partition, psprintf("SELECT format('ADD CONSTRAINT %%I %%s', conname, "
-												 "pg_get_constraintdef(oid)) FROM pg_constraint "
-												 "WHERE conrelid = $1 AND %s ORDER BY conname",
-												 which)))
-		alter(t, lfirst(lc));
+	bifang_foreach (
+		const char, command,
+		texts_of(t->partition, psprintf("SELECT format('ADD CONSTRAINT %%I %%s', conname, "
+										"pg_get_constraintdef(oid)) FROM pg_constraint "
+										"WHERE conrelid = $1 AND %s ORDER BY conname",
+										which)))
+		alter(t, command);
 }
 
 static char *
@@ -373,12 +374,12 @@ add_primary_key(const BifangReplacement *t)
 	const char *names = NULL;
 	bool keeps_name;
 	BifangOptions o;
-	ListCell *lc;
 
 	bifang_options_get(t->partition, &o);
-	foreach (lc, o.primary_key != NULL ? bifang_spelled_names(o.primary_key) : NIL)
-		names = names == NULL ? quote_identifier(lfirst(lc))
-							  : psprintf("%s, %s", names, quote_identifier(lfirst(lc)));
+	bifang_foreach (const char, name,
+					o.primary_key != NULL ? bifang_spelled_names(o.primary_key) : NIL)
+		names = names == NULL ? quote_identifier(name)
+							  : psprintf("%s, %s", names, quote_identifier(name));
 	keeps_name =
 		o.primary_key_name != NULL &&
 		!OidIsValid(get_relname_relid(o.primary_key_name, get_rel_namespace(t->partition)));
@@ -392,15 +393,14 @@ add_primary_key(const BifangReplacement *t)
 void
 bifang_replacement_build_indexes(const BifangReplacement *t)
 {
-	ListCell *lc;
-
 	add_primary_key(t);
-	foreach (lc, texts_of(t->parent, "SELECT substr(pg_get_indexdef(indexrelid), "
-									 "length(format('CREATE INDEX %I ON ONLY %s ', relname, "
-									 "$1::regclass)) + 1) FROM pg_index, pg_class "
-									 "WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid"))
+	bifang_foreach (const char, definition,
+					texts_of(t->parent, "SELECT substr(pg_get_indexdef(indexrelid), "
+										"length(format('CREATE INDEX %I ON ONLY %s ', relname, "
+										"$1::regclass)) + 1) FROM pg_index, pg_class "
+										"WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid"))
 		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"),
-					 bifang_qualified_name(t->relid), (const char *) lfirst(lc)));
+					 bifang_qualified_name(t->relid), definition));
 }
 
 /* ---- taking the place ---- */
@@ -500,7 +500,6 @@ bifang_replacement_take_place(const BifangReplacement *t)
 	const char *bounds =
 		text_of(t->partition, "SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE oid = $1");
 	const List *triggers = texts_of(t->partition, trigger_states);
-	ListCell *lc;
 
 	if (t->on_conflict != NULL)
 		set_on_conflict(t, t->on_conflict);
@@ -515,6 +514,6 @@ bifang_replacement_take_place(const BifangReplacement *t)
 									 bifang_qualified_name(t->parent),
 									 bifang_qualified_name(t->relid), bounds));
 	alter(t, "DROP CONSTRAINT " BOUNDS_CHECK);
-	foreach (lc, triggers)
-		alter(t, lfirst(lc));
+	bifang_foreach (const char, trigger, triggers)
+		alter(t, trigger);
 }

@@ -14,6 +14,7 @@
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -59,9 +60,8 @@ bifang_logical_files_altered(Oid relid)
 void
 bifang_logical_files_server_altered(Oid serverid, List *changes)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_logical_files_is_among(changes) ? bifang_foreign_tables(serverid) : NIL)
-		if (!bifang_logical_files_is_among(GetForeignTable(lfirst_oid(lc))->options))
-			bifang_logical_files_altered(lfirst_oid(lc));
+	bifang_foreach_oid (
+		relid, bifang_logical_files_is_among(changes) ? bifang_foreign_tables(serverid) : NIL)
+		if (!bifang_logical_files_is_among(GetForeignTable(relid)->options))
+			bifang_logical_files_altered(relid);
 }

@@ -10,6 +10,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/files.h"
+#include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
 
 typedef struct Sharing
@@ -37,15 +38,9 @@ share_table(void *arg, const BifangLakeTable *row)
 static bool
 sets_file_mode(const List *changes)
 {
-	const ListCell *lc;
-
-	foreach (lc, changes)
-	{
-		const DefElem *change = lfirst(lc);
-
+	bifang_foreach (const DefElem, change, changes)
 		if (strcmp(change->defname, "file_mode") == 0 && change->defaction != DEFELEM_DROP)
 			return true;
-	}
 	return false;
 }
 

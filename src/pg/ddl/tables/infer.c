@@ -20,6 +20,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 typedef struct Inference
@@ -51,17 +52,16 @@ add_columns(Oid relid, const char *command, List *definitions)
 {
 	AlterTableStmt *alter = makeNode(AlterTableStmt);
 	PlannedStmt *plan = makeNode(PlannedStmt);
-	ListCell *lc;
 
 	alter->relation =
 		makeRangeVar(get_namespace_name(get_rel_namespace(relid)), get_rel_name(relid), -1);
 	alter->objtype = OBJECT_FOREIGN_TABLE;
-	foreach (lc, definitions)
+	bifang_foreach (Node, definition, definitions)
 	{
 		AlterTableCmd *cmd = makeNode(AlterTableCmd);
 
 		cmd->subtype = AT_AddColumn;
-		cmd->def = lfirst(lc);
+		cmd->def = definition;
 		alter->cmds = lappend(alter->cmds, cmd);
 	}
 	plan->commandType = CMD_UTILITY;

@@ -23,6 +23,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_partitioning);
@@ -90,12 +91,10 @@ write_partitioning(void *text, BfArena *a, const BifangTable *t)
 static void
 set_partitioning(Oid relid, const char *text)
 {
-	ListCell *lc;
-
 	bifang_amend_all(relid, "bifang.set_partitioning()",
 					 &(BifangAmendment){write_partitioning, NULL, pstrdup(text)});
-	foreach (lc, bifang_tables_of(relid))
-		renew_option(lfirst_oid(lc), "partition_by", partitioning_of);
+	bifang_foreach_oid (member, bifang_tables_of(relid))
+		renew_option(member, "partition_by", partitioning_of);
 }
 
 Datum
@@ -120,12 +119,10 @@ write_key(void *column, BfArena *a, const BifangTable *t)
 static void
 set_key(Oid relid, const char *column)
 {
-	ListCell *lc;
-
 	bifang_amend_all(relid, "bifang.set_key()",
 					 &(BifangAmendment){write_key, NULL, unconstify(char *, column)});
-	foreach (lc, bifang_tables_of(relid))
-		renew_option(lfirst_oid(lc), "key_column", key_of);
+	bifang_foreach_oid (member, bifang_tables_of(relid))
+		renew_option(member, "key_column", key_of);
 }
 
 Datum
@@ -158,11 +155,10 @@ static DefElem *
 last_change(const List *options, const LayoutOption *option)
 {
 	DefElem *last = NULL;
-	ListCell *lc;
 
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, option->name) == 0)
-			last = lfirst(lc);
+	bifang_foreach_node (DefElem, other, options)
+		if (strcmp(other->defname, option->name) == 0)
+			last = other;
 	return last;
 }
 

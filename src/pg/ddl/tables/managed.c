@@ -13,6 +13,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/server/lists.h"
 #include "pg/ddl/options/servers.h"
 
 bool
@@ -40,7 +41,6 @@ bifang_check_new_owner(Oid relid)
 	BifangLakeTable row;
 	const bool found = bifang_find_bound(relid, &o, &row);
 	List *bound;
-	ListCell *lc;
 
 	if (!found || !bifang_restored_table_has(&row, true))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
@@ -48,10 +48,10 @@ bifang_check_new_owner(Oid relid)
 		return;
 	bifang_check_catalog_owner(&o);
 	bound = bifang_bound_tables(&row);
-	foreach (lc, bound)
-		if (lfirst_oid(lc) != relid && bifang_owns_lake_table(lfirst_oid(lc)))
+	bifang_foreach_oid (other, bound)
+		if (other != relid && bifang_owns_lake_table(other))
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 							errmsg("lake table %s.%s is managed by foreign table \"%s\"", row.ns,
-								   row.name, get_rel_name(lfirst_oid(lc))),
+								   row.name, get_rel_name(other)),
 							errhint("Drop option \"managed\" of that foreign table first.")));
 }

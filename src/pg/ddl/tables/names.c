@@ -12,6 +12,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 
 BifangName
@@ -157,13 +158,12 @@ bifang_bound_tables(const BifangLakeTable *row)
 {
 	List *all = bifang_foreign_tables(InvalidOid);
 	List *bound = NIL;
-	ListCell *lc;
 
-	foreach (lc, all)
+	bifang_foreach_oid (relid, all)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_table_is_ours(lfirst_oid(lc)) && is_bound_to(lfirst_oid(lc), row))
-			bound = lappend_oid(bound, lfirst_oid(lc));
+		if (bifang_table_is_ours(relid) && is_bound_to(relid, row))
+			bound = lappend_oid(bound, relid);
 	}
 	return bound;
 }
@@ -202,14 +202,13 @@ bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given)
 {
 	List *bound = has_no_alias(row) ? bifang_bound_tables(row) : NIL;
 	Oid withholder = InvalidOid;
-	ListCell *lc;
 
-	foreach (lc, bound)
+	bifang_foreach_oid (relid, bound)
 	{
-		if (has_name_of(lfirst_oid(lc), row, ns_given))
+		if (has_name_of(relid, row, ns_given))
 			return InvalidOid;
-		if (may_withhold(lfirst_oid(lc)))
-			withholder = lfirst_oid(lc);
+		if (may_withhold(relid))
+			withholder = relid;
 	}
 	return withholder;
 }
@@ -226,12 +225,10 @@ bifang_name_outlive(Oid relid)
 {
 	BifangLakeTable row;
 	BifangOptions o;
-	ListCell *lc;
 
 	if (!bifang_find_bound(relid, &o, &row) || !has_name_of(relid, &row, true))
 		return;
-	foreach (lc, bifang_bound_tables(&row))
-		if (lfirst_oid(lc) != relid && !has_name_of(lfirst_oid(lc), &row, true) &&
-			may_withhold(lfirst_oid(lc)))
+	bifang_foreach_oid (other, bifang_bound_tables(&row))
+		if (other != relid && !has_name_of(other, &row, true) && may_withhold(other))
 			bifang_name_confirm(&row);
 }

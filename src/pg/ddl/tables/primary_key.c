@@ -25,6 +25,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/table/write/modify.h"
 
@@ -58,14 +59,13 @@ fields_named(const BfSchema *schema, const char *text)
 {
 	BfIceIdentifier is = {0};
 	List *names = bifang_spelled_names(text);
-	ListCell *lc;
 
 	if (names == NIL)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("invalid primary key \"%s\"", text),
 						errhint("Write column names with commas between them, such as 'a, b'.")));
-	foreach (lc, names)
-		add_field(&is, schema, lfirst(lc));
+	bifang_foreach (const char, name, names)
+		add_field(&is, schema, name);
 	return is;
 }
 
@@ -270,7 +270,6 @@ set_key(Oid relid, const char *columns, bool is_empty)
 {
 	BfIceIdentifier is = {0};
 	BifangTable t;
-	ListCell *lc;
 
 	lock_alone(relid, "bifang.set_primary_key()", &t);
 	if (columns != NULL)
@@ -285,8 +284,8 @@ set_key(Oid relid, const char *columns, bool is_empty)
 		bifang_key_forget(t.row.id);
 	bifang_primary_key_set_option(relid, bifang_key_text(&is, t.ice->schema));
 	/* Plans of a fed table depend on its key. */
-	foreach (lc, bifang_bound_tables(&t.row))
-		CacheInvalidateRelcacheByRelid(lfirst_oid(lc));
+	bifang_foreach_oid (member, bifang_bound_tables(&t.row))
+		CacheInvalidateRelcacheByRelid(member);
 }
 
 void
@@ -314,30 +313,27 @@ Datum
 bifang_set_primary_key(PG_FUNCTION_ARGS)
 {
 	const char *columns = PG_ARGISNULL(1) ? NULL : text_to_cstring(PG_GETARG_TEXT_PP(1));
-	ListCell *lc;
 
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
-	foreach (lc, bifang_tables_of(PG_GETARG_OID(0)))
-		set_key(lfirst_oid(lc), columns, false);
+	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
+		set_key(relid, columns, false);
 	PG_RETURN_VOID();
 }
 
 Datum
 bifang_reindex(PG_FUNCTION_ARGS)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_tables_of(PG_GETARG_OID(0)))
+	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
 	{
 		BifangTable t;
 		BifangKey key;
 
-		lock_alone(lfirst_oid(lc), "bifang.reindex()", &t);
+		lock_alone(relid, "bifang.reindex()", &t);
 		if (!bifang_keys_of_table(&t, &key))
-			ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-							errmsg("foreign table \"%s\" has no primary key",
-								   get_rel_name(lfirst_oid(lc)))));
+			ereport(ERROR,
+					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					 errmsg("foreign table \"%s\" has no primary key", get_rel_name(relid))));
 		build_index(&t, &key.is);
 	}
 	PG_RETURN_VOID();

@@ -11,6 +11,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
@@ -50,12 +51,11 @@ has_statistics_of_expressions(Oid relid)
 	Relation rel = relation_open(relid, AccessShareLock);
 	const List *objects = RelationGetStatExtList(rel);
 	bool has = false;
-	ListCell *lc;
 
 	relation_close(rel, NoLock);
-	foreach (lc, objects)
+	bifang_foreach_oid (statistics, objects)
 	{
-		HeapTuple tuple = SearchSysCache1(STATEXTOID, ObjectIdGetDatum(lfirst_oid(lc)));
+		HeapTuple tuple = SearchSysCache1(STATEXTOID, ObjectIdGetDatum(statistics));
 
 		if (!HeapTupleIsValid(tuple))
 			continue;

@@ -20,6 +20,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 typedef struct Changes
 {
@@ -166,7 +167,6 @@ bifang_redefine(const BifangRedefinition *r)
 	Relation rel = relation_open(r->relid, NoLock);
 	Changes c = {.asked = r, .desc = CreateTupleDescCopy(RelationGetDescr(rel))};
 	BifangTable t;
-	ListCell *lc;
 
 	relation_close(rel, NoLock);
 	describe_changes(&c);
@@ -178,10 +178,9 @@ bifang_redefine(const BifangRedefinition *r)
 		bifang_primary_key_of_empty(r->relid, NULL);
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_columns, .arg = &c});
 	CommandCounterIncrement();
-	foreach (lc, r->columns)
+	bifang_foreach (BifangRedefined, column, r->columns)
 	{
-		BifangRedefined *column = lfirst(lc);
-		const BfIceColumnChange *add = c.plan.columns[foreach_current_index(lc)].add;
+		const BfIceColumnChange *add = c.plan.columns[foreach_current_index(column)].add;
 		Declared d = {add != NULL ? add->id : column->field_id,
 					  TupleDescAttr(c.desc, column->attnum - 1)};
 

@@ -21,6 +21,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/outside/attach.h"
+#include "pg/server/lists.h"
 
 PG_FUNCTION_INFO_V1(bifang_rename_table);
 
@@ -30,10 +31,9 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 {
 	List *bound = bifang_bound_tables(row);
 	BifangTable t = {.options = *o};
-	ListCell *lc;
 
-	foreach (lc, bound)
-		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
+	bifang_foreach_oid (relid, bound)
+		LockRelationOid(relid, AccessExclusiveLock);
 	bifang_catalog_check_adopted();
 	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
 	bifang_refuse_running_insert(&t.row);
@@ -45,10 +45,10 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 	row->ns = to.ns;
 	row->name = to.name;
 	bifang_add_to_catalog(row);
-	foreach (lc, bound)
+	bifang_foreach_oid (relid, bound)
 	{
-		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
-		bifang_bind_options(lfirst_oid(lc), row->ns, row->name);
+		LockRelationOid(relid, AccessExclusiveLock);
+		bifang_bind_options(relid, row->ns, row->name);
 	}
 	bifang_update_marked_name(row, t.ice);
 }

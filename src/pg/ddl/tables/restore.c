@@ -25,6 +25,7 @@
 #include "pg/ddl/tables/probe.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/write/modify.h"
@@ -61,10 +62,9 @@ bifang_restore_note_tables(void)
 {
 	List *tables =
 		bifang_session_restores_dump() ? bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE) : NIL;
-	ListCell *lc;
 
-	foreach (lc, tables)
-		remember(&created_tables, lfirst_oid(lc));
+	bifang_foreach_oid (relid, tables)
+		remember(&created_tables, relid);
 }
 
 /* Rows that are left out ---------------------------------------------------------------------- */
@@ -260,21 +260,19 @@ tables_without_lake_table(void)
 {
 	List *all = bifang_foreign_tables(InvalidOid);
 	List *missing = NIL;
-	ListCell *lc;
 
-	foreach (lc, all)
+	bifang_foreach_oid (relid, all)
 	{
 		BifangLakeTable row;
 		BifangOptions o;
 
 		CHECK_FOR_INTERRUPTS();
-		if (!bifang_table_is_ours(lfirst_oid(lc)) ||
-			!bifang_owns_relation(lfirst_oid(lc), GetUserId()))
+		if (!bifang_table_is_ours(relid) || !bifang_owns_relation(relid, GetUserId()))
 			continue;
-		bifang_options_get(lfirst_oid(lc), &o);
+		bifang_options_get(relid, &o);
 		if (bifang_options_own(&o) && o.ns != NULL && o.table != NULL &&
 			!bifang_lookup_now(&o, &row))
-			missing = lappend_oid(missing, lfirst_oid(lc));
+			missing = lappend_oid(missing, relid);
 	}
 	return missing;
 }
@@ -285,20 +283,19 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 {
 	BifangShow result = bifang_show_begin(fcinfo);
 	List *missing;
-	ListCell *lc;
 
 	PreventCommandIfReadOnly("bifang.create_missing_tables()");
 	missing = tables_without_lake_table();
-	foreach (lc, missing)
-		LockRelationOid(lfirst_oid(lc), AccessExclusiveLock);
+	bifang_foreach_oid (relid, missing)
+		LockRelationOid(relid, AccessExclusiveLock);
 	list_sort(missing, wider_first);
-	foreach (lc, missing)
+	bifang_foreach_oid (relid, missing)
 	{
 		BifangLakeTable row;
 		BifangOptions o;
 		bool found;
 
-		bifang_options_get(lfirst_oid(lc), &o);
+		bifang_options_get(relid, &o);
 		found = bifang_lookup_or_attach(&o, &row);
 		if (found)
 			bifang_bind_by_names(o.relid, &row);

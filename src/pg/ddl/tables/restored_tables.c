@@ -12,6 +12,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/rows.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 enum
@@ -103,14 +104,8 @@ bifang_restored_table_note(const BifangLakeTable *row, bool managed)
 bool
 bifang_restored_table_has(const BifangLakeTable *row, bool as_owner)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_session_restores_dump() ? kept_tables : NIL)
-	{
-		const Kept *k = lfirst(lc);
-
+	bifang_foreach (const Kept, k, bifang_session_restores_dump() ? kept_tables : NIL)
 		if (k->table_id == row->id && (!as_owner || (k->was_managed && k->user == GetUserId())))
 			return true;
-	}
 	return false;
 }

@@ -17,6 +17,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/ddl/options/table_options.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/settings.h"
@@ -50,11 +51,9 @@ static void
 as_options(AlterTableCmd *cmd, Oid relid)
 {
 	List *changes = NIL;
-	ListCell *lc;
 
-	foreach (lc, (List *) cmd->def)
+	bifang_foreach (DefElem, d, (List *) cmd->def)
 	{
-		DefElem *d = lfirst(lc);
 		char *value = d->arg != NULL ? defGetString(d) : "true";
 
 		changes = list_concat(
@@ -102,12 +101,8 @@ add_stand_in(Oid relid, char *name)
 static void
 drop_key(const AlterTableStmt *alter, Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, alter->cmds)
+	bifang_foreach (const AlterTableCmd, cmd, alter->cmds)
 	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
 		if (cmd->subtype != AT_DropConstraint || !names_key(relid, cmd->name))
 			continue;
 		(void) bifang_capture_execute(
@@ -148,17 +143,11 @@ add_key(AlterTableCmd *cmd, Oid relid)
 static bool
 may_concern_key(const AlterTableStmt *alter)
 {
-	ListCell *lc;
-
-	foreach (lc, alter->cmds)
-	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
+	bifang_foreach (const AlterTableCmd, cmd, alter->cmds)
 		if (cmd->subtype == AT_DropConstraint ||
 			(cmd->subtype == AT_AddConstraint &&
 			 ((Constraint *) cmd->def)->contype == CONSTR_PRIMARY))
 			return true;
-	}
 	return false;
 }
 
@@ -173,7 +162,6 @@ bifang_utility_alter(const BifangUtility *u, Node *stmt)
 	List *added = NIL;
 	List *required = NIL;
 	BifangHint hint;
-	ListCell *lc;
 
 	if (OidIsValid(relid) && may_concern_key(alter))
 	{
@@ -183,9 +171,8 @@ bifang_utility_alter(const BifangUtility *u, Node *stmt)
 	if (!OidIsValid(relid) || !bifang_table_is_ours(relid))
 		return false;
 	drop_key(alter, relid);
-	foreach (lc, alter->cmds)
+	bifang_foreach (AlterTableCmd, cmd, alter->cmds)
 	{
-		AlterTableCmd *cmd = lfirst(lc);
 		const Constraint *c = cmd->subtype == AT_AddConstraint ? (Constraint *) cmd->def : NULL;
 
 		if (cmd->subtype == AT_SetRelOptions || cmd->subtype == AT_ResetRelOptions)

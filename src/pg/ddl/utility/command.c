@@ -17,6 +17,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/dml/keys/keys.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/version.h"
@@ -68,11 +69,10 @@ uint64
 bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest)
 {
 	uint64 rows = 0;
-	ListCell *lc;
 
-	foreach (lc, QueryRewrite(query))
+	bifang_foreach (Query, rewritten, QueryRewrite(query))
 	{
-		PlannedStmt *plan = pg_plan_query(lfirst(lc), u->text, 0, u->params);
+		PlannedStmt *plan = pg_plan_query(rewritten, u->text, 0, u->params);
 		QueryDesc *run;
 
 		CommandCounterIncrement();
@@ -127,11 +127,10 @@ char *
 bifang_utility_names(const List *names)
 {
 	StringInfoData s;
-	ListCell *lc;
 
 	initStringInfo(&s);
-	foreach (lc, names)
-		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(lfirst(lc))));
+	bifang_foreach (String, name, names)
+		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(name)));
 	return s.data;
 }
 
@@ -140,10 +139,9 @@ bifang_utility_key_columns(Oid relid)
 {
 	Relation rel = table_open(relid, AccessShareLock);
 	List *names = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_key_attnums(rel))
-		names = lappend(names, makeString(get_attname(relid, (AttrNumber) lfirst_int(lc), false)));
+	bifang_foreach_int (attnum, bifang_key_attnums(rel))
+		names = lappend(names, makeString(get_attname(relid, (AttrNumber) attnum, false)));
 	table_close(rel, NoLock);
 	return names;
 }
@@ -152,14 +150,13 @@ List *
 bifang_utility_require(const List *columns)
 {
 	List *cmds = NIL;
-	ListCell *lc;
 
-	foreach (lc, columns)
+	bifang_foreach (String, column, columns)
 	{
 		AlterTableCmd *cmd = makeNode(AlterTableCmd);
 
 		cmd->subtype = AT_SetNotNull;
-		cmd->name = strVal(lfirst(lc));
+		cmd->name = strVal(column);
 		cmds = lappend(cmds, cmd);
 	}
 	return cmds;

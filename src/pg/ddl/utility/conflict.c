@@ -17,6 +17,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 
 #define TWO_STATEMENTS \
 	"INSERT ... ON CONFLICT DO NOTHING, and then UPDATE ... FROM, in one transaction"
@@ -32,11 +33,10 @@ static bool
 names_key(const Query *query, const List *key)
 {
 	List *named = NIL;
-	ListCell *lc;
 
-	foreach (lc, query->onConflict->arbiterElems)
+	bifang_foreach_node (InferenceElem, element, query->onConflict->arbiterElems)
 	{
-		const Node *expr = lfirst_node(InferenceElem, lc)->expr;
+		const Node *expr = element->expr;
 
 		named = lappend_int(named, IsA(expr, Var) ? ((const Var *) expr)->varattno : 0);
 	}
@@ -91,10 +91,9 @@ bifang_utility_translate_conflict(Query *query)
 						  : InvalidOid;
 	const List *key;
 	Relation rel;
-	ListCell *lc;
 
-	foreach (lc, query->hasModifyingCTE ? query->cteList : NIL)
-		bifang_utility_translate_conflict((Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
+	bifang_foreach_node (CommonTableExpr, cte, query->hasModifyingCTE ? query->cteList : NIL)
+		bifang_utility_translate_conflict((Query *) cte->ctequery);
 	if (!OidIsValid(relid) || !bifang_table_is_ours(relid))
 		return;
 	rel = table_open(relid, NoLock);

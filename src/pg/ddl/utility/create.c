@@ -20,6 +20,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -159,7 +160,6 @@ static List *
 declare_key(CreateForeignTableStmt *stmt)
 {
 	List *key = NIL;
-	ListCell *lc;
 
 	stmt->base.tableElts = take_key(stmt->base.tableElts, NULL, stmt, &key);
 	if (key == NIL)
@@ -167,10 +167,8 @@ declare_key(CreateForeignTableStmt *stmt)
 	stmt->options =
 		lappend(stmt->options,
 				makeDefElem("primary_key", (Node *) makeString(bifang_utility_names(key)), -1));
-	foreach (lc, stmt->base.tableElts)
+	bifang_foreach (ColumnDef, column, stmt->base.tableElts)
 	{
-		ColumnDef *column = lfirst(lc);
-
 		if (IsA(column, ColumnDef) && list_member(key, makeString(column->colname)))
 		{
 			Constraint *not_null = makeNode(Constraint);
@@ -189,16 +187,13 @@ BifangHint
 bifang_utility_constraints_hint(const List *elements)
 {
 	BifangHint hint = {ERRCODE_FEATURE_NOT_SUPPORTED, NULL};
-	ListCell *lc;
 
-	foreach (lc, elements)
+	bifang_foreach (const Constraint, c, elements)
 	{
-		const Constraint *c = lfirst(lc);
-
 		if (hint.text != NULL || !(IsA(c, ColumnDef) || IsA(c, Constraint)))
 			continue;
 		if (IsA(c, ColumnDef))
-			hint = bifang_utility_constraints_hint(((const ColumnDef *) lfirst(lc))->constraints);
+			hint = bifang_utility_constraints_hint(((const ColumnDef *) c)->constraints);
 		else if (c->contype == CONSTR_PRIMARY)
 			hint.text =
 				"Add the column first, and then write ALTER TABLE ... ADD PRIMARY KEY (...).";
@@ -227,15 +222,14 @@ finish_table(const BifangUtility *u, Node *stmt, void *arg)
 	const Creation *c = arg;
 	AlterTableStmt *alter = makeNode(AlterTableStmt);
 	Oid relid = RangeVarGetRelid(c->name, NoLock, false);
-	ListCell *lc;
 
 	alter->relation = c->name;
 	alter->objtype = OBJECT_FOREIGN_TABLE;
 	alter->cmds = bifang_utility_require(c->required);
 	if (alter->cmds != NIL)
 		bifang_utility_pass_part(u, alter);
-	foreach (lc, c->comments)
-		bifang_utility_pass_part(u, lfirst(lc));
+	bifang_foreach (Node, comment, c->comments)
+		bifang_utility_pass_part(u, comment);
 	if (c->fill != NULL)
 		c->fill(u, stmt, &relid);
 }
@@ -293,7 +287,6 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep 
 	CreateForeignTableStmt *create = makeNode(CreateForeignTableStmt);
 	DefElem *server = bifang_option_in(stmt->options, "server");
 	Creation c = {.fill = fill};
-	ListCell *lc;
 
 	if (is_temporary(stmt->relation) || stmt->tablespacename != NULL || stmt->ofTypename != NULL ||
 		stmt->oncommit != ONCOMMIT_NOOP)
@@ -306,13 +299,12 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep 
 						errmsg("option \"location\" does not apply to a new lake table"),
 						errhint("New tables go into the server's \"warehouse\". To read existing "
 								"files, write CREATE FOREIGN TABLE.")));
-	foreach (lc, list_delete_ptr(stmt->options, server))
+	bifang_foreach_node (DefElem, option, list_delete_ptr(stmt->options, server))
 		create->options = lappend(
-			create->options, makeDefElem(lfirst_node(DefElem, lc)->defname,
-										 (Node *) makeString(lfirst_node(DefElem, lc)->arg != NULL
-																 ? defGetString(lfirst(lc))
-																 : "true"),
-										 -1));
+			create->options,
+			makeDefElem(option->defname,
+						(Node *) makeString(option->arg != NULL ? defGetString(option) : "true"),
+						-1));
 	if (bifang_option_in(create->options, "managed") == NULL)
 		create->options =
 			lappend(create->options, makeDefElem("managed", (Node *) makeString("true"), -1));

@@ -20,6 +20,7 @@
 
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* ---- DROP and COMMENT ---- */
@@ -71,21 +72,20 @@ drop_together(const BifangUtility *u, Node *stmt, void *names)
 {
 	DropStmt *drop = (DropStmt *) stmt;
 	ObjectAddresses *tables = new_object_addresses();
-	ListCell *lc;
 
 	drop->objects = NIL;
-	foreach (lc, (List *) names)
+	bifang_foreach (List, name, (List *) names)
 	{
 		bool exists;
-		const ObjectAddress table = {RelationRelationId, lock_to_drop(lfirst(lc), &exists), 0};
+		const ObjectAddress table = {RelationRelationId, lock_to_drop(name, &exists), 0};
 
 		if (OidIsValid(table.objectId))
 			add_exact_object_address(&table, tables);
 		else if (drop->missing_ok && !exists)
-			drop->objects = lappend(drop->objects, lfirst(lc));
+			drop->objects = lappend(drop->objects, name);
 		else
 		{
-			drop->objects = list_make1(lfirst(lc));
+			drop->objects = list_make1(name);
 			return;
 		}
 	}
@@ -98,11 +98,10 @@ bifang_utility_drop(const BifangUtility *u, Node *stmt)
 	DropStmt *drop = (DropStmt *) stmt;
 	List *names = drop->objects;
 	List *ours = NIL;
-	ListCell *lc;
 
-	foreach (lc, drop->removeType == OBJECT_TABLE ? names : NIL)
-		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(lfirst(lc)))))
-			ours = lappend(ours, lfirst(lc));
+	bifang_foreach (List, name, drop->removeType == OBJECT_TABLE ? names : NIL)
+		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(name))))
+			ours = lappend(ours, name);
 	if (ours == NIL)
 		return false;
 	if (!bifang_utility_starts_within())
@@ -149,12 +148,11 @@ lock_ours(const RangeVar *name, LockStmt *lock)
 {
 	const Oid relid = RangeVarGetRelidExtended(name, lock->mode, lock->nowait ? RVR_NOWAIT : 0,
 											   check_may_lock, lock);
-	ListCell *lc;
 
-	foreach (lc, name->inh ? find_all_inheritors(relid, NoLock, NULL) : NIL)
+	bifang_foreach_oid (member, name->inh ? find_all_inheritors(relid, NoLock, NULL) : NIL)
 		if (!lock->nowait)
-			LockRelationOid(lfirst_oid(lc), lock->mode);
-		else if (!ConditionalLockRelationOid(lfirst_oid(lc), lock->mode))
+			LockRelationOid(member, lock->mode);
+		else if (!ConditionalLockRelationOid(member, lock->mode))
 			ereport(ERROR,
 					(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
 					 errmsg("could not obtain lock on a child of relation \"%s\"", name->relname)));
@@ -167,19 +165,18 @@ bifang_utility_lock(const BifangUtility *u, Node *stmt)
 	LockStmt *lock = (LockStmt *) stmt;
 	const List *names = lock->relations;
 	bool any = false;
-	ListCell *lc;
 
-	foreach (lc, names)
-		any |= OidIsValid(bifang_utility_table(lfirst(lc)));
+	bifang_foreach (RangeVar, name, names)
+		any |= OidIsValid(bifang_utility_table(name));
 	if (!any)
 		return false;
 	lock->relations = NIL;
 	bifang_utility_pass(u, lock);
-	foreach (lc, names)
+	bifang_foreach (RangeVar, name, names)
 	{
-		lock->relations = list_make1(lfirst(lc));
-		if (OidIsValid(bifang_utility_table(lfirst(lc))))
-			lock_ours(lfirst(lc), lock);
+		lock->relations = list_make1(name);
+		if (OidIsValid(bifang_utility_table(name)))
+			lock_ours(name, lock);
 		else
 			bifang_utility_pass_part(u, lock);
 	}
@@ -196,14 +193,11 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 	const char *table = OidIsValid(relid) ? bifang_qualified_name(relid) : NULL;
 	List *names = NIL;
 	const char *hint;
-	ListCell *lc;
 
 	if (table == NULL)
 		return false;
-	foreach (lc, index->indexParams)
-		names = lappend(names, makeString(lfirst_node(IndexElem, lc)->name != NULL
-											  ? lfirst_node(IndexElem, lc)->name
-											  : "column"));
+	bifang_foreach_node (IndexElem, element, index->indexParams)
+		names = lappend(names, makeString(element->name != NULL ? element->name : "column"));
 	hint =
 		index->unique
 			? psprintf("Write ALTER TABLE %s ADD PRIMARY KEY (%s).", table,

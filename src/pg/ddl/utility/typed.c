@@ -20,6 +20,7 @@
 #include "utils/evtcache.h"
 #include "utils/guc.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define START_TRIGGER "~bifang_on_typed_start"
@@ -123,23 +124,18 @@ fire_others(const Passing *p, EventTriggerEvent event, EventTriggerData data)
 {
 	LOCAL_FCINFO(call, 0);
 	List *functions = NIL;
-	ListCell *lc;
 
 	data.tag = p->typed != p->passed ? p->typed : p->todo.foreign;
-	foreach (lc, EventCacheLookup(event))
-	{
-		const EventTriggerCacheItem *item = lfirst(lc);
-
+	bifang_foreach (const EventTriggerCacheItem, item, EventCacheLookup(event))
 		if (is_enabled(item) && bms_is_member((int) data.tag, item->tagset) &&
 			!bms_is_member((int) p->passed, item->tagset))
 			functions = lappend_oid(functions, item->fnoid);
-	}
-	foreach (lc, functions)
+	bifang_foreach_oid (member, functions)
 	{
 		FmgrInfo function;
 
 		CommandCounterIncrement();
-		fmgr_info(lfirst_oid(lc), &function);
+		fmgr_info(member, &function);
 		InitFunctionCallInfoData(*call, &function, 0, InvalidOid, (Node *) &data, NULL);
 		(void) FunctionCallInvoke(call);
 	}

@@ -9,16 +9,16 @@
 #include "utils/timestamp.h"
 
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 char *
 bifang_oid_array(const List *oids)
 {
 	StringInfoData s;
-	ListCell *lc;
 
 	initStringInfo(&s);
-	foreach (lc, oids)
-		appendStringInfo(&s, "%s%u", s.len > 0 ? "," : "", lfirst_oid(lc));
+	bifang_foreach_oid (oid, oids)
+		appendStringInfo(&s, "%s%u", s.len > 0 ? "," : "", oid);
 	return psprintf("'{%s}'::oid[]", s.data);
 }
 
@@ -55,14 +55,12 @@ tables_of(const List *texts, const char *digest)
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang source tables", ALLOCSET_DEFAULT_SIZES);
 	BifangSourceTables *tables = MemoryContextAllocZero(cxt, sizeof *tables);
-	ListCell *lc;
 
 	tables->cxt = cxt;
 	tables->digest = MemoryContextStrdup(cxt, digest);
-	foreach (lc, texts)
+	bifang_foreach (String, text, texts)
 	{
-		Jsonb *json =
-			DatumGetJsonbP(DirectFunctionCall1(jsonb_in, CStringGetDatum(strVal(lfirst(lc)))));
+		Jsonb *json = DatumGetJsonbP(DirectFunctionCall1(jsonb_in, CStringGetDatum(strVal(text))));
 		const char *relid = bifang_shape_member(json, "oid");
 		const char *name = bifang_shape_member(json, "name");
 		MemoryContext caller = MemoryContextSwitchTo(cxt);
@@ -108,10 +106,8 @@ bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const
 Jsonb *
 bifang_source_json(const BifangSourceTables *tables, Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, tables->all)
-		if (((const BifangSourceTable *) lfirst(lc))->relid == relid)
-			return ((const BifangSourceTable *) lfirst(lc))->json;
+	bifang_foreach (const BifangSourceTable, table, tables->all)
+		if (table->relid == relid)
+			return table->json;
 	return NULL;
 }

@@ -9,6 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/rows.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 #define TABLE_NAME "held_change"
@@ -56,10 +57,8 @@ add_chunk(void *arg, const char *data, int length)
 void
 bifang_held_add(BifangMirror *m, BifangInbox *in)
 {
-	ListCell *lc;
-
-	foreach (lc, senders_of(m))
-		bifang_inbox_visit(in, lfirst_oid(lc), add_chunk, m);
+	bifang_foreach_oid (sender, senders_of(m))
+		bifang_inbox_visit(in, sender, add_chunk, m);
 	CommandCounterIncrement();
 }
 
@@ -93,22 +92,19 @@ visit_rows(const BifangMirror *m, BifangChunkFn visit, void *arg)
 void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg)
 {
-	ListCell *lc;
-
 	if (m->held_bytes > 0)
 		visit_rows(m, visit, arg);
-	foreach (lc, senders_of(m))
-		bifang_inbox_visit(in, lfirst_oid(lc), visit, arg);
+	bifang_foreach_oid (sender, senders_of(m))
+		bifang_inbox_visit(in, sender, visit, arg);
 }
 
 bool
 bifang_held_exist(const BifangMirror *m, BifangInbox *in)
 {
 	bool found = m->held_bytes > 0;
-	ListCell *lc;
 
-	foreach (lc, senders_of(m))
-		found |= bifang_inbox_has(in, lfirst_oid(lc));
+	bifang_foreach_oid (sender, senders_of(m))
+		found |= bifang_inbox_has(in, sender);
 	return found;
 }
 

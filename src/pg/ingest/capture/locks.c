@@ -13,6 +13,7 @@
 #include "utils/snapmgr.h"
 #include "utils/wait_event.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 #define LOCK_SET 0xBF30
@@ -133,11 +134,10 @@ bool
 bifang_await_commits(bool wait)
 {
 	int64 waited_ms = 0;
-	ListCell *lc;
 
 	await_commit_log();
-	foreach (lc, unseen_commits())
-		for (; !is_seen(lfirst_oid(lc)); waited_ms += LOOK_MS)
+	bifang_foreach_oid (xid, unseen_commits())
+		for (; !is_seen(xid); waited_ms += LOOK_MS)
 		{
 			if (!wait && waited_ms >= STANDBY_PATIENCE_MS)
 				return false;

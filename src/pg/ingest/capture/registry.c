@@ -15,6 +15,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ingest/hooks.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* ---- rows ---- */
@@ -85,10 +86,9 @@ List *
 bifang_mirrored_schemas(void)
 {
 	List *schemas = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_schema_sets())
-		schemas = lappend_oid(schemas, ((const BifangMirrorSet *) lfirst(lc))->schema);
+	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
+		schemas = lappend_oid(schemas, set->schema);
 	return schemas;
 }
 
@@ -134,17 +134,13 @@ bifang_schema_of_mirror(Oid target)
 void
 bifang_set_store(BifangMirrorSet *set)
 {
-	ListCell *lc;
-
 	if (!bifang_set_rules(set)->follows_schema)
 	{
 		bifang_single_store(set);
 		return;
 	}
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (m->is_removed)
 		{
 			bifang_held_forget(m);
@@ -159,22 +155,18 @@ bifang_set_store(BifangMirrorSet *set)
 void
 bifang_set_rename(const BifangMirrorSet *set, const char *schema)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
-		bifang_fields_write_in(&mirror_fields, lfirst(lc), schema);
+	bifang_foreach (BifangMirror, m, set->mirrors)
+		bifang_fields_write_in(&mirror_fields, m, schema);
 	bifang_fields_write_in(&set_fields, set, schema);
 }
 
 void
 bifang_set_delete(BifangMirrorSet *set)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		bifang_held_forget(lfirst(lc));
-		bifang_fields_delete(&mirror_fields, lfirst(lc));
+		bifang_held_forget(m);
+		bifang_fields_delete(&mirror_fields, m);
 	}
 	bifang_fields_delete(&set_fields, set);
 	if (bifang_set_is_local(set) && set->history != NULL)
@@ -230,7 +222,6 @@ void
 bifang_capture_follow_drop(Oid relid)
 {
 	char kind = get_rel_relkind(relid);
-	ListCell *lc;
 
 	/* The TOAST table of bifang.mirror is dropped before it, so the rows cannot always be read. */
 	if (kind != RELKIND_RELATION && kind != RELKIND_PARTITIONED_TABLE &&
@@ -238,18 +229,18 @@ bifang_capture_follow_drop(Oid relid)
 		return;
 	if (relid == bifang_rows_find("mirror"))
 	{
-		foreach (lc, bifang_slot_names())
-			bifang_slot_drop_at_commit(lfirst(lc));
+		bifang_foreach (char, name, bifang_slot_names())
+			bifang_slot_drop_at_commit(name);
 		return;
 	}
-	foreach (lc, bifang_singles())
+	bifang_foreach (BifangMirrorSet, set, bifang_singles())
 	{
-		const BifangMirror *m = linitial(((BifangMirrorSet *) lfirst(lc))->mirrors);
+		const BifangMirror *m = linitial(set->mirrors);
 
-		if (m->source == relid && bifang_single_follow_name(lfirst(lc)))
-			bifang_single_store(lfirst(lc));
+		if (m->source == relid && bifang_single_follow_name(set))
+			bifang_single_store(set);
 		else if (m->source == relid || m->target == relid)
-			end_single(lfirst(lc), relid);
+			end_single(set, relid);
 	}
 }
 
@@ -259,11 +250,9 @@ find_leftovers(bool drop)
 {
 	List *slots = bifang_slot_names();
 	bool found = false;
-	ListCell *lc;
 
-	foreach (lc, list_concat(bifang_singles(), bifang_schema_sets()))
+	bifang_foreach (const BifangMirrorSet, set, list_concat(bifang_singles(), bifang_schema_sets()))
 	{
-		const BifangMirrorSet *set = lfirst(lc);
 		const bool has_ended =
 			!bifang_set_rules(set)->follows_schema && !is_whole(linitial(set->mirrors));
 		ListCell *slot;
@@ -275,11 +264,11 @@ find_leftovers(bool drop)
 		if (drop && has_ended)
 			bifang_single_drop(set);
 	}
-	foreach (lc, drop ? slots : NIL)
+	bifang_foreach (const char, name, drop ? slots : NIL)
 	{
-		ereport(LOG, (errmsg("dropping replication slot \"%s\", which belongs to no mirror",
-							 (char *) lfirst(lc))));
-		bifang_slot_drop_at_commit(lfirst(lc));
+		ereport(LOG,
+				(errmsg("dropping replication slot \"%s\", which belongs to no mirror", name)));
+		bifang_slot_drop_at_commit(name);
 	}
 	return found || slots != NIL;
 }

@@ -6,6 +6,8 @@
 #include "access/transam.h"
 #include "utils/lsyscache.h"
 
+#include "pg/server/lists.h"
+
 const BifangSetRules *
 bifang_set_rules(const BifangMirrorSet *set)
 {
@@ -78,11 +80,9 @@ bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name)
 BifangMirror *
 bifang_set_mirror(const BifangMirrorSet *set, Oid target)
 {
-	ListCell *lc;
-
-	foreach (lc, OidIsValid(target) ? set->mirrors : NIL)
-		if (((BifangMirror *) lfirst(lc))->target == target)
-			return lfirst(lc);
+	bifang_foreach (BifangMirror, m, OidIsValid(target) ? set->mirrors : NIL)
+		if (m->target == target)
+			return m;
 	return NULL;
 }
 

@@ -5,6 +5,7 @@
 
 #include "utils/builtins.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* ---- JSON ---- */
@@ -98,12 +99,11 @@ objects_at(JsonbContainer *object, const char *key, void (*parse)(JsonbContainer
 {
 	const List *elements = elements_at(object, key);
 	char *parsed = palloc((Size) list_length(elements) * size);
-	ListCell *lc;
 
 	*n = 0;
-	foreach (lc, elements)
-		if (((JsonbValue *) lfirst(lc))->type == jbvBinary)
-			parse(((JsonbValue *) lfirst(lc))->val.binary.data, parsed + size * (Size) (*n)++);
+	bifang_foreach (JsonbValue, element, elements)
+		if (element->type == jbvBinary)
+			parse(element->val.binary.data, parsed + size * (Size) (*n)++);
 	return parsed;
 }
 

@@ -19,6 +19,7 @@
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/server/lists.h"
 
 #define NUMBERS_PER_COLUMN 4
 #define NUMBERS_PER_LEAF 3
@@ -148,12 +149,12 @@ List *
 bifang_singles(void)
 {
 	List *sets = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_fields_read(&fields, NULL, InvalidAttrNumber, InvalidOid, NULL))
+	bifang_foreach (Row, row,
+					bifang_fields_read(&fields, NULL, InvalidAttrNumber, InvalidOid, NULL))
 	{
-		read_arrays(lfirst(lc));
-		sets = lappend(sets, set_of(lfirst(lc)));
+		read_arrays(row);
+		sets = lappend(sets, set_of(row));
 	}
 	return sets;
 }

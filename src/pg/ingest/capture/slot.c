@@ -16,6 +16,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/ingest/hooks.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 #define NAME_PREFIX "bifang_mirror_"
@@ -95,16 +96,11 @@ List *
 bifang_slot_names(void)
 {
 	List *names = NIL;
-	ListCell *lc;
 
-	foreach (lc, all_slots())
-	{
-		ReplicationSlot *slot = lfirst(lc);
-
+	bifang_foreach (ReplicationSlot, slot, all_slots())
 		if (is_ours(slot) && slot->data.persistency == RS_PERSISTENT &&
 			strncmp(NameStr(slot->data.name), NAME_PREFIX, strlen(NAME_PREFIX)) == 0)
 			names = lappend(names, NameStr(slot->data.name));
-	}
 	return names;
 }
 
@@ -174,21 +170,17 @@ bifang_slots_refuse_prepare(void)
 void
 bifang_slots_persist(void)
 {
-	ListCell *lc;
-
-	foreach (lc, pending)
-		if (((const Pending *) lfirst(lc))->created)
-			make_persistent(NameStr(((const Pending *) lfirst(lc))->name));
+	bifang_foreach (const Pending, slot, pending)
+		if (slot->created)
+			make_persistent(NameStr(slot->name));
 }
 
 void
 bifang_slots_end(bool committed)
 {
-	ListCell *lc;
-
-	foreach (lc, pending)
-		if (((const Pending *) lfirst(lc))->created != committed)
-			drop_without_error(NameStr(((const Pending *) lfirst(lc))->name));
+	bifang_foreach (const Pending, slot, pending)
+		if (slot->created != committed)
+			drop_without_error(NameStr(slot->name));
 	pending = NIL;
 }
 
@@ -242,12 +234,11 @@ plugin_is_allowed(void)
 {
 	const char *setting = GetConfigOption("output_plugin_libraries", true, false);
 	List *libraries;
-	ListCell *lc;
 
 	if (setting == NULL || !SplitGUCList(pstrdup(setting), ',', &libraries))
 		return true;
-	foreach (lc, libraries)
-		if (strcmp(lfirst(lc), BIFANG_OUTPUT_PLUGIN) == 0)
+	bifang_foreach (const char, library, libraries)
+		if (strcmp(library, BIFANG_OUTPUT_PLUGIN) == 0)
 			return true;
 	return false;
 }

@@ -17,6 +17,7 @@
 
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
+#include "pg/server/lists.h"
 
 #define COLUMN_BEGIN '\1'
 #define COLUMN_END '\2'
@@ -146,7 +147,6 @@ level_condition(const BfSourceShape *shape, const BfSourceBound *bound, Oid targ
 	Level l = {NIL, spec != NULL && !spec->is_default && bound->key.n > 0};
 	const bool is_range = l.is_exact && spec->strategy == PARTITION_STRATEGY_RANGE;
 	char *condition;
-	ListCell *lc;
 
 	for (int i = 0; i < bound->key.n; i++)
 	{
@@ -161,8 +161,8 @@ level_condition(const BfSourceShape *shape, const BfSourceBound *bound, Oid targ
 	condition = is_range ? psprintf("%s AND %s", range_side(&l, spec->lowerdatums, true),
 									range_side(&l, spec->upperdatums, false))
 						 : list_condition(&l, spec->listdatums);
-	foreach (lc, is_range ? l.columns : NIL)
-		condition = psprintf("%s AND %s IS NOT NULL", condition, (char *) lfirst(lc));
+	bifang_foreach (const char, column, is_range ? l.columns : NIL)
+		condition = psprintf("%s AND %s IS NOT NULL", condition, column);
 	return l.is_exact ? condition : NULL;
 }
 

@@ -17,6 +17,7 @@
 #include "pg/dml/apply/key_values.h"
 #include "pg/ingest/mirror/limits.h"
 #include "pg/server/authors.h"
+#include "pg/server/lists.h"
 
 typedef struct Column
 {
@@ -163,7 +164,6 @@ bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Rela
 {
 	BifangRowCast *cast = palloc0(sizeof *cast);
 	BifangOptions o;
-	ListCell *lc;
 
 	bifang_options_get(RelationGetRelid(target), &o);
 	cast->columns = palloc((Size) shape->n_columns * sizeof *cast->columns);
@@ -178,8 +178,8 @@ bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Rela
 				cast->key_positions = lappend_int(cast->key_positions, k);
 	if (list_length(cast->key_positions) != cast->keys.n)
 		elog(ERROR, "a key column of mirror \"%s\" has no source", RelationGetRelationName(target));
-	foreach (lc, cast->key_positions)
-		add_column(cast, set, &shape->columns[lfirst_int(lc)], lfirst_int(lc), o.bad_values);
+	bifang_foreach_int (position, cast->key_positions)
+		add_column(cast, set, &shape->columns[position], position, o.bad_values);
 	for (int i = 0; i < shape->n_columns; i++)
 		if (shape->columns[i].target > 0 && !list_member_int(cast->key_positions, i))
 			add_column(cast, set, &shape->columns[i], i, o.bad_values);

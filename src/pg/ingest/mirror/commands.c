@@ -30,6 +30,7 @@
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
@@ -63,11 +64,9 @@ without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
 static void
 release_in(BifangMirror *m, Oid typid)
 {
-	ListCell *lc;
-
-	foreach (lc, m->has.targets)
+	bifang_foreach_int (attnum, m->has.targets)
 	{
-		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) lfirst_int(lc));
+		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
 		BifangIdentitySwitch before;
 		BifangColumnType type;
 
@@ -79,7 +78,7 @@ release_in(BifangMirror *m, Oid typid)
 								format_type_with_typemod(type.typid, type.typmod))));
 		before = bifang_become_owner(m->target);
 		bifang_capture_fix_settings();
-		bifang_target_retype(m->target, (AttrNumber) lfirst_int(lc), type);
+		bifang_target_retype(m->target, (AttrNumber) attnum, type);
 		bifang_become_again(before);
 	}
 }
@@ -88,14 +87,13 @@ static void
 release_type(TypeName *name)
 {
 	const Oid typid = LookupTypeNameOid(NULL, name, true);
-	ListCell *lc;
 
 	if (!OidIsValid(typid) ||
 		!has_privs_of_role(
 			GetUserId(), GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid))))
 		return;
-	foreach (lc, bifang_singles())
-		release_in(linitial(((BifangMirrorSet *) lfirst(lc))->mirrors), typid);
+	bifang_foreach (BifangMirrorSet, set, bifang_singles())
+		release_in(linitial(set->mirrors), typid);
 }
 
 static void
@@ -125,11 +123,10 @@ take_sets(const Node *command)
 	const RenameStmt *rename = (const RenameStmt *) command;
 	const bool ends_all = superuser() && bifang_drops_extension(command) &&
 						  (!IsA(command, DropStmt) || drop->behavior == DROP_CASCADE);
-	ListCell *lc;
 
-	foreach (lc, bifang_schema_sets())
+	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
 	{
-		const Oid schema = ((const BifangMirrorSet *) lfirst(lc))->schema;
+		const Oid schema = set->schema;
 		char *name = get_namespace_name(schema);
 
 		if (name == NULL)
@@ -149,12 +146,7 @@ take_sets(const Node *command)
 static void
 check_server_unused(Oid server)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_schema_sets())
-	{
-		const BifangMirrorSet *set = lfirst(lc);
-
+	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
 		if ((set->asked.server == server || set->asked.source_server == server) &&
 			strcmp(set->holder, bifang_set_holder(set)) == 0)
 			ereport(
@@ -163,7 +155,6 @@ check_server_unused(Oid server)
 				 errmsg("cannot drop server \"%s\", because the mirrors of schema \"%s\" use it",
 						GetForeignServer(server)->servername, get_namespace_name(set->schema)),
 				 errhint("Call bifang.drop_mirror_schema() first.")));
-	}
 }
 
 void

@@ -11,6 +11,7 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/server/lists.h"
 
 #define SMALL_TABLES_MAX 16
 #define GROUP_TABLES_MAX 200 /* each needs entries of the lock table */
@@ -72,20 +73,17 @@ static int64
 bytes_of(const List *group)
 {
 	int64 bytes = 0;
-	ListCell *lc;
 
-	foreach (lc, group)
-		bytes += Max(((const BifangMirror *) lfirst(lc))->copy_bytes, 0);
+	bifang_foreach (const BifangMirror, m, group)
+		bytes += Max(m->copy_bytes, 0);
 	return bytes;
 }
 
 static bool
 is_for_copier(const BifangRun *r, const List *group)
 {
-	ListCell *lc;
-
-	foreach (lc, group)
-		if (OidIsValid(r->asked) && ((const BifangMirror *) lfirst(lc))->target == r->asked)
+	bifang_foreach (const BifangMirror, m, group)
+		if (OidIsValid(r->asked) && m->target == r->asked)
 			return false;
 	return !r->copies_all &&
 		   (bytes_of(group) > BIFANG_SMALL_COPY_BYTES || list_length(group) > SMALL_TABLES_MAX);
@@ -95,11 +93,10 @@ static List *
 being_copied(const BifangMirrorSet *set)
 {
 	List *group = NIL;
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
-		if (((const BifangMirror *) lfirst(lc))->state == BIFANG_MIRROR_COPYING)
-			group = lappend(group, lfirst(lc));
+	bifang_foreach (BifangMirror, m, set->mirrors)
+		if (m->state == BIFANG_MIRROR_COPYING)
+			group = lappend(group, m);
 	return group;
 }
 
@@ -115,14 +112,12 @@ watch(const BifangRun *r, BifangMirror *m)
 static void
 hand_over(const BifangRun *r, const List *group)
 {
-	ListCell *lc;
-
 	if (r->runner != BIFANG_RUNNER_FOLLOWER || being_copied(r->set) != NIL)
 		return;
-	foreach (lc, group)
+	bifang_foreach (BifangMirror, m, group)
 	{
-		watch(r, lfirst(lc));
-		bifang_mirror_set_state(r->set, lfirst(lc), BIFANG_MIRROR_COPYING);
+		watch(r, m);
+		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_COPYING);
 	}
 }
 
@@ -131,16 +126,13 @@ static void
 call_copier(BifangRun *r)
 {
 	const List *group = r->runner == BIFANG_RUNNER_FOLLOWER ? being_copied(r->set) : NIL;
-	ListCell *lc;
 
 	if (group == NIL ||
 		((BifangMirror *) linitial(group))->trouble.retry_at > GetCurrentTimestamp() ||
 		r->wants_copier || bifang_set_is_locked(r->set->schema, BIFANG_SET_COPY))
 		return;
-	foreach (lc, group)
+	bifang_foreach (BifangMirror, m, group)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		bifang_failures_add(&m->trouble, NULL, GetCurrentTimestamp());
 		m->is_changed = true;
 	}
@@ -157,18 +149,17 @@ begin_copies(BifangRun *r, const List *mirrors)
 	List *copies = NIL;
 	const BifangSourceTables *tables;
 	List *snapshot;
-	ListCell *lc;
 
-	foreach (lc, mirrors)
-		sources = lappend_oid(sources, ((BifangMirror *) lfirst(lc))->source);
+	bifang_foreach (BifangMirror, m, mirrors)
+		sources = lappend_oid(sources, m->source);
 	snapshot = r->upstream->calls->begin_snapshot(r->upstream, r->patience_ms);
 	tables = bifang_describe_in_snapshot(r->upstream, r->set, sources);
-	foreach (lc, mirrors)
+	bifang_foreach (BifangMirror, m, mirrors)
 	{
 		BifangCopy *c = palloc0(sizeof *c);
 
 		c->run = r;
-		c->mirror = lfirst(lc);
+		c->mirror = m;
 		c->json = bifang_source_json(tables, c->mirror->source);
 		c->snapshot = snapshot;
 		copies = lappend(copies, c);
@@ -205,12 +196,9 @@ static List *
 prepare(BifangRun *r, const List *mirrors)
 {
 	List *ready = NIL;
-	ListCell *lc;
 
-	foreach (lc, mirrors)
+	bifang_foreach (BifangMirror, m, mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (m->state == BIFANG_MIRROR_COPYING)
 			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 		watch(r, m);
@@ -232,12 +220,9 @@ static List *
 measure(const List *copies, List **group)
 {
 	List *measured = NIL;
-	ListCell *lc;
 
-	foreach (lc, copies)
+	bifang_foreach (BifangCopy, c, copies)
 	{
-		BifangCopy *c = lfirst(lc);
-
 		if (!list_member_ptr(*group, c->mirror))
 			continue;
 		if (succeeds(c, bifang_copy_measure))
@@ -286,22 +271,21 @@ bifang_copies_make(BifangRun *r)
 	List *groups = NIL;
 	List *mirrors = NIL;
 	bool any = false;
-	ListCell *lc;
 
-	foreach (lc, r->runner != BIFANG_RUNNER_COPIER ? due_groups(r) : NIL)
-		if (is_for_copier(r, lfirst(lc)))
+	bifang_foreach (List, group, r->runner != BIFANG_RUNNER_COPIER ? due_groups(r) : NIL)
+		if (is_for_copier(r, group))
 		{
 			if (being_copied(r->set) == NIL)
 				bifang_round_publish(r);
-			hand_over(r, lfirst(lc));
+			hand_over(r, group);
 		}
 		else if (list_length(mirrors) >= SMALL_TABLES_MAX && r->runner == BIFANG_RUNNER_FOLLOWER &&
 				 !r->copies_all)
 			r->has_more = true;
 		else
 		{
-			groups = lappend(groups, lfirst(lc));
-			mirrors = list_concat(mirrors, lfirst(lc));
+			groups = lappend(groups, group);
+			mirrors = list_concat(mirrors, group);
 		}
 	if (mirrors != NIL)
 		bifang_round_publish(r);
@@ -323,16 +307,11 @@ bifang_copies_make(BifangRun *r)
 static BifangMirror *
 still_copying(const BifangMirrorSet *now, const BifangMirrorSet *before, const BifangMirror *was)
 {
-	ListCell *lc;
-
-	foreach (lc, now != NULL && now->slot_start == before->slot_start ? being_copied(now) : NIL)
-	{
-		BifangMirror *m = lfirst(lc);
-
+	bifang_foreach (BifangMirror, m,
+					now != NULL && now->slot_start == before->slot_start ? being_copied(now) : NIL)
 		if (m->source == was->source && equal(m->leaves, was->leaves) &&
 			equal(m->has.pending, was->has.pending))
 			return m;
-	}
 	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 					errmsg("changes of table \"%s\" were lost while it was copied", was->name)));
 	pg_unreachable();
@@ -357,12 +336,11 @@ bifang_copies_make_large(BifangRun *r)
 	const BifangMirrorSet *before = r->set;
 	const List *group = being_copied(before);
 	const List *copies;
-	ListCell *lc;
 
 	if (group == NIL)
 		return false;
-	foreach (lc, group)
-		await_writers(&(BifangCopy){r, lfirst(lc)});
+	bifang_foreach (BifangMirror, m, group)
+		await_writers(&(BifangCopy){r, m});
 	copies = begin_copies(r, group);
 	run_step(r, copies, bifang_copy_measure);
 	run_step(r, copies, bifang_copy_rows);
@@ -370,9 +348,8 @@ bifang_copies_make_large(BifangRun *r)
 	run_step(r, copies, bifang_copy_finish);
 	(void) bifang_set_lock(before->schema, BIFANG_SET_STREAM, true);
 	r->set = bifang_set_of_schema(before->schema);
-	foreach (lc, copies)
-		bifang_copy_record(lfirst(lc), r->set,
-						   still_copying(r->set, before, ((BifangCopy *) lfirst(lc))->mirror));
+	bifang_foreach (BifangCopy, copy, copies)
+		bifang_copy_record(copy, r->set, still_copying(r->set, before, copy->mirror));
 	r->set->digest = NULL;
 	return true;
 }
@@ -381,12 +358,8 @@ bifang_copies_make_large(BifangRun *r)
 void
 bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, TimestampTz began)
 {
-	ListCell *lc;
-
-	foreach (lc, being_copied(set))
+	bifang_foreach (BifangMirror, m, being_copied(set))
 	{
-		BifangMirror *m = lfirst(lc);
-
 		m->trouble.failures = Max(m->trouble.failures - 1, 0);
 		m->trouble.retry_at = 0;
 		if (m->source == culprit || !OidIsValid(culprit))

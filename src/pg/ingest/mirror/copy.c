@@ -18,6 +18,7 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
@@ -46,13 +47,12 @@ static void
 check_published(const BifangCopy *c, const BfSourceLeaf *leaf)
 {
 	const char *why = "it is not in the publication";
-	ListCell *lc;
 
 	if (bifang_set_is_local(c->run->set) || leaf->published != NULL)
 		return;
-	foreach (lc, c->run->unpublished)
-		if (atooid(lfirst_node(DefElem, lc)->defname) == leaf->relid)
-			why = defGetString(lfirst(lc));
+	bifang_foreach_node (DefElem, option, c->run->unpublished)
+		if (atooid(option->defname) == leaf->relid)
+			why = defGetString(option);
 	ereport(
 		ERROR,
 		(errcode(strstr(why, "lock") != NULL ? ERRCODE_LOCK_NOT_AVAILABLE
@@ -66,7 +66,6 @@ static BfSourceShape *
 checked_shape(BifangCopy *c)
 {
 	BfSourceShape *shape = c->json != NULL ? bifang_shape_parse(c->json) : NULL;
-	ListCell *lc;
 
 	if (shape == NULL)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
@@ -76,8 +75,8 @@ checked_shape(BifangCopy *c)
 		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0))
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
-	foreach (lc, c->leaves)
-		check_published(c, bf_shape_leaf(shape, lfirst_oid(lc)));
+	bifang_foreach_oid (leaf, c->leaves)
+		check_published(c, bf_shape_leaf(shape, leaf));
 	return shape;
 }
 
@@ -86,12 +85,11 @@ bifang_copy_measure(void *copy)
 {
 	BifangCopy *c = copy;
 	const BfSourceShape *shape = checked_shape(c);
-	ListCell *lc;
 
 	c->bytes = 0;
-	foreach (lc, c->leaves)
+	bifang_foreach_oid (leaf, c->leaves)
 	{
-		BifangPageRange f = {.shape = shape, .leaf = bf_shape_leaf(shape, lfirst_oid(lc))};
+		BifangPageRange f = {.shape = shape, .leaf = bf_shape_leaf(shape, leaf)};
 
 		bifang_read_pages(c->run, &f);
 		c->bytes += f.leaf_bytes;
@@ -244,7 +242,6 @@ static void
 copy_partitions(BifangCopy *c, BifangMirror *m)
 {
 	const BfSourceShape *shape = c->plan->shape;
-	ListCell *lc;
 
 	if (c->plan->alters || c->plan->needs_copy || c->plan->name != NULL ||
 		!bf_shape_follows(bifang_mirror_shape(m), shape, bifang_source_ids(c->leaves)) ||
@@ -254,8 +251,8 @@ copy_partitions(BifangCopy *c, BifangMirror *m)
 	bifang_target_alter(c->run, c->plan, c->target);
 	if (shape->via_root && m->has.kept == NULL)
 		delete_old_rows(c);
-	foreach (lc, c->leaves)
-		bifang_kept_rows_admit(c->plan, c->target, lfirst_oid(lc));
+	bifang_foreach_oid (leaf, c->leaves)
+		bifang_kept_rows_admit(c->plan, c->target, leaf);
 	write_rows(c, c->target,
 			   m->has.kept != NULL && c->plan->key != NIL ? BIFANG_WRITING_CHANGES
 														  : BIFANG_WRITING_COPY);

@@ -18,6 +18,7 @@
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 
 typedef struct Taking
 {
@@ -134,15 +135,13 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 {
 	Taking t = {p->shape};
 	Relation rel;
-	ListCell *lc;
 
 	keep_dropped_since(m, p);
 	if (p->kept == NULL)
 		return NULL;
-	foreach (lc, p->columns)
-		if (((BifangPlannedColumn *) lfirst(lc))->source != NULL)
-			((BifangPlannedColumn *) lfirst(lc))->source->target =
-				((BifangPlannedColumn *) lfirst(lc))->attnum;
+	bifang_foreach (BifangPlannedColumn, column, p->columns)
+		if (column->source != NULL)
+			column->source->target = column->attnum;
 	for (int i = 0; i < p->shape->n_leaves; i++)
 		if (bifang_bounds_kept(p->kept, p->shape->leaves[i].relid) ||
 			(bifang_mirror_shape(m) != NULL &&

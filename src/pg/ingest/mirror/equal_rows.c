@@ -20,6 +20,7 @@
 
 #include "pg/dml/writes.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
@@ -177,14 +178,12 @@ static Datum
 values_in(const Applying *a, const List *rows, AttrNumber attnum, Oid typid)
 {
 	ArrayBuildState *array = initArrayResult(typid, CurrentMemoryContext, false);
-	ListCell *lc;
 
-	foreach (lc, rows)
+	bifang_foreach (Removed, removed, rows)
 	{
 		bool isnull;
 		const Datum value =
-			slot_getattr(ExecStoreMinimalTuple(((Removed *) lfirst(lc))->row, a->stored, false),
-						 attnum, &isnull);
+			slot_getattr(ExecStoreMinimalTuple(removed->row, a->stored, false), attnum, &isnull);
 
 		if (isnull)
 			return 0;
@@ -237,11 +236,10 @@ delete_equal_rows(const Applying *a, const List *rows)
 	Datum arguments[2] = {0};
 	const char *sql = delete_sql(a, narrowing(a, rows, &types[1], &arguments[1]));
 	BifangSpiRows deleted;
-	ListCell *lc;
 
-	foreach (lc, rows)
-		(void) accumArrayResult(texts, CStringGetTextDatum(((Removed *) lfirst(lc))->text), false,
-								TEXTOID, CurrentMemoryContext);
+	bifang_foreach (Removed, removed, rows)
+		(void) accumArrayResult(texts, CStringGetTextDatum(removed->text), false, TEXTOID,
+								CurrentMemoryContext);
 	arguments[0] = makeArrayResult(texts, CurrentMemoryContext);
 	deleted = bifang_spi_run(
 		&(BifangSpiQuery){.sql = sql, .n_args = 2, .types = types, .args = arguments});
@@ -259,13 +257,10 @@ delete_removed(Applying *a)
 {
 	const List *rows = still_removed(a);
 	TupleTableSlot *row = MakeSingleTupleTableSlot(a->stored->tts_tupleDescriptor, &TTSOpsVirtual);
-	ListCell *lc;
 
 	delete_equal_rows(a, rows);
-	foreach (lc, rows)
+	bifang_foreach (Removed, r, rows)
 	{
-		Removed *r = lfirst(lc);
-
 		if (r->count > 0)
 			bifang_replay_refuse("It lacks a row that its source has changed.");
 		for (; r->count < 0; r->count++)

@@ -8,6 +8,7 @@
 #include "utils/varlena.h"
 
 #include "base/wildcard.h"
+#include "pg/server/lists.h"
 
 static List *
 names_of(const char *pattern)
@@ -35,10 +36,8 @@ excludes(const List *names, const char *table, const char *column)
 bool
 bifang_patterns_match(const List *patterns, const char *table, const char *column)
 {
-	ListCell *lc;
-
-	foreach (lc, patterns)
-		if (excludes(names_of(strVal(lfirst(lc))), table, column))
+	bifang_foreach (String, pattern, patterns)
+		if (excludes(names_of(strVal(pattern)), table, column))
 			return true;
 	return false;
 }
@@ -52,11 +51,8 @@ bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *co
 static bool
 excludes_any(const List *names, const BifangSourceTables *tables)
 {
-	ListCell *lc;
-
-	foreach (lc, tables->all)
+	bifang_foreach (const BifangSourceTable, t, tables->all)
 	{
-		const BifangSourceTable *t = lfirst(lc);
 		const BfSourceShape *shape;
 
 		if (excludes(names, t->name, NULL))
@@ -72,12 +68,10 @@ excludes_any(const List *names, const BifangSourceTables *tables)
 void
 bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables)
 {
-	ListCell *lc;
-
-	foreach (lc, set->asked.exclude)
-		if (!excludes_any(names_of(strVal(lfirst(lc))), tables))
+	bifang_foreach (String, pattern, set->asked.exclude)
+		if (!excludes_any(names_of(strVal(pattern)), tables))
 			ereport(WARNING, (errmsg("pattern \"%s\" matches no table or column of schema \"%s\"",
-									 strVal(lfirst(lc)), set->asked.source_schema),
+									 strVal(pattern), set->asked.source_schema),
 							  errhint("Write 'table' or 'table.column', without the schema. Put a "
 									  "name with capitals in double quotes.")));
 }

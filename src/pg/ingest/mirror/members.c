@@ -22,6 +22,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
@@ -58,12 +59,9 @@ static BifangMirror *
 former_mirror(const BifangMirrorSet *set, Oid relid)
 {
 	BifangMirror *found = NULL;
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (m->is_removed || m->state == BIFANG_MIRROR_DROPPED)
 			continue;
 		if (m->source == relid)
@@ -129,11 +127,9 @@ static List *
 name_tables(const Members *x)
 {
 	List *added = NIL;
-	ListCell *lc;
 
-	foreach (lc, x->tables->all)
+	bifang_foreach (const BifangSourceTable, t, x->tables->all)
 	{
-		const BifangSourceTable *t = lfirst(lc);
 		NameEntry *n = entry_of(x, t->name);
 		BifangMirror *former = n->mirror == NULL || n->mirror->source != t->relid
 								   ? former_mirror(x->set, t->relid)
@@ -223,22 +219,18 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
 	const Members x = {
 		set, tables,
 		hash_create("bifang members", 64, &how, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT)};
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		m->ends = false;
 		if (!m->is_removed)
 			entry_of(&x, m->name)->mirror = m;
 	}
-	foreach (lc, tables->all)
-		entry_of(&x, ((const BifangSourceTable *) lfirst(lc))->name)->table = lfirst(lc);
+	bifang_foreach (const BifangSourceTable, table, tables->all)
+		entry_of(&x, table->name)->table = table;
 	set->mirrors = list_concat(set->mirrors, name_tables(&x));
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
 		const NameEntry *n = entry_of(&x, m->name);
 
 		if (n->table == NULL)
@@ -254,12 +246,8 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
 void
 bifang_members_check_targets(BifangMirrorSet *set)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (m->is_removed || !OidIsValid(m->target) ||
 			get_rel_relkind(m->target) == RELKIND_FOREIGN_TABLE)
 			continue;
@@ -296,12 +284,10 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 {
 	const Oid relid = get_relname_relid(t->name, set->schema);
 	BifangMirror *m = NULL;
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
-		if (!((BifangMirror *) lfirst(lc))->is_removed &&
-			strcmp(((BifangMirror *) lfirst(lc))->name, t->name) == 0)
-			m = lfirst(lc);
+	bifang_foreach (BifangMirror, mirror, set->mirrors)
+		if (!mirror->is_removed && strcmp(mirror->name, t->name) == 0)
+			m = mirror;
 	if (!OidIsValid(relid) || !bifang_table_is_ours(relid) || bifang_is_mirror(relid) ||
 		(m != NULL && (OidIsValid(m->target) || m->state == BIFANG_MIRROR_LEFT_OUT)))
 		return;
@@ -342,12 +328,8 @@ admit_columns(BifangMirror *m, const List *patterns)
 void
 bifang_members_admit(BifangMirrorSet *set, const List *patterns)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		admit_columns(m, patterns);
 		if (m->state == BIFANG_MIRROR_LEFT_OUT && bifang_patterns_match(patterns, m->name, NULL))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);

@@ -18,6 +18,7 @@
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirror/views.h"
+#include "pg/server/lists.h"
 
 /* The target of a column if the mirror had the column, and has dropped it. */
 #define TARGET_GONE MaxAttrNumber
@@ -111,41 +112,27 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 static BifangPlannedColumn *
 column_at(const Planning *p, AttrNumber attnum)
 {
-	ListCell *lc;
-
-	foreach (lc, attnum > 0 ? p->plan->columns : NIL)
-		if (((BifangPlannedColumn *) lfirst(lc))->attnum == attnum)
-			return lfirst(lc);
+	bifang_foreach (BifangPlannedColumn, column, attnum > 0 ? p->plan->columns : NIL)
+		if (column->attnum == attnum)
+			return column;
 	return NULL;
 }
 
 static BifangPlannedColumn *
 column_named(const Planning *p, const char *name)
 {
-	ListCell *lc;
-
-	foreach (lc, p->plan->columns)
-	{
-		BifangPlannedColumn *column = lfirst(lc);
-
+	bifang_foreach (BifangPlannedColumn, column, p->plan->columns)
 		if (!column->is_dropped && strcmp(column->name, name) == 0)
 			return column;
-	}
 	return NULL;
 }
 
 static BifangPlannedColumn *
 column_of(const Planning *p, int source_attnum)
 {
-	ListCell *lc;
-
-	foreach (lc, p->plan->columns)
-	{
-		BifangPlannedColumn *column = lfirst(lc);
-
+	bifang_foreach (BifangPlannedColumn, column, p->plan->columns)
 		if (column->source != NULL && column->source->attnum == source_attnum)
 			return column;
-	}
 	return NULL;
 }
 
@@ -153,7 +140,6 @@ static void
 read_target(Planning *p)
 {
 	Relation rel = table_open(p->mirror->target, NoLock);
-	ListCell *lc;
 
 	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
 	{
@@ -170,8 +156,8 @@ read_target(Planning *p)
 		column->is_computed = att->attgenerated != '\0' || options.meta != BF_FACT_NONE;
 		p->plan->columns = lappend(p->plan->columns, column);
 	}
-	foreach (lc, bifang_key_attnums(rel))
-		p->old_key = lappend(p->old_key, column_at(p, (AttrNumber) lfirst_int(lc)));
+	bifang_foreach_int (attnum, bifang_key_attnums(rel))
+		p->old_key = lappend(p->old_key, column_at(p, (AttrNumber) attnum));
 	table_close(rel, NoLock);
 }
 
@@ -185,14 +171,11 @@ targets_by_fields(const Planning *p)
 	const BifangMirrored *has = &p->mirror->has;
 	List *targets = NIL;
 	List *fields = NIL;
-	ListCell *lc;
 
 	if (list_length(has->fields) != p->stored->n_columns)
 		return NIL;
-	foreach (lc, p->plan->columns)
-		fields = lappend_int(fields,
-							 bifang_field_of_column(p->mirror->target,
-													((BifangPlannedColumn *) lfirst(lc))->attnum));
+	bifang_foreach (BifangPlannedColumn, column, p->plan->columns)
+		fields = lappend_int(fields, bifang_field_of_column(p->mirror->target, column->attnum));
 	for (int k = 0; k < p->stored->n_columns; k++)
 	{
 		const BfSourceColumn *c = &p->stored->columns[k];
@@ -217,14 +200,13 @@ target_by_name(const Planning *p, const char *name, int former)
 	const BifangPlannedColumn *column = column_named(p, name);
 	int n_targets = 0;
 	int place = 0;
-	ListCell *lc;
 
 	if (column != NULL)
 		return column->attnum;
-	foreach (lc, p->mirror->has.targets)
+	bifang_foreach_int (target, p->mirror->has.targets)
 	{
-		n_targets += lfirst_int(lc) > 0;
-		place += lfirst_int(lc) > 0 && lfirst_int(lc) < former;
+		n_targets += target > 0;
+		place += target > 0 && target < former;
 	}
 	column = n_targets == list_length(p->plan->columns) ? list_nth(p->plan->columns, place) : NULL;
 	if (column != NULL && column->attnum <= former &&
@@ -298,10 +280,9 @@ static void
 find_left_out(Planning *p)
 {
 	const BfSourceShape *now = p->plan->shape;
-	ListCell *lc;
 
-	foreach (lc, p->mirror->has.left_out)
-		remember_left_out(p, strVal(lfirst(lc)));
+	bifang_foreach (String, name, p->mirror->has.left_out)
+		remember_left_out(p, strVal(name));
 	for (int i = 0; p->old != NULL && i < p->old->n_columns; i++)
 	{
 		const BfSourceColumn *old = &p->old->columns[i];
@@ -359,15 +340,9 @@ follow_old_columns(const Planning *p)
 static void
 free_names(const Planning *p)
 {
-	ListCell *lc;
-	ListCell *other;
-
-	foreach (lc, p->plan->columns)
-		foreach (other, p->plan->columns)
+	bifang_foreach (BifangPlannedColumn, a, p->plan->columns)
+		bifang_foreach (BifangPlannedColumn, b, p->plan->columns)
 		{
-			BifangPlannedColumn *a = lfirst(lc);
-			BifangPlannedColumn *b = lfirst(other);
-
 			if (a->source == NULL && !a->is_dropped && b->source != NULL &&
 				strcmp(a->name, b->name) == 0)
 			{
@@ -429,8 +404,6 @@ follow_new_column(const Planning *p, BfSourceColumn *c)
 static void
 plan_columns(Planning *p)
 {
-	ListCell *lc;
-
 	find_left_out(p);
 	follow_old_columns(p);
 	free_names(p);
@@ -439,13 +412,10 @@ plan_columns(Planning *p)
 			!is_excluded(p, &p->plan->shape->columns[i]))
 			follow_new_column(p, &p->plan->shape->columns[i]);
 	/* A table that a set takes over may have any columns. */
-	foreach (lc, p->old == NULL && !p->keeps_definition ? p->plan->columns : NIL)
-	{
-		BifangPlannedColumn *column = lfirst(lc);
-
+	bifang_foreach (BifangPlannedColumn, column,
+					p->old == NULL && !p->keeps_definition ? p->plan->columns : NIL)
 		if (column->source == NULL && !column->is_computed)
 			drop_column(p, column);
-	}
 }
 
 /* ---- the key ---- */
@@ -455,11 +425,10 @@ static List *
 source_attnums(const List *key)
 {
 	List *attnums = NIL;
-	ListCell *lc;
 
-	foreach (lc, key)
+	bifang_foreach (const BifangPlannedColumn, column, key)
 	{
-		const BfSourceColumn *c = ((const BifangPlannedColumn *) lfirst(lc))->source;
+		const BfSourceColumn *c = column->source;
 
 		if (c == NULL)
 			return NIL;
@@ -524,12 +493,10 @@ char *
 bifang_plan_key(const BifangPlan *p)
 {
 	StringInfoData names;
-	ListCell *lc;
 
 	initStringInfo(&names);
-	foreach (lc, p->key)
-		appendStringInfo(&names, "%s%s", names.len > 0 ? ", " : "",
-						 quote_identifier(((const BifangPlannedColumn *) lfirst(lc))->name));
+	bifang_foreach (const BifangPlannedColumn, column, p->key)
+		appendStringInfo(&names, "%s%s", names.len > 0 ? ", " : "", quote_identifier(column->name));
 	return p->key != NIL ? names.data : NULL;
 }
 
@@ -543,7 +510,6 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 				  bifang_mirror_shape(m),
 				  bifang_mirror_shape(m),
 				  .keeps_definition = bifang_set_rules(set)->keeps_definition};
-	ListCell *lc;
 
 	plan->shape = bifang_shape_parse(json);
 	plan->kept = m->has.kept;
@@ -560,10 +526,8 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	}
 	plan_columns(&p);
 	plan_key(&p);
-	foreach (lc, plan->columns)
+	bifang_foreach (BifangPlannedColumn, column, plan->columns)
 	{
-		BifangPlannedColumn *column = lfirst(lc);
-
 		if (column->source != NULL)
 			plan_type(&p, column);
 		plan->alters |= column->attnum == 0 || column->is_dropped || column->is_retyped ||

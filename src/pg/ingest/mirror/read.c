@@ -10,6 +10,7 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirror/cast.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 
 #define LOCKED_PAUSE_MS 20
@@ -108,13 +109,11 @@ bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *l
 	ErrorContextCallback context = {error_context_stack, bifang_hint_at_bad_values,
 									(void *) &reading.cast};
 	BifangInbox *rows = bifang_inbox_new();
-	ListCell *lc;
 
 	error_context_stack = &context;
-	foreach (lc, leaves)
-		read_leaf(r,
-				  &(BifangPageRange){.shape = shape, .leaf = bf_shape_leaf(shape, lfirst_oid(lc))},
-				  rows, &reading);
+	bifang_foreach_oid (leaf, leaves)
+		read_leaf(r, &(BifangPageRange){.shape = shape, .leaf = bf_shape_leaf(shape, leaf)}, rows,
+				  &reading);
 	error_context_stack = context.previous;
 	return reading.rows;
 }

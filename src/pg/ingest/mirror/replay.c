@@ -8,6 +8,7 @@
 #include "utils/memutils.h"
 
 #include "pg/ingest/capture/held.h"
+#include "pg/server/lists.h"
 
 #define NO_IDENTITY "An UPDATE or DELETE does not say which row it has changed."
 
@@ -96,7 +97,6 @@ place_columns(Reader *r)
 	MemoryContext caller = MemoryContextSwitchTo(r->layout_cxt);
 	List *attnums = NIL;
 	int n_logged = 0;
-	ListCell *lc;
 
 	r->positions = palloc((Size) r->layout->n * sizeof *r->positions);
 	if (!bf_shape_place(r->replay->old, r->replay->now, r->layout, r->positions))
@@ -104,8 +104,8 @@ place_columns(Reader *r)
 	for (int i = 0; i < r->layout->n; i++)
 		n_logged += r->layout->columns[i].is_logged &&
 					(key == NIL || list_member_int(key, r->positions[i]));
-	foreach (lc, key)
-		attnums = lappend_int(attnums, r->replay->now->columns[lfirst_int(lc)].attnum);
+	bifang_foreach_int (position, key)
+		attnums = lappend_int(attnums, r->replay->now->columns[position].attnum);
 	r->has_identity = n_logged == (key != NIL ? list_length(key) : r->layout->n) &&
 					  bf_shape_leaves_log(r->replay->old, bifang_source_ids(attnums)) &&
 					  bf_shape_leaves_log(r->replay->now, bifang_source_ids(attnums));
@@ -130,12 +130,9 @@ arrange(const Reader *r, const BfPgValue *sent, BfPgValue *values)
 static void
 check_labels(const Reader *r)
 {
-	ListCell *lc;
-
-	foreach (lc, r->new != NULL ? r->doubted : NIL)
-		if (r->new[lfirst_int(lc)].kind == BF_PG_VALUE_TEXT &&
-			!bf_column_has_labels(&r->replay->now->columns[lfirst_int(lc)],
-								  r->new[lfirst_int(lc)].data))
+	bifang_foreach_int (position, r->new != NULL ? r->doubted : NIL)
+		if (r->new[position].kind == BF_PG_VALUE_TEXT &&
+			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data))
 			bifang_replay_refuse("A value was written while its type was being altered.");
 }
 
@@ -162,12 +159,11 @@ static bool
 passes(const Reader *r, ExprState *test)
 {
 	const BfPgValue *row = r->new != NULL ? r->new : r->old;
-	ListCell *lc;
 
 	if (test == NULL || row == NULL)
 		return true;
-	foreach (lc, row == r->old ? r->bounded : NIL)
-		if (row[lfirst_int(lc)].kind == BF_PG_VALUE_NULL)
+	bifang_foreach_int (position, row == r->old ? r->bounded : NIL)
+		if (row[position].kind == BF_PG_VALUE_NULL)
 			bifang_replay_refuse(NO_IDENTITY);
 	ResetExprContext(r->test_memory);
 	r->test_memory->ecxt_scantuple = bifang_row_cast(r->replay->cast, row, NULL);
@@ -307,12 +303,10 @@ bifang_replay_has_passing_leaf(const BifangReplay *r)
 static bool
 keeps_key(const Reader *r)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_row_cast_key_positions(r->replay->cast))
+	bifang_foreach_int (position, bifang_row_cast_key_positions(r->replay->cast))
 	{
-		const BfPgValue *a = &r->old[lfirst_int(lc)];
-		const BfPgValue *b = &r->new[lfirst_int(lc)];
+		const BfPgValue *a = &r->old[position];
+		const BfPgValue *b = &r->new[position];
 
 		if (a->kind != b->kind || a->kind == BF_PG_VALUE_NULL || a->kind == BF_PG_VALUE_UNCHANGED ||
 			a->kind == BF_PG_VALUE_UNREADABLE || a->length != b->length ||
@@ -330,7 +324,6 @@ take_by_key(Reader *r)
 	TupleTableSlot *old_key = NULL;
 	Bitmapset *unchanged = NULL;
 	TupleTableSlot *row;
-	ListCell *lc;
 
 	if (r->old != NULL && (r->new == NULL || !keeps_key(r)))
 	{
@@ -343,8 +336,8 @@ take_by_key(Reader *r)
 		bifang_delta_delete(r->arg, source, old_key);
 		return;
 	}
-	foreach (lc, bifang_row_cast_key_positions(cast))
-		if (r->new[lfirst_int(lc)].kind == BF_PG_VALUE_UNCHANGED)
+	bifang_foreach_int (position, bifang_row_cast_key_positions(cast))
+		if (r->new[position].kind == BF_PG_VALUE_UNCHANGED)
 			bifang_replay_refuse(NO_IDENTITY);
 	row = bifang_row_cast(cast, r->new, &unchanged);
 	bifang_delta_put(r->arg, source, row, unchanged, old_key);

@@ -14,6 +14,7 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/ingest/mirror/internal.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define READ_MS 1000
@@ -25,12 +26,8 @@
 static void
 outdate_all(BifangMirrorSet *set)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 		m->has.by_names = true;
@@ -112,11 +109,10 @@ read_changes(BifangRun *r, bool is_exact)
 		is_exact || !is_follower ? DT_NOEND : TimestampTzPlusMilliseconds(now, READ_MS)};
 	const char *problem = NULL;
 	List *leaves = NIL;
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
-		if (bifang_mirror_takes_changes(lfirst(lc)))
-			leaves = list_concat(leaves, ((const BifangMirror *) lfirst(lc))->leaves);
+	bifang_foreach (const BifangMirror, m, set->mirrors)
+		if (bifang_mirror_takes_changes(m))
+			leaves = list_concat(leaves, m->leaves);
 	u->n_changes = 0;
 	if (limit.end > u->reached || !is_follower)
 		problem = u->calls->read(u, set, leaves, &limit);
@@ -134,11 +130,10 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 	BifangUpstream *u = r->upstream;
 	const BifangSourceTables *before = u->tables != NULL ? u->tables : bifang_describe(u, r->set);
 	const int tries = bifang_set_rules(r->set)->settle_tries;
-	ListCell *lc;
 
 	is_exact |= !is_reconciled(r, before);
-	foreach (lc, r->set->mirrors)
-		is_exact |= is_retried(r, lfirst(lc));
+	bifang_foreach (const BifangMirror, m, r->set->mirrors)
+		is_exact |= is_retried(r, m);
 	for (int i = 1;; i++)
 	{
 		const XLogRecPtr reached = u->reached;
@@ -170,12 +165,9 @@ static void
 apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 {
 	BifangInbox *inbox = r->upstream->inbox;
-	ListCell *lc;
 
-	foreach (lc, r->set->mirrors)
+	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (!bifang_mirror_takes_changes(m))
 			continue;
 		if (is_moving(r, before, m) && !bifang_set_rules(r->set)->holds_changes)
@@ -196,10 +188,9 @@ static bool
 has_waiting(const BifangMirrorSet *set)
 {
 	bool found = false;
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
-		found |= ((const BifangMirror *) lfirst(lc))->state == BIFANG_MIRROR_WAITING;
+	bifang_foreach (const BifangMirror, m, set->mirrors)
+		found |= m->state == BIFANG_MIRROR_WAITING;
 	return found;
 }
 
@@ -265,11 +256,9 @@ is_worth_storing(const BifangRun *r, TimestampTz stored_at)
 		r->must_store || r->runner != BIFANG_RUNNER_FOLLOWER || r->rows > 0 ||
 		r->set->error != NULL ||
 		TimestampDifferenceExceeds(stored_at, r->set->applied_at, bifang_worker_naptime_s * 1000);
-	ListCell *lc;
 
-	foreach (lc, r->set->mirrors)
-		worth |= ((const BifangMirror *) lfirst(lc))->is_changed ||
-				 ((const BifangMirror *) lfirst(lc))->is_removed;
+	bifang_foreach (const BifangMirror, m, r->set->mirrors)
+		worth |= m->is_changed || m->is_removed;
 	return worth;
 }
 

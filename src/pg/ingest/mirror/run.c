@@ -18,6 +18,7 @@
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/write/modify.h"
@@ -248,13 +249,11 @@ void
 bifang_round_publish(BifangRun *r)
 {
 	List *shapes = NIL;
-	ListCell *lc;
 
 	if (r->upstream->calls->publish == NULL || r->is_published)
 		return;
-	foreach (lc, r->set->mirrors)
+	bifang_foreach (const BifangMirror, m, r->set->mirrors)
 	{
-		const BifangMirror *m = lfirst(lc);
 		Jsonb *json = bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m)
 						  ? bifang_source_json(r->tables, m->source)
 						  : NULL;

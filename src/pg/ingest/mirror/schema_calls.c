@@ -38,6 +38,7 @@
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
 
@@ -141,16 +142,15 @@ check_options(const BifangMirrorSet *set)
 		"format",	 "location",	   "table",			  "primary_key", "read_only",
 		"retention", "as_of_snapshot", "as_of_timestamp", "ref",		 "changes_since"};
 	List *options;
-	ListCell *lc;
 
 	if (!JB_ROOT_IS_OBJECT(DatumGetJsonbP(set->asked.options)))
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("options must be a JSON object")));
 	options = bifang_set_options(set);
 	bifang_option_check(options, BF_ON_TABLE);
-	foreach (lc, options)
+	bifang_foreach_node (DefElem, option, options)
 		for (int i = 0; i < (int) lengthof(ours); i++)
-			if (strcmp(lfirst_node(DefElem, lc)->defname, ours[i]) == 0)
+			if (strcmp(option->defname, ours[i]) == 0)
 				ereport(ERROR,
 						(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						 errmsg("the mirrors of a schema cannot have option \"%s\"", ours[i])));
@@ -256,21 +256,20 @@ meet_source(BifangRun *r)
 {
 	BifangMirrorSet *set = r->set;
 	const BifangSourceTables *tables;
-	ListCell *lc;
 
 	r->upstream->calls->check(r->upstream, set);
 	tables = bifang_describe(r->upstream, set);
 	bifang_exclude_check(set, tables);
 	bifang_members_check_targets(set);
-	foreach (lc, tables->all)
+	bifang_foreach (const BifangSourceTable, table, tables->all)
 	{
-		const char *name = ((const BifangSourceTable *) lfirst(lc))->name;
+		const char *name = table->name;
 
 		if (!OidIsValid(get_relname_relid(name, set->schema)) ||
 			bifang_is_excluded(set, name, NULL))
 			continue;
 		if (set->asked.replaces)
-			bifang_members_take_over(set, lfirst(lc));
+			bifang_members_take_over(set, table);
 		else if (!ItemPointerIsValid(&set->row))
 			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),
 							errmsg("relation \"%s\" already exists in schema \"%s\"", name,
@@ -284,12 +283,8 @@ meet_source(BifangRun *r)
 static void
 change_mirrors(BifangMirrorSet *set, bool sets_options)
 {
-	ListCell *lc;
-
-	foreach (lc, set->mirrors)
+	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		m->trouble.retry_at = 0;
 		m->is_changed = true;
 		if (sets_options && get_rel_name(m->target) != NULL)
@@ -362,17 +357,12 @@ static bool
 is_being_copied(const BifangMirrorSet *set, Oid target)
 {
 	bool found = set->error == NULL && (set->history == NULL || set->digest == NULL);
-	ListCell *lc;
 
-	foreach (lc, set->mirrors)
-	{
-		const BifangMirror *m = lfirst(lc);
-
+	bifang_foreach (const BifangMirror, m, set->mirrors)
 		found |=
 			(!OidIsValid(target) || m->target == target) && set->error == NULL &&
 			bifang_mirror_lacks_rows(m) && m->trouble.error == NULL &&
 			(m->state == BIFANG_MIRROR_COPYING || m->trouble.retry_at <= GetCurrentTimestamp());
-	}
 	return found;
 }
 
@@ -433,13 +423,12 @@ Datum
 bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
 {
 	BifangMirrorSet *set;
-	ListCell *lc;
 
 	PreventCommandIfReadOnly("bifang.drop_mirror_schema()");
 	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
-	foreach (lc, set->mirrors)
+	bifang_foreach (const BifangMirror, m, set->mirrors)
 	{
-		const Oid target = ((const BifangMirror *) lfirst(lc))->target;
+		const Oid target = m->target;
 
 		if (get_rel_name(target) != NULL && bifang_owns_relation(target, GetUserId()))
 			bifang_target_set_options(target, list_make1(bifang_option_change("read_only", NULL)));

@@ -32,6 +32,7 @@
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
 
@@ -220,11 +221,10 @@ check_key(const BfSourceShape *shape, Oid relid)
 	Relation target = relation_open(relid, NoLock);
 	List *attnums = NIL;
 	const BfSourceLeaf *leaf;
-	ListCell *lc;
 
-	foreach (lc, bifang_key_attnums(target))
+	bifang_foreach_int (attnum, bifang_key_attnums(target))
 	{
-		const char *name = get_attname(relid, (AttrNumber) lfirst_int(lc), false);
+		const char *name = get_attname(relid, (AttrNumber) attnum, false);
 
 		if (bf_shape_column_named(shape, name) == NULL)
 			ereport(ERROR,

@@ -26,6 +26,7 @@
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/ingest/mirror/views.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 
 #define QUEUE_MS 100
 #define PAUSE_MS_MAX 1000
@@ -41,10 +42,8 @@ typedef struct Locking
 static void
 lock_all(const Locking *l)
 {
-	ListCell *lc;
-
-	foreach (lc, l->relids)
-		LockRelationOid(lfirst_oid(lc), l->mode);
+	bifang_foreach_oid (relid, l->relids)
+		LockRelationOid(relid, l->mode);
 }
 
 static void
@@ -115,22 +114,17 @@ create(const BifangPlan *p, Oid schema, const char *name, Oid server, const List
 {
 	StringInfoData columns;
 	StringInfoData clause;
-	ListCell *lc;
 
 	initStringInfo(&columns);
 	initStringInfo(&clause);
-	foreach (lc, p->columns)
-	{
-		const BifangPlannedColumn *c = lfirst(lc);
-
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (!c->is_dropped && !c->is_computed)
 			appendStringInfo(&columns, "%s%s %s", columns.len > 0 ? ", " : "",
 							 quote_identifier(c->name), type_sql(c->type));
-	}
-	foreach (lc, options)
+	bifang_foreach_node (DefElem, option, options)
 		appendStringInfo(&clause, "%s%s %s", clause.len > 0 ? ", " : " OPTIONS (",
-						 quote_identifier(lfirst_node(DefElem, lc)->defname),
-						 quote_literal_cstr(defGetString(lfirst(lc))));
+						 quote_identifier(option->defname),
+						 quote_literal_cstr(defGetString(option)));
 	(void) bifang_capture_execute(
 		psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s%s",
 				 quote_qualified_identifier(get_namespace_name(schema), name), columns.data,
@@ -142,12 +136,8 @@ create(const BifangPlan *p, Oid schema, const char *name, Oid server, const List
 static void
 set_targets(const BifangPlan *p, Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, p->columns)
+	bifang_foreach (BifangPlannedColumn, c, p->columns)
 	{
-		BifangPlannedColumn *c = lfirst(lc);
-
 		c->lake.attnum =
 			(AttrNumber) (c->is_dropped ? InvalidAttrNumber : get_attnum(relid, c->name));
 		if (c->source != NULL)
@@ -193,13 +183,12 @@ lock_with_views(const BifangRun *r, const BifangPlan *p, Oid relid)
 {
 	List *views = NIL;
 	List *all = list_make1_oid(relid);
-	ListCell *lc;
 
-	foreach (lc, p->columns)
-		if (((const BifangPlannedColumn *) lfirst(lc))->is_retyped && views == NIL)
+	bifang_foreach (const BifangPlannedColumn, column, p->columns)
+		if (column->is_retyped && views == NIL)
 			views = bifang_views_on(relid);
-	foreach (lc, views)
-		all = lcons_oid(lfirst_oid(lc), all);
+	bifang_foreach_oid (view, views)
+		all = lcons_oid(view, all);
 	bifang_target_lock(r, all, AccessExclusiveLock);
 	return views;
 }
@@ -227,31 +216,23 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 	const int level = leave_lake_alone();
 	ErrorContextCallback context = {error_context_stack, hint_at_dependents};
 	const List *definitions;
-	ListCell *lc;
 
-	foreach (lc, p->columns)
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 	{
-		const BifangPlannedColumn *c = lfirst(lc);
-
 		if (c->is_dropped)
 			alter(relid, psprintf("DROP COLUMN %s", quote_identifier(c->old_name)));
 		else if (is_renamed(c))
 			rename_column(relid, c->attnum, psprintf("bifang_renamed_%d", c->attnum));
 	}
-	foreach (lc, p->columns)
-		if (is_renamed(lfirst(lc)))
-			rename_column(relid, ((const BifangPlannedColumn *) lfirst(lc))->attnum,
-						  ((const BifangPlannedColumn *) lfirst(lc))->name);
+	bifang_foreach (const BifangPlannedColumn, column, p->columns)
+		if (is_renamed(column))
+			rename_column(relid, column->attnum, column->name);
 	definitions = bifang_views_detach(views);
 	error_context_stack = &context;
-	foreach (lc, p->columns)
-	{
-		const BifangPlannedColumn *c = lfirst(lc);
-
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (c->attnum == 0 || c->is_retyped)
 			alter(relid, psprintf(c->attnum == 0 ? "ADD COLUMN %s %s" : "ALTER COLUMN %s TYPE %s",
 								  quote_identifier(c->name), type_sql(c->type)));
-	}
 	error_context_stack = context.previous;
 	bifang_views_attach(views, definitions);
 	AtEOXact_GUC(true, level);
@@ -262,12 +243,9 @@ static BifangRedefinition
 redefinition_of(const BifangPlan *p, Oid relid)
 {
 	BifangRedefinition r = {.is_empty = p->needs_empty, .key = bifang_plan_key(p)};
-	ListCell *lc;
 
-	foreach (lc, p->columns)
+	bifang_foreach (BifangPlannedColumn, c, p->columns)
 	{
-		BifangPlannedColumn *c = lfirst(lc);
-
 		c->lake = (BifangRedefined){
 			.field_id = c->attnum != 0 ? bifang_field_of_column(relid, c->attnum) : 0,
 			.is_renamed = is_renamed(c),
@@ -327,11 +305,10 @@ bifang_shadow_begin(BifangPlan *p, Oid relid)
 	BifangRedefinition change = redefinition_of(p, relid);
 	const int level = leave_lake_alone();
 	List *options = NIL;
-	ListCell *lc;
 
-	foreach (lc, table->options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, "managed") != 0)
-			options = lappend(options, lfirst(lc));
+	bifang_foreach_node (DefElem, option, table->options)
+		if (strcmp(option->defname, "managed") != 0)
+			options = lappend(options, option);
 	change.relid = create(p, get_rel_namespace(relid), psprintf("bifang_twin_%u", relid),
 						  table->serverid, options);
 	AtEOXact_GUC(true, level);
@@ -344,19 +321,14 @@ void
 bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow)
 {
 	const List *views = lock_with_views(r, p, relid);
-	ListCell *lc;
 
 	performDeletion(&(ObjectAddress){RelationRelationId, shadow}, DROP_RESTRICT,
 					PERFORM_DELETION_INTERNAL);
 	alter_foreign_table(p, relid, views);
 	set_targets(p, relid);
-	foreach (lc, p->columns)
-	{
-		const BifangPlannedColumn *c = lfirst(lc);
-
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (!c->is_dropped && !c->is_computed)
 			bifang_bind_field(relid, c->lake.attnum, c->lake.field_id);
-	}
 	bifang_primary_key_set_option(relid, bifang_plan_key(p));
 	rename_table(r, p, relid);
 }
@@ -366,11 +338,8 @@ bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow)
 void
 bifang_target_set_options(Oid relid, const List *options)
 {
-	ListCell *lc;
-
-	foreach (lc, options)
+	bifang_foreach (DefElem, wanted, options)
 	{
-		DefElem *wanted = lfirst(lc);
 		const char *name = quote_identifier(wanted->defname);
 		const char *value = bifang_table_option(relid, wanted->defname);
 

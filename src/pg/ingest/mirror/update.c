@@ -9,6 +9,7 @@
 
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/server/roles.h"
 
@@ -36,11 +37,9 @@ give_rule(const BifangMirrorSet *set, bool (*is_before_0_4)(Oid relid))
 static void
 name_other_owners(const BifangMirrorSet *set)
 {
-	ListCell *lc;
-
-	foreach (lc, set != NULL && set->asked.replaces ? set->mirrors : NIL)
+	bifang_foreach (const BifangMirror, m, set != NULL && set->asked.replaces ? set->mirrors : NIL)
 	{
-		const Oid target = ((const BifangMirror *) lfirst(lc))->target;
+		const Oid target = m->target;
 
 		if (get_rel_name(target) != NULL &&
 			!has_privs_of_role(bifang_relation_owner(target), set->owner))
@@ -58,10 +57,8 @@ name_other_owners(const BifangMirrorSet *set)
 void
 bifang_mirrors_update(bool (*is_before_0_4)(Oid relid))
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_singles())
-		give_rule(lfirst(lc), is_before_0_4);
-	foreach (lc, bifang_mirrored_schemas())
-		name_other_owners(bifang_set_of_schema(lfirst_oid(lc)));
+	bifang_foreach (BifangMirrorSet, single, bifang_singles())
+		give_rule(single, is_before_0_4);
+	bifang_foreach_oid (schema, bifang_mirrored_schemas())
+		name_other_owners(bifang_set_of_schema(schema));
 }

@@ -29,6 +29,7 @@
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
@@ -226,13 +227,12 @@ read_to_snapshot(BifangRun *r, BifangMirror *m)
 	BifangUpstream *u = r->upstream;
 	const char *problem = bifang_round_open(r);
 	List *snapshot;
-	ListCell *lc;
 
 	if (problem != NULL || m->state != BIFANG_MIRROR_FOLLOWING || m->has.pending != NIL)
 		refuse_behind(m,
 					  problem != NULL ? problem : "It does not follow its source at the moment.");
-	foreach (lc, m->has.targets)
-		if (lfirst_int(lc) > 0 && !OidIsValid(get_atttype(m->target, (AttrNumber) lfirst_int(lc))))
+	bifang_foreach_int (attnum, m->has.targets)
+		if (attnum > 0 && !OidIsValid(get_atttype(m->target, (AttrNumber) attnum)))
 			refuse_behind(m, "One of its columns was dropped.");
 	snapshot = u->calls->begin_snapshot(u, -1);
 	if (!bifang_json_equal(

@@ -28,6 +28,7 @@
 #include "utils/rel.h"
 #include "utils/syscache.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 /* FormData_pg_depend * of what needs the column; 0: the table or any of its columns. */
@@ -90,13 +91,10 @@ view_of_rule(Oid rule)
 static void
 visit(Oid relid, List **seen, List **done)
 {
-	ListCell *lc;
-
 	check_stack_depth();
 	*seen = lappend_oid(*seen, relid);
-	foreach (lc, dependents_of(relid, 0))
+	bifang_foreach (const FormData_pg_depend, d, dependents_of(relid, 0))
 	{
-		const FormData_pg_depend *d = lfirst(lc);
 		const Oid view = d->classid == RewriteRelationId ? view_of_rule(d->objid) : InvalidOid;
 
 		if (OidIsValid(view) && !list_member_oid(*seen, view))
@@ -119,14 +117,13 @@ List *
 bifang_views_detach(const List *views)
 {
 	List *definitions = NIL;
-	ListCell *lc;
 
-	foreach (lc, views)
+	bifang_foreach_oid (view, views)
 	{
 		definitions = lappend(definitions, TextDatumGetCString(DirectFunctionCall1(
-											   pg_get_viewdef, ObjectIdGetDatum(lfirst_oid(lc)))));
-		(void) deleteDependencyRecordsFor(
-			RewriteRelationId, get_rewrite_oid(lfirst_oid(lc), ViewSelectRuleName, false), false);
+											   pg_get_viewdef, ObjectIdGetDatum(view))));
+		(void) deleteDependencyRecordsFor(RewriteRelationId,
+										  get_rewrite_oid(view, ViewSelectRuleName, false), false);
 	}
 	CommandCounterIncrement();
 	return definitions;
@@ -173,15 +170,13 @@ attach(Oid relid, const char *definition)
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
 	Query *query;
-	ListCell *lc;
 
 	error_context_stack = &context;
 	query = parse_analyze_fixedparams(linitial(raw_parser(definition, RAW_PARSE_DEFAULT)),
 									  definition, NULL, 0, NULL);
-	foreach (lc, query->targetList)
-		if (!lfirst_node(TargetEntry, lc)->resjunk)
-			retype(view, lfirst_node(TargetEntry, lc)->resno,
-				   (Node *) lfirst_node(TargetEntry, lc)->expr);
+	bifang_foreach_node (TargetEntry, entry, query->targetList)
+		if (!entry->resjunk)
+			retype(view, entry->resno, (Node *) entry->expr);
 	relation_close(view, NoLock);
 	CommandCounterIncrement();
 	StoreViewQuery(relid, query, true);

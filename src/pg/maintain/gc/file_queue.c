@@ -14,6 +14,7 @@
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/outside_files.h"
 #include "pg/maintain/gc/unnamed.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
 
@@ -38,11 +39,10 @@ List *
 bifang_stray_files(void)
 {
 	List *strays = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_catalog_garbage(0))
-		if (!((BifangGarbage *) lfirst(lc))->is_dir && !bifang_witness_is_queued(lfirst(lc)))
-			strays = lappend(strays, lfirst(lc));
+	bifang_foreach (BifangGarbage, g, bifang_catalog_garbage(0))
+		if (!g->is_dir && !bifang_witness_is_queued(g))
+			strays = lappend(strays, g);
 	return strays;
 }
 
@@ -156,16 +156,15 @@ advance_unnamed(Step *s)
 	List *left = bifang_unnamed_files(s->files);
 	const BifangWriters writers = bifang_table_file_writers(s->files->row->id);
 	const bool at_rest = writers.n == 0 && pointer_stands(s->files->row);
-	ListCell *lc;
 
-	foreach (lc, left)
+	bifang_foreach (char, path, left)
 	{
-		const int at = find_row(s, lfirst(lc));
-		const bool is_disposable = at < 0 && bifang_is_disposable(s->files, lfirst(lc));
+		const int at = find_row(s, path);
+		const bool is_disposable = at < 0 && bifang_is_disposable(s->files, path);
 
 		CHECK_FOR_INTERRUPTS();
-		if (is_disposable || (at < 0 && !bifang_is_found_early(s->files, lfirst(lc))))
-			enqueue(s, lfirst(lc), is_disposable, at_rest ? NULL : &writers);
+		if (is_disposable || (at < 0 && !bifang_is_found_early(s->files, path)))
+			enqueue(s, path, is_disposable, at_rest ? NULL : &writers);
 		else if (at >= 0 && !s->is_left[at])
 		{
 			s->is_left[at] = true;
@@ -181,13 +180,11 @@ advance_shared(Step *s)
 {
 	List *unnamed = NIL;
 	List *due = NIL;
-	ListCell *lc;
 	bool known;
 
-	foreach (lc, s->waiting->rows)
+	bifang_foreach (BifangGarbage, g, s->waiting->rows)
 	{
-		BifangGarbage *g = lfirst(lc);
-		int at = foreach_current_index(lc);
+		int at = foreach_current_index(g);
 
 		if (s->is_left[at] || !bifang_is_outside_file(s->files->t, g->path) ||
 			find_row(s, g->path) != at)
@@ -201,9 +198,9 @@ advance_shared(Step *s)
 	unnamed = list_copy(due);
 	known = due == NIL ||
 			bifang_outside_files_keep_unreferenced(s->files->run, s->files->row, &unnamed);
-	foreach (lc, known ? unnamed : due)
+	bifang_foreach (const char, path, known ? unnamed : due)
 	{
-		int at = find_row(s, lfirst(lc));
+		int at = find_row(s, path);
 
 		s->is_left[at] = true;
 		if (known)
@@ -233,14 +230,11 @@ remove_due(Step *s)
 {
 	List *taken = bifang_garbage_take(s->due);
 	List *objects = NIL;
-	ListCell *lc;
 
 	if (list_length(taken) < list_length(s->due))
 		note_suspect(s); /* the transaction that has locked the other rows may roll back */
-	foreach (lc, taken)
+	bifang_foreach (const BifangGarbage, g, taken)
 	{
-		const BifangGarbage *g = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (remove_or_collect(s->files->run, g, &objects))
 			s->files->run->removed += bifang_catalog_delete_garbage(g);
@@ -280,12 +274,8 @@ is_of_table(const BifangFileSearch *files, const char *path)
 static void
 claim_strays(BifangFileQueue *waiting, const BifangFileSearch *files)
 {
-	ListCell *lc;
-
-	foreach (lc, files->run->strays)
+	bifang_foreach (BifangGarbage, g, files->run->strays)
 	{
-		BifangGarbage *g = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (g->table_id != 0 || !is_of_table(files, g->path))
 			continue;
@@ -300,10 +290,9 @@ TimestampTz
 bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files)
 {
 	Step s = {.files = files, .waiting = waiting, .since = DT_NOEND};
-	ListCell *lc;
 
-	foreach (lc, waiting->rows)
-		files->was_busy |= bifang_garbage_is_disposable(lfirst(lc));
+	bifang_foreach (const BifangGarbage, g, waiting->rows)
+		files->was_busy |= bifang_garbage_is_disposable(g);
 	if (files->only_disposable && !files->is_busy && !files->was_busy)
 		return DT_NOEND;
 	claim_strays(waiting, files);

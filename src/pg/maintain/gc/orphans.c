@@ -12,6 +12,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/table/ledger/ledger.h"
 #include "pg/table/ledger/locks.h"
@@ -39,16 +40,14 @@ static bool
 is_orphan(int64 table_id, int64 ledger_id, const char *path, bool is_dir, bool *known)
 {
 	List *versions;
-	ListCell *lc;
 	bool orphan = true;
 
 	if (!bifang_lock_ledger(ledger_id, false))
 		return false;
 	versions = bifang_catalog_ledger_versions(ledger_id);
 	*known = versions != NIL;
-	foreach (lc, versions)
+	bifang_foreach (const BifangLedger, l, versions)
 	{
-		const BifangLedger *l = lfirst(lc);
 		const char *named = is_dir ? l->live_dir : l->offload_path;
 
 		/* The file of a ledger that was released after its table was looked at has to wait in the
@@ -109,22 +108,13 @@ typedef struct Search
 	int64 table_id; /* the table whose offload files are searched */
 } Search;
 
-static int
-compare_names(const ListCell *a, const ListCell *b)
-{
-	return strcmp(lfirst(a), lfirst(b));
-}
-
 static void
 search(const Search *s, const char *dir, List *names)
 {
-	ListCell *lc;
-
 	/* A file goes before the one that casts doubt on it. */
-	list_sort(names, compare_names);
-	foreach (lc, names)
+	list_sort(names, bifang_compare_texts);
+	bifang_foreach (const char, name, names)
 	{
-		const char *name = lfirst(lc);
 		int64 id = bifang_ledger_of_name(name, s->suffix);
 		BifangGarbage g = {.is_dir = s->is_dir};
 		bool known;
@@ -175,10 +165,9 @@ search_offloads(BifangFileSearch *files, BifangOrphanVisit visit, BifangOrphanVi
 					  .first = bf_ice_released(t->metadata),
 					  .store = t->location.store,
 					  .table_id = files->row->id};
-	ListCell *lc;
 
-	foreach (lc, files->offload_dirs)
-		search(&s, lfirst(lc), bifang_names_to_sweep(files, lfirst(lc)));
+	bifang_foreach (const char, dir, files->offload_dirs)
+		search(&s, dir, bifang_names_to_sweep(files, dir));
 }
 
 void
@@ -203,15 +192,14 @@ void
 bifang_remove_orphan_ledgers(BifangGarbageRun *run)
 {
 	const Search s = {.suffix = "", .is_dir = true, .visit = remove_ledger, .arg = run};
-	ListCell *lc;
 
-	foreach (lc, bifang_live_directories(bifang_ledgers_now()))
+	bifang_foreach (const char, dir, bifang_live_directories(bifang_ledgers_now()))
 	{
 		BfError err = {0};
 		List *names;
 
-		if (bifang_listing_read(NULL, lfirst(lc), false, &names, &err) == BF_OK)
-			search(&s, lfirst(lc), names);
+		if (bifang_listing_read(NULL, dir, false, &names, &err) == BF_OK)
+			search(&s, dir, names);
 		else
 			bifang_garbage_failed(run, WARNING, &err);
 	}

@@ -8,6 +8,7 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/catalog.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 
 /* Names --------------------------------------------------------------------------------------- */
@@ -67,13 +68,8 @@ bifang_ledger_of_name(const char *name, const char *suffix)
 static List *
 add_directory(List *dirs, char *dir)
 {
-	ListCell *lc;
-
 	Assert(dir[0] == '/');
-	foreach (lc, dirs)
-		if (strcmp(lfirst(lc), dir) == 0)
-			return dirs;
-	return lappend(dirs, dir);
+	return bifang_has_text(dirs, dir) ? dirs : lappend(dirs, dir);
 }
 
 List *

@@ -16,6 +16,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
@@ -36,15 +37,12 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	const char *root = bifang_table_offload_root(t);
 	Snapshot snap;
 	List *ledgers;
-	ListCell *lc;
 
 	Assert(bifang_table_is_locked(row->id, BIFANG_TABLE_DROP));
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	ledgers = bifang_catalog_ledgers(row->id, snap);
-	foreach (lc, ledgers)
+	bifang_foreach (BifangLedger, l, ledgers)
 	{
-		BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		(void) bifang_writer_retire(l->id);
 		bifang_catalog_delete_ledger(l->id);
@@ -122,16 +120,16 @@ bifang_purge_dropped_tables(BifangGarbageRun *run)
 			due = foreach_delete_current(due, lc);
 	if (due != NIL)
 		bifang_catalog_visit_tables(forget_listed, &due);
-	foreach (lc, due)
+	bifang_foreach (BifangDropped, dropped, due)
 	{
-		const BifangLakeTable *row = &((BifangDropped *) lfirst(lc))->table;
+		const BifangLakeTable *row = &dropped->table;
 
 		CHECK_FOR_INTERRUPTS();
 		if (bf_is_uri(row->metadata_location))
 			(void) bifang_garbage_try_in_store(run, bifang_catalog_server(row->catalog),
-											   row->metadata_location, purge_dropped, lfirst(lc));
+											   row->metadata_location, purge_dropped, dropped);
 		else
-			purge_dropped(lfirst(lc));
+			purge_dropped(dropped);
 	}
 	CommandCounterIncrement();
 }

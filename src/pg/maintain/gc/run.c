@@ -15,6 +15,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* An engine reads a metadata file when it plans a query, but may read manifests while that runs. */
@@ -84,13 +85,12 @@ List *
 bifang_garbage_take(List *due)
 {
 	List *taken = NIL;
-	ListCell *lc;
 
-	foreach (lc, due)
+	bifang_foreach (BifangGarbage, g, due)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_catalog_lock_garbage(lfirst(lc)))
-			taken = lappend(taken, lfirst(lc));
+		if (bifang_catalog_lock_garbage(g))
+			taken = lappend(taken, g);
 	}
 	if (taken != NIL)
 		XLogFlush(XactLastRecEnd);

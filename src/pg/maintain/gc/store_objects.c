@@ -8,26 +8,25 @@
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 static List *
 add_objects(BifangListing *l, const char *dir, HTAB *named, List *paths, BifangRemoved *out)
 {
 	BfError err = {0};
 	List *names;
-	ListCell *lc;
 
 	check_stack_depth();
 	BIFANG_CHECK(bifang_listing_read(l, dir, true, &names, &err), &err);
-	foreach (lc, names)
+	bifang_foreach (const char, name, names)
 	{
-		char *path = psprintf("%s/%s", dir, (char *) lfirst(lc));
+		char *path = psprintf("%s/%s", dir, name);
 		BifangFileId id;
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_listing_knows_directory(l, path))
 			paths = add_objects(l, path, named, paths, out);
-		else if (bf_is_table_file(lfirst(lc)) && bifang_file_id(path, &id) &&
-				 !bifang_is_named(named, id))
+		else if (bf_is_table_file(name) && bifang_file_id(path, &id) && !bifang_is_named(named, id))
 			paths = lappend(paths, path);
 		else if (out->kept++ == 0)
 			strlcpy(out->first, path, sizeof out->first);

@@ -13,6 +13,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/outside/outside.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/table/table.h"
 
@@ -51,16 +52,15 @@ bifang_commit(PG_FUNCTION_ARGS)
 	BifangCommitResult result = {.snapshot_id = -1};
 	int n_changed = 0;
 	List *tables;
-	ListCell *lc;
 	Datum values[3];
 	bool nulls[3] = {false};
 
 	tables = bifang_tables_of(PG_GETARG_OID(0));
-	foreach (lc, tables)
+	bifang_foreach_oid (relid, tables)
 	{
 		BifangUploads *uploads = bifang_uploads_begin(false);
 
-		commit_one(lfirst_oid(lc), &result, &n_changed);
+		commit_one(relid, &result, &n_changed);
 		bifang_uploads_end(uploads);
 	}
 	values[0] = Int64GetDatum(result.snapshot_id);

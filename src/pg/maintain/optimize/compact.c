@@ -25,6 +25,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
@@ -46,11 +47,8 @@ typedef struct Compaction
 static bool
 awaits_truncation(int64 table_id, Snapshot snap)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_changes_pending(table_id, snap, false))
-		if (((const BifangChange *) lfirst(lc))->kind == BIFANG_CHANGE_TRUNCATE &&
-			!bifang_change_drops_file(lfirst(lc)))
+	bifang_foreach (const BifangChange, c, bifang_changes_pending(table_id, snap, false))
+		if (c->kind == BIFANG_CHANGE_TRUNCATE && !bifang_change_drops_file(c))
 			return true;
 	return false;
 }

@@ -17,6 +17,7 @@
 #include "pg/dml/files/files.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 typedef struct Difference
 {
@@ -141,11 +142,10 @@ published_drops(const BifangPass *p)
 	const int64 from = bf_ice_heads_sequence(p->lake->table->metadata) + 1;
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	List *drops = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_changes_published(p->table->row.id, from, snap))
-		if (bifang_change_drops_file(lfirst(lc)))
-			drops = lappend(drops, lfirst(lc));
+	bifang_foreach (BifangChange, c, bifang_changes_published(p->table->row.id, from, snap))
+		if (bifang_change_drops_file(c))
+			drops = lappend(drops, c);
 	UnregisterSnapshot(snap);
 	return drops;
 }
@@ -154,10 +154,9 @@ static bool
 was_dropped(const BifangPass *p, const List *drops, const BfIceDataFile *input)
 {
 	const int64 key = bifang_source_of_file(p->lake->table, input->path).key;
-	ListCell *lc;
 
-	foreach (lc, drops)
-		if (((const BifangChange *) lfirst(lc))->source.key == key)
+	bifang_foreach (const BifangChange, c, drops)
+		if (c->source.key == key)
 			return true;
 	return false;
 }

@@ -21,6 +21,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/server/storage/storage.h"
 
@@ -67,12 +68,11 @@ load_of(const BifangPass *p, List **loads, const BifangLedger *l)
 {
 	const BfDeletes *deletes;
 	BfError err = {0};
-	ListCell *lc;
 	Load *load;
 
-	foreach (lc, *loads)
-		if (((Load *) lfirst(lc))->ledger == l)
-			return lfirst(lc);
+	bifang_foreach (Load, known, *loads)
+		if (known->ledger == l)
+			return known;
 	load = palloc0(sizeof *load);
 	load->ledger = l;
 	*loads = lappend(*loads, load);
@@ -207,15 +207,12 @@ bifang_loaded_files_end(BifangPass *p)
 	Size room = sizeof *p->files * (Size) (p->n_files + list_length(p->adopted));
 	int n_done = 0;
 	int input = 0;
-	ListCell *lc;
 
 	if (p->adopted == NIL)
 		return;
 	p->files = p->files == NULL ? palloc(room) : repalloc_huge(p->files, room);
-	foreach (lc, p->adopted)
+	bifang_foreach (const Adopted, adopted, p->adopted)
 	{
-		const Adopted *adopted = lfirst(lc);
-
 		for (; input < adopted->input; input++)
 			n_done += n_done < p->n_done && p->done[n_done] == p->inputs.all[input].file;
 		if (n_done < p->n_done && p->done[n_done] == p->inputs.all[input].file)

@@ -13,6 +13,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define TABLES_MAX 8
@@ -34,11 +35,9 @@ copy_result(const BifangFollowed *from)
 	BifangFollowed to = {.conflict = from->conflict != NULL ? pstrdup(from->conflict) : NULL};
 	BfArena *a = bifang_arena(CurrentMemoryContext, "followed rows", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
-	ListCell *lc;
 
-	foreach (lc, from->places)
+	bifang_foreach (const BifangTouched, old, from->places)
 	{
-		const BifangTouched *old = lfirst(lc);
 		BifangTouched *place = palloc(sizeof *place);
 		BfRows *rows = palloc(sizeof *rows);
 
@@ -68,13 +67,12 @@ digest_of(const BifangFollowing *in, const List *candidates)
 {
 	const BfIceTable *t = in->lake->table;
 	uint64 digest = bf_hash(in->relid, t->metadata_path, strlen(t->metadata_path));
-	ListCell *lc;
 
-	foreach (lc, candidates)
-		digest = add_to_digest(digest, lfirst(lc));
-	foreach (lc, in->changes)
-		if (((const BifangChange *) lfirst(lc))->snapshot_id != bifang_change_seen(t->metadata))
-			digest = add_to_digest(digest, lfirst(lc));
+	bifang_foreach (const BifangChange, c, candidates)
+		digest = add_to_digest(digest, c);
+	bifang_foreach (const BifangChange, c, in->changes)
+		if (c->snapshot_id != bifang_change_seen(t->metadata))
+			digest = add_to_digest(digest, c);
 	return digest;
 }
 
@@ -126,11 +124,10 @@ find(BifangFollowing *in, const BfIceTable *t)
 	List *candidates;
 	const BifangCacheEntry *cached;
 	const char *key;
-	ListCell *lc;
 
 	in->changes = list_concat(bifang_changes_pending(in->table_id, in->snap, false), withdrawn);
-	foreach (lc, in->changes)
-		has_files |= ((const BifangChange *) lfirst(lc))->source.file != NULL;
+	bifang_foreach (const BifangChange, c, in->changes)
+		has_files |= c->source.file != NULL;
 	if (!has_files)
 		return now;
 	in->lake = bifang_lake_of(CurrentMemoryContext, t, t->metadata_path);

@@ -8,6 +8,7 @@
 #include "follow/stored_conflict.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 static BfArena *
 new_arena(void)
@@ -40,11 +41,10 @@ bifang_stored_conflict_of(const BfIceTable *t, const List *changes)
 {
 	BfRowConflict stored;
 	BfError err = {0};
-	ListCell *lc;
 
 	BIFANG_CHECK(bf_conflict_of_rows(new_arena(), t, &stored, &err), &err);
-	foreach (lc, stored.why != NULL ? changes : NIL)
-		if (((const BifangChange *) lfirst(lc))->id == stored.change_id)
+	bifang_foreach (const BifangChange, c, stored.why != NULL ? changes : NIL)
+		if (c->id == stored.change_id)
 			return stored.why;
 	return NULL;
 }

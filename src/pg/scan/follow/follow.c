@@ -17,6 +17,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/stashes.h"
 
 typedef struct Supply
@@ -175,11 +176,9 @@ begin(Supply *s)
 	BfFollow *f = NULL;
 	BfError err = {0};
 	int32 n = 0;
-	ListCell *lc;
 
-	foreach (lc, in->changes)
+	bifang_foreach (const BifangChange, c, in->changes)
 	{
-		const BifangChange *c = lfirst(lc);
 		const BifangSource origin = bifang_change_origin(c)->source;
 
 		if (c->source.file != NULL && !bifang_change_is_superseded(c))

@@ -19,6 +19,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "vec/iso.h"
 
 bool
@@ -32,17 +33,6 @@ bifang_import_wants(const BifangImport *im, const char *name)
 		if (strcmp(((RangeVar *) lfirst(lc))->relname, name) == 0)
 			return im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO;
 	return im->stmt->list_type == FDW_IMPORT_SCHEMA_EXCEPT;
-}
-
-bool
-bifang_import_has_name(List *names, const char *name)
-{
-	ListCell *lc;
-
-	foreach (lc, names)
-		if (strcmp(lfirst(lc), name) == 0)
-			return true;
-	return false;
 }
 
 static bool
@@ -117,7 +107,7 @@ is_free(const char *name, const BfSchema *schema, int32 i, List *taken)
 		if (k != i && strcmp(schema->fields[k].name, utf8) == 0 &&
 			strcmp(schema->fields[i].name, utf8) != 0)
 			return false;
-	return SystemAttributeByName(name) == NULL && !bifang_import_has_name(taken, name);
+	return SystemAttributeByName(name) == NULL && !bifang_has_text(taken, name);
 }
 
 /* Column i's name as SQL can have it: like `name`, and free. `number` is the first to be put behind
@@ -318,7 +308,7 @@ bifang_import_begin(BifangImport *im, const char *table, const BfSchema *schema)
 		bifang_import_left_out(table, "its name cannot be one in PostgreSQL");
 		return false;
 	}
-	if (bifang_import_has_name(im->names, table))
+	if (bifang_has_text(im->names, table))
 	{
 		bifang_import_left_out(table, "another one has the same name");
 		return false;

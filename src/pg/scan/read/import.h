@@ -68,8 +68,6 @@ typedef struct BifangImport
 
 /* Do LIMIT TO and EXCEPT let the name through? */
 extern bool bifang_import_wants(const BifangImport *im, const char *table);
-/* Is the name among char * ones? */
-extern bool bifang_import_has_name(List *names, const char *name);
 /* The name of a file, directory or topic as PostgreSQL can hold it: too long ones are cut at a
  * character, as the server does with identifiers; what the database's encoding lacks becomes '?'.
  * Palloc'd. */

@@ -5,6 +5,7 @@
 
 #include "pg/scan/read/lanes.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 /* For a longer list, the join's own filter tests rows faster than a reader does. */
 #define VALUES_MAX 16
@@ -35,14 +36,12 @@ bifang_scan_pred(BifangScan *s, BfArena *a)
 	const BfPred *pred = NULL;
 	BfError err;
 	BfPredMaker m = {a, &err};
-	ListCell *lc;
 
 	bf_error_clear(&err);
 	if (s->pred.push != NULL)
 		pred = bifang_pushdown_pred(s->pred.push, a, bifang_scan_push_column, s);
-	foreach (lc, s->pred.keys)
+	bifang_foreach (const BifangScanKeys, k, s->pred.keys)
 	{
-		const BifangScanKeys *k = lfirst(lc);
 		BifangPushColumn c;
 
 		if (!bifang_scan_push_column(s, k->attnum, &c))

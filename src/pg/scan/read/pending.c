@@ -29,6 +29,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define TABLES_MAX 8
@@ -101,11 +102,9 @@ new_table(int64 table_id, const char *metadata_path)
 static int64
 lane_end(const Table *t, int64 lane)
 {
-	ListCell *lc;
-
-	foreach (lc, t->lane_ends)
-		if (((const BifangChange *) lfirst(lc))->lane == lane)
-			return ((const BifangChange *) lfirst(lc))->id;
+	bifang_foreach (const BifangChange, c, t->lane_ends)
+		if (c->lane == lane)
+			return c->id;
 	return 0;
 }
 
@@ -113,13 +112,10 @@ lane_end(const Table *t, int64 lane)
 static bool
 is_shown(const Table *t, const char *metadata_path, Snapshot snap)
 {
-	ListCell *lc;
-
 	if (!t->whole || strcmp(t->metadata_path, metadata_path) != 0)
 		return false;
-	foreach (lc, t->lane_ends)
+	bifang_foreach (const BifangChange, end, t->lane_ends)
 	{
-		const BifangChange *end = lfirst(lc);
 		List *found = bifang_changes_of_lane(t->id, end->lane, end->id - 1, end->id, snap);
 		const BifangChange *now = found == NIL ? NULL : linitial(found);
 
@@ -197,19 +193,18 @@ static void
 extend(Table *t, const List *changes, const List *lane_ends)
 {
 	MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(t));
-	ListCell *lc;
 
 	t->whole = false;
-	foreach (lc, changes)
+	bifang_foreach (const BifangChange, c, changes)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (((const BifangChange *) lfirst(lc))->sequence_number == 0)
-			add_change(t, lfirst(lc));
+		if (c->sequence_number == 0)
+			add_change(t, c);
 	}
 	list_free_deep(t->lane_ends);
 	t->lane_ends = NIL;
-	foreach (lc, lane_ends)
-		t->lane_ends = lappend(t->lane_ends, copy_change(lfirst(lc), (BifangSource){0}));
+	bifang_foreach (const BifangChange, end, lane_ends)
+		t->lane_ends = lappend(t->lane_ends, copy_change(end, (BifangSource){0}));
 	t->whole = true;
 	MemoryContextSwitchTo(old);
 }
@@ -222,19 +217,17 @@ catch_up(Table *t, Snapshot snap)
 {
 	List *lane_ends = bifang_changes_last(t->id, snap);
 	List *changes = NIL;
-	ListCell *lc;
 
-	foreach (lc, lane_ends)
+	bifang_foreach (const BifangChange, end, lane_ends)
 	{
-		const BifangChange *end = lfirst(lc);
 		int64 known = lane_end(t, end->lane);
 
 		if (known < end->id)
 			changes = list_concat(changes,
 								  bifang_changes_of_lane(t->id, end->lane, known, end->id, snap));
 	}
-	foreach (lc, changes)
-		if (((const BifangChange *) lfirst(lc))->id <= t->awaited)
+	bifang_foreach (const BifangChange, c, changes)
+		if (c->id <= t->awaited)
 			return false;
 	extend(t, changes, lane_ends);
 	return true;
@@ -288,7 +281,6 @@ bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap,
 {
 	BifangCacheEntry *entry;
 	List *touched = NIL;
-	ListCell *lc;
 	Table *t;
 
 	if (!bifang_change_cache || IsolationIsSerializable() || IsParallelWorker() ||
@@ -305,9 +297,8 @@ bifang_pending_touched(int64 table_id, const char *metadata_path, Snapshot snap,
 	if (t == NULL)
 		return NIL;
 	bifang_cache_pin(CurrentMemoryContext, tables.lru, &entry->item);
-	foreach (lc, t->sources)
+	bifang_foreach (BifangCachedSource, s, t->sources)
 	{
-		BifangCachedSource *s = lfirst(lc);
 		BifangTouched *of = palloc(sizeof *of);
 
 		*of = (BifangTouched){.source = s->source,

@@ -17,6 +17,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "scan/data_file.h"
 
@@ -192,19 +193,17 @@ bifang_prefetch_row_groups(BifangScan *s, const BfScanList *list, int32 opened)
 {
 	const BifangPrefetch *p = s->prefetch;
 	int64 bytes = 0;
-	ListCell *lc;
 
 	if (p == NULL || !reads_row_groups(s))
 		return;
-	foreach (lc, p->files)
+	bifang_foreach (Announced, f, p->files)
 	{
-		Announced *f = lfirst(lc);
 		BfError err = {0};
 
 		if (f->first <= opened || !is_remote_file(list, unit_at(s, list, f->first)))
 			continue;
 		if (bytes >= ROW_GROUP_BYTES_MAX ||
-			foreach_current_index(lc) >= (FILES_FIRST + p->n_done) / 2)
+			foreach_current_index(f) >= (FILES_FIRST + p->n_done) / 2)
 			return;
 		if (f->bytes < 0)
 		{

@@ -16,6 +16,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 
 /* Metadata comes from outside and may name any file of the machine. An owner who may read all
@@ -141,19 +142,16 @@ bifang_loaded_paths(int64 table_id, const BfIceTable *t, const List *others, Lis
 					BfError *err)
 {
 	const List *committed = bifang_catalog_ledgers(table_id, SnapshotSelf);
-	ListCell *lc;
 
 	*paths = NIL;
-	foreach (lc, bifang_catalog_there_or_coming(table_id))
+	bifang_foreach (const BifangLedger, l, bifang_catalog_there_or_coming(table_id))
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		/* bifang.repair() has given up the rows of a load file that is gone. */
 		if (bifang_ledger_is_load(l))
 			BF_TRY(add_paths(t, l->offload_path, l->lost != NULL || !has_ledger(committed, l->id),
 							 paths, err));
 	}
-	foreach (lc, others)
-		BF_TRY(add_paths(t, lfirst(lc), true, paths, err));
+	bifang_foreach (const char, other, others)
+		BF_TRY(add_paths(t, other, true, paths, err));
 	return BF_OK;
 }

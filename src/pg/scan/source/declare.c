@@ -18,6 +18,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 static BfStatus
@@ -88,12 +89,9 @@ pass_options(BifangImport *im, const BifangOptions *o)
 {
 	bool has_framing = false;
 	bool has_key_framing = false;
-	ListCell *lc;
 
-	foreach (lc, im->stmt->options)
+	bifang_foreach (DefElem, option, im->stmt->options)
 	{
-		DefElem *option = lfirst(lc);
-
 		has_framing |= strcmp(option->defname, "value_framing") == 0;
 		has_key_framing |= strcmp(option->defname, "key_framing") == 0;
 		if (strncmp(option->defname, "value", strlen("value")) == 0 ||

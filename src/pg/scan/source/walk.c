@@ -13,6 +13,7 @@
 
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 #define WILDCARDS "*?[\\"
 
@@ -63,7 +64,6 @@ read_remote_entries(const Walk *w, const char *dir, bool deep)
 	List *entries = NIL;
 	BfError err = {0};
 	List *names;
-	ListCell *lc;
 
 	if (bifang_listing_keys(w->listing, dir, deep, &names, &err) != BF_OK)
 	{
@@ -71,11 +71,11 @@ read_remote_entries(const Walk *w, const char *dir, bool deep)
 			bifang_report(&err);
 		bifang_warn(w->elevel, &err);
 	}
-	foreach (lc, names)
+	bifang_foreach (const char, name, names)
 	{
 		Entry *e = palloc0(sizeof *e);
 
-		e->path = psprintf("%s/%s", dir, (char *) lfirst(lc));
+		e->path = psprintf("%s/%s", dir, name);
 		e->name = strrchr(e->path, '/') + 1;
 		e->is_directory = bifang_listing_knows_directory(w->listing, e->path);
 		entries = lappend(entries, e);
@@ -156,19 +156,14 @@ match_any_depth(Walk *w, const char *dir, const char *pattern, const char *rest,
 {
 	Ancestor self;
 	List *entries;
-	ListCell *lc;
 
 	if (!enter(dir, up, &self))
 		return;
 	entries = read_entries(w, dir, true);
 	match(w, dir, rest, up);
-	foreach (lc, entries)
-	{
-		const Entry *e = lfirst(lc);
-
+	bifang_foreach (const Entry, e, entries)
 		if (e->is_directory && !is_hidden(w, e))
 			match(w, e->path, pattern, &self);
-	}
 }
 
 /* `pattern` is relative to `dir`, and is empty or begins with a slash. */
@@ -178,7 +173,6 @@ match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
 	const char *rest;
 	const char *component;
 	struct stat st;
-	ListCell *lc;
 
 	check_stack_depth();
 	if (pattern[0] == '\0')
@@ -195,10 +189,8 @@ match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
 	else if (strpbrk(component, WILDCARDS) == NULL)
 		match(w, psprintf("%s/%s", dir, component), rest, up);
 	else
-		foreach (lc, read_entries(w, dir, rest[0] != '\0'))
+		bifang_foreach (const Entry, e, read_entries(w, dir, rest[0] != '\0'))
 		{
-			const Entry *e = lfirst(lc);
-
 			if ((is_hidden(w, e) && component[0] != e->name[0]) ||
 				fnmatch(component, e->name, 0) != 0)
 				continue;
@@ -213,14 +205,11 @@ static void
 add_tree(Walk *w, const char *dir, const Ancestor *up)
 {
 	Ancestor self;
-	ListCell *lc;
 
 	if (!enter(dir, up, &self))
 		return;
-	foreach (lc, read_entries(w, dir, true))
+	bifang_foreach (const Entry, e, read_entries(w, dir, true))
 	{
-		const Entry *e = lfirst(lc);
-
 		if (is_hidden(w, e))
 			continue;
 		if (e->is_directory)
@@ -230,22 +219,15 @@ add_tree(Walk *w, const char *dir, const Ancestor *up)
 	}
 }
 
-static int
-compare_paths(const ListCell *a, const ListCell *b)
-{
-	return strcmp(lfirst(a), lfirst(b));
-}
-
 static List *
 sorted_paths(Walk *w)
 {
 	List *unique = NIL;
-	ListCell *lc;
 
-	list_sort(w->paths, compare_paths);
-	foreach (lc, w->paths)
-		if (unique == NIL || strcmp(llast(unique), lfirst(lc)) != 0)
-			unique = lappend(unique, lfirst(lc));
+	list_sort(w->paths, bifang_compare_texts);
+	bifang_foreach (char, path, w->paths)
+		if (unique == NIL || strcmp(llast(unique), path) != 0)
+			unique = lappend(unique, path);
 	list_free(w->paths);
 	return unique;
 }
@@ -282,15 +264,14 @@ List *
 bifang_walk_trees(BifangListing *listing, List *paths, int elevel)
 {
 	Walk w = {listing, true, elevel, NIL};
-	ListCell *lc;
 
-	foreach (lc, paths)
+	bifang_foreach (char, path, paths)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_listing_knows_directory(listing, lfirst(lc)))
-			add_tree(&w, lfirst(lc), NULL);
+		if (bifang_listing_knows_directory(listing, path))
+			add_tree(&w, path, NULL);
 		else
-			w.paths = lappend(w.paths, lfirst(lc));
+			w.paths = lappend(w.paths, path);
 	}
 	return sorted_paths(&w);
 }

@@ -5,6 +5,7 @@
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "store/listing.h"
 
 struct BifangListing
@@ -55,12 +56,6 @@ add_name(void *arg, const char *name, BfPathKind kind, BfError *err)
 	return BF_OK;
 }
 
-static int
-compare_names(const ListCell *a, const ListCell *b)
-{
-	return strcmp(lfirst(a), lfirst(b));
-}
-
 BfStatus
 bifang_listing_keys(BifangListing *l, const char *dir, bool deep, List **names, BfError *err)
 {
@@ -76,7 +71,7 @@ bifang_listing_keys(BifangListing *l, const char *dir, bool deep, List **names, 
 	for (const BfListed *p = place != NULL ? place->first : NULL; p != NULL; p = p->next)
 		if (strncmp(p->path, dir, n) == 0 && p->path[n] == '/')
 			*names = lappend(*names, pstrdup(p->path + n + 1));
-	list_sort(*names, compare_names);
+	list_sort(*names, bifang_compare_texts);
 	return BF_OK;
 }
 

@@ -18,6 +18,7 @@
 #include "utils/builtins.h"
 
 #include "pg/ingest/capture/describe.h"
+#include "pg/server/lists.h"
 
 #define VERSION_WITH_GENERATED 180000
 #define LOCK_MS 50
@@ -128,12 +129,10 @@ read_comment(BifangRemoteSource *s, const BifangMirrorSet *set, List **listed)
 static void
 add_comment(StringInfo sql, const BifangMirrorSet *set, const List *listed)
 {
-	ListCell *lc;
-
 	appendStringInfo(sql, "COMMENT ON PUBLICATION %s IS '" COMMENT_BEGIN,
 					 quote_identifier(set->slot));
-	foreach (lc, listed)
-		appendStringInfo(sql, " %u", lfirst_oid(lc));
+	bifang_foreach_oid (oid, listed)
+		appendStringInfo(sql, " %u", oid);
 	appendStringInfoString(sql, "';");
 }
 
@@ -250,19 +249,17 @@ bifang_remote_publish(BifangUpstream *u, BifangMirrorSet *set, const List *shape
 	List *wanted = NIL;
 	List *listed = NIL;
 	List *failed = NIL;
-	ListCell *lc;
 
 	if (!s->owns_publication)
 		return NIL;
 	if (shapes != NIL && bifang_publication_find(s, set)[0] == '\0')
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
 						errmsg("publication \"%s\" was dropped", set->slot)));
-	foreach (lc, shapes)
-		wanted = list_concat(wanted, bifang_shape_leaf_oids(lfirst(lc)));
+	bifang_foreach (const BfSourceShape, shape, shapes)
+		wanted = list_concat(wanted, bifang_shape_leaf_oids(shape));
 	read_comment(s, set, &listed);
-	foreach (lc, read_tables(s, set, wanted, &listed))
+	bifang_foreach (const Table, t, read_tables(s, set, wanted, &listed))
 	{
-		const Table *t = lfirst(lc);
 		const char *why = adjust(s, set, t, list_member_oid(wanted, t->relid), &listed);
 
 		if (why != NULL)
@@ -278,7 +275,6 @@ void
 bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set)
 {
 	List *listed = NIL;
-	ListCell *lc;
 
 	if (!s->owns_publication)
 		return;
@@ -286,9 +282,8 @@ bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set)
 	(void) bifang_wire_run(&s->control, psprintf("SET LOCAL lock_timeout = '5s'; DROP PUBLICATION "
 												 "IF EXISTS %s",
 												 quote_identifier(set->slot)));
-	foreach (lc, read_tables(s, set, NIL, &listed))
+	bifang_foreach (const Table, t, read_tables(s, set, NIL, &listed))
 	{
-		const Table *t = lfirst(lc);
 		bool publish = false;
 		const char identity = identity_for(s, set, t, list_member_oid(listed, t->relid), &publish);
 		bool is_done = identity == t->identity;

@@ -20,6 +20,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/locks.h"
+#include "pg/server/lists.h"
 
 #define ASK_MS 10
 #define ASK_BYTES (4 << 20)
@@ -311,13 +312,12 @@ await_visible(BifangRemoteSource *s, List *xids)
 	{
 		const List *snapshot;
 		List *unseen = NIL;
-		ListCell *lc;
 
 		(void) bifang_wire_run(&s->control, "SELECT pg_current_snapshot()");
 		snapshot = bifang_parse_xids(bifang_wire_value(&s->control, 0, 0));
-		foreach (lc, xids)
-			if (!bifang_xids_have(snapshot, lfirst_oid(lc)))
-				unseen = lappend_oid(unseen, lfirst_oid(lc));
+		bifang_foreach_oid (xid, xids)
+			if (!bifang_xids_have(snapshot, xid))
+				unseen = lappend_oid(unseen, xid);
 		xids = unseen;
 		if (xids != NIL &&
 			TimestampDifferenceExceeds(began, GetCurrentTimestamp(), s->params.timeout * 1000))

@@ -15,6 +15,7 @@
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 
 #define AS_TABLE_HINT "Set option \"as_table\" to a name to import all files as one table."
 
@@ -123,7 +124,7 @@ import_files(BifangImport *im, BifangListing *listing, List *files)
 		if (!bifang_import_wants(im, name))
 			continue;
 		parts |= im->names != NIL &&
-				 (strncmp(name, "part-", 5) == 0 || bifang_import_has_name(im->names, name));
+				 (strncmp(name, "part-", 5) == 0 || bifang_has_text(im->names, name));
 		import_table(im, listing, name, lfirst(lc), list_make1(lfirst(lc)));
 	}
 	return parts;

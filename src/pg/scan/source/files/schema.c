@@ -12,6 +12,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 #define REPORTED_COLUMNS_MAX 10
 
@@ -112,12 +113,11 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const BfHive
 	BfFileSet set = {.format = o->format->file_format, .layout = *layout, .files = files};
 	BfUnionResult *all = palloc(sizeof *all);
 	BfSchemaUnion *u;
-	ListCell *lc;
 
 	if (set.format->is_text)
 		set.declared.options = bifang_flat_options(o);
-	foreach (lc, paths)
-		files[set.n_files++] = bifang_listing_file(listing, lfirst(lc));
+	bifang_foreach (const char, path, paths)
+		files[set.n_files++] = bifang_listing_file(listing, path);
 	BIFANG_CHECK(bf_schema_union_new(bifang_arena(CurrentMemoryContext, "columns of files",
 												  BIFANG_ARENA_MAX_METADATA),
 									 &set, can_read_as, &u, err),

@@ -8,6 +8,7 @@
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 
 #define RAW_HINT "Set option \"raw_files\" to true to read all of its data files anyway."
 
@@ -117,13 +118,11 @@ bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *p
 {
 	const Check c = {elevel, o->format->file_format->name, o->compatibility == BF_RULES_0_2};
 	const char *previous = "";
-	ListCell *lc;
 
 	if (o->raw_files)
 		return true;
-	foreach (lc, paths)
+	bifang_foreach (const char, path, paths)
 	{
-		const char *path = lfirst(lc);
 		size_t same = 0;
 
 		CHECK_FOR_INTERRUPTS();

@@ -6,6 +6,7 @@
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/topics.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 
 void
 bifang_kafka_dir_import(BifangImport *im)
@@ -19,7 +20,7 @@ bifang_kafka_dir_import(BifangImport *im)
 		int32 partition;
 
 		if (bifang_kafka_dir_partition(lfirst(lc), &topic, &partition) &&
-			!bifang_import_has_name(topics, topic))
+			!bifang_has_text(topics, topic))
 			topics = lappend(topics, topic);
 	}
 	if (topics == NIL)

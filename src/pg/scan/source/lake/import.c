@@ -18,6 +18,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/table/owner/witness.h"
 
@@ -137,7 +138,7 @@ import_directory(LakeImport *l, const char *dir, const char *name)
 	const char *table = bifang_import_name(name);
 	const BfSchema *schema;
 
-	if (bifang_import_has_name(l->directories, dir) || !bifang_import_wants(l->im, table))
+	if (bifang_has_text(l->directories, dir) || !bifang_import_wants(l->im, table))
 		return;
 	if (is_in_doubt(bifang_store_of(&l->im->options), dir))
 	{

@@ -13,6 +13,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* A guess, where nothing tells. */
 #define ENTRY_BYTES 64
@@ -70,15 +71,14 @@ add_pins(BifangWorklist *w, const List *ledgers)
 	BfScanPins *pins = w->pins;
 	int32 n = pins->n_ledgers;
 	Size bytes = (Size) (n + list_length(ledgers) + 1) * sizeof *pins->ledgers;
-	ListCell *lc;
 
 	bifang_ledgers_check_released(ledgers,
 								  bf_ice_released(bifang_lake_work(w)->point.table->metadata));
 	pins->ledgers = pins->ledgers == NULL ? palloc_extended(bytes, MCXT_ALLOC_HUGE)
 										  : repalloc_huge(pins->ledgers, bytes);
-	foreach (lc, ledgers)
-		if (bf_scan_pins_ledger(pins, ((BifangLedger *) lfirst(lc))->id) == NULL)
-			pins->ledgers[n++] = pinned_ledger(lfirst(lc));
+	bifang_foreach (BifangLedger, l, ledgers)
+		if (bf_scan_pins_ledger(pins, l->id) == NULL)
+			pins->ledgers[n++] = pinned_ledger(l);
 	qsort(pins->ledgers, (size_t) n, sizeof *pins->ledgers, compare_ledgers);
 	pins->n_ledgers = n;
 }

@@ -14,6 +14,7 @@
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
@@ -66,10 +67,9 @@ static int64
 count_origins(const List *changes)
 {
 	int64 n = 0;
-	ListCell *lc;
 
-	foreach (lc, changes)
-		n += ((const BifangChange *) lfirst(lc))->origin == NULL;
+	bifang_foreach (const BifangChange, c, changes)
+		n += c->origin == NULL;
 	return n;
 }
 
@@ -180,11 +180,9 @@ find_changes(const BifangWorklist *w, const BifangOptions *o, const BifangRemain
 	List *changes = unpublished_changes(w, o, &token->position);
 	List *earlier = NIL;
 	List *later = NIL;
-	ListCell *lc;
 
-	foreach (lc, changes)
+	bifang_foreach (BifangChange, c, changes)
 	{
-		BifangChange *c = lfirst(lc);
 		const BifangChange *origin = bifang_change_origin(c);
 
 		/* The read point may have the file that was rewritten since. */
@@ -298,15 +296,14 @@ deleted_later(const BifangWorklist *w, const BifangRemainder *rest, int64 ledger
 {
 	const BifangTouched *of = bifang_touched_find(rest->later, (BifangSource){ledger_id, NULL});
 	BfRows *rows = palloc(sizeof *rows);
-	ListCell *lc;
 
 	bf_rows_init(rows, w->list.arena);
 	if (of == NULL)
 		return rows;
 	bifang_deleted_rows(of->changes, 0, w->snap, rows);
-	foreach (lc, of->changes)
-		if (((BifangChange *) lfirst(lc))->kind == BIFANG_CHANGE_TRUNCATE)
-			add_truncated(w, rest, lfirst(lc), ranges, rows);
+	bifang_foreach (BifangChange, c, of->changes)
+		if (c->kind == BIFANG_CHANGE_TRUNCATE)
+			add_truncated(w, rest, c, ranges, rows);
 	return rows;
 }
 
@@ -342,19 +339,13 @@ bifang_remainder_plan(BifangWorklist *w, const BifangRemainder *rest)
 	const BifangRemainderRequest *request = rest->request;
 	const int64 per_piece = request->token.n_entries / request->pieces + 1;
 	int64 first = per_piece * request->piece;
-	ListCell *lc;
 
-	foreach (lc, rest->files)
-	{
-		const BifangChangedFile *f = lfirst(lc);
-
+	bifang_foreach (const BifangChangedFile, f, rest->files)
 		if (request->changed_files && f->deleted != NULL &&
-			foreach_current_index(lc) % request->pieces == request->piece)
+			foreach_current_index(f) % request->pieces == request->piece)
 			plan_file(w, f);
-	}
-	foreach (lc, rest->ledgers)
+	bifang_foreach (const Entries, e, rest->ledgers)
 	{
-		const Entries *e = lfirst(lc);
 		const BfRangeSet slice = bf_scan_ranges_slice(&e->ranges, first, first + per_piece,
 													  palloc(sizeof(BfRange) * (Size) e->ranges.n));
 

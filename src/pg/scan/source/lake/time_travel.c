@@ -14,6 +14,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/history.h"
+#include "pg/server/lists.h"
 
 #define UNIX_EPOCH_MS ((int64) (UNIX_EPOCH_JDATE - POSTGRES_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -30,7 +31,6 @@ static bool
 is_unreported(Oid relid, int64 ms)
 {
 	MemoryContext caller;
-	ListCell *lc;
 	Reported *t;
 
 	if (statement != GetCurrentStatementStartTimestamp())
@@ -39,9 +39,8 @@ is_unreported(Oid relid, int64 ms)
 		reported = NIL;
 		statement = GetCurrentStatementStartTimestamp();
 	}
-	foreach (lc, reported)
-		if (((const Reported *) lfirst(lc))->relid == relid &&
-			((const Reported *) lfirst(lc))->ms == ms)
+	bifang_foreach (const Reported, other, reported)
+		if (other->relid == relid && other->ms == ms)
 			return false;
 	caller = MemoryContextSwitchTo(TopMemoryContext);
 	t = palloc(sizeof *t);

@@ -9,6 +9,7 @@
 #include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 static const char *
 topic_of(const BfPulsarStore *s, int32 ledger)
@@ -85,7 +86,7 @@ bifang_pulsar_import(BifangImport *im)
 		some_unknown |= topic[0] == '\0';
 		if (topic[0] == '\0')
 			import_table(im, psprintf("ledger_%s", id), NULL, id);
-		else if (!bifang_import_has_name(topics, topic))
+		else if (!bifang_has_text(topics, topic))
 			topics = lappend(topics, unconstify(char *, topic));
 	}
 	foreach (lc, topics)

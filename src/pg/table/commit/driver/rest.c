@@ -15,6 +15,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/net.h"
 
 typedef struct Session
@@ -98,12 +99,11 @@ session_of(const BifangOptions *o)
 	const char *key = describe(o, &settings, false);
 	MemoryContext old;
 	Session *s;
-	ListCell *lc;
 	BfError err = {0};
 
-	foreach (lc, sessions)
-		if (strcmp(((Session *) lfirst(lc))->key, key) == 0)
-			return lfirst(lc);
+	bifang_foreach (Session, known, sessions)
+		if (strcmp(known->key, key) == 0)
+			return known;
 	old = MemoryContextSwitchTo(TopMemoryContext);
 	s = palloc0(sizeof *s);
 	s->key = describe(o, &settings, true);
@@ -176,18 +176,13 @@ bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own)
 	BifangOptions of_user = *o;
 	Session *s;
 	Vended *v;
-	ListCell *lc;
 
 	of_user.userid = userid;
 	s = session_of(&of_user);
 	v = vended_of(s, (BfCatalogName){bifang_to_utf8(o->ns), bifang_to_utf8(o->table)});
-	foreach (lc, v->stores)
-	{
-		VendedStore *x = lfirst(lc);
-
+	bifang_foreach (VendedStore, x, v->stores)
 		if (x->access.own == &own->config && strcmp(x->access.own_dirs[0], o->warehouse) == 0)
 			return &x->store;
-	}
 	return new_store(o, s, v, own);
 }
 
