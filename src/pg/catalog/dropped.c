@@ -8,7 +8,6 @@
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
 

@@ -15,7 +15,6 @@
 #include "pg/catalog/work/warnings.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lake.h"
-#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_forget_warnings);
 

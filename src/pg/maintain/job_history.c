@@ -25,9 +25,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
-#include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
 bool

@@ -7,7 +7,6 @@
 #include "pg/maintain/row_retention.h"
 
 #include "catalog/pg_type.h"
-#include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "storage/proc.h"
 #include "utils/builtins.h"

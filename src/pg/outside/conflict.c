@@ -15,7 +15,6 @@
 #include "iceberg/table/boundary.h"
 #include "pg/catalog/cache.h"
 #include "pg/scan/read/taken.h"
-#include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

@@ -13,7 +13,6 @@
 #include "pg/dml/files/files.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/read/taken.h"
-#include "pg/server/host.h"
 #include "pg/server/pins.h"
 
 static void

@@ -32,12 +32,10 @@
 #include "io/publish.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/point.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
-#include "pg/table/write/choices.h"
 
 /* A function that runs for longer than this asks again for its next statement. */
 #define STATEMENT_MS 2000

@@ -15,7 +15,6 @@
 
 #include "iceberg/table/history.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 uint64 bifang_outside_withdrawals = 0;

@@ -19,7 +19,6 @@
 #include "pg/rest/locations.h"
 #include "pg/rest/tables.h"
 #include "pg/server/backup.h"
-#include "pg/server/encoding.h"
 #include "pg/server/files.h"
 
 #define TRIES 10

@@ -8,7 +8,6 @@
 
 #include "catalog/namespace.h"
 #include "mb/pg_wchar.h"
-#include "miscadmin.h"
 
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/listing.h"

@@ -4,7 +4,6 @@
 #include "pg/rest/privileges.h"
 
 #include "access/htup_details.h"
-#include "catalog/pg_class.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"

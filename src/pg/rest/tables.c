@@ -19,7 +19,6 @@
 #include "pg/rest/locations.h"
 #include "pg/rest/namespaces.h"
 #include "pg/rest/operations.h"
-#include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 

@@ -6,12 +6,10 @@
  */
 #include "pg/server/activity.h"
 
-#include "access/xact.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/hsearch.h"
-#include "utils/memutils.h"
 #include "utils/syscache.h"
 
 #include "pg/server/shared.h"

@@ -4,7 +4,6 @@
 #include "pg/server/shared.h"
 
 #include "miscadmin.h"
-#include "storage/ipc.h"
 #include "storage/lwlock.h"
 #include "storage/shmem.h"
 

@@ -9,7 +9,6 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
-#include "pg/table/owner/owner.h"
 #include "store/outbox.h"
 
 struct BifangUploads

@@ -10,23 +10,17 @@
  */
 #include "pg/worker/internal.h"
 
-#include "access/xact.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
-#include "postmaster/bgworker.h"
 #include "storage/dsm.h"
 #include "storage/ipc.h"
 #include "storage/latch.h"
-#include "utils/memutils.h"
-#include "utils/resowner.h"
 #include "utils/timestamp.h"
-#include "utils/wait_event.h"
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/outside/outside.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
-#include "pg/worker/worker.h"
 
 #define ERROR_BYTES 1024
 #define LOOK_MS 100

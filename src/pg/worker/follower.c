@@ -23,7 +23,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/worker/scheduler.h"
-#include "pg/worker/worker.h"
 
 #define LAUNCHER_LOOK_MS 10000
 

@@ -16,7 +16,6 @@
 #include "fmgr.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "nodes/value.h"
 #include "parser/parse_func.h"
 #include "storage/latch.h"
@@ -33,7 +32,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/ledger/locks.h"
-#include "pg/table/table.h"
 
 #define LOOK_MS 10
 #define COMPACT_PATIENCE_MS 2000

@@ -18,13 +18,11 @@
 #include "common/hashfn.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
-#include "utils/builtins.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/intents.h"

@@ -6,16 +6,13 @@
 #include <signal.h>
 
 #include "access/xact.h"
-#include "libpq/pqsignal.h"
 #include "miscadmin.h"
-#include "postmaster/bgworker.h"
 #include "postmaster/interrupt.h"
 #include "tcop/tcopprot.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
 
 #include "pg/server/roles.h"
-#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 void

@@ -4,7 +4,6 @@
  */
 #include "pg/worker/internal.h"
 
-#include "access/xact.h"
 #include "miscadmin.h"
 #include "postmaster/interrupt.h"
 #include "storage/dsm.h"
@@ -15,7 +14,6 @@
 #include "utils/memutils.h"
 
 #include "pg/server/version.h"
-#include "pg/worker/worker.h"
 
 /* False: there will be none. */
 static bool

@@ -7,7 +7,6 @@
  */
 #include "pg/admin/inspect/check_server.h"
 
-#include "catalogs/rest/rest.h"
 #include "catalogs/rest/trial.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/remote/remote.h"

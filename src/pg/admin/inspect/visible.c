@@ -10,7 +10,6 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "iceberg/table/table.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/roles.h"
 

@@ -8,12 +8,10 @@
 
 #include "iceberg/commit/commit_repair.h"
 #include "iceberg/table/private.h"
-#include "pg/catalog/cache.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
-#include "pg/server/host.h"
 
 /* Past the cache, which may still have the files. */
 static BfStatus

@@ -22,10 +22,8 @@
 #include "pg/admin/update/old_objects.h"
 
 #include "access/table.h"
-#include "access/xact.h"
 #include "commands/event_trigger.h"
 #include "commands/trigger.h"
-#include "executor/executor.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"

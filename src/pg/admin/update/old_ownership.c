@@ -10,9 +10,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"

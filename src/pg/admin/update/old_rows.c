@@ -17,7 +17,6 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/admin/update/update_guard.h"
-#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/spi.h"

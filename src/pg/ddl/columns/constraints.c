@@ -24,7 +24,6 @@
 
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
-#include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/columns.h"
 #include "pg/server/lists.h"

@@ -10,7 +10,6 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_inherits.h"
 #include "nodes/parsenodes.h"
-#include "utils/builtins.h"
 
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"

@@ -26,7 +26,6 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/server/roles.h"
 #include "pg/ddl/export/query.h"
 #include "pg/server/spi.h"
 

@@ -3,7 +3,6 @@
  */
 #include "pg/ddl/options/apply.h"
 
-#include "foreign/foreign.h"
 #include "miscadmin.h"
 
 #include "pg/catalog/tables/tables.h"

@@ -15,10 +15,8 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
-#include "utils/syscache.h"
 #include "utils/varlena.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/tables/names.h"

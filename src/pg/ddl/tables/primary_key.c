@@ -24,7 +24,6 @@
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/table/write/modify.h"

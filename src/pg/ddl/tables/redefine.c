@@ -6,7 +6,6 @@
 #include "access/relation.h"
 #include "access/xact.h"
 #include "utils/lsyscache.h"
-#include "utils/snapmgr.h"
 
 #include "iceberg/commit/change_list.h"
 #include "pg/convert/declared.h"
@@ -19,7 +18,6 @@
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 typedef struct Changes

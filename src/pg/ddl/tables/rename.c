@@ -8,7 +8,6 @@
  */
 #include "pg/ddl/tables/ownership.h"
 
-#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "fmgr.h"
 #include "storage/lmgr.h"

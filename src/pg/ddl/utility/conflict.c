@@ -10,7 +10,6 @@
 #include "access/sysattr.h"
 #include "access/table.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/planner.h"
 #include "parser/parsetree.h"
 #include "utils/rel.h"
 

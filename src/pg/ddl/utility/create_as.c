@@ -7,11 +7,9 @@
 #include "pg/ddl/utility/internal.h"
 
 #include "access/table.h"
-#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "commands/defrem.h"
 #include "commands/prepare.h"
-#include "executor/executor.h"
 #include "nodes/makefuncs.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"

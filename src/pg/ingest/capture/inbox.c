@@ -3,9 +3,7 @@
  */
 #include "pg/ingest/capture/inbox.h"
 
-#include "access/transam.h"
 #include "mirror/inbox.h"
-#include "nodes/pg_list.h"
 #include "storage/fd.h"
 #include "utils/wait_event.h"
 

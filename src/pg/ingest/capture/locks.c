@@ -11,7 +11,6 @@
 #include "storage/proc.h"
 #include "storage/procarray.h"
 #include "utils/snapmgr.h"
-#include "utils/wait_event.h"
 
 #include "pg/server/lists.h"
 #include "pg/server/version.h"

@@ -9,8 +9,6 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_type.h"
-#include "commands/defrem.h"
-#include "foreign/foreign.h"
 #include "utils/array.h"
 #include "utils/lsyscache.h"
 

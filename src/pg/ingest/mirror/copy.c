@@ -5,29 +5,24 @@
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/table.h"
-#include "access/xact.h"
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
-#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/dml/writes.h"
-#include "pg/ingest/capture/registry.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
-#include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/dropped_partitions.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
-#include "pg/table/table.h"
 
 /* By this guess, a copy that is left to the copier is a direct load from its first row. */
 #define ROW_BYTES 256

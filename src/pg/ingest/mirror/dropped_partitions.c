@@ -7,7 +7,6 @@
 #include "common/hashfn.h"
 #include "libpq/pqformat.h"
 #include "utils/hsearch.h"
-#include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/writes.h"

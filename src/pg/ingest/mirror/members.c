@@ -16,7 +16,6 @@
 #include "utils/rls.h"
 
 #include "pg/catalog/feeds.h"
-#include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"

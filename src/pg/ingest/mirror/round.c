@@ -12,7 +12,6 @@
 #include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
-#include "pg/catalog/log/ledgers.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"

@@ -4,7 +4,6 @@
  */
 #include "pg/ingest/mirror/run.h"
 
-#include "miscadmin.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -13,7 +12,6 @@
 
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
-#include "pg/catalog/identity.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/internal.h"
@@ -21,7 +19,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/owner/owner.h"
-#include "pg/table/write/modify.h"
 
 #define RETRY_MS 250
 #define RETRY_DOUBLINGS_MAX 8

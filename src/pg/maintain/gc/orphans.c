@@ -5,7 +5,6 @@
 
 #include "miscadmin.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/named.h"
@@ -17,7 +16,6 @@
 #include "pg/table/ledger/ledger.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
-#include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
 /* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file

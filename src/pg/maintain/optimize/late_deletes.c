@@ -14,8 +14,6 @@
 #include "base/map.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/scan/read/stored_rows.h"
-#include "pg/dml/files/files.h"
-#include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 

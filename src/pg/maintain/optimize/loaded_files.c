@@ -22,7 +22,6 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/remove.h"
 #include "pg/server/storage/storage.h"
 
 #define COPY_BYTES ((int64) 8 << 20)

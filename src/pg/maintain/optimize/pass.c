@@ -6,7 +6,6 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
-#include "pg/dml/change/moves.h"
 #include "pg/server/progress.h"
 
 static BifangMoves *

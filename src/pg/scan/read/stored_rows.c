@@ -12,7 +12,6 @@
 #include "base/sort.h"
 #include "exec/read/ledger_reader.h"
 #include "log/offload/gone.h"
-#include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

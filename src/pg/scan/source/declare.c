@@ -13,7 +13,6 @@
 #include "base/ascii.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
-#include "pg/scan/read/import.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

@@ -8,7 +8,6 @@
 
 #include "access/transam.h"
 #include "libpq-fe.h"
-#include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 

@@ -7,12 +7,10 @@
  */
 #include "pg/ingest/capture/remote/internal.h"
 
-#include "catalog/pg_foreign_server.h"
 #include "foreign/foreign.h"
 #include "libpq-fe.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
-#include "utils/memutils.h"
 
 #include "pg/ingest/mirrors.h"
 #include "pg/server/version.h"

@@ -17,7 +17,6 @@
 #include "utils/typcache.h"
 
 #include "pg/convert/typemap.h"
-#include "pg/scan/read/state.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
