@@ -35,6 +35,7 @@ WORKLOADS = {
     "tpcds": Workload("tpcds", ("tpcds",), ("DuckDB",)),
     "analyst": Workload("analyst", ("activity",), ("DuckDB",)),
     "series": Workload("series", ("series",), ("DuckDB",)),
+    "shop": Workload("shop", ("shop",), ("DuckDB",)),
     "dashboard": Workload("dashboard", ("activity",), ("DuckDB",)),
     "dashboard-partitions": Workload("dashboard", ("activity",), (), "months"),
     "dashboard-heap": Workload("dashboard", ("activity",), (), "hot"),
