@@ -27,6 +27,14 @@ SELECT condition, files('SELECT * FROM year WHERE ' || condition) FROM unnest(AR
 	$$date_trunc('week', local) = '2026-06-01'$$, $$date_part('year', local) < 2026$$,
 	$$date_trunc('month', d) = '2026-03-01'$$, $$extract(year FROM d) = 2027$$, $$date_part('year', d) = 2027$$,
 	$$extract(month FROM ts) = 3$$]) condition;
+-- So do functions of such results that never decrease.
+SELECT condition, files('SELECT * FROM year WHERE ' || condition) FROM unnest(ARRAY[
+	$$trunc(extract(year FROM d))::int = 2025$$, $$trunc(extract(year FROM d))::int * 100 + trunc(extract(month FROM d))::int = 202611$$,
+	$$date_part('year', ts) * 10000 + date_part('month', ts) * 100 + date_part('day', ts) IN (20260131, 20261201)$$,
+	$$4 * extract(year FROM local) + extract(quarter FROM local) - 1 = 8104$$, $$extract(epoch FROM ts) BETWEEN 1795132800 AND 1798538400$$,
+	$$date_part('epoch', ts) >= 1796083200$$, $$extract(epoch FROM local) * 1000 < 1769904000000$$, $$floor(extract(epoch FROM ts))::int8 / 86400 = 20454$$,
+	$$extract(year FROM d) * 10 + extract(month FROM d) = 20261$$, $$extract(year FROM d) * 100 + extract(month FROM ts) = 202601$$,
+	$$2026 - extract(year FROM d) = 1$$]) condition;
 SELECT plan_lines($$SELECT * FROM year WHERE ts::date = '2026-03-02'$$, true, 'Pushed Filter|Pruned|Skipped');
 
 -- A generic plan takes the time zone, and the unit and zone of its parameters, at each run.
@@ -77,6 +85,11 @@ SELECT * FROM unnest('{us, ms, second, minute, week, quarter, year, decade, cent
 	wrong('UTC', format('date_trunc(%L, local)', unit));
 SELECT * FROM unnest('{year, isoyear, decade, century, millennium, month, dow}'::text[]) unit,
 	unnest('{"date_part(%L, local)", "extract(%s FROM d)::int"}'::text[]) form, wrong('UTC', format(form, unit));
+SELECT * FROM unnest(ARRAY['extract(year FROM ts) * 12 + extract(month FROM ts) - 1', $$date_part('year', d) * 10000 + date_part('month', d) * 100 + date_part('day', d)$$,
+	'extract(year FROM local)::int * 10 + extract(month FROM local)::int', '(extract(year FROM d)::int - 2000) / 10', 'extract(year FROM d) * -1', 'extract(epoch FROM ts)',
+	$$date_part('epoch', ts)$$, 'extract(epoch FROM d)::float8', $$(date_part('epoch', ts))::int8$$, 'ceil(extract(epoch FROM local)) * 3 + 5', 'trunc(extract(epoch FROM ts) - 1767225600)',
+	'round(extract(epoch FROM ts) * 500000)', 'floor(extract(epoch FROM ts))::int8 / 3600', 'round(extract(epoch FROM ts), -3)', 'extract(epoch FROM ts) / 7']) expression,
+	wrong('America/Goose_Bay', expression);
 
 -- Values of other types, and ones that no row has. A DELETE drops a file only if all of its rows match.
 SET TimeZone = 'America/Goose_Bay';

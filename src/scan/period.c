@@ -8,6 +8,8 @@
 #define DAY_US INT64_C(86400000000)
 /* 1970 began on a Thursday. */
 #define DAYS_SINCE_MONDAY 3
+/* Within so many microseconds of 1970, a double of seconds tells them all apart. */
+#define EXACT_EPOCH_MAX ((INT64_C(1) << 32) * BF_MILLIONTHS)
 
 static const struct
 {
@@ -47,9 +49,10 @@ first_year(BfPeriod period, int64_t year)
 }
 
 /* A week belongs to the ISO year of its Thursday. */
-static int64_t
-number_on(BfPeriod period, int64_t day)
+static bf_i128
+number_on(const void *how, int64_t day)
 {
+	const BfPeriod period = *(const BfPeriod *) how;
 	const int64_t year =
 		bf_civil_from_days(period == BF_PERIOD_ISOYEAR ? monday_of(day) + 3 : day).year;
 	const int64_t before = bf_floor_div(year - (period != BF_PERIOD_DECADE), periods[period].years);
@@ -71,22 +74,41 @@ first_day(BfPeriod period, int64_t day)
 	}
 }
 
-bf_i128
-bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest)
+static bf_i128
+start_on(const void *how, int64_t day)
 {
-	const int64_t length = periods[period].length_us;
+	return (bf_i128) first_day(*(const BfPeriod *) how, day) * DAY_US;
+}
+
+static bf_i128
+sum_on(const void *how, int64_t day)
+{
+	const BfCalendarSum *sum = how;
+	const BfCivil c = bf_civil_from_days(day);
+
+	return (bf_i128) sum->year * (c.year - (c.year <= 0)) + sum->quarter * ((c.month + 2) / 3) +
+		   sum->month * c.month + sum->day * c.day;
+}
+
+static bf_i128
+quotient_upward(bf_i128 x, int64_t by)
+{
+	return x / by + (x % by > 0);
+}
+
+typedef bf_i128 (*OfDay)(const void *how, int64_t day);
+
+static bf_i128
+search_days(OfDay result_on, const void *how, bf_i128 result, bool latest)
+{
 	int64_t low = BF_PERIOD_DAY_MIN;
 	int64_t high = BF_PERIOD_DAY_MAX;
 
-	BF_ASSERT(bf_period_is_monotonic(period, extracts));
-	if (length > 0)
-		return (result / length + (result % length > 0)) * length;
 	while (low < high)
 	{
 		const int64_t middle = low + (high - low) / 2;
 
-		if ((extracts ? number_on(period, middle) : (bf_i128) first_day(period, middle) * DAY_US) <
-			result)
+		if (result_on(how, middle) < result)
 			low = middle + 1;
 		else
 			high = middle;
@@ -94,4 +116,70 @@ bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest)
 	if (low == (latest ? BF_PERIOD_DAY_MAX : BF_PERIOD_DAY_MIN))
 		return latest ? BF_TIME_ENDLESS : -BF_TIME_ENDLESS;
 	return (bf_i128) low * DAY_US;
+}
+
+bf_i128
+bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest)
+{
+	const int64_t length = periods[period].length_us;
+
+	BF_ASSERT(bf_period_is_monotonic(period, extracts));
+	if (length > 0)
+		return quotient_upward(result, length) * length;
+	return search_days(extracts ? number_on : start_on, &period, result, latest);
+}
+
+bool
+bf_calendar_sum_is_monotonic(const BfCalendarSum *sum)
+{
+	return sum->day >= 0 && sum->quarter >= 0 && sum->month >= 30 * sum->day &&
+		   sum->year >= 3 * sum->quarter + 11 * sum->month + 30 * sum->day;
+}
+
+bf_i128
+bf_calendar_sum_threshold(const BfCalendarSum *sum, bf_i128 result, bool latest)
+{
+	BF_ASSERT(bf_calendar_sum_is_monotonic(sum));
+	return search_days(sum_on, sum, result, latest);
+}
+
+bf_i128
+bf_epoch_threshold(bf_i128 result, bool latest)
+{
+	if (result >= -EXACT_EPOCH_MAX && result <= EXACT_EPOCH_MAX)
+		return result;
+	return result + (latest ? BF_MILLIONTHS : -BF_MILLIONTHS);
+}
+
+/* ---- numbers ---- */
+
+bf_i128
+bf_whole_threshold(bf_i128 result)
+{
+	return quotient_upward(result, BF_MILLIONTHS);
+}
+
+bf_i128
+bf_number_threshold(BfNumberFunction f, int64_t operand, bf_i128 result, bool latest)
+{
+	bf_i128 whole;
+
+	BF_ASSERT(operand >= -BF_NUMBER_OPERAND_MAX && operand <= BF_NUMBER_OPERAND_MAX);
+	BF_ASSERT(operand > 0 || f < BF_NUMBER_MULTIPLY);
+	if (latest ? result >= BF_TIME_ENDLESS : result <= -BF_TIME_ENDLESS)
+		return latest ? BF_TIME_ENDLESS : -BF_TIME_ENDLESS;
+	result = result > BF_TIME_ENDLESS	 ? BF_TIME_ENDLESS
+			 : result < -BF_TIME_ENDLESS ? -BF_TIME_ENDLESS
+										 : result;
+	whole = bf_whole_threshold(result) * BF_MILLIONTHS;
+	operand = f == BF_NUMBER_TRUNC ? 1 : operand;
+	switch (f)
+	{
+		case BF_NUMBER_FLOOR: return whole;
+		case BF_NUMBER_CEIL: return whole - BF_MILLIONTHS + 1;
+		case BF_NUMBER_ROUND: return whole - BF_MILLIONTHS / 2 + latest;
+		case BF_NUMBER_ADD: return result - (bf_i128) operand * BF_MILLIONTHS;
+		case BF_NUMBER_MULTIPLY: return quotient_upward(result, operand);
+		default: return whole > 0 ? whole * operand : (whole - BF_MILLIONTHS) * operand + 1;
+	}
 }

@@ -43,4 +43,43 @@ extern bool bf_period_is_monotonic(BfPeriod period, bool extracts);
  * the late side with `latest`, and else to the early side. */
 extern bf_i128 bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest);
 
+/* The factors of a sum of fields, such as year * 100 + month. */
+typedef struct BfCalendarSum
+{
+	int64_t year;
+	int64_t quarter;
+	int64_t month;
+	int64_t day;
+} BfCalendarSum;
+
+/* Does the sum never decrease? A field must outweigh all that start again when it changes. */
+extern bool bf_calendar_sum_is_monotonic(const BfCalendarSum *sum);
+extern bf_i128 bf_calendar_sum_threshold(const BfCalendarSum *sum, bf_i128 result, bool latest);
+/* Of the microseconds since 1970, which may have been made a double of seconds. */
+extern bf_i128 bf_epoch_threshold(bf_i128 result, bool latest);
+
+/* ---- functions of such results, which count in millionths ---- */
+
+#define BF_MILLIONTHS 1000000
+#define BF_MILLIONTHS_SCALE 6
+#define BF_NUMBER_OPERAND_MAX (INT64_C(1) << 36)
+
+typedef enum BfNumberFunction
+{
+	BF_NUMBER_FLOOR,
+	BF_NUMBER_CEIL,
+	BF_NUMBER_TRUNC,
+	BF_NUMBER_ROUND, /* a tie may go either way */
+	/* These take a whole operand, which must be positive for the last two. */
+	BF_NUMBER_ADD,
+	BF_NUMBER_MULTIPLY,
+	BF_NUMBER_DIVIDE /* without the rest */
+} BfNumberFunction;
+
+/* The least argument whose result is at least `result`. In doubt it errs as the functions above. */
+extern bf_i128
+bf_number_threshold(BfNumberFunction f, int64_t operand, bf_i128 result, bool latest);
+/* The least whole number that has at least so many millionths. */
+extern bf_i128 bf_whole_threshold(bf_i128 result);
+
 #endif

@@ -43,3 +43,28 @@ TEST(scan_period_of_an_extracted_number)
 	EXPECT(bf_period_threshold(BF_PERIOD_MILLENNIUM, true, -1, false) == midnight(-999, 1, 1));
 	EXPECT(bf_period_threshold(BF_PERIOD_YEAR, true, -5000, false) == -BF_TIME_ENDLESS);
 }
+
+TEST(scan_period_of_a_sum_of_fields)
+{
+	const BfCalendarSum day_number = {.year = 10000, .month = 100, .day = 1};
+
+	EXPECT(bf_calendar_sum_is_monotonic(&(BfCalendarSum){.year = 11, .month = 1}));
+	EXPECT(!bf_calendar_sum_is_monotonic(&(BfCalendarSum){.year = 10, .month = 1}));
+	EXPECT(!bf_calendar_sum_is_monotonic(&(BfCalendarSum){.year = 10000, .day = 1}));
+	EXPECT(bf_calendar_sum_threshold(&day_number, 20210229, false) == midnight(2021, 3, 1));
+	EXPECT(bf_calendar_sum_threshold(&day_number, -9899, false) == midnight(0, 1, 1));
+}
+
+TEST(scan_period_of_a_function_of_a_number)
+{
+	EXPECT(bf_number_threshold(BF_NUMBER_FLOOR, 0, -1500000, false) == -1000000);
+	EXPECT(bf_number_threshold(BF_NUMBER_CEIL, 0, 2000000, false) == 1000001);
+	EXPECT(bf_number_threshold(BF_NUMBER_TRUNC, 0, 0, false) == -999999);
+	EXPECT(bf_number_threshold(BF_NUMBER_ROUND, 0, 3000000, false) == 2500000);
+	EXPECT(bf_number_threshold(BF_NUMBER_ROUND, 0, 3000000, true) == 2500001);
+	EXPECT(bf_number_threshold(BF_NUMBER_MULTIPLY, 3, 10, false) == 4);
+	EXPECT(bf_number_threshold(BF_NUMBER_DIVIDE, 10, 2000000, false) == 20000000);
+	EXPECT(bf_number_threshold(BF_NUMBER_DIVIDE, 10, -2000000, false) == -29999999);
+	EXPECT(bf_number_threshold(BF_NUMBER_MULTIPLY, 9, 2 * BF_TIME_ENDLESS, true) ==
+		   BF_TIME_ENDLESS);
+}

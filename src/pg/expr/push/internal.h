@@ -114,9 +114,14 @@ bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond
 /* Gives the complete predicate and its columns to the filter. */
 extern void bifang_push_members_finish(BifangPushMembers *all, BfPred *pred, BfRowFilter *filter);
 
-/* value.c */
+/* number.c */
+extern bool bifang_push_is_number(Oid type);
+/* Is it a cast that keeps value and order? */
+extern bool bifang_push_is_exact_cast(Oid fn);
 /* A number times 10^scale, rounded down. The scale of a float is 0. */
 extern BfFloor bifang_push_floor(Oid type, Datum value, int scale);
+
+/* value.c */
 /* Can values of that type be compared in that domain? */
 extern bool bifang_push_comparable(Oid domain, Oid value_type);
 

@@ -5,14 +5,17 @@
  */
 #include "pg/expr/push/monotonic.h"
 
+#include "access/transam.h"
+#include "miscadmin.h"
 #include "parser/scansup.h"
 #include "pgtime.h"
 #include "utils/builtins.h"
 #include "utils/datetime.h"
 #include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-#include "scan/period.h"
+#include "pg/expr/nodes.h"
 
 #define EPOCH_US ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY)
 #define TIME_MIN ((bf_i128) BF_PERIOD_DAY_MIN * USECS_PER_DAY)
@@ -20,6 +23,8 @@
 /* A zone in POSIX form can be a week from UTC, and a local time is converted from a day before. */
 #define ZONE_REACH (9 * USECS_PER_DAY)
 #define STEPS_MAX 3
+/* With no greater constants in it, a sum of fields is exact as a double too. */
+#define SUM_CONSTANT_MAX (1 << 20)
 #define NO_NAME (-1)
 #define NO_UNIT (-1)
 
@@ -54,6 +59,20 @@ static const Function functions[] = {
 	{F_DATE_PART_TEXT_DATE, 1, NO_NAME, {BIFANG_STEP_PART}},
 	{F_DATE_PART_TEXT_TIMESTAMP, 1, NO_NAME, {BIFANG_STEP_PART}},
 	{F_DATE_PART_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BIFANG_STEP_PART, BIFANG_STEP_TO_LOCAL}},
+};
+
+/* Functions and casts that make a number whole. */
+static const struct
+{
+	BfNumberFunction function;
+	Oid oids[6];
+} roundings[] = {
+	{BF_NUMBER_FLOOR, {F_FLOOR_NUMERIC, F_FLOOR_FLOAT8}},
+	{BF_NUMBER_CEIL, {F_CEIL_NUMERIC, F_CEIL_FLOAT8, F_CEILING_NUMERIC, F_CEILING_FLOAT8}},
+	{BF_NUMBER_TRUNC, {F_TRUNC_NUMERIC_INT4, F_TRUNC_FLOAT8}},
+	{BF_NUMBER_ROUND,
+	 {F_ROUND_NUMERIC_INT4, F_ROUND_FLOAT8, F_INT4_NUMERIC, F_INT8_NUMERIC, F_INT4_FLOAT8,
+	  F_INT8_FLOAT8}},
 };
 
 /* The server's token for each period. */
@@ -119,26 +138,185 @@ is_useless_unit(BifangStepKind kind, const Expr *name)
 	return IsA(name, Const) && (c->constisnull || find_unit(kind, c->constvalue) == NO_UNIT);
 }
 
-Node *
-bifang_steps_add(List **steps, const FuncExpr *call)
+static const Function *
+find_function(const Expr *e)
 {
-	const Function *f = functions;
+	for (const Function *f = functions; f < functions + lengthof(functions); f++)
+		if (f->oid == bifang_function_of(e))
+			return f;
+	return NULL;
+}
 
-	while (f < functions + lengthof(functions) && f->oid != call->funcid)
-		f++;
-	if (f == functions + lengthof(functions))
+static bool
+extracts(const Expr *e, const char *unit)
+{
+	const Function *f = find_function(e);
+	const char *name = f != NULL && f->steps[0] == BIFANG_STEP_PART
+						   ? bifang_constant_text(linitial(bifang_arguments_of(e)))
+						   : NULL;
+
+	return name != NULL && pg_strcasecmp(name, unit) == 0;
+}
+
+static bool
+is_whole_constant(const Expr *e, int64 most, int64 *out)
+{
+	const Const *k = bifang_constant(e);
+	const BfFloor v = k != NULL && bifang_push_is_number(k->consttype)
+						  ? bifang_push_floor(k->consttype, k->constvalue, 0)
+						  : (BfFloor){0};
+
+	*out = (int64) v.floor;
+	return v.exact && v.floor >= -most && v.floor <= most;
+}
+
+static bool
+is_rounding(const Expr *e, BfNumberFunction *out)
+{
+	List *args = bifang_arguments_of(e);
+	int64 digits;
+
+	if (args == NIL || (list_length(args) == 2 && !is_whole_constant(lsecond(args), 0, &digits)))
+		return false;
+	for (size_t i = 0; i < lengthof(roundings); i++)
+		for (size_t k = 0; k < lengthof(roundings[i].oids); k++)
+			if (roundings[i].oids[k] == bifang_function_of(e))
+			{
+				*out = roundings[i].function;
+				return true;
+			}
+	return false;
+}
+
+/* The name of a built-in operator of two numbers, if that has one character. Else 0. */
+static char
+arithmetic_of(const Expr *e)
+{
+	const OpExpr *op = (const OpExpr *) e;
+
+	if (!IsA(e, OpExpr) || op->opno >= FirstGenbkiObjectId || list_length(op->args) != 2 ||
+		op->opresulttype == FLOAT4OID || !bifang_push_is_number(op->opresulttype))
+		return 0;
+	return strlen(get_opname(op->opno)) == 1 ? *get_opname(op->opno) : 0;
+}
+
+/* Adds factor * e to the sum, whose constant is the step's operand. All fields must be of one time.
+ */
+static bool
+add_to_sum(BifangMonotonicStep *s, Expr **time, const Expr *e, int64 factor)
+{
+	int64 *field = extracts(e, "year")		? &s->sum.year
+				   : extracts(e, "quarter") ? &s->sum.quarter
+				   : extracts(e, "month")	? &s->sum.month
+				   : extracts(e, "day")		? &s->sum.day
+											: NULL;
+	List *args = bifang_arguments_of(e);
+	const char op = arithmetic_of(e);
+	int64 k = 1;
+
+	check_stack_depth();
+	if (field != NULL || is_whole_constant(e, SUM_CONSTANT_MAX, &k))
+	{
+		*(field != NULL ? field : &s->operand) += factor * k;
+		*time = *time == NULL && field != NULL ? lsecond(args) : *time;
+		return field == NULL || equal(*time, lsecond(args));
+	}
+	if (is_rounding(e, &s->function) || bifang_push_is_exact_cast(bifang_function_of(e)))
+		return add_to_sum(s, time, linitial(args), factor);
+	if (op == '+' || op == '-')
+		return add_to_sum(s, time, linitial(args), factor) &&
+			   add_to_sum(s, time, lsecond(args), op == '+' ? factor : -factor);
+	for (int i = 0; i < 2 && op == '*' && factor != 0; i++)
+		if (is_whole_constant(list_nth(args, i), SUM_CONSTANT_MAX / Max(factor, -factor), &k))
+			return add_to_sum(s, time, list_nth(args, 1 - i), factor * k);
+	return false;
+}
+
+static void
+add_number_step(List **steps, BfNumberFunction f, int64 operand)
+{
+	BifangMonotonicStep *s = bifang_step_new(BIFANG_STEP_NUMBER, NULL);
+
+	s->function = f;
+	s->operand = operand;
+	*steps = lappend(*steps, s);
+}
+
+/* Floats would round, and so would a quotient of numerics. */
+static Node *
+add_arithmetic(List **steps, const Expr *e, char op)
+{
+	BifangMonotonicStep *s = bifang_step_new(BIFANG_STEP_SUM, NULL);
+	List *args = bifang_arguments_of(e);
+	const int at = IsA(lsecond(args), Const) || op == '-' || op == '/';
+	Expr *time = NULL;
+	int64 k;
+
+	if (add_to_sum(s, &time, e, 1) && time != NULL && bf_calendar_sum_is_monotonic(&s->sum) &&
+		Max(s->operand, -s->operand) <= BF_NUMBER_OPERAND_MAX)
+	{
+		add_number_step(steps, BF_NUMBER_ADD, s->operand);
+		*steps = lappend(*steps, s);
+		if (getBaseType(bifang_type_of(time)) == TIMESTAMPTZOID)
+			*steps = lappend(*steps, bifang_step_new(BIFANG_STEP_TO_LOCAL, NULL));
+		return (Node *) time;
+	}
+	if (bifang_type_of(e) == FLOAT8OID ||
+		!is_whole_constant(list_nth(args, at), BF_NUMBER_OPERAND_MAX, &k))
+		return NULL;
+	if (op == '+' || op == '-')
+		add_number_step(steps, BF_NUMBER_ADD, op == '+' ? k : -k);
+	else if (k > 0 && (op == '*' || (op == '/' && bifang_type_of(e) != NUMERICOID)))
+		add_number_step(steps, op == '*' ? BF_NUMBER_MULTIPLY : BF_NUMBER_DIVIDE, k);
+	else
+		return NULL;
+	return list_nth(args, 1 - at);
+}
+
+bool
+bifang_steps_have(const List *steps, BifangStepKind kind)
+{
+	for (int i = 0; i < list_length(steps); i++)
+		if (((const BifangMonotonicStep *) list_nth(steps, i))->kind == kind)
+			return true;
+	return false;
+}
+
+Node *
+bifang_steps_add(List **steps, const Expr *e)
+{
+	const Function *f = find_function(e);
+	List *args = bifang_arguments_of(e);
+	BfNumberFunction rounding;
+
+	if (arithmetic_of(e) != 0)
+		return add_arithmetic(steps, e, arithmetic_of(e));
+	if (is_rounding(e, &rounding))
+	{
+		add_number_step(steps, rounding, 0);
+		return linitial(args);
+	}
+	/* A double has every year exactly, and the step of an epoch allows for one. */
+	if (bifang_function_of(e) == F_FLOAT8_NUMERIC && find_function(linitial(args)) != NULL)
+		return linitial(args);
+	if (extracts(e, "epoch"))
+	{
+		*steps = lappend(*steps, bifang_step_new(BIFANG_STEP_EPOCH, NULL));
+		return lsecond(args);
+	}
+	if (f == NULL)
 		return NULL;
 	for (int i = 0; i < STEPS_MAX && f->steps[i] != BIFANG_STEP_NONE; i++)
 	{
 		const BifangStepKind kind = f->steps[i];
 		const int position = has_unit(kind) ? 0 : f->zone;
-		Expr *name = position == NO_NAME ? NULL : list_nth(call->args, position);
+		Expr *name = position == NO_NAME ? NULL : list_nth(args, position);
 
 		if (has_unit(kind) && is_useless_unit(kind, name))
 			return NULL;
 		*steps = lappend(*steps, bifang_step_new(kind, name));
 	}
-	return list_nth(call->args, f->time);
+	return list_nth(args, f->time);
 }
 
 bool
@@ -244,10 +422,17 @@ step_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
 	if (s->kind == BIFANG_STEP_DAY)
 		return bf_period_threshold(BF_PERIOD_DAY, false, result, latest);
+	if (s->kind == BIFANG_STEP_NUMBER)
+		return bf_number_threshold(s->function, s->operand, result, latest);
+	if (s->kind == BIFANG_STEP_EPOCH)
+		return bf_epoch_threshold(result, latest);
+	if (s->kind == BIFANG_STEP_SUM)
+		return bf_calendar_sum_threshold(&s->sum, bf_whole_threshold(result), latest);
 	if (!has_unit(s->kind))
 		return zone_threshold(s, result, latest);
 	return bf_period_threshold(find_unit(s->kind, s->name->datum), s->kind == BIFANG_STEP_PART,
-							   result, latest);
+							   s->kind == BIFANG_STEP_PART ? bf_whole_threshold(result) : result,
+							   latest);
 }
 
 bf_i128

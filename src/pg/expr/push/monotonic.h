@@ -7,25 +7,32 @@
  *   ts::date                  DAY, TO_LOCAL
  *   date_trunc('month', ts)   FROM_LOCAL, TRUNC, TO_LOCAL
  *   extract(year FROM ts)     PART, TO_LOCAL
+ *   extract(epoch FROM ts)::int / 60                         NUMBER, NUMBER, EPOCH
+ *   extract(year FROM ts) * 100 + extract(month FROM ts)     SUM, TO_LOCAL
  *
  * A step never decreases, so its result reaches a given value from one argument on: the threshold.
  * A time zone is the exception, because its clock can be set back. Near such a change a threshold
  * is known only to lie between two times, and the caller asks for the one that keeps more rows.
  *
- * Times are microseconds since 1970, and a date is its midnight. Nothing here raises an error for a
- * wrong unit or zone; the executor does, if it meets a row.
+ * Times are microseconds since 1970, a date is its midnight, and numbers are millionths. Nothing
+ * here raises an error for a wrong unit or zone; the executor does, if it meets a row.
  */
 #ifndef BIFANG_PG_EXPR_PUSH_MONOTONIC_H
 #define BIFANG_PG_EXPR_PUSH_MONOTONIC_H
 
 #include "pg/expr/push/internal.h"
 
+#include "scan/period.h"
+
 typedef enum BifangStepKind
 {
 	BIFANG_STEP_NONE,
-	BIFANG_STEP_DAY,	   /* midnight of a timestamp's day */
-	BIFANG_STEP_TRUNC,	   /* date_trunc of a timestamp */
-	BIFANG_STEP_PART,	   /* a field of a timestamp that never starts again, such as the year */
+	BIFANG_STEP_DAY,   /* midnight of a timestamp's day */
+	BIFANG_STEP_TRUNC, /* date_trunc of a timestamp */
+	BIFANG_STEP_PART,  /* a field of a timestamp that never starts again, such as the year */
+	BIFANG_STEP_SUM,   /* a sum of fields of a timestamp */
+	BIFANG_STEP_EPOCH,
+	BIFANG_STEP_NUMBER,	   /* a function of the result of those three */
 	BIFANG_STEP_TO_LOCAL,  /* timestamptz to timestamp */
 	BIFANG_STEP_FROM_LOCAL /* timestamp to timestamptz */
 } BifangStepKind;
@@ -34,11 +41,16 @@ typedef struct BifangMonotonicStep
 {
 	BifangStepKind kind;
 	BifangPushValue *name; /* of the unit or zone; NULL: none, or the session's zone */
+	BfCalendarSum sum;
+	BfNumberFunction function;
+	int64 operand;
 } BifangMonotonicStep;
 
 extern BifangMonotonicStep *bifang_step_new(BifangStepKind kind, Expr *name);
-/* Appends the steps of the call, and returns its date or timestamp. NULL: it is not monotonic. */
-extern Node *bifang_steps_add(List **steps, const FuncExpr *call);
+/* Appends the steps of a call or an operator, and returns its argument. NULL: it is not monotonic.
+ */
+extern Node *bifang_steps_add(List **steps, const Expr *e);
+extern bool bifang_steps_have(const List *steps, BifangStepKind kind);
 /* Once the units and zones of the steps are evaluated: are all known, and is each step
  * monotonic? */
 extern bool bifang_steps_are_usable(const List *steps);

@@ -22,6 +22,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "pg/expr/nodes.h"
 #include "pg/expr/push/monotonic.h"
 #include "pg/server/version.h"
 
@@ -58,35 +59,6 @@ add_value(BifangPushParse *p, Expr *expr)
 	v->expr = expr;
 	p->values = lappend(p->values, v);
 	return list_length(p->values) - 1;
-}
-
-/* Casts that keep value and order. */
-static bool
-is_exact_cast(Oid fn)
-{
-	switch (fn)
-	{
-		case F_INT4_INT2:
-		case F_INT8_INT2:
-		case F_INT8_INT4:
-		case F_NUMERIC_INT2:
-		case F_NUMERIC_INT4:
-		case F_NUMERIC_INT8:
-		case F_FLOAT8_INT2:
-		case F_FLOAT8_INT4:
-		case F_FLOAT4_INT2:
-		case F_FLOAT8_FLOAT4:
-		case F_TIMESTAMP_DATE: return true;
-		default: return false;
-	}
-}
-
-/* Casts that keep the value of a year. */
-static bool
-is_rounding_cast(Oid fn)
-{
-	return fn == F_INT4_NUMERIC || fn == F_INT8_NUMERIC || fn == F_FLOAT8_NUMERIC ||
-		   fn == F_INT4_FLOAT8 || fn == F_INT8_FLOAT8;
 }
 
 /* The units and zones of the steps. */
@@ -131,7 +103,6 @@ match_member(const BifangPushParse *p, Node *node, BifangCond *c)
 static bool
 match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *domain, List **steps)
 {
-	bool rounds = false;
 	ListCell *lc;
 
 	*steps = NIL;
@@ -150,20 +121,16 @@ match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *doma
 				return false;
 			node = arg;
 		}
-		else if (IsA(node, FuncExpr))
-		{
-			const FuncExpr *call = (FuncExpr *) node;
-
-			rounds |= is_rounding_cast(call->funcid);
-			if (is_exact_cast(call->funcid) || is_rounding_cast(call->funcid))
-				node = linitial(call->args);
-			else if ((node = bifang_steps_add(steps, call)) == NULL)
-				return false;
-		}
-		else
+		else if (bifang_push_is_exact_cast(bifang_function_of((Expr *) node)))
+			node = linitial(bifang_arguments_of((Expr *) node));
+		else if (IsA(node, Var))
 			break;
+		else if ((node = bifang_steps_add(steps, (Expr *) node)) == NULL)
+			return false;
 	}
-	if (!is_own_column(p, node) || (rounds && *steps == NIL))
+	/* Only times have thresholds. */
+	if (!is_own_column(p, node) ||
+		(*steps != NIL && ((BifangMonotonicStep *) llast(*steps))->kind == BIFANG_STEP_NUMBER))
 		return false;
 	foreach (lc, names_of(*steps))
 		if (!is_value(p, (Node *) ((BifangPushValue *) lfirst(lc))->expr))
@@ -191,7 +158,7 @@ match_side(const BifangPushParse *p, Node *node, BifangCond *c)
 	if (match_column(p, node, &c->attnum, &c->cmp.domain, &c->cmp.steps))
 		return true;
 	c->cmp.steps = NIL;
-	while (IsA(node, FuncExpr) && is_exact_cast(((FuncExpr *) node)->funcid))
+	while (IsA(node, FuncExpr) && bifang_push_is_exact_cast(((FuncExpr *) node)->funcid))
 		node = linitial(((FuncExpr *) node)->args);
 	return match_member(p, node, c);
 }

@@ -28,29 +28,6 @@ not_null(BfPredMaker *m, const BifangPushColumn *c)
 
 /* ---- numbers ---- */
 
-static bool
-is_number(Oid t)
-{
-	return t == INT2OID || t == INT4OID || t == INT8OID || t == NUMERICOID || t == FLOAT4OID ||
-		   t == FLOAT8OID;
-}
-
-BfFloor
-bifang_push_floor(Oid type, Datum value, int scale)
-{
-	switch (type)
-	{
-		case INT2OID: return bf_floor_of_int(DatumGetInt16(value), scale);
-		case INT4OID: return bf_floor_of_int(DatumGetInt32(value), scale);
-		case INT8OID: return bf_floor_of_int(DatumGetInt64(value), scale);
-		case FLOAT4OID: return bf_floor_of_double((double) DatumGetFloat4(value));
-		case FLOAT8OID: return bf_floor_of_double(DatumGetFloat8(value));
-		default:
-			return bf_floor_of_text(DatumGetCString(DirectFunctionCall1(numeric_out, value)),
-									scale);
-	}
-}
-
 static BfPred *
 compare_number(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *cmp, Datum value)
 {
@@ -119,11 +96,20 @@ time_position(const BifangComparison *cmp, Datum value)
 static BfPred *
 compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *cmp, Datum value)
 {
-	const BfFloor at = is_number(cmp->value_type) ? bifang_push_floor(cmp->value_type, value, 0)
-												  : (BfFloor){time_position(cmp, value), true};
-	BfNumberSpan i = bf_number_span(cmp->op, at);
-	const bool is_empty = i.low > i.high;
+	const bool is_float = cmp->value_type == FLOAT4OID || cmp->value_type == FLOAT8OID;
+	BfFloor at = bifang_push_is_number(cmp->value_type)
+					 ? bifang_push_floor(cmp->value_type, value, is_float ? 0 : BF_MILLIONTHS_SCALE)
+					 : (BfFloor){time_position(cmp, value), true};
+	BfNumberSpan i;
+	bool is_empty;
 
+	/* The fraction of a float is lost, which only an epoch would need. */
+	if (is_float && !at.exact && bifang_steps_have(cmp->steps, BIFANG_STEP_EPOCH))
+		return not_null(m, c);
+	if (is_float)
+		at.floor = Max(-TIME_INFINITY, Min(at.floor, TIME_INFINITY)) * BF_MILLIONTHS;
+	i = bf_number_span(cmp->op, at);
+	is_empty = i.low > i.high;
 	if (!is_empty && i.low != BF_SPAN_NO_LOW)
 		i.low = bifang_steps_threshold(cmp->steps, i.low, i.outside);
 	if (!is_empty && i.high != BF_SPAN_NO_HIGH)
@@ -189,8 +175,8 @@ is_date_time(Oid t)
 bool
 bifang_push_comparable(Oid domain, Oid value_type)
 {
-	if (is_number(domain))
-		return is_number(value_type);
+	if (bifang_push_is_number(domain))
+		return bifang_push_is_number(value_type);
 	if (is_date_time(domain))
 		return is_date_time(value_type);
 	switch (domain)
@@ -210,7 +196,7 @@ bifang_push_compare(BfPredMaker *m, const BifangPushColumn *c, BifangComparison 
 	Assert(bifang_push_comparable(cmp.domain, cmp.value_type));
 	if (cmp.steps != NIL || is_date_time(cmp.domain) || cmp.domain == TIMEOID)
 		return compare_time(m, c, &cmp, value);
-	if (is_number(cmp.domain))
+	if (bifang_push_is_number(cmp.domain))
 		return compare_number(m, c, &cmp, value);
 	if (cmp.domain != BOOLOID)
 		return compare_bytes(m, c, &cmp, value);
