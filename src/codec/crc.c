@@ -9,7 +9,7 @@
 uint32_t
 bf_crc32c_extend(uint32_t crc, const void *p, size_t n)
 {
-	return ~bf_kernels()->crc32c(~crc, p, n);
+	return ~bf_kernels()->digest.crc32c(~crc, p, n);
 }
 
 uint32_t

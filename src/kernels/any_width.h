@@ -13,6 +13,8 @@
 #define BFI_REGISTER_BYTES 16
 #endif
 
+#include "kernels/md5.h"
+
 #define BFI_STEP (BFI_REGISTER_BYTES / 8)
 
 typedef uint64_t BfiWords __attribute__((vector_size(BFI_REGISTER_BYTES), aligned(1), may_alias));
@@ -237,6 +239,7 @@ bfi_take_any_width(BfKernels *k)
 	k->sum_exact = bfi_sum_exact;
 	k->greatest_code = bfi_greatest_code;
 	k->is_text = bfi_is_text;
+	k->digest.md5 = bfi_md5;
 }
 
 #endif

@@ -153,7 +153,7 @@ bfi_kernels_crc32c(BfKernels *k)
 {
 	k->name = "crc32c";
 #ifdef TARGET
-	k->crc32c = by_instruction;
+	k->digest.crc32c = by_instruction;
 	return AVAILABLE;
 #else
 	return false;

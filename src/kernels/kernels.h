@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 
 #define BF_NEAR_MAX 64
+#define BF_MD5_DIGEST_BYTES 16
 
 /* A few numbers that lie near each other: the i-th is base + low[i] + 256 * high[i]. */
 typedef struct BfNearNumbers
@@ -32,6 +33,14 @@ typedef struct BfJsonMarks
 	uint64_t stops; /* brackets, braces, backslashes and vertical bars */
 	uint64_t wanted;
 } BfJsonMarks;
+
+typedef struct BfDigestKernels
+{
+	/* The register of CRC-32C after these bytes; nothing is inverted. */
+	uint32_t (*crc32c)(uint32_t state, const uint8_t *p, size_t n);
+	/* The digests of n texts, one behind the other. */
+	void (*md5)(const BfView *texts, int32_t n, uint8_t *digests);
+} BfDigestKernels;
 
 typedef struct BfKernels
 {
@@ -76,8 +85,7 @@ typedef struct BfKernels
 	bool (*is_text)(const uint8_t *text, size_t n);
 	/* Of 16 to 64 bytes. NULL on the levels that have no instruction for a bit of each byte. */
 	void (*mark_json)(const uint8_t *text, uint32_t n, uint8_t wanted, BfJsonMarks *out);
-	/* The register of CRC-32C after these bytes; nothing is inverted. */
-	uint32_t (*crc32c)(uint32_t state, const uint8_t *p, size_t n);
+	BfDigestKernels digest;
 } BfKernels;
 
 /* The levels that this CPU has, from 0, the scalar one, to the best; NULL behind that. */

@@ -4,6 +4,8 @@
  */
 #include "kernels/internal.h"
 
+#include "kernels/md5.h"
+
 #include "base/text.h"
 
 /* One copy per width, in which all shifts are constants. */
@@ -288,7 +290,7 @@ bfi_kernels_scalar(void)
 		.count_bits = count_bits,
 		.find = find,
 		.is_text = is_text,
-		.crc32c = bfi_crc32c_scalar,
+		.digest = {bfi_crc32c_scalar, bfi_md5},
 	};
 
 	return &all;

@@ -65,7 +65,7 @@ main(void)
 	MEASURE(count_bits, 8, (uint64_t *) x, N);
 	MEASURE(find, 8, text, sizeof text, needle);
 	MEASURE(is_text, 8, text, sizeof text);
-	MEASURE(crc32c, 8, 0, text, sizeof text);
+	MEASURE(digest.crc32c, 8, 0, text, sizeof text);
 	printf("\n");
 	return 0;
 }

@@ -5,8 +5,9 @@
 #include "engine/build/characters.h"
 #include "engine/build/decimals.h"
 #include "engine/build/functions.h"
+#include "engine/build/intervals.h"
 #include "engine/build/texts.h"
-#include "engine/build/times.h"
+#include "engine/compute/interval.h"
 #include "unit/lib/runner.h"
 
 #define HOUR_US (3600 * BF_SECOND_US)
@@ -70,6 +71,14 @@ static int64_t
 truth_of(BfBuilder *b, int32_t x)
 {
 	return int_of(b, bf_emit(b, (BfExpr){BF_OP_CONVERT, BF_LANE_INT, 1, .args = {x}}));
+}
+
+static int32_t
+interval(BfBuilder *b, int32_t months, int32_t days, int64_t us)
+{
+	const BfInterval v = {us, days, months};
+
+	return bf_emit_bytes(b, (BfView){(const uint8_t *) &v, sizeof v});
 }
 
 static int32_t
@@ -153,11 +162,12 @@ TEST(engine_build_times_in_a_zone)
 			  CHANGE_US + HOUR_US);
 	EXPECT_EQ(int_of(b, bf_emit_truncated(b, bf_date_part_named("month"), after, NULL)), 0);
 	EXPECT_EQ(
-		int_of(b, bf_emit_plus_interval(b, before, &zone, (BfTimeInterval){.days = 1}, &twice)),
+		int_of(b, bf_emit_plus_interval(b, BF_OP_ADD, before, &zone,
+										bf_emit_interval_product(b, interval(b, 0, 1, 0), twice))),
 		CHANGE_US + 35 * HOUR_US);
-	EXPECT_EQ(int_of(b, bf_emit_plus_interval(b, before, NULL, (BfTimeInterval){1, 0, 1}, NULL)),
+	EXPECT_EQ(int_of(b, bf_emit_plus_interval(b, BF_OP_ADD, before, NULL, interval(b, 1, 0, 1))),
 			  CHANGE_US - 12 * HOUR_US + 31 * BF_DAY_US + 1);
-	EXPECT_EQ(int_of(b, bf_emit_binned(b, 10, bf_emit_int(b, -1), twice)), -8);
+	EXPECT_EQ(int_of(b, bf_emit_binned(b, interval(b, 0, 0, 10), bf_emit_int(b, -1), twice)), -8);
 	EXPECT_EQ(int_of(b, bf_emit_epoch_of_date(b, twice)), 946857600);
 	EXPECT_EQ(int_of(b, bf_emit_time_of_epoch(b, bf_emit_float(b, 946684801.5))), 1500000);
 	EXPECT_EQ(int_of(b, bf_emit_finite(b, bf_emit_int(b, INT64_MAX))), NO_VALUE);

@@ -174,8 +174,28 @@ TEST(kernels_agree_on_checksums)
 	for (size_t i = 0; i < most; i++)
 		p[i] = (uint8_t) test_random();
 	for (size_t n = 0; n <= most; n += n < 2000 ? 1 : 139)
-		EXPECT_EQ(bf_kernels()->crc32c(~0U, p + most - n, n),
-				  bf_kernels_level(0)->crc32c(~0U, p + most - n, n));
+		EXPECT_EQ(bf_kernels()->digest.crc32c(~0U, p + most - n, n),
+				  bf_kernels_level(0)->digest.crc32c(~0U, p + most - n, n));
+}
+
+/* The first text is one of RFC 1321, and has two blocks. */
+TEST(kernels_agree_on_digests)
+{
+	static const char known[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+	BfView texts[201] = {{(const uint8_t *) known, sizeof known - 1}};
+	uint8_t digests[2][201 * BF_MD5_DIGEST_BYTES];
+
+	for (int32_t i = 1; i < 201; i++)
+		texts[i] = (BfView){memset(room(i * 37 % 200, 0, 1), i, (size_t) (i * 37 % 200)),
+							(uint32_t) (i * 37 % 200)};
+	bf_kernels_level(0)->digest.md5(texts, 201, digests[0]);
+	EXPECT(memcmp(digests[0], "\xd1\x74\xab\x98\xd2\x77\xd9\xf5\xa5\x61\x1c\x2c\x9f\x41\x9d\x9f",
+				  BF_MD5_DIGEST_BYTES) == 0);
+	for (int32_t level = 1; bf_kernels_level(level) != NULL; level++)
+	{
+		bf_kernels_level(level)->digest.md5(texts, 201, digests[1]);
+		EXPECT(memcmp(digests[0], digests[1], sizeof digests[0]) == 0);
+	}
 }
 
 TEST(kernels_can_be_switched_off)

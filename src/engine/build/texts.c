@@ -41,7 +41,12 @@ bf_text_result_kind(BfTextFunction f)
 		case BF_TEXT_TRIM_LEFT:
 		case BF_TEXT_TRIM_RIGHT:
 		case BF_TEXT_CASE:
+		case BF_TEXT_LIMIT:
 		case BF_TEXT_CONCAT:
+		case BF_TEXT_JOIN:
+		case BF_TEXT_JOIN_SOME:
+		case BF_TEXT_MD5:
+		case BF_TEXT_UUID:
 		case BF_TEXT_REPLACE:
 		case BF_TEXT_REGEX_PART:
 		case BF_TEXT_REGEX_REPLACE:
@@ -74,6 +79,64 @@ bf_emit_trim(BfBuilder *b, int32_t text, const char *set, bool left, bool right)
 	if (left)
 		text = bf_emit_text_with(b, BF_TEXT_TRIM_LEFT, text, view_of(set));
 	return right ? bf_emit_text_with(b, BF_TEXT_TRIM_RIGHT, text, view_of(set)) : text;
+}
+
+/* ---- concatenation ---- */
+
+/* In a chain of them, each text is copied once for each BF_EXPR_ARGS_MAX texts. */
+int32_t
+bf_emit_concat(BfBuilder *b, int32_t x, int32_t y)
+{
+	BfExpr e;
+
+	if (x == BF_EXPR_NONE)
+		return x;
+	e = *bf_program_expr(b->program, x);
+	if (e.op != BF_OP_TEXT || e.low != BF_TEXT_CONCAT || e.n_args == BF_EXPR_ARGS_MAX)
+		return bf_emit_text(b, BF_TEXT_CONCAT, (const int32_t[]){x, y}, 2);
+	e.args[e.n_args++] = y;
+	return bf_emit(b, e);
+}
+
+/* Without a separator, a text from a dictionary that meets only constants stays one. */
+static int32_t
+concat_of_all(BfBuilder *b, const int32_t *texts, int32_t n)
+{
+	int32_t all = BF_EXPR_NONE;
+
+	for (int32_t i = 0; i < n && texts[i] != BF_EXPR_NONE; i++)
+	{
+		const BfExpr *e = bf_program_expr(b->program, texts[i]);
+		int32_t text = texts[i];
+
+		if (e->op != BF_OP_CONST || e->value.is_null)
+			text = bf_emit_if(b, BF_LANE_BYTES, bf_emit_test(b, BF_OP_IS_NULL, text),
+							  bf_emit_bytes(b, view_of("")), text);
+		all = i == 0 ? text : bf_emit_concat(b, all, text);
+		if (i == n - 1)
+			return all;
+	}
+	return BF_EXPR_NONE;
+}
+
+int32_t
+bf_emit_joined(BfBuilder *b, const int32_t *texts, int32_t n, bool has_separator)
+{
+	int32_t args[BF_EXPR_ARGS_MAX];
+	int32_t n_args = 0;
+
+	if (!has_separator)
+		return concat_of_all(b, texts, n);
+	for (int32_t i = 0; i < n; i++)
+	{
+		if (n_args == BF_EXPR_ARGS_MAX)
+		{
+			args[1] = bf_emit_text(b, BF_TEXT_JOIN_SOME, args, n_args);
+			n_args = 2;
+		}
+		args[n_args++] = texts[i];
+	}
+	return bf_emit_text(b, BF_TEXT_JOIN, args, n_args);
 }
 
 /* ---- patterns ---- */

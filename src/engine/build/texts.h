@@ -15,6 +15,10 @@ extern int32_t bf_emit_text(BfBuilder *b, BfTextFunction f, const int32_t *args,
 extern int32_t bf_emit_text_with(BfBuilder *b, BfTextFunction f, int32_t text, BfView bytes);
 /* Removes ASCII characters from one end or both. */
 extern int32_t bf_emit_trim(BfBuilder *b, int32_t text, const char *set, bool left, bool right);
+/* x || y. */
+extern int32_t bf_emit_concat(BfBuilder *b, int32_t x, int32_t y);
+/* concat or concat_ws of n >= 1 texts, of which the first is then the separator. */
+extern int32_t bf_emit_joined(BfBuilder *b, const int32_t *texts, int32_t n, bool has_separator);
 
 /* ---- patterns; the results are TRUTH ---- */
 

@@ -4,6 +4,7 @@
 #include "engine/build/times.h"
 
 #include "base/ascii.h"
+#include "engine/compute/interval.h"
 
 #define NONE (-1)
 #define MINUTE_SECONDS 60
@@ -11,8 +12,7 @@
 /* The first and the last of PostgreSQL's dates. */
 #define DATE_MIN INT64_C(-2451545)
 #define DATE_MAX INT64_C(2145031948)
-/* Intervals and distances of up to about 1000 years cannot overflow. */
-#define MONTHS_MAX 12000
+/* Strides of up to about 1000 years cannot overflow. */
 #define DAYS_MAX 365000
 #define MICROS_MAX (DAYS_MAX * BF_DAY_US)
 
@@ -39,13 +39,6 @@ bf_date_part_named(const char *name)
 		if (bf_ascii_same(name, units[i].name))
 			return &units[i];
 	return NULL;
-}
-
-bool
-bf_interval_is_moderate(BfTimeInterval v)
-{
-	return v.months >= -MONTHS_MAX && v.months <= MONTHS_MAX && v.days >= -DAYS_MAX &&
-		   v.days <= DAYS_MAX && v.us >= -MICROS_MAX && v.us <= MICROS_MAX;
 }
 
 /* Arithmetic with a constant, in 64 bits. */
@@ -117,61 +110,47 @@ bf_emit_truncated(BfBuilder *b, const BfDatePart *unit, int32_t time, const BfZo
 	return bf_emit_shift(b, start, bf_emit_difference(b, time, local));
 }
 
-int32_t
-bf_emit_binned(BfBuilder *b, int64_t stride_us, int32_t time, int32_t origin)
+/* Returns 0 unless the interval is a moderate constant without months. */
+static int64_t
+fixed_length(const BfBuilder *b, int32_t interval)
 {
+	const BfExpr *e = interval == BF_EXPR_NONE ? NULL : bf_program_expr(b->program, interval);
+	BfInterval v;
+
+	if (e == NULL || e->op != BF_OP_CONST || e->value.is_null)
+		return 0;
+	v = bf_interval_of(e->value.v.view);
+	if (v.months != 0 || v.days < -DAYS_MAX || v.days > DAYS_MAX || v.us < -MICROS_MAX ||
+		v.us > MICROS_MAX)
+		return 0;
+	return v.days * BF_DAY_US + v.us;
+}
+
+int32_t
+bf_emit_binned(BfBuilder *b, int32_t stride, int32_t time, int32_t origin)
+{
+	const int64_t stride_us = fixed_length(b, stride);
 	BfExpr bins = {BF_OP_QUOTIENT, BF_LANE_INT, 2, .low = BF_MATH_FLOOR};
 
+	if (stride_us <= 0)
+		return BF_EXPR_NONE;
 	origin = bf_emit_finite(b, origin);
 	bins.args[0] = bf_emit_difference(b, bf_emit_finite(b, time), origin);
 	bins.args[1] = bf_emit_int(b, stride_us);
 	return bf_emit_shift(b, origin, with(b, BF_OP_MULTIPLY, bf_emit(b, bins), stride_us));
 }
 
-/* ---- intervals ---- */
-
-static int32_t
-plus_months(BfBuilder *b, int32_t time, const BfZoneRules *zone, int32_t months)
-{
-	const int32_t local = bf_emit_zone(b, time, zone, true);
-	const int32_t days = bf_emit(b, (BfExpr){BF_OP_CALENDAR,
-											 BF_LANE_INT,
-											 1,
-											 {local},
-											 .value.v.i = months,
-											 .low = BF_CALENDAR_DAYS_OF_MONTHS});
-
-	return bf_emit_zone(b, bf_emit_shift(b, local, with(b, BF_OP_MULTIPLY, days, BF_DAY_US)), zone,
-						false);
-}
-
-/* Months are added to the local time, then days to the local time, then the rest. */
+/* A tie goes away from the year 2000. */
 int32_t
-bf_emit_plus_interval(BfBuilder *b, int32_t time, const BfZoneRules *zone, BfTimeInterval v,
-					  const int32_t *factor)
+bf_emit_rounded_time(BfBuilder *b, int32_t time, int digits)
 {
-	int32_t days_us = bf_emit_int(b, v.days * BF_DAY_US);
-	int32_t rest_us = bf_emit_int(b, v.us);
-	int32_t later;
+	const int dropped = BF_MICROS_SCALE - digits;
 
-	if (factor != NULL)
-	{
-		days_us = bf_emit_arithmetic(b, BF_OP_MULTIPLY, days_us, *factor, MICROS_MAX);
-		/* PostgreSQL multiplies doubles. */
-		rest_us = bf_emit_arithmetic(b, BF_OP_MULTIPLY, rest_us, *factor, BF_EXACT_DOUBLE_MAX);
-	}
-	if (v.months != 0)
-		time = plus_months(b, time, zone, v.months);
-	if (v.days == 0)
-		return bf_emit_shift(b, time, rest_us);
-	later = bf_emit_shift(b, bf_emit_zone(b, time, zone, true), days_us);
-	later = bf_emit_zone(b, later, zone, false);
-	/* Without days to add, a local time that occurs twice keeps its offset. */
-	if (zone != NULL && factor != NULL)
-		later =
-			bf_emit_if(b, BF_LANE_INT, bf_emit_relation(b, BF_OP_EQUAL, days_us, bf_emit_int(b, 0)),
-					   time, later);
-	return bf_emit_shift(b, later, rest_us);
+	if (digits < 0 || dropped <= 0)
+		return digits < 0 || dropped == 0 ? time : BF_EXPR_NONE;
+	time = bf_emit_quotient(b, BF_MATH_ROUND, bf_emit_finite(b, time), bf_emit_int(b, 1), -dropped,
+							BF_LANE_DIGITS_MAX);
+	return bf_emit_scaled(b, time, dropped);
 }
 
 /* ---- epochs ---- */

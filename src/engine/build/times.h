@@ -23,17 +23,8 @@ typedef struct BfDatePart
 	int64_t seconds; /* ... and then its step; 0: date_trunc does not take the unit */
 } BfDatePart;
 
-typedef struct BfTimeInterval
-{
-	int32_t months;
-	int32_t days;
-	int64_t us;
-} BfTimeInterval;
-
 /* In any case of letters. Returns NULL if programs have no such unit. */
 extern const BfDatePart *bf_date_part_named(const char *name);
-/* Is it so short that adding it cannot overflow? The functions below take no others. */
-extern bool bf_interval_is_moderate(BfTimeInterval v);
 
 /* A timestamp or a date that must be finite. */
 extern int32_t bf_emit_finite(BfBuilder *b, int32_t time);
@@ -44,17 +35,15 @@ extern int32_t bf_emit_calendar(BfBuilder *b, int32_t x, int field, bool of_date
 /* date_trunc, with a unit that it takes. */
 extern int32_t
 bf_emit_truncated(BfBuilder *b, const BfDatePart *unit, int32_t time, const BfZoneRules *zone);
-/* date_bin, with a positive stride. */
-extern int32_t bf_emit_binned(BfBuilder *b, int64_t stride_us, int32_t time, int32_t origin);
+/* date_bin, if the stride is a positive constant without months. */
+extern int32_t bf_emit_binned(BfBuilder *b, int32_t stride, int32_t time, int32_t origin);
+/* A timestamp that is rounded to so many digits of a second. */
+extern int32_t bf_emit_rounded_time(BfBuilder *b, int32_t time, int digits);
 
 /* A finite date plus or minus days, if that is a date. */
 extern int32_t bf_emit_date_plus(BfBuilder *b, BfOp op, int32_t date, int32_t days);
 /* x - y in 64 bits. */
 extern int32_t bf_emit_difference(BfBuilder *b, int32_t x, int32_t y);
-/* A finite timestamp plus an interval. If `factor` is not NULL, the interval has no months and is
- * multiplied by that INT. */
-extern int32_t bf_emit_plus_interval(BfBuilder *b, int32_t time, const BfZoneRules *zone,
-									 BfTimeInterval v, const int32_t *factor);
 
 /* The seconds since 1970 of a date, and the microseconds of a timestamp. */
 extern int32_t bf_emit_epoch_of_date(BfBuilder *b, int32_t date);

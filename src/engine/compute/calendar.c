@@ -4,44 +4,41 @@
 #include "engine/compute/calendar.h"
 
 #include "base/civil.h"
+#include "engine/compute/calendar_internal.h"
 #include "engine/compute/internal.h"
 #include "kernels/kernels.h"
 
 #define MICROS_PER_MINUTE INT64_C(60000000)
-#define MICROS_PER_DAY (1440 * MICROS_PER_MINUTE)
-/* Days from 1970 to 2000, and from there to the years 1 and 10000. */
-#define DAY_OF_2000 10957
-#define FIRST_DAY (-730119)
-#define END_DAY 2921940
 
 static int64_t
 day_of_year(int64_t day)
 {
-	const int64_t year = bf_civil_from_days(day + DAY_OF_2000).year;
+	const int64_t year = bf_civil_from_days(day + BFI_DAY_OF_2000).year;
 
-	return day + DAY_OF_2000 - bf_days_from_civil(year, 1, 0);
+	return day + BFI_DAY_OF_2000 - bf_days_from_civil(year, 1, 0);
 }
 
 static int64_t
-months_later(BfCivil c, int64_t months)
+days_of_months(int64_t day, int64_t months)
 {
+	const BfCivil c = bf_civil_from_days(day + BFI_DAY_OF_2000);
 	const int64_t month = c.year * 12 + c.month - 1 + months;
 	const int64_t same =
 		bf_days_from_civil(bf_floor_div(month, 12), (int) bf_floor_mod(month, 12) + 1, c.day);
 	const int64_t last =
 		bf_days_from_civil(bf_floor_div(month + 1, 12), (int) bf_floor_mod(month + 1, 12) + 1, 0);
 
-	return (same < last ? same : last) - DAY_OF_2000;
+	return (same < last ? same : last) - BFI_DAY_OF_2000 - day;
 }
 
 /* A week belongs to the year of its Thursday. */
-static int64_t
-field_of_day(const BfExpr *e, int64_t day)
+int64_t
+bfi_calendar_field(BfCalendarField field, int64_t day)
 {
-	BfCivil c = bf_civil_from_days(day + DAY_OF_2000);
-	int64_t since_monday = (day - FIRST_DAY) % 7;
+	BfCivil c = bf_civil_from_days(day + BFI_DAY_OF_2000);
+	int64_t since_monday = (day - BFI_FIRST_DAY) % 7;
 
-	switch (e->low)
+	switch (field)
 	{
 		case BF_CALENDAR_YEAR: return c.year;
 		case BF_CALENDAR_QUARTER: return (c.month + 2) / 3;
@@ -52,11 +49,10 @@ field_of_day(const BfExpr *e, int64_t day)
 		case BF_CALENDAR_DOY: return day_of_year(day);
 		case BF_CALENDAR_WEEK: return (day_of_year(day - since_monday + 3) + 6) / 7;
 		case BF_CALENDAR_ISOYEAR:
-			return bf_civil_from_days(day - since_monday + 3 + DAY_OF_2000).year;
-		case BF_CALENDAR_DAYS_OF_MONTHS: return months_later(c, e->value.v.i) - day;
-		case BF_CALENDAR_YEAR_START: return bf_days_from_civil(c.year, 1, 1) - DAY_OF_2000;
+			return bf_civil_from_days(day - since_monday + 3 + BFI_DAY_OF_2000).year;
+		case BF_CALENDAR_YEAR_START: return bf_days_from_civil(c.year, 1, 1) - BFI_DAY_OF_2000;
 		case BF_CALENDAR_QUARTER_START:
-			return bf_days_from_civil(c.year, (c.month - 1) / 3 * 3 + 1, 1) - DAY_OF_2000;
+			return bf_days_from_civil(c.year, (c.month - 1) / 3 * 3 + 1, 1) - BFI_DAY_OF_2000;
 		case BF_CALENDAR_MONTH_START: return day - c.day + 1;
 		case BF_CALENDAR_WEEK_START: return day - since_monday;
 		default: return day;
@@ -68,22 +64,25 @@ static int64_t
 remembered(BfiNode *node, int64_t day)
 {
 	int32_t *slot = &node->days[(uint64_t) day % BFI_DAYS_KEPT * 2];
-	int32_t tag = (int32_t) (day - FIRST_DAY + 1);
+	int32_t tag = (int32_t) (day - BFI_FIRST_DAY + 1);
 
 	if (slot[0] != tag)
 	{
 		slot[0] = tag;
-		slot[1] = (int32_t) field_of_day(&node->expr, day);
+		slot[1] = (int32_t) (node->expr.low == BF_CALENDAR_DAYS_OF_MONTHS
+								 ? days_of_months(day, node->expr.value.v.i)
+								 : bfi_calendar_field((BfCalendarField) node->expr.low, day));
 	}
 	return slot[1];
 }
 
 BfStatus
-bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err)
+bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, const BfLane *y, int32_t n,
+					 BfError *err)
 {
 	BfCalendarField field = (BfCalendarField) node->expr.low;
 	bool of_days = node->expr.single;
-	int64_t unit = of_days ? 1 : MICROS_PER_DAY;
+	int64_t unit = of_days ? 1 : BFI_DAY_US;
 	int64_t *out = node->room.data;
 
 	BF_ASSERT(x->kind == BF_LANE_INT && (!of_days || field < BF_CALENDAR_HOUR));
@@ -94,13 +93,13 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 		int64_t v = x->data.ints[i];
 		uint64_t since;
 
-		if (v < FIRST_DAY * unit || v >= END_DAY * unit)
+		if (v < BFI_FIRST_DAY * unit || v >= BFI_END_DAY * unit)
 		{
 			if (bfi_gives_up(node, i))
 				BF_FAIL(err, BF_ERR_VALUE, "a date is out of range");
 			v = 0;
 		}
-		since = (uint64_t) (v - FIRST_DAY * unit);
+		since = (uint64_t) (v - BFI_FIRST_DAY * unit);
 		if (field == BF_CALENDAR_HOUR)
 			out[i] = (int64_t) (since / (60 * MICROS_PER_MINUTE) % 24);
 		else if (field == BF_CALENDAR_MINUTE)
@@ -109,9 +108,12 @@ bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfEr
 			out[i] = (int64_t) (since % MICROS_PER_MINUTE);
 		else
 		{
-			int64_t day = of_days ? v : (int64_t) (since / MICROS_PER_DAY) + FIRST_DAY;
+			int64_t day = of_days ? v : (int64_t) (since / BFI_DAY_US) + BFI_FIRST_DAY;
 
-			out[i] = field >= BF_CALENDAR_DAY_START ? day : remembered(node, day);
+			if (node->expr.n_args == 2)
+				out[i] = bfi_matters(node, i) ? days_of_months(day, (int32_t) y->data.ints[i]) : 0;
+			else
+				out[i] = field >= BF_CALENDAR_DAY_START ? day : remembered(node, day);
 		}
 	}
 	bf_kernels()->bounds(out, n, &node->lane.low, &node->lane.high);

@@ -18,7 +18,8 @@ typedef enum BfCalendarField
 	BF_CALENDAR_DOY,
 	BF_CALENDAR_WEEK, /* of ISO 8601, as is the next */
 	BF_CALENDAR_ISOYEAR,
-	/* The days until the same day value.v.i months later, or until that month's last. */
+	/* The days until the same day value.v.i months later, or until that month's last. A second
+	 * argument of 32 bits takes the place of that number. */
 	BF_CALENDAR_DAYS_OF_MONTHS,
 	/* The first day of a period, in days since 2000. */
 	BF_CALENDAR_YEAR_START,

@@ -37,6 +37,7 @@ static bool
 has_bytes(const BfExpr *e)
 {
 	return !e->value.is_null && (e->op == BF_OP_LIKE || e->op == BF_OP_IN || e->op == BF_OP_STEP ||
+								 (e->op == BF_OP_PRINT && e->value.v.view.len > 0) ||
 								 (e->op == BF_OP_CONST && e->kind == BF_LANE_BYTES));
 }
 
@@ -353,7 +354,7 @@ apply(BfProgram *p, BfiNode *node, const BfLane *x, const BfLane *y, BfError *er
 		case BF_OP_FLOOR: bfi_compute_floor(node, x, p->n); break;
 		case BF_OP_CONVERT: bfi_compute_convert(node, x, p->n); break;
 		case BF_OP_LENGTH: bfi_compute_length(node, x, p->n); break;
-		case BF_OP_CALENDAR: return bfi_compute_calendar(p->arena, node, x, p->n, err);
+		case BF_OP_CALENDAR: return bfi_compute_calendar(p->arena, node, x, y, p->n, err);
 		case BF_OP_EQUAL:
 		case BF_OP_LESS: bfi_compute_compare(node, x, y, p->n); break;
 		case BF_OP_LIKE: return bfi_compute_like(p->arena, node, x, p->n, err);
@@ -379,8 +380,13 @@ apply_text(BfProgram *p, BfiNode *node, const BfLane *const *args, BfError *err)
 
 		call.constants &= arg->op == BF_OP_CONST && !arg->value.is_null;
 	}
-	return (node->expr.op == BF_OP_TEXT ? bfi_compute_text : bfi_compute_numeric)(p->arena, node,
-																				  &call, err);
+	switch (node->expr.op)
+	{
+		case BF_OP_TEXT: return bfi_compute_text(p->arena, node, &call, err);
+		case BF_OP_PRINT: return bfi_compute_print(p->arena, node, &call, err);
+		case BF_OP_INTERVAL: return bfi_compute_interval(p->arena, node, &call, err);
+		default: return bfi_compute_numeric(p->arena, node, &call, err);
+	}
 }
 
 static BfStatus
@@ -408,7 +414,8 @@ compute(BfProgram *p, BfiNode *node, BfError *err)
 		return bfi_compute_json(p->arena, node,
 								e->n_args > 0 ? args[0] : p->inputs + e->json->first_input,
 								p->batch, p->n, err);
-	if (e->op == BF_OP_TEXT || e->op == BF_OP_NUMERIC)
+	if (e->op == BF_OP_TEXT || e->op == BF_OP_NUMERIC || e->op == BF_OP_PRINT ||
+		e->op == BF_OP_INTERVAL)
 		return apply_text(p, node, args, err);
 	BF_NEVER(err, e->n_args != 1 && e->n_args != 2);
 	return apply(p, node, args[0], args[e->n_args - 1], err);

@@ -38,6 +38,8 @@ typedef enum BfOp
 	BF_OP_CONVERT,	/* INT to FLOAT, TRUTH to INT */
 	BF_OP_LENGTH,	/* BYTES to INT: how many */
 	BF_OP_TEXT,		/* the function `low` of text.h */
+	BF_OP_PRINT,	/* the function `low` of print.h */
+	BF_OP_INTERVAL, /* the function `low` of interval.h */
 	BF_OP_JSON,		/* the call `json` (json.h) */
 	BF_OP_CALENDAR, /* the field `low` (calendar.h) of microseconds, or of days if `single` */
 	/* Of two of one kind, but TRUTH. */

@@ -11,6 +11,7 @@
 
 typedef struct BfiJsons BfiJsons;
 typedef struct BfiMemo BfiMemo;
+typedef struct BfiPrinted BfiPrinted;
 typedef struct BfiSet BfiSet;
 typedef struct BfiTexts BfiTexts;
 
@@ -26,7 +27,9 @@ typedef struct BfiNode
 	uint64_t *doubts;				  /* the program's; NULL: it is strict */
 	BfArena *results;				  /* NUMERIC */
 	BfiMemo *memo;					  /* CALL */
-	BfiTexts *texts;				  /* TEXT */
+	BfiTexts *texts;				  /* TEXT, PRINT */
+	BfiPrinted *printed;			  /* PRINT */
+	uint8_t *made;					  /* INTERVAL: the bytes of results */
 	BfiJsons *jsons;				  /* JSON */
 	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */
 	BfiSet *set;					  /* IN */
@@ -54,8 +57,8 @@ extern BfStatus
 bfi_compute_in(BfArena *a, BfiNode *node, const BfLane *x, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_compute_call(BfArena *a, BfiNode *node, const BfLane *const *args, int32_t n,
 								 BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, int32_t n,
-									 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_compute_calendar(BfArena *a, BfiNode *node, const BfLane *x, const BfLane *y,
+									 int32_t n, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfiTextCall
 {
@@ -71,6 +74,12 @@ bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *er
 extern BfStatus
 bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
 
+extern BfStatus
+bfi_compute_print(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
+
+extern BfStatus bfi_compute_interval(BfArena *a, BfiNode *node, const BfiTextCall *call,
+									 BfError *err) BF_MUST_CHECK;
+
 /* `documents` is a lane of texts, or the first member lane. */
 extern BfStatus bfi_compute_json(BfArena *a, BfiNode *node, const BfLane *documents, uint64_t batch,
 								 int32_t n, BfError *err) BF_MUST_CHECK;
@@ -81,6 +90,19 @@ extern void bfi_memo_trim(BfiMemo *m, size_t bytes_max);
 /* Rounded quotients of n numbers and a positive one. */
 extern void
 bfi_divide_by_constant(BfMath way, const int64_t *in, int64_t by, int32_t n, int64_t *out);
+
+/* Makes the node's lane NULL where one of the arguments is. */
+static inline void
+bfi_strict_validity(BfiNode *node, const BfLane *const *args, int32_t n_args, int32_t n)
+{
+	memset(node->room.valid, 0xff, sizeof node->room.valid);
+	for (int32_t i = 0; i < n_args; i++)
+	{
+		for (int32_t w = 0; args[i]->valid != NULL && w < bf_lane_words(n); w++)
+			node->room.valid[w] &= args[i]->valid[w];
+		node->lane.valid = args[i]->valid != NULL ? node->room.valid : node->lane.valid;
+	}
+}
 
 /* Is the row's result asked for, and not NULL? */
 static inline bool

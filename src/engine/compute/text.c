@@ -1,21 +1,16 @@
 /*
  * engine/compute/text.c: functions of texts; see text.h.
  *
- * A result that is a part of its text points into it. Other results are written one behind the
- * other, so that a pattern can search them as one. If the text comes from a dictionary and the
+ * A result that is a part of its text points into it. If the text comes from a dictionary and the
  * other arguments are constants, each entry is computed once, and the result has the same codes.
  */
 #include "engine/compute/text.h"
 
-#include "engine/compute/internal.h"
+#include "engine/compute/text_internal.h"
 #include "engine/regex/regex.h"
 #include "kernels/kernels.h"
 #include "vec/iso.h"
 
-#define ARGS_MAX 3
-#define BLOCK_BYTES_MIN ((size_t) 16 << 10)
-/* Beyond so many bytes of results a batch is better done row by row, which keeps none. */
-#define RESULT_BYTES_MAX ((size_t) 64 << 20)
 /* Comparisons of bytes that one match may take without a check for a cancel. */
 #define MATCH_STEPS_MAX 100000000
 /* A search for a regular expression can take many steps for each byte. */
@@ -25,18 +20,6 @@
 #define ENTRIES_MAX 131072
 #define HIGH_BITS UINT64_C(0x8080808080808080)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
-
-struct BfiTexts
-{
-	BfArena *arena; /* owned by the program's; has the bytes of results */
-	uint8_t *at;	/* the rest of its last block */
-	size_t left;
-	uint64_t batch; /* that flat results are of; 0: they are of entries */
-	BfBuffer *entries;
-	BfBuffer *pieces; /* of a result whose length is not known beforehand */
-	uint64_t input_epoch;
-	uint64_t epoch;
-};
 
 /* ---- characters ---- */
 
@@ -233,42 +216,6 @@ like_test(BfView text, BfView pattern, bool single, int64_t *out, BfError *err)
 
 /* ---- new texts ---- */
 
-/* Room for a result of at most n bytes at t->at. */
-static inline BfStatus
-reserve(BfiTexts *t, size_t n, BfError *err)
-{
-	size_t block;
-
-	if (BF_LIKELY(n <= t->left && t->at != NULL))
-		return BF_OK;
-	if (bf_arena_used(t->arena) + n > RESULT_BYTES_MAX)
-		BF_FAIL(err, BF_ERR_VALUE, "results are too large to be kept");
-	block = n + BLOCK_BYTES_MIN + bf_arena_used(t->arena);
-	BF_NEW_RAW(t->arena, t->at, block, err);
-	t->left = block;
-	return BF_OK;
-}
-
-/* The result ends there. */
-static inline BfView
-finish(BfiTexts *t, uint8_t *end)
-{
-	BfView result = {t->at, (uint32_t) (end - t->at)};
-
-	BF_ASSERT(result.len <= t->left);
-	t->at = end;
-	t->left -= result.len;
-	return result;
-}
-
-static inline uint8_t *
-put(uint8_t *to, BfView bytes)
-{
-	if (bytes.len > 0)
-		memcpy(to, bytes.ptr, bytes.len);
-	return to + bytes.len;
-}
-
 /* Flips the case of the 26 letters from `first` on. False: the text is not ASCII. */
 static inline bool
 flip_ascii(BfView text, uint8_t first, uint8_t *to)
@@ -301,7 +248,7 @@ map_characters(BfiTexts *t, BfView text, const uint8_t *table, BfView *out, BfEr
 {
 	uint8_t *to;
 
-	BF_TRY(reserve(t, (size_t) text.len * (BF_CASE_ENTRY_BYTES - 1), err));
+	BF_TRY(bfi_texts_reserve(t, (size_t) text.len * (BF_CASE_ENTRY_BYTES - 1), err));
 	to = t->at;
 	for (uint32_t i = 0, end; i < text.len; i = end)
 	{
@@ -326,7 +273,7 @@ map_characters(BfiTexts *t, BfView text, const uint8_t *table, BfView *out, BfEr
 			to += *entry;
 		}
 	}
-	*out = finish(t, to);
+	*out = bfi_texts_finish(t, to);
 	return BF_OK;
 }
 
@@ -334,10 +281,10 @@ static inline BfStatus
 change_case(BfiTexts *t, BfView text, BfView table, BfView *out, BfError *err)
 {
 	BF_ASSERT(table.len >= BF_CASE_HEAD_BYTES);
-	BF_TRY(reserve(t, text.len, err));
+	BF_TRY(bfi_texts_reserve(t, text.len, err));
 	if (*table.ptr == 0 || !flip_ascii(text, *table.ptr == BF_CASE_ASCII_LOWER ? 'A' : 'a', t->at))
 		return map_characters(t, text, table.ptr, out, err);
-	*out = finish(t, t->at + text.len);
+	*out = bfi_texts_finish(t, t->at + text.len);
 	return BF_OK;
 }
 
@@ -353,10 +300,38 @@ replace(BfiTexts *t, BfView text, BfView from, BfView by, BfView *out, BfError *
 		return BF_OK;
 	for (BfView rest = text; by.len > from.len && (at = find(rest, from)) >= 0; bytes += by.len)
 		rest = behind(rest, (uint32_t) at + from.len);
-	BF_TRY(reserve(t, bytes, err));
+	BF_TRY(bfi_texts_reserve(t, bytes, err));
 	for (to = t->at; (at = find(text, from)) >= 0; text = behind(text, (uint32_t) at + from.len))
-		to = put(put(to, head(text, (uint32_t) at)), by);
-	*out = finish(t, put(to, text));
+		to = bfi_text_put(bfi_text_put(to, head(text, (uint32_t) at)), by);
+	*out = bfi_texts_finish(t, bfi_text_put(to, text));
+	return BF_OK;
+}
+
+/* Takes 32 digits, with all of the usual hyphens or with none. */
+static BfStatus
+parse_uuid(BfiTexts *t, BfView text, BfView *out, BfError *err)
+{
+	/* Each value plus 1. Tests of ranges would be mispredicted for the digits of a digest. */
+	static const uint8_t hex_values[256] = {
+		['0'] = 1,	['1'] = 2,	['2'] = 3,	['3'] = 4,	['4'] = 5,	['5'] = 6,
+		['6'] = 7,	['7'] = 8,	['8'] = 9,	['9'] = 10, ['a'] = 11, ['b'] = 12,
+		['c'] = 13, ['d'] = 14, ['e'] = 15, ['f'] = 16, ['A'] = 11, ['B'] = 12,
+		['C'] = 13, ['D'] = 14, ['E'] = 15, ['F'] = 16};
+	const bool has_hyphens = text.len == 36;
+	const uint8_t *p = text.ptr;
+	bool is_usual = has_hyphens || text.len == 32;
+
+	BF_TRY(bfi_texts_reserve(t, 16, err));
+	for (int i = 0; is_usual && i < 16; i++, p += 2)
+	{
+		if (has_hyphens && i >= 4 && i <= 10 && i % 2 == 0)
+			is_usual = *p++ == '-';
+		is_usual &= hex_values[p[0]] != 0 && hex_values[p[1]] != 0;
+		t->at[i] = (uint8_t) ((hex_values[p[0]] - 1) * 16 + hex_values[p[1]] - 1);
+	}
+	if (!is_usual)
+		BF_FAIL(err, BF_ERR_VALUE, "a UUID is not in the usual form");
+	*out = bfi_texts_finish(t, t->at + 16);
 	return BF_OK;
 }
 
@@ -380,7 +355,7 @@ matched_part(const BfRegexSearch *s, int64_t number)
 static BfStatus
 add_piece(BfiTexts *t, BfView piece, BfError *err)
 {
-	if (t->pieces->len + piece.len > RESULT_BYTES_MAX)
+	if (t->pieces->len + piece.len > BFI_TEXT_RESULT_BYTES_MAX)
 		BF_FAIL(err, BF_ERR_VALUE, "results are too large to be kept");
 	return bf_buffer_append(t->pieces, piece.ptr, piece.len, err);
 }
@@ -421,8 +396,9 @@ replace_matches(BfiTexts *t, BfRegexSearch *s, BfView by, bool all, BfView *out,
 					  err));
 	}
 	BF_TRY(add_piece(t, behind(s->text, done), err));
-	BF_TRY(reserve(t, t->pieces->len, err));
-	*out = finish(t, put(t->at, (BfView){t->pieces->data, (uint32_t) t->pieces->len}));
+	BF_TRY(bfi_texts_reserve(t, t->pieces->len, err));
+	*out = bfi_texts_finish(
+		t, bfi_text_put(t->at, (BfView){t->pieces->data, (uint32_t) t->pieces->len}));
 	return BF_OK;
 }
 
@@ -517,10 +493,12 @@ compute_bytes(const BfExpr *e, BfiTexts *t, const BfCell *args, BfView *out, BfE
 			*out = trim(text, args[1].v.view, e->low == BF_TEXT_TRIM_LEFT);
 			return BF_OK;
 		case BF_TEXT_CASE: return change_case(t, text, args[1].v.view, out, err);
-		case BF_TEXT_CONCAT:
-			BF_TRY(reserve(t, (size_t) text.len + args[1].v.view.len, err));
-			*out = finish(t, put(put(t->at, text), args[1].v.view));
+		case BF_TEXT_LIMIT:
+			if (count_characters(text.ptr, text.len, e->single) > n)
+				break;
+			*out = text;
 			return BF_OK;
+		case BF_TEXT_UUID: return parse_uuid(t, text, out, err);
 		case BF_TEXT_REPLACE: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
 		default: return regex_bytes((BfTextFunction) e->low, t, args, out, err);
 	}
@@ -545,8 +523,23 @@ value_size(const BfExpr *e)
 	return e->kind == BF_LANE_INT ? sizeof(int64_t) : sizeof(BfView);
 }
 
-static void
-start_over(BfiTexts *t, uint64_t batch)
+BfStatus
+bfi_texts_prepare(BfArena *a, BfiNode *node, BfError *err)
+{
+	BfiTexts *t;
+
+	if (node->texts != NULL)
+		return BF_OK;
+	BF_NEW(a, t, 1, err);
+	BF_TRY(bf_arena_child(a, "results of text functions", SIZE_MAX, &t->arena, err));
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->entries, err));
+	BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->pieces, err));
+	node->texts = t;
+	return BF_OK;
+}
+
+void
+bfi_texts_start_over(BfiTexts *t, uint64_t batch)
 {
 	bf_arena_reset(t->arena);
 	t->at = NULL;
@@ -556,25 +549,58 @@ start_over(BfiTexts *t, uint64_t batch)
 	t->epoch = bf_lane_new_epoch();
 }
 
+/* Computes up to 64 entries from that one on, as the rows of a batch. */
+static BfStatus
+compute_batch_of_entries(BfiNode *node, const BfLane *x, const BfCell *cells, int32_t first,
+						 int32_t n, BfError *err)
+{
+	const uint64_t rows = UINT64_MAX >> (64 - n);
+	BfLane lanes[BF_EXPR_ARGS_MAX] = {{BF_LANE_BYTES, .data.views = x->data.views + first}};
+	const BfLane *args[BF_EXPR_ARGS_MAX] = {lanes};
+
+	for (int32_t i = 1; i < node->expr.n_args; i++)
+	{
+		lanes[i] = (BfLane){BF_LANE_BYTES, .data.views = &cells[i].v.view,
+							.codes = bf_lane_zeros()->data.raw};
+		args[i] = &lanes[i];
+	}
+	return bfi_text_batch(&node->expr, node->texts, &(BfiTextRows){args, &rows, n},
+						  (BfView *) (void *) node->texts->entries->data + first, err);
+}
+
+/* The result has its own copy of the codes, since those of the text change when more of its rows
+ * are computed. */
 static BfStatus
 compute_entries(BfiNode *node, const BfLane *x, BfCell *cells, int32_t n, BfError *err)
 {
 	BfiTexts *t = node->texts;
 	size_t size = value_size(&node->expr);
+	const bool in_batches = bfi_text_takes_batches(&node->expr);
 	int32_t done;
 
 	if (t->batch != 0 || t->input_epoch != x->epoch)
-		start_over(t, 0);
+		bfi_texts_start_over(t, 0);
 	t->input_epoch = x->epoch;
 	done = (int32_t) (t->entries->len / size);
 	if (done < x->n_entries)
 		BF_TRY(bf_buffer_reserve(t->entries, (size_t) (x->n_entries - done) * size, err));
-	for (; done < x->n_entries; done++, t->entries->len += size)
+	while (done < x->n_entries)
 	{
-		if (done % BF_BATCH_ROWS == 0)
+		const int32_t more = x->n_entries - done < 64 ? x->n_entries - done : 64;
+
+		if (done % BF_BATCH_ROWS < (in_batches ? 64 : 1))
 			BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
-		cells[0].v.view = x->data.views[done];
-		BF_TRY(compute_one(&node->expr, t, cells, t->entries->data, done, err));
+		if (in_batches)
+		{
+			BF_TRY(compute_batch_of_entries(node, x, cells, done, more, err));
+			done += more;
+		}
+		else
+		{
+			cells[0].v.view = x->data.views[done];
+			BF_TRY(compute_one(&node->expr, t, cells, t->entries->data, done++, err));
+		}
+		t->entries->len = (size_t) done * size;
 	}
 	if (node->expr.kind == BF_LANE_INT)
 	{
@@ -582,7 +608,7 @@ compute_entries(BfiNode *node, const BfLane *x, BfCell *cells, int32_t n, BfErro
 		return BF_OK;
 	}
 	node->lane.data.raw = t->entries->data;
-	node->lane.codes = x->codes;
+	node->lane.codes = memcpy(node->room.data, x->codes, (size_t) n * sizeof *x->codes);
 	node->lane.n_entries = done;
 	node->lane.epoch = t->epoch;
 	return BF_OK;
@@ -593,13 +619,18 @@ static BfStatus
 compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err)
 {
 	const BfExpr *e = &node->expr;
+	uint64_t rows[BF_VALIDITY_WORDS];
 
 	if (node->texts->batch != call->batch)
-		start_over(node->texts, call->batch);
+		bfi_texts_start_over(node->texts, call->batch);
 	memset(node->room.data, 0, (size_t) call->n * value_size(e));
 	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
-		for (uint64_t left = node->rows[w] & bf_lane_valid(&node->lane, w); left != 0;
-			 left &= left - 1)
+		rows[w] = node->rows[w] & bf_lane_valid(&node->lane, w);
+	if (bfi_text_takes_batches(e))
+		return bfi_text_batch(e, node->texts, &(BfiTextRows){call->args, rows, call->n},
+							  node->room.data, err);
+	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
+		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
 		{
 			int32_t row = w * 64 + __builtin_ctzll(left);
 			BfStatus status;
@@ -614,35 +645,38 @@ compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err
 	return BF_OK;
 }
 
+static void
+set_validity(BfiNode *node, const BfiTextCall *call)
+{
+	const BfExpr *e = &node->expr;
+	const bool joins = e->low == BF_TEXT_JOIN || e->low == BF_TEXT_JOIN_SOME;
+
+	bfi_strict_validity(node, call->args, joins ? 1 : e->n_args, call->n);
+	for (int32_t w = 0; e->low == BF_TEXT_JOIN_SOME && w < bf_lane_words(call->n); w++)
+	{
+		uint64_t some = 0;
+
+		for (int32_t i = 1; i < e->n_args; i++)
+			some |= bf_lane_valid(call->args[i], w);
+		node->room.valid[w] &= some;
+		node->lane.valid = node->room.valid;
+	}
+}
+
 BfStatus
 bfi_compute_text(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err)
 {
 	const BfLane *x = call->args[0];
-	BfCell cells[ARGS_MAX] = {{0}};
+	BfCell cells[BF_EXPR_ARGS_MAX] = {{0}};
 	bool by_entries =
 		call->constants && x->codes != NULL && x->n_entries > 0 && x->n_entries <= ENTRIES_MAX;
 	BfStatus status;
 
-	BF_ASSERT(node->expr.n_args <= ARGS_MAX && x->kind == BF_LANE_BYTES);
-	if (node->texts == NULL)
-	{
-		BfiTexts *t;
-
-		BF_NEW(a, t, 1, err);
-		BF_TRY(bf_arena_child(a, "results of text functions", SIZE_MAX, &t->arena, err));
-		BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->entries, err));
-		BF_TRY(bf_buffer_new(a, SIZE_MAX, &t->pieces, err));
-		node->texts = t;
-	}
-	memset(node->room.valid, 0xff, sizeof node->room.valid);
-	for (int32_t i = 0; i < node->expr.n_args; i++)
-	{
-		for (int32_t w = 0; call->args[i]->valid != NULL && w < bf_lane_words(call->n); w++)
-			node->room.valid[w] &= call->args[i]->valid[w];
-		node->lane.valid = call->args[i]->valid != NULL ? node->room.valid : node->lane.valid;
-		if (i > 0 && call->constants)
-			cells[i] = bf_lane_cell(call->args[i], 0);
-	}
+	BF_ASSERT(x->kind == BF_LANE_BYTES);
+	BF_TRY(bfi_texts_prepare(a, node, err));
+	set_validity(node, call);
+	for (int32_t i = 1; call->constants && i < node->expr.n_args; i++)
+		cells[i] = bf_lane_cell(call->args[i], 0);
 	status = by_entries ? compute_entries(node, x, cells, call->n, err) : BF_ERR_VALUE;
 	if (status == BF_ERR_VALUE)
 		status = compute_rows(node, call, cells, err);

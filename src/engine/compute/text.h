@@ -42,8 +42,13 @@ typedef enum BfTextFunction
 	BF_TEXT_SPLIT_PART,
 	BF_TEXT_TRIM_LEFT, /* of these characters, which are ASCII */
 	BF_TEXT_TRIM_RIGHT,
-	BF_TEXT_CASE, /* by a case table; UTF-8 only */
-	BF_TEXT_CONCAT,
+	BF_TEXT_CASE,	/* by a case table; UTF-8 only */
+	BF_TEXT_LIMIT,	/* the text, which must not have more characters */
+	BF_TEXT_CONCAT, /* of all arguments */
+	BF_TEXT_JOIN,	/* concat_ws: the text stands between those other arguments that are not NULL */
+	BF_TEXT_JOIN_SOME, /* the same, but NULL if all of them are */
+	BF_TEXT_MD5,
+	BF_TEXT_UUID, /* its 16 bytes */
 	BF_TEXT_REPLACE,
 	/* These functions take automata. This one gives the part with that number of the first match,
 	 * which is empty if there is no match. */

@@ -3,6 +3,8 @@
  */
 #include "engine/group/internal.h"
 
+#include "engine/compute/interval.h"
+
 /* The first failure is kept, and what follows it does nothing. */
 typedef struct Builder
 {
@@ -121,9 +123,12 @@ add_extreme(Builder *b, const BfCall *call, int32_t *folds)
 	const int flags = greatest ? BF_FOLD_DESCENDING : 0;
 
 	if (kind_of(b, call) == BF_LANE_BYTES)
-		folds[0] = add_pick(b, argument(b, call, 0),
-							flags | (call->collation == &bf_numeric_order ? BF_FOLD_LAST : 0),
-							call->collation);
+		folds[0] = add_pick(
+			b, argument(b, call, 0),
+			flags | (call->collation == &bf_numeric_order || call->collation == &bf_interval_order
+						 ? BF_FOLD_LAST
+						 : 0),
+			call->collation);
 	else
 		folds[0] = share_fold(b, greatest ? BF_FOLD_MAX : BF_FOLD_MIN, argument(b, call, 0));
 	if (call->n_lanes > 1)

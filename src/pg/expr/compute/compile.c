@@ -10,6 +10,7 @@
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/array.h"
+#include "utils/float.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
@@ -31,12 +32,22 @@ bifang_compiler_new(ScanState *node, bool may_call)
 
 	c->node = node;
 	c->may_call = may_call;
+	c->zone = session_timezone;
+	c->iso_dates = DateStyle == USE_ISO_DATES;
+	c->shortest_floats = extra_float_digits > 0;
 	b->arena = bifang_arena(CurrentMemoryContext, "expressions", BIFANG_ARENA_MAX_SCAN);
 	b->single_byte = GetDatabaseEncoding() != PG_UTF8;
 	BIFANG_CHECK(bf_program_new(b->arena, Max((size_t) work_mem * 1024, MEMO_BYTES_MIN),
 								&b->program, &b->err),
 				 &b->err);
 	return c;
+}
+
+bool
+bifang_compiler_is_current(const BifangCompiler *c)
+{
+	return c->zone == session_timezone && c->iso_dates == (DateStyle == USE_ISO_DATES) &&
+		   c->shortest_floats == (extra_float_digits > 0);
 }
 
 static BifangTerm
@@ -315,8 +326,10 @@ relabel(BifangCompiler *c, const RelabelType *e)
 static BifangTerm
 parsed(BifangCompiler *c, const CoerceViaIO *e)
 {
-	const BifangTerm t = bifang_term_parsed(c, e);
+	BifangTerm t = bifang_term_parsed(c, e);
 
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_text_cast(c, e);
 	return t.expr != BF_EXPR_NONE ? t : bifang_term_parsed_time(c, e);
 }
 

@@ -46,13 +46,18 @@ typedef struct BifangCompiler
 	List *trees;
 	List *jsons; /* the operations on documents that were compiled */
 	bool may_call;
-	bool parses_times; /* a call casts a member to a time */
+	bool parses_times;		  /* a call casts a member to a time */
+	const struct pg_tz *zone; /* the settings that the program has built in */
+	bool iso_dates;
+	bool shortest_floats;
 	List *calls;
 	BifangParts *parts; /* of the expression that is being compiled; else NULL */
 } BifangCompiler;
 
 /* In the current context. */
 extern BifangCompiler *bifang_compiler_new(ScanState *node, bool may_call);
+/* Are the session's settings still those of the program? */
+extern bool bifang_compiler_is_current(const BifangCompiler *c);
 extern BifangTerm bifang_compile(BifangCompiler *c, Expr *e);
 /* A jsonb as its text, if it is taken from a column that stands as members or as text. */
 extern BifangTerm bifang_compile_as_text(BifangCompiler *c, Expr *jsonb);
@@ -68,7 +73,7 @@ bifang_compile_lanes(BifangCompiler *c, BifangTerm t, const BifangField *f, int3
 /* Values that stand for others as keys. They are computed for every row without fail. */
 typedef enum BifangSurrogate
 {
-	BIFANG_SURROGATE_KEY, /* equal for equal values; of a float or a numeric in their order too */
+	BIFANG_SURROGATE_KEY, /* equal for equal values; in their order too, but for jsonb */
 	BIFANG_SURROGATE_HASH /* of a numeric: an INT that is equal for equal values */
 } BifangSurrogate;
 

@@ -14,8 +14,10 @@
 #include "pgtime.h"
 
 #include "engine/build/decimals.h"
+#include "engine/build/intervals.h"
+#include "engine/build/prints.h"
 #include "engine/build/texts.h"
-#include "engine/build/times.h"
+#include "engine/compute/interval.h"
 #include "pg/expr/nodes.h"
 
 #define BIFANG_NO_TERM ((BifangTerm){.expr = BF_EXPR_NONE})
@@ -67,6 +69,8 @@ extern BifangTerm bifang_term_number_function(BifangCompiler *c, Oid funcid, Lis
 extern BifangTerm bifang_term_cast(BifangCompiler *c, const FuncExpr *e);
 extern BifangTerm
 bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
+/* Of a value that is cast to a text, or of a text that is read as a UUID. */
+extern BifangTerm bifang_term_text_cast(BifangCompiler *c, const CoerceViaIO *e);
 /* Of a text that is read as a date or a timestamp. */
 extern BifangTerm bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e);
 extern BifangTerm bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args);

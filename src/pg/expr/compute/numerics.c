@@ -58,6 +58,8 @@ bifang_compile_surrogate(BifangCompiler *c, const Var *column, BifangSurrogate h
 
 	if (t.form.type == JSONBOID)
 		e = (BfExpr){BF_OP_JSON, BF_LANE_BYTES, 1, {t.expr}, .json = &key_of_jsonb};
+	else if (t.form.type == INTERVALOID)
+		e = (BfExpr){BF_OP_INTERVAL, BF_LANE_BYTES, 1, {t.expr}, .low = BF_INTERVAL_KEY};
 	else if (t.form.kind == BF_LANE_FLOAT)
 		e = (BfExpr){BF_OP_MATH, BF_LANE_FLOAT, 2, {t.expr, t.expr}, .low = BF_MATH_CANONICAL};
 	else if (how == BIFANG_SURROGATE_HASH)

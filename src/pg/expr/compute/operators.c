@@ -74,6 +74,9 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 		return bf_emit_relation(c->builder, op,
 								bifang_term_numeric(c, BF_NUMERIC_COMPARE, x, y).expr,
 								bf_emit_int(c->builder, 0));
+	if (x.form.type == INTERVALOID && y.form.type == INTERVALOID)
+		return bf_emit_relation(c->builder, op, bf_emit_interval_span(c->builder, x.expr),
+								bf_emit_interval_span(c->builder, y.expr));
 	widen_time(c, &x, y);
 	widen_time(c, &y, x);
 	if (x.form.kind != y.form.kind || (x.form.type != y.form.type && !numbers) ||

@@ -4,6 +4,7 @@
 #include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
+#include "common/md5.h"
 #include "common/string.h"
 #include "mb/pg_wchar.h"
 #include "nodes/nodeFuncs.h"
@@ -33,7 +34,6 @@ static const struct
 	{F_LEFT, BF_TEXT_LEFT},
 	{F_RIGHT, BF_TEXT_RIGHT},
 	{F_SPLIT_PART, BF_TEXT_SPLIT_PART, true},
-	{F_TEXTCAT, BF_TEXT_CONCAT},
 	{F_REPLACE, BF_TEXT_REPLACE, true},
 };
 
@@ -87,44 +87,95 @@ trim(BifangCompiler *c, List *args, bool left, bool right)
 	return bf_emit_trim(c->builder, argument(c, args, 0), set, left, right);
 }
 
-/* concat() of texts, which leaves out those that are NULL. */
+/* ---- casts and concatenation ---- */
+
+/* The text that the type's output function makes of a value. */
 static int32
-concatenation(BifangCompiler *c, List *args)
+printed(BifangCompiler *c, Expr *e)
 {
-	int32 all = BF_EXPR_NONE;
+	const BifangTerm t = bifang_compile(c, e);
+	const Const *k = bifang_constant(e);
+	BfBuilder *b = c->builder;
 
-	for (int i = 0; i < list_length(args); i++)
+	if (k != NULL && k->consttype == UNKNOWNOID)
+		return bf_emit_bytes(b, view_of(DatumGetCString(k->constvalue)));
+	switch (t.form.type)
 	{
-		const Oid type = exprType(list_nth(args, i));
-		const Const *k = bifang_constant(list_nth(args, i));
-		int32 text = type == TEXTOID || type == VARCHAROID ? argument(c, args, i) : BF_EXPR_NONE;
-
-		if (k != NULL && type == UNKNOWNOID)
-			text = bf_emit_bytes(c->builder, view_of(DatumGetCString(k->constvalue)));
-		else if (k == NULL)
-			text =
-				bf_emit_if(c->builder, BF_LANE_BYTES, bf_emit_test(c->builder, BF_OP_IS_NULL, text),
-						   bf_emit_bytes(c->builder, view_of("")), text);
-		all = i == 0 ? text : bf_emit_text(c->builder, BF_TEXT_CONCAT, (int32[]){all, text}, 2);
+		case TEXTOID:
+		case VARCHAROID:
+		case BPCHAROID: return t.expr;
+		case BOOLOID: return bf_emit_boolean_text(b, t.expr, true);
+		case INT2OID:
+		case INT4OID:
+		case INT8OID:
+		case NUMERICOID: return bf_emit_decimal_text(b, bifang_scaled(t));
+		case FLOAT4OID:
+		case FLOAT8OID:
+			return c->shortest_floats ? bf_emit_float_text(b, t.expr, t.form.type == FLOAT4OID)
+									  : BF_EXPR_NONE;
+		case UUIDOID: return bf_emit_uuid_text(b, t.expr);
+		case DATEOID: return c->iso_dates ? bf_emit_date_text(b, t.expr) : BF_EXPR_NONE;
+		case TIMESTAMPOID:
+			return c->iso_dates ? bf_emit_timestamp_text(b, t.expr, NULL) : BF_EXPR_NONE;
+		case TIMESTAMPTZOID:
+			return c->iso_dates ? bf_emit_timestamp_text(b, t.expr, bifang_zone_rules(c->zone))
+								: BF_EXPR_NONE;
+		default: return BF_EXPR_NONE;
 	}
-	return all;
 }
 
-/* An explicit cast to varchar(n) cuts the text off. */
+BifangTerm
+bifang_term_text_cast(BifangCompiler *c, const CoerceViaIO *e)
+{
+	BifangTerm t = {BF_EXPR_NONE, bifang_form(e->resulttype, -1)};
+
+	if (e->resulttype == TEXTOID || e->resulttype == VARCHAROID)
+		t.expr = printed(c, e->arg);
+	else if (e->resulttype == UUIDOID && bifang_type_of(e->arg) == TEXTOID)
+		t.expr = bf_emit_text(c->builder, BF_TEXT_UUID, (int32[]){printed(c, e->arg)}, 1);
+	return t;
+}
+
+static int32
+concatenation(BifangCompiler *c, List *args, bool has_separator)
+{
+	int32 *texts = palloc(list_length(args) * sizeof *texts);
+
+	for (int i = 0; i < list_length(args); i++)
+		texts[i] = printed(c, list_nth(args, i));
+	return bf_emit_joined(c->builder, texts, list_length(args), has_separator);
+}
+
+/* An explicit cast to varchar(n) cuts the text off. An assignment leaves a long one to the server.
+ */
 static BifangTerm
 cast_to_length(BifangCompiler *c, List *args)
 {
-	const Const *typmod = bifang_constant(lsecond(args));
 	const Const *is_explicit = bifang_constant(lthird(args));
 	int32 operands[2];
+	int64 typmod;
 
-	if (typmod == NULL || DatumGetInt32(typmod->constvalue) < VARHDRSZ || is_explicit == NULL ||
-		!DatumGetBool(is_explicit->constvalue))
+	if (!bifang_integer_of(lsecond(args), &typmod) || typmod < VARHDRSZ || is_explicit == NULL)
 		return BIFANG_NO_TERM;
 	operands[0] = argument(c, args, 0);
-	operands[1] = bf_emit_int(c->builder, DatumGetInt32(typmod->constvalue) - VARHDRSZ);
-	return (BifangTerm){bf_emit_text(c->builder, BF_TEXT_LEFT, operands, 2),
-						bifang_form(VARCHAROID, -1)};
+	operands[1] = bf_emit_int(c->builder, typmod - VARHDRSZ);
+	return (BifangTerm){
+		bf_emit_text(c->builder,
+					 DatumGetBool(is_explicit->constvalue) ? BF_TEXT_LEFT : BF_TEXT_LIMIT, operands,
+					 2),
+		bifang_form(VARCHAROID, -1)};
+}
+
+/* The server refuses it where OpenSSL runs in FIPS mode. */
+static int32
+md5(BifangCompiler *c, List *args)
+{
+	char digits[MD5_PASSWD_LEN];
+	const char *why;
+
+	return pg_md5_hash("", 0, digits, &why)
+			   ? bf_emit_text(c->builder, BF_TEXT_MD5, (int32[]){argument(c, args, 0)}, 1)
+			   : BF_EXPR_NONE;
 }
 
 /* ---- patterns ---- */
@@ -227,7 +278,17 @@ bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collati
 			text = change_case(c, argument(c, args, 0), collation,
 							   funcid == F_UPPER_TEXT ? BIFANG_CASE_UPPER : BIFANG_CASE_LOWER);
 			break;
-		case F_CONCAT: text = concatenation(c, args); break;
+		case F_TEXTCAT:
+			text = bf_emit_concat(c->builder, argument(c, args, 0), argument(c, args, 1));
+			break;
+		case F_CONCAT:
+		case F_CONCAT_WS: text = concatenation(c, args, funcid == F_CONCAT_WS); break;
+		case F_MD5_TEXT:
+		case F_MD5_BYTEA: text = md5(c, args); break;
+		case F_TEXT_BOOL:
+			text = bf_emit_boolean_text(c->builder, argument(c, args, 0), false);
+			break;
+		case F_TEXT_BPCHAR: text = trim(c, args, false, true); break;
 		case F_VARCHAR_VARCHAR_INT4_BOOL: return cast_to_length(c, args);
 		case F_BTRIM_TEXT:
 		case F_BTRIM_TEXT_TEXT: text = trim(c, args, true, true); break;

@@ -15,6 +15,10 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
+StaticAssertDecl(sizeof(Interval) == sizeof(BfInterval) &&
+					 offsetof(Interval, day) == offsetof(BfInterval, days),
+				 "the core has the server's intervals");
+
 static const BfDatePart *
 unit_of(const Expr *e)
 {
@@ -70,27 +74,23 @@ bins_are_right(void)
 												 TimestampGetDatum(0), TimestampGetDatum(2))) == 0;
 }
 
-static bool
-constant_interval(const Expr *e, BfTimeInterval *out)
-{
-	const Const *k = bifang_constant(e);
-	const Interval *v = k == NULL ? NULL : DatumGetIntervalP(k->constvalue);
-
-	if (v != NULL)
-		*out = (BfTimeInterval){v->month, v->day, v->time};
-	return v != NULL && bf_interval_is_moderate(*out);
-}
-
 static int32
 binned(BifangCompiler *c, List *args)
 {
-	BfTimeInterval v;
-	const int64 stride =
-		constant_interval(linitial(args), &v) && v.months == 0 ? v.days * USECS_PER_DAY + v.us : 0;
-
-	if (stride <= 0 || !bins_are_right())
+	if (!bins_are_right())
 		return BF_EXPR_NONE;
-	return bf_emit_binned(c->builder, stride, operand(c, lsecond(args)), operand(c, lthird(args)));
+	return bf_emit_binned(c->builder, operand(c, linitial(args)), operand(c, lsecond(args)),
+						  operand(c, lthird(args)));
+}
+
+static int32
+rounded(BifangCompiler *c, List *args)
+{
+	int64 digits;
+
+	if (!bifang_integer_of(lsecond(args), &digits))
+		return BF_EXPR_NONE;
+	return bf_emit_rounded_time(c->builder, operand(c, linitial(args)), (int) digits);
 }
 
 /* ---- arithmetic ---- */
@@ -101,92 +101,101 @@ finite_date(BifangCompiler *c, Expr *date)
 	return bf_emit_finite_date(c->builder, operand(c, date));
 }
 
-/* The whole number that a double was cast from. */
+/* A factor of an interval: the whole number that a double was cast from, or else the double. */
 static int32
-whole_factor(BifangCompiler *c, Expr *e)
+factor(BifangCompiler *c, Expr *e)
 {
 	const Oid cast = bifang_function_of(e);
-	BifangTerm t;
+	const double constant =
+		bifang_constant(e) == NULL ? 0.5 : DatumGetFloat8(((Const *) e)->constvalue);
+	BifangTerm t = BIFANG_NO_TERM;
 
-	if (cast != F_FLOAT8_INT2 && cast != F_FLOAT8_INT4 && cast != F_FLOAT8_INT8 &&
-		cast != F_FLOAT8_NUMERIC)
-		return BF_EXPR_NONE;
-	t = bifang_compile(c, linitial(bifang_arguments_of(e)));
-	return bifang_term_is_exact(t) && t.form.scale == 0 ? t.expr : BF_EXPR_NONE;
+	if (constant >= PG_INT32_MIN && constant <= PG_INT32_MAX && constant == (int32) constant)
+		return bf_emit_int(c->builder, (int32) constant);
+	if (cast == F_FLOAT8_INT2 || cast == F_FLOAT8_INT4 || cast == F_FLOAT8_INT8 ||
+		cast == F_FLOAT8_NUMERIC)
+		t = bifang_compile(c, linitial(bifang_arguments_of(e)));
+	return t.expr != BF_EXPR_NONE && bifang_term_is_exact(t) && t.form.scale == 0 ? t.expr
+																				  : operand(c, e);
 }
 
-/* The interval is a constant, or a whole multiple of a constant without months. */
 static int32
-plus_interval(BifangCompiler *c, List *args, int sign)
+plus_interval(BifangCompiler *c, List *args, BfOp op)
 {
-	const Oid funcid = bifang_function_of(lsecond(args));
-	List *factors = bifang_arguments_of(lsecond(args));
-	const bool multiple = funcid == F_INTERVAL_MUL || funcid == F_MUL_D_INTERVAL;
-	const int at = funcid == F_MUL_D_INTERVAL;
-	BfTimeInterval v;
-	int32 factor;
-	int32 time;
+	int32 time = operand(c, linitial(args));
 
-	if (!constant_interval(multiple ? list_nth(factors, at) : lsecond(args), &v) ||
-		(multiple && v.months != 0))
-		return BF_EXPR_NONE;
-	factor = multiple ? whole_factor(c, list_nth(factors, 1 - at)) : BF_EXPR_NONE;
-	time = operand(c, linitial(args));
-	time = type_of(linitial(args)) == DATEOID ? bf_emit_midnight(c->builder, time)
-											  : bf_emit_finite(c->builder, time);
-	return bf_emit_plus_interval(c->builder, time, zone_of(linitial(args)),
-								 (BfTimeInterval){v.months * sign, v.days * sign, v.us * sign},
-								 multiple ? &factor : NULL);
+	if (type_of(linitial(args)) == DATEOID)
+		time = bf_emit_midnight(c->builder, time);
+	return bf_emit_plus_interval(c->builder, op, time, zone_of(linitial(args)),
+								 operand(c, lsecond(args)));
+}
+
+static int32
+new_interval(BifangCompiler *c, Oid funcid, List *args)
+{
+	BfBuilder *b = c->builder;
+	int32 x[BF_INTERVAL_FIELDS];
+
+	if (funcid == F_INTERVAL_MUL || funcid == F_MUL_D_INTERVAL)
+		return bf_emit_interval_product(b, operand(c, list_nth(args, funcid != F_INTERVAL_MUL)),
+										factor(c, list_nth(args, funcid == F_INTERVAL_MUL)));
+	for (int i = 0; i < list_length(args); i++)
+		x[i] = operand(c, list_nth(args, i));
+	switch (funcid)
+	{
+		case F_MAKE_INTERVAL: return bf_emit_interval(b, x);
+		case F_INTERVAL_UM: return bf_emit_interval_product(b, x[0], bf_emit_int(b, -1));
+		case F_INTERVAL_PL: return bf_emit_interval_sum(b, BF_OP_ADD, x[0], x[1]);
+		case F_INTERVAL_MI: return bf_emit_interval_sum(b, BF_OP_SUBTRACT, x[0], x[1]);
+		default: return bf_emit_interval_between(b, x[0], x[1]);
+	}
 }
 
 /* ---- fields ---- */
 
 static BifangTerm
-epoch_of(BifangCompiler *c, Expr *e)
-{
-	const Oid funcid = bifang_function_of(e);
-	List *args = bifang_arguments_of(e);
-	int32 x;
-
-	if (type_of(e) == DATEOID)
-		return (BifangTerm){bf_emit_epoch_of_date(c->builder, operand(c, e)),
-							bifang_form_numeric(0)};
-	if (type_of(e) != INTERVALOID)
-		x = bf_emit_epoch_of_time(c->builder, operand(c, e));
-	else if (funcid == F_TIMESTAMP_MI || funcid == F_TIMESTAMPTZ_MI)
-	{
-		x = bf_emit_finite(c->builder, operand(c, linitial(args)));
-		x = bf_emit_difference(c->builder, x,
-							   bf_emit_finite(c->builder, operand(c, lsecond(args))));
-	}
-	else
-		return BIFANG_NO_TERM;
-	return (BifangTerm){x, bifang_form_numeric(BF_MICROS_SCALE)};
-}
-
-static BifangTerm
 extracted(BifangCompiler *c, List *args)
 {
 	const BfDatePart *u = unit_of(linitial(args));
-	const Oid type = type_of(lsecond(args));
+	Expr *e = lsecond(args);
+	const bool of_date = type_of(e) == DATEOID;
+	int32 x;
 
-	if (u != NULL && u->field < 0)
-		return epoch_of(c, lsecond(args));
-	if (u == NULL || type == INTERVALOID || (type == DATEOID && u->field >= BF_CALENDAR_HOUR))
+	if (u == NULL || (of_date && u->field >= BF_CALENDAR_HOUR))
 		return BIFANG_NO_TERM;
+	if (type_of(e) == INTERVALOID)
+		x = bf_emit_interval_field(c->builder, operand(c, e), u);
+	else if (u->field >= 0)
+		x = bf_emit_calendar(c->builder, local_time(c, e), u->field, of_date);
+	else
+		x = (of_date ? bf_emit_epoch_of_date : bf_emit_epoch_of_time)(c->builder, operand(c, e));
 	return (BifangTerm){
-		bf_emit_calendar(c->builder, local_time(c, lsecond(args)), u->field, type == DATEOID),
-		bifang_form_numeric(u->field == BF_CALENDAR_MICROSECOND ? BF_MICROS_SCALE : 0)};
+		x, bifang_form_numeric(!of_date && (u->field < 0 || u->field == BF_CALENDAR_MICROSECOND)
+								   ? BF_MICROS_SCALE
+								   : 0)};
 }
 
 static int32
 date_part(BifangCompiler *c, List *args)
 {
 	const BifangTerm t = extracted(c, args);
+	const bool is_epoch = t.form.scale > 0 && unit_of(linitial(args))->field < 0;
 
 	if (t.form.scale == 0)
 		return bf_emit_as_float(c->builder, t.expr, false);
-	return bf_emit_seconds(c->builder, t.expr, unit_of(linitial(args))->field < 0);
+	if (is_epoch && type_of(lsecond(args)) == INTERVALOID)
+		return bf_emit_interval_seconds(c->builder, operand(c, lsecond(args)));
+	return bf_emit_seconds(c->builder, t.expr, is_epoch);
+}
+
+static int32
+formatted(BifangCompiler *c, List *args)
+{
+	const char *format = bifang_constant_text(lsecond(args));
+
+	return format == NULL
+			   ? BF_EXPR_NONE
+			   : bf_emit_formatted_time(c->builder, local_time(c, linitial(args)), format);
 }
 
 /* ---- functions ---- */
@@ -219,6 +228,11 @@ time_function(BifangCompiler *c, Oid funcid, List *args)
 		case F_TIMEZONE_TEXT_TIMESTAMPTZ: return in_named_zone(c, funcid, args);
 		case F_DATE_BIN_INTERVAL_TIMESTAMP_TIMESTAMP:
 		case F_DATE_BIN_INTERVAL_TIMESTAMPTZ_TIMESTAMPTZ: return binned(c, args);
+		case F_TIMESTAMP_TIMESTAMP_INT4:
+		case F_TIMESTAMPTZ_TIMESTAMPTZ_INT4: return rounded(c, args);
+		case F_TO_CHAR_TIMESTAMP_TEXT:
+		case F_TO_CHAR_TIMESTAMPTZ_TEXT: return formatted(c, args);
+		case F_DATE_PART_TEXT_INTERVAL:
 		case F_DATE_PART_TEXT_TIMESTAMP:
 		case F_DATE_PART_TEXT_TIMESTAMPTZ: return date_part(c, args);
 		case F_TO_TIMESTAMP_FLOAT8:
@@ -235,10 +249,18 @@ time_function(BifangCompiler *c, Oid funcid, List *args)
 									   get_func_rettype(funcid));
 		case F_DATE_PL_INTERVAL:
 		case F_TIMESTAMP_PL_INTERVAL:
-		case F_TIMESTAMPTZ_PL_INTERVAL: return plus_interval(c, args, 1);
+		case F_TIMESTAMPTZ_PL_INTERVAL: return plus_interval(c, args, BF_OP_ADD);
 		case F_DATE_MI_INTERVAL:
 		case F_TIMESTAMP_MI_INTERVAL:
-		case F_TIMESTAMPTZ_MI_INTERVAL: return plus_interval(c, args, -1);
+		case F_TIMESTAMPTZ_MI_INTERVAL: return plus_interval(c, args, BF_OP_SUBTRACT);
+		case F_TIMESTAMP_MI:
+		case F_TIMESTAMPTZ_MI:
+		case F_INTERVAL_PL:
+		case F_INTERVAL_MI:
+		case F_INTERVAL_UM:
+		case F_INTERVAL_MUL:
+		case F_MUL_D_INTERVAL:
+		case F_MAKE_INTERVAL: return new_interval(c, funcid, args);
 		case F_DATE_PLI:
 		case F_DATE_MII:
 			x = finite_date(c, linitial(args));

@@ -27,7 +27,6 @@ struct BifangSieve
 	int rest;
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
-	const pg_tz *zone;		  /* the session's, which the program has built in */
 	int32 condition;
 	bool complete;	/* that is all of the node's */
 	int first_left; /* of the conditions, from 1; 0: none */
@@ -81,7 +80,6 @@ prepare(BifangSieve *v)
 	v->compiler->trees = trees_of(v, clauses);
 	while (n > 0 && predicate_suffices(plan, list_nth(clauses, n - 1)))
 		n--;
-	v->zone = session_timezone;
 	v->condition = BF_EXPR_NONE;
 	for (int i = 0; i < n && v->first_left == 0; i++)
 	{
@@ -113,7 +111,7 @@ bifang_sieve_batch(BifangSieve *v)
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
-	if (v->lanes == NULL || v->zone != session_timezone ||
+	if (v->lanes == NULL || !bifang_compiler_is_current(v->compiler) ||
 		!bifang_lanes_narrow(v->lanes, v->condition))
 		return false;
 	if (v->complete || n - bf_batch_n(bifang_scan_batch(v->scan)) >= n / DROPS_ONE_OF)

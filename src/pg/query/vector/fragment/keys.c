@@ -9,6 +9,7 @@
 #include "utils/typcache.h"
 #include "utils/varlena.h"
 
+#include "engine/compute/interval.h"
 #include "pg/expr/json/use.h"
 
 typedef struct Collation
@@ -49,7 +50,7 @@ operators_of(const BifangRowKey *key)
 static bool
 has_equality(const BifangRowKey *key, const BifangForm *form)
 {
-	return form->type == NUMERICOID || form->kind == BF_LANE_FLOAT ||
+	return form->type == NUMERICOID || form->type == INTERVALOID || form->kind == BF_LANE_FLOAT ||
 		   bifang_equal_by_bits(form, (Node *) key->expr, key->collation);
 }
 
@@ -105,7 +106,8 @@ bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 {
 	const BifangField *field = bifang_fragment_field(f, var);
 
-	if (field->form.kind == BF_LANE_FLOAT || is_general(field) || field->form.type == JSONBOID)
+	if (field->form.kind == BF_LANE_FLOAT || is_general(field) || field->form.type == JSONBOID ||
+		field->form.type == INTERVALOID)
 		return lappend_int(lanes, bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY));
 	lanes = lappend_int(lanes, field->lane);
 	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, field->lane + 1) : lanes;
@@ -161,6 +163,8 @@ bifang_collation_of(const BifangField *field, Oid collation)
 
 	if (is_general(field))
 		return &bf_numeric_order;
+	if (field->form.type == INTERVALOID)
+		return &bf_interval_order;
 	if (field->form.kind != BF_LANE_BYTES || bifang_form_orders(&field->form, collation))
 		return NULL;
 	c = palloc(sizeof *c);
@@ -183,7 +187,7 @@ bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, 
 	const BifangField *field = bifang_fragment_field(f, var);
 	BfSortKey lane = {field->lane, bifang_row_key_descends(key), key->nulls_first};
 
-	if (is_general(field))
+	if (is_general(field) || field->form.type == INTERVALOID)
 		lane.lane = bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY);
 	else
 		lane.collation = bifang_collation_of(field, key->collation);

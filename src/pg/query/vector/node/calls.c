@@ -73,14 +73,15 @@ takes_its_type(const BifangCall *call)
 												!has_unbounded_column(linitial(call->args), NULL)));
 		case BF_CALL_MIN:
 		case BF_CALL_MAX:
-			return form.type == NUMERICOID || bifang_form_equates(&form, call->collation) ||
+			return form.type == NUMERICOID || form.type == INTERVALOID ||
+				   bifang_form_equates(&form, call->collation) ||
 				   (form.type == BPCHAROID &&
 					bifang_equal_by_bits(&form, linitial(call->args), call->collation));
 		case BF_CALL_BIT_AND:
 		case BF_CALL_BIT_OR:
 		case BF_CALL_BIT_XOR: return bifang_is_integer(form.type);
 		case BF_CALL_MODE:
-			return form.kind != BF_LANE_FLOAT &&
+			return form.kind != BF_LANE_FLOAT && form.type != INTERVALOID &&
 				   (form.type != NUMERICOID || exprTypmod(linitial(call->args)) >= 0);
 		case BF_CALL_ARRAY:
 			return get_element_type(call->type) == bifang_type_of(linitial(call->args)) &&

@@ -177,7 +177,8 @@ shows_ties(const BifangFragment *f, const Expr *var, bool is_key)
 {
 	const BifangField *field = bifang_fragment_field(f, var);
 
-	return field->ragged || (field->form.type == NUMERICOID && field->form.kind == BF_LANE_BYTES) ||
+	return field->ragged || field->form.type == INTERVALOID ||
+		   (field->form.type == NUMERICOID && field->form.kind == BF_LANE_BYTES) ||
 		   (is_key && (field->form.kind == BF_LANE_FLOAT || field->form.type == JSONBOID));
 }
 

@@ -188,7 +188,8 @@ add_extreme(BifangCalls *all, const BifangCall *call, Expr *var)
 	if (bifang_fragment_field(all->input, var)->ragged)
 		var = bifang_fragment_extend(all->input, general(var));
 	field = bifang_fragment_field(all->input, var);
-	if (OidIsValid(call->collation) || field->form.type == NUMERICOID)
+	if (OidIsValid(call->collation) || field->form.type == NUMERICOID ||
+		field->form.type == INTERVALOID)
 		how.collation = bifang_collation_of(field, call->collation);
 	how.descending = call->kind == BF_CALL_MODE && bifang_row_key_descends(linitial(call->order));
 	return bifang_calls_pick(all, how, var);
