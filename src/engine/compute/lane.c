@@ -66,16 +66,14 @@ bf_lane_ones(void)
 BfCell
 bf_lane_cell(const BfLane *l, int32_t row)
 {
-	BfCell cell = {.is_null = !bf_valid(l->valid, row)};
+	const bool is_null = !bf_valid(l->valid, row);
 
 	BF_ASSERT(l->kind != BF_LANE_TRUTH);
 	if (l->kind == BF_LANE_BYTES)
-		cell.v.view = bf_lane_view(l, row);
-	else if (l->kind == BF_LANE_FLOAT)
-		cell.v.f = l->data.floats[row];
-	else
-		cell.v.i = l->data.ints[row];
-	return cell;
+		return (BfCell){is_null, .v.view = bf_lane_view(l, row)};
+	if (l->kind == BF_LANE_FLOAT)
+		return (BfCell){is_null, .v.f = l->data.floats[row]};
+	return (BfCell){is_null, .v.i = l->data.ints[row]};
 }
 
 void

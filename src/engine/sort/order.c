@@ -12,9 +12,7 @@
 #include "engine/sort/radix.h"
 #include "kernels/kernels.h"
 
-#define WORD_TEXT_BYTES 7
-/* Texts that are alike for longer, and few texts, are compared. */
-#define TEXT_DEPTH_MAX 70
+/* So few texts are compared. */
 #define COMPARED_MAX 8
 /* So many entries are ranked even for a later key, which few rows may need. */
 #define RANKED_ENTRIES_MAX 256
@@ -180,25 +178,13 @@ compare_texts(BfOrderer *o, const Field *f, Range r, BfError *err)
 	return BF_OK;
 }
 
-/* Seven bytes, and how many are left, up to eight. */
 static void
 load_text_words(const Field *f, Range r, uint32_t depth)
 {
 	const uint64_t flip = f->key->descending ? UINT64_MAX : 0;
 
 	for (size_t i = 0; i < r.n; i++)
-	{
-		const BfView text = text_of(f, r.items[i].row);
-		const uint32_t left = text.len - depth;
-		uint64_t word = 0;
-
-		BF_ASSERT(left == 0 || text.ptr != NULL);
-		if (left > WORD_TEXT_BYTES)
-			word = (bf_load64be(text.ptr + depth) & ~UINT64_C(0xff)) | (WORD_TEXT_BYTES + 1);
-		for (uint32_t k = 0; left <= WORD_TEXT_BYTES && k < left; k++)
-			word |= (uint64_t) text.ptr[depth + k] << (56 - 8 * k) | left;
-		r.items[i].word = word ^ flip;
-	}
+		r.items[i].word = bf_order_text_word(text_of(f, r.items[i].row), depth) ^ flip;
 }
 
 /* Fields -------------------------------------------------------------------------------------- */
@@ -244,7 +230,7 @@ sort_range(BfOrderer *o, Range r, Fields fields, uint32_t depth, BfError *err)
 {
 	const Field *f = fields.first;
 	const bool by_bytes = f->kind == FIELD_TEXT && f->key->collation == NULL &&
-						  depth < TEXT_DEPTH_MAX && r.n > COMPARED_MAX;
+						  depth < BF_ORDER_DEPTH_MAX && r.n > COMPARED_MAX;
 	Fields rest = {f + 1, fields.end};
 
 	BF_TRY(note_work(o, r.n, err));
@@ -264,8 +250,8 @@ sort_range(BfOrderer *o, Range r, Fields fields, uint32_t depth, BfError *err)
 		for (end = first + 1; end < r.n && r.items[end].word == word;)
 			end++;
 		ties.n = end - first;
-		if (ties.n > 1 && by_bytes && text_of(f, ties.items->row).len - depth > WORD_TEXT_BYTES)
-			BF_TRY(sort_range(o, ties, fields, depth + WORD_TEXT_BYTES, err));
+		if (ties.n > 1 && by_bytes && text_of(f, ties.items->row).len - depth > BF_ORDER_WORD_BYTES)
+			BF_TRY(sort_range(o, ties, fields, depth + BF_ORDER_WORD_BYTES, err));
 		else if (ties.n > 1 && rest.first < rest.end)
 			BF_TRY(sort_range(o, ties, rest, 0, err));
 	}

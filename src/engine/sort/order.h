@@ -11,6 +11,9 @@
 
 /* Beside its columns, the sort needs so much for each row. */
 #define BF_ORDER_BYTES_PER_ROW 32
+/* A word has so many bytes of a text. Texts that are alike up to that depth are compared. */
+#define BF_ORDER_WORD_BYTES 7
+#define BF_ORDER_DEPTH_MAX 70
 
 typedef struct BfSortKey
 {
@@ -37,6 +40,22 @@ bf_order_compare_texts(const BfSortKey *key, BfView a, BfView b, int *result, Bf
 		BF_TRY(key->collation->compare(key->collation, a, b, result, err));
 	*result = key->descending ? (*result < 0) - (*result > 0) : *result;
 	return BF_OK;
+}
+
+/* A number that orders texts which are equal before `depth`: their next seven bytes, and how many
+ * are left, up to eight. */
+static inline uint64_t
+bf_order_text_word(BfView text, uint32_t depth)
+{
+	const uint32_t left = text.len - depth;
+	uint64_t word = left;
+
+	BF_ASSERT(left == 0 || text.ptr != NULL);
+	if (left > BF_ORDER_WORD_BYTES)
+		return (bf_load64be(text.ptr + depth) & ~UINT64_C(0xff)) | (BF_ORDER_WORD_BYTES + 1);
+	for (uint32_t k = 0; k < left; k++)
+		word |= (uint64_t) text.ptr[depth + k] << (56 - 8 * k);
+	return word;
 }
 
 /* Compares a row of some lanes with a row of other lanes, with the same result. */
