@@ -245,7 +245,29 @@ compare_by_length(const BfCollation *c, BfView a, BfView b, int *order, BfError 
 	return BF_OK;
 }
 
-const BfCollation test_collation = {compare_by_length, true};
+static BfStatus
+compare_from_end(const BfCollation *c, BfView a, BfView b, int *order, BfError *err)
+{
+	(void) c;
+	(void) err;
+	for (*order = 0; *order == 0 && a.len > 0 && b.len > 0;)
+		*order = a.ptr[--a.len] - b.ptr[--b.len];
+	*order = *order != 0 ? *order : (a.len > 0) - (b.len > 0);
+	return BF_OK;
+}
+
+static BfStatus
+abbreviate_from_end(const BfCollation *c, BfView text, uint8_t *to, uint32_t *n, BfError *err)
+{
+	(void) c;
+	(void) err;
+	for (*n = 0; *n < text.len && *n < 2; ++*n)
+		to[*n] = text.ptr[text.len - 1 - *n];
+	return BF_OK;
+}
+
+const BfCollation test_collation = {compare_by_length, true, NULL};
+static const BfCollation abbreviating = {compare_from_end, false, abbreviate_from_end};
 
 int
 test_compare(const BfSortKey *key, BfLaneKind kind, BfCell a, BfCell b)
@@ -308,7 +330,9 @@ BfSortKey
 test_random_key(const TestTable *t, int32_t lane)
 {
 	return (BfSortKey){lane, test_one_in(2), test_one_in(2),
-					   t->kinds[lane] == BF_LANE_BYTES && test_one_in(3) ? &test_collation : NULL};
+					   t->kinds[lane] != BF_LANE_BYTES || test_one_in(2) ? NULL
+					   : test_one_in(2)									 ? &test_collation
+																		 : &abbreviating};
 }
 
 /* Aggregates ---------------------------------------------------------------------------------- */

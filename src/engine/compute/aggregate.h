@@ -42,12 +42,22 @@ typedef enum BfFoldKind
 #define BF_FOLD_ANY 16
 /* Of values that tie, this pick keeps the last. */
 #define BF_FOLD_LAST 32
+/* All values tie for this pick, NULL too. */
+#define BF_FOLD_CARRIED 64
+/* This pick and those that follow it leave out the rows in which it is NULL. */
+#define BF_FOLD_STRICT 128
+
+#define BF_ABBREVIATION_BYTES_MAX 64
 
 /* An order of BYTES. Only equal values tie. */
 typedef struct BfCollation
 {
 	BfStatus (*compare)(const struct BfCollation *c, BfView a, BfView b, int *order, BfError *err);
 	bool needs_owner; /* only the owner's thread may ask for it */
+	/* Writes *n bytes such that values whose bytes differ are in the order of memcmp. Any thread
+	 * may call it. It may be NULL. */
+	BfStatus (*abbreviate)(const struct BfCollation *c, BfView value, uint8_t *to, uint32_t *n,
+						   BfError *err);
 } BfCollation;
 
 /* The order of numerics (numeric.h). */

@@ -66,6 +66,72 @@ add_pair(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t
 	return fits;
 }
 
+/* The sums and deviations of three paired accumulators, and the values of a batch. */
+typedef struct Pairs
+{
+	const double *values[2];
+	BfiWord *sums[2];
+	double *deviations[PAIRED_FOLDS];
+} Pairs;
+
+static Pairs
+pairs_of(const BfiFold *f)
+{
+	Pairs p = {{f[0].values->data.floats, f[1].values->data.floats},
+			   .sums = {BFI_RESULTS(f), BFI_RESULTS(f + 1)}};
+
+	for (int k = 0; k < PAIRED_FOLDS; k++)
+		p.deviations[k] = (double *) (void *) f[k].extras->data;
+	return p;
+}
+
+/* The steps of add_pair for one row. Returns false, and changes nothing, if the group is empty or a
+ * result is not finite. */
+static inline bool
+add_finite_pair(const Pairs *p, uint32_t group, int32_t row, double before)
+{
+	const double n = before + 1;
+	const double scale = 1.0 / (n * before);
+	const double sum_x = p->sums[0][group].f + p->values[0][row];
+	const double sum_y = p->sums[1][group].f + p->values[1][row];
+	const double gap_x = p->values[0][row] * n - sum_x;
+	const double gap_y = p->values[1][row] * n - sum_y;
+	const double of_x = p->deviations[0][group] + gap_x * gap_x * scale;
+	const double of_y = p->deviations[1][group] + gap_y * gap_y * scale;
+
+	if (!isfinite(of_x + of_y))
+		return false;
+	p->sums[0][group].f = sum_x;
+	p->sums[1][group].f = sum_y;
+	p->deviations[0][group] = of_x;
+	p->deviations[1][group] = of_y;
+	p->deviations[2][group] += gap_x * gap_y * scale;
+	return true;
+}
+
+static bool
+add_paired_rows(const BfAggregate *g, const BfiFold *f, int32_t n)
+{
+	const int64_t *counts = BFI_COUNTS(g->counts);
+	int64_t *missed = BFI_COUNTS(f->missed);
+	const Pairs pairs = pairs_of(f);
+	uint16_t list[BF_BATCH_ROWS];
+	const int32_t n_listed = bf_bits_list(f->rows, n, list);
+	bool fits = true;
+
+	for (int32_t i = 0; i < n_listed; i++)
+	{
+		const uint32_t group = g->ids[list[i]];
+		const double before = (double) (counts[group] - missed[group]--);
+
+		if (BF_UNLIKELY(!add_finite_pair(&pairs, group, list[i], before)))
+			fits &= add_pair(g, f, NULL, list[i], before);
+	}
+	for (int32_t i = 0; i < n_listed; i++)
+		missed[g->ids[list[i]]]++;
+	return fits;
+}
+
 static inline bool
 add_single(const BfiFold *f, uint32_t group, double before, BfSpread more)
 {
@@ -90,6 +156,8 @@ bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, in
 	if ((g->what.folds[f - g->folds].flags & BF_FOLD_FOLLOWS) != 0)
 		return BF_OK;
 	BF_TRY(bf_buffer_grow(f->missed, g->counts->len, err));
+	if (f->kind == BF_FOLD_PAIRED && states == NULL)
+		return add_paired_rows(g, f, n) ? BF_OK : bf_float_overflow(err);
 	missed = BFI_COUNTS(f->missed);
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 		for (uint64_t left = f->rows[w]; left != 0; left &= left - 1)
@@ -119,7 +187,7 @@ compare_numerics(const BfCollation *c, BfView a, BfView b, int *order, BfError *
 	return BF_OK;
 }
 
-const BfCollation bf_numeric_order = {compare_numerics, false};
+const BfCollation bf_numeric_order = {compare_numerics, false, NULL};
 
 static BfStatus
 grow_sums(const BfAggregate *g, const BfiFold *f, BfNumericSum **out, BfError *err)

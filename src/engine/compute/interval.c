@@ -25,7 +25,7 @@ compare_intervals(const BfCollation *c, BfView a, BfView b, int *order, BfError 
 	return BF_OK;
 }
 
-const BfCollation bf_interval_order = {compare_intervals, false};
+const BfCollation bf_interval_order = {compare_intervals, false, NULL};
 
 static BfStatus
 take_part(BfiNode *node, const BfLane *x, int32_t n, BfError *err)

@@ -5,6 +5,7 @@
 
 #include "base/owner.h"
 #include "engine/compute/top.h"
+#include "engine/sort/abbreviate.h"
 
 /* A merge holds one block of each run, so short blocks let it take more runs at once. */
 #define RUN_BLOCK_ROWS 1024
@@ -20,6 +21,7 @@ struct BfSorter
 {
 	BfSorting how;
 	BfArena *arena;
+	BfAbbreviator *abbreviator; /* may be NULL; `how` has its keys and lanes */
 	BfOrderer *orderer;
 	BfColumns *rows;
 	BfColumnsWriter *writer;
@@ -47,13 +49,19 @@ struct BfSorter
 BfStatus
 bf_sorter_new(BfArena *a, const BfSorting *how, BfSorter **out, BfError *err)
 {
-	const BfSortKey *key = how->order.keys;
+	const BfSortKey *key;
 	BfSorter *s;
 
 	BF_NEW(a, s, 1, err);
 	s->how = *how;
 	s->arena = a;
 	*out = s;
+	/* Under a small limit, one comparison drops most rows, which is cheaper than an abbreviation.
+	 */
+	if (how->limit > HEAP_ROWS_MAX || how->with_ties)
+		BF_TRY(bf_abbreviator_new(a, &s->how.order, &s->how.shape, &s->abbreviator, err));
+	how = &s->how;
+	key = how->order.keys;
 	if (how->limit <= HEAP_ROWS_MAX && how->order.n_keys > 0 && key->collation == NULL)
 	{
 		s->top = (BfTop){key->descending, key->nulls_first, .limit = (int32_t) how->limit};
@@ -318,11 +326,19 @@ add_best(BfSorter *s, const BfChunk *chunk, BfError *err)
 
 /* All rows ------------------------------------------------------------------------------------ */
 
-BfStatus
-bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err)
+static BfStatus
+add_rows(BfSorter *s, const BfChunk *chunk, BfError *err)
 {
 	return (s->how.limit < INT64_MAX || s->top.heap != NULL ? add_best : append_rows)(s, chunk,
 																					  err);
+}
+
+BfStatus
+bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err)
+{
+	if (s->abbreviator != NULL)
+		BF_TRY(bf_abbreviator_extend(s->abbreviator, &chunk, err));
+	return add_rows(s, chunk, err);
 }
 
 BfStatus
@@ -335,7 +351,7 @@ bf_sorter_absorb(BfSorter *s, BfSorter *from, BfError *err)
 			from->rows->n - first < BF_BATCH_ROWS ? from->rows->n - first : BF_BATCH_ROWS;
 
 		BF_TRY(bf_columns_fetch(from->rows, NULL, first, (int32_t) n, &from->out, err));
-		BF_TRY(bf_sorter_add(s, &from->out.chunk, err));
+		BF_TRY(add_rows(s, &from->out.chunk, err));
 	}
 	bf_columns_clear(from->rows, true);
 	bf_orderer_release(from->orderer);

@@ -3,22 +3,9 @@
  */
 #include "pg/query/vector/fragment/keys.h"
 
-#include "utils/builtins.h"
-#include "utils/jsonb.h"
-#include "utils/memutils.h"
 #include "utils/typcache.h"
-#include "utils/varlena.h"
 
-#include "engine/compute/interval.h"
 #include "pg/expr/json/use.h"
-
-typedef struct Collation
-{
-	BfCollation core; /* first: it stands for the whole */
-	Oid oid;
-	bool ignores_padding;
-	bool of_jsonb;
-} Collation;
 
 BifangRowKey *
 bifang_row_key_new(Expr *e, Oid op, Oid collation, bool nulls_first)
@@ -111,66 +98,6 @@ bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 		return lappend_int(lanes, bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY));
 	lanes = lappend_int(lanes, field->lane);
 	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, field->lane + 1) : lanes;
-}
-
-/* Collations ---------------------------------------------------------------------------------- */
-
-static int
-compare_texts(const Collation *c, BfView a, BfView b)
-{
-	char *x = a.len == 0 ? "" : (char *) a.ptr;
-	char *y = b.len == 0 ? "" : (char *) b.ptr;
-
-	return c->ignores_padding ? varstr_cmp(x, bpchartruelen(x, (int) a.len), y,
-										   bpchartruelen(y, (int) b.len), c->oid)
-							  : varstr_cmp(x, (int) a.len, y, (int) b.len, c->oid);
-}
-
-/* The value of a NULL row is empty. */
-static int
-compare_jsonbs(BfView a, BfView b)
-{
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang comparison", ALLOCSET_SMALL_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	const int order = a.len == 0 || b.len == 0
-						  ? bf_view_compare(a, b)
-						  : compareJsonbContainers(memcpy(palloc(a.len), a.ptr, a.len),
-												   memcpy(palloc(b.len), b.ptr, b.len));
-
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
-	return order;
-}
-
-static BfStatus
-compare(const BfCollation *c, BfView a, BfView b, int *order, BfError *err)
-{
-	volatile BfStatus status = BF_OK;
-
-	BIFANG_GUARDED(status,
-				   *order = ((const Collation *) c)->of_jsonb
-								? compare_jsonbs(a, b)
-								: compare_texts((const Collation *) c, a, b),
-				   err);
-	return status;
-}
-
-const BfCollation *
-bifang_collation_of(const BifangField *field, Oid collation)
-{
-	Collation *c;
-
-	if (is_general(field))
-		return &bf_numeric_order;
-	if (field->form.type == INTERVALOID)
-		return &bf_interval_order;
-	if (field->form.kind != BF_LANE_BYTES || bifang_form_orders(&field->form, collation))
-		return NULL;
-	c = palloc(sizeof *c);
-	*c = (Collation){
-		{compare, true}, collation, field->form.type == BPCHAROID, field->form.type == JSONBOID};
-	return &c->core;
 }
 
 /* Orders -------------------------------------------------------------------------------------- */

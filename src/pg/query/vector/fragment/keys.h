@@ -38,7 +38,8 @@ extern List *bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lan
 extern List *
 bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order);
 extern BfOrder bifang_order_of(const List *order);
-/* The order of a field's BYTES. NULL: that of memcmp. */
+
+/* collation.c: the order of a field's BYTES. NULL: that of memcmp. */
 extern const BfCollation *bifang_collation_of(const BifangField *field, Oid collation);
 
 #endif
