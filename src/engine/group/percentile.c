@@ -12,9 +12,12 @@
 #define BUCKETS_MAX 4096
 /* Among so many ranks, a sample first narrows the search. */
 #define SAMPLED_RANKS_MIN 2048
+/* So many percentiles share their passes over the rows, if there are at most so many groups. */
+#define AIMS_MAX 8
+#define SHARING_GROUPS_MAX 256
 #define SIGN (UINT64_C(1) << 63)
 
-/* The search in one group. */
+/* The search for one percentile in one group. */
 typedef struct Target
 {
 	uint64_t low; /* the candidates' ranks lie between */
@@ -37,16 +40,19 @@ typedef enum Pass
 typedef struct Search
 {
 	const BfHost *host;
-	const BfFold *fold;
-	int32_t number; /* of the fold */
+	const BfFold *folds;
+	const BfFold *fold;		/* the first of the aims; the others have its source and direction */
+	int32_t aims[AIMS_MAX]; /* numbers of folds */
+	uint32_t n_aims;
 	int32_t n_keys;
 	bool floats; /* the values are */
 	bool float_result;
 	BfAggregate *table;
 	BfPartsReader *reader;
-	Target *targets;
+	Target *targets; /* by group, and then by aim */
+	size_t n_targets;
 	uint32_t n_groups;
-	uint64_t *words; /* buckets by group, or candidates */
+	uint64_t *words; /* buckets by target, or candidates */
 	size_t n_buckets;
 	bool has_all; /* the candidates are all values, and serve other fractions too */
 } Search;
@@ -179,21 +185,39 @@ gather_near(const Search *s, uint64_t *x, size_t *n, size_t *k, BfError *err)
 /* Passes -------------------------------------------------------------------------------------- */
 
 static inline void
-see_rank(const Search *s, Pass pass, uint32_t group, uint64_t rank)
+see_rank(const Search *s, Pass pass, size_t target, uint64_t rank)
 {
-	Target *t = &s->targets[group];
+	Target *t = &s->targets[target];
 
 	if (pass == PASS_BOUNDS)
 	{
 		t->low = rank < t->low ? rank : t->low;
 		t->high = rank > t->high ? rank : t->high;
 	}
-	else if (rank > t->high)
-		t->above = rank < t->above && pass == PASS_COLLECT ? rank : t->above;
-	else if (rank >= t->low && pass == PASS_HISTOGRAM)
-		s->words[group * s->n_buckets + ((rank - t->low) >> t->shift)]++;
-	else if (rank >= t->low && t->low < t->high)
+	else if (rank - t->low > t->high - t->low)
+	{
+		const uint64_t beyond = rank | -(uint64_t) (rank < t->low);
+
+		t->above = beyond < t->above && pass == PASS_COLLECT ? beyond : t->above;
+	}
+	else if (pass == PASS_HISTOGRAM)
+		s->words[target * s->n_buckets + ((rank - t->low) >> t->shift)]++;
+	else if (t->low < t->high)
 		s->words[t->filled++] = rank;
+}
+
+/* The bounds of a group are found for its first aim alone. */
+static void
+see_batch(Search s, Pass pass, const uint32_t *ids, const BfLane *l, const BfStates *batch)
+{
+	const size_t n_aims = s.n_aims;
+	uint64_t ranks[BF_BATCH_ROWS];
+
+	BF_EACH_ROW(batch->rows, batch->n, ranks[i] = rank_of(&s, l, i));
+	if (pass == PASS_BOUNDS)
+		BF_EACH_ROW(batch->rows, batch->n, see_rank(&s, PASS_BOUNDS, ids[i] * n_aims, ranks[i]));
+	for (size_t aim = 0; pass != PASS_BOUNDS && aim < n_aims; aim++)
+		BF_EACH_ROW(batch->rows, batch->n, see_rank(&s, pass, ids[i] * n_aims + aim, ranks[i]));
 }
 
 /* The search is a copy, which no store can change. */
@@ -229,7 +253,7 @@ run_pass(const Search *s, Pass pass, BfError *err)
 		if (s->has_all)
 			collect_all(*s, ids, l, &batch);
 		else
-			BF_EACH_ROW(batch.rows, batch.n, see_rank(s, pass, ids[i], rank_of(s, l, i)));
+			see_batch(*s, pass, ids, l, &batch);
 	}
 }
 
@@ -239,7 +263,7 @@ place_candidates(const Search *s)
 {
 	size_t n = 0;
 
-	for (Target *t = s->targets; t < s->targets + s->n_groups; t++)
+	for (Target *t = s->targets; t < s->targets + s->n_targets; t++)
 	{
 		t->filled = n;
 		n += t->low < t->high ? (size_t) t->n : 0;
@@ -265,18 +289,23 @@ static BfStatus
 narrow(BfArena *a, Search *s, size_t words_max, BfError *err)
 {
 	const BfArenaMark mark = bf_arena_mark(a);
-	Target *const end = s->targets + s->n_groups;
+	Target *const end = s->targets + s->n_targets;
 
 	for (s->n_buckets = BUCKETS_MAX;
-		 s->n_buckets > BUCKETS_MIN && s->n_buckets * s->n_groups > words_max;)
+		 s->n_buckets > BUCKETS_MIN && s->n_buckets * s->n_targets > words_max;)
 		s->n_buckets /= 2;
-	BF_NEW_RAW(a, s->words, s->n_buckets * s->n_groups, err);
+	BF_NEW_RAW(a, s->words, s->n_buckets * s->n_targets, err);
 	for (Target *t = s->targets; t < end; t++)
 		t->low = ~(t->high = 0);
 	BF_TRY(run_pass(s, PASS_BOUNDS, err));
+	for (size_t i = 0; i < s->n_targets; i++)
+	{
+		s->targets[i].low = s->targets[i - i % s->n_aims].low;
+		s->targets[i].high = s->targets[i - i % s->n_aims].high;
+	}
 	while (place_candidates(s) > words_max)
 	{
-		memset(s->words, 0, s->n_buckets * s->n_groups * sizeof *s->words);
+		memset(s->words, 0, s->n_buckets * s->n_targets * sizeof *s->words);
 		for (Target *t = s->targets; t < end; t++)
 			for (t->shift = 0; (t->high - t->low) >> t->shift >= s->n_buckets;)
 				t->shift++;
@@ -312,23 +341,25 @@ find_targets(BfArena *a, Search *s, BfError *err)
 {
 	BfStates groups;
 
-	BF_NEW_RAW(a, s->targets, s->n_groups, err);
+	s->n_targets = (size_t) s->n_groups * s->n_aims;
+	BF_NEW_RAW(a, s->targets, s->n_targets, err);
 	for (uint32_t first = 0; first < s->n_groups; first += BF_BATCH_ROWS)
 	{
 		BfFolded unused;
 
 		BF_TRY(bf_aggregate_states(s->table, first, &groups, err));
 		for (int32_t i = 0; i < groups.n; i++)
-			s->targets[first + (uint32_t) i] =
-				first_target(s->fold, bf_states_result(&groups, i, s->number, &unused));
+			for (uint32_t aim = 0; aim < s->n_aims; aim++)
+				s->targets[(first + (uint32_t) i) * s->n_aims + aim] = first_target(
+					&s->folds[s->aims[aim]], bf_states_result(&groups, i, s->aims[aim], &unused));
 	}
 	return BF_OK;
 }
 
 static BfStatus
-finish_group(const Search *s, uint32_t group, BfError *err)
+finish_target(const Search *s, size_t target, BfError *err)
 {
-	const Target *t = &s->targets[group];
+	const Target *t = &s->targets[target];
 	uint64_t found = t->low;
 	uint64_t next = t->wanted + 1 < t->n ? t->high : t->above;
 	BfCell result;
@@ -349,15 +380,42 @@ finish_group(const Search *s, uint32_t group, BfError *err)
 	result = value_of(s, found);
 	if (t->between > 0)
 		result.v.f = result.v.f + t->between * (value_of(s, next).v.f - result.v.f);
-	bf_aggregate_set_result(s->table, group, s->number, result.v.i);
+	bf_aggregate_set_result(s->table, (uint32_t) (target / s->n_aims), s->aims[target % s->n_aims],
+							result.v.i);
 	return BF_OK;
 }
 
-static BfStatus
-find_candidates(BfArena *a, Search *s, size_t words_max, BfError *err)
+static bool
+have_same_ranks(const BfFold *a, const BfFold *b)
 {
+	return a->source == b->source && ((a->flags ^ b->flags) & BF_FOLD_DESCENDING) == 0;
+}
+
+/* Takes the like percentiles that follow the first. */
+static void
+add_aims(Search *s, int32_t n_folds)
+{
+	for (int32_t i = s->aims[0] + 1; i < n_folds && s->n_aims < AIMS_MAX; i++)
+	{
+		if (s->folds[i].kind != BF_FOLD_PERCENTILE || s->folds[i].flags != s->fold->flags ||
+			!have_same_ranks(&s->folds[i], s->fold))
+			return;
+		s->aims[s->n_aims++] = i;
+	}
+}
+
+static BfStatus
+find_candidates(BfArena *a, Search *s, const BfAggregation *what, BfError *err)
+{
+	const size_t words_max = what->bytes_max / sizeof(uint64_t) + BF_BATCH_ROWS;
+
 	BF_TRY(find_targets(a, s, err));
 	s->has_all = place_candidates(s) <= words_max;
+	if (!s->has_all && s->n_groups <= SHARING_GROUPS_MAX)
+	{
+		add_aims(s, what->n_folds);
+		BF_TRY(find_targets(a, s, err));
+	}
 	if (!s->has_all)
 		BF_TRY(narrow(a, s, words_max, err));
 	BF_NEW_RAW(a, s->words, place_candidates(s), err);
@@ -367,7 +425,7 @@ find_candidates(BfArena *a, Search *s, size_t words_max, BfError *err)
 static void
 aim_again(const Search *s)
 {
-	for (Target *t = s->targets; t < s->targets + s->n_groups; t++)
+	for (Target *t = s->targets; t < s->targets + s->n_targets; t++)
 	{
 		const size_t filled = t->filled;
 
@@ -386,9 +444,9 @@ BfStatus
 bf_percentiles_select(BfArena *a, const BfAggregation *what, BfAggregate *table,
 					  BfPartsReader *reader, BfError *err)
 {
-	const size_t words_max = what->bytes_max / sizeof(uint64_t) + BF_BATCH_ROWS;
 	const BfArenaMark mark = bf_arena_mark(a);
 	Search s = {.host = bf_arena_host(a),
+				.folds = what->folds,
 				.n_keys = what->n_keys,
 				.table = table,
 				.reader = reader,
@@ -397,13 +455,13 @@ bf_percentiles_select(BfArena *a, const BfAggregation *what, BfAggregate *table,
 	for (int32_t i = 0; i < what->n_folds && s.n_groups > 0; i++)
 	{
 		const BfFold *fold = &what->folds[i];
-		const bool again = s.has_all && fold->source == s.fold->source &&
-						   ((fold->flags ^ s.fold->flags) & BF_FOLD_DESCENDING) == 0;
+		const bool again = s.has_all && have_same_ranks(fold, s.fold);
 
 		if (fold->kind != BF_FOLD_PERCENTILE)
 			continue;
 		s.fold = fold;
-		s.number = i;
+		s.aims[0] = i;
+		s.n_aims = 1;
 		s.floats = has_floats(what, fold->source);
 		s.float_result = has_floats(what, i);
 		if (again)
@@ -411,11 +469,12 @@ bf_percentiles_select(BfArena *a, const BfAggregation *what, BfAggregate *table,
 		else
 		{
 			bf_arena_rewind(a, mark);
-			BF_TRY(find_candidates(a, &s, words_max, err));
+			BF_TRY(find_candidates(a, &s, what, err));
 		}
-		for (uint32_t group = 0; group < s.n_groups; group++)
-			if (s.targets[group].n > 0)
-				BF_TRY(finish_group(&s, group, err));
+		for (size_t target = 0; target < s.n_targets; target++)
+			if (s.targets[target].n > 0)
+				BF_TRY(finish_target(&s, target, err));
+		i = s.aims[s.n_aims - 1];
 	}
 	bf_arena_rewind(a, mark);
 	return BF_OK;

@@ -137,20 +137,32 @@ put_texts(BfBuffer *b, const BfView *texts, int32_t n, uint8_t width, BfError *e
 	return BF_OK;
 }
 
+static size_t
+bytes_of_entries(const BfLane *l)
+{
+	size_t bytes = 0;
+
+	for (int32_t i = 0; i < l->n_entries; i++)
+		bytes += l->data.views[i].len;
+	return bytes;
+}
+
+/* A dictionary that no block can hold would only make the blocks short. */
 static inline bool
-stays_dictionary(const BfLane *l, int32_t n)
+stays_dictionary(const BfLane *l, int32_t n, size_t bytes_max)
 {
 	return l->codes != NULL && l->n_entries > 0 && l->n_entries <= n / 2 &&
-		   l->n_entries <= ENTRIES_MAX;
+		   l->n_entries <= ENTRIES_MAX && bytes_of_entries(l) <= bytes_max;
 }
 
 static BfStatus
-put_bytes(BfBuffer *b, Head *h, const BfLane *l, const uint16_t *list, int32_t n, BfError *err)
+put_bytes(BfBuffer *b, Head *h, const BfLane *l, const uint16_t *list, int32_t n, size_t bytes_max,
+		  BfError *err)
 {
 	BfView texts[BF_BATCH_ROWS];
 	void *to;
 
-	if (stays_dictionary(l, n))
+	if (stays_dictionary(l, n, bytes_max))
 	{
 		h->n_entries = l->n_entries;
 		h->width = l->n_entries <= UINT8_MAX ? 1 : 2;
@@ -168,6 +180,13 @@ put_bytes(BfBuffer *b, Head *h, const BfLane *l, const uint16_t *list, int32_t n
 	return put_texts(b, texts, n, h->width, err);
 }
 
+/* A NULL row may have the code of any entry. */
+static inline size_t
+bytes_of_row(const BfLane *l, int32_t row)
+{
+	return bf_valid(l->valid, row) ? bf_lane_view(l, row).len : 0;
+}
+
 /* Returns the row, among the next n, with which their texts pass the limit; n if none does. */
 static int32_t
 first_row_beyond(const BfBlockCutter *c, int32_t n, size_t bytes_max)
@@ -178,7 +197,7 @@ first_row_beyond(const BfBlockCutter *c, int32_t n, size_t bytes_max)
 	{
 		for (const BfLane *l = c->lanes; l < c->lanes + c->n_lanes; l++)
 			if (l->kind == BF_LANE_BYTES && !bf_lane_is_absent(l))
-				bytes += bf_lane_view(l, c->list[c->next + i]).len;
+				bytes += bytes_of_row(l, c->list[c->next + i]);
 		if (bytes > bytes_max)
 			return i;
 	}
@@ -195,12 +214,11 @@ rows_that_fit(const BfBlockCutter *c, int32_t n, size_t bytes_max)
 		int32_t fitting;
 
 		for (const BfLane *l = c->lanes; l < c->lanes + c->n_lanes; l++)
-			if (l->kind == BF_LANE_BYTES && stays_dictionary(l, n))
-				for (int32_t i = 0; i < l->n_entries; i++)
-					bytes += l->data.views[i].len;
+			if (l->kind == BF_LANE_BYTES && stays_dictionary(l, n, bytes_max))
+				bytes += bytes_of_entries(l);
 			else if (l->kind == BF_LANE_BYTES && !bf_lane_is_absent(l))
 				for (int32_t i = c->next; i < c->next + n; i++)
-					bytes += bf_lane_view(l, c->list[i]).len;
+					bytes += bytes_of_row(l, c->list[i]);
 		if (bytes <= bytes_max || n == 1)
 			return n;
 		fitting = first_row_beyond(c, n, bytes_max);
@@ -227,7 +245,8 @@ bf_block_cut(BfBlockCutter *c, int32_t rows_max, size_t text_bytes_max, BfBuffer
 		if (!h.absent)
 		{
 			BF_TRY(put_validity(out, &h, l->valid, list, *n, err));
-			BF_TRY((l->kind == BF_LANE_BYTES ? put_bytes : put_numbers)(out, &h, l, list, *n, err));
+			BF_TRY(l->kind == BF_LANE_BYTES ? put_bytes(out, &h, l, list, *n, text_bytes_max, err)
+											: put_numbers(out, &h, l, list, *n, err));
 		}
 		memcpy(out->data + (size_t) i * sizeof h, &h, sizeof h);
 	}

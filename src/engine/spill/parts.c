@@ -24,6 +24,8 @@
 #define PART_BYTES 262144
 /* Then a chunk has no more rows than a batch. */
 #define ROW_BYTES_MIN (BF_PARTS_CHUNK_BYTES / BF_BATCH_ROWS)
+/* A batch with at most so many different texts in a lane gets a dictionary. */
+#define FEW_TEXTS_MAX 8
 #define READ_BYTES (((size_t) 256 << 10) - SPARE_BYTES)
 
 typedef struct Column
@@ -588,6 +590,42 @@ take_chunks(BfPartsReader *r, int32_t *n, BfError *err)
 	return BF_OK;
 }
 
+/* The keys of a partition are often few, and so are labels. The entries go to the end of the room.
+ */
+static void
+encode_few_texts(BfLane *l, BfLaneRoom *room, int32_t n)
+{
+	BfView entries[FEW_TEXTS_MAX];
+	uint64_t heads[FEW_TEXTS_MAX];
+	uint32_t codes[BF_BATCH_ROWS];
+	uint32_t n_entries = 0;
+
+	for (int32_t i = 0; i < n; i++)
+	{
+		const BfView text = l->data.views[i];
+		const uint64_t head =
+			bf_load64le(text.ptr) & (text.len < 8 ? (UINT64_C(1) << 8 * text.len) - 1 : UINT64_MAX);
+		uint32_t code = n_entries;
+
+		for (uint32_t k = 0; k < n_entries; k++)
+			code = (heads[k] == head) & (entries[k].len == text.len) ? k : code;
+		if (code == FEW_TEXTS_MAX ||
+			(code < n_entries && text.len > 8 && !bf_view_equal(entries[code], text)))
+			return;
+		if (code == n_entries)
+		{
+			heads[n_entries] = head;
+			entries[n_entries++] = text;
+		}
+		codes[i] = code;
+	}
+	l->codes = memcpy(room->data, codes, (size_t) n * sizeof *codes);
+	l->data.views = memcpy((BfView *) room->data + BF_BATCH_ROWS - FEW_TEXTS_MAX, entries,
+						   n_entries * sizeof *entries);
+	l->n_entries = (int32_t) n_entries;
+	l->epoch = bf_lane_new_epoch();
+}
+
 static void
 load_lane(BfPartsReader *r, int32_t k, Column column, size_t offset, int32_t n)
 {
@@ -606,6 +644,8 @@ load_lane(BfPartsReader *r, int32_t k, Column column, size_t offset, int32_t n)
 			memcpy(words + i, &(int64_t){load_field(r->rows[i] + offset, column.width)}, 8);
 	if (column.width > 0 && l->kind == BF_LANE_INT)
 		bf_kernels()->bounds(words, n, &l->low, &l->high);
+	if (column.width > 0 && l->kind == BF_LANE_BYTES)
+		encode_few_texts(l, room, n);
 	if (!column.nullable)
 		return;
 	memset(room->valid, 0, sizeof room->valid);
