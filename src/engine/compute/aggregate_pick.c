@@ -51,10 +51,13 @@ text_at(const BfiFold *f, Place p)
 	return p.row >= 0 ? bf_lane_view(f->values, p.row) : texts_of(f)[p.group];
 }
 
-/* Sets *order below 0 if the value at `a` comes before that at `b`, and to 0 if neither does. */
+/* Sets *order, which is 0, below 0 if the value at `a` comes before that at `b`, and above 0 if it
+ * comes behind. */
 static inline BfStatus
 compare(const BfFold *how, const BfiFold *f, Place a, Place b, int *order, BfError *err)
 {
+	if ((how->flags & BF_FOLD_CARRIED) != 0)
+		return BF_OK;
 	if (is_null(f, a) || is_null(f, b))
 	{
 		*order =
@@ -227,11 +230,13 @@ pick(BfAggregate *g, BfiFold *head, const BfiFold *end, const uint64_t *rows, in
 	if (end == head + 1 && bf_lane_is_absent(head->values) && (flags & BF_FOLD_NULLS_FIRST) == 0)
 		return BF_OK;
 	memcpy(open, rows, (size_t) bf_lane_words(n) * sizeof *rows);
+	for (int32_t w = 0; (flags & BF_FOLD_STRICT) != 0 && w < bf_lane_words(n); w++)
+		open[w] &= bf_lane_valid(head->values, w);
 	if (end == head + 1 && head->values->codes != NULL &&
 		g->what.folds[head - g->folds].collation != NULL && (flags & BF_FOLD_LAST) == 0)
 		BF_TRY(skip_seen(g, head, open, n, err));
-	if (head->values->kind == BF_LANE_INT && head->values->valid == NULL &&
-		(flags & BF_FOLD_ANY) == 0)
+	if (head->values->kind == BF_LANE_INT && (flags & BF_FOLD_ANY) == 0 &&
+		(head->values->valid == NULL || (flags & BF_FOLD_STRICT) != 0))
 		skip_worse(g, head, open, n);
 	BF_TRY(find_leaders(g, head, end, open, n, leaders, led, &n_led, err));
 	for (const BfiFold *f = head; f < end; f++)

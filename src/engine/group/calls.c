@@ -135,11 +135,19 @@ add_extreme(Builder *b, const BfCall *call, int32_t *folds)
 		folds[1] = add_pick(b, argument(b, call, 1), flags, &bf_numeric_order);
 }
 
+/* Calls of the same pair share their folds. */
 static void
 add_paired(Builder *b, const BfCall *call, int32_t *folds)
 {
 	BfExpr both = {BF_OP_AND, BF_LANE_TRUTH, 2, .args = {0}};
 
+	for (const BfCall *other = b->to->calls; other < call; other++)
+		if (other->kind == call->kind && other->lanes[0] == call->lanes[0] &&
+			other->lanes[1] == call->lanes[1])
+		{
+			memcpy(folds, b->to->folds[other - b->to->calls], sizeof *b->to->folds);
+			return;
+		}
 	for (int32_t i = 0; i < 2; i++)
 		both.args[i] = test(b, BF_OP_NOT, test(b, BF_OP_IS_NULL, argument(b, call, i)));
 	for (int32_t i = 0; i < BFI_CALL_FOLDS_MAX; i++)
@@ -150,6 +158,38 @@ add_paired(Builder *b, const BfCall *call, int32_t *folds)
 		fold.flags = i > 0 ? BF_FOLD_FOLLOWS : 0;
 		folds[i] = append_fold(b, fold);
 	}
+}
+
+static int32_t
+unless_null(Builder *b, int32_t tested, BfCell otherwise, int32_t value)
+{
+	BfExpr choice = {BF_OP_IF, BF_LANE_INT, 3, .args = {test(b, BF_OP_IS_NULL, tested), 0, value}};
+
+	choice.args[1] = emit(b, (BfExpr){.op = BF_OP_CONST, .kind = BF_LANE_INT, .value = otherwise});
+	return emit(b, choice);
+}
+
+/* An order begins with a pick that leaves out the rows that do not count. If the first key is an
+ * INT, that pick has it too, with an extreme for NULL, and so drops most rows in one pass. */
+static int32_t
+add_first_key(Builder *b, const BfCall *call)
+{
+	const int direction = call->descending ? BF_FOLD_DESCENDING : 0;
+	const BfCell extreme = {.v.i = call->nulls_first == call->descending ? INT64_MAX : INT64_MIN};
+	const int32_t key = argument(b, call, 0);
+
+	if (call->n_lanes > 1)
+	{
+		int32_t head = argument(b, call, 1);
+
+		if (kind_of(b, call) == BF_LANE_INT)
+			head =
+				unless_null(b, head, (BfCell){.is_null = true}, unless_null(b, key, extreme, key));
+		(void) add_pick(b, head, BF_FOLD_STRICT | direction, NULL);
+	}
+	return add_pick(b, key,
+					BF_FOLD_FOLLOWS | direction | (call->nulls_first ? BF_FOLD_NULLS_FIRST : 0),
+					call->collation);
 }
 
 /* The fold's own value only tells the kind of the result. */
@@ -213,6 +253,10 @@ add_call(Builder *b, const BfCall *call, int32_t *folds, BfError *err)
 				BF_FOLD_ANY |
 					(call > b->to->calls && call[-1].kind == BF_CALL_ANY ? BF_FOLD_FOLLOWS : 0),
 				NULL);
+			break;
+		case BF_CALL_FIRST_KEY: folds[0] = add_first_key(b, call); break;
+		case BF_CALL_FIRST:
+			folds[0] = add_pick(b, argument(b, call, 0), BF_FOLD_FOLLOWS | BF_FOLD_CARRIED, NULL);
 			break;
 		case BF_CALL_PERCENTILE: folds[0] = add_percentile(b, call); break;
 		case BF_CALL_COUNT_DISTINCT:

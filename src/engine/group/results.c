@@ -136,7 +136,9 @@ add_call(BfiResults *r, const BfCall *call, const int32_t *folds, BfError *err)
 	switch (call->kind)
 	{
 		case BF_CALL_COUNT: return add_count(r, folds[0], err);
+		case BF_CALL_FIRST_KEY: return BF_OK;
 		case BF_CALL_ANY:
+		case BF_CALL_FIRST:
 		case BF_CALL_COUNT_DISTINCT:
 		case BF_CALL_MODE: add_as_it_is(r, folds[0]); return BF_OK;
 		case BF_CALL_SPREAD:

@@ -22,6 +22,7 @@ bf_call_results(const BfCall *call, BfShape input, BfLaneKind *kinds)
 				kinds[i] = i == 0 ? BF_LANE_INT : BF_LANE_FLOAT;
 			return call->kind == BF_CALL_SPREAD ? SPREAD_RESULTS : PAIRED_RESULTS;
 		case BF_CALL_PERCENTILE: kinds[0] = call->continuous ? BF_LANE_FLOAT : kinds[0]; return 1;
+		case BF_CALL_FIRST_KEY: return 0;
 		case BF_CALL_PERCENT_RANK:
 		case BF_CALL_CUME_DIST: kinds[0] = BF_LANE_FLOAT; return 1;
 		case BF_CALL_CONCAT:

@@ -31,6 +31,11 @@ typedef enum BfCallKind
 	BF_CALL_PERCENTILE,
 	BF_CALL_COUNT_DISTINCT, /* of one lane's values; of several lanes, NULLs count too */
 	BF_CALL_MODE,
+	/* Adjacent keys make an order, and have no results. The first has a second lane, which is NULL
+	 * in the rows that do not count. The calls behind them give the first row's values, NULL or
+	 * not. */
+	BF_CALL_FIRST_KEY,
+	BF_CALL_FIRST,
 	/* These calls work only in windows. */
 	BF_CALL_ROW_NUMBER,
 	BF_CALL_RANK,
@@ -55,10 +60,11 @@ typedef struct BfCall
 	BfCallKind kind;
 	int32_t n_lanes;
 	int32_t lanes[BF_CALL_LANES_MAX];
-	int32_t scale;	 /* of a sum of INT */
-	bool single;	 /* a sum of FLOAT is rounded to 32 bits at each step */
-	bool descending; /* the order of a percentile or a mode */
-	bool continuous; /* a percentile */
+	int32_t scale;	  /* of a sum of INT */
+	bool single;	  /* a sum of FLOAT is rounded to 32 bits at each step */
+	bool descending;  /* the order of a percentile, a mode or a key */
+	bool nulls_first; /* a key */
+	bool continuous;  /* a percentile */
 	double fraction;
 	int64_t number;
 	const BfCollation *collation; /* of BYTES that are compared; borrowed. NULL: memcmp. */

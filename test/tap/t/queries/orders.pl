@@ -1,10 +1,14 @@
 # Rows are sorted only if somebody asks for their order, and then exactly as the server sorts them: under each kind of collation, on
-# threads, and with little memory.
+# threads, and with little memory. Aggregates that spare a sort or a pass give the twins' results.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+
+my $locales = PostgreSQL::Test::Utils::tempdir();
+my $has_locale = system("localedef -i de_DE -f ISO-8859-1 '$locales/de_DE' >/dev/null 2>&1") == 0;
+local $ENV{LOCPATH} = "$locales:/usr/lib/locale";
 
 my $node = new_lake('orders', fsync => 'off', log_statement => 'none', jit => 'off', parallel_setup_cost => '1e12',
 	'bifang.thread_rows_min' => 2000);
@@ -16,6 +20,7 @@ sub sql { my ($sql) = @_; return $node->safe_psql($database, "SET client_min_mes
 sub new_database
 {
 	my ($name, $options, $n_rows) = @_;
+	my $rare = $options =~ /UTF8/x ? q{'e' || chr(769), chr(128512)} : q{'e', 'E'};
 
 	$node->safe_psql('postgres', "CREATE DATABASE $name TEMPLATE template0 $options");
 	$database = $name;
@@ -27,8 +32,7 @@ CREATE TABLE h.t AS SELECT g AS id, nullif(r % 23, 0) AS k, nullif(r / 3 % 40, 7
 	repeat('ab', CASE WHEN g % 1000 = 0 THEN 700 WHEN r % 11 = 0 THEN 40 ELSE 0 END) || p[r % 19 + 1] || p[r / 19 % 18 + 1] || p[r / 400 % 18 + 1] AS word,
 	p[r / 5 % 19 + 1] AS few, (r % 1009 / 4.0)::numeric(9,2) AS price, nullif(r % 997, 1) / 8::float8 AS f
 FROM generate_series(1, $n_rows) g, abs(hashint4(g)) r,
-	coalesce(ARRAY['a', 'A', 'ä', 'b', 'B', 'ch', 'd', 'ß', 'ss', '-', ' ', '', '9', '10', 'z', 'é'] ||
-		CASE getdatabaseencoding() WHEN 'UTF8' THEN ARRAY['e' || chr(769), chr(128512)] ELSE '{e,E}' END) p;
+	coalesce(ARRAY['a', 'A', 'ä', 'b', 'B', 'ch', 'd', 'ß', 'ss', '-', ' ', '', '9', '10', 'z', 'é', $rare]) p;
 SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= $n_rows / 2');
 SELECT bifang.flush('l.t');
 INSERT INTO l.t SELECT * FROM h.t WHERE id > $n_rows / 2;
@@ -123,5 +127,87 @@ SET enable_hashagg = off;
 SELECT plan('SELECT id, count(*) FROM t GROUP BY 1') !~ 'Sort Key',
 	in_order('l', 'SELECT few, count(*) FROM t GROUP BY 1') = in_order('h', 'SELECT few, count(*) FROM t GROUP BY 1');
 SQL
+
+# ---- the first element of a list ----
+
+my $firsts = join ', ', map { "(array_agg($_->[0] ORDER BY $_->[1], id)$_->[2])[1]" } ['word', 'at', q{}], ['f', 'at DESC', q{}],
+  ['price', 'at NULLS FIRST, f DESC', q{}], ['k', 'at DESC NULLS LAST', q{}], ['at', 'f DESC, word', q{}], ['few', 'word DESC', q{}],
+  ['price / 7', 'price * 1e17', q{}], ['id', 'at DESC', ' FILTER (WHERE f > 100)'], ['100 / at', 'few NULLS FIRST', ' FILTER (WHERE at > 0)'],
+  ['id', 'at', ' FILTER (WHERE at IS NULL)'], ['id', 'at', ' FILTER (WHERE id < 0)'];
+my $picked = '^(?!.*Spilled).*Vector Aggregate';
+
+agree('the first element of an ordered list needs no list', 'in_any_order', $picked, "SELECT $firsts FROM t", "SELECT $firsts FROM t WHERE id + k < 0",
+	"SELECT k, $firsts, count(*) FROM t GROUP BY ROLLUP (1)",
+	'SELECT k FROM t GROUP BY 1 HAVING (array_agg(f ORDER BY id DESC))[1] > 50');
+agree('also in many groups, and beside other elements', 'in_any_order', 'Vector Aggregate', "SELECT word, $firsts FROM t GROUP BY 1",
+	'SELECT k, (array_agg(f ORDER BY id))[2], (array_agg(f ORDER BY id))[0], (array_agg(f ORDER BY id))[1:1] FROM t GROUP BY 1',
+	'SELECT k, (array_agg(DISTINCT at ORDER BY at DESC))[1], (array_agg(f ORDER BY id))[1], sum(DISTINCT at) FROM t GROUP BY 1');
+agree('elements of rows that tie agree', 'in_any_order', 'Vector Aggregate',
+	'SELECT k, (array_agg(id ORDER BY at))[1] % 2 = coalesce((array_agg(nullif(id % 2, 0) ORDER BY at))[1], 0) FROM t GROUP BY 1',
+	'SELECT k, (array_agg(id ORDER BY at))[1] % 2 = coalesce((array_agg(nullif(id % 2, 1) ORDER BY at))[1], 1) FROM t GROUP BY 1',
+	'SELECT k, (array_agg(id ORDER BY at))[1] = (array_agg(id ORDER BY at))[2] FROM t GROUP BY 1');
+
+# ---- aggregates that share their work ----
+
+agree('correlations of the same pair, and of other pairs', 'in_any_order', 'Vector Aggregate',
+	map { "SELECT corr(f, at), regr_slope(f, at), regr_slope(at, f), regr_sxy(f, id), regr_syy(f, at) FILTER (WHERE id > 9) FROM t $_" } q{}, 'GROUP BY k');
+agree('also of infinite and of huge values', 'in_any_order', 'Vector Aggregate|overflow',
+	map { "SELECT corr(CASE id WHEN 500 THEN float8 '$_' ELSE f END, at) FROM t GROUP BY k" } qw(Infinity NaN 1e200));
+agree('percentiles share their passes over more values than fit', 'in_any_order', 'Vector Aggregate',
+	map { "SELECT percentile_cont(ARRAY[0, 0.1, 0.2, 0.33333, 0.5, 0.6, 0.7, 0.8, 0.999, 1]) WITHIN GROUP (ORDER BY hashint4(id * n)), "
+		  . "percentile_disc(ARRAY[0.3, 0.6]) WITHIN GROUP (ORDER BY f DESC) FROM t, (VALUES (1, 0), (2, 0), (3, 0), (5, 0)) v (n, z) WHERE z = id * 0 $_" } q{},
+	q{GROUP BY 'a long key ' || id % 2});
+
+# ---- collations ----
+
+sub in_collation
+{
+	my ($collation) = @_;
+	my $word = qq{word COLLATE "$collation"};
+
+	agree("texts have the order of $collation in the database $database", 'in_order', '^(?!.*(Sort Method|WindowAgg)).*Vector',
+		"SELECT id FROM t ORDER BY $word, id",
+		qq{SELECT id FROM t ORDER BY few COLLATE "$collation" DESC NULLS LAST, $word DESC, id},
+		"SELECT id FROM t WHERE id % 4 = 0 ORDER BY k, word::char(12) COLLATE \"$collation\" NULLS FIRST, id",
+		"SELECT id FROM t ORDER BY $word, id OFFSET 700 LIMIT 50",
+		"SELECT word FROM t ORDER BY $word FETCH FIRST 300 ROWS WITH TIES",
+		"SELECT id, rank() OVER (PARTITION BY k ORDER BY $word) FROM t WHERE id % 4 = 0 ORDER BY id",
+		"SELECT k, min($word), max($word), (array_agg(id ORDER BY $word DESC NULLS LAST, id))[1] FROM t GROUP BY 1 ORDER BY 1");
+	return;
+}
+
+in_collation('default');
+SKIP:
+{
+	skip 'the server has no ICU', 1 if !sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'});
+	new_database('czech', q{ENCODING 'UTF8' LOCALE 'C.UTF-8' LOCALE_PROVIDER icu ICU_LOCALE 'cs'}, 8000);
+	sql(<<'SQL');
+CREATE COLLATION tuned (provider = icu, locale = 'de-u-co-phonebk-kn-kf-upper-ka-shifted');
+CREATE COLLATION coarse (provider = icu, locale = 'und-u-ks-level1');
+CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
+SQL
+	in_collation($_) for qw(default tuned coarse C);
+	agree('a nondeterministic collation is left to the server', 'in_order', 'Sort Method', 'SELECT id FROM t ORDER BY word COLLATE blind, id',
+		'SELECT id, count(*) OVER (PARTITION BY word COLLATE blind) FROM t ORDER BY id');
+	if ($node->pg_version >= 16)
+	{
+		sql(q{CREATE COLLATION ruled (provider = icu, locale = 'und', rules = '&z < a')});
+		in_collation('ruled');
+	}
+	new_database('latin', q{ENCODING 'LATIN1' LOCALE 'C'}, 4000);
+	in_collation('de-x-icu');
+}
+SKIP:
+{
+	skip 'needs localedef and the sources of locales', 1 if !$has_locale;
+	new_database('german', q{ENCODING 'LATIN1' LOCALE 'de_DE'}, 8000);
+	sql(q{CREATE COLLATION own (locale = 'de_DE')});
+	in_collation($_) for qw(default own);
+}
+if ($node->pg_version >= 17)
+{
+	new_database('built_in', q{ENCODING 'UTF8' LOCALE_PROVIDER builtin LOCALE 'C.UTF-8'}, 4000);
+	in_collation('default');
+}
 
 done_testing();

@@ -244,16 +244,15 @@ static Node *
 over_groups(Node *node, Shape *s)
 {
 	const List *columns = list_concat(bifang_row_key_exprs(s->grouping.keys), s->grouping.others);
+	const int call = node == NULL ? -1 : bifang_call_position(s->aggregates, node);
 
 	if (node != NULL && IsA(node, Var))
 		return output_var(position_among(columns, (Var *) node), node);
 	if (node != NULL && IsA(node, GroupingFunc))
 		return grouping_value((GroupingFunc *) node, s,
 							  list_length(columns) + list_length(s->aggregates));
-	for (int i = 0; node != NULL && IsA(node, Aggref) && i < list_length(s->aggregates); i++)
-		if (equal(node, list_nth(s->aggregates, i)))
-			return output_var(list_length(columns) + i, node);
-	return expression_tree_mutator(node, over_groups, s);
+	return call >= 0 ? output_var(list_length(columns) + call, node)
+					 : expression_tree_mutator(node, over_groups, s);
 }
 
 /* Returns NULL unless the number of rows and the extremes of columns tell all. */

@@ -221,6 +221,27 @@ bifang_aggregate_is_supported(Aggref *a)
 	return call_of_aggregate(a) != NULL;
 }
 
+/* Returns NULL unless the node is (array_agg(x ORDER BY y))[1], which needs no list. */
+static BifangCall *
+call_of_first(const Node *node)
+{
+	const SubscriptingRef *element = (const SubscriptingRef *) node;
+	BifangCall *call;
+	int64 at;
+
+	if (!IsA(node, SubscriptingRef) || !IsA(element->refexpr, Aggref) ||
+		element->reflowerindexpr != NIL || list_length(element->refupperindexpr) != 1 ||
+		element->refassgnexpr != NULL ||
+		!bifang_integer_of(linitial(element->refupperindexpr), &at) || at != 1)
+		return NULL;
+	call = call_of_aggregate((const Aggref *) element->refexpr);
+	if (call == NULL || call->kind != BF_CALL_ARRAY || call->order == NIL || call->distinct)
+		return NULL;
+	call->kind = BF_CALL_FIRST;
+	call->type = element->refrestype;
+	return call;
+}
+
 /* Windows ------------------------------------------------------------------------------------- */
 
 static BifangCall *
@@ -252,24 +273,59 @@ call_of_window(const WindowFunc *w)
 BifangCall *
 bifang_call_of(Node *node)
 {
-	return IsA(node, Aggref) ? call_of_aggregate((Aggref *) node)
-							 : call_of_window((WindowFunc *) node);
+	return IsA(node, Aggref)	   ? call_of_aggregate((Aggref *) node)
+		   : IsA(node, WindowFunc) ? call_of_window((WindowFunc *) node)
+								   : call_of_first(node);
 }
 
-static bool
-find_calls(Node *node, List **found)
+/* Equal aggregates have one number, which spares a wide pivot a million comparisons of trees. */
+int
+bifang_call_position(const List *nodes, const Node *node)
 {
-	if (node == NULL || !(IsA(node, Aggref) || IsA(node, WindowFunc)))
-		return expression_tree_walker(node, find_calls, found);
-	*found = list_append_unique(*found, node);
+	for (int i = 0; i < list_length(nodes); i++)
+	{
+		const Aggref *other = list_nth(nodes, i);
+
+		if (nodeTag(other) == nodeTag(node) &&
+			(!IsA(node, Aggref) || other->aggno == ((const Aggref *) node)->aggno) &&
+			equal(other, node))
+			return i;
+	}
+	return -1;
+}
+
+typedef struct Search
+{
+	List *found;
+	bool takes_firsts;
+	bool has_ordered_list;
+} Search;
+
+static bool
+find_calls(Node *node, Search *s)
+{
+	if (node == NULL || !(IsA(node, Aggref) || IsA(node, WindowFunc) ||
+						  (s->takes_firsts && call_of_first(node) != NULL)))
+		return expression_tree_walker(node, find_calls, s);
+	if (bifang_call_position(s->found, node) < 0)
+		s->found = lappend(s->found, node);
+	s->has_ordered_list |= IsA(node, Aggref) && ((Aggref *) node)->aggkind == AGGKIND_NORMAL &&
+						   ((Aggref *) node)->aggorder != NIL;
 	return false;
 }
 
+/* Beside a list, a first element is taken from a list too, so that their ties agree. */
 List *
 bifang_find_calls(void *e, List *found)
 {
-	(void) find_calls(e, &found);
-	return found;
+	Search s = {list_copy(found), bifang_top_n};
+
+	(void) find_calls(e, &s);
+	if (!s.has_ordered_list)
+		return s.found;
+	s = (Search){found};
+	(void) find_calls(e, &s);
+	return s.found;
 }
 
 const char *

@@ -30,10 +30,13 @@ typedef struct BifangCall
 
 /* calls.c */
 
-/* The call for an Aggref or a WindowFunc. Returns NULL if vectors cannot compute it. */
+/* The call for a node of bifang_find_calls(). Returns NULL if vectors cannot compute it. */
 extern BifangCall *bifang_call_of(Node *node);
-/* Appends the different Aggrefs or WindowFuncs of an expression or a list. */
+/* Appends the different Aggrefs or WindowFuncs of an expression or a list. Where it can, it takes
+ * (array_agg(x ORDER BY y))[1] as a whole. */
 extern List *bifang_find_calls(void *e, List *found);
+/* The position of a node among those, or -1. */
+extern int bifang_call_position(const List *nodes, const Node *node);
 /* Returns NULL, or which of those vectors cannot compute. */
 extern const char *bifang_calls_refusal(const List *nodes);
 extern bool bifang_call_adds_floats(const BifangCall *call);

@@ -62,6 +62,8 @@ unfiltered_arguments(const BifangCall *call)
 		x = general(x);
 	if (call->kind == BF_CALL_ARRAY || call->otherwise != NULL)
 		return list_make2(x, marker);
+	if (call->kind == BF_CALL_FIRST)
+		return list_concat(list_make2(x, marker), bifang_row_key_exprs(call->order));
 	if (call->kind == BF_CALL_PAIRED)
 		return list_make2(lsecond(call->args), x);
 	if (call->formula != NULL && call->type == FLOAT8OID)
@@ -136,14 +138,17 @@ over_fields(const BifangCalls *all, BfCall call, const List *vars)
 	return call;
 }
 
-/* BF_CALL_ANY takes one lane at a time, and so does a window that takes members from another row.
+/* BF_CALL_ANY and BF_CALL_FIRST take one lane at a time, and so does a window that takes members
+ * from another row.
  */
 Expr *
 bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var)
 {
 	const BifangField *field = bifang_fragment_field(all->input, var);
 	const int32 n =
-		how.kind == BF_CALL_ANY || field->form.members != NULL ? 1 : bifang_field_lanes(field);
+		how.kind == BF_CALL_ANY || how.kind == BF_CALL_FIRST || field->form.members != NULL
+			? 1
+			: bifang_field_lanes(field);
 	const int32 first = all->n_lanes;
 
 	for (BifangField part = *field; part.lane < field->lane + bifang_field_lanes(field);
@@ -256,6 +261,31 @@ add_of_other_row(BifangCalls *all, const BifangCall *call, List *vars)
 		return value;
 	return bifang_either(bifang_null_check(bifang_calls_pick(all, how, lsecond(vars)), IS_NOT_NULL),
 						 value, call->otherwise);
+}
+
+/* `vars` are the value, the marker of the rows that count, and the keys. */
+static Expr *
+add_first(BifangCalls *all, const BifangCall *call, List *vars)
+{
+	const int32 marker = bifang_fragment_field(all->input, lsecond(vars))->lane;
+	List *order = NIL;
+	ListCell *lc;
+
+	foreach (lc, call->order)
+		order = bifang_order_lanes(all->input, list_nth(vars, foreach_current_index(lc) + 2),
+								   lfirst(lc), order);
+	foreach (lc, order)
+	{
+		const BfSortKey *key = lfirst(lc);
+
+		(void) add_call(all, (BfCall){BF_CALL_FIRST_KEY,
+									  1 + (foreach_current_index(lc) == 0),
+									  {key->lane, marker},
+									  .descending = key->descending,
+									  .nulls_first = key->nulls_first,
+									  .collation = key->collation});
+	}
+	return bifang_calls_pick(all, (BfCall){BF_CALL_FIRST}, linitial(vars));
 }
 
 /* Formulas ------------------------------------------------------------------------------------ */
@@ -375,7 +405,7 @@ add_moments(BifangCalls *all, const BifangCall *call, List *vars)
 static Expr *
 add_value(BifangCalls *all, const BifangCall *call, List *vars)
 {
-	BfCall plain = over_fields(all, (BfCall){call->kind, .number = call->number}, vars);
+	BfCall plain = {call->kind, .number = call->number};
 
 	if (call->formula != NULL)
 		return (call->type == FLOAT8OID ? value_of_floats
@@ -387,6 +417,7 @@ add_value(BifangCalls *all, const BifangCall *call, List *vars)
 		case BF_CALL_MAX:
 		case BF_CALL_MODE: return add_extreme(all, call, linitial(vars));
 		case BF_CALL_COUNT_DISTINCT: return add_distinct_count(all, vars);
+		case BF_CALL_FIRST: return add_first(all, call, vars);
 		case BF_CALL_FRACTION:
 		case BF_CALL_PERCENTILE: return add_percentiles(all, call, vars);
 		case BF_CALL_SHIFTED:
@@ -395,7 +426,8 @@ add_value(BifangCalls *all, const BifangCall *call, List *vars)
 		case BF_CALL_ARRAY: plain.array = bifang_array_layout(get_element_type(call->type)); break;
 		default: break;
 	}
-	return result_of_type(all, call->type, call->collation, add_call(all, plain));
+	return result_of_type(all, call->type, call->collation,
+						  add_call(all, over_fields(all, plain, vars)));
 }
 
 /* The value may have the type of an argument that is only compatible with the function's. */
