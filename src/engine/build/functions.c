@@ -40,6 +40,7 @@ static const BfNamedFunction aggregates[] = {
 	{"percentile_disc", .kind = BF_CALL_PERCENTILE},
 	{"mode", .kind = BF_CALL_MODE},
 	{"string_agg", .kind = BF_CALL_CONCAT},
+	{"json_agg", .kind = BF_CALL_JSON_ARRAY},
 	{"array_agg", .kind = BF_CALL_ARRAY},
 	{.name = NULL},
 };

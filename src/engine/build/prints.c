@@ -194,20 +194,82 @@ bf_emit_date_text(BfBuilder *b, int32_t date)
 	return bf_emit_formatted_time(b, bf_emit_midnight(b, date), "YYYY-MM-DD");
 }
 
-int32_t
-bf_emit_timestamp_text(BfBuilder *b, int32_t time, const BfZoneRules *zone)
+static int32_t
+print_timestamp(BfBuilder *b, int32_t time, const BfZoneRules *zone, bool for_json)
 {
 	const int32_t local = bf_emit_zone(b, time, zone, true);
 	Pattern p = {0};
 	int32_t parts[2];
 
-	if (!parse_format(&p, "YYYY-MM-DD HH24:MI:SS") || !add_item(&p, BF_ITEM_FRACTION, 0))
+	if (!parse_format(&p, for_json ? "YYYY-MM-DD\"T\"HH24:MI:SS" : "YYYY-MM-DD HH24:MI:SS") ||
+		!add_item(&p, BF_ITEM_FRACTION, 0))
 		return BF_EXPR_NONE;
-	if (zone != NULL && local == time && !parse_format(&p, "+00"))
+	if (zone != NULL && local == time && !parse_format(&p, for_json ? "+00:00" : "+00"))
 		return BF_EXPR_NONE;
 	parts[0] = print_time(b, local, &p);
 	if (local == time)
 		return parts[0];
-	parts[1] = print(b, BF_PRINT_OFFSET, bf_emit_difference(b, local, time), 0, false);
+	parts[1] = print(b, BF_PRINT_OFFSET, bf_emit_difference(b, local, time), 0, for_json);
 	return bf_emit_text(b, BF_TEXT_CONCAT, parts, 2);
+}
+
+int32_t
+bf_emit_timestamp_text(BfBuilder *b, int32_t time, const BfZoneRules *zone)
+{
+	return print_timestamp(b, time, zone, false);
+}
+
+/* ---- JSON ---- */
+
+static int32_t
+literal(BfBuilder *b, const char *text)
+{
+	return bf_emit_bytes(b, (BfView){(const uint8_t *) text, (uint32_t) strlen(text)});
+}
+
+int32_t
+bf_emit_json_string(BfBuilder *b, int32_t text)
+{
+	return bf_emit_text(b, BF_TEXT_JSON_STRING, &text, 1);
+}
+
+int32_t
+bf_emit_json_timestamp(BfBuilder *b, int32_t time, const BfZoneRules *zone)
+{
+	return bf_emit_json_string(b, print_timestamp(b, time, zone, true));
+}
+
+/* Names and values stand at the odd places, between their punctuation. */
+static int32_t
+part_of_object(BfBuilder *b, const int32_t *texts, int32_t n, int32_t at)
+{
+	if (at % 2 == 0)
+		return literal(b, at == 0 ? "{" : at == 2 * n ? "}" : at % 4 == 0 ? ", " : " : ");
+	if (at % 4 == 1)
+		return texts[at / 2];
+	return bf_emit_if(b, BF_LANE_BYTES, bf_emit_test(b, BF_OP_IS_NULL, texts[at / 2]),
+					  literal(b, "null"), texts[at / 2]);
+}
+
+/* The parts are joined in a tree, since a chain would copy the first ones again for each member. */
+static int32_t
+join_parts(BfBuilder *b, const int32_t *texts, int32_t n, int32_t first, int32_t end)
+{
+	int32_t args[BF_EXPR_ARGS_MAX];
+	int32_t n_args = 0;
+	int32_t step = 1;
+
+	if (end - first == 1)
+		return part_of_object(b, texts, n, first);
+	while (step * BF_EXPR_ARGS_MAX < end - first)
+		step *= BF_EXPR_ARGS_MAX;
+	for (int32_t at = first; at < end; at += step)
+		args[n_args++] = join_parts(b, texts, n, at, at + step < end ? at + step : end);
+	return bf_emit_text(b, BF_TEXT_CONCAT, args, n_args);
+}
+
+int32_t
+bf_emit_json_object(BfBuilder *b, const int32_t *texts, int32_t n)
+{
+	return n > 0 && n % 2 == 0 ? join_parts(b, texts, n, 0, 2 * n + 1) : BF_EXPR_NONE;
 }

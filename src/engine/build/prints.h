@@ -1,5 +1,5 @@
 /*
- * engine/build/prints.h: PostgreSQL's casts to text, and to_char of times, as expressions.
+ * engine/build/prints.h: PostgreSQL's casts to text, to_char of times, and to_json, as expressions.
  */
 #ifndef BF_ENGINE_BUILD_PRINTS_H
 #define BF_ENGINE_BUILD_PRINTS_H
@@ -21,5 +21,11 @@ extern int32_t bf_emit_timestamp_text(BfBuilder *b, int32_t time, const BfZoneRu
 /* to_char of a local timestamp. A format has no result if it has a field that print.h lacks, a
  * modifier other than FM, a backslash, or other letters outside quotes. */
 extern int32_t bf_emit_formatted_time(BfBuilder *b, int32_t time, const char *format);
+
+/* These write JSON as to_json does. */
+extern int32_t bf_emit_json_string(BfBuilder *b, int32_t text);
+extern int32_t bf_emit_json_timestamp(BfBuilder *b, int32_t time, const BfZoneRules *zone);
+/* json_build_object of n texts of JSON, which are names and values in turn. A value may be NULL. */
+extern int32_t bf_emit_json_object(BfBuilder *b, const int32_t *texts, int32_t n);
 
 #endif

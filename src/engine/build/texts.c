@@ -47,6 +47,7 @@ bf_text_result_kind(BfTextFunction f)
 		case BF_TEXT_JOIN_SOME:
 		case BF_TEXT_MD5:
 		case BF_TEXT_UUID:
+		case BF_TEXT_JSON_STRING:
 		case BF_TEXT_REPLACE:
 		case BF_TEXT_REGEX_PART:
 		case BF_TEXT_REGEX_REPLACE:

@@ -19,7 +19,7 @@ typedef enum BfPrint
 	/* Microseconds since 2000 in the years 1 to 9999, by the pattern value.v.view. The text is the
 	 * same within each `high` microseconds. */
 	BF_PRINT_TIME,
-	BF_PRINT_OFFSET, /* of a zone, in microseconds: +01, -03:30 */
+	BF_PRINT_OFFSET, /* of a zone, in microseconds: +01, -03:30; with `single`, +01:00 */
 	/* The shortest digits that give the FLOAT back, which with `single` has 32 bits. A number that
 	 * PostgreSQL writes with an exponent has no result. */
 	BF_PRINT_FLOAT,

@@ -216,13 +216,14 @@ put_time(uint8_t *to, int64_t time, BfView pattern)
 }
 
 static uint8_t *
-put_offset(uint8_t *to, int64_t us)
+put_offset(uint8_t *to, int64_t us, bool with_minutes)
 {
 	const uint64_t seconds = (uint64_t) (us < 0 ? -(us / SECOND_US) : us / SECOND_US);
 
 	*to = us < 0 ? '-' : '+';
 	to = put_number(to + 1, seconds / 3600, 2);
-	for (uint64_t unit = 60, rest = seconds % 3600; rest != 0; rest %= unit, unit = 1)
+	for (uint64_t unit = 60, rest = seconds % 3600; rest != 0 || (unit == 60 && with_minutes);
+		 rest %= unit, unit = 1)
 	{
 		*to = ':';
 		to = put_digits(to + 1, rest / unit, 2);
@@ -264,7 +265,7 @@ bfi_print_value(uint8_t *to, const BfExpr *e, const BfLane *x, int32_t row)
 	{
 		case BF_PRINT_DECIMAL: return bfi_print_decimal(to, x->data.ints[row], (int32_t) e->high);
 		case BF_PRINT_TIME: return put_time(to, x->data.ints[row], e->value.v.view);
-		case BF_PRINT_OFFSET: return put_offset(to, x->data.ints[row]);
+		case BF_PRINT_OFFSET: return put_offset(to, x->data.ints[row], e->single);
 		case BF_PRINT_FLOAT: return put_float(to, x->data.floats[row], e->single);
 		default:
 			BF_ASSERT(e->low == BF_PRINT_UUID);

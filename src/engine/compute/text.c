@@ -335,6 +335,38 @@ parse_uuid(BfiTexts *t, BfView text, BfView *out, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+quote_for_json(BfiTexts *t, BfView text, BfView *out, BfError *err)
+{
+	static const uint8_t letters[] = {['\b'] = 'b', ['\t'] = 't', ['\n'] = 'n', ['\f'] = 'f',
+									  ['\r'] = 'r', ['"'] = '"',  ['\\'] = '\\'};
+	size_t n_escaped = 0;
+	uint8_t *to;
+
+	for (uint32_t i = 0; i < text.len; i++)
+		n_escaped += (size_t) ((text.ptr[i] < ' ') | (text.ptr[i] == '"') | (text.ptr[i] == '\\'));
+	BF_TRY(bfi_texts_reserve(t, text.len + n_escaped * strlen("u0000") + 2, err));
+	*t->at = '"';
+	to = n_escaped == 0 ? bfi_text_put(t->at + 1, text) : t->at + 1;
+	for (uint32_t i = 0; n_escaped > 0 && i < text.len; i++)
+	{
+		const uint8_t c = text.ptr[i];
+
+		if (c < sizeof letters && letters[c] != 0)
+			to = bfi_text_put(to, (BfView){(const uint8_t[]){'\\', letters[c]}, 2});
+		else if (c < ' ')
+			to = bfi_text_put(
+				to, (BfView){(const uint8_t[]){'\\', 'u', '0', '0', (uint8_t) ('0' + c / 16),
+											   (uint8_t) "0123456789abcdef"[c % 16]},
+							 6});
+		else
+			*to++ = c;
+	}
+	*to = '"';
+	*out = bfi_texts_finish(t, to + 1);
+	return BF_OK;
+}
+
 /* ---- regular expressions ---- */
 
 static inline BfStatus
@@ -498,6 +530,7 @@ compute_bytes(const BfExpr *e, BfiTexts *t, const BfCell *args, BfView *out, BfE
 				break;
 			*out = text;
 			return BF_OK;
+		case BF_TEXT_JSON_STRING: return quote_for_json(t, text, out, err);
 		case BF_TEXT_UUID: return parse_uuid(t, text, out, err);
 		case BF_TEXT_REPLACE: return replace(t, text, args[1].v.view, args[2].v.view, out, err);
 		default: return regex_bytes((BfTextFunction) e->low, t, args, out, err);

@@ -48,7 +48,8 @@ typedef enum BfTextFunction
 	BF_TEXT_JOIN,	/* concat_ws: the text stands between those other arguments that are not NULL */
 	BF_TEXT_JOIN_SOME, /* the same, but NULL if all of them are */
 	BF_TEXT_MD5,
-	BF_TEXT_UUID, /* its 16 bytes */
+	BF_TEXT_UUID,		 /* its 16 bytes */
+	BF_TEXT_JSON_STRING, /* in quotes, and escaped */
 	BF_TEXT_REPLACE,
 	/* These functions take automata. This one gives the part with that number of the first match,
 	 * which is empty if there is no match. */

@@ -26,6 +26,7 @@ bf_call_results(const BfCall *call, BfShape input, BfLaneKind *kinds)
 		case BF_CALL_PERCENT_RANK:
 		case BF_CALL_CUME_DIST: kinds[0] = BF_LANE_FLOAT; return 1;
 		case BF_CALL_CONCAT:
+		case BF_CALL_JSON_ARRAY:
 		case BF_CALL_ARRAY: kinds[0] = BF_LANE_BYTES; return 1;
 		case BF_CALL_COUNT:
 		case BF_CALL_COUNT_DISTINCT:

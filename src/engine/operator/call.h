@@ -49,10 +49,11 @@ typedef enum BfCallKind
 	BF_CALL_NTH,	 /* of the frame, from 0 */
 	BF_CALL_LAST,
 	/* These are of the whole partition, and are NULL in all its rows but the last. */
-	BF_CALL_FRACTION, /* like a discrete percentile, of rows that are sorted with their NULLs last
-					   */
-	BF_CALL_CONCAT,	  /* of texts, and the delimiters before them */
-	BF_CALL_ARRAY	  /* of a lane, NULL or not, in the rows where the second is not NULL */
+	BF_CALL_FRACTION,  /* like a discrete percentile, of rows that are sorted with their NULLs last
+						*/
+	BF_CALL_CONCAT,	   /* of texts, and the delimiters before them */
+	BF_CALL_ARRAY,	   /* of a lane, NULL or not, in the rows where the second is not NULL */
+	BF_CALL_JSON_ARRAY /* the same of texts of JSON, as one such text */
 } BfCallKind;
 
 typedef struct BfCall

@@ -167,6 +167,23 @@ concatenate(BfiFunction *f, int64_t first, int64_t end, bool *any, BfError *err)
 }
 
 static BfStatus
+make_json_array(BfiFunction *f, int64_t first, int64_t end, bool *any, BfError *err)
+{
+	for (int64_t row = first; row < end; row++)
+	{
+		const BfCell value = bf_sheet_cell(&f->cursors[0], row);
+		const BfView text = value.is_null ? (BfView){(const uint8_t *) "null", 4} : value.v.view;
+
+		if (bf_sheet_cell(&f->cursors[1], row).is_null)
+			continue;
+		BF_TRY(bf_buffer_append(f->scratch, *any ? ", " : "[", *any ? 2 : 1, err));
+		BF_TRY(bf_buffer_append(f->scratch, text.ptr, text.len, err));
+		*any = true;
+	}
+	return bf_buffer_u8(f->scratch, ']', err);
+}
+
+static BfStatus
 make_array(BfiFunction *f, int64_t first, int64_t end, bool *any, BfError *err)
 {
 	bool has_nulls = false;
@@ -199,7 +216,9 @@ compute_lists(BfiFunction *f, BfError *err)
 
 		f->scratch->len = 0;
 		if (w->first + i + 1 == w->partitions.end[i])
-			BF_TRY((f->call->kind == BF_CALL_CONCAT ? concatenate : make_array)(
+			BF_TRY((f->call->kind == BF_CALL_CONCAT	 ? concatenate
+					: f->call->kind == BF_CALL_ARRAY ? make_array
+													 : make_json_array)(
 				f, w->partitions.first[i], w->partitions.end[i], &any, err));
 		list.len = (uint32_t) f->scratch->len;
 		if (any)

@@ -178,6 +178,40 @@ md5(BifangCompiler *c, List *args)
 			   : BF_EXPR_NONE;
 }
 
+/* ---- JSON ---- */
+
+/* NaN and the infinities have no text on vectors, so every number that has one is valid JSON. */
+static int32
+as_json(BifangCompiler *c, Expr *e)
+{
+	const BifangTerm t = bifang_compile(c, e);
+	const Oid type = t.form.type;
+
+	if (type == JSONOID)
+		return t.form.members == NULL ? t.expr : BF_EXPR_NONE;
+	if (type == BOOLOID)
+		return bf_emit_boolean_text(c->builder, t.expr, false);
+	if (type == TIMESTAMPOID || type == TIMESTAMPTZOID)
+		return bf_emit_json_timestamp(c->builder, t.expr,
+									  type == TIMESTAMPOID ? NULL : bifang_zone_rules(c->zone));
+	if (bifang_is_integer(type) || type == NUMERICOID || t.form.kind == BF_LANE_FLOAT)
+		return printed(c, e);
+	return bf_emit_json_string(c->builder, printed(c, e));
+}
+
+static int32
+json_object_of(BifangCompiler *c, List *args)
+{
+	int32 *texts = palloc(list_length(args) * sizeof *texts);
+
+	for (int i = 0; i < list_length(args); i++)
+		texts[i] = i % 2 == 1 || (bifang_constant(list_nth(args, i)) != NULL &&
+								  exprType(list_nth(args, i)) == UNKNOWNOID)
+					   ? as_json(c, list_nth(args, i))
+					   : BF_EXPR_NONE;
+	return bf_emit_json_object(c->builder, texts, list_length(args));
+}
+
 /* ---- patterns ---- */
 
 /* Only a pattern with a small sigma can tell the final one from the other. */
@@ -283,6 +317,9 @@ bifang_term_text_function(BifangCompiler *c, Oid funcid, List *args, Oid collati
 			break;
 		case F_CONCAT:
 		case F_CONCAT_WS: text = concatenation(c, args, funcid == F_CONCAT_WS); break;
+		case F_TO_JSON: return (BifangTerm){as_json(c, linitial(args)), bifang_form(JSONOID, -1)};
+		case F_JSON_BUILD_OBJECT_ANY:
+			return (BifangTerm){json_object_of(c, args), bifang_form(JSONOID, -1)};
 		case F_MD5_TEXT:
 		case F_MD5_BYTEA: text = md5(c, args); break;
 		case F_TEXT_BOOL:

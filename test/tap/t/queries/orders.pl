@@ -158,6 +158,28 @@ agree('percentiles share their passes over more values than fit', 'in_any_order'
 		  . "percentile_disc(ARRAY[0.3, 0.6]) WITHIN GROUP (ORDER BY f DESC) FROM t, (VALUES (1, 0), (2, 0), (3, 0), (5, 0)) v (n, z) WHERE z = id * 0 $_" } q{},
 	q{GROUP BY 'a long key ' || id % 2});
 
+# ---- lists of JSON ----
+
+my $object = <<'SQL';
+json_build_object('id', id, 'a "name"', word || chr(id % 94 + 1), 'even', k % 2 = 0, 'f', f, 'price', price, 'day', date '2020-02-27' + at,
+	'local', timestamp '2020-03-01' + id * interval '1.25 s', 'at', timestamptz '1890-03-01' + id * interval '49 hours',
+	'inner', json_build_object('few', few, 'kind', 'plain'))
+SQL
+for my $zone (qw(UTC Asia/Kathmandu America/New_York))
+{
+	local $ENV{PGTZ} = $zone;
+	agree("json_agg makes its objects on vectors in $zone", 'in_any_order', '^(?!.*one by one).*Vector Aggregate',
+		"SELECT k, json_agg($object ORDER BY id) FROM t WHERE id % 5 = 0 GROUP BY 1");
+}
+agree('json_agg of NULLs, of no rows, and of values that need the server', 'in_any_order', 'Vector Aggregate',
+	'SELECT k, json_agg(word ORDER BY id) FILTER (WHERE k > 5), json_agg(DISTINCT at) FROM t GROUP BY 1',
+	'SELECT json_agg(f), json_agg(price) FROM t', 'SELECT json_agg(f) FROM t WHERE id + k < 0',
+	q{SELECT json_agg(json_build_object('f', CASE k WHEN 1 THEN 'NaN' WHEN 2 THEN '-Infinity' ELSE f * 1e14 END,
+		'n', CASE k WHEN 1 THEN 'NaN' ELSE price END, 'i', k * interval '1 day', 'd', CASE k WHEN 1 THEN date 'infinity' END)) FROM t},
+	q{SELECT json_agg(json_build_object(k, id)) FROM t WHERE k > 0});
+agree('json_agg of arrays and rows, and names that are NULL', 'in_any_order', q{}, 'SELECT json_agg(ARRAY[id, k]) FROM t',
+	'SELECT json_agg((id, k)) FROM t', 'SELECT json_agg(json_build_object(few, id)) FROM t', q{SELECT json_agg(json_build_object('a', id, 'b')) FROM t});
+
 # ---- collations ----
 
 sub in_collation
