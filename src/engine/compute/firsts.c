@@ -6,6 +6,10 @@
 #include "engine/compute/firsts.h"
 
 #define BYTES_MIN ((size_t) 1 << 20)
+/* A table pays if it drops one of so many rows. If not, this many times its rows bypass the next.
+ */
+#define ROWS_PER_DROP_MAX 8
+#define BYPASS_FACTOR 16
 #define GROUPS_MAX ((uint32_t) 1 << 30)
 
 struct BfFirsts
@@ -16,6 +20,9 @@ struct BfFirsts
 	BfArena *arena;	  /* owned by the maker's; of the next two */
 	BfGroups *groups; /* NULL: no row has come */
 	BfBuffer *heaps;
+	int64_t n_seen; /* rows, since the groups were forgotten */
+	int64_t n_dropped;
+	int64_t rows_to_pass;
 	uint32_t ids[BF_BATCH_ROWS];
 	int64_t ranks[BF_BATCH_ROWS];
 };
@@ -40,6 +47,15 @@ bf_firsts_forget(BfFirsts *f)
 {
 	bf_arena_rewind(f->arena, (BfArenaMark){0});
 	f->groups = NULL;
+	f->n_seen = f->n_dropped = 0;
+}
+
+static bool
+is_full(const BfFirsts *f)
+{
+	return f->groups != NULL &&
+		   (bf_arena_bytes(f->arena) + bf_groups_bytes(f->groups) + f->heaps->len > f->bytes_max ||
+			bf_groups_count(f->groups) > GROUPS_MAX);
 }
 
 static BfStatus
@@ -47,10 +63,6 @@ find_heaps(BfFirsts *f, const BfLane *const *keys, const uint64_t *rows, int32_t
 {
 	size_t words;
 
-	if (f->groups != NULL &&
-		(bf_arena_bytes(f->arena) + bf_groups_bytes(f->groups) + f->heaps->len > f->bytes_max ||
-		 bf_groups_count(f->groups) > GROUPS_MAX))
-		bf_firsts_forget(f);
 	if (f->groups == NULL)
 	{
 		BF_TRY(bf_buffer_new(f->arena, SIZE_MAX, &f->heaps, err));
@@ -71,9 +83,17 @@ bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key
 {
 	const size_t limit = (size_t) f->order.limit;
 	uint64_t seen[BF_VALIDITY_WORDS];
+	const int32_t n_rows = bf_validity_count(rows, n);
 	int64_t *heaps;
 
-	if (bf_bits_next(rows, n, 0) < 0)
+	if (is_full(f))
+	{
+		f->rows_to_pass =
+			f->n_dropped * ROWS_PER_DROP_MAX < f->n_seen ? f->n_seen * BYPASS_FACTOR : 0;
+		bf_firsts_forget(f);
+	}
+	f->rows_to_pass -= n_rows;
+	if (n_rows == 0 || f->rows_to_pass > 0)
 		return BF_OK;
 	BF_TRY(find_heaps(f, group_keys, rows, n, err));
 	heaps = (int64_t *) (void *) f->heaps->data;
@@ -86,5 +106,7 @@ bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key
 	});
 	BF_EACH_ROW(seen, n,
 				rows[i / 64] ^= (uint64_t) (f->ranks[i] > heaps[f->ids[i] * limit]) << i % 64);
+	f->n_seen += n_rows;
+	f->n_dropped += n_rows - bf_validity_count(rows, n);
 	return BF_OK;
 }

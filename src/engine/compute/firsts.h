@@ -1,7 +1,8 @@
 /*
  * engine/compute/firsts.h: which rows may be among the first N of their group; see top.h.
  *
- * When the groups fill their memory they are forgotten, which only lets more rows pass.
+ * When the groups fill their memory they are forgotten, which only lets more rows pass. If they
+ * have dropped few rows, many rows pass unseen before the next try.
  */
 #ifndef BF_ENGINE_COMPUTE_FIRSTS_H
 #define BF_ENGINE_COMPUTE_FIRSTS_H

@@ -38,6 +38,7 @@ bf_sheet_clear(BfSheet *s, BfError *err)
 
 	bf_arena_reset(s->of_rows);
 	memset(s->has_values, 0, (size_t) s->shape.n_lanes * sizeof *s->has_values);
+	s->n_partitions = 0;
 	of_edges.n_lanes = 1;
 	of_edges.own_bytes /= 4;
 	BF_TRY(bf_tape_new(s->of_rows, of_edges, &s->edges, err));
@@ -109,11 +110,16 @@ bf_sheet_add(BfSheet *s, const BfChunk *chunk, BfError *err)
 	int64_t edges[BF_BATCH_ROWS];
 	const int32_t n = bf_bits_list(chunk->rows, chunk->n, list);
 	BfLane lane = {BF_LANE_INT, .data.ints = edges};
+	int32_t n_partitions = 0;
 	BfChunk own;
 
 	find_edges(s, chunk, list, n, edges);
 	for (int32_t i = 0; i < n; i++)
+	{
 		lane.high = edges[i] > lane.high ? edges[i] : lane.high;
+		n_partitions += edges[i] == BF_EDGE_PARTITION;
+	}
+	s->n_partitions += n_partitions;
 	bf_chunk_set(&own, &lane, n);
 	BF_TRY(bf_tape_write(s->edges, &own, err));
 	BF_TRY(remember_keys(s, chunk, list[n - 1], err));

@@ -32,6 +32,7 @@ typedef struct BfSheet
 	BfArena *of_rows;
 	BfTape *rows; /* NULL: it is empty */
 	BfTape *edges;
+	int64_t n_partitions;
 	bool *has_values; /* by lane: it is not absent in all rows */
 	bool *stored;	  /* by lane */
 	BfLane *lanes;

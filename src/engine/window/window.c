@@ -9,6 +9,9 @@
 #include "engine/spill/parts.h"
 #include "engine/window/internal.h"
 
+/* A part has so many rows before a chunk of them is risked on the hope that they need no sort. */
+#define UNSORTED_ROWS_MIN (4 * BF_BATCH_ROWS)
+
 typedef struct Window
 {
 	BfOperator op;
@@ -161,7 +164,7 @@ next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
 }
 
 static BfStatus
-sort_partition(const Window *w, State *s, int32_t part, BfError *err)
+prepare_tasks(const Window *w, State *s, BfError *err)
 {
 	const BfSorting how = {w->how.order,
 						   w->op.inputs[0]->shape,
@@ -170,31 +173,51 @@ sort_partition(const Window *w, State *s, int32_t part, BfError *err)
 						   w->worker_bytes,
 						   INT64_MAX,
 						   false};
+
+	BF_TRY(bf_parts_reader_new(s->state.arena, &w->shape, &s->reader, err));
+	BF_TRY(bf_sorter_new(s->state.arena, &how, &s->sorter, err));
+	return prepare_sheet(w, s, err);
+}
+
+/* chunk->n = 0 at the end. */
+static BfStatus
+read_part(State *s, BfChunk *chunk, BfError *err)
+{
+	BF_TRY(bf_parts_read(s->reader, &chunk->lanes, &chunk->n, err));
+	bf_chunk_set(chunk, chunk->lanes, chunk->n);
+	return BF_OK;
+}
+
+/* Puts the rows into the sheet as they come, until a second partition of the window begins. */
+static BfStatus
+fill_unsorted(State *s, BfError *err)
+{
 	BfChunk chunk;
 
-	if (s->sorter == NULL)
+	BF_TRY(bf_sheet_clear(s->sheet, err));
+	while (s->sheet->n_partitions <= 1)
 	{
-		BF_TRY(bf_parts_reader_new(s->state.arena, &w->shape, &s->reader, err));
-		BF_TRY(bf_sorter_new(s->state.arena, &how, &s->sorter, err));
-		BF_TRY(prepare_sheet(w, s, err));
-	}
-	bf_parts_seek(s->reader, w->parts, w->n_writers, part);
-	for (;;)
-	{
-		BF_TRY(bf_parts_read(s->reader, &chunk.lanes, &chunk.n, err));
+		BF_TRY(read_part(s, &chunk, err));
 		if (chunk.n == 0)
-			return BF_OK;
-		bf_chunk_set(&chunk, chunk.lanes, chunk.n);
-		BF_TRY(bf_sorter_add(s->sorter, &chunk, err));
+			break;
+		BF_TRY(bf_sheet_add(s->sheet, &chunk, err));
 	}
+	return BF_OK;
 }
 
 static BfStatus
-fill_sheet(const Window *w, State *s, int32_t part, BfError *err)
+fill_sorted(State *s, BfError *err)
 {
 	const BfChunk *chunk = &bf_empty_chunk;
+	BfChunk rows;
 
-	BF_TRY(sort_partition(w, s, part, err));
+	for (bf_parts_rewind(s->reader);;)
+	{
+		BF_TRY(read_part(s, &rows, err));
+		if (rows.n == 0)
+			break;
+		BF_TRY(bf_sorter_add(s->sorter, &rows, err));
+	}
 	BF_TRY(bf_sheet_clear(s->sheet, err));
 	while (chunk != NULL)
 	{
@@ -206,11 +229,26 @@ fill_sheet(const Window *w, State *s, int32_t part, BfError *err)
 	return BF_OK;
 }
 
+/* A large part often has only one partition of the window. Without an order, that needs no sort. */
+static BfStatus
+fill_sheet(const Window *w, State *s, const BfTask *task, BfError *err)
+{
+	const bool tries =
+		w->how.order.n_keys == w->how.n_partition_keys && task->rows >= UNSORTED_ROWS_MIN;
+
+	if (s->sorter == NULL)
+		BF_TRY(prepare_tasks(w, s, err));
+	bf_parts_seek(s->reader, w->parts, w->n_writers, (int32_t) task->number);
+	if (tries)
+		BF_TRY(fill_unsorted(s, err));
+	return tries && s->sheet->n_partitions == 1 ? BF_OK : fill_sorted(s, err);
+}
+
 static BfStatus
 begin_task(const Window *w, State *s, const BfTask *task, BfError *err)
 {
 	if (!w->how.sorted)
-		BF_TRY(fill_sheet(w, s, (int32_t) task->number, err));
+		BF_TRY(fill_sheet(w, s, task, err));
 	bfi_frames_rewind(s->frames);
 	for (int32_t i = 0; i < w->how.n_calls; i++)
 		bfi_function_rewind(&s->functions[i]);
