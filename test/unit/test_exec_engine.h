@@ -149,6 +149,7 @@ extern TestNode *test_random_unnest(TestNode *input, bool last);
 extern TestNode *test_random_expand(TestNode *input, bool last);
 extern TestNode *test_random_probe(TestNode *input, bool last);
 extern TestNode *test_random_build(TestNode *input, bool last);
+extern TestNode *test_random_top_join(TestNode *input, bool last);
 extern TestNode *test_random_group(TestNode *input, bool last);
 extern TestNode *test_random_sort(TestNode *input, bool last);
 extern TestNode *test_random_top(TestNode *input, bool last);

@@ -333,7 +333,8 @@ TEST(engine_driver_ends_on_a_cancel_or_the_owners_error)
 static const TestGenerator generators[] = {
 	test_random_project, test_random_limit,	 test_random_append, test_random_materialize,
 	test_random_unnest,	 test_random_expand, test_random_probe,	 test_random_build,
-	test_random_group,	 test_random_sort,	 test_random_top,	 test_random_window};
+	test_random_group,	 test_random_sort,	 test_random_top,	 test_random_window,
+	test_random_top_join};
 
 #define GENERATORS ((int32_t) (sizeof generators / sizeof *generators))
 

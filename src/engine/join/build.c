@@ -1,7 +1,7 @@
 /*
  * engine/join/build.c: reads a join's build side into a table, or into partitions; see join.h.
  */
-#include "engine/join/internal.h"
+#include "engine/join/top_internal.h"
 #include "engine/pipeline/driver.h"
 #include "kernels/kernels.h"
 
@@ -99,7 +99,7 @@ drop_repeats(const BfJoining *how, const BfLane *key, BfChunk *chunk)
 	bool first = true;
 
 	if (how->pairs || how->test.has_condition || how->build_rows != BF_JOIN_NONE ||
-		how->n_keys != 1 || key->kind != BF_LANE_INT)
+		how->top != NULL || how->n_keys != 1 || key->kind != BF_LANE_INT)
 		return;
 	BF_EACH_ROW(chunk->rows, chunk->n, {
 		chunk->rows[i / 64] ^= (uint64_t) (!first & (key->data.ints[i] == last)) << i % 64;
@@ -139,6 +139,8 @@ consume(BfOperator *op, int32_t slot, const BfChunk *given, BfError *err)
 		b->has_null_key = true;
 	if (b->how->build_rows == BF_JOIN_UNMATCHED)
 		chunk = *given;
+	if (b->how->top != NULL)
+		bfi_top_drop_nulls(given, b->how->top->bounded, chunk.rows);
 	drop_repeats(b->how, keys[0], &chunk);
 	bf_chunk_recount(&chunk);
 	bf_engine_lock(op->engine);
@@ -193,24 +195,23 @@ filter_integers(BfArena *a, const BfJoinTable *t, const BfColumn *c, BfRuntimeFi
 	return bf_key_set_init(a, bf_column_words(c) + 1, n, &f->set, err);
 }
 
-static BfStatus
-make_filters(BfiJoinBuild *b, BfError *err)
+BfStatus
+bfi_join_filters_new(BfArena *a, const BfJoinTable *t, const BfOperator *maker,
+					 BfRuntimeFilter **out, BfError *err)
 {
-	const BfJoinTable *t = b->table;
-
-	BF_NEW(b->op.arena, b->filters, b->how->n_keys, err);
-	for (; b->n_filters < b->how->n_keys; b->n_filters++)
+	BF_NEW(a, *out, t->how->n_keys, err);
+	for (int32_t k = 0; k < t->how->n_keys; k++)
 	{
-		const BfColumn *c = bfi_join_key_column(t, b->n_filters);
-		BfRuntimeFilter *f = &b->filters[b->n_filters];
+		const BfColumn *c = bfi_join_key_column(t, k);
+		BfRuntimeFilter *f = &(*out)[k];
 
 		if (bf_column_is_absent(c) || c->kind == BF_LANE_FLOAT ||
 			(c->kind == BF_LANE_BYTES &&
-			 (t->columns->n > FILTER_ROWS_MAX / 16 || b->op.parent->inputs[0]->n_inputs == 0)))
+			 (t->columns->n > FILTER_ROWS_MAX / 16 || maker->inputs[0]->n_inputs == 0)))
 			continue;
-		f->maker = b->op.parent;
-		BF_TRY(c->kind == BF_LANE_INT ? filter_integers(b->op.arena, t, c, f, err)
-									  : filter_texts(b->op.arena, c, f, err));
+		f->maker = maker;
+		BF_TRY(c->kind == BF_LANE_INT ? filter_integers(a, t, c, f, err)
+									  : filter_texts(a, c, f, err));
 	}
 	return BF_OK;
 }
@@ -245,8 +246,11 @@ start(BfOperator *op, BfError *err)
 		return BF_OK;
 	bf_operator_drop_states(op);
 	BF_TRY(bf_join_table_index(b->table, err));
-	return op->engine->uses_filters && !bfi_join_keeps_unmatched(b->how) ? make_filters(b, err)
-																		 : BF_OK;
+	if (!op->engine->uses_filters || bfi_join_keeps_unmatched(b->how))
+		return BF_OK;
+	BF_TRY(bfi_join_filters_new(op->arena, b->table, op->parent, &b->filters, err));
+	b->n_filters = b->how->n_keys;
+	return BF_OK;
 }
 
 static void

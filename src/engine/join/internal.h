@@ -89,6 +89,10 @@ typedef struct BfiJoinBuild
 
 extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJoinBuild **out,
 								   BfError *err) BF_MUST_CHECK;
+/* Makes a filter for each key of an indexed table, for the first input of `maker`. A filter that
+ * would not pay has no maker. */
+extern BfStatus bfi_join_filters_new(BfArena *a, const BfJoinTable *t, const BfOperator *maker,
+									 BfRuntimeFilter **out, BfError *err) BF_MUST_CHECK;
 
 /* probe.c: joins chunks with one table. ------------------------------------------------------ */
 

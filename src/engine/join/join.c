@@ -202,6 +202,9 @@ push_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter)
 	const BfJoinRows own = from.of_build ? how->build_rows : how->probe_rows;
 	const BfJoinRows other = from.of_build ? how->probe_rows : how->build_rows;
 
+	/* In a top join, a later row of the build side would take the place of a dropped one. */
+	if (how->top != NULL && from.of_build)
+		return false;
 	if (from.lane == BF_JOIN_MARK || (filter->narrows && (other != BF_JOIN_NONE || from.of_build)))
 		return false;
 	bf_operator_push_filter(op->inputs[from.of_build], from.lane, filter);

@@ -50,6 +50,8 @@ typedef struct BfJoinRange
 	int32_t at_least;
 } BfJoinRange;
 
+typedef struct BfJoinTop BfJoinTop;
+
 /* The keys, test and results of a join. All arrays are borrowed. */
 typedef struct BfJoining
 {
@@ -69,6 +71,7 @@ typedef struct BfJoining
 	bool keeps_table;  /* the build side's rows are the same in each run */
 	bool never_spills; /* the probe side must keep its order, whatever the table takes */
 	double build_rows_expected;
+	const BfJoinTop *top; /* only for bf_top_join_new (top.h); else NULL */
 } BfJoining;
 
 extern BfStatus bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how,

@@ -2,9 +2,10 @@
  * engine/join/partitions.c: joins one partition of both sides; see join.h.
  *
  * A partition of the build side that is far too large is divided again. What is still too large,
- * such as the rows of one key, is joined in passes, with one table full after another.
+ * such as the rows of one key, is joined in passes, with one table full after another. A top join
+ * merges it instead (top_merge.c).
  */
-#include "engine/join/internal.h"
+#include "engine/join/top_internal.h"
 #include "engine/pipeline/engine.h"
 
 #define DEPTH_MAX 4
@@ -27,14 +28,17 @@ typedef enum Phase
 	PHASE_NEXT_PART,
 	PHASE_LOAD,
 	PHASE_PROBE,
-	PHASE_BUILD_ROWS
+	PHASE_BUILD_ROWS,
+	PHASE_MERGE
 } Phase;
 
 struct BfiPartJoiner
 {
 	const BfJoining *how;
 	BfArena *arena;
+	BfOperator *join;
 	BfiProber *prober;
+	BfiTopMerger *merger; /* NULL until needed */
 	BfJoinTable *table;
 	BfColumnsWriter *writer;
 	size_t bytes_max;
@@ -59,6 +63,7 @@ bfi_part_joiner_new(BfArena *a, const BfiJoinBuild *build, const BfiJoinSide *pr
 	BF_NEW(a, j, 1, err);
 	j->how = build->how;
 	j->arena = a;
+	j->join = build->op.parent;
 	j->prober = prober;
 	j->bytes_max = bf_engine_worker_bytes(build->op.engine);
 	j->levels->sides[0] = *probe;
@@ -156,6 +161,8 @@ enter_part(BfiPartJoiner *j, Level *level, BfError *err)
 		return BF_OK;
 	j->rows_left = sizes[1].rows;
 	bytes = (double) sizes[1].bytes + (double) sizes[1].rows * ROW_EXTRA_BYTES;
+	if (j->how->top != NULL)
+		bytes = (bytes + (double) sizes[1].rows * BFI_TOP_BYTES_PER_ROW) * PASSES_MAX;
 	if (bytes > (double) j->bytes_max * PASSES_MAX && j->how->n_keys > 0 &&
 		j->depth + 1 < DEPTH_MAX && j->rows_left < level->rows_above / 2)
 		return divide(j, bytes, err);
@@ -168,6 +175,27 @@ enter_part(BfiPartJoiner *j, Level *level, BfError *err)
 /* Joining ------------------------------------------------------------------------------------- */
 
 static BfStatus
+begin_merge(BfiPartJoiner *j, BfError *err)
+{
+	if (j->merger == NULL)
+		BF_TRY(bfi_top_merger_new(j->arena, j->join, j->table, j->prober, &j->merger, err));
+	bf_columns_clear(j->table->columns, true);
+	for (int side = 0; side < 2; side++)
+	{
+		bf_parts_rewind(j->readers[side]);
+		BF_TRY(read_chunk(j, side, err));
+		while (j->chunk.n > 0)
+		{
+			BF_TRY(bf_check_cancel(j->join->engine->host, err));
+			BF_TRY(bfi_top_merger_add(j->merger, side, &j->chunk, err));
+			BF_TRY(read_chunk(j, side, err));
+		}
+	}
+	j->phase = PHASE_MERGE;
+	return BF_OK;
+}
+
+static BfStatus
 load_table(BfiPartJoiner *j, BfError *err)
 {
 	bf_columns_clear(j->table->columns, false);
@@ -178,6 +206,8 @@ load_table(BfiPartJoiner *j, BfError *err)
 		BF_TRY(bf_columns_append(j->table->columns, j->writer, &j->chunk, err));
 		j->rows_left -= j->chunk.n;
 	}
+	if (j->rows_left > 0 && j->how->top != NULL)
+		return begin_merge(j, err);
 	j->has_passes |= j->rows_left > 0;
 	j->n_chunks = 0;
 	j->build_row = 1;
@@ -239,6 +269,10 @@ bfi_part_joiner_next(BfiPartJoiner *j, const BfChunk **out, BfError *err)
 				BF_TRY(probe_next_chunk(j, err));
 			break;
 		case PHASE_BUILD_ROWS: BF_TRY(give_build_rows(j, out, err)); break;
+		case PHASE_MERGE:
+			BF_TRY(bfi_top_merger_next(j->merger, out, err));
+			j->phase = *out != NULL ? PHASE_MERGE : PHASE_NEXT_PART;
+			break;
 	}
 	*out = *out != NULL ? *out : &bf_empty_chunk;
 	return BF_OK;

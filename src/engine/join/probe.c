@@ -5,7 +5,7 @@
  * are fetched. Otherwise pairs of rows are listed, a chunk of them at a time, so the work follows
  * the number of pairs however they are spread. The rows that come out by themselves follow.
  */
-#include "engine/join/internal.h"
+#include "engine/join/top_internal.h"
 
 /* The matches of a dictionary's entries are remembered up to this size. */
 #define ENTRIES_MAX 65536
@@ -51,6 +51,7 @@ struct BfiProber
 		*spans; /* by row: its candidates that are left; NULL until needed, as are the next */
 	uint16_t *probe_rows;
 	uint32_t *build_rows;
+	BfiTopMatches *matches; /* by row; only a top join has them */
 };
 
 BfStatus
@@ -65,6 +66,8 @@ bfi_prober_new(BfArena *a, BfOperator *join, const BfiJoinBuild *build, BfiProbe
 	p->join = join;
 	*out = p;
 	BF_NEW_RAW(a, p->heads, BF_BATCH_ROWS, err);
+	if (p->how->top != NULL)
+		BF_NEW_RAW(a, p->matches, BF_BATCH_ROWS, err);
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &p->entries, err));
 	if (p->how->test.has_condition)
 		BF_TRY(bf_evaluator_new(a, &p->how->test, &join->count, &p->evaluator, err));
@@ -228,6 +231,21 @@ find_candidates(BfiProber *p, BfError *err)
 	return BF_OK;
 }
 
+/* A single match takes the place of its key's first row. */
+static BfStatus
+find_top_matches(BfiProber *p, BfError *err)
+{
+	const int32_t n = p->chunk->n;
+
+	bfi_top_find(p->table, p->chunk, p->heads, p->open, p->matches);
+	p->phase = p->how->top->count == 1 ? PHASE_IN_PLACE : PHASE_PAIRS;
+	if (p->phase == PHASE_PAIRS)
+		return find_candidates(p, err);
+	memset(p->heads, 0, (size_t) n * sizeof *p->heads);
+	BF_EACH_ROW(p->open, n, p->heads[i] = p->table->members[p->matches[i].span.first]);
+	return BF_OK;
+}
+
 BfStatus
 bfi_prober_begin(BfiProber *p, const BfJoinTable *t, const BfChunk *chunk, BfiJoinPass pass,
 				 BfError *err)
@@ -243,6 +261,8 @@ bfi_prober_begin(BfiProber *p, const BfJoinTable *t, const BfChunk *chunk, BfiJo
 		BF_TRY(find_by_entries(p, keys[0], chunk->n, err));
 	else
 		bf_join_table_find(t, keys, p->open, chunk->n, p->heads);
+	if (p->how->top != NULL)
+		return find_top_matches(p, err);
 	p->phase = t->spans == NULL && pass.matched == NULL &&
 					   (p->evaluator == NULL || bf_validity_count(p->open, chunk->n) > chunk->n / 2)
 				   ? PHASE_IN_PLACE
@@ -337,6 +357,21 @@ list_pairs(BfiProber *p)
 	return n;
 }
 
+static int32_t
+list_top_pairs(BfiProber *p)
+{
+	int32_t n = 0;
+
+	for (; n < BF_BATCH_ROWS && (p->row = bf_bits_next(p->open, p->chunk->n, p->row)) >= 0; n++)
+	{
+		p->probe_rows[n] = (uint16_t) p->row;
+		p->build_rows[n] = p->table->members[p->matches[p->row].span.first];
+		if (!bfi_top_advance(p->table, &p->matches[p->row]))
+			bf_validity_set(p->open, p->row, false);
+	}
+	return n;
+}
+
 static void
 note_matches(BfiProber *p, int32_t n)
 {
@@ -355,7 +390,8 @@ note_matches(BfiProber *p, int32_t n)
 static BfStatus
 join_pairs(BfiProber *p, const BfChunk **out, BfError *err)
 {
-	Pairs pairs = {list_pairs(p), p->probe_rows, p->build_rows, false};
+	Pairs pairs = {p->how->top != NULL ? list_top_pairs(p) : list_pairs(p), p->probe_rows,
+				   p->build_rows, false};
 
 	if (p->evaluator != NULL && pairs.n > 0)
 	{

@@ -5,7 +5,7 @@
 
 #include "base/sort.h"
 #include "engine/compute/hash.h"
-#include "engine/join/internal.h"
+#include "engine/join/top_internal.h"
 #include "kernels/kernels.h"
 
 /* Up to three slots, and a share of the spans. */
@@ -40,7 +40,9 @@ bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape, BfJoinTable *
 size_t
 bf_join_table_bytes(const BfJoinTable *t)
 {
-	return bf_columns_bytes(t->columns) + (size_t) t->columns->n * INDEX_BYTES_PER_ROW;
+	const size_t extra = t->how->top != NULL ? BFI_TOP_BYTES_PER_ROW : 0;
+
+	return bf_columns_bytes(t->columns) + t->columns->n * (INDEX_BYTES_PER_ROW + extra);
 }
 
 bool
@@ -189,8 +191,11 @@ static BfStatus
 make_spans(BfJoinTable *t, const uint32_t *heads, BfError *err)
 {
 	const uint32_t n = t->columns->n;
+	const uint32_t *sorted = NULL;
 	uint32_t total = 0;
 
+	if (t->how->top != NULL)
+		BF_TRY(bfi_top_sort(t, &sorted, err));
 	BF_NEW(t->arena, t->spans, n, err);
 	BF_NEW_RAW(t->arena, t->members, n, err);
 	for (uint32_t row = 1; row < n; row++)
@@ -202,9 +207,13 @@ make_spans(BfJoinTable *t, const uint32_t *heads, BfError *err)
 		t->spans[row] = (BfJoinSpan){total, total};
 		total += size;
 	}
-	for (uint32_t row = 1; row < n; row++)
+	for (uint32_t i = 1; i < n; i++)
+	{
+		const uint32_t row = sorted != NULL ? sorted[i - 1] : i;
+
 		t->members[t->spans[heads[row]].end++] = row;
-	return BF_OK;
+	}
+	return t->how->top != NULL ? bfi_top_index(t, err) : BF_OK;
 }
 
 static int
@@ -262,6 +271,8 @@ bf_join_table_index(BfJoinTable *t, BfError *err)
 	bf_arena_reset(t->arena);
 	*t = (BfJoinTable){t->how, t->columns, t->arena, t->seed, .epoch = bf_lane_new_epoch()};
 	BF_TRY(choose_slots(t, err));
+	if (t->how->top != NULL)
+		BF_NEW_RAW(t->arena, heads, t->columns->n, err);
 	BF_TRY(fill_slots(t, &heads, err));
 	if (heads != NULL)
 		BF_TRY(make_spans(t, heads, err));

@@ -16,6 +16,8 @@ typedef struct BfJoinSpan
 	uint32_t end;
 } BfJoinSpan;
 
+typedef struct BfJoinRanks BfJoinRanks;
+
 typedef struct BfJoinTable
 {
 	const BfJoining *how; /* borrowed */
@@ -34,6 +36,7 @@ typedef struct BfJoinTable
 	uint32_t *members;
 	int64_t *starts;		/* by member, for a range; as ranks */
 	int64_t *reaches;		/* the greatest so far in its span */
+	BfJoinRanks *ranks;		/* of a top join, which always has spans */
 	atomic_bool *matched;	/* by row; NULL unless the build side's rows come out by themselves */
 	atomic_uint *n_matched; /* by a span's row, if it has `matched` and spans */
 } BfJoinTable;

@@ -37,6 +37,7 @@ typedef struct ReaderState
 {
 	BfState state;
 	BfTapeReader reader;
+	int64_t numbers[BF_BATCH_ROWS];
 } ReaderState;
 
 /* Writing ------------------------------------------------------------------------------------- */
@@ -44,8 +45,8 @@ typedef struct ReaderState
 static BfStatus
 start_writing(BfOperator *op, BfError *err)
 {
-	(void) op;
 	(void) err;
+	((Materialize *) op)->complete = false;
 	return BF_OK;
 }
 
@@ -181,6 +182,15 @@ begin_reader(BfOperator *op, BfState *state, BfError *err)
 							   err);
 }
 
+static BfLane
+numbers_of(const BfTapeBlock *block, int64_t *numbers)
+{
+	for (int32_t i = 0; i < block->n; i++)
+		numbers[i] = block->first + i;
+	return (BfLane){BF_LANE_INT, .data.ints = numbers, .low = block->first,
+					.high = block->first + block->n};
+}
+
 /* A task without a tape follows the rows as they are computed. */
 static BfStatus
 next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
@@ -204,8 +214,11 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	block = bf_tape_block(tape, task->position++);
 	BF_TRY(bf_tape_load(op->engine->spool, block, reader->buffer, &bytes, err));
 	for (int32_t i = 0; i < op->shape.n_lanes; i++)
-		BF_TRY(bf_block_lane(state->arena, bytes, r->lanes[i], block->n, &reader->out.rooms[i],
-							 &reader->out.lanes[i], err));
+		if (r->lanes[i] == BF_MATERIALIZED_NUMBER)
+			reader->out.lanes[i] = numbers_of(block, ((ReaderState *) state)->numbers);
+		else
+			BF_TRY(bf_block_lane(state->arena, bytes, r->lanes[i], block->n, &reader->out.rooms[i],
+								 &reader->out.lanes[i], err));
 	bf_chunk_set(&reader->out.chunk, reader->out.lanes, block->n);
 	*out = &reader->out.chunk;
 	return BF_OK;
@@ -223,7 +236,8 @@ bf_materialized_reader_new(BfOperator *materialize, const int32_t *lanes, int32_
 	BF_TRY(bf_operator_new(materialize->engine, &methods, sizeof *r, NULL, 0, &r, err));
 	BF_TRY(bf_operator_shape(&r->op, n, &kinds, err));
 	for (int32_t i = 0; i < n; i++)
-		kinds[i] = materialize->shape.kinds[lanes[i]];
+		kinds[i] =
+			lanes[i] == BF_MATERIALIZED_NUMBER ? BF_LANE_INT : materialize->shape.kinds[lanes[i]];
 	r->from = (Materialize *) materialize;
 	r->lanes = lanes;
 	*out = &r->op;

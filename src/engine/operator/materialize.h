@@ -10,7 +10,11 @@
 
 #include "engine/pipeline/operator.h"
 
-/* The operator holds its rows as long as the engine lives, and is read only through readers. */
+/* Stands for a lane with the position of each row, where rows are held in order. */
+#define BF_MATERIALIZED_NUMBER (-1)
+
+/* The operator is read only through readers. It holds its rows as long as the engine lives, unless
+ * the caller clears `keeps`. */
 extern BfStatus
 bf_materialize_new(BfOperator *input, bool in_order, BfOperator **out, BfError *err) BF_MUST_CHECK;
 
