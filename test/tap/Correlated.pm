@@ -26,6 +26,8 @@ my %operators = (
 		'SELECT a.id, b.k, a.v, b.s FROM @ JOIN (SELECT * FROM u WHERE id > {1} * 100) b ON a.v + {1} = b.v * {1} AND a.id % 9 = b.id % 9',
 		'SELECT a.id, b.k, a.v, b.s FROM @ JOIN u b ON a.s || {1} = b.s || {1} AND b.id BETWEEN a.id - 9 * {1} AND a.id + 9 * {2}',
 		'SELECT a.id, c.id, a.v, a.s FROM @ JOIN names c ON a.k + {1} IS NOT DISTINCT FROM c.id + {1} AND a.id % 5 = c.id % 5' ],
+	top_join => [ 'SELECT a.id, b.k + {1}, b.v, a.s FROM @ LEFT JOIN LATERAL (SELECT k, v FROM u WHERE k = a.k AND id <= a.id + {2} ORDER BY id DESC LIMIT 1) b ON b.k <> {3}',
+		'SELECT a.id, a.k, b.v * {1}, a.s FROM @, LATERAL (SELECT max(v) v FROM u WHERE k = a.k + {1}) b' ],
 	semi_join => [ map({ ("SELECT * FROM @ WHERE $_ (SELECT FROM (TABLE u OFFSET 0) b WHERE b.id * {1} = a.id + {1} AND b.k <> a.k + {2})",
 					"SELECT * FROM @ WHERE id % 2 = 0 OR $_ (SELECT FROM u b WHERE b.id + {1} = a.id AND b.k > {2})") } 'EXISTS', 'NOT EXISTS'),
 		map { "SELECT * FROM @ WHERE $_ (SELECT id * {2} FROM u WHERE k <> {1})" } 'id IN', 'id + {1} NOT IN', 'k > 9 OR id IN' ],

@@ -3,7 +3,6 @@
  */
 #include "pg/query/subquery/internal.h"
 
-#include "catalog/pg_type.h"
 #include "optimizer/clauses.h"
 #include "utils/fmgroids.h"
 
@@ -24,8 +23,8 @@ is_count(const Aggref *a)
 }
 
 /* The planner cannot see through COALESCE, so it tests no condition on groups that no row meets. */
-static Node *
-result_of_left_join(const Aggref *a, Var *column)
+Node *
+bifang_aggregate_of_no_rows(const Aggref *a, Var *column)
 {
 	CoalesceExpr *e = makeNode(CoalesceExpr);
 
@@ -47,7 +46,8 @@ over_grouped(Node *node, Rewrite *r)
 	if (node == NULL || !IsA(node, Aggref))
 		return expression_tree_mutator(node, over_grouped, r);
 	column = bifang_split_output(r->query, &r->split, node, r->type);
-	return r->type == JOIN_LEFT ? result_of_left_join((Aggref *) node, column) : (Node *) column;
+	return r->type == JOIN_LEFT ? bifang_aggregate_of_no_rows((Aggref *) node, column)
+								: (Node *) column;
 }
 
 /* The condition's own aggregates belong to an outer query, and stay. */

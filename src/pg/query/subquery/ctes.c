@@ -16,12 +16,8 @@
 #include "access/transam.h"
 #include "catalog/pg_proc.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
-#include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
-#include "rewrite/rewriteManip.h"
 #include "utils/lsyscache.h"
 
 #include "pg/server/built_in.h"
@@ -126,16 +122,12 @@ find_readers(Node *node, Readers *r)
 static Query *
 filtered(const CommonTableExpr *cte, List *conditions)
 {
-	Query *q = makeNode(Query);
-	RangeTblRef *ref = makeNode(RangeTblRef);
+	Query *q;
 	ListCell *lc;
 
 	IncrementVarSublevelsUp(cte->ctequery, 1, 1);
-	ref->rtindex = 1;
-	q->commandType = CMD_SELECT;
-	q->canSetTag = true;
-	q->rtable = list_make1(bifang_subquery_entry((Query *) cte->ctequery, cte->ctename));
-	q->jointree = makeFromExpr(list_make1(ref), (Node *) make_ands_explicit(conditions));
+	q = bifang_query_over(bifang_subquery_entry((Query *) cte->ctequery, cte->ctename));
+	q->jointree->quals = bifang_conjunction(conditions);
 	foreach (lc, ((Query *) cte->ctequery)->targetList)
 	{
 		TargetEntry *target = lfirst(lc);

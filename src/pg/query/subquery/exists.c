@@ -3,7 +3,6 @@
  */
 #include "pg/query/subquery/internal.h"
 
-#include "catalog/pg_type.h"
 #include "optimizer/clauses.h"
 #include "parser/parsetree.h"
 
@@ -75,19 +74,14 @@ wrap_list(const BifangLevel *level, const SubLink *link, BifangUncorrelated *spl
 {
 	Query *listed = copyObject((Query *) link->subselect);
 	const BifangScope scope = {listed, &level->scope};
-	RangeTblRef *from = makeNode(RangeTblRef);
 	ListCell *lc;
 
 	if (contain_volatile_functions((Node *) listed) || bifang_ctes_may_fail(level, listed) ||
 		bifang_results_may_fail(&scope) || bifang_wants_guard((Node *) listed, NULL))
 		return false;
 	IncrementVarSublevelsUp((Node *) listed, 1, 1);
-	from->rtindex = 1;
-	*split = (BifangUncorrelated){makeNode(Query)};
-	split->rows->commandType = CMD_SELECT;
-	split->rows->canSetTag = true;
-	split->rows->rtable = list_make1(bifang_subquery_entry(listed, BIFANG_LISTED_NAME));
-	split->rows->jointree = makeFromExpr(list_make1(from), NULL);
+	*split =
+		(BifangUncorrelated){bifang_query_over(bifang_subquery_entry(listed, BIFANG_LISTED_NAME))};
 	*outputs = copyObject(listed->targetList);
 	foreach (lc, *outputs)
 		lfirst_node(TargetEntry, lc)->expr = (Expr *) makeVarFromTargetEntry(1, lfirst(lc));

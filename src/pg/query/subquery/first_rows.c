@@ -16,7 +16,6 @@
 #include "catalog/pg_collation.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_proc.h"
-#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/array.h"
@@ -31,12 +30,12 @@
 
 #define TEXT_BYTES_MAX 8192
 
-/* Of LIMIT or OFFSET; too many if it is not known. No expression is computed here, since the
- * planner may drop this query, and its errors with it. */
-static int64
-number_of(Node *count, ParamListInfo params)
+/* No expression is computed here, since the planner may drop this query, and its errors with it. */
+int64
+bifang_row_count(Node *clause, const BifangRewritePass *pass)
 {
-	PlannerGlobal glob = {.type = T_PlannerGlobal, .boundParams = params};
+	Node *count = clause != NULL ? clause : (Node *) bifang_number(INT8OID, 0);
+	PlannerGlobal glob = {.type = T_PlannerGlobal, .boundParams = pass->params};
 	PlannerInfo root = {.type = T_PlannerInfo, .glob = &glob};
 	const Oid function = bifang_function_of((Expr *) count);
 	const Node *plain = function == F_INT8_INT4 || function == F_INT8_INT2
@@ -125,12 +124,11 @@ bifang_wants_first_documents(const Query *q)
 }
 
 /* Returns the text of the member in each of the first `n` rows, as an array. */
-static SubLink *
+static Node *
 first_texts(const Query *q, Expr *member, int64 n)
 {
 	Query *first = copyObject(unconstify(Query *, q));
 	List *targets = list_make1(makeTargetEntry(short_text_of(member), 1, pstrdup("member"), false));
-	SubLink *link = makeNode(SubLink);
 	ListCell *lc;
 
 	foreach (lc, first->targetList)
@@ -146,10 +144,7 @@ first_texts(const Query *q, Expr *member, int64 n)
 	first->targetList = targets;
 	first->limitOffset = NULL;
 	first->limitCount = (Node *) bifang_number(INT8OID, n);
-	link->subLinkType = ARRAY_SUBLINK;
-	link->subselect = (Node *) first;
-	link->location = -1;
-	return link;
+	return bifang_sublink(ARRAY_SUBLINK, first);
 }
 
 static bool
@@ -174,8 +169,7 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 		!bifang_may_execute(F_JSONB_EXTRACT_PATH_TEXT) ||
 		!bifang_may_execute(F_OCTET_LENGTH_TEXT) || !bifang_may_execute(F_INT4LT))
 		return;
-	n = number_of(q->limitCount, pass->params) +
-		(q->limitOffset == NULL ? 0 : number_of(q->limitOffset, pass->params));
+	n = bifang_row_count(q->limitCount, pass) + bifang_row_count(q->limitOffset, pass);
 	if (n > BIFANG_MEMBER_VALUES_MAX)
 		return;
 	member = ordering_member(q);

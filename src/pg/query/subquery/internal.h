@@ -1,7 +1,8 @@
 /*
  * pg/query/subquery/internal.h: what the files of subquery.h share.
  *
- *   plan.c (the hook) --> sublinks.c --> aggregates.c, exists.c --> split.c --> traits.c, sources.c
+ *   plan.c (the hook) --> sublinks.c --> aggregates.c, exists.c, lateral.c --> split.c
+ *   All of them use traits.c and sources.c.
  */
 #ifndef BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
 #define BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
@@ -17,6 +18,7 @@
 /* The aliases of the subqueries that the rewrites add. */
 #define BIFANG_GROUPED_NAME "grouped"
 #define BIFANG_LISTED_NAME "listed"
+#define BIFANG_CANDIDATES_NAME "candidates"
 
 /* The number of a subquery's runs is often estimated far too low, and a hash join hardly depends on
  * it. So a join may be estimated to cost this many times as much. */
@@ -52,9 +54,11 @@ typedef struct BifangLevel
 	BifangScope scope;
 	BifangSources from; /* of its FROM, before any rewrite */
 	BifangRewritePass *pass;
-	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
-	bool wants_guard; /* a condition may rely on a subquery for that */
-	List *done;		  /* sublinks.c: the subqueries that are left joins already */
+	double doubt;	   /* the factor for the place of the next subquery; 0: all rows are wanted */
+	bool wants_guard;  /* a condition may rely on a subquery for that */
+	bool runs_rarely;  /* few rows may come in a run, whatever the query reads */
+	bool changes_rows; /* a query around it updates or deletes the rows that it reads */
+	List *done;		   /* sublinks.c: the subqueries that are left joins already */
 } BifangLevel;
 
 /* An equality between a subquery and its query. The columns of both sides are of level 0. */
@@ -98,6 +102,10 @@ extern Node *bifang_conjunction(List *clauses);
 /* Moves the wanted conditions of inner joins to WHERE, unless an outer join is in the way. */
 extern void bifang_hoist_conditions(Query *q, bool (*wanted)(Node *));
 extern RangeTblEntry *bifang_subquery_entry(Query *subquery, const char *name);
+/* Returns a reference to the query's new entry. */
+extern Node *bifang_add_entry(Query *q, RangeTblEntry *rte);
+/* A SELECT without results, from an entry that the caller may set later. */
+extern Query *bifang_query_over(RangeTblEntry *rte);
 /* Has the query no more than SELECT, FROM and WHERE? */
 extern bool bifang_query_is_plain(const Query *q);
 /* Like bifang_may_fail, for a part of the query's FROM and WHERE. */
@@ -112,6 +120,18 @@ extern bool bifang_parameter_is_guard(Node *node);
 extern bool bifang_may_vary(Node *node, const BifangScope *scope);
 
 /* split.c */
+/* A copy for a query that is so many levels further in. */
+extern Node *bifang_moved(const void *node, int levels);
+/* Takes the results and the correlated conditions out of a copy of a subquery. False: the rest is
+ * correlated too, or might fail for rows that the subquery would not have met. */
+extern bool bifang_take_correlation(const BifangLevel *level, Query *rows, List **correlated);
+extern Node *bifang_sublink(SubLinkType type, Query *q);
+/* Returns whether a rewrite with this doubt is made, and notes it. */
+extern bool bifang_pass_dares(BifangRewritePass *pass, double doubt);
+/* Adds a result to a query, unless it `shares` an equal one. Returns it as a column of an entry. */
+extern Var *bifang_output_of(Query *q, int rtindex, Node *e, bool shares);
+/* Replaces a list of the query's FROM items with their left join to a new entry. */
+extern void bifang_add_left_join(Query *q, List **left, RangeTblEntry *right, Node *quals);
 /* Takes apart `rows`, which is a copy of a plain subquery. False: it has another correlation than
  * equalities, or might fail for the rows of keys that the query does not have. */
 extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split);
@@ -129,7 +149,13 @@ extern Node *bifang_split_join(Query *q, const BifangUncorrelated *split, JoinTy
 /* The test whether a row meets a group, as a subquery for the server to pull up or to run once. */
 extern Node *bifang_split_exists(const BifangUncorrelated *split);
 
-/* aggregates.c and exists.c return what takes the place of their argument, or NULL. */
+/* lateral.c: rewrites the LATERAL subqueries in a FromExpr or a JoinExpr of the query. */
+extern void bifang_rewrite_laterals(BifangLevel *level, Node *tree);
+/* aggregates.c: the aggregate's value, from a column of a left join. */
+extern Node *bifang_aggregate_of_no_rows(const Aggref *a, Var *column);
+
+/* aggregates.c, exists.c and lateral.c return what takes the place of their argument, or NULL. */
+extern Node *bifang_value_as_top_join(BifangLevel *level, const SubLink *link);
 /* Rewrites a condition of WHERE that has only this subquery. */
 extern Node *bifang_aggregate_as_inner_join(BifangLevel *level, Node *clause, const SubLink *link);
 extern Node *bifang_aggregate_as_left_join(BifangLevel *level, const SubLink *link);
@@ -146,6 +172,8 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
 /* first_rows.c */
+/* The number of LIMIT or OFFSET: 0 without the clause, and too many if it is not known. */
+extern int64 bifang_row_count(Node *clause, const BifangRewritePass *pass);
 /* Does the query return whole documents, and take the first in the order of a member? */
 extern bool bifang_wants_first_documents(const Query *q);
 /* Where that pays, adds a condition that finds those rows by the member alone. */

@@ -20,11 +20,22 @@ typedef struct Visit
 } Visit;
 
 static bool
+runs_subqueries(const Query *q)
+{
+	ListCell *lc;
+
+	foreach (lc, q->rtable)
+		if (lfirst_node(RangeTblEntry, lc)->lateral && lfirst_node(RangeTblEntry, lc)->subquery)
+			return true;
+	return q->hasSubLinks;
+}
+
+static bool
 has_subqueries(Node *node, void *context)
 {
 	if (node == NULL || !IsA(node, Query))
 		return node != NULL && expression_tree_walker(node, has_subqueries, NULL);
-	return ((Query *) node)->hasSubLinks || ((Query *) node)->cteList != NIL ||
+	return runs_subqueries((Query *) node) || ((Query *) node)->cteList != NIL ||
 		   bifang_wants_first_documents((Query *) node) ||
 		   query_tree_walker((Query *) node, has_subqueries, NULL, 0);
 }
@@ -48,11 +59,11 @@ visit(Node *node, const Visit *around)
 		return node != NULL && expression_tree_walker(node, visit, (void *) around);
 	within.limited = (around->limited || q->limitCount != NULL) && bifang_query_streams(q) &&
 					 q->sortClause == NIL;
-	within.repeated = around->repeated ||
-					  (around->scope != NULL && q->hasSubLinks && contain_vars_of_level(node, 1));
+	within.repeated = around->repeated || (around->scope != NULL && runs_subqueries(q) &&
+										   contain_vars_of_level(node, 1));
 	bifang_filter_ctes(&scope, around->pass);
 	query_tree_walker(q, visit, &within, 0);
-	if (q->hasSubLinks && q->commandType == CMD_SELECT && q->rowMarks == NIL &&
+	if (runs_subqueries(q) && q->commandType == CMD_SELECT && q->rowMarks == NIL &&
 		!contain_volatile_functions((Node *) q->jointree))
 		bifang_rewrite_subqueries(&scope, around->pass, around->limited || q->limitCount != NULL,
 								  within.repeated);

@@ -6,6 +6,7 @@
 
 #include "access/transam.h"
 #include "optimizer/clauses.h"
+#include "optimizer/tlist.h"
 #include "parser/parse_oper.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
@@ -36,9 +37,8 @@ with_sides(const BifangEquality *e, Node *inner, Node *outer)
 	return (Node *) test;
 }
 
-/* A copy for a query that is so many levels further in. */
-static Node *
-moved(const void *node, int levels)
+Node *
+bifang_moved(const void *node, int levels)
 {
 	Node *copy = copyObjectImpl(node);
 
@@ -110,7 +110,7 @@ add_correlated(BifangUncorrelated *split, Node *clause)
 
 	if (!contain_vars_of_level(clause, 0))
 	{
-		split->tests = lappend(split->tests, moved(clause, -1));
+		split->tests = lappend(split->tests, bifang_moved(clause, -1));
 		return can_move(llast(split->tests));
 	}
 	if (list_length(args) != 2)
@@ -118,7 +118,7 @@ add_correlated(BifangUncorrelated *split, Node *clause)
 	e.inner = is_correlated(linitial(args));
 	return !contain_vars_of_level(outer_side(&e), 0) &&
 		   bifang_split_add_equality(
-			   split, with_sides(&e, inner_side(&e), moved(outer_side(&e), -1)), e.inner);
+			   split, with_sides(&e, inner_side(&e), bifang_moved(outer_side(&e), -1)), e.inner);
 }
 
 /* What all branches of a correlated OR have in common becomes conditions of its own. */
@@ -137,24 +137,46 @@ factored_conjuncts(Node *quals)
 }
 
 bool
-bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split)
+bifang_take_correlation(const BifangLevel *level, Query *rows, List **correlated)
 {
 	const BifangScope scope = {rows, &level->scope};
 	List *own = NIL;
 	ListCell *lc;
 
-	*split = (BifangUncorrelated){rows, .correlated = true};
-	rows->targetList = NIL;
+	*correlated = rows->targetList = NIL;
 	bifang_hoist_conditions(rows, is_correlated);
 	foreach (lc, factored_conjuncts(rows->jointree->quals))
-		if (!is_correlated(lfirst(lc)))
+		if (is_correlated(lfirst(lc)))
+			*correlated = lappend(*correlated, lfirst(lc));
+		else
 			own = lappend(own, lfirst(lc));
-		else if (!add_correlated(split, lfirst(lc)))
-			return false;
 	rows->jointree->quals = bifang_conjunction(own);
-	return split->equalities != NIL && !is_correlated((Node *) rows) &&
-		   !contain_volatile_functions((Node *) rows) && !bifang_ctes_may_fail(level, rows) &&
+	return !is_correlated((Node *) rows) && !contain_volatile_functions((Node *) rows) &&
+		   !bifang_ctes_may_fail(level, rows) &&
 		   !bifang_rows_may_fail((Node *) rows->jointree, &scope);
+}
+
+bool
+bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split)
+{
+	List *correlated;
+	bool splits = bifang_take_correlation(level, rows, &correlated);
+	ListCell *lc;
+
+	*split = (BifangUncorrelated){rows, .correlated = true};
+	foreach (lc, correlated)
+		splits = splits && add_correlated(split, lfirst(lc));
+	return splits && split->equalities != NIL;
+}
+
+bool
+bifang_pass_dares(BifangRewritePass *pass, double doubt)
+{
+	if (doubt > 0 && !pass->dares)
+		return false;
+	pass->changed = true;
+	pass->factor = Max(pass->factor, doubt);
+	return true;
 }
 
 /* The server runs a list that is not correlated once, so its estimates need no allowance. */
@@ -170,24 +192,20 @@ bifang_split_is_chosen(BifangLevel *level, const BifangUncorrelated *split)
 	foreach (lc, split->correlated ? split->equalities : NIL)
 		if (doubt == 0 && bifang_may_look_up(&scope, inner_side(lfirst(lc))))
 			doubt = BIFANG_DOUBT_FACTOR;
-	if (doubt > 0 && !level->pass->dares)
-		return false;
-	level->pass->changed = true;
-	level->pass->factor = Max(level->pass->factor, doubt);
-	return true;
+	return bifang_pass_dares(level->pass, doubt);
 }
 
 /* Only the keys that are needed --------------------------------------------------------------- */
 
-static Node *
-exists_of(Query *q)
+Node *
+bifang_sublink(SubLinkType type, Query *q)
 {
-	SubLink *exists = makeNode(SubLink);
+	SubLink *link = makeNode(SubLink);
 
-	exists->subLinkType = EXISTS_SUBLINK;
-	exists->subselect = (Node *) q;
-	exists->location = -1;
-	return (Node *) exists;
+	link->subLinkType = type;
+	link->subselect = (Node *) q;
+	link->location = -1;
+	return (Node *) link;
 }
 
 /* An IN may be joined later than a left join, whose users would then see the result of no rows. */
@@ -229,8 +247,7 @@ restrict_keys(const Query *q, const BifangUncorrelated *split, JoinType type)
 	RangeTblEntry *rte = rt_fetch(table, q->rtable);
 	List *clauses = conditions_of_table(q, table, type);
 	const int n_conditions = list_length(clauses);
-	RangeTblRef *from = makeNode(RangeTblRef);
-	Query *keys = makeNode(Query);
+	Query *keys = bifang_query_over(NULL);
 	ListCell *lc;
 
 	if (clauses == NIL || rte->rtekind != RTE_RELATION || bifang_may_vary((Node *) rte, NULL))
@@ -242,33 +259,40 @@ restrict_keys(const Query *q, const BifangUncorrelated *split, JoinType type)
 		const BifangEquality *e = lfirst(lc);
 
 		if (bms_equal(pull_varnos(NULL, outer_side(e)), bms_make_singleton(table)))
-			clauses =
-				lappend(clauses, with_sides(e, moved(inner_side(e), 1), moved(outer_side(e), 0)));
+			clauses = lappend(clauses, with_sides(e, bifang_moved(inner_side(e), 1),
+												  bifang_moved(outer_side(e), 0)));
 	}
 	if (list_length(clauses) == n_conditions)
 		return;
-	ChangeVarNodes((Node *) clauses, table, from->rtindex = 1, 0);
-	keys->commandType = CMD_SELECT;
-	keys->canSetTag = true;
+	ChangeVarNodes((Node *) clauses, table, 1, 0);
 	bifang_copy_table_entry(keys, q, rte);
-	keys->jointree = makeFromExpr(list_make1(from), bifang_conjunction(clauses));
-	split->rows->jointree->quals = make_and_qual(split->rows->jointree->quals, exists_of(keys));
+	keys->jointree->quals = bifang_conjunction(clauses);
+	split->rows->jointree->quals =
+		make_and_qual(split->rows->jointree->quals, bifang_sublink(EXISTS_SUBLINK, keys));
 	split->rows->hasSubLinks = true;
 }
 
 /* Joins --------------------------------------------------------------------------------------- */
 
+Var *
+bifang_output_of(Query *q, int rtindex, Node *e, bool shares)
+{
+	const int number = list_length(q->targetList) + 1;
+	TargetEntry *known = shares ? tlist_member((Expr *) e, q->targetList) : NULL;
+
+	if (known == NULL)
+		q->targetList =
+			lappend(q->targetList, makeTargetEntry(copyObject((Expr *) e), (AttrNumber) number,
+												   psprintf("column%d", number), false));
+	return makeVarFromTargetEntry(rtindex, known != NULL ? known : llast(q->targetList));
+}
+
 /* The groups will be the query's next entry, and a left join the one after it. */
 Var *
 bifang_split_output(const Query *q, const BifangUncorrelated *split, Node *e, JoinType type)
 {
-	List **outputs = &split->rows->targetList;
-	const int number = list_length(*outputs) + 1;
-	Var *column;
+	Var *column = bifang_output_of(split->rows, list_length(q->rtable) + 1, e, false);
 
-	*outputs = lappend(*outputs, makeTargetEntry(copyObject((Expr *) e), (AttrNumber) number,
-												 psprintf("column%d", number), false));
-	column = makeVarFromTargetEntry(list_length(q->rtable) + 1, llast(*outputs));
 	if (type == JOIN_LEFT)
 		bifang_mark_nullable(column, list_length(q->rtable) + 2);
 	return column;
@@ -293,27 +317,27 @@ add_key(const Query *q, const BifangUncorrelated *split, const BifangEquality *e
 	return column;
 }
 
-static void
-add_left_join(Query *q, RangeTblRef *right, Node *quals)
+void
+bifang_add_left_join(Query *q, List **left, RangeTblEntry *right, Node *quals)
 {
 	RangeTblEntry *entry = makeNode(RangeTblEntry);
 	JoinExpr *join = makeNode(JoinExpr);
 
+	join->rarg = bifang_add_entry(q, right);
 	entry->rtekind = RTE_JOIN;
 	entry->jointype = join->jointype = JOIN_LEFT;
 	entry->eref = makeAlias(JOIN_NAME, NIL);
 	q->rtable = lappend(q->rtable, entry);
 	join->rtindex = list_length(q->rtable);
-	join->larg = (Node *) makeFromExpr(q->jointree->fromlist, NULL);
-	join->rarg = (Node *) right;
+	join->larg = (Node *) makeFromExpr(*left, NULL);
 	join->quals = quals;
-	q->jointree->fromlist = list_make1(join);
+	*left = list_make1(join);
 }
 
 Node *
 bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 {
-	RangeTblRef *ref = makeNode(RangeTblRef);
+	RangeTblEntry *groups;
 	List *clauses = copyObjectImpl(split->tests);
 	Var *key = NULL;
 	ListCell *lc;
@@ -323,19 +347,19 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 		const BifangEquality *e = lfirst(lc);
 
 		key = add_key(q, split, e);
-		clauses = lappend(clauses, with_sides(e, moved(key, 0), moved(outer_side(e), 0)));
+		clauses =
+			lappend(clauses, with_sides(e, bifang_moved(key, 0), bifang_moved(outer_side(e), 0)));
 	}
 	Assert(key != NULL);
 	if (split->correlated)
 		restrict_keys(q, split, type);
-	q->rtable = lappend(q->rtable, bifang_subquery_entry(split->rows, BIFANG_GROUPED_NAME));
-	ref->rtindex = list_length(q->rtable);
+	groups = bifang_subquery_entry(split->rows, BIFANG_GROUPED_NAME);
 	if (type == JOIN_INNER)
 	{
-		q->jointree->fromlist = lappend(q->jointree->fromlist, ref);
+		q->jointree->fromlist = lappend(q->jointree->fromlist, bifang_add_entry(q, groups));
 		return bifang_conjunction(clauses);
 	}
-	add_left_join(q, ref, bifang_conjunction(clauses));
+	bifang_add_left_join(q, &q->jointree->fromlist, groups, bifang_conjunction(clauses));
 	bifang_mark_nullable(key, list_length(q->rtable));
 	return (Node *) bifang_null_check(copyObject((Expr *) key), IS_NOT_NULL);
 }
@@ -343,16 +367,17 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 Node *
 bifang_split_exists(const BifangUncorrelated *split)
 {
-	List *clauses = (List *) moved(split->tests, 1);
+	List *clauses = (List *) bifang_moved(split->tests, 1);
 	ListCell *lc;
 
 	foreach (lc, split->equalities)
 	{
 		const BifangEquality *e = lfirst(lc);
 
-		clauses = lappend(clauses, with_sides(e, moved(inner_side(e), 0), moved(outer_side(e), 1)));
+		clauses = lappend(
+			clauses, with_sides(e, bifang_moved(inner_side(e), 0), bifang_moved(outer_side(e), 1)));
 	}
 	split->rows->jointree->quals =
 		make_and_qual(split->rows->jointree->quals, bifang_conjunction(clauses));
-	return exists_of(split->rows);
+	return bifang_sublink(EXISTS_SUBLINK, split->rows);
 }

@@ -74,6 +74,8 @@ as_left_join(Node *node, BifangLevel *level, bool exact)
 		joined = bifang_exists_as_left_join(level, link);
 	else if (link->subLinkType == ANY_SUBLINK)
 		joined = bifang_in_as_left_join(level, link, exact);
+	if (joined == NULL && link->subLinkType == EXPR_SUBLINK)
+		joined = bifang_value_as_top_join(level, link);
 	if (joined == NULL)
 		return (Node *) link;
 	level->done = remember(level->done, node, joined, exact || link->subLinkType != ANY_SUBLINK);
@@ -245,6 +247,7 @@ static void
 in_results(Query *q, BifangLevel *level, bool limited)
 {
 	const double doubt = level->doubt;
+	const bool runs_rarely = level->runs_rarely;
 	ListCell *lc;
 
 	foreach (lc, q->targetList)
@@ -252,6 +255,7 @@ in_results(Query *q, BifangLevel *level, bool limited)
 		TargetEntry *entry = lfirst(lc);
 
 		level->doubt = limited && entry->ressortgroupref == 0 ? 1 : doubt;
+		level->runs_rarely = runs_rarely || (limited && entry->ressortgroupref == 0);
 		entry->expr = (Expr *) in_value((Node *) entry->expr, level);
 	}
 }
@@ -266,7 +270,11 @@ bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass, boo
 	const bool stops_early =
 		limited && bifang_query_streams(q) && (q->sortClause == NIL || !level.from.ours);
 
-	if (stops_early || repeated || bifang_sources_are_small(&level.from))
+	level.runs_rarely = stops_early || repeated;
+	for (const BifangScope *s = scope; s != NULL; s = s->outer)
+		level.changes_rows |= s->query->resultRelation != 0 && s->query->commandType != CMD_INSERT;
+	bifang_rewrite_laterals(&level, (Node *) q->jointree);
+	if (level.runs_rarely || bifang_sources_are_small(&level.from))
 		level.doubt = BIFANG_DOUBT_FACTOR;
 	/* The conditions of the query around it can move in, with the expressions of the results. */
 	level.wants_guard = bifang_wants_guard((Node *) q->jointree, NULL) ||

@@ -30,13 +30,16 @@
  * only the rewritten query is planned. Where the subquery may be much cheaper, because it runs for
  * few rows or looks up a key, both forms are planned and their costs decide. A subquery is left as
  * it is where the join could compute a failing expression for a row that it would not have met.
+ *
+ * Subqueries with ORDER BY and LIMIT, with a bound, or under LATERAL become top joins
+ * (../README.md).
  */
 #ifndef BIFANG_PG_QUERY_SUBQUERY_SUBQUERY_H
 #define BIFANG_PG_QUERY_SUBQUERY_SUBQUERY_H
 
 #include "postgres.h"
 
-#include "nodes/nodes.h"
+#include "nodes/parsenodes.h"
 
 /* Can an expression raise an error for some rows only? Columns of outer queries count too. */
 extern bool bifang_may_fail(Node *node, void *context);
@@ -45,5 +48,7 @@ extern bool bifang_may_fail(Node *node, void *context);
 extern bool bifang_wants_guard(Node *node, void *context);
 /* Does the expression convert a parameter, or divide by one, which can fail for all rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);
+/* Is it the subquery that has the candidates of a top join? */
+extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
 
 #endif

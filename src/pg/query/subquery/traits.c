@@ -5,7 +5,6 @@
 
 #include "access/transam.h"
 #include "catalog/pg_class.h"
-#include "catalog/pg_type.h"
 #include "common/string.h"
 #include "miscadmin.h"
 #include "optimizer/clauses.h"
@@ -73,8 +72,37 @@ RangeTblEntry *
 bifang_subquery_entry(Query *subquery, const char *name)
 {
 	return addRangeTableEntryForSubquery(make_parsestate(NULL), subquery, makeAlias(name, NIL),
-										 false, false)
+										 contain_vars_of_level((Node *) subquery, 1), false)
 		->p_rte;
+}
+
+/* The entries that a user writes are all in a FROM clause. */
+bool
+bifang_entry_has_candidates(const RangeTblEntry *rte)
+{
+	return rte->rtekind == RTE_SUBQUERY && !rte->inFromCl &&
+		   strcmp(rte->eref->aliasname, BIFANG_CANDIDATES_NAME) == 0;
+}
+
+Node *
+bifang_add_entry(Query *q, RangeTblEntry *rte)
+{
+	RangeTblRef *ref = makeNode(RangeTblRef);
+
+	q->rtable = lappend(q->rtable, rte);
+	ref->rtindex = list_length(q->rtable);
+	return (Node *) ref;
+}
+
+Query *
+bifang_query_over(RangeTblEntry *rte)
+{
+	Query *q = makeNode(Query);
+
+	q->commandType = CMD_SELECT;
+	q->canSetTag = true;
+	q->jointree = makeFromExpr(list_make1(bifang_add_entry(q, rte)), NULL);
+	return q;
 }
 
 bool

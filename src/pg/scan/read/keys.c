@@ -3,6 +3,7 @@
  */
 #include "pg/scan/read/unit.h"
 
+#include "engine/compute/numeric.h"
 #include "pg/scan/read/lanes.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
@@ -10,7 +11,8 @@
 /* For a longer list, the join's own filter tests rows faster than a reader does. */
 #define VALUES_MAX 16
 
-/* Returns NULL if the lake's column cannot have one of the values. */
+/* Returns NULL if the lake's column cannot have one of the values. The extremes of 64 bits are no
+ * bounds: they stand for larger numerics, or for the open end of a range. */
 static const BfPred *
 comparison(BfPredMaker *m, BfPredKind kind, const BifangScanKeys *keys, const BifangPushColumn *c,
 		   const int64 *values, int32 n)
@@ -19,7 +21,8 @@ comparison(BfPredMaker *m, BfPredKind kind, const BifangScanKeys *keys, const Bi
 	BfPred *p = NULL;
 	int32 i = 0;
 
-	while (i < n && bifang_lane_value(&keys->form, values[i], c->type, &stored[i]))
+	while (i < n && !bf_numeric_overflows(values[i]) &&
+		   bifang_lane_value(&keys->form, values[i], c->type, &stored[i]))
 		i++;
 	if (i == n)
 	{

@@ -63,7 +63,6 @@ take_bound(Supply *s, const BfLaneFilter *f)
 							s->scan->cols.n == 1;
 }
 
-/* In a lane of numerics, the extremes of 64 bits stand for larger values, so they are no bounds. */
 static void
 take_keys(Supply *s, const BfLaneFilter *f)
 {
@@ -72,10 +71,7 @@ take_keys(Supply *s, const BfLaneFilter *f)
 	*keys = (BifangScanKeys){
 		s->columns[f->lane]->attnum, s->fields[f->lane]->form, f->filter->low, f->filter->high,
 		f->filter->values,			 f->filter->n_values};
-	if (!bf_numeric_overflows(keys->low) && !bf_numeric_overflows(keys->high))
-		s->scan->pred.keys = lappend(s->scan->pred.keys, keys);
-	else
-		pfree(keys);
+	s->scan->pred.keys = lappend(s->scan->pred.keys, keys);
 }
 
 static void

@@ -61,6 +61,7 @@ my %operators = (
 	full_join => 'SELECT coalesce(a.id, p.id), a.k, p.v, a.s FROM parts p FULL JOIN @ a ON a.id = p.id AND a.k <> p.k',
 	anti_join => 'SELECT * FROM @ a WHERE NOT EXISTS (SELECT FROM parts p WHERE p.k = a.k AND p.id < a.id / 4)',
 	mark_join => 'SELECT * FROM @ a WHERE id % 2 = 0 OR k IN (SELECT k FROM parts WHERE id < 900)',
+	top_join => 'SELECT a.id, p.k, p.v, a.s FROM @ a LEFT JOIN LATERAL (SELECT k, v FROM parts WHERE k = a.k AND id <= a.id ORDER BY id DESC LIMIT 1) p ON true',
 	aggregate => 'SELECT max(id), count(DISTINCT k)::int, sum(v), s FROM @ a GROUP BY s, id % 3',
 	rollup => 'SELECT min(id), k, round(avg(v), 2), max(s COLLATE "C") COLLATE "default" FROM @ a GROUP BY ROLLUP (k, id % 2)',
 	list => q{SELECT min(id), k, sum(DISTINCT v), left(string_agg(s, '' ORDER BY s), 99) FROM @ a GROUP BY k},

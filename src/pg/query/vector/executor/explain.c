@@ -179,8 +179,10 @@ show_join(const Showing *s, const BifangSubstitute *substitute)
 													 : "Right Anti",
 						s->es);
 	ExplainPropertyText("Hashed Input", substitute->swapped ? "first" : "second", s->es);
-	if (!IsA(linitial(linitial_node(OpExpr, join->hashclauses)->args), Const))
+	if (substitute->top != NULL ||
+		!IsA(linitial(linitial_node(OpExpr, join->hashclauses)->args), Const))
 		show_conditions(s, "Hash Cond", join->hashclauses);
+	show_conditions(s, "Bound", substitute->bound == NULL ? NIL : list_make1(substitute->bound));
 	show_conditions(s, "Join Filter", join->join.joinqual);
 }
 

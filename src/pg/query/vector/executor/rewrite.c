@@ -17,6 +17,7 @@
 #include "utils/memutils.h"
 
 #include "pg/query/planner/plan.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"
 
@@ -151,7 +152,9 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 static BifangSubstitute *
 try_substitute(Plan *plan, BifangNodeDemands place)
 {
-	const BifangNodeKind *kind = bifang_node_kind(plan);
+	const PlannedStmt *stmt = place.statement->stmt;
+	const bool is_top = bifang_is_top_join(plan, stmt->rtable);
+	const BifangNodeKind *kind = is_top ? &bifang_top_join_kind : bifang_node_kind(plan);
 	const char *refusal;
 	BifangSubstitute *s;
 	ListCell *lc;
@@ -159,8 +162,9 @@ try_substitute(Plan *plan, BifangNodeDemands place)
 	/* All readers of a shared CTE must become substitutes. None is ever asked to return to a mark.
 	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
-		!is_switched_on(plan, &place) || (kind->is_active && !is_worth_it(plan, &place)) ||
-		!bifang_plan_reads_ours(plan, place.statement->stmt->subplans))
+		!is_switched_on(plan, &place) ||
+		(kind->is_active && !is_top && !is_worth_it(plan, &place)) ||
+		!(is_top || bifang_plan_reads_ours(plan, stmt->subplans)))
 		return NULL;
 	s = (BifangSubstitute *) newNode(sizeof *s, T_CustomScan);
 	s->scan.scan.plan.lefttree = plan;
@@ -181,7 +185,7 @@ try_substitute(Plan *plan, BifangNodeDemands place)
 	refusal = kind->accept(s);
 	if (refusal == NULL && !IsA(plan, CteScan))
 		refusal = bifang_effects_refusal(s);
-	if (refusal != NULL && !IsA(plan, NestLoop))
+	if (refusal != NULL && (!IsA(plan, NestLoop) || is_top))
 		(void) note_refusal(plan, IsA(plan, Agg) ? "Not Aggregated on Vectors" : "Not Vectorized",
 							refusal);
 	if (refusal != NULL || kind->is_active || place.on_vectors)
@@ -297,9 +301,12 @@ bifang_vectors_may_gain(const PlannedStmt *stmt)
 	bool has_foreign_table = false;
 	ListCell *lc;
 
-	foreach (lc, stmt->rtable)
-		has_foreign_table |= lfirst_node(RangeTblEntry, lc)->relkind == RELKIND_FOREIGN_TABLE;
-	if (!has_foreign_table || IsParallelWorker())
+	foreach (lc, IsParallelWorker() ? NIL : stmt->rtable)
+		if (bifang_entry_has_candidates(lfirst(lc)))
+			return true;
+		else if (lfirst_node(RangeTblEntry, lc)->relkind == RELKIND_FOREIGN_TABLE)
+			has_foreign_table = true;
+	if (!has_foreign_table)
 		return false;
 	foreach (lc, lcons(stmt->planTree, list_copy(stmt->subplans)))
 		if (lfirst(lc) != NULL &&

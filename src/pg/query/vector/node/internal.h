@@ -112,13 +112,19 @@ typedef struct BifangJoin
 	struct BifangGroupCache *cache; /* wants a digest of the hashed side; may be NULL */
 	bool keeps_order;				/* of the first side, which is not hashed */
 	double build_rows;
-	int n_first; /* is set: the second side's columns follow so many */
+	const BifangSubstitute *top; /* of a top join; else NULL */
+	int n_first;				 /* is set: the second side's columns follow so many */
 } BifangJoin;
 
 /* The last output is the mark, if there is one. */
 extern BifangFragment *bifang_build_join(BifangJoin *j);
 /* An expression or a list over the sides, as one over the outputs of the join. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
+
+/* join.c */
+extern BifangFragment *bifang_build_join_node(BifangNode *n, Bitmapset *columns);
+/* top_join.c: sets the keys and `top`. */
+extern void bifang_set_top_keys(BifangJoin *j, BfJoining *how);
 
 /* mark_join.c */
 

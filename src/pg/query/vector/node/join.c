@@ -62,8 +62,17 @@ keeps_order(const BifangSubstitute *s)
 {
 	const Join *join = bifang_replaced_node(s);
 
-	return s->place.ordered && join->jointype == JOIN_LEFT &&
-		   size_of(join->plan.righttree) < (double) get_hash_memory_limit();
+	return s->place.ordered &&
+		   (s->top != NULL || (join->jointype == JOIN_LEFT &&
+							   size_of(join->plan.righttree) < (double) get_hash_memory_limit()));
+}
+
+/* The expressions that decide which rows are paired, before any condition. */
+static List *
+pairing_of(const BifangSubstitute *s)
+{
+	return list_make3(((const HashJoin *) bifang_replaced_node(s))->hashclauses, s->bound,
+					  bifang_row_key_exprs(s->order));
 }
 
 static List *
@@ -94,7 +103,7 @@ accept_node(BifangSubstitute *s)
 	Plan *plan = &join->join.plan;
 	const bool is_inner = join->join.jointype == JOIN_INNER;
 	List *targets = bifang_targets(plan, bms_difference(bifang_all_columns(plan), s->place.unused));
-	List *exprs = list_make4(targets, plan->qual, join->hashclauses, join->join.joinqual);
+	List *exprs = list_make4(targets, plan->qual, pairing_of(s), join->join.joinqual);
 	Replacing replacing = {join};
 	const char *refusal;
 
@@ -102,12 +111,14 @@ accept_node(BifangSubstitute *s)
 		return "a setting has switched it off";
 	if (may_fail_behind_match(join))
 		return "a condition might fail for rows behind the first match";
-	s->inputs[1] = &plan->righttree->lefttree;
-	s->swapped = size_of(plan->lefttree) < size_of(plan->righttree) && !keeps_order(s);
+	s->inputs[1] = s->top != NULL ? &plan->righttree : &plan->righttree->lefttree;
+	s->swapped =
+		size_of(plan->lefttree) < size_of(plan->righttree) && !keeps_order(s) && s->top == NULL;
 	s->below[0].ordered = keeps_order(s);
 	s->below[1].ordered = false;
 	s->below[!s->swapped].stops_early = false;
 	s->below[!s->swapped].repeats &=
+		s->top != NULL ||
 		!bifang_may_keep(s->place.statement, *s->inputs[!s->swapped], keys_of(join, !s->swapped));
 	for (int side = 0; side < 2; side++)
 		s->below[side].unused =
@@ -117,7 +128,7 @@ accept_node(BifangSubstitute *s)
 	if (replacing.failed)
 		return "a join above needs a column of the subquery";
 	refusal = bifang_expression_refusal(
-		list_make2(join->hashclauses, is_inner ? NIL : join->join.joinqual), &s->place, false);
+		list_make2(pairing_of(s), is_inner ? NIL : join->join.joinqual), &s->place, false);
 	return refusal != NULL ? refusal
 						   : bifang_expression_refusal(
 								 list_make3(join->join.joinqual, plan->qual, plan->targetlist),
@@ -136,8 +147,8 @@ set_type(BifangJoin *j, JoinType type)
 		j->rows[hidden_side(type) == OUTER_VAR] = BF_JOIN_MATCHED;
 }
 
-static BifangFragment *
-build(BifangNode *n, Bitmapset *columns)
+BifangFragment *
+bifang_build_join_node(BifangNode *n, Bitmapset *columns)
 {
 	const BifangSubstitute *s = n->substitute;
 	const HashJoin *join = bifang_replaced_node(s);
@@ -155,6 +166,8 @@ build(BifangNode *n, Bitmapset *columns)
 	}
 	set_type(&j, join->join.jointype);
 	j.cache = n->cache;
+	j.top = s->top != NULL ? s : NULL;
+	j.keeps_order = s->top != NULL && s->place.ordered;
 	j.keeps_table = n->cache != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
 	j.build_rows = (*s->inputs[j.build])->plan_rows;
 	for (int side = 0; side < 2; side++)
@@ -164,10 +177,10 @@ build(BifangNode *n, Bitmapset *columns)
 		j.columns[side] = bifang_columns_of(list_make2(later, targets), varno, NULL);
 		j.sides[side] = bifang_input(
 			n, side,
-			bifang_columns_of(list_make2(j.equalities, j.conditions), varno, j.columns[side]));
+			bifang_columns_of(list_make2(pairing_of(s), j.conditions), varno, j.columns[side]));
 	}
 	f = bifang_build_join(&j);
 	return bifang_finish(n, f, bifang_over_join(&j, later), bifang_over_join(&j, targets));
 }
 
-const BifangNodeKind bifang_join_kind = {"Vector Join", true, accept_node, build};
+const BifangNodeKind bifang_join_kind = {"Vector Join", true, accept_node, bifang_build_join_node};

@@ -10,6 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/uuid.h"
 
+#include "engine/join/top.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 
 typedef enum KeyKind
@@ -334,7 +335,7 @@ set_test(const BifangJoin *j, BfJoining *how)
 	how->test = bifang_evaluation(
 		tested, bifang_fragment_resolve(tested, bifang_over_join(j, j->conditions)), NIL,
 		&(List *){NIL});
-	how->range = range_of(j);
+	how->range = j->top == NULL ? range_of(j) : NULL;
 }
 
 BifangFragment *
@@ -345,13 +346,13 @@ bifang_build_join(BifangJoin *j)
 					 j->rows[j->build],
 					 .null_aware = j->null_aware,
 					 .keeps_table = j->keeps_table,
-					 .never_spills = j->keeps_order,
+					 .never_spills = j->keeps_order && j->top == NULL,
 					 .build_rows_expected = j->build_rows};
 	BfJoinLane *lanes;
 	BifangFragment *f;
 
 	j->conditions = list_copy(j->conditions);
-	set_keys(j, &how);
+	(j->top != NULL ? bifang_set_top_keys : set_keys)(j, &how);
 	j->n_first = list_length(j->sides[0]->outputs);
 	set_test(j, &how);
 	f = gather(j, j->columns, &lanes, &how.n_outputs);
@@ -365,7 +366,8 @@ bifang_build_join(BifangJoin *j)
 	f->in_order = j->keeps_order && j->sides[0]->in_order;
 	if (j->cache != NULL)
 		bifang_group_cache_add_digest(j->cache, j->sides[j->build]);
-	BIFANG_BUILD(bf_join_new(j->sides[!j->build]->op, j->sides[j->build]->op, &how, &f->op, &err));
+	BIFANG_BUILD((j->top != NULL ? bf_top_join_new : bf_join_new)(
+		j->sides[!j->build]->op, j->sides[j->build]->op, &how, &f->op, &err));
 	bifang_engine_allow_node(f->engine);
 	if (j->keeps_table)
 	{

@@ -73,9 +73,11 @@ typedef struct BifangSubstitute
 	Plan **inputs[2];
 	BifangNodeDemands below[2];
 	/* The kind's own. */
-	List *order;	/* BifangRowKey *, over the first input */
-	bool presorted; /* the input comes in the order that the server's node needs */
-	bool swapped;	/* a join's table has the outer input */
+	List *order;	  /* BifangRowKey *, over the first input */
+	bool presorted;	  /* the input comes in the order that the server's node needs */
+	bool swapped;	  /* a join's table has the outer input */
+	const Limit *top; /* of a top join, whose order is over its second input; else NULL */
+	OpExpr *bound;	  /* its comparison, with the first input's side first; may be NULL */
 } BifangSubstitute;
 
 typedef struct BifangNode
@@ -169,6 +171,9 @@ extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 
 /* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
+/* top_join.c: is it a loop that the planner expects to run on vectors? */
+extern bool bifang_is_top_join(const Plan *plan, const List *rtable);
+extern const BifangNodeKind bifang_top_join_kind;
 /* calls.c */
 extern bool bifang_aggregate_is_supported(Aggref *a);
 

@@ -17,6 +17,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/query/hooks.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/node.h"
@@ -195,6 +196,31 @@ is_plain(const RelOptInfo *rel)
 	return rel->lateral_relids == NULL && rel->cheapest_total_path->param_info == NULL;
 }
 
+/* The loop of a top join (subquery/subquery.h) reads its inner side once. The Append, which the
+ * finished plan lacks, keeps results out of the loop that would leave it to the executor. */
+static void
+add_top_join(PlannerInfo *root, RelOptInfo *join, const Sides *s, JoinPathExtraData *extra)
+{
+	const Query *top = s->inner->subroot != NULL ? s->inner->subroot->parse : NULL;
+	Path *outer = s->outer->cheapest_total_path;
+	Path *inner = s->inner->cheapest_total_path;
+	JoinCostWorkspace costs;
+	Path *loop;
+
+	if (top == NULL || !bifang_entry_has_candidates(linitial(top->rtable)) ||
+		(s->type != JOIN_INNER && s->type != JOIN_LEFT && s->type != JOIN_ANTI) ||
+		!is_plain(s->outer) || !bms_is_subset(PATH_REQ_OUTER(inner), s->outer->relids))
+		return;
+	join->pathlist = without_risks(root, join->pathlist, 0, true);
+	initial_cost_nestloop(root, &costs, s->type, outer, inner, extra);
+	loop = (Path *) create_nestloop_path(root, join, s->type, &costs, extra, outer, inner,
+										 extra->restrictlist, NIL, NULL);
+	loop->startup_cost = Max(outer->total_cost + inner->total_cost, BIFANG_VECTOR_COST_MIN);
+	loop->total_cost = loop->startup_cost + loop->rows * BF_PROBE_ROW_COST * cpu_operator_cost;
+	add_path(join, (Path *) create_append_path(root, join, list_make1(loop), NIL, NIL, NULL, 0,
+											   false, -1));
+}
+
 void
 bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner,
 					  JoinType type, JoinPathExtraData *extra)
@@ -205,6 +231,7 @@ bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, Re
 	Cost rival;
 	Sides s;
 
+	add_top_join(root, join, &(Sides){outer, inner, type}, extra);
 	if (!bifang_plans_joins(root) || !IS_JOIN_REL(join) || !is_plain(outer) || !is_plain(inner) ||
 		outer->cheapest_total_path->total_cost + inner->cheapest_total_path->total_cost <
 			BIFANG_VECTOR_COST_MIN ||

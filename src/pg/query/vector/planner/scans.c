@@ -12,6 +12,7 @@
 #include "parser/parsetree.h"
 
 #include "pg/query/planner/plan.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/node.h"
@@ -110,6 +111,9 @@ bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *r
 {
 	ListCell *lc;
 
+	/* A top join learns its order from the Sort above its candidates. */
+	foreach (lc, bifang_entry_has_candidates(rte) ? rel->pathlist : NIL)
+		((Path *) lfirst(lc))->pathkeys = NIL;
 	if (!bifang_vector_aggregates || !rel->consider_parallel || rte->inh || IS_DUMMY_REL(rel) ||
 		!bifang_plan_is_ours(rel) || !bifang_plan_has_threads(rel) ||
 		!threads_do_the_work(root, rel))

@@ -1,0 +1,351 @@
+/*
+ * pg/query/subquery/lateral.c: subqueries in the form that a top join runs; see subquery.h.
+ */
+#include "pg/query/subquery/internal.h"
+
+#include "access/transam.h"
+#include "miscadmin.h"
+#include "optimizer/clauses.h"
+#include "optimizer/tlist.h"
+#include "parser/parse_clause.h"
+#include "parser/parse_coerce.h"
+#include "parser/parsetree.h"
+#include "utils/lsyscache.h"
+#include "utils/typcache.h"
+
+#include "engine/join/top.h"
+#include "pg/expr/compute/form.h"
+#include "pg/server/built_in.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+
+typedef struct Rewrite
+{
+	BifangLevel *level;
+	const Query *written;
+	Query *rows;	   /* the candidates */
+	Query *top;		   /* their first rows */
+	List *comparisons; /* OpExpr *, with the subquery's side first */
+	OpExpr *bound;	   /* the one that is no equality; may be NULL */
+	bool is_doubtful;
+	bool failed;
+} Rewrite;
+
+/* Conditions ---------------------------------------------------------------------------------- */
+
+static bool
+lanes_can_compare(Node *e, Oid collation)
+{
+	const BifangForm form = bifang_field_of(e).form;
+
+	return form.type == NUMERICOID || bifang_form_equates(&form, collation);
+}
+
+/* Returns a copy with the subquery's side first, and with one type on both sides unless they are
+ * integers. Returns NULL if the join cannot test the clause. The query's side must not fail, except
+ * by an overflow in a row for which LATERAL would have run. */
+static OpExpr *
+comparison_of(Node *clause, bool is_lateral)
+{
+	OpExpr *op = copyObject((OpExpr *) clause);
+	Expr *inner;
+	Expr *outer;
+	Oid type;
+
+	if (!is_opclause(op) || op->opno >= FirstGenbkiObjectId ||
+		!OidIsValid(get_commutator(op->opno)) ||
+		strstr(" = < <= > >= ", psprintf(" %s ", get_opname(op->opno))) == NULL)
+		return NULL;
+	if (contain_vars_of_level(lsecond(op->args), 0))
+		CommuteOpExpr(op);
+	inner = linitial(op->args);
+	outer = lsecond(op->args);
+	type = select_common_type(NULL, op->args, NULL, NULL);
+	if (contain_vars_of_level((Node *) outer, 0) || bifang_may_fail((Node *) inner, NULL) ||
+		!bifang_is_built_in((Node *) outer) || !OidIsValid(type) ||
+		(is_lateral ? bifang_wants_guard : bifang_may_fail)(bifang_moved(outer, -1), NULL))
+		return NULL;
+	if (bifang_type_of(inner) != bifang_type_of(outer) && !bifang_is_integer(type) &&
+		!OidIsValid(op->inputcollid))
+		op = (OpExpr *) bifang_operation(get_opname(op->opno), bifang_cast(inner, type),
+										 bifang_cast(outer, type));
+	set_opfuncid(op);
+	return bifang_type_of(outer) != NAMEOID && lanes_can_compare(get_leftop(op), op->inputcollid)
+			   ? op
+			   : NULL;
+}
+
+/* The planner puts constants in the place of such an entry's columns. */
+static bool
+is_one_row(const RangeTblEntry *rte, const BifangScope *scope)
+{
+	BifangScope inner;
+	ListCell *lc;
+
+	if (!bifang_entry_scope(rte, scope, &inner))
+		return list_length(rte->values_lists) == 1;
+	foreach (lc, inner.query->rtable)
+		if (!is_one_row(lfirst(lc), &inner))
+			return false;
+	return true;
+}
+
+/* Runtime filters look up integers as well as the subquery would, but only in our tables. */
+static bool
+begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
+{
+	const BifangScope scope = {copyObjectImpl(q), &level->scope};
+	const bool ours = bifang_sources_of(&scope, false).ours;
+	bool runs_once = true;
+	List *clauses;
+	ListCell *lc;
+
+	*r = (Rewrite){level, q, scope.query, bifang_query_over(NULL),
+				   .is_doubtful = level->runs_rarely};
+	r->rows->sortClause = NIL;
+	r->rows->limitCount = r->rows->limitOffset = NULL;
+	if (!bifang_vector_aggregates || !bifang_vector_joins || level->changes_rows ||
+		!(ours || level->from.ours) || !bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
+		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
+		contain_volatile_functions((Node *) q) ||
+		!bifang_take_correlation(level, r->rows, &clauses) ||
+		contain_subplans((Node *) list_make2(clauses, q->targetList)))
+		return false;
+	foreach (lc, pull_vars_of_level((Node *) clauses, 1))
+		runs_once &= is_one_row(rt_fetch(lfirst_node(Var, lc)->varno, level->scope.query->rtable),
+								&level->scope);
+	foreach (lc, clauses)
+	{
+		OpExpr *op = comparison_of(lfirst(lc), is_lateral);
+		const bool equates = op != NULL && strcmp(get_opname(op->opno), "=") == 0;
+
+		if (op == NULL || (!equates && (r->bound != NULL || OidIsValid(op->inputcollid))))
+			return false;
+		if (ours ? equates && bifang_field_of(linitial(op->args)).form.kind != BF_LANE_INT
+				 : bifang_may_look_up(&scope, linitial(op->args)))
+			r->is_doubtful = true;
+		r->comparisons = lappend(r->comparisons, op);
+		r->bound = equates ? r->bound : op;
+	}
+	return !runs_once && list_length(clauses) <= BF_JOIN_KEYS_MAX;
+}
+
+/* The candidates ------------------------------------------------------------------------------ */
+
+/* Makes a result of the query a key of its ORDER BY, its GROUP BY or a window. */
+static List *
+add_key(List *keys, Query *q, Node *key, bool descending, bool nulls_first)
+{
+	SortBy how = {T_SortBy, key, descending ? SORTBY_DESC : SORTBY_ASC,
+				  nulls_first ? SORTBY_NULLS_FIRST : SORTBY_NULLS_LAST};
+	const Var *column = bifang_output_of(q, 1, key, true);
+
+	return addTargetToSortList(make_parsestate(NULL), list_nth(q->targetList, column->varattno - 1),
+							   keys, q->targetList, &how);
+}
+
+static void
+order_by(Rewrite *r, Node *key, bool descending, bool nulls_first)
+{
+	Node *column = (Node *) bifang_output_of(r->rows, 1, key, true);
+
+	r->top->sortClause = add_key(r->top->sortClause, r->top, column, descending, nulls_first);
+}
+
+/* Under a bound, each candidate gets the aggregates of its key's rows up to itself, and the join
+ * takes the nearest. Without one, the candidates are the groups. */
+static void
+aggregate_candidates(Rewrite *r)
+{
+	const bool from_below = r->bound != NULL && get_opname(r->bound->opno)[0] == '>';
+	WindowClause *w = makeNode(WindowClause);
+	List **keys = r->bound != NULL ? &w->partitionClause : &r->rows->groupClause;
+	ListCell *lc;
+
+	foreach (lc, list_delete_ptr(list_copy(r->comparisons), r->bound))
+		*keys = add_key(*keys, r->rows, get_leftop(lfirst(lc)), false, false);
+	if (r->bound == NULL)
+		return;
+	w->orderClause = add_key(NIL, r->rows, get_leftop(r->bound), from_below, false);
+	w->frameOptions = FRAMEOPTION_DEFAULTS;
+	w->winref = 1;
+	r->rows->windowClause = list_make1(w);
+	r->rows->hasWindowFuncs = true;
+	r->rows->hasAggs = false;
+	order_by(r, get_leftop(r->bound), !from_below, false);
+}
+
+/* Returns a column of the candidates for a column or an aggregate of the subquery. */
+static Node *
+candidates_column(Rewrite *r, Node *e)
+{
+	const Aggref *a = (const Aggref *) e;
+
+	r->failed |= IsA(e, Var) ? ((Var *) e)->varattno <= 0 : bifang_may_fail(e, NULL);
+	if (IsA(e, Aggref) && r->bound != NULL)
+	{
+		WindowFunc running = {{T_WindowFunc}, a->aggfnoid,	  a->aggtype,
+							  a->aggcollid,	  a->inputcollid, get_tlist_exprs(a->args, false),
+							  a->aggfilter,	  .winref = 1,	  .winstar = a->aggstar,
+							  .winagg = true, .location = -1};
+
+		r->failed |= a->aggdistinct != NIL;
+		return (Node *) bifang_output_of(r->rows, 1, (Node *) &running, true);
+	}
+	return (Node *) bifang_output_of(r->rows, 1, e, true);
+}
+
+/* Returns false if the rewrite is not made. Each equality gets a column of its own, because the
+ * planner derives further conditions from a shared one. */
+static bool
+end_rewrite(Rewrite *r)
+{
+	const Query *q = r->written;
+	const int64 offset = bifang_row_count(q->limitOffset, r->level->pass);
+	const int64 count = q->hasAggs ? 1 : bifang_row_count(q->limitCount, r->level->pass);
+	ListCell *lc;
+
+	if (q->hasAggs)
+		aggregate_candidates(r);
+	foreach (lc, q->sortClause)
+	{
+		const SortGroupClause *how = lfirst(lc);
+		Node *key = get_sortgroupclause_expr(lfirst(lc), q->targetList);
+		const TypeCacheEntry *type =
+			lookup_type_cache(exprType(key), TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
+
+		if (bifang_may_fail(key, NULL) || !lanes_can_compare(key, exprCollation(key)) ||
+			(how->sortop != type->lt_opr && how->sortop != type->gt_opr))
+			return false;
+		order_by(r, key, how->sortop == type->gt_opr, how->nulls_first);
+	}
+	if (r->failed || count < 1 || offset + count > BF_JOIN_TOP_MAX ||
+		!bifang_pass_dares(r->level->pass, r->is_doubtful ? BIFANG_DOUBT_FACTOR : 0))
+		return false;
+	foreach (lc, r->comparisons)
+		linitial(lfirst_node(OpExpr, lc)->args) =
+			bifang_output_of(r->rows, 1, get_leftop(lfirst(lc)), lfirst(lc) == r->bound);
+	r->top->jointree->quals = bifang_conjunction(r->comparisons);
+	r->top->limitOffset = (Node *) bifang_number(INT8OID, offset);
+	r->top->limitCount = (Node *) bifang_number(INT8OID, count);
+	r->rows->limitOffset = (Node *) bifang_number(INT8OID, 0);
+	IncrementVarSublevelsUp((Node *) r->rows, 1, 1);
+	r->top->rtable = list_make1(bifang_subquery_entry(r->rows, BIFANG_CANDIDATES_NAME));
+	return true;
+}
+
+/* Results ------------------------------------------------------------------------------------- */
+
+static Node *
+over_candidates(Node *node, Rewrite *r)
+{
+	if (node != NULL && IsA(node, Var) && ((Var *) node)->varlevelsup == 0)
+		return candidates_column(r, node);
+	return expression_tree_mutator(node, over_candidates, r);
+}
+
+/* Turns results of the subquery into expressions of the query. The top rows will be the query's
+ * next entry, and their left join the one after it. */
+static Node *
+over_left_join(Node *node, Rewrite *r)
+{
+	const int rtindex = list_length(r->level->scope.query->rtable) + 1;
+	Var *column;
+
+	if (node == NULL || (!IsA(node, Var) && !IsA(node, Aggref)))
+		return expression_tree_mutator(node, over_left_join, r);
+	if (IsA(node, Var) && ((Var *) node)->varlevelsup > 0)
+		return bifang_moved(node, -1);
+	column = bifang_output_of(r->top, rtindex, candidates_column(r, node), true);
+	bifang_mark_nullable(column, rtindex + 1);
+	return IsA(node, Aggref) ? bifang_aggregate_of_no_rows((Aggref *) node, column)
+							 : (Node *) column;
+}
+
+/* Returns the results as expressions of the query, or NULL if the rewrite is not made. */
+static Node *
+as_left_join(Rewrite *r, Node *results, List **left)
+{
+	results = over_left_join(results, r);
+	if (!end_rewrite(r))
+		return NULL;
+	bifang_add_left_join(r->level->scope.query, left, bifang_subquery_entry(r->top, "top"), NULL);
+	return results;
+}
+
+Node *
+bifang_value_as_top_join(BifangLevel *level, const SubLink *link)
+{
+	const Query *q = (const Query *) link->subselect;
+	Expr *result = linitial_node(TargetEntry, q->targetList)->expr;
+	Rewrite r;
+
+	if ((!q->hasAggs && bifang_row_count(q->limitCount, level->pass) != 1) ||
+		!begin_rewrite(&r, level, q, false))
+		return NULL;
+	/* A row that has been found has a value in each comparison. */
+	if (!q->hasAggs && (!IsA(result, Var) || ((Var *) result)->varlevelsup > 0))
+		result = bifang_either(
+			bifang_null_check((Expr *) get_leftop(linitial(r.comparisons)), IS_NOT_NULL), result,
+			NULL);
+	return as_left_join(&r, (Node *) result, &level->scope.query->jointree->fromlist);
+}
+
+/* Aggregates are joined to the items on the `left`, and the subquery keeps only its results. Top
+ * rows stay in place, without the keys of their order. */
+static void
+rewrite_entry(Rewrite *r, RangeTblEntry *rte, List **left)
+{
+	List *results = NIL;
+	ListCell *lc;
+
+	foreach (lc, r->written->targetList)
+		if (!lfirst_node(TargetEntry, lc)->resjunk)
+		{
+			results = lappend(results, flatCopyTargetEntry(lfirst(lc)));
+			llast_node(TargetEntry, results)->ressortgroupref = 0;
+		}
+	if (!r->written->hasAggs)
+	{
+		r->top->targetList = (List *) over_candidates((Node *) results, r);
+		if (bifang_is_built_in((Node *) results) && end_rewrite(r))
+			rte->subquery = r->top;
+		foreach (lc, list_copy_tail(r->top->targetList, list_length(results)))
+			lfirst_node(TargetEntry, lc)->resjunk = true;
+	}
+	else if (*left != NIL && (results = (List *) as_left_join(r, (Node *) results, left)) != NIL)
+	{
+		rte->subquery = bifang_query_over(NULL);
+		rte->subquery->rtable = rte->subquery->jointree->fromlist = NIL;
+		rte->subquery->targetList = (List *) bifang_moved(results, 1);
+	}
+}
+
+void
+bifang_rewrite_laterals(BifangLevel *level, Node *tree)
+{
+	JoinExpr *join = IsA(tree, JoinExpr) ? (JoinExpr *) tree : NULL;
+	const Query *q = level->scope.query;
+	List *left = NIL;
+	ListCell *lc;
+	Rewrite r;
+
+	check_stack_depth();
+	foreach (lc, join != NULL ? list_make2(join->larg, join->rarg) : ((FromExpr *) tree)->fromlist)
+	{
+		const RangeTblRef *ref = lfirst(lc);
+		RangeTblEntry *rte = IsA(ref, RangeTblRef) ? rt_fetch(ref->rtindex, q->rtable) : NULL;
+
+		if (rte == NULL)
+			bifang_rewrite_laterals(level, lfirst(lc));
+		else if (rte->lateral && rte->subquery != NULL &&
+				 (join == NULL || join->jointype <= JOIN_LEFT) &&
+				 begin_rewrite(&r, level, rte->subquery, true))
+			rewrite_entry(&r, rte, &left);
+		left = lappend(left, lfirst(lc));
+	}
+	if (join != NULL)
+		join->larg = linitial(left);
+	else
+		((FromExpr *) tree)->fromlist = left;
+}

@@ -1,0 +1,198 @@
+/*
+ * pg/query/vector/node/top_join.c: NestLoop(outer, Limit(Sort(SubqueryScan(candidates)))).
+ *
+ * The substitute stands for a HashJoin of `outer` and `candidates`, which join.c accepts and
+ * builds. That has the scan's equalities and the conditions above the Limit. The substitute has the
+ * rest.
+ */
+#include "pg/query/vector/node/internal.h"
+
+#include "optimizer/clauses.h"
+#include "parser/parsetree.h"
+#include "utils/lsyscache.h"
+
+#include "engine/join/top.h"
+#include "pg/query/subquery/subquery.h"
+
+/* Candidates of this cost take a few milliseconds, even if the outer side turns out to be one row.
+ */
+#define SMALL_COST_MAX 4000.0
+
+/* A node of the loop, whose expressions become those of the join. */
+typedef struct Place
+{
+	const NestLoop *loop;
+	const List *rtable;
+	const Plan *plan;
+	Expr *matched; /* if set, the inner side's results are NULL unless this is true */
+} Place;
+
+static Plan *
+input_of(const Plan *plan)
+{
+	return IsA(plan, SubqueryScan) ? ((const SubqueryScan *) plan)->subplan : plan->lefttree;
+}
+
+static bool
+scans_candidates(const Plan *plan, const List *rtable)
+{
+	return IsA(plan, SubqueryScan) &&
+		   bifang_entry_has_candidates(rt_fetch(((const Scan *) plan)->scanrelid, rtable));
+}
+
+static Node *
+over_join(Node *node, Place *at)
+{
+	const bool in_loop = at->plan == &at->loop->join.plan;
+	Place below = {at->loop, at->rtable, in_loop ? at->plan->righttree : input_of(at->plan)};
+	const Var *var = (const Var *) node;
+	RowExpr *row;
+	ListCell *lc;
+
+	foreach (lc, node != NULL && IsA(node, Param) ? at->loop->nestParams : NIL)
+		if (((Param *) node)->paramkind == PARAM_EXEC &&
+			((Param *) node)->paramid == lfirst_node(NestLoopParam, lc)->paramno)
+			return copyObjectImpl(lfirst_node(NestLoopParam, lc)->paramval);
+	if (node == NULL || !IsA(node, Var) || (in_loop && var->varno == OUTER_VAR))
+		return expression_tree_mutator(node, over_join, at);
+	if (scans_candidates(at->plan, at->rtable))
+		return (Node *) makeVarFromTargetEntry(
+			INNER_VAR, get_tle_by_resno(below.plan->targetlist, var->varattno));
+	if (var->varattno > 0)
+	{
+		node = over_join((Node *) get_tle_by_resno(below.plan->targetlist, var->varattno)->expr,
+						 &below);
+		return IsA(node, Var) && ((Var *) node)->varno == INNER_VAR
+				   ? node
+				   : (Node *) bifang_either(at->matched, (Expr *) node, NULL);
+	}
+	row = makeNode(RowExpr);
+	row->row_typeid = var->vartype;
+	row->colnames = rt_fetch(var->varno, at->rtable)->eref->colnames;
+	foreach (lc, list_truncate(list_copy(below.plan->targetlist), list_length(row->colnames)))
+		row->args =
+			lappend(row->args, over_join((Node *) lfirst_node(TargetEntry, lc)->expr, &below));
+	return (Node *) row;
+}
+
+bool
+bifang_is_top_join(const Plan *plan, const List *rtable)
+{
+	const Plan *below = IsA(plan, NestLoop) ? plan->righttree : NULL;
+	int n_limits = 0;
+
+	for (; below != NULL && below->initPlan == NIL; below = input_of(below))
+	{
+		if (scans_candidates(below, rtable))
+			return n_limits == 1 && below->qual != NIL;
+		n_limits += IsA(below, Limit);
+		if (!IsA(below, Limit) && !IsA(below, Result) && !IsA(below, Memoize) &&
+			!(n_limits == 0 ? IsA(below, SubqueryScan) : IsA(below, Sort)))
+			break;
+	}
+	return false;
+}
+
+static const char *
+accept_node(BifangSubstitute *s)
+{
+	const NestLoop *loop = bifang_replaced_node(s);
+	Place at = {loop, s->place.statement->stmt->rtable, &loop->join.plan};
+	HashJoin *join = makeNode(HashJoin);
+	Plan *plan = &join->join.plan;
+	ListCell *lc;
+
+	join->join = loop->join;
+	join->join.joinqual = (List *) over_join((Node *) loop->join.joinqual, &at);
+	for (at.plan = plan->righttree; !scans_candidates(at.plan, at.rtable);
+		 at.plan = input_of(at.plan))
+	{
+		List *gate = IsA(at.plan, Result) ? (List *) ((Result *) at.plan)->resconstantqual : NIL;
+		Node *conditions = over_join((Node *) list_concat_copy(gate, at.plan->qual), &at);
+
+		join->join.joinqual = list_concat((List *) conditions, join->join.joinqual);
+		s->top = IsA(at.plan, Limit) ? (const Limit *) at.plan : s->top;
+		foreach (lc, IsA(at.plan, Sort) ? (s->order = bifang_order_of_plan(at.plan)) : NIL)
+			((BifangRowKey *) lfirst(lc))->expr =
+				(Expr *) over_join((Node *) ((BifangRowKey *) lfirst(lc))->expr, &at);
+	}
+	foreach (lc, (List *) over_join((Node *) at.plan->qual, &at))
+	{
+		OpExpr *op = lfirst(lc);
+
+		if (!is_opclause(op))
+			return "a constant has taken the place of a comparison";
+		if (bms_is_empty(bifang_columns_of(lsecond(op->args), INNER_VAR, NULL)))
+			CommuteOpExpr(op);
+		set_opfuncid(op);
+		if (strcmp(get_opname(op->opno), "=") == 0)
+			join->hashclauses = lappend(join->hashclauses, op);
+		else
+			s->bound = op;
+		if (loop->join.jointype != JOIN_INNER)
+			at.matched = bifang_null_check(lsecond(op->args), IS_NOT_NULL);
+	}
+	plan->type = T_HashJoin;
+	plan->righttree = input_of(at.plan);
+	at.plan = &loop->join.plan;
+	plan->targetlist = (List *) over_join((Node *) plan->targetlist, &at);
+	plan->qual = (List *) over_join((Node *) plan->qual, &at);
+	s->inputs[0] = &plan->lefttree;
+	s->scan.scan.plan.lefttree = plan;
+	return bifang_join_kind.accept(s);
+}
+
+/* Unlike those of a hash join, the lanes of the keys must tell exactly which values are equal. */
+void
+bifang_set_top_keys(BifangJoin *j, BfJoining *how)
+{
+	const BifangSubstitute *s = j->top;
+	const char *name = s->bound == NULL ? "" : get_opname(s->bound->opno);
+	List *ops = s->bound == NULL ? j->equalities : lappend(list_copy(j->equalities), s->bound);
+	BfJoinTop *top = palloc(sizeof *top);
+	List *lanes[2] = {NIL, NIL};
+	List *order = NIL;
+	ListCell *lc;
+
+	how->n_keys = list_length(j->equalities);
+	for (int side = 0; side < 2; side++)
+	{
+		BifangFragment *f = j->sides[side];
+		List *keys = side == 0 ? NIL : s->order;
+		List *vars = bifang_row_key_exprs(keys);
+
+		foreach (lc, ops)
+			vars = lappend(vars, list_nth(lfirst_node(OpExpr, lc)->args, side));
+		vars = bifang_fragment_compute_all(f, vars);
+		for (int i = 0; i < list_length(keys); i++)
+			order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
+		foreach (lc, list_copy_tail(vars, list_length(keys)))
+		{
+			const BifangField *field = bifang_fragment_field(f, lfirst(lc));
+			const bool is_key = foreach_current_index(lc) < how->n_keys;
+
+			lanes[side] = lappend_int(
+				lanes[side],
+				field->form.type == NUMERICOID || (is_key && field->form.kind == BF_LANE_FLOAT)
+					? bifang_fragment_surrogate(f, lfirst(lc), BIFANG_SURROGATE_KEY)
+					: field->lane);
+		}
+	}
+	*top = (BfJoinTop){bifang_order_of(order),
+					   DatumGetInt32(((const Const *) s->top->limitOffset)->constvalue),
+					   DatumGetInt32(((const Const *) s->top->limitCount)->constvalue),
+					   .bounded = s->bound != NULL ? llast_int(lanes[1]) : BF_JOIN_NO_LANE,
+					   .bound = s->bound != NULL ? llast_int(lanes[0]) : BF_JOIN_NO_LANE,
+					   .from_below = name[0] == '<',
+					   .strict = strlen(name) == 1,
+					   .keeps_order = j->keeps_order,
+					   .build_is_small = (*s->inputs[1])->total_cost < SMALL_COST_MAX &&
+										 j->build_rows < (*s->inputs[0])->plan_rows};
+	how->probe_keys = bifang_numbers_of(lanes[0]);
+	how->build_keys = bifang_numbers_of(lanes[1]);
+	how->top = top;
+	bifang_engine_allow_node(j->sides[0]->engine);
+}
+
+const BifangNodeKind bifang_top_join_kind = {"Vector Top Join", true, accept_node,
+											 bifang_build_join_node};

@@ -1,0 +1,184 @@
+# LATERAL and correlated subqueries with ORDER BY and LIMIT, or with aggregates, run as top joins and give the rows of their heap twins.
+# QUERIES=5000 SEED=7 for more and other random ones (Lateral.pm).
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Lateral 'lateral_query';
+
+my $node = new_lake('lateral', jit => 'off', fsync => 'off', log_statement => 'none', max_parallel_workers_per_gather => 0, timezone => 'UTC',
+	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.thread_rows_min' => 500, statement_timeout => '10min',
+	init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
+
+sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $sql"); }
+sub list { my @queries = @_; return 'unnest(ARRAY[' . join(', ', map { "\$q\$$_\$q\$" } @queries) . ']) query'; }
+
+# l.t has deleted rows and live ones, and l.parts has a lake partition and a heap partition. The table big is in the order of time.
+sql(<<'SQL');
+CREATE SCHEMA h; CREATE SCHEMA l;
+CREATE TABLE h.t AS SELECT g AS id, nullif(r % 31, 0) AS k, nullif(r / 7 % 4, 3) AS j, nullif('s' || r / 3 % 23, 's5') AS s, nullif(r / 5 % 40 / 4.0, 1)::numeric(9,2) AS n,
+	CASE WHEN g % 37 > 0 THEN timestamp '2026-01-01' + r / 11 % 80 * interval '6 hours' END AS ts,
+	nullif(date '2026-01-01' + r / 13 % 20, '2026-01-07') AS day, ('{NaN,-0,0,Infinity,-Infinity,NULL,1.5,2,5,8,11,-3}'::float8[])[r / 17 % 12 + 1] AS f
+	FROM generate_series(1, 1200) g, abs(hashint4(g)) r;
+CREATE TABLE few AS SELECT id, k + id % 2 * 4 AS k, j, s, n, CASE id WHEN 3 THEN 'infinity' WHEN 4 THEN '-infinity' ELSE ts END ts, day, f FROM h.t WHERE id <= 48;
+CREATE TABLE h.parts AS TABLE h.t;
+CREATE TABLE h.big AS SELECT g AS id, abs(hashint4(g)) % 50 AS k, g AS at, abs(hashint4(-g)) % 1000 AS v FROM generate_series(1, 60000) g;
+SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 1100'), bifang.copy_query('lake', 'l.old', 'SELECT * FROM h.parts WHERE id < 700');
+SELECT bifang.flush('l.t'), bifang.flush('l.old');
+INSERT INTO l.t SELECT * FROM h.t WHERE id > 1100;
+DELETE FROM l.t WHERE id % 101 = 0; DELETE FROM h.t WHERE id % 101 = 0;
+CREATE TABLE l.parts (LIKE h.parts) PARTITION BY RANGE (id);
+ALTER TABLE l.parts ATTACH PARTITION l.old FOR VALUES FROM (0) TO (700);
+CREATE TABLE l.recent PARTITION OF l.parts DEFAULT;
+INSERT INTO l.parts SELECT * FROM h.parts WHERE id >= 700;
+CREATE VIEW h.seen WITH (security_barrier) AS SELECT * FROM h.t WHERE id > 50;
+CREATE VIEW l.seen WITH (security_barrier) AS SELECT * FROM l.t WHERE id > 50;
+CREATE FOREIGN TABLE l.big (id int, k int, at int, v int) SERVER lake;
+CREATE INDEX ON h.big (k, at); CREATE INDEX ON h.big (at); CREATE INDEX ON h.big (k, v, id);
+CREATE SEQUENCE ticks;
+CREATE FUNCTION one_row(n int) RETURNS SETOF int LANGUAGE plpgsql STABLE ROWS 1 AS 'BEGIN RETURN QUERY SELECT generate_series(1, n); END';
+CREATE FUNCTION many_rows(n int) RETURNS SETOF int LANGUAGE plpgsql STABLE ROWS 10000000 AS 'BEGIN RETURN NEXT n; END';
+CREATE FUNCTION rows_of(schema text, query text) RETURNS SETOF text LANGUAGE plpgsql SET search_path = public AS $$
+DECLARE
+	r record;
+BEGIN
+	PERFORM set_config('search_path', schema || ', public', true), setval('ticks', 1);
+	FOR r IN EXECUTE query LOOP
+		RETURN NEXT r::text;
+	END LOOP;
+EXCEPTION WHEN data_exception OR cardinality_violation THEN
+	RETURN NEXT SQLERRM;
+END $$;
+CREATE FUNCTION in_order(schema text, query text) RETURNS text RETURN (SELECT md5(string_agg(r, ',')) FROM rows_of(schema, query) r);
+CREATE FUNCTION in_any_order(schema text, query text) RETURNS text RETURN (SELECT sum(hashtext(r))::text FROM rows_of(schema, query) r);
+CREATE FUNCTION plan(query text, options text = 'COSTS off') RETURNS text
+	RETURN (SELECT string_agg(r, E'\n') FROM rows_of('l', format('EXPLAIN (%s) %s', options, query)) r);
+SQL
+sql("INSERT INTO l.big SELECT * FROM h.big WHERE (id - 1) / 10000 = $_; SELECT bifang.flush('l.big')") for 0 .. 5;
+sql('ANALYZE');
+
+# The queries give the twins' rows with much and with little memory. Returns those whose plans have no top join.
+sub agree
+{
+	my ($name, $digest, @queries) = @_;
+	my $differing = "SELECT 'differs: ' || query FROM twin WHERE $digest('l', query) IS DISTINCT FROM answer;";
+
+	is(sql("CREATE TEMP TABLE twin AS SELECT query, $digest('h', query) answer FROM @{[ list(@queries) ]}; $differing SET work_mem = '64kB'; $differing"), q{}, $name);
+	return sql("SELECT query || E'\\n' || plan FROM @{[ list(@queries) ]}, plan(query, 'VERBOSE') WHERE plan !~ 'Vector Top Join' OR plan ~ 'Scan on candidates'");
+}
+
+sub joined
+{
+	my ($name, $digest, @queries) = @_;
+
+	return is(agree($name, $digest, @queries), q{}, 'and they run as top joins');
+}
+
+# ---- random queries ----
+
+srand($ENV{SEED} // 1);
+my @random = map { lateral_query() } 1 .. $ENV{QUERIES} // 400;
+
+agree('random subqueries give the rows of their twins', 'in_any_order', @random);
+is(sql("SELECT query || plan FROM @{[ list(@random) ]}, plan(query) WHERE plan ~ 'Scan on candidates'"), q{}, 'no top join is left to the executor');
+cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Top Join')::int) FROM @{[ list(@random) ]}"), '>', 0.8, 'most of them run as top joins');
+
+# ---- large sides ----
+
+my $as_of = 'SELECT id FROM big WHERE k = o.k AND at < o.at ORDER BY at DESC';
+my @large = (
+	"SELECT o.id, r.id FROM big o, LATERAL ($as_of LIMIT 1) r",
+	"SELECT o.id, r.id FROM big o LEFT JOIN LATERAL ($as_of LIMIT 2 OFFSET 1) r ON true WHERE o.v < 300",
+	'SELECT o.id, (SELECT v FROM big WHERE at > o.at ORDER BY at LIMIT 1) FROM big o',
+	'SELECT o.id, r.* FROM big o, LATERAL (SELECT id FROM big WHERE k = o.k ORDER BY v, id LIMIT 1) r',
+	'SELECT o.id, r.* FROM few o LEFT JOIN LATERAL (SELECT id FROM big WHERE k = o.k ORDER BY v, id LIMIT 3) r ON true');
+
+joined('rows come in the order of the loop, also from the temporary file', 'in_order', @large);
+like(sql("SET work_mem = '64kB'; SELECT plan('$large[0]', 'ANALYZE')"), qr/Sort\ Key.*\n.*partitioned.*\n.*Spilled/x, 'two large sides spill');
+unlike(sql("SET work_mem = '256kB'; SELECT plan('SELECT count(r) FROM few, LATERAL (SELECT v FROM big WHERE k = few.k ORDER BY v LIMIT 3) r', 'ANALYZE')"),
+	qr/Spilled|partitioned/x, 'few keys need little memory');
+
+# ---- wrong estimates ----
+
+# The costs make the table seem large.
+sub rows_read
+{
+	my ($query) = @_;
+	my $plan = sql("SET bifang.threads = off; SET cpu_tuple_cost = 5; SET cpu_operator_cost = 1; SELECT plan('$query', 'ANALYZE, TIMING off')");
+	my ($rows, $loops) = $plan =~ /Scan\ on\ big\ .*actual\ rows=(\d+)[.0]*\ loops=(\d+)/x;
+	my ($groups) = $plan =~ /Read:\ row\ groups=(\d+)/x;
+
+	return "$loops loop, $groups row groups";
+}
+
+my $latest = 'LATERAL (SELECT v FROM big WHERE k = 7 AND at <= g ORDER BY at DESC LIMIT 1) r';
+
+is(rows_read("SELECT * FROM many_rows(25000) g, $latest"), '1 loop, 1 row groups', 'one row in place of millions looks its match up');
+is(rows_read("SELECT * FROM one_row(60000) g, $latest"), '1 loop, 6 row groups', 'many rows in place of one read the table once');
+is(rows_read('SELECT * FROM many_rows(777) g, LATERAL (SELECT v FROM big WHERE id = g ORDER BY v LIMIT 1) r'), '1 loop, 1 row groups', 'a key prunes');
+is(rows_read('SELECT * FROM one_row(49) g, LATERAL (SELECT v FROM big WHERE k = g ORDER BY at DESC LIMIT 2) r'), '1 loop, 1 row groups',
+	'the last rows of all keys need only the end of the table');
+is(rows_read("SELECT * FROM (VALUES (25000)) v (g), $latest"), '1 loop, 1 row groups', 'a constant prunes as it did');
+
+# ---- places ----
+
+my $newest = 'SELECT id FROM t WHERE k = o.k ORDER BY ts DESC, id';
+
+joined('any expression can stand beside a top join', 'in_any_order',
+	"SELECT o, r, (SELECT count(*) FROM few WHERE id < r.id) FROM few o, LATERAL ($newest LIMIT 2) r",
+	"SELECT nextval('ticks') > 0, r.id FROM few o, LATERAL ($newest LIMIT 2) r",
+	"SELECT pg_typeof(x), x FROM (SELECT (SELECT (n / 3)::numeric(6,1) FROM t WHERE k = o.k ORDER BY id LIMIT 1) x FROM few o) s",
+	"SELECT a.id, b.id FROM few o, LATERAL ($newest LIMIT 2) a, LATERAL (SELECT id FROM t WHERE j = o.j AND id < a.id ORDER BY id DESC LIMIT 1) b",
+	"SELECT g, r.id FROM generate_series(1, 900, 100) g, few o, LATERAL (SELECT id FROM t WHERE k = o.k AND id <= g + 1 ORDER BY id DESC LIMIT 1) r",
+	"WITH c AS MATERIALIZED (TABLE t) SELECT r.id FROM few o, LATERAL (SELECT id FROM c WHERE k = o.k ORDER BY id LIMIT 2) r",
+	"SELECT o.id, r.id FROM t o, LATERAL (SELECT id FROM few WHERE k = o.k AND ts <= o.ts ORDER BY ts DESC, id LIMIT 1) r",
+	"SELECT o.id FROM few o ORDER BY ($newest LIMIT 1), 1",
+	"SELECT ($newest LIMIT 1), count(*) FROM few o GROUP BY 1",
+	"SELECT g, (SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT 2) r WHERE o.j = g) FROM generate_series(0, 3) g",
+	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 2) r JOIN few p ON p.id = r.id",
+	"SELECT o.id, r.id FROM few o, LATERAL ($newest LIMIT 2) r ORDER BY 2 DESC, 1 LIMIT 5");
+is(sql(<<"SQL"), 'numeric(6,1)', 'a value keeps its type');
+CREATE TABLE typed AS SELECT (SELECT (n / 3)::numeric(6,1) FROM l.t WHERE k = o.k ORDER BY id LIMIT 1) x FROM few o;
+SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'typed'::regclass AND attnum = 1;
+SQL
+
+agree('no expression fails for a row that the subquery would not have met', 'in_any_order',
+	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT id FROM t WHERE k = o.k ORDER BY 1 / (k - 3), id LIMIT 1) r',
+	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT 1 / (k - 3) FROM t WHERE k = o.k ORDER BY id LIMIT 1) r',
+	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT sum(1 / (k - 3)) FROM t WHERE k = o.k) r',
+	'SELECT r.* FROM (VALUES (1), (99)) o (k), LATERAL (SELECT id FROM t WHERE k = o.k AND id < 9000 / (99 - o.k) + 0 * j ORDER BY id LIMIT 1) r',
+	'SELECT CASE WHEN o.j > 0 THEN (SELECT id FROM t WHERE k = 9 / o.j ORDER BY id LIMIT 1) END FROM few o',
+	'SELECT CASE WHEN o.k <> 3 THEN (SELECT 1 / (k - 3) FROM t WHERE k = o.k ORDER BY id LIMIT 1) END FROM few o',
+	'SELECT r.* FROM (VALUES (98), (99)) o (k) LEFT JOIN LATERAL (SELECT 1 / (o.k - 99) FROM t WHERE k = o.k ORDER BY id LIMIT 1) r ON true',
+	'SELECT (SELECT 1 / (o.k - 99) FROM t WHERE k = o.k ORDER BY id LIMIT 1) FROM (VALUES (98), (99)) o (k)');
+
+my @loops = (
+	(map { "SELECT r.id FROM few o, LATERAL ($newest $_) r" } 'LIMIT 0', 'LIMIT NULL', 'LIMIT -1', 'LIMIT o.j', 'LIMIT 5000', 'OFFSET 2', 'LIMIT 1 OFFSET -1'),
+	"SELECT ($newest LIMIT 2) FROM few o",
+	'SELECT r.id FROM few o, LATERAL (SELECT id FROM t WHERE k = o.k ORDER BY j FETCH FIRST 2 ROWS WITH TIES) r',
+	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
+	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
+	'SELECT r.id FROM few o, LATERAL (SELECT DISTINCT j AS id FROM t WHERE k = o.k ORDER BY 1 LIMIT 2) r',
+	'SELECT r.* FROM few o, LATERAL (SELECT count(*) FROM t WHERE k = o.k HAVING count(*) > 38) r',
+	'SELECT r.* FROM few o, LATERAL (SELECT count(DISTINCT j) FROM t WHERE k = o.k AND id < o.id) r');
+
+agree('other subqueries give their rows and errors too', 'in_any_order', @loops);
+is(sql("SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
+is(sql("SET bifang.$_ = off; SELECT plan('$large[0]') ~ 'Top Join|candidates'"), 'f', "bifang.$_ switches top joins off") for qw(subquery_joins vector_joins);
+
+my $prepared = "PREPARE q (int) AS SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT \$1) r;";
+my $runs = 'EXECUTE q(1); EXECUTE q(3); EXECUTE q(0); EXECUTE q(NULL);';
+
+is(sql("SET search_path = l, public; SET plan_cache_mode = $_; $prepared $runs"), sql("SET search_path = h, public; $prepared $runs"), "a parameter as the limit, with $_")
+	for qw(force_custom_plan force_generic_plan);
+like(sql("SET search_path = l, public; $prepared EXPLAIN EXECUTE q(3)"), qr/Top\ Join/x, 'a custom plan has the top join');
+
+my $cached = "PREPARE q AS SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT 2) r; EXECUTE q; SET bifang.vector_aggregates = off; EXECUTE q;";
+my $scrolled = "BEGIN; DECLARE c SCROLL CURSOR FOR SELECT o.id, r.id FROM few o, LATERAL ($newest LIMIT 2) r; FETCH 5 c; FETCH BACKWARD 3 c; FETCH LAST c;";
+
+is(sql("SET search_path = l, public; $cached"), sql("SET search_path = h, public; $cached"), 'the executor can run a plan that was made for a top join');
+is(sql("SET search_path = l, public; $scrolled"), sql("SET search_path = h, public; $scrolled"), 'a cursor scrolls');
+
+$node->stop;
+done_testing();
