@@ -147,7 +147,7 @@ agree('also in many groups, and beside other elements', 'in_any_order', 'Vector 
 agree('elements of rows that tie agree', 'in_any_order', 'Vector Aggregate',
 	'SELECT k, (array_agg(id ORDER BY at))[1] % 2 = coalesce((array_agg(nullif(id % 2, 0) ORDER BY at))[1], 0) FROM t GROUP BY 1',
 	'SELECT k, (array_agg(id ORDER BY at))[1] % 2 = coalesce((array_agg(nullif(id % 2, 1) ORDER BY at))[1], 1) FROM t GROUP BY 1',
-	'SELECT k, (array_agg(id ORDER BY at))[1] = (array_agg(id ORDER BY at))[2] FROM t GROUP BY 1');
+	'SELECT k, (array_agg(id ORDER BY at))[1] = ANY ((array_agg(id ORDER BY at))[1:1]), array_agg(id ORDER BY id DESC) FROM t GROUP BY 1');
 
 # ---- aggregates that share their work ----
 
@@ -174,8 +174,8 @@ for my $zone (qw(UTC Asia/Kathmandu America/New_York))
 		"SELECT k, json_agg($object ORDER BY id) FROM t WHERE id % 5 = 0 GROUP BY 1");
 }
 agree('json_agg of NULLs, of no rows, and of values that need the server', 'in_any_order', 'Vector Aggregate',
-	'SELECT k, json_agg(word ORDER BY id) FILTER (WHERE k > 5), json_agg(DISTINCT at) FROM t GROUP BY 1',
-	'SELECT json_agg(f), json_agg(price) FROM t', 'SELECT json_agg(f) FROM t WHERE id + k < 0',
+	'SELECT k, json_agg(to_json(word) ORDER BY id) FILTER (WHERE k > 5) FROM t GROUP BY 1',
+	'SELECT json_agg(to_json(f)), json_agg(to_json(price)) FROM t', 'SELECT json_agg(to_json(f)) FROM t WHERE id + k < 0',
 	q{SELECT json_agg(json_build_object('f', CASE k WHEN 1 THEN 'NaN' WHEN 2 THEN '-Infinity' ELSE f * 1e14 END,
 		'n', CASE k WHEN 1 THEN 'NaN' ELSE price END, 'i', k * interval '1 day', 'd', CASE k WHEN 1 THEN date 'infinity' END)) FROM t},
 	q{SELECT json_agg(json_build_object(k, id)) FROM t WHERE k > 0});

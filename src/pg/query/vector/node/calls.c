@@ -83,9 +83,7 @@ takes_its_type(const BifangCall *call)
 		case BF_CALL_MODE:
 			return form.kind != BF_LANE_FLOAT && form.type != INTERVALOID &&
 				   (form.type != NUMERICOID || exprTypmod(linitial(call->args)) >= 0);
-		case BF_CALL_JSON_ARRAY: /* The server puts arrays and rows on lines of their own. */
-			return form.type < FirstGenbkiObjectId && !type_is_array(form.type) &&
-				   !type_is_rowtype(form.type);
+		case BF_CALL_JSON_ARRAY: return form.type == JSONOID;
 		case BF_CALL_ARRAY:
 			return get_element_type(call->type) == bifang_type_of(linitial(call->args)) &&
 				   form.length != -2;

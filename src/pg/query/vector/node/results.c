@@ -60,9 +60,7 @@ unfiltered_arguments(const BifangCall *call)
 	if ((call->kind == BF_CALL_MODE || call->kind == BF_CALL_ARRAY) &&
 		getBaseType(bifang_type_of(x)) == NUMERICOID)
 		x = general(x);
-	if (call->kind == BF_CALL_JSON_ARRAY)
-		return list_make2(bifang_function_call(F_TO_JSON, list_make1(x)), marker);
-	if (call->kind == BF_CALL_ARRAY || call->otherwise != NULL)
+	if (call->kind == BF_CALL_ARRAY || call->kind == BF_CALL_JSON_ARRAY || call->otherwise != NULL)
 		return list_make2(x, marker);
 	if (call->kind == BF_CALL_FIRST)
 		return list_concat(list_make2(x, marker), bifang_row_key_exprs(call->order));
