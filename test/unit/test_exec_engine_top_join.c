@@ -289,3 +289,28 @@ TEST(engine_top_join_keeps_few_rows)
 	test_engine_end(t);
 	test_case_end();
 }
+
+/* The probe rows are too many for memory, but all lie near the end of the build side. */
+TEST(engine_top_join_of_many_late_rows)
+{
+	for (int i = 0; i < test_rounds(4) && !test_failed(); i++)
+	{
+		TestNode *probe = series(6000, 50, 1, 20);
+		TestNode *build = series(20000, 50, 1, 1);
+		Join *j = as_of(probe, build, i % 2 == 0 ? TIME : SCATTERED);
+		TestEngine *t = test_engine(1, true);
+		TestNode *node;
+
+		for (int32_t row = 0; row < probe->rows.n; row++)
+			test_row(&probe->rows, row)[TIME].v.i += j->top.from_below ? 200 : 19500;
+		j->top.build_is_small = false;
+		j->top.offset = 0;
+		j->top.count = 1 + i % 2;
+		((TestSource *) build->how)->task_rows = 20000;
+		node = join_node(j, probe, build);
+		EXPECT(node != NULL && test_build(t, node) == BF_OK && test_read(node, true) == BF_OK);
+		EXPECT(build->op->parent->count.rows < 3000);
+		test_engine_end(t);
+		test_case_end();
+	}
+}

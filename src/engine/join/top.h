@@ -12,8 +12,8 @@
  *                '--> slots --> runtime filters             ^
  *   build ----------------------> reducer (top_reducer.c) --'
  *
- * The probe side is read first, so the work follows the rows that really come. If their keys and
- * bounds fit in memory, the build side is read only where it can matter, and few of its rows reach
+ * The probe side is read first, so the work follows the rows that really come. If their keys
+ * fit in memory, the build side is read only where it can matter, and few of its rows reach
  * the table. If the table outgrows the budget all the same, both sides are divided into partitions.
  * A partition that is still too large is sorted and merged (top_merge.c), so no input takes
  * quadratic time.

@@ -40,10 +40,30 @@ extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint3
 /* Goes on to the next match. Returns false if there is none. */
 extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 
+/* top_slots.c -------------------------------------------------------------------------------- */
+
+/* The bounds of a key's probe rows cut its build rows into slots. A row belongs to the slot of the
+ * nearest bound that admits it, and finding that bound is itself an as-of join. A probe row admits
+ * whole slots, so only the first rows of each can matter.
+ *
+ * If there are too many bounds, each key gets only its nearest and its furthest. All rows of the
+ * second slot matter then. */
+typedef struct BfiTopSlots
+{
+	BfJoinTable *table; /* a slot is a row; NULL: the budget has no room even for the keys */
+	uint32_t n_ranked;	/* from this slot on, all rows matter */
+	size_t held_bytes;	/* of the budget */
+} BfiTopSlots;
+
+/* Reads all of `probe`, which has the keys as its first lanes and then the bound. `how` joins the
+ * build side with the slots. */
+extern BfStatus bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoining *how,
+								   BfiTopSlots *slots, BfError *err) BF_MUST_CHECK;
+
 /* top_reducer.c ------------------------------------------------------------------------------ */
 
 /* Passes on those rows of `build` that can be among the matches of `probe`, and some others. It
- * reads all of `probe` when it starts. That has the keys as its first lanes, and then the bound. */
+ * makes its slots when it starts. */
 extern BfStatus bfi_top_reducer_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
 									BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -1,10 +1,6 @@
 /*
  * engine/join/top_reducer.c: drops rows of the build side that no probe row will get; see top.h.
  *
- * The bounds of a key's probe rows cut its build rows into slots. A row belongs to the slot of the
- * nearest bound that admits it, and finding that bound is itself an as-of join. A probe row admits
- * whole slots, so only the first offset + count rows of each slot can matter.
- *
  * Each worker has a heap of the best ranks of each slot (compute/top.h). Rows that are good enough
  * wait in a buffer, and are tested again when they leave it. So few come out even if each row is
  * better than the one before, as in a table that is in the order of time.
@@ -12,10 +8,9 @@
  * All probe rows of a key admit its nearest slot. Once those slots are full, their worst rank
  * bounds the first key of the order, and a scan skips the rest of its table.
  */
-#include "engine/compute/groups.h"
 #include "engine/compute/top.h"
 #include "engine/join/top_internal.h"
-#include "engine/pipeline/driver.h"
+#include "engine/pipeline/engine.h"
 
 #define BUFFER_ROWS_MAX 65536
 /* The bound is computed again after so many rows for each key. */
@@ -31,8 +26,7 @@ typedef struct Reducer
 	int32_t key_lanes[BF_JOIN_KEYS_MAX];
 	BfTop ranking; /* has no heap; its limit is 0 if the order's first key has no ranks */
 	/* The members of one run. */
-	BfJoinTable *slots; /* a slot is a row; NULL: they do not fit, and all rows pass */
-	size_t held_bytes;
+	BfiTopSlots slots; /* without a table, all rows pass */
 	bool has_heaps;
 	uint32_t *nearest_slots; /* by key */
 	uint32_t n_nearest;
@@ -64,98 +58,16 @@ typedef struct State
 	bool task_ended;
 } State;
 
-/* Slots --------------------------------------------------------------------------------------- */
-
-/* Without a bound, many probe rows often share a key. */
-static BfStatus
-drop_known_keys(const Reducer *r, BfGroups *known, const BfLane *const *keys, BfChunk *chunk,
-				BfError *err)
-{
-	uint32_t fresh = bf_groups_count(known);
-	uint32_t ids[BF_BATCH_ROWS];
-
-	if (r->how->top->bound != BF_JOIN_NO_LANE)
-		return BF_OK;
-	BF_TRY(bf_groups_find(known, keys, chunk->rows, chunk->n, ids, err));
-	if (r->how->n_keys == 0)
-		fresh = r->slots->columns->n - 1;
-	BF_EACH_ROW(chunk->rows, chunk->n, {
-		const bool is_new = ids[i] >= fresh;
-
-		fresh += ids[i] == fresh;
-		bf_validity_set(chunk->rows, (int32_t) i, is_new);
-	});
-	return BF_OK;
-}
-
-/* Sets *fits to false if the budget forbids more slots. */
-static BfStatus
-read_slots(Reducer *r, BfArena *scratch, BfStream *stream, bool *fits, BfError *err)
-{
-	const BfLane *keys[BF_JOIN_KEYS_MAX];
-	BfColumnsWriter *writer;
-	const BfChunk *given;
-	BfGroups *known;
-
-	BF_TRY(bf_columns_writer_new(scratch, r->slots->columns->n_columns, &writer, err));
-	BF_TRY(bf_groups_new(scratch, r->how->n_keys, 0, &known, err));
-	for (*fits = true; *fits;)
-	{
-		BfChunk chunk;
-
-		BF_TRY(bf_stream_next(stream, &given, err));
-		if (given == NULL)
-			break;
-		chunk = *given;
-		(void) bf_join_keys(given, r->key_lanes, r->how->n_keys, keys, chunk.rows);
-		bfi_top_drop_nulls(given, r->nearest.bounded, chunk.rows);
-		bf_chunk_recount(&chunk);
-		if (chunk.n_selected == 0)
-			continue;
-		BF_TRY(drop_known_keys(r, known, keys, &chunk, err));
-		bf_chunk_recount(&chunk);
-		BF_TRY(bf_columns_append(r->slots->columns, writer, &chunk, err));
-		*fits = r->slots->columns->n < BF_COLUMNS_ROWS_MAX / 2 &&
-				bf_spool_resize(r->op.engine->spool, &r->held_bytes, bf_join_table_bytes(r->slots));
-	}
-	return BF_OK;
-}
-
-static BfStatus
-make_slots(Reducer *r, BfError *err)
-{
-	BfOperator *probe = r->op.inputs[1];
-	BfStream *stream = NULL;
-	BfArena *scratch;
-	BfStatus status;
-	bool fits = false;
-
-	BF_TRY(bf_join_table_new(r->op.arena, &r->slotting, probe->shape, &r->slots, err));
-	BF_TRY(bf_arena_child(r->op.arena, "keys of slots", SIZE_MAX, &scratch, err));
-	status = bf_stream_open(probe, true, &stream, err);
-	if (status == BF_OK)
-		status = read_slots(r, scratch, stream, &fits, err);
-	bf_stream_close(&stream);
-	BF_TRY(status);
-	bf_arena_rewind(scratch, (BfArenaMark){0});
-	if (fits)
-		return bf_join_table_index(r->slots, err);
-	bf_columns_clear(r->slots->columns, true);
-	r->slots = NULL;
-	(void) bf_spool_resize(r->op.engine->spool, &r->held_bytes, 0);
-	return BF_OK;
-}
-
 /* Runtime filters ----------------------------------------------------------------------------- */
 
 static void
 filter_range(Reducer *r)
 {
 	const BfJoinTop *top = r->how->top;
-	const BfColumn *bounds = &r->slots->columns->list[r->nearest.bounded];
+	const BfColumn *bounds = &r->slots.table->columns->list[r->nearest.bounded];
 	int64_t furthest = bf_column_words(bounds)[1];
 
-	for (uint32_t row = 2; row < r->slots->columns->n; row++)
+	for (uint32_t row = 2; row < r->slots.table->columns->n; row++)
 		if ((bf_column_words(bounds)[row] < furthest) == top->from_below)
 			furthest = bf_column_words(bounds)[row];
 	r->range = (BfRuntimeFilter){.maker = &r->op,
@@ -167,7 +79,7 @@ filter_range(Reducer *r)
 static BfStatus
 filter_order(Reducer *r, BfError *err)
 {
-	const BfJoinTable *t = r->slots;
+	const BfJoinTable *t = r->slots.table;
 	const BfSortKey *key = r->how->top->order.keys;
 
 	BF_NEW_RAW(r->op.arena, r->nearest_slots, t->columns->n, err);
@@ -191,7 +103,7 @@ push_filters(Reducer *r, BfError *err)
 	const BfLaneKind *kinds = r->op.shape.kinds;
 	BfRuntimeFilter *filters;
 
-	BF_TRY(bfi_join_filters_new(r->op.arena, r->slots, &r->op, &filters, err));
+	BF_TRY(bfi_join_filters_new(r->op.arena, r->slots.table, &r->op, &filters, err));
 	for (int32_t k = 0; k < r->how->n_keys; k++)
 		if (filters[k].maker != NULL)
 			bf_operator_push_filter(r->op.inputs[0], r->how->build_keys[k], &filters[k]);
@@ -233,7 +145,7 @@ narrow_filter(Reducer *r, State *s, int32_t n_rows)
 static bool
 has_no_slot(const Reducer *r)
 {
-	return r->slots != NULL && r->slots->columns->n == 1;
+	return r->slots.table != NULL && r->slots.table->columns->n == 1;
 }
 
 static BfStatus
@@ -245,17 +157,17 @@ start(BfOperator *op, BfError *err)
 	r->has_heaps = false;
 	r->n_nearest = 0;
 	r->narrowing.maker = NULL;
-	BF_TRY(make_slots(r, err));
+	BF_TRY(bfi_top_slots_make(op->arena, op->inputs[1], &r->slotting, &r->slots, err));
 	if (has_no_slot(r))
 		return BF_OK;
-	if (r->slots == NULL)
+	if (r->slots.table == NULL)
 		return bf_operator_start(op->inputs[0], err);
-	heap_bytes = (size_t) r->slots->columns->n * (size_t) r->ranking.limit * sizeof(int64_t) *
+	heap_bytes = (size_t) r->slots.n_ranked * (size_t) r->ranking.limit * sizeof(int64_t) *
 				 (size_t) op->engine->n_workers;
 	/* The memory of the slots' sort is free again. */
-	r->has_heaps = heap_bytes > 0 && bf_spool_resize(op->engine->spool, &r->held_bytes,
-													 r->held_bytes + heap_bytes -
-														 (size_t) (r->slots->columns->n - 1) *
+	r->has_heaps = heap_bytes > 0 && bf_spool_resize(op->engine->spool, &r->slots.held_bytes,
+													 r->slots.held_bytes + heap_bytes -
+														 (size_t) (r->slots.table->columns->n - 1) *
 															 BF_ORDER_BYTES_PER_ROW);
 	if (op->engine->uses_filters)
 		BF_TRY(push_filters(r, err));
@@ -273,7 +185,7 @@ static BfStatus
 begin(BfOperator *op, BfState *state, BfError *err)
 {
 	const Reducer *r = (const Reducer *) op;
-	const size_t n = r->has_heaps ? (size_t) r->slots->columns->n * (size_t) r->ranking.limit : 0;
+	const size_t n = r->has_heaps ? (size_t) r->slots.n_ranked * (size_t) r->ranking.limit : 0;
 	State *s = (State *) state;
 
 	BF_NEW_RAW(state->arena, s->heaps, n, err);
@@ -294,11 +206,11 @@ find_slots(const Reducer *r, State *s, const BfChunk *given)
 
 	*c = *given;
 	(void) bf_join_keys(given, r->how->build_keys, r->how->n_keys, keys, c->rows);
-	bf_join_table_find(r->slots, keys, c->rows, c->n, s->slots);
+	bf_join_table_find(r->slots.table, keys, c->rows, c->n, s->slots);
 	if (r->nearest.bound != BF_JOIN_NO_LANE)
 	{
-		bfi_top_find(r->slots, c, s->slots, c->rows, s->matches);
-		BF_EACH_ROW(c->rows, c->n, s->slots[i] = r->slots->members[s->matches[i].span.first]);
+		bfi_top_find(r->slots.table, c, s->slots, c->rows, s->matches);
+		BF_EACH_ROW(c->rows, c->n, s->slots[i] = r->slots.table->members[s->matches[i].span.first]);
 	}
 	bf_chunk_recount(c);
 }
@@ -312,6 +224,13 @@ buffer_good_rows(Reducer *r, State *s, BfError *err)
 	Waiting *waiting;
 
 	bf_top_ranks(&top, &c->lanes[r->how->top->order.keys->lane], c->n, s->ranks);
+	/* The heap of row 0 stays empty, so these rows tie with it. */
+	if (r->slots.n_ranked < r->slots.table->columns->n)
+		BF_EACH_ROW(
+			c->rows, c->n, if (s->slots[i] >= r->slots.n_ranked) {
+				s->slots[i] = 0;
+				s->ranks[i] = INT64_MAX;
+			});
 	BF_EACH_ROW(c->rows, c->n, {
 		top.heap = s->heaps + s->slots[i] * limit;
 		if (limit == 1)
@@ -369,7 +288,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	}
 	BF_TRY(bf_operator_next(op->inputs[0], state->slot, task, out, err));
 	s->task_ended = *out == NULL;
-	if (r->slots == NULL || (*out != NULL && (*out)->n_selected == 0))
+	if (r->slots.table == NULL || (*out != NULL && (*out)->n_selected == 0))
 		return BF_OK;
 	if (*out != NULL)
 		find_slots(r, s, *out);
@@ -385,7 +304,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 static void
 stop(BfOperator *op)
 {
-	(void) bf_spool_resize(op->engine->spool, &((Reducer *) op)->held_bytes, 0);
+	(void) bf_spool_resize(op->engine->spool, &((Reducer *) op)->slots.held_bytes, 0);
 }
 
 /* The join hands down only filters of keys. */
