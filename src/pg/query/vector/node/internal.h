@@ -123,8 +123,6 @@ extern void *bifang_over_join(const BifangJoin *j, void *e);
 
 /* join.c */
 extern BifangFragment *bifang_build_join_node(BifangNode *n, Bitmapset *columns);
-/* top_join.c: sets the keys and `top`. */
-extern void bifang_set_top_keys(BifangJoin *j, BfJoining *how);
 
 /* mark_join.c */
 

@@ -13,6 +13,10 @@
 #include "engine/join/top.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 
+/* A top join reads a second side of this cost in a few milliseconds, however few rows it needs.
+ */
+#define SMALL_COST_MAX 4000.0
+
 typedef enum KeyKind
 {
 	KEY_BITS,
@@ -244,6 +248,58 @@ set_keys(BifangJoin *j, BfJoining *how)
 	how->probe_keys = bifang_numbers_of(lanes[!j->build]);
 }
 
+/* Unlike those of a hash join, the lanes of the keys must tell exactly which values are equal. */
+static void
+set_top_keys(BifangJoin *j, BfJoining *how)
+{
+	const BifangSubstitute *s = j->top;
+	const char *name = s->bound == NULL ? "" : get_opname(s->bound->opno);
+	List *ops = s->bound == NULL ? j->equalities : lappend(list_copy(j->equalities), s->bound);
+	BfJoinTop *top = palloc(sizeof *top);
+	List *lanes[2] = {NIL, NIL};
+	List *order = NIL;
+	ListCell *lc;
+
+	how->n_keys = list_length(j->equalities);
+	for (int side = 0; side < 2; side++)
+	{
+		BifangFragment *f = j->sides[side];
+		List *keys = side == 0 ? NIL : s->order;
+		List *vars = bifang_row_key_exprs(keys);
+
+		foreach (lc, ops)
+			vars = lappend(vars, list_nth(lfirst_node(OpExpr, lc)->args, side));
+		vars = bifang_fragment_compute_all(f, vars);
+		for (int i = 0; i < list_length(keys); i++)
+			order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
+		foreach (lc, list_copy_tail(vars, list_length(keys)))
+		{
+			const BifangField *field = bifang_fragment_field(f, lfirst(lc));
+			const bool is_key = foreach_current_index(lc) < how->n_keys;
+
+			lanes[side] = lappend_int(
+				lanes[side],
+				field->form.type == NUMERICOID || (is_key && field->form.kind == BF_LANE_FLOAT)
+					? bifang_fragment_surrogate(f, lfirst(lc), BIFANG_SURROGATE_KEY)
+					: field->lane);
+		}
+	}
+	*top = (BfJoinTop){bifang_order_of(order),
+					   DatumGetInt32(((const Const *) s->top->limitOffset)->constvalue),
+					   DatumGetInt32(((const Const *) s->top->limitCount)->constvalue),
+					   .bounded = s->bound != NULL ? llast_int(lanes[1]) : BF_JOIN_NO_LANE,
+					   .bound = s->bound != NULL ? llast_int(lanes[0]) : BF_JOIN_NO_LANE,
+					   .from_below = name[0] == '<',
+					   .strict = strlen(name) == 1,
+					   .keeps_order = j->keeps_order,
+					   .build_is_small = (*s->inputs[1])->total_cost < SMALL_COST_MAX &&
+										 j->build_rows < (*s->inputs[0])->plan_rows};
+	how->probe_keys = bifang_numbers_of(lanes[0]);
+	how->build_keys = bifang_numbers_of(lanes[1]);
+	how->top = top;
+	bifang_engine_allow_node(j->sides[0]->engine);
+}
+
 /* Ranges -------------------------------------------------------------------------------------- */
 
 static void
@@ -352,7 +408,7 @@ bifang_build_join(BifangJoin *j)
 	BifangFragment *f;
 
 	j->conditions = list_copy(j->conditions);
-	(j->top != NULL ? bifang_set_top_keys : set_keys)(j, &how);
+	(j->top != NULL ? set_top_keys : set_keys)(j, &how);
 	j->n_first = list_length(j->sides[0]->outputs);
 	set_test(j, &how);
 	f = gather(j, j->columns, &lanes, &how.n_outputs);

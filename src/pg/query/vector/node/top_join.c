@@ -11,12 +11,7 @@
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 
-#include "engine/join/top.h"
 #include "pg/query/subquery/subquery.h"
-
-/* Candidates of this cost take a few milliseconds, even if the outer side turns out to be one row.
- */
-#define SMALL_COST_MAX 4000.0
 
 /* A node of the loop, whose expressions become those of the join. */
 typedef struct Place
@@ -140,58 +135,6 @@ accept_node(BifangSubstitute *s)
 	s->inputs[0] = &plan->lefttree;
 	s->scan.scan.plan.lefttree = plan;
 	return bifang_join_kind.accept(s);
-}
-
-/* Unlike those of a hash join, the lanes of the keys must tell exactly which values are equal. */
-void
-bifang_set_top_keys(BifangJoin *j, BfJoining *how)
-{
-	const BifangSubstitute *s = j->top;
-	const char *name = s->bound == NULL ? "" : get_opname(s->bound->opno);
-	List *ops = s->bound == NULL ? j->equalities : lappend(list_copy(j->equalities), s->bound);
-	BfJoinTop *top = palloc(sizeof *top);
-	List *lanes[2] = {NIL, NIL};
-	List *order = NIL;
-	ListCell *lc;
-
-	how->n_keys = list_length(j->equalities);
-	for (int side = 0; side < 2; side++)
-	{
-		BifangFragment *f = j->sides[side];
-		List *keys = side == 0 ? NIL : s->order;
-		List *vars = bifang_row_key_exprs(keys);
-
-		foreach (lc, ops)
-			vars = lappend(vars, list_nth(lfirst_node(OpExpr, lc)->args, side));
-		vars = bifang_fragment_compute_all(f, vars);
-		for (int i = 0; i < list_length(keys); i++)
-			order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
-		foreach (lc, list_copy_tail(vars, list_length(keys)))
-		{
-			const BifangField *field = bifang_fragment_field(f, lfirst(lc));
-			const bool is_key = foreach_current_index(lc) < how->n_keys;
-
-			lanes[side] = lappend_int(
-				lanes[side],
-				field->form.type == NUMERICOID || (is_key && field->form.kind == BF_LANE_FLOAT)
-					? bifang_fragment_surrogate(f, lfirst(lc), BIFANG_SURROGATE_KEY)
-					: field->lane);
-		}
-	}
-	*top = (BfJoinTop){bifang_order_of(order),
-					   DatumGetInt32(((const Const *) s->top->limitOffset)->constvalue),
-					   DatumGetInt32(((const Const *) s->top->limitCount)->constvalue),
-					   .bounded = s->bound != NULL ? llast_int(lanes[1]) : BF_JOIN_NO_LANE,
-					   .bound = s->bound != NULL ? llast_int(lanes[0]) : BF_JOIN_NO_LANE,
-					   .from_below = name[0] == '<',
-					   .strict = strlen(name) == 1,
-					   .keeps_order = j->keeps_order,
-					   .build_is_small = (*s->inputs[1])->total_cost < SMALL_COST_MAX &&
-										 j->build_rows < (*s->inputs[0])->plan_rows};
-	how->probe_keys = bifang_numbers_of(lanes[0]);
-	how->build_keys = bifang_numbers_of(lanes[1]);
-	how->top = top;
-	bifang_engine_allow_node(j->sides[0]->engine);
 }
 
 const BifangNodeKind bifang_top_join_kind = {"Vector Top Join", true, accept_node,
