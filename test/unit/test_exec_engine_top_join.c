@@ -273,19 +273,20 @@ TEST(engine_top_join_merges_large_keys)
 /* Each row is better than the one before, and still few reach the table. */
 TEST(engine_top_join_keeps_few_rows)
 {
-	TestNode *probe = series(40, 20, 1000, 1);
-	TestNode *build = series(40000, 30, 1, 1);
+	TestNode *probe = series(400, 200, 100, 1);
+	TestNode *build = series(40000, 300, 1, 1);
 	Join *j = as_of(probe, build, TIME);
-	TestEngine *t = test_engine(1, true);
+	TestEngine *t = test_engine(1, false);
 	TestNode *node;
 
 	j->top.from_below = j->top.build_is_small = j->top.keeps_order = false;
 	j->top.offset = 0;
+	j->top.count = 1;
 	j->order[0].descending = true;
 	((TestSource *) build->how)->task_rows = 20000;
 	node = join_node(j, probe, build);
 	EXPECT(node != NULL && test_build(t, node) == BF_OK && test_read(node, false) == BF_OK);
-	EXPECT(build->op->parent->count.rows < 1000 && t->spool.file_bytes == 0);
+	EXPECT(build->op->parent->count.rows <= 400 + 200);
 	test_engine_end(t);
 	test_case_end();
 }

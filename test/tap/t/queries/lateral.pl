@@ -136,7 +136,7 @@ joined('any expression can stand beside a top join', 'in_any_order',
 	"SELECT o.id FROM few o ORDER BY ($newest LIMIT 1), 1",
 	"SELECT ($newest LIMIT 1), count(*) FROM few o GROUP BY 1",
 	"SELECT g, (SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT 2) r WHERE o.j = g) FROM generate_series(0, 3) g",
-	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 2) r JOIN few p ON p.id = r.id",
+	"SELECT count(*) FROM (SELECT r.id FROM t o, LATERAL ($newest LIMIT 2) r OFFSET 0) s JOIN few p ON p.id = s.id",
 	"SELECT o.id, r.id FROM few o, LATERAL ($newest LIMIT 2) r ORDER BY 2 DESC, 1 LIMIT 5");
 is(sql(<<"SQL"), 'numeric(6,1)', 'a value keeps its type');
 CREATE TABLE typed AS SELECT (SELECT (n / 3)::numeric(6,1) FROM l.t WHERE k = o.k ORDER BY id LIMIT 1) x FROM few o;
@@ -144,9 +144,9 @@ SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'type
 SQL
 
 agree('no expression fails for a row that the subquery would not have met', 'in_any_order',
-	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT id FROM t WHERE k = o.k ORDER BY 1 / (k - 3), id LIMIT 1) r',
-	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT 1 / (k - 3) FROM t WHERE k = o.k ORDER BY id LIMIT 1) r',
-	'SELECT r.* FROM (VALUES (1), (2)) o (k), LATERAL (SELECT sum(1 / (k - 3)) FROM t WHERE k = o.k) r',
+	'SELECT r.* FROM (VALUES (1.5), (2)) o (n), LATERAL (SELECT id FROM t WHERE n = o.n ORDER BY 1 / (n - 3), id LIMIT 1) r',
+	'SELECT r.* FROM (VALUES (1), (2)) o (n), LATERAL (SELECT 1 / (n - 3) FROM t WHERE n = o.n ORDER BY id LIMIT 1) r',
+	'SELECT r.* FROM (VALUES (1), (2)) o (n), LATERAL (SELECT sum(1 / (n - 3)) FROM t WHERE n = o.n) r',
 	'SELECT r.* FROM (VALUES (1), (99)) o (k), LATERAL (SELECT id FROM t WHERE k = o.k AND id < 9000 / (99 - o.k) + 0 * j ORDER BY id LIMIT 1) r',
 	'SELECT CASE WHEN o.j > 0 THEN (SELECT id FROM t WHERE k = 9 / o.j ORDER BY id LIMIT 1) END FROM few o',
 	'SELECT CASE WHEN o.k <> 3 THEN (SELECT 1 / (k - 3) FROM t WHERE k = o.k ORDER BY id LIMIT 1) END FROM few o',
