@@ -60,6 +60,23 @@ TEST(engine_join_order_takes_the_filtered_dimension_first)
 	}
 }
 
+/* Less than one row is expected from the start, but that may be far too low. */
+TEST(engine_join_order_multiplies_rows_last)
+{
+	for (int32_t many = 1; many <= 2; many++)
+	{
+		const BfJoinTree *t;
+		Query q;
+
+		star(&q, 4);
+		q.g.rows[0] = q.g.rows[3] = q.keys[3][1].rows = 1;
+		q.g.rows[many] = q.keys[many][1].rows = q.keys[many][1].tuples = 1400;
+		q.g.rows[3 - many] = q.keys[3 - many][1].rows = 100;
+		REQUIRE_OK(bf_join_order(test_arena(), &q.g, &t, &test_err));
+		EXPECT(first_join_of(t, many) == t);
+	}
+}
+
 TEST(engine_join_order_respects_special_joins)
 {
 	BfSpecialJoin special = {BF_SPECIAL_LEFT, REL(0) | REL(1), REL(2)};

@@ -9,6 +9,8 @@
 #define CONDITION_PART 0.3
 /* An anti join keeps at least this part of its rows. */
 #define ANTI_PART 0.5
+/* Fractions of a row still tell a join that drops rows from one that multiplies them. */
+#define ROWS_MIN 1e-9
 #define ROWS_MAX 1e100
 /* The search of all trees takes 3^n steps. */
 #define SEARCHED_RELS_MAX 12
@@ -191,7 +193,7 @@ join_of(const Search *s, const BfJoinTree *a, const BfJoinTree *b, double rows)
 	if (link == LINK_ILLEGAL)
 		return (BfJoinTree){0};
 	if (rows <= 0)
-		t.rows = greatest(rint(least(exact_rows(s->g, a, b), ROWS_MAX)), 1);
+		t.rows = greatest(least(exact_rows(s->g, a, b), ROWS_MAX), ROWS_MIN);
 	t.cost = a->cost + b->cost + least(a->rows, b->rows) * BF_BUILD_ROW_COST +
 			 t.rows * RESULT_ROW_COST +
 			 (link == LINK_CROSS ? a->rows * b->rows : a->rows + b->rows) * BF_PROBE_ROW_COST;

@@ -7,6 +7,7 @@
 #include "pg/query/vector/planner/internal.h"
 
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
 #include "port/pg_bitutils.h"
 #include "utils/selfuncs.h"
@@ -160,7 +161,7 @@ make_joins(PlannerInfo *root, const List *rels, const BfJoinTree *t, bool is_las
 		return NULL;
 	if (!IS_DUMMY_REL(join) && !root->hasLateralRTEs)
 	{
-		join->rows = t->rows;
+		join->rows = clamp_row_est(t->rows);
 		foreach (lc, join->pathlist)
 			((Path *) lfirst(lc))->rows = ((Path *) lfirst(lc))->param_info == NULL
 											  ? join->rows
