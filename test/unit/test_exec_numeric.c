@@ -378,6 +378,18 @@ TEST(numeric_functions_of_programs)
 	EXPECT(apply(BF_NUMERIC_TO_FLOAT, BF_LANE_FLOAT, x, x).v.f == -1.005);
 }
 
+static BfCell
+next_element(BfArrayReader *r)
+{
+	BfView value;
+	BfLaneRoom room = {{1}, &value};
+	BfLane lane;
+
+	bf_array_take(r, 1, &room, 0);
+	lane = bf_lane_close(&room, r->layout->kind, 1);
+	return bf_lane_cell(&lane, 0);
+}
+
 TEST(numeric_feeds_convert_dictionaries_and_lists)
 {
 	BfView texts[] = {BYTES("1.50"), BYTES("-7")};
@@ -401,7 +413,7 @@ TEST(numeric_feeds_convert_dictionaries_and_lists)
 		   bf_view_equal(bf_lane_view(f->lanes, 2), numeric("-7")));
 	EXPECT_EQ(bf_array_read(&rules[1].array, bf_lane_view(&f->lanes[1], 1)).n, 0);
 	r = bf_array_read(&rules[1].array, bf_lane_view(&f->lanes[1], 2));
-	EXPECT(r.n == 2 && bf_array_next(&r).v.i == 5 && bf_array_next(&r).v.i == 6);
+	EXPECT(r.n == 2 && next_element(&r).v.i == 5 && next_element(&r).v.i == 6);
 }
 
 TEST(numeric_feeds_make_overflow_lanes)
@@ -442,7 +454,7 @@ expect_array(BfArrayLayout layout, const BfCell *cells, int n, BfView bytes)
 	REQUIRE(r.n == n);
 	for (int i = 0; i < n; i++)
 	{
-		const BfCell cell = bf_array_next(&r);
+		const BfCell cell = next_element(&r);
 
 		has_nulls |= cell.is_null;
 		EXPECT(cell.is_null == cells[i].is_null);
@@ -475,5 +487,32 @@ TEST(numeric_arrays_have_the_servers_bytes)
 				 BYTES("\1\0\0\0\0\0\0\0\xbc\2\0\0\1\0\0\0\1\0\0\0\0\0\xc0\x3f"));
 	EXPECT_EQ(r.n, 4);
 	for (int64_t i = 1; i <= r.n; i++)
-		EXPECT_EQ(bf_array_next(&r).v.i, i);
+		EXPECT_EQ(next_element(&r).v.i, i);
+}
+
+TEST(numeric_arrays_of_texts_are_those_of_their_elements)
+{
+	static const BfArrayLayout layout = {25, BF_LANE_BYTES, -1, 4};
+	static const char letters[] = "abcdefghijklmnopqr\xc3\xa4";
+	BfView texts[sizeof letters];
+	BfBuffer *arrays[2];
+
+	for (int32_t n = 0; n <= (int32_t) sizeof letters; n++)
+	{
+		bool is_ascii = true;
+		BfArrayWriter w;
+
+		REQUIRE_OK(bf_buffer_new(test_arena(), SIZE_MAX, &arrays[0], &test_err));
+		REQUIRE_OK(bf_buffer_new(test_arena(), SIZE_MAX, &arrays[1], &test_err));
+		REQUIRE_OK(bf_array_begin(&w, &layout, n, false, arrays[0], &test_err));
+		for (int32_t i = 0; i < n; i++)
+		{
+			texts[i] = (BfView){(const uint8_t *) letters, (uint32_t) i};
+			REQUIRE_OK(bf_array_add(&w, (BfCell){.v.view = texts[i]}, &test_err));
+		}
+		REQUIRE_OK(bf_array_of_texts(&layout, texts, n, arrays[1], &is_ascii, &test_err));
+		REQUIRE(arrays[0]->len == arrays[1]->len);
+		EXPECT(memcmp(arrays[0]->data, arrays[1]->data, arrays[0]->len) == 0);
+		EXPECT_EQ(is_ascii, n < 20);
+	}
 }

@@ -3,6 +3,8 @@
  */
 #include "engine/compute/array.h"
 
+#include "vec/server_text.h"
+
 #define WORD_BYTES 4
 #define HEAD_BYTES 16
 #define DIMENSION_BYTES 8
@@ -45,8 +47,8 @@ number_at(const BfArrayLayout *layout, const uint8_t *at)
 	return (BfCell){.v.f = single};
 }
 
-BfCell
-bf_array_next(BfArrayReader *r)
+static inline BfCell
+next_element(BfArrayReader *r)
 {
 	const int64_t i = r->next++;
 	const uint8_t *at = r->at;
@@ -63,6 +65,25 @@ bf_array_next(BfArrayReader *r)
 	r->at += aligned(bytes, (size_t) r->layout->alignment);
 	return r->layout->kind != BF_LANE_BYTES ? number_at(r->layout, at)
 											: (BfCell){.v.view = {at + head, bytes - head}};
+}
+
+void
+bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row)
+{
+	BfArrayReader own = *r;
+
+	for (int32_t i = row; i < row + n; i++)
+	{
+		const BfCell cell = next_element(&own);
+
+		if (cell.is_null)
+			bf_lane_put(room, own.layout->kind, i, cell);
+		else if (own.layout->kind == BF_LANE_BYTES)
+			((BfView *) room->data)[i] = cell.v.view;
+		else
+			memcpy((int64_t *) room->data + i, &cell.v.i, sizeof cell.v.i);
+	}
+	*r = own;
 }
 
 BfStatus
@@ -111,5 +132,37 @@ bf_array_add(BfArrayWriter *w, BfCell cell, BfError *err)
 			   : layout->kind == BF_LANE_FLOAT && bytes == sizeof single ? (const void *) &single
 																		 : (const void *) &cell.v.i,
 			   bytes);
+	return BF_OK;
+}
+
+BfStatus
+bf_array_of_texts(const BfArrayLayout *layout, const BfView *texts, int32_t n, BfBuffer *to,
+				  bool *is_ascii, BfError *err)
+{
+	const size_t head = HEAD_BYTES - WORD_BYTES + (n > 0 ? DIMENSION_BYTES : 0);
+	const uint32_t words[] = {n > 0, 0, layout->type, (uint32_t) n, 1};
+	bool ascii = true;
+	size_t len;
+
+	BF_ASSERT(layout->length < 0 && layout->alignment == WORD_BYTES);
+	BF_TRY(bf_buffer_reserve(to, sizeof words, err));
+	memcpy(to->data + to->len, words, sizeof words);
+	len = to->len + head;
+	for (int32_t i = 0; i < n; i++)
+	{
+		const size_t bytes = WORD_BYTES + (size_t) texts[i].len;
+		uint8_t *at;
+
+		to->len = len;
+		if (to->cap - len < bytes + WORD_BYTES)
+			BF_TRY(bf_buffer_reserve(to, bytes + WORD_BYTES, err));
+		at = to->data + len;
+		bf_store32le(at, (uint32_t) bytes << 2);
+		bf_store32le(at + bytes, 0);
+		ascii &= bf_copy_ascii((char *) at + WORD_BYTES, texts[i].ptr, texts[i].len);
+		len += aligned(bytes, WORD_BYTES);
+	}
+	to->len = len;
+	*is_ascii &= ascii;
 	return BF_OK;
 }

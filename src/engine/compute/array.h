@@ -38,8 +38,9 @@ typedef struct BfArrayReader
 
 /* The array comes from the server or from a writer, and is not checked. */
 extern BfArrayReader bf_array_read(const BfArrayLayout *layout, BfView array);
-/* Returns the next element, and needs next < n. The cell borrows from the array. */
-extern BfCell bf_array_next(BfArrayReader *r);
+/* Puts the next n elements into a room from that row on, where all bits of validity must be set.
+ * Bytes are borrowed from the array. */
+extern void bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row);
 
 typedef struct BfArrayWriter
 {
@@ -53,6 +54,10 @@ typedef struct BfArrayWriter
 extern BfStatus bf_array_begin(BfArrayWriter *w, const BfArrayLayout *layout, int64_t n,
 							   bool has_nulls, BfBuffer *to, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_array_add(BfArrayWriter *w, BfCell cell, BfError *err) BF_MUST_CHECK;
+/* Appends a whole array of texts, none of which is NULL. Clears *is_ascii if a byte may be zero or
+ * above 127. */
+extern BfStatus bf_array_of_texts(const BfArrayLayout *layout, const BfView *texts, int32_t n,
+								  BfBuffer *to, bool *is_ascii, BfError *err) BF_MUST_CHECK;
 
 static inline bool
 bf_array_has_nulls(const uint64_t *validity, int32_t first, int32_t end)

@@ -136,6 +136,20 @@ has_plain_items(const BfFeedRule *rule, const BfVector *items)
 }
 
 static bool
+make_texts(const BfArrayLayout *layout, const BfView *texts, int32_t n, BfBuffer *to)
+{
+	bool is_ascii = true;
+	BfError err;
+
+	if (bf_array_of_texts(layout, texts, n, to, &is_ascii, &err) != BF_OK)
+		return false;
+	for (int32_t i = 0; !is_ascii && i < n; i++)
+		if (!bf_kernels()->is_text(texts[i].ptr, texts[i].len))
+			return false;
+	return true;
+}
+
+static bool
 make_array(BfFeedInput *in, const BfVector *v, int32_t row, BfBuffer *to)
 {
 	const BfVector *items = v->children;
@@ -143,11 +157,13 @@ make_array(BfFeedInput *in, const BfVector *v, int32_t row, BfBuffer *to)
 	BfError err;
 	int32_t first;
 	int32_t end;
+	bool has_nulls;
 
 	bf_vector_items(v, row, &first, &end);
-	if (bf_array_begin(&w, &in->rule.array, end - first,
-					   items->validity != NULL && bf_array_has_nulls(items->validity, first, end),
-					   to, &err) != BF_OK)
+	has_nulls = items->validity != NULL && bf_array_has_nulls(items->validity, first, end);
+	if (items->storage == BF_STORE_VIEW && !has_nulls)
+		return make_texts(&in->rule.array, items->data.view + first, end - first, to);
+	if (bf_array_begin(&w, &in->rule.array, end - first, has_nulls, to, &err) != BF_OK)
 		return false;
 	for (int32_t i = first; i < end; i++)
 	{

@@ -44,7 +44,8 @@ enter_next_row(const Unnest *u, State *s)
 {
 	const BfLane *lane = &s->input->lanes[u->how.lane];
 
-	s->row = bf_bits_next(s->input->rows, s->input->n, s->row + 1);
+	if (++s->row == s->input->n || !bf_valid(s->input->rows, s->row))
+		s->row = bf_bits_next(s->input->rows, s->input->n, s->row);
 	s->elements = (BfArrayReader){0};
 	if (s->row < 0 || !bf_valid(lane->valid, s->row))
 		return s->row >= 0;
@@ -60,28 +61,40 @@ static int32_t
 take_elements(const Unnest *u, State *s, uint16_t *list)
 {
 	BfLaneRoom *rooms = &s->out.rooms[u->how.n_kept];
+	int64_t *numbers = rooms[0].data;
 	int32_t n = 0;
 
+	for (int32_t i = 0; i <= u->of_arrays; i++)
+		memset(rooms[i].valid, 0xff, sizeof rooms[i].valid);
 	while (n < BF_BATCH_ROWS)
 	{
-		BfCell element = {.is_null = true};
+		const int64_t left = s->elements.n - s->elements.next;
+		const int32_t taken = (int32_t) (left < 0					? 0
+										 : left < BF_BATCH_ROWS - n ? left
+																	: BF_BATCH_ROWS - n);
 
-		if (s->elements.next >= s->elements.n)
+		if (left > 0)
 		{
-			if (!enter_next_row(u, s))
-				break;
-			if (s->elements.n > 0 || !u->how.keeps_empty)
-				continue;
+			for (int32_t i = 0; i < taken; i++)
+			{
+				numbers[n + i] = s->elements.next + 1 + i;
+				list[n + i] = (uint16_t) s->row;
+			}
+			if (u->of_arrays)
+				bf_array_take(&s->elements, taken, &rooms[1], n);
+			else
+				s->elements.next += taken;
+			n += taken;
 		}
-		else if (u->of_arrays)
-			element = bf_array_next(&s->elements);
-		else
-			s->elements.next++;
-		bf_lane_put(&rooms[0], BF_LANE_INT, n,
-					(BfCell){s->elements.next == 0, .v.i = s->elements.next});
-		if (u->of_arrays)
-			bf_lane_put(&rooms[1], u->how.layout.kind, n, element);
-		list[n++] = (uint16_t) s->row;
+		else if (!enter_next_row(u, s))
+			break;
+		else if (s->elements.n <= 0 && u->how.keeps_empty)
+		{
+			for (int32_t i = 0; i <= u->of_arrays; i++)
+				bf_lane_put(&rooms[i], i == 0 ? BF_LANE_INT : u->how.layout.kind, n,
+							(BfCell){.is_null = true});
+			list[n++] = (uint16_t) s->row;
+		}
 	}
 	return n;
 }
