@@ -134,6 +134,7 @@ plain_join(const TestTable *probe, const TestTable *build, Kind kind)
 					   .null_aware = kind == NULL_AWARE};
 	how->keeps_table = test_one_in(4);
 	how->build_rows_expected = test_one_in(2) ? 1 : 1e6;
+	how->build_rows_max = test_one_in(2) ? test_below(build->n + 1) : 0;
 	for (int32_t k = 0; k < KEYS_MAX; k++)
 	{
 		j->keys[0][k] = test_below(probe->n_lanes);
@@ -357,6 +358,39 @@ TEST(engine_join_of_large_partitions)
 	}
 }
 
+/* The sides are reversed while several tasks of the build side run and others have not begun. */
+TEST(engine_join_reverses_its_sides)
+{
+	for (int i = 0; i < test_rounds(8) && !test_failed(); i++)
+	{
+		TestTable *sides = TEST_NEW(TestTable, 2);
+		TestEngine *t = test_engine(i % 2 == 0 ? 1 : 3, i % 4 >= 2);
+		TestNode *node;
+		Join *j;
+
+		add_rows(&sides[0], 700, 0, 41, 1, false);
+		add_rows(&sides[1], 30000, 0, 1, 20, true);
+		j = plain_join(&sides[0], &sides[1], INNER);
+		j->how.build_rows_max = 1 + test_below(1000);
+		j->keys[0][0] = 0;
+		j->keys[1][0] = 2;
+		if (test_one_in(2))
+			add_test(j);
+		j->how.range = NULL;
+		node = join_node(j, test_source(&sides[0]), test_source(&sides[1]), INT64_MAX);
+		((TestSource *) node->inputs[1]->how)->task_rows = 9000;
+		REQUIRE_OK(test_build(t, node));
+		for (int run = 1; run <= 2; run++)
+		{
+			EXPECT_EQ(test_read(node, run == 1), BF_OK);
+			EXPECT_EQ(node->op->count.reversals, run);
+			EXPECT_EQ(node->inputs[1]->op->count.rows, run * 30000);
+		}
+		test_engine_end(t);
+		test_case_end();
+	}
+}
+
 /* Runtime filters ----------------------------------------------------------------------------- */
 
 TEST(engine_join_filters_its_probe_side)
@@ -368,6 +402,7 @@ TEST(engine_join_filters_its_probe_side)
 	TestEngine *t = test_engine(1, false);
 	TestNode *node;
 
+	j->how.build_rows_max = 0;
 	j->keys[0][0] = TEST_ID;
 	j->keys[1][0] = TEST_SMALL - TEST_ID;
 	node = join_node(j, test_append(source, test_source(test_random_table(0, false))), build,

@@ -178,12 +178,13 @@ take_file(Run *r, BfCachedFile *f, BfError *err)
 	return kind == KEPT ? add_kept(r, err) : read_file(r, f, kind == SEEN, err);
 }
 
-/* A join would read such a table again for each file. */
+/* A join would read a spilled table again for each file. A reversed one has hashed the files. */
 static bool
-has_spilled_table(const BfOperator *op)
+has_unfit_join(const BfOperator *op)
 {
 	for (; op->n_inputs > 0; op = op->inputs[0])
-		if (op->n_inputs == 2 && op->inputs[1]->keeps && op->inputs[1]->count.spilled_bytes > 0)
+		if (op->count.reversals > 0 ||
+			(op->n_inputs == 2 && op->inputs[1]->keeps && op->inputs[1]->count.spilled_bytes > 0))
 			return true;
 	return false;
 }
@@ -207,7 +208,7 @@ bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
 
 	m->may_keep &= m->n_idle_runs < IDLE_RUNS_MAX;
 	m->n_idle_runs += m->may_keep;
-	if ((!m->may_keep && !m->adds_floats) || has_spilled_table(how->whole))
+	if ((!m->may_keep && !m->adds_floats) || has_unfit_join(how->whole))
 		return BF_OK;
 	m->filters = digest_of_filters(how->whole);
 	BF_TRY(m->list(m, err));

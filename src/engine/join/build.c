@@ -2,6 +2,7 @@
  * engine/join/build.c: reads a join's build side into a table, or into partitions; see join.h.
  */
 #include "engine/join/top_internal.h"
+#include "engine/operator/pause.h"
 #include "engine/pipeline/driver.h"
 #include "kernels/kernels.h"
 
@@ -12,6 +13,9 @@
 #define EXPECTED_ROWS_MAX 65536
 /* The rest of a side that has outgrown memory is taken to be at least so many times as large. */
 #define GROWTH_MIN 4
+/* Rather than spill, a side that is far larger than expected gives up with so many times fewer
+ * rows. */
+#define EARLY_FACTOR 8
 
 typedef struct State
 {
@@ -67,9 +71,16 @@ prepare_spill(BfiJoinBuild *b, State *s, BfError *err)
 	return BF_OK;
 }
 
-/* No other worker touches the table once it has spilled. */
 static BfStatus
-spill_table(BfiJoinBuild *b, State *s, BfError *err)
+pass_on(BfiJoinBuild *b, State *s, const BfChunk *chunk, BfError *err)
+{
+	return b->spilled ? write_parts(b, s, chunk, err)
+					  : bf_pause_put_back(b->op.inputs[0], s->state.slot, chunk, err);
+}
+
+/* No other worker touches the table once it has spilled or given up. */
+static BfStatus
+empty_table(BfiJoinBuild *b, State *s, BfError *err)
 {
 	BfColumns *columns = b->table->columns;
 	BfFetcher rows;
@@ -81,7 +92,7 @@ spill_table(BfiJoinBuild *b, State *s, BfError *err)
 
 		BF_TRY(bf_check_cancel(b->op.engine->host, err));
 		BF_TRY(bf_columns_fetch(columns, NULL, first, (int32_t) n, &rows, err));
-		BF_TRY(write_parts(b, s, &rows.chunk, err));
+		BF_TRY(pass_on(b, s, &rows.chunk, err));
 	}
 	bf_columns_clear(columns, true);
 	(void) bf_spool_resize(b->op.engine->spool, &b->held_bytes, 0);
@@ -108,7 +119,15 @@ drop_repeats(const BfJoining *how, const BfLane *key, BfChunk *chunk)
 	});
 }
 
-/* Needs the lock. Sets *overflows if this worker must move the table to partitions. */
+static bool
+has_too_many(const BfJoining *how, double rows, bool overflows)
+{
+	const bool is_early = overflows && rows > how->build_rows_expected * GROWTH_MIN;
+
+	return how->build_rows_max > 0 && rows * (is_early ? EARLY_FACTOR : 1) > how->build_rows_max;
+}
+
+/* Needs the lock. Sets *overflows if this worker must empty the table. */
 static BfStatus
 add_to_table(BfiJoinBuild *b, State *s, const BfChunk *chunk, bool *overflows, BfError *err)
 {
@@ -119,7 +138,9 @@ add_to_table(BfiJoinBuild *b, State *s, const BfChunk *chunk, bool *overflows, B
 		columns->n > BF_COLUMNS_ROWS_MAX / 2 ||
 		(!bf_spool_resize(b->op.engine->spool, &b->held_bytes, bf_join_table_bytes(b->table)) &&
 		 !b->how->never_spills);
-	return *overflows ? prepare_spill(b, s, err) : BF_OK;
+	b->gave_up = has_too_many(b->how, columns->n - 1, *overflows);
+	*overflows |= b->gave_up;
+	return *overflows && !b->gave_up ? prepare_spill(b, s, err) : BF_OK;
 }
 
 static BfStatus
@@ -130,7 +151,7 @@ consume(BfOperator *op, int32_t slot, const BfChunk *given, BfError *err)
 	BfChunk chunk = *given;
 	BfStatus status = BF_OK;
 	bool overflows = false;
-	bool spilled;
+	bool is_closed;
 	State *s;
 
 	BF_TRY(bf_operator_state(op, slot, &s, err));
@@ -144,13 +165,13 @@ consume(BfOperator *op, int32_t slot, const BfChunk *given, BfError *err)
 	drop_repeats(b->how, keys[0], &chunk);
 	bf_chunk_recount(&chunk);
 	bf_engine_lock(op->engine);
-	spilled = b->spilled;
-	if (!spilled && !b->failed)
+	is_closed = b->spilled || b->gave_up;
+	if (!is_closed && !b->failed)
 		status = add_to_table(b, s, &chunk, &overflows, err);
 	b->failed |= status != BF_OK;
 	bf_engine_unlock(op->engine);
 	BF_TRY(status);
-	return overflows ? spill_table(b, s, err) : spilled ? write_parts(b, s, &chunk, err) : BF_OK;
+	return overflows ? empty_table(b, s, err) : is_closed ? pass_on(b, s, &chunk, err) : BF_OK;
 }
 
 /* Runtime filters ----------------------------------------------------------------------------- */
@@ -225,6 +246,7 @@ start(BfOperator *op, BfError *err)
 
 	b->failed = false;
 	b->spilled = false;
+	b->gave_up = false;
 	b->has_rows = false;
 	b->has_null_key = false;
 	b->side.n = b->n_filters = 0;
@@ -242,7 +264,7 @@ start(BfOperator *op, BfError *err)
 		BF_TRY(bf_parts_flush(s->parts, err));
 		b->side.list[b->side.n++] = s->parts;
 	}
-	if (b->spilled)
+	if (b->spilled || b->gave_up)
 		return BF_OK;
 	bf_operator_drop_states(op);
 	BF_TRY(bf_join_table_index(b->table, err));

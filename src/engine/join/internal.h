@@ -79,6 +79,7 @@ typedef struct BfiJoinBuild
 	size_t held_bytes;	 /* of the budget */
 	bool failed;		 /* the table may have half a chunk; that worker has the error */
 	atomic_bool spilled; /* the rows are in `side` instead */
+	bool gave_up;		 /* there are too many rows, which have gone back to the input (pause.h) */
 	BfiJoinSide side;
 	BfHashFilter hashes; /* of the spilled rows' keys */
 	atomic_bool has_rows;

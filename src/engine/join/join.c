@@ -7,6 +7,7 @@
 #include "engine/join/join.h"
 
 #include "engine/join/internal.h"
+#include "engine/operator/pause.h"
 #include "engine/pipeline/engine.h"
 
 #define TASK_ROWS 65536
@@ -24,6 +25,8 @@ typedef struct Join
 	BfOperator op;
 	BfJoining how;
 	BfiJoinBuild *build;
+	const BfJoining *ways[2]; /* as it is given, and reversed */
+	BfOperator *pause;		  /* of the given build side; NULL: the join is never reversed */
 	/* The members of one run. */
 	Phase phase;
 	BfiJoinSide side; /* the probe side's partitions */
@@ -38,6 +41,85 @@ typedef struct State
 	BfiPartJoiner *joiner;
 } State;
 
+/* Reversing ----------------------------------------------------------------------------------- */
+
+static bool
+is_reversible(const BfJoining *how)
+{
+	return how->build_rows_max > 0 && how->pairs && how->probe_rows == BF_JOIN_NONE &&
+		   how->build_rows == BF_JOIN_NONE && how->n_keys > 0 && how->range == NULL &&
+		   how->top == NULL && !how->never_spills;
+}
+
+static BfStatus
+reverse_lanes(BfArena *a, const BfJoinLane **lanes, int32_t n, BfError *err)
+{
+	BfJoinLane *reversed;
+
+	BF_NEW(a, reversed, n, err);
+	for (int32_t i = 0; i < n; i++)
+		reversed[i] = (BfJoinLane){!(*lanes)[i].of_build, (*lanes)[i].lane};
+	*lanes = reversed;
+	return BF_OK;
+}
+
+static BfStatus
+new_reversed(BfArena *a, const BfJoining *how, const BfJoining **out, BfError *err)
+{
+	BfJoining *r;
+
+	BF_TRY_PTR(a, r, bf_arena_memdup(a, how, sizeof *how), err);
+	r->probe_keys = how->build_keys;
+	r->build_keys = how->probe_keys;
+	r->build_rows_expected = how->build_rows_max;
+	r->build_rows_max = 0;
+	*out = r;
+	BF_TRY(reverse_lanes(a, &r->tested, r->n_tested, err));
+	return reverse_lanes(a, &r->outputs, r->n_outputs, err);
+}
+
+static void
+exchange_sides(Join *j)
+{
+	BfOperator *sink = &j->build->op;
+	BfOperator *probe = sink->inputs[0];
+
+	sink->inputs[0] = j->op.inputs[0];
+	sink->inputs[0]->parent = sink;
+	sink->shape = sink->inputs[0]->shape;
+	j->op.inputs[0] = probe;
+	probe->parent = &j->op;
+	j->build->how = j->ways[probe == j->pause];
+	j->how = *j->build->how;
+}
+
+/* The paused side outlasts the sink's first run. No table is kept from now on. */
+static BfStatus
+reverse(Join *j, BfError *err)
+{
+	j->build->op.keeps = false;
+	bf_operator_stop(&j->build->op);
+	exchange_sides(j);
+	j->op.count.reversals++;
+	BF_TRY(bf_pause_resume(j->pause, err));
+	return bf_operator_start(&j->build->op, err);
+}
+
+/* Runs ---------------------------------------------------------------------------------------- */
+
+/* After a failure, the build side may still be paused. */
+static void
+stop(BfOperator *op)
+{
+	Join *j = (Join *) op;
+
+	if (j->pause == NULL)
+		return;
+	j->pause->keeps = false;
+	if (op->inputs[0] == j->pause)
+		exchange_sides(j);
+}
+
 static BfStatus
 start(BfOperator *op, BfError *err)
 {
@@ -47,6 +129,8 @@ start(BfOperator *op, BfError *err)
 	if (b->op.arena != NULL && !b->spilled)
 		bf_join_table_forget_matches(b->table);
 	BF_TRY(bf_operator_start(&j->build->op, err));
+	if (b->gave_up)
+		BF_TRY(reverse(j, err));
 	j->side = (BfiJoinSide){.shape = b->side.shape};
 	j->side.shape.kinds = op->inputs[0]->shape.kinds;
 	j->side.shape.n_lanes = op->inputs[0]->shape.n_lanes;
@@ -219,8 +303,8 @@ BfStatus
 bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how, BfOperator **out,
 			BfError *err)
 {
-	static const BfMethods methods = {sizeof(State), start, next_task,
-									  begin,		 next,	.push_filter = push_filter};
+	static const BfMethods methods = {
+		sizeof(State), start, next_task, begin, next, .stop = stop, .push_filter = push_filter};
 	BfJoining *own;
 	BfiJoinBuild *b;
 	BfLaneKind *kinds;
@@ -228,6 +312,9 @@ bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how, BfOperat
 
 	BF_TRY_PTR(probe->engine->arena, own, bf_arena_memdup(probe->engine->arena, how, sizeof *how),
 			   err);
+	own->build_rows_max = is_reversible(how) ? how->build_rows_max : 0;
+	if (is_reversible(how))
+		BF_TRY(bf_pause_new(build, &build, err));
 	BF_TRY(bfi_join_build_new(build, own, &b, err));
 	BF_TRY(bf_operator_new(probe->engine, &methods, sizeof *j, (BfOperator *[]){probe, &b->op}, 2,
 						   &j, err));
@@ -238,6 +325,8 @@ bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how, BfOperat
 					   : j->op.inputs[how->outputs[i].of_build]->shape.kinds[how->outputs[i].lane];
 	j->how = *how;
 	j->build = b;
+	j->ways[0] = own;
+	j->pause = is_reversible(how) ? build : NULL;
 	*out = &j->op;
-	return BF_OK;
+	return j->pause != NULL ? new_reversed(probe->engine->arena, how, &j->ways[1], err) : BF_OK;
 }

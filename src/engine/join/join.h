@@ -13,6 +13,9 @@
  *
  * If the table outgrows the budget, both sides are divided into partitions by their keys, and each
  * pair of partitions is a task.
+ *
+ * Estimates of joins can be wrong by any factor. So an inner join can reverse its sides while it
+ * runs: the probe side goes into the table, and the build side's rows look for their matches there.
  */
 #ifndef BF_ENGINE_JOIN_JOIN_H
 #define BF_ENGINE_JOIN_JOIN_H
@@ -70,6 +73,9 @@ typedef struct BfJoining
 	bool null_aware;   /* the mark is NULL where IN is: no match, but a NULL key on either side */
 	bool keeps_table;  /* the build side's rows are the same in each run */
 	bool never_spills; /* the probe side must keep its order, whatever the table takes */
+	/* With more rows on the build side, the sides are reversed. 0: never. It counts only for an
+	 * inner join with keys that may spill, and has neither a range nor a top. */
+	double build_rows_max;
 	double build_rows_expected;
 	const BfJoinTop *top; /* only for bf_top_join_new (top.h); else NULL */
 } BfJoining;

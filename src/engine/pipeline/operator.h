@@ -87,8 +87,9 @@ typedef struct BfCounters
 {
 	int64_t starts;
 	int64_t rows;
-	int64_t time_us; /* with its inputs, of all threads together */
-	int64_t threads; /* the most that have helped with one of its tasks' runs */
+	int64_t time_us;   /* with its inputs, of all threads together */
+	int64_t threads;   /* the most that have helped with one of its tasks' runs */
+	int64_t reversals; /* the runs in which a join has exchanged its sides */
 	_Atomic int64_t spilled_bytes;
 	_Atomic int64_t partitioned_rows;
 	_Atomic int64_t filtered_rows; /* by runtime filters */

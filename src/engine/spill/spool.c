@@ -34,7 +34,8 @@ struct BfSpoolWriter
 	size_t own_bytes; /* that are left */
 	size_t memory;	  /* of all slabs */
 	size_t counted;	  /* of those, in the budget */
-	Extent *extent;	  /* the one that is being filled; NULL: there is none */
+	size_t counted_max;
+	Extent *extent; /* the one that is being filled; NULL: there is none */
 	size_t extent_used;
 	uint8_t *unwritten; /* the last bytes of the extent so far; NULL until needed */
 	size_t n_unwritten;
@@ -121,11 +122,21 @@ bf_spool_writer_new(BfArena *a, BfSpool *s, size_t own_bytes, _Atomic int64_t *s
 	BfSpoolWriter *w;
 
 	BF_NEW(a, w, 1, err);
-	*w = (BfSpoolWriter){.spool = s, .spilled = spilled, .arena = a, .own_bytes = own_bytes};
+	*w = (BfSpoolWriter){.spool = s,
+						 .spilled = spilled,
+						 .arena = a,
+						 .own_bytes = own_bytes,
+						 .counted_max = SIZE_MAX};
 	BF_TRY(bf_arena_child(a, "stored rows", SIZE_MAX, &w->slabs, err));
 	bf_arena_dense(w->slabs);
 	*out = w;
 	return bf_arena_on_cleanup(a, give_back, w) ? BF_OK : bf_arena_fail(a, 0, err);
+}
+
+void
+bf_spool_writer_limit(BfSpoolWriter *w, size_t bytes_max)
+{
+	w->counted_max = bytes_max;
 }
 
 /* Stored bytes leave half of the budget to tables and working memory. */
@@ -139,7 +150,8 @@ admit_slab(BfSpoolWriter *w, size_t bytes)
 		w->own_bytes -= bytes;
 		return true;
 	}
-	if (s->bytes + bytes > s->bytes_max || s->stored_bytes + bytes > s->bytes_max / 2)
+	if (s->bytes + bytes > s->bytes_max || s->stored_bytes + bytes > s->bytes_max / 2 ||
+		w->counted + bytes > w->counted_max)
 		return false;
 	s->bytes += bytes;
 	s->stored_bytes += bytes;

@@ -70,6 +70,8 @@ typedef struct BfSpoolWriter BfSpoolWriter;
 extern BfStatus
 bf_spool_writer_new(BfArena *a, BfSpool *s, size_t own_bytes, _Atomic int64_t *spilled,
 					BfSpoolWriter **out, BfError *err) BF_MUST_CHECK;
+/* The writer takes no more of the budget than that. */
+extern void bf_spool_writer_limit(BfSpoolWriter *w, size_t bytes_max);
 extern BfStatus bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfPlace *out,
 							 BfError *err) BF_MUST_CHECK;
 /* Afterwards all that was put can be read. */

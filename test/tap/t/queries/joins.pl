@@ -154,6 +154,13 @@ like(sql("SELECT plan('$star HAVING json_agg(a.name)::text > a.label')"), qr/Not
 like(sql("SELECT plan('SELECT count(*) FROM fact JOIN small a ON a.k > fact.k + 40')"), qr/Vector\ Join/x, 'a join needs no equality');
 like(sql("SELECT plan('SELECT count(*) FROM fact JOIN whole ON n = big')"), qr/Vector\ Join/x, 'numerics are keys');
 
+# The planner expects a few rows of f, which has 250,000. The aggregate cache would add the floats file by file.
+sql(q{SELECT FROM bifang.flush('l.twice')});
+my $wrong = 'SELECT a.label, count(*), sum(price::float8), min(f.name) FROM (SELECT fact.* FROM fact, generate_series(1, 8) WHERE id + 0 = id AND big + 0 = big OFFSET 0) f'
+  . ' JOIN twice a ON a.k = f.k AND a.weight <> f.price GROUP BY 1';
+like(sql("SELECT plan('$wrong')"), qr/Reversed\ Runs:\ 1/x, 'a join gives up a side that is far larger than expected');
+is(sql("SET $_; SELECT answer('l', '$wrong') = answer('h', '$wrong')"), 't', "... and keeps its rows with $_") for q{work_mem = '64kB'}, q{work_mem = '64MB'}, 'bifang.threads = off';
+
 my $best = 'SELECT a.label, id FROM fact JOIN small a USING (k) ORDER BY wide LIMIT 5';
 like(sql("SELECT plan('$best')"), qr/\(Vector\ Join\).*actual\ rows=\d{1,4}\b/x, 'a join gets only the rows that may be among the best');
 like(sql("SET bifang.top_n = off; SELECT plan('$best')"), qr/\(Vector\ Join\).*actual\ rows=\d{5}/x, '... unless that is switched off');

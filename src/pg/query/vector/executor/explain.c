@@ -60,6 +60,7 @@ typedef struct Sums
 	int64 partitioned;
 	int64 rejected;
 	int64 one_by_one;
+	int64 reversals;
 } Sums;
 
 /* Adds up the operators that lie between a node's own and those of its inputs. */
@@ -72,6 +73,7 @@ add_up(const BfOperator *op, const List *inputs, Sums *sums)
 	sums->partitioned += op->count.partitioned_rows;
 	sums->rejected += op->count.rejected_rows;
 	sums->one_by_one += op->count.fallback_rows;
+	sums->reversals += op->count.reversals;
 	for (int32 i = 0; i < op->n_inputs; i++)
 		add_up(op->inputs[i], inputs, sums);
 }
@@ -104,6 +106,8 @@ explain_counts(const BifangNode *n, ExplainState *es)
 												   {"files stored", n->cache->core.n_stored},
 												   {"files noted", n->cache->core.n_noted}},
 								3, es);
+	if (sums.reversals > 0)
+		ExplainPropertyInteger("Reversed Runs", NULL, sums.reversals, es);
 	if (sums.spilled > 0)
 		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);
 }

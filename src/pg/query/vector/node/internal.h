@@ -107,6 +107,7 @@ typedef struct BifangJoin
 	int build;		  /* the side that is hashed */
 	List *equalities; /* OpExpr *, with an argument for each side */
 	List *conditions;
+	double build_rows_max; /* see BfJoining */
 	bool null_aware;
 	bool keeps_table;
 	struct BifangGroupCache *cache; /* wants a digest of the hashed side; may be NULL */

@@ -6,12 +6,15 @@
 
 #include "miscadmin.h"
 
+#include "engine/operator/digest.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/query/subquery/subquery.h"
 
 /* What a row of the table costs beside its columns, in bytes. */
 #define ROW_BYTES 24
+/* A table of fewer rows is too cheap to be given up. So is one that the aggregate cache can use. */
+#define REVERSED_ROWS_MIN 8192
 
 /* Returns the input of a semi join that gives no rows, and 0 for other joins. */
 static int
@@ -135,6 +138,22 @@ accept_node(BifangSubstitute *s)
 								 &s->place, true);
 }
 
+/* Once the hashed side is twice as large as the other, that is hashed instead. It must be a scan,
+ * whose estimate cannot be wrong by any factor, and it must be harmless to read either side first.
+ */
+static double
+build_rows_max(const BifangNode *n)
+{
+	const BifangSubstitute *s = n->substitute;
+	const Plan *probe = *s->inputs[s->swapped];
+
+	if (!(IsA(probe, ForeignScan) || IsA(probe, SeqScan)) || s->place.stops_early ||
+		bifang_plan_has_effects(s->place.statement, bifang_replaced_node(s)))
+		return 0;
+	return Max(n->cache != NULL ? BF_DIGEST_ROWS_MAX : REVERSED_ROWS_MIN,
+			   2 * size_of(probe) / ((*s->inputs[!s->swapped])->plan_width + ROW_BYTES));
+}
+
 static void
 set_type(BifangJoin *j, JoinType type)
 {
@@ -170,6 +189,7 @@ bifang_build_join_node(BifangNode *n, Bitmapset *columns)
 	j.keeps_order = s->top != NULL && s->place.ordered;
 	j.keeps_table = n->cache != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
 	j.build_rows = (*s->inputs[j.build])->plan_rows;
+	j.build_rows_max = j.keeps_table && n->cache == NULL ? 0 : build_rows_max(n);
 	for (int side = 0; side < 2; side++)
 	{
 		const int varno = side == 0 ? OUTER_VAR : INNER_VAR;

@@ -400,6 +400,7 @@ bifang_build_join(BifangJoin *j)
 	BfJoining how = {j->pairs,
 					 j->rows[!j->build],
 					 j->rows[j->build],
+					 .build_rows_max = j->build_rows_max,
 					 .null_aware = j->null_aware,
 					 .keeps_table = j->keeps_table,
 					 .never_spills = j->keeps_order && j->top == NULL,
