@@ -78,7 +78,7 @@ SELECT how('SELECT count(*), sum(price), avg(k) FROM t WHERE k + 1 > id + 5');
 SELECT how('SELECT g, (SELECT sum(k + g) FROM t WHERE name = ''n'' || g) FROM generate_series(1, 3) g');
 SELECT why_not('SELECT sum(k * random()) FROM t');
 SELECT why_not('SELECT json_agg(k) FROM t');
-SELECT why_not($$SELECT count(*) FROM t GROUP BY ts - '2026-01-01'$$);
+SELECT why_not($$SELECT count(*) FROM t GROUP BY ts::timetz$$);
 SELECT how('SELECT max(price / 3), array_agg(k) FROM t');
 SELECT how('SELECT sum(f), sum(sqrt(price)) FROM parent');
 

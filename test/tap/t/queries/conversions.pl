@@ -41,9 +41,9 @@ computed('precisions', q{}, (map { ("ts::timestamp($_)", "tz::timestamptz($_)") 
 same('other UUIDs', q{}, q{('{' || u || '}')::uuid}, q{replace(u::text, '-', '+')::uuid}, q{replace(md5(few), 'a', 'g')::uuid}, 'left(md5(few), 31)::uuid');
 computed('assignments to varchar(n)', q{}, 'pg_catalog.varchar(many::varchar, 144, false)');
 same('texts that are too long for it', q{}, 'pg_catalog.varchar(many::varchar, 143, false)', q{pg_catalog.varchar((few || '  ')::varchar, 7, false)});
-is( sql(q{BEGIN; DECLARE c CURSOR FOR SELECT FROM lake WHERE day::text LIKE '%-%'; MOVE 1260 c; SET DateStyle = German; MOVE ALL c;
+is( sql(q{BEGIN; DECLARE c CURSOR FOR SELECT FROM lake WHERE day::text LIKE '%.%' OR id % 1250 = 0; MOVE 1 c; SET DateStyle = German; MOVE ALL c;
 		\echo :ROW_COUNT
-		COMMIT}) < 125, 1, 'a cursor follows DateStyle from its next batch on');
+		COMMIT}), 750, 'a cursor follows DateStyle from its next batch on');
 
 my @formats = ('YYYY-MM-DD"T"HH24:MI:SS.USZ', 'yyyymmdd', 'IYYY-IW-ID', 'YY Q WW DDD D', 'FMMonth FMDD, FMYYYY', 'Month MONTH month Mon MON mon', 'Day DAY day Dy DY dy FMDay fmdy',
 	'HH12:MI AM pm', 'HH FMHH FMHH24 FMMI FMSS', 'SS.MS FMMS FMUS', 'FMYY FMMM FMDDD FMIW FMWW', 'DD"日 YYYY"é1 HH1', 'Dd YYYYYY DDDD "open');
