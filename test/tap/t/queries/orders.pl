@@ -114,8 +114,8 @@ agree('an ORDER BY holds although the window has made its sort', 'in_order', 'Ve
 agree('nodes that rely on the sort of a window get it', 'in_any_order', 'Vector Window',
 	"SELECT word, row_number() OVER () FROM ($counted) s",
 	"WITH c AS MATERIALIZED ($counted) SELECT word, row_number() OVER () FROM c",
-	"SELECT DISTINCT ON (word) word, interval '1 day' * n FROM ($counted) s",
-	"SELECT word, sum(interval '1 day' * n) FROM ($counted) s GROUP BY word",
+	"SELECT word, n, jsonb_agg(n) OVER (ORDER BY word) -> -1, row_number() OVER (ORDER BY word) FROM ($counted WHERE id < 3000) s",
+	"SELECT word, jsonb_agg(n ORDER BY n) FROM ($counted) s GROUP BY word",
 	"$counted LIMIT 500");
 agree('stored rows stay in place', 'in_order', 'Vector Join', 'SELECT t.id, m FROM t LEFT JOIN (SELECT k, max(f) m FROM t GROUP BY 1) g USING (k)');
 is(sql(<<'SQL'), 't', 'a lake table gets its rows in the order of the statement');
@@ -152,7 +152,7 @@ agree('elements of rows that tie agree', 'in_any_order', 'Vector Aggregate',
 # ---- aggregates that share their work ----
 
 agree('correlations of the same pair, and of other pairs', 'in_any_order', 'Vector Aggregate',
-	map { "SELECT corr(f, at), regr_slope(f, at), regr_slope(at, f), regr_sxy(f, id), regr_syy(f, at) FILTER (WHERE id > 9) FROM t $_" } q{}, 'GROUP BY k');
+	map { "SELECT corr(f, at), regr_slope(f, at), regr_slope(at, f), regr_sxy(f, id), corr(id, at), regr_syy(f, at) FILTER (WHERE id > 9) FROM t $_" } q{}, 'GROUP BY k');
 agree('also of infinite and of huge values', 'in_any_order', 'Vector Aggregate|overflow',
 	map { "SELECT corr(CASE id WHEN 500 THEN float8 '$_' ELSE f END, at) FROM t GROUP BY k" } qw(Infinity NaN 1e200));
 agree('percentiles share their passes over more values than fit', 'in_any_order', 'Vector Aggregate',
