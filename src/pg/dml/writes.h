@@ -23,6 +23,11 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 /* load/load.c */
 extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
 
+/* ---- load/chunks.c ---- */
+
+/* After a row of a large INSERT: takes as many of the next rows as it can from the engine. */
+extern void bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri);
+
 /* ---- apply/writer.c ---- */
 
 typedef struct BifangRowWriter BifangRowWriter;

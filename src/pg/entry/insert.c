@@ -11,6 +11,7 @@
 
 #include "pg/ddl/tables/restore.h"
 #include "pg/dml/change/statements.h"
+#include "pg/dml/writes.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lag.h"
 #include "pg/query/planner/ctid_use.h"
@@ -114,10 +115,11 @@ begin_sink(EState *estate, ResultRelInfo *rri)
 static void
 allow_load(BifangModify *m, ModifyTableState *mtstate, ResultRelInfo *rri)
 {
-	if (mtstate->ps.plan != NULL && rri->ri_RootResultRelInfo == NULL)
-		bifang_modify_allow_load(m, rri, mtstate, outerPlan(mtstate->ps.plan)->plan_rows);
-	else
-		bifang_modify_allow_load(m, rri, NULL, 0);
+	const Plan *plan = mtstate->ps.plan;
+
+	bifang_modify_allow_load(
+		m, rri, plan != NULL ? mtstate : NULL,
+		plan != NULL && rri->ri_RootResultRelInfo == NULL ? outerPlan(plan)->plan_rows : 0);
 }
 
 /* COPY comes here too, and so do rows that an INSERT or UPDATE of a partitioned parent routes. */
@@ -167,9 +169,15 @@ TupleTableSlot *
 bifangExecForeignInsert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 						TupleTableSlot *plan_slot)
 {
+	ModifyTableState *node;
+
 	if (rri->ri_returningList != NIL)
 		bifang_check_header_returned(rri);
-	return bifang_modify_insert(estate, rri, slot);
+	slot = bifang_modify_insert(estate, rri, slot);
+	node = bifang_modify_takes_batches(rri->ri_FdwState);
+	if (node != NULL)
+		bifang_pull_chunks(node, rri);
+	return slot;
 }
 
 TupleTableSlot *

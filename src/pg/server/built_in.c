@@ -7,7 +7,10 @@
 #include "common/string.h"
 #include "fmgr.h"
 #include "nodes/nodeFuncs.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+
+#include "pg/server/version.h"
 
 static bool
 is_users_function(Oid function, void *context)
@@ -75,4 +78,11 @@ bifang_is_often_guarded(Node *node)
 {
 	return IsA(node, CoerceViaIO) || IsA(node, CoerceToDomain) ||
 		   (check_functions_in_node(node, function_wants_guard, NULL) && !has_safe_divisor(node));
+}
+
+bool
+bifang_is_generator(Oid function)
+{
+	return function == F_CLOCK_TIMESTAMP || function == F_NEXTVAL ||
+		   function == F_GEN_RANDOM_UUID || function == BIFANG_F_RANDOM;
 }

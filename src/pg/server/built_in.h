@@ -15,5 +15,8 @@ extern bool bifang_may_defer_errors(const Node *e);
 /* Does the node itself fail for ordinary values, as a division, a cast of text or a user's function
  * does? */
 extern bool bifang_is_often_guarded(Node *node);
+/* Is it a volatile function that only makes a value, and cannot notice what a statement has done?
+ */
+extern bool bifang_is_generator(Oid function);
 
 #endif

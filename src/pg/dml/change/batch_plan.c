@@ -6,15 +6,14 @@
 #include "catalog/pg_proc.h"
 #include "executor/executor.h"
 #include "nodes/nodeFuncs.h"
-#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
 #include "pg/dml/change/batch.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
+#include "pg/server/built_in.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"
-#include "pg/server/version.h"
 
 #define TAKES_EARLY "bifang takes rows early"
 
@@ -23,8 +22,7 @@
 static bool
 can_notice(Oid function, void *arg)
 {
-	return func_volatile(function) == PROVOLATILE_VOLATILE && function != F_CLOCK_TIMESTAMP &&
-		   function != F_NEXTVAL && function != F_GEN_RANDOM_UUID && function != BIFANG_F_RANDOM;
+	return func_volatile(function) == PROVOLATILE_VOLATILE && !bifang_is_generator(function);
 }
 
 static bool

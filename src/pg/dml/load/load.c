@@ -25,7 +25,6 @@
 #include "pg/dml/hooks.h"
 #include "pg/dml/keys/load.h"
 #include "pg/dml/load/files.h"
-#include "pg/dml/load/scan_batches.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -47,7 +46,6 @@ typedef struct Load
 	BifangLoadSpec spec; /* points into the statement's memory, which only the backend uses */
 	BifangTable table;
 	BifangLoadFiles *writing;
-	BifangScanBatches *pull;
 	const BfIceNewFile *files; /* NULL while the load takes rows */
 	int32 n_files;
 	SubTransactionId subid;
@@ -167,28 +165,6 @@ put(BifangLoad *load, const BfBatch *batch)
 	leave(l, caller);
 }
 
-static bool
-can_pull(const BifangLoad *load)
-{
-	return bifang_scan_batches_is_ready(((const Load *) load)->pull);
-}
-
-static int64
-pull(BifangLoad *load)
-{
-	Load *l = (Load *) load;
-	const BfBatch *batch;
-	int64 rows = 0;
-
-	while ((batch = bifang_scan_batches_next(l->pull)) != NULL)
-	{
-		CHECK_FOR_INTERRUPTS();
-		put(load, batch);
-		rows += bf_batch_n(batch);
-	}
-	return rows;
-}
-
 /* ---- the ledger ---- */
 
 static void
@@ -226,8 +202,6 @@ seal(BifangLoad *load)
 	Load *l = (Load *) load;
 	MemoryContext caller = enter(l);
 
-	if (l->pull != NULL)
-		bifang_scan_batches_stop(l->pull);
 	if (l->files == NULL)
 		l->files = bifang_load_files_end(l->writing, &l->n_files);
 	leave(l, caller);
@@ -268,8 +242,7 @@ bifang_load_new(const BifangLoadSpec *spec)
 	*l = (Load){.cxt = cxt, .spec = *spec, .table = *t, .subid = GetCurrentSubTransactionId()};
 	l->table.ice = bifang_lake_table(cxt, t->ice->location.store, t->ice->metadata_path);
 	l->writing = bifang_load_files_new(&l->table);
-	l->pull = bifang_scan_batches_new(spec);
-	l->load = (BifangLoad){put, seal, free_load, l->pull != NULL ? can_pull : NULL, pull};
+	l->load = (BifangLoad){put, seal, free_load};
 	MemoryContextSwitchTo(caller);
 	if (l->writing == NULL)
 	{

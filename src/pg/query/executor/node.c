@@ -146,36 +146,6 @@ read_batch(ForeignScanState *node)
 	return bifang_scan_next_batch(n->scan, node->ss.ps.state->es_snapshot);
 }
 
-const BfBatch *
-bifang_node_next_batch(ForeignScanState *node, bool *is_filtered)
-{
-	BifangScanNode *n = node->fdw_state;
-	bool found;
-
-	do
-	{
-		if (node->ss.ps.instrument != NULL)
-			InstrStartNode(node->ss.ps.instrument);
-		found = read_batch(node);
-		if (node->ss.ps.instrument != NULL)
-			InstrStopNode(node->ss.ps.instrument, 0);
-		if (!found)
-			return NULL;
-		*is_filtered = bifang_sieve_batch(n->sieve) || node->ss.ps.qual == NULL;
-	} while (bf_batch_n(bifang_scan_batch(n->scan)) == 0);
-	return bifang_scan_batch(n->scan);
-}
-
-void
-bifang_node_take_batch(ForeignScanState *node)
-{
-	BifangScan *s = ((BifangScanNode *) node->fdw_state)->scan;
-
-	bifang_scan_take_batch(s);
-	if (node->ss.ps.instrument != NULL)
-		InstrUpdateTupleCount(node->ss.ps.instrument, bf_batch_n(bifang_scan_batch(s)));
-}
-
 bool
 bifang_node_fill(ForeignScanState *node)
 {
@@ -185,7 +155,7 @@ bifang_node_fill(ForeignScanState *node)
 	{
 		if (!read_batch(node))
 			return false;
-		(void) bifang_sieve_batch(n->sieve);
+		bifang_sieve_batch(n->sieve);
 	}
 	return true;
 }

@@ -15,10 +15,5 @@ extern BifangScan *bifang_scan_of(PlanState *ps);
 /* Has `call` made once, when the scan's parameters have their values and nothing is read yet. */
 extern void bifang_node_before_reading(ForeignScanState *node,
 									   void (*call)(void *arg, BifangScan *scan), void *arg);
-/* For a node above that takes vectors: the next batch that has rows, or NULL at the end.
- * *is_filtered: they have passed all conditions. They come as rows unless they are taken. */
-extern const BfBatch *bifang_node_next_batch(ForeignScanState *node, bool *is_filtered);
-/* Takes that batch, and counts its rows as the executor would have. */
-extern void bifang_node_take_batch(ForeignScanState *node);
 
 #endif

@@ -100,21 +100,20 @@ bifang_sieve_first_left(const BifangSieve *v)
 	return v->first_left;
 }
 
-bool
+void
 bifang_sieve_batch(BifangSieve *v)
 {
 	const int32 n = bf_batch_n(bifang_scan_batch(v->scan));
 
 	v->rows_seen += n;
 	if (v->rows_seen < SCAN_ROWS_MIN || n < BATCH_ROWS_MIN || v->rest-- > 0)
-		return false;
+		return;
 	v->rest = REST_BATCHES;
 	if (v->compiler == NULL)
 		prepare(v);
 	if (v->lanes == NULL || !bifang_compiler_is_current(v->compiler) ||
 		!bifang_lanes_narrow(v->lanes, v->condition))
-		return false;
+		return;
 	if (v->complete || n - bf_batch_n(bifang_scan_batch(v->scan)) >= n / DROPS_ONE_OF)
 		v->rest = 0;
-	return v->complete;
 }

@@ -20,8 +20,8 @@ typedef struct BifangSieve BifangSieve;
 
 /* Nothing is compiled until there are rows enough. */
 extern BifangSieve *bifang_sieve_new(ForeignScanState *node, BifangScan *s);
-/* Of the scan's new batch. true: the rows that are left have passed all conditions. */
-extern bool bifang_sieve_batch(BifangSieve *v);
+/* Drops rows of the scan's new batch that fail a condition. */
+extern void bifang_sieve_batch(BifangSieve *v);
 /* The number of the first condition that has been found to need the executor, from 1; 0: none. */
 extern int bifang_sieve_first_left(const BifangSieve *v);
 

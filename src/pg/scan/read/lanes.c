@@ -50,8 +50,8 @@ struct BifangLanes
 	BfFeed *feed;
 };
 
-static BfFeedRule
-rule_of_form(const BifangForm *form)
+BfFeedRule
+bifang_lane_rule_of_form(const BifangForm *form)
 {
 	BfFeedRule rule = {0};
 
@@ -96,7 +96,7 @@ BfFeedRule
 bifang_lane_rule(const BifangColumn *c)
 {
 	BifangForm form = bifang_form(c->typid, c->typmod);
-	BfFeedRule rule = rule_of_form(&form);
+	BfFeedRule rule = bifang_lane_rule_of_form(&form);
 
 	if (form.type == NUMERICOID && form.kind == BF_LANE_BYTES)
 		rule = rule_of_general(c->typmod);
@@ -126,7 +126,7 @@ bifang_lane_member_rules(const BifangColumn *c, const BfMemberTree *tree, BfFeed
 bool
 bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out)
 {
-	BfFeedRule rule = rule_of_form(form);
+	BfFeedRule rule = bifang_lane_rule_of_form(form);
 
 	return bf_feed_stored_value(&rule, value, type, out);
 }
@@ -184,7 +184,7 @@ bifang_lanes_narrow(BifangLanes *l, int32 condition)
 BifangColumn *
 bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum)
 {
-	BifangColumn *c = bifang_scan_column(s, attnum);
+	BifangColumn *c = attnum < 0 ? s->cols.ctid : bifang_scan_column(s, attnum);
 
 	if (c == NULL)
 		elog(ERROR, "the scan of \"%s\" lacks a column that is computed with", s->relname);

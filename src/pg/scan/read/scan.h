@@ -160,10 +160,6 @@ extern void bifang_scan_copy_row(const BifangScan *s, Datum *values, bool *isnul
 /* The current batch and its unit; NULL if there is none. */
 extern const BfBatch *bifang_scan_batch(const BifangScan *s);
 extern const BfScanUnit *bifang_scan_unit(const BifangScan *s);
-/* Have all rows of the current batch been handed out? */
-extern bool bifang_scan_batch_is_done(const BifangScan *s);
-/* The caller has taken a new batch's rows as vectors, so no slice is made of them. */
-extern void bifang_scan_take_batch(BifangScan *s);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
 /* Nothing more is read until a restart: threads are joined, and the counters are complete. */

@@ -83,6 +83,19 @@ fill_ctids(BifangScan *s, const BifangRowNumbers *rows)
 	}
 }
 
+static void
+fill_ctid_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
+{
+	if (c->values == NULL)
+	{
+		c->values = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *c->values);
+		c->isnull = MemoryContextAllocZero(s->cxt, BF_BATCH_ROWS * sizeof *c->isnull);
+	}
+	fill_ctids(s, rows);
+	for (int32 i = 0; i < rows->n; i++)
+		c->values[i] = PointerGetDatum(&s->slice.ctids[i]);
+}
+
 void
 bifang_scan_want_ctids(BifangScan *s, bool to_delete)
 {
@@ -90,6 +103,8 @@ bifang_scan_want_ctids(BifangScan *s, bool to_delete)
 	s->use.deletes = to_delete;
 	s->slice.ctids = MemoryContextAlloc(s->cxt, BF_BATCH_ROWS * sizeof *s->slice.ctids);
 	s->cols.want_entry = true;
+	s->cols.ctid = MemoryContextAlloc(s->cxt, sizeof *s->cols.ctid);
+	*s->cols.ctid = (BifangColumn){SelfItemPointerAttributeNumber, TIDOID, -1, .vector = -1};
 }
 
 void
@@ -160,7 +175,9 @@ void
 bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
 	c->has_nulls = true;
-	if (c->vector < 0)
+	if (c == s->cols.ctid)
+		fill_ctid_column(s, c, rows);
+	else if (c->vector < 0)
 		fill_meta(s, c, rows);
 	else if (has_member_vector(s, c))
 		fill_from_members(s, c, rows);
@@ -228,20 +245,6 @@ bifang_scan_copy_row(const BifangScan *s, Datum *values, bool *isnull)
 		values[c->attnum - 1] = c->values[s->slice.row];
 		isnull[c->attnum - 1] = c->isnull[s->slice.row];
 	}
-}
-
-bool
-bifang_scan_batch_is_done(const BifangScan *s)
-{
-	return s->slice.row >= s->slice.n && s->open.batch != NULL &&
-		   s->cut.at == bf_batch_n(s->open.batch);
-}
-
-void
-bifang_scan_take_batch(BifangScan *s)
-{
-	s->cut.at = bf_batch_n(s->open.batch);
-	s->count.rows_out += s->cut.at;
 }
 
 /* Somebody may replace a plain file between the two passes. */

@@ -18,6 +18,7 @@ typedef struct BifangScanColumns
 	int32 n_vectors;
 	int32 *numbers;		/* of fields, by vector */
 	const char **names; /* by vector */
+	BifangColumn *ctid; /* as a column for the engine; NULL if the rows get none */
 	bool want_entry;
 	bool want_lineage;		/* row_id or last_updated_sequence_number */
 	bool bound;				/* columns have been matched with the schema */

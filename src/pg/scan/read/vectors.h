@@ -13,8 +13,11 @@
 #include "pg/expr/compute/compile.h"
 #include "pg/scan/read/scan.h"
 
-/* Raises an error if the scan does not fill the column. */
+/* Raises an error if the scan does not fill the column, which may be ctid. */
 extern BifangColumn *bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum);
+
+/* Which values of the lake are values of that form, after adding a constant at most. */
+extern BfFeedRule bifang_lane_rule_of_form(const BifangForm *form);
 
 /* ---- conditions on the batches of a row scan ---- */
 

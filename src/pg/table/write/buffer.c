@@ -10,7 +10,6 @@
 #include "pg/table/write/choices.h"
 #include "vec/fill.h"
 
-#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings; a larger row makes a batch of its own */
 #define FEW_ROWS 16
 #define ARENA_BYTES_MAX ((size_t) 4 << 30)
 #define KEPT_BYTES_MAX ((size_t) 512 << 10)
@@ -86,8 +85,8 @@ bifang_buffer_take(const BifangBinding *to)
 	return b;
 }
 
-static pg_noinline void
-make_room(BifangBuffer *b)
+pg_noinline void
+bifang_buffer_make_room(BifangBuffer *b)
 {
 	BfError err = {0};
 
@@ -105,7 +104,7 @@ bifang_buffer_add(BifangBuffer *b, const BifangBinding *to, const TupleTableSlot
 
 	Assert(row < BF_BATCH_ROWS);
 	if (row == b->room)
-		make_room(b);
+		bifang_buffer_make_room(b);
 	for (int i = 0; i < to->n_cols; i++)
 	{
 		const BifangColumnIn *c = &to->cols[i];
@@ -122,7 +121,8 @@ bifang_buffer_add(BifangBuffer *b, const BifangBinding *to, const TupleTableSlot
 						b->bytes);
 	}
 	MemoryContextSwitchTo(old);
-	return ++b->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(b->bytes) >= BATCH_BYTES_MAX;
+	b->batch->n_rows++;
+	return bifang_buffer_is_full(b);
 }
 
 void

@@ -15,6 +15,9 @@
 
 #include "pg/table/binding.h"
 
+/* Of strings; a larger row makes a batch of its own. */
+#define BIFANG_BUFFER_BYTES ((size_t) 1 << 20)
+
 typedef struct BifangBuffer
 {
 	MemoryContext cxt;	   /* has all of this */
@@ -30,6 +33,15 @@ typedef struct BifangBuffer
 extern BifangBuffer *bifang_buffer_take(const BifangBinding *to);
 /* Converts the slot's values, which are all there. true: the buffer is full now. */
 extern bool bifang_buffer_add(BifangBuffer *b, const BifangBinding *to, const TupleTableSlot *slot);
+/* For a caller that fills the vectors itself: gives them room for a whole batch. */
+extern void bifang_buffer_make_room(BifangBuffer *b);
+
+static inline bool
+bifang_buffer_is_full(const BifangBuffer *b)
+{
+	return b->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(b->bytes) >= BIFANG_BUFFER_BYTES;
+}
+
 extern void bifang_buffer_clear(BifangBuffer *b);
 /* It is empty, and not the caller's any more. */
 extern void bifang_buffer_leave(BifangBuffer *b, const BifangBinding *to);

@@ -55,7 +55,10 @@ struct BifangModify
 	/* Loads. */
 	BifangLoadSpec load_spec; /* without `to`: the rows stay in the log */
 	double expected_rows;
-	int64 n_full;	  /* buffers that were filled since the last load */
+	ModifyTableState *plan_node;
+	bool has_filled;  /* a buffer */
+	int64 n_logged;	  /* rows since the last load; a full buffer of wide rows counts as a batch */
+	int64 idle_rows;  /* that the statement has written to other partitions since this one's last */
 	BifangLoad *load; /* NULL: rows go to the log */
 	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
 	EState *estate;
@@ -285,7 +288,8 @@ void
 bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
 						 double expected_rows)
 {
-	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .node = node, .cid = m->cid};
+	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .cid = m->cid};
+	m->plan_node = node;
 	m->expected_rows = expected_rows;
 }
 
@@ -307,22 +311,22 @@ writes_alone(const BifangModify *m)
 /* The buffer is full. Its rows go along, unless their keys have entries already. A guard keeps rows
  * from moving, which a long load must not. */
 static void
-consider_load(BifangModify *m)
+consider_load(BifangModify *m, int32 rows)
 {
 	BifangLoad *load = NULL;
 	MemoryContext caller;
 
-	if (Max((double) ++m->n_full * BF_BATCH_ROWS, m->expected_rows) < bifang_direct_load_rows)
+	m->n_logged += rows;
+	if (Max((double) m->n_logged, m->expected_rows) < bifang_direct_load_rows)
 		return;
 	m->load_spec.keyed = m->guard != NULL;
 	if (bifang_enable_direct_load && (m->guard == NULL || m->guard->only_refuses) &&
 		writes_alone(m))
 		load = m->rules->new_load(&m->load_spec);
+	m->n_logged = 0;
+	m->expected_rows = 0;
 	if (load == NULL)
-	{
-		m->load_spec.to = NULL;
 		return;
-	}
 	if (m->guard != NULL)
 		write_out(m);
 	bifang_writer_record(m->writer);
@@ -341,12 +345,8 @@ seal_loads(BifangModify *m)
 	ListCell *lc;
 
 	if (m->load != NULL)
-	{
 		write_out(m);
-		m->load = NULL;
-		m->n_full = 0;
-		m->expected_rows = 0;
-	}
+	m->load = NULL;
 	foreach (lc, m->loads)
 		((BifangLoad *) lfirst(lc))->seal(lfirst(lc));
 }
@@ -366,18 +366,41 @@ seal_loads_of(int64 table_id)
 	}
 }
 
+/* Runs in the statement's own subtransaction, where the loads cannot be lost any more. */
 static void
-pull_rows(BifangModify *m)
+end_loads(BifangModify *m)
 {
-	BifangLoad *load = m->load;
-	int64 n;
+	seal_loads(m);
+	for (; m->loads != NIL; m->loads = list_delete_first(m->loads))
+		((BifangLoad *) linitial(m->loads))->free(linitial(m->loads));
+}
 
+/* Only a few loads can be open, so a partition whose rows seem to have ended makes way. */
+static void
+end_idle_loads(BifangModify *m, int32 rows)
+{
+	dlist_iter it;
+
+	m->idle_rows = 0;
+	dlist_foreach(it, &running)
+	{
+		BifangModify *other = dlist_container(BifangModify, node, it.cur);
+
+		if (other != m && other->plan_node == m->plan_node && other->estate == m->estate &&
+			other->load != NULL && (other->idle_rows += rows) >= bifang_direct_load_rows)
+			end_loads(other);
+	}
+}
+
+static void
+write_full_buffer(BifangModify *m, int32 rows)
+{
+	m->has_filled = true;
+	if (m->load_spec.to != NULL)
+		end_idle_loads(m, m->load == NULL ? rows : 0);
+	if (m->load == NULL && m->load_spec.to != NULL)
+		consider_load(m, rows);
 	write_out(m);
-	n = load->pull(load);
-	m->n_rows += n;
-	m->n_loaded += n;
-	if (m->load_spec.node->canSetTag)
-		m->estate->es_processed += (uint64) n;
 }
 
 /* Rows ---------------------------------------------------------------------------------------- */
@@ -485,12 +508,39 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 	if (m->guard != NULL && !m->guard->admit(m->guard, slot))
 		return false;
 	m->n_rows++;
-	if (!bifang_buffer_add(m->buffer, m->to, slot))
-		return true;
-	if (m->load == NULL && m->load_spec.to != NULL)
-		consider_load(m);
-	write_out(m);
+	if (bifang_buffer_add(m->buffer, m->to, slot))
+		write_full_buffer(m, BF_BATCH_ROWS);
 	return true;
+}
+
+static bool
+needs_guard(const BifangModify *m)
+{
+	return m->guard != NULL || (m->guard_rests && m->load == NULL);
+}
+
+ModifyTableState *
+bifang_modify_takes_batches(const BifangModify *m)
+{
+	return m->has_filled && !needs_guard(m) ? m->plan_node : NULL;
+}
+
+BifangBuffer *
+bifang_modify_buffer(BifangModify *m)
+{
+	find_writer(m);
+	if (m->buffer->room < BF_BATCH_ROWS)
+		bifang_buffer_make_room(m->buffer);
+	return needs_guard(m) ? NULL : m->buffer;
+}
+
+void
+bifang_modify_added(BifangModify *m, int32 n, bool borrows)
+{
+	m->n_rows += n;
+	m->buffer->batch->n_rows += n;
+	if (borrows || bifang_buffer_is_full(m->buffer))
+		write_full_buffer(m, m->buffer->batch->n_rows);
 }
 
 void
@@ -516,9 +566,7 @@ bifang_modify_end(BifangModify *m)
 	if (m->guard != NULL)
 		m->guard->ended(m->guard);
 	m->guard = NULL;
-	seal_loads(m);
-	for (; m->loads != NIL; m->loads = list_delete_last(m->loads))
-		((BifangLoad *) llast(m->loads))->free(llast(m->loads));
+	end_loads(m);
 	if (m->changer != NULL)
 		m->changer->ended(m->changer);
 	if (m->routed != NULL)
@@ -668,11 +716,7 @@ bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
 	}
 	if (m->to->n_meta > 0)
 		refuse_meta(m, slot);
-	if (!add_row(m, slot))
-		return NULL;
-	if (m->load != NULL && m->load->can_pull != NULL && m->load->can_pull(m->load))
-		pull_rows(m);
-	return slot;
+	return add_row(m, slot) ? slot : NULL;
 }
 
 void

@@ -62,17 +62,12 @@ struct BifangLoad
 	 * done in a subtransaction that has been rolled back. */
 	void (*seal)(BifangLoad *l);
 	void (*free)(BifangLoad *l);
-	/* NULL, or: can the load take the statement's next rows from its scan? And it takes them, as
-	 * far as it can, and says how many. */
-	bool (*can_pull)(const BifangLoad *l);
-	int64 (*pull)(BifangLoad *l);
 };
 
 typedef struct BifangLoadSpec
 {
 	const BifangBinding *to;
 	ResultRelInfo *rri;
-	ModifyTableState *node; /* NULL: the statement has no plan, or routes its rows */
 	CommandId cid;
 	bool keyed;
 } BifangLoadSpec;
@@ -107,9 +102,17 @@ extern void bifang_modify_attach(BifangModify *m, ResultRelInfo *rri);
 /* Gives the statement its guard, which may be NULL, before its first row. */
 extern BifangKeyGuard *
 bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);
-/* The statement may become a load once it has proved large, or if so many rows are expected. */
+/* The statement may become a load once it has proved large, or if so many rows are expected. `node`
+ * may be NULL. */
 extern void bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
 									 double expected_rows);
+/* That node, once the statement has filled a buffer and can take batches; else NULL. */
+extern ModifyTableState *bifang_modify_takes_batches(const BifangModify *m);
+/* The buffer, for a caller that adds checked rows to its vectors. NULL: each row needs the guard.
+ */
+extern struct BifangBuffer *bifang_modify_buffer(BifangModify *m);
+/* The caller has added n rows. `borrows`: their bytes are about to go. */
+extern void bifang_modify_added(BifangModify *m, int32 n, bool borrows);
 
 /* Checks the row's constraints and adds it. Returns NULL if its key exists and it is skipped. */
 extern TupleTableSlot *

@@ -10,19 +10,9 @@
 #include "executor/nodeSubplan.h"
 #include "miscadmin.h"
 
-#include "engine/pipeline/driver.h"
+#include "pg/server/custom.h"
 
-typedef struct State
-{
-	BifangNode node; /* first: it stands for the whole */
-	/* The members of the topmost substitute, which returns rows. */
-	BfOperator *op;
-	const BifangField **fields; /* by column */
-	BfStream *stream;
-	const BfChunk *chunk; /* NULL: none is being returned */
-	int32 row;
-	bool ended;
-} State;
+typedef BifangTopNode State;
 
 /* Starting ------------------------------------------------------------------------------------ */
 
@@ -47,10 +37,18 @@ build_operators(State *s)
 									 (BifangWant){bms_add_range(NULL, 1, n)});
 
 	(void) bifang_fragment_compute_all(f, NIL);
-	s->op = f->op;
+	s->fragment = f;
 	s->fields = palloc(n * sizeof *s->fields);
+	s->defaults = palloc(n * sizeof *s->defaults);
 	for (int i = 0; i < n; i++)
+	{
+		Expr *shown =
+			list_nth_node(TargetEntry, s->node.substitute->scan.custom_scan_tlist, i)->expr;
+
 		s->fields[i] = bifang_fragment_field(f, list_nth(f->outputs, i));
+		s->defaults[i] = IsA(shown, Var) ? NULL : ExecInitExpr(shown, ps);
+		s->has_defaults |= s->defaults[i] != NULL;
+	}
 	e->streams = lappend(e->streams, &s->stream);
 	MemoryContextSwitchTo(old);
 }
@@ -64,6 +62,11 @@ begin(CustomScanState *node, EState *estate, int eflags)
 	const int jit_flags = estate->es_jit_flags;
 	ListCell *lc;
 
+	if (estate->es_epq_active != NULL && s->node.substitute->recheck != NULL)
+	{
+		node->custom_ps = list_make1(ExecInitNode(s->node.substitute->recheck, estate, eflags));
+		return;
+	}
 	s->node.engine = bifang_engine_of(estate);
 	foreach (lc, s->node.substitute->scan.custom_plans)
 		node->custom_ps =
@@ -85,7 +88,7 @@ end_run(State *s)
 {
 	BfError err = {0};
 
-	s->chunk = NULL;
+	s->rest.n_selected = 0;
 	if (s->stream == NULL)
 		return;
 	bf_stream_close(&s->stream);
@@ -100,23 +103,35 @@ static void
 next_chunk(State *s)
 {
 	BfEngine *core = s->node.engine->core;
+	const BfChunk *chunk = NULL;
 	BfError err = {0};
-	BfStatus status =
-		s->stream == NULL
-			? bf_stream_open(s->op, !s->node.substitute->place.stops_early, &s->stream, &err)
-			: BF_OK;
+	BfStatus status = s->stream == NULL
+						  ? bf_stream_open(s->fragment->op, !s->node.substitute->place.stops_early,
+										   &s->stream, &err)
+						  : BF_OK;
 
 	if (status == BF_OK)
-		status = bf_stream_next(s->stream, &s->chunk, &err);
+		status = bf_stream_next(s->stream, &chunk, &err);
 	if (status != BF_OK)
 	{
 		bf_engine_halt(core);
 		bifang_report(&err);
 	}
 	s->row = -1;
-	s->ended = s->chunk == NULL;
+	s->is_offered = false;
+	s->ended = chunk == NULL;
 	if (s->ended)
 		end_run(s);
+	else
+		s->rest = *chunk;
+}
+
+bool
+bifang_top_has_rows(BifangTopNode *s)
+{
+	while (s->rest.n_selected == 0 && !s->ended)
+		next_chunk(s);
+	return !s->ended;
 }
 
 static TupleTableSlot *
@@ -126,18 +141,20 @@ exec(CustomScanState *node)
 	TupleTableSlot *slot = ExecClearTuple(node->ss.ss_ScanTupleSlot);
 	MemoryContext old;
 
-	Assert(s->op != NULL);
+	if (s->node.engine == NULL)
+		return bifang_custom_pass(node, ExecProcNode(linitial(node->custom_ps)));
 	ResetExprContext(node->ss.ps.ps_ExprContext);
-	while (s->chunk == NULL || (s->row = bf_bits_next(s->chunk->rows, s->chunk->n, s->row + 1)) < 0)
-	{
-		if (s->ended)
-			return slot;
-		next_chunk(s);
-	}
+	if (!bifang_top_has_rows(s))
+		return slot;
+	s->row = bf_bits_next(s->rest.rows, s->rest.n, s->row + 1);
+	bf_validity_set(s->rest.rows, s->row, false);
+	s->rest.n_selected--;
 	old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
 	for (int i = 0; i < slot->tts_tupleDescriptor->natts; i++)
 	{
-		const NullableDatum d = bifang_field_datum(s->fields[i], s->chunk->lanes, s->row);
+		const NullableDatum d = s->has_defaults
+									? bifang_sink_datum(s, (AttrNumber) (i + 1), s->row)
+									: bifang_field_datum(s->fields[i], s->rest.lanes, s->row);
 
 		slot->tts_values[i] = d.value;
 		slot->tts_isnull[i] = d.isnull;
@@ -187,7 +204,8 @@ end(CustomScanState *node)
 {
 	ListCell *lc;
 
-	bifang_engine_stop(((State *) node)->node.engine);
+	if (((State *) node)->node.engine != NULL)
+		bifang_engine_stop(((State *) node)->node.engine);
 	foreach (lc, node->custom_ps)
 		ExecEndNode(lfirst(lc));
 }

@@ -150,15 +150,15 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 
 /* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. */
 static BifangSubstitute *
-try_substitute(Plan *plan, BifangNodeDemands place)
+try_substitute(Plan *plan, const BifangNodeKind *kind, BifangNodeDemands place)
 {
 	const PlannedStmt *stmt = place.statement->stmt;
 	const bool is_top = bifang_is_top_join(plan, stmt->rtable);
-	const BifangNodeKind *kind = is_top ? &bifang_top_join_kind : bifang_node_kind(plan);
 	const char *refusal;
 	BifangSubstitute *s;
 	ListCell *lc;
 
+	kind = is_top ? &bifang_top_join_kind : kind;
 	/* All readers of a shared CTE must become substitutes. None is ever asked to return to a mark.
 	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
@@ -192,7 +192,9 @@ try_substitute(Plan *plan, BifangNodeDemands place)
 		return refusal == NULL ? s : NULL;
 	/* A node that only passes rows on follows its input. */
 	s->below[0].on_vectors = false;
-	refusal = try_substitute(*s->inputs[0], s->below[0]) == NULL ? "" : NULL;
+	refusal = try_substitute(*s->inputs[0], bifang_node_kind(*s->inputs[0]), s->below[0]) == NULL
+				  ? ""
+				  : NULL;
 	s->below[0].on_vectors = true;
 	return refusal == NULL ? s : NULL;
 }
@@ -242,6 +244,30 @@ complete_params(Plan *plan, const BifangStatement *s)
 	plan->allParam = bms_union(plan->allParam, params);
 }
 
+/* The statement reads all of its input, and the server's own plan stays for rechecks. The node
+ * shows its defaults in place of the columns that they have left. */
+static bool
+rewrite_written(ModifyTable *modify, BifangNodeDemands place)
+{
+	List *defaults = NIL;
+	Plan *input = bifang_write_input(place.statement, modify, &defaults);
+	BifangSubstitute *s;
+	ListCell *lc;
+
+	place = place_below(&modify->plan, place, false);
+	place.rechecked = place.stops_early = false;
+	s = input != NULL ? try_substitute(input, &bifang_write_kind, place) : NULL;
+	if (s == NULL)
+		return false;
+	s->recheck = outerPlan(modify);
+	outerPlan(modify) = finish_substitute(s);
+	foreach (lc, defaults)
+		if (lfirst(lc) != NULL)
+			list_nth_node(TargetEntry, s->scan.custom_scan_tlist, foreach_current_index(lc))->expr =
+				lfirst(lc);
+	return true;
+}
+
 static Plan *
 rewrite(Plan *plan, BifangNodeDemands place)
 {
@@ -255,9 +281,11 @@ rewrite(Plan *plan, BifangNodeDemands place)
 		plan = plan->lefttree;
 	complete_params(plan, place.statement);
 	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
-	substitute = try_substitute(plan, place);
+	substitute = try_substitute(plan, bifang_node_kind(plan), place);
 	if (substitute != NULL)
 		return finish_substitute(substitute);
+	if (IsA(plan, ModifyTable) && rewrite_written((ModifyTable *) plan, place))
+		return plan;
 	foreach (lc, bifang_plan_is_closed(plan) ? NIL : bifang_plan_inputs(plan))
 	{
 		Plan **input = lfirst(lc);

@@ -72,6 +72,7 @@ typedef struct BifangSubstitute
 	int n_inputs;
 	Plan **inputs[2];
 	BifangNodeDemands below[2];
+	Plan *recheck; /* runs in its place for a row that another transaction has changed; or NULL */
 	/* The kind's own. */
 	List *order;	  /* BifangRowKey *, over the first input */
 	bool presorted;	  /* the input comes in the order that the server's node needs */
@@ -121,6 +122,9 @@ bifang_substitute_of(const Plan *plan)
 
 	return IsA(plan, CustomScan) && s->scan.methods == &s->methods ? s : NULL;
 }
+
+/* project.c: the top of a statement that writes (executor/sink.h). */
+extern const BifangNodeKind bifang_write_kind;
 
 /* kinds.c */
 

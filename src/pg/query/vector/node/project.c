@@ -66,3 +66,4 @@ build(BifangNode *n, Bitmapset *columns)
 }
 
 const BifangNodeKind bifang_project_kind = {"Vector Project", false, accept_node, build};
+const BifangNodeKind bifang_write_kind = {"Vector Write", true, accept_node, build};

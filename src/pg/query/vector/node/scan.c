@@ -4,6 +4,9 @@
  */
 #include "pg/query/vector/node/internal.h"
 
+#include "catalog/heap.h"
+#include "utils/rel.h"
+
 #include "pg/query/executor/node.h"
 #include "pg/query/planner/members.h"
 #include "pg/query/planner/plan.h"
@@ -18,8 +21,10 @@ add_columns(BifangFragment *f, TupleDesc table, const Bitmapset *attnums, List *
 {
 	for (int attnum = -1; (attnum = bms_next_member(attnums, attnum)) >= 0;)
 	{
-		const FormData_pg_attribute *a = TupleDescAttr(table, attnum - 1);
-		BifangColumn *column = bifang_scan_needed_column(scan, (AttrNumber) attnum);
+		const FormData_pg_attribute *a =
+			attnum <= table->natts ? TupleDescAttr(table, attnum - 1)
+								   : SystemAttributeDefinition(SelfItemPointerAttributeNumber);
+		BifangColumn *column = bifang_scan_needed_column(scan, a->attnum);
 		BifangField field = {a->atttypid, a->atttypmod, a->attcollation,
 							 bifang_form(a->atttypid, a->atttypmod)};
 
@@ -105,6 +110,37 @@ use_footers(const BifangFragment *f, const List *targets, BifangFooters *footers
 	use->null_counts = footers->counts_values;
 }
 
+/* A statement that changes rows asks for whole rows and for ctid. They become a row of the columns,
+ * and one more column behind them. */
+static Node *
+by_columns(Node *node, Relation rel)
+{
+	const Var *var = (const Var *) node;
+	TupleDesc table = RelationGetDescr(rel);
+	RowExpr *row;
+
+	if (node == NULL || !IsA(node, Var) || var->varattno > 0)
+		return expression_tree_mutator(node, by_columns, rel);
+	if (var->varattno == SelfItemPointerAttributeNumber)
+		return (Node *) makeVar(var->varno, (AttrNumber) (table->natts + 1), TIDOID, -1, InvalidOid,
+								0);
+	if (var->varattno < 0)
+		return node;
+	row = makeNode(RowExpr);
+	row->row_typeid = table->tdtypeid;
+	row->location = -1;
+	for (int i = 0; i < table->natts; i++)
+	{
+		const FormData_pg_attribute *a = TupleDescAttr(table, i);
+
+		row->args = lappend(row->args, a->attisdropped
+										   ? (Node *) makeNullConst(INT4OID, -1, InvalidOid)
+										   : (Node *) makeVar(var->varno, a->attnum, a->atttypid,
+															  a->atttypmod, a->attcollation, 0));
+	}
+	return (Node *) row;
+}
+
 BifangFragment *
 bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
 {
@@ -121,12 +157,14 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, 
 	List *outputs;
 	int n_fields;
 
-	if (bifang_scan_slice(scan)->ctids != NULL ||
-		bifang_expression_refusal(list_make2(later, targets), place, true) != NULL)
+	if (place->statement->stmt->commandType == CMD_UPDATE ||
+		place->statement->stmt->commandType == CMD_DELETE || bifang_scan_slice(scan)->ctids != NULL)
+		targets = (List *) by_columns((Node *) targets, node->ss.ss_currentRelation);
+	if (bifang_expression_refusal(list_make2(later, targets), place, true) != NULL)
 		return NULL;
 	for (; later != NIL && !bifang_has_subplan(linitial(later)); later = list_delete_first(later))
 		first = lappend(first, linitial(later));
-	while (list_length(f->outputs) < table->natts)
+	while (list_length(f->outputs) <= table->natts)
 		f->outputs = lappend(f->outputs, NULL);
 	add_columns(f, table, bifang_columns_of(list_make2(later, targets), 0, NULL), &columns, scan,
 				NIL);

@@ -16,6 +16,7 @@
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/query/hooks.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/settings.h"
@@ -40,8 +41,12 @@ typedef struct Sides
 bool
 bifang_plans_joins(const PlannerInfo *root)
 {
-	return enable_hashjoin && root->rowMarks == NIL &&
-		   (root->parse->commandType == CMD_SELECT || root->parse->commandType == CMD_INSERT);
+	const Query *q = root->parse;
+
+	if (q->commandType == CMD_UPDATE || q->commandType == CMD_DELETE)
+		return enable_hashjoin && bifang_enable_batch_load && q->rowMarks == NIL &&
+			   bifang_table_is_ours(rt_fetch(q->resultRelation, q->rtable)->relid);
+	return enable_hashjoin && root->rowMarks == NIL && q->commandType != CMD_MERGE;
 }
 
 static bool

@@ -1,0 +1,346 @@
+/*
+ * pg/dml/load/chunks.c: an INSERT takes its rows from the engine's chunks, without the executor.
+ *
+ *   chunk --route--> rows of one table --constraints--> lanes as vectors --> its load, or its log
+ *
+ * That needs a table where nothing looks at single rows: no row trigger, RETURNING, policy or
+ * generated column. A value that write/lane_vectors.h declines goes through its Datum. If a row
+ * fails a constraint, the executor gets the chunk and raises the error.
+ */
+#include "pg/dml/writes.h"
+
+#include "executor/execPartition.h"
+#include "executor/executor.h"
+#include "mb/pg_wchar.h"
+#include "miscadmin.h"
+#include "optimizer/optimizer.h"
+#include "partitioning/partdesc.h"
+#include "rewrite/rewriteManip.h"
+#include "utils/partcache.h"
+
+#include "pg/expr/nodes.h"
+#include "pg/query/vector/executor/sink.h"
+#include "pg/scan/read/vectors.h"
+#include "pg/table/write/buffer.h"
+#include "write/lane_vectors.h"
+
+/* A table that gets rows of the statement. */
+typedef struct Target
+{
+	ResultRelInfo *rri;
+	const BifangBinding *to;
+	BifangChunkTest *test; /* NULL: the table needs rows */
+	AttrNumber *columns;   /* by the lake's column: the plan's, or 0 */
+	BfLaneSource *sources; /* likewise; with lane -1 the values go through Datums */
+	BfChunk chunk;		   /* its rows of the current chunk */
+} Target;
+
+typedef struct Puller
+{
+	ModifyTableState *node;
+	BifangTopNode *input;
+	const FdwRoutine *ours;
+	List *targets;
+	bool suits;
+	/* Of a partitioned table. */
+	TupleTableSlot *key; /* has only the columns of the partition key */
+	Bitmapset *key_columns;
+} Puller;
+
+/* ---- tables ---- */
+
+static bool
+has_row_triggers(const ResultRelInfo *rri)
+{
+	const TriggerDesc *t = rri->ri_TrigDesc;
+
+	return t != NULL && (t->trig_insert_before_row || t->trig_insert_after_row);
+}
+
+static Expr *
+test_of_null(TupleDesc desc, AttrNumber attnum, NullTestType test)
+{
+	const FormData_pg_attribute *a = TupleDescAttr(desc, attnum - 1);
+
+	return bifang_null_check(
+		(Expr *) makeVar(1, attnum, a->atttypid, a->atttypmod, a->attcollation, 0), test);
+}
+
+/* What the executor and the buffer would check, but for NULLs in the lake's columns. */
+static List *
+checks_of(const Target *t)
+{
+	Relation rel = t->rri->ri_RelationDesc;
+	const TupleConstr *constr = RelationGetDescr(rel)->constr;
+	List *checks = NIL;
+	ListCell *lc;
+
+	for (int i = 0; constr != NULL && i < constr->num_check; i++)
+		checks = lappend(checks, stringToNode(constr->check[i].ccbin));
+	if (t->rri->ri_RootResultRelInfo == NULL)
+		checks = list_concat(checks, RelationGetPartitionQual(rel));
+	foreach (lc, checks)
+		lfirst(lc) = expression_planner(bifang_truth_check(lfirst(lc), IS_NOT_FALSE));
+	for (int i = 0; i < t->to->n_meta; i++)
+	{
+		checks = lappend(checks, test_of_null(RelationGetDescr(rel), t->to->meta[i], IS_NULL));
+		if (TupleDescAttr(RelationGetDescr(rel), t->to->meta[i] - 1)->attnotnull)
+			checks = lappend(checks, makeBoolConst(false, false));
+	}
+	return checks;
+}
+
+static BfLaneSource
+source_of(const BifangField *field, BfType type)
+{
+	BfLaneSource s = {.lane = -1};
+
+	if (field != NULL)
+		s = (BfLaneSource){bifang_lane_rule_of_form(&field->form), field->lane,
+						   field->form.type == NUMERICOID, field->ragged};
+	if (!bf_lane_source_fills(&s, type) ||
+		(s.rule.bytes == BF_FEED_UTF8 && GetDatabaseEncoding() != PG_UTF8))
+		s.lane = -1;
+	return s;
+}
+
+static void
+plan_target(const Puller *p, Target *t)
+{
+	TupleDesc desc = RelationGetDescr(t->rri->ri_RelationDesc);
+	const TupleConversionMap *map =
+		convert_tuples_by_name(RelationGetDescr(p->node->rootResultRelInfo->ri_RelationDesc), desc);
+	List *checks = checks_of(t);
+	bool has_whole_row;
+
+	t->columns = palloc0(sizeof *t->columns * (Size) t->to->n_cols);
+	t->sources = palloc(sizeof *t->sources * (Size) t->to->n_cols);
+	for (int i = 0; i < t->to->n_cols; i++)
+	{
+		const BifangColumnIn *c = &t->to->cols[i];
+		const BifangField *field = NULL;
+
+		if (c->attnum != 0)
+		{
+			t->columns[i] = map != NULL ? map->attrMap->attnums[c->attnum - 1] : c->attnum;
+			field = bifang_sink_field(p->input, t->columns[i]);
+		}
+		else if (c->field->required && c->field->write_default == NULL)
+			return;
+		if (field != NULL && (c->field->required || TupleDescAttr(desc, c->attnum - 1)->attnotnull))
+			checks = lappend(checks, test_of_null(desc, c->attnum, IS_NOT_NULL));
+		t->sources[i] = source_of(field, c->field->type);
+	}
+	if (map != NULL)
+		checks = (List *) map_variable_attnos((Node *) checks, 1, 0, map->attrMap, InvalidOid,
+											  &has_whole_row);
+	t->test = bifang_sink_test(p->input, checks);
+}
+
+static Target *
+target_of(Puller *p, ResultRelInfo *rri)
+{
+	const TupleConstr *constr = RelationGetDescr(rri->ri_RelationDesc)->constr;
+	MemoryContext caller;
+	Target *t;
+	ListCell *lc;
+
+	foreach (lc, p->targets)
+		if (((Target *) lfirst(lc))->rri == rri)
+			return lfirst(lc);
+	caller = MemoryContextSwitchTo(p->node->ps.state->es_query_cxt);
+	t = palloc0(sizeof *t);
+	t->rri = rri;
+	if (rri->ri_FdwRoutine != NULL &&
+		rri->ri_FdwRoutine->ExecForeignInsert == p->ours->ExecForeignInsert)
+		t->to = bifang_modify_binding(rri->ri_FdwState);
+	if (t->to != NULL && !has_row_triggers(rri) && rri->ri_WithCheckOptions == NIL &&
+		(constr == NULL || !constr->has_generated_stored))
+		plan_target(p, t);
+	p->targets = lappend(p->targets, t);
+	MemoryContextSwitchTo(caller);
+	return t;
+}
+
+/* ---- rows ---- */
+
+static void
+store_datum(const Puller *p, const Target *t, BifangBuffer *b, int column, int32 at, int32 row)
+{
+	const BifangColumnIn *c = &t->to->cols[column];
+	const NullableDatum d = c->attnum == 0 ? (NullableDatum){0, c->field->write_default == NULL}
+										   : bifang_sink_datum(p->input, t->columns[column], row);
+
+	bifang_in_store(c, &b->batch->cols[column], at, d.value, d.isnull, b->bytes);
+}
+
+/* Adds the first of the rows to the buffer. Defaults are computed row by row, as the executor does.
+ * A row that is larger than a buffer goes through Datums, which checks its size. */
+static BfLaneRows
+fill_buffer(const Puller *p, const Target *t, BifangBuffer *b, const uint16 *rows, int32 n)
+{
+	BfLaneRows add = {t->chunk.lanes, rows, .at = b->batch->n_rows, .bytes = b->bytes};
+	const int32 fit = bf_lanes_rows_within(add.lanes, bifang_sink_lanes(p->input), rows,
+										   Min(n, BF_BATCH_ROWS - add.at), BIFANG_BUFFER_BYTES);
+	List *by_datums = NIL;
+	ListCell *lc;
+
+	for (int i = 0; i < t->to->n_cols; i++)
+		if (t->sources[i].lane < 0 || fit == 0)
+			by_datums = lappend_int(by_datums, i);
+	for (add.n = by_datums == NIL ? fit : 0; add.n < Max(fit, 1) && !bifang_buffer_is_full(b);
+		 add.n++)
+		foreach (lc, by_datums)
+			store_datum(p, t, b, lfirst_int(lc), add.at + add.n, rows[add.n]);
+	add.borrows = add.n < n || add.at + add.n > BF_BATCH_ROWS / 2;
+	for (int i = 0; i < t->to->n_cols && fit > 0; i++)
+		if (t->sources[i].lane >= 0 &&
+			!bf_vector_of_lanes(&t->sources[i], &add, &b->batch->cols[i]))
+			for (int32 k = 0; k < add.n; k++)
+				store_datum(p, t, b, i, add.at + k, rows[k]);
+	return add;
+}
+
+static void
+write_rows(const Puller *p, const Target *t)
+{
+	uint16 rows[BF_BATCH_ROWS];
+	const int32 n = bf_bits_list(t->chunk.rows, t->chunk.n, rows);
+	BifangBuffer *b;
+
+	for (int32 done = 0; done < n && (b = bifang_modify_buffer(t->rri->ri_FdwState)) != NULL;)
+	{
+		MemoryContext caller = MemoryContextSwitchTo(b->row_cxt);
+		const BfLaneRows added = fill_buffer(p, t, b, rows + done, n - done);
+
+		MemoryContextSwitchTo(caller);
+		bifang_sink_take(p->input, added.rows, added.n);
+		bifang_modify_added(t->rri->ri_FdwState, added.n, added.borrows);
+		done += added.n;
+		if (p->node->canSetTag)
+			p->node->ps.state->es_processed += (uint64) added.n;
+	}
+}
+
+/* ---- partitions ---- */
+
+/* Routing by the key alone needs partitions without keys of their own, and a parent whose own
+ * bounds need no test. */
+static bool
+plan_routing(Puller *p)
+{
+	Relation rel = p->node->rootResultRelInfo->ri_RelationDesc;
+	const PartitionKeyData *key = RelationGetPartitionKey(rel);
+	const PartitionDescData *parts = RelationGetPartitionDesc(rel, false);
+	bool suits = !rel->rd_rel->relispartition && key->partexprs == NIL;
+
+	for (int i = 0; i < parts->nparts; i++)
+		suits &= parts->is_leaf[i];
+	for (int i = 0; suits && i < key->partnatts; i++)
+	{
+		suits = bifang_sink_field(p->input, key->partattrs[i]) != NULL;
+		p->key_columns = bms_add_member(p->key_columns, key->partattrs[i]);
+	}
+	p->key = ExecStoreAllNullTuple(
+		ExecInitExtraTupleSlot(p->node->ps.state, RelationGetDescr(rel), &TTSOpsVirtual));
+	return suits;
+}
+
+/* Gives each partition its rows of the chunk, and returns those that got some. */
+static List *
+route(Puller *p, const BfChunk *chunk)
+{
+	List *found = NIL;
+	Target *t = NULL;
+
+	for (int32 row = -1; (row = bf_bits_next(chunk->rows, chunk->n, row + 1)) >= 0;)
+	{
+		ResultRelInfo *rri;
+
+		for (int i = -1; (i = bms_next_member(p->key_columns, i)) >= 0;)
+		{
+			const NullableDatum d = bifang_sink_datum(p->input, (AttrNumber) i, row);
+
+			p->key->tts_values[i - 1] = d.value;
+			p->key->tts_isnull[i - 1] = d.isnull;
+		}
+		rri = ExecFindPartition(p->node, p->node->rootResultRelInfo,
+								p->node->mt_partition_tuple_routing, p->key, p->node->ps.state);
+		if (t == NULL || t->rri != rri)
+			t = target_of(p, rri);
+		if (t->chunk.n_selected++ == 0)
+			found = lappend(found, t);
+		bf_validity_set(t->chunk.rows, row, true);
+	}
+	return found;
+}
+
+/* ---- the statement ---- */
+
+/* A partition's trigger may read the others, so nothing is taken from its chunk. Numbers of a
+ * sequence must follow the rows, so a chunk with defaults is taken only for one table. */
+static void
+take_chunk(Puller *p, const BfChunk *chunk)
+{
+	List *targets = p->key != NULL ? route(p, chunk) : p->targets;
+	bool passes = list_length(targets) == 1 || !bifang_sink_has_defaults(p->input);
+	ListCell *lc;
+
+	foreach (lc, targets)
+	{
+		Target *t = lfirst(lc);
+
+		t->chunk.n = chunk->n;
+		t->chunk.lanes = chunk->lanes;
+		if (p->key == NULL)
+			t->chunk = *chunk;
+		passes = passes && !has_row_triggers(t->rri) &&
+				 (t->test == NULL || bifang_sink_passes(t->test, t->chunk));
+	}
+	foreach (lc, targets)
+	{
+		Target *t = lfirst(lc);
+
+		if (passes && t->test != NULL)
+			write_rows(p, t);
+		t->chunk = (BfChunk){0};
+	}
+}
+
+static Puller *
+new_puller(ModifyTableState *node, BifangTopNode *input, ResultRelInfo *rri)
+{
+	MemoryContext caller = MemoryContextSwitchTo(node->ps.state->es_query_cxt);
+	Puller *p = palloc(sizeof *p);
+
+	*p = (Puller){node, input, rri->ri_FdwRoutine};
+	p->suits =
+		node->operation == CMD_INSERT && node->mt_transition_capture == NULL &&
+		(rri->ri_RootResultRelInfo != NULL ? plan_routing(p) : target_of(p, rri)->test != NULL);
+	MemoryContextSwitchTo(caller);
+	return p;
+}
+
+void
+bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri)
+{
+	BifangTopNode *input = bifang_sink_of(outerPlanState(node));
+	Puller **p = input != NULL ? (Puller **) bifang_sink_taker(input) : NULL;
+	const BfChunk *chunk;
+
+	if (p == NULL || has_row_triggers(rri))
+		return;
+	if (*p == NULL)
+		*p = new_puller(node, input, rri);
+	while ((*p)->suits && (chunk = bifang_sink_offer(input)) != NULL)
+	{
+		MemoryContext cxt =
+			AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
+		MemoryContext caller = MemoryContextSwitchTo(cxt);
+
+		CHECK_FOR_INTERRUPTS();
+		take_chunk(*p, chunk);
+		MemoryContextSwitchTo(caller);
+		MemoryContextDelete(cxt);
+	}
+}

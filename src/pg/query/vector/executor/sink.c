@@ -1,0 +1,120 @@
+/*
+ * pg/query/vector/executor/sink.c: see sink.h.
+ */
+#include "pg/query/vector/executor/sink.h"
+
+#include "executor/executor.h"
+
+#include "pg/query/vector/executor/internal.h"
+#include "pg/server/host.h"
+
+struct BifangChunkTest
+{
+	BfEvaluation what;
+	BfCounters count;
+	BfEvaluator *evaluator;
+};
+
+BifangTopNode *
+bifang_sink_of(PlanState *ps)
+{
+	const BifangSubstitute *s = bifang_substitute_of(ps->plan);
+
+	return s != NULL && s->kind == &bifang_write_kind ? (BifangTopNode *) ps : NULL;
+}
+
+const BifangField *
+bifang_sink_field(const BifangTopNode *n, AttrNumber column)
+{
+	return n->defaults[column - 1] != NULL ? NULL : n->fields[column - 1];
+}
+
+bool
+bifang_sink_has_defaults(const BifangTopNode *n)
+{
+	return n->has_defaults;
+}
+
+int32
+bifang_sink_lanes(const BifangTopNode *n)
+{
+	return n->fragment->op->shape.n_lanes;
+}
+
+void **
+bifang_sink_taker(BifangTopNode *n)
+{
+	return &n->taker;
+}
+
+NullableDatum
+bifang_sink_datum(const BifangTopNode *n, AttrNumber column, int32 row)
+{
+	NullableDatum d;
+
+	if (n->defaults[column - 1] == NULL)
+		return bifang_field_datum(n->fields[column - 1], n->rest.lanes, row);
+	d.value = ExecEvalExpr(n->defaults[column - 1], n->node.css.ss.ps.ps_ExprContext, &d.isnull);
+	return d;
+}
+
+const BfChunk *
+bifang_sink_offer(BifangTopNode *n)
+{
+	Instrumentation *instrument = n->node.css.ss.ps.instrument;
+	bool found;
+
+	if (n->is_offered && n->rest.n_selected > 0)
+		return NULL;
+	if (instrument != NULL)
+		InstrStartNode(instrument);
+	found = bifang_top_has_rows(n);
+	if (instrument != NULL)
+		InstrStopNode(instrument, 0);
+	n->is_offered = true;
+	return found ? &n->rest : NULL;
+}
+
+void
+bifang_sink_take(BifangTopNode *n, const uint16 *rows, int32 count)
+{
+	for (int32 i = 0; i < count; i++)
+		bf_validity_set(n->rest.rows, rows[i], false);
+	n->rest.n_selected -= count;
+	if (n->node.css.ss.ps.instrument != NULL)
+		InstrUpdateTupleCount(n->node.css.ss.ps.instrument, count);
+}
+
+/* The executor tests a chunk again that has failed here, so a user's function would run twice. */
+BifangChunkTest *
+bifang_sink_test(BifangTopNode *n, List *conditions)
+{
+	const Bitmapset *columns = bifang_columns_of(conditions, 0, NULL);
+	MemoryContext caller;
+	BifangChunkTest *t;
+
+	if (bifang_expression_refusal(conditions, &(BifangNodeDemands){.stops_early = true}, false))
+		return NULL;
+	for (int i = -1; (i = bms_next_member(columns, i)) >= 0;)
+		if (bifang_sink_field(n, (AttrNumber) i) == NULL)
+			return NULL;
+	caller = MemoryContextSwitchTo(n->node.engine->cxt);
+	t = palloc0(sizeof *t);
+	t->what = bifang_evaluation(n->fragment, bifang_fragment_resolve(n->fragment, conditions), NIL,
+								&(List *){NIL});
+	if (conditions != NIL)
+		BIFANG_BUILD(bf_evaluator_new(bifang_arena(CurrentMemoryContext, "constraints", SIZE_MAX),
+									  &t->what, &t->count, &t->evaluator, &err));
+	MemoryContextSwitchTo(caller);
+	return t;
+}
+
+bool
+bifang_sink_passes(BifangChunkTest *test, BfChunk chunk)
+{
+	const int32 n = chunk.n_selected;
+
+	if (test->evaluator != NULL)
+		BIFANG_BUILD(bf_evaluate(test->evaluator, &chunk, NULL, &err));
+	return chunk.n_selected == n;
+}
