@@ -403,23 +403,27 @@ bifang_changes_detail(const BifangChange *c, Snapshot snap)
 			   : (BfView){(const uint8_t *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)};
 }
 
-static int64
-entry_of_ordinal(const BifangChange *after, int64 ordinal, Snapshot snap)
+/* The change of a load may have millions of entries, which a concurrent UPDATE follows one by one.
+ */
+static void
+read_successors(const BifangChange *after, Snapshot snap, BifangSuccessors *known)
 {
-	BfView order = bifang_changes_detail(after, snap);
+	const BfView order = bifang_changes_detail(after, snap);
+	const Size bytes = (Size) (after->end_entry - after->first_entry) * sizeof(int32);
 
-	Assert(ordinal >= after->first_ordinal);
-	if (order.ptr == NULL)
-		return after->first_entry + ordinal - after->first_ordinal;
-	for (uint32 i = 0; i < order.len / sizeof(int32); i++)
-		if (bf_load32le(order.ptr + i * sizeof(int32)) == ordinal - after->first_ordinal)
-			return after->first_entry + i;
-	refuse_missing(after);
+	if (known->entries != NULL)
+		pfree(known->entries);
+	known->change_id = after->id;
+	known->entries =
+		order.ptr == NULL ? NULL : memset(MemoryContextAlloc(known->cxt, bytes), -1, bytes);
+	for (uint32 i = 0; order.ptr != NULL && i < order.len / sizeof(int32); i++)
+		if (bf_load32le(order.ptr + i * sizeof(int32)) < bytes / sizeof(int32))
+			known->entries[bf_load32le(order.ptr + i * sizeof(int32))] = (int32) i;
 }
 
 void
-bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap, int64 *ledger_id,
-						 int64 *entry)
+bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap,
+						 BifangSuccessors *known, int64 *ledger_id, int64 *entry)
 {
 	const BifangChange *c = bifang_changes_up_to(before->table_id, before->lane, before->id, snap);
 	int64 statement_id;
@@ -439,7 +443,12 @@ bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot sna
 			 ordinal >= c->first_ordinal + c->end_entry - c->first_entry);
 	bifang_cursor_close(&rows);
 	*ledger_id = c->source.key;
-	*entry = entry_of_ordinal(c, ordinal, snap);
+	if (known->change_id != c->id)
+		read_successors(c, snap, known);
+	ordinal -= c->first_ordinal;
+	if (ordinal < 0 || (known->entries != NULL && known->entries[ordinal] < 0))
+		refuse_missing(c);
+	*entry = c->first_entry + (known->entries != NULL ? known->entries[ordinal] : ordinal);
 }
 
 /* ---- their way out ---- */

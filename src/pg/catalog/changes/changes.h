@@ -147,9 +147,17 @@ bifang_changes_of_lane(int64 table_id, int64 lane, int64 after, int64 up_to, Sna
 /* Those that `now` shows and `then` does not. */
 extern List *bifang_changes_between(int64 table_id, Snapshot then, Snapshot now);
 extern BfView bifang_changes_detail(const BifangChange *c, Snapshot snap);
+/* The entries of the last AFTER change that was asked for. Zeroed at first, but for `cxt`. */
+typedef struct BifangSuccessors
+{
+	MemoryContext cxt;
+	int64 change_id;
+	int32 *entries; /* by ordinal, both less the change's first; NULL: they are equal */
+} BifangSuccessors;
+
 /* Where the statement of that change has put its new row of that ordinal. */
 extern void bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap,
-									 int64 *ledger_id, int64 *entry);
+									 BifangSuccessors *known, int64 *ledger_id, int64 *entry);
 
 /* What follows is for who maintains or drops the table. */
 

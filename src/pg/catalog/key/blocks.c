@@ -44,7 +44,7 @@ bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRu
 	}
 	if (at < run->n_fences)
 		ScanKeyInit(&keys[n_keys++], BLOCK_LAST_KEY, BTLessEqualStrategyNumber, F_BYTEALE,
-					bifang_key_datum(&run->fences[at], &r->fence));
+					bifang_key_datum(r->end = &run->fences[at], &r->fence));
 	r->rows = bifang_rows_begin_on(b->rel, b->index, snap, n_keys, keys);
 }
 
@@ -62,12 +62,16 @@ next_block(BifangRunReader *r)
 	HeapTuple tuple = bifang_rows_next(&r->rows);
 	Datum values[BLOCK_NATTS];
 	bool nulls[BLOCK_NATTS];
+	const bytea *last;
 	bytea *items;
 
 	forget_copy(r);
 	if (tuple == NULL)
 		return false;
 	bifang_rows_read(r->rel, tuple, BLOCK_NATTS, values, nulls);
+	last = DatumGetByteaPP(values[BIFANG_SLOT(BLOCK_LAST_KEY)]);
+	r->last.len = (uint8) Min(VARSIZE_ANY_EXHDR(last), BF_PK_BYTES_MAX);
+	memcpy(r->last.bytes, VARDATA_ANY(last), r->last.len);
 	items = DatumGetByteaPP(values[BIFANG_SLOT(BLOCK_ITEMS)]);
 	if (PointerGetDatum(items) != values[BIFANG_SLOT(BLOCK_ITEMS)])
 		r->copy = items;
@@ -94,6 +98,29 @@ bifang_run_next(BifangRunReader *r)
 	ereport(ERROR,
 			(errcode(ERRCODE_INDEX_CORRUPTED), errmsg("a row of \"bifang.key_block\" is damaged"),
 			 errhint("Call bifang.reindex() for the table.")));
+}
+
+/* The index is searched again only for a key beyond the next fence. */
+bool
+bifang_run_seek(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
+				const BfPkKey *key, Snapshot snap)
+{
+	if (r->rel == NULL || (r->end != NULL && bf_pk_compare(r->end, key) <= 0))
+	{
+		if (r->rel != NULL)
+			bifang_run_end(r);
+		bifang_run_begin(r, b, run, key, snap);
+		return bifang_run_next(r);
+	}
+	while (bf_pk_compare(&r->item.key, key) < 0)
+	{
+		for (; bf_pk_compare(&r->last, key) < 0; r->wanted = key)
+			if (!next_block(r))
+				return false;
+		if (!bifang_run_next(r))
+			return false;
+	}
+	return true;
 }
 
 void

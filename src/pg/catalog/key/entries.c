@@ -79,12 +79,16 @@ entry_of(const BifangKeyEntries *e, HeapTuple tuple)
 {
 	Datum values[ENTRY_NATTS];
 	bool nulls[ENTRY_NATTS];
+	const TransactionId xmin = HeapTupleHeaderGetXmin(tuple->t_data);
 
 	bifang_rows_read(e->rel, tuple, ENTRY_NATTS, values, nulls);
 	return (BifangKeyEntry){.ledger_id = DatumGetInt64(values[BIFANG_SLOT(ENTRY_LEDGER)]),
 							.entry = DatumGetInt64(values[BIFANG_SLOT(ENTRY_ENTRY)]),
 							.tid = tuple->t_self,
-							.xmin = HeapTupleHeaderGetXmin(tuple->t_data)};
+							.xmin = xmin,
+							.cmin = TransactionIdIsCurrentTransactionId(xmin)
+										? HeapTupleHeaderGetCmin(tuple->t_data)
+										: InvalidCommandId};
 }
 
 List *
@@ -112,6 +116,41 @@ bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap)
 	}
 	bifang_rows_end(&rows);
 	return found;
+}
+
+static bool
+is_shown(BifangKeyEntry entry, Snapshot snap)
+{
+	return entry.cmin != InvalidCommandId ? entry.cmin < snap->curcid
+										  : !XidInMVCCSnapshot(entry.xmin, snap);
+}
+
+bool
+bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapshot except)
+{
+	BifangKeyDatum room;
+	ScanKeyData keys[2];
+	BifangRows rows;
+	HeapTuple tuple;
+	bool isnull;
+
+	bifang_rows_key_int8(&keys[0], ENTRY_TABLE, e->table_id);
+	ScanKeyInit(&keys[1], ENTRY_KEY, BTGreaterEqualStrategyNumber, F_BYTEAGE,
+				bifang_key_datum(key, &room));
+	rows = bifang_rows_begin_on(e->rel, e->by_key, snap, 2, keys);
+	do
+		tuple = bifang_rows_next(&rows);
+	while (tuple != NULL && except != NULL && is_shown(entry_of(e, tuple), except));
+	if (tuple != NULL)
+	{
+		const bytea *found =
+			DatumGetByteaPP(heap_getattr(tuple, ENTRY_KEY, e->rel->rd_att, &isnull));
+
+		key->len = (uint8) Min(VARSIZE_ANY_EXHDR(found), BF_PK_BYTES_MAX);
+		memcpy(key->bytes, VARDATA_ANY(found), key->len);
+	}
+	bifang_rows_end(&rows);
+	return tuple != NULL;
 }
 
 ItemPointerData

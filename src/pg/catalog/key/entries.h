@@ -27,6 +27,7 @@ typedef struct BifangKeyEntry
 	int64 entry;
 	ItemPointerData tid;
 	TransactionId xmin;
+	CommandId cmin;		   /* if this transaction has made it; else invalid */
 	TransactionId running; /* another transaction that is inserting it; else invalid */
 } BifangKeyEntry;
 
@@ -37,6 +38,10 @@ extern BifangKeyEntries *bifang_key_entries_open(int64 table_id, bool writes);
 extern void bifang_key_entries_close(BifangKeyEntries *e);
 /* The key's entries, as BifangKeyEntry *. A NULL snapshot also finds uncommitted ones. */
 extern List *bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap);
+/* Raises *key to the next key that has an entry under `snap`, which `except` does not show.
+ * `except` may be NULL. False: there is none. */
+extern bool
+bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapshot except);
 extern ItemPointerData bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key,
 											  int64 ledger_id, int64 entry, CommandId cid);
 /* Deletes an entry, unless another transaction is deleting it or has done so. */

@@ -70,7 +70,9 @@ typedef struct BifangRunReader
 	const BfPkKey *wanted; /* the first item is not below it; NULL once that is read */
 	BifangKeyDatum from;
 	BifangKeyDatum fence;
-	void *copy; /* of a block that was toasted; else NULL */
+	const BfPkKey *end; /* the fence; NULL if it reads to the run's end */
+	BfPkKey last;		/* of the block */
+	void *copy;			/* of a block that was toasted; else NULL */
 } BifangRunReader;
 
 /* Starts at the first key that is not below `from`, which is borrowed. The reader may then end at
@@ -79,6 +81,10 @@ extern void bifang_run_begin(BifangRunReader *r, const BifangKeyBlocks *b, const
 							 const BfPkKey *from, Snapshot snap);
 /* Steps to the next item. Returns false at the end. */
 extern bool bifang_run_next(BifangRunReader *r);
+/* Steps to the first item whose key is not below `key`, which must not be below the last wanted
+ * one. A zeroed reader begins. Returns false if the run has no such item. */
+extern bool bifang_run_seek(BifangRunReader *r, const BifangKeyBlocks *b, const BifangKeyRun *run,
+							const BfPkKey *key, Snapshot snap);
 extern void bifang_run_end(BifangRunReader *r);
 
 /* ---- writing ---- */

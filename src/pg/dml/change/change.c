@@ -51,6 +51,7 @@ typedef struct Statement
 	/* From the first row on. */
 	MemoryContext row_cxt;
 	BifangFetch fetch;
+	BifangSuccessors successors;
 	int64 n_added;
 } Statement;
 
@@ -140,6 +141,19 @@ has_triggers_before(const Statement *s)
 															: t->trig_delete_before_row);
 }
 
+/* The planner's estimate is for all tables of the statement together. */
+static void
+begin_new_versions(Statement *s)
+{
+	BifangModify *m = s->rri->ri_FdwState;
+
+	(void) bifang_modify_guard(m, s->estate, s->rri, BIFANG_KEY_UPDATE);
+	bifang_modify_allow_load(m, s->rri, NULL,
+							 s->node->mt_nrels == 1 ? outerPlan(s->node->ps.plan)->plan_rows : 0);
+	s->variants = bifang_variant_guard_new(
+		bifang_modify_binding(m), ExecGetUpdatedCols(s->rri, s->estate), s->estate->es_snapshot);
+}
+
 static void
 begin_taking_early(Statement *s)
 {
@@ -166,6 +180,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 					 .node = mtstate,
 					 .estate = estate,
 					 .rri = rri,
+					 .successors.cxt = estate->es_query_cxt,
 					 .ctid = ExecFindJunkAttributeInTlist(columns, "ctid"),
 					 .whole_row = ExecFindJunkAttributeInTlist(columns, "wholerow")};
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
@@ -185,11 +200,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.cxt = estate->es_query_cxt,
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
-		(void) bifang_modify_guard(rri->ri_FdwState, estate, rri, BIFANG_KEY_UPDATE);
-	if (mtstate->operation == CMD_UPDATE)
-		s->variants =
-			bifang_variant_guard_new(bifang_modify_binding(rri->ri_FdwState),
-									 ExecGetUpdatedCols(rri, estate), estate->es_snapshot);
+		begin_new_versions(s);
 	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
 		begin_taking_early(s);
 }
@@ -261,10 +272,10 @@ typedef struct Version
 } Version;
 
 static void
-follow(const BifangTaker *taker, Version *v)
+follow(Statement *s, const BifangTaker *taker, Version *v)
 {
 	memset(v, 0, sizeof *v);
-	bifang_taker_successor(taker, &v->source.key, &v->row);
+	bifang_taker_successor(taker, &s->successors, &v->source.key, &v->row);
 }
 
 /* Does the statement mean this version, too? It is read into `old`. */
@@ -303,7 +314,7 @@ take_newest(Statement *s, Version *v, TupleTableSlot *old)
 		if (TransactionIdIsValid(taker.running))
 			XactLockTableWait(taker.running, NULL, NULL, XLTW_None);
 		else if (may_follow(s, &taker))
-			follow(&taker, v);
+			follow(s, &taker, v);
 		else
 			return false;
 	}
@@ -379,6 +390,6 @@ bifang_change_update(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 	if (constraints != NULL)
 		ExecConstraints(rri, slot, estate);
 	s->n_added++;
-	bifang_modify_add_version(rri->ri_FdwState, slot);
+	bifang_modify_add_version(rri->ri_FdwState, slot, rri->ri_oldTupleSlot);
 	return slot;
 }

@@ -31,6 +31,7 @@ typedef struct Locker
 	MemoryContext row_cxt;
 	BifangRowDigester *digester;
 	BifangFetch fetch;
+	BifangSuccessors successors;
 	bool is_unread; /* the last locked row has not been read yet */
 	bool has_warned;
 	bool is_done; /* the statement has released its lock against moves */
@@ -103,6 +104,7 @@ bifang_lock_begin(ForeignScanState *node)
 	*l = (Locker){
 		node, row.id, bifang_deleted_open_to_read(), bifang_row_locks_open(),
 		AllocSetContextCreate(estate->es_query_cxt, "bifang locked row", ALLOCSET_DEFAULT_SIZES)};
+	l->successors.cxt = estate->es_query_cxt;
 	if (bifang_options_outside(&o))
 	{
 		BifangPoint point;
@@ -206,7 +208,8 @@ lock_newest(const ExecRowMark *mark, Snapshot seen, BifangRowLock *wanted, bool 
 							errmsg("could not serialize access due to concurrent update")));
 		if (taker.own || taker.ordinal < 0)
 			return false;
-		bifang_taker_successor(&taker, &wanted->source, &wanted->row);
+		bifang_taker_successor(&taker, &((Locker *) mark->ermExtra)->successors, &wanted->source,
+							   &wanted->row);
 		*updated = true;
 	}
 	return true;

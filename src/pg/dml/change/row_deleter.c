@@ -33,11 +33,12 @@ bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks, const BifangRo
 }
 
 void
-bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry)
+bifang_taker_successor(const BifangTaker *taker, BifangSuccessors *known, int64 *ledger_id,
+					   int64 *entry)
 {
 	Snapshot now = RegisterSnapshot(GetLatestSnapshot());
 
-	bifang_changes_successor(&taker->change, taker->ordinal, now, ledger_id, entry);
+	bifang_changes_successor(&taker->change, taker->ordinal, now, known, ledger_id, entry);
 	UnregisterSnapshot(now);
 }
 
@@ -331,7 +332,8 @@ bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first, const int
 	if (detailed)
 		c->detail = detail_of(order, n, replaces, (int32 *) (c + 1));
 	t->written = lappend(t->written, c);
-	t->last_ledger = ledger_id;
+	if (bifang_writer_has_added(ledger_id))
+		t->last_ledger = ledger_id;
 	MemoryContextSwitchTo(old);
 }
 

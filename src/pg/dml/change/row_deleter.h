@@ -29,7 +29,7 @@ typedef struct BifangRowDeleter
 	BifangRowLocks *locks;
 	HTAB *of_sources;
 	int64 n_written;
-	int64 last_ledger; /* the ledger that got the last successor; 0: none */
+	int64 last_ledger; /* the last ledger of the log that got a successor; 0: none */
 	List *written;	   /* BifangChange * of new rows, not in the catalog yet */
 } BifangRowDeleter;
 
@@ -38,7 +38,8 @@ typedef struct BifangRowDeleter
 extern bool bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks,
 							   const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker);
 /* The place of the row that a committed UPDATE has made. */
-extern void bifang_taker_successor(const BifangTaker *taker, int64 *ledger_id, int64 *entry);
+extern void bifang_taker_successor(const BifangTaker *taker, BifangSuccessors *known,
+								   int64 *ledger_id, int64 *entry);
 
 /* Must be called before the first row is deleted. Later calls do nothing. */
 extern void bifang_deleter_open(BifangRowDeleter *t);

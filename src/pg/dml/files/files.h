@@ -24,6 +24,7 @@ typedef struct BifangFileWriterSpec
 	BfDataPlace place;
 	int64 target_bytes;
 	BifangMoves *moves; /* is told the origin of each written row; may be NULL */
+	BfBuffer *order;	/* gets the `row` of each of those origins, as an int32; may be NULL */
 	/* A statement's writer encodes on threads. It may get rows within a subtransaction of one of
 	 * the statement's functions, so the caller says when an abort is to remove the files. */
 	bool of_statement;

@@ -99,6 +99,10 @@ write_rows(BifangFileWriter *w, const BfBatch *batch, const BifangInputRow *orig
 	for (int32 row = w->spec.moves != NULL ? bf_batch_next(batch, 0) : -1; row >= 0;
 		 row = bf_batch_next(batch, row + 1))
 		bifang_moves_add_row(w->spec.moves, origins[row]);
+	for (int32 row = -1; w->spec.order != NULL && (row = bf_batch_next(batch, row + 1)) >= 0;)
+		BIFANG_CHECK(bf_buffer_append(w->spec.order, &(int32){(int32) origins[row].row},
+									  sizeof(int32), &err),
+					 &err);
 	check_step(w,
 			   w->encoder != NULL ? bf_encoder_put(w->encoder, batch, &err)
 								  : bf_data_files_write(w->files, batch, &err),

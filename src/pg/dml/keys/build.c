@@ -76,7 +76,7 @@ index_files(const BifangKeyIndex *x)
 {
 	int32 n = x->cover->n_unindexed;
 	int64 *sources = palloc(sizeof *sources * (Size) n);
-	Sorting s = {bifang_key_sort_begin(), 0};
+	Sorting s = {bifang_key_sort_begin(1), 0};
 	BifangRunWriter *run = bifang_run_create(&x->key, GetCurrentCommandId(true));
 	BfPkItem item;
 
@@ -87,6 +87,7 @@ index_files(const BifangKeyIndex *x)
 		sources[s.file] = bifang_source_of_file(x->lake->table, x->lake->plan->files[at].path).key;
 		bifang_keys_visit_file(x, at, sort_row, &s);
 	}
+	bifang_key_sort_rewind(s.sort);
 	while (bifang_key_sort_next(s.sort, &item))
 		bifang_run_add(run, &item);
 	bifang_key_sort_end(s.sort);
@@ -108,7 +109,7 @@ index_log(const BifangKeyIndex *x)
 {
 	BifangKeyEntries *entries = bifang_key_entries_open(x->key.table_id, true);
 
-	bifang_keys_visit_log(x, 0, put_entry, entries);
+	bifang_keys_visit_log(x, put_entry, entries);
 	bifang_key_entries_close(entries);
 	bifang_key_state_set(&x->key, &x->lake->plan->covered_parquet);
 }

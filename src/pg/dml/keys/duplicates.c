@@ -150,7 +150,7 @@ bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
 	s.deleter.digester =
 		bifang_digester_new(s.index->lake->table, s.index->snap, NULL, s.deleter.cid);
 	bifang_key_index_begin(s.index, true);
-	bifang_keys_visit_log(s.index, 0, visit_key, &s);
+	bifang_keys_visit_log(s.index, visit_key, &s);
 	for (int32 i = 0; i < s.index->lake->plan->n_files; i++)
 		if (is_undelivered(s.index, i))
 			bifang_keys_visit_file(s.index, i, visit_key, &s);

@@ -19,7 +19,7 @@
 
 /* The check lets rows move after each step of this many keys, so a long check keeps no flush
  * waiting. */
-#define KEYS_AT_ONCE 100000
+#define KEYS_AT_ONCE 4000000
 
 typedef struct Check
 {
@@ -56,14 +56,14 @@ static void
 write_run(Check *c)
 {
 	BifangRunWriter *run = bifang_run_create(&c->index->key, c->spec->cid);
-	int64 source = c->ledger->id;
 	BfPkKey last = {0};
 	BfPkItem item;
 
-	c->sort = bifang_key_sort_begin();
+	c->sort = bifang_key_sort_begin(1);
 	bifang_keys_visit_load(c->index, c->ledger, sort_key, c);
 	if (c->n_keys < c->ledger->end_entry)
 		refuse(c, c->first_null >= 0 ? c->first_null : c->n_keys);
+	bifang_key_sort_rewind(c->sort);
 	while (bifang_key_sort_next(c->sort, &item))
 	{
 		if (bf_pk_compare(&item.key, &last) == 0)
@@ -71,9 +71,15 @@ write_run(Check *c)
 		bifang_run_add(run, &item);
 		last = item.key;
 	}
-	bifang_key_sort_end(c->sort);
-	bifang_run_finish(run, &source, 1);
+	bifang_keys_announce(run, c->key.table_id, c->ledger->id);
+}
+
+void
+bifang_keys_announce(BifangRunWriter *run, int64 table_id, int64 ledger_id)
+{
+	bifang_run_finish(run, &ledger_id, 1);
 	bifang_key_index_announce_load();
+	bifang_await_key_latches(table_id);
 }
 
 /* ---- other rows ---- */
@@ -128,44 +134,33 @@ exists(Check *c, const BfPkKey *key)
 	return found;
 }
 
-static void
-check_own_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 entry)
-{
-	Check *c = arg;
-
-	if (++c->n_keys % KEYS_AT_ONCE == 0)
-	{
-		close_index(c);
-		open_index(c);
-	}
-	c->index->own_load = c->ledger->id;
-	if (exists(c, key))
-		refuse(c, entry);
-}
-
-static void
-check_other_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 entry)
-{
-	Check *c = arg;
-	ListCell *lc;
-
-	foreach (lc, bifang_key_index_find(c->index, key))
-		if (((BifangKeyPlace *) lfirst(lc))->source.key == c->ledger->id && exists(c, key))
-			refuse(c, ((BifangKeyPlace *) lfirst(lc))->row);
-}
-
-/* If the load is alone in the log, nobody else writes, and the table's few other keys are searched
- * in the load instead. */
+/* Returns false after the last key. Only a key that may have another row is searched by itself. */
 static bool
-is_alone_in_log(const Check *c)
+check_some_keys(Check *c)
 {
-	const BifangKeyCover *cover = c->index->cover;
-	bool alone = bifang_table_is_locked(c->key.table_id, BIFANG_TABLE_DROP);
+	BifangKeyWalk *seen;
+	BifangKeyWalk *late;
+	BfPkItem item;
+	bool more = true;
 
-	for (int32 i = 0; i < cover->n_runs; i++)
-		alone &= cover->runs[i].n_live_files == 0 &&
-				 (!cover->runs[i].in_log || cover->runs[i].run.files[0] == c->ledger->id);
-	return alone;
+	open_index(c);
+	c->index->own_load = c->ledger->id;
+	seen = bifang_key_walk_begin(c->index, false);
+	late = bifang_key_walk_begin(c->index, true);
+	for (int64 n = 0; n < KEYS_AT_ONCE && more; n++)
+	{
+		more = (bifang_key_walk_has_more(seen) || bifang_key_walk_has_more(late)) &&
+			   bifang_key_sort_next(c->sort, &item);
+		if (more &&
+			(bifang_key_walk_find(seen, &item.key) != NIL ||
+			 bifang_key_walk_find(late, &item.key) != NIL) &&
+			exists(c, &item.key))
+			refuse(c, item.row);
+	}
+	bifang_key_walk_end(late);
+	bifang_key_walk_end(seen);
+	close_index(c);
+	return more;
 }
 
 void
@@ -184,11 +179,9 @@ bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger)
 	close_index(&c);
 	c.index = &reading;
 	write_run(&c);
-	open_index(&c);
-	if (is_alone_in_log(&c))
-		bifang_keys_visit_log(c.index, ledger->id, check_other_key, &c);
-	else
-		bifang_keys_visit_load(&reading, ledger, check_own_key, &c);
-	close_index(&c);
+	bifang_key_sort_rewind(c.sort);
+	for (bool more = spec->keys == BIFANG_KEYS_NEW; more;)
+		more = check_some_keys(&c);
+	bifang_key_sort_end(c.sort);
 	UnregisterSnapshot(reading.snap);
 }

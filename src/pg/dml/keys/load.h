@@ -5,20 +5,25 @@
  *
  *   1. They are read back, sorted, and stored as a run. Neighbours must differ.
  *   2. The run is announced. From now on every writer searches it, and waits for this transaction.
- *   3. Each key is searched under its lock, which finds the writers that came before.
+ *   3. Once the searches that were under way have ended, a walk over the sorted keys finds the
+ *      writers that came before.
+ *
+ * An UPDATE that keeps each key needs no third step, because other writers wait for its old rows.
  */
 #ifndef BIFANG_PG_DML_KEYS_LOAD_H
 #define BIFANG_PG_DML_KEYS_LOAD_H
 
 #include "postgres.h"
 
-#include "pg/catalog/key/key.h"
+#include "pg/catalog/key/runs.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/table/write/modify.h"
 
 /* Checks and indexes the load's keys, and may wait for other writers. Raises for a key that exists
  * or is NULL. */
 extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);
+/* The second step, and the wait of the third. */
+extern void bifang_keys_announce(BifangRunWriter *run, int64 table_id, int64 ledger_id);
 /* Raises for the row: for a NULL in its key, or else as a duplicate. */
 extern void bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key,
 									  const BfIceTable *t, const BifangLedger *ledger, int64 entry);

@@ -100,13 +100,12 @@ bifang_keys_visit_load(const BifangKeyIndex *x, const BifangLedger *l, BifangKey
 }
 
 void
-bifang_keys_visit_log(const BifangKeyIndex *x, int64 except, BifangKeyVisit visit, void *arg)
+bifang_keys_visit_log(const BifangKeyIndex *x, BifangKeyVisit visit, void *arg)
 {
 	List *ledgers = bifang_catalog_ledgers(x->key.table_id, x->snap);
 	List *touched = bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false));
 	ListCell *lc;
 
 	foreach (lc, ledgers)
-		if (((const BifangLedger *) lfirst(lc))->id != except)
-			visit_ledger(x, lfirst(lc), touched, visit, arg);
+		visit_ledger(x, lfirst(lc), touched, visit, arg);
 }

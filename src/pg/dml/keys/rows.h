@@ -16,8 +16,7 @@ typedef void (*BifangKeyVisit)(void *arg, const BfPkKey *key, int64 ledger_id, i
 extern void
 bifang_keys_visit_file(const BifangKeyIndex *x, int32 file, BifangKeyVisit visit, void *arg);
 /* Visits the entries of all ledgers that are neither in Parquet, nor lost, nor truncated. */
-extern void
-bifang_keys_visit_log(const BifangKeyIndex *x, int64 except, BifangKeyVisit visit, void *arg);
+extern void bifang_keys_visit_log(const BifangKeyIndex *x, BifangKeyVisit visit, void *arg);
 /* Visits all rows of a new load. */
 extern void bifang_keys_visit_load(const BifangKeyIndex *x, const BifangLedger *l,
 								   BifangKeyVisit visit, void *arg);

@@ -10,9 +10,12 @@
 
 typedef struct BifangKeySort BifangKeySort;
 
-extern BifangKeySort *bifang_key_sort_begin(void);
+/* The sort gets one of so many equal shares of the memory. Equal keys keep their order. */
+extern BifangKeySort *bifang_key_sort_begin(int shares);
 extern void bifang_key_sort_put(BifangKeySort *s, const BfPkItem *item);
-/* Returns the next item, after the last put. False: there are no more. */
+/* Goes to the first item, after the last put. */
+extern void bifang_key_sort_rewind(BifangKeySort *s);
+/* Returns the next item. False: there are no more. */
 extern bool bifang_key_sort_next(BifangKeySort *s, BfPkItem *out);
 extern void bifang_key_sort_end(BifangKeySort *s);
 

@@ -544,6 +544,8 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 	u = palloc0(sizeof *u);
 	u->guard = (BifangKeyGuard){admit, note_written, place_again, end_statement,
 								action == BF_CONFLICT_ERROR};
+	for (int32 i = 0; i < key.is.n; i++)
+		u->guard.columns = lappend_int(u->guard.columns, to->cols[key.fields[i]].attnum);
 	u->modify = m;
 	u->to = to;
 	u->estate = estate;

@@ -127,7 +127,7 @@ bifang_keys_missing_entries(BifangKeyIndex *x)
 		x, AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES)};
 
 	bifang_key_index_begin(x, false);
-	bifang_keys_visit_log(x, 0, count_if_missing, &c);
+	bifang_keys_visit_log(x, count_if_missing, &c);
 	bifang_key_index_end(x);
 	MemoryContextDelete(c.row_cxt);
 	return c.missing;

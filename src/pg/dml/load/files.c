@@ -3,6 +3,8 @@
  */
 #include "pg/dml/load/files.h"
 
+#include "utils/memutils.h"
+
 #include "pg/dml/files/files.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -15,7 +17,9 @@ struct BifangLoadFiles
 	BfFileLayout layout;
 	BifangFileWriter *writer;
 	BifangSort *waiting;	/* the rows by partition; NULL if the table has no partitions */
-	BifangInputRow *places; /* for each row of a batch, the number of its partition */
+	BifangInputRow *places; /* for each row of a batch, its own number and that of its partition */
+	int64 n_rows;
+	BfBuffer *order; /* int32; NULL: nobody asks, or the rows keep their order */
 
 	const BfIceSpec *spec;
 	BfPartitions *partitions; /* NULL if the table has none */
@@ -36,7 +40,7 @@ has_unknown(const BfField *fields, int32 n)
 }
 
 BifangLoadFiles *
-bifang_load_files_new(const BifangTable *t)
+bifang_load_files_new(const BifangTable *t, bool wants_order)
 {
 	const BfIceMetadata *m = t->ice->metadata;
 	BifangLoadFiles *f = palloc0(sizeof *f);
@@ -60,8 +64,11 @@ bifang_load_files_new(const BifangTable *t)
 			f->layout.sort_bytes /= 2;
 		f->waiting = bifang_sort_begin_grouped(f->arena, &f->layout);
 	}
-	f->writer = bifang_file_writer_new(&(BifangFileWriterSpec){
-		t->ice, &f->layout, place, bf_target_file_bytes(m), .of_statement = true});
+	if (wants_order && (f->waiting != NULL || f->layout.order.n_fields > 0))
+		BIFANG_CHECK(bf_buffer_new(f->arena, MaxAllocSize, &f->order, &err), &err);
+	f->writer = bifang_file_writer_new(
+		&(BifangFileWriterSpec){t->ice, &f->layout, place, bf_target_file_bytes(m),
+								.order = f->order, .of_statement = true});
 	return f;
 }
 
@@ -76,6 +83,8 @@ bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch)
 		 row = bf_batch_next(batch, row + 1))
 		BIFANG_CHECK(bf_partitions_number(f->partitions, batch, row, &f->places[row].input, &err),
 					 &err);
+	for (int32 row = -1; f->order != NULL && (row = bf_batch_next(batch, row + 1)) >= 0;)
+		f->places[row].row = f->n_rows++;
 	if (f->waiting != NULL)
 		bifang_sort_put(f->waiting, batch, f->places);
 	else
@@ -101,14 +110,14 @@ end_partition(BifangLoadFiles *f, const BfValue *partition)
 }
 
 const BfIceNewFile *
-bifang_load_files_end(BifangLoadFiles *f, int32 *n)
+bifang_load_files_end(BifangLoadFiles *f, int32 *n, const int32 **order)
 {
 	for (int32 i = 0; f->partitions != NULL && i < bf_partitions_count(f->partitions); i++)
 	{
 		const BfBatch *batch;
 
 		while ((batch = bifang_sort_next(f->waiting, i)) != NULL)
-			bifang_file_writer_put(f->writer, batch, f->places);
+			bifang_file_writer_put(f->writer, batch, bifang_sort_places(f->waiting));
 		end_partition(f, bf_partitions_values(f->partitions, i));
 	}
 	if (f->spec->n_fields == 0)
@@ -116,6 +125,7 @@ bifang_load_files_end(BifangLoadFiles *f, int32 *n)
 	if (f->waiting != NULL)
 		bifang_sort_end(f->waiting);
 	f->waiting = NULL;
+	*order = f->order != NULL ? (const int32 *) f->order->data : NULL;
 	*n = f->n_files;
 	return f->files;
 }

@@ -17,10 +17,11 @@ typedef struct BifangLoadFiles BifangLoadFiles;
 
 /* All calls must be made in one memory context. The table is borrowed. Returns NULL if data files
  * have other columns than the table. */
-extern BifangLoadFiles *bifang_load_files_new(const BifangTable *t);
+extern BifangLoadFiles *bifang_load_files_new(const BifangTable *t, bool wants_order);
 extern void bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch);
-/* Completes the files after the last row, and returns them, all durable. */
-extern const BfIceNewFile *bifang_load_files_end(BifangLoadFiles *f, int32 *n);
+/* Completes the files after the last row, and returns them, all durable. *order is as that of a
+ * BifangLoad. */
+extern const BfIceNewFile *bifang_load_files_end(BifangLoadFiles *f, int32 *n, const int32 **order);
 /* The files that are complete are removed if the current subtransaction aborts. */
 extern void bifang_load_files_watch(BifangLoadFiles *f);
 /* Stops the threads, and must be called before the memory context is freed. Raises nothing. */

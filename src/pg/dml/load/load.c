@@ -162,6 +162,7 @@ put(BifangLoad *load, const BfBatch *batch)
 
 	Assert(l->files == NULL);
 	bifang_load_files_put(l->writing, batch);
+	load->n_rows += bf_batch_n(batch);
 	leave(l, caller);
 }
 
@@ -191,8 +192,20 @@ record(Load *l)
 				 &err);
 	bifang_arena_free(a);
 	bifang_backup_wait(ledger->offload_path);
-	if (l->spec.keyed)
+	l->load.ledger_id = ledger->id;
+	if (l->spec.keys != BIFANG_KEYS_NONE)
 		bifang_keys_load(&l->spec, ledger);
+}
+
+static void
+complete(BifangLoad *load)
+{
+	Load *l = (Load *) load;
+	MemoryContext caller = enter(l);
+
+	if (l->files == NULL)
+		l->files = bifang_load_files_end(l->writing, &l->n_files, &load->order);
+	leave(l, caller);
 }
 
 /* Checking the keys reads the table's ledgers, which comes here again. */
@@ -200,11 +213,9 @@ static void
 seal(BifangLoad *load)
 {
 	Load *l = (Load *) load;
-	MemoryContext caller = enter(l);
+	MemoryContext caller = CurrentMemoryContext;
 
-	if (l->files == NULL)
-		l->files = bifang_load_files_end(l->writing, &l->n_files);
-	leave(l, caller);
+	complete(load);
 	if (l->recorded_in != InvalidSubTransactionId || l->n_files == 0)
 		return;
 	l->recorded_in = GetCurrentSubTransactionId();
@@ -226,6 +237,20 @@ free_load(BifangLoad *load)
 	MemoryContextDelete(l->cxt);
 }
 
+/* A file that cannot be removed stays as garbage. */
+static void
+discard(BifangLoad *load)
+{
+	const Load *l = (const Load *) load;
+
+	for (int32 i = 0; l->recorded_in == InvalidSubTransactionId && i < l->n_files; i++)
+		if (!bf_is_uri(l->files[i].path) &&
+			bifang_remove(l->files[i].path, BIFANG_REMOVE_FILE, NULL, NULL, &(BifangRemoved){0},
+						  &(BfError){0}) != BF_OK)
+			break;
+	free_load(load);
+}
+
 BifangLoad *
 bifang_load_new(const BifangLoadSpec *spec)
 {
@@ -241,8 +266,8 @@ bifang_load_new(const BifangLoadSpec *spec)
 	l = palloc(sizeof *l);
 	*l = (Load){.cxt = cxt, .spec = *spec, .table = *t, .subid = GetCurrentSubTransactionId()};
 	l->table.ice = bifang_lake_table(cxt, t->ice->location.store, t->ice->metadata_path);
-	l->writing = bifang_load_files_new(&l->table);
-	l->load = (BifangLoad){put, seal, free_load};
+	l->writing = bifang_load_files_new(&l->table, spec->wants_order);
+	l->load = (BifangLoad){put, complete, seal, discard};
 	MemoryContextSwitchTo(caller);
 	if (l->writing == NULL)
 	{

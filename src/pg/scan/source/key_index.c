@@ -43,8 +43,8 @@ file_at(const BifangKeyIndex *x, int32 i)
 	return &x->lake->plan->files[i];
 }
 
-static BifangSource
-source_at(const BifangKeyIndex *x, int32 i)
+BifangSource
+bifang_key_index_source(const BifangKeyIndex *x, int32 i)
 {
 	return bifang_source_of_file(x->lake->table, file_at(x, i)->path);
 }
@@ -110,18 +110,20 @@ list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
 	{
 		const BifangTouched *changed;
 
-		if (file_at(x, i)->logical || *bf_map_find_number(open, source_at(x, i).key) < 0)
+		if (file_at(x, i)->logical ||
+			*bf_map_find_number(open, bifang_key_index_source(x, i).key) < 0)
 			continue;
 		if (!asked)
 			touched = bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false));
 		asked = true;
-		changed = bifang_touched_find(touched, source_at(x, i));
+		changed = bifang_touched_find(touched, bifang_key_index_source(x, i));
 		if (changed != NULL && changed->truncated != NULL &&
 			!bifang_change_drops_file(changed->truncated))
 			continue;
 		cover->unindexed[cover->n_unindexed++] = i;
-		BIFANG_CHECK(bf_map_put_number(&c->unindexed, source_at(x, i).key, i, &ignored, &err),
-					 &err);
+		BIFANG_CHECK(
+			bf_map_put_number(&c->unindexed, bifang_key_index_source(x, i).key, i, &ignored, &err),
+			&err);
 		cover->unindexed_rows += bf_ice_rows(file_at(x, i)->record_count, file_at(x, i)->file_size);
 	}
 }
@@ -142,7 +144,8 @@ find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 	bf_map_init(&open, a, 0);
 	for (int32 i = 0; i < x->lake->plan->n_files; i++)
 		if (!file_at(x, i)->logical)
-			BIFANG_CHECK(bf_map_put_number(&open, source_at(x, i).key, i, &at, &err), &err);
+			BIFANG_CHECK(bf_map_put_number(&open, bifang_key_index_source(x, i).key, i, &at, &err),
+						 &err);
 	c->cover.has_log = state->moved != NULL && state->format == x->key.format &&
 					   is_still_moved(a, state->moved, &x->lake->plan->covered_parquet);
 	MemoryContextSwitchTo(GetMemoryChunkContext(c));
@@ -278,18 +281,24 @@ bifang_key_index_end(BifangKeyIndex *x)
 	x->entries = NULL;
 }
 
-static BifangRowFate
-fate_of(const BifangKeyIndex *x, BifangKeyPlace *p)
+bool
+bifang_key_index_has_lost(const BifangKeyIndex *x, const BifangKeyPlace *p)
 {
 	const BfCoverage *moved = &x->lake->plan->covered_parquet;
 	const BifangTouched *followed = bifang_touched_find(x->followed, p->source);
 
+	return (p->file < 0 && bf_rangeset_contains(bf_coverage_of(moved, p->source.key), p->row)) ||
+		   is_deleted_in_lake(x, p) ||
+		   (followed != NULL &&
+			(followed->truncated != NULL || bf_rows_has(followed->followed, (uint64) p->row)));
+}
+
+static BifangRowFate
+fate_of(const BifangKeyIndex *x, BifangKeyPlace *p)
+{
 	if (p->source.key == BIFANG_KEY_UNPLACED || TransactionIdIsValid(p->running))
 		return BIFANG_ROW_THERE;
-	if ((p->file < 0 && bf_rangeset_contains(bf_coverage_of(moved, p->source.key), p->row)) ||
-		is_deleted_in_lake(x, p) ||
-		(followed != NULL &&
-		 (followed->truncated != NULL || bf_rows_has(followed->followed, (uint64) p->row))))
+	if (bifang_key_index_has_lost(x, p))
 		return BIFANG_ROW_GONE;
 	return bifang_deleted_fate(x->deleted, x->key.table_id, p->source.key, p->row, x->snap,
 							   x->writes ? &p->running : NULL);
@@ -322,9 +331,10 @@ add_of_run(const BifangKeyIndex *x, List *places, const BifangIndexedRun *run, c
 
 		order = bf_pk_compare(&r.item.key, key);
 		if (order == 0 && file >= 0)
-			places = add_place(
-				x, places,
-				(BifangKeyPlace){.source = source_at(x, file), .row = r.item.row, .file = file});
+			places = add_place(x, places,
+							   (BifangKeyPlace){.source = bifang_key_index_source(x, file),
+												.row = r.item.row,
+												.file = file});
 	}
 	bifang_run_end(&r);
 	return places;
@@ -351,8 +361,8 @@ has_run(const BifangKeyIndex *x, int64 id)
 }
 
 /* The counter spares a writer from looking for each of its keys. */
-static void
-find_late_runs(BifangKeyIndex *x)
+const List *
+bifang_key_index_late_runs(BifangKeyIndex *x)
 {
 	pg_atomic_uint32 *loads = bifang_shared(BIFANG_SHARED_LOADS);
 	int64 count = loads != NULL ? (int64) pg_atomic_read_u32(loads) : -1;
@@ -362,14 +372,14 @@ find_late_runs(BifangKeyIndex *x)
 	ListCell *lc;
 
 	if (count >= 0 && count == x->loads_seen)
-		return;
+		return x->late_runs;
 	x->loads_seen = count;
 	x->late_runs = NIL;
 	InitDirtySnapshot(dirty);
 	foreach (lc, bifang_key_runs(x->key.table_id, &dirty, false))
 		any |= !has_run(x, ((const BifangKeyRun *) lfirst(lc))->id);
 	if (!any)
-		return;
+		return NIL;
 	caller = MemoryContextSwitchTo(count >= 0 ? GetMemoryChunkContext(x) : CurrentMemoryContext);
 	foreach (lc, bifang_key_runs(x->key.table_id, &dirty, true))
 	{
@@ -379,6 +389,7 @@ find_late_runs(BifangKeyIndex *x)
 			x->late_runs = lappend(x->late_runs, run);
 	}
 	MemoryContextSwitchTo(caller);
+	return x->late_runs;
 }
 
 /* Has bifang.repair() given the entry up? */
@@ -395,7 +406,7 @@ is_lost(int64 ledger_id, int64 entry)
 	return bf_rangeset_contains(&lost, entry);
 }
 
-/* A load has each key once. */
+/* All items of a load with one key name the same row. */
 static List *
 add_of_load(const BifangKeyIndex *x, List *places, const BifangKeyRun *run, Snapshot snap,
 			const BfPkKey *key)
@@ -425,7 +436,7 @@ add_of_loads(BifangKeyIndex *x, List *places, const BfPkKey *key)
 			places = add_of_load(x, places, &r->run, x->snap, key);
 	if (!x->writes)
 		return places;
-	find_late_runs(x);
+	(void) bifang_key_index_late_runs(x);
 	InitDirtySnapshot(dirty);
 	foreach (lc, x->late_runs)
 		places = add_of_load(x, places, lfirst(lc), &dirty, key);

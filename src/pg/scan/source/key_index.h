@@ -87,6 +87,25 @@ extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id,
 /* Does a run have the data file? */
 extern bool bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f);
 
+/* ---- many keys (key_walk.c) ---- */
+
+typedef struct BifangKeyWalk BifangKeyWalk;
+
+/* The index must have begun. The walk finds the rows that its snapshot shows. With `is_late` it
+ * finds the places that others have added since, or are adding, whatever has become of them. */
+extern BifangKeyWalk *bifang_key_walk_begin(BifangKeyIndex *x, bool is_late);
+/* Can a greater key than the last one be found? */
+extern bool bifang_key_walk_has_more(const BifangKeyWalk *w);
+/* Each key must be greater than the last. The BifangKeyPlace * are valid until the next call. */
+extern List *bifang_key_walk_find(BifangKeyWalk *w, const BfPkKey *key);
+extern void bifang_key_walk_end(BifangKeyWalk *w);
+
+extern BifangSource bifang_key_index_source(const BifangKeyIndex *x, int32 file);
+/* Has the row moved to another place, or has the lake deleted it? */
+extern bool bifang_key_index_has_lost(const BifangKeyIndex *x, const BifangKeyPlace *p);
+/* The runs of loads that the snapshot lacks, as BifangKeyRun *. */
+extern const List *bifang_key_index_late_runs(BifangKeyIndex *x);
+
 /* Tells writers that a load has inserted its run. */
 extern void bifang_key_index_announce_load(void);
 

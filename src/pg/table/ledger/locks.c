@@ -27,6 +27,8 @@
 #define LOCK_ALL_ROWS 0xBF20
 #define LOCK_STATEMENT 0xBF13
 #define LOCK_KEY 0xBF14
+#define LOCK_ALL_KEYS 0xBF21
+#define LOCK_KEY_SETS 0xBF22
 #define LOCK_KEY_INDEX 0xBF15
 #define LOCK_STAGING 0xBF16
 
@@ -377,17 +379,41 @@ bifang_unlatch_all_rows(int64 table_id)
 void
 bifang_latch_key(int64 table_id, uint32 hash)
 {
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_KEYS);
 	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
 
+	(void) LockAcquire(&all, RowExclusiveLock, false, false);
 	(void) LockAcquire(&tag, ExclusiveLock, false, false);
 }
 
 void
 bifang_unlatch_key(int64 table_id, uint32 hash)
 {
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_KEYS);
 	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
 
 	LockRelease(&tag, ExclusiveLock, false);
+	LockRelease(&all, RowExclusiveLock, false);
+}
+
+void
+bifang_await_key_latches(int64 table_id)
+{
+	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_KEYS);
+
+	(void) LockAcquire(&all, ShareLock, false, false);
+	LockRelease(&all, ShareLock, false);
+}
+
+void
+bifang_latch_key_set(int64 table_id, bool take)
+{
+	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_SETS);
+
+	if (take)
+		(void) LockAcquire(&tag, ExclusiveLock, false, false);
+	else
+		LockRelease(&tag, ExclusiveLock, false);
 }
 
 bool

@@ -96,6 +96,10 @@ extern void bifang_unlatch_all_rows(int64 table_id);
 /* From searching a primary key until its entry is made (0xBF14). */
 extern void bifang_latch_key(int64 table_id, uint32 hash);
 extern void bifang_unlatch_key(int64 table_id, uint32 hash);
+/* Waits until the searches that are under way have made their entries (0xBF21). */
+extern void bifang_await_key_latches(int64 table_id);
+/* While a large upsert claims its keys, so that two of them do not both give way (0xBF22). */
+extern void bifang_latch_key_set(int64 table_id, bool take);
 /* For a transaction that builds the index of a primary key, or merges its runs (0xBF15). */
 extern bool bifang_lock_key_index(int64 table_id, bool wait);
 extern void bifang_unlock_key_index(int64 table_id);

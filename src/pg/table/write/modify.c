@@ -20,6 +20,7 @@
 #include "executor/executor.h"
 #include "lib/ilist.h"
 #include "miscadmin.h"
+#include "utils/datum.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
@@ -31,6 +32,10 @@
 
 /* A look-up by primary key reads the whole log batch of its row. */
 #define KEYED_BATCH_ROWS 128
+/* What a row costs whose order in a load is kept. That order also becomes one value of the catalog.
+ */
+#define ORDERED_ROW_BYTES 16
+#define ORDERED_ROWS_MAX (16 << 20)
 
 /* A statement that writes a table. */
 struct BifangModify
@@ -62,6 +67,7 @@ struct BifangModify
 	BifangLoad *load; /* NULL: rows go to the log */
 	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
 	EState *estate;
+	List *key_columns;
 	bool guard_rests; /* a load has ended the guard, and the log needs another one */
 
 	/* For EXPLAIN. */
@@ -177,6 +183,7 @@ bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangK
 	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
 
 	m->guard = m->rules->new_guard(m, estate, rri, use);
+	m->key_columns = m->guard != NULL ? m->guard->columns : NIL;
 	MemoryContextSwitchTo(old);
 	return m->guard;
 }
@@ -288,7 +295,9 @@ void
 bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
 						 double expected_rows)
 {
-	m->load_spec = (BifangLoadSpec){.to = m->to, .rri = rri, .cid = m->cid};
+	m->load_spec = (BifangLoadSpec){m->to, rri, m->cid, .wants_order = m->changer != NULL};
+	if (m->guard != NULL)
+		m->load_spec.keys = m->changer != NULL ? BIFANG_KEYS_KEPT : BIFANG_KEYS_NEW;
 	m->plan_node = node;
 	m->expected_rows = expected_rows;
 }
@@ -308,6 +317,33 @@ writes_alone(const BifangModify *m)
 	return true;
 }
 
+static BifangLoad *
+new_load(const BifangModify *m, const BifangLoadSpec *spec)
+{
+	return bifang_enable_direct_load && writes_alone(m) ? m->rules->new_load(spec) : NULL;
+}
+
+BifangLoad *
+bifang_modify_new_load(BifangModify *m, ResultRelInfo *rri)
+{
+	if (!bifang_writer_exists(m->to->target.table_id))
+		m->rules->before_rows(m->relid, &m->to->table);
+	return new_load(m, &(BifangLoadSpec){m->to, rri, m->cid, .wants_order = true});
+}
+
+void
+bifang_modify_count_load(BifangModify *m, const BifangLoad *load)
+{
+	m->n_rows += load->n_rows;
+	m->n_loaded += load->n_rows;
+}
+
+int32
+bifang_modify_ordered_rows_max(void)
+{
+	return (int32) Min((int64) maintenance_work_mem * 1024 / ORDERED_ROW_BYTES, ORDERED_ROWS_MAX);
+}
+
 /* The buffer is full. Its rows go along, unless their keys have entries already. A guard keeps rows
  * from moving, which a long load must not. */
 static void
@@ -319,10 +355,8 @@ consider_load(BifangModify *m, int32 rows)
 	m->n_logged += rows;
 	if (Max((double) m->n_logged, m->expected_rows) < bifang_direct_load_rows)
 		return;
-	m->load_spec.keyed = m->guard != NULL;
-	if (bifang_enable_direct_load && (m->guard == NULL || m->guard->only_refuses) &&
-		writes_alone(m))
-		load = m->rules->new_load(&m->load_spec);
+	if (m->guard == NULL || m->guard->only_refuses)
+		load = new_load(m, &m->load_spec);
 	m->n_logged = 0;
 	m->expected_rows = 0;
 	if (load == NULL)
@@ -332,7 +366,7 @@ consider_load(BifangModify *m, int32 rows)
 	bifang_writer_record(m->writer);
 	if (m->guard != NULL)
 		m->guard->ended(m->guard);
-	m->guard_rests = m->guard != NULL;
+	m->guard_rests |= m->guard != NULL;
 	m->guard = NULL;
 	caller = MemoryContextSwitchTo(m->estate->es_query_cxt);
 	m->loads = lappend(m->loads, m->load = load);
@@ -372,7 +406,13 @@ end_loads(BifangModify *m)
 {
 	seal_loads(m);
 	for (; m->loads != NIL; m->loads = list_delete_first(m->loads))
-		((BifangLoad *) linitial(m->loads))->free(linitial(m->loads));
+	{
+		BifangLoad *l = linitial(m->loads);
+
+		if (m->changer != NULL && l->n_rows > 0)
+			m->changer->written(m->changer, l->ledger_id, 0, l->order, (int32) l->n_rows);
+		l->free(l);
+	}
 }
 
 /* Only a few loads can be open, so a partition whose rows seem to have ended makes way. */
@@ -401,6 +441,10 @@ write_full_buffer(BifangModify *m, int32 rows)
 	if (m->load == NULL && m->load_spec.to != NULL)
 		consider_load(m, rows);
 	write_out(m);
+	if (m->load == NULL || m->changer == NULL || m->load->n_rows < bifang_modify_ordered_rows_max())
+		return;
+	end_loads(m);
+	consider_load(m, bifang_direct_load_rows);
 }
 
 /* Rows ---------------------------------------------------------------------------------------- */
@@ -500,6 +544,8 @@ static bool
 add_row(BifangModify *m, TupleTableSlot *slot)
 {
 	find_writer(m);
+	if (m->load == NULL && m->loads != NIL)
+		end_loads(m);
 	if (m->guard_rests && m->load == NULL)
 	{
 		m->guard_rests = false;
@@ -543,12 +589,36 @@ bifang_modify_added(BifangModify *m, int32 n, bool borrows)
 		write_full_buffer(m, m->buffer->batch->n_rows);
 }
 
+static bool
+keeps_key(const BifangModify *m, const TupleTableSlot *slot, TupleTableSlot *old)
+{
+	ListCell *lc;
+
+	slot_getallattrs(old);
+	foreach (lc, m->key_columns)
+	{
+		const int i = lfirst_int(lc) - 1;
+		const FormData_pg_attribute *a = TupleDescAttr(slot->tts_tupleDescriptor, i);
+
+		if (slot->tts_isnull[i] || old->tts_isnull[i] ||
+			!datum_image_eq(slot->tts_values[i], old->tts_values[i], a->attbyval, a->attlen))
+			return false;
+	}
+	return true;
+}
+
+/* Once a key changes, each row is checked by itself, as a unique B-tree does. */
 void
-bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot)
+bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot, TupleTableSlot *old)
 {
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
 	clear_meta(m, slot);
+	if (m->load_spec.to != NULL && !keeps_key(m, slot, old))
+	{
+		end_loads(m);
+		m->load_spec.to = NULL;
+	}
 	(void) add_row(m, slot);
 }
 

@@ -42,6 +42,7 @@ struct BifangKeyGuard
 	void (*place_again)(BifangKeyGuard *g);
 	void (*ended)(BifangKeyGuard *g);
 	bool only_refuses; /* it neither skips nor replaces rows, so a load can check keys afterwards */
+	List *columns;	   /* the attribute numbers of the key */
 };
 
 typedef enum BifangKeyUse
@@ -58,18 +59,34 @@ typedef struct BifangLoad BifangLoad;
 struct BifangLoad
 {
 	void (*put)(BifangLoad *l, const BfBatch *batch);
-	/* Makes its rows visible to commands after the statement's; it takes no more. Repeats what was
+	/* Completes its files; it takes no more rows. */
+	void (*complete)(BifangLoad *l);
+	/* Completes it, and makes its rows visible to commands after the statement's. Repeats what was
 	 * done in a subtransaction that has been rolled back. */
 	void (*seal)(BifangLoad *l);
+	/* Removes the files too, unless the load is sealed. */
 	void (*free)(BifangLoad *l);
+	int64 n_rows;
+	int64 ledger_id; /* once it is sealed */
+	/* Of a complete load that was asked for it: entry i is the order[i]-th row. NULL: the i-th. */
+	const int32 *order;
 };
+
+/* What a load does about the table's primary key. */
+typedef enum BifangLoadKeys
+{
+	BIFANG_KEYS_NONE, /* there is none, or the load's user indexes it */
+	BIFANG_KEYS_NEW,  /* it indexes its keys, and refuses those that exist */
+	BIFANG_KEYS_KEPT  /* it indexes them; each is that of a row which the statement has deleted */
+} BifangLoadKeys;
 
 typedef struct BifangLoadSpec
 {
 	const BifangBinding *to;
 	ResultRelInfo *rri;
 	CommandId cid;
-	bool keyed;
+	BifangLoadKeys keys;
+	bool wants_order; /* then it must have fewer than 2^31 rows */
 } BifangLoadSpec;
 
 /* The work of higher folders that a write needs. Whoever begins the write hands it down; see
@@ -106,6 +123,12 @@ bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangK
  * may be NULL. */
 extern void bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
 									 double expected_rows);
+/* A load whose rows and keys the caller takes care of. NULL: the rows must go through the log. */
+extern BifangLoad *bifang_modify_new_load(BifangModify *m, ResultRelInfo *rri);
+/* Counts the rows of such a load, which is sealed. */
+extern void bifang_modify_count_load(BifangModify *m, const BifangLoad *load);
+/* How many rows a load may have whose order is kept in memory. */
+extern int32 bifang_modify_ordered_rows_max(void);
 /* That node, once the statement has filled a buffer and can take batches; else NULL. */
 extern ModifyTableState *bifang_modify_takes_batches(const BifangModify *m);
 /* The buffer, for a caller that adds checked rows to its vectors. NULL: each row needs the guard.
@@ -118,7 +141,7 @@ extern void bifang_modify_added(BifangModify *m, int32 n, bool borrows);
 extern TupleTableSlot *
 bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot);
 /* The new version of a row. What told where the old one was becomes NULL. */
-extern void bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot);
+extern void bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot, TupleTableSlot *old);
 /* A statement's end, also of one that inserted nothing. */
 extern void bifang_modify_end(BifangModify *m);
 /* The counters of EXPLAIN ANALYZE. */
