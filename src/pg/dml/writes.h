@@ -23,6 +23,13 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 /* load/load.c */
 extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
 
+/* ---- keys/upsert_load.c ---- */
+
+/* For an INSERT with a plan whose guard skips or replaces rows. `planned` is the result of
+ * bifang_batch_plan, or NIL. */
+extern void
+bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const List *planned);
+
 /* ---- load/chunks.c ---- */
 
 /* After a row of a large INSERT: takes as many of the next rows as it can from the engine. */

@@ -48,7 +48,11 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 	bifang_options_get(rte->relid, &o);
 	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
 		bifang_table_check_managed(&o, bifang_modify_verb(plan->operation));
-	return plan->operation == CMD_INSERT ? NIL : bifang_batch_plan(root);
+	if (plan->operation == CMD_INSERT &&
+		((plan->onConflictAction == ONCONFLICT_NONE && o.on_conflict == BF_CONFLICT_ERROR) ||
+		 (IsA(outerPlan(plan), Result) && outerPlan(outerPlan(plan)) == NULL)))
+		return NIL;
+	return bifang_batch_plan(root);
 }
 
 /* ---- the beginning ---- */
@@ -75,6 +79,8 @@ key_use_of(const ModifyTable *plan)
 		return BIFANG_KEY_UPDATE;
 	if (plan == NULL || plan->onConflictAction == ONCONFLICT_NONE)
 		return BIFANG_KEY_INSERT;
+	if (plan->onConflictAction == ONCONFLICT_UPDATE)
+		return BIFANG_KEY_DO_UPDATE;
 	/* See pg/ddl/utility/conflict.c. */
 	return plan->exclRelTlist != NIL ? BIFANG_KEY_APPLY : BIFANG_KEY_DO_NOTHING;
 }
@@ -105,7 +111,7 @@ begin_sink(EState *estate, ResultRelInfo *rri)
 	BifangSink *sink = bifang_binding_is_own(rel)
 						   ? bifang_restore_sink(rel, estate->es_plannedstmt == NULL)
 						   : sink_of_format(estate, rri);
-	BifangModify *m = sink != NULL ? bifang_modify_of_sink(sink) : NULL;
+	BifangModify *m = sink != NULL ? bifang_modify_of_sink(estate, sink) : NULL;
 
 	MemoryContextSwitchTo(old);
 	return m;
@@ -122,16 +128,15 @@ allow_load(BifangModify *m, ModifyTableState *mtstate, ResultRelInfo *rri)
 		plan != NULL && rri->ri_RootResultRelInfo == NULL ? outerPlan(plan)->plan_rows : 0);
 }
 
-/* COPY comes here too, and so do rows that an INSERT or UPDATE of a partitioned parent routes. */
-void
-bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
+static void
+begin_insert(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
 {
 	const ModifyTable *plan = (const ModifyTable *) mtstate->ps.plan;
 	const BifangKeyUse use = key_use_of(plan);
 	EState *estate = mtstate->ps.state;
 	BifangModify *m = begin_sink(estate, rri);
 	const bool to_lake = m == NULL;
-	const BifangKeyGuard *guard = NULL;
+	BifangKeyGuard *guard = NULL;
 
 	if (to_lake)
 		m = bifang_modify_begin(estate, rri->ri_RelationDesc, statement_rules(), NULL);
@@ -139,14 +144,23 @@ bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 		check_returning(plan, rri->ri_RelationDesc);
 	if (to_lake)
 		guard = bifang_modify_guard(m, estate, rri, use);
-	if ((use == BIFANG_KEY_DO_NOTHING || use == BIFANG_KEY_APPLY) && guard == NULL)
+	if (use != BIFANG_KEY_INSERT && use != BIFANG_KEY_UPDATE && guard == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),
 						errdetail("It has no primary key.")));
 	if (to_lake && use == BIFANG_KEY_INSERT)
 		allow_load(m, mtstate, rri);
+	if (plan != NULL && guard != NULL && !guard->only_refuses)
+		bifang_keys_begin_upsert(guard, mtstate, planned);
 	bifang_modify_attach(m, rri);
+}
+
+/* COPY comes here, and so do rows that an INSERT or UPDATE of a partitioned parent routes. */
+void
+bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
+{
+	begin_insert(mtstate, rri, NIL);
 }
 
 void
@@ -158,7 +172,7 @@ bifangBeginForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fd
 	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0 || mtstate->ps.state->es_epq_active != NULL)
 		return;
 	if (mtstate->operation == CMD_INSERT)
-		bifangBeginForeignInsert(mtstate, rri);
+		begin_insert(mtstate, rri, fdw_private);
 	else
 		bifang_change_begin(mtstate, rri, statement_rules(), fdw_private);
 }

@@ -82,6 +82,18 @@ typedef bool BifangIndexesDue;
 	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL)
 #endif
 
+/* Fires the triggers BEFORE UPDATE of a foreign table's row. False: the row stays. */
+#if PG_VERSION_NUM >= 180000
+#define bifang_before_update_triggers(estate, epq, rri, old, slot) \
+	ExecBRUpdateTriggers(estate, epq, rri, NULL, old, slot, NULL, NULL, false)
+#elif PG_VERSION_NUM >= 160000
+#define bifang_before_update_triggers(estate, epq, rri, old, slot) \
+	ExecBRUpdateTriggers(estate, epq, rri, NULL, old, slot, NULL, NULL)
+#else
+#define bifang_before_update_triggers(estate, epq, rri, old, slot) \
+	ExecBRUpdateTriggers(estate, epq, rri, NULL, old, slot, NULL)
+#endif
+
 /* The next Datum of a sort, as a copy. */
 #if PG_VERSION_NUM >= 160000
 #define bifang_tuplesort_copy_datum(state, value, isnull) \

@@ -8,6 +8,7 @@
 #include "access/table.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_foreign_table.h"
+#include "catalog/pg_inherits.h"
 #include "foreign/fdwapi.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
@@ -242,6 +243,19 @@ bifang_table_is_ours(Oid relid)
 	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
 		   GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid ==
 			   get_foreign_data_wrapper_oid("bifang_fdw", true);
+}
+
+bool
+bifang_has_our_partition(Oid relid)
+{
+	ListCell *lc;
+
+	foreach (lc, get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE
+					 ? find_inheritance_children(relid, NoLock)
+					 : NIL)
+		if (bifang_table_is_ours(lfirst_oid(lc)) || bifang_has_our_partition(lfirst_oid(lc)))
+			return true;
+	return false;
 }
 
 List *

@@ -91,6 +91,8 @@ extern List *bifang_spelled_names(const char *text);
 
 /* Is the relation a foreign table of this wrapper? */
 extern bool bifang_table_is_ours(Oid relid);
+/* Is it a partitioned table with such a partition, at any level? */
+extern bool bifang_has_our_partition(Oid relid);
 
 /* Raises for a table on a server that is a source of mirrors. */
 extern void bifang_options_refuse_database(const BifangOptions *o);

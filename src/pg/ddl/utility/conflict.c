@@ -1,25 +1,24 @@
 /*
  * pg/ddl/utility/conflict.c: INSERT ... ON CONFLICT (key) for lake tables, and the hint for MERGE.
  *
- * The planner would look for an index of the key. Without its columns, DO NOTHING reaches the
- * wrapper. So does a DO UPDATE that replaces the whole row: it becomes a DO NOTHING that still has
- * the columns of EXCLUDED, by which write/modify.c knows it.
+ * The planner would look for an index of the key. Without the key's columns, the clause reaches the
+ * wrapper. A DO UPDATE that replaces the whole row needs no old row: it becomes a DO NOTHING that
+ * still has the columns of EXCLUDED, by which entry/insert.c knows it.
  */
 #include "pg/ddl/utility/internal.h"
 
 #include "access/sysattr.h"
 #include "access/table.h"
+#include "catalog/pg_inherits.h"
 #include "optimizer/optimizer.h"
+#include "optimizer/planner.h"
 #include "parser/parsetree.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/columns.h"
-#include "pg/server/lists.h"
-
-#define TWO_STATEMENTS \
-	"INSERT ... ON CONFLICT DO NOTHING, and then UPDATE ... FROM, in one transaction"
 
 static bool
 is_column(const Node *node, int varno, int attnum)
@@ -32,10 +31,11 @@ static bool
 names_key(const Query *query, const List *key)
 {
 	List *named = NIL;
+	ListCell *lc;
 
-	bifang_foreach_node (InferenceElem, element, query->onConflict->arbiterElems)
+	foreach (lc, query->onConflict->arbiterElems)
 	{
-		const Node *expr = element->expr;
+		const Node *expr = lfirst_node(InferenceElem, lc)->expr;
 
 		named = lappend_int(named, IsA(expr, Var) ? ((const Var *) expr)->varattno : 0);
 	}
@@ -53,14 +53,14 @@ returns_xmax(const Query *query)
 						 returned);
 }
 
-/* The executor takes every row for inserted, and so fires the wrong triggers. */
+/* Without an old row, the executor takes every row for inserted. */
 static bool
 replaces_row(const Query *query, Relation rel, const List *key)
 {
 	const OnConflictExpr *conflict = query->onConflict;
 	const TriggerDesc *triggers = rel->trigdesc;
 	bool replaces = conflict->onConflictWhere == NULL && query->withCheckOptions == NIL &&
-					!bifang_returns_old((Node *) query->returningList) && !returns_xmax(query) &&
+					!returns_xmax(query) &&
 					(triggers == NULL ||
 					 !(triggers->trig_insert_after_row || triggers->trig_update_before_row ||
 					   triggers->trig_update_after_row || triggers->trig_update_before_statement ||
@@ -81,6 +81,39 @@ replaces_row(const Query *query, Relation rel, const List *key)
 	return replaces;
 }
 
+/* The key of a lake table, by the columns of the table that the statement names. */
+static List *
+key_of(Oid named, Oid relid)
+{
+	Relation rel = table_open(relid, NoLock);
+	List *key = bifang_key_attnums(rel);
+	ListCell *lc;
+
+	foreach (lc, key)
+		lfirst_int(lc) = get_attnum(named, get_attname(relid, (AttrNumber) lfirst_int(lc), false));
+	table_close(rel, NoLock);
+	return key;
+}
+
+/* The lake tables that get the rows; NIL if another kind of table may get some. */
+static List *
+tables_of(Oid relid)
+{
+	List *tables = NIL;
+	ListCell *lc;
+
+	if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE)
+		return bifang_table_is_ours(relid) ? list_make1_oid(relid) : NIL;
+	if (!bifang_has_our_partition(relid))
+		return NIL;
+	foreach (lc, find_all_inheritors(relid, AccessShareLock, NULL))
+		if (bifang_table_is_ours(lfirst_oid(lc)))
+			tables = lappend_oid(tables, lfirst_oid(lc));
+		else if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE)
+			return NIL;
+	return tables;
+}
+
 void
 bifang_utility_translate_conflict(Query *query)
 {
@@ -88,32 +121,35 @@ bifang_utility_translate_conflict(Query *query)
 	const Oid relid = conflict != NULL && conflict->arbiterElems != NIL
 						  ? rt_fetch(query->resultRelation, query->rtable)->relid
 						  : InvalidOid;
-	const List *key;
+	const List *tables = OidIsValid(relid) ? tables_of(relid) : NIL;
 	Relation rel;
+	ListCell *lc;
 
-	bifang_foreach_node (CommonTableExpr, cte, query->hasModifyingCTE ? query->cteList : NIL)
-		bifang_utility_translate_conflict((Query *) cte->ctequery);
-	if (!OidIsValid(relid) || !bifang_table_is_ours(relid))
+	foreach (lc, query->hasModifyingCTE ? query->cteList : NIL)
+		bifang_utility_translate_conflict((Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
+	if (tables == NIL)
 		return;
-	rel = table_open(relid, NoLock);
-	key = bifang_key_attnums(rel);
-	if (!names_key(query, key))
-		ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),
-						errmsg("ON CONFLICT does not name the primary key of \"%s\"",
-							   RelationGetRelationName(rel)),
-						errhint("Name the key's columns. To give the table a key, write ALTER "
-								"TABLE ... ADD PRIMARY KEY (...).")));
-	if (conflict->action == ONCONFLICT_UPDATE && !replaces_row(query, rel, key))
+	foreach (lc, tables)
+		if (!names_key(query, key_of(relid, lfirst_oid(lc))))
+			ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),
+							errmsg("ON CONFLICT does not name the primary key of \"%s\"",
+								   get_rel_name(lfirst_oid(lc))),
+							errhint("Name the key's columns. To give the table a key, write ALTER "
+									"TABLE ... ADD PRIMARY KEY (...).")));
+	if (bifang_returns_old((Node *) query->returningList) && conflict->action == ONCONFLICT_UPDATE)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("ON CONFLICT DO UPDATE can only replace whole rows of \"%s\"",
-							   RelationGetRelationName(rel)),
-						errdetail("It must set each column outside the key to that of EXCLUDED, "
-								  "without WHERE, RETURNING xmax, check options, UPDATE triggers "
-								  "or AFTER INSERT row triggers."),
-						errhint("Write " TWO_STATEMENTS ".")));
+						errmsg("INSERT into foreign table \"%s\" cannot return the old row",
+							   get_rel_name(relid)),
+						errhint("RETURNING xmax = 0 tells inserted rows from updated ones.")));
+	rel = table_open(relid, NoLock);
+	if (conflict->action == ONCONFLICT_UPDATE && linitial_oid(tables) == relid &&
+		replaces_row(query, rel, key_of(relid, relid)))
+	{
+		conflict->action = ONCONFLICT_NOTHING;
+		conflict->onConflictSet = NIL;
+	}
 	table_close(rel, NoLock);
-	conflict->action = ONCONFLICT_NOTHING;
-	conflict->arbiterElems = conflict->onConflictSet = NIL;
+	conflict->arbiterElems = NIL;
 	conflict->arbiterWhere = NULL;
 }
 
@@ -125,7 +161,6 @@ bifang_utility_hint_at_merge(ErrorData *e)
 		strcmp(e->message_id, "cannot execute MERGE on relation \"%s\"") == 0 &&
 		strcmp(e->detail,
 			   dgettext(e->domain, "This operation is not supported for foreign tables.")) == 0)
-		e->hint = MemoryContextStrdup(e->assoc_context,
-									  "For a lake table, write INSERT ... ON CONFLICT (key) DO "
-									  "UPDATE of all columns. Or write " TWO_STATEMENTS ".");
+		e->hint = MemoryContextStrdup(
+			e->assoc_context, "For a lake table, write INSERT ... ON CONFLICT (key) DO UPDATE.");
 }

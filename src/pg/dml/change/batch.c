@@ -34,9 +34,10 @@ struct BifangBatch
 	CustomScanState css;
 	ModifyTableState *node;
 	AttrNumber ctid;
-	List *targets;		/* Target * */
-	const Target *last; /* the table of the row that was read last */
-	int streak;			/* rows since the last conflict or other table */
+	BifangRowSource *source; /* may be NULL */
+	List *targets;			 /* Target * */
+	const Target *last;		 /* the table of the row that was read last */
+	int streak;				 /* rows since the last conflict or other table */
 	bool has_taken;
 
 	MemoryContext rows_cxt; /* NULL before the first batch */
@@ -171,6 +172,8 @@ next_row(CustomScanState *node)
 	const int most = b->streak;
 	TupleTableSlot *slot;
 
+	if (b->source != NULL)
+		return bifang_custom_pass(node, b->source->next(b->source, outerPlanState(node)));
 	if (b->targets == NIL)
 		return bifang_custom_pass(node, ExecProcNode(outerPlanState(node)));
 	b->has_taken = false;
@@ -246,6 +249,16 @@ bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 	b->node = node;
 	b->targets = lappend(b->targets, memcpy(palloc(sizeof target), &target, sizeof target));
 	return b;
+}
+
+bool
+bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source)
+{
+	BifangBatch *b = batch_of(node);
+
+	if (b != NULL)
+		b->source = source;
+	return b != NULL;
 }
 
 bool

@@ -32,6 +32,14 @@ extern PlanState *bifang_batch_input(const ModifyTableState *node);
  * memory. */
 extern BifangBatch *bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 									   const int64 *n_added);
+/* Whoever else reads the input ahead, and decides which rows the executor gets. */
+typedef struct BifangRowSource
+{
+	TupleTableSlot *(*next)(struct BifangRowSource *source, PlanState *input);
+} BifangRowSource;
+
+/* Returns false if the statement has no such node. */
+extern bool bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source);
 /* Is the row that the executor has got last taken already? */
 extern bool bifang_batch_has_taken(const BifangBatch *b);
 

@@ -120,6 +120,19 @@ check_targets(ResultRelInfo *rri, EState *estate)
 	}
 }
 
+void
+bifang_change_check_statement(EState *estate, ResultRelInfo *rri, const BifangTable *t,
+							  bool updates)
+{
+	BifangPoint point;
+
+	if (updates)
+		check_targets(rri, estate);
+	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
+	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
+		refuse_past(rri->ri_RelationDesc);
+}
+
 static const BfIceTable *
 seen_by_scan(const BifangTable *t, const EState *estate)
 {
@@ -174,7 +187,6 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 	Statement *s = palloc(sizeof *s);
 	const BifangTable *t;
 	const BfIceTable *seen;
-	BifangPoint point;
 
 	*s = (Statement){.changer = {mtstate->operation, note_written, end_statement},
 					 .node = mtstate,
@@ -184,13 +196,9 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 					 .ctid = ExecFindJunkAttributeInTlist(columns, "ctid"),
 					 .whole_row = ExecFindJunkAttributeInTlist(columns, "wholerow")};
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
-	if (mtstate->operation == CMD_UPDATE)
-		check_targets(rri, estate);
 	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, rules, &s->changer);
 	t = &bifang_modify_binding(rri->ri_FdwState)->table;
-	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
-	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
-		refuse_past(rri->ri_RelationDesc);
+	bifang_change_check_statement(estate, rri, t, mtstate->operation == CMD_UPDATE);
 	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(&t->options, t->row.id, estate->es_snapshot);
 	seen = seen_by_scan(t, estate);
@@ -361,6 +369,23 @@ bifangExecForeignDelete(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 	return planned != NULL ? slot : NULL;
 }
 
+void
+bifang_change_check_version(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
+{
+	Relation rel = rri->ri_RelationDesc;
+
+	if (rri->ri_WithCheckOptions != NIL)
+		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
+	if (rel->rd_rel->relispartition && !ExecPartitionCheck(rri, slot, estate, false))
+		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+						errmsg("new row for relation \"%s\" violates partition constraint",
+							   RelationGetRelationName(rel)),
+						errhint("PostgreSQL moves no rows out of foreign partitions: use DELETE "
+								"... RETURNING and INSERT.")));
+	if (RelationGetDescr(rel)->constr != NULL)
+		ExecConstraints(rri, slot, estate);
+}
+
 TupleTableSlot *
 bifang_change_update(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 					 TupleTableSlot *plan_slot)
@@ -379,16 +404,7 @@ bifang_change_update(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 		if (constraints != NULL && constraints->has_generated_stored)
 			ExecComputeStoredGenerated(rri, estate, slot, CMD_UPDATE);
 	}
-	if (rri->ri_WithCheckOptions != NIL)
-		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
-	if (rel->rd_rel->relispartition && !ExecPartitionCheck(rri, slot, estate, false))
-		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
-						errmsg("new row for relation \"%s\" violates partition constraint",
-							   RelationGetRelationName(rel)),
-						errhint("PostgreSQL moves no rows out of foreign partitions: use DELETE "
-								"... RETURNING and INSERT.")));
-	if (constraints != NULL)
-		ExecConstraints(rri, slot, estate);
+	bifang_change_check_version(estate, rri, slot);
 	s->n_added++;
 	bifang_modify_add_version(rri->ri_FdwState, slot, rri->ri_oldTupleSlot);
 	return slot;

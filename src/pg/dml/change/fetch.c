@@ -92,32 +92,49 @@ bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, i
 	store_row(f->scan, rel, slot);
 }
 
-bool
-bifang_fetch_seen(Relation rel, Snapshot snap, ItemPointer ctid, TupleTableSlot *slot)
+int64
+bifang_fetch_rows(Relation rel, Snapshot snap, int64 source, const BfRange *rows, int32 n,
+				  TupleTableSlot *slot, BifangFetched found, void *arg)
 {
-	BifangSource source;
+	BifangScan *s = scan_of_whole_rows(CurrentMemoryContext, rel);
+	BifangSlice *slice = bifang_scan_slice(s);
+	const BfRange *next = rows;
 	BifangWorklist *w;
-	BifangSlice *slice;
-	BifangScan *s;
-	int64 row;
-	bool found = false;
+	int64 n_found = 0;
 
-	if (!bifang_ctid_row(ctid, &source, &row))
-		return false;
-	s = scan_of_whole_rows(CurrentMemoryContext, rel);
-	slice = bifang_scan_slice(s);
 	bifang_scan_want_ctids(s, false);
 	w = bifang_scan_pin(s, snap);
-	w->only_source = source.key;
-	w->from_entry = row;
-	while (!found && bifang_scan_fill(s, snap))
-	{
-		while (slice->row < slice->n && !ItemPointerEquals(&slice->ctids[slice->row], ctid))
-			slice->row++;
-		found = slice->row < slice->n;
-	}
-	if (found)
-		store_row(s, rel, slot);
+	w->only_source = source;
+	w->only_rows = (BfRangeSet){n, unconstify(BfRange *, rows)};
+	while (n_found < n && bifang_scan_fill(s, snap))
+		for (; slice->row < slice->n; slice->row++)
+		{
+			BifangSource ignored;
+			int64 row;
+
+			if (!bifang_ctid_row(&slice->ctids[slice->row], &ignored, &row))
+				continue;
+			while (next + 1 < rows + n && next->last < row)
+				next++;
+			if (row != next->first)
+				continue;
+			bifang_scan_copy_row(s, ExecStoreAllNullTuple(slot)->tts_values, slot->tts_isnull);
+			found(arg, row);
+			n_found++;
+		}
 	bifang_scan_free(s);
-	return found;
+	return n_found;
+}
+
+static void
+keep_row(void *slot, int64 row)
+{
+	ExecMaterializeSlot(slot);
+}
+
+bool
+bifang_fetch_row(Relation rel, Snapshot snap, int64 source, int64 row, TupleTableSlot *slot)
+{
+	slot->tts_tableOid = RelationGetRelid(rel);
+	return bifang_fetch_rows(rel, snap, source, &(BfRange){row, row}, 1, slot, keep_row, slot) > 0;
 }

@@ -23,7 +23,15 @@ typedef struct BifangFetch
 extern void bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id,
 						 int64 entry, TupleTableSlot *slot);
 extern void bifang_fetch_end(BifangFetch *f);
-/* A row that a scan under the snapshot has returned. False: the ctid names none. */
-extern bool bifang_fetch_seen(Relation rel, Snapshot snap, ItemPointer ctid, TupleTableSlot *slot);
+
+typedef void (*BifangFetched)(void *arg, int64 row);
+/* Reads the rows of a file or ledger that the snapshot shows, deleted or not, and returns how many
+ * it has found. Each range is one row, and they ascend. Each row is in the slot's first columns
+ * while `found` runs. */
+extern int64 bifang_fetch_rows(Relation rel, Snapshot snap, int64 source, const BfRange *rows,
+							   int32 n, TupleTableSlot *slot, BifangFetched found, void *arg);
+/* One such row, which stays in the slot. */
+extern bool
+bifang_fetch_row(Relation rel, Snapshot snap, int64 source, int64 row, TupleTableSlot *slot);
 
 #endif

@@ -157,13 +157,8 @@ bifang_lock_end(ForeignScanState *node)
 static bool
 try_lock(Locker *l, const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker)
 {
-	bool is_free;
+	const bool is_free = bifang_row_try_lock(l->deleted, l->locks, wanted, seen, taker);
 
-	bifang_latch_row(wanted->table_id, wanted->source, wanted->row);
-	is_free = bifang_row_is_free(l->deleted, l->locks, wanted, seen, taker);
-	if (is_free)
-		bifang_row_locks_take(l->locks, wanted);
-	bifang_unlatch_row(wanted->table_id, wanted->source, wanted->row);
 	if (is_free)
 		bifang_digester_add_lock(l->digester, wanted);
 	return is_free;
@@ -257,10 +252,13 @@ bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot)
 	const ExecRowMark *mark = mark_of(&node->ss);
 	Locker *l = mark != NULL ? mark->ermExtra : NULL;
 	ItemPointerData ctid = slot->tts_tid;
+	BifangSource source;
+	int64 row;
 
 	if (l == NULL || !l->is_unread)
 		return true;
-	if (!bifang_fetch_seen(mark->relation, node->ss.ps.state->es_snapshot, &ctid, slot))
+	if (!bifang_ctid_row(&ctid, &source, &row) ||
+		!bifang_fetch_row(mark->relation, node->ss.ps.state->es_snapshot, source.key, row, slot))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to concurrent update"),
 						errdetail("A row of \"%s\" cannot be read a second time.",

@@ -32,6 +32,20 @@ bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks, const BifangRo
 	return !TransactionIdIsValid(taker->running);
 }
 
+bool
+bifang_row_try_lock(BifangDeleted *deleted, BifangRowLocks *locks, const BifangRowLock *wanted,
+					Snapshot seen, BifangTaker *taker)
+{
+	bool is_free;
+
+	bifang_latch_row(wanted->table_id, wanted->source, wanted->row);
+	is_free = bifang_row_is_free(deleted, locks, wanted, seen, taker);
+	if (is_free)
+		bifang_row_locks_take(locks, wanted);
+	bifang_unlatch_row(wanted->table_id, wanted->source, wanted->row);
+	return is_free;
+}
+
 void
 bifang_taker_successor(const BifangTaker *taker, BifangSuccessors *known, int64 *ledger_id,
 					   int64 *entry)
@@ -116,6 +130,18 @@ bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 or
 	return is_free;
 }
 
+bool
+bifang_deleter_lock(BifangRowDeleter *t, BifangSource source, int64 row, Snapshot seen,
+					BifangTaker *taker)
+{
+	const BifangRowLock wanted = {t->like.table_id, source.key, row, .exclusive = true};
+	const bool is_free = bifang_row_try_lock(t->deleted, t->locks, &wanted, seen, taker);
+
+	if (is_free)
+		bifang_digester_add_lock(t->digester, &wanted);
+	return is_free;
+}
+
 /* ---- a batch ---- */
 
 typedef enum RowState
@@ -194,6 +220,8 @@ find_states(BifangRowDeleter *t, Group *g, int64 low, int64 high, Snapshot seen)
 	ListCell *lc;
 
 	bifang_deleted_find_all(t->deleted, t->like.table_id, source, low, high, seen, note_taker, g);
+	if (g->rows[0]->ordinal == BIFANG_ONLY_LOOK)
+		return;
 	foreach (lc, bifang_row_locks_of_others(t->locks, t->like.table_id, source, low, high))
 		g->states[((const BifangRowLock *) lfirst(lc))->row % BF_DELETE_RANGE_ROWS] = ROW_BUSY;
 }
@@ -227,7 +255,6 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 					   Snapshot seen)
 {
 	BifangRowToDelete **sorted = palloc(sizeof *sorted * (Size) n);
-	int64 *ordinals = palloc(sizeof *ordinals * (Size) n);
 	BfRowAndSuccessor *taken = palloc(sizeof *taken * (Size) Min(n, BF_DELETE_RANGE_ROWS));
 	uint8 *states = palloc0(BF_DELETE_RANGE_ROWS);
 	BifangRowToDelete *stop;
@@ -241,7 +268,7 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 	for (int i = 0; i < n; i++)
 	{
 		rows[i].taken &= &rows[i] < stop;
-		ordinals[i] = ordinal;
+		rows[i].ordinal = ordinal == BIFANG_AS_LISTED ? rows[i].ordinal : ordinal;
 		ordinal += ordinal >= 0 && rows[i].taken;
 	}
 	for (Group g = {sorted}; next_group(&g, sorted + n);)
@@ -249,8 +276,12 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 		int n_taken = 0;
 
 		for (int i = 0; i < g.n; i++)
-			if (g.rows[i]->taken)
-				taken[n_taken++] = (BfRowAndSuccessor){g.rows[i]->row, ordinals[g.rows[i] - rows]};
+			if (g.rows[i]->taken && g.rows[i]->ordinal >= -1)
+				taken[n_taken++] = (BfRowAndSuccessor){g.rows[i]->row, g.rows[i]->ordinal};
+			else if (g.rows[i]->taken && g.rows[i]->ordinal == BIFANG_ONLY_LOCK)
+				bifang_row_locks_take(t->locks,
+									  &(BifangRowLock){t->like.table_id, g.rows[i]->source.key,
+													   g.rows[i]->row, .exclusive = true});
 		if (n_taken > 0 && !of_source(t, g.rows[0]->source)->is_whole)
 			record_rows(t, g.rows[0]->source, taken, n_taken);
 	}

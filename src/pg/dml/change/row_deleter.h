@@ -37,6 +37,9 @@ typedef struct BifangRowDeleter
  * deleted it since `seen`, or is running and holds a lock. */
 extern bool bifang_row_is_free(BifangDeleted *deleted, BifangRowLocks *locks,
 							   const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker);
+/* Locks the row if it is free. */
+extern bool bifang_row_try_lock(BifangDeleted *deleted, BifangRowLocks *locks,
+								const BifangRowLock *wanted, Snapshot seen, BifangTaker *taker);
 /* The place of the row that a committed UPDATE has made. */
 extern void bifang_taker_successor(const BifangTaker *taker, BifangSuccessors *known,
 								   int64 *ledger_id, int64 *entry);
@@ -47,11 +50,23 @@ extern void bifang_deleter_open(BifangRowDeleter *t);
  * bifang_row_is_free does. */
 extern bool bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 ordinal,
 							   Snapshot seen, BifangTaker *taker);
+/* Locks a row as FOR UPDATE does. Returns false where bifang_row_is_free does. */
+extern bool bifang_deleter_lock(BifangRowDeleter *t, BifangSource source, int64 row, Snapshot seen,
+								BifangTaker *taker);
+
+/* In place of a batch's first ordinal: each row has its own. */
+#define BIFANG_AS_LISTED (-2)
+/* In place of such a row's ordinal: the row stays. The first locks it, and the second ignores
+ * locks. */
+#define BIFANG_ONLY_LOCK (-3)
+#define BIFANG_ONLY_LOOK (-4)
+
 /* A row of a batch. */
 typedef struct BifangRowToDelete
 {
 	BifangSource source;
 	int64 row;
+	int64 ordinal;
 	bool taken;
 } BifangRowToDelete;
 

@@ -13,11 +13,16 @@
 
 extern void bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex,
 										  RangeTblEntry *target_rte, Relation target_relation);
-/* batch_plan.c: the plan's private list for a table of an UPDATE or DELETE. */
+/* batch_plan.c: the plan's private list for a table of an UPDATE, a DELETE or an upsert. */
 extern List *bifang_batch_plan(PlannerInfo *root);
 /* `planned` is that list. The statement ends, and is explained, as an INSERT (write/modify.h). */
 extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
 								const BifangWriteRules *rules, const List *planned);
+/* Raises if the statement reads an earlier state of the table, or updates a metadata column. */
+extern void bifang_change_check_statement(EState *estate, ResultRelInfo *rri, const BifangTable *t,
+										  bool updates);
+/* Raises if the new version of a row breaks a policy or a constraint. */
+extern void bifang_change_check_version(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot);
 extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,
 											TupleTableSlot *slot, TupleTableSlot *plan_slot);
 extern TupleTableSlot *bifangExecForeignDelete(EState *estate, ResultRelInfo *rri,

@@ -17,16 +17,15 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "base/map.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/change/row_deleter.h"
+#include "pg/dml/change/fetch.h"
 #include "pg/dml/change/turn.h"
+#include "pg/dml/keys/guard.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/rights.h"
-#include "pg/dml/keys/unbound_columns.h"
 #include "pg/dml/writes.h"
 #include "pg/server/host.h"
 #include "pg/table/write/choices.h"
@@ -41,37 +40,7 @@ typedef struct Claim
 	int64 entry;
 } Claim;
 
-typedef struct Guard
-{
-	BifangKeyGuard guard;
-	BifangModify *modify;
-	const BifangBinding *to;
-	EState *estate;
-	ResultRelInfo *rri;
-	BifangKey key;
-	BfOnConflict action;
-	SubTransactionId subid;
-	BifangRowDeleter deleter;
-
-	/* These members are set from the first row on. */
-	BifangKeyIndex *index;
-	BifangUnbound *unbound; /* NULL: no value can be erased */
-	MemoryContext row_cxt;
-	BfArena *bytes;
-	BfVector *values; /* one row of each column of the key */
-	const BfIcePlan
-		*shown;		/* the files that the transaction's snapshot shows; NULL: not needed yet */
-	BfMap newest;	/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
-	bool repeats;	/* the row at hand replaces one of this transaction */
-	bool *is_shown; /* by file of the index's plan: is it known to be in `shown`? */
-
-	/* The rows in the buffer. */
-	int32 n_buffered;
-	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
-	List *claims;	   /* Claim * of the buffered rows, if the table has partitions */
-	List *placed;	   /* Claim * that got their places in another subtransaction */
-	bool replaces[BF_BATCH_ROWS];
-} Guard;
+typedef BifangGuard Guard;
 
 /* The result of a search for one key. */
 typedef struct Found
@@ -83,14 +52,19 @@ typedef struct Found
 
 /* ---- the first row ---- */
 
-static void
-begin_searching(Guard *u)
+void
+bifang_guard_open(Guard *u)
 {
 	MemoryContext cxt = u->deleter.cxt;
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	BfArena *vectors = bifang_arena(cxt, "key", BIFANG_ARENA_MAX_METADATA);
+	MemoryContext caller;
+	BfArena *vectors;
 	BfError err = {0};
 
+	if (u->index != NULL)
+		return;
+	caller = MemoryContextSwitchTo(cxt);
+	vectors = bifang_arena(cxt, "key", BIFANG_ARENA_MAX_METADATA);
+	u->shown = NULL;
 	u->row_cxt = AllocSetContextCreate(cxt, "bifang key", ALLOCSET_DEFAULT_SIZES);
 	u->bytes = bifang_arena(cxt, "key strings", BIFANG_ARENA_MAX_SCAN);
 	bf_map_init(&u->newest, bifang_arena(cxt, "repeated keys", BIFANG_ARENA_MAX_SCAN), 0);
@@ -107,17 +81,30 @@ begin_searching(Guard *u)
 	if (u->index->key.format != u->key.format)
 		bifang_rows_refuse();
 	bifang_key_index_begin(u->index, true);
-	if (u->action == BF_CONFLICT_UPDATE)
+	if (u->do_update != NULL)
+		u->variants =
+			bifang_variant_guard_new(u->to, ExecGetUpdatedCols(u->rri, u->estate), u->index->snap);
+	else if (u->action == BF_CONFLICT_UPDATE)
 		u->unbound = bifang_unbound_find(u->to, u->index);
 	u->deleter.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
 	u->deleter.digester =
-		bifang_digester_new(u->index->lake->table, u->index->snap, u->values, u->deleter.cid);
+		bifang_digester_new(u->index->lake->table, u->index->snap,
+							u->do_update == NULL ? u->values : NULL, u->deleter.cid);
 	MemoryContextSwitchTo(caller);
 }
 
-/* Encodes the slot's key. Returns a column of the key that is NULL, or else InvalidAttrNumber. */
-static AttrNumber
-key_of_slot(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
+void
+bifang_guard_close(Guard *u, bool has_changed)
+{
+	bifang_key_index_end(u->index);
+	bifang_deleter_end(&u->deleter);
+	UnregisterSnapshot(u->index->snap);
+	bifang_turn_end_look(u->key.table_id, has_changed || u->deleter.deleted != NULL);
+	u->index = NULL;
+}
+
+AttrNumber
+bifang_guard_key(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
 {
 	bf_arena_reset(u->bytes);
 	for (int32 i = 0; i < u->key.is.n; i++)
@@ -336,16 +323,34 @@ snapshot_shows_file(Guard *u, int32 file)
 	return u->shown == now->plan || u->is_shown[file];
 }
 
-/* A transaction with one snapshot must not act on a row that it cannot see. */
-static void
-check_shown(Guard *u, const List *rows)
+static bool
+is_of_statement(const Guard *u, const BifangKeyPlace *p)
 {
 	ListCell *lc;
 
+	foreach (lc, u->own_loads)
+		if (*(const int64 *) lfirst(lc) == p->source.key)
+			return true;
+	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
+		   p->entry->cmin >= u->deleter.cid;
+}
+
+/* A transaction with one snapshot must not act on a row that it cannot see. */
+void
+bifang_guard_check_found(Guard *u, const List *rows)
+{
+	ListCell *lc;
+
+	if (u->do_update != NULL && rows != NIL && is_of_statement(u, linitial(rows)))
+		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
+						errmsg("ON CONFLICT DO UPDATE command cannot affect row a second time"),
+						errhint("Propose each key once, for example with DISTINCT ON.")));
 	foreach (lc, IsolationUsesXactSnapshot() ? rows : NIL)
 	{
 		const BifangKeyPlace *p = lfirst(lc);
 
+		if (is_of_statement(u, p))
+			continue;
 		if (p->entry != NULL ? !TransactionIdIsCurrentTransactionId(p->entry->xmin) &&
 								   XidInMVCCSnapshot(p->entry->xmin, u->estate->es_snapshot)
 			: p->file < 0 ? bifang_catalog_ledger(p->source.key, u->estate->es_snapshot) == NULL &&
@@ -356,25 +361,33 @@ check_shown(Guard *u, const List *rows)
 	}
 }
 
+void
+bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
+{
+	const BifangLake *lake = u->index->lake;
+	BfError err;
+
+	if (!u->may_delete)
+		bifang_choices_check_change(&u->to->table, is_replaced);
+	u->may_delete = true;
+	if (p->file < 0)
+		return;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_ice_can_delete(lake->table->metadata, &lake->plan->files[p->file], &err), &err);
+	if (is_replaced && u->unbound != NULL)
+		bifang_unbound_check(u->unbound, p->file, p->row);
+	bifang_variant_guard_check(u->variants, p->source, p->row);
+}
+
 /* Deletes the row. Returns false if another transaction has just deleted or locked it; *running may
  * become that transaction. */
 static bool
 take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *running)
 {
-	const BifangLake *lake = u->index->lake;
 	BifangTaker taker;
-	BfError err = {0};
 
-	if (u->deleter.deleted == NULL)
-	{
-		bifang_choices_check_change(&u->to->table, ordinal >= 0);
-		bifang_deleter_open(&u->deleter);
-	}
-	if (p->file >= 0)
-		BIFANG_CHECK(bf_ice_can_delete(lake->table->metadata, &lake->plan->files[p->file], &err),
-					 &err);
-	if (p->file >= 0 && ordinal >= 0 && u->unbound != NULL)
-		bifang_unbound_check(u->unbound, p->file, (int64) p->row);
+	bifang_guard_check_taken(u, p, ordinal >= 0);
+	bifang_deleter_open(&u->deleter);
 	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
 	{
 		*running = taker.running;
@@ -400,7 +413,7 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 		bool all = true;
 		ListCell *lc;
 
-		check_shown(u, rows);
+		bifang_guard_check_found(u, rows);
 		foreach (lc, rows)
 		{
 			bool taken =
@@ -418,6 +431,68 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 	}
 }
 
+/* ---- DO UPDATE ---- */
+
+/* Rows of the log may be newer than the index's snapshot. */
+static void
+fetch_old_row(Guard *u, const BifangKeyPlace *p)
+{
+	Snapshot snap;
+
+	if (u->fetched.source.key == p->source.key && u->fetched.row == p->row)
+		return;
+	u->fetched.source.key = 0;
+	snap = RegisterSnapshot(p->file >= 0 ? u->index->snap : GetLatestSnapshot());
+	if (!bifang_fetch_row(u->rri->ri_RelationDesc, snap, p->source.key, p->row,
+						  bifang_do_update_old(u->do_update)))
+		bifang_rows_refuse();
+	UnregisterSnapshot(snap);
+}
+
+/* Returns false if another transaction got to the old row first. Else *row is its new version, for
+ * which it has been deleted, or NULL if it stays. */
+static bool
+try_update(Guard *u, const BifangKeyPlace *p, TupleTableSlot **row)
+{
+	BifangTaker taker = {0};
+	TupleTableSlot *updated;
+
+	bifang_deleter_open(&u->deleter);
+	if (!u->do_update->locks_first ||
+		bifang_deleter_lock(&u->deleter, p->source, p->row, u->index->snap, &taker))
+	{
+		fetch_old_row(u, p);
+		updated = bifang_do_update_apply(u->do_update, *row);
+		if (updated == NULL || take_row(u, p, u->deleter.n_written + u->n_buffered, &taker.running))
+		{
+			*row = updated;
+			return true;
+		}
+	}
+	if (TransactionIdIsValid(taker.running))
+		XactLockTableWait(taker.running, NULL, NULL, XLTW_None);
+	return false;
+}
+
+/* Returns whether the key had a row. If not, the key is latched. */
+static bool
+update_row(Guard *u, const BfPkKey *key, TupleTableSlot **row)
+{
+	List *rows;
+
+	do
+	{
+		rows = latch_and_search(u, key);
+		if (rows == NIL)
+			return false;
+		bifang_unlatch_key(u->key.table_id, hash_of(key));
+		bifang_guard_check_found(u, rows);
+	} while (!try_update(u, linitial(rows), row));
+	InstrCountTuples2(&u->do_update->node->ps, 1);
+	InstrCountFiltered1(&u->do_update->node->ps, *row == NULL);
+	return true;
+}
+
 /* ---- the statement ---- */
 
 static MemoryContext
@@ -425,8 +500,7 @@ begin_row(Guard *u)
 {
 	MemoryContext caller;
 
-	if (u->index == NULL)
-		begin_searching(u);
+	bifang_guard_open(u);
 	MemoryContextReset(u->row_cxt);
 	caller = MemoryContextSwitchTo(u->row_cxt);
 	u->repeats = false;
@@ -435,30 +509,47 @@ begin_row(Guard *u)
 	return caller;
 }
 
-static bool
+static BfPkKey
+needed_key(Guard *u, const TupleTableSlot *slot)
+{
+	BfPkKey key = {0};
+	const AttrNumber null_column = bifang_guard_key(u, slot, &key);
+
+	if (null_column != InvalidAttrNumber)
+		bifang_keys_refuse_null(u->rri, null_column);
+	return key;
+}
+
+/* The new version of DO UPDATE may have another key, and is admitted like that of an UPDATE. */
+static TupleTableSlot *
 admit(BifangKeyGuard *guard, TupleTableSlot *slot)
 {
 	Guard *u = (Guard *) guard;
 	MemoryContext caller = begin_row(u);
+	BfPkKey key = needed_key(u, slot);
 	bool replaces = false;
 	List *rows = NIL;
-	BfPkKey key = {0};
-	AttrNumber null_column = key_of_slot(u, slot, &key);
 
-	if (null_column != InvalidAttrNumber)
-		bifang_keys_refuse_null(u->rri, null_column);
-	if (u->action == BF_CONFLICT_UPDATE)
-		replaces = take_rows(u, &key, true);
-	else
+	if (u->action != BF_CONFLICT_UPDATE)
 		rows = latch_and_search(u, &key);
-	if (rows == NIL)
+	else if (u->do_update == NULL)
+		replaces = take_rows(u, &key, true);
+	else if ((replaces = update_row(u, &key, &slot)) && slot != NULL)
+	{
+		key = needed_key(u, slot);
+		rows = latch_and_search(u, &key);
+	}
+	if (slot != NULL && rows == NIL)
 		make_entry(u, &key, replaces);
-	bifang_unlatch_key(u->key.table_id, hash_of(&key));
-	if (rows != NIL && u->action == BF_CONFLICT_ERROR)
+	if (slot != NULL)
+		bifang_unlatch_key(u->key.table_id, hash_of(&key));
+	if (rows != NIL && u->action != BF_CONFLICT_IGNORE)
 		bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
-	check_shown(u, rows);
+	bifang_guard_check_found(u, rows);
+	if (slot != NULL && u->do_update != NULL)
+		slot = bifang_do_update_done(u->do_update, slot, replaces);
 	MemoryContextSwitchTo(caller);
-	return rows == NIL;
+	return rows == NIL ? slot : NULL;
 }
 
 bool
@@ -469,7 +560,7 @@ bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot)
 	bool found = false;
 	BfPkKey key = {0};
 
-	if (key_of_slot(u, slot, &key) == InvalidAttrNumber)
+	if (bifang_guard_key(u, slot, &key) == InvalidAttrNumber)
 	{
 		found = take_rows(u, &key, false);
 		bifang_unlatch_key(u->key.table_id, hash_of(&key));
@@ -487,10 +578,7 @@ end_statement(BifangKeyGuard *guard)
 		return;
 	Assert(u->n_buffered == 0);
 	place_again(guard);
-	bifang_key_index_end(u->index);
-	bifang_deleter_end(&u->deleter);
-	UnregisterSnapshot(u->index->snap);
-	bifang_turn_end_look(u->key.table_id, u->deleter.deleted != NULL);
+	bifang_guard_close(u, false);
 }
 
 static BfOnConflict
@@ -500,6 +588,7 @@ action_of(const BifangOptions *o, BifangKeyUse use)
 	{
 		case BIFANG_KEY_INSERT: return o->on_conflict;
 		case BIFANG_KEY_DO_NOTHING: return BF_CONFLICT_IGNORE;
+		case BIFANG_KEY_DO_UPDATE:
 		case BIFANG_KEY_APPLY: return BF_CONFLICT_UPDATE;
 		case BIFANG_KEY_UNIQUE:
 		case BIFANG_KEY_UPDATE: break;

@@ -8,6 +8,8 @@
  *   a row has it                                            raise 23505, or skip the new row, or
  *                                                           take the old one and make the entry
  *
+ * DO UPDATE reads the old row first, and searches again if somebody has taken that row meanwhile.
+ *
  * The search sees the table's newest state at every isolation level, as a unique B-tree does.
  */
 #ifndef BIFANG_PG_DML_KEYS_UNIQUE_H

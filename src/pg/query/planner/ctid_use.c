@@ -224,22 +224,29 @@ bifang_check_ctid_returned(PlannerInfo *root, Index result_relation)
 
 /* In a finished plan, the columns of all relations but the target have a special varno. */
 static bool
-reads_header(Node *node, void *unused)
+reads_header(Node *node, AttrNumber *except)
 {
 	const Var *var = (const Var *) node;
 
 	if (node == NULL)
 		return false;
 	if (!IsA(node, Var))
-		return expression_tree_walker(node, reads_header, unused);
+		return expression_tree_walker(node, reads_header, except);
 	return !IS_SPECIAL_VARNO(var->varno) && var->varattno < 0 &&
-		   var->varattno != TableOidAttributeNumber;
+		   var->varattno != TableOidAttributeNumber && var->varattno != *except;
+}
+
+bool
+bifang_reads_header(Node *returning, AttrNumber except)
+{
+	return reads_header(returning, &except);
 }
 
 void
 bifang_check_header_returned(const ResultRelInfo *rri)
 {
-	if (reads_header((Node *) rri->ri_returningList, NULL))
+	if (bifang_reads_header((Node *) rri->ri_returningList,
+							rri->ri_onConflict != NULL ? MaxTransactionIdAttributeNumber : 0))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot return a system column of foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),

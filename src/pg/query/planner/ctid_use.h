@@ -25,5 +25,7 @@ extern void bifang_check_ctid_returned(PlannerInfo *root, Index result_relation)
  * xmax and the like from a tuple header that nobody has filled. A parent's statement may still
  * return them for heap rows. */
 extern void bifang_check_header_returned(const struct ResultRelInfo *rri);
+/* Has a finished RETURNING list a system column of the target, other than tableoid and `except`? */
+extern bool bifang_reads_header(Node *returning, AttrNumber except);
 
 #endif

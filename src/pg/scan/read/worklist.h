@@ -52,7 +52,8 @@ typedef struct BifangWorklist
 	 */
 	int64 only_ledger;
 	int64 from_entry;
-	int64 only_source; /* likewise: little more than that one row of this file or ledger */
+	int64 only_source; /* likewise: little more than these rows of this file or ledger */
+	BfRangeSet only_rows;
 	/* Lake tables: the BfIceScan.misses of the next plan, and the files that a DELETE took whole.
 	 */
 	const BfPred *misses[BF_ICE_MISSES_MAX];

@@ -46,7 +46,9 @@ struct BifangModify
 	const BifangWriteRules *rules;
 	BifangChanger *changer; /* NULL: it only inserts */
 	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
-	BifangModify *routed;	/* of an UPDATE: rows that come from other partitions */
+	List *key_columns;
+	bool does_update;	  /* it has ON CONFLICT DO UPDATE with old values */
+	BifangModify *routed; /* of an UPDATE: rows that come from other partitions */
 
 	/* Where the rows go. */
 	BifangSink *sink; /* of a table that is none of the lake; then nothing else is set */
@@ -67,7 +69,6 @@ struct BifangModify
 	BifangLoad *load; /* NULL: rows go to the log */
 	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
 	EState *estate;
-	List *key_columns;
 	bool guard_rests; /* a load has ended the guard, and the log needs another one */
 
 	/* For EXPLAIN. */
@@ -182,6 +183,9 @@ bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangK
 {
 	MemoryContext old = MemoryContextSwitchTo(estate->es_query_cxt);
 
+	m->does_update = use == BIFANG_KEY_DO_UPDATE;
+	if (m->does_update)
+		check_lossless(m->to, rri->ri_RelationDesc, estate->es_snapshot);
 	m->guard = m->rules->new_guard(m, estate, rri, use);
 	m->key_columns = m->guard != NULL ? m->guard->columns : NIL;
 	MemoryContextSwitchTo(old);
@@ -449,8 +453,8 @@ write_full_buffer(BifangModify *m, int32 rows)
 
 /* Rows ---------------------------------------------------------------------------------------- */
 
-static void
-clear_meta(const BifangModify *m, TupleTableSlot *slot)
+void
+bifang_modify_clear_meta(const BifangModify *m, TupleTableSlot *slot)
 {
 	for (int i = 0; i < m->to->n_meta; i++)
 		slot->tts_isnull[m->to->meta[i] - 1] = true;
@@ -462,7 +466,7 @@ refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 {
 	for (int i = 0; i < m->to->n_meta; i++)
 		if (!slot->tts_isnull[m->to->meta[i] - 1] && bifang_session_restores_dump())
-			clear_meta(m, slot);
+			bifang_modify_clear_meta(m, slot);
 		else if (!slot->tts_isnull[m->to->meta[i] - 1])
 			ereport(
 				ERROR,
@@ -539,8 +543,8 @@ bifang_modify_place_keys(int64 table_id)
 	}
 }
 
-/* False: its key exists, and the row is skipped. */
-static bool
+/* Returns the row that was added. NULL: its key exists, and the row is skipped. */
+static TupleTableSlot *
 add_row(BifangModify *m, TupleTableSlot *slot)
 {
 	find_writer(m);
@@ -551,12 +555,12 @@ add_row(BifangModify *m, TupleTableSlot *slot)
 		m->guard_rests = false;
 		(void) bifang_modify_guard(m, m->estate, m->load_spec.rri, BIFANG_KEY_UNIQUE);
 	}
-	if (m->guard != NULL && !m->guard->admit(m->guard, slot))
-		return false;
+	if (m->guard != NULL && (slot = m->guard->admit(m->guard, slot)) == NULL)
+		return NULL;
 	m->n_rows++;
 	if (bifang_buffer_add(m->buffer, m->to, slot))
 		write_full_buffer(m, BF_BATCH_ROWS);
-	return true;
+	return slot;
 }
 
 static bool
@@ -589,8 +593,8 @@ bifang_modify_added(BifangModify *m, int32 n, bool borrows)
 		write_full_buffer(m, m->buffer->batch->n_rows);
 }
 
-static bool
-keeps_key(const BifangModify *m, const TupleTableSlot *slot, TupleTableSlot *old)
+bool
+bifang_modify_keeps_key(const BifangModify *m, const TupleTableSlot *slot, TupleTableSlot *old)
 {
 	ListCell *lc;
 
@@ -613,8 +617,8 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot, TupleTableSlot 
 {
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
-	clear_meta(m, slot);
-	if (m->load_spec.to != NULL && !keeps_key(m, slot, old))
+	bifang_modify_clear_meta(m, slot);
+	if (m->load_spec.to != NULL && !bifang_modify_keeps_key(m, slot, old))
 	{
 		end_loads(m);
 		m->load_spec.to = NULL;
@@ -736,10 +740,11 @@ bifang_modify_forget(void)
 /* INSERT -------------------------------------------------------------------------------------- */
 
 BifangModify *
-bifang_modify_of_sink(BifangSink *sink)
+bifang_modify_of_sink(EState *estate, BifangSink *sink)
 {
 	BifangModify *m = palloc0(sizeof *m);
 
+	m->estate = estate;
 	m->sink = sink;
 	return m;
 }
@@ -755,21 +760,18 @@ bifang_modify_attach(BifangModify *m, ResultRelInfo *rri)
 		rri->ri_FdwState = m;
 }
 
-TupleTableSlot *
-bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
+void
+bifang_modify_check_row(const BifangModify *m, ResultRelInfo *rri, TupleTableSlot *slot)
 {
-	BifangModify *m = rri->ri_FdwState;
 	Relation rel = rri->ri_RelationDesc;
+	EState *estate = m->estate;
 
-	if (m->changer != NULL)
-		m = m->routed;
 	/* The executor skips the policies of a parent for foreign partitions. A statement has those of
 	 * its kind, and an UPDATE may have moved the row here. */
 	if (rri->ri_WithCheckOptions != NIL)
-	{
 		ExecWithCheckOptions(WCO_RLS_INSERT_CHECK, rri, slot, estate);
+	if (rri->ri_WithCheckOptions != NIL && !m->does_update)
 		ExecWithCheckOptions(WCO_RLS_UPDATE_CHECK, rri, slot, estate);
-	}
 	/* The executor leaves the constraints of a foreign table to the wrapper; the planner believes
 	 * in them. */
 	if (RelationGetDescr(rel)->constr != NULL)
@@ -779,14 +781,22 @@ bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
 		 (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_insert_before_row)))
 		(void) ExecPartitionCheck(rri, slot, estate, true);
 	slot_getallattrs(slot);
-	if (m->sink != NULL)
-	{
-		m->sink->add(m->sink, slot);
-		return slot;
-	}
-	if (m->to->n_meta > 0)
+	if (m->sink == NULL && m->to->n_meta > 0)
 		refuse_meta(m, slot);
-	return add_row(m, slot) ? slot : NULL;
+}
+
+TupleTableSlot *
+bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
+{
+	BifangModify *m = rri->ri_FdwState;
+
+	if (m->changer != NULL)
+		m = m->routed;
+	bifang_modify_check_row(m, rri, slot);
+	if (m->sink == NULL)
+		return add_row(m, slot);
+	m->sink->add(m->sink, slot);
+	return slot;
 }
 
 void

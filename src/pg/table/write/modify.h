@@ -34,8 +34,8 @@ struct BifangChanger
 typedef struct BifangKeyGuard BifangKeyGuard;
 struct BifangKeyGuard
 {
-	/* May wait or raise. False: the row is skipped. Otherwise it is the statement's next one. */
-	bool (*admit)(BifangKeyGuard *g, TupleTableSlot *slot);
+	/* May wait or raise. Returns the statement's next row, or NULL if this one is skipped. */
+	TupleTableSlot *(*admit)(BifangKeyGuard *g, TupleTableSlot *slot);
 	/* As those of a BifangChanger. */
 	void (*written)(BifangKeyGuard *g, int64 ledger_id, int64 first, const int32 *order, int32 n);
 	/* Repeats what `written` did in a subtransaction that may have been rolled back. */
@@ -49,9 +49,10 @@ typedef enum BifangKeyUse
 {
 	BIFANG_KEY_INSERT, /* as the option on_conflict says */
 	BIFANG_KEY_DO_NOTHING,
-	BIFANG_KEY_UNIQUE, /* a key that exists is an error, whatever that option says */
-	BIFANG_KEY_UPDATE, /* a key that exists is an error */
-	BIFANG_KEY_APPLY   /* its row is replaced */
+	BIFANG_KEY_DO_UPDATE, /* its row gets a new version */
+	BIFANG_KEY_UNIQUE,	  /* a key that exists is an error, whatever that option says */
+	BIFANG_KEY_UPDATE,	  /* a key that exists is an error */
+	BIFANG_KEY_APPLY	  /* its row is replaced */
 } BifangKeyUse;
 
 /* Rows of a statement on their way straight into Parquet (pg/dml/load/load.c). */
@@ -113,7 +114,7 @@ extern void bifang_modify_check_writable(const BifangOptions *o, const BifangWri
 extern BifangModify *bifang_modify_begin(EState *estate, Relation rel,
 										 const BifangWriteRules *rules, BifangChanger *changer);
 /* An INSERT whose rows go to the sink and to no lake table, in the current memory context. */
-extern BifangModify *bifang_modify_of_sink(BifangSink *sink);
+extern BifangModify *bifang_modify_of_sink(EState *estate, BifangSink *sink);
 /* Makes an INSERT the relation's ri_FdwState, or a part of the UPDATE that routes rows there. */
 extern void bifang_modify_attach(BifangModify *m, ResultRelInfo *rri);
 /* Gives the statement its guard, which may be NULL, before its first row. */
@@ -137,6 +138,14 @@ extern struct BifangBuffer *bifang_modify_buffer(BifangModify *m);
 /* The caller has added n rows. `borrows`: their bytes are about to go. */
 extern void bifang_modify_added(BifangModify *m, int32 n, bool borrows);
 
+/* Raises if the row cannot be inserted. It has all its values afterwards. */
+extern void
+bifang_modify_check_row(const BifangModify *m, ResultRelInfo *rri, TupleTableSlot *slot);
+/* Sets the metadata columns, which told where an old version was, to NULL. */
+extern void bifang_modify_clear_meta(const BifangModify *m, TupleTableSlot *slot);
+/* Have both rows the same bytes in the primary key, if there is one? */
+extern bool
+bifang_modify_keeps_key(const BifangModify *m, const TupleTableSlot *slot, TupleTableSlot *old);
 /* Checks the row's constraints and adds it. Returns NULL if its key exists and it is skipped. */
 extern TupleTableSlot *
 bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot);

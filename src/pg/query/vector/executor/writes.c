@@ -4,44 +4,26 @@
  */
 #include "pg/query/vector/executor/internal.h"
 
-#include "access/table.h"
-#include "catalog/pg_class.h"
 #include "parser/parsetree.h"
-#include "partitioning/partdesc.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/server/built_in.h"
 #include "pg/server/settings.h"
 
-static bool
-takes_chunks(Oid relid)
-{
-	Relation rel = table_open(relid, NoLock);
-	const PartitionDescData *parts = rel->rd_rel->relkind == RELKIND_PARTITIONED_TABLE
-										 ? RelationGetPartitionDesc(rel, true)
-										 : NULL;
-	bool found = bifang_table_is_ours(relid);
-
-	for (int i = 0; parts != NULL && i < parts->nparts && !found; i++)
-		found = bifang_table_is_ours(parts->oids[i]);
-	table_close(rel, NoLock);
-	return found;
-}
-
 /* A single table's scan already tests its conditions on vectors, and may delete whole files. */
 static bool
 gains(const PlannedStmt *stmt, const ModifyTable *modify)
 {
-	const Plan *input = outerPlan(modify);
+	const Oid first = rt_fetch(linitial_int(modify->resultRelations), stmt->rtable)->relid;
 	ListCell *lc;
 
 	if (modify->operation == CMD_INSERT)
 		return modify->returningLists == NIL &&
-			   takes_chunks(rt_fetch(linitial_int(modify->resultRelations), stmt->rtable)->relid);
+			   (bifang_table_is_ours(first) || bifang_has_our_partition(first));
 	foreach (lc, modify->resultRelations)
 		if (!bifang_table_is_ours(rt_fetch(lfirst_int(lc), stmt->rtable)->relid))
 			return false;
-	return IsA(input, HashJoin);
+	return IsA(outerPlan(modify), HashJoin);
 }
 
 /* Is it a call such as nextval() or gen_random_uuid(), perhaps with casts? */

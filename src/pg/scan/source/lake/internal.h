@@ -65,7 +65,7 @@ extern void bifang_lake_find_key(BifangWorklist *w, const BifangOptions *o);
 typedef BfIcePlan *(*BifangLakeFiles)(BifangWorklist *w, uint32 prune);
 /* False: the predicate names no keys, or too many, and nothing is planned. */
 extern bool bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files);
-/* The row that `only_source` names. */
+/* The rows that `only_source` and `only_rows` name. */
 extern void bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files);
 
 /* pins.c */

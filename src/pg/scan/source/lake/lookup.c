@@ -268,12 +268,12 @@ void
 bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
-	BfRange row = {w->from_entry, w->from_entry};
 	BfRangeSet rows;
 	BfError err = {0};
 
 	lake->by_key = true;
-	BIFANG_CHECK(bf_rangeset_make(w->list.arena, &row, 1, &rows, &err), &err);
+	BIFANG_CHECK(bf_rangeset_make(w->list.arena, w->only_rows.ranges, w->only_rows.n, &rows, &err),
+				 &err);
 	if (w->only_source > 0)
 	{
 		BIFANG_CHECK(add_ledger_rows(w, w->only_source, rows, &err), &err);
