@@ -100,8 +100,8 @@ refuse_past(Relation rel)
 				 "bifang.changes_since.")));
 }
 
-static void
-check_targets(ResultRelInfo *rri, EState *estate)
+void
+bifang_change_check_targets(ResultRelInfo *rri, EState *estate)
 {
 	const Bitmapset *targets = ExecGetUpdatedCols(rri, estate);
 	Oid relid = RelationGetRelid(rri->ri_RelationDesc);
@@ -121,13 +121,10 @@ check_targets(ResultRelInfo *rri, EState *estate)
 }
 
 void
-bifang_change_check_statement(EState *estate, ResultRelInfo *rri, const BifangTable *t,
-							  bool updates)
+bifang_change_check_present(ResultRelInfo *rri, const BifangTable *t)
 {
 	BifangPoint point;
 
-	if (updates)
-		check_targets(rri, estate);
 	bifang_point_of(CurrentMemoryContext, &t->options, t->row.metadata_location, true, &point);
 	if (!point.newest || bifang_position_wanted(CurrentMemoryContext, &t->options, &point) != NULL)
 		refuse_past(rri->ri_RelationDesc);
@@ -196,9 +193,11 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 					 .ctid = ExecFindJunkAttributeInTlist(columns, "ctid"),
 					 .whole_row = ExecFindJunkAttributeInTlist(columns, "wholerow")};
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
+	if (mtstate->operation == CMD_UPDATE)
+		bifang_change_check_targets(rri, estate);
 	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, rules, &s->changer);
 	t = &bifang_modify_binding(rri->ri_FdwState)->table;
-	bifang_change_check_statement(estate, rri, t, mtstate->operation == CMD_UPDATE);
+	bifang_change_check_present(rri, t);
 	bifang_choices_check_change(t, mtstate->operation == CMD_UPDATE);
 	bifang_turn_begin_statement(&t->options, t->row.id, estate->es_snapshot);
 	seen = seen_by_scan(t, estate);

@@ -18,9 +18,10 @@ extern List *bifang_batch_plan(PlannerInfo *root);
 /* `planned` is that list. The statement ends, and is explained, as an INSERT (write/modify.h). */
 extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
 								const BifangWriteRules *rules, const List *planned);
-/* Raises if the statement reads an earlier state of the table, or updates a metadata column. */
-extern void bifang_change_check_statement(EState *estate, ResultRelInfo *rri, const BifangTable *t,
-										  bool updates);
+/* Raises if the statement updates a metadata column. */
+extern void bifang_change_check_targets(ResultRelInfo *rri, EState *estate);
+/* Raises if the statement reads an earlier state of the table. */
+extern void bifang_change_check_present(ResultRelInfo *rri, const BifangTable *t);
 /* Raises if the new version of a row breaks a policy or a constraint. */
 extern void bifang_change_check_version(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot);
 extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,

@@ -383,7 +383,8 @@ bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const Li
 
 	if (((const ModifyTable *) node->ps.plan)->onConflictAction == ONCONFLICT_UPDATE)
 	{
-		bifang_change_check_statement(u->estate, u->rri, &u->to->table, true);
+		bifang_change_check_targets(u->rri, u->estate);
+		bifang_change_check_present(u->rri, &u->to->table);
 		u->do_update = bifang_do_update_new(node, u->rri);
 	}
 	*up = (Upsert){{next_row}, node, {u}};

@@ -65,7 +65,8 @@ struct BifangModify
 	ModifyTableState *plan_node;
 	bool has_filled;  /* a buffer */
 	int64 n_logged;	  /* rows since the last load; a full buffer of wide rows counts as a batch */
-	int64 idle_rows;  /* that the statement has written to other partitions since this one's last */
+	int64 filled_at;  /* n_filled after its last buffer */
+	int64 logs_since; /* n_filled when n_logged was 0 */
 	BifangLoad *load; /* NULL: rows go to the log */
 	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
 	EState *estate;
@@ -73,12 +74,15 @@ struct BifangModify
 
 	/* For EXPLAIN. */
 	int64 n_loaded;
+	int64 n_in_chunks;
 	int64 n_rows;
 	int64 n_batches;
 };
 
 /* Statements that are running in this backend, outermost first. */
 static dlist_head running = DLIST_STATIC_INIT(running);
+/* The buffers that they have filled. */
+static int64 n_filled;
 
 /* Setting up ---------------------------------------------------------------------------------- */
 
@@ -125,6 +129,7 @@ bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rul
 }
 
 static void seal_loads_of(int64 table_id);
+static void end_loads(BifangModify *m);
 
 /* Everything lives in the executor's context and goes with it. */
 BifangModify *
@@ -303,6 +308,7 @@ bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *
 	if (m->guard != NULL)
 		m->load_spec.keys = m->changer != NULL ? BIFANG_KEYS_KEPT : BIFANG_KEYS_NEW;
 	m->plan_node = node;
+	m->logs_since = n_filled;
 	m->expected_rows = expected_rows;
 }
 
@@ -348,6 +354,23 @@ bifang_modify_ordered_rows_max(void)
 	return (int32) Min((int64) maintenance_work_mem * 1024 / ORDERED_ROW_BYTES, ORDERED_ROWS_MAX);
 }
 
+/* Only a few loads can be open. So another partition's load makes way if it has had hardly a row
+ * while this table proved large. */
+static void
+end_idle_loads(const BifangModify *m)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &running)
+	{
+		BifangModify *other = dlist_container(BifangModify, node, it.cur);
+
+		if (other->estate == m->estate && other->plan_node == m->plan_node && other->load != NULL &&
+			other->filled_at <= m->logs_since)
+			end_loads(other);
+	}
+}
+
 /* The buffer is full. Its rows go along, unless their keys have entries already. A guard keeps rows
  * from moving, which a long load must not. */
 static void
@@ -359,9 +382,11 @@ consider_load(BifangModify *m, int32 rows)
 	m->n_logged += rows;
 	if (Max((double) m->n_logged, m->expected_rows) < bifang_direct_load_rows)
 		return;
+	end_idle_loads(m);
 	if (m->guard == NULL || m->guard->only_refuses)
 		load = new_load(m, &m->load_spec);
 	m->n_logged = 0;
+	m->logs_since = n_filled;
 	m->expected_rows = 0;
 	if (load == NULL)
 		return;
@@ -419,29 +444,11 @@ end_loads(BifangModify *m)
 	}
 }
 
-/* Only a few loads can be open, so a partition whose rows seem to have ended makes way. */
-static void
-end_idle_loads(BifangModify *m, int32 rows)
-{
-	dlist_iter it;
-
-	m->idle_rows = 0;
-	dlist_foreach(it, &running)
-	{
-		BifangModify *other = dlist_container(BifangModify, node, it.cur);
-
-		if (other != m && other->plan_node == m->plan_node && other->estate == m->estate &&
-			other->load != NULL && (other->idle_rows += rows) >= bifang_direct_load_rows)
-			end_loads(other);
-	}
-}
-
 static void
 write_full_buffer(BifangModify *m, int32 rows)
 {
 	m->has_filled = true;
-	if (m->load_spec.to != NULL)
-		end_idle_loads(m, m->load == NULL ? rows : 0);
+	m->filled_at = ++n_filled;
 	if (m->load == NULL && m->load_spec.to != NULL)
 		consider_load(m, rows);
 	write_out(m);
@@ -588,6 +595,7 @@ void
 bifang_modify_added(BifangModify *m, int32 n, bool borrows)
 {
 	m->n_rows += n;
+	m->n_in_chunks += n;
 	m->buffer->batch->n_rows += n;
 	if (borrows || bifang_buffer_is_full(m->buffer))
 		write_full_buffer(m, m->buffer->batch->n_rows);
@@ -809,6 +817,8 @@ bifang_modify_explain(BifangModify *m, ExplainState *es)
 	ExplainPropertyInteger("Rows Appended", NULL, m->n_rows, es);
 	if (m->n_loaded > 0)
 		ExplainPropertyInteger("Rows Loaded Directly", NULL, m->n_loaded, es);
+	if (m->n_in_chunks > 0)
+		ExplainPropertyInteger("Rows Taken in Chunks", NULL, m->n_in_chunks, es);
 	ExplainPropertyInteger("Log Batches", NULL, m->n_batches, es);
 	if (es->verbose && m->writer != NULL)
 		ExplainPropertyInteger("Ledger", NULL, bifang_writer_ledger_id(m->writer), es);
