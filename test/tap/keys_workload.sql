@@ -18,6 +18,8 @@ INSERT INTO parts_twin TABLE flat_twin;
 INSERT INTO flat TABLE flat_twin;
 INSERT INTO parts TABLE flat_twin;
 SELECT FROM bifang.flush('flat') a, bifang.flush('parts') b;
+ALTER FOREIGN TABLE flat OPTIONS (ADD direct_load 'on');
+ALTER FOREIGN TABLE parts OPTIONS (ADD direct_load 'on');
 
 CREATE FUNCTION pick(low int, high int) RETURNS int LANGUAGE sql AS 'SELECT low + floor(random() * (high - low))::int';
 
@@ -27,11 +29,19 @@ DECLARE
 	id int = pick(100, 300);
 	other int = pick(100, 300);
 	v bigint = pick(0, 1000000);
-	what int = pick(0, 10);
+	what int = pick(-2, 10);
 	twin text = t || '_twin';
 	r record;
 	n bigint;
 BEGIN
+	PERFORM set_config('bifang.direct_load_rows', CASE WHEN random() < 0.1 THEN '0' ELSE '65536' END, true);
+	IF what < 0 THEN
+		FOREACH twin IN ARRAY ARRAY[t, twin] LOOP
+			EXECUTE format('INSERT INTO %I AS t SELECT DISTINCT unnest($1), $2 ORDER BY 1
+				ON CONFLICT (id) DO UPDATE SET v = t.v + excluded.v %% 1000 WHERE $3 OR t.v %% 3 > 0', twin) USING ids, v, what = -1;
+		END LOOP;
+		RETURN;
+	END IF;
 	IF what < 3 THEN
 		EXECUTE format('INSERT INTO %I SELECT id, $2 + n FROM unnest($1) WITH ORDINALITY x (id, n)', t) USING ids, v;
 		EXECUTE format('INSERT INTO %I SELECT id, $2 + max(n) FROM unnest($1) WITH ORDINALITY x (id, n) GROUP BY id

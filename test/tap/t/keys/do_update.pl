@@ -1,0 +1,134 @@
+# ON CONFLICT DO UPDATE beside heap twins, row by row and as a set, and beside other transactions.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(difference_query);
+use Peer;
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $node = new_lake('do_update', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
+	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 100, deadlock_timeout => '50ms');
+my ($session, $other) = map { open_session($node) } 1, 2;
+sub sql { my ($sql) = @_; return said($session, $sql); }
+sub of { my ($t, $sql) = @_; return $sql =~ s/TBL/$t/grx =~ s/\ LAKE/$t eq 'heap' ? q{} : ' USING bifang'/gerx; }
+sub plain { my ($said) = @_; return $said =~ s/^(\w{5}):.*/$1/gmrx =~ s/\b(?:heap|lake)/TBL/grx; }
+sub both { my ($sql) = @_; return map { plain(sql(of($_, $sql))) } qw(heap lake); }
+sub same_rows { return sql(difference_query('heap', 'lake')) eq sql('SELECT count(*) FROM heap') . '|0|0' ? q{} : ' with other rows'; }
+sub agrees { my ($sql, $what) = @_; my ($heap, $lake) = both($sql); return is($lake . same_rows(), $heap, $what); }
+my $last_ledger = 0;
+sub loads { return sql("SELECT count(*) FROM bifang.ledger WHERE ledger_id > $last_ledger AND offload_path ~ 'load.avro\$'"); }
+sub loaded_files { return scalar(() = glob "$dir/lake/public/lake*/_bifang/*.parquet"); }
+
+# Keys up to 300 are in Parquet, and those up to 400 in the log.
+sub create
+{
+	my ($more) = @_;
+	both('DROP TABLE IF EXISTS TBL CASCADE; CREATE TABLE TBL (id int PRIMARY KEY, n int NOT NULL CHECK (n < 10000), s text' . ($more // q{}) . q{) LAKE;
+		INSERT INTO TBL SELECT g, g, 'old' FROM generate_series(1, 300) g});
+	sql(q{SELECT bifang.flush('lake')});
+	$last_ledger = sql('SELECT max(ledger_id) FROM bifang.ledger');
+	both(q{INSERT INTO TBL SELECT g, g, 'old' FROM generate_series(301, 400) g});
+	return;
+}
+
+sub upsert { my ($first, $last) = @_; return "INSERT INTO TBL AS t SELECT g, 1, 'new' FROM generate_series($first, $last) g ON CONFLICT (id) DO"; }
+my $add = 'UPDATE SET n = t.n + excluded.n';
+
+# ---- one session
+
+for my $range ([ 299, 302 ], [ 390, 410 ], [ 200, 500 ])
+{
+	my $upsert = upsert(@$range);
+
+	create(', twice int GENERATED ALWAYS AS (n * 2) STORED');
+	agrees("$upsert $add;\n\\echo :ROW_COUNT\n", "keys @$range: old values, and columns that are not set");
+	is(loads(), $range->[1] == 500 ? 1 : 0, '... only many rows are a load');
+	agrees("$upsert $add WHERE t.id % 2 = 0;\n\\echo :ROW_COUNT\n", '... WHERE');
+	agrees("$upsert UPDATE SET (n, s) = (SELECT count(*), max(s) || excluded.s FROM TBL WHERE id < t.id)", '... a subquery sees the table as it was');
+	agrees("$upsert UPDATE SET id = t.id + 1000, s = t::text", '... a new key');
+	agrees("$upsert UPDATE SET id = 1; $upsert UPDATE SET id = 1; $upsert UPDATE SET id = NULL", '... a key that exists, and none');
+	agrees("$upsert UPDATE SET n = t.n + 9999; $upsert UPDATE SET n = NULL", '... the new version is checked');
+	agrees($upsert =~ s/g,\ 1/g, 10000/rx . ' UPDATE SET n = 1', '... and so is the proposed row');
+	agrees($upsert =~ s/SELECT\ g/SELECT g \/ 2/rx . " $add", '... a key twice is an error');
+	agrees($upsert =~ s/SELECT\ g/SELECT g \/ 2/rx . " $add WHERE false", '... unless its row stays');
+	agrees("BEGIN; $upsert $add; SAVEPOINT s; $upsert $add; ROLLBACK TO s; $upsert $add; COMMIT", '... again in one transaction');
+	agrees('WITH new AS (' . upsert($range->[0], $range->[1] + 3) . " $add RETURNING id, twice, xmax = 0 AS is_new) SELECT is_new, sum(id), sum(twice) FROM new GROUP BY 1 ORDER BY 1",
+		'... RETURNING, with xmax');
+	is(sql(q{SELECT * FROM bifang.check('lake')}), q{}, '... check finds nothing');
+}
+
+create();
+is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')) . loads()
+	. sql('SELECT count(*), sum(n) FROM lake WHERE id > 300; SELECT n FROM lake WHERE id = 450'), "1200|80399\n501", 'where whole rows are replaced, the last row of a key wins');
+
+create();
+both(q{DROP TABLE IF EXISTS TBL_log; CREATE TABLE TBL_log (no serial, what text);
+	CREATE FUNCTION TBL_note() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+		INSERT INTO TBL_log (what) VALUES (concat_ws(' ', TG_WHEN, TG_OP, TG_LEVEL, OLD, NEW));
+		IF TG_LEVEL = 'ROW' AND TG_OP = 'UPDATE' THEN NEW.s = 'seen'; END IF;
+		RETURN CASE WHEN TG_OP = 'INSERT' OR NEW.id <> 400 THEN NEW END;
+	END$$;
+	CREATE TRIGGER a BEFORE INSERT OR UPDATE ON TBL FOR EACH ROW EXECUTE FUNCTION TBL_note(); CREATE TRIGGER b AFTER INSERT OR UPDATE ON TBL FOR EACH ROW EXECUTE FUNCTION TBL_note();
+	CREATE TRIGGER c BEFORE INSERT OR UPDATE ON TBL EXECUTE FUNCTION TBL_note(); CREATE TRIGGER d AFTER INSERT OR UPDATE ON TBL EXECUTE FUNCTION TBL_note()});
+agrees(upsert(398, 402) . " $add RETURNING *; SELECT what FROM TBL_log ORDER BY no", 'triggers fire as on a heap');
+agrees('DROP TRIGGER a ON TBL; TRUNCATE TBL_log;' . upsert(250, 450) . " $add; SELECT md5(string_agg(what, ',' ORDER BY no)) FROM TBL_log", '... also for many rows');
+
+create();
+agrees('CREATE VIEW TBL_low AS SELECT * FROM TBL WHERE n < 302 WITH CHECK OPTION;' . join(q{;}, map { upsert(@$_) =~ s/TBL/TBL_low/rx . " $add" } [ 1, 300 ], [ 1, 301 ]), 'a view checks the new version');
+
+both('DROP TABLE TBL CASCADE; CREATE TABLE TBL (id int, n int, s text) PARTITION BY RANGE (id); CREATE TABLE TBL_1 (s text, n int, id int PRIMARY KEY) LAKE;
+	ALTER TABLE TBL ATTACH PARTITION TBL_1 FOR VALUES FROM (0) TO (10); CREATE TABLE TBL_2 (id int PRIMARY KEY, n int, s text) LAKE;
+	ALTER TABLE TBL ATTACH PARTITION TBL_2 FOR VALUES FROM (10) TO (99)');
+sql('ALTER TABLE heap ADD PRIMARY KEY (id)');
+agrees(upsert(5, 12) . " $add;" . upsert(8, 15) . " $add RETURNING *", 'a partitioned table takes the key of its partitions');
+agrees('CREATE ROLE TBL_user; GRANT ALL ON TBL TO TBL_user; ALTER TABLE TBL ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON TBL USING (n < 2) WITH CHECK (n < 3); SET ROLE TBL_user;'
+	. join(q{;}, upsert(5, 6) . " $add", upsert(8, 8) . " $add", upsert(7, 7) . ' UPDATE SET n = 3') . '; RESET ROLE', '... and applies its policies');
+sql('ALTER TABLE heap DISABLE ROW LEVEL SECURITY');
+
+# ---- two sessions
+
+# The second statement begins while the first one's transaction is open, and must wait for it.
+sub meet
+{
+	my ($first, $second, $end, $what) = @_;
+	my %said;
+
+	create();
+	for my $t (qw(heap lake))
+	{
+		said($other, of($t, "BEGIN; $first"));
+		my $run = start_script($node, "\\set VERBOSITY sqlstate\n" . of($t, $second));
+		$node->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_locks WHERE NOT granted') or BAIL_OUT("$what: no wait on $t");
+		said($other, of($t, $end));
+		$said{$t} = join q{ }, map { /ERROR:\s+(\w+)/x ? $1 : $_ } finish_script($run);
+	}
+	return is($said{lake} . same_rows(), $said{heap}, $what);
+}
+
+my %firsts = (
+	'an update' => 'UPDATE TBL SET n = n + 100 WHERE id = 300',
+	'a delete' => 'DELETE FROM TBL WHERE id = 300',
+	'an insert' => 'INSERT INTO TBL VALUES (401, 7)',
+	'a row lock' => 'SELECT FROM TBL WHERE id = 300 FOR SHARE',
+	'a row that WHERE has kept' => upsert(200, 350) . " $add WHERE false",
+	'a large upsert' => upsert(301, 500) . " $add");
+for my $first (sort keys %firsts)
+{
+	my $few = upsert(300, 401) =~ s/\)\ g/) g WHERE g IN (300, 401)/rx;
+
+	meet($firsts{$first}, "$few $add", 'COMMIT', "a small upsert waits for $first");
+	meet($firsts{$first}, upsert(250, 450) . " $add", 'COMMIT', '... and so does a large one');
+	is(loads(), $first eq 'a large upsert' ? 2 : 1, '... which is still a load');
+}
+meet($firsts{'an update'}, upsert(250, 450) . " $add", 'ROLLBACK', 'a large upsert goes on after a rollback');
+meet($firsts{$_}, upsert(250, 450) . ' NOTHING', 'COMMIT', "DO NOTHING waits for $_") for 'a delete', 'an insert';
+meet($firsts{$_}, 'BEGIN ISOLATION LEVEL REPEATABLE READ;' . upsert(250, 450) . " $add; COMMIT", 'COMMIT', "with one snapshot it fails for $_") for 'an update', 'an insert';
+meet(upsert(250, 450) . " $add", 'UPDATE TBL SET n = n * 2 WHERE id % 40 = 0', 'COMMIT', 'an UPDATE follows the rows of a large upsert');
+meet(upsert(250, 450) . " $add", 'INSERT INTO TBL VALUES (440, 1)', 'COMMIT', 'an INSERT finds its new keys');
+my $files = loaded_files();
+meet('INSERT INTO TBL VALUES (420, 7)', upsert(250, 450) . " $add", upsert(440, 440) . " $add; COMMIT", 'a writer in the order of the keys meets no deadlock');
+is(loaded_files(), $files + 1, 'the files of an attempt that gave way are gone');
+
+done_testing();
