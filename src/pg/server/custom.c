@@ -32,6 +32,15 @@ bifang_custom_over(Plan *below, List *tlist, List *private, const CustomScanMeth
 	return &plan->scan.plan;
 }
 
+/* INSERT insists on a constant NULL for each dropped or generated column. */
+Expr *
+bifang_custom_column(int varno, TargetEntry *below)
+{
+	return IsA(below->expr, Const) && ((const Const *) below->expr)->constisnull
+			   ? below->expr
+			   : (Expr *) makeVarFromTargetEntry(varno, below);
+}
+
 void
 bifang_custom_cover(CustomScan *scan, Plan *below, const CustomScanMethods *methods)
 {
@@ -51,7 +60,7 @@ bifang_custom_cover(CustomScan *scan, Plan *below, const CustomScanMethods *meth
 		TargetEntry *outer = flatCopyTargetEntry(lfirst(lc));
 
 		inner->expr = (Expr *) makeVarFromTargetEntry(OUTER_VAR, lfirst(lc));
-		outer->expr = (Expr *) makeVarFromTargetEntry(INDEX_VAR, lfirst(lc));
+		outer->expr = bifang_custom_column(INDEX_VAR, lfirst(lc));
 		scan->custom_scan_tlist = lappend(scan->custom_scan_tlist, inner);
 		own->targetlist = lappend(own->targetlist, outer);
 	}

@@ -1,8 +1,8 @@
 /*
  * pg/ddl/utility/create_as.c: CREATE TABLE ... USING bifang AS.
  *
- * The query is analyzed already, and may have parameters or change other tables. So it runs as it
- * is, and a receiver writes its rows.
+ * The query is analyzed already, and may have parameters. It becomes the input of an INSERT, which
+ * can take the engine's chunks. Where INSERT would mean something else, a receiver writes the rows.
  */
 #include "pg/ddl/utility/internal.h"
 
@@ -10,7 +10,11 @@
 #include "catalog/namespace.h"
 #include "commands/defrem.h"
 #include "commands/prepare.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
+#include "parser/analyze.h"
+#include "parser/parse_relation.h"
+#include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
@@ -19,6 +23,8 @@
 #include "pg/ddl/export/query.h"
 #include "pg/dml/writes.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/lists.h"
+#include "pg/server/sql.h"
 #include "pg/table/table.h"
 
 typedef struct Receiver
@@ -47,9 +53,8 @@ receive(TupleTableSlot *slot, DestReceiver *dest)
 }
 
 static void
-check_columns(DestReceiver *dest, int operation, TupleDesc desc)
+check_columns(TupleDesc table, TupleDesc desc)
 {
-	TupleDesc table = ((Receiver *) dest)->row->tts_tupleDescriptor;
 	bool same = table->natts == desc->natts;
 
 	for (int i = 0; same && i < desc->natts; i++)
@@ -61,6 +66,12 @@ check_columns(DestReceiver *dest, int operation, TupleDesc desc)
 			 errmsg("the new table does not have the columns of its query"),
 			 errhint(
 				 "If an event trigger changes new tables, write CREATE TABLE and then INSERT.")));
+}
+
+static void
+begin_receiving(DestReceiver *dest, int operation, TupleDesc desc)
+{
+	check_columns(((Receiver *) dest)->row->tts_tupleDescriptor, desc);
 }
 
 static void
@@ -140,14 +151,11 @@ writing_of(Relation rel)
 }
 
 /* The writer's snapshot is newer than the statement's, which the query has to use. */
-static void
-fill(const BifangUtility *u, Node *stmt, void *relid)
+static uint64
+receive_rows(const BifangUtility *u, Query *query, Relation rel, BifangWriting how)
 {
-	Query *query = copyObjectImpl(castNode(CreateTableAsStmt, u->planned->utilityStmt)->query);
-	Relation rel = table_open(*(Oid *) relid, RowExclusiveLock);
-	const BifangWriting how = writing_of(rel);
 	Snapshot snap = GetActiveSnapshot();
-	Receiver r = {{receive, check_columns, end_nothing, end_nothing, DestIntoRel},
+	Receiver r = {{receive, begin_receiving, end_nothing, end_nothing, DestIntoRel},
 				  bifang_row_writer_begin(rel, &bifang_user_writes, how),
 				  MakeSingleTupleTableSlot(RelationGetDescr(rel), &TTSOpsVirtual),
 				  CurrentResourceOwner};
@@ -166,8 +174,52 @@ fill(const BifangUtility *u, Node *stmt, void *relid)
 	PopActiveSnapshot();
 	bifang_row_writer_end(r.writer);
 	ExecDropSingleTupleTableSlot(r.row);
+	return done.nprocessed;
+}
+
+static Query *
+insert_of(Query *query, Relation rel)
+{
+	const char *sql =
+		psprintf("INSERT INTO %s DEFAULT VALUES", bifang_qualified_name(RelationGetRelid(rel)));
+	RawStmt *raw = makeNode(RawStmt);
+	ParseState *pstate = make_parsestate(NULL);
+	const ParseNamespaceItem *rows;
+	Query *insert;
+
+	check_columns(RelationGetDescr(rel), bifang_query_result(query));
+	raw->stmt = bifang_utility_parse(sql);
+	insert = parse_analyze_fixedparams(raw, sql, NULL, 0, NULL);
+	pstate->p_rtable = insert->rtable;
+	rows = addRangeTableEntryForSubquery(pstate, query, makeAlias("query", NIL), false, false);
+	addNSItemToQuery(pstate, unconstify(ParseNamespaceItem *, rows), true, false, false);
+	insert->rtable = pstate->p_rtable;
+	insert->jointree = makeFromExpr(pstate->p_joinlist, NULL);
+	bifang_foreach_node (TargetEntry, column, query->targetList)
+		if (!column->resjunk)
+			insert->targetList =
+				lappend(insert->targetList,
+						makeTargetEntry((Expr *) makeVarFromTargetEntry(rows->p_rtindex, column),
+										column->resno, column->resname, false));
+	return insert;
+}
+
+/* An event trigger may have given the table what CREATE TABLE AS does not obey. */
+static void
+fill(const BifangUtility *u, Node *stmt, void *relid)
+{
+	Query *query = copyObjectImpl(castNode(CreateTableAsStmt, u->planned->utilityStmt)->query);
+	Relation rel = table_open(*(Oid *) relid, RowExclusiveLock);
+	const BifangWriting how = writing_of(rel);
+	const bool inserts = query->commandType == CMD_SELECT && !query->hasModifyingCTE &&
+						 rel->trigdesc == NULL && rel->rd_rules == NULL &&
+						 pg_class_aclmask(*(Oid *) relid, GetUserId(), ACL_INSERT | ACL_UPDATE,
+										  ACLMASK_ALL) == (ACL_INSERT | ACL_UPDATE);
+
+	bifang_utility_complete(u, CMDTAG_SELECT,
+							inserts ? bifang_utility_run(u, insert_of(query, rel), None_Receiver)
+									: receive_rows(u, query, rel, how));
 	table_close(rel, NoLock);
-	bifang_utility_complete(u, CMDTAG_SELECT, done.nprocessed);
 }
 
 bool

@@ -377,19 +377,20 @@ void
 bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const List *planned)
 {
 	BifangGuard *u = (BifangGuard *) guard;
+	const ModifyTable *plan = (const ModifyTable *) node->ps.plan;
 	const TriggerDesc *t = u->rri->ri_TrigDesc;
 	MemoryContext caller = MemoryContextSwitchTo(u->estate->es_query_cxt);
 	Upsert *up = palloc(sizeof *up);
 
-	if (((const ModifyTable *) node->ps.plan)->onConflictAction == ONCONFLICT_UPDATE)
+	if (plan->onConflictAction == ONCONFLICT_UPDATE)
 	{
 		bifang_change_check_targets(u->rri, u->estate);
 		bifang_change_check_present(u->rri, &u->to->table);
 		u->do_update = bifang_do_update_new(node, u->rri);
 	}
 	*up = (Upsert){{next_row}, node, {u}};
-	up->may_load = bifang_enable_direct_load && u->rri->ri_WithCheckOptions == NIL &&
-				   ((const ModifyTable *) node->ps.plan)->returningLists == NIL &&
+	up->may_load = bifang_enable_direct_load && plan->withCheckOptionLists == NIL &&
+				   plan->returningLists == NIL &&
 				   (t == NULL || !(t->trig_insert_after_row || t->trig_update_after_row));
 	if (bifang_batch_is_planned(planned) &&
 		(t == NULL || !(t->trig_insert_before_row || t->trig_update_before_row)) &&

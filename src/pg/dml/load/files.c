@@ -23,6 +23,8 @@ struct BifangLoadFiles
 
 	const BfIceSpec *spec;
 	BfPartitions *partitions; /* NULL if the table has none */
+	int64 open;				  /* the partition whose rows go straight to the writer */
+	bool is_mixed;			  /* the rows of all others wait */
 
 	BfIceNewFile *files;
 	int32 n_files;
@@ -72,29 +74,8 @@ bifang_load_files_new(const BifangTable *t, bool wants_order)
 	return f;
 }
 
-/* ---- rows ---- */
-
-void
-bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch)
-{
-	BfError err = {0};
-
-	for (int32 row = f->spec->n_fields > 0 ? bf_batch_next(batch, 0) : -1; row >= 0;
-		 row = bf_batch_next(batch, row + 1))
-		BIFANG_CHECK(bf_partitions_number(f->partitions, batch, row, &f->places[row].input, &err),
-					 &err);
-	for (int32 row = -1; f->order != NULL && (row = bf_batch_next(batch, row + 1)) >= 0;)
-		f->places[row].row = f->n_rows++;
-	if (f->waiting != NULL)
-		bifang_sort_put(f->waiting, batch, f->places);
-	else
-		bifang_file_writer_put(f->writer, batch, f->places);
-}
-
-/* ---- files ---- */
-
 static void
-end_partition(BifangLoadFiles *f, const BfValue *partition)
+end_partition(BifangLoadFiles *f, int64 number)
 {
 	BfIceNewFile file;
 
@@ -103,25 +84,81 @@ end_partition(BifangLoadFiles *f, const BfValue *partition)
 	{
 		file.spec_id = f->spec->spec_id;
 		file.n_partition = f->spec->n_fields;
-		file.partition = partition;
+		file.partition = f->partitions != NULL ? bf_partitions_values(f->partitions, number) : NULL;
 		f->files = repalloc_huge(f->files, sizeof file * (Size) (f->n_files + 1));
 		f->files[f->n_files++] = file;
 	}
 }
 
+/* The batch's rows of one partition, or those of all others. */
+static BfBatch
+rows_of(const BifangLoadFiles *f, const BfBatch *batch, int64 number, bool others, uint64 *bits)
+{
+	BfBatch part = *batch;
+
+	memset(bits, 0, BF_VALIDITY_WORDS * sizeof *bits);
+	for (int32 row = -1; (row = bf_batch_next(batch, row + 1)) >= 0;)
+		bf_validity_set(bits, row, (f->places[row].input == number) != others);
+	part.selected = bits;
+	part.n_selected = bf_validity_count(bits, batch->n_rows);
+	return part;
+}
+
+/* Partitions are numbered as they appear, so they come one after the other while the numbers
+ * ascend.
+ */
+static void
+put_by_partition(BifangLoadFiles *f, const BfBatch *batch)
+{
+	uint64 bits[BF_VALIDITY_WORDS];
+	int64 last = f->open;
+	BfError err = {0};
+	BfBatch part;
+
+	for (int32 row = -1; (row = bf_batch_next(batch, row + 1)) >= 0; last = f->places[row].input)
+	{
+		BIFANG_CHECK(bf_partitions_number(f->partitions, batch, row, &f->places[row].input, &err),
+					 &err);
+		f->is_mixed |= f->places[row].input < last;
+	}
+	for (;; f->open++)
+	{
+		part = rows_of(f, batch, f->open, false, bits);
+		if (part.n_selected > 0)
+			bifang_file_writer_put(f->writer, &part, f->places);
+		if (f->is_mixed || f->open == last)
+			break;
+		end_partition(f, f->open);
+	}
+	if (!f->is_mixed)
+		return;
+	part = rows_of(f, batch, f->open, true, bits);
+	bifang_sort_put(f->waiting, &part, f->places);
+}
+
+void
+bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch)
+{
+	for (int32 row = -1; f->order != NULL && (row = bf_batch_next(batch, row + 1)) >= 0;)
+		f->places[row].row = f->n_rows++;
+	if (f->waiting != NULL)
+		put_by_partition(f, batch);
+	else
+		bifang_file_writer_put(f->writer, batch, f->places);
+}
+
 const BfIceNewFile *
 bifang_load_files_end(BifangLoadFiles *f, int32 *n, const int32 **order)
 {
-	for (int32 i = 0; f->partitions != NULL && i < bf_partitions_count(f->partitions); i++)
+	end_partition(f, f->open);
+	for (int32 i = 0; f->is_mixed && i < bf_partitions_count(f->partitions); i++)
 	{
 		const BfBatch *batch;
 
 		while ((batch = bifang_sort_next(f->waiting, i)) != NULL)
 			bifang_file_writer_put(f->writer, batch, bifang_sort_places(f->waiting));
-		end_partition(f, bf_partitions_values(f->partitions, i));
+		end_partition(f, i);
 	}
-	if (f->spec->n_fields == 0)
-		end_partition(f, NULL);
 	if (f->waiting != NULL)
 		bifang_sort_end(f->waiting);
 	f->waiting = NULL;

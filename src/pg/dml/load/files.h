@@ -2,7 +2,8 @@
  * pg/dml/load/files.h: a load's rows as data files, by the table's partitioning, sort order
  * and write properties.
  *
- * Rows of a table with partitions or an order wait in a sort until the last one has come.
+ * Partitions that come one after the other are written as they come. Once they are mixed, the rows
+ * wait in a sort until the last one has come. So do those of a partition of a table with an order.
  */
 #ifndef BIFANG_PG_DML_LOAD_FILES_H
 #define BIFANG_PG_DML_LOAD_FILES_H

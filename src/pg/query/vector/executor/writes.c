@@ -8,6 +8,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/server/built_in.h"
+#include "pg/server/custom.h"
 #include "pg/server/settings.h"
 
 /* A single table's scan already tests its conditions on vectors, and may delete whole files. */
@@ -64,7 +65,7 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 		TargetEntry *from = lfirst(lc);
 		TargetEntry *to = flatCopyTargetEntry(from);
 
-		to->expr = (Expr *) makeVarFromTargetEntry(OUTER_VAR, from);
+		to->expr = bifang_custom_column(OUTER_VAR, from);
 		node->plan.targetlist = lappend(node->plan.targetlist, to);
 		*defaults = lappend(*defaults, is_generator(from->expr) ? from->expr : NULL);
 		if (llast(*defaults) != NULL)
