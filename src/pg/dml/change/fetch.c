@@ -92,21 +92,25 @@ bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, i
 	store_row(f->scan, rel, slot);
 }
 
-int64
-bifang_fetch_rows(Relation rel, Snapshot snap, int64 source, const BfRange *rows, int32 n,
-				  TupleTableSlot *slot, BifangFetched found, void *arg)
+void
+bifang_fetch_begin(BifangFetch *f, MemoryContext cxt, Relation rel, Snapshot snap)
 {
-	BifangScan *s = scan_of_whole_rows(CurrentMemoryContext, rel);
-	BifangSlice *slice = bifang_scan_slice(s);
-	const BfRange *next = rows;
-	BifangWorklist *w;
-	int64 n_found = 0;
+	bifang_fetch_end(f);
+	f->snap = RegisterSnapshot(snap);
+	f->scan = scan_of_whole_rows(cxt, rel);
+	bifang_scan_want_ctids(f->scan, false);
+}
 
-	bifang_scan_want_ctids(s, false);
-	w = bifang_scan_pin(s, snap);
-	w->only_source = source;
-	w->only_rows = (BfRangeSet){n, unconstify(BfRange *, rows)};
-	while (n_found < n && bifang_scan_fill(s, snap))
+int32
+bifang_fetch_rows(BifangFetch *f, int64 source, BfRangeSet rows, TupleTableSlot *slot,
+				  BifangFetched found, void *arg)
+{
+	BifangSlice *slice = bifang_scan_slice(f->scan);
+	const BfRange *next = rows.ranges;
+	int32 n_found = 0;
+
+	bifang_scan_restart_at(f->scan, f->snap, source, rows);
+	while (n_found < rows.n && bifang_scan_fill(f->scan, f->snap))
 		for (; slice->row < slice->n; slice->row++)
 		{
 			BifangSource ignored;
@@ -114,15 +118,16 @@ bifang_fetch_rows(Relation rel, Snapshot snap, int64 source, const BfRange *rows
 
 			if (!bifang_ctid_row(&slice->ctids[slice->row], &ignored, &row))
 				continue;
-			while (next + 1 < rows + n && next->last < row)
+			while (next + 1 < rows.ranges + rows.n && next->last < row)
 				next++;
 			if (row != next->first)
 				continue;
-			bifang_scan_copy_row(s, ExecStoreAllNullTuple(slot)->tts_values, slot->tts_isnull);
+			bifang_scan_copy_row(f->scan, ExecStoreAllNullTuple(slot)->tts_values,
+								 slot->tts_isnull);
 			found(arg, row);
 			n_found++;
 		}
-	bifang_scan_free(s);
+	bifang_scan_stop(f->scan);
 	return n_found;
 }
 
@@ -133,8 +138,9 @@ keep_row(void *slot, int64 row)
 }
 
 bool
-bifang_fetch_row(Relation rel, Snapshot snap, int64 source, int64 row, TupleTableSlot *slot)
+bifang_fetch_row(BifangFetch *f, int64 source, int64 row, TupleTableSlot *slot)
 {
-	slot->tts_tableOid = RelationGetRelid(rel);
-	return bifang_fetch_rows(rel, snap, source, &(BfRange){row, row}, 1, slot, keep_row, slot) > 0;
+	const BfRangeSet one = {1, &(BfRange){row, row}};
+
+	return bifang_fetch_rows(f, source, one, slot, keep_row, slot) > 0;
 }

@@ -25,13 +25,13 @@ extern void bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 
 extern void bifang_fetch_end(BifangFetch *f);
 
 typedef void (*BifangFetched)(void *arg, int64 row);
-/* Reads the rows of a file or ledger that the snapshot shows, deleted or not, and returns how many
- * it has found. Each range is one row, and they ascend. Each row is in the slot's first columns
- * while `found` runs. */
-extern int64 bifang_fetch_rows(Relation rel, Snapshot snap, int64 source, const BfRange *rows,
-							   int32 n, TupleTableSlot *slot, BifangFetched found, void *arg);
+/* Begins to read rows that this snapshot shows, deleted or not. The scan lives in cxt. */
+extern void bifang_fetch_begin(BifangFetch *f, MemoryContext cxt, Relation rel, Snapshot snap);
+/* Reads rows of a file or ledger, and returns how many it has found. Each range is one row, and
+ * they ascend. Each row is in the slot's first columns while `found` runs. */
+extern int32 bifang_fetch_rows(BifangFetch *f, int64 source, BfRangeSet rows, TupleTableSlot *slot,
+							   BifangFetched found, void *arg);
 /* One such row, which stays in the slot. */
-extern bool
-bifang_fetch_row(Relation rel, Snapshot snap, int64 source, int64 row, TupleTableSlot *slot);
+extern bool bifang_fetch_row(BifangFetch *f, int64 source, int64 row, TupleTableSlot *slot);
 
 #endif

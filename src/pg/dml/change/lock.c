@@ -252,17 +252,20 @@ bifangRecheckForeignScan(ForeignScanState *node, TupleTableSlot *slot)
 	const ExecRowMark *mark = mark_of(&node->ss);
 	Locker *l = mark != NULL ? mark->ermExtra : NULL;
 	ItemPointerData ctid = slot->tts_tid;
+	BifangFetch seen = {0};
 	BifangSource source;
 	int64 row;
 
 	if (l == NULL || !l->is_unread)
 		return true;
-	if (!bifang_ctid_row(&ctid, &source, &row) ||
-		!bifang_fetch_row(mark->relation, node->ss.ps.state->es_snapshot, source.key, row, slot))
+	bifang_fetch_begin(&seen, CurrentMemoryContext, mark->relation, node->ss.ps.state->es_snapshot);
+	if (!bifang_ctid_row(&ctid, &source, &row) || !bifang_fetch_row(&seen, source.key, row, slot))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to concurrent update"),
 						errdetail("A row of \"%s\" cannot be read a second time.",
 								  RelationGetRelationName(mark->relation))));
+	bifang_fetch_end(&seen);
+	slot->tts_tableOid = mark->relid;
 	slot->tts_tid = ctid;
 	l->is_unread = false;
 	return true;

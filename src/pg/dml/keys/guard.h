@@ -7,6 +7,7 @@
 #include "postgres.h"
 
 #include "base/map.h"
+#include "pg/dml/change/fetch.h"
 #include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/variant_types.h"
 #include "pg/dml/keys/do_update.h"
@@ -39,6 +40,7 @@ typedef struct BifangGuard
 	BfMap newest;	/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
 	bool repeats;	/* the row at hand replaces one of this transaction */
 	bool *is_shown; /* by file of the index's plan: is it known to be in `shown`? */
+	BifangFetch fetch;
 	BifangKeyPlace fetched; /* the row that do_update's slot for old rows has; source 0: none */
 
 	/* The rows in the buffer. */

@@ -21,7 +21,6 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/change/fetch.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/guard.h"
 #include "pg/dml/keys/keys.h"
@@ -96,6 +95,7 @@ bifang_guard_open(Guard *u)
 void
 bifang_guard_close(Guard *u, bool has_changed)
 {
+	bifang_fetch_end(&u->fetch);
 	bifang_key_index_end(u->index);
 	bifang_deleter_end(&u->deleter);
 	UnregisterSnapshot(u->index->snap);
@@ -433,20 +433,20 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 
 /* ---- DO UPDATE ---- */
 
-/* Rows of the log may be newer than the index's snapshot. */
+/* A row of the log may be newer than the scan's snapshot. */
 static void
 fetch_old_row(Guard *u, const BifangKeyPlace *p)
 {
-	Snapshot snap;
+	TupleTableSlot *slot = bifang_do_update_old(u->do_update);
 
 	if (u->fetched.source.key == p->source.key && u->fetched.row == p->row)
 		return;
 	u->fetched.source.key = 0;
-	snap = RegisterSnapshot(p->file >= 0 ? u->index->snap : GetLatestSnapshot());
-	if (!bifang_fetch_row(u->rri->ri_RelationDesc, snap, p->source.key, p->row,
-						  bifang_do_update_old(u->do_update)))
+	if (u->fetch.scan != NULL && bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
+		return;
+	bifang_fetch_begin(&u->fetch, u->deleter.cxt, u->rri->ri_RelationDesc, GetLatestSnapshot());
+	if (!bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
 		bifang_rows_refuse();
-	UnregisterSnapshot(snap);
 }
 
 /* Returns false if another transaction got to the old row first. Else *row is its new version, for

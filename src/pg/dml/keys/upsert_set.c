@@ -8,8 +8,6 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "pg/dml/change/fetch.h"
-
 /* The sorts of keys, of matches and of old rows. */
 #define SORTS 3
 /* So many old rows are read by one scan. */
@@ -174,6 +172,7 @@ find_matches(BifangUpsertSet *s)
 typedef struct Fetching
 {
 	BifangUpsertSet *set;
+	BifangFetch fetch;
 	TupleTableSlot *slot;
 	int64 source;
 	BfRange rows[FETCHED_ROWS];
@@ -200,11 +199,10 @@ sort_old_row(void *arg, int64 row)
 static void
 fetch_listed(Fetching *f)
 {
-	const BifangGuard *u = f->set->guard;
+	const BfRangeSet rows = {f->n, f->rows};
 
-	if (f->n > 0)
-		f->set->needs_rows |= bifang_fetch_rows(u->rri->ri_RelationDesc, u->index->snap, f->source,
-												f->rows, f->n, f->slot, sort_old_row, f) < f->n;
+	if (f->n > 0 && bifang_fetch_rows(&f->fetch, f->source, rows, f->slot, sort_old_row, f) < f->n)
+		f->set->needs_rows = true;
 	f->n = f->next = 0;
 }
 
@@ -228,6 +226,8 @@ fetch_old_rows(BifangUpsertSet *s)
 	f->set = s;
 	f->slot = MakeSingleTupleTableSlot(desc, &TTSOpsVirtual);
 	f->n = f->next = 0;
+	f->fetch = (BifangFetch){0};
+	bifang_fetch_begin(&f->fetch, s->cxt, s->guard->rri->ri_RelationDesc, s->guard->index->snap);
 	bifang_key_sort_rewind(s->matches);
 	while (bifang_upsert_set_next_match(s, &p, &number))
 	{
@@ -238,6 +238,7 @@ fetch_old_rows(BifangUpsertSet *s)
 		f->numbers[f->n++] = number;
 	}
 	fetch_listed(f);
+	bifang_fetch_end(&f->fetch);
 	tuplesort_performsort(s->old);
 }
 

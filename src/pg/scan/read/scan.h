@@ -162,6 +162,9 @@ extern const BfBatch *bifang_scan_batch(const BifangScan *s);
 extern const BfScanUnit *bifang_scan_unit(const BifangScan *s);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
+/* From now on it reads little more than these rows of a lake table's file or ledger, deleted or
+ * not. The ranges are borrowed. */
+extern void bifang_scan_restart_at(BifangScan *s, Snapshot snapshot, int64 source, BfRangeSet rows);
 /* Nothing more is read until a restart: threads are joined, and the counters are complete. */
 extern void bifang_scan_stop(BifangScan *s);
 /* A scan that may use threads must have been stopped. */

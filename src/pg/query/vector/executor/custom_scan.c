@@ -8,11 +8,20 @@
 
 #include "executor/executor.h"
 #include "executor/nodeSubplan.h"
+#include "funcapi.h"
 #include "miscadmin.h"
+#include "utils/typcache.h"
 
 #include "pg/server/custom.h"
 
 typedef BifangTopNode State;
+
+/* A column that is a table's whole row. Its values are in adjacent fields. */
+typedef struct WholeRow
+{
+	TupleTableSlot *slot;
+	int first;
+} WholeRow;
 
 /* Starting ------------------------------------------------------------------------------------ */
 
@@ -26,6 +35,20 @@ adopt_subplans(Node *node, PlanState *ps)
 	return false;
 }
 
+static WholeRow *
+whole_row_of(BifangFragment *f, int column)
+{
+	const int first = list_length(f->outputs);
+	const RowExpr *row = bifang_fragment_open_row(f, column);
+	WholeRow *whole = row != NULL ? palloc(sizeof *whole) : NULL;
+
+	if (row != NULL)
+		*whole = (WholeRow){MakeSingleTupleTableSlot(
+								lookup_rowtype_tupdesc_copy(row->row_typeid, -1), &TTSOpsVirtual),
+							first};
+	return whole;
+}
+
 static void
 build_operators(State *s)
 {
@@ -36,16 +59,21 @@ build_operators(State *s)
 	BifangFragment *f = bifang_build(&s->node, ps, &s->node.substitute->place,
 									 (BifangWant){bms_add_range(NULL, 1, n)});
 
+	s->rows = palloc0(n * sizeof *s->rows);
+	for (int i = 0; i < n; i++)
+		s->rows[i] = s->node.substitute->has_whole_rows ? whole_row_of(f, i + 1) : NULL;
 	(void) bifang_fragment_compute_all(f, NIL);
 	s->fragment = f;
-	s->fields = palloc(n * sizeof *s->fields);
+	s->fields = palloc0(list_length(f->outputs) * sizeof *s->fields);
+	for (int i = 0; i < list_length(f->outputs); i++)
+		if (list_nth(f->outputs, i) != NULL)
+			s->fields[i] = bifang_fragment_field(f, list_nth(f->outputs, i));
 	s->defaults = palloc(n * sizeof *s->defaults);
 	for (int i = 0; i < n; i++)
 	{
 		Expr *shown =
 			list_nth_node(TargetEntry, s->node.substitute->scan.custom_scan_tlist, i)->expr;
 
-		s->fields[i] = bifang_fragment_field(f, list_nth(f->outputs, i));
 		s->defaults[i] = IsA(shown, Var) ? NULL : ExecInitExpr(shown, ps);
 		s->has_defaults |= s->defaults[i] != NULL;
 	}
@@ -134,6 +162,23 @@ bifang_top_has_rows(BifangTopNode *s)
 	return !s->ended;
 }
 
+static NullableDatum
+whole_row_at(const State *s, const WholeRow *whole)
+{
+	TupleTableSlot *slot = whole->slot;
+
+	for (int i = 0; i < slot->tts_tupleDescriptor->natts; i++)
+	{
+		const NullableDatum d =
+			bifang_field_datum(s->fields[whole->first + i], s->rest.lanes, s->row);
+
+		slot->tts_values[i] = d.value;
+		slot->tts_isnull[i] = d.isnull;
+	}
+	return (NullableDatum){HeapTupleGetDatum(
+		heap_form_tuple(slot->tts_tupleDescriptor, slot->tts_values, slot->tts_isnull))};
+}
+
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
@@ -152,7 +197,8 @@ exec(CustomScanState *node)
 	old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
 	for (int i = 0; i < slot->tts_tupleDescriptor->natts; i++)
 	{
-		const NullableDatum d = s->has_defaults
+		const NullableDatum d = s->rows[i] != NULL ? whole_row_at(s, s->rows[i])
+								: s->has_defaults
 									? bifang_sink_datum(s, (AttrNumber) (i + 1), s->row)
 									: bifang_field_datum(s->fields[i], s->rest.lanes, s->row);
 

@@ -19,6 +19,7 @@ struct BifangTopNode
 	const BifangField **fields; /* by column */
 	ExprState **defaults;		/* by column: NULL, or what takes the field's place */
 	bool has_defaults;
+	struct WholeRow **rows; /* by column: NULL, or how the fields make it */
 	BfStream *stream;
 	BfChunk rest; /* the rows of the current chunk that nobody has had */
 	int32 row;	  /* the last one that was returned */

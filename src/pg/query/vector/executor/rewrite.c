@@ -148,17 +148,20 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 	return bifang_vector_aggregates || (bifang_top_n && IsA(plan, Sort) && place->limit != NULL);
 }
 
-/* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. */
+/* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. Unless
+ * a kind is given, the plan's own is taken. */
 static BifangSubstitute *
-try_substitute(Plan *plan, const BifangNodeKind *kind, BifangNodeDemands place)
+try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 {
 	const PlannedStmt *stmt = place.statement->stmt;
 	const bool is_top = bifang_is_top_join(plan, stmt->rtable);
+	const BifangNodeKind *kind = given != NULL ? given
+								 : is_top	   ? &bifang_top_join_kind
+											   : bifang_node_kind(plan);
 	const char *refusal;
 	BifangSubstitute *s;
 	ListCell *lc;
 
-	kind = is_top ? &bifang_top_join_kind : kind;
 	/* All readers of a shared CTE must become substitutes. None is ever asked to return to a mark.
 	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
@@ -192,9 +195,7 @@ try_substitute(Plan *plan, const BifangNodeKind *kind, BifangNodeDemands place)
 		return refusal == NULL ? s : NULL;
 	/* A node that only passes rows on follows its input. */
 	s->below[0].on_vectors = false;
-	refusal = try_substitute(*s->inputs[0], bifang_node_kind(*s->inputs[0]), s->below[0]) == NULL
-				  ? ""
-				  : NULL;
+	refusal = try_substitute(*s->inputs[0], NULL, s->below[0]) == NULL ? "" : NULL;
 	s->below[0].on_vectors = true;
 	return refusal == NULL ? s : NULL;
 }
@@ -260,6 +261,7 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	if (s == NULL)
 		return false;
 	s->recheck = outerPlan(modify);
+	s->has_whole_rows = modify->operation != CMD_INSERT;
 	outerPlan(modify) = finish_substitute(s);
 	foreach (lc, defaults)
 		if (lfirst(lc) != NULL)
@@ -281,7 +283,7 @@ rewrite(Plan *plan, BifangNodeDemands place)
 		plan = plan->lefttree;
 	complete_params(plan, place.statement);
 	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
-	substitute = try_substitute(plan, bifang_node_kind(plan), place);
+	substitute = try_substitute(plan, NULL, place);
 	if (substitute != NULL)
 		return finish_substitute(substitute);
 	if (IsA(plan, ModifyTable) && rewrite_written((ModifyTable *) plan, place))

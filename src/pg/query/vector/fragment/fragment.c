@@ -138,3 +138,18 @@ bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *columns, int n)
 		outputs = lappend(outputs, bms_is_member(i + 1, columns) ? list_nth(f->outputs, i) : NULL);
 	f->outputs = outputs;
 }
+
+RowExpr *
+bifang_fragment_open_row(BifangFragment *f, int column)
+{
+	RowExpr *row = list_nth(f->outputs, column - 1);
+	ListCell *lc;
+
+	if (row == NULL || !IsA(row, RowExpr) || row->row_format != BIFANG_WHOLE_ROW)
+		return NULL;
+	lfirst(list_nth_cell(f->outputs, column - 1)) = NULL;
+	row = copyObjectImpl(row);
+	foreach (lc, row->args)
+		lfirst(lc) = bifang_fragment_output(f, lfirst(lc));
+	return row;
+}

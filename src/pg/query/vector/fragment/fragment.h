@@ -55,6 +55,12 @@ extern BfShape bifang_fragment_shape(const BifangFragment *f);
 extern void *bifang_fragment_resolve(const BifangFragment *f, void *e);
 /* Leaves n outputs, and of those only these columns. */
 extern void bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *columns, int n);
+
+/* Marks the RowExpr that stands for a table's whole row. The server gives none this format. */
+#define BIFANG_WHOLE_ROW COERCE_SQL_SYNTAX
+/* If the output is such a row, its columns become new outputs in its place, so that only rows that
+ * are left in the end are put together. Returns the row over those outputs, or else NULL. */
+extern RowExpr *bifang_fragment_open_row(BifangFragment *f, int column);
 /* Forgets the last fields that no output needs, and returns the number of the others' lanes. */
 extern int32 bifang_fragment_cut(BifangFragment *f);
 

@@ -394,6 +394,41 @@ set_test(const BifangJoin *j, BfJoining *how)
 	how->range = j->top == NULL ? range_of(j) : NULL;
 }
 
+/* Returns, by column of the side, NULL or the whole row that is put together behind the join. A
+ * missing row is NULL, and not a row of NULLs, so an outer join needs its other side's rows whole.
+ */
+static List *
+open_rows(BifangJoin *j, int side)
+{
+	const Bitmapset *tested = bifang_columns_of(list_make2(j->equalities, j->conditions),
+												side == 0 ? OUTER_VAR : INNER_VAR, NULL);
+	const int n = j->rows[!side] == BF_JOIN_UNMATCHED ? 0 : list_length(j->sides[side]->outputs);
+	List *rows = NIL;
+
+	for (int column = 1; column <= n; column++)
+		rows =
+			lappend(rows, bms_is_member(column, tested) || !bms_is_member(column, j->columns[side])
+							  ? NULL
+							  : bifang_fragment_open_row(j->sides[side], column));
+	j->columns[side] = bifang_columns_of(rows, 0, bms_copy(j->columns[side]));
+	return rows;
+}
+
+static void
+close_rows(BifangFragment *f, const List *rows, int first)
+{
+	for (int i = 0; i < list_length(rows); i++)
+	{
+		RowExpr *row = list_nth(rows, i);
+		ListCell *lc;
+
+		foreach (lc, row != NULL ? row->args : NIL)
+			lfirst(lc) = list_nth(f->outputs, first + lfirst_node(Var, lc)->varattno - 1);
+		if (row != NULL)
+			lfirst(list_nth_cell(f->outputs, first + i)) = row;
+	}
+}
+
 BifangFragment *
 bifang_build_join(BifangJoin *j)
 {
@@ -405,6 +440,7 @@ bifang_build_join(BifangJoin *j)
 					 .keeps_table = j->keeps_table,
 					 .never_spills = j->keeps_order && j->top == NULL,
 					 .build_rows_expected = j->build_rows};
+	const List *rows[] = {open_rows(j, 0), open_rows(j, 1)};
 	BfJoinLane *lanes;
 	BifangFragment *f;
 
@@ -413,6 +449,8 @@ bifang_build_join(BifangJoin *j)
 	j->n_first = list_length(j->sides[0]->outputs);
 	set_test(j, &how);
 	f = gather(j, j->columns, &lanes, &how.n_outputs);
+	close_rows(f, rows[0], 0);
+	close_rows(f, rows[1], j->n_first);
 	if (how.probe_rows == BF_JOIN_MARKED)
 	{
 		lanes[how.n_outputs++] = (BfJoinLane){false, BF_JOIN_MARK};

@@ -73,6 +73,7 @@ typedef struct BifangSubstitute
 	Plan **inputs[2];
 	BifangNodeDemands below[2];
 	Plan *recheck; /* runs in its place for a row that another transaction has changed; or NULL */
+	bool has_whole_rows; /* it is the input of an UPDATE or a DELETE */
 	/* The kind's own. */
 	List *order;	  /* BifangRowKey *, over the first input */
 	bool presorted;	  /* the input comes in the order that the server's node needs */

@@ -128,6 +128,7 @@ by_columns(Node *node, Relation rel)
 		return node;
 	row = makeNode(RowExpr);
 	row->row_typeid = table->tdtypeid;
+	row->row_format = BIFANG_WHOLE_ROW;
 	row->location = -1;
 	for (int i = 0; i < table->natts; i++)
 	{
