@@ -28,10 +28,11 @@ my %may = (
 	format => [@fourth, 'format'],
 	scan => [@fourth, qw(format scan)],
 	follow => [@fourth, qw(format scan follow)],
+	maintain => [@fourth, qw(engine format write policy scan maintain)],
 	catalogs => [@third, qw(iceberg catalogs)],
 	options => [@fourth, qw(scan catalogs options)],
 	rest => [qw(base rest)],
-	pg => [@fourth, qw(engine format write policy mirror inspect scan follow catalogs options pg)]);
+	pg => [@fourth, qw(engine format write policy mirror inspect scan follow maintain catalogs options pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

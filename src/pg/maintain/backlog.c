@@ -13,6 +13,8 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/pace.h"
+#include "maintain/backlog.h"
+#include "maintain/times.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
@@ -34,7 +36,6 @@
 #include "pg/maintain/inputs.h"
 #include "pg/maintain/release.h"
 #include "pg/maintain/statistics.h"
-#include "pg/maintain/times.h"
 #include "pg/outside/outside.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/key_index.h"
@@ -43,11 +44,6 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
-
-#define FAR_MS ((int64) 1 << 48)
-/* How long another engine's statement is taken to last, and a series of them. */
-#define ENGINE_STATEMENT (10 * USECS_PER_MINUTE)
-#define ENGINE_SERIES (30 * USECS_PER_MINUTE)
 
 /* Bytes of so many of its rows, on average. */
 static int64
@@ -150,29 +146,17 @@ add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfRangeSet *co
 					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
 }
 
-/* Files that were merged keep the sequence number of the oldest. Returns BfLakeDigest.waiting. */
+/* Returns BfLakeDigest.waiting. */
 static BfBacklogPart
 add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake, Snapshot snap)
 {
-	const BfLogicalFile *oldest = NULL;
+	const BfLogicalFile *oldest;
 	const BifangLedger *ledger;
 	BfBacklogPart waiting;
-	BifangTimes times;
+	BfError err = {0};
 
-	bifang_times_begin(&times, a, lake->table->metadata);
-	for (int32_t i = 0; i < lake->plan->n_files; i++)
-	{
-		const BfIceDataFile *f = &lake->plan->files[i];
-
-		if (!f->logical || f->record_count <= 0)
-			continue;
-		bf_backlog_add(&b->log, f->record_count, f->file_size,
-					   bifang_times_of(&times, f->sequence_number));
-		if (oldest == NULL || f->log.ledger_id < oldest->ledger_id ||
-			(f->log.ledger_id == oldest->ledger_id &&
-			 f->log.ranges.ranges[0].first < oldest->ranges.ranges[0].first))
-			oldest = &f->log;
-	}
+	BIFANG_CHECK(bf_backlog_add_logical(b, a, lake->table->metadata, lake->plan, &oldest, &err),
+				 &err);
 	waiting = b->log;
 	ledger = oldest == NULL ? NULL : bifang_catalog_ledger(oldest->ledger_id, snap);
 	if (ledger != NULL)
@@ -181,22 +165,12 @@ add_logical(BfBacklog *b, BfArena *a, const BifangLake *lake, Snapshot snap)
 	return waiting;
 }
 
-static bool
-is_head(const BfIceMetadata *m, int64 snapshot_id)
-{
-	for (int32_t i = 0; i < m->refs.n; i++)
-		if (m->refs.all[i].snapshot_id == snapshot_id)
-			return true;
-	return false;
-}
-
 /* Ledgers that can be released, and snapshots that might expire. Which of them do, what refs say of
  * themselves, is known when they are to: where it is none the job is not tried again soon. */
 static void
 add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t, bool maintained)
 {
 	const BfIceMetadata *m = t->metadata;
-	int64 now = GetCurrentTimestamp();
 	BfIceExpiry rule;
 	const BifangLedger *releasable;
 
@@ -208,20 +182,7 @@ add_history(BfBacklog *b, BfArena *a, int64 table_id, const BfIceTable *t, bool 
 	releasable = bifang_ledgers_first_releasable(a, table_id, t);
 	if (releasable != NULL)
 		bf_backlog_add(&b->history, 1, 0, releasable->created_at);
-	if (m->snapshots.n <= rule.min_snapshots)
-		return;
-	for (int32_t i = 0; i < m->snapshots.n; i++)
-	{
-		int64 made = bifang_snapshot_time(&m->snapshots.all[i]);
-
-		if ((!maintained && !bf_ice_is_of_bifang(&m->snapshots.all[i])) ||
-			is_head(m, m->snapshots.all[i].id))
-			continue;
-		if (made < now && (now - made) / 1000 > rule.max_snapshot_age_ms)
-			bf_backlog_add(&b->history, 1, 0, made + rule.max_snapshot_age_ms * 1000);
-		else if (rule.max_snapshot_age_ms < FAR_MS)
-			b->look_at = Min(b->look_at, made + (rule.max_snapshot_age_ms + 1) * 1000);
-	}
+	bf_backlog_add_snapshots(b, m, &rule, maintained, GetCurrentTimestamp());
 }
 
 uint64
@@ -235,27 +196,6 @@ static bool
 has_rows(const BifangLedger *l)
 {
 	return l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED;
-}
-
-static void
-add_waiting(BfBacklog *b, const BfLakeDigest *d)
-{
-	b->unpublished = b->uncommitted;
-	if (d->waiting.rows > 0)
-		bf_backlog_add(&b->unpublished, d->waiting.rows, d->waiting.bytes, d->waiting.since);
-}
-
-static void
-digest_coverage(BfLakeDigest *d, int64 ledger_id, const BfRangeSet *covered)
-{
-	if (covered->n == 0)
-		return;
-	d->is_whole &=
-		covered->n == 1 && covered->ranges[0].first == 0 && d->n_ledgers < BF_DIGEST_LEDGERS;
-	if (!d->is_whole)
-		return;
-	d->ledgers[d->n_ledgers].id = ledger_id;
-	d->ledgers[d->n_ledgers++].last = covered->ranges[0].last;
 }
 
 void
@@ -286,11 +226,11 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 			lake = bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
 		covered = bf_coverage_of(&lake->plan->covered, l->id);
 		add_ledger(out, arena, l, covered, snap);
-		digest_coverage(d, l->id, covered);
+		bf_digest_add_coverage(d, l->id, covered);
 	}
 	if (lake != NULL)
 		d->waiting = add_logical(out, arena, lake, snap);
-	add_waiting(out, d);
+	bf_backlog_add_waiting(out, d);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
 }
@@ -325,50 +265,20 @@ bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BfLakeDige
 		if (has_rows(l))
 			add_ledger(b, arena, l, &(BfRangeSet){range.last >= 0, &range}, snap);
 	}
-	add_waiting(b, d);
+	bf_backlog_add_waiting(b, d);
 	bifang_arena_free(arena);
 	return true;
-}
-
-/* An engine's DELETE or MERGE fails if a compaction comes between its load and its commit. That
- * load's flush, or the engine's previous statement, is just what makes a compaction due. So the
- * worker waits, unless PostgreSQL or the engines write steadily. Returns the end of that wait. */
-static int64
-engines_work_until(const BfBacklog *b, const BfIceMetadata *m)
-{
-	const BfIceEngineRun run = bf_ice_engine_run(m, ENGINE_STATEMENT / 1000);
-
-	if (run.n == 0 || run.n >= BF_MANY_FLUSHES || b->unpublished.rows > 0 || b->deleted.rows > 0 ||
-		(!run.has_load && !bf_ice_has_short_history(m)) ||
-		bifang_snapshot_time(run.newest) > GetCurrentTimestamp() + ENGINE_STATEMENT)
-		return 0;
-	return Min(bifang_snapshot_time(run.newest) + ENGINE_STATEMENT,
-			   bifang_snapshot_time(run.oldest) + ENGINE_SERIES);
 }
 
 static void
 add_files(BfBacklog *b, BfArena *a, const BifangLake *lake)
 {
 	const BfIceMetadata *m = lake->table->metadata;
-	BifangInputs due =
+	BfInputs due =
 		bifang_inputs_of_files(a, lake, BF_REWRITE_DUE, true, bf_target_file_bytes(m), -1);
-	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-	const int64 quiet_at =
-		head == NULL ? 0 : bifang_snapshot_time(head) + bifang_worker_compact_age_s * USECS_PER_SEC;
-	const BfIceSnapshot *first = bf_ice_nth_addition(m, BF_MANY_FLUSHES);
-	const int64 free_at = engines_work_until(b, m);
 
-	b->many_flushes_since = first != NULL ? bifang_snapshot_time(first) : 0;
-	if (free_at > GetCurrentTimestamp())
-	{
-		b->look_at = Min(b->look_at, free_at);
-		return;
-	}
-	if (quiet_at >= GetCurrentTimestamp())
-		b->look_at = Min(b->look_at, quiet_at + 1);
-	for (int i = 0; i < due.n; i++)
-		bf_backlog_add(&b->files, 1, due.all[i].file->file_size,
-					   bifang_snapshot_time(bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
+	bf_backlog_add_files(b, m, &due, bifang_worker_compact_age_s * USECS_PER_SEC,
+						 GetCurrentTimestamp());
 }
 
 /* A compaction indexes the files of other engines, even if it finds nothing to rewrite. */
@@ -386,17 +296,19 @@ add_unindexed(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row)
 	if (bifang_key_resolve(&key, lake->table->schema) &&
 		bifang_key_index(&key, o->relid, lake, GetActiveSnapshot())->cover->n_unindexed > 0)
 		bf_backlog_add(&b->files, 1, 0,
-					   bifang_snapshot_time(bf_ice_ref(lake->table->metadata, BF_ICE_BRANCH_MAIN)));
+					   bf_snapshot_time(bf_ice_ref(lake->table->metadata, BF_ICE_BRANCH_MAIN)));
 }
 
 bool
 bifang_compaction_only_indexes(const BifangOptions *o, const BifangLakeTable *row,
 							   const BfIceMetadata *m)
 {
+	TimestampTz now;
 	BfBacklog b;
 
 	bifang_backlog_of(row, GetActiveSnapshot(), &b);
-	if (engines_work_until(&b, m) <= GetCurrentTimestamp())
+	now = GetCurrentTimestamp();
+	if (bf_engines_work_until(&b, m, now) <= now)
 		return false;
 	add_unindexed(&b, o, row);
 	return b.files.rows > 0;

@@ -198,8 +198,8 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 					 &err);
 		if (uncovered.n == 0)
 			continue;
-		if (!whole && !bifang_portion_fits(
-						  c->made.bytes,
+		if (!whole && !bf_portion_fits(
+						  bifang_portion_bytes(), c->made.bytes,
 						  Max(1, (int64) (row_bytes(l) * (double) bf_rangeset_count(&uncovered)))))
 			break;
 		add_ledger(c, l, &uncovered);

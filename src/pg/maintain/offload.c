@@ -442,7 +442,8 @@ offload_table(Oid relid, BifangJob *sum)
 		CHECK_FOR_INTERRUPTS();
 		if (seen->state != BIFANG_LEDGER_CLOSED)
 			continue;
-		if (!bifang_portion_fits(job.bytes, seen->end_position + seen->tail_bytes) ||
+		if (!bf_portion_fits(bifang_portion_bytes(), job.bytes,
+							 seen->end_position + seen->tail_bytes) ||
 			has_had_its_turn(table_id, &job))
 			break;
 		l = lock_and_read(seen->id, true, &sees);

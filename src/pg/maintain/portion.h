@@ -13,21 +13,19 @@
 
 #include "postmaster/bgworker.h"
 
+#include "maintain/inputs.h"
 #include "pg/server/settings.h"
 
 #define BIFANG_WORKER_PORTION_KB (1 << 20)
 
-/* May a job that has taken so many bytes take more? */
-static inline bool
-bifang_portion_fits(int64 taken, int64 more)
+/* 0 = there is no limit. */
+static inline int64
+bifang_portion_bytes(void)
 {
-	int64 kb = bifang_job_kb_max;
-
-	Assert(taken >= 0 && more >= 0);
-	if (kb < 0 && MyBgworkerEntry != NULL &&
+	if (bifang_job_kb_max < 0 && MyBgworkerEntry != NULL &&
 		strcmp(MyBgworkerEntry->bgw_type, "bifang worker") == 0)
-		kb = BIFANG_WORKER_PORTION_KB;
-	return kb <= 0 || taken == 0 || taken + more <= kb * 1024;
+		return (int64) BIFANG_WORKER_PORTION_KB * 1024;
+	return (int64) Max(bifang_job_kb_max, 0) * 1024;
 }
 
 #endif

@@ -13,12 +13,13 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
-#include "base/ascii.h"
+#include "maintain/backlog.h"
+#include "maintain/times.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/jobs.h"
-#include "pg/maintain/times.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
@@ -51,27 +52,14 @@ time_analyzed(Oid relid)
 }
 
 static double
-summary_number(const BfIceSnapshot *s, const char *key)
-{
-	const char *text = bf_ice_summary(s, key);
-	int64_t number = 0;
-
-	if (text != NULL)
-		(void) bf_ascii_number(text, strlen(text), PG_INT64_MAX, &number);
-	return (double) Max(number, 0);
-}
-
-static double
 rows_newer_than(const BifangLake *lake, TimestampTz time)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "times", BIFANG_ARENA_MAX_METADATA);
-	BifangTimes times;
-	double rows = 0;
+	BfError err = {0};
+	double rows;
 
-	bifang_times_begin(&times, arena, lake->table->metadata);
-	for (int32_t i = 0; i < lake->plan->n_files; i++)
-		if (bifang_times_of(&times, lake->plan->files[i].sequence_number) > time)
-			rows += (double) lake->plan->files[i].record_count;
+	BIFANG_CHECK(bf_rows_newer_than(arena, lake->table->metadata, lake->plan, time, &rows, &err),
+				 &err);
 	bifang_arena_free(arena);
 	return rows;
 }
@@ -92,19 +80,18 @@ bifang_analyze_due(Oid relid, const BifangLakeTable *row)
 	head = bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN);
 	if (head == NULL)
 		return DT_NOEND;
-	rows = summary_number(head, "total-records") - summary_number(head, "total-position-deletes");
+	rows = bf_snapshot_rows(head);
 	since = before < 0 ? DT_NOBEGIN : time_analyzed(relid);
-	if (bifang_snapshot_time(head) <= since || bifang_snapshot_time(head) > GetCurrentTimestamp() ||
+	if (bf_snapshot_time(head) <= since || bf_snapshot_time(head) > GetCurrentTimestamp() ||
 		(before < 0 && rows < FIRST_ROWS_MIN))
 		return DT_NOEND;
 	if (before < 0)
-		return bifang_snapshot_time(head);
+		return bf_snapshot_time(head);
 	changed =
 		rows_newer_than(bifang_lake_of(CurrentMemoryContext, t, row->metadata_location), since);
 	changed += Max(before - rows, 0);
-	return changed > autovacuum_anl_thresh + autovacuum_anl_scale * before
-			   ? bifang_snapshot_time(head)
-			   : DT_NOEND;
+	return changed > autovacuum_anl_thresh + autovacuum_anl_scale * before ? bf_snapshot_time(head)
+																		   : DT_NOEND;
 }
 
 static void

@@ -10,10 +10,11 @@
 
 #include "base/sort.h"
 #include "iceberg/spec/shared.h"
+#include "maintain/times.h"
 #include "pg/maintain/gc/remove_path.h"
+#include "pg/server/error.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/outside_files.h"
-#include "pg/maintain/gc/unnamed.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
@@ -111,14 +112,17 @@ may_be_named(const BifangGarbage *suspect, const BifangWriters *running)
 static void
 enqueue(Step *s, char *path, bool is_disposable, const BifangWriters *suspects)
 {
-	const BifangGarbage g = {.path = path,
-							 .reason = is_disposable ? BIFANG_GARBAGE_DISPOSABLE : "not named",
-							 .queued_at = GetCurrentTimestamp(),
-							 .table_id = s->files->row->id,
-							 .bytes = bifang_file_search_stat(s->files, path).size,
-							 .writers = suspects != NULL ? suspects->ids : NULL,
-							 .n_writers = suspects != NULL ? suspects->n : 0};
+	BifangGarbage g = {.path = path,
+					   .reason = is_disposable ? BIFANG_GARBAGE_DISPOSABLE : "not named",
+					   .queued_at = GetCurrentTimestamp(),
+					   .table_id = s->files->row->id,
+					   .writers = suspects != NULL ? suspects->ids : NULL,
+					   .n_writers = suspects != NULL ? suspects->n : 0};
+	BfError err = {0};
+	BfPathInfo info;
 
+	BIFANG_CHECK(bf_search_stat(&s->files->core, path, &info, &err), &err);
+	g.bytes = info.size;
 	bifang_catalog_queue(&g);
 	s->files->has_brief_waits |= bifang_garbage_is_disposable(&g);
 	if (suspects != NULL)
@@ -156,15 +160,18 @@ advance_unnamed(Step *s)
 	List *left = bifang_unnamed_files(s->files);
 	const BifangWriters writers = bifang_table_file_writers(s->files->row->id);
 	const bool at_rest = writers.n == 0 && pointer_stands(s->files->row);
+	BfError err = {0};
 
 	bifang_foreach (char, path, left)
 	{
 		const int at = find_row(s, path);
-		const bool is_disposable = at < 0 && bifang_is_disposable(s->files, path);
+		BfFileWait wait = BF_WAIT_NOT_YET;
 
 		CHECK_FOR_INTERRUPTS();
-		if (is_disposable || (at < 0 && !bifang_is_found_early(s->files, path)))
-			enqueue(s, path, is_disposable, at_rest ? NULL : &writers);
+		if (at < 0)
+			BIFANG_CHECK(bf_search_wait_of(&s->files->core, path, &wait, &err), &err);
+		if (wait != BF_WAIT_NOT_YET)
+			enqueue(s, path, wait == BF_WAIT_BRIEFLY, at_rest ? NULL : &writers);
 		else if (at >= 0 && !s->is_left[at])
 		{
 			s->is_left[at] = true;
@@ -186,7 +193,7 @@ advance_shared(Step *s)
 	{
 		int at = foreach_current_index(g);
 
-		if (s->is_left[at] || !bifang_is_outside_file(s->files->t, g->path) ||
+		if (s->is_left[at] || !bifang_is_outside_file(s->files->core.t, g->path) ||
 			find_row(s, g->path) != at)
 			continue;
 		s->is_left[at] = !is_due(s, g);
@@ -241,7 +248,7 @@ remove_due(Step *s)
 		else
 			note_wait(s, g->queued_at);
 	}
-	bifang_store_remove(s->files->t->location.store, objects);
+	bifang_store_remove(s->files->core.t->location.store, objects);
 }
 
 static void
@@ -251,22 +258,17 @@ forget_files(const Step *s)
 	{
 		CHECK_FOR_INTERRUPTS();
 		if (!s->is_left[i] && s->files->complete &&
-			(!s->files->only_disposable || bifang_garbage_is_disposable(row_at(s, i))))
+			(!s->files->core.only_disposable || bifang_garbage_is_disposable(row_at(s, i))))
 			(void) bifang_catalog_delete_garbage(row_at(s, i));
 	}
 }
 
 static bool
-is_below(const char *dir, const char *path)
-{
-	return strncmp(path, dir, strlen(dir)) == 0 && path[strlen(dir)] == '/';
-}
-
-static bool
 is_of_table(const BifangFileSearch *files, const char *path)
 {
-	return is_below(files->t->location.found, path) || bifang_is_outside_file(files->t, path) ||
-		   (files->offload_dirs != NIL && is_below(linitial(files->offload_dirs), path));
+	return bf_path_is_below(files->core.t->location.found, path) ||
+		   bifang_is_outside_file(files->core.t, path) ||
+		   (files->offload_dirs != NIL && bf_path_is_below(linitial(files->offload_dirs), path));
 }
 
 /* Gives the table the queued files of no table that are its own. They keep their place in the
@@ -292,16 +294,18 @@ bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files)
 	Step s = {.files = files, .waiting = waiting, .since = DT_NOEND};
 
 	bifang_foreach (const BifangGarbage, g, waiting->rows)
-		files->was_busy |= bifang_garbage_is_disposable(g);
-	if (files->only_disposable && !files->is_busy && !files->was_busy)
+		files->core.was_busy |= bifang_garbage_is_disposable(g);
+	if (files->core.only_disposable && !files->core.is_busy && !files->core.was_busy)
 		return DT_NOEND;
 	claim_strays(waiting, files);
 	list_sort(waiting->rows, compare_rows);
 	s.is_left = palloc0(sizeof *s.is_left * (Size) list_length(waiting->rows));
 	advance_unnamed(&s);
-	if (bf_ice_is_local_copy(files->t->metadata))
+	if (bf_ice_is_local_copy(files->core.t->metadata))
 		advance_shared(&s);
 	remove_due(&s);
 	forget_files(&s);
-	return Min(s.since, files->young_since);
+	return files->core.young_since_us == INT64_MAX
+			   ? s.since
+			   : Min(s.since, files->core.young_since_us - BF_SERVER_EPOCH_US);
 }

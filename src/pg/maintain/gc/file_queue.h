@@ -19,7 +19,7 @@
 
 #include "postgres.h"
 
-#include "pg/maintain/gc/commits.h"
+#include "pg/maintain/gc/unnamed.h"
 #include "pg/table/ledger/locks.h"
 
 typedef struct BifangFileQueue

@@ -155,7 +155,7 @@ static void
 search_offloads(BifangFileSearch *files, BifangOrphanVisit visit, BifangOrphanVisit unknown,
 				void *arg)
 {
-	const BfIceTable *t = files->t;
+	const BfIceTable *t = files->core.t;
 	const Search s = {.suffix = ".bfo",
 					  .visit = visit,
 					  .unknown = unknown,
@@ -208,7 +208,7 @@ remove_offload(void *arg, const BifangGarbage *g)
 {
 	BifangFileSearch *files = arg;
 
-	files->run->removed += bifang_remove_garbage_path(files->run, files->t->location.store, g);
+	files->run->removed += bifang_remove_garbage_path(files->run, files->core.t->location.store, g);
 }
 
 static void

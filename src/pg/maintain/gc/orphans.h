@@ -11,7 +11,7 @@
 
 #include "postgres.h"
 
-#include "pg/maintain/gc/commits.h"
+#include "pg/maintain/gc/unnamed.h"
 
 /* These remove what bifang_orphan_ledgers and bifang_orphan_offloads find. */
 extern void bifang_remove_orphan_ledgers(BifangGarbageRun *run);

@@ -32,7 +32,7 @@ extern BifangGarbageRun bifang_garbage_run(void);
 /* The set of the files that the catalog's rows reference (named.h). */
 extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
 
-/* The reason of a queued file that waits only minutes (bifang_is_disposable in commits.h). */
+/* The reason of a queued file that waits only minutes (maintain/commit_files.h). */
 #define BIFANG_GARBAGE_DISPOSABLE "superseded"
 
 extern bool bifang_garbage_is_disposable(const BifangGarbage *g);

@@ -7,6 +7,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "maintain/busy_time.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"
@@ -65,19 +66,13 @@ search_due(const BifangSweepRecord *last, const BifangLakeTable *row)
 	return Max(wanted, allowed);
 }
 
-static int64
-version_of(const char *metadata_path)
-{
-	const char *slash = strrchr(metadata_path, '/');
-
-	return slash != NULL ? Max(strtoi64(slash + 1, NULL, 10), 0) : 0;
-}
-
 static bool
 may_be_busy(const BifangSweepRecord *last, const BifangLakeTable *row)
 {
 	return strcmp(last->swept_metadata, UNFINISHED) == 0 ||
-		   version_of(row->metadata_location) - version_of(last->swept_metadata) >= MANY_COMMITS;
+		   bf_metadata_version(row->metadata_location) -
+				   bf_metadata_version(last->swept_metadata) >=
+			   MANY_COMMITS;
 }
 
 TimestampTz
@@ -117,7 +112,7 @@ search_all(Sweep *s, BifangFileSearch *files)
 	bifang_remove_orphan_offloads(files);
 	if (s->kind != BIFANG_SWEEP_ORPHANS)
 		s->record.waiting_since = bifang_file_queue_advance(&s->waiting, files);
-	bifang_update_marked_name(&s->row, files->t);
+	bifang_update_marked_name(&s->row, files->core.t);
 	s->record.searched_metadata = s->row.metadata_location;
 	s->record.searched_at = GetCurrentTimestamp();
 }
@@ -138,7 +133,7 @@ search(Sweep *s, BfStore *store)
 		return false;
 	}
 	files = bifang_file_search(s->run, &s->row, t);
-	files.only_disposable = s->only_disposable;
+	files.core.only_disposable = s->only_disposable;
 	if (!s->only_disposable)
 		search_all(s, &files);
 	else

@@ -10,8 +10,8 @@
  *
  * A table that is flushed every second leaves gigabytes of metadata in a day. So after many commits
  * a sweep is due within minutes, and searches a busy table for its disposable files alone
- * (commits.h). It goes on at that pace while such files wait. Each search reads the manifest list
- * of every snapshot.
+ * (maintain/commit_files.h). It goes on at that pace while such files wait. Each search reads the
+ * manifest list of every snapshot.
  *
  * A sweep holds no lock on the table.
  */

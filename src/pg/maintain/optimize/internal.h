@@ -19,6 +19,15 @@
 #include "pg/scan/read/taken.h"
 #include "pg/table/write/choices.h"
 
+/* The inputs from `first` to before `end`, which a store is fetching. */
+typedef struct BifangInputPrefetch
+{
+	BfArena **arenas; /* owned, by input; each keeps its announcements alive */
+	int first;
+	int end;
+	int64 bytes;
+} BifangInputPrefetch;
+
 /* Inputs of one kind, and the files that they become. */
 typedef struct BifangPass
 {
@@ -28,7 +37,8 @@ typedef struct BifangPass
 	Snapshot snap;
 	const BifangLake *lake; /* that the inputs are of */
 	int64 target_bytes;
-	BifangInputs inputs;
+	BfInputs inputs;
+	BifangInputPrefetch ahead;
 	BfFileLayout layout;
 	BfDataPlace place;
 	BfDeleteSet *deletes; /* of the partition that is read */
@@ -42,15 +52,18 @@ typedef struct BifangPass
 	BfIceNewFile *files;
 	int n_files;
 	int n_files_max;
-	bool adopts;   /* files of loads may move as they are */
-	List *adopted; /* that may */
-	int n_adopted; /* the last of `files`, which the pass has not written */
+	bool adopts; /* files of loads may move as they are */
+	struct
+	{
+		List *chosen; /* that may */
+		int n;		  /* the last of `files`, which the pass has not written */
+	} adopted;
 	int64 rows;
 	int64 bytes;
 } BifangPass;
 
 /* read.c: the rows of an input that count, with the layout's columns. */
-extern BfStatus bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a,
+extern BfStatus bifang_pass_read(const BifangPass *p, const BfInput *input, BfArena *a,
 								 BfReader **out, BfError *err) BF_MUST_CHECK;
 
 /* prefetch.c: the inputs before that one were read. Starts to fetch it and those after it. */
@@ -73,7 +86,7 @@ extern void bifang_pass_write(BifangPass *p);
 
 /* write.c: its step for one partition. False: one more ledger was found to be damaged, and nothing
  * was written. */
-extern bool bifang_pass_write_partition(BifangPass *p, const BifangInput *inputs, int n);
+extern bool bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n);
 /* Removes the files, which were nobody's yet. */
 extern void bifang_pass_discard(BifangPass *p);
 /* The new files of a compaction, as a plan would have them; palloc'd. */

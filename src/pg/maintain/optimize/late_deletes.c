@@ -3,35 +3,18 @@
  * files.
  *
  * They name positions in the inputs, and become delete files of the new files in the same snapshot.
- * The table's state tells which they are, not its history: what an input's position deletes have
- * now, less what they had when it was read. An input that a DELETE has dropped loses all its rows.
+ * maintain/late_deletes.h finds them. An input that a DELETE has dropped loses all its rows.
  */
 #include "pg/maintain/optimize/internal.h"
 
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "base/map.h"
 #include "iceberg/commit/commit_thin.h"
+#include "maintain/late_deletes.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
-
-typedef struct Difference
-{
-	const BfRows *old;
-	BfRows *added;
-} Difference;
-
-static bool
-are_same(BfIceDeletes a, BfIceDeletes b)
-{
-	for (int32 i = 0; a.n == b.n && i < a.n; i++)
-		if (strcmp(a.files[i]->path, b.files[i]->path) != 0 ||
-			a.files[i]->vector_offset != b.files[i]->vector_offset)
-			return false;
-	return a.n == b.n;
-}
 
 static BfRows
 deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
@@ -47,56 +30,6 @@ deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
 	if (deletes != NULL)
 		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
 	return rows;
-}
-
-static BfStatus
-add_if_new(void *arg, uint64_t row, BfError *err)
-{
-	const Difference *d = arg;
-
-	return bf_rows_has(d->old, row) ? BF_OK : bf_rows_add(d->added, row, err);
-}
-
-/* Finds the rows that were deleted since the input was read. Returns false if deleted rows are
- * back, because another engine has set main back. */
-static bool
-subtract(const BfRows *now, const BfRows *old, BfRows *added)
-{
-	BfError err = {0};
-
-	BIFANG_CHECK(bf_rows_visit(now, add_if_new, &(Difference){old, added}, &err), &err);
-	return bf_rows_cardinality(now) == bf_rows_cardinality(old) + bf_rows_cardinality(added);
-}
-
-/* The inputs as the plan has them; NULL for one that it lacks. */
-static const BfIceDataFile **
-find_inputs(const BifangPass *p, const BfIcePlan *plan)
-{
-	const BfIceDataFile **found = palloc0(sizeof *found * (Size) p->n_done);
-	BfError err = {0};
-	int64_t *ignored;
-	BfMap inputs;
-
-	bf_map_init(&inputs, p->arena, 0);
-	for (int i = 0; i < p->n_done; i++)
-	{
-		const char *path = p->done[i]->path;
-
-		BIFANG_CHECK(bf_map_put_borrowed(&inputs, path, strlen(path),
-										 bf_map_hash(&inputs, path, strlen(path)), i, &ignored,
-										 &err),
-					 &err);
-	}
-	for (int32 i = 0; i < plan->n_files; i++)
-	{
-		const char *path = plan->files[i].path;
-		const int64_t *at =
-			bf_map_find(&inputs, path, strlen(path), bf_map_hash(&inputs, path, strlen(path)));
-
-		if (at != NULL)
-			found[*at] = &plan->files[i];
-	}
-	return found;
 }
 
 static BfRows *
@@ -189,14 +122,16 @@ bool
 bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIcePlan *plan,
 						 BifangLateDeletes *out)
 {
-	const BfIceDataFile **now = find_inputs(p, plan);
+	const BfIceDataFile **now;
 	BfIceDataFile *inputs = palloc(sizeof *inputs * (Size) p->n_done);
 	BfRows *gone = new_sets(p->arena, p->n_done);
 	BfDeleteSet *set = bifang_delete_set_new(CurrentMemoryContext, t->ice, true, NULL,
 											 palloc0(sizeof(BfDeleteCounters)));
 	bool any = false;
+	BfError err = {0};
 
 	Assert(p->n_done == p->inputs.n);
+	BIFANG_CHECK(bf_late_find_inputs(p->arena, p->done, p->n_done, plan, &now, &err), &err);
 	*out = (BifangLateDeletes){.inputs = palloc(sizeof *out->inputs * (Size) p->n_done)};
 	if (!note_dropped(p, now, gone))
 		return false;
@@ -204,6 +139,7 @@ bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIceP
 	{
 		BfRows old;
 		BfRows all;
+		bool is_superset;
 
 		CHECK_FOR_INTERRUPTS();
 		if (now[i] == NULL)
@@ -212,12 +148,12 @@ bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIceP
 		inputs[i].own = now[i]->own;
 		inputs[i].position = now[i]->position;
 		out->inputs[out->n_inputs++] = &inputs[i];
-		if (are_same(p->done[i]->own, now[i]->own) &&
-			are_same(p->done[i]->position, now[i]->position))
+		if (bf_late_deletes_are_same(p->done[i], now[i]))
 			continue;
 		old = deleted_positions(p, set, *p->done[i]);
 		all = deleted_positions(p, set, *now[i]);
-		if (!subtract(&all, &old, &gone[i]))
+		BIFANG_CHECK(bf_late_rows(&all, &old, &gone[i], &is_superset, &err), &err);
+		if (!is_superset)
 			return false;
 		any = true;
 	}

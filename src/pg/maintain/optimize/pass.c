@@ -17,11 +17,12 @@ begin_moves(const BifangPass *p)
 
 	for (int i = 0; i < p->inputs.n; i++)
 	{
-		const BifangInput *input = &p->inputs.all[i];
+		const BfInput *input = &p->inputs.all[i];
 
 		bifang_moves_set_input(moves, i,
-							   input->ledger != NULL ? (BifangSource){input->ledger->id, NULL}
-													 : bifang_source_of_file(t, input->file->path));
+							   input->ledger != NULL
+								   ? (BifangSource){input->file->log.ledger_id, NULL}
+								   : bifang_source_of_file(t, input->file->path));
 	}
 	return moves;
 }
@@ -29,7 +30,7 @@ begin_moves(const BifangPass *p)
 void
 bifang_pass_write(BifangPass *p)
 {
-	const BifangInputs *inputs = &p->inputs;
+	const BfInputs *inputs = &p->inputs;
 	const BfIceTable *t = p->lake->table;
 	int64 bytes = 0;
 	bool of_log;
@@ -60,7 +61,7 @@ bifang_pass_write(BifangPass *p)
 			n = bifang_pass_repartition(p, start);
 			continue;
 		}
-		n = bifang_inputs_partition(inputs, start);
+		n = bf_inputs_partition(inputs, start);
 		while (!bifang_pass_write_partition(p, &inputs->all[start], n))
 			CHECK_FOR_INTERRUPTS();
 	}

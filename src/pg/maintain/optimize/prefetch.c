@@ -33,7 +33,7 @@ announce(BfArena *a, const BfIceTable *t, const char *path, int64 size)
 static void
 announce_next(BifangPass *p)
 {
-	BifangInputPrefetch *h = &p->inputs.ahead;
+	BifangInputPrefetch *h = &p->ahead;
 	const BfIceDataFile *f = p->inputs.all[h->end].file;
 	BfArena *a;
 
@@ -49,7 +49,7 @@ announce_next(BifangPass *p)
 void
 bifang_pass_prefetch(BifangPass *p, int next)
 {
-	BifangInputPrefetch *h = &p->inputs.ahead;
+	BifangInputPrefetch *h = &p->ahead;
 
 	if (!bifang_enable_background_uploads || p->inputs.all[0].ledger != NULL ||
 		!bf_is_uri(p->lake->table->location.found))

@@ -13,7 +13,7 @@
 #include "scan/data_file.h"
 
 static BfStatus
-open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfProjection *columns,
+open_ledger(const BifangPass *p, const BfInput *input, BfArena *a, const BfProjection *columns,
 			BfReader **out, BfError *err)
 {
 	Assert(input->ranges.n > 0 && !p->layout.lineage);
@@ -22,7 +22,7 @@ open_ledger(const BifangPass *p, const BifangInput *input, BfArena *a, const BfP
 }
 
 BfStatus
-bifang_pass_read(const BifangPass *p, const BifangInput *input, BfArena *a, BfReader **out,
+bifang_pass_read(const BifangPass *p, const BfInput *input, BfArena *a, BfReader **out,
 				 BfError *err)
 {
 	const BfIceDataFile *f = input->file;

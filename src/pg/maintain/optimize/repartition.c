@@ -28,7 +28,7 @@ typedef struct Regrouping
 } Regrouping;
 
 static BfStatus
-read_input(Regrouping *g, const BifangInput *input, BfError *err)
+read_input(Regrouping *g, const BfInput *input, BfError *err)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
 	BifangInputRow *places = palloc0(sizeof *places * BF_BATCH_ROWS);
@@ -63,7 +63,7 @@ read_portion(Regrouping *g, int start)
 									   palloc0(sizeof(BfDeleteCounters)));
 	for (; end < p->inputs.n && p->inputs.all[end].is_outdated && room > 0; end++)
 	{
-		const BifangInput *input = &p->inputs.all[end];
+		const BfInput *input = &p->inputs.all[end];
 		MemoryContext caller = MemoryContextSwitchTo(cxt);
 
 		bifang_pass_prefetch(p, end);
@@ -92,11 +92,11 @@ begin_regrouping(Regrouping *g, BifangPass *p, const BfFileLayout *layout)
 
 /* The new files refer to the values until the commit, so those are copied into the pass's arena. */
 static BfStatus
-make_inputs(const Regrouping *g, BifangInputs *out, BfError *err)
+make_inputs(const Regrouping *g, BfInputs *out, BfError *err)
 {
 	BfArena *a = g->pass->arena;
 
-	*out = (BifangInputs){.n = (int) bf_partitions_count(g->partitions)};
+	*out = (BfInputs){.n = (int) bf_partitions_count(g->partitions)};
 	out->all = palloc_extended(sizeof *out->all * (Size) out->n, MCXT_ALLOC_HUGE);
 	for (int n = 0; n < out->n; n++)
 	{
@@ -106,7 +106,7 @@ make_inputs(const Regrouping *g, BifangInputs *out, BfError *err)
 		*f = (BfIceDataFile){.spec_id = g->spec->spec_id, .n_partition = g->spec->n_fields};
 		BF_TRY(bf_partition_copy(a, bf_partitions_values(g->partitions, n), f->n_partition,
 								 &f->partition, err));
-		out->all[n] = (BifangInput){.file = f};
+		out->all[n] = (BfInput){.file = f};
 	}
 	return BF_OK;
 }
@@ -129,6 +129,7 @@ bifang_pass_repartition(BifangPass *p, int start)
 	begin_regrouping(&g, p, &writing.layout);
 	n = read_portion(&g, start);
 	BIFANG_CHECK(make_inputs(&g, &writing.inputs, &err), &err);
+	writing.ahead = (BifangInputPrefetch){0};
 	writing.spool = g.rows;
 	writing.done = palloc(sizeof *writing.done * (Size) writing.inputs.n);
 	writing.n_done = 0;

@@ -41,15 +41,14 @@ compare_runs(const void *a, const void *b)
 }
 
 static bool
-is_interleaved(const BifangInputs *inputs, int64 *n_runs)
+is_interleaved(const BfInputs *inputs, int64 *n_runs)
 {
 	List *ledgers = NIL;
 	int64 rows = 0;
 
 	for (int i = 0; i < inputs->n; i++)
 	{
-		ledgers =
-			list_append_unique_ptr(ledgers, unconstify(BifangLedger *, inputs->all[i].ledger));
+		ledgers = list_append_unique_ptr(ledgers, unconstify(void *, inputs->all[i].ledger));
 		if (inputs->n < INPUTS_PER_LEDGER_MIN * list_length(ledgers))
 			return false;
 		*n_runs += inputs->all[i].ranges.n;
@@ -59,7 +58,7 @@ is_interleaved(const BifangInputs *inputs, int64 *n_runs)
 }
 
 static Run *
-sorted_runs(const BifangInputs *inputs, int64 n_runs)
+sorted_runs(const BfInputs *inputs, int64 n_runs)
 {
 	Run *runs = palloc_extended(sizeof *runs * (Size) n_runs, MCXT_ALLOC_HUGE);
 	Run *to = runs;
@@ -92,7 +91,7 @@ spool_ledger(const BifangPass *p, BifangSort *spool, const Run *run, const Run *
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
 	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
-	BifangInput whole = p->inputs.all[run->input];
+	BfInput whole = p->inputs.all[run->input];
 	const BfBatch *batch;
 	BfReader *reader;
 

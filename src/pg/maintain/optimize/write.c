@@ -21,7 +21,7 @@
 /* ---- files ---- */
 
 static void
-add_file(BifangPass *p, const BifangInput *input, const BfIceNewFile *file)
+add_file(BifangPass *p, const BfInput *input, const BfIceNewFile *file)
 {
 	BfIceNewFile *f;
 
@@ -62,8 +62,8 @@ take_back(BifangPass *p, int n)
 void
 bifang_pass_discard(BifangPass *p)
 {
-	p->n_files -= p->n_adopted;
-	p->n_adopted = 0;
+	p->n_files -= p->adopted.n;
+	p->adopted.n = 0;
 	take_back(p, 0);
 	if (p->moves != NULL)
 		bifang_moves_free(p->moves);
@@ -74,7 +74,7 @@ bifang_pass_discard(BifangPass *p)
 
 /* What it returns is of reading. */
 static BfStatus
-copy_rows(const BifangPass *p, const BifangInput *input, BifangFileWriter *w, BfError *err)
+copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfError *err)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
@@ -105,7 +105,7 @@ copy_rows(const BifangPass *p, const BifangInput *input, BifangFileWriter *w, Bf
 
 /* Returns a ledger that was found to be damaged; then the files are of no use. */
 static const BifangLedger *
-copy_inputs(BifangPass *p, const BifangInput *inputs, int n, BifangFileWriter *w)
+copy_inputs(BifangPass *p, const BfInput *inputs, int n, BifangFileWriter *w)
 {
 	const BfBatch *batch;
 	BfError err = {0};
@@ -149,7 +149,7 @@ note_files(const BifangPass *p, int first)
 }
 
 bool
-bifang_pass_write_partition(BifangPass *p, const BifangInput *inputs, int n)
+bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang partition", ALLOCSET_DEFAULT_SIZES);

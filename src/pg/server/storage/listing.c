@@ -5,8 +5,6 @@
 
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
-#include "store/listing.h"
 
 struct BifangListing
 {
@@ -31,68 +29,67 @@ bifang_listing_store(const BifangListing *l)
 	return l != NULL ? l->store : NULL;
 }
 
-static BfStatus
-begin_asking(BifangListing *l, const char *path, BfError *err)
+/* The listing that a path needs; NULL for a local one. */
+static BfListing *
+remote_for(BifangListing *l, const char *path)
 {
-	if (l == NULL)
-	{
-		bf_error(err, BF_ERR_UNSUPPORTED, "only local files can be used here");
-		return bf_error_object(err, path);
-	}
-	if (l->remote != NULL)
-		return BF_OK;
-	return bf_listing_new(bifang_arena(l->cxt, "listing", BIFANG_ARENA_MAX_SCAN), l->store,
-						  &l->remote, err);
+	BfError err = {0};
+
+	if (l == NULL || !bf_is_uri(path))
+		return NULL;
+	if (l->remote == NULL)
+		BIFANG_CHECK(bf_listing_new(bifang_arena(l->cxt, "listing", BIFANG_ARENA_MAX_SCAN),
+									l->store, &l->remote, &err),
+					 &err);
+	return l->remote;
 }
 
 /* ---- names ---- */
 
-static BfStatus
-add_name(void *arg, const char *name, BfPathKind kind, BfError *err)
+BfNames
+bifang_names_of_list(const List *list)
 {
-	List **names = arg;
+	const int n = list_length(list);
+	const BfNames names = {palloc((Size) n * sizeof *names.all), n, n};
 
-	*names = lappend(*names, pstrdup(name));
-	return BF_OK;
+	for (int i = 0; i < n; i++)
+		names.all[i] = list_nth(list, i);
+	return names;
+}
+
+List *
+bifang_list_of_names(BfNames names)
+{
+	List *list = NIL;
+
+	for (int32 i = 0; i < names.n; i++)
+		list = lappend(list, pstrdup(names.all[i]));
+	return list;
+}
+
+static BfStatus
+read_by(typeof(bf_directory_names) *read, BifangListing *l, const char *dir, bool deep, List **out,
+		BfError *err)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "names", BIFANG_ARENA_MAX_SCAN);
+	BfNames names;
+	const BfStatus status = read(a, remote_for(l, dir), dir, deep, &names, err);
+
+	*out = bifang_list_of_names(names);
+	bifang_arena_free(a);
+	return status;
 }
 
 BfStatus
 bifang_listing_keys(BifangListing *l, const char *dir, bool deep, List **names, BfError *err)
 {
-	size_t n = strlen(dir);
-	size_t end = n;
-	const BfListed *place;
-
-	*names = NIL;
-	while (dir[end - 1] == '/')
-		end--;
-	BF_TRY(begin_asking(l, pnstrdup(dir, end), err));
-	BF_TRY(bf_listing_read(l->remote, pnstrdup(dir, end), deep, &place, err));
-	for (const BfListed *p = place != NULL ? place->first : NULL; p != NULL; p = p->next)
-		if (strncmp(p->path, dir, n) == 0 && p->path[n] == '/')
-			*names = lappend(*names, pstrdup(p->path + n + 1));
-	list_sort(*names, bifang_compare_texts);
-	return BF_OK;
+	return read_by(bf_directory_keys, l, dir, deep, names, err);
 }
 
 BfStatus
 bifang_listing_read(BifangListing *l, const char *dir, bool deep, List **names, BfError *err)
 {
-	const BfHost *host = bifang_host();
-	BfPathInfo info;
-	ListCell *lc;
-
-	*names = NIL;
-	if (!bf_is_uri(dir))
-	{
-		BF_TRY(host->stat(host, dir, &info, err));
-		return info.kind == BF_PATH_DIR ? host->list(host, dir, add_name, names, err) : BF_OK;
-	}
-	BF_TRY(bifang_listing_keys(l, dir, deep, names, err));
-	foreach (lc, *names)
-		if (((const char *) lfirst(lc))[0] == '/')
-			*names = foreach_delete_current(*names, lc);
-	return BF_OK;
+	return read_by(bf_directory_names, l, dir, deep, names, err);
 }
 
 List *
@@ -130,8 +127,7 @@ bifang_listing_stat(BifangListing *l, const char *path)
 
 	if (!bf_is_uri(path))
 		return bifang_store_stat(NULL, path).file;
-	BIFANG_CHECK(begin_asking(l, path, &err), &err);
-	BIFANG_CHECK(bf_listing_stat(l->remote, path, &info, &err), &err);
+	BIFANG_CHECK(bf_directory_stat(bifang_host(), remote_for(l, path), path, &info, &err), &err);
 	return info;
 }
 

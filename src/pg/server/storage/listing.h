@@ -1,8 +1,8 @@
 /*
  * pg/server/storage/listing.h: directories, wherever they are.
  *
- * A listing serves one walk over a tree. It remembers what a store has answered (store/listing.h),
- * and passes local paths to the file system each time.
+ * A listing serves one walk over a tree. It remembers what a store has answered
+ * (store/directory.h), and passes local paths to the file system each time.
  *
  * The listing NULL reaches local paths only. Names are palloc'd.
  */
@@ -10,6 +10,7 @@
 #define BIFANG_PG_SERVER_STORAGE_LISTING_H
 
 #include "pg/server/storage/storage.h"
+#include "store/directory.h"
 
 typedef struct BifangListing BifangListing;
 
@@ -17,12 +18,13 @@ typedef struct BifangListing BifangListing;
 extern BifangListing *bifang_listing(BfStore *store);
 extern BfStore *bifang_listing_store(const BifangListing *l);
 
-/* The names in a directory, sorted bytewise; none if it does not exist. With `deep`, the caller
- * will ask for what is below, too. */
+/* The texts of a List of char *, which are borrowed. */
+extern BfNames bifang_names_of_list(const List *list);
+/* The reverse, with copies. */
+extern List *bifang_list_of_names(BfNames names);
+/* bf_directory_names and bf_directory_keys. */
 extern BfStatus bifang_listing_read(BifangListing *l, const char *dir, bool deep, List **names,
 									BfError *err) BF_MUST_CHECK;
-/* The same for a URI, with the keys that have more slashes after the directory: dir//x has the name
- * "/x". No table's directory has such files of its own, so the other functions leave them out. */
 extern BfStatus bifang_listing_keys(BifangListing *l, const char *dir, bool deep, List **names,
 									BfError *err) BF_MUST_CHECK;
 /* As bifang_listing_read, but raises its errors. */

@@ -1,5 +1,5 @@
 /*
- * pg/maintain/gc/busy_time.h: since when a busy table (iceberg/table/pace.h) has been busy.
+ * maintain/busy_time.h: since when a busy table (iceberg/table/pace.h) has been busy.
  *
  * A backup or a dump may name a metadata file of the quiet time before. That file, and all that it
  * references, must keep the whole grace period. The history in the metadata is too short to tell
@@ -12,18 +12,16 @@
  * A restore gives versions up, and their files stay for days. So no version above the current one
  * counts. Of two files with one version, and of all before a gap, the latest one does.
  */
-#ifndef BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
-#define BIFANG_PG_MAINTAIN_GC_BUSY_TIME_H
+#ifndef BF_MAINTAIN_BUSY_TIME_H
+#define BF_MAINTAIN_BUSY_TIME_H
 
-#include "postgres.h"
+#include "maintain/file_search.h"
 
-#include "nodes/pg_list.h"
-
-#include "pg/server/storage/listing.h"
-
-/* Returns a time of the store's clock, in microseconds. `metadata_files` has the paths of all of
- * them, and is sorted here. `was_busy`: missing versions may have been removed as disposable. */
-extern int64
-bifang_busy_since(BifangListing *listing, List *metadata_files, const char *current, bool was_busy);
+/* The number at the start of a metadata file's name; 0 if there is none. */
+extern int64_t bf_metadata_version(const char *path);
+/* Sets s->busy_since_us. `metadata_files` has the paths of all of them, and is sorted here. After
+ * s->was_busy, missing versions may have been removed as disposable. */
+extern BfStatus
+bf_search_find_busy_time(BfFileSearch *s, BfNames *metadata_files, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -1,0 +1,28 @@
+/*
+ * base/names.h: lists of names, and the parts of a path or URI.
+ */
+#ifndef BF_BASE_NAMES_H
+#define BF_BASE_NAMES_H
+
+#include "base/arena.h"
+
+/* Zeroed, it is empty. */
+typedef struct BfNames
+{
+	const char **all;
+	int32_t n;
+	int32_t n_max;
+} BfNames;
+
+/* Appends the name without copying it. A NULL counts as an allocation of `a` that has failed. */
+extern BfStatus
+bf_names_add(BfArena *a, BfNames *names, const char *name, BfError *err) BF_MUST_CHECK;
+/* Bytewise. */
+extern void bf_names_sort(BfNames *names);
+
+/* The part after the last slash, or the whole path if it has none. */
+extern const char *bf_path_name(const char *path);
+/* Does the path begin with the directory and a slash? Only the texts are compared. */
+extern bool bf_path_is_below(const char *dir, const char *path);
+
+#endif

@@ -1,0 +1,25 @@
+/*
+ * maintain/late_deletes.h: the rows that were deleted while a compaction wrote its files.
+ *
+ * The table's state tells which they are, not its history: what an input's position deletes have
+ * now, less what they had when it was read.
+ */
+#ifndef BF_MAINTAIN_LATE_DELETES_H
+#define BF_MAINTAIN_LATE_DELETES_H
+
+#include "exec/filter/rows.h"
+#include "iceberg/table/table.h"
+
+/* Finds the inputs in a later plan, by their paths. found[i] is NULL if the plan lacks inputs[i].
+ */
+extern BfStatus bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,
+									const BfIcePlan *plan, const BfIceDataFile ***found,
+									BfError *err) BF_MUST_CHECK;
+/* Do two states of a file have the same position deletes? */
+extern bool bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile *y);
+/* Adds the rows that only `now` has to the empty set `added`. *is_superset is false if deleted rows
+ * are back, because another engine has set main back. */
+extern BfStatus bf_late_rows(const BfRows *now, const BfRows *old, BfRows *added, bool *is_superset,
+							 BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,48 @@
+/*
+ * maintain/times.c: see times.h.
+ */
+#include "maintain/times.h"
+
+#include "base/minmax.h"
+#include "base/sort.h"
+
+int64_t
+bf_snapshot_time(const BfIceSnapshot *s)
+{
+	const int64_t most = INT64_MAX / 4000;
+
+	return BF_MAX(BF_MIN(s->timestamp_ms, most), -most) * 1000 - BF_SERVER_EPOCH_US;
+}
+
+static int
+compare_sequences(const void *a, const void *b)
+{
+	int64_t x = (*(const BfIceSnapshot *const *) a)->sequence_number;
+	int64_t y = (*(const BfIceSnapshot *const *) b)->sequence_number;
+
+	return (x > y) - (x < y);
+}
+
+BfStatus
+bf_commit_times(BfArena *a, const BfIceMetadata *m, BfCommitTimes *out, BfError *err)
+{
+	out->n = m->snapshots.n;
+	BF_NEW(a, out->by_sequence, out->n, err);
+	for (int32_t i = 0; i < out->n; i++)
+		out->by_sequence[i] = &m->snapshots.all[i];
+	if (out->n > 1)
+		bf_sort((void *) out->by_sequence, (size_t) out->n, sizeof *out->by_sequence,
+				compare_sequences);
+	return BF_OK;
+}
+
+int64_t
+bf_commit_time(const BfCommitTimes *t, int64_t sequence_number)
+{
+	int32_t at;
+
+	BF_SEARCH(int32_t, at, t->n, i, t->by_sequence[i]->sequence_number < sequence_number);
+	if (at == t->n || sequence_number < t->by_sequence[0]->sequence_number)
+		return 0;
+	return bf_snapshot_time(t->by_sequence[at]);
+}

@@ -1,0 +1,26 @@
+/*
+ * maintain/times.h: when a table's commits were, in microseconds since 2000 as PostgreSQL counts.
+ */
+#ifndef BF_MAINTAIN_TIMES_H
+#define BF_MAINTAIN_TIMES_H
+
+#include "iceberg/spec/metadata.h"
+
+/* The year 2000 in Unix time. */
+#define BF_SERVER_EPOCH_US INT64_C(946684800000000)
+
+typedef struct BfCommitTimes
+{
+	const BfIceSnapshot **by_sequence;
+	int32_t n;
+} BfCommitTimes;
+
+/* Clamped, so that sums of a few don't overflow. */
+extern int64_t bf_snapshot_time(const BfIceSnapshot *s);
+extern BfStatus
+bf_commit_times(BfArena *a, const BfIceMetadata *m, BfCommitTimes *out, BfError *err) BF_MUST_CHECK;
+/* Of the commit with that sequence number, or of the next one where its snapshot is gone; long ago
+ * when all earlier ones are gone, too. */
+extern int64_t bf_commit_time(const BfCommitTimes *t, int64_t sequence_number);
+
+#endif
