@@ -22,7 +22,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/version.h"
-#include "vec/powers.h"
+#include "vec/server_numeric_read.h"
 
 #define DAYS_TO_UNIX (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE)
 #define USECS_TO_UNIX ((int64) DAYS_TO_UNIX * USECS_PER_DAY)
@@ -30,104 +30,16 @@
 /* numeric -------------------------------------------------------------------------------------
  * The stored form, as vec/server_numeric.h describes it; fixed since 9.1 by pg_upgrade. */
 
-#define NUM_SPECIAL 0xC000
-#define NUM_SHORT 0x8000
-#define NUM_NEGATIVE 0x4000
-#define NUM_SHORT_NEGATIVE 0x2000
-#define NUM_SHORT_WEIGHT_SIGN 0x0040
-#define NUM_SHORT_WEIGHT_MASK 0x003F
-#define NUM_BASE_DIGITS 4
-#define DECIMAL_DIGITS_MAX 38
-
-typedef struct NumericParts
-{
-	bool negative;
-	int weight; /* of the first digit, in powers of 10000 */
-	int n_digits;
-	const char *digits; /* int16 each, not aligned */
-} NumericParts;
-
-/* False for NaN and the infinities. */
-static inline bool
-numeric_parts(const char *data, int size, NumericParts *out)
-{
-	uint16 header;
-	int skip = sizeof header;
-
-	memcpy(&header, data, sizeof header);
-	if ((header & NUM_SPECIAL) == NUM_SPECIAL)
-		return false;
-	if ((header & NUM_SHORT) != 0)
-	{
-		out->negative = (header & NUM_SHORT_NEGATIVE) != 0;
-		out->weight = header & NUM_SHORT_WEIGHT_MASK;
-		if ((header & NUM_SHORT_WEIGHT_SIGN) != 0)
-			out->weight |= ~NUM_SHORT_WEIGHT_MASK;
-	}
-	else
-	{
-		int16 weight;
-
-		memcpy(&weight, data + skip, sizeof weight);
-		skip += sizeof weight;
-		out->negative = (header & NUM_NEGATIVE) != 0;
-		out->weight = weight;
-	}
-	out->digits = data + skip;
-	out->n_digits = (size - skip) / (int) sizeof(int16);
-	return true;
-}
-
 bool
 bifang_numeric_unscaled(Datum numeric, int precision, int scale, bf_i128 *out, const char **why)
 {
 	struct varlena *v = PG_DETOAST_DATUM_PACKED(numeric);
-	const bf_i128 limit = bf_power_of_ten(precision);
-	NumericParts parts;
-	bf_i128 sum = 0;
-	int exponent = 0; /* of ten, of the last digit taken, at the wanted scale */
+	const bool fits = bf_server_numeric_unscaled(VARDATA_ANY(v), (int) VARSIZE_ANY_EXHDR(v),
+												 precision, scale, out, why);
 
-	*why = "has no NaN and no infinity";
-	if (!numeric_parts(VARDATA_ANY(v), (int) VARSIZE_ANY_EXHDR(v), &parts))
-		return false;
-	for (int i = 0; i < parts.n_digits; i++)
-	{
-		static const int16 powers[] = {1, 10, 100, 1000, 10000};
-		int16 digit;
-		int16 upto;
-		int below;
-
-		memcpy(&digit, parts.digits + (size_t) i * sizeof digit, sizeof digit);
-		Assert(digit >= 0 && digit < 10000);
-		exponent = (parts.weight - i) * NUM_BASE_DIGITS + scale;
-		/* How many of the four decimals lie below the scale: those must be zero. */
-		below = exponent >= 0 ? 0 : Min(-exponent, NUM_BASE_DIGITS);
-		*why = "has fewer digits after the point";
-		if (digit % powers[below] != 0)
-			return false;
-		*why = "has fewer digits";
-		upto = powers[NUM_BASE_DIGITS - below];
-		if (sum > PG_INT64_MAX && sum > (limit - 1) / upto)
-			return false;
-		sum = sum * upto + digit / powers[below];
-		exponent += below;
-	}
-	/* A first digit of 1 with so many zeroes behind is too large whatever follows. */
-	if (sum != 0 && exponent > DECIMAL_DIGITS_MAX)
-		return false;
-	for (; sum != 0 && exponent > 0; exponent--)
-	{
-		if (sum >= limit)
-			return false;
-		sum *= 10;
-	}
-	if (sum >= limit)
-		return false;
-	Assert(sum >= 0 && sum < limit);
-	*out = parts.negative ? -sum : sum;
 	if ((Pointer) v != DatumGetPointer(numeric))
 		pfree(v);
-	return true;
+	return fits;
 }
 
 /* Errors -------------------------------------------------------------------------------------- */
@@ -194,33 +106,11 @@ store_float8(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena *
 	v->data.f64[row] = DatumGetFloat8(d);
 }
 
-/* Prices and the like, in 64 bits. false: it is another, good or not. */
 static inline bool
 small_unscaled(Pointer v, BfType t, int64 *out)
 {
-	NumericParts parts;
-	int64 sum = 0;
-	int16 digit;
-	int exponent; /* of ten, of the last digit, at the wanted scale */
-
-	if (VARATT_IS_EXTERNAL(v) || VARATT_IS_COMPRESSED(v) ||
-		!numeric_parts(VARDATA_ANY(v), (int) VARSIZE_ANY_EXHDR(v), &parts))
-		return false;
-	exponent = (parts.weight + 1 - parts.n_digits) * NUM_BASE_DIGITS + t.scale;
-	if (exponent <= -NUM_BASE_DIGITS || parts.n_digits * NUM_BASE_DIGITS + Max(exponent, 0) > 18)
-		return false;
-	for (int i = 0; i < parts.n_digits; i++)
-	{
-		memcpy(&digit, parts.digits + (size_t) i * sizeof digit, sizeof digit);
-		sum = sum * 10000 + digit;
-	}
-	for (; exponent < 0 && sum % 10 == 0; exponent++)
-		sum /= 10;
-	if (exponent < 0)
-		return false;
-	sum *= bf_powers_of_ten[exponent];
-	*out = parts.negative ? -sum : sum;
-	return sum < bf_powers_of_ten[t.precision];
+	return !VARATT_IS_EXTERNAL(v) && !VARATT_IS_COMPRESSED(v) &&
+		   bf_server_numeric_small(VARDATA_ANY(v), (int) VARSIZE_ANY_EXHDR(v), t, out);
 }
 
 static void
@@ -230,7 +120,7 @@ store_numeric(const BifangColumnIn *c, BfVector *v, int32 row, Datum d, BfArena 
 	const char *why;
 	bf_i128 unscaled;
 
-	Assert(t.precision > 0 && t.precision <= DECIMAL_DIGITS_MAX);
+	Assert(t.precision > 0 && t.precision <= BF_SERVER_NUMERIC_PRECISION_MAX);
 	if (v->storage == BF_STORE_I64 && small_unscaled(DatumGetPointer(d), t, &v->data.i64[row]))
 		return;
 	if (!bifang_numeric_unscaled(d, t.precision, t.scale, &unscaled, &why))
