@@ -4,8 +4,6 @@
 #include "pg/scan/source/kafka/feed.h"
 
 #include <errno.h>
-#include <inttypes.h>
-#include <math.h>
 
 #include "access/xact.h"
 #include "miscadmin.h"
@@ -14,6 +12,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "exec/read/broker/kafka_ingest.h"
 #include "net/kafka_retention.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/server/encoding.h"
@@ -22,127 +21,55 @@
 
 #define WORKER_WAIT_S 5
 
-/* What a mark knows a partition by. */
-typedef struct Known
-{
-	BfKafkaWitness last; /* of what was ingested */
-	uint64_t origin;	 /* 0: retention had begun, or nothing was there */
-} Known;
-
 /* A feed, with a client and a moment of its topic. */
 typedef struct Asking
 {
+	BfIngestTopic topic;
 	const BifangOptions *o;
-	const char *topic;
 	MemoryContext cxt;
-	BfKafkaClient *client;
-	BfKafkaMoment m;
 } Asking;
+
+static void
+take_client(Asking *a)
+{
+	const BfKafkaSettings settings = bifang_kafka_settings(a->o, false);
+
+	a->topic.client = bifang_kafka_client(a->cxt, &settings);
+}
+
+static BfStatus
+reconnect(BfIngestTopic *topic, BfError *err)
+{
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, take_client((Asking *) topic), err);
+	return status;
+}
 
 static Asking
 begin_asking(const BifangOptions *o, BfKafkaMoment m)
 {
-	BfKafkaSettings settings = bifang_kafka_settings(o, false);
-	Asking a = {o, bifang_to_utf8(o->topic), .m = m};
+	Asking a = {{.name = bifang_to_utf8(o->topic), .reconnect = reconnect, .m = m},
+				o,
+				bifang_asking_context()};
 
-	a.cxt = bifang_asking_context();
-	a.client = bifang_kafka_client(a.cxt, &settings);
+	a.topic.arena = bifang_arena(a.cxt, "witnesses", BIFANG_ARENA_MAX_METADATA);
+	take_client(&a);
 	return a;
 }
 
-static int64
-marked_offset(const BifangFeedMark *mark, int32 partition)
-{
-	return partition < mark->n ? mark->offsets[partition] : 0;
-}
-
-static Known
-known_of(const BifangFeedMark *mark, int32 partition)
-{
-	Known k = {.last = {.partition = partition, .end = marked_offset(mark, partition)}};
-
-	if (partition >= mark->n ||
-		sscanf(mark->witnesses[partition], "%18" SCNd64 ":%16" SCNx64 ":%16" SCNx64, &k.last.offset,
-			   &k.last.hash, &k.origin) != 3 ||
-		k.last.offset < 0 || k.last.offset >= k.last.end)
-		k.last = (BfKafkaWitness){.partition = -1, .offset = -1};
-	return k;
-}
-
-static char *
-known_text(const Known *k)
-{
-	return psprintf("%" PRId64 ":%" PRIx64 ":%" PRIx64, k->last.offset, k->last.hash, k->origin);
-}
-
-static bool
-is_still_there(Asking *a, const BfKafkaWitness *w)
-{
-	BfKafkaSettings settings = bifang_kafka_settings(a->o, false);
-	BfError err = {0};
-	BfStatus status = bf_kafka_check_witness(a->client, a->topic, w, &err);
-
-	if (status != BF_ERR_CONFLICT)
-		bifang_kafka_check(status, a->topic, &err);
-	else
-		a->client = bifang_kafka_client(a->cxt, &settings);
-	return status == BF_OK;
-}
-
-static uint64_t
-origin_of(Asking *a, int32 partition)
-{
-	uint64_t hash = 0;
-	BfError err = {0};
-
-	if (a->m.starts[partition] == 0 && a->m.ends[partition] > 0)
-		bifang_kafka_check(bf_kafka_origin(a->client, a->topic, partition, &hash, &err), a->topic,
-						   &err);
-	return hash;
-}
-
-/* Moves a partition's start to where ingesting goes on. Returns what is lost, in words, or NULL.
- * Where a log was truncated nobody knows from which offset on, so nothing is read again. */
-static const char *
-start_at_mark(Asking *a, const BifangFeedMark *mark, int32 p, bool ask)
-{
-	int64 first = marked_offset(mark, p);
-	int64 start = a->m.starts[p];
-	Known k = known_of(mark, p);
-	bool changed =
-		a->m.ends[p] < first || (ask && start <= k.last.offset && !is_still_there(a, &k.last));
-
-	if (changed && start == 0 && origin_of(a, p) != k.origin)
-		return psprintf("partition %d was made again", p);
-	a->m.starts[p] = Max(start, Min(first, a->m.ends[p]));
-	if (changed)
-		return psprintf("partition %d was truncated before offset " INT64_FORMAT, p, first);
-	if (start > first)
-		return psprintf("offsets " INT64_FORMAT " to " INT64_FORMAT " of partition %d are gone",
-						first, start - 1, p);
-	return NULL;
-}
-
-/* The same of all. `thorough`: each is asked for its witness, not the first that has one alone. */
+/* Returns what is lost, in words, or NULL. */
 static const char *
 start_all_at_mark(Asking *a, const BifangFeedMark *mark, bool thorough)
 {
-	StringInfoData lost;
-	bool ask = true;
+	const char *loss;
+	BfError err = {0};
 
-	initStringInfo(&lost);
-	for (int32 p = 0; mark->n > 0 && p < Max(mark->n, a->m.n_partitions); p++)
-	{
-		const char *what = p < a->m.n_partitions ? start_at_mark(a, mark, p, ask)
-												 : psprintf("partition %d is gone", p);
-
-		if (what != NULL)
-			appendStringInfo(&lost, "%s%s", lost.len > 0 ? ", " : "", what);
-		ask &= thorough || known_of(mark, p).last.partition < 0;
-	}
-	return lost.len == 0 ? NULL
-						 : psprintf("topic \"%s\" does not continue from the ingest offsets: %s",
-									a->o->topic, lost.data);
+	bifang_kafka_check(bf_ingest_continue(&a->topic, mark, thorough, &loss, &err), a->topic.name,
+					   &err);
+	return loss == NULL ? NULL
+						: psprintf("topic \"%s\" does not continue from the ingest offsets: %s",
+								   a->o->topic, loss);
 }
 
 static void
@@ -152,16 +79,6 @@ refuse(const char *loss)
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE), errmsg("%s", loss),
 			 errhint("Use FROM ONLY to read the ingested rows. Call bifang.ingest() with "
 					 "accept_loss => true to continue with the topic's remaining records.")));
-}
-
-static int64
-offsets_of(const BfKafkaMoment *m)
-{
-	int64 n = 0;
-
-	for (int32 i = 0; i < m->n_partitions; i++)
-		n += Min(m->ends[i] - m->starts[i], PG_INT64_MAX - n);
-	return n;
 }
 
 static char *
@@ -267,48 +184,42 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 		check_not_overtaken(o, &mark);
 		refuse(loss);
 	}
-	*witnesses = palloc((Size) a.m.n_partitions * sizeof **witnesses);
-	for (int32 p = 0; p < a.m.n_partitions; p++)
-		(*witnesses)[p] = known_of(&mark, p).last;
-	return a.m;
+	*witnesses = palloc((Size) a.topic.m.n_partitions * sizeof **witnesses);
+	for (int32 p = 0; p < a.topic.m.n_partitions; p++)
+		(*witnesses)[p] = bf_ingest_witness(&mark, p);
+	return a.topic.m;
 }
 
 BifangFeedLag
 bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark)
 {
 	Asking a = begin_asking(o, bifang_moment_of(o, NULL));
-	BfKafkaMoment kept = a.m;
+	BfKafkaMoment kept = a.topic.m;
 	Size bytes = (Size) kept.n_partitions * sizeof *kept.starts;
 	BifangFeedLag lag = {0};
 	BfError err = {0};
 
-	kept.starts = memcpy(palloc(bytes), a.m.starts, bytes);
+	kept.starts = memcpy(palloc(bytes), a.topic.m.starts, bytes);
 	lag.loss = start_all_at_mark(&a, mark, true);
-	lag.offsets = offsets_of(&a.m);
+	lag.offsets = bf_moment_offsets(&a.topic.m);
 	if (lag.offsets > 0 && lag.loss == NULL)
-		bifang_kafka_check(bf_kafka_retention_is_near(a.client, a.topic, &kept, a.m.starts,
-													  bifang_host()->now_us(bifang_host()) / 1000,
-													  &lag.near_loss, &err),
-						   a.topic, &err);
+		bifang_kafka_check(bf_kafka_retention_is_near(
+							   a.topic.client, a.topic.name, &kept, a.topic.m.starts,
+							   bifang_host()->now_us(bifang_host()) / 1000, &lag.near_loss, &err),
+						   a.topic.name, &err);
 	MemoryContextDelete(a.cxt);
 	return lag;
 }
 
-/* Before the records are read: what happens to them from now on shows the next time. */
 static char *
 next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
 {
-	Known k = known_of(mark, p);
+	const char *text;
 	BfError err = {0};
 
-	if (after_loss && (k.last.end != a->m.starts[p] || !is_still_there(a, &k.last)))
-		k.last = (BfKafkaWitness){.partition = -1, .offset = -1};
-	if (a->m.starts[p] == 0)
-		k.origin = origin_of(a, p);
-	bifang_kafka_check(bf_kafka_witness(a->client, a->topic, p,
-										(BfRange){a->m.starts[p], a->m.ends[p] - 1}, &k.last, &err),
-					   a->topic, &err);
-	return known_text(&k);
+	bifang_kafka_check(bf_ingest_next_witness(&a->topic, mark, p, after_loss, &text, &err),
+					   a->topic.name, &err);
+	return pstrdup(text);
 }
 
 /* A background worker has other tables to look after. It gives a cluster a short time for its first
@@ -329,32 +240,25 @@ bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most, bool acce
 {
 	Asking a = begin_asking(o, moment_to_take(o, snap));
 	const char *loss = start_all_at_mark(&a, mark, true);
-	int64 all = offsets_of(&a.m);
-	char **witnesses = palloc((Size) a.m.n_partitions * sizeof *witnesses);
+	int64 all = bf_moment_offsets(&a.topic.m);
+	char **witnesses = palloc((Size) a.topic.m.n_partitions * sizeof *witnesses);
 
 	Assert(at_most > 0);
 	if (loss != NULL && !accept_loss)
 		refuse(loss);
 	if (loss != NULL)
 		ereport(WARNING, (errmsg("%s", loss)));
-	for (int32 p = 0; p < a.m.n_partitions; p++)
-	{
-		int64 own = a.m.ends[p] - a.m.starts[p];
-		double share =
-			all <= at_most ? INFINITY : ceil((double) own / (double) all * (double) at_most);
-
-		if (share < (double) own)
-			a.m.ends[p] = a.m.starts[p] + (int64) share;
+	bf_moment_limit(&a.topic.m, at_most);
+	for (int32 p = 0; p < a.topic.m.n_partitions; p++)
 		witnesses[p] = next_witness(&a, mark, p, loss != NULL);
-	}
 	MemoryContextDelete(a.cxt);
-	bifang_moment_pin(snap, taken_key(o), &a.m);
-	*mark = (BifangFeedMark){.n = a.m.n_partitions,
-							 .offsets = a.m.ends,
-							 .all = offsets_of(&a.m) == all,
+	bifang_moment_pin(snap, taken_key(o), &a.topic.m);
+	*mark = (BifangFeedMark){.n = a.topic.m.n_partitions,
+							 .offsets = a.topic.m.ends,
+							 .all = bf_moment_offsets(&a.topic.m) == all,
 							 .witnesses = witnesses,
 							 .past = mark->past};
-	return offsets_of(&a.m);
+	return bf_moment_offsets(&a.topic.m);
 }
 
 static int64
@@ -364,34 +268,35 @@ sought_offset(Asking *a, const BifangFeedSeek *to, int32 p)
 	BfError err = {0};
 
 	if (to->offset < 0 && to->time_ms == PG_INT64_MAX)
-		return a->m.ends[p];
+		return a->topic.m.ends[p];
 	if (to->offset < 0)
-		bifang_kafka_check(bf_kafka_offset_at(a->client, a->topic, p,
-											  (BfRange){a->m.starts[p], a->m.ends[p] - 1},
-											  to->time_ms, &offset, &err),
-						   a->topic, &err);
-	if (offset > a->m.ends[p])
+		bifang_kafka_check(
+			bf_kafka_offset_at(a->topic.client, a->topic.name, p,
+							   (BfRange){a->topic.m.starts[p], a->topic.m.ends[p] - 1}, to->time_ms,
+							   &offset, &err),
+			a->topic.name, &err);
+	if (offset > a->topic.m.ends[p])
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 				 errmsg("partition %d of topic \"%s\" ends at offset " INT64_FORMAT, p, a->o->topic,
-						(int64) a->m.ends[p]),
+						(int64) a->topic.m.ends[p]),
 				 errhint("Name one partition, or use at => 'infinity' for the end of each.")));
-	if (offset < a->m.starts[p] && offset > 0)
+	if (offset < a->topic.m.starts[p] && offset > 0)
 		ereport(WARNING, (errmsg("partition %d of topic \"%s\" starts at offset " INT64_FORMAT, p,
-								 a->o->topic, (int64) a->m.starts[p])));
-	return Max(offset, a->m.starts[p]);
+								 a->o->topic, (int64) a->topic.m.starts[p])));
+	return Max(offset, a->topic.m.starts[p]);
 }
 
 void
 bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark)
 {
 	Asking a = begin_asking(o, bifang_moment_of(o, NULL));
-	int32 n = to->partition < 0 ? a.m.n_partitions : Max(a.m.n_partitions, mark->n);
+	int32 n = to->partition < 0 ? a.topic.m.n_partitions : Max(a.topic.m.n_partitions, mark->n);
 	BifangFeedMark moved = {.n = n,
 							.offsets = palloc((Size) n * sizeof *moved.offsets),
 							.witnesses = palloc((Size) n * sizeof *moved.witnesses)};
 
-	if (to->partition >= a.m.n_partitions)
+	if (to->partition >= a.topic.m.n_partitions)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("topic \"%s\" has no partition %d", o->topic, to->partition)));
 	for (int32 p = 0; p < n; p++)
@@ -405,7 +310,8 @@ bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMar
 			continue;
 		}
 		/* As if all before that offset had just been ingested. */
-		a.m.ends[p] = moved.offsets[p] = sought ? sought_offset(&a, to, p) : a.m.starts[p];
+		a.topic.m.ends[p] = moved.offsets[p] =
+			sought ? sought_offset(&a, to, p) : a.topic.m.starts[p];
 		moved.witnesses[p] = next_witness(&a, &(BifangFeedMark){0}, p, false);
 	}
 	MemoryContextDelete(a.cxt);
@@ -417,17 +323,17 @@ bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms)
 {
 	Asking a = begin_asking(o, bifang_moment_of(o, w->snap));
 
-	for (int32 p = 0; p < Min(w->pins->n_sources, a.m.n_partitions); p++)
+	for (int32 p = 0; p < Min(w->pins->n_sources, a.topic.m.n_partitions); p++)
 	{
 		BfScanSource *source = &w->pins->sources[p];
 		int64_t offset = source->offset_start;
 		BfError err = {0};
 
-		if (a.m.starts[p] < offset)
-			bifang_kafka_check(bf_kafka_offset_at(a.client, a.topic, p,
-												  (BfRange){a.m.starts[p], offset - 1}, time_ms,
-												  &offset, &err),
-							   a.topic, &err);
+		if (a.topic.m.starts[p] < offset)
+			bifang_kafka_check(bf_kafka_offset_at(a.topic.client, a.topic.name, p,
+												  (BfRange){a.topic.m.starts[p], offset - 1},
+												  time_ms, &offset, &err),
+							   a.topic.name, &err);
 		source->rows += source->offset_start - offset;
 		source->offset_start = offset;
 	}

@@ -5,6 +5,7 @@
 
 #include "utils/memutils.h"
 
+#include "exec/read/broker/kafka_ingest.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -80,17 +81,6 @@ ask(MemoryContext cxt, BfKafkaClient *c, const char *topic, BfKafkaMoment *out, 
 	return BF_OK;
 }
 
-/* What counts as committed is no more than all that the snapshot has seen. */
-static void
-keep_within(BfKafkaMoment *m, const BfKafkaMoment *all)
-{
-	for (int32 i = 0; i < m->n_partitions; i++)
-	{
-		m->ends[i] = Min(m->ends[i], i < all->n_partitions ? all->ends[i] : 0);
-		m->starts[i] = Min(m->starts[i], m->ends[i]);
-	}
-}
-
 BfStatus
 bifang_moment_try(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m, BfError *err)
 {
@@ -105,8 +95,9 @@ bifang_moment_try(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m, BfErr
 
 	if (status == BF_OK && !pinned)
 	{
+		/* What counts as committed is no more than all that the snapshot has seen. */
 		if (settings.committed && bifang_moment_pinned(snap, pin_key(o, false), &all))
-			keep_within(m, &all);
+			bf_moment_keep_within(m, &all);
 		bifang_moment_pin(snap, pin_key(o, settings.committed), m);
 	}
 	MemoryContextDelete(cxt);
