@@ -1,17 +1,15 @@
 /*
  * pg/rest/listing.c: see listing.h. This file also has the operations that list, and their pages.
- *
- * A page's token is the last name of the page before, in hexadecimal. So a table that is made or
- * dropped between two pages shifts no other.
  */
 #include "pg/rest/listing.h"
 
 #include "miscadmin.h"
-#include "utils/builtins.h"
 
+#include "iceberg/serve/pages.h"
 #include "pg/rest/operations.h"
 #include "pg/rest/privileges.h"
 #include "pg/server/lists.h"
+#include "pg/server/storage/listing.h"
 
 #define PAGE_SIZE_DEFAULT 1000
 
@@ -94,44 +92,20 @@ bifang_rest_has_members(const BifangRest *r, const char *ns)
 
 /* Pages ---------------------------------------------------------------------------------------- */
 
-static char *
-token_of(const char *name)
-{
-	char *token = palloc0(strlen(name) * 2 + 1);
-
-	(void) hex_encode(name, strlen(name), token);
-	return token;
-}
-
-/* Sorts the names, and returns the requested page without repetitions. *next gets the token of the
- * following page, or NULL. The protocol wants all names for a request without a token. */
+/* Returns the requested page of the names. *next gets the token of the following one, or NULL. */
 static List *
-page_of(BifangRest *r, List *names, const char **next)
+page_of(BifangRest *r, const List *names, const char **next)
 {
-	const char *token = bf_ice_json_text(r->parameters, "pageToken");
 	const json_t *size = json_object_get(r->parameters, "pageSize");
-	const json_int_t n_max = size != NULL ? json_integer_value(size) : PAGE_SIZE_DEFAULT;
-	List *page = NIL;
+	BfNames page = bifang_names_of_list(names);
+	BfError err = {0};
 
-	if (n_max < 1 || (token != NULL && token[strspn(token, "0123456789abcdef")] != '\0'))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-						   "The pageSize must be at least 1, and the pageToken must be empty or "
-						   "come from an earlier answer");
-	*next = NULL;
-	list_sort(names, bifang_compare_texts);
-	bifang_foreach (char, name, names)
-	{
-		if ((page != NIL && strcmp(llast(page), name) == 0) ||
-			(token != NULL && page == NIL && strcmp(token_of(name), token) <= 0))
-			continue;
-		if (token != NULL && list_length(page) == n_max)
-		{
-			*next = token_of(llast(page));
-			break;
-		}
-		page = lappend(page, name);
-	}
-	return page;
+	bifang_rest_check(
+		r,
+		bf_ice_serve_page(r->arena, &page, bf_ice_json_text(r->parameters, "pageToken"),
+						  size != NULL ? json_integer_value(size) : PAGE_SIZE_DEFAULT, next, &err),
+		&err);
+	return bifang_list_of_names(page);
 }
 
 static void

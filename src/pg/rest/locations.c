@@ -8,8 +8,10 @@
 #include "utils/acl.h"
 
 #include "iceberg/commit/choices.h"
+#include "iceberg/outside/forbidden.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/serve/confine.h"
+#include "iceberg/serve/rules.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/store/access.h"
@@ -31,59 +33,6 @@ may_write_anywhere(void)
 
 /* Directories ---------------------------------------------------------------------------------- */
 
-/* One spelling for s3a:// and s3://. NULL stays NULL, and so does a path that has none. */
-static const char *
-canonical(BifangRest *r, const char *path)
-{
-	BfError ignored = {0};
-	const char *out;
-
-	return path != NULL && bf_location_canonical(r->arena, path, &out, &ignored) == BF_OK ? out
-																						  : path;
-}
-
-static const char *
-after_scheme(const char *path)
-{
-	return bf_is_uri(path) ? strstr(path, "://") : path;
-}
-
-/* The rest of the path after the directory and its slash; "" for the directory itself. NULL: the
- * path lies elsewhere. */
-static const char *
-path_below(const char *dir, const char *path)
-{
-	const size_t n = dir != NULL ? strlen(dir) : 0;
-
-	if (dir == NULL || strncmp(dir, path, n) != 0 || (path[n] != '/' && path[n] != '\0'))
-		return NULL;
-	return path[n] == '/' ? path + n + 1 : "";
-}
-
-static bool
-overlap(const char *a, const char *b)
-{
-	return a != NULL && b != NULL && (path_below(a, b) != NULL || path_below(b, a) != NULL);
-}
-
-/* <warehouse>/<namespace>/<table>, where no other table can come to lie within it. The embedded
- * warehouse has its tables one level higher. */
-static bool
-is_table_place(BifangRest *r, const char *dir)
-{
-	const char *warehouse = canonical(r, r->server.warehouse);
-	const char *offload = canonical(r, r->server.offload_location);
-	const char *rest = path_below(warehouse, dir);
-	const char *slash = rest != NULL ? strchr(rest, '/') : NULL;
-
-	if (rest == NULL || rest[0] == '\0' || overlap(r->server.live_dir, dir) ||
-		(overlap(offload, dir) && path_below(offload, warehouse) == NULL))
-		return false;
-	if (slash == NULL)
-		return path_below(DataDir, dir) != NULL;
-	return strchr(slash + 1, '/') == NULL;
-}
-
 typedef struct Place
 {
 	BifangRest *request;
@@ -95,11 +44,10 @@ static bool
 refuse_neighbour(void *arg, const BifangLakeTable *row)
 {
 	const Place *p = arg;
-	const char *metadata_dir = bifang_parent_of(canonical(p->request, row->metadata_location));
-	const bool is_usual = pg_str_endswith(metadata_dir, "/metadata");
 
 	if (row->id != p->table_id &&
-		overlap(is_usual ? bifang_parent_of(metadata_dir) : metadata_dir, p->dir))
+		bf_ice_serve_overlaps_table(
+			p->dir, bf_ice_serve_canonical(p->request->arena, row->metadata_location)))
 		bifang_rest_refuse(p->request, BIFANG_REST_BAD_REQUEST,
 						   "Location %s overlaps the directory of another table, and the cleanup "
 						   "of one would delete files of the other. Choose another location, or "
@@ -140,16 +88,17 @@ BifangRestDirectory
 bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id, const char *uuid)
 {
 	char *dir = bifang_find_location(location);
-	const char *same = canonical(r, dir);
+	const char *same = bf_ice_serve_canonical(r->arena, dir);
+	const BfIceServerDirs server = {r->server.warehouse, r->server.offload_location,
+									r->server.live_dir, DataDir};
 	bool is_new;
 
-	if (dir == NULL || strstr(psprintf("%s/", dir), "/../") != NULL ||
-		strcmp(after_scheme(same), after_scheme(dir)) != 0)
+	if (dir == NULL || !bf_ice_serve_is_plain(dir, same))
 		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
 						   "Location %s must be an absolute path or the URI of a store, without "
 						   "empty parts, \".\" and \"..\"",
 						   bifang_shown(location));
-	if (!may_write_anywhere() && !is_table_place(r, same))
+	if (!may_write_anywhere() && !bf_ice_serve_is_table_place(r->arena, &server, same))
 		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
 						   "Location %s does not have the form %s/<namespace>/<table>. Other "
 						   "locations need the roles pg_read_server_files and "
@@ -160,7 +109,8 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	bifang_catalog_visit_tables(refuse_neighbour, &(Place){r, same, table_id});
 	bifang_foreach (BifangDropped, dropped, bifang_dropped_tables())
 		(void) refuse_neighbour(&(Place){r, same, table_id}, &dropped->table);
-	is_new = is_table_place(r, same) && is_unused(bifang_store_of(&r->server), dir, uuid);
+	is_new = bf_ice_serve_is_table_place(r->arena, &server, same) &&
+			 is_unused(bifang_store_of(&r->server), dir, uuid);
 	if (!may_write_anywhere() && !is_new)
 		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
 						   "Location %s is not empty. Choose another location, or none.",
@@ -184,61 +134,24 @@ bifang_rest_check_unmoved(BifangRest *r, const BfIceTable *t)
 
 /* Properties and files ------------------------------------------------------------------------- */
 
-static bool
-names_a_path(const char *key)
-{
-	static const char *const keys[] = {BF_ICE_DATA_PATH, BF_ICE_METADATA_PATH,
-									   "write.object-storage.path", "write.folder-storage.path"};
-
-	for (size_t i = 0; i < lengthof(keys); i++)
-		if (strcmp(key, keys[i]) == 0)
-			return true;
-	return false;
-}
-
-/* A summary says which rows of the log a snapshot has. */
-static void
-check_summary(BifangRest *r, const BfIceSnapshot *s, const BfIceSnapshot *before)
-{
-	for (int32 i = 0; i < s->n_summary; i++)
-	{
-		const char *key = s->summary_keys[i];
-		const char *old =
-			before != NULL && bf_ice_key_is_ours(key) ? bf_ice_summary(before, key) : NULL;
-
-		if (bf_ice_key_is_ours(key) && (old == NULL || strcmp(old, s->summary_values[i]) != 0))
-			bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-							   "Only PostgreSQL may put the key %s into a snapshot's summary",
-							   bifang_shown(key));
-	}
-}
-
 void
 bifang_rest_check_properties(BifangRest *r, const BfIceMetadata *base, const BfIceMetadata *next)
 {
-	for (int32 i = 0; i < next->snapshots.n; i++)
-		check_summary(r, &next->snapshots.all[i],
-					  base != NULL ? bf_ice_snapshot(base, next->snapshots.all[i].id) : NULL);
-	for (int32 i = 0; i < next->properties.n; i++)
-	{
-		const char *key = next->properties.keys[i];
-		const bool is_ours = bf_ice_property_is_private(key);
-		const char *before;
+	const char *key;
+	const BfIceForbidden what = bf_ice_find_forbidden(base, next, may_write_anywhere(), &key);
 
-		if (!is_ours && !names_a_path(key))
-			continue;
-		before = base != NULL ? bf_ice_property(base, key) : NULL;
-		if (before != NULL && strcmp(before, next->properties.values[i]) == 0)
-			continue;
-		if (is_ours)
-			bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-							   "Only PostgreSQL may set the table property %s", bifang_shown(key));
-		if (!may_write_anywhere())
-			bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
-							   "The table property %s needs the roles pg_read_server_files and "
-							   "pg_write_server_files",
-							   key);
-	}
+	if (what == BF_ICE_OUR_SUMMARY_KEY)
+		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+						   "Only PostgreSQL may put the key %s into a snapshot's summary",
+						   bifang_shown(key));
+	if (what == BF_ICE_OUR_PROPERTY)
+		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+						   "Only PostgreSQL may set the table property %s", bifang_shown(key));
+	if (what == BF_ICE_PATH_PROPERTY)
+		bifang_rest_refuse(
+			r, BIFANG_REST_FORBIDDEN,
+			"The table property %s needs the roles pg_read_server_files and pg_write_server_files",
+			key);
 }
 
 void
