@@ -322,7 +322,7 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 	foreach (lc, names)
 	{
 		const char *name = lfirst(lc);
-		int64 id = bifang_ledger_of_name(name, ".bfo");
+		int64 id = bf_ledger_of_name(name, ".bfo");
 
 		CHECK_FOR_INTERRUPTS();
 		if (id < f->released || bf_name_final_length(name) != strlen(name))
@@ -648,7 +648,7 @@ collect_live(Recovery *r, const char *root)
 
 	foreach (lc, names)
 	{
-		Live live = {.id = bifang_ledger_of_name(lfirst(lc), "")};
+		Live live = {.id = bf_ledger_of_name(lfirst(lc), "")};
 
 		CHECK_FOR_INTERRUPTS();
 		live.dir = psprintf("%s/%s", root, (char *) lfirst(lc));

@@ -29,7 +29,6 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
-#include "base/ascii.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
@@ -55,6 +54,7 @@
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/write/choices.h"
+#include "maintain/directories.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);
@@ -202,26 +202,13 @@ check_duplicates(const BfSchema *schema)
 
 /* Making -------------------------------------------------------------------------------------- */
 
-/* A part of a path that any file system and URI takes as it is. */
 static char *
 path_part(const char *name, bool *changed)
 {
-	char *part = pstrdup(name);
+	char part[BF_PATH_PART_BYTES];
 
-	for (char *p = part; *p != '\0'; p++)
-		if (!(bf_ascii_letter(*p) || bf_ascii_digit(*p) || *p == '_' || *p == '-' ||
-			  (*p == '.' && p != part)))
-		{
-			*p = '_';
-			*changed = true;
-		}
-	if (strlen(part) > 100)
-	{
-		part[100] = '\0';
-		*changed = true;
-	}
-	Assert(part[0] != '.' && strchr(part, '/') == NULL);
-	return part;
+	*changed |= bf_path_part(name, part);
+	return pstrdup(part);
 }
 
 /* With `is_unique`, the name has a random part in any case. */
@@ -272,7 +259,7 @@ bifang_new_table_directory(const BifangOptions *o, bool is_staged)
 char *
 bifang_namespace_directory(const BifangOptions *o, const char *ns)
 {
-	bool changed;
+	bool changed = false;
 
 	return psprintf("%s/%s", o->warehouse, path_part(ns, &changed));
 }
@@ -380,7 +367,7 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 static char *
 unused_location(const BifangOptions *o)
 {
-	bool changed;
+	bool changed = false;
 	uint32 random;
 	BfError err = {0};
 

@@ -155,7 +155,7 @@ look_at_ledgers(Look *l, const char *root)
 	Assert(root[0] == '/');
 	foreach (lc, names)
 	{
-		int64 id = bifang_ledger_of_name(lfirst(lc), "");
+		int64 id = bf_ledger_of_name(lfirst(lc), "");
 		char *dir = psprintf("%s/%s", root, (char *) lfirst(lc));
 
 		CHECK_FOR_INTERRUPTS();

@@ -113,7 +113,7 @@ search(const Search *s, const char *dir, List *names)
 	list_sort(names, bifang_compare_texts);
 	bifang_foreach (const char, name, names)
 	{
-		int64 id = bifang_ledger_of_name(name, s->suffix);
+		int64 id = bf_ledger_of_name(name, s->suffix);
 		BifangGarbage g = {.is_dir = s->is_dir};
 		bool known;
 		bool ours;

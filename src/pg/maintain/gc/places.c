@@ -41,28 +41,6 @@ bifang_is_table_part(const char *name)
 	return false;
 }
 
-int64
-bifang_ledger_of_name(const char *name, const char *suffix)
-{
-	char *end;
-	size_t n;
-	int64 id;
-
-	if (name[0] < '1' || name[0] > '9')
-		return -1;
-	errno = 0;
-	id = strtoi64(name, &end, 10);
-	if (errno != 0)
-		return -1;
-	if (*end == '-')
-		end += 1 + strspn(end + 1, "0123456789");
-	n = bf_name_final_length(name) - (size_t) (end - name);
-	/* A load file stands where an offload file would. */
-	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BF_LOAD_FILE_SUFFIX))
-		suffix = BF_LOAD_FILE_SUFFIX;
-	return n == strlen(suffix) && memcmp(end, suffix, n) == 0 ? id : -1;
-}
-
 /* Where to look ------------------------------------------------------------------------------- */
 
 static List *

@@ -12,6 +12,7 @@
 #include "iceberg/table/private.h"
 #include "pg/server/remove.h"
 #include "pg/server/storage/listing.h"
+#include "maintain/directories.h"
 
 /* What a table's directory is made of. Removing the last of them removes the directory, too, unless
  * something else is in it. The one with the commit marker comes last. */
@@ -21,8 +22,6 @@ static const char *const bifang_table_subdirs[] = {"data", BF_OFFLOAD_DIR, BF_OL
 /* The directories that ledgers of this database are in, or may be: the default one, those of
  * servers, and wherever `ledgers` are. */
 extern List *bifang_live_directories(List *ledgers);
-/* "12", "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
-extern int64 bifang_ledger_of_name(const char *name, const char *suffix);
 extern char *bifang_parent_of(const char *path);
 /* Is the way from a table's directory down to `path` without a symbolic link? What lies behind one
  * may be another table's: nobody looks for left-overs there. */

@@ -132,7 +132,7 @@ offload_files(BifangFileSearch *files, const char *dir)
 
 	bifang_foreach (const char, name, released > 0 ? bifang_names_to_sweep(files, dir) : NIL)
 	{
-		int64 id = bifang_ledger_of_name(name, ".bfo");
+		int64 id = bf_ledger_of_name(name, ".bfo");
 
 		if (id >= 0 && id < released)
 			result = lappend(result, psprintf("%s/%s", dir, name));

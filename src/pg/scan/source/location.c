@@ -37,14 +37,6 @@ files_ending_in(BifangListing *listing, const char *dir, const char *suffix)
 	return paths;
 }
 
-const char *
-bifang_base_name(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	return slash == NULL ? path : slash + 1;
-}
-
 /* A store is not asked whether a key has a star in it, which would cost every pattern two requests.
  */
 BfPathKind

@@ -55,7 +55,5 @@ extern List *bifang_require_files(BifangListing *listing, const BfFileFormat *ty
 
 /* Raises when nobody can say. */
 extern BfPathKind bifang_path_kind(BifangListing *listing, const char *path);
-/* What follows the last slash. */
-extern const char *bifang_base_name(const char *path);
 
 #endif

@@ -11,12 +11,12 @@
 #include "utils/memutils.h"
 
 #include "iceberg/table/private.h"
-#include "io/source.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/table/owner/owner.h"
+#include "maintain/commit_marker.h"
 
 #define DROPPED "\ndropped"
 /* The reason of a queued row; the table's uuid, a space and the text follow. */
@@ -25,9 +25,7 @@
 typedef struct Due
 {
 	SubTransactionId subid;
-	const char *dir;
-	const char *path;
-	const char *next;
+	BfMarkerFile file;
 	const char *text; /* NULL: the file is removed */
 } Due;
 
@@ -57,18 +55,13 @@ static const char *
 read_file(BfStore *store, const char *path)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "witness", BIFANG_ARENA_MAX_METADATA);
-	const char *text = "";
+	const char *text;
 	BfError err = {0};
-	BfView bytes;
-	BfStatus status =
-		bf_source_read_file(arena, bf_file_ref(store, path), MAXPGPATH, NULL, &bytes, &err);
 
-	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(path)))
-		bifang_report(&err);
-	if (status == BF_OK && bytes.len > 0)
-		text = pnstrdup((const char *) bytes.ptr, bytes.len);
+	BIFANG_CHECK(bf_commit_marker_read(arena, store, path, &text, &err), &err);
+	text = text != NULL ? pstrdup(text) : NULL;
 	bifang_arena_free(arena);
-	return status == BF_ERR_NOTFOUND ? NULL : text;
+	return text;
 }
 
 /* Up to release 0.4 the marker lay in `metadata`. */
@@ -99,9 +92,9 @@ say_at_commit(const char *table_uuid, const char *table_dir, const char *text)
 	old = MemoryContextSwitchTo(TopTransactionContext);
 	d = palloc(sizeof *d);
 	d->subid = GetCurrentSubTransactionId();
-	d->dir = psprintf("%s/" BF_ICE_PRIVATE_DIR, table_dir);
-	d->path = psprintf("%s/" BF_COMMIT_MARKER_FILE, d->dir);
-	d->next = psprintf("%s/" BF_NEXT_COMMIT_MARKER_FILE, d->dir);
+	d->file.dir = psprintf("%s/" BF_ICE_PRIVATE_DIR, table_dir);
+	d->file.path = psprintf("%s/" BF_COMMIT_MARKER_FILE, d->file.dir);
+	d->file.next = psprintf("%s/" BF_NEXT_COMMIT_MARKER_FILE, d->file.dir);
 	d->text = pstrdup(text);
 	due = lappend(due, d);
 	MemoryContextSwitchTo(old);
@@ -238,15 +231,15 @@ bifang_witness_doubt(BfStore *store, const char *offload_path)
 	d = palloc0(sizeof *d);
 
 	d->subid = GetCurrentSubTransactionId();
-	d->dir = pnstrdup(offload_path, (Size) (strrchr(offload_path, '/') - offload_path));
-	d->path = psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path);
+	d->file.dir = pnstrdup(offload_path, (Size) (strrchr(offload_path, '/') - offload_path));
+	d->file.path = psprintf("%s" BIFANG_DOUBT_SUFFIX, offload_path);
 	due = lappend(due, d);
 	MemoryContextSwitchTo(old);
-	BIFANG_CHECK(host->mkdirs(host, d->dir, &err), &err);
-	BIFANG_CHECK(host->open(host, d->path, BF_OPEN_CREATE_NEW, &file, &err), &err);
+	BIFANG_CHECK(host->mkdirs(host, d->file.dir, &err), &err);
+	BIFANG_CHECK(host->open(host, d->file.path, BF_OPEN_CREATE_NEW, &file, &err), &err);
 	host->close(host, file);
-	bifang_remove_on_abort(d->path, 0);
-	BIFANG_CHECK(host->sync_dir(host, d->dir, &err), &err);
+	bifang_remove_on_abort(d->file.path, 0);
+	BIFANG_CHECK(host->sync_dir(host, d->file.dir, &err), &err);
 }
 
 bool
@@ -272,15 +265,6 @@ bifang_witness_doubts_any(BfStore *store, const char *table_dir)
 	return false;
 }
 
-static BfStatus
-end_doubt(const Due *d, BfError *err)
-{
-	const BfHost *host = bifang_host();
-
-	BF_TRY(host->unlink(host, d->path, err));
-	return host->sync_dir(host, d->dir, err);
-}
-
 /* A commit record that is flushed, whatever synchronous_commit says. It stands behind those of all
  * transactions whose pointers this one has seen. */
 void
@@ -290,30 +274,6 @@ bifang_witness_before_commit(void)
 		return;
 	(void) GetTopTransactionId();
 	ForceSyncCommit();
-}
-
-/* Of two that do this at once the older may win, or leave the file empty: both only say less. */
-static BfStatus
-replace(const Due *d, BfError *err)
-{
-	const BfHost *host = bifang_host();
-	BfPathInfo dir;
-	BfStatus status;
-	int file;
-
-	Assert(d->dir[0] == '/');
-	BF_TRY(host->unlink(host, d->next, err));
-	BF_TRY(host->stat(host, d->dir, &dir, err));
-	if (dir.kind == BF_PATH_MISSING)
-		BF_TRY(host->mkdirs(host, d->dir, err));
-	BF_TRY(host->open(host, d->next, BF_OPEN_CREATE_NEW, &file, err));
-	status = host->write_at(host, file, 0, d->text, strlen(d->text), err);
-	if (status == BF_OK)
-		status = host->sync(host, file, err);
-	host->close(host, file);
-	BF_TRY(status);
-	BF_TRY(host->rename(host, d->next, d->path, err));
-	return host->sync_dir(host, d->dir, err);
 }
 
 void
@@ -331,9 +291,10 @@ bifang_witness_end(bool committed)
 		const ListCell *later = lnext(all, lc);
 		BfError err = {0};
 
-		if (later != NULL && strcmp(((Due *) lfirst(later))->path, d->path) == 0)
+		if (later != NULL && strcmp(((Due *) lfirst(later))->file.path, d->file.path) == 0)
 			continue;
-		if ((d->text != NULL ? replace(d, &err) : end_doubt(d, &err)) != BF_OK)
+		if ((d->text != NULL ? bf_marker_replace(bifang_host(), &d->file, d->text, &err)
+							 : bf_marker_remove(bifang_host(), &d->file, &err)) != BF_OK)
 			bifang_warn(LOG, &err);
 	}
 }

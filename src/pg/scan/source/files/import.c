@@ -28,7 +28,7 @@ type_of(const BifangImport *im)
 static const char *
 table_name(const BifangImport *im, const char *path)
 {
-	const char *base = bifang_base_name(path);
+	const char *base = bf_path_name(path);
 
 	return bifang_import_name(pnstrdup(base, bf_file_stem_length(type_of(im), base)));
 }
@@ -143,7 +143,7 @@ import_entries(BifangImport *im, BifangListing *listing)
 
 	foreach (lc, entries)
 	{
-		const char *name = bifang_base_name(lfirst(lc));
+		const char *name = bf_path_name(lfirst(lc));
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_path_kind(listing, lfirst(lc)) != BF_PATH_DIR)

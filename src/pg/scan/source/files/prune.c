@@ -102,7 +102,7 @@ directory_may_match(Pruner *p, const char *path)
 static bool
 same_directory(const char *a, const char *b)
 {
-	size_t n = (size_t) (bifang_base_name(a) - a);
+	size_t n = (size_t) (bf_path_name(a) - a);
 
 	return strncmp(a, b, n) == 0 && strchr(b + n, '/') == NULL;
 }

@@ -102,7 +102,7 @@ check_link(const Check *c, const char *path)
 static bool
 check_iceberg(const Check *c, const char *path)
 {
-	const char *name = bifang_base_name(path);
+	const char *name = bf_path_name(path);
 	const size_t n = strlen("/metadata/");
 
 	if (strstr(name, ".metadata.json") == NULL || (size_t) (name - path) < n ||

@@ -58,7 +58,7 @@ add_segment(void *arg, const char *name, BfPathKind kind, BfError *err)
 bool
 bifang_kafka_dir_partition(const char *path, char **topic, int32 *partition)
 {
-	const char *name = bifang_base_name(path);
+	const char *name = bf_path_name(path);
 	const char *end;
 
 	if (bifang_path_kind(NULL, path) != BF_PATH_DIR || !bf_kafka_dir_name(name, &end, partition))

@@ -33,7 +33,7 @@ typedef struct LakeImport
 static bool
 is_metadata_file(const char *path)
 {
-	return strstr(bifang_base_name(path), ".metadata.json") != NULL;
+	return strstr(bf_path_name(path), ".metadata.json") != NULL;
 }
 
 /* The directory of a metadata file's table, palloc'd. */
@@ -125,7 +125,7 @@ is_in_doubt(BfStore *store, const char *dir)
 	bool tells =
 		bf_is_uri(dir) ? strcmp(witnessed, BIFANG_WITNESS_PURGED) == 0 : witnessed[0] != '\0';
 	bool doubt = tells && bf_ice_find_metadata(a, store, dir, &newest, &err) == BF_OK &&
-				 strcmp(bifang_base_name(newest), witnessed) != 0;
+				 strcmp(bf_path_name(newest), witnessed) != 0;
 
 	bifang_arena_free(a);
 	return doubt || bifang_witness_doubts_any(store, dir);
@@ -271,7 +271,7 @@ import_directories(LakeImport *l)
 
 		CHECK_FOR_INTERRUPTS();
 		if (bf_is_uri(place) || !bifang_has_parquet_magic(bf_file_ref(NULL, place), DEBUG1))
-			import_directory(l, place, bifang_base_name(dir));
+			import_directory(l, place, bf_path_name(dir));
 	}
 	if (l->im->lake == NULL && l->im->stmt->list_type == FDW_IMPORT_SCHEMA_ALL)
 		ereport(WARNING,

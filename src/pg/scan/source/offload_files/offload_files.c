@@ -22,7 +22,7 @@
 static int64
 ledger_of(const char *path)
 {
-	const char *name = bifang_base_name(path);
+	const char *name = bf_path_name(path);
 	int64_t id;
 
 	return bf_ascii_number(name, strlen(name), BF_ENTRY_MAX - 1, &id) > 0 ? id : 0;
@@ -31,7 +31,7 @@ ledger_of(const char *path)
 static char *
 directory_of(const char *path)
 {
-	return pnstrdup(path, bifang_base_name(path) - path);
+	return pnstrdup(path, bf_path_name(path) - path);
 }
 
 static int

@@ -38,10 +38,9 @@ table_of(List *topics, const char *topic)
 	ListCell *lc;
 
 	foreach (lc, topics)
-		if (lfirst(lc) != topic &&
-			strcmp(bifang_base_name(lfirst(lc)), bifang_base_name(topic)) == 0)
+		if (lfirst(lc) != topic && strcmp(bf_path_name(lfirst(lc)), bf_path_name(topic)) == 0)
 			return strstr(topic, "//") + 2;
-	return bifang_base_name(topic);
+	return bf_path_name(topic);
 }
 
 /* One of topic and ledgers may be NULL. */

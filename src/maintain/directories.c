@@ -1,0 +1,44 @@
+/*
+ * maintain/directories.c: see directories.h.
+ */
+#include "maintain/directories.h"
+
+#include <string.h>
+
+#include "base/ascii.h"
+#include "write/file_names.h"
+
+bool
+bf_path_part(const char *name, char out[BF_PATH_PART_BYTES])
+{
+	size_t n = 0;
+
+	for (; name[n] != '\0' && n < BF_PATH_PART_BYTES - 1; n++)
+	{
+		const char c = name[n];
+
+		out[n] = '_';
+		if (bf_ascii_letter(c) || bf_ascii_digit(c) || c == '-' || (c == '.' && n > 0))
+			out[n] = c;
+	}
+	out[n] = '\0';
+	return strcmp(name, out) != 0;
+}
+
+int64_t
+bf_ledger_of_name(const char *name, const char *suffix)
+{
+	int64_t id;
+	const char *end = name + bf_ascii_number(name, strlen(name), INT64_MAX, &id);
+	size_t n;
+
+	if (name[0] < '1' || name[0] > '9' || id < 0)
+		return -1;
+	if (*end == '-')
+		end += 1 + strspn(end + 1, "0123456789");
+	n = bf_name_final_length(name) - (size_t) (end - name);
+	/* A load file stands where an offload file would. */
+	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BF_LOAD_FILE_SUFFIX))
+		suffix = BF_LOAD_FILE_SUFFIX;
+	return n == strlen(suffix) && memcmp(end, suffix, n) == 0 ? id : -1;
+}

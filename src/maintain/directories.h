@@ -1,0 +1,17 @@
+/*
+ * maintain/directories.h: the names of a table's directory, and of what lies in it.
+ */
+#ifndef BF_MAINTAIN_DIRECTORIES_H
+#define BF_MAINTAIN_DIRECTORIES_H
+
+#include "base/arena.h"
+
+#define BF_PATH_PART_BYTES 101
+
+/* A name as a part of a path that any file system and URI takes as it is. Returns whether the name
+ * had to be changed. */
+extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);
+/* "12" or "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
+extern int64_t bf_ledger_of_name(const char *name, const char *suffix);
+
+#endif
