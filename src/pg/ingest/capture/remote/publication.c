@@ -1,22 +1,15 @@
 /*
  * pg/ingest/capture/remote/publication.c: the publication that a set makes for itself.
  *
- * PostgreSQL refuses UPDATE and DELETE of a published table that has no replica identity, and a
- * migration may drop a primary key at any time. So a table gets REPLICA IDENTITY FULL as it enters
- * the publication, and gets its own back as it leaves. The publication's comment lists those tables
- * and their former indexes, so the list commits with the change. Partitions enter one by one,
- * because a new one would otherwise be published before it has that identity.
- *
- * FULL itself makes UPDATE fail if a publication leaves a column out: by a column list, or from
- * version 18 on a generated one. Such a table is published with its key, or not at all.
+ * mirror/publication.h has the rules for the replica identities of its tables.
  */
 #include "pg/ingest/capture/remote/internal.h"
 
-#include "catalog/pg_class.h"
 #include "libpq-fe.h"
 #include "nodes/makefuncs.h"
 #include "utils/builtins.h"
 
+#include "mirror/publication.h"
 #include "pg/ingest/capture/describe.h"
 #include "pg/server/lists.h"
 
@@ -25,44 +18,6 @@
 #define LOCK_DOUBLINGS_MAX 3
 
 #define COMMENT_BEGIN "bifang_fdw gives these relations their replica identity back:"
-
-/* Its arguments: the publication, the comment's list, whether generated columns count, and tables.
- */
-#define TABLES_SQL                                                                                 \
-	"WITH pub AS (SELECT oid FROM pg_publication WHERE pubname = %s), listed AS (SELECT "          \
-	"unnest(%s)),"                                                                                 \
-	"ours AS (SELECT prrelid FROM pg_publication_rel WHERE prpubid = (TABLE pub)),"                \
-	"others AS (SELECT * FROM pg_publication_rel WHERE prpubid NOT IN (TABLE pub))"                \
-	" SELECT c.oid, c.oid::regclass, c.relreplident, c.oid IN (TABLE ours),"                       \
-	"  EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate"        \
-	"   AND indisprimary), i.oid, quote_ident(i.relname),"                                         \
-	"  NOT EXISTS (SELECT FROM others r WHERE to_jsonb(r) ->> 'prattrs' IS NOT NULL"               \
-	"    AND (prrelid = c.oid OR prrelid IN (SELECT pg_partition_ancestors(c.oid))))"              \
-	"  AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped"       \
-	"   AND %s AND (attgenerated = 'v' OR attgenerated = 's' AND EXISTS ("                         \
-	"    SELECT FROM pg_publication p WHERE to_jsonb(p) ->> 'pubgencols' <> 's')))"                \
-	" FROM pg_class c LEFT JOIN pg_class i ON i.oid = (SELECT min(indexrelid) FROM pg_index"       \
-	"  WHERE indrelid = c.oid AND indisvalid AND CASE c.relreplident WHEN 'i' THEN indisreplident" \
-	"   WHEN 'f' THEN indexrelid IN (TABLE listed) END)"                                           \
-	" WHERE c.relkind = 'r' AND (c.oid = ANY (%s) OR c.oid IN (TABLE ours UNION TABLE listed))"
-
-/* Its arguments: the publication, and the table twice. */
-#define OTHERS_SQL                                                                    \
-	"SELECT FROM pg_publication_tables p JOIN pg_namespace n ON nspname = schemaname" \
-	" JOIN pg_class c ON relnamespace = n.oid AND relname = tablename"                \
-	" WHERE pubname <> %s AND (c.oid = %u OR c.oid IN (SELECT pg_partition_ancestors(%u)))"
-
-typedef struct Table
-{
-	Oid relid;
-	const char *name;
-	char identity;
-	bool is_published;
-	bool has_primary_key;
-	Oid index; /* that is its identity, or was before it became FULL; InvalidOid: none */
-	const char *index_name;
-	bool may_be_full;
-} Table;
 
 const char *
 bifang_publication_name(const BifangMirrorSet *set)
@@ -145,19 +100,21 @@ read_tables(BifangRemoteSource *s, const BifangMirrorSet *set, const List *wante
 	List *still = NIL;
 
 	(void) bifang_wire_run(
-		w, psprintf(TABLES_SQL, quote_literal_cstr(set->slot), bifang_oid_array(*listed),
+		w, psprintf(BF_PUBLICATION_TABLES_SQL, quote_literal_cstr(set->slot),
+					bifang_oid_array(*listed),
 					s->upstream.version >= VERSION_WITH_GENERATED ? "true" : "false",
 					bifang_oid_array(wanted)));
 	for (int i = 0; i < PQntuples(w->result); i++)
 	{
-		Table *t = palloc(sizeof *t);
+		BfPublishedTable *t = palloc(sizeof *t);
 
-		*t = (Table){atooid(bifang_wire_value(w, i, 0)),   bifang_wire_value(w, i, 1),
-					 bifang_wire_value(w, i, 2)[0],		   bifang_wire_value(w, i, 3)[0] == 't',
-					 bifang_wire_value(w, i, 4)[0] == 't', atooid(bifang_wire_value(w, i, 5)),
-					 bifang_wire_value(w, i, 6),		   bifang_wire_value(w, i, 7)[0] == 't'};
+		*t = (BfPublishedTable){
+			atooid(bifang_wire_value(w, i, 0)),	  bifang_wire_value(w, i, 1),
+			bifang_wire_value(w, i, 2)[0],		  bifang_wire_value(w, i, 3)[0] == 't',
+			bifang_wire_value(w, i, 4)[0] == 't', atooid(bifang_wire_value(w, i, 5)),
+			bifang_wire_value(w, i, 6),			  bifang_wire_value(w, i, 7)[0] == 't'};
 		tables = lappend(tables, t);
-		if (t->identity == REPLICA_IDENTITY_FULL && list_member_oid(*listed, t->relid))
+		if (t->identity == BF_IDENTITY_FULL && list_member_oid(*listed, t->relid))
 			still = list_concat(still, OidIsValid(t->index) ? list_make2_oid(t->relid, t->index)
 															: list_make1_oid(t->relid));
 	}
@@ -167,32 +124,27 @@ read_tables(BifangRemoteSource *s, const BifangMirrorSet *set, const List *wante
 
 /* The identity that a table is to have. *publish is false if it can have none that serves. */
 static char
-identity_for(BifangRemoteSource *s, const BifangMirrorSet *set, const Table *t, bool was_made_full,
-			 bool *publish)
+identity_for(BifangRemoteSource *s, const BifangMirrorSet *set, const BfPublishedTable *t,
+			 bool was_made_full, bool *publish)
 {
-	const bool has_key =
-		OidIsValid(t->index) ||
-		(t->has_primary_key && (was_made_full || t->identity == REPLICA_IDENTITY_DEFAULT));
+	const BfIdentityChoice choice = bf_publication_choose(t, *publish, was_made_full);
 
-	if (*publish && t->may_be_full)
-		return REPLICA_IDENTITY_FULL;
-	*publish &= has_key;
-	/* By now another publication may depend on FULL. */
-	if (!was_made_full ||
-		(!has_key && t->may_be_full &&
-		 PQntuples(bifang_wire_run(&s->control, psprintf(OTHERS_SQL, quote_literal_cstr(set->slot),
-														 t->relid, t->relid))) > 0))
+	*publish = choice.publishes;
+	if (choice.unless_others &&
+		PQntuples(bifang_wire_run(&s->control,
+								  psprintf(BF_PUBLICATION_OTHERS_SQL, quote_literal_cstr(set->slot),
+										   t->relid, t->relid))) > 0)
 		return t->identity;
-	return OidIsValid(t->index) ? REPLICA_IDENTITY_INDEX : REPLICA_IDENTITY_DEFAULT;
+	return choice.identity;
 }
 
 static const char *
-identity_sql(const Table *t, char identity)
+identity_sql(const BfPublishedTable *t, char identity)
 {
 	return psprintf("ALTER TABLE ONLY %s REPLICA IDENTITY %s;", t->name,
-					identity == REPLICA_IDENTITY_INDEX	? psprintf("USING INDEX %s", t->index_name)
-					: identity == REPLICA_IDENTITY_FULL ? "FULL"
-														: "DEFAULT");
+					identity == BF_IDENTITY_INDEX  ? psprintf("USING INDEX %s", t->index_name)
+					: identity == BF_IDENTITY_FULL ? "FULL"
+												   : "DEFAULT");
 }
 
 static bool
@@ -207,7 +159,7 @@ try_briefly(BifangRemoteSource *s, const char *sql, int failures)
 /* The lock of either statement waits for the table's writers. The publication would lack what they
  * had written before, and a copy would lack it too. Returns why it is not published, or NULL. */
 static const char *
-adjust(BifangRemoteSource *s, const BifangMirrorSet *set, const Table *t, bool is_wanted,
+adjust(BifangRemoteSource *s, const BifangMirrorSet *set, const BfPublishedTable *t, bool is_wanted,
 	   List **listed)
 {
 	bool publish = is_wanted;
@@ -217,11 +169,11 @@ adjust(BifangRemoteSource *s, const BifangMirrorSet *set, const Table *t, bool i
 	StringInfoData sql;
 
 	initStringInfo(&sql);
-	if (identity != t->identity || (enters && identity == REPLICA_IDENTITY_FULL))
+	if (identity != t->identity || (enters && identity == BF_IDENTITY_FULL))
 		appendStringInfoString(&sql, identity_sql(t, identity));
 	else if (enters)
 		appendStringInfo(&sql, "LOCK TABLE ONLY %s IN SHARE MODE;", t->name);
-	if (identity != t->identity && identity == REPLICA_IDENTITY_FULL)
+	if (identity != t->identity && identity == BF_IDENTITY_FULL)
 	{
 		*listed = lappend_oid(*listed, t->relid);
 		if (OidIsValid(t->index))
@@ -258,7 +210,7 @@ bifang_remote_publish(BifangUpstream *u, BifangMirrorSet *set, const List *shape
 	bifang_foreach (const BfSourceShape, shape, shapes)
 		wanted = list_concat(wanted, bifang_shape_leaf_oids(shape));
 	read_comment(s, set, &listed);
-	bifang_foreach (const Table, t, read_tables(s, set, wanted, &listed))
+	bifang_foreach (const BfPublishedTable, t, read_tables(s, set, wanted, &listed))
 	{
 		const char *why = adjust(s, set, t, list_member_oid(wanted, t->relid), &listed);
 
@@ -282,7 +234,7 @@ bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set)
 	(void) bifang_wire_run(&s->control, psprintf("SET LOCAL lock_timeout = '5s'; DROP PUBLICATION "
 												 "IF EXISTS %s",
 												 quote_identifier(set->slot)));
-	bifang_foreach (const Table, t, read_tables(s, set, NIL, &listed))
+	bifang_foreach (const BfPublishedTable, t, read_tables(s, set, NIL, &listed))
 	{
 		bool publish = false;
 		const char identity = identity_for(s, set, t, list_member_oid(listed, t->relid), &publish);
