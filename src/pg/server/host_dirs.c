@@ -13,6 +13,7 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
+#include "base/names.h"
 #include "pg/server/host_modes.h"
 
 static BfPathKind
@@ -43,51 +44,19 @@ bifang_host_stat(const BfHost *h, const char *path, BfPathInfo *info, BfError *e
 	return BF_OK;
 }
 
-typedef struct Names
-{
-	char **name;
-	BfPathKind *kind;
-	size_t n;
-	size_t cap;
-} Names;
-
-static bool
-names_add(Names *l, const char *name)
-{
-	Assert(l->n <= l->cap);
-	if (l->n == l->cap)
-	{
-		size_t cap = l->cap == 0 ? 64 : l->cap * 2;
-		char **p = realloc(l->name, cap * sizeof *p);
-
-		if (p == NULL)
-			return false;
-		l->name = p;
-		l->cap = cap;
-	}
-	l->name[l->n] = strdup(name);
-	return l->name[l->n] != NULL && ++l->n > 0;
-}
-
-static int
-compare_names(const void *a, const void *b)
-{
-	return strcmp(*(char *const *) a, *(char *const *) b);
-}
-
 static BfStatus
-list_visit(const BfHost *h, const char *dir, const Names *l, BfListEntry each, void *arg,
+list_visit(const BfHost *h, const char *dir, const BfNames *l, BfListEntry each, void *arg,
 		   BfError *err)
 {
 	char path[MAXPGPATH * 2];
 
-	for (size_t i = 0; i < l->n; i++)
+	for (int32 i = 0; i < l->n; i++)
 	{
 		struct stat st;
 
-		Assert(i == 0 || strcmp(l->name[i - 1], l->name[i]) < 0);
+		Assert(i == 0 || strcmp(l->all[i - 1], l->all[i]) < 0);
 		BF_TRY(bf_check_cancel(h, err));
-		if ((size_t) snprintf(path, sizeof path, "%s/%s", dir, l->name[i]) >= sizeof path)
+		if ((size_t) snprintf(path, sizeof path, "%s/%s", dir, l->all[i]) >= sizeof path)
 			return bf_error(err, BF_ERR_LIMIT, "path in directory \"%s\" is too long", dir);
 		if (stat(path, &st) != 0)
 		{
@@ -95,15 +64,14 @@ list_visit(const BfHost *h, const char *dir, const Names *l, BfListEntry each, v
 				continue;
 			return bf_error_errno(err, errno, path, "stat");
 		}
-		BF_TRY(each(arg, l->name[i], mode_kind(st.st_mode), err));
+		BF_TRY(each(arg, l->all[i], mode_kind(st.st_mode), err));
 	}
 	return BF_OK;
 }
 
-BfStatus
-bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
+static BfStatus
+read_names(BfArena *a, const char *dir, BfNames *names, BfError *err)
 {
-	Names l = {0};
 	BfStatus st = BF_OK;
 	DIR *d = opendir(dir);
 	struct dirent *de;
@@ -112,24 +80,28 @@ bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *a
 		return bf_error_errno(err, errno, dir, "open directory");
 	while (st == BF_OK && (errno = 0, de = readdir(d)) != NULL)
 	{
-		if (h->cancelled(h))
-			st = bf_check_cancel(h, err);
-		else if (strcmp(de->d_name, ".") != 0 && strcmp(de->d_name, "..") != 0 &&
-				 !names_add(&l, de->d_name))
-			st = bf_error(err, BF_ERR_NOMEM, "out of memory");
+		st = bf_check_cancel(bf_arena_host(a), err);
+		if (st == BF_OK && strcmp(de->d_name, ".") != 0 && strcmp(de->d_name, "..") != 0)
+			st = bf_names_add(a, names, bf_arena_strdup(a, de->d_name), err);
 	}
 	if (st == BF_OK && errno != 0)
 		st = bf_error_errno(err, errno, dir, "read directory");
 	closedir(d);
+	bf_names_sort(names);
+	return st;
+}
+
+BfStatus
+bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
+{
+	BfArena *a = bf_arena_new(h, "directory", SIZE_MAX / 4);
+	BfNames names = {0};
+	BfStatus st =
+		a != NULL ? read_names(a, dir, &names, err) : bf_error(err, BF_ERR_NOMEM, "out of memory");
+
 	if (st == BF_OK)
-	{
-		if (l.n > 1)
-			qsort(l.name, l.n, sizeof *l.name, compare_names);
-		st = list_visit(h, dir, &l, each, arg, err);
-	}
-	for (size_t i = 0; i < l.n; i++)
-		free(l.name[i]);
-	free(l.name);
+		st = list_visit(h, dir, &names, each, arg, err);
+	bf_arena_free(a);
 	return st;
 }
 
