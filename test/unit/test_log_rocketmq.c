@@ -5,6 +5,9 @@
 #include "unit/lib/runner.h"
 #include "unit/test_rocketmq_model.h"
 
+#include "base/name_map.h"
+#include "log/rocketmq/topics.h"
+
 #define DATA "test/data/rocketmq/"
 #define N_QUERIES 12
 
@@ -447,8 +450,14 @@ TEST(rocketmq_retention)
 	EXPECT_EQ(first_wrong(), -1);
 	{
 		BfArena *a = bf_arena_new(&model.host, "store", 1 << 24);
+		BfRocketTopics topics = {0};
 
 		REQUIRE_OK(bf_rocket_open(a, "/s", NULL, NULL, &s, &test_err));
+		bf_map_init(&topics.known, a, 0);
+		REQUIRE_OK(bf_rocket_add_topics(&topics, s, &test_err));
+		REQUIRE_OK(bf_rocket_add_topics(&topics, s, &test_err));
+		EXPECT(topics.names.n > 1 && topics.names.n == (int32_t) topics.known.n);
+		EXPECT(bf_map_find_name(&topics.known, "orders") != NULL);
 		EXPECT_FAIL(model_walk(s, &share, &queries[ALL_TOPICS], &rows, &test_err), BF_ERR_CONFLICT,
 					-1);
 		bf_arena_free(a);

@@ -38,6 +38,7 @@
 #include "pg/maintain/statistics.h"
 #include "pg/outside/outside.h"
 #include "pg/scan/read/kind.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
@@ -75,15 +76,9 @@ static void
 add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfRangeSet *covered,
 				Snapshot snap)
 {
-	BfRange all = {0, l->end_entry - 1};
-	BfRangeSet have = {1, &all};
-	BfRangeSet lost = bifang_ledger_lost(a, l);
-	BfRangeSet left;
-	BfError err = {0};
+	const BfRangeSet left = bifang_ledger_entries(a, l, covered);
 	int64 since;
 
-	BIFANG_CHECK(bf_rangeset_subtract(a, &have, &lost, &have, &err), &err);
-	BIFANG_CHECK(bf_rangeset_subtract(a, &have, covered, &left, &err), &err);
 	if (left.n == 0)
 		return;
 	since = acknowledged_at(l, left.ranges[0].first, snap);

@@ -13,6 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/boundary.h"
 #include "pg/catalog/log/tail.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/owner/owner.h"
@@ -101,18 +102,12 @@ static BfCoverage
 entries_of(BfArena *a, const List *ledgers)
 {
 	BfCoverage entries = {.n = list_length(ledgers)};
-	BfError err = {0};
 
 	entries.items = palloc(sizeof *entries.items * (Size) entries.n);
 	for (int i = 0; i < entries.n; i++)
 	{
-		const BifangLedger *l = list_nth(ledgers, i);
-		BfRangeSet lost = bifang_ledger_lost(a, l);
-		BfRangeSet have = {l->end_entry > 0, palloc(sizeof(BfRange))};
-
-		have.ranges[0] = (BfRange){0, l->end_entry - 1};
-		entries.items[i].ledger_id = l->id;
-		BIFANG_CHECK(bf_rangeset_subtract(a, &have, &lost, &entries.items[i].ranges, &err), &err);
+		entries.items[i].ledger_id = id_at(ledgers, i);
+		entries.items[i].ranges = bifang_ledger_entries(a, list_nth(ledgers, i), NULL);
 	}
 	return entries;
 }

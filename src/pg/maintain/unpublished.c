@@ -12,6 +12,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/store/access.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -25,19 +26,6 @@ lacks_deletes(int64 table_id, Snapshot then, Snapshot now)
 		if (c->origin == NULL && c->id <= bifang_changes_lane_end(table_id, c->lane, then))
 			return true;
 	return false;
-}
-
-static bool
-lacks_entries(BfArena *a, const BifangLedger *l, const BfCoverage *on_main)
-{
-	const BfRangeSet lost = bifang_ledger_lost(a, l);
-	BfRange all = {0, l->end_entry - 1};
-	BfRangeSet left = {1, &all};
-	BfError err = {0};
-
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &left, &err), &err);
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(on_main, l->id), &left, &err), &err);
-	return left.n > 0;
 }
 
 static bool
@@ -57,7 +45,8 @@ lacks_rows(const BifangLakeTable *row, Snapshot then)
 		&err);
 	bifang_foreach (const BifangLedger, l,
 					bifang_catalog_some_ledgers(row->id, on_main.whole_below, PG_INT32_MAX, then))
-		if (l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED && lacks_entries(a, l, &on_main))
+		if (l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED &&
+			bifang_ledger_entries(a, l, bf_coverage_of(&on_main, l->id)).n > 0)
 			return true;
 	return false;
 }

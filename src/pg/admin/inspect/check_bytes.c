@@ -64,13 +64,9 @@ bifang_check_bytes(BifangCheck *c, const BifangLedger *l)
 {
 	MemoryContext cxt = AllocSetContextCreate(c->cxt, "bifang check", ALLOCSET_DEFAULT_SIZES);
 	BfArena *arena = bifang_arena(cxt, "check", BIFANG_ARENA_MAX_SCAN);
-	BfRangeSet lost = bifang_ledger_lost(arena, l);
-	BfRange all = {0, l->end_entry - 1};
-	BfRangeSet have = {1, &all};
-	BfError err = {0};
+	const BfRangeSet have = bifang_ledger_entries(arena, l, NULL);
 
 	Assert(l->end_entry > 0);
-	BIFANG_CHECK(bf_rangeset_subtract(arena, &have, &lost, &have, &err), &err);
 	if (l->state == BIFANG_LEDGER_TRIMMED)
 		check_trimmed(c, arena, l, &have);
 	else if (bifang_ledger_is_load(l))

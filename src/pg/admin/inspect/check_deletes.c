@@ -7,6 +7,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "scan/ledger_entries.h"
 
 /* Tells of what can't be read; raises what is not the table's fault. */
 static bool
@@ -37,9 +38,9 @@ check_vectors(BifangCheck *c)
 		bf_arena_reset(c->scratch);
 		bf_error_clear(&err);
 		if (l != NULL && l->state != BIFANG_LEDGER_TRIMMED)
-			(void) was_read(
-				c, bifang_read_ledger_vector(c->scratch, c->t.ice, &d.items[i], &rows, &err),
-				bf_ledger_subject(l->id).text, &err);
+			(void) was_read(c,
+							bf_ledger_vector_read(c->scratch, c->t.ice, &d.items[i], &rows, &err),
+							bf_ledger_subject(l->id).text, &err);
 	}
 }
 

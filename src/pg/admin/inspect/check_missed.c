@@ -26,15 +26,11 @@ count_missed(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfCove
 			 int64 until_ms, int64 *n, BfError *err)
 {
 	const BfProjection projection = {.schema = c->t.ice->schema, .want_entry = true};
-	BfRange all = {0, l->end_entry - 1};
-	BfRangeSet ranges = {1, &all};
-	BfRangeSet lost = bifang_ledger_lost(arena, l);
+	const BfRangeSet ranges = bifang_ledger_entries(arena, l, bf_coverage_of(covered, l->id));
 	BfReader *reader;
 	const BfBatch *batch;
 
 	Assert(l->end_entry > 0);
-	BF_TRY(bf_rangeset_subtract(arena, &ranges, &lost, &ranges, err));
-	BF_TRY(bf_rangeset_subtract(arena, &ranges, bf_coverage_of(covered, l->id), &ranges, err));
 	if (ranges.n == 0)
 		return BF_OK;
 	BF_TRY(bifang_ledger_rows(arena, c->t.options.relid, c->t.ice, l, c->snap, &ranges, &projection,

@@ -17,6 +17,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
+#include "scan/ledger_entries.h"
 
 /* Metadata comes from outside and may name any file of the machine. An owner who may read all
  * files could read it anyway. For other owners, only files in the table's directory are opened. */
@@ -59,6 +60,17 @@ bool
 bifang_ledger_is_load(const BifangLedger *l)
 {
 	return l->state == BIFANG_LEDGER_OFFLOADED && bifang_is_load_file(l->offload_path);
+}
+
+BfRangeSet
+bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *except)
+{
+	const BfRangeSet lost = bifang_ledger_lost(a, l);
+	BfRangeSet left;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_entries_left(a, l->end_entry, &lost, except, &left, &err), &err);
+	return left;
 }
 
 BfStatus

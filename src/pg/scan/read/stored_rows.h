@@ -18,6 +18,9 @@ extern void bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIce
 
 extern bool bifang_is_load_file(const char *offload_path);
 extern bool bifang_ledger_is_load(const BifangLedger *l);
+/* Its entries that are not lost, and not in `except`, which may be NULL. */
+extern BfRangeSet
+bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *except);
 
 /* Reads a load file. Raises if it names a file that the foreign table's owner may not read. */
 extern BfStatus bifang_load_file_read(BfArena *a, Oid relid, const BfIceTable *t, const char *path,

@@ -7,9 +7,6 @@
 
 #include "base/map.h"
 #include "base/sort.h"
-#include "exec/delete/load.h"
-#include "exec/delete/write.h"
-#include "iceberg/table/private.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -279,50 +276,6 @@ pending_rows(const BifangTaken *t, const BifangTouched *of)
 	return bifang_touched_rows(t->arena, of, t->snap);
 }
 
-BfStatus
-bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
-						  BfError *err)
-{
-	BfDeleteSource source = {.kind = BF_DELETE_VECTOR,
-							 .store = t->location.store,
-							 .offset = BF_DELETE_VECTOR_OFFSET,
-							 .length = v->length,
-							 .record_count = v->rows};
-
-	BfError former = {0};
-	BfStatus status;
-
-	BF_TRY(bf_ice_ledger_vector_path(a, t, v->number, &source.path, err));
-	status = bf_delete_read_vector(a, &source, out, err);
-	if (status == BF_ERR_NOTFOUND)
-	{
-		BF_TRY(bf_ice_private_former_path(a, t, source.path, &source.path, err));
-		status = bf_delete_read_vector(a, &source, out, &former);
-		if (status != BF_ERR_NOTFOUND)
-			*err = former;
-	}
-	if (status == BF_ERR_NOTFOUND)
-		err->hint = "If another engine has removed the file, call bifang.repair() for the table.";
-	return status;
-}
-
-static bool
-is_lost(BfArena *a, const BfIceTable *t, int64 ledger_id)
-{
-	const BfIceLedgerVector *vector;
-	BfIceLedgerDeletes all;
-	BfRows rows;
-	BfError err = {0};
-	BfStatus status;
-
-	BIFANG_CHECK(bf_ice_ledger_deletes(a, t->metadata, NULL, &all, &err), &err);
-	vector = bf_ice_ledger_vector(&all, ledger_id);
-	status = vector == NULL ? BF_OK : bifang_read_ledger_vector(a, t, vector, &rows, &err);
-	if (status != BF_OK && status != BF_ERR_NOTFOUND && status != BF_ERR_CORRUPT)
-		bifang_report(&err);
-	return status != BF_OK;
-}
-
 /* Published changes stay in the catalog until their snapshots expire, so they often have all that
  * the vector had. */
 BfRows *
@@ -331,8 +284,11 @@ bifang_recover_ledger_vector(BfArena *a, const BfIceTable *t, int64 table_id, in
 {
 	const BifangTouched none = {.source = {ledger_id, NULL}};
 	const BifangTouched *known;
+	BfError err = {0};
+	bool is_lost;
 
-	if (!is_lost(a, t, ledger_id))
+	BIFANG_CHECK(bf_ledger_vector_is_lost(a, t, ledger_id, &is_lost, &err), &err);
+	if (!is_lost)
 		return NULL;
 	known = bifang_touched_find(bifang_touched(bifang_changes_published(table_id, 1, snap)),
 								none.source);
@@ -345,7 +301,7 @@ published_rows(const BifangTaken *t, const BfIceLedgerVector *v)
 	BfRows *rows = MemoryContextAlloc(t->cxt, sizeof *rows);
 	BfError err = {0};
 
-	BIFANG_CHECK(bifang_read_ledger_vector(t->arena, t->table, v, rows, &err), &err);
+	BIFANG_CHECK(bf_ledger_vector_read(t->arena, t->table, v, rows, &err), &err);
 	return rows;
 }
 

@@ -15,6 +15,7 @@
 #include "iceberg/table/ledger_deletes.h"
 #include "pg/catalog/changes/changes.h"
 #include "scan/delete_set.h"
+#include "scan/ledger_entries.h"
 
 /* ---- delete files: the functions of scan/delete_set.h, raising their errors ---- */
 
@@ -73,10 +74,7 @@ extern void bifang_pending_grows(const BifangChange *c);
 
 /* ---- vectors of ledgers ---- */
 
-/* Raises nothing. */
-extern BfStatus
-bifang_read_ledger_vector(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
-						  BfError *err) BF_MUST_CHECK;
+#define bifang_read_ledger_vector bf_ledger_vector_read
 
 /* If the ledger's vector is missing or damaged, returns those of its entries that published changes
  * still name. NULL: the ledger has no vector, or it can be read. */

@@ -17,6 +17,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
+#include "scan/ledger_entries.h"
 
 typedef struct Entries
 {
@@ -51,13 +52,11 @@ covered_by(const BifangWorklist *w, BfArena *a, const BfIceSnapshot *main)
 static BfRangeSet
 uncovered(BfArena *a, const BfScanLedger *l, int64 end, const BfCoverage *covered)
 {
-	BfRange *all = palloc(sizeof *all);
-	BfRangeSet left = {1, all};
+	BfRangeSet left;
 	BfError err = {0};
 
-	*all = (BfRange){0, end - 1};
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(covered, l->id), &left, &err), &err);
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &l->lost, &left, &err), &err);
+	BIFANG_CHECK(bf_entries_left(a, end, &l->lost, bf_coverage_of(covered, l->id), &left, &err),
+				 &err);
 	return left;
 }
 

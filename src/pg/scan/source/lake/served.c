@@ -15,6 +15,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
+#include "log/ledger/served.h"
 #include "log/rangeset.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/remote/remote_connection.h"
@@ -23,9 +24,6 @@
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
-
-/* So many ranges are more than an answer has room for, most of the time. */
-#define RANGES_ASKED_MAX 10000
 
 struct BifangServed
 {
@@ -256,21 +254,6 @@ typedef struct Tail
 	size_t at;		  /* of the next one */
 } Tail;
 
-static BfStatus
-ranges_from(const BfRangeSet *all, int64 first, BfBuffer *out, BfError *err)
-{
-	int32 at = bf_rangeset_seek(all, first);
-	BfRange begun = {first, all->ranges[at].last};
-	BfRangeSet rest = {Min(all->n - at - 1, RANGES_ASKED_MAX), all->ranges + at + 1};
-
-	Assert(first >= all->ranges[at].first);
-	BF_TRY(bf_rangeset_format(&(BfRangeSet){1, &begun}, out, err));
-	if (rest.n > 0)
-		BF_TRY(bf_buffer_u8(out, '_', err));
-	BF_TRY(bf_rangeset_format(&rest, out, err));
-	return bf_buffer_u8(out, 0, err);
-}
-
 static void
 fetch(Tail *t, int64 first)
 {
@@ -283,7 +266,7 @@ fetch(Tail *t, int64 first)
 	BfError err = {0};
 
 	t->answer->len = t->at = 0;
-	BIFANG_CHECK(ranges_from(&t->unit->ranges, first, t->answer, &err), &err);
+	BIFANG_CHECK(bf_served_request(&t->unit->ranges, first, t->answer, &err), &err);
 	pg_lltoa(t->unit->ledger_id, ledger);
 	pg_lltoa((int64) bifang_remote_fetch_kb * 1024, enough);
 	answer = bifang_remote_fetch(
@@ -303,25 +286,6 @@ fetch(Tail *t, int64 first)
 	BIFANG_CHECK(bf_buffer_append(t->answer, batches.ptr, batches.len, &err), &err);
 }
 
-/* Those at the front of the answer that have entries of one range. */
-static BfStatus
-hand_over(Tail *t, int64 last, BfBuffer *out, BfError *err)
-{
-	size_t begin = t->at;
-
-	while (t->at < t->answer->len)
-	{
-		size_t left = t->answer->len - t->at;
-		BfBatchHeader h;
-
-		BF_TRY(bf_batch_header(t->answer->data + t->at, left, (int64) t->at, &h, err));
-		if (h.base_offset > last)
-			break;
-		t->at += Min((size_t) h.total_bytes, left);
-	}
-	return bf_buffer_append(out, t->answer->data + begin, t->at - begin, err);
-}
-
 static BfStatus
 read_served(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 {
@@ -330,7 +294,7 @@ read_served(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 
 	if (t->at == t->answer->len)
 		BIFANG_GUARDED(status, fetch(t, first), err);
-	return status == BF_OK ? hand_over(t, last, out, err) : status;
+	return status == BF_OK ? bf_served_take(t->answer, &t->at, last, out, err) : status;
 }
 
 const BfLogTail *

@@ -1,0 +1,21 @@
+/*
+ * log/ledger/served.h: batches of a live ledger that another database serves.
+ *
+ * A request names ranges of entries, and its answer has whole batches of any of them, in order.
+ */
+#ifndef BF_LOG_LEDGER_SERVED_H
+#define BF_LOG_LEDGER_SERVED_H
+
+#include "base/bytes.h"
+#include "log/rangeset.h"
+
+/* Appends the text of a request for the ranges from entry `first` on, which they contain, and a
+ * NUL. */
+extern BfStatus
+bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* Appends the answer's batches from *at on that begin no later than entry `last`, and moves *at
+ * behind them. */
+extern BfStatus bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out,
+							   BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,64 @@
+/*
+ * scan/ledger_entries.c: see ledger_entries.h.
+ */
+#include "scan/ledger_entries.h"
+
+#include "exec/delete/load.h"
+#include "exec/delete/write.h"
+#include "iceberg/table/private.h"
+
+BfStatus
+bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSet *covered,
+				BfRangeSet *out, BfError *err)
+{
+	*out = (BfRangeSet){end > 0, NULL};
+	BF_NEW(a, out->ranges, 1, err);
+	out->ranges[0] = (BfRange){0, end - 1};
+	BF_TRY(bf_rangeset_subtract(a, out, lost, out, err));
+	return covered != NULL ? bf_rangeset_subtract(a, out, covered, out, err) : BF_OK;
+}
+
+BfStatus
+bf_ledger_vector_read(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v, BfRows *out,
+					  BfError *err)
+{
+	BfDeleteSource source = {.kind = BF_DELETE_VECTOR,
+							 .store = t->location.store,
+							 .offset = BF_DELETE_VECTOR_OFFSET,
+							 .length = v->length,
+							 .record_count = v->rows};
+	BfError former = {0};
+	BfStatus status;
+
+	BF_TRY(bf_ice_ledger_vector_path(a, t, v->number, &source.path, err));
+	status = bf_delete_read_vector(a, &source, out, err);
+	if (status == BF_ERR_NOTFOUND)
+	{
+		BF_TRY(bf_ice_private_former_path(a, t, source.path, &source.path, err));
+		status = bf_delete_read_vector(a, &source, out, &former);
+		if (status != BF_ERR_NOTFOUND)
+			*err = former;
+	}
+	if (status == BF_ERR_NOTFOUND)
+		err->hint = "If another engine has removed the file, call bifang.repair() for the table.";
+	return status;
+}
+
+BfStatus
+bf_ledger_vector_is_lost(BfArena *a, const BfIceTable *t, int64_t ledger_id, bool *out,
+						 BfError *err)
+{
+	const BfIceLedgerVector *vector;
+	BfIceLedgerDeletes all;
+	BfStatus status;
+	BfRows rows;
+
+	BF_TRY(bf_ice_ledger_deletes(a, t->metadata, NULL, &all, err));
+	vector = bf_ice_ledger_vector(&all, ledger_id);
+	status = vector == NULL ? BF_OK : bf_ledger_vector_read(a, t, vector, &rows, err);
+	*out = status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT;
+	if (!*out)
+		return status;
+	bf_error_clear(err);
+	return BF_OK;
+}

@@ -1,0 +1,22 @@
+/*
+ * scan/ledger_entries.h: the entries of a ledger that count, and those that its vector deletes.
+ */
+#ifndef BF_SCAN_LEDGER_ENTRIES_H
+#define BF_SCAN_LEDGER_ENTRIES_H
+
+#include "exec/filter/rows.h"
+#include "iceberg/table/ledger_deletes.h"
+#include "iceberg/table/table.h"
+
+/* The entries below `end` that are neither lost nor covered. `covered` may be NULL. */
+extern BfStatus
+bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSet *covered,
+				BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+/* Reads the deleted entries of a published vector. */
+extern BfStatus bf_ledger_vector_read(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v,
+									  BfRows *out, BfError *err) BF_MUST_CHECK;
+/* Does the ledger have a vector that is missing or damaged? */
+extern BfStatus bf_ledger_vector_is_lost(BfArena *a, const BfIceTable *t, int64_t ledger_id,
+										 bool *out, BfError *err) BF_MUST_CHECK;
+
+#endif

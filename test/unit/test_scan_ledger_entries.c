@@ -1,0 +1,22 @@
+/* The entries that are left of a ledger, and the requests for them. */
+#include "scan/ledger_entries.h"
+
+#include "log/ledger/served.h"
+#include "unit/lib/runner.h"
+
+TEST(scan_entries_left)
+{
+	const BfRangeSet lost = {1, &(BfRange){2, 3}};
+	const BfRangeSet covered = {1, &(BfRange){6, 7}};
+	BfRangeSet left;
+	BfBuffer *text;
+	size_t at = 0;
+
+	REQUIRE_OK(bf_entries_left(test_arena(), 0, &lost, NULL, &left, &test_err));
+	EXPECT_EQ(left.n, 0);
+	REQUIRE_OK(bf_entries_left(test_arena(), 10, &lost, &covered, &left, &test_err));
+	REQUIRE_OK(bf_buffer_new(test_arena(), 100, &text, &test_err));
+	REQUIRE_OK(bf_served_request(&left, 1, text, &test_err));
+	EXPECT_STR((const char *) text->data, "1-1_4-5_8-9");
+	EXPECT_FAIL(bf_served_take(text, &at, 9, text, &test_err), BF_ERR_CORRUPT, -1);
+}
