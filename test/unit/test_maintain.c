@@ -7,11 +7,15 @@
 #include "iceberg/table/pace.h"
 #include "maintain/busy_time.h"
 #include "maintain/commit_files.h"
+#include "maintain/damage.h"
 #include "maintain/data_files.h"
 #include "maintain/late_deletes.h"
 #include "maintain/loaded_files.h"
+#include "maintain/runs.h"
 #include "maintain/snapshot_files.h"
+#include "maintain/sweep_time.h"
 #include "maintain/times.h"
+#include "maintain/traces.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 
@@ -335,4 +339,65 @@ TEST(maintain_loaded_files)
 		REQUIRE_OK(bf_loaded_file_can_move(test_arena(), t, &input, &deleted, &f, &can, &test_err));
 		EXPECT_EQ(can, entry == 9);
 	}
+}
+
+TEST(maintain_sweep_time)
+{
+	const BfSweepRule rule = {600, 9000, 2000 * SECOND_US};
+	BfSweepRecord last = {1, "/7-a", 1000 * SECOND_US, "/7-a", 1000 * SECOND_US, BF_TIME_NEVER};
+
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/7-a"), (1000 + 7 * 86400) * SECOND_US);
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/8-a"), 1600 * SECOND_US);
+	EXPECT_EQ(bf_sweep_search_due(&rule, &last, "/8-a"), 4000 * SECOND_US);
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/99-a"), 1150 * SECOND_US);
+	last.waiting_since = 0;
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/7-a"), 9000 * SECOND_US);
+	last.searched_at = rule.now + 1;
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/7-a"), 0);
+}
+
+TEST(maintain_runs)
+{
+	enum
+	{
+		INPUTS = 16,
+		RUNS = 3 * INPUTS
+	};
+	const BfIceDataFile file = logical(7, &(BfRange){0, RUNS - 1});
+	BfRange ranges[INPUTS][3];
+	BfInput all[INPUTS];
+	BfInputRun runs[RUNS];
+	BfRange room[RUNS];
+	int64_t n;
+
+	for (int i = 0; i < INPUTS; i++)
+	{
+		for (int r = 0; r < 3; r++)
+			ranges[i][r] = (BfRange){r * INPUTS + i, r * INPUTS + i};
+		all[i] = (BfInput){.file = &file, .ranges = {3, ranges[i]}};
+	}
+	REQUIRE_OK(
+		bf_runs_count(test_arena(), &(BfInputs){.all = all, .n = INPUTS - 1}, &n, &test_err));
+	EXPECT_EQ(n, 0);
+	REQUIRE_OK(bf_runs_count(test_arena(), &(BfInputs){.all = all, .n = INPUTS}, &n, &test_err));
+	REQUIRE(n == RUNS);
+	bf_runs_list(&(BfInputs){.all = all, .n = INPUTS}, runs);
+	EXPECT(runs[3].input == 1 && bf_runs_compare(&runs[3], &runs[1]) < 0);
+	EXPECT_EQ(bf_runs_entries(runs, runs + 3, room).n, 3);
+	runs[1] = runs[3];
+	EXPECT_EQ(bf_runs_entries(runs, runs + 2, room).n, 1);
+}
+
+TEST(maintain_damage_and_traces)
+{
+	const BfError failed = {.code = BF_ERR_IO, .object = "/live/7/0.log"};
+	const BfError gone = {.code = BF_ERR_NOTFOUND, .object = "s3://b/data/" OURS("1")};
+	const char *keys[] = {BF_ICE_COVERED};
+
+	EXPECT(bf_ledger_is_damaged("/live/7", false, &failed) &&
+		   !bf_ledger_is_damaged("/live/70", false, &failed));
+	EXPECT(bf_ledger_is_damaged("s3://b/7", true, &gone) &&
+		   !bf_ledger_is_damaged("s3://b/7", false, &gone));
+	EXPECT(!bf_has_our_commits(&(BfIceMetadata){0}));
+	EXPECT(bf_has_our_commits(&(BfIceMetadata){.properties = {1, keys, keys}}));
 }

@@ -3,7 +3,7 @@
  */
 #include "pg/maintain/first_commit.h"
 
-#include "iceberg/table/private.h"
+#include "maintain/traces.h"
 #include "pg/catalog/rows/release.h"
 
 /* Is it another engine's table, to which we have never committed rows? Release 0.1 did not give its
@@ -11,13 +11,8 @@
 static bool
 is_untouched(const BifangTable *t)
 {
-	static const char *const traces[] = {BF_ICE_PRIVATE_BRANCH, BIFANG_ORIGIN_PROPERTY,
-										 BF_ICE_COVERED};
-
-	for (int i = 0; i < (int) lengthof(traces); i++)
-		if (bf_ice_property(t->ice->metadata, traces[i]) != NULL)
-			return false;
-	return bf_ice_ref(t->ice->metadata, BF_ICE_BRANCH_BIFANG) == NULL &&
+	return !bf_has_our_commits(t->ice->metadata) &&
+		   bf_ice_property(t->ice->metadata, BIFANG_ORIGIN_PROPERTY) == NULL &&
 		   t->options.compatibility == BF_RULES_CURRENT;
 }
 

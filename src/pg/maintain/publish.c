@@ -10,6 +10,7 @@
 
 #include "exec/delete/write.h"
 #include "iceberg/table/history.h"
+#include "maintain/traces.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/rows/rows.h"
@@ -232,21 +233,6 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 	row->metadata_location = l.t.row.metadata_location;
 }
 
-/* Such a snapshot may have to be written again from its changes. */
-static bool
-has_undelivered_deletes(const BfIceMetadata *m)
-{
-	for (int32 i = 0; bf_ice_is_local_copy(m) && i < m->snapshots.n; i++)
-	{
-		const BfIceSnapshot *s = &m->snapshots.all[i];
-
-		if (s->sequence_number > bf_ice_local_sequence(m) && !bf_ice_is_of_bifang(s) &&
-			bf_ice_changes(s) > 0)
-			return true;
-	}
-	return false;
-}
-
 void
 bifang_publish_forget(const BifangTable *t)
 {
@@ -254,6 +240,6 @@ bifang_publish_forget(const BifangTable *t)
 
 	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
 	bifang_deleted_forget_void(t->row.id);
-	if (!kept.whole && kept.oldest != NULL && !has_undelivered_deletes(t->ice->metadata))
+	if (!kept.whole && kept.oldest != NULL && !bf_has_undelivered_deletes(t->ice->metadata))
 		bifang_deleted_forget(t->row.id, bf_ice_gap(kept.oldest).first_sequence);
 }

@@ -13,6 +13,8 @@
 #include "storage/itemptr.h"
 #include "utils/snapshot.h"
 
+#include "maintain/sweep_time.h"
+
 /* A path that nothing names, with all below it when it is a directory. */
 typedef struct BifangGarbage
 {
@@ -55,19 +57,9 @@ extern int64 bifang_garbage_bytes(int64 table_id, Snapshot snap);
 
 /* Rows of bifang.sweep: the state in which the worker's garbage removal has left each table. */
 
-typedef struct BifangSweepRecord
-{
-	int64 table_id;
-	const char *swept_metadata; /* the table's pointer at the last sweep */
-	TimestampTz swept_at;
-	const char *searched_metadata; /* at the last sweep that listed its files */
-	TimestampTz searched_at;
-	TimestampTz waiting_since; /* the earliest grace period that still runs; DT_NOEND = none */
-} BifangSweepRecord;
-
 /* As of now; palloc'd. False: the table was never swept. */
-extern bool bifang_sweep_record_find(int64 table_id, BifangSweepRecord *out);
-extern void bifang_sweep_record_set(const BifangSweepRecord *record);
+extern bool bifang_sweep_record_find(int64 table_id, BfSweepRecord *out);
+extern void bifang_sweep_record_set(const BfSweepRecord *record);
 /* Deletes the rows of tables that have left the catalog. */
 extern void bifang_sweep_records_forget(void);
 

@@ -8,21 +8,20 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
 
-#define AT(member) BIFANG_MEMBER(BifangSweepRecord, member)
+#define AT(member) BIFANG_MEMBER(BfSweepRecord, member)
 static const Size columns[] = {AT(table_id),	AT(swept_metadata) | BIFANG_AS_PATH,
 							   AT(swept_at),	AT(searched_metadata) | BIFANG_AS_PATH,
 							   AT(searched_at), AT(waiting_since)};
-static const BifangFields fields =
-	BIFANG_FIELDS("sweep", BifangSweepRecord, BIFANG_NO_MEMBER, columns);
+static const BifangFields fields = BIFANG_FIELDS("sweep", BfSweepRecord, BIFANG_NO_MEMBER, columns);
 
 bool
-bifang_sweep_record_find(int64 table_id, BifangSweepRecord *out)
+bifang_sweep_record_find(int64 table_id, BfSweepRecord *out)
 {
 	return bifang_fields_find(&fields, &(BifangLookup){"sweep_pkey", {BIFANG_IS(table_id)}}, out);
 }
 
 void
-bifang_sweep_record_set(const BifangSweepRecord *record)
+bifang_sweep_record_set(const BfSweepRecord *record)
 {
 	BifangCursor c;
 
@@ -40,7 +39,7 @@ bifang_sweep_record_set(const BifangSweepRecord *record)
 void
 bifang_sweep_records_forget(void)
 {
-	BifangSweepRecord record;
+	BfSweepRecord record;
 	BifangLakeTable table;
 	BifangCursor c;
 

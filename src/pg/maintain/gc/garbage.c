@@ -197,7 +197,7 @@ sweep_unserved(BifangGarbageRun *run)
 	foreach (lc, all_tables())
 	{
 		Served s = {.row = lfirst(lc)};
-		BifangSweepRecord last;
+		BfSweepRecord last;
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_sweep_due(s.row) > GetCurrentTimestamp())

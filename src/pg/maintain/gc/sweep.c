@@ -7,7 +7,6 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "maintain/busy_time.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"
@@ -23,73 +22,39 @@
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
-#define SEARCHES_PER_GRACE 3
-#define SEARCH_AGE_MAX (7 * USECS_PER_DAY)
-#define MANY_COMMITS 50
-#define BUSY_PAUSE_S 150
-/* In place of the pointer at the last sweep, while disposable files wait. */
-#define UNFINISHED "/"
-
 typedef struct Sweep
 {
 	BifangGarbageRun *run;
 	BifangSweepKind kind;
 	BifangLakeTable row;
 	BifangFileQueue waiting;
-	BifangSweepRecord record;
+	BfSweepRecord record;
 	bool searches;
 	bool only_disposable;
 	bool has_brief_waits;
 	bool complete;
 } Sweep;
 
-/* The end of a pause that began at `time`. A beginning in the future means that the clock was set
- * back, and is not waited for. */
-static TimestampTz
-after(TimestampTz time, int64 pause_s)
+static BfSweepRule
+rule_now(void)
 {
-	return time > GetCurrentTimestamp() ? 0 : time + pause_s * USECS_PER_SEC;
-}
-
-static TimestampTz
-search_due(const BifangSweepRecord *last, const BifangLakeTable *row)
-{
-	const int64 pause_s =
-		Max(bifang_worker_garbage_interval_s, bifang_garbage_grace_s / SEARCHES_PER_GRACE);
-	const TimestampTz allowed = after(last->searched_at, pause_s);
-	TimestampTz wanted = last->searched_at + SEARCH_AGE_MAX;
-
-	if (allowed == 0 || strcmp(last->searched_metadata, row->metadata_location) != 0)
-		return allowed;
-	if (last->waiting_since != DT_NOEND)
-		wanted = Min(wanted, last->waiting_since + bifang_garbage_grace_s * USECS_PER_SEC);
-	return Max(wanted, allowed);
-}
-
-static bool
-may_be_busy(const BifangSweepRecord *last, const BifangLakeTable *row)
-{
-	return strcmp(last->swept_metadata, UNFINISHED) == 0 ||
-		   bf_metadata_version(row->metadata_location) -
-				   bf_metadata_version(last->swept_metadata) >=
-			   MANY_COMMITS;
+	return (BfSweepRule){bifang_worker_garbage_interval_s, bifang_garbage_grace_s,
+						 GetCurrentTimestamp()};
 }
 
 TimestampTz
 bifang_sweep_due(const BifangLakeTable *row)
 {
-	BifangSweepRecord last;
+	BfSweepRecord last;
+	BfSweepRule rule;
 	TimestampTz due;
 
 	if (!bifang_rows_exist("sweep"))
 		return DT_NOEND;
 	if (!bifang_sweep_record_find(row->id, &last))
 		return GetCurrentTimestamp();
-	due = search_due(&last, row);
-	if (strcmp(last.swept_metadata, row->metadata_location) != 0)
-		due = Min(due, after(last.swept_at, bifang_worker_garbage_interval_s));
-	if (may_be_busy(&last, row))
-		due = Min(due, after(last.swept_at, BUSY_PAUSE_S));
+	rule = rule_now();
+	due = bf_sweep_due(&rule, &last, row->metadata_location);
 	return due == 0 ? GetCurrentTimestamp() : due;
 }
 
@@ -155,7 +120,7 @@ sweep_row(void *arg)
 	if (!s->complete || s->kind != BIFANG_SWEEP_DUE)
 		return;
 	s->record.table_id = s->row.id;
-	s->record.swept_metadata = s->has_brief_waits ? UNFINISHED : s->row.metadata_location;
+	s->record.swept_metadata = s->has_brief_waits ? BF_SWEEP_UNFINISHED : s->row.metadata_location;
 	s->record.swept_at = GetCurrentTimestamp();
 	bifang_sweep_record_set(&s->record);
 }
@@ -171,13 +136,21 @@ find_row(int64 table_id, BifangLakeTable *row)
 }
 
 static bool
+is_search_due(const Sweep *s)
+{
+	const BfSweepRule rule = rule_now();
+
+	return bf_sweep_search_due(&rule, &s->record, s->row.metadata_location) <= rule.now;
+}
+
+static bool
 sweep_table(Sweep *s, int64 table_id)
 {
 	if (!find_row(table_id, &s->row))
 		return true;
 	s->searches = s->kind != BIFANG_SWEEP_DUE || !bifang_sweep_record_find(table_id, &s->record) ||
-				  search_due(&s->record, &s->row) <= GetCurrentTimestamp();
-	if (!s->searches && may_be_busy(&s->record, &s->row))
+				  is_search_due(s);
+	if (!s->searches && bf_sweep_may_be_busy(&s->record, s->row.metadata_location))
 		s->searches = s->only_disposable = true;
 	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
 	{
@@ -213,7 +186,7 @@ const ErrorData *
 bifang_sweep_job(Oid relid, int64 table_id)
 {
 	BifangGarbageRun run = bifang_garbage_run();
-	BifangSweepRecord last;
+	BfSweepRecord last;
 
 	bifang_catalog_check_adopted();
 	bifang_progress_begin(BIFANG_COMMAND_SWEEP, relid);

@@ -1,0 +1,12 @@
+/*
+ * maintain/damage.h: whether a failure to read a ledger is its own fault.
+ */
+#ifndef BF_MAINTAIN_DAMAGE_H
+#define BF_MAINTAIN_DAMAGE_H
+
+#include "base/status.h"
+
+/* `place` is its directory or its offload file. The ledger of a direct load has data files too. */
+extern bool bf_ledger_is_damaged(const char *place, bool is_load, const BfError *err);
+
+#endif
