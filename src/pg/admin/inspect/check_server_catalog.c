@@ -8,6 +8,7 @@
 #include "pg/admin/inspect/check_server.h"
 
 #include "catalogs/rest/trial.h"
+#include "options/advice.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/tables/walls.h"
@@ -34,11 +35,10 @@ typedef struct Probe
 	const char *remark;
 } Probe;
 
-/* What is tried in one kind of catalog, and what to do if that is refused. */
+/* What is tried in one kind of catalog. */
 typedef struct Procedure
 {
 	void (*steps[BF_ACCESS_STEPS])(Probe *p); /* NULL = there is no such step */
-	const char *rights[BF_ACCESS_STEPS];
 } Procedure;
 
 /* ---- steps of all outside catalogs ---- */
@@ -270,61 +270,12 @@ sql_remove(Probe *p)
 
 /* ---- plans ---- */
 
-#define REST_STEPS                                                 \
-	{                                                              \
-		rest_login, rest_list, load_table, rest_write, rest_remove \
-	}
-#define AWS_LOGIN                                                                               \
-	"Check the options \"catalog_uri\", \"catalog_region\" and \"catalog_warehouse\", and the " \
-	"user mapping's keys. "
-#define DATABASE_LOGIN                                                                           \
-	"Check the server's options \"catalog_host\", \"catalog_port\" and \"catalog_dbname\", and " \
-	"the user mapping's \"user\" and \"password\"."
-
-static const Procedure of_local = {{[BF_ACCESS_LOGIN] = enter, [BF_ACCESS_WRITE] = local_write},
-								   {NULL}};
-
-static const Procedure of_rest = {
-	REST_STEPS,
-	{"Check the server's options \"catalog_uri\", \"catalog_warehouse\" and \"catalog_scope\", and "
-	 "the user mapping's catalog_ options.",
-	 "Grant the right to list namespaces and tables, such as NAMESPACE_LIST and TABLE_LIST in "
-	 "Polaris.",
-	 "Grant the right to read the table, such as TABLE_READ_DATA in Polaris.",
-	 "Grant the right to change the table, such as TABLE_WRITE_DATA in Polaris.",
-	 "Grant the right to drop tables, such as TABLE_DROP in Polaris."}};
-
-static const Procedure of_glue = {
-	REST_STEPS,
-	{(AWS_LOGIN "Grant glue:GetCatalog."),
-	 "Grant glue:GetDatabase, glue:GetDatabases and glue:GetTables.",
-	 "Grant glue:GetTable, and lakeformation:GetDataAccess for a table under Lake Formation.",
-	 "Grant glue:UpdateTable.", "Grant glue:DeleteTable."}};
-
-static const Procedure of_s3tables = {
-	REST_STEPS,
-	{(AWS_LOGIN "Grant s3tables:GetTableBucket."),
-	 "Grant s3tables:ListNamespaces and s3tables:ListTables.",
-	 "Grant s3tables:GetTableMetadataLocation and s3tables:GetTableData.",
-	 "Grant s3tables:UpdateTableMetadataLocation and s3tables:PutTableData.",
-	 "Grant s3tables:DeleteTable."}};
-
-static const Procedure of_hive = {
-	{hive_login, list_tables, load_table, hive_change, hive_change},
-	{"Check the server's option \"catalog_uri\".",
-	 "Let the role's name list the database's tables.",
-	 "Let the role's name read the table, and the user mapping read its metadata file."}};
-
-static const Procedure of_sql = {{database_login, database_list, load_table, sql_write, sql_remove},
-								 {(DATABASE_LOGIN), "Grant SELECT on iceberg_tables.",
-								  "Let the user mapping read the table's metadata file.",
-								  "Grant INSERT and UPDATE on iceberg_tables.",
-								  "Grant DELETE on iceberg_tables."}};
-
-static const Procedure of_remote = {
-	{database_login, database_list},
-	{(DATABASE_LOGIN),
-	 "Grant SELECT on iceberg_tables, or USAGE on the server that option \"remote\" names."}};
+static const Procedure of_local = {{[BF_ACCESS_LOGIN] = enter, [BF_ACCESS_WRITE] = local_write}};
+static const Procedure of_rest = {{rest_login, rest_list, load_table, rest_write, rest_remove}};
+static const Procedure of_hive = {{hive_login, list_tables, load_table, hive_change, hive_change}};
+static const Procedure of_sql = {
+	{database_login, database_list, load_table, sql_write, sql_remove}};
+static const Procedure of_remote = {{database_login, database_list}};
 
 static const Procedure *
 plan_of(const BifangOptions *o)
@@ -334,11 +285,7 @@ plan_of(const BifangOptions *o)
 											 [BF_CATALOG_HIVE] = &of_hive,
 											 [BF_CATALOG_SQL] = &of_sql};
 
-	if (o->remote_catalog)
-		return &of_remote;
-	if (o->catalog == BF_CATALOG_REST && o->catalog_auth == BF_AUTH_SIGV4)
-		return strcmp(o->catalog_signing_name, "s3tables") == 0 ? &of_s3tables : &of_glue;
-	return plans[o->catalog];
+	return o->remote_catalog ? &of_remote : plans[o->catalog];
 }
 
 /* ---- running a plan ---- */
@@ -368,10 +315,11 @@ try_step(Probe *p, const Procedure *plan, BfAccessStep step)
 	if (p->skipped == NULL)
 		error = bifang_attempt(run_step, &(Step){p, plan->steps[step]});
 	if (error != NULL)
-		bifang_step_failed(
-			p->check, step, error,
-			plan->rights[error->sqlerrcode == ERRCODE_INSUFFICIENT_PRIVILEGE ? step
-																			 : BF_ACCESS_LOGIN]);
+		bifang_step_failed(p->check, step, error,
+						   bf_catalog_advice(&p->o->values, p->o->remote_catalog,
+											 error->sqlerrcode == ERRCODE_INSUFFICIENT_PRIVILEGE
+												 ? step
+												 : BF_ACCESS_LOGIN));
 	else if (p->skipped != NULL)
 		bifang_step_skipped(p->check, step, p->skipped);
 	else
