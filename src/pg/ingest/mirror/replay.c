@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "mirror/change.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/server/lists.h"
 
@@ -19,8 +20,9 @@ typedef struct Reader
 	void *arg;
 	BifangRowFn take_row;
 	bool only_removed;
-	List *doubted; /* positions of columns whose types have labels or members that are new */
-	List *bounded; /* positions of the columns that partition the source */
+	BfSourceIds key; /* positions of its columns */
+	List *doubted;	 /* positions of columns whose types have labels or members that are new */
+	List *bounded;	 /* positions of the columns that partition the source */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -114,18 +116,6 @@ place_columns(Reader *r)
 	MemoryContextSwitchTo(caller);
 }
 
-/* A column that was added later is NULL. */
-static BfPgValue *
-arrange(const Reader *r, const BfPgValue *sent, BfPgValue *values)
-{
-	for (int i = 0; i < r->replay->now->n_columns; i++)
-		values[i].kind = BF_PG_VALUE_NULL;
-	for (int i = 0; i < r->layout->n; i++)
-		if (r->positions[i] >= 0)
-			values[r->positions[i]] = sent[i];
-	return values;
-}
-
 /* A new label may have had another name when the row was written. */
 static void
 check_labels(const Reader *r)
@@ -174,6 +164,7 @@ static void
 take_change(Reader *r, ExprState *test)
 {
 	const char kind = r->message.data[0];
+	const int32 n = r->replay->now->n_columns;
 	BfPgChange *sent = &r->as_sent;
 
 	if (r->positions == NULL)
@@ -182,11 +173,12 @@ take_change(Reader *r, ExprState *test)
 						  sent);
 	if (kind != 'I' && (!r->has_identity || (kind == 'D' && sent->old_kind == '\0')))
 		bifang_replay_refuse(NO_IDENTITY);
-	for (int i = 0; sent->has_new && sent->old_kind != '\0' && i < r->layout->n; i++)
-		if (sent->new[i].kind == BF_PG_VALUE_UNCHANGED && sent->old[i].kind != BF_PG_VALUE_NULL)
-			sent->new[i] = sent->old[i];
-	r->old = sent->old_kind != '\0' ? arrange(r, sent->old, r->room[0]) : NULL;
-	r->new = sent->has_new ? arrange(r, sent->new, r->room[1]) : NULL;
+	bf_change_complete(sent, r->layout->n);
+	r->old = sent->old_kind != '\0'
+				 ? bf_change_arrange(r->layout, r->positions, sent->old, n, r->room[0])
+				 : NULL;
+	r->new =
+		sent->has_new ? bf_change_arrange(r->layout, r->positions, sent->new, n, r->room[1]) : NULL;
 	check_labels(r);
 	if (!passes(r, test))
 		return;
@@ -300,22 +292,6 @@ bifang_replay_has_passing_leaf(const BifangReplay *r)
 
 /* ---- by key ---- */
 
-static bool
-keeps_key(const Reader *r)
-{
-	bifang_foreach_int (position, bifang_row_cast_key_positions(r->replay->cast))
-	{
-		const BfPgValue *a = &r->old[position];
-		const BfPgValue *b = &r->new[position];
-
-		if (a->kind != b->kind || a->kind == BF_PG_VALUE_NULL || a->kind == BF_PG_VALUE_UNCHANGED ||
-			a->kind == BF_PG_VALUE_UNREADABLE || a->length != b->length ||
-			memcmp(a->data, b->data, (Size) a->length) != 0)
-			return false;
-	}
-	return true;
-}
-
 static void
 take_by_key(Reader *r)
 {
@@ -325,7 +301,7 @@ take_by_key(Reader *r)
 	Bitmapset *unchanged = NULL;
 	TupleTableSlot *row;
 
-	if (r->old != NULL && (r->new == NULL || !keeps_key(r)))
+	if (r->old != NULL && (r->new == NULL || !bf_change_keeps(r->old, r->new, r->key)))
 	{
 		old_key = bifang_row_cast_key(cast, r->old);
 		if (old_key == NULL)
@@ -346,7 +322,10 @@ take_by_key(Reader *r)
 void
 bifang_replay_into(BifangReplay *r, BifangDelta *delta)
 {
-	read_changes(&(Reader){.replay = r, .take = take_by_key, .arg = delta});
+	read_changes(&(Reader){.replay = r,
+						   .take = take_by_key,
+						   .arg = delta,
+						   .key = bifang_source_ids(bifang_row_cast_key_positions(r->cast))});
 }
 
 /* ---- by whole rows ---- */

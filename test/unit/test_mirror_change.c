@@ -1,0 +1,21 @@
+/* A changed row gets the values that it has not sent, and keeps its key only if that is certain. */
+#include "mirror/change.h"
+
+#include "unit/lib/runner.h"
+
+TEST(mirror_change)
+{
+	const BfPgValue text = {.kind = BF_PG_VALUE_TEXT, .data = "a", .length = 1};
+	const BfPgValue unchanged = {.kind = BF_PG_VALUE_UNCHANGED};
+	BfPgChange change = {'K', true, (BfPgValue[]){text, {.kind = BF_PG_VALUE_NULL}},
+						 (BfPgValue[]){unchanged, unchanged}};
+	const int positions[] = {2, 0};
+	BfPgValue row[3];
+
+	bf_change_complete(&change, 2);
+	EXPECT(bf_change_arrange(&(BfPgLayout){.n = 2}, positions, change.new, 3, row) == row);
+	EXPECT(row[0].kind == BF_PG_VALUE_UNCHANGED && row[1].kind == BF_PG_VALUE_NULL &&
+		   row[2].data == text.data);
+	for (uint32_t i = 0; i < 3; i++)
+		EXPECT_EQ(bf_change_keeps(row, row, (BfSourceIds){1, &i}), i == 2);
+}
