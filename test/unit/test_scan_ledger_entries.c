@@ -2,6 +2,7 @@
 #include "scan/ledger_entries.h"
 
 #include "log/ledger/served.h"
+#include "scan/offload_files.h"
 #include "unit/lib/runner.h"
 
 TEST(scan_entries_left)
@@ -19,4 +20,12 @@ TEST(scan_entries_left)
 	REQUIRE_OK(bf_served_request(&left, 1, text, &test_err));
 	EXPECT_STR((const char *) text->data, "1-1_4-5_8-9");
 	EXPECT_FAIL(bf_served_take(text, &at, 9, text, &test_err), BF_ERR_CORRUPT, -1);
+}
+
+TEST(scan_offload_files)
+{
+	EXPECT(bf_scan_offload_ledger("/9/12-1.bfo") == 12 && bf_scan_offload_ledger("/9/x.bfo") == 0);
+	EXPECT(bf_scan_offloads_fit("/a/1.bfo", "/a/22.bfo"));
+	EXPECT(!bf_scan_offloads_fit("/a/1.bfo", "/a/1-1.bfo") &&
+		   !bf_scan_offloads_fit("/a/1.bfo", "/b/2.bfo"));
 }

@@ -18,24 +18,12 @@
 
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "vec/lists.h"
 
 static bool
 is_json(Oid typid)
 {
 	return typid == JSONBOID || typid == JSONOID || typid == TEXTOID;
-}
-
-/* Levels of lists around what is no list, or is declared as JSON itself. */
-static const BfField *
-innermost(const BfField *f, int32 *levels)
-{
-	*levels = 0;
-	while (f->type.kind == BF_KIND_LIST && f->n_children == 1)
-	{
-		f = &f->children[0];
-		(*levels)++;
-	}
-	return f;
 }
 
 static int32
@@ -122,7 +110,7 @@ bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, Bifa
 		return true;
 	if (from->type.kind == BF_KIND_STRUCT && get_typtype(typid) == TYPTYPE_COMPOSITE)
 		return composite_fits(from, wanted, typid, why);
-	inner = innermost(from, &levels);
+	inner = bf_field_innermost(from, &levels);
 	if (from->type.kind == BF_KIND_LIST && OidIsValid(elem) && levels <= MAXDIM)
 		return bifang_out_fits(inner, getBaseType(elem), why) || misfit_below(why, "[]");
 	if (why != NULL)
@@ -201,31 +189,6 @@ measure(Shape *s, const BfVector *v, int32 row, int32 level)
 	}
 }
 
-/* The innermost vector, and the rows of it that belong to rows [*first, *end) of v. */
-static const BfVector *
-descend(const BifangOut *o, const BfVector *v, int32 *first, int32 *end)
-{
-	for (int32 level = 0; level < o->array.n_dims; level++)
-	{
-		int32 from = *first;
-		int32 to = *end;
-		int32 dummy;
-
-		if (v->n_children == 0) /* lists that are all NULL */
-		{
-			*first = *end = 0;
-			return v;
-		}
-		if (from < to)
-		{
-			bf_vector_items(v, from, first, &dummy);
-			bf_vector_items(v, to - 1, &dummy, end);
-		}
-		v = &v->children[0];
-	}
-	return v;
-}
-
 static Datum
 make_array(BifangOut *o, const BfVector *v, int32 row, Datum *items, bool *nulls)
 {
@@ -252,7 +215,7 @@ array_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *value
 	MemoryContext old = MemoryContextSwitchTo(o->row_bump.cxt);
 	int32 items_first = first;
 	int32 items_end = first + n;
-	const BfVector *items = descend(o, vec, &items_first, &items_end);
+	const BfVector *items = bf_vector_innermost(vec, o->array.n_dims, &items_first, &items_end);
 	int32 n_items = Max(items_end - items_first, 0);
 	Datum *all = palloc_extended((Size) (n_items + 1) * sizeof *all, MCXT_ALLOC_HUGE);
 	bool *nulls = palloc_extended((Size) n_items + 1, MCXT_ALLOC_HUGE);
@@ -268,7 +231,7 @@ array_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *value
 
 		if (isnull[i])
 			continue;
-		descend(o, vec, &at, &end);
+		bf_vector_innermost(vec, o->array.n_dims, &at, &end);
 		if (at == end) /* the way down may have ended above the items */
 			at = end = items_first;
 		Assert(at >= items_first && end <= items_end);
@@ -351,7 +314,7 @@ bifang_choose_nested(BifangOut *o, const BifangOutWhat *what)
 	if (o->from.kind == BF_KIND_LIST)
 	{
 		Oid elem = get_element_type(o->to.typid);
-		const BfField *inner = innermost(o->field, &o->array.n_dims);
+		const BfField *inner = bf_field_innermost(o->field, &o->array.n_dims);
 
 		Assert(OidIsValid(elem) && o->array.n_dims > 0 && o->array.n_dims <= MAXDIM);
 		get_typlenbyvalalign(elem, &o->array.elem_len, &o->array.elem_by_value,

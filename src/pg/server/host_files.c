@@ -16,6 +16,7 @@
 #include "storage/fd.h"
 #include "utils/wait_event.h"
 
+#include "io/copy.h"
 #include "pg/server/host_modes.h"
 
 BfStatus
@@ -203,33 +204,6 @@ bifang_host_sync(const BfHost *h, int file, BfError *err)
 	return BF_OK;
 }
 
-static BfStatus
-copy_by_hand(const BfHost *h, int from, int64_t from_pos, int to, int64_t to_pos, int64_t len,
-			 BfError *err)
-{
-	size_t room = (size_t) Min(len, 1024 * 1024);
-	char *buf = malloc(room + 1);
-	BfStatus st = BF_OK;
-
-	if (buf == NULL)
-		return bf_error(err, BF_ERR_NOMEM, "out of memory");
-	while (len > 0 && st == BF_OK)
-	{
-		size_t n = (size_t) Min(len, (int64_t) room);
-
-		st = bf_check_cancel(h, err);
-		if (st == BF_OK)
-			st = bifang_host_read_at(h, from, from_pos, buf, n, err);
-		if (st == BF_OK)
-			st = bifang_host_write_at(h, to, to_pos, buf, n, err);
-		from_pos += n;
-		to_pos += n;
-		len -= n;
-	}
-	free(buf);
-	return st;
-}
-
 BfStatus
 bifang_host_copy_range(const BfHost *h, int from, int64_t from_pos, int to, int64_t to_pos,
 					   int64_t len, BfError *err)
@@ -253,7 +227,7 @@ bifang_host_copy_range(const BfHost *h, int from, int64_t from_pos, int to, int6
 			continue;
 		/* Filesystems that cannot, and 0 at an end that read() will report properly. */
 		if (n <= 0)
-			return copy_by_hand(h, from, from_pos, to, to_pos, len, err);
+			return bf_copy_by_hand(h, from, from_pos, to, to_pos, len, err);
 		from_pos += n;
 		to_pos += n;
 		len -= n;

@@ -15,6 +15,7 @@
 
 #include "iceberg/spec/identifier.h"
 #include "iceberg/spec/shared.h"
+#include "iceberg/table/former.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/rows/release.h"
@@ -376,21 +377,14 @@ void
 bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_id,
 						 const char *column)
 {
-	const BfIceSchemas *schemas = &t->metadata->schemas;
 	int32 bound = field_id > 0 ? bf_schema_find_id(t->schema, field_id) : -1;
 	const char *name;
 
 	if (bound < 0 || strcmp(t->schema->fields[bound].name, column) == 0)
 		return;
 	name = bifang_to_utf8(column);
-	for (int32 i = 0; i < schemas->n; i++)
-	{
-		int32 at = bf_schema_find_name(&schemas->all[i], name);
-
-		if (at >= 0 && schemas->all[i].fields[at].id == field_id)
-			return;
-	}
-	if (bf_schema_find_name(t->schema, name) >= 0)
+	if (!bf_ice_column_had_name(t->metadata, field_id, name) &&
+		bf_schema_find_name(t->schema, name) >= 0)
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FDW_INVALID_COLUMN_NUMBER),

@@ -12,6 +12,7 @@
 #include "utils/resowner.h"
 #include "utils/tuplestore.h"
 
+#include "net/kafka_headers.h"
 #include "net/kafka_produce.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/server/host.h"
@@ -145,28 +146,6 @@ bytes_of(const TupleTableSlot *slot, BifangOutboxField field)
 								   : (BfView){(const uint8 *) VARDATA_ANY(b), VARSIZE_ANY_EXHDR(b)};
 }
 
-/* How many there are; `out` may be NULL. */
-static int32
-unpack_headers(BfView packed, BfKafkaHeader *out)
-{
-	int32 n = 0;
-
-	for (uint32 at = 0; at < packed.len; n++)
-	{
-		const char *key = (const char *) packed.ptr + at;
-		int32 len;
-
-		at += (uint32) strlen(key) + 1;
-		memcpy(&len, packed.ptr + at, sizeof len);
-		at += sizeof len;
-		if (out != NULL)
-			out[n] = (BfKafkaHeader){key, {len < 0 ? NULL : packed.ptr + at, (uint32) Max(len, 0)}};
-		at += (uint32) Max(len, 0);
-		Assert(at <= packed.len);
-	}
-	return n;
-}
-
 static void
 send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
 {
@@ -175,7 +154,7 @@ send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
 						  .partition = -1,
 						  .key = bytes_of(slot, BIFANG_OUTBOX_KEY),
 						  .value = bytes_of(slot, BIFANG_OUTBOX_VALUE),
-						  .n_headers = unpack_headers(packed, NULL)};
+						  .n_headers = bf_kafka_headers_unpack(packed, NULL)};
 	BfKafkaHeader *headers = palloc((Size) r.n_headers * sizeof *headers);
 	BfError err;
 
@@ -183,7 +162,7 @@ send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
 		r.partition = DatumGetInt32(slot->tts_values[BIFANG_OUTBOX_PARTITION]);
 	if (!slot->tts_isnull[BIFANG_OUTBOX_TIME])
 		r.timestamp_ms = DatumGetInt64(slot->tts_values[BIFANG_OUTBOX_TIME]);
-	unpack_headers(packed, headers);
+	bf_kafka_headers_unpack(packed, headers);
 	r.headers = headers;
 	bf_error_clear(&err);
 	bifang_kafka_check(bf_kafka_produce(to->client, scratch, &r, &err), to->topic, &err);

@@ -22,7 +22,7 @@ typedef enum BifangOutboxField
 	BIFANG_OUTBOX_TIME,		 /* int8, milliseconds since 1970; NULL: when it is sent */
 	BIFANG_OUTBOX_KEY,		 /* bytea */
 	BIFANG_OUTBOX_VALUE,	 /* bytea */
-	BIFANG_OUTBOX_HEADERS, /* bytea: of each the key, a zero byte, int32 length or -1, the value */
+	BIFANG_OUTBOX_HEADERS,	 /* bytea, as in net/kafka_headers.h */
 	BIFANG_OUTBOX_FIELDS
 } BifangOutboxField;
 

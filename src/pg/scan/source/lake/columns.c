@@ -9,6 +9,7 @@
 #include "utils/varlena.h"
 
 #include "iceberg/table/columns.h"
+#include "iceberg/table/former.h"
 #include "pg/catalog/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -60,21 +61,6 @@ nearest_name(const BfSchema *s, const char *name)
 	return found;
 }
 
-/* The column that had that id or name in the newest schema that has one; NULL = none had. */
-static const BfField *
-former_column(const BfIceMetadata *m, int32 field_id, const char *name)
-{
-	for (int32 i = m->schemas.n - 1; i >= 0; i--)
-	{
-		const BfSchema *s = &m->schemas.all[i];
-		int32 at = field_id > 0 ? bf_schema_find_id(s, field_id) : bf_schema_find_name(s, name);
-
-		if (at >= 0)
-			return &s->fields[at];
-	}
-	return NULL;
-}
-
 /* Why a table of the present lacks a column that it had. */
 static int
 hint_former(const BifangWorklist *w, const BfField *former)
@@ -93,7 +79,8 @@ unknown_column(const BifangWorklist *w, const char *relname, int32 field_id, con
 	const BifangPoint *p = &bifang_lake_work(w)->point;
 	const char *near = field_id > 0 ? NULL : nearest_name(w->schema, bifang_to_utf8(name));
 	const BfField *former =
-		p->at.past ? NULL : former_column(p->table->metadata, field_id, bifang_to_utf8(name));
+		p->at.past ? NULL
+				   : bf_ice_former_column(p->table->metadata, field_id, bifang_to_utf8(name));
 
 	ereport(
 		ERROR,

@@ -5,7 +5,6 @@
 
 #include "miscadmin.h"
 
-#include "base/ascii.h"
 #include "exec/read/ledger_schema.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/source/location.h"
@@ -13,62 +12,30 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "scan/offload_files.h"
 
 #define SUFFIX ".bfo"
 
 /* ---- files ---- */
 
-/* The number with which the name begins; 0 where it was given another. */
-static int64
-ledger_of(const char *path)
-{
-	const char *name = bf_path_name(path);
-	int64_t id;
-
-	return bf_ascii_number(name, strlen(name), BF_ENTRY_MAX - 1, &id) > 0 ? id : 0;
-}
-
-static char *
-directory_of(const char *path)
-{
-	return pnstrdup(path, bf_path_name(path) - path);
-}
-
 static int
 compare_files(const ListCell *a, const ListCell *b)
 {
-	int64 x = ledger_of(lfirst(a));
-	int64 y = ledger_of(lfirst(b));
+	int64 x = bf_scan_offload_ledger(lfirst(a));
+	int64 y = bf_scan_offload_ledger(lfirst(b));
 
 	return (x > y) - (x < y);
 }
 
-/* Field ids of two tables mean different things, and two files of a ledger have the same rows. */
 static void
 check_neighbours(const char *a, const char *b)
 {
-	if (strcmp(directory_of(a), directory_of(b)) != 0 || ledger_of(a) == ledger_of(b))
+	if (!bf_scan_offloads_fit(a, b))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("\"%s\" and \"%s\" are not two ledgers of one table",
 							   bifang_shown(a), bifang_shown(b)),
 						errhint("Let option \"location\" name files of one directory, each with a "
 								"number of its own.")));
-}
-
-static BfStatus
-measure(BfArena *a, BfStore *store, const char *path, BfScanLedger *out, BfError *err)
-{
-	const BfOffloadInfo *info;
-	BfOffloadFile *file;
-
-	BF_TRY(bf_offload_open(a, bf_file_ref(store, path), NULL, &file, err));
-	info = bf_offload_info(file);
-	*out = (BfScanLedger){.id = ledger_of(path),
-						  .place = BF_SCAN_IN_FILE,
-						  .path = path,
-						  .end = info->n_entries,
-						  .entry_bytes = info->file_bytes / Max(info->n_entries, 1) + 1};
-	return BF_OK;
 }
 
 /* ---- the work list ---- */
@@ -106,8 +73,9 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 		CHECK_FOR_INTERRUPTS();
 		if (pins->n_ledgers > 0)
 			check_neighbours(pins->ledgers[pins->n_ledgers - 1].path, lfirst(lc));
-		BIFANG_CHECK(measure(a, w->store, lfirst(lc), &pins->ledgers[pins->n_ledgers++], &err),
-					 &err);
+		BIFANG_CHECK(
+			bf_scan_offload_pin(a, w->store, lfirst(lc), &pins->ledgers[pins->n_ledgers++], &err),
+			&err);
 		bf_arena_reset(a);
 	}
 	bifang_arena_free(a);
@@ -119,15 +87,7 @@ plan_files(BifangWorklist *w, uint32 prune)
 {
 	BfError err = {0};
 
-	Assert(w->list.n_units == 0);
-	w->list.totals.exact = true;
-	for (const BfScanLedger *l = w->pins->ledgers; l < w->pins->ledgers + w->pins->n_ledgers; l++)
-	{
-		BfRangeSet all = {l->end > 0, palloc(sizeof(BfRange))};
-
-		all.ranges[0] = (BfRange){0, l->end - 1};
-		BIFANG_CHECK(bf_scan_add_ledger(&w->list, l, &all, NULL, &err), &err);
-	}
+	BIFANG_CHECK(bf_scan_plan_offloads(&w->list, w->pins, &err), &err);
 }
 
 static double

@@ -1,0 +1,15 @@
+/*
+ * vec/lists.h: lists within lists.
+ */
+#ifndef BF_VEC_LISTS_H
+#define BF_VEC_LISTS_H
+
+#include "vec/batch.h"
+
+/* The field inside all *levels of lists. */
+extern const BfField *bf_field_innermost(const BfField *f, int32_t *levels);
+/* The vector inside so many levels, and the rows of it that belong to rows [*first, *end) of v. */
+extern const BfVector *
+bf_vector_innermost(const BfVector *v, int32_t levels, int32_t *first, int32_t *end);
+
+#endif
