@@ -46,6 +46,8 @@ extern bool bifang_logical_files_apply(const BifangTable *t, Snapshot snap);
  * partitioned table must be the caller's, the partitions are checked one by one. All stay until the
  * end of the transaction. */
 extern List *bifang_tables_of(Oid relid);
+/* Is it a foreign table of ours whose lake table this database maintains? */
+extern bool bifang_relation_is_managed(Oid relid);
 /* The worker looks after a lake table through its oldest foreign table alone. Raises for another.
  */
 extern void bifang_check_is_oldest(Oid relid, const char *hint);

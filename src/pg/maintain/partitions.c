@@ -24,8 +24,8 @@
 #include "pg/server/version.h"
 #include "pg/table/table.h"
 
-static bool
-is_maintained(Oid relid)
+bool
+bifang_relation_is_managed(Oid relid)
 {
 	BifangOptions o;
 
@@ -59,7 +59,7 @@ bifang_tables_of(Oid relid)
 	check_parent(relid);
 	all = find_all_inheritors(relid, AccessShareLock, NULL);
 	foreach (lc, all)
-		if (is_maintained(lfirst_oid(lc)))
+		if (bifang_relation_is_managed(lfirst_oid(lc)))
 			result = lappend_oid(result, lfirst_oid(lc));
 	if (result == NIL)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),

@@ -39,35 +39,30 @@ void
 bifang_table_check_managed(const BifangOptions *o, const char *verb)
 {
 	const char *name = OidIsValid(o->relid) ? get_rel_name(o->relid) : "?";
+	const char *why = NULL;
 
 	if (!o->format->lake)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("cannot %s foreign table \"%s\"", verb, name),
-						errdetail(o->format->sink != NULL
-									  ? "Rows can only be added to tables of format %s."
-									  : "Tables of format %s are read only.",
-								  o->format->name)));
-	if (o->remote_catalog && o->location == NULL)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("cannot %s foreign table \"%s\"", verb, name),
-						errdetail("Its catalog is in another database and is read-only.")));
-	if (o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("cannot %s foreign table \"%s\"", verb, name),
-				 errdetail(
-					 "Its options select an earlier state or another branch of the lake table.")));
-	if (o->changes_since != NULL)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("cannot %s foreign table \"%s\"", verb, name),
-						errdetail("Its options show changes of the lake table.")));
-	if (o->location != NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("cannot %s foreign table \"%s\"", verb, name),
-				 errdetail("It is read by its location and is not in this database's catalog."),
-				 errhint("Register the table with bifang.register_table(), and create a foreign "
-						 "table with options \"namespace\" and \"table\".")));
+		why = psprintf(o->format->sink != NULL ? "Rows can only be added to tables of format %s."
+											   : "Tables of format %s are read only.",
+					   o->format->name);
+	else if (o->remote_catalog && o->location == NULL)
+		why = "Its catalog is in another database and is read-only.";
+	else if (o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL)
+		why = "Its options select an earlier state or another branch of the lake table.";
+	else if (o->changes_since != NULL)
+		why = "Its options show changes of the lake table.";
+	else if (o->location == NULL)
+		return;
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+		 errmsg("cannot %s foreign table \"%s\"", verb, name),
+		 errdetail("%s", why != NULL
+							 ? why
+							 : "It is read by its location and is not in this database's catalog."),
+		 why != NULL ? 0
+					 : errhint("Register the table with bifang.register_table(), and create a "
+							   "foreign table with options \"namespace\" and \"table\".")));
 }
 
 static void

@@ -24,6 +24,7 @@
 #include "pg/maintain/backlog.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
+#include "pg/maintain/lake.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -36,17 +37,6 @@ has_flag(const VacuumStmt *stmt, const char *name)
 	DefElem *option = bifang_option_in(stmt->options, name);
 
 	return option != NULL && defGetBoolean(option);
-}
-
-static bool
-is_maintained(Oid relid)
-{
-	BifangOptions o;
-
-	if (!bifang_table_is_ours(relid))
-		return false;
-	bifang_options_get(relid, &o);
-	return bifang_table_is_managed(&o);
 }
 
 static RangeVar *
@@ -67,7 +57,7 @@ divide(const VacuumRelation *item, List **ours)
 
 	bifang_foreach_oid (member, is_parent ? find_all_inheritors(relid, NoLock, NULL)
 										  : list_make1_oid(relid))
-		if (is_maintained(member))
+		if (bifang_relation_is_managed(member))
 			*ours = lappend_oid(*ours, member);
 		else if (get_rel_relkind(member) == RELKIND_RELATION)
 			rest = lappend(rest, makeVacuumRelation(name_of(member), member, NIL));
@@ -218,7 +208,7 @@ static bool
 samples_ours(Oid relid)
 {
 	bifang_foreach_oid (member, find_all_inheritors(relid, NoLock, NULL))
-		if (is_maintained(member))
+		if (bifang_relation_is_managed(member))
 			return true;
 	return false;
 }

@@ -33,6 +33,7 @@
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
+#include "pg/server/storage/listing.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -194,28 +195,13 @@ forget_dropped(const char *uuid)
 /* Foreign tables ---------------------------------------------------------------------------------
  */
 
-static char *
-table_directory(const char *metadata_path)
-{
-	char *dir = pstrdup(metadata_path);
-
-	for (int i = 0; i < 2; i++)
-	{
-		char *slash = strrchr(dir, '/');
-
-		if (slash != NULL)
-			*slash = '\0';
-	}
-	return dir;
-}
-
 static bool
 is_found_there(Oid relid, BifangOptions o, const BifangLakeTable *row)
 {
 	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	return o.format->lake && o.location != NULL &&
 		   (bifang_same_file(o.location, row->metadata_location) ||
-			bifang_same_file(o.location, table_directory(row->metadata_location)));
+			bifang_same_file(o.location, bifang_table_directory(row->metadata_location)));
 }
 
 static void
@@ -286,7 +272,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_lock_uuid(uuid);
 	bifang_catalog_visit_tables(same_uuid, (void *) uuid);
 	if (!bifang_same_file(location, metadata_path))
-		refuse_left(bifang_store_of(&o), table_directory(metadata_path), uuid);
+		refuse_left(bifang_store_of(&o), bifang_table_directory(metadata_path), uuid);
 	row.catalog = bifang_catalog_claim(&o);
 	row.metadata_location = metadata_path;
 	row.uuid = uuid;

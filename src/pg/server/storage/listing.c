@@ -157,3 +157,18 @@ bifang_listing_knows_directory(const BifangListing *l, const char *path)
 	return bifang_host()->stat(bifang_host(), path, &info, &ignored) == BF_OK &&
 		   info.kind == BF_PATH_DIR;
 }
+
+char *
+bifang_table_directory(const char *metadata_path)
+{
+	char *dir = pstrdup(metadata_path);
+
+	for (int i = 0; i < 2; i++)
+	{
+		char *slash = strrchr(dir, '/');
+
+		if (slash != NULL)
+			*slash = '\0';
+	}
+	return dir;
+}

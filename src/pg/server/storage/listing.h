@@ -32,6 +32,8 @@ extern List *bifang_names_in(BifangListing *l, const char *dir);
 /* The same for a walk over many directories: an unreadable one gives a WARNING and no names. */
 extern List *bifang_names_if_readable(BifangListing *l, const char *dir);
 
+/* The directory of a metadata file's table. */
+extern char *bifang_table_directory(const char *metadata_path);
 /* A prefix of keys is a BF_PATH_DIR. Raises if the answer cannot be had. */
 extern BfPathInfo bifang_listing_stat(BifangListing *l, const char *path);
 /* A file with what is known of it. It borrows `path` and from the listing. Makes no request. */

@@ -20,6 +20,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
+#include "pg/server/storage/listing.h"
 #include "pg/table/owner/witness.h"
 
 typedef struct LakeImport
@@ -34,22 +35,6 @@ static bool
 is_metadata_file(const char *path)
 {
 	return strstr(bf_path_name(path), ".metadata.json") != NULL;
-}
-
-/* The directory of a metadata file's table, palloc'd. */
-static char *
-table_directory(const char *metadata_path)
-{
-	char *dir = pstrdup(metadata_path);
-
-	for (int i = 0; i < 2; i++)
-	{
-		char *slash = strrchr(dir, '/');
-
-		if (slash != NULL)
-			*slash = '\0';
-	}
-	return dir;
 }
 
 /* The current schema of the table at a directory or metadata file, in the current context. NULL
@@ -96,7 +81,7 @@ import_row(void *arg, const BifangLakeTable *row)
 	BifangImport *im = l->im;
 	const BfSchema *schema;
 
-	l->directories = lappend(l->directories, table_directory(row->metadata_location));
+	l->directories = lappend(l->directories, bifang_table_directory(row->metadata_location));
 	if ((l->catalog != NULL && strcmp(row->catalog, l->catalog) != 0) ||
 		strcmp(row->ns, im->stmt->remote_schema) != 0)
 		return true;
@@ -267,7 +252,7 @@ import_directories(LakeImport *l)
 										l->im->options.location, NULL, WARNING))
 	{
 		const char *place = lfirst(lc);
-		const char *dir = is_metadata_file(place) ? table_directory(place) : place;
+		const char *dir = is_metadata_file(place) ? bifang_table_directory(place) : place;
 
 		CHECK_FOR_INTERRUPTS();
 		if (bf_is_uri(place) || !bifang_has_parquet_magic(bf_file_ref(NULL, place), DEBUG1))
