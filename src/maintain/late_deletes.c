@@ -5,6 +5,19 @@
 
 #include "base/name_map.h"
 
+BfIceDataFile
+bf_file_as_planned(const BfIceNewFile *f)
+{
+	return (BfIceDataFile){.path = f->path,
+						   .format = BF_ICE_FORMAT_PARQUET,
+						   .record_count = f->record_count,
+						   .file_size = f->file_size,
+						   .spec_id = f->spec_id,
+						   .n_partition = f->n_partition,
+						   .partition = (BfValue *) f->partition,
+						   .first_row_id = -1};
+}
+
 BfStatus
 bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,
 					const BfIcePlan *plan, const BfIceDataFile ***found, BfError *err)

@@ -8,8 +8,10 @@
 #define BF_MAINTAIN_LATE_DELETES_H
 
 #include "exec/filter/rows.h"
-#include "iceberg/table/table.h"
+#include "iceberg/commit/commit.h"
 
+/* A new file of a compaction, as a plan would have it. */
+extern BfIceDataFile bf_file_as_planned(const BfIceNewFile *f);
 /* Finds the inputs in a later plan, by their paths. found[i] is NULL if the plan lacks inputs[i].
  */
 extern BfStatus bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,

@@ -80,3 +80,29 @@ bf_directory_stat(const BfHost *h, BfListing *l, const char *path, BfPathInfo *o
 	BF_TRY(require_listing(l, path, err));
 	return bf_listing_stat(l, path, out, err);
 }
+
+BfFileRef
+bf_directory_file(const BfListing *l, BfStore *store, const char *path)
+{
+	const BfListed *p = bf_listing_find(l, path);
+	BfFileRef file = bf_file_ref(store, path);
+
+	if (p != NULL && p->info.kind == BF_PATH_FILE)
+	{
+		file.size = p->info.size;
+		file.version = p->version;
+	}
+	return file;
+}
+
+bool
+bf_directory_is_known(const BfHost *h, const BfListing *l, const char *path)
+{
+	const BfListed *p = bf_listing_find(l, path);
+	BfPathInfo info;
+	BfError ignored;
+
+	if (bf_is_uri(path))
+		return p != NULL && p->info.kind == BF_PATH_DIR;
+	return h->stat(h, path, &info, &ignored) == BF_OK && info.kind == BF_PATH_DIR;
+}

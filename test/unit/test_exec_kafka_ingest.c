@@ -33,6 +33,7 @@ TEST(exec_kafka_ingest_limits)
 {
 	BfKafkaMoment m = {.n_partitions = 2, (int64_t[]){100, 5}, (int64_t[]){199, 6}};
 
+	m = bf_moment_unpack(bf_moment_pack(&m, bf_arena_alloc(test_arena(), bf_moment_bytes(&m))));
 	bf_moment_limit(&m, 10);
 	EXPECT(m.ends[0] == 110 && m.ends[1] == 6);
 	bf_moment_keep_within(&m, &(BfKafkaMoment){.n_partitions = 1, .ends = (int64_t[]){103}});

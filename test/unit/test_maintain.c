@@ -303,6 +303,7 @@ TEST(maintain_late_deletes)
 								   &(BfIcePlan){.n_files = 2, .files = files + 1}, &found,
 								   &test_err));
 	EXPECT(found[0] == NULL && found[1] == &files[2]);
+	EXPECT_EQ(bf_file_as_planned(&(BfIceNewFile){.record_count = 3}).first_row_id, -1);
 	for (int i = 0; i < 4; i++)
 		bf_rows_init(&sets[i], test_arena());
 	REQUIRE_OK(bf_rows_add_range(&sets[0], 0, 2, &test_err));

@@ -3,6 +3,8 @@
 
 #include "unit/lib/runner.h"
 
+#include "mirror/renumber.h"
+
 TEST(mirror_change)
 {
 	const BfPgValue text = {.kind = BF_PG_VALUE_TEXT, .data = "a", .length = 1};
@@ -18,4 +20,17 @@ TEST(mirror_change)
 		   row[2].data == text.data);
 	for (uint32_t i = 0; i < 3; i++)
 		EXPECT_EQ(bf_change_keeps(row, row, (BfSourceIds){1, &i}), i == 2);
+}
+
+TEST(mirror_renumber)
+{
+	BfSourceColumn stored[] = {{.attnum = 1, .name = "dropped"},
+							   {.attnum = 2, .name = "renamed"},
+							   {.attnum = 5, .name = "moved"}};
+	BfSourceColumn now[] = {{.attnum = 1, .name = "moved"}, {.attnum = 2, .name = "new name"}};
+	BfSourceColumn out[3];
+
+	bf_shape_renumber(&(BfSourceShape){.n_columns = 3, .columns = stored},
+					  &(BfSourceShape){.n_columns = 2, .columns = now}, out);
+	EXPECT(out[0].attnum == 0 && out[1].attnum == 2 && out[2].attnum == 1);
 }

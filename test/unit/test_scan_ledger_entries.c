@@ -3,6 +3,7 @@
 
 #include "log/ledger/served.h"
 #include "scan/offload_files.h"
+#include "scan/table_rows.h"
 #include "unit/lib/runner.h"
 
 TEST(scan_entries_left)
@@ -28,4 +29,17 @@ TEST(scan_offload_files)
 	EXPECT(bf_scan_offloads_fit("/a/1.bfo", "/a/22.bfo"));
 	EXPECT(!bf_scan_offloads_fit("/a/1.bfo", "/a/1-1.bfo") &&
 		   !bf_scan_offloads_fit("/a/1.bfo", "/b/2.bfo"));
+}
+
+TEST(scan_table_rows)
+{
+	const char *keys[] = {"total-records"};
+	const char *values[] = {"1000"};
+	const BfIceSnapshot head = {.n_summary = 1, .summary_keys = keys, .summary_values = values};
+	const BfScanTotals totals = {.rows = 10, .live_rows = 2};
+	const BfIcePlanCounters pruned = {.files = 4, .files_by_bounds = 3};
+
+	EXPECT_EQ(bf_scan_table_rows(&totals, &(BfIcePlanCounters){.files = 4}, &head), 10);
+	EXPECT_EQ(bf_scan_table_rows(&totals, &pruned, &head), 1002);
+	EXPECT_EQ(bf_scan_table_rows(&totals, &pruned, NULL), 40);
 }

@@ -1,7 +1,9 @@
-/* The innermost level of nested lists is found. */
+/* The innermost level of nested lists is found, and validity bits become flags. */
 #include "vec/lists.h"
 
 #include "unit/lib/runner.h"
+
+#include "vec/null_flags.h"
 
 TEST(vec_innermost)
 {
@@ -15,4 +17,15 @@ TEST(vec_innermost)
 
 	EXPECT(bf_field_innermost(&outer, &levels) == &leaf && levels == 2);
 	EXPECT(bf_vector_innermost(&all_null, 2, &first, &end) == &all_null && first == 0 && end == 0);
+}
+
+TEST(vec_null_flags)
+{
+	uint64_t validity[] = {UINT64_MAX, ~UINT64_C(2)};
+	const BfVector v = {.n = 70, .validity = validity};
+	bool isnull[3];
+
+	EXPECT(!bf_vector_null_flags(&v, 62, 3, isnull));
+	EXPECT(bf_vector_null_flags(&v, 63, 3, isnull) && !isnull[1] && isnull[2]);
+	EXPECT(!bf_vector_null_flags(&(BfVector){.n = 3}, 0, 3, isnull) && !isnull[2]);
 }

@@ -18,6 +18,7 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "vec/null_flags.h"
 
 #define CHUNK_BYTES ((size_t) 64 * 1024)
 #define KEPT_BYTES_MAX ((size_t) 16 * 1024 * 1024)
@@ -305,27 +306,6 @@ bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRowNumbers *ro
 	return n;
 }
 
-/* Says whether any of the rows is NULL. */
-static bool
-fill_isnull(const BfVector *v, int32 first, int32 n, bool *isnull)
-{
-	bool any = false;
-
-	if (v->validity == NULL)
-	{
-		memset(isnull, false, (size_t) n);
-		return false;
-	}
-	for (int32 i = 0; i < n; i++)
-	{
-		int32 r = first + i;
-
-		isnull[i] = ((v->validity[r >> 6] >> (r & 63)) & 1) == 0;
-		any |= isnull[i];
-	}
-	return any;
-}
-
 /* States of entries. */
 #define ENTRY_NEW 0
 #define ENTRY_DONE 1
@@ -471,7 +451,7 @@ run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *
 	if (v->form == BF_VEC_CONST)
 		memset(isnull, !bf_valid(v->validity, 0), (size_t) n);
 	else
-		any_null = fill_isnull(v, first, n, isnull);
+		any_null = bf_vector_null_flags(v, first, n, isnull);
 	for (int32 i = 0; parent != NULL && i < n; i++)
 	{
 		isnull[i] |= parent[i];

@@ -190,3 +190,40 @@ bf_moment_keep_within(BfKafkaMoment *m, const BfKafkaMoment *other)
 		m->starts[i] = BF_MIN(m->starts[i], m->ends[i]);
 	}
 }
+
+/* A moment in one piece. */
+typedef struct Packed
+{
+	BfKafkaWitness witness;
+	int32_t n;
+	int64_t offsets[]; /* starts, then ends */
+} Packed;
+
+size_t
+bf_moment_bytes(const BfKafkaMoment *m)
+{
+	return offsetof(Packed, offsets) + 2 * (size_t) m->n_partitions * sizeof(int64_t);
+}
+
+void *
+bf_moment_pack(const BfKafkaMoment *m, void *room)
+{
+	Packed *p = room;
+
+	p->witness = m->witness;
+	p->n = m->n_partitions;
+	for (int32_t i = 0; i < p->n; i++)
+	{
+		p->offsets[i] = m->starts[i];
+		p->offsets[p->n + i] = m->ends[i];
+	}
+	return room;
+}
+
+BfKafkaMoment
+bf_moment_unpack(void *packed)
+{
+	Packed *p = packed;
+
+	return (BfKafkaMoment){p->n, p->offsets, p->offsets + p->n, p->witness};
+}

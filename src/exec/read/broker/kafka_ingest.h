@@ -41,6 +41,10 @@ bf_ingest_next_witness(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t pa
 extern int64_t bf_moment_offsets(const BfKafkaMoment *m);
 /* Lowers the ends until about so many offsets are left. Each partition keeps its share. */
 extern void bf_moment_limit(BfKafkaMoment *m, int64_t at_most);
+/* A moment in one piece, in so many zeroed and aligned bytes. The unpacked one borrows them. */
+extern size_t bf_moment_bytes(const BfKafkaMoment *m);
+extern void *bf_moment_pack(const BfKafkaMoment *m, void *room);
+extern BfKafkaMoment bf_moment_unpack(void *packed);
 /* Lowers the ends to those of another moment. */
 extern void bf_moment_keep_within(BfKafkaMoment *m, const BfKafkaMoment *other);
 

@@ -12,6 +12,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "mirror/renumber.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
@@ -235,27 +236,14 @@ find_targets(const Planning *p)
 	}
 }
 
-/* A column whose name is gone was renamed if its number has a new name, and else dropped. */
 static const BfSourceShape *
 renumbered(const Planning *p)
 {
-	const BfSourceShape *now = p->plan->shape;
-	const Size bytes = (Size) p->stored->n_columns * sizeof(BfSourceColumn);
 	BfSourceShape *old = palloc0(sizeof *old);
 
 	old->n_columns = p->stored->n_columns;
-	old->columns = memcpy(palloc(bytes), p->stored->columns, bytes);
-	for (int i = 0; i < old->n_columns; i++)
-	{
-		BfSourceColumn *c = &old->columns[i];
-		const BfSourceColumn *same_name = bf_shape_column_named(now, c->name);
-		const BfSourceColumn *same_number = bf_shape_column(now, c->attnum);
-
-		if (same_name != NULL)
-			c->attnum = same_name->attnum;
-		else if (same_number != NULL && bf_shape_column_named(p->stored, same_number->name) != NULL)
-			c->attnum = InvalidAttrNumber;
-	}
+	old->columns = palloc((Size) old->n_columns * sizeof *old->columns);
+	bf_shape_renumber(p->stored, p->plan->shape, old->columns);
 	return old;
 }
 

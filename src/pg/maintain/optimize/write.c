@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "maintain/late_deletes.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
@@ -186,18 +187,7 @@ bifang_pass_files(const BifangPass *p)
 	BfIceDataFile *files = palloc(sizeof *files * (Size) p->n_files);
 
 	for (int i = 0; i < p->n_files; i++)
-	{
-		const BfIceNewFile *f = &p->files[i];
-
-		files[i] = (BfIceDataFile){.path = f->path,
-								   .format = BF_ICE_FORMAT_PARQUET,
-								   .record_count = f->record_count,
-								   .file_size = f->file_size,
-								   .spec_id = f->spec_id,
-								   .n_partition = f->n_partition,
-								   .partition = unconstify(BfValue *, f->partition),
-								   .first_row_id = -1};
-	}
+		files[i] = bf_file_as_planned(&p->files[i]);
 	return files;
 }
 

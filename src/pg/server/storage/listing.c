@@ -134,28 +134,13 @@ bifang_listing_stat(BifangListing *l, const char *path)
 BfFileRef
 bifang_listing_file(const BifangListing *l, const char *path)
 {
-	const BfListed *p = bf_listing_find(l != NULL ? l->remote : NULL, path);
-	BfFileRef file = bf_file_ref(bifang_listing_store(l), path);
-
-	if (p != NULL && p->info.kind == BF_PATH_FILE)
-	{
-		file.size = p->info.size;
-		file.version = p->version;
-	}
-	return file;
+	return bf_directory_file(l != NULL ? l->remote : NULL, bifang_listing_store(l), path);
 }
 
 bool
 bifang_listing_knows_directory(const BifangListing *l, const char *path)
 {
-	const BfListed *p = bf_listing_find(l != NULL ? l->remote : NULL, path);
-	BfPathInfo info;
-	BfError ignored;
-
-	if (bf_is_uri(path))
-		return p != NULL && p->info.kind == BF_PATH_DIR;
-	return bifang_host()->stat(bifang_host(), path, &info, &ignored) == BF_OK &&
-		   info.kind == BF_PATH_DIR;
+	return bf_directory_is_known(bifang_host(), l != NULL ? l->remote : NULL, path);
 }
 
 char *

@@ -5,6 +5,7 @@
 
 #include "utils/memutils.h"
 
+#include "log/ledger/segment_sizes.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"
@@ -17,28 +18,12 @@
 /* Most recently kept first; NULL = free. */
 static BifangLog *kept[KEPT_MAX];
 
-static const char *const suffixes[] = {"log", "index", "timeindex"};
-
-/* Sizes of the files of the segment that holds the end; false when one can't be told. */
+/* Of the segment that holds the end. */
 static bool
 segment_sizes(const BifangLog *log, int64 *sizes)
 {
-	const BfHost *host = bifang_host();
-	BfLedgerEnd end = bf_ledger_writer_end(log->writer);
-
-	for (int i = 0; i < (int) lengthof(suffixes); i++)
-	{
-		char path[MAXPGPATH];
-		BfPathInfo info;
-		BfError err;
-
-		if (snprintf(path, sizeof path, "%s/%020lld.%s", log->dir, (long long) end.segment,
-					 suffixes[i]) >= (int) sizeof path ||
-			host->stat(host, path, &info, &err) != BF_OK || info.kind != BF_PATH_FILE)
-			return false;
-		sizes[i] = info.size;
-	}
-	return true;
+	return bf_segment_sizes(bifang_host(), log->dir, bf_ledger_writer_end(log->writer).segment,
+							sizes);
 }
 
 /* Takes it out of the cache. */
@@ -62,7 +47,7 @@ static bool
 still_good(const BifangLog *log, const char *dir, BfLedgerEnd end)
 {
 	BfLedgerEnd last = bf_ledger_writer_end(log->writer);
-	int64 sizes[lengthof(suffixes)];
+	int64 sizes[BF_SEGMENT_FILES];
 
 	return strcmp(log->dir, dir) == 0 && last.entry == end.entry && last.segment == end.segment &&
 		   last.position == end.position && segment_sizes(log, sizes) &&

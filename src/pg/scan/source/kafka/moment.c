@@ -11,46 +11,16 @@
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 
-/* A moment in one piece. */
-typedef struct Packed
-{
-	BfKafkaWitness witness;
-	int32 n;
-	int64 offsets[FLEXIBLE_ARRAY_MEMBER]; /* starts, then ends */
-} Packed;
-
 MemoryContext
 bifang_asking_context(void)
 {
 	return AllocSetContextCreate(CurrentMemoryContext, "bifang brokers", ALLOCSET_SMALL_SIZES);
 }
 
-static Packed *
-pack(const BfKafkaMoment *m, Size *bytes)
-{
-	Size each = (Size) m->n_partitions * sizeof(int64);
-	Packed *p = palloc0(*bytes = offsetof(Packed, offsets) + 2 * each);
-
-	p->witness = m->witness;
-	p->n = m->n_partitions;
-	memcpy(p->offsets, m->starts, each);
-	memcpy(p->offsets + p->n, m->ends, each);
-	return p;
-}
-
-static BfKafkaMoment
-unpack(Packed *p)
-{
-	return (BfKafkaMoment){p->n, p->offsets, p->offsets + p->n, p->witness};
-}
-
 void
 bifang_moment_pin(Snapshot snap, const char *key, const BfKafkaMoment *m)
 {
-	Size bytes;
-	const Packed *p = pack(m, &bytes);
-
-	bifang_pin_put(snap, key, (const char *) p, bytes);
+	bifang_pin_put(snap, key, bf_moment_pack(m, palloc0(bf_moment_bytes(m))), bf_moment_bytes(m));
 }
 
 bool
@@ -60,7 +30,7 @@ bifang_moment_pinned(Snapshot snap, const char *key, BfKafkaMoment *out)
 	const char *pin = bifang_pin_get(snap, key, &bytes);
 
 	if (pin != NULL)
-		*out = unpack(memcpy(palloc(bytes), pin, bytes));
+		*out = bf_moment_unpack(memcpy(palloc(bytes), pin, bytes));
 	return pin != NULL;
 }
 
@@ -73,11 +43,9 @@ pin_key(const BifangOptions *o, bool committed)
 static BfStatus
 ask(MemoryContext cxt, BfKafkaClient *c, const char *topic, BfKafkaMoment *out, BfError *err)
 {
-	Size bytes;
-
 	BF_TRY(
 		bf_kafka_moment(c, bifang_arena(cxt, "ends", BIFANG_ARENA_MAX_METADATA), topic, out, err));
-	*out = unpack(pack(out, &bytes));
+	*out = bf_moment_unpack(bf_moment_pack(out, palloc0(bf_moment_bytes(out))));
 	return BF_OK;
 }
 

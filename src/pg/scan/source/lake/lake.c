@@ -14,6 +14,7 @@
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "scan/pred.h"
+#include "scan/table_rows.h"
 
 /* ---- pins ---- */
 
@@ -261,26 +262,12 @@ pack_plan(const BifangWorklist *w, BfArena *a)
 	return bytes;
 }
 
-/* Where the plan left files out: what the snapshot's summary says. */
 static double
 table_rows(const BifangWorklist *w)
 {
 	const BifangLakeWork *lake = bifang_lake_work(w);
-	const BfScanTotals *t = &w->list.totals;
-	const BfIcePlanCounters *c = &lake->plan->counters;
-	const BfIceSnapshot *main = lake->point.at.main;
-	const char *total;
-	int64_t rows = -1;
-	double left;
 
-	if (c->files_by_partition + c->files_by_bounds + c->manifests_skipped == 0)
-		return (double) t->rows;
-	total = main == NULL ? NULL : bf_ice_summary(main, "total-records");
-	if (total != NULL && bf_ascii_number(total, strlen(total), PG_INT64_MAX, &rows) > 0 && rows > 0)
-		return Max((double) t->rows, (double) rows + (double) t->live_rows);
-	left = (double) (c->files - c->files_by_partition - c->files_by_bounds);
-	Assert(left >= 0);
-	return (double) t->rows * (double) c->files / Max(left, 1.0);
+	return bf_scan_table_rows(&w->list.totals, &lake->plan->counters, lake->point.at.main);
 }
 
 static BfStatisticsLake
