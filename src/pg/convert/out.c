@@ -9,10 +9,8 @@
 #include "pg/convert/internal.h"
 
 #include "catalog/pg_type.h"
-#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
-#include "utils/typcache.h"
 
 #include "pg/convert/domains.h"
 #include "pg/convert/literal.h"

@@ -11,8 +11,6 @@
  */
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
-#include "iceberg/table/history.h"
-#include "iceberg/table/pace.h"
 #include "maintain/backlog.h"
 #include "maintain/times.h"
 #include "pg/catalog/changes/deleted.h"

@@ -3,9 +3,6 @@
  */
 #include "pg/maintain/publish.h"
 
-#include "access/xact.h"
-#include "miscadmin.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "exec/delete/write.h"
@@ -19,11 +16,9 @@
 #include "pg/maintain/first_commit.h"
 #include "pg/table/commit/commit.h"
 #include "pg/scan/read/taken.h"
-#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/server/remove.h"
 #include "pg/table/write/modify.h"
 
 typedef struct Writing

@@ -3,13 +3,10 @@
  */
 #include "pg/rest/locations.h"
 
-#include "common/string.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 
-#include "iceberg/commit/choices.h"
 #include "iceberg/outside/forbidden.h"
-#include "iceberg/outside/outside.h"
 #include "iceberg/serve/confine.h"
 #include "iceberg/serve/rules.h"
 #include "pg/catalog/dropped.h"

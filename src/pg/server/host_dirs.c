@@ -11,7 +11,6 @@
 #include "common/file_perm.h"
 #include "common/hashfn.h"
 #include "miscadmin.h"
-#include "storage/fd.h"
 
 #include "base/names.h"
 #include "pg/server/host_modes.h"

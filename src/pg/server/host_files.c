@@ -13,7 +13,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "storage/fd.h"
 #include "utils/wait_event.h"
 
 #include "io/copy.h"

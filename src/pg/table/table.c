@@ -6,8 +6,6 @@
 #include "access/xact.h"
 #include "catalog/pg_authid.h"
 #include "catalog/pg_class.h"
-#include "foreign/fdwapi.h"
-#include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
@@ -25,7 +23,6 @@
 #include "pg/server/files.h"
 #include "pg/server/remove.h"
 #include "pg/server/version.h"
-#include "pg/table/owner/owner.h"
 
 bool
 bifang_table_is_managed(const BifangOptions *o)

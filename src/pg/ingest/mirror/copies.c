@@ -45,13 +45,10 @@ due_groups(const BifangRun *r)
 	const TimestampTz now = GetCurrentTimestamp();
 	List *visible = NIL;
 	List *others = NIL;
-	ListCell *lc;
 	ListCell *group;
 
-	foreach (lc, r->set->mirrors)
+	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
-		BifangMirror *m = lfirst(lc);
-
 		if (!is_due(r, m, now))
 			continue;
 		foreach (group, visible)
@@ -240,12 +237,9 @@ make_small_copies(BifangRun *r, const List *groups, const List *copies)
 {
 	int64 bytes = 0;
 	bool any = false;
-	ListCell *lc;
-	ListCell *copy;
 
-	foreach (lc, groups)
+	bifang_foreach (List, group, groups)
 	{
-		List *group = lfirst(lc);
 		const List *measured = measure(copies, &group);
 
 		if (is_for_copier(r, group))
@@ -254,11 +248,11 @@ make_small_copies(BifangRun *r, const List *groups, const List *copies)
 				 !r->copies_all)
 			r->has_more = true;
 		else
-			foreach (copy, measured)
-				if (succeeds(lfirst(copy), copy_and_finish))
+			bifang_foreach (BifangCopy, c, measured)
+				if (succeeds(c, copy_and_finish))
 				{
-					bifang_copy_record(lfirst(copy), r->set, ((BifangCopy *) lfirst(copy))->mirror);
-					bytes += ((BifangCopy *) lfirst(copy))->bytes;
+					bifang_copy_record(c, r->set, c->mirror);
+					bytes += c->bytes;
 					any = true;
 				}
 	}
@@ -320,12 +314,10 @@ still_copying(const BifangMirrorSet *now, const BifangMirrorSet *before, const B
 static void
 run_step(BifangRun *r, const List *copies, void (*step)(void *copy))
 {
-	ListCell *lc;
-
-	foreach (lc, copies)
+	bifang_foreach (BifangCopy, c, copies)
 	{
-		r->culprit = ((BifangCopy *) lfirst(lc))->mirror->source;
-		bifang_mirror_work(r, ((BifangCopy *) lfirst(lc))->mirror->target, step, lfirst(lc));
+		r->culprit = c->mirror->source;
+		bifang_mirror_work(r, c->mirror->target, step, c);
 	}
 	r->culprit = InvalidOid;
 }

@@ -9,7 +9,6 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/server/lists.h"
-#include "pg/server/remove.h"
 
 /* Names --------------------------------------------------------------------------------------- */
 

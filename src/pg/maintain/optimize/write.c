@@ -6,17 +6,14 @@
  */
 #include "pg/maintain/optimize/internal.h"
 
-#include "access/xact.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
 #include "maintain/late_deletes.h"
-#include "pg/dml/change/moves.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "pg/server/remove.h"
 #include "pg/server/storage/storage.h"
 
 /* ---- files ---- */

@@ -14,7 +14,6 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/server/remove.h"
 #include "pg/table/owner/owner.h"
 #include "maintain/commit_marker.h"
 

@@ -15,7 +15,6 @@
 #include "utils/memutils.h"
 
 #include "pg/scan/read/unit.h"
-#include "pg/scan/source/location.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

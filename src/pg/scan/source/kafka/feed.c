@@ -10,7 +10,6 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
-#include "utils/timestamp.h"
 
 #include "exec/read/broker/kafka_ingest.h"
 #include "net/kafka_retention.h"

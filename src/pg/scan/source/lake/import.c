@@ -10,13 +10,11 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
-#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"

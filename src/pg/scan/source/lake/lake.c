@@ -3,8 +3,6 @@
  */
 #include "pg/scan/source/lake/lake.h"
 
-#include "base/ascii.h"
-#include "iceberg/table/boundary.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/changes/changes.h"

@@ -8,7 +8,6 @@
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
-#include "pg/server/error.h"
 #include "pg/server/host.h"
 
 static void

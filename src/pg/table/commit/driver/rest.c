@@ -129,15 +129,11 @@ vended_of(Session *s, BfCatalogName name)
 {
 	MemoryContext old;
 	Vended *v;
-	ListCell *lc;
 	BfError err = {0};
 
-	foreach (lc, s->tables)
-	{
-		v = lfirst(lc);
-		if (strcmp(v->name.table, name.table) == 0 && strcmp(v->name.ns, name.ns) == 0)
-			return v;
-	}
+	bifang_foreach (Vended, known, s->tables)
+		if (strcmp(known->name.table, name.table) == 0 && strcmp(known->name.ns, name.ns) == 0)
+			return known;
 	old = MemoryContextSwitchTo(TopMemoryContext);
 	v = palloc0(sizeof *v);
 	v->name = (BfCatalogName){pstrdup(name.ns), pstrdup(name.table)};
