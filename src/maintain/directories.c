@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/ascii.h"
+#include "base/names.h"
 #include "write/file_names.h"
 
 bool
@@ -41,4 +42,24 @@ bf_ledger_of_name(const char *name, const char *suffix)
 	if (strcmp(suffix, ".bfo") == 0 && n == strlen(BF_LOAD_FILE_SUFFIX))
 		suffix = BF_LOAD_FILE_SUFFIX;
 	return n == strlen(suffix) && memcmp(end, suffix, n) == 0 ? id : -1;
+}
+
+static int64_t
+attempt_of(const char *name)
+{
+	const char *dash = strchr(name, '-');
+	int64_t attempt = 0;
+
+	if (dash != NULL)
+		(void) bf_ascii_number(dash + 1, strlen(dash + 1), INT64_MAX, &attempt);
+	return attempt < 0 ? INT64_MAX : attempt;
+}
+
+bool
+bf_offload_is_earlier(const char *path, const char *other)
+{
+	const size_t n = (size_t) (bf_path_name(path) - path);
+
+	return n == (size_t) (bf_path_name(other) - other) && memcmp(path, other, n) == 0 &&
+		   attempt_of(path + n) < attempt_of(other + n);
 }

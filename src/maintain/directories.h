@@ -11,6 +11,9 @@
 /* A name as a part of a path that any file system and URI takes as it is. Returns whether the name
  * had to be changed. */
 extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);
+/* Of two offload files <ledger>-<attempt>.bfo, was the first left by a transaction that did not
+ * commit? Attempts are counted anew in each directory. */
+extern bool bf_offload_is_earlier(const char *path, const char *other);
 /* "12" or "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
 extern int64_t bf_ledger_of_name(const char *name, const char *suffix);
 

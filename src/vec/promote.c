@@ -8,26 +8,10 @@
  */
 #include "vec/batch.h"
 
+#include "vec/digits.h"
+
 #define NANOS_PER_DAY INT64_C(86400000000000)
 #define UNIX_EPOCH_JULIAN INT64_C(2440588) /* Julian day of 1970-01-01 */
-
-/* Decimal digits that every value of an integer kind fits in; 0 = not an integer. */
-static int32_t
-integer_digits(BfKind k)
-{
-	switch (k)
-	{
-		case BF_KIND_INT8:
-		case BF_KIND_UINT8: return 3;
-		case BF_KIND_INT16:
-		case BF_KIND_UINT16: return 5;
-		case BF_KIND_INT32:
-		case BF_KIND_UINT32: return 10;
-		case BF_KIND_INT64: return 19;
-		case BF_KIND_UINT64: return 20;
-		default: return 0;
-	}
-}
 
 /* Bits without the sign, and whether there is one. */
 static int
@@ -57,12 +41,12 @@ integer_promotable(BfType from, BfType to)
 	switch (to.kind)
 	{
 		case BF_KIND_DECIMAL:
-			return to.precision <= 38 && to.precision - to.scale >= integer_digits(from.kind) &&
+			return to.precision <= 38 && to.precision - to.scale >= bf_integer_digits(from.kind) &&
 				   to.scale >= 0;
 		case BF_KIND_FLOAT32: return bits <= 24;
 		case BF_KIND_FLOAT64: return bits <= 53;
 		default:
-			if (integer_digits(to.kind) == 0)
+			if (bf_integer_digits(to.kind) == 0)
 				return false;
 			return bits <= integer_bits(to.kind, &to_signed) && (to_signed || !from_signed);
 	}
@@ -80,7 +64,7 @@ bf_type_promotable(BfType from, BfType to)
 {
 	if (bf_type_equal(from, to) || from.kind == BF_KIND_NULL)
 		return true;
-	if (integer_digits(from.kind) > 0)
+	if (bf_integer_digits(from.kind) > 0)
 		return integer_promotable(from, to);
 	switch (from.kind)
 	{
@@ -385,7 +369,7 @@ demote_float(double v, BfType to, BfValue *out)
 		*out = (BfValue){.type = to, .v.f32 = (float) v};
 		return (double) out->v.f32 == v || v != v ? BF_DEMOTED_ONE : BF_DEMOTED_NONE;
 	}
-	if (integer_digits(to.kind) == 0)
+	if (bf_integer_digits(to.kind) == 0)
 		return BF_DEMOTED_UNKNOWN;
 	/* Only integers of at most 53 bits are promoted to floats. */
 	if (!(v >= -0x1p53 && v <= 0x1p53) || (double) (int64_t) v != v)

@@ -11,6 +11,7 @@
 #include "maintain/data_files.h"
 #include "maintain/late_deletes.h"
 #include "maintain/loaded_files.h"
+#include "maintain/prefetch.h"
 #include "maintain/runs.h"
 #include "maintain/snapshot_files.h"
 #include "maintain/sweep_time.h"
@@ -401,4 +402,10 @@ TEST(maintain_damage_and_traces)
 		   !bf_ledger_is_damaged("s3://b/7", false, &gone));
 	EXPECT(!bf_has_our_commits(&(BfIceMetadata){0}));
 	EXPECT(bf_has_our_commits(&(BfIceMetadata){.properties = {1, keys, keys}}));
+}
+
+TEST(maintain_prefetch)
+{
+	EXPECT(bf_input_prefetch_bytes(-1) == 0 && bf_input_prefetch_bytes(1 << 20) == 1 << 20);
+	EXPECT(bf_input_prefetch_bytes(1 << 30) < 1 << 20);
 }

@@ -32,6 +32,9 @@ TEST(maintain_directory_names)
 
 	for (size_t i = 0; i < sizeof files / sizeof *files; i++)
 		EXPECT_EQ(bf_ledger_of_name(files[i].name, ".bfo"), files[i].id);
+	EXPECT(bf_offload_is_earlier("/a-9/1.bfo", "/a-9/1-1.bfo") &&
+		   !bf_offload_is_earlier("/a/1-10.bfo", "/a/1-9.bfo"));
+	EXPECT(!bf_offload_is_earlier("/a/1.bfo", "/b/1-1.bfo"));
 	EXPECT(!bf_path_part("a_b-1.c", part));
 	EXPECT(bf_path_part("../a b", part));
 	EXPECT_STR(part, "_._a_b");

@@ -16,6 +16,7 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "vec/digits.h"
 #include "vec/null_flags.h"
 
 #define CHUNK_BYTES ((size_t) 64 * 1024)
@@ -157,23 +158,6 @@ bifang_out_can_read(const BfField *from, Oid typid, int32 typmod)
 	return bifang_out_fits(from, getBaseTypeAndTypmod(typid, &typmod), NULL);
 }
 
-/* Integer kinds by the decimal digits that their values may have. */
-static int
-integer_digits(BfType t)
-{
-	switch (t.kind)
-	{
-		case BF_KIND_INT8:
-		case BF_KIND_UINT8: return 3;
-		case BF_KIND_INT16:
-		case BF_KIND_UINT16: return 5;
-		case BF_KIND_INT32:
-		case BF_KIND_UINT32: return 10;
-		case BF_KIND_INT64: return 19;
-		default: return 20;
-	}
-}
-
 static void
 no_conversion(const BifangOutWhat *what, const BifangMisfit *why)
 {
@@ -213,7 +197,10 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 	if (o->from.kind == BF_KIND_DECIMAL)
 		fits = bifang_numeric_fits_always(o, o->from.precision, o->from.scale);
 	else
-		fits = bifang_numeric_fits_always(o, integer_digits(o->from), 0);
+		fits = bifang_numeric_fits_always(
+			o,
+			bf_integer_digits(bf_integer_digits(o->from.kind) > 0 ? o->from.kind : BF_KIND_UINT64),
+			0);
 	c = is_by_input(o->field) ? bifang_choose_input()
 							  : choose(o->from, o->to.typid, o->to.typmod >= 0, fits);
 	Assert(c.flat != NULL); /* bifang_out_fits said so */

@@ -193,23 +193,6 @@ add_live(Recovery *r, Finding *f)
 	}
 }
 
-/* Of <ledger>-<attempt>.bfo; earlier ones were left by transactions that did not commit. */
-static int64
-attempt_of(const char *path)
-{
-	const char *dash = strchr(strrchr(path, '/'), '-');
-
-	return dash == NULL ? 0 : strtoi64(dash + 1, NULL, 10);
-}
-
-/* Attempts are counted anew in each directory, and directories are read oldest first. */
-static bool
-is_earlier(const char *path, const char *taken)
-{
-	return strcmp(bifang_parent_of(path), bifang_parent_of(taken)) == 0 &&
-		   attempt_of(path) < attempt_of(taken);
-}
-
 /* Its last rows are of the transaction that wrote it (pg/table/owner/witness.h). If that was rolled
  * back a later file may have other rows by these numbers, so it proves nothing that the lake names
  * them.
@@ -255,9 +238,9 @@ add_offload(Recovery *r, Finding *f, int64 id, const char *path, const char *of)
 		return;
 	}
 	n = bf_offload_info(file)->n_entries;
-	if (l != NULL &&
-		(l->state == BIFANG_LEDGER_OFFLOADED ? of != NULL || is_earlier(path, l->offload_path)
-											 : l->end_entry > n))
+	if (l != NULL && (l->state == BIFANG_LEDGER_OFFLOADED
+						  ? of != NULL || bf_offload_is_earlier(path, l->offload_path)
+						  : l->end_entry > n))
 		return;
 	if (is_in_doubt(r, f, path))
 		return;
@@ -334,7 +317,7 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 	}
 }
 
-/* The table's own first. */
+/* The table's own first, and of those the oldest directory. */
 static void
 add_all_offloads(Recovery *r, Finding *f)
 {
