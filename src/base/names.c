@@ -59,3 +59,11 @@ bf_path_is_below(const char *dir, const char *path)
 
 	return strncmp(path, dir, n) == 0 && path[n] == '/';
 }
+
+bool
+bf_path_same_directory(const char *x, const char *y)
+{
+	const size_t n = (size_t) (bf_path_name(x) - x);
+
+	return strncmp(x, y, n) == 0 && strchr(y + n, '/') == NULL;
+}

@@ -58,8 +58,6 @@ attempt_of(const char *name)
 bool
 bf_offload_is_earlier(const char *path, const char *other)
 {
-	const size_t n = (size_t) (bf_path_name(path) - path);
-
-	return n == (size_t) (bf_path_name(other) - other) && memcmp(path, other, n) == 0 &&
-		   attempt_of(path + n) < attempt_of(other + n);
+	return bf_path_same_directory(path, other) &&
+		   attempt_of(bf_path_name(path)) < attempt_of(bf_path_name(other));
 }

@@ -22,10 +22,7 @@ bf_scan_offload_ledger(const char *path)
 bool
 bf_scan_offloads_fit(const char *x, const char *y)
 {
-	const size_t n = (size_t) (bf_path_name(x) - x);
-
-	return n == (size_t) (bf_path_name(y) - y) && memcmp(x, y, n) == 0 &&
-		   bf_scan_offload_ledger(x) != bf_scan_offload_ledger(y);
+	return bf_path_same_directory(x, y) && bf_scan_offload_ledger(x) != bf_scan_offload_ledger(y);
 }
 
 BfStatus

@@ -20,6 +20,8 @@ TEST(names_of_paths)
 {
 	EXPECT_STR(bf_path_name("s3://a/b"), "b");
 	EXPECT_STR(bf_path_name("b"), "b");
+	EXPECT(bf_path_same_directory("/a/b", "/a/cc") && !bf_path_same_directory("/a/b", "/a/c/d") &&
+		   !bf_path_same_directory("/a/b", "/ab/b"));
 	EXPECT(bf_path_is_below("/a", "/a/b"));
 	EXPECT(!bf_path_is_below("/a", "/a") && !bf_path_is_below("/a", "/ab/c"));
 }

@@ -5,11 +5,10 @@
  *   bifang.refs(regclass)        branches and tags
  *   bifang.history(regclass)     which snapshot was the current one since when
  */
-#include "iceberg/table/history.h"
 #include "pg/catalog/show.h"
 
-#include "iceberg/spec/shared.h"
 #include "inspect/contents.h"
+#include "inspect/refs.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/fmgrprotos.h"
@@ -19,6 +18,8 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/admin/inspect/visible.h"
 
 static const BfIceMetadata *
@@ -31,29 +32,6 @@ lake_metadata(const BifangOptions *o)
 				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND), errmsg("the lake table does not exist")));
 	return bifang_lake_table_mapped(CurrentMemoryContext, bifang_store_of(o), path, o->location_map)
 		->metadata;
-}
-
-/* The tag stands in for the branch bifang in other engines, and here the branch itself is shown. */
-static bool
-is_shown_ref(const BfIceMetadata *m, const BfIceRef *ref)
-{
-	return strcmp(ref->name, BF_ICE_THINNED_TAG) != 0 || bf_ice_is_local_copy(m);
-}
-
-/* Names of the refs that point at the snapshot, comma-separated. */
-static void
-put_refs(BifangShow *r, const BfIceMetadata *m, int64 snapshot_id)
-{
-	StringInfoData s;
-
-	initStringInfo(&s);
-	for (int32 i = 0; i < m->refs.n; i++)
-		if (m->refs.all[i].snapshot_id == snapshot_id && is_shown_ref(m, &m->refs.all[i]))
-			appendStringInfo(&s, "%s%s", s.len == 0 ? "" : ", ", m->refs.all[i].name);
-	if (s.len == 0)
-		bifang_show_null(r);
-	else
-		bifang_show_text(r, s.data);
 }
 
 /* Keys such as "partitions.country=DE" have values of columns. A writer can add any other text, so
@@ -94,17 +72,21 @@ static void
 show_snapshots(BifangShow *r, const BifangOptions *o)
 {
 	const BfIceMetadata *m = lake_metadata(o);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "refs", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	const char *refs;
 
 	for (int32 i = 0; i < m->snapshots.n; i++)
 	{
 		const BfIceSnapshot *s = &m->snapshots.all[i];
 
+		BIFANG_CHECK(bf_inspect_refs_at(a, m, s->id, &refs, &err), &err);
 		bifang_show(r, Int64GetDatum(s->id));
 		bifang_show_count(r, s->parent_id);
 		bifang_show_count(r, s->sequence_number);
 		bifang_show_time_ms(r, s->timestamp_ms);
 		bifang_show_text(r, s->operation);
-		put_refs(r, m, s->id);
+		bifang_show_text(r, refs);
 		put_summary(r, s, bifang_sees_all_columns(o));
 		bifang_show_end_row(r);
 	}
@@ -127,7 +109,7 @@ show_refs(BifangShow *r, const BifangOptions *o)
 	{
 		const BfIceSnapshot *s = bf_ice_snapshot(m, m->refs.all[i].snapshot_id);
 
-		if (!is_shown_ref(m, &m->refs.all[i]))
+		if (!bf_inspect_shows_ref(m, &m->refs.all[i]))
 			continue;
 		bifang_show_text(r, m->refs.all[i].name);
 		bifang_show_text(r, m->refs.all[i].is_branch ? "branch" : "tag");

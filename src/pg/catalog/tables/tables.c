@@ -9,6 +9,7 @@
 #include "miscadmin.h"
 #include "utils/builtins.h"
 
+#include "base/names.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/backup.h"
@@ -171,22 +172,12 @@ typedef struct LakePointer
 	bool found;
 } LakePointer;
 
-static size_t
-directory_length(const char *path)
-{
-	const char *slash = strrchr(path, '/');
-
-	return slash == NULL ? 0 : (size_t) (slash - path);
-}
-
 static bool
 is_of_table(void *arg, const BifangLakeTable *row)
 {
 	LakePointer *p = arg;
-	size_t n = directory_length(row->metadata_location);
 
-	if (n != directory_length(p->metadata_path) ||
-		memcmp(row->metadata_location, p->metadata_path, n) != 0)
+	if (!bf_path_same_directory(row->metadata_location, p->metadata_path))
 		return true;
 	*p->row = *row;
 	p->found = true;

@@ -8,10 +8,8 @@
 #include "utils/builtins.h"
 
 #include "base/ascii.h"
+#include "json/member_tree.h"
 #include "pg/server/encoding.h"
-
-/* Beyond so many, members would need too many lanes. */
-#define TREE_NODES_MAX 128
 
 static int
 compare_names(const ListCell *a, const ListCell *b)
@@ -50,20 +48,6 @@ bifang_members_of(List *paths)
 	return m;
 }
 
-static bool
-add_nodes(BfMemberTree *tree, const BfMembers *m, int32 parent)
-{
-	const int32 own = tree->n;
-
-	if (tree->n++ == TREE_NODES_MAX)
-		return false;
-	for (int32 i = 0; i < m->n; i++)
-		if (!add_nodes(tree, &m->list[i], own))
-			return false;
-	tree->nodes[own] = (BfMemberNode){m->name, parent, tree->n - own, m->n == 0 && !m->is_shallow};
-	return true;
-}
-
 const BfMemberTree *
 bifang_member_tree(List *paths)
 {
@@ -73,8 +57,8 @@ bifang_member_tree(List *paths)
 	if ((m.n == 0 && !m.is_shallow) || GetDatabaseEncoding() != PG_UTF8)
 		return NULL;
 	tree = palloc(sizeof *tree);
-	*tree = (BfMemberTree){0, palloc(TREE_NODES_MAX * sizeof *tree->nodes)};
-	return add_nodes(tree, &m, -1) ? tree : NULL;
+	*tree = (BfMemberTree){0, palloc(BF_MEMBER_TREE_NODES_MAX * sizeof *tree->nodes)};
+	return bf_member_tree_fill(tree, &m) ? tree : NULL;
 }
 
 List *

@@ -9,11 +9,10 @@
  */
 #include "pg/scan/source/files/internal.h"
 
-#include <math.h>
-
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "format/hive_prune.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -52,13 +51,6 @@ column_of(void *arg, AttrNumber attnum, BifangPushColumn *out)
 	return true;
 }
 
-static bool
-is_nan(const BfValue *v)
-{
-	return (v->type.kind == BF_KIND_FLOAT32 && isnan(v->v.f32)) ||
-		   (v->type.kind == BF_KIND_FLOAT64 && isnan(v->v.f64));
-}
-
 /* An invalid value rules out nothing, so that the scan reports it. */
 static bool
 stats_of(void *arg, int32_t field, BfColumnStats *stats)
@@ -69,16 +61,10 @@ stats_of(void *arg, int32_t field, BfColumnStats *stats)
 	BfValue value;
 
 	if (key == NULL || (!key->wins && p->in_files[field]) ||
-		!bifang_hive_value(p->arena, key, c->typid, c->typmod, &value) || is_nan(&value))
+		!bifang_hive_value(p->arena, key, c->typid, c->typmod, &value) ||
+		!bf_hive_key_stats(key, &value, stats))
 		return false;
 	p->assumed |= !key->wins;
-	*stats = (BfColumnStats){.known = true,
-							 .has_min = !value.is_null,
-							 .has_max = !value.is_null,
-							 .min = value,
-							 .max = value,
-							 .null_count = key->may_be_null && !value.is_null ? -1 : value.is_null,
-							 .row_count = 1};
 	return true;
 }
 
@@ -98,14 +84,6 @@ directory_may_match(Pruner *p, const char *path)
 	return may;
 }
 
-static bool
-same_directory(const char *a, const char *b)
-{
-	size_t n = (size_t) (bf_path_name(a) - a);
-
-	return strncmp(a, b, n) == 0 && strchr(b + n, '/') == NULL;
-}
-
 /* Returns whether a file is ruled out. */
 static bool
 prune_files(Pruner *p)
@@ -118,7 +96,7 @@ prune_files(Pruner *p)
 	{
 		const char *path = pins->sources[i].path;
 
-		pruned[i] = i > 0 && same_directory(pins->sources[i - 1].path, path)
+		pruned[i] = i > 0 && bf_path_same_directory(pins->sources[i - 1].path, path)
 						? pruned[i - 1]
 						: !directory_may_match(p, path);
 		any |= pruned[i];

@@ -1,0 +1,14 @@
+/*
+ * inspect/refs.h: the branches and tags that the functions show.
+ */
+#ifndef BF_INSPECT_REFS_H
+#define BF_INSPECT_REFS_H
+
+#include "iceberg/spec/metadata.h"
+
+extern bool bf_inspect_shows_ref(const BfIceMetadata *m, const BfIceRef *ref);
+/* The names of those that point at the snapshot, comma-separated; NULL if there is none. */
+extern BfStatus bf_inspect_refs_at(BfArena *a, const BfIceMetadata *m, int64_t snapshot_id,
+								   const char **out, BfError *err) BF_MUST_CHECK;
+
+#endif
