@@ -301,7 +301,7 @@ BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
-	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in log_compression kafka_dir remote parquet_write optimize tpc; do \
+	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in log_compression kafka_dir remote parquet_write optimize tpc models; do \
 		bash -o pipefail -c "test/bench/$$b.sh | tee build/bench/$$b.txt" || rc=1; done; \
 		bash -o pipefail -c "test/bench/bi.sh --storage duckdb,arrow,lake | tee build/bench/bi.txt" || rc=1; \
 		$(BENCH_KAFKA) && exit $$rc
@@ -331,6 +331,10 @@ bench-bi-growth: stage ## Time and memory of the same queries on ten times the r
 .PHONY: bench-load
 bench-load: stage ## A direct load beside DuckDB's COPY, and its WAL (ROWS=5000000)
 	@test/bench/load.sh
+
+.PHONY: bench-models
+bench-models: stage ## Statements that write tables, as dbt's models do, beside DuckDB's COPY (ROWS=5000000 GROWTH=1)
+	@mkdir -p build/bench; bash -o pipefail -c "test/bench/models.sh | tee build/bench/models.txt"
 
 .PHONY: bench-json
 bench-json: stage ## Members of JSON documents beside DuckDB; their load and size beside release 0.4 (ROWS=2000000)

@@ -18,8 +18,8 @@ INSERT INTO parts_twin TABLE flat_twin;
 INSERT INTO flat TABLE flat_twin;
 INSERT INTO parts TABLE flat_twin;
 SELECT FROM bifang.flush('flat') a, bifang.flush('parts') b;
-ALTER FOREIGN TABLE flat OPTIONS (ADD direct_load 'on');
-ALTER FOREIGN TABLE parts OPTIONS (ADD direct_load 'on');
+ALTER FOREIGN TABLE flat OPTIONS (ADD direct_load 'true');
+ALTER FOREIGN TABLE parts OPTIONS (ADD direct_load 'true');
 
 CREATE FUNCTION pick(low int, high int) RETURNS int LANGUAGE sql AS 'SELECT low + floor(random() * (high - low))::int';
 

@@ -495,7 +495,7 @@ static const Setting settings[] = {
 	 "Switched off, all rows go through the log, whatever the option direct_load says.",
 	 FLAG(bifang_enable_direct_load, true)},
 	{"bifang.enable_batch_load",
-	 "Enables a direct load to take column batches from a scan without making rows of them.", NULL,
+	 "Lets INSERT take its rows from vectors, and UPDATE and DELETE join on vectors.", NULL,
 	 FLAG(bifang_enable_batch_load, true)},
 	{"bifang.direct_load_rows",
 	 "Sets the number of rows from which a statement writes Parquet files directly.",

@@ -61,7 +61,7 @@ agrees('WITH new AS (INSERT INTO TBL SELECT id, s FROM source RETURNING id) SELE
 agrees('INSERT INTO TBL SELECT id + 1, s FROM TBL', 'a table is copied into itself once');
 agrees(q{INSERT INTO TBL SELECT id, CASE WHEN id % 9000 = 0 THEN repeat(s, 600000) ELSE repeat(s, id % 50) END FROM source}, 'rows may be very wide');
 agrees('CREATE VIEW TBL_low AS SELECT * FROM TBL WHERE id < 29000 WITH CHECK OPTION; INSERT INTO TBL_low SELECT id, s FROM source; DROP VIEW TBL_low', 'a view checks its rows');
-sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD direct_load 'off')});
+sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD direct_load 'false')});
 agrees('INSERT INTO TBL SELECT id, s FROM source WHERE id % 3 = 0', 'the log takes chunks too');
 
 # ---- partitions
@@ -103,6 +103,7 @@ for my $layout (q{}, q{ WITH (partition_by = 'bucket(3, k)')})
 	said($other, "BEGIN; $update" =~ s/TBL/lake/rx);
 	like(sql('SET lock_timeout = 20; INSERT INTO lake VALUES (29999); RESET lock_timeout'), qr/^55P03/x, '... a writer of one of its keys waits');
 	said($other, 'ROLLBACK');
+	agrees('UPDATE TBL SET id = CASE WHEN id = 29000 THEN 1 ELSE id END', 'a late row with a new key is checked');
 	agrees('DELETE FROM TBL t USING source x WHERE x.id = t.id + 1 AND x.k = 2', 'a DELETE joins');
 }
 

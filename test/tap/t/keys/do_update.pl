@@ -122,6 +122,7 @@ for my $first (sort keys %firsts)
 	meet($firsts{$first}, upsert(250, 450) . " $add", 'COMMIT', '... and so does a large one');
 	is(loads(), $first eq 'a large upsert' ? 2 : 1, '... which is still a load');
 }
+meet($firsts{'an update'}, upsert(290, 310) . " $add", 'COMMIT', 'an old row that was read ahead is read again after a wait');
 meet($firsts{'an update'}, upsert(250, 450) . " $add", 'ROLLBACK', 'a large upsert goes on after a rollback');
 meet($firsts{$_}, upsert(250, 450) . ' NOTHING', 'COMMIT', "DO NOTHING waits for $_") for 'a delete', 'an insert';
 meet($firsts{$_}, 'BEGIN ISOLATION LEVEL REPEATABLE READ;' . upsert(250, 450) . " $add; COMMIT", 'COMMIT', "with one snapshot it fails for $_") for 'an update', 'an insert';
