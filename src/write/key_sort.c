@@ -200,7 +200,7 @@ static BfStatus
 spill(BfKeySort *s, BfError *err)
 {
 	BfSpoolFile *file = s->spool->file;
-	Part part = {.start = atomic_fetch_add(&s->spool->file_bytes, (int64_t) s->records->len)};
+	Part part = {.start = s->spool->file_bytes};
 	size_t used = 0;
 
 	BF_TRY(sort_memory(s, err));
@@ -218,6 +218,7 @@ spill(BfKeySort *s, BfError *err)
 		part.end += (int64_t) used;
 		used = 0;
 	}
+	s->spool->file_bytes = part.end;
 	s->records->len = s->slots->len = 0;
 	return bf_buffer_append(s->parts, &part, sizeof part, err);
 }

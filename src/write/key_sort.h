@@ -12,7 +12,7 @@
 
 typedef struct BfKeySort BfKeySort;
 
-/* The spool is borrowed, and only its file is used. No key may be a prefix of another. */
+/* The spool is borrowed, and the sort has its file alone. No key may be a prefix of another. */
 extern BfStatus bf_key_sort_new(BfArena *a, BfSpool *spool, size_t memory_bytes, BfKeySort **out,
 								BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_key_sort_put(BfKeySort *s, const BfPkItem *item, BfError *err) BF_MUST_CHECK;

@@ -26,7 +26,7 @@ typedef struct BifangBinding
 	BifangColumnIn *cols; /* in the order of the lake's schema; NULL = not asked for */
 	int n_meta;
 	AttrNumber *meta; /* columns that are facts about rows: nothing can be stored there */
-	struct BifangBuffer **spare; /* buffer.h: where a statement leaves its own */
+	struct BifangBuffer **spare; /* write/modify.h: where a statement leaves its own */
 } BifangBinding;
 
 /* With the lake table locked for writing; borrowed: it lives as long as the current memory context.

@@ -13,6 +13,16 @@
 #include "pg/dml/keys/do_update.h"
 #include "pg/dml/keys/unbound_columns.h"
 
+/* The rows in the statement's buffer. */
+typedef struct BifangBuffered
+{
+	int32 n;
+	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
+	List *claims;	   /* Claim * of the buffered rows, if the table has partitions */
+	List *placed;	   /* Claim * that got their places in another subtransaction */
+	bool replaces[BF_BATCH_ROWS];
+} BifangBuffered;
+
 typedef struct BifangGuard
 {
 	BifangKeyGuard guard;
@@ -25,7 +35,6 @@ typedef struct BifangGuard
 	BifangDoUpdate *do_update; /* NULL: no old row is looked at */
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
-	bool may_delete; /* the table's properties have been checked */
 	List *own_loads; /* int64 *: the ledgers of the statement's sets */
 
 	/* These members are set while the guard is open. */
@@ -43,12 +52,7 @@ typedef struct BifangGuard
 	BifangFetch fetch;
 	BifangKeyPlace fetched; /* the row that do_update's slot for old rows has; source 0: none */
 
-	/* The rows in the buffer. */
-	int32 n_buffered;
-	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
-	List *claims;	   /* Claim * of the buffered rows, if the table has partitions */
-	List *placed;	   /* Claim * that got their places in another subtransaction */
-	bool replaces[BF_BATCH_ROWS];
+	BifangBuffered buffered;
 } BifangGuard;
 
 /* Keeps rows from moving, and opens the index of the table's newest state, unless it is open. */

@@ -177,11 +177,11 @@ place_again(BifangKeyGuard *guard)
 {
 	Guard *u = (Guard *) guard;
 
-	place_claims(u, u->placed);
+	place_claims(u, u->buffered.placed);
 	if (GetCurrentSubTransactionId() != u->subid)
 		return;
-	list_free_deep(u->placed);
-	u->placed = NIL;
+	list_free_deep(u->buffered.placed);
+	u->buffered.placed = NIL;
 }
 
 static void
@@ -190,20 +190,21 @@ note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first, const int32 *o
 	Guard *u = (Guard *) guard;
 	MemoryContext caller = MemoryContextSwitchTo(u->deleter.cxt);
 
-	if (n != u->n_buffered || (u->claims == NIL && (first != u->first_entry || order != NULL)))
+	if (n != u->buffered.n ||
+		(u->buffered.claims == NIL && (first != u->buffered.first_entry || order != NULL)))
 		elog(ERROR, "rows were not written where the index of their primary key expects them");
-	bifang_deleter_note(&u->deleter, ledger_id, first, order, n, u->replaces);
-	for (int32 i = 0; i < list_length(u->claims); i++)
+	bifang_deleter_note(&u->deleter, ledger_id, first, order, n, u->buffered.replaces);
+	for (int32 i = 0; i < list_length(u->buffered.claims); i++)
 	{
-		Claim *c = list_nth(u->claims, order != NULL ? order[i] : i);
+		Claim *c = list_nth(u->buffered.claims, order != NULL ? order[i] : i);
 
 		c->ledger_id = ledger_id;
 		c->entry = first + i;
 	}
-	u->placed = list_concat(u->placed, u->claims);
-	list_free(u->claims);
-	u->claims = NIL;
-	u->n_buffered = 0;
+	u->buffered.placed = list_concat(u->buffered.placed, u->buffered.claims);
+	list_free(u->buffered.claims);
+	u->buffered.claims = NIL;
+	u->buffered.n = 0;
 	MemoryContextSwitchTo(caller);
 	place_again(guard);
 }
@@ -219,17 +220,17 @@ make_entry(Guard *u, const BfPkKey *key, bool replaces)
 	if (bifang_modify_next_place(u->modify, &ledger_id, &entry))
 	{
 		(void) put_entry(u, key, ledger_id, entry, u->repeats);
-		u->first_entry = entry - u->n_buffered;
-		u->replaces[u->n_buffered++] = replaces;
+		u->buffered.first_entry = entry - u->buffered.n;
+		u->buffered.replaces[u->buffered.n++] = replaces;
 		return;
 	}
 	caller = MemoryContextSwitchTo(u->deleter.cxt);
 	c = palloc(sizeof *c);
 	c->key = *key;
-	u->claims = lappend(u->claims, c);
+	u->buffered.claims = lappend(u->buffered.claims, c);
 	MemoryContextSwitchTo(caller);
 	c->tid = put_entry(u, key, BIFANG_KEY_UNPLACED, 0, u->repeats);
-	u->replaces[u->n_buffered++] = replaces;
+	u->buffered.replaces[u->buffered.n++] = replaces;
 }
 
 /* ---- searching ---- */
@@ -367,9 +368,6 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 	const BifangLake *lake = u->index->lake;
 	BfError err;
 
-	if (!u->may_delete)
-		bifang_choices_check_change(&u->to->table, is_replaced);
-	u->may_delete = true;
 	if (p->file < 0)
 		return;
 	bf_error_clear(&err);
@@ -386,6 +384,8 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 {
 	BifangTaker taker;
 
+	if (u->deleter.like.statement_id == 0)
+		bifang_choices_check_change(&u->to->table, ordinal >= 0);
 	bifang_guard_check_taken(u, p, ordinal >= 0);
 	bifang_deleter_open(&u->deleter);
 	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
@@ -417,7 +417,7 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 		foreach (lc, rows)
 		{
 			bool taken =
-				take_row(u, lfirst(lc), replace && !any ? u->deleter.n_written + u->n_buffered : -1,
+				take_row(u, lfirst(lc), replace && !any ? u->deleter.n_written + u->buffered.n : -1,
 						 &running);
 
 			any |= taken;
@@ -463,7 +463,7 @@ try_update(Guard *u, const BifangKeyPlace *p, TupleTableSlot **row)
 	{
 		fetch_old_row(u, p);
 		updated = bifang_do_update_apply(u->do_update, *row);
-		if (updated == NULL || take_row(u, p, u->deleter.n_written + u->n_buffered, &taker.running))
+		if (updated == NULL || take_row(u, p, u->deleter.n_written + u->buffered.n, &taker.running))
 		{
 			*row = updated;
 			return true;
@@ -576,7 +576,7 @@ end_statement(BifangKeyGuard *guard)
 
 	if (u->index == NULL)
 		return;
-	Assert(u->n_buffered == 0);
+	Assert(u->buffered.n == 0);
 	place_again(guard);
 	bifang_guard_close(u, false);
 }

@@ -27,7 +27,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/settings.h"
 #include "pg/table/ledger/locks.h"
-#include "pg/table/write/buffer.h"
+#include "pg/table/write/choices.h"
 
 #define CLAIMS_MAX 3
 /* The old rows of fewer proposed ones are read one by one. */
@@ -216,6 +216,7 @@ take_old_rows(Claim *c)
 	BifangRowToDelete *rows = palloc(sizeof *rows * TAKEN_AT_ONCE);
 	const int64 kept = s->guard->do_update != NULL ? BIFANG_ONLY_LOCK : BIFANG_ONLY_LOOK;
 	BifangKeyPlace p = {0};
+	int32 n_replaced = 0;
 	int32 number;
 	int n = 0;
 
@@ -224,6 +225,8 @@ take_old_rows(Claim *c)
 	{
 		const int64 ordinal = s->fates[number] != BIFANG_PROPOSED_SKIPPED ? s->fates[number] : kept;
 
+		if (ordinal >= 0 && n_replaced++ == 0)
+			bifang_choices_check_change(&s->guard->to->table, true);
 		if (ordinal >= 0)
 			bifang_guard_check_taken(s->guard, &p, true);
 		rows[n++] = p.source.key != 0

@@ -21,7 +21,6 @@
 #include "pg/expr/nodes.h"
 #include "pg/query/vector/executor/sink.h"
 #include "pg/scan/read/vectors.h"
-#include "pg/table/write/buffer.h"
 #include "write/lane_vectors.h"
 
 /* A table that gets rows of the statement. */

@@ -123,7 +123,7 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 		MemoryContext old = MemoryContextSwitchTo(s->cxt);
 
 		bifang_scan_take_store(s);
-		s->work = s->pred.push != NULL || s->pred.keys != NIL || s->by_place
+		s->work = s->pred.push != NULL || s->pred.keys != NIL || s->use.by_place
 					  ? bifang_worklist_open_to_search(s->cxt, &s->options, snapshot)
 					  : bifang_worklist_open(s->cxt, &s->options, snapshot);
 		if (s->estimate && s->work->kind->look != NULL)
@@ -274,7 +274,7 @@ bifang_scan_restart(BifangScan *s)
 void
 bifang_scan_restart_at(BifangScan *s, Snapshot snapshot, int64 source, BfRangeSet rows)
 {
-	s->by_place = true;
+	s->use.by_place = true;
 	bifang_scan_pin(s, snapshot)->only_source = source;
 	s->work->only_rows = rows;
 	bifang_scan_restart(s);

@@ -87,6 +87,7 @@ typedef struct BifangScanUse
 	List *asked;	  /* BifangPushdown * of one clause with constants, or NULL */
 	bool sparse;	  /* it will read all rows, and expects few */
 	bool explains;	  /* EXPLAIN ANALYZE will show it */
+	bool by_place;	  /* it reads rows whose places it knows */
 	bool tapers;	  /* the pieces of a file are to get smaller and smaller */
 	double pruned;	  /* the part of the rows of files that the planner expects not to be read */
 } BifangScanUse;

@@ -112,7 +112,6 @@ struct BifangScan
 	bool estimate;		  /* only how many rows there are: nothing will be read */
 	bool is_sample;		  /* it is read for ANALYZE */
 	bool again;			  /* it runs more than once, or is expected to */
-	bool by_place;		  /* it reads rows whose places are known */
 	bool planned;		  /* the worklist is planned for the predicate's values as they are */
 	BifangScanColumns cols;
 	BifangScanPred pred;

@@ -1,7 +1,7 @@
 /*
- * pg/table/write/buffer.c: see buffer.h.
+ * pg/table/write/buffer.c: see modify.h.
  */
-#include "pg/table/write/buffer.h"
+#include "pg/table/write/modify.h"
 
 #include "utils/memutils.h"
 

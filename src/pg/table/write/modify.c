@@ -9,16 +9,12 @@
  * inserted before, as with an ordinary table: reading the ledgers (catalog.c) first writes out
  * what running statements have buffered, acknowledged under the command id of *their* statement,
  * so that the statement itself still does not see its own rows.
- *
- * A large INSERT or COPY turns from the log to a load, at the end of a full buffer. Reading the
- * table seals the load, and the statement returns to the log until it has proved large again.
  */
-#include "pg/table/write/modify.h"
+#include "pg/table/write/internal.h"
 
 #include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "executor/executor.h"
-#include "lib/ilist.h"
 #include "miscadmin.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
@@ -28,61 +24,11 @@
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/table/write/buffer.h"
 
 /* A look-up by primary key reads the whole log batch of its row. */
 #define KEYED_BATCH_ROWS 128
-/* What a row costs whose order in a load is kept. That order also becomes one value of the catalog.
- */
-#define ORDERED_ROW_BYTES 16
-#define ORDERED_ROWS_MAX (16 << 20)
 
-/* A statement that writes a table. */
-struct BifangModify
-{
-	dlist_node node;
-	bool linked; /* in `running` */
-	MemoryContextCallback unlink_on_reset;
-	const BifangWriteRules *rules;
-	BifangChanger *changer; /* NULL: it only inserts */
-	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
-	List *key_columns;
-	bool does_update;	  /* it has ON CONFLICT DO UPDATE with old values */
-	BifangModify *routed; /* of an UPDATE: rows that come from other partitions */
-
-	/* Where the rows go. */
-	BifangSink *sink; /* of a table that is none of the lake; then nothing else is set */
-	Oid relid;
-	const BifangBinding *to;
-	CommandId cid;
-	SubTransactionId subid;
-	BifangWriter *writer; /* NULL before the first row */
-	BifangBuffer *buffer; /* NULL: of a DELETE, or the statement has ended */
-
-	/* Loads. */
-	BifangLoadSpec load_spec; /* without `to`: the rows stay in the log */
-	double expected_rows;
-	ModifyTableState *plan_node;
-	bool has_filled;  /* a buffer */
-	int64 n_logged;	  /* rows since the last load; a full buffer of wide rows counts as a batch */
-	int64 filled_at;  /* n_filled after its last buffer */
-	int64 logs_since; /* n_filled when n_logged was 0 */
-	BifangLoad *load; /* NULL: rows go to the log */
-	List *loads;	  /* BifangLoad *: that one, and the sealed ones */
-	EState *estate;
-	bool guard_rests; /* a load has ended the guard, and the log needs another one */
-
-	/* For EXPLAIN. */
-	int64 n_loaded;
-	int64 n_in_chunks;
-	int64 n_rows;
-	int64 n_batches;
-};
-
-/* Statements that are running in this backend, outermost first. */
-static dlist_head running = DLIST_STATIC_INIT(running);
-/* The buffers that they have filled. */
-static int64 n_filled;
+dlist_head bifang_running_writes = DLIST_STATIC_INIT(bifang_running_writes);
 
 /* Setting up ---------------------------------------------------------------------------------- */
 
@@ -128,8 +74,20 @@ bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rul
 						errhint("Change the mirror's source instead.")));
 }
 
-static void seal_loads_of(int64 table_id);
-static void end_loads(BifangModify *m);
+/* A statement that begins within another one must find that one's keys. */
+static void
+seal_loads_of(int64 table_id)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &bifang_running_writes)
+	{
+		BifangModify *m = dlist_container(BifangModify, node, it.cur);
+
+		if (m->to->target.table_id == table_id)
+			bifang_modify_seal_loads(m);
+	}
+}
 
 /* Everything lives in the executor's context and goes with it. */
 BifangModify *
@@ -158,7 +116,7 @@ bifang_modify_begin(EState *estate, Relation rel, const BifangWriteRules *rules,
 	m->unlink_on_reset.func = unlink_modify;
 	m->unlink_on_reset.arg = m;
 	MemoryContextRegisterResetCallback(cxt, &m->unlink_on_reset);
-	dlist_push_tail(&running, &m->node);
+	dlist_push_tail(&bifang_running_writes, &m->node);
 	m->linked = true;
 	MemoryContextSwitchTo(old);
 	return m;
@@ -263,8 +221,8 @@ append_groups(Appending *a, const BifangBuffer *b)
 	}
 }
 
-static void
-write_out(BifangModify *m)
+void
+bifang_modify_write_out(BifangModify *m)
 {
 	Appending a = {.m = m};
 	BifangBuffer *b = m->buffer;
@@ -275,9 +233,9 @@ write_out(BifangModify *m)
 	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
 	for (int i = 0; i < m->to->n_cols; i++)
 		b->batch->cols[i].n = b->batch->n_rows;
-	if (m->load != NULL)
+	if (m->loading.open != NULL)
 	{
-		m->load->put(m->load, b->batch);
+		m->loading.open->put(m->loading.open, b->batch);
 		m->n_loaded += b->batch->n_rows;
 		bifang_buffer_clear(b);
 		return;
@@ -296,166 +254,6 @@ write_out(BifangModify *m)
 		m->guard->written(m->guard, bifang_writer_ledger_id(m->writer),
 						  bifang_writer_end(m->writer) - a.n, a.order, a.n);
 	bifang_buffer_clear(b);
-}
-
-/* Loads --------------------------------------------------------------------------------------- */
-
-void
-bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *node,
-						 double expected_rows)
-{
-	m->load_spec = (BifangLoadSpec){m->to, rri, m->cid, .wants_order = m->changer != NULL};
-	if (m->guard != NULL)
-		m->load_spec.keys = m->changer != NULL ? BIFANG_KEYS_KEPT : BIFANG_KEYS_NEW;
-	m->plan_node = node;
-	m->logs_since = n_filled;
-	m->expected_rows = expected_rows;
-}
-
-static bool
-writes_alone(const BifangModify *m)
-{
-	dlist_iter it;
-
-	dlist_foreach(it, &running)
-	{
-		const BifangModify *other = dlist_container(BifangModify, node, it.cur);
-
-		if (other != m && other->to->target.table_id == m->to->target.table_id)
-			return false;
-	}
-	return true;
-}
-
-static BifangLoad *
-new_load(const BifangModify *m, const BifangLoadSpec *spec)
-{
-	return bifang_enable_direct_load && writes_alone(m) ? m->rules->new_load(spec) : NULL;
-}
-
-BifangLoad *
-bifang_modify_new_load(BifangModify *m, ResultRelInfo *rri)
-{
-	if (!bifang_writer_exists(m->to->target.table_id))
-		m->rules->before_rows(m->relid, &m->to->table);
-	return new_load(m, &(BifangLoadSpec){m->to, rri, m->cid, .wants_order = true});
-}
-
-void
-bifang_modify_count_load(BifangModify *m, const BifangLoad *load)
-{
-	m->n_rows += load->n_rows;
-	m->n_loaded += load->n_rows;
-}
-
-int32
-bifang_modify_ordered_rows_max(void)
-{
-	return (int32) Min((int64) maintenance_work_mem * 1024 / ORDERED_ROW_BYTES, ORDERED_ROWS_MAX);
-}
-
-/* Only a few loads can be open. So another partition's load makes way if it has had hardly a row
- * while this table proved large. */
-static void
-end_idle_loads(const BifangModify *m)
-{
-	dlist_iter it;
-
-	dlist_foreach(it, &running)
-	{
-		BifangModify *other = dlist_container(BifangModify, node, it.cur);
-
-		if (other->estate == m->estate && other->plan_node == m->plan_node && other->load != NULL &&
-			other->filled_at <= m->logs_since)
-			end_loads(other);
-	}
-}
-
-/* The buffer is full. Its rows go along, unless their keys have entries already. A guard keeps rows
- * from moving, which a long load must not. */
-static void
-consider_load(BifangModify *m, int32 rows)
-{
-	BifangLoad *load = NULL;
-	MemoryContext caller;
-
-	m->n_logged += rows;
-	if (Max((double) m->n_logged, m->expected_rows) < bifang_direct_load_rows)
-		return;
-	end_idle_loads(m);
-	if (m->guard == NULL || m->guard->only_refuses)
-		load = new_load(m, &m->load_spec);
-	m->n_logged = 0;
-	m->logs_since = n_filled;
-	m->expected_rows = 0;
-	if (load == NULL)
-		return;
-	if (m->guard != NULL)
-		write_out(m);
-	bifang_writer_record(m->writer);
-	if (m->guard != NULL)
-		m->guard->ended(m->guard);
-	m->guard_rests |= m->guard != NULL;
-	m->guard = NULL;
-	caller = MemoryContextSwitchTo(m->estate->es_query_cxt);
-	m->loads = lappend(m->loads, m->load = load);
-	MemoryContextSwitchTo(caller);
-}
-
-static void
-seal_loads(BifangModify *m)
-{
-	ListCell *lc;
-
-	if (m->load != NULL)
-		write_out(m);
-	m->load = NULL;
-	foreach (lc, m->loads)
-		((BifangLoad *) lfirst(lc))->seal(lfirst(lc));
-}
-
-/* A statement that begins within another one must find that one's keys. */
-static void
-seal_loads_of(int64 table_id)
-{
-	dlist_iter it;
-
-	dlist_foreach(it, &running)
-	{
-		BifangModify *m = dlist_container(BifangModify, node, it.cur);
-
-		if (m->to->target.table_id == table_id)
-			seal_loads(m);
-	}
-}
-
-/* Runs in the statement's own subtransaction, where the loads cannot be lost any more. */
-static void
-end_loads(BifangModify *m)
-{
-	seal_loads(m);
-	for (; m->loads != NIL; m->loads = list_delete_first(m->loads))
-	{
-		BifangLoad *l = linitial(m->loads);
-
-		if (m->changer != NULL && l->n_rows > 0)
-			m->changer->written(m->changer, l->ledger_id, 0, l->order, (int32) l->n_rows);
-		l->free(l);
-	}
-}
-
-static void
-write_full_buffer(BifangModify *m, int32 rows)
-{
-	m->has_filled = true;
-	m->filled_at = ++n_filled;
-	if (m->load == NULL && m->load_spec.to != NULL)
-		consider_load(m, rows);
-	write_out(m);
-	if (m->load == NULL || m->changer == NULL || m->load->n_rows < bifang_modify_ordered_rows_max())
-		return;
-	end_loads(m);
-	consider_load(m, bifang_direct_load_rows);
 }
 
 /* Rows ---------------------------------------------------------------------------------------- */
@@ -491,12 +289,12 @@ spill(BifangWriter *w, SubTransactionId subid)
 {
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
 		if (m->writer == w && m->subid != subid)
-			write_out(m);
+			bifang_modify_write_out(m);
 	}
 }
 
@@ -521,12 +319,12 @@ bifang_modify_next_place(BifangModify *m, int64 *ledger_id, int64 *entry)
 {
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		BifangModify *other = dlist_container(BifangModify, node, it.cur);
 
 		if (other != m && other->to->target.table_id == m->to->target.table_id)
-			write_out(other);
+			bifang_modify_write_out(other);
 	}
 	find_writer(m);
 	*ledger_id = bifang_writer_ledger_id(m->writer);
@@ -539,13 +337,13 @@ bifang_modify_place_keys(int64 table_id)
 {
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
 		if (m->guard == NULL || m->to->target.table_id != table_id)
 			continue;
-		write_out(m);
+		bifang_modify_write_out(m);
 		m->guard->place_again(m->guard);
 	}
 }
@@ -555,31 +353,31 @@ static TupleTableSlot *
 add_row(BifangModify *m, TupleTableSlot *slot)
 {
 	find_writer(m);
-	if (m->load == NULL && m->loads != NIL)
-		end_loads(m);
-	if (m->guard_rests && m->load == NULL)
+	if (m->loading.open == NULL && m->loading.all != NIL)
+		bifang_modify_end_loads(m);
+	if (m->guard_rests && m->loading.open == NULL)
 	{
 		m->guard_rests = false;
-		(void) bifang_modify_guard(m, m->estate, m->load_spec.rri, BIFANG_KEY_UNIQUE);
+		(void) bifang_modify_guard(m, m->estate, m->loading.spec.rri, BIFANG_KEY_UNIQUE);
 	}
 	if (m->guard != NULL && (slot = m->guard->admit(m->guard, slot)) == NULL)
 		return NULL;
 	m->n_rows++;
 	if (bifang_buffer_add(m->buffer, m->to, slot))
-		write_full_buffer(m, BF_BATCH_ROWS);
+		bifang_modify_write_full(m, BF_BATCH_ROWS);
 	return slot;
 }
 
 static bool
 needs_guard(const BifangModify *m)
 {
-	return m->guard != NULL || (m->guard_rests && m->load == NULL);
+	return m->guard != NULL || (m->guard_rests && m->loading.open == NULL);
 }
 
 ModifyTableState *
 bifang_modify_takes_batches(const BifangModify *m)
 {
-	return m->has_filled && !needs_guard(m) ? m->plan_node : NULL;
+	return m->loading.filled_at > 0 && !needs_guard(m) ? m->loading.node : NULL;
 }
 
 BifangBuffer *
@@ -598,7 +396,7 @@ bifang_modify_added(BifangModify *m, int32 n, bool borrows)
 	m->n_in_chunks += n;
 	m->buffer->batch->n_rows += n;
 	if (borrows || bifang_buffer_is_full(m->buffer))
-		write_full_buffer(m, m->buffer->batch->n_rows);
+		bifang_modify_write_full(m, m->buffer->batch->n_rows);
 }
 
 bool
@@ -626,10 +424,10 @@ bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot, TupleTableSlot 
 	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
 	slot_getallattrs(slot);
 	bifang_modify_clear_meta(m, slot);
-	if (m->load_spec.to != NULL && !bifang_modify_keeps_key(m, slot, old))
+	if (m->loading.spec.to != NULL && !bifang_modify_keeps_key(m, slot, old))
 	{
-		end_loads(m);
-		m->load_spec.to = NULL;
+		bifang_modify_end_loads(m);
+		m->loading.spec.to = NULL;
 	}
 	(void) add_row(m, slot);
 }
@@ -642,13 +440,13 @@ bifang_modify_end(BifangModify *m)
 	m->sink = NULL;
 	if (!m->linked)
 		return;
-	write_out(m);
+	bifang_modify_write_out(m);
 	if (m->writer != NULL)
 		bifang_writer_record(m->writer);
 	if (m->guard != NULL)
 		m->guard->ended(m->guard);
 	m->guard = NULL;
-	end_loads(m);
+	bifang_modify_end_loads(m);
 	if (m->changer != NULL)
 		m->changer->ended(m->changer);
 	if (m->routed != NULL)
@@ -664,7 +462,7 @@ bifang_modify_check_settled(int64 table_id, const char *what)
 {
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
@@ -688,7 +486,7 @@ bifang_modify_is_running(int64 table_id)
 	bool found = false;
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		const BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
@@ -702,16 +500,16 @@ bifang_modify_flush(int64 table_id)
 {
 	dlist_iter it;
 
-	dlist_foreach(it, &running)
+	dlist_foreach(it, &bifang_running_writes)
 	{
 		BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
 		if (m->writer == NULL || (table_id != 0 && m->to->target.table_id != table_id))
 			continue;
 		/* Recorded one by one: each under the command id of its statement. */
-		write_out(m);
+		bifang_modify_write_out(m);
 		bifang_writer_record(m->writer);
-		seal_loads(m);
+		bifang_modify_seal_loads(m);
 	}
 }
 
@@ -720,7 +518,7 @@ bifang_modify_end_sub(SubTransactionId subid, SubTransactionId parent, bool abor
 {
 	dlist_mutable_iter it;
 
-	dlist_foreach_modify(it, &running)
+	dlist_foreach_modify(it, &bifang_running_writes)
 	{
 		BifangModify *m = dlist_container(BifangModify, node, it.cur);
 
@@ -741,8 +539,9 @@ bifang_modify_forget(void)
 {
 	dlist_mutable_iter it;
 
-	dlist_foreach_modify(it, &running) unlink_modify(dlist_container(BifangModify, node, it.cur));
-	Assert(dlist_is_empty(&running));
+	dlist_foreach_modify(it, &bifang_running_writes)
+		unlink_modify(dlist_container(BifangModify, node, it.cur));
+	Assert(dlist_is_empty(&bifang_running_writes));
 }
 
 /* INSERT -------------------------------------------------------------------------------------- */
@@ -813,7 +612,7 @@ bifang_modify_explain(BifangModify *m, ExplainState *es)
 	if (m->sink != NULL)
 		return;
 	/* What is buffered still would be counted by nobody. */
-	write_out(m);
+	bifang_modify_write_out(m);
 	ExplainPropertyInteger("Rows Appended", NULL, m->n_rows, es);
 	if (m->n_loaded > 0)
 		ExplainPropertyInteger("Rows Loaded Directly", NULL, m->n_loaded, es);

@@ -14,6 +14,45 @@
 
 #include "pg/server/version.h"
 #include "pg/table/binding.h"
+#include "write/partition_groups.h"
+
+/* ---- buffer.c: rows as column vectors, until they go to a ledger or a load ---- */
+
+/* Setting a buffer up costs more than filling it with a few rows, so a binding keeps the last one
+ * for the next statement. While a statement has it, it goes with that statement's memory. */
+
+/* Of strings; a larger row makes a batch of its own. */
+#define BIFANG_BUFFER_BYTES ((size_t) 1 << 20)
+
+typedef struct BifangBuffer
+{
+	MemoryContext cxt;	   /* has all of this */
+	MemoryContext row_cxt; /* what a conversion leaves behind */
+	BfArena *arena;		   /* the batch */
+	BfArena *bytes;		   /* its strings */
+	BfBatch *batch;
+	int32 room;				   /* rows */
+	BfPartitionGroups *groups; /* of its rows, by partition; NULL = there is one */
+} BifangBuffer;
+
+/* An empty one, under the current context. */
+extern BifangBuffer *bifang_buffer_take(const BifangBinding *to);
+/* Converts the slot's values, which are all there. true: the buffer is full now. */
+extern bool bifang_buffer_add(BifangBuffer *b, const BifangBinding *to, const TupleTableSlot *slot);
+/* For a caller that fills the vectors itself: gives them room for a whole batch. */
+extern void bifang_buffer_make_room(BifangBuffer *b);
+
+static inline bool
+bifang_buffer_is_full(const BifangBuffer *b)
+{
+	return b->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(b->bytes) >= BIFANG_BUFFER_BYTES;
+}
+
+extern void bifang_buffer_clear(BifangBuffer *b);
+/* It is empty, and not the caller's any more. */
+extern void bifang_buffer_leave(BifangBuffer *b, const BifangBinding *to);
+
+/* ---- statements ---- */
 
 typedef struct BifangModify BifangModify;
 
@@ -134,7 +173,7 @@ extern int32 bifang_modify_ordered_rows_max(void);
 extern ModifyTableState *bifang_modify_takes_batches(const BifangModify *m);
 /* The buffer, for a caller that adds checked rows to its vectors. NULL: each row needs the guard.
  */
-extern struct BifangBuffer *bifang_modify_buffer(BifangModify *m);
+extern BifangBuffer *bifang_modify_buffer(BifangModify *m);
 /* The caller has added n rows. `borrows`: their bytes are about to go. */
 extern void bifang_modify_added(BifangModify *m, int32 n, bool borrows);
 
