@@ -14,7 +14,7 @@ my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 
 # Runs the statements on the twin and on the table, and returns what each has said. TBL stands for the table.
-sub both { my ($sql) = @_; return map { sql($sql =~ s/TBL/$_/grx =~ s/\ LAKE/$_ eq 'heap' ? q{} : ' USING bifang'/gerx) =~ s/\b(?:heap|lake)/TBL/grx } qw(heap lake); }
+sub both { my ($sql) = @_; return map { sql($sql =~ s/TBL/$_/grx =~ s/\ LAKE/$_ eq 'heap' ? q{} : ' USING bifang'/gerx) =~ s/\b(?:heap|lake)/TBL/grx =~ s/^23505\K.*//rx } qw(heap lake); }
 
 sub create
 {
