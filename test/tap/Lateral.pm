@@ -31,6 +31,8 @@ sub correlation
 	my ($inner, $outer) = @{ pick(@bounded) };
 	my $comparison = pick(qw(< <= > >=));
 	my $bound = rand() < 0.4 ? q{} : pick("i.$inner $comparison o.$outer", "o.$outer $comparison i.$inner");
+	$bound .= " AND i.$inner " . ($comparison =~ tr/<>/></r) . " o.$outer " . ($comparison =~ /</x ? '-' : '+') . ' 4'
+		if $bound =~ /^i\.(id|f|n)\ /x && rand() < 0.4;
 	my @parts = ($bound && rand() < 0.15 ? () : pick(@equalities), $bound, pick(@conditions));
 
 	return (join(' AND ', grep {length} @parts), $bound && $inner);

@@ -27,6 +27,7 @@ typedef struct Rewrite
 	Query *top;		   /* their first rows */
 	List *comparisons; /* OpExpr *, with the subquery's side first */
 	OpExpr *bound;	   /* the one that is no equality; may be NULL */
+	OpExpr *far;	   /* a second one; may be NULL */
 	bool is_doubtful;
 	bool failed;
 } Rewrite;
@@ -119,12 +120,13 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 		OpExpr *op = comparison_of(lfirst(lc), is_lateral);
 		const bool equates = op != NULL && strcmp(get_opname(op->opno), "=") == 0;
 
-		if (op == NULL || (!equates && (r->bound != NULL || OidIsValid(op->inputcollid))))
+		if (op == NULL || (!equates && (r->far != NULL || OidIsValid(op->inputcollid))))
 			return false;
 		if (ours ? equates && bifang_field_of(linitial(op->args)).form.kind != BF_LANE_INT
 				 : bifang_may_look_up(&scope, linitial(op->args)))
 			r->is_doubtful = true;
 		r->comparisons = lappend(r->comparisons, op);
+		r->far = equates ? r->far : r->bound;
 		r->bound = equates ? r->bound : op;
 	}
 	return !runs_once && list_length(clauses) <= BF_JOIN_KEYS_MAX;
@@ -195,6 +197,25 @@ candidates_column(Rewrite *r, Node *e)
 	return (Node *) bifang_output_of(r->rows, 1, e, true);
 }
 
+/* A second bound can only cut off the end of the order. The join tests it last, as IS TRUE. */
+static bool
+place_far_bound(Rewrite *r)
+{
+	const SortGroupClause *how = r->written->hasAggs ? NULL : linitial(r->written->sortClause);
+	Node *key = how == NULL
+					? NULL
+					: get_sortgroupclause_expr((SortGroupClause *) how, r->written->targetList);
+	OpExpr *both[] = {r->bound, r->far};
+	const char first = get_opname(both[0]->opno)[0];
+
+	if (!equal(key, get_leftop(both[0])) || !equal(key, get_leftop(both[1])) ||
+		first == get_opname(both[1]->opno)[0])
+		return false;
+	r->far = both[first != get_opname(how->sortop)[0]];
+	r->bound = both[first == get_opname(how->sortop)[0]];
+	return true;
+}
+
 /* Returns false if the rewrite is not made. Each equality gets a column of its own, because the
  * planner derives further conditions from a shared one. */
 static bool
@@ -219,12 +240,18 @@ end_rewrite(Rewrite *r)
 			return false;
 		order_by(r, key, how->sortop == type->gt_opr, how->nulls_first);
 	}
-	if (r->failed || count < 1 || offset + count > BF_JOIN_TOP_MAX ||
+	if (r->failed || (r->far != NULL && !place_far_bound(r)) || count < 1 ||
+		offset + count > BF_JOIN_TOP_MAX ||
 		!bifang_pass_dares(r->level->pass, r->is_doubtful ? BIFANG_DOUBT_FACTOR : 0))
 		return false;
 	foreach (lc, r->comparisons)
-		linitial(lfirst_node(OpExpr, lc)->args) =
-			bifang_output_of(r->rows, 1, get_leftop(lfirst(lc)), lfirst(lc) == r->bound);
+	{
+		OpExpr *op = lfirst(lc);
+
+		linitial(op->args) =
+			bifang_output_of(r->rows, 1, get_leftop(op), op == r->bound || op == r->far);
+		lfirst(lc) = op == r->far ? bifang_truth_check((Expr *) op, IS_TRUE) : (Expr *) op;
+	}
 	r->top->jointree->quals = bifang_conjunction(r->comparisons);
 	r->top->limitOffset = (Node *) bifang_number(INT8OID, offset);
 	r->top->limitCount = (Node *) bifang_number(INT8OID, count);

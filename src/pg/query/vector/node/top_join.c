@@ -115,6 +115,11 @@ accept_node(BifangSubstitute *s)
 	{
 		OpExpr *op = lfirst(lc);
 
+		if (IsA(op, BooleanTest))
+		{
+			join->join.joinqual = lcons(op, join->join.joinqual);
+			continue;
+		}
 		if (!is_opclause(op))
 			return "a constant has taken the place of a comparison";
 		if (bms_is_empty(bifang_columns_of(lsecond(op->args), INNER_VAR, NULL)))
