@@ -154,6 +154,22 @@ order_by(Rewrite *r, Node *key, bool descending, bool nulls_first)
 	r->top->sortClause = add_key(r->top->sortClause, r->top, column, descending, nulls_first);
 }
 
+/* Returns the argument of min() or max(), if that is all that a subquery with a bound computes. */
+static Node *
+extreme_of(const Rewrite *r, bool *is_max)
+{
+	const Aggref *a = (const Aggref *) linitial_node(TargetEntry, r->written->targetList)->expr;
+	const char *name = IsA(a, Aggref) && a->aggfilter == NULL ? get_func_name(a->aggfnoid) : "";
+	Node *e;
+
+	*is_max = strcmp(name, "max") == 0;
+	if (r->bound == NULL || list_length(r->written->targetList) > 1 ||
+		(!*is_max && strcmp(name, "min") != 0))
+		return NULL;
+	e = (Node *) linitial_node(TargetEntry, a->args)->expr;
+	return lanes_can_compare(e, exprCollation(e)) && exprType(e) == a->aggtype ? e : NULL;
+}
+
 /* Under a bound, each candidate gets the aggregates of its key's rows up to itself, and the join
  * takes the nearest. Without one, the candidates are the groups. */
 static void
@@ -162,8 +178,16 @@ aggregate_candidates(Rewrite *r)
 	const bool from_below = r->bound != NULL && get_opname(r->bound->opno)[0] == '>';
 	WindowClause *w = makeNode(WindowClause);
 	List **keys = r->bound != NULL ? &w->partitionClause : &r->rows->groupClause;
+	bool is_max;
+	Node *extreme = extreme_of(r, &is_max);
 	ListCell *lc;
 
+	r->rows->hasAggs = r->bound == NULL;
+	if (extreme != NULL)
+	{
+		order_by(r, extreme, is_max, false);
+		return;
+	}
 	foreach (lc, list_delete_ptr(list_copy(r->comparisons), r->bound))
 		*keys = add_key(*keys, r->rows, get_leftop(lfirst(lc)), false, false);
 	if (r->bound == NULL)
@@ -173,7 +197,6 @@ aggregate_candidates(Rewrite *r)
 	w->winref = 1;
 	r->rows->windowClause = list_make1(w);
 	r->rows->hasWindowFuncs = true;
-	r->rows->hasAggs = false;
 	order_by(r, get_leftop(r->bound), !from_below, false);
 }
 
@@ -184,7 +207,9 @@ candidates_column(Rewrite *r, Node *e)
 	const Aggref *a = (const Aggref *) e;
 
 	r->failed |= IsA(e, Var) ? ((Var *) e)->varattno <= 0 : bifang_may_fail(e, NULL);
-	if (IsA(e, Aggref) && r->bound != NULL)
+	if (IsA(e, Aggref) && extreme_of(r, &(bool){false}) != NULL)
+		e = extreme_of(r, &(bool){false});
+	else if (IsA(e, Aggref) && r->bound != NULL)
 	{
 		WindowFunc running = {{T_WindowFunc}, a->aggfnoid,	  a->aggtype,
 							  a->aggcollid,	  a->inputcollid, get_tlist_exprs(a->args, false),

@@ -119,6 +119,7 @@ is(rows_read("SELECT * FROM one_row(60000) g, $latest"), '1 loop, 6 row groups',
 is(rows_read('SELECT * FROM many_rows(777) g, LATERAL (SELECT v FROM big WHERE id = g ORDER BY v LIMIT 1) r'), '1 loop, 1 row groups', 'a key prunes');
 is(rows_read('SELECT * FROM one_row(49) g, LATERAL (SELECT v FROM big WHERE k = g ORDER BY at DESC LIMIT 2) r'), '1 loop, 1 row groups',
 	'the last rows of all keys need only the end of the table');
+is(rows_read('SELECT (SELECT max(at) FROM big WHERE k = 7 AND at <= g) FROM many_rows(25000) g'), '1 loop, 1 row groups', 'so does a maximum');
 is(rows_read("SELECT * FROM (VALUES (25000)) v (g), $latest"), '1 loop, 1 row groups', 'a constant prunes as it did');
 
 # ---- places ----
