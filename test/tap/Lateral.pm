@@ -69,6 +69,7 @@ sub lateral_query
 		"SELECT o.id, ($first) FROM $outer",
 		"SELECT o.id, CASE WHEN o.j = 1 THEN ($first) END FROM $outer",
 		"SELECT o.id FROM $outer WHERE o.j = 0 OR ($first) IS NULL",
+		"SELECT o.id, ARRAY(SELECT $result $from ORDER BY $order LIMIT 3$offset) FROM $outer",
 		"SELECT o.j, count(($first)) FROM $outer GROUP BY 1",
 		("SELECT o.id, o.s, r.x FROM $outer, LATERAL ($rows) r") x 2,
 		("SELECT o.id, r.x FROM $outer LEFT JOIN LATERAL ($rows) r ON true") x 2,

@@ -155,6 +155,7 @@ extern void bifang_rewrite_laterals(BifangLevel *level, Node *tree);
 extern Node *bifang_aggregate_of_no_rows(const Aggref *a, Var *column);
 
 /* aggregates.c, exists.c and lateral.c return what takes the place of their argument, or NULL. */
+extern Node *bifang_array_as_top_join(BifangLevel *level, const SubLink *link);
 extern Node *bifang_value_as_top_join(BifangLevel *level, const SubLink *link);
 /* Rewrites a condition of WHERE that has only this subquery. */
 extern Node *bifang_aggregate_as_inner_join(BifangLevel *level, Node *clause, const SubLink *link);

@@ -4,12 +4,15 @@
 #include "pg/query/subquery/internal.h"
 
 #include "access/transam.h"
+#include "catalog/pg_aggregate.h"
 #include "miscadmin.h"
 #include "optimizer/clauses.h"
 #include "optimizer/tlist.h"
 #include "parser/parse_clause.h"
 #include "parser/parse_coerce.h"
 #include "parser/parsetree.h"
+#include "utils/array.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
@@ -341,6 +344,86 @@ bifang_value_as_top_join(BifangLevel *level, const SubLink *link)
 			bifang_null_check((Expr *) get_leftop(linitial(r.comparisons)), IS_NOT_NULL), result,
 			NULL);
 	return as_left_join(&r, (Node *) result, &level->scope.query->jointree->fromlist);
+}
+
+/* array_agg() of the first result of a query's second entry, in that entry's order. */
+static Node *
+array_of(const Query *top, Oid type)
+{
+	const Node *element = (Node *) linitial_node(TargetEntry, top->targetList)->expr;
+	Aggref *a = makeNode(Aggref);
+	ListCell *lc;
+
+	*a = (Aggref){a->xpr,
+				  F_ARRAY_AGG_ANYNONARRAY,
+				  type,
+				  exprCollation(element),
+				  exprCollation(element),
+				  .aggargtypes = list_make1_oid(exprType(element)),
+				  .args = copyObjectImpl(top->targetList),
+				  .aggorder = copyObjectImpl(top->sortClause),
+				  .aggkind = AGGKIND_NORMAL,
+				  .aggno = -1,
+				  .aggtransno = -1,
+				  .location = -1};
+	foreach (lc, a->args)
+	{
+		lfirst_node(TargetEntry, lc)->expr = (Expr *) makeVarFromTargetEntry(2, lfirst(lc));
+		lfirst_node(TargetEntry, lc)->resjunk = foreach_current_index(lc) > 0;
+	}
+	return (Node *) a;
+}
+
+/* The candidates are the arrays of all keys, which a top join of the distinct keys fills. */
+Node *
+bifang_array_as_top_join(BifangLevel *level, const SubLink *link)
+{
+	const Query *q = (const Query *) link->subselect;
+	Node *element = (Node *) linitial_node(TargetEntry, q->targetList)->expr;
+	const int rtindex = list_length(level->scope.query->rtable) + 1;
+	Rewrite arrays = {level, &(Query){.hasAggs = true, .targetList = q->targetList},
+					  .top = bifang_query_over(NULL)};
+	Query *keys;
+	Var *column;
+	Rewrite r;
+	ListCell *lc;
+
+	if (q->hasAggs || type_is_array(exprType(element)) || bifang_may_fail(element, NULL) ||
+		!bifang_is_built_in(element) || !begin_rewrite(&r, level, q, false) || r.bound != NULL ||
+		bifang_may_vary((Node *) r.rows, &level->scope))
+		return NULL;
+	IncrementVarSublevelsUp((Node *) r.rows, 1, 1);
+	keys = copyObject(r.rows);
+	foreach (lc, r.comparisons)
+	{
+		OpExpr *outer = copyObject(lfirst_node(OpExpr, lc));
+		Expr *key = (Expr *) get_leftop(outer);
+		OpExpr *inner;
+
+		keys->groupClause = add_key(keys->groupClause, keys, get_leftop(outer), false, false);
+		linitial(outer->args) = bifang_output_of(keys, 1, get_leftop(outer), true);
+		inner = (OpExpr *) bifang_operation("=", key, (Expr *) bifang_moved(get_leftop(outer), 1));
+		inner->inputcollid = outer->inputcollid;
+		lfirst(lc) = inner;
+		arrays.comparisons = lappend(arrays.comparisons, outer);
+	}
+	(void) bifang_output_of(r.top, 1, over_candidates(element, &r), false);
+	if (!end_rewrite(&r))
+		return NULL;
+	arrays.rows = bifang_query_over(bifang_subquery_entry(keys, "keys"));
+	arrays.rows->jointree->fromlist =
+		lappend(arrays.rows->jointree->fromlist,
+				bifang_add_entry(arrays.rows, bifang_subquery_entry(r.top, "top")));
+	element =
+		(Node *) bifang_output_of(arrays.rows, 1, array_of(r.top, exprType((Node *) link)), false);
+	column = bifang_output_of(arrays.top, rtindex, element, false);
+	bifang_mark_nullable(column, rtindex + 1);
+	(void) as_left_join(&arrays, NULL, &level->scope.query->jointree->fromlist);
+	return (Node *) bifang_coalesce((Expr *) column,
+									(Expr *) makeConst(column->vartype, -1, column->varcollid, -1,
+													   PointerGetDatum(construct_empty_array(
+														   get_element_type(column->vartype))),
+													   false, false));
 }
 
 /* Aggregates are joined to the items on the `left`, and the subquery keeps only its results. Top

@@ -74,6 +74,8 @@ as_left_join(Node *node, BifangLevel *level, bool exact)
 		joined = bifang_exists_as_left_join(level, link);
 	else if (link->subLinkType == ANY_SUBLINK)
 		joined = bifang_in_as_left_join(level, link, exact);
+	else if (link->subLinkType == ARRAY_SUBLINK)
+		joined = bifang_array_as_top_join(level, link);
 	if (joined == NULL && link->subLinkType == EXPR_SUBLINK)
 		joined = bifang_value_as_top_join(level, link);
 	if (joined == NULL)
