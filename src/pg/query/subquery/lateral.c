@@ -7,6 +7,7 @@
 #include "catalog/pg_aggregate.h"
 #include "miscadmin.h"
 #include "optimizer/clauses.h"
+#include "optimizer/cost.h"
 #include "optimizer/tlist.h"
 #include "parser/parse_clause.h"
 #include "parser/parse_coerce.h"
@@ -108,8 +109,9 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 				   .is_doubtful = level->runs_rarely};
 	r->rows->sortClause = NIL;
 	r->rows->limitCount = r->rows->limitOffset = NULL;
-	if (!bifang_vector_aggregates || !bifang_vector_joins || level->changes_rows ||
-		!(ours || level->from.ours) || !bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
+	if (!bifang_vector_aggregates || !bifang_vector_joins || !enable_hashjoin ||
+		level->changes_rows || !(ours || level->from.ours) ||
+		!bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
 		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
 		contain_volatile_functions((Node *) q) ||
 		!bifang_take_correlation(level, r->rows, &clauses) ||

@@ -293,7 +293,7 @@ agree('NOT IN is an anti join', $little, '^(?!.*"SubPlan).*[Aa]nti',
 	map { "SELECT count(*), sum(id) FROM t WHERE $_" } 'k NOT IN (SELECT id FROM large)', 'k * 2.0 NOT IN (SELECT id FROM large WHERE id > 9)',
 	'k NOT IN (SELECT id FROM large WHERE id > n + 99999)', 'price NOT IN (SELECT k FROM v WHERE k > 9)');
 agree('unless the subquery can fail for other keys', $much, 'SubPlan', map { "SELECT k FROM small s WHERE $_" }
-	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', '(SELECT max(id) FROM t WHERE t.k = s.k AND id > s.k) > 5',
+	'k = 1 AND (SELECT sum(100 / (t.k - 2)) FROM t WHERE t.k = s.k) < 0', 'k = 1 AND (SELECT max(100 / (t.k - 2)) FROM t WHERE t.k = s.k AND id > s.k) < 0',
 	'k < 3 AND 0 < (SELECT (SELECT max(id) + s.k FROM t WHERE t.k = g.k) FROM guarded g WHERE g.k = 1)',
 	'k = 1 AND (SELECT sum(x) FROM (SELECT k, 100 / (k - 2) x FROM t) u WHERE u.k = s.k) < 0',
 	'k = 1 AND (SELECT sum(id) FROM t WHERE t.k = s.k AND 100 / (t.k - 2) < 0) > 0');
