@@ -8,6 +8,7 @@
 #include "miscadmin.h"
 
 #include "pg/dml/apply/events.h"
+#include "pg/server/lists.h"
 
 typedef struct Known
 {
@@ -59,11 +60,9 @@ static TupleDesc
 choose_feeds(BifangOverlay *o, Relation table, Oid userid)
 {
 	TupleDesc desc = RelationGetDescr(table);
-	ListCell *lc;
 
-	foreach (lc, bifang_feeds_of(RelationGetRelid(table), true))
+	bifang_foreach (BifangOptions, feed, bifang_feeds_of(RelationGetRelid(table), true))
 	{
-		BifangOptions *feed = lfirst(lc);
 		Relation rel;
 
 		if (!bifang_feed_has_changes(feed, table))

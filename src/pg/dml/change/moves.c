@@ -17,6 +17,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/error.h"
 
 #define FIRST_TAKEN 64
@@ -327,13 +328,11 @@ collect_taken(Following *f, Snapshot snap)
 {
 	BifangMoves *m = f->moves;
 	List *changes = bifang_changes_pending(m->table_id, snap, false);
-	ListCell *lc;
 
 	f->n_taken_max = FIRST_TAKEN;
 	f->taken = palloc(sizeof *f->taken * FIRST_TAKEN);
-	foreach (lc, changes)
+	bifang_foreach (const BifangChange, c, changes)
 	{
-		const BifangChange *c = lfirst(lc);
 		bool known;
 
 		CHECK_FOR_INTERRUPTS();
@@ -357,15 +356,9 @@ collect_taken(Following *f, Snapshot snap)
 static void
 collect_locked(Following *f)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_row_locks_held(f->locks, f->moves->table_id))
-	{
-		const BifangRowLock *lock = lfirst(lc);
-
+	bifang_foreach (const BifangRowLock, lock, bifang_row_locks_held(f->locks, f->moves->table_id))
 		if (hash_search(f->moves->keys, &lock->source, HASH_FIND, NULL) != NULL)
 			add_taken(f, (Taken){lock->source, lock->row, .lock = lock});
-	}
 }
 
 static int

@@ -9,6 +9,7 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 /* Row ids are left aside, because not every engine keeps them. */
 static const BfRowDigest *
@@ -74,13 +75,11 @@ void
 bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 {
 	SnapshotData dirty;
-	ListCell *lc;
 
 	InitDirtySnapshot(dirty);
 	bf_map_init(out, a, 0);
-	foreach (lc, unseen_changes(c->table_id, c->snap, &dirty))
+	bifang_foreach (const BifangChange, other, unseen_changes(c->table_id, c->snap, &dirty))
 	{
-		const BifangChange *other = lfirst(lc);
 		BfDigestRecord r;
 
 		if (other->source.file != NULL && other->snapshot_id != c->seen &&

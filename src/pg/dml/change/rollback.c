@@ -11,13 +11,13 @@
 
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/key/key.h"
+#include "pg/server/lists.h"
 
 const char *
 bifang_rollback_revives(int64 table_id, const BfIceSnapshot *returned)
 {
 	Snapshot snap;
 	List *changes;
-	ListCell *lc;
 
 	if (returned == NULL)
 		return NULL;
@@ -25,15 +25,11 @@ bifang_rollback_revives(int64 table_id, const BfIceSnapshot *returned)
 	changes = list_concat(bifang_changes_pending(table_id, snap, false),
 						  bifang_changes_published(table_id, returned->sequence_number + 1, snap));
 	UnregisterSnapshot(snap);
-	foreach (lc, changes)
-	{
-		const BifangChange *c = lfirst(lc);
-
+	bifang_foreach (const BifangChange, c, changes)
 		if (c->source.file == NULL && c->kind != BIFANG_CHANGE_AFTER)
 			return psprintf("main returns to snapshot " INT64_FORMAT
 							", whose rows may have been deleted or updated here since",
 							returned->id);
-	}
 	return NULL;
 }
 
@@ -44,19 +40,15 @@ bifang_rollback_doubles(int64 table_id, const BfIceFork *fork, int64 head_id)
 	Snapshot snap;
 	BifangKey key;
 	bool doubles;
-	ListCell *lc;
 
 	if (fork->publisher == NULL && !fork->incomplete)
 		return NULL;
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	doubles = bifang_key_find(table_id, snap, &key);
-	foreach (lc, bifang_changes_published(table_id, fork->common_sequence + 1, snap))
-	{
-		const BifangChange *c = lfirst(lc);
-
+	bifang_foreach (const BifangChange, c,
+					bifang_changes_published(table_id, fork->common_sequence + 1, snap))
 		doubles |=
 			c->kind == BIFANG_CHANGE_BEFORE && c->source.file != NULL && c->snapshot_id != head_id;
-	}
 	UnregisterSnapshot(snap);
 	return doubles ? psprintf("it sets main to snapshot " INT64_FORMAT
 							  ", which lacks deletes of rows that may have newer versions",

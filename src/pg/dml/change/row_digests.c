@@ -19,6 +19,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* Beyond these numbers, rows are followed only while a snapshot has their file. */
 #define WHOLE_ROWS_MAX 100000 /* rows of the files that a statement deletes whole */
@@ -216,7 +217,6 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 	BfArena *a = bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN);
 	BfDigestRecord all =
 		bifang_digest_record(m->lake, &m->scheme, f, bifang_change_seen(m->table->metadata));
-	ListCell *lc;
 
 	all.has_values = m->key == NULL;
 	if (all.has_values &&
@@ -229,9 +229,8 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 		all.has_values = false;
 		all.digests.n = 0;
 	}
-	foreach (lc, of->changes)
+	bifang_foreach (BifangChange, c, of->changes)
 	{
-		BifangChange *c = lfirst(lc);
 		BfDigestRecord r = all;
 
 		r.seen = c->snapshot_id;
@@ -342,16 +341,12 @@ bifang_complete_row_digests(const BfIceTable *t, int64 table_id)
 {
 	BifangRowDigester *m = bifang_digester_new(t, SnapshotSelf, NULL, GetCurrentCommandId(false));
 	SnapshotData dirty;
-	ListCell *lc;
 
 	InitDirtySnapshot(dirty);
-	foreach (lc, m != NULL ? bifang_changes_pending(table_id, &dirty, false) : NIL)
-	{
-		const BifangChange *c = lfirst(lc);
-
+	bifang_foreach (const BifangChange, c,
+					m != NULL ? bifang_changes_pending(table_id, &dirty, false) : NIL)
 		if (c->source.file != NULL && !c->copied && lacks_digests(m, c))
 			bifang_digester_add_change(m, c);
-	}
 	if (m == NULL || m->changes == NIL)
 		return;
 	m->cid = GetCurrentCommandId(true);

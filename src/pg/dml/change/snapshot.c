@@ -25,6 +25,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/turn.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* A query that runs under another snapshot than its caller's. It lives in the executor's memory. */
@@ -92,15 +93,9 @@ has_rules_for_changes(Oid relid)
 static bool
 may_come_from_rule(const PlannedStmt *statement)
 {
-	ListCell *lc;
-
-	foreach (lc, statement->rtable)
-	{
-		const RangeTblEntry *rte = lfirst(lc);
-
+	bifang_foreach (const RangeTblEntry, rte, statement->rtable)
 		if (OidIsValid(rte->relid) && has_rules_for_changes(rte->relid))
 			return true;
-	}
 	return false;
 }
 

@@ -16,6 +16,7 @@
 #include "pg/dml/keys/rows.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/ledger/locks.h"
 
 typedef struct Search
@@ -83,12 +84,9 @@ keep_newest(Search *s, const BfPkKey *key)
 {
 	const BifangKeyPlace *kept = NULL;
 	List *rows = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_key_index_find(s->index, key))
+	bifang_foreach (BifangKeyPlace, p, bifang_key_index_find(s->index, key))
 	{
-		BifangKeyPlace *p = lfirst(lc);
-
 		if (TransactionIdIsValid(p->running))
 			return p->running;
 		if (p->fate != BIFANG_ROW_THERE || p->source.key == BIFANG_KEY_UNPLACED)
@@ -98,9 +96,8 @@ keep_newest(Search *s, const BfPkKey *key)
 			(kept == NULL || is_newer(s->index, p, kept)))
 			kept = p;
 	}
-	foreach (lc, kept != NULL ? rows : NIL)
+	bifang_foreach (const BifangKeyPlace, p, kept != NULL ? rows : NIL)
 	{
-		const BifangKeyPlace *p = lfirst(lc);
 		BifangTaker taker;
 
 		if (p->source.key == kept->source.key && p->row == kept->row)

@@ -15,6 +15,7 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/rows.h"
 #include "pg/dml/keys/sort.h"
+#include "pg/server/lists.h"
 #include "pg/table/ledger/locks.h"
 
 /* The check lets rows move after each step of this many keys, so a long check keeps no flush
@@ -111,16 +112,12 @@ exists(Check *c, const BfPkKey *key)
 
 	do
 	{
-		ListCell *lc;
-
 		CHECK_FOR_INTERRUPTS();
 		running = InvalidTransactionId;
 		found = false;
 		bifang_latch_key(c->key.table_id, hash);
-		foreach (lc, bifang_key_index_find(c->index, key))
+		bifang_foreach (const BifangKeyPlace, p, bifang_key_index_find(c->index, key))
 		{
-			const BifangKeyPlace *p = lfirst(lc);
-
 			if (TransactionIdIsValid(p->running))
 				running = p->running;
 			found |= p->fate == BIFANG_ROW_THERE && p->source.key != c->ledger->id;

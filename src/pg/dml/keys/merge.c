@@ -8,6 +8,7 @@
 #include "miscadmin.h"
 
 #include "pg/catalog/key/runs.h"
+#include "pg/server/lists.h"
 
 #define GROWTH 8
 
@@ -33,15 +34,12 @@ choose_runs(List *runs, bool purge)
 {
 	int64 smaller = 0;
 	int n = 0;
-	ListCell *lc;
 
-	foreach (lc, runs)
+	bifang_foreach (const BifangIndexedRun, r, runs)
 	{
-		const BifangIndexedRun *r = lfirst(lc);
-
-		if ((foreach_current_index(lc) > 0 && r->n_live_rows / GROWTH <= smaller) ||
+		if ((foreach_current_index(r) > 0 && r->n_live_rows / GROWTH <= smaller) ||
 			r->n_live_rows < r->run.n_items / 2 || (purge && r->n_live_files < r->run.n_files))
-			n = foreach_current_index(lc) + 1;
+			n = foreach_current_index(r) + 1;
 		smaller += r->n_live_rows;
 	}
 	return list_truncate(runs, n);

@@ -27,6 +27,7 @@
 #include "pg/dml/keys/rights.h"
 #include "pg/dml/writes.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
 #include "pg/table/ledger/locks.h"
 
@@ -159,12 +160,8 @@ put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repea
 static void
 place_claims(Guard *u, const List *claims)
 {
-	ListCell *lc;
-
-	foreach (lc, claims)
+	bifang_foreach (Claim, c, claims)
 	{
-		Claim *c = lfirst(lc);
-
 		(void) put_entry(u, &c->key, c->ledger_id, c->entry, false);
 		bifang_key_entries_remove(u->index->entries, &c->tid);
 	}
@@ -260,12 +257,9 @@ static Found
 search(Guard *u, const BfPkKey *key)
 {
 	Found found = {0};
-	ListCell *lc;
 
-	foreach (lc, places_of(u, key))
+	bifang_foreach (BifangKeyPlace, p, places_of(u, key))
 	{
-		BifangKeyPlace *p = lfirst(lc);
-
 		if (TransactionIdIsValid(p->running))
 			found.running = p->running;
 		else if (p->source.key == BIFANG_KEY_UNPLACED)
@@ -340,16 +334,12 @@ is_of_statement(const Guard *u, const BifangKeyPlace *p)
 void
 bifang_guard_check_found(Guard *u, const List *rows)
 {
-	ListCell *lc;
-
 	if (u->do_update != NULL && rows != NIL && is_of_statement(u, linitial(rows)))
 		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
 						errmsg("ON CONFLICT DO UPDATE command cannot affect row a second time"),
 						errhint("Propose each key once, for example with DISTINCT ON.")));
-	foreach (lc, IsolationUsesXactSnapshot() ? rows : NIL)
+	bifang_foreach (const BifangKeyPlace, p, IsolationUsesXactSnapshot() ? rows : NIL)
 	{
-		const BifangKeyPlace *p = lfirst(lc);
-
 		if (is_of_statement(u, p))
 			continue;
 		if (p->entry != NULL ? !TransactionIdIsCurrentTransactionId(p->entry->xmin) &&

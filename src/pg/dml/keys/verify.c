@@ -10,6 +10,7 @@
 
 #include "pg/catalog/key/runs.h"
 #include "pg/dml/keys/rows.h"
+#include "pg/server/lists.h"
 
 static uint64
 hash_of(const BfPkKey *key, int64 row)
@@ -76,14 +77,9 @@ static bool
 has_entry(const BifangKeyIndex *x, const BfPkKey *key, int64 ledger_id, int64 row)
 {
 	bool found = false;
-	ListCell *lc;
 
-	foreach (lc, bifang_key_entries_find(x->entries, key, x->snap))
-	{
-		const BifangKeyEntry *e = lfirst(lc);
-
+	bifang_foreach (const BifangKeyEntry, e, bifang_key_entries_find(x->entries, key, x->snap))
 		found |= e->ledger_id == ledger_id && e->entry == row;
-	}
 	return found;
 }
 
@@ -93,18 +89,13 @@ is_in_run(BifangKeyIndex *x, const BfPkKey *key, int64 ledger_id, int64 row)
 {
 	bool has_run = false;
 	bool found = false;
-	ListCell *lc;
 
 	for (int32 i = 0; i < x->cover->n_runs; i++)
 		has_run |= x->cover->runs[i].in_log && x->cover->runs[i].run.files[0] == ledger_id;
 	if (!has_run)
 		return false;
-	foreach (lc, bifang_key_index_find(x, key))
-	{
-		const BifangKeyPlace *p = lfirst(lc);
-
+	bifang_foreach (const BifangKeyPlace, p, bifang_key_index_find(x, key))
 		found |= p->source.key == ledger_id && p->row == row;
-	}
 	return found;
 }
 

@@ -21,6 +21,7 @@
 #include "pg/expr/nodes.h"
 #include "pg/query/vector/executor/sink.h"
 #include "pg/scan/read/vectors.h"
+#include "pg/server/lists.h"
 #include "write/lane_vectors.h"
 
 /* A table that gets rows of the statement. */
@@ -283,12 +284,9 @@ take_chunk(Puller *p, const BfChunk *chunk)
 {
 	List *targets = p->key != NULL ? route(p, chunk) : p->targets;
 	bool passes = list_length(targets) == 1 || !bifang_sink_has_defaults(p->input);
-	ListCell *lc;
 
-	foreach (lc, targets)
+	bifang_foreach (Target, t, targets)
 	{
-		Target *t = lfirst(lc);
-
 		t->chunk.n = chunk->n;
 		t->chunk.lanes = chunk->lanes;
 		if (p->key == NULL)
@@ -296,10 +294,8 @@ take_chunk(Puller *p, const BfChunk *chunk)
 		passes = passes && !has_row_triggers(t->rri) &&
 				 (t->test == NULL || bifang_sink_passes(t->test, t->chunk));
 	}
-	foreach (lc, targets)
+	bifang_foreach (Target, t, targets)
 	{
-		Target *t = lfirst(lc);
-
 		if (passes && t->test != NULL)
 			write_rows(p, t);
 		t->chunk = (BfChunk){0};

@@ -15,6 +15,7 @@
 #include "engine/build/characters.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 typedef struct Table
 {
@@ -81,12 +82,9 @@ bool
 bifang_case_table(Oid collation, BifangCase to, BfView *out)
 {
 	Table t = {collation, to};
-	ListCell *lc;
 
-	foreach (lc, tables)
+	bifang_foreach (const Table, known, tables)
 	{
-		const Table *known = lfirst(lc);
-
 		*out = known->bytes;
 		if (known->collation == collation && known->to == to)
 			return true;

@@ -14,6 +14,7 @@
 
 #include "pg/expr/json/tests.h"
 #include "pg/expr/nodes.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* ---- steps ---- */
@@ -420,12 +421,9 @@ bifang_json_paths(const BifangJsonUse *use)
 {
 	const BfJsonCall *call = &use->call;
 	List *path = NIL;
-	ListCell *lc;
 
-	foreach (lc, use->steps)
+	bifang_foreach (const BfJsonStep, step, use->steps)
 	{
-		const BfJsonStep *step = lfirst(lc);
-
 		if (step->has_position || list_length(path) == BF_JSON_DEPTH_MAX)
 			return list_make1(step->has_key || call->is_lax ? path : shallow(path));
 		path = longer(path, step->key);

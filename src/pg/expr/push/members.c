@@ -11,6 +11,7 @@
 #include "utils/builtins.h"
 
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 #include <math.h>
 
@@ -328,13 +329,10 @@ bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Dat
 {
 	Place at = {all, field};
 	BfPred *others = NULL;
-	ListCell *lc;
 
 	all->fields = bms_add_member(all->fields, field);
-	foreach (lc, c->member->steps)
+	bifang_foreach (const BfJsonStep, step, c->member->steps)
 	{
-		const BfJsonStep *step = lfirst(lc);
-
 		if (step->has_position)
 			return bf_pred_constant(all->maker, BF_PRED_UNKNOWN);
 		if (c->member->call.is_lax)

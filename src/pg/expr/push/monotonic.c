@@ -16,6 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/expr/nodes.h"
+#include "pg/server/lists.h"
 
 #define EPOCH_US ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY)
 #define TIME_MIN ((bf_i128) BF_PERIOD_DAY_MIN * USECS_PER_DAY)
@@ -322,12 +323,8 @@ bifang_steps_add(List **steps, const Expr *e)
 bool
 bifang_steps_are_usable(const List *steps)
 {
-	ListCell *lc;
-
-	foreach (lc, steps)
+	bifang_foreach (const BifangMonotonicStep, s, steps)
 	{
-		const BifangMonotonicStep *s = lfirst(lc);
-
 		if (s->name != NULL && (!s->name->known || s->name->isnull))
 			return false;
 		if (s->name != NULL && has_unit(s->kind) && find_unit(s->kind, s->name->datum) == NO_UNIT)

@@ -22,6 +22,7 @@
 
 #include "pg/server/built_in.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 typedef struct Readers
@@ -101,18 +102,12 @@ add_reader(Readers *r, const Query *q, int rti)
 static bool
 find_readers(Node *node, Readers *r)
 {
-	ListCell *lc;
-
 	if (node == NULL || !IsA(node, Query))
 		return expression_tree_walker(node, find_readers, r);
-	foreach (lc, ((Query *) node)->rtable)
-	{
-		const RangeTblEntry *rte = lfirst(lc);
-
+	bifang_foreach (const RangeTblEntry, rte, ((Query *) node)->rtable)
 		if (rte->rtekind == RTE_CTE && rte->ctelevelsup == r->levels &&
 			strcmp(rte->ctename, r->cte->ctename) == 0)
-			add_reader(r, (Query *) node, foreach_current_index(lc) + 1);
-	}
+			add_reader(r, (Query *) node, foreach_current_index(rte) + 1);
 	r->levels++;
 	(void) query_tree_walker((Query *) node, find_readers, r, 0);
 	r->levels--;
@@ -123,20 +118,15 @@ static Query *
 filtered(const CommonTableExpr *cte, List *conditions)
 {
 	Query *q;
-	ListCell *lc;
 
 	IncrementVarSublevelsUp(cte->ctequery, 1, 1);
 	q = bifang_query_over(bifang_subquery_entry((Query *) cte->ctequery, cte->ctename));
 	q->jointree->quals = bifang_conjunction(conditions);
-	foreach (lc, ((Query *) cte->ctequery)->targetList)
-	{
-		TargetEntry *target = lfirst(lc);
-
+	bifang_foreach (TargetEntry, target, ((Query *) cte->ctequery)->targetList)
 		if (!target->resjunk)
 			q->targetList =
 				lappend(q->targetList, makeTargetEntry((Expr *) makeVarFromTargetEntry(1, target),
 													   target->resno, target->resname, false));
-	}
 	return q;
 }
 
@@ -177,14 +167,12 @@ hides_failing_expression(const RangeTblEntry *rte, AttrNumber column)
 static bool
 expression_takes_conditions(const BifangScope *scope, Node *e, List **seen)
 {
-	ListCell *lc;
-
 	check_stack_depth();
 	if (bifang_may_fail(e, NULL) || checkExprHasSubLink(e))
 		return false;
-	foreach (lc, pull_var_clause(e, PVC_RECURSE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS))
+	bifang_foreach (const Var, var,
+					pull_var_clause(e, PVC_RECURSE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS))
 	{
-		const Var *var = lfirst(lc);
 		const RangeTblEntry *rte = rt_fetch(var->varno, scope->query->rtable);
 		const List *aliased = aliases_of(scope->query, rte);
 		BifangScope inner;
@@ -284,11 +272,8 @@ may_be_filtered(const BifangScope *scope, const CommonTableExpr *cte)
 void
 bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass)
 {
-	ListCell *lc;
-
-	foreach (lc, scope->query->cteList)
+	bifang_foreach (CommonTableExpr, cte, scope->query->cteList)
 	{
-		CommonTableExpr *cte = lfirst(lc);
 		Readers r = {cte, .wanted = palloc0(sizeof(List *) * (Size) list_length(cte->ctecolnames))};
 		List *conditions = NIL;
 

@@ -25,6 +25,7 @@
 #include "pg/expr/json/use.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/query/planner/members.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/server/settings.h"
 
@@ -129,12 +130,9 @@ first_texts(const Query *q, Expr *member, int64 n)
 {
 	Query *first = copyObject(unconstify(Query *, q));
 	List *targets = list_make1(makeTargetEntry(short_text_of(member), 1, pstrdup("member"), false));
-	ListCell *lc;
 
-	foreach (lc, first->targetList)
+	bifang_foreach (TargetEntry, key, first->targetList)
 	{
-		TargetEntry *key = lfirst(lc);
-
 		if (key->ressortgroupref == 0)
 			continue;
 		key->resno = (AttrNumber) (list_length(targets) + 1);

@@ -20,6 +20,7 @@
 #include "engine/join/top.h"
 #include "pg/expr/compute/form.h"
 #include "pg/server/built_in.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -254,14 +255,12 @@ end_rewrite(Rewrite *r)
 	const Query *q = r->written;
 	const int64 offset = bifang_row_count(q->limitOffset, r->level->pass);
 	const int64 count = q->hasAggs ? 1 : bifang_row_count(q->limitCount, r->level->pass);
-	ListCell *lc;
 
 	if (q->hasAggs)
 		aggregate_candidates(r);
-	foreach (lc, q->sortClause)
+	bifang_foreach (const SortGroupClause, how, q->sortClause)
 	{
-		const SortGroupClause *how = lfirst(lc);
-		Node *key = get_sortgroupclause_expr(lfirst(lc), q->targetList);
+		Node *key = get_sortgroupclause_expr(how, q->targetList);
 		const TypeCacheEntry *type =
 			lookup_type_cache(exprType(key), TYPECACHE_LT_OPR | TYPECACHE_GT_OPR);
 
@@ -274,13 +273,11 @@ end_rewrite(Rewrite *r)
 		offset + count > BF_JOIN_TOP_MAX ||
 		!bifang_pass_dares(r->level->pass, r->is_doubtful ? BIFANG_DOUBT_FACTOR : 0))
 		return false;
-	foreach (lc, r->comparisons)
+	bifang_foreach (OpExpr, op, r->comparisons)
 	{
-		OpExpr *op = lfirst(lc);
-
 		linitial(op->args) =
 			bifang_output_of(r->rows, 1, get_leftop(op), op == r->bound || op == r->far);
-		lfirst(lc) = op == r->far ? bifang_truth_check((Expr *) op, IS_TRUE) : (Expr *) op;
+		op = op == r->far ? bifang_truth_check((Expr *) op, IS_TRUE) : (Expr *) op;
 	}
 	r->top->jointree->quals = bifang_conjunction(r->comparisons);
 	r->top->limitOffset = (Node *) bifang_number(INT8OID, offset);
@@ -464,22 +461,22 @@ bifang_rewrite_laterals(BifangLevel *level, Node *tree)
 	JoinExpr *join = IsA(tree, JoinExpr) ? (JoinExpr *) tree : NULL;
 	const Query *q = level->scope.query;
 	List *left = NIL;
-	ListCell *lc;
 	Rewrite r;
 
 	check_stack_depth();
-	foreach (lc, join != NULL ? list_make2(join->larg, join->rarg) : ((FromExpr *) tree)->fromlist)
+	bifang_foreach (const RangeTblRef, ref,
+					join != NULL ? list_make2(join->larg, join->rarg)
+								 : ((FromExpr *) tree)->fromlist)
 	{
-		const RangeTblRef *ref = lfirst(lc);
 		RangeTblEntry *rte = IsA(ref, RangeTblRef) ? rt_fetch(ref->rtindex, q->rtable) : NULL;
 
 		if (rte == NULL)
-			bifang_rewrite_laterals(level, lfirst(lc));
+			bifang_rewrite_laterals(level, ref);
 		else if (rte->lateral && rte->subquery != NULL &&
 				 (join == NULL || join->jointype <= JOIN_LEFT) &&
 				 begin_rewrite(&r, level, rte->subquery, true))
 			rewrite_entry(&r, rte, &left);
-		left = lappend(left, lfirst(lc));
+		left = lappend(left, ref);
 	}
 	if (join != NULL)
 		join->larg = linitial(left);

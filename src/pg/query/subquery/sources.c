@@ -20,6 +20,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
+#include "pg/server/lists.h"
 
 /* A few hundred rows. */
 #define SMALL_PAGES_MAX 4
@@ -220,17 +221,11 @@ is_indexed(Oid relid, const char *column)
 static bool
 tables_may_look_up(const List *tables, const char *column)
 {
-	ListCell *lc;
-
-	foreach (lc, tables)
-	{
-		const Oid relid = lfirst_oid(lc);
-
+	bifang_foreach_oid (relid, tables)
 		if (bifang_relation_is_ours(relid)
 				? column != NULL && is_key_of_ours(relid, column)
 				: get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE || is_indexed(relid, column))
 			return true;
-	}
 	return false;
 }
 

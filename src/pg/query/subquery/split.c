@@ -11,6 +11,7 @@
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* No query can give a join so long a name. */
@@ -248,20 +249,15 @@ restrict_keys(const Query *q, const BifangUncorrelated *split, JoinType type)
 	List *clauses = conditions_of_table(q, table, type);
 	const int n_conditions = list_length(clauses);
 	Query *keys = bifang_query_over(NULL);
-	ListCell *lc;
 
 	if (clauses == NIL || rte->rtekind != RTE_RELATION || bifang_may_vary((Node *) rte, NULL))
 		return;
 	keys->hasSubLinks = checkExprHasSubLink((Node *) clauses);
 	IncrementVarSublevelsUp((Node *) clauses, 2, 1);
-	foreach (lc, split->equalities)
-	{
-		const BifangEquality *e = lfirst(lc);
-
+	bifang_foreach (const BifangEquality, e, split->equalities)
 		if (bms_equal(pull_varnos(NULL, outer_side(e)), bms_make_singleton(table)))
 			clauses = lappend(clauses, with_sides(e, bifang_moved(inner_side(e), 1),
 												  bifang_moved(outer_side(e), 0)));
-	}
 	if (list_length(clauses) == n_conditions)
 		return;
 	ChangeVarNodes((Node *) clauses, table, 1, 0);
@@ -340,12 +336,9 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 	RangeTblEntry *groups;
 	List *clauses = copyObjectImpl(split->tests);
 	Var *key = NULL;
-	ListCell *lc;
 
-	foreach (lc, split->equalities)
+	bifang_foreach (const BifangEquality, e, split->equalities)
 	{
-		const BifangEquality *e = lfirst(lc);
-
 		key = add_key(q, split, e);
 		clauses =
 			lappend(clauses, with_sides(e, bifang_moved(key, 0), bifang_moved(outer_side(e), 0)));
@@ -368,15 +361,10 @@ Node *
 bifang_split_exists(const BifangUncorrelated *split)
 {
 	List *clauses = (List *) bifang_moved(split->tests, 1);
-	ListCell *lc;
 
-	foreach (lc, split->equalities)
-	{
-		const BifangEquality *e = lfirst(lc);
-
+	bifang_foreach (const BifangEquality, e, split->equalities)
 		clauses = lappend(
 			clauses, with_sides(e, bifang_moved(inner_side(e), 0), bifang_moved(outer_side(e), 1)));
-	}
 	split->rows->jointree->quals =
 		make_and_qual(split->rows->jointree->quals, bifang_conjunction(clauses));
 	return bifang_sublink(EXISTS_SUBLINK, split->rows);

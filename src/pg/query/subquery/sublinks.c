@@ -8,6 +8,7 @@
 #include "optimizer/clauses.h"
 #include "optimizer/tlist.h"
 
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 typedef struct Replaced
@@ -35,15 +36,9 @@ bifang_query_streams(const Query *q)
 static Node *
 replacement(const List *known, const Node *node, bool exact)
 {
-	ListCell *lc;
-
-	foreach (lc, known)
-	{
-		const Replaced *r = lfirst(lc);
-
+	bifang_foreach (const Replaced, r, known)
 		if ((r->exact || !exact) && equal(r->from, node))
 			return copyObject(r->to);
-	}
 	return NULL;
 }
 
@@ -250,12 +245,9 @@ in_results(Query *q, BifangLevel *level, bool limited)
 {
 	const double doubt = level->doubt;
 	const bool runs_rarely = level->runs_rarely;
-	ListCell *lc;
 
-	foreach (lc, q->targetList)
+	bifang_foreach (TargetEntry, entry, q->targetList)
 	{
-		TargetEntry *entry = lfirst(lc);
-
 		level->doubt = limited && entry->ressortgroupref == 0 ? 1 : doubt;
 		level->runs_rarely = runs_rarely || (limited && entry->ressortgroupref == 0);
 		entry->expr = (Expr *) in_value((Node *) entry->expr, level);

@@ -15,6 +15,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/server/built_in.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 List *
@@ -292,11 +293,9 @@ bifang_results_may_fail(const BifangScope *scope)
 bool
 bifang_ctes_may_fail(const BifangLevel *level, Query *subquery)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_sources_of(&(BifangScope){subquery, &level->scope}, true).ctes)
+	bifang_foreach (const CommonTableExpr, cte,
+					bifang_sources_of(&(BifangScope){subquery, &level->scope}, true).ctes)
 	{
-		const CommonTableExpr *cte = lfirst(lc);
 		const bool shared =
 			cte->ctematerialized != CTEMaterializeNever && list_member_ptr(level->from.ctes, cte);
 

@@ -16,6 +16,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/server/cache.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/shared.h"
 
 #define TABLES_MAX 8
@@ -381,13 +382,9 @@ bifang_key_index_late_runs(BifangKeyIndex *x)
 	if (!any)
 		return NIL;
 	caller = MemoryContextSwitchTo(count >= 0 ? GetMemoryChunkContext(x) : CurrentMemoryContext);
-	foreach (lc, bifang_key_runs(x->key.table_id, &dirty, true))
-	{
-		BifangKeyRun *run = lfirst(lc);
-
+	bifang_foreach (BifangKeyRun, run, bifang_key_runs(x->key.table_id, &dirty, true))
 		if (bifang_run_is_of_load(run) && !has_run(x, run->id))
 			x->late_runs = lappend(x->late_runs, run);
-	}
 	MemoryContextSwitchTo(caller);
 	return x->late_runs;
 }
@@ -447,19 +444,15 @@ List *
 bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key)
 {
 	List *places = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_key_entries_find(x->entries, key, x->writes ? NULL : x->snap))
-	{
-		BifangKeyEntry *e = lfirst(lc);
-
+	bifang_foreach (BifangKeyEntry, e,
+					bifang_key_entries_find(x->entries, key, x->writes ? NULL : x->snap))
 		places = add_place(x, places,
 						   (BifangKeyPlace){.source.key = e->ledger_id,
 											.row = e->entry,
 											.file = -1,
 											.entry = e,
 											.running = e->running});
-	}
 	for (int32 i = 0; i < x->cover->n_runs; i++)
 		if (x->cover->runs[i].n_live_files > 0)
 			places = add_of_run(x, places, &x->cover->runs[i], key);

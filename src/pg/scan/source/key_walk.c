@@ -15,6 +15,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 typedef struct Cursor
 {
@@ -165,7 +166,6 @@ add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 	List *entries = NIL;
 	List *places = NIL;
 	MemoryContext caller = MemoryContextSwitchTo(w->key_cxt);
-	ListCell *lc;
 
 	if (bf_pk_compare(&w->next_entry, key) < 0)
 	{
@@ -176,13 +176,9 @@ add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 	if (w->has_entries && bf_pk_compare(&w->next_entry, key) == 0)
 		entries = bifang_key_entries_find(x->entries, key, w->is_late ? NULL : x->snap);
 	MemoryContextSwitchTo(caller);
-	foreach (lc, entries)
-	{
-		BifangKeyEntry *e = lfirst(lc);
-
+	bifang_foreach (BifangKeyEntry, e, entries)
 		places = add_place(
 			w, places, (BifangKeyPlace){{e->ledger_id}, e->entry, -1, e, .running = e->running});
-	}
 	return places;
 }
 

@@ -9,6 +9,7 @@
 #include "pg/query/executor/node.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/lists.h"
 
 #define US_PER_SECOND 1e6
 
@@ -36,11 +37,8 @@ count_scan(BfReadCounters *count, const BfOperator *op, Instrumentation *instrum
 void
 bifang_count_nodes(const BifangEngine *e)
 {
-	ListCell *lc;
-
-	foreach (lc, e->built)
+	bifang_foreach (const BifangBuilt, b, e->built)
 	{
-		const BifangBuilt *b = lfirst(lc);
 		Instrumentation *instrument =
 			b->node == NULL || returns_rows(b->node) ? NULL : b->node->instrument;
 
@@ -152,11 +150,9 @@ static void
 show_order(const Showing *s, const List *keys)
 {
 	List *texts = NIL;
-	ListCell *lc;
 
-	foreach (lc, keys)
+	bifang_foreach (const BifangRowKey, key, keys)
 	{
-		const BifangRowKey *key = lfirst(lc);
 		const bool descends = bifang_row_key_descends(key);
 
 		texts = lappend(texts, psprintf("%s%s%s", text_of(s, key->expr), descends ? " DESC" : "",

@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 
 #include "pg/query/planner/plan.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 typedef struct Survey
@@ -42,15 +43,13 @@ static void
 classify_params(BifangStatement *s, List *init_plans)
 {
 	int before = -1;
-	ListCell *lc;
 	ListCell *param;
 
 	while (before < bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params))
 	{
 		before = bms_num_members(s->fixed_params) + bms_num_members(s->volatile_params);
-		foreach (lc, init_plans)
+		bifang_foreach (const SubPlan, subplan, init_plans)
 		{
-			const SubPlan *subplan = lfirst(lc);
 			const Plan *plan = list_nth(s->stmt->subplans, subplan->plan_id - 1);
 
 			foreach (param, subplan->setParam)

@@ -9,6 +9,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/server/built_in.h"
 #include "pg/server/custom.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* A single table's scan already tests its conditions on vectors, and may delete whole files. */
@@ -48,7 +49,6 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 {
 	Plan *input;
 	Result *node;
-	ListCell *lc;
 
 	if (!bifang_enable_batch_load || outerPlan(modify)->total_cost < BIFANG_VECTOR_COST_MIN ||
 		!gains(s->stmt, modify))
@@ -60,9 +60,8 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 	node->plan.targetlist = node->plan.qual = node->plan.initPlan = NIL;
 	node->plan.lefttree = input;
 	node->plan.righttree = NULL;
-	foreach (lc, input->targetlist)
+	bifang_foreach (TargetEntry, from, input->targetlist)
 	{
-		TargetEntry *from = lfirst(lc);
 		TargetEntry *to = flatCopyTargetEntry(from);
 
 		to->expr = bifang_custom_column(OUTER_VAR, from);

@@ -9,6 +9,7 @@
 #include "engine/group/group.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/lists.h"
 
 #define SETS_MAX 256
 /* So few groups come in the order that the server gives them, even if nobody has asked for it. */
@@ -144,9 +145,8 @@ restore_order_of_sets(BifangSubstitute *s, const List *keys)
 	foreach (lc, sorted)
 		ascends &=
 			!bifang_row_key_descends(lfirst(lc)) && !((BifangRowKey *) lfirst(lc))->nulls_first;
-	foreach (lc, keys)
+	bifang_foreach (const BifangRowKey, key, keys)
 	{
-		const BifangRowKey *key = lfirst(lc);
 		const int at = position_among(bifang_row_key_exprs(sorted), (Var *) key->expr);
 		const Oid less = get_ordering_op_for_equality_op(key->op, true);
 
@@ -260,12 +260,9 @@ static BifangFooters *
 footers_for(const BifangGrouping *g)
 {
 	BifangFooters *footers = palloc0(sizeof *footers);
-	ListCell *lc;
 
-	foreach (lc, g->calls)
+	bifang_foreach (const BifangCall, call, g->calls)
 	{
-		const BifangCall *call = lfirst(lc);
-
 		if ((call->kind != BF_CALL_COUNT && call->kind != BF_CALL_MIN &&
 			 call->kind != BF_CALL_MAX) ||
 			call->filter != NULL || (call->args != NIL && !IsA(linitial(call->args), Var)))
@@ -324,15 +321,11 @@ build(BifangNode *n, Bitmapset *columns)
 	bifang_add_group(f, g);
 	exprs = (List *) over_groups((Node *) exprs, &s);
 	f = bifang_finish(n, f, linitial(exprs), list_concat_copy(lsecond(exprs), lthird(exprs)));
-	foreach (lc, n->substitute->order)
-	{
-		const BifangRowKey *key = lfirst(lc);
-
+	bifang_foreach (const BifangRowKey, key, n->substitute->order)
 		order =
 			lappend(order, bifang_row_key_new(list_nth(f->outputs, list_length(plan->targetlist) +
-																	   foreach_current_index(lc)),
+																	   foreach_current_index(key)),
 											  key->op, key->collation, key->nulls_first));
-	}
 	f->outputs = list_truncate(f->outputs, list_length(plan->targetlist));
 	if (order != NIL)
 		bifang_add_sort(n, f, order);

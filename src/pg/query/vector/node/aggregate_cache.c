@@ -9,6 +9,7 @@
 #include "engine/operator/digest.h"
 #include "pg/query/executor/node.h"
 #include "pg/scan/read/kind.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/internal.h"
 
@@ -63,11 +64,9 @@ static List *
 claim(BifangGroupCache *m, const List *path)
 {
 	List *exprs = NIL;
-	ListCell *lc;
 
-	foreach (lc, path)
+	bifang_foreach (BifangNode, n, path)
 	{
-		BifangNode *n = lfirst(lc);
 		const Plan *plan = bifang_replaced_node(n->substitute);
 		const HashJoin *join = IsA(plan, HashJoin) ? (const HashJoin *) plan : NULL;
 

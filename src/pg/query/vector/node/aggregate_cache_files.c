@@ -12,6 +12,7 @@
 
 #include "pg/scan/read/kind.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define SECTION_ROWS_MIN 200000
@@ -107,19 +108,16 @@ add_files(BifangGroupCache *m, BifangCachedScan *source)
 {
 	const int64 rows_min =
 		m->core.adds_floats ? BF_GROUP_CACHE_FLOAT_ROWS_MIN : BF_GROUP_CACHE_ROWS_MIN;
-	ListCell *lc;
 
 	source->first_file = list_length(m->files);
-	foreach (lc, source->units)
+	bifang_foreach (BfScanUnit, u, source->units)
 	{
-		BfScanUnit *u = lfirst(lc);
-
 		if (u->rows < rows_min || !bifang_scan_worklist(source->choice.scan)
 									   ->kind->files->identify_unit(source->choice.scan, u, NULL))
 			continue;
 		m->files = lappend(m->files, u);
 		m->of_file = lappend(m->of_file, source);
-		m->places = lappend_int(m->places, foreach_current_index(lc));
+		m->places = lappend_int(m->places, foreach_current_index(u));
 	}
 }
 
@@ -128,14 +126,11 @@ find_files(BifangGroupCache *m)
 {
 	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
 	double rows = 0;
-	ListCell *lc;
 
 	MemoryContextReset(m->cxt);
 	m->files = m->of_file = m->places = NIL;
-	foreach (lc, m->sources)
+	bifang_foreach (BifangCachedScan, source, m->sources)
 	{
-		BifangCachedScan *source = lfirst(lc);
-
 		source->first_file = -1;
 		if (source->choice.scan == NULL || bifang_scan_use(source->choice.scan)->extremes)
 			continue;
@@ -180,14 +175,8 @@ bifang_group_cache_list(BfGroupCache *core, BfError *err)
 void
 bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs)
 {
-	ListCell *lc;
-
-	foreach (lc, m->core.is_running ? NIL : m->sources)
-	{
-		BifangCachedScan *source = lfirst(lc);
-
+	bifang_foreach (BifangCachedScan, source, m->core.is_running ? NIL : m->sources)
 		source->is_wanted = !pruned[source->branch];
-	}
 	for (int i = 0; m->core.is_running && i < n_inputs; i++)
 		pruned[i] |= !bf_group_cache_reads_input(&m->core, i);
 }

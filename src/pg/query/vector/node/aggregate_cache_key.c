@@ -10,6 +10,7 @@
 #include "engine/operator/digest.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 #include "pg/server/storage/storage.h"
@@ -36,12 +37,8 @@ typedef struct Keying
 void
 bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f)
 {
-	ListCell *lc;
-
-	foreach (lc, f->fields)
+	bifang_foreach (const BifangField, field, f->fields)
 	{
-		const BifangField *field = lfirst(lc);
-
 		appendStringInfo(&m->forms, "(%u %d %u %d %d %d %d %d)", field->type, field->typmod,
 						 field->collation, field->form.kind, field->form.scale, field->form.as_text,
 						 field->ragged, field->lane);
@@ -80,12 +77,8 @@ digest_of(StringInfo text)
 static const char *
 shared_path(const BifangGroupCache *m, StringInfo text)
 {
-	ListCell *lc;
-
-	foreach (lc, m->digests)
+	bifang_foreach (const BfDigest, d, m->digests)
 	{
-		const BfDigest *d = lfirst(lc);
-
 		if (d->rows > BF_DIGEST_ROWS_MAX)
 			return NULL;
 		appendStringInfo(text, "%lld %llx %llx ", (long long) d->rows,
@@ -127,12 +120,9 @@ find_commons(void *keying)
 	MemoryContext caller = MemoryContextSwitchTo(k->cache->cxt);
 	StringInfo text = makeStringInfo();
 	const char *shared = shared_path(k->cache, text);
-	ListCell *lc;
 
-	foreach (lc, k->cache->thresholds)
+	bifang_foreach (const BifangThreshold, t, k->cache->thresholds)
 	{
-		const BifangThreshold *t = lfirst(lc);
-
 		k->thresholds =
 			lappend(k->thresholds, bifang_group_cache_threshold_digest(k->cache, t->test));
 		shared = llast(k->thresholds) != NULL ? shared : NULL;

@@ -17,6 +17,7 @@
 
 #include "pg/query/executor/node.h"
 #include "pg/server/attempt.h"
+#include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
 
 #define THRESHOLDS_MAX ((BF_ICE_MISSES_MAX - BIFANG_FIRST_ASKED) / 2)
@@ -91,11 +92,9 @@ fix_times(void *cache)
 {
 	const BifangGroupCache *m = cache;
 	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(cache));
-	ListCell *lc;
 
-	foreach (lc, m->thresholds)
+	bifang_foreach (BifangThreshold, t, m->thresholds)
 	{
-		BifangThreshold *t = lfirst(lc);
 		OpExpr *fixed = copyObject(t->test);
 		ListCell *time = list_nth_cell(fixed->args, is_time(lsecond(fixed->args)));
 
@@ -162,11 +161,9 @@ void
 bifang_group_cache_ask(const BifangCachedScan *source)
 {
 	BifangScanUse *use = bifang_scan_use(bifang_scan_of(source->ps));
-	ListCell *lc;
 
-	foreach (lc, source->cache->thresholds)
+	bifang_foreach (const BifangThreshold, t, source->cache->thresholds)
 	{
-		const BifangThreshold *t = lfirst(lc);
 		const Var *column = t->fixed != NULL ? column_in_scan(source, t->column) : NULL;
 		Expr *test =
 			column != NULL ? (Expr *) with_column((Node *) t->fixed, copyObjectImpl(column)) : NULL;

@@ -10,6 +10,7 @@
 
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/lists.h"
 
 typedef struct Pruning
 {
@@ -59,11 +60,9 @@ static void
 widen(BifangField *field, const List *fragments, int column)
 {
 	bool first = true;
-	ListCell *lc;
 
-	foreach (lc, fragments)
+	bifang_foreach (const BifangFragment, f, fragments)
 	{
-		const BifangFragment *f = lfirst(lc);
 		const Expr *e = list_nth(f->outputs, column);
 		const BifangField *own = IsA(e, Const) ? NULL : bifang_fragment_field(f, e);
 
@@ -85,12 +84,8 @@ compute_outputs(BifangFragment *f)
 	List *exprs = NIL;
 	ListCell *lc;
 
-	foreach (lc, f->outputs)
-	{
-		const Const *k = lfirst(lc);
-
-		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : lfirst(lc));
-	}
+	bifang_foreach (const Const, k, f->outputs)
+		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : k);
 	exprs = bifang_fragment_compute(f, NIL, exprs);
 	foreach (lc, exprs)
 		if (lfirst(lc) != NULL)
@@ -116,12 +111,10 @@ bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice 
 			lappend(all->outputs, lfirst(lc) == NULL ? NULL : bifang_fragment_append(all, field));
 	}
 	all->in_order = true;
-	foreach (lc, fragments)
+	bifang_foreach (BifangFragment, f, fragments)
 	{
-		BifangFragment *f = lfirst(lc);
-
 		bifang_fragment_conform(f, all->fields);
-		inputs[foreach_current_index(lc)] = f->op;
+		inputs[foreach_current_index(f)] = f->op;
 		all->in_order &= f->in_order;
 	}
 	BIFANG_BUILD(bf_append_new(n->engine->core, inputs, list_length(fragments),

@@ -15,6 +15,7 @@
 #include "utils/regproc.h"
 
 #include "engine/build/functions.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -113,11 +114,9 @@ static List *
 keys_of(const Aggref *a, const List *clauses, bool equalities)
 {
 	List *keys = NIL;
-	ListCell *lc;
 
-	foreach (lc, clauses)
+	bifang_foreach (SortGroupClause, clause, clauses)
 	{
-		SortGroupClause *clause = lfirst(lc);
 		Node *e = get_sortgroupclause_expr(clause, a->args);
 
 		keys =
@@ -332,15 +331,9 @@ bifang_find_calls(void *e, List *found)
 const char *
 bifang_calls_refusal(const List *nodes)
 {
-	ListCell *lc;
-
-	foreach (lc, nodes)
-	{
-		Node *node = lfirst(lc);
-
+	bifang_foreach (Node, node, nodes)
 		if (bifang_call_of(node) == NULL)
 			return format_procedure(IsA(node, Aggref) ? ((Aggref *) node)->aggfnoid
 													  : ((WindowFunc *) node)->winfnoid);
-	}
 	return NULL;
 }

@@ -13,6 +13,7 @@
 
 #include "engine/group/group.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/lists.h"
 
 /* Windows ------------------------------------------------------------------------------------- */
 
@@ -30,17 +31,12 @@ static List *
 filtered_order(const BifangCall *call)
 {
 	List *order = NIL;
-	ListCell *lc;
 
-	foreach (lc, call->order)
-	{
-		const BifangRowKey *key = lfirst(lc);
-
+	bifang_foreach (const BifangRowKey, key, call->order)
 		order =
 			lappend(order, bifang_row_key_new(bifang_either(call->filter, key->expr, NULL), key->op,
 											  key->collation,
 											  key->nulls_first && call->kind != BF_CALL_FRACTION));
-	}
 	if (call->filter == NULL || !call->distinct)
 		return order;
 	return lcons(bifang_row_key_new(bifang_either(call->filter, bifang_number(INT8OID, 1), NULL),
@@ -100,13 +96,9 @@ make_lists(BifangFragment *f, const BifangGrouping *g, const BifangCall *first)
 static void
 sort_for_calls(BifangFragment *f, const BifangGrouping *g)
 {
-	ListCell *lc;
-
 	for (int ordered = 0; ordered < 2; ordered++)
-		foreach (lc, g->calls)
+		bifang_foreach (BifangCall, call, g->calls)
 		{
-			BifangCall *call = lfirst(lc);
-
 			if ((call->order != NIL) != ordered)
 				continue;
 			if (call->distinct)
@@ -187,14 +179,11 @@ depends_on_order(const BifangFragment *f, const BifangGrouping *g, const List *v
 {
 	int at = list_length(g->keys) + list_length(g->others);
 	bool depends = false;
-	ListCell *lc;
 
 	for (int k = 0; k < list_length(g->keys); k++)
 		depends |= shows_ties(f, list_nth(vars, k), true);
-	foreach (lc, g->calls)
+	bifang_foreach (const BifangCall, call, g->calls)
 	{
-		const BifangCall *call = lfirst(lc);
-
 		depends |= bifang_call_adds_floats(call) ||
 				   ((call->kind == BF_CALL_MIN || call->kind == BF_CALL_MAX) &&
 					shows_ties(f, list_nth(vars, at), false));

@@ -10,6 +10,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/query/subquery/subquery.h"
+#include "pg/server/lists.h"
 
 /* What a row of the table costs beside its columns, in bytes. */
 #define ROW_BYTES 24
@@ -34,13 +35,11 @@ static Node *
 without_hidden(Node *node, Replacing *r)
 {
 	const int hidden = hidden_side(r->join->join.jointype);
-	ListCell *lc;
 
 	if (node == NULL || !IsA(node, Var) || ((Var *) node)->varno != hidden)
 		return expression_tree_mutator(node, without_hidden, r);
-	foreach (lc, r->join->hashclauses)
+	bifang_foreach (const OpExpr, op, r->join->hashclauses)
 	{
-		const OpExpr *op = lfirst(lc);
 		const Var *key = (const Var *) bifang_bare(list_nth(op->args, hidden == INNER_VAR));
 		Expr *other = IsA(key, Var) && key->varattno == ((Var *) node)->varattno
 						  ? bifang_cast(list_nth(op->args, hidden != INNER_VAR), exprType(node))

@@ -14,6 +14,7 @@
 #include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
 #include "pg/server/built_in.h"
+#include "pg/server/lists.h"
 
 List *
 bifang_plan_inputs(Plan *plan)
@@ -159,11 +160,8 @@ with_nulls(List *keys, const bool *nulls_first)
 static BifangRowKey *
 passed_on(const Plan *plan, const BifangRowKey *key)
 {
-	ListCell *lc;
-
-	foreach (lc, key == NULL ? NIL : plan->targetlist)
+	bifang_foreach (const TargetEntry, target, key == NULL ? NIL : plan->targetlist)
 	{
-		const TargetEntry *target = lfirst(lc);
 		const Var *var = (const Var *) bifang_bare(target->expr);
 
 		if (IsA(var, Var) && var->varattno == ((const Var *) key->expr)->varattno &&
@@ -219,12 +217,8 @@ refusal_of(const char *what, const BifangRowKey *key)
 const char *
 bifang_equality_refusal(const List *keys, int lanes_max)
 {
-	ListCell *lc;
-
-	foreach (lc, keys)
+	bifang_foreach (const BifangRowKey, key, keys)
 	{
-		const BifangRowKey *key = lfirst(lc);
-
 		if (!bifang_row_key_equates(key))
 			return refusal_of("compare", key);
 		lanes_max -=

@@ -9,6 +9,8 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
+#include "pg/server/lists.h"
+
 /* The square of a number with more digits may not fit 64 bits. */
 #define SQUARE_DIGITS_MAX 9
 /* No formula overflows or underflows if its floats are 0, or lie between this and its inverse. */
@@ -274,17 +276,13 @@ add_first(BifangCalls *all, const BifangCall *call, List *vars)
 	foreach (lc, call->order)
 		order = bifang_order_lanes(all->input, list_nth(vars, foreach_current_index(lc) + 2),
 								   lfirst(lc), order);
-	foreach (lc, order)
-	{
-		const BfSortKey *key = lfirst(lc);
-
+	bifang_foreach (const BfSortKey, key, order)
 		(void) add_call(all, (BfCall){BF_CALL_FIRST_KEY,
-									  1 + (foreach_current_index(lc) == 0),
+									  1 + (foreach_current_index(key) == 0),
 									  {key->lane, marker},
 									  .descending = key->descending,
 									  .nulls_first = key->nulls_first,
 									  .collation = key->collation});
-	}
 	return bifang_calls_pick(all, (BfCall){BF_CALL_FIRST}, linitial(vars));
 }
 

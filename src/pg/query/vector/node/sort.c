@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "engine/sort/sort.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* Under a limit, the outputs are computed only for the rows that are left. */
@@ -63,15 +64,10 @@ build(BifangNode *n, Bitmapset *columns)
 	List *exprs = bifang_row_key_exprs(n->substitute->order);
 	BifangFragment *f = bifang_input(n, 0, bifang_columns_of(exprs, 0, columns));
 	List *keys = NIL;
-	ListCell *lc;
 
-	foreach (lc, n->substitute->order)
-	{
-		const BifangRowKey *key = lfirst(lc);
-
+	bifang_foreach (const BifangRowKey, key, n->substitute->order)
 		keys = lappend(keys, bifang_row_key_new(bifang_fragment_resolve(f, key->expr), key->op,
 												key->collation, key->nulls_first));
-	}
 	f = bifang_finish(n, f, NIL, bifang_targets(bifang_replaced_node(n->substitute), columns));
 	bifang_add_sort(n, f, keys);
 	return f;

@@ -12,6 +12,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/query/subquery/subquery.h"
+#include "pg/server/lists.h"
 
 /* A node of the loop, whose expressions become those of the join. */
 typedef struct Place
@@ -111,10 +112,8 @@ accept_node(BifangSubstitute *s)
 			((BifangRowKey *) lfirst(lc))->expr =
 				(Expr *) over_join((Node *) ((BifangRowKey *) lfirst(lc))->expr, &at);
 	}
-	foreach (lc, (List *) over_join((Node *) at.plan->qual, &at))
+	bifang_foreach (OpExpr, op, (List *) over_join((Node *) at.plan->qual, &at))
 	{
-		OpExpr *op = lfirst(lc);
-
 		if (IsA(op, BooleanTest))
 		{
 			join->join.joinqual = lcons(op, join->join.joinqual);

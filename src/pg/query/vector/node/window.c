@@ -15,6 +15,7 @@
 #include "engine/spill/parts.h"
 #include "pg/server/settings.h"
 #include "pg/query/subquery/subquery.h"
+#include "pg/server/lists.h"
 
 /* Up to this bound on a rank, later rows are dropped before they are sorted. */
 #define FIRST_ROWS_MAX 100
@@ -256,9 +257,8 @@ first_rows_of(const List *bounds, const List *calls)
 		if (((BifangCall *) lfirst(lc))->kind != BF_CALL_ROW_NUMBER &&
 			((BifangCall *) lfirst(lc))->kind != BF_CALL_RANK)
 			return 0;
-	foreach (lc, bounds)
+	bifang_foreach (const OpExpr, op, bounds)
 	{
-		const OpExpr *op = lfirst(lc);
 		int64 bound;
 
 		if (bifang_integer_of(linitial(op->args), &bound) ||

@@ -22,6 +22,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/node.h"
+#include "pg/server/lists.h"
 
 /* Where a look-up in our rows costs more, the runtime filter of a join on vectors does as well. */
 #define LOOK_UP_COST_MAX 25.0
@@ -82,12 +83,9 @@ static List *
 hash_clauses(const RelOptInfo *join, const Sides *s, const List *restrictions, bool *can_merge)
 {
 	List *clauses = NIL;
-	ListCell *lc;
 
-	foreach (lc, restrictions)
+	bifang_foreach (RestrictInfo, r, restrictions)
 	{
-		RestrictInfo *r = lfirst(lc);
-
 		if ((IS_OUTER_JOIN(s->type) && RINFO_IS_PUSHED_DOWN(r, join->relids)) || !is_between(r, s))
 			continue;
 		if (OidIsValid(r->hashjoinoperator) &&

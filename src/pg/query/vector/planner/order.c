@@ -15,6 +15,7 @@
 #include "pg/query/hooks.h"
 #include "pg/query/vector/node/node.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 typedef struct Graph
@@ -68,18 +69,13 @@ static void
 add_class(Graph *g, const EquivalenceClass *class)
 {
 	BfJoinEquality *e;
-	ListCell *lc;
 
 	if (class->ec_has_const || pg_popcount64(rels_of(g, class->ec_relids)) < 2)
 		return;
 	e = new_equality(g, list_length(class->ec_members));
-	foreach (lc, class->ec_members)
-	{
-		const EquivalenceMember *m = lfirst(lc);
-
+	bifang_foreach (const EquivalenceMember, m, class->ec_members)
 		if (!m->em_is_child)
 			add_key(g, e, (Node *) m->em_expr, m->em_relids);
-	}
 }
 
 static void
