@@ -35,5 +35,7 @@ extern RelOptInfo *bifang_search_joins(PlannerInfo *root, List *rels);
 extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);
 /* Returns a copy of the plan with such parts replaced, in the current memory context. */
 extern PlannedStmt *bifang_vectors_rewrite(const PlannedStmt *planned, int eflags);
+/* Would the executor read the candidates of a top join, which it does again for each row? */
+extern bool bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls);
 
 #endif

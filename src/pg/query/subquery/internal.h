@@ -46,6 +46,8 @@ typedef struct BifangRewritePass
 	bool changed;		  /* it has made a rewrite */
 	double factor;		  /* the greatest doubt about those that it has made; 0: there was none */
 	ParamListInfo params; /* of a custom plan; may be NULL */
+	bool keeps_loops;	  /* it makes no form for a top join */
+	bool has_candidates;  /* it has made one */
 } BifangRewritePass;
 
 /* A query whose own subqueries are being rewritten. */

@@ -21,7 +21,6 @@
 #include "pg/expr/compute/form.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 typedef struct Rewrite
@@ -39,12 +38,14 @@ typedef struct Rewrite
 
 /* Conditions ---------------------------------------------------------------------------------- */
 
+/* The candidates are grouped under their own collation, which need not be the comparison's. */
 static bool
 lanes_can_compare(Node *e, Oid collation)
 {
 	const BifangForm form = bifang_field_of(e).form;
 
-	return form.type == NUMERICOID || bifang_form_equates(&form, collation);
+	return form.type == NUMERICOID ||
+		   (bifang_form_equates(&form, collation) && bifang_form_equates(&form, exprCollation(e)));
 }
 
 /* Returns a copy with the subquery's side first, and with one type on both sides unless they are
@@ -110,9 +111,8 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 				   .is_doubtful = level->runs_rarely};
 	r->rows->sortClause = NIL;
 	r->rows->limitCount = r->rows->limitOffset = NULL;
-	if (!bifang_vector_aggregates || !bifang_vector_joins || !enable_hashjoin ||
-		level->changes_rows || !(ours || level->from.ours) ||
-		!bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
+	if (level->pass->keeps_loops || !enable_hashjoin || level->changes_rows ||
+		!(ours || level->from.ours) || !bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
 		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
 		contain_volatile_functions((Node *) q) ||
 		!bifang_take_correlation(level, r->rows, &clauses) ||
@@ -258,7 +258,7 @@ end_rewrite(Rewrite *r)
 
 	if (q->hasAggs)
 		aggregate_candidates(r);
-	bifang_foreach (const SortGroupClause, how, q->sortClause)
+	bifang_foreach (SortGroupClause, how, q->sortClause)
 	{
 		Node *key = get_sortgroupclause_expr(how, q->targetList);
 		const TypeCacheEntry *type =
@@ -277,7 +277,8 @@ end_rewrite(Rewrite *r)
 	{
 		linitial(op->args) =
 			bifang_output_of(r->rows, 1, get_leftop(op), op == r->bound || op == r->far);
-		op = op == r->far ? bifang_truth_check((Expr *) op, IS_TRUE) : (Expr *) op;
+		if (op == r->far)
+			lfirst(bifang_foreach_cell(op)) = bifang_truth_check((Expr *) op, IS_TRUE);
 	}
 	r->top->jointree->quals = bifang_conjunction(r->comparisons);
 	r->top->limitOffset = (Node *) bifang_number(INT8OID, offset);
@@ -285,6 +286,7 @@ end_rewrite(Rewrite *r)
 	r->rows->limitOffset = (Node *) bifang_number(INT8OID, 0);
 	IncrementVarSublevelsUp((Node *) r->rows, 1, 1);
 	r->top->rtable = list_make1(bifang_subquery_entry(r->rows, BIFANG_CANDIDATES_NAME));
+	r->level->pass->has_candidates = true;
 	return true;
 }
 
@@ -464,14 +466,14 @@ bifang_rewrite_laterals(BifangLevel *level, Node *tree)
 	Rewrite r;
 
 	check_stack_depth();
-	bifang_foreach (const RangeTblRef, ref,
+	bifang_foreach (RangeTblRef, ref,
 					join != NULL ? list_make2(join->larg, join->rarg)
 								 : ((FromExpr *) tree)->fromlist)
 	{
 		RangeTblEntry *rte = IsA(ref, RangeTblRef) ? rt_fetch(ref->rtindex, q->rtable) : NULL;
 
 		if (rte == NULL)
-			bifang_rewrite_laterals(level, ref);
+			bifang_rewrite_laterals(level, (Node *) ref);
 		else if (rte->lateral && rte->subquery != NULL &&
 				 (join == NULL || join->jointype <= JOIN_LEFT) &&
 				 begin_rewrite(&r, level, rte->subquery, true))

@@ -72,34 +72,48 @@ visit(Node *node, const Visit *around)
 	return false;
 }
 
-static Query *
-rewritten(const Query *q, BifangRewritePass *pass, bool cursor)
+typedef struct Planning
 {
-	Query *copy = copyObjectImpl(q);
+	Query *query;
+	const char *text;
+	int options;
+	ParamListInfo params;
+	planner_hook_type planner;
+} Planning;
 
-	visit((Node *) copy, &(Visit){pass, .limited = cursor});
-	return pass->changed ? copy : NULL;
+/* The planner changes its query, so the original is planned only if no other form can follow. */
+static PlannedStmt *
+plan_form(const Planning *p, BifangRewritePass *pass)
+{
+	Query *copy = copyObjectImpl(p->query);
+	PlannedStmt *stmt;
+
+	visit((Node *) copy, &(Visit){pass, .limited = (p->options & CURSOR_OPT_FAST_PLAN) != 0});
+	stmt = p->planner(pass->changed ? copy : p->query, p->text, p->options, p->params);
+	if (!pass->has_candidates ||
+		!bifang_vectors_leave_candidates(stmt, (p->options & CURSOR_OPT_SCROLL) != 0))
+		return stmt;
+	*pass = (BifangRewritePass){pass->dares, .params = p->params, .keeps_loops = true};
+	return plan_form(p, pass);
 }
 
 PlannedStmt *
 bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
 					   planner_hook_type planner)
 {
-	const bool cursor = (options & CURSOR_OPT_FAST_PLAN) != 0;
+	const Planning p = {q, text, options, params, planner};
 	BifangRewritePass all = {.dares = true, .params = params};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
-	Query *copy = NULL;
 
 	/* A cursor's current row is lost in a join. */
-	if (bifang_subquery_joins && has_subqueries((Node *) q, NULL) &&
-		bifang_sources_of(&(BifangScope){q}, true).ours &&
-		!(cursor && bifang_query_may_be_updated(q)))
-		copy = rewritten(q, &all, cursor);
-	joined = planner(copy != NULL ? copy : q, text, options, params);
+	if (!bifang_subquery_joins || !has_subqueries((Node *) q, NULL) ||
+		!bifang_sources_of(&(BifangScope){q}, true).ours ||
+		((options & CURSOR_OPT_FAST_PLAN) != 0 && bifang_query_may_be_updated(q)))
+		return planner(q, text, options, params);
+	joined = plan_form(&p, &all);
 	if (all.factor == 0)
 		return joined;
-	copy = rewritten(q, &(BifangRewritePass){.params = params}, cursor);
-	plain = planner(copy != NULL ? copy : q, text, options, params);
+	plain = plan_form(&p, &(BifangRewritePass){.params = params});
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
 }

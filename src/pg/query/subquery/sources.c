@@ -19,7 +19,6 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/query/fdw.h"
-#include "pg/query/planner/plan.h"
 #include "pg/server/lists.h"
 
 /* A few hundred rows. */

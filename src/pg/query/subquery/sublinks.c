@@ -6,7 +6,6 @@
 
 #include "miscadmin.h"
 #include "optimizer/clauses.h"
-#include "optimizer/tlist.h"
 
 #include "pg/server/lists.h"
 #include "pg/server/version.h"

@@ -7,7 +7,6 @@
 #include "catalog/pg_class.h"
 #include "common/string.h"
 #include "miscadmin.h"
-#include "optimizer/clauses.h"
 #include "parser/parse_relation.h"
 #include "parser/parsetree.h"
 #include "utils/builtins.h"

@@ -164,12 +164,26 @@ my @loops = (
 	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
 	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
 	'SELECT r.id FROM few o, LATERAL (SELECT DISTINCT j AS id FROM t WHERE k = o.k ORDER BY 1 LIMIT 2) r',
+	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
+	"SELECT z.id FROM (SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r) z JOIN h.t p ON p.id = z.id FOR UPDATE OF p",
+	"SELECT r.id FROM few o LEFT JOIN LATERAL ($newest LIMIT 1) r ON r.id > (SELECT count(*) FROM few p WHERE p.id < o.k * r.id)",
 	'SELECT r.* FROM few o, LATERAL (SELECT count(*) FROM t WHERE k = o.k HAVING count(*) > 38) r',
 	'SELECT r.* FROM few o, LATERAL (SELECT count(DISTINCT j) FROM t WHERE k = o.k AND id < o.id) r');
 
 agree('other subqueries give their rows and errors too', 'in_any_order', @loops);
 is(sql("SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
-is(sql("SET bifang.$_ = off; SELECT plan('$large[0]') ~ 'Top Join|candidates'"), 'f', "bifang.$_ switches top joins off") for qw(subquery_joins vector_joins);
+is(sql("SET bifang.$_ = off; SELECT plan('$large[0]') ~ 'Top Join|candidates'"), 'f', "bifang.$_ switches top joins off") for qw(subquery_joins vector_joins vector_aggregates vector_join_rows);
+
+SKIP:
+{
+	skip 'the server has no ICU', 1 if !sql(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'});
+	sql(q{CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
+		CREATE TABLE h.cased AS SELECT id, (CASE id % 2 WHEN 0 THEN upper(s) ELSE s END) COLLATE blind AS s FROM h.t;
+		CREATE FOREIGN TABLE l.cased (id int, s text COLLATE blind) SERVER lake; INSERT INTO l.cased TABLE h.cased; ANALYZE l.cased});
+	agree("a comparison's collation holds against the column's", 'in_any_order',
+		map { "SELECT o.id, $_ FROM cased o" =~ s/SAME/cased WHERE s = o.s COLLATE "C"/rx }
+		'(SELECT count(*) FROM SAME AND id < o.id)', 'ARRAY(SELECT id FROM SAME ORDER BY id LIMIT 2)', '(SELECT id FROM SAME ORDER BY id LIMIT 1)');
+}
 
 my $prepared = "PREPARE q (int) AS SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT \$1) r;";
 my $runs = 'EXECUTE q(1); EXECUTE q(3); EXECUTE q(0); EXECUTE q(NULL);';

@@ -14,11 +14,11 @@
 #include "executor/executor.h"
 #include "jit/jit.h"
 #include "miscadmin.h"
-#include "utils/memutils.h"
 
 #include "pg/query/planner/plan.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/custom.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* A node that runs again and again with fewer rows is left to the executor. */
@@ -356,4 +356,23 @@ bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
 	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
 		stmt->jitFlags = bifang_jit_flags(stmt);
 	return stmt;
+}
+
+bool
+bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls)
+{
+	const PlannedStmt *stmt = bifang_vectors_rewrite(planned, scrolls ? EXEC_FLAG_BACKWARD : 0);
+	List *plans = lcons(stmt->planTree, list_copy(stmt->subplans));
+
+	bifang_foreach (Plan, plan, plans)
+	{
+		const BifangSubstitute *s = plan != NULL ? bifang_substitute_of(plan) : NULL;
+
+		if (plan != NULL &&
+			bifang_scans_candidates(s != NULL ? bifang_replaced_node(s) : plan, stmt->rtable))
+			return true;
+		bifang_foreach (Plan *, input, plan != NULL ? bifang_plan_inputs(plan) : NIL)
+			plans = lappend(plans, *input);
+	}
+	return false;
 }

@@ -6,7 +6,6 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "executor/execPartition.h"
-#include "executor/executor.h"
 
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
@@ -84,7 +83,7 @@ compute_outputs(BifangFragment *f)
 	List *exprs = NIL;
 	ListCell *lc;
 
-	bifang_foreach (const Const, k, f->outputs)
+	bifang_foreach (Const, k, f->outputs)
 		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : k);
 	exprs = bifang_fragment_compute(f, NIL, exprs);
 	foreach (lc, exprs)

@@ -177,6 +177,7 @@ extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 /* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
 /* top_join.c: is it a loop that the planner expects to run on vectors? */
+extern bool bifang_scans_candidates(const Plan *plan, const List *rtable);
 extern bool bifang_is_top_join(const Plan *plan, const List *rtable);
 extern const BifangNodeKind bifang_top_join_kind;
 /* calls.c */

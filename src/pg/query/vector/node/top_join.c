@@ -29,8 +29,8 @@ input_of(const Plan *plan)
 	return IsA(plan, SubqueryScan) ? ((const SubqueryScan *) plan)->subplan : plan->lefttree;
 }
 
-static bool
-scans_candidates(const Plan *plan, const List *rtable)
+bool
+bifang_scans_candidates(const Plan *plan, const List *rtable)
 {
 	return IsA(plan, SubqueryScan) &&
 		   bifang_entry_has_candidates(rt_fetch(((const Scan *) plan)->scanrelid, rtable));
@@ -51,7 +51,7 @@ over_join(Node *node, Place *at)
 			return copyObjectImpl(lfirst_node(NestLoopParam, lc)->paramval);
 	if (node == NULL || !IsA(node, Var) || (in_loop && var->varno == OUTER_VAR))
 		return expression_tree_mutator(node, over_join, at);
-	if (scans_candidates(at->plan, at->rtable))
+	if (bifang_scans_candidates(at->plan, at->rtable))
 		return (Node *) makeVarFromTargetEntry(
 			INNER_VAR, get_tle_by_resno(below.plan->targetlist, var->varattno));
 	if (var->varattno > 0)
@@ -79,7 +79,7 @@ bifang_is_top_join(const Plan *plan, const List *rtable)
 
 	for (; below != NULL && below->initPlan == NIL; below = input_of(below))
 	{
-		if (scans_candidates(below, rtable))
+		if (bifang_scans_candidates(below, rtable))
 			return n_limits == 1 && below->qual != NIL;
 		n_limits += IsA(below, Limit);
 		if (!IsA(below, Limit) && !IsA(below, Result) && !IsA(below, Memoize) &&
@@ -100,7 +100,7 @@ accept_node(BifangSubstitute *s)
 
 	join->join = loop->join;
 	join->join.joinqual = (List *) over_join((Node *) loop->join.joinqual, &at);
-	for (at.plan = plan->righttree; !scans_candidates(at.plan, at.rtable);
+	for (at.plan = plan->righttree; !bifang_scans_candidates(at.plan, at.rtable);
 		 at.plan = input_of(at.plan))
 	{
 		List *gate = IsA(at.plan, Result) ? (List *) ((Result *) at.plan)->resconstantqual : NIL;
