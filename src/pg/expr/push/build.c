@@ -315,7 +315,7 @@ void
 bifang_pushdown_members(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of,
 						void *arg, BfRowFilter *filter)
 {
-	Build b = {p, {a}, column_of, arg, filter, {&b.maker}};
+	Build b = {p, {a}, column_of, arg, filter, {{&b.maker}}};
 
 	if (bifang_pushdown_has_members(p))
 		(void) build_all(&b, build);
@@ -347,7 +347,7 @@ bifang_pushdown_member_misses(const BifangPushdown *p, int clause, BfArena *a,
 							  BifangPushColumnOf column_of, void *arg, BfRowFilter *filter)
 {
 	BifangPushdown one;
-	Build b = {&one, {a}, column_of, arg, filter, {&b.maker}};
+	Build b = {&one, {a}, column_of, arg, filter, {{&b.maker}}};
 
 	if (!bifang_pushdown_has_members(p) || clause >= list_length(p->conds))
 		return;

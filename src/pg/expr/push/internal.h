@@ -11,6 +11,7 @@
 
 #include "pg/expr/push/pushdown.h"
 
+#include "json/pred.h"
 #include "pg/expr/json/use.h"
 
 /* One comparison: `domain` is the type in which it is made, the column's or what it was cast to. */
@@ -100,9 +101,8 @@ extern bool bifang_push_run_subqueries(Expr *value, ExprContext *context);
 /* members.c */
 typedef struct BifangPushMembers
 {
-	BfPredMaker *maker;
+	BfMemberFields parts;
 	Bitmapset *fields; /* that have the documents */
-	List *columns;	   /* BfMemberColumn *: the fields of the predicate */
 } BifangPushMembers;
 
 /* `value` is one that is not NULL, if the condition has any. For an array it is one element. */
