@@ -99,6 +99,7 @@ END$$;
 SELECT * FROM unnest(ARRAY[$$extract(year FROM ts) < 2011.5$$, $$date_part('year', ts) < 'NaN'$$, $$extract(year FROM ts) > -1e50$$,
 	$$extract(year FROM ts) NOT IN (2026, 0, -1)$$, $$ts::date < 'infinity'$$, $$date_trunc('year', ts) > '-infinity'$$,
 	$$ts::date NOT BETWEEN '2006-10-29' AND '2025-12-31'$$, $$ts::date IS DISTINCT FROM '2006-10-28'$$, $$ts::date IS NULL$$,
+	$$extract(epoch FROM ts) < 'Infinity'$$, $$extract(epoch FROM d) > -1e40$$, $$floor(extract(epoch FROM ts))::int8 / 2000000000 < 1e30$$,
 	$$ts::date = timestamptz '2006-10-29 00:00-04'$$, $$local <> timestamptz '2026-11-01 01:00-04'$$,
 	$$date_trunc('day', ts) = ANY ('{2006-10-28, 2026-03-08}'::date[])$$]) condition WHERE differs(condition);
 DELETE FROM year WHERE date_trunc('month', ts) <= '2026-03-01';

@@ -439,6 +439,9 @@ bifang_steps_threshold(const List *steps, bf_i128 result, bool latest)
 
 	Assert(bifang_steps_are_usable(steps));
 	foreach (lc, steps)
+	{
 		result = step_threshold(lfirst(lc), result, latest);
+		result = Max(-BF_TIME_ENDLESS, Min(result, BF_TIME_ENDLESS));
+	}
 	return result;
 }
