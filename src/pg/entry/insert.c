@@ -6,8 +6,8 @@
  */
 #include "pg/entry/insert.h"
 
+#include "commands/trigger.h"
 #include "executor/executor.h"
-#include "parser/parsetree.h"
 
 #include "pg/ddl/tables/restore.h"
 #include "pg/dml/change/statements.h"
@@ -102,6 +102,16 @@ check_returning(const ModifyTable *plan, Relation rel)
 						errhint("Use UPDATE ... RETURNING old, and INSERT for the other rows.")));
 }
 
+/* The executor refuses the same for an UPDATE of a parent with foreign partitions. */
+static void
+check_transition(const TransitionCaptureState *capture)
+{
+	if (capture != NULL && (capture->tcs_update_old_table || capture->tcs_update_new_table))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot collect transition tuples from child foreign tables"),
+						errhint("Replace the trigger by one that fires for each row.")));
+}
+
 /* The rows go to a topic, or are counted and left out because the dump's catalog has them. */
 static BifangModify *
 begin_sink(EState *estate, ResultRelInfo *rri)
@@ -149,6 +159,8 @@ begin_insert(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",
 							   RelationGetRelationName(rri->ri_RelationDesc)),
 						errdetail("It has no primary key.")));
+	if (use == BIFANG_KEY_DO_UPDATE)
+		check_transition(mtstate->mt_oc_transition_capture);
 	if (to_lake && use == BIFANG_KEY_INSERT)
 		allow_load(m, mtstate, rri);
 	if (plan != NULL && guard != NULL && !guard->only_refuses)

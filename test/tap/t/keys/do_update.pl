@@ -86,6 +86,8 @@ agrees(upsert(5, 12) . " $add;" . upsert(8, 15) . " $add RETURNING *", 'a partit
 agrees('CREATE ROLE TBL_user; GRANT ALL ON TBL TO TBL_user; ALTER TABLE TBL ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON TBL USING (n < 2) WITH CHECK (n < 3); SET ROLE TBL_user;'
 	. join(q{;}, upsert(5, 6) . " $add", upsert(8, 8) . " $add", upsert(7, 7) . ' UPDATE SET n = 3') . '; RESET ROLE', '... and applies its policies');
 sql('ALTER TABLE heap DISABLE ROW LEVEL SECURITY');
+like(sql(q{CREATE TRIGGER audit AFTER UPDATE ON lake REFERENCING NEW TABLE AS changed EXECUTE FUNCTION lake_note();} . of('lake', upsert(5, 5) . " $add")),
+	qr/cannot\ collect\ transition\ tuples/x, '... but fills no transition table');
 
 # ---- two sessions
 
