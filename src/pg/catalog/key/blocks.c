@@ -4,7 +4,6 @@
 #include "pg/catalog/key/runs.h"
 
 #include "access/table.h"
-#include "access/xact.h"
 #include "commands/sequence.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"

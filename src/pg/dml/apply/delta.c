@@ -12,9 +12,6 @@
  */
 #include "pg/dml/apply/delta.h"
 
-#include "access/htup_details.h"
-#include "executor/executor.h"
-#include "executor/nodeHash.h"
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "storage/fd.h"

@@ -4,14 +4,12 @@
 #include "pg/dml/apply/events.h"
 
 #include "access/table.h"
-#include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
 #include "pg/dml/keys/keys.h"
-#include "pg/dml/keys/upsert.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/progress.h"

@@ -18,7 +18,6 @@
 #include "utils/memutils.h"
 
 #include "pg/dml/keys/keys.h"
-#include "pg/dml/keys/upsert.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/scan/read/scan.h"
 

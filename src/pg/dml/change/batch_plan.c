@@ -4,7 +4,6 @@
 #include "pg/dml/change/batch_plan.h"
 
 #include "catalog/pg_proc.h"
-#include "executor/executor.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/lsyscache.h"
 

@@ -21,7 +21,6 @@
 #include "utils/wait_event.h"
 
 #include "pg/server/attempt.h"
-#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"
 

@@ -9,7 +9,6 @@
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
-#include "pg/scan/follow/follow.h"
 
 typedef struct Storing
 {

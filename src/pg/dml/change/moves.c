@@ -18,7 +18,6 @@
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/error.h"
 
 #define FIRST_TAKEN 64
 /* With more rows in files that were deleted whole, it is cheaper to write the other files anew. */

@@ -17,7 +17,6 @@
 #include "pg/dml/change/rewrite_conflicts.h"
 #include "pg/dml/change/rewrites.h"
 #include "pg/scan/read/taken.h"
-#include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

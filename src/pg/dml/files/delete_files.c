@@ -11,8 +11,6 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/server/remove.h"
-#include "pg/table/write/choices.h"
 
 void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned)

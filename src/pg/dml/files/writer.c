@@ -13,7 +13,6 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "pg/server/remove.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
 #include "utils/memutils.h"

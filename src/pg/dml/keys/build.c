@@ -8,7 +8,6 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/key/key.h"
 #include "pg/catalog/key/runs.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"

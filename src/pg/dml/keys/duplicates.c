@@ -10,7 +10,6 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/spec/shared.h"
-#include "pg/catalog/key/key.h"
 #include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/rows.h"

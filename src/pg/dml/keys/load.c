@@ -10,7 +10,6 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/key/key.h"
-#include "pg/catalog/key/runs.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/keys/rows.h"

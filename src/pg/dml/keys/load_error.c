@@ -3,7 +3,6 @@
  */
 #include "pg/dml/keys/load.h"
 
-#include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/rel.h"
 

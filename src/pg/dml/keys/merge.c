@@ -5,7 +5,6 @@
 
 #include "access/xact.h"
 #include "lib/binaryheap.h"
-#include "miscadmin.h"
 
 #include "pg/catalog/key/runs.h"
 #include "pg/server/lists.h"

@@ -5,8 +5,6 @@
 
 #include "miscadmin.h"
 
-#include "pg/catalog/log/ledgers.h"
-#include "pg/catalog/store/access.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"

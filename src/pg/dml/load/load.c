@@ -15,7 +15,6 @@
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
 #include "lib/ilist.h"
-#include "miscadmin.h"
 #include "utils/memutils.h"
 
 #include "iceberg/commit/loaded.h"
@@ -30,7 +29,6 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
-#include "pg/table/write/choices.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"

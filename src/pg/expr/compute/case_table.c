@@ -8,7 +8,6 @@
 #include "pg/expr/compute/internal.h"
 
 #include "mb/pg_wchar.h"
-#include "utils/builtins.h"
 #include "utils/formatting.h"
 #include "utils/memutils.h"
 

@@ -74,8 +74,6 @@ extern void bifang_pending_grows(const BifangChange *c);
 
 /* ---- vectors of ledgers ---- */
 
-#define bifang_read_ledger_vector bf_ledger_vector_read
-
 /* If the ledger's vector is missing or damaged, returns those of its entries that published changes
  * still name. NULL: the ledger has no vector, or it can be read. */
 extern BfRows *bifang_recover_ledger_vector(BfArena *a, const BfIceTable *t, int64 table_id,

@@ -3,13 +3,11 @@
  */
 #include "pg/scan/source/key_index.h"
 
-#include "miscadmin.h"
 #include "storage/procarray.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "base/map.h"
-#include "pg/catalog/key/runs.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
@@ -248,8 +246,7 @@ is_deleted_in_lake(const BifangKeyIndex *x, const BifangKeyPlace *p)
 
 		bf_rows_init(rows, c->arena);
 		if (vector != NULL)
-			BIFANG_CHECK(bifang_read_ledger_vector(c->arena, x->lake->table, vector, rows, &err),
-						 &err);
+			BIFANG_CHECK(bf_ledger_vector_read(c->arena, x->lake->table, vector, rows, &err), &err);
 		else
 		{
 			bifang_check_file_access(x->relid, x->lake->table, file_at(x, p->file));

@@ -7,7 +7,6 @@
 #include "miscadmin.h"
 #include "utils/acl.h"
 
-#include "base/text.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/private.h"
@@ -15,7 +14,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/remove.h"
 #include "pg/table/commit/catalogs.h"
 
 BIFANG_NORETURN static void

@@ -1,5 +1,5 @@
 /*
- * pg/table/write/internal.h: a statement that writes a table, for modify.c and loads.c.
+ * pg/table/write/internal.h: a statement that writes a table, for modify.c and output.c.
  */
 #ifndef BIFANG_PG_TABLE_WRITE_INTERNAL_H
 #define BIFANG_PG_TABLE_WRITE_INTERNAL_H
@@ -59,10 +59,8 @@ struct BifangModify
 /* The statements that are running in this backend, outermost first. */
 extern dlist_head bifang_running_writes;
 
-/* modify.c: empties the buffer into the open load, or into the log. */
+/* Empties the buffer into the open load, or into the log. */
 extern void bifang_modify_write_out(BifangModify *m);
-
-/* loads.c */
 /* The same for a full buffer, which counts as so many rows, and may begin a load. */
 extern void bifang_modify_write_full(BifangModify *m, int32 rows);
 extern void bifang_modify_seal_loads(BifangModify *m);

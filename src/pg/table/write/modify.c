@@ -25,11 +25,6 @@
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
-/* A look-up by primary key reads the whole log batch of its row. */
-#define KEYED_BATCH_ROWS 128
-
-dlist_head bifang_running_writes = DLIST_STATIC_INIT(bifang_running_writes);
-
 /* Setting up ---------------------------------------------------------------------------------- */
 
 static void
@@ -153,107 +148,6 @@ bifang_modify_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangK
 	m->key_columns = m->guard != NULL ? m->guard->columns : NIL;
 	MemoryContextSwitchTo(old);
 	return m->guard;
-}
-
-/* Writing ------------------------------------------------------------------------------------- */
-
-/* A batch on its way into the ledger. */
-typedef struct Appending
-{
-	BifangModify *m;
-	int32 *order; /* its rows as they become entries; NULL: nobody asks, or it is their own */
-	int32 n;
-} Appending;
-
-static void
-append_batch(BifangModify *m, const int32 *rows, int32 n)
-{
-	bifang_writer_append(m->writer, m->to->target.schema, m->buffer->batch, rows, n, m->cid,
-						 m->subid);
-	m->n_batches++;
-}
-
-static void
-append_in_pieces(BifangModify *m, const int32 *rows, int32 n)
-{
-	int32 piece[KEYED_BATCH_ROWS];
-
-	for (int32 first = 0; first < n; first += KEYED_BATCH_ROWS)
-	{
-		int32 count = Min(n - first, KEYED_BATCH_ROWS);
-
-		for (int32 i = 0; i < count; i++)
-			piece[i] = rows != NULL ? rows[first + i] : first + i;
-		append_batch(m, piece, count);
-	}
-}
-
-static void
-append_rows(Appending *a, const int32 *rows, int32 n)
-{
-	BifangModify *m = a->m;
-
-	if (m->guard != NULL)
-		bifang_writer_expect_lookups(m->writer);
-	if (m->guard != NULL && n > KEYED_BATCH_ROWS)
-		append_in_pieces(m, rows, n);
-	else
-		append_batch(m, rows, n);
-	if (rows == NULL)
-		a->order = NULL;
-	else if (a->order != NULL)
-		memcpy(a->order + a->n, rows, (size_t) n * sizeof *rows);
-	a->n += n;
-}
-
-static void
-append_groups(Appending *a, const BifangBuffer *b)
-{
-	BfError err = {0};
-	int32 n_groups, n;
-
-	BIFANG_CHECK(bf_partition_groups_split(b->groups, b->batch, &n_groups, &err), &err);
-	for (int32 i = 0; i < n_groups; i++)
-	{
-		const int32 *rows = bf_partition_group(b->groups, i, &n);
-
-		append_rows(a, rows, n);
-	}
-}
-
-void
-bifang_modify_write_out(BifangModify *m)
-{
-	Appending a = {.m = m};
-	BifangBuffer *b = m->buffer;
-
-	if (b == NULL || b->batch->n_rows == 0)
-		return;
-	Assert(m->linked && m->writer != NULL);
-	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
-	for (int i = 0; i < m->to->n_cols; i++)
-		b->batch->cols[i].n = b->batch->n_rows;
-	if (m->loading.open != NULL)
-	{
-		m->loading.open->put(m->loading.open, b->batch);
-		m->n_loaded += b->batch->n_rows;
-		bifang_buffer_clear(b);
-		return;
-	}
-	if (m->changer != NULL || m->guard != NULL)
-		a.order = MemoryContextAlloc(b->row_cxt, (size_t) b->batch->n_rows * sizeof *a.order);
-	if (b->groups != NULL)
-		append_groups(&a, b);
-	else
-		append_rows(&a, NULL, b->batch->n_rows);
-	Assert(a.n == b->batch->n_rows);
-	if (m->changer != NULL)
-		m->changer->written(m->changer, bifang_writer_ledger_id(m->writer),
-							bifang_writer_end(m->writer) - a.n, a.order, a.n);
-	if (m->guard != NULL)
-		m->guard->written(m->guard, bifang_writer_ledger_id(m->writer),
-						  bifang_writer_end(m->writer) - a.n, a.order, a.n);
-	bifang_buffer_clear(b);
 }
 
 /* Rows ---------------------------------------------------------------------------------------- */

@@ -179,6 +179,25 @@ whole_row_at(const State *s, const WholeRow *whole)
 		heap_form_tuple(slot->tts_tupleDescriptor, slot->tts_values, slot->tts_isnull))};
 }
 
+static inline NullableDatum
+datum_at(const State *s, int i, int32 row)
+{
+	NullableDatum d;
+
+	if (s->rows[i] != NULL)
+		return whole_row_at(s, s->rows[i]);
+	if (s->defaults[i] == NULL)
+		return bifang_field_datum(s->fields[i], s->rest.lanes, row);
+	d.value = ExecEvalExpr(s->defaults[i], s->node.css.ss.ps.ps_ExprContext, &d.isnull);
+	return d;
+}
+
+NullableDatum
+bifang_sink_datum(const BifangTopNode *n, AttrNumber column, int32 row)
+{
+	return datum_at(n, column - 1, row);
+}
+
 static TupleTableSlot *
 exec(CustomScanState *node)
 {
@@ -197,10 +216,7 @@ exec(CustomScanState *node)
 	old = MemoryContextSwitchTo(node->ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
 	for (int i = 0; i < slot->tts_tupleDescriptor->natts; i++)
 	{
-		const NullableDatum d = s->rows[i] != NULL ? whole_row_at(s, s->rows[i])
-								: s->has_defaults
-									? bifang_sink_datum(s, (AttrNumber) (i + 1), s->row)
-									: bifang_field_datum(s->fields[i], s->rest.lanes, s->row);
+		const NullableDatum d = datum_at(s, i, s->row);
 
 		slot->tts_values[i] = d.value;
 		slot->tts_isnull[i] = d.isnull;

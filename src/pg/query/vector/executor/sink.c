@@ -3,8 +3,6 @@
  */
 #include "pg/query/vector/executor/sink.h"
 
-#include "executor/executor.h"
-
 #include "pg/query/vector/executor/internal.h"
 #include "pg/server/host.h"
 
@@ -45,17 +43,6 @@ void **
 bifang_sink_taker(BifangTopNode *n)
 {
 	return &n->taker;
-}
-
-NullableDatum
-bifang_sink_datum(const BifangTopNode *n, AttrNumber column, int32 row)
-{
-	NullableDatum d;
-
-	if (n->defaults[column - 1] == NULL)
-		return bifang_field_datum(n->fields[column - 1], n->rest.lanes, row);
-	d.value = ExecEvalExpr(n->defaults[column - 1], n->node.css.ss.ps.ps_ExprContext, &d.isnull);
-	return d;
 }
 
 const BfChunk *

@@ -3,8 +3,6 @@
  */
 #include "pg/query/vector/fragment/fragment.h"
 
-#include "miscadmin.h"
-
 BifangFragment *
 bifang_fragment_new(BifangEngine *engine, ScanState *host)
 {

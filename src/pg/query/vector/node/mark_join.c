@@ -4,10 +4,8 @@
  */
 #include "pg/query/vector/node/internal.h"
 
-#include "executor/nodeSubplan.h"
 #include "miscadmin.h"
 #include "optimizer/clauses.h"
-#include "optimizer/optimizer.h"
 
 #include "pg/server/settings.h"
 #include "pg/query/subquery/subquery.h"

@@ -12,7 +12,6 @@
 #include "utils/lsyscache.h"
 
 #include "pg/query/fdw.h"
-#include "pg/query/planner/plan.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
 

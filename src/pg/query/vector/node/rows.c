@@ -4,7 +4,6 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "executor/executor.h"
-#include "parser/parsetree.h"
 #include "utils/memutils.h"
 
 #include "engine/operator/rows.h"

@@ -7,7 +7,6 @@
 #include "pg/query/vector/node/calls.h"
 
 #include "common/int.h"
-#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 #include "utils/typcache.h"

@@ -5,11 +5,8 @@
  */
 #include "pg/query/hooks.h"
 
-#include "pg/query/vector/planner/internal.h"
-
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
-#include "parser/parsetree.h"
 
 #include "pg/query/planner/plan.h"
 #include "pg/query/subquery/subquery.h"
