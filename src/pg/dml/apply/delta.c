@@ -20,7 +20,7 @@
 #include "utils/wait_event.h"
 
 #include "pg/dml/apply/key_values.h"
-#include "pg/dml/apply/spill.h"
+#include "pg/server/spill.h"
 #include "pg/dml/writes.h"
 
 /* The memory that a query may take for the keys, whatever work_mem is. */

@@ -1,11 +1,11 @@
 /*
- * pg/dml/apply/spill.h: records in a temporary file, which are found again by a hash.
+ * pg/server/spill.h: records in a temporary file, which are found again by a hash.
  *
  * Only an index stays in memory, with 11 to 22 bytes for each record. It tells most misses without
  * reading the file.
  */
-#ifndef BIFANG_PG_DML_APPLY_SPILL_H
-#define BIFANG_PG_DML_APPLY_SPILL_H
+#ifndef BIFANG_PG_SERVER_SPILL_H
+#define BIFANG_PG_SERVER_SPILL_H
 
 #include "postgres.h"
 
@@ -16,7 +16,8 @@ extern BifangSpill *bifang_spill_new(void);
 extern void bifang_spill_free(BifangSpill *s);
 
 extern void bifang_spill_put(BifangSpill *s, uint32 hash, const void *record, uint32 bytes);
-/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none. */
+/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none.
+ * Without `matches`, the hash decides alone. */
 extern void *
 bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
 /* Removes and returns the oldest record likewise. */
