@@ -421,4 +421,7 @@ bifang_json_query_of(const Expr *e, BifangJsonQuery *out)
 #define bifang_json_query_of(e, out) false
 #endif
 
+/* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
+#define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
+
 #endif

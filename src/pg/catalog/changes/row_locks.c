@@ -23,12 +23,15 @@ enum
 	LOCK_NATTS = LOCK_EXCLUSIVE
 };
 
+#define RECENT_LOCKS 64
+
 struct BifangRowLocks
 {
 	Relation rel;
 	Relation by_row;
 	MemoryContext cxt;
-	BifangInserter *inserter; /* NULL before the first lock */
+	BifangInserter *inserter;			/* NULL before the first lock */
+	BifangRowLock recent[RECENT_LOCKS]; /* by row; a second tuple would slow every later search */
 };
 
 BifangRowLocks *
@@ -142,9 +145,17 @@ void
 bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted)
 {
 	const CommandId cid = GetCurrentCommandId(true);
-	ItemPointerData tid = insert(l, wanted, GetCurrentFullTransactionId(), cid);
+	BifangRowLock *last = &l->recent[(uint64) wanted->row % RECENT_LOCKS];
+	ItemPointerData tid;
 	TM_FailureData failure;
 
+	if (FullTransactionIdEquals(last->holder, GetCurrentFullTransactionId()) &&
+		last->table_id == wanted->table_id && last->source == wanted->source &&
+		last->row == wanted->row && last->exclusive >= wanted->exclusive)
+		return;
+	*last = *wanted;
+	last->holder = GetCurrentFullTransactionId();
+	tid = insert(l, wanted, last->holder, cid);
 	if (table_tuple_delete(l->rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
 						   false) != TM_Ok)
 		elog(ERROR, "could not delete the tuple of a row lock");

@@ -10,6 +10,7 @@
 
 #include "pg/dml/change/statements.h"
 #include "pg/query/planner/ctid_use.h"
+#include "pg/server/version.h"
 
 BifangDoUpdate *
 bifang_do_update_new(ModifyTableState *node, ResultRelInfo *rri)
@@ -49,10 +50,13 @@ bifang_do_update_apply(BifangDoUpdate *d, TupleTableSlot *proposed)
 	context->ecxt_scantuple->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	context->ecxt_innertuple = proposed;
 	context->ecxt_outertuple = NULL;
+	if (rri->ri_WithCheckOptions != NIL)
+	{
+		ExecWithCheckOptions(BIFANG_WCO_VIEW_CONFLICT, rri, context->ecxt_scantuple, estate);
+		ExecWithCheckOptions(WCO_RLS_CONFLICT_CHECK, rri, context->ecxt_scantuple, estate);
+	}
 	if (!ExecQual(rri->ri_onConflict->oc_WhereClause, context))
 		return NULL;
-	if (rri->ri_WithCheckOptions != NIL)
-		ExecWithCheckOptions(WCO_RLS_CONFLICT_CHECK, rri, context->ecxt_scantuple, estate);
 	row = ExecProject(rri->ri_onConflict->oc_ProjInfo);
 	row->tts_tableOid = context->ecxt_scantuple->tts_tableOid;
 	if (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_update_before_row &&

@@ -38,6 +38,7 @@ typedef struct Claim
 	ItemPointerData tid;
 	int64 ledger_id;
 	int64 entry;
+	TransactionId placer; /* the subtransaction that has given the key its place */
 } Claim;
 
 typedef BifangGuard Guard;
@@ -162,13 +163,15 @@ place_claims(Guard *u, const List *claims)
 {
 	bifang_foreach (Claim, c, claims)
 	{
+		if (TransactionIdIsCurrentTransactionId(c->placer))
+			continue;
+		c->placer = GetCurrentTransactionId();
 		(void) put_entry(u, &c->key, c->ledger_id, c->entry, false);
 		bifang_key_entries_remove(u->index->entries, &c->tid);
 	}
 }
 
-/* The subtransaction that has placed the keys may have been rolled back. If not, the second entry
- * of a row does no harm. */
+/* The subtransaction that has placed the keys may have been rolled back. */
 static void
 place_again(BifangKeyGuard *guard)
 {
@@ -222,7 +225,7 @@ make_entry(Guard *u, const BfPkKey *key, bool replaces)
 		return;
 	}
 	caller = MemoryContextSwitchTo(u->deleter.cxt);
-	c = palloc(sizeof *c);
+	c = palloc0(sizeof *c);
 	c->key = *key;
 	u->buffered.claims = lappend(u->buffered.claims, c);
 	MemoryContextSwitchTo(caller);

@@ -63,6 +63,10 @@ create();
 is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')) . loads()
 	. sql('SELECT count(*), sum(n) FROM lake WHERE id > 300; SELECT n FROM lake WHERE id = 450'), "1200|80399\n501", 'where whole rows are replaced, the last row of a key wins');
 
+is(sql(q{SELECT count(*) FROM bifang.row_lock; SELECT pg_relation_size('bifang.row_lock') AS before \\gset
+	INSERT INTO lake SELECT 1, 1 FROM generate_series(1, 5000) ON CONFLICT (id) DO UPDATE SET n = 1 WHERE false;
+	SELECT pg_relation_size('bifang.row_lock') <= :before + 8192}), "0\nt", 'a row that WHERE keeps again and again is locked once');
+
 create();
 both(q{DROP TABLE IF EXISTS TBL_log; CREATE TABLE TBL_log (no serial, what text);
 	CREATE FUNCTION TBL_note() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
@@ -78,6 +82,13 @@ agrees('DROP TRIGGER a ON TBL; TRUNCATE TBL_log;' . upsert(250, 450) . " $add; S
 create();
 agrees('CREATE VIEW TBL_low AS SELECT * FROM TBL WHERE n < 302 WITH CHECK OPTION;' . join(q{;}, map { upsert(@$_) =~ s/TBL/TBL_low/rx . " $add" } [ 1, 300 ], [ 1, 301 ]), 'a view checks the new version');
 
+agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an old one where the server does') for [ 400, 400 ], [ 200, 400 ];
+
+both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
+	BEGIN PERFORM count(*) FROM TBL; PERFORM 1 / (i % 3); EXCEPTION WHEN OTHERS THEN NULL; END; RETURN i; END$$});
+sql(q{CREATE TABLE heap (id int PRIMARY KEY, n int); CREATE TABLE lake (LIKE heap, PRIMARY KEY (id)) USING bifang WITH (partition_by = 'bucket(3, id)')});
+agrees("INSERT INTO TBL AS t SELECT g, TBL_peek(g) FROM generate_series(1, $_) g ON CONFLICT (id) DO $add", 'subtransactions read the buffered rows') for 9, 20;
+
 both('DROP TABLE TBL CASCADE; CREATE TABLE TBL (id int, n int, s text) PARTITION BY RANGE (id); CREATE TABLE TBL_1 (s text, n int, id int PRIMARY KEY) LAKE;
 	ALTER TABLE TBL ATTACH PARTITION TBL_1 FOR VALUES FROM (0) TO (10); CREATE TABLE TBL_2 (id int PRIMARY KEY, n int, s text) LAKE;
 	ALTER TABLE TBL ATTACH PARTITION TBL_2 FOR VALUES FROM (10) TO (99)');
@@ -85,6 +96,7 @@ sql('ALTER TABLE heap ADD PRIMARY KEY (id)');
 agrees(upsert(5, 12) . " $add;" . upsert(8, 15) . " $add RETURNING *", 'a partitioned table takes the key of its partitions');
 agrees('CREATE ROLE TBL_user; GRANT ALL ON TBL TO TBL_user; ALTER TABLE TBL ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON TBL USING (n < 2) WITH CHECK (n < 3); SET ROLE TBL_user;'
 	. join(q{;}, upsert(5, 6) . " $add", upsert(8, 8) . " $add", upsert(7, 7) . ' UPDATE SET n = 3') . '; RESET ROLE', '... and applies its policies');
+like(sql(of('lake', 'SET ROLE TBL_user;' . upsert(8, 8) . " $add WHERE t.s::int > 0; RESET ROLE")), qr/^42501/x, '... before WHERE sees the row');
 sql('ALTER TABLE heap DISABLE ROW LEVEL SECURITY');
 like(sql(q{CREATE TRIGGER audit AFTER UPDATE ON lake REFERENCING NEW TABLE AS changed EXECUTE FUNCTION lake_note();} . of('lake', upsert(5, 5) . " $add")),
 	qr/cannot\ collect\ transition\ tuples/x, '... but fills no transition table');
@@ -130,6 +142,8 @@ meet($firsts{$_}, upsert(250, 450) . ' NOTHING', 'COMMIT', "DO NOTHING waits for
 meet($firsts{$_}, 'BEGIN ISOLATION LEVEL REPEATABLE READ;' . upsert(250, 450) . " $add; COMMIT", 'COMMIT', "with one snapshot it fails for $_") for 'an update', 'an insert';
 meet(upsert(250, 450) . " $add", 'UPDATE TBL SET n = n * 2 WHERE id % 40 = 0', 'COMMIT', 'an UPDATE follows the rows of a large upsert');
 meet(upsert(250, 450) . " $add", 'INSERT INTO TBL VALUES (440, 1)', 'COMMIT', 'an INSERT finds its new keys');
+meet(upsert(1, 9000) =~ s/\)\ g/) g ORDER BY md5(g::text)/rx . " $add; INSERT INTO TBL SELECT g, 1 FROM generate_series(9001, 9009) g",
+	'UPDATE TBL SET n = n * 2 + id', 'COMMIT', '... also in another order');
 my $files = loaded_files();
 meet('INSERT INTO TBL VALUES (420, 7)', upsert(250, 450) . " $add", upsert(440, 440) . " $add; COMMIT", 'a writer in the order of the keys meets no deadlock');
 is(loaded_files(), $files + 1, 'the files of an attempt that gave way are gone');

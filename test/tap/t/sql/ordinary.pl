@@ -115,8 +115,6 @@ like(sql('GRANT SELECT, INSERT ON y TO r; SET ROLE r; INSERT INTO y VALUES (1) O
 like(sql('EXPLAIN INSERT INTO y VALUES (1) ON CONFLICT (i) DO UPDATE SET j = EXCLUDED.j'), qr/Existing[ ]Rows:[ ]replaced/x, 'EXPLAIN tells the two apart');
 sql(q{CREATE FUNCTION noted() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'; CREATE TRIGGER noted AFTER INSERT ON f FOR EACH ROW EXECUTE FUNCTION noted()});
 for my $case (
-	[ 'INSERT INTO f VALUES (1, 1) ON CONFLICT (a, "B") DO UPDATE SET a = EXCLUDED.a', 'DO NOTHING, and then UPDATE' ],
-	[ 'INSERT INTO y VALUES (9) ON CONFLICT (i) DO UPDATE SET j = EXCLUDED.j RETURNING xmax = 0', 'DO NOTHING, and then UPDATE' ],
 	[ "CREATE TABLE z (i int) USING bifang WITH (location = '$dir/z')", 'warehouse' ],
 	[ "COPY d3 FROM '$dir/exact' (FORMAT parquet)", 'COPY name (a, b)' ],
 	[ 'ALTER TABLE y ADD k int UNIQUE', 'one PRIMARY KEY' ],
@@ -124,9 +122,6 @@ for my $case (
 	[ 'EXPLAIN ANALYZE CREATE TABLE z USING bifang AS SELECT 1', 'the query alone' ],
 	[ "COPY (SELECT 1 INTO z) TO '$dir/z' (FORMAT parquet)", 'Leave out INTO' ],
 	[ 'CREATE TABLE keyed (d int PRIMARY KEY) PARTITION BY LIST (d); CREATE TABLE z PARTITION OF keyed DEFAULT USING bifang', 'Give each partition' ],
-	[ 'INSERT INTO y VALUES (1) ON CONFLICT (i) DO UPDATE SET j = y.j + 1', 'DO NOTHING, and then UPDATE' ],
-	[ 'INSERT INTO y VALUES (1) ON CONFLICT (i) DO UPDATE SET j = EXCLUDED.j WHERE y.j > 9', 'DO NOTHING, and then UPDATE' ],
-	[ 'INSERT INTO a (id) VALUES (2) ON CONFLICT (id) DO UPDATE SET v = EXCLUDED.v', 'DO NOTHING, and then UPDATE' ],
 	[ 'INSERT INTO y VALUES (1) ON CONFLICT (j) DO NOTHING', 'ADD PRIMARY KEY' ],
 	[ 'MERGE INTO y USING h ON y.i = h.i WHEN MATCHED THEN DELETE', 'ON CONFLICT (key) DO UPDATE' ],
 	[ 'CREATE INDEX ON a (v)', q{bifang.set_key('public.a', 'v')} ],
