@@ -7,14 +7,38 @@
 #include "utils/snapmgr.h"
 
 #include "pg/scan/read/ctid.h"
+#include "pg/server/lists.h"
+#include "pg/server/spill.h"
 
-void
-bifang_fetch_end(BifangFetch *f)
+/* Starting a scan costs as much as copying so many rows. The first few starts are free. */
+#define START_ROWS 8192
+#define FREE_STARTS 8
+
+/* The first rows of a ledger whose rows are wanted out of their order. */
+typedef struct Copy
+{
+	int64 ledger_id;
+	int64 n;
+	int64 credit; /* what starts have cost beyond the copying, in rows */
+	BifangSpill *rows;
+} Copy;
+
+static void
+end_scan(BifangFetch *f)
 {
 	if (f->scan != NULL)
 		bifang_scan_free(f->scan);
 	UnregisterSnapshot(f->snap);
-	memset(f, 0, sizeof *f);
+	*f = (BifangFetch){.copies = f->copies};
+}
+
+void
+bifang_fetch_end(BifangFetch *f)
+{
+	end_scan(f);
+	bifang_foreach (Copy, c, f->copies)
+		bifang_spill_free(c->rows);
+	f->copies = NIL;
 }
 
 static BifangScan *
@@ -43,7 +67,7 @@ start_at(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64
 {
 	BifangWorklist *w;
 
-	bifang_fetch_end(f);
+	end_scan(f);
 	f->snap = RegisterSnapshot(GetLatestSnapshot());
 	f->scan = scan_of_whole_rows(cxt, rel);
 	w = bifang_scan_pin(f->scan, f->snap);
@@ -77,12 +101,57 @@ is_near(const BifangFetch *f, int64 ledger_id, int64 entry)
 		   entry < f->next_entry + BF_BATCH_ROWS;
 }
 
+static Copy *
+copy_of(BifangFetch *f, MemoryContext cxt, int64 ledger_id)
+{
+	MemoryContext caller;
+	Copy *c;
+
+	bifang_foreach (Copy, known, f->copies)
+		if (known->ledger_id == ledger_id)
+			return known;
+	caller = MemoryContextSwitchTo(cxt);
+	f->copies = lappend(f->copies, c = palloc(sizeof *c));
+	*c = (Copy){ledger_id, 0, -FREE_STARTS * START_ROWS, bifang_spill_new()};
+	MemoryContextSwitchTo(caller);
+	return c;
+}
+
+/* The copy grows only by what starts have paid for, so it at most doubles their cost. */
+static MinimalTuple
+copied_row(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64 entry,
+		   TupleTableSlot *slot)
+{
+	Copy *c = copy_of(f, cxt, ledger_id);
+
+	if (entry >= c->n && (c->credit += START_ROWS) > entry - c->n)
+		for (start_at(f, cxt, rel, ledger_id, c->n); c->n <= entry && go_on_to(f, c->n); c->n++)
+		{
+			MinimalTuple tuple;
+
+			store_row(f->scan, rel, slot);
+			tuple = ExecCopySlotMinimalTuple(slot);
+			bifang_spill_put(c->rows, (uint32) c->n, tuple, tuple->t_len);
+			pfree(tuple);
+			c->credit--;
+		}
+	return entry < c->n ? bifang_spill_take(c->rows, (uint32) entry, NULL, NULL) : NULL;
+}
+
 void
 bifang_fetch(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64 entry,
 			 TupleTableSlot *slot)
 {
 	if (!is_near(f, ledger_id, entry) || !go_on_to(f, entry))
 	{
+		MinimalTuple copied = copied_row(f, cxt, rel, ledger_id, entry, slot);
+
+		if (copied != NULL)
+		{
+			ExecForceStoreMinimalTuple(copied, slot, true);
+			slot->tts_tableOid = RelationGetRelid(rel);
+			return;
+		}
 		start_at(f, cxt, rel, ledger_id, entry);
 		if (!go_on_to(f, entry))
 			ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),

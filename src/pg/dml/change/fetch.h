@@ -17,6 +17,7 @@ typedef struct BifangFetch
 	BifangScan *scan;
 	Snapshot snap;
 	int64 next_entry; /* that it gives */
+	List *copies;
 } BifangFetch;
 
 /* A committed entry, into the slot. The scan lives in cxt. */
