@@ -114,6 +114,8 @@ extern bool bifang_query_is_plain(const Query *q);
 extern bool bifang_rows_may_fail(Node *node, const BifangScope *scope);
 /* Like bifang_may_fail, for the select lists of the query and of the subqueries in its FROM. */
 extern bool bifang_results_may_fail(const BifangScope *scope);
+/* Can the expression fail other than by an overflow? */
+extern bool bifang_fails_within_range(Node *node, void *context);
 /* Is it unsafe to run the CTEs of a subquery to their end? */
 extern bool bifang_ctes_may_fail(const BifangLevel *level, Query *subquery);
 /* Is the expression an OR or a CASE like `$1 = 'all' OR EXISTS (... $1::int ...)`? */

@@ -70,7 +70,7 @@ comparison_of(Node *clause, bool is_lateral)
 	type = select_common_type(NULL, op->args, NULL, NULL);
 	if (contain_vars_of_level((Node *) outer, 0) || bifang_may_fail((Node *) inner, NULL) ||
 		!bifang_is_built_in((Node *) outer) || !OidIsValid(type) ||
-		(is_lateral ? bifang_wants_guard : bifang_may_fail)(bifang_moved(outer, -1), NULL))
+		(is_lateral ? bifang_fails_within_range : bifang_may_fail)(bifang_moved(outer, -1), NULL))
 		return NULL;
 	if (bifang_type_of(inner) != bifang_type_of(outer) && !bifang_is_integer(type) &&
 		!OidIsValid(op->inputcollid))

@@ -316,6 +316,24 @@ bifang_wants_guard(Node *node, void *context)
 	return expression_tree_walker(node, bifang_wants_guard, NULL);
 }
 
+/* Operators and casts of numbers and times count as arithmetic. */
+bool
+bifang_fails_within_range(Node *node, void *context)
+{
+	static const char *const names[] = {"int2",		   "int4",			"int8",		"float4",
+										"float8",	   "numeric",		"date",		"timestamp",
+										"timestamptz", "make_interval", "date_bin", "abs",
+										"round",	   "trunc",			"floor",	"ceil"};
+	const FuncExpr *call = (const FuncExpr *) node;
+
+	if (node != NULL && IsA(node, FuncExpr) && depends_on_rows(node, NULL) && call_may_fail(node) &&
+		(!is_built_in(call->funcid, names, lengthof(names)) ||
+		 exprType(linitial(call->args)) == JSONBOID))
+		return true;
+	return node != NULL && ((bifang_is_often_guarded(node) && depends_on_rows(node, NULL)) ||
+							expression_tree_walker(node, bifang_fails_within_range, NULL));
+}
+
 static bool
 has_parameter(Node *node, void *context)
 {

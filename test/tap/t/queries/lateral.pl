@@ -152,6 +152,7 @@ agree('no expression fails for a row that the subquery would not have met', 'in_
 	'SELECT r.* FROM (VALUES (1), (2)) o (n), LATERAL (SELECT 1 / (n - 3) FROM t WHERE n = o.n ORDER BY id LIMIT 1) r',
 	'SELECT r.* FROM (VALUES (1), (2)) o (n), LATERAL (SELECT sum(1 / (n - 3)) FROM t WHERE n = o.n) r',
 	'SELECT r.* FROM (VALUES (1), (99)) o (k), LATERAL (SELECT id FROM t WHERE k = o.k AND id < 9000 / (99 - o.k) + 0 * j ORDER BY id LIMIT 1) r',
+	'SELECT r.* FROM (VALUES (1, 1), (99, 0)) o (k, m), LATERAL (SELECT id FROM t WHERE k = o.k AND day < make_date(2027, o.m, 1) ORDER BY id LIMIT 1) r',
 	'SELECT CASE WHEN o.j > 0 THEN (SELECT id FROM t WHERE k = 9 / o.j ORDER BY id LIMIT 1) END FROM few o',
 	'SELECT CASE WHEN o.k <> 3 THEN (SELECT 1 / (k - 3) FROM t WHERE k = o.k ORDER BY id LIMIT 1) END FROM few o',
 	'SELECT r.* FROM (VALUES (98), (99)) o (k) LEFT JOIN LATERAL (SELECT 1 / (o.k - 99) FROM t WHERE k = o.k ORDER BY id LIMIT 1) r ON true',
