@@ -78,6 +78,14 @@ SQL
 
 new_database('plain', q{ENCODING 'UTF8' LOCALE 'C.UTF-8'}, 24000);
 
+sql(q{CREATE TABLE h.wide AS SELECT id, nullif(1e19 * (id % 2), 0)::numeric(30,0) a, (1e19 + id % 5 / 4)::numeric(30,2) b FROM h.t;
+	SELECT bifang.copy_query('lake', 'l.wide', 'TABLE h.wide'); SELECT bifang.flush('l.wide'); ANALYZE l.wide});
+agree('numerics beyond 64 bits are equal whatever their scales', 'in_order', 'Vector', 'SELECT count(DISTINCT coalesce(a, b)) FROM wide',
+	'SELECT count(*) FROM wide GROUP BY coalesce(a, b) ORDER BY 1', 'SELECT id FROM wide ORDER BY coalesce(a, b) DESC, id',
+	'SELECT DISTINCT ON (coalesce(a, b)) id FROM wide ORDER BY coalesce(a, b), id DESC',
+	'SELECT id, rank() OVER (ORDER BY coalesce(a, b)), count(*) OVER (PARTITION BY coalesce(a, b)) FROM wide ORDER BY id',
+	'SELECT count(*) FROM wide w JOIN (SELECT * FROM wide WHERE id < 9) v ON coalesce(w.a, w.b) = coalesce(v.a, v.b)');
+
 # ---- orders that nobody asks for ----
 
 my $hashed = 'Vector (Window|Unique)[^>]*partitioned';

@@ -88,6 +88,18 @@ is_general(const BifangField *field)
 	return field->form.type == NUMERICOID && field->form.kind == BF_LANE_BYTES;
 }
 
+/* The overflow lane of a ragged numeric has equal values with different scales. */
+static int32
+overflow_key(BifangFragment *f, const BifangField *field)
+{
+	const BifangField general = {NUMERICOID, -1, InvalidOid, bifang_form(NUMERICOID, -1),
+								 .lane = field->lane + 1};
+
+	return field->ragged
+			   ? bifang_fragment_surrogate(f, bifang_fragment_add(f, general), BIFANG_SURROGATE_KEY)
+			   : general.lane;
+}
+
 List *
 bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 {
@@ -97,7 +109,7 @@ bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes)
 		field->form.type == INTERVALOID)
 		return lappend_int(lanes, bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY));
 	lanes = lappend_int(lanes, field->lane);
-	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, field->lane + 1) : lanes;
+	return bifang_form_is_scaled(&field->form) ? lappend_int(lanes, overflow_key(f, field)) : lanes;
 }
 
 /* Orders -------------------------------------------------------------------------------------- */
@@ -119,9 +131,11 @@ bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, 
 	else
 		lane.collation = bifang_collation_of(field, key->collation);
 	order = append_key(order, lane);
-	lane.lane++;
-	lane.collation = &bf_numeric_order;
-	return bifang_form_is_scaled(&field->form) ? append_key(order, lane) : order;
+	if (!bifang_form_is_scaled(&field->form))
+		return order;
+	lane.lane = overflow_key(f, field);
+	lane.collation = field->ragged ? NULL : &bf_numeric_order;
+	return append_key(order, lane);
 }
 
 BfOrder
