@@ -47,7 +47,7 @@ cmp_ok(($plan =~ /Store: requests=\d+ bytes=(\d+)/)[0], '<', $bytes / 4 * 0.6, '
 sql(q{CREATE FOREIGN TABLE many (i int, s text) SERVER s3 OPTIONS (partition_by 'bucket(60, i)');
 	INSERT INTO many SELECT g, 'x' FROM generate_series(1, 6000) g; SELECT bifang.flush('many');
 	INSERT INTO many VALUES (6001, 'x'); DELETE FROM many WHERE i = 1});
-my $parallel = 'SET max_parallel_workers_per_gather = 2; SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0;';
+my $parallel = 'SET bifang.vector_aggregates = off; SET max_parallel_workers_per_gather = 2; SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0;';
 my $query = 'SELECT count(*), sum(length(s || i) * i) FROM many';
 like(sql("$parallel EXPLAIN $query"), qr/Parallel Foreign Scan/, 'many files are scanned in parallel');
 my $expected = sql($query);

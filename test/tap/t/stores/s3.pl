@@ -10,7 +10,8 @@ use Lake;
 use Peer;
 use StorePeer qw(start_store store_script store_requests);
 
-my $node = new_lake('s3', fsync => 'off', 'bifang.worker' => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.store_cache' => '8MB');
+my $node = new_lake('s3', fsync => 'off', 'bifang.worker' => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.store_cache' => '8MB',
+	'bifang.aggregate_cache' => 0);
 my $url = start_store();
 my $cache = $node->data_dir . '/pgsql_tmp.bifang_store_cache';
 my $query = 'SELECT count(*), sum(i), max(s) FROM %s WHERE i %% 3 = 1';
@@ -27,7 +28,8 @@ sub requests_of
 	return scalar(() = store_requests());
 }
 
-sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3://lake/wh', s3_endpoint '$url', store_timeout '600');
+sql(qq{SET bifang.enable_store_cache = off;
+	CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3://lake/wh', s3_endpoint '$url', store_timeout '600');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER s3 OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret');
 	CREATE FOREIGN TABLE s (i int, s text) SERVER s3 OPTIONS (partition_by 'bucket(3, i)');
 	INSERT INTO twin (i, s) SELECT g, md5(g::text) FROM generate_series(1, 60000) g; INSERT INTO s SELECT i, s FROM twin;
