@@ -196,14 +196,13 @@ takes_conditions(const BifangScope *scope, AttrNumber column, List **seen)
 {
 	const Query *q = scope->query;
 	TargetEntry *target = get_tle_by_resno(q->targetList, column);
-	ListCell *lc;
 
 	if (list_member_ptr(*seen, target))
 		return true;
 	*seen = lappend(*seen, target);
-	foreach (lc, q->setOperations != NULL ? q->rtable : NIL)
+	bifang_foreach (RangeTblEntry, rte, q->setOperations != NULL ? q->rtable : NIL)
 	{
-		Query *branch = lfirst_node(RangeTblEntry, lc)->subquery;
+		Query *branch = rte->subquery;
 
 		if (branch != NULL && !takes_conditions(&(BifangScope){branch, scope}, column, seen))
 			return false;

@@ -378,12 +378,11 @@ static bool
 view_may_fail(const BifangScope *scope)
 {
 	const Query *view = scope->query;
-	ListCell *lc;
 
 	check_stack_depth();
-	foreach (lc, view->setOperations != NULL ? view->rtable : NIL)
+	bifang_foreach (RangeTblEntry, rte, view->setOperations != NULL ? view->rtable : NIL)
 	{
-		Query *branch = lfirst_node(RangeTblEntry, lc)->subquery;
+		Query *branch = rte->subquery;
 
 		if (branch != NULL && view_may_fail(&(BifangScope){branch, scope}))
 			return true;

@@ -195,11 +195,10 @@ call_of_aggregate(const Aggref *a)
 		a->aggsplit == AGGSPLIT_SIMPLE && !a->aggvariadic ? function_of(a->aggfnoid, true) : NULL;
 	BifangCall *call;
 	List *args = NIL;
-	ListCell *lc;
 
-	foreach (lc, a->args)
-		if (!lfirst_node(TargetEntry, lc)->resjunk)
-			args = lappend(args, lfirst_node(TargetEntry, lc)->expr);
+	bifang_foreach (TargetEntry, target, a->args)
+		if (!target->resjunk)
+			args = lappend(args, target->expr);
 	call =
 		f == NULL ? NULL : new_call(f, a->aggfnoid, a->aggtype, a->inputcollid, args, a->aggfilter);
 	if (call == NULL || call->kind == BF_CALL_MIN || call->kind == BF_CALL_MAX)

@@ -81,10 +81,9 @@ static List *
 keys_of(const HashJoin *join, int side)
 {
 	List *keys = NIL;
-	ListCell *lc;
 
-	foreach (lc, join->hashclauses)
-		keys = lappend(keys, list_nth(lfirst_node(OpExpr, lc)->args, side));
+	bifang_foreach (OpExpr, op, join->hashclauses)
+		keys = lappend(keys, list_nth(op->args, side));
 	return keys;
 }
 

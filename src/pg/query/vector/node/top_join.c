@@ -96,7 +96,6 @@ accept_node(BifangSubstitute *s)
 	Place at = {loop, s->place.statement->stmt->rtable, &loop->join.plan};
 	HashJoin *join = makeNode(HashJoin);
 	Plan *plan = &join->join.plan;
-	ListCell *lc;
 
 	join->join = loop->join;
 	join->join.joinqual = (List *) over_join((Node *) loop->join.joinqual, &at);
@@ -108,9 +107,9 @@ accept_node(BifangSubstitute *s)
 
 		join->join.joinqual = list_concat((List *) conditions, join->join.joinqual);
 		s->top = IsA(at.plan, Limit) ? (const Limit *) at.plan : s->top;
-		foreach (lc, IsA(at.plan, Sort) ? (s->order = bifang_order_of_plan(at.plan)) : NIL)
-			((BifangRowKey *) lfirst(lc))->expr =
-				(Expr *) over_join((Node *) ((BifangRowKey *) lfirst(lc))->expr, &at);
+		bifang_foreach (BifangRowKey, key,
+						IsA(at.plan, Sort) ? (s->order = bifang_order_of_plan(at.plan)) : NIL)
+			key->expr = (Expr *) over_join((Node *) key->expr, &at);
 	}
 	bifang_foreach (OpExpr, op, (List *) over_join((Node *) at.plan->qual, &at))
 	{

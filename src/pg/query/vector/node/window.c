@@ -250,11 +250,9 @@ static int32
 first_rows_of(const List *bounds, const List *calls)
 {
 	int64 first = FIRST_ROWS_MAX + 1;
-	ListCell *lc;
 
-	foreach (lc, calls)
-		if (((BifangCall *) lfirst(lc))->kind != BF_CALL_ROW_NUMBER &&
-			((BifangCall *) lfirst(lc))->kind != BF_CALL_RANK)
+	bifang_foreach (BifangCall, call, calls)
+		if (call->kind != BF_CALL_ROW_NUMBER && call->kind != BF_CALL_RANK)
 			return 0;
 	bifang_foreach (const OpExpr, op, bounds)
 	{

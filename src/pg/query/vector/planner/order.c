@@ -141,7 +141,6 @@ make_joins(PlannerInfo *root, const List *rels, const BfJoinTree *t, bool is_las
 	RelOptInfo *a;
 	RelOptInfo *b;
 	RelOptInfo *join;
-	ListCell *lc;
 
 	if (t->sides[0] == NULL)
 		return list_nth(rels, pg_rightmost_one_pos64(t->rels));
@@ -158,10 +157,8 @@ make_joins(PlannerInfo *root, const List *rels, const BfJoinTree *t, bool is_las
 	if (!IS_DUMMY_REL(join) && !root->hasLateralRTEs)
 	{
 		join->rows = clamp_row_est(t->rows);
-		foreach (lc, join->pathlist)
-			((Path *) lfirst(lc))->rows = ((Path *) lfirst(lc))->param_info == NULL
-											  ? join->rows
-											  : Min(((Path *) lfirst(lc))->rows, join->rows);
+		bifang_foreach (Path, path, join->pathlist)
+			path->rows = path->param_info == NULL ? join->rows : Min(path->rows, join->rows);
 	}
 	set_cheapest(join);
 	return join;
