@@ -69,3 +69,31 @@ bf_pk_list_values(BfArena *a, const BfPred *p, BfPkValues *column, BfError *err)
 	BF_ASSERT(column->n == n);
 	return BF_OK;
 }
+
+int64_t
+bf_pk_count_keys(const BfPred *p, const BfSchema *schema, const int32_t *fields, int32_t n,
+				 BfPkValues *columns)
+{
+	int64_t keys = 1;
+
+	for (int32_t i = 0; i < n && keys < BF_PK_ANY_VALUE; i++)
+	{
+		int64_t values;
+
+		columns[i] = (BfPkValues){.field = fields[i], .type = schema->fields[fields[i]].type};
+		values = bf_pk_count_values(p, &columns[i]);
+		keys = values == BF_PK_ANY_VALUE ? values : BF_MIN(keys * values, BF_PK_ANY_VALUE);
+	}
+	return keys;
+}
+
+void
+bf_pk_nth_values(const BfPkValues *columns, int32_t n, int64_t number, BfValue *out)
+{
+	for (int32_t i = 0; i < n; i++)
+	{
+		BF_ASSERT(columns[i].n > 0);
+		out[i] = *columns[i].all[number % columns[i].n];
+		number /= columns[i].n;
+	}
+}

@@ -23,4 +23,10 @@ extern int64_t bf_pk_count_values(const BfPred *p, const BfPkValues *column);
 extern BfStatus
 bf_pk_list_values(BfArena *a, const BfPred *p, BfPkValues *column, BfError *err) BF_MUST_CHECK;
 
+/* Sets up the n columns of a key, and counts the combinations of their values likewise. */
+extern int64_t bf_pk_count_keys(const BfPred *p, const BfSchema *schema, const int32_t *fields,
+								int32_t n, BfPkValues *columns);
+/* The combination with that number, of columns whose values are listed. */
+extern void bf_pk_nth_values(const BfPkValues *columns, int32_t n, int64_t number, BfValue *out);
+
 #endif

@@ -19,44 +19,6 @@
 #define KEYS_MAX (BF_PK_ANY_VALUE - 1)
 #define HEAP_KEPT_BYTES ((Size) 2 << 20)
 
-/* ---- the keys of a predicate ---- */
-
-/* The number of combinations of the columns' values, or BF_PK_ANY_VALUE. */
-static int64
-count_keys(const BifangWorklist *w, BfPkValues *columns)
-{
-	int64 n = 1;
-
-	for (int32 i = 0; i < w->primary->is.n && n < BF_PK_ANY_VALUE; i++)
-	{
-		int32 field = w->primary->fields[i];
-		int64 values;
-
-		columns[i] = (BfPkValues){field, w->schema->fields[field].type};
-		values = bf_pk_count_values(w->list.pred, &columns[i]);
-		n = values == BF_PK_ANY_VALUE ? BF_PK_ANY_VALUE : Min(n * values, BF_PK_ANY_VALUE);
-	}
-	return n;
-}
-
-static BfPkKey
-nth_key(const BifangKey *key, const BfPkValues *columns, int64 n)
-{
-	BfValue values[BF_ICE_IDENTIFIER_MAX];
-	BfPkKey out = {0};
-
-	for (int32 i = 0; i < key->is.n; i++)
-	{
-		int count = columns[i].n;
-
-		Assert(count > 0);
-		values[i] = *columns[i].all[n % count];
-		n /= count;
-	}
-	(void) bifang_key_encode(key, values, &out);
-	return out;
-}
-
 /* ---- the rows of the keys ---- */
 
 /* Files come first, as in any plan. */
@@ -81,9 +43,12 @@ find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, List **o
 	bifang_key_index_begin(x, false);
 	for (int64 i = 0; i < n_keys; i++)
 	{
-		BfPkKey key = nth_key(&x->key, columns, i);
+		BfValue values[BF_ICE_IDENTIFIER_MAX];
+		BfPkKey key = {0};
 
 		CHECK_FOR_INTERRUPTS();
+		bf_pk_nth_values(columns, x->key.is.n, i, values);
+		(void) bifang_key_encode(&x->key, values, &key);
 		foreach (lc, bifang_key_index_find(x, &key))
 		{
 			BifangKeyPlace *p = lfirst(lc);
@@ -243,7 +208,8 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 	}
 	if (w->list.how != BF_SCAN_UNITS || w->list.pred == NULL)
 		return false;
-	n_keys = count_keys(w, columns);
+	n_keys =
+		bf_pk_count_keys(w->list.pred, w->schema, w->primary->fields, w->primary->is.n, columns);
 	x = n_keys < BF_PK_ANY_VALUE ? index_of(w) : NULL;
 	if (x == NULL ||
 		(n_keys > FEW_KEYS && n_keys > FEW_KEYS + rows_of(w, x->lake->plan) / ROWS_PER_KEY))
