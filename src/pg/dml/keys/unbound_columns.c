@@ -3,22 +3,24 @@
  */
 #include "pg/dml/keys/unbound_columns.h"
 
-#include "miscadmin.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 
-#include "exec/filter/rows.h"
+#include "base/map.h"
+#include "exec/filter/filled.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "scan/data_file.h"
+
+/* So many entries of a ledger are read together. */
+#define WINDOW_ROWS 4096
 
 struct BifangUnbound
 {
 	const BifangKeyIndex *index; /* borrowed */
 	BfProjection columns;
 	BfArena *arena;
-	BfRows **filled; /* by file, the rows with a value for each column; NULL = not read yet */
+	BfMap filled; /* BfRows * by file or window: for each column, the rows with a value */
 };
 
 /* The field usually has the same place in the binding as in the schema, so that place is tried
@@ -53,57 +55,68 @@ bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x)
 	*u = (BifangUnbound){
 		.index = x,
 		.columns = {schema, fields, n, false},
-		.arena = bifang_arena(CurrentMemoryContext, "unbound values", BIFANG_ARENA_MAX_SCAN),
-		.filled = palloc0(sizeof *u->filled * (Size) x->lake->plan->n_files)};
+		.arena = bifang_arena(CurrentMemoryContext, "unbound values", BIFANG_ARENA_MAX_SCAN)};
+	bf_map_init(&u->filled, u->arena, 0);
 	return u;
 }
 
-static void
-note_values(const BfVector *v, int32 n_rows, uint64 first, BfRows *out)
+/* Returns NULL for entries that the index's snapshot lacks, which are the statement's own. */
+static BfReader *
+open_rows(BifangUnbound *u, BfArena *a, const BifangKeyPlace *p)
 {
-	BfValue value;
+	const BifangKeyIndex *x = u->index;
+	const int64 first = p->row - p->row % WINDOW_ROWS;
+	const BfRangeSet others = {
+		2, (BfRange[]){{-1, first - 1}, {first + WINDOW_ROWS, PG_INT64_MAX - 1}}};
+	const BifangLedger *l = p->file < 0 ? bifang_catalog_ledger(p->source.key, x->snap) : NULL;
+	BfRangeSet *entries = palloc0(sizeof *entries);
+	BfReader *reader = NULL;
 	BfError err = {0};
 
-	for (int32 row = 0; row < n_rows; row++)
-		if (bf_vector_get(v, row, &value))
-			BIFANG_CHECK(bf_rows_add(out, first + (uint64) row, &err), &err);
+	u->columns.want_entry = p->file < 0;
+	if (p->file >= 0)
+	{
+		bifang_check_file_access(x->relid, x->lake->table, &x->lake->plan->files[p->file]);
+		BIFANG_CHECK(bf_scan_data_file(a, x->lake->table, &x->lake->plan->files[p->file],
+									   &u->columns, &reader, &err),
+					 &err);
+	}
+	else if (l != NULL && (*entries = bifang_ledger_entries(a, l, &others)).n > 0)
+		BIFANG_CHECK(bifang_ledger_rows(a, x->relid, x->lake->table, l, x->snap, entries,
+										&u->columns, &reader, &err),
+					 &err);
+	return reader;
 }
 
 static BfRows *
-read_file(const BifangUnbound *u, const BfIceDataFile *f)
+read_filled(BifangUnbound *u, const BifangKeyPlace *p)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "unbound columns", BIFANG_ARENA_MAX_SCAN);
-	const BfIceTable *t = u->index->lake->table;
-	BfRows *filled = MemoryContextAlloc(GetMemoryChunkContext(u->filled),
-										sizeof *filled * (Size) u->columns.n_fields);
-	const BfBatch *batch;
-	BfReader *reader;
+	BfReader *reader = open_rows(u, a, p);
+	BfRows *filled = NULL;
 	BfError err = {0};
 
-	for (int32 i = 0; i < u->columns.n_fields; i++)
-		bf_rows_init(&filled[i], u->arena);
-	bifang_check_file_access(u->index->relid, t, f);
-	BIFANG_CHECK(bf_scan_data_file(a, t, f, &u->columns, &reader, &err), &err);
-	for (uint64 first = 0;; first += (uint64) batch->n_rows)
-	{
-		CHECK_FOR_INTERRUPTS();
-		BIFANG_CHECK(reader->next(reader, &batch, &err), &err);
-		if (batch == NULL)
-			break;
-		for (int32 i = 0; i < u->columns.n_fields; i++)
-			note_values(&batch->cols[i], batch->n_rows, first, &filled[i]);
-	}
+	BIFANG_CHECK(
+		bf_rows_with_values(u->arena, reader, u->columns.n_fields, p->file < 0, &filled, &err),
+		&err);
 	bifang_arena_free(a);
 	return filled;
 }
 
 void
-bifang_unbound_check(BifangUnbound *u, int32 file, int64 row)
+bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p)
 {
-	if (u->filled[file] == NULL)
-		u->filled[file] = read_file(u, &u->index->lake->plan->files[file]);
+	const int64 part[] = {p->source.key, p->file < 0 ? p->row / WINDOW_ROWS : -1 - p->file};
+	int64_t *filled;
+	BfError err = {0};
+
+	BIFANG_CHECK(bf_map_put(&u->filled, part, sizeof part,
+							bf_map_hash(&u->filled, part, sizeof part), 0, &filled, &err),
+				 &err);
+	if (*filled == 0)
+		*filled = (intptr_t) read_filled(u, p);
 	for (int32 i = 0; i < u->columns.n_fields; i++)
-		if (bf_rows_has(&u->filled[file][i], (uint64) row))
+		if (bf_rows_has((const BfRows *) (intptr_t) *filled + i, (uint64) p->row))
 			ereport(
 				ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

@@ -3,8 +3,8 @@
  * their column.
  *
  * Another engine can add a column and fill it at any time. An upsert replaces the whole row, so it
- * is refused for a row of a data file that has a value there. The columns are read once for each
- * file and statement. Rows of the log were written here, and are replaced as they are.
+ * is refused for a row that has a value there. So is a row of the log, which another foreign table
+ * may have written. The columns are read once for each file and statement.
  */
 #ifndef BIFANG_PG_DML_KEYS_UNBOUND_COLUMNS_H
 #define BIFANG_PG_DML_KEYS_UNBOUND_COLUMNS_H
@@ -18,7 +18,7 @@ typedef struct BifangUnbound BifangUnbound;
 
 /* Lives in the current memory context. NULL: the foreign table has all columns. */
 extern BifangUnbound *bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x);
-/* Raises if that row has such a value. `file` is an index into the plan. */
-extern void bifang_unbound_check(BifangUnbound *u, int32 file, int64 row);
+/* Raises if that row has such a value. */
+extern void bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p);
 
 #endif

@@ -324,10 +324,8 @@ snapshot_shows_file(Guard *u, int32 file)
 static bool
 is_of_statement(const Guard *u, const BifangKeyPlace *p)
 {
-	ListCell *lc;
-
-	foreach (lc, u->own_loads)
-		if (*(const int64 *) lfirst(lc) == p->source.key)
+	bifang_foreach (const int64, load, u->own_loads)
+		if (*load == p->source.key)
 			return true;
 	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
 		   p->entry->cmin >= u->deleter.cid;
@@ -361,12 +359,12 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 	const BifangLake *lake = u->index->lake;
 	BfError err;
 
+	if (is_replaced && u->unbound != NULL && !is_of_statement(u, p))
+		bifang_unbound_check(u->unbound, p);
 	if (p->file < 0)
 		return;
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_ice_can_delete(lake->table->metadata, &lake->plan->files[p->file], &err), &err);
-	if (is_replaced && u->unbound != NULL)
-		bifang_unbound_check(u->unbound, p->file, p->row);
 	bifang_variant_guard_check(u->variants, p->source, p->row);
 }
 

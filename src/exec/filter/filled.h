@@ -1,0 +1,15 @@
+/*
+ * exec/filter/filled.h: the rows of a reader that have a value, for each of its columns.
+ */
+#ifndef BF_EXEC_FILTER_FILLED_H
+#define BF_EXEC_FILTER_FILLED_H
+
+#include "exec/filter/rows.h"
+#include "exec/reader.h"
+
+/* *out gets a set for each column, in `a`. Rows are named by their entries, or else by their
+ * positions. A reader that is NULL has no rows. */
+extern BfStatus bf_rows_with_values(BfArena *a, BfReader *reader, int32_t n_columns, bool by_entry,
+									BfRows **out, BfError *err) BF_MUST_CHECK;
+
+#endif
