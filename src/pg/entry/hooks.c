@@ -61,9 +61,14 @@ on_shmem_startup(void)
 static PlannedStmt *
 on_plan(Query *query, const char *text, int options, ParamListInfo params)
 {
-	bifang_utility_translate_conflict(query);
-	return bifang_plan_subqueries(query, text, options, params,
+	List *partitions = NIL;
+	PlannedStmt *stmt;
+
+	bifang_utility_translate_conflict(query, &partitions);
+	stmt = bifang_plan_subqueries(query, text, options, params,
 								  next_planner != NULL ? next_planner : standard_planner);
+	stmt->relationOids = list_concat(stmt->relationOids, partitions);
+	return stmt;
 }
 
 static bool

@@ -37,6 +37,8 @@ bifang_check_is_enforced(const ConstrCheck *check)
 static bool
 find_old(Node *node, void *context)
 {
+	if (node != NULL && IsA(node, Query))
+		return query_tree_walker((Query *) node, find_old, context, 0);
 	return node != NULL &&
 		   (bifang_is_of_old_row(node) || expression_tree_walker(node, find_old, context));
 }

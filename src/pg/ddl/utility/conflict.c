@@ -19,6 +19,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 
 static bool
 is_column(const Node *node, int varno, int attnum)
@@ -46,11 +47,10 @@ names_key(const Query *query, const List *key)
 static bool
 returns_xmax(const Query *query)
 {
-	Bitmapset *returned = NULL;
-
-	pull_varattnos((Node *) query->returningList, (Index) query->resultRelation, &returned);
-	return bms_is_member(MaxTransactionIdAttributeNumber - FirstLowInvalidHeapAttributeNumber,
-						 returned);
+	bifang_foreach (Node, var, pull_vars_of_level((Node *) query->returningList, 0))
+		if (is_column(var, query->resultRelation, MaxTransactionIdAttributeNumber))
+			return true;
+	return false;
 }
 
 /* Without an old row, the executor takes every row for inserted. */
@@ -97,43 +97,44 @@ key_of(Oid named, Oid relid)
 
 /* The lake tables that get the rows; NIL if another kind of table may get some. */
 static List *
-tables_of(Oid relid)
+tables_of(Oid relid, List **seen)
 {
 	List *tables = NIL;
-	ListCell *lc;
 
 	if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE)
 		return bifang_table_is_ours(relid) ? list_make1_oid(relid) : NIL;
 	if (!bifang_has_our_partition(relid))
 		return NIL;
-	foreach (lc, find_all_inheritors(relid, AccessShareLock, NULL))
-		if (bifang_table_is_ours(lfirst_oid(lc)))
-			tables = lappend_oid(tables, lfirst_oid(lc));
-		else if (get_rel_relkind(lfirst_oid(lc)) != RELKIND_PARTITIONED_TABLE)
+	bifang_foreach_oid (part, find_all_inheritors(relid, AccessShareLock, NULL))
+	{
+		*seen = lappend_oid(*seen, part);
+		if (bifang_table_is_ours(part))
+			tables = lappend_oid(tables, part);
+		else if (get_rel_relkind(part) != RELKIND_PARTITIONED_TABLE)
 			return NIL;
+	}
 	return tables;
 }
 
 void
-bifang_utility_translate_conflict(Query *query)
+bifang_utility_translate_conflict(Query *query, List **seen)
 {
 	OnConflictExpr *conflict = query->onConflict;
 	const Oid relid = conflict != NULL && conflict->arbiterElems != NIL
 						  ? rt_fetch(query->resultRelation, query->rtable)->relid
 						  : InvalidOid;
-	const List *tables = OidIsValid(relid) ? tables_of(relid) : NIL;
+	const List *tables = OidIsValid(relid) ? tables_of(relid, seen) : NIL;
 	Relation rel;
-	ListCell *lc;
 
-	foreach (lc, query->hasModifyingCTE ? query->cteList : NIL)
-		bifang_utility_translate_conflict((Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
+	bifang_foreach (CommonTableExpr, cte, query->hasModifyingCTE ? query->cteList : NIL)
+		bifang_utility_translate_conflict((Query *) cte->ctequery, seen);
 	if (tables == NIL)
 		return;
-	foreach (lc, tables)
-		if (!names_key(query, key_of(relid, lfirst_oid(lc))))
+	bifang_foreach_oid (table, tables)
+		if (!names_key(query, key_of(relid, table)))
 			ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),
 							errmsg("ON CONFLICT does not name the primary key of \"%s\"",
-								   get_rel_name(lfirst_oid(lc))),
+								   get_rel_name(table)),
 							errhint("Name the key's columns. To give the table a key, write ALTER "
 									"TABLE ... ADD PRIMARY KEY (...).")));
 	if (bifang_returns_old((Node *) query->returningList) && conflict->action == ONCONFLICT_UPDATE)

@@ -30,8 +30,9 @@ extern BifangTranslation bifang_utility_translation(const Node *stmt);
 /* Runs another statement in the place of this one. Other hooks expect one such call. */
 extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
 
-/* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts. */
-extern void bifang_utility_translate_conflict(Query *query);
+/* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts.
+ * Adds the partitions on which that depends to *seen. */
+extern void bifang_utility_translate_conflict(Query *query, List **seen);
 /* Adds a hint to the server's refusal of MERGE. */
 extern void bifang_utility_hint_at_merge(ErrorData *e);
 

@@ -39,6 +39,9 @@ sql(q{CREATE TABLE source USING bifang AS SELECT g AS id, g % 7 AS k, nullif('é
 
 # ---- constraints and defaults
 
+create('(id int, CHECK (tableoid > 0), CHECK (TBL IS NOT NULL)) LAKE');
+agrees('INSERT INTO TBL SELECT id FROM source', 'a CHECK may read a system column or the whole row');
+
 create(q{(no bigserial, same bigint GENERATED ALWAYS AS IDENTITY, id int NOT NULL, s varchar(5), n numeric(9, 1) CHECK (n <> 3000), day date, origin text DEFAULT 'x') LAKE});
 my $insert = 'INSERT INTO TBL (id, s, n, day) SELECT id, upper(s), n, ts FROM source';
 agrees("$insert WHERE id < 20000 ORDER BY s, id", 'sequences follow the order of the rows');

@@ -101,6 +101,24 @@ sql('ALTER TABLE heap DISABLE ROW LEVEL SECURITY');
 like(sql(q{CREATE TRIGGER audit AFTER UPDATE ON lake REFERENCING NEW TABLE AS changed EXECUTE FUNCTION lake_note();} . of('lake', upsert(5, 5) . " $add")),
 	qr/cannot\ collect\ transition\ tuples/x, '... but fills no transition table');
 
+sql(q{CREATE TABLE top (id int, n int) PARTITION BY RANGE (id); CREATE TABLE middle PARTITION OF top DEFAULT PARTITION BY RANGE (id);
+	CREATE TABLE leaf (id int PRIMARY KEY, n int) USING bifang; ALTER TABLE middle ATTACH PARTITION leaf FOR VALUES FROM (0) TO (9)});
+like(sql("PREPARE add AS INSERT INTO top AS t VALUES (1, 1) ON CONFLICT (id) DO $add; EXECUTE add; CREATE TABLE unkeyed PARTITION OF middle DEFAULT; EXECUTE add"),
+	qr/^42P10/x, 'a cached plan notices a partition without the key');
+like(sql('INSERT INTO leaf VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = 6 RETURNING (SELECT old.n)'), $node->pg_version >= 18 ? qr/^0A000/x : qr/^42P01/x, 'no subquery returns the old row');
+is(sql('INSERT INTO leaf AS t VALUES (1, 5), (2, 5) ON CONFLICT (id) DO UPDATE SET n = excluded.n RETURNING (SELECT t.xmax = 0)'), "f\nt", '... but xmax');
+
+sql(q{CREATE TABLE wide (id int PRIMARY KEY, n int) USING bifang; CREATE FOREIGN TABLE narrow (id int, n int) SERVER lake OPTIONS (table 'wide'); ALTER TABLE wide ADD s text});
+for my $rows ([ 1, 9 ], [ 10001, 19000 ])
+{
+	my ($first, $last) = @$rows;
+	my $replace = "INSERT INTO narrow SELECT g, 1 FROM generate_series($first, %d) g ON CONFLICT (id) DO UPDATE SET n = excluded.n";
+
+	sql("INSERT INTO wide SELECT g, 0, CASE g WHEN $last THEN 'kept' END FROM generate_series($first, $last) g");
+	like(sql(sprintf $replace, $last), qr/^0A000:\ cannot\ replace/x, "rows @$rows of the log keep a column that the foreign table lacks");
+	is(sql(join q{;}, 'BEGIN', (sprintf $replace, $last - 1) x 2, 'COMMIT'), q{}, '... and those without a value are replaced');
+}
+
 # ---- two sessions
 
 # The second statement begins while the first one's transaction is open, and must wait for it.
@@ -144,6 +162,8 @@ meet(upsert(250, 450) . " $add", 'UPDATE TBL SET n = n * 2 WHERE id % 40 = 0', '
 meet(upsert(250, 450) . " $add", 'INSERT INTO TBL VALUES (440, 1)', 'COMMIT', 'an INSERT finds its new keys');
 meet(upsert(1, 9000) =~ s/\)\ g/) g ORDER BY md5(g::text)/rx . " $add; INSERT INTO TBL SELECT g, 1 FROM generate_series(9001, 9009) g",
 	'UPDATE TBL SET n = n * 2 + id', 'COMMIT', '... also in another order');
+meet('UPDATE TBL SET n = n + 1 WHERE id % 3 = 0', 'UPDATE TBL t SET n = t.n + x.n FROM (SELECT o.id, r.n FROM TBL o, LATERAL (SELECT n FROM TBL WHERE s = o.s AND id < o.id ORDER BY id DESC LIMIT 1) r) x WHERE x.id = t.id',
+	'COMMIT', 'an UPDATE from an as-of join looks at the new rows again');
 my $files = loaded_files();
 meet('INSERT INTO TBL VALUES (420, 7)', upsert(250, 450) . " $add", upsert(440, 440) . " $add; COMMIT", 'a writer in the order of the keys meets no deadlock');
 is(loaded_files(), $files + 1, 'the files of an attempt that gave way are gone');

@@ -3,8 +3,11 @@
  */
 #include "pg/query/vector/executor/sink.h"
 
+#include "optimizer/optimizer.h"
+
 #include "pg/query/vector/executor/internal.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 struct BifangChunkTest
 {
@@ -76,14 +79,13 @@ bifang_sink_take(BifangTopNode *n, const uint16 *rows, int32 count)
 BifangChunkTest *
 bifang_sink_test(BifangTopNode *n, List *conditions)
 {
-	const Bitmapset *columns = bifang_columns_of(conditions, 0, NULL);
 	MemoryContext caller;
 	BifangChunkTest *t;
 
 	if (bifang_expression_refusal(conditions, &(BifangNodeDemands){.stops_early = true}, false))
 		return NULL;
-	for (int i = -1; (i = bms_next_member(columns, i)) >= 0;)
-		if (bifang_sink_field(n, (AttrNumber) i) == NULL)
+	bifang_foreach (const Var, var, pull_var_clause((Node *) conditions, 0))
+		if (var->varattno <= 0 || bifang_sink_field(n, var->varattno) == NULL)
 			return NULL;
 	caller = MemoryContextSwitchTo(n->node.engine->cxt);
 	t = palloc0(sizeof *t);
