@@ -106,13 +106,19 @@ bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *
 		Header header;
 		void *record = read_record(s, at->place, &header);
 
-		if (matches == NULL || matches(arg, record))
+		if (matches(arg, record))
 		{
 			bf_places_remove(&s->index, at);
 			return record;
 		}
 	}
 	return NULL;
+}
+
+void *
+bifang_spill_get(BifangSpill *s, uint32 hash)
+{
+	return read_record(s, bf_places_find(&s->index, hash, NULL)->place, &(Header){0});
 }
 
 void *

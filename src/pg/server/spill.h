@@ -16,11 +16,12 @@ extern BifangSpill *bifang_spill_new(void);
 extern void bifang_spill_free(BifangSpill *s);
 
 extern void bifang_spill_put(BifangSpill *s, uint32 hash, const void *record, uint32 bytes);
-/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none.
- * Without `matches`, the hash decides alone. */
+/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none. */
 extern void *
 bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
-/* Removes and returns the oldest record likewise. */
+/* Returns a copy of the only record with that hash, which must exist. */
+extern void *bifang_spill_get(BifangSpill *s, uint32 hash);
+/* Removes and returns the oldest record. */
 extern void *bifang_spill_take_next(BifangSpill *s);
 
 #endif

@@ -19,8 +19,8 @@ typedef struct Copy
 {
 	int64 ledger_id;
 	int64 n;
-	int64 credit; /* what starts have cost beyond the copying, in rows */
-	BifangSpill *rows;
+	int64 credit;	   /* what starts have cost beyond the copying, in rows */
+	BifangSpill *rows; /* NULL while n is 0 */
 } Copy;
 
 static void
@@ -37,7 +37,8 @@ bifang_fetch_end(BifangFetch *f)
 {
 	end_scan(f);
 	bifang_foreach (Copy, c, f->copies)
-		bifang_spill_free(c->rows);
+		if (c->rows != NULL)
+			bifang_spill_free(c->rows);
 	f->copies = NIL;
 }
 
@@ -102,18 +103,15 @@ is_near(const BifangFetch *f, int64 ledger_id, int64 entry)
 }
 
 static Copy *
-copy_of(BifangFetch *f, MemoryContext cxt, int64 ledger_id)
+copy_of(BifangFetch *f, int64 ledger_id)
 {
-	MemoryContext caller;
 	Copy *c;
 
 	bifang_foreach (Copy, known, f->copies)
 		if (known->ledger_id == ledger_id)
 			return known;
-	caller = MemoryContextSwitchTo(cxt);
 	f->copies = lappend(f->copies, c = palloc(sizeof *c));
-	*c = (Copy){ledger_id, 0, -FREE_STARTS * START_ROWS, bifang_spill_new()};
-	MemoryContextSwitchTo(caller);
+	*c = (Copy){ledger_id, 0, -FREE_STARTS * START_ROWS};
 	return c;
 }
 
@@ -122,9 +120,14 @@ static MinimalTuple
 copied_row(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int64 entry,
 		   TupleTableSlot *slot)
 {
-	Copy *c = copy_of(f, cxt, ledger_id);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	Copy *c = copy_of(f, ledger_id);
+	const bool grows = entry >= c->n && (c->credit += START_ROWS) > entry - c->n;
 
-	if (entry >= c->n && (c->credit += START_ROWS) > entry - c->n)
+	if (grows && c->rows == NULL)
+		c->rows = bifang_spill_new();
+	MemoryContextSwitchTo(caller);
+	if (grows)
 		for (start_at(f, cxt, rel, ledger_id, c->n); c->n <= entry && go_on_to(f, c->n); c->n++)
 		{
 			MinimalTuple tuple;
@@ -135,7 +138,7 @@ copied_row(BifangFetch *f, MemoryContext cxt, Relation rel, int64 ledger_id, int
 			pfree(tuple);
 			c->credit--;
 		}
-	return entry < c->n ? bifang_spill_take(c->rows, (uint32) entry, NULL, NULL) : NULL;
+	return entry < c->n ? bifang_spill_get(c->rows, (uint32) entry) : NULL;
 }
 
 void
