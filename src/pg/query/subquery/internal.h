@@ -56,11 +56,10 @@ typedef struct BifangLevel
 	BifangScope scope;
 	BifangSources from; /* of its FROM, before any rewrite */
 	BifangRewritePass *pass;
-	double doubt;	   /* the factor for the place of the next subquery; 0: all rows are wanted */
-	bool wants_guard;  /* a condition may rely on a subquery for that */
-	bool runs_rarely;  /* few rows may come in a run, whatever the query reads */
-	bool changes_rows; /* a query around it updates or deletes the rows that it reads */
-	List *done;		   /* sublinks.c: the subqueries that are left joins already */
+	double doubt;	  /* the factor for the place of the next subquery; 0: all rows are wanted */
+	bool wants_guard; /* a condition may rely on a subquery for that */
+	bool runs_rarely; /* few rows may come in a run, whatever the query reads */
+	List *done;		  /* sublinks.c: the subqueries that are left joins already */
 } BifangLevel;
 
 /* An equality between a subquery and its query. The columns of both sides are of level 0. */

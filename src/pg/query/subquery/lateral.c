@@ -111,8 +111,8 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 				   .is_doubtful = level->runs_rarely};
 	r->rows->sortClause = NIL;
 	r->rows->limitCount = r->rows->limitOffset = NULL;
-	if (level->pass->keeps_loops || !enable_hashjoin || level->changes_rows ||
-		!(ours || level->from.ours) || !bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
+	if (level->pass->keeps_loops || !enable_hashjoin || !(ours || level->from.ours) ||
+		!bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
 		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
 		contain_volatile_functions((Node *) q) ||
 		!bifang_take_correlation(level, r->rows, &clauses) ||

@@ -264,8 +264,6 @@ bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass, boo
 		limited && bifang_query_streams(q) && (q->sortClause == NIL || !level.from.ours);
 
 	level.runs_rarely = stops_early || repeated;
-	for (const BifangScope *s = scope; s != NULL; s = s->outer)
-		level.changes_rows |= s->query->resultRelation != 0 && s->query->commandType != CMD_INSERT;
 	bifang_rewrite_laterals(&level, (Node *) q->jointree);
 	if (level.runs_rarely || bifang_sources_are_small(&level.from))
 		level.doubt = BIFANG_DOUBT_FACTOR;

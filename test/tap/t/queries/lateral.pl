@@ -186,6 +186,15 @@ SKIP:
 		'(SELECT count(*) FROM SAME AND id < o.id)', 'ARRAY(SELECT id FROM SAME ORDER BY id LIMIT 2)', '(SELECT id FROM SAME ORDER BY id LIMIT 1)');
 }
 
+my $as_of_each = 'SELECT o.id, r.id AS found FROM big o LEFT JOIN LATERAL (' . $as_of . ' LIMIT 1) r ON true';
+for my $change ("UPDATE big b SET v = x.found FROM ($as_of_each) x WHERE x.id = b.id", "DELETE FROM big b USING ($as_of_each) x WHERE x.found = b.id AND x.id % 3 = 0")
+{
+	my $run = "BEGIN; $change; SELECT count(*), sum(hashtext(b::text)) FROM big b; ROLLBACK";
+
+	is(sql("SET search_path = l, public; $run"), sql("SET search_path = h, public; $run"), $change =~ s/\ .*//rx . ' finds its rows by an as-of join');
+	like(sql("SELECT plan('$change')"), qr/Vector\ Top\ Join/x, '... which is a top join') if $change =~ /^UPDATE/x;
+}
+
 my $prepared = "PREPARE q (int) AS SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT \$1) r;";
 my $runs = 'EXECUTE q(1); EXECUTE q(3); EXECUTE q(0); EXECUTE q(NULL);';
 
