@@ -25,8 +25,8 @@ copy_of(BfPredMaker *m, const void *bytes, size_t n, size_t size)
 	return copy != NULL && n > 0 ? memcpy(copy, bytes, n) : copy;
 }
 
-BfMemberPlace
-bf_place_inside(BfMemberPlace at, BfView name)
+BfPathPlace
+bf_place_inside(BfPathPlace at, BfView name)
 {
 	const size_t size = (size_t) at.n_names * sizeof name;
 	BfView *names = copy_of(at.all->maker, at.names, size, size + sizeof name);
@@ -40,7 +40,7 @@ bf_place_inside(BfMemberPlace at, BfView name)
 }
 
 static bool
-is_same(const BfMemberColumn *c, BfMemberPlace at, BfMemberPart part)
+is_same(const BfMemberColumn *c, BfPathPlace at, BfMemberPart part)
 {
 	bool is = c->field == at.field && c->part == part && c->n_names == at.n_names;
 
@@ -50,7 +50,7 @@ is_same(const BfMemberColumn *c, BfMemberPlace at, BfMemberPart part)
 }
 
 static void
-add_field(BfMemberPlace at, BfMemberPart part)
+add_field(BfPathPlace at, BfMemberPart part)
 {
 	BfMemberFields *all = at.all;
 	const size_t size = (size_t) at.n_names * sizeof *at.names;
@@ -72,7 +72,7 @@ add_field(BfMemberPlace at, BfMemberPart part)
 }
 
 BfPredColumn
-bf_place_column(BfMemberPlace at, BfMemberPart part)
+bf_place_column(BfPathPlace at, BfMemberPart part)
 {
 	BfPredColumn c = {.type = bf_member_part_type(part)};
 
@@ -86,7 +86,7 @@ bf_place_column(BfMemberPlace at, BfMemberPart part)
 /* ---- single parts ---- */
 
 static BfPred *
-join(BfMemberPlace at, BfPredKind kind, BfPred *x, BfPred *y)
+join(BfPathPlace at, BfPredKind kind, BfPred *x, BfPred *y)
 {
 	if (x == NULL || y == NULL)
 		return x == NULL ? y : x;
@@ -94,13 +94,13 @@ join(BfMemberPlace at, BfPredKind kind, BfPred *x, BfPred *y)
 }
 
 BfPred *
-bf_place_either(BfMemberPlace at, BfPred *x, BfPred *y)
+bf_place_either(BfPathPlace at, BfPred *x, BfPred *y)
 {
 	return join(at, BF_PRED_OR, x, y);
 }
 
 static BfPred *
-null_test(BfMemberPlace at, BfMemberPart part, bool is_null)
+null_test(BfPathPlace at, BfMemberPart part, bool is_null)
 {
 	const BfPredColumn c = bf_place_column(at, part);
 
@@ -108,13 +108,13 @@ null_test(BfMemberPlace at, BfMemberPart part, bool is_null)
 }
 
 BfPred *
-bf_place_has(BfMemberPlace at, BfMemberPart part)
+bf_place_has(BfPathPlace at, BfMemberPart part)
 {
 	return null_test(at, part, false);
 }
 
 BfPred *
-bf_place_lacks(BfMemberPlace at, BfMemberPart end)
+bf_place_lacks(BfPathPlace at, BfMemberPart end)
 {
 	BfPred *p = NULL;
 
@@ -130,7 +130,7 @@ view_of(const char *text)
 }
 
 static BfPred *
-bytes_test(BfMemberPlace at, BfMemberPart part, BfPredKind op, BfView bytes)
+bytes_test(BfPathPlace at, BfMemberPart part, BfPredKind op, BfView bytes)
 {
 	const BfPredColumn c = bf_place_column(at, part);
 
@@ -138,13 +138,13 @@ bytes_test(BfMemberPlace at, BfMemberPart part, BfPredKind op, BfView bytes)
 }
 
 BfPred *
-bf_place_json(BfMemberPlace at, BfPredKind op, const char *text)
+bf_place_json(BfPathPlace at, BfPredKind op, const char *text)
 {
 	return bytes_test(at, BF_MEMBER_JSON, op, view_of(text));
 }
 
 BfPred *
-bf_place_has_json(BfMemberPlace at, unsigned words)
+bf_place_has_json(BfPathPlace at, unsigned words)
 {
 	static const char *const texts[] = {
 		[BF_JSON_NULL] = "null", [BF_JSON_FALSE] = "false", [BF_JSON_TRUE] = "true"};
@@ -161,14 +161,14 @@ bf_place_has_json(BfMemberPlace at, unsigned words)
 }
 
 static BfPred *
-has_number(BfMemberPlace at)
+has_number(BfPathPlace at)
 {
 	return bf_place_either(at, bf_place_has(at, BF_MEMBER_INTEGER),
 						   bf_place_has(at, BF_MEMBER_DECIMAL));
 }
 
 BfPred *
-bf_place_has_value(BfMemberPlace at, unsigned words)
+bf_place_has_value(BfPathPlace at, unsigned words)
 {
 	BfPred *typed = bf_place_either(at, has_number(at), bf_place_has(at, BF_MEMBER_STRING));
 
@@ -178,7 +178,7 @@ bf_place_has_value(BfMemberPlace at, unsigned words)
 /* ---- numbers ---- */
 
 BfPred *
-bf_place_integers(BfMemberPlace at, BfNumberSpan span)
+bf_place_integers(BfPathPlace at, BfNumberSpan span)
 {
 	const BfPredColumn c = bf_place_column(at, BF_MEMBER_INTEGER);
 
@@ -187,7 +187,7 @@ bf_place_integers(BfMemberPlace at, BfNumberSpan span)
 
 /* The span counts in units of the last digit. The lowest bits of the part are no part of that. */
 static BfPred *
-decimals_in(BfMemberPlace at, BfNumberSpan span)
+decimals_in(BfPathPlace at, BfNumberSpan span)
 {
 	const BfPredColumn c = bf_place_column(at, BF_MEMBER_DECIMAL);
 	const bf_i128 step = 1 << BF_MEMBER_DECIMAL_SHIFT;
@@ -198,7 +198,7 @@ decimals_in(BfMemberPlace at, BfNumberSpan span)
 }
 
 BfPred *
-bf_place_numbers(BfMemberPlace at, BfPredKind op, const BfFloor *floors)
+bf_place_numbers(BfPathPlace at, BfPredKind op, const BfFloor *floors)
 {
 	return bf_place_either(at, bf_place_integers(at, bf_number_span(op, floors[BF_MEMBER_INTEGER])),
 						   decimals_in(at, bf_number_span(op, floors[BF_MEMBER_DECIMAL])));
@@ -218,7 +218,7 @@ span_near(BfPredKind op, double value, double factor)
 }
 
 BfPred *
-bf_place_floats(BfMemberPlace at, BfPredKind op, double value)
+bf_place_floats(BfPathPlace at, BfPredKind op, double value)
 {
 	return bf_place_either(at, bf_place_integers(at, span_near(op, value, 1)),
 						   decimals_in(at, span_near(op, value, BF_MEMBER_DECIMAL_ONE)));
@@ -226,7 +226,7 @@ bf_place_floats(BfMemberPlace at, BfPredKind op, double value)
 
 /* A number or a word prints in one way, so equality with a text finds it. */
 BfPred *
-bf_place_prints_as(BfMemberPlace at, const char *text)
+bf_place_prints_as(BfPathPlace at, const char *text)
 {
 	int64_t number = 0;
 	BfMemberPart part;
@@ -254,7 +254,7 @@ bf_place_prints_as(BfMemberPlace at, const char *text)
 
 /* A comparison of two types is true only for <> with JSON's null. */
 static BfPred *
-may_compare(BfMemberPlace at, const BfJsonTest *t)
+may_compare(BfPathPlace at, const BfJsonTest *t)
 {
 	const unsigned words =
 		t->op == BF_PRED_EQ ? 1U << t->type : BF_JSON_BOOLEANS | BF_JSON_WORD(NULL);
@@ -270,7 +270,7 @@ may_compare(BfMemberPlace at, const BfJsonTest *t)
 }
 
 BfPred *
-bf_place_may_pass(BfMemberPlace at, const BfJsonTest *t)
+bf_place_may_pass(BfPathPlace at, const BfJsonTest *t)
 {
 	switch (t->kind)
 	{

@@ -23,38 +23,38 @@ typedef struct BfMemberFields
 } BfMemberFields;
 
 /* A member: a path in a column of documents. Without names it is the whole document. */
-typedef struct BfMemberPlace
+typedef struct BfPathPlace
 {
 	BfMemberFields *all;
 	int32_t field;
 	int32_t n_names;
 	const BfView *names;
-} BfMemberPlace;
+} BfPathPlace;
 
 /* The name's bytes are borrowed until the predicate is complete. */
-extern BfMemberPlace bf_place_inside(BfMemberPlace at, BfView name);
+extern BfPathPlace bf_place_inside(BfPathPlace at, BfView name);
 /* The field of a part, which is added if it is new. */
-extern BfPredColumn bf_place_column(BfMemberPlace at, BfMemberPart part);
+extern BfPredColumn bf_place_column(BfPathPlace at, BfMemberPart part);
 /* Either predicate may be NULL. */
-extern BfPred *bf_place_either(BfMemberPlace at, BfPred *x, BfPred *y);
+extern BfPred *bf_place_either(BfPathPlace at, BfPred *x, BfPred *y);
 
-extern BfPred *bf_place_has(BfMemberPlace at, BfMemberPart part);
+extern BfPred *bf_place_has(BfPathPlace at, BfMemberPart part);
 /* All parts before `end` are NULL. */
-extern BfPred *bf_place_lacks(BfMemberPlace at, BfMemberPart end);
+extern BfPred *bf_place_lacks(BfPathPlace at, BfMemberPart end);
 /* The member is in a part for numbers or strings, or else any text of JSON but the words that are
  * not in the mask. */
-extern BfPred *bf_place_has_value(BfMemberPlace at, unsigned words);
+extern BfPred *bf_place_has_value(BfPathPlace at, unsigned words);
 /* The part JSON has any text but the words that are not in the mask. */
-extern BfPred *bf_place_has_json(BfMemberPlace at, unsigned words);
-extern BfPred *bf_place_json(BfMemberPlace at, BfPredKind op, const char *text);
+extern BfPred *bf_place_has_json(BfPathPlace at, unsigned words);
+extern BfPred *bf_place_json(BfPathPlace at, BfPredKind op, const char *text);
 
-extern BfPred *bf_place_integers(BfMemberPlace at, BfNumberSpan span);
+extern BfPred *bf_place_integers(BfPathPlace at, BfNumberSpan span);
 /* `floors` has the value for the parts INTEGER and DECIMAL. */
-extern BfPred *bf_place_numbers(BfMemberPlace at, BfPredKind op, const BfFloor *floors);
+extern BfPred *bf_place_numbers(BfPathPlace at, BfPredKind op, const BfFloor *floors);
 /* The numbers whose floats may compare so with a value. */
-extern BfPred *bf_place_floats(BfMemberPlace at, BfPredKind op, double value);
+extern BfPred *bf_place_floats(BfPathPlace at, BfPredKind op, double value);
 /* What is no string and may print as the text. With NULL: as any text. */
-extern BfPred *bf_place_prints_as(BfMemberPlace at, const char *text);
-extern BfPred *bf_place_may_pass(BfMemberPlace at, const BfJsonTest *test);
+extern BfPred *bf_place_prints_as(BfPathPlace at, const char *text);
+extern BfPred *bf_place_may_pass(BfPathPlace at, const BfJsonTest *test);
 
 #endif

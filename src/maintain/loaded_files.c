@@ -58,11 +58,9 @@ bf_loaded_file_can_move(BfArena *a, const BfIceTable *t, const BfInput *input,
 		bf_rows_from(deleted, (uint64_t) f->entries.first) !=
 			bf_rows_from(deleted, (uint64_t) f->entries.last + 1))
 		return BF_OK;
-	/* A store would first write the drafts that wait in its outbox. */
-	if (f->is.path[0] == '/')
-		BF_TRY(bf_arena_host(a)->stat(bf_arena_host(a), f->is.path, &info.file, err));
-	else
-		BF_TRY(bf_store_stat(a, t->location.store, f->is.path, &info, err));
+	/* The table's store would first write the drafts that wait in its outbox. */
+	BF_TRY(
+		bf_store_stat(a, f->is.path[0] == '/' ? NULL : t->location.store, f->is.path, &info, err));
 	*out = info.file.kind != BF_PATH_MISSING && info.file.size == f->is.file_size;
 	return BF_OK;
 }

@@ -24,6 +24,15 @@ bf_pred_negated(BfPredKind op)
 	}
 }
 
+bool
+bf_pred_has_range(const BfPred *pred)
+{
+	for (int32_t i = 0; i < pred->n_children; i++)
+		if (bf_pred_has_range(pred->children[i]))
+			return true;
+	return pred->kind >= BF_PRED_LT && pred->kind <= BF_PRED_GE;
+}
+
 /* ---- nodes ---- */
 
 /* Returns NULL after a failure. */

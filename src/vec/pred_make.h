@@ -55,6 +55,8 @@ typedef struct BfNumberSpan
 
 /* The operator that is true where this one is false. */
 extern BfPredKind bf_pred_negated(BfPredKind op);
+/* Has the predicate a comparison, from BF_PRED_LT to BF_PRED_GE? */
+extern bool bf_pred_has_range(const BfPred *pred);
 
 /* FALSE, TRUE or UNKNOWN. */
 extern BfPred *bf_pred_constant(BfPredMaker *m, BfPredKind kind);

@@ -10,7 +10,7 @@
 #include "pg/server/lists.h"
 
 static BfPred *
-compare_text(BfMemberPlace at, const BifangCond *c, Datum value)
+compare_text(BfPathPlace at, const BifangCond *c, Datum value)
 {
 	const BifangPushColumn strings = bf_place_column(at, BF_MEMBER_STRING);
 	const bool is_exact = c->cmp.op == BF_PRED_EQ && !c->member->call.is_lax;
@@ -25,7 +25,7 @@ compare_text(BfMemberPlace at, const BifangCond *c, Datum value)
 }
 
 static BfPred *
-compare_number(BfMemberPlace at, const BifangCond *c, Datum value)
+compare_number(BfPathPlace at, const BifangCond *c, Datum value)
 {
 	const Oid type = c->cmp.value_type;
 	const BfJsonFunction function = c->member->call.function;
@@ -50,7 +50,7 @@ compare_number(BfMemberPlace at, const BifangCond *c, Datum value)
 }
 
 static BfPred *
-compare(BfMemberPlace at, const BifangCond *c, Datum value)
+compare(BfPathPlace at, const BifangCond *c, Datum value)
 {
 	const BfJsonCall *call = &c->member->call;
 	const unsigned errors = call->conversion == BF_JSON_BY_CAST ? BF_JSON_WORD(NULL) : 0;
@@ -75,7 +75,7 @@ compare(BfMemberPlace at, const BifangCond *c, Datum value)
 }
 
 static BfPred *
-compare_null(BfMemberPlace at, const BifangCond *c)
+compare_null(BfPathPlace at, const BifangCond *c)
 {
 	const BfJsonCall *call = &c->member->call;
 	const bool is_text = call->function == BF_JSON_AS_TEXT && !call->is_lax;
@@ -91,7 +91,7 @@ compare_null(BfMemberPlace at, const BifangCond *c)
 BfPred *
 bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value)
 {
-	BfMemberPlace at = {&all->parts, field};
+	BfPathPlace at = {&all->parts, field};
 	BfPred *others = NULL;
 
 	all->fields = bms_add_member(all->fields, field);
@@ -114,7 +114,7 @@ BfPred *
 bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond *c, Datum value)
 {
 	BfPred *matches = bifang_push_member(all, field, c, value);
-	BfMemberPlace at = {&all->parts, field};
+	BfPathPlace at = {&all->parts, field};
 
 	bifang_foreach (const BfJsonStep, step, c->member->steps)
 		at = bf_place_inside(at, step->key);
@@ -125,7 +125,7 @@ bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond
 void
 bifang_push_members_finish(BifangPushMembers *all, BfPred *pred, BfRowFilter *filter)
 {
-	BfMemberPlace at = {&all->parts, -1};
+	BfPathPlace at = {&all->parts, -1};
 
 	if (all->fields == NULL)
 		return;

@@ -22,21 +22,10 @@
 BifangCachedScan *
 bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps)
 {
-	ListCell *lc;
-
-	foreach (lc, m != NULL ? m->sources : NIL)
-		if (((BifangCachedScan *) lfirst(lc))->ps == ps)
-			return lfirst(lc);
+	bifang_foreach (BifangCachedScan, source, m != NULL ? m->sources : NIL)
+		if (source->ps == ps)
+			return source;
 	return NULL;
-}
-
-static bool
-is_range(const BfPred *pred)
-{
-	for (int32 i = 0; i < pred->n_children; i++)
-		if (is_range(pred->children[i]))
-			return true;
-	return pred->kind >= BF_PRED_LT && pred->kind <= BF_PRED_GE;
 }
 
 static bool
@@ -57,7 +46,7 @@ windows_of(BifangScan *s)
 		int32 n_edges = 0;
 
 		if (bifang_scan_worklist(s)->misses[i] == NULL ||
-			!is_range(bifang_scan_worklist(s)->misses[i]))
+			!bf_pred_has_range(bifang_scan_worklist(s)->misses[i]))
 			continue;
 		for (const BfScanUnit *u = l->units; u < l->units + l->n_units; u++)
 			n_edges += (bifang_group_cache_settled(u) >> i & 1) == 0 && has_sections(s, u);
