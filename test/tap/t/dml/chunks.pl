@@ -107,6 +107,7 @@ for my $layout (q{}, q{ WITH (partition_by = 'bucket(3, k)')})
 	like(sql('SET lock_timeout = 20; INSERT INTO lake VALUES (29999); RESET lock_timeout'), qr/^55P03/x, '... a writer of one of its keys waits');
 	said($other, 'ROLLBACK');
 	agrees('UPDATE TBL SET id = CASE WHEN id = 29000 THEN 1 ELSE id END', 'a late row with a new key is checked');
+	agrees('UPDATE TBL SET id = CASE WHEN id = 29000 THEN 3 ELSE id END WHERE id <> 3', 'also against a row that stays');
 	agrees('DELETE FROM TBL t USING source x WHERE x.id = t.id + 1 AND x.k = 2', 'a DELETE joins');
 }
 
