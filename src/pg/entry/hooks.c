@@ -66,7 +66,8 @@ on_plan(Query *query, const char *text, int options, ParamListInfo params)
 
 	bifang_utility_translate_conflict(query, &partitions);
 	stmt = bifang_plan_subqueries(query, text, options, params,
-								  next_planner != NULL ? next_planner : standard_planner);
+								  next_planner != NULL ? next_planner : standard_planner,
+								  bifang_vectors_leave_candidates);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
 	return stmt;
 }

@@ -13,9 +13,11 @@
 extern void bifang_statistics_init(void);
 extern void bifang_sorted_init(void);
 
+typedef bool (*BifangPlanTest)(const PlannedStmt *planned, bool scrolls);
 /* Plans the query with `planner`, with its correlated subqueries as joins where that is cheaper. */
-extern PlannedStmt *bifang_plan_subqueries(Query *q, const char *text, int options,
-										   ParamListInfo params, planner_hook_type planner);
+extern PlannedStmt *
+bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
+					   planner_hook_type planner, BifangPlanTest is_refused);
 /* Gives a column that nobody has analyzed the statistics that its files have. False: none. */
 extern bool bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum,
 								  VariableStatData *var);

@@ -79,6 +79,7 @@ typedef struct Planning
 	int options;
 	ParamListInfo params;
 	planner_hook_type planner;
+	BifangPlanTest is_refused;
 } Planning;
 
 /* The planner changes its query, so the original is planned only if no other form can follow. */
@@ -90,8 +91,7 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 
 	visit((Node *) copy, &(Visit){pass, .limited = (p->options & CURSOR_OPT_FAST_PLAN) != 0});
 	stmt = p->planner(pass->changed ? copy : p->query, p->text, p->options, p->params);
-	if (!pass->has_candidates ||
-		!bifang_vectors_leave_candidates(stmt, (p->options & CURSOR_OPT_SCROLL) != 0))
+	if (!pass->has_candidates || !p->is_refused(stmt, (p->options & CURSOR_OPT_SCROLL) != 0))
 		return stmt;
 	*pass = (BifangRewritePass){pass->dares, .params = p->params, .keeps_loops = true};
 	return plan_form(p, pass);
@@ -99,9 +99,9 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 
 PlannedStmt *
 bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
-					   planner_hook_type planner)
+					   planner_hook_type planner, BifangPlanTest is_refused)
 {
-	const Planning p = {q, text, options, params, planner};
+	const Planning p = {q, text, options, params, planner, is_refused};
 	BifangRewritePass all = {.dares = true, .params = params};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
