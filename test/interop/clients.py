@@ -178,8 +178,8 @@ def try_django(folder: Path) -> None:
     call_command("migrate", "shop", "0001", verbosity=0)
     item = MigrationLoader(connection).project_state(("shop", "0001_initial")).apps.get_model("shop", "Item")
 
-    def upsert(*fields: str) -> None:
-        item.objects.bulk_create([item(id=2, name="B", stock=5)], update_conflicts=True, unique_fields=["id"], update_fields=fields)
+    def upsert(name: str, stock: int, *fields: str) -> None:
+        item.objects.bulk_create([item(id=2, name=name, stock=stock)], update_conflicts=True, unique_fields=["id"], update_fields=fields)
 
     item.objects.bulk_create(item(name=name, stock=1) for name in "abc")
     with transaction.atomic():
@@ -187,10 +187,10 @@ def try_django(folder: Path) -> None:
         first.stock += 1
         first.save()
     item.objects.filter(name="c").delete()
-    upsert("name", "stock")
-    check_refused("update_conflicts of some fields", lambda: upsert("stock"), "whole rows")
+    upsert("B", 5, "name", "stock")
+    upsert("other", 6, "stock")
     call_command("migrate", verbosity=0)
-    check("Django's rows", sql("SELECT string_agg(a::text, '' ORDER BY id) FROM shop_article a"), ("(1,a,2,f,7)(2,B,5,f,7)",))
+    check("Django's rows", sql("SELECT string_agg(a::text, '' ORDER BY id) FROM shop_article a"), ("(1,a,2,f,7)(2,B,6,f,7)",))
     check("Django's tables", kinds("shop_article", "shop_shelf", "django_migrations"), "frr")
     call_command("inspectdb", "shop_article", stdout=(model := io.StringIO()))
     check("inspectdb", ("title = " in model.getvalue(), "primary_key=True)" in model.getvalue()), (True, False))
