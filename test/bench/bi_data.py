@@ -24,7 +24,8 @@ CREATE MACRO word(x) AS translate((hash(x) % 1000000007)::varchar, '0123456789',
 CREATE MACRO pick(x, salt, choices, power) AS choices[1 + skewed(x, salt, len(choices), power)];
 CREATE MACRO user_key(n) AS 10000000000 + n * 7919;
 CREATE MACRO buyer(sale, size) AS skewed(sale, 21, size // 10, 2.5);
-CREATE MACRO bought(item, size) AS skewed(item, 22, size // 1250, 3) * 50 + CASE WHEN hash(item, 23) % 2 = 0 THEN buyer(item // 3, size) ELSE hash(item, 24) END % 50;
+CREATE MACRO bought(item, size) AS skewed(item, 22, size // 1250, 3) * 50 + CASE WHEN hash(item, 23) % 2 = 0 THEN buyer(item // 3, size)
+    ELSE hash(item, 24) END % 50;
 CREATE MACRO channel_names() AS ['search', NULL, 'social', 'mail', 'banner', 'partner', 'video', 'print'];
 """
 HITS = """
@@ -118,22 +119,33 @@ SELECT i::int AS id, word(hash(i, 1) % 3000) || ' ' || word(skewed(i, 2, 40000, 
     (skewed(i, 5, 100, 3) * 50 + i % 50)::int AS city_id,
     CASE WHEN i < {rows} // 1000 THEN 'business' ELSE pick(i, 6, ['private', 'student', 'club', 'business', 'staff'], 4) END AS segment
 FROM range({rows} // 10) t(i)""",
-    "categories": "SELECT i::int AS id, word(i + 7000) AS name, ['garden', 'kitchen', 'toys', 'books', 'tools', 'sports', 'music', 'office'][1 + i % 8] AS department FROM range(400) t(i)",
-    "brands": "SELECT i::int AS id, word(i + 9000) || pick(i, 1, [' ltd', ' inc', ' & sons', ' works'], 2) AS name, (i % 50)::int AS country_id, ['cheap', 'plain', 'plain', 'fine'][1 + i // 50 % 4] AS tier FROM range(4000) t(i)",
+    "categories": """
+SELECT i::int AS id, word(i + 7000) AS name, ['garden', 'kitchen', 'toys', 'books', 'tools', 'sports', 'music', 'office'][1 + i % 8] AS department
+FROM range(400) t(i)""",
+    "brands": """
+SELECT i::int AS id, word(i + 9000) || pick(i, 1, [' ltd', ' inc', ' & sons', ' works'], 2) AS name, (i % 50)::int AS country_id,
+    ['cheap', 'plain', 'plain', 'fine'][1 + i // 50 % 4] AS tier FROM range(4000) t(i)""",
     "articles": """
-SELECT i::int AS id, pick(i, 1, ['classic', 'mini', 'pro', 'eco', 'deluxe', 'vintage', 'wireless'], 3) || ' ' || word(skewed(i, 2, 5000, 2)) || ' ' || word(i) AS title,
+SELECT i::int AS id, pick(i, 1, ['classic', 'mini', 'pro', 'eco', 'deluxe', 'vintage', 'wireless'], 3) || ' ' || word(skewed(i, 2, 5000, 2)) || ' '
+    || word(i) AS title,
     (i % 4000)::int AS brand_id, ((i % 4000 * 31 + skewed(i, 3, 12, 2)) % 400)::int AS category_id, (1995 + skewed(i, 4, 32, 0.4))::int AS launched
 FROM range({rows} // 25) t(i)""",
-    "tags": "SELECT i::int AS id, CASE WHEN i < 6 THEN ['gift', 'sale', 'organic', 'handmade', 'fragile', 'refurbished'][i + 1] ELSE word(i + 20000) END AS name FROM range(20000) t(i)",
+    "tags": """
+SELECT i::int AS id, CASE WHEN i < 6 THEN ['gift', 'sale', 'organic', 'handmade', 'fragile', 'refurbished'][i + 1] ELSE word(i + 20000) END AS name
+FROM range(20000) t(i)""",
     "article_tags": "SELECT (i // 5)::int AS article_id, skewed(i // 5 % 4000 * 9 + hash(i, 1) % 9, 2, 20000, 5)::int AS tag_id FROM range({rows} // 5) t(i)",
-    "suppliers": "SELECT i::int AS id, word(i + 50000) || pick(i, 1, [' trading', ' logistics', ' import', ' direct'], 2) AS name, skewed(i, 2, 5000, 2)::int AS city_id FROM range(10000) t(i)",
+    "suppliers": """
+SELECT i::int AS id, word(i + 50000) || pick(i, 1, [' trading', ' logistics', ' import', ' direct'], 2) AS name, skewed(i, 2, 5000, 2)::int AS city_id
+FROM range(10000) t(i)""",
     "offers": """
-SELECT (i // 4)::int AS article_id, skewed(i // 4 % 4000 * 6 + hash(i, 1) % 6, 2, 10000, 2)::int AS supplier_id, (1 + skewed(i, 3, 20000, 3) / 100)::decimal(10, 2) AS cost,
+SELECT (i // 4)::int AS article_id, skewed(i // 4 % 4000 * 6 + hash(i, 1) % 6, 2, 10000, 2)::int AS supplier_id,
+    (1 + skewed(i, 3, 20000, 3) / 100)::decimal(10, 2) AS cost,
     pick(i, 4, ['in stock', 'on request', 'ships in ' || hash(i, 5) % 30 || ' days', 'discontinued (' || 2015 + hash(i, 6) % 11 || ')'], 2) AS note
 FROM range({rows} // 25 * 4) t(i)""",
     "orders": """
 SELECT i::int AS id, buyer(i, {rows})::int AS customer_id, date '2022-01-01' + (i * 1800 // ({rows} * 2 // 5))::int AS day,
-    pick(i, 2, ['delivered', 'shipped', 'cancelled', 'open', 'disputed'], 6) AS status, pick(buyer(i, {rows}), 3, ['card', 'transfer', 'wallet', 'invoice', 'voucher'], 2) AS payment,
+    pick(i, 2, ['delivered', 'shipped', 'cancelled', 'open', 'disputed'], 6) AS status, pick(buyer(i, {rows}), 3,
+    ['card', 'transfer', 'wallet', 'invoice', 'voucher'], 2) AS payment,
     CASE WHEN hash(i, 4) % 5 = 0 THEN pick(i, 5, ['leave at the door', 'call first', 'gift wrap', 'urgent'], 2) || ', ' || word(i) END AS remark
 FROM range({rows} * 2 // 5) t(i)""",
     "items": """
@@ -142,9 +154,11 @@ SELECT i::int AS id, (i // 3)::int AS order_id, bought(i, {rows})::int AS articl
     CASE WHEN hash(i // 3, 4) % 8 = 0 THEN pick(i // 3, 5, ['SPRING', 'WELCOME', 'CLUB', 'STAFF'], 3) || '-' || hash(i // 3, 6) % 5000 END AS coupon
 FROM range({rows} * 6 // 5) t(i)""",
     "reviews": """
-WITH r AS (SELECT i, bought(i * 4, {rows}) AS article, CASE WHEN article // 50 % 4 = 0 THEN 1 + skewed(i, 1, 5, 2) ELSE 5 - skewed(i, 1, 5, 3) END AS stars FROM range({rows} * 3 // 10) t(i))
+WITH r AS (SELECT i, bought(i * 4, {rows}) AS article, CASE WHEN article // 50 % 4 = 0 THEN 1 + skewed(i, 1, 5, 2) ELSE 5 - skewed(i, 1, 5, 3) END AS stars
+FROM range({rows} * 3 // 10) t(i))
 SELECT article::int AS article_id, buyer(i * 4 // 3, {rows})::int AS customer_id, stars::int AS stars,
-    word(skewed(i, 2, 9000, 3)) || ' ' || CASE WHEN stars < 3 THEN pick(i, 3, ['poor', 'late', 'broken', 'refund', 'fake'], 3) ELSE pick(i, 3, ['good', 'fast', 'great', 'perfect', 'sturdy'], 3) END
+    word(skewed(i, 2, 9000, 3)) || ' ' || CASE WHEN stars < 3 THEN pick(i, 3, ['poor', 'late', 'broken', 'refund', 'fake'], 3) ELSE pick(i, 3,
+    ['good', 'fast', 'great', 'perfect', 'sturdy'], 3) END
         || ' ' || word(skewed(i, 4, 9000, 2)) || ' ' || word(i) AS body
 FROM r""",
     "returns": """

@@ -249,7 +249,7 @@ TEST(maintain_inputs_of_files)
 	static const struct
 	{
 		bool only_ours;
-		int64_t fresh;
+		int32_t fresh;
 		int32_t n;
 	} cases[] = {{false, -1, 3}, {false, 2, 3}, {true, -1, 2}, {true, 2, 0}};
 

@@ -30,8 +30,8 @@ TEST(vec_numeric_read)
 		bf_i128 wide = 0;
 		int64_t small = 0;
 
-		type.precision = (uint8_t) cases[i].precision;
-		type.scale = (int8_t) cases[i].scale;
+		type.precision = cases[i].precision;
+		type.scale = cases[i].scale;
 		EXPECT_EQ(bf_server_numeric_small((char *) (stored + 1), size, type, &small),
 				  cases[i].why == NULL);
 		EXPECT_EQ(bf_server_numeric_unscaled((char *) (stored + 1), size, type.precision,

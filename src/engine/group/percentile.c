@@ -211,7 +211,7 @@ static void
 see_batch(Search s, Pass pass, const uint32_t *ids, const BfLane *l, const BfStates *batch)
 {
 	const size_t n_aims = s.n_aims;
-	uint64_t ranks[BF_BATCH_ROWS];
+	uint64_t ranks[BF_BATCH_ROWS] = {0};
 
 	BF_EACH_ROW(batch->rows, batch->n, ranks[i] = rank_of(&s, l, i));
 	if (pass == PASS_BOUNDS)

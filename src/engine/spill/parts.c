@@ -608,7 +608,7 @@ encode_few_texts(BfLane *l, BfLaneRoom *room, int32_t n)
 		uint32_t code = n_entries;
 
 		for (uint32_t k = 0; k < n_entries; k++)
-			code = (heads[k] == head) & (entries[k].len == text.len) ? k : code;
+			code = ((heads[k] == head) & (entries[k].len == text.len)) ? k : code;
 		if (code == FEW_TEXTS_MAX ||
 			(code < n_entries && text.len > 8 && !bf_view_equal(entries[code], text)))
 			return;

@@ -19,16 +19,16 @@
 #define bifang_foreach_as(type, var, list, element)                                         \
 	for (ForEachState var##__state = {(list), 0}; var##__state.i == 0; var##__state.i = -1) \
 		for (type var = 0;                                                                  \
-			 var##__state.i < list_length(var##__state.l) && (var = (element), true);       \
+			 var##__state.i < list_length(var##__state.l) && ((var) = (element), true);     \
 			 var##__state.i++)
 #define bifang_foreach_cell(var) list_nth_cell(var##__state.l, var##__state.i)
 
 /* `var` is a pointer to `type`. */
 #define bifang_foreach(type, var, list) \
-	bifang_foreach_as(type *, var, list, lfirst(bifang_foreach_cell(var)))
+	bifang_foreach_as(__typeof__(type) *, var, list, lfirst(bifang_foreach_cell(var)))
 /* The same, and asserts that each element is a node of that type. */
 #define bifang_foreach_node(type, var, list) \
-	bifang_foreach_as(type *, var, list, lfirst_node(type, bifang_foreach_cell(var)))
+	bifang_foreach_as(__typeof__(type) *, var, list, lfirst_node(type, bifang_foreach_cell(var)))
 #define bifang_foreach_oid(var, list) \
 	bifang_foreach_as(Oid, var, list, lfirst_oid(bifang_foreach_cell(var)))
 #define bifang_foreach_int(var, list) \

@@ -214,12 +214,12 @@ fetch_old_rows(BifangUpsertSet *s)
 	BifangKeyPlace p = {0};
 	int32 number;
 
-	for (AttrNumber i = 1; i <= desc->natts; i++)
+	for (AttrNumber i = 1; i <= (AttrNumber) desc->natts; i++)
 		if (i <= columns_of(s))
 			TupleDescCopyEntry(desc, i, s->row->tts_tupleDescriptor, i);
 		else
 			TupleDescInitEntry(desc, i, NULL, INT8OID, -1, 0);
-	s->old = tuplesort_begin_heap(desc, 1, (AttrNumber[]){columns_of(s) + 1 + OLD_NUMBER},
+	s->old = tuplesort_begin_heap(desc, 1, &(AttrNumber){(int16) (columns_of(s) + 1 + OLD_NUMBER)},
 								  (Oid[]){Int8LessOperator}, (Oid[]){InvalidOid}, (bool[]){false},
 								  maintenance_work_mem / SORTS, NULL, TUPLESORT_RANDOMACCESS);
 	s->old_row = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);

@@ -122,7 +122,7 @@ plan_target(const Puller *p, Target *t)
 
 		if (c->attnum != 0)
 		{
-			t->columns[i] = map != NULL ? map->attrMap->attnums[c->attnum - 1] : c->attnum;
+			t->columns[i] = (int16) (map ? map->attrMap->attnums[c->attnum - 1] : c->attnum);
 			field = bifang_sink_field(p->input, t->columns[i]);
 		}
 		else if (c->field->required && c->field->write_default == NULL)

@@ -198,7 +198,7 @@ arithmetic_of(const Expr *e)
 	if (!IsA(e, OpExpr) || op->opno >= FirstGenbkiObjectId || list_length(op->args) != 2 ||
 		op->opresulttype == FLOAT4OID || !bifang_push_is_number(op->opresulttype))
 		return 0;
-	return strlen(get_opname(op->opno)) == 1 ? *get_opname(op->opno) : 0;
+	return (char) (strlen(get_opname(op->opno)) == 1 ? *get_opname(op->opno) : 0);
 }
 
 /* Adds factor * e to the sum, whose constant is the step's operand. All fields must be of one time.

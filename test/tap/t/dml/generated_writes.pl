@@ -129,7 +129,7 @@ for my $case ([ 0, q{} ], [ 1, q{} ], [ 1, q{WITH (partition_by = 'bucket(3, k)'
 		my $rows = sql('SELECT count(*) FROM heap');
 
 		is(run('fast', $statement, $memory) . q{ } . sql(difference_query('heap', 'fast')), "$expected $rows|0|0", "$memory $statement");
-		$seen{ $statement =~ /^UPDATE|DO\ NOTHING|DO\ UPDATE/x ? $& : 'INSERT' }++ if $loads ne sql(q{SELECT count(*) FROM bifang.ledger WHERE offload_path ~ 'load.avro$'});
+		$seen{ $statement =~ /(^UPDATE|DO\ NOTHING|DO\ UPDATE)/x ? $1 : 'INSERT' }++ if $loads ne sql(q{SELECT count(*) FROM bifang.ledger WHERE offload_path ~ 'load.avro$'});
 		is(run('slow', $statement, q{}) . q{ } . sql(difference_query('heap', 'slow')), "$expected $rows|0|0", '... switched off');
 		is(feed('fast', $positions{fast}), feed('slow', $positions{slow}), '... with the same change feed');
 		is(sql(difference_query(map { "(SELECT t.id, t.k FROM generate_series(0, 20000, 97) g, LATERAL (SELECT * FROM $_ WHERE id = g OFFSET 0) t)" } qw(heap fast))) =~ s/^\d+//rx,
