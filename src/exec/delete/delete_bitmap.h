@@ -18,6 +18,8 @@
 
 #define BF_DELETE_RANGE_ROWS 16384
 #define BF_DELETE_BITMAP_BYTES_MAX (3 + BF_DELETE_RANGE_ROWS / 8)
+/* Fewer rows of a range get a record each, so that a range has few bitmaps to search. */
+#define BF_DELETE_BITMAP_ROWS_MIN 8
 
 typedef struct BfRowAndSuccessor
 {

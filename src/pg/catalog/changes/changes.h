@@ -26,6 +26,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
+#include "exec/delete/row_batch.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 
@@ -34,15 +35,7 @@
 #define BIFANG_CHANGE_AFTER 'a'	   /* entries that an UPDATE added */
 #define BIFANG_CHANGE_TRUNCATE 't' /* a whole file, or a ledger up to end_entry */
 
-/* In the detail of an AFTER change: an upsert has inserted this entry, and replaced no row. */
-#define BIFANG_CHANGE_NO_SUCCESSOR (-1)
-
-/* Where rows are kept. */
-typedef struct BifangSource
-{
-	int64 key;		  /* the ledger; below 0 a hash of the file */
-	const char *file; /* from the table's directory, which may move; NULL = it is a ledger */
-} BifangSource;
+typedef BfRowSource BifangSource;
 
 /* Points into the path. */
 extern BifangSource bifang_source_of_file(const BfIceTable *t, const char *path);

@@ -406,7 +406,7 @@ bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BfRowAndSuc
 		const BfRowAndSuccessor *first = &rows[done];
 		BfView bitmap = {NULL, 0};
 
-		if (bitmaps && n - done >= BIFANG_BITMAP_ROWS_MIN)
+		if (bitmaps && n - done >= BF_DELETE_BITMAP_ROWS_MIN)
 			done += bf_delete_bitmap_write(first, n - done, room, &bitmap);
 		else
 			done++;

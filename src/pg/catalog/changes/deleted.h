@@ -17,9 +17,6 @@
 #include "exec/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
 
-/* Fewer rows of a stretch get a record each, so that a stretch has few bitmaps to search. */
-#define BIFANG_BITMAP_ROWS_MIN 8
-
 typedef void (*BifangDeletedVisit)(void *arg, int64 row, int64 ordinal);
 
 /* The table and its indexes, open for one statement. */

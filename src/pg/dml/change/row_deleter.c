@@ -3,15 +3,13 @@
  */
 #include "pg/dml/change/row_deleter.h"
 
-#include "miscadmin.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/change/turn.h"
 #include "pg/scan/read/taken.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/table/ledger/ledger.h"
-
-/* Other statements wait while a batch is taken, so it writes about this many records at most. */
-#define BATCH_RECORDS_MAX 2048
 
 /* The statement's changes of one file or ledger; an id of 0 means that there is none yet. */
 typedef struct OfSource
@@ -160,49 +158,13 @@ typedef struct Group
 	uint8 *states; /* RowState, by a row's place in the range */
 } Group;
 
-static int
-compare_wanted(const void *a, const void *b)
-{
-	const BifangRowToDelete *x = *(BifangRowToDelete *const *) a;
-	const BifangRowToDelete *y = *(BifangRowToDelete *const *) b;
-
-	if (x->source.key != y->source.key)
-		return x->source.key < y->source.key ? -1 : 1;
-	if (x->row != y->row)
-		return x->row < y->row ? -1 : 1;
-	return (x > y) - (x < y);
-}
-
 /* Advances to the next group; the first call gets an empty one. Returns false at the end. */
 static bool
 next_group(Group *g, BifangRowToDelete **end)
 {
 	g->rows += g->n;
-	g->n = 0;
-	while (g->rows + g->n < end && g->rows[g->n]->source.key == g->rows[0]->source.key &&
-		   g->rows[g->n]->row / BF_DELETE_RANGE_ROWS == g->rows[0]->row / BF_DELETE_RANGE_ROWS)
-		g->n++;
+	g->n = bf_delete_group_size(g->rows, end);
 	return g->n > 0;
-}
-
-/* Sorts the batch by place. Returns how many of the first rows are sorted, which is fewer where
- * they lie far apart. */
-static int
-sort_batch(BifangRowToDelete *rows, int n, BifangRowToDelete **sorted)
-{
-	for (;; n /= 2)
-	{
-		int records = 0;
-
-		CHECK_FOR_INTERRUPTS();
-		for (int i = 0; i < n; i++)
-			sorted[i] = &rows[i];
-		qsort(sorted, (size_t) n, sizeof *sorted, compare_wanted);
-		for (Group g = {sorted}; next_group(&g, sorted + n);)
-			records += g.n < BIFANG_BITMAP_ROWS_MIN ? g.n : 1;
-		if (records <= BATCH_RECORDS_MAX)
-			return n;
-	}
 }
 
 static void
@@ -234,14 +196,14 @@ check_group(BifangRowDeleter *t, Group *g, Snapshot seen, BifangRowToDelete **st
 
 	for (int i = 0; i < g->n; i++)
 		g->states[g->rows[i]->row % BF_DELETE_RANGE_ROWS] = ROW_FREE;
-	if (!is_whole && g->n >= BIFANG_BITMAP_ROWS_MIN)
+	if (!is_whole && g->n >= BF_DELETE_BITMAP_ROWS_MIN)
 		find_states(t, g, g->rows[0]->row, g->rows[g->n - 1]->row, seen);
 	for (int i = 0; i < g->n; i++)
 	{
 		BifangRowToDelete *w = g->rows[i];
 		uint8 *state = &g->states[w->row % BF_DELETE_RANGE_ROWS];
 
-		if (!is_whole && g->n < BIFANG_BITMAP_ROWS_MIN)
+		if (!is_whole && g->n < BF_DELETE_BITMAP_ROWS_MIN)
 			find_states(t, g, w->row, w->row, seen);
 		w->taken = *state == ROW_FREE;
 		if (*state == ROW_BUSY)
@@ -258,9 +220,10 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 	BfRowAndSuccessor *taken = palloc(sizeof *taken * (Size) Min(n, BF_DELETE_RANGE_ROWS));
 	uint8 *states = palloc0(BF_DELETE_RANGE_ROWS);
 	BifangRowToDelete *stop;
+	BfError err = {0};
 
 	bifang_deleter_open(t);
-	n = sort_batch(rows, n, sorted);
+	BIFANG_CHECK(bf_delete_batch_sort(bifang_host(), rows, &n, sorted, &err), &err);
 	stop = rows + n;
 	bifang_latch_all_rows(t->like.table_id);
 	for (Group g = {sorted, 0, states}; next_group(&g, sorted + n);)
@@ -317,33 +280,11 @@ bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int64 record_cou
 
 /* ---- successors ---- */
 
-static int32
-count_successors(const bool *replaces, int32 n)
-{
-	int32 count = 0;
-
-	for (int32 i = 0; i < n; i++)
-		count += replaces == NULL || replaces[i];
-	return count;
-}
-
-static BfView
-detail_of(const int32 *order, int32 n, const bool *replaces, int32 *room)
-{
-	for (int32 i = 0; i < n; i++)
-	{
-		int32 row = order != NULL ? order[i] : i;
-
-		room[i] = replaces == NULL || replaces[row] ? row : BIFANG_CHANGE_NO_SUCCESSOR;
-	}
-	return (BfView){(const uint8 *) room, (uint32) n * sizeof *room};
-}
-
 void
 bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first, const int32 *order, int32 n,
 					const bool *replaces)
 {
-	int32 n_successors = count_successors(replaces, n);
+	int32 n_successors = bf_successors_count(replaces, n);
 	bool detailed = order != NULL || n_successors < n;
 	MemoryContext old;
 	BifangChange *c;
@@ -361,7 +302,7 @@ bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first, const int
 	c->end_entry = first + n;
 	c->first_ordinal = t->n_written - n;
 	if (detailed)
-		c->detail = detail_of(order, n, replaces, (int32 *) (c + 1));
+		c->detail = bf_successors_detail(order, n, replaces, (int32 *) (c + 1));
 	t->written = lappend(t->written, c);
 	if (bifang_writer_has_added(ledger_id))
 		t->last_ledger = ledger_id;

@@ -61,14 +61,7 @@ extern bool bifang_deleter_lock(BifangRowDeleter *t, BifangSource source, int64 
 #define BIFANG_ONLY_LOCK (-3)
 #define BIFANG_ONLY_LOOK (-4)
 
-/* A row of a batch. */
-typedef struct BifangRowToDelete
-{
-	BifangSource source;
-	int64 row;
-	int64 ordinal;
-	bool taken;
-} BifangRowToDelete;
+typedef BfRowToDelete BifangRowToDelete;
 
 /* Deletes the rows before the first one that another transaction has, and returns their number.
  * Rows that this transaction has deleted already are left alone. Successors are numbered from

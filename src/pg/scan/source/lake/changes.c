@@ -122,7 +122,7 @@ add_successors(const Search *s, const BifangChange *c, StringInfo ranges)
 	{
 		BfRange before = {range.first, c->first_entry + i - 1};
 
-		if ((int32) bf_load32le(order.ptr + i * sizeof(int32)) != BIFANG_CHANGE_NO_SUCCESSOR)
+		if ((int32) bf_load32le(order.ptr + i * sizeof(int32)) != BF_NO_SUCCESSOR)
 			continue;
 		if (before.first <= before.last)
 			appendBinaryStringInfo(ranges, (const char *) &before, sizeof before);
