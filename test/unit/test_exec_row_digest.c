@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "exec/row_digest/record.h"
+#include "exec/row_digest/statement.h"
 
 #include "unit/lib/runner.h"
 
@@ -66,4 +67,47 @@ TEST(mark_record_is_read_whole_or_not_at_all)
 	EXPECT(memcmp(r.digests.all, marks, sizeof marks) == 0);
 	EXPECT(bf_digests_find(r.digests, INT64_MAX) == &r.digests.all[1]);
 	EXPECT(bf_digests_find(r.digests, 1) == NULL);
+}
+
+TEST(digests_are_noted_once_and_picked)
+{
+	const int64_t taken[] = {9, 2, 9, 5};
+	BfDigestedRow room[2];
+	BfDigestedRows picked = {room, 0};
+	BfDigestedRows noted;
+	BfRows wanted;
+	BfMap notes;
+
+	bf_map_init(&notes, test_arena(), 0);
+	for (int i = 0; i < 4; i++)
+		REQUIRE_OK(bf_digests_note(&notes, 1, &(BfDigestedRow){.row = taken[i]}, &test_err));
+	REQUIRE_OK(bf_digests_note(&notes, 2, &(BfDigestedRow){.row = 7}, &test_err));
+	EXPECT(bf_digests_noted(&notes, 2).n == 1 && bf_digests_noted(&notes, 3).n == 0);
+	noted = bf_digests_noted(&notes, 1);
+	REQUIRE(noted.n == 3);
+	EXPECT(noted.all[0].row == 2 && noted.all[1].row == 5 && noted.all[2].row == 9);
+	bf_rows_init(&wanted, test_arena());
+	REQUIRE_OK(bf_rows_add_range(&wanted, 4, 6, &test_err));
+	REQUIRE_OK(bf_digests_pick(noted, &wanted, &picked, &test_err));
+	EXPECT(picked.n == 1 && room[0].row == 5);
+}
+
+TEST(digests_meet_rivals_in_other_files)
+{
+	BfDigestedRow row = {0};
+	BfDigestRecord r = {.scheme.kind = BF_DIGEST_KEY, .file_sequence = 3, .digests = {&row, 1}};
+	BfMap rivals;
+	bool met;
+
+	memset(&row.values, 1, sizeof row.values);
+	bf_map_init(&rivals, test_arena(), 0);
+	REQUIRE_OK(bf_digest_rivals_add(&rivals, &r, &test_err));
+	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	EXPECT(!met);
+	r.file_sequence++;
+	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	EXPECT(met);
+	r.scheme.kind = BF_DIGEST_VALUES;
+	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	EXPECT(!met);
 }

@@ -129,3 +129,27 @@ bf_digests_remove(BfDigestedRows *digests, const BfRows *rows)
 			digests->all[n++] = digests->all[i];
 	digests->n = n;
 }
+
+typedef struct Picking
+{
+	BfDigestedRows from;
+	BfDigestedRows *to;
+} Picking;
+
+static BfStatus
+pick_row(void *arg, uint64_t row, BfError *err)
+{
+	const Picking *p = arg;
+	const BfDigestedRow *found = bf_digests_find(p->from, (int64_t) row);
+
+	(void) err;
+	if (found != NULL)
+		p->to->all[p->to->n++] = *found;
+	return BF_OK;
+}
+
+BfStatus
+bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out, BfError *err)
+{
+	return bf_rows_visit(rows, pick_row, &(Picking){digests, out}, err);
+}

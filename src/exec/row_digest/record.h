@@ -33,5 +33,8 @@ bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *er
 extern const BfDigestedRow *bf_digests_find(BfDigestedRows digests, int64_t row);
 /* Leaves out the digests of these rows. */
 extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
+/* Appends the digests of these rows to *out, which has room for all of the rows. */
+extern BfStatus bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,
+								BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -3,49 +3,23 @@
  */
 #include "pg/dml/change/rewrite_conflicts.h"
 
-#include "miscadmin.h"
 #include "utils/snapmgr.h"
 
+#include "exec/row_digest/statement.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 
-/* Row ids are left aside, because not every engine keeps them. */
-static const BfRowDigest *
-digest_of(const BfDigestRecord *r, int64 i)
-{
-	return r->scheme.kind == BF_DIGEST_KEY ? &r->digests.all[i].identity
-										   : &r->digests.all[i].values;
-}
-
-/* Files that one snapshot has added exist side by side, so their rows are different ones. */
-static void
-add_rows(BfMap *rivals, const BfDigestRecord *r)
-{
-	BfError err = {0};
-	int64_t *unused;
-
-	for (int64 i = 0; i < r->digests.n; i++)
-	{
-		const BfRowDigest *digest = digest_of(r, i);
-
-		CHECK_FOR_INTERRUPTS();
-		BIFANG_CHECK(bf_map_put_borrowed(rivals, digest, sizeof *digest,
-										 bf_map_hash(rivals, digest, sizeof *digest),
-										 r->file_sequence, &unused, &err),
-					 &err);
-	}
-}
-
 static void
 add_locked(BfMap *rivals, const BifangClaimant *c, bool exclusive)
 {
+	BfError err = {0};
 	ListCell *lc;
 
 	foreach (lc, bifang_row_digests_of_locks(rivals->arena, c->table_id, exclusive))
 		if (((const BfDigestRecord *) lfirst(lc))->seen != c->seen)
-			add_rows(rivals, lfirst(lc));
+			BIFANG_CHECK(bf_digest_rivals_add(rivals, lfirst(lc), &err), &err);
 }
 
 /* Returns the changes that the snapshot does not see. Their copies are included, because a row that
@@ -75,6 +49,7 @@ void
 bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 {
 	SnapshotData dirty;
+	BfError err = {0};
 
 	InitDirtySnapshot(dirty);
 	bf_map_init(out, a, 0);
@@ -85,7 +60,7 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 		if (other->source.file != NULL && other->snapshot_id != c->seen &&
 			other->statement_id != c->statement_id &&
 			bifang_row_digests_find(a, other->id, &dirty, &r) && (r.has_values || !c->is_upsert))
-			add_rows(out, &r);
+			BIFANG_CHECK(bf_digest_rivals_add(out, &r, &err), &err);
 	}
 	add_locked(out, c, true);
 	if (!c->shares)
@@ -95,19 +70,14 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 void
 bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own)
 {
-	for (int64 i = 0; i < own->digests.n; i++)
-	{
-		const BfRowDigest *digest = digest_of(own, i);
-		const int64_t *file_sequence = bf_map_find(rivals, digest, sizeof *digest,
-												   bf_map_hash(rivals, digest, sizeof *digest));
+	BfError err = {0};
+	bool met;
 
-		CHECK_FOR_INTERRUPTS();
-		if (file_sequence != NULL && *file_sequence != own->file_sequence)
-			ereport(ERROR,
-					(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-					 errmsg("could not serialize access due to concurrent update"),
-					 errdetail("Another transaction has changed or locked one of the rows, and "
-							   "another engine has rewritten its data file in between."),
-					 errhint("Run the transaction again.")));
-	}
+	BIFANG_CHECK(bf_digest_rivals_meet(rivals, own, &met, &err), &err);
+	if (met)
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("could not serialize access due to concurrent update"),
+						errdetail("Another transaction has changed or locked one of the rows, and "
+								  "another engine has rewritten its data file in between."),
+						errhint("Run the transaction again.")));
 }

@@ -9,7 +9,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "base/map.h"
+#include "exec/row_digest/statement.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/rows/rows.h"
@@ -34,7 +34,7 @@ struct BifangRowDigester
 	CommandId cid;
 	BfDigestScheme scheme;
 	List *changes;		/* BifangChange * of data files */
-	BfMap keyed;		/* the id of an upsert's change -> BfBuffer * of BfDigestedRow */
+	BfMap keyed;		/* an upsert's rows, for bf_digests_note */
 	BfMap locked;		/* the key of a data file -> BfRows * */
 	BifangRowLock lock; /* one of the statement's row locks */
 	List *lock_records; /* BfDigestRecord * */
@@ -86,19 +86,11 @@ bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c, int64 row)
 {
 	BfDigestedRow mark = {.row = row};
 	BfError err = {0};
-	BfBuffer *marks;
-	int64_t *known;
 
 	if (m == NULL || m->key == NULL || c->source.file == NULL)
 		return;
-	BIFANG_CHECK(bf_map_put_number(&m->keyed, c->id, 0, &known, &err), &err);
-	if (*known == 0)
-	{
-		BIFANG_CHECK(bf_buffer_new(m->arena, BIFANG_ARENA_MAX_SCAN, &marks, &err), &err);
-		*known = (intptr_t) marks;
-	}
 	mark.identity = bf_digest_of_key(&m->scheme, m->key, 0);
-	BIFANG_CHECK(bf_buffer_append((BfBuffer *) (intptr_t) *known, &mark, sizeof mark, &err), &err);
+	BIFANG_CHECK(bf_digests_note(&m->keyed, c->id, &mark, &err), &err);
 }
 
 void
@@ -122,31 +114,6 @@ bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock)
 }
 
 /* ---- storing ---- */
-
-static int
-compare_rows(const void *a, const void *b)
-{
-	const BfDigestedRow *x = a;
-	const BfDigestedRow *y = b;
-
-	return (x->row > y->row) - (x->row < y->row);
-}
-
-/* A row comes twice if a subtransaction that took it was rolled back. */
-static BfDigestedRows
-digests_of_keys(const BifangRowDigester *m, const BifangChange *c)
-{
-	const int64_t *known = bf_map_find_number(&m->keyed, c->id);
-	const BfBuffer *bytes = known != NULL ? (const BfBuffer *) (intptr_t) *known : NULL;
-	const size_t n = bytes != NULL ? bytes->len / sizeof(BfDigestedRow) : 0;
-	BfDigestedRows marks = {bytes != NULL ? (BfDigestedRow *) (void *) bytes->data : NULL, 0};
-
-	qsort(marks.all, n, sizeof(BfDigestedRow), compare_rows);
-	for (size_t i = 0; i < n; i++)
-		if (i == 0 || marks.all[i].row != marks.all[marks.n - 1].row)
-			marks.all[marks.n++] = marks.all[i];
-	return marks;
-}
 
 static BfRows *
 rows_of(BfArena *a, const List *changes)
@@ -186,28 +153,16 @@ read_digests(BifangRowDigester *m, BfArena *a, const BfRows *rows, const BfIceDa
 	return true;
 }
 
-static BfStatus
-pick_mark(void *arg, uint64_t row, BfError *err)
-{
-	BfDigestedRows *from_and_to = arg;
-	const BfDigestedRow *mark = bf_digests_find(from_and_to[0], (int64) row);
-
-	if (mark != NULL)
-		from_and_to[1].all[from_and_to[1].n++] = *mark;
-	return BF_OK;
-}
-
 static BfDigestedRows
 digests_of_change(BfArena *a, BfDigestedRows of_file, BifangChange *c)
 {
 	const BfRows *rows = rows_of(a, list_make1(c));
-	BfDigestedRows from_and_to[] = {
-		of_file,
-		{palloc_extended(sizeof(BfDigestedRow) * bf_rows_cardinality(rows), MCXT_ALLOC_HUGE), 0}};
+	BfDigestedRows picked = {
+		palloc_extended(sizeof(BfDigestedRow) * bf_rows_cardinality(rows), MCXT_ALLOC_HUGE), 0};
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_rows_visit(rows, pick_mark, from_and_to, &err), &err);
-	return from_and_to[1];
+	BIFANG_CHECK(bf_digests_pick(of_file, rows, &picked, &err), &err);
+	return picked;
 }
 
 static void
@@ -234,7 +189,7 @@ digest_file(BifangRowDigester *m, const BifangTouched *of, const BfIceDataFile *
 
 		r.seen = c->snapshot_id;
 		if (m->key != NULL)
-			r.digests = digests_of_keys(m, c);
+			r.digests = bf_digests_noted(&m->keyed, c->id);
 		else if (c != of->truncated && list_length(of->changes) > 1)
 			r.digests = digests_of_change(a, all.digests, c);
 		bifang_row_digests_insert(c->id, &r, m->cid);
