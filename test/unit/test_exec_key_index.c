@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "exec/key_index/block.h"
+#include "exec/key_index/fences.h"
 
 #include "unit/lib/runner.h"
 
@@ -130,4 +131,51 @@ TEST(primary_block_damaged)
 
 		EXPECT_FAIL(bf_pk_block_next(&c, &item, &test_err), BF_ERR_CORRUPT, cases[i].offset);
 	}
+}
+
+TEST(primary_key_format)
+{
+	BfField columns[] = {{.id = 4, .type = BF_TYPE(INT32)}, {.id = 7, .type = BF_TYPE(STRING)}};
+	const BfSchema schema = {.n_fields = 2, .fields = columns};
+	const int32_t ids[] = {7, 4, 5};
+	int32_t fields[3];
+	int64_t format;
+
+	REQUIRE(bf_pk_resolve(&schema, ids, 2, fields, &format));
+	EXPECT(fields[0] == 1 && fields[1] == 0);
+	EXPECT(!bf_pk_resolve(&schema, ids, 3, fields, &format));
+	/* The number is stored with each run, so its formula must stay. */
+	REQUIRE(bf_pk_resolve(&schema, ids, 1, fields, &format));
+	EXPECT_EQ(format, (INT64_C(1000003) + 7) * 1000003 + bf_pk_class(BF_TYPE(STRING)));
+}
+
+TEST(primary_fences_stay_evenly_spaced)
+{
+	static BfPkKey room[BF_PK_FENCES_MAX];
+	BfPkFences f = bf_pk_fences_begin(room);
+	const int32_t n_blocks = 3 * BF_PK_FENCES_MAX * f.stride;
+	BfPkKey last = {.len = sizeof n_blocks};
+
+	for (int32_t block = 1; block <= n_blocks; block++)
+	{
+		memcpy(last.bytes, &block, sizeof block);
+		bf_pk_fences_add_block(&f, block, &last);
+	}
+	EXPECT_EQ(f.n, BF_PK_FENCES_MAX / 4 * 3);
+	for (int32_t i = 0; i < f.n; i++)
+		EXPECT_EQ(bf_load32le(f.all[i].bytes), (i + 1) * f.stride);
+}
+
+TEST(primary_fences_as_bytes)
+{
+	const BfPkKey fences[] = {{1, {0x80}}, {2, {0x81, 0x05}}};
+	uint8_t room[sizeof fences];
+	const BfView bytes = bf_pk_fences_write(fences, 2, room);
+	BfPkKey read[2];
+
+	REQUIRE(bytes.len == 5);
+	EXPECT(memcmp(bytes.ptr, "\x01\x80\x02\x81\x05", bytes.len) == 0);
+	REQUIRE(bf_pk_fences_read(bytes, read) == 2);
+	EXPECT(bf_pk_compare(&read[0], &fences[0]) == 0 && bf_pk_compare(&read[1], &fences[1]) == 0);
+	EXPECT_EQ(bf_pk_fences_read((BfView){room, bytes.len - 1}, NULL), 1);
 }

@@ -8,6 +8,7 @@
 #include "exec/read/ledger_keys.h"
 
 #define INTEGER_BYTES_MAX 16
+#define FORMAT_FACTOR 1000003
 
 bool
 bf_pk_takes(BfType type)
@@ -21,6 +22,26 @@ bf_pk_class(BfType type)
 	BfKind kind = type.kind == BF_KIND_INT32 ? BF_KIND_INT64 : type.kind;
 
 	return (int32_t) kind * 256 + (kind == BF_KIND_DECIMAL ? type.scale : 0);
+}
+
+bool
+bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fields,
+			  int64_t *format)
+{
+	uint64_t hash = BF_PK_VERSION;
+
+	for (int32_t i = 0; i < n; i++)
+	{
+		const int32_t f = bf_schema_find_id(schema, ids[i]);
+
+		if (f < 0 || !bf_pk_takes(schema->fields[f].type))
+			return false;
+		fields[i] = f;
+		hash = hash * FORMAT_FACTOR + (uint64_t) ids[i];
+		hash = hash * FORMAT_FACTOR + (uint64_t) bf_pk_class(schema->fields[f].type);
+	}
+	*format = (int64_t) hash;
+	return true;
 }
 
 static BfStatus

@@ -33,6 +33,10 @@ typedef struct BfPkKey
 extern bool bf_pk_takes(BfType type);
 /* Types with the same number give a value the same bytes. */
 extern int32_t bf_pk_class(BfType type);
+/* Finds the n fields of a key in the schema. Keys with another *format have other bytes. Returns
+ * false if a field is missing, or has a type that no key takes. */
+extern bool bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fields,
+						  int64_t *format);
 /* The value is not NULL, and is of a type that a key takes. */
 extern BfStatus bf_pk_append(BfBuffer *key, const BfValue *v, BfError *err) BF_MUST_CHECK;
 /* As memcmp, and a prefix comes first. */

@@ -9,10 +9,8 @@
 #include "utils/fmgroids.h"
 
 #include "base/sort.h"
+#include "exec/key_index/fences.h"
 #include "pg/server/version.h"
-
-#define FENCES_MAX 8192
-#define FIRST_STRIDE 8
 
 enum
 {
@@ -141,9 +139,7 @@ struct BifangRunWriter
 	Relation rel;
 	BifangInserter *inserter;
 	BfPkBlock block;
-	int32 stride; /* blocks from one fence to the next */
-	int32 n_fences;
-	BfPkKey *fences;
+	BfPkFences fences;
 };
 
 BifangRunWriter *
@@ -153,24 +149,11 @@ bifang_run_create(const BifangKey *key, CommandId cid)
 
 	w->key = key;
 	w->cid = cid;
-	w->stride = FIRST_STRIDE;
-	w->fences = palloc(FENCES_MAX * sizeof *w->fences);
+	w->fences = bf_pk_fences_begin(palloc(BF_PK_FENCES_MAX * sizeof(BfPkKey)));
 	w->id = nextval_internal(bifang_rows_relid("key_run_id_seq"), false);
 	w->rel = bifang_rows_open("key_block", RowExclusiveLock);
 	w->inserter = bifang_inserter_begin(w->rel);
 	return w;
-}
-
-static void
-add_fence(BifangRunWriter *w)
-{
-	w->fences[w->n_fences++] = w->block.last;
-	if (w->n_fences < FENCES_MAX)
-		return;
-	w->n_fences /= 2;
-	w->stride *= 2;
-	for (int32 i = 0; i < w->n_fences; i++)
-		w->fences[i] = w->fences[2 * i + 1];
 }
 
 static void
@@ -184,8 +167,7 @@ write_block(BifangRunWriter *w)
 
 	(void) bifang_inserter_put(w->inserter, values, nulls, w->cid);
 	pfree(items);
-	if (w->n_blocks % w->stride == 0)
-		add_fence(w);
+	bf_pk_fences_add_block(&w->fences, w->n_blocks, &w->block.last);
 	w->block.len = 0;
 }
 
@@ -204,10 +186,10 @@ bifang_run_finish(BifangRunWriter *w, int64 *files, int32 n_files)
 		write_block(w);
 	bifang_inserter_end(w->inserter);
 	table_close(w->rel, NoLock);
-	bifang_key_run_insert(
-		w->key->table_id,
-		&(BifangKeyRun){w->id, w->key->format, w->n_items, n_files, files, w->n_fences, w->fences},
-		w->cid);
-	pfree(w->fences);
+	bifang_key_run_insert(w->key->table_id,
+						  &(BifangKeyRun){w->id, w->key->format, w->n_items, n_files, files,
+										  w->fences.n, w->fences.all},
+						  w->cid);
+	pfree(w->fences.all);
 	pfree(w);
 }

@@ -13,25 +13,10 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
-#define FORMAT_FACTOR 1000003
-
 bool
 bifang_key_resolve(BifangKey *key, const BfSchema *schema)
 {
-	uint64 format = BF_PK_VERSION;
-
-	for (int32 i = 0; i < key->is.n; i++)
-	{
-		int32 f = bf_schema_find_id(schema, key->is.ids[i]);
-
-		if (f < 0 || !bf_pk_takes(schema->fields[f].type))
-			return false;
-		key->fields[i] = f;
-		format = format * FORMAT_FACTOR + (uint64) key->is.ids[i];
-		format = format * FORMAT_FACTOR + (uint64) bf_pk_class(schema->fields[f].type);
-	}
-	key->format = (int64) format;
-	return true;
+	return bf_pk_resolve(schema, key->is.ids, key->is.n, key->fields, &key->format);
 }
 
 void

@@ -19,7 +19,7 @@ typedef struct BifangKey
 	BfIceIdentifier is;
 	/* Set by bifang_key_resolve. */
 	int32 fields[BF_ICE_IDENTIFIER_MAX]; /* indexes into the schema */
-	int64 format;						 /* index rows with another number have other bytes */
+	int64_t format;						 /* index rows with another number have other bytes */
 } BifangKey;
 
 /* Finds the key's fields. Returns false if one is missing, or has a type that no key takes. */

@@ -7,6 +7,7 @@
 #include "access/xact.h"
 #include "utils/snapmgr.h"
 
+#include "exec/key_index/fences.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/version.h"
 
@@ -46,24 +47,14 @@ read_files(Datum files, BifangKeyRun *run)
 			(int64) bf_load64le((const uint8 *) VARDATA_ANY(bytes) + (Size) i * sizeof(int64));
 }
 
-/* Each fence is stored as its length in one byte, followed by its bytes. */
 static void
 read_fences(Datum fences, BifangKeyRun *run)
 {
 	const bytea *bytes = DatumGetByteaPP(fences);
-	const uint8 *start = (const uint8 *) VARDATA_ANY(bytes);
-	const uint8 *end = start + VARSIZE_ANY_EXHDR(bytes);
-	const uint8 *p;
+	const BfView stored = {(const uint8 *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)};
 
-	for (p = start; p < end && *p <= BF_PK_BYTES_MAX && *p < end - p; p += 1 + *p)
-		run->n_fences++;
-	run->fences = palloc(sizeof *run->fences * (Size) run->n_fences);
-	p = start;
-	for (int32 i = 0; i < run->n_fences; i++, p += 1 + *p)
-	{
-		run->fences[i].len = *p;
-		memcpy(run->fences[i].bytes, p + 1, *p);
-	}
+	run->fences = palloc(sizeof *run->fences * (Size) bf_pk_fences_read(stored, NULL));
+	run->n_fences = bf_pk_fences_read(stored, run->fences);
 }
 
 List *
@@ -100,26 +91,14 @@ files_bytes(const int64 *files, int32 n)
 	return (BfView){bytes, (uint32) n * sizeof *files};
 }
 
-static BfView
-fences_bytes(const BifangKeyRun *run)
-{
-	StringInfoData bytes;
-
-	initStringInfo(&bytes);
-	for (int32 i = 0; i < run->n_fences; i++)
-	{
-		appendStringInfoChar(&bytes, (char) run->fences[i].len);
-		appendBinaryStringInfo(&bytes, (const char *) run->fences[i].bytes, run->fences[i].len);
-	}
-	return (BfView){(const uint8 *) bytes.data, (uint32) bytes.len};
-}
-
 void
 bifang_key_run_insert(int64 table_id, const BifangKeyRun *run, CommandId cid)
 {
+	const BfView fences = bf_pk_fences_write(run->fences, run->n_fences,
+											 palloc(sizeof *run->fences * (Size) run->n_fences));
+
 	(void) bifang_fields_insert_at(
-		&fields, &(Row){*run, table_id, files_bytes(run->files, run->n_files), fences_bytes(run)},
-		cid);
+		&fields, &(Row){*run, table_id, files_bytes(run->files, run->n_files), fences}, cid);
 	CommandCounterIncrement();
 }
 
