@@ -9,6 +9,7 @@
 #include "maintain/commit_files.h"
 #include "maintain/damage.h"
 #include "maintain/data_files.h"
+#include "maintain/file_ages.h"
 #include "maintain/late_deletes.h"
 #include "maintain/loaded_files.h"
 #include "maintain/prefetch.h"
@@ -408,4 +409,27 @@ TEST(maintain_prefetch)
 {
 	EXPECT(bf_input_prefetch_bytes(-1) == 0 && bf_input_prefetch_bytes(1 << 20) == 1 << 20);
 	EXPECT(bf_input_prefetch_bytes(1 << 30) < 1 << 20);
+}
+
+TEST(maintain_file_ages)
+{
+	const int64_t day_us = INT64_C(86400000000);
+	const int32_t year_2000 = (int32_t) (BF_SERVER_EPOCH_US / day_us);
+	BfColumnStats stats = {.known = true,
+						   .has_min = true,
+						   .has_max = true,
+						   .min = {.type = BF_TYPE(DATE), .v.i32 = year_2000},
+						   .max = {.type = BF_TYPE(DATE), .v.i32 = INT32_MAX}};
+	BfIceDataFile f = {.stats = &stats};
+	BfRetentionFile ages = bf_file_ages(&f, true);
+
+	EXPECT(ages.exact && ages.oldest == day_us - 1);
+	EXPECT(ages.newest > BF_RETENTION_FAR / 4 && ages.newest < BF_RETENTION_FAR);
+	stats.min = (BfValue){.type = BF_TYPE(TIMESTAMP_NS), .v.i64 = (BF_SERVER_EPOCH_US + 5) * 1000};
+	f.logical = true;
+	ages = bf_file_ages(&f, false);
+	EXPECT(!ages.exact && ages.oldest == 5);
+	stats.min.type = BF_TYPE(INT64);
+	ages = bf_file_ages(&f, false);
+	EXPECT(ages.oldest == -BF_RETENTION_FAR && ages.newest == BF_RETENTION_FAR);
 }

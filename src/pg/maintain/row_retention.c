@@ -16,6 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/columns.h"
+#include "maintain/file_ages.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/spi.h"
@@ -28,9 +29,6 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/table.h"
-#include "policy/retention.h"
-
-#define EPOCH_US ((POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY)
 
 typedef struct Retention
 {
@@ -87,40 +85,6 @@ bifang_retention_column(const BifangOptions *o)
 
 /* ---- the files ---- */
 
-/* Converts a bound of the column to a time. Returns false if the lake's type is not one of time. */
-static bool
-time_of(const Retention *r, const BfValue *v, int64 *out)
-{
-	const int64 far = BF_RETENTION_FAR / 2;
-	int64 time;
-
-	switch (v->type.kind)
-	{
-		case BF_KIND_DATE:
-			time = Max(Min(v->v.i32, far / USECS_PER_DAY), -far / USECS_PER_DAY) * USECS_PER_DAY;
-			break;
-		case BF_KIND_TIMESTAMP:
-		case BF_KIND_TIMESTAMPTZ: time = Max(Min(v->v.i64, far), -far); break;
-		case BF_KIND_TIMESTAMP_NS:
-		case BF_KIND_TIMESTAMPTZ_NS: time = v->v.i64 / 1000; break;
-		default: return false;
-	}
-	*out = time - EPOCH_US + (r->type == DATEOID ? USECS_PER_DAY - 1 : 0);
-	return true;
-}
-
-static BfRetentionFile
-facts_of(const Retention *r, const BfIceDataFile *f)
-{
-	const BfColumnStats *s = f->stats;
-	BfRetentionFile facts = {.exact = !f->logical && bf_ice_n_deletes(f) == 0};
-
-	if (s != NULL && s->known && s->has_min && s->has_max && time_of(r, &s->min, &facts.oldest) &&
-		time_of(r, &s->max, &facts.newest) && facts.oldest <= facts.newest)
-		return facts;
-	return (BfRetentionFile){-BF_RETENTION_FAR, BF_RETENTION_FAR, false};
-}
-
 /* Files in which the column is all NULL are left out. */
 static void
 find_files(Retention *r)
@@ -148,7 +112,7 @@ find_files(Retention *r)
 	r->is.files = palloc_extended(sizeof *r->is.files * (Size) plan->n_files, MCXT_ALLOC_HUGE);
 	for (int32 i = 0; i < plan->n_files; i++)
 		if (plan->files[i].record_count != 0)
-			r->is.files[r->is.n_files++] = facts_of(r, &plan->files[i]);
+			r->is.files[r->is.n_files++] = bf_file_ages(&plan->files[i], r->type == DATEOID);
 	bifang_arena_free(a);
 }
 
