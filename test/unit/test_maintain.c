@@ -13,6 +13,7 @@
 #include "maintain/late_deletes.h"
 #include "maintain/loaded_files.h"
 #include "maintain/prefetch.h"
+#include "maintain/row_moves.h"
 #include "maintain/runs.h"
 #include "maintain/snapshot_files.h"
 #include "maintain/sweep_time.h"
@@ -432,4 +433,24 @@ TEST(maintain_file_ages)
 	stats.min.type = BF_TYPE(INT64);
 	ages = bf_file_ages(&f, false);
 	EXPECT(ages.oldest == -BF_RETENTION_FAR && ages.newest == BF_RETENTION_FAR);
+}
+
+TEST(maintain_row_moves)
+{
+	const int64_t file_rows[] = {75, 35};
+	BfMovedWalk w = {.file_rows = file_rows};
+	BfRows by_input[2];
+	BfRows by_file[2];
+
+	for (int i = 0; i < 2; i++)
+	{
+		bf_rows_init(&by_input[i], test_arena());
+		bf_rows_init(&by_file[i], test_arena());
+	}
+	REQUIRE_OK(bf_rows_add_range(&by_input[1], 84, 86, &test_err));
+	REQUIRE_OK(bf_rows_add(&by_input[1], 120, &test_err));
+	REQUIRE_OK(bf_moved_trace(&w, (BfMovedRun){0, 0, 10}, by_input, by_file, &test_err));
+	REQUIRE_OK(bf_moved_trace(&w, (BfMovedRun){20, 1, 100}, by_input, by_file, &test_err));
+	EXPECT(bf_rows_cardinality(&by_file[0]) == 1 && bf_rows_has(&by_file[0], 74));
+	EXPECT(bf_rows_cardinality(&by_file[1]) == 1 && bf_rows_has(&by_file[1], 0));
 }

@@ -14,6 +14,7 @@
 #include "utils/snapmgr.h"
 
 #include "base/sort.h"
+#include "maintain/row_moves.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/server/host.h"
@@ -22,14 +23,6 @@
 #define FIRST_TAKEN 64
 /* With more rows in files that were deleted whole, it is cheaper to write the other files anew. */
 #define WHOLE_ROWS_MAX 1000000
-
-/* Consecutive rows of one input. */
-typedef struct Run
-{
-	int64 first;
-	int32 input;
-	int32 n;
-} Run;
 
 typedef struct Target
 {
@@ -49,10 +42,10 @@ struct BifangMoves
 	HTAB *followed; /* ids of the changes that were dealt with */
 	List *targets;	/* Target *, in the order of their rows */
 	BufFile *runs;
-	Run last;	   /* the newest run, which is not in the file yet */
-	int64 n_runs;  /* runs in the file */
-	int64 n_final; /* runs in the file whose rows are all in targets */
-	int64 n_loose; /* rows that no target has yet */
+	BfMovedRun last; /* the newest run, which is not in the file yet */
+	int64 n_runs;	 /* runs in the file */
+	int64 n_final;	 /* runs in the file whose rows are all in targets */
+	int64 n_loose;	 /* rows that no target has yet */
 };
 
 /* ---- notes ---- */
@@ -112,12 +105,12 @@ write_last(BifangMoves *m)
 void
 bifang_moves_add_row(BifangMoves *m, BifangInputRow from)
 {
-	Run *last = &m->last;
+	BfMovedRun *last = &m->last;
 
 	if (from.input != last->input || from.row != last->first + last->n || last->n == PG_INT32_MAX)
 	{
 		write_last(m);
-		*last = (Run){from.row, (int32) from.input, 0};
+		*last = (BfMovedRun){from.row, (int32) from.input, 0};
 	}
 	last->n++;
 	m->n_loose++;
@@ -144,7 +137,7 @@ bifang_moves_add_file(BifangMoves *m, BifangSource file, int64 rows)
 static void
 seek_run(const BifangMoves *m, int64 run)
 {
-	if (BufFileSeek(m->runs, 0, (off_t) (run * (int64) sizeof(Run)), SEEK_SET) != 0)
+	if (BufFileSeek(m->runs, 0, (off_t) (run * (int64) sizeof(BfMovedRun)), SEEK_SET) != 0)
 		ereport(ERROR, (errcode_for_file_access(), errmsg("could not seek in temporary file")));
 }
 
@@ -157,10 +150,10 @@ bifang_moves_take_back(BifangMoves *m)
 	seek_run(m, m->n_final);
 }
 
-static Run
+static BfMovedRun
 read_run(const BifangMoves *m)
 {
-	Run run;
+	BfMovedRun run;
 
 	CHECK_FOR_INTERRUPTS();
 	if (BufFileRead(m->runs, &run, sizeof run) != sizeof run)
@@ -185,33 +178,15 @@ bifang_moves_set_gone(BifangMoves *m, const BfRows *by_input)
 void
 bifang_moves_trace(const BifangMoves *m, const BfRows *by_input, BfRows *by_file)
 {
-	int64 position = 0; /* of the run's first row, counted from the start of the file `target` */
-	int target = 0;
+	int64_t *file_rows = palloc(sizeof *file_rows * (Size) list_length(m->targets));
+	BfMovedWalk walk = {file_rows};
 	BfError err = {0};
 
+	bifang_foreach (const Target, t, m->targets)
+		file_rows[foreach_current_index(t)] = t->rows;
 	seek_run(m, 0);
 	for (int64 n = 0; n < m->n_final; n++)
-	{
-		const Run run = read_run(m);
-
-		for (int64 done = 0; by_input[run.input].n > 0 && done < run.n; done += 64)
-		{
-			uint64_t others = UINT64_MAX;
-
-			bf_rows_clear(&by_input[run.input], (uint64) (run.first + done),
-						  (int32) Min(64, run.n - done), &others);
-			for (uint64_t bits = ~others; bits != 0; bits &= bits - 1)
-			{
-				const int64 offset = done + __builtin_ctzll(bits);
-
-				while (position + offset >= ((Target *) list_nth(m->targets, target))->rows)
-					position -= ((Target *) list_nth(m->targets, target++))->rows;
-				BIFANG_CHECK(bf_rows_add(&by_file[target], (uint64) (position + offset), &err),
-							 &err);
-			}
-		}
-		position += run.n;
-	}
+		BIFANG_CHECK(bf_moved_trace(&walk, read_run(m), by_input, by_file, &err), &err);
 }
 
 /* ---- following ---- */
@@ -437,7 +412,7 @@ copy_rows(Following *f)
 	seek_run(m, 0);
 	for (int64 n = 0; n < m->n_final; n++)
 	{
-		const Run run = read_run(m);
+		const BfMovedRun run = read_run(m);
 		const int64 key = m->input_keys[run.input];
 		int64 at;
 
