@@ -7,6 +7,8 @@
 #include "exec/delete/write.h"
 #include "iceberg/table/private.h"
 
+#define ENTRIES_PER_POLL 1024
+
 BfStatus
 bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSet *covered,
 				BfRangeSet *out, BfError *err)
@@ -16,6 +18,22 @@ bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSe
 	out->ranges[0] = (BfRange){0, end - 1};
 	BF_TRY(bf_rangeset_subtract(a, out, lost, out, err));
 	return covered != NULL ? bf_rangeset_subtract(a, out, covered, out, err) : BF_OK;
+}
+
+BfStatus
+bf_entries_except(const BfRangeSet *ranges, const BfRows *except, BfRows *out, BfError *err)
+{
+	int64_t n_done = 0;
+
+	for (int32_t i = 0; i < ranges->n; i++)
+		for (int64_t entry = ranges->ranges[i].first; entry <= ranges->ranges[i].last; entry++)
+		{
+			if (n_done++ % ENTRIES_PER_POLL == 0)
+				BF_TRY(bf_check_cancel(bf_arena_host(out->arena), err));
+			if (!bf_rows_has(except, (uint64_t) entry))
+				BF_TRY(bf_rows_add(out, (uint64_t) entry, err));
+		}
+	return BF_OK;
 }
 
 BfStatus

@@ -2,6 +2,7 @@
 #include "scan/ledger_entries.h"
 
 #include "log/ledger/served.h"
+#include "scan/chosen_rows.h"
 #include "scan/offload_files.h"
 #include "scan/table_rows.h"
 #include "unit/lib/runner.h"
@@ -21,6 +22,39 @@ TEST(scan_entries_left)
 	REQUIRE_OK(bf_served_request(&left, 1, text, &test_err));
 	EXPECT_STR((const char *) text->data, "1-1_4-5_8-9");
 	EXPECT_FAIL(bf_served_take(text, &at, 9, text, &test_err), BF_ERR_CORRUPT, -1);
+}
+
+TEST(scan_entries_except)
+{
+	const BfRangeSet ranges = {2, (BfRange[]){{1, 3}, {7, 8}}};
+	BfRows except;
+	BfRows rest;
+
+	bf_rows_init(&except, test_arena());
+	bf_rows_init(&rest, test_arena());
+	REQUIRE_OK(bf_rows_add_range(&except, 2, 8, &test_err));
+	REQUIRE_OK(bf_entries_except(&ranges, &except, &rest, &test_err));
+	EXPECT(bf_rows_cardinality(&rest) == 2 && bf_rows_has(&rest, 1) && bf_rows_has(&rest, 8));
+}
+
+TEST(scan_chosen_rows)
+{
+	const BfRangeSet rows = {1, &(BfRange){3, 12}};
+	const BfScanLedger ledger = {.place = BF_SCAN_IN_DIRECTORY,
+								 .path = "/1",
+								 .end = 10,
+								 .entry_bytes = 1,
+								 .lost = {1, &(BfRange){4, 5}}};
+	const BfIceDataFile file = {
+		.path = "/f", .format = BF_ICE_FORMAT_PARQUET, .record_count = 100, .file_size = 700};
+	BfScanList l = {.tiers = bf_scan_lake_tiers, .arena = test_arena()};
+
+	REQUIRE_OK(bf_scan_add_ledger_rows(&l, NULL, rows, &test_err));
+	REQUIRE_OK(bf_scan_add_ledger_rows(&l, &ledger, rows, &test_err));
+	REQUIRE_OK(bf_scan_add_file_rows(&l, &file, rows, &test_err));
+	REQUIRE(l.n_units == 2);
+	EXPECT_EQ(l.units[0].rows, 5);
+	EXPECT(l.units[1].rows == 10 && l.units[1].bytes == 70);
 }
 
 TEST(scan_offload_files)

@@ -22,6 +22,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/write/modify.h"
+#include "scan/ledger_entries.h"
 
 typedef struct Truncate
 {
@@ -117,7 +118,7 @@ truncate_ledger(Truncate *x, const BifangLedger *l)
 	bf_rows_init(&deleted, a);
 	if (in_log.n > 0 || known != NULL)
 		deleted_entries(x, l, known, &deleted);
-	bifang_entries_except(&in_log, &deleted, &rows);
+	BIFANG_CHECK(bf_entries_except(&in_log, &deleted, &rows, &err), &err);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &bytes, &err), &err);
 	BIFANG_CHECK(bf_rows_write(&rows, bytes, &err), &err);
 	BIFANG_CHECK(bf_rows_write(&deleted, bytes, &err), &err);

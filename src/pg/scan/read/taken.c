@@ -256,20 +256,6 @@ bifang_deleted_before_truncate(BfArena *a, const BifangChange *c, Snapshot snap)
 	return bf_cursor_left(&cursor) > 0 ? read_rows(a, &cursor) : NULL;
 }
 
-void
-bifang_entries_except(const BfRangeSet *ranges, const BfRows *except, BfRows *out)
-{
-	BfError err = {0};
-
-	for (int32 i = 0; i < ranges->n; i++)
-		for (int64 entry = ranges->ranges[i].first; entry <= ranges->ranges[i].last; entry++)
-		{
-			CHECK_FOR_INTERRUPTS();
-			if (!bf_rows_has(except, (uint64) entry))
-				BIFANG_CHECK(bf_rows_add(out, (uint64) entry, &err), &err);
-		}
-}
-
 static BfRows *
 pending_rows(const BifangTaken *t, const BifangTouched *of)
 {

@@ -61,8 +61,6 @@ extern BfRows *bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot
 extern BfRows *bifang_truncated_entries(BfArena *a, const BifangChange *c, Snapshot snap);
 /* The entries that were deleted before it. NULL = the change does not tell. */
 extern BfRows *bifang_deleted_before_truncate(BfArena *a, const BifangChange *c, Snapshot snap);
-/* Adds the entries of the ranges that are not in `except`. */
-extern void bifang_entries_except(const BfRangeSet *ranges, const BfRows *except, BfRows *out);
 
 /* The same as bifang_touched(bifang_changes_pending(...)) for a reader, but perhaps without the
  * lists of changes. It lives in the current context. `metadata_path` is the table's pointer under

@@ -6,12 +6,12 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "format/formats.h"
 #include "miscadmin.h"
 
 #include "exec/key_index/pred_values.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/server/error.h"
+#include "scan/chosen_rows.h"
 
 /* A look-up costs as much as scanning so many rows. A few keys are looked up in any table. */
 #define ROWS_PER_KEY 500
@@ -63,37 +63,6 @@ find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, List **o
 	return placed;
 }
 
-static BfStatus
-add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows, BfError *err)
-{
-	BfScanUnit *u;
-
-	if (bf_file_format_of(f)->row_groups == NULL)
-		return bf_scan_add_file(l, f, NULL, err);
-	BF_TRY(bf_scan_unit_add(l, BF_SCAN_PARQUET, f->path, &u, err));
-	u->file = f;
-	u->ranges = rows;
-	u->rows = bf_rangeset_count(&rows);
-	u->bytes = f->file_size / Max(f->record_count, 1) * u->rows;
-	(void) bf_scan_unit_keep(l);
-	return BF_OK;
-}
-
-/* An entry beyond the pinned end belongs to a row that a running statement has just added. */
-static BfStatus
-add_ledger_rows(BifangWorklist *w, int64 ledger_id, BfRangeSet rows, BfError *err)
-{
-	const BfScanLedger *l = bifang_lake_pin(w, ledger_id);
-	BfRange all;
-
-	if (l == NULL || l->end == 0 || l->place == BF_SCAN_GONE)
-		return BF_OK;
-	all = (BfRange){0, l->end - 1};
-	BF_TRY(bf_rangeset_intersect(w->list.arena, &rows, &(BfRangeSet){1, &all}, &rows, err));
-	BF_TRY(bf_rangeset_subtract(w->list.arena, &rows, &l->lost, &rows, err));
-	return bf_scan_add_ledger(&w->list, l, &rows, NULL, err);
-}
-
 static void
 add_places(BifangWorklist *w, const BifangKeyIndex *x, const List *places)
 {
@@ -114,10 +83,12 @@ add_places(BifangWorklist *w, const BifangKeyIndex *x, const List *places)
 			ranges[n] = (BfRange){p->row, p->row};
 		}
 		BIFANG_CHECK(bf_rangeset_make(w->list.arena, ranges, n, &rows, &err), &err);
-		BIFANG_CHECK(first->file >= 0
-						 ? add_file_rows(&w->list, &x->lake->plan->files[first->file], rows, &err)
-						 : add_ledger_rows(w, first->source.key, rows, &err),
-					 &err);
+		BIFANG_CHECK(
+			first->file >= 0
+				? bf_scan_add_file_rows(&w->list, &x->lake->plan->files[first->file], rows, &err)
+				: bf_scan_add_ledger_rows(&w->list, bifang_lake_pin(w, first->source.key), rows,
+										  &err),
+			&err);
 	}
 }
 
@@ -242,12 +213,14 @@ bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files)
 				 &err);
 	if (w->only_source > 0)
 	{
-		BIFANG_CHECK(add_ledger_rows(w, w->only_source, rows, &err), &err);
+		BIFANG_CHECK(
+			bf_scan_add_ledger_rows(&w->list, bifang_lake_pin(w, w->only_source), rows, &err),
+			&err);
 		return;
 	}
 	lake->plan = files(w, 0);
 	for (const BfIceDataFile *f = lake->plan->files; f < lake->plan->files + lake->plan->n_files;
 		 f++)
 		if (!f->logical && bifang_source_of_file(lake->point.table, f->path).key == w->only_source)
-			BIFANG_CHECK(add_file_rows(&w->list, f, rows, &err), &err);
+			BIFANG_CHECK(bf_scan_add_file_rows(&w->list, f, rows, &err), &err);
 }

@@ -286,7 +286,7 @@ add_truncated(const BifangWorklist *w, const BifangRemainder *rest, const Bifang
 		refuse(rest->request->relid, "An earlier release has truncated the table since then.");
 	BIFANG_CHECK(
 		bf_rangeset_intersect(w->list.arena, ranges, &(BfRangeSet){1, &all}, &hidden, &err), &err);
-	bifang_entries_except(&hidden, deleted, out);
+	BIFANG_CHECK(bf_entries_except(&hidden, deleted, out, &err), &err);
 }
 
 static BfRows *
