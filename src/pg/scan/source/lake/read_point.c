@@ -1,9 +1,6 @@
 /*
  * pg/scan/source/lake/read_point.c: bifang.read_point(), and the functions that read its remainder
  * (remainder.h) for a cluster engine.
- *
- * A token is a position, the number of entries and the number of pending changes, with dots between
- * them.
  */
 #include "postgres.h"
 
@@ -17,7 +14,6 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "base/ascii.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/show.h"
 #include "pg/scan/source/lake/internal.h"
@@ -71,37 +67,16 @@ open_table(const BifangOptions *o)
 
 /* Tokens -------------------------------------------------------------------------------------- */
 
-static bool
-take_last_number(char *text, int64 *out)
-{
-	char *dot = strrchr(text, '.');
-	int64_t number;
-
-	if (dot == NULL || dot[1] == '\0' ||
-		bf_ascii_number(dot + 1, strlen(dot + 1), PG_INT64_MAX / 4, &number) != strlen(dot + 1))
-		return false;
-	*dot = '\0';
-	*out = number;
-	return true;
-}
-
 static BifangRemainderToken
 parse_token(const text *argument)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "token", BIFANG_ARENA_MAX_METADATA);
-	char *position = text_to_cstring(argument);
 	BifangRemainderToken token;
-	BfPosition *tables;
-	int32 n = 0;
-	BfError err = {0};
 
-	if (!take_last_number(position, &token.n_pending) ||
-		!take_last_number(position, &token.n_entries) ||
-		bf_position_parse(a, position, &tables, &n, &err) != BF_OK || n != 1)
+	if (!bf_read_point_parse(a, text_to_cstring(argument), &token))
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("invalid token of a read point"),
 				 errhint("Use the column \"token\" of bifang.read_point().")));
-	token.position = tables[0];
 	return token;
 }
 

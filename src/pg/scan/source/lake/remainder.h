@@ -21,14 +21,9 @@
 #include "utils/tuplestore.h"
 
 #include "pg/scan/read/worklist.h"
-#include "scan/position.h"
+#include "scan/read_point.h"
 
-typedef struct BifangRemainderToken
-{
-	BfPosition position;
-	int64 n_entries; /* of the remainder, with the deleted ones */
-	int64 n_pending; /* changes */
-} BifangRemainderToken;
+typedef BfReadPointToken BifangRemainderToken;
 
 typedef struct BifangRemainderRequest
 {

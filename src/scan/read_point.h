@@ -1,0 +1,23 @@
+/*
+ * scan/read_point.h: the token of a read point.
+ *
+ * A token is the position of one table, the number of entries and the number of pending changes,
+ * with dots between them.
+ */
+#ifndef BF_SCAN_READ_POINT_H
+#define BF_SCAN_READ_POINT_H
+
+#include "scan/position.h"
+
+typedef struct BfReadPointToken
+{
+	BfPosition position;
+	int64_t n_entries; /* of the remainder, with the deleted ones */
+	int64_t n_pending; /* changes */
+} BfReadPointToken;
+
+/* Returns false if the text, which is overwritten, is no token. A number that is too large becomes
+ * -1, which equals no count. */
+extern bool bf_read_point_parse(BfArena *a, char *text, BfReadPointToken *out);
+
+#endif
