@@ -11,11 +11,10 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
+#include "format/patterns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
-
-#define WILDCARDS "*?[\\"
 
 typedef struct Walk
 {
@@ -127,11 +126,8 @@ read_entries(const Walk *w, const char *dir, bool deep)
 static bool
 is_hidden(const Walk *w, const Entry *e)
 {
-	if (e->name[0] == '.' || (w->hide && e->leads_up))
-		return true;
-	if (e->name[0] == '_')
-		return w->hide && !(e->is_directory && e->name[strcspn(e->name, ".=")] == '=');
-	return w->hide && e->is_directory && strcmp(e->name, "lost+found") == 0;
+	return e->name[0] == '.' ||
+		   (w->hide && (e->leads_up || bf_name_is_bookkeeping(e->name, e->is_directory)));
 }
 
 /* Returns false if the walk is inside this directory already. */
@@ -186,7 +182,7 @@ match(Walk *w, const char *dir, const char *pattern, const Ancestor *up)
 	component = pnstrdup(pattern + 1, (Size) (rest - pattern - 1));
 	if (strcmp(component, "**") == 0 && rest[0] != '\0')
 		match_any_depth(w, dir, pattern, rest, up);
-	else if (strpbrk(component, WILDCARDS) == NULL)
+	else if (strpbrk(component, BF_PATTERN_WILDCARDS) == NULL)
 		match(w, psprintf("%s/%s", dir, component), rest, up);
 	else
 		bifang_foreach (const Entry, e, read_entries(w, dir, rest[0] != '\0'))
@@ -232,20 +228,11 @@ sorted_paths(Walk *w)
 	return unique;
 }
 
-/* Of a URI, its scheme and bucket, which have no wildcards. */
-static size_t
-root_length(const char *pattern)
-{
-	size_t n = bf_is_uri(pattern) ? strcspn(pattern, ":") + strlen("://") : 0;
-
-	return n > 0 ? n + strcspn(pattern + n, "/") : 0;
-}
-
 List *
 bifang_walk_pattern(BifangListing *listing, const char *pattern, bool hide, int elevel)
 {
 	Walk w = {listing, hide, elevel, NIL};
-	size_t root = root_length(pattern);
+	size_t root = bf_pattern_root(pattern);
 
 	match(&w, pnstrdup(pattern, root), pattern + root, NULL);
 	return sorted_paths(&w);
@@ -285,14 +272,4 @@ bifang_link_target(const char *path)
 	if (bf_is_uri(path) || lstat(path, &st) != 0 || !S_ISLNK(st.st_mode))
 		return NULL;
 	return realpath(path, target) != NULL ? pstrdup(target) : NULL;
-}
-
-size_t
-bifang_pattern_base(const char *pattern)
-{
-	size_t n = strcspn(pattern, WILDCARDS);
-
-	while (n > 0 && pattern[n] != '/')
-		n--;
-	return n;
 }

@@ -34,7 +34,5 @@ extern List *bifang_walk_directory(BifangListing *listing, const char *dir, int 
 extern List *bifang_walk_trees(BifangListing *listing, List *paths, int elevel);
 /* Where a local symbolic link leads, without further links; NULL: the path is no such link. */
 extern char *bifang_link_target(const char *path);
-/* The length of the directories at the start of a pattern that have no wildcard. */
-extern size_t bifang_pattern_base(const char *pattern);
 
 #endif

@@ -7,34 +7,23 @@
 #include "common/string.h"
 #include "utils/lsyscache.h"
 
+#include "format/patterns.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
-#include "pg/scan/source/walk.h"
 #include "pg/server/authors.h"
 #include "pg/server/error.h"
 
 /* A store is not asked, because one of the location's files tells the same. */
-static BfPathKind
-kind_of_location(const char *location, const char *path)
-{
-	size_t n = strlen(location);
-
-	if (!bf_is_uri(location))
-		return bifang_path_kind(NULL, location);
-	if (strncmp(location, path, n) != 0 || (path[n] != '\0' && path[n] != '/'))
-		return BF_PATH_MISSING;
-	return path[n] == '/' ? BF_PATH_DIR : BF_PATH_FILE;
-}
-
 BfHiveLayout
 bifang_hive_layout(const BifangOptions *o, const char *path)
 {
-	BfPathKind kind = kind_of_location(o->location, path);
+	BfPathKind kind = bf_is_uri(o->location) ? bf_pattern_kind(o->location, path)
+											 : bifang_path_kind(NULL, o->location);
 
 	return (BfHiveLayout){.is_off = o->hive_partitioning == BF_HIVE_OFF,
 						  .always_wins = o->hive_partitioning == BF_HIVE_ON,
-						  .base = kind == BF_PATH_MISSING ? bifang_pattern_base(o->location)
+						  .base = kind == BF_PATH_MISSING ? bf_pattern_base(o->location)
 														  : strlen(o->location),
 						  .is_directory = kind == BF_PATH_DIR};
 }
