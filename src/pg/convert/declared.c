@@ -11,6 +11,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
+#include "vec/fields.h"
 
 typedef struct Lookup
 {
@@ -50,19 +51,6 @@ bifang_type_sql(Oid typid, int32 typmod, int n_dims)
 	return s.data;
 }
 
-static bool
-same_shape(const BfField *a, const BfField *b)
-{
-	if (!bf_type_equal(a->type, b->type) || a->n_children != b->n_children)
-		return false;
-	for (int32 i = 0; i < a->n_children; i++)
-		if (!same_shape(&a->children[i], &b->children[i]) ||
-			(a->type.kind == BF_KIND_STRUCT &&
-			 strcmp(a->children[i].name, b->children[i].name) != 0))
-			return false;
-	return true;
-}
-
 static void
 look_up(void *arg)
 {
@@ -80,7 +68,7 @@ look_up(void *arg)
 		bifang_type_variant(typid, typmod, &stored);
 	else
 		bifang_type_stored(typid, typmod, n_dims, &stored);
-	if (same_shape(&stored, l->field) &&
+	if (bf_field_same_shape(&stored, l->field) &&
 		DatumGetBool(DirectFunctionCall2(has_type_privilege_id, ObjectIdGetDatum(typid),
 										 CStringGetTextDatum("USAGE"))))
 		l->sql = bifang_type_sql(typid, typmod, n_dims);

@@ -8,6 +8,7 @@
 #include "pg/dml/files/files.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "vec/fields.h"
 #include "write/partitions.h"
 
 struct BifangLoadFiles
@@ -30,17 +31,6 @@ struct BifangLoadFiles
 	int32 n_files;
 };
 
-static bool
-has_unknown(const BfField *fields, int32 n)
-{
-	bool any = false;
-
-	for (int32 i = 0; i < n; i++)
-		any |= fields[i].type.kind == BF_KIND_NULL ||
-			   has_unknown(fields[i].children, fields[i].n_children);
-	return any;
-}
-
 BifangLoadFiles *
 bifang_load_files_new(const BifangTable *t, bool wants_order)
 {
@@ -51,7 +41,8 @@ bifang_load_files_new(const BifangTable *t, bool wants_order)
 
 	f->table = t->ice;
 	f->spec = bf_ice_spec(m, m->specs.default_id);
-	if (f->spec == NULL || has_unknown(t->ice->schema->fields, t->ice->schema->n_fields))
+	if (f->spec == NULL ||
+		bf_fields_have_kind(t->ice->schema->fields, t->ice->schema->n_fields, BF_KIND_NULL))
 		return NULL;
 	f->arena = bifang_arena(CurrentMemoryContext, "loaded files", BIFANG_ARENA_MAX_METADATA);
 	place = bifang_load_place(f->arena, t);

@@ -1,0 +1,29 @@
+/*
+ * vec/fields.c: see fields.h.
+ */
+#include "vec/fields.h"
+
+#include <string.h>
+
+bool
+bf_field_same_shape(const BfField *a, const BfField *b)
+{
+	if (!bf_type_equal(a->type, b->type) || a->n_children != b->n_children)
+		return false;
+	for (int32_t i = 0; i < a->n_children; i++)
+		if (!bf_field_same_shape(&a->children[i], &b->children[i]) ||
+			(a->type.kind == BF_KIND_STRUCT &&
+			 strcmp(a->children[i].name, b->children[i].name) != 0))
+			return false;
+	return true;
+}
+
+bool
+bf_fields_have_kind(const BfField *fields, int32_t n, BfKind kind)
+{
+	for (int32_t i = 0; i < n; i++)
+		if (fields[i].type.kind == kind ||
+			bf_fields_have_kind(fields[i].children, fields[i].n_children, kind))
+			return true;
+	return false;
+}
