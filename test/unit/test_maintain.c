@@ -19,6 +19,7 @@
 #include "maintain/sweep_time.h"
 #include "maintain/times.h"
 #include "maintain/traces.h"
+#include "maintain/warnings.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 
@@ -453,4 +454,11 @@ TEST(maintain_row_moves)
 	REQUIRE_OK(bf_moved_trace(&w, (BfMovedRun){20, 1, 100}, by_input, by_file, &test_err));
 	EXPECT(bf_rows_cardinality(&by_file[0]) == 1 && bf_rows_has(&by_file[0], 74));
 	EXPECT(bf_rows_cardinality(&by_file[1]) == 1 && bf_rows_has(&by_file[1], 0));
+}
+
+TEST(maintain_warnings_are_alike)
+{
+	EXPECT(bf_warnings_are_alike("7 rows of \"t1\" at 5", "120 rows of \"t1\" at 66"));
+	EXPECT(!bf_warnings_are_alike("7 rows of \"t1\"", "7 rows of \"t2\""));
+	EXPECT(!bf_warnings_are_alike("7 rows", "7 rows of a table"));
 }

@@ -12,6 +12,7 @@
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
+#include "maintain/warnings.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lake.h"
@@ -40,7 +41,7 @@ static void
 note_warning(Listener *l, const ErrorData *e)
 {
 	for (int i = 0; i < l->n; i++)
-		if (bifang_warnings_are_alike(l->messages[i], e->message))
+		if (bf_warnings_are_alike(l->messages[i], e->message))
 			return;
 	if (l->n == BIFANG_WARNINGS_MAX)
 		return;

@@ -6,11 +6,11 @@
 #include "access/xact.h"
 #include "utils/timestamp.h"
 
+#include "maintain/warnings.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
 
 #define TABLE_NAME "warning"
-#define DIGITS "0123456789"
 
 typedef struct Stored
 {
@@ -24,19 +24,6 @@ typedef struct Stored
 #define AT(member) BIFANG_MEMBER(Stored, member)
 static const Size columns[] = {AT(table_id), AT(message), AT(hint), AT(at)};
 static const BifangFields fields = BIFANG_FIELDS(TABLE_NAME, Stored, AT(row), columns);
-
-bool
-bifang_warnings_are_alike(const char *a, const char *b)
-{
-	for (bool quoted = false;; a++, b++)
-	{
-		a += quoted ? 0 : strspn(a, DIGITS);
-		b += quoted ? 0 : strspn(b, DIGITS);
-		if (*a != *b || *a == '\0')
-			return *a == *b;
-		quoted ^= *a == '"';
-	}
-}
 
 /* Returns Stored *, and locks the table for writing. */
 static List *
@@ -55,7 +42,7 @@ replaced_by(const List *stored, const char *message)
 
 	bifang_foreach (Stored, s, stored)
 	{
-		if (bifang_warnings_are_alike(s->message, message))
+		if (bf_warnings_are_alike(s->message, message))
 			return s;
 		if (oldest == NULL || s->at < oldest->at)
 			oldest = s;

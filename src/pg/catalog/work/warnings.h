@@ -14,8 +14,6 @@
 /* The most warnings that one table keeps. Beyond that, the oldest one makes room. */
 #define BIFANG_WARNINGS_MAX 20
 
-/* Do two messages differ only in numbers that are not part of a name? */
-extern bool bifang_warnings_are_alike(const char *a, const char *b);
 /* Stores a warning, in place of one that is alike. `hint` may be NULL. */
 extern void bifang_warning_store(int64 table_id, const char *message, const char *hint);
 /* Deletes the warnings that were last given before that time, and returns their number. */
