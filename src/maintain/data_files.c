@@ -97,17 +97,9 @@ find_theirs(Search *s, const char *manifest_path, BfError *err)
 	s->theirs->len = 0;
 	for (int deletes = 0; deletes < 2 && status == BF_ERR_CORRUPT; deletes++)
 	{
-		const BfIceManifest m = {.path = manifest_path,
-								 .spec_id = -1,
-								 .deletes = deletes,
-								 .added_files = -1,
-								 .existing_files = -1,
-								 .deleted_files = -1,
-								 .added_rows = -1,
-								 .existing_rows = -1,
-								 .deleted_rows = -1,
-								 .first_row_id = -1};
+		BfIceManifest m = bf_ice_manifest_unlisted(manifest_path, -1);
 
+		m.deletes = deletes;
 		status = bf_ice_read_manifest(s->scratch, bf_ice_file(s->t, manifest_path, 0), &m,
 									  s->t->metadata, NULL, note_path, s, &why);
 	}

@@ -86,15 +86,7 @@ static BfStatus
 read_as(BfArena *a, const BfIceTable *t, BfFileRef ref, int32_t spec_id, BfIceLoaded *out,
 		BfError *err)
 {
-	const BfIceManifest unlisted = {.path = ref.uri,
-									.spec_id = spec_id,
-									.added_files = -1,
-									.existing_files = -1,
-									.deleted_files = -1,
-									.added_rows = -1,
-									.existing_rows = -1,
-									.deleted_rows = -1,
-									.first_row_id = -1};
+	const BfIceManifest unlisted = bf_ice_manifest_unlisted(ref.uri, spec_id);
 	Reading r = {.arena = a, .table = t, .out = out};
 
 	*out = (BfIceLoaded){0};

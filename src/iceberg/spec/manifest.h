@@ -42,6 +42,21 @@ typedef struct BfIceManifest
 	BfView key_metadata;				  /* ptr NULL = none */
 } BfIceManifest;
 
+/* Describes a manifest that no list names, so that none of its counts is recorded. */
+static inline BfIceManifest
+bf_ice_manifest_unlisted(const char *path, int32_t spec_id)
+{
+	return (BfIceManifest){.path = path,
+						   .spec_id = spec_id,
+						   .added_files = -1,
+						   .existing_files = -1,
+						   .deleted_files = -1,
+						   .added_rows = -1,
+						   .existing_rows = -1,
+						   .deleted_rows = -1,
+						   .first_row_id = -1};
+}
+
 typedef enum BfIceStatus
 {
 	BF_ICE_EXISTING = 0,

@@ -104,17 +104,11 @@ bfi_snapshot_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, 
 	}
 	BF_NEW(a, *out, s->n_manifests, err);
 	for (int32_t i = 0; i < s->n_manifests; i++)
-		(*out)[i] = (BfIceManifest){.path = s->manifests[i],
-									.length = -1,
-									.spec_id = -1,
-									.added_snapshot_id = s->id,
-									.first_row_id = -1,
-									.added_files = -1,
-									.existing_files = -1,
-									.deleted_files = -1,
-									.added_rows = -1,
-									.existing_rows = -1,
-									.deleted_rows = -1};
+	{
+		(*out)[i] = bf_ice_manifest_unlisted(s->manifests[i], -1);
+		(*out)[i].length = -1;
+		(*out)[i].added_snapshot_id = s->id;
+	}
 	*n = s->n_manifests;
 	return BF_OK;
 }
