@@ -10,7 +10,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
-#include "base/ascii.h"
+#include "exec/value/declared.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
@@ -72,15 +72,6 @@ add_member(BfSchema *schema, BifangImportColumn *columns, const BfSchema *log, B
 		f.name = is_reserved(log, name) ? psprintf("%s_", name) : name;
 	}
 	schema->fields[schema->n_fields++] = f;
-}
-
-static BfType
-whole_type(BfValueFormat format, BfType stored)
-{
-	return format == BF_VALUES_BYTES	 ? stored
-		   : format == BF_VALUES_TEXT	 ? BF_TYPE(STRING)
-		   : format == BF_VALUES_INTEGER ? BF_TYPE(INT64)
-										 : BF_TYPE(JSON);
 }
 
 static void
@@ -171,7 +162,7 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 		bool is_value = strcmp(f.name, value) == 0;
 
 		if (is_value || strcmp(f.name, "key") == 0)
-			f.type = whole_type(is_value ? o.value : o.key, f.type);
+			f.type = bf_value_whole_type(is_value ? o.value : o.key, f.type);
 		if (!is_value || !has_members)
 			schema.fields[schema.n_fields++] = f;
 	}
@@ -186,16 +177,6 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 }
 
 /* ---- CREATE ---- */
-
-static bool
-declares(const BfSchema *members, const char *name)
-{
-	for (const BfField *f = members->fields; f < members->fields + members->n_fields; f++)
-		for (int32 i = -1; i < f->n_aliases; i++)
-			if (bf_ascii_same(i < 0 ? f->name : f->aliases[i], name))
-				return true;
-	return false;
-}
 
 /* Without a schema, these are the names that members often have. */
 static bool
@@ -227,7 +208,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 		!bifang_values_row_hides(o, &co, name))
 	{
 		if (co.column_name == NULL && (strcmp(name, "key") != 0 || o->key == BF_VALUES_BYTES) &&
-			(members->n_fields > 0 ? declares(members, name)
+			(members->n_fields > 0 ? bf_value_declares(members, name)
 								   : may_hide_member(log, name, att->atttypid)))
 			ereport(NOTICE,
 					(errmsg("column \"%s\" is the record's own %s, not a member of its value",
@@ -238,7 +219,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 		return;
 	}
 	if (co.member == NULL && co.key_member == NULL && o->envelope == BF_ENVELOPE_NONE &&
-		declares(members, psprintf("after.%s", name)))
+		bf_value_declares(members, psprintf("after.%s", name)))
 		ereport(NOTICE,
 				(errmsg("column \"%s\" is a member of the change event, not of its row", column),
 				 errhint("To read the row's member, give the column the option member 'after.%s'.",
@@ -251,7 +232,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 						 path, &start, &err),
 					 &err);
 	if (members->n_fields > 0 && co.key_member == NULL && start != NULL &&
-		bifang_values_reads_member(o, att) && !declares(members, start))
+		bifang_values_reads_member(o, att) && !bf_value_declares(members, start))
 		ereport(
 			WARNING,
 			(errmsg("option \"value_schema\" has no member \"%s\"", bifang_shown(start)),
