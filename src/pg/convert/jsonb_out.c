@@ -6,6 +6,7 @@
 #include "utils/fmgrprotos.h"
 #include "utils/jsonb.h"
 
+#include "json/stored_order.h"
 #include "pg/server/version.h"
 #include "vec/server_numeric.h"
 
@@ -54,36 +55,6 @@ put_number(BfView text, char *to)
 	return to + bf_server_numeric_i64(to, negative ? -n : n, scale);
 }
 
-/* Shorter names first; of equal ones the last of the text, which is the one that counts. */
-static int
-compare_members(const void *x, const void *y)
-{
-	const BfJsonNode *a = *(const BfJsonNode *const *) x;
-	const BfJsonNode *b = *(const BfJsonNode *const *) y;
-	int order = a->name.len != b->name.len ? (int) a->name.len - (int) b->name.len
-										   : memcmp(a->name.ptr, b->name.ptr, a->name.len);
-
-	return order != 0 ? order : (int) (b - a);
-}
-
-/* A container's parts in the order in which they are stored. */
-static uint32
-list_parts(const BfJsonNode *node, const BfJsonNode **parts)
-{
-	uint32 n = 0;
-	uint32 distinct = 1;
-
-	for (const BfJsonNode *p = node + 1; p < node + node->n_nodes; p += p->n_nodes)
-		parts[n++] = p;
-	if (node->kind == BF_JSON_ARRAY || n < 2)
-		return n;
-	qsort(parts, n, sizeof *parts, compare_members);
-	for (uint32 i = 1; i < n; i++)
-		if (!bf_view_equal(parts[i]->name, parts[distinct - 1]->name))
-			parts[distinct++] = parts[i];
-	return distinct;
-}
-
 /* `parts` has room for a pointer to each node in it. */
 static char *
 put_container(const BfJsonNode *node, const BfJsonNode **parts, char *to)
@@ -95,7 +66,7 @@ put_container(const BfJsonNode *node, const BfJsonNode **parts, char *to)
 		[BF_JSON_ARRAY] = JENTRY_ISCONTAINER, [BF_JSON_OBJECT] = JENTRY_ISCONTAINER,
 	};
 	JsonbContainer *c = (JsonbContainer *) to;
-	uint32 n = list_parts(node, parts);
+	uint32 n = bf_json_stored_parts(node, parts);
 	uint32 n_names = node->kind == BF_JSON_OBJECT ? n : 0;
 	char *data = to = (char *) (c->children + n_names + n);
 
