@@ -52,6 +52,20 @@ bf_path_name(const char *path)
 	return slash != NULL ? slash + 1 : path;
 }
 
+size_t
+bf_path_length_above(const char *path, int n_parts)
+{
+	size_t length = strlen(path);
+
+	for (size_t i = length; n_parts > 0 && i-- > 0;)
+		if (path[i] == '/')
+		{
+			length = i;
+			n_parts--;
+		}
+	return length;
+}
+
 bool
 bf_path_is_below(const char *dir, const char *path)
 {

@@ -22,6 +22,8 @@ extern void bf_names_sort(BfNames *names);
 
 /* The part after the last slash, or the whole path if it has none. */
 extern const char *bf_path_name(const char *path);
+/* The length of the path without its last parts. A path without a slash stays whole. */
+extern size_t bf_path_length_above(const char *path, int n_parts);
 /* Are two paths equal up to their last slashes? */
 extern bool bf_path_same_directory(const char *x, const char *y);
 /* Does the path begin with the directory and a slash? Only the texts are compared. */

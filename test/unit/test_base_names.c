@@ -22,6 +22,9 @@ TEST(names_of_paths)
 	EXPECT_STR(bf_path_name("b"), "b");
 	EXPECT(bf_path_same_directory("/a/b", "/a/cc") && !bf_path_same_directory("/a/b", "/a/c/d") &&
 		   !bf_path_same_directory("/a/b", "/ab/b"));
+	EXPECT_EQ(bf_path_length_above("/t/metadata/v1.json", 2), strlen("/t"));
+	EXPECT(bf_path_length_above("t/v1", 2) == 1 && bf_path_length_above("/v1", 2) == 0 &&
+		   bf_path_length_above("v1", 2) == 2);
 	EXPECT(bf_path_is_below("/a", "/a/b"));
 	EXPECT(!bf_path_is_below("/a", "/a") && !bf_path_is_below("/a", "/ab/c"));
 }

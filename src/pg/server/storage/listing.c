@@ -146,14 +146,5 @@ bifang_listing_knows_directory(const BifangListing *l, const char *path)
 char *
 bifang_table_directory(const char *metadata_path)
 {
-	char *dir = pstrdup(metadata_path);
-
-	for (int i = 0; i < 2; i++)
-	{
-		char *slash = strrchr(dir, '/');
-
-		if (slash != NULL)
-			*slash = '\0';
-	}
-	return dir;
+	return pnstrdup(metadata_path, bf_path_length_above(metadata_path, 2));
 }
