@@ -6,7 +6,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 
-our @EXPORT_OK = qw(lateral_query);
+our @EXPORT_OK = qw(lateral_query lateral_change);
 
 sub pick { my @choices = @_; return $choices[ rand @choices ]; }
 
@@ -23,7 +23,7 @@ my @inners = (
 my @equalities = (('i.k = o.k') x 4, 'o.k = i.k AND i.j = o.j', 'i.s = o.s', 'i.n = o.n', 'i.f = o.f', 'i.day = o.day', 'i.ts = o.day', 'i.k = o.k AND i.k = o.j',
 	'i.k = coalesce(o.k, 5)');
 my @bounded = ([qw(ts ts)], [qw(ts ts)], [qw(id id)], [qw(f f)], [qw(n n)], [qw(day day)], [qw(ts day)], [qw(day ts)], [qw(j k)]);
-my @conditions = ((q{}) x 3, 'i.j <> 2', q{i.s LIKE 's1%'}, 'i.ts IS NOT NULL', 'i.id > 5000');
+my @conditions = ((q{}) x 3, 'i.j <> 2', q{i.s LIKE 's1%'}, 'i.ts IS NOT NULL', 'i.id > 5000', 'o.j <> 1', 'i.n::float8 > 2 AND o.s IS NOT NULL', 'i.j IS DISTINCT FROM 2');
 
 # Returns the WHERE clause, and the column that has a bound.
 sub correlation
@@ -78,6 +78,23 @@ sub lateral_query
 		"SELECT o.id FROM $outer LEFT JOIN LATERAL ($rows) r ON true WHERE r.x IS NULL",
 		"SELECT p.id, r.x FROM $outer JOIN LATERAL ($rows) r ON true RIGHT JOIN few p ON p.id = o.id",
 		"SELECT o.id, r.x, ($first) FROM $outer, LATERAL ($rows) r, few p WHERE p.id = o.id AND p.j = 1");
+}
+
+# An UPDATE or DELETE of the table `changed`, whose subquery may read that table too.
+sub lateral_change
+{
+	my ($where, $bounded) = correlation();
+	my ($order, $result) = order($bounded);
+	my $from = 'FROM ' . pick(@inners, 'changed') . " i WHERE $where";
+	my $first = rand() < 0.4 ? 'SELECT ' . aggregate() . " AS x $from" : "SELECT $result AS x $from ORDER BY $order LIMIT 1";
+
+	return pick(
+		"UPDATE changed o SET s = ($first)::text",
+		"UPDATE changed o SET s = ($first)::text, j = j + 1 WHERE ($first) IS NOT NULL AND o.id % 3 > 0",
+		"UPDATE changed o SET s = ($first)::text || p.id FROM few p WHERE p.id = o.id",
+		"UPDATE changed c SET s = r.x::text FROM few o LEFT JOIN LATERAL ($first) r ON true WHERE o.id = c.id",
+		"DELETE FROM changed o WHERE length(($first)::text) % 2 = 0",
+		"DELETE FROM changed c USING few o, LATERAL ($first) r WHERE o.id = c.id AND r.x IS NOT NULL");
 }
 
 1;

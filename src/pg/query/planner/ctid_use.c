@@ -99,7 +99,10 @@ has_outside_tid(Node *node, void *context)
 		return expression_tree_walker(node, has_outside_tid, context);
 	if (!has_tid_type(node))
 		return expression_tree_walker(node, has_outside_tid, &below);
-	if (IsA(node, Const) || IsA(node, CoerceViaIO) || IsA(node, FuncExpr) ||
+	if (IsA(node, Const))
+		return ((Const *) node)->location >= 0 || ((Const *) node)->constisnull ||
+			   ItemPointerIsValid((ItemPointer) DatumGetPointer(((Const *) node)->constvalue));
+	if (IsA(node, CoerceViaIO) || IsA(node, FuncExpr) ||
 		(IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN))
 		return true;
 	if (IsA(node, Var) && ((Var *) node)->varattno > 0 && ((Var *) node)->varlevelsup == 0 &&

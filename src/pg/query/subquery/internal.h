@@ -2,6 +2,7 @@
  * pg/query/subquery/internal.h: what the files of subquery.h share.
  *
  *   plan.c (the hook) --> sublinks.c --> aggregates.c, exists.c, lateral.c --> split.c
+ *                '---> unused.c   '--> changes.c
  *   All of them use traits.c and sources.c.
  */
 #ifndef BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
@@ -174,6 +175,15 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
 									  bool limited, bool repeated);
 /* ctes.c: adds the conditions of their readers to the CTEs of the scope's query. */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
+
+/* unused.c: replaces the unread results of the subqueries in FROM with NULL. */
+extern void bifang_drop_unused_results(Query *q);
+
+/* changes.c */
+/* Is it an UPDATE or DELETE whose targets are all our tables? */
+extern bool bifang_query_changes_ours(const Query *q);
+/* What takes the place of a subquery of such a statement. */
+extern Node *bifang_with_recheck(const Query *q, const Node *written, Node *joined);
 
 /* first_rows.c */
 /* The number of LIMIT or OFFSET: 0 without the clause, and too many if it is not known. */

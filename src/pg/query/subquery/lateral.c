@@ -49,10 +49,11 @@ lanes_can_compare(Node *e, Oid collation)
 }
 
 /* Returns a copy with the subquery's side first, and with one type on both sides unless they are
- * integers. Returns NULL if the join cannot test the clause. The query's side must not fail, except
- * by an overflow in a row for which LATERAL would have run. */
+ * integers. Returns NULL if the join cannot test the clause. The query's side is NULL where its row
+ * fails the `tests`. It must not fail, except by an overflow in a row for which LATERAL would have
+ * run. */
 static OpExpr *
-comparison_of(Node *clause, bool is_lateral)
+comparison_of(Node *clause, List *tests, bool is_lateral)
 {
 	OpExpr *op = copyObject((OpExpr *) clause);
 	Expr *inner;
@@ -66,8 +67,9 @@ comparison_of(Node *clause, bool is_lateral)
 	if (contain_vars_of_level(lsecond(op->args), 0))
 		CommuteOpExpr(op);
 	inner = linitial(op->args);
-	outer = lsecond(op->args);
 	type = select_common_type(NULL, op->args, NULL, NULL);
+	outer = lsecond(op->args) =
+		bifang_either(copyObjectImpl(bifang_conjunction(tests)), lsecond(op->args), NULL);
 	if (contain_vars_of_level((Node *) outer, 0) || bifang_may_fail((Node *) inner, NULL) ||
 		!bifang_is_built_in((Node *) outer) || !OidIsValid(type) ||
 		(is_lateral ? bifang_fails_within_range : bifang_may_fail)(bifang_moved(outer, -1), NULL))
@@ -104,6 +106,7 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 	const BifangScope scope = {copyObjectImpl(q), &level->scope};
 	const bool ours = bifang_sources_of(&scope, false).ours;
 	bool runs_once = true;
+	List *tests = NIL;
 	List *clauses;
 	ListCell *lc;
 
@@ -113,17 +116,21 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 	r->rows->limitCount = r->rows->limitOffset = NULL;
 	if (level->pass->keeps_loops || !enable_hashjoin || !(ours || level->from.ours) ||
 		!bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
-		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
+		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->limitCount != NULL) ||
 		contain_volatile_functions((Node *) q) ||
 		!bifang_take_correlation(level, r->rows, &clauses) ||
 		contain_subplans((Node *) list_make2(clauses, q->targetList)))
 		return false;
+	foreach (lc, clauses)
+		if (!contain_vars_of_level(lfirst(lc), 0))
+			tests = lappend(tests, lfirst(lc));
+	clauses = list_difference_ptr(clauses, tests);
 	foreach (lc, pull_vars_of_level((Node *) clauses, 1))
 		runs_once &= is_one_row(rt_fetch(lfirst_node(Var, lc)->varno, level->scope.query->rtable),
 								&level->scope);
 	foreach (lc, clauses)
 	{
-		OpExpr *op = comparison_of(lfirst(lc), is_lateral);
+		OpExpr *op = comparison_of(lfirst(lc), tests, is_lateral);
 		const bool equates = op != NULL && strcmp(get_opname(op->opno), "=") == 0;
 
 		if (op == NULL || (!equates && (r->far != NULL || OidIsValid(op->inputcollid))))
@@ -212,7 +219,7 @@ candidates_column(Rewrite *r, Node *e)
 {
 	const Aggref *a = (const Aggref *) e;
 
-	r->failed |= IsA(e, Var) ? ((Var *) e)->varattno <= 0 : bifang_may_fail(e, NULL);
+	r->failed |= IsA(e, Var) ? ((Var *) e)->varattno < 0 : bifang_may_fail(e, NULL);
 	if (IsA(e, Aggref) && extreme_of(r, &(bool){false}) != NULL)
 		e = extreme_of(r, &(bool){false});
 	else if (IsA(e, Aggref) && r->bound != NULL)
@@ -232,7 +239,8 @@ candidates_column(Rewrite *r, Node *e)
 static bool
 place_far_bound(Rewrite *r)
 {
-	const SortGroupClause *how = r->written->hasAggs ? NULL : linitial(r->written->sortClause);
+	const SortGroupClause *how =
+		r->written->sortClause == NIL ? NULL : linitial(r->written->sortClause);
 	Node *key = how == NULL
 					? NULL
 					: get_sortgroupclause_expr((SortGroupClause *) how, r->written->targetList);

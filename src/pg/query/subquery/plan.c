@@ -62,9 +62,10 @@ visit(Node *node, const Visit *around)
 	within.repeated = around->repeated || (around->scope != NULL && runs_subqueries(q) &&
 										   contain_vars_of_level(node, 1));
 	bifang_filter_ctes(&scope, around->pass);
+	bifang_drop_unused_results(q);
 	query_tree_walker(q, visit, &within, 0);
-	if (runs_subqueries(q) && q->commandType == CMD_SELECT && q->rowMarks == NIL &&
-		!contain_volatile_functions((Node *) q->jointree))
+	if (runs_subqueries(q) && (q->commandType == CMD_SELECT || bifang_query_changes_ours(q)) &&
+		q->rowMarks == NIL && !contain_volatile_functions((Node *) q->jointree))
 		bifang_rewrite_subqueries(&scope, around->pass, around->limited || q->limitCount != NULL,
 								  within.repeated);
 	if (!around->tested)

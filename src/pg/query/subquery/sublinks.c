@@ -56,11 +56,14 @@ remember(List *known, const Node *from, Node *to, bool exact)
 static Node *
 as_left_join(Node *node, BifangLevel *level, bool exact)
 {
+	const Query *q = level->scope.query;
 	Node *joined = replacement(level->done, node, exact);
 	SubLink *link;
 
 	if (joined != NULL)
 		return joined;
+	if (q->commandType != CMD_SELECT && !contain_vars_of_level(((SubLink *) node)->subselect, 1))
+		return node;
 	link = (SubLink *) expression_tree_mutator(node, in_value, level);
 	if (link->subLinkType == EXPR_SUBLINK)
 		joined = bifang_aggregate_as_left_join(level, link);
@@ -74,6 +77,8 @@ as_left_join(Node *node, BifangLevel *level, bool exact)
 		joined = bifang_value_as_top_join(level, link);
 	if (joined == NULL)
 		return (Node *) link;
+	if (q->commandType != CMD_SELECT)
+		joined = bifang_with_recheck(q, node, joined);
 	level->done = remember(level->done, node, joined, exact || link->subLinkType != ANY_SUBLINK);
 	return joined;
 }
@@ -146,6 +151,7 @@ in_one_piece(Node *clause)
 static Node *
 in_conjunct(Node *clause, BifangLevel *level)
 {
+	const bool is_select = level->scope.query->commandType == CMD_SELECT;
 	const bool negated = is_notclause(clause);
 	const SubLink *top = negated ? (SubLink *) get_notclausearg(clause) : (SubLink *) clause;
 	List *links = NIL;
@@ -154,9 +160,10 @@ in_conjunct(Node *clause, BifangLevel *level)
 	find_sublinks(clause, &links);
 	if (links == NIL || (IsA(top, SubLink) && is_pulled_up(top, negated)))
 		return clause;
-	if (IsA(top, SubLink) && top->subLinkType == ANY_SUBLINK)
+	/* A recheck needs a join that keeps every row. */
+	if (is_select && IsA(top, SubLink) && top->subLinkType == ANY_SUBLINK)
 		joined = bifang_in_as_semi_join(level, top, negated);
-	else if (list_length(links) == 1)
+	else if (is_select && list_length(links) == 1)
 		joined = bifang_aggregate_as_inner_join(level, clause, linitial(links));
 	if (joined != NULL)
 		return joined;

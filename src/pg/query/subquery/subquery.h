@@ -48,6 +48,8 @@ extern bool bifang_may_fail(Node *node, void *context);
 extern bool bifang_wants_guard(Node *node, void *context);
 /* Does the expression convert a parameter, or divide by one, which can fail for all rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);
+/* A copy of a planned expression of an UPDATE or DELETE, for the rows that its scan has found. */
+extern Node *bifang_without_rechecks(Node *node, void *context);
 /* Is it the subquery that has the candidates of a top join? */
 extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
 

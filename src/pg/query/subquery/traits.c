@@ -131,10 +131,35 @@ is_built_in(Oid function, const char *const *names, size_t n_names)
 static bool
 function_may_fail(Oid function, void *context)
 {
-	static const Oid safe[] = {F_NUMERIC_ADD, F_NUMERIC_SUB,  F_NUMERIC_MUL,	F_NUMERIC_EQ,
-							   F_NUMERIC_NE,  F_NUMERIC_LT,	  F_NUMERIC_LE,		F_NUMERIC_GT,
-							   F_NUMERIC_GE,  F_NUMERIC_INT2, F_NUMERIC_INT4,	F_NUMERIC_INT8,
-							   F_LOWER_TEXT,  F_UPPER_TEXT,	  F_DATE_TIMESTAMP, F_DATE_TIMESTAMPTZ};
+	static const Oid safe[] = {F_NUMERIC_ADD,
+							   F_NUMERIC_SUB,
+							   F_NUMERIC_MUL,
+							   F_NUMERIC_EQ,
+							   F_NUMERIC_NE,
+							   F_NUMERIC_LT,
+							   F_NUMERIC_LE,
+							   F_NUMERIC_GT,
+							   F_NUMERIC_GE,
+							   F_NUMERIC_INT2,
+							   F_NUMERIC_INT4,
+							   F_NUMERIC_INT8,
+							   F_LOWER_TEXT,
+							   F_UPPER_TEXT,
+							   F_DATE_TIMESTAMP,
+							   F_DATE_TIMESTAMPTZ,
+							   F_FLOAT8_NUMERIC,
+							   F_NUMERIC_FLOAT8,
+							   F_ABS_NUMERIC,
+							   F_ABS_FLOAT8,
+							   F_ROUND_NUMERIC,
+							   F_LENGTH_TEXT,
+							   F_BTRIM_TEXT,
+							   F_TEXTCAT,
+							   F_JSONB_OBJECT_FIELD,
+							   F_JSONB_OBJECT_FIELD_TEXT,
+							   F_JSONB_EXTRACT_PATH_TEXT,
+							   F_JSONB_EXISTS,
+							   F_JSONB_CONTAINS};
 
 	for (size_t i = 0; i < lengthof(safe); i++)
 		if (function == safe[i])
@@ -256,6 +281,8 @@ bifang_may_fail(Node *node, void *context)
 		case T_FromExpr:
 		case T_JoinExpr: return expression_tree_walker(node, bifang_may_fail, NULL);
 		case T_OpExpr:
+		case T_DistinctExpr:
+		case T_NullIfExpr:
 		case T_FuncExpr:
 		case T_ScalarArrayOpExpr:
 			if (!call_may_fail(node))

@@ -5,7 +5,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Lateral 'lateral_query';
+use Lateral qw(lateral_query lateral_change);
 
 my $node = new_lake('lateral', jit => 'off', fsync => 'off', log_statement => 'none', max_parallel_workers_per_gather => 0, timezone => 'UTC',
 	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.thread_rows_min' => 500, statement_timeout => '10min',
@@ -50,6 +50,18 @@ BEGIN
 EXCEPTION WHEN data_exception OR cardinality_violation THEN
 	RETURN NEXT SQLERRM;
 END $$;
+CREATE TABLE h.changed AS SELECT * FROM h.t WHERE id < 100; CREATE TABLE l.changed USING bifang AS TABLE h.changed;
+CREATE FUNCTION changed_rows(schema text, statement text) RETURNS text LANGUAGE plpgsql SET search_path = public AS $$
+DECLARE
+	n bigint;
+BEGIN
+	PERFORM set_config('search_path', schema || ', public', true);
+	EXECUTE statement;
+	GET DIAGNOSTICS n = ROW_COUNT;
+	RAISE '% rows, %', n, in_any_order(schema, 'TABLE changed');
+EXCEPTION WHEN raise_exception OR data_exception OR cardinality_violation THEN
+	RETURN SQLERRM;
+END $$;
 CREATE FUNCTION in_order(schema text, query text) RETURNS text RETURN (SELECT md5(string_agg(r, ',')) FROM rows_of(schema, query) r);
 CREATE FUNCTION in_any_order(schema text, query text) RETURNS text RETURN (SELECT sum(hashtext(r))::text FROM rows_of(schema, query) r);
 CREATE FUNCTION plan(query text, options text = 'COSTS off') RETURNS text
@@ -83,6 +95,12 @@ my @random = map { lateral_query() } 1 .. $ENV{QUERIES} // 400;
 agree('random subqueries give the rows of their twins', 'in_any_order', @random);
 is(sql("SELECT query || plan FROM @{[ list(@random) ]}, plan(query) WHERE plan ~ 'Scan on candidates'"), q{}, 'no top join is left to the executor');
 cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Top Join')::int) FROM @{[ list(@random) ]}"), '>', 0.8, 'most of them run as top joins');
+
+my @changes = map { lateral_change() } 1 .. ($ENV{QUERIES} // 400) / 4;
+
+agree('random updates and deletes with subqueries leave the rows of their twins', 'changed_rows', @changes);
+cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Write' AND plan(query) !~ 'SubPlan')::int) FROM @{[ list(@changes) ]}"), '>', 0.8, 'most of them run as joins');
+agree('a subquery may compare ctids', 'changed_rows', 'DELETE FROM changed o WHERE ctid > (SELECT min(ctid) FROM changed WHERE k = o.k) AND id < 0 OR id > (SELECT min(id) FROM changed WHERE k = o.k)');
 
 # ---- large sides ----
 
@@ -141,11 +159,22 @@ joined('any expression can stand beside a top join', 'in_any_order',
 	"SELECT ($newest LIMIT 1), count(*) FROM few o GROUP BY 1",
 	"SELECT g, (SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT 2) r WHERE o.j = g) FROM generate_series(0, 3) g",
 	"SELECT count(*) FROM (SELECT r.id FROM t o, LATERAL ($newest LIMIT 2) r OFFSET 0) s JOIN few p ON p.id = s.id",
+	'SELECT o.id, (SELECT s FROM t WHERE id = o.k LIMIT 1), (SELECT t FROM t WHERE k = o.k ORDER BY id LIMIT 1) FROM few o',
+	'SELECT o.id, r.* FROM few o LEFT JOIN LATERAL (SELECT to_jsonb(t) FROM t WHERE k = o.k AND id <= o.id ORDER BY id DESC LIMIT 2) r ON true',
 	"SELECT o.id, r.id FROM few o, LATERAL ($newest LIMIT 2) r ORDER BY 2 DESC, 1 LIMIT 5");
 is(sql(<<"SQL"), 'numeric(6,1)', 'a value keeps its type');
 CREATE TABLE typed AS SELECT (SELECT (n / 3)::numeric(6,1) FROM l.t WHERE k = o.k ORDER BY id LIMIT 1) x FROM few o;
 SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'typed'::regclass AND attnum = 1;
 SQL
+
+my $view = "(SELECT id, k, (SELECT s FROM t WHERE k = o.k ORDER BY id LIMIT 1) s, (SELECT sum(n) FROM t WHERE k = o.k) n, nextval('ticks') FROM few o)";
+
+agree('a view has the results that are read in any way', 'in_any_order', "SELECT count(s), currval('ticks') FROM (SELECT * FROM $view a) b", "SELECT v FROM $view v",
+	"SELECT j FROM ((SELECT s, n FROM $view a) v JOIN few USING (s)) j", "SELECT s FROM $view v FULL JOIN few USING (s)",
+	"SELECT (SELECT count(*) FROM few WHERE s = v.s), x FROM $view v, LATERAL (SELECT v.n OFFSET 0) r (x)", "SELECT id FROM $view v ORDER BY s, id LIMIT 9");
+is(sql(q{CREATE ROLE reader; GRANT USAGE ON SCHEMA l TO reader; GRANT SELECT ON few TO reader; GRANT SELECT (id, k) ON l.t TO reader; SET ROLE reader;
+	SELECT count(first) FROM (SELECT (SELECT min(id) FROM l.t WHERE k = o.k) AS first, (SELECT s FROM l.t WHERE k = o.k ORDER BY id LIMIT 1) FROM few o) v}),
+	sql('SELECT count(*) FROM few WHERE k IN (SELECT k FROM h.t)'), 'a subquery that nobody reads needs no privilege');
 
 agree('no expression fails for a row that the subquery would not have met', 'in_any_order',
 	'SELECT r.* FROM (VALUES (1.5), (2)) o (n), LATERAL (SELECT id FROM t WHERE n = o.n ORDER BY 1 / (n - 3), id LIMIT 1) r',
@@ -192,7 +221,7 @@ for my $change ("UPDATE big b SET v = x.found FROM ($as_of_each) x WHERE x.id = 
 	my $run = "BEGIN; $change; SELECT count(*), sum(hashtext(b::text)) FROM big b; ROLLBACK";
 
 	is(sql("SET search_path = l, public; $run"), sql("SET search_path = h, public; $run"), $change =~ s/\ .*//rx . ' finds its rows by an as-of join');
-	like(sql("SELECT plan('$change')"), qr/Vector\ Top\ Join/x, '... which is a top join') if $change =~ /^UPDATE/x;
+	like(sql("SELECT plan('$change')"), qr/Vector\ Top\ Join/x, '... which is a top join');
 }
 
 my $prepared = "PREPARE q (int) AS SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT \$1) r;";

@@ -149,7 +149,7 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 }
 
 /* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. Unless
- * a kind is given, the plan's own is taken. */
+ * a kind is given, the plan's own is taken where that pays. */
 static BifangSubstitute *
 try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 {
@@ -166,7 +166,7 @@ try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
 		!is_switched_on(plan, &place) ||
-		(kind->is_active && !is_top && !is_worth_it(plan, &place)) ||
+		(kind->is_active && !is_top && given == NULL && !is_worth_it(plan, &place)) ||
 		!(is_top || bifang_plan_reads_ours(plan, stmt->subplans)))
 		return NULL;
 	s = (BifangSubstitute *) newNode(sizeof *s, T_CustomScan);

@@ -4,9 +4,11 @@
  */
 #include "pg/query/vector/executor/internal.h"
 
+#include "miscadmin.h"
 #include "parser/parsetree.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/server/built_in.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
@@ -16,6 +18,7 @@
 static bool
 gains(const PlannedStmt *stmt, const ModifyTable *modify)
 {
+	const Plan *input = outerPlan(modify);
 	const Oid first = rt_fetch(linitial_int(modify->resultRelations), stmt->rtable)->relid;
 	ListCell *lc;
 
@@ -25,7 +28,23 @@ gains(const PlannedStmt *stmt, const ModifyTable *modify)
 	foreach (lc, modify->resultRelations)
 		if (!bifang_table_is_ours(rt_fetch(lfirst_int(lc), stmt->rtable)->relid))
 			return false;
-	return IsA(outerPlan(modify), HashJoin);
+	while (IsA(input, Result) && input->lefttree != NULL)
+		input = input->lefttree;
+	return IsA(input, HashJoin) || bifang_is_top_join(input, stmt->rtable);
+}
+
+/* The server's own plan rechecks changed rows, so the copy needs no subquery for them. */
+static void
+drop_rechecks(Plan *plan)
+{
+	check_stack_depth();
+	plan->targetlist = (List *) bifang_without_rechecks((Node *) plan->targetlist, NULL);
+	plan->qual = (List *) bifang_without_rechecks((Node *) plan->qual, NULL);
+	if (IsA(plan, HashJoin) || IsA(plan, NestLoop))
+		((Join *) plan)->joinqual =
+			(List *) bifang_without_rechecks((Node *) ((Join *) plan)->joinqual, NULL);
+	bifang_foreach (Plan *, input, bifang_plan_inputs(plan))
+		drop_rechecks(*input);
 }
 
 /* Is it a call such as nextval() or gen_random_uuid(), perhaps with casts? */
@@ -54,6 +73,7 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 		!gains(s->stmt, modify))
 		return NULL;
 	input = copyObjectImpl(outerPlan(modify));
+	drop_rechecks(input);
 	node = makeNode(Result);
 	node->plan = *input;
 	node->plan.type = T_Result;
