@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "pg/dml/change/batch_order.h"
 #include "pg/scan/read/ctid.h"
 #include "pg/server/custom.h"
 
@@ -26,6 +27,7 @@ typedef struct Buffered
 	const Target *target; /* NULL: the row is of another kind of table */
 	ItemPointerData ctid;
 	bool taken;
+	bool is_repeated; /* the statement has taken it before, since a join found it twice */
 } Buffered;
 
 /* The input of a ModifyTable node. Without targets it only passes rows on. */
@@ -33,7 +35,8 @@ struct BifangBatch
 {
 	CustomScanState css;
 	ModifyTableState *node;
-	AttrNumber ctid;
+	BifangRowOrder order;
+	AttrNumber whole_row;
 	BifangRowSource *source; /* may be NULL */
 	List *targets;			 /* Target * */
 	const Target *last;		 /* the table of the row that was read last */
@@ -72,7 +75,9 @@ target_of(const BifangBatch *b, TupleTableSlot *slot)
 static TupleTableSlot *
 read_row(BifangBatch *b)
 {
-	TupleTableSlot *slot = ExecProcNode(outerPlanState(b));
+	TupleTableSlot *slot = list_length(b->targets) == b->node->mt_nrels
+							   ? bifang_row_order_next(&b->order, outerPlanState(b))
+							   : ExecProcNode(outerPlanState(b));
 	const Target *target;
 
 	b->at_end = TupIsNull(slot);
@@ -104,7 +109,7 @@ fill_buffer(BifangBatch *b)
 		MemoryContext caller = MemoryContextSwitchTo(b->rows_cxt);
 		Buffered *row = &b->rows[b->n_rows++];
 		bool isnull;
-		Datum ctid = ExecGetJunkAttribute(slot, b->ctid, &isnull);
+		Datum ctid = ExecGetJunkAttribute(slot, b->order.ctid, &isnull);
 
 		*row = (Buffered){ExecCopySlotMinimalTuple(slot), b->last};
 		if (!isnull)
@@ -137,12 +142,29 @@ take_rows(BifangBatch *b, int most)
 										 target->n_added != NULL ? *target->n_added : -1,
 										 b->node->ps.state->es_snapshot);
 	for (int i = 0; i < n_tried; i++)
+	{
 		rows[i].taken = wanted[i].taken;
+		rows[i].is_repeated = !wanted[i].taken;
+	}
 	if (n_tried < n)
 		b->streak = 0;
 	b->n_tried = b->next + Max(n_tried, 1);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
+}
+
+/* A short row is packed in a tuple. The executor would unpack it into the statement's memory. */
+static void
+unpack_whole_row(BifangBatch *b, TupleTableSlot *slot)
+{
+	ExprContext *context = b->css.ss.ps.ps_ExprContext;
+	MemoryContext caller = MemoryContextSwitchTo(context->ecxt_per_tuple_memory);
+	Datum *row = &slot->tts_values[b->whole_row - 1];
+
+	ResetExprContext(context);
+	if (!slot_attisnull(slot, b->whole_row))
+		*row = PointerGetDatum(PG_DETOAST_DATUM(*row));
+	MemoryContextSwitchTo(caller);
 }
 
 static TupleTableSlot *
@@ -152,8 +174,12 @@ next_buffered(BifangBatch *b, int most)
 
 	if (b->next >= b->n_tried && most >= BATCH_ROWS_MIN)
 		take_rows(b, most);
+	while (b->rows[b->next].is_repeated && b->next + 1 < b->n_tried)
+		b->next++;
 	b->has_taken = b->rows[b->next].taken;
 	ExecForceStoreMinimalTuple(b->rows[b->next++].tuple, slot, false);
+	if (AttributeNumberIsValid(b->whole_row))
+		unpack_whole_row(b, slot);
 	return slot;
 }
 
@@ -190,6 +216,7 @@ next_row(CustomScanState *node)
 static void
 end(CustomScanState *node)
 {
+	bifang_row_order_end(&((BifangBatch *) node)->order);
 	ExecEndNode(outerPlanState(node));
 }
 
@@ -210,7 +237,8 @@ new_state(CustomScan *plan)
 	BifangBatch *b = (BifangBatch *) newNode(sizeof *b, T_CustomScanState);
 
 	b->css.methods = &methods;
-	b->ctid = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "ctid");
+	b->order.ctid = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "ctid");
+	b->whole_row = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "wholerow");
 	return (Node *) b;
 }
 

@@ -8,8 +8,9 @@
  *                    '--> row_deleter.h, all that come before the first row that somebody else has
  *
  * That row and the next few go the ordinary way, which waits and follows newer versions. Rows are
- * therefore locked in the same order as without batches. A batch is as long as the run of rows
- * without a conflict before it, so small statements have none.
+ * therefore locked in the order in which they come (batch_order.h). A batch is as long as the run
+ * of rows without a conflict before it, so small statements have none. A row that a join finds
+ * again is dropped here.
  */
 #ifndef BIFANG_PG_DML_CHANGE_BATCH_H
 #define BIFANG_PG_DML_CHANGE_BATCH_H

@@ -156,6 +156,7 @@ typedef struct Group
 	BifangRowToDelete **rows;
 	int n;
 	uint8 *states; /* RowState, by a row's place in the range */
+	CommandId cid; /* the statement's */
 } Group;
 
 /* Advances to the next group; the first call gets an empty one. Returns false at the end. */
@@ -172,7 +173,7 @@ note_taker(void *arg, int64 row, const BifangTaker *taker)
 {
 	uint8 *state = &((Group *) arg)->states[row % BF_DELETE_RANGE_ROWS];
 
-	*state = Max(*state, taker->own ? ROW_OWN : ROW_BUSY);
+	*state = Max(*state, taker->own && taker->cid == ((Group *) arg)->cid ? ROW_OWN : ROW_BUSY);
 }
 
 static void
@@ -226,7 +227,7 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 	BIFANG_CHECK(bf_delete_batch_sort(bifang_host(), rows, &n, sorted, &err), &err);
 	stop = rows + n;
 	bifang_latch_all_rows(t->like.table_id);
-	for (Group g = {sorted, 0, states}; next_group(&g, sorted + n);)
+	for (Group g = {sorted, 0, states, t->cid}; next_group(&g, sorted + n);)
 		check_group(t, &g, seen, &stop);
 	for (int i = 0; i < n; i++)
 	{

@@ -78,6 +78,9 @@ sub change
 		q{UPDATE TBL SET f = f + 1, origin = 'all'},
 		'UPDATE TBL SET id = CASE WHEN id = 12001 THEN ' . pick(-5, 1) . ' ELSE id END, b = NOT b',
 		"DELETE FROM TBL t USING source x WHERE x.id = t.id AND x.id % 4 = 1 AND $condition",
+		"DELETE FROM TBL t USING source x WHERE x.id / 5 * 3 = t.id AND $condition",
+		"UPDATE TBL t SET k = t.k + 1 FROM source x WHERE x.id / 3 = t.id AND $condition",
+		'UPDATE TBL t SET s = (SELECT s FROM source x WHERE x.k = t.k AND x.id < t.id ORDER BY x.id DESC LIMIT 1) WHERE t.id % 50 = 0',
 		'DELETE FROM TBL t WHERE NOT EXISTS (SELECT FROM source x WHERE x.id = t.id AND x.small < 900)');
 }
 

@@ -1,0 +1,72 @@
+/*
+ * pg/dml/change/batch_order.c: see batch_order.h.
+ */
+#include "pg/dml/change/batch_order.h"
+
+#include "catalog/pg_operator.h"
+#include "executor/executor.h"
+#include "miscadmin.h"
+
+/* The ctid as one number, whose upper part is the block. */
+static int64
+place_of(const BifangRowOrder *o, TupleTableSlot *row)
+{
+	bool isnull;
+	const ItemPointerData *ctid =
+		(ItemPointer) DatumGetPointer(slot_getattr(row, o->ctid, &isnull));
+
+	return isnull ? 0
+				  : (int64) ItemPointerGetBlockNumberNoCheck(ctid) << 16 |
+						ItemPointerGetOffsetNumberNoCheck(ctid);
+}
+
+/* The place is one more column, which the slot that reads the sorted rows ignores. */
+static void
+sort_rest(BifangRowOrder *o, PlanState *input)
+{
+	TupleDesc columns = ExecGetResultType(input);
+	const AttrNumber n = (AttrNumber) columns->natts;
+	TupleDesc desc = CreateTemplateTupleDesc(n + 1);
+	TupleTableSlot *placed;
+
+	for (AttrNumber i = 1; i <= n; i++)
+		TupleDescCopyEntry(desc, i, columns, i);
+	TupleDescInitEntry(desc, (AttrNumber) (n + 1), NULL, INT8OID, -1, 0);
+	placed = ExecInitExtraTupleSlot(input->state, desc, &TTSOpsVirtual);
+	o->slot = ExecInitExtraTupleSlot(input->state, columns, &TTSOpsMinimalTuple);
+	o->sorted = tuplesort_begin_heap(desc, 1, &(AttrNumber){(int16) (n + 1)},
+									 (Oid[]){Int8LessOperator}, (Oid[]){InvalidOid},
+									 (bool[]){false}, maintenance_work_mem, NULL, TUPLESORT_NONE);
+	for (TupleTableSlot *row = ExecProcNode(input); !TupIsNull(row); row = ExecProcNode(input))
+	{
+		slot_getallattrs(row);
+		memcpy(ExecClearTuple(placed)->tts_values, row->tts_values, (Size) n * sizeof(Datum));
+		memcpy(placed->tts_isnull, row->tts_isnull, (Size) n * sizeof(bool));
+		placed->tts_values[n] = Int64GetDatum(place_of(o, row));
+		placed->tts_isnull[n] = false;
+		tuplesort_puttupleslot(o->sorted, ExecStoreVirtualTuple(placed));
+	}
+	tuplesort_performsort(o->sorted);
+}
+
+TupleTableSlot *
+bifang_row_order_next(BifangRowOrder *o, PlanState *input)
+{
+	TupleTableSlot *row;
+
+	if (o->sorted == NULL && bf_scatter_wants_sort(&o->scatter))
+		sort_rest(o, input);
+	if (o->sorted != NULL)
+		return tuplesort_gettupleslot(o->sorted, true, false, o->slot, NULL) ? o->slot : NULL;
+	row = ExecProcNode(input);
+	if (!TupIsNull(row))
+		bf_scatter_add(&o->scatter, place_of(o, row) >> 16);
+	return row;
+}
+
+void
+bifang_row_order_end(BifangRowOrder *o)
+{
+	if (o->sorted != NULL)
+		tuplesort_end(o->sorted);
+}
