@@ -23,15 +23,13 @@ enum
 	LOCK_NATTS = LOCK_EXCLUSIVE
 };
 
-#define RECENT_LOCKS 64
-
 struct BifangRowLocks
 {
 	Relation rel;
 	Relation by_row;
 	MemoryContext cxt;
-	BifangInserter *inserter;			/* NULL before the first lock */
-	BifangRowLock recent[RECENT_LOCKS]; /* by row; a second tuple would slow every later search */
+	BifangInserter *inserter; /* NULL before the first lock */
+	BifangRowLock own;		  /* the strongest of this transaction on the last row that had one */
 };
 
 BifangRowLocks *
@@ -78,27 +76,39 @@ counts(const BifangRowLock *lock)
 	return age <= PG_INT32_MAX && TransactionIdIsInProgress(XidFromFullTransactionId(lock->holder));
 }
 
+static bool
+covers(const BifangRowLock *own, const BifangRowLock *wanted)
+{
+	return own->table_id == wanted->table_id && own->source == wanted->source &&
+		   own->row == wanted->row && own->exclusive >= wanted->exclusive &&
+		   TransactionIdIsCurrentTransactionId(XidFromFullTransactionId(own->holder));
+}
+
+/* A dirty snapshot would hide the transaction's own locks, whose tuples it has deleted. */
 List *
 bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int64 low, int64 high)
 {
 	List *found = NIL;
-	SnapshotData dirty;
+	SnapshotData not_dead;
 	ScanKeyData keys[4];
 	BifangRows rows;
 	HeapTuple tuple;
 
-	InitDirtySnapshot(dirty);
+	InitNonVacuumableSnapshot(not_dead, GlobalVisTestFor(l->rel));
 	bifang_rows_key_int8(&keys[0], LOCK_TABLE, table_id);
 	bifang_rows_key_int8(&keys[1], LOCK_SOURCE, source);
 	bifang_rows_key_between(&keys[2], LOCK_ROW, low, high);
-	rows = bifang_rows_begin_on(l->rel, l->by_row, &dirty, lengthof(keys), keys);
+	rows = bifang_rows_begin_on(l->rel, l->by_row, &not_dead, lengthof(keys), keys);
 	while ((tuple = bifang_rows_next(&rows)) != NULL)
 	{
 		const BifangRowLock held = lock_of(l, tuple);
 
-		if (!TransactionIdIsCurrentTransactionId(XidFromFullTransactionId(held.holder)) &&
-			counts(&held))
+		if (!counts(&held))
+			continue;
+		if (!TransactionIdIsCurrentTransactionId(XidFromFullTransactionId(held.holder)))
 			found = lappend(found, memcpy(palloc(sizeof held), &held, sizeof held));
+		else if (!covers(&l->own, &held))
+			l->own = held;
 	}
 	bifang_rows_end(&rows);
 	return found;
@@ -140,22 +150,18 @@ insert(BifangRowLocks *l, const BifangRowLock *lock, FullTransactionId holder, C
 	return bifang_inserter_put(l->inserter, values, nulls, cid);
 }
 
-/* A command cannot delete its own tuple, so the delete is the next command's. */
+/* A second tuple for a lock would slow every later search. A command cannot delete its own tuple,
+ * so the delete is the next command's. */
 void
 bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted)
 {
 	const CommandId cid = GetCurrentCommandId(true);
-	BifangRowLock *last = &l->recent[(uint64) wanted->row % RECENT_LOCKS];
 	ItemPointerData tid;
 	TM_FailureData failure;
 
-	if (FullTransactionIdEquals(last->holder, GetCurrentFullTransactionId()) &&
-		last->table_id == wanted->table_id && last->source == wanted->source &&
-		last->row == wanted->row && last->exclusive >= wanted->exclusive)
+	if (covers(&l->own, wanted))
 		return;
-	*last = *wanted;
-	last->holder = GetCurrentFullTransactionId();
-	tid = insert(l, wanted, last->holder, cid);
+	tid = insert(l, wanted, GetCurrentFullTransactionId(), cid);
 	if (table_tuple_delete(l->rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
 						   false) != TM_Ok)
 		elog(ERROR, "could not delete the tuple of a row lock");
