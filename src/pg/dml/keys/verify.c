@@ -6,10 +6,10 @@
 #include "pg/dml/keys/keys.h"
 
 #include "common/hashfn.h"
-#include "utils/memutils.h"
 
 #include "pg/catalog/key/runs.h"
 #include "pg/dml/keys/rows.h"
+#include "pg/dml/keys/sort.h"
 #include "pg/server/lists.h"
 
 static uint64
@@ -66,60 +66,50 @@ bifang_keys_wrong_files(const BifangKeyIndex *x)
 	return wrong;
 }
 
-typedef struct Counting
+/* The keys of the log's rows. An item's file is an index into `ledgers`. */
+typedef struct Logged
 {
-	BifangKeyIndex *x;
-	MemoryContext row_cxt;
-	int64 missing;
-} Counting;
-
-static bool
-has_entry(const BifangKeyIndex *x, const BfPkKey *key, int64 ledger_id, int64 row)
-{
-	bool found = false;
-
-	bifang_foreach (const BifangKeyEntry, e, bifang_key_entries_find(x->entries, key, x->snap))
-		found |= e->ledger_id == ledger_id && e->entry == row;
-	return found;
-}
-
-/* The rows of a direct load have a run, and no entries. */
-static bool
-is_in_run(BifangKeyIndex *x, const BfPkKey *key, int64 ledger_id, int64 row)
-{
-	bool has_run = false;
-	bool found = false;
-
-	for (int32 i = 0; i < x->cover->n_runs; i++)
-		has_run |= x->cover->runs[i].in_log && x->cover->runs[i].run.files[0] == ledger_id;
-	if (!has_run)
-		return false;
-	bifang_foreach (const BifangKeyPlace, p, bifang_key_index_find(x, key))
-		found |= p->source.key == ledger_id && p->row == row;
-	return found;
-}
+	BifangKeySort *keys;
+	List *ledgers; /* int64 * */
+} Logged;
 
 static void
-count_if_missing(void *arg, const BfPkKey *key, int64 ledger_id, int64 row)
+add_logged(void *arg, const BfPkKey *key, int64 ledger_id, int64 row)
 {
-	Counting *c = arg;
-	MemoryContext caller = MemoryContextSwitchTo(c->row_cxt);
-	bool found = has_entry(c->x, key, ledger_id, row) || is_in_run(c->x, key, ledger_id, row);
+	Logged *l = arg;
 
-	c->missing += !found && bifang_key_index_has_entry(c->x, ledger_id, row);
-	MemoryContextSwitchTo(caller);
-	MemoryContextReset(c->row_cxt);
+	if (l->ledgers == NIL || *(int64 *) llast(l->ledgers) != ledger_id)
+		l->ledgers =
+			lappend(l->ledgers, memcpy(palloc(sizeof ledger_id), &ledger_id, sizeof ledger_id));
+	bifang_key_sort_put(l->keys, &(BfPkItem){*key, list_length(l->ledgers) - 1, row});
 }
 
 int64
 bifang_keys_missing_entries(BifangKeyIndex *x)
 {
-	Counting c = {
-		x, AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES)};
+	Logged l = {bifang_key_sort_begin(1)};
+	const List *places = NIL;
+	BifangKeyWalk *walk;
+	BfPkKey last = {0};
+	int64 missing = 0;
 
 	bifang_key_index_begin(x, false);
-	bifang_keys_visit_log(x, count_if_missing, &c);
+	bifang_keys_visit_log(x, add_logged, &l);
+	bifang_key_sort_rewind(l.keys);
+	walk = bifang_key_walk_begin(x, false);
+	for (BfPkItem item; bifang_key_sort_next(l.keys, &item); last = item.key)
+	{
+		const BifangKeyPlace row = {{*(int64 *) list_nth(l.ledgers, item.file)}, item.row, -1};
+		bool found = bifang_key_walk_is_gone(walk, &row);
+
+		if (bf_pk_compare(&item.key, &last) != 0)
+			places = bifang_key_walk_find(walk, &item.key);
+		bifang_foreach (const BifangKeyPlace, p, places)
+			found |= p->source.key == row.source.key && p->row == row.row;
+		missing += !found;
+	}
+	bifang_key_walk_end(walk);
+	bifang_key_sort_end(l.keys);
 	bifang_key_index_end(x);
-	MemoryContextDelete(c.row_cxt);
-	return c.missing;
+	return missing;
 }

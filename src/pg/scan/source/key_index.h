@@ -98,6 +98,8 @@ extern BifangKeyWalk *bifang_key_walk_begin(BifangKeyIndex *x, bool is_late);
 extern bool bifang_key_walk_has_more(const BifangKeyWalk *w);
 /* Each key must be greater than the last. The BifangKeyPlace * are valid until the next call. */
 extern List *bifang_key_walk_find(BifangKeyWalk *w, const BfPkKey *key);
+/* Is the row deleted or lost under the index's snapshot? */
+extern bool bifang_key_walk_is_gone(BifangKeyWalk *w, const BifangKeyPlace *p);
 extern void bifang_key_walk_end(BifangKeyWalk *w);
 
 extern BifangSource bifang_key_index_source(const BifangKeyIndex *x, int32 file);

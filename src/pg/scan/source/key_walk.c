@@ -130,8 +130,8 @@ gone_of(BifangKeyWalk *w, BifangSource source)
 	return g;
 }
 
-static bool
-is_gone(BifangKeyWalk *w, const BifangKeyPlace *p)
+bool
+bifang_key_walk_is_gone(BifangKeyWalk *w, const BifangKeyPlace *p)
 {
 	const Gone *g = gone_of(w, p->source);
 
@@ -151,7 +151,7 @@ add_place(BifangKeyWalk *w, List *places, BifangKeyPlace p)
 		if (((BifangKeyPlace *) lfirst(lc))->source.key == p.source.key &&
 			((BifangKeyPlace *) lfirst(lc))->row == p.row)
 			return places;
-	if (!w->is_late && p.source.key != BIFANG_KEY_UNPLACED && is_gone(w, &p))
+	if (!w->is_late && p.source.key != BIFANG_KEY_UNPLACED && bifang_key_walk_is_gone(w, &p))
 		return places;
 	caller = MemoryContextSwitchTo(w->key_cxt);
 	places = lappend(places, memcpy(palloc(sizeof p), &p, sizeof p));
