@@ -3,6 +3,7 @@
  */
 #include "pg/dml/keys/rights.h"
 
+#include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
@@ -10,6 +11,7 @@
 #include "utils/rls.h"
 
 #include "pg/catalog/rows/conflicts.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* The table that the statement names, which may be a partitioned one. */
@@ -40,6 +42,22 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 				 errmsg("on_conflict 'update' cannot be used under row-level security of \"%s\"",
 						RelationGetRelationName(rel)),
 				 errhint("Use UPDATE, and INSERT ... ON CONFLICT DO NOTHING.")));
+}
+
+void
+bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old)
+{
+	ExprContext *context = GetPerTupleExprContext(estate);
+
+	context->ecxt_scantuple = old;
+	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
+	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
+		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, bifang_foreach_index(option)),
+					  context))
+			ereport(ERROR,
+					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),
+					 errmsg("cannot replace a row that view \"%s\" does not show", option->relname),
+					 errhint("Give the new row another key.")));
 }
 
 static bool

@@ -368,6 +368,20 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 	bifang_variant_guard_check(u->variants, p->source, p->row);
 }
 
+/* A row of the log may be newer than the scan's snapshot. */
+static void
+fetch_old_row(Guard *u, const BifangKeyPlace *p, TupleTableSlot *slot)
+{
+	if (u->fetched.source.key == p->source.key && u->fetched.row == p->row)
+		return;
+	u->fetched.source.key = 0;
+	if (u->fetch.scan != NULL && bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
+		return;
+	bifang_fetch_begin(&u->fetch, u->deleter.cxt, u->rri->ri_RelationDesc, GetLatestSnapshot());
+	if (!bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
+		bifang_rows_refuse();
+}
+
 /* Deletes the row. Returns false if another transaction has just deleted or locked it; *running may
  * become that transaction. */
 static bool
@@ -378,6 +392,11 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 	if (u->deleter.like.statement_id == 0)
 		bifang_choices_check_change(&u->to->table, ordinal >= 0);
 	bifang_guard_check_taken(u, p, ordinal >= 0);
+	if (u->replaced != NULL && u->rri->ri_WithCheckOptions != NIL && !is_of_statement(u, p))
+	{
+		fetch_old_row(u, p, u->replaced);
+		bifang_keys_check_visible(u->estate, u->rri, u->replaced);
+	}
 	bifang_deleter_open(&u->deleter);
 	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
 	{
@@ -424,22 +443,6 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 
 /* ---- DO UPDATE ---- */
 
-/* A row of the log may be newer than the scan's snapshot. */
-static void
-fetch_old_row(Guard *u, const BifangKeyPlace *p)
-{
-	TupleTableSlot *slot = bifang_do_update_old(u->do_update);
-
-	if (u->fetched.source.key == p->source.key && u->fetched.row == p->row)
-		return;
-	u->fetched.source.key = 0;
-	if (u->fetch.scan != NULL && bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
-		return;
-	bifang_fetch_begin(&u->fetch, u->deleter.cxt, u->rri->ri_RelationDesc, GetLatestSnapshot());
-	if (!bifang_fetch_row(&u->fetch, p->source.key, p->row, slot))
-		bifang_rows_refuse();
-}
-
 /* Returns false if another transaction got to the old row first. Else *row is its new version, for
  * which it has been deleted, or NULL if it stays. */
 static bool
@@ -452,7 +455,7 @@ try_update(Guard *u, const BifangKeyPlace *p, TupleTableSlot **row)
 	if (!u->do_update->locks_first ||
 		bifang_deleter_lock(&u->deleter, p->source, p->row, u->index->snap, &taker))
 	{
-		fetch_old_row(u, p);
+		fetch_old_row(u, p, bifang_do_update_old(u->do_update));
 		updated = bifang_do_update_apply(u->do_update, *row);
 		if (updated == NULL || take_row(u, p, u->deleter.n_written + u->buffered.n, &taker.running))
 		{
@@ -619,9 +622,13 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 		return NULL;
 	}
 	check_columns(to, rri->ri_RelationDesc, &key);
-	if (action == BF_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
-		bifang_keys_check_may_replace(estate, rri);
 	u = palloc0(sizeof *u);
+	if (action == BF_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
+	{
+		bifang_keys_check_may_replace(estate, rri);
+		u->replaced =
+			ExecInitExtraTupleSlot(estate, RelationGetDescr(rri->ri_RelationDesc), &TTSOpsVirtual);
+	}
 	u->guard = (BifangKeyGuard){admit, note_written, place_again, end_statement,
 								action == BF_CONFLICT_ERROR};
 	for (int32 i = 0; i < key.is.n; i++)

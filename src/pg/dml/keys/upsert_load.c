@@ -313,7 +313,8 @@ resolve_set(Upsert *up)
 	BifangUpsertSet *s = &up->set;
 	Claim c = {0};
 
-	up->may_load &= s->n >= bifang_direct_load_rows || s->guard->own_loads != NIL;
+	up->may_load &=
+		s->n >= bifang_modify_load_rows_min(s->guard->modify) || s->guard->own_loads != NIL;
 	for (int attempt = 1; up->may_load; attempt++)
 	{
 		bifang_upsert_set_search(s);

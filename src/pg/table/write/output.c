@@ -17,6 +17,8 @@
  */
 #define ORDERED_ROW_BYTES 16
 #define ORDERED_ROWS_MAX (16 << 20)
+/* In the log, a row that replaces another by its key costs as much as so many inserted ones. */
+#define REPLACED_ROW_WEIGHT 8
 
 dlist_head bifang_running_writes = DLIST_STATIC_INIT(bifang_running_writes);
 /* The buffers that all statements have filled. */
@@ -179,6 +181,14 @@ bifang_modify_ordered_rows_max(void)
 	return (int32) Min((int64) maintenance_work_mem * 1024 / ORDERED_ROW_BYTES, ORDERED_ROWS_MAX);
 }
 
+int32
+bifang_modify_load_rows_min(const BifangModify *m)
+{
+	const bool replaces = m->changer != NULL || (m->guard != NULL && !m->guard->only_refuses);
+
+	return bifang_direct_load_rows / (replaces && m->key_columns != NIL ? REPLACED_ROW_WEIGHT : 1);
+}
+
 /* Only a few loads can be open. So another partition's load makes way if it has had hardly a row
  * while this table proved large. */
 static void
@@ -205,7 +215,8 @@ consider_load(BifangModify *m, int32 rows)
 	MemoryContext caller;
 
 	m->loading.n_logged += rows;
-	if (Max((double) m->loading.n_logged, m->loading.expected_rows) < bifang_direct_load_rows)
+	if (Max((double) m->loading.n_logged, m->loading.expected_rows) <
+		bifang_modify_load_rows_min(m))
 		return;
 	end_idle_loads(m);
 	if (m->guard == NULL || m->guard->only_refuses)

@@ -9,7 +9,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('do_update', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 100, deadlock_timeout => '50ms');
+	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 800, deadlock_timeout => '50ms');
 my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 sub of { my ($t, $sql) = @_; return $sql =~ s/TBL/$t/grx =~ s/\ LAKE/$t eq 'heap' ? q{} : ' USING bifang'/gerx; }
@@ -65,7 +65,8 @@ is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx 
 
 is(sql(q{SELECT count(*) FROM bifang.row_lock; SELECT pg_relation_size('bifang.row_lock') AS before \\gset
 	INSERT INTO lake SELECT 1, 1 FROM generate_series(1, 5000) ON CONFLICT (id) DO UPDATE SET n = 1 WHERE false;
-	SELECT pg_relation_size('bifang.row_lock') <= :before + 8192}), "0\nt", 'a row that WHERE keeps again and again is locked once');
+	DO $$BEGIN FOR i IN 1 .. 500 LOOP PERFORM FROM lake WHERE id = 2 FOR UPDATE; END LOOP; END$$;
+	SELECT pg_relation_size('bifang.row_lock') <= :before + 8192}), "0\nt", 'a transaction locks a row once, however often it asks');
 
 create();
 both(q{DROP TABLE IF EXISTS TBL_log; CREATE TABLE TBL_log (no serial, what text);
@@ -83,6 +84,10 @@ create();
 agrees('CREATE VIEW TBL_low AS SELECT * FROM TBL WHERE n < 302 WITH CHECK OPTION;' . join(q{;}, map { upsert(@$_) =~ s/TBL/TBL_low/rx . " $add" } [ 1, 300 ], [ 1, 301 ]), 'a view checks the new version');
 
 agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an old one where the server does') for [ 400, 400 ], [ 200, 400 ];
+
+sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update'); UPDATE lake SET n = 500 WHERE id = 7; SELECT bifang.flush('lake'); UPDATE lake SET n = 500 WHERE id = 8});
+like(sql("INSERT INTO lake_low VALUES ($_, 1)"), qr/^44000:\ cannot\ replace/x, "a view's check option protects row $_ from an INSERT that replaces rows") for 7, 8;
+is(sql(q{INSERT INTO lake_low VALUES (9, 1), (9, 2), (999, 3); SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
 
 both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
 	BEGIN PERFORM count(*) FROM TBL; PERFORM 1 / (i % 3); EXCEPTION WHEN OTHERS THEN NULL; END; RETURN i; END$$});
@@ -164,6 +169,14 @@ meet(upsert(1, 9000) =~ s/\)\ g/) g ORDER BY md5(g::text)/rx . " $add; INSERT IN
 	'UPDATE TBL SET n = n * 2 + id', 'COMMIT', '... also in another order');
 meet('UPDATE TBL SET n = n + 1 WHERE id % 3 = 0', 'UPDATE TBL t SET n = t.n + x.n FROM (SELECT o.id, r.n FROM TBL o, LATERAL (SELECT n FROM TBL WHERE s = o.s AND id < o.id ORDER BY id DESC LIMIT 1) r) x WHERE x.id = t.id',
 	'COMMIT', 'an UPDATE from an as-of join looks at the new rows again');
+for my $subquery ('SELECT max(id) FROM TBL WHERE n = t.n', 'SELECT id FROM TBL WHERE s = t.s AND id < t.n ORDER BY id DESC LIMIT 1')
+{
+	my $moves = 'UPDATE TBL SET n = n + 7 WHERE id % 3 = 0';
+
+	meet($moves, "UPDATE TBL t SET s = ($subquery)", 'COMMIT', 'the subquery of an UPDATE runs again for a new row');
+	meet($moves, "DELETE FROM TBL t WHERE ($subquery) % 2 = 0", 'COMMIT', '... and so does that of a DELETE');
+	unlike(sql(of('lake', "EXPLAIN UPDATE TBL t SET s = ($subquery)")), qr/^(?!.*Join)/sx, '... although it is a join');
+}
 my $files = loaded_files();
 meet('INSERT INTO TBL VALUES (420, 7)', upsert(250, 450) . " $add", upsert(440, 440) . " $add; COMMIT", 'a writer in the order of the keys meets no deadlock');
 is(loaded_files(), $files + 1, 'the files of an attempt that gave way are gone');
