@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/ascii.h"
-#include "vec/powers.h"
 #include "vec/type_internal.h"
 
 /* One row per kind: everything that depends on the kind alone. Decimals add their precision. */
@@ -277,11 +276,11 @@ bf_value_compare(const BfValue *a, const BfValue *b)
 	return 0;
 }
 
-bf_i128
-bf_power_of_ten(int32_t exponent)
-{
-	BF_ASSERT(exponent >= 0 && exponent <= 38);
-	if (exponent <= BF_POWER_OF_TEN_MAX)
-		return bf_powers_of_ten[exponent];
-	return bf_power_of_ten(BF_POWER_OF_TEN_MAX) * bf_power_of_ten(exponent - BF_POWER_OF_TEN_MAX);
-}
+#define THREE_POWERS(first) (first), (first) *10, (first) *100
+#define NINE_POWERS(first) \
+	THREE_POWERS(first), THREE_POWERS((first) *1000), THREE_POWERS((first) *1000000)
+#define BILLION ((bf_i128) 1000000000)
+
+const bf_i128 bf_wide_powers_of_ten[39] = {
+	NINE_POWERS((bf_i128) 1), NINE_POWERS(BILLION), NINE_POWERS(BILLION *BILLION),
+	NINE_POWERS(BILLION *BILLION *BILLION), THREE_POWERS(BILLION *BILLION *BILLION *BILLION)};

@@ -186,7 +186,14 @@ extern void bf_fields_number(BfField *fields, int32_t n, int32_t *last);
  * unsigned. NULLs and nested values are not compared. */
 extern int bf_value_compare(const BfValue *a, const BfValue *b);
 
+extern const bf_i128 bf_wide_powers_of_ten[39];
+
 /* 10^exponent, 0..38: every decimal of that many digits is smaller. */
-extern bf_i128 bf_power_of_ten(int32_t exponent);
+static inline bf_i128
+bf_power_of_ten(int32_t exponent)
+{
+	BF_ASSERT(exponent >= 0 && exponent <= 38);
+	return bf_wide_powers_of_ten[exponent];
+}
 
 #endif

@@ -54,6 +54,7 @@ bf_numeric_decode(BfView numeric, BfDecimal *out)
 	const int32_t padding = fraction * BASE_DIGITS - n.scale;
 	const int32_t last = n.weight + fraction;
 	uint64_t head = 0;
+	uint64_t middle = 0;
 	bf_i128 value;
 	int32_t i = 0;
 
@@ -61,7 +62,11 @@ bf_numeric_decode(BfView numeric, BfDecimal *out)
 		return false;
 	for (; i < last && i < 4; i++)
 		head = head * BASE + (uint64_t) bfi_numeric_digit(&n, i);
-	for (value = head; i < last; i++)
+	for (; i < last && i < 8; i++)
+		middle = middle * BASE + (uint64_t) bfi_numeric_digit(&n, i);
+	value =
+		i <= 4 ? head : (bf_i128) head * (uint64_t) bf_power_of_ten((i - 4) * BASE_DIGITS) + middle;
+	for (; i < last; i++)
 		if (__builtin_mul_overflow(value, BASE, &value) ||
 			__builtin_add_overflow(value, bfi_numeric_digit(&n, i), &value))
 			return false;
@@ -142,15 +147,58 @@ encode_long(BfDecimal d, uint8_t *to)
 	return (BfView){to, len};
 }
 
+/* The four digits of a number below BASE^4, as they are stored. */
+static inline uint64_t
+four_digits_of(uint64_t value)
+{
+	const uint32_t high = (uint32_t) (value / (BASE * BASE));
+	const uint32_t low = (uint32_t) (value % (BASE * BASE));
+
+	return high / BASE | (uint64_t) (high % BASE) << 16 | (uint64_t) (low / BASE) << 32 |
+		   (uint64_t) (low % BASE) << 48;
+}
+
+/* Quotients and averages have about 20 decimal digits. These need no loop. */
+static inline BfView
+encode_eight_digits(bf_u128 size, BfiNumeric n, uint8_t *to)
+{
+	const uint64_t half = (uint64_t) BASE * BASE * BASE * BASE;
+	const int32_t fraction = (n.scale + BASE_DIGITS - 1) / BASE_DIGITS;
+	const bf_u128 padded = size * small_powers[fraction * BASE_DIGITS - n.scale];
+	const uint64_t upper =
+		padded >> 64 == 0 ? (uint64_t) padded / half : (uint64_t) (padded / half);
+	const uint64_t first = four_digits_of(upper);
+	const uint64_t second = four_digits_of((uint64_t) padded - upper * half);
+	const int32_t leading =
+		(first != 0 ? __builtin_ctzll(first) : 64 + __builtin_ctzll(second)) / 16;
+	const int32_t trailing =
+		(second != 0 ? __builtin_clzll(second) : 64 + __builtin_clzll(first)) / 16;
+	const bf_u128 digits = ((bf_u128) second << 64 | first) >> 16 * leading;
+	uint32_t len;
+
+	n.weight = 7 - leading - fraction;
+	len = bfi_numeric_put_head(&n, to);
+	bf_store64le(to + len, (uint64_t) digits);
+	bf_store64le(to + len + sizeof first, (uint64_t) (digits >> 64));
+	return (BfView){to, len + (uint32_t) (8 - leading - trailing) * (uint32_t) sizeof(uint16_t)};
+}
+
 BfView
 bf_numeric_encode_parts(bf_i128 value, int32_t scale, uint8_t *to)
 {
+	const bf_u128 magnitude = value < 0 ? -(bf_u128) value : (bf_u128) value;
 	const size_t word = sizeof(uint32_t);
 	uint8_t stored[BF_SERVER_NUMERIC_BYTES];
 	size_t size;
 
 	if (value != (int32_t) value || scale > BASE_DIGITS)
-		return encode_long((BfDecimal){value, scale}, to);
+		return magnitude != 0 && magnitude < (bf_u128) bf_power_of_ten(7 * BASE_DIGITS)
+				   ? encode_eight_digits(
+						 magnitude,
+						 (BfiNumeric){value < 0 ? BFI_NUMERIC_NEGATIVE : BFI_NUMERIC_POSITIVE,
+									  .scale = scale},
+						 to)
+				   : encode_long((BfDecimal){value, scale}, to);
 	/* A header and at most four digits follow the server's length word. */
 	size = bf_server_numeric_i64(stored, (int64_t) value, scale) - word;
 	memcpy(to, stored + word, sizeof(uint16_t));
