@@ -22,7 +22,6 @@
 			 var##__state.i < list_length(var##__state.l) && ((var) = (element), true);     \
 			 var##__state.i++)
 #define bifang_foreach_cell(var) list_nth_cell(var##__state.l, var##__state.i)
-#define bifang_foreach_index(var) (var##__state.i)
 
 /* `var` is a pointer to `type`. */
 #define bifang_foreach(type, var, list) \

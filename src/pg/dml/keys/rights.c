@@ -52,7 +52,7 @@ bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *ol
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
-		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, bifang_foreach_index(option)),
+		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
 					  context))
 			ereport(ERROR,
 					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),

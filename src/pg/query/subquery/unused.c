@@ -46,7 +46,7 @@ bifang_drop_unused_results(Query *q)
 		query_tree_walker(q, note_columns, &r, 0);
 	bifang_foreach (RangeTblEntry, rte, q->setOperations == NULL ? q->rtable : NIL)
 	{
-		const Bitmapset *read = r.columns[bifang_foreach_index(rte) + 1];
+		const Bitmapset *read = r.columns[foreach_current_index(rte) + 1];
 
 		if (rte->rtekind != RTE_SUBQUERY || rte->subquery->setOperations != NULL ||
 			bms_is_member(0, read))

@@ -175,4 +175,19 @@ is(sql(q{SELECT count(*), sum(delete_files) FROM bifang.files('e')}), '3|2',
 is(sql(q{SELECT * FROM bifang.check('e')}), q{}, 'check finds nothing');
 sql(q{SELECT bifang.expire(t, '0', 1) FROM unnest('{e,r}'::regclass[]) t, bifang.flush(t)});
 cmp_ok(sql($records), '<', 30, 'expire removes the records');
+
+# The join has the target in its table, and so gives the rows in the order of the other side.
+sql(q{CREATE TABLE wide_h AS SELECT g AS id, 0 AS n FROM generate_series(1, 150000) g; CREATE FOREIGN TABLE wide (id int, n int) SERVER lake; INSERT INTO wide TABLE wide_h; SELECT bifang.flush('wide');
+	CREATE TABLE scattered AS SELECT g % 100000 * 7919 % 150000 AS id, repeat('x', 50) AS pad FROM generate_series(1, 160000) g; ANALYZE scattered;
+	CREATE FUNCTION note_memory() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+		PERFORM set_config('test.bytes', max(total_bytes)::text, true) FROM pg_backend_memory_contexts WHERE name = 'ExecutorState'; RETURN NULL; END $$;
+	CREATE TRIGGER memory AFTER UPDATE OR DELETE ON wide EXECUTE FUNCTION note_memory()});
+for my $change ('UPDATE TBL t SET n = n + length(pad) FROM scattered s WHERE s.id = t.id', 'DELETE FROM TBL t USING scattered s WHERE s.id = t.id AND pad > t.n::text')
+{
+	my $before = sql($records);
+	my ($heap, $lake) = map { "BEGIN; SET LOCAL work_mem = '64MB';" . $change =~ s/TBL/$_/rx . "; SELECT :ROW_COUNT, * FROM (@{[ digest($_) ]}) d;" } qw(wide_h wide);
+
+	is(sql("$lake SELECT ($records) - $before < 6000, current_setting('test.bytes')::bigint < 3e6; ROLLBACK"), sql("$heap SELECT true, true; ROLLBACK"),
+		$change =~ s/\ .*//rx . ' of scattered and repeated rows needs few records and little memory');
+}
 done_testing();
