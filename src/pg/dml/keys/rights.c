@@ -3,6 +3,7 @@
  */
 #include "pg/dml/keys/rights.h"
 
+#include "catalog/pg_class.h"
 #include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -12,6 +13,7 @@
 
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/version.h"
 
 /* The table that the statement names, which may be a partitioned one. */
@@ -44,6 +46,18 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 				 errhint("Use UPDATE, and INSERT ... ON CONFLICT DO NOTHING.")));
 }
 
+/* A check option has only the name of its view. */
+static bool
+owner_may_read(const EState *estate, const WithCheckOption *option, Oid table)
+{
+	bifang_foreach (const RangeTblEntry, rte, estate->es_range_table)
+		if (rte->relkind == RELKIND_VIEW &&
+			strcmp(get_rel_name(rte->relid), option->relname) == 0 &&
+			pg_class_aclcheck(table, bifang_relation_owner(rte->relid), ACL_SELECT) != ACLCHECK_OK)
+			return false;
+	return true;
+}
+
 void
 bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old)
 {
@@ -52,12 +66,21 @@ bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *ol
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
+	{
+		if (!owner_may_read(estate, option, RelationGetRelid(named_table(rri))))
+			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+							errmsg("permission denied to replace a row through view \"%s\"",
+								   option->relname),
+							errhint("Its check option reads the old row, so its owner needs SELECT "
+									"on table \"%s\".",
+									RelationGetRelationName(named_table(rri)))));
 		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
 					  context))
 			ereport(ERROR,
 					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),
 					 errmsg("cannot replace a row that view \"%s\" does not show", option->relname),
 					 errhint("Give the new row another key.")));
+	}
 }
 
 static bool

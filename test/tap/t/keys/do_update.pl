@@ -88,6 +88,9 @@ agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an 
 sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update'); UPDATE lake SET n = 500 WHERE id = 7; SELECT bifang.flush('lake'); UPDATE lake SET n = 500 WHERE id = 8});
 like(sql("INSERT INTO lake_low VALUES ($_, 1)"), qr/^44000:\ cannot\ replace/x, "a view's check option protects row $_ from an INSERT that replaces rows") for 7, 8;
 is(sql(q{INSERT INTO lake_low VALUES (9, 1), (9, 2), (999, 3); SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
+like(sql(q{CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter;
+	CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION; INSERT INTO own VALUES (10, 1, '1'); DROP VIEW own; RESET ROLE}),
+	qr/^42501:\ permission\ denied\ to\ replace/x, "... and another role's check option reads no old row");
 
 both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
 	BEGIN PERFORM count(*) FROM TBL; PERFORM 1 / (i % 3); EXCEPTION WHEN OTHERS THEN NULL; END; RETURN i; END$$});
