@@ -2,8 +2,9 @@
  * pg/query/subquery/changes.c: the subqueries of an UPDATE or DELETE as joins; see subquery.h.
  *
  * When another transaction has updated a row, the plan runs again for the new version. That recheck
- * keeps the rows that the old version was joined with, but a subquery must run again. So the
- * subquery stays beside its join, for the versions that were fetched without a ctid:
+ * keeps the rows that the old version was joined with, but a subquery that reads the target's
+ * columns must run again. So it stays beside its join, for the versions that were fetched without a
+ * ctid:
  *
  *   CASE WHEN target.ctid = <invalid> THEN (SELECT ...) ELSE <the join's value> END
  */

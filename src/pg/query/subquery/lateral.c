@@ -116,7 +116,7 @@ begin_rewrite(Rewrite *r, BifangLevel *level, const Query *q, bool is_lateral)
 	r->rows->limitCount = r->rows->limitOffset = NULL;
 	if (level->pass->keeps_loops || !enable_hashjoin || !(ours || level->from.ours) ||
 		!bifang_query_is_plain(q->hasAggs ? q : r->rows) ||
-		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->limitCount != NULL) ||
+		q->limitOption == LIMIT_OPTION_WITH_TIES || q->hasAggs == (q->sortClause != NIL) ||
 		contain_volatile_functions((Node *) q) ||
 		!bifang_take_correlation(level, r->rows, &clauses) ||
 		contain_subplans((Node *) list_make2(clauses, q->targetList)))
@@ -239,8 +239,7 @@ candidates_column(Rewrite *r, Node *e)
 static bool
 place_far_bound(Rewrite *r)
 {
-	const SortGroupClause *how =
-		r->written->sortClause == NIL ? NULL : linitial(r->written->sortClause);
+	const SortGroupClause *how = r->written->hasAggs ? NULL : linitial(r->written->sortClause);
 	Node *key = how == NULL
 					? NULL
 					: get_sortgroupclause_expr((SortGroupClause *) how, r->written->targetList);

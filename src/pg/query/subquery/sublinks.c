@@ -77,7 +77,7 @@ as_left_join(Node *node, BifangLevel *level, bool exact)
 		joined = bifang_value_as_top_join(level, link);
 	if (joined == NULL)
 		return (Node *) link;
-	if (q->commandType != CMD_SELECT)
+	if (q->commandType != CMD_SELECT && bms_is_member(q->resultRelation, pull_varnos(NULL, node)))
 		joined = bifang_with_recheck(q, node, joined);
 	level->done = remember(level->done, node, joined, exact || link->subLinkType != ANY_SUBLINK);
 	return joined;

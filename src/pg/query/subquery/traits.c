@@ -17,6 +17,8 @@
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
+#define DECIMAL_DIGITS_MAX 38
+
 List *
 bifang_conjuncts(Node *clause, List *list)
 {
@@ -147,7 +149,6 @@ function_may_fail(Oid function, void *context)
 							   F_UPPER_TEXT,
 							   F_DATE_TIMESTAMP,
 							   F_DATE_TIMESTAMPTZ,
-							   F_FLOAT8_NUMERIC,
 							   F_NUMERIC_FLOAT8,
 							   F_ABS_NUMERIC,
 							   F_ABS_FLOAT8,
@@ -208,6 +209,18 @@ is_safe_call_on_times(const Node *node)
 		   is_point_in_time(linitial(op->args)) && is_point_in_time(llast(op->args));
 }
 
+/* A float has room for the numerics of a declared precision and scale up to DECIMAL_DIGITS_MAX. */
+static bool
+is_safe_cast_to_float(const Node *node)
+{
+	const int32 size =
+		bifang_function_of((const Expr *) node) == F_FLOAT8_NUMERIC
+			? exprTypmod(linitial(bifang_arguments_of((const Expr *) node))) - VARHDRSZ
+			: -1;
+
+	return size >= 0 && size >> 16 <= DECIMAL_DIGITS_MAX && (size & 0x7ff) <= DECIMAL_DIGITS_MAX;
+}
+
 /* A subquery for a value fails if it has two rows. */
 static bool
 sublink_may_fail(const SubLink *link)
@@ -233,7 +246,8 @@ call_may_fail(Node *node)
 			return !IsA(k, Const) ||
 				   (!k->constisnull && pg_str_endswith(TextDatumGetCString(k->constvalue), "\\"));
 		}
-	return !is_safe_call_on_times(node) && check_functions_in_node(node, function_may_fail, NULL);
+	return !is_safe_call_on_times(node) && !is_safe_cast_to_float(node) &&
+		   check_functions_in_node(node, function_may_fail, NULL);
 }
 
 static bool

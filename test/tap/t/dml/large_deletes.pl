@@ -185,9 +185,9 @@ sql(q{CREATE TABLE wide_h AS SELECT g AS id, 0 AS n FROM generate_series(1, 1500
 for my $change ('UPDATE TBL t SET n = n + length(pad) FROM scattered s WHERE s.id = t.id', 'DELETE FROM TBL t USING scattered s WHERE s.id = t.id AND pad > t.n::text')
 {
 	my $before = sql($records);
-	my ($heap, $lake) = map { "BEGIN; SET LOCAL work_mem = '64MB';" . $change =~ s/TBL/$_/rx . "; SELECT :ROW_COUNT, * FROM (@{[ digest($_) ]}) d;" } qw(wide_h wide);
+	my ($heap, $lake) = map { "BEGIN; SET LOCAL work_mem = '256kB';" . $change =~ s/TBL/$_/rx . "; SELECT :ROW_COUNT, * FROM (@{[ digest($_) ]}) d;" } qw(wide_h wide);
 
-	is(sql("$lake SELECT ($records) - $before < 6000, current_setting('test.bytes')::bigint < 3e6; ROLLBACK"), sql("$heap SELECT true, true; ROLLBACK"),
+	is(sql("$lake SELECT ($records) - $before < 500, current_setting('test.bytes')::bigint < 3e6; ROLLBACK"), sql("$heap SELECT true, true; ROLLBACK"),
 		$change =~ s/\ .*//rx . ' of scattered and repeated rows needs few records and little memory');
 }
 done_testing();

@@ -100,6 +100,7 @@ my @changes = map { lateral_change() } 1 .. ($ENV{QUERIES} // 400) / 4;
 
 agree('random updates and deletes with subqueries leave the rows of their twins', 'changed_rows', @changes);
 cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Write' AND plan(query) !~ 'SubPlan')::int) FROM @{[ list(@changes) ]}"), '>', 0.8, 'most of them run as joins');
+like(sql(q{SELECT plan('DELETE FROM big b USING few o WHERE b.id = (SELECT max(id) FROM t WHERE k = o.k)')}), qr/Hash\ Cond:.*b\.id/x, "another table's subquery can be the key of a join");
 agree('a subquery may compare ctids', 'changed_rows', 'DELETE FROM changed o WHERE ctid > (SELECT min(ctid) FROM changed WHERE k = o.k) AND id < 0 OR id > (SELECT min(id) FROM changed WHERE k = o.k)');
 
 # ---- large sides ----
@@ -159,7 +160,7 @@ joined('any expression can stand beside a top join', 'in_any_order',
 	"SELECT ($newest LIMIT 1), count(*) FROM few o GROUP BY 1",
 	"SELECT g, (SELECT sum(r.id) FROM few o, LATERAL ($newest LIMIT 2) r WHERE o.j = g) FROM generate_series(0, 3) g",
 	"SELECT count(*) FROM (SELECT r.id FROM t o, LATERAL ($newest LIMIT 2) r OFFSET 0) s JOIN few p ON p.id = s.id",
-	'SELECT o.id, (SELECT s FROM t WHERE id = o.k LIMIT 1), (SELECT t FROM t WHERE k = o.k ORDER BY id LIMIT 1) FROM few o',
+	'SELECT o.id, (SELECT t FROM t WHERE k = o.k ORDER BY id LIMIT 1) FROM few o',
 	'SELECT o.id, r.* FROM few o LEFT JOIN LATERAL (SELECT to_jsonb(t) FROM t WHERE k = o.k AND id <= o.id ORDER BY id DESC LIMIT 2) r ON true',
 	"SELECT o.id, r.id FROM few o, LATERAL ($newest LIMIT 2) r ORDER BY 2 DESC, 1 LIMIT 5");
 is(sql(<<"SQL"), 'numeric(6,1)', 'a value keeps its type');
@@ -170,7 +171,7 @@ SQL
 my $view = "(SELECT id, k, (SELECT s FROM t WHERE k = o.k ORDER BY id LIMIT 1) s, (SELECT sum(n) FROM t WHERE k = o.k) n, nextval('ticks') FROM few o)";
 
 agree('a view has the results that are read in any way', 'in_any_order', "SELECT count(s), currval('ticks') FROM (SELECT * FROM $view a) b", "SELECT v FROM $view v",
-	"SELECT j FROM ((SELECT s, n FROM $view a) v JOIN few USING (s)) j", "SELECT s FROM $view v FULL JOIN few USING (s)",
+	"SELECT pair FROM ((SELECT s, n AS total FROM $view a) v JOIN few USING (s)) pair", "SELECT s FROM $view v FULL JOIN few USING (s)",
 	"SELECT (SELECT count(*) FROM few WHERE s = v.s), x FROM $view v, LATERAL (SELECT v.n OFFSET 0) r (x)", "SELECT id FROM $view v ORDER BY s, id LIMIT 9");
 is(sql(q{CREATE ROLE reader; GRANT USAGE ON SCHEMA l TO reader; GRANT SELECT ON few TO reader; GRANT SELECT (id, k) ON l.t TO reader; SET ROLE reader;
 	SELECT count(first) FROM (SELECT (SELECT min(id) FROM l.t WHERE k = o.k) AS first, (SELECT s FROM l.t WHERE k = o.k ORDER BY id LIMIT 1) FROM few o) v}),
@@ -190,6 +191,8 @@ agree('no expression fails for a row that the subquery would not have met', 'in_
 my @loops = (
 	(map { "SELECT r.id FROM few o, LATERAL ($newest $_) r" } 'LIMIT 0', 'LIMIT NULL', 'LIMIT -1', 'LIMIT o.j', 'LIMIT 5000', 'OFFSET 2', 'LIMIT 1 OFFSET -1'),
 	"SELECT ($newest LIMIT 2) FROM few o",
+	'SELECT (SELECT id FROM (SELECT * FROM t ORDER BY id DESC) s WHERE k = o.k LIMIT 1) FROM few o',
+	'SELECT r.* FROM t o, LATERAL (SELECT sum(n::float8) FROM (VALUES (1, 1), (-1, 1e400)) v (k, n) WHERE k = o.k) r',
 	'SELECT r.id FROM few o, LATERAL (SELECT id FROM t WHERE k = o.k ORDER BY j FETCH FIRST 2 ROWS WITH TIES) r',
 	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
 	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
