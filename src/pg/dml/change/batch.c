@@ -75,15 +75,15 @@ target_of(const BifangBatch *b, TupleTableSlot *slot)
 static TupleTableSlot *
 read_row(BifangBatch *b)
 {
-	TupleTableSlot *slot = list_length(b->targets) == b->node->mt_nrels
-							   ? bifang_row_order_next(&b->order, outerPlanState(b))
-							   : ExecProcNode(outerPlanState(b));
+	TupleTableSlot *slot = bifang_row_order_next(&b->order, outerPlanState(b));
 	const Target *target;
 
 	b->at_end = TupIsNull(slot);
 	if (b->at_end)
 		return NULL;
 	target = target_of(b, slot);
+	if (target != NULL)
+		bifang_row_order_watch(&b->order, slot);
 	if (target == NULL || target != b->last)
 		b->streak = 0;
 	b->last = target;
@@ -238,6 +238,7 @@ new_state(CustomScan *plan)
 
 	b->css.methods = &methods;
 	b->order.ctid = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "ctid");
+	b->order.table = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "tableoid");
 	b->whole_row = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "wholerow");
 	return (Node *) b;
 }

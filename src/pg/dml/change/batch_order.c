@@ -9,7 +9,7 @@
 
 /* The ctid as one number, whose upper part is the block. */
 static int64
-place_of(const BifangRowOrder *o, TupleTableSlot *row)
+ctid_of(const BifangRowOrder *o, TupleTableSlot *row)
 {
 	bool isnull;
 	const ItemPointerData *ctid =
@@ -18,6 +18,18 @@ place_of(const BifangRowOrder *o, TupleTableSlot *row)
 	return isnull ? 0
 				  : (int64) ItemPointerGetBlockNumberNoCheck(ctid) << 16 |
 						ItemPointerGetOffsetNumberNoCheck(ctid);
+}
+
+/* The low bits of the table's id come first, which suffices to keep most partitions apart. */
+static int64
+place_of(const BifangRowOrder *o, TupleTableSlot *row)
+{
+	bool isnull;
+	const Oid table = AttributeNumberIsValid(o->table)
+						  ? DatumGetObjectId(slot_getattr(row, o->table, &isnull))
+						  : InvalidOid;
+
+	return (int64) (table & PG_INT16_MAX) << 48 | ctid_of(o, row);
 }
 
 /* The place is one more column, which the slot that reads the sorted rows ignores. */
@@ -52,16 +64,17 @@ sort_rest(BifangRowOrder *o, PlanState *input)
 TupleTableSlot *
 bifang_row_order_next(BifangRowOrder *o, PlanState *input)
 {
-	TupleTableSlot *row;
-
 	if (o->sorted == NULL && bf_scatter_wants_sort(&o->scatter))
 		sort_rest(o, input);
-	if (o->sorted != NULL)
-		return tuplesort_gettupleslot(o->sorted, true, false, o->slot, NULL) ? o->slot : NULL;
-	row = ExecProcNode(input);
-	if (!TupIsNull(row))
-		bf_scatter_add(&o->scatter, place_of(o, row) >> 16);
-	return row;
+	if (o->sorted == NULL)
+		return ExecProcNode(input);
+	return tuplesort_gettupleslot(o->sorted, true, false, o->slot, NULL) ? o->slot : NULL;
+}
+
+void
+bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row)
+{
+	bf_scatter_add(&o->scatter, ctid_of(o, row) >> 16);
 }
 
 void

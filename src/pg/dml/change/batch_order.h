@@ -18,14 +18,18 @@
 
 typedef struct BifangRowOrder
 {
-	AttrNumber ctid; /* the input's column; the other members are zeroed at first */
+	/* Columns of the input; the other members are zeroed at first. */
+	AttrNumber ctid;
+	AttrNumber table; /* invalid if the statement has one table */
 	BfScatter scatter;
 	Tuplesortstate *sorted; /* NULL: rows come as the input gives them */
 	TupleTableSlot *slot;
 } BifangRowOrder;
 
-/* The next row, or NULL at the end. All rows must be those of lake tables. */
+/* The next row, or NULL at the end. */
 extern TupleTableSlot *bifang_row_order_next(BifangRowOrder *o, PlanState *input);
+/* Is called for each row of a lake table. */
+extern void bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row);
 extern void bifang_row_order_end(BifangRowOrder *o);
 
 #endif

@@ -190,4 +190,9 @@ for my $change ('UPDATE TBL t SET n = n + length(pad) FROM scattered s WHERE s.i
 	is(sql("$lake SELECT ($records) - $before < 500, current_setting('test.bytes')::bigint < 3e6; ROLLBACK"), sql("$heap SELECT true, true; ROLLBACK"),
 		$change =~ s/\ .*//rx . ' of scattered and repeated rows needs few records and little memory');
 }
+is(sql(qq{CREATE TABLE beside (id int, n int) PARTITION BY RANGE (id); ALTER TABLE beside ATTACH PARTITION wide DEFAULT;
+	CREATE TABLE beside_heap PARTITION OF beside FOR VALUES FROM (-9000) TO (1); INSERT INTO beside_heap SELECT -g, 0 FROM generate_series(0, 999) g;
+	SELECT ($records) AS before \\gset
+	SET work_mem = '256kB'; UPDATE beside t SET n = n + 1 FROM (SELECT id - 999 AS id FROM scattered) s WHERE s.id = t.id;
+	SELECT sum(n), ($records) - :before < 3000 FROM beside}), '100000|t', 'the same holds beside a heap partition');
 done_testing();
