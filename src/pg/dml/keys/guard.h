@@ -33,7 +33,6 @@ typedef struct BifangGuard
 	BifangKey key;
 	BfOnConflict action;
 	BifangDoUpdate *do_update; /* NULL: no old row is looked at */
-	TupleTableSlot *replaced;  /* for the check option of a view, if an INSERT may replace rows */
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
 	List *own_loads; /* int64 *: the ledgers of the statement's sets */

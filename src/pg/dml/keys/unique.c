@@ -12,6 +12,7 @@
 
 #include "access/xact.h"
 #include "common/hashfn.h"
+#include "executor/executor.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/memutils.h"
@@ -392,10 +393,12 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 	if (u->deleter.like.statement_id == 0)
 		bifang_choices_check_change(&u->to->table, ordinal >= 0);
 	bifang_guard_check_taken(u, p, ordinal >= 0);
-	if (u->replaced != NULL && u->rri->ri_WithCheckOptions != NIL && !is_of_statement(u, p))
+	if (u->do_update == NULL && u->rri->ri_WithCheckOptions != NIL && !is_of_statement(u, p))
 	{
-		fetch_old_row(u, p, u->replaced);
-		bifang_keys_check_visible(u->estate, u->rri, u->replaced);
+		TupleTableSlot *old = ExecGetTriggerOldSlot(u->estate, u->rri);
+
+		fetch_old_row(u, p, old);
+		bifang_keys_check_visible(u->estate, u->rri, old);
 	}
 	bifang_deleter_open(&u->deleter);
 	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
@@ -622,13 +625,9 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 		return NULL;
 	}
 	check_columns(to, rri->ri_RelationDesc, &key);
-	u = palloc0(sizeof *u);
 	if (action == BF_CONFLICT_UPDATE && use == BIFANG_KEY_INSERT)
-	{
 		bifang_keys_check_may_replace(estate, rri);
-		u->replaced =
-			ExecInitExtraTupleSlot(estate, RelationGetDescr(rri->ri_RelationDesc), &TTSOpsVirtual);
-	}
+	u = palloc0(sizeof *u);
 	u->guard = (BifangKeyGuard){admit, note_written, place_again, end_statement,
 								action == BF_CONFLICT_ERROR};
 	for (int32 i = 0; i < key.is.n; i++)
