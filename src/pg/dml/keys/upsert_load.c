@@ -59,12 +59,19 @@ typedef struct Claim
 
 /* ---- the load ---- */
 
+static bool
+wants_load(const BifangUpsertSet *s, const BifangBuffer *sample)
+{
+	return s->guard->own_loads != NIL || bifang_modify_wants_load(s->guard->modify, s->n, sample);
+}
+
 static void
 put_buffer(Claim *c, BifangBuffer *b)
 {
 	for (int32 i = 0; i < b->batch->n_cols; i++)
 		b->batch->cols[i].n = b->batch->n_rows;
-	if (b->batch->n_rows > 0)
+	c->set->needs_rows |= b->batch->n_rows > 0 && !wants_load(c->set, b);
+	if (b->batch->n_rows > 0 && !c->set->needs_rows)
 		c->load->put(c->load, b->batch);
 	bifang_buffer_clear(b);
 }
@@ -313,8 +320,7 @@ resolve_set(Upsert *up)
 	BifangUpsertSet *s = &up->set;
 	Claim c = {0};
 
-	up->may_load &=
-		s->n >= bifang_modify_load_rows_min(s->guard->modify) || s->guard->own_loads != NIL;
+	up->may_load &= wants_load(s, NULL);
 	for (int attempt = 1; up->may_load; attempt++)
 	{
 		bifang_upsert_set_search(s);

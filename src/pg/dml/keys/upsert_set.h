@@ -34,7 +34,7 @@ typedef struct BifangUpsertSet
 
 	/* These members are set by the search, and live in `cxt`. */
 	MemoryContext cxt;
-	bool needs_rows;		/* a key is NULL, or has more rows than a set can resolve */
+	bool needs_rows;		/* a key is NULL or has several rows, or a load does not pay */
 	int32 *fates;			/* by number; for a row that was written, its ordinal in the load */
 	BifangKeySort *keys;	/* the items' rows are numbers */
 	BifangKeySort *matches; /* read by bifang_upsert_set_next_match */

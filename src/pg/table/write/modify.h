@@ -167,8 +167,9 @@ extern void bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, Modify
 extern BifangLoad *bifang_modify_new_load(BifangModify *m, ResultRelInfo *rri);
 /* Counts the rows of such a load, which is sealed. */
 extern void bifang_modify_count_load(BifangModify *m, const BifangLoad *load);
-/* From how many rows on the statement loads directly. */
-extern int32 bifang_modify_load_rows_min(const BifangModify *m);
+/* Should so many rows be a load? `sample` has some of them, and may be NULL. */
+extern bool
+bifang_modify_wants_load(const BifangModify *m, double n_rows, const BifangBuffer *sample);
 /* How many rows a load may have whose order is kept in memory. */
 extern int32 bifang_modify_ordered_rows_max(void);
 /* That node, once the statement has filled a buffer and can take batches; else NULL. */

@@ -181,12 +181,20 @@ bifang_modify_ordered_rows_max(void)
 	return (int32) Min((int64) maintenance_work_mem * 1024 / ORDERED_ROW_BYTES, ORDERED_ROWS_MAX);
 }
 
-int32
-bifang_modify_load_rows_min(const BifangModify *m)
+/* A load writes a file for each partition, so each of them must get the smaller number of rows. */
+bool
+bifang_modify_wants_load(const BifangModify *m, double n_rows, const BifangBuffer *sample)
 {
 	const bool replaces = m->changer != NULL || (m->guard != NULL && !m->guard->only_refuses);
+	int32 n_partitions = 1;
+	BfError err = {0};
 
-	return bifang_direct_load_rows / (replaces && m->key_columns != NIL ? REPLACED_ROW_WEIGHT : 1);
+	if (n_rows >= bifang_direct_load_rows || !replaces || m->key_columns == NIL)
+		return n_rows >= bifang_direct_load_rows;
+	if (sample != NULL && sample->groups != NULL)
+		BIFANG_CHECK(bf_partition_groups_split(sample->groups, sample->batch, &n_partitions, &err),
+					 &err);
+	return n_rows * REPLACED_ROW_WEIGHT >= (double) bifang_direct_load_rows * n_partitions;
 }
 
 /* Only a few loads can be open. So another partition's load makes way if it has had hardly a row
@@ -215,8 +223,8 @@ consider_load(BifangModify *m, int32 rows)
 	MemoryContext caller;
 
 	m->loading.n_logged += rows;
-	if (Max((double) m->loading.n_logged, m->loading.expected_rows) <
-		bifang_modify_load_rows_min(m))
+	if (!bifang_modify_wants_load(m, Max((double) m->loading.n_logged, m->loading.expected_rows),
+								  m->buffer))
 		return;
 	end_idle_loads(m);
 	if (m->guard == NULL || m->guard->only_refuses)
@@ -268,6 +276,8 @@ void
 bifang_modify_write_full(BifangModify *m, int32 rows)
 {
 	m->loading.filled_at = ++n_filled;
+	for (int i = 0; i < m->to->n_cols; i++)
+		m->buffer->batch->cols[i].n = m->buffer->batch->n_rows;
 	if (m->loading.open == NULL && m->loading.spec.to != NULL)
 		consider_load(m, rows);
 	bifang_modify_write_out(m);

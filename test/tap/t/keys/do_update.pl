@@ -59,6 +59,11 @@ for my $range ([ 299, 302 ], [ 390, 410 ], [ 200, 500 ])
 	is(sql(q{SELECT * FROM bifang.check('lake')}), q{}, '... check finds nothing');
 }
 
+sql(q{CREATE TABLE spread (id int PRIMARY KEY, n int, s text) USING bifang WITH (partition_by = 'truncate(50, id)')});
+$last_ledger = sql('SELECT max(ledger_id) FROM bifang.ledger');
+is(sql(of('spread', upsert(1, 300) . " $add")) . loads(), 0, 'few rows for each partition are no load');
+is(sql(of('spread', upsert(1, 900) . " $add; SELECT sum(n) FROM spread")) . q{ } . loads(), '1200 1', '... unless they are many in all');
+
 create();
 is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')) . loads()
 	. sql('SELECT count(*), sum(n) FROM lake WHERE id > 300; SELECT n FROM lake WHERE id = 450'), "1200|80399\n501", 'where whole rows are replaced, the last row of a key wins');

@@ -37,6 +37,8 @@ typedef struct BifangLakeWork
 	bool lacks_pins;			  /* ledgers are pinned when a plan needs them */
 	bool by_key;				  /* the ranges of the plan's units have only rows that count */
 	int64 n_keys;				  /* that were looked up in all plans */
+	const BfIcePlan *all_files; /* for rows that are read by their places; NULL before the first */
+	BfMap file_of_source;		/* indexes into that plan */
 } BifangLakeWork;
 
 static inline BifangLakeWork *
@@ -66,7 +68,7 @@ typedef BfIcePlan *(*BifangLakeFiles)(BifangWorklist *w, uint32 prune);
 /* False: the predicate names no keys, or too many, and nothing is planned. */
 extern bool bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files);
 /* The rows that `only_source` and `only_rows` name. */
-extern void bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files);
+extern void bifang_lake_plan_row(BifangWorklist *w);
 
 /* pins.c */
 /* Pins the ledgers, unless a look-up may need only some. Call it after bifang_lake_find_key. */

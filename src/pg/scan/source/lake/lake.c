@@ -235,7 +235,7 @@ plan_lake(BifangWorklist *w, uint32 prune)
 	if (w->only_ledger != 0)
 		plan_one_ledger(w);
 	else if (w->only_source != 0)
-		bifang_lake_plan_row(w, lake_plan);
+		bifang_lake_plan_row(w);
 	else if (lake->rest != NULL)
 		bifang_remainder_plan(w, lake->rest);
 	else if (lake->since != NULL)

@@ -11,6 +11,7 @@
 #include "exec/key_index/pred_values.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "scan/chosen_rows.h"
 
 /* A look-up costs as much as scanning so many rows. A few keys are looked up in any table. */
@@ -201,9 +202,37 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 	return true;
 }
 
-void
-bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files)
+/* An upsert may read a few rows of each of many files, so they are listed only once. */
+static const BfIceDataFile *
+file_of_source(BifangWorklist *w, int64 source)
 {
+	BifangLakeWork *lake = bifang_lake_work(w);
+	const BfIceTable *t = lake->point.table;
+	BfError err = {0};
+	int64_t *at;
+
+	if (lake->all_files == NULL)
+	{
+		const BfIcePlan *plan = bifang_lake_of(w->cxt, t, lake->point.metadata_path)->plan;
+
+		bf_map_init(&lake->file_of_source, bifang_arena(w->cxt, "files", BIFANG_ARENA_MAX_METADATA),
+					0);
+		for (int32 i = 0; i < plan->n_files; i++)
+			if (!plan->files[i].logical)
+				BIFANG_CHECK(bf_map_put_number(&lake->file_of_source,
+											   bifang_source_of_file(t, plan->files[i].path).key, i,
+											   &at, &err),
+							 &err);
+		lake->all_files = plan;
+	}
+	at = bf_map_find_number(&lake->file_of_source, source);
+	return at != NULL ? &lake->all_files->files[*at] : NULL;
+}
+
+void
+bifang_lake_plan_row(BifangWorklist *w)
+{
+	const BfIceDataFile *f = w->only_source < 0 ? file_of_source(w, w->only_source) : NULL;
 	BifangLakeWork *lake = bifang_lake_work(w);
 	BfRangeSet rows;
 	BfError err = {0};
@@ -212,15 +241,9 @@ bifang_lake_plan_row(BifangWorklist *w, BifangLakeFiles files)
 	BIFANG_CHECK(bf_rangeset_make(w->list.arena, w->only_rows.ranges, w->only_rows.n, &rows, &err),
 				 &err);
 	if (w->only_source > 0)
-	{
 		BIFANG_CHECK(
 			bf_scan_add_ledger_rows(&w->list, bifang_lake_pin(w, w->only_source), rows, &err),
 			&err);
-		return;
-	}
-	lake->plan = files(w, 0);
-	for (const BfIceDataFile *f = lake->plan->files; f < lake->plan->files + lake->plan->n_files;
-		 f++)
-		if (!f->logical && bifang_source_of_file(lake->point.table, f->path).key == w->only_source)
-			BIFANG_CHECK(bf_scan_add_file_rows(&w->list, f, rows, &err), &err);
+	else if (f != NULL)
+		BIFANG_CHECK(bf_scan_add_file_rows(&w->list, f, rows, &err), &err);
 }
