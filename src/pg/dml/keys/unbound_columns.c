@@ -104,6 +104,17 @@ read_filled(BifangUnbound *u, const BifangKeyPlace *p)
 }
 
 void
+bifang_unbound_refuse(const BifangUnbound *u, int32 column)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("cannot replace a row of foreign table \"%s\"", get_rel_name(u->index->relid)),
+			 errdetail("It lacks column \"%s\" of the lake table, whose values would be lost.",
+					   bifang_shown(u->columns.schema->fields[u->columns.fields[column]].name)),
+			 errhint("Add the column with ALTER FOREIGN TABLE, or import the table again.")));
+}
+
+void
 bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p)
 {
 	const int64 part[] = {p->source.key, p->file < 0 ? p->row / WINDOW_ROWS : -1 - p->file};
@@ -117,12 +128,5 @@ bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p)
 		*filled = (intptr_t) read_filled(u, p);
 	for (int32 i = 0; i < u->columns.n_fields; i++)
 		if (bf_rows_has((const BfRows *) (intptr_t) *filled + i, (uint64) p->row))
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("cannot replace a row of foreign table \"%s\"",
-						get_rel_name(u->index->relid)),
-				 errdetail("It lacks column \"%s\" of the lake table, whose values would be lost.",
-						   bifang_shown(u->columns.schema->fields[u->columns.fields[i]].name)),
-				 errhint("Add the column with ALTER FOREIGN TABLE, or import the table again.")));
+			bifang_unbound_refuse(u, i);
 }

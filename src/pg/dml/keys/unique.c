@@ -152,8 +152,8 @@ put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repea
 					 &err);
 	}
 	if (newest != NULL && GetCurrentSubTransactionId() == u->subid)
-		*newest = (BifangKeyEntry){
-			.ledger_id = ledger_id, .entry = entry, .tid = tid, .xmin = GetCurrentTransactionId()};
+		*newest =
+			(BifangKeyEntry){ledger_id, entry, tid, GetCurrentTransactionId(), u->deleter.cid};
 	else if (newest != NULL)
 		ItemPointerSetInvalid(&newest->tid);
 	return tid;
@@ -362,6 +362,10 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 
 	if (is_replaced && u->unbound != NULL && !is_of_statement(u, p))
 		bifang_unbound_check(u->unbound, p);
+	/* The row of a trigger or of another part of WITH cannot be read yet. */
+	else if (is_replaced && u->unbound != NULL && p->entry != NULL &&
+			 (p->entry->cmin > u->deleter.cid || !bifang_modify_writes_alone(u->modify)))
+		bifang_unbound_refuse(u->unbound, 0);
 	if (p->file < 0)
 		return;
 	bf_error_clear(&err);

@@ -139,8 +139,8 @@ bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *
 	m->loading.expected_rows = expected_rows;
 }
 
-static bool
-writes_alone(const BifangModify *m)
+bool
+bifang_modify_writes_alone(const BifangModify *m)
 {
 	dlist_iter it;
 
@@ -157,7 +157,8 @@ writes_alone(const BifangModify *m)
 static BifangLoad *
 new_load(const BifangModify *m, const BifangLoadSpec *spec)
 {
-	return bifang_enable_direct_load && writes_alone(m) ? m->rules->new_load(spec) : NULL;
+	return bifang_enable_direct_load && bifang_modify_writes_alone(m) ? m->rules->new_load(spec)
+																	  : NULL;
 }
 
 BifangLoad *

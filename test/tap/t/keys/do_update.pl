@@ -53,6 +53,7 @@ for my $range ([ 299, 302 ], [ 390, 410 ], [ 200, 500 ])
 	agrees($upsert =~ s/g,\ 1/g, 10000/rx . ' UPDATE SET n = 1', '... and so is the proposed row');
 	agrees($upsert =~ s/SELECT\ g/SELECT g \/ 2/rx . " $add", '... a key twice is an error');
 	agrees($upsert =~ s/SELECT\ g/SELECT g \/ 2/rx . " $add WHERE false", '... unless its row stays');
+	agrees("BEGIN; $upsert $add; $upsert $add;" . $upsert =~ s/SELECT\ g/SELECT $range->[1] - g % 2/rx . " $add; COMMIT", "... also for a row of the same transaction");
 	agrees("BEGIN; $upsert $add; SAVEPOINT s; $upsert $add; ROLLBACK TO s; $upsert $add; COMMIT", '... again in one transaction');
 	agrees('WITH new AS (' . upsert($range->[0], $range->[1] + 3) . " $add RETURNING id, twice, xmax = 0 AS is_new) SELECT is_new, sum(id), sum(twice) FROM new GROUP BY 1 ORDER BY 1",
 		'... RETURNING, with xmax');
@@ -92,7 +93,7 @@ agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an 
 
 sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update'); UPDATE lake SET n = 500 WHERE id = 7; SELECT bifang.flush('lake'); UPDATE lake SET n = 500 WHERE id = 8});
 like(sql("INSERT INTO lake_low VALUES ($_, 1)"), qr/^44000:\ cannot\ replace/x, "a view's check option protects row $_ from an INSERT that replaces rows") for 7, 8;
-is(sql(q{INSERT INTO lake_low VALUES (9, 1), (9, 2), (999, 3); SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
+is(sql(q{BEGIN; INSERT INTO lake VALUES (998, 1); INSERT INTO lake_low VALUES (9, 0), (9, 1), (9, 1), (9, 2), (999, 3); COMMIT; SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
 like(sql(q{CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter;
 	CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION; INSERT INTO own VALUES (10, 1, '1'); DROP VIEW own; RESET ROLE}),
 	qr/^42501:\ permission\ denied\ to\ replace/x, "... and another role's check option reads no old row");
@@ -131,6 +132,8 @@ for my $rows ([ 1, 9 ], [ 10001, 19000 ])
 	like(sql(sprintf $replace, $last), qr/^0A000:\ cannot\ replace/x, "rows @$rows of the log keep a column that the foreign table lacks");
 	is(sql(join q{;}, 'BEGIN', (sprintf $replace, $last - 1) x 2, 'COMMIT'), q{}, '... and those without a value are replaced');
 }
+like(sql(q{WITH x AS (INSERT INTO wide VALUES (-1, 0, 'kept') RETURNING id) INSERT INTO narrow SELECT id, 1 FROM x ON CONFLICT (id) DO UPDATE SET n = excluded.n}),
+	qr/^0A000:\ cannot\ replace/x, '... but not a row of another part of the statement');
 
 # ---- two sessions
 

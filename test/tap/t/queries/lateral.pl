@@ -141,6 +141,9 @@ is(rows_read('SELECT * FROM one_row(49) g, LATERAL (SELECT v FROM big WHERE k = 
 is(rows_read('SELECT (SELECT max(at) FROM big WHERE k = 7 AND at <= g) FROM many_rows(25000) g'), '1 loop, 1 row groups', 'so does a maximum');
 is(rows_read("SELECT * FROM (VALUES (25000)) v (g), $latest"), '1 loop, 1 row groups', 'a constant prunes as it did');
 
+like(sql(q{SELECT plan('UPDATE changed o SET j = j + 0 * (SELECT count(*) FROM big WHERE k = o.k AND at < o.id) WHERE id = 5', 'ANALYZE')}),
+	qr/Scan\ on\ big\ .*actual.*rows=1\d{3}\b/x, 'an UPDATE of one row reads the rows of one key');
+
 # ---- places ----
 
 my $newest = 'SELECT id FROM t WHERE k = o.k ORDER BY ts DESC, id';

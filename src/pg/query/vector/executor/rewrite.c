@@ -149,7 +149,7 @@ is_switched_on(const Plan *plan, const BifangNodeDemands *place)
 }
 
 /* Returns NULL if the node stays the server's. Nothing is changed but the notes for EXPLAIN. Unless
- * a kind is given, the plan's own is taken where that pays. */
+ * a kind is given, the plan's own is taken. */
 static BifangSubstitute *
 try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 {
@@ -166,7 +166,7 @@ try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 	 */
 	if (kind == NULL || (place.scrolls && !IsA(plan, CteScan)) || place.rechecked ||
 		!is_switched_on(plan, &place) ||
-		(kind->is_active && !is_top && given == NULL && !is_worth_it(plan, &place)) ||
+		(kind->is_active && !is_top && !is_worth_it(plan, &place)) ||
 		!(is_top || bifang_plan_reads_ours(plan, stmt->subplans)))
 		return NULL;
 	s = (BifangSubstitute *) newNode(sizeof *s, T_CustomScan);
@@ -245,8 +245,9 @@ complete_params(Plan *plan, const BifangStatement *s)
 	plan->allParam = bms_union(plan->allParam, params);
 }
 
-/* The statement reads all of its input, and the server's own plan stays for rechecks. The node
- * shows its defaults in place of the columns that they have left. */
+/* The statement reads all of its input, and the server's own plan stays for rechecks. So
+ * their parameter never changes for the copy. The node shows its defaults in place of the columns
+ * that they have left. */
 static bool
 rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 {
@@ -255,6 +256,7 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	BifangSubstitute *s;
 	ListCell *lc;
 
+	place.statement->fixed_params = bms_add_member(place.statement->fixed_params, modify->epqParam);
 	place = place_below(&modify->plan, place, false);
 	place.rechecked = place.stops_early = false;
 	s = input != NULL ? try_substitute(input, &bifang_write_kind, place) : NULL;
