@@ -4,6 +4,8 @@
 #ifndef BF_CATALOGS_CATALOG_H
 #define BF_CATALOGS_CATALOG_H
 
+#include <string.h>
+
 #include "base/arena.h"
 
 /* Both in UTF-8. Dots separate the levels of a namespace. */
@@ -12,6 +14,12 @@ typedef struct BfCatalogName
 	const char *ns;
 	const char *table;
 } BfCatalogName;
+
+static inline bool
+bf_catalog_same_name(BfCatalogName x, BfCatalogName y)
+{
+	return strcmp(x.ns, y.ns) == 0 && strcmp(x.table, y.table) == 0;
+}
 
 typedef struct BfCatalogNames
 {

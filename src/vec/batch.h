@@ -103,6 +103,14 @@ typedef struct BfBatch
 	const int64_t *unseen_nulls; /* among those, by column; NULL: that was not asked */
 } BfBatch;
 
+/* Gives each column the batch's number of rows, after they were filled one by one. */
+static inline void
+bf_batch_complete(BfBatch *b)
+{
+	for (int32_t i = 0; i < b->n_cols; i++)
+		b->cols[i].n = b->n_rows;
+}
+
 /* How many rows count. */
 static inline int32_t
 bf_batch_n(const BfBatch *b)

@@ -260,12 +260,6 @@ deliver_commits(BifangOptions *o, const BifangIntent *intent)
 
 /* ---- renames and drops ---- */
 
-static bool
-same_name(BfCatalogName x, BfCatalogName y)
-{
-	return strcmp(x.ns, y.ns) == 0 && strcmp(x.table, y.table) == 0;
-}
-
 /* Waits until the table has left its old name, or the next CREATE of that name could bind to it. */
 static void
 await_leaving(void *arg)
@@ -305,7 +299,7 @@ deliver_name(const BifangOptions *o, const BifangIntent *intent)
 						  .uuid = intent->outside_uuid,
 						  .expects_none = n_sent > 0};
 
-		if (!bifang_search(&s, a) || (renames && same_name(s.name, to)))
+		if (!bifang_search(&s, a) || (renames && bf_catalog_same_name(s.name, to)))
 			return;
 		answer.hint = ways_on[intent->kind];
 		if (answer.outcome == BF_CATALOG_CONFLICT || n_sent == SENDS_MAX)

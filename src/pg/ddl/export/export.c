@@ -162,8 +162,7 @@ write_batch(Export *e)
 {
 	BfError err = {0};
 
-	for (int32 i = 0; i < e->batch->n_cols; i++)
-		e->batch->cols[i].n = e->batch->n_rows;
+	bf_batch_complete(e->batch);
 	if (e->batch->n_rows > 0)
 		BIFANG_CHECK(bf_parquet_writer_write(e->writer, e->batch, &err), &err);
 	e->batch->n_rows = 0;

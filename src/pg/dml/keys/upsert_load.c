@@ -68,8 +68,7 @@ wants_load(const BifangUpsertSet *s, const BifangBuffer *sample)
 static void
 put_buffer(Claim *c, BifangBuffer *b)
 {
-	for (int32 i = 0; i < b->batch->n_cols; i++)
-		b->batch->cols[i].n = b->batch->n_rows;
+	bf_batch_complete(b->batch);
 	c->set->needs_rows |= b->batch->n_rows > 0 && !wants_load(c->set, b);
 	if (b->batch->n_rows > 0 && !c->set->needs_rows)
 		c->load->put(c->load, b->batch);

@@ -100,8 +100,7 @@ bifang_modify_write_out(BifangModify *m)
 		return;
 	Assert(m->linked && m->writer != NULL);
 	Assert(b->batch->n_rows <= BF_BATCH_ROWS);
-	for (int i = 0; i < m->to->n_cols; i++)
-		b->batch->cols[i].n = b->batch->n_rows;
+	bf_batch_complete(b->batch);
 	if (m->loading.open != NULL)
 	{
 		m->loading.open->put(m->loading.open, b->batch);
@@ -277,8 +276,7 @@ void
 bifang_modify_write_full(BifangModify *m, int32 rows)
 {
 	m->loading.filled_at = ++n_filled;
-	for (int i = 0; i < m->to->n_cols; i++)
-		m->buffer->batch->cols[i].n = m->buffer->batch->n_rows;
+	bf_batch_complete(m->buffer->batch);
 	if (m->loading.open == NULL && m->loading.spec.to != NULL)
 		consider_load(m, rows);
 	bifang_modify_write_out(m);
