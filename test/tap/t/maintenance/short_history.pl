@@ -82,6 +82,7 @@ is(sql(q{SELECT metadata_bytes FROM bifang.tables WHERE table_name = 'busy'}), $
 # The manifest list of another engine's commit that is still to come.
 my $theirs = path_of('busy') =~ s{[^/]+\z}{snap-7-1-0b8f1e52-6f0c-4c3e-9d55-3f6a1c2b7e90.avro}rx;
 append_to_file($theirs, q{});
+utime +(sql('SELECT ceil(extract(epoch FROM now()))')) x 2, $theirs;
 $clock->pass_time(151);
 cmp_ok(files('busy', '*.metadata.json'), '>', 300, 'old metadata files wait for queries that have just begun');
 $clock->pass_time(301);
