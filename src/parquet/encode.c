@@ -10,8 +10,9 @@ bfi_encode_values(int32_t encoding, const BfiNative *in, BfBuffer *out, BfSeams 
 	BF_ASSERT(e != NULL && e->methods->encode != NULL);
 	BF_ASSERT(e->methods->codes || (e->fits >> in->physical & 1) != 0);
 	seams->n = 0;
+	/* Readers expect the bit width of a dictionary's codes also in a page of NULLs. */
 	if (in->n == 0)
-		return BF_OK;
+		return e->methods->codes ? bf_buffer_append(out, &(uint8_t){1}, 1, err) : BF_OK;
 	return e->methods->encode(in, out, seams, err);
 }
 

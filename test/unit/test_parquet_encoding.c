@@ -1,6 +1,7 @@
 /*
  * The bit-level decoders against slow references, in pieces of every size.
  */
+#include "parquet/encode.h"
 #include "parquet/encoding/delta.h"
 #include "unit/test_parquet_values.h"
 
@@ -732,4 +733,18 @@ TEST(parquet_merge_streams)
 			REQUIRE_OK(bfi_values_decode(v, 17, got, &test_err));
 			EXPECT(memcmp(got[0].ptr, want + 3 * width, 17 * width) == 0);
 		}
+}
+
+TEST(parquet_write_page_of_nulls_has_bit_width)
+{
+	const BfiNative none = {.physical = BFI_INT32, .width = 4};
+	BfError err = {0};
+	BfSeams seams;
+	BfBuffer *out;
+
+	REQUIRE(bf_buffer_new(test_arena(), 64, &out, &err) == BF_OK);
+	REQUIRE(bfi_encode_values(BFI_PLAIN, &none, out, &seams, &err) == BF_OK);
+	EXPECT(out->len == 0);
+	REQUIRE(bfi_encode_values(BFI_RLE_DICTIONARY, &none, out, &seams, &err) == BF_OK);
+	EXPECT(out->len == 1 && out->data[0] <= 32);
 }
