@@ -3,6 +3,8 @@
  */
 #include "scan/pins.h"
 
+#include <string.h>
+
 #include "base/sort.h"
 #include "log/rangeset.h"
 #include "store/uri.h"
@@ -264,4 +266,13 @@ bf_scan_pins_unpack(BfArena *a, BfView bytes, BfScanPins **out, BfError *err)
 			bf_cursor_left(&c));
 	*out = pins;
 	return BF_OK;
+}
+
+bool
+bf_scan_pins_have_keys(const BfScanPins *pins)
+{
+	for (int32_t i = 0; i < pins->n_sources; i++)
+		if (strchr(pins->sources[i].path, '=') != NULL)
+			return true;
+	return false;
 }

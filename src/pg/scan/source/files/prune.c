@@ -154,15 +154,6 @@ find_columns_in_files(Pruner *p)
 		(void) look_at_one(p, true);
 }
 
-static bool
-has_keys(const BfScanPins *pins)
-{
-	for (int32 i = 0; i < pins->n_sources; i++)
-		if (strchr(pins->sources[i].path, '=') != NULL)
-			return true;
-	return false;
-}
-
 void
 bifang_files_prune(BifangScan *s)
 {
@@ -172,7 +163,7 @@ bifang_files_prune(BifangScan *s)
 
 	memset(p.work->pruned, 0, (size_t) s->work->pins->n_sources * sizeof *p.work->pruned);
 	if (s->pred.push == NULL || (s->pred.prune & BF_PRUNE_PARTITION) == 0 ||
-		!has_keys(s->work->pins))
+		!bf_scan_pins_have_keys(s->work->pins))
 		return;
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang pruning", ALLOCSET_SMALL_SIZES);
 	old = MemoryContextSwitchTo(cxt);
