@@ -156,6 +156,7 @@ function_may_fail(Oid function, void *context)
 							   F_LENGTH_TEXT,
 							   F_BTRIM_TEXT,
 							   F_TEXTCAT,
+							   F_TEXT_BPCHAR,
 							   F_JSONB_OBJECT_FIELD,
 							   F_JSONB_OBJECT_FIELD_TEXT,
 							   F_JSONB_EXTRACT_PATH_TEXT,
@@ -193,7 +194,8 @@ is_point_in_time(const Node *e)
 	return exprType(e) == DATEOID || exprType(e) == TIMESTAMPOID || exprType(e) == TIMESTAMPTZOID;
 }
 
-/* Comparisons of dates with timestamps cannot fail. A wrong unit fails for every row. */
+/* Comparisons of dates with timestamps cannot fail, and in practice neither can a constant step. A
+ * wrong unit fails for every row. */
 static bool
 is_safe_call_on_times(const Node *node)
 {
@@ -205,8 +207,10 @@ is_safe_call_on_times(const Node *node)
 		return list_length(call->args) == 2 && IsA(linitial(call->args), Const) &&
 			   is_point_in_time(lsecond(call->args)) &&
 			   is_built_in(call->funcid, names, lengthof(names));
-	return IsA(node, OpExpr) && op->opno < FirstGenbkiObjectId && op->opresulttype == BOOLOID &&
-		   is_point_in_time(linitial(op->args)) && is_point_in_time(llast(op->args));
+	return IsA(node, OpExpr) && op->opno < FirstGenbkiObjectId &&
+		   is_point_in_time(linitial(op->args)) &&
+		   (op->opresulttype == BOOLOID ? is_point_in_time(llast(op->args))
+										: is_point_in_time(node) && IsA(llast(op->args), Const));
 }
 
 /* A float has room for the numerics of a declared precision and scale up to DECIMAL_DIGITS_MAX. */
