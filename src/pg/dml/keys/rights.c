@@ -46,16 +46,21 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 				 errhint("Use UPDATE, and INSERT ... ON CONFLICT DO NOTHING.")));
 }
 
-/* A check option has only the name of its view. */
-static bool
-owner_may_read(const EState *estate, const WithCheckOption *option, Oid table)
+/* A check option may have the conditions of all views that the statement writes through. */
+static void
+check_owners_may_read(const EState *estate, Oid table)
 {
 	bifang_foreach (const RangeTblEntry, rte, estate->es_range_table)
-		if (rte->relkind == RELKIND_VIEW &&
-			strcmp(get_rel_name(rte->relid), option->relname) == 0 &&
-			pg_class_aclcheck(table, bifang_relation_owner(rte->relid), ACL_SELECT) != ACLCHECK_OK)
-			return false;
-	return true;
+		if (rte->relkind == RELKIND_VIEW && rte->rellockmode >= RowExclusiveLock &&
+			(pg_class_aclcheck(table, bifang_relation_owner(rte->relid), ACL_SELECT) !=
+				 ACLCHECK_OK ||
+			 check_enable_rls(table, bifang_relation_owner(rte->relid), true) == RLS_ENABLED))
+			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+							errmsg("permission denied to replace a row through view \"%s\"",
+								   get_rel_name(rte->relid)),
+							errhint("A check option reads the old row, so the view's owner needs "
+									"SELECT on all rows of \"%s\".",
+									get_rel_name(table))));
 }
 
 void
@@ -63,24 +68,16 @@ bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *ol
 {
 	ExprContext *context = GetPerTupleExprContext(estate);
 
+	check_owners_may_read(estate, RelationGetRelid(named_table(rri)));
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
-	{
-		if (!owner_may_read(estate, option, RelationGetRelid(named_table(rri))))
-			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-							errmsg("permission denied to replace a row through view \"%s\"",
-								   option->relname),
-							errhint("Its check option reads the old row, so its owner needs SELECT "
-									"on table \"%s\".",
-									RelationGetRelationName(named_table(rri)))));
 		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
 					  context))
 			ereport(ERROR,
 					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),
 					 errmsg("cannot replace a row that view \"%s\" does not show", option->relname),
 					 errhint("Give the new row another key.")));
-	}
 }
 
 static bool

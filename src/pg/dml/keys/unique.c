@@ -332,6 +332,15 @@ is_of_statement(const Guard *u, const BifangKeyPlace *p)
 		   p->entry->cmin >= u->deleter.cid;
 }
 
+/* A row of a trigger, of the statement around this one, or of another part of WITH cannot be read
+ * yet. */
+static bool
+may_be_unfinished(const Guard *u, const BifangKeyPlace *p)
+{
+	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
+		   (p->entry->cmin > u->deleter.cid || !bifang_modify_writes_alone(u->modify));
+}
+
 /* A transaction with one snapshot must not act on a row that it cannot see. */
 void
 bifang_guard_check_found(Guard *u, const List *rows)
@@ -362,9 +371,7 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 
 	if (is_replaced && u->unbound != NULL && !is_of_statement(u, p))
 		bifang_unbound_check(u->unbound, p);
-	/* The row of a trigger or of another part of WITH cannot be read yet. */
-	else if (is_replaced && u->unbound != NULL && p->entry != NULL &&
-			 (p->entry->cmin > u->deleter.cid || !bifang_modify_writes_alone(u->modify)))
+	if (is_replaced && u->unbound != NULL && may_be_unfinished(u, p))
 		bifang_unbound_refuse(u->unbound, 0);
 	if (p->file < 0)
 		return;
@@ -397,7 +404,8 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 	if (u->deleter.like.statement_id == 0)
 		bifang_choices_check_change(&u->to->table, ordinal >= 0);
 	bifang_guard_check_taken(u, p, ordinal >= 0);
-	if (u->do_update == NULL && u->rri->ri_WithCheckOptions != NIL && !is_of_statement(u, p))
+	if (u->do_update == NULL && u->rri->ri_WithCheckOptions != NIL &&
+		(!is_of_statement(u, p) || may_be_unfinished(u, p)))
 	{
 		TupleTableSlot *old = ExecGetTriggerOldSlot(u->estate, u->rri);
 

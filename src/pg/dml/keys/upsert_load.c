@@ -118,7 +118,7 @@ write_rows(Claim *c)
 	MemoryContextSwitchTo(caller);
 	put_buffer(c, b);
 	c->load->complete(c->load);
-	if (c->load->order != NULL)
+	if (c->load->order != NULL && !s->needs_rows)
 		c->entries = palloc(sizeof *c->entries * (Size) n);
 	for (int32 i = 0; c->entries != NULL && i < n; i++)
 		c->entries[c->load->order[i]] = i;

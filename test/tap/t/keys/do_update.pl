@@ -64,6 +64,9 @@ sql(q{CREATE TABLE spread (id int PRIMARY KEY, n int, s text) USING bifang WITH 
 $last_ledger = sql('SELECT max(ledger_id) FROM bifang.ledger');
 is(sql(of('spread', upsert(1, 300) . " $add")) . loads(), 0, 'few rows for each partition are no load');
 is(sql(of('spread', upsert(1, 900) . " $add; SELECT sum(n) FROM spread")) . q{ } . loads(), '1200 1', '... unless they are many in all');
+is(sql(q{CREATE TABLE late (id int PRIMARY KEY, n int, s text) USING bifang WITH (partition_by = 'truncate(8000, id)'); BEGIN; SET LOCAL bifang.direct_load_rows = 65536;}
+	. of('late', upsert(1, 12000) . ' NOTHING; COMMIT;' . upsert(1, 12000) . ' UPDATE SET id = CASE t.id WHEN 9000 THEN -1 ELSE t.id END, n = 2') . '; SELECT sum(n), min(id) FROM late'),
+	'24000|-1', 'an upsert can give up its load after some buffers');
 
 create();
 is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')) . loads()
@@ -97,6 +100,10 @@ is(sql(q{BEGIN; INSERT INTO lake VALUES (998, 1); INSERT INTO lake_low VALUES (9
 like(sql(q{CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter;
 	CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION; INSERT INTO own VALUES (10, 1, '1'); DROP VIEW own; RESET ROLE}),
 	qr/^42501:\ permission\ denied\ to\ replace/x, "... and another role's check option reads no old row");
+like(sql(q{SET ROLE inserter; CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION;
+	CREATE FUNCTION pg_temp.renames() RETURNS int LANGUAGE sql AS 'ALTER VIEW own RENAME TO other; SELECT 10';
+	INSERT INTO own VALUES (pg_temp.renames(), 1, '1'); DROP VIEW own; RESET ROLE}), qr/^42501/x, '... also if its view gets another name meanwhile');
+like(sql(q{WITH x AS (INSERT INTO lake VALUES (2000, 500) RETURNING id) INSERT INTO lake_low SELECT id, 1 FROM x}), qr/^4\d{4}:/x, '... and a hidden row of the same statement is not replaced');
 
 both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
 	BEGIN PERFORM count(*) FROM TBL; PERFORM 1 / (i % 3); EXCEPTION WHEN OTHERS THEN NULL; END; RETURN i; END$$});
@@ -134,6 +141,8 @@ for my $rows ([ 1, 9 ], [ 10001, 19000 ])
 }
 like(sql(q{WITH x AS (INSERT INTO wide VALUES (-1, 0, 'kept') RETURNING id) INSERT INTO narrow SELECT id, 1 FROM x ON CONFLICT (id) DO UPDATE SET n = excluded.n}),
 	qr/^0A000:\ cannot\ replace/x, '... but not a row of another part of the statement');
+like(sql(q{CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO narrow VALUES (new.id, 9) ON CONFLICT (id) DO UPDATE SET n = excluded.n; RETURN NULL; END';
+	CREATE TRIGGER again AFTER INSERT ON wide FOR EACH ROW EXECUTE FUNCTION again(); INSERT INTO wide VALUES (-2, 0, 'kept')}), qr/^0A000:\ cannot\ replace/x, '... or of the statement around it');
 
 # ---- two sessions
 
