@@ -90,19 +90,19 @@ bifang_keys_missing_entries(BifangKeyIndex *x)
 	Logged l = {bifang_key_sort_begin(1)};
 	const List *places = NIL;
 	BifangKeyWalk *walk;
-	BfPkKey last = {0};
 	int64 missing = 0;
 
 	bifang_key_index_begin(x, false);
 	bifang_keys_visit_log(x, add_logged, &l);
 	bifang_key_sort_rewind(l.keys);
+	x->only_log = true;
 	walk = bifang_key_walk_begin(x, false);
-	for (BfPkItem item; bifang_key_sort_next(l.keys, &item); last = item.key)
+	for (BfPkItem item, last = {0}; bifang_key_sort_next(l.keys, &item); last = item)
 	{
 		const BifangKeyPlace row = {{*(int64 *) list_nth(l.ledgers, item.file)}, item.row, -1};
 		bool found = bifang_key_walk_is_gone(walk, &row);
 
-		if (bf_pk_compare(&item.key, &last) != 0)
+		if (bf_pk_compare(&item.key, &last.key) != 0)
 			places = bifang_key_walk_find(walk, &item.key);
 		bifang_foreach (const BifangKeyPlace, p, places)
 			found |= p->source.key == row.source.key && p->row == row.row;

@@ -59,6 +59,7 @@ typedef struct BifangKeyIndex
 	List *late_runs; /* BifangKeyRun * */
 	int64 loads_seen;
 	int64 own_load; /* the ledger whose run is not searched; 0 = none */
+	bool only_log;	/* a walk leaves out the runs of data files */
 } BifangKeyIndex;
 
 /* A place at which the key was stored. */

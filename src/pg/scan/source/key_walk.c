@@ -73,7 +73,7 @@ bifang_key_walk_begin(BifangKeyIndex *x, bool is_late)
 	for (int i = 0; i < list_length(late_runs); i++)
 		add_cursor(w, list_nth(late_runs, i), NULL);
 	for (const BifangIndexedRun *r = x->cover->runs; r < x->cover->runs + x->cover->n_runs; r++)
-		if (!is_late && (r->in_log || r->n_live_files > 0))
+		if (!is_late && (r->in_log || (r->n_live_files > 0 && !x->only_log)))
 			add_cursor(w, &r->run, r->in_log ? NULL : r->in_plan);
 	w->has_entries =
 		bifang_key_entries_next(x->entries, &w->next_entry, w->snap, is_late ? x->snap : NULL);
