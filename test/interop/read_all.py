@@ -58,7 +58,7 @@ def sql(database: str, query: str, *args: Any) -> list[tuple[Any, ...]]:
         db.autocommit = True
         cursor = db.cursor()
         cursor.execute(query, args or None)
-        return cursor.fetchall() if cursor.description else []
+        return [] if cursor.description is None else cursor.fetchall()
 
 
 # ---- values ----

@@ -6,7 +6,7 @@ Each engine takes up to four steps:
     reads      after each commit in PostgreSQL, the engine's next query equals a heap twin
     documents  it reads jsonb as strings from files with member columns, and queries on members give the same after its compaction
     writes     its changes and its maintenance work on a default table, and PostgreSQL imports the tables that it creates
-    crashes    the same changes run beside upserts, while the server and the program are killed
+    crashes    a commit outlives the program, and then the same changes run beside upserts, while the server and the program are killed
 """
 
 import collections
@@ -21,7 +21,7 @@ import threading
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 from unittest.mock import patch
@@ -99,12 +99,24 @@ def sql(query: str, *arguments: Any) -> list[tuple[Any, ...]]:
 def wait_until(what: str, condition: Callable[[], Any]) -> None:
     deadline = time.monotonic() + PATIENCE_SECONDS
     while True:
-        with suppress(OSError, psycopg2.OperationalError):
+        failure = None
+        try:
             if condition():
                 return
+        except (OSError, psycopg2.OperationalError) as error:
+            failure = error
         if time.monotonic() > deadline:
-            raise TimeoutError(f"waited in vain until {what}")
+            raise TimeoutError(f"waited in vain until {what}\n{server_state()}") from failure
         time.sleep(0.05)
+
+
+def server_state() -> str:
+    """The sessions and the end of the log, because CI keeps nothing but the output."""
+    try:
+        sessions = sql("SELECT pid, usename, backend_type, state, wait_event, pg_blocking_pids(pid), left(query, 100) FROM pg_stat_activity")
+    except psycopg2.OperationalError:
+        sessions = []
+    return "\n".join([*map(str, sessions), *Path(server("log")).read_text(errors="replace").splitlines()[-8:]])
 
 
 def server(command: str) -> str:
@@ -379,6 +391,31 @@ def repeating(work: Callable[[], None], seconds: float) -> Iterator[None]:
         thread.join()
 
 
+def lost_answer(engine: Engine, program: Program) -> None:
+    """The program dies while a commit waits in the server, which then commits it. The engine must keep the commit's files."""
+    accounts = Accounts(engine, "lost_answer")
+    accounts.upsert()
+
+    def kill_during_commit(holder: Any) -> None:
+        with closing(holder):
+            waiting = "SELECT FROM pg_stat_activity WHERE usename = 'engine' AND %s = ANY (pg_blocking_pids(pid))"
+            wait_until("the commit waits", lambda: sql(waiting, holder.get_backend_pid()))
+            program.kill()
+
+    for kind in "insert", "insert", "delete":
+        sql("SELECT bifang.flush(%s)", accounts.table)
+        before, holder = accounts.own, psycopg2.connect(dbname="postgres")
+        holder.cursor().execute("SELECT FROM bifang.iceberg_tables WHERE table_name = %s FOR UPDATE", [accounts.table])
+        killer = threading.Thread(target=kill_during_commit, args=(holder,))
+        killer.start()
+        error = accounts.change(kind, "0s")
+        killer.join()
+        program.start()
+        check(f"the {kind} of {engine.name} fails, and has committed", (error is not None, accounts.own != before), (True, True))
+    accounts.compare()
+    check_table(accounts.table)
+
+
 def crashes(engine: Engine, program: Program, step: str = "crashes") -> None:
     accounts, chance = Accounts(engine, step), random.Random(3)
     done: collections.Counter[str] = collections.Counter()
@@ -505,6 +542,7 @@ def run_part(name: str, program: Program) -> None:
             if "writes" in STEPS and name in CHANGES:
                 writes(engine)
             if "crashes" in STEPS and name in CHANGES:
+                lost_answer(engine, program)
                 crashes(engine, program)
 
 
