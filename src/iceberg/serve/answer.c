@@ -4,6 +4,7 @@
 #include "iceberg/serve/answer.h"
 
 #include "base/map.h"
+#include "base/text.h"
 #include "iceberg/spec/internal.h"
 #include "iceberg/spec/json.h"
 #include "iceberg/table/history.h"
@@ -98,4 +99,77 @@ bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceView view, BfView *
 	if (view.latest_ms != 0)
 		BF_TRY(hide_later_times(m, view.latest_ms, err));
 	return bf_ice_serve_text(a, m, out, err);
+}
+
+static BfStatus
+put_credentials(BfBuffer *b, const BfIceAnswer *l, BfError *err)
+{
+	BF_TRY(bf_text_put(b, "\"storage-credentials\":[", err));
+	if (l->credentials != NULL)
+	{
+		BF_TRY(bf_text_put(b, "{\"prefix\":", err));
+		BF_TRY(bf_text_name(b, l->table_uri, err));
+		BF_TRY(bf_buffer_printf(b, err, ",\"config\":%s}", l->credentials));
+	}
+	return bf_text_put(b, "]", err);
+}
+
+static BfStatus
+before_metadata(BfArena *a, const BfIceAnswer *l, const char **out, BfError *err)
+{
+	BfBuffer *b;
+
+	BF_TRY(bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &b, err));
+	BF_TRY(bf_text_put(b, "{", err));
+	if (l->metadata_uri != NULL)
+	{
+		BF_TRY(bf_text_put(b, "\"metadata-location\":", err));
+		BF_TRY(bf_text_name(b, l->metadata_uri, err));
+		BF_TRY(bf_text_put(b, ",", err));
+	}
+	BF_TRY(bf_text_put(b, "\"metadata\":", err));
+	return bf_text_end(b, out, err);
+}
+
+/* Older clients look for credentials only in "config". */
+BfStatus
+bf_ice_serve_loaded(BfArena *a, const BfIceAnswer *l, const char **before, const char **after,
+					BfError *err)
+{
+	BfBuffer *b;
+
+	BF_TRY(before_metadata(a, l, before, err));
+	BF_TRY(bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &b, err));
+	if (l->table_uri != NULL)
+		BF_TRY(bf_buffer_printf(b, err, ",\"config\":%s",
+								l->credentials != NULL ? l->credentials : "{}"));
+	if (l->credentials != NULL)
+	{
+		BF_TRY(bf_text_put(b, ",", err));
+		BF_TRY(put_credentials(b, l, err));
+	}
+	BF_TRY(bf_text_put(b, "}", err));
+	return bf_text_end(b, after, err);
+}
+
+const char *
+bf_ice_serve_etag(BfArena *a, const char *metadata_path, bool refs_only)
+{
+	const size_t n = strlen(metadata_path);
+
+	return bf_arena_printf(
+		a, "\"%016llx%016llx%s\"", (unsigned long long) bf_hash(1, metadata_path, n),
+		(unsigned long long) bf_hash(2, metadata_path, n), refs_only ? "-refs" : "");
+}
+
+BfStatus
+bf_ice_serve_loaded_credentials(BfArena *a, const BfIceAnswer *l, const char **out, BfError *err)
+{
+	BfBuffer *b;
+
+	BF_TRY(bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &b, err));
+	BF_TRY(bf_text_put(b, "{", err));
+	BF_TRY(put_credentials(b, l, err));
+	BF_TRY(bf_text_put(b, "}", err));
+	return bf_text_end(b, out, err);
 }

@@ -26,4 +26,21 @@ extern BfStatus bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceVie
 extern BfStatus
 bf_ice_serve_text(BfArena *a, const BfIceMetadata *m, BfView *out, BfError *err) BF_MUST_CHECK;
 
+/* What stands around a table's metadata in the specification's LoadTableResult. */
+typedef struct BfIceAnswer
+{
+	const char *metadata_uri; /* NULL: the table is only staged */
+	const char *table_uri;	  /* NULL: the answer is that of a commit, which has no "config" */
+	const char *credentials;  /* a JSON object, or NULL */
+} BfIceAnswer;
+
+/* The result is *before, the metadata and *after. */
+extern BfStatus bf_ice_serve_loaded(BfArena *a, const BfIceAnswer *l, const char **before,
+									const char **after, BfError *err) BF_MUST_CHECK;
+/* The header ETag of that result, with its quotes. NULL if there is no memory. */
+extern const char *bf_ice_serve_etag(BfArena *a, const char *metadata_path, bool refs_only);
+/* The specification's LoadCredentialsResponse. */
+extern BfStatus bf_ice_serve_loaded_credentials(BfArena *a, const BfIceAnswer *l, const char **out,
+												BfError *err) BF_MUST_CHECK;
+
 #endif

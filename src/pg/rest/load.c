@@ -3,7 +3,6 @@
  */
 #include "pg/rest/load.h"
 
-#include "base/map.h"
 #include "iceberg/serve/answer.h"
 #include "pg/rest/credentials.h"
 #include "pg/rest/flush.h"
@@ -27,49 +26,19 @@ requested_credentials(BifangRest *r, const char *table_dir, bool may_write)
 }
 
 static void
-put_credentials(BifangRest *r, const char *table_dir, const char *config)
-{
-	appendStringInfoString(&r->answer, "\"storage-credentials\":[");
-	if (config != NULL)
-	{
-		appendStringInfoString(&r->answer, "{\"prefix\":");
-		bifang_rest_put_location(r, table_dir);
-		appendStringInfo(&r->answer, ",\"config\":%s}", config);
-	}
-	appendStringInfoChar(&r->answer, ']');
-}
-
-/* Older clients look for credentials only in "config". */
-static void
 put_result(BifangRest *r, const char *metadata_path, BfView metadata, const char *table_dir,
 		   const char *config)
 {
-	appendStringInfoChar(&r->answer, '{');
-	if (metadata_path != NULL)
-	{
-		appendStringInfoString(&r->answer, "\"metadata-location\":");
-		bifang_rest_put_location(r, metadata_path);
-		appendStringInfoChar(&r->answer, ',');
-	}
-	appendStringInfoString(&r->answer, "\"metadata\":");
+	const BfIceAnswer loaded = {bifang_rest_location(metadata_path),
+								bifang_rest_location(table_dir), config};
+	BfError err = {0};
+	const char *before;
+	const char *after;
+
+	BIFANG_CHECK(bf_ice_serve_loaded(r->arena, &loaded, &before, &after, &err), &err);
+	appendStringInfoString(&r->answer, before);
 	appendBinaryStringInfo(&r->answer, (const char *) metadata.ptr, (int) metadata.len);
-	if (table_dir != NULL)
-		appendStringInfo(&r->answer, ",\"config\":%s", config != NULL ? config : "{}");
-	if (config != NULL)
-	{
-		appendStringInfoChar(&r->answer, ',');
-		put_credentials(r, table_dir, config);
-	}
-	appendStringInfoChar(&r->answer, '}');
-}
-
-static const char *
-etag_of(const char *metadata_path, bool refs_only)
-{
-	const size_t n = strlen(metadata_path);
-
-	return psprintf("\"%016llx%016llx%s\"", (unsigned long long) bf_hash(1, metadata_path, n),
-					(unsigned long long) bf_hash(2, metadata_path, n), refs_only ? "-refs" : "");
+	appendStringInfoString(&r->answer, after);
 }
 
 void
@@ -82,7 +51,7 @@ bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m, const char *meta
 	BIFANG_CHECK(bf_ice_serve_text(r->arena, m, &text, &err), &err);
 	put_result(r, metadata_path, text, table_dir,
 			   table_dir != NULL ? requested_credentials(r, table_dir, true) : NULL);
-	r->etag = metadata_path != NULL ? etag_of(metadata_path, false) : NULL;
+	r->etag = metadata_path != NULL ? bf_ice_serve_etag(r->arena, metadata_path, false) : NULL;
 }
 
 BfIceMetadata *
@@ -119,7 +88,9 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 	BfError err = {0};
 	BfView text;
 
-	r->etag = view.latest_ms == 0 ? etag_of(t->table.row.metadata_location, view.refs_only) : NULL;
+	r->etag = view.latest_ms == 0
+				  ? bf_ice_serve_etag(r->arena, t->table.row.metadata_location, view.refs_only)
+				  : NULL;
 	/* The client's credentials may have expired, though its metadata is current. */
 	if (config == NULL && known != NULL && r->etag != NULL && strstr(known, r->etag) != NULL)
 	{
@@ -161,8 +132,11 @@ bifang_rest_load_credentials(BifangRest *r)
 {
 	const BifangRestTable *t = bifang_rest_open(r, bifang_rest_path_table(r));
 	const char *table_dir = t->table.ice->location.found;
+	const BfIceAnswer loaded = {NULL, bifang_rest_location(table_dir),
+								bifang_rest_vend(r, table_dir, t->right >= BIFANG_REST_WRITE)};
+	BfError err = {0};
+	const char *text;
 
-	appendStringInfoChar(&r->answer, '{');
-	put_credentials(r, table_dir, bifang_rest_vend(r, table_dir, t->right >= BIFANG_REST_WRITE));
-	appendStringInfoChar(&r->answer, '}');
+	BIFANG_CHECK(bf_ice_serve_loaded_credentials(r->arena, &loaded, &text, &err), &err);
+	appendStringInfoString(&r->answer, text);
 }

@@ -8,6 +8,7 @@
 
 #include "catalog/namespace.h"
 #include "mb/pg_wchar.h"
+#include "utils/json.h"
 
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/listing.h"
@@ -120,7 +121,7 @@ put_namespace(BifangRest *r, const char *ns)
 	if (needs_location)
 	{
 		appendStringInfo(&r->answer, "%s\"location\":", rows.n > 0 ? "," : "");
-		bifang_rest_put_location(r, bifang_namespace_directory(&r->server, ns));
+		escape_json(&r->answer, bifang_rest_location(bifang_namespace_directory(&r->server, ns)));
 	}
 	appendStringInfoString(&r->answer, "}}");
 }

@@ -182,13 +182,7 @@ bifang_rest_put_namespace(BifangRest *r, const char *ns)
 const char *
 bifang_rest_location(const char *path)
 {
-	return bf_is_uri(path) ? path : psprintf("file://%s", path);
-}
-
-void
-bifang_rest_put_location(BifangRest *r, const char *path)
-{
-	escape_json(&r->answer, bifang_rest_location(path));
+	return path == NULL || bf_is_uri(path) ? path : psprintf("file://%s", path);
 }
 
 /* The catalog's tables ------------------------------------------------------------------------- */

@@ -95,9 +95,8 @@ extern BifangName bifang_rest_path_table(BifangRest *r);
 /* Both append a JSON value to the answer: a string, and the array of a namespace's levels. */
 extern void bifang_rest_put_text(BifangRest *r, const char *text);
 extern void bifang_rest_put_namespace(BifangRest *r, const char *ns);
-/* A local path or a URI, in UTF-8, as the location that engines take; and that as a string. */
+/* A local path or a URI, in UTF-8, as the location that engines take. NULL stays NULL. */
 extern const char *bifang_rest_location(const char *path);
-extern void bifang_rest_put_location(BifangRest *r, const char *path);
 
 /* ---- the catalog's tables ---- */
 
