@@ -67,8 +67,7 @@ sink_of_format(EState *estate, ResultRelInfo *rri)
 		bifang_table_check_managed(&o, bifang_modify_verb(CMD_INSERT));
 	Assert(o.format->sink != NULL);
 	bifang_refuse_virtual_columns(rri->ri_RelationDesc);
-	if (OidIsValid(bifang_result_user(rri, estate)))
-		o.userid = bifang_result_user(rri, estate);
+	o.userid = bifang_result_user(rri, estate);
 	return o.format->sink(rri->ri_RelationDesc, &o);
 }
 

@@ -23,6 +23,7 @@
 #include "catalog/pg_foreign_server.h"
 #include "commands/vacuum.h"
 #include "executor/executor.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/pathnode.h"
 #include "parser/parsetree.h"
@@ -151,17 +152,18 @@ bifang_scan_user(ForeignScanState *node)
 #endif
 }
 
-/* The same of a table that is written, also as a partition that rows are routed to. */
+/* Whose privileges count for a table that is written, or that rows are routed to? */
 static inline Oid
 bifang_result_user(ResultRelInfo *rri, EState *estate)
 {
 #if PG_VERSION_NUM >= 160000
-	return ExecGetResultRelCheckAsUser(rri, estate);
+	const Oid as_user = ExecGetResultRelCheckAsUser(rri, estate);
 #else
 	ResultRelInfo *named = rri->ri_RangeTableIndex == 0 ? rri->ri_RootResultRelInfo : rri;
-
-	return exec_rt_fetch(named->ri_RangeTableIndex, estate)->checkAsUser;
+	const Oid as_user = exec_rt_fetch(named->ri_RangeTableIndex, estate)->checkAsUser;
 #endif
+
+	return OidIsValid(as_user) ? as_user : GetUserId();
 }
 
 /* May the current user see all rows of the column? Minor releases of August 2025 brought the

@@ -3,6 +3,7 @@
  */
 #include "pg/dml/keys/rights.h"
 
+#include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "executor/executor.h"
 #include "miscadmin.h"
@@ -10,6 +11,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/rls.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/server/lists.h"
@@ -28,8 +30,7 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 {
 	Relation rel = named_table(rri);
 	Oid relid = RelationGetRelid(rel);
-	Oid as_user = bifang_result_user(rri, estate);
-	Oid user = OidIsValid(as_user) ? as_user : GetUserId();
+	Oid user = bifang_result_user(rri, estate);
 
 	if (pg_class_aclcheck(relid, user, ACL_UPDATE) != ACLCHECK_OK &&
 		pg_attribute_aclcheck_all(relid, user, ACL_UPDATE, ACLMASK_ALL) != ACLCHECK_OK)
@@ -38,7 +39,7 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 							   RelationGetRelationName(rel)),
 						errdetail("With on_conflict 'update', INSERT and COPY need the UPDATE "
 								  "privilege too.")));
-	if (check_enable_rls(relid, as_user, true) == RLS_ENABLED)
+	if (check_enable_rls(relid, user, true) == RLS_ENABLED)
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 				 errmsg("on_conflict 'update' cannot be used under row-level security of \"%s\"",
@@ -46,33 +47,58 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 				 errhint("Use UPDATE, and INSERT ... ON CONFLICT DO NOTHING.")));
 }
 
-/* A check option may have the conditions of all views that the statement writes through. */
-static void
-check_owners_may_read(const EState *estate, Oid table)
+static bool
+may_read_table(Oid table, Oid role)
 {
+	return pg_class_aclcheck(table, role, ACL_SELECT) == ACLCHECK_OK &&
+		   check_enable_rls(table, role, true) != RLS_ENABLED;
+}
+
+/* An option has only the name of its view. A view whose owner may not read the table must not pass
+ * for another one, by having that one's name or by having given it up in this transaction. */
+static bool
+owner_may_read(const EState *estate, Oid table, const WithCheckOption *option)
+{
+	bool of_reader = false;
+	bool of_other = false;
+
 	bifang_foreach (const RangeTblEntry, rte, estate->es_range_table)
-		if (rte->relkind == RELKIND_VIEW && rte->rellockmode >= RowExclusiveLock &&
-			(pg_class_aclcheck(table, bifang_relation_owner(rte->relid), ACL_SELECT) !=
-				 ACLCHECK_OK ||
-			 check_enable_rls(table, bifang_relation_owner(rte->relid), true) == RLS_ENABLED))
+	{
+		HeapTuple view;
+		bool reads;
+
+		if (rte->relkind != RELKIND_VIEW || rte->rellockmode < RowExclusiveLock)
+			continue;
+		reads = may_read_table(table, bifang_relation_owner(rte->relid));
+		view = SearchSysCacheCopy1(RELOID, ObjectIdGetDatum(rte->relid));
+		if (strcmp(get_rel_name(rte->relid), option->relname) == 0)
+			*(reads ? &of_reader : &of_other) = true;
+		if ((of_reader && of_other) ||
+			(!reads && TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(view->t_data))))
 			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 							errmsg("permission denied to replace a row through view \"%s\"",
 								   get_rel_name(rte->relid)),
-							errhint("A check option reads the old row, so the view's owner needs "
-									"SELECT on all rows of \"%s\".",
+							errhint("Commit the view first, under a name of its own, or grant its "
+									"owner SELECT on \"%s\".",
 									get_rel_name(table))));
+	}
+	return !of_other;
 }
 
+/* Any option can have code of the innermost view, which is why its owner counts for all. */
 void
 bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old)
 {
+	const Oid table = RelationGetRelid(named_table(rri));
 	ExprContext *context = GetPerTupleExprContext(estate);
 
-	check_owners_may_read(estate, RelationGetRelid(named_table(rri)));
+	if (!may_read_table(table, bifang_result_user(rri, estate)))
+		return;
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
-		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
+		if (owner_may_read(estate, table, option) &&
+			!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
 					  context))
 			ereport(ERROR,
 					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),

@@ -15,7 +15,7 @@
 /* An INSERT that replaces rows needs the UPDATE privilege on the table that it names. It is refused
  * under row-level security, because no policy is applied to the old row. */
 extern void bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri);
-/* Raises if such an INSERT goes through a view whose check option the old row fails. */
+/* Raises if the old row fails the check option of a view whose owner may read the table. */
 extern void bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old);
 
 /* Raises 23505. As for a heap, it shows the values only to a user who may read their columns. */

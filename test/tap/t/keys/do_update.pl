@@ -97,12 +97,18 @@ agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an 
 sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update'); UPDATE lake SET n = 500 WHERE id = 7; SELECT bifang.flush('lake'); UPDATE lake SET n = 500 WHERE id = 8});
 like(sql("INSERT INTO lake_low VALUES ($_, 1)"), qr/^44000:\ cannot\ replace/x, "a view's check option protects row $_ from an INSERT that replaces rows") for 7, 8;
 is(sql(q{BEGIN; INSERT INTO lake VALUES (998, 1); INSERT INTO lake_low VALUES (9, 0), (9, 1), (9, 1), (9, 2), (999, 3); COMMIT; SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
-like(sql(q{CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter;
-	CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION; INSERT INTO own VALUES (10, 1, '1'); DROP VIEW own; RESET ROLE}),
-	qr/^42501:\ permission\ denied\ to\ replace/x, "... and another role's check option reads no old row");
+sql('CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter');
+sql('CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION');
+is(sql(q{INSERT INTO own VALUES (10, 1, '1')}), q{}, "another role's check option works, and reads no old row");
+like(sql(q{INSERT INTO own VALUES (7, 1, '1')}), qr/^44000/x, '... and the view inside it still protects its rows');
+sql('ALTER VIEW own RENAME TO lake_low');
+like(sql(q{INSERT INTO lake_low VALUES (7, 1, '1')}), qr/^42501/x, '... also from a view of the same name');
+sql('DROP VIEW lake_low; RESET ROLE; CREATE VIEW blind AS SELECT * FROM lake WHERE s::int > 0 WITH CHECK OPTION; GRANT INSERT, UPDATE ON lake TO inserter');
+is(sql(q{BEGIN; ALTER VIEW blind OWNER TO inserter; INSERT INTO blind VALUES (12, 1, '1'); COMMIT; SELECT s FROM lake WHERE id = 12}), 1, 'a view whose owner may only write replaces rows');
+sql('REVOKE ALL ON lake FROM inserter');
 like(sql(q{SET ROLE inserter; CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION;
-	CREATE FUNCTION pg_temp.renames() RETURNS int LANGUAGE sql AS 'ALTER VIEW own RENAME TO other; SELECT 10';
-	INSERT INTO own VALUES (pg_temp.renames(), 1, '1'); DROP VIEW own; RESET ROLE}), qr/^42501/x, '... also if its view gets another name meanwhile');
+	CREATE FUNCTION pg_temp.renames() RETURNS int LANGUAGE sql AS 'ALTER VIEW own RENAME TO other; SELECT 11';
+	INSERT INTO own VALUES (pg_temp.renames(), 1, '1'); DROP VIEW own; RESET ROLE}), qr/^42501/x, 'a view that gets another name meanwhile reads no old row');
 like(sql(q{WITH x AS (INSERT INTO lake VALUES (2000, 500) RETURNING id) INSERT INTO lake_low SELECT id, 1 FROM x}), qr/^4\d{4}:/x, '... and a hidden row of the same statement is not replaced');
 
 both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
