@@ -16,8 +16,9 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "exec/value/registry_cache.h"
 #include "pg/convert/typemap.h"
-#include "pg/scan/source/schema_cache.h"
+#include "pg/server/cache.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -264,7 +265,13 @@ bifang_values_registry(const BifangOptions *o, const BfValueSource *of)
 	if (source.subject == NULL && o->topic != NULL)
 		source.subject = psprintf("%s-%s", bifang_to_utf8(o->topic), of->is_key ? "key" : "value");
 	if (o->registry_cache)
-		source.cache = bifang_schema_cache(o->serverid, o->userid);
+	{
+		BfRegistryUser *who = palloc(sizeof *who);
+
+		*who = (BfRegistryUser){bifang_host(), o->serverid, o->userid,
+								bifang_cache_version(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)};
+		source.cache = bf_registry_cache(who);
+	}
 	set_registry_login(&source, o);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_registry_new(bifang_net_host(),

@@ -1,28 +1,19 @@
 /*
- * pg/scan/source/schema_cache.c: see schema_cache.h.
+ * exec/value/registry_cache.c: see registry_cache.h.
  */
-#include "pg/scan/source/schema_cache.h"
+#include "exec/value/registry_cache.h"
 
-#include "utils/timestamp.h"
+#include <stdio.h>
 
 #include "base/map.h"
-#include "pg/server/cache.h"
-#include "pg/server/host.h"
 
 #define CACHE_BYTES_MAX ((size_t) 16 << 20)
-#define AGE_MS_MAX (5 * 60 * 1000)
+#define AGE_US_MAX ((int64_t) 5 * 60 * 1000 * 1000)
 #define KEY_BYTES_MAX 1024
-
-typedef struct Identity
-{
-	Oid serverid;
-	Oid userid;
-	uint64 version; /* of servers and user mappings, when the scan read its options */
-} Identity;
 
 static BfArena *arena; /* NULL: nothing is cached */
 static BfMap answers;  /* identity and path -> BfView * */
-static TimestampTz begun_at;
+static int64_t begun_at;
 
 static void
 forget_all(void)
@@ -34,10 +25,10 @@ forget_all(void)
 
 /* Returns the key's length, or 0 if the path is too long to be cached. */
 static size_t
-make_key(const Identity *who, const char *path, char *key)
+make_key(const BfRegistryUser *who, const char *path, char *key)
 {
-	int n = snprintf(key, KEY_BYTES_MAX, "%u %u " UINT64_FORMAT " %s", who->serverid, who->userid,
-					 who->version, path);
+	int n = snprintf(key, KEY_BYTES_MAX, "%u %u %llu %s", who->server, who->role,
+					 (unsigned long long) who->version, path);
 
 	return n < KEY_BYTES_MAX ? (size_t) n : 0;
 }
@@ -47,10 +38,11 @@ find(void *arg, const char *path, BfView *answer)
 {
 	char key[KEY_BYTES_MAX];
 	size_t n = make_key(arg, path, key);
-	TimestampTz now = GetCurrentTimestamp();
+	const BfHost *host = ((const BfRegistryUser *) arg)->host;
+	const int64_t now = host->now_us(host);
 	const int64_t *found;
 
-	if (now < begun_at || TimestampDifferenceExceeds(begun_at, now, AGE_MS_MAX))
+	if (now < begun_at || now - begun_at >= AGE_US_MAX)
 		forget_all();
 	found = arena == NULL || n == 0 ? NULL
 									: bf_map_find(&answers, key, n, bf_map_hash(&answers, key, n));
@@ -78,26 +70,23 @@ store(void *arg, const char *path, BfView answer)
 {
 	char key[KEY_BYTES_MAX];
 	size_t n = make_key(arg, path, key);
+	const BfHost *host = ((const BfRegistryUser *) arg)->host;
 	BfError err = {0};
 
 	if (arena == NULL)
 	{
-		arena = bf_arena_new(bifang_host(), "registry's answers", CACHE_BYTES_MAX);
+		arena = bf_arena_new(host, "registry's answers", CACHE_BYTES_MAX);
 		if (arena == NULL)
 			return;
 		bf_map_init(&answers, arena, 0);
-		begun_at = GetCurrentTimestamp();
+		begun_at = host->now_us(host);
 	}
 	if (n > 0 && put(key, n, answer, &err) != BF_OK)
 		forget_all();
 }
 
 BfRegistryCache
-bifang_schema_cache(Oid serverid, Oid userid)
+bf_registry_cache(BfRegistryUser *who)
 {
-	Identity *who = palloc(sizeof *who);
-
-	*who = (Identity){serverid, userid,
-					  bifang_cache_version(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS)};
 	return (BfRegistryCache){who, find, store};
 }
