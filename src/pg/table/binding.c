@@ -14,6 +14,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/cache.h"
 #include "pg/server/columns.h"
@@ -258,6 +259,22 @@ bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap)
 			return psprintf("Column \"%s\" lacks members or some digits, which would be lost.",
 							b->cols[f].name);
 	return NULL;
+}
+
+const BfIceTable *
+bifang_binding_check_newest(const BifangBinding *b)
+{
+	const BfIceTable *t = b->table.ice;
+	Snapshot latest = RegisterSnapshot(GetLatestSnapshot());
+	BifangLakeTable row;
+
+	if (bifang_catalog_table_by_id(b->table.row.id, latest, &row) &&
+		strcmp(row.metadata_location, b->table.row.metadata_location) != 0)
+		t = bifang_lake_table(CurrentMemoryContext, t->location.store, row.metadata_location);
+	UnregisterSnapshot(latest);
+	if (t->metadata->last_column_id > b->table.ice->metadata->last_column_id)
+		bifang_rows_refuse();
+	return t;
 }
 
 bool

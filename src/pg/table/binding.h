@@ -35,6 +35,9 @@ extern const BifangBinding *bifang_binding(Relation rel, const char *verb, bool 
 /* Why a row that is read under the snapshot cannot replace the stored one, as a sentence. NULL: it
  * has all values. A binding that has only its `table` will do. */
 extern const char *bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap);
+/* For a statement that replaces a row which is newer than its binding. Returns the table's newest
+ * state, and raises 40001 if that has a new column, in which the row may have a value. */
+extern const BfIceTable *bifang_binding_check_newest(const BifangBinding *b);
 /* Is the column of a lake table a jsonb that is stored as a variant, with or without the option
  * lake_type? */
 extern bool bifang_column_is_variant(Form_pg_attribute att, Snapshot snap);

@@ -294,7 +294,10 @@ recheck(Statement *s, Version *v, TupleTableSlot *old)
 
 	Assert(v->source.file == NULL && !IsolationUsesXactSnapshot());
 	bifang_fetch(&s->fetch, s->estate->es_query_cxt, rel, v->source.key, v->row, old);
-	caller = MemoryContextSwitchTo(s->estate->es_query_cxt);
+	caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(s->estate));
+	if (s->changer.operation == CMD_UPDATE)
+		(void) bifang_binding_check_newest(bifang_modify_binding(s->rri->ri_FdwState));
+	MemoryContextSwitchTo(s->estate->es_query_cxt);
 	EvalPlanQualSlot(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex)->tts_tableOid =
 		RelationGetRelid(rel);
 	v->planned = EvalPlanQual(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex, old);

@@ -3,6 +3,7 @@
  */
 #include "pg/dml/keys/rights.h"
 
+#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "executor/executor.h"
@@ -19,16 +20,16 @@
 #include "pg/server/version.h"
 
 /* The table that the statement names, which may be a partitioned one. */
-static Relation
-named_table(const ResultRelInfo *rri)
+static const ResultRelInfo *
+named(const ResultRelInfo *rri)
 {
-	return (rri->ri_RootResultRelInfo != NULL ? rri->ri_RootResultRelInfo : rri)->ri_RelationDesc;
+	return rri->ri_RootResultRelInfo != NULL ? rri->ri_RootResultRelInfo : rri;
 }
 
 void
 bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 {
-	Relation rel = named_table(rri);
+	Relation rel = named(rri)->ri_RelationDesc;
 	Oid relid = RelationGetRelid(rel);
 	Oid user = bifang_result_user(rri, estate);
 
@@ -54,62 +55,82 @@ may_read_table(Oid table, Oid role)
 		   check_enable_rls(table, role, true) != RLS_ENABLED;
 }
 
-/* An option has only the name of its view. A view whose owner may not read the table must not pass
- * for another one, by having that one's name or by having given it up in this transaction. */
 static bool
-owner_may_read(const EState *estate, Oid table, const WithCheckOption *option)
+is_settled(Oid view)
 {
-	bool of_reader = false;
-	bool of_other = false;
+	HeapTuple row = SearchSysCacheCopy1(RELOID, ObjectIdGetDatum(view));
 
-	bifang_foreach (const RangeTblEntry, rte, estate->es_range_table)
-	{
-		HeapTuple view;
-		bool reads;
-
-		if (rte->relkind != RELKIND_VIEW || rte->rellockmode < RowExclusiveLock)
-			continue;
-		reads = may_read_table(table, bifang_relation_owner(rte->relid));
-		view = SearchSysCacheCopy1(RELOID, ObjectIdGetDatum(rte->relid));
-		if (strcmp(get_rel_name(rte->relid), option->relname) == 0)
-			*(reads ? &of_reader : &of_other) = true;
-		if ((of_reader && of_other) ||
-			(!reads && TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(view->t_data))))
-			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-							errmsg("permission denied to replace a row through view \"%s\"",
-								   get_rel_name(rte->relid)),
-							errhint("Commit the view first, under a name of its own, or grant its "
-									"owner SELECT on \"%s\".",
-									get_rel_name(table))));
-	}
-	return !of_other;
+	return row != NULL && !TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(row->t_data));
 }
 
-/* Any option can have code of the innermost view, which is why its owner counts for all. */
-void
-bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old)
+/*
+ * The views stand before the table in the range table, the innermost one last. Its option comes
+ * first, and the options of the others can have its code.
+ *
+ * An option has only the name of its view. So the option of an outer view must not pass for that of
+ * a reader's view, by its name or by a change since the statement was rewritten.
+ */
+int
+bifang_keys_options_of_readers(EState *estate, ResultRelInfo *rri)
 {
-	const Oid table = RelationGetRelid(named_table(rri));
+	const Oid table = RelationGetRelid(named(rri)->ri_RelationDesc);
+	bool reads = may_read_table(table, bifang_result_user(rri, estate));
+	bool shares_name = false;
+	bool checks = false;
+	List *of_readers = NIL;
+	int n = 0;
+
+	for (Index i = named(rri)->ri_RangeTableIndex - 1; i > 0; i--)
+	{
+		const RangeTblEntry *rte = exec_rt_fetch(i, estate);
+		Relation view;
+		String *name;
+
+		if (rte->rellockmode < RowExclusiveLock)
+			continue;
+		if (rte->relkind != RELKIND_VIEW || (!reads && of_readers == NIL))
+			break;
+		view = table_open(rte->relid, NoLock);
+		name = makeString(pstrdup(RelationGetRelationName(view)));
+		reads = reads && may_read_table(table, view->rd_rel->relowner);
+		shares_name |= !reads && list_member(of_readers, name);
+		checks |= !reads && RelationHasCheckOption(view);
+		table_close(view, NoLock);
+		if (reads)
+			of_readers = lappend(of_readers, name);
+		else if (of_readers != NIL && ((shares_name && checks) || !is_settled(rte->relid)))
+			ereport(ERROR,
+					(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+					 errmsg("permission denied to replace a row through view \"%s\"", strVal(name)),
+					 errhint("Commit the view first, under a name of its own, or grant its "
+							 "owner SELECT on \"%s\".",
+							 get_rel_name(table))));
+	}
+	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
+		n += list_member(of_readers, makeString(option->relname));
+	return n;
+}
+
+void
+bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old, int n_options)
+{
 	ExprContext *context = GetPerTupleExprContext(estate);
 
-	if (!may_read_table(table, bifang_result_user(rri, estate)))
-		return;
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
-	bifang_foreach (const WithCheckOption, option, rri->ri_WithCheckOptions)
-		if (owner_may_read(estate, table, option) &&
-			!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, foreach_current_index(option)),
-					  context))
+	for (int i = 0; i < n_options; i++)
+		if (!ExecQual(list_nth(rri->ri_WithCheckOptionExprs, i), context))
 			ereport(ERROR,
 					(errcode(ERRCODE_WITH_CHECK_OPTION_VIOLATION),
-					 errmsg("cannot replace a row that view \"%s\" does not show", option->relname),
+					 errmsg("cannot replace a row that view \"%s\" does not show",
+							list_nth_node(WithCheckOption, rri->ri_WithCheckOptions, i)->relname),
 					 errhint("Give the new row another key.")));
 }
 
 static bool
 may_read(const ResultRelInfo *rri, const char *column)
 {
-	Oid relid = RelationGetRelid(named_table(rri));
+	Oid relid = RelationGetRelid(named(rri)->ri_RelationDesc);
 
 	return check_enable_rls(relid, InvalidOid, true) != RLS_ENABLED &&
 		   (pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||

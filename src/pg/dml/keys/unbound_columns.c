@@ -4,6 +4,8 @@
 #include "pg/dml/keys/unbound_columns.h"
 
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/snapmgr.h"
 
 #include "base/map.h"
 #include "exec/filter/filled.h"
@@ -17,11 +19,18 @@
 
 struct BifangUnbound
 {
-	const BifangKeyIndex *index; /* borrowed */
+	const BifangBinding *to; /* borrowed, as is the index */
+	const BifangKeyIndex *index;
 	BfProjection columns;
 	BfArena *arena;
-	BfMap filled; /* BfRows * by file or window: for each column, the rows with a value */
+	BfMap parts; /* Part * by file or window */
 };
+
+typedef struct Part
+{
+	int64 end;		/* the rows from here on were not there to be read */
+	BfRows *filled; /* for each column, the rows with a value */
+} Part;
 
 /* The field usually has the same place in the binding as in the schema, so that place is tried
  * first. */
@@ -53,80 +62,78 @@ bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x)
 		return NULL;
 	u = palloc(sizeof *u);
 	*u = (BifangUnbound){
+		.to = to,
 		.index = x,
 		.columns = {schema, fields, n, false},
 		.arena = bifang_arena(CurrentMemoryContext, "unbound values", BIFANG_ARENA_MAX_SCAN)};
-	bf_map_init(&u->filled, u->arena, 0);
+	bf_map_init(&u->parts, u->arena, 0);
 	return u;
 }
 
-/* Returns NULL for entries that the index's snapshot lacks, which are the statement's own. */
-static BfReader *
-open_rows(BifangUnbound *u, BfArena *a, const BifangKeyPlace *p)
+static Part *
+read_part(BifangUnbound *u, const BifangKeyPlace *p, const BfIceTable *t, Snapshot snap)
 {
 	const BifangKeyIndex *x = u->index;
 	const int64 first = p->row - p->row % WINDOW_ROWS;
 	const BfRangeSet others = {
 		2, (BfRange[]){{-1, first - 1}, {first + WINDOW_ROWS, PG_INT64_MAX - 1}}};
-	const BifangLedger *l = p->file < 0 ? bifang_catalog_ledger(p->source.key, x->snap) : NULL;
-	BfRangeSet *entries = palloc0(sizeof *entries);
+	const BifangLedger *l = p->file < 0 ? bifang_catalog_ledger(p->source.key, snap) : NULL;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "unbound columns", BIFANG_ARENA_MAX_SCAN);
+	Part *part = MemoryContextAlloc(GetMemoryChunkContext(u), sizeof *part);
+	BfRangeSet entries;
 	BfReader *reader = NULL;
 	BfError err = {0};
 
+	part->end = p->file >= 0 ? PG_INT64_MAX : l != NULL ? l->end_entry : 0;
 	u->columns.want_entry = p->file < 0;
 	if (p->file >= 0)
 	{
-		bifang_check_file_access(x->relid, x->lake->table, &x->lake->plan->files[p->file]);
-		BIFANG_CHECK(bf_scan_data_file(a, x->lake->table, &x->lake->plan->files[p->file],
-									   &u->columns, &reader, &err),
-					 &err);
+		bifang_check_file_access(x->relid, t, &x->lake->plan->files[p->file]);
+		BIFANG_CHECK(
+			bf_scan_data_file(a, t, &x->lake->plan->files[p->file], &u->columns, &reader, &err),
+			&err);
 	}
-	else if (l != NULL && (*entries = bifang_ledger_entries(a, l, &others)).n > 0)
-		BIFANG_CHECK(bifang_ledger_rows(a, x->relid, x->lake->table, l, x->snap, entries,
-										&u->columns, &reader, &err),
-					 &err);
-	return reader;
-}
-
-static BfRows *
-read_filled(BifangUnbound *u, const BifangKeyPlace *p)
-{
-	BfArena *a = bifang_arena(CurrentMemoryContext, "unbound columns", BIFANG_ARENA_MAX_SCAN);
-	BfReader *reader = open_rows(u, a, p);
-	BfRows *filled = NULL;
-	BfError err = {0};
-
-	BIFANG_CHECK(
-		bf_rows_with_values(u->arena, reader, u->columns.n_fields, p->file < 0, &filled, &err),
-		&err);
+	else if (l != NULL && (entries = bifang_ledger_entries(a, l, &others)).n > 0)
+		BIFANG_CHECK(
+			bifang_ledger_rows(a, x->relid, t, l, snap, &entries, &u->columns, &reader, &err),
+			&err);
+	BIFANG_CHECK(bf_rows_with_values(u->arena, reader, u->columns.n_fields, p->file < 0,
+									 &part->filled, &err),
+				 &err);
 	bifang_arena_free(a);
-	return filled;
+	return part;
 }
 
-void
-bifang_unbound_refuse(const BifangUnbound *u, int32 column)
-{
-	ereport(ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot replace a row of foreign table \"%s\"", get_rel_name(u->index->relid)),
-			 errdetail("It lacks column \"%s\" of the lake table, whose values would be lost.",
-					   bifang_shown(u->columns.schema->fields[u->columns.fields[column]].name)),
-			 errhint("Add the column with ALTER FOREIGN TABLE, or import the table again.")));
-}
-
+/* A row that even the latest snapshot lacks is still in another statement's buffer. */
 void
 bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p)
 {
-	const int64 part[] = {p->source.key, p->file < 0 ? p->row / WINDOW_ROWS : -1 - p->file};
-	int64_t *filled;
+	const int64 key[] = {p->source.key, p->file < 0 ? p->row / WINDOW_ROWS : -1 - p->file};
+	const Part *part;
+	int64_t *known;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_map_put(&u->filled, part, sizeof part,
-							bf_map_hash(&u->filled, part, sizeof part), 0, &filled, &err),
+	BIFANG_CHECK(bf_map_put(&u->parts, key, sizeof key, bf_map_hash(&u->parts, key, sizeof key), 0,
+							&known, &err),
 				 &err);
-	if (*filled == 0)
-		*filled = (intptr_t) read_filled(u, p);
+	part = *known != 0 ? (const Part *) (intptr_t) *known
+					   : read_part(u, p, u->index->lake->table, u->index->snap);
+	if (p->row >= part->end)
+	{
+		Snapshot latest = RegisterSnapshot(GetLatestSnapshot());
+
+		part = read_part(u, p, bifang_binding_check_newest(u->to), latest);
+		UnregisterSnapshot(latest);
+	}
+	*known = (intptr_t) part;
 	for (int32 i = 0; i < u->columns.n_fields; i++)
-		if (bf_rows_has((const BfRows *) (intptr_t) *filled + i, (uint64) p->row))
-			bifang_unbound_refuse(u, i);
+		if (p->row >= part->end || bf_rows_has(&part->filled[i], (uint64) p->row))
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot replace a row of foreign table \"%s\"",
+						get_rel_name(u->index->relid)),
+				 errdetail("It lacks column \"%s\" of the lake table, whose values would be lost.",
+						   bifang_shown(u->columns.schema->fields[u->columns.fields[i]].name)),
+				 errhint("Add the column with ALTER FOREIGN TABLE, or import the table again.")));
 }

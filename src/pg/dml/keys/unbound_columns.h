@@ -20,6 +20,5 @@ typedef struct BifangUnbound BifangUnbound;
 extern BifangUnbound *bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x);
 /* Raises if that row has such a value. */
 extern void bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p);
-extern void bifang_unbound_refuse(const BifangUnbound *u, int32 column);
 
 #endif

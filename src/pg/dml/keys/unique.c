@@ -84,8 +84,11 @@ bifang_guard_open(Guard *u)
 		bifang_rows_refuse();
 	bifang_key_index_begin(u->index, true);
 	if (u->do_update != NULL)
+	{
+		(void) bifang_binding_check_newest(u->to);
 		u->variants =
 			bifang_variant_guard_new(u->to, ExecGetUpdatedCols(u->rri, u->estate), u->index->snap);
+	}
 	else if (u->action == BF_CONFLICT_UPDATE)
 		u->unbound = bifang_unbound_find(u->to, u->index);
 	u->deleter.like.snapshot_id = bifang_change_seen(u->index->lake->table->metadata);
@@ -332,13 +335,22 @@ is_of_statement(const Guard *u, const BifangKeyPlace *p)
 		   p->entry->cmin >= u->deleter.cid;
 }
 
-/* A row of a trigger, of the statement around this one, or of another part of WITH cannot be read
- * yet. */
+/* The same without the rows that a trigger or another part of WITH may have added. */
 static bool
-may_be_unfinished(const Guard *u, const BifangKeyPlace *p)
+is_of_guard(const Guard *u, const BifangKeyPlace *p)
 {
-	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
-		   (p->entry->cmin > u->deleter.cid || !bifang_modify_writes_alone(u->modify));
+	return is_of_statement(u, p) &&
+		   (p->entry == NULL ||
+			(p->entry->cmin == u->deleter.cid && bifang_modify_writes_alone(u->modify, true)));
+}
+
+/* Can another transaction have added the row since the index was opened? */
+static bool
+may_be_late(const Guard *u, const BifangKeyPlace *p)
+{
+	if (p->entry == NULL)
+		return p->file < 0 && u->index->late_runs != NIL;
+	return p->entry->cmin == InvalidCommandId && XidInMVCCSnapshot(p->entry->xmin, u->index->snap);
 }
 
 /* A transaction with one snapshot must not act on a row that it cannot see. */
@@ -369,10 +381,8 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 	const BifangLake *lake = u->index->lake;
 	BfError err;
 
-	if (is_replaced && u->unbound != NULL && !is_of_statement(u, p))
+	if (is_replaced && u->unbound != NULL && !is_of_guard(u, p))
 		bifang_unbound_check(u->unbound, p);
-	if (is_replaced && u->unbound != NULL && may_be_unfinished(u, p))
-		bifang_unbound_refuse(u->unbound, 0);
 	if (p->file < 0)
 		return;
 	bf_error_clear(&err);
@@ -394,6 +404,18 @@ fetch_old_row(Guard *u, const BifangKeyPlace *p, TupleTableSlot *slot)
 		bifang_rows_refuse();
 }
 
+static void
+check_views(Guard *u, const BifangKeyPlace *p)
+{
+	const int n_options = bifang_keys_options_of_readers(u->estate, u->rri);
+	TupleTableSlot *old = ExecGetTriggerOldSlot(u->estate, u->rri);
+
+	if (n_options == 0)
+		return;
+	fetch_old_row(u, p, old);
+	bifang_keys_check_visible(u->estate, u->rri, old, n_options);
+}
+
 /* Deletes the row. Returns false if another transaction has just deleted or locked it; *running may
  * become that transaction. */
 static bool
@@ -403,15 +425,11 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 
 	if (u->deleter.like.statement_id == 0)
 		bifang_choices_check_change(&u->to->table, ordinal >= 0);
+	if (ordinal >= 0 && may_be_late(u, p))
+		(void) bifang_binding_check_newest(u->to);
 	bifang_guard_check_taken(u, p, ordinal >= 0);
-	if (u->do_update == NULL && u->rri->ri_WithCheckOptions != NIL &&
-		(!is_of_statement(u, p) || may_be_unfinished(u, p)))
-	{
-		TupleTableSlot *old = ExecGetTriggerOldSlot(u->estate, u->rri);
-
-		fetch_old_row(u, p, old);
-		bifang_keys_check_visible(u->estate, u->rri, old);
-	}
+	if (u->do_update == NULL && u->rri->ri_WithCheckOptions != NIL && !is_of_guard(u, p))
+		check_views(u, p);
 	bifang_deleter_open(&u->deleter);
 	if (!bifang_deleter_try(&u->deleter, p->source, p->row, ordinal, u->index->snap, &taker))
 	{

@@ -233,7 +233,7 @@ take_old_rows(Claim *c)
 
 		if (ordinal >= 0 && n_replaced++ == 0)
 			bifang_choices_check_change(&s->guard->to->table, true);
-		if (ordinal >= 0)
+		if (ordinal >= 0 && p.source.key != 0)
 			bifang_guard_check_taken(s->guard, &p, true);
 		rows[n++] = p.source.key != 0
 						? (BifangRowToDelete){p.source, p.row, ordinal}

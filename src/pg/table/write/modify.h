@@ -167,8 +167,9 @@ extern void bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, Modify
 extern BifangLoad *bifang_modify_new_load(BifangModify *m, ResultRelInfo *rri);
 /* Counts the rows of such a load, which is sealed. */
 extern void bifang_modify_count_load(BifangModify *m, const BifangLoad *load);
-/* Is no other statement, and no other part of this one, writing the lake table? */
-extern bool bifang_modify_writes_alone(const BifangModify *m);
+/* Is no other statement, and no other part of this one, writing the lake table? With
+ * `only_own_rows`, only parts of this statement that add rows count. */
+extern bool bifang_modify_writes_alone(const BifangModify *m, bool only_own_rows);
 /* Should so many rows be a load? `sample` has some of them, and may be NULL. */
 extern bool
 bifang_modify_wants_load(const BifangModify *m, double n_rows, const BifangBuffer *sample);

@@ -139,7 +139,7 @@ bifang_modify_allow_load(BifangModify *m, ResultRelInfo *rri, ModifyTableState *
 }
 
 bool
-bifang_modify_writes_alone(const BifangModify *m)
+bifang_modify_writes_alone(const BifangModify *m, bool only_own_rows)
 {
 	dlist_iter it;
 
@@ -147,7 +147,8 @@ bifang_modify_writes_alone(const BifangModify *m)
 	{
 		const BifangModify *other = dlist_container(BifangModify, node, it.cur);
 
-		if (other != m && other->to->target.table_id == m->to->target.table_id)
+		if (other != m && other->to->target.table_id == m->to->target.table_id &&
+			(!only_own_rows || (other->cid == m->cid && other->buffer != NULL)))
 			return false;
 	}
 	return true;
@@ -156,8 +157,9 @@ bifang_modify_writes_alone(const BifangModify *m)
 static BifangLoad *
 new_load(const BifangModify *m, const BifangLoadSpec *spec)
 {
-	return bifang_enable_direct_load && bifang_modify_writes_alone(m) ? m->rules->new_load(spec)
-																	  : NULL;
+	return bifang_enable_direct_load && bifang_modify_writes_alone(m, false)
+			   ? m->rules->new_load(spec)
+			   : NULL;
 }
 
 BifangLoad *

@@ -103,13 +103,19 @@ is(sql(q{INSERT INTO own VALUES (10, 1, '1')}), q{}, "another role's check optio
 like(sql(q{INSERT INTO own VALUES (7, 1, '1')}), qr/^44000/x, '... and the view inside it still protects its rows');
 sql('ALTER VIEW own RENAME TO lake_low');
 like(sql(q{INSERT INTO lake_low VALUES (7, 1, '1')}), qr/^42501/x, '... also from a view of the same name');
-sql('DROP VIEW lake_low; RESET ROLE; CREATE VIEW blind AS SELECT * FROM lake WHERE s::int > 0 WITH CHECK OPTION; GRANT INSERT, UPDATE ON lake TO inserter');
+sql('ALTER VIEW lake_low RESET (check_option)');
+is(sql(q{INSERT INTO lake_low VALUES (13, 1, '1')}), q{}, '... which needs no privilege without a check option');
+sql(q{RESET ROLE; CREATE VIEW middle_view AS SELECT id, n, s, s::int AS number FROM public.lake_low; ALTER VIEW middle_view OWNER TO inserter;
+	CREATE VIEW outer_view AS SELECT id, n, s FROM middle_view WHERE number > 0 WITH CHECK OPTION});
+is(sql(q{INSERT INTO outer_view VALUES (14, 1, '1')}), q{}, "another role's view inside a check option reads no old row");
+sql('DROP VIEW lake_low; CREATE VIEW blind AS SELECT * FROM lake WHERE s::int > 0 WITH CHECK OPTION; GRANT INSERT, UPDATE ON lake TO inserter');
 is(sql(q{BEGIN; ALTER VIEW blind OWNER TO inserter; INSERT INTO blind VALUES (12, 1, '1'); COMMIT; SELECT s FROM lake WHERE id = 12}), 1, 'a view whose owner may only write replaces rows');
 sql('REVOKE ALL ON lake FROM inserter');
 like(sql(q{SET ROLE inserter; CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION;
 	CREATE FUNCTION pg_temp.renames() RETURNS int LANGUAGE sql AS 'ALTER VIEW own RENAME TO other; SELECT 11';
 	INSERT INTO own VALUES (pg_temp.renames(), 1, '1'); DROP VIEW own; RESET ROLE}), qr/^42501/x, 'a view that gets another name meanwhile reads no old row');
 like(sql(q{WITH x AS (INSERT INTO lake VALUES (2000, 500) RETURNING id) INSERT INTO lake_low SELECT id, 1 FROM x}), qr/^4\d{4}:/x, '... and a hidden row of the same statement is not replaced');
+is(sql(q{WITH x AS (DELETE FROM lake WHERE id = -1) INSERT INTO lake_low VALUES (2001, 1), (2001, 2); SELECT n FROM lake WHERE id = 2001}), 2, 'a key may repeat beside another part of WITH');
 
 both(q{DROP TABLE TBL CASCADE; CREATE FUNCTION TBL_peek(i int) RETURNS int LANGUAGE plpgsql AS $$BEGIN
 	BEGIN PERFORM count(*) FROM TBL; PERFORM 1 / (i % 3); EXCEPTION WHEN OTHERS THEN NULL; END; RETURN i; END$$});
@@ -149,8 +155,32 @@ like(sql(q{WITH x AS (INSERT INTO wide VALUES (-1, 0, 'kept') RETURNING id) INSE
 	qr/^0A000:\ cannot\ replace/x, '... but not a row of another part of the statement');
 like(sql(q{CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO narrow VALUES (new.id, 9) ON CONFLICT (id) DO UPDATE SET n = excluded.n; RETURN NULL; END';
 	CREATE TRIGGER again AFTER INSERT ON wide FOR EACH ROW EXECUTE FUNCTION again(); INSERT INTO wide VALUES (-2, 0, 'kept')}), qr/^0A000:\ cannot\ replace/x, '... or of the statement around it');
+sql('DROP TRIGGER again ON wide');
+my $set = 'ON CONFLICT (id) DO UPDATE SET n = excluded.n';
+is(sql("BEGIN; INSERT INTO narrow VALUES (-3, 0); WITH x AS (DELETE FROM narrow WHERE id = -1) INSERT INTO narrow VALUES (-3, 1) $set; COMMIT"), q{}, 'an earlier row of the transaction is replaced');
 
 # ---- two sessions
+
+# The narrow table's statement waits for a row in which the other transaction has put a value.
+my $add_column = 'ALTER TABLE wide ADD s text;';
+my $fill = q{UPDATE wide SET s = 'kept' WHERE id = 2};
+for my $case (
+	[ $add_column, $fill, "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", '0A000' ],
+	[ $add_column, 'UPDATE wide SET n = 1', "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", q{} ],
+	[ q{}, "$add_column $fill", "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
+	[ q{}, "$add_column DELETE FROM wide; INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(1, 70000) g", "INSERT INTO narrow VALUES (5, 9) $set", '40001' ],
+	[ q{}, "$add_column $fill", 'UPDATE narrow SET n = 9', '40001' ])
+{
+	my ($before, $first, $second, $state) = @$case;
+
+	sql(qq{DROP FOREIGN TABLE narrow; DROP TABLE wide; CREATE TABLE wide (id int PRIMARY KEY, n int) USING bifang; INSERT INTO wide VALUES (1, 0), (2, 0);
+		CREATE FOREIGN TABLE narrow (id int, n int) SERVER lake OPTIONS (table 'wide'); $before});
+	said($other, "BEGIN; $first");
+	my $run = start_script($node, "\\set VERBOSITY sqlstate\n$second");
+	$node->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_locks WHERE NOT granted') or BAIL_OUT("$second: no wait");
+	said($other, 'COMMIT');
+	is(join(q{}, map { /ERROR:\s+(\w+)/x ? $1 : $_ } finish_script($run)), $state, "$second, after a wait for $first");
+}
 
 # The second statement begins while the first one's transaction is open, and must wait for it.
 sub meet
