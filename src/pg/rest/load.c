@@ -3,10 +3,13 @@
  */
 #include "pg/rest/load.h"
 
+#include "access/xlog.h"
+
 #include "iceberg/serve/answer.h"
 #include "pg/rest/credentials.h"
 #include "pg/rest/flush.h"
 #include "pg/rest/operations.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 
 #define STATUS_NOT_MODIFIED 304
@@ -77,6 +80,20 @@ view_of(BifangRest *r)
 					   .latest_ms = age_ms > 0 && age_ms < now_ms ? now_ms - age_ms : 0};
 }
 
+/* DuckDB makes no directory for a staged table, and otherwise one that only its own user can write
+ * to, whatever its umask. */
+BfStatus
+bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err)
+{
+	const BfHost *host = bifang_host();
+
+	if (bf_is_uri(table_dir) || RecoveryInProgress())
+		return BF_OK;
+	bifang_file_mode_set(table_dir, file_mode);
+	BF_TRY(host->mkdirs(host, psprintf("%s/metadata", table_dir), err));
+	return host->mkdirs(host, psprintf("%s/data", table_dir), err);
+}
+
 void
 bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 {
@@ -97,6 +114,10 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 		r->status = STATUS_NOT_MODIFIED;
 		return;
 	}
+	/* A table that cannot be written here can still be read. */
+	if (t->right >= BIFANG_REST_WRITE && t->table.options.file_mode != 0)
+		(void) bifang_rest_make_directories(ice->location.found, t->table.options.file_mode,
+											&(BfError){0});
 	BIFANG_CHECK(bf_ice_serve_file_text(r->arena, ice, view, &text, &err), &err);
 	put_result(r, t->table.row.metadata_location, text, ice->location.found, config);
 }

@@ -12,6 +12,8 @@ extern void bifang_rest_put_table(BifangRest *r, const BifangRestTable *t);
  * table. `table_dir` is NULL in the answer to a commit, which has no credentials. */
 extern void bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m,
 									 const char *metadata_path, const char *table_dir);
+/* Makes the directories of a local table in which engines write. */
+extern BfStatus bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err);
 /* The current metadata file as other engines see it, without the private branch. */
 extern BfIceMetadata *bifang_rest_public_metadata(const BifangRest *r, const BifangTable *t);
 

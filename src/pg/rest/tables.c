@@ -111,21 +111,6 @@ bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m)
 	return row;
 }
 
-/* DuckDB makes no directory for a staged table, and otherwise one that only its own user can write
- * to, whatever its umask. */
-static void
-make_local_directories(const char *table_dir, int file_mode)
-{
-	const BfHost *host = bifang_host();
-	BfError err = {0};
-
-	if (bf_is_uri(table_dir))
-		return;
-	bifang_file_mode_set(table_dir, file_mode);
-	BIFANG_CHECK(host->mkdirs(host, psprintf("%s/metadata", table_dir), &err), &err);
-	BIFANG_CHECK(host->mkdirs(host, psprintf("%s/data", table_dir), &err), &err);
-}
-
 void
 bifang_rest_create_table(BifangRest *r)
 {
@@ -148,7 +133,7 @@ bifang_rest_create_table(BifangRest *r)
 	bifang_rest_put_metadata(r, m,
 							 is_staged ? NULL : bifang_rest_add_table(r, name, m).metadata_location,
 							 directory.path);
-	make_local_directories(directory.path, o.file_mode);
+	BIFANG_CHECK(bifang_rest_make_directories(directory.path, o.file_mode, &err), &err);
 }
 
 void

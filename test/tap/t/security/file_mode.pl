@@ -56,6 +56,9 @@ sql(qq{CREATE SERVER late FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$r
 	ALTER SERVER late OPTIONS (ADD file_mode '640')});
 is((stat "$root/late")[2] & oct 777, oct 710, 'the group can enter a warehouse that the extension made');
 
+sql(q{CREATE FOREIGN TABLE unwritten (i int) SERVER lake; SELECT bifang.rest_request('lake', 'loadTable', '{"namespace": ["public"], "table": "unwritten"}')});
+is((stat "$root/lake/public/unwritten/data")[2] & oct 777, oct 770, 'an engine that may write finds a directory for its data files');
+
 for my $mode (qw(0440 0750 rw 0620 06400 -640 0))
 {
 	like((outcome($node, "ALTER SERVER other OPTIONS (SET file_mode '$mode')"))[2], qr/invalid\ value.*HINT/sx, "mode $mode is refused");
