@@ -9,6 +9,7 @@
 
 #include "base/map.h"
 #include "exec/filter/filled.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -121,8 +122,12 @@ bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p)
 	if (p->row >= part->end)
 	{
 		Snapshot latest = RegisterSnapshot(GetLatestSnapshot());
+		const BfIceTable *t = bifang_binding_check_newest(u->to);
 
-		part = read_part(u, p, bifang_binding_check_newest(u->to), latest);
+		/* A column whose type has changed would seem to be empty. */
+		if (t->schema->schema_id != u->columns.schema->schema_id)
+			bifang_rows_refuse();
+		part = read_part(u, p, t, latest);
 		UnregisterSnapshot(latest);
 	}
 	*known = (intptr_t) part;

@@ -325,6 +325,19 @@ snapshot_shows_file(Guard *u, int32 file)
 	return u->shown == now->plan || u->is_shown[file];
 }
 
+/* An index that is built anew during a statement gives old rows entries of that command. */
+static bool
+was_there_before(const Guard *u, const BifangKeyPlace *p)
+{
+	const BifangLedger *l;
+
+	PushCopiedSnapshot(u->index->snap);
+	GetActiveSnapshot()->curcid = u->deleter.cid;
+	l = bifang_catalog_ledger(p->source.key, GetActiveSnapshot());
+	PopActiveSnapshot();
+	return l != NULL && p->row < l->end_entry;
+}
+
 static bool
 is_of_statement(const Guard *u, const BifangKeyPlace *p)
 {
@@ -332,7 +345,7 @@ is_of_statement(const Guard *u, const BifangKeyPlace *p)
 		if (*load == p->source.key)
 			return true;
 	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
-		   p->entry->cmin >= u->deleter.cid;
+		   p->entry->cmin >= u->deleter.cid && !was_there_before(u, p);
 }
 
 /* The same without the rows that a trigger or another part of WITH may have added. */

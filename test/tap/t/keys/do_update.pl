@@ -159,6 +159,16 @@ sql('DROP TRIGGER again ON wide');
 my $set = 'ON CONFLICT (id) DO UPDATE SET n = excluded.n';
 is(sql("BEGIN; INSERT INTO narrow VALUES (-3, 0); WITH x AS (DELETE FROM narrow WHERE id = -1) INSERT INTO narrow VALUES (-3, 1) $set; COMMIT"), q{}, 'an earlier row of the transaction is replaced');
 
+# A restore leaves a table without its index, which the first write builds.
+my $without_index = 'DELETE FROM bifang.key_index; DELETE FROM bifang.key_entry;';
+like(sql("$without_index INSERT INTO narrow VALUES (9, 1) $set"), qr/^0A000:\ cannot\ replace/x, 'a statement that builds the index keeps the values of old rows');
+for my $range ([ 350, 351 ], [ 1, 9000 ])
+{
+	create();
+	sql($without_index);
+	agrees(upsert(@$range) . " $add", "... and updates rows @$range");
+}
+
 # ---- two sessions
 
 # The narrow table's statement waits for a row in which the other transaction has put a value.
@@ -168,7 +178,8 @@ for my $case (
 	[ $add_column, $fill, "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", '0A000' ],
 	[ $add_column, 'UPDATE wide SET n = 1', "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", q{} ],
 	[ q{}, "$add_column $fill", "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
-	[ q{}, "$add_column DELETE FROM wide; INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(1, 70000) g", "INSERT INTO narrow VALUES (5, 9) $set", '40001' ],
+	[ q{ALTER FOREIGN TABLE narrow OPTIONS (ADD on_conflict 'update')}, "$add_column INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(3, 70000) g", 'INSERT INTO narrow VALUES (5, 9)', '40001' ],
+	[ 'ALTER TABLE wide ADD e int', 'ALTER TABLE wide ALTER e TYPE int8; UPDATE wide SET e = 7', "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
 	[ q{}, "$add_column $fill", 'UPDATE narrow SET n = 9', '40001' ])
 {
 	my ($before, $first, $second, $state) = @$case;
