@@ -178,7 +178,7 @@ for my $case (
 	[ $add_column, $fill, "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", '0A000' ],
 	[ $add_column, 'UPDATE wide SET n = 1', "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", q{} ],
 	[ q{}, "$add_column $fill", "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
-	[ q{ALTER FOREIGN TABLE narrow OPTIONS (ADD on_conflict 'update')}, "$add_column INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(3, 70000) g", 'INSERT INTO narrow VALUES (5, 9)', '40001' ],
+	[ q{ALTER FOREIGN TABLE narrow OPTIONS (ADD on_conflict 'update')}, "$add_column INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(3, 70000) g", 'INSERT INTO narrow VALUES (60000, 9)', '40001' ],
 	[ 'ALTER TABLE wide ADD e int', 'ALTER TABLE wide ALTER e TYPE int8; UPDATE wide SET e = 7', "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
 	[ q{}, "$add_column $fill", 'UPDATE narrow SET n = 9', '40001' ])
 {
