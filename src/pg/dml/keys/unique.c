@@ -325,13 +325,14 @@ snapshot_shows_file(Guard *u, int32 file)
 	return u->shown == now->plan || u->is_shown[file];
 }
 
-/* An index that is built anew during a statement gives old rows entries of that command. */
+/* Does the snapshot show the row from before this statement? Its entry cannot tell, because an
+ * index that is built anew gives old rows entries of the command that builds it. */
 static bool
-was_there_before(const Guard *u, const BifangKeyPlace *p)
+was_there_before(const Guard *u, const BifangKeyPlace *p, Snapshot snap)
 {
 	const BifangLedger *l;
 
-	PushCopiedSnapshot(u->index->snap);
+	PushCopiedSnapshot(snap);
 	GetActiveSnapshot()->curcid = u->deleter.cid;
 	l = bifang_catalog_ledger(p->source.key, GetActiveSnapshot());
 	PopActiveSnapshot();
@@ -345,7 +346,7 @@ is_of_statement(const Guard *u, const BifangKeyPlace *p)
 		if (*load == p->source.key)
 			return true;
 	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
-		   p->entry->cmin >= u->deleter.cid && !was_there_before(u, p);
+		   p->entry->cmin >= u->deleter.cid && !was_there_before(u, p, u->index->snap);
 }
 
 /* The same without the rows that a trigger or another part of WITH may have added. */
@@ -366,6 +367,16 @@ may_be_late(const Guard *u, const BifangKeyPlace *p)
 	return p->entry->cmin == InvalidCommandId && XidInMVCCSnapshot(p->entry->xmin, u->index->snap);
 }
 
+static bool
+snapshot_lacks_entry(const Guard *u, const BifangKeyPlace *p)
+{
+	Snapshot snap = u->estate->es_snapshot;
+
+	if (p->entry->cmin == InvalidCommandId)
+		return XidInMVCCSnapshot(p->entry->xmin, snap);
+	return !was_there_before(u, p, snap) && was_there_before(u, p, u->index->snap);
+}
+
 /* A transaction with one snapshot must not act on a row that it cannot see. */
 void
 bifang_guard_check_found(Guard *u, const List *rows)
@@ -378,8 +389,7 @@ bifang_guard_check_found(Guard *u, const List *rows)
 	{
 		if (is_of_statement(u, p))
 			continue;
-		if (p->entry != NULL ? !TransactionIdIsCurrentTransactionId(p->entry->xmin) &&
-								   XidInMVCCSnapshot(p->entry->xmin, u->estate->es_snapshot)
+		if (p->entry != NULL ? snapshot_lacks_entry(u, p)
 			: p->file < 0 ? bifang_catalog_ledger(p->source.key, u->estate->es_snapshot) == NULL &&
 								!bifang_ledger_is_locked(p->source.key)
 						  : !snapshot_shows_file(u, p->file))

@@ -171,6 +171,12 @@ for my $range ([ 350, 351 ], [ 1, 9000 ])
 
 # ---- two sessions
 
+create();
+sql('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
+said($other, "INSERT INTO lake VALUES (500, 1); $without_index");
+like(sql(of('lake', 'SAVEPOINT s;' . upsert(500, 500) . " $add")), qr/^40001/x, 'a statement that builds the index sees that a row is newer than its transaction');
+is(sql(of('lake', join q{;}, 'ROLLBACK TO s', (map { upsert($_, $_) . " $add" } 400, 400, 501, 501), 'ROLLBACK')), q{}, '... and updates older rows and its own');
+
 # The narrow table's statement waits for a row in which the other transaction has put a value.
 my $add_column = 'ALTER TABLE wide ADD s text;';
 my $fill = q{UPDATE wide SET s = 'kept' WHERE id = 2};
@@ -180,6 +186,7 @@ for my $case (
 	[ q{}, "$add_column $fill", "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
 	[ q{ALTER FOREIGN TABLE narrow OPTIONS (ADD on_conflict 'update')}, "$add_column INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(3, 70000) g", 'INSERT INTO narrow VALUES (60000, 9)', '40001' ],
 	[ 'ALTER TABLE wide ADD e int', 'ALTER TABLE wide ALTER e TYPE int8; UPDATE wide SET e = 7', "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
+	[ q{}, "SELECT pg_advisory_xact_lock(1); $add_column $fill", 'INSERT INTO narrow SELECT 2, 9 FROM pg_advisory_xact_lock(1) ON CONFLICT (id) DO UPDATE SET n = narrow.n + 1', '40001' ],
 	[ q{}, "$add_column $fill", 'UPDATE narrow SET n = 9', '40001' ])
 {
 	my ($before, $first, $second, $state) = @$case;
