@@ -10,6 +10,8 @@
  */
 #include "iceberg/outside/internal.h"
 
+#include "base/text.h"
+#include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
 
 bool
@@ -228,4 +230,20 @@ bf_ice_local_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outsid
 	local.base = (BfIceOutside){.metadata = t->metadata, .location = ""};
 	BF_TRY(bf_ice_local_merge(a, &local, outside, &how, err));
 	return bf_ice_local_save(a, &local, metadata_path, err);
+}
+
+BfStatus
+bf_ice_local_name_withdrawn(BfArena *a, BfIceLocalCopy *merged, const BfIceMerge *how,
+							const char *key, int64_t first, BfError *err)
+{
+	const char *text;
+	BfBuffer *b;
+
+	BF_TRY(bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &b, err));
+	BF_TRY(bf_text_number(b, first, err));
+	for (int32_t i = 0; i < how->n_withdrawn; i++)
+		if (bf_ice_changes(how->withdrawn[i]) > 0)
+			BF_TRY(bf_buffer_printf(b, err, ",%lld", (long long) how->withdrawn[i]->id));
+	BF_TRY(bf_text_end(b, &text, err));
+	return bf_ice_local_annotate(merged, key, text, err);
 }

@@ -190,3 +190,12 @@ bf_ice_local_lose(BfArena *a, const BfIceLocalCopy *local, const BfIceOutside *o
 	}
 	return BF_OK;
 }
+
+bool
+bf_ice_is_withdrawn(const BfIceMerge *how, int64_t snapshot_id)
+{
+	for (int32_t i = 0; i < how->n_withdrawn; i++)
+		if (how->withdrawn[i]->id == snapshot_id)
+			return true;
+	return false;
+}

@@ -144,6 +144,11 @@ extern BfStatus bf_ice_local_save(BfArena *a, const BfIceLocalCopy *local,
 /* Adds a private property to the text that bf_ice_local_view gives of a merged local copy. */
 extern BfStatus bf_ice_local_annotate(BfIceLocalCopy *merged, const char *key, const char *value,
 									  BfError *err) BF_MUST_CHECK;
+extern bool bf_ice_is_withdrawn(const BfIceMerge *how, int64_t snapshot_id);
+/* Annotates it with `first` and the ids of the withdrawn snapshots that have changes, by commas. */
+extern BfStatus
+bf_ice_local_name_withdrawn(BfArena *a, BfIceLocalCopy *merged, const BfIceMerge *how,
+							const char *key, int64_t first, BfError *err) BF_MUST_CHECK;
 /* The text of a metadata file that can lie anywhere, and is only for reading. */
 extern BfStatus bf_ice_local_view(BfArena *a, const BfIceLocalCopy *local, const char **out,
 								  BfError *err) BF_MUST_CHECK;

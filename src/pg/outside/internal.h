@@ -59,7 +59,7 @@ extern bool
 bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable *t, int32 n_max);
 /* Makes the changes of withdrawn snapshots pending again. `seen` is their base's sequence number.
  */
-extern void bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *local,
+extern void bifang_outside_withdraw(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
 									const BfIceMerge *how, int64 seen);
 
 /* conflict.c */

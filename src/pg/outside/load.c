@@ -279,7 +279,7 @@ bifang_outside_merge(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *loc
 	if (why != NULL)
 		refuse_merge(row, &before, why);
 	if (how->n_withdrawn > 0)
-		bifang_outside_withdraw(row, local, how, seen);
+		bifang_outside_withdraw(row, a, local, how, seen);
 }
 
 BfIceLocalCopy

@@ -10,10 +10,8 @@
 #include "pg/outside/internal.h"
 
 #include "access/xact.h"
-#include "lib/stringinfo.h"
 #include "utils/snapmgr.h"
 
-#include "iceberg/table/history.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/lists.h"
 
@@ -33,45 +31,24 @@ bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable
 	return lost;
 }
 
-static bool
-is_withdrawn(const BfIceMerge *how, int64 snapshot_id)
-{
-	for (int32 i = 0; i < how->n_withdrawn; i++)
-		if (how->withdrawn[i]->id == snapshot_id)
-			return true;
-	return false;
-}
-
-static void
-name_in_view(const BfIceMerge *how, int64 seen, BfIceLocalCopy *view)
-{
-	StringInfoData text;
-	BfError err = {0};
-
-	initStringInfo(&text);
-	appendStringInfo(&text, INT64_FORMAT, seen);
-	for (int32 i = 0; i < how->n_withdrawn; i++)
-		if (bf_ice_changes(how->withdrawn[i]) > 0)
-			appendStringInfo(&text, "," INT64_FORMAT, how->withdrawn[i]->id);
-	BIFANG_CHECK(bf_ice_local_annotate(view, BIFANG_WITHDRAWN, text.data, &err), &err);
-}
-
 void
-bifang_outside_withdraw(const BifangLakeTable *row, BfIceLocalCopy *local, const BfIceMerge *how,
-						int64 seen)
+bifang_outside_withdraw(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
+						const BfIceMerge *how, int64 seen)
 {
 	List *changes = NIL;
+	BfError err = {0};
 	Snapshot snap;
 
 	if (how->mode == BF_ICE_MERGE_READ)
 	{
-		name_in_view(how, seen, local);
+		BIFANG_CHECK(bf_ice_local_name_withdrawn(a, local, how, BIFANG_WITHDRAWN, seen, &err),
+					 &err);
 		return;
 	}
 	Assert(bifang_table_is_locked(row->id, BIFANG_TABLE_MAINTAIN));
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	bifang_foreach (BifangChange, c, bifang_changes_published(row->id, 1, snap))
-		if (is_withdrawn(how, c->snapshot_id))
+		if (bf_ice_is_withdrawn(how, c->snapshot_id))
 			changes = lappend(changes, c);
 	bifang_changes_publish(changes, 0, seen, snap);
 	UnregisterSnapshot(snap);
