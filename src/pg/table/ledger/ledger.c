@@ -397,12 +397,6 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 
 /* Writing ------------------------------------------------------------------------------------- */
 
-void
-bifang_writer_on_mark(BifangWriter *w, BifangBeforeMark before_mark)
-{
-	w->before_mark = before_mark;
-}
-
 /* Before the first change that an abort of the current subtransaction has to take back. */
 static void
 set_mark(BifangWriter *w)
@@ -424,6 +418,14 @@ set_mark(BifangWriter *w)
 	mark->outer = w->marks;
 	Assert(mark->end.entry >= mark->recorded.entry && mark->recorded.entry >= w->start.entry);
 	w->marks = mark;
+}
+
+void
+bifang_writer_join(BifangWriter *w, SubTransactionId subid, BifangBeforeMark before_mark)
+{
+	w->before_mark = before_mark;
+	if (subid == GetCurrentSubTransactionId())
+		set_mark(w);
 }
 
 /* Of the backend, reset after each use; one that grew large is not kept. */

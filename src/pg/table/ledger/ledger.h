@@ -41,7 +41,10 @@ typedef struct BifangTarget
 /* Called before a subtransaction's first change to a writer: what statements of other ones have
  * buffered for it is written out, so that it lies below the mark. */
 typedef void (*BifangBeforeMark)(BifangWriter *w, SubTransactionId subid);
-extern void bifang_writer_on_mark(BifangWriter *w, BifangBeforeMark before_mark);
+/* A statement of `subid` calls this before it buffers a row, which an inner subtransaction may
+ * write out. An abort of `subid` then takes that row back. */
+extern void
+bifang_writer_join(BifangWriter *w, SubTransactionId subid, BifangBeforeMark before_mark);
 
 /* The transaction's writer for this table and schema: the one it has, else on a free ledger, else
  * on a new one, which commands after `cid` see. */

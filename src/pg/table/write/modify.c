@@ -201,8 +201,11 @@ find_writer(BifangModify *m)
 	 * buffer out, and the ledger must not go when that aborts. */
 	if (m->writer == NULL || bifang_writer_retired(m->writer))
 	{
+		/* The abort of an inner subtransaction may have taken the record of our rows back. */
+		if (m->writer != NULL)
+			bifang_writer_record(m->writer);
 		m->writer = bifang_writer_get(&m->to->target, m->cid);
-		bifang_writer_on_mark(m->writer, spill);
+		bifang_writer_join(m->writer, m->subid, spill);
 	}
 }
 

@@ -1,0 +1,48 @@
+# A statement whose function uses the same table in a block with EXCEPTION, beside a heap twin.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(difference_query);
+use Peer;
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $node = new_lake('inner_blocks', options => "warehouse '$dir/lake'", fsync => 'off', log_statement => 'none', client_min_messages => 'warning',
+	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.enable_direct_load' => 'off');
+my $session = open_session($node);
+sub sql { my ($sql) = @_; return said($session, $sql); }
+sub both { my ($sql) = @_; return map { sql($sql =~ s/TBL/$_/grx) =~ s/^(\w{5}):.*/$1/gmrx } qw(heap lake); }
+
+sub agrees
+{
+	my ($sql, $what) = @_;
+	my ($heap, $lake) = both("TRUNCATE TBL; $sql");
+
+	return is("$lake " . sql(difference_query('heap', 'lake')), "$heap " . sql('SELECT count(*) FROM heap') . '|0|0', $what);
+}
+
+my %blocks = (
+	'reads' => 'PERFORM count(*) FROM TBL',
+	'reads and fails' => 'PERFORM count(*) FROM TBL; PERFORM 1 / 0',
+	'writes' => q{INSERT INTO TBL VALUES (-g, 'inner')},
+	'writes and fails' => q{INSERT INTO TBL VALUES (-g, 'inner'); PERFORM 1 / 0});
+
+for my $case ([ 'files', q{} ], [ 'wal', q{} ], [ 'files', 'PRIMARY KEY' ])
+{
+	my ($storage, $key) = @$case;
+
+	sql("SET bifang.log_storage = $storage; DROP TABLE IF EXISTS heap; DROP TABLE IF EXISTS lake; CREATE TABLE heap (id int $key, s text); CREATE TABLE lake (id int $key, s text) USING bifang");
+	for my $block (sort keys %blocks)
+	{
+		both("CREATE OR REPLACE FUNCTION TBL_block(g int) RETURNS int LANGUAGE plpgsql AS \$\$BEGIN BEGIN $blocks{$block}; EXCEPTION WHEN division_by_zero THEN NULL; END; RETURN g; END\$\$");
+		agrees(q{RESET bifang.ledger_size_max; BEGIN; INSERT INTO TBL VALUES (100, 'before'); SAVEPOINT s;
+			INSERT INTO TBL SELECT CASE g WHEN 2 THEN TBL_block(g) WHEN 3 THEN 1 / (g - 3) ELSE g END, 'undone' FROM generate_series(1, 3) g;
+			ROLLBACK TO s; INSERT INTO TBL VALUES (200, 'after'); COMMIT}, "$storage $key: a failed statement whose block $block leaves no row");
+		agrees(q{SET bifang.ledger_size_max = 64; INSERT INTO TBL SELECT CASE g WHEN 5990 THEN TBL_block(g) ELSE g END, md5(g::text) FROM generate_series(1, 6000) g},
+			"$storage $key: a statement whose block $block in a full ledger keeps all rows");
+	}
+}
+$session->quit;
+$node->stop;
+done_testing();
