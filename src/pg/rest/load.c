@@ -108,16 +108,16 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 	r->etag = view.latest_ms == 0
 				  ? bf_ice_serve_etag(r->arena, t->table.row.metadata_location, view.refs_only)
 				  : NULL;
+	/* A table that cannot be written here can still be read. */
+	if (t->right >= BIFANG_REST_WRITE && t->table.options.file_mode != 0)
+		(void) bifang_rest_make_directories(ice->location.found, t->table.options.file_mode,
+											&(BfError){0});
 	/* The client's credentials may have expired, though its metadata is current. */
 	if (config == NULL && known != NULL && r->etag != NULL && strstr(known, r->etag) != NULL)
 	{
 		r->status = STATUS_NOT_MODIFIED;
 		return;
 	}
-	/* A table that cannot be written here can still be read. */
-	if (t->right >= BIFANG_REST_WRITE && t->table.options.file_mode != 0)
-		(void) bifang_rest_make_directories(ice->location.found, t->table.options.file_mode,
-											&(BfError){0});
 	BIFANG_CHECK(bf_ice_serve_file_text(r->arena, ice, view, &text, &err), &err);
 	put_result(r, t->table.row.metadata_location, text, ice->location.found, config);
 }
