@@ -83,6 +83,7 @@ bifang_guard_open(Guard *u)
 	if (u->index->key.format != u->key.format)
 		bifang_rows_refuse();
 	bifang_key_index_begin(u->index, true);
+	bf_map_init(&u->index->ends, vectors, 0);
 	if (u->do_update != NULL)
 	{
 		(void) bifang_binding_check_newest(u->to);
@@ -308,6 +309,13 @@ latch_and_search(Guard *u, const BfPkKey *key)
 
 /* ---- rows that have the key ---- */
 
+/* COPY has no snapshot in its state. */
+static Snapshot
+snapshot_of(const Guard *u)
+{
+	return u->estate->es_snapshot != NULL ? u->estate->es_snapshot : GetActiveSnapshot();
+}
+
 static bool
 snapshot_shows_file(Guard *u, int32 file)
 {
@@ -315,7 +323,7 @@ snapshot_shows_file(Guard *u, int32 file)
 
 	if (u->shown == NULL)
 	{
-		const char *path = bifang_metadata_path(&u->to->table.options, u->estate->es_snapshot);
+		const char *path = bifang_metadata_path(&u->to->table.options, snapshot_of(u));
 
 		u->shown = bifang_lake_open(u->deleter.cxt, now->table->location.store, path)->plan;
 		u->is_shown = MemoryContextAllocZero(u->deleter.cxt, (Size) now->plan->n_files);
@@ -330,13 +338,25 @@ snapshot_shows_file(Guard *u, int32 file)
 static bool
 was_there_before(const Guard *u, const BifangKeyPlace *p, Snapshot snap)
 {
-	const BifangLedger *l;
+	const int64 key[] = {p->source.key, snap == u->index->snap};
+	BfMap *ends = &u->index->ends;
+	BfError err = {0};
+	int64_t *end;
 
-	PushCopiedSnapshot(snap);
-	GetActiveSnapshot()->curcid = u->deleter.cid;
-	l = bifang_catalog_ledger(p->source.key, GetActiveSnapshot());
-	PopActiveSnapshot();
-	return l != NULL && p->row < l->end_entry;
+	BIFANG_CHECK(
+		bf_map_put(ends, key, sizeof key, bf_map_hash(ends, key, sizeof key), -1, &end, &err),
+		&err);
+	if (*end < 0)
+	{
+		const BifangLedger *l;
+
+		PushCopiedSnapshot(snap);
+		GetActiveSnapshot()->curcid = u->deleter.cid;
+		l = bifang_catalog_ledger(p->source.key, GetActiveSnapshot());
+		PopActiveSnapshot();
+		*end = l != NULL ? l->end_entry : 0;
+	}
+	return p->row < *end;
 }
 
 static bool
@@ -367,14 +387,12 @@ may_be_late(const Guard *u, const BifangKeyPlace *p)
 	return p->entry->cmin == InvalidCommandId && XidInMVCCSnapshot(p->entry->xmin, u->index->snap);
 }
 
+/* A row of this transaction that no snapshot shows belongs to the statement around this one. */
 static bool
 snapshot_lacks_entry(const Guard *u, const BifangKeyPlace *p)
 {
-	Snapshot snap = u->estate->es_snapshot;
-
-	if (p->entry->cmin == InvalidCommandId)
-		return XidInMVCCSnapshot(p->entry->xmin, snap);
-	return !was_there_before(u, p, snap) && was_there_before(u, p, u->index->snap);
+	return !was_there_before(u, p, snapshot_of(u)) &&
+		   (p->entry->cmin == InvalidCommandId || was_there_before(u, p, u->index->snap));
 }
 
 /* A transaction with one snapshot must not act on a row that it cannot see. */
@@ -390,7 +408,7 @@ bifang_guard_check_found(Guard *u, const List *rows)
 		if (is_of_statement(u, p))
 			continue;
 		if (p->entry != NULL ? snapshot_lacks_entry(u, p)
-			: p->file < 0 ? bifang_catalog_ledger(p->source.key, u->estate->es_snapshot) == NULL &&
+			: p->file < 0	 ? bifang_catalog_ledger(p->source.key, snapshot_of(u)) == NULL &&
 								!bifang_ledger_is_locked(p->source.key)
 						  : !snapshot_shows_file(u, p->file))
 			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),

@@ -17,6 +17,7 @@
 
 #include "postgres.h"
 
+#include "base/map.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/runs.h"
@@ -59,6 +60,7 @@ typedef struct BifangKeyIndex
 	List *late_runs; /* BifangKeyRun * */
 	int64 loads_seen;
 	int64 own_load; /* the ledger whose run is not searched; 0 = none */
+	BfMap ends;		/* a writer's cache of where ledgers ended before its statement */
 	bool only_log;	/* a walk leaves out the runs of data files */
 } BifangKeyIndex;
 

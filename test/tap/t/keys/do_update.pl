@@ -177,6 +177,13 @@ said($other, "INSERT INTO lake VALUES (500, 1); $without_index");
 like(sql(of('lake', 'SAVEPOINT s;' . upsert(500, 500) . " $add")), qr/^40001/x, 'a statement that builds the index sees that a row is newer than its transaction');
 is(sql(of('lake', join q{;}, 'ROLLBACK TO s', (map { upsert($_, $_) . " $add" } 400, 400, 501, 501), 'ROLLBACK')), q{}, '... and updates older rows and its own');
 
+sql('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
+said($other, 'INSERT INTO lake VALUES (502, 1)');
+is(sql(of('lake', upsert(400, 400) . " $add; ROLLBACK")), q{}, 'an index that another transaction has built makes no old row new');
+sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update')});
+is(sql(q{BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO lake VALUES (600, 1); COPY lake (id, n) FROM PROGRAM 'printf "%s,7\n" 1 400 600' (FORMAT csv);
+	SELECT id FROM lake WHERE n = 7 ORDER BY id; COMMIT}), "1\n7\n400\n600", 'COPY replaces rows in a transaction with one snapshot');
+
 # The narrow table's statement waits for a row in which the other transaction has put a value.
 my $add_column = 'ALTER TABLE wide ADD s text;';
 my $fill = q{UPDATE wide SET s = 'kept' WHERE id = 2};
