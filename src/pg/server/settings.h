@@ -1,5 +1,5 @@
 /*
- * pg/server/settings.h: settings of the extension, as C variables.
+ * pg/server/settings.h: the values of the settings (options/settings.h) in this process.
  */
 #ifndef BIFANG_PG_SERVER_SETTINGS_H
 #define BIFANG_PG_SERVER_SETTINGS_H
@@ -7,102 +7,88 @@
 #include "postgres.h"
 
 #include "codec/codec.h"
+#include "options/settings.h"
 
-extern bool bifang_create_on_ddl; /* bifang.create_on_ddl: CREATE FOREIGN TABLE makes lake tables */
+/* The server changes the values. */
+extern BfSettings bifang_settings;
 
-extern bool bifang_planner_statistics; /* bifang.planner_statistics: what files say of columns */
-
-/* Where in their history lake tables are read that don't say so themselves; "" = now. */
-extern char *bifang_as_of_snapshot;
-extern char *bifang_as_of_timestamp;
-extern char *bifang_ref;
-extern char *bifang_default_server;
-extern char *bifang_changes_since;
-
-/* bifang.optimize_spool: interleaved partitions of a ledger are sorted, not read one by one */
-extern bool bifang_optimize_spool;
-extern bool bifang_enable_direct_load;
-extern bool bifang_enable_batch_load;
-extern int bifang_direct_load_rows;
-/* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches */
-extern bool bifang_enable_header_walk;
-extern bool bifang_enable_wal_filter;
-extern bool bifang_enable_file_deletes;
-extern bool bifang_enable_delete_bitmaps;
-/* bifang.enable_rocketmq_indexes: what they rule out of a commit log is not read */
-extern bool bifang_enable_rocketmq_indexes;
-
-/* What is done on vectors instead of the executor's rows; the settings have the same names. */
-extern bool bifang_vector_aggregates;
-extern bool bifang_spare_jit;
-extern bool bifang_vector_joins;
-extern bool bifang_vector_join_rows;
-extern bool bifang_vector_groups;
-extern bool bifang_subquery_joins;
-extern bool bifang_member_columns;
-extern bool bifang_vector_filters;
-extern bool bifang_join_filters;
-extern bool bifang_top_n;
-extern bool bifang_footer_answers;
-extern bool bifang_stored_order;
-extern bool bifang_threads;
-extern int bifang_thread_rows_min;
-
-extern int bifang_ledger_kb_max; /* bifang.ledger_size_max: a fuller ledger is closed */
-extern char *bifang_log_storage; /* bifang.log_storage: "wal" or "files" */
-extern int bifang_tail_kb;		 /* bifang.tail_limit: smaller transactions go to the tail */
-extern bool bifang_write_cache;	 /* bifang.write_cache: bindings and ends are kept */
-extern bool bifang_change_cache;
-extern int bifang_job_kb_max;		 /* bifang.job_size_max: see pg/maintain/portion.h */
-extern int bifang_garbage_grace_s;	 /* bifang.garbage_grace: age of left-overs that go */
-extern int bifang_metadata_cache_kb; /* bifang.metadata_cache: decoded manifests of a backend */
-extern int bifang_footer_cache_kb;	 /* bifang.footer_cache: footers of Parquet files */
-extern int bifang_page_cache_kb;	 /* bifang.page_cache: their pages */
-extern int bifang_rescan_kb;		 /* bifang.rescan_memory: rows of scans that run again */
-
-extern int bifang_store_prefetch_kb; /* bifang.store_prefetch: bytes fetched ahead of a reader */
-extern int bifang_store_repeat_ms;
-extern int bifang_store_cache_kb;
-extern char *bifang_store_cache_directory;
-extern bool bifang_enable_store_cache;
-extern bool bifang_enable_background_uploads;
-extern bool bifang_enable_concurrent_compaction;
-extern char *bifang_test_store; /* bifang.test_store: see store/test/test.h */
-extern char *bifang_test_store_faults;
-
-/* bifang.remote_fetch_size */
-extern int bifang_remote_fetch_kb;
-
-/* Of all backends together; the settings have the same names. */
-extern int bifang_aggregate_cache_kb;
-extern int bifang_predicate_cache_kb;
-extern int bifang_shared_page_cache_kb;
-
-/* What the background worker is asked for: bifang.worker and bifang.worker_... */
-extern bool bifang_worker;
-extern int bifang_worker_naptime_s;
-extern int bifang_max_workers;
-extern int bifang_worker_launch_interval_s;
-extern int bifang_worker_ingest_age_s;
-extern int bifang_worker_settle_age_s;
-extern int bifang_worker_roll_age_s;
-extern int bifang_worker_roll_rows;
-extern int bifang_worker_freshness_s;
-extern int bifang_worker_thin_age_s;
-extern int bifang_worker_commit_age_s;
-extern int bifang_worker_optimize_age_s;
-extern int bifang_worker_compact_age_s;
-extern int bifang_optimize_kb;
-extern int bifang_worker_commit_kb;
-extern int bifang_worker_expire_age_s;
-extern int bifang_worker_garbage_interval_s;
-extern int bifang_worker_history_s;
-
-/* How far the lake may be behind, for tables whose options don't say: bifang.lag_... */
-extern int bifang_lag_kb_max;
-extern int bifang_lag_rows_max;
-extern int bifang_lag_age_max_s;
-extern char *bifang_lag_action; /* "warn", "wait" or "error" */
+#define bifang_planner_statistics (bifang_settings.reading.planner_statistics)
+#define bifang_as_of_snapshot (bifang_settings.reading.as_of_snapshot)
+#define bifang_as_of_timestamp (bifang_settings.reading.as_of_timestamp)
+#define bifang_ref (bifang_settings.reading.ref)
+#define bifang_changes_since (bifang_settings.reading.changes_since)
+#define bifang_enable_header_walk (bifang_settings.reading.enable_header_walk)
+#define bifang_enable_rocketmq_indexes (bifang_settings.reading.enable_rocketmq_indexes)
+#define bifang_remote_fetch_kb (bifang_settings.reading.remote_fetch_kb)
+#define bifang_vector_aggregates (bifang_settings.engine.vector_aggregates)
+#define bifang_spare_jit (bifang_settings.engine.spare_jit)
+#define bifang_vector_joins (bifang_settings.engine.vector_joins)
+#define bifang_vector_join_rows (bifang_settings.engine.vector_join_rows)
+#define bifang_vector_groups (bifang_settings.engine.vector_groups)
+#define bifang_subquery_joins (bifang_settings.engine.subquery_joins)
+#define bifang_member_columns (bifang_settings.engine.member_columns)
+#define bifang_vector_filters (bifang_settings.engine.vector_filters)
+#define bifang_join_filters (bifang_settings.engine.join_filters)
+#define bifang_top_n (bifang_settings.engine.top_n)
+#define bifang_footer_answers (bifang_settings.engine.footer_answers)
+#define bifang_stored_order (bifang_settings.engine.stored_order)
+#define bifang_threads (bifang_settings.engine.threads)
+#define bifang_thread_rows_min (bifang_settings.engine.thread_rows_min)
+#define bifang_create_on_ddl (bifang_settings.writing.create_on_ddl)
+#define bifang_default_server (bifang_settings.writing.default_server)
+#define bifang_enable_direct_load (bifang_settings.writing.enable_direct_load)
+#define bifang_enable_batch_load (bifang_settings.writing.enable_batch_load)
+#define bifang_direct_load_rows (bifang_settings.writing.direct_load_rows)
+#define bifang_enable_wal_filter (bifang_settings.writing.enable_wal_filter)
+#define bifang_enable_file_deletes (bifang_settings.writing.enable_file_deletes)
+#define bifang_enable_delete_bitmaps (bifang_settings.writing.enable_delete_bitmaps)
+#define bifang_ledger_kb_max (bifang_settings.writing.ledger_kb_max)
+#define bifang_log_storage (bifang_settings.writing.log_storage)
+#define bifang_tail_kb (bifang_settings.writing.tail_kb)
+#define bifang_write_cache (bifang_settings.writing.write_cache)
+#define bifang_change_cache (bifang_settings.writing.change_cache)
+#define bifang_lag_kb_max (bifang_settings.writing.lag_kb_max)
+#define bifang_lag_rows_max (bifang_settings.writing.lag_rows_max)
+#define bifang_lag_age_max_s (bifang_settings.writing.lag_age_max_s)
+#define bifang_lag_action (bifang_settings.writing.lag_action)
+#define bifang_metadata_cache_kb (bifang_settings.caches.metadata_cache_kb)
+#define bifang_footer_cache_kb (bifang_settings.caches.footer_cache_kb)
+#define bifang_page_cache_kb (bifang_settings.caches.page_cache_kb)
+#define bifang_rescan_kb (bifang_settings.caches.rescan_kb)
+#define bifang_aggregate_cache_kb (bifang_settings.caches.aggregate_cache_kb)
+#define bifang_predicate_cache_kb (bifang_settings.caches.predicate_cache_kb)
+#define bifang_shared_page_cache_kb (bifang_settings.caches.shared_page_cache_kb)
+#define bifang_store_prefetch_kb (bifang_settings.stores.store_prefetch_kb)
+#define bifang_store_repeat_ms (bifang_settings.stores.store_repeat_ms)
+#define bifang_store_cache_kb (bifang_settings.stores.store_cache_kb)
+#define bifang_store_cache_directory (bifang_settings.stores.store_cache_directory)
+#define bifang_enable_store_cache (bifang_settings.stores.enable_store_cache)
+#define bifang_test_store (bifang_settings.stores.test_store)
+#define bifang_test_store_faults (bifang_settings.stores.test_store_faults)
+#define bifang_optimize_spool (bifang_settings.maintenance.optimize_spool)
+#define bifang_job_kb_max (bifang_settings.maintenance.job_kb_max)
+#define bifang_garbage_grace_s (bifang_settings.maintenance.garbage_grace_s)
+#define bifang_enable_background_uploads (bifang_settings.maintenance.enable_background_uploads)
+#define bifang_enable_concurrent_compaction \
+	(bifang_settings.maintenance.enable_concurrent_compaction)
+#define bifang_worker (bifang_settings.maintenance.worker)
+#define bifang_worker_naptime_s (bifang_settings.maintenance.worker_naptime_s)
+#define bifang_max_workers (bifang_settings.maintenance.max_workers)
+#define bifang_worker_launch_interval_s (bifang_settings.maintenance.worker_launch_interval_s)
+#define bifang_worker_ingest_age_s (bifang_settings.maintenance.worker_ingest_age_s)
+#define bifang_worker_settle_age_s (bifang_settings.maintenance.worker_settle_age_s)
+#define bifang_worker_roll_age_s (bifang_settings.maintenance.worker_roll_age_s)
+#define bifang_worker_roll_rows (bifang_settings.maintenance.worker_roll_rows)
+#define bifang_worker_freshness_s (bifang_settings.maintenance.worker_freshness_s)
+#define bifang_worker_thin_age_s (bifang_settings.maintenance.worker_thin_age_s)
+#define bifang_worker_commit_age_s (bifang_settings.maintenance.worker_commit_age_s)
+#define bifang_worker_optimize_age_s (bifang_settings.maintenance.worker_optimize_age_s)
+#define bifang_worker_compact_age_s (bifang_settings.maintenance.worker_compact_age_s)
+#define bifang_optimize_kb (bifang_settings.maintenance.optimize_kb)
+#define bifang_worker_commit_kb (bifang_settings.maintenance.worker_commit_kb)
+#define bifang_worker_expire_age_s (bifang_settings.maintenance.worker_expire_age_s)
+#define bifang_worker_garbage_interval_s (bifang_settings.maintenance.worker_garbage_interval_s)
+#define bifang_worker_history_s (bifang_settings.maintenance.worker_history_s)
 
 /* Tells the server of them all. What is not defined by then is taken out of configuration files
  * with a warning, so nothing else may define one later. */
