@@ -767,7 +767,7 @@
 	  "Iceberg field id of the column. Without it, the column is matched by name.")                \
 	X(lake_type, "lake_type", LAKE_TYPE, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "Stores a new jsonb column as Iceberg's variant, and not as a string.")                      \
+	  "Stores a jsonb column as Iceberg's variant, or any column as its text, fit for a key.")     \
 	X(column_name, "column_name", ANY, ON_COLUMN, \
 	  TOLD("the column's name in SQL"), ANYONE, ALL, \
 	  "Name of the column in the source, if it differs from the SQL name.")                        \

@@ -54,7 +54,8 @@ typedef enum BfDirectLoad
 typedef enum BfLakeType
 {
 	BF_LAKE_TYPE_USUAL, /* the column's type in SQL says */
-	BF_LAKE_TYPE_VARIANT
+	BF_LAKE_TYPE_VARIANT,
+	BF_LAKE_TYPE_LITERAL /* a string with the text of the value */
 } BfLakeType;
 
 typedef enum BfLogStorage

@@ -64,10 +64,9 @@ look_up(void *arg)
 		n_dims++;
 	/* The last argument is a bool in PostgreSQL 15 and a pointer later; zero means to raise. */
 	parseTypeString(l->text, &typid, &typmod, 0);
-	if (l->field->type.kind == BF_KIND_VARIANT)
-		bifang_type_variant(typid, typmod, &stored);
-	else
-		bifang_type_stored(typid, typmod, n_dims, &stored);
+	bifang_type_stored_as(l->field->type.kind == BF_KIND_VARIANT ? BF_LAKE_TYPE_VARIANT
+																 : BF_LAKE_TYPE_USUAL,
+						  typid, typmod, n_dims, &stored);
 	if (bf_field_same_shape(&stored, l->field) &&
 		DatumGetBool(DirectFunctionCall2(has_type_privilege_id, ObjectIdGetDatum(typid),
 										 CStringGetTextDatum("USAGE"))))

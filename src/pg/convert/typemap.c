@@ -314,14 +314,20 @@ bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field)
 }
 
 void
-bifang_type_variant(Oid typid, int32 typmod, BfField *field)
+bifang_type_stored_as(BfLakeType lake_type, Oid typid, int32 typmod, int n_dims, BfField *field)
 {
-	if (getBaseType(typid) != JSONBOID)
+	if (lake_type != BF_LAKE_TYPE_VARIANT)
+		bifang_type_stored(typid, typmod, n_dims, field);
+	else if (getBaseType(typid) != JSONBOID)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 						errmsg("column \"%s\" of type %s cannot be stored as a variant",
 							   bifang_shown(field->name), bifang_pg_type_text(typid, typmod)),
 						errhint("Declare it as jsonb, or leave out option \"lake_type\".")));
-	field->type = BF_TYPE(VARIANT);
+	if (lake_type == BF_LAKE_TYPE_USUAL)
+		return;
+	field->type = lake_type == BF_LAKE_TYPE_VARIANT ? BF_TYPE(VARIANT) : BF_TYPE(STRING);
+	field->n_children = 0;
+	field->children = NULL;
 }
 
 static bool

@@ -10,6 +10,7 @@
 
 #include "postgres.h"
 
+#include "options/words.h"
 #include "vec/type.h"
 
 /* The type that IMPORT declares for a column: nested ones are arrays where the elements are no
@@ -19,8 +20,9 @@ extern bool bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
  * as; domains count as their base type, arrays have as many dimensions as were declared. Raises,
  * naming field->name, when it cannot be stored. */
 extern void bifang_type_stored(Oid typid, int32 typmod, int n_dims, BfField *field);
-/* The same for a column with the option lake_type 'variant'. */
-extern void bifang_type_variant(Oid typid, int32 typmod, BfField *field);
+/* The same for a column with the option lake_type. */
+extern void
+bifang_type_stored_as(BfLakeType lake_type, Oid typid, int32 typmod, int n_dims, BfField *field);
 /* The same as bifang_type_stored, but it returns why the type cannot be stored, or NULL. */
 extern const char *bifang_type_try_stored(Oid typid, int32 typmod, int n_dims, BfField *field);
 /* The same for a member of records, which can have only a few of the literal types. */

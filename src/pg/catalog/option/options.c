@@ -145,6 +145,16 @@ bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOpt
 	bifang_option_take(GetForeignColumnOptions(foreigntableid, attnum), BF_ON_COLUMN, out);
 }
 
+bool
+bifang_column_is_literal(Oid relid, AttrNumber attnum)
+{
+	BifangColumnOptions options = {0};
+
+	if (attnum > 0 && get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE)
+		bifang_column_options_get(relid, attnum, &options);
+	return options.lake_type == BF_LAKE_TYPE_LITERAL;
+}
+
 void
 bifang_login_options_get(Oid userid, Oid serverid, BifangLoginOptions *out)
 {

@@ -54,6 +54,8 @@ extern void bifang_options_get(Oid foreigntableid, BifangOptions *out);
 extern void bifang_server_options_get(Oid serverid, BifangOptions *out);
 extern void
 bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out);
+/* Has the column the option lake_type 'literal'? False for columns of other relations. */
+extern bool bifang_column_is_literal(Oid relid, AttrNumber attnum);
 /* The name by which the column is looked for, in the database's encoding. */
 static inline const char *
 bifang_column_name(const BifangColumnOptions *o, const char *sql_name)

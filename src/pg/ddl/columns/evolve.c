@@ -288,12 +288,9 @@ add_column(Alteration *a, int i)
 	change = bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
 	if (now->is_variant)
-	{
 		bifang_table_check_variants();
-		bifang_type_variant(now->typid, now->typmod, &change->field);
-	}
-	else
-		bifang_type_stored(now->typid, now->typmod, now->n_dims, &change->field);
+	bifang_type_stored_as(now->is_variant ? BF_LAKE_TYPE_VARIANT : BF_LAKE_TYPE_USUAL, now->typid,
+						  now->typmod, now->n_dims, &change->field);
 	change->field.required = now->not_null;
 	a->adds[i] = change;
 }

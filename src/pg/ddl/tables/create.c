@@ -67,12 +67,8 @@ add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, 
 	f->name = bifang_to_utf8(name);
 	f->required = required;
 	if (lake_type == BF_LAKE_TYPE_VARIANT)
-	{
 		bifang_table_check_variants();
-		bifang_type_variant(typid, typmod, f);
-	}
-	else
-		bifang_type_stored(typid, typmod, n_dims, f);
+	bifang_type_stored_as(lake_type, typid, typmod, n_dims, f);
 	columns->declared[i] = bifang_declared_value(f, typid, typmod);
 }
 

@@ -36,7 +36,8 @@ stored_as(const char *name, BifangColumnType type)
 	BfField *field = bifang_fields_new(1);
 
 	field->name = name;
-	bifang_type_stored(type.typid, type.typmod, type.n_dims, field);
+	bifang_type_stored_as(type.is_literal ? BF_LAKE_TYPE_LITERAL : BF_LAKE_TYPE_USUAL, type.typid,
+						  type.typmod, type.n_dims, field);
 	return field;
 }
 
@@ -105,7 +106,8 @@ describe_changes(Changes *c)
 	{
 		const BifangRedefined *column = list_nth(r->columns, i);
 		Form_pg_attribute att = TupleDescAttr(c->desc, column->attnum - 1);
-		const BifangColumnType type = {att->atttypid, att->atttypmod, att->attndims};
+		const BifangColumnType type = {att->atttypid, att->atttypmod, att->attndims, InvalidOid,
+									   bifang_column_is_literal(r->relid, column->attnum)};
 		BifangColumnOptions options;
 
 		c->plan.columns[i] = (BfIceNewColumn){

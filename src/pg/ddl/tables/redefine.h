@@ -19,7 +19,8 @@ typedef struct BifangColumnType
 	Oid typid;
 	int32 typmod;
 	int n_dims;
-	Oid collation; /* InvalidOid: the type's */
+	Oid collation;	 /* InvalidOid: the type's */
+	bool is_literal; /* the column has the option lake_type 'literal' */
 } BifangColumnType;
 
 typedef struct BifangRedefined
@@ -28,6 +29,9 @@ typedef struct BifangRedefined
 	int32 field_id; /* 0: the column is new; afterwards, the field that it has */
 	bool is_renamed;
 	bool is_retyped;
+	/* Of a new column: the text of the value that existing rows have, or NULL. It becomes NULL if
+	 * the field takes it as its initial default; otherwise the caller must write it. */
+	const char *initial;
 } BifangRedefined;
 
 typedef struct BifangRedefinition

@@ -9,6 +9,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/pins.h"
 
@@ -80,6 +81,17 @@ is_equal_as_stored(Oid typid, int32 typmod, BfType stored)
 	}
 }
 
+bool
+bifang_key_needs_literal(Oid typid, int32 typmod, Oid collation)
+{
+	BfField *field = bifang_fields_new(1);
+
+	typid = getBaseTypeAndTypmod(typid, &typmod);
+	return bifang_type_try_stored(typid, typmod, 0, field) != NULL || !bf_pk_takes(field->type) ||
+		   !is_equal_as_stored(typid, typmod, field->type) ||
+		   (OidIsValid(collation) && !get_collation_isdeterministic(collation));
+}
+
 void
 bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 {
@@ -87,6 +99,8 @@ bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 	int32 typmod = att->atttypmod;
 	Oid typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
 
+	if (field->type.kind == BF_KIND_STRING && bifang_column_is_literal(att->attrelid, attnum))
+		return;
 	if (!bf_pk_takes(field->type) || !is_equal_as_stored(typid, typmod, field->type))
 		ereport(
 			ERROR,

@@ -23,7 +23,11 @@ extern bool bifang_keys_of_table(const BifangTable *t, BifangKey *out);
 extern void bifang_keys_adopt(const BifangTable *t);
 /* The column that is bound to the field. Raises if there is none. */
 extern AttrNumber bifang_keys_need_column(Relation rel, const BfField *field);
-/* Raises unless two values of the column are equal exactly if their stored forms are. */
+/* Can a column of this type be in a key only with the option lake_type 'literal'? The collation may
+ * be InvalidOid. */
+extern bool bifang_key_needs_literal(Oid typid, int32 typmod, Oid collation);
+/* Raises unless two values of the column are equal exactly if their stored forms are, or the column
+ * has that option. */
 extern void bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field);
 
 /* ---- build.c: keeping the key's index up to date ---- */
