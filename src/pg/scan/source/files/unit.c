@@ -133,13 +133,15 @@ BfStatus
 bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
 						   BfError *err)
 {
-	int32 *fields = palloc((Size) s->cols.n_vectors * sizeof *fields);
-	BfProjection projection = {.fields = fields};
+	BfProjection projection = {0};
+	int32 *fields;
 	BfOpenFile *file;
 
 	if (s->pred.push != NULL || s->pred.keys != NIL)
 		return BF_OK;
 	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
+	BF_NEW_RAW(a, fields, s->cols.n_vectors, err);
+	projection.fields = fields;
 	projection.schema = file->schema;
 	for (int32 i = 0; i < s->cols.n_vectors; i++)
 	{
