@@ -16,7 +16,6 @@
 #include "utils/memutils.h"
 
 #include "log/ledger/served.h"
-#include "log/rangeset.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/remote/remote_connection.h"
 #include "pg/server/encoding.h"
@@ -24,6 +23,7 @@
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
+#include "scan/served.h"
 
 struct BifangServed
 {
@@ -32,19 +32,6 @@ struct BifangServed
 	const char *names[3]; /* server, namespace and table there */
 	BfArena *arena;
 	int64 requests;
-};
-
-/* Columns of the manifest. */
-enum
-{
-	KIND,
-	PATH,
-	LEDGER,
-	ENTRIES,
-	ENTRY_BYTES,
-	LOST,
-	DELETED,
-	MANIFEST_COLUMNS
 };
 
 static void refuse(const BifangServed *s, const char *why) BIFANG_NORETURN;
@@ -60,89 +47,24 @@ refuse(const BifangServed *s, const char *why)
 
 /* ---- the manifest ---- */
 
-typedef struct Row
+static BfServedRow
+row_of(const BifangRemote *answer, int number)
 {
-	BifangServed *served;
-	const BifangRemote *answer;
-	int number;
-} Row;
+	BfServedRow row;
 
-static BfView
-bytes_in(Row row, int column)
-{
-	return bifang_remote_bytes(row.answer, row.number, column);
-}
-
-static bool
-is_kind(Row row, const char *kind)
-{
-	return bf_view_equal(bytes_in(row, KIND), (BfView){(const uint8_t *) kind, strlen(kind)});
-}
-
-static int64
-number_in(Row row, int column, int64 least)
-{
-	BfView v = bytes_in(row, column);
-	int64 n = v.len == sizeof n ? (int64) bf_load64be(v.ptr) : -1;
-
-	if (n < least || n >= BF_ENTRY_MAX)
-		refuse(row.served, "a ledger has numbers that none can have");
-	return n;
-}
-
-static char *
-file_in(Row row)
-{
-	BfView v = bytes_in(row, PATH);
-
-	if (v.len == 0 || memchr(v.ptr, 0, v.len) != NULL)
-		refuse(row.served, "a file has no name");
-	return pnstrdup((const char *) v.ptr, v.len);
-}
-
-static BfScanLedger
-ledger_in(Row row, const BfIceTable *t, int64 id_before)
-{
-	BfScanLedger l = {.id = number_in(row, LEDGER, id_before + 1),
-					  .end = number_in(row, ENTRIES, 0),
-					  .entry_bytes = number_in(row, ENTRY_BYTES, 1)};
-	BfView lost = bytes_in(row, LOST);
-	BfError err = {0};
-
-	if (lost.ptr != NULL && bf_rangeset_parse(row.served->arena, (const char *) lost.ptr, lost.len,
-											  false, &l.lost, &err) != BF_OK)
-		refuse(row.served, err.text);
-	if (is_kind(row, "live"))
-	{
-		l.place = BF_SCAN_IN_DIRECTORY;
-		l.path = psprintf("ledger " INT64_FORMAT " of server %s", l.id,
-						  bifang_to_utf8(row.served->params.server));
-		l.tail = l.end;
-	}
-	else if (is_kind(row, "offloaded"))
-	{
-		l.place = BF_SCAN_IN_FILE;
-		l.path = file_in(row);
-		if (l.path[0] != '/' && !bf_is_uri(l.path))
-			l.path = psprintf("%s/%s", t->location.found, l.path);
-	}
-	else if (is_kind(row, "released"))
-		l.place = BF_SCAN_GONE;
-	else
-		refuse(row.served, "a table has a part of an unknown kind");
-	return l;
+	for (int i = 0; i < BF_SERVED_COLUMNS; i++)
+		row.values[i] = bifang_remote_bytes(answer, number, i);
+	return row;
 }
 
 static BifangChange *
-change_in(Row row, BifangSource source)
+change_of(const BfServedPart *part, BifangSource source)
 {
 	BifangChange *c = palloc0(sizeof *c);
-	BfView v = bytes_in(row, DELETED);
+	const BfView v = part->deleted;
 
 	c->source = source;
-	c->kind = is_kind(row, "truncated") ? BIFANG_CHANGE_TRUNCATE : BIFANG_CHANGE_DELETE;
-	if (c->kind == BIFANG_CHANGE_DELETE && v.len == 0)
-		refuse(row.served, "rows are deleted, but none is named");
+	c->kind = part->is_truncated ? BIFANG_CHANGE_TRUNCATE : BIFANG_CHANGE_DELETE;
 	if (c->kind == BIFANG_CHANGE_DELETE)
 		c->detail = (BfView){memcpy(palloc(v.len), v.ptr, v.len), v.len};
 	return c;
@@ -152,32 +74,35 @@ static void
 take_manifest(BifangWorklist *w, const BifangOptions *o, const BifangRemote *answer)
 {
 	BifangLakeWork *lake = bifang_lake_work(w);
-	Row row = {lake->served, answer, 0};
-	int n = bifang_remote_rows(answer, MANIFEST_COLUMNS);
+	const BifangServed *s = lake->served;
+	const int n = bifang_remote_rows(answer, BF_SERVED_COLUMNS);
+	BfServedRow row = n > 0 ? row_of(answer, 0) : (BfServedRow){0};
 	BfScanPins *pins = w->pins;
+	BfServedManifest m;
+	const char *metadata;
+	BfError err = {0};
 
-	if (n < 1 || !is_kind(row, "metadata"))
-		refuse(row.served, "it does not begin with the table's metadata");
-	pins->metadata_path = bifang_remote_metadata(o, bifang_shown(file_in(row)));
+	if (bf_served_metadata(s->arena, &row, &metadata, &err) != BF_OK)
+		refuse(s, err.text);
+	pins->metadata_path = bifang_remote_metadata(o, bifang_shown(metadata));
 	bifang_point_of(w->cxt, o, pins->metadata_path, true, &lake->point);
 	pins->ledgers = palloc((Size) n * sizeof *pins->ledgers);
 	pins->n_ledgers = 0;
-	while (++row.number < n)
+	m = (BfServedManifest){s->arena, bifang_to_utf8(s->params.server),
+						   lake->point.table->location.found, lake->point.current, pins};
+	for (int i = 1; i < n; i++)
 	{
-		BfScanLedger *l = &pins->ledgers[pins->n_ledgers];
 		BifangSource source;
+		BfServedPart part;
 
 		CHECK_FOR_INTERRUPTS();
-		if (is_kind(row, "file") || is_kind(row, "truncated"))
-			source = bifang_source_of_file(lake->point.table, file_in(row));
-		else
-		{
-			*l = ledger_in(row, lake->point.table, pins->n_ledgers > 0 ? l[-1].id : 0);
-			pins->n_ledgers++;
-			source = (BifangSource){l->id, NULL};
-		}
-		if (lake->point.current && (source.file != NULL || bytes_in(row, DELETED).ptr != NULL))
-			lake->pending = lappend(lake->pending, change_in(row, source));
+		row = row_of(answer, i);
+		if (bf_served_part(&m, &row, &part, &err) != BF_OK)
+			refuse(s, err.text);
+		source = part.file != NULL ? bifang_source_of_file(lake->point.table, part.file)
+								   : (BifangSource){pins->ledgers[pins->n_ledgers - 1].id, NULL};
+		if (part.has_deletes)
+			lake->pending = lappend(lake->pending, change_of(&part, source));
 	}
 }
 
