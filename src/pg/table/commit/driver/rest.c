@@ -8,9 +8,7 @@
 
 #include "utils/memutils.h"
 
-#include "base/map.h"
-#include "catalogs/rest/rest.h"
-#include "catalogs/rest/vendor.h"
+#include "catalogs/rest/known.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
@@ -21,23 +19,8 @@
 typedef struct Session
 {
 	char *key; /* all that it was made from */
-	BfRest *rest;
-	List *tables; /* Vended * */
+	BfRestKnown known;
 } Session;
-
-typedef struct Vended
-{
-	BfCatalogName name;
-	BfRestVendor *vendor;
-	char *token;  /* for commits, from the last load; may be NULL */
-	List *stores; /* VendedStore *: one for each state of the server's and the mapping's options */
-} Vended;
-
-typedef struct VendedStore
-{
-	BfRestAccess access;
-	BfStore store;
-} VendedStore;
 
 /* In TopMemoryContext. No session is freed, since stores may still use one with old options. */
 static List *sessions = NIL;
@@ -109,8 +92,9 @@ session_of(const BifangOptions *o)
 	s->key = describe(o, &settings, true);
 	BIFANG_CHECK(
 		bf_rest_new(bifang_arena(TopMemoryContext, "REST catalog", BIFANG_ARENA_MAX_METADATA),
-					bifang_net_host(), &settings, &s->rest, &err),
+					bifang_net_host(), &settings, &s->known.rest, &err),
 		&err);
+	s->known.arena = bifang_arena(TopMemoryContext, "REST tables", BIFANG_ARENA_MAX_METADATA);
 	sessions = lappend(sessions, s);
 	MemoryContextSwitchTo(old);
 	return s;
@@ -119,67 +103,35 @@ session_of(const BifangOptions *o)
 BfRest *
 bifang_rest_session(const BifangOptions *o)
 {
-	return session_of(o)->rest;
+	return session_of(o)->known.rest;
 }
 
 /* ---- vended credentials ---- */
 
-static Vended *
-vended_of(Session *s, BfCatalogName name)
-{
-	MemoryContext old;
-	Vended *v;
-	BfError err = {0};
-
-	bifang_foreach (Vended, known, s->tables)
-		if (strcmp(known->name.table, name.table) == 0 && strcmp(known->name.ns, name.ns) == 0)
-			return known;
-	old = MemoryContextSwitchTo(TopMemoryContext);
-	v = palloc0(sizeof *v);
-	v->name = (BfCatalogName){pstrdup(name.ns), pstrdup(name.table)};
-	BIFANG_CHECK(bf_rest_vendor_new(s->rest, name, &v->vendor, &err), &err);
-	s->tables = lappend(s->tables, v);
-	MemoryContextSwitchTo(old);
-	return v;
-}
-
-static BfStore *
-new_store(const BifangOptions *o, const Session *s, Vended *v, const BfStore *own)
-{
-	char *rights = psprintf("%s %s %zu:%s %s", own->config.principal, s->key, strlen(v->name.ns),
-							v->name.ns, v->name.table);
-	char *principal = bifang_store_principal(rights, strlen(rights));
-	MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
-	VendedStore *x = palloc0(sizeof *x);
-
-	x->access = (BfRestAccess){
-		v->vendor,
-		&own->config,
-		{pstrdup(o->warehouse), o->offload_location != NULL ? pstrdup(o->offload_location) : NULL},
-		!o->catalog_delegation};
-	x->store.host = own->host;
-	x->store.config = own->config;
-	x->store.config.principal = pstrdup(principal);
-	x->store.config.vendor = bf_rest_store_vendor(&x->access, x->store.config.principal);
-	v->stores = lappend(v->stores, x);
-	MemoryContextSwitchTo(old);
-	return &x->store;
-}
-
 BfStore *
 bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own)
 {
+	const BfCatalogName name = {bifang_to_utf8(o->ns), bifang_to_utf8(o->table)};
+	const BfRestStoreSpec spec = {
+		name, own, {o->warehouse, o->offload_location}, !o->catalog_delegation};
 	BifangOptions of_user = *o;
+	const char *rights;
+	BfStore *store;
 	Session *s;
-	Vended *v;
+	BfError err = {0};
 
 	of_user.userid = userid;
 	s = session_of(&of_user);
-	v = vended_of(s, (BfCatalogName){bifang_to_utf8(o->ns), bifang_to_utf8(o->table)});
-	bifang_foreach (VendedStore, x, v->stores)
-		if (x->access.own == &own->config && strcmp(x->access.own_dirs[0], o->warehouse) == 0)
-			return &x->store;
-	return new_store(o, s, v, own);
+	store = bf_rest_known_store(&s->known, &spec);
+	if (store != NULL)
+		return store;
+	rights = psprintf("%s %s %zu:%s %s", own->config.principal, s->key, strlen(name.ns), name.ns,
+					  name.table);
+	BIFANG_CHECK(bf_rest_known_add_store(&s->known, &spec,
+										 bifang_store_principal(rights, strlen(rights)), &store,
+										 &err),
+				 &err);
+	return store;
 }
 
 /* ---- the row ---- */
@@ -205,44 +157,7 @@ rest_names(const BifangOptions *o, BfArena *a, const char *ns, BfCatalogNames *o
 {
 	BfError err = {0};
 
-	return found(o, bf_rest_list(session_of(o)->rest, a, ns, out, &err), &err);
-}
-
-/* A catalog need not tell where the metadata file is. */
-static const char *
-version_of(BfArena *a, const BfRestTable *t)
-{
-	const char *text = t->location;
-	BfError err = {0};
-
-	if (text[0] == '\0')
-		BIFANG_CHECK(bf_ice_json_take(a, json_incref(t->metadata), &text, &err), &err);
-	return psprintf(
-		"%016llx-%lld", (unsigned long long) bf_hash(0, text, strlen(text)),
-		(long long) json_integer_value(json_object_get(t->metadata, "last-updated-ms")));
-}
-
-static BfIceOutside
-outside_of(const BifangOptions *o, BfArena *a, const BfRestTable *t, const char *known)
-{
-	const char *version = version_of(a, t);
-	BfIceMetadata *metadata = NULL;
-	BfError err = {0};
-
-	if (known == NULL || strcmp(known, version) != 0)
-		check(o, bf_ice_json_metadata(a, t->metadata, &metadata, &err), &err);
-	return (BfIceOutside){metadata, t->location, version};
-}
-
-static void
-keep_token(const BifangOptions *o, BfCatalogName name, const char *token)
-{
-	Vended *v = vended_of(session_of(o), name);
-	char *old = v->token;
-
-	v->token = token != NULL ? MemoryContextStrdup(TopMemoryContext, token) : NULL;
-	if (old != NULL)
-		pfree(old);
+	return found(o, bf_rest_list(session_of(o)->known.rest, a, ns, out, &err), &err);
 }
 
 static bool
@@ -252,15 +167,16 @@ rest_load(const BifangOptions *o, BfArena *a, BfCatalogName name, BifangLoaded *
 	BfError err = {0};
 
 	Assert(io->etag == NULL || io->known != NULL);
-	if (!found(o, bf_rest_load(session_of(o)->rest, a, name, io->etag, &t, &err), &err))
+	if (!found(o, bf_rest_load(session_of(o)->known.rest, a, name, io->etag, &t, &err), &err))
 		return false;
 	io->outside = (BfIceOutside){.version = io->known};
 	if (t.unchanged)
 		return true;
-	check(o, bf_rest_vendor_offer(vended_of(session_of(o), name)->vendor, a, &t, &err), &err);
-	keep_token(o, name, t.token);
+	check(
+		o,
+		bf_rest_known_take_load(&session_of(o)->known, a, name, &t, io->known, &io->outside, &err),
+		&err);
 	io->etag = t.etag;
-	io->outside = outside_of(o, a, &t, io->known);
 	return true;
 }
 
@@ -268,27 +184,20 @@ static BfCatalogAnswer
 rest_commit(const BifangUpdate *u)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "REST commit", BIFANG_ARENA_MAX_METADATA);
-	BfRest *rest = session_of(u->options)->rest;
+	BfRestKnown *k = &session_of(u->options)->known;
 	BfCatalogAnswer answer;
 	const char *request;
-	BfRestTable t;
 	BfError err = {0};
 
 	if (u->request == NULL)
 	{
 		BIFANG_CHECK(bf_ice_local_creation(a, u->local, u->name.table, &request, &err), &err);
-		check(u->options, bf_rest_create(rest, a, u->name.ns, request, &answer, &t, &err), &err);
-		keep_token(u->options, u->name, t.token);
-	}
-	else
-	{
-		const char *token = vended_of(session_of(u->options), u->name)->token;
-
-		check(u->options, bf_rest_commit(rest, a, u->name, token, u->request, &answer, &t, &err),
+		check(u->options, bf_rest_known_create(k, a, u->name, request, &answer, u->result, &err),
 			  &err);
 	}
-	if (t.metadata != NULL)
-		*u->result = outside_of(u->options, a, &t, NULL);
+	else
+		check(u->options, bf_rest_known_commit(k, a, u->name, u->request, &answer, u->result, &err),
+			  &err);
 	return answer;
 }
 
@@ -298,7 +207,7 @@ rest_rename(const BifangOptions *o, BfArena *a, BfCatalogName from, BfCatalogNam
 	BfCatalogAnswer answer;
 	BfError err = {0};
 
-	check(o, bf_rest_rename(session_of(o)->rest, a, from, to, &answer, &err), &err);
+	check(o, bf_rest_rename(session_of(o)->known.rest, a, from, to, &answer, &err), &err);
 	return answer;
 }
 
@@ -308,14 +217,14 @@ rest_drop(const BifangOptions *o, BfArena *a, BfCatalogName name, bool purge)
 	BfCatalogAnswer answer;
 	BfError err = {0};
 
-	check(o, bf_rest_drop(session_of(o)->rest, a, name, purge, &answer, &err), &err);
+	check(o, bf_rest_drop(session_of(o)->known.rest, a, name, purge, &answer, &err), &err);
 	return answer;
 }
 
 static bool
 rest_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask)
 {
-	BfRest *rest = session_of(o)->rest;
+	BfRest *rest = session_of(o)->known.rest;
 	BfError err = {0};
 	BfArena *a;
 	bool takes;
@@ -331,10 +240,11 @@ rest_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask)
 static bool
 rest_adds_encryption(const BifangOptions *o, BfArena *a, BfCatalogName name, const char *dir)
 {
-	BfRestVendor *v = vended_of(session_of(o), name)->vendor;
+	BfRestVendor *v;
 	BfError err = {0};
 	bool adds;
 
+	BIFANG_CHECK(bf_rest_known_vendor(&session_of(o)->known, name, &v, &err), &err);
 	check(o, bf_rest_vendor_adds_encryption(v, a, dir, &adds, &err), &err);
 	return adds;
 }
