@@ -12,12 +12,15 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "scan/caches.h"
 
 /* A statement opens its table several times, whatever the setting says. */
 #define TABLES_KB_MIN (16 * 1024)
 /* A maintenance worker comes back to little of what it has read, and has several colleagues. */
 #define WORKER_SHARES 4
 #define SCHEMA_BYTES_MAX ((size_t) 16 * 1024 * 1024)
+
+static BfScanCaches caches;
 
 static bool
 is_maintenance_worker(void)
@@ -106,69 +109,26 @@ bifang_ledger_schemas(void)
 BfIceCache *
 bifang_manifest_cache(void)
 {
-	static BfIceCache *cache = NULL;
-	static int cache_kb = 0;
 	BfError err;
 
-	if (cache != NULL && cache_kb != bifang_metadata_cache_kb)
-	{
-		bf_ice_cache_free(cache);
-		cache = NULL;
-	}
-	if (cache == NULL && bifang_metadata_cache_kb > 0)
-	{
-		bf_error_clear(&err);
-		BIFANG_CHECK(
-			bf_ice_cache_new(bifang_host(), bytes_allowed(bifang_metadata_cache_kb), &cache, &err),
-			&err);
-		cache_kb = bifang_metadata_cache_kb;
-	}
-	return cache;
-}
-
-/* NULL: none is wanted. It is never freed: scans that are open may still leave their pages. */
-static BfPageCache *
-page_cache(void)
-{
-	static BfPageCache *cache = NULL;
-	static int cache_kb = 0;
-	BfError err;
-
-	if (cache == NULL && bifang_page_cache_kb > 0)
-	{
-		bf_error_clear(&err);
-		BIFANG_CHECK(bf_page_cache_new(bifang_host(), 0, &cache, &err), &err);
-	}
-	if (cache != NULL && cache_kb != bifang_page_cache_kb)
-		bf_page_cache_limit(cache, bytes_allowed(bifang_page_cache_kb));
-	cache_kb = bifang_page_cache_kb;
-	return bifang_page_cache_kb > 0 ? cache : NULL;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_caches_manifests(&caches, bifang_host(),
+										  bytes_allowed(bifang_metadata_cache_kb), &err),
+				 &err);
+	return caches.manifests;
 }
 
 BfFooterCache *
 bifang_footer_cache(void)
 {
-	static BfFooterCache *cache = NULL;
-	static int cache_kb = 0;
-	BfPageCache *pages = page_cache();
 	BfError err;
 
-	if (cache != NULL && cache_kb != bifang_footer_cache_kb)
-	{
-		bf_footer_cache_free(cache);
-		cache = NULL;
-	}
-	if (cache == NULL && bifang_footer_cache_kb > 0)
-	{
-		bf_error_clear(&err);
-		BIFANG_CHECK(
-			bf_footer_cache_new(bifang_host(), bytes_allowed(bifang_footer_cache_kb), &cache, &err),
-			&err);
-		cache_kb = bifang_footer_cache_kb;
-	}
-	if (cache != NULL)
-		bf_footer_cache_keep_pages(cache, pages);
-	return cache;
+	bf_error_clear(&err);
+	BIFANG_CHECK(bf_scan_caches_footers(&caches, bifang_host(),
+										bytes_allowed(bifang_footer_cache_kb),
+										bytes_allowed(bifang_page_cache_kb), &err),
+				 &err);
+	return caches.footers;
 }
 
 static const BifangLake *
