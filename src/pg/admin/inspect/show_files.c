@@ -14,9 +14,8 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "log/offload/offload.h"
-#include "log/kafka/segment.h"
 #include "parquet/members.h"
+#include "pg/admin/inspect/visible.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/out.h"
@@ -88,17 +87,7 @@ put_bound(BifangShow *r, const BfValue *value, bool known)
 static void
 put_chunk(BifangShow *r, const BfParquetFile *f, const char *path, int32 rg, BfParquetChunkInfo c)
 {
-	bifang_show_text(r, path);
-	bifang_show(r, Int32GetDatum(rg));
-	bifang_show(r, Int64GetDatum(bf_parquet_row_group_rows(f, rg)));
-	bifang_show_text(r, c.path);
-	bifang_show_text(r, c.physical_type);
-	bifang_show_text(r, c.codec);
-	bifang_show_text(r, c.encodings);
-	bifang_show_count(r, c.n_values);
-	bifang_show_count(r, c.null_count);
-	bifang_show_count(r, c.compressed_bytes);
-	bifang_show_count(r, c.uncompressed_bytes);
+	bifang_show_values(r, bf_shown_chunk(f, path, rg, &c));
 	put_bound(r, &c.min, c.has_min);
 	put_bound(r, &c.max, c.has_max);
 	bifang_show_text(r, bf_parquet_created_by(f));
@@ -169,74 +158,25 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 
 /* ---- logs ---- */
 
-static void
-put_batch(BifangShow *r, const char *path, int64 position, const BfBatchHeader *h)
-{
-	bifang_show_text(r, path);
-	bifang_show(r, Int64GetDatum(position));
-	bifang_show(r, Int32GetDatum(h->total_bytes));
-	bifang_show(r, Int64GetDatum(h->base_offset));
-	bifang_show(r, Int64GetDatum(h->last_offset));
-	bifang_show(r, Int32GetDatum(h->n_records));
-	bifang_show_text(r, bf_codec_name(h->codec));
-	bifang_show_time_ms(r, h->base_timestamp);
-	bifang_show_time_ms(r, h->max_timestamp);
-	bifang_show_count(r, h->producer_id);
-	bifang_show(r, BoolGetDatum(h->transactional));
-	bifang_show(r, BoolGetDatum(h->control));
-	bifang_show_end_row(r);
-}
-
 PG_FUNCTION_INFO_V1(bifang_log_segment);
 
-/* The path of a `.log` file shows its batches only; the walk itself always takes the directory. */
 Datum
 bifang_log_segment(PG_FUNCTION_ARGS)
 {
 	const char *path = path_argument(fcinfo, "bifang.log_segment");
 	BifangShow r = bifang_show_begin(fcinfo);
-	size_t n = strlen(path);
-	bool one = n > 4 && strcmp(path + n - 4, ".log") == 0;
-	char *dir = pstrdup(path);
 	BfArena *a = bifang_arena(CurrentMemoryContext, "log_segment", BIFANG_ARENA_MAX_SCAN);
-	BfRange range = {0, PG_INT64_MAX - 1};
-	BfRangeSet all;
-	BfLogDir *d;
-	BfLogWalk *walk;
+	BfShownBatches batches;
+	BfShownRow row;
 	BfError err;
 
-	if (one)
-	{
-		const char *suffix;
-		int64_t first;
-
-		*strrchr(dir, '/') = '\0';
-		if (bf_segment_name(strrchr(path, '/') + 1, &first, &suffix))
-			range.first = first;
-	}
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_log_dir_open(a, dir, NULL, &d, &err), &err);
-	BIFANG_CHECK(bf_rangeset_make(a, &range, 1, &all, &err), &err);
-	BIFANG_CHECK(bf_log_walk_new(a, d, &all, false, &walk, &err), &err);
-	for (;;)
+	BIFANG_CHECK(bf_shown_batches_begin(a, path, &batches, &err), &err);
+	do
 	{
-		BfBatchHeader h;
-		const uint8_t *batch;
-		const char *file;
-		int64_t position;
-
-		CHECK_FOR_INTERRUPTS();
-		BIFANG_CHECK(bf_log_walk_next(walk, &h, &batch, &position, &file, &err), &err);
-		if (batch == NULL)
-			break;
-		if (one && strcmp(file, path) != 0)
-		{
-			if (h.base_offset > range.first)
-				break;
-			continue;
-		}
-		put_batch(&r, file, position, &h);
-	}
+		BIFANG_CHECK(bf_shown_batches_next(bifang_host(), &batches, &row, &err), &err);
+		bifang_show_row(&r, row);
+	} while (row.n > 0);
 	bifang_arena_free(a);
 	return (Datum) 0;
 }
@@ -249,7 +189,6 @@ bifang_offload_file(PG_FUNCTION_ARGS)
 	const char *path = path_argument(fcinfo, "bifang.offload_file");
 	BifangShow r = bifang_show_begin(fcinfo);
 	BfArena *a = bifang_arena(CurrentMemoryContext, "offload_file", BIFANG_ARENA_MAX_METADATA);
-	const BfOffloadInfo *info;
 	BfOffloadFile *f;
 	BfError err;
 
@@ -257,15 +196,7 @@ bifang_offload_file(PG_FUNCTION_ARGS)
 	BIFANG_CHECK(
 		bf_offload_open(a, bf_file_ref(bifang_store_of_argument(path), path), NULL, &f, &err),
 		&err);
-	info = bf_offload_info(f);
-	bifang_show_count(&r, info->n_entries);
-	bifang_show_count(&r, info->n_batches);
-	bifang_show_count(&r, info->n_index_blocks);
-	bifang_show_count(&r, info->file_bytes);
-	bifang_show_time_ms(&r, info->min_timestamp);
-	bifang_show_time_ms(&r, info->max_timestamp);
-	bifang_show_text(&r, info->schema_json);
-	bifang_show_end_row(&r);
+	bifang_show_row(&r, bf_shown_offload(bf_offload_info(f)));
 	bifang_arena_free(a);
 	return (Datum) 0;
 }

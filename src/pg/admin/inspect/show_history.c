@@ -7,14 +7,12 @@
  */
 #include "pg/catalog/show.h"
 
-#include "inspect/contents.h"
-#include "inspect/refs.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/fmgrprotos.h"
-#include "utils/json.h"
 #include "utils/snapmgr.h"
 
+#include "base/text.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
@@ -34,36 +32,20 @@ lake_metadata(const BifangOptions *o)
 		->metadata;
 }
 
-/* Keys such as "partitions.country=DE" have values of columns. A writer can add any other text, so
- * a role that only monitors the table gets nothing but Iceberg's counters. */
-static bool
-is_shown(const char *key, bool with_partitions)
-{
-	if (bifang_inspects_for_monitor())
-		return bf_inspect_is_counter(key);
-	return with_partitions || strncmp(key, "partitions.", strlen("partitions.")) != 0;
-}
-
 static void
-put_summary(BifangShow *r, const BfIceSnapshot *snapshot, bool with_partitions)
+put_summary(BifangShow *r, const BifangOptions *o, const BfIceSnapshot *s, BfBuffer *json)
 {
-	StringInfoData s;
+	const BfSummaryKeys keys = bifang_inspects_for_monitor() ? BF_SUMMARY_COUNTERS
+							   : bifang_sees_all_columns(o)	 ? BF_SUMMARY_ALL
+															 : BF_SUMMARY_WITHOUT_PARTITIONS;
+	const char *text;
+	BfError err = {0};
 
-	initStringInfo(&s);
-	appendStringInfoChar(&s, '{');
-	for (int32 i = 0; i < snapshot->n_summary; i++)
-	{
-		if (!is_shown(snapshot->summary_keys[i], with_partitions))
-			continue;
-		if (s.len > 1)
-			appendStringInfoString(&s, ", ");
-		escape_json(&s, snapshot->summary_keys[i]);
-		appendStringInfoString(&s, ": ");
-		escape_json(&s, snapshot->summary_values[i]);
-	}
-	appendStringInfoChar(&s, '}');
-	if (pg_verifymbstr(s.data, s.len, true))
-		bifang_show(r, DirectFunctionCall1(jsonb_in, CStringGetDatum(s.data)));
+	json->len = 0;
+	BIFANG_CHECK(bf_shown_summary(s, keys, json, &err), &err);
+	BIFANG_CHECK(bf_text_end(json, &text, &err), &err);
+	if (pg_verifymbstr(text, (int) json->len, true))
+		bifang_show(r, DirectFunctionCall1(jsonb_in, CStringGetDatum(text)));
 	else
 		bifang_show_null(r);
 }
@@ -74,20 +56,15 @@ show_snapshots(BifangShow *r, const BifangOptions *o)
 	const BfIceMetadata *m = lake_metadata(o);
 	BfArena *a = bifang_arena(CurrentMemoryContext, "refs", BIFANG_ARENA_MAX_METADATA);
 	BfError err = {0};
-	const char *refs;
+	BfShownRow row;
+	BfBuffer *json;
 
+	BIFANG_CHECK(bf_buffer_new(a, BIFANG_ARENA_MAX_METADATA, &json, &err), &err);
 	for (int32 i = 0; i < m->snapshots.n; i++)
 	{
-		const BfIceSnapshot *s = &m->snapshots.all[i];
-
-		BIFANG_CHECK(bf_inspect_refs_at(a, m, s->id, &refs, &err), &err);
-		bifang_show(r, Int64GetDatum(s->id));
-		bifang_show_count(r, s->parent_id);
-		bifang_show_count(r, s->sequence_number);
-		bifang_show_time_ms(r, s->timestamp_ms);
-		bifang_show_text(r, s->operation);
-		bifang_show_text(r, refs);
-		put_summary(r, s, bifang_sees_all_columns(o));
+		BIFANG_CHECK(bf_shown_snapshot(a, m, &m->snapshots.all[i], &row, &err), &err);
+		bifang_show_values(r, row);
+		put_summary(r, o, &m->snapshots.all[i], json);
 		bifang_show_end_row(r);
 	}
 }
@@ -106,20 +83,7 @@ show_refs(BifangShow *r, const BifangOptions *o)
 	const BfIceMetadata *m = lake_metadata(o);
 
 	for (int32 i = 0; i < m->refs.n; i++)
-	{
-		const BfIceSnapshot *s = bf_ice_snapshot(m, m->refs.all[i].snapshot_id);
-
-		if (!bf_inspect_shows_ref(m, &m->refs.all[i]))
-			continue;
-		bifang_show_text(r, m->refs.all[i].name);
-		bifang_show_text(r, m->refs.all[i].is_branch ? "branch" : "tag");
-		bifang_show(r, Int64GetDatum(m->refs.all[i].snapshot_id));
-		if (s == NULL)
-			bifang_show_null(r);
-		else
-			bifang_show_time_ms(r, s->timestamp_ms);
-		bifang_show_end_row(r);
-	}
+		bifang_show_row(r, bf_shown_ref(m, &m->refs.all[i]));
 }
 
 PG_FUNCTION_INFO_V1(bifang_refs);
@@ -137,14 +101,8 @@ show_history(BifangShow *r, const BifangOptions *o)
 
 	for (int32 i = 0; i < m->snapshot_log.n; i++)
 	{
-		const BfIceSnapshot *s = bf_ice_snapshot(m, m->snapshot_log.ids[i]);
-
 		CHECK_FOR_INTERRUPTS();
-		bifang_show_time_ms(r, m->snapshot_log.ms[i]);
-		bifang_show(r, Int64GetDatum(m->snapshot_log.ids[i]));
-		bifang_show_count(r, s == NULL ? -1 : s->parent_id);
-		bifang_show(r, BoolGetDatum(bf_inspect_is_on_main(m, m->snapshot_log.ids[i])));
-		bifang_show_end_row(r);
+		bifang_show_row(r, bf_shown_history(m, i));
 	}
 }
 

@@ -7,7 +7,6 @@
  */
 #include "pg/catalog/show.h"
 
-#include "inspect/contents.h"
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
@@ -38,69 +37,6 @@ lost_entries(BfArena *a, List *ledgers)
 	return lost;
 }
 
-/* Of a logical file what a query reads from it, if anything: entries that main has as Parquet are
- * not named twice, those that are gone not at all. */
-static void
-put_data_file(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage *lost,
-			  const BfIceDataFile *f)
-{
-	int64 rows = f->record_count;
-	BfRangeSet left = {0};
-	BfError err;
-
-	if (f->logical)
-	{
-		BIFANG_CHECK(bf_inspect_logical_entries(a, plan, lost, &f->log, &left, &err), &err);
-		if (left.n == 0)
-			return;
-		rows = bf_rangeset_count(&left);
-	}
-	bifang_show_text(r, f->logical						? "logical"
-						: f->format < BF_ICE_FORMAT_LOG ? "parquet"
-														: bf_inspect_format_name(f->format));
-	bifang_show_text(r, bifang_visible_path(f->path));
-	if (f->logical)
-	{
-		bifang_show(r, Int64GetDatum(f->log.ledger_id));
-		bifang_show_ranges(r, &left);
-	}
-	else
-	{
-		bifang_show_null(r);
-		bifang_show_null(r);
-	}
-	bifang_show_count(r, rows);
-	bifang_show_count(r, f->file_size);
-	bifang_show(r, Int32GetDatum(f->spec_id));
-	bifang_show_count(r, f->sequence_number);
-	bifang_show_end_row(r);
-}
-
-static void
-put_live(BifangShow *r, BfArena *a, const BfIcePlan *plan, const BfCoverage *lost,
-		 const BifangLedger *ledger)
-{
-	BfRangeSet live;
-	BfError err;
-
-	BIFANG_CHECK(bf_inspect_live_entries(a, plan, lost, ledger->id, ledger->end_entry, &live, &err),
-				 &err);
-	if (live.n == 0)
-		return;
-	Assert(live.ranges[live.n - 1].last < ledger->end_entry);
-	bifang_show_text(r, "live");
-	bifang_show_text(r, bifang_visible_path(ledger->state == BIFANG_LEDGER_OFFLOADED
-												? ledger->offload_path
-												: ledger->live_dir));
-	bifang_show(r, Int64GetDatum(ledger->id));
-	bifang_show_ranges(r, &live);
-	bifang_show_count(r, bf_rangeset_count(&live));
-	bifang_show_null(r);
-	bifang_show_null(r);
-	bifang_show_null(r);
-	bifang_show_end_row(r);
-}
-
 /* All files at a point, those that could not be read too: here they are only told of. */
 static const BfIcePlan *
 all_files(const BfIceTable *t, const BfIcePoint *at)
@@ -120,10 +56,10 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 	Snapshot snapshot = GetActiveSnapshot();
 	BifangPoint point;
 	const BfIceAt now = {.kind = BF_ICE_AT_CURRENT};
-	const BfIcePlan *plan;
+	BfShownTiers tiers;
+	BfShownRow row;
 	BfIcePoint current;
 	List *ledgers = NIL;
-	BfCoverage lost;
 	BfArenaMark mark;
 	BfArena *a;
 	ListCell *lc;
@@ -132,23 +68,29 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 	bifang_point_open(CurrentMemoryContext, o, snapshot, &point);
 	bf_error_clear(&err);
 	BIFANG_CHECK(bf_ice_at_resolve(point.table, &now, &current, &err), &err);
-	plan = all_files(point.table, &current);
+	tiers.plan = all_files(point.table, &current);
 	a = bifang_arena(CurrentMemoryContext, "manifest", BIFANG_ARENA_MAX_METADATA);
 	if (point.current && point.table_id != 0)
 		ledgers = bifang_catalog_read_ledgers(point.table_id, snapshot);
-	lost = lost_entries(a, ledgers);
+	tiers.lost = lost_entries(a, ledgers);
 	mark = bf_arena_mark(a);
-	for (int32 i = 0; i < plan->n_files; i++)
+	for (int32 i = 0; i < tiers.plan->n_files; i++)
 	{
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
-		put_data_file(r, a, plan, &lost, &plan->files[i]);
+		BIFANG_CHECK(bf_shown_tier_of_file(a, &tiers, &tiers.plan->files[i], &row, &err), &err);
+		bifang_show_row(r, row);
 	}
 	foreach (lc, ledgers)
 	{
+		const BifangLedger *l = lfirst(lc);
+		const char *path = l->state == BIFANG_LEDGER_OFFLOADED ? l->offload_path : l->live_dir;
+
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
-		put_live(r, a, plan, &lost, lfirst(lc));
+		BIFANG_CHECK(bf_shown_tier_of_ledger(a, &tiers, l->id, l->end_entry, path, &row, &err),
+					 &err);
+		bifang_show_row(r, row);
 	}
 	bifang_arena_free(a);
 }
@@ -195,28 +137,16 @@ show_files(BifangShow *r, const BifangOptions *o)
 	BfHiddenFields hidden;
 	const BfIcePlan *plan = lake_plan(o, &point, &hidden);
 	BfArena *a = bifang_arena(CurrentMemoryContext, "partition", BIFANG_ARENA_MAX_METADATA);
-	const char *partition;
+	BfShownRow row;
 	BfError err = {0};
 
 	for (int32 i = 0; i < plan->n_files; i++)
 	{
-		const BfIceDataFile *f = &plan->files[i];
-
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_reset(a);
-		BIFANG_CHECK(
-			bf_inspect_partition_text(a, point.table->metadata, f, hidden, &partition, &err), &err);
-		bifang_show_text(r, bifang_visible_path(f->path));
-		bifang_show_text(r, bf_inspect_format_name(f->format));
-		bifang_show_text(r, partition);
-		bifang_show(r, Int32GetDatum(f->spec_id));
-		bifang_show_count(r, f->record_count);
-		bifang_show_count(r, f->file_size);
-		bifang_show(r, Int32GetDatum(bf_ice_n_deletes(f)));
-		bifang_show_count(r, f->sequence_number);
-		bifang_show(r, Int64GetDatum(f->snapshot_id));
-		bifang_show_count(r, f->first_row_id);
-		bifang_show_end_row(r);
+		BIFANG_CHECK(bf_shown_file(a, point.table->metadata, &plan->files[i], hidden, &row, &err),
+					 &err);
+		bifang_show_row(r, row);
 	}
 }
 
@@ -244,13 +174,7 @@ show_partitions(BifangShow *r, const BifangOptions *o)
 	for (const BfPartitionTotal *sum = all; sum < all + n; sum++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		bifang_show_text(r, sum->text);
-		bifang_show(r, Int32GetDatum(sum->spec_id));
-		bifang_show_count(r, sum->files);
-		bifang_show_count(r, sum->rows);
-		bifang_show_count(r, sum->bytes);
-		bifang_show_count(r, sum->files_with_deletes);
-		bifang_show_end_row(r);
+		bifang_show_row(r, bf_shown_partition(sum));
 	}
 	bifang_arena_free(a);
 }
@@ -264,24 +188,6 @@ bifang_partitions(PG_FUNCTION_ARGS)
 }
 
 static void
-put_manifest(BifangShow *r, const BfIceManifest *m)
-{
-	bifang_show_text(r, bifang_visible_path(m->path));
-	bifang_show_text(r, m->deletes ? "deletes" : "data");
-	bifang_show_count(r, m->length);
-	bifang_show_count(r, m->spec_id);
-	bifang_show_count(r, m->sequence_number);
-	bifang_show(r, Int64GetDatum(m->added_snapshot_id));
-	bifang_show_count(r, m->added_files);
-	bifang_show_count(r, m->existing_files);
-	bifang_show_count(r, m->deleted_files);
-	bifang_show_count(r, m->added_rows);
-	bifang_show_count(r, m->existing_rows);
-	bifang_show_count(r, m->deleted_rows);
-	bifang_show_end_row(r);
-}
-
-static void
 put_manifests(BifangShow *r, const BfIceTable *t, const BfIceSnapshot *s)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "manifests", BIFANG_ARENA_MAX_METADATA);
@@ -291,7 +197,7 @@ put_manifests(BifangShow *r, const BfIceTable *t, const BfIceSnapshot *s)
 
 	BIFANG_CHECK(bf_inspect_manifests(a, t, s, &list, &n, &err), &err);
 	for (int32 i = 0; i < n; i++)
-		put_manifest(r, &list[i]);
+		bifang_show_row(r, bf_shown_manifest(&list[i]));
 	bifang_arena_free(a);
 }
 

@@ -15,8 +15,10 @@
 
 static bool for_monitor = false;
 
-const char *
-bifang_visible_path(const char *path)
+/* The path for a member of pg_read_server_files, as in the view bifang.tables. Other roles get the
+ * name of the file without its directories. */
+static const char *
+visible_path(const char *path)
 {
 	const char *slash = path == NULL ? NULL : strrchr(path, '/');
 
@@ -24,6 +26,31 @@ bifang_visible_path(const char *path)
 		(!for_monitor && is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES)))
 		return path;
 	return slash + 1;
+}
+
+void
+bifang_show_values(BifangShow *r, BfShownRow row)
+{
+	for (const BfShownValue *v = row.values; v < row.values + row.n; v++)
+		switch (v->kind)
+		{
+			case BF_SHOWN_TEXT: bifang_show_text(r, v->text); break;
+			case BF_SHOWN_PATH: bifang_show_text(r, visible_path(v->text)); break;
+			case BF_SHOWN_BOOL: bifang_show(r, BoolGetDatum(v->number != 0)); break;
+			case BF_SHOWN_INT32: bifang_show(r, Int32GetDatum((int32) v->number)); break;
+			case BF_SHOWN_INT64: bifang_show(r, Int64GetDatum(v->number)); break;
+			case BF_SHOWN_COUNT: bifang_show_count(r, v->number); break;
+			case BF_SHOWN_TIME_MS: bifang_show_time_ms(r, v->number); break;
+			case BF_SHOWN_RANGES: bifang_show_ranges(r, &row.ranges); break;
+		}
+}
+
+void
+bifang_show_row(BifangShow *r, BfShownRow row)
+{
+	bifang_show_values(r, row);
+	if (row.n > 0)
+		bifang_show_end_row(r);
 }
 
 bool

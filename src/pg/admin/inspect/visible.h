@@ -12,13 +12,11 @@
 
 #include "nodes/pg_list.h"
 
+#include "inspect/rows.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/show.h"
 #include "vec/type.h"
 
-/* The path for a member of pg_read_server_files, as in the view bifang.tables. Other roles get the
- * name of the file without its directories. */
-extern const char *bifang_visible_path(const char *path);
 /* Does the current user have USAGE on the server? Then it can bind a table to every column. */
 extern bool bifang_sees_all_columns(const BifangOptions *o);
 /* Is the field with this id a column of the foreign table, or are all columns visible? */
@@ -35,5 +33,10 @@ extern bool bifang_inspects_for_monitor(void);
 /* bifang_show_each() under bifang_inspect(). */
 extern Datum
 bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o));
+
+/* The next columns, with paths as far as the caller may see them. */
+extern void bifang_show_values(BifangShow *r, BfShownRow row);
+/* The same as a whole row, unless there are no values. */
+extern void bifang_show_row(BifangShow *r, BfShownRow row);
 
 #endif
