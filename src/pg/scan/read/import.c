@@ -182,7 +182,7 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 	}
 	if (im->columns != NULL && (im->columns[i].member != NULL || im->columns[i].option != NULL))
 	{
-		const BifangImportColumn *c = &im->columns[i];
+		const BfImportedMember *c = &im->columns[i];
 
 		appendStringInfo(&im->command, " OPTIONS (member %s%s%s)",
 						 quote_literal_cstr(bifang_shown(c->member != NULL ? c->member : f->name)),
@@ -287,8 +287,8 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 		}
 		if (im->valid_json && f->type.kind == BF_KIND_JSON)
 			typid = JSONBOID;
-		if (im->columns != NULL && OidIsValid(im->columns[i].typid))
-			typid = im->columns[i].typid;
+		if (im->columns != NULL && im->columns[i].is_numeric)
+			typid = f->type.kind == BF_KIND_LIST ? NUMERICARRAYOID : NUMERICOID;
 		appendStringInfo(s, "%s\n\t%s %s", i == 0 ? "" : ",", quote_identifier(name),
 						 declared != NULL ? declared : bifang_pg_type_text(typid, typmod));
 		append_column_options(im, schema, i, name);

@@ -33,17 +33,10 @@
 #include "lib/stringinfo.h"
 #include "nodes/parsenodes.h"
 
+#include "exec/value/declared.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
 #include "vec/type.h"
-
-/* What a field does not say of a member of records. */
-typedef struct BifangImportColumn
-{
-	Oid typid;			/* InvalidOid: that of the field */
-	const char *member; /* in UTF-8; NULL: its name finds it */
-	const char *option; /* a further one, as SQL; may be NULL */
-} BifangImportColumn;
 
 typedef struct BifangImport
 {
@@ -58,8 +51,8 @@ typedef struct BifangImport
 	/* The name of an existing foreign table whose options these are: the command for its source is
 	 * wanted, and no other. NULL in IMPORT FOREIGN SCHEMA. */
 	const char *own_table;
-	const BfIceMetadata *lake;		   /* of the next table, for its declared types; may be NULL */
-	const BifangImportColumn *columns; /* of the next table, by field; may be NULL */
+	const BfIceMetadata *lake;		 /* of the next table, for its declared types; may be NULL */
+	const BfImportedMember *columns; /* of the next table, by field; may be NULL */
 	/* The command that is being made. */
 	StringInfoData command;
 	const char *table;

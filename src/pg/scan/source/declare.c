@@ -10,7 +10,7 @@
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
-#include "exec/value/declared.h"
+#include "options/members.h"
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
@@ -34,45 +34,6 @@ schema_members(const BifangOptions *o, BfValueColumns *out, BfError *err)
 }
 
 /* ---- IMPORT ---- */
-
-static bool
-is_reserved(const BfSchema *log, const char *name)
-{
-	static const char *const others[] = {BIFANG_VALUE_BYTES_COLUMN, BIFANG_KEY_BYTES_COLUMN,
-										 BIFANG_REASON_COLUMN};
-
-	for (int i = 0; i < (int) lengthof(others); i++)
-		if (strcmp(name, others[i]) == 0)
-			return true;
-	return bf_schema_find_name(log, name) >= 0;
-}
-
-static void
-add_member(BfSchema *schema, BifangImportColumn *columns, const BfSchema *log, BfField f,
-		   const BfValueMember *options)
-{
-	static const char *const units[] = {
-		[BF_UNIT_S] = "s", [BF_UNIT_MS] = "ms", [BF_UNIT_US] = "us", [BF_UNIT_NS] = "ns"};
-	BifangImportColumn *c = &columns[schema->n_fields];
-	bool list = f.type.kind == BF_KIND_LIST;
-
-	if ((list ? f.children : &f)->doc != NULL)
-		c->typid = list ? NUMERICARRAYOID : NUMERICOID;
-	if (options->in_base64)
-		c->option = psprintf("base64_scale '%d'", options->scale);
-	else if (units[options->unit] != NULL)
-		c->option = psprintf("unit '%s'", units[options->unit]);
-	if (strchr(f.name, '.') != NULL || is_reserved(log, f.name))
-	{
-		char *name = strchr(f.name, '.') != NULL ? pstrdup(f.name) : psprintf("value_%s", f.name);
-
-		c->member = f.name;
-		if (strchr(name, '.') != NULL)
-			*strchr(name, '.') = '_';
-		f.name = is_reserved(log, name) ? psprintf("%s_", name) : name;
-	}
-	schema->fields[schema->n_fields++] = f;
-}
 
 static void
 pass_options(BifangImport *im, const BifangOptions *o)
@@ -135,11 +96,10 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 							const BfSchema *usual)
 {
 	const BifangLogColumns *log = im->options.format->log_columns;
-	const char *value = log->schema->fields[log->value_field].name;
 	BifangOptions o = im->options;
-	BfSchema schema = {0};
+	BfImportedRecords records = {log->schema, log->value_field, o.key, o.value};
 	BfValueColumns members;
-	BifangImportColumn *columns;
+	BfError err = {0};
 	bool has_members;
 	bool begun;
 
@@ -154,22 +114,12 @@ bifang_records_import_begin(BifangImport *im, const char *table, const char *top
 	/* A producer that registers a JSON Schema writes its id too. */
 	if (has_members && o.value == BF_VALUES_JSON)
 		o.value_framing = BF_FRAMING_CONFLUENT;
-	schema.fields = bifang_fields_new(usual->n_fields + members.schema.n_fields);
-	columns = palloc0((Size) (usual->n_fields + members.schema.n_fields) * sizeof *columns);
-	for (int32 i = 0; i < usual->n_fields; i++)
-	{
-		BfField f = usual->fields[i];
-		bool is_value = strcmp(f.name, value) == 0;
-
-		if (is_value || strcmp(f.name, "key") == 0)
-			f.type = bf_value_whole_type(is_value ? o.value : o.key, f.type);
-		if (!is_value || !has_members)
-			schema.fields[schema.n_fields++] = f;
-	}
-	for (int32 i = 0; i < members.schema.n_fields; i++)
-		add_member(&schema, columns, log->schema, members.schema.fields[i], &members.options[i]);
-	im->columns = columns;
-	begun = bifang_import_begin(im, table, &schema);
+	BIFANG_CHECK(
+		bf_value_import(bifang_arena(CurrentMemoryContext, "columns", BIFANG_ARENA_MAX_METADATA),
+						&records, usual, &members, &err),
+		&err);
+	im->columns = records.columns;
+	begun = bifang_import_begin(im, table, &records.schema);
 	im->columns = NULL;
 	if (begun)
 		pass_options(im, &o);
@@ -205,7 +155,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 	if (co.meta != BF_FACT_NONE)
 		return;
 	if (co.member == NULL && co.key_member == NULL && bf_schema_find_name(log->schema, name) >= 0 &&
-		!bifang_values_row_hides(o, &co, name))
+		!bf_column_row_hides(&o->values, &co, name))
 	{
 		if (co.column_name == NULL && (strcmp(name, "key") != 0 || o->key == BF_VALUES_BYTES) &&
 			(members->n_fields > 0 ? bf_value_declares(members, name)

@@ -64,8 +64,8 @@ bifang_records_as_changes(BifangScan *s, const List *key)
 	s->cols.list = repalloc(s->cols.list, (Size) (s->cols.n + 1) * sizeof *s->cols.list);
 	s->cols.list[s->cols.n++] = (BifangColumn){.typid = BYTEAOID,
 											   .typmod = -1,
-											   .name = BIFANG_CHANGE_COLUMN,
-											   .source = BIFANG_CHANGE_COLUMN,
+											   .name = BF_CHANGE_COLUMN,
+											   .source = BF_CHANGE_COLUMN,
 											   .kind = BIFANG_FROM_FIELD,
 											   .number = -1,
 											   .vector = -1};
@@ -88,7 +88,7 @@ bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_
 					  const char *name)
 {
 	const BifangRecords *own = w->own;
-	int32 member = bifang_values_column(own->values, name);
+	int32 member = bf_value_column(own->values, bifang_to_utf8(name));
 
 	(void) relname;
 	(void) field_id;

@@ -17,6 +17,7 @@
 #include "utils/typcache.h"
 
 #include "exec/value/registry_cache.h"
+#include "options/members.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/cache.h"
 #include "pg/server/columns.h"
@@ -60,67 +61,21 @@ refine(BfField *f, Oid typid, int32 typmod, bool rounds_times)
 		f->doc = psprintf("%d", typmod);
 }
 
-static const char *
-pointer_to(const char *name)
-{
-	StringInfoData s;
-
-	initStringInfo(&s);
-	appendStringInfoChar(&s, '/');
-	for (; *name != '\0'; name++)
-		if (*name == '~' || *name == '/')
-			appendStringInfoString(&s, *name == '~' ? "~0" : "~1");
-		else
-			appendStringInfoChar(&s, *name);
-	return s.data;
-}
-
-bool
-bifang_values_row_hides(const BifangOptions *o, const BifangColumnOptions *co, const char *name)
-{
-	return o->envelope != BF_ENVELOPE_NONE && co->column_name == NULL &&
-		   strcmp(name, "partition") != 0 && strcmp(name, "offset") != 0;
-}
-
 /* Its path is NULL if the column is no part of the key or value. */
 static BfValueMember
 member_of(const BifangOptions *o, Form_pg_attribute att, const BifangColumnOptions *co)
 {
 	const BifangLogColumns *log = o->format->log_columns;
-	const char *name = bifang_to_utf8(bifang_column_name(co, NameStr(att->attname)));
-	bool is_own = !bifang_values_row_hides(o, co, name);
-	int32 field = is_own ? bf_schema_find_name(log->schema, name) : -1;
-	BfValueMember m = {.of_key = co->key_member != NULL, .unit = co->unit};
-	const char *given = m.of_key ? co->key_member : co->member;
+	const BfRecordColumn column = {co, NameStr(att->attname),
+								   bifang_to_utf8(bifang_column_name(co, NameStr(att->attname))),
+								   getBaseType(att->atttypid) == BYTEAOID};
+	BfRefusal *r = bifang_refusal();
+	BfValueMember m;
 
-	if (co->member != NULL && m.of_key)
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("column \"%s\" has both options \"member\" and \"key_member\"",
-							   NameStr(att->attname))));
-	if (given != NULL && !bf_values_have_members(m.of_key ? o->key : o->value))
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("option \"%s\" needs %s in JSON, Avro or protobuf",
-							   m.of_key ? "key_member" : "member", m.of_key ? "keys" : "values"),
-						errhint("Set the table's option \"%s\" to 'json', 'avro' or 'protobuf'.",
-								m.of_key ? "key" : "value")));
-	if (given != NULL)
-		m.path = pstrdup(bifang_to_utf8(given));
-	else if (field == log->value_field || (is_own && strcmp(name, "key") == 0))
-	{
-		m.of_key = field != log->value_field;
-		if ((m.of_key ? o->key : o->value) != BF_VALUES_BYTES &&
-			getBaseType(att->atttypid) != BYTEAOID)
-			m.path = "";
-	}
-	else if (field < 0 && bf_values_have_members(o->value) &&
-			 strcmp(name, BIFANG_REASON_COLUMN) != 0 &&
-			 strcmp(name, BIFANG_VALUE_BYTES_COLUMN) != 0 &&
-			 (o->key == BF_VALUES_BYTES || strcmp(name, BIFANG_KEY_BYTES_COLUMN) != 0))
-	{
-		m.path = pointer_to(name);
-		m.is_named = true;
-		m.in_row = o->envelope != BF_ENVELOPE_NONE;
-	}
+	bifang_check_refusal(
+		bf_column_member(&o->values, log->schema, log->value_field, &column, &m, r), r);
+	if (m.path != NULL)
+		m.path = pstrdup(m.is_named ? m.path : bifang_to_utf8(m.path));
 	return m;
 }
 
@@ -468,7 +423,7 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 	spec->key.field = bf_schema_find_name(log, "key");
 	if (o->value != BF_VALUES_BYTES || o->key != BF_VALUES_BYTES)
 		spec->schema.fields[spec->schema.n_fields++] =
-			(BfField){.name = BIFANG_REASON_COLUMN, .type = BF_TYPE(STRING)};
+			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
 	add_members(spec, o, rel);
 	table_close(rel, NoLock);
 	return spec;
@@ -494,9 +449,9 @@ bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *
 	}
 	if (schema->n_fields == spec->reason_field)
 		schema->fields[schema->n_fields++] =
-			(BfField){.name = BIFANG_REASON_COLUMN, .type = BF_TYPE(STRING)};
+			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
 	schema->fields[schema->n_fields++] =
-		(BfField){.name = BIFANG_CHANGE_COLUMN, .type = BF_TYPE(BINARY)};
+		(BfField){.name = BF_CHANGE_COLUMN, .type = BF_TYPE(BINARY)};
 	spec->changes = changes;
 }
 
@@ -511,18 +466,6 @@ bifang_values_field(const BfValueSpec *spec, Oid relid, AttrNumber attnum)
 	if (co.meta != BF_FACT_NONE)
 		return -1;
 	name = bifang_column_name(&co, get_attname(relid, attnum, false));
-	field = bifang_values_column(spec, name);
+	field = bf_value_column(spec, bifang_to_utf8(name));
 	return field >= 0 ? field : bf_schema_find_name(&spec->schema, bifang_to_utf8(name));
-}
-
-int32
-bifang_values_column(const BfValueSpec *spec, const char *name)
-{
-	name = bifang_to_utf8(name);
-	for (int32 i = spec->reason_field + 1; i < spec->schema.n_fields; i++)
-		if (strcmp(spec->schema.fields[i].name, name) == 0)
-			return i;
-	if (spec->key.encoding.format != BF_VALUES_BYTES && strcmp(name, BIFANG_KEY_BYTES_COLUMN) == 0)
-		return spec->key.field;
-	return strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0 ? spec->value.field : -1;
 }

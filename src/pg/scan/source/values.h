@@ -9,19 +9,11 @@
 
 #include "catalog/pg_attribute.h"
 
+#include "exec/value/declared.h"
 #include "exec/value/decode.h"
 #include "exec/value/doubts.h"
 #include "pg/catalog/option/options.h"
 #include "pg/scan/source/log_tables.h"
-
-/* The value as it is stored, whatever column value makes of it. */
-#define BIFANG_VALUE_BYTES_COLUMN "value_bytes"
-
-/* The same of the key, where option key is set. */
-#define BIFANG_KEY_BYTES_COLUMN "key_bytes"
-#define BIFANG_REASON_COLUMN "value_error"
-/* Has a BfEvent, where records are read as changes. No table has such a column. */
-#define BIFANG_CHANGE_COLUMN "(change)"
 
 typedef struct BifangLogColumns
 {
@@ -45,14 +37,9 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 /* Makes it read changes (exec/value/event.h). `key` has the attribute numbers of the primary key.
  */
 extern void bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *key);
-/* Does the column read a change event's row, even if the record has a column of that name? */
-extern bool
-bifang_values_row_hides(const BifangOptions *o, const BifangColumnOptions *co, const char *name);
 /* The field that a column of the table reads; -1: it is no field of the records. */
 extern int32 bifang_values_field(const BfValueSpec *spec, Oid relid, AttrNumber attnum);
 /* Warns of what the scan has had to assume: a unit, a member, or the schema of an id. */
 extern void bifang_values_warn(const BfValueSpec *spec);
-/* The field that a column of this name reads; -1: it is for the log to say. */
-extern int32 bifang_values_column(const BfValueSpec *spec, const char *name);
 
 #endif

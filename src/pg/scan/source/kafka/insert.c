@@ -207,9 +207,9 @@ field_for(const BifangOptions *o, Form_pg_attribute att, Oid type)
 	name = bifang_column_name(&co, NameStr(att->attname));
 	if (co.meta != BF_FACT_NONE || co.member != NULL || co.key_member != NULL)
 		return -1;
-	if (strcmp(name, BIFANG_VALUE_BYTES_COLUMN) == 0)
+	if (strcmp(name, BF_VALUE_BYTES_COLUMN) == 0)
 		return BIFANG_OUTBOX_VALUE;
-	if (o->key != BF_VALUES_BYTES && strcmp(name, BIFANG_KEY_BYTES_COLUMN) == 0)
+	if (o->key != BF_VALUES_BYTES && strcmp(name, BF_KEY_BYTES_COLUMN) == 0)
 		return BIFANG_OUTBOX_KEY;
 	switch (bf_schema_find_name(&bf_kafka_schema, name))
 	{
