@@ -357,3 +357,39 @@ bf_schema_union_finish(BfSchemaUnion *u, BfUnionResult *out, BfError *err)
 		out->is_uneven |= presence[i].n_files < u->n_files && !format->is_sparse;
 	return BF_OK;
 }
+
+bool
+bf_schema_has_assumptions(const BfFileSchema *guess)
+{
+	return guess->n_titles > 0 || guess->lacks_header || guess->doubts_header || guess->has_units;
+}
+
+/* Each assumption is reported for the first file that needs it. */
+void
+bf_schema_tell_assumptions(BfToldAssumptions *done, const char *file, const BfFileSchema *guess,
+						   BfNotices *out)
+{
+	if (guess->n_titles > 0 && !done->titles)
+		bf_notice(out, "\"%s\": %d %s skipped", file, guess->n_titles,
+				  guess->n_titles == 1 ? "line above the header is" : "lines above the header are");
+	done->titles |= guess->n_titles > 0;
+	if (guess->lacks_header && !done->header)
+	{
+		bf_notice(out, "\"%s\": the first line is read as data", file);
+		bf_notice_hint(out,
+					   "If it is a header, create the table with option \"header\" set to true.");
+	}
+	if (guess->doubts_header && !done->header)
+	{
+		bf_notice(out, "\"%s\": the first line is read as the header", file);
+		bf_notice_hint(out, "If it is data, create the table with option \"header\" set to false.");
+	}
+	done->header |= guess->lacks_header || guess->doubts_header;
+	if (guess->has_units && !done->units)
+	{
+		bf_notice(out, "\"%s\": the first row may hold units, but is read as data", file);
+		bf_notice_hint(out, "If it does, remove the line and create the table again, so that "
+							"its columns become numbers.");
+	}
+	done->units |= guess->has_units;
+}

@@ -9,6 +9,8 @@
 
 #include "format/file_set.h"
 
+#include "base/notices.h"
+
 typedef struct BfSchemaUnion BfSchemaUnion;
 
 /* Can a column whose type is `as` read values of type `from`? */
@@ -39,5 +41,18 @@ extern BfStatus bf_schema_union_add(BfSchemaUnion *u, BfArena *scratch, BfFileSc
 /* BF_ERR_CORRUPT if the format needs common columns, and a file has none. */
 extern BfStatus
 bf_schema_union_finish(BfSchemaUnion *u, BfUnionResult *out, BfError *err) BF_MUST_CHECK;
+
+/* It begins zeroed. */
+typedef struct BfToldAssumptions
+{
+	bool titles;
+	bool header;
+	bool units;
+} BfToldAssumptions;
+
+/* Had anything to be assumed about the first lines of a text file? */
+extern bool bf_schema_has_assumptions(const BfFileSchema *guess);
+extern void bf_schema_tell_assumptions(BfToldAssumptions *done, const char *file,
+									   const BfFileSchema *guess, BfNotices *out);
 
 #endif

@@ -14,6 +14,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "base/notices.h"
 #include "pg/server/error.h"
 #include "pg/server/host_internal.h"
 
@@ -244,4 +245,27 @@ bifang_refusal(void)
 	bf_arena_reset(refusal.arena);
 	refusal.message = NULL;
 	return &refusal;
+}
+
+static BfNotices notices;
+
+BfNotices *
+bifang_notices(void)
+{
+	if (notices.arena == NULL)
+		notices.arena = bifang_arena(TopMemoryContext, "notices", BIFANG_ARENA_MAX_METADATA);
+	bf_arena_reset(notices.arena);
+	notices = (BfNotices){notices.arena};
+	return &notices;
+}
+
+void
+bifang_send_notices(int elevel)
+{
+	if (notices.has_failed)
+		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
+	for (const BfNotice *n = notices.first; n != NULL; n = n->next)
+		ereport(elevel,
+				(errmsg("%s", n->message), n->detail != NULL ? errdetail("%s", n->detail) : 0,
+				 n->hint != NULL ? errhint("%s", n->hint) : 0));
 }

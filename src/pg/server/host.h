@@ -32,6 +32,9 @@ extern void bifang_arena_free(BfArena *a);
 extern char *bifang_arena_last_text(BfArena *a, const BfBuffer *text);
 /* An empty refusal, whose arena is reset by the next call. */
 extern BfRefusal *bifang_refusal(void);
+/* An empty list of notices, likewise, and the function that sends what has been added to it. */
+extern struct BfNotices *bifang_notices(void);
+extern void bifang_send_notices(int elevel);
 
 /* From now on the query is cancelled, and *gave_way set, when another session waits for this
  * lock, which the backend holds in ShareUpdateExclusiveLock mode. The queue is looked at whenever

@@ -281,84 +281,13 @@ new_seen(void)
 static void
 warn_of_schema(const BfValueSource *source, BfValueDoubts *seen)
 {
-	const char *word = source->is_key ? "key" : "value";
 	const BfError *failure =
 		source->registry != NULL ? bf_registry_failure(source->registry) : NULL;
-	long long first = atomic_load(&seen->ids[source->is_key][0]);
-	long long second = atomic_load(&seen->ids[source->is_key][1]);
 
-	if (failure != NULL)
-		ereport(
-			WARNING,
-			(errmsg("could not check option \"%s_schema\" against the schema registry", word),
-			 errdetail("\"%s\": %s.", bifang_shown(failure->object), bifang_shown(failure->text)),
-			 errhint("Give the schema with its id, as {\"%lld\": ...}, to do without the registry.",
-					 first)));
-	if (second >= 0)
-		ereport(WARNING,
-				(errmsg("records have the schema ids %lld and %lld, but option \"%s_schema\" has "
-						"one schema",
-						Min(first, second), Max(first, second), word),
-				 errdetail("Records that were written with another schema may have wrong values."),
-				 errhint("Give one schema for each id, as {\"%lld\": ..., \"%lld\": ...}, or "
-						 "confirm one for all as {\"*\": ...}.",
-						 Min(first, second), Max(first, second))));
-}
-
-static void
-warn_of_doubt(BfValueDoubt doubt, const char *column)
-{
-	switch (doubt)
-	{
-		case BF_DOUBT_SECONDS:
-			ereport(
-				WARNING,
-				(errmsg("column \"%s\" has numbers that look like seconds, but were read as "
-						"milliseconds",
-						column),
-				 errdetail("They became times early in 1970."),
-				 errhint("Set the column option \"unit\" to 's', or to 'ms' if that is meant.")));
-			break;
-		case BF_DOUBT_FAR_TIME:
-			ereport(
-				WARNING,
-				(errmsg("column \"%s\" has numbers that became times before 1653 or after 2286",
-						column),
-				 errdetail("Without a unit, they were read as milliseconds since 1970, or as days "
-						   "for a date."),
-				 errhint(
-					 "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'. Read digits like "
-					 "20240229130000 as bigint.")));
-			break;
-		case BF_DOUBT_HIDDEN:
-			ereport(WARNING, (errmsg("column \"%s\" reads the envelope, but the row in it has a "
-									 "member of that name too",
-									 column),
-							  errhint("Set the column option \"member\" to 'after.%s' for the row "
-									  "of a change event, to "
-									  "'payload.%s' for another row, or to '/%s' for the envelope.",
-									  column, column, column)));
-			break;
-		case BF_DOUBT_ENCODED:
-			ereport(
-				WARNING,
-				(errmsg("column \"%s\" has dates, times or decimals as Kafka Connect encodes them",
-						column),
-				 errhint("Declare it as date, time, timestamp or numeric to decode them, or set "
-						 "its option "
-						 "\"member\" to '/%s' to keep them encoded.",
-						 column)));
-			break;
-		case BF_DOUBT_DELETED:
-			ereport(
-				WARNING,
-				(errmsg("rows that the source has deleted are kept, with 'd' in column \"%s\"",
-						column),
-				 errhint("Set option \"envelope\" to 'debezium' to delete them, or add the column "
-						 "\"__deleted\" to keep them.")));
-			break;
-		case BF_DOUBTS: break;
-	}
+	bf_value_tell_of_ids(seen, source->is_key,
+						 failure != NULL ? bifang_shown(failure->object) : NULL,
+						 failure != NULL ? bifang_shown(failure->text) : NULL, bifang_notices());
+	bifang_send_notices(WARNING);
 }
 
 void
@@ -370,7 +299,11 @@ bifang_values_warn(const BfValueSpec *spec)
 	warn_of_schema(&spec->value, seen);
 	for (int i = 0; i < BF_DOUBTS; i++)
 		if (atomic_load(&seen->doubted[i]) != NULL)
-			warn_of_doubt((BfValueDoubt) i, bifang_shown(atomic_load(&seen->doubted[i])));
+		{
+			bf_value_tell_doubt((BfValueDoubt) i, bifang_shown(atomic_load(&seen->doubted[i])),
+								bifang_notices());
+			bifang_send_notices(WARNING);
+		}
 }
 
 /* The server has no function that tells. */

@@ -16,13 +16,6 @@
 
 #define REPORTED_COLUMNS_MAX 10
 
-typedef struct Reported
-{
-	bool titles;
-	bool header;
-	bool units;
-} Reported;
-
 static bool
 can_read_as(BfType from, BfType as)
 {
@@ -31,33 +24,6 @@ can_read_as(BfType from, BfType as)
 
 	return bifang_type_default(&(BfField){.type = as}, &typid, &typmod) &&
 		   bifang_out_can_read(&(BfField){.type = from}, typid, typmod);
-}
-
-/* Each assumption is reported for the first file that needs it. */
-static void
-report_assumptions(Reported *done, const char *uri, const BfFileSchema *guess)
-{
-	if (guess->n_titles > 0 && !done->titles)
-		ereport(NOTICE, (errmsg_plural("\"%s\": %d line above the header is skipped",
-									   "\"%s\": %d lines above the header are skipped",
-									   guess->n_titles, bifang_shown(uri), guess->n_titles)));
-	done->titles |= guess->n_titles > 0;
-	if (guess->lacks_header && !done->header)
-		ereport(
-			NOTICE,
-			(errmsg("\"%s\": the first line is read as data", bifang_shown(uri)),
-			 errhint("If it is a header, create the table with option \"header\" set to true.")));
-	if (guess->doubts_header && !done->header)
-		ereport(NOTICE,
-				(errmsg("\"%s\": the first line is read as the header", bifang_shown(uri)),
-				 errhint("If it is data, create the table with option \"header\" set to false.")));
-	done->header |= guess->lacks_header || guess->doubts_header;
-	if (guess->has_units && !done->units)
-		ereport(NOTICE, (errmsg("\"%s\": the first row may hold units, but is read as data",
-								bifang_shown(uri)),
-						 errhint("If it does, remove the line and create the table again, so that "
-								 "its columns become numbers.")));
-	done->units |= guess->has_units;
 }
 
 static void
@@ -88,7 +54,7 @@ report_missing(const BfFileSet *set, const BfUnionResult *all)
 static BfStatus
 add_files(BfSchemaUnion *u, const BfFileSet *set, BfError *err)
 {
-	Reported reported = {0};
+	BfToldAssumptions told = {0};
 	BfStatus status = BF_OK;
 
 	for (int32 i = 0; status == BF_OK && i < set->n_files; i++)
@@ -98,8 +64,12 @@ add_files(BfSchemaUnion *u, const BfFileSet *set, BfError *err)
 
 		CHECK_FOR_INTERRUPTS();
 		status = bf_schema_union_add(u, scratch, &own, err);
-		if (status == BF_OK)
-			report_assumptions(&reported, set->files[i].uri, &own);
+		if (status == BF_OK && bf_schema_has_assumptions(&own))
+		{
+			bf_schema_tell_assumptions(&told, bifang_shown(set->files[i].uri), &own,
+									   bifang_notices());
+			bifang_send_notices(NOTICE);
+		}
 		bifang_arena_free(scratch);
 	}
 	return status;
