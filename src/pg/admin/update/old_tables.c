@@ -82,7 +82,7 @@ keep_rules(Oid relid)
 	bifang_server_options_get(GetForeignTable(relid)->serverid, &o);
 	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
 	if (o.value != BF_VALUES_BYTES ||
-		(o.format->file_format != NULL && !bifang_format_takes(o.format, BIFANG_OPTIONS_TEXT)))
+		(o.format->file_format != NULL && !bifang_format_takes(o.format, BF_OPTIONS_TEXT)))
 		ereport(WARNING,
 				(errmsg("foreign table %s is read by the rules of release 0.2 again",
 						bifang_qualified_name(relid)),

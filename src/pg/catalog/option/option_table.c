@@ -237,29 +237,6 @@ static const Oid roles[] = {[BF_SETTER_ANYONE] = InvalidOid,
 							[BF_SETTER_READERS] = ROLE_PG_READ_SERVER_FILES,
 							[BF_SETTER_SUPERUSERS] = BIFANG_SUPERUSER};
 
-static bool
-is_in_scope(const BifangFormat *f, BfOptionScope scope)
-{
-	switch (scope)
-	{
-		case BF_SCOPE_ALL: break;
-		case BF_SCOPE_LAKES: return f->lake;
-		case BF_SCOPE_LOGS: return f->log;
-		case BF_SCOPE_TRANSACTIONS: return f->transactions;
-		case BF_SCOPE_CLUSTERS: return f->cluster;
-		case BF_SCOPE_PARQUET: return bifang_format_takes(f, BIFANG_OPTIONS_CHECKSUMS);
-		case BF_SCOPE_FILES: return bifang_format_takes(f, BIFANG_OPTIONS_PLAIN_FILES);
-		case BF_SCOPE_FLAT: return bifang_format_takes(f, BIFANG_OPTIONS_TEXT);
-		case BF_SCOPE_DELIMITED: return bifang_format_takes(f, BIFANG_OPTIONS_DELIMITED);
-		case BF_SCOPE_MEMBERS: return f->values || bifang_format_takes(f, BIFANG_OPTIONS_MEMBERS);
-		case BF_SCOPE_DECODED: return f->values || bifang_format_takes(f, BIFANG_OPTIONS_TEXT);
-		case BF_SCOPE_RECORDS: return f->values;
-		case BF_SCOPE_LEDGERS: return f->ledgers;
-		case BF_SCOPE_DATABASES: return f->database;
-	}
-	return true;
-}
-
 bool
 bifang_option_is_of_text(const char *name)
 {
@@ -306,19 +283,6 @@ place_of(Oid catalog)
 	}
 }
 
-/* The words of the formats whose tables make use of an option. */
-static char *
-formats_of(const BfOption *d, const char *between)
-{
-	StringInfoData s;
-
-	initStringInfo(&s);
-	for (const BifangFormat *const *f = bifang_formats(); *f != NULL; f++)
-		if (is_in_scope(*f, d->scope))
-			appendStringInfo(&s, "%s%s", s.len == 0 ? "" : between, (*f)->name);
-	return s.data;
-}
-
 void
 bifang_option_check_format(List *options, BfOptionPlace place, const BifangFormat *format)
 {
@@ -329,13 +293,11 @@ bifang_option_check_format(List *options, BfOptionPlace place, const BifangForma
 	foreach (lc, options)
 	{
 		const BfOption *d = bf_option_find(((DefElem *) lfirst(lc))->defname, place);
+		BfRefusal *r = bifang_refusal();
 
-		if (d != NULL && !is_in_scope(format, d->scope))
-			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-							errmsg("option \"%s\" means nothing for tables of format \"%s\"",
-								   d->name, format->name),
-							errhint("Drop it; it is for tables of format \"%s\".",
-									formats_of(d, "\" or \""))));
+		if (d != NULL)
+			bifang_check_refusal(
+				bf_option_check_format(bifang_format_facts(), d, &format->facts, r), r);
 	}
 }
 
@@ -436,23 +398,17 @@ describe_option(const BfOption *d, Datum *values, bool *nulls)
 					   : OidIsValid(roles[d->setter]) ? GetUserNameFromId(roles[d->setter], false)
 													  : NULL;
 	const BfOptionWord *words = d->type->rest == BF_REST_FORMAT ? format_words() : d->type->words;
-	StringInfoData places;
+	BfRefusal *r = bifang_refusal();
+	BfOptionTexts texts;
 
-	initStringInfo(&places);
-	for (int bit = BF_ON_SERVER; bit <= BF_ON_MAPPING; bit <<= 1)
-		if (d->places & bit)
-			appendStringInfo(&places, "%s%s", places.len == 0 ? "" : ", ",
-							 bf_option_place_text(bit));
+	BIFANG_CHECK(bf_option_texts(r->arena, bifang_format_facts(), d, &texts, &r->err), &r->err);
 	values[0] = CStringGetTextDatum(d->name);
-	values[1] = CStringGetTextDatum(places.data);
-	values[2] = CStringGetTextDatum(d->type->kind != NULL
-										? d->type->kind
-										: bf_option_words_text(bifang_refusal()->arena, words));
+	values[1] = CStringGetTextDatum(texts.places);
+	values[2] = CStringGetTextDatum(d->type->kind != NULL ? d->type->kind
+														  : bf_option_words_text(r->arena, words));
 	values[3] = text_or_null(d->value != NULL ? d->value : d->told, &nulls[3]);
 	values[4] = text_or_null(role, &nulls[4]);
-	values[5] = CStringGetTextDatum(d->scope == BF_SCOPE_ALL
-										? bifang_formats_text(d->about)
-										: psprintf("%s: %s", formats_of(d, ", "), d->about));
+	values[5] = CStringGetTextDatum(texts.about);
 }
 
 /* bifang.options(name, applies_to, kind, default, role, description) */

@@ -197,7 +197,7 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 						 quote_literal_cstr(bifang_from_utf8(f->name)));
 	if (occurrence > 1)
 		appendStringInfo(&options, ", occurrence '%d'", occurrence);
-	if (bifang_format_takes(im->options.format, BIFANG_OPTIONS_TEXT) &&
+	if (bifang_format_takes(im->options.format, BF_OPTIONS_TEXT) &&
 		(f->type.kind == BF_KIND_INT64 || f->type.kind == BF_KIND_DECIMAL))
 		appendStringInfo(&options, ", inferred '%s'",
 						 f->type.kind == BF_KIND_INT64 ? "bigint" : "numeric");

@@ -35,17 +35,16 @@ static void
 check_missing(const BifangOptions *o, const char *path, const BfFileColumn *c)
 {
 	if (o->missing_columns == BF_MISSING_ERROR)
-		ereport(ERROR,
-				(errcode(ERRCODE_UNDEFINED_FILE),
-				 c->occurrence == 1
-					 ? errmsg("\"%s\": the file has no column \"%s\"", bifang_shown(path),
-							  bifang_shown(c->name))
-					 : errmsg("\"%s\": the file has no %d columns \"%s\"", bifang_shown(path),
-							  c->occurrence, bifang_shown(c->name)),
-				 errhint("Set option \"missing_columns\" to '%s' to read NULL from "
-						 "files that lack a column.",
-						 bifang_format_takes(o->format, BIFANG_OPTIONS_DELIMITED) ? "per_file"
-																				  : "null")));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_UNDEFINED_FILE),
+			 c->occurrence == 1 ? errmsg("\"%s\": the file has no column \"%s\"",
+										 bifang_shown(path), bifang_shown(c->name))
+								: errmsg("\"%s\": the file has no %d columns \"%s\"",
+										 bifang_shown(path), c->occurrence, bifang_shown(c->name)),
+			 errhint("Set option \"missing_columns\" to '%s' to read NULL from "
+					 "files that lack a column.",
+					 bifang_format_takes(o->format, BF_OPTIONS_DELIMITED) ? "per_file" : "null")));
 }
 
 BfSchema *

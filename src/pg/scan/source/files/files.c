@@ -149,13 +149,13 @@ statistics(const BifangWorklist *w, BfStatistics *k)
 	.open = open_files, .join = join_files, .prune = bifang_files_prune, .plan = plan_files, \
 	.open_unit = bifang_files_open_unit, .import = bifang_files_import
 #define FOOTERS .look = bifang_files_look, .news = statistics_version, .known = statistics
-#define TEXT_OPTIONS (BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_TEXT)
+#define TEXT_OPTIONS (BF_OPTIONS_PLAIN_FILES | BF_OPTIONS_TEXT)
 
 const BifangKind bifang_file_kinds[] = {
 	{.format = {.name = "parquet",
 				.is = "plain Parquet files",
 				.file_format = &bf_format_parquet,
-				.option_groups = BIFANG_OPTIONS_PLAIN_FILES | BIFANG_OPTIONS_CHECKSUMS,
+				.option_groups = BF_OPTIONS_PLAIN_FILES | BF_OPTIONS_CHECKSUMS,
 				.read_path = bifang_files_read_path,
 				LOCATION},
 	 .tiers = bf_scan_file_tiers,
@@ -164,14 +164,14 @@ const BifangKind bifang_file_kinds[] = {
 	{.format = {.name = "csv",
 				.is = "CSV files",
 				.file_format = &bf_format_csv,
-				.option_groups = TEXT_OPTIONS | BIFANG_OPTIONS_DELIMITED,
+				.option_groups = TEXT_OPTIONS | BF_OPTIONS_DELIMITED,
 				LOCATION},
 	 .tiers = csv_tiers,
 	 FUNCTIONS},
 	{.format = {.name = "json",
 				.is = "JSON files",
 				.file_format = &bf_format_json,
-				.option_groups = TEXT_OPTIONS | BIFANG_OPTIONS_MEMBERS,
+				.option_groups = TEXT_OPTIONS | BF_OPTIONS_MEMBERS,
 				LOCATION},
 	 .tiers = json_tiers,
 	 FUNCTIONS},

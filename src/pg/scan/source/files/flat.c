@@ -79,7 +79,7 @@ bifang_flat_options(const BifangOptions *o)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"delimiter\" must differ from \"quote\" and \"escape\"")));
 	*options =
-		(BfFlatOptions){.json = bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS),
+		(BfFlatOptions){.json = bifang_format_takes(o->format, BF_OPTIONS_MEMBERS),
 						.header = o->header,
 						.delimiter = o->delimiter,
 						.quote = o->quote,
@@ -110,7 +110,7 @@ set_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
 	const char *name = f->name;
 
 	if (!bifang_values_try_type(f, o, att) ||
-		(!bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS) &&
+		(!bifang_format_takes(o->format, BF_OPTIONS_MEMBERS) &&
 		 (f->n_children > 0 || f->type.kind == BF_KIND_JSON ||
 		  (f->type.kind == BF_KIND_STRING && f->doc == NULL && base != TEXTOID &&
 		   base != VARCHAROID && base != BPCHAROID && base != NAMEOID))))
@@ -185,7 +185,7 @@ literal_of_column(const BfField *f, const BifangOptions *o, Oid typid)
 
 	if (f->type.kind != BF_KIND_STRING)
 		return (BfFlatLiteral){.content = BF_FLAT_AS_TYPED};
-	if (bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS))
+	if (bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))
 		return literal_of(base);
 	get_type_category_preferred(typid, &category, &is_preferred);
 	if (category == TYPCATEGORY_STRING)
@@ -222,7 +222,7 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 			strcmp(co.inferred, bifang_pg_type_text(att->atttypid, att->atttypmod)) == 0;
 		c->occurrence = co.occurrence;
 		c->member = (BfValueMember){.unit = co.unit, .may_quote = bifang_values_may_quote(att)};
-		if (co.member != NULL && bifang_format_takes(o->format, BIFANG_OPTIONS_MEMBERS))
+		if (co.member != NULL && bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));
 		work->declared[att->attnum] = t->n_columns++;
 	}

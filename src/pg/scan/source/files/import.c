@@ -63,12 +63,12 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 		bifang_import_unread(name, location, "its file cannot be read", &err);
 		return;
 	}
-	im->valid_json = bifang_format_takes(o.format, BIFANG_OPTIONS_MEMBERS);
+	im->valid_json = bifang_format_takes(o.format, BF_OPTIONS_MEMBERS);
 	if (!bifang_import_begin(im, name, schema) || !bifang_import_location(im, location))
 		return;
 	if (uneven || o.missing_columns != BF_MISSING_ERROR)
 		bifang_import_option(im, "missing_columns",
-							 bifang_format_takes(o.format, BIFANG_OPTIONS_DELIMITED) &&
+							 bifang_format_takes(o.format, BF_OPTIONS_DELIMITED) &&
 									 o.missing_columns != BF_MISSING_NULL
 								 ? "per_file"
 								 : "null");
