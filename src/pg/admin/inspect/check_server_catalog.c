@@ -19,7 +19,7 @@
 #include "pg/server/lists.h"
 
 #define NAMESPACES_MAX 10
-#define TABLES_MAX 10
+#define TABLES_MAX BF_SQL_CATALOG_SAMPLE_MAX
 #define WITHOUT_TABLE "tried with a table that does not exist"
 
 /* Texts are UTF-8. */
@@ -239,13 +239,7 @@ database_list(Probe *p)
 		return;
 	}
 	bifang_remote_params(p->o, &params);
-	r = ask_database(
-		p,
-		psprintf("SELECT pg_catalog.left(t.table_namespace::pg_catalog.text, 4096), "
-				 "pg_catalog.left(t.table_name::pg_catalog.text, 4096) FROM %s t WHERE "
-				 "t.catalog_name::pg_catalog.text OPERATOR(pg_catalog.=) $1 LIMIT %d",
-				 bifang_remote_tables_name(&params), TABLES_MAX),
-		p->o->catalog_name);
+	r = ask_database(p, bifang_remote_statement(p->o, &params, BF_SQL_SAMPLE), p->o->catalog_name);
 	if (bifang_remote_rows(r, 2) == 0)
 		p->remark = "no table has the name in option \"catalog_name\" as its catalog";
 	for (int i = 0; i < bifang_remote_rows(r, 2); i++)

@@ -26,7 +26,7 @@
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
 
-#define CATALOGS_NAMED 5 /* in a hint */
+#define CATALOGS_NAMED (BF_SQL_CATALOG_NAMES_MAX - 1) /* in a hint */
 
 typedef struct KnownPointer
 {
@@ -48,31 +48,16 @@ static dlist_head pointers = DLIST_STATIC_INIT(pointers);
 
 /* Questions ----------------------------------------------------------------------------------- */
 
-/* "name" whatever the other server's keywords are. */
-static void
-append_quoted(StringInfo s, const char *name)
-{
-	appendStringInfoChar(s, '"');
-	for (const char *c = name; *c != '\0'; c++)
-	{
-		if (*c == '"')
-			appendStringInfoChar(s, '"');
-		appendStringInfoChar(s, *c);
-	}
-	appendStringInfoChar(s, '"');
-}
-
 const char *
-bifang_remote_tables_name(const BifangRemoteParams *p)
+bifang_remote_statement(const BifangOptions *o, const BifangRemoteParams *p, BfSqlStatement which)
 {
-	StringInfoData s;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "statement", BIFANG_ARENA_MAX_METADATA);
+	BfError err = {0};
+	BfBuffer *text;
 
-	if (p->schema == NULL)
-		return "iceberg_tables";
-	initStringInfo(&s);
-	append_quoted(&s, p->schema);
-	appendStringInfoString(&s, ".iceberg_tables");
-	return s.data;
+	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize, &text, &err), &err);
+	BIFANG_CHECK(bf_sql_catalog_statement(which, p->schema, o->remote != NULL, text, &err), &err);
+	return bifang_arena_last_text(a, text);
 }
 
 /* In layout V0 everything is a table, in V1 views have rows too. */
@@ -83,22 +68,11 @@ is_table(const BifangRemote *r, int row, int column)
 		   strcmp(PQgetvalue(r->result, row, column), "TABLE") == 0;
 }
 
-/* The column that V0 lacks is asked for by way of the whole row. Operators and types are named in
- * full: other schemas of that database are not trusted. */
-#define IS(column, arg) "t." column "::pg_catalog.text OPERATOR(pg_catalog.=) " arg
-/* No name and no path of a local file is as long; what is cut off can't be used. */
-#define SHORT(value) "pg_catalog.left((" value ")::pg_catalog.text, 4096)"
-#define TYPE_OF_T \
-	SHORT("pg_catalog.to_jsonb(t) OPERATOR(pg_catalog.->>) 'iceberg_type'::pg_catalog.text")
-
 /* What catalogs there are instead: their name is what is wrong most of the time. */
 static char *
 other_catalogs(const BifangOptions *o, const BifangRemoteParams *p)
 {
-	const char *sql =
-		psprintf("SELECT DISTINCT " SHORT("t.catalog_name") " FROM %s t ORDER BY 1 LIMIT %d",
-				 bifang_remote_tables_name(p), CATALOGS_NAMED + 1);
-	BifangRemote *r = bifang_remote_ask(p, sql, 0, NULL);
+	BifangRemote *r = bifang_remote_ask(p, bifang_remote_statement(o, p, BF_SQL_CATALOGS), 0, NULL);
 	int n = PQntuples(r->result);
 	StringInfoData s;
 
@@ -174,17 +148,6 @@ bifang_remote_metadata(const BifangOptions *o, const char *location)
 	return local;
 }
 
-/* Rows that the catalog has of namespace $2, as `t`. Of a foreign server there, the table itself
- * takes no rights, and need not be called as its catalog. */
-static const char *
-rows_of_namespace(const BifangOptions *o, const BifangRemoteParams *p)
-{
-	return o->remote != NULL ? "bifang.serve_tables($1::pg_catalog.name, $2) t WHERE true"
-							 : psprintf("%s t WHERE " IS("catalog_name",
-														 "$1") " AND " IS("table_namespace", "$2"),
-										bifang_remote_tables_name(p));
-}
-
 static const char *
 catalog_there(const BifangOptions *o)
 {
@@ -195,12 +158,7 @@ static char *
 ask_pointer(const BifangOptions *o, const BifangRemoteParams *p)
 {
 	const char *args[3] = {catalog_there(o), o->ns, o->table};
-	BifangRemote *r = bifang_remote_ask(
-		p,
-		psprintf("SELECT " SHORT("t.metadata_location") ", " TYPE_OF_T
-														" FROM %s AND " IS("table_name", "$3"),
-				 rows_of_namespace(o, p)),
-		3, args);
+	BifangRemote *r = bifang_remote_ask(p, bifang_remote_statement(o, p, BF_SQL_ROW), 3, args);
 	bool found = PQntuples(r->result) > 0;
 	char *location;
 	char *hint;
@@ -374,11 +332,7 @@ bifang_remote_visit_tables(const BifangOptions *o, const char *ns, BifangTableVi
 	BifangRemoteParams p;
 
 	bifang_remote_params(o, &p);
-	r = bifang_remote_ask(&p,
-						  psprintf("SELECT " SHORT("t.table_name") ", " SHORT(
-									   "t.metadata_location") ", " TYPE_OF_T " FROM %s ORDER BY 1",
-								   rows_of_namespace(o, &p)),
-						  2, args);
+	r = bifang_remote_ask(&p, bifang_remote_statement(o, &p, BF_SQL_ROWS), 2, args);
 	rows = palloc_extended((Size) PQntuples(r->result) * sizeof *rows + 1, MCXT_ALLOC_HUGE);
 	for (int i = 0; i < PQntuples(r->result); i++)
 		if (is_table(r, i, 2))

@@ -35,6 +35,7 @@
 
 #include "utils/snapshot.h"
 
+#include "catalogs/sql/statements.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/remote/remote_connection.h"
 #include "pg/catalog/tables/tables.h"
@@ -51,10 +52,11 @@ extern char *bifang_remote_metadata(const BifangOptions *o, const char *location
 extern void bifang_remote_visit_tables(const BifangOptions *o, const char *ns,
 									   BifangTableVisit visit, void *arg);
 
-/* The name of the table iceberg_tables in the other database, as SQL. */
-extern const char *bifang_remote_tables_name(const BifangRemoteParams *p);
-
 /* At the end of a transaction: the next one asks the remote catalogs again. */
 extern void bifang_remote_forget_pointers(void);
+
+/* The text of a statement for the catalog of these options. */
+extern const char *
+bifang_remote_statement(const BifangOptions *o, const BifangRemoteParams *p, BfSqlStatement which);
 
 #endif

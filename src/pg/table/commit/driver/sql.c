@@ -13,20 +13,11 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
-#define EQUALS " OPERATOR(pg_catalog.=) "
-#define OF_NAMESPACE \
-	"t.catalog_name::pg_catalog.text" EQUALS "$1 AND t.table_namespace::pg_catalog.text" EQUALS "$2"
-#define OF_TABLE OF_NAMESPACE " AND t.table_name::pg_catalog.text" EQUALS "$3"
-/* Layout V0 has no such column, and PyIceberg leaves it NULL. */
-#define IS_TABLE                                                     \
-	" AND COALESCE(pg_catalog.to_jsonb(t) OPERATOR(pg_catalog.->>) " \
-	"'iceberg_type'::pg_catalog.text, 'TABLE')" EQUALS "'TABLE'"
 #define ARGS_MAX 5
 
-/* The statement is `before`, the table's name there, and `after`. Its arguments are the catalog's
- * name and `texts`, which are UTF-8 and end with NULL. */
+/* The arguments are the catalog's name and `texts`, which are UTF-8 and end with NULL. */
 static BifangRemote *
-ask(const BifangOptions *o, const char *before, const char *after, const char *const *texts)
+ask(const BifangOptions *o, BfSqlStatement which, const char *const *texts)
 {
 	const char *args[ARGS_MAX] = {o->catalog_name};
 	BifangRemoteParams p;
@@ -35,8 +26,7 @@ ask(const BifangOptions *o, const char *before, const char *after, const char *c
 	bifang_remote_params(o, &p);
 	for (; *texts != NULL; texts++)
 		args[n++] = bifang_from_utf8(*texts);
-	return bifang_remote_ask(&p, psprintf("%s %s %s", before, bifang_remote_tables_name(&p), after),
-							 n, args);
+	return bifang_remote_ask(&p, bifang_remote_statement(o, &p, which), n, args);
 }
 
 static BfCatalogAnswer
@@ -50,9 +40,7 @@ answer_of(const BifangRemote *r, const char *otherwise)
 static bool
 sql_names(const BifangOptions *o, BfArena *a, const char *ns, BfCatalogNames *out)
 {
-	BifangRemote *r =
-		ask(o, "SELECT pg_catalog.left(t.table_name::pg_catalog.text, 4096) FROM",
-			"t WHERE " OF_NAMESPACE IS_TABLE " ORDER BY 1", (const char *const[]){ns, NULL});
+	BifangRemote *r = ask(o, BF_SQL_NAMES, (const char *const[]){ns, NULL});
 	BfError err = {0};
 
 	*out = (BfCatalogNames){.n = 0};
@@ -68,10 +56,7 @@ sql_names(const BifangOptions *o, BfArena *a, const char *ns, BfCatalogNames *ou
 static bool
 sql_load(const BifangOptions *o, BfArena *a, BfCatalogName name, BifangLoaded *io)
 {
-	BifangRemote *r =
-		ask(o, "SELECT pg_catalog.left(t.metadata_location::pg_catalog.text, 4096) FROM",
-			"t WHERE " OF_TABLE IS_TABLE " AND t.metadata_location IS NOT NULL",
-			(const char *const[]){name.ns, name.table, NULL});
+	BifangRemote *r = ask(o, BF_SQL_LOAD, (const char *const[]){name.ns, name.table, NULL});
 
 	if (bifang_remote_rows(r, 1) <= 0)
 		return false;
@@ -88,34 +73,22 @@ sql_commit(const BifangUpdate *u)
 								u->local->base.location, NULL};
 
 	if (u->request == NULL)
-		return answer_of(ask(u->options, "INSERT INTO",
-							 "(catalog_name, table_namespace, table_name, metadata_location) "
-							 "VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING RETURNING 1",
-							 args),
-						 "the name is taken");
-	return answer_of(
-		ask(u->options, "UPDATE",
-			"t SET metadata_location = $4, previous_metadata_location = $5 WHERE " OF_TABLE
-			" AND t.metadata_location::pg_catalog.text" EQUALS "$5 RETURNING 1",
-			args),
-		"the table's pointer has moved");
+		return answer_of(ask(u->options, BF_SQL_CREATE, args), "the name is taken");
+	return answer_of(ask(u->options, BF_SQL_COMMIT, args), "the table's pointer has moved");
 }
 
 static BfCatalogAnswer
 sql_rename(const BifangOptions *o, BfArena *a, BfCatalogName from, BfCatalogName to)
 {
-	return answer_of(ask(o, "UPDATE",
-						 "t SET table_namespace = $4, table_name = $5 WHERE " OF_TABLE
-						 " RETURNING 1",
-						 (const char *const[]){from.ns, from.table, to.ns, to.table, NULL}),
-					 "the table is gone");
+	return answer_of(
+		ask(o, BF_SQL_RENAME, (const char *const[]){from.ns, from.table, to.ns, to.table, NULL}),
+		"the table is gone");
 }
 
 static BfCatalogAnswer
 sql_drop(const BifangOptions *o, BfArena *a, BfCatalogName name, bool purge)
 {
-	return answer_of(ask(o, "DELETE FROM", "t WHERE " OF_TABLE " RETURNING 1",
-						 (const char *const[]){name.ns, name.table, NULL}),
+	return answer_of(ask(o, BF_SQL_DROP, (const char *const[]){name.ns, name.table, NULL}),
 					 "the table is gone");
 }
 
