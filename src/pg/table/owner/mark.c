@@ -10,7 +10,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "io/source.h"
+#include "maintain/owner_markers.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/encoding.h"
@@ -18,21 +18,7 @@
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
 
-#define MARK_BYTES_MAX 8192
-
-typedef struct Fetched
-{
-	const BfStore *store;
-	const char *dir;
-	const char *text;
-} Fetched;
-
-static struct
-{
-	MemoryContext cxt; /* NULL: nothing is remembered */
-	MemoryContextCallback at_end;
-	List *marks; /* Fetched * */
-} fetched;
+static BfKnownMarkers fetched;
 
 /* A file that initdb makes and nobody writes again: whoever copies the data directory makes another
  * one. The time of its birth besides, where the file system tells it: inodes of two file systems
@@ -110,7 +96,7 @@ bifang_mark_write(BfStore *store, const char *dir, const BifangMark *m)
 			return;
 		bifang_mark_rename(dir);
 	}
-	fetched.marks = NIL;
+	fetched.first = NULL;
 	(void) bifang_store_put(store, psprintf("%s/" BF_OWNER_FILE, dir), bifang_mark_text(m),
 							BF_STORE_REPLACE);
 }
@@ -130,8 +116,8 @@ bifang_mark_last_ledger(void)
 	BfError err = {0};
 	BfView bytes;
 	int64 id = 0;
-	BfStatus status =
-		bf_source_read_all(arena, last_ledger_path(), MARK_BYTES_MAX, NULL, &bytes, &err);
+	BfStatus status = bf_source_read_all(arena, last_ledger_path(), BF_OWNER_MARKER_BYTES_MAX, NULL,
+										 &bytes, &err);
 
 	if (status == BF_OK)
 		id = strtoi64(pnstrdup((const char *) bytes.ptr, bytes.len), NULL, 10);
@@ -150,69 +136,14 @@ bifang_mark_set_last_ledger(int64 id)
 
 /* Reading ------------------------------------------------------------------------------------- */
 
-static void
-forget_marks(void *arg)
-{
-	fetched.cxt = NULL;
-	fetched.marks = NIL;
-}
-
 void
 bifang_marks_remember(MemoryContext cxt)
 {
-	Assert(fetched.cxt == NULL);
-	fetched.cxt = cxt;
-	fetched.at_end.func = forget_marks;
-	MemoryContextRegisterResetCallback(cxt, &fetched.at_end);
-}
+	BfError err = {0};
 
-static void
-remember(const BfStore *store, const char *dir, BfView bytes)
-{
-	MemoryContext caller = MemoryContextSwitchTo(fetched.cxt);
-	Fetched *f = palloc(sizeof *f);
-
-	*f = (Fetched){store, pstrdup(dir), pnstrdup((const char *) bytes.ptr, bytes.len)};
-	fetched.marks = lappend(fetched.marks, f);
-	MemoryContextSwitchTo(caller);
-}
-
-static bool
-recall(const BfStore *store, const char *dir, BfView *bytes)
-{
-	ListCell *lc;
-
-	foreach (lc, fetched.marks)
-	{
-		const Fetched *f = lfirst(lc);
-
-		if (f->store != store || strcmp(f->dir, dir) != 0)
-			continue;
-		*bytes = (BfView){(const uint8_t *) f->text, (uint32) strlen(f->text)};
-		return true;
-	}
-	return false;
-}
-
-/* It may be renamed between the first two tries. */
-static BfStatus
-read_bytes(BfArena *a, BfStore *store, const char *dir, BfView *bytes, BfError *err)
-{
-	static const char *const names[] = {BF_OWNER_FILE, BF_OLD_OWNER_FILE, BF_OWNER_FILE};
-	BfStatus status = BF_ERR_NOTFOUND;
-	int n = bf_is_uri(dir) ? 1 : (int) lengthof(names);
-
-	if (recall(store, dir, bytes))
-		return BF_OK;
-	for (int i = 0; status == BF_ERR_NOTFOUND && i < n; i++)
-	{
-		bf_error_clear(err);
-		status = bf_source_read_file(a, bf_file_ref(store, psprintf("%s/%s", dir, names[i])),
-									 MARK_BYTES_MAX, NULL, bytes, err);
-	}
-	if (status == BF_OK && bytes->len > 0 && fetched.cxt != NULL && bf_is_uri(dir))
-		remember(store, dir, *bytes);
-	return status;
+	BIFANG_CHECK(bf_known_markers_begin(
+					 &fetched, bifang_arena(cxt, "marks", BIFANG_ARENA_MAX_METADATA), &err),
+				 &err);
 }
 
 BifangMarkState
@@ -222,7 +153,7 @@ bifang_mark_read(BfStore *store, const char *dir, BifangMark *out)
 	char *text = NULL;
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = read_bytes(arena, store, dir, &bytes, &err);
+	BfStatus status = bf_owner_marker_fetch(&fetched, arena, store, dir, &bytes, &err);
 
 	if (status == BF_OK)
 		text = pnstrdup((const char *) bytes.ptr, bytes.len);
@@ -241,7 +172,7 @@ bifang_mark_old_uuid(const char *dir)
 	const char *uuid = NULL;
 	BfError err = {0};
 	BfView bytes;
-	BfStatus status = read_bytes(arena, NULL, dir, &bytes, &err);
+	BfStatus status = bf_owner_marker_fetch(&fetched, arena, NULL, dir, &bytes, &err);
 
 	if (status == BF_OK && bytes.len > 0 && memchr(bytes.ptr, '\n', bytes.len) == NULL)
 		uuid = pnstrdup((const char *) bytes.ptr, bytes.len);
