@@ -25,7 +25,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "exec/write/offload_rows.h"
+#include "maintain/offload_file.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"
@@ -47,7 +47,6 @@
 PG_FUNCTION_INFO_V1(bifang_roll);
 PG_FUNCTION_INFO_V1(bifang_offload);
 
-#define SCHEMA_BYTES_MAX ((size_t) 16 << 20)
 #define WORKER_TURN_MS 1000
 
 static List *
@@ -251,41 +250,6 @@ entries_to_copy(const BifangLedger *l)
 	return n;
 }
 
-/* NULL: nothing can be said of its rows. */
-static const BfOffloadRows *
-rows_of(BfArena *arena, const char *schema_json, int32 key_id)
-{
-	BfOffloadRows *rows = palloc(sizeof *rows);
-	BfError err = {0};
-	BfStatus status = bf_exec_offload_rows(arena, schema_json, key_id, rows, &err);
-
-	if (status == BF_ERR_NOMEM || status == BF_ERR_CANCEL || status == BF_ERR_HOST)
-		bifang_report(&err);
-	return status == BF_OK ? rows : NULL;
-}
-
-static BfStatus
-write_file(BfArena *arena, const BifangLedger *l, const BfLogTail *tail, const BifangTable *t,
-		   int64 n_entries, const char *path, int64_t *bytes, BfError *err)
-{
-	const BifangTarget table = bifang_table_target(t);
-	const char *json = tail != NULL ? tail->schema_json : NULL;
-
-	if (json == NULL)
-	{
-		BfView schema;
-
-		BF_TRY(bf_source_read_all(arena, psprintf("%s/schema.json", l->live_dir), SCHEMA_BYTES_MAX,
-								  NULL, &schema, err));
-		json = pnstrdup((const char *) schema.ptr, schema.len);
-	}
-	if (tail != NULL && !table.keeps_batches)
-		BF_TRY(bf_tail_merged(arena, tail, n_entries, &tail, err));
-	return bf_offload_write_shown(arena, l->live_dir, tail, n_entries, json,
-								  rows_of(arena, json, table.key_id), t->ice->location.store, path,
-								  bytes, err);
-}
-
 /* -1: the ledger is damaged, which keeps no others from being offloaded. */
 static int64
 copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const char *path)
@@ -296,8 +260,11 @@ copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const 
 	BfArena *arena = bifang_arena(cxt, "offload", BIFANG_ARENA_MAX_SCAN);
 	int64_t bytes = 0;
 	BfError err = {0};
-	BfStatus status =
-		write_file(arena, l, bifang_ledger_tail(l, snap), t, n_entries, path, &bytes, &err);
+	const BifangTarget table = bifang_table_target(t);
+	const BfOffloadCopy copy = {l->live_dir,  bifang_ledger_tail(l, snap), n_entries,
+								table.key_id, table.keeps_batches,		   t->ice->location.store,
+								path};
+	BfStatus status = bf_offload_copy(arena, &copy, &bytes, &err);
 
 	if (status != BF_OK && bifang_ledger_is_damaged(l, &err))
 	{

@@ -1,0 +1,24 @@
+/*
+ * maintain/offload_file.h: copies a closed ledger into its offload file.
+ */
+#ifndef BF_MAINTAIN_OFFLOAD_FILE_H
+#define BF_MAINTAIN_OFFLOAD_FILE_H
+
+#include "log/offload/offload.h"
+
+typedef struct BfOffloadCopy
+{
+	const char *live_dir;
+	const BfLogTail *tail; /* may be NULL */
+	int64_t n_entries;
+	int32_t key_id;
+	bool keeps_batches; /* else the small ones of the tail are merged */
+	BfStore *store;
+	const char *path;
+} BfOffloadCopy;
+
+/* Sets *bytes to the size of the file. */
+extern BfStatus
+bf_offload_copy(BfArena *a, const BfOffloadCopy *c, int64_t *bytes, BfError *err) BF_MUST_CHECK;
+
+#endif
