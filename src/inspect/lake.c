@@ -239,3 +239,15 @@ bf_inspect_private_branch(BfLakeCheck *c, BfError *err)
 					"were not yet Parquet is",
 					path);
 }
+
+BfStatus
+bf_inspect_head(BfArena *a, const BfIceTable *t, bool with_branch, BfError *err)
+{
+	BfIceScan scan = {
+		.point = {.main = bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN),
+				  .bifang = with_branch ? bf_ice_ref(t->metadata, BF_ICE_BRANCH_BIFANG) : NULL,
+				  .schema = t->schema}};
+	BfIcePlan *plan;
+
+	return bf_ice_plan_scan(a, t, &scan, &plan, err);
+}

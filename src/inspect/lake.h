@@ -41,4 +41,9 @@ extern BfStatus bf_inspect_encodings(BfLakeCheck *c, bool (*is_ours)(const char 
 /* Finds out whether another engine has removed the file of the private branch. */
 extern BfStatus bf_inspect_private_branch(BfLakeCheck *c, BfError *err) BF_MUST_CHECK;
 
+/* Reads the manifests of main's head, or of both branches. Past the cache, which may still have the
+ * files. */
+extern BfStatus
+bf_inspect_head(BfArena *a, const BfIceTable *t, bool with_branch, BfError *err) BF_MUST_CHECK;
+
 #endif

@@ -156,3 +156,29 @@ bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err)
 	end->position = position + h.total_bytes;
 	return BF_OK;
 }
+
+BfStatus
+bf_inspect_schema(BfArena *a, const BfStoredLedger *l, BfGoneList *gone, BfError *err)
+{
+	BfSchema *schema;
+	const BfStatus status = bf_exec_ledger_schema(a, l->place, l->file, l->tail, &schema, err);
+
+	if (status != BF_ERR_CORRUPT && status != BF_ERR_NOTFOUND && status != BF_ERR_UNSUPPORTED)
+		return status;
+	BF_NEW(a, gone->items, 1, err);
+	gone->items->entries = (BfRange){0, l->end_entry - 1};
+	BF_TRY_PTR(a, gone->items->why, bf_arena_printf(a, "\"%s\": %s", err->object, err->text), err);
+	gone->n = 1;
+	bf_error_clear(err);
+	return BF_OK;
+}
+
+BfStatus
+bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, BfRangeSet *known,
+					  BfRangeSet *out, BfError *err)
+{
+	BF_ASSERT(gone.first >= 0 && gone.first <= gone.last);
+	BF_TRY(bf_rangeset_subtract(a, &(BfRangeSet){1, &gone}, in_parquet, out, err));
+	BF_TRY(bf_rangeset_subtract(a, out, known, out, err));
+	return bf_rangeset_union(a, known, out, known, err);
+}

@@ -6,6 +6,7 @@
 
 #include "exec/read/ledger_schema.h"
 #include "log/ledger/writer.h"
+#include "log/offload/gone.h"
 
 /* Where a ledger is stored, and what was acknowledged of it. */
 typedef struct BfStoredLedger
@@ -29,5 +30,14 @@ extern BfStatus bf_inspect_tail(BfArena *a, const BfStoredLedger *l, int64_t ent
 /* Finds the place behind the last whole batch in a ledger's directory. */
 extern BfStatus
 bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err) BF_MUST_CHECK;
+
+/* Without its schema no entry can be read. Adds all entries to the empty list then. */
+extern BfStatus bf_inspect_schema(BfArena *a, const BfStoredLedger *l, BfGoneList *gone,
+								  BfError *err) BF_MUST_CHECK;
+/* Of entries that are gone, those that nobody knew of and Parquet does not have. Adds them to
+ * `known`. */
+extern BfStatus
+bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, BfRangeSet *known,
+					  BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -41,3 +41,21 @@ bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out, 
 	}
 	return bf_buffer_append(out, answer->data + begin, *at - begin, err);
 }
+
+BfStatus
+bf_served_answer(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err)
+{
+	do
+	{
+		BfBatchHeader h;
+		const uint8_t *batch;
+		int64_t position;
+		const char *path;
+
+		BF_TRY(bf_live_walk_next(walk, &h, &batch, &position, &path, err));
+		if (batch == NULL)
+			break;
+		BF_TRY(bf_buffer_append(out, batch, (size_t) h.total_bytes, err));
+	} while (out->len < enough);
+	return BF_OK;
+}

@@ -7,6 +7,7 @@
 #define BF_LOG_LEDGER_SERVED_H
 
 #include "base/bytes.h"
+#include "log/ledger/live.h"
 #include "log/rangeset.h"
 
 /* Appends the text of a request for the ranges from entry `first` on, which they contain, and a
@@ -17,5 +18,9 @@ bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *
  * behind them. */
 extern BfStatus bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out,
 							   BfError *err) BF_MUST_CHECK;
+
+/* The other side: appends the walk's batches, at least one, until the answer has enough bytes. */
+extern BfStatus
+bf_served_answer(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

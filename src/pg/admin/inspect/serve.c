@@ -19,6 +19,7 @@
 #include "utils/snapmgr.h"
 
 #include "exec/read/ledger_schema.h"
+#include "log/ledger/served.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
@@ -213,24 +214,6 @@ live_ledger(const BifangPoint *point, int64 id, const BfRangeSet *ranges)
 	return l;
 }
 
-static BfStatus
-append_batches(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err)
-{
-	do
-	{
-		BfBatchHeader h;
-		const uint8_t *batch;
-		int64_t position;
-		const char *path;
-
-		BF_TRY(bf_live_walk_next(walk, &h, &batch, &position, &path, err));
-		if (batch == NULL)
-			break;
-		BF_TRY(bf_buffer_append(out, batch, (size_t) h.total_bytes, err));
-	} while (out->len < enough);
-	return BF_OK;
-}
-
 Datum
 bifang_serve_ranges(PG_FUNCTION_ARGS)
 {
@@ -258,7 +241,7 @@ bifang_serve_ranges(PG_FUNCTION_ARGS)
 	BIFANG_CHECK(bf_exec_ledger_live_json(a, l->live_dir, tail, &schema, &err), &err);
 	BIFANG_CHECK(bf_live_walk_new(a, l->live_dir, tail, &ranges, NULL, &walk, &err), &err);
 	BIFANG_CHECK(bf_buffer_new(a, MaxAllocSize - VARHDRSZ, &batches, &err), &err);
-	BIFANG_CHECK(append_batches(walk, (size_t) enough, batches, &err), &err);
+	BIFANG_CHECK(bf_served_answer(walk, (size_t) enough, batches, &err), &err);
 	Assert(batches->len > 0);
 	values[0] = bytes_datum(schema.ptr, schema.len);
 	values[1] = bytes_datum(batches->data, batches->len);

@@ -8,23 +8,11 @@
 
 #include "iceberg/commit/commit_repair.h"
 #include "iceberg/table/private.h"
+#include "inspect/lake.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
-
-/* Past the cache, which may still have the files. */
-static BfStatus
-read_head(BfArena *a, const BfIceTable *t, bool with_branch, BfError *err)
-{
-	BfIceScan scan = {
-		.point = {.main = bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN),
-				  .bifang = with_branch ? bf_ice_ref(t->metadata, BF_ICE_BRANCH_BIFANG) : NULL,
-				  .schema = t->schema}};
-	BfIcePlan *plan;
-
-	return bf_ice_plan_scan(a, t, &scan, &plan, err);
-}
 
 static const char *
 write_without_branch(void *arg, BfArena *a, const BifangTable *t)
@@ -34,9 +22,9 @@ write_without_branch(void *arg, BfArena *a, const BifangTable *t)
 	BfError err = {0};
 
 	if (!bf_ice_is_private(t->ice->metadata) ||
-		read_head(a, t->ice, true, &lost) != BF_ERR_NOTFOUND)
+		bf_inspect_head(a, t->ice, true, &lost) != BF_ERR_NOTFOUND)
 		return NULL;
-	BIFANG_CHECK(read_head(a, t->ice, false, &err), &err);
+	BIFANG_CHECK(bf_inspect_head(a, t->ice, false, &err), &err);
 	BIFANG_CHECK(bf_ice_drop_private_branch(a, t->ice, &path, &err), &err);
 	ereport(NOTICE,
 			(errmsg("the private branch of lake table %s.%s begins anew", t->row.ns, t->row.name),

@@ -26,7 +26,6 @@
 #include "utils/timestamp.h"
 #include "utils/tuplestore.h"
 
-#include "log/offload/gone.h"
 #include "pg/admin/stored_ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/entries.h"
@@ -51,26 +50,6 @@ typedef struct Repair
 } Repair;
 
 /* Looking ------------------------------------------------------------------------------------- */
-
-/* Without its schema no entry can be read. */
-static bool
-schema_is_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
-{
-	const BfStoredLedger stored = bifang_stored_ledger(r->t.ice->location.store, l, snap);
-	BfSchema *schema;
-	BfError err = {0};
-	BfStatus status =
-		bf_exec_ledger_schema(r->arena, stored.place, stored.file, stored.tail, &schema, &err);
-
-	if (status == BF_OK)
-		return false;
-	if (status != BF_ERR_CORRUPT && status != BF_ERR_NOTFOUND && status != BF_ERR_UNSUPPORTED)
-		bifang_report(&err);
-	gone->n = 1;
-	gone->items = palloc(sizeof *gone->items);
-	gone->items[0] = (BfGone){{0, l->end_entry - 1}, psprintf("\"%s\": %s", err.object, err.text)};
-	return true;
-}
 
 /* Of a range in bifang.tail what is behind a damaged place is gone. */
 static void
@@ -112,6 +91,7 @@ find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *g
 static void
 find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
+	BfStoredLedger stored;
 	BfError err = {0};
 
 	if (bifang_ledger_is_load(l))
@@ -125,13 +105,12 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 		bifang_load_gone(r->arena, r->t.options.relid, r->t.ice, l, &left, gone);
 		return;
 	}
-	if (schema_is_gone(r, l, snap, gone))
+	stored = bifang_stored_ledger(r->t.ice->location.store, l, snap);
+	BIFANG_CHECK(bf_inspect_schema(r->arena, &stored, gone, &err), &err);
+	if (gone->n > 0)
 		return;
 	if (l->state == BIFANG_LEDGER_OFFLOADED)
-		BIFANG_CHECK(bf_offload_gone(r->arena,
-									 bifang_ledger_file_uncached(r->t.ice->location.store, l),
-									 l->end_entry, gone, &err),
-					 &err);
+		BIFANG_CHECK(bf_offload_gone(r->arena, stored.file, l->end_entry, gone, &err), &err);
 	else
 	{
 		if (l->files_entry > 0)
@@ -145,21 +124,6 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 		if (l->files_entry < l->end_entry)
 			find_gone_in_tail(r, l, snap, gone);
 	}
-}
-
-/* Of what is gone what nobody knew yet and Parquet does not have; *all with what was known. */
-static void
-news(Repair *r, const BifangLedger *l, BfRange range, BfRangeSet *fresh, BfRangeSet *all)
-{
-	BfRangeSet one = {1, &range};
-	BfError err = {0};
-
-	Assert(range.first >= 0 && range.first <= range.last && range.last < l->end_entry);
-	BIFANG_CHECK(bf_rangeset_subtract(
-					 r->arena, &one, bf_coverage_of(&r->plan->covered_parquet, l->id), fresh, &err),
-				 &err);
-	BIFANG_CHECK(bf_rangeset_subtract(r->arena, fresh, all, fresh, &err), &err);
-	BIFANG_CHECK(bf_rangeset_union(r->arena, all, fresh, all, &err), &err);
 }
 
 /* Deciding ------------------------------------------------------------------------------------ */
@@ -181,6 +145,7 @@ put_row(Repair *r, int64 ledger_id, BfRange range, const char *why)
 static bool
 look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 {
+	const BfRangeSet *in_parquet = bf_coverage_of(&r->plan->covered_parquet, l->id);
 	BfRangeSet all = bifang_ledger_lost(r->arena, l);
 	bool any = false;
 	BfBuffer *text;
@@ -194,7 +159,10 @@ look_at(Repair *r, const BifangLedger *l, Snapshot snap, bool tell)
 	{
 		BfRangeSet fresh;
 
-		news(r, l, gone.items[i].entries, &fresh, &all);
+		Assert(gone.items[i].entries.last < l->end_entry);
+		BIFANG_CHECK(
+			bf_inspect_new_losses(r->arena, gone.items[i].entries, in_parquet, &all, &fresh, &err),
+			&err);
 		any |= fresh.n > 0;
 		for (int32_t k = 0; tell && k < fresh.n; k++)
 			put_row(r, l->id, fresh.ranges[k], gone.items[i].why);
