@@ -123,3 +123,50 @@ bf_read_counters_list(const BfReadCounters *n, BfCounterTopic topic)
 		list.n++;
 	return list;
 }
+
+/* Are there units in tiers that are logs, or in others? */
+static bool
+reads(const BfScanList *work, bool log)
+{
+	for (int i = 0; work->tiers[i].name != NULL; i++)
+		if (work->tiers[i].log == log && work->totals.n_of_tier[i] > 0)
+			return true;
+	return false;
+}
+
+static BfCounterList
+single(const char *label, int64_t value)
+{
+	return (BfCounterList){NULL, {{label, value}}, 1};
+}
+
+int
+bf_read_counters_shown(const BfReadCounters *n, const BfScanList *work, bool has_row_groups,
+					   BfCounterList out[BF_COUNTER_LISTS_MAX])
+{
+	BfCounterList *next = out;
+
+	if (reads(work, false) && has_row_groups)
+	{
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_PARQUET);
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_PRUNED);
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_SKIPPED);
+		if (n->parquet.row_groups_by_members + n->parquet.row_groups_by_text > 0)
+			*next++ = bf_read_counters_list(n, BF_COUNTERS_DOCUMENTS);
+		*next++ = single("Files with Columns by Position", n->parquet.files_by_position);
+	}
+	if (reads(work, true))
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_LOG);
+	if (n->deletes.files_read > 0)
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_DELETES);
+	*next++ = single("Rows Removed by Pushed Filter", n->filter.rows_filtered);
+	if (n->keep.rows_kept > 0)
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_RESCANS);
+	*next++ = bf_read_counters_list(n, BF_COUNTERS_IO);
+	if (n->store.requests > 0 || n->store.cache_hits > 0)
+		*next++ = bf_read_counters_list(n, BF_COUNTERS_STORE);
+	*next++ = bf_read_counters_list(n, BF_COUNTERS_CACHES);
+	*next++ = bf_read_counters_list(n, BF_COUNTERS_REMOVED);
+	*next++ = single("Rows Tested One by One", n->removed.one_by_one);
+	return (int) (next - out);
+}

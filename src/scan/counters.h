@@ -9,9 +9,11 @@
 #include "exec/keep/keep.h"
 #include "log/kafka/segment.h"
 #include "parquet/parquet.h"
+#include "scan/work.h"
 #include "store/store.h"
 
 #define BF_COUNTER_LIST_MAX 13
+#define BF_COUNTER_LISTS_MAX 14
 
 /* It has only int64_t members, so that the counters of several readers can be added. */
 typedef struct BfReadCounters
@@ -75,5 +77,9 @@ extern void bf_read_counters_add(BfReadCounters *to, const BfReadCounters *from)
 /* Adds a store's counters and resets them. Threads may go on counting there meanwhile. */
 extern void bf_read_counters_take_store(BfReadCounters *to, BfStoreCounters *from);
 extern BfCounterList bf_read_counters_list(const BfReadCounters *n, BfCounterTopic topic);
+/* All that EXPLAIN ANALYZE shows of a scan, in order. A list without a title is a single count.
+ * Returns how many. */
+extern int bf_read_counters_shown(const BfReadCounters *n, const BfScanList *work,
+								  bool has_row_groups, BfCounterList out[BF_COUNTER_LISTS_MAX]);
 
 #endif

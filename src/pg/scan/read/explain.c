@@ -111,24 +111,6 @@ explain_work(const BifangWorklist *w, ExplainState *es)
 	explain_kind(w, BIFANG_EXPLAIN_REST, es);
 }
 
-/* Are there units in tiers that are logs, or in others? */
-static bool
-reads(const BifangWorklist *w, bool log)
-{
-	for (int i = 0; w->list.tiers[i].name != NULL; i++)
-		if (w->list.tiers[i].log == log && w->list.totals.n_of_tier[i] > 0)
-			return true;
-	return false;
-}
-
-static void
-explain_topic(const BfReadCounters *n, BfCounterTopic topic, ExplainState *es)
-{
-	const BfCounterList list = bf_read_counters_list(n, topic);
-
-	bifang_explain_counters(list.title, list.counters, list.n, es);
-}
-
 static void
 explain_count(const char *label, int64 value, ExplainState *es)
 {
@@ -139,28 +121,15 @@ explain_count(const char *label, int64 value, ExplainState *es)
 static void
 explain_read(const BifangWorklist *w, const BfReadCounters *n, ExplainState *es)
 {
-	if (reads(w, false) && bifang_worklist_has_row_groups(w))
-	{
-		explain_topic(n, BF_COUNTERS_PARQUET, es);
-		explain_topic(n, BF_COUNTERS_PRUNED, es);
-		explain_topic(n, BF_COUNTERS_SKIPPED, es);
-		if (n->parquet.row_groups_by_members + n->parquet.row_groups_by_text > 0)
-			explain_topic(n, BF_COUNTERS_DOCUMENTS, es);
-		explain_count("Files with Columns by Position", n->parquet.files_by_position, es);
-	}
-	if (reads(w, true))
-		explain_topic(n, BF_COUNTERS_LOG, es);
-	if (n->deletes.files_read > 0)
-		explain_topic(n, BF_COUNTERS_DELETES, es);
-	explain_count("Rows Removed by Pushed Filter", n->filter.rows_filtered, es);
-	if (n->keep.rows_kept > 0)
-		explain_topic(n, BF_COUNTERS_RESCANS, es);
-	explain_topic(n, BF_COUNTERS_IO, es);
-	if (n->store.requests > 0 || n->store.cache_hits > 0)
-		explain_topic(n, BF_COUNTERS_STORE, es);
-	explain_topic(n, BF_COUNTERS_CACHES, es);
-	explain_topic(n, BF_COUNTERS_REMOVED, es);
-	explain_count("Rows Tested One by One", n->removed.one_by_one, es);
+	BfCounterList lists[BF_COUNTER_LISTS_MAX];
+	const int n_lists =
+		bf_read_counters_shown(n, &w->list, bifang_worklist_has_row_groups(w), lists);
+
+	for (const BfCounterList *l = lists; l < lists + n_lists; l++)
+		if (l->title != NULL)
+			bifang_explain_counters(l->title, l->counters, l->n, es);
+		else
+			explain_count(l->counters[0].label, l->counters[0].value, es);
 }
 
 void
