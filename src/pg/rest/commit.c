@@ -69,7 +69,7 @@ check_rows(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
 	if (!since.whole)
 		bifang_rest_require(r, t, BIFANG_REST_ALTER, "roll back");
 	if (t->is_read_only && (!since.whole || (since.effects & ~(uint32) BF_ICE_MOVES) != 0))
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "The rows of table %s.%s cannot be changed, because its foreign table "
 						   "has the option read_only",
 						   row->ns, row->name);
@@ -86,11 +86,11 @@ check_changes(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base
 	check_rows(r, t, base, next);
 	bifang_rest_check_unmoved(r, t->table.ice);
 	if (strcmp(base->uuid, next->uuid) != 0)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "The uuid of a table cannot change");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The uuid of a table cannot change");
 	if (strcmp(base->location, next->location) != 0)
 	{
 		if (is_written_here(t, base))
-			bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+			bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 							   "The location of table %s.%s cannot change, because PostgreSQL "
 							   "keeps files of its own there",
 							   t->table.row.ns, t->table.row.name);
@@ -220,7 +220,7 @@ commit_table(BifangRest *r, Commit *c)
 	for (int i = 0; i < TRIES; i++)
 		if (try_commit(r, c))
 			return;
-	bifang_rest_refuse(r, BIFANG_REST_COMMIT_FAILED,
+	bifang_rest_refuse(r, BF_SERVE_COMMIT_FAILED,
 					   "Other commits changed table %s.%s in each of %d tries", c->name.ns,
 					   c->name.name, TRIES);
 }
@@ -252,7 +252,7 @@ bifang_rest_commit_transaction(BifangRest *r)
 	ListCell *lc;
 
 	if (!json_is_array(changes))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The request lacks an array for \"table-changes\"");
 	for (size_t i = 0; i < json_array_size(changes); i++)
 	{
@@ -268,7 +268,7 @@ bifang_rest_commit_transaction(BifangRest *r)
 		const Commit *c = lfirst(lc);
 
 		if (lc != list_head(commits) && compare_commits(lc - 1, lc) == 0)
-			bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "The request changes table %s.%s twice",
+			bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The request changes table %s.%s twice",
 							   c->name.ns, c->name.name);
 		commit_table(r, lfirst(lc));
 	}

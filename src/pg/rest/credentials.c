@@ -17,9 +17,9 @@ check_vending(BifangRest *r, BfStatus status, const BfError *err)
 {
 	if (status == BF_ERR_AUTH || status == BF_ERR_IO || status == BF_ERR_UNSUPPORTED)
 		bifang_rest_refuse(r,
-						   status == BF_ERR_AUTH ? BIFANG_REST_FORBIDDEN
-						   : status == BF_ERR_IO ? BIFANG_REST_UNAVAILABLE
-												 : BIFANG_REST_BAD_REQUEST,
+						   status == BF_ERR_AUTH ? BF_SERVE_FORBIDDEN
+						   : status == BF_ERR_IO ? BF_SERVE_UNAVAILABLE
+												 : BF_SERVE_BAD_REQUEST,
 						   "Could not get keys for the table's files: %s.%s%s",
 						   bifang_shown(err->text), err->hint != NULL ? " " : "",
 						   err->hint != NULL ? err->hint : "");

@@ -152,12 +152,12 @@ use_named_server(BifangRest *r, const char *name)
 	const Oid serverid = get_foreign_server_oid(name, true);
 
 	if (!list_member_oid(bifang_servers(), serverid))
-		bifang_rest_refuse(r, BIFANG_REST_NO_WAREHOUSE,
+		bifang_rest_refuse(r, BF_SERVE_NO_WAREHOUSE,
 						   "Warehouse does not exist: %s. A warehouse is the name of a foreign "
 						   "server of bifang_fdw.",
 						   name);
 	if (!use_server(r, serverid))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "Server %s keeps no lake tables in this database's catalog. Attach the "
 						   "engine to the catalog that the server uses.",
 						   name);
@@ -175,7 +175,7 @@ only_server(BifangRest *r)
 			(r->has_usage || bifang_rest_visible_tables(r, NULL) != NIL))
 			usable = lappend_oid(usable, serverid);
 	if (list_length(usable) != 1)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The request names no warehouse, and the role can use %d servers. Set "
 						   "the client's property \"warehouse\" to a foreign server's name.",
 						   list_length(usable));
@@ -219,7 +219,7 @@ parse_body(BifangRest *r, const bytea *body)
 	json_t *tree;
 
 	if (body == NULL)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "The request has no body");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The request has no body");
 	bifang_rest_check(
 		r, bf_ice_serve_parse(r->arena, VARDATA_ANY(body), VARSIZE_ANY_EXHDR(body), &tree, &err),
 		&err);
@@ -230,11 +230,11 @@ static void
 check_writable(BifangRest *r)
 {
 	if (RecoveryInProgress())
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "This catalog is served by a standby and is read-only. Attach the "
 						   "engine to the primary.");
 	if (XactReadOnly)
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN, "The role's transactions are read-only");
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN, "The role's transactions are read-only");
 	bifang_rest_require_read_committed(r);
 	bifang_catalog_check_adopted();
 }
@@ -258,7 +258,7 @@ run_operation(void *arg)
 	const int level = NewGUCNestLevel();
 
 	if (operation == NULL)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "The operation is unknown");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The operation is unknown");
 	limit_lock_waits(r);
 	if (operation->run != NULL)
 		use_named_server(r, call->warehouse != NULL ? call->warehouse : only_server(r));
@@ -289,9 +289,9 @@ static void
 answer_error(BifangRest *r, ErrorData *e)
 {
 	if (e->sqlerrcode == ERRCODE_UNIQUE_VIOLATION || e->sqlerrcode == ERRCODE_DUPLICATE_TABLE)
-		bifang_rest_set_error(r, BIFANG_REST_EXISTS, psprintf("Already exists: %s", e->message));
+		bifang_rest_set_error(r, BF_SERVE_EXISTS, psprintf("Already exists: %s", e->message));
 	else if (e->sqlerrcode == ERRCODE_FDW_TABLE_NOT_FOUND)
-		bifang_rest_set_error(r, BIFANG_REST_NO_TABLE,
+		bifang_rest_set_error(r, BF_SERVE_NO_TABLE,
 							  psprintf("Table does not exist: %s", e->message));
 	else
 		ReThrowError(with_whose_mapping(e));

@@ -85,12 +85,12 @@ static void
 check_flush(BifangRest *r, const BifangLakeTable *row, Oid relid)
 {
 	if (RecoveryInProgress())
-		bifang_rest_refuse(r, BIFANG_REST_UNAVAILABLE,
+		bifang_rest_refuse(r, BF_SERVE_UNAVAILABLE,
 						   "Table %s.%s may have rows that are not flushed, and a standby cannot "
 						   "flush. Attach the engine to the primary, or allow stale loads.",
 						   row->ns, row->name);
 	if (!OidIsValid(relid))
-		bifang_rest_refuse(r, BIFANG_REST_UNAVAILABLE,
+		bifang_rest_refuse(r, BF_SERVE_UNAVAILABLE,
 						   "Table %s.%s has rows that are not flushed, and a flush needs a foreign "
 						   "table. Create one with IMPORT FOREIGN SCHEMA.",
 						   row->ns, row->name);

@@ -76,7 +76,7 @@ void
 bifang_rest_require_namespace(BifangRest *r, const char *ns)
 {
 	if (!bifang_rest_sees_namespace(r, ns))
-		bifang_rest_refuse(r, BIFANG_REST_NO_NAMESPACE, "Namespace does not exist: %s", ns);
+		bifang_rest_refuse(r, BF_SERVE_NO_NAMESPACE, "Namespace does not exist: %s", ns);
 }
 
 bool

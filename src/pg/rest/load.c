@@ -75,7 +75,7 @@ view_of(BifangRest *r)
 	const char *snapshots = bf_ice_json_text(r->parameters, "snapshots");
 
 	if (snapshots != NULL && strcmp(snapshots, "all") != 0 && strcmp(snapshots, "refs") != 0)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "\"snapshots\" must be all or refs");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "\"snapshots\" must be all or refs");
 	return (BfIceView){.refs_only = snapshots != NULL && strcmp(snapshots, "refs") == 0,
 					   .latest_ms = age_ms > 0 && age_ms < now_ms ? now_ms - age_ms : 0};
 }

@@ -45,7 +45,7 @@ refuse_neighbour(void *arg, const BifangLakeTable *row)
 	if (row->id != p->table_id &&
 		bf_ice_serve_overlaps_table(
 			p->dir, bf_ice_serve_canonical(p->request->arena, row->metadata_location)))
-		bifang_rest_refuse(p->request, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(p->request, BF_SERVE_BAD_REQUEST,
 						   "Location %s overlaps the directory of another table, and the cleanup "
 						   "of one would delete files of the other. Choose another location, or "
 						   "none.",
@@ -91,12 +91,12 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	bool is_new;
 
 	if (dir == NULL || !bf_ice_serve_is_plain(dir, same))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "Location %s must be an absolute path or the URI of a store, without "
 						   "empty parts, \".\" and \"..\"",
 						   bifang_shown(location));
 	if (!may_write_anywhere() && !bf_ice_serve_is_table_place(r->arena, &server, same))
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "Location %s does not have the form %s/<namespace>/<table>. Other "
 						   "locations need the roles pg_read_server_files and "
 						   "pg_write_server_files.",
@@ -109,7 +109,7 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	is_new = bf_ice_serve_is_table_place(r->arena, &server, same) &&
 			 is_unused(bifang_store_of(&r->server), dir, uuid);
 	if (!may_write_anywhere() && !is_new)
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "Location %s is not empty. Choose another location, or none.",
 						   bifang_shown(location));
 	return (BifangRestDirectory){dir, is_new};
@@ -123,7 +123,7 @@ bifang_rest_check_unmoved(BifangRest *r, const BfIceTable *t)
 
 	BIFANG_CHECK(bf_location_canonical(r->arena, t->location.found, &found, &err), &err);
 	if (strcmp(found, t->location.recorded) != 0 && !bifang_same_file(found, t->location.recorded))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The table was moved or copied from %s, where engines look for its "
 						   "files. Copy its rows into a new table.",
 						   bifang_shown(t->location.recorded));
@@ -138,15 +138,15 @@ bifang_rest_check_properties(BifangRest *r, const BfIceMetadata *base, const BfI
 	const BfIceForbidden what = bf_ice_find_forbidden(base, next, may_write_anywhere(), &key);
 
 	if (what == BF_ICE_OUR_SUMMARY_KEY)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "Only PostgreSQL may put the key %s into a snapshot's summary",
 						   bifang_shown(key));
 	if (what == BF_ICE_OUR_PROPERTY)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-						   "Only PostgreSQL may set the table property %s", bifang_shown(key));
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "Only PostgreSQL may set the table property %s",
+						   bifang_shown(key));
 	if (what == BF_ICE_PATH_PROPERTY)
 		bifang_rest_refuse(
-			r, BIFANG_REST_FORBIDDEN,
+			r, BF_SERVE_FORBIDDEN,
 			"The table property %s needs the roles pg_read_server_files and pg_write_server_files",
 			key);
 }
@@ -163,7 +163,7 @@ bifang_rest_check_files(BifangRest *r, const BfLocation *location, const BfIceMe
 	bifang_rest_check(r, bf_ice_serve_find_outside(r->arena, location, base, next, &outside, &err),
 					  &err);
 	if (outside != NULL)
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "File %s lies outside the table's directory. A commit that adds such a "
 						   "file needs the role pg_read_server_files.",
 						   bifang_shown(outside));

@@ -63,7 +63,7 @@ checked_key(BifangRest *r, const char *utf8)
 	char *key = utf8 != NULL ? bifang_from_utf8(utf8) : NULL;
 
 	if (key == NULL || pg_mbstrlen(key) > KEY_CHARACTERS_MAX || strcmp(key, EXISTS_KEY) == 0)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The key of a namespace's property must be a string of at most %d "
 						   "characters, and not \"" EXISTS_KEY "\"",
 						   KEY_CHARACTERS_MAX);
@@ -78,7 +78,7 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 	List *keys = NIL;
 
 	if (properties != NULL && !json_is_null(properties) && !json_is_object(properties))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "\"%s\" must be an object", member);
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "\"%s\" must be an object", member);
 	for (void *at = json_object_iter(properties); at != NULL;
 		 at = json_object_iter_next(properties, at))
 	{
@@ -86,7 +86,7 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 
 		keys = lappend(keys, checked_key(r, json_object_iter_key(at)));
 		if (pg_mbstrlen(value) > VALUE_CHARACTERS_MAX)
-			bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+			bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 							   "The value of property %s has more than %d characters",
 							   (char *) llast(keys), VALUE_CHARACTERS_MAX);
 		(void) bifang_rest_sql("INSERT INTO " PROPERTIES " VALUES ($1, $2, $3, $4) ON CONFLICT "
@@ -133,9 +133,9 @@ bifang_rest_create_namespace(BifangRest *r)
 
 	bifang_rest_require_usage(r, "create a namespace");
 	if (strstr(psprintf(".%s.", ns), "..") != NULL)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "A level of a namespace cannot be empty");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A level of a namespace cannot be empty");
 	if (bifang_rest_sees_namespace(r, ns) || !insert_marker(r, ns))
-		bifang_rest_refuse(r, BIFANG_REST_EXISTS, "Namespace already exists: %s", ns);
+		bifang_rest_refuse(r, BF_SERVE_EXISTS, "Namespace already exists: %s", ns);
 	(void) set_properties(r, ns, "properties");
 	put_namespace(r, ns);
 }
@@ -161,7 +161,7 @@ bifang_rest_drop_namespace(BifangRest *r)
 	bifang_rest_require_usage(r, "drop a namespace");
 	bifang_rest_require_namespace(r, ns);
 	if (bifang_rest_has_members(r, ns))
-		bifang_rest_refuse(r, BIFANG_REST_NOT_EMPTY, "Namespace %s is not empty", ns);
+		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
 	(void) bifang_rest_sql("DELETE FROM " PROPERTIES OF_NAMESPACE, r->catalog.name, ns, NULL);
 }
 
@@ -175,7 +175,7 @@ bifang_rest_update_properties(BifangRest *r)
 	bifang_rest_require_usage(r, "change a namespace");
 	bifang_rest_require_namespace(r, ns);
 	if (removals != NULL && !json_is_null(removals) && !json_is_array(removals))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "\"removals\" must be an array");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "\"removals\" must be an array");
 	bifang_rest_keep_namespace(r, ns);
 	for (size_t i = 0; i < json_array_size(removals); i++)
 	{
@@ -183,8 +183,8 @@ bifang_rest_update_properties(BifangRest *r)
 		char *key = checked_key(r, utf8);
 
 		if (json_object_get(json_object_get(r->body, "updates"), utf8) != NULL)
-			bifang_rest_refuse(r, BIFANG_REST_UNPROCESSABLE,
-							   "Property %s is both removed and updated", key);
+			bifang_rest_refuse(r, BF_SERVE_UNPROCESSABLE, "Property %s is both removed and updated",
+							   key);
 		if (bifang_rest_sql("DELETE FROM " PROPERTIES OF_NAMESPACE " AND property_key = $3",
 							r->catalog.name, ns, key, NULL)
 				.processed > 0)

@@ -213,7 +213,7 @@ static const char *const needs[] = {
 static void
 forbid(BifangRest *r, const BifangLakeTable *row, const char *action, const char *why)
 {
-	bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN, "Role %s may not %s table %s.%s. %s",
+	bifang_rest_refuse(r, BF_SERVE_FORBIDDEN, "Role %s may not %s table %s.%s. %s",
 					   GetUserNameFromId(GetUserId(), false), action, row->ns, row->name, why);
 }
 
@@ -229,7 +229,7 @@ void
 bifang_rest_require_usage(BifangRest *r, const char *action)
 {
 	if (!r->has_usage)
-		bifang_rest_refuse(r, BIFANG_REST_FORBIDDEN,
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "Role %s may not %s. It needs USAGE on foreign server %s.",
 						   GetUserNameFromId(GetUserId(), false), action,
 						   GetForeignServer(r->server.serverid)->servername);
@@ -253,8 +253,7 @@ bifang_rest_open_row(BifangRest *r, BifangName name)
 
 	t->table.options = bifang_rest_options(r, name);
 	if (!bifang_lookup_now(&t->table.options, &t->table.row))
-		bifang_rest_refuse(r, BIFANG_REST_NO_TABLE, "Table does not exist: %s.%s", name.ns,
-						   name.name);
+		bifang_rest_refuse(r, BF_SERVE_NO_TABLE, "Table does not exist: %s.%s", name.ns, name.name);
 	t->right = right_of(r, &t->table.row, NULL, &why);
 	bifang_rest_require(r, t, BIFANG_REST_READ, "read");
 	bifang_foreach_oid (relid, bound_tables(r, &t->table.row))

@@ -13,34 +13,20 @@
 #define NAME_CHARACTERS_MAX 255
 #define SQL_ARGUMENTS_MAX 4
 
-static const struct
-{
-	int status;
-	const char *type;
-} errors[] = {[BIFANG_REST_BAD_REQUEST] = {400, "BadRequestException"},
-			  [BIFANG_REST_FORBIDDEN] = {403, "ForbiddenException"},
-			  [BIFANG_REST_NO_WAREHOUSE] = {404, "NoSuchWarehouseException"},
-			  [BIFANG_REST_NO_NAMESPACE] = {404, "NoSuchNamespaceException"},
-			  [BIFANG_REST_NO_TABLE] = {404, "NoSuchTableException"},
-			  [BIFANG_REST_EXISTS] = {409, "AlreadyExistsException"},
-			  [BIFANG_REST_NOT_EMPTY] = {409, "NamespaceNotEmptyException"},
-			  [BIFANG_REST_COMMIT_FAILED] = {409, "CommitFailedException"},
-			  [BIFANG_REST_UNPROCESSABLE] = {422, "UnprocessableEntityException"},
-			  [BIFANG_REST_UNAVAILABLE] = {503, "ServiceUnavailableException"}};
-
 void
-bifang_rest_set_error(BifangRest *r, BifangRestError error, const char *message)
+bifang_rest_set_error(BifangRest *r, BfIceServeError error, const char *message)
 {
-	r->status = errors[error].status;
+	r->status = bf_ice_serve_errors[error].status;
 	r->etag = NULL;
 	resetStringInfo(&r->answer);
 	appendStringInfoString(&r->answer, "{\"error\":{\"message\":");
 	bifang_rest_put_text(r, message);
-	appendStringInfo(&r->answer, ",\"type\":\"%s\",\"code\":%d}}", errors[error].type, r->status);
+	appendStringInfo(&r->answer, ",\"type\":\"%s\",\"code\":%d}}", bf_ice_serve_errors[error].type,
+					 r->status);
 }
 
 void
-bifang_rest_refuse(BifangRest *r, BifangRestError error, const char *format, ...)
+bifang_rest_refuse(BifangRest *r, BfIceServeError error, const char *format, ...)
 {
 	StringInfoData message;
 	int needed = 0;
@@ -63,10 +49,10 @@ void
 bifang_rest_check(BifangRest *r, BfStatus status, const BfError *err)
 {
 	if (status == BF_ERR_CONFLICT)
-		bifang_rest_refuse(r, BIFANG_REST_COMMIT_FAILED, "%s", bifang_shown(err->text));
+		bifang_rest_refuse(r, BF_SERVE_COMMIT_FAILED, "%s", bifang_shown(err->text));
 	if (status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED || status == BF_ERR_VALUE ||
 		status == BF_ERR_LIMIT || status == BF_ERR_NOTFOUND)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "%s%s%s", bifang_shown(err->object),
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "%s%s%s", bifang_shown(err->object),
 						   err->object[0] != '\0' ? ": " : "", bifang_shown(err->text));
 	BIFANG_CHECK(status, err);
 }
@@ -75,7 +61,7 @@ void
 bifang_rest_require_read_committed(BifangRest *r)
 {
 	if (IsolationUsesXactSnapshot())
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The request needs the isolation level READ COMMITTED");
 }
 
@@ -87,10 +73,10 @@ text_of(BifangRest *r, const json_t *value, const char *what)
 	char *text;
 
 	if (!json_is_string(value))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "The request lacks a string for %s", what);
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The request lacks a string for %s", what);
 	text = bifang_from_utf8(json_string_value(value));
 	if (text == NULL)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The value of %s has a character that the database's encoding %s lacks",
 						   what, GetDatabaseEncodingName());
 	return text;
@@ -106,9 +92,8 @@ static char *
 checked_name(BifangRest *r, char *name, const char *what)
 {
 	if (name[0] == '\0' || pg_mbstrlen(name) > NAME_CHARACTERS_MAX)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-						   "The name of a %s must have 1 to %d characters", what,
-						   NAME_CHARACTERS_MAX);
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The name of a %s must have 1 to %d characters",
+						   what, NAME_CHARACTERS_MAX);
 	return name;
 }
 
@@ -118,7 +103,7 @@ bifang_rest_namespace(BifangRest *r, const json_t *levels)
 	StringInfoData ns;
 
 	if (!json_is_array(levels))
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The request lacks an array of strings for \"namespace\"");
 	initStringInfo(&ns);
 	for (size_t i = 0; i < json_array_size(levels); i++)
@@ -126,8 +111,7 @@ bifang_rest_namespace(BifangRest *r, const json_t *levels)
 						 text_of(r, json_array_get(levels, i), "a level of the namespace"));
 	/* A URL has this byte between the levels. */
 	if (strchr(ns.data, '\x1f') != NULL)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST,
-						   "A namespace cannot have the character U+001F");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A namespace cannot have the character U+001F");
 	return checked_name(r, ns.data, "namespace");
 }
 

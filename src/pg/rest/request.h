@@ -17,6 +17,7 @@
 #include <jansson.h>
 #undef json_object
 
+#include "iceberg/serve/errors.h"
 #include "iceberg/spec/json.h"
 #include "pg/catalog/tables/aliases.h"
 #include "pg/catalog/tables/walls.h"
@@ -40,26 +41,11 @@ typedef struct BifangRest
 	StringInfoData answer;
 } BifangRest;
 
-/* The errors for which the protocol has a type. */
-typedef enum BifangRestError
-{
-	BIFANG_REST_BAD_REQUEST,
-	BIFANG_REST_FORBIDDEN,
-	BIFANG_REST_NO_WAREHOUSE,
-	BIFANG_REST_NO_NAMESPACE,
-	BIFANG_REST_NO_TABLE,
-	BIFANG_REST_EXISTS,
-	BIFANG_REST_NOT_EMPTY,
-	BIFANG_REST_COMMIT_FAILED,
-	BIFANG_REST_UNPROCESSABLE,
-	BIFANG_REST_UNAVAILABLE
-} BifangRestError;
-
 /* Makes the error the answer. */
-extern void bifang_rest_set_error(BifangRest *r, BifangRestError error, const char *message);
+extern void bifang_rest_set_error(BifangRest *r, BfIceServeError error, const char *message);
 /* The same, and ends the operation, whose changes are rolled back. Iceberg's clients show the
  * message as it is, so it is a sentence with a capital letter. */
-extern void bifang_rest_refuse(BifangRest *r, BifangRestError error, const char *format, ...)
+extern void bifang_rest_refuse(BifangRest *r, BfIceServeError error, const char *format, ...)
 	pg_attribute_printf(3, 4) BIFANG_NORETURN;
 /* Refuses the request if the core has found fault with it. Other failures are raised. */
 extern void bifang_rest_check(BifangRest *r, BfStatus status, const BfError *err);

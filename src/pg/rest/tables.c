@@ -35,8 +35,7 @@ static void
 refuse_existing(BifangRest *r, BifangName name)
 {
 	if (bifang_rest_lock_name(r, name))
-		bifang_rest_refuse(r, BIFANG_REST_EXISTS, "Table already exists: %s.%s", name.ns,
-						   name.name);
+		bifang_rest_refuse(r, BF_SERVE_EXISTS, "Table already exists: %s.%s", name.ns, name.name);
 }
 
 void
@@ -59,7 +58,7 @@ unused_uuid(BifangRest *r, const char *uuid)
 						"SELECT 1 FROM bifang.ledger WHERE table_uuid = $1 LIMIT 1",
 						uuid, NULL)
 				.n > 0)
-		bifang_rest_refuse(r, BIFANG_REST_BAD_REQUEST, "A new table needs a uuid of its own");
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A new table needs a uuid of its own");
 	return uuid;
 }
 
@@ -175,8 +174,7 @@ bifang_rest_rename_table(BifangRest *r)
 	bifang_rename_lake_table(&t->table.options, &t->table.row, to);
 	/* The name may have gone to another table during the wait. */
 	if (t->table.row.id != checked_id)
-		bifang_rest_refuse(r, BIFANG_REST_NO_TABLE, "Table does not exist: %s.%s", from.ns,
-						   from.name);
+		bifang_rest_refuse(r, BF_SERVE_NO_TABLE, "Table does not exist: %s.%s", from.ns, from.name);
 	bifang_rest_keep_namespace(r, from.ns);
 }
 
