@@ -167,11 +167,7 @@ make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
 							   : bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path,
 														  o->location_map);
 	bf_error_clear(&err);
-	if (bf_ice_at_resolve(out->table, &at, &out->at, &err) != BF_OK)
-	{
-		bf_error_object(&err, metadata_path);
-		bifang_report(&err);
-	}
+	bifang_check_of(bf_ice_at_resolve(out->table, &at, &out->at, &err), metadata_path, &err);
 }
 
 void

@@ -182,20 +182,13 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 	foreach (lc, ledgers)
 	{
 		const BifangLedger *l = lfirst(lc);
-		BfRange all = {0, l->end_entry - 1};
-		BfRangeSet have = {1, &all};
-		BfRangeSet lost;
 		BfRangeSet uncovered;
 
 		CHECK_FOR_INTERRUPTS();
 		bifang_progress_add(1, 0);
 		if (l->end_entry == 0)
 			continue;
-		lost = bifang_ledger_lost(c->arena, l);
-		BIFANG_CHECK(bf_rangeset_subtract(c->arena, &have, &lost, &have, &err), &err);
-		BIFANG_CHECK(bf_rangeset_subtract(c->arena, &have, bf_coverage_of(&c->covered, l->id),
-										  &uncovered, &err),
-					 &err);
+		uncovered = bifang_ledger_entries(c->arena, l, bf_coverage_of(&c->covered, l->id));
 		if (uncovered.n == 0)
 			continue;
 		if (!whole && !bf_portion_fits(

@@ -220,6 +220,15 @@ bifang_report(const BfError *err)
 }
 
 void
+bifang_check_of(BfStatus status, const char *object, BfError *err)
+{
+	if (status == BF_OK)
+		return;
+	bf_error_object(err, object);
+	bifang_report(err);
+}
+
+void
 bifang_warn(int elevel, const BfError *err)
 {
 	Assert(elevel < ERROR);

@@ -38,6 +38,8 @@ extern void bifang_serve_interrupts(void);
 /* Core errors raised below `elevel` ERROR: a WARNING or LOG line, returns. */
 extern void bifang_warn(int elevel, const BfError *err);
 
+/* Raises the error unless the status is BF_OK, and names the object if the error has none. */
+extern void bifang_check_of(BfStatus status, const char *object, BfError *err);
 /* Raises the refusal unless the status is BF_OK. */
 extern void bifang_check_refusal(BfStatus status, const BfRefusal *r);
 

@@ -82,3 +82,11 @@ bifang_check_path_role(const char *function)
 					errmsg("permission denied for function %s", function),
 					errdetail("It needs the privileges of role \"pg_read_server_files\".")));
 }
+
+bool
+bifang_may_read_all_rows(Oid relid, AttrNumber attnum)
+{
+	return pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
+		   (AttributeNumberIsValid(attnum) &&
+			pg_attribute_aclcheck(relid, attnum, GetUserId(), ACL_SELECT) == ACLCHECK_OK);
+}

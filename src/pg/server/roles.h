@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "access/attnum.h"
+
 #include "catalog/pg_authid.h"
 
 /* What only superusers may do; others have its privileges by being one. */
@@ -39,5 +41,9 @@ extern void bifang_check_path_role(const char *function);
 /* The stored value with which that role's sessions begin in this database, or NULL. InvalidOid
  * stands for a role without settings of its own. */
 extern const char *bifang_role_setting(Oid role, const char *name);
+
+/* May errors show the column's values to the current user? A role that reads through a view or a
+ * parent may be kept from some rows by a barrier or policy. */
+extern bool bifang_may_read_all_rows(Oid relid, AttrNumber attnum);
 
 #endif

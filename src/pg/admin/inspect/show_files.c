@@ -94,15 +94,6 @@ put_chunk(BifangShow *r, const BfParquetFile *f, const char *path, int32 rg, BfP
 	bifang_show_end_row(r);
 }
 
-static void
-check_in_file(BfStatus status, const char *path, BfError *err)
-{
-	if (status == BF_OK)
-		return;
-	bf_error_object(err, path);
-	bifang_report(err);
-}
-
 /* The members of documents follow the columns. */
 static void
 put_row_group(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *path, int32 rg)
@@ -115,10 +106,10 @@ put_row_group(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *pat
 
 	for (int32 leaf = 0; leaf < bf_parquet_n_leaves(f); leaf++)
 	{
-		check_in_file(bf_parquet_chunk_info(f, a, rg, leaf, &c, &err), path, &err);
+		bifang_check_of(bf_parquet_chunk_info(f, a, rg, leaf, &c, &err), path, &err);
 		put_chunk(r, f, path, rg, c);
 	}
-	check_in_file(bf_parquet_member_infos(f, a, rg, &members, &n, &err), path, &err);
+	bifang_check_of(bf_parquet_member_infos(f, a, rg, &members, &n, &err), path, &err);
 	for (int32 i = 0; i < n; i++)
 		put_chunk(r, f, path, rg, members[i]);
 	bf_arena_rewind(a, mark);
@@ -147,8 +138,8 @@ bifang_parquet_metadata(PG_FUNCTION_ARGS)
 		BIFANG_CHECK(
 			bf_source_open_file(a, bifang_listing_file(listing, lfirst(lc)), NULL, &source, &err),
 			&err);
-		check_in_file(bf_parquet_open(a, source, &bf_parquet_default_limits, &f, &err), lfirst(lc),
-					  &err);
+		bifang_check_of(bf_parquet_open(a, source, &bf_parquet_default_limits, &f, &err),
+						lfirst(lc), &err);
 		for (int32 rg = 0; rg < bf_parquet_n_row_groups(f); rg++)
 			put_row_group(&r, f, a, lfirst(lc), rg);
 		bifang_arena_free(a);

@@ -4,8 +4,6 @@
  */
 #include "pg/scan/read/internal.h"
 
-#include "miscadmin.h"
-#include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "catalog/pg_type.h"
 
@@ -195,16 +193,6 @@ bifang_scan_bind_columns(BifangScan *s)
 
 /* Plain files may describe a column differently, so what was made for one is compared with the next
  * one's; fields of tables live as long as the scan. */
-/* A role that reads through a view or a parent may be kept from some rows by a barrier or policy.
- */
-static bool
-may_read_all_rows(Oid relid, AttrNumber attnum)
-{
-	return pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
-		   (AttributeNumberIsValid(attnum) &&
-			pg_attribute_aclcheck(relid, attnum, GetUserId(), ACL_SELECT) == ACLCHECK_OK);
-}
-
 static void
 set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 {
@@ -221,7 +209,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .members = c->members,
 							  .chooser = bifang_type_chooser(s->options.relid, c->typid),
 							  .is_sample = s->is_sample,
-							  .hide_values = !may_read_all_rows(s->options.relid, c->attnum),
+							  .hide_values = !bifang_may_read_all_rows(s->options.relid, c->attnum),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
 							  .out_of_range = s->options.out_of_range};

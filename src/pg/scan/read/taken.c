@@ -170,11 +170,8 @@ bifang_taken_new(MemoryContext cxt, const BfIceTable *table, const BfIceSnapshot
 					   .snap = snap};
 	bf_map_init(&t->of_ledgers, t->arena, 0);
 	bf_map_init(&t->of_files, t->arena, 0);
-	if (bf_ice_ledger_deletes(t->arena, table->metadata, then, &t->vectors, &err) != BF_OK)
-	{
-		bf_error_object(&err, table->metadata_path);
-		bifang_report(&err);
-	}
+	bifang_check_of(bf_ice_ledger_deletes(t->arena, table->metadata, then, &t->vectors, &err),
+					table->metadata_path, &err);
 	return t;
 }
 

@@ -122,15 +122,6 @@ set_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
 				 errhint("Declare it as text or jsonb, and cast it in the query.")));
 }
 
-/* A role that reads through a view or a parent may be kept from some rows. */
-bool
-bifang_values_may_quote(Form_pg_attribute att)
-{
-	return pg_class_aclcheck(att->attrelid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
-		   pg_attribute_aclcheck(att->attrelid, att->attnum, GetUserId(), ACL_SELECT) ==
-			   ACLCHECK_OK;
-}
-
 static void
 add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 {
@@ -172,7 +163,7 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;
-		m.may_quote = bifang_values_may_quote(att);
+		m.may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum);
 		spec->members[spec->schema.n_fields++] = m;
 	}
 }

@@ -27,8 +27,6 @@ typedef struct BifangLogColumns
 extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
 /* Sets the type in which members are decoded for the column; false if there is none. */
 extern bool bifang_values_try_type(BfField *f, const BifangOptions *o, Form_pg_attribute att);
-/* May errors show the column's values to the current user? */
-extern bool bifang_values_may_quote(Form_pg_attribute att);
 /* Where the server reads time zones. */
 extern const char *bifang_zone_dir(void);
 /* Palloc'd. Where values are bytes its schema is the log's. */

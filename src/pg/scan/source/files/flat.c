@@ -221,7 +221,8 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 			co.inferred != NULL &&
 			strcmp(co.inferred, bifang_pg_type_text(att->atttypid, att->atttypmod)) == 0;
 		c->occurrence = co.occurrence;
-		c->member = (BfValueMember){.unit = co.unit, .may_quote = bifang_values_may_quote(att)};
+		c->member = (BfValueMember){
+			.unit = co.unit, .may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum)};
 		if (co.member != NULL && bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));
 		work->declared[att->attnum] = t->n_columns++;

@@ -89,15 +89,6 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 	return s;
 }
 
-void
-bifang_kafka_check(BfStatus status, const char *object, BfError *err)
-{
-	if (status == BF_OK)
-		return;
-	bf_error_object(err, object);
-	bifang_report(err);
-}
-
 static void
 release_files(int n)
 {

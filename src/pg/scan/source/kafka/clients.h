@@ -17,7 +17,5 @@
 extern BfKafkaSettings bifang_kafka_settings(const BifangOptions *o, bool produces);
 /* Nobody else's until `cxt` is reset or deleted. */
 extern BfKafkaClient *bifang_kafka_client(MemoryContext cxt, const BfKafkaSettings *settings);
-/* Raises unless the status is BF_OK, naming the topic or server. */
-extern void bifang_kafka_check(BfStatus status, const char *object, BfError *err);
 
 #endif

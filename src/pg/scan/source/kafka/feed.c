@@ -64,8 +64,8 @@ start_all_at_mark(Asking *a, const BifangFeedMark *mark, bool thorough)
 	const char *loss;
 	BfError err = {0};
 
-	bifang_kafka_check(bf_ingest_continue(&a->topic, mark, thorough, &loss, &err), a->topic.name,
-					   &err);
+	bifang_check_of(bf_ingest_continue(&a->topic, mark, thorough, &loss, &err), a->topic.name,
+					&err);
 	return loss == NULL ? NULL
 						: psprintf("topic \"%s\" does not continue from the ingest offsets: %s",
 								   a->o->topic, loss);
@@ -202,10 +202,10 @@ bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark)
 	lag.loss = start_all_at_mark(&a, mark, true);
 	lag.offsets = bf_moment_offsets(&a.topic.m);
 	if (lag.offsets > 0 && lag.loss == NULL)
-		bifang_kafka_check(bf_kafka_retention_is_near(
-							   a.topic.client, a.topic.name, &kept, a.topic.m.starts,
-							   bifang_host()->now_us(bifang_host()) / 1000, &lag.near_loss, &err),
-						   a.topic.name, &err);
+		bifang_check_of(bf_kafka_retention_is_near(
+							a.topic.client, a.topic.name, &kept, a.topic.m.starts,
+							bifang_host()->now_us(bifang_host()) / 1000, &lag.near_loss, &err),
+						a.topic.name, &err);
 	MemoryContextDelete(a.cxt);
 	return lag;
 }
@@ -216,8 +216,8 @@ next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
 	const char *text;
 	BfError err = {0};
 
-	bifang_kafka_check(bf_ingest_next_witness(&a->topic, mark, p, after_loss, &text, &err),
-					   a->topic.name, &err);
+	bifang_check_of(bf_ingest_next_witness(&a->topic, mark, p, after_loss, &text, &err),
+					a->topic.name, &err);
 	return pstrdup(text);
 }
 
@@ -269,11 +269,10 @@ sought_offset(Asking *a, const BifangFeedSeek *to, int32 p)
 	if (to->offset < 0 && to->time_ms == PG_INT64_MAX)
 		return a->topic.m.ends[p];
 	if (to->offset < 0)
-		bifang_kafka_check(
-			bf_kafka_offset_at(a->topic.client, a->topic.name, p,
-							   (BfRange){a->topic.m.starts[p], a->topic.m.ends[p] - 1}, to->time_ms,
-							   &offset, &err),
-			a->topic.name, &err);
+		bifang_check_of(bf_kafka_offset_at(a->topic.client, a->topic.name, p,
+										   (BfRange){a->topic.m.starts[p], a->topic.m.ends[p] - 1},
+										   to->time_ms, &offset, &err),
+						a->topic.name, &err);
 	if (offset > a->topic.m.ends[p])
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
@@ -329,10 +328,10 @@ bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms)
 		BfError err = {0};
 
 		if (a.topic.m.starts[p] < offset)
-			bifang_kafka_check(bf_kafka_offset_at(a.topic.client, a.topic.name, p,
-												  (BfRange){a.topic.m.starts[p], offset - 1},
-												  time_ms, &offset, &err),
-							   a.topic.name, &err);
+			bifang_check_of(bf_kafka_offset_at(a.topic.client, a.topic.name, p,
+											   (BfRange){a.topic.m.starts[p], offset - 1}, time_ms,
+											   &offset, &err),
+							a.topic.name, &err);
 		source->rows += source->offset_start - offset;
 		source->offset_start = offset;
 	}

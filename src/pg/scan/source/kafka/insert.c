@@ -18,6 +18,7 @@
 #include "pg/scan/source/kafka/outbox.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 #include "pg/server/version.h"
 
 #define UNIX_TO_POSTGRES_MS \
@@ -249,8 +250,8 @@ count_partitions(MemoryContext cxt, const BfKafkaSettings *settings, const char 
 	BfError err;
 
 	bf_error_clear(&err);
-	bifang_kafka_check(bf_kafka_partitions(bifang_kafka_client(cxt, settings), topic, &n, &err),
-					   topic, &err);
+	bifang_check_of(bf_kafka_partitions(bifang_kafka_client(cxt, settings), topic, &n, &err), topic,
+					&err);
 	MemoryContextReset(cxt);
 	return n;
 }

@@ -147,10 +147,10 @@ import_topics(BifangImport *im)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 						errmsg("topics of brokers have no option \"location\"")));
 	bf_error_clear(&err);
-	bifang_kafka_check(bf_kafka_topics(bifang_kafka_client(cxt, &settings),
-									   bifang_arena(cxt, "topics", BIFANG_ARENA_MAX_METADATA),
-									   &names, &n, &err),
-					   bifang_to_utf8(im->stmt->server_name), &err);
+	bifang_check_of(bf_kafka_topics(bifang_kafka_client(cxt, &settings),
+									bifang_arena(cxt, "topics", BIFANG_ARENA_MAX_METADATA), &names,
+									&n, &err),
+					bifang_to_utf8(im->stmt->server_name), &err);
 	qsort(names, (size_t) n, sizeof *names, compare_names);
 	for (int32 i = 0; i < n; i++)
 		/* Those with two underscores are the brokers' own. */

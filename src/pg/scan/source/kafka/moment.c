@@ -8,6 +8,7 @@
 #include "exec/read/broker/kafka_ingest.h"
 #include "pg/scan/source/kafka/clients.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 
@@ -78,6 +79,6 @@ bifang_moment_of(const BifangOptions *o, Snapshot snap)
 	BfKafkaMoment m = {0};
 	BfError err = {0};
 
-	bifang_kafka_check(bifang_moment_try(o, snap, &m, &err), bifang_to_utf8(o->topic), &err);
+	bifang_check_of(bifang_moment_try(o, snap, &m, &err), bifang_to_utf8(o->topic), &err);
 	return m;
 }

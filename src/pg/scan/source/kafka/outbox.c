@@ -15,6 +15,7 @@
 #include "net/kafka_headers.h"
 #include "net/kafka_produce.h"
 #include "pg/scan/source/kafka/clients.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
 
@@ -86,7 +87,7 @@ bifang_outbox_address(BifangOutbox *box, const BfKafkaSettings *settings, const 
 	to = palloc0(sizeof *to);
 	to->topic = pstrdup(topic);
 	bf_error_clear(&err);
-	bifang_kafka_check(
+	bifang_check_of(
 		bf_kafka_settings_copy(bifang_arena(box->cxt, "address", BIFANG_ARENA_MAX_METADATA),
 							   settings, &to->settings, &err),
 		topic, &err);
@@ -165,7 +166,7 @@ send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
 	bf_kafka_headers_unpack(packed, headers);
 	r.headers = headers;
 	bf_error_clear(&err);
-	bifang_kafka_check(bf_kafka_produce(to->client, scratch, &r, &err), to->topic, &err);
+	bifang_check_of(bf_kafka_produce(to->client, scratch, &r, &err), to->topic, &err);
 	pfree(headers);
 }
 
@@ -194,8 +195,8 @@ client_within_limit(const BifangOutbox *box, MemoryContext cxt, Address *to)
 
 	if (to->settings.batch_bytes > 0 || to->bytes < SMALL_BYTES)
 		return usual;
-	bifang_kafka_check(bf_kafka_batch_limit(usual, to->topic, &to->settings.batch_bytes, &err),
-					   to->topic, &err);
+	bifang_check_of(bf_kafka_batch_limit(usual, to->topic, &to->settings.batch_bytes, &err),
+					to->topic, &err);
 	return to->settings.batch_bytes == 0 ? usual : client_for(box, cxt, to);
 }
 
@@ -237,7 +238,7 @@ bifang_outbox_send(BifangOutbox *box)
 		const Address *to = lfirst(lc);
 
 		if (to->client != NULL)
-			bifang_kafka_check(bf_kafka_flush(to->client, &err), to->topic, &err);
+			bifang_check_of(bf_kafka_flush(to->client, &err), to->topic, &err);
 	}
 	error_context_stack = context.previous;
 	ExecDropSingleTupleTableSlot(slot);
