@@ -275,3 +275,30 @@ bf_options_check_records(const BfTableOptions *o, BfRefusal *r)
 						  o->key_schema, r));
 	return check_decoding(o, r);
 }
+BfStatus
+bf_options_check_table(const BfTableOptions *o, const BfTableFormat *format, const char *table,
+					   BfRefusal *r)
+{
+	if ((o->as_of_snapshot != NULL) + (o->as_of_timestamp != NULL) + (o->ref != NULL) > 1)
+		return bf_refuse(r, BF_REFUSED_NAME, NULL, NULL,
+						 "foreign table \"%s\" has more than one of the options "
+						 "\"as_of_snapshot\", \"as_of_timestamp\" and \"ref\"",
+						 table);
+	if (o->location != NULL && (o->ns != NULL || o->table != NULL))
+		return bf_refuse(
+			r, BF_REFUSED_NAME, NULL, "Drop either \"location\" or \"namespace\" and \"table\".",
+			"foreign table \"%s\" has option \"location\" and options that name a table "
+			"of the catalog",
+			table);
+	BF_TRY(bf_options_check_records(o, r));
+	if (format->cluster && (o->topic == NULL || o->location != NULL))
+		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
+						 "foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
+						 "has no \"location\"",
+						 table, format->name);
+	if (format->needs_location && o->location == NULL)
+		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
+						 "foreign table \"%s\" of format \"%s\" needs option \"location\"", table,
+						 format->name);
+	return BF_OK;
+}

@@ -6,6 +6,8 @@
 
 #include "options/options.h"
 
+#include "options/formats.h"
+
 /* The options that one object was given. An array of these ends with a NULL name. */
 typedef struct BfGivenOption
 {
@@ -28,6 +30,9 @@ bf_options_check_credentials(const BfGivenOption *options, BfRefusal *r) BF_MUST
 extern BfStatus bf_options_check_place(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
 /* The options that say how the values and keys of records are decoded. */
 extern BfStatus bf_options_check_records(const BfTableOptions *o, BfRefusal *r) BF_MUST_CHECK;
+/* Those, and the options that say where a foreign table's rows are. */
+extern BfStatus bf_options_check_table(const BfTableOptions *o, const BfTableFormat *format,
+									   const char *table, BfRefusal *r) BF_MUST_CHECK;
 
 typedef struct BfHiveAddress
 {

@@ -39,6 +39,13 @@ bf_value_column(const BfValueSpec *spec, const char *name)
 	return strcmp(name, BF_VALUE_BYTES_COLUMN) == 0 ? spec->value.field : -1;
 }
 
+bool
+bf_value_is_written_as_text(BfValueFormat format, BfValueFraming framing, bool is_json)
+{
+	return framing == BF_FRAMING_NONE && !bf_values_have_schemas(format) &&
+		   format != BF_VALUES_INTEGER && (format != BF_VALUES_JSON || is_json);
+}
+
 /* ---- IMPORT ---- */
 
 static bool

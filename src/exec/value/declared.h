@@ -46,5 +46,7 @@ extern int32_t bf_value_column(const BfValueSpec *spec, const char *name);
  * the value. */
 extern BfStatus bf_value_import(BfArena *a, BfImportedRecords *r, const BfSchema *usual,
 								const BfValueColumns *members, BfError *err) BF_MUST_CHECK;
+/* Would what is read of a column of that type be what was written into it as text? */
+extern bool bf_value_is_written_as_text(BfValueFormat format, BfValueFraming framing, bool is_json);
 
 #endif

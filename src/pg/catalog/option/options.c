@@ -73,33 +73,12 @@ bifang_options_refuse_database(const BifangOptions *o)
 static void
 check_together(const BifangOptions *o)
 {
+	const char *name = get_rel_name(o->relid);
 	BfRefusal *r = bifang_refusal();
 
 	if (o->format->database)
 		bifang_options_refuse_database(o);
-	if ((o->as_of_snapshot != NULL) + (o->as_of_timestamp != NULL) + (o->ref != NULL) > 1)
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("foreign table \"%s\" has more than one of the options "
-							   "\"as_of_snapshot\", \"as_of_timestamp\" and \"ref\"",
-							   get_rel_name(o->relid))));
-	if (o->location != NULL && (o->ns != NULL || o->table != NULL))
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-			 errmsg("foreign table \"%s\" has option \"location\" and options that name a table "
-					"of the catalog",
-					get_rel_name(o->relid)),
-			 errhint("Drop either \"location\" or \"namespace\" and \"table\".")));
-	bifang_check_refusal(bf_options_check_records(&o->values, r), r);
-	if (o->format->cluster && (o->topic == NULL || o->location != NULL))
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("foreign table \"%s\" of format \"%s\" needs option \"topic\", and "
-							   "has no \"location\"",
-							   get_rel_name(o->relid), o->format->name)));
-	if (o->format->needs_location && o->location == NULL)
-		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
-						errmsg("foreign table \"%s\" of format \"%s\" needs option \"location\"",
-							   get_rel_name(o->relid), o->format->name)));
+	bifang_check_refusal(bf_options_check_table(&o->values, &o->format->facts, name, r), r);
 }
 
 /* Release 0.2 had no pattern for any depth: two stars were one. */

@@ -188,19 +188,10 @@ end_insert(BifangSink *sink)
 		bifang_outbox_send(in->box);
 }
 
-/* Would what is read of the column be what was written? */
-static bool
-can_write(BfValueFormat format, BfValueFraming framing, Oid type)
-{
-	bool json = type == JSONOID || type == JSONBOID;
-
-	return type == BYTEAOID || (framing == BF_FRAMING_NONE && !bf_values_have_schemas(format) &&
-								format != BF_VALUES_INTEGER && (format != BF_VALUES_JSON || json));
-}
-
 static int
 field_for(const BifangOptions *o, Form_pg_attribute att, Oid type)
 {
+	const bool is_json = type == JSONOID || type == JSONBOID;
 	BifangColumnOptions co;
 	const char *name;
 
@@ -221,9 +212,15 @@ field_for(const BifangOptions *o, Form_pg_attribute att, Oid type)
 			return type == TIMESTAMPTZOID || type == TIMESTAMPOID || type == INT8OID
 					   ? BIFANG_OUTBOX_TIME
 					   : -1;
-		case BF_KAFKA_KEY: return can_write(o->key, o->key_framing, type) ? BIFANG_OUTBOX_KEY : -1;
+		case BF_KAFKA_KEY:
+			return type == BYTEAOID || bf_value_is_written_as_text(o->key, o->key_framing, is_json)
+					   ? BIFANG_OUTBOX_KEY
+					   : -1;
 		case BF_KAFKA_VALUE:
-			return can_write(o->value, o->value_framing, type) ? BIFANG_OUTBOX_VALUE : -1;
+			return type == BYTEAOID ||
+						   bf_value_is_written_as_text(o->value, o->value_framing, is_json)
+					   ? BIFANG_OUTBOX_VALUE
+					   : -1;
 		case BF_KAFKA_HEADERS: return BIFANG_OUTBOX_HEADERS;
 		default: return -1;
 	}
