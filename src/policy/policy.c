@@ -408,6 +408,19 @@ bf_lag_over(const BfBacklogPart *uncommitted, const BfLagLimits *l, int64_t now)
 	return l->age > 0 && later(uncommitted->since, l->age) < now ? BF_LAG_AGE : BF_LAG_WITHIN;
 }
 
+const char *
+bf_lag_limit_name(BfLagOver over)
+{
+	switch (over)
+	{
+		case BF_LAG_ROWS: return "rows";
+		case BF_LAG_BYTES: return "size";
+		case BF_LAG_AGE: return "age";
+		case BF_LAG_WITHIN: break;
+	}
+	return NULL;
+}
+
 bool
 bf_policy_ran_in_vain(BfJobKind job, const BfBacklog *before, const BfBacklog *after)
 {

@@ -221,6 +221,8 @@ extern BfChoice bf_policy_next_of(const BfPolicyTable *t, BfJobSet jobs, int64_t
 extern bool bf_policy_is_overdue(const BfBacklog *b, const BfPolicyLimits *l, int64_t now);
 /* Which limit the rows that the lake lacks are beyond. */
 extern BfLagOver bf_lag_over(const BfBacklogPart *uncommitted, const BfLagLimits *l, int64_t now);
+/* "rows", "size" or "age"; NULL within the limits. */
+extern const char *bf_lag_limit_name(BfLagOver over);
 
 /* Has a run of the job changed nothing of what makes it due? */
 extern bool bf_policy_ran_in_vain(BfJobKind job, const BfBacklog *before, const BfBacklog *after);

@@ -104,3 +104,16 @@ bf_scan_unit_hull(const BfScanList *l, const BfScanUnit *u, int32_t field, int64
 	*high = INT64_MAX;
 	return l->pred == NULL || bf_scan_pred_hull(l->pred, field, facts_of, &f, low, high);
 }
+
+/* Planning has left out units without any time. */
+void
+bf_scan_unit_hull_ms(const BfScanList *l, const BfScanUnit *u, int32_t field, int64_t *first_ms,
+					 int64_t *last_ms)
+{
+	int64_t low = INT64_MIN;
+	int64_t high = INT64_MAX;
+
+	(void) bf_scan_unit_hull(l, u, field, &low, &high);
+	*first_ms = low == INT64_MIN ? low : low / 1000 + (low % 1000 > 0);
+	*last_ms = high == INT64_MAX ? high : high / 1000 - (high % 1000 < 0);
+}

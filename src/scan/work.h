@@ -183,6 +183,11 @@ extern BfStatus bf_scan_unit_ranges(const BfScanList *l, const BfScanUnit *u, in
 									BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern bool bf_scan_unit_hull(const BfScanList *l, const BfScanUnit *u, int32_t field, int64_t *low,
 							  int64_t *high);
+/* The same for a time, in the whole milliseconds within. An open end stays INT64_MIN or INT64_MAX.
+ */
+extern void bf_scan_unit_hull_ms(const BfScanList *l, const BfScanUnit *u, int32_t field,
+								 int64_t *first_ms, int64_t *last_ms);
+
 /* The units of a list again, files and ledgers in about n pieces altogether; without totals. */
 extern BfStatus bf_scan_list_cut(const BfScanList *l, BfArena *a, int32_t n, BfScanList *out,
 								 BfError *err) BF_MUST_CHECK;

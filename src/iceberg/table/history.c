@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/ascii.h"
+#include "base/minmax.h"
 
 #define GAP_NUMBERS 5
 
@@ -183,4 +184,13 @@ bf_ice_since_thinned(const BfIceMetadata *m, const char *branch, int64_t snapsho
 	BF_ASSERT(!since.whole || since.expired == -1);
 	BF_ASSERT((since.n == 0) == (since.oldest == NULL));
 	return since;
+}
+
+/* A snapshot of main that ends a flush counts from the flush's beginning. */
+int64_t
+bf_ice_point_ms(const BfIcePoint *at, int64_t asked_ms)
+{
+	int64_t ms = at->bifang != NULL ? at->bifang->timestamp_ms : 0;
+
+	return at->main != NULL ? BF_MAX(ms, BF_MIN(at->main->timestamp_ms, asked_ms)) : ms;
 }

@@ -98,19 +98,6 @@ see_feeds(Seen *s)
 	}
 }
 
-static const char *
-limit_name(BfLagOver over)
-{
-	switch (over)
-	{
-		case BF_LAG_ROWS: return "rows";
-		case BF_LAG_BYTES: return "size";
-		case BF_LAG_AGE: return "age";
-		case BF_LAG_WITHIN: break;
-	}
-	return NULL;
-}
-
 static void
 show_numbers(BifangShow *r, const Seen *s)
 {
@@ -135,7 +122,7 @@ show_numbers(BifangShow *r, const Seen *s)
 	else if (s->over == BF_LAG_WITHIN)
 		bifang_show_null(r);
 	else
-		bifang_show(r, CStringGetTextDatum(limit_name(s->over)));
+		bifang_show(r, CStringGetTextDatum(bf_lag_limit_name(s->over)));
 }
 
 static void

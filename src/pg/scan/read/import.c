@@ -13,14 +13,13 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "base/text.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
-#include "vec/iso.h"
+#include "vec/value_text.h"
 
 bool
 bifang_import_wants(const BifangImport *im, const char *name)
@@ -209,34 +208,16 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 static const char *
 value_text(const BfValue *v)
 {
-	char *text = palloc(BF_ISO_BYTES);
-	BfStorage storage = bf_type_storage(v->type);
+	char *text;
 
 	switch (v->type.kind)
 	{
-		case BF_KIND_BOOL: return v->v.u8 ? "true" : "false";
-		case BF_KIND_INT32: return psprintf("%d", v->v.i32);
-		case BF_KIND_INT64: return psprintf(INT64_FORMAT, (int64) v->v.i64);
 		case BF_KIND_FLOAT32: return float_to_shortest_decimal(v->v.f32);
 		case BF_KIND_FLOAT64: return double_to_shortest_decimal(v->v.f64);
-		case BF_KIND_UUID: bf_uuid_text(text, v->v.view.ptr); return text;
-		case BF_KIND_DECIMAL:
-			bf_decimal_text(text, storage == BF_STORE_I64 ? v->v.i64 : v->v.i128, v->type.scale);
-			return text;
 		case BF_KIND_STRING:
 			text = pnstrdup((const char *) v->v.view.ptr, v->v.view.len);
 			return strlen(text) == v->v.view.len ? bifang_from_utf8(text) : NULL;
-		case BF_KIND_BINARY:
-		case BF_KIND_FIXED:
-			text = palloc0((Size) v->v.view.len * 2 + 1);
-			(void) hex_encode((const char *) v->v.view.ptr, v->v.view.len, text);
-			return psprintf("\\x%s", text);
-		default:
-			return (storage == BF_STORE_I32 || storage == BF_STORE_I64) &&
-						   bf_iso_text(v->type.kind, storage == BF_STORE_I32 ? v->v.i32 : v->v.i64,
-									   text, BF_ISO_BYTES)
-					   ? text
-					   : NULL;
+		default: text = palloc(bf_value_text_bytes(v)); return bf_value_text(v, text) ? text : NULL;
 	}
 }
 

@@ -41,23 +41,15 @@ where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f, BfLedgerWh
 	int32 n_fields = s->work->schema->n_fields;
 	bool by_key = bifang_scan_by_key(s);
 	bool by_bounds = (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0;
-	int64 low;
-	int64 high;
 
 	if (s->pred.tree == NULL || s->open.kept != NULL || !(by_key || by_bounds))
 		return false;
 	*out = (BfLedgerWhere){.pred = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, NULL).pred,
-						   .time_first_ms = PG_INT64_MIN,
-						   .time_last_ms = PG_INT64_MAX,
 						   .filter = f,
 						   .key_id = by_key ? s->work->key_id : 0,
 						   .keys_only = !by_bounds};
-	/* Planning has left out units without any time. */
-	(void) bf_scan_unit_hull(l, u, bf_scan_fact_field(l, BF_FACT_TIMESTAMP), &low, &high);
-	if (low > PG_INT64_MIN)
-		out->time_first_ms = low / 1000 + (low % 1000 > 0);
-	if (high < PG_INT64_MAX)
-		out->time_last_ms = high / 1000 - (high % 1000 < 0);
+	bf_scan_unit_hull_ms(l, u, bf_scan_fact_field(l, BF_FACT_TIMESTAMP), &out->time_first_ms,
+						 &out->time_last_ms);
 	/* A live one has no bounds. */
 	return by_key || u->tier == BF_SCAN_OFFLOAD || out->time_first_ms > 0;
 }

@@ -106,14 +106,11 @@ void
 bifang_records_times(const BifangScan *s, const BfScanUnit *u, int64 *first_ms, int64 *last_ms)
 {
 	const BifangRecords *own = s->work->own;
-	int64 low = PG_INT64_MIN;
-	int64 high = PG_INT64_MAX;
 
-	/* Planning has left out units without any time. */
+	*first_ms = PG_INT64_MIN;
+	*last_ms = PG_INT64_MAX;
 	if (s->pred.tree != NULL)
-		(void) bf_scan_unit_hull(&s->work->list, u, own->log->time_field, &low, &high);
-	*first_ms = low == PG_INT64_MIN ? low : low / 1000 + (low % 1000 > 0);
-	*last_ms = high == PG_INT64_MAX ? high : high / 1000 - (high % 1000 < 0);
+		bf_scan_unit_hull_ms(&s->work->list, u, own->log->time_field, first_ms, last_ms);
 }
 
 /* What conversions see. */

@@ -6,6 +6,7 @@
 #include "parser/parsetree.h"
 #include "utils/ruleutils.h"
 
+#include "engine/pipeline/sums.h"
 #include "pg/query/executor/node.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
@@ -52,43 +53,20 @@ bifang_count_nodes(const BifangEngine *e)
 	}
 }
 
-typedef struct Sums
-{
-	int64 spilled;
-	int64 partitioned;
-	int64 rejected;
-	int64 one_by_one;
-	int64 reversals;
-} Sums;
-
-/* Adds up the operators that lie between a node's own and those of its inputs. */
-static void
-add_up(const BfOperator *op, const List *inputs, Sums *sums)
-{
-	if (list_member_ptr(inputs, op))
-		return;
-	sums->spilled += op->count.spilled_bytes;
-	sums->partitioned += op->count.partitioned_rows;
-	sums->rejected += op->count.rejected_rows;
-	sums->one_by_one += op->count.fallback_rows;
-	sums->reversals += op->count.reversals;
-	for (int32 i = 0; i < op->n_inputs; i++)
-		add_up(op->inputs[i], inputs, sums);
-}
-
 static void
 explain_counts(const BifangNode *n, ExplainState *es)
 {
 	const BifangBuilt *own = bifang_engine_built(n->engine, &n->css.ss.ps);
-	List *inputs = NIL;
-	Sums sums = {0};
+	const BfOperator **inputs = palloc(list_length(n->css.custom_ps) * sizeof(BfOperator *));
+	BfOperatorSums sums = {0};
+	int32 n_inputs = 0;
 	ListCell *lc;
 
 	foreach (lc, n->css.custom_ps)
 		if (bifang_engine_built(n->engine, lfirst(lc)) != NULL)
-			inputs = lappend(inputs, bifang_engine_built(n->engine, lfirst(lc))->op);
+			inputs[n_inputs++] = bifang_engine_built(n->engine, lfirst(lc))->op;
 	if (own != NULL)
-		add_up(own->op, inputs, &sums);
+		bf_operator_add_up(own->op, inputs, n_inputs, &sums);
 	foreach (lc, IsA(bifang_replaced_node(n->substitute), CteScan) ? n->engine->built : NIL)
 		if (((BifangBuilt *) lfirst(lc))->plan_id ==
 			((CteScan *) bifang_replaced_node(n->substitute))->ctePlanId)

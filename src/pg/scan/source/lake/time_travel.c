@@ -56,15 +56,6 @@ time_text(int64 ms)
 	return pstrdup(timestamptz_to_str((Max(ms, 0) + UNIX_EPOCH_MS) * 1000));
 }
 
-/* A snapshot of main that ends a flush counts from the flush's beginning. */
-static int64
-state_ms(const BfIcePoint *at, int64 asked_ms)
-{
-	int64 ms = at->bifang != NULL ? at->bifang->timestamp_ms : 0;
-
-	return at->main != NULL ? Max(ms, Min(at->main->timestamp_ms, asked_ms)) : ms;
-}
-
 void
 bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 {
@@ -76,7 +67,7 @@ bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 	wanted = bifang_point_wanted(o);
 	if (wanted.kind != BF_ICE_AT_TIME || !is_unreported(o->relid, wanted.time_ms))
 		return;
-	made = time_text(state_ms(&p->at, wanted.time_ms));
+	made = time_text(bf_ice_point_ms(&p->at, wanted.time_ms));
 	if (p->at.main != NULL && bf_ice_was_thinned(p->table->metadata, p->at.main, wanted.time_ms))
 		ereport(WARNING,
 				(errcode(ERRCODE_WARNING),
