@@ -24,6 +24,21 @@ static const uint8_t magic[4] = {'B', 'F', 'P', '2'};
 /* So that the distance from none, -1, can be said. */
 #define LEDGER_ID_MAX (INT64_MAX - 1)
 
+static int
+compare_ledgers(const void *a, const void *b)
+{
+	const BfScanLedger *x = a;
+	const BfScanLedger *y = b;
+
+	return (x->id > y->id) - (x->id < y->id);
+}
+
+void
+bf_scan_pins_sort(BfScanPins *pins)
+{
+	bf_sort(pins->ledgers, (size_t) pins->n_ledgers, sizeof *pins->ledgers, compare_ledgers);
+}
+
 const BfScanLedger *
 bf_scan_pins_ledger(const BfScanPins *pins, int64_t id)
 {

@@ -73,6 +73,8 @@ typedef struct BfScanPins
 
 /* Of that id; NULL = it is none of the pins'. */
 extern const BfScanLedger *bf_scan_pins_ledger(const BfScanPins *pins, int64_t id);
+/* Puts the ledgers in the order of their ids. */
+extern void bf_scan_pins_sort(BfScanPins *pins);
 /* May a directory of some source be named key=value? */
 extern bool bf_scan_pins_have_keys(const BfScanPins *pins);
 /* The bytes are in `a`. */

@@ -33,6 +33,19 @@ bf_lineage_schema(BfArena *a, const BfSchema *table, const BfSchema **out, BfErr
 	return BF_OK;
 }
 
+BfStatus
+bf_lineage_projection(BfArena *a, BfProjection *p, BfError *err)
+{
+	int32_t *fields;
+
+	BF_NEW_RAW(a, fields, p->n_fields + BF_LINEAGE_FIELDS, err);
+	for (int32_t i = 0; i < p->n_fields + BF_LINEAGE_FIELDS; i++)
+		fields[i] = i < p->n_fields ? p->fields[i] : p->schema->n_fields + (i - p->n_fields);
+	p->fields = fields;
+	p->n_fields += BF_LINEAGE_FIELDS;
+	return bf_lineage_schema(a, p->schema, &p->schema, err);
+}
+
 static void
 inherit(const BfBatch *b, int32_t column, int64_t first, int64_t step, BfVector *out)
 {

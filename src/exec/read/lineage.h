@@ -15,6 +15,8 @@
 /* The table's fields, then _row_id and _last_updated_sequence_number. */
 extern BfStatus bf_lineage_schema(BfArena *a, const BfSchema *table, const BfSchema **out,
 								  BfError *err) BF_MUST_CHECK;
+/* Appends them to the schema and to the fields of a projection. */
+extern BfStatus bf_lineage_projection(BfArena *a, BfProjection *p, BfError *err) BF_MUST_CHECK;
 /* The rows of `below`, whose last two of n_cols columns are these, with what they inherit. */
 extern BfStatus
 bf_lineage_reader(BfArena *a, BfReader *below, int32_t n_cols, int64_t first_row_id,

@@ -46,6 +46,24 @@ bf_value_is_written_as_text(BfValueFormat format, BfValueFraming framing, bool i
 		   format != BF_VALUES_INTEGER && (format != BF_VALUES_JSON || is_json);
 }
 
+void
+bf_value_read_changes(BfValueSpec *spec, BfEnvelope envelope, int32_t n_key_columns,
+					  BfValueChanges *changes)
+{
+	BfSchema *schema = &spec->schema;
+
+	*changes = (BfValueChanges){envelope, n_key_columns, spec->key,
+								spec->key.encoding.format == BF_VALUES_BYTES};
+	if (changes->guesses_key)
+		changes->key.encoding.format = BF_VALUES_JSON;
+	if (schema->n_fields == spec->reason_field)
+		schema->fields[schema->n_fields++] =
+			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
+	schema->fields[schema->n_fields++] =
+		(BfField){.name = BF_CHANGE_COLUMN, .type = BF_TYPE(BINARY)};
+	spec->changes = changes;
+}
+
 /* ---- IMPORT ---- */
 
 static bool

@@ -48,5 +48,9 @@ extern BfStatus bf_value_import(BfArena *a, BfImportedRecords *r, const BfSchema
 								const BfValueColumns *members, BfError *err) BF_MUST_CHECK;
 /* Would what is read of a column of that type be what was written into it as text? */
 extern bool bf_value_is_written_as_text(BfValueFormat format, BfValueFraming framing, bool is_json);
+/* Makes the spec read changes (event.h). Its schema has room for two more fields, and it borrows
+ * `changes`. */
+extern void bf_value_read_changes(BfValueSpec *spec, BfEnvelope envelope, int32_t n_key_columns,
+								  BfValueChanges *changes);
 
 #endif

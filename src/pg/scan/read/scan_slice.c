@@ -7,6 +7,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
+#include "json/member_texts.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -135,32 +136,18 @@ static void
 fill_from_members(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
 	const BfVector *members = &s->open.batch->cols[c->vector];
-	static BfView views[BF_BATCH_ROWS];
-	uint64 valid[BF_VALIDITY_WORDS] = {0};
-	const BfVector texts = {BF_TYPE(JSON), BF_STORE_VIEW, .n = rows->n, .validity = valid,
-							.data.view = views};
+	static BfMemberTexts texts;
 	BfError err = {0};
-	size_t done = 0;
 
 	if (c->texts == NULL)
 		BIFANG_CHECK(bf_buffer_new(bifang_arena(s->cxt, "documents", BIFANG_ARENA_MAX_SCAN),
 								   BIFANG_ARENA_MAX_SCAN, &c->texts, &err),
 					 &err);
-	c->texts->len = 0;
-	for (int32 i = 0; i < rows->n; i++)
-	{
-		const size_t before = c->texts->len;
-
-		bf_validity_set(valid, i, bf_valid(members->validity, bifang_row(rows, i)));
-		if (bf_valid(valid, i) &&
-			bf_member_vector_text(c->tree, members, bifang_row(rows, i), c->texts, &err) != BF_OK)
-			BIFANG_CHECK(bf_error_object(&err, s->open.reader->name(s->open.reader)), &err);
-		views[i].len = (uint32) (c->texts->len - before);
-	}
-	for (int32 i = 0; i < rows->n; done += views[i++].len)
-		views[i].ptr = views[i].len == 0 ? NULL : c->texts->data + done;
-	c->has_nulls =
-		bifang_out_convert(c->out, &texts, &(BifangRowNumbers){.n = rows->n}, c->values, c->isnull);
+	if (bf_member_texts_fill(&texts, c->tree, members, rows->list, rows->first, rows->n, c->texts,
+							 &err) != BF_OK)
+		BIFANG_CHECK(bf_error_object(&err, s->open.reader->name(s->open.reader)), &err);
+	c->has_nulls = bifang_out_convert(c->out, &texts.vector, &(BifangRowNumbers){.n = rows->n},
+									  c->values, c->isnull);
 }
 
 int32

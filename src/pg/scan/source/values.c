@@ -356,14 +356,8 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 void
 bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *key)
 {
-	BfValueChanges *changes = palloc(sizeof *changes);
-	BfSchema *schema = &spec->schema;
 	ListCell *lc;
 
-	*changes =
-		(BfValueChanges){o->envelope, list_length(key), spec->key, o->key == BF_VALUES_BYTES};
-	if (changes->guesses_key)
-		changes->key.encoding.format = BF_VALUES_JSON;
 	foreach (lc, key)
 	{
 		int32 field = bifang_values_field(spec, o->relid, (AttrNumber) lfirst_int(lc));
@@ -371,12 +365,7 @@ bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *
 		if (field >= 0)
 			spec->members[field].in_primary_key = true;
 	}
-	if (schema->n_fields == spec->reason_field)
-		schema->fields[schema->n_fields++] =
-			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
-	schema->fields[schema->n_fields++] =
-		(BfField){.name = BF_CHANGE_COLUMN, .type = BF_TYPE(BINARY)};
-	spec->changes = changes;
+	bf_value_read_changes(spec, o->envelope, list_length(key), palloc(sizeof(BfValueChanges)));
 }
 
 int32

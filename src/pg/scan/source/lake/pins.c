@@ -55,15 +55,6 @@ pinned_ledger(const BifangLedger *l)
 	return pin;
 }
 
-static int
-compare_ledgers(const void *a, const void *b)
-{
-	const BfScanLedger *x = a;
-	const BfScanLedger *y = b;
-
-	return (x->id > y->id) - (x->id < y->id);
-}
-
 /* A ledger that is pinned already stays as it is. */
 static void
 add_pins(BifangWorklist *w, const List *ledgers)
@@ -79,8 +70,8 @@ add_pins(BifangWorklist *w, const List *ledgers)
 	bifang_foreach (BifangLedger, l, ledgers)
 		if (bf_scan_pins_ledger(pins, l->id) == NULL)
 			pins->ledgers[n++] = pinned_ledger(l);
-	qsort(pins->ledgers, (size_t) n, sizeof *pins->ledgers, compare_ledgers);
 	pins->n_ledgers = n;
+	bf_scan_pins_sort(pins);
 }
 
 void

@@ -19,27 +19,19 @@
 static BfProjection *
 unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	const BfSchema *table = s->cols.schema;
 	BfProjection *p = palloc0(sizeof *p);
 	BfError err;
-	int32 *fields;
 
 	Assert(s->cols.bound);
 	p->want_entry = s->cols.want_entry;
-	p->schema = table;
+	p->schema = s->cols.schema;
 	p->fields = s->cols.numbers;
 	p->n_fields = s->cols.n_vectors;
 	s->open.lineage_vector = s->cols.want_lineage && u->file != NULL ? s->cols.n_vectors : -1;
 	if (s->open.lineage_vector < 0)
 		return p;
 	bf_error_clear(&err);
-	BIFANG_CHECK(bf_lineage_schema(a, table, &p->schema, &err), &err);
-	fields = palloc((Size) (s->cols.n_vectors + 2) * sizeof *fields);
-	memcpy(fields, s->cols.numbers, (Size) s->cols.n_vectors * sizeof *fields);
-	for (int32 i = 0; i < 2; i++)
-		fields[s->cols.n_vectors + i] = table->n_fields + i;
-	p->fields = fields;
-	p->n_fields = s->cols.n_vectors + 2;
+	BIFANG_CHECK(bf_lineage_projection(a, p, &err), &err);
 	return p;
 }
 
