@@ -9,8 +9,7 @@ use lib $FindBin::Bin;
 use Source;
 chdir "$FindBin::Bin/../.." or die;
 
-except('src/pg/admin/inspect/show_table.c: "parquet" is the word of a format', # a format of files, not of tables
-	map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c worker/job.c)), # a job, and its directory
+except(map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c worker/job.c)), # a job, and its directory
 	'src/pg/server/sql.c: "postgres" is the word of a format', # a style of intervals
 	'src/pg/convert/literal.c: "postgres" is the word of a format', # likewise
 	map({ "src/pg/ddl/utility/$_: \"parquet\" is the word of a format" } qw(copy.c staging.c)), # of COPY
