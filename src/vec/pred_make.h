@@ -35,8 +35,9 @@ typedef struct BfPredColumn
 {
 	int32_t field; /* its number in the BfPred */
 	BfType type;
-	bool loses;	  /* a stored value that is not NULL may be read as NULL */
-	bool changes; /* a stored text may be read as another one */
+	bool loses;		 /* a stored value that is not NULL may be read as NULL */
+	bool changes;	 /* a stored text may be read as another one */
+	bool is_literal; /* a stored string is the text of a value, and not its bytes */
 } BfPredColumn;
 
 /* A number as the whole number at or below it. */

@@ -3,6 +3,8 @@
  */
 #include "iceberg/commit/change_list.h"
 
+#include "iceberg/spec/internal.h"
+
 /* A column's field is dropped and added, or promoted and renamed. Another field may lose its name.
  */
 #define CHANGES_PER_COLUMN 4
@@ -22,6 +24,20 @@ bf_ice_changes_find(const BfIceChangeList *list, BfIceColumnChangeKind kind, int
 		if (list->all[i].kind == kind && list->all[i].id == id)
 			return &list->all[i];
 	return NULL;
+}
+
+bool
+bf_ice_type_promotable(BfType from, BfType to)
+{
+	switch (from.kind)
+	{
+		case BF_KIND_INT32: return to.kind == BF_KIND_INT64;
+		case BF_KIND_FLOAT32: return to.kind == BF_KIND_FLOAT64;
+		case BF_KIND_DECIMAL:
+			return to.kind == BF_KIND_DECIMAL && to.scale == from.scale &&
+				   to.precision > from.precision;
+		default: return false;
+	}
 }
 
 bool
@@ -108,4 +124,13 @@ bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfI
 		drop_field(schema, list, r->dropped[i]);
 	free_names(schema, list);
 	return NULL;
+}
+
+bool
+bf_ice_holds_default(BfArena *a, const BfField *f)
+{
+	BfError ignored = {0};
+	json_t *text;
+
+	return bfi_default_json(a, f, &f->initial_default, &text, &ignored) == BF_OK;
 }

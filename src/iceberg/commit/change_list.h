@@ -54,4 +54,34 @@ extern int32_t bf_ice_redefinition_changes_max(const BfIceRedefinition *r);
 extern const BfIceNewColumn *
 bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfIceChangeList *list);
 
+/* A part of the table's layout that could not move to a column's new field. */
+typedef struct BfIceLeftOut
+{
+	const char *layout; /* "partitioning", "sort order" or "key column" */
+	const char *column;
+	const char *transform; /* NULL for the key column */
+	bool is_dropped;	   /* otherwise the column's new type does not suit */
+	struct BfIceLeftOut *next;
+} BfIceLeftOut;
+
+typedef struct BfIceLayoutMove
+{
+	bool (*can_be_key)(BfType type); /* for the property BF_ICE_KEY_FIELD_ID */
+	BfIceLeftOut *left_out;			 /* the result, in the arena */
+} BfIceLayoutMove;
+
+/* Like bf_ice_change_columns, for a planned list, but the layout refuses no change.
+ *
+ * The default spec, the sort order and the key column move from a dropped field to the one that is
+ * added in front of it. A dropped field that a spec of some snapshot needs is retired
+ * (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition field
+ * whose name a column takes is renamed, except in a local copy, since no catalog lets a spec
+ * change. */
+extern BfStatus bf_ice_redefine_columns(BfArena *a, const BfIceTable *t,
+										const BfIceChangeList *list, BfIceLayoutMove *move,
+										const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
+/* Can metadata hold the field's initial default? It has no form for NaN, for example. */
+extern bool bf_ice_holds_default(BfArena *a, const BfField *f);
+
 #endif

@@ -1,6 +1,7 @@
 /*
  * New tables.
  */
+#include "iceberg/commit/choices.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/commit/internal.h"
 
@@ -222,4 +223,29 @@ bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
 
 	return bf_ice_create_identified(a, store, dir, location, schema, &(BfIceIdentifier){0}, spec,
 									&properties, metadata_path, err);
+}
+
+BfStatus
+bfi_shred_variants(json_t *root, BfError *err)
+{
+	json_t *properties;
+
+	BF_TRY(bfi_json_child(root, "properties", false, &properties, err));
+	if (json_object_get(properties, BF_ICE_SHRED_VARIANTS) != NULL)
+		return BF_OK;
+	return bfi_json_set(properties, BF_ICE_SHRED_VARIANTS, json_string("true"), err);
+}
+
+BfStatus
+bf_ice_identify_schema(void *schema, const BfIceIdentifier *identifier, BfError *err)
+{
+	json_t *ids;
+
+	json_object_del(schema, "identifier-field-ids");
+	if (identifier->n == 0)
+		return BF_OK;
+	BF_TRY(bfi_json_child(schema, "identifier-field-ids", true, &ids, err));
+	for (int32_t i = 0; i < identifier->n; i++)
+		BF_TRY(bfi_json_append(ids, json_integer(identifier->ids[i]), err));
+	return BF_OK;
 }

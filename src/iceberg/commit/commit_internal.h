@@ -106,6 +106,13 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err) BF_MU
 extern BfStatus
 bfi_commit_finish(BfiCommit *c, const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
+/* commit_layout.c: these set the default in c->root, for `schema`, and say whether it is another
+ * one. `spec` is as for bf_ice_set_spec. `fields` is the JSON of a sort order. */
+extern BfStatus bfi_commit_use_spec(BfiCommit *c, const BfSchema *schema, const BfIceSpec *spec,
+									bool *is_changed, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_commit_use_order(BfiCommit *c, json_t *fields, bool *is_changed, BfError *err) BF_MUST_CHECK;
+
 /* What a summary has of the new files. */
 extern BfStatus bfi_commit_put_added(BfiCommit *c, const char *operation, json_t *summary,
 									 BfError *err) BF_MUST_CHECK;

@@ -22,13 +22,13 @@ static const Layouts orders = {"sort-orders", "order-id", "default-sort-order-id
 /* A new one gets the least id from `id` on that is above all others; `fixed`: that very one. */
 static BfStatus
 make_default(BfiCommit *c, const Layouts *of, json_t *fields, int32_t id, bool fixed,
-			 const char **metadata_path, BfError *err)
+			 bool *is_changed, BfError *err)
 {
 	int32_t current = 0;
 	bool found = false;
 	json_t *list;
 
-	BF_ASSERT(json_is_array(fields) && *metadata_path == NULL);
+	BF_ASSERT(json_is_array(fields));
 	BF_TRY(bfi_json_get_i32(c->root, "", of->default_id, false, &current, err));
 	BF_TRY(bfi_json_child(c->root, of->list, true, &list, err));
 	for (size_t i = 0; i < json_array_size(list) && !found; i++)
@@ -44,12 +44,12 @@ make_default(BfiCommit *c, const Layouts *of, json_t *fields, int32_t id, bool f
 		else if (!fixed && old_id >= id)
 			id = old_id + 1;
 	}
-	if (found && id == current)
+	*is_changed = !found || id != current;
+	if (!*is_changed)
 		return BF_OK;
 	if (!found)
 		BF_TRY(bfi_json_append(list, json_pack("{s:i, s:O}", of->id, id, "fields", fields), err));
-	BF_TRY(bfi_json_set(c->root, of->default_id, json_integer(id), err));
-	return bfi_commit_publish(c, metadata_path, err);
+	return bfi_json_set(c->root, of->default_id, json_integer(id), err);
 }
 
 /* ---- partitions ---- */
@@ -75,12 +75,21 @@ another_is_called_so(const BfIceSpec *spec, const BfIcePartitionField *f)
 }
 
 static bool
-has_free_name(const BfIceTable *t, const BfIceSpec *before, const BfIcePartitionField *f)
+a_column_is_called_so(const BfSchema *schema, const BfIcePartitionField *f)
 {
-	int32_t column = bf_schema_find_name(t->schema, f->name);
+	int32_t column = bf_schema_find_name(schema, f->name);
 
-	if (column >= 0 && (t->schema->fields[column].id != f->source_id ||
-						f->transform.kind != BF_TRANSFORM_IDENTITY))
+	return column >= 0 && (schema->fields[column].id != f->source_id ||
+						   f->transform.kind != BF_TRANSFORM_IDENTITY);
+}
+
+/* Java binds all specs also to the schema of an old snapshot, so the schema that `schema` replaces
+ * counts too. */
+static bool
+has_free_name(const BfIceTable *t, const BfSchema *schema, const BfIceSpec *before,
+			  const BfIcePartitionField *f)
+{
+	if (a_column_is_called_so(schema, f) || a_column_is_called_so(t->schema, f))
 		return false;
 	for (int32_t i = 0; i < t->metadata->specs.n; i++)
 		if (another_is_called_so(&t->metadata->specs.all[i], f))
@@ -89,11 +98,11 @@ has_free_name(const BfIceTable *t, const BfIceSpec *before, const BfIcePartition
 }
 
 static BfStatus
-add_partition_field(const BfiCommit *c, BfIceSpec *spec, BfIcePartitionField f, int32_t *last_id,
-					BfError *err)
+add_partition_field(const BfiCommit *c, const BfSchema *schema, BfIceSpec *spec,
+					BfIcePartitionField f, int32_t *last_id, BfError *err)
 {
 	const BfIceSpecs *old = &c->table->metadata->specs;
-	const BfField *source = bf_ice_field(c->table->schema, f.source_id);
+	const BfField *source = bf_ice_field(schema, f.source_id);
 	const BfTransformRow *row = bf_transform_row(f.transform.kind);
 
 	BF_ASSERT(f.field_id == 0 && f.name == NULL);
@@ -108,7 +117,7 @@ add_partition_field(const BfiCommit *c, BfIceSpec *spec, BfIcePartitionField f, 
 		BF_TRY_PTR(c->arena, f.name, bf_arena_printf(c->arena, "%s%s", source->name, row->suffix),
 				   err);
 	}
-	for (int32_t k = 2; !has_free_name(c->table, spec, &f); k++)
+	for (int32_t k = 2; !has_free_name(c->table, schema, spec, &f); k++)
 		BF_TRY_PTR(c->arena, f.name,
 				   bf_arena_printf(c->arena, "%s%s_%d", source->name, row->suffix, k), err);
 	spec->fields[spec->n_fields++] = f;
@@ -131,38 +140,57 @@ check_v1_spec(const BfIceMetadata *m, const BfIceSpec *made, BfError *err)
 }
 
 BfStatus
-bf_ice_set_spec(BfArena *a, const BfIceTable *t, const BfIceSpec *spec, const char **metadata_path,
-				BfError *err)
+bfi_commit_use_spec(BfiCommit *c, const BfSchema *schema, const BfIceSpec *spec, bool *is_changed,
+					BfError *err)
 {
+	const BfIceTable *t = c->table;
 	int32_t last_id = t->metadata->specs.last_partition_id;
 	BfIceSpec made = {.n_fields = 0};
 	json_t *fields;
+
+	if (last_id < PARTITION_ID_FIRST)
+		last_id = PARTITION_ID_FIRST - 1;
+	BF_NEW(c->arena, made.fields, spec->n_fields, err);
+	for (int32_t i = 0; i < spec->n_fields; i++)
+		BF_TRY(add_partition_field(c, schema, &made, spec->fields[i], &last_id, err));
+	if (t->metadata->format_version == 1)
+		BF_TRY(check_v1_spec(t->metadata, &made, err));
+	BF_TRY(bfi_json_set(c->root, "last-partition-id", json_integer(last_id), err));
+	fields = bfi_spec_fields_json(&made);
+	BF_TRY(bfi_json_own(c->arena, fields, err));
+	return make_default(c, &specs, fields, 0, false, is_changed, err);
+}
+
+BfStatus
+bf_ice_set_spec(BfArena *a, const BfIceTable *t, const BfIceSpec *spec, const char **metadata_path,
+				BfError *err)
+{
+	bool is_changed;
 	BfiCommit c;
 
 	*metadata_path = NULL;
-	if (last_id < PARTITION_ID_FIRST)
-		last_id = PARTITION_ID_FIRST - 1;
 	bfi_commit_init(&c, a, t, NULL, 0);
 	BF_TRY(bfi_commit_begin(&c, err));
-	BF_NEW(a, made.fields, spec->n_fields, err);
-	for (int32_t i = 0; i < spec->n_fields; i++)
-		BF_TRY(add_partition_field(&c, &made, spec->fields[i], &last_id, err));
-	if (t->metadata->format_version == 1)
-		BF_TRY(check_v1_spec(t->metadata, &made, err));
-	BF_TRY(bfi_json_set(c.root, "last-partition-id", json_integer(last_id), err));
-	fields = bfi_spec_fields_json(&made);
-	BF_TRY(bfi_json_own(a, fields, err));
-	return make_default(&c, &specs, fields, 0, false, metadata_path, err);
+	BF_TRY(bfi_commit_use_spec(&c, t->schema, spec, &is_changed, err));
+	return is_changed ? bfi_commit_publish(&c, metadata_path, err) : BF_OK;
 }
 
 /* ---- order ---- */
 
 BfStatus
+bfi_commit_use_order(BfiCommit *c, json_t *fields, bool *is_changed, BfError *err)
+{
+	bool unsorted = json_array_size(fields) == 0; /* for which the id 0 is reserved */
+
+	return make_default(c, &orders, fields, unsorted ? 0 : 1, unsorted, is_changed, err);
+}
+
+BfStatus
 bf_ice_set_sort_order(BfArena *a, const BfIceTable *t, const BfIceSortOrder *order,
 					  const char **metadata_path, BfError *err)
 {
-	bool unsorted = order->n_fields == 0; /* for which the id 0 is reserved */
 	json_t *fields = json_array();
+	bool is_changed;
 	BfiCommit c;
 
 	*metadata_path = NULL;
@@ -183,5 +211,6 @@ bf_ice_set_sort_order(BfArena *a, const BfIceTable *t, const BfIceSortOrder *ord
 	}
 	bfi_commit_init(&c, a, t, NULL, 0);
 	BF_TRY(bfi_commit_begin(&c, err));
-	return make_default(&c, &orders, fields, unsorted ? 0 : 1, unsorted, metadata_path, err);
+	BF_TRY(bfi_commit_use_order(&c, fields, &is_changed, err));
+	return is_changed ? bfi_commit_publish(&c, metadata_path, err) : BF_OK;
 }

@@ -6,13 +6,17 @@
  * again, as the specification wants. Ids are never given twice: last-column-id only grows.
  *
  * What would make a file that is there unreadable, or a row of it wrong, is refused: types that
- * Iceberg does not promote, columns that partitions, sort order or identifier ask for.
+ * Iceberg does not promote, columns that partitions, sort order or identifier ask for. A
+ * redefinition changes the partitions and the sort order instead (layout_move.h).
  */
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/commit/identify.h"
+#include "iceberg/commit/layout_move.h"
+#include "iceberg/spec/shared.h"
+#include "iceberg/table/columns.h"
 
 #define NAME_MAPPING "schema.name-mapping.default"
 
@@ -23,6 +27,9 @@ typedef struct Evolution
 	json_t *mapping; /* of names; NULL = the table has none */
 	int32_t last_id;
 	const BfIceIdentifier *identifier; /* NULL = it stays */
+	/* Of a redefinition; otherwise NULL. */
+	const BfIceChangeList *list;
+	BfIceLayoutMove *move;
 } Evolution;
 
 static json_t *
@@ -208,32 +215,38 @@ remove_spec(Evolution *e, int32_t spec_id)
 	}
 }
 
-/* Iceberg 1.9 and ClickHouse misread a table with a spec whose source is gone, so such a spec goes
- * with the column. It cannot while a snapshot has a manifest of it. */
+static bool
+spec_needs(const BfIceSpec *spec, const BfField *f)
+{
+	for (int32_t k = 0; k < spec->n_fields; k++)
+		if (bf_fields_find_around(f, 1, spec->fields[k].source_id) >= 0)
+			return true;
+	return false;
+}
+
+/* Has a snapshot a manifest of a spec that needs the column? */
 static BfStatus
-remove_specs_of(Evolution *e, const BfField *f, BfError *err)
+partitions_files(Evolution *e, const BfField *f, bool *out, BfError *err)
+{
+	const BfIceSpecs *specs = &e->c.table->metadata->specs;
+
+	*out = false;
+	for (int32_t i = 0; i < specs->n && !*out; i++)
+		if (spec_needs(&specs->all[i], f))
+			BF_TRY(spec_is_in_use(e, specs->all[i].spec_id, out, err));
+	return BF_OK;
+}
+
+/* Iceberg 1.9 and ClickHouse misread a table with a spec whose source is gone, so such a spec goes
+ * with the column. */
+static void
+remove_specs_of(Evolution *e, const BfField *f)
 {
 	const BfIceSpecs *specs = &e->c.table->metadata->specs;
 
 	for (int32_t i = 0; i < specs->n; i++)
-	{
-		const BfIceSpec *spec = &specs->all[i];
-		bool needs = false, in_use;
-
-		for (int32_t k = 0; k < spec->n_fields; k++)
-			needs = needs || bf_fields_find_around(f, 1, spec->fields[k].source_id) >= 0;
-		if (!needs)
-			continue;
-		BF_TRY(spec_is_in_use(e, spec->spec_id, &in_use, err));
-		if (in_use)
-			BF_FAIL(
-				err, BF_ERR_UNSUPPORTED,
-				"column \"%s\" partitions files of an earlier partitioning: it can't be dropped "
-				"until their rows are written again and their snapshots have expired",
-				f->name);
-		remove_spec(e, spec->spec_id);
-	}
-	return BF_OK;
+		if (spec_needs(&specs->all[i], f))
+			remove_spec(e, specs->all[i].spec_id);
 }
 
 /* Changes -------------------------------------------------------------------------------------- */
@@ -302,17 +315,6 @@ set_write_default(Evolution *e, json_t *json, const BfField *f, const BfValue *v
 	return bfi_json_set(json, "write-default", json_incref(text), err);
 }
 
-BfStatus
-bfi_shred_variants(json_t *root, BfError *err)
-{
-	json_t *properties;
-
-	BF_TRY(bfi_json_child(root, "properties", false, &properties, err));
-	if (json_object_get(properties, BF_ICE_SHRED_VARIANTS) != NULL)
-		return BF_OK;
-	return bfi_json_set(properties, BF_ICE_SHRED_VARIANTS, json_string("true"), err);
-}
-
 static BfStatus
 add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 {
@@ -354,11 +356,59 @@ add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 static BfStatus
 drop_column(Evolution *e, const json_t *schema, const BfField *f, size_t at, BfError *err)
 {
+	bool is_needed;
+
 	BF_TRY(check_unused(e, f, err));
 	BF_TRY(check_no_identifier(schema, f, err));
-	BF_TRY(remove_specs_of(e, f, err));
+	BF_TRY(partitions_files(e, f, &is_needed, err));
+	if (is_needed)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"column \"%s\" partitions files of an earlier partitioning: it can't be dropped "
+				"until their rows are written again and their snapshots have expired",
+				f->name);
+	remove_specs_of(e, f);
 	json_array_remove(e->fields, at);
 	return move_properties(e, f, NULL, err);
+}
+
+/* The field stays behind the others, until drop_retired finds that no spec needs it. */
+static BfStatus
+retire_column(Evolution *e, const json_t *schema, const BfField *f, size_t at, BfError *err)
+{
+	const BfField *next = bfi_successor(e->list, f->id);
+	json_t *json = json_array_get(e->fields, at);
+	const char *name;
+
+	BF_TRY(check_no_identifier(schema, f, err));
+	BF_TRY_PTR(e->c.arena, name, bf_arena_printf(e->c.arena, BF_ICE_RETIRED_NAME "%d", f->id), err);
+	BF_TRY(bfi_json_set(json, "name", json_string(name), err));
+	BF_TRY(bfi_json_set(json, "required", json_false(), err));
+	json_object_del(json, "write-default");
+	BF_TRY(bfi_json_append(e->fields, json_incref(json), err));
+	json_array_remove(e->fields, at);
+	return move_properties(e, f, next != NULL && f->n_children == 0 ? next->name : NULL, err);
+}
+
+/* An outside catalog keeps the specs that a local copy removes, so their sources stay too. */
+static BfStatus
+drop_retired(Evolution *e, const BfSchema *schema, BfError *err)
+{
+	const BfIceMetadata *m = e->c.table->metadata;
+
+	for (int32_t i = schema->n_fields; i-- > 0;)
+	{
+		bool stays = !bf_ice_is_retired(&schema->fields[i]);
+
+		for (int32_t k = 0; bf_ice_is_local_copy(m) && k < m->specs.n; k++)
+			stays |= spec_needs(&m->specs.all[k], &schema->fields[i]);
+		if (!stays)
+			BF_TRY(partitions_files(e, &schema->fields[i], &stays, err));
+		if (stays)
+			continue;
+		remove_specs_of(e, &schema->fields[i]);
+		json_array_remove(e->fields, (size_t) i);
+	}
+	return BF_OK;
 }
 
 static BfStatus
@@ -367,20 +417,6 @@ rename_column(Evolution *e, json_t *json, const BfField *f, const char *name, Bf
 	BF_TRY(bfi_json_set(json, "name", json_string(name), err));
 	BF_TRY(map_name(e, f, name, err));
 	return move_properties(e, f, name, err);
-}
-
-bool
-bf_ice_type_promotable(BfType from, BfType to)
-{
-	switch (from.kind)
-	{
-		case BF_KIND_INT32: return to.kind == BF_KIND_INT64;
-		case BF_KIND_FLOAT32: return to.kind == BF_KIND_FLOAT64;
-		case BF_KIND_DECIMAL:
-			return to.kind == BF_KIND_DECIMAL && to.scale == from.scale &&
-				   to.precision > from.precision;
-		default: return false;
-	}
 }
 
 static BfStatus
@@ -423,7 +459,8 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 		BF_FAIL(err, BF_ERR_NOTFOUND, "the table has no column with field id %d", change->id);
 	switch (change->kind)
 	{
-		case BF_ICE_COLUMN_DROP: return drop_column(e, schema, f, at, err);
+		case BF_ICE_COLUMN_DROP:
+			return (e->move != NULL ? retire_column : drop_column)(e, schema, f, at, err);
 		case BF_ICE_COLUMN_RENAME: return rename_column(e, json, f, change->field.name, err);
 		case BF_ICE_COLUMN_PROMOTE: return promote_column(json, "type", f, change->field.type, err);
 		case BF_ICE_COLUMN_DEFAULT:
@@ -439,9 +476,16 @@ change_column(Evolution *e, const json_t *schema, BfIceColumnChange *change, BfE
 /* The schema ------------------------------------------------------------------------------------
  */
 
+static bool
+renames_partition_fields(const Evolution *e)
+{
+	return e->move != NULL && !bf_ice_is_local_copy(e->c.table->metadata);
+}
+
 static BfStatus
 check_names(const Evolution *e, const json_t *schema, BfError *err)
 {
+	BfIceMetadata before = *e->c.table->metadata;
 	size_t n = json_array_size(e->fields);
 	const char *refusal = NULL;
 	BfSchema parsed = {.n_fields = 0};
@@ -455,7 +499,23 @@ check_names(const Evolution *e, const json_t *schema, BfError *err)
 				BF_FAIL(err, BF_ERR_VALUE, "two columns would have the name \"%s\"",
 						json_string_value(json_object_get(json_array_get(e->fields, i), "name")));
 	BF_TRY(bfi_schema_parse(e->c.arena, schema, "schema", &parsed, &refusal, err));
-	return bfi_check_names(e->c.arena, e->c.table->metadata, &parsed, err);
+	if (renames_partition_fields(e))
+		before.specs.n = 0;
+	return bfi_check_names(e->c.arena, &before, &parsed, err);
+}
+
+/* The new spec is made before others are removed, so that it does not get one of their ids. */
+static BfStatus
+follow_redefinition(Evolution *e, const json_t *schema, BfError *err)
+{
+	const char *refusal = NULL;
+	BfSchema parsed = {.n_fields = 0};
+
+	BF_TRY(bfi_schema_parse(e->c.arena, schema, "schema", &parsed, &refusal, err));
+	BF_NEVER(err, (size_t) parsed.n_fields != json_array_size(e->fields));
+	BF_TRY(bfi_move_layout(&e->c, e->list, &parsed, e->move, err));
+	BF_TRY(drop_retired(e, &parsed, err));
+	return renames_partition_fields(e) ? bfi_free_column_names(&e->c, &parsed, err) : BF_OK;
 }
 
 /* Same columns and same identifier. */
@@ -539,6 +599,8 @@ evolve(Evolution *e, BfIceColumnChange *changes, int32_t n, const char **metadat
 		BF_TRY(change_column(e, schema, &changes[i], err));
 	if (e->identifier != NULL)
 		BF_TRY(bf_ice_identify_schema(schema, e->identifier, err));
+	if (e->move != NULL)
+		BF_TRY(follow_redefinition(e, schema, err));
 	BF_TRY(check_names(e, schema, err));
 	BF_TRY(store_mapping(e, err));
 	BF_TRY(use_schema(e, schemas, json_incref(schema), err));
@@ -560,16 +622,17 @@ bf_ice_change_columns(BfArena *a, const BfIceTable *t, BfIceColumnChange *change
 }
 
 BfStatus
-bf_ice_identify_schema(void *schema, const BfIceIdentifier *identifier, BfError *err)
+bf_ice_redefine_columns(BfArena *a, const BfIceTable *t, const BfIceChangeList *list,
+						BfIceLayoutMove *move, const char **metadata_path, BfError *err)
 {
-	json_t *ids;
+	Evolution *e;
 
-	json_object_del(schema, "identifier-field-ids");
-	if (identifier->n == 0)
-		return BF_OK;
-	BF_TRY(bfi_json_child(schema, "identifier-field-ids", true, &ids, err));
-	for (int32_t i = 0; i < identifier->n; i++)
-		BF_TRY(bfi_json_append(ids, json_integer(identifier->ids[i]), err));
+	BF_NEW(a, e, 1, err);
+	bfi_commit_init(&e->c, a, t, NULL, 0);
+	e->list = list;
+	e->move = move;
+	if (evolve(e, list->all, list->n, metadata_path, err) != BF_OK)
+		return bf_error_object(err, t->metadata_path);
 	return BF_OK;
 }
 

@@ -4,6 +4,8 @@
  */
 #include "iceberg/table/columns.h"
 
+#include <stdio.h>
+
 /* Ids of columns that a snapshot's schema lacks: none that a file can have. */
 static int32_t
 absent_id(int32_t id)
@@ -220,4 +222,15 @@ bf_ice_key_column(BfArena *a, const BfIceMetadata *m, int32_t field_id, const Bf
 			s = &m->schemas.all[i - 1];
 	}
 	return BF_OK;
+}
+
+bool
+bf_ice_is_retired(const BfField *f)
+{
+	char name[sizeof BF_ICE_RETIRED_NAME + 12];
+
+	if (f->required || strncmp(f->name, BF_ICE_RETIRED_NAME, strlen(BF_ICE_RETIRED_NAME)) != 0)
+		return false;
+	(void) snprintf(name, sizeof name, BF_ICE_RETIRED_NAME "%d", f->id);
+	return f->id > 0 && strcmp(f->name, name) == 0;
 }

@@ -25,6 +25,12 @@
 
 #include "iceberg/table/table.h"
 
+/* A dropped column that an earlier partition spec still needs stays in the schema. It is optional,
+ * has this name with its id behind it, and its values mean nothing. */
+#define BF_ICE_RETIRED_NAME "bifang_dropped_"
+
+extern bool bf_ice_is_retired(const BfField *f);
+
 /* The columns of p->schema, first and in its order, then what it lacks of other schemas. Those have
  * ids that no file has, so that readers find NULLs everywhere. The result may be p->schema; else
  * its fields are new in `a` and what they point to belongs to the table. */

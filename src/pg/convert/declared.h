@@ -6,6 +6,8 @@
  *
  *     bifang.declared-type.<field id> = jsonb
  *
+ * With the option lake_type 'literal', that word stands before the type.
+ *
  * Anyone who can write the metadata can change the property. It is therefore used only if it names
  * a type that the current user may use and that is stored as the field's current type.
  */
@@ -15,12 +17,14 @@
 #include "postgres.h"
 
 #include "iceberg/table/table.h"
+#include "options/words.h"
 
 extern char *bifang_declared_key(int32 field_id);
 /* Returns the property's value in UTF-8, or NULL if the field needs no property. */
-extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod);
-/* The recorded type as SQL; NULL if there is none that can be used. */
-extern char *bifang_declared_type(const BfIceMetadata *m, const BfField *field);
+extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod, bool is_literal);
+/* The recorded type as SQL; NULL if there is none that can be used. Sets the column's option. */
+extern char *
+bifang_declared_type(const BfIceMetadata *m, const BfField *field, BfLakeType *lake_type);
 /* A type as SQL, with a pair of brackets for each dimension of an array. */
 extern char *bifang_type_sql(Oid typid, int32 typmod, int n_dims);
 

@@ -379,12 +379,23 @@ storage_fits(BfStorage have, BifangStore store)
 	return have == BF_STORE_VIEW;
 }
 
+void
+bifang_in_choose_output(BifangColumnIn *c, Oid typid, bool is_literal)
+{
+	Oid out;
+	bool varlena;
+
+	getTypeOutputInfo(typid, &out, &varlena);
+	fmgr_info(out, &c->io);
+	c->typid = typid;
+	c->needs = is_literal ? bifang_literal_needs(typid) : 0;
+	c->store = store_output;
+}
+
 static void
 choose_store(BifangColumnIn *c, Oid typid)
 {
 	BifangStore store = store_output;
-	Oid out;
-	bool varlena;
 
 	if (c->field->type.kind == BF_KIND_VARIANT)
 	{
@@ -395,15 +406,11 @@ choose_store(BifangColumnIn *c, Oid typid)
 		if (stores[i].typid == typid &&
 			(typid != NUMERICOID || c->field->type.kind == BF_KIND_DECIMAL))
 			store = stores[i].store;
+	if (!storage_fits(bf_type_storage(c->field->type), store))
+		return;
+	c->store = store;
 	if (store == store_output)
-	{
-		getTypeOutputInfo(typid, &out, &varlena);
-		fmgr_info(out, &c->io);
-		c->typid = typid;
-		c->needs = bifang_type_is_literal(typid) ? bifang_literal_needs(typid) : 0;
-	}
-	if (storage_fits(bf_type_storage(c->field->type), store))
-		c->store = store;
+		bifang_in_choose_output(c, typid, bifang_type_is_literal(typid));
 }
 
 static void

@@ -40,8 +40,9 @@ struct BifangColumnIn
 	bool *nulls;
 };
 
-/* Chooses the conversion; raises when there is none. */
-extern void bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att);
+/* Chooses the conversion; raises when there is none. `is_literal` is the option lake_type. */
+extern void
+bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att, bool is_literal);
 
 /* A BifangStore for a field with a write_default; the Datum is not looked at. */
 extern void

@@ -27,5 +27,7 @@ extern void bifang_in_omit_part(const BifangColumnIn *c, BfVector *v, int32 row)
 /* Returns the first of n new items of the row. */
 extern int32
 bifang_in_items(const BifangColumnIn *c, BfVector *v, int32 row, int32 n, BfArena *bytes);
+/* Values of the base type are stored as their text; `is_literal`: under literal.h's settings. */
+extern void bifang_in_choose_output(BifangColumnIn *c, Oid typid, bool is_literal);
 
 #endif

@@ -12,6 +12,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
+#include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 
@@ -184,9 +185,13 @@ choose(BifangColumnIn *c, Oid declared, int32 typmod)
 }
 
 void
-bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att)
+bifang_in_prepare(BifangColumnIn *c, const BfField *field, Form_pg_attribute att, bool is_literal)
 {
 	*c = (BifangColumnIn){
 		.attnum = att->attnum, .field = field, .name = pstrdup(NameStr(att->attname))};
-	choose(c, att->atttypid, att->atttypmod);
+	if (is_literal && field->type.kind == BF_KIND_STRING &&
+		bifang_type_has_own_field(att->atttypid))
+		bifang_in_choose_output(c, getBaseType(att->atttypid), true);
+	else
+		choose(c, att->atttypid, att->atttypmod);
 }

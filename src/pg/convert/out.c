@@ -181,13 +181,15 @@ no_conversion(const BifangOutWhat *what, const BifangMisfit *why)
 static void
 choose_conversion(BifangOut *o, const BifangOutWhat *what)
 {
+	const bool is_literal = what->is_literal && o->from.kind == BF_KIND_STRING &&
+							bifang_type_has_own_field(o->to.typid);
 	BifangMisfit why = {0};
 	BifangChoice c;
 	bool fits;
 
 	if (o->from.kind == BF_KIND_STRUCT
 			? !bifang_members_fit(o->field, &o->members, o->to.typid, &why)
-			: !bifang_out_fits(o->field, o->to.typid, &why))
+			: !is_literal && !bifang_out_fits(o->field, o->to.typid, &why))
 		no_conversion(what, &why);
 	if (bf_type_storage(o->from) == BF_STORE_NESTED)
 	{
@@ -201,8 +203,8 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 			o,
 			bf_integer_digits(bf_integer_digits(o->from.kind) > 0 ? o->from.kind : BF_KIND_UINT64),
 			0);
-	c = is_by_input(o->field) ? bifang_choose_input()
-							  : choose(o->from, o->to.typid, o->to.typmod >= 0, fits);
+	c = is_literal || is_by_input(o->field) ? bifang_choose_input()
+											: choose(o->from, o->to.typid, o->to.typmod >= 0, fits);
 	Assert(c.flat != NULL); /* bifang_out_fits said so */
 	o->flat = c.flat;
 	o->view = c.view;
@@ -212,7 +214,7 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 
 		getTypeInputInfo(o->to.typid, &fn, &o->input.param);
 		fmgr_info_cxt(fn, &o->input.fn, o->cxt);
-		if (bifang_type_is_literal(o->to.typid))
+		if (is_literal || bifang_type_is_literal(o->to.typid))
 			o->input.needs = bifang_literal_needs(o->to.typid);
 	}
 }

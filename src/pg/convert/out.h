@@ -18,6 +18,7 @@
  *   int96                             timestamp, timestamptz, bytea
  *   string, enum, json                text varchar char name json jsonb bytea, enum types
  *   string                            also numeric (checked), and literal types (literal.h)
+ *   string, with lake_type 'literal'  anything
  *   binary, fixed, bson               bytea, and as text where it is valid; fixed[16] also uuid
  *   uuid                              uuid, bytea, text
  *   interval                          interval
@@ -62,6 +63,7 @@ typedef struct BifangOutWhat
 	BfMembers members; /* borrowed; others may be missing in jsonb, are NULL in a composite value */
 	Oid chooser;	   /* of the type, for bifang_author_of_column() */
 	bool is_sample;	   /* nobody is shown the values, so domains need no check */
+	bool is_literal;   /* a string is the text of a value, whatever the type is (literal.h) */
 } BifangOutWhat;
 
 /* Can a table's column be read into a foreign table's column declared so? */

@@ -205,6 +205,16 @@ bifang_type_is_literal(Oid base)
 	return !leaf_type(base, -1, &ignored) && !is_list(base) && !is_struct(base) && has_input(base);
 }
 
+bool
+bifang_type_has_own_field(Oid typid)
+{
+	const Oid base = getBaseType(typid);
+	BfType type;
+
+	return leaf_type(base, -1, &type) ? type.kind != BF_KIND_STRING
+									  : is_list(base) || is_struct(base);
+}
+
 /* The input functions of these hold no resources when they refuse a text, so a bad record can be
  * skipped without a subtransaction. */
 static bool

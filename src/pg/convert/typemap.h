@@ -31,6 +31,8 @@ extern const char *bifang_type_try_member(Oid typid, int32 typmod, int n_dims, B
 extern const char *bifang_type_try_native(Oid typid, int32 typmod, int n_dims, BfField *field);
 /* Is it a type that Iceberg lacks, and that is stored as its text (literal.h)? Not for domains. */
 extern bool bifang_type_is_literal(Oid base);
+/* Is it a type that is stored as its text only with the option lake_type 'literal'? */
+extern bool bifang_type_has_own_field(Oid typid);
 /* Zeroed and palloc'd, on the 16 bytes that their values want. */
 extern BfField *bifang_fields_new(int n);
 /* Can a table's column be written from a foreign table's column declared so? */

@@ -13,6 +13,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "iceberg/table/columns.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -70,7 +71,7 @@ pair_members(void *arg)
 {
 	Column *c = arg;
 
-	bifang_in_prepare(&c->in, c->field, c->att);
+	bifang_in_prepare(&c->in, c->field, c->att, false);
 }
 
 /* A composite type can leave out members of a struct. */
@@ -118,7 +119,7 @@ hidden_column(Oid relid, const BfSchema *schema)
 			is_shown[f] = true;
 	}
 	for (int32 f = 0; f < schema->n_fields; f++)
-		if (!is_shown[f])
+		if (!is_shown[f] && !bf_ice_is_retired(&schema->fields[f]))
 			return schema->fields[f].name;
 	return NULL;
 }

@@ -12,6 +12,7 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit.h"
+#include "iceberg/table/columns.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
@@ -93,7 +94,8 @@ bind_columns(BifangBinding *b, Relation rel)
 							b->cols[f].name, NameStr(att->attname))));
 		bifang_table_check_field(b->table.ice, RelationGetRelationName(rel), options.field_id,
 								 bifang_column_name(&options, NameStr(att->attname)));
-		bifang_in_prepare(&b->cols[f], &schema->fields[f], att);
+		bifang_in_prepare(&b->cols[f], &schema->fields[f], att,
+						  options.lake_type == BF_LAKE_TYPE_LITERAL);
 		Assert(b->cols[f].attnum == att->attnum);
 	}
 	for (int f = 0; f < b->n_cols; f++)
@@ -252,7 +254,7 @@ bifang_binding_loss(const BifangBinding *b, Relation rel, Snapshot snap)
 			   "back.";
 	b = as_read(b, rel, snap);
 	for (int f = 0; f < b->n_cols; f++)
-		if (b->cols[f].attnum == 0)
+		if (b->cols[f].attnum == 0 && !bf_ice_is_retired(b->cols[f].field))
 			return psprintf("It lacks column \"%s\" of the lake table, whose values would be lost.",
 							bifang_shown(b->cols[f].name));
 		else if (b->cols[f].partial)

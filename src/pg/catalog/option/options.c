@@ -129,7 +129,7 @@ bifang_column_is_literal(Oid relid, AttrNumber attnum)
 {
 	BifangColumnOptions options = {0};
 
-	if (attnum > 0 && get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE)
+	if (attnum > 0 && bifang_table_is_ours(relid))
 		bifang_column_options_get(relid, attnum, &options);
 	return options.lake_type == BF_LAKE_TYPE_LITERAL;
 }

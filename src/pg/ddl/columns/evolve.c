@@ -45,7 +45,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/apply.h"
-#include "pg/ddl/columns/defaults.h"
+#include "pg/ddl/tables/defaults.h"
 #include "pg/ddl/columns/local_columns.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/layout.h"
@@ -97,8 +97,20 @@ same_column(const BifangNotedColumn *a, const BifangNotedColumn *b)
 	if (a->name == NULL || b->name == NULL)
 		return a->name == b->name;
 	return strcmp(a->name, b->name) == 0 && a->typid == b->typid && a->typmod == b->typmod &&
-		   a->is_variant == b->is_variant && a->not_null == b->not_null &&
+		   a->lake_type == b->lake_type && a->not_null == b->not_null &&
 		   equal(a->default_expr, b->default_expr);
+}
+
+static bool
+is_literal(const BifangNotedColumn *c)
+{
+	return c->lake_type == BF_LAKE_TYPE_LITERAL;
+}
+
+static bool
+same_type(const BifangNotedColumn *a, const BifangNotedColumn *b)
+{
+	return a->typid == b->typid && a->typmod == b->typmod && is_literal(a) == is_literal(b);
 }
 
 static bool
@@ -142,7 +154,7 @@ change_type(Alteration *a, const BfField *field, const BifangNotedColumn *now)
 
 	if (field->type.kind == BF_KIND_VARIANT && getBaseType(now->typid) == JSONBOID)
 		return;
-	bifang_type_stored(now->typid, now->typmod, now->n_dims, &stored);
+	bifang_type_stored_as(now->lake_type, now->typid, now->typmod, now->n_dims, &stored);
 	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
 	{
 		from = from->children;
@@ -218,8 +230,8 @@ compare_column(Alteration *a, BfArena *arena, int i)
 			drop_column(a, field);
 		return;
 	}
-	if (now->is_variant && !before->is_variant)
-		bifang_check_variant_field(field, &a->t.row);
+	if (now->lake_type != before->lake_type)
+		bifang_check_lake_type(now->lake_type, field, &a->t.row);
 	if (!now->named && !before->named && strcmp(before->name, now->name) != 0 &&
 		strcmp(field->name, now->name) != 0)
 	{
@@ -229,7 +241,7 @@ compare_column(Alteration *a, BfArena *arena, int i)
 			bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_RENAME, field->id)->field.name =
 				now->name;
 	}
-	if (before->typid != now->typid || before->typmod != now->typmod)
+	if (!same_type(before, now))
 		change_type(a, field, now);
 	if (before->not_null != now->not_null)
 		change_not_null(a, field, now->not_null);
@@ -243,7 +255,7 @@ bind_column(Alteration *a, int i, const BfField *field)
 {
 	const BifangNotedColumn *now = &a->now->all[i];
 
-	if (!bifang_out_can_read(field, now->typid, now->typmod))
+	if (!is_literal(now) && !bifang_out_can_read(field, now->typid, now->typmod))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
@@ -251,8 +263,7 @@ bind_column(Alteration *a, int i, const BfField *field)
 					"%s",
 					bifang_shown(field->name), a->t.row.ns, a->t.row.name,
 					bifang_type_text(field->type), bifang_pg_type_text(now->typid, now->typmod))));
-	if (now->is_variant)
-		bifang_check_variant_field(field, &a->t.row);
+	bifang_check_lake_type(now->lake_type, field, &a->t.row);
 	Assert(i >= a->before->n && a->adds[i] == NULL);
 	if (now->not_null)
 		change_not_null(a, field, true);
@@ -287,10 +298,9 @@ add_column(Alteration *a, int i)
 							   a->t.row.name, now->field_id)));
 	change = bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
-	if (now->is_variant)
+	if (now->lake_type == BF_LAKE_TYPE_VARIANT)
 		bifang_table_check_variants();
-	bifang_type_stored_as(now->is_variant ? BF_LAKE_TYPE_VARIANT : BF_LAKE_TYPE_USUAL, now->typid,
-						  now->typmod, now->n_dims, &change->field);
+	bifang_type_stored_as(now->lake_type, now->typid, now->typmod, now->n_dims, &change->field);
 	change->field.required = now->not_null;
 	a->adds[i] = change;
 }
@@ -365,7 +375,7 @@ is_redeclared(const Alteration *a, int i)
 
 	if (field != NULL && bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id) != NULL)
 		return is_domain(now->typid) || is_domain(get_element_type(now->typid));
-	return field != NULL && (before->typid != now->typid || before->typmod != now->typmod);
+	return field != NULL && !same_type(before, now);
 }
 
 /* Of the values themselves, or of an array's elements. */
@@ -381,11 +391,11 @@ value_type(const BifangNotedColumn *c, int32 *typmod)
 
 /* Does the cast do anything but read the stored text of one type as the other? */
 static bool
-converts_literal(Oid from, Oid to)
+converts_literal(Oid from, Oid to, bool by_option)
 {
 	Oid function;
 
-	if (from == to || (!bifang_type_is_literal(from) && !bifang_type_is_literal(to)))
+	if (from == to || (!by_option && !bifang_type_is_literal(from) && !bifang_type_is_literal(to)))
 		return false;
 	return bifang_literal_needs(to) != BIFANG_LITERAL_STYLES ||
 		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &function) == COERCION_PATH_FUNC;
@@ -398,17 +408,20 @@ check_cast(const Alteration *a, int i, const char *column)
 	int32 from_typmod, to_typmod;
 	Oid from = value_type(&a->before->all[i], &from_typmod);
 	Oid to = value_type(&a->now->all[i], &to_typmod);
+	const bool by_option = is_literal(&a->before->all[i]) || is_literal(&a->now->all[i]);
+	const bool is_key = bifang_key_has_field(a->t.row.id, find_field(a, &a->before->all[i]));
 	const char *why = NULL;
 
 	if (from == BPCHAROID && to != BPCHAROID)
 		why = "Its values would keep the blanks at their ends.";
-	else if (to == BPCHAROID && (from != to || from_typmod != to_typmod) &&
-			 bifang_key_has_field(a->t.row.id, find_field(a, &a->before->all[i])))
+	else if (to == BPCHAROID && (from != to || from_typmod != to_typmod) && is_key)
 		why = "It is in the primary key, and new values would have other blanks at their ends.";
+	else if (by_option && to != TEXTOID && (from != to || from_typmod != to_typmod) && is_key)
+		why = "It is in the primary key, and the same values might get other texts.";
 	else if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
 			 to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
 		why = "Its values would not be rounded.";
-	else if (converts_literal(from, to))
+	else if (converts_literal(from, to, by_option))
 		why = "Its values are stored as text, which the new type may read as other values.";
 	else if (to != TEXTOID && (a->t.options.out_of_range != BF_RANGE_ERROR ||
 							   a->t.options.invalid_text != BF_INVALID_TEXT_ERROR))
@@ -600,10 +613,10 @@ write_declared_type(void *arg, BfArena *arena, const BifangTable *t)
 	BfError err = {0};
 
 	if (f >= 0)
-		BIFANG_CHECK(bf_ice_set_property(
-						 arena, t->ice, bifang_declared_key(schema->fields[f].id),
-						 bifang_declared_value(&schema->fields[f], column->typid, column->typmod),
-						 &metadata_path, &err),
+		BIFANG_CHECK(bf_ice_set_property(arena, t->ice, bifang_declared_key(schema->fields[f].id),
+										 bifang_declared_value(&schema->fields[f], column->typid,
+															   column->typmod, is_literal(column)),
+										 &metadata_path, &err),
 					 &err);
 	return metadata_path;
 }
@@ -615,8 +628,7 @@ record_declared_types(const BifangNotedColumns *before, const BifangNotedColumns
 	{
 		BifangNotedColumn *c = &now->all[i];
 
-		if (c->name != NULL && (i >= before->n || before->all[i].typid != c->typid ||
-								before->all[i].typmod != c->typmod))
+		if (c->name != NULL && (i >= before->n || !same_type(&before->all[i], c)))
 			(void) bifang_amend(now->relid,
 								&(BifangAmendment){.write = write_declared_type, .arg = c});
 	}

@@ -76,7 +76,7 @@ bifang_columns_now(Oid relid)
 		column->name = pstrdup(bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
 		column->named = options.column_name != NULL;
 		column->field_id = options.field_id;
-		column->is_variant = options.lake_type == BF_LAKE_TYPE_VARIANT;
+		column->lake_type = options.lake_type;
 		column->typid = att->atttypid;
 		column->typmod = att->atttypmod;
 		column->n_dims = att->attndims;

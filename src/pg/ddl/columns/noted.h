@@ -8,13 +8,15 @@
 
 #include "nodes/pg_list.h"
 
+#include "options/words.h"
+
 /* A column of a foreign table. A dropped column and a metadata column have no name. */
 typedef struct BifangNotedColumn
 {
-	const char *name; /* by which it is looked for in the lake, in UTF-8 */
-	bool named;		  /* by an option */
-	int32 field_id;	  /* its option, 0 = none */
-	bool is_variant;  /* by its option lake_type */
+	const char *name;	  /* by which it is looked for in the lake, in UTF-8 */
+	bool named;			  /* by an option */
+	int32 field_id;		  /* its option, 0 = none */
+	BfLakeType lake_type; /* its option */
 	Oid typid;
 	int32 typmod;
 	int n_dims;

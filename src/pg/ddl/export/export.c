@@ -144,7 +144,7 @@ describe(Export *e, TupleDesc desc)
 				NOTICE,
 				(errmsg("column \"%s\" is exported as text", name),
 				 errhint("Cast it to numeric(p, s) with at most 38 digits to export a decimal.")));
-		bifang_in_prepare(&e->columns[i], f, att);
+		bifang_in_prepare(&e->columns[i], f, att, false);
 	}
 }
 

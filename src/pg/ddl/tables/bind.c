@@ -72,14 +72,17 @@ PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
 /* Columns ------------------------------------------------------------------------------------- */
 
 void
-bifang_check_variant_field(const BfField *field, const BifangLakeTable *row)
+bifang_check_lake_type(BfLakeType lake_type, const BfField *field, const BifangLakeTable *row)
 {
-	if (field->type.kind != BF_KIND_VARIANT)
+	const BfType wanted = lake_type == BF_LAKE_TYPE_VARIANT ? BF_TYPE(VARIANT) : BF_TYPE(STRING);
+
+	if (lake_type != BF_LAKE_TYPE_USUAL && field->type.kind != wanted.kind)
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-			 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot become variant",
-					bifang_shown(field->name), row->ns, row->name, bifang_type_text(field->type)),
+			 errmsg("column \"%s\" of lake table %s.%s is of type %s, which cannot become %s",
+					bifang_shown(field->name), row->ns, row->name, bifang_type_text(field->type),
+					bifang_type_text(wanted)),
 			 errhint("Add a column with option \"lake_type\", fill it by UPDATE, and drop the old "
 					 "one.")));
 }
@@ -100,7 +103,8 @@ bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const Bifa
 						errmsg("lake table %s.%s exists already and has no column \"%s\"", row->ns,
 							   row->name, NameStr(att->attname)),
 						errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
-	if (!bifang_out_can_read(&schema->fields[f], att->atttypid, att->atttypmod))
+	if (options.lake_type != BF_LAKE_TYPE_LITERAL &&
+		!bifang_out_can_read(&schema->fields[f], att->atttypid, att->atttypmod))
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 				 errmsg("lake table %s.%s exists already and its column \"%s\" is of type %s, "
@@ -109,8 +113,7 @@ bind_column(Oid relid, Form_pg_attribute att, const BfSchema *schema, const Bifa
 						bifang_type_text(schema->fields[f].type),
 						bifang_pg_type_text(att->atttypid, att->atttypmod)),
 				 errhint("IMPORT FOREIGN SCHEMA declares the columns as they are.")));
-	if (options.lake_type == BF_LAKE_TYPE_VARIANT)
-		bifang_check_variant_field(&schema->fields[f], row);
+	bifang_check_lake_type(options.lake_type, &schema->fields[f], row);
 	if (options.field_id == 0 && schema->fields[f].id > 0)
 		bifang_add_column_option(relid, att->attnum, "field_id",
 								 psprintf("%d", schema->fields[f].id));

@@ -16,7 +16,8 @@ extern void bifang_bind_to_new_table(Oid relid);
 extern void bifang_bind_imported(Oid relid);
 /* Gives the columns the field ids that their names have in the lake table. */
 extern void bifang_bind_by_names(Oid relid, const BifangLakeTable *row);
-/* Raises unless a column with the option lake_type 'variant' can be bound to the field. */
-extern void bifang_check_variant_field(const BfField *field, const BifangLakeTable *row);
+/* Raises unless a column with this option lake_type can be bound to the field. */
+extern void
+bifang_check_lake_type(BfLakeType lake_type, const BfField *field, const BifangLakeTable *row);
 
 #endif

@@ -69,7 +69,8 @@ add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, 
 	if (lake_type == BF_LAKE_TYPE_VARIANT)
 		bifang_table_check_variants();
 	bifang_type_stored_as(lake_type, typid, typmod, n_dims, f);
-	columns->declared[i] = bifang_declared_value(f, typid, typmod);
+	columns->declared[i] =
+		bifang_declared_value(f, typid, typmod, lake_type == BF_LAKE_TYPE_LITERAL);
 }
 
 static BifangNewColumns *

@@ -18,6 +18,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
+#include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/amend.h"
@@ -74,9 +75,10 @@ field_of(const BfSchema *schema, const BfIceIdentifier *is, int32 i)
 	return &schema->fields[bf_schema_find_id(schema, is->ids[i])];
 }
 
-/* Returns the foreign table's names of the columns, as an SQL list. */
+/* Returns the foreign table's names of the columns, as an SQL list. With `as_keys`, a column that
+ * is compared by its text is converted to that. */
 static char *
-check_columns(Oid relid, const BfSchema *schema, const BfIceIdentifier *is)
+check_columns(Oid relid, const BfSchema *schema, const BfIceIdentifier *is, bool as_keys)
 {
 	Relation rel = relation_open(relid, AccessShareLock);
 	StringInfoData names;
@@ -87,8 +89,11 @@ check_columns(Oid relid, const BfSchema *schema, const BfIceIdentifier *is)
 		AttrNumber attnum = bifang_keys_need_column(rel, field_of(schema, is, i));
 
 		bifang_keys_check_column(rel, attnum, field_of(schema, is, i));
-		appendStringInfo(&names, "%s%s", i > 0 ? ", " : "",
-						 quote_identifier(get_attname(relid, attnum, false)));
+		appendStringInfo(&names,
+						 as_keys && bifang_column_is_literal(relid, attnum)
+							 ? "%spg_catalog.format('%%s', %s) COLLATE pg_catalog.\"C\""
+							 : "%s%s",
+						 i > 0 ? ", " : "", quote_identifier(get_attname(relid, attnum, false)));
 	}
 	relation_close(rel, NoLock);
 	return names.data;
@@ -104,7 +109,7 @@ bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema)
 	if (o->primary_key == NULL)
 		return is;
 	is = fields_named(schema, o->primary_key);
-	(void) check_columns(o->relid, schema, &is);
+	(void) check_columns(o->relid, schema, &is, false);
 	for (int32 i = 0; i < is.n; i++)
 		schema->fields[bf_schema_find_id(schema, is.ids[i])].required = true;
 	return is;
@@ -208,15 +213,18 @@ check_in_all_files(const BifangTable *t, const BfField *field)
 char *
 bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 {
-	const char *columns = check_columns(t->options.relid, t->ice->schema, is);
+	const char *columns = check_columns(t->options.relid, t->ice->schema, is, false);
+	const char *keys = check_columns(t->options.relid, t->ice->schema, is, true);
+	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
 	char *values = bifang_first_text(
 		t->options.relid,
 		psprintf(
 			"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
 			"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
 			"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
-			columns, bifang_qualified_name(t->options.relid), columns));
+			keys, bifang_qualified_name(t->options.relid), keys));
 
+	bifang_literal_end(level);
 	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
 }
 
@@ -224,7 +232,7 @@ static void
 check_rows(const BifangTable *t, const BfIceIdentifier *is)
 {
 	Oid relid = t->options.relid;
-	const char *columns = check_columns(relid, t->ice->schema, is);
+	const char *columns = check_columns(relid, t->ice->schema, is, false);
 	const char *doubled;
 
 	for (int32 i = 0; i < is->n; i++)

@@ -5,11 +5,14 @@
 
 #include "access/relation.h"
 #include "access/xact.h"
+#include "catalog/pg_type.h"
 #include "utils/lsyscache.h"
 
+#include "exec/read/ledger_keys.h"
 #include "iceberg/commit/change_list.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
+#include "pg/ddl/tables/defaults.h"
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/table_options.h"
@@ -18,6 +21,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 typedef struct Changes
@@ -31,11 +35,11 @@ typedef struct Changes
 /* ---- types ---- */
 
 static BfField *
-stored_as(const char *name, BifangColumnType type)
+stored_as(BifangColumnType type)
 {
 	BfField *field = bifang_fields_new(1);
 
-	field->name = name;
+	field->name = "";
 	bifang_type_stored_as(type.is_literal ? BF_LAKE_TYPE_LITERAL : BF_LAKE_TYPE_USUAL, type.typid,
 						  type.typmod, type.n_dims, field);
 	return field;
@@ -44,8 +48,8 @@ stored_as(const char *name, BifangColumnType type)
 bool
 bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key)
 {
-	const BfField *a = stored_as("", from);
-	const BfField *b = stored_as("", to);
+	const BfField *a = stored_as(from);
+	const BfField *b = stored_as(to);
 
 	return bf_ice_same_type(a, b) || (!is_key && bf_ice_type_promotable(a->type, b->type));
 }
@@ -91,10 +95,28 @@ bifang_bind_field(Oid relid, AttrNumber attnum, int32 field_id)
 
 /* ---- the schema ---- */
 
+/* A variant stays one while its column is a jsonb, also in a foreign table without the option. */
+static BfField *
+wanted_field(Oid relid, Form_pg_attribute att, const BfField *old)
+{
+	BfField *field = bifang_fields_new(1);
+	BifangColumnOptions o;
+
+	field->name = lake_name(relid, att->attnum, &o);
+	if (old != NULL && old->type.kind == BF_KIND_VARIANT && o.lake_type == BF_LAKE_TYPE_USUAL &&
+		getBaseType(att->atttypid) == JSONBOID)
+		o.lake_type = BF_LAKE_TYPE_VARIANT;
+	bifang_type_stored_as(o.lake_type, att->atttypid, att->atttypmod, att->attndims, field);
+	if (old == NULL && o.lake_type == BF_LAKE_TYPE_VARIANT)
+		bifang_table_check_variants();
+	return field;
+}
+
 static void
-describe_changes(Changes *c)
+describe_changes(Changes *c, const BfIceTable *t)
 {
 	const BifangRedefinition *r = c->asked;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "defaults", BIFANG_ARENA_MAX_METADATA);
 	int32 *dropped = palloc((Size) list_length(r->dropped) * sizeof *dropped);
 
 	c->plan =
@@ -104,15 +126,15 @@ describe_changes(Changes *c)
 		dropped[i] = list_nth_int(r->dropped, i);
 	for (int i = 0; i < c->plan.n_columns; i++)
 	{
-		const BifangRedefined *column = list_nth(r->columns, i);
+		BifangRedefined *column = list_nth(r->columns, i);
 		Form_pg_attribute att = TupleDescAttr(c->desc, column->attnum - 1);
-		const BifangColumnType type = {att->atttypid, att->atttypmod, att->attndims, InvalidOid,
-									   bifang_column_is_literal(r->relid, column->attnum)};
-		BifangColumnOptions options;
+		BfField *wanted = wanted_field(r->relid, att, bf_ice_field(t->schema, column->field_id));
 
-		c->plan.columns[i] = (BfIceNewColumn){
-			column->field_id, stored_as(lake_name(r->relid, column->attnum, &options), type),
-			column->is_renamed, column->is_retyped};
+		if (column->field_id == 0 && column->initial != NULL &&
+			bifang_default_of_text(a, att, column->initial, t->metadata, wanted))
+			column->initial = NULL;
+		c->plan.columns[i] =
+			(BfIceNewColumn){column->field_id, wanted, column->is_renamed, column->is_retyped};
 	}
 	c->list.n_max = bf_ice_redefinition_changes_max(&c->plan);
 	c->list.all = palloc0((Size) (c->list.n_max + 1) * sizeof *c->list.all);
@@ -125,6 +147,7 @@ write_columns(void *arg, BfArena *a, const BifangTable *t)
 	Changes *c = arg;
 	const BfSchema *schema = t->ice->schema;
 	const BfIceNewColumn *refused = bf_ice_plan_redefinition(schema, &c->plan, &c->list);
+	BfIceLayoutMove move = {bf_exec_can_be_key};
 	const char *path = NULL;
 	BfError err = {0};
 
@@ -136,7 +159,14 @@ write_columns(void *arg, BfArena *a, const BifangTable *t)
 					bifang_shown(schema->fields[bf_schema_find_id(schema, refused->field_id)].name),
 					bifang_type_text(refused->wanted->type))));
 	if (c->list.n > 0)
-		BIFANG_CHECK(bf_ice_change_columns(a, t->ice, c->list.all, c->list.n, &path, &err), &err);
+		BIFANG_CHECK(bf_ice_redefine_columns(a, t->ice, &c->list, &move, &path, &err), &err);
+	for (const BfIceLeftOut *l = move.left_out; l != NULL; l = l->next)
+		ereport(WARNING,
+				(errmsg("column \"%s\" is removed from the %s of lake table %s.%s",
+						bifang_shown(l->column), l->layout, t->row.ns, t->row.name),
+				 l->is_dropped ? errdetail("The column is dropped.")
+							   : errdetail("Its new type does not suit %s.",
+										   l->transform != NULL ? l->transform : "a key")));
 	return path;
 }
 
@@ -152,7 +182,9 @@ write_declared_type(void *arg, BfArena *a, const BifangTable *t)
 	const Declared *d = arg;
 	const BfField *field = &t->ice->schema->fields[bf_schema_find_id(t->ice->schema, d->field_id)];
 	const char *key = bifang_declared_key(d->field_id);
-	const char *value = bifang_declared_value(field, d->att->atttypid, d->att->atttypmod);
+	const bool is_literal = bifang_column_is_literal(d->att->attrelid, d->att->attnum);
+	const char *value =
+		bifang_declared_value(field, d->att->atttypid, d->att->atttypmod, is_literal);
 	const char *path = NULL;
 	BfError err = {0};
 
@@ -169,10 +201,10 @@ bifang_redefine(const BifangRedefinition *r)
 	BifangTable t;
 
 	relation_close(rel, NoLock);
-	describe_changes(&c);
 	(void) bifang_table_begin_work(r->relid, "ALTER FOREIGN TABLE");
 	bifang_outside_follow_table(r->relid);
 	bifang_open_newest(r->relid, &t);
+	describe_changes(&c, t.ice);
 	c.plan.old_key = bf_ice_identifier(t.ice->metadata);
 	if (r->is_empty)
 		bifang_primary_key_of_empty(r->relid, NULL);

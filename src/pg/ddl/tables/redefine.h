@@ -4,7 +4,9 @@
  *
  * Unlike ALTER it reads no row, never binds a new column to an old field, and replaces a field
  * whose type Iceberg cannot change. It is for a caller that knows the rows to fit, or writes them
- * again.
+ * again. The partitioning, the sort order and the key column move to the new field, or lose the
+ * column with a warning. Another foreign table of the lake table then needs
+ * bifang_layout_renew_options (layout.h).
  */
 #ifndef BIFANG_PG_DDL_TABLES_REDEFINE_H
 #define BIFANG_PG_DDL_TABLES_REDEFINE_H

@@ -1,7 +1,8 @@
 /*
  * pg/dml/apply/key_values.c: see key_values.h.
  *
- * Text is compared by its bytes, as the lake compares it, whatever the column's collation is.
+ * Text is compared by its bytes, as the lake compares it, whatever the column's collation is. A
+ * column with the option lake_type 'literal' is compared by its stored text.
  */
 #include "pg/dml/apply/key_values.h"
 
@@ -17,6 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/convert/literal.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/scan/read/scan.h"
@@ -35,16 +37,62 @@ bifang_row_key_columns(Relation rel)
 
 	k.attnums = palloc((Size) k.n * sizeof *k.attnums);
 	k.types = (TypeCacheEntry **) palloc((Size) k.n * sizeof(TypeCacheEntry *));
+	k.needs = palloc0((Size) k.n * sizeof *k.needs);
+	k.outputs = palloc((Size) k.n * sizeof *k.outputs);
 	for (int i = 0; i < k.n; i++)
 	{
+		Oid output;
+		bool varlena;
+
 		k.attnums[i] = (AttrNumber) list_nth_int(attnums, i);
 		k.types[i] = lookup_type_cache(getBaseType(attribute_of(&k, i)->atttypid),
 									   TYPECACHE_EQ_OPR | TYPECACHE_EQ_OPR_FINFO |
 										   TYPECACHE_HASH_PROC_FINFO);
-		if (!OidIsValid(k.types[i]->hash_proc_finfo.fn_oid))
+		getTypeOutputInfo(k.types[i]->type_id, &output, &varlena);
+		fmgr_info(output, &k.outputs[i]);
+		if (bifang_column_is_literal(RelationGetRelid(rel), k.attnums[i]))
+			k.needs[i] = bifang_literal_needs(k.types[i]->type_id);
+		else if (!OidIsValid(k.types[i]->hash_proc_finfo.fn_oid))
 			elog(ERROR, "type %u of a key has no hash function", k.types[i]->type_id);
+		if (k.needs[i] != 0 && k.texts == NULL)
+			k.texts =
+				AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_SMALL_SIZES);
 	}
 	return k;
+}
+
+static char *
+text_of(const BifangKeyColumns *k, int i, Datum value)
+{
+	const int level = bifang_literal_begin(k->needs[i]);
+	char *text = OutputFunctionCall(&k->outputs[i], value);
+
+	bifang_literal_end(level);
+	return text;
+}
+
+static uint32
+hash_of_text(const BifangKeyColumns *k, int i, Datum value)
+{
+	MemoryContext caller = MemoryContextSwitchTo(k->texts);
+	const char *text = text_of(k, i, value);
+	const uint32 hash = hash_bytes((const unsigned char *) text, (int) strlen(text));
+
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(k->texts);
+	return hash;
+}
+
+static bool
+have_same_text(const BifangKeyColumns *k, int i, Datum a, Datum b)
+{
+	MemoryContext caller = MemoryContextSwitchTo(k->texts);
+	const bool is_same = datum_image_eq(a, b, k->types[i]->typbyval, k->types[i]->typlen) ||
+						 strcmp(text_of(k, i, a), text_of(k, i, b)) == 0;
+
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(k->texts);
+	return is_same;
 }
 
 void
@@ -79,8 +127,10 @@ bifang_row_key_hash(const BifangKeyColumns *k, const Datum *key)
 	uint32 hash = 0;
 
 	for (int i = 0; i < k->n; i++)
-		hash = hash_combine(hash, DatumGetUInt32(FunctionCall1Coll(&k->types[i]->hash_proc_finfo,
-																   C_COLLATION_OID, key[i])));
+		hash = hash_combine(
+			hash, k->needs[i] != 0 ? hash_of_text(k, i, key[i])
+								   : DatumGetUInt32(FunctionCall1Coll(&k->types[i]->hash_proc_finfo,
+																	  C_COLLATION_OID, key[i])));
 	return murmurhash32(hash);
 }
 
@@ -88,8 +138,9 @@ bool
 bifang_row_key_equal(const BifangKeyColumns *k, const Datum *a, const Datum *b)
 {
 	for (int i = 0; i < k->n; i++)
-		if (!DatumGetBool(
-				FunctionCall2Coll(&k->types[i]->eq_opr_finfo, C_COLLATION_OID, a[i], b[i])))
+		if (k->needs[i] != 0 ? !have_same_text(k, i, a[i], b[i])
+							 : !DatumGetBool(FunctionCall2Coll(&k->types[i]->eq_opr_finfo,
+															   C_COLLATION_OID, a[i], b[i])))
 			return false;
 	return true;
 }
@@ -104,12 +155,8 @@ bifang_row_key_describe(const BifangKeyColumns *k, const Datum *key)
 	initStringInfo(&values);
 	for (int i = 0; i < k->n; i++)
 	{
-		Oid output;
-		bool varlena;
-
-		getTypeOutputInfo(k->types[i]->type_id, &output, &varlena);
 		appendStringInfo(&names, "%s%s", i > 0 ? ", " : "", NameStr(attribute_of(k, i)->attname));
-		appendStringInfo(&values, "%s%s", i > 0 ? ", " : "", OidOutputFunctionCall(output, key[i]));
+		appendStringInfo(&values, "%s%s", i > 0 ? ", " : "", text_of(k, i, key[i]));
 	}
 	return psprintf("(%s)=(%s)", names.data, values.data);
 }
@@ -138,19 +185,15 @@ as_type(Expr *e, Oid from, Oid to)
 
 /* A scan takes no conditions on these types, but the index has the text that we have written. */
 static Expr *
-equality_of_text(Form_pg_attribute att, Datum value)
+equality_of_text(Form_pg_attribute att, const char *text)
 {
-	Oid output;
-	bool varlena;
-	OpExpr *op;
+	OpExpr *op =
+		(OpExpr *) make_opclause(TextEqualOperator, BOOLOID, false,
+								 (Expr *) makeVar(1, att->attnum, TEXTOID, -1, C_COLLATION_OID, 0),
+								 (Expr *) makeConst(TEXTOID, -1, C_COLLATION_OID, -1,
+													CStringGetTextDatum(text), false, false),
+								 InvalidOid, C_COLLATION_OID);
 
-	getTypeOutputInfo(att->atttypid, &output, &varlena);
-	op = (OpExpr *) make_opclause(
-		TextEqualOperator, BOOLOID, false,
-		(Expr *) makeVar(1, att->attnum, TEXTOID, -1, C_COLLATION_OID, 0),
-		(Expr *) makeConst(TEXTOID, -1, C_COLLATION_OID, -1,
-						   CStringGetTextDatum(OidOutputFunctionCall(output, value)), false, false),
-		InvalidOid, C_COLLATION_OID);
 	op->opfuncid = F_TEXTEQ;
 	return (Expr *) op;
 }
@@ -166,8 +209,8 @@ equality(const BifangKeyColumns *k, int i, Datum value)
 	Oid right;
 	OpExpr *op;
 
-	if (type->type_id == BPCHAROID || type->typtype == TYPTYPE_ENUM)
-		return equality_of_text(att, value);
+	if (k->needs[i] != 0 || type->type_id == BPCHAROID || type->typtype == TYPTYPE_ENUM)
+		return equality_of_text(att, text_of(k, i, value));
 	op_input_types(type->eq_opr, &left, &right);
 	op = (OpExpr *) make_opclause(
 		type->eq_opr, BOOLOID, false, as_type((Expr *) column, att->atttypid, left),

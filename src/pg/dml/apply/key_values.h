@@ -19,6 +19,10 @@ typedef struct BifangKeyColumns
 	int n;		  /* 0: the table has no key */
 	AttrNumber *attnums;
 	TypeCacheEntry **types; /* base types */
+	int *needs; /* as in convert/literal.h; 0: the column is compared by value, and not by its text
+				 */
+	FmgrInfo *outputs;
+	MemoryContext texts; /* emptied after each use; NULL: no column is compared by its text */
 } BifangKeyColumns;
 
 extern BifangKeyColumns bifang_row_key_columns(Relation rel);

@@ -108,7 +108,8 @@ bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 			 errmsg("column \"%s\" of type %s cannot be part of a primary key",
 					NameStr(att->attname), format_type_with_typemod(att->atttypid, att->atttypmod)),
 			 errhint("Use an integer, numeric with at most 38 digits, boolean, date, time, "
-					 "timestamp, text, bytea, uuid or an enum.")));
+					 "timestamp, text, bytea, uuid or an enum. With the column option lake_type "
+					 "'literal', a key of any type is compared by its text.")));
 	if (OidIsValid(att->attcollation) && !get_collation_isdeterministic(att->attcollation))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("column \"%s\" of a primary key cannot have a nondeterministic "

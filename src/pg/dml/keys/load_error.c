@@ -35,7 +35,8 @@ bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key, cons
 		BifangOut *out = bifang_out_new(CurrentMemoryContext,
 										&(BifangOutWhat){&columns.schema->fields[columns.fields[i]],
 														 att->atttypid, att->atttypmod,
-														 column->name, .chooser = GetUserId()});
+														 column->name, .chooser = GetUserId(),
+														 .is_literal = column->needs != 0});
 
 		bifang_out_begin(out, reader->name(reader));
 		if (bifang_out_convert(

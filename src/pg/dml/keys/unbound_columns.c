@@ -9,6 +9,7 @@
 
 #include "base/map.h"
 #include "exec/filter/filled.h"
+#include "iceberg/table/columns.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
@@ -57,7 +58,7 @@ bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x)
 	int32 n = 0;
 
 	for (int32 i = 0; i < schema->n_fields; i++)
-		if (!is_bound(to, i, schema->fields[i].id))
+		if (!is_bound(to, i, schema->fields[i].id) && !bf_ice_is_retired(&schema->fields[i]))
 			fields[n++] = i;
 	if (n == 0)
 		return NULL;

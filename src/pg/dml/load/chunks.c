@@ -129,7 +129,7 @@ plan_target(const Puller *p, Target *t)
 			return;
 		if (field != NULL && (c->field->required || TupleDescAttr(desc, c->attnum - 1)->attnotnull))
 			checks = lappend(checks, test_of_null(desc, c->attnum, IS_NOT_NULL));
-		t->sources[i] = source_of(field, c->field->type);
+		t->sources[i] = source_of(c->needs == 0 ? field : NULL, c->field->type);
 	}
 	if (map != NULL)
 		checks = (List *) map_variable_attnos((Node *) checks, 1, 0, map->attrMap, InvalidOid,

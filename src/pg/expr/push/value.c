@@ -157,7 +157,7 @@ bifang_push_has(BfPredMaker *m, const BifangPushColumn *c, const Datum *texts, i
 static BfPred *
 compare_bytes(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *cmp, Datum value)
 {
-	if (cmp->domain == TEXTOID && (!same_text(c) || c->type.kind == BF_KIND_UUID))
+	if (cmp->domain == TEXTOID ? !same_text(c) || c->type.kind == BF_KIND_UUID : c->is_literal)
 		return not_null(m, c);
 	return bf_pred_bytes(m, c, cmp->op,
 						 cmp->value_type == UUIDOID ? (BfView){DatumGetUUIDP(value)->data, UUID_LEN}

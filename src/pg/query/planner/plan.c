@@ -43,6 +43,7 @@
 #include "pg/query/planner/top.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/built_in.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
@@ -123,7 +124,7 @@ planning_snapshot(const BifangOptions *o)
 														: GetActiveSnapshot();
 }
 
-/* NIL: the foreign table lacks a column of the key. */
+/* NIL: the foreign table lacks a column of the key, or no condition on it can use the index. */
 static List *
 primary_attrs(Relation relation, const BifangWorklist *w)
 {
@@ -132,7 +133,11 @@ primary_attrs(Relation relation, const BifangWorklist *w)
 	for (int32 i = 0; i < w->primary->is.n; i++)
 		attrs = lappend_int(attrs,
 							bifang_key_column(relation, &w->schema->fields[w->primary->fields[i]]));
-	return list_member_int(attrs, InvalidAttrNumber) ? NIL : attrs;
+	bifang_foreach_int (attnum, attrs)
+		if (attnum == InvalidAttrNumber ||
+			bifang_column_is_literal(RelationGetRelid(relation), (AttrNumber) attnum))
+			return NIL;
+	return attrs;
 }
 
 static void

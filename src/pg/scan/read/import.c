@@ -13,6 +13,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "iceberg/table/columns.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
@@ -165,7 +166,8 @@ is_plain(const BifangImport *im)
 
 /* What says which column it is, when its name in SQL does not, and that its type is a guess. */
 static void
-append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const char *name)
+append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const char *name,
+					  BfLakeType lake_type)
 {
 	const BfField *f = &schema->fields[i];
 	int32 occurrence = 1;
@@ -174,9 +176,9 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 	if (has_id(im, f))
 	{
 		appendStringInfo(&im->command, " OPTIONS (field_id '%d'%s)", f->id,
-						 im->lake != NULL && !is_plain(im) && f->type.kind == BF_KIND_VARIANT
-							 ? ", lake_type 'variant'"
-							 : "");
+						 lake_type == BF_LAKE_TYPE_VARIANT	 ? ", lake_type 'variant'"
+						 : lake_type == BF_LAKE_TYPE_LITERAL ? ", lake_type 'literal'"
+															 : "");
 		return;
 	}
 	if (im->columns != NULL && (im->columns[i].member != NULL || im->columns[i].option != NULL))
@@ -252,13 +254,16 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 	{
 		const BfField *f = &schema->fields[i];
 		const char *name = column_name(im, table, schema, i, taken);
+		BfLakeType lake_type = BF_LAKE_TYPE_USUAL;
 		const char *declared =
-			im->lake == NULL || is_plain(im) ? NULL : bifang_declared_type(im->lake, f);
+			im->lake == NULL || is_plain(im) ? NULL : bifang_declared_type(im->lake, f, &lake_type);
 		Oid typid;
 		int32 typmod;
 
 		if (name == NULL)
 			return false;
+		if (bf_ice_is_retired(f))
+			continue;
 		taken = lappend(taken, (void *) name);
 		if (!bifang_type_default(f, &typid, &typmod))
 		{
@@ -270,9 +275,10 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 			typid = JSONBOID;
 		if (im->columns != NULL && im->columns[i].is_numeric)
 			typid = f->type.kind == BF_KIND_LIST ? NUMERICARRAYOID : NUMERICOID;
-		appendStringInfo(s, "%s\n\t%s %s", i == 0 ? "" : ",", quote_identifier(name),
+		appendStringInfo(s, "%s\n\t%s %s", list_length(taken) == 1 ? "" : ",",
+						 quote_identifier(name),
 						 declared != NULL ? declared : bifang_pg_type_text(typid, typmod));
-		append_column_options(im, schema, i, name);
+		append_column_options(im, schema, i, name, lake_type);
 		if (f->write_default != NULL && !f->write_default->is_null && !is_plain(im))
 			append_default(im, f, name);
 	}

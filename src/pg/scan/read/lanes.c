@@ -106,7 +106,7 @@ bifang_lane_rule(const BifangColumn *c)
 	if (form.type == JSONOID && GetDatabaseEncoding() == PG_UTF8)
 		rule =
 			(BfFeedRule){KIND(STRING) | KIND(JSON), .bytes = BF_FEED_JSON, .kind = BF_LANE_BYTES};
-	if (c->vector < 0 || c->typid != form.type)
+	if (c->vector < 0 || c->typid != form.type || c->is_literal)
 		rule.kinds = 0;
 	if (rule.bytes == BF_FEED_UTF8 && GetDatabaseEncoding() != PG_UTF8)
 		rule.bytes = BF_FEED_ASCII;

@@ -50,6 +50,7 @@ typedef struct BifangColumn
 	const char *source; /* the name that is looked for, when there is no id */
 	int32 occurrence;	/* among columns of that name */
 	int32 field_id;		/* 0 = by name */
+	bool is_literal;	/* by its option it is stored as text, which its type usually is not */
 	BifangSourceKind kind;
 	int32 number;	/* field or BfFact; after binding */
 	int32 vector;	/* number of the batch's vector; -1 for META */

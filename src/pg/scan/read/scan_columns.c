@@ -50,6 +50,7 @@ bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att)
 	c->source = pstrdup(bifang_column_name(&co, c->name));
 	c->occurrence = co.occurrence;
 	c->field_id = co.field_id;
+	c->is_literal = co.lake_type == BF_LAKE_TYPE_LITERAL && bifang_type_has_own_field(c->typid);
 	c->vector = -1;
 	c->number = -1;
 	if (co.meta != BF_FACT_NONE)
@@ -209,6 +210,7 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 							  .members = c->members,
 							  .chooser = bifang_type_chooser(s->options.relid, c->typid),
 							  .is_sample = s->is_sample,
+							  .is_literal = c->is_literal,
 							  .hide_values = !bifang_may_read_all_rows(s->options.relid, c->attnum),
 							  .file = plain ? s->open.reader->name(s->open.reader) : NULL,
 							  .invalid_text = s->options.invalid_text,
@@ -262,7 +264,8 @@ bifang_scan_push_policy(const BifangScan *s, const BifangColumn *c)
 	return (BifangPushColumn){.loses = s->options.out_of_range == BF_RANGE_NULL ||
 									   s->options.invalid_text == BF_INVALID_TEXT_NULL,
 							  .changes = s->options.invalid_text == BF_INVALID_TEXT_REPLACE &&
-										 is_text(c->typid)};
+										 is_text(c->typid),
+							  .is_literal = c->is_literal};
 }
 
 /* The column of a predicate in terms of the lake, for one file of a plain table or for all units.

@@ -61,7 +61,7 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
 	const Datum datum = bifang_input_as_author(text, att->atttypid, att->atttypmod);
 
 	BIFANG_CHECK(bf_vector_init_field(a, &v, field, 1, &err), &err);
-	bifang_in_prepare(&in, field, att);
+	bifang_in_prepare(&in, field, att, false);
 	bifang_in_store(&in, &v, 0, datum, false, a);
 	v.n = 1;
 	(void) bf_vector_get(&v, 0, out);

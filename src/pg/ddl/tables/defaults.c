@@ -1,15 +1,20 @@
 /*
- * pg/ddl/columns/defaults.c: see defaults.h.
+ * pg/ddl/tables/defaults.c: see defaults.h.
  */
-#include "pg/ddl/columns/defaults.h"
+#include "pg/ddl/tables/defaults.h"
 
 #include "access/relation.h"
 #include "executor/executor.h"
 #include "optimizer/optimizer.h"
 #include "rewrite/rewriteHandler.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "iceberg/commit/change_list.h"
+#include "pg/catalog/option/options.h"
 #include "pg/convert/in.h"
+#include "pg/convert/literal.h"
+#include "pg/server/attempt.h"
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/error.h"
@@ -38,7 +43,7 @@ convert(BfArena *arena, Form_pg_attribute att, Datum value, const BfField *field
 	BfError err = {0};
 
 	BIFANG_CHECK(bf_vector_init_field(arena, &v, field, 1, &err), &err);
-	bifang_in_prepare(&in, field, att);
+	bifang_in_prepare(&in, field, att, bifang_column_is_literal(att->attrelid, att->attnum));
 	bifang_in_store(&in, &v, 0, value, false, arena);
 	v.n = 1;
 	if (!bf_vector_get(&v, 0, out))
@@ -58,6 +63,38 @@ set_default(BfArena *arena, Form_pg_attribute att, Datum value, const BfIceMetad
 	convert(arena, att, value, field, &field->initial_default);
 	field->has_default = true;
 	return NULL;
+}
+
+typedef struct Initial
+{
+	BfArena *arena;
+	Form_pg_attribute att;
+	const char *text;
+	const BfIceMetadata *m;
+	BfField *field;
+} Initial;
+
+static void
+read_initial(void *arg)
+{
+	const Initial *i = arg;
+	int32 typmod = i->att->atttypmod;
+	const Oid base = getBaseTypeAndTypmod(i->att->atttypid, &typmod);
+	const int level = bifang_literal_begin(bifang_literal_needs(base));
+	const Datum value = bifang_input_as_author(i->text, base, typmod);
+
+	bifang_literal_end(level);
+	(void) set_default(i->arena, i->att, value, i->m, i->field);
+}
+
+bool
+bifang_default_of_text(BfArena *arena, Form_pg_attribute att, const char *text,
+					   const BfIceMetadata *m, BfField *field)
+{
+	field->has_default =
+		bifang_attempt(read_initial, &(Initial){arena, att, text, m, field}) == NULL &&
+		field->has_default && bf_ice_holds_default(arena, field);
+	return field->has_default;
 }
 
 const BfValue *
