@@ -14,6 +14,8 @@ $node->restart;
 
 my $session = open_session($node);
 my $literal = q{OPTIONS (lake_type 'literal')};
+my $on_vectors = 'SET cpu_operator_cost = 0.5; SET cpu_tuple_cost = 10; SET enable_sort = off; SET enable_hashagg = off; SET enable_nestloop = off;
+	SET bifang.thread_rows_min = 0';
 my $odd_settings = q{SET TimeZone = 'Asia/Tokyo'; SET DateStyle = 'SQL, DMY'; SET IntervalStyle = iso_8601; SET extra_float_digits = -3; SET bytea_output = escape};
 
 sub sql { my ($sql) = @_; return said($session, $sql); }
@@ -80,7 +82,7 @@ sql(<<~'SQL');
 			'SELECT count(DISTINCT k), count(k) FROM @', 'SELECT a.v, b.v FROM @ a JOIN @ b USING (k)', 'SELECT v FROM @ ORDER BY k DESC, v LIMIT 1',
 			'SELECT v FROM @ WHERE k IN (SELECT k FROM ' || heap || ' WHERE v = 1)', 'SELECT v FROM @ WHERE k = (SELECT max(k) FROM @)',
 			'SELECT v FROM @ WHERE k = (SELECT min(k) FROM @)', 'SELECT sum(k) FROM @ WHERE v < 3', 'SELECT count(*) FROM @ WHERE k IS NULL',
-			'SELECT (k).a FROM @', $$SELECT v FROM @ WHERE k @> '{a}'$$, $$SELECT v FROM @ WHERE k->'a' = '1'$$, 'SELECT k[1], cardinality(k) FROM @'];
+			'SELECT sum(length(k)), count(*) FILTER (WHERE length(k) = 1) FROM @', 'SELECT (k).a FROM @', $$SELECT v FROM @ WHERE k @> '{a}'$$, $$SELECT v FROM @ WHERE k->'a' = '1'$$, 'SELECT k[1], cardinality(k) FROM @'];
 		answer constant text := 'SELECT array_agg(x::text ORDER BY x::text) FROM (%s) x';
 		q text; constant text; expected text; got text;
 	BEGIN
@@ -108,13 +110,26 @@ for my $type (sort keys %values)
 	is(sql("CREATE TABLE $heap (k $type, v int); INSERT INTO $heap VALUES " . join(', ', map { "('$_', " . ++$v . ')' } @{ $values{$type} }) . ";
 		CREATE FOREIGN TABLE $lake (k $base $literal $collation, v int) SERVER lake OPTIONS (primary_key 'k');
 		$odd_settings; INSERT INTO $lake SELECT k, 0 FROM $heap; RESET ALL;
-		INSERT INTO $lake TABLE $heap ON CONFLICT (k) DO UPDATE SET v = excluded.v; $differing"), '', "$type: in the log");
-	is(sql("SELECT FROM bifang.commit('$lake'); SELECT files FROM bifang.optimize('$lake'); $differing; SET bifang.vector_aggregates = off; SET bifang.vector_filters = off; $differing; RESET ALL"), 1, "$type: in a file");
+		INSERT INTO $lake TABLE $heap ON CONFLICT (k) DO UPDATE SET v = excluded.v; $differing; $on_vectors; $differing; RESET ALL"), '', "$type: in the log");
+	is(sql("SELECT FROM bifang.commit('$lake'); SELECT files FROM bifang.optimize('$lake'); $differing; $on_vectors; $differing; RESET ALL"), 1, "$type: in a file");
 	like(sql("INSERT INTO $lake SELECT k, 0 FROM $heap WHERE v = 2"), qr/^23505/, "$type: the same text is a duplicate");
 	is(sql("TRUNCATE $lake; SET bifang.direct_load_rows = 1; INSERT INTO $lake TABLE $heap; RESET ALL;
 		CREATE FOREIGN TABLE c$n (k $base $literal $collation, v int) SERVER lake; INSERT INTO c$n TABLE $lake;
 		SET extra_float_digits = -3; SELECT FROM bifang.set_primary_key('c$n', 'k'); RESET ALL; SELECT what FROM bifang.check('$lake');
 		ANALYZE c$n; SELECT differing('c$n', '$heap', '$base')"), '', "$type: loaded, copied, and declared later");
+}
+
+like(sql("$on_vectors; EXPLAIN SELECT sum(v) FROM l2 GROUP BY k; RESET ALL"), qr/Vector Aggregate/, 'those settings choose vectors');
+
+for my $case ([ 'bytea', 'int4send(g)' ], [ 'bigint', 'g' ], [ 'float8', 'g / 3.0' ], [ 'numeric(9,2)', 'g / 4.0' ])
+{
+	my ($type, $value) = @{$case};
+
+	$n++;
+	sql("CREATE TABLE h$n AS SELECT ($value)::$type AS k, g AS v FROM generate_series(1, 20000) g; CREATE FOREIGN TABLE c$n (k $type, v int) SERVER lake; INSERT INTO c$n TABLE h$n;
+		CREATE FOREIGN TABLE l$n (k $type $literal, v int) SERVER lake OPTIONS (partition_by 'truncate(5000, v)')");
+	like(sql("EXPLAIN ANALYZE INSERT INTO l$n TABLE c$n"), qr/Vector Write/, "$type: many rows are written on vectors");
+	is(sql("SELECT FROM bifang.commit('l$n'); SELECT files FROM bifang.optimize('l$n'); SELECT left(differing('l$n', 'h$n', '$type'), 200)"), 5, "$type: and read from several files");
 }
 
 # ---- changes
@@ -138,8 +153,8 @@ for my $case ([ 'money', 'g::numeric::money' ], [ 'float8', 'g / 3.0' ], [ 'time
 		SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = 'bifang.key_entry'::regclass; COMMIT"), '>=', 40, "$type: large values are looked up by the index");
 	is(sql(difference_query($name, "m$n") . "; SELECT pg_typeof(k) = '$type'::regtype FROM m$n LIMIT 1"), "199|0|0\nt", "$type: and are kept");
 }
-sql("UPDATE s$n SET k = 2.00 WHERE k = 2; UPDATE s$n SET k = 3.0 WHERE k = 3; UPDATE s$n SET k = 3 WHERE k = 3; SELECT bifang.ingest('m$n')");
-is(sql(difference_query("s$n", "m$n")), '199|0|0', 'a key that changes only its text');
+sql("UPDATE s$n SET k = 2.00 WHERE k = 2; UPDATE s$n SET k = 3.0 WHERE k = 3; UPDATE s$n SET k = 3 WHERE k = 3");
+is(sql("SELECT bifang.ingest('m$n');" . difference_query("s$n", "m$n")), "3\n199|0|0", 'a key that changes only its text');
 
 # ---- definitions
 
