@@ -5,7 +5,8 @@
  * memory is used up:
  *
  *   a query's delta    keeps its keys in memory, and puts further rows into a temporary file
- *   one for writing    moves its entries into a spill, from which a key's next change fetches them
+ *   one for writing    moves its entries into a spill, from which a key's next change fetches them;
+ *                      rows that get their unchanged columns at the end go into the temporary file
  *   ... without a key  writes its rows into the table
  *
  * So no change of a key reaches the table before the last one, and memory never changes a result.
@@ -15,6 +16,7 @@
 #include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "storage/fd.h"
+#include "utils/datum.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/wait_event.h"
@@ -79,7 +81,8 @@ struct BifangDelta
 	BifangDeltaEntry *first;
 	BifangDeltaEntry **last;
 	bool truncated; /* all rows of the table are deleted */
-	File file;		/* negative: no row was written to a file */
+	bool is_completing;
+	File file; /* negative: no row was written to a file */
 	off_t file_bytes;
 	BifangSpill *spill; /* NULL: all entries are in memory */
 	MemoryContextCallback at_end;
@@ -172,7 +175,7 @@ store_row(BifangDelta *d, BifangDeltaEntry *e, TupleTableSlot *row, Lack lack)
 		pfree(e->row);
 	e->row = NULL;
 	e->row_bytes = tuple != NULL ? tuple->t_len : 0;
-	if (tuple != NULL && d->spec.snap != NULL && is_full(d))
+	if (tuple != NULL && (d->spec.snap != NULL || d->is_completing) && is_full(d))
 		write_row(d, e, tuple);
 	else if (tuple != NULL)
 		e->row = memcpy(palloc(tuple->t_len), tuple, tuple->t_len);
@@ -414,16 +417,56 @@ copy_columns(TupleTableSlot *to, const TupleTableSlot *from, const Bitmapset *at
 	}
 }
 
+static void
+fetch_rows(BifangDelta *d, const List *keys, const Bitmapset *attnums, BifangFoundFn found,
+		   void *arg)
+{
+	Snapshot snap = RegisterSnapshot(d->spec.snap != NULL ? d->spec.snap : GetLatestSnapshot());
+
+	if (!d->truncated && keys != NIL)
+		bifang_row_keys_fetch(&d->keys, snap, d->spec.userid, keys, attnums, found, arg);
+	UnregisterSnapshot(snap);
+}
+
+typedef struct Fetched
+{
+	const BifangKeyColumns *columns;
+	const Datum *key;
+	const Bitmapset *attnums;
+	TupleTableSlot *row;
+	MemoryContext cxt;
+	bool is_found;
+} Fetched;
+
+static bool
+take_columns(void *arg, const Datum *key, const TupleTableSlot *from)
+{
+	Fetched *f = arg;
+	MemoryContext caller = MemoryContextSwitchTo(f->cxt);
+
+	f->is_found = bifang_row_key_equal(f->columns, f->key, key);
+	for (int a = bms_next_member(f->attnums, -1); f->is_found && a >= 0;
+		 a = bms_next_member(f->attnums, a))
+	{
+		Form_pg_attribute att = TupleDescAttr(from->tts_tupleDescriptor, a - 1);
+
+		f->row->tts_isnull[a - 1] = from->tts_isnull[a - 1];
+		if (!from->tts_isnull[a - 1])
+			f->row->tts_values[a - 1] =
+				datumCopy(from->tts_values[a - 1], att->attbyval, att->attlen);
+	}
+	MemoryContextSwitchTo(caller);
+	return !f->is_found;
+}
+
 /* Fetches columns from the table's row with that key. Returns false if there is no such row. */
 static bool
 fetch_columns(BifangDelta *d, const Datum *key, const Bitmapset *attnums, TupleTableSlot *row)
 {
-	Snapshot snap = RegisterSnapshot(d->spec.snap != NULL ? d->spec.snap : GetLatestSnapshot());
-	bool found =
-		!d->truncated && bifang_row_key_fetch(&d->keys, snap, d->spec.userid, key, attnums, row);
+	Fetched f = {&d->keys, key, attnums, row, CurrentMemoryContext};
 
-	UnregisterSnapshot(snap);
-	return found;
+	fetch_rows(d, list_make1(unconstify(Datum *, key)), attnums, take_columns, &f);
+	return f.is_found;
 }
 
 /* Fills in the wanted columns that the entry's row lacks. The row is in d->row. */
@@ -606,22 +649,45 @@ bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row)
 
 /* ---- writing ---- */
 
-/* Completes all rows before the writer begins, because the table is not read while it runs. */
+static bool
+complete_entry(void *arg, const Datum *key, const TupleTableSlot *from)
+{
+	BifangDelta *d = arg;
+	MemoryContext caller = begin_row(d);
+	BifangDeltaEntry *e = find_in_memory(d, key);
+
+	if (e != NULL && !bms_is_empty(e->lack.unchanged) && !e->lack.is_orphan)
+	{
+		load_row(d, e);
+		copy_columns(d->row, from, e->lack.unchanged);
+		store_row(d, e, d->row, (Lack){0});
+	}
+	MemoryContextSwitchTo(caller);
+	return true;
+}
+
+/* Completes all rows before the writer begins, because the table is not read while it runs. One
+ * scan serves them all, since neighbours share the pages of their large values. */
 static void
 complete_rows(BifangDelta *d)
 {
-	for (BifangDeltaEntry *e = d->first; e != NULL; e = e->next)
-	{
-		MemoryContext caller;
+	Bitmapset *attnums = NULL;
+	List *keys = NIL;
 
-		if (bms_is_empty(e->lack.unchanged))
-			continue;
-		caller = begin_row(d);
-		load_row(d, e);
-		complete_row(d, e, e->lack.unchanged);
-		store_row(d, e, d->row, (Lack){0});
-		MemoryContextSwitchTo(caller);
-	}
+	for (BifangDeltaEntry *e = d->first; e != NULL; e = e->next)
+		if (!bms_is_empty(e->lack.unchanged))
+		{
+			keys = lappend(keys, e->key);
+			attnums = bms_add_members(attnums, e->lack.unchanged);
+		}
+	d->is_completing = true;
+	fetch_rows(d, keys, attnums, complete_entry, d);
+	d->is_completing = false;
+	for (const BifangDeltaEntry *e = d->first; keys != NIL && e != NULL; e = e->next)
+		if (!bms_is_empty(e->lack.unchanged))
+			d->spec.row_is_missing(d->spec.arg, e->source.origin,
+								   bifang_row_key_describe(&d->keys, e->key));
+	list_free(keys);
 }
 
 static void

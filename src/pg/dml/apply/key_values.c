@@ -12,6 +12,7 @@
 #include "common/hashfn.h"
 #include "lib/stringinfo.h"
 #include "nodes/makefuncs.h"
+#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/datum.h"
 #include "utils/fmgroids.h"
@@ -22,6 +23,7 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/scan/read/scan.h"
+#include "pg/server/lists.h"
 
 static Form_pg_attribute
 attribute_of(const BifangKeyColumns *k, int i)
@@ -184,6 +186,13 @@ as_type(Expr *e, Oid from, Oid to)
 }
 
 /* A scan takes no conditions on these types, but the index has the text that we have written. */
+static bool
+is_found_as_text(const BifangKeyColumns *k, int i)
+{
+	return k->needs[i] != 0 || k->types[i]->type_id == BPCHAROID ||
+		   k->types[i]->typtype == TYPTYPE_ENUM;
+}
+
 static Expr *
 equality_of_text(Form_pg_attribute att, const char *text)
 {
@@ -209,7 +218,7 @@ equality(const BifangKeyColumns *k, int i, Datum value)
 	Oid right;
 	OpExpr *op;
 
-	if (k->needs[i] != 0 || type->type_id == BPCHAROID || type->typtype == TYPTYPE_ENUM)
+	if (is_found_as_text(k, i))
 		return equality_of_text(att, text_of(k, i, value));
 	op_input_types(type->eq_opr, &left, &right);
 	op = (OpExpr *) make_opclause(
@@ -221,15 +230,42 @@ equality(const BifangKeyColumns *k, int i, Datum value)
 	return (Expr *) op;
 }
 
+/* Builds column = ANY (values). */
+static Expr *
+equality_with_any(const BifangKeyColumns *k, int i, const List *keys)
+{
+	const OpExpr *first = (OpExpr *) equality(k, i, ((const Datum *) linitial(keys))[i]);
+	const Const *value = lsecond(first->args);
+	ArrayBuildState *values = initArrayResult(value->consttype, CurrentMemoryContext, false);
+	ScalarArrayOpExpr *any = makeNode(ScalarArrayOpExpr);
+
+	bifang_foreach (const Datum, key, keys)
+		(void) accumArrayResult(
+			values, is_found_as_text(k, i) ? CStringGetTextDatum(text_of(k, i, key[i])) : key[i],
+			false, value->consttype, CurrentMemoryContext);
+	*any = (ScalarArrayOpExpr){.xpr = any->xpr,
+							   .opno = first->opno,
+							   .opfuncid = first->opfuncid,
+							   .useOr = true,
+							   .inputcollid = first->inputcollid,
+							   .location = -1};
+	any->args = list_make2(linitial(first->args),
+						   makeConst(get_array_type(value->consttype), -1, value->constcollid, -1,
+									 makeArrayResult(values, CurrentMemoryContext), false, false));
+	return (Expr *) any;
+}
+
 static BifangScan *
-begin_look_up(const BifangKeyColumns *k, const Datum *key, const Bitmapset *attnums)
+begin_look_up(const BifangKeyColumns *k, const List *keys, const Bitmapset *attnums)
 {
 	List *clauses = NIL;
 	List *attrs = NIL;
 
 	for (int i = 0; i < k->n; i++)
 	{
-		clauses = lappend(clauses, equality(k, i, key[i]));
+		clauses = lappend(clauses, list_length(keys) == 1
+									   ? equality(k, i, ((const Datum *) linitial(keys))[i])
+									   : equality_with_any(k, i, keys));
 		attrs = lappend_int(attrs, k->attnums[i]);
 	}
 	for (int a = bms_next_member(attnums, -1); a >= 0; a = bms_next_member(attnums, a))
@@ -238,57 +274,45 @@ begin_look_up(const BifangKeyColumns *k, const Datum *key, const Bitmapset *attn
 						   bifang_pushdown_new(clauses, 1, NULL), NULL);
 }
 
-/* Leaves the scan at the row. The key's columns are the scan's first. */
+/* Takes the scan's current row. False: a part of its key is NULL. */
 static bool
-find_row(const BifangKeyColumns *k, BifangScan *scan, Snapshot snap, const Datum *key)
+take_row(const BifangKeyColumns *k, BifangScan *scan, Datum *key, TupleTableSlot *row)
 {
-	Datum *found = palloc((Size) k->n * sizeof *found);
-	const BifangColumn *columns = bifang_scan_columns(scan, &(int32){0});
-	BifangSlice *slice = bifang_scan_slice(scan);
+	const int64 at = bifang_scan_slice(scan)->row;
+	int32 n;
+	const BifangColumn *columns = bifang_scan_columns(scan, &n);
 
-	while (bifang_scan_fill(scan, snap))
-		for (; slice->row < slice->n; slice->row++)
-		{
-			bool has_null = false;
-
-			for (int i = 0; i < k->n; i++)
-			{
-				found[i] = columns[i].values[slice->row];
-				has_null |= columns[i].isnull[slice->row];
-			}
-			if (!has_null && bifang_row_key_equal(k, found, key))
-				return true;
-		}
-	return false;
+	for (int i = 0; i < n; i++)
+	{
+		row->tts_values[columns[i].attnum - 1] = columns[i].values[at];
+		row->tts_isnull[columns[i].attnum - 1] = columns[i].isnull[at];
+		if (i < k->n && columns[i].isnull[at])
+			return false;
+		if (i < k->n)
+			key[i] = columns[i].values[at];
+	}
+	return true;
 }
 
-bool
-bifang_row_key_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const Datum *key,
-					 const Bitmapset *attnums, TupleTableSlot *row)
+void
+bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
+					  const Bitmapset *attnums, BifangFoundFn found, void *arg)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang look-up", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BifangScan *scan = begin_look_up(k, key, attnums);
-	const BifangSlice *slice = bifang_scan_slice(scan);
-	int32 n_columns;
-	const BifangColumn *columns = bifang_scan_columns(scan, &n_columns);
-	bool found;
+	BifangScan *scan = begin_look_up(k, keys, attnums);
+	BifangSlice *slice = bifang_scan_slice(scan);
+	TupleTableSlot *row = MakeSingleTupleTableSlot(RelationGetDescr(k->rel), &TTSOpsVirtual);
+	Datum *key = palloc((Size) k->n * sizeof *key);
+	bool goes_on = true;
 
 	bifang_scan_read_as(scan, userid);
-	found = find_row(k, scan, snap, key);
-	MemoryContextSwitchTo(old);
-	for (int i = k->n; found && i < n_columns; i++)
-	{
-		const BifangColumn *c = &columns[i];
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(k->rel), c->attnum - 1);
-
-		row->tts_isnull[c->attnum - 1] = c->isnull[slice->row];
-		if (!c->isnull[slice->row])
-			row->tts_values[c->attnum - 1] =
-				datumCopy(c->values[slice->row], att->attbyval, att->attlen);
-	}
+	while (goes_on && bifang_scan_fill(scan, snap))
+		for (; goes_on && slice->row < slice->n; slice->row++)
+			goes_on = !take_row(k, scan, key, row) || found(arg, key, row);
 	bifang_scan_stop(scan);
+	ExecDropSingleTupleTableSlot(row);
+	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
-	return found;
 }

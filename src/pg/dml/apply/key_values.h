@@ -37,9 +37,13 @@ extern char *bifang_row_key_describe(const BifangKeyColumns *k, const Datum *key
 /* The text of a row's key; NULL if the table has no key, or the row lacks a part of it. */
 extern char *bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row);
 
-/* Copies the columns `attnums` of the table's row with that key into the virtual slot `row`. The
- * values are palloc'd. Returns false if the snapshot shows no such row. */
-extern bool bifang_row_key_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid,
-								 const Datum *key, const Bitmapset *attnums, TupleTableSlot *row);
+/* `row` has the key and the wanted columns, until the function returns. False ends the scan. */
+typedef bool (*BifangFoundFn)(void *arg, const Datum *key, const TupleTableSlot *row);
+
+/* Scans the table once for the rows with these keys (Datum *), and reads their columns `attnums`.
+ * It may pass on rows with other keys too. */
+extern void
+bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
+					  const Bitmapset *attnums, BifangFoundFn found, void *arg);
 
 #endif
