@@ -82,20 +82,54 @@ static const char types_sql[] =
 	"  WHERE p.type = peeled.type) AS facts"
 	" FROM peeled ORDER BY type, depth DESC),";
 
+/* The mirrors have all their enums in one schema. Of several types with one name, the one in the
+ * tables' schema keeps it, or else the oldest enum. */
+static const char own_types_sql[] =
+	"own_types AS MATERIALIZED ("
+	" SELECT y.oid, jsonb_build_object('enum', y.typtype = 'e', 'name', CASE"
+	"   WHEN y.typtype = 'e' AND y.typnamespace <> home AND EXISTS (SELECT FROM pg_type o"
+	"    WHERE o.typname = y.typname AND (o.typnamespace = home OR o.typtype = 'e' AND o.oid < "
+	"y.oid"
+	"     AND obj_description(o.oid, 'pg_type') IS DISTINCT FROM '" BF_OWN_TYPE_COMMENT "'))"
+	"   THEN (y.oid || '_' || y.typname)::name ELSE y.typname END,"
+	"  'extension', (SELECT extname FROM pg_depend JOIN pg_extension e ON e.oid = refobjid"
+	"   WHERE classid = 'pg_type'::regclass AND objid = y.oid AND deptype = 'e'),"
+	"  'labels', (SELECT jsonb_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum"
+	"   WHERE enumtypid = y.oid)) AS own"
+	" FROM pg_type y, (SELECT relnamespace FROM roots JOIN pg_class USING (oid) LIMIT 1) s (home)"
+	" WHERE y.oid >= 16384 AND y.oid IN (SELECT base FROM types)),"
+	"collations AS MATERIALIZED ("
+	" SELECT oid, CASE collprovider WHEN 'd' THEN (" BF_DEFAULT_COLLATION_SQL ")"
+	"  ELSE jsonb_build_object('name', collname, 'builtin', collnamespace = 11,"
+	"  'provider', collprovider, 'ctype', collctype, 'rules', j ->> 'collicurules',"
+	"  'locale', coalesce(j ->> 'colllocale', j ->> 'colliculocale', collcollate),"
+	"  'deterministic', collisdeterministic) END AS collated"
+	" FROM pg_collation k, to_jsonb(k) j WHERE oid IN (SELECT attcollation FROM cols)),";
+
 static const char parts_sql[] =
 	"leaf_cols AS MATERIALIZED ("
-	" SELECT n.root, n.oid, c.attnum, a.attnum AS own, a.atthasmissing"
+	" SELECT n.root, n.oid, c.attnum, a.attnum AS own, CASE WHEN a.atthasmissing"
+	"  THEN array_to_string(a.attmissingval, '') COLLATE \"C\" END AS missing"
 	" FROM nodes n JOIN cols c ON c.attrelid = n.root"
 	" JOIN pg_attribute a ON a.attrelid = n.oid AND a.attname = c.attname WHERE n.relkind <> 'p'),"
+	/* A text that the connection cannot convert would fail the query for all tables. */
+	"defaults AS MATERIALIZED ("
+	" SELECT root, attnum, jsonb_agg(oid ORDER BY oid) FILTER (WHERE missing IS NULL) AS lacking,"
+	"  CASE WHEN min(missing) = max(missing) AND octet_length(min(missing)) <= 8192"
+	"   AND (min(missing) !~ '[^\\x01-\\x7f]'"
+	"    OR nullif(getdatabaseencoding(), 'SQL_ASCII') = pg_client_encoding())"
+	"  THEN min(missing) END AS value"
+	" FROM leaf_cols GROUP BY 1, 2 HAVING count(missing) > 0),"
 	"described AS ("
-	" SELECT c.attrelid AS root, jsonb_agg(jsonb_build_object('attnum', c.attnum, 'name', "
-	"c.attname,"
-	"  'type', c.atttypid, 'typmod', c.atttypmod, 'collation', c.attcollation, 'base', t.base,"
-	"  'base_typmod', greatest(c.atttypmod, t.typmod), 'facts', t.facts,"
-	"  'dimensions', CASE WHEN t.is_array THEN greatest(c.attndims, 1) END,"
-	"  'has_default', (c.attrelid, c.attnum) IN ("
-	"   SELECT root, attnum FROM leaf_cols WHERE atthasmissing)) ORDER BY c.attnum) AS columns"
-	" FROM cols c JOIN types t ON t.type = c.atttypid GROUP BY 1),"
+	" SELECT c.attrelid AS root, jsonb_agg(jsonb_build_object('attnum', c.attnum,"
+	"  'name', c.attname, 'type', c.atttypid, 'typmod', c.atttypmod, 'collation', c.attcollation,"
+	"  'base', t.base, 'base_typmod', greatest(c.atttypmod, t.typmod), 'facts', t.facts,"
+	"  'dimensions', CASE WHEN t.is_array THEN greatest(c.attndims, 1) END, 'own_type', y.own,"
+	"  'collated', k.collated, 'has_default', d.root IS NOT NULL, 'default', d.value,"
+	"  'lacking', d.lacking) ORDER BY c.attnum) AS columns"
+	" FROM cols c JOIN types t ON t.type = c.atttypid LEFT JOIN own_types y ON y.oid = t.base"
+	" LEFT JOIN collations k ON k.oid = c.attcollation"
+	" LEFT JOIN defaults d ON d.root = c.attrelid AND d.attnum = c.attnum GROUP BY 1),"
 	"leaves AS ("
 	" SELECT n.root, jsonb_agg(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"
 	"  'name', n.relname, 'filenode', n.relfilenode, 'toast', n.toast, 'attached', n.attached,"
@@ -128,7 +162,8 @@ static const char parts_sql[] =
 	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"            \
 	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"           \
 	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"      \
-	"  'leaves', l.leaves, 'problem', CASE"                                                      \
+	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"    \
+	"  false), 'leaves', l.leaves, 'problem', CASE"                                              \
 	"   WHEN n.relkind = 'p' AND n.published IS NULL AND (SELECT pubviaroot FROM pub)"           \
 	"   THEN 'The publication has publish_via_partition_root, but only some partitions.'"        \
 	"   ELSE l.problem END, 'uniques', ("                                                        \
@@ -146,14 +181,15 @@ static const char parts_sql[] =
 	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid" \
 	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
-/* A new version of a catalog's row has another xmin. */
+/* A new version of a catalog's row has another xmin. The first number changes with the form of the
+ * descriptions, so that stored ones are renewed. */
 static const char digest_sql[] =
 	"rels (oid) AS ("
 	" SELECT oid FROM roots UNION SELECT inhrelid FROM rels JOIN pg_inherits ON inhparent = oid),"
 	"wide AS ("
 	" SELECT c.oid, c.reltoastrelid FROM rels JOIN pg_class c USING (oid)"
 	" UNION ALL SELECT oid, 0 FROM pg_class WHERE relkind = 'c')"
-	" SELECT count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text, id)), 0) FROM ("
+	" SELECT '2 ' || count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text, id)), 0) FROM ("
 	"  SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.oid"
 	"  UNION ALL SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.reltoastrelid"
 	"  UNION ALL SELECT attnum, a.xmin FROM wide JOIN pg_attribute a ON attrelid = oid"
@@ -161,6 +197,7 @@ static const char digest_sql[] =
 	"  UNION ALL SELECT indexrelid::int8, i.xmin FROM rels JOIN pg_index i ON indrelid = oid"
 	"  UNION ALL SELECT oid::int8, i.xmin FROM rels JOIN pg_inherits i ON inhrelid = oid"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_enum"
+	"  UNION ALL SELECT oid::int8, xmin FROM pg_type WHERE oid IN (SELECT enumtypid FROM pg_enum)"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication"
 	"  UNION ALL SELECT oid::int8, xmin FROM pub_schema"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication_rel"
@@ -209,8 +246,8 @@ bf_catalog_query_shapes(BfArena *a, const BfCatalogQuery *q, const char **out, B
 
 	BF_TRY(head_sql(a, q, &head, err));
 	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s" TABLES_SQL, head, tree_sql,
-							   sends_generated, types_sql, parts_sql, counts),
+			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s%s" TABLES_SQL, head, tree_sql,
+							   sends_generated, types_sql, own_types_sql, parts_sql, counts),
 			   err);
 	return BF_OK;
 }

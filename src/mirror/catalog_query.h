@@ -8,6 +8,16 @@
 
 #include "base/arena.h"
 
+/* The comment of the enums that mirrors make for themselves. */
+#define BF_OWN_TYPE_COMMENT "bifang_fdw keeps this type in step with the source of its mirrors."
+
+/* A query for the database's default collation, as the JSON of a BfSourceCollation. */
+#define BF_DEFAULT_COLLATION_SQL                                                                 \
+	"SELECT jsonb_build_object('provider', provider, 'locale', CASE provider WHEN 'c' THEN"      \
+	" datcollate ELSE coalesce(j ->> 'datlocale', j ->> 'daticulocale') END, 'ctype', datctype," \
+	" 'rules', j ->> 'daticurules', 'deterministic', true) FROM pg_database d, to_jsonb(d) j,"   \
+	" coalesce(j ->> 'datlocprovider', 'c') provider WHERE datname = current_database()"
+
 /* Texts are SQL, quoted by the caller. */
 typedef struct BfCatalogQuery
 {

@@ -301,6 +301,15 @@ bf_shape_place(const BfSourceShape *old, const BfSourceShape *now, const BfPgLay
 	return true;
 }
 
+const char *
+bf_shape_initial_value(const BfSourceShape *old, const BfSourceColumn *c)
+{
+	for (int32_t i = 0; i < c->initial.lacking.n; i++)
+		if (bf_shape_leaf(old, c->initial.lacking.all[i]) != NULL)
+			return NULL;
+	return c->initial.text;
+}
+
 bool
 bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums)
 {
@@ -322,14 +331,20 @@ bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c)
 	return parts.n != c->type_parts.n || !parts_remain(parts, c->type_parts);
 }
 
+bool
+bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels)
+{
+	bool same = a->n_bounds >= levels && b->n_bounds >= levels;
+
+	for (int32_t i = 0; same && i < levels; i++)
+		same = strcmp(a->bounds[i].values, b->bounds[i].values) == 0;
+	return same;
+}
+
 static bool
 has_bounds_of(const BfSourceLeaf *a, const BfSourceLeaf *b)
 {
-	bool same = a->n_bounds == b->n_bounds;
-
-	for (int32_t i = 0; same && i < a->n_bounds; i++)
-		same = strcmp(a->bounds[i].values, b->bounds[i].values) == 0;
-	return same;
+	return a->n_bounds == b->n_bounds && bf_leaves_share_bounds(a, b, a->n_bounds);
 }
 
 bool

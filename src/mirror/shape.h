@@ -24,6 +24,35 @@ typedef struct BfSourceTexts
 	const char **all;
 } BfSourceTexts;
 
+/* A type that is not built in. Texts that it lacks are empty. */
+typedef struct BfSourceType
+{
+	const char *name; /* no two enums of a schema's tables have the same */
+	const char *extension;
+	bool is_enum;
+	BfSourceTexts labels; /* in their order */
+} BfSourceType;
+
+/* Texts that it lacks are empty. */
+typedef struct BfSourceCollation
+{
+	const char *name; /* empty: it is the default of its database */
+	bool is_builtin;
+	char provider; /* as in pg_collation; 0: there is no collation */
+	const char *locale;
+	const char *ctype;
+	const char *rules;
+	bool is_deterministic;
+} BfSourceCollation;
+
+/* The value of a column in the rows that are older than the column. */
+typedef struct BfSourceDefault
+{
+	bool exists;		 /* in some leaf */
+	char *text;			 /* NULL: the leaves have different values, or it was not sent */
+	BfSourceIds lacking; /* the leaves that have none */
+} BfSourceDefault;
+
 typedef struct BfSourceColumn
 {
 	int16_t attnum;
@@ -37,8 +66,10 @@ typedef struct BfSourceColumn
 	/* What the text of its values depends on: "<OID>:<xmin>:<label>" for each label of an enum, and
 	 * the members of each composite type. */
 	BfSourceTexts type_parts;
-	bool has_default; /* rows that are older than the column have a value */
-	int16_t target;	  /* its attribute number in the mirror; 0: the column is not mirrored */
+	BfSourceType own_type; /* of `base` */
+	BfSourceCollation collated;
+	BfSourceDefault initial;
+	int16_t target; /* its attribute number in the mirror; 0: the column is not mirrored */
 } BfSourceColumn;
 
 /* A partition's place in its parent. */
@@ -87,6 +118,7 @@ typedef struct BfSourceShape
 	const char *name;
 	int32_t natts;		 /* with dropped columns */
 	bool via_root;		 /* changes of partitions come as changes of the source */
+	bool has_heirs;		 /* other tables inherit from it, and are no partitions */
 	const char *problem; /* why it cannot be mirrored; NULL: it can */
 	BfSourceIds attnums; /* of its columns */
 	int32_t n_columns;
@@ -120,6 +152,8 @@ extern const BfSourceLeaf *bf_shape_leaf_without(const BfSourceShape *shape, BfS
 /* Could an UPDATE or DELETE fail to say which row it has changed? */
 extern bool bf_shape_lacks_identity(const BfSourceShape *shape);
 extern bool bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourceColumn *c);
+/* Do the two leaves have the same bounds on their first `levels` levels? */
+extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels);
 /* Is the text a label of the column's enum, or an array of its labels? */
 extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text);
 
@@ -133,6 +167,9 @@ bf_shape_follows(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds
  * -1. Returns false if the positions are not certain. */
 extern bool bf_shape_place(const BfSourceShape *old, const BfSourceShape *now,
 						   const BfPgLayout *layout, int32_t *positions);
+/* The value that all rows of `old` have in a column that was added with a default. NULL: it is not
+ * known. */
+extern const char *bf_shape_initial_value(const BfSourceShape *old, const BfSourceColumn *c);
 /* Has one and the same index kept these columns unique in both shapes? */
 extern bool
 bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums);

@@ -22,9 +22,12 @@ text_of(const JsonbValue *v)
 	return pnstrdup(v->val.string.val, (Size) v->val.string.len);
 }
 
+/* A missing object has no members. */
 static JsonbValue *
 member(JsonbContainer *object, const char *key)
 {
+	if (object == NULL)
+		return NULL;
 	if (!JsonContainerIsObject(object))
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
 						errmsg("the description of a mirror's source is no object")));
@@ -43,6 +46,15 @@ static int64
 number_at(JsonbContainer *object, const char *key)
 {
 	return strtoll(text_at(object, key), NULL, 10);
+}
+
+/* NULL if it is missing. */
+static JsonbContainer *
+object_at(JsonbContainer *object, const char *key)
+{
+	const JsonbValue *v = member(object, key);
+
+	return v != NULL && v->type == jbvBinary ? v->val.binary.data : NULL;
 }
 
 /* JsonbValue *. Null counts as an empty array. */
@@ -123,19 +135,44 @@ bifang_json_equal(const Jsonb *a, const Jsonb *b)
 
 /* ---- shapes ---- */
 
+static BfSourceCollation
+parse_collation(JsonbContainer *o)
+{
+	return (BfSourceCollation){text_at(o, "name"),
+							   number_at(o, "builtin") != 0,
+							   text_at(o, "provider")[0],
+							   text_at(o, "locale"),
+							   text_at(o, "ctype"),
+							   text_at(o, "rules"),
+							   number_at(o, "deterministic") != 0};
+}
+
+BfSourceCollation
+bifang_shape_parse_collation(Jsonb *json)
+{
+	return parse_collation(&json->root);
+}
+
 static void
 parse_column(JsonbContainer *o, void *out)
 {
-	*(BfSourceColumn *) out = (BfSourceColumn){.attnum = (AttrNumber) number_at(o, "attnum"),
-											   .name = text_at(o, "name"),
-											   .typid = (Oid) number_at(o, "type"),
-											   .typmod = (int32) number_at(o, "typmod"),
-											   .collation = (Oid) number_at(o, "collation"),
-											   .base = (Oid) number_at(o, "base"),
-											   .base_typmod = (int32) number_at(o, "base_typmod"),
-											   .n_dims = (int) number_at(o, "dimensions"),
-											   .type_parts = texts_at(o, "facts"),
-											   .has_default = number_at(o, "has_default") != 0};
+	JsonbContainer *type = object_at(o, "own_type");
+
+	*(BfSourceColumn *) out =
+		(BfSourceColumn){.attnum = (AttrNumber) number_at(o, "attnum"),
+						 .name = text_at(o, "name"),
+						 .typid = (Oid) number_at(o, "type"),
+						 .typmod = (int32) number_at(o, "typmod"),
+						 .collation = (Oid) number_at(o, "collation"),
+						 .base = (Oid) number_at(o, "base"),
+						 .base_typmod = (int32) number_at(o, "base_typmod"),
+						 .n_dims = (int) number_at(o, "dimensions"),
+						 .type_parts = texts_at(o, "facts"),
+						 .own_type = {text_at(type, "name"), text_at(type, "extension"),
+									  number_at(type, "enum") != 0, texts_at(type, "labels")},
+						 .collated = parse_collation(object_at(o, "collated")),
+						 .initial = {number_at(o, "has_default") != 0,
+									 text_of(member(o, "default")), numbers_at(o, "lacking")}};
 }
 
 static void
@@ -184,6 +221,7 @@ bifang_shape_parse(Jsonb *json)
 						 .name = text_at(o, "name"),
 						 .natts = (int) number_at(o, "natts"),
 						 .via_root = number_at(o, "via_root") != 0,
+						 .has_heirs = number_at(o, "has_heirs") != 0,
 						 .problem = text_of(member(o, "problem"))};
 	s->columns = objects_at(o, "columns", parse_column, sizeof *s->columns, &s->n_columns);
 	s->leaves = objects_at(o, "leaves", parse_leaf, sizeof *s->leaves, &s->n_leaves);

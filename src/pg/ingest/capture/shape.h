@@ -18,6 +18,7 @@
 extern BfSourceShape *bifang_shape_parse(Jsonb *json);
 /* A member of a JSON object as text; NULL if it is null. */
 extern char *bifang_shape_member(Jsonb *json, const char *key);
+extern BfSourceCollation bifang_shape_parse_collation(Jsonb *json);
 extern bool bifang_json_equal(const Jsonb *a, const Jsonb *b);
 
 extern List *bifang_shape_leaf_oids(const BfSourceShape *shape);

@@ -383,7 +383,7 @@ follow_new_column(const Planning *p, BfSourceColumn *c)
 		column = palloc0(sizeof *column);
 		column->name = c->name;
 		p->plan->columns = lappend(p->plan->columns, column);
-		p->plan->needs_copy |= old != NULL || c->has_default;
+		p->plan->needs_copy |= old != NULL || c->initial.exists;
 	}
 	if (column != NULL && column->source == NULL)
 		column->source = c;

@@ -1,0 +1,83 @@
+/*
+ * mirror/collation.c: see collation.h.
+ */
+#include "mirror/collation.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define PROVIDER_BUILTIN 'b'
+#define PROVIDER_LIBC 'c'
+#define STEM_BYTES 40
+#define FNV_BASIS UINT32_C(2166136261)
+#define FNV_PRIME UINT32_C(16777619)
+
+static char
+lowered(char c)
+{
+	return (char) (c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+}
+
+static bool
+is_same_locale(const char *a, const char *b)
+{
+	for (;; a++, b++)
+	{
+		a += strspn(a, "-");
+		b += strspn(b, "-");
+		if (*a == '\0' || lowered(*a) != lowered(*b))
+			return *a == *b;
+	}
+}
+
+bool
+bf_collation_is_c(const BfSourceCollation *c)
+{
+	return (c->provider == PROVIDER_LIBC || c->provider == PROVIDER_BUILTIN) &&
+		   (strcmp(c->locale, "C") == 0 || strcmp(c->locale, "POSIX") == 0);
+}
+
+bool
+bf_collation_is_bytewise(const BfSourceCollation *c)
+{
+	return c->provider == PROVIDER_BUILTIN || bf_collation_is_c(c) ||
+		   (c->provider == PROVIDER_LIBC && is_same_locale(c->locale, "C.utf8"));
+}
+
+bool
+bf_collations_agree(const BfSourceCollation *a, const BfSourceCollation *b)
+{
+	if (bf_collation_is_bytewise(a))
+		return bf_collation_is_bytewise(b);
+	return a->provider == b->provider && is_same_locale(a->locale, b->locale) &&
+		   strcmp(a->rules, b->rules) == 0 && a->is_deterministic == b->is_deterministic;
+}
+
+/* The name is stored in the catalog, so the hash must never change. */
+static uint32_t
+hash_on(uint32_t hash, const char *text)
+{
+	do
+		hash = (hash ^ (uint8_t) *text) * FNV_PRIME;
+	while (*text++ != '\0');
+	return hash;
+}
+
+void
+bf_collation_name(const BfSourceCollation *c, char out[BF_COLLATION_NAME_BYTES])
+{
+	const char *stem = c->name[0] != '\0' ? c->name : c->locale;
+	const char flags[] = {c->is_deterministic ? 'd' : 'n', c->provider, '\0'};
+	const uint32_t hash =
+		hash_on(hash_on(hash_on(hash_on(FNV_BASIS, flags), c->locale), c->ctype), c->rules);
+	size_t n = 0;
+
+	for (; n < STEM_BYTES && stem[n] != '\0'; n++)
+	{
+		const char letter = lowered(stem[n]);
+		const bool is_plain = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9');
+
+		out[n] = (char) (is_plain ? letter : '_');
+	}
+	(void) snprintf(out + n, BF_COLLATION_NAME_BYTES - n, "_%08x", (unsigned) hash);
+}

@@ -1,0 +1,69 @@
+/*
+ * mirror/transactions.h: what a mirror asks about the transactions of its source.
+ *
+ * Transaction ids have 32 bits here, as in the WAL. The SQL runs on PostgreSQL 13 and later.
+ */
+#ifndef BF_MIRROR_TRANSACTIONS_H
+#define BF_MIRROR_TRANSACTIONS_H
+
+#include "base/status.h"
+
+/* ---- recent rows ---- */
+
+/* A row is recent if its xmin is among so many ids from a given one on. A frozen row keeps its
+ * xmin, so after a wraparound it may count as recent. But no row ever changes its side. */
+#define BF_RECENT_XIDS (UINT32_C(1) << 30)
+#define BF_FIRST_XID 3 /* lower ids stand for no transaction */
+
+static inline bool
+bf_xid_is_recent(uint32_t xid, uint32_t since)
+{
+	return xid >= BF_FIRST_XID && xid - since < BF_RECENT_XIDS;
+}
+
+/* The same for a row. Both its arguments are the id. */
+#define BF_ROW_IS_RECENT_SQL \
+	"age(xmin) <= (SELECT age('%u'::xid)) AND age(xmin) > (SELECT age('%u'::xid) - 1073741824)"
+
+/* ---- writers ---- */
+
+/* An id that is above those of all running transactions. */
+#define BF_NEXT_XID_SQL                                        \
+	"SELECT greatest((x + age(x::text::xid)) % 4294967296, 3)" \
+	" FROM mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296) x"
+
+/* A running transaction below the id of the first argument that has written one of the tables of
+ * the second. A standby does not know what they have written, so there any transaction counts. */
+#define BF_WRITER_SQL                                                                             \
+	"WITH l AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted), b AS (SELECT age('%u'::xid))" \
+	" SELECT x FROM (SELECT t.transactionid FROM l r JOIN l t USING (virtualtransaction)"         \
+	"  WHERE r.relation = ANY (%s) AND r.mode = 'RowExclusiveLock' AND t.mode = 'ExclusiveLock'"  \
+	"  AND r.database = (SELECT oid FROM pg_database WHERE datname = current_database())"         \
+	"  AND t.locktype = 'transactionid'"                                                          \
+	" UNION ALL SELECT mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296)"      \
+	"  ::text::xid WHERE pg_is_in_recovery()) w (x) WHERE age(x) > (TABLE b) LIMIT 1"
+
+/* ---- snapshots of a standby ---- */
+
+/* pg_current_snapshot() of a standby lists no running transactions. This statement finds them among
+ * those that were running at its last call, or were newer, which a setting remembers. It returns
+ * the snapshot, and whether that is exact: a transaction that has committed since the last call may
+ * have done so after the snapshot was taken. */
+#define BF_STANDBY_SNAPSHOT_PREPARE_SQL                                                           \
+	"SET bifang_mirror.running = '0'; PREPARE bifang_snapshot AS"                                 \
+	" WITH s AS (SELECT pg_snapshot_xmin(p)::text::int8 AS low, pg_snapshot_xmax(p)::text::int8"  \
+	"  AS high, string_to_array(current_setting('bifang_mirror.running'), ',')::int8[] AS before" \
+	"  FROM pg_current_snapshot() p),"                                                            \
+	" asked AS MATERIALIZED (SELECT x, pg_xact_status(x::text::xid8) AS status FROM s, LATERAL (" \
+	"  SELECT unnest(before[2:]) UNION ALL SELECT generate_series(greatest(before[1], low),"      \
+	"  high - 1)) c (x) WHERE x >= low)"                                                          \
+	" SELECT low || ',' || set_config('bifang_mirror.running', concat_ws(',', high, ("            \
+	"  SELECT string_agg(x::text, ',') FROM asked WHERE status = 'in progress')), false),"        \
+	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed' AND x % 4294967296 > 2) FROM s"
+
+/* Two calls in one message leave little time between them. The second begins a transaction. */
+#define BF_STANDBY_SNAPSHOT_SQL                                                                \
+	"BEGIN; EXECUTE bifang_snapshot; COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;" \
+	" EXECUTE bifang_snapshot"
+
+#endif
