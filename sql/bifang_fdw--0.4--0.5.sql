@@ -68,11 +68,38 @@ ALTER EVENT TRIGGER bifang_on_typed_end ENABLE ALWAYS;
 
 -- Mirrors -----------------------------------------------------------------------------------------
 
-ALTER TABLE bifang.mirror ADD fields integer[], ADD follows text;
+ALTER TABLE bifang.mirror ADD fields integer[], ADD follows text, ADD rules integer;
+COMMENT ON COLUMN bifang.mirror.rules IS '1: new columns keep the types of the source. Null: many become text, as in release 0.4.';
 COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the field of the lake table that has its values.';
 COMMENT ON COLUMN bifang.mirror.follows IS
 	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
-ALTER TABLE bifang.schema_mirror_table ADD fields integer[];
+ALTER TABLE bifang.schema_mirror ADD rules integer;
+COMMENT ON COLUMN bifang.schema_mirror.rules IS '1: tables keep their types and replica identities. Null: the rules of release 0.4 hold.';
+ALTER TABLE bifang.schema_mirror_table ADD fields integer[], ADD entries oid[], ADD copy_began timestamptz, ADD restarts integer;
+COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
+	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
+
+CREATE TABLE bifang.mirror_copy (
+	staging regclass PRIMARY KEY,
+	source oid NOT NULL,
+	copy_began timestamptz NOT NULL,
+	shape jsonb NOT NULL,
+	targets integer[] NOT NULL,
+	first_snapshot oid[] NOT NULL,
+	last_snapshot oid[] NOT NULL,
+	leaf integer NOT NULL,
+	page bigint NOT NULL,
+	bytes bigint NOT NULL,
+	bytes_read bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.mirror_copy IS 'How far the large copies of mirrors are, and the tables that collect their rows.';
+REVOKE ALL ON bifang.mirror_copy FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.mirror_copy', '');
+
+CREATE FUNCTION bifang.upgrade_mirror_schema(target_schema name) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_upgrade_mirror_schema';
+COMMENT ON FUNCTION bifang.upgrade_mirror_schema(name) IS
+	'Gives mirrors that release 0.4 has made the types of their sources, and gives the sources their replica identities back. Mirrors that get other types are copied again.';
 
 -- Without a digest, the next round stores the shapes and fields of all mirrors.
 UPDATE bifang.schema_mirror SET digest = NULL;

@@ -617,7 +617,8 @@ CREATE TABLE bifang.mirror (
 	shape jsonb,
 	kept text,
 	fields integer[],
-	follows text
+	follows text,
+	rules integer
 ) USING heap;
 COMMENT ON TABLE bifang.mirror IS
 	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
@@ -632,6 +633,7 @@ COMMENT ON COLUMN bifang.mirror.kept IS 'A condition for the rows of partitions 
 COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the field of the lake table that has its values.';
 COMMENT ON COLUMN bifang.mirror.follows IS
 	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
+COMMENT ON COLUMN bifang.mirror.rules IS '1: new columns keep the types of the source. Null: many become text, as in release 0.4.';
 REVOKE ALL ON bifang.mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.mirror', '');
 
@@ -656,10 +658,12 @@ CREATE TABLE bifang.schema_mirror (
 	slot_status text,
 	lag_bytes bigint NOT NULL,
 	wal_bytes bigint NOT NULL,
-	error text
+	error text,
+	rules integer
 ) USING heap;
 COMMENT ON TABLE bifang.schema_mirror IS
 	'The schemas whose lake tables mirror another schema, and how far each has applied the WAL.';
+COMMENT ON COLUMN bifang.schema_mirror.rules IS '1: tables keep their types and replica identities. Null: the rules of release 0.4 hold.';
 REVOKE ALL ON bifang.schema_mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.schema_mirror', '');
 
@@ -685,12 +689,34 @@ CREATE TABLE bifang.schema_mirror_table (
 	failures integer NOT NULL,
 	retry_at timestamptz,
 	error text,
-	fields integer[]
+	fields integer[],
+	entries oid[],
+	copy_began timestamptz,
+	restarts integer
 ) USING heap;
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';
+COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
+	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
 REVOKE ALL ON bifang.schema_mirror_table FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.schema_mirror_table', '');
+
+CREATE TABLE bifang.mirror_copy (
+	staging regclass PRIMARY KEY,
+	source oid NOT NULL,
+	copy_began timestamptz NOT NULL,
+	shape jsonb NOT NULL,
+	targets integer[] NOT NULL,
+	first_snapshot oid[] NOT NULL,
+	last_snapshot oid[] NOT NULL,
+	leaf integer NOT NULL,
+	page bigint NOT NULL,
+	bytes bigint NOT NULL,
+	bytes_read bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.mirror_copy IS 'How far the large copies of mirrors are, and the tables that collect their rows.';
+REVOKE ALL ON bifang.mirror_copy FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.mirror_copy', '');
 
 CREATE TABLE bifang.held_change (
 	mirror bigint,
@@ -732,6 +758,11 @@ CREATE FUNCTION bifang.ingest_schema(target_schema name) RETURNS bigint
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_ingest_schema';
 COMMENT ON FUNCTION bifang.ingest_schema(name) IS
 	'Returns when the mirrors of the schema have all that their sources had at the call, with the number of rows and changes that it wrote itself.';
+
+CREATE FUNCTION bifang.upgrade_mirror_schema(target_schema name) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_upgrade_mirror_schema';
+COMMENT ON FUNCTION bifang.upgrade_mirror_schema(name) IS
+	'Gives mirrors that release 0.4 has made the types of their sources, and gives the sources their replica identities back. Mirrors that get other types are copied again.';
 
 CREATE FUNCTION bifang.drop_mirror_schema(target_schema name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_mirror_schema';

@@ -15,10 +15,16 @@ bf_change_complete(BfPgChange *change, int32_t n)
 
 BfPgValue *
 bf_change_arrange(const BfPgLayout *layout, const int *positions, const BfPgValue *sent,
-				  int32_t n_columns, BfPgValue *values)
+				  const BfSourceShape *shape, BfPgValue *values)
 {
-	for (int32_t i = 0; i < n_columns; i++)
+	for (int32_t i = 0; i < shape->n_columns; i++)
+	{
+		char *initial = layout->n < shape->n_columns ? shape->columns[i].initial.text : NULL;
+
 		values[i].kind = BF_PG_VALUE_NULL;
+		if (initial != NULL)
+			values[i] = (BfPgValue){BF_PG_VALUE_TEXT, (int32_t) strlen(initial), initial};
+	}
 	for (int32_t i = 0; i < layout->n; i++)
 		if (positions[i] >= 0)
 			values[positions[i]] = sent[i];
@@ -39,4 +45,20 @@ bf_change_keeps(const BfPgValue *old, const BfPgValue *now, BfSourceIds position
 			return false;
 	}
 	return true;
+}
+
+bool
+bf_value_is_ascii(const BfPgValue *text)
+{
+	uint64_t bits = 0;
+	int32_t i = 0;
+
+	for (uint64_t word; i + (int32_t) sizeof word <= text->length; i += (int32_t) sizeof word)
+	{
+		memcpy(&word, text->data + i, sizeof word);
+		bits |= word;
+	}
+	for (; i < text->length; i++)
+		bits |= (uint8_t) text->data[i];
+	return (bits & UINT64_C(0x8080808080808080)) == 0;
 }

@@ -22,9 +22,10 @@ greatest(int64_t a, int64_t b)
 }
 
 BfCopyPace
-bf_copy_pace(int64_t pages, int64_t bytes, int32_t block_bytes)
+bf_copy_pace(uint32_t first_page, int64_t pages, int64_t bytes, int32_t block_bytes)
 {
-	BfCopyPace p = {.pages = pages,
+	BfCopyPace p = {.end = {first_page, 0},
+					.pages = pages,
 					.page_bytes = greatest(bytes / greatest(pages, 1), block_bytes)};
 
 	p.items_max = greatest((int64_t) 2 * CHUNK_BYTES * PAGE_ITEMS / p.page_bytes, 1);

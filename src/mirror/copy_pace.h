@@ -30,7 +30,8 @@ typedef struct BfCopyPace
 } BfCopyPace;
 
 /* `bytes` include the table's TOAST table. */
-extern BfCopyPace bf_copy_pace(int64_t pages, int64_t bytes, int32_t block_bytes);
+extern BfCopyPace
+bf_copy_pace(uint32_t first_page, int64_t pages, int64_t bytes, int32_t block_bytes);
 /* Sets the next chunk. False: the table has been read. */
 extern bool bf_copy_pace_next(BfCopyPace *p);
 /* Says how many bytes the chunk had, and how long it took. */

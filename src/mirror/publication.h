@@ -1,11 +1,11 @@
 /*
  * mirror/publication.h: the replica identities of the tables in our own publication.
  *
- * PostgreSQL refuses UPDATE and DELETE of a published table that has no replica identity, and a
- * migration may drop a primary key at any time. So a table gets REPLICA IDENTITY FULL as it enters
- * the publication, and gets its own back as it leaves. The publication's comment lists those tables
- * and their former indexes, so the list commits with the change. Partitions enter one by one,
- * because a new one would otherwise be published before it has that identity.
+ * PostgreSQL refuses UPDATE and DELETE of a published table that has no replica identity. A table
+ * with a key keeps its identity. Any other gets REPLICA IDENTITY FULL before it enters the
+ * publication, and gets its own back when it has a key or leaves. The publication's comment lists
+ * those tables and their former indexes, so the list commits with the change. Partitions enter one
+ * by one, because a new one would otherwise be published before it has an identity.
  *
  * FULL itself makes UPDATE fail if a publication leaves a column out: by a column list, or from
  * version 18 on a generated one. Such a table is published with its key, or not at all.
@@ -14,6 +14,11 @@
 #define BF_MIRROR_PUBLICATION_H
 
 #include "base/bytes.h"
+
+/* Changes when the table `c` gets a column, or gets or loses a key. */
+#define BF_TABLE_VERSION_SQL                                                          \
+	"concat(c.relnatts, ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = c.oid" \
+	" AND indisunique ORDER BY 1))"
 
 /* Its arguments: the publication, the comment's list, whether generated columns count, and tables.
  */
@@ -29,17 +34,40 @@
 	"    AND (prrelid = c.oid OR prrelid IN (SELECT pg_partition_ancestors(c.oid))))"              \
 	"  AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped"       \
 	"   AND %s AND (attgenerated = 'v' OR attgenerated = 's' AND EXISTS ("                         \
-	"    SELECT FROM pg_publication p WHERE to_jsonb(p) ->> 'pubgencols' <> 's')))"                \
+	"    SELECT FROM pg_publication p WHERE to_jsonb(p) ->> 'pubgencols' <> 's'))),"               \
+	"  NOT c.relispartition OR EXISTS (SELECT FROM pg_index x WHERE x.indrelid = c.oid"            \
+	"   AND coalesce(x.indexrelid = i.oid, x.indisprimary) AND pg_partition_root(x.indexrelid) = " \
+	"("                                                                                            \
+	"    SELECT indexrelid FROM pg_index WHERE indrelid = pg_partition_root(c.oid)"                \
+	"    AND (indisreplident OR indisprimary) ORDER BY indisreplident DESC LIMIT "                 \
+	"1))," BF_TABLE_VERSION_SQL                                                                    \
 	" FROM pg_class c LEFT JOIN pg_class i ON i.oid = (SELECT min(indexrelid) FROM pg_index"       \
 	"  WHERE indrelid = c.oid AND indisvalid AND CASE c.relreplident WHEN 'i' THEN indisreplident" \
 	"   WHEN 'f' THEN indexrelid IN (TABLE listed) END)"                                           \
 	" WHERE c.relkind = 'r' AND (c.oid = ANY (%s) OR c.oid IN (TABLE ours UNION TABLE listed))"
 
-/* Its arguments: the publication, and the table twice. */
+/* Its arguments: how the names of our publications begin, and the table twice. */
 #define BF_PUBLICATION_OTHERS_SQL                                                     \
 	"SELECT FROM pg_publication_tables p JOIN pg_namespace n ON nspname = schemaname" \
 	" JOIN pg_class c ON relnamespace = n.oid AND relname = tablename"                \
-	" WHERE pubname <> %s AND (c.oid = %u OR c.oid IN (SELECT pg_partition_ancestors(%u)))"
+	" WHERE NOT starts_with(pubname, %s) AND (c.oid = %u OR c.oid IN (SELECT "        \
+	"pg_partition_ancestors(%u)))"
+
+/* The body of a DO block that locks a table without ever standing in the lock's queue, where the
+ * application would wait behind it. It runs its statements only if the table is still as it was
+ * read. Its arguments: how often it tries, the table, the mode; the table's OID, its name as a
+ * literal, its identity, its version as a literal; and the statements. BF_WITH_LOCK_RESULT_SQL then
+ * says whether they have run. */
+#define BF_WITH_LOCK_SQL                                                                      \
+	"BEGIN PERFORM set_config('bifang_mirror.has_locked', 'f', true); FOR i IN 1 .. %d LOOP"  \
+	" BEGIN LOCK TABLE ONLY %s IN %s MODE NOWAIT;"                                            \
+	"  PERFORM FROM pg_class c WHERE oid = %u AND oid = %s::regclass AND relreplident = '%c'" \
+	"   AND " BF_TABLE_VERSION_SQL " = %s;"                                                   \
+	"  IF FOUND THEN %s PERFORM set_config('bifang_mirror.has_locked', 't', true); END IF; "  \
+	"RETURN;"                                                                                 \
+	" EXCEPTION WHEN lock_not_available THEN PERFORM pg_sleep(0.001);"                        \
+	"  WHEN undefined_table THEN RETURN; END; END LOOP; END"
+#define BF_WITH_LOCK_RESULT_SQL "SELECT current_setting('bifang_mirror.has_locked')"
 
 /* As in pg_class.relreplident. */
 #define BF_IDENTITY_DEFAULT 'd'
@@ -57,17 +85,29 @@ typedef struct BfPublishedTable
 	uint32_t index; /* that is its identity, or was before it became FULL; 0: none */
 	const char *index_name;
 	bool may_be_full;
+	bool has_key_of_root; /* its own identity, if it has one, is the key of the mirrored table */
+	const char *version;
 } BfPublishedTable;
+
+/* What a mirror needs to find the row of an UPDATE or DELETE. */
+typedef enum BfIdentityNeed
+{
+	BF_NEEDS_NOTHING, /* the table is not mirrored */
+	BF_NEEDS_KEY,
+	BF_NEEDS_SAME_KEY, /* the mirror leaves out columns, which another key might have */
+	BF_NEEDS_ROWS
+} BfIdentityNeed;
 
 typedef struct BfIdentityChoice
 {
 	char identity;
-	bool publishes;		/* false if it is not wanted, or can have no identity that serves */
 	bool unless_others; /* it keeps its identity if BF_PUBLICATION_OTHERS_SQL returns a row */
 } BfIdentityChoice;
 
 /* `was_made_full`: the publication's comment lists the table. */
 extern BfIdentityChoice
-bf_publication_choose(const BfPublishedTable *t, bool is_wanted, bool was_made_full);
+bf_publication_choose(const BfPublishedTable *t, BfIdentityNeed need, bool was_made_full);
+/* Would its UPDATE and DELETE work in a publication, if it had that identity? */
+extern bool bf_publication_is_safe(const BfPublishedTable *t, char identity);
 
 #endif

@@ -64,6 +64,7 @@ extern const BfOptionType bfi_option_BAD_RECORDS;
 extern const BfOptionType bfi_option_BAD_MEMBERS;
 extern const BfOptionType bfi_option_BAD_VALUES;
 extern const BfOptionType bfi_option_DROPPED_PARTITIONS;
+extern const BfOptionType bfi_option_REPLICA_IDENTITY;
 extern const BfOptionType bfi_option_VALUE_ROWS;
 extern const BfOptionType bfi_option_ENVELOPE;
 extern const BfOptionType bfi_option_TIME_UNIT;

@@ -91,6 +91,7 @@
 #define BF_OPTION_TYPE_BAD_RECORDS BfBadRecords
 #define BF_OPTION_TYPE_BAD_VALUES BfBadValues
 #define BF_OPTION_TYPE_DROPPED_PARTITIONS BfDroppedPartitions
+#define BF_OPTION_TYPE_REPLICA_IDENTITY BfReplicaIdentity
 
 /* clang-format off */
 
@@ -388,6 +389,10 @@
 	X(read_only, "read_only", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
 	  "Refuses INSERT, UPDATE, DELETE and TRUNCATE. bifang.mirror_schema() sets it.")              \
+	X(replica_identity, "replica_identity", REPLICA_IDENTITY, ON_SERVER, \
+	  VALUE("key"), ANYONE, DATABASES, \
+	  "Whether tables with a key keep their replica identity in the mirrors' own publication, or " \
+	  "get REPLICA IDENTITY FULL like the others.")                                                \
 	X(host, "host", TEXT, ON_SERVER, \
 	  NO_DEFAULT, READERS, DATABASES, \
 	  "Host, address or socket directory of the server. Of a list, the primary is used.")          \

@@ -74,6 +74,7 @@ typedef struct BfWriteSettings
 	bool enable_batch_load;
 	int direct_load_rows;
 	bool enable_wal_filter;
+	int copy_step_kb;
 	bool enable_file_deletes;
 	bool enable_delete_bitmaps;
 

@@ -128,6 +128,12 @@ typedef enum BfDroppedPartitions
 	BF_DROPPED_KEEP
 } BfDroppedPartitions;
 
+typedef enum BfReplicaIdentity
+{
+	BF_REPLICA_KEY,
+	BF_REPLICA_FULL
+} BfReplicaIdentity;
+
 typedef enum BfHiveMode
 {
 	BF_HIVE_AUTO,

@@ -35,7 +35,7 @@ FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attnum > 0 AND NOT at
 
 CREATE FUNCTION work.any_table() RETURNS text LANGUAGE sql AS $$
 	SELECT pick(VARIADIC array_agg(relname::text ORDER BY relname)) FROM pg_class
-	WHERE relnamespace = 'shop'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition
+	WHERE relnamespace = 'shop'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition AND relname !~ '^(pgbench|jobs)'
 $$;
 
 CREATE FUNCTION work.insertion(t regclass, first int, n int) RETURNS text LANGUAGE sql AS $$
@@ -91,9 +91,15 @@ CREATE FUNCTION work.column_migrations(t regclass, new text) RETURNS SETOF text 
 		'ALTER TABLE %1$s ADD %2$s %3$s',
 		'ALTER TABLE %1$s ADD %2$s %3$s',
 		'ALTER TABLE %1$s ADD %2$s int DEFAULT 5',
+		'ALTER TABLE %1$s ADD %2$s timestamptz DEFAULT now(); UPDATE %1$s SET %2$s = NULL WHERE k = 1',
 		'ALTER TABLE %1$s ADD %2$s float8 DEFAULT random()',
 		'CREATE TYPE %2$s AS ENUM (''x'', ''y'', ''z''); ALTER TABLE %1$s ADD %2$s %2$s',
 		'ALTER TABLE %1$s ALTER id TYPE %4$s USING id::%4$s']) template
+$$;
+
+-- A published table needs a replica identity for its UPDATE, so a migration that drops a key sets one.
+CREATE FUNCTION work.without_key(t regclass) RETURNS text LANGUAGE sql AS $$
+	SELECT string_agg(format('ALTER TABLE %s REPLICA IDENTITY FULL; ', relid), '' ORDER BY level) FROM (SELECT t AS relid, -1 AS level UNION ALL SELECT relid, level FROM pg_partition_tree(t)) tree
 $$;
 
 CREATE FUNCTION work.table_migrations(t regclass, new text) RETURNS SETOF text LANGUAGE sql AS $$
@@ -112,7 +118,7 @@ CREATE FUNCTION work.table_migrations(t regclass, new text) RETURNS SETOF text L
 			|| pick('', '; DROP TABLE %2$s_old'),
 		'LOCK %1$s; CREATE TABLE %2$s (LIKE %1$s) PARTITION BY RANGE (k); CREATE TABLE %2$s_0 PARTITION OF %2$s FOR VALUES FROM (0) TO (10); '
 			'INSERT INTO %2$s SELECT * FROM %1$s WHERE k < 10; DROP TABLE %1$s; ALTER TABLE %2$s RENAME TO %1$s',
-		CASE WHEN key IS NOT NULL THEN 'ALTER TABLE %1$s DROP CONSTRAINT %3$s' END,
+		CASE WHEN key IS NOT NULL THEN without_key(t) || 'ALTER TABLE %1$s DROP CONSTRAINT %3$s' END,
 		CASE WHEN key IS NOT NULL THEN 'ALTER TABLE %1$s DROP CONSTRAINT %3$s, ADD PRIMARY KEY (k, id)' END,
 		CASE WHEN key IS NULL THEN 'LOCK %1$s; DELETE FROM %1$s a USING %1$s b WHERE (a.id, a.k) = (b.id, b.k) AND a.ctid < b.ctid; ALTER TABLE %1$s ADD PRIMARY KEY (id, k)' END]
 		|| CASE WHEN is_partitioned THEN ARRAY[

@@ -12,14 +12,31 @@ TEST(mirror_change)
 	BfPgChange change = {'K', true, (BfPgValue[]){text, {.kind = BF_PG_VALUE_NULL}},
 						 (BfPgValue[]){unchanged, unchanged}};
 	const int positions[] = {2, 0};
+	const BfSourceShape shape = {.n_columns = 3, .columns = (BfSourceColumn[3]){0}};
 	BfPgValue row[3];
 
 	bf_change_complete(&change, 2);
-	EXPECT(bf_change_arrange(&(BfPgLayout){.n = 2}, positions, change.new, 3, row) == row);
+	EXPECT(bf_change_arrange(&(BfPgLayout){.n = 2}, positions, change.new, &shape, row) == row);
 	EXPECT(row[0].kind == BF_PG_VALUE_UNCHANGED && row[1].kind == BF_PG_VALUE_NULL &&
 		   row[2].data == text.data);
 	for (uint32_t i = 0; i < 3; i++)
 		EXPECT_EQ(bf_change_keeps(row, row, (BfSourceIds){1, &i}), i == 2);
+	shape.columns[0].initial.text = shape.columns[1].initial.text = "five";
+	(void) bf_change_arrange(&(BfPgLayout){.n = 2}, positions, change.new, &shape, row);
+	EXPECT(row[0].kind == BF_PG_VALUE_UNCHANGED && row[1].kind == BF_PG_VALUE_TEXT &&
+		   row[1].length == 4);
+}
+
+TEST(mirror_value_is_ascii)
+{
+	for (int32_t at = 0; at < 20; at++)
+	{
+		char text[21] = "twenty ASCII letters";
+
+		text[at] = (char) 0xC3;
+		EXPECT(bf_value_is_ascii(&(BfPgValue){.data = text, .length = at}));
+		EXPECT(!bf_value_is_ascii(&(BfPgValue){.data = text, .length = 20}));
+	}
 }
 
 TEST(mirror_renumber)

@@ -84,7 +84,7 @@ TEST(copy_pace_leaves_no_gap)
 	for (int round = 0; round < 200; round++)
 	{
 		const int64_t pages = (int64_t) test_random_below(300);
-		BfCopyPace p = bf_copy_pace(pages, pages << test_random_below(28), 8192);
+		BfCopyPace p = bf_copy_pace(0, pages, pages << test_random_below(28), 8192);
 		BfHeapPlace reached = {0, 0};
 
 		for (; bf_copy_pace_next(&p); reached = p.end)
@@ -99,7 +99,7 @@ TEST(copy_pace_leaves_no_gap)
 
 TEST(copy_pace_splits_pages_of_large_values)
 {
-	BfCopyPace p = bf_copy_pace(1, (int64_t) 1 << 30, 8192);
+	BfCopyPace p = bf_copy_pace(0, 1, (int64_t) 1 << 30, 8192);
 
 	REQUIRE(bf_copy_pace_next(&p));
 	EXPECT(p.end.page == 0 && p.end.item == 2 && p.bytes == 8 << 20);

@@ -7,24 +7,41 @@ TEST(mirror_publication_identity)
 {
 	static const struct
 	{
-		BfPublishedTable table;
-		bool is_wanted, was_made_full;
+		char identity;
+		bool has_primary_key;
+		uint32_t index;
+		bool may_be_full, has_key_of_root;
+		BfIdentityNeed need;
+		bool was_made_full;
 		BfIdentityChoice expected;
-	} cases[] = {
-		{{.identity = 'd', .may_be_full = true}, true, false, {'f', true, false}},
-		{{.identity = 'd', .has_primary_key = true}, true, false, {'d', true, false}},
-		{{.identity = 'n', .has_primary_key = true}, true, false, {'n', false, false}},
-		{{.identity = 'f', .index = 7, .may_be_full = true}, false, true, {'i', false, false}},
-		{{.identity = 'f', .may_be_full = true}, false, true, {'d', false, true}},
-		{{.identity = 'f', .may_be_full = true}, false, false, {'f', false, false}}};
+		bool is_safe;
+	} cases[] = {{'d', false, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'d', true, 0, true, true, BF_NEEDS_KEY, false, {'d', false}, true},
+				 {'d', true, 0, true, true, BF_NEEDS_ROWS, false, {'f', false}, true},
+				 {'d', true, 0, true, false, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'d', true, 0, false, true, BF_NEEDS_ROWS, false, {'d', false}, true},
+				 {'i', false, 7, true, true, BF_NEEDS_SAME_KEY, false, {'i', false}, true},
+				 {'i', true, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'n', true, 0, false, true, BF_NEEDS_KEY, false, {'n', false}, false},
+				 {'f', true, 0, true, true, BF_NEEDS_KEY, true, {'d', false}, true},
+				 {'f', true, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'f', true, 7, true, true, BF_NEEDS_SAME_KEY, true, {'f', false}, true},
+				 {'f', false, 0, false, true, BF_NEEDS_KEY, false, {'f', false}, false},
+				 {'f', false, 7, true, true, BF_NEEDS_NOTHING, true, {'i', false}, true},
+				 {'f', false, 0, true, true, BF_NEEDS_NOTHING, true, {'d', true}, false},
+				 {'f', false, 0, true, true, BF_NEEDS_NOTHING, false, {'f', false}, true}};
 
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
 	{
-		const BfIdentityChoice c =
-			bf_publication_choose(&cases[i].table, cases[i].is_wanted, cases[i].was_made_full);
+		const BfPublishedTable t = {.identity = cases[i].identity,
+									.has_primary_key = cases[i].has_primary_key,
+									.index = cases[i].index,
+									.may_be_full = cases[i].may_be_full,
+									.has_key_of_root = cases[i].has_key_of_root};
+		const BfIdentityChoice c = bf_publication_choose(&t, cases[i].need, cases[i].was_made_full);
 
 		EXPECT_EQ(c.identity, cases[i].expected.identity);
-		EXPECT_EQ(c.publishes, cases[i].expected.publishes);
 		EXPECT_EQ(c.unless_others, cases[i].expected.unless_others);
+		EXPECT_EQ(bf_publication_is_safe(&t, c.identity), cases[i].is_safe);
 	}
 }

@@ -40,6 +40,7 @@ extern BfSettings bifang_settings;
 #define bifang_enable_batch_load (bifang_settings.writing.enable_batch_load)
 #define bifang_direct_load_rows (bifang_settings.writing.direct_load_rows)
 #define bifang_enable_wal_filter (bifang_settings.writing.enable_wal_filter)
+#define bifang_copy_step_kb (bifang_settings.writing.copy_step_kb)
 #define bifang_enable_file_deletes (bifang_settings.writing.enable_file_deletes)
 #define bifang_enable_delete_bitmaps (bifang_settings.writing.enable_delete_bitmaps)
 #define bifang_ledger_kb_max (bifang_settings.writing.ledger_kb_max)

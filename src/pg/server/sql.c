@@ -27,6 +27,7 @@ static const Setting settings[] = {
 	{"bytea_output", "hex", true, true},
 	{"standard_conforming_strings", "on", true, true},
 	{"array_nulls", "on", true, true},
+	{"xmloption", "content", true, false},
 	{"jit", "off", true, true},
 	{"bifang.as_of_snapshot", "", true, false},
 	{"bifang.as_of_timestamp", "", true, false},

@@ -227,3 +227,10 @@ bifang_redefine(const BifangRedefinition *r)
 		bifang_primary_key_of_empty(r->relid, r->key);
 	bifang_layout_renew_options(r->relid);
 }
+
+void
+bifang_redefine_options(Oid relid, const char *key)
+{
+	bifang_primary_key_set_option(relid, key);
+	bifang_layout_renew_options(relid);
+}

@@ -46,6 +46,8 @@ typedef struct BifangRedefinition
 } BifangRedefinition;
 
 extern void bifang_redefine(const BifangRedefinition *r);
+/* Brings the options of another foreign table of a redefined lake table up to date. */
+extern void bifang_redefine_options(Oid relid, const char *key);
 /* Can rows of the one type stay as they are under the other? */
 extern bool bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key);
 /* The id of the column's field; 0: the lake table has none. */

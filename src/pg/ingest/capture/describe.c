@@ -28,7 +28,6 @@ static const List *
 ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_snapshot,
 	BfStatus (*build)(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err))
 {
-	const char *publication = set->asked.publication != NULL ? set->asked.publication : set->slot;
 	BfArena *a = bifang_arena(CurrentMemoryContext, "catalog query", BIFANG_ARENA_MAX_METADATA);
 	BfCatalogQuery q = {.version = u->version, .only_published = set->asked.publication != NULL};
 	const List *rows;
@@ -41,8 +40,8 @@ ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_s
 		q.relids = bifang_oid_array(relids);
 	else
 		q.schema = quote_literal_cstr(set->asked.source_schema);
-	if (!bifang_set_is_local(set))
-		q.publication = quote_literal_cstr(publication);
+	if (u->publication != NULL)
+		q.publication = quote_literal_cstr(u->publication);
 	BIFANG_CHECK(build(a, &q, &sql, &err), &err);
 	rows = u->calls->query(u, sql, in_snapshot);
 	bifang_arena_free(a);
@@ -93,6 +92,7 @@ bifang_describe(BifangUpstream *u, const BifangMirrorSet *set)
 		MemoryContextSetParent(now->cxt, u->cxt);
 		u->tables = now;
 	}
+	u->has_published = false;
 	u->tables->checked_at = GetCurrentTimestamp();
 	return u->tables;
 }

@@ -19,6 +19,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "mirror/transactions.h"
 #include "pg/ingest/capture/decode.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/slot.h"
@@ -216,6 +217,17 @@ put_row(const BifangPageRange *f, TupleTableSlot *row, StringInfo message)
 	bifang_inbox_put(f->rows, InvalidTransactionId, message->data, message->len);
 }
 
+static bool
+has_age(BifangRowAge age, TupleTableSlot *row)
+{
+	bool isnull;
+
+	return !TransactionIdIsValid(age.since) ||
+		   age.is_recent == bf_xid_is_recent(DatumGetTransactionId(slot_getsysattr(
+												 row, MinTransactionIdAttributeNumber, &isnull)),
+											 age.since);
+}
+
 static void
 read_pages(const BifangPageRange *f, Relation rel, Snapshot snap)
 {
@@ -235,7 +247,8 @@ read_pages(const BifangPageRange *f, Relation rel, Snapshot snap)
 		MemoryContext caller = MemoryContextSwitchTo(row_cxt);
 
 		CHECK_FOR_INTERRUPTS();
-		put_row(f, row, &message);
+		if (has_age(f->age, row))
+			put_row(f, row, &message);
 		MemoryContextSwitchTo(caller);
 		MemoryContextReset(row_cxt);
 	}

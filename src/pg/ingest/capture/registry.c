@@ -40,7 +40,8 @@ static const Size set_offsets[] = {SET(schema),
 								   SET(report.status),
 								   SET(report.lag_bytes),
 								   SET(report.wal_bytes),
-								   SET(error)};
+								   SET(error),
+								   SET(release)};
 static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet), SET(row),
 										lengthof(set_offsets), set_offsets};
 
@@ -66,7 +67,10 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(trouble.failures),
 									  MIRROR(trouble.retry_at),
 									  MIRROR(trouble.error),
-									  MIRROR(has.fields)};
+									  MIRROR(has.fields),
+									  MIRROR(entries),
+									  MIRROR(copy_began),
+									  MIRROR(restarts)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
 										   lengthof(mirror_offsets), mirror_offsets};
 

@@ -6,6 +6,7 @@
 #include "access/transam.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/rows/release.h"
 #include "pg/server/lists.h"
 
 const BifangSetRules *
@@ -13,7 +14,6 @@ bifang_set_rules(const BifangMirrorSet *set)
 {
 	static const BifangSetRules of_schema = {.follows_schema = true,
 											 .has_owner = true,
-											 .uses_shadow = true,
 											 .holds_changes = true,
 											 .reports_mirrors = true,
 											 .settle_tries = 3};
@@ -21,6 +21,12 @@ bifang_set_rules(const BifangMirrorSet *set)
 		.keeps_definition = true, .casts_values = true, .settle_tries = 50};
 
 	return OidIsValid(set->schema) ? &of_schema : &of_single;
+}
+
+BifangMirrorRelease
+bifang_mirror_release(void)
+{
+	return bifang_release_is_reached(BIFANG_RELEASE_0_5) ? BIFANG_MIRRORS_0_5 : BIFANG_MIRRORS_0_4;
 }
 
 BfSourceShape *

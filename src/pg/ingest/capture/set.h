@@ -65,7 +65,10 @@ typedef struct BifangMirror
 	int64 held_bytes;
 	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
 	BifangFailures trouble;
-	const char *follows; /* of a single mirror; see singles.h */
+	const char *follows;	/* of a single mirror; see singles.h */
+	List *entries;			/* into the publication; see mirror/writers.h */
+	TimestampTz copy_began; /* when it has last entered the state COPYING */
+	int32 restarts;			/* copies in a row that the source has changed under */
 
 	/* Not stored. */
 	ItemPointerData row; /* invalid: it is not stored yet */
@@ -96,6 +99,13 @@ typedef struct BifangSlotReport
 	XLogRecPtr wal_end; /* not stored; invalid: the source was not asked */
 } BifangSlotReport;
 
+/* A set keeps the rules of the release that has made it, until it is upgraded. */
+typedef enum BifangMirrorRelease
+{
+	BIFANG_MIRRORS_0_4, /* many types become text, and all sources get REPLICA IDENTITY FULL */
+	BIFANG_MIRRORS_0_5
+} BifangMirrorRelease;
+
 typedef struct BifangMirrorSet
 {
 	Oid schema; /* InvalidOid: it is a single mirror */
@@ -111,6 +121,7 @@ typedef struct BifangMirrorSet
 	const char *digest;		/* the digest of the source's catalog then */
 	BifangSlotReport report;
 	const char *error;
+	BifangMirrorRelease release;
 
 	/* Not stored. */
 	List *mirrors; /* BifangMirror * */
@@ -130,8 +141,6 @@ typedef struct BifangSetRules
 	bool keeps_definition;
 	/* Values are cast as in an assignment. Otherwise the column's type reads their text. */
 	bool casts_values;
-	/* A large copy that alters a mirror writes through a shadow table (mirror/target.h). */
-	bool uses_shadow;
 	/* Changes are held while a source is being altered. Otherwise the round fails. */
 	bool holds_changes;
 	/* The run keeps the warnings and ends the progress report of each mirror, and hides notices.
@@ -142,6 +151,8 @@ typedef struct BifangSetRules
 } BifangSetRules;
 
 extern const BifangSetRules *bifang_set_rules(const BifangMirrorSet *set);
+/* The release of a set that is made now. */
+extern BifangMirrorRelease bifang_mirror_release(void);
 
 static inline bool
 bifang_set_is_local(const BifangMirrorSet *set)

@@ -45,7 +45,8 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.has.stored),
 							   AT(mirror.has.kept),
 							   AT(mirror.has.fields),
-							   AT(mirror.follows)};
+							   AT(mirror.follows),
+							   AT(set.release)};
 static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
 
 /* ---- shapes as arrays ---- */
@@ -189,6 +190,7 @@ bifang_single_new(Oid source, Oid target)
 							   .target = target,
 							   .state = BIFANG_MIRROR_OUTDATED,
 							   .follows = BIFANG_FOLLOWS_NAME};
+	r->set.release = bifang_mirror_release();
 	return set_of(r);
 }
 

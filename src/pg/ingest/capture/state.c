@@ -3,6 +3,8 @@
  */
 #include "pg/ingest/capture/state.h"
 
+#include "utils/timestamp.h"
+
 #include "pg/ingest/capture/held.h"
 
 void
@@ -17,6 +19,8 @@ bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirro
 	}
 	m->state = state;
 	m->is_changed = true;
+	if (state == BIFANG_MIRROR_COPYING)
+		m->copy_began = GetCurrentTimestamp();
 	if (state == BIFANG_MIRROR_WAITING || state == BIFANG_MIRROR_COPYING)
 		return;
 	bifang_held_forget(m);

@@ -10,6 +10,7 @@
 
 #include "postgres.h"
 
+#include "mirror/publication.h"
 #include "pg/ingest/capture/inbox.h"
 #include "pg/ingest/capture/set.h"
 #include "pg/server/error.h"
@@ -24,11 +25,26 @@ typedef struct BifangReadLimit
 	TimestampTz deadline;
 } BifangReadLimit;
 
+/* Which rows of a source are read; see mirror/transactions.h. */
+typedef struct BifangRowAge
+{
+	TransactionId since; /* invalid: all */
+	bool is_recent;		 /* the recent rows, or else the others */
+} BifangRowAge;
+
+/* A leaf whose changes the source is to send. */
+typedef struct BifangWantedLeaf
+{
+	Oid relid;
+	BfIdentityNeed need;
+} BifangWantedLeaf;
+
 /* The rows of a leaf from one place up to another. Items count from 1, so 0 begins a page. */
 typedef struct BifangPageRange
 {
 	const BfSourceShape *shape; /* columns without a target come as NULL */
 	const BfSourceLeaf *leaf;
+	BifangRowAge age;
 	ItemPointerData first;
 	ItemPointerData end;
 	BifangInbox *rows; /* gets an 'I' for each row, with the shape's columns; NULL: only measure */
@@ -53,9 +69,9 @@ typedef struct BifangUpstreamCalls
 	const char *(*slot_problem)(BifangUpstream *u, BifangMirrorSet *set);
 	/* Replaces the set's slot, and sets its position. It waits for the source's transactions. */
 	void (*create_slot)(BifangUpstream *u, BifangMirrorSet *set);
-	/* Makes the source send the changes of these shapes. Returns DefElem: the OID of a leaf for
-	 * which that has failed, and why. NULL: it sends all. */
-	List *(*publish)(BifangUpstream *u, BifangMirrorSet *set, const List *shapes);
+	/* Makes the source send the changes of these leaves (BifangWantedLeaf *). Returns DefElem: the
+	 * OID of a leaf for which that has failed, and why. NULL: it sends all. */
+	List *(*publish)(BifangUpstream *u, const List *leaves);
 	/* Removes all that the set has on the source. NULL: that goes with the set's rows. */
 	void (*leave)(BifangUpstream *u, BifangMirrorSet *set);
 
@@ -70,11 +86,8 @@ typedef struct BifangUpstreamCalls
 	/* The source may forget the transactions before `confirmed`. */
 	void (*confirm)(BifangUpstream *u);
 
-	/* Waits for the open transactions that have written these leaves, because a copy would lack
-	 * their rows. This function and the next raise a lock timeout if they would have to wait for
-	 * longer. NULL: never needed. */
-	void (*await_writers)(BifangUpstream *u, const List *leaves, int patience_ms);
-	/* Begins a snapshot (set.h) that sees every transaction that was read. */
+	/* Begins a snapshot (set.h) that sees every transaction that was read. Raises a lock timeout if
+	 * it would have to wait for longer. */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
 	/* Reads a range of pages. False: the leaf is locked. Raises if it is not as the shape says. */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
@@ -88,8 +101,9 @@ struct BifangUpstream
 {
 	const BifangUpstreamCalls *calls;
 	MemoryContext cxt;
-	int version;   /* of the server, as PG_VERSION_NUM */
-	Oid gives_way; /* the set whose BIFANG_SET_ALTER ends a wait; InvalidOid: none */
+	int version;			 /* of the server, as PG_VERSION_NUM */
+	const char *publication; /* NULL: the changes are decoded without one */
+	Oid gives_way;			 /* the set whose BIFANG_SET_ALTER ends a wait; InvalidOid: none */
 	BifangInbox *inbox;
 	XLogRecPtr reached;	 /* all transactions that committed before it were read; 0: not begun */
 	const char *history; /* the set's, at `reached`; NULL: it stays as it is */
@@ -98,7 +112,8 @@ struct BifangUpstream
 	TimestampTz last_commit;		   /* the time of the last commit that was read */
 	int64 n_changes;				   /* changes that the last read has found */
 	struct BifangSourceTables *tables; /* describe.c */
-	TimestampTz unpublished_at;		   /* when `publish` has last failed; 0: it has not */
+	TimestampTz publish_at; /* when `publish` is due although no table has changed; 0: it is not */
+	bool has_published;		/* a table has entered the publication since `tables` were read */
 };
 
 extern void bifang_upstream_free(BifangUpstream *u, bool after_error);

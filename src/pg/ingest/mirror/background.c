@@ -42,7 +42,8 @@ run_round(void *arg)
 						 .copies_all =
 							 f->copies_itself && bifang_set_lock(f->schema, BIFANG_SET_COPY, false),
 						 .at_most = ROUND_CHANGES,
-						 .patience_ms = PATIENCE_MS};
+						 .patience_ms = PATIENCE_MS,
+						 .defers_locks = f->failures == 0};
 	f->has_ended = f->run.set == NULL;
 	if (f->has_ended)
 		return;
@@ -207,7 +208,9 @@ bifang_copier_run(Oid schema, BifangTransactionFn transaction)
 
 	if (!bifang_set_claim(schema, BIFANG_SET_COPY))
 		return;
-	f.error = transaction(run_copies, &f, "bifang: copy a table for its mirror");
+	do
+		f.error = transaction(run_copies, &f, "bifang: copy a table for its mirror");
+	while (f.error == NULL && f.run.has_steps_left);
 	if (f.error != NULL)
 		(void) transaction(store_copy_error, &f, "bifang: note an error");
 }

@@ -178,8 +178,22 @@ may_have_mapped_key(const BfSourceBound *bound, Oid target)
 			strstr(bound->values, "NaN") != NULL || strstr(bound->values, "NULL") != NULL);
 }
 
+/* Are all leaves with the leaf's bounds on so many levels among these? */
+static bool
+has_siblings(const BfSourceShape *shape, const BfSourceLeaf *leaf, int levels, const List *leaves)
+{
+	for (int i = 0; i < shape->n_leaves; i++)
+		if (bf_leaves_share_bounds(leaf, &shape->leaves[i], levels) &&
+			!list_member_oid(leaves, shape->leaves[i].relid))
+			return false;
+	return true;
+}
+
+/* A leaf below exact bounds, such as one of a day's hash partitions, has the condition of those if
+ * all leaves there are `together`. */
 static char *
-own_condition(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target)
+own_condition(const BfSourceShape *shape, const BfSourceLeaf *leaf, const List *together,
+			  Oid target)
 {
 	char *all = NULL;
 
@@ -188,7 +202,7 @@ own_condition(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target)
 		char *level = level_condition(shape, &leaf->bounds[i], target);
 
 		if (level == NULL || may_have_mapped_key(&leaf->bounds[i], target))
-			return NULL;
+			return all != NULL && has_siblings(shape, leaf, i, together) ? all : NULL;
 		all = all != NULL ? psprintf("%s AND %s", all, level) : level;
 	}
 	return all;
@@ -203,7 +217,7 @@ bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target)
 	for (int i = 0; i < shape->n_leaves; i++)
 	{
 		const char *own = list_member_oid(leaves, shape->leaves[i].relid)
-							  ? own_condition(shape, &shape->leaves[i], target)
+							  ? own_condition(shape, &shape->leaves[i], leaves, target)
 							  : "";
 
 		if (own == NULL)
@@ -234,12 +248,13 @@ bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid targe
 }
 
 List *
-bifang_bounds_vague(const BfSourceShape *shape, Oid target)
+bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target)
 {
 	List *vague = NIL;
 
 	for (int i = 0; i < shape->n_leaves; i++)
-		if (own_condition(shape, &shape->leaves[i], target) == NULL)
+		if (list_member_oid(together, shape->leaves[i].relid) &&
+			own_condition(shape, &shape->leaves[i], together, target) == NULL)
 			vague = lappend_oid(vague, shape->leaves[i].relid);
 	return vague;
 }

@@ -21,8 +21,9 @@ extern char *bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *le
 extern char *bifang_bounds_of_some(const BfSourceShape *shape, const List *leaves, Oid target);
 /* The same, but NULL if one of them is vague. */
 extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target);
-/* The OIDs of the leaves whose own bounds do not tell their rows, such as a default partition. */
-extern List *bifang_bounds_vague(const BfSourceShape *shape, Oid target);
+/* Those of the leaves whose own bounds do not tell their rows from those of other leaves, such as a
+ * default partition. */
+extern List *bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target);
 
 /* The condition as SQL, with the names of the mirror's columns. */
 extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);

@@ -13,6 +13,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "mirror/change.h"
 #include "pg/dml/apply/key_values.h"
 #include "pg/ingest/mirror/limits.h"
 #include "pg/server/authors.h"
@@ -229,6 +230,14 @@ bifang_row_cast_has_failed(const BifangRowCast *cast)
 
 /* ---- rows ---- */
 
+/* A char(n) arrives with its padding, and counting its characters is most of the work for it. */
+static inline bool
+is_padded(const Column *c, const BfPgValue *v)
+{
+	return c->parsed == BPCHAROID && v->kind == BF_PG_VALUE_TEXT &&
+		   v->length == c->typmod - VARHDRSZ && bf_value_is_ascii(v);
+}
+
 static inline Datum
 parse(Column *c, const BfPgValue *v)
 {
@@ -248,7 +257,7 @@ parse(Column *c, const BfPgValue *v)
 			return value;
 		text = OutputFunctionCall(c->output, value);
 	}
-	return InputFunctionCall(&c->input, text, c->ioparam, c->typmod);
+	return InputFunctionCall(&c->input, text, c->ioparam, is_padded(c, v) ? -1 : c->typmod);
 }
 
 /* One value on its way to the mirror's type. */

@@ -3,11 +3,14 @@
  *
  * A schema's set ends with the schema or the extension, and keeps its servers from being dropped.
  * A single mirror has the enums and domains of its source, until a command would fail because of
- * it. Then its column gets the built-in type.
+ * it. Then its column gets the built-in type. So does any column with an extension's type whose
+ * source is in this database.
  */
 #include "pg/ingest/mirror/internal.h"
 
+#include "catalog/dependency.h"
 #include "catalog/namespace.h"
+#include "catalog/pg_extension.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_namespace.h"
 #include "catalog/pg_type.h"
@@ -27,16 +30,19 @@
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/ingest/mirror/types.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 
 /* ---- types ---- */
 
-/* Returns the type without its enum or domains, if `typid` is among those. */
+/* Returns the type without its enum or domains, if `object` is among those, or is their extension.
+ */
 static bool
-without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
+without_type(Form_pg_attribute att, ObjectAddress object, BifangColumnType *out)
 {
 	BfSourceColumn c = {.base = att->atttypid, .base_typmod = att->atttypmod};
 	bool found = false;
@@ -48,7 +54,9 @@ without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
 
 		c.base = inner;
 		c.base_typmod = Max(c.base_typmod, type->typtypmod);
-		found |= inner == typid;
+		found |= object.objectId == (object.classId == TypeRelationId
+										 ? inner
+										 : getExtensionOfObject(TypeRelationId, inner));
 		inner = type->typtype == TYPTYPE_DOMAIN ? type->typbasetype : get_element_type(inner);
 		if (type->typtype != TYPTYPE_DOMAIN && OidIsValid(inner))
 			c.n_dims = Max(att->attndims, 1);
@@ -59,7 +67,7 @@ without_type(Form_pg_attribute att, Oid typid, BifangColumnType *out)
 }
 
 static void
-release_in(BifangMirror *m, Oid typid)
+release_in(BifangMirror *m, ObjectAddress object)
 {
 	bifang_foreach_int (attnum, m->has.targets)
 	{
@@ -67,7 +75,7 @@ release_in(BifangMirror *m, Oid typid)
 		BifangIdentitySwitch before;
 		BifangColumnType type;
 
-		if (tuple == NULL || !without_type((Form_pg_attribute) GETSTRUCT(tuple), typid, &type))
+		if (tuple == NULL || !without_type((Form_pg_attribute) GETSTRUCT(tuple), object, &type))
 			continue;
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
 								NameStr(((Form_pg_attribute) GETSTRUCT(tuple))->attname),
@@ -90,7 +98,26 @@ release_type(TypeName *name)
 			GetUserId(), GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid))))
 		return;
 	bifang_foreach (BifangMirrorSet, set, bifang_singles())
-		release_in(linitial(set->mirrors), typid);
+		release_in(linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid});
+}
+
+static void
+release_extension(const char *name)
+{
+	const BifangSpiRows owned = bifang_spi_internal(
+		"SELECT oid FROM pg_extension WHERE extname = $1::name AND pg_has_role(extowner, 'USAGE')",
+		1, &name);
+	List *sets = bifang_singles();
+
+	if (owned.n == 0)
+		return;
+	bifang_foreach (const BifangMirrorSet, other, bifang_schema_sets())
+		if (bifang_set_is_local(other) && get_namespace_name(other->schema) != NULL)
+			sets = lappend(sets, bifang_set_of_schema(other->schema));
+	bifang_foreach (BifangMirrorSet, set, sets)
+		bifang_foreach (BifangMirror, m, set->mirrors)
+			release_in(m, (ObjectAddress){ExtensionRelationId,
+										  DatumGetObjectId(bifang_spi_value(&owned, 0, 1))});
 }
 
 static void
@@ -108,6 +135,10 @@ release_types(const Node *command)
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		foreach (lc, drop->objects)
 			release_type(lfirst(lc));
+	else if (IsA(command, DropStmt) && drop->removeType == OBJECT_EXTENSION &&
+			 !bifang_drops_extension(command))
+		foreach (lc, drop->objects)
+			release_extension(strVal(lfirst(lc)));
 }
 
 /* ---- schemas, servers and the extension ---- */

@@ -11,11 +11,16 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/steps.h"
+#include "pg/ingest/mirror/writers.h"
 #include "pg/server/lists.h"
 
 #define SMALL_TABLES_MAX 16
 #define GROUP_TABLES_MAX 200 /* each needs entries of the lock table */
 #define COPIES_IN_ONE_RUN 2
+#define DELAYS_MAX 8
+#define FAILURES_TO_RESUME 12
 
 /* ---- groups ---- */
 
@@ -49,7 +54,9 @@ due_groups(const BifangRun *r)
 
 	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
-		if (!is_due(r, m, now))
+		if (!is_due(r, m, now) ||
+			!bifang_writers_have_ended(
+				m, bifang_shape_parse(bifang_source_json(r->tables, m->source))))
 			continue;
 		foreach (group, visible)
 			if (m != NULL && goes_with(linitial(lfirst(group)), m) &&
@@ -177,32 +184,16 @@ succeeds(BifangCopy *c, void (*step)(void *copy))
 	return false;
 }
 
+/* A copier that was to copy one of the mirrors does not run. */
 static void
-await_writers(void *copy)
+prepare(const BifangRun *r, const List *mirrors)
 {
-	const BifangCopy *c = copy;
-	BifangUpstream *u = c->run->upstream;
-
-	if (u->calls->await_writers != NULL)
-		u->calls->await_writers(u, c->mirror->leaves, c->run->patience_ms);
-}
-
-/* Returns the mirrors that can be copied now. A copier that was to copy one of them does not run.
- */
-static List *
-prepare(BifangRun *r, const List *mirrors)
-{
-	List *ready = NIL;
-
 	bifang_foreach (BifangMirror, m, mirrors)
 	{
 		if (m->state == BIFANG_MIRROR_COPYING)
 			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 		watch(r, m);
-		if (succeeds(&(BifangCopy){r, m}, await_writers))
-			ready = lappend(ready, m);
 	}
-	return ready;
 }
 
 static void
@@ -259,6 +250,32 @@ make_small_copies(BifangRun *r, const List *groups, const List *copies)
 	return any;
 }
 
+/* Puts the tables that are due into the publication, and awaits their writers. Returns true if that
+ * needs a pass: to describe the new entries, or to read past those writers. Some minor releases go
+ * on leaving the table out after such a writer, until a new stream begins. */
+static bool
+needs_pass(BifangRun *r)
+{
+	const TimestampTz now = GetCurrentTimestamp();
+	List *due = NIL;
+
+	if (r->restarts_stream)
+		r->upstream->calls->end_reading(r->upstream);
+	bifang_foreach (BifangMirror, m, r->set->mirrors)
+		if (is_due(r, m, now))
+			due = lappend(due, m);
+	if (due != NIL && r->runner == BIFANG_RUNNER_CALLER)
+		r->is_published &= r->unpublished == NIL;
+	if (due != NIL)
+		bifang_round_publish(r);
+	r->restarts_stream = false;
+	if (due == NIL || (r->runner != BIFANG_RUNNER_CALLER && r->n_delays >= DELAYS_MAX))
+		return false;
+	r->restarts_stream = !r->upstream->has_published && bifang_writers_await(r, due);
+	r->n_delays += r->upstream->has_published || r->restarts_stream;
+	return r->upstream->has_published || r->restarts_stream;
+}
+
 bool
 bifang_copies_make(BifangRun *r)
 {
@@ -266,13 +283,13 @@ bifang_copies_make(BifangRun *r)
 	List *mirrors = NIL;
 	bool any = false;
 
-	bifang_foreach (List, group, r->runner != BIFANG_RUNNER_COPIER ? due_groups(r) : NIL)
+	if (r->runner == BIFANG_RUNNER_COPIER)
+		return false;
+	if (needs_pass(r))
+		return true;
+	bifang_foreach (List, group, due_groups(r))
 		if (is_for_copier(r, group))
-		{
-			if (being_copied(r->set) == NIL)
-				bifang_round_publish(r);
 			hand_over(r, group);
-		}
 		else if (list_length(mirrors) >= SMALL_TABLES_MAX && r->runner == BIFANG_RUNNER_FOLLOWER &&
 				 !r->copies_all)
 			r->has_more = true;
@@ -281,9 +298,7 @@ bifang_copies_make(BifangRun *r)
 			groups = lappend(groups, group);
 			mirrors = list_concat(mirrors, group);
 		}
-	if (mirrors != NIL)
-		bifang_round_publish(r);
-	mirrors = prepare(r, mirrors);
+	prepare(r, mirrors);
 	if (mirrors != NIL)
 	{
 		/* The source would end a stream that is left unanswered for long. */
@@ -298,67 +313,130 @@ bifang_copies_make(BifangRun *r)
 
 /* ---- the copier ---- */
 
-static BifangMirror *
-still_copying(const BifangMirrorSet *now, const BifangMirrorSet *before, const BifangMirror *was)
-{
-	bifang_foreach (BifangMirror, m,
-					now != NULL && now->slot_start == before->slot_start ? being_copied(now) : NIL)
-		if (m->source == was->source && equal(m->leaves, was->leaves) &&
-			equal(m->has.pending, was->has.pending))
-			return m;
-	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-					errmsg("changes of table \"%s\" were lost while it was copied", was->name)));
-	pg_unreachable();
-}
-
 static void
-run_step(BifangRun *r, const List *copies, void (*step)(void *copy))
+run_phase(BifangRun *r, const List *copies, void (*phase)(void *copy))
 {
 	bifang_foreach (BifangCopy, c, copies)
 	{
 		r->culprit = c->mirror->source;
-		bifang_mirror_work(r, c->mirror->target, step, c);
+		bifang_mirror_work(r, c->mirror->target, phase, c);
 	}
 	r->culprit = InvalidOid;
+}
+
+static BifangCopy *
+staged_copy(BifangRun *r, BifangMirror *m, const BifangStaging *s)
+{
+	BifangCopy *c = palloc(sizeof *c);
+
+	*c = (BifangCopy){r, m, DatumGetJsonbP(s->shape), s->last_snapshot, s, .bytes = s->bytes};
+	(void) bifang_copy_check(c);
+	return c;
+}
+
+/* Makes a step, and returns NIL. Or else makes the copies that need no steps, and returns those. */
+static List *
+read_sources(BifangRun *r, const List *mirrors, bool has_staging)
+{
+	List *copies = begin_copies(r, mirrors);
+
+	if (!has_staging)
+		run_phase(r, copies, bifang_copy_measure);
+	bifang_foreach (BifangCopy, c, copies)
+		if (!r->has_steps_left && (has_staging || bifang_steps_are_needed(c)))
+		{
+			run_phase(r, list_make1(c), bifang_steps_make);
+			r->has_steps_left = true;
+		}
+	if (!r->has_steps_left)
+		run_phase(r, copies, bifang_copy_rows);
+	r->upstream->calls->end_snapshot(r->upstream);
+	return r->has_steps_left ? NIL : copies;
 }
 
 bool
 bifang_copies_make_large(BifangRun *r)
 {
-	const BifangMirrorSet *before = r->set;
-	const List *group = being_copied(before);
-	const List *copies;
+	const Oid schema = r->set->schema;
+	const XLogRecPtr slot_start = r->set->slot_start;
+	List *unstaged = NIL;
+	List *staged = NIL;
+	List *copies;
 
-	if (group == NIL)
+	bifang_foreach (BifangMirror, m, being_copied(r->set))
+	{
+		const BifangStaging *s = bifang_staging_of(m);
+
+		if (s != NULL && s->last_snapshot == NIL)
+			return read_sources(r, list_make1(m), true) != NIL;
+		if (s != NULL)
+			staged = lappend(staged, staged_copy(r, m, s));
+		else
+			unstaged = lappend(unstaged, m);
+	}
+	copies = unstaged != NIL ? read_sources(r, unstaged, false) : NIL;
+	if (r->has_steps_left || (copies == NIL && staged == NIL))
 		return false;
-	bifang_foreach (BifangMirror, m, group)
-		await_writers(&(BifangCopy){r, m});
-	copies = begin_copies(r, group);
-	run_step(r, copies, bifang_copy_measure);
-	run_step(r, copies, bifang_copy_rows);
-	r->upstream->calls->end_snapshot(r->upstream);
-	run_step(r, copies, bifang_copy_finish);
-	(void) bifang_set_lock(before->schema, BIFANG_SET_STREAM, true);
-	r->set = bifang_set_of_schema(before->schema);
+	run_phase(r, staged, bifang_copy_rows);
+	copies = list_concat(copies, staged);
+	run_phase(r, copies, bifang_copy_finish);
+	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
+	r->set = bifang_set_of_schema(schema);
 	bifang_foreach (BifangCopy, copy, copies)
-		bifang_copy_record(copy, r->set, still_copying(r->set, before, copy->mirror));
+		bifang_copy_record(
+			copy, r->set,
+			bifang_still_copying(r->set != NULL && r->set->slot_start == slot_start ? r->set : NULL,
+								 copy->mirror));
 	r->set->digest = NULL;
 	return true;
+}
+
+/* After such an error the copy can go on where it was. */
+static bool
+is_outage(const ErrorData *error)
+{
+	const int category = ERRCODE_TO_CATEGORY(error->sqlerrcode);
+
+	return category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_INSUFFICIENT_RESOURCES ||
+		   category == ERRCODE_SYSTEM_ERROR || category == ERRCODE_OPERATOR_INTERVENTION ||
+		   error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+		   error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED;
+}
+
+void
+bifang_copies_cancel(const BifangMirrorSet *set)
+{
+	bifang_foreach (BifangMirror, m, being_copied(set))
+		bifang_mirror_set_state(
+			set, m, m->has.pending != NIL ? BIFANG_MIRROR_WAITING : BIFANG_MIRROR_OUTDATED);
 }
 
 /* The mirrors that were not at fault are tried again at once. */
 void
 bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, TimestampTz began)
 {
+	bool resumes = is_outage(error);
+
 	bifang_foreach (BifangMirror, m, being_copied(set))
 	{
 		m->trouble.failures = Max(m->trouble.failures - 1, 0);
 		m->trouble.retry_at = 0;
-		if (m->source == culprit || !OidIsValid(culprit))
+		m->is_changed = true;
+		if (m->source == culprit || !OidIsValid(culprit) || is_outage(error))
 			bifang_failures_add(&m->trouble, error, began);
-		bifang_mirror_set_state(
-			set, m, m->has.pending != NIL ? BIFANG_MIRROR_WAITING : BIFANG_MIRROR_OUTDATED);
+		if (m->source == culprit && error->sqlerrcode == BIFANG_NEEDS_COPY)
+		{
+			m->restarts = BIFANG_COPY_RESTARTS_MAX;
+			m->trouble = (BifangFailures){0};
+		}
+		else if (m->source == culprit && !is_outage(error) &&
+				 ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_DATA_EXCEPTION)
+			m->restarts++;
+		resumes &= m->trouble.failures < FAILURES_TO_RESUME ||
+				   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION;
 	}
+	if (!resumes)
+		bifang_copies_cancel(set);
 	set->digest = NULL;
 	bifang_set_store(set);
 }

@@ -1,8 +1,7 @@
 /*
- * pg/ingest/mirror/copy.c: replaces a mirror's rows with a copy of its source, or adds those of new
- * partitions.
+ * pg/ingest/mirror/copy.c: see copy.h.
  */
-#include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/copy.h"
 
 #include "access/table.h"
 #include "commands/defrem.h"
@@ -12,7 +11,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "pg/dml/writes.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/lists.h"
@@ -21,6 +20,8 @@
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/dropped_partitions.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/ingest/mirror/types.h"
+#include "pg/ingest/mirror/writers.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
 
@@ -42,23 +43,30 @@ static void
 check_published(const BifangCopy *c, const BfSourceLeaf *leaf)
 {
 	const char *why = "it is not in the publication";
+	bool is_locked;
 
 	if (bifang_set_is_local(c->run->set) || leaf->published != NULL)
 		return;
 	bifang_foreach_node (DefElem, option, c->run->unpublished)
 		if (atooid(option->defname) == leaf->relid)
 			why = defGetString(option);
+	is_locked = strstr(why, "lock") != NULL;
 	ereport(
 		ERROR,
-		(errcode(strstr(why, "lock") != NULL ? ERRCODE_LOCK_NOT_AVAILABLE
-											 : ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		(errcode(is_locked ? ERRCODE_LOCK_NOT_AVAILABLE : ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 		 errmsg("the source does not send the changes of table %s: %s", leaf->name, why),
-		 errhint("The table must be in a publication. To put it there, the user must own it.")));
+		 is_locked
+			 ? errhint("The mirror tries again, and never makes the application wait. A table "
+					   "without a key needs a moment without other transactions; "
+					   "give it a key, or REPLICA IDENTITY FULL.")
+			 : errhint(
+				   "The table must be in a publication. To put it there, the user must own it.")));
 }
 
-/* The changes of another leaf may have been read past. */
-static BfSourceShape *
-checked_shape(BifangCopy *c)
+/* The changes of another leaf may have been read past. Before its update, the extension cannot
+ * store which writers were awaited. */
+BfSourceShape *
+bifang_copy_check(BifangCopy *c)
 {
 	BfSourceShape *shape = c->json != NULL ? bifang_shape_parse(c->json) : NULL;
 
@@ -67,7 +75,9 @@ checked_shape(BifangCopy *c)
 						errmsg("the source of a mirror was dropped before it was copied")));
 	bifang_shape_check(shape);
 	if (!equal(bifang_shape_leaf_oids(shape), c->mirror->leaves) ||
-		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0))
+		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0) ||
+		(!bifang_writers_have_ended(c->mirror, shape) &&
+		 bifang_release_is_reached(BIFANG_RELEASE_0_5)))
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
 	bifang_foreach_oid (leaf, c->leaves)
@@ -79,8 +89,9 @@ void
 bifang_copy_measure(void *copy)
 {
 	BifangCopy *c = copy;
-	const BfSourceShape *shape = checked_shape(c);
+	const BfSourceShape *shape = bifang_copy_check(c);
 
+	bifang_types_provide(c->run->set, c->mirror, c->json);
 	c->bytes = 0;
 	bifang_foreach_oid (leaf, c->leaves)
 	{
@@ -92,26 +103,6 @@ bifang_copy_measure(void *copy)
 }
 
 /* ---- the foreign table ---- */
-
-List *
-bifang_set_options(const BifangMirrorSet *set)
-{
-	Jsonb *json = DatumGetJsonbP(set->asked.options);
-	JsonbIterator *each = JsonbIteratorInit(&json->root);
-	List *options = NIL;
-	JsonbValue v;
-
-	for (JsonbIteratorToken token; (token = JsonbIteratorNext(&each, &v, true)) != WJB_DONE;)
-		if (token == WJB_KEY)
-		{
-			const char *name = pnstrdup(v.val.string.val, (Size) v.val.string.len);
-			const char *value = bifang_shape_member(json, name);
-
-			if (value != NULL)
-				options = lappend(options, bifang_option_change(name, value));
-		}
-	return options;
-}
 
 /* The source has the rows too, so a copy need not be in the WAL unless somebody asks for that. */
 static List *
@@ -144,9 +135,10 @@ check_unused(Oid relid)
 						errhint("%s", hint)));
 }
 
-static void
-create_table(BifangCopy *c, BifangMirror *m)
+void
+bifang_copy_create_table(BifangCopy *c)
 {
+	BifangMirror *m = c->mirror;
 	const BifangMirrorSet *set = c->run->set;
 	const Oid other = get_relname_relid(m->name, set->schema);
 
@@ -174,7 +166,7 @@ replace_definition(BifangCopy *c)
 	if (c->plan->needs_empty)
 		bifang_target_flush(c->target);
 	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES &&
-		bifang_set_rules(r->set)->uses_shadow && GetUserId() == r->set->owner)
+		bifang_shadow_is_possible(c->target, bifang_set_rules(r->set)->keeps_definition))
 		return c->shadow = bifang_shadow_begin(c->plan, c->target);
 	bifang_target_alter(r, c->plan, c->target);
 	return c->target;
@@ -188,8 +180,9 @@ put_row(void *writer, TupleTableSlot *row)
 	bifang_row_writer_put(writer, row);
 }
 
-static void
-write_rows(BifangCopy *c, Oid relid, BifangWriting how)
+void
+bifang_copy_write(BifangCopy *c, const BfSourceShape *shape, Oid relid, BifangSourceCursor *at,
+				  BifangWriting how)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang copy", ALLOCSET_DEFAULT_SIZES);
@@ -198,14 +191,24 @@ write_rows(BifangCopy *c, Oid relid, BifangWriting how)
 	BifangRowWriter *w = bifang_row_writer_begin(rel, &bifang_mirror_writes, how);
 
 	if (how == BIFANG_WRITING_COPY)
-		bifang_row_writer_allow_load(w, (double) c->bytes / ROW_BYTES);
+		bifang_row_writer_allow_load(w, at->age.is_recent ? 0 : (double) c->bytes / ROW_BYTES);
 	bifang_progress_phase(BIFANG_PHASE_SOURCE);
 	bifang_progress_total(0, c->bytes);
-	c->rows = bifang_read_source(c->run, c->plan->shape, c->leaves, rel, put_row, w);
+	bifang_progress_add(0, at->bytes);
+	if (c->staged != NULL)
+		bifang_staging_read(c->staged, shape, rel, put_row, w);
+	else
+		c->rows = bifang_read_source(c->run, shape, at, rel, put_row, w);
 	bifang_row_writer_end(w);
 	table_close(rel, NoLock);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(cxt);
+}
+
+static void
+write_rows(BifangCopy *c, Oid relid, BifangWriting how)
+{
+	bifang_copy_write(c, c->plan->shape, relid, &(BifangSourceCursor){c->leaves}, how);
 }
 
 static void
@@ -253,6 +256,33 @@ copy_partitions(BifangCopy *c, BifangMirror *m)
 														  : BIFANG_WRITING_COPY);
 }
 
+static void
+warn_of_heirs(void *copy)
+{
+	const BifangCopy *c = copy;
+
+	if (c->plan->shape->has_heirs)
+		ereport(
+			WARNING,
+			(errmsg("mirror \"%s\" lacks the rows of the tables that inherit from its source",
+					get_rel_name(c->target)),
+			 errhint(
+				 "Mirror those tables too, and combine the mirrors in a view with UNION ALL.")));
+}
+
+static void
+make_new_mirror(BifangCopy *c)
+{
+	if (c->staged != NULL && bifang_staging_becomes_mirror(c->run->set, c->mirror))
+	{
+		c->plan = bifang_staging_release(c->run, c->staged, c->mirror);
+		c->target = c->staged->table;
+		return;
+	}
+	bifang_copy_create_table(c);
+	write_rows(c, c->target, BIFANG_WRITING_COPY);
+}
+
 void
 bifang_copy_rows(void *copy)
 {
@@ -266,8 +296,7 @@ bifang_copy_rows(void *copy)
 	c->target = m.target;
 	if (!OidIsValid(c->target))
 	{
-		create_table(c, &m);
-		write_rows(c, c->target, BIFANG_WRITING_COPY);
+		make_new_mirror(c);
 		return;
 	}
 	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
@@ -288,13 +317,13 @@ void
 bifang_copy_finish(void *copy)
 {
 	BifangCopy *c = copy;
-	BifangIdentitySwitch before;
+	const BifangIdentitySwitch before = bifang_become_owner(c->target);
 
 	if (OidIsValid(c->shadow))
 		bifang_shadow_end(c->run, c->plan, c->target, c->shadow);
-	before = bifang_become_owner(c->target);
 	bifang_target_find_fields(c->plan, c->target);
 	bifang_become_again(before);
+	bifang_mirror_work(c->run, c->target, warn_of_heirs, c);
 	if (bifang_set_rules(c->run->set)->reports_mirrors)
 		bifang_progress_end();
 }
@@ -315,6 +344,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->has.copied = c->leaves;
 	m->trouble = (BifangFailures){.retry_at = now + COPY_PAUSES * (now - c->began)};
 	m->n_copies++;
+	m->restarts = 0;
 	m->is_changed = true;
 	c->run->rows += c->rows;
 }

@@ -1,11 +1,6 @@
 /*
  * pg/ingest/mirror/follow.c: takes one mirror from its stored shape and rows to the set's new
  * position.
- *
- * With publish_via_partition_root a change does not name its partition. That matters only while
- * partitions come, go or wait for their copy. Then the changes are routed: a row counts if it lies
- * within the bounds of a partition that was there all along. Vague partitions (bounds.h) are copied
- * again, because their rows cannot be told from those of the others.
  */
 #include "pg/ingest/mirror/internal.h"
 
@@ -18,16 +13,18 @@
 #include "pg/ingest/capture/held.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
-#include "pg/catalog/option/options.h"
-#include "pg/ingest/mirror/bounds.h"
+#include "pg/ingest/mirror/partitions.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/ingest/mirror/types.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 /* Above this size of held changes, a mirror that is waiting gets a new copy instead. */
 #define HELD_BYTES_MAX ((int64) 256 << 20)
 
-#define NO_BOUNDS "The rows of a partition cannot be told from the others."
+/* At the end of a pass, its work is at stake. */
+#define LAST_PATIENCE_MS 2000
 
 typedef struct Following
 {
@@ -38,8 +35,9 @@ typedef struct Following
 
 	/* Results. */
 	BifangPlan *plan;
-	bool is_routed;
-	List *pending;
+	BifangLeafChanges leaves;
+	Oid shadow; /* that is still to be ended */
+	bool is_altering;
 	BifangReplay replay;
 } Following;
 
@@ -53,117 +51,20 @@ complete_old_shape(BifangMirror *m, Jsonb *json)
 		bifang_mirror_set_shape(m, now);
 }
 
-/* ---- partitions ---- */
-
-/* Before the foreign table is altered, and before any change: another leaf may have got rows within
- * these bounds since. Returns whether the leaf's last changes count. */
-static bool
-drop_leaf(const Following *f, const BfSourceShape *old, const BfSourceLeaf *leaf)
-{
-	const Oid target = f->mirror->target;
-	const char *condition = bifang_bounds_of(old, leaf, target);
-	BifangOptions o;
-
-	bifang_options_get(target, &o);
-	if (o.dropped_partitions == BF_DROPPED_KEEP && condition != NULL)
-		f->plan->kept = bifang_bounds_keep(f->plan->kept, leaf->relid, condition);
-	else if (o.dropped_partitions == BF_DROPPED_KEEP)
-		ereport(WARNING,
-				(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",
-						get_rel_name(target), leaf->name),
-				 errhint("Copy them into another table. Only lists, and ranges of numbers "
-						 "or times, can be told from other rows.")));
-	else if (condition != NULL)
-		bifang_bounds_delete(condition, old, target);
-	else
-		bifang_replay_refuse(NO_BOUNDS);
-	return o.dropped_partitions == BF_DROPPED_KEEP;
-}
-
-/* A stream names a partition only before its first change. A short-lived one may have more changes
- * than this round has read, so the next round needs a new stream, which names it again. */
-static bool
-needs_routing(const Following *f, const BfSourceShape *old)
-{
-	const BfSourceShape *now = f->plan->shape;
-
-	if (!now->via_root)
-		return false;
-	if (bifang_replay_has_passing_leaf(
-			&(BifangReplay){.run = f->run, .mirror = f->mirror, .old = old, .now = now}))
-	{
-		f->run->upstream->calls->end_reading(f->run->upstream);
-		return true;
-	}
-	return f->mirror->has.pending != NIL ||
-		   !equal(bifang_shape_leaf_oids(old), bifang_shape_leaf_oids(now));
-}
-
-/* Returns the leaves whose changes count. Those that are dropped come first, because another leaf
- * may have taken over their keys. */
-static List *
-follow_leaves(Following *f, const BfSourceShape *old)
-{
-	const BfSourceShape *now = f->plan->shape;
-	const List *vague = f->is_routed ? bifang_bounds_vague(old, f->mirror->target) : NIL;
-	List *counted = NIL;
-
-	for (int i = 0; i < old->n_leaves; i++)
-	{
-		const BfSourceLeaf *leaf = &old->leaves[i];
-
-		/* A vague leaf keeps its old rows while it waits for its copy. */
-		if (list_member_oid(f->mirror->has.pending, leaf->relid) &&
-			!list_member_oid(vague, leaf->relid))
-			continue;
-		if (bf_shape_leaf(now, leaf->relid) != NULL)
-			counted = lappend_oid(counted, leaf->relid);
-		else if (drop_leaf(f, old, leaf) && !f->is_routed)
-			counted = lcons_oid(leaf->relid, counted);
-	}
-	counted = list_difference_oid(counted, vague);
-	if (f->is_routed && (counted == NIL || (vague != NIL && f->plan->kept != NULL)))
-		bifang_replay_refuse(NO_BOUNDS);
-	f->pending = list_difference_oid(bifang_shape_leaf_oids(now), counted);
-	return counted;
-}
-
-static ExprState *
-test_for(const Following *f, const List *leaves, Relation target)
-{
-	const char *condition = bifang_bounds_of_all(f->plan->shape, leaves, RelationGetRelid(target));
-
-	if (condition == NULL)
-		bifang_replay_refuse(NO_BOUNDS);
-	return bifang_bounds_compile(condition, f->plan->shape, target);
-}
-
-static void
-route_changes(Following *f, Relation target)
-{
-	const BifangMirror *m = f->replay.mirror;
-	const List *uncopied = list_difference_oid(m->leaves, m->has.copied);
-
-	if (f->is_routed)
-		f->replay.counted = test_for(f, m->leaves, target);
-	if (m->has.copied_under != NIL && uncopied != NIL)
-		f->replay.uncopied = test_for(f, uncopied, target);
-}
-
 /* ---- changes ---- */
 
 static void
-apply_changes(Following *f)
+apply_changes(Following *f, Oid relid)
 {
 	BifangReplay *replay = &f->replay;
 	MemoryContext caller = MemoryContextSwitchTo(f->cxt);
-	Relation target = table_open(f->mirror->target, NoLock);
+	Relation target = table_open(relid, RowExclusiveLock);
 	ErrorContextCallback context = {error_context_stack, bifang_hint_at_bad_values,
 									(void *) &replay->cast};
 
 	replay->cast = bifang_row_cast_new(f->run->set, replay->now, target);
 	if (replay->now->via_root)
-		route_changes(f, target);
+		bifang_partitions_route(&f->leaves, replay, target);
 	error_context_stack = &context;
 	if (bifang_row_cast_key_positions(replay->cast) == NIL)
 		bifang_replay_by_values(replay, target);
@@ -184,6 +85,42 @@ apply_changes(Following *f)
 	MemoryContextSwitchTo(caller);
 }
 
+/* Returns the table to write. A mirror that gets other columns is written through a shadow table,
+ * so its queries go on. That work is not begun while a long query would keep the mirror from its
+ * end. */
+static Oid
+alter(Following *f)
+{
+	const Oid target = f->mirror->target;
+
+	f->is_altering = true;
+	if (f->plan->alters && bifang_shadow_is_possible(target, true))
+	{
+		if (f->run->runner != BIFANG_RUNNER_CALLER)
+			bifang_target_await_users(f->run, target);
+		f->shadow = bifang_shadow_begin(f->plan, target);
+	}
+	else
+		bifang_target_alter(f->run, f->plan, target);
+	bifang_initial_values_write(f->run, f->plan, OidIsValid(f->shadow) ? f->shadow : target);
+	f->is_altering = false;
+	return OidIsValid(f->shadow) ? f->shadow : target;
+}
+
+static void
+finish_table(void *arg)
+{
+	Following *f = arg;
+	const BifangIdentitySwitch before = bifang_become_owner(f->mirror->target);
+
+	if (OidIsValid(f->shadow))
+		bifang_shadow_end(f->run, f->plan, f->mirror->target, f->shadow);
+	f->shadow = InvalidOid;
+	if (f->plan->alters || list_length(f->plan->fields) != f->plan->shape->n_columns)
+		bifang_target_find_fields(f->plan, f->mirror->target);
+	bifang_become_again(before);
+}
+
 static void
 follow(void *arg)
 {
@@ -192,34 +129,38 @@ follow(void *arg)
 	const BfSourceShape *old = bifang_mirror_shape(f->mirror);
 	BifangMirror counted = *f->mirror;
 	BifangIdentitySwitch before;
+	Oid written;
 
 	if (bifang_set_is_local(r->set))
 		bifang_source_check_rights(f->mirror->source, r->set->owner);
 	if (r->runner != BIFANG_RUNNER_CALLER && f->mirror->trouble.failures > 0)
 		bifang_capture_set("lock_timeout", "100ms");
 	bifang_target_lock(r, list_make1_oid(f->mirror->target), RowExclusiveLock);
+	if (r->set->digest == NULL || !bifang_json_equal(old->json, f->json))
+		bifang_types_provide(r->set, f->mirror, f->json);
 	before = bifang_become_owner(f->mirror->target);
 	f->plan = bifang_plan(r->set, f->mirror, f->json);
-	if (f->plan->needs_copy ||
-		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending)))
+	f->plan->needs_copy |=
+		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending));
+	if (f->plan->needs_copy)
 	{
-		f->plan->needs_copy = true;
 		bifang_become_again(before);
 		return;
 	}
-	f->is_routed = needs_routing(f, old);
-	counted.leaves = follow_leaves(f, old);
-	bifang_target_alter(r, f->plan, f->mirror->target);
-	if (f->plan->alters || list_length(f->plan->fields) != f->plan->shape->n_columns)
-		bifang_target_find_fields(f->plan, f->mirror->target);
+	bifang_partitions_follow(r, f->mirror, f->plan, &f->leaves);
+	counted.leaves = f->leaves.counted;
+	written = alter(f);
 	f->replay = (BifangReplay){.run = r,
 							   .mirror = &counted,
 							   .old = old,
 							   .now = f->plan->shape,
 							   .skipped = list_difference_oid(f->mirror->leaves, counted.leaves)};
 	if (bifang_held_exist(&counted, r->upstream->inbox))
-		apply_changes(f);
+		apply_changes(f, written);
 	bifang_become_again(before);
+	if (!OidIsValid(f->shadow) || !r->defers_locks || f->mirror->trouble.failures > 0 ||
+		f->mirror->ends)
+		finish_table(f);
 }
 
 /* ---- what becomes of the mirror ---- */
@@ -230,15 +171,15 @@ record(const Following *f)
 	BifangMirror *m = f->mirror;
 
 	m->is_changed |= !equal(m->has.left_out, f->plan->left_out) || m->has.kept != f->plan->kept ||
-					 !equal(m->has.pending, f->pending) || m->has.copied_under != NIL ||
+					 !equal(m->has.pending, f->leaves.pending) || m->has.copied_under != NIL ||
 					 !equal(m->has.fields, f->plan->fields) ||
-					 (m->trouble.failures > 0 && f->pending == NIL);
-	if (!equal(m->has.pending, f->pending))
+					 (m->trouble.failures > 0 && f->leaves.pending == NIL);
+	if (!equal(m->has.pending, f->leaves.pending))
 	{
 		m->copy_bytes = -1;
 		m->trouble = (BifangFailures){0};
 	}
-	else if (f->pending == NIL)
+	else if (f->leaves.pending == NIL)
 		m->trouble = (BifangFailures){.retry_at = m->trouble.retry_at};
 	bifang_mirror_set_shape(m, f->plan->shape);
 	bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_FOLLOWING);
@@ -246,7 +187,7 @@ record(const Following *f)
 	m->has.left_out = f->plan->left_out;
 	m->has.kept = f->plan->kept;
 	m->has.fields = f->plan->fields;
-	m->has.pending = f->pending;
+	m->has.pending = f->leaves.pending;
 	m->has.copied_under = m->has.copied = NIL;
 	f->run->rows += f->replay.n_changes;
 }
@@ -282,7 +223,7 @@ record_failure(Following *f, const ErrorData *error)
 	if (error->sqlerrcode == BIFANG_NEEDS_COPY || bifang_row_cast_has_failed(f->replay.cast) ||
 		(error->sqlerrcode == ERRCODE_NOT_NULL_VIOLATION && m->n_copies == 0) ||
 		(ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_DATA_EXCEPTION && f->plan != NULL &&
-		 f->plan->key == NIL))
+		 (f->plan->key == NIL || f->is_altering)))
 	{
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 		if (f->plan != NULL && bf_shape_lacks_identity(f->plan->shape))
@@ -316,29 +257,57 @@ warn_of_last_changes(void *arg)
 					 "publication leaves out.")));
 }
 
+static const ErrorData *
+attempt(Following *f, bool is_wary)
+{
+	*f = (Following){f->run, f->mirror, f->json, f->cxt, .leaves.is_wary = is_wary};
+	return bifang_mirror_attempt(f->run, f->mirror->target, follow, f);
+}
+
 void
 bifang_follow_source(BifangRun *r, BifangMirror *m)
 {
-	Following f = {
-		r, m, m->ends ? bifang_mirror_shape(m)->json : bifang_source_json(r->tables, m->source)};
+	Following *f = palloc(sizeof *f);
 	const ErrorData *error;
 
+	*f = (Following){
+		r, m, m->ends ? bifang_mirror_shape(m)->json : bifang_source_json(r->tables, m->source),
+		AllocSetContextCreate(CurrentMemoryContext, "bifang changes", ALLOCSET_DEFAULT_SIZES)};
 	if (bifang_mirror_shape(m)->json == NULL)
-		complete_old_shape(m, f.json);
-	f.cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang changes", ALLOCSET_DEFAULT_SIZES);
-	error = bifang_mirror_attempt(r, m->target, follow, &f);
+		complete_old_shape(m, f->json);
+	error = attempt(f, false);
+	if (error != NULL && f->replay.has_doubts)
+		error = attempt(f, true);
 	if (error != NULL)
-		record_failure(&f, error);
-	else if (f.plan->needs_copy)
+		record_failure(f, error);
+	else if (f->plan->needs_copy)
 	{
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 		m->trouble = (BifangFailures){0};
 	}
+	else if (OidIsValid(f->shadow))
+		r->deferred = lappend(r->deferred, f);
 	else
-		record(&f);
-	MemoryContextDelete(f.cxt);
+		record(f);
+	MemoryContextDelete(f->cxt);
 	if (!m->ends || m->state == BIFANG_MIRROR_WAITING)
 		return;
-	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, &f);
+	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, f);
 	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
+}
+
+/* An error fails the round. The next one defers nothing, so there it stops only its own mirror. */
+void
+bifang_follow_finish(BifangRun *r)
+{
+	const int patience_ms = r->patience_ms;
+
+	r->patience_ms = LAST_PATIENCE_MS;
+	bifang_foreach (Following, f, r->deferred)
+	{
+		bifang_mirror_work(r, f->mirror->target, finish_table, f);
+		record(f);
+	}
+	r->patience_ms = patience_ms;
+	r->deferred = NIL;
 }

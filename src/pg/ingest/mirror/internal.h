@@ -40,6 +40,8 @@ bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), v
 /* members.c */
 
 extern void bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables);
+/* String: the names of the columns that the mirror leaves out, apart from the set's patterns. */
+extern List *bifang_members_left_out(BifangMirror *m);
 /* A mirror whose foreign table was dropped is made again. */
 extern void bifang_members_check_targets(BifangMirrorSet *set);
 /* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
@@ -61,59 +63,50 @@ extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceT
 
 /* Applies the mirror's changes, or holds them, or finds that it needs a copy. */
 extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
+/* Alters the foreign tables for which the run has deferred that. */
+extern void bifang_follow_finish(BifangRun *r);
+
+/* initial_values.c */
+
+/* Writes the initial values of the plan's new columns into the table, which has those columns. */
+extern void bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid);
 
 /* copies.c */
 
-/* Makes the copies that are due and are the runner's. False: it has made none. */
+/* Makes the copies that are due and are the runner's. False: no further pass is needed. */
 extern bool bifang_copies_make(BifangRun *r);
-/* Makes the copier's copies. Afterwards the run holds BIFANG_SET_STREAM, and has read the set
- * again. */
+/* Makes a step of the copier's copies. True: they are complete. Then the run holds
+ * BIFANG_SET_STREAM, and has read the set again. */
 extern bool bifang_copies_make_large(BifangRun *r);
-
-/* copy.c */
-
-typedef struct BifangCopy
-{
-	BifangRun *run;
-	BifangMirror *mirror; /* it is not changed before bifang_copy_record() */
-	Jsonb *json;		  /* its source under the snapshot; NULL: that is gone */
-	List *snapshot;
-
-	/* Results. */
-	BifangPlan *plan;
-	Oid target;
-	Oid shadow; /* see target.h */
-	List *leaves;
-	int64 bytes;
-	int64 rows;
-	TimestampTz began;
-} BifangCopy;
-
-/* The three steps take a BifangCopy. The first sets its bytes. */
-extern void bifang_copy_measure(void *copy);
-/* Queries see the mirror's old rows meanwhile, unless a small one gets other columns. */
-extern void bifang_copy_rows(void *copy);
-/* Queries of the mirror may have to wait from here to the commit. */
-extern void bifang_copy_finish(void *copy);
-/* Notes a finished copy in its mirror `m`, which may have been read again. */
-extern void bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror *m);
-
-/* DefElem: the options that the user has given for its foreign tables. */
-extern List *bifang_set_options(const BifangMirrorSet *set);
-
-/* Copies above this size are left to the copier. */
-#define BIFANG_SMALL_COPY_BYTES (16 << 20)
+/* The copier's mirrors begin again. */
+extern void bifang_copies_cancel(const BifangMirrorSet *set);
 
 /* read.c */
 
 /* Reads a range of pages, and waits for a locked leaf as long as the runner may. */
 extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
 
-/* Calls `take` for each row of these leaves under the upstream's snapshot. The columns of `shape`
- * have their targets. Returns the number of rows. */
+/* Which rows of a source are read. Reading moves it on. */
+typedef struct BifangSourceCursor
+{
+	const List *leaves;
+	BifangRowAge age;
+	int leaf; /* an index into the leaves; their number at the end */
+	BlockNumber page;
+	int64 bytes; /* of the table, that it has passed */
+	/* It stops at the next page beyond `bytes_min` once that time has come, or beyond `bytes_max`.
+	 */
+	int64 bytes_min; /* 0: it stops only at the end */
+	TimestampTz until;
+	int64 bytes_max;
+} BifangSourceCursor;
+
+/* Calls `take` for each row under the upstream's snapshot. The columns of `shape` have their
+ * targets. Returns the number of rows. */
 typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
-extern int64 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *leaves,
-								Relation target, BifangRowFn take, void *arg);
+extern int64
+bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
+				   Relation target, BifangRowFn take, void *arg);
 
 /* The same for rows in an inbox, under the shape's OID. */
 extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows,

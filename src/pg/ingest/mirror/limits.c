@@ -35,7 +35,7 @@ bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 	BfField *field = bifang_fields_new(1);
 
 	field->name = "";
-	if (how == BF_BAD_VALUE_ERROR ||
+	if (how == BF_BAD_VALUE_ERROR || bifang_column_is_literal(att->attrelid, att->attnum) ||
 		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, field) != NULL)
 		return NULL;
 	for (; field->type.kind == BF_KIND_LIST; field = field->children)

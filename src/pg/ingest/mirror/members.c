@@ -71,8 +71,8 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 	return found;
 }
 
-static List *
-left_out_of(BifangMirror *m)
+List *
+bifang_members_left_out(BifangMirror *m)
 {
 	const BfSourceShape *shape = m != NULL ? bifang_mirror_shape(m) : NULL;
 	List *names = m != NULL ? list_copy(m->has.left_out) : NIL;
@@ -88,7 +88,7 @@ static List *
 inherited_left_out(const BifangMirrorSet *set, BifangMirror *former, const BifangSourceTable *t)
 {
 	const BfSourceShape *shape = former != NULL ? bifang_shape_parse(t->json) : NULL;
-	List *names = left_out_of(former);
+	List *names = bifang_members_left_out(former);
 
 	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
 		if (bifang_is_excluded(set, former->name, shape->columns[i].name))
@@ -253,7 +253,7 @@ bifang_members_check_targets(BifangMirrorSet *set)
 		m->is_removed = m->state == BIFANG_MIRROR_DROPPED;
 		if (m->state != BIFANG_MIRROR_LEFT_OUT)
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->has = (BifangMirrored){.left_out = left_out_of(m)};
+		m->has = (BifangMirrored){.left_out = bifang_members_left_out(m)};
 		m->target = InvalidOid;
 		m->is_changed = true;
 	}

@@ -7,17 +7,15 @@
 #include "pg/ingest/mirror/plan.h"
 
 #include "access/table.h"
-#include "access/transam.h"
-#include "catalog/pg_type.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
 #include "mirror/renumber.h"
 #include "pg/catalog/option/options.h"
-#include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/ingest/mirror/bounds.h"
 #include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/types.h"
 #include "pg/ingest/mirror/views.h"
 #include "pg/server/lists.h"
 
@@ -38,48 +36,13 @@ typedef struct Planning
 
 /* ---- types ---- */
 
-/* Mirrors declare as text what other engines see as a string anyway, such as an interval. */
 static bool
-is_storable(BifangColumnType type, bool is_key)
+is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 {
-	BfField *field = bifang_fields_new(1);
-	int32 typmod = type.typmod;
-	const Oid base = getBaseTypeAndTypmod(type.typid, &typmod);
-
-	field->name = "";
-	if (bifang_type_try_native(type.typid, type.typmod, type.n_dims, field) != NULL)
-		return false;
-	return !is_key ||
-		   !(field->n_children > 0 || base == FLOAT4OID || base == FLOAT8OID || base == JSONBOID ||
-			 base == JSONOID || base == NAMEOID || (base == BPCHAROID && typmod < 0) ||
-			 (base == NUMERICOID && field->type.kind != BF_KIND_DECIMAL));
-}
-
-BifangColumnType
-bifang_portable_type(const BfSourceColumn *c, bool is_key)
-{
-	BifangColumnType type = {c->base, c->base_typmod, c->n_dims};
-
-	if (c->base >= FirstGenbkiObjectId || get_typtype(c->base) != TYPTYPE_BASE)
-		type.typid = InvalidOid;
-	else if (c->n_dims > 0)
-		type.typid = get_array_type(c->base);
-	if (OidIsValid(type.typid) && is_storable(type, is_key))
-		return type;
-	return c->n_dims > 0 && !is_key ? (BifangColumnType){TEXTARRAYOID, -1, c->n_dims}
-									: (BifangColumnType){TEXTOID, -1};
-}
-
-static BifangColumnType
-declared_type(const BfSourceColumn *c, bool is_key)
-{
-	BifangColumnType type = {c->typid, c->typmod, c->n_dims};
-
-	if (!is_storable(type, is_key))
-		return (BifangColumnType){TEXTOID, -1};
-	if (c->collation != get_typcollation(c->typid) && get_collation_isdeterministic(c->collation))
-		type.collation = c->collation;
-	return type;
+	return a.typid == b.typid && a.typmod == b.typmod && a.is_literal == b.is_literal &&
+		   (p->keeps_definition ||
+			(Max(a.n_dims, 1) == Max(b.n_dims, 1) &&
+			 (a.collation == b.collation || p->set->release == BIFANG_MIRRORS_0_4)));
 }
 
 static void
@@ -98,10 +61,12 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && had.typid == c->typid && had.typmod == c->typmod)
 		return;
-	wanted = p->keeps_definition ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
-	if (wanted.typid == had.typid && wanted.typmod == had.typmod &&
-		(p->keeps_definition || Max(wanted.n_dims, 1) == Max(had.n_dims, 1)))
+	wanted = bifang_mirror_type(p->set, c, is_key, had.typid);
+	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
+	if (is_same_type(p, wanted, had))
 		return;
+	p->plan->needs_empty |= column->is_variant;
+	column->is_variant = false;
 	column->type = wanted;
 	column->is_retyped = column->attnum != 0;
 	p->plan->needs_copy |= column->is_retyped && had.typid != wanted.typid;
@@ -153,7 +118,11 @@ read_target(Planning *p)
 		bifang_column_options_get(RelationGetRelid(rel), att->attnum, &options);
 		column->attnum = att->attnum;
 		column->name = column->old_name = pstrdup(NameStr(att->attname));
-		column->type = (BifangColumnType){att->atttypid, att->atttypmod, att->attndims};
+		column->type = (BifangColumnType){
+			att->atttypid, att->atttypmod, att->attndims,
+			att->attcollation != get_typcollation(att->atttypid) ? att->attcollation : InvalidOid,
+			bifang_column_is_literal(RelationGetRelid(rel), att->attnum)};
+		column->is_variant = options.lake_type == BF_LAKE_TYPE_VARIANT;
 		column->is_computed = att->attgenerated != '\0' || options.meta != BF_FACT_NONE;
 		p->plan->columns = lappend(p->plan->columns, column);
 	}
@@ -383,7 +352,8 @@ follow_new_column(const Planning *p, BfSourceColumn *c)
 		column = palloc0(sizeof *column);
 		column->name = c->name;
 		p->plan->columns = lappend(p->plan->columns, column);
-		p->plan->needs_copy |= old != NULL || c->initial.exists;
+		column->initial = p->stored != NULL ? bf_shape_initial_value(p->stored, c) : NULL;
+		p->plan->needs_copy |= old != NULL || (c->initial.exists && column->initial == NULL);
 	}
 	if (column != NULL && column->source == NULL)
 		column->source = c;

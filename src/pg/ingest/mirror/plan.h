@@ -2,8 +2,9 @@
  * pg/ingest/mirror/plan.h: the columns and the key that a mirror is to have for a shape of its
  * source.
  *
- * A mirror of a schema has the source's columns, with built-in types, and its key. A single mirror
- * keeps what its owner has chosen: a column's name or type changes only while it is the source's.
+ * A mirror of a schema has the source's columns, with the types of types.h, and its key. A single
+ * mirror keeps what its owner has chosen: a column's name or type changes only while it is the
+ * source's.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_PLAN_H
 #define BIFANG_PG_INGEST_MIRROR_PLAN_H
@@ -23,8 +24,10 @@ typedef struct BifangPlannedColumn
 	const char *name;
 	BifangColumnType type;
 	BfSourceColumn *source; /* NULL: it has none */
+	const char *initial;	/* of a new column: the value that the mirror's rows have, or NULL */
 	bool is_dropped;
 	bool is_retyped;
+	bool is_variant;	  /* its owner has given it lake_type 'variant', and it stays jsonb */
 	bool is_computed;	  /* generated, or a metadata column */
 	BifangRedefined lake; /* target.c */
 } BifangPlannedColumn;
@@ -47,7 +50,5 @@ typedef struct BifangPlan
 extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
 /* The key as the value of the option primary_key; NULL: there is none. */
 extern char *bifang_plan_key(const BifangPlan *p);
-/* A built-in type for the column that a lake table can store. */
-extern BifangColumnType bifang_portable_type(const BfSourceColumn *c, bool is_key);
 
 #endif

@@ -10,7 +10,6 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirror/cast.h"
-#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 
 #define LOCKED_PAUSE_MS 20
@@ -73,8 +72,17 @@ reading_of(const BifangRun *r, const BfSourceShape *shape, Relation target, Bifa
 	return reading;
 }
 
+static bool
+has_read_enough(const BifangSourceCursor *at)
+{
+	return at->bytes_min > 0 && at->bytes >= at->bytes_min &&
+		   (at->bytes >= at->bytes_max || GetCurrentTimestamp() >= at->until);
+}
+
+/* Moves the cursor within its leaf, or to the next one. */
 static void
-read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *reading)
+read_leaf(const BifangRun *r, BifangPageRange *f, BifangSourceCursor *at, BifangInbox *rows,
+		  Reading *reading)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
@@ -82,7 +90,8 @@ read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *re
 
 	bifang_read_pages(r, f);
 	f->rows = rows;
-	for (pace = bf_copy_pace(f->leaf_pages, f->leaf_bytes, BLCKSZ); bf_copy_pace_next(&pace);)
+	pace = bf_copy_pace(at->page, f->leaf_pages, f->leaf_bytes, BLCKSZ);
+	while ((pace.end.item > 0 || !has_read_enough(at)) && bf_copy_pace_next(&pace))
 	{
 		const TimestampTz began = GetCurrentTimestamp();
 		MemoryContext caller = MemoryContextSwitchTo(cxt);
@@ -97,12 +106,19 @@ read_leaf(const BifangRun *r, BifangPageRange *f, BifangInbox *rows, Reading *re
 		bifang_inbox_visit(rows, f->leaf->relid, take_chunk, reading);
 		bifang_inbox_clear(rows);
 		bifang_progress_add(0, pace.bytes);
+		at->bytes += pace.bytes;
+	}
+	at->page = pace.end.page;
+	if (!bf_copy_pace_next(&pace))
+	{
+		at->leaf++;
+		at->page = 0;
 	}
 	MemoryContextDelete(cxt);
 }
 
 int64
-bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *leaves,
+bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
 				   Relation target, BifangRowFn take, void *arg)
 {
 	Reading reading = reading_of(r, shape, target, take, arg);
@@ -111,9 +127,11 @@ bifang_read_source(const BifangRun *r, const BfSourceShape *shape, const List *l
 	BifangInbox *rows = bifang_inbox_new();
 
 	error_context_stack = &context;
-	bifang_foreach_oid (leaf, leaves)
-		read_leaf(r, &(BifangPageRange){.shape = shape, .leaf = bf_shape_leaf(shape, leaf)}, rows,
-				  &reading);
+	while (at->leaf < list_length(at->leaves) && !has_read_enough(at))
+		read_leaf(r,
+				  &(BifangPageRange){
+					  shape, bf_shape_leaf(shape, list_nth_oid(at->leaves, at->leaf)), at->age},
+				  at, rows, &reading);
 	error_context_stack = context.previous;
 	return reading.rows;
 }

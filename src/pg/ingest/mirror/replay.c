@@ -157,6 +157,10 @@ passes(const Reader *r, ExprState *test)
 			bifang_replay_refuse(NO_IDENTITY);
 	ResetExprContext(r->test_memory);
 	r->test_memory->ecxt_scantuple = bifang_row_cast(r->replay->cast, row, NULL);
+	r->replay->has_doubts =
+		r->replay->doubtful != NULL && ExecQual(r->replay->doubtful, r->test_memory);
+	if (r->replay->has_doubts)
+		bifang_replay_refuse("A change may be of a dropped partition, or of another one.");
 	return ExecQual(test, r->test_memory);
 }
 
@@ -164,7 +168,7 @@ static void
 take_change(Reader *r, ExprState *test)
 {
 	const char kind = r->message.data[0];
-	const int32 n = r->replay->now->n_columns;
+	const BfSourceShape *now = r->replay->now;
 	BfPgChange *sent = &r->as_sent;
 
 	if (r->positions == NULL)
@@ -175,10 +179,10 @@ take_change(Reader *r, ExprState *test)
 		bifang_replay_refuse(NO_IDENTITY);
 	bf_change_complete(sent, r->layout->n);
 	r->old = sent->old_kind != '\0'
-				 ? bf_change_arrange(r->layout, r->positions, sent->old, n, r->room[0])
+				 ? bf_change_arrange(r->layout, r->positions, sent->old, now, r->room[0])
 				 : NULL;
-	r->new =
-		sent->has_new ? bf_change_arrange(r->layout, r->positions, sent->new, n, r->room[1]) : NULL;
+	r->new = sent->has_new ? bf_change_arrange(r->layout, r->positions, sent->new, now, r->room[1])
+						   : NULL;
 	check_labels(r);
 	if (!passes(r, test))
 		return;
@@ -261,6 +265,7 @@ read_changes(Reader *r)
 typedef struct Search
 {
 	const BifangReplay *replay;
+	bool is_all_copied;
 	StringInfoData message;
 	bool found;
 } Search;
@@ -273,8 +278,7 @@ search_chunk(void *arg, const char *data, int length)
 	TransactionId xid;
 
 	for (int offset = 0; !s->found && bifang_chunk_next(data, length, &offset, &xid, &s->message);)
-		if (s->message.data[0] == 'P' &&
-			!(was_copied(replay, replay->old->relid) && is_in_copy(replay, xid)))
+		if (s->message.data[0] == 'P' && !(s->is_all_copied && is_in_copy(replay, xid)))
 			s->found = bf_shape_leaf(replay->old, bifang_message_partition(&s->message)) == NULL &&
 					   bf_shape_leaf(replay->now, bifang_message_partition(&s->message)) == NULL;
 }
@@ -282,7 +286,7 @@ search_chunk(void *arg, const char *data, int length)
 bool
 bifang_replay_has_passing_leaf(const BifangReplay *r)
 {
-	Search s = {r};
+	Search s = {r, was_copied(r, r->old->relid) && equal(r->mirror->has.copied, r->mirror->leaves)};
 
 	initStringInfo(&s.message);
 	bifang_held_visit(r->mirror, r->run->upstream->inbox, search_chunk, &s);
@@ -326,6 +330,22 @@ bifang_replay_into(BifangReplay *r, BifangDelta *delta)
 						   .take = take_by_key,
 						   .arg = delta,
 						   .key = bifang_source_ids(bifang_row_cast_key_positions(r->cast))});
+}
+
+static void
+take_removal(Reader *r)
+{
+	TupleTableSlot *key = bifang_row_cast_key(r->replay->cast, r->old != NULL ? r->old : r->new);
+
+	if (key == NULL || bifang_row_cast_key_positions(r->replay->cast) == NIL)
+		bifang_replay_refuse(NO_IDENTITY);
+	bifang_delta_delete(r->arg, (BifangDeltaSource){0}, key);
+}
+
+void
+bifang_replay_removals(BifangReplay *r, BifangDelta *delta)
+{
+	read_changes(&(Reader){.replay = r, .take = take_removal, .arg = delta, .only_removed = true});
 }
 
 /* ---- by whole rows ---- */

@@ -26,6 +26,9 @@ typedef struct BifangReplay
 	/* Where changes do not name their leaves, tests of their rows stand in for lists of leaves. */
 	ExprState *counted;	 /* NULL: every row counts */
 	ExprState *uncopied; /* for transactions that the last copy has; NULL: no row counts */
+	ExprState
+		*doubtful; /* such a row sets `has_doubts` and raises BIFANG_NEEDS_COPY; NULL: none does */
+	bool has_doubts;
 	BifangRowCast *cast;
 	int64 n_changes;
 } BifangReplay;
@@ -34,6 +37,9 @@ typedef struct BifangReplay
 extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
 /* Puts the changes of a mirror with a key into a delta. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
+/* Puts a delete into the delta for each row that the changes remove or replace. Raises
+ * BIFANG_NEEDS_COPY if there is one, and the mirror has no key. */
+extern void bifang_replay_removals(BifangReplay *r, BifangDelta *delta);
 /* For a mirror without a key: passes on the rows that the changes remove, or those that they add.
  */
 extern void bifang_replay_rows(BifangReplay *r, bool removed, BifangRowFn take, void *arg);

@@ -13,12 +13,12 @@
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
 #include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/staging.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 #define READ_MS 1000
 #define DESCRIBE_MS 2000 /* how often an idle source's catalog is read again */
-#define PUBLISH_MS 5000	 /* how soon a failed change of the publication is tried again */
 
 /* ---- the slot ---- */
 
@@ -30,6 +30,7 @@ outdate_all(BifangMirrorSet *set)
 		if (bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 		m->has.by_names = true;
+		m->entries = NIL;
 		m->trouble = (BifangFailures){0};
 		m->is_changed = true;
 	}
@@ -141,7 +142,7 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 		if (*problem != NULL)
 			return NULL;
 		r->tables = before;
-		if (u->reached > reached ||
+		if (u->reached > reached || u->has_published ||
 			TimestampDifferenceExceeds(before->checked_at, GetCurrentTimestamp(), DESCRIBE_MS))
 			r->tables = bifang_describe(u, r->set);
 		if (r->tables == before || i == tries)
@@ -180,6 +181,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 				 bifang_held_exist(m, inbox))
 			bifang_follow_source(r, m);
 	}
+	bifang_follow_finish(r);
 	bifang_inbox_clear(inbox);
 }
 
@@ -221,8 +223,7 @@ advance(BifangRun *r, const BifangSourceTables *before)
 	r->must_store |= !is_same;
 	r->is_published &= is_same;
 	if (!is_same ||
-		(r->upstream->unpublished_at != 0 &&
-		 TimestampDifferenceExceeds(r->upstream->unpublished_at, r->read_at, PUBLISH_MS)))
+		(r->upstream->publish_at != 0 && r->upstream->publish_at <= GetCurrentTimestamp()))
 		bifang_round_publish(r);
 }
 
@@ -287,6 +288,7 @@ bifang_run_round(BifangRun *r)
 			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;
 	}
+	bifang_staging_sweep(set);
 	r->is_stored = is_worth_storing(r, stored_at);
 	set->error = NULL;
 	if (r->is_stored)

@@ -91,6 +91,8 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 			 errhint("Call bifang.mirror_schema() again as the role that is to own the mirrors.")));
 	before = bifang_become_role(r->set->owner);
 	bifang_capture_fix_settings();
+	if (r->set->release != BIFANG_MIRRORS_0_4)
+		bifang_capture_set("lc_monetary", "C");
 	if (client_min_messages < WARNING && client_min_messages >= NOTICE &&
 		bifang_set_rules(r->set)->reports_mirrors)
 		bifang_capture_set("client_min_messages", "warning");
@@ -242,23 +244,51 @@ bifang_round_open(BifangRun *r)
 	return problem;
 }
 
+static BfIdentityNeed
+need_of(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *shape)
+{
+	const BfSourceIds key = bf_shape_key(shape);
+	const List *left_out = bifang_members_left_out(m);
+	BfIdentityNeed need = BF_NEEDS_KEY;
+
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+		if (bifang_is_excluded(set, m->name, c->name) ||
+			list_member(left_out, makeString(pstrdup(c->name))))
+		{
+			for (int i = 0; i < key.n; i++)
+				if (key.all[i] == (uint32) c->attnum)
+					return BF_NEEDS_ROWS;
+			need = BF_NEEDS_SAME_KEY;
+		}
+	return need;
+}
+
 void
 bifang_round_publish(BifangRun *r)
 {
-	List *shapes = NIL;
+	List *leaves = NIL;
 
 	if (r->upstream->calls->publish == NULL || r->is_published)
 		return;
-	bifang_foreach (const BifangMirror, m, r->set->mirrors)
+	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
 		Jsonb *json = bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m)
 						  ? bifang_source_json(r->tables, m->source)
 						  : NULL;
+		const BfSourceShape *shape = json != NULL ? bifang_shape_parse(json) : NULL;
+		BfIdentityNeed need;
 
-		if (json != NULL && bifang_shape_member(json, "problem") == NULL)
-			shapes = lappend(shapes, bifang_shape_parse(json));
+		if (shape == NULL || shape->problem != NULL)
+			continue;
+		need = need_of(r->set, m, shape);
+		for (int i = 0; i < shape->n_leaves; i++)
+		{
+			BifangWantedLeaf *leaf = palloc(sizeof *leaf);
+
+			*leaf = (BifangWantedLeaf){shape->leaves[i].relid, need};
+			leaves = lappend(leaves, leaf);
+		}
 	}
-	r->unpublished = r->upstream->calls->publish(r->upstream, r->set, shapes);
-	r->upstream->unpublished_at = r->unpublished != NIL ? GetCurrentTimestamp() : 0;
+	r->unpublished = r->upstream->calls->publish(r->upstream, leaves);
 	r->is_published = r->must_store = true;
 }

@@ -34,12 +34,17 @@ typedef struct BifangRun
 	List *unpublished;				  /* the leaves that could not be published, and why */
 	TimestampTz read_at;			  /* the moment of the changes that were read */
 	bool must_store;
+	int n_delays; /* passes that copies have asked for before they begin */
+	bool restarts_stream;
+	bool defers_locks; /* mirrors that get other columns are locked at the end of a pass */
+	List *deferred;	   /* follow.c */
 
 	/* Results. */
 	int64 rows; /* rows that were copied, plus changes that were applied */
 	bool is_stored;
 	bool has_more; /* another round has work at once */
 	bool wants_copier;
+	bool has_steps_left;	 /* the copier goes on in another transaction */
 	Oid culprit;			 /* after a copier's error: the source that it was at */
 	BifangSlotReport report; /* after an error: the set's, without its status */
 } BifangRun;

@@ -1,6 +1,6 @@
 /*
- * pg/ingest/mirror/schema_calls.c: bifang.mirror_schema(), bifang.ingest_schema() and
- * bifang.drop_mirror_schema().
+ * pg/ingest/mirror/schema_calls.c: bifang.mirror_schema(), and the other functions for a schema's
+ * mirrors.
  *
  * bifang.mirror_schema() only checks the source, and stores the set. Its first round makes the
  * slot, so the call neither waits for the source's transactions nor leaves anything after a
@@ -29,6 +29,7 @@
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/lag.h"
+#include "pg/ingest/mirror/staging.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
@@ -36,6 +37,7 @@
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest_schema);
+PG_FUNCTION_INFO_V1(bifang_upgrade_mirror_schema);
 PG_FUNCTION_INFO_V1(bifang_drop_mirror_schema);
 
 #define LOOK_MS 50
@@ -308,6 +310,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	BifangMirrorSet *set;
 	BifangMirroring asked;
 	const List *admitted;
+	bool has_changed;
 	Oid schema;
 
 	PreventCommandIfReadOnly("bifang.mirror_schema()");
@@ -315,7 +318,10 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	lock_all(schema);
 	set = bifang_set_of_schema(schema);
 	if (set == NULL)
+	{
 		set = palloc0(sizeof *set);
+		set->release = bifang_mirror_release();
+	}
 	else if (strcmp(set->holder, bifang_set_holder(set)) != 0 && !bifang_set_is_local(set) &&
 			 PG_ARGISNULL(ARG_SOURCE))
 		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
@@ -326,6 +332,9 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	admitted =
 		list_concat(list_difference(set->asked.exclude, asked.exclude),
 					PG_ARGISNULL(ARG_ADMIT) ? NIL : patterns_of(PG_GETARG_ARRAYTYPE_P(ARG_ADMIT)));
+	has_changed = !equal(set->asked.exclude, asked.exclude) ||
+				  (set->asked.options != 0 && !bifang_json_equal(DatumGetJsonbP(set->asked.options),
+																 DatumGetJsonbP(asked.options)));
 	set->schema = schema;
 	set->asked = asked;
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0 ||
@@ -335,6 +344,8 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
 		give_own_slot(set);
 	check_options(set);
+	if (has_changed || admitted != NIL)
+		bifang_copies_cancel(set);
 	bifang_members_admit(set, admitted);
 	bifang_run(&(BifangRun){.set = set}, meet_source);
 	change_mirrors(set, !PG_ARGISNULL(ARG_OPTIONS));
@@ -342,6 +353,24 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	bifang_set_store(set);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
 	return schema;
+}
+
+/* The next round finds that columns want other types, and that tables no longer need FULL. */
+Datum
+bifang_upgrade_mirror_schema(PG_FUNCTION_ARGS)
+{
+	BifangMirrorSet *set;
+
+	PreventCommandIfReadOnly("bifang.upgrade_mirror_schema()");
+	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
+	if (set->release == bifang_mirror_release())
+		PG_RETURN_VOID();
+	set->release = bifang_mirror_release();
+	set->digest = NULL;
+	bifang_copies_cancel(set);
+	change_mirrors(set, false);
+	bifang_set_store(set);
+	PG_RETURN_VOID();
 }
 
 /* ---- ingesting ---- */
@@ -426,6 +455,8 @@ bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
 		if (get_rel_name(target) != NULL && bifang_owns_relation(target, GetUserId()))
 			bifang_target_set_options(target, list_make1(bifang_option_change("read_only", NULL)));
 	}
+	bifang_copies_cancel(set);
+	bifang_staging_sweep(set);
 	bifang_set_end(set);
 	PG_RETURN_VOID();
 }

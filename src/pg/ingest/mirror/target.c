@@ -3,11 +3,14 @@
  */
 #include "pg/ingest/mirror/target.h"
 
+#include "access/table.h"
+#include "access/transam.h"
 #include "access/xact.h"
 #include "catalog/dependency.h"
 #include "catalog/pg_class.h"
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
+#include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
@@ -20,15 +23,16 @@
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
-#include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/ingest/mirror/views.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/catalog/option/options.h"
 
 #define QUEUE_MS 100
 #define PAUSE_MS_MAX 1000
+#define LOOK_MS 5
 
 /* ---- locks ---- */
 
@@ -79,16 +83,43 @@ bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode)
 	}
 }
 
+void
+bifang_target_await_users(const BifangRun *r, Oid relid)
+{
+	const TimestampTz began = GetCurrentTimestamp();
+	LOCKTAG tag;
+
+	SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
+	for (const VirtualTransactionId *user = GetLockConflicts(&tag, AccessExclusiveLock, NULL);
+		 VirtualTransactionIdIsValid(*user); user++)
+		for (; !VirtualXactLock(*user, false); bifang_mirror_pause(LOOK_MS))
+			if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), r->patience_ms))
+				ereport(ERROR,
+						(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+						 errmsg("mirror \"%s\" cannot be altered while a transaction uses it",
+								get_rel_name(relid))));
+}
+
 /* ---- statements ---- */
 
 static char *
-type_sql(BifangColumnType type)
+type_sql(BifangColumnType type, const char *options)
 {
-	char *sql = bifang_type_sql(type.typid, type.typmod, type.n_dims);
+	char *sql = psprintf("%s%s", bifang_type_sql(type.typid, type.typmod, type.n_dims), options);
 
 	return OidIsValid(type.collation)
 			   ? psprintf("%s COLLATE %s", sql, generate_collation_name(type.collation))
 			   : sql;
+}
+
+static char *
+column_sql(const BifangPlannedColumn *c)
+{
+	const char *options = c->type.is_literal ? " OPTIONS (lake_type 'literal')"
+						  : c->is_variant	 ? " OPTIONS (lake_type 'variant')"
+											 : "";
+
+	return psprintf("%s %s", quote_identifier(c->name), type_sql(c->type, options));
 }
 
 static void
@@ -118,8 +149,7 @@ create(const BifangPlan *p, Oid schema, const char *name, Oid server, const List
 	initStringInfo(&clause);
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (!c->is_dropped && !c->is_computed)
-			appendStringInfo(&columns, "%s%s %s", columns.len > 0 ? ", " : "",
-							 quote_identifier(c->name), type_sql(c->type));
+			appendStringInfo(&columns, "%s%s", columns.len > 0 ? ", " : "", column_sql(c));
 	bifang_foreach_node (DefElem, option, options)
 		appendStringInfo(&clause, "%s%s %s", clause.len > 0 ? ", " : " OPTIONS (",
 						 quote_identifier(option->defname),
@@ -208,6 +238,20 @@ hint_at_dependents(void *arg)
 				"follows.");
 }
 
+static void
+retype_column(Oid relid, const BifangPlannedColumn *c)
+{
+	const char *name = quote_identifier(c->name);
+	BifangColumnOptions had;
+
+	bifang_column_options_get(relid, c->attnum, &had);
+	if (had.lake_type != BF_LAKE_TYPE_USUAL)
+		alter(relid, psprintf("ALTER COLUMN %s OPTIONS (DROP lake_type)", name));
+	alter(relid, psprintf("ALTER COLUMN %s TYPE %s", name, type_sql(c->type, "")));
+	if (c->type.is_literal)
+		alter(relid, psprintf("ALTER COLUMN %s OPTIONS (ADD lake_type 'literal')", name));
+}
+
 /* Several columns may have swapped their names. */
 static void
 alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
@@ -215,6 +259,7 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 	const int level = leave_lake_alone();
 	ErrorContextCallback context = {error_context_stack, hint_at_dependents};
 	const List *definitions;
+	List *retyped = NIL;
 
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 	{
@@ -229,12 +274,24 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 	definitions = bifang_views_detach(views);
 	error_context_stack = &context;
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
-		if (c->attnum == 0 || c->is_retyped)
-			alter(relid, psprintf(c->attnum == 0 ? "ADD COLUMN %s %s" : "ALTER COLUMN %s TYPE %s",
-								  quote_identifier(c->name), type_sql(c->type)));
+		if (c->attnum == 0)
+			alter(relid, psprintf("ADD COLUMN %s", column_sql(c)));
+		else if (c->is_retyped)
+		{
+			retyped =
+				lappend_oid(lappend_oid(retyped, get_atttype(relid, c->attnum)), c->type.typid);
+			retype_column(relid, c);
+		}
 	error_context_stack = context.previous;
-	bifang_views_attach(views, definitions);
+	bifang_views_attach(views, definitions, retyped);
 	AtEOXact_GUC(true, level);
+}
+
+/* The input function of any other type may run the checks of another role's domain. */
+static bool
+reads_as_base_type(const BifangPlannedColumn *c)
+{
+	return getBaseType(c->type.typid) < FirstGenbkiObjectId || type_is_enum(c->type.typid);
 }
 
 /* This must be called before the foreign table is altered. */
@@ -248,7 +305,8 @@ redefinition_of(const BifangPlan *p, Oid relid)
 		c->lake = (BifangRedefined){
 			.field_id = c->attnum != 0 ? bifang_field_of_column(relid, c->attnum) : 0,
 			.is_renamed = is_renamed(c),
-			.is_retyped = c->is_retyped};
+			.is_retyped = c->is_retyped,
+			.initial = p->needs_copy || !reads_as_base_type(c) ? NULL : c->initial};
 		if (c->is_dropped)
 			r.dropped = lappend_int(r.dropped, c->lake.field_id);
 		else if (!c->is_computed)
@@ -257,13 +315,29 @@ redefinition_of(const BifangPlan *p, Oid relid)
 	return r;
 }
 
+/* An initial value that the lake table takes as a default need not be written. */
+static void
+redefine(const BifangPlan *p, const BifangRedefinition *change)
+{
+	bifang_redefine(change);
+	bifang_foreach (BifangPlannedColumn, c, p->columns)
+		if (reads_as_base_type(c))
+			c->initial = c->lake.initial;
+}
+
+void
+bifang_target_rename(Oid relid, const char *name)
+{
+	alter(relid, psprintf("RENAME TO %s", quote_identifier(name)));
+}
+
 static void
 rename_table(const BifangRun *r, const BifangPlan *p, Oid relid)
 {
 	if (p->name == NULL)
 		return;
 	bifang_target_lock(r, list_make1_oid(relid), AccessExclusiveLock);
-	alter(relid, psprintf("RENAME TO %s", quote_identifier(p->name)));
+	bifang_target_rename(relid, p->name);
 }
 
 void
@@ -277,7 +351,7 @@ bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid)
 		alter_foreign_table(p, relid, views);
 		set_targets(p, relid);
 		change.relid = relid;
-		bifang_redefine(&change);
+		redefine(p, &change);
 	}
 	set_targets(p, relid);
 	rename_table(r, p, relid);
@@ -290,12 +364,32 @@ bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type)
 	const int level = leave_lake_alone();
 
 	alter(relid, psprintf("ALTER COLUMN %s TYPE %s",
-						  quote_identifier(get_attname(relid, attnum, false)), type_sql(type)));
+						  quote_identifier(get_attname(relid, attnum, false)), type_sql(type, "")));
 	AtEOXact_GUC(true, level);
 	bifang_redefine(&(BifangRedefinition){.relid = relid, .columns = list_make1(&column)});
 }
 
 /* ---- shadow tables ---- */
+
+static bool
+has_privilege(PGFunction check, Oid object, const char *privilege)
+{
+	return DatumGetBool(
+		DirectFunctionCall2(check, ObjectIdGetDatum(object), CStringGetTextDatum(privilege)));
+}
+
+bool
+bifang_shadow_is_possible(Oid relid, bool needs_checks)
+{
+	Relation rel = table_open(relid, NoLock);
+	const TupleConstr *constraints = RelationGetDescr(rel)->constr;
+	const bool is_plain = constraints == NULL || (!constraints->has_generated_stored &&
+												  !(needs_checks && constraints->num_check > 0));
+
+	table_close(rel, NoLock);
+	return is_plain && has_privilege(has_schema_privilege_id, get_rel_namespace(relid), "CREATE") &&
+		   has_privilege(has_server_privilege_id, GetForeignTable(relid)->serverid, "USAGE");
+}
 
 Oid
 bifang_shadow_begin(BifangPlan *p, Oid relid)
@@ -312,7 +406,7 @@ bifang_shadow_begin(BifangPlan *p, Oid relid)
 						  table->serverid, options);
 	AtEOXact_GUC(true, level);
 	set_targets(p, change.relid);
-	bifang_redefine(&change);
+	redefine(p, &change);
 	return change.relid;
 }
 
@@ -328,11 +422,31 @@ bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow)
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (!c->is_dropped && !c->is_computed)
 			bifang_bind_field(relid, c->lake.attnum, c->lake.field_id);
-	bifang_primary_key_set_option(relid, bifang_plan_key(p));
+	bifang_redefine_options(relid, bifang_plan_key(p));
 	rename_table(r, p, relid);
 }
 
 /* ---- options and rows ---- */
+
+List *
+bifang_set_options(const BifangMirrorSet *set)
+{
+	Jsonb *json = DatumGetJsonbP(set->asked.options);
+	JsonbIterator *each = JsonbIteratorInit(&json->root);
+	List *options = NIL;
+	JsonbValue v;
+
+	for (JsonbIteratorToken token; (token = JsonbIteratorNext(&each, &v, true)) != WJB_DONE;)
+		if (token == WJB_KEY)
+		{
+			const char *name = pnstrdup(v.val.string.val, (Size) v.val.string.len);
+			const char *value = bifang_shape_member(json, name);
+
+			if (value != NULL)
+				options = lappend(options, bifang_option_change(name, value));
+		}
+	return options;
+}
 
 void
 bifang_target_set_options(Oid relid, const List *options)

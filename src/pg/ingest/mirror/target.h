@@ -1,8 +1,8 @@
 /*
  * pg/ingest/mirror/target.h: the foreign table of a mirror.
  *
- * Altering a foreign table keeps its queries out until the commit, which a large copy must not.
- * Such a copy changes the lake table, and writes its rows, through a shadow table: a second foreign
+ * Altering a foreign table keeps its queries out until the commit, which long work must not.
+ * Such work changes the lake table, and writes its rows, through a shadow table: a second foreign
  * table that no other transaction ever sees. The mirror gets the shadow table's columns at the end.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_TARGET_H
@@ -23,15 +23,23 @@ bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, Li
 /* Alters the foreign table and its lake table. If the plan needs that, the caller has emptied the
  * lake. */
 extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
+/* May the current user write the table through a shadow table? That has no constraints. */
+extern bool bifang_shadow_is_possible(Oid relid, bool needs_checks);
 /* Alters only the lake table, and returns the shadow table. */
 extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
 extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
+extern void bifang_target_rename(Oid relid, const char *name);
 /* Gives one column a type that its values have in the lake already. */
 extern void bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type);
 
 /* Locks tables. Background work never stands in a lock's queue for long, because queries would wait
  * behind it. */
 extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode);
+/* Waits for the transactions that use the table now, as long as the runner may, and without a lock.
+ */
+extern void bifang_target_await_users(const BifangRun *r, Oid relid);
+/* DefElem: the options that the user has given for the set's foreign tables. */
+extern List *bifang_set_options(const BifangMirrorSet *set);
 /* Adds or sets options; a DefElem without a value drops one. */
 extern void bifang_target_set_options(Oid relid, const List *options);
 /* Sets the plan's fields, once the foreign table has its columns. */

@@ -269,7 +269,8 @@ verify(BifangRun *r)
 	v->sort = tuplesort_begin_datum(BYTEAOID, lookup_type_cache(BYTEAOID, TYPECACHE_LT_OPR)->lt_opr,
 									InvalidOid, false, maintenance_work_mem, NULL, TUPLESORT_NONE);
 	bifang_progress_phase(BIFANG_PHASE_SOURCE);
-	(void) bifang_read_source(r, bifang_mirror_shape(m), m->leaves, v->target, put_row, v);
+	(void) bifang_read_source(r, bifang_mirror_shape(m), &(BifangSourceCursor){m->leaves},
+							  v->target, put_row, v);
 	r->upstream->calls->end_snapshot(r->upstream);
 	put_mirror(v, m, until, snap);
 	compare(v);

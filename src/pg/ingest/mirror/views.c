@@ -7,18 +7,21 @@
 #include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/table.h"
-#include "access/transam.h"
 #include "access/xact.h"
 #include "catalog/dependency.h"
 #include "catalog/indexing.h"
+#include "catalog/pg_collation.h"
 #include "catalog/pg_constraint.h"
 #include "catalog/pg_depend.h"
 #include "catalog/pg_rewrite.h"
+#include "catalog/pg_type.h"
 #include "commands/tablecmds.h"
 #include "commands/view.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/analyze.h"
+#include "parser/parse_type.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteSupport.h"
 #include "utils/builtins.h"
@@ -28,6 +31,7 @@
 #include "utils/rel.h"
 #include "utils/syscache.h"
 
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
@@ -129,7 +133,7 @@ bifang_views_detach(const List *views)
 	return definitions;
 }
 
-/* A view has no storage. Built-in types have no rows in pg_depend. */
+/* A view has no storage. */
 static void
 retype(Relation view, AttrNumber attnum, const Node *expr)
 {
@@ -140,8 +144,7 @@ retype(Relation view, AttrNumber attnum, const Node *expr)
 	if (att->atttypid != exprType(expr) || att->atttypmod != exprTypmod(expr) ||
 		att->attcollation != exprCollation(expr))
 	{
-		if (Max(att->atttypid, exprType(expr)) >= FirstGenbkiObjectId ||
-			bifang_column_is_used(RelationGetRelid(view), attnum))
+		if (bifang_column_is_used(RelationGetRelid(view), attnum))
 			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
 							errmsg("cannot change the type of column \"%s\" of the view",
 								   NameStr(att->attname))));
@@ -164,32 +167,93 @@ name_view(void *arg)
 }
 
 static void
-attach(Oid relid, const char *definition)
+depend_on_types(Oid relid, const Query *query)
+{
+	(void) deleteDependencyRecordsForClass(RelationRelationId, relid, TypeRelationId,
+										   DEPENDENCY_NORMAL);
+	(void) deleteDependencyRecordsForClass(RelationRelationId, relid, CollationRelationId,
+										   DEPENDENCY_NORMAL);
+	bifang_foreach_node (TargetEntry, entry, query->targetList)
+	{
+		const ObjectAddress column = {RelationRelationId, relid, entry->resno};
+		const Oid collation = exprCollation((Node *) entry->expr);
+
+		if (!entry->resjunk)
+			recordDependencyOn(&column,
+							   &(ObjectAddress){TypeRelationId, exprType((Node *) entry->expr)},
+							   DEPENDENCY_NORMAL);
+		if (!entry->resjunk && OidIsValid(collation))
+			recordDependencyOn(&column, &(ObjectAddress){CollationRelationId, collation},
+							   DEPENDENCY_NORMAL);
+	}
+}
+
+/* A stored view has a cast at each string constant, where its author usually wrote none. A constant
+ * of a former enum gets the new type. For another former type, its place decides again. */
+static bool
+retype_constants(Node *node, void *retyped)
+{
+	TypeCast *cast = (TypeCast *) node;
+
+	if (node != NULL && IsA(node, TypeCast) && IsA(cast->arg, A_Const))
+	{
+		const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
+
+		for (int i = 0; i < list_length(retyped); i += 2)
+			if (list_nth_oid(retyped, i) == typid)
+				cast->typeName = makeTypeNameFromOid(
+					type_is_enum(typid) ? list_nth_oid(retyped, i + 1) : UNKNOWNOID, -1);
+	}
+	return node != NULL && raw_expression_tree_walker(node, retype_constants, retyped);
+}
+
+typedef struct Parsing
+{
+	const char *definition;
+	const List *retyped; /* NIL: constants stay as they are */
+	Query *query;
+} Parsing;
+
+static void
+parse(void *arg)
+{
+	Parsing *p = arg;
+	RawStmt *raw = linitial(raw_parser(p->definition, RAW_PARSE_DEFAULT));
+
+	if (p->retyped != NIL)
+		(void) retype_constants(raw->stmt, unconstify(List *, p->retyped));
+	p->query = parse_analyze_fixedparams(raw, p->definition, NULL, 0, NULL);
+}
+
+static void
+attach(Oid relid, const char *definition, const List *retyped)
 {
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
-	Query *query;
+	Parsing p = {definition};
 
 	error_context_stack = &context;
-	query = parse_analyze_fixedparams(linitial(raw_parser(definition, RAW_PARSE_DEFAULT)),
-									  definition, NULL, 0, NULL);
-	bifang_foreach_node (TargetEntry, entry, query->targetList)
+	if (bifang_attempt(parse, &p) != NULL)
+	{
+		p.retyped = retyped;
+		parse(&p);
+	}
+	bifang_foreach_node (TargetEntry, entry, p.query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
 	relation_close(view, NoLock);
+	depend_on_types(relid, p.query);
 	CommandCounterIncrement();
-	StoreViewQuery(relid, query, true);
+	StoreViewQuery(relid, p.query, true);
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
 }
 
 void
-bifang_views_attach(const List *views, const List *definitions)
+bifang_views_attach(const List *views, const List *definitions, const List *retyped)
 {
-	ListCell *view;
-	ListCell *definition;
-
-	forboth(view, views, definition, definitions) attach(lfirst_oid(view), lfirst(definition));
+	bifang_foreach_oid (view, views)
+		attach(view, list_nth(definitions, foreach_current_index(view)), retyped);
 }

@@ -16,7 +16,8 @@
 extern List *bifang_views_on(Oid relid);
 /* Removes the dependencies of the views, which the caller has locked. Returns their definitions. */
 extern List *bifang_views_detach(const List *views);
-extern void bifang_views_attach(const List *views, const List *definitions);
+/* `retyped` has two OIDs for each column that has changed: its former type, and its new one. */
+extern void bifang_views_attach(const List *views, const List *definitions, const List *retyped);
 /* Would DROP COLUMN need CASCADE? */
 extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 

@@ -1,4 +1,5 @@
 # Generated migrations of an application under writes, with crashes and cut connections. Its mirrors follow without help.
+# Beside it run pgbench, long reports and a job queue whose transactions overlap. No statement fails, although none waits for more than 250 ms.
 # BIFANG_SEED chooses them, and BIFANG_MIGRATIONS says how many.
 use strict;
 use warnings;
@@ -10,17 +11,36 @@ use Lake;
 use Mirrors qw(allow_mirrors source_of contents_query await_following cut_connections);
 
 my $seed = $ENV{BIFANG_SEED} // 1;
-my $migrations = $ENV{BIFANG_MIGRATIONS} // 100;
+my $migrations = $ENV{BIFANG_MIGRATIONS} // 200;
 my $BETWEEN_CHECKS = 50;
-my $script = PostgreSQL::Test::Utils::tempdir() . '/write.sql';
-my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', deadlock_timeout => '200ms');
-my ($lake, $source, $writers);
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my %SCRIPTS = (
+	write => [ 'SELECT work.write()', qw(-c 2 -R 60) ],
+	report => [ 'BEGIN; SELECT count(*) FROM pgbench_accounts, (SELECT count(*) FROM jobs) j; SELECT pg_sleep(2); COMMIT', qw(-c 1) ],
+	job => [ 'BEGIN; UPDATE jobs SET n = n + 1 WHERE id = :client_id; SELECT pg_sleep(0.5 + random()); COMMIT', qw(-c 4) ]);
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', deadlock_timeout => '50ms');
+my ($lake, $source, @writers);
 
 sub app { my ($sql) = @_; return outcome($source, "SET search_path = shop, work; SET client_min_messages = error;\n$sql", extra_params => [qw(-U app)]); }
 
+sub pgbench
+{
+	my ($timeout, @options) = @_;
+
+	return IPC::Run::start([ 'pgbench', @options, $source->connstr('postgres') . " user=app options='-c search_path=shop -c lock_timeout=$timeout'" ], '&>', '/dev/null');
+}
+
+# The migrations themselves make the writers of their tables wait.
 sub start_writers
 {
-	$writers = IPC::Run::start([ qw(pgbench -n -c 2 -R 60 -T 3600 -f), $script, $source->connstr('postgres') . ' user=app' ], '&>', '/dev/null');
+	@writers = (pgbench('250ms', qw(-n -c 2 -R 100 -T 3600)),
+		map { pgbench($_ eq 'write' ? 0 : '250ms', qw(-n -T 3600 -f), "$dir/$_", @{ $SCRIPTS{$_} }[ 1 .. $#{ $SCRIPTS{$_} } ]) } sort keys %SCRIPTS);
+	return;
+}
+
+sub stop_writers
+{
+	$_->kill_kill for @writers;
 	return;
 }
 
@@ -31,18 +51,18 @@ sub disturb
 	return cut_connections($source) unless $node;
 	crash($node);
 	return if $node != $source;
-	$writers->kill_kill;
+	stop_writers();
 	return start_writers();
 }
 
-# Returns those that have failed, or have waited for a second.
+# Returns those that have failed, or have waited for 250 ms.
 sub migrate
 {
 	my @failed;
 
 	for my $i (1 .. $BETWEEN_CHECKS)
 	{
-		my ($rc, $sql, $error) = app(qq{SELECT FROM setseed(@{[ rand ]}); SELECT migration() AS m \\gset\n\\echo :m\nSET lock_timeout = '1s'; SELECT :'m' \\gexec});
+		my ($rc, $sql, $error) = app(qq{SELECT FROM setseed(@{[ rand ]}); SELECT migration() AS m \\gset\n\\echo :m\nSET lock_timeout = '250ms'; SELECT :'m' \\gexec});
 
 		note $sql;
 		push @failed, "$sql: $error" if $rc != 0;
@@ -56,7 +76,8 @@ sub compare
 {
 	my ($title) = @_;
 
-	$writers->kill_kill;
+	ok($lake->poll_query_until('postgres', q{SELECT count(*) = 5 FROM bifang.mirrors WHERE source_name ~ 'pgbench|jobs' AND state = 'following'}), "$title: the busy tables follow under their load");
+	stop_writers();
 	$source->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'pgbench'});
 	is(await_following($lake, $source), q{}, "$title: every mirror follows") or BAIL_OUT('later ones would wait too');
 
@@ -66,7 +87,7 @@ sub compare
 	return is_deeply([ split /\n/x, $lake->safe_psql('postgres', contents_query('copy', join '|', map { s/\|.*//rx } @tables)) ], \@tables, "$title: each equals its table");
 }
 
-append_to_file($script, 'SELECT work.write()');
+append_to_file("$dir/$_", $SCRIPTS{$_}[0]) for keys %SCRIPTS;
 for my $kind (qw(local remote))
 {
 	srand $seed;
@@ -76,10 +97,12 @@ for my $kind (qw(local remote))
 	($source, my $arguments) = source_of($lake, $kind, %settings);
 	$source->safe_psql('postgres', slurp_file("$ENV{TESTDIR}/migrations.sql")
 		  . "SELECT setseed(@{[ rand ]}); SELECT creation('t' || g, g % 5 = 0) FROM generate_series(1, 50) g \\gexec");
-	$lake->safe_psql('postgres', "SELECT bifang.mirror_schema($arguments)");
+	pgbench(0, '-i')->finish;
+	app('CREATE TABLE jobs (id int PRIMARY KEY, n int); INSERT INTO jobs SELECT generate_series(0, 3), 0');
 	for my $round (1 .. $migrations / $BETWEEN_CHECKS)
 	{
 		start_writers();
+		$lake->safe_psql('postgres', "SELECT bifang.mirror_schema($arguments)") if $round == 1;
 		is(migrate(), q{}, "$kind $round: no migration fails or waits");
 		compare("$kind $round");
 	}

@@ -130,7 +130,7 @@ sub through_root
 		follows($t, "CREATE TABLE ${t}0 PARTITION OF $t DEFAULT; INSERT INTO $t VALUES (7, 1), (8, 1)", 2, "$t: a default partition");
 		follows($t, "INSERT INTO $t VALUES (9, 1)", 1, "$t: gets its changes");
 		follows($t, $new->($t, 4) . "INSERT INTO $t VALUES (4, 1), (1, 104); DROP TABLE ${t}4; INSERT INTO $t VALUES (4, 2)", 5, "$t: and is copied after a short-lived one");
-		follows($t, "DELETE FROM ${t}0 WHERE k = 7;" . $new->($t, 7) . "INSERT INTO $t VALUES (7, 2)", 4, "$t: or a new one") if $t eq 'e';
+		follows($t, "DELETE FROM ${t}0 WHERE k = 7;" . $new->($t, 7) . "INSERT INTO $t VALUES (7, 2)", 1, "$t: but not beside a new one") if $t eq 'e';
 		follows($t, "INSERT INTO $t VALUES (10, 1); DROP TABLE ${t}0", 0, "$t: and can be dropped");
 	}
 	follows('e', $new->('e', 5) . q{UPDATE e SET k = 5 WHERE k = 1 AND id < 3; UPDATE e SET k = 1, v = 'back' WHERE k = 5 AND id = 1; DROP TABLE e5}, 3, 'rows that move through a short-lived partition');

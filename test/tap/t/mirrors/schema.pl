@@ -46,7 +46,7 @@ sub first_copy
 	gives(sql("BEGIN; SELECT FROM bifang.mirror_schema($arguments); SELECT bifang.ingest_schema('copy'); ROLLBACK") . slots(), qr/^25001.*0$/x, 'and no slot is made before the commit');
 	gives(sql("SELECT FROM bifang.mirror_schema($arguments); SELECT state FROM bifang.mirrors"), 'starting', 'the call returns before the copy');
 	follows(undef, 'SELECT', 29, 'the first copy') or BAIL_OUT('nothing else can work');
-	gives(types_of('a') . ' ' . slots(), 'integer, text, numeric(8,2), text[], text, text, text, character varying(10), timestamp without time zone, bytea 1', 'built-in types, and one slot');
+	gives(types_of('a') . ' ' . slots(), 'integer, copy.state, numeric(8,2), copy.state[], text, interval, text, character varying(10), timestamp without time zone, bytea 1', 'the types, and one slot');
 	follows(undef, q{UPDATE a SET cost = 0 WHERE id < 4; UPDATE a SET id = 100 WHERE id = 1; DELETE FROM a WHERE id = 5; INSERT INTO "Odd ""name" VALUES (1)}, 6, 'changes');
 	follows(undef, 'SELECT', 0, 'are applied once');
 	app('CREATE TABLE later (id int PRIMARY KEY)');
@@ -70,7 +70,7 @@ sub migrations
 	follows('a', q{ALTER TYPE state RENAME VALUE 'new' TO 'open'}, 19, 'a renamed label');
 	follows('a', q{ALTER TYPE pair ADD ATTRIBUTE c int}, 19, 'a wider composite type');
 	follows('a', q{BEGIN; ALTER TABLE a DROP st, DROP sts; DROP TYPE state; DROP DOMAIN price; COMMIT}, 0, 'types are dropped');
-	follows('a', q{BEGIN; ALTER TABLE a DROP CONSTRAINT a_pkey; UPDATE a SET y = 1; INSERT INTO a (id, y) VALUES ('2', 2); ALTER TABLE a ADD PRIMARY KEY (id, y); COMMIT}, 20, 'a wider key, with an UPDATE while there is none');
+	follows('a', q{BEGIN; ALTER TABLE a REPLICA IDENTITY FULL; ALTER TABLE a DROP CONSTRAINT a_pkey; UPDATE a SET y = 1; INSERT INTO a (id, y) VALUES ('2', 2); ALTER TABLE a ADD PRIMARY KEY (id, y), REPLICA IDENTITY DEFAULT; COMMIT}, 20, 'a wider key, with an UPDATE while there is none');
 	follows('a', q{UPDATE a SET y = 3 WHERE y = 2}, 1, 'is the key of the mirror');
 	follows('later', q{BEGIN; TRUNCATE later; INSERT INTO later VALUES (5), (6); COMMIT}, 2, 'TRUNCATE');
 	sql('CREATE VIEW of_later AS TABLE copy.later');
@@ -153,7 +153,7 @@ sub types_that_change_twice
 	follows('twice', q{ALTER TYPE e ADD VALUE 'x'; INSERT INTO twice VALUES (3, 'x'); ALTER TYPE e RENAME VALUE 'x' TO 'y'}, 3, 'but one that is renamed at once');
 	follows('twice', q{ALTER TYPE c ADD ATTRIBUTE y int; INSERT INTO twice VALUES (4, NULL, '(1,2)'); ALTER TYPE c DROP ATTRIBUTE y}, 4, 'and a member that comes and goes');
 	follows('twice', q{CREATE UNIQUE INDEX by_id ON twice (id); ALTER TABLE twice REPLICA IDENTITY USING INDEX by_id}, 0, 'an index as the identity');
-	gives(app('DROP INDEX by_id; UPDATE twice SET e = NULL WHERE id = 1'), q{}, 'can be dropped before an UPDATE');
+	gives(app('DROP INDEX by_id') . ingest() . app('UPDATE twice SET e = NULL WHERE id = 1'), '0', 'can be dropped a moment before an UPDATE');
 	app('DROP TABLE twice');
 	sql('DROP FOREIGN TABLE copy.twice');
 	return;

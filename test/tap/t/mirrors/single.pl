@@ -39,7 +39,7 @@ sql(q{SET client_min_messages = error; CREATE FUNCTION big(i int) RETURNS text I
 
 is(mirrored('a', q{(id int PRIMARY KEY, n numeric(10,2), doc text, span interval, tags int[], ip inet); INSERT INTO a SELECT g, g, big(g), '1 day', '{1}', '10.0.0.1' FROM generate_series(1, 20) g}),
 	20, 'the first copy') or BAIL_OUT('nothing else can work');
-is(differs('a') . sql(q{SELECT pg_typeof(span) FROM a_m LIMIT 1}), '20|0|0text', 'has the rows, and text for a type that the lake lacks');
+is(differs('a') . sql(q{SELECT pg_typeof(span) FROM a_m LIMIT 1}), '20|0|0interval', 'has the rows, and a type that the lake lacks');
 is(after('a', q{INSERT INTO a VALUES (21, 1, big(21)); UPDATE a SET n = 0 WHERE id < 4; DELETE FROM a WHERE id = 5}), '5 20|0|0', 'changes, with unchanged TOAST values');
 is(after('a', 'SELECT'), '0 20|0|0', 'are applied once');
 sql(q{SELECT bifang.flush('a_m')});
@@ -75,7 +75,7 @@ is(after('a', q{ALTER TABLE a REPLICA IDENTITY DEFAULT; DELETE FROM a WHERE id >
 # ---- DDL
 
 is(after('a', q{UPDATE a SET n = 4 WHERE id = 1; ALTER TABLE a ADD extra text; UPDATE a SET extra = 'e' WHERE id = 2}), '2 18|0|0', 'a new column needs no copy');
-is(after('a', q{ALTER TABLE a ADD five int DEFAULT 5; UPDATE a SET five = 6 WHERE id = 2}), '18 18|0|0', 'a new column with a default');
+is(after('a', q{ALTER TABLE a ADD five int DEFAULT 5; UPDATE a SET five = 6 WHERE id = 2}), '1 18|0|0', 'nor one with a default');
 is(after('a', q{ALTER TABLE a ADD serial_number serial}), '18 18|0|0', 'and with a volatile one');
 is(after('a', q{UPDATE a SET n = 5 WHERE id = 1; ALTER TABLE a DROP tags; ALTER TABLE a RENAME extra TO x; ALTER TABLE a RENAME five TO extra; ALTER TABLE a RENAME x TO five})
 	. sql(q{SELECT five, extra FROM a_m WHERE id = 2}), '1 18|0|0e|6', 'dropped and renamed columns');

@@ -186,8 +186,8 @@ sql(q{SELECT bifang.copy_query('lake', 'declared_mirror', 'TABLE source LIMIT 0'
 sql(q{SELECT bifang.create_mirror('source', 'declared_mirror')});
 is(sql(q{UPDATE source SET took = '2 days'; ALTER TABLE source ADD ip inet; UPDATE source SET ip = '::1'}), '', 'a source changes');
 sql(q{SELECT bifang.ingest('declared_mirror')});
-is(sql("TABLE declared_mirror; $declared 'declared_mirror'::regclass"), "1|2 days|{::1}||(1,2)|::1\ninteger, interval, inet[], stay, point, text",
-	'a mirror keeps the types that its owner declared, and adds text');
+is(sql("TABLE declared_mirror; $declared 'declared_mirror'::regclass"), "1|2 days|{::1}||(1,2)|::1\ninteger, interval, inet[], stay, point, inet",
+	'a mirror keeps the types that its owner declared, and adds those of its source');
 
 is(sql(<<~"SQL"), '', 'a database loses its catalog');
 	SELECT FROM bifang.flush('inserted');

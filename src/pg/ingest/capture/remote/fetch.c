@@ -1,7 +1,7 @@
 /*
  * pg/ingest/capture/remote/fetch.c: copies rows from another server, some pages at a time.
  *
- * All chunks of a copy have one snapshot. Each ends by a rollback to a savepoint, which frees its
+ * Many chunks share one snapshot. Each ends by a rollback to a savepoint, which frees its
  * lock. Names are looked up in the newest catalog, so a chunk checks what they stand for.
  */
 #include "pg/ingest/capture/remote/internal.h"
@@ -9,47 +9,31 @@
 #include "access/transam.h"
 #include "libpq-fe.h"
 #include "utils/builtins.h"
-#include "utils/timestamp.h"
 
-#include "pg/ingest/capture/describe.h"
-#include "pg/ingest/capture/locks.h"
+#include "mirror/transactions.h"
 
 #define VERSION_WITH_TID_RANGES 140000
-#define LOOK_MS 10
+#define STANDBY_TRIES 1000
 
-/* A publication lacks what open transactions wrote before a table entered it. The set's own
- * publication waits for those. */
-void
-bifang_remote_await_writers(BifangUpstream *u, const List *leaves, int patience_ms)
+static List *
+begin_standby_snapshot(BifangWire *w)
 {
-	BifangRemoteSource *s = (BifangRemoteSource *) u;
-	const TimestampTz began = GetCurrentTimestamp();
-	const char *condition = psprintf("relation = ANY (%s)", bifang_oid_array(leaves));
-
-	while (!s->owns_publication)
+	(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_PREPARE_SQL);
+	for (int i = 0; i < STANDBY_TRIES; i++)
 	{
-		const char *writers;
+		const char *snapshot;
+		bool is_exact;
 
-		(void) bifang_wire_run(
-			&s->control,
-			psprintf(
-				"SELECT string_agg(DISTINCT virtualtransaction, ',') FROM pg_locks WHERE %s AND "
-				"mode = 'RowExclusiveLock' AND granted AND database = (SELECT oid FROM "
-				"pg_database WHERE datname = current_database())",
-				condition));
-		writers = bifang_wire_value(&s->control, 0, 0);
-		if (writers[0] == '\0')
-			return;
-		if (patience_ms >= 0 &&
-			TimestampDifferenceExceeds(began, GetCurrentTimestamp(), patience_ms))
-			ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
-							errmsg("the copy waits for a transaction on server \"%s\"",
-								   s->params.server)));
-		condition = psprintf("virtualtransaction = ANY (string_to_array(%s, ','))",
-							 quote_literal_cstr(writers));
-		bifang_upstream_give_way(&s->upstream);
-		bifang_mirror_pause(LOOK_MS);
+		(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_SQL);
+		snapshot = bifang_wire_value(w, 0, 0);
+		is_exact = bifang_wire_value(w, 0, 1)[0] == 't';
+		(void) bifang_wire_run(w, is_exact ? "SAVEPOINT chunk" : "COMMIT");
+		if (is_exact)
+			return bifang_parse_xids(snapshot);
 	}
+	ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+					errmsg("could not get a snapshot between the commits on server \"%s\"",
+						   w->source->params.server)));
 }
 
 List *
@@ -57,6 +41,8 @@ bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms)
 {
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 
+	if (s->is_standby)
+		return begin_standby_snapshot(&s->snapshot);
 	(void) bifang_wire_run(&s->snapshot, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; "
 										 "SAVEPOINT chunk; SELECT pg_current_snapshot()");
 	return bifang_parse_xids(bifang_wire_value(&s->snapshot, 0, 0));
@@ -128,6 +114,15 @@ pages_sql(const BifangUpstream *u, const BifangPageRange *f)
 					first, end, range);
 }
 
+static const char *
+age_sql(BifangRowAge age)
+{
+	return TransactionIdIsValid(age.since)
+			   ? psprintf(" AND %s(" BF_ROW_IS_RECENT_SQL ")", age.is_recent ? "" : "NOT ",
+						  age.since, age.since)
+			   : "";
+}
+
 static bool
 has_columns(const BifangWire *w, const BifangPageRange *f)
 {
@@ -150,11 +145,11 @@ bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 	bool is_same = true;
 
 	bifang_wire_send(
-		w,
-		psprintf("ROLLBACK TO chunk; %s LIMIT 0; SELECT pg_relation_filenode(%u), "
-				 "pg_relation_size(%u) / current_setting('block_size')::int, pg_table_size(%u); "
-				 "SET LOCAL enable_seqscan = off; COPY (%s WHERE %s) TO STDOUT; ROLLBACK TO chunk",
-				 select, leaf, leaf, leaf, select, pages_sql(u, f)));
+		w, psprintf(
+			   "ROLLBACK TO chunk; %s LIMIT 0; SELECT pg_relation_filenode(%u), "
+			   "pg_relation_size(%u) / current_setting('block_size')::int, pg_table_size(%u); "
+			   "SET LOCAL enable_seqscan = off; COPY (%s WHERE %s%s) TO STDOUT; ROLLBACK TO chunk",
+			   select, leaf, leaf, leaf, select, pages_sql(u, f), age_sql(f->age)));
 	for (int step = 0; bifang_wire_next(w) != NULL; step++)
 		if (PQresultStatus(w->result) == PGRES_COPY_OUT)
 			take_rows(w, f);

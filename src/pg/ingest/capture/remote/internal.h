@@ -42,6 +42,9 @@ typedef struct BifangRemoteSource
 	BifangUpstream upstream;
 	BifangRemoteParams params;
 	bool owns_publication;
+	bool wants_full;  /* all tables of its own publication get REPLICA IDENTITY FULL */
+	bool reads_money; /* its connections send money as the locale C writes it */
+	bool is_standby;
 	BifangWire control;
 	BifangWire stream;
 	BifangWire snapshot;
@@ -54,7 +57,6 @@ typedef struct BifangRemoteSource
 	/* The state of the stream. */
 	bool is_streaming;
 	NameData slot;
-	NameData publication;
 	int encoding;			 /* the encoding of the stream's texts */
 	int unanswered_ms;		 /* after so long without a status, the server may end the stream */
 	TimestampTz answered_at; /* when the server last got a status */
@@ -115,17 +117,18 @@ extern void bifang_remote_recode(BfView message, int encoding, StringInfo to);
 
 /* publication.c */
 
-extern const char *bifang_publication_name(const BifangMirrorSet *set);
+/* Sets the upstream's publication: a given one, the one that the set's history names, or a name for
+ * the next one. */
+extern void bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set);
 /* The publication's OID as text; "" if there is none. Raises if a given one does not publish all
  * changes. */
-extern char *bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set);
-extern void bifang_publication_create(BifangRemoteSource *s, const BifangMirrorSet *set);
-extern void bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set);
-extern List *bifang_remote_publish(BifangUpstream *u, BifangMirrorSet *set, const List *shapes);
+extern char *bifang_publication_find(BifangRemoteSource *s);
+extern void bifang_publication_create(BifangRemoteSource *s);
+extern void bifang_publication_drop(BifangRemoteSource *s);
+extern List *bifang_remote_publish(BifangUpstream *u, const List *leaves);
 
 /* fetch.c */
 
-extern void bifang_remote_await_writers(BifangUpstream *u, const List *leaves, int patience_ms);
 extern List *bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms);
 extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f);
 extern void bifang_remote_end_snapshot(BifangUpstream *u);

@@ -2,45 +2,79 @@
  * pg/ingest/capture/remote/publication.c: the publication that a set makes for itself.
  *
  * mirror/publication.h has the rules for the replica identities of its tables.
+ *
+ * The first one has the slot's name. A dump of the source has it too, so a restore drops it and
+ * creates it again later. To stay out of the restore's way, a publication that was lost is followed
+ * by one of another name, and all of them stay until the set leaves.
  */
 #include "pg/ingest/capture/remote/internal.h"
 
 #include "libpq-fe.h"
 #include "nodes/makefuncs.h"
 #include "utils/builtins.h"
+#include "utils/memutils.h"
+#include "utils/timestamp.h"
 
-#include "mirror/publication.h"
 #include "pg/ingest/capture/describe.h"
 #include "pg/server/lists.h"
 
 #define VERSION_WITH_GENERATED 180000
-#define LOCK_MS 50
-#define LOCK_DOUBLINGS_MAX 3
+#define LOCK_TRIES 100 /* a millisecond apart */
+#define LOCK_TRIES_TO_LEAVE 1000
+#define TRYING_MS 300 /* after so long, each further table is tried once */
+#define RETRY_MS 250
+#define RETRY_DOUBLINGS_MAX 4
 
 #define COMMENT_BEGIN "bifang_fdw gives these relations their replica identity back:"
 
-const char *
-bifang_publication_name(const BifangMirrorSet *set)
+/* One adjustment of all tables. */
+typedef struct Adjusting
 {
-	return set->asked.publication != NULL ? set->asked.publication : set->slot;
+	BifangRemoteSource *source;
+	List *listed; /* as in the comment */
+	int tries;
+	const char *why; /* the last statement has not run */
+} Adjusting;
+
+/* The second word of a set's history. InvalidOid: it has none. */
+static Oid
+publication_in(const char *history)
+{
+	return history != NULL && strchr(history, ' ') != NULL ? atooid(strchr(history, ' '))
+														   : InvalidOid;
+}
+
+void
+bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set)
+{
+	const Oid last = publication_in(set->history);
+	const char *name = s->owns_publication ? set->slot : set->asked.publication;
+
+	if (s->owns_publication && OidIsValid(last))
+		name = PQntuples(
+				   bifang_wire_run(&s->control, psprintf("SELECT pubname FROM pg_publication WHERE "
+														 "oid = %u AND starts_with(pubname, %s)",
+														 last, quote_literal_cstr(name)))) > 0
+				   ? bifang_wire_value(&s->control, 0, 0)
+				   : psprintf("%s_%u", name, last);
+	s->upstream.publication = MemoryContextStrdup(GetMemoryChunkContext(s), name);
 }
 
 char *
-bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set)
+bifang_publication_find(BifangRemoteSource *s)
 {
+	const char *name = s->upstream.publication;
 	BifangWire *w = &s->control;
 
 	(void) bifang_wire_run(w, psprintf("SELECT oid, pubinsert AND pubupdate AND pubdelete, "
 									   "pubtruncate FROM pg_publication WHERE pubname = %s",
-									   quote_literal_cstr(bifang_publication_name(set))));
+									   quote_literal_cstr(name)));
 	if (PQntuples(w->result) == 0 && !s->owns_publication)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
-						errmsg("server \"%s\" has no publication \"%s\"", s->params.server,
-							   set->asked.publication)));
+						errmsg("server \"%s\" has no publication \"%s\"", s->params.server, name)));
 	if (bifang_wire_value(w, 0, 1)[0] == 'f')
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("publication \"%s\" leaves out inserts, updates or deletes",
-							   bifang_publication_name(set)),
+						errmsg("publication \"%s\" leaves out inserts, updates or deletes", name),
 						errhint("Set its parameter publish to 'insert, update, delete'.")));
 	s->upstream.hides_truncate = bifang_wire_value(w, 0, 2)[0] == 'f';
 	return bifang_wire_value(w, 0, 0);
@@ -48,11 +82,13 @@ bifang_publication_find(BifangRemoteSource *s, const BifangMirrorSet *set)
 
 /* Release 0.4 left TRUNCATE out. Altering a publication leads to new copies, as a new slot does. */
 void
-bifang_publication_create(BifangRemoteSource *s, const BifangMirrorSet *set)
+bifang_publication_create(BifangRemoteSource *s)
 {
-	if (bifang_publication_find(s, set)[0] == '\0')
+	const char *name = quote_identifier(s->upstream.publication);
+
+	if (bifang_publication_find(s)[0] == '\0')
 		(void) bifang_wire_run(&s->control,
-							   psprintf("CREATE PUBLICATION %s%s", quote_identifier(set->slot),
+							   psprintf("CREATE PUBLICATION %s%s", name,
 										s->upstream.version >= VERSION_WITH_GENERATED
 											? " WITH (publish_generated_columns = stored)"
 											: ""));
@@ -60,48 +96,65 @@ bifang_publication_create(BifangRemoteSource *s, const BifangMirrorSet *set)
 		(void) bifang_wire_run(
 			&s->control,
 			psprintf("ALTER PUBLICATION %s SET (publish = 'insert, update, delete, truncate')",
-					 quote_identifier(set->slot)));
+					 name));
 }
 
-static void
-read_comment(BifangRemoteSource *s, const BifangMirrorSet *set, List **listed)
-{
-	const char *text;
+/* ---- what the source has ---- */
 
-	if (PQntuples(
-			bifang_wire_run(&s->control, psprintf("SELECT obj_description(oid, 'pg_publication') "
-												  "FROM pg_publication WHERE pubname = %s",
-												  quote_literal_cstr(set->slot)))) == 0)
-		return;
-	text = bifang_wire_value(&s->control, 0, 0);
-	if (strncmp(text, COMMENT_BEGIN, strlen(COMMENT_BEGIN)) != 0)
-		return;
-	text += strlen(COMMENT_BEGIN);
-	for (char *end; *text == ' '; text = end)
-		*listed = lappend_oid(*listed, (Oid) strtoul(text + 1, &end, 10));
-}
-
-static void
-add_comment(StringInfo sql, const BifangMirrorSet *set, const List *listed)
-{
-	appendStringInfo(sql, "COMMENT ON PUBLICATION %s IS '" COMMENT_BEGIN,
-					 quote_identifier(set->slot));
-	bifang_foreach_oid (oid, listed)
-		appendStringInfo(sql, " %u", oid);
-	appendStringInfoString(sql, "';");
-}
-
-/* Takes out of *listed what is gone, or is no longer FULL. */
+/* Reads the lists of all the set's publications, and returns the names of those. */
 static List *
-read_tables(BifangRemoteSource *s, const BifangMirrorSet *set, const List *wanted, List **listed)
+read_comments(Adjusting *a)
 {
+	BifangWire *w = &a->source->control;
+	List *names = NIL;
+
+	(void) bifang_wire_run(w, psprintf("SELECT pubname, obj_description(oid, 'pg_publication') "
+									   "FROM pg_publication WHERE starts_with(pubname, %s)",
+									   quote_literal_cstr(NameStr(a->source->slot))));
+	for (int i = 0; i < PQntuples(w->result); i++)
+	{
+		const char *text = bifang_wire_value(w, i, 1);
+
+		names = lappend(names, bifang_wire_value(w, i, 0));
+		if (strncmp(text, COMMENT_BEGIN, strlen(COMMENT_BEGIN)) != 0)
+			continue;
+		text += strlen(COMMENT_BEGIN);
+		for (char *end; *text == ' '; text = end)
+			a->listed = lappend_oid(a->listed, (Oid) strtoul(text + 1, &end, 10));
+	}
+	return names;
+}
+
+static const char *
+comment_sql(const Adjusting *a, const List *listed)
+{
+	StringInfoData oids;
+
+	initStringInfo(&oids);
+	bifang_foreach_oid (oid, listed)
+		appendStringInfo(&oids, " %u", oid);
+	return psprintf("COMMENT ON PUBLICATION %s IS '" COMMENT_BEGIN "%s';",
+					quote_identifier(a->source->upstream.publication), oids.data);
+}
+
+static List *
+entry_of(const BfPublishedTable *t)
+{
+	return OidIsValid(t->index) ? list_make2_oid(t->relid, t->index) : list_make1_oid(t->relid);
+}
+
+/* Takes off the list what is gone, or is no longer FULL. */
+static List *
+read_tables(Adjusting *a, const List *wanted)
+{
+	BifangRemoteSource *s = a->source;
 	BifangWire *w = &s->control;
 	List *tables = NIL;
 	List *still = NIL;
 
 	(void) bifang_wire_run(
-		w, psprintf(BF_PUBLICATION_TABLES_SQL, quote_literal_cstr(set->slot),
-					bifang_oid_array(*listed),
+		w, psprintf(BF_PUBLICATION_TABLES_SQL, quote_literal_cstr(s->upstream.publication),
+					bifang_oid_array(a->listed),
 					s->upstream.version >= VERSION_WITH_GENERATED ? "true" : "false",
 					bifang_oid_array(wanted)));
 	for (int i = 0; i < PQntuples(w->result); i++)
@@ -112,28 +165,29 @@ read_tables(BifangRemoteSource *s, const BifangMirrorSet *set, const List *wante
 			atooid(bifang_wire_value(w, i, 0)),	  bifang_wire_value(w, i, 1),
 			bifang_wire_value(w, i, 2)[0],		  bifang_wire_value(w, i, 3)[0] == 't',
 			bifang_wire_value(w, i, 4)[0] == 't', atooid(bifang_wire_value(w, i, 5)),
-			bifang_wire_value(w, i, 6),			  bifang_wire_value(w, i, 7)[0] == 't'};
+			bifang_wire_value(w, i, 6),			  bifang_wire_value(w, i, 7)[0] == 't',
+			bifang_wire_value(w, i, 8)[0] == 't', bifang_wire_value(w, i, 9)};
 		tables = lappend(tables, t);
-		if (t->identity == BF_IDENTITY_FULL && list_member_oid(*listed, t->relid))
-			still = list_concat(still, OidIsValid(t->index) ? list_make2_oid(t->relid, t->index)
-															: list_make1_oid(t->relid));
+		if (t->identity == BF_IDENTITY_FULL && list_member_oid(a->listed, t->relid))
+			still = list_concat(still, entry_of(t));
 	}
-	*listed = still;
+	a->listed = still;
 	return tables;
 }
 
-/* The identity that a table is to have. *publish is false if it can have none that serves. */
-static char
-identity_for(BifangRemoteSource *s, const BifangMirrorSet *set, const BfPublishedTable *t,
-			 bool was_made_full, bool *publish)
-{
-	const BfIdentityChoice choice = bf_publication_choose(t, *publish, was_made_full);
+/* ---- changes ---- */
 
-	*publish = choice.publishes;
+static char
+identity_for(const Adjusting *a, const BfPublishedTable *t, BfIdentityNeed need)
+{
+	const BfIdentityChoice choice =
+		bf_publication_choose(t, need, list_member_oid(a->listed, t->relid));
+
 	if (choice.unless_others &&
-		PQntuples(bifang_wire_run(&s->control,
-								  psprintf(BF_PUBLICATION_OTHERS_SQL, quote_literal_cstr(set->slot),
-										   t->relid, t->relid))) > 0)
+		PQntuples(bifang_wire_run(&a->source->control,
+								  psprintf(BF_PUBLICATION_OTHERS_SQL,
+										   quote_literal_cstr(NameStr(a->source->slot)), t->relid,
+										   t->relid))) > 0)
 		return t->identity;
 	return choice.identity;
 }
@@ -148,103 +202,147 @@ identity_sql(const BfPublishedTable *t, char identity)
 }
 
 static bool
-try_briefly(BifangRemoteSource *s, const char *sql, int failures)
+run_with_lock(Adjusting *a, const BfPublishedTable *t, const char *mode, const char *statements)
 {
-	(void) bifang_wire_try(&s->control,
-						   psprintf("SET LOCAL lock_timeout = %d; %s",
-									LOCK_MS << Min(failures, LOCK_DOUBLINGS_MAX), sql));
-	return !bifang_wire_failed(&s->control, 0);
+	BifangWire *w = &a->source->control;
+
+	(void) bifang_wire_try(
+		w, psprintf("DO %s; " BF_WITH_LOCK_RESULT_SQL,
+					quote_literal_cstr(psprintf(BF_WITH_LOCK_SQL, a->tries, t->name, mode, t->relid,
+												quote_literal_cstr(t->name), t->identity,
+												quote_literal_cstr(t->version), statements))));
+	if (!bifang_wire_failed(w, 0) && bifang_wire_value(w, 0, 0)[0] == 't')
+		return true;
+	a->why = bifang_wire_failed(w, 0)
+				 ? bifang_wire_error(w)
+				 : psprintf("other sessions keep the lock in %s mode away", mode);
+	return false;
 }
 
-/* The lock of either statement waits for the table's writers. The publication would lack what they
- * had written before, and a copy would lack it too. Returns why it is not published, or NULL. */
-static const char *
-adjust(BifangRemoteSource *s, const BifangMirrorSet *set, const BfPublishedTable *t, bool is_wanted,
-	   List **listed)
+static bool
+set_identity(Adjusting *a, BfPublishedTable *t, char identity)
 {
-	bool publish = is_wanted;
-	const char identity = identity_for(s, set, t, list_member_oid(*listed, t->relid), &publish);
-	const bool enters = publish && !t->is_published;
-	const int n_listed = list_length(*listed);
-	StringInfoData sql;
+	List *listed = identity == BF_IDENTITY_FULL ? list_concat_copy(a->listed, entry_of(t))
+												: list_difference_oid(a->listed, entry_of(t));
 
-	initStringInfo(&sql);
-	if (identity != t->identity || (enters && identity == BF_IDENTITY_FULL))
-		appendStringInfoString(&sql, identity_sql(t, identity));
-	else if (enters)
-		appendStringInfo(&sql, "LOCK TABLE ONLY %s IN SHARE MODE;", t->name);
-	if (identity != t->identity && identity == BF_IDENTITY_FULL)
-	{
-		*listed = lappend_oid(*listed, t->relid);
-		if (OidIsValid(t->index))
-			*listed = lappend_oid(*listed, t->index);
-		add_comment(&sql, set, *listed);
-	}
-	if (publish != t->is_published)
-		appendStringInfo(&sql, "ALTER PUBLICATION %s %s TABLE ONLY %s", quote_identifier(set->slot),
-						 publish ? "ADD" : "DROP", t->name);
-	if (sql.len > 0 && !try_briefly(s, sql.data, s->publish_failures))
-	{
-		*listed = list_truncate(*listed, n_listed);
-		return bifang_wire_error(&s->control);
-	}
-	pfree(sql.data);
-	return publish == is_wanted ? NULL
-								: "it has no primary key, and REPLICA IDENTITY FULL would make its "
-								  "UPDATE fail because of a generated column or a column list";
+	if (!run_with_lock(a, t, "ACCESS EXCLUSIVE",
+					   psprintf("%s %s", identity_sql(t, identity), comment_sql(a, listed))))
+		return false;
+	a->listed = listed;
+	t->identity = identity;
+	return true;
+}
+
+/* This lock lets the table's readers and writers go on. */
+static bool
+set_membership(Adjusting *a, const BfPublishedTable *t, bool is_member)
+{
+	BifangUpstream *u = &a->source->upstream;
+	const bool is_done = run_with_lock(a, t, "SHARE UPDATE EXCLUSIVE",
+									   psprintf("ALTER PUBLICATION %s %s TABLE ONLY %s;",
+												quote_identifier(u->publication),
+												is_member ? "ADD" : "DROP", t->name));
+
+	u->has_published |= is_done;
+	return is_done;
+}
+
+/* A table whose UPDATE would fail leaves the publication, unless it gets another identity at once.
+ * Returns false if a later attempt could do more. */
+static bool
+adjust(Adjusting *a, BfPublishedTable *t, BfIdentityNeed need)
+{
+	const char wanted = identity_for(a, t, need);
+	const bool stays = need != BF_NEEDS_NOTHING && bf_publication_is_safe(t, wanted);
+	bool has_identity;
+
+	a->why = NULL;
+	if (t->is_published && !stays && !set_membership(a, t, false))
+		return false;
+	has_identity = wanted == t->identity || set_identity(a, t, wanted);
+	if (stays && t->is_published != bf_publication_is_safe(t, t->identity))
+		return set_membership(a, t, !t->is_published) && has_identity;
+	if (!stays && need != BF_NEEDS_NOTHING)
+		a->why = "it has no primary key, and REPLICA IDENTITY FULL would make its UPDATE fail "
+				 "because of a generated column or a column list";
+	return has_identity;
+}
+
+static BfIdentityNeed
+need_of(const BifangRemoteSource *s, const List *leaves, Oid relid)
+{
+	bifang_foreach (const BifangWantedLeaf, leaf, leaves)
+		if (leaf->relid == relid)
+			return s->wants_full ? BF_NEEDS_ROWS : leaf->need;
+	return BF_NEEDS_NOTHING;
 }
 
 List *
-bifang_remote_publish(BifangUpstream *u, BifangMirrorSet *set, const List *shapes)
+bifang_remote_publish(BifangUpstream *u, const List *leaves)
 {
+	const TimestampTz began = GetCurrentTimestamp();
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
+	Adjusting a = {s};
 	List *wanted = NIL;
-	List *listed = NIL;
 	List *failed = NIL;
+	bool is_done = true;
 
 	if (!s->owns_publication)
 		return NIL;
-	if (shapes != NIL && bifang_publication_find(s, set)[0] == '\0')
+	if (atooid(bifang_publication_find(s)) != publication_in(s->origin))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
-						errmsg("publication \"%s\" was dropped", set->slot)));
-	bifang_foreach (const BfSourceShape, shape, shapes)
-		wanted = list_concat(wanted, bifang_shape_leaf_oids(shape));
-	read_comment(s, set, &listed);
-	bifang_foreach (const BfPublishedTable, t, read_tables(s, set, wanted, &listed))
+						errmsg("publication \"%s\" was dropped", u->publication)));
+	bifang_foreach (const BifangWantedLeaf, leaf, leaves)
+		wanted = lappend_oid(wanted, leaf->relid);
+	(void) read_comments(&a);
+	bifang_foreach (BfPublishedTable, t, read_tables(&a, wanted))
 	{
-		const char *why = adjust(s, set, t, list_member_oid(wanted, t->relid), &listed);
-
-		if (why != NULL)
+		a.tries = !is_done && TimestampDifferenceExceeds(began, GetCurrentTimestamp(), TRYING_MS)
+					  ? 1
+					  : LOCK_TRIES;
+		is_done &= adjust(&a, t, need_of(s, leaves, t->relid));
+		if (a.why != NULL)
 			failed = lappend(failed, makeDefElem(psprintf("%u", t->relid),
-												 (Node *) makeString(pstrdup(why)), -1));
+												 (Node *) makeString(pstrdup(a.why)), -1));
 	}
-	s->publish_failures = failed != NIL ? s->publish_failures + 1 : 0;
+	u->publish_at = is_done ? 0
+							: TimestampTzPlusMilliseconds(
+								  GetCurrentTimestamp(),
+								  RETRY_MS << Min(s->publish_failures, RETRY_DOUBLINGS_MAX));
+	s->publish_failures = is_done ? 0 : s->publish_failures + 1;
 	return failed;
 }
 
-/* The publication goes first, so that no table is in it without an identity. */
+/* The publications go first, so that no table is in one without an identity. */
 void
-bifang_publication_drop(BifangRemoteSource *s, BifangMirrorSet *set)
+bifang_publication_drop(BifangRemoteSource *s)
 {
-	List *listed = NIL;
+	Adjusting a = {s, .tries = LOCK_TRIES_TO_LEAVE};
+	const char *kept = NULL;
 
-	if (!s->owns_publication)
-		return;
-	read_comment(s, set, &listed);
-	(void) bifang_wire_run(&s->control, psprintf("SET LOCAL lock_timeout = '5s'; DROP PUBLICATION "
-												 "IF EXISTS %s",
-												 quote_identifier(set->slot)));
-	bifang_foreach (const BfPublishedTable, t, read_tables(s, set, NIL, &listed))
+	bifang_foreach (const char, name, s->owns_publication ? read_comments(&a) : NIL)
 	{
-		bool publish = false;
-		const char identity = identity_for(s, set, t, list_member_oid(listed, t->relid), &publish);
-		bool is_done = identity == t->identity;
+		(void) bifang_wire_try(
+			&s->control, psprintf("SET LOCAL lock_timeout = '5s'; DROP PUBLICATION IF EXISTS %s",
+								  quote_identifier(name)));
+		if (bifang_wire_failed(&s->control, 0))
+			kept = psprintf("Publication %s: %s.", name, bifang_wire_error(&s->control));
+	}
+	if (kept != NULL)
+		ereport(WARNING,
+				(errmsg("server \"%s\" keeps a publication of the mirrors", s->params.server),
+				 errdetail_internal("%s", kept),
+				 errhint("Drop it there. Its comment lists the tables that were given REPLICA "
+						 "IDENTITY FULL.")));
+	bifang_foreach (const BfPublishedTable, t,
+					s->owns_publication && kept == NULL ? read_tables(&a, NIL) : NIL)
+	{
+		const char identity = identity_for(&a, t, BF_NEEDS_NOTHING);
 
-		for (int i = 0; !is_done && i <= LOCK_DOUBLINGS_MAX; i++)
-			is_done = try_briefly(s, identity_sql(t, identity), i);
-		if (!is_done)
+		if (identity != t->identity &&
+			!run_with_lock(&a, t, "ACCESS EXCLUSIVE", identity_sql(t, identity)))
 			ereport(WARNING, (errmsg("table %s of server \"%s\" keeps REPLICA IDENTITY FULL: %s",
-									 t->name, s->params.server, bifang_wire_error(&s->control)),
+									 t->name, s->params.server, a.why),
 							  errhint("Run this there: %s", identity_sql(t, identity))));
 	}
 }

@@ -12,11 +12,15 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/version.h"
 
 #define VERSION_MIN 130000
+#define VERSION_WITH_STANDBYS 160000
 #define VERSION_WITH_FAILOVER 170000
+#define REPLAY_LOOK_MS 5
+#define REPLAY_LOOKS_MAX 400
 
 static List *
 query(BifangUpstream *u, const char *sql, bool in_snapshot)
@@ -59,20 +63,26 @@ is_true(const BifangWire *w, int column)
 }
 
 static void
-check_server(BifangRemoteSource *s, const BifangMirrorSet *set)
+check_server(BifangRemoteSource *s)
 {
 	BifangWire *w = &s->control;
 
 	(void) bifang_wire_run(
-		w, psprintf("SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical', "
+		w, psprintf("SELECT current_setting('wal_level') = 'logical', "
 					"has_database_privilege(current_database(), 'CREATE') OR EXISTS (SELECT FROM "
 					"pg_publication WHERE pubname = %s)",
-					quote_literal_cstr(set->slot)));
+					quote_literal_cstr(s->upstream.publication)));
 	require(s, s->upstream.version >= VERSION_MIN, "it is older than PostgreSQL 13", "Upgrade it.");
-	require(s, is_true(w, 0), "it is a standby", "Name the primary in the option \"host\".");
-	require(s, is_true(w, 1), "its wal_level is not \"logical\"",
+	require(s, !s->is_standby || s->upstream.version >= VERSION_WITH_STANDBYS,
+			"it is a standby, and older than PostgreSQL 16",
+			"Name the primary in the option \"host\".");
+	require(s, !s->is_standby || !s->owns_publication,
+			"it is a standby, where no publication can be created",
+			"Create a publication on the primary and pass its name, or name the primary in the "
+			"option \"host\".");
+	require(s, is_true(w, 0), "its wal_level is not \"logical\"",
 			"Set wal_level = logical there, and restart it.");
-	require(s, is_true(w, 2) || !s->owns_publication, "the user may not create a publication",
+	require(s, is_true(w, 1) || !s->owns_publication, "the user may not create a publication",
 			"Grant CREATE on the database to the user, or pass a publication.");
 }
 
@@ -82,7 +92,8 @@ static void
 check_standby_names(BifangRemoteSource *s)
 {
 	(void) bifang_wire_run(&s->control,
-						   "SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0");
+						   "SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0 "
+						   "OR pg_is_in_recovery()");
 	require(s, is_true(&s->control, 0),
 			"its synchronous_standby_names has a *, which would match the mirror",
 			"Name its standbys in that setting.");
@@ -93,7 +104,7 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 {
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 
-	check_server(s, set);
+	check_server(s);
 	check_standby_names(s);
 	if (query(u,
 			  psprintf("SELECT 1 FROM pg_namespace WHERE nspname = %s",
@@ -102,33 +113,67 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_SCHEMA),
 						errmsg("server \"%s\" has no schema \"%s\"", s->params.server,
 							   set->asked.source_schema)));
-	(void) bifang_publication_find(s, set);
+	if (s->is_standby &&
+		query(u, "SELECT 1 WHERE current_setting('hot_standby_feedback')::bool", false) == NIL)
+		ereport(WARNING, (errmsg("server \"%s\" is a standby without hot_standby_feedback",
+								 s->params.server),
+						  errdetail("A VACUUM on its primary can invalidate the slot, and all "
+									"mirrors are then copied again."),
+						  errhint("Set hot_standby_feedback = on there.")));
+	(void) bifang_publication_find(s);
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 }
 
 /* ---- the slot ---- */
 
-/* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. */
+/* A standby shows a commit a moment before its position is beyond it. That moment has passed if the
+ * position has moved on, or if nothing is left to replay. Replay may also be paused or delayed. */
+static XLogRecPtr
+await_replay(BifangWire *w, XLogRecPtr first)
+{
+	XLogRecPtr replayed = first;
+
+	for (int i = 0; i < REPLAY_LOOKS_MAX; i++)
+	{
+		(void) bifang_wire_run(w, "SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() = "
+								  "pg_last_wal_replay_lsn()");
+		replayed = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
+		if (replayed > first || is_true(w, 1))
+			break;
+		bifang_mirror_pause(REPLAY_LOOK_MS);
+	}
+	return replayed;
+}
+
+/* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. A
+ * standby that was promoted has another timeline, which the next connection notes. */
 static XLogRecPtr
 position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 {
-	BifangWire *w = &((BifangRemoteSource *) u)->control;
+	BifangRemoteSource *s = (BifangRemoteSource *) u;
+	BifangWire *w = &s->control;
 	XLogRecPtr flushed;
 	XLogRecPtr inserted;
 	XLogRecPtr restart;
 
 	(void) bifang_wire_run(
-		w,
-		psprintf("SELECT pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn(), wal_status, "
-				 "restart_lsn FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s",
-				 quote_literal_cstr(set->slot)));
+		w, psprintf("SELECT %s, wal_status, restart_lsn, pg_is_in_recovery() FROM (SELECT) one "
+					"LEFT JOIN pg_replication_slots ON slot_name = %s",
+					s->is_standby ? "NULL, pg_last_wal_replay_lsn()"
+								  : "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()",
+					quote_literal_cstr(set->slot)));
+	if (s->is_standby && !is_true(w, 4))
+		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
+						errmsg("server \"%s\" was promoted", s->params.server)));
 	inserted = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
 	flushed = bifang_parse_lsn(bifang_wire_value(w, 0, 1));
 	restart = bifang_parse_lsn(bifang_wire_value(w, 0, 3));
 	set->report.status = bifang_wire_value(w, 0, 2);
 	set->report.wal_bytes = restart != InvalidXLogRecPtr ? (int64) (flushed - restart) : 0;
 	set->report.wal_end = flushed;
-	check_standby_names((BifangRemoteSource *) u);
+	check_standby_names(s);
+	if (is_exact && s->is_standby)
+		return await_replay(w, flushed);
 	if (!is_exact || inserted <= flushed)
 		return flushed;
 	(void) bifang_wire_run(w, "SELECT pg_current_xact_id()");
@@ -147,9 +192,9 @@ drop_slot(BifangRemoteSource *s, const char *slot)
 
 /* Returns the history without its timeline. */
 static char *
-identify(BifangRemoteSource *s, const BifangMirrorSet *set, long *timeline, XLogRecPtr *end)
+identify(BifangRemoteSource *s, long *timeline, XLogRecPtr *end)
 {
-	const char *publication = bifang_publication_find(s, set);
+	const char *publication = bifang_publication_find(s);
 
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 	*timeline = strtol(bifang_wire_value(&s->stream, 0, 1), NULL, 10);
@@ -192,7 +237,7 @@ history_problem(BifangRemoteSource *s, BifangMirrorSet *set, XLogRecPtr confirme
 	char *rest;
 	XLogRecPtr end;
 	long current;
-	const char *origin = identify(s, set, &current, &end);
+	const char *origin = identify(s, &current, &end);
 	long timeline;
 
 	if (strncmp(set->history, origin, strlen(origin)) != 0)
@@ -218,7 +263,7 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 	BifangWire *w = &s->control;
 	XLogRecPtr confirmed;
 
-	check_server(s, set);
+	check_server(s);
 	(void) position(u, set, false);
 	if (PQntuples(bifang_wire_run(
 			w, psprintf("SELECT wal_status = 'lost' OR restart_lsn IS NULL OR to_jsonb(s) ->> "
@@ -251,18 +296,20 @@ create_slot(BifangUpstream *u, BifangMirrorSet *set)
 						s->params.server),
 				 errdetail("A rollback would leave the slot there."),
 				 errhint("Commit the call of bifang.mirror_schema() first.")));
-	check_server(s, set);
+	check_server(s);
 	check_standby_names(s);
 	drop_slot(s, set->slot);
-	bifang_publication_create(s, set);
-	origin = identify(s, set, &timeline, &end);
+	bifang_publication_choose(s, set);
+	bifang_publication_create(s);
+	origin = identify(s, &timeline, &end);
 	(void) bifang_wire_run(&s->stream, "SET lock_timeout = 0");
 	s->stream.is_patient = true;
-	(void) bifang_wire_run(&s->stream, psprintf("CREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s",
-												quote_identifier(set->slot),
-												u->version >= VERSION_WITH_FAILOVER
-													? "(SNAPSHOT 'nothing', FAILOVER)"
-													: "NOEXPORT_SNAPSHOT"));
+	(void) bifang_wire_run(&s->stream,
+						   psprintf("CREATE_REPLICATION_SLOT %s LOGICAL pgoutput %s",
+									quote_identifier(set->slot),
+									u->version >= VERSION_WITH_FAILOVER && !s->is_standby
+										? "(SNAPSHOT 'nothing', FAILOVER)"
+										: "NOEXPORT_SNAPSHOT"));
 	s->stream.is_patient = false;
 	set->applied_lsn = bifang_parse_lsn(bifang_wire_value(&s->stream, 0, 1));
 	set_history(s, set, origin, timeline, (BifangLastCommit){set->applied_lsn});
@@ -272,10 +319,11 @@ static void
 leave(BifangUpstream *u, BifangMirrorSet *set)
 {
 	drop_slot((BifangRemoteSource *) u, set->slot);
-	bifang_publication_drop((BifangRemoteSource *) u, set);
+	bifang_publication_drop((BifangRemoteSource *) u);
 }
 
-static void
+/* Returns whether all tables of the set's own publication get REPLICA IDENTITY FULL. */
+static bool
 find_params(const BifangMirrorSet *set, BifangRemoteParams *params)
 {
 	BifangOptions o;
@@ -286,15 +334,16 @@ find_params(const BifangMirrorSet *set, BifangRemoteParams *params)
 					   GetForeignServer(o.serverid)->servername);
 	bifang_options_check_read(&o);
 	bifang_remote_params(&o, params);
+	return o.replica_identity == BF_REPLICA_FULL || set->release == BIFANG_MIRRORS_0_4;
 }
 
 static bool
 is_current(BifangUpstream *u, const BifangMirrorSet *set)
 {
+	const BifangRemoteSource *s = (BifangRemoteSource *) u;
 	BifangRemoteParams now;
 
-	find_params(set, &now);
-	return now.hash == ((BifangRemoteSource *) u)->params.hash;
+	return find_params(set, &now) == s->wants_full && now.hash == s->params.hash;
 }
 
 static void
@@ -317,7 +366,6 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 											  .read = bifang_remote_read,
 											  .end_reading = bifang_remote_end_reading,
 											  .confirm = bifang_remote_confirm,
-											  .await_writers = bifang_remote_await_writers,
 											  .begin_snapshot = bifang_remote_begin_snapshot,
 											  .fetch = bifang_remote_fetch_pages,
 											  .end_snapshot = bifang_remote_end_snapshot,
@@ -325,14 +373,19 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 	BifangRemoteSource *s = palloc0(sizeof *s);
 	MemoryContextCallback *at_end = palloc(sizeof *at_end);
 
-	find_params(set, &s->params);
+	s->wants_full = find_params(set, &s->params);
+	s->reads_money = set->release != BIFANG_MIRRORS_0_4;
+	namestrcpy(&s->slot, set->slot);
 	s->upstream.calls = &calls;
 	s->owns_publication = set->asked.publication == NULL;
 	s->control.source = s->stream.source = s->snapshot.source = s;
 	s->stream.is_replication = true;
 	*at_end = (MemoryContextCallback){.func = close_at_end, .arg = s};
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, at_end);
-	(void) bifang_wire_run(&s->control, "SELECT");
+	(void) bifang_wire_run(&s->control, "SELECT pg_is_in_recovery()");
+	s->is_standby = is_true(&s->control, 0);
+	bifang_publication_choose(s, set);
+	s->upstream.publish_at = s->owns_publication ? DT_NOBEGIN : 0;
 	return &s->upstream;
 }
 
@@ -344,7 +397,7 @@ bifang_remote_upstream_try(Oid server, bool *logged_in)
 	BifangRemoteSource *s = (BifangRemoteSource *) bifang_remote_upstream(&set);
 
 	*logged_in = true;
-	check_server(s, &set);
+	check_server(s);
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 	close_all(&s->upstream, false);
 }

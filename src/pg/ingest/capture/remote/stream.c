@@ -123,7 +123,7 @@ start(BifangRemoteSource *s)
 	const char *command = psprintf(
 		"START_REPLICATION SLOT %s LOGICAL %X/%X (proto_version '1', publication_names %s)",
 		quote_identifier(NameStr(s->slot)), LSN_FORMAT_ARGS(s->upstream.reached),
-		command_literal(quote_identifier(NameStr(s->publication))));
+		command_literal(quote_identifier(s->upstream.publication)));
 	int timeout_ms;
 
 	(void) bifang_wire_run(&s->stream,
@@ -350,7 +350,6 @@ read_stream(Reading *r, const BifangMirrorSet *set, const BifangReadLimit *limit
 	int64 bytes = 0;
 
 	namestrcpy(&s->slot, set->slot);
-	namestrcpy(&s->publication, bifang_publication_name(set));
 	heard_at = now = GetCurrentTimestamp();
 	resume(s);
 	initStringInfo(&r->message);

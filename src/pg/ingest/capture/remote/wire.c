@@ -100,7 +100,8 @@ open_connection(BifangWire *w)
 	w->conn = bifang_remote_connect(&p);
 	(void) PQsetnonblocking(w->conn, 1);
 	w->source->upstream.version = PQserverVersion(w->conn);
-	(void) bifang_wire_run(w, bifang_capture_settings_sql());
+	(void) bifang_wire_run(w, psprintf("%s%s", bifang_capture_settings_sql(),
+									   w->source->reads_money ? "; SET lc_monetary = 'C'" : ""));
 }
 
 void
@@ -188,14 +189,16 @@ bifang_wire_error(const BifangWire *w)
 						   : bifang_remote_clean_text(&w->source->params, PQerrorMessage(w->conn));
 }
 
-/* A cancel or a shutdown over there is none here. */
+/* A cancel or a shutdown over there is none here, and nor is a conflict with a standby's recovery.
+ */
 void
 bifang_wire_raise(const BifangWire *w)
 {
 	const char *detail = field_of(w, PG_DIAG_MESSAGE_DETAIL);
 	const char *hint = field_of(w, PG_DIAG_MESSAGE_HINT);
 	const bool has_ended =
-		ERRCODE_TO_CATEGORY(bifang_wire_sqlstate(w)) == ERRCODE_OPERATOR_INTERVENTION;
+		ERRCODE_TO_CATEGORY(bifang_wire_sqlstate(w)) == ERRCODE_OPERATOR_INTERVENTION ||
+		bifang_wire_sqlstate(w) == ERRCODE_T_R_SERIALIZATION_FAILURE;
 
 	ereport(ERROR,
 			(errcode(has_ended ? ERRCODE_CONNECTION_FAILURE : bifang_wire_sqlstate(w)),

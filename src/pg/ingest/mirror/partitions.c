@@ -1,0 +1,154 @@
+/*
+ * pg/ingest/mirror/partitions.c: see partitions.h.
+ */
+#include "pg/ingest/mirror/partitions.h"
+
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/option/options.h"
+#include "pg/ingest/mirror/bounds.h"
+#include "pg/server/lists.h"
+
+#define NO_BOUNDS "The rows of a partition cannot be told from the others."
+
+/* Returns whether the last changes of the leaves count. */
+static bool
+drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
+{
+	const BfSourceShape *old = bifang_mirror_shape(m);
+	const char *all = bifang_bounds_of_some(old, dropped, m->target);
+	BifangOptions o;
+
+	bifang_options_get(m->target, &o);
+	if (o.dropped_partitions != BF_DROPPED_KEEP && all == NULL)
+		bifang_replay_refuse(NO_BOUNDS);
+	if (o.dropped_partitions != BF_DROPPED_KEEP)
+		bifang_bounds_delete(all, old, m->target);
+	bifang_foreach_oid (relid, o.dropped_partitions == BF_DROPPED_KEEP ? dropped : NIL)
+	{
+		const BfSourceLeaf *leaf = bf_shape_leaf(old, relid);
+		const char *condition = bifang_bounds_of(old, leaf, m->target);
+
+		if (condition != NULL)
+			p->kept = bifang_bounds_keep(p->kept, relid, condition);
+		else
+			ereport(WARNING,
+					(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",
+							get_rel_name(m->target), leaf->name),
+					 errhint("Copy them into another table. Only lists, and ranges of numbers "
+							 "or times, can be told from other rows.")));
+	}
+	return o.dropped_partitions == BF_DROPPED_KEEP;
+}
+
+/* A stream names a partition only before its first change. A short-lived one may have more changes
+ * than this round has read, so the next round needs a new stream, which names it again. */
+static bool
+has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
+{
+	const bool found = bifang_replay_has_passing_leaf(
+		&(BifangReplay){.run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});
+
+	if (found)
+		r->upstream->calls->end_reading(r->upstream);
+	return found;
+}
+
+/* A vague leaf may have had rows within the bounds of a new one, and has lost them in changes that
+ * do not count. */
+static void
+clear_new_bounds(BifangMirror *m, const BifangPlan *p, const char *condition)
+{
+	bifang_bounds_delete(p->kept != NULL ? psprintf("(%s) AND (%s) IS NOT TRUE", condition, p->kept)
+										 : condition,
+						 p->shape, m->target);
+}
+
+/* The plan's shape with the mirror's columns as they are before it is altered. */
+static void
+set_old_targets(const BifangPlan *p)
+{
+	bifang_foreach (const BifangPlannedColumn, column, p->columns)
+		if (column->source != NULL)
+			column->source->target = column->attnum;
+}
+
+/* Returns the leaves that must be copied again, although they have stayed. */
+static List *
+plan_routing(BifangMirror *m, const BifangPlan *p, const List *gone, const List *stayed,
+			 BifangLeafChanges *out)
+{
+	const BfSourceShape *old = bifang_mirror_shape(m);
+	const List *lacking = list_difference_oid(bifang_shape_leaf_oids(p->shape), stayed);
+	List *vague = list_union_oid(bifang_bounds_vague(old, stayed, m->target),
+								 bifang_bounds_vague(p->shape, stayed, m->target));
+	const char *new_bounds = bifang_bounds_of_all(p->shape, lacking, m->target);
+
+	if (vague == NIL)
+		return NIL;
+	out->doubtful = bifang_bounds_of_all(old, gone, m->target);
+	if (out->is_wary || out->doubtful == NULL || new_bounds == NULL)
+	{
+		out->doubtful = NULL;
+		return vague;
+	}
+	if (list_difference_oid(lacking, m->has.pending) != NIL)
+		clear_new_bounds(m, p, new_bounds);
+	return NIL;
+}
+
+void
+bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, BifangLeafChanges *out)
+{
+	const BfSourceShape *old = bifang_mirror_shape(m);
+	const List *before = bifang_shape_leaf_oids(old);
+	const List *after = bifang_shape_leaf_oids(p->shape);
+	const List *gone = list_difference_oid(before, after);
+	List *stayed = list_difference_oid(list_difference_oid(before, gone), m->has.pending);
+	List *dropped = list_difference_oid(gone, m->has.pending);
+	const List *copied_again = NIL;
+	const List *vague;
+
+	out->is_wary |= p->shape->via_root && has_passing_leaf(r, m, p->shape);
+	out->is_routed =
+		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
+	set_old_targets(p);
+	/* A vague leaf keeps its old rows while it waits for its copy. */
+	vague = out->is_routed ? bifang_bounds_vague(old, m->has.pending, m->target) : NIL;
+	dropped = list_concat(dropped, list_difference_oid(vague, after));
+	/* Dropped leaves come first, because another leaf may have taken over their keys. */
+	out->counted = dropped != NIL && drop_leaves(m, p, dropped) && !out->is_routed ? dropped : NIL;
+	if (out->is_routed)
+		copied_again = plan_routing(m, p, gone, stayed, out);
+	out->counted = list_concat(out->counted, list_difference_oid(stayed, copied_again));
+	if (out->is_routed && (out->counted == NIL || (copied_again != NIL && p->kept != NULL)))
+		bifang_replay_refuse(NO_BOUNDS);
+	out->pending = list_difference_oid(after, out->counted);
+}
+
+static ExprState *
+test_for(const char *condition, const BifangReplay *replay, Relation target)
+{
+	if (condition == NULL)
+		bifang_replay_refuse(NO_BOUNDS);
+	return bifang_bounds_compile(condition, replay->now, target);
+}
+
+void
+bifang_partitions_route(const BifangLeafChanges *leaves, BifangReplay *replay, Relation target)
+{
+	const BifangMirrored *has = &replay->mirror->has;
+	const List *uncopied = list_difference_oid(leaves->counted, has->copied);
+	const Oid relid = RelationGetRelid(target);
+	/* Without `doubtful`, rows of partitions that are gone must fail the test. */
+	char *(*const bounds_of)(const BfSourceShape *, const List *, Oid) =
+		leaves->is_routed && leaves->doubtful == NULL ? bifang_bounds_of_all
+													  : bifang_bounds_of_some;
+
+	if (leaves->is_routed)
+		replay->counted = test_for(bounds_of(replay->now, leaves->counted, relid), replay, target);
+	if (has->copied_under != NIL && uncopied != NIL)
+		replay->uncopied = test_for(bounds_of(replay->now, uncopied, relid), replay, target);
+	if (leaves->doubtful != NULL)
+		replay->doubtful = test_for(leaves->doubtful, replay, target);
+}

@@ -1,0 +1,184 @@
+/*
+ * pg/ingest/mirror/steps.c: see steps.h.
+ */
+#include "pg/ingest/mirror/steps.h"
+
+#include "access/table.h"
+#include "miscadmin.h"
+#include "utils/timestamp.h"
+
+#include "mirror/transactions.h"
+#include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/target.h"
+#include "pg/ingest/mirror/types.h"
+#include "pg/maintain/lag.h"
+#include "pg/server/lists.h"
+#include "pg/server/progress.h"
+#include "pg/server/settings.h"
+
+/* Each step compares its keys with those of the earlier ones. */
+#define STEPS_MAX 32
+
+/* Each step sets up a load, so one that is fast reads more. */
+#define STEP_MS 2000
+#define STEP_GROWTH_MAX 4
+
+static int64
+least_step_bytes(void)
+{
+	return (int64) bifang_copy_step_kb * 1024;
+}
+
+bool
+bifang_steps_are_needed(const BifangCopy *c)
+{
+	return bifang_copy_step_kb > 0 && c->bytes > least_step_bytes() &&
+		   c->mirror->restarts < BIFANG_COPY_RESTARTS_MAX && bifang_staging_is_possible();
+}
+
+BifangMirror *
+bifang_still_copying(const BifangMirrorSet *now, const BifangMirror *was)
+{
+	bifang_foreach (BifangMirror, m, now != NULL ? now->mirrors : NIL)
+		if (m->state == BIFANG_MIRROR_COPYING && m->source == was->source &&
+			m->copy_began == was->copy_began && equal(m->leaves, was->leaves) &&
+			equal(m->has.pending, was->has.pending))
+			return m;
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("changes of table \"%s\" were lost while it was copied", was->name)));
+	pg_unreachable();
+}
+
+static BifangStaging *
+begin(BifangCopy *c)
+{
+	const BifangMirrorSet *set = c->run->set;
+	BifangStaging *s;
+
+	if (OidIsValid(c->mirror->target))
+		bifang_target_lock(c->run, list_make1_oid(c->mirror->target), AccessShareLock);
+	if (bifang_staging_becomes_mirror(set, c->mirror))
+		bifang_copy_create_table(c);
+	else
+		c->plan = bifang_plan(set, c->mirror, c->json);
+	s = bifang_staging_new(set, c->mirror, c->plan, c->target);
+	s->first_snapshot = c->snapshot;
+	s->bytes = c->bytes;
+	return s;
+}
+
+/* Deletes the rows that the changes between the first snapshot and the copy's have removed. */
+static void
+delete_removed(const BifangCopy *c, const BifangStaging *s, const BfSourceShape *now,
+			   const BifangMirror *m)
+{
+	BifangMirror staged = bifang_staging_as_mirror(s, m);
+	Relation rel = table_open(s->table, RowExclusiveLock);
+	BifangReplay replay = {.run = c->run,
+						   .mirror = &staged,
+						   .old = bifang_mirror_shape(&staged),
+						   .now = now,
+						   .skipped = list_difference_oid(m->leaves, c->leaves),
+						   .until = c->snapshot,
+						   .cast = bifang_row_cast_new(c->run->set, now, rel)};
+	BifangDelta *delta = bifang_delta_new(&(BifangDeltaSpec){
+		rel, &bifang_mirror_writes, RelationGetDescr(rel), .userid = GetUserId()});
+
+	staged.has.copied_under = s->first_snapshot;
+	staged.has.copied = c->leaves;
+	bifang_replay_removals(&replay, delta);
+	bifang_delta_write(delta);
+	table_close(rel, NoLock);
+}
+
+/* Reads the changes that are not held yet, up to the copy's snapshot. Returns the mirror as it is
+ * then. The follower is held up only for that. */
+static BifangMirror *
+read_changes(const BifangCopy *c)
+{
+	BifangRun *r = c->run;
+	BifangUpstream *u = r->upstream;
+	const Oid schema = r->set->schema;
+	const char *problem;
+	BifangMirror *m;
+
+	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
+	r->set = bifang_set_of_schema(schema);
+	m = bifang_still_copying(r->set, c->mirror);
+	problem = bifang_round_open(r);
+	if (problem == NULL)
+		problem = u->calls->read(
+			u, r->set, m->leaves,
+			&(BifangReadLimit){u->calls->position(u, r->set, true), PG_INT64_MAX, DT_NOEND});
+	if (problem != NULL)
+		(void) bifang_still_copying(NULL, m);
+	u->calls->end_reading(u);
+	bifang_set_unlock(schema, BIFANG_SET_STREAM);
+	return m;
+}
+
+/* The staging table follows the migrations that its mirror would follow without a copy. */
+static void
+make_last_step(BifangCopy *c, BifangStaging *s, BifangMirror *staged)
+{
+	BifangSourceCursor at = {c->leaves, {linitial_oid(s->first_snapshot), true}};
+	BifangPlan *p;
+
+	bifang_types_provide(c->run->set, staged, c->json);
+	p = bifang_plan(c->run->set, staged, c->json);
+	if (p->needs_copy)
+		bifang_upstream_refuse_changed(p->shape);
+	bifang_target_alter(c->run, p, s->table);
+	bifang_initial_values_write(c->run, p, s->table);
+	delete_removed(c, s, p->shape, read_changes(c));
+	bifang_copy_write(c, p->shape, s->table, &at, BIFANG_WRITING_COPY);
+	bifang_staging_set_shape(s, p->shape);
+	s->last_snapshot = c->snapshot;
+}
+
+static void
+read_old_rows(BifangCopy *c, BifangStaging *s, const BfSourceShape *shape)
+{
+	BifangSourceCursor at = {c->leaves,
+							 {linitial_oid(s->first_snapshot)},
+							 s->leaf,
+							 (BlockNumber) s->page,
+							 s->bytes_read,
+							 s->bytes_read + Max(least_step_bytes(), s->bytes / STEPS_MAX),
+							 TimestampTzPlusMilliseconds(GetCurrentTimestamp(), STEP_MS),
+							 s->bytes_read + STEP_GROWTH_MAX * least_step_bytes()};
+
+	bifang_copy_write(c, shape, s->table, &at, BIFANG_WRITING_COPY);
+	s->leaf = at.leaf;
+	s->page = at.page;
+	s->bytes_read = at.bytes;
+}
+
+void
+bifang_steps_make(void *copy)
+{
+	BifangCopy *c = copy;
+	const BfSourceShape *now = bifang_copy_check(c);
+	BifangStaging *s = bifang_staging_of(c->mirror);
+	const BfSourceShape *first;
+	BifangMirror staged;
+
+	s = s != NULL ? s : begin(c);
+	staged = bifang_staging_as_mirror(s, c->mirror);
+	first = bifang_mirror_shape(&staged);
+	c->bytes = s->bytes;
+	if (!bf_shape_follows(first, now, (BfSourceIds){0}) ||
+		!bf_xid_is_recent(Max(lsecond_oid(c->snapshot), BF_FIRST_XID),
+						  linitial_oid(s->first_snapshot)))
+		bifang_upstream_refuse_changed(now);
+	bifang_target_lock(c->run, list_make1_oid(s->table), RowExclusiveLock);
+	bifang_progress_begin(BIFANG_COMMAND_INGEST, c->mirror->target);
+	if (s->leaf == list_length(c->leaves))
+		make_last_step(c, s, &staged);
+	else
+		read_old_rows(c, s, first);
+	bifang_progress_end();
+	bifang_staging_store(s);
+}

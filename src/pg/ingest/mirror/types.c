@@ -1,0 +1,262 @@
+/*
+ * pg/ingest/mirror/types.c: see types.h.
+ */
+#include "pg/ingest/mirror/types.h"
+
+#include "access/transam.h"
+#include "catalog/dependency.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_collation.h"
+#include "catalog/pg_namespace.h"
+#include "catalog/pg_type.h"
+#include "commands/extension.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "mirror/catalog_query.h"
+#include "mirror/collation.h"
+#include "pg/convert/literal.h"
+#include "pg/convert/typemap.h"
+#include "pg/dml/keys/keys.h"
+#include "pg/ingest/mirror/internal.h"
+#include "pg/server/attempt.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
+#include "pg/server/version.h"
+
+/* ---- collations ---- */
+
+static const BfSourceCollation *
+default_collation(void)
+{
+	static BfSourceCollation known = {0};
+
+	if (known.provider == 0)
+	{
+		const BifangSpiRows rows = bifang_spi_internal(BF_DEFAULT_COLLATION_SQL, 0, NULL);
+		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+
+		known = bifang_shape_parse_collation(DatumGetJsonbP(bifang_spi_value(&rows, 0, 1)));
+		MemoryContextSwitchTo(caller);
+	}
+	return &known;
+}
+
+static Oid
+collation_named(Oid schema, const char *name)
+{
+	return get_collation_oid(
+		list_make2(makeString(get_namespace_name(schema)), makeString(pstrdup(name))), true);
+}
+
+/* InvalidOid: this database has none like it. */
+static Oid
+find_collation(Oid schema, const BfSourceCollation *c)
+{
+	const Oid builtin = c->is_builtin ? collation_named(PG_CATALOG_NAMESPACE, c->name) : InvalidOid;
+	char name[BF_COLLATION_NAME_BYTES];
+
+	if (c->name[0] == '\0' && bf_collations_agree(c, default_collation()))
+		return DEFAULT_COLLATION_OID;
+	if (OidIsValid(builtin) || bf_collation_is_c(c))
+		return OidIsValid(builtin) ? builtin : C_COLLATION_OID;
+	bf_collation_name(c, name);
+	return collation_named(schema, name);
+}
+
+static void
+run_statement(void *sql)
+{
+	(void) bifang_capture_execute(sql);
+}
+
+static void
+create_collation(Oid schema, const BfSourceColumn *column)
+{
+	const BfSourceCollation *c = &column->collated;
+	const char *locale = quote_literal_cstr(c->locale);
+	char name[BF_COLLATION_NAME_BYTES];
+	const ErrorData *error;
+
+	bf_collation_name(c, name);
+	error = bifang_attempt(
+		run_statement,
+		psprintf("CREATE COLLATION %s (provider = %s, %s, deterministic = %s%s%s)",
+				 quote_qualified_identifier(get_namespace_name(schema), name),
+				 c->provider == COLLPROVIDER_LIBC  ? "libc"
+				 : c->provider == COLLPROVIDER_ICU ? "icu"
+												   : "builtin",
+				 c->provider == COLLPROVIDER_LIBC ? psprintf("lc_collate = %s, lc_ctype = %s",
+															 locale, quote_literal_cstr(c->ctype))
+												  : psprintf("locale = %s", locale),
+				 c->is_deterministic ? "true" : "false", c->rules[0] != '\0' ? ", rules = " : "",
+				 c->rules[0] != '\0' ? quote_literal_cstr(c->rules) : ""));
+	if (error != NULL && (error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+						  error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION ||
+						  ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK))
+		ReThrowError(unconstify(ErrorData *, error));
+	if (error != NULL && !bf_collation_is_bytewise(c))
+		ereport(
+			WARNING,
+			(errmsg("column \"%s\" of the mirror may sort and compare otherwise than its source",
+					column->name),
+			 errdetail("Its collation \"%s\" cannot be created here: %s.", c->locale,
+					   error->message),
+			 errhint("Install that locale, and call bifang.mirror_schema() again.")));
+}
+
+/* ---- the types of release 0.4 ---- */
+
+static bool
+is_native(BifangColumnType type, bool is_key)
+{
+	BfField *field = bifang_fields_new(1);
+	int32 typmod = type.typmod;
+	const Oid base = getBaseTypeAndTypmod(type.typid, &typmod);
+
+	field->name = "";
+	if (bifang_type_try_native(type.typid, type.typmod, type.n_dims, field) != NULL)
+		return false;
+	return !is_key ||
+		   !(field->n_children > 0 || base == FLOAT4OID || base == FLOAT8OID || base == JSONBOID ||
+			 base == JSONOID || base == NAMEOID || (base == BPCHAROID && typmod < 0) ||
+			 (base == NUMERICOID && field->type.kind != BF_KIND_DECIMAL));
+}
+
+/* The column with another type in place of its base type. */
+static BifangColumnType
+with_base(const BfSourceColumn *c, Oid base)
+{
+	return (BifangColumnType){c->n_dims > 0 ? get_array_type(base) : base, c->base_typmod,
+							  c->n_dims};
+}
+
+static BifangColumnType
+as_text(const BfSourceColumn *c, bool is_key)
+{
+	return c->n_dims > 0 && !is_key ? (BifangColumnType){TEXTARRAYOID, -1, c->n_dims}
+									: (BifangColumnType){TEXTOID, -1};
+}
+
+BifangColumnType
+bifang_portable_type(const BfSourceColumn *c, bool is_key)
+{
+	const bool is_builtin = c->base < FirstGenbkiObjectId && get_typtype(c->base) == TYPTYPE_BASE;
+	const BifangColumnType type = with_base(c, is_builtin ? c->base : InvalidOid);
+
+	return OidIsValid(type.typid) && is_native(type, is_key) ? type : as_text(c, is_key);
+}
+
+static BifangColumnType
+declared_type(const BfSourceColumn *c, bool is_key)
+{
+	BifangColumnType type = {c->typid, c->typmod, c->n_dims};
+
+	if (!is_native(type, is_key))
+		return (BifangColumnType){TEXTOID, -1};
+	if (c->collation != get_typcollation(c->typid) && get_collation_isdeterministic(c->collation))
+		type.collation = c->collation;
+	return type;
+}
+
+/* ---- the source's types ---- */
+
+static Oid
+extension_type(const BifangMirrorSet *set, const BfSourceType *type)
+{
+	const BifangSpiRows rows = bifang_spi_internal(
+		"SELECT t.oid FROM pg_type t JOIN pg_depend ON classid = 'pg_type'::regclass AND objid = "
+		"t.oid AND deptype = 'e' "
+		"JOIN pg_extension e ON e.oid = refobjid WHERE typname = $1::name AND extname = $2::name "
+		"AND has_schema_privilege($3::oid, typnamespace, 'USAGE') AND has_type_privilege($3::oid, "
+		"t.oid, 'USAGE')",
+		3, (const char *[]){type->name, type->extension, psprintf("%u", set->owner)});
+
+	return rows.n == 1 ? DatumGetObjectId(bifang_spi_value(&rows, 0, 1)) : InvalidOid;
+}
+
+static Oid
+element_of(Oid typid)
+{
+	return type_is_array(typid) ? get_element_type(typid) : typid;
+}
+
+static Oid
+base_here(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
+{
+	if (c->base < FirstGenbkiObjectId)
+		return get_typisdefined(c->base) && !type_is_rowtype(c->base) ? c->base : InvalidOid;
+	if (c->own_type.is_enum)
+		return bifang_enum_find(set->schema, &c->own_type, element_of(had));
+	return c->own_type.extension[0] != '\0' ? extension_type(set, &c->own_type) : InvalidOid;
+}
+
+/* The name of a table or a role means nothing where that is missing. */
+static bool
+is_storable(BifangColumnType type)
+{
+	BfField *field = bifang_fields_new(1);
+
+	field->name = "";
+	return OidIsValid(type.typid) && element_of(getBaseType(type.typid)) != ACLITEMOID &&
+		   (bifang_literal_needs(type.typid) & BIFANG_LITERAL_NAMES) == 0 &&
+		   bifang_type_try_stored(type.typid, type.typmod, type.n_dims, field) == NULL;
+}
+
+static Oid
+collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
+{
+	const Oid found =
+		c->collated.provider != 0 ? find_collation(set->schema, &c->collated) : InvalidOid;
+
+	return !OidIsValid(found) && bf_collation_is_bytewise(&c->collated) ? C_COLLATION_OID : found;
+}
+
+BifangColumnType
+bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had)
+{
+	const bool is_single = bifang_set_rules(set)->keeps_definition;
+	BifangColumnType type;
+
+	if (set->release == BIFANG_MIRRORS_0_4)
+		return is_single ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
+	type = is_single ? (BifangColumnType){c->typid, c->typmod, c->n_dims}
+					 : with_base(c, base_here(set, c, had));
+	if (!is_storable(type))
+		type = is_single ? (BifangColumnType){TEXTOID, -1} : as_text(c, is_key);
+	if (type_is_collatable(type.typid))
+		type.collation = is_single ? c->collation : collation_here(set, c);
+	if (type.collation == get_typcollation(type.typid))
+		type.collation = InvalidOid;
+	type.is_literal = is_key && bifang_key_needs_literal(type.typid, type.typmod, type.collation);
+	return type;
+}
+
+void
+bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
+{
+	const BfSourceShape *old = m->has.by_names ? NULL : bifang_mirror_shape(m);
+	const BfSourceShape *now = bifang_shape_parse(json);
+
+	for (int i = 0; set->release != BIFANG_MIRRORS_0_4 &&
+					!bifang_set_rules(set)->keeps_definition && i < now->n_columns;
+		 i++)
+	{
+		const BfSourceColumn *c = &now->columns[i];
+		const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;
+		const bool had_type = before != NULL && before->base == c->base && before->target > 0;
+
+		if (bifang_is_excluded(set, m->name, c->name) ||
+			(before != NULL && before->target == 0 && old->relid == now->relid))
+			continue;
+		if (c->own_type.is_enum)
+			bifang_enum_provide(set->schema, &c->own_type,
+								had_type ? element_of(get_atttype(m->target, before->target))
+										 : InvalidOid);
+		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
+			create_collation(set->schema, c);
+	}
+}

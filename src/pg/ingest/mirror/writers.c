@@ -1,0 +1,154 @@
+/*
+ * pg/ingest/mirror/writers.c: see writers.h.
+ *
+ * BifangMirror.entries has two numbers for each entry: its hash, and the transaction id, or 0 when
+ * the wait is over.
+ */
+#include "pg/ingest/mirror/writers.h"
+
+#include "access/transam.h"
+#include "common/hashfn.h"
+#include "utils/timestamp.h"
+
+#include "mirror/transactions.h"
+#include "pg/ingest/capture/locks.h"
+#include "pg/server/lists.h"
+
+#define LOOK_MS 10
+#define LOOK_AGAIN_MS 400
+#define LOOKS_BEFORE_TELLING 120
+
+typedef struct Waiting
+{
+	const BifangRun *run;
+	TimestampTz began;
+	TransactionId next; /* invalid: the source was not asked yet */
+} Waiting;
+
+static Oid
+entry_of(const BfSourceLeaf *leaf)
+{
+	return hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published));
+}
+
+/* Returns the cell of the entry's transaction id, or NULL. */
+static const ListCell *
+find(const List *entries, Oid entry)
+{
+	for (int i = 0; i + 1 < list_length(entries); i += 2)
+		if (list_nth_oid(entries, i) == entry)
+			return list_nth_cell(entries, i + 1);
+	return NULL;
+}
+
+static bool
+is_awaited(const List *entries, const BfSourceLeaf *leaf)
+{
+	const ListCell *below = leaf->published != NULL ? find(entries, entry_of(leaf)) : NULL;
+
+	return leaf->published != NULL && (below == NULL || lfirst_oid(below) != InvalidTransactionId);
+}
+
+bool
+bifang_writers_have_ended(const BifangMirror *m, const BfSourceShape *shape)
+{
+	for (int i = 0; i < shape->n_leaves; i++)
+		if (is_awaited(m->entries, &shape->leaves[i]))
+			return false;
+	return true;
+}
+
+static TransactionId
+ask(const Waiting *w, const char *sql)
+{
+	const List *rows = w->run->upstream->calls->query(w->run->upstream, sql, false);
+
+	return rows != NIL ? atooid(strVal(linitial(rows))) : InvalidTransactionId;
+}
+
+/* Gives the mirror the entries of the shape. Returns the newest id that any of them awaits. */
+static TransactionId
+note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
+{
+	TransactionId newest = InvalidTransactionId;
+	List *entries = NIL;
+
+	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
+	{
+		const ListCell *known;
+		TransactionId below;
+
+		if (leaf->published == NULL || find(entries, entry_of(leaf)) != NULL)
+			continue;
+		known = find(m->entries, entry_of(leaf));
+		if (known == NULL && !TransactionIdIsValid(w->next))
+			w->next = ask(w, BF_NEXT_XID_SQL);
+		below = known != NULL ? lfirst_oid(known) : w->next;
+		newest = TransactionIdFollows(below, newest) ? below : newest;
+		entries = lappend_oid(lappend_oid(entries, entry_of(leaf)), below);
+	}
+	m->is_changed |= !equal(entries, m->entries);
+	m->entries = entries;
+	return newest;
+}
+
+/* Returns a writer that is left. Background work waits only at its first look. */
+static TransactionId
+await(const Waiting *w, const List *leaves, TransactionId below)
+{
+	const int patience_ms = w->run->patience_ms < 0 || below == w->next ? w->run->patience_ms : 0;
+
+	for (;; bifang_mirror_pause(LOOK_MS))
+	{
+		const TransactionId writer =
+			ask(w, psprintf(BF_WRITER_SQL, below, bifang_oid_array(leaves)));
+
+		if (!TransactionIdIsValid(writer) ||
+			(patience_ms >= 0 &&
+			 TimestampDifferenceExceeds(w->began, GetCurrentTimestamp(), patience_ms)))
+			return writer;
+	}
+}
+
+static bool
+await_mirror(Waiting *w, BifangMirror *m)
+{
+	const BfSourceShape *shape = bifang_shape_parse(bifang_source_json(w->run->tables, m->source));
+	const TransactionId below = note_entries(w, m, shape);
+	TransactionId writer;
+	List *leaves = NIL;
+
+	if (!TransactionIdIsValid(below))
+		return false;
+	for (int i = 0; i < shape->n_leaves; i++)
+		if (is_awaited(m->entries, &shape->leaves[i]))
+			leaves = lappend_oid(leaves, shape->leaves[i].relid);
+	writer = await(w, leaves, below);
+	m->is_changed = true;
+	if (TransactionIdIsValid(writer))
+	{
+		m->trouble.retry_at = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), LOOK_AGAIN_MS);
+		m->trouble.failures += m->trouble.failures < LOOKS_BEFORE_TELLING;
+		m->trouble.error = m->trouble.failures < LOOKS_BEFORE_TELLING
+							   ? NULL
+							   : psprintf("The copy waits for transaction %u of the source, which "
+										  "began before the table was published.",
+										  writer);
+		return false;
+	}
+	for (int i = 1; i < list_length(m->entries); i += 2)
+		lfirst_oid(list_nth_cell(m->entries, i)) = InvalidTransactionId;
+	m->trouble = (BifangFailures){0};
+	return true;
+}
+
+bool
+bifang_writers_await(const BifangRun *r, const List *mirrors)
+{
+	Waiting w = {r, GetCurrentTimestamp()};
+	bool any = false;
+
+	bifang_foreach (BifangMirror, m, r->upstream->publication != NULL ? mirrors : NIL)
+		any |= await_mirror(&w, m);
+	return any;
+}
