@@ -1,6 +1,6 @@
 #!/bin/bash
 # Mirrors of pgbench's tables on another server, beside a subscription: `make bench-mirror`. Each has the machine to itself.
-#   test/bench/mirror.sh [part ...]    speed: the first copy, a backlog and the lag; large: one large copy here. Default: both.
+#   test/bench/mirror.sh [part ...]    speed: the first copy, a backlog and the lag; wal: what the source writes; large: one large copy here. Default: all.
 #   SCALE (50), BACKLOG (200000 transactions), DURATION (60 seconds for the lag), LARGE_ROWS (50000000)
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -74,6 +74,52 @@ lag() {
 	sql 'DROP SCHEMA lake CASCADE'
 }
 
+# Prints the bytes of WAL that the source writes for 20,000 transactions of the script, after a checkpoint.
+wal_of() {
+	sql VACUUM "$source"
+	settle
+	lsn=$(sql 'SELECT pg_current_wal_insert_lsn()' "$source")
+	PGOPTIONS='-c synchronous_commit=off -c search_path=app' "$PGBIN/pgbench" -n -M prepared --random-seed 1 -t 20000 "$@" "$source" >/dev/null
+	sql "SELECT pg_current_wal_insert_lsn() - '$lsn'" "$source"
+}
+
+# Narrow rows are pgbench's. A wide row has a counter, and 48 kB that do not compress.
+make_tables() {
+	sql 'DROP SCHEMA IF EXISTS app CASCADE; CREATE SCHEMA app' "$1"
+	PGOPTIONS='-c search_path=app' "$PGBIN/pgbench" -i -q -I "$2" "$1" 2>/dev/null
+	sql 'CREATE TABLE app.wide (id int PRIMARY KEY, n int, doc text)' "$1"
+	[ "$2" = dtp ] || sql "INSERT INTO app.wide SELECT g, 0, (SELECT string_agg(md5(g || '/' || i), '') FROM generate_series(1, 1500) i) FROM generate_series(1, 2000) g" "$1"
+}
+
+wal() {
+	local script=$OUT/wide.sql narrow wide
+	printf '\\set id random(1, 2000)\nUPDATE wide SET n = n + 1 WHERE id = :id;\n' >"$script"
+	make_tables "$source" dtgp
+	make_tables "dbname=$PGDATABASE" dtp
+	sql 'CREATE PUBLICATION app FOR TABLES IN SCHEMA app' "$source"
+	sql "CREATE SUBSCRIPTION peer CONNECTION '$source' PUBLICATION app"
+	await "SELECT bool_and(srsubstate IN ('s', 'r')) FROM pg_subscription_rel"
+	narrow=$(wal_of) wide=$(wal_of -f "$script")
+	sql 'DROP SUBSCRIPTION peer'
+	sql 'DROP PUBLICATION app' "$source"
+	make_tables "$source" dtgp
+	sql "SELECT FROM bifang.mirror_schema('app', 'app_lake', 'lake', 'app')"
+	await "SELECT bool_and(state = 'following') FROM bifang.mirrors"
+	for rows in narrow wide; do
+		if [ $rows = wide ]; then ours=$(wal_of -f "$script") theirs=$wide; else ours=$(wal_of) theirs=$narrow; fi
+		awk -v rows=$rows -v ours="$ours" -v theirs="$theirs" 'BEGIN { printf "WAL for %s rows: mirrors %.1f MB, subscription %.1f MB, ratio %.2f\n", rows, ours / 1e6, theirs / 1e6, ours / theirs }'
+	done
+	sql "SELECT FROM bifang.ingest_schema('app_lake')"
+	set_here 'bifang.worker = off'
+	await 'SELECT NOT bool_or(active) FROM pg_replication_slots' "$source"
+	wal_of -f "$script" >/dev/null
+	began=$(now)
+	sql "SELECT FROM bifang.ingest_schema('app_lake')"
+	echo "backlog of wide rows: $(since "$began") s"
+	set_here 'bifang.worker = on'
+	sql 'DROP SCHEMA app_lake CASCADE'
+}
+
 # The copier's own memory, without the pages of shared buffers.
 large() {
 	sql "CREATE SCHEMA shop; CREATE TABLE shop.small (n int PRIMARY KEY); CREATE TABLE shop.large (id bigint, customer int, amount numeric(10,2), at timestamptz);
@@ -96,10 +142,11 @@ large() {
 sql "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '$source_host', port '$source_port', dbname '$PGDATABASE');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user '$PGUSER')"
-[ $# -gt 0 ] || set -- speed large
+[ $# -gt 0 ] || set -- speed wal large
 for part in "$@"; do
 	case $part in
 		speed) first_copy && backlog && lag ;;
+		wal) wal ;;
 		large) large ;;
 		*) die "unknown part $part" ;;
 	esac

@@ -1,0 +1,180 @@
+# Large copies in steps: writes and migrations between the steps, CREATE INDEX CONCURRENTLY, crashes and cut connections.
+use strict;
+use warnings;
+use IPC::Run;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of contents_query await_following cut_connections);
+use Peer;
+
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
+my ($kind, $lake, $source, $arguments, $gate);
+my $WAITS = q{EXISTS (SELECT FROM pg_locks WHERE relation = 'bifang.mirror_copy'::regclass AND NOT granted)};
+
+sub sql { my ($sql) = @_; return $lake->safe_psql('postgres', $sql); }
+sub app { my ($sql) = @_; return $source->safe_psql('postgres', "SET ROLE app; SET search_path = shop; $sql"); }
+sub await { my ($sql) = @_; return $lake->poll_query_until('postgres', $sql) || die "never: $sql\n"; }
+sub progress { return sql('SELECT staging::oid, page FROM bifang.mirror_copy'); }
+sub stagings { return sql(q{SELECT count(*) + (SELECT count(*) FROM bifang.mirror_copy) FROM bifang.tables t WHERE t::text ~ 'bifang_copy'}); }
+
+# Each step ends by storing its progress. This lock stops it there, with its snapshot open.
+sub close_gate
+{
+	$gate = open_session($lake);
+	return said($gate, 'BEGIN; LOCK bifang.mirror_copy IN SHARE MODE');
+}
+
+sub steps
+{
+	my ($n) = @_;
+
+	for (1 .. $n)
+	{
+		await("SELECT $WAITS");
+		said($gate, 'COMMIT; BEGIN; LOCK bifang.mirror_copy IN SHARE MODE');
+	}
+	return await("SELECT $WAITS");
+}
+
+sub finishes
+{
+	my ($name, $title) = @_;
+
+	$gate->quit;
+	return is(await_following($lake, $source) . sql(contents_query('copy', $name)) . q{ } . stagings(), app(contents_query('shop', $name)) . ' 0', "$kind: $title");
+}
+
+# The table has 20 MB, and about a dozen steps. Every twentieth row has a value in the TOAST table.
+sub create
+{
+	my ($name, $key) = @_;
+
+	close_gate();
+	return app(qq{BEGIN; CREATE TABLE $name (id int $key, v int, pad text, doc text); ALTER TABLE $name ALTER doc SET STORAGE EXTERNAL;
+		INSERT INTO $name SELECT g, 0, repeat('x', 800), CASE g % 20 WHEN 0 THEN repeat(md5(g::text), 100) END FROM generate_series(1, 20000) g; COMMIT});
+}
+
+# The deletes make room at the start, so that updated rows move from pages that are not read yet into those that are.
+sub writes
+{
+	my ($n) = @_;
+
+	return app(qq{DELETE FROM big WHERE id BETWEEN $n * 200 AND $n * 200 + 150; VACUUM big; UPDATE big SET v = v + 1 WHERE id % 260 = $n * 20;
+		UPDATE big SET id = -id WHERE id IN (19000 + $n * 20, 1000 + $n * 20); UPDATE big SET id = 1000 + $n * 20 WHERE id = 18000 + $n * 20;
+		INSERT INTO big (id, v) VALUES ($n * 200, 7), (30000 + $n, 7)});
+}
+
+sub first_copy
+{
+	create('big', 'PRIMARY KEY');
+	steps(2);
+	is(sql(q{SELECT to_regclass('copy.big'), state FROM bifang.mirrors}), '|copying', "$kind: a mirror has no name before it is complete");
+	my $index = IPC::Run::start([ 'psql', '-X', '-c', 'CREATE INDEX CONCURRENTLY ON shop.big (v)', $source->connstr('postgres') ], '&>', \my $told);
+
+	$source->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_progress_create_index WHERE phase ~ 'waiting'});
+	steps(2);
+	$index->finish;
+	is($told . sql('SELECT state FROM bifang.mirrors'), "CREATE INDEX\ncopying", "$kind: CREATE INDEX CONCURRENTLY ends before the copy");
+	for my $n (1 .. 3)
+	{
+		writes($n);
+		steps(1);
+	}
+	app('ALTER TABLE big ADD five int DEFAULT 5; UPDATE big SET five = 6 WHERE id IN (20, 19980)');
+	my $staging = progress() =~ s/\|.*//rx;
+
+	finishes('big', 'writes and a new column between the steps');
+	return is(sql(q{SELECT 'copy.big'::regclass::oid, (SELECT count(*) FROM pg_options_to_table(ftoptions) WHERE option_name = 'worker') FROM pg_foreign_table WHERE ftrelid = 'copy.big'::regclass}),
+		"$staging|0", "$kind: need no second copy");
+}
+
+sub failures
+{
+	my $sum = sql('SELECT sum(v) FROM copy.big');
+
+	sql('ALTER DEFAULT PRIVILEGES IN SCHEMA copy GRANT SELECT ON TABLES TO PUBLIC');
+	close_gate();
+	app('ALTER TABLE big ALTER v TYPE bigint USING v + 1');
+	steps(3);
+	my $before = progress();
+
+	is(sql(q{SELECT has_table_privilege('public', staging, 'SELECT') FROM bifang.mirror_copy}), 'f', "$kind: default privileges do not show the rows of a copy");
+	writes(4);
+	sql('ALTER SYSTEM SET bifang.worker = off');
+	crash($lake);
+	$gate->{run}->kill_kill;
+	close_gate();
+	sql('ALTER SYSTEM RESET bifang.worker; SELECT pg_reload_conf()');
+	await("SELECT $WAITS");
+	is(progress() . q{ } . sql('SELECT sum(v) FROM copy.big'), "$before $sum", "$kind: a copy goes on after a crash, and queries see the last good state");
+	writes(5);
+	cut_connections($source);
+	steps(3);
+	my ($was, $is) = map { [ split /\|/x ] } $before, progress();
+
+	ok($was->[0] == $is->[0] && $was->[1] < $is->[1], "$kind: and after cut connections");
+	writes(6);
+	return finishes('big', 'with unchanged TOAST values');
+}
+
+sub restarts
+{
+	close_gate();
+	app('VACUUM FULL big');
+	steps(2);
+	app('UPDATE big SET v = 9 WHERE id = 40; VACUUM FULL big');
+	finishes('big', 'a rewrite between the steps');
+	close_gate();
+	app('VACUUM FULL big');
+	steps(2);
+	app('DROP TABLE big');
+	$gate->quit;
+	await(q{SELECT state = 'dropped' FROM bifang.mirrors WHERE source_name = 'shop.big'});
+	return ok(await('SELECT count(*) = 0 FROM bifang.mirror_copy') && stagings() == 0, "$kind: a dropped source leaves no staging table");
+}
+
+sub without_key
+{
+	create('log', q{});
+	app('ALTER TABLE log REPLICA IDENTITY FULL');
+	steps(3);
+	app('INSERT INTO log SELECT * FROM log WHERE id IN (1, 20000)');
+	my $staging = progress() =~ s/\|.*//rx;
+
+	finishes('log', 'a table without a key');
+	is(sql(q{SELECT 'copy.log'::regclass::oid}), $staging, "$kind: takes inserts between the steps");
+	close_gate();
+	app('VACUUM FULL log');
+	steps(3);
+	app('DELETE FROM log WHERE ctid IN (SELECT min(ctid) FROM log WHERE id IN (1, 20000) GROUP BY id)');
+	return finishes('log', 'and is copied in one step after a DELETE');
+}
+
+sub leaving
+{
+	close_gate();
+	app('VACUUM FULL log');
+	steps(2);
+	my $script = start_script($lake, q{SELECT bifang.drop_mirror_schema('copy')});
+
+	await(q{SELECT count(*) > 0 FROM pg_stat_activity WHERE query ~ '^SELECT bifang.drop_mirror' AND wait_event_type = 'Lock'});
+	$gate->quit;
+	finish_script($script);
+	return is(stagings(), 0, "$kind: drop_mirror_schema leaves none either");
+}
+
+for my $each (qw(local remote))
+{
+	$kind = $each;
+	$lake = new_lake("steps_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1,
+		'bifang.copy_step_size' => '375kB');
+	allow_mirrors($lake);
+	$lake->restart;
+	($source, $arguments) = source_of($lake, $kind, %settings);
+	sql("SELECT bifang.mirror_schema($arguments)");
+	await_following($lake, $source);
+	$_->() for \&first_copy, \&failures, \&restarts, \&without_key, \&leaving;
+	$_->stop for $lake, $source == $lake ? () : $source;
+}
+done_testing();

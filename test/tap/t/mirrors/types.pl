@@ -1,0 +1,161 @@
+# The same SQL gives the same answers on a mirror as on its source: built-in types, enums, extensions and collations, also in keys.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of contents_query);
+use Peer;
+
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
+my ($kind, $lake, $source, $arguments, $here, $there);
+
+# The order of each type's values differs from that of their texts, where it can.
+my %VALUES = (
+	(map { $_ => [ 9, 10, -11 ] } qw(int2 int4 int8 money), 'numeric(6,2)'),
+	(map { $_ => [ 9.5, 10, '-1e10', 'NaN', 'Infinity' ] } qw(float4 float8 numeric)),
+	(map { $_ => [ 9, 10, 11 ] } qw(oid xid xid8 cid)),
+	(map { $_ => [ 'b', 'a ', 'C' ] } qw(text varchar bpchar name citext), 'char(3)', 'varchar(3)'),
+	(map { $_ => [ '2026-01-02', '0099-01-01 BC', '10000-01-01' ] } qw(date timestamp timestamptz)),
+	(map { $_ => [ '10.0.0.0/8', '9.0.0.0/8', '::1/128' ] } qw(inet cidr)),
+	(map { $_ => [ '[9,20)', '[10,20)', 'empty' ] } qw(int4range int8range numrange)),
+	(map { $_ => [ '[2026-01-02,)', '(,2026-01-01)', 'empty' ] } qw(daterange tsrange tstzrange)),
+	(map { $_ => [ '{[9,20)}', '{[10,20),[30,40)}', '{}' ] } qw(int4multirange int8multirange nummultirange)),
+	(map { $_ => [ '{[2026-01-02,)}', '{(,2026-01-01)}', '{}' ] } qw(datemultirange tsmultirange tstzmultirange)),
+	(map { $_ => [ '10', '9', '{"a": 1}' ] } qw(json jsonb)),
+	(map { $_ => [ '((0,0),(9,9))', '((0,0),(10,10))', '((0,0),(1,2))' ] } qw(box lseg path polygon)),
+	(map { $_ => [ '10:20:10,14', '9:20:', '11:11:' ] } qw(pg_snapshot txid_snapshot)),
+	(map { $_ => [ '9 1', '10 1', '1' ] } qw(int2vector oidvector)),
+	(map { $_ => [ '{9}', '{10,1}', '{}' ] } qw(int4[] numeric[] money[] interval[])),
+	bool => [qw(t f)], '"char"' => [qw(b a C)], bytea => [ '\x09', '\x10ff', q{} ], 'bit(2)' => [qw(01 10 11)], varbit => [qw(01 1 110)],
+	time => [ '09:00', '10:00', '23:59:59.9' ], timetz => [ '09:00-05', '10:00+02', '11:00+00' ], interval => [ '9 days', '10 days', '-1 month', '25 hours' ],
+	uuid => [ map { "$_" x 32 } qw(a 9 0) ], macaddr => [ '08:00:2b:01:02:03', '0a:00:2b:01:02:03' ], macaddr8 => [ '08:00:2b:01:02:03:04:05', '0a:00:2b:01:02:03:04:05' ],
+	tid => [ '(9,1)', '(10,1)', '(9,10)' ], pg_lsn => [qw(9/0 10/0 9/A)], tsvector => [ 'b a', 'c', 'aa:1' ], tsquery => [ 'b & a', 'c', '!a' ], jsonpath => [ '$.a', '$[1]' ],
+	point => [ '(9,1)', '(10,1)' ], line => [ '{1,2,3}', '{2,1,0}' ], circle => [ '<(0,0),9>', '<(0,0),10>' ], xml => [ '<a/>', 'text' ], refcursor => [qw(b a)],
+	priority => [qw(low high medium)], 'priority[]' => [ '{high}', '{low,high}', '{}' ], 'public.colour' => [qw(red blue)], span => [ '9 days', '10 days' ]);
+my @TYPES = sort keys %VALUES;
+
+sub sql { my ($sql) = @_; return said($here, $sql); }
+sub app { my ($sql) = @_; return said($there, $sql); }
+sub ingest { return sql(q{SELECT bifang.ingest_schema('copy')}); }
+sub gives { my ($got, $expected, $title) = @_; return is($got, $expected, "$kind: $title"); }
+sub same { my ($query, $title) = @_; return gives(sql($query), app($query), $title); }
+sub troubles_of_mirrors { return sql(q{SELECT source_name, state, error FROM bifang.mirrors WHERE state NOT IN ('following', 'dropped')}); }
+
+# A type that lacks an operator must fail alike.
+sub questions
+{
+	my ($table, $type) = @_;
+	my $constant = "'$VALUES{$type}[0]'";
+
+	return join q{}, map { "SELECT $_;" } "v FROM $table ORDER BY v", "min(v), max(v) FROM $table", "sum(v) FROM $table", "count(DISTINCT v) FROM $table",
+		map { "n FROM $table WHERE v $_ $constant ORDER BY n" } qw(= < >=);
+}
+
+sub all_types
+{
+	my (%questions, @keyed);
+
+	for my $i (0 .. $#TYPES)
+	{
+		my $rows = join ', ', map { "('$VALUES{$TYPES[$i]}[$_]', $_, big($_))" } 0 .. $#{ $VALUES{ $TYPES[$i] } };
+
+		app("CREATE TABLE v$i (v $TYPES[$i], n int PRIMARY KEY, doc text); INSERT INTO v$i VALUES $rows");
+		$questions{ $TYPES[$i] } = questions("v$i", $TYPES[$i]);
+		next if app("CREATE TABLE k$i (v $TYPES[$i] PRIMARY KEY, n int, doc text)") ne q{};
+		app("INSERT INTO k$i VALUES $rows");
+		$questions{"$TYPES[$i] as a key"} = questions("k$i", $TYPES[$i]);
+		push @keyed, "k$i";
+	}
+	gives(app(q{SELECT string_agg(typname, ' ') FROM pg_type t WHERE oid < 10000 AND typtype IN ('b', 'r', 'm') AND typcategory <> 'Z' AND typname !~ '^(_|reg|aclitem|gtsvector)'
+		AND NOT EXISTS (SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE atttypid = t.oid AND attname = 'v' AND relnamespace = 'shop'::regnamespace)}), q{}, 'the list has every built-in type');
+	ingest();
+	app("UPDATE $_ SET n = n + 10 WHERE n = 0; DELETE FROM $_ WHERE n = 1; INSERT INTO $_ SELECT v, 21, doc FROM @{[ s/k/v/r ]} WHERE n = 1") for @keyed;
+	gives(ingest() . troubles_of_mirrors(), 3 * @keyed, 'changes by keys of all types need no copy');
+	is_deeply({ map { $_ => sql($questions{$_}) } keys %questions }, { map { $_ => app($questions{$_}) } keys %questions }, "$kind: comparisons, aggregates and ORDER BY");
+	same(contents_query('%s') =~ s/to_regnamespace[(]'%s'[)]/current_schema::regnamespace/rx, 'and unchanged TOAST values');
+	gives(app(q{SELECT count(*) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relreplident = 'f'}), 0, 'with the identities that the tables had');
+	return app(q{SELECT 'DROP TABLE ' || string_agg(relname, ', ') FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r' \gexec});
+}
+
+sub spellings
+{
+	app(q{CREATE TABLE s (id numeric, email citext, doc text, PRIMARY KEY (id, email)); INSERT INTO s VALUES (1.0, 'Ada@x.example', big(1)), (2, 'bo', big(2))});
+	ingest();
+	gives(app(q{UPDATE s SET id = 1.00, email = 'ADA@x.example' WHERE id = 1}) . ingest(), 1, 'a key gets another spelling');
+	same(q{SELECT id, email, md5(doc) FROM s WHERE id = 1 AND email = 'ada@x.example'}, 'and is found by its value');
+	return if $kind ne 'local';
+	gives(app('RESET ROLE; BEGIN; ALTER TABLE s ALTER email TYPE text; DROP EXTENSION citext; COMMIT; SET ROLE app'), q{}, 'a mirror does not keep its source from dropping an extension');
+	return ingest();
+}
+
+sub enums
+{
+	my $query = 'SELECT * FROM e ORDER BY m, id; SELECT max(m) FROM e; TABLE good';
+
+	app(q{CREATE TYPE mood AS ENUM ('sad', 'fine'); CREATE TABLE e (id int PRIMARY KEY, m mood); INSERT INTO e VALUES (1, 'sad'), (2, 'fine')});
+	ingest();
+	$_->(q{CREATE VIEW good AS SELECT id, m FROM e WHERE m IN ('fine', 'sad') AND m >= 'fine'}) for \&sql, \&app;
+	app(q{ALTER TYPE mood ADD VALUE 'awful' BEFORE 'sad'; ALTER TYPE mood ADD VALUE 'ok' AFTER 'sad'; ALTER TYPE mood ADD VALUE 'great'; INSERT INTO e VALUES (3, 'ok'), (4, 'awful'), (5, 'great')});
+	gives(ingest(), 3, 'new labels need no copy');
+	same($query . '; SELECT enum_range(NULL::mood)', 'and have their places');
+	gives(app('ALTER TYPE mood RENAME TO temper') . ingest(), 0, 'nor does a new name of the type');
+	same(q{SELECT id FROM e WHERE m = 'ok'::temper}, 'which the mirror follows');
+	app(q{DROP VIEW good; CREATE TYPE other AS ENUM ('great', 'fine', 'sad', 'ok', 'awful'); ALTER TABLE e ALTER m TYPE other USING m::text::other; DROP TYPE temper;
+		ALTER TYPE other RENAME TO temper; CREATE VIEW good AS SELECT id, m FROM e WHERE m IN ('fine', 'sad') AND m >= 'fine'});
+	gives(ingest() . troubles_of_mirrors(), 5, 'labels in another order');
+	same($query =~ s/TABLE\ good/TABLE good ORDER BY 1/rx, 'change the type of the column and of its view');
+	app(q{CREATE SCHEMA apart; CREATE TYPE apart.temper AS ENUM ('z', 'a'); ALTER TABLE e ADD o apart.temper DEFAULT 'a'; UPDATE e SET o = 'z' WHERE id = 2});
+	gives(ingest(), 1, 'an enum of the same name from another schema');
+	return same('SELECT * FROM e ORDER BY o, m', 'is another type');
+}
+
+sub collations
+{
+	SKIP:
+	{
+		skip 'SKIPPED: the server has no ICU', 1 if app(q{SELECT count(*) FROM pg_collation WHERE collname = 'und-x-icu'}) == 0;
+		app(q{CREATE COLLATION ci (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+			CREATE TABLE c (folded text COLLATE ci PRIMARY KEY, icu text COLLATE "und-x-icu", bytes varchar COLLATE "C", plain text);
+			INSERT INTO c SELECT w, w, w, w FROM unnest('{b,A,C,_d}'::text[]) w});
+		ingest();
+		same(join(q{}, map { "SELECT $_ FROM c ORDER BY 1; SELECT max($_), count(*) FILTER (WHERE $_ = 'a') FROM c;" } qw(folded icu bytes plain)), 'columns keep their collations');
+	}
+	return;
+}
+
+sub old_rules
+{
+	my $types = q{SELECT string_agg(format_type(atttypid, NULL), ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'copy.o'::regclass AND attnum > 0};
+	my $identity = q{SELECT relreplident FROM pg_class WHERE oid = 'shop.o'::regclass};
+
+	sql("DROP SCHEMA copy CASCADE; SELECT FROM bifang.mirror_schema($arguments); UPDATE bifang.schema_mirror SET rules = NULL");
+	app(q{CREATE TABLE o (id numeric PRIMARY KEY, took interval, p priority); INSERT INTO o VALUES (9, '9 days', 'low'), (10, '10 days', 'high')});
+	ingest();
+	sql(q{CREATE VIEW urgent AS SELECT id FROM o WHERE p = 'high'});
+	gives(sql("SELECT FROM bifang.mirror_schema($arguments)") . ingest() . sql($types) . app($identity), '0text text text' . ($kind eq 'local' ? 'd' : 'f'), 'a set of 0.4 keeps its rules');
+	sql(q{SELECT bifang.upgrade_mirror_schema('copy')});
+	ingest();
+	gives(sql($types) . app($identity) . troubles_of_mirrors() . sql('TABLE urgent'), 'numeric interval priorityd10', 'until it is upgraded, with its views');
+	return same('SELECT max(id), sum(took), max(p) FROM o', 'and gives the answers of its source');
+}
+
+for my $each (qw(local remote))
+{
+	$kind = $each;
+	$lake = new_lake("types_$kind", %settings, max_locks_per_transaction => 256);
+	allow_mirrors($lake);
+	$lake->restart;
+	($source, $arguments) = source_of($lake, $kind, %settings);
+	$_->safe_psql('postgres', q{CREATE EXTENSION IF NOT EXISTS citext; GRANT CREATE ON DATABASE postgres TO PUBLIC}) for $lake, $source;
+	($here, $there) = map { open_session($_) } $lake, $source;
+	sql(q{SET client_min_messages = error; SET search_path = copy, public});
+	app(q{SET client_min_messages = error; CREATE TYPE public.colour AS ENUM ('red', 'blue'); SET ROLE app; SET search_path = shop, public;
+		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
+		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
+	sql("SELECT FROM bifang.mirror_schema($arguments)");
+	$_->() for \&all_types, \&spellings, \&enums, \&collations, \&old_rules;
+	$_->quit for $here, $there;
+	$_->stop for $lake, $source == $lake ? () : $source;
+}
+done_testing();
