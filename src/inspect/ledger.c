@@ -182,3 +182,11 @@ bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, Bf
 	BF_TRY(bf_rangeset_subtract(a, out, known, out, err));
 	return bf_rangeset_union(a, known, out, known, err);
 }
+
+BfStoredLedger
+bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail)
+{
+	return (BfStoredLedger){
+		bf_ledger_place(l), bf_ledger_file_uncached(store, l), tail, l->files_entry, l->end_entry,
+		l->end_position};
+}

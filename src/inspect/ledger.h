@@ -5,6 +5,7 @@
 #define BF_INSPECT_LEDGER_H
 
 #include "exec/read/ledger_schema.h"
+#include "log/ledger/row.h"
 #include "log/ledger/writer.h"
 #include "log/offload/gone.h"
 
@@ -39,5 +40,8 @@ extern BfStatus bf_inspect_schema(BfArena *a, const BfStoredLedger *l, BfGoneLis
 extern BfStatus
 bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, BfRangeSet *known,
 					  BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+
+/* Its bytes are read past every cache. */
+extern BfStoredLedger bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail);
 
 #endif

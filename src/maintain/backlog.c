@@ -168,3 +168,40 @@ bf_rows_newer_than(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan, in
 			*out += (double) plan->files[i].record_count;
 	return BF_OK;
 }
+
+void
+bf_backlog_add_ledger(BfBacklog *b, const BfLedgerRow *l)
+{
+	const int64_t bytes = bf_ledger_bytes_of(l, l->end_entry);
+
+	if (l->state == BF_LEDGER_STATE_OPEN)
+	{
+		bf_backlog_add(&b->open, l->end_entry, bytes, l->created_at);
+		b->open_ledgers++;
+		b->fullest_bytes = BF_MAX(b->fullest_bytes, bytes);
+		b->fullest_rows = BF_MAX(b->fullest_rows, l->end_entry);
+	}
+	if (l->state == BF_LEDGER_STATE_CLOSED)
+	{
+		bf_backlog_add(&b->closed, l->end_entry, bytes, l->closed_at);
+		b->closed_ledgers++;
+	}
+}
+
+void
+bf_backlog_add_uncommitted(BfBacklog *b, const BfLedgerRow *l, int64_t rows, int64_t since)
+{
+	bf_backlog_add(&b->uncommitted, rows, bf_ledger_bytes_of(l, rows), since);
+	b->closed_uncommitted += l->state == BF_LEDGER_STATE_CLOSED;
+}
+
+BfRange
+bf_digest_coverage(const BfLakeDigest *d, int64_t ledger_id)
+{
+	BfRange range = {0, -1};
+
+	for (int32_t i = 0; i < d->n_ledgers; i++)
+		if (d->ledgers[i].id == ledger_id)
+			range.last = d->ledgers[i].last;
+	return range;
+}

@@ -7,6 +7,7 @@
 #define BF_MAINTAIN_BACKLOG_H
 
 #include "iceberg/commit/commit.h"
+#include "log/ledger/row.h"
 #include "maintain/inputs.h"
 #include "policy/task.h"
 
@@ -38,5 +39,13 @@ extern double bf_snapshot_rows(const BfIceSnapshot *s);
 /* The rows of the plan's files that were committed after that time. */
 extern BfStatus bf_rows_newer_than(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 								   int64_t time, double *out, BfError *err) BF_MUST_CHECK;
+
+/* Adds a ledger to the open or the closed ones. */
+extern void bf_backlog_add_ledger(BfBacklog *b, const BfLedgerRow *l);
+/* Adds those rows of a ledger that the lake does not name. */
+extern void
+bf_backlog_add_uncommitted(BfBacklog *b, const BfLedgerRow *l, int64_t rows, int64_t since);
+/* The entries that bf_digest_add_coverage() has noted. The last is -1 if there are none. */
+extern BfRange bf_digest_coverage(const BfLakeDigest *d, int64_t ledger_id);
 
 #endif

@@ -35,3 +35,9 @@ bf_ledger_is_damaged(const char *place, bool is_load, const BfError *err)
 		default: return false;
 	}
 }
+
+bool
+bf_ledger_row_is_damaged(const BfLedgerRow *l, const BfError *err)
+{
+	return bf_ledger_is_damaged(bf_ledger_path(l), bf_ledger_is_load(l), err);
+}

@@ -5,9 +5,13 @@
 
 #include <string.h>
 
+#include "base/minmax.h"
 #include "base/sort.h"
 #include "log/rangeset.h"
 #include "store/uri.h"
+
+/* A guess, where nothing tells. */
+#define ENTRY_BYTES 64
 
 #define BYTES_MAX ((size_t) 1 << 30)
 
@@ -290,4 +294,38 @@ bf_scan_pins_have_keys(const BfScanPins *pins)
 		if (strchr(pins->sources[i].path, '=') != NULL)
 			return true;
 	return false;
+}
+
+/* What an entry of the ledger takes: as those of the segment that holds its end do, and of the
+ * tail. */
+static int64_t
+entry_bytes(const BfLedgerRow *l)
+{
+	int64_t entries = l->end_entry - l->end_segment;
+
+	return entries > 0 ? BF_MAX((l->end_position + l->tail_bytes) / entries, 1) : ENTRY_BYTES;
+}
+
+BfScanLedger
+bf_scan_ledger_of(const BfLedgerRow *l)
+{
+	BfScanLedger pin = {.id = l->id,
+						.place = BF_SCAN_IN_DIRECTORY,
+						.path = l->live_dir,
+						.end = l->end_entry,
+						.tail = l->end_entry - l->files_entry,
+						.entry_bytes = entry_bytes(l)};
+
+	if (l->state == BF_LEDGER_STATE_OFFLOADED)
+	{
+		pin.place = BF_SCAN_IN_FILE;
+		BF_ASSERT(pin.tail == 0);
+		pin.path = l->offload_path;
+	}
+	else if (l->state == BF_LEDGER_STATE_TRIMMED)
+	{
+		pin.place = BF_SCAN_GONE;
+		pin.path = NULL;
+	}
+	return pin;
 }

@@ -24,6 +24,7 @@
 
 #include "base/bytes.h"
 #include "base/rangeset.h"
+#include "log/ledger/row.h"
 
 typedef enum BfScanPlace
 {
@@ -83,5 +84,8 @@ bf_scan_pins_pack(BfArena *a, const BfScanPins *pins, BfView *out, BfError *err)
 /* Copied into `a`: the bytes may go. */
 extern BfStatus
 bf_scan_pins_unpack(BfArena *a, BfView bytes, BfScanPins **out, BfError *err) BF_MUST_CHECK;
+
+/* All but its lost entries. The path is borrowed. */
+extern BfScanLedger bf_scan_ledger_of(const BfLedgerRow *l);
 
 #endif

@@ -122,3 +122,18 @@ bf_new_data_path(BfArena *a, BfDataPlace place, const char *suffix, const char *
 			   err);
 	return BF_OK;
 }
+
+bool
+bf_is_load_file(const char *offload_path)
+{
+	const size_t n = strlen(offload_path);
+	const size_t n_suffix = strlen(BF_LOAD_FILE_SUFFIX);
+
+	return n >= n_suffix && strcmp(offload_path + n - n_suffix, BF_LOAD_FILE_SUFFIX) == 0;
+}
+
+bool
+bf_ledger_is_load(const BfLedgerRow *l)
+{
+	return l->state == BF_LEDGER_STATE_OFFLOADED && bf_is_load_file(l->offload_path);
+}

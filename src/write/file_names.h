@@ -8,6 +8,8 @@
 
 #include "base/arena.h"
 
+#include "log/ledger/row.h"
+
 /* A name without what may stand in front of it while its file is being made (io/publish.h). */
 extern const char *bf_name_unhidden(const char *name);
 /* Of a name, without the ".tmp.<digits>" of a file that was being made (io/publish.h). */
@@ -49,5 +51,8 @@ typedef struct BfDataPlace
 /* Makes the path of a new file, with a random uuid in its name. */
 extern BfStatus bf_new_data_path(BfArena *a, BfDataPlace place, const char *suffix,
 								 const char **path, BfError *err) BF_MUST_CHECK;
+
+extern bool bf_is_load_file(const char *offload_path);
+extern bool bf_ledger_is_load(const BfLedgerRow *l);
 
 #endif

@@ -6,6 +6,7 @@
 #define BF_EXEC_READ_LEDGER_SCHEMA_H
 
 #include "base/lru.h"
+#include "log/ledger/row.h"
 #include "log/offload/offload.h"
 #include "vec/type.h"
 
@@ -44,5 +45,11 @@ bfi_ledger_live_schema(BfArena *a, const char *dir, const BfLogTail *tail, BfLed
 extern BfStatus
 bfi_ledger_offload_schema(BfArena *a, const BfOffloadFile *f, BfLedgerSchemas *known,
 						  const BfSchema **out, BfError *err) BF_MUST_CHECK;
+
+static inline BfLedgerPlace
+bf_ledger_place(const BfLedgerRow *l)
+{
+	return l->state == BF_LEDGER_STATE_OFFLOADED ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE;
+}
 
 #endif

@@ -44,24 +44,6 @@
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
 
-/* Bytes of so many of its rows, on average. */
-static int64
-bytes_of(const BifangLedger *l, int64 rows)
-{
-	int64 known = l->end_entry - l->end_segment;
-
-	Assert(rows >= 0 && rows <= l->end_entry);
-	return known <= 0 ? 0
-					  : (int64) ((double) (l->end_position + l->tail_bytes) / (double) known *
-								 (double) rows);
-}
-
-int64
-bifang_backlog_ledger_bytes(const BifangLedger *l)
-{
-	return bytes_of(l, l->end_entry);
-}
-
 static int64
 acknowledged_at(const BifangLedger *l, int64 entry, Snapshot snap)
 {
@@ -75,14 +57,10 @@ add_uncommitted(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfRangeSe
 				Snapshot snap)
 {
 	const BfRangeSet left = bifang_ledger_entries(a, l, covered);
-	int64 since;
 
-	if (left.n == 0)
-		return;
-	since = acknowledged_at(l, left.ranges[0].first, snap);
-	bf_backlog_add(&b->uncommitted, bf_rangeset_count(&left), bytes_of(l, bf_rangeset_count(&left)),
-				   since);
-	b->closed_uncommitted += l->state == BIFANG_LEDGER_CLOSED;
+	if (left.n > 0)
+		bf_backlog_add_uncommitted(b, l, bf_rangeset_count(&left),
+								   acknowledged_at(l, left.ranges[0].first, snap));
 }
 
 /* The commit of a table with a primary key writes data files, so it waits for more deletes. */
@@ -119,21 +97,8 @@ static void
 add_ledger(BfBacklog *b, BfArena *a, const BifangLedger *l, const BfRangeSet *covered,
 		   Snapshot snap)
 {
-	int64 bytes = bytes_of(l, l->end_entry);
-
 	add_uncommitted(b, a, l, covered, snap);
-	if (l->state == BIFANG_LEDGER_OPEN)
-	{
-		bf_backlog_add(&b->open, l->end_entry, bytes, l->created_at);
-		b->open_ledgers++;
-		b->fullest_bytes = Max(b->fullest_bytes, bytes);
-		b->fullest_rows = Max(b->fullest_rows, l->end_entry);
-	}
-	if (l->state == BIFANG_LEDGER_CLOSED)
-	{
-		bf_backlog_add(&b->closed, l->end_entry, bytes, l->closed_at);
-		b->closed_ledgers++;
-	}
+	bf_backlog_add_ledger(b, l);
 	if (l->state == BIFANG_LEDGER_OPEN && !l->in_wal && l->files_entry < l->end_entry)
 		bf_backlog_add(&b->tail, l->end_entry - l->files_entry, l->tail_bytes,
 					   bifang_catalog_tail_written_at(l->id, l->files_entry, snap));
@@ -185,12 +150,6 @@ bifang_pointer_hash(const BifangLakeTable *row)
 							   (int) strlen(row->metadata_location), 0);
 }
 
-static bool
-has_rows(const BifangLedger *l)
-{
-	return l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED;
-}
-
 void
 bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BfLakeDigest *d)
 {
@@ -213,7 +172,7 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 		const BfRangeSet *covered;
 
 		CHECK_FOR_INTERRUPTS();
-		if (!has_rows(l))
+		if (!bf_ledger_has_rows(l))
 			continue;
 		if (lake == NULL)
 			lake = bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
@@ -250,12 +209,9 @@ bifang_backlog_renew(const BifangLakeTable *row, Snapshot snap, const BfLakeDige
 	foreach (lc, bifang_catalog_some_ledgers(row->id, d->parquet_below, PG_INT32_MAX, snap))
 	{
 		const BifangLedger *l = lfirst(lc);
-		BfRange range = {0, -1};
+		BfRange range = bf_digest_coverage(d, l->id);
 
-		for (int32 i = 0; i < d->n_ledgers; i++)
-			if (d->ledgers[i].id == l->id)
-				range.last = d->ledgers[i].last;
-		if (has_rows(l))
+		if (bf_ledger_has_rows(l))
 			add_ledger(b, arena, l, &(BfRangeSet){range.last >= 0, &range}, snap);
 	}
 	bf_backlog_add_waiting(b, d);

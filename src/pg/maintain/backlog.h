@@ -24,8 +24,6 @@ extern bool bifang_has_unpublished(const BifangLakeTable *row);
 extern bool bifang_main_lacks(Oid relid, Snapshot then);
 
 extern uint64 bifang_pointer_hash(const BifangLakeTable *row);
-/* Estimated from the ledger's last segment. */
-extern int64 bifang_backlog_ledger_bytes(const BifangLedger *l);
 
 /* As the snapshot shows it; times are TimestampTz. A time that the catalog has not kept is told as
  * the earliest or latest that it can have been, so never as younger than the ledger. Raises when

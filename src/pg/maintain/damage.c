@@ -7,17 +7,10 @@
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 
-bool
-bifang_ledger_is_damaged(const BifangLedger *l, const BfError *err)
-{
-	return bf_ledger_is_damaged(l->state == BIFANG_LEDGER_OFFLOADED ? l->offload_path : l->live_dir,
-								bifang_ledger_is_load(l), err);
-}
-
 void
 bifang_ledger_passed_over(const BifangLedger *l, const BfError *err, const char *what)
 {
-	Assert(bifang_ledger_is_damaged(l, err));
+	Assert(bf_ledger_row_is_damaged(l, err));
 	ereport(WARNING, (errcode(ERRCODE_DATA_CORRUPTED),
 					  errmsg("ledger " INT64_FORMAT " of table \"%s\" is damaged and %s", l->id,
 							 bifang_shown(l->table), what),

@@ -12,8 +12,6 @@
 #include "base/status.h"
 #include "pg/catalog/log/ledgers.h"
 
-/* Does the error say that of the ledger's own bytes? */
-extern bool bifang_ledger_is_damaged(const BifangLedger *l, const BfError *err);
 /* WARNING; `what`: "is not committed". */
 extern void bifang_ledger_passed_over(const BifangLedger *l, const BfError *err, const char *what);
 

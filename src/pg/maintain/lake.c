@@ -30,6 +30,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
+#include "maintain/damage.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/dml/change/moves.h"
@@ -51,6 +52,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/table/ledger/locks.h"
+#include "write/file_names.h"
 #include "write/logical_files.h"
 
 PG_FUNCTION_INFO_V1(bifang_settle);
@@ -78,7 +80,7 @@ add_partitioned(Commit *c, BfArena *arena, const BifangLedger *l, const BfRangeS
 	BfIceLoaded *load;
 	BfReader *reader;
 
-	if (bifang_ledger_is_load(l))
+	if (bf_ledger_is_load(l))
 	{
 		BF_TRY(bifang_load_file_read(arena, c->t.options.relid, c->t.ice, l->offload_path, &load,
 									 err));
@@ -106,26 +108,17 @@ add_entries(Commit *c, const BifangLedger *l, const BfRangeSet *ranges, BfError 
 	return status;
 }
 
-/* There is no file; what a row takes in the ledger's last segment and tail, on average. */
-static double
-row_bytes(const BifangLedger *l)
-{
-	Assert(l->end_entry > l->end_segment);
-	return (double) (l->end_position + l->tail_bytes) / (double) (l->end_entry - l->end_segment);
-}
-
 /* True: all of the ledger's new entries were read and are good. A commit needs no metrics, and the
  * files of a load bring their own when they move to main. */
 static bool
 measure_files(Commit *c, const BifangLedger *l)
 {
-	BfLedgerBytes from = {l->state == BIFANG_LEDGER_OFFLOADED ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-						  bifang_ledger_file(c->t.ice->location.store, l)};
+	BfLedgerBytes from = {bf_ledger_place(l), bf_ledger_file(c->t.ice->location.store, l)};
 	BfError passed_over = {0};
 	BfError err = {0};
 	bool all_read;
 
-	if (c->made.n_metrics == 0 || bifang_ledger_is_load(l))
+	if (c->made.n_metrics == 0 || bf_ledger_is_load(l))
 		return false;
 	from.tail = bifang_ledger_tail(l, c->snap);
 	BIFANG_CHECK(bf_logical_files_measure(&c->made, &from, &all_read, &passed_over, &err), &err);
@@ -154,12 +147,12 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 						   "count too."),
 				 errhint("Choose another partitioning with bifang.set_partitioning(), commit, and "
 						 "go back to this one.")));
-		if (!bifang_ledger_is_damaged(l, &err))
+		if (!bf_ledger_row_is_damaged(l, &err))
 			bifang_report(&err);
 		bifang_ledger_passed_over(l, &err, "is not committed");
 		return;
 	}
-	BIFANG_CHECK(bf_logical_files_end_ledger(&c->made, name, row_bytes(l), &err), &err);
+	BIFANG_CHECK(bf_logical_files_end_ledger(&c->made, name, bf_ledger_row_bytes(l), &err), &err);
 	if (measure_files(c, l))
 		c->read = lappend(c->read, unconstify(BifangLedger *, l));
 	BIFANG_CHECK(bf_coverage_add(c->arena, &c->covered, l->id, uncovered, &c->covered, &err), &err);
@@ -191,9 +184,9 @@ collect_files(Commit *c, const List *ledgers, bool whole)
 		uncovered = bifang_ledger_entries(c->arena, l, bf_coverage_of(&c->covered, l->id));
 		if (uncovered.n == 0)
 			continue;
-		if (!whole && !bf_portion_fits(
-						  bifang_portion_bytes(), c->made.bytes,
-						  Max(1, (int64) (row_bytes(l) * (double) bf_rangeset_count(&uncovered)))))
+		if (!whole && !bf_portion_fits(bifang_portion_bytes(), c->made.bytes,
+									   Max(1, (int64) (bf_ledger_row_bytes(l) *
+													   (double) bf_rangeset_count(&uncovered)))))
 			break;
 		add_ledger(c, l, &uncovered);
 	}

@@ -15,6 +15,7 @@
 #include "pg/maintain/release.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/table/commit/commit.h"
+#include "write/file_names.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -74,7 +75,7 @@ has_exposed_load(const BifangTable *t, Snapshot snap)
 	{
 		BfIceLoaded *load;
 
-		if (is_exposed || !bifang_ledger_is_load(l))
+		if (is_exposed || !bf_ledger_is_load(l))
 			continue;
 		BIFANG_CHECK(
 			bifang_load_file_read(a, t->options.relid, t->ice, l->offload_path, &load, &err), &err);

@@ -25,6 +25,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "maintain/damage.h"
 #include "maintain/offload_file.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
@@ -89,11 +90,7 @@ lock_and_read(int64 ledger_id, bool wait, bool *sees)
 		bifang_rows_refuse();
 	Assert(latest->end_entry >= seen->end_entry);
 	*sees = latest->end_entry == seen->end_entry;
-	seen->end_entry = latest->end_entry;
-	seen->files_entry = latest->files_entry;
-	seen->end_segment = latest->end_segment;
-	seen->end_position = latest->end_position;
-	seen->tail_bytes = latest->tail_bytes;
+	bf_ledger_take_ends(seen, latest);
 	return seen;
 }
 
@@ -266,7 +263,7 @@ copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const 
 								path};
 	BfStatus status = bf_offload_copy(arena, &copy, &bytes, &err);
 
-	if (status != BF_OK && bifang_ledger_is_damaged(l, &err))
+	if (status != BF_OK && bf_ledger_row_is_damaged(l, &err))
 	{
 		bifang_ledger_passed_over(l, &err, "is not offloaded");
 		bytes = -1;

@@ -45,7 +45,7 @@ lacks_rows(const BifangLakeTable *row, Snapshot then)
 		&err);
 	bifang_foreach (const BifangLedger, l,
 					bifang_catalog_some_ledgers(row->id, on_main.whole_below, PG_INT32_MAX, then))
-		if (l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED &&
+		if (bf_ledger_has_rows(l) &&
 			bifang_ledger_entries(a, l, bf_coverage_of(&on_main, l->id)).n > 0)
 			return true;
 	return false;

@@ -9,11 +9,12 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "inspect/ledger.h"
 #include "log/offload/gone.h"
-#include "pg/admin/stored_ledger.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "write/file_names.h"
 
 /* Nothing is left of it but what Parquet has. */
 static void
@@ -33,7 +34,8 @@ check_trimmed(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfRan
 static void
 check_kept(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfRangeSet *have)
 {
-	const BfStoredLedger stored = bifang_stored_ledger(c->t.ice->location.store, l, c->snap);
+	const BfStoredLedger stored =
+		bf_stored_ledger(c->t.ice->location.store, l, bifang_ledger_tail(l, c->snap));
 	const char *problem;
 	BfError err = {0};
 
@@ -69,7 +71,7 @@ bifang_check_bytes(BifangCheck *c, const BifangLedger *l)
 	Assert(l->end_entry > 0);
 	if (l->state == BIFANG_LEDGER_TRIMMED)
 		check_trimmed(c, arena, l, &have);
-	else if (bifang_ledger_is_load(l))
+	else if (bf_ledger_is_load(l))
 		check_load(c, arena, l, &have);
 	else
 		check_kept(c, arena, l, &have);

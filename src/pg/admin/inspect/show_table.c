@@ -84,7 +84,7 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 	foreach (lc, ledgers)
 	{
 		const BifangLedger *l = lfirst(lc);
-		const char *path = l->state == BIFANG_LEDGER_OFFLOADED ? l->offload_path : l->live_dir;
+		const char *path = bf_ledger_path(l);
 
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);

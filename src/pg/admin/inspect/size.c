@@ -99,7 +99,7 @@ offloaded_bytes(const BifangLakeTable *row)
 
 	bifang_foreach (const BifangLedger, l, bifang_catalog_ledgers(row->id, GetActiveSnapshot()))
 		if (l->state == BIFANG_LEDGER_OFFLOADED)
-			bytes += bifang_backlog_ledger_bytes(l);
+			bytes += bf_ledger_bytes_of(l, l->end_entry);
 	return bytes;
 }
 

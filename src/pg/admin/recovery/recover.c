@@ -49,6 +49,7 @@
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
+#include "write/file_names.h"
 #include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_recover);
@@ -310,7 +311,7 @@ add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 		CHECK_FOR_INTERRUPTS();
 		if (id < f->released || bf_name_final_length(name) != strlen(name))
 			continue;
-		if (bifang_is_load_file(name))
+		if (bf_is_load_file(name))
 			add_load(r, f, id, psprintf("%s/%s", dir, name));
 		else
 			add_offload(r, f, id, psprintf("%s/%s", dir, name), of);

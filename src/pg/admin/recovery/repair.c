@@ -26,9 +26,10 @@
 #include "utils/timestamp.h"
 #include "utils/tuplestore.h"
 
-#include "pg/admin/stored_ledger.h"
+#include "inspect/ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/entries.h"
+#include "pg/catalog/log/tail.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/private_files.h"
@@ -36,6 +37,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_repair);
 
@@ -55,7 +57,7 @@ typedef struct Repair
 static void
 find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
-	const BfStoredLedger stored = bifang_stored_ledger(NULL, l, snap);
+	const BfStoredLedger stored = bf_stored_ledger(NULL, l, bifang_ledger_tail(l, snap));
 	List *found = NIL;
 	int64 entry = l->files_entry;
 	ListCell *lc;
@@ -94,7 +96,7 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 	BfStoredLedger stored;
 	BfError err = {0};
 
-	if (bifang_ledger_is_load(l))
+	if (bf_ledger_is_load(l))
 	{
 		BfRangeSet left = {1, &(BfRange){0, l->end_entry - 1}};
 
@@ -105,7 +107,7 @@ find_gone(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 		bifang_load_gone(r->arena, r->t.options.relid, r->t.ice, l, &left, gone);
 		return;
 	}
-	stored = bifang_stored_ledger(r->t.ice->location.store, l, snap);
+	stored = bf_stored_ledger(r->t.ice->location.store, l, bifang_ledger_tail(l, snap));
 	BIFANG_CHECK(bf_inspect_schema(r->arena, &stored, gone, &err), &err);
 	if (gone->n > 0)
 		return;

@@ -419,15 +419,6 @@ lock_ledger_row(BifangCursor *c, int64 ledger_id)
 	return DatumGetChar(bifang_cursor_value(c, LEDGER_STATE));
 }
 
-/* The edges of a ledger's states; nothing leads back. */
-static bool
-may_become(char from, char to)
-{
-	return (from == BIFANG_LEDGER_OPEN && to == BIFANG_LEDGER_CLOSED) ||
-		   (from == BIFANG_LEDGER_CLOSED &&
-			(to == BIFANG_LEDGER_OFFLOADED || to == BIFANG_LEDGER_TRIMMED));
-}
-
 void
 bifang_catalog_update_ledger(const BifangLedger *l)
 {
@@ -435,7 +426,7 @@ bifang_catalog_update_ledger(const BifangLedger *l)
 	const char state = lock_ledger_row(&c, l->id);
 	Row row = {*l, GetCurrentTimestamp()};
 
-	if (!may_become(state, l->state))
+	if (!bf_ledger_may_become(state, l->state))
 		elog(ERROR, "ledger " INT64_FORMAT " cannot go from state \"%c\" to \"%c\"", l->id, state,
 			 l->state);
 	Assert((l->state == BIFANG_LEDGER_OFFLOADED) == (l->offload_path != NULL));

@@ -11,38 +11,15 @@
 #include "utils/snapshot.h"
 
 #include "log/ledger/live.h"
+#include "log/ledger/row.h"
 #include "log/ledger/writer.h"
 
-#define BIFANG_LEDGER_OPEN 'o'
-#define BIFANG_LEDGER_CLOSED 'c'
-#define BIFANG_LEDGER_OFFLOADED 'f'
-#define BIFANG_LEDGER_TRIMMED 't'
+#define BIFANG_LEDGER_OPEN BF_LEDGER_STATE_OPEN
+#define BIFANG_LEDGER_CLOSED BF_LEDGER_STATE_CLOSED
+#define BIFANG_LEDGER_OFFLOADED BF_LEDGER_STATE_OFFLOADED
+#define BIFANG_LEDGER_TRIMMED BF_LEDGER_STATE_TRIMMED
 
-typedef struct BifangLedger
-{
-	int64 id;
-	int64 table_id;
-	char state;
-	int32 schema_id;
-	uint32 timeline;		/* on which it was made; 0 = in another catalog */
-	const char *table_uuid; /* of the table when the ledger was made, as all of its name */
-	const char *catalog;
-	const char *ns;
-	const char *table;
-	const char *live_dir;	  /* the ledger's own directory */
-	bool in_wal;			  /* all of it is in the tail, and there is no such directory */
-	const char *offload_path; /* NULL unless offloaded */
-	const char *origin;		  /* database that may write it: "<system identifier>/<database oid>" */
-	int64 end_entry;		  /* visible end: entries 0 .. end_entry-1 count */
-	int64 files_entry;	/* entries 0 .. files_entry-1 are in its files, the others in the tail */
-	int64 end_segment;	/* base entry of the segment that holds the files' end */
-	int64 end_position; /* byte position in that segment */
-	int64 tail_bytes;	/* what the tail takes (tail.h) */
-	int64 created_at;	/* TimestampTz */
-	int64 closed_at;	/* 0 = it is open */
-	const char *lost;	/* entries that are gone for good, as ranges; NULL = none */
-	bool released; /* trimmed, without an end; stands for all older ones (pg/maintain/release.h) */
-} BifangLedger;
+typedef BfLedgerRow BifangLedger;
 
 /* Called before the ledgers of a table are read: rows that a running statement of this backend has
  * buffered are written out (they stay invisible to that statement itself, but must be seen by a

@@ -38,19 +38,4 @@ extern Oid bifang_server_of_place(const char *path);
  * store's credentials. Returns NULL for a local path. Raises if there is no such server. */
 extern BfStore *bifang_store_of_argument(const char *path);
 
-/* The offload file of a ledger, or else its directory. */
-static inline BfFileRef
-bifang_ledger_file(BfStore *store, const BifangLedger *l)
-{
-	return l->state == BIFANG_LEDGER_OFFLOADED ? bf_file_ref_immutable(store, l->offload_path, 0)
-											   : bf_file_ref(NULL, l->live_dir);
-}
-
-/* The same file without caching, for checks that its bytes are still there. */
-static inline BfFileRef
-bifang_ledger_file_uncached(BfStore *store, const BifangLedger *l)
-{
-	return bf_file_ref(store, bifang_ledger_file(store, l).uri);
-}
-
 #endif

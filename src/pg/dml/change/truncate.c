@@ -17,6 +17,7 @@
 #include "pg/dml/change/rewrites.h"
 #include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/table/commit/catalogs.h"
 #include "pg/server/error.h"
@@ -63,24 +64,6 @@ truncate_files(Truncate *x)
 	}
 }
 
-/* The entries that are neither lost nor in Parquet. */
-static BfRangeSet
-entries_in_log(const Truncate *x, const BifangLedger *l, BfArena *a)
-{
-	BfRange *whole = palloc(sizeof *whole);
-	BfRangeSet left = {1, whole};
-	BfRangeSet lost = bifang_ledger_lost(a, l);
-	BfError err = {0};
-
-	Assert(l->end_entry > 0);
-	*whole = (BfRange){0, l->end_entry - 1};
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, &lost, &left, &err), &err);
-	BIFANG_CHECK(bf_rangeset_subtract(a, &left, bf_coverage_of(&x->plan->covered_parquet, l->id),
-									  &left, &err),
-				 &err);
-	return left;
-}
-
 /* `known` stands in for a vector that is lost. */
 static void
 deleted_entries(Truncate *x, const BifangLedger *l, const BfRows *known, BfRows *out)
@@ -109,7 +92,8 @@ truncate_ledger(Truncate *x, const BifangLedger *l)
 		l->state == BIFANG_LEDGER_TRIMMED
 			? NULL
 			: bifang_recover_ledger_vector(a, x->t.ice, l->table_id, l->id, x->snap);
-	const BfRangeSet in_log = entries_in_log(x, l, a);
+	const BfRangeSet in_log =
+		bifang_ledger_entries(a, l, bf_coverage_of(&x->plan->covered_parquet, l->id));
 	BfRows rows, deleted;
 	BfBuffer *bytes;
 	BfError err = {0};

@@ -17,6 +17,7 @@
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
+#include "write/file_names.h"
 
 /* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
  * or directory at the new place may then be the only copy of its rows. */
@@ -216,7 +217,7 @@ keep_unknown(void *arg, const BifangGarbage *g)
 {
 	BifangFileSearch *files = arg;
 
-	if (bifang_is_load_file(g->path))
+	if (bf_is_load_file(g->path))
 		files->kept_loads = lappend(files->kept_loads, g->path);
 	bifang_notice_path_stays(
 		g->path, "Its ledger is not in the catalog, so it may hold the only copy of its rows.");

@@ -16,6 +16,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "write/file_names.h"
 
 typedef struct Load
 {
@@ -66,7 +67,7 @@ bifang_loaded_files_begin(BifangPass *p)
 	for (int i = 0; p->adopts && i < p->inputs.n; i++)
 	{
 		BfInput *input = &p->inputs.all[i];
-		const Load *load = input->ledger != NULL && bifang_ledger_is_load(input->ledger)
+		const Load *load = input->ledger != NULL && bf_ledger_is_load(input->ledger)
 							   ? load_of(p, &loads, input->ledger)
 							   : NULL;
 

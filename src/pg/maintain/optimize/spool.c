@@ -9,6 +9,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "maintain/damage.h"
 #include "maintain/runs.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
@@ -89,7 +90,7 @@ bifang_spool_begin(BifangPass *p)
 		MemoryContextReset(cxt);
 		if (status == BF_OK)
 			continue;
-		if (!bifang_ledger_is_damaged(ledger, &err))
+		if (!bf_ledger_row_is_damaged(ledger, &err))
 			bifang_report(&err);
 		bifang_ledger_passed_over(ledger, &err, "is not optimized");
 		p->damaged = lappend(p->damaged, unconstify(BifangLedger *, ledger));

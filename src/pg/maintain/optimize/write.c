@@ -9,6 +9,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "maintain/damage.h"
 #include "maintain/late_deletes.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
@@ -122,7 +123,7 @@ copy_inputs(BifangPass *p, const BfInput *inputs, int n, BifangFileWriter *w)
 		if (p->spool == NULL && (l == NULL || inputs[i].ranges.n > 0) &&
 			copy_rows(p, &inputs[i], w, &err) != BF_OK)
 		{
-			if (l == NULL || !bifang_ledger_is_damaged(l, &err))
+			if (l == NULL || !bf_ledger_row_is_damaged(l, &err))
 				bifang_report(&err);
 			bifang_ledger_passed_over(l, &err, "is not optimized");
 			return l;

@@ -18,6 +18,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "scan/ledger_entries.h"
+#include "write/file_names.h"
 
 /* Metadata comes from outside and may name any file of the machine. An owner who may read all
  * files could read it anyway. For other owners, only files in the table's directory are opened. */
@@ -50,18 +51,6 @@ bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIceDataFile *f)
 
 /* ---- ledgers ---- */
 
-bool
-bifang_is_load_file(const char *offload_path)
-{
-	return pg_str_endswith(offload_path, BF_LOAD_FILE_SUFFIX);
-}
-
-bool
-bifang_ledger_is_load(const BifangLedger *l)
-{
-	return l->state == BIFANG_LEDGER_OFFLOADED && bifang_is_load_file(l->offload_path);
-}
-
 BfRangeSet
 bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *except)
 {
@@ -91,11 +80,9 @@ bifang_ledger_rows(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedge
 {
 	BfIceLoaded *load;
 
-	if (!bifang_ledger_is_load(l))
-		return bf_exec_ledger_reader(
-			a, l->state == BIFANG_LEDGER_OFFLOADED ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-			bifang_ledger_file(t->location.store, l), bifang_ledger_tail(l, snap), entries, columns,
-			NULL, out, err);
+	if (!bf_ledger_is_load(l))
+		return bf_exec_ledger_reader(a, bf_ledger_place(l), bf_ledger_file(t->location.store, l),
+									 bifang_ledger_tail(l, snap), entries, columns, NULL, out, err);
 	BF_TRY(bifang_load_file_read(a, relid, t, l->offload_path, &load, err));
 	return bf_scan_loaded(a, t, load, entries, columns, NULL, out, err);
 }
@@ -158,7 +145,7 @@ bifang_loaded_paths(int64 table_id, const BfIceTable *t, const List *others, Lis
 	bifang_foreach (const BifangLedger, l, bifang_catalog_there_or_coming(table_id))
 	{
 		/* bifang.repair() has given up the rows of a load file that is gone. */
-		if (bifang_ledger_is_load(l))
+		if (bf_ledger_is_load(l))
 			BF_TRY(add_paths(t, l->offload_path, l->lost != NULL || !has_ledger(committed, l->id),
 							 paths, err));
 	}

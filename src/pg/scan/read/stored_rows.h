@@ -16,8 +16,6 @@
 /* Raises unless the foreign table's owner may read the data file and its delete files. */
 extern void bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIceDataFile *f);
 
-extern bool bifang_is_load_file(const char *offload_path);
-extern bool bifang_ledger_is_load(const BifangLedger *l);
 /* Its entries that are not lost, and not in `except`, which may be NULL. */
 extern BfRangeSet
 bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *except);

@@ -15,40 +15,11 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
-/* A guess, where nothing tells. */
-#define ENTRY_BYTES 64
-
-/* What an entry of the ledger takes: as those of the segment that holds its end do, and of the
- * tail. */
-static int64
-entry_bytes(const BifangLedger *l)
-{
-	int64 entries = l->end_entry - l->end_segment;
-
-	return entries > 0 ? Max((l->end_position + l->tail_bytes) / entries, 1) : ENTRY_BYTES;
-}
-
 static BfScanLedger
 pinned_ledger(const BifangLedger *l)
 {
-	BfScanLedger pin = {.id = l->id,
-						.place = BF_SCAN_IN_DIRECTORY,
-						.path = l->live_dir,
-						.end = l->end_entry,
-						.tail = l->end_entry - l->files_entry,
-						.entry_bytes = entry_bytes(l)};
+	BfScanLedger pin = bf_scan_ledger_of(l);
 
-	if (l->state == BIFANG_LEDGER_OFFLOADED)
-	{
-		pin.place = BF_SCAN_IN_FILE;
-		Assert(pin.tail == 0);
-		pin.path = l->offload_path;
-	}
-	else if (l->state == BIFANG_LEDGER_TRIMMED)
-	{
-		pin.place = BF_SCAN_GONE;
-		pin.path = NULL;
-	}
 	if (l->lost != NULL)
 		pin.lost = bifang_ledger_lost(
 			bifang_arena(CurrentMemoryContext, "lost", BIFANG_ARENA_MAX_METADATA), l);

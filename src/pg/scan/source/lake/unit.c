@@ -14,6 +14,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "scan/pred.h"
+#include "write/file_names.h"
 
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
@@ -247,7 +248,7 @@ bifang_lake_rows_left(BifangScan *s, const BfScanUnit *u, BifangSource *file)
 void
 bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
-	bool loaded = u->tier == BF_SCAN_OFFLOAD && bifang_is_load_file(u->path);
+	bool loaded = u->tier == BF_SCAN_OFFLOAD && bf_is_load_file(u->path);
 
 	s->open.source = source_of(s, u);
 	if (!loaded && !is_looked_up(s, u) &&
