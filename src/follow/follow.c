@@ -422,3 +422,18 @@ bf_follow_run(BfFollow *f, BfFollowResult *out, BfError *err)
 	*out = f->out;
 	return BF_OK;
 }
+
+BfFollowChange
+bf_follow_change_of(const BfChangeRow *c, int64_t seen)
+{
+	const BfRowSource origin = bf_change_origin(c)->source;
+
+	return (BfFollowChange){.own = c,
+							.id = c->id,
+							.file_key = c->source.key,
+							.seen = seen >= 0 ? seen : c->snapshot_id,
+							.origin_ledger = origin.file == NULL ? origin.key : -1,
+							.is_update = c->kind == BF_CHANGE_KIND_BEFORE,
+							.is_whole = c->kind == BF_CHANGE_KIND_TRUNCATE,
+							.drops_file = bf_change_drops_file(c)};
+}

@@ -18,6 +18,7 @@
 #include "base/stash.h"
 #include "exec/row_digest/record.h"
 #include "iceberg/table/table.h"
+#include "scan/change_row.h"
 
 /* The rows of one data file that a statement has deleted or updated. */
 typedef struct BfFollowChange
@@ -123,5 +124,8 @@ extern BfStatus
 bf_follow_new(BfArena *a, const BfFollowInput *in, BfFollow **out, BfError *err) BF_MUST_CHECK;
 /* Once. The result lives in that arena. */
 extern BfStatus bf_follow_run(BfFollow *f, BfFollowResult *out, BfError *err) BF_MUST_CHECK;
+
+/* The change is borrowed. With `seen` below 0, the change's own number counts. */
+extern BfFollowChange bf_follow_change_of(const BfChangeRow *c, int64_t seen);
 
 #endif

@@ -130,3 +130,11 @@ bf_conflict_of_catalog(BfArena *a, const BfIceTable *t, const char **why, BfErro
 			   : NULL;
 	return BF_OK;
 }
+
+bool
+bf_conflict_is_unsettled(const BfIceMetadata *m, const BfChangeRow *c)
+{
+	const BfIceSnapshot *s = bf_ice_snapshot(m, c->snapshot_id);
+
+	return c->sequence_number == 0 || (s != NULL && s->sequence_number > bf_ice_local_sequence(m));
+}

@@ -15,6 +15,8 @@
 
 #include "iceberg/table/table.h"
 
+#include "scan/change_row.h"
+
 typedef struct BfRowConflict
 {
 	int64_t change_id;
@@ -35,5 +37,8 @@ extern BfStatus bf_conflict_of_rows(BfArena *a, const BfIceTable *t, BfRowConfli
 /* *why is NULL unless the local copy still has the base of the stored conflict. */
 extern BfStatus bf_conflict_of_catalog(BfArena *a, const BfIceTable *t, const char **why,
 									   BfError *err) BF_MUST_CHECK;
+
+/* A published change is in conflict only while its snapshot is undelivered. */
+extern bool bf_conflict_is_unsettled(const BfIceMetadata *m, const BfChangeRow *c);
 
 #endif

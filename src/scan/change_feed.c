@@ -327,3 +327,9 @@ bf_change_feed_plan(const BfChangeFeed *f, BfScanList *l, BfError *err)
 							   : bf_scan_add_ledger(l, p->ledger, &p->ranges, &p->rows, err));
 	return BF_OK;
 }
+
+BfFeedChange
+bf_feed_change_of(const BfChangeRow *c, bool is_whole)
+{
+	return (BfFeedChange){c->source.file, c->sequence_number, c->snapshot_id, is_whole};
+}

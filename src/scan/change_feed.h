@@ -9,6 +9,7 @@
 
 #include "base/map.h"
 #include "iceberg/table/history.h"
+#include "scan/change_row.h"
 #include "scan/position.h"
 #include "scan/work.h"
 
@@ -65,5 +66,7 @@ extern BfStatus bf_change_feed_add_old_entries(BfChangeFeed *f, int64_t ledger_i
 /* Adds a task for each part that the list's predicate leaves. */
 extern BfStatus
 bf_change_feed_plan(const BfChangeFeed *f, BfScanList *l, BfError *err) BF_MUST_CHECK;
+
+extern BfFeedChange bf_feed_change_of(const BfChangeRow *c, bool is_whole);
 
 #endif

@@ -128,22 +128,6 @@ bifang_changes_insert(BifangChange *c, CommandId cid)
 
 /* ---- copies ---- */
 
-BifangChange
-bifang_change_copy(const BifangChange *c, BifangSource file)
-{
-	const BifangChange *origin = bifang_change_origin(c);
-
-	Assert(!bifang_lane_has_copies(origin->lane));
-	return (BifangChange){.table_id = c->table_id,
-						  .lane = bifang_lane_of_copies(origin->lane),
-						  .statement_id = origin->id,
-						  .kind =
-							  c->kind == BIFANG_CHANGE_TRUNCATE ? BIFANG_CHANGE_DELETE : c->kind,
-						  .source = file,
-						  .first_ordinal = c->id,
-						  .origin = origin};
-}
-
 typedef struct ById
 {
 	int64 id;
@@ -182,7 +166,7 @@ link_copies(List *changes, List **without)
 		BifangChange *c = lfirst(lc);
 		const ById *found;
 
-		if (!bifang_lane_has_copies(c->lane))
+		if (!bf_change_lane_has_copies(c->lane))
 		{
 			linked = lappend(linked, c);
 			continue;

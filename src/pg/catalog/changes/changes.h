@@ -29,77 +29,20 @@
 #include "exec/delete/row_batch.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
+#include "scan/change_row.h"
 
-#define BIFANG_CHANGE_DELETE 'd'   /* rows: deleted.h */
-#define BIFANG_CHANGE_BEFORE 'b'   /* likewise, by an UPDATE */
-#define BIFANG_CHANGE_AFTER 'a'	   /* entries that an UPDATE added */
-#define BIFANG_CHANGE_TRUNCATE 't' /* a whole file, or a ledger up to end_entry */
+#define BIFANG_CHANGE_DELETE BF_CHANGE_KIND_DELETE /* rows: deleted.h */
+#define BIFANG_CHANGE_BEFORE BF_CHANGE_KIND_BEFORE /* likewise, by an UPDATE */
+#define BIFANG_CHANGE_AFTER BF_CHANGE_KIND_AFTER   /* entries that an UPDATE added */
+#define BIFANG_CHANGE_TRUNCATE \
+	BF_CHANGE_KIND_TRUNCATE /* a whole file, or a ledger up to end_entry */
 
 typedef BfRowSource BifangSource;
 
 /* Points into the path. */
 extern BifangSource bifang_source_of_file(const BfIceTable *t, const char *path);
 
-typedef struct BifangChange
-{
-	int64 table_id;
-	int64 lane;
-	int64 id;
-	int64 statement_id; /* the id of its statement's first change */
-	char kind;
-	BifangSource source;
-	int64 first_entry;
-	int64 end_entry;
-	int64 first_ordinal; /* AFTER: so many rows the statement had added before */
-	/* AFTER: per entry an int32, its ordinal less the first; none: they ascend. TRUNCATE of a
-	 * ledger: two sets of entries, as exec/filter/rows.h writes them. The first has those that were
-	 * rows until then and not in Parquet. The second has those that were deleted already; release
-	 * 0.4 did not write it. */
-	BfView detail;
-	int64 sequence_number; /* of the branch's snapshot that published it; 0 = pending */
-	int64 snapshot_id;	   /* of main then; while pending, see bifang_change_seen */
-	int64 made_at;		   /* TimestampTz */
-	/* Known only in the lists of pending and of published changes. */
-	const struct BifangChange *origin; /* of a copy; else NULL */
-	bool copied;					   /* rows of it have moved, and have copies */
-} BifangChange;
-
-static inline bool
-bifang_lane_has_copies(int64 lane)
-{
-	return lane < 0;
-}
-
-static inline int64
-bifang_lane_of_copies(int64 lane)
-{
-	return -1 - lane;
-}
-
-/* The change that a statement has made: this one, or its origin. */
-static inline const BifangChange *
-bifang_change_origin(const BifangChange *c)
-{
-	return c->origin != NULL ? c->origin : c;
-}
-
-/* Was its data file rewritten, so that only its copies count? */
-static inline bool
-bifang_change_is_superseded(const BifangChange *c)
-{
-	return c->copied && c->source.file != NULL;
-}
-
-/* Has a DELETE taken its whole file? Then end_entry is the file's number of rows. Unlike TRUNCATE
- * it ran beside other statements, so it has a record in bifang.deleted. */
-static inline bool
-bifang_change_drops_file(const BifangChange *c)
-{
-	return c->kind == BIFANG_CHANGE_TRUNCATE && c->source.file != NULL && c->end_entry > 0;
-}
-
-/* To be inserted. */
-extern BifangChange bifang_change_copy(const BifangChange *c, BifangSource file);
+typedef BfChangeRow BifangChange;
 
 /* What a pending change has in place of a snapshot_id: the sequence number of the outside catalog
  * that its statement saw (pg/outside/conflict.c), or -1 for any other table. */

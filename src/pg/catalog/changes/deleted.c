@@ -220,7 +220,7 @@ tuple_of_taker(const BifangDeleted *d, int64 table_id, HeapTuple tuple, Snapshot
 	List *copies;
 	BifangRows rows;
 
-	if (!bifang_lane_has_copies(lane))
+	if (!bf_change_lane_has_copies(lane))
 		return tuple;
 	copies = bifang_changes_of_lane(table_id, lane, id - 1, id, with_file);
 	if (copies == NIL)
@@ -418,7 +418,7 @@ bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BfRowAndSuc
 void
 bifang_deleted_insert_file(BifangDeleted *d, const BifangChange *c, CommandId cid)
 {
-	Assert(bifang_change_drops_file(c) && bifang_deleted_takes_many(d));
+	Assert(bf_change_drops_file(c) && bifang_deleted_takes_many(d));
 	insert_record(d, c, WHOLE_FILE, -1, (BfView){NULL, 0}, cid);
 }
 

@@ -71,7 +71,7 @@ static void
 store_copy(const Storing *s, const BifangDisplaced *d, int start, int n)
 {
 	const BifangFoundRow *first = found_at(d, start);
-	BifangChange copy = bifang_change_copy(d->change, first->source);
+	BifangChange copy = bf_change_copy(d->change, first->source);
 	BfRowAndSuccessor *rows = palloc_extended(sizeof *rows * (Size) n, MCXT_ALLOC_HUGE);
 	BfDigestedRows marks = {palloc_extended(sizeof *marks.all * (Size) n, MCXT_ALLOC_HUGE), n};
 
@@ -93,13 +93,13 @@ static void
 store_whole(const Storing *s, const BifangDisplaced *d, const BfIceDataFile *file)
 {
 	BifangChange copy =
-		bifang_change_copy(d->change, bifang_source_of_file(s->lake->table, file->path));
+		bf_change_copy(d->change, bifang_source_of_file(s->lake->table, file->path));
 
 	copy.kind = BIFANG_CHANGE_TRUNCATE;
-	copy.end_entry = bifang_change_drops_file(d->change) ? Max(file->record_count, 1) : 0;
+	copy.end_entry = bf_change_drops_file(d->change) ? Max(file->record_count, 1) : 0;
 	copy.snapshot_id = s->seen;
 	bifang_changes_insert(&copy, s->cid);
-	if (bifang_change_drops_file(&copy))
+	if (bf_change_drops_file(&copy))
 		bifang_deleted_insert_file(s->deleted, &copy, s->cid);
 }
 
@@ -121,7 +121,7 @@ store_copies(const Storing *s, BifangDisplaced *d)
 		store_whole(s, d, list_nth(d->whole, i));
 	if (n == 0 && d->whole == NIL)
 	{
-		BifangChange nothing = bifang_change_copy(d->change, (BifangSource){0});
+		BifangChange nothing = bf_change_copy(d->change, (BifangSource){0});
 
 		nothing.kind = BIFANG_CHANGE_AFTER;
 		nothing.snapshot_id = s->seen;

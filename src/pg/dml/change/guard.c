@@ -85,7 +85,7 @@ truncates_single_rows(const BifangFollowed *followed)
 	{
 		const BifangDisplaced *d = lfirst(lc);
 
-		if (d->change->kind == BIFANG_CHANGE_TRUNCATE && !bifang_change_drops_file(d->change) &&
+		if (d->change->kind == BIFANG_CHANGE_TRUNCATE && !bf_change_drops_file(d->change) &&
 			d->found != NIL)
 			return true;
 	}

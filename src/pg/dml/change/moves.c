@@ -314,13 +314,13 @@ collect_taken(Following *f, Snapshot snap)
 			hash_search(m->keys, &c->source.key, HASH_FIND, NULL) == NULL)
 			continue;
 		/* TRUNCATE waits for maintenance, which has published the earlier ones. */
-		Assert(c->kind != BIFANG_CHANGE_TRUNCATE || bifang_change_drops_file(c));
+		Assert(c->kind != BIFANG_CHANGE_TRUNCATE || bf_change_drops_file(c));
 		(void) hash_search(m->followed, &c->id, HASH_ENTER, &known);
 		if (known)
 			continue;
 		f->reading = palloc0(sizeof *f->reading);
 		f->reading->change = c;
-		if (bifang_change_drops_file(c))
+		if (bf_change_drops_file(c))
 			note_whole_file(f, changes, snap);
 		else
 			bifang_deleted_visit(f->deleted, c->id, snap, note_taken, f);
@@ -388,11 +388,11 @@ copy_row(Following *f, const Taken *taken, int64 offset)
 		bifang_row_locks_copy(f->locks, &moved);
 		return;
 	}
-	if (!bifang_change_drops_file(by->change) || by->copy.id == 0)
+	if (!bf_change_drops_file(by->change) || by->copy.id == 0)
 		f->n_missing -= by->change->source.file != NULL;
 	if (by->copy.source.file != target->file.file)
 	{
-		by->copy = bifang_change_copy(by->change, target->file);
+		by->copy = bf_change_copy(by->change, target->file);
 		by->copy.snapshot_id = Max(by->change->snapshot_id, f->moves->seen);
 		bifang_changes_insert(&by->copy, cid);
 	}

@@ -37,8 +37,8 @@ unseen_changes(int64 table_id, Snapshot seen, Snapshot dirty)
 
 		if (i > 0 && ((const BifangChange *) list_nth(changes, i - 1))->lane == first->lane)
 			continue;
-		foreach (lc, bifang_changes_of_lane(table_id, bifang_lane_of_copies(first->lane), first->id,
-											PG_INT64_MAX, dirty))
+		foreach (lc, bifang_changes_of_lane(table_id, bf_change_lane_of_copies(first->lane),
+											first->id, PG_INT64_MAX, dirty))
 			if (((const BifangChange *) lfirst(lc))->statement_id >= first->id)
 				changes = lappend(changes, lfirst(lc));
 	}

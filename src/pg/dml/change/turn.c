@@ -53,7 +53,7 @@ was_truncated(int64 table_id, Snapshot then, Snapshot now)
 
 	foreach (lc, bifang_changes_between(table_id, then, now))
 		if (((BifangChange *) lfirst(lc))->kind == BIFANG_CHANGE_TRUNCATE &&
-			!bifang_change_drops_file(lfirst(lc)))
+			!bf_change_drops_file(lfirst(lc)))
 			return true;
 	return false;
 }

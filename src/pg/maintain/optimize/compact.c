@@ -48,7 +48,7 @@ static bool
 awaits_truncation(int64 table_id, Snapshot snap)
 {
 	bifang_foreach (const BifangChange, c, bifang_changes_pending(table_id, snap, false))
-		if (c->kind == BIFANG_CHANGE_TRUNCATE && !bifang_change_drops_file(c))
+		if (c->kind == BIFANG_CHANGE_TRUNCATE && !bf_change_drops_file(c))
 			return true;
 	return false;
 }

@@ -75,7 +75,7 @@ published_drops(const BifangPass *p)
 	List *drops = NIL;
 
 	bifang_foreach (BifangChange, c, bifang_changes_published(p->table->row.id, from, snap))
-		if (bifang_change_drops_file(c))
+		if (bf_change_drops_file(c))
 			drops = lappend(drops, c);
 	UnregisterSnapshot(snap);
 	return drops;

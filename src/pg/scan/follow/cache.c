@@ -55,24 +55,16 @@ copy_result(const BifangFollowed *from)
 }
 
 static uint64
-add_to_digest(uint64 digest, const BifangChange *c)
-{
-	const int64 numbers[] = {c->id, c->made_at, c->copied};
-
-	return digest + bf_hash(0, numbers, sizeof numbers);
-}
-
-static uint64
 digest_of(const BifangFollowing *in, const List *candidates)
 {
 	const BfIceTable *t = in->lake->table;
 	uint64 digest = bf_hash(in->relid, t->metadata_path, strlen(t->metadata_path));
 
 	bifang_foreach (const BifangChange, c, candidates)
-		digest = add_to_digest(digest, c);
+		digest = bf_change_digest(digest, c);
 	bifang_foreach (const BifangChange, c, in->changes)
 		if (c->snapshot_id != bifang_change_seen(t->metadata))
-			digest = add_to_digest(digest, c);
+			digest = bf_change_digest(digest, c);
 	return digest;
 }
 

@@ -49,15 +49,6 @@ bifang_stored_conflict_of(const BfIceTable *t, const List *changes)
 	return NULL;
 }
 
-/* A published change is in conflict only while its snapshot is undelivered. */
-static bool
-is_unsettled(const BfIceMetadata *m, const BifangChange *c)
-{
-	const BfIceSnapshot *s = bf_ice_snapshot(m, c->snapshot_id);
-
-	return c->sequence_number == 0 || (s != NULL && s->sequence_number > bf_ice_local_sequence(m));
-}
-
 const char *
 bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap)
 {
@@ -69,7 +60,7 @@ bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap)
 	BIFANG_CHECK(bf_conflict_of_rows(a, t, &stored, &err), &err);
 	c = stored.why != NULL ? bifang_changes_up_to(table_id, stored.lane, stored.change_id, snap)
 						   : NULL;
-	if (c == NULL || c->id != stored.change_id || !is_unsettled(t->metadata, c))
+	if (c == NULL || c->id != stored.change_id || !bf_conflict_is_unsettled(t->metadata, c))
 		BIFANG_CHECK(bf_conflict_of_catalog(a, t, &stored.why, &err), &err);
 	return stored.why;
 }

@@ -178,19 +178,8 @@ begin(Supply *s)
 	int32 n = 0;
 
 	bifang_foreach (const BifangChange, c, in->changes)
-	{
-		const BifangSource origin = bifang_change_origin(c)->source;
-
-		if (c->source.file != NULL && !bifang_change_is_superseded(c))
-			changes[n++] = (BfFollowChange){.own = c,
-											.id = c->id,
-											.file_key = c->source.key,
-											.seen = in->seen >= 0 ? in->seen : c->snapshot_id,
-											.origin_ledger = origin.file == NULL ? origin.key : -1,
-											.is_update = c->kind == BIFANG_CHANGE_BEFORE,
-											.is_whole = c->kind == BIFANG_CHANGE_TRUNCATE,
-											.drops_file = bifang_change_drops_file(c)};
-	}
+		if (c->source.file != NULL && !bf_change_is_superseded(c))
+			changes[n++] = bf_follow_change_of(c, in->seen);
 	if (n == 0)
 		return NULL;
 	s->core = (BfFollowInput){in->lake->table,

@@ -141,9 +141,9 @@ cached_source(Table *t, BifangSource source)
 	int at;
 
 	BF_SEARCH(int, at, list_length(t->sources), i,
-			  bifang_source_compare(source_at(t, i)->source, source) < 0);
+			  bf_row_source_compare(source_at(t, i)->source, source) < 0);
 	if (at < list_length(t->sources) &&
-		bifang_source_compare(source_at(t, at)->source, source) == 0)
+		bf_row_source_compare(source_at(t, at)->source, source) == 0)
 		return source_at(t, at);
 	s = palloc(sizeof *s);
 	*s = (BifangCachedSource){
@@ -172,7 +172,7 @@ add_change(Table *t, const BifangChange *c)
 	BifangCachedSource *s;
 
 	t->n_changes++;
-	if (c->kind == BIFANG_CHANGE_AFTER || bifang_change_is_superseded(c))
+	if (c->kind == BIFANG_CHANGE_AFTER || bf_change_is_superseded(c))
 		return;
 	s = cached_source(t, c->source);
 	if (c->kind == BIFANG_CHANGE_TRUNCATE)

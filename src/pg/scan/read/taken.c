@@ -45,21 +45,12 @@ bifang_file_deleted_rows(const BfIceTable *t, const BfIceDataFile *f, BfRows *ou
 	bifang_arena_free(a);
 }
 
-int
-bifang_source_compare(BifangSource a, BifangSource b)
-{
-	if (a.key != b.key)
-		return a.key < b.key ? -1 : 1;
-	Assert((a.file == NULL) == (b.file == NULL));
-	return a.file == NULL ? 0 : strcmp(a.file, b.file);
-}
-
 static int
 compare_changes(const ListCell *a, const ListCell *b)
 {
 	const BifangChange *x = lfirst(a);
 	const BifangChange *y = lfirst(b);
-	int order = bifang_source_compare(x->source, y->source);
+	int order = bf_row_source_compare(x->source, y->source);
 
 	CHECK_FOR_INTERRUPTS();
 	return order != 0 ? order : (x->id > y->id) - (x->id < y->id);
@@ -78,9 +69,9 @@ bifang_touched(const List *changes)
 	{
 		BifangChange *c = lfirst(lc);
 
-		if (c->kind == BIFANG_CHANGE_AFTER || bifang_change_is_superseded(c))
+		if (c->kind == BIFANG_CHANGE_AFTER || bf_change_is_superseded(c))
 			continue;
-		if (last == NULL || bifang_source_compare(last->source, c->source) != 0)
+		if (last == NULL || bf_row_source_compare(last->source, c->source) != 0)
 		{
 			last = palloc0(sizeof *last);
 			last->source = c->source;
@@ -97,7 +88,7 @@ bifang_touched(const List *changes)
 static int
 compare_nth(const List *touched, int i, BifangSource source)
 {
-	return bifang_source_compare(((const BifangTouched *) list_nth(touched, i))->source, source);
+	return bf_row_source_compare(((const BifangTouched *) list_nth(touched, i))->source, source);
 }
 
 BifangTouched *
@@ -114,7 +105,7 @@ bifang_touched_find(const List *touched, BifangSource source)
 static int
 compare_touched(const ListCell *a, const ListCell *b)
 {
-	return bifang_source_compare(((const BifangTouched *) lfirst(a))->source,
+	return bf_row_source_compare(((const BifangTouched *) lfirst(a))->source,
 								 ((const BifangTouched *) lfirst(b))->source);
 }
 

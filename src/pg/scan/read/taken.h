@@ -46,7 +46,6 @@ typedef struct BifangTouched
 	const BfRows *followed;
 } BifangTouched;
 
-extern int bifang_source_compare(BifangSource a, BifangSource b);
 /* BifangTouched *, by key: files, then ledgers in their order. */
 extern List *bifang_touched(const List *changes);
 /* Adds a list whose members have only `followed` or `truncated`, and may change those of `touched`.

@@ -117,7 +117,7 @@ list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
 		asked = true;
 		changed = bifang_touched_find(touched, bifang_key_index_source(x, i));
 		if (changed != NULL && changed->truncated != NULL &&
-			!bifang_change_drops_file(changed->truncated))
+			!bf_change_drops_file(changed->truncated))
 			continue;
 		cover->unindexed[cover->n_unindexed++] = i;
 		BIFANG_CHECK(

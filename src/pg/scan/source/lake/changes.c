@@ -52,12 +52,6 @@ check(const Search *s, BfStatus status, const BfError *err)
 	BIFANG_CHECK(status, err);
 }
 
-static BfFeedChange
-file_change(const BifangChange *c, bool is_whole)
-{
-	return (BfFeedChange){c->source.file, c->sequence_number, c->snapshot_id, is_whole};
-}
-
 /* All that the lake did not have at the position; it may have seen some of them pending. */
 static List *
 recent_changes(const Search *s, BfIceSince branch)
@@ -81,7 +75,7 @@ recent_changes(const Search *s, BfIceSince branch)
 	foreach (lc, changes)
 	{
 		const BifangChange *c = lfirst(lc);
-		const BfFeedChange of_file = file_change(c, false);
+		const BfFeedChange of_file = bf_feed_change_of(c, false);
 
 		CHECK_FOR_INTERRUPTS();
 		if (c->sequence_number <= s->lake->since->branch_sequence)
@@ -102,7 +96,7 @@ unseen(const Search *s, const List *changes)
 	foreach (lc, changes)
 	{
 		BifangChange *c = lfirst(lc);
-		const BifangChange *origin = bifang_change_origin(c);
+		const BifangChange *origin = bf_change_origin(c);
 
 		if (origin->id > bf_position_end(&s->lake->since->lanes, origin->lane) &&
 			(origin == c || origin->source.file != NULL))
@@ -115,20 +109,10 @@ unseen(const Search *s, const List *changes)
 static void
 add_successors(const Search *s, const BifangChange *c, StringInfo ranges)
 {
-	BfView order = bifang_changes_detail(c, s->w->snap);
-	BfRange range = {c->first_entry, c->end_entry - 1};
+	const BfView order = bifang_changes_detail(c, s->w->snap);
+	BfRange range;
 
-	for (uint32 i = 0; i < order.len / sizeof(int32); i++)
-	{
-		BfRange before = {range.first, c->first_entry + i - 1};
-
-		if ((int32) bf_load32le(order.ptr + i * sizeof(int32)) != BF_NO_SUCCESSOR)
-			continue;
-		if (before.first <= before.last)
-			appendBinaryStringInfo(ranges, (const char *) &before, sizeof before);
-		range.first = c->first_entry + i + 1;
-	}
-	if (range.first <= range.last)
+	for (int64_t at = 0; bf_change_next_successors(c, order, &at, &range);)
 		appendBinaryStringInfo(ranges, (const char *) &range, sizeof range);
 }
 
@@ -170,8 +154,8 @@ rows_of(const Search *s, const List *changes, char kind)
 static void
 add_file_rows(Search *s, const BifangTouched *t, BfScanPart rows, bool is_whole)
 {
-	const BfFeedChange c =
-		file_change(t->truncated != NULL ? t->truncated : llast(t->changes), t->truncated != NULL);
+	const BfFeedChange c = bf_feed_change_of(
+		t->truncated != NULL ? t->truncated : llast(t->changes), t->truncated != NULL);
 	const BfIceDataFile *file;
 	BfError err = {0};
 

@@ -182,7 +182,7 @@ find_changes(const BifangWorklist *w, const BifangOptions *o, const BifangRemain
 
 	bifang_foreach (BifangChange, c, changes)
 	{
-		const BifangChange *origin = bifang_change_origin(c);
+		const BifangChange *origin = bf_change_origin(c);
 
 		/* The read point may have the file that was rewritten since. */
 		c->copied = false;
