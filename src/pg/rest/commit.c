@@ -10,6 +10,7 @@
 
 #include "miscadmin.h"
 
+#include "catalogs/local/served.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
@@ -143,10 +144,8 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 	path = bifang_location(recorded, "metadata location of a lake table");
 	bifang_remove_on_abort(path, 0);
 	bifang_backup_wait(path);
-	(void) bifang_rest_sql("UPDATE bifang.iceberg_tables SET previous_metadata_location = "
-						   "metadata_location, metadata_location = $2 WHERE table_id = $1::bigint",
-						   psprintf(INT64_FORMAT, row->id), bifang_catalog_stored_location(path),
-						   NULL);
+	(void) bifang_rest_sql(bf_served_sql_move_pointer, psprintf(INT64_FORMAT, row->id),
+						   bifang_catalog_stored_location(path), NULL);
 	return path;
 }
 

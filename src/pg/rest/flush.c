@@ -12,21 +12,13 @@
 #include "storage/lmgr.h"
 #include "utils/guc.h"
 
+#include "catalogs/system/settings.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/backlog.h"
 #include "pg/rest/flush_worker.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
-
-/* Each setting that the role or its session has chosen, with the server's value. The settings of
- * the transaction and of the connection stay. */
-#define CHOSEN_SETTINGS                                                                          \
-	"SELECT name, coalesce((SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = "     \
-	"lower(s.name) ORDER BY seqno DESC LIMIT 1), boot_val, '') FROM pg_settings s WHERE source " \
-	"IN "                                                                                        \
-	"('user', 'database user', 'client', 'session') AND context = 'user' AND name !~ "           \
-	"'transaction|^(lock|statement)_timeout$|^(client_encoding|application_name|search_path)$'"
 
 /* A standby has only those changes of a mirror's source that its primary has applied. */
 static bool
@@ -69,7 +61,7 @@ set_for_flush(const char *name, const char *value)
 static void
 use_database_settings(void)
 {
-	const BifangSpiRows chosen = bifang_rest_sql(CHOSEN_SETTINGS, NULL);
+	const BifangSpiRows chosen = bifang_rest_sql(bf_chosen_settings_sql, NULL);
 
 	for (uint64 i = 0; i < chosen.n; i++)
 	{

@@ -5,6 +5,7 @@
 
 #include "miscadmin.h"
 
+#include "catalogs/local/served.h"
 #include "iceberg/serve/pages.h"
 #include "pg/rest/operations.h"
 #include "pg/rest/privileges.h"
@@ -13,16 +14,11 @@
 
 #define PAGE_SIZE_DEFAULT 1000
 
-/* With $2 as '', every name is within. */
-#define WITHIN(column) "($2 = '' OR " column " = $2 OR starts_with(" column ", $2 || '.'))"
-
 List *
 bifang_rest_visible_tables(const BifangRest *r, const char *ns)
 {
-	const BifangSpiRows rows = bifang_rest_sql(
-		"SELECT table_namespace, table_name, creator FROM bifang.iceberg_tables WHERE catalog_name "
-		"= $1 AND coalesce(iceberg_type, 'TABLE') = 'TABLE' AND " WITHIN("table_namespace"),
-		r->catalog.name, ns != NULL ? ns : "", NULL);
+	const BifangSpiRows rows =
+		bifang_rest_sql(bf_served_sql_tables, r->catalog.name, ns != NULL ? ns : "", NULL);
 	List *tables = NIL;
 
 	for (uint64 i = 0; i < rows.n; i++)
@@ -54,13 +50,7 @@ visible_namespaces(const BifangRest *r, const char *ns)
 			names = lappend(names, unconstify(char *, table->ns));
 		return names;
 	}
-	/* clang-format off */
-	rows = bifang_rest_sql(
-		"SELECT table_namespace FROM bifang.iceberg_tables WHERE catalog_name = $1 AND "
-		WITHIN("table_namespace") " UNION SELECT namespace FROM "
-		"bifang.iceberg_namespace_properties WHERE catalog_name = $1 AND " WITHIN("namespace"),
-		r->catalog.name, ns != NULL ? ns : "", NULL);
-	/* clang-format on */
+	rows = bifang_rest_sql(bf_served_sql_namespaces, r->catalog.name, ns != NULL ? ns : "", NULL);
 	for (uint64 i = 0; i < rows.n; i++)
 		names = lappend(names, bifang_spi_text(&rows, i, 1));
 	return names;
@@ -82,12 +72,7 @@ bifang_rest_require_namespace(BifangRest *r, const char *ns)
 bool
 bifang_rest_has_members(const BifangRest *r, const char *ns)
 {
-	/* clang-format off */
-	return bifang_rest_sql(
-		"SELECT 1 FROM bifang.iceberg_tables WHERE catalog_name = $1 AND " WITHIN("table_namespace")
-		" UNION ALL SELECT 1 FROM bifang.iceberg_namespace_properties WHERE catalog_name = $1 AND "
-		"starts_with(namespace, $2 || '.') LIMIT 1", r->catalog.name, ns, NULL).n > 0;
-	/* clang-format on */
+	return bifang_rest_sql(bf_served_sql_members, r->catalog.name, ns, NULL).n > 0;
 }
 
 /* Pages ---------------------------------------------------------------------------------------- */

@@ -10,6 +10,7 @@
 #include "mb/pg_wchar.h"
 #include "utils/json.h"
 
+#include "catalogs/local/served.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/listing.h"
 #include "pg/rest/operations.h"
@@ -17,9 +18,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 
-#define PROPERTIES "bifang.iceberg_namespace_properties"
-#define OF_NAMESPACE " WHERE catalog_name = $1 AND namespace = $2"
-#define EXISTS_KEY "exists"
 #define KEY_CHARACTERS_MAX 255
 #define VALUE_CHARACTERS_MAX 1000
 
@@ -33,9 +31,7 @@ bifang_rest_enter_namespace(BifangRest *r, const char *ns)
 static bool
 insert_marker(const BifangRest *r, const char *ns)
 {
-	return bifang_rest_sql("INSERT INTO " PROPERTIES " VALUES ($1, $2, '" EXISTS_KEY
-						   "', 'true') ON CONFLICT DO NOTHING",
-						   bifang_catalog_claim(&r->server), ns, NULL)
+	return bifang_rest_sql(bf_served_sql_keep_namespace, bifang_catalog_claim(&r->server), ns, NULL)
 			   .processed > 0;
 }
 
@@ -62,10 +58,11 @@ checked_key(BifangRest *r, const char *utf8)
 {
 	char *key = utf8 != NULL ? bifang_from_utf8(utf8) : NULL;
 
-	if (key == NULL || pg_mbstrlen(key) > KEY_CHARACTERS_MAX || strcmp(key, EXISTS_KEY) == 0)
+	if (key == NULL || pg_mbstrlen(key) > KEY_CHARACTERS_MAX ||
+		strcmp(key, BF_SERVED_EXISTS_KEY) == 0)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The key of a namespace's property must be a string of at most %d "
-						   "characters, and not \"" EXISTS_KEY "\"",
+						   "characters, and not \"" BF_SERVED_EXISTS_KEY "\"",
 						   KEY_CHARACTERS_MAX);
 	return key;
 }
@@ -89,10 +86,8 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 			bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 							   "The value of property %s has more than %d characters",
 							   (char *) llast(keys), VALUE_CHARACTERS_MAX);
-		(void) bifang_rest_sql("INSERT INTO " PROPERTIES " VALUES ($1, $2, $3, $4) ON CONFLICT "
-							   "(catalog_name, namespace, property_key) DO UPDATE SET "
-							   "property_value = $4",
-							   r->catalog.name, ns, llast(keys), value, NULL);
+		(void) bifang_rest_sql(bf_served_sql_set_property, r->catalog.name, ns, llast(keys), value,
+							   NULL);
 	}
 	return keys;
 }
@@ -101,10 +96,7 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 static void
 put_namespace(BifangRest *r, const char *ns)
 {
-	const BifangSpiRows rows = bifang_rest_sql(
-		"SELECT property_key, property_value FROM " PROPERTIES OF_NAMESPACE
-		" AND property_key <> '" EXISTS_KEY "' AND property_value IS NOT NULL ORDER BY 1",
-		r->catalog.name, ns, NULL);
+	const BifangSpiRows rows = bifang_rest_sql(bf_served_sql_properties, r->catalog.name, ns, NULL);
 	bool needs_location = r->has_usage;
 
 	appendStringInfoString(&r->answer, "{\"namespace\":");
@@ -162,7 +154,7 @@ bifang_rest_drop_namespace(BifangRest *r)
 	bifang_rest_require_namespace(r, ns);
 	if (bifang_rest_has_members(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
-	(void) bifang_rest_sql("DELETE FROM " PROPERTIES OF_NAMESPACE, r->catalog.name, ns, NULL);
+	(void) bifang_rest_sql(bf_served_sql_drop_namespace, r->catalog.name, ns, NULL);
 }
 
 void
@@ -185,9 +177,8 @@ bifang_rest_update_properties(BifangRest *r)
 		if (json_object_get(json_object_get(r->body, "updates"), utf8) != NULL)
 			bifang_rest_refuse(r, BF_SERVE_UNPROCESSABLE, "Property %s is both removed and updated",
 							   key);
-		if (bifang_rest_sql("DELETE FROM " PROPERTIES OF_NAMESPACE " AND property_key = $3",
-							r->catalog.name, ns, key, NULL)
-				.processed > 0)
+		if (bifang_rest_sql(bf_served_sql_drop_property, r->catalog.name, ns, key, NULL).processed >
+			0)
 			removed = lappend(removed, key);
 		else
 			missing = lappend(missing, key);

@@ -12,12 +12,9 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
+#include "catalogs/local/releases.h"
 #include "pg/admin/update/releases.h"
 #include "pg/server/spi.h"
-
-#define DUMPED                                                                     \
-	"pg_class c JOIN pg_extension e ON c.oid = ANY (e.extconfig) AND e.extname = " \
-	"'bifang_fdw'"
 
 enum
 {
@@ -44,7 +41,7 @@ unreadable_for(Oid role, const BifangSpiRows *dumped, bool updating)
 	for (uint64 i = 0; i < dumped->n; i++)
 	{
 		const char *name = bifang_spi_text(dumped, i, DUMPED_NAME);
-		const int release = (int) bifang_release_of_dumped(name);
+		const int release = bf_release_of_dumped(name);
 
 		if (pg_class_aclcheck(DatumGetUInt32(bifang_spi_value(dumped, i, DUMPED_OID)), role,
 							  ACL_SELECT) == ACLCHECK_OK)
@@ -108,14 +105,8 @@ extend(Oid role, const BifangSpiRows *dumped, bool updating)
 void
 bifang_dumpers_extend(bool updating)
 {
-	const BifangSpiRows dumped = bifang_spi_internal(
-		"SELECT c.oid, c.relname, (SELECT d.xmin FROM pg_depend d WHERE d.classid = c.tableoid "
-		"  AND d.objid = c.oid AND d.deptype = 'e') FROM " DUMPED " ORDER BY c.relname",
-		0, NULL);
-	const BifangSpiRows roles = bifang_spi_internal(
-		"SELECT r.oid FROM pg_roles r ORDER BY r.oid NOT IN (SELECT a.grantee FROM " DUMPED
-		", aclexplode(c.relacl) a), r.oid",
-		0, NULL);
+	const BifangSpiRows dumped = bifang_spi_internal(bf_release_dumped, 0, NULL);
+	const BifangSpiRows roles = bifang_spi_internal(bf_release_dumpers, 0, NULL);
 
 	extend(ACL_ID_PUBLIC, &dumped, updating);
 	for (uint64 i = 0; i < roles.n; i++)

@@ -32,6 +32,7 @@
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 
+#include "catalogs/local/releases.h"
 #include "pg/admin/hooks.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
@@ -73,13 +74,7 @@ assume_release(int release)
 	if (!bifang_rows_exist("restored_table"))
 		return;
 	lock_restore();
-	tables =
-		bifang_spi_internal("UPDATE bifang.restored_table r SET release = $1::integer "
-							"FROM bifang.restored_table old "
-							"WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
-							"  AND (r.release, $1::integer) <> (1, 2) "
-							"RETURNING r.foreign_table, old.release",
-							1, &argument);
+	tables = bifang_spi_internal(bf_release_assume, 1, &argument);
 	for (uint64 i = 0; i < tables.n; i++)
 	{
 		const Oid relid = DatumGetUInt32(bifang_spi_value(&tables, i, 1));
@@ -160,7 +155,7 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 		follow_version(version != NULL ? version : "");
 	}
 	else
-		assume_release(bifang_release_of_dumped(table));
+		assume_release(bf_release_of_dumped(table));
 	return PointerGetDatum(NULL);
 }
 

@@ -15,6 +15,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "catalogs/local/releases.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
@@ -54,11 +55,8 @@ bifang_old_tables_of_first(void)
 static bool
 was_altered_after(Oid relid, TransactionId since)
 {
-	const BifangSpiRows rows = bifang_spi_internal(
-		"SELECT f.xmin, d.xmin FROM pg_foreign_table f JOIN pg_depend d ON d.objid = f.ftrelid "
-		"  AND d.classid = 'pg_class'::regclass AND d.refclassid = 'pg_foreign_server'::regclass "
-		"WHERE f.ftrelid = $1::oid",
-		1, (const char *[]){psprintf("%u", relid)});
+	const BifangSpiRows rows =
+		bifang_spi_internal(bf_release_table_xmins, 1, (const char *[]){psprintf("%u", relid)});
 	const TransactionId altered = DatumGetUInt32(bifang_spi_value(&rows, 0, 1));
 
 	return altered != DatumGetUInt32(bifang_spi_value(&rows, 0, 2)) &&
@@ -109,11 +107,7 @@ static void
 give_names_back(void)
 {
 	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
-	const BifangSpiRows rows = bifang_spi_internal(
-		"SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, a.xmin "
-		"FROM bifang.table_alias a JOIN bifang.iceberg_tables t USING (table_id) "
-		"WHERE a.name IS NULL ORDER BY 1",
-		0, NULL);
+	const BifangSpiRows rows = bifang_spi_internal(bf_release_nameless_tables, 0, NULL);
 
 	for (uint64 i = 0; i < rows.n; i++)
 	{

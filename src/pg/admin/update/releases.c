@@ -10,31 +10,13 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
+#include "catalogs/local/releases.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/spi.h"
 #include "pg/table/table.h"
 
-#define DUMPED_MAX 8
-
-/* The current release has no list: whatever else is dumped came with it. */
-static const struct
-{
-	const char *first_table;
-	const char *dumped[DUMPED_MAX];
-} releases[BIFANG_RELEASE_CURRENT + 1] = {
-	[BIFANG_RELEASE_0_1] = {"iceberg_tables",
-							{"iceberg_tables", "iceberg_namespace_properties", "ledger", "append",
-							 "job", "ledger_id_seq", "job_id_seq"}},
-	[BIFANG_RELEASE_0_2] = {"identity",
-							{"iceberg_tables_table_id_seq", "catalog", "catalog_share", "tail",
-							 "tail_keys", "change", "change_id_seq", "deleted"}},
-	[BIFANG_RELEASE_0_3] = {"table_alias",
-							{"bad_record", "mirror", "primary_key", "table_alias", "dropped_table",
-							 "catalog_intent", "catalog_intent_id_seq"}},
-	[BIFANG_RELEASE_0_4] = {"release",
-							{"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
-	[BIFANG_RELEASE_0_5] = {NULL, {NULL}}};
+StaticAssertDecl(BIFANG_RELEASE_CURRENT == BF_RELEASE_LAST, "the core knows each release");
 
 static bool
 alters_lake_table(const BifangOptions *o)
@@ -68,12 +50,12 @@ static const struct
 BifangRelease
 bifang_release_of_table(Oid relid)
 {
-	const Oid first = bifang_rows_relid(releases[BIFANG_RELEASE_0_1].first_table);
+	const Oid first = bifang_rows_relid(bf_release_first_table(BIFANG_RELEASE_0_1));
 	BifangRelease release = BIFANG_RELEASE_0_1;
 
 	for (BifangRelease next = release + 1; next <= BIFANG_RELEASE_CURRENT; next++)
 	{
-		const char *name = releases[next].first_table;
+		const char *name = bf_release_first_table(next);
 		const Oid table = name != NULL ? bifang_rows_find(name) : InvalidOid;
 
 		if (OidIsValid(table) && relid - first >= table - first)
@@ -86,7 +68,7 @@ bifang_release_of_table(Oid relid)
 TransactionId
 bifang_release_began_in(BifangRelease release)
 {
-	const Oid type = get_rel_type_id(bifang_rows_relid(releases[release].first_table));
+	const Oid type = get_rel_type_id(bifang_rows_relid(bf_release_first_table(release)));
 	HeapTuple tuple = SearchSysCache1(TYPEOID, ObjectIdGetDatum(type));
 	TransactionId xid;
 
@@ -95,16 +77,6 @@ bifang_release_began_in(BifangRelease release)
 	xid = HeapTupleHeaderGetRawXmin(tuple->t_data);
 	ReleaseSysCache(tuple);
 	return xid;
-}
-
-BifangRelease
-bifang_release_of_dumped(const char *name)
-{
-	for (BifangRelease r = BIFANG_RELEASE_0_1; r < BIFANG_RELEASE_CURRENT; r++)
-		for (int i = 0; i < DUMPED_MAX && releases[r].dumped[i] != NULL; i++)
-			if (strcmp(releases[r].dumped[i], name) == 0)
-				return r;
-	return BIFANG_RELEASE_CURRENT;
 }
 
 /* Stored options may be ones that the validator refuses, so ALTER FOREIGN TABLE would fail. */
@@ -131,11 +103,7 @@ bifang_release_keep_rules(Oid relid, BifangRelease last)
 	bifang_option_take(table->options, BF_ON_TABLE, &o);
 	for (int i = 0; i < (int) lengthof(rules); i++)
 		if (rules[i].last == last && rules[i].needs_it(&o))
-			changed |= change_options(
-				relid, i,
-				"UPDATE pg_foreign_table SET ftoptions = ftoptions || ($2 || '=' || $3) "
-				"WHERE ftrelid = $1::oid AND $2 NOT IN "
-				"(SELECT option_name FROM pg_options_to_table(ftoptions))");
+			changed |= change_options(relid, i, bf_release_add_option);
 	return changed;
 }
 
@@ -144,8 +112,5 @@ bifang_release_drop_rules(Oid relid, BifangRelease last)
 {
 	for (int i = 0; i < (int) lengthof(rules); i++)
 		if (rules[i].last == last)
-			(void) change_options(relid, i,
-								  "UPDATE pg_foreign_table SET ftoptions = "
-								  "nullif(array_remove(ftoptions, $2 || '=' || $3), '{}') "
-								  "WHERE ftrelid = $1::oid");
+			(void) change_options(relid, i, bf_release_drop_option);
 }

@@ -23,8 +23,6 @@
 extern BifangRelease bifang_release_of_table(Oid relid);
 /* The transaction that brought the database to a release after the first, or created it there. */
 extern TransactionId bifang_release_began_in(BifangRelease release);
-/* The release that added a table or sequence to those that pg_dump takes along. */
-extern BifangRelease bifang_release_of_dumped(const char *name);
 
 /* Gives a table of that release or an earlier one the options for the rules that ended with that
  * release. Returns false if it needs none, or has them. */

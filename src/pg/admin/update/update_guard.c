@@ -16,6 +16,7 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "catalogs/local/releases.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/spi.h"
@@ -50,13 +51,7 @@ refuse_old_sessions(void)
 	const char *pids;
 
 	pgstat_clear_snapshot();
-	pids = first_value(
-		psprintf("SELECT string_agg(pid::text, ', ' ORDER BY pid) FROM pg_stat_activity "
-				 "WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type "
-				 "<> 'autovacuum worker'"
-				 "  AND backend_type <> 'walsender' AND backend_start < '2000-01-01 "
-				 "00:00+00'::timestamptz + interval '" INT64_FORMAT " microseconds'",
-				 installed_at()));
+	pids = first_value(psprintf(BF_RELEASE_OLD_SESSIONS, installed_at()));
 	if (pids != NULL)
 		ereport(
 			ERROR,
@@ -71,14 +66,7 @@ refuse_old_sessions(void)
 static void
 refuse_prepared(bool all)
 {
-	const char *gid =
-		first_value(psprintf("SELECT gid FROM pg_prepared_xacts p WHERE database = "
-							 "current_database() AND (%s OR EXISTS ("
-							 "  SELECT FROM pg_locks own JOIN pg_locks l USING "
-							 "(virtualtransaction) JOIN pg_class c ON c.oid = l.relation"
-							 "  WHERE own.transactionid = p.transaction AND own.granted AND "
-							 "c.relnamespace = 'bifang'::regnamespace)) ORDER BY prepared",
-							 all ? "true" : "false"));
+	const char *gid = first_value(psprintf(BF_RELEASE_PREPARED, all ? "true" : "false"));
 
 	if (gid != NULL)
 		ereport(

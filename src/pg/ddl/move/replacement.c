@@ -26,6 +26,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "catalogs/system/definitions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
@@ -95,62 +96,20 @@ alter(const BifangReplacement *t, const char *action)
 
 /* ---- what stands in the way ---- */
 
-/* All but the partition's own parts, its indexes, statistics and the parent's triggers. */
-static const char *const dependents =
-	"SELECT pg_describe_object(classid, objid, 0) FROM pg_depend "
-	"WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND CASE classid "
-	"WHEN 'pg_class'::regclass THEN NOT EXISTS "
-	"(SELECT FROM pg_class c WHERE c.oid = objid AND (relkind IN ('i', 't') OR c.oid = $1)) "
-	"WHEN 'pg_constraint'::regclass THEN NOT EXISTS (SELECT FROM pg_constraint c "
-	"WHERE c.oid = objid AND conrelid = $1 AND contype IN ('c', 'n', 'p')) "
-	"WHEN 'pg_trigger'::regclass THEN "
-	"(SELECT tgparentid = 0 AND NOT tgisinternal FROM pg_trigger g WHERE g.oid = objid) "
-	"ELSE classid NOT IN ('pg_attrdef'::regclass, 'pg_type'::regclass, "
-	"'pg_statistic_ext'::regclass) END "
-	"UNION SELECT 'unique index ' || indexrelid::regclass FROM pg_index "
-	"WHERE indrelid = $1 AND indisunique AND NOT indisprimary "
-	"UNION SELECT 'the deferral of constraint ' || quote_ident(conname) FROM pg_constraint "
-	"WHERE conrelid = $1 AND contype = 'p' AND condeferrable "
-	"UNION SELECT 'row-level security' FROM pg_class WHERE oid = $1 AND relrowsecurity ORDER BY 1";
-
-/* What PostgreSQL allows above no foreign table. Each query names one such thing of the parent $1.
- */
-static const struct
-{
-	const char *query;
-	const char *kind;
-	const char *hint;
-} obstacles[] = {
-	{"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
-	 "(indisunique OR indisexclusion)",
-	 "a primary key or a unique index",
-	 "Drop the key of the partitioned table, and add it to each partition. A partition keeps its "
-	 "own primary key in the lake."},
-	{"SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'",
-	 "a foreign key", "Drop the constraint, and add it to each partition that stays on the heap."},
-	{"SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = $1 AND tgconstraint <> 0 AND NOT "
-	 "tgisinternal",
-	 "a constraint trigger",
-	 "Drop the trigger, and add it to each partition that stays on the heap."},
-	{"SELECT format('%I on %s', tgname, tgrelid::regclass) FROM pg_trigger, "
-	 "pg_partition_ancestors($1) WHERE tgrelid = relid AND num_nonnulls(tgoldtable, tgnewtable) > "
-	 "0",
-	 "a trigger with transition tables", "Replace the trigger by one that fires for each row."}};
-
 static void
 check_parent(const BifangReplacement *t)
 {
-	for (int i = 0; i < (int) lengthof(obstacles); i++)
+	for (const BfObstacle *o = bf_definition_obstacles; o->query != NULL; o++)
 	{
-		const char *name = text_of(t->parent, obstacles[i].query);
+		const char *name = text_of(t->parent, o->query);
 
 		if (name != NULL)
 			ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 							errmsg("partitioned table \"%s\" cannot have a partition in the lake",
 								   get_rel_name(t->parent)),
 							errdetail("PostgreSQL cannot use a foreign table below %s, such as %s.",
-									  obstacles[i].kind, name),
-							errhint("%s", obstacles[i].hint)));
+									  o->kind, name),
+							errhint("%s", o->hint)));
 	}
 }
 
@@ -199,7 +158,7 @@ bifang_replacement_check(const BifangReplacement *t)
 		check_parent(t);
 	else
 		bifang_replacement_check_values(t);
-	lost = text_of(t->partition, dependents);
+	lost = text_of(t->partition, bf_definition_dependents);
 	if (lost == NULL)
 		lost = other_foreign_table(t->partition);
 	if (lost != NULL)
@@ -216,11 +175,7 @@ bifang_replacement_check(const BifangReplacement *t)
 static Datum
 lake_options(const BifangReplacement *t)
 {
-	const char *key =
-		text_of(t->partition,
-				"SELECT string_agg(quote_ident(attname), ', ' ORDER BY n) FROM pg_constraint, "
-				"unnest(conkey) WITH ORDINALITY k (number, n), pg_attribute "
-				"WHERE conrelid = $1 AND contype = 'p' AND attrelid = $1 AND attnum = number");
+	const char *key = text_of(t->partition, bf_definition_key_columns);
 	const char *key_name = text_of(
 		t->partition, "SELECT conname FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'");
 	StringInfoData json;
@@ -301,8 +256,7 @@ suspend_on_conflict(BifangReplacement *t)
 static const char *
 replica_identity(Oid relid)
 {
-	return text_of(relid, "SELECT CASE relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING' "
-						  "END FROM pg_class WHERE oid = $1");
+	return text_of(relid, bf_definition_replica_identity);
 }
 
 static void
@@ -392,11 +346,7 @@ void
 bifang_replacement_build_indexes(const BifangReplacement *t)
 {
 	add_primary_key(t);
-	bifang_foreach (const char, definition,
-					texts_of(t->parent, "SELECT substr(pg_get_indexdef(indexrelid), "
-										"length(format('CREATE INDEX %I ON ONLY %s ', relname, "
-										"$1::regclass)) + 1) FROM pg_index, pg_class "
-										"WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid"))
+	bifang_foreach (const char, definition, texts_of(t->parent, bf_definition_indexes))
 		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"),
 					 bifang_qualified_name(t->relid), definition));
 }
@@ -469,13 +419,6 @@ copy_privileges_and_comments(const BifangReplacement *t)
 	}
 }
 
-/* ATTACH gives the triggers the state that they have on the parent. */
-static const char *const trigger_states =
-	"SELECT format('%s TRIGGER %I', CASE g.tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'O' THEN "
-	"'ENABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, g.tgname) "
-	"FROM pg_trigger g, pg_trigger p WHERE g.tgrelid = $1 AND p.oid = g.tgparentid "
-	"AND p.tgenabled <> g.tgenabled AND g.tgconstraint = 0";
-
 /* A managed lake table is renamed along, unless the caller has chosen its name. */
 static void
 take_name(const BifangReplacement *t, const char *name)
@@ -497,7 +440,7 @@ bifang_replacement_take_place(const BifangReplacement *t)
 	const char *name = quote_identifier(get_rel_name(t->partition));
 	const char *bounds =
 		text_of(t->partition, "SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE oid = $1");
-	const List *triggers = texts_of(t->partition, trigger_states);
+	const List *triggers = texts_of(t->partition, bf_definition_trigger_states);
 
 	if (t->on_conflict != NULL)
 		set_on_conflict(t, t->on_conflict);

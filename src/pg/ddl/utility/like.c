@@ -18,36 +18,11 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "catalogs/system/definitions.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
-
-/* Its arguments: the table, and whether defaults, generated columns, identities and checks are
- * included. */
-#define ELEMENTS_SQL                                                                               \
-	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES (%u::oid, %s, %s, %s, %s))"  \
-	" SELECT string_agg(element, ', ' ORDER BY attnum, element) FROM o, LATERAL ("                 \
-	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
-	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
-	"  'COLLATE ' || nullif(attcollation, typcollation)::regcollation,"                            \
-	"  CASE WHEN attnotnull THEN 'NOT NULL' END, CASE"                                             \
-	"  WHEN attgenerated = '' AND attidentity = '' AND defaults THEN 'DEFAULT (' || e || ')'"      \
-	"  WHEN attgenerated <> '' AND generated THEN 'GENERATED ALWAYS AS (' || e || ')'"             \
-	"   || CASE attgenerated WHEN 's' THEN ' STORED' ELSE ' VIRTUAL' END"                          \
-	"  WHEN attidentity <> '' AND identities THEN 'GENERATED '"                                    \
-	"   || CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END || ' AS IDENTITY' || ("   \
-	"   SELECT format(' (START %%s INCREMENT %%s MINVALUE %%s MAXVALUE %%s CACHE %%s %%s "         \
-	"CYCLE)', seqstart,"                                                                           \
-	"    seqincrement, seqmin, seqmax, seqcache, CASE WHEN NOT seqcycle THEN 'NO' END)"            \
-	"   FROM pg_sequence JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = seqrelid"    \
-	"   WHERE (refobjid, refobjsubid, deptype) = (rel, attnum, 'i')) END)"                         \
-	" FROM pg_attribute JOIN pg_type t ON t.oid = atttypid"                                        \
-	" LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum), pg_get_expr(adbin, adrelid) " \
-	"e"                                                                                            \
-	" WHERE attrelid = rel AND attnum > 0 AND NOT attisdropped"                                    \
-	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
-	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
 
 /* The options of a lake table that a copy gets, and with which part of the source. */
 static const struct
@@ -73,10 +48,10 @@ elements_of(const TableLikeClause *like, Oid relid)
 	const char *text;
 
 	bifang_capture_set("search_path", "pg_catalog, pg_temp");
-	rows = bifang_spi(psprintf(ELEMENTS_SQL, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
-							   includes(like, CREATE_TABLE_LIKE_GENERATED),
-							   includes(like, CREATE_TABLE_LIKE_IDENTITY),
-							   includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)));
+	rows = bifang_spi(psprintf(
+		BF_DEFINITION_ELEMENTS, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
+		includes(like, CREATE_TABLE_LIKE_GENERATED), includes(like, CREATE_TABLE_LIKE_IDENTITY),
+		includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)));
 	text = bifang_spi_text(&rows, 0, 1);
 	AtEOXact_GUC(true, level);
 	return castNode(CreateStmt,

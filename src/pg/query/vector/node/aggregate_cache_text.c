@@ -3,7 +3,7 @@
  * aggregate_cache.h.
  *
  * Only what is known to be safe is written: built-in functions that are immutable, and those of
- * times that depend on nothing but the settings below. The engine reads the text of a member as a
+ * times that depend on nothing but certain settings. The engine reads the text of a member as a
  * time only in such forms, and nothing is kept once the server has read one.
  */
 #include "pg/query/vector/node/aggregate_cache.h"
@@ -23,6 +23,7 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "catalogs/system/settings.h"
 #include "pg/expr/json/use.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/authors.h"
@@ -30,18 +31,6 @@
 #include "pg/server/version.h"
 
 #define VALUE_BYTES_MAX 256
-
-static const char *const settings[] = {"TimeZone",
-									   "timezone_abbreviations",
-									   "DateStyle",
-									   "IntervalStyle",
-									   "extra_float_digits",
-									   "bytea_output",
-									   "lc_time",
-									   "lc_numeric",
-									   "lc_monetary",
-									   "array_nulls",
-									   "quote_all_identifiers"};
 
 typedef struct Writing
 {
@@ -101,42 +90,13 @@ is_unknown(Oid function, void *arg)
 	return function >= FirstGenbkiObjectId || func_volatile(function) == PROVOLATILE_VOLATILE;
 }
 
-/* The list has neither age() nor functions that have a timetz or read a text, because those look at
- * the clock. */
 static bool
 needs_more_than_settings(Oid function, void *arg)
 {
-	static const char *const names[] = {"date",
-										"time",
-										"timestamp",
-										"timestamptz",
-										"date_trunc",
-										"date_part",
-										"extract",
-										"to_char",
-										"date_out",
-										"timestamp_out",
-										"timestamptz_out",
-										"interval_out",
-										"enum_out",
-										"concat",
-										"concat_ws",
-										"format",
-										"timestamptz_pl_interval",
-										"timestamptz_mi_interval"};
-	const char *name;
-	const char *tail;
-
 	if (is_unknown(function, arg) || func_volatile(function) == PROVOLATILE_IMMUTABLE)
 		return is_unknown(function, arg);
-	name = get_func_name(function);
-	for (int i = 0; i < (int) lengthof(names); i++)
-		if (strcmp(name, names[i]) == 0)
-			return false;
-	tail = strrchr(name, '_');
-	return !(get_func_rettype(function) == BOOLOID && tail != NULL &&
-			 (strcmp(tail, "_timestamptz") == 0 ||
-			  strncmp(name, "timestamptz_", strlen("timestamptz_")) == 0));
+	return !bf_function_needs_only_settings(get_func_name(function),
+											get_func_rettype(function) == BOOLOID);
 }
 
 /* A function that takes any type, such as concat(), prints it. */
@@ -301,8 +261,8 @@ bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 void
 bifang_group_cache_write_settings(StringInfo key)
 {
-	for (int i = 0; i < (int) lengthof(settings); i++)
-		appendStringInfo(key, "%s\n", GetConfigOption(settings[i], false, false));
+	for (const char *const *name = bf_format_settings; *name != NULL; name++)
+		appendStringInfo(key, "%s\n", GetConfigOption(*name, false, false));
 }
 
 /* ---- the scan ---- */

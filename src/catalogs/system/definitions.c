@@ -1,0 +1,59 @@
+/*
+ * catalogs/system/definitions.c: see definitions.h.
+ */
+#include "catalogs/system/definitions.h"
+
+const char bf_definition_dependents[] =
+	"SELECT pg_describe_object(classid, objid, 0) FROM pg_depend "
+	"WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND CASE classid "
+	"WHEN 'pg_class'::regclass THEN NOT EXISTS "
+	"(SELECT FROM pg_class c WHERE c.oid = objid AND (relkind IN ('i', 't') OR c.oid = $1)) "
+	"WHEN 'pg_constraint'::regclass THEN NOT EXISTS (SELECT FROM pg_constraint c "
+	"WHERE c.oid = objid AND conrelid = $1 AND contype IN ('c', 'n', 'p')) "
+	"WHEN 'pg_trigger'::regclass THEN "
+	"(SELECT tgparentid = 0 AND NOT tgisinternal FROM pg_trigger g WHERE g.oid = objid) "
+	"ELSE classid NOT IN ('pg_attrdef'::regclass, 'pg_type'::regclass, "
+	"'pg_statistic_ext'::regclass) END "
+	"UNION SELECT 'unique index ' || indexrelid::regclass FROM pg_index "
+	"WHERE indrelid = $1 AND indisunique AND NOT indisprimary "
+	"UNION SELECT 'the deferral of constraint ' || quote_ident(conname) FROM pg_constraint "
+	"WHERE conrelid = $1 AND contype = 'p' AND condeferrable "
+	"UNION SELECT 'row-level security' FROM pg_class WHERE oid = $1 AND relrowsecurity ORDER BY 1";
+
+const char bf_definition_trigger_states[] =
+	"SELECT format('%s TRIGGER %I', CASE g.tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'O' THEN "
+	"'ENABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, g.tgname) "
+	"FROM pg_trigger g, pg_trigger p WHERE g.tgrelid = $1 AND p.oid = g.tgparentid "
+	"AND p.tgenabled <> g.tgenabled AND g.tgconstraint = 0";
+
+const char bf_definition_key_columns[] =
+	"SELECT string_agg(quote_ident(attname), ', ' ORDER BY n) FROM pg_constraint, "
+	"unnest(conkey) WITH ORDINALITY k (number, n), pg_attribute "
+	"WHERE conrelid = $1 AND contype = 'p' AND attrelid = $1 AND attnum = number";
+
+const char bf_definition_replica_identity[] =
+	"SELECT CASE relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING' "
+	"END FROM pg_class WHERE oid = $1";
+
+const char bf_definition_indexes[] = "SELECT substr(pg_get_indexdef(indexrelid), "
+									 "length(format('CREATE INDEX %I ON ONLY %s ', relname, "
+									 "$1::regclass)) + 1) FROM pg_index, pg_class "
+									 "WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid";
+
+const BfObstacle bf_definition_obstacles[] = {
+	{"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
+	 "(indisunique OR indisexclusion)",
+	 "a primary key or a unique index",
+	 "Drop the key of the partitioned table, and add it to each partition. A partition keeps its "
+	 "own primary key in the lake."},
+	{"SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'",
+	 "a foreign key", "Drop the constraint, and add it to each partition that stays on the heap."},
+	{"SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = $1 AND tgconstraint <> 0 AND NOT "
+	 "tgisinternal",
+	 "a constraint trigger",
+	 "Drop the trigger, and add it to each partition that stays on the heap."},
+	{"SELECT format('%I on %s', tgname, tgrelid::regclass) FROM pg_trigger, "
+	 "pg_partition_ancestors($1) WHERE tgrelid = relid AND num_nonnulls(tgoldtable, tgnewtable) > "
+	 "0",
+	 "a trigger with transition tables", "Replace the trigger by one that fires for each row."},
+	{0}};

@@ -1,0 +1,62 @@
+/*
+ * catalogs/system/definitions.h: queries that print parts of a table's definition from PostgreSQL's
+ * system catalogs.
+ *
+ * $1 is the table's oid. The caller's search path decides which names are qualified.
+ */
+#ifndef BF_CATALOGS_SYSTEM_DEFINITIONS_H
+#define BF_CATALOGS_SYSTEM_DEFINITIONS_H
+
+/* The objects that depend on a partition. All but the partition's own parts, its indexes,
+ * statistics and the parent's triggers. */
+extern const char bf_definition_dependents[];
+
+/* Actions of ALTER TABLE for a partition's triggers whose states are their own. ATTACH gives the
+ * triggers the state that they have on the parent. */
+extern const char bf_definition_trigger_states[];
+/* The columns of the primary key, as a list of SQL. */
+extern const char bf_definition_key_columns[];
+/* FULL, NOTHING, or else NULL. */
+extern const char bf_definition_replica_identity[];
+/* For each index of a partitioned table, what follows the table's name in CREATE INDEX. */
+extern const char bf_definition_indexes[];
+
+/* What PostgreSQL allows above no foreign table. Each query names one such thing of the parent $1.
+ */
+typedef struct BfObstacle
+{
+	const char *query;
+	const char *kind;
+	const char *hint;
+} BfObstacle;
+
+/* It ends with a row whose query is NULL. */
+extern const BfObstacle bf_definition_obstacles[];
+
+/* A format for the elements of CREATE TABLE that LIKE stands for. Its arguments: the table, and
+ * whether defaults, generated columns, identities and checks are included. */
+#define BF_DEFINITION_ELEMENTS                                                                     \
+	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES (%u::oid, %s, %s, %s, %s))"  \
+	" SELECT string_agg(element, ', ' ORDER BY attnum, element) FROM o, LATERAL ("                 \
+	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
+	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
+	"  'COLLATE ' || nullif(attcollation, typcollation)::regcollation,"                            \
+	"  CASE WHEN attnotnull THEN 'NOT NULL' END, CASE"                                             \
+	"  WHEN attgenerated = '' AND attidentity = '' AND defaults THEN 'DEFAULT (' || e || ')'"      \
+	"  WHEN attgenerated <> '' AND generated THEN 'GENERATED ALWAYS AS (' || e || ')'"             \
+	"   || CASE attgenerated WHEN 's' THEN ' STORED' ELSE ' VIRTUAL' END"                          \
+	"  WHEN attidentity <> '' AND identities THEN 'GENERATED '"                                    \
+	"   || CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END || ' AS IDENTITY' || ("   \
+	"   SELECT format(' (START %%s INCREMENT %%s MINVALUE %%s MAXVALUE %%s CACHE %%s %%s "         \
+	"CYCLE)', seqstart,"                                                                           \
+	"    seqincrement, seqmin, seqmax, seqcache, CASE WHEN NOT seqcycle THEN 'NO' END)"            \
+	"   FROM pg_sequence JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = seqrelid"    \
+	"   WHERE (refobjid, refobjsubid, deptype) = (rel, attnum, 'i')) END)"                         \
+	" FROM pg_attribute JOIN pg_type t ON t.oid = atttypid"                                        \
+	" LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum), pg_get_expr(adbin, adrelid) " \
+	"e"                                                                                            \
+	" WHERE attrelid = rel AND attnum > 0 AND NOT attisdropped"                                    \
+	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
+	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
+
+#endif

@@ -1,0 +1,87 @@
+/*
+ * catalogs/system/settings.c: see settings.h.
+ */
+#include "catalogs/system/settings.h"
+
+#include <string.h>
+
+const BfFixedSetting bf_fixed_settings[] = {
+	{"search_path", "pg_catalog, pg_temp", true, true},
+	{"DateStyle", "ISO, YMD", true, true},
+	{"IntervalStyle", "postgres", true, true},
+	{"TimeZone", "UTC", true, true},
+	{"extra_float_digits", "1", true, true},
+	{"bytea_output", "hex", true, true},
+	{"standard_conforming_strings", "on", true, true},
+	{"array_nulls", "on", true, true},
+	{"xmloption", "content", true, false},
+	{"jit", "off", true, true},
+	{"bifang.as_of_snapshot", "", true, false},
+	{"bifang.as_of_timestamp", "", true, false},
+	{"bifang.changes_since", "", true, false},
+	{"bifang.ref", "", true, false},
+	{"row_security", "off", false, true},
+	{"restrict_nonsystem_relation_kind", "view, foreign-table", false, true},
+	{"default_transaction_isolation", "read committed", false, true},
+	{"default_transaction_read_only", "off", false, true},
+	{"synchronous_commit", "local", false, true},
+	{"max_parallel_workers_per_gather", "0", false, true},
+	{"lock_timeout", "50ms", false, true},
+	{"statement_timeout", "0", false, true},
+	{"transaction_timeout", "0", false, true},
+	{"idle_session_timeout", "0", false, true},
+	{"idle_in_transaction_session_timeout", "0", false, true},
+	{"tcp_user_timeout", "30s", false, true},
+	{"tcp_keepalives_idle", "30s", false, true},
+	{0}};
+
+const char bf_chosen_settings_sql[] =
+	"SELECT name, coalesce((SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = "
+	"lower(s.name) ORDER BY seqno DESC LIMIT 1), boot_val, '') FROM pg_settings s WHERE source "
+	"IN "
+	"('user', 'database user', 'client', 'session') AND context = 'user' AND name !~ "
+	"'transaction|^(lock|statement)_timeout$|^(client_encoding|application_name|search_path)$'";
+
+const char *const bf_format_settings[] = {"TimeZone",
+										  "timezone_abbreviations",
+										  "DateStyle",
+										  "IntervalStyle",
+										  "extra_float_digits",
+										  "bytea_output",
+										  "lc_time",
+										  "lc_numeric",
+										  "lc_monetary",
+										  "array_nulls",
+										  "quote_all_identifiers",
+										  NULL};
+
+bool
+bf_function_needs_only_settings(const char *name, bool returns_boolean)
+{
+	static const char *const names[] = {"date",
+										"time",
+										"timestamp",
+										"timestamptz",
+										"date_trunc",
+										"date_part",
+										"extract",
+										"to_char",
+										"date_out",
+										"timestamp_out",
+										"timestamptz_out",
+										"interval_out",
+										"enum_out",
+										"concat",
+										"concat_ws",
+										"format",
+										"timestamptz_pl_interval",
+										"timestamptz_mi_interval"};
+	const char *tail = strrchr(name, '_');
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (strcmp(name, names[i]) == 0)
+			return true;
+	return returns_boolean && tail != NULL &&
+		   (strcmp(tail, "_timestamptz") == 0 ||
+			strncmp(name, "timestamptz_", strlen("timestamptz_")) == 0);
+}
