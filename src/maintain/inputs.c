@@ -275,3 +275,20 @@ bf_inputs_of_files(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 	out->n = n_chosen;
 	return BF_OK;
 }
+
+BfStatus
+bf_inputs_of_partitions(BfArena *a, const BfIceSpec *spec, const BfPartitions *partitions,
+						BfInputs *out, BfError *err)
+{
+	for (int n = 0; n < out->n; n++)
+	{
+		BfIceDataFile *f;
+
+		BF_NEW(a, f, 1, err);
+		*f = (BfIceDataFile){.spec_id = spec->spec_id, .n_partition = spec->n_fields};
+		BF_TRY(bf_partition_copy(a, bf_partitions_values(partitions, n), f->n_partition,
+								 &f->partition, err));
+		out->all[n] = (BfInput){.file = f};
+	}
+	return BF_OK;
+}

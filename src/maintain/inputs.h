@@ -6,6 +6,7 @@
 
 #include "iceberg/table/table.h"
 #include "policy/compact.h"
+#include "write/partitions.h"
 
 /* A data file, or what main does not have of a logical one. */
 typedef struct BfInput
@@ -74,5 +75,11 @@ typedef struct BfFileChoice
 extern BfStatus
 bf_inputs_of_files(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 				   const BfFileChoice *choice, BfInputs *out, BfError *err) BF_MUST_CHECK;
+
+/* Fills in the input of each partition, for which `out` has room. Its file has only the partition's
+ * values, which are copied into the arena. */
+extern BfStatus
+bf_inputs_of_partitions(BfArena *a, const BfIceSpec *spec, const BfPartitions *partitions,
+						BfInputs *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -103,7 +103,7 @@ write_last(BifangMoves *m)
 }
 
 void
-bifang_moves_add_row(BifangMoves *m, BifangInputRow from)
+bifang_moves_add_row(BifangMoves *m, BfInputRow from)
 {
 	BfMovedRun *last = &m->last;
 

@@ -18,17 +18,11 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/error.h"
 #include "policy/task.h"
+#include "write/input_rows.h"
 
 /* ---- moves.c: where the rows of a job have gone ---- */
 
 typedef struct BifangMoves BifangMoves;
-
-/* A row of an input: its position in a data file, or its entry in a ledger. */
-typedef struct BifangInputRow
-{
-	int64 row;
-	int64 input;
-} BifangInputRow;
 
 /* The result lives until bifang_moves_free or the transaction's abort. `seen` is the result of
  * bifang_change_seen for the state that is written. */
@@ -37,7 +31,7 @@ extern void bifang_moves_free(BifangMoves *m);
 extern void bifang_moves_set_input(BifangMoves *m, int input, BifangSource source);
 
 /* Notes the origin of the next row that is written. */
-extern void bifang_moves_add_row(BifangMoves *m, BifangInputRow from);
+extern void bifang_moves_add_row(BifangMoves *m, BfInputRow from);
 /* Assigns the next `rows` noted rows to a new file. */
 extern void bifang_moves_add_file(BifangMoves *m, BifangSource file, int64 rows);
 /* Forgets the noted rows that are assigned to no file. */

@@ -37,7 +37,7 @@ extern void bifang_file_layout(BfArena *a, const BfIceTable *t, bool lineage, Bf
 extern BifangFileWriter *bifang_file_writer_new(const BifangFileWriterSpec *spec);
 /* Adds rows of the current partition. `origins` has an element for each row of the batch. */
 extern void
-bifang_file_writer_put(BifangFileWriter *w, const BfBatch *batch, const BifangInputRow *origins);
+bifang_file_writer_put(BifangFileWriter *w, const BfBatch *batch, const BfInputRow *origins);
 /* Writes the partition's rows in the table's order, and completes its last file. */
 extern void bifang_file_writer_end_partition(BifangFileWriter *w);
 /* Describes the next complete file, without its partition, in `a`. False: there is no other. */
@@ -58,12 +58,12 @@ extern BifangSort *bifang_sort_begin(BfArena *a, const BfFileLayout *layout);
 /* Sorts by a group number instead, which is the `input` of each row's origin. */
 extern BifangSort *bifang_sort_begin_grouped(BfArena *a, const BfFileLayout *layout);
 /* `places` has the origin of each row of the batch. */
-extern void bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangInputRow *places);
+extern void bifang_sort_put(BifangSort *s, const BfBatch *batch, const BfInputRow *places);
 /* After the last put: rows of the group (0 if not grouped), or NULL at its end. Groups are asked
  * for in ascending order, and those that are left out are dropped. */
 extern const BfBatch *bifang_sort_next(BifangSort *s, int32 group);
 /* The origins of the rows of that batch. */
-extern const BifangInputRow *bifang_sort_places(const BifangSort *s);
+extern const BfInputRow *bifang_sort_places(const BifangSort *s);
 extern void bifang_sort_end(BifangSort *s);
 
 /* ---- delete_files.c: the rows that changes delete of data files become delete files ---- */

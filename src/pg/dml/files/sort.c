@@ -2,12 +2,7 @@
  * pg/dml/files/sort.c: batches in, the same rows out in the table's order.
  *
  * The server sorts, so what does not fit into memory goes where temp_tablespaces says, counts for
- * temp_file_limit, and is cleared away after a crash. To it a row is a bytea (vec/packed.h):
- *
- *   key | the row's number, so that equal keys keep their order | row | place | uint32 where
- *   the row begins
- *
- * The key of a grouped sort is the uint32 of the group.
+ * temp_file_limit, and is cleared away after a crash. To it a row is a bytea (write/input_rows.h).
  *
  * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */
@@ -38,8 +33,8 @@ struct BifangSort
 	BfValue number; /* of the next row */
 	BfBuffer *item;
 	BfBatch *batch;
-	BifangInputRow *places; /* of its rows */
-	MemoryContext rows;		/* that the batch points into */
+	BfInputRow *places; /* of its rows */
+	MemoryContext rows; /* that the batch points into */
 };
 
 BifangSort *
@@ -73,44 +68,20 @@ bifang_sort_begin_grouped(BfArena *a, const BfFileLayout *layout)
 	return s;
 }
 
-static BfStatus
-make_item(BifangSort *s, const BfBatch *batch, int32 row, const BifangInputRow *place, BfError *err)
-{
-	uint32 start;
-
-	s->item->len = 0;
-	BF_TRY(bf_buffer_u32be(s->item, 0, err));
-	if (s->order == NULL)
-		BF_TRY(bf_buffer_u32be(s->item, (uint32) place->input, err));
-	for (int32_t i = 0; s->order != NULL && i < s->order->n_fields; i++)
-	{
-		const BfIceSortField *f = &s->order->fields[i];
-		BfValue source;
-		BfValue value;
-
-		(void) bf_vector_get(&batch->cols[f->column], row, &source);
-		BF_TRY(bf_transform_apply(f->transform, &source, &value, err));
-		BF_TRY(bf_packed_key(s->item, &value, f->descending, f->nulls_first, err));
-	}
-	BF_TRY(bf_packed_key(s->item, &s->number, false, false, err));
-	s->number.v.i64++;
-	start = (uint32) s->item->len - VARHDRSZ;
-	BF_TRY(bf_packed_row(s->item, batch, row, err));
-	BF_TRY(bf_buffer_append(s->item, place, sizeof *place, err));
-	BF_TRY(bf_buffer_u32be(s->item, start, err));
-	SET_VARSIZE(s->item->data, s->item->len);
-	return BF_OK;
-}
-
 void
-bifang_sort_put(BifangSort *s, const BfBatch *batch, const BifangInputRow *places)
+bifang_sort_put(BifangSort *s, const BfBatch *batch, const BfInputRow *places)
 {
 	BfError err = {0};
 
 	Assert(!s->sorted && batch->n_cols == s->batch->n_cols);
 	for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
 	{
-		BIFANG_CHECK(make_item(s, batch, row, &places[row], &err), &err);
+		s->item->len = 0;
+		BIFANG_CHECK(bf_buffer_u32be(s->item, 0, &err), &err);
+		BIFANG_CHECK(
+			bf_sort_item_append(s->item, s->order, &s->number, batch, row, &places[row], &err),
+			&err);
+		SET_VARSIZE(s->item->data, s->item->len);
 		ExecClearTuple(s->slot);
 		s->slot->tts_values[0] = PointerGetDatum(s->item->data);
 		s->slot->tts_isnull[0] = false;
@@ -138,7 +109,7 @@ bifang_sort_next(BifangSort *s, int32 group)
 		const bytea *value = DatumGetByteaPP(slot_getattr(s->slot, 1, &isnull));
 		Size size = VARSIZE_ANY_EXHDR(value);
 		int32 of = s->order == NULL ? (int32) bf_load32be((const uint8 *) VARDATA_ANY(value)) : 0;
-		const uint8 *item;
+		BfView item;
 
 		CHECK_FOR_INTERRUPTS();
 		s->pending = of > group;
@@ -146,19 +117,16 @@ bifang_sort_next(BifangSort *s, int32 group)
 			break;
 		if (of < group)
 			continue;
-		item = memcpy(palloc(size), VARDATA_ANY(value), size);
-		memcpy(&s->places[s->batch->n_rows], item + size - sizeof(uint32) - sizeof *s->places,
-			   sizeof *s->places);
-		BIFANG_CHECK(bf_packed_append(s->arena, s->batch,
-									  item + bf_load32be(item + size - sizeof(uint32)), &err),
-					 &err);
+		item = (BfView){memcpy(palloc(size), VARDATA_ANY(value), size), (uint32) size};
+		BIFANG_CHECK(
+			bf_sort_item_take(s->arena, s->batch, item, &s->places[s->batch->n_rows], &err), &err);
 		bytes += size;
 	}
 	MemoryContextSwitchTo(caller);
 	return s->batch->n_rows > 0 ? s->batch : NULL;
 }
 
-const BifangInputRow *
+const BfInputRow *
 bifang_sort_places(const BifangSort *s)
 {
 	return s->places;

@@ -91,7 +91,7 @@ check_step(BifangFileWriter *w, BfStatus status, BfError *err)
 }
 
 static void
-write_rows(BifangFileWriter *w, const BfBatch *batch, const BifangInputRow *origins)
+write_rows(BifangFileWriter *w, const BfBatch *batch, const BfInputRow *origins)
 {
 	BfError err = {0};
 
@@ -121,7 +121,7 @@ begin_sort(BifangFileWriter *w)
 }
 
 void
-bifang_file_writer_put(BifangFileWriter *w, const BfBatch *batch, const BifangInputRow *origins)
+bifang_file_writer_put(BifangFileWriter *w, const BfBatch *batch, const BfInputRow *origins)
 {
 	if (w->spec.layout->order.n_fields == 0)
 	{

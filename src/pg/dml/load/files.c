@@ -17,8 +17,8 @@ struct BifangLoadFiles
 	BfArena *arena;
 	BfFileLayout layout;
 	BifangFileWriter *writer;
-	BifangSort *waiting;	/* the rows by partition; NULL if the table has no partitions */
-	BifangInputRow *places; /* for each row of a batch, its own number and that of its partition */
+	BifangSort *waiting; /* the rows by partition; NULL if the table has no partitions */
+	BfInputRow *places;	 /* for each row of a batch, its own number and that of its partition */
 	int64 n_rows;
 	BfBuffer *order; /* int32; NULL: nobody asks, or the rows keep their order */
 
@@ -81,20 +81,6 @@ end_partition(BifangLoadFiles *f, int64 number)
 	}
 }
 
-/* The batch's rows of one partition, or those of all others. */
-static BfBatch
-rows_of(const BifangLoadFiles *f, const BfBatch *batch, int64 number, bool others, uint64 *bits)
-{
-	BfBatch part = *batch;
-
-	memset(bits, 0, BF_VALIDITY_WORDS * sizeof *bits);
-	for (int32 row = -1; (row = bf_batch_next(batch, row + 1)) >= 0;)
-		bf_validity_set(bits, row, (f->places[row].input == number) != others);
-	part.selected = bits;
-	part.n_selected = bf_validity_count(bits, batch->n_rows);
-	return part;
-}
-
 /* Partitions are numbered as they appear, so they come one after the other while the numbers
  * ascend.
  */
@@ -114,7 +100,7 @@ put_by_partition(BifangLoadFiles *f, const BfBatch *batch)
 	}
 	for (;; f->open++)
 	{
-		part = rows_of(f, batch, f->open, false, bits);
+		part = bf_rows_of_input(f->places, batch, f->open, false, bits);
 		if (part.n_selected > 0)
 			bifang_file_writer_put(f->writer, &part, f->places);
 		if (f->is_mixed || f->open == last)
@@ -123,7 +109,7 @@ put_by_partition(BifangLoadFiles *f, const BfBatch *batch)
 	}
 	if (!f->is_mixed)
 		return;
-	part = rows_of(f, batch, f->open, true, bits);
+	part = bf_rows_of_input(f->places, batch, f->open, true, bits);
 	bifang_sort_put(f->waiting, &part, f->places);
 }
 

@@ -129,7 +129,7 @@ add_file(BifangPass *p, const Adopted *adopted)
 	for (int64 entry = f->entries.first; entry <= f->entries.last; entry++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		bifang_moves_add_row(p->moves, (BifangInputRow){entry, adopted->input});
+		bifang_moves_add_row(p->moves, (BfInputRow){entry, adopted->input});
 	}
 	bifang_moves_add_file(p->moves, bifang_source_of_file(p->lake->table, path),
 						  f->is.record_count);

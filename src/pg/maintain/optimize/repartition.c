@@ -31,7 +31,7 @@ static BfStatus
 read_input(Regrouping *g, const BfInput *input, BfError *err)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
-	BifangInputRow *places = palloc0(sizeof *places * BF_BATCH_ROWS);
+	BfInputRow *places = palloc0(sizeof *places * BF_BATCH_ROWS);
 	const BfBatch *batch;
 	BfReader *reader;
 
@@ -90,27 +90,6 @@ begin_regrouping(Regrouping *g, BifangPass *p, const BfFileLayout *layout)
 				 &err);
 }
 
-/* The new files refer to the values until the commit, so those are copied into the pass's arena. */
-static BfStatus
-make_inputs(const Regrouping *g, BfInputs *out, BfError *err)
-{
-	BfArena *a = g->pass->arena;
-
-	*out = (BfInputs){.n = (int) bf_partitions_count(g->partitions)};
-	out->all = palloc_extended(sizeof *out->all * (Size) out->n, MCXT_ALLOC_HUGE);
-	for (int n = 0; n < out->n; n++)
-	{
-		BfIceDataFile *f;
-
-		BF_NEW(a, f, 1, err);
-		*f = (BfIceDataFile){.spec_id = g->spec->spec_id, .n_partition = g->spec->n_fields};
-		BF_TRY(bf_partition_copy(a, bf_partitions_values(g->partitions, n), f->n_partition,
-								 &f->partition, err));
-		out->all[n] = (BfInput){.file = f};
-	}
-	return BF_OK;
-}
-
 int
 bifang_pass_repartition(BifangPass *p, int start)
 {
@@ -128,7 +107,12 @@ bifang_pass_repartition(BifangPass *p, int start)
 		writing.layout.sort_bytes /= 2;
 	begin_regrouping(&g, p, &writing.layout);
 	n = read_portion(&g, start);
-	BIFANG_CHECK(make_inputs(&g, &writing.inputs, &err), &err);
+	writing.inputs = (BfInputs){.n = (int) bf_partitions_count(g.partitions)};
+	writing.inputs.all =
+		palloc_extended(sizeof(BfInput) * (Size) writing.inputs.n, MCXT_ALLOC_HUGE);
+	/* The new files refer to the values until the commit. */
+	BIFANG_CHECK(bf_inputs_of_partitions(p->arena, g.spec, g.partitions, &writing.inputs, &err),
+				 &err);
 	writing.ahead = (BifangInputPrefetch){0};
 	writing.spool = g.rows;
 	writing.done = palloc(sizeof *writing.done * (Size) writing.inputs.n);

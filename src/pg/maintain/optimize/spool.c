@@ -30,7 +30,7 @@ spool_ledger(const BifangPass *p, BifangSort *spool, const BfInputRun *run, cons
 			 BfError *err)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "rows", BIFANG_ARENA_MAX_SCAN);
-	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
+	BfInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	BfInput whole = p->inputs.all[run->input];
 	const BfBatch *batch;
 	BfReader *reader;
@@ -49,7 +49,7 @@ spool_ledger(const BifangPass *p, BifangSort *spool, const BfInputRun *run, cons
 			while (run->entries.last < batch->entry[row])
 				run++;
 			Assert(run < end && run->entries.first <= batch->entry[row]);
-			places[row] = (BifangInputRow){batch->entry[row], run->input};
+			places[row] = (BfInputRow){batch->entry[row], run->input};
 		}
 		bifang_sort_put(spool, batch, places);
 	}

@@ -78,7 +78,7 @@ copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfErro
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
-	BifangInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
+	BfInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	BfReader *reader = NULL;
 	const BfBatch *batch = NULL;
 	BfStatus status =
@@ -93,8 +93,8 @@ copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfErro
 		Assert(input->ledger != NULL ? batch->entry != NULL : batch->first_row >= 0);
 		for (int32 row = 0; row < batch->n_rows; row++)
 			places[row] =
-				(BifangInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
-								 input - p->inputs.all};
+				(BfInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
+							 input - p->inputs.all};
 		bifang_file_writer_put(w, batch, places);
 	}
 	MemoryContextSwitchTo(caller);
