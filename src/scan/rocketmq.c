@@ -3,6 +3,8 @@
  */
 #include "scan/rocketmq.h"
 
+#include "exec/read/broker/rocketmq_reader.h"
+
 #define TEXTS_BYTES_MAX ((size_t) 256 << 20)
 
 const BfScanTier bf_scan_rocket_tiers[2] = {{"rocketmq", "RocketMQ Stores", "RocketMQ Rows", true}};
@@ -157,4 +159,20 @@ bf_scan_rocket_wants(const BfScanList *l, const BfScanUnit *u, BfRocketWants *ou
 	BF_TRY(bf_scan_unit_ranges(l, u, BF_ROCKET_QUEUE_OFFSET, &out->offsets, err));
 	BF_TRY(wanted_texts(l, leaf_keys, &out->keys, err));
 	return wanted_texts(l, leaf_tags, &out->tags, err);
+}
+
+bool
+bf_scan_rocket_searches(const char *name)
+{
+	switch (bf_schema_find_name(&bf_rocket_schema, name))
+	{
+		case BF_ROCKET_QUEUE_ID:
+		case BF_ROCKET_QUEUE_OFFSET:
+		case BF_ROCKET_POSITION:
+		case BF_ROCKET_STORE_TIME:
+		case BF_ROCKET_UNIQ_KEY:
+		case BF_ROCKET_KEY:
+		case BF_ROCKET_KEYS: return true;
+		default: return false;
+	}
 }

@@ -18,4 +18,7 @@ bf_scan_plan_stores(BfScanList *l, const BfScanPins *pins, BfError *err) BF_MUST
 extern BfStatus bf_scan_rocket_wants(const BfScanList *l, const BfScanUnit *u, BfRocketWants *out,
 									 BfError *err) BF_MUST_CHECK;
 
+/* Does an index of the store answer a condition on that column? */
+extern bool bf_scan_rocket_searches(const char *name);
+
 #endif

@@ -12,9 +12,6 @@
 #include "pg/scan/read/import.h"
 #include "pg/scan/source/records.h"
 
-/* A guess. */
-#define BIFANG_TOPIC_RECORD_BYTES 100
-
 extern const BifangLogColumns bifang_topic_columns;
 
 /* A kind's `join`, `plan` and `searches`. */

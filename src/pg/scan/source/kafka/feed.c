@@ -17,6 +17,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "scan/kafka_pins.h"
 
 #define WORKER_WAIT_S 5
 
@@ -320,24 +321,10 @@ void
 bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms)
 {
 	Asking a = begin_asking(o, bifang_moment_of(o, w->snap));
+	BfError err = {0};
 
-	for (int32 p = 0; p < Min(w->pins->n_sources, a.topic.m.n_partitions); p++)
-	{
-		BfScanSource *source = &w->pins->sources[p];
-		int64_t offset = source->offset_start;
-		BfError err = {0};
-
-		if (a.topic.m.starts[p] < offset)
-			bifang_check_of(bf_kafka_offset_at(a.topic.client, a.topic.name, p,
-											   (BfRange){a.topic.m.starts[p], offset - 1}, time_ms,
-											   &offset, &err),
-							a.topic.name, &err);
-		source->rows += source->offset_start - offset;
-		source->offset_start = offset;
-	}
+	bifang_check_of(bf_kafka_pins_reach_back(w->pins, &a.topic, time_ms, &err), a.topic.name, &err);
 	MemoryContextDelete(a.cxt);
-	/* The witnesses of single partitions are for reading on from the mark. */
-	w->pins->own.len = sizeof(BfKafkaWitness);
 }
 
 void
@@ -345,13 +332,5 @@ bifang_feed_read_rest(BifangWorklist *w, const BifangOptions *o)
 {
 	BfKafkaMoment all = bifang_moment_of(o, w->snap);
 
-	Assert(all.n_partitions == w->pins->n_sources);
-	for (int32 p = 0; p < all.n_partitions; p++)
-	{
-		BfScanSource *source = &w->pins->sources[p];
-
-		source->offset_start = source->offset_end;
-		source->offset_end = all.ends[p];
-		source->rows = source->offset_end - source->offset_start;
-	}
+	bf_kafka_pins_read_rest(w->pins, &all);
 }

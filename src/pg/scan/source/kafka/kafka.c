@@ -17,50 +17,22 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-
-/* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
-#define PIECES 16
-#define PIECE_ROWS_MIN 50000
-/* More offsets than that are not believed to be rows. */
-#define ROWS_MAX (INT64CONST(1) << 40)
-
-/* The moment's, and behind it those that partitions have of their own. */
-static BfView
-pack_witnesses(const BfKafkaMoment *m, const BfKafkaWitness *of_each)
-{
-	Size n = 1 + (of_each != NULL ? (Size) m->n_partitions : 0);
-	BfKafkaWitness *all = palloc(n * sizeof *all);
-
-	all[0] = m->witness;
-	for (Size i = 1; i < n; i++)
-		all[i] = of_each[i - 1];
-	return (BfView){(const uint8 *) all, (uint32) (n * sizeof *all)};
-}
+#include "scan/kafka_pins.h"
 
 static void
 open_kafka(BifangWorklist *w, const BifangOptions *o)
 {
 	const char *topic = bifang_to_utf8(o->topic);
 	BfKafkaWitness *of_each = NULL;
+	BfError err = {0};
 	BfKafkaMoment m;
 
 	bifang_topic_describe(w, o);
 	m = o->feeds_parent ? bifang_feed_moment(o, w->snap, &of_each) : bifang_moment_of(o, w->snap);
-	w->pins->own = pack_witnesses(&m, of_each);
-	w->pins->n_sources = m.n_partitions;
-	w->pins->sources = palloc((Size) m.n_partitions * sizeof *w->pins->sources);
-	for (int32 i = 0; i < m.n_partitions; i++)
-	{
-		int64 rows = Min(m.ends[i] - m.starts[i], ROWS_MAX);
-
-		Assert(rows >= 0);
-		w->pins->sources[i] = (BfScanSource){.path = psprintf("%s-%d", topic, i),
-											 .bytes = rows * BIFANG_TOPIC_RECORD_BYTES,
-											 .rows = rows,
-											 .partition = i,
-											 .offset_start = m.starts[i],
-											 .offset_end = m.ends[i]};
-	}
+	BIFANG_CHECK(bf_kafka_pins_fill(
+					 bifang_arena(CurrentMemoryContext, "partitions", BIFANG_ARENA_MAX_METADATA),
+					 topic, &m, of_each, w->pins, &err),
+				 &err);
 }
 
 /* ---- units ---- */
@@ -68,11 +40,7 @@ open_kafka(BifangWorklist *w, const BifangOptions *o)
 static void
 plan_partitions(BifangWorklist *w, uint32 prune)
 {
-	int64 rows = 0;
-
-	for (int32 i = 0; i < w->pins->n_sources; i++)
-		rows += Min(w->pins->sources[i].rows, ROWS_MAX);
-	w->list.piece_rows = Max(rows / PIECES, PIECE_ROWS_MIN);
+	w->list.piece_rows = bf_kafka_piece_rows(w->pins);
 	bifang_topic_plan(w, prune);
 }
 
@@ -108,19 +76,13 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part
 static void
 open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 {
-	BfKafkaPart part = {.topic = bifang_to_utf8(s->options.topic),
-						.partition = u->source->partition,
-						.offsets = u->ranges,
-						.witness.partition = -1};
-	BfView witnesses = s->work->pins->own;
+	BfKafkaPart part = {
+		.topic = bifang_to_utf8(s->options.topic),
+		.partition = u->source->partition,
+		.offsets = u->ranges,
+		.witness = bf_kafka_pinned_witness(s->work->pins, u->source->partition, may_be_last(s, u))};
 	int64 time_last_ms;
 
-	Assert(witnesses.len >= sizeof part.witness);
-	if (witnesses.len > sizeof part.witness)
-		memcpy(&part.witness, witnesses.ptr + (Size) (1 + part.partition) * sizeof part.witness,
-			   sizeof part.witness);
-	if (part.witness.partition < 0 && may_be_last(s, u))
-		memcpy(&part.witness, witnesses.ptr, sizeof part.witness);
 	bifang_records_times(s, u, &part.time_first_ms, &time_last_ms);
 	bifang_scan_keep(s, u, &part.time_first_ms, sizeof part.time_first_ms);
 	bifang_records_read(s, a, open_log, &part);

@@ -16,6 +16,7 @@
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
+#include "scan/kafka_pins.h"
 
 /* A partition's segments by name and size: what can be said without opening one. */
 typedef struct Segments
@@ -105,7 +106,7 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 		f->bytes = s.bytes;
 		f->rows = s.first < 0 ? 0
 							  : Min(s.last - s.first, PG_INT64_MAX / 2) +
-									s.last_bytes / BIFANG_TOPIC_RECORD_BYTES + 1;
+									s.last_bytes / BF_TOPIC_RECORD_BYTES + 1;
 	}
 	if (pins->n_sources == 0)
 		ereport(ERROR,

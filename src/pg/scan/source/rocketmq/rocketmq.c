@@ -12,6 +12,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
+#include "scan/rocketmq.h"
 
 /* A guess. */
 #define MESSAGE_BYTES 400
@@ -144,22 +145,6 @@ plan_stores(BifangWorklist *w, uint32 prune)
 	BIFANG_CHECK(bf_scan_plan_stores(&w->list, w->pins, &err), &err);
 }
 
-static bool
-searches(const char *name)
-{
-	switch (bf_schema_find_name(&bf_rocket_schema, name))
-	{
-		case BF_ROCKET_QUEUE_ID:
-		case BF_ROCKET_QUEUE_OFFSET:
-		case BF_ROCKET_POSITION:
-		case BF_ROCKET_STORE_TIME:
-		case BF_ROCKET_UNIQ_KEY:
-		case BF_ROCKET_KEY:
-		case BF_ROCKET_KEYS: return true;
-		default: return false;
-	}
-}
-
 const BifangKind bifang_kind_rocketmq = {
 	.format = {.name = "rocketmq",
 			   .is = "store directories of RocketMQ brokers",
@@ -177,7 +162,7 @@ const BifangKind bifang_kind_rocketmq = {
 	.open_unit = bifang_rocket_open_unit,
 	.units_share = true,
 	.look = look,
-	.searches = searches,
+	.searches = bf_scan_rocket_searches,
 	.searches_lists = true,
 	.import = bifang_rocket_import,
 };

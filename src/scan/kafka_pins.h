@@ -1,0 +1,32 @@
+/*
+ * scan/kafka_pins.h: the partitions of a topic as the sources of a scan.
+ *
+ * The pins' own bytes are witnesses: the moment's, and behind it those that partitions have of
+ * their own.
+ */
+#ifndef BF_SCAN_KAFKA_PINS_H
+#define BF_SCAN_KAFKA_PINS_H
+
+#include "net/kafka_topic.h"
+#include "exec/read/broker/kafka_ingest.h"
+#include "scan/pins.h"
+
+/* A guess. */
+#define BF_TOPIC_RECORD_BYTES 100
+
+/* `of_each` has a witness for each partition, or is NULL. */
+extern BfStatus
+bf_kafka_pins_fill(BfArena *a, const char *topic, const BfKafkaMoment *m,
+				   const BfKafkaWitness *of_each, BfScanPins *pins, BfError *err) BF_MUST_CHECK;
+extern int64_t bf_kafka_piece_rows(const BfScanPins *pins);
+/* The partition's own witness, or else with `or_moments` that of the moment. Its partition is -1 if
+ * there is none. */
+extern BfKafkaWitness
+bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_moments);
+/* Lets each partition begin no later than its first record of that time. */
+extern BfStatus bf_kafka_pins_reach_back(BfScanPins *pins, const BfIngestTopic *topic,
+										 int64_t time_ms, BfError *err) BF_MUST_CHECK;
+/* Lets each partition go from its present end to that of the moment. */
+extern void bf_kafka_pins_read_rest(BfScanPins *pins, const BfKafkaMoment *all);
+
+#endif
