@@ -424,3 +424,22 @@ bf_pool_gone(BfPool *p, int32_t worker, int64_t now)
 		bf_pool_ended(p, worker, BF_END_FAILED, now);
 	memset(&p->workers[worker], 0, sizeof p->workers[worker]);
 }
+
+bool
+bf_pool_needs_watching(const BfPool *p)
+{
+	bool needs = bf_pool_count(p, NULL) > 0;
+
+	for (const BfPoolDatabase *d = p->databases; d != NULL; d = d->next)
+		needs |= d->closed;
+	return needs;
+}
+
+bool
+bf_pool_has_busy_worker(const BfPool *p)
+{
+	for (int i = 0; i < BF_POOL_WORKERS_MAX; i++)
+		if (p->workers[i].state == BF_WORKER_BUSY)
+			return true;
+	return false;
+}

@@ -145,4 +145,8 @@ extern int64_t bf_pool_note_silence(BfPoolServer *s, int64_t began, int64_t now)
 extern bool bf_pool_has_outage(const BfPoolServer *s, int64_t now);
 extern int32_t bf_pool_count(const BfPool *p, const BfPoolDatabase *of /* NULL: of all */);
 
+/* Is a database closed, or does any have a worker? */
+extern bool bf_pool_needs_watching(const BfPool *p);
+extern bool bf_pool_has_busy_worker(const BfPool *p);
+
 #endif

@@ -3,6 +3,7 @@
  */
 #include "policy/roster.h"
 
+#include "base/minmax.h"
 #include "base/sort.h"
 
 #define INDEX_BYTES_MAX ((size_t) 1 << 30)
@@ -388,4 +389,26 @@ bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now)
 	for (const BfPoolTable *t = d->pool.tables; t != NULL; t = t->next)
 		if (((const BfRosterTable *) t)->is_listed)
 			count_table((const BfRosterTable *) t, r->pool.nap, now);
+}
+
+void
+bf_roster_lose_databases(BfRoster *r)
+{
+	for (BfPoolDatabase *d = r->pool.databases; d != NULL; d = d->next)
+		((BfRosterDatabase *) d)->is_found = false;
+}
+
+bool
+bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t now)
+{
+	const BfPoolWorker *w = &r->pool.workers[worker];
+	BfRosterServer *s = (BfRosterServer *) w->job.server;
+	const int64_t began = w->since;
+	const int32_t silences = s->pool.silences;
+
+	s->unreported_us += BF_MAX(now - began, 0);
+	bf_pool_ended(&r->pool, worker, o->end, now);
+	if (o->unanswered)
+		(void) bf_pool_note_silence(w->job.table->server, began, now);
+	return s->pool.silences > silences && s->pool.pause > 0;
 }

@@ -94,4 +94,9 @@ extern BfStatus bf_roster_learn(BfRoster *r, const BfPoolJob *job, BfRosterStamp
 /* Sets the counts of the database's servers. */
 extern void bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now);
 
+/* Clears `is_found` of all databases. */
+extern void bf_roster_lose_databases(BfRoster *r);
+/* Tells the pool that the worker's job has ended. Returns whether a pause of its server begins. */
+extern bool bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t now);
+
 #endif

@@ -79,16 +79,6 @@ take_signals(Launcher *l)
 	}
 }
 
-static bool
-needs_watching(void)
-{
-	bool needs = bf_pool_count(&bifang_roster.pool, NULL) > 0;
-
-	for (const BfPoolDatabase *d = bifang_roster.pool.databases; d != NULL; d = d->next)
-		needs |= d->closed;
-	return needs;
-}
-
 static void
 watch_databases(Launcher *l, int64 now)
 {
@@ -147,22 +137,13 @@ do_round(Launcher *l, int64 now)
 
 	if (l->has_reloaded || now < l->napped_at || now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
-	else if (needs_watching() && now >= l->watched_at + WATCH_US)
+	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
 	wake = bifang_pool_work(now);
 	say_whether_it_runs(l);
-	if (needs_watching())
+	if (bf_pool_needs_watching(&bifang_roster.pool))
 		wake = Min(wake, l->watched_at + WATCH_US);
 	return Min(wake, l->napped_at + bifang_roster.pool.nap);
-}
-
-static bool
-has_busy_worker(void)
-{
-	for (int i = 0; i < BF_POOL_WORKERS_MAX; i++)
-		if (bifang_roster.pool.workers[i].state == BF_WORKER_BUSY)
-			return true;
-	return false;
 }
 
 void
@@ -190,7 +171,7 @@ bifang_launcher_main(Datum arg)
 		pgstat_report_activity(STATE_RUNNING, "bifang: schedule jobs");
 		left_ms =
 			(do_round(&l, GetCurrentStatementStartTimestamp()) - GetCurrentTimestamp()) / 1000;
-		if (!has_busy_worker())
+		if (!bf_pool_has_busy_worker(&bifang_roster.pool))
 			pgstat_report_activity(STATE_IDLE, NULL);
 		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
 						 (long) Min(Max(left_ms, 0) + 1, PG_INT32_MAX),

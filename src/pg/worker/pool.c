@@ -137,15 +137,9 @@ finish(int32 worker, const BfJobOutcome *o, int64 now)
 {
 	const BfPoolWorker *w = &bifang_roster.pool.workers[worker];
 	const BfRosterServer *s = (const BfRosterServer *) w->job.server;
-	const int64 began = w->since;
-	const int32 silences = s->pool.silences;
 	BfError err = {0};
 
-	((BfRosterServer *) w->job.server)->unreported_us += Max(now - began, 0);
-	bf_pool_ended(&bifang_roster.pool, worker, o->end, now);
-	if (o->unanswered)
-		(void) bf_pool_note_silence(w->job.table->server, began, now);
-	if (s->pool.silences > silences && s->pool.pause > 0)
+	if (bf_roster_end_job(&bifang_roster, worker, o, now))
 		ereport(LOG, (errmsg("maintenance that needs server \"%s\" pauses for %d seconds",
 							 s->is.name, (int) (s->pool.pause / USECS_PER_SEC))));
 	BIFANG_CHECK(bf_roster_learn(&bifang_roster, &w->job, processes[worker].stamp, o, now, &err),

@@ -59,17 +59,10 @@ close_databases(void)
 	}
 }
 
-static void
-lose_databases(void)
-{
-	for (BfPoolDatabase *d = bifang_roster.pool.databases; d != NULL; d = d->next)
-		((BfRosterDatabase *) d)->is_found = false;
-}
-
 void
 bifang_roster_give_up(void)
 {
-	lose_databases();
+	bf_roster_lose_databases(&bifang_roster);
 	close_databases();
 }
 
@@ -81,7 +74,7 @@ read_databases(Oid only)
 	TableScanDesc scan = table_beginscan_catalog(rel, 0, NULL);
 	HeapTuple tuple;
 
-	lose_databases();
+	bf_roster_lose_databases(&bifang_roster);
 	while (HeapTupleIsValid(tuple = heap_getnext(scan, ForwardScanDirection)))
 	{
 		const FormData_pg_database *form = (Form_pg_database) GETSTRUCT(tuple);
