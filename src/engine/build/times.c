@@ -4,6 +4,7 @@
 #include "engine/build/times.h"
 
 #include "base/ascii.h"
+#include "engine/build/texts.h"
 #include "engine/compute/interval.h"
 
 #define NONE (-1)
@@ -240,4 +241,13 @@ bf_format_granule(const char *format)
 		contains(format, "a.m.") || contains(format, "p.m."))
 		return HOUR_SECONDS;
 	return BF_DAY_SECONDS;
+}
+
+int32_t
+bf_emit_parsed_time(BfBuilder *b, int32_t text, BfKind kind, int64_t since)
+{
+	const int32_t args[] = {text, bf_emit_int(b, kind)};
+	const int32_t value = bf_emit_text(b, BF_TEXT_TIME, args, 2);
+
+	return since == 0 ? value : bf_emit_difference(b, value, bf_emit_int(b, since));
 }

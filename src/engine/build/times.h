@@ -58,4 +58,7 @@ extern int32_t bf_emit_time_of_epoch(BfBuilder *b, int32_t seconds);
 extern int64_t bf_unit_granule(const char *unit);
 extern int64_t bf_format_granule(const char *format);
 
+/* Reads a text as a time of that kind. `since` is 2000, counted from 1970 in the kind's unit. */
+extern int32_t bf_emit_parsed_time(BfBuilder *b, int32_t text, BfKind kind, int64_t since);
+
 #endif

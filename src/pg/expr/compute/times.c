@@ -289,17 +289,6 @@ bifang_term_time_function(BifangCompiler *c, Oid funcid, List *args)
 							 : (BifangTerm){x, bifang_form(get_func_rettype(funcid), -1)};
 }
 
-/* `since` is 2000, counted from 1970 in the kind's unit. */
-static int32
-parsed_as(BifangCompiler *c, int32 text, BfKind kind, int64 since)
-{
-	const int32 args[] = {text, bf_emit_int(c->builder, kind)};
-	const int32 value = bf_emit_text(c->builder, BF_TEXT_TIME, args, lengthof(args));
-
-	return since == 0 ? value
-					  : bf_emit_difference(c->builder, value, bf_emit_int(c->builder, since));
-}
-
 /* A text that has another form is left to the server, row by row. */
 BifangTerm
 bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e)
@@ -311,13 +300,16 @@ bifang_term_parsed_time(BifangCompiler *c, const CoerceViaIO *e)
 	if (!bifang_json_is_time((const Node *) e))
 		return BIFANG_NO_TERM;
 	text = bifang_compile(c, e->arg).expr;
-	t.expr = e->resulttype == DATEOID ? parsed_as(c, text, BF_KIND_DATE, days)
-									  : parsed_as(c, text, BF_KIND_TIMESTAMP, days * USECS_PER_DAY);
+	t.expr = e->resulttype == DATEOID
+				 ? bf_emit_parsed_time(c->builder, text, BF_KIND_DATE, days)
+				 : bf_emit_parsed_time(c->builder, text, BF_KIND_TIMESTAMP, days * USECS_PER_DAY);
 	if (e->resulttype != TIMESTAMPTZOID)
 		return t;
-	return (BifangTerm){bf_emit_if(c->builder, BF_LANE_INT,
-								   bf_emit_truth(c->builder, parsed_as(c, text, BF_KIND_BOOL, 0)),
-								   parsed_as(c, text, BF_KIND_TIMESTAMPTZ, days * USECS_PER_DAY),
-								   bifang_term_as_time(c, t, TIMESTAMPTZOID)),
-						bifang_form(TIMESTAMPTZOID, -1)};
+	return (BifangTerm){
+		bf_emit_if(
+			c->builder, BF_LANE_INT,
+			bf_emit_truth(c->builder, bf_emit_parsed_time(c->builder, text, BF_KIND_BOOL, 0)),
+			bf_emit_parsed_time(c->builder, text, BF_KIND_TIMESTAMPTZ, days * USECS_PER_DAY),
+			bifang_term_as_time(c, t, TIMESTAMPTZOID)),
+		bifang_form(TIMESTAMPTZOID, -1)};
 }
