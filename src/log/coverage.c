@@ -185,3 +185,17 @@ bf_coverage_cut(BfCoverage *ended, const BfCoverage *c)
 		n++;
 	ended->n = n;
 }
+
+BfStatus
+bf_coverage_has_all(BfArena *a, const BfCoverage *c, const char *text, bool *out, BfError *err)
+{
+	BfCoverage other;
+	BfRangeSet rest = {0};
+
+	BF_TRY(bf_coverage_parse(a, text, strlen(text), &other, err));
+	for (int32_t i = 0; i < other.n && rest.n == 0; i++)
+		BF_TRY(bf_rangeset_subtract(a, &other.items[i].ranges,
+									bf_coverage_of(c, other.items[i].ledger_id), &rest, err));
+	*out = rest.n == 0 && other.whole_below <= c->whole_below;
+	return BF_OK;
+}

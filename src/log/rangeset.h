@@ -75,4 +75,8 @@ extern void bf_coverage_raise(BfCoverage *c, int64_t whole_below);
  * Cuts it before the first that `c` does not cover. */
 extern void bf_coverage_cut(BfCoverage *ended, const BfCoverage *c);
 
+/* Has the coverage every entry that the text of another one has? */
+extern BfStatus bf_coverage_has_all(BfArena *a, const BfCoverage *c, const char *text, bool *out,
+									BfError *err) BF_MUST_CHECK;
+
 #endif

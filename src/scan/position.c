@@ -5,6 +5,7 @@
 
 #include "base/sort.h"
 #include "codec/codec.h"
+#include "iceberg/table/history.h"
 
 #define VERSION 2
 #define BYTES_MAX ((size_t) 1 << 28)
@@ -152,4 +153,23 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 	}
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "something follows its last table");
 	return BF_OK;
+}
+
+static int64_t
+sequence_of(const BfIceMetadata *m, const char *branch)
+{
+	const BfIceSnapshot *head = bf_ice_ref(m, branch);
+
+	return head != NULL ? head->sequence_number : -1;
+}
+
+BfPosition
+bf_position_of_heads(const BfIceMetadata *m, int64_t uuid, int64_t name)
+{
+	return (BfPosition){.uuid = uuid,
+						.name = name,
+						.main_id = bf_ice_head_id(m, BF_ICE_BRANCH_MAIN),
+						.branch_id = bf_ice_head_id(m, BF_ICE_BRANCH_BIFANG),
+						.main_sequence = sequence_of(m, BF_ICE_BRANCH_MAIN),
+						.branch_sequence = sequence_of(m, BF_ICE_BRANCH_BIFANG)};
 }

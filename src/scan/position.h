@@ -13,6 +13,8 @@
 
 #include "base/bytes.h"
 
+#include "iceberg/spec/metadata.h"
+
 typedef struct BfPositionEnd
 {
 	int64_t id;
@@ -49,5 +51,8 @@ extern BfStatus bf_position_format(BfArena *a, const BfPosition *tables, int32_t
 /* BF_ERR_CORRUPT: it is none. */
 extern BfStatus bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 								  BfError *err) BF_MUST_CHECK;
+
+/* A table's position without its ledgers and lanes. */
+extern BfPosition bf_position_of_heads(const BfIceMetadata *m, int64_t uuid, int64_t name);
 
 #endif

@@ -6,6 +6,7 @@
 #include <math.h>
 
 #include "base/map.h"
+#include "base/minmax.h"
 
 /* Nobody draws from more than that. */
 #define DOMAIN_MAX 1e18
@@ -522,4 +523,10 @@ bf_partition_sum_distinct(const BfPartitionSum *s, bool apart)
 	if (!s->repeats)
 		return s->nulls / s->rows - 1;
 	return s->distinct < 0 ? 0 : apart ? s->distinct : s->most;
+}
+
+double
+bf_estimate_distinct(const BfColumnEstimate *e)
+{
+	return e->unique ? -(1 - BF_MAX(e->null_fraction, 0)) : e->distinct;
 }

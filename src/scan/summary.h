@@ -108,4 +108,7 @@ extern void bf_partition_sum_add(BfPartitionSum *s, double rows, float null_frac
 /* With `apart`, no value is in two partitions. The sum must have rows. */
 extern double bf_partition_sum_distinct(const BfPartitionSum *s, bool apart);
 
+/* As pg_statistic has it: shares of the rows are negative. */
+extern double bf_estimate_distinct(const BfColumnEstimate *e);
+
 #endif

@@ -5,6 +5,8 @@
 
 #include "vec/powers.h"
 
+#define INT64_DIGITS 18
+
 #define BASE 10000
 #define SHORT_DSCALE_MAX 63
 #define SHORT_WEIGHT_MIN (-64)
@@ -329,4 +331,23 @@ bf_server_numeric_bytes(void *to, const uint8_t *bytes, uint32_t n, int scale)
 	for (int i = 0; i < total; i++)
 		digits[i] = i < total - used ? 0 : (int16_t) low[total - 1 - i];
 	return numeric_store(to, negative, total - n_frac - 1, digits, total, scale);
+}
+
+size_t
+bf_server_numeric_of_short(void *to, BfView text)
+{
+	bool negative = text.ptr[0] == '-';
+	int64_t n = 0;
+	int scale = 0;
+
+	for (uint32_t i = negative; i < text.len; i++)
+	{
+		if (i >= INT64_DIGITS || text.ptr[i] > '9')
+			return 0;
+		if (text.ptr[i] == '.')
+			scale = (int) (text.len - i - 1);
+		else
+			n = n * 10 + (text.ptr[i] - '0');
+	}
+	return bf_server_numeric_i64(to, negative ? -n : n, scale);
 }

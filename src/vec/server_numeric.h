@@ -30,4 +30,7 @@ extern size_t bf_server_numerics_i64(char *to, const int64_t *unscaled, const bo
 extern size_t bf_server_numeric_room(uint32_t n, int scale);
 extern size_t bf_server_numeric_bytes(void *to, const uint8_t *bytes, uint32_t n, int scale);
 
+/* Of a valid number of JSON. Returns 0 if it is long or has an exponent. */
+extern size_t bf_server_numeric_of_short(void *to, BfView text);
+
 #endif

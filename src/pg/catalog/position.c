@@ -40,24 +40,10 @@ name_of(const BifangOptions *o)
 									   : psprintf("%s/%s/%s", o->catalog_name, o->ns, o->table));
 }
 
-static int64
-sequence_of(const BfIceMetadata *m, const char *branch)
-{
-	const BfIceSnapshot *head = bf_ice_ref(m, branch);
-
-	return head != NULL ? head->sequence_number : -1;
-}
-
 BfPosition
 bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 {
-	const BfIceMetadata *m = p->table->metadata;
-	BfPosition now = {.uuid = uuid_of(p),
-					  .name = name_of(o),
-					  .main_id = bf_ice_head_id(m, BF_ICE_BRANCH_MAIN),
-					  .branch_id = bf_ice_head_id(m, BF_ICE_BRANCH_BIFANG),
-					  .main_sequence = sequence_of(m, BF_ICE_BRANCH_MAIN),
-					  .branch_sequence = sequence_of(m, BF_ICE_BRANCH_BIFANG)};
+	BfPosition now = bf_position_of_heads(p->table->metadata, uuid_of(p), name_of(o));
 	List *ledgers = p->table_id == 0 ? NIL : bifang_catalog_read_ledgers(p->table_id, snap);
 	List *lanes = p->table_id == 0 ? NIL : bifang_changes_last(p->table_id, snap);
 	ListCell *lc;

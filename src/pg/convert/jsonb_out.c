@@ -12,7 +12,6 @@
 
 /* Beside its text: two entries, padding, and a numeric or a container's header. */
 #define NODE_BYTES (3 * sizeof(JEntry) + BF_SERVER_NUMERIC_BYTES)
-#define INT64_DIGITS 18
 
 static char *
 put_padding(char *to)
@@ -39,20 +38,9 @@ put_any_number(BfView text, char *to)
 static char *
 put_number(BfView text, char *to)
 {
-	bool negative = text.ptr[0] == '-';
-	int64 n = 0;
-	int scale = 0;
+	const size_t bytes = bf_server_numeric_of_short(to, text);
 
-	for (uint32 i = negative; i < text.len; i++)
-	{
-		if (i >= INT64_DIGITS || text.ptr[i] > '9')
-			return put_any_number(text, to);
-		if (text.ptr[i] == '.')
-			scale = (int) (text.len - i - 1);
-		else
-			n = n * 10 + (text.ptr[i] - '0');
-	}
-	return to + bf_server_numeric_i64(to, negative ? -n : n, scale);
+	return bytes > 0 ? to + bytes : put_any_number(text, to);
 }
 
 /* `parts` has room for a pointer to each node in it. */

@@ -247,13 +247,6 @@ width_of(const BfColumnEstimate *e, const FormData_pg_attribute *att)
 	return get_typavgwidth(att->atttypid, att->atttypmod);
 }
 
-/* As pg_statistic has it: shares of the rows are negative. */
-static double
-distinct_of(const BfColumnEstimate *e)
-{
-	return e->unique ? -(1 - Max(e->null_fraction, 0)) : e->distinct;
-}
-
 static HeapTuple
 form_tuple(TupleDesc desc, Oid relid, const BfStatisticsColumn *c, const BfColumnEstimate *e,
 		   const FormData_pg_attribute *att)
@@ -270,7 +263,7 @@ form_tuple(TupleDesc desc, Oid relid, const BfStatisticsColumn *c, const BfColum
 	r.values[Anum_pg_statistic_stainherit - 1] = BoolGetDatum(false);
 	r.values[Anum_pg_statistic_stanullfrac - 1] = Float4GetDatum((float4) Max(e->null_fraction, 0));
 	r.values[Anum_pg_statistic_stawidth - 1] = Int32GetDatum(width_of(e, att));
-	r.values[Anum_pg_statistic_stadistinct - 1] = Float4GetDatum((float4) distinct_of(e));
+	r.values[Anum_pg_statistic_stadistinct - 1] = Float4GetDatum((float4) bf_estimate_distinct(e));
 	set_points(&r, c, e, att);
 	return heap_form_tuple(desc, r.values, r.nulls);
 }

@@ -48,23 +48,6 @@ bifang_key_index_source(const BifangKeyIndex *x, int32 i)
 	return bifang_source_of_file(x->lake->table, file_at(x, i)->path);
 }
 
-/* False after another engine has set main back: rows are in the log again without entries. */
-static bool
-is_still_moved(BfArena *a, const char *text, const BfCoverage *in_parquet)
-{
-	BfCoverage moved;
-	BfRangeSet rest = {0};
-	BfError err = {0};
-
-	BIFANG_CHECK(bf_coverage_parse(a, text, strlen(text), &moved, &err), &err);
-	for (int32 i = 0; i < moved.n && rest.n == 0; i++)
-		BIFANG_CHECK(bf_rangeset_subtract(a, &moved.items[i].ranges,
-										  bf_coverage_of(in_parquet, moved.items[i].ledger_id),
-										  &rest, &err),
-					 &err);
-	return rest.n == 0 && moved.whole_below <= in_parquet->whole_below;
-}
-
 /* Takes the run's files out of `open`, which maps the key of a source to its index in the plan. */
 static void
 match_run(const BifangKeyIndex *x, const BifangKeyRun *run, BfMap *open, BifangIndexedRun *out)
@@ -145,8 +128,11 @@ find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 		if (!file_at(x, i)->logical)
 			BIFANG_CHECK(bf_map_put_number(&open, bifang_key_index_source(x, i).key, i, &at, &err),
 						 &err);
-	c->cover.has_log = state->moved != NULL && state->format == x->key.format &&
-					   is_still_moved(a, state->moved, &x->lake->plan->covered_parquet);
+	/* After another engine has set main back, rows are in the log again without entries. */
+	if (state->moved != NULL && state->format == x->key.format)
+		BIFANG_CHECK(bf_coverage_has_all(a, &x->lake->plan->covered_parquet, state->moved,
+										 &c->cover.has_log, &err),
+					 &err);
 	MemoryContextSwitchTo(GetMemoryChunkContext(c));
 	c->cover.runs = palloc(sizeof *c->cover.runs * (Size) list_length(runs));
 	foreach (lc, runs)
