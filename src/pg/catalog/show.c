@@ -15,6 +15,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 
 #define UNIX_MSECS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
@@ -151,18 +152,15 @@ bifang_show_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const Bifa
 {
 	List *tables = bifang_show_lake_tables(PG_GETARG_OID(0));
 	BifangShow r = bifang_show_begin(fcinfo);
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang show", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang show");
 	ListCell *lc;
 
 	foreach (lc, tables)
 	{
 		CHECK_FOR_INTERRUPTS();
 		show(&r, lfirst(lc));
-		MemoryContextReset(cxt);
+		MemoryContextReset(scratch.cxt);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return (Datum) 0;
 }

@@ -21,7 +21,6 @@
 #include "common/hashfn.h"
 #include "miscadmin.h"
 #include "datatype/timestamp.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 #include "write/layout.h"
@@ -153,10 +152,8 @@ bifang_pointer_hash(const BifangLakeTable *row)
 void
 bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out, BfLakeDigest *d)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang backlog", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BfArena *arena = bifang_arena(cxt, "backlog", BIFANG_ARENA_MAX_METADATA);
+	const BifangScratch scratch = bifang_scratch_begin("bifang backlog");
+	BfArena *arena = bifang_arena(scratch.cxt, "backlog", BIFANG_ARENA_MAX_METADATA);
 	const BifangLake *lake = NULL;
 	ListCell *lc;
 
@@ -165,7 +162,7 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 	add_deleted(out, row->id, snap);
 	if (bifang_catalog_some_ledgers(row->id, 0, 1, snap) != NIL)
 		d->parquet_below = bifang_ledgers_parquet_below(
-			bifang_lake_table(cxt, bifang_store_of_row(row), row->metadata_location));
+			bifang_lake_table(scratch.cxt, bifang_store_of_row(row), row->metadata_location));
 	foreach (lc, bifang_catalog_some_ledgers(row->id, d->parquet_below, PG_INT32_MAX, snap))
 	{
 		const BifangLedger *l = lfirst(lc);
@@ -175,7 +172,7 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 		if (!bf_ledger_has_rows(l))
 			continue;
 		if (lake == NULL)
-			lake = bifang_lake_open(cxt, bifang_store_of_row(row), row->metadata_location);
+			lake = bifang_lake_open(scratch.cxt, bifang_store_of_row(row), row->metadata_location);
 		covered = bf_coverage_of(&lake->plan->covered, l->id);
 		add_ledger(out, arena, l, covered, snap);
 		bf_digest_add_coverage(d, l->id, covered);
@@ -183,8 +180,7 @@ bifang_backlog_digest(const BifangLakeTable *row, Snapshot snap, BfBacklog *out,
 	if (lake != NULL)
 		d->waiting = add_logical(out, arena, lake, snap);
 	bf_backlog_add_waiting(out, d);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 void
@@ -300,9 +296,7 @@ bifang_upkeep_of(const BifangOptions *o, const BifangLakeTable *row)
 void
 bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, BfBacklog *b)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang upkeep", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang upkeep");
 
 	Assert(b->files.rows == 0 && b->history.rows == 0);
 	(void) add_lake_upkeep(b, o, row);
@@ -310,8 +304,7 @@ bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, Bf
 	b->retention_at = bifang_retention_due(o, row);
 	b->analyze_at = bifang_analyze_due(o->relid, row);
 	b->sweep_at = bifang_sweep_due(row);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 void

@@ -9,7 +9,6 @@
 #include "access/xact.h"
 #include "foreign/foreign.h"
 #include "lib/stringinfo.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
@@ -226,14 +225,12 @@ thin(const BifangJobHistory *routine)
 void
 bifang_job_history_end(const BifangJobHistory *routine)
 {
-	MemoryContext cxt;
-	MemoryContext caller;
+	BifangScratch scratch;
 	BifangTable t;
 
 	if (!OidIsValid(routine->relid))
 		return;
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang history", ALLOCSET_DEFAULT_SIZES);
-	caller = MemoryContextSwitchTo(cxt);
+	scratch = bifang_scratch_begin("bifang history");
 	thin(routine);
 	bifang_uploads_wait(routine->uploads);
 	if (routine->uploads != NULL && bifang_pointer_first_left() != NULL)
@@ -243,6 +240,5 @@ bifang_job_history_end(const BifangJobHistory *routine)
 		bifang_catalog_prolong_job();
 	}
 	bifang_uploads_end(routine->uploads);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }

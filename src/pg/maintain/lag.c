@@ -28,13 +28,13 @@
 #include "storage/lock.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
 #include "pg/maintain/backlog.h"
+#include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
@@ -137,9 +137,7 @@ bifang_lag_tell_of_no_worker(const BifangOptions *o)
 static BfLagOver
 look(const BifangTable *t, const BfLagLimits *limits, BfBacklog *b)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang lag", ALLOCSET_SMALL_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin_small("bifang lag");
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangLakeTable row;
 	BfLagOver over = BF_LAG_WITHIN;
@@ -150,8 +148,7 @@ look(const BifangTable *t, const BfLagLimits *limits, BfBacklog *b)
 		over = bf_lag_over(&b->uncommitted, limits, GetCurrentTimestamp());
 	}
 	UnregisterSnapshot(snap);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return over;
 }
 

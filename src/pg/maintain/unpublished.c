@@ -5,7 +5,6 @@
  */
 #include "pg/maintain/backlog.h"
 
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "iceberg/table/boundary.h"
@@ -54,9 +53,7 @@ lacks_rows(const BifangLakeTable *row, Snapshot then)
 bool
 bifang_main_lacks(Oid relid, Snapshot then)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang unpublished", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang unpublished");
 	Snapshot now = RegisterSnapshot(bifang_newest_snapshot());
 	BifangLakeTable row;
 	BifangOptions o;
@@ -66,8 +63,7 @@ bifang_main_lacks(Oid relid, Snapshot then)
 	lacks = bifang_table_is_managed(&o) && bifang_catalog_lookup(&o, now, &row) &&
 			(lacks_deletes(row.id, then, now) || lacks_rows(&row, then));
 	UnregisterSnapshot(now);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return lacks;
 }
 

@@ -7,7 +7,6 @@
 #include "pg/outside/internal.h"
 
 #include "access/xact.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/cache.h"
@@ -100,13 +99,10 @@ follow(const BifangOptions *o, BfIceMerge *how)
 static bool
 follow_in_own_memory(const BifangOptions *o, BfIceMerge *how)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang follow", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang follow");
 	bool changed = follow(o, how);
 
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return changed;
 }
 
@@ -163,9 +159,7 @@ bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard)
 static bool
 are_in_place(const BifangTable *t, const List *changes, Snapshot snap, bool is_forced)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang following", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang following");
 	BifangFollowing in = {NULL, t->options.relid, t->row.id, changes, snap, -1};
 	bool stored = false;
 
@@ -179,14 +173,13 @@ are_in_place(const BifangTable *t, const List *changes, Snapshot snap, bool is_f
 
 		InitDirtySnapshot(dirty);
 		in.spared = bifang_changes_pending(t->row.id, &dirty, false);
-		in.lake = bifang_lake_of(cxt, t->ice, t->row.metadata_location);
+		in.lake = bifang_lake_of(scratch.cxt, t->ice, t->row.metadata_location);
 		followed = bifang_follow(&in);
 		if (followed.conflict != NULL && !is_forced)
 			bifang_outside_conflict(&t->row, followed.conflict);
 		stored = bifang_store_displaced_rows(in.lake, &followed);
 	}
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return !stored;
 }
 

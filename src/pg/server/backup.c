@@ -10,10 +10,10 @@
 #include "storage/latch.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
-#include "utils/memutils.h"
 #include "utils/wait_event.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 #include "pg/server/remove.h"
 
 #define LOOK_AGAIN_MS 50
@@ -45,9 +45,7 @@ list_senders(void)
 static bool
 backup_runs(void)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang senders", ALLOCSET_SMALL_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin_small("bifang senders");
 	const ReturnSetInfo senders = list_senders();
 	TupleTableSlot *row = MakeSingleTupleTableSlot(senders.setDesc, &TTSOpsMinimalTuple);
 	const int column = SPI_fnumber(senders.setDesc, "state");
@@ -62,8 +60,7 @@ backup_runs(void)
 	}
 	ExecDropSingleTupleTableSlot(row);
 	tuplestore_end(senders.setResult);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return runs;
 }
 

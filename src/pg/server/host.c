@@ -235,6 +235,31 @@ bifang_arena_last_text(BfArena *a, const BfBuffer *text)
 	return copy;
 }
 
+static BifangScratch
+enter(MemoryContext cxt)
+{
+	return (BifangScratch){cxt, MemoryContextSwitchTo(cxt)};
+}
+
+BifangScratch
+bifang_scratch_begin(const char *name)
+{
+	return enter(AllocSetContextCreateInternal(CurrentMemoryContext, name, ALLOCSET_DEFAULT_SIZES));
+}
+
+BifangScratch
+bifang_scratch_begin_small(const char *name)
+{
+	return enter(AllocSetContextCreateInternal(CurrentMemoryContext, name, ALLOCSET_SMALL_SIZES));
+}
+
+void
+bifang_scratch_end(BifangScratch scratch)
+{
+	MemoryContextSwitchTo(scratch.caller);
+	MemoryContextDelete(scratch.cxt);
+}
+
 BfRefusal *
 bifang_refusal(void)
 {

@@ -30,6 +30,21 @@ extern BfArena *bifang_arena(MemoryContext cxt, const char *name, size_t bytes_m
 extern void bifang_arena_free(BfArena *a);
 /* Returns a palloc'd copy of a text in the arena, and frees the arena. */
 extern char *bifang_arena_last_text(BfArena *a, const BfBuffer *text);
+
+/* A memory context for a piece of work, and the context that was current before. */
+typedef struct BifangScratch
+{
+	MemoryContext cxt;
+	MemoryContext caller;
+} BifangScratch;
+
+/* Makes a child of the current context, and switches to it. `name` is a literal. */
+extern BifangScratch bifang_scratch_begin(const char *name);
+/* The same with small blocks. */
+extern BifangScratch bifang_scratch_begin_small(const char *name);
+/* Switches back, and frees all that the work has allocated. */
+extern void bifang_scratch_end(BifangScratch scratch);
+
 /* An empty refusal, whose arena is reset by the next call. */
 extern BfRefusal *bifang_refusal(void);
 /* An empty list of notices, likewise, and the function that sends what has been added to it. */

@@ -34,7 +34,6 @@
 #include "catalog/pg_publication.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
 
@@ -265,14 +264,11 @@ bifang_check(PG_FUNCTION_ARGS)
 	foreach (lc, tables)
 	{
 		Oid one = lfirst_oid(lc);
-		MemoryContext cxt =
-			AllocSetContextCreate(CurrentMemoryContext, "bifang check", ALLOCSET_DEFAULT_SIZES);
-		MemoryContext old = MemoryContextSwitchTo(cxt);
+		const BifangScratch scratch = bifang_scratch_begin("bifang check");
 
 		check_table(one, (ReturnSetInfo *) fcinfo->resultinfo,
 					one == relid ? NULL : bifang_relation_text(one));
-		MemoryContextSwitchTo(old);
-		MemoryContextDelete(cxt);
+		bifang_scratch_end(scratch);
 	}
 	return (Datum) 0;
 }

@@ -22,7 +22,6 @@
 #include "nodes/value.h"
 #include "storage/lmgr.h"
 #include "utils/acl.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
@@ -51,8 +50,7 @@ PG_FUNCTION_INFO_V1(bifang_on_drop_extension);
 static BfLedgerEnd
 settled_end(const BifangLedger *l, Snapshot snap)
 {
-	MemoryContext cxt;
-	MemoryContext old;
+	BifangScratch scratch;
 	BfLedgerEnd end = bifang_ledger_files_end(l);
 	BfLedgerWriter *w;
 	BfArena *arena;
@@ -61,9 +59,8 @@ settled_end(const BifangLedger *l, Snapshot snap)
 
 	if (l->files_entry == l->end_entry)
 		return end;
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang settle", ALLOCSET_DEFAULT_SIZES);
-	old = MemoryContextSwitchTo(cxt);
-	arena = bifang_arena(cxt, "settle", BIFANG_ARENA_MAX_SCAN);
+	scratch = bifang_scratch_begin("bifang settle");
+	arena = bifang_arena(scratch.cxt, "settle", BIFANG_ARENA_MAX_SCAN);
 	status = bf_ledger_writer_open(arena, l->live_dir, end, NULL, &w, &err);
 	if (status == BF_OK)
 		status = bf_ledger_settle(arena, w, bifang_ledger_tail(l, snap), l->end_entry, false, &err);
@@ -75,8 +72,7 @@ settled_end(const BifangLedger *l, Snapshot snap)
 		bifang_warn(WARNING, &err); /* what is damaged keeps nobody from dropping it */
 	else
 		bifang_report(&err);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return end;
 }
 

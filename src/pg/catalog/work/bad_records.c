@@ -3,11 +3,11 @@
  */
 #include "pg/catalog/work/bad_records.h"
 
-#include "utils/memutils.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 
 typedef struct Row
 {
@@ -44,16 +44,13 @@ void
 bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
 						 const BfBadRecord *record)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang bad record", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang bad record");
 
 	bifang_fields_insert(&fields,
 						 &(Row){table_id, pstrdup(topic), partition, record->entry, record->key,
 								record->value, pstrdup(bifang_shown(record->reason)),
 								record->skipped, GetCurrentTimestamp()});
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 static bool

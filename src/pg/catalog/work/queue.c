@@ -8,13 +8,13 @@
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/array.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 #include "utils/xid8.h"
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
+#include "pg/server/host.h"
 #include "pg/server/remove.h"
 
 #define INDEX "garbage_table_idx"
@@ -174,9 +174,7 @@ bifang_catalog_forget_garbage(void)
 bool
 bifang_catalog_is_queued(int64 table_id, const char *path)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang queue", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang queue");
 	bool found = false;
 	ListCell *lc;
 
@@ -185,8 +183,7 @@ bifang_catalog_is_queued(int64 table_id, const char *path)
 		CHECK_FOR_INTERRUPTS();
 		found = found || bifang_same_file(((BifangGarbage *) lfirst(lc))->path, path);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return found;
 }
 

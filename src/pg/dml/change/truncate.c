@@ -231,16 +231,13 @@ truncate_table(Oid relid, const BifangWriteRules *rules)
 void
 bifang_truncate(List *rels, const BifangWriteRules *rules)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang truncate", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang truncate");
 	ListCell *lc;
 
 	foreach (lc, rels)
 	{
 		truncate_table(RelationGetRelid((Relation) lfirst(lc)), rules);
-		MemoryContextReset(cxt);
+		MemoryContextReset(scratch.cxt);
 	}
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }

@@ -10,6 +10,7 @@
 #include "pg/dml/change/batch.h"
 #include "pg/query/executor/node.h"
 #include "pg/scan/read/kind.h"
+#include "pg/server/host.h"
 #include "pg/server/settings.h"
 
 typedef struct Whole
@@ -75,9 +76,7 @@ take_files(void *arg, BifangScan *scan)
 {
 	const Whole *w = arg;
 	BfScanList *list = &bifang_scan_work(scan, w->node->ps.state->es_snapshot)->list;
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang whole file", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang whole file");
 	int32 n = 0;
 
 	for (int32 i = 0; i < list->n_units; i++)
@@ -88,11 +87,10 @@ take_files(void *arg, BifangScan *scan)
 		if (u->file == NULL || u->file->matches == 0 || u->file->record_count <= 0 ||
 			!take_file(w, scan, u))
 			list->units[n++] = *u;
-		MemoryContextReset(cxt);
+		MemoryContextReset(scratch.cxt);
 	}
 	list->n_units = n;
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 void

@@ -21,6 +21,7 @@
 #include "pg/expr/nodes.h"
 #include "pg/query/vector/executor/sink.h"
 #include "pg/scan/read/vectors.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "write/lane_vectors.h"
 
@@ -329,13 +330,10 @@ bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri)
 		*p = new_puller(node, input, rri);
 	while ((*p)->suits && (chunk = bifang_sink_offer(input)) != NULL)
 	{
-		MemoryContext cxt =
-			AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
-		MemoryContext caller = MemoryContextSwitchTo(cxt);
+		const BifangScratch scratch = bifang_scratch_begin("bifang chunk");
 
 		CHECK_FOR_INTERRUPTS();
 		take_chunk(*p, chunk);
-		MemoryContextSwitchTo(caller);
-		MemoryContextDelete(cxt);
+		bifang_scratch_end(scratch);
 	}
 }

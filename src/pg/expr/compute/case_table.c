@@ -51,10 +51,8 @@ has_rules_of_language(const Table *t)
 static const Table *
 make_table(Table t)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang case table", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BfArena *a = bifang_arena(cxt, "case table", SIZE_MAX);
+	const BifangScratch scratch = bifang_scratch_begin("bifang case table");
+	BfArena *a = bifang_arena(scratch.cxt, "case table", SIZE_MAX);
 	const bool open_sigma =
 		t.to != BIFANG_CASE_LOWER_ANY_SIGMA && depends_on_neighbour(&t, "A", "\xce\xa3");
 	const char *sample;
@@ -72,8 +70,7 @@ make_table(Table t)
 	t.bytes.ptr = memcpy(palloc(t.bytes.len), t.bytes.ptr, t.bytes.len);
 	kept = memcpy(palloc(sizeof t), &t, sizeof t);
 	tables = lappend(tables, kept);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return kept;
 }
 

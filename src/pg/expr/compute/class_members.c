@@ -25,21 +25,19 @@ static List *classes;
 static void
 find_members(Class *c)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang class members", ALLOCSET_SMALL_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin_small("bifang class members");
 	const char *others = psprintf("[^%s]+", bf_regex_class_name(c->number));
 	const char *all;
 	BfError err = {0};
 
-	BIFANG_CHECK(bf_class_sample(bifang_arena(cxt, "characters", SIZE_MAX), &all, &err), &err);
+	BIFANG_CHECK(bf_class_sample(bifang_arena(scratch.cxt, "characters", SIZE_MAX), &all, &err),
+				 &err);
 	bf_class_members(
 		TextDatumGetCString(DirectFunctionCall4Coll(
 			textregexreplace, c->collation, CStringGetTextDatum(all), CStringGetTextDatum(others),
 			CStringGetTextDatum(""), CStringGetTextDatum("g"))),
 		c->members);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 const uint8 *

@@ -8,10 +8,10 @@
 #include "miscadmin.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
-#include "utils/memutils.h"
 
 #include "pg/expr/push/monotonic.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 
 typedef struct Build
 {
@@ -275,9 +275,7 @@ build_member_misses(Build *b, const BifangCond *all)
 static const BfPred *
 build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang predicate", ALLOCSET_SMALL_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin_small("bifang predicate");
 	BfPred *result;
 	BfError err;
 
@@ -287,8 +285,7 @@ build_all(Build *b, BfPred *(*how)(Build *, const BifangCond *) )
 	if (b->filter != NULL)
 		bifang_push_members_finish(&b->members, result, b->filter);
 	BIFANG_CHECK(b->maker.status, &err);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return result;
 }
 

@@ -27,7 +27,6 @@
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -47,6 +46,7 @@
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/attempt.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
@@ -382,9 +382,7 @@ move_mark(Ingest *in, const int64 *schema_ids)
 static void
 try_to_ingest(Ingest *in, int64 at_most)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang ingest", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang ingest");
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	int64 *schema_ids = palloc(sizeof in->mark.past.schema_ids);
 	int64 offsets;
@@ -392,7 +390,7 @@ try_to_ingest(Ingest *in, int64 at_most)
 	in->job = (BifangJob){.kind = "ingest", .started_at = GetCurrentTimestamp(), .snapshot_id = -1};
 	PushActiveSnapshot(snap);
 	Assert(GetActiveSnapshot() == snap);
-	bifang_pins_begin(snap, cxt);
+	bifang_pins_begin(snap, scratch.cxt);
 	in->mark = current_mark(in->feed, snap);
 	in->mark_before = bifang_feed_mark_text(&in->mark);
 	for (int i = 0; i < (int) lengthof(in->mark.past.schema_ids); i++)
@@ -402,14 +400,13 @@ try_to_ingest(Ingest *in, int64 at_most)
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets, 0);
 	in->n_bad = 0;
-	bifang_records_watch(
-		cxt, (BifangRecordsWatcher){in->feed->relid, snap, keep_bad_record, in, schema_ids});
+	bifang_records_watch(scratch.cxt, (BifangRecordsWatcher){in->feed->relid, snap, keep_bad_record,
+															 in, schema_ids});
 	take_records(in);
 	PopActiveSnapshot();
 	if (!in->needs_all)
 		move_mark(in, schema_ids);
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	UnregisterSnapshot(snap);
 }
 

@@ -3,7 +3,6 @@
  */
 #include "pg/maintain/gc/sweep.h"
 
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -171,14 +170,11 @@ sweep_table(Sweep *s, int64 table_id)
 bool
 bifang_sweep(BifangGarbageRun *run, int64 table_id, BifangSweepKind kind)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang swept table", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang swept table");
 	Sweep s = {.run = run, .kind = kind};
 	bool complete = sweep_table(&s, table_id);
 
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return complete;
 }
 

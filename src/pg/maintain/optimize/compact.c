@@ -12,7 +12,6 @@
 #include "pg/maintain/jobs.h"
 
 #include "access/xact.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -176,17 +175,15 @@ bifang_compact_concurrently(Oid relid)
 	const TimestampTz started_at = GetCurrentTimestamp();
 	Compaction c = {.relid = relid};
 	BifangUploads *uploads;
-	MemoryContext cxt;
-	MemoryContext caller;
+	BifangScratch scratch;
 	Snapshot snap;
 	bool possible;
 
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang compact", ALLOCSET_DEFAULT_SIZES);
-	caller = MemoryContextSwitchTo(cxt);
+	scratch = bifang_scratch_begin("bifang compact");
 	uploads = bifang_uploads_begin(false);
 	(void) bifang_table_begin_work(relid, FUNCTION);
 	snap = RegisterSnapshot(bifang_work_snapshot());
-	bifang_table_open(relid, snap, cxt, &c.read);
+	bifang_table_open(relid, snap, scratch.cxt, &c.read);
 	c.only_indexes =
 		bifang_compaction_only_indexes(&c.read.options, &c.read.row, c.read.ice->metadata);
 	possible = (bifang_enable_concurrent_compaction || c.only_indexes) &&
@@ -200,7 +197,6 @@ bifang_compact_concurrently(Oid relid)
 	if (possible)
 		bifang_progress_end();
 	UnregisterSnapshot(snap);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return possible;
 }

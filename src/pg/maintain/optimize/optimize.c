@@ -24,7 +24,6 @@
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -255,8 +254,7 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 {
 	int64 table_id =
 		bifang_table_begin_work(relid, request->flush ? "bifang.flush()" : "bifang.optimize()");
-	MemoryContext cxt;
-	MemoryContext caller;
+	BifangScratch scratch;
 	Optimize o = {.relid = relid, .request = request};
 	BifangCommitResult deletes = {.snapshot_id = -1};
 	const bool flush = request->flush || bifang_concurrent_move_is_on(table_id);
@@ -277,8 +275,7 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 				 errhint("Run bifang.optimize() in its own transaction to make it wait.")));
 		return;
 	}
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang optimize", ALLOCSET_DEFAULT_SIZES);
-	caller = MemoryContextSwitchTo(cxt);
+	scratch = bifang_scratch_begin("bifang optimize");
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
 	bifang_outside_follow_table(relid);
 	if (flush || bifang_publish_is_due(table_id))
@@ -294,8 +291,7 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 	if (!flush)
 		tell_of_uncommitted(&o);
 	bifang_progress_end();
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	if (o.snapshot_id == -1)
 	{
 		bifang_turn_moved_nothing(table_id);

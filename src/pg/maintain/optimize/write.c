@@ -75,14 +75,12 @@ bifang_pass_discard(BifangPass *p)
 static BfStatus
 copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfError *err)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang input", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang input");
 	BfInputRow *places = palloc(sizeof *places * BF_BATCH_ROWS);
 	BfReader *reader = NULL;
 	const BfBatch *batch = NULL;
-	BfStatus status =
-		bifang_pass_read(p, input, bifang_arena(cxt, "rows", BIFANG_ARENA_MAX_SCAN), &reader, err);
+	BfStatus status = bifang_pass_read(
+		p, input, bifang_arena(scratch.cxt, "rows", BIFANG_ARENA_MAX_SCAN), &reader, err);
 
 	while (status == BF_OK)
 	{
@@ -97,8 +95,7 @@ copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfErro
 							 input - p->inputs.all};
 		bifang_file_writer_put(w, batch, places);
 	}
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return status;
 }
 

@@ -113,10 +113,8 @@ list_unindexed(const BifangKeyIndex *x, const BfMap *open, Cache *c)
 static void
 find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 {
-	MemoryContext scratch =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang key cover", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(scratch);
-	BfArena *a = bifang_arena(scratch, "files", BIFANG_ARENA_MAX_METADATA);
+	const BifangScratch scratch = bifang_scratch_begin("bifang key cover");
+	BfArena *a = bifang_arena(scratch.cxt, "files", BIFANG_ARENA_MAX_METADATA);
 	List *runs = bifang_key_runs(x->key.table_id, x->snap, true);
 	BfMap open;
 	BfError err = {0};
@@ -137,10 +135,9 @@ find_cover(const BifangKeyIndex *x, const BifangKeyState *state, Cache *c)
 	c->cover.runs = palloc(sizeof *c->cover.runs * (Size) list_length(runs));
 	foreach (lc, runs)
 		match_run(x, lfirst(lc), &open, &c->cover.runs[c->cover.n_runs++]);
-	MemoryContextSwitchTo(scratch);
+	MemoryContextSwitchTo(scratch.cxt);
 	list_unindexed(x, &open, c);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(scratch);
+	bifang_scratch_end(scratch);
 }
 
 /* ---- the session's cache ---- */

@@ -12,10 +12,10 @@
 #include "catalog/pg_collation.h"
 #include "mb/pg_wchar.h"
 #include "utils/jsonb.h"
-#include "utils/memutils.h"
 #include "utils/varlena.h"
 
 #include "engine/compute/interval.h"
+#include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -45,16 +45,13 @@ text_of(const Collation *c, BfView v)
 static int
 compare_jsonbs(BfView a, BfView b)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang comparison", ALLOCSET_SMALL_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin_small("bifang comparison");
 	const int order = a.len == 0 || b.len == 0
 						  ? bf_view_compare(a, b)
 						  : compareJsonbContainers(memcpy(palloc(a.len), a.ptr, a.len),
 												   memcpy(palloc(b.len), b.ptr, b.len));
 
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return order;
 }
 

@@ -283,19 +283,16 @@ read_file(Reading *r, const char *path)
 static void
 read_files(Reading *r, List *paths)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang file", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang file");
 
 	for (int i = 0; i < list_length(paths) && r->rows_left > 0; i++)
 	{
 		if (r->as_json)
 			describe_file(r, list_nth(paths, i));
 		read_file(r, list_nth(paths, i));
-		MemoryContextReset(cxt);
+		MemoryContextReset(scratch.cxt);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 Datum

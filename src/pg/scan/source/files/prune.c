@@ -158,17 +158,15 @@ void
 bifang_files_prune(BifangScan *s)
 {
 	Pruner p = {.scan = s, .work = bifang_files_work(s->work)};
-	MemoryContext cxt;
-	MemoryContext old;
+	BifangScratch scratch;
 
 	memset(p.work->pruned, 0, (size_t) s->work->pins->n_sources * sizeof *p.work->pruned);
 	if (s->pred.push == NULL || (s->pred.prune & BF_PRUNE_PARTITION) == 0 ||
 		!bf_scan_pins_have_keys(s->work->pins))
 		return;
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang pruning", ALLOCSET_SMALL_SIZES);
-	old = MemoryContextSwitchTo(cxt);
-	p.cxt = AllocSetContextCreate(cxt, "bifang directory", ALLOCSET_DEFAULT_SIZES);
-	p.arena = bifang_arena(cxt, "directory keys", BIFANG_ARENA_MAX_METADATA);
+	scratch = bifang_scratch_begin_small("bifang pruning");
+	p.cxt = AllocSetContextCreate(scratch.cxt, "bifang directory", ALLOCSET_DEFAULT_SIZES);
+	p.arena = bifang_arena(scratch.cxt, "directory keys", BIFANG_ARENA_MAX_METADATA);
 	p.in_files = palloc0((Size) s->cols.n * sizeof *p.in_files);
 	p.pred = bifang_pushdown_pred(s->pred.push, s->pred.arena, column_of, &p);
 	if (p.pred != NULL && prune_files(&p) && p.assumed)
@@ -176,6 +174,5 @@ bifang_files_prune(BifangScan *s)
 		find_columns_in_files(&p);
 		(void) prune_files(&p);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
