@@ -91,15 +91,9 @@ static BfIceLedgerVector
 write_vector(const Writing *w, int64 ledger_id)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "deleted entries", BIFANG_ARENA_MAX_SCAN);
-	const BfDeletes *deletes = bifang_taken_of_ledger(w->taken, ledger_id);
-	BfIceLedgerVector vector;
-	BfRows rows;
-	BfError err = {0};
+	const BfRows rows = bifang_rows_of_deletes(a, bifang_taken_of_ledger(w->taken, ledger_id));
+	const BfIceLedgerVector vector = bifang_write_ledger_vector(a, w->t->ice, ledger_id, &rows);
 
-	bf_rows_init(&rows, a);
-	if (deletes != NULL)
-		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
-	vector = bifang_write_ledger_vector(a, w->t->ice, ledger_id, &rows);
 	bifang_arena_free(a);
 	return vector;
 }

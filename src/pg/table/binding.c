@@ -267,13 +267,11 @@ const BfIceTable *
 bifang_binding_check_newest(const BifangBinding *b)
 {
 	const BfIceTable *t = b->table.ice;
-	Snapshot latest = RegisterSnapshot(GetLatestSnapshot());
 	BifangLakeTable row;
 
-	if (bifang_catalog_table_by_id(b->table.row.id, latest, &row) &&
+	if (bifang_catalog_table_now(b->table.row.id, &row) &&
 		strcmp(row.metadata_location, b->table.row.metadata_location) != 0)
 		t = bifang_lake_table(CurrentMemoryContext, t->location.store, row.metadata_location);
-	UnregisterSnapshot(latest);
 	if (t->metadata->last_column_id > b->table.ice->metadata->last_column_id)
 		bifang_rows_refuse();
 	return t;

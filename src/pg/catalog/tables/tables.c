@@ -8,6 +8,7 @@
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/snapmgr.h"
 
 #include "base/names.h"
 #include "pg/catalog/rows/release.h"
@@ -163,6 +164,16 @@ bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out)
 	visit_tables(&(BifangLookup){"iceberg_tables_table_id_key", {BIFANG_IS(id)}, snap}, take_first,
 				 out);
 	return out->metadata_location != NULL;
+}
+
+bool
+bifang_catalog_table_now(int64 table_id, BifangLakeTable *row)
+{
+	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	bool found = bifang_catalog_table_by_id(table_id, snap, row);
+
+	UnregisterSnapshot(snap);
+	return found;
 }
 
 typedef struct LakePointer

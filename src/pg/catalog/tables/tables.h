@@ -33,6 +33,8 @@ extern bool bifang_catalog_find_table(const char *catalog, const BifangOptions *
 
 /* False: there is none, or none that can be reached. */
 extern bool bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out);
+/* The same under a new snapshot, whatever that of the transaction is. */
+extern bool bifang_catalog_table_now(int64 table_id, BifangLakeTable *row);
 
 /* Visits every table of every catalog as of now, until `visit` returns false. */
 typedef bool (*BifangTableVisit)(void *arg, const BifangLakeTable *row);

@@ -90,12 +90,10 @@ note_suspect(Step *s)
 static bool
 pointer_stands(const BifangLakeTable *row)
 {
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangLakeTable now;
-	bool found = bifang_catalog_table_by_id(row->id, snap, &now);
 
-	UnregisterSnapshot(snap);
-	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
+	return bifang_catalog_table_now(row->id, &now) &&
+		   strcmp(now.metadata_location, row->metadata_location) == 0;
 }
 
 static bool

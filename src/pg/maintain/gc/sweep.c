@@ -125,16 +125,6 @@ sweep_row(void *arg)
 }
 
 static bool
-find_row(int64 table_id, BifangLakeTable *row)
-{
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	bool found = bifang_catalog_table_by_id(table_id, snap, row);
-
-	UnregisterSnapshot(snap);
-	return found;
-}
-
-static bool
 is_search_due(const Sweep *s)
 {
 	const BfSweepRule rule = rule_now();
@@ -145,7 +135,7 @@ is_search_due(const Sweep *s)
 static bool
 sweep_table(Sweep *s, int64 table_id)
 {
-	if (!find_row(table_id, &s->row))
+	if (!bifang_catalog_table_now(table_id, &s->row))
 		return true;
 	s->searches = s->kind != BIFANG_SWEEP_DUE || !bifang_sweep_record_find(table_id, &s->record) ||
 				  is_search_due(s);
@@ -154,7 +144,7 @@ sweep_table(Sweep *s, int64 table_id)
 	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
 	{
 		s->waiting = bifang_file_queue_of(table_id);
-		if (!find_row(table_id, &s->row))
+		if (!bifang_catalog_table_now(table_id, &s->row))
 			return true;
 	}
 	if (!bf_is_uri(s->row.metadata_location))

@@ -19,17 +19,9 @@
 static BfRows
 deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
 {
-	const BfDeletes *deletes;
-	BfRows rows;
-	BfError err = {0};
-
 	f.equality.n = 0;
 	bifang_check_file_access(p->relid, p->lake->table, &f);
-	deletes = bifang_delete_set_of(set, p->arena, &f, false);
-	bf_rows_init(&rows, p->arena);
-	if (deletes != NULL)
-		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
-	return rows;
+	return bifang_rows_of_deletes(p->arena, bifang_delete_set_of(set, p->arena, &f, false));
 }
 
 static BfRows *

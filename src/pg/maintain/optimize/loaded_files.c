@@ -35,7 +35,6 @@ typedef struct Adopted
 static Load *
 load_of(const BifangPass *p, List **loads, const BifangLedger *l)
 {
-	const BfDeletes *deletes;
 	BfError err = {0};
 	bool can_move;
 	Load *load;
@@ -46,10 +45,7 @@ load_of(const BifangPass *p, List **loads, const BifangLedger *l)
 	load = palloc0(sizeof *load);
 	load->ledger = l;
 	*loads = lappend(*loads, load);
-	bf_rows_init(&load->deleted, p->arena);
-	deletes = bifang_taken_of_ledger(p->taken, l->id);
-	if (deletes != NULL)
-		BIFANG_CHECK(bf_deletes_rows(deletes, &load->deleted, &err), &err);
+	load->deleted = bifang_rows_of_deletes(p->arena, bifang_taken_of_ledger(p->taken, l->id));
 	BIFANG_CHECK(bf_load_can_move(p->arena, p->lake->table, l->id, l->schema_id, &can_move, &err),
 				 &err);
 	if (!can_move || bifang_load_file_read(p->arena, p->relid, p->lake->table, l->offload_path,

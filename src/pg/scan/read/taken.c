@@ -326,3 +326,15 @@ bifang_taken_of_file(BifangTaken *t, BfArena *a, const BfIceDataFile *f, BfDelet
 	BIFANG_CHECK(bf_deletes_add_rows(a, deletes, (BfRows *) (intptr_t) *known, &err), &err);
 	return bf_deletes_any(deletes) ? deletes : NULL;
 }
+
+BfRows
+bifang_rows_of_deletes(BfArena *a, const BfDeletes *deletes)
+{
+	BfError err = {0};
+	BfRows rows;
+
+	bf_rows_init(&rows, a);
+	if (deletes != NULL)
+		BIFANG_CHECK(bf_deletes_rows(deletes, &rows, &err), &err);
+	return rows;
+}

@@ -91,4 +91,7 @@ extern BfDeletes *bifang_taken_of_ledger(BifangTaken *t, int64 ledger_id);
 extern BfDeletes *
 bifang_taken_of_file(BifangTaken *t, BfArena *a, const BfIceDataFile *f, BfDeletes *deletes);
 
+/* The positions or entries that the deletes name, in the arena. `deletes` may be NULL. */
+extern BfRows bifang_rows_of_deletes(BfArena *a, const BfDeletes *deletes);
+
 #endif

@@ -60,8 +60,7 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	pending = u->n_groups == 0 ? bifang_taken_of_file(lake->taken, a, u->file, NULL) : NULL;
 	if (pending != NULL)
 	{
-		bf_rows_init(&gone, a);
-		BIFANG_CHECK(bf_deletes_rows(pending, &gone, &err), &err);
+		gone = bifang_rows_of_deletes(a, pending);
 		BIFANG_CHECK(bf_rows_write(&gone, bytes, &err), &err);
 	}
 	appendBinaryStringInfo(key, (const char *) bytes->data, (int) bytes->len);

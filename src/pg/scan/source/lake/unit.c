@@ -214,16 +214,8 @@ source_of(const BifangScan *s, const BfScanUnit *u)
 BfRows
 bifang_lake_deleted_rows(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
-	const BfDeletes *deletes;
-	BfRows gone;
-	BfError err = {0};
-
 	bifang_check_file_access(s->relid, bifang_lake_work(s->work)->point.table, u->file);
-	deletes = deletes_of(s, a, u);
-	bf_rows_init(&gone, a);
-	if (deletes != NULL)
-		BIFANG_CHECK(bf_deletes_rows(deletes, &gone, &err), &err);
-	return gone;
+	return bifang_rows_of_deletes(a, deletes_of(s, a, u));
 }
 
 int64
