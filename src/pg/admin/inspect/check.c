@@ -37,7 +37,6 @@
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
 
-#include "base/sort.h"
 #include "pg/catalog/cache.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/backlog.h"
@@ -53,15 +52,6 @@
 
 PG_FUNCTION_INFO_V1(bifang_check);
 
-static int
-compare_ledgers(const void *x, const void *y)
-{
-	const BifangLedger *const *a = x;
-	const BifangLedger *const *b = y;
-
-	return ((*a)->id > (*b)->id) - ((*a)->id < (*b)->id);
-}
-
 static void
 read_ledgers(BifangCheck *c, Snapshot snap)
 {
@@ -71,7 +61,6 @@ read_ledgers(BifangCheck *c, Snapshot snap)
 	c->ledgers = palloc(sizeof *c->ledgers * (Size) Max(1, list_length(ledgers)));
 	foreach (lc, ledgers)
 		c->ledgers[c->n_ledgers++] = lfirst(lc);
-	bf_sort(c->ledgers, (size_t) c->n_ledgers, sizeof *c->ledgers, compare_ledgers);
 }
 
 /* What nothing names -------------------------------------------------------------------------- */
