@@ -3,6 +3,8 @@
  */
 #include "policy/compact.h"
 
+#include <string.h>
+
 #include "base/sort.h"
 
 #define MANY_FILES 32
@@ -81,4 +83,19 @@ bf_compact_choose(const BfCompactRule *rule, BfCompactFile *files, int32_t n)
 		else
 			files[i].chosen = rule->rewrite == BF_REWRITE_ALL || (n_small > 1 && i < n_small) ||
 							  deletes_count(rule, &files[i]);
+}
+
+bool
+bf_rewrite_named(const char *word, BfRewrite *out)
+{
+	static const char *const words[BF_REWRITE_COUNT] = {[BF_REWRITE_NONE] = "none",
+														[BF_REWRITE_DUE] = "due",
+														[BF_REWRITE_SMALL] = "small",
+														[BF_REWRITE_PARTITIONING] = "partitioning",
+														[BF_REWRITE_ALL] = "all"};
+
+	for (*out = 0; *out < BF_REWRITE_COUNT; ++*out)
+		if (strcmp(word, words[*out]) == 0)
+			return true;
+	return false;
 }

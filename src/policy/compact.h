@@ -49,4 +49,7 @@ typedef struct BfCompactFile
 /* Sets `chosen`; the files are in another order afterwards. */
 extern void bf_compact_choose(const BfCompactRule *rule, BfCompactFile *files, int32_t n);
 
+/* Returns false if the word names no kind of rewrite. */
+extern bool bf_rewrite_named(const char *word, BfRewrite *out);
+
 #endif

@@ -18,6 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "options/files.h"
 #include "parquet/write/writer.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
@@ -48,27 +49,6 @@ typedef struct Export
 	BfPublish *file;
 	BfParquetWriter *writer;
 } Export;
-
-static BfCodec
-codec_named(const char *name)
-{
-	static const struct
-	{
-		const char *name;
-		BfCodec codec;
-	} codecs[] = {{"zstd", BF_CODEC_ZSTD},
-				  {"snappy", BF_CODEC_SNAPPY},
-				  {"gzip", BF_CODEC_GZIP},
-				  {"lz4", BF_CODEC_LZ4_RAW},
-				  {"uncompressed", BF_CODEC_NONE}};
-
-	for (int i = 0; i < (int) lengthof(codecs); i++)
-		if (pg_strcasecmp(codecs[i].name, name) == 0)
-			return codecs[i].codec;
-	ereport(ERROR,
-			(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("unknown compression \"%s\"", name),
-			 errhint("Use zstd, snappy, gzip, lz4 or uncompressed.")));
-}
 
 static void
 refuse_existing(const char *path)
@@ -263,13 +243,17 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	Portal portal;
 	SPITupleTable *first;
 	int64 rows;
+	BfRefusal *refusal;
 
 	if (!has_privs_of_role(GetUserId(), ROLE_PG_WRITE_SERVER_FILES))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("permission denied for function bifang.export_parquet"),
 						errdetail("Only roles with privileges of the \"pg_write_server_files\" "
 								  "role may write to a file.")));
-	e.options.codec = codec_named(text_to_cstring(PG_GETARG_TEXT_PP(3)));
+	refusal = bifang_refusal();
+	bifang_check_refusal(
+		bf_options_codec(text_to_cstring(PG_GETARG_TEXT_PP(3)), &e.options.codec, refusal),
+		refusal);
 	store = bifang_store_of_argument(path);
 	check_target(store, path, overwrite);
 	bifang_spi_begin();

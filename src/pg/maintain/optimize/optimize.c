@@ -320,15 +320,10 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
 static BfRewrite
 rewrite_of(const char *word)
 {
-	static const char *const words[BF_REWRITE_COUNT] = {[BF_REWRITE_NONE] = "none",
-														[BF_REWRITE_DUE] = "due",
-														[BF_REWRITE_SMALL] = "small",
-														[BF_REWRITE_PARTITIONING] = "partitioning",
-														[BF_REWRITE_ALL] = "all"};
+	BfRewrite rewrite;
 
-	for (BfRewrite rewrite = 0; rewrite < BF_REWRITE_COUNT; rewrite++)
-		if (strcmp(word, words[rewrite]) == 0)
-			return rewrite;
+	if (bf_rewrite_named(word, &rewrite))
+		return rewrite;
 	ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 					errmsg("invalid value for rewrite: \"%s\"", word),
 					errhint("It is \"none\", \"due\", \"small\", \"partitioning\" or \"all\".")));

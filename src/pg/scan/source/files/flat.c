@@ -16,10 +16,13 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "options/files.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 
 #define HIGH_BYTES 128
 #define PAIRS (HIGH_BYTES * 256)
@@ -71,32 +74,17 @@ characters_of(int encoding)
 const BfFlatOptions *
 bifang_flat_options(const BifangOptions *o)
 {
-	const uint8 escape = o->escape != 0 ? o->escape : o->quote;
 	const uint16 *characters = o->encoding != PG_UTF8 ? characters_of(o->encoding) : NULL;
 	BfFlatOptions *options = palloc(sizeof *options);
+	BfRefusal *r = bifang_refusal();
 
-	if (o->delimiter != 0 && (o->delimiter == o->quote || o->delimiter == escape))
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
-						errmsg("option \"delimiter\" must differ from \"quote\" and \"escape\"")));
-	*options =
-		(BfFlatOptions){.json = bifang_format_takes(o->format, BF_OPTIONS_MEMBERS),
-						.header = o->header,
-						.delimiter = o->delimiter,
-						.quote = o->quote,
-						.escape = escape,
-						.null = o->null != NULL ? pstrdup(bifang_to_utf8(o->null)) : "",
-						.decimal_separator = (uint8) o->decimal_separator,
-						.date_order = o->date_order,
-						.code_page = characters,
-						.code_pairs = characters != NULL && pg_encoding_max_length(o->encoding) > 1
-										  ? characters + HIGH_BYTES
-										  : NULL,
-						.checks_text = o->invalid_text == BF_INVALID_TEXT_ERROR,
-						.allows_missing = o->missing_columns == BF_MISSING_NULL,
-						.allows_narrow = o->missing_columns != BF_MISSING_ERROR,
-						.zone_dir = bifang_zone_dir(),
-						.record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
-						.chunk_bytes = BF_FLAT_CHUNK_BYTES};
+	bifang_check_refusal(bf_options_flat(&o->values, options, r), r);
+	options->json = bifang_format_takes(o->format, BF_OPTIONS_MEMBERS);
+	options->null = o->null != NULL ? pstrdup(bifang_to_utf8(o->null)) : "";
+	options->code_page = characters;
+	if (characters != NULL && pg_encoding_max_length(o->encoding) > 1)
+		options->code_pairs = characters + HIGH_BYTES;
+	options->zone_dir = bifang_zone_dir();
 	return options;
 }
 
