@@ -61,3 +61,24 @@ bf_offload_is_earlier(const char *path, const char *other)
 	return bf_path_same_directory(path, other) &&
 		   attempt_of(bf_path_name(path)) < attempt_of(bf_path_name(other));
 }
+
+static BfStatus
+no_log(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	bool *none = arg;
+	size_t n = strlen(name);
+
+	(void) kind;
+	(void) err;
+	*none &= n < 4 || strcmp(name + n - 4, ".log") != 0;
+	return BF_OK;
+}
+
+bool
+bf_directory_lacks_log(const BfHost *host, const char *dir)
+{
+	BfError err = {0};
+	bool none = true;
+
+	return host->list(host, dir, no_log, &none, &err) == BF_OK && none;
+}

@@ -17,4 +17,7 @@ extern bool bf_offload_is_earlier(const char *path, const char *other);
 /* "12" or "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
 extern int64_t bf_ledger_of_name(const char *name, const char *suffix);
 
+/* Returns true if the local directory can be listed, and has no segment of a log. */
+extern bool bf_directory_lacks_log(const BfHost *host, const char *dir);
+
 #endif

@@ -5,6 +5,7 @@
 
 #include "miscadmin.h"
 
+#include "maintain/directories.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/named.h"
@@ -61,28 +62,13 @@ is_orphan(int64 table_id, int64 ledger_id, const char *path, bool is_dir, bool *
 	return orphan;
 }
 
-static BfStatus
-no_log(void *arg, const char *name, BfPathKind kind, BfError *err)
-{
-	bool *none = arg;
-	size_t n = strlen(name);
-
-	(void) kind;
-	(void) err;
-	*none &= n < 4 || strcmp(name + n - 4, ".log") != 0;
-	return BF_OK;
-}
-
 /* A ledger's directory gets its ownership marker first. One without a marker and without bytes is
  * left from a crash at that moment. */
 static bool
 is_our_ledger(const char *dir, const char *table_uuid)
 {
-	const BfHost *host = bifang_host();
 	BifangMark mark;
 	BifangMarkState state = bifang_mark_read(NULL, dir, &mark);
-	bool none = true;
-	BfError err = {0};
 
 	/* A marker that names no catalog may be that of a dropped one. */
 	if (state == BIFANG_MARK_READ)
@@ -90,8 +76,7 @@ is_our_ledger(const char *dir, const char *table_uuid)
 			   bifang_owner_by(&mark, dir, table_uuid) == BIFANG_OWNER_OURS;
 	if (state != BIFANG_MARK_NONE || table_uuid != NULL)
 		return false;
-	return bifang_in_data_directory(dir) && host->list(host, dir, no_log, &none, &err) == BF_OK &&
-		   none;
+	return bifang_in_data_directory(dir) && bf_directory_lacks_log(bifang_host(), dir);
 }
 
 typedef struct Search
