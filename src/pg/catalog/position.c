@@ -10,7 +10,6 @@
 #include "utils/lsyscache.h"
 #include "utils/xid8.h"
 
-#include "iceberg/table/history.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/error.h"

@@ -4,7 +4,6 @@
 #include "pg/maintain/damage.h"
 
 #include "maintain/damage.h"
-#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 
 void

@@ -36,7 +36,6 @@
 #include "pg/dml/change/moves.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/catalog/store/access.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/maintain/gc/gc.h"

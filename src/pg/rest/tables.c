@@ -21,7 +21,6 @@
 #include "pg/rest/namespaces.h"
 #include "pg/rest/operations.h"
 #include "pg/server/files.h"
-#include "pg/server/host.h"
 
 bool
 bifang_rest_lock_name(const BifangRest *r, BifangName name)

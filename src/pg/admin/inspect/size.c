@@ -23,7 +23,6 @@
 #include "pg/catalog/store/access.h"
 #include "pg/admin/inspect/short_timeout.h"
 #include "pg/admin/inspect/visible.h"
-#include "pg/maintain/backlog.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/lists.h"

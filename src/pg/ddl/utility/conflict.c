@@ -11,7 +11,6 @@
 #include "access/table.h"
 #include "catalog/pg_inherits.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/planner.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"

@@ -6,7 +6,6 @@
 #include "access/sysattr.h"
 #include "utils/lsyscache.h"
 
-#include "parquet/variant_text.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/scan/read/stored_rows.h"

@@ -5,7 +5,6 @@
 
 #include "access/xact.h"
 #include "miscadmin.h"
-#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "base/sort.h"

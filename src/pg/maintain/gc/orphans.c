@@ -10,7 +10,6 @@
 #include "pg/maintain/gc/remove_path.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/places.h"
-#include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"

@@ -3,7 +3,6 @@
  */
 #include "pg/maintain/gc/sweep.h"
 
-#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/rows.h"

@@ -4,7 +4,6 @@
 #include "pg/scan/read/stored_rows.h"
 
 #include "catalog/pg_authid.h"
-#include "common/string.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/snapmgr.h"
@@ -16,7 +15,6 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/remove.h"
 #include "scan/ledger_entries.h"
 #include "write/file_names.h"
 

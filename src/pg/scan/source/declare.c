@@ -12,7 +12,6 @@
 
 #include "options/members.h"
 #include "pg/catalog/option/options.h"
-#include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
