@@ -190,3 +190,28 @@ bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail)
 		bf_ledger_place(l), bf_ledger_file_uncached(store, l), tail, l->files_entry, l->end_entry,
 		l->end_position};
 }
+
+bool
+bf_inspect_is_older(BfArena *a, BfStore *store, const char *path, int64_t age_us)
+{
+	const BfHost *host = bf_arena_host(a);
+	BfStoreInfo info;
+	BfError err = {0};
+
+	return bf_store_stat(a, store, path, &info, &err) == BF_OK &&
+		   info.file.kind != BF_PATH_MISSING && host->now_us(host) - info.file.mtime_us >= age_us;
+}
+
+BfStatus
+bf_inspect_count_until(BfReader *reader, int64_t until_ms, int64_t *n, BfError *err)
+{
+	const BfBatch *batch;
+
+	do
+	{
+		BF_TRY(reader->next(reader, &batch, err));
+		for (int32_t i = 0; batch != NULL && i < batch->n_rows; i++)
+			*n += bf_valid(batch->selected, i) && batch->timestamp[i] <= until_ms;
+	} while (batch != NULL && batch->timestamp[batch->n_rows - 1] <= until_ms);
+	return BF_OK;
+}

@@ -5,6 +5,7 @@
 #define BF_INSPECT_LEDGER_H
 
 #include "exec/read/ledger_schema.h"
+#include "exec/reader.h"
 #include "log/ledger/row.h"
 #include "log/ledger/writer.h"
 #include "log/offload/gone.h"
@@ -43,5 +44,11 @@ bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, Bf
 
 /* Its bytes are read past every cache. */
 extern BfStoredLedger bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail);
+
+/* Does the path exist, and was it last changed at least that long ago? */
+extern bool bf_inspect_is_older(BfArena *a, BfStore *store, const char *path, int64_t age_us);
+/* Adds the number of the reader's entries that had come by then. */
+extern BfStatus
+bf_inspect_count_until(BfReader *reader, int64_t until_ms, int64_t *n, BfError *err) BF_MUST_CHECK;
 
 #endif

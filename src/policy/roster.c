@@ -3,6 +3,8 @@
  */
 #include "policy/roster.h"
 
+#include <stdio.h>
+
 #include "base/minmax.h"
 #include "base/sort.h"
 
@@ -411,4 +413,17 @@ bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t no
 	if (o->unanswered)
 		(void) bf_pool_note_silence(w->job.table->server, began, now);
 	return s->pool.silences > silences && s->pool.pause > 0;
+}
+
+BfListedTable
+bf_roster_listed_table(int64_t table_id, const char *ns, const char *name)
+{
+	BfListedTable t = {
+		.subject.table_id = table_id, .definition = 1, .undelivered_at = BF_TIME_NEVER};
+
+	(void) snprintf(t.subject.name, sizeof t.subject.name, "%s%s%s", ns, ns[0] != '\0' ? "." : "",
+					name);
+	for (BfJobKind job = 0; job < BF_JOB_COUNT; job++)
+		t.past[job].started = BF_TIME_NEVER;
+	return t;
 }

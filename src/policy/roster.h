@@ -99,4 +99,7 @@ extern void bf_roster_lose_databases(BfRoster *r);
 /* Tells the pool that the worker's job has ended. Returns whether a pause of its server begins. */
 extern bool bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t now);
 
+/* A table for a database's list that has no server yet, and no past jobs. */
+extern BfListedTable bf_roster_listed_table(int64_t table_id, const char *ns, const char *name);
+
 #endif

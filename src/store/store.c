@@ -575,3 +575,14 @@ bf_store_remove(BfArena *a, BfStore *store, const char *const *uris, int32_t n, 
 	bf_arena_rewind(a, mark);
 	return status;
 }
+
+uint64_t
+bf_store_uri_hash(const char *uri, bool is_second)
+{
+	size_t n = strcspn(uri, ":");
+	const BfStoreScheme *scheme = bf_store_scheme(bf_store_schemes, uri, n);
+	uint64_t seed = scheme != NULL ? bf_hash(0, scheme->canonical, strlen(scheme->canonical))
+								   : bf_hash(0, uri, n);
+
+	return bf_hash(is_second ? ~seed : seed, uri + n, strlen(uri + n));
+}

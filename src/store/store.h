@@ -200,4 +200,7 @@ extern BfStatus bf_store_list(BfArena *a, BfStore *store, const char *prefix, bo
 extern BfStatus bf_store_remove(BfArena *a, BfStore *store, const char *const *uris, int32_t n,
 								BfError *err) BF_MUST_CHECK;
 
+/* One of two independent hashes of the name, whichever way its scheme is spelled. */
+extern uint64_t bf_store_uri_hash(const char *uri, bool is_second);
+
 #endif

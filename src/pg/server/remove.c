@@ -11,9 +11,8 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
-#include "base/map.h"
 #include "pg/server/host.h"
-#include "store/driver.h"
+#include "store/store.h"
 
 #define DEPTH_MAX 32
 
@@ -25,26 +24,13 @@ id_of(const struct stat *st)
 	return (BifangFileId){(uint64) st->st_dev, (uint64) st->st_ino};
 }
 
-/* Two hashes of the name, whichever way its scheme is spelled. */
-static BifangFileId
-id_of_uri(const char *uri)
-{
-	size_t n = strcspn(uri, ":");
-	const BfStoreScheme *scheme = bf_store_scheme(bf_store_schemes, uri, n);
-	uint64 seed = scheme != NULL ? bf_hash(0, scheme->canonical, strlen(scheme->canonical))
-								 : bf_hash(0, uri, n);
-
-	return (BifangFileId){bf_hash(seed, uri + n, strlen(uri + n)),
-						  bf_hash(~seed, uri + n, strlen(uri + n))};
-}
-
 bool
 bifang_file_id(const char *path, BifangFileId *id)
 {
 	struct stat st;
 
 	if (bf_is_uri(path))
-		*id = id_of_uri(path);
+		*id = (BifangFileId){bf_store_uri_hash(path, false), bf_store_uri_hash(path, true)};
 	else if (stat(path, &st) == 0)
 		*id = id_of(&st);
 	else

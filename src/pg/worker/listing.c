@@ -33,6 +33,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
+#include "policy/roster.h"
 
 typedef struct Listing
 {
@@ -105,16 +106,12 @@ add(const Listing *l, int64 table_id, Oid serverid, const char *ns, const char *
 
 	if (found)
 		return NULL;
-	*t = (BfListedTable){
-		.subject.table_id = table_id, .definition = 1, .undelivered_at = BF_TIME_NEVER};
-	snprintf(t->subject.name, sizeof t->subject.name, "%s%s%s", ns, ns[0] != '\0' ? "." : "", name);
+	*t = bf_roster_listed_table(table_id, ns, name);
 	if (server != NULL)
 	{
 		t->subject.server.oid = serverid;
 		strlcpy(t->subject.server.name, server->servername, BF_NAME_BYTES);
 	}
-	for (BfJobKind job = 0; job < BF_JOB_COUNT; job++)
-		t->past[job].started = BF_TIME_NEVER;
 	return t;
 }
 

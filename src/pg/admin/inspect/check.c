@@ -37,6 +37,7 @@
 #include "utils/snapmgr.h"
 #include "utils/tuplestore.h"
 
+#include "inspect/ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/backlog.h"
@@ -69,13 +70,8 @@ read_ledgers(BifangCheck *c, Snapshot snap)
 static bool
 is_old(const BifangCheck *c, const char *path)
 {
-	const BfHost *host = bifang_host();
-	BfStoreInfo info;
-	BfError err = {0};
-
-	return bf_store_stat(c->scratch, c->t.ice->location.store, path, &info, &err) == BF_OK &&
-		   info.file.kind != BF_PATH_MISSING &&
-		   host->now_us(host) - info.file.mtime_us >= (int64) bifang_garbage_grace_s * 1000000;
+	return bf_inspect_is_older(c->scratch, c->t.ice->location.store, path,
+							   (int64) bifang_garbage_grace_s * 1000000);
 }
 
 static void

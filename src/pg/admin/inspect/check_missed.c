@@ -11,6 +11,7 @@
 
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/history.h"
+#include "inspect/ledger.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/scan/read/stored_rows.h"
@@ -28,20 +29,13 @@ count_missed(BifangCheck *c, BfArena *arena, const BifangLedger *l, const BfCove
 	const BfProjection projection = {.schema = c->t.ice->schema, .want_entry = true};
 	const BfRangeSet ranges = bifang_ledger_entries(arena, l, bf_coverage_of(covered, l->id));
 	BfReader *reader;
-	const BfBatch *batch;
 
 	Assert(l->end_entry > 0);
 	if (ranges.n == 0)
 		return BF_OK;
 	BF_TRY(bifang_ledger_rows(arena, c->t.options.relid, c->t.ice, l, c->snap, &ranges, &projection,
 							  &reader, err));
-	do
-	{
-		BF_TRY(reader->next(reader, &batch, err));
-		for (int32 i = 0; batch != NULL && i < batch->n_rows; i++)
-			*n += bf_valid(batch->selected, i) && batch->timestamp[i] <= until_ms;
-	} while (batch != NULL && batch->timestamp[batch->n_rows - 1] <= until_ms);
-	return BF_OK;
+	return bf_inspect_count_until(reader, until_ms, n, err);
 }
 
 static void
