@@ -6,8 +6,6 @@
 #ifndef BF_CATALOGS_LOCAL_RELEASES_H
 #define BF_CATALOGS_LOCAL_RELEASES_H
 
-#include <inttypes.h>
-
 #define BF_RELEASE_LAST 5
 
 /* A table that came with the release; NULL for the last release. */
@@ -36,8 +34,7 @@ extern const char bf_release_nameless_tables[];
 	"WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type " \
 	"<> 'autovacuum worker'"                                                           \
 	"  AND backend_type <> 'walsender' AND backend_start < '2000-01-01 "               \
-	"00:00+00'::timestamptz + interval '"                                              \
-	"%" PRId64 " microseconds'"
+	"00:00+00'::timestamptz + interval '%lld microseconds'"
 
 /* A format. Prepared transactions: with "true" all, else those that have locked our tables. */
 #define BF_RELEASE_PREPARED                                          \

@@ -42,18 +42,18 @@ const char bf_chosen_settings_sql[] =
 	"('user', 'database user', 'client', 'session') AND context = 'user' AND name !~ "
 	"'transaction|^(lock|statement)_timeout$|^(client_encoding|application_name|search_path)$'";
 
-const char *const bf_format_settings[] = {"TimeZone",
-										  "timezone_abbreviations",
-										  "DateStyle",
-										  "IntervalStyle",
-										  "extra_float_digits",
-										  "bytea_output",
-										  "lc_time",
-										  "lc_numeric",
-										  "lc_monetary",
-										  "array_nulls",
-										  "quote_all_identifiers",
-										  NULL};
+const char *const bf_printing_settings[] = {"TimeZone",
+											"timezone_abbreviations",
+											"DateStyle",
+											"IntervalStyle",
+											"extra_float_digits",
+											"bytea_output",
+											"lc_time",
+											"lc_numeric",
+											"lc_monetary",
+											"array_nulls",
+											"quote_all_identifiers",
+											NULL};
 
 bool
 bf_function_needs_only_settings(const char *name, bool returns_boolean)

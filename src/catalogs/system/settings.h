@@ -23,7 +23,7 @@ extern const BfFixedSetting bf_fixed_settings[];
 extern const char bf_chosen_settings_sql[];
 
 /* The settings by which times and other values are computed and printed. It ends with NULL. */
-extern const char *const bf_format_settings[];
+extern const char *const bf_printing_settings[];
 
 /* Does a stable built-in function depend on nothing but those settings? The list has neither age()
  * nor functions that have a timetz or read a text, because those look at the clock. */

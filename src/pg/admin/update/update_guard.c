@@ -51,7 +51,7 @@ refuse_old_sessions(void)
 	const char *pids;
 
 	pgstat_clear_snapshot();
-	pids = first_value(psprintf(BF_RELEASE_OLD_SESSIONS, installed_at()));
+	pids = first_value(psprintf(BF_RELEASE_OLD_SESSIONS, (long long) installed_at()));
 	if (pids != NULL)
 		ereport(
 			ERROR,

@@ -261,7 +261,7 @@ bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 void
 bifang_group_cache_write_settings(StringInfo key)
 {
-	for (const char *const *name = bf_format_settings; *name != NULL; name++)
+	for (const char *const *name = bf_printing_settings; *name != NULL; name++)
 		appendStringInfo(key, "%s\n", GetConfigOption(*name, false, false));
 }
 
