@@ -94,7 +94,6 @@ CREATE TABLE bifang.mirror_copy (
 ) USING heap;
 COMMENT ON TABLE bifang.mirror_copy IS 'How far the large copies of mirrors are, and the tables that collect their rows.';
 REVOKE ALL ON bifang.mirror_copy FROM PUBLIC;
-SELECT pg_catalog.pg_extension_config_dump('bifang.mirror_copy', '');
 
 CREATE FUNCTION bifang.upgrade_mirror_schema(target_schema name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_upgrade_mirror_schema';

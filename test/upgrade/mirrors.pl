@@ -1,4 +1,5 @@
 # A single mirror of 0.3 stays with its table, and one of 0.4 follows its table's name: through updates and dumps.
+# The mirrors of a schema keep the types and replica identities of 0.4 until they are upgraded.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -71,7 +72,30 @@ sql('stepwise', q{ALTER FOREIGN TABLE of_third OPTIONS (DROP direct_load); ALTER
 	SET ROLE ann; CREATE FOREIGN TABLE dst.early (id int) SERVER lake; CREATE FOREIGN TABLE dst.notes (id int) SERVER lake; INSERT INTO dst.notes VALUES (1); RESET ROLE;
 	SELECT bifang.ingest_schema('dst')});
 
+# Changes the source, and gives the rows, the types and the replica identities afterwards.
+sub remote_rules
+{
+	my ($n) = @_;
+
+	sql('app', "UPDATE o SET took = '$n days' WHERE id = 9; CREATE TABLE o$n (id numeric PRIMARY KEY)");
+	sql('remote', q{SELECT bifang.ingest_schema('copy')}) for 1, 2;
+	return sql('remote', "SELECT max(id), max(took), pg_typeof((SELECT id FROM copy.o$n)) FROM copy.o") . q{ } . sql('app', q{SELECT DISTINCT relreplident FROM pg_class WHERE relname ~ '^o\d*$'});
+}
+
+sql('postgres', 'CREATE DATABASE app; CREATE DATABASE remote');
+sql('app', q{CREATE TABLE o (id numeric PRIMARY KEY, took interval); INSERT INTO o VALUES (9, '9 days'), (10, '10 days')});
+sql('remote', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/remote');
+	CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $node->host ]}', port '@{[ $node->port ]}', dbname 'app');
+	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user '@{[ sql('app', 'SELECT current_user') ]}'); SELECT bifang.mirror_schema('public', 'copy', 'lake', 'app')});
+is(remote_rules(2), '9|2 days|text f', 'a schema of another server in 0.4');
+
 switch_to($node, 'today');
+is(remote_rules(3), '9|3 days|text f', 'keeps its types and identities before the update');
+sql('remote', $update);
+is(remote_rules(4), '9|4 days|text f', 'and after it');
+sql('remote', q{SELECT bifang.upgrade_mirror_schema('copy')});
+is(remote_rules(5), '10|10 days|numeric d', 'until it is upgraded');
+sql('remote', q{SELECT bifang.drop_mirror_schema('copy')});
 is(rules('waiting'), 'table name', 'each mirror has the rule of its release before the update');
 sql('direct', $update);
 is(follows('direct', 'third'), 'table', 'a mirror of 0.3 stays with its table');

@@ -177,6 +177,8 @@ bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row)
 
 /* ---- look-up ---- */
 
+#define COMBINED_KEYS_MIN 1000
+
 static Expr *
 as_type(Expr *e, Oid from, Oid to)
 {
@@ -294,9 +296,9 @@ take_row(const BifangKeyColumns *k, BifangScan *scan, Datum *key, TupleTableSlot
 	return true;
 }
 
-void
-bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
-					  const Bitmapset *attnums, BifangFoundFn found, void *arg)
+static void
+scan_for(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
+		 const Bitmapset *attnums, BifangFoundFn found, void *arg)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang look-up", ALLOCSET_DEFAULT_SIZES);
@@ -315,4 +317,17 @@ bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, cons
 	ExecDropSingleTupleTableSlot(row);
 	MemoryContextSwitchTo(old);
 	MemoryContextDelete(cxt);
+}
+
+/* The values of several columns stand for all their combinations, for which a large table is read
+ * whole. That pays only for many keys. */
+void
+bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
+					  const Bitmapset *attnums, BifangFoundFn found, void *arg)
+{
+	if (k->n == 1 || list_length(keys) >= COMBINED_KEYS_MIN)
+		scan_for(k, snap, userid, keys, attnums, found, arg);
+	else
+		bifang_foreach (Datum, key, keys)
+			scan_for(k, snap, userid, list_make1(key), attnums, found, arg);
 }

@@ -40,7 +40,7 @@ extern char *bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row)
 /* `row` has the key and the wanted columns, until the function returns. False ends the scan. */
 typedef bool (*BifangFoundFn)(void *arg, const Datum *key, const TupleTableSlot *row);
 
-/* Scans the table once for the rows with these keys (Datum *), and reads their columns `attnums`.
+/* Looks for the rows with these keys (Datum *), and reads their columns `attnums`.
  * It may pass on rows with other keys too. */
 extern void
 bifang_row_keys_fetch(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,

@@ -10,6 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ingest/mirror/target.h"
@@ -249,12 +250,28 @@ drop(void *staging)
 			psprintf("DROP FOREIGN TABLE %s", bifang_qualified_name(s->table)));
 		bifang_become_again(before);
 	}
-	bifang_fields_delete(&fields, s);
+	if (ItemPointerIsValid(&s->row))
+		bifang_fields_delete(&fields, s);
+}
+
+/* A dump has the staging tables, but not their rows. */
+static void
+drop_restored(const BifangMirror *m)
+{
+	BifangStaging s = {get_relname_relid(name_for(m->source), m->schema), m->source};
+
+	if (m->state != BIFANG_MIRROR_COPYING && has_table(&s) &&
+		bifang_table_option(s.table, "read_only") != NULL &&
+		bifang_table_option(s.table, "worker") != NULL && !bifang_is_mirror(s.table))
+		(void) bifang_attempt(drop, &s);
 }
 
 void
 bifang_staging_sweep(const BifangMirrorSet *set)
 {
+	bifang_foreach (const BifangMirror, m,
+					bifang_set_rules(set)->follows_schema ? set->mirrors : NIL)
+		drop_restored(m);
 	bifang_foreach (BifangStaging, s, bifang_set_rules(set)->follows_schema ? all_stagings() : NIL)
 	{
 		bool counts = has_table(s) && get_rel_namespace(s->table) != set->schema;

@@ -148,9 +148,9 @@ for my $case ([ 'money', 'g::numeric::money' ], [ 'float8', 'g / 3.0' ], [ 'time
 	is(sql("CREATE DOMAIN d$n AS $type; CREATE TABLE $name (k d$n PRIMARY KEY, n int, doc text); ALTER TABLE $name ALTER doc SET STORAGE external;
 		INSERT INTO $name SELECT $value, g, repeat(g::text, 3000) FROM generate_series(1, 200) g;
 		CREATE FOREIGN TABLE m$n (k $type $literal, n int, doc text) SERVER lake OPTIONS (primary_key 'k')"), '', "$type: a source");
-	sql("SELECT bifang.create_mirror('$name', 'm$n'); UPDATE $name SET n = -n WHERE n % 10 = 0; DELETE FROM $name WHERE n = 1");
+	sql("SELECT bifang.create_mirror('$name', 'm$n'); UPDATE $name SET n = -n WHERE n % 20 = 0; DELETE FROM $name WHERE n = 1");
 	cmp_ok($node->safe_psql('postgres', "$odd_settings; BEGIN; SELECT FROM bifang.ingest('m$n');
-		SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = 'bifang.key_entry'::regclass; COMMIT"), '>=', 40, "$type: large values are looked up by the index");
+		SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index WHERE indrelid = 'bifang.key_entry'::regclass; COMMIT"), '>=', 20, "$type: large values are looked up by the index");
 	is(sql(difference_query($name, "m$n") . "; SELECT pg_typeof(k) = '$type'::regtype FROM m$n LIMIT 1"), "199|0|0\nt", "$type: and are kept");
 }
 sql("UPDATE s$n SET k = 2.00 WHERE k = 2; UPDATE s$n SET k = 3.0 WHERE k = 3; UPDATE s$n SET k = 3 WHERE k = 3");

@@ -151,6 +151,24 @@ sub without_key
 	return finishes('log', 'and is copied in one step after a DELETE');
 }
 
+sub restored
+{
+	my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
+	my $tables = q{SELECT count(*) FROM pg_class WHERE relname ~ 'bifang_copy'};
+
+	close_gate();
+	app('VACUUM FULL log');
+	steps(2);
+	system_or_bail(qw(pg_dump -Fc -f), $dump, $lake->connstr('postgres'));
+	finishes('log', 'a dump during a copy');
+	sql('CREATE DATABASE restored');
+	system_or_bail(qw(pg_restore -d), $lake->connstr('restored'), $dump);
+	is($lake->safe_psql('restored', $tables), 1, 'has the staging table');
+	$lake->safe_psql('restored', "SELECT bifang.adopt(); SELECT bifang.mirror_schema($arguments); SELECT bifang.ingest_schema('copy')");
+	is($lake->safe_psql('restored', "$tables; " . contents_query('copy', 'log')), "0\n" . app(contents_query('shop', 'log')), 'until the restored mirrors begin again');
+	return $lake->safe_psql('restored', q{SELECT bifang.drop_mirror_schema('copy')});
+}
+
 sub leaving
 {
 	close_gate();
@@ -174,7 +192,7 @@ for my $each (qw(local remote))
 	($source, $arguments) = source_of($lake, $kind, %settings);
 	sql("SELECT bifang.mirror_schema($arguments)");
 	await_following($lake, $source);
-	$_->() for \&first_copy, \&failures, \&restarts, \&without_key, \&leaving;
+	$_->() for \&first_copy, \&failures, \&restarts, \&without_key, $kind eq 'remote' ? \&restored : (), \&leaving;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
 done_testing();
