@@ -30,23 +30,40 @@ is_same_locale(const char *a, const char *b)
 	}
 }
 
-bool
-bf_collation_is_c(const BfSourceCollation *c)
+static bool
+is_c(const char *locale)
 {
-	return (c->provider == PROVIDER_LIBC || c->provider == PROVIDER_BUILTIN) &&
-		   (strcmp(c->locale, "C") == 0 || strcmp(c->locale, "POSIX") == 0);
+	return strcmp(locale, "C") == 0 || strcmp(locale, "POSIX") == 0;
+}
+
+/* The locale that says what a letter is, and its other case. */
+static const char *
+ctype_of(const BfSourceCollation *c)
+{
+	const char *ctype = c->provider == PROVIDER_LIBC ? c->ctype : c->locale;
+
+	return is_c(ctype) ? "C" : ctype;
 }
 
 bool
 bf_collation_is_bytewise(const BfSourceCollation *c)
 {
-	return c->provider == PROVIDER_BUILTIN || bf_collation_is_c(c) ||
-		   (c->provider == PROVIDER_LIBC && is_same_locale(c->locale, "C.utf8"));
+	return c->provider == PROVIDER_BUILTIN ||
+		   (c->provider == PROVIDER_LIBC &&
+			(is_c(c->locale) || is_same_locale(c->locale, "C.utf8")));
+}
+
+bool
+bf_collation_is_c(const BfSourceCollation *c)
+{
+	return bf_collation_is_bytewise(c) && is_c(ctype_of(c));
 }
 
 bool
 bf_collations_agree(const BfSourceCollation *a, const BfSourceCollation *b)
 {
+	if (!is_same_locale(ctype_of(a), ctype_of(b)))
+		return false;
 	if (bf_collation_is_bytewise(a))
 		return bf_collation_is_bytewise(b);
 	return a->provider == b->provider && is_same_locale(a->locale, b->locale) &&

@@ -7,7 +7,8 @@
 static BfSourceCollation
 collation(char provider, const char *locale)
 {
-	return (BfSourceCollation){"", false, provider, locale, "", "", true};
+	return (BfSourceCollation){"", false, provider, locale, provider == 'c' ? locale : "",
+							   "", true};
 }
 
 TEST(mirror_collations_agree)
@@ -21,8 +22,9 @@ TEST(mirror_collations_agree)
 				 {"en_US.UTF-8", "en_US", 'c', 'c', false},
 				 {"en_US", "en_US.UTF-8", 'c', 'c', false},
 				 {"en-US", "en-US", 'i', 'c', false},
-				 {"C", "C.UTF-8", 'c', 'c', true},
-				 {"PG_UNICODE_FAST", "POSIX", 'b', 'c', true},
+				 {"C", "C.UTF-8", 'c', 'c', false},
+				 {"C", "POSIX", 'b', 'c', true},
+				 {"C.UTF-8", "C.utf8", 'b', 'c', true},
 				 {"C", "und", 'c', 'i', false},
 				 {"und", "C", 'i', 'c', false}};
 

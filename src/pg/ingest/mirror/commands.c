@@ -21,9 +21,11 @@
 #include "parser/parse_type.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/hooks.h"
@@ -42,9 +44,11 @@ PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 /* Returns the type without its enum or domains, if `object` is among those, or is their extension.
  */
 static bool
-without_type(Form_pg_attribute att, ObjectAddress object, BifangColumnType *out)
+without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress object,
+			 BifangColumnType *out)
 {
-	BfSourceColumn c = {.base = att->atttypid, .base_typmod = att->atttypmod};
+	BfSourceColumn c = {
+		.base = att->atttypid, .base_typmod = att->atttypmod, .collation = att->attcollation};
 	bool found = false;
 
 	for (Oid inner = c.base; OidIsValid(inner);)
@@ -62,21 +66,45 @@ without_type(Form_pg_attribute att, ObjectAddress object, BifangColumnType *out)
 			c.n_dims = Max(att->attndims, 1);
 		ReleaseSysCache(tuple);
 	}
-	*out = bifang_portable_type(&c, false);
+	*out = bifang_builtin_type(set, &c);
 	return found && get_typtype(c.base) != TYPTYPE_COMPOSITE;
 }
 
+/* The stored shape now says that the source had the mirror's type. So the next ingest finds a
+ * change of type, and the column follows it. */
 static void
-release_in(BifangMirror *m, ObjectAddress object)
+note_as_source(Oid target, int position, Oid typid)
+{
+	BifangMirrorSet *set = bifang_single_of(target);
+	BifangMirror *m = linitial(set->mirrors);
+	const Datum path =
+		OidInputFunctionCall(F_ARRAY_IN, psprintf("{columns,%d,type}", position), TEXTOID, -1);
+
+	m->has.stored = DirectFunctionCall4(
+		jsonb_set, m->has.stored, path,
+		DirectFunctionCall1(jsonb_in, CStringGetDatum(psprintf("%u", typid))), BoolGetDatum(false));
+	bifang_single_store(set);
+}
+
+/* With `returns`, a column that has its source's type gets it again after the command. */
+static void
+release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
 {
 	bifang_foreach_int (attnum, m->has.targets)
 	{
 		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
+		const int position = foreach_current_index(attnum);
 		BifangIdentitySwitch before;
 		BifangColumnType type;
 
-		if (tuple == NULL || !without_type((Form_pg_attribute) GETSTRUCT(tuple), object, &type))
+		if (tuple == NULL ||
+			!without_type(set, (Form_pg_attribute) GETSTRUCT(tuple), object, &type))
 			continue;
+		if (returns &&
+			bifang_mirror_shape(m)->columns[position].typid ==
+				get_atttype(m->target, (AttrNumber) attnum) &&
+			bifang_set_lock(m->target, BIFANG_SET_STREAM, true))
+			note_as_source(m->target, position, type.typid);
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
 								NameStr(((Form_pg_attribute) GETSTRUCT(tuple))->attname),
 								get_rel_name(m->target),
@@ -89,7 +117,7 @@ release_in(BifangMirror *m, ObjectAddress object)
 }
 
 static void
-release_type(TypeName *name)
+release_type(TypeName *name, bool returns)
 {
 	const Oid typid = LookupTypeNameOid(NULL, name, true);
 
@@ -98,7 +126,8 @@ release_type(TypeName *name)
 			GetUserId(), GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid))))
 		return;
 	bifang_foreach (BifangMirrorSet, set, bifang_singles())
-		release_in(linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid});
+		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid},
+				   returns && set->release != BIFANG_MIRRORS_0_4);
 }
 
 static void
@@ -116,8 +145,10 @@ release_extension(const char *name)
 			sets = lappend(sets, bifang_set_of_schema(other->schema));
 	bifang_foreach (BifangMirrorSet, set, sets)
 		bifang_foreach (BifangMirror, m, set->mirrors)
-			release_in(m, (ObjectAddress){ExtensionRelationId,
-										  DatumGetObjectId(bifang_spi_value(&owned, 0, 1))});
+			release_in(set, m,
+					   (ObjectAddress){ExtensionRelationId,
+									   DatumGetObjectId(bifang_spi_value(&owned, 0, 1))},
+					   false);
 }
 
 static void
@@ -128,13 +159,13 @@ release_types(const Node *command)
 	ListCell *lc;
 
 	if (IsA(command, AlterEnumStmt) && ((const AlterEnumStmt *) command)->oldVal != NULL)
-		release_type(makeTypeNameFromNameList(((const AlterEnumStmt *) command)->typeName));
+		release_type(makeTypeNameFromNameList(((const AlterEnumStmt *) command)->typeName), true);
 	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
-		release_type(makeTypeNameFromNameList(domain->typeName));
+		release_type(makeTypeNameFromNameList(domain->typeName), false);
 	else if (IsA(command, DropStmt) &&
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		foreach (lc, drop->objects)
-			release_type(lfirst(lc));
+			release_type(lfirst(lc), false);
 	else if (IsA(command, DropStmt) && drop->removeType == OBJECT_EXTENSION &&
 			 !bifang_drops_extension(command))
 		foreach (lc, drop->objects)

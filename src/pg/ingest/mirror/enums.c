@@ -7,6 +7,7 @@
 #include "catalog/pg_enum.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
+#include "commands/defrem.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
@@ -66,18 +67,6 @@ fit_of(Oid typid, BfSourceTexts labels)
 	return fit;
 }
 
-Oid
-bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
-{
-	const Oid named = type_named(schema, type->name);
-
-	return fit_of(named, type->labels) == FIT_ALL ? named
-		   : fit_of(had, type->labels) == FIT_ALL ? had
-												  : InvalidOid;
-}
-
-/* ---- changes ---- */
-
 static bool
 is_copy(Oid typid)
 {
@@ -85,6 +74,28 @@ is_copy(Oid typid)
 
 	return comment != NULL && strcmp(comment, BF_OWN_TYPE_COMMENT) == 0;
 }
+
+/* The source's name, unless a type of somebody else has that. */
+static const char *
+name_of_copy(Oid schema, const BfSourceType *type)
+{
+	const Oid other = type_named(schema, type->name);
+
+	return !OidIsValid(other) || is_copy(other) ? type->name
+												: makeObjectName("bifang", type->name, NULL);
+}
+
+Oid
+bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
+{
+	const Oid named = type_named(schema, name_of_copy(schema, type));
+
+	return fit_of(named, type->labels) == FIT_ALL ? named
+		   : fit_of(had, type->labels) == FIT_ALL ? had
+												  : InvalidOid;
+}
+
+/* ---- changes ---- */
 
 static void
 alter(Oid typid, const char *action)
@@ -96,7 +107,8 @@ alter(Oid typid, const char *action)
 static void
 create(Oid schema, const BfSourceType *type)
 {
-	const char *name = quote_qualified_identifier(get_namespace_name(schema), type->name);
+	const char *name =
+		quote_qualified_identifier(get_namespace_name(schema), name_of_copy(schema, type));
 	StringInfoData labels;
 
 	initStringInfo(&labels);
@@ -129,27 +141,29 @@ add_labels(Oid typid, BfSourceTexts labels)
 }
 
 void
+bifang_enum_make_room(Oid schema, const char *name)
+{
+	const Oid typid = type_named(schema, name);
+
+	if (is_copy(typid))
+		alter(typid, psprintf("RENAME TO bifang_replaced_%u", typid));
+}
+
+void
 bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had)
 {
-	Oid typid = type_named(schema, type->name);
+	const char *name = name_of_copy(schema, type);
+	Oid typid = type_named(schema, name);
+	Fit fit;
 
 	if (!OidIsValid(typid) && is_copy(had))
-		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(type->name)));
-	if (fit_of(typid, type->labels) == FIT_ALL)
-		return;
-	if (OidIsValid(typid) && !is_copy(typid))
-		ereport(
-			WARNING,
-			(errmsg("mirrors cannot have the source's enum \"%s\", because type %s is in the way",
-					type->name, format_type_be_qualified(typid)),
-			 errhint("Rename that type, and call bifang.mirror_schema() again. Until then the "
-					 "columns are text.")));
-	else if (fit_of(typid, type->labels) == FIT_SOME)
+		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
+	fit = fit_of(typid, type->labels);
+	if (fit == FIT_SOME && is_copy(typid))
 		add_labels(typid, type->labels);
-	else
+	else if (fit != FIT_ALL)
 	{
-		if (OidIsValid(typid))
-			alter(typid, psprintf("RENAME TO bifang_replaced_%u", typid));
+		bifang_enum_make_room(schema, name);
 		create(schema, type);
 	}
 }

@@ -25,6 +25,7 @@
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/optimize/optimize.h"
+#include "pg/ingest/mirror/types.h"
 #include "pg/ingest/mirror/views.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
@@ -179,6 +180,7 @@ bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, Li
 {
 	Oid relid;
 
+	bifang_enum_make_room(schema, name);
 	if (p->key != NIL)
 		options = lappend(options, bifang_option_change("primary_key", bifang_plan_key(p)));
 	relid = create(p, schema, name, server, options);
@@ -328,6 +330,7 @@ redefine(const BifangPlan *p, const BifangRedefinition *change)
 void
 bifang_target_rename(Oid relid, const char *name)
 {
+	bifang_enum_make_room(get_rel_namespace(relid), name);
 	alter(relid, psprintf("RENAME TO %s", quote_identifier(name)));
 }
 
@@ -360,13 +363,12 @@ bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid)
 void
 bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type)
 {
-	BifangRedefined column = {attnum, bifang_field_of_column(relid, attnum), .is_retyped = true};
-	const int level = leave_lake_alone();
+	const char *name = get_attname(relid, attnum, false);
+	BifangPlannedColumn column = {attnum, name, name, type, .is_retyped = true};
 
-	alter(relid, psprintf("ALTER COLUMN %s TYPE %s",
-						  quote_identifier(get_attname(relid, attnum, false)), type_sql(type, "")));
-	AtEOXact_GUC(true, level);
-	bifang_redefine(&(BifangRedefinition){.relid = relid, .columns = list_make1(&column)});
+	column.type.is_literal = bifang_column_is_literal(relid, attnum);
+	bifang_target_alter(&(BifangRun){0},
+						&(BifangPlan){.columns = list_make1(&column), .alters = true}, relid);
 }
 
 /* ---- shadow tables ---- */

@@ -98,7 +98,7 @@ create_collation(Oid schema, const BfSourceColumn *column)
 						  error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION ||
 						  ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK))
 		ReThrowError(unconstify(ErrorData *, error));
-	if (error != NULL && !bf_collation_is_bytewise(c))
+	if (error != NULL)
 		ereport(
 			WARNING,
 			(errmsg("column \"%s\" of the mirror may sort and compare otherwise than its source",
@@ -141,8 +141,8 @@ as_text(const BfSourceColumn *c, bool is_key)
 									: (BifangColumnType){TEXTOID, -1};
 }
 
-BifangColumnType
-bifang_portable_type(const BfSourceColumn *c, bool is_key)
+static BifangColumnType
+portable_type(const BfSourceColumn *c, bool is_key)
 {
 	const bool is_builtin = c->base < FirstGenbkiObjectId && get_typtype(c->base) == TYPTYPE_BASE;
 	const BifangColumnType type = with_base(c, is_builtin ? c->base : InvalidOid);
@@ -212,7 +212,10 @@ collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
 	const Oid found =
 		c->collated.provider != 0 ? find_collation(set->schema, &c->collated) : InvalidOid;
 
-	return !OidIsValid(found) && bf_collation_is_bytewise(&c->collated) ? C_COLLATION_OID : found;
+	return !OidIsValid(found) && bf_collation_is_bytewise(&c->collated) &&
+				   !bf_collation_is_bytewise(default_collation())
+			   ? C_COLLATION_OID
+			   : found;
 }
 
 BifangColumnType
@@ -222,7 +225,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	BifangColumnType type;
 
 	if (set->release == BIFANG_MIRRORS_0_4)
-		return is_single ? declared_type(c, is_key) : bifang_portable_type(c, is_key);
+		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
 	type = is_single ? (BifangColumnType){c->typid, c->typmod, c->n_dims}
 					 : with_base(c, base_here(set, c, had));
 	if (!is_storable(type))
@@ -232,6 +235,18 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	if (type.collation == get_typcollation(type.typid))
 		type.collation = InvalidOid;
 	type.is_literal = is_key && bifang_key_needs_literal(type.typid, type.typmod, type.collation);
+	return type;
+}
+
+BifangColumnType
+bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c)
+{
+	BifangColumnType type = with_base(c, c->base < FirstGenbkiObjectId ? c->base : InvalidOid);
+
+	if (set->release == BIFANG_MIRRORS_0_4)
+		return portable_type(c, false);
+	type = is_storable(type) ? type : as_text(c, false);
+	type.collation = type_is_collatable(type.typid) ? c->collation : InvalidOid;
 	return type;
 }
 

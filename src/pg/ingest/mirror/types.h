@@ -19,16 +19,17 @@ extern void bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Js
 /* `had` is the column's type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);
-/* The type that release 0.4 chose for the mirrors of a schema: a built-in one that Iceberg has, or
- * text. */
-extern BifangColumnType bifang_portable_type(const BfSourceColumn *c, bool is_key);
+/* The built-in type for a column of this database whose own type is in the way of a command. */
+extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
 
 /* enums.c */
 
-/* The enum of the schema that has the source's name and labels, or else `had` if that has the
- * labels. InvalidOid: neither has. */
+/* The schema's copy of the enum, or else `had` if that has its labels. InvalidOid: neither is
+ * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
 /* `had` has stood for the same type so far, perhaps under another name. */
 extern void bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had);
+/* Renames a copy that has the name which a table is to get. */
+extern void bifang_enum_make_room(Oid schema, const char *name);
 
 #endif

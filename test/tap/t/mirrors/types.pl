@@ -85,6 +85,7 @@ sub spellings
 	gives(app(q{UPDATE s SET id = 1.00, email = 'ADA@x.example' WHERE id = 1}) . ingest(), 1, 'a key gets another spelling');
 	same(q{SELECT id, email, md5(doc) FROM s WHERE id = 1 AND email = 'ada@x.example'}, 'and is found by its value');
 	return if $kind ne 'local';
+	sql('CREATE VIEW emails AS SELECT email FROM s');
 	gives(app('RESET ROLE; BEGIN; ALTER TABLE s ALTER email TYPE text; DROP EXTENSION citext; COMMIT; SET ROLE app'), q{}, 'a mirror does not keep its source from dropping an extension');
 	return ingest();
 }
@@ -107,7 +108,22 @@ sub enums
 	same($query =~ s/TABLE\ good/TABLE good ORDER BY 1/rx, 'change the type of the column and of its view');
 	app(q{CREATE SCHEMA apart; CREATE TYPE apart.temper AS ENUM ('z', 'a'); ALTER TABLE e ADD o apart.temper DEFAULT 'a'; UPDATE e SET o = 'z' WHERE id = 2});
 	gives(ingest(), 1, 'an enum of the same name from another schema');
-	return same('SELECT * FROM e ORDER BY o, m', 'is another type');
+	same('SELECT * FROM e ORDER BY o, m', 'is another type');
+	sql(q{DROP VIEW good; CREATE TYPE taken AS ENUM ('b', 'a')});
+	app(q{DROP VIEW good; CREATE TYPE taken AS ENUM ('a', 'b'); ALTER TABLE e ALTER m TYPE taken USING CASE WHEN id = 1 THEN 'b'::taken ELSE 'a' END; DROP TYPE temper; CREATE TABLE temper (id int PRIMARY KEY)});
+	ingest();
+	return same('SELECT * FROM e ORDER BY m, id; TABLE temper', 'a table takes the name of an enum, and an enum that of a type of the mirrors\' schema');
+}
+
+sub single
+{
+	return if $kind ne 'local';
+	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE DOMAIN took AS interval; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took);
+		INSERT INTO one VALUES (9, 'small', '9 days'), (10, 'large', '10 days')});
+	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake')});
+	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0')});
+	sql(q{SELECT bifang.ingest('of_one')});
+	return gives(sql('SELECT max(id), max(s), max(t) FROM of_one'), '10|huge|10 days', 'a single mirror keeps its answers when its types are altered');
 }
 
 sub collations
@@ -120,6 +136,23 @@ sub collations
 			INSERT INTO c SELECT w, w, w, w FROM unnest('{b,A,C,_d}'::text[]) w});
 		ingest();
 		same(join(q{}, map { "SELECT $_ FROM c ORDER BY 1; SELECT max($_), count(*) FILTER (WHERE $_ = 'a') FROM c;" } qw(folded icu bytes plain)), 'columns keep their collations');
+	}
+	return;
+}
+
+sub letters
+{
+	SKIP:
+	{
+		skip 'SKIPPED: the locale C.UTF-8 is missing', 1 if $kind ne 'remote' || app(q{SELECT count(*) FROM pg_collation WHERE collname = 'C.utf8'}) == 0;
+		my $ours = sql(q{SELECT upper(chr(233)) = chr(201)}) eq 't' ? 'C' : 'C.utf8';
+
+		$source->safe_psql('postgres', "CREATE DATABASE other OWNER app ENCODING 'UTF8' LOCALE '$ours' TEMPLATE template0");
+		$source->safe_psql('other', q{SET ROLE app; CREATE SCHEMA shop; CREATE TABLE shop.names AS SELECT chr(233) AS n});
+		sql(qq{CREATE SERVER other FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $source->host ]}', port '@{[ $source->port ]}', dbname 'other');
+			CREATE USER MAPPING FOR CURRENT_USER SERVER other OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); SELECT bifang.ingest_schema('other')});
+		gives(sql('SELECT upper(n) = n, upper(n) <> n FROM other.names'), $source->safe_psql('other', 'SELECT upper(n) = n, upper(n) <> n FROM shop.names'), "and the letters of the source's locale");
+		sql('DROP SCHEMA other CASCADE');
 	}
 	return;
 }
@@ -143,7 +176,7 @@ sub old_rules
 for my $each (qw(local remote))
 {
 	$kind = $each;
-	$lake = new_lake("types_$kind", %settings, max_locks_per_transaction => 256);
+	$lake = new_lake("types_$kind", %settings, max_locks_per_transaction => 256, init => [ extra => [ '-E', 'UTF8' ] ]);
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, $arguments) = source_of($lake, $kind, %settings);
@@ -154,7 +187,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&spellings, \&enums, \&collations, \&old_rules;
+	$_->() for \&all_types, \&spellings, \&enums, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
