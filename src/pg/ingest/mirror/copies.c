@@ -339,6 +339,9 @@ static List *
 read_sources(BifangRun *r, const List *mirrors, bool has_staging)
 {
 	List *copies = begin_copies(r, mirrors);
+	const XLogRecPtr position = bifang_set_is_local(r->set)
+									? InvalidXLogRecPtr
+									: r->upstream->calls->position(r->upstream, r->set, true);
 
 	if (!has_staging)
 		run_phase(r, copies, bifang_copy_measure);
@@ -351,6 +354,8 @@ read_sources(BifangRun *r, const List *mirrors, bool has_staging)
 	if (!r->has_steps_left)
 		run_phase(r, copies, bifang_copy_rows);
 	r->upstream->calls->end_snapshot(r->upstream);
+	if (r->has_steps_left && position != InvalidXLogRecPtr)
+		bifang_steps_await_follower(r, position);
 	return r->has_steps_left ? NIL : copies;
 }
 

@@ -249,8 +249,9 @@ run_further_pass(BifangRun *r, bool is_exact)
 		refuse_slot(r->set, problem);
 }
 
+/* The steps of a copy wait for the position. */
 static bool
-is_worth_storing(const BifangRun *r, TimestampTz stored_at)
+is_worth_storing(const BifangRun *r, TimestampTz stored_at, XLogRecPtr stored_lsn)
 {
 	bool worth =
 		r->must_store || r->runner != BIFANG_RUNNER_FOLLOWER || r->rows > 0 ||
@@ -258,7 +259,9 @@ is_worth_storing(const BifangRun *r, TimestampTz stored_at)
 		TimestampDifferenceExceeds(stored_at, r->set->applied_at, bifang_worker_naptime_s * 1000);
 
 	bifang_foreach (const BifangMirror, m, r->set->mirrors)
-		worth |= m->is_changed || m->is_removed;
+		worth |= m->is_changed || m->is_removed ||
+				 (m->state == BIFANG_MIRROR_COPYING && !bifang_set_is_local(r->set) &&
+				  r->set->applied_lsn > stored_lsn);
 	return worth;
 }
 
@@ -268,6 +271,7 @@ bifang_run_round(BifangRun *r)
 {
 	BifangMirrorSet *set = r->set;
 	const TimestampTz stored_at = set->applied_at;
+	const XLogRecPtr stored_lsn = set->applied_lsn;
 	const char *problem = r->renews_slot ? "" : bifang_round_open(r);
 
 	bifang_catalog_check_adopted();
@@ -289,7 +293,7 @@ bifang_run_round(BifangRun *r)
 		r->has_more |= !set->caught_up;
 	}
 	bifang_staging_sweep(set);
-	r->is_stored = is_worth_storing(r, stored_at);
+	r->is_stored = is_worth_storing(r, stored_at, stored_lsn);
 	set->error = NULL;
 	if (r->is_stored)
 		bifang_set_store(set);

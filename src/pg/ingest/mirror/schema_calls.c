@@ -115,7 +115,10 @@ tell_of_slot(const BifangMirrorSet *set, int level, const char *why)
 		 errdetail_internal("%s", why),
 		 errhint(
 			 "If nobody reads it, call pg_drop_replication_slot() there, because it keeps WAL.%s",
-			 set->asked.publication == NULL ? " Drop the publication of that name too." : "")));
+			 set->asked.publication == NULL
+				 ? " Drop the publication of that name too. Its comment lists the tables that it "
+				   "has given REPLICA IDENTITY FULL."
+				 : "")));
 }
 
 void

@@ -5,6 +5,7 @@
 
 #include "access/table.h"
 #include "miscadmin.h"
+#include "utils/memutils.h"
 #include "utils/timestamp.h"
 
 #include "mirror/transactions.h"
@@ -24,6 +25,8 @@
 /* Each step sets up a load, so one that is fast reads more. */
 #define STEP_MS 2000
 #define STEP_GROWTH_MAX 4
+
+#define LOOK_MS 20
 
 static int64
 least_step_bytes(void)
@@ -154,6 +157,32 @@ read_old_rows(BifangCopy *c, BifangStaging *s, const BfSourceShape *shape)
 	s->leaf = at.leaf;
 	s->page = at.page;
 	s->bytes_read = at.bytes;
+}
+
+/* Another server may lose commits that a snapshot has seen, in a crash or a failover. The set finds
+ * that out for all commits before its position. A crash before that has ended the connection. */
+void
+bifang_steps_await_follower(const BifangRun *r, XLogRecPtr position)
+{
+	MemoryContext cxt =
+		AllocSetContextCreate(CurrentMemoryContext, "bifang wait", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const Oid schema = r->set->schema;
+
+	for (const BifangMirrorSet *set;
+		 (set = bifang_set_of_schema(schema)) != NULL && set->applied_lsn < position;)
+	{
+		if (!bifang_set_is_locked(schema, BIFANG_SET_FOLLOWER))
+			ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+							errmsg("a copy cannot go on while no worker follows its source")));
+		bifang_upstream_give_way(r->upstream);
+		(void) r->upstream->calls->query(r->upstream, "SELECT", false);
+		bifang_mirror_pause(LOOK_MS);
+		MemoryContextReset(cxt);
+	}
+	(void) r->upstream->calls->query(r->upstream, "SELECT", false);
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(cxt);
 }
 
 void

@@ -30,6 +30,9 @@
 extern bool bifang_steps_are_needed(const BifangCopy *c);
 /* Makes the next step of a BifangCopy, under its snapshot. */
 extern void bifang_steps_make(void *copy);
+/* A step of another server's table may commit when the set has stored this position, which is
+ * behind all commits of the step's snapshot. */
+extern void bifang_steps_await_follower(const BifangRun *r, XLogRecPtr position);
 /* Returns the mirror as the set has it now. Raises unless its changes were held all along. */
 extern BifangMirror *bifang_still_copying(const BifangMirrorSet *now, const BifangMirror *was);
 

@@ -118,6 +118,22 @@ sub failures
 	return finishes('big', 'with unchanged TOAST values');
 }
 
+# A step lacks a row because of a commit that is not on disk yet, and the source comes back with that row.
+sub lost_commit
+{
+	close_gate();
+	app('VACUUM FULL big');
+	steps(2);
+	my $writer = app(q{RESET ROLE; SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'});
+
+	kill 'STOP', $writer;
+	app(qq{SET synchronous_commit = off; DELETE FROM big WHERE ctid = (SELECT min(ctid) FROM big WHERE ctid >= '(@{[ (progress() =~ s/.*\|//rx) + 300 ]},1)')});
+	said($gate, 'COMMIT');
+	await(q{SELECT page > 1000 OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'bifang mirror copy' AND now() - xact_start > '1 s') FROM bifang.mirror_copy});
+	crash($source);
+	return finishes('big', 'a commit that the source loses in a crash');
+}
+
 sub restarts
 {
 	close_gate();
@@ -192,7 +208,7 @@ for my $each (qw(local remote))
 	($source, $arguments) = source_of($lake, $kind, %settings);
 	sql("SELECT bifang.mirror_schema($arguments)");
 	await_following($lake, $source);
-	$_->() for \&first_copy, \&failures, \&restarts, \&without_key, $kind eq 'remote' ? \&restored : (), \&leaving;
+	$_->() for \&first_copy, \&failures, $kind eq 'remote' ? \&lost_commit : (), \&restarts, \&without_key, $kind eq 'remote' ? \&restored : (), \&leaving;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
 done_testing();
