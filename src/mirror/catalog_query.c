@@ -177,7 +177,7 @@ static const char parts_sql[] =
 	"   LEFT JOIN pg_constraint k ON k.conrelid = n.oid AND k.conindid = i.indexrelid"           \
 	"    AND k.contype IN ('p', 'u')"                                                            \
 	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"          \
-	"    AND NOT i.indisexclusion AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"         \
+	"    AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"                                  \
 	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid" \
 	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
 

@@ -4,8 +4,9 @@
  * PostgreSQL refuses UPDATE and DELETE of a published table that has no replica identity. A table
  * with a key keeps its identity. Any other gets REPLICA IDENTITY FULL before it enters the
  * publication, and gets its own back when it has a key or leaves. The publication's comment lists
- * those tables and their former indexes, so the list commits with the change. Partitions enter one
- * by one, because a new one would otherwise be published before it has an identity.
+ * those tables with their former indexes, and twice if they had NOTHING, so the list commits with
+ * the change. Partitions enter one by one, because a new one would otherwise be published before it
+ * has an identity.
  *
  * FULL itself makes UPDATE fail if a publication leaves a column out: by a column list, or from
  * version 18 on a generated one. Such a table is published with its key, or not at all.
@@ -73,6 +74,7 @@
 #define BF_IDENTITY_DEFAULT 'd'
 #define BF_IDENTITY_FULL 'f'
 #define BF_IDENTITY_INDEX 'i'
+#define BF_IDENTITY_NOTHING 'n'
 
 /* A row of BF_PUBLICATION_TABLES_SQL. Names are quoted. */
 typedef struct BfPublishedTable
@@ -87,6 +89,7 @@ typedef struct BfPublishedTable
 	bool may_be_full;
 	bool has_key_of_root; /* its own identity, if it has one, is the key of the mirrored table */
 	const char *version;
+	bool had_nothing; /* it has, or had before it became FULL, REPLICA IDENTITY NOTHING */
 } BfPublishedTable;
 
 /* What a mirror needs to find the row of an UPDATE or DELETE. */

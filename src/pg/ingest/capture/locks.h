@@ -11,10 +11,11 @@
 
 typedef enum BifangSetLock
 {
-	BIFANG_SET_ALTER,	/* held to change or drop the set; background work gives way to it */
-	BIFANG_SET_COPY,	/* held to copy the mirrors in the state COPYING */
-	BIFANG_SET_STREAM,	/* held to read the slot, or to change the set's rows */
-	BIFANG_SET_FOLLOWER /* held by the set's follower */
+	BIFANG_SET_ALTER,	 /* held to change or drop the set; background work gives way to it */
+	BIFANG_SET_COPY,	 /* held to copy the mirrors in the state COPYING */
+	BIFANG_SET_STREAM,	 /* held to read the slot, or to change the set's rows */
+	BIFANG_SET_FOLLOWER, /* held by the set's follower */
+	BIFANG_SET_RENEWAL	 /* held to make a new slot, which waits for the copier's transaction */
 } BifangSetLock;
 
 /* Takes the lock until the transaction ends. False: `wait` is false, and another process has it. */

@@ -34,7 +34,8 @@ bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position)
 void
 bifang_upstream_give_way(const BifangUpstream *u)
 {
-	if (OidIsValid(u->gives_way) && bifang_set_is_locked(u->gives_way, BIFANG_SET_ALTER))
+	if (OidIsValid(u->gives_way) && (bifang_set_is_locked(u->gives_way, BIFANG_SET_ALTER) ||
+									 bifang_set_is_locked(u->gives_way, BIFANG_SET_RENEWAL)))
 		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
 						errmsg("the mirrors of the schema are being changed")));
 }

@@ -120,7 +120,7 @@ extern void bifang_upstream_free(BifangUpstream *u, bool after_error);
 /* Lets the source forget its WAL before the position. That must be committed here, and is made
  * durable first. */
 extern void bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position);
-/* Raises a lock timeout if somebody waits to change or drop the set. */
+/* Raises a lock timeout if somebody waits to change or drop the set, or to make its slot. */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
 /* Raises what `fetch` does for a table that has changed. */
 extern void bifang_upstream_refuse_changed(const BfSourceShape *shape) BIFANG_NORETURN;

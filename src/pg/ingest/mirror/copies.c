@@ -362,7 +362,6 @@ read_sources(BifangRun *r, const List *mirrors, bool has_staging)
 bool
 bifang_copies_make_large(BifangRun *r)
 {
-	const Oid schema = r->set->schema;
 	const XLogRecPtr slot_start = r->set->slot_start;
 	List *unstaged = NIL;
 	List *staged = NIL;
@@ -385,8 +384,7 @@ bifang_copies_make_large(BifangRun *r)
 	run_phase(r, staged, bifang_copy_rows);
 	copies = list_concat(copies, staged);
 	run_phase(r, copies, bifang_copy_finish);
-	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
-	r->set = bifang_set_of_schema(schema);
+	bifang_copier_take_stream(r);
 	bifang_foreach (BifangCopy, copy, copies)
 		bifang_copy_record(
 			copy, r->set,

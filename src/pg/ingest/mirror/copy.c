@@ -59,8 +59,8 @@ check_published(const BifangCopy *c, const BfSourceLeaf *leaf)
 			 ? errhint("The mirror tries again, and never makes the application wait. A table "
 					   "without a key needs a moment without other transactions; "
 					   "give it a key, or REPLICA IDENTITY FULL.")
-			 : errhint(
-				   "The table must be in a publication. To put it there, the user must own it.")));
+			 : errhint("Give the table a key, or exclude it. To put it into a publication, the "
+					   "user must own it.")));
 }
 
 /* The changes of another leaf may have been read past. Before its update, the extension cannot

@@ -9,6 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
@@ -62,6 +63,7 @@ renew_slot(BifangRun *r, const char *problem)
 						  errdetail_internal("%s", problem)));
 	if (r->runner == BIFANG_RUNNER_FOLLOWER)
 		bifang_capture_set("lock_timeout", "0");
+	(void) bifang_set_lock(bifang_set_id(set), BIFANG_SET_RENEWAL, true);
 	r->upstream->calls->create_slot(r->upstream, set);
 	AtEOXact_GUC(true, level);
 	bifang_inbox_clear(r->upstream->inbox);
@@ -288,6 +290,7 @@ bifang_run_round(BifangRun *r)
 		run_further_pass(r, false);
 	if (problem == NULL || r->runner != BIFANG_RUNNER_FOLLOWER)
 	{
+		bifang_staging_pass_on(set, r->tables);
 		while (bifang_copies_make(r))
 			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;

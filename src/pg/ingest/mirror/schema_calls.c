@@ -128,6 +128,8 @@ bifang_set_end(BifangMirrorSet *set)
 
 	if (error != NULL)
 		tell_of_slot(set, WARNING, psprintf("It was not dropped: %s.", error->message));
+	bifang_copies_cancel(set);
+	bifang_staging_sweep(set);
 	bifang_set_delete(set);
 }
 
@@ -458,8 +460,6 @@ bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
 		if (get_rel_name(target) != NULL && bifang_owns_relation(target, GetUserId()))
 			bifang_target_set_options(target, list_make1(bifang_option_change("read_only", NULL)));
 	}
-	bifang_copies_cancel(set);
-	bifang_staging_sweep(set);
 	bifang_set_end(set);
 	PG_RETURN_VOID();
 }

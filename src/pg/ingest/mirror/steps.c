@@ -5,6 +5,7 @@
 
 #include "access/table.h"
 #include "miscadmin.h"
+#include "utils/guc.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
@@ -15,9 +16,11 @@
 #include "pg/ingest/mirror/target.h"
 #include "pg/ingest/mirror/types.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
+#include "pg/server/sql.h"
 
 /* Each step compares its keys with those of the earlier ones. */
 #define STEPS_MAX 32
@@ -52,6 +55,32 @@ bifang_still_copying(const BifangMirrorSet *now, const BifangMirror *was)
 	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 					errmsg("changes of table \"%s\" were lost while it was copied", was->name)));
 	pg_unreachable();
+}
+
+static void
+queue_for_stream(void *schema)
+{
+	const int level = NewGUCNestLevel();
+
+	bifang_capture_set("lock_timeout", "1s");
+	(void) bifang_set_lock(*(const Oid *) schema, BIFANG_SET_STREAM, true);
+	AtEOXact_GUC(true, level);
+}
+
+/* The follower may be waiting for this transaction through another database of this server, where
+ * no deadlock is detected. */
+void
+bifang_copier_take_stream(BifangRun *r)
+{
+	Oid schema = r->set->schema;
+
+	for (const ErrorData *error; (error = bifang_attempt(queue_for_stream, &schema)) != NULL;)
+	{
+		if (error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE)
+			ReThrowError(unconstify(ErrorData *, error));
+		bifang_upstream_give_way(r->upstream);
+	}
+	r->set = bifang_set_of_schema(schema);
 }
 
 static BifangStaging *
@@ -107,8 +136,7 @@ read_changes(const BifangCopy *c)
 	const char *problem;
 	BifangMirror *m;
 
-	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
-	r->set = bifang_set_of_schema(schema);
+	bifang_copier_take_stream(r);
 	m = bifang_still_copying(r->set, c->mirror);
 	problem = bifang_round_open(r);
 	if (problem == NULL)
@@ -203,7 +231,8 @@ bifang_steps_make(void *copy)
 						  linitial_oid(s->first_snapshot)))
 		bifang_upstream_refuse_changed(now);
 	bifang_target_lock(c->run, list_make1_oid(s->table), RowExclusiveLock);
-	bifang_progress_begin(BIFANG_COMMAND_INGEST, c->mirror->target);
+	bifang_progress_begin(BIFANG_COMMAND_INGEST,
+						  OidIsValid(c->mirror->target) ? c->mirror->target : s->table);
 	if (s->leaf == list_length(c->leaves))
 		make_last_step(c, s, &staged);
 	else

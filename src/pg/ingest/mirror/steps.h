@@ -33,6 +33,8 @@ extern void bifang_steps_make(void *copy);
 /* A step of another server's table may commit when the set has stored this position, which is
  * behind all commits of the step's snapshot. */
 extern void bifang_steps_await_follower(const BifangRun *r, XLogRecPtr position);
+/* Takes BIFANG_SET_STREAM, and reads the run's set again. */
+extern void bifang_copier_take_stream(BifangRun *r);
 /* Returns the mirror as the set has it now. Raises unless its changes were held all along. */
 extern BifangMirror *bifang_still_copying(const BifangMirrorSet *now, const BifangMirror *was);
 

@@ -123,11 +123,27 @@ sub restore
 	ok(run_log([ @restore, '--clean' ]), 'pg_restore --clean');
 	app('INSERT INTO r VALUES (3)');
 	follows('r', 'is followed');
+	app('ALTER TABLE r REPLICA IDENTITY NOTHING');
+	identities('r:f', 'a table without an identity gets one');
 	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
-	return is(app('SELECT count(*) FROM pg_publication'), 0, 'all publications go with the mirrors');
+	return is(app("SELECT count(*) FROM pg_publication; $IDENTITIES"), "0\nr:n", 'all publications go with the mirrors, and so does that identity');
+}
+
+sub periods
+{
+	SKIP:
+	{
+		skip 'a key with a period needs PostgreSQL 18', 1 if app('SHOW server_version_num') < 180_000;
+		app(q{CREATE TABLE stays (room int4range, during daterange, v int, PRIMARY KEY (room, during WITHOUT OVERLAPS)); INSERT INTO stays VALUES ('[1,2)', '[2026-01-01,)')});
+		await_following($lake, $source);
+		is(sql(q{SELECT count(*) FROM pg_foreign_table WHERE ftrelid = 'copy.stays'::regclass AND 'primary_key=room, during' = ANY (ftoptions)}), 1, 'a key with a period is a key');
+		drop_all();
+	}
+	return;
 }
 
 rules();
+periods();
 reports();
 overlapping('our publication', sub { my ($worker) = @_; unseen($worker, 'CREATE TABLE jobs (id int PRIMARY KEY)', 'INSERT INTO jobs VALUES (1)'); });
 restore();

@@ -167,6 +167,17 @@ sub without_key
 	return finishes('log', 'and is copied in one step after a DELETE');
 }
 
+sub excluded
+{
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc}')");
+	create('hidden', 'PRIMARY KEY');
+	steps(2);
+	app('ALTER TABLE hidden RENAME doc TO other; ALTER TABLE hidden RENAME v TO w; ALTER TABLE hidden ADD more text');
+	$gate->quit;
+	is(await_following($lake, $source) . sql(contents_query('copy', 'hidden')) =~ s/\|\d.*//rx, 'hidden|id,pad,w', "$kind: an excluded column stays out when a first copy begins again");
+	return;
+}
+
 sub restored
 {
 	my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
@@ -208,7 +219,7 @@ for my $each (qw(local remote))
 	($source, $arguments) = source_of($lake, $kind, %settings);
 	sql("SELECT bifang.mirror_schema($arguments)");
 	await_following($lake, $source);
-	$_->() for \&first_copy, \&failures, $kind eq 'remote' ? \&lost_commit : (), \&restarts, \&without_key, $kind eq 'remote' ? \&restored : (), \&leaving;
+	$_->() for \&first_copy, \&failures, $kind eq 'remote' ? \&lost_commit : (), \&restarts, \&excluded, \&without_key, $kind eq 'remote' ? \&restored : (), \&leaving;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
 done_testing();

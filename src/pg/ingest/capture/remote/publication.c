@@ -140,7 +140,18 @@ comment_sql(const Adjusting *a, const List *listed)
 static List *
 entry_of(const BfPublishedTable *t)
 {
-	return OidIsValid(t->index) ? list_make2_oid(t->relid, t->index) : list_make1_oid(t->relid);
+	const Oid former = t->had_nothing ? t->relid : t->index;
+
+	return OidIsValid(former) ? list_make2_oid(t->relid, former) : list_make1_oid(t->relid);
+}
+
+static bool
+is_listed_twice(const List *listed, Oid relid)
+{
+	for (int i = 1; i < list_length(listed); i++)
+		if (list_nth_oid(listed, i) == relid && list_nth_oid(listed, i - 1) == relid)
+			return true;
+	return false;
 }
 
 /* Takes off the list what is gone, or is no longer FULL. */
@@ -167,6 +178,8 @@ read_tables(Adjusting *a, const List *wanted)
 			bifang_wire_value(w, i, 4)[0] == 't', atooid(bifang_wire_value(w, i, 5)),
 			bifang_wire_value(w, i, 6),			  bifang_wire_value(w, i, 7)[0] == 't',
 			bifang_wire_value(w, i, 8)[0] == 't', bifang_wire_value(w, i, 9)};
+		t->had_nothing = t->identity == BF_IDENTITY_NOTHING ||
+						 (t->identity == BF_IDENTITY_FULL && is_listed_twice(a->listed, t->relid));
 		tables = lappend(tables, t);
 		if (t->identity == BF_IDENTITY_FULL && list_member_oid(a->listed, t->relid))
 			still = list_concat(still, entry_of(t));
@@ -196,9 +209,10 @@ static const char *
 identity_sql(const BfPublishedTable *t, char identity)
 {
 	return psprintf("ALTER TABLE ONLY %s REPLICA IDENTITY %s;", t->name,
-					identity == BF_IDENTITY_INDEX  ? psprintf("USING INDEX %s", t->index_name)
-					: identity == BF_IDENTITY_FULL ? "FULL"
-												   : "DEFAULT");
+					identity == BF_IDENTITY_INDEX	  ? psprintf("USING INDEX %s", t->index_name)
+					: identity == BF_IDENTITY_NOTHING ? "NOTHING"
+					: identity == BF_IDENTITY_FULL	  ? "FULL"
+													  : "DEFAULT");
 }
 
 static bool
@@ -235,7 +249,7 @@ set_identity(Adjusting *a, BfPublishedTable *t, char identity)
 
 /* This lock lets the table's readers and writers go on. */
 static bool
-set_membership(Adjusting *a, const BfPublishedTable *t, bool is_member)
+set_membership(Adjusting *a, BfPublishedTable *t, bool is_member)
 {
 	BifangUpstream *u = &a->source->upstream;
 	const bool is_done = run_with_lock(a, t, "SHARE UPDATE EXCLUSIVE",
@@ -244,6 +258,7 @@ set_membership(Adjusting *a, const BfPublishedTable *t, bool is_member)
 												is_member ? "ADD" : "DROP", t->name));
 
 	u->has_published |= is_done;
+	t->is_published = is_done ? is_member : t->is_published;
 	return is_done;
 }
 
@@ -301,6 +316,12 @@ bifang_remote_publish(BifangUpstream *u, const List *leaves)
 					  ? 1
 					  : LOCK_TRIES;
 		is_done &= adjust(&a, t, need_of(s, leaves, t->relid));
+		if (a.why != NULL && t->is_published && !bf_publication_is_safe(t, t->identity) &&
+			s->publish_failures == RETRY_DOUBLINGS_MAX)
+			ereport(WARNING, (errmsg("table %s of server \"%s\" has no replica identity, so its "
+									 "UPDATE and DELETE fail: %s",
+									 t->name, s->params.server, a.why),
+							  errhint("Run this there: %s", identity_sql(t, BF_IDENTITY_FULL))));
 		if (a.why != NULL)
 			failed = lappend(failed, makeDefElem(psprintf("%u", t->relid),
 												 (Node *) makeString(pstrdup(a.why)), -1));

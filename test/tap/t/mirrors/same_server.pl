@@ -1,0 +1,38 @@
+# A source in another database of the same server, where a new slot waits for the mirrors' own transactions.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors await_following);
+use Peer;
+
+my $node = new_lake('same_server', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw',
+	'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+
+allow_mirrors($node);
+$node->restart;
+
+sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
+sub await { my ($sql) = @_; return $node->poll_query_until('postgres', $sql); }
+
+sql('CREATE DATABASE app');
+$node->safe_psql('app', q{CREATE TABLE big (id int PRIMARY KEY, pad text); INSERT INTO big SELECT g, repeat('x', 900) FROM generate_series(1, 20000) g});
+sql(qq{CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $node->host ]}', port '@{[ $node->port ]}', dbname 'app');
+	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user '@{[ sql('SELECT current_user') ]}'); SELECT bifang.mirror_schema('public', 'copy', 'lake', 'app')});
+await_following($node, $node);
+
+# A constraint keeps the copier at its last row, until the follower waits for a new slot.
+my $gate = open_session($node);
+
+sql(q{CREATE FUNCTION public.gate(id int) RETURNS boolean LANGUAGE sql SET lock_timeout = 0 AS $$SELECT id < 20000 OR (SELECT true FROM pg_advisory_xact_lock_shared(1))$$;
+	ALTER FOREIGN TABLE copy.big ADD CHECK (public.gate(id))});
+said($gate, 'SELECT pg_advisory_lock(1)');
+$node->safe_psql('app', 'VACUUM FULL big');
+await(q{SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = 1 AND classid = 0});
+$node->psql('app', 'SELECT pg_terminate_backend(active_pid, 1000), pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
+ok(await(q{SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'walsender' AND wait_event = 'transactionid'}), 'a new slot waits for the copier');
+$gate->quit;
+$node->safe_psql('app', 'DELETE FROM big WHERE id > 10');
+is(await_following($node, $node) . sql('SELECT count(*) FROM copy.big'), 10, 'the copier gives way to a new slot');
+done_testing();
