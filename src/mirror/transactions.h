@@ -45,25 +45,43 @@ bf_xid_is_recent(uint32_t xid, uint32_t since)
 
 /* ---- snapshots of a standby ---- */
 
-/* pg_current_snapshot() of a standby lists no running transactions. This statement finds them among
- * those that were running at its last call, or were newer, which a setting remembers. It returns
+/* pg_current_snapshot() of a standby lists no running transactions, so they are asked for one by
+ * one. Settings remember the answers from one statement to the next.
+ *
+ *   bifang_snapshot   asks the young ones, and those that are newer than its last call. It returns
  * the snapshot, and whether that is exact: a transaction that has committed since the last call may
- * have done so after the snapshot was taken. */
-#define BF_STANDBY_SNAPSHOT_PREPARE_SQL                                                           \
-	"SET bifang_mirror.running = '0'; PREPARE bifang_snapshot AS"                                 \
-	" WITH s AS (SELECT pg_snapshot_xmin(p)::text::int8 AS low, pg_snapshot_xmax(p)::text::int8"  \
-	"  AS high, string_to_array(current_setting('bifang_mirror.running'), ',')::int8[] AS before" \
-	"  FROM pg_current_snapshot() p),"                                                            \
-	" asked AS MATERIALIZED (SELECT x, pg_xact_status(x::text::xid8) AS status FROM s, LATERAL (" \
-	"  SELECT unnest(before[2:]) UNION ALL SELECT generate_series(greatest(before[1], low),"      \
-	"  high - 1)) c (x) WHERE x >= low)"                                                          \
-	" SELECT low || ',' || set_config('bifang_mirror.running', concat_ws(',', high, ("            \
-	"  SELECT string_agg(x::text, ',') FROM asked WHERE status = 'in progress')), false),"        \
-	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed' AND x % 4294967296 > 2) FROM s"
+ * have done so after the snapshot was taken. bifang_trim       keeps that call short, because each
+ * subtransaction counts too. All but the newest become old ones. bifang_old        asks those. It
+ * returns the ones that still run, and whether none has committed.
+ */
+#define BF_STANDBY_SNAPSHOT_PREPARE_SQL                                                            \
+	"SET bifang_mirror.young = '0'; SET bifang_mirror.old = ''; PREPARE bifang_snapshot AS"        \
+	" WITH s AS (SELECT pg_snapshot_xmin(p)::text::int8 AS low, pg_snapshot_xmax(p)::text::int8"   \
+	"  AS high, string_to_array(current_setting('bifang_mirror.young'), ',')::int8[] AS before"    \
+	"  FROM pg_current_snapshot() p),"                                                             \
+	" asked AS MATERIALIZED (SELECT x, pg_xact_status(x::text::xid8) AS status FROM s, LATERAL ("  \
+	"  SELECT unnest(before[2:]) UNION ALL SELECT generate_series(greatest(before[1], low),"       \
+	"  high - 1)) c (x) WHERE x >= low)"                                                           \
+	" SELECT low || ',' || set_config('bifang_mirror.young', concat_ws(',', high, ("               \
+	"  SELECT string_agg(x::text, ',') FROM asked WHERE status = 'in progress')), false),"         \
+	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed' AND x % 4294967296 > 2) FROM s;"   \
+	"PREPARE bifang_trim AS SELECT"                                                                \
+	"  length(set_config('bifang_mirror.young', array_to_string(y[1] || y[n + 1:], ','), false))," \
+	"  length(set_config('bifang_mirror.old', concat_ws(',',"                                      \
+	"   nullif(current_setting('bifang_mirror.old'), ''), array_to_string(y[2:n], ',')), false))"  \
+	" FROM string_to_array(current_setting('bifang_mirror.young'), ',') y,"                        \
+	"  LATERAL (SELECT cardinality(y) - 300) l (n) WHERE n > 1;"                                   \
+	"PREPARE bifang_old AS WITH asked AS MATERIALIZED (SELECT x, pg_xact_status(x::xid8) AS "      \
+	"status"                                                                                       \
+	"  FROM string_to_table(current_setting('bifang_mirror.old'), ',') x)"                         \
+	" SELECT set_config('bifang_mirror.old', coalesce((SELECT string_agg(x, ',') FROM asked"       \
+	"  WHERE status = 'in progress'), ''), false),"                                                \
+	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed')"
 
-/* Two calls in one message leave little time between them. The second begins a transaction. */
-#define BF_STANDBY_SNAPSHOT_SQL                                                                \
-	"BEGIN; EXECUTE bifang_snapshot; COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;" \
-	" EXECUTE bifang_snapshot"
+/* One message leaves little time between the last two calls. The last one begins a transaction. */
+#define BF_STANDBY_SNAPSHOT_SQL                                                             \
+	"BEGIN; EXECUTE bifang_snapshot; EXECUTE bifang_trim; EXECUTE bifang_snapshot; COMMIT;" \
+	" BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; EXECUTE bifang_snapshot"
+#define BF_STANDBY_OLD_SQL "EXECUTE bifang_old"
 
 #endif

@@ -83,6 +83,7 @@ change_column(const BfSchema *schema, bool is_empty, BfIceNewColumn *column, BfI
 		return false;
 	column->add = add = bf_ice_changes_add(list, BF_ICE_COLUMN_ADD, 0);
 	add->field = *wanted;
+	add->is_initial_only = true;
 	add->before_id = old != NULL ? old->id : 0;
 	if (old != NULL)
 		drop_field(schema, list, old->id);

@@ -208,7 +208,8 @@ typedef struct BfIceColumnChange
 	/* ADD: all but the ids, which it gets; RENAME: name; PROMOTE: type, of lists that of the
 	 * innermost elements; DEFAULT: name, type and write_default, NULL = none */
 	BfField field;
-	int32_t before_id; /* ADD: the field in front of which it stands; 0 = it is the last */
+	bool is_initial_only; /* ADD: its default is for the existing rows, and not for writers */
+	int32_t before_id;	  /* ADD: the field in front of which it stands; 0 = it is the last */
 } BfIceColumnChange;
 
 /* int -> long, float -> double, decimal(p,s) -> decimal(more,s). */

@@ -344,7 +344,8 @@ add_column(Evolution *e, BfIceColumnChange *change, BfError *err)
 		BF_TRY(bfi_default_json(e->c.arena, &change->field, &change->field.initial_default, &value,
 								err));
 		BF_TRY(bfi_json_set(field, "initial-default", json_incref(value), err));
-		BF_TRY(bfi_json_set(field, "write-default", json_incref(value), err));
+		if (!change->is_initial_only)
+			BF_TRY(bfi_json_set(field, "write-default", json_incref(value), err));
 	}
 	if (change->before_id == 0 || find_field(e, change->before_id, &at) == NULL)
 		at = json_array_size(e->fields);

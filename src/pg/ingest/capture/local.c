@@ -170,8 +170,7 @@ begin_snapshot(BifangUpstream *u, int patience_ms)
 	List *xids;
 
 	if (!bifang_await_commits(patience_ms < 0))
-		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
-						errmsg("cannot copy a table while a commit waits for a standby")));
+		return NIL;
 	l->snap = RegisterSnapshot(GetLatestSnapshot());
 	xids = list_make2_oid(l->snap->xmin, l->snap->xmax);
 	for (uint32 i = 0; i < l->snap->xcnt; i++)

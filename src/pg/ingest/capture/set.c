@@ -97,8 +97,10 @@ bifang_xids_have(const List *snapshot, TransactionId xid)
 {
 	if (TransactionIdPrecedes(xid, linitial_oid(snapshot)))
 		return true;
+	if (!TransactionIdPrecedes(xid, lsecond_oid(snapshot)))
+		return false;
 	for (int i = 2; i < list_length(snapshot); i++)
 		if (list_nth_oid(snapshot, i) == xid)
 			return false;
-	return TransactionIdPrecedes(xid, lsecond_oid(snapshot));
+	return true;
 }

@@ -86,8 +86,8 @@ typedef struct BifangUpstreamCalls
 	/* The source may forget the transactions before `confirmed`. */
 	void (*confirm)(BifangUpstream *u);
 
-	/* Begins a snapshot (set.h) that sees every transaction that was read. Raises a lock timeout if
-	 * it would have to wait for longer. */
+	/* Begins a snapshot (set.h) that sees every transaction that was read. NIL: it would have to
+	 * wait for longer. */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
 	/* Reads a range of pages. False: the leaf is locked. Raises if it is not as the shape says. */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);

@@ -145,7 +145,22 @@ call_copier(BifangRun *r)
 
 /* ---- copies under one snapshot ---- */
 
-/* Begins a snapshot, and returns a BifangCopy for each mirror. */
+static List *
+put_off(const BifangRun *r, const List *mirrors)
+{
+	if (OidIsValid(r->asked))
+		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+						errmsg("cannot copy a table while a commit waits for a standby")));
+	bifang_foreach (BifangMirror, m, mirrors)
+	{
+		bifang_failures_add(&m->trouble, NULL, GetCurrentTimestamp());
+		m->n_copies = COPIES_IN_ONE_RUN;
+		m->is_changed = true;
+	}
+	return NIL;
+}
+
+/* Begins a snapshot, and returns a BifangCopy for each mirror. NIL: the source has none in time. */
 static List *
 begin_copies(BifangRun *r, const List *mirrors)
 {
@@ -157,6 +172,8 @@ begin_copies(BifangRun *r, const List *mirrors)
 	bifang_foreach (BifangMirror, m, mirrors)
 		sources = lappend_oid(sources, m->source);
 	snapshot = r->upstream->calls->begin_snapshot(r->upstream, r->patience_ms);
+	if (snapshot == NIL)
+		return put_off(r, mirrors);
 	tables = bifang_describe_in_snapshot(r->upstream, r->set, sources);
 	bifang_foreach (BifangMirror, m, mirrors)
 	{
@@ -281,6 +298,7 @@ bifang_copies_make(BifangRun *r)
 {
 	List *groups = NIL;
 	List *mirrors = NIL;
+	const List *copies;
 	bool any = false;
 
 	if (r->runner == BIFANG_RUNNER_COPIER)
@@ -304,7 +322,8 @@ bifang_copies_make(BifangRun *r)
 		/* The source would end a stream that is left unanswered for long. */
 		if (r->runner != BIFANG_RUNNER_FOLLOWER || r->copies_all)
 			r->upstream->calls->end_reading(r->upstream);
-		any = make_small_copies(r, groups, begin_copies(r, mirrors));
+		copies = begin_copies(r, mirrors);
+		any = copies != NIL && make_small_copies(r, groups, copies);
 		r->upstream->calls->end_snapshot(r->upstream);
 	}
 	call_copier(r);

@@ -27,8 +27,9 @@ extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const Bf
 /* The schema's copy of the enum, or else `had` if that has its labels. InvalidOid: neither is
  * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
-/* `had` has stood for the same type so far, perhaps under another name. */
-extern void bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had);
+/* `before` is the column as it was, if it had the same type, or NULL. `had` has stood for that. */
+extern void
+bifang_enum_provide(Oid schema, const BfSourceColumn *c, const BfSourceColumn *before, Oid had);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
 

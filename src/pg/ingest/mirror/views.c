@@ -188,23 +188,50 @@ depend_on_types(Oid relid, const Query *query)
 	}
 }
 
-/* A stored view has a cast at each string constant, where its author usually wrote none. A constant
- * of a former enum gets the new type. For another former type, its place decides again. */
+static Oid
+element_of(Oid typid)
+{
+	return type_is_array(typid) ? get_element_type(typid) : typid;
+}
+
+/* A constant of a former enum gets the new type. For another former type, its place decides again.
+ */
+static void
+retype_constant(TypeCast *cast, const List *retyped)
+{
+	const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
+
+	for (int i = 0; i < list_length(retyped); i += 2)
+	{
+		const Oid now = element_of(list_nth_oid(retyped, i + 1));
+
+		if (element_of(list_nth_oid(retyped, i)) == element_of(typid))
+			cast->typeName = makeTypeNameFromOid(!type_is_enum(element_of(typid)) ? UNKNOWNOID
+												 : type_is_array(typid) ? get_array_type(now)
+																		: now,
+												 -1);
+	}
+}
+
+/* A stored view has a cast at each string constant, where its author usually wrote none, and an
+ * array where the author wrote IN. */
 static bool
 retype_constants(Node *node, void *retyped)
 {
-	TypeCast *cast = (TypeCast *) node;
+	A_Expr *test = (A_Expr *) node;
 
-	if (node != NULL && IsA(node, TypeCast) && IsA(cast->arg, A_Const))
+	if (node == NULL)
+		return false;
+	if (IsA(node, TypeCast) && IsA(((TypeCast *) node)->arg, A_Const))
+		retype_constant((TypeCast *) node, retyped);
+	if (IsA(node, A_Expr) && (test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
+		IsA(test->rexpr, A_ArrayExpr) && ((A_ArrayExpr *) test->rexpr)->elements != NIL &&
+		equal(test->name, list_make1(makeString(test->kind == AEXPR_OP_ANY ? "=" : "<>"))))
 	{
-		const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
-
-		for (int i = 0; i < list_length(retyped); i += 2)
-			if (list_nth_oid(retyped, i) == typid)
-				cast->typeName = makeTypeNameFromOid(
-					type_is_enum(typid) ? list_nth_oid(retyped, i + 1) : UNKNOWNOID, -1);
+		test->kind = AEXPR_IN;
+		test->rexpr = (Node *) ((A_ArrayExpr *) test->rexpr)->elements;
 	}
-	return node != NULL && raw_expression_tree_walker(node, retype_constants, retyped);
+	return raw_expression_tree_walker(node, retype_constants, retyped);
 }
 
 typedef struct Parsing

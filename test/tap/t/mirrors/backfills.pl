@@ -47,6 +47,8 @@ for my $t (qw(two three loose p))
 }
 is(join(q{ }, map { sql("SELECT FROM bifang.flush('copy.$_'); SELECT sum(rows) < 60 FROM bifang.files('copy.$_')") } qw(three two)), 't f', 'in format version 3 no row is written again');
 follows('three', q{ALTER TABLE three ADD e int[] DEFAULT '{1,NULL}', ADD f float8 DEFAULT 'NaN', ADD g box DEFAULT '(1,1),(0,0)', ADD i jsonb DEFAULT '{}'}, 0, 'nor defaults that Iceberg lacks');
+follows('three', q{ALTER TABLE three ALTER a DROP DEFAULT, ALTER a TYPE inet USING '::1'}, 51, 'such a column gets another type');
+is(sql('CREATE SCHEMA again; IMPORT FOREIGN SCHEMA copy LIMIT TO (three) FROM SERVER lake INTO again; DROP SCHEMA again CASCADE'), q{}, 'and no default of the former one');
 follows('two', 'ALTER TABLE two ADD r float8 DEFAULT random()', 51, 'a volatile default needs one');
 follows('h', q{ALTER TABLE h ADD w int; CREATE TABLE h2 (id int NOT NULL, v int); INSERT INTO h2 VALUES (100); ALTER TABLE h2 ADD w int DEFAULT 7;
 	ALTER TABLE h ATTACH PARTITION h2 FOR VALUES FROM (100) TO (200)}, 51, 'the default of an attached table is not that of the other partitions');

@@ -45,10 +45,11 @@ sql("SELECT bifang.mirror_schema($arguments, 'given')");
 $primary->safe_psql('postgres', 'SELECT pg_log_standby_snapshot()') until sql('SELECT history IS NOT NULL FROM bifang.schema_mirror') eq 't';
 is(await_following($lake, $primary), q{}, 'the first copies under writes');
 
-# The snapshot of a standby does not list this transaction, although a later one has ended.
+# The snapshot of a standby does not list this transaction, although a later one has ended. Nor its many subtransactions.
 my $writer = open_session($primary);
 
-said($writer, q{BEGIN; INSERT INTO shop.log VALUES (-1)});
+said($writer, q{BEGIN; INSERT INTO shop.log VALUES (-1); CREATE TEMP TABLE batch (n int);
+	DO $$BEGIN FOR i IN 1 .. 50000 LOOP BEGIN INSERT INTO batch VALUES (i); EXCEPTION WHEN OTHERS THEN END; END LOOP; END$$});
 app('INSERT INTO log VALUES (-2)');
 await('SELECT count(*) = 1 FROM copy.log WHERE n = -2');
 sql(q{SELECT bifang.reload_mirror('copy.log')}) for 1 .. 5;

@@ -100,6 +100,13 @@ sub enums
 	app(q{ALTER TYPE mood ADD VALUE 'awful' BEFORE 'sad'; ALTER TYPE mood ADD VALUE 'ok' AFTER 'sad'; ALTER TYPE mood ADD VALUE 'great'; INSERT INTO e VALUES (3, 'ok'), (4, 'awful'), (5, 'great')});
 	gives(ingest(), 3, 'new labels need no copy');
 	same($query . '; SELECT enum_range(NULL::mood)', 'and have their places');
+	$_->(q{CREATE VIEW best AS SELECT id FROM e WHERE m = 'great' OR m = ANY ('{ok}') ORDER BY 1}) for \&sql, \&app;
+	app(q{ALTER TYPE mood RENAME VALUE 'great' TO 'superb'});
+	ingest();
+	same('TABLE best', 'a view follows a renamed label');
+	app(q{DROP VIEW best; ALTER TYPE mood RENAME VALUE 'superb' TO 'great'});
+	ingest();
+	sql(q{CREATE OR REPLACE VIEW best AS SELECT id FROM e WHERE m = ANY ('{ok}')});
 	gives(app('ALTER TYPE mood RENAME TO temper') . ingest(), 0, 'nor does a new name of the type');
 	same(q{SELECT id FROM e WHERE m = 'ok'::temper}, 'which the mirror follows');
 	app(q{DROP VIEW good; CREATE TYPE other AS ENUM ('great', 'fine', 'sad', 'ok', 'awful'); ALTER TABLE e ALTER m TYPE other USING m::text::other; DROP TYPE temper;
@@ -109,7 +116,7 @@ sub enums
 	app(q{CREATE SCHEMA apart; CREATE TYPE apart.temper AS ENUM ('z', 'a'); ALTER TABLE e ADD o apart.temper DEFAULT 'a'; UPDATE e SET o = 'z' WHERE id = 2});
 	gives(ingest(), 1, 'an enum of the same name from another schema');
 	same('SELECT * FROM e ORDER BY o, m', 'is another type');
-	sql(q{DROP VIEW good; CREATE TYPE taken AS ENUM ('b', 'a')});
+	sql(q{DROP VIEW good, best; CREATE TYPE taken AS ENUM ('b', 'a')});
 	app(q{DROP VIEW good; CREATE TYPE taken AS ENUM ('a', 'b'); ALTER TABLE e ALTER m TYPE taken USING CASE WHEN id = 1 THEN 'b'::taken ELSE 'a' END; DROP TYPE temper; CREATE TABLE temper (id int PRIMARY KEY)});
 	ingest();
 	return same('SELECT * FROM e ORDER BY m, id; TABLE temper', 'a table takes the name of an enum, and an enum that of a type of the mirrors\' schema');
@@ -165,7 +172,7 @@ sub old_rules
 	sql("DROP SCHEMA copy CASCADE; SELECT FROM bifang.mirror_schema($arguments); UPDATE bifang.schema_mirror SET rules = NULL");
 	app(q{CREATE TABLE o (id numeric PRIMARY KEY, took interval, p priority); INSERT INTO o VALUES (9, '9 days', 'low'), (10, '10 days', 'high')});
 	ingest();
-	sql(q{CREATE VIEW urgent AS SELECT id FROM o WHERE p = 'high'});
+	sql(q{CREATE VIEW urgent AS SELECT id FROM o WHERE p IN ('medium', 'high') AND pg_typeof(id)::text <> 'x'});
 	gives(sql("SELECT FROM bifang.mirror_schema($arguments)") . ingest() . sql($types) . app($identity), '0text text text' . ($kind eq 'local' ? 'd' : 'f'), 'a set of 0.4 keeps its rules');
 	sql(q{SELECT bifang.upgrade_mirror_schema('copy')});
 	ingest();

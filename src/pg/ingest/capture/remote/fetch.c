@@ -9,31 +9,39 @@
 #include "access/transam.h"
 #include "libpq-fe.h"
 #include "utils/builtins.h"
+#include "utils/timestamp.h"
 
 #include "mirror/transactions.h"
 
 #define VERSION_WITH_TID_RANGES 140000
-#define STANDBY_TRIES 1000
+#define STANDBY_PATIENCE_MS 2000
+
+/* Returns the statement's text, or NULL if that is not exact. */
+static const char *
+exact_text(BifangWire *w, const char *sql)
+{
+	(void) bifang_wire_run(w, sql);
+	return bifang_wire_value(w, 0, 1)[0] == 't' ? bifang_wire_value(w, 0, 0) : NULL;
+}
 
 static List *
-begin_standby_snapshot(BifangWire *w)
+begin_standby_snapshot(BifangWire *w, int patience_ms)
 {
-	(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_PREPARE_SQL);
-	for (int i = 0; i < STANDBY_TRIES; i++)
-	{
-		const char *snapshot;
-		bool is_exact;
+	const TimestampTz began = GetCurrentTimestamp();
 
-		(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_SQL);
-		snapshot = bifang_wire_value(w, 0, 0);
-		is_exact = bifang_wire_value(w, 0, 1)[0] == 't';
-		(void) bifang_wire_run(w, is_exact ? "SAVEPOINT chunk" : "COMMIT");
-		if (is_exact)
-			return bifang_parse_xids(snapshot);
+	(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_PREPARE_SQL);
+	while (patience_ms < 0 ||
+		   !TimestampDifferenceExceeds(began, GetCurrentTimestamp(), STANDBY_PATIENCE_MS))
+	{
+		const char *young = exact_text(w, BF_STANDBY_SNAPSHOT_SQL);
+		const char *old = young != NULL ? exact_text(w, BF_STANDBY_OLD_SQL) : NULL;
+
+		(void) bifang_wire_run(w, old != NULL ? "SAVEPOINT chunk" : "COMMIT");
+		if (old != NULL)
+			return bifang_parse_xids(psprintf("%s,%s", young, old));
+		bifang_upstream_give_way(&w->source->upstream);
 	}
-	ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
-					errmsg("could not get a snapshot between the commits on server \"%s\"",
-						   w->source->params.server)));
+	return NIL;
 }
 
 List *
@@ -42,7 +50,7 @@ bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms)
 	BifangRemoteSource *s = (BifangRemoteSource *) u;
 
 	if (s->is_standby)
-		return begin_standby_snapshot(&s->snapshot);
+		return begin_standby_snapshot(&s->snapshot, patience_ms);
 	(void) bifang_wire_run(&s->snapshot, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; "
 										 "SAVEPOINT chunk; SELECT pg_current_snapshot()");
 	return bifang_parse_xids(bifang_wire_value(&s->snapshot, 0, 0));
