@@ -29,11 +29,14 @@
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 
 /* FormData_pg_depend * of what needs the column; 0: the table or any of its columns. */
 static List *
@@ -117,18 +120,54 @@ bifang_views_on(Oid relid)
 	return list_delete_first(done);
 }
 
+typedef struct Definition
+{
+	const char *text;
+	const char *search_path;
+} Definition;
+
+/* USING, CASE, NULLIF and IS DISTINCT FROM cannot name the schema of their operator. */
+static const char *
+search_path_of(Oid rule)
+{
+	const BifangSpiRows rows = bifang_spi_run(&(BifangSpiQuery){
+		psprintf(
+			"SELECT concat_ws(',', 'pg_catalog', string_agg(DISTINCT "
+			"oprnamespace::regnamespace::text, ','), 'pg_temp') "
+			"FROM pg_depend JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid) "
+			"WHERE classid = 'pg_rewrite'::regclass AND objid = %u",
+			rule),
+		.read_only = true});
+
+	return bifang_spi_text(&rows, 0, 1);
+}
+
+static Definition *
+detach(Oid view)
+{
+	const Oid rule = get_rewrite_oid(view, ViewSelectRuleName, false);
+	Definition *d = palloc(sizeof *d);
+	BifangIdentitySwitch before;
+
+	d->search_path = search_path_of(rule);
+	before = bifang_become_owner(view);
+	bifang_capture_set("search_path", d->search_path);
+	d->text = TextDatumGetCString(DirectFunctionCall1(pg_get_viewdef, ObjectIdGetDatum(view)));
+	bifang_become_again(before);
+	(void) deleteDependencyRecordsFor(RewriteRelationId, rule, false);
+	return d;
+}
+
+/* A view may have been replaced while the caller waited for its lock. */
 List *
 bifang_views_detach(const List *views)
 {
 	List *definitions = NIL;
 
+	PushActiveSnapshot(GetLatestSnapshot());
 	bifang_foreach_oid (view, views)
-	{
-		definitions = lappend(definitions, TextDatumGetCString(DirectFunctionCall1(
-											   pg_get_viewdef, ObjectIdGetDatum(view))));
-		(void) deleteDependencyRecordsFor(RewriteRelationId,
-										  get_rewrite_oid(view, ViewSelectRuleName, false), false);
-	}
+		definitions = lappend(definitions, detach(view));
+	PopActiveSnapshot();
 	CommandCounterIncrement();
 	return definitions;
 }
@@ -253,13 +292,14 @@ parse(void *arg)
 }
 
 static void
-attach(Oid relid, const char *definition, const List *retyped)
+attach(Oid relid, const Definition *definition, const List *retyped)
 {
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
-	Parsing p = {definition};
+	Parsing p = {definition->text};
 
+	bifang_capture_set("search_path", definition->search_path);
 	error_context_stack = &context;
 	if (bifang_attempt(parse, &p) != NULL)
 	{
