@@ -21,31 +21,44 @@
 	"concat(c.relnatts, ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = c.oid" \
 	" AND indisunique ORDER BY 1))"
 
-/* Its arguments: the publication, the comment's list, whether generated columns count, and tables.
- */
+/* From version 18 on: a publication of the table `c` would leave out a generated column. */
+#define BF_UNPUBLISHED_GENERATED_SQL                                                             \
+	"EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped AND ("         \
+	" attgenerated = 'v' OR attgenerated = 's' AND EXISTS (SELECT FROM pg_publication p, "       \
+	"pg_class a"                                                                                 \
+	"  WHERE pubgencols <> 's' AND (pubupdate OR pubdelete)"                                     \
+	"  AND a.oid IN (SELECT c.oid UNION SELECT pg_partition_ancestors(c.oid)) AND (puballtables" \
+	"   OR (p.oid, a.oid) IN (SELECT prpubid, prrelid FROM others)"                              \
+	"   OR (p.oid, a.relnamespace) IN (SELECT pnpubid, pnnspid FROM pg_publication_namespace)))))"
+
+/* Its arguments: the publication, the comment's list, the condition above or false, and tables. */
 #define BF_PUBLICATION_TABLES_SQL                                                                  \
-	"WITH pub AS (SELECT oid FROM pg_publication WHERE pubname = %s), listed AS (SELECT "          \
-	"unnest(%s)),"                                                                                 \
+	"WITH pub AS (SELECT oid FROM pg_publication WHERE pubname = %s),"                             \
+	"listed AS (SELECT unnest(%s)),"                                                               \
 	"ours AS (SELECT prrelid FROM pg_publication_rel WHERE prpubid = (TABLE pub)),"                \
 	"others AS (SELECT * FROM pg_publication_rel WHERE prpubid NOT IN (TABLE pub))"                \
 	" SELECT c.oid, c.oid::regclass, c.relreplident, c.oid IN (TABLE ours),"                       \
 	"  EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate"        \
 	"   AND indisprimary), i.oid, quote_ident(i.relname),"                                         \
 	"  NOT EXISTS (SELECT FROM others r WHERE to_jsonb(r) ->> 'prattrs' IS NOT NULL"               \
-	"    AND (prrelid = c.oid OR prrelid IN (SELECT pg_partition_ancestors(c.oid))))"              \
-	"  AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped"       \
-	"   AND %s AND (attgenerated = 'v' OR attgenerated = 's' AND EXISTS ("                         \
-	"    SELECT FROM pg_publication p WHERE to_jsonb(p) ->> 'pubgencols' <> 's'))),"               \
+	"    AND (prrelid = c.oid OR prrelid IN (SELECT pg_partition_ancestors(c.oid)))) AND NOT %s,"  \
 	"  NOT c.relispartition OR EXISTS (SELECT FROM pg_index x WHERE x.indrelid = c.oid"            \
-	"   AND coalesce(x.indexrelid = i.oid, x.indisprimary) AND pg_partition_root(x.indexrelid) = " \
-	"("                                                                                            \
-	"    SELECT indexrelid FROM pg_index WHERE indrelid = pg_partition_root(c.oid)"                \
-	"    AND (indisreplident OR indisprimary) ORDER BY indisreplident DESC LIMIT "                 \
-	"1))," BF_TABLE_VERSION_SQL                                                                    \
+	"   AND coalesce(x.indexrelid = i.oid, x.indisprimary)"                                        \
+	"   AND pg_partition_root(x.indexrelid) = (SELECT indexrelid FROM pg_index"                    \
+	"    WHERE indrelid = pg_partition_root(c.oid) AND (indisreplident OR indisprimary)"           \
+	"    ORDER BY indisreplident DESC LIMIT 1))," BF_TABLE_VERSION_SQL                             \
 	" FROM pg_class c LEFT JOIN pg_class i ON i.oid = (SELECT min(indexrelid) FROM pg_index"       \
 	"  WHERE indrelid = c.oid AND indisvalid AND CASE c.relreplident WHEN 'i' THEN indisreplident" \
 	"   WHEN 'f' THEN indexrelid IN (TABLE listed) END)"                                           \
 	" WHERE c.relkind = 'r' AND (c.oid = ANY (%s) OR c.oid IN (TABLE ours UNION TABLE listed))"
+
+/* The statements that make our former publications publish nothing, so that they refuse no UPDATE.
+ * A restore adds the tables last, and has finished with the publication's own row by then. Its
+ * arguments: how the names of our publications begin, and the current one. */
+#define BF_SILENCE_FORMER_SQL                                                                  \
+	"SELECT string_agg(format('ALTER PUBLICATION %%I SET (publish = %%L)', pubname, ''), ';')" \
+	" FROM pg_publication p WHERE starts_with(pubname, %s) AND pubname <> %s AND pubupdate"    \
+	" AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid)"
 
 /* Its arguments: how the names of our publications begin, and the table twice. */
 #define BF_PUBLICATION_OTHERS_SQL                                                     \

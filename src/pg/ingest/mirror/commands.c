@@ -130,25 +130,50 @@ release_type(TypeName *name, bool returns)
 				   returns && set->release != BIFANG_MIRRORS_0_4);
 }
 
+/* `condition` is for the rows of pg_extension that the current user may drop, with the name as $1.
+ */
 static void
-release_extension(const char *name)
+release_extensions(const char *condition, const char *name)
 {
-	const BifangSpiRows owned = bifang_spi_internal(
-		"SELECT oid FROM pg_extension WHERE extname = $1::name AND pg_has_role(extowner, 'USAGE')",
+	const BifangSpiRows dropped = bifang_spi_internal(
+		psprintf("WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE %s UNION SELECT objid "
+				 "FROM pg_depend JOIN e ON refobjid = e.oid "
+				 "WHERE classid = 'pg_extension'::regclass AND refclassid = classid) TABLE e",
+				 condition),
 		1, &name);
-	List *sets = bifang_singles();
+	List *sets = dropped.n > 0 ? bifang_singles() : NIL;
 
-	if (owned.n == 0)
-		return;
-	bifang_foreach (const BifangMirrorSet, other, bifang_schema_sets())
+	bifang_foreach (const BifangMirrorSet, other, dropped.n > 0 ? bifang_schema_sets() : NIL)
 		if (bifang_set_is_local(other) && get_namespace_name(other->schema) != NULL)
 			sets = lappend(sets, bifang_set_of_schema(other->schema));
-	bifang_foreach (BifangMirrorSet, set, sets)
-		bifang_foreach (BifangMirror, m, set->mirrors)
-			release_in(set, m,
-					   (ObjectAddress){ExtensionRelationId,
-									   DatumGetObjectId(bifang_spi_value(&owned, 0, 1))},
-					   false);
+	for (uint64 i = 0; i < dropped.n; i++)
+		bifang_foreach (BifangMirrorSet, set, sets)
+			bifang_foreach (BifangMirror, m, set->mirrors)
+				release_in(set, m,
+						   (ObjectAddress){ExtensionRelationId,
+										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
+						   false);
+}
+
+static void
+release_dropped_extensions(const Node *command)
+{
+	const DropStmt *drop = (const DropStmt *) command;
+
+	bifang_foreach (RoleSpec, role,
+					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
+		release_extensions("extowner = $1::oid AND pg_has_role(extowner, 'USAGE')",
+						   psprintf("%u", get_rolespec_oid(role, true)));
+	if (!IsA(command, DropStmt))
+		return;
+	bifang_foreach (String, name, drop->removeType == OBJECT_EXTENSION ? drop->objects : NIL)
+		release_extensions("extname = $1::name AND pg_has_role(extowner, 'USAGE')", strVal(name));
+	bifang_foreach (
+		String, name,
+		drop->removeType == OBJECT_SCHEMA && drop->behavior == DROP_CASCADE ? drop->objects : NIL)
+		release_extensions("extnamespace = (SELECT oid FROM pg_namespace WHERE nspname = $1::name "
+						   "AND pg_has_role(nspowner, 'USAGE'))",
+						   strVal(name));
 }
 
 static void
@@ -166,10 +191,8 @@ release_types(const Node *command)
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		foreach (lc, drop->objects)
 			release_type(lfirst(lc), false);
-	else if (IsA(command, DropStmt) && drop->removeType == OBJECT_EXTENSION &&
-			 !bifang_drops_extension(command))
-		foreach (lc, drop->objects)
-			release_extension(strVal(lfirst(lc)));
+	else if (!bifang_drops_extension(command))
+		release_dropped_extensions(command);
 }
 
 /* ---- schemas, servers and the extension ---- */

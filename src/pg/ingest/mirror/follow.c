@@ -38,6 +38,7 @@ typedef struct Following
 	BifangLeafChanges leaves;
 	Oid shadow; /* that is still to be ended */
 	bool is_altering;
+	bool is_filled; /* its rows were written again, with the default of a new column */
 	BifangReplay replay;
 } Following;
 
@@ -102,7 +103,8 @@ alter(Following *f)
 	}
 	else
 		bifang_target_alter(f->run, f->plan, target);
-	bifang_initial_values_write(f->run, f->plan, OidIsValid(f->shadow) ? f->shadow : target);
+	f->is_filled =
+		bifang_initial_values_write(f->run, f->plan, OidIsValid(f->shadow) ? f->shadow : target);
 	f->is_altering = false;
 	return OidIsValid(f->shadow) ? f->shadow : target;
 }
@@ -157,6 +159,9 @@ follow(void *arg)
 							   .skipped = list_difference_oid(f->mirror->leaves, counted.leaves)};
 	if (bifang_held_exist(&counted, r->upstream->inbox))
 		apply_changes(f, written);
+	/* Other engines see the new column at once. */
+	if (f->is_filled)
+		bifang_target_flush(written);
 	bifang_become_again(before);
 	if (!OidIsValid(f->shadow) || !r->defers_locks || f->mirror->trouble.failures > 0 ||
 		f->mirror->ends)

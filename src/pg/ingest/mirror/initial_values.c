@@ -44,7 +44,7 @@ initial_row(const BifangRun *r, const BifangPlan *p, const List *columns, Relati
 	return bifang_row_cast(bifang_row_cast_new(r->set, p->shape, rel), values, NULL);
 }
 
-void
+bool
 bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid)
 {
 	Oid *types = palloc((Size) list_length(p->columns) * sizeof *types);
@@ -59,7 +59,7 @@ bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid)
 		if (column->initial != NULL)
 			columns = lappend(columns, column);
 	if (columns == NIL)
-		return;
+		return false;
 	check_size(r, relid);
 	rel = table_open(relid, RowExclusiveLock);
 	row = initial_row(r, p, columns, rel);
@@ -77,4 +77,5 @@ bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid)
 	update.sql = sql.data;
 	if (update.n_args > 0)
 		(void) bifang_spi_run(&update);
+	return update.n_args > 0;
 }

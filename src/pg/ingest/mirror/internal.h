@@ -68,8 +68,9 @@ extern void bifang_follow_finish(BifangRun *r);
 
 /* initial_values.c */
 
-/* Writes the initial values of the plan's new columns into the table, which has those columns. */
-extern void bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid);
+/* Writes the initial values of the plan's new columns into the table, which has those columns.
+ * Returns whether it has written rows. */
+extern bool bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid);
 
 /* copies.c */
 

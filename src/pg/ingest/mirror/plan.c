@@ -45,6 +45,17 @@ is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 			 (a.collation == b.collation || p->set->release == BIFANG_MIRRORS_0_4)));
 }
 
+/* Has the source another collation now, while a single mirror has the former one? */
+static bool
+follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn *old,
+				  const BfSourceColumn *c)
+{
+	return p->keeps_definition && p->set->release != BIFANG_MIRRORS_0_4 && old != NULL &&
+		   old->collation != c->collation &&
+		   old->collation ==
+			   (OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid));
+}
+
 static void
 plan_type(const Planning *p, BifangPlannedColumn *column)
 {
@@ -59,11 +70,12 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
 		return;
 	/* The mirror's owner has declared the column with the source's type. */
-	if (p->keeps_definition && !is_key && had.typid == c->typid && had.typmod == c->typmod)
+	if (p->keeps_definition && !is_key && !follows_collation(p, had, old, c) &&
+		had.typid == c->typid && had.typmod == c->typmod)
 		return;
 	wanted = bifang_mirror_type(p->set, c, is_key, had.typid);
 	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
-	if (is_same_type(p, wanted, had))
+	if (is_same_type(p, wanted, had) && !follows_collation(p, had, old, c))
 		return;
 	p->plan->needs_empty |= column->is_variant;
 	column->is_variant = false;

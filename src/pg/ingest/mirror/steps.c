@@ -162,7 +162,7 @@ make_last_step(BifangCopy *c, BifangStaging *s, BifangMirror *staged)
 	if (p->needs_copy)
 		bifang_upstream_refuse_changed(p->shape);
 	bifang_target_alter(c->run, p, s->table);
-	bifang_initial_values_write(c->run, p, s->table);
+	(void) bifang_initial_values_write(c->run, p, s->table);
 	delete_removed(c, s, p->shape, read_changes(c));
 	bifang_copy_write(c, p->shape, s->table, &at, BIFANG_WRITING_COPY);
 	bifang_staging_set_shape(s, p->shape);

@@ -226,6 +226,10 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 
 	if (set->release == BIFANG_MIRRORS_0_4)
 		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
+	/* A range or a composite type would keep commands from the types that it is made of. */
+	if (is_single && c->base >= FirstGenbkiObjectId && !c->own_type.is_enum &&
+		c->own_type.extension[0] == '\0')
+		return declared_type(c, is_key);
 	type = is_single ? (BifangColumnType){c->typid, c->typmod, c->n_dims}
 					 : with_base(c, base_here(set, c, had));
 	if (!is_storable(type))

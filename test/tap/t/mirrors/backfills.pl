@@ -45,7 +45,7 @@ for my $t (qw(two three loose p))
 		ADD d interval DEFAULT '1 day'; ALTER TABLE $t ALTER a SET DEFAULT 'later'; UPDATE $t SET b = NULL WHERE id = 2; DELETE FROM $t WHERE id = 3; INSERT INTO $t VALUES (61)",
 		5, "$t: columns with defaults need no copy");
 }
-is(join(q{ }, map { sql("SELECT FROM bifang.flush('copy.$_'); SELECT sum(rows) < 60 FROM bifang.files('copy.$_')") } qw(three two)), 't f', 'in format version 3 no row is written again');
+is(join(q{ }, map { sql("SELECT sum(rows) < 60 FROM bifang.files('copy.$_')") } qw(three two)), 't f', 'in format version 3 no row is written again, and in version 2 the rows reach other engines with the column');
 follows('three', q{ALTER TABLE three ADD e int[] DEFAULT '{1,NULL}', ADD f float8 DEFAULT 'NaN', ADD g box DEFAULT '(1,1),(0,0)', ADD i jsonb DEFAULT '{}'}, 0, 'nor defaults that Iceberg lacks');
 follows('three', q{ALTER TABLE three ALTER a DROP DEFAULT, ALTER a TYPE inet USING '::1'}, 51, 'such a column gets another type');
 is(sql('CREATE SCHEMA again; IMPORT FOREIGN SCHEMA copy LIMIT TO (three) FROM SERVER lake INTO again; DROP SCHEMA again CASCADE'), q{}, 'and no default of the former one');

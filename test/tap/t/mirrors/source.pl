@@ -123,6 +123,7 @@ sub restore
 	ok(run_log([ @restore, '--clean' ]), 'pg_restore --clean');
 	app('INSERT INTO r VALUES (3)');
 	follows('r', 'is followed');
+	ok($source->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_publication WHERE pubupdate'), 'the restored publications refuse no UPDATE');
 	app('ALTER TABLE r REPLICA IDENTITY NOTHING');
 	identities('r:f', 'a table without an identity gets one');
 	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
@@ -133,10 +134,13 @@ sub periods
 {
 	SKIP:
 	{
-		skip 'a key with a period needs PostgreSQL 18', 1 if app('SHOW server_version_num') < 180_000;
+		skip 'periods and published generated columns need PostgreSQL 18', 2 if app('SHOW server_version_num') < 180_000;
 		app(q{CREATE TABLE stays (room int4range, during daterange, v int, PRIMARY KEY (room, during WITHOUT OVERLAPS)); INSERT INTO stays VALUES ('[1,2)', '[2026-01-01,)')});
-		await_following($lake, $source);
+		await(q{SELECT state = 'following' FROM bifang.mirrors WHERE source_name = 'shop.stays'});
 		is(sql(q{SELECT count(*) FROM pg_foreign_table WHERE ftrelid = 'copy.stays'::regclass AND 'primary_key=room, during' = ANY (ftoptions)}), 1, 'a key with a period is a key');
+		app('CREATE PUBLICATION other FOR TABLE stays; CREATE TABLE made (a int, b int GENERATED ALWAYS AS (a * 2) STORED); INSERT INTO made VALUES (1)');
+		follows('made', 'a publication of another table does not stop one with a generated column');
+		app('DROP PUBLICATION other');
 		drop_all();
 	}
 	return;

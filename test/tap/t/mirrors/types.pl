@@ -87,7 +87,33 @@ sub spellings
 	return if $kind ne 'local';
 	sql('CREATE VIEW emails AS SELECT email FROM s');
 	gives(app('RESET ROLE; BEGIN; ALTER TABLE s ALTER email TYPE text; DROP EXTENSION citext; COMMIT; SET ROLE app'), q{}, 'a mirror does not keep its source from dropping an extension');
-	return ingest();
+	sql('DROP VIEW emails');
+	app(q{RESET ROLE; CREATE SCHEMA tools; GRANT USAGE ON SCHEMA tools TO PUBLIC; CREATE EXTENSION citext SCHEMA tools; SET ROLE app; ALTER TABLE s ALTER email TYPE tools.citext});
+	ingest();
+	app('RESET ROLE; BEGIN; ALTER TABLE s ALTER email TYPE text; DROP SCHEMA tools CASCADE; COMMIT; SET ROLE app');
+	ingest();
+	return same('SELECT id, email FROM s ORDER BY 1', 'nor does it lose its column with the extension\'s schema');
+}
+
+sub views
+{
+	my $query = q{SELECT count(*) AS n, min(CASE a.e WHEN 'ann' THEN 1 END) AS one, min(nullif(a.e, 'ann')) AS none FROM va a JOIN vb USING (e)
+		WHERE a.e IS NOT DISTINCT FROM 'ann' AND (e, a.id) IN (SELECT e, id FROM vb)};
+
+	app(q{CREATE TABLE va (id int PRIMARY KEY, e citext, n varchar(5)); CREATE TABLE vb (LIKE va INCLUDING ALL); INSERT INTO va VALUES (1, 'Ann'); INSERT INTO vb VALUES (1, 'ANN')});
+	ingest();
+	sql("CREATE VIEW joined AS $query; CREATE VIEW replaced AS SELECT 0 AS version FROM va; BEGIN; CREATE OR REPLACE VIEW replaced AS SELECT 1 AS version FROM va");
+	app('ALTER TABLE va ALTER n TYPE varchar(10)');
+	my $round = start_script($lake, q{SELECT bifang.ingest_schema('copy')});
+	$lake->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE relation = 'copy.replaced'::regclass AND NOT granted}) or die "the round does not wait\n";
+	sql('COMMIT');
+	finish_script($round);
+	gives(sql('TABLE joined'), '1|1|', 'a view keeps the operators of an extension when a column gets another type');
+	gives(sql('TABLE replaced'), 1, 'and stays as it was replaced meanwhile');
+	sql('DROP VIEW joined, replaced');
+	app('DROP TABLE va, vb');
+	ingest();
+	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
 }
 
 sub enums
@@ -125,12 +151,12 @@ sub enums
 sub single
 {
 	return if $kind ne 'local';
-	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE DOMAIN took AS interval; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took);
+	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE TYPE sizes AS RANGE (subtype = size); CREATE DOMAIN took AS interval; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took, r sizes, c text COLLATE "POSIX");
 		INSERT INTO one VALUES (9, 'small', '9 days'), (10, 'large', '10 days')});
 	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake')});
-	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0')});
+	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0'); ALTER TABLE one ALTER c TYPE text COLLATE "C"});
 	sql(q{SELECT bifang.ingest('of_one')});
-	return gives(sql('SELECT max(id), max(s), max(t) FROM of_one'), '10|huge|10 days', 'a single mirror keeps its answers when its types are altered');
+	return gives(sql('SELECT max(id), max(s), max(t), collation for (max(c)) FROM of_one'), '10|huge|10 days|"C"', 'a single mirror keeps its answers when its types are altered');
 }
 
 sub collations
@@ -194,7 +220,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&spellings, \&enums, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }

@@ -5,7 +5,7 @@
  *
  * The first one has the slot's name. A dump of the source has it too, so a restore drops it and
  * creates it again later. To stay out of the restore's way, a publication that was lost is followed
- * by one of another name, and all of them stay until the set leaves.
+ * by one of another name, and the former ones stay without effect until the set leaves.
  */
 #include "pg/ingest/capture/remote/internal.h"
 
@@ -166,7 +166,8 @@ read_tables(Adjusting *a, const List *wanted)
 	(void) bifang_wire_run(
 		w, psprintf(BF_PUBLICATION_TABLES_SQL, quote_literal_cstr(s->upstream.publication),
 					bifang_oid_array(a->listed),
-					s->upstream.version >= VERSION_WITH_GENERATED ? "true" : "false",
+					s->upstream.version >= VERSION_WITH_GENERATED ? BF_UNPUBLISHED_GENERATED_SQL
+																  : "false",
 					bifang_oid_array(wanted)));
 	for (int i = 0; i < PQntuples(w->result); i++)
 	{
@@ -283,6 +284,17 @@ adjust(Adjusting *a, BfPublishedTable *t, BfIdentityNeed need)
 	return has_identity;
 }
 
+/* After a restore another role may own them. */
+static void
+silence_former(BifangRemoteSource *s)
+{
+	BifangWire *w = &s->control;
+
+	(void) bifang_wire_run(w, psprintf(BF_SILENCE_FORMER_SQL, quote_literal_cstr(NameStr(s->slot)),
+									   quote_literal_cstr(s->upstream.publication)));
+	(void) bifang_wire_try(w, bifang_wire_value(w, 0, 0));
+}
+
 static BfIdentityNeed
 need_of(const BifangRemoteSource *s, const List *leaves, Oid relid)
 {
@@ -309,7 +321,8 @@ bifang_remote_publish(BifangUpstream *u, const List *leaves)
 						errmsg("publication \"%s\" was dropped", u->publication)));
 	bifang_foreach (const BifangWantedLeaf, leaf, leaves)
 		wanted = lappend_oid(wanted, leaf->relid);
-	(void) read_comments(&a);
+	if (list_length(read_comments(&a)) > 1)
+		silence_former(s);
 	bifang_foreach (BfPublishedTable, t, read_tables(&a, wanted))
 	{
 		a.tries = !is_done && TimestampDifferenceExceeds(began, GetCurrentTimestamp(), TRYING_MS)
