@@ -12,7 +12,7 @@ TEST(mirror_change)
 	BfPgChange change = {'K', true, (BfPgValue[]){text, {.kind = BF_PG_VALUE_NULL}},
 						 (BfPgValue[]){unchanged, unchanged}};
 	const int positions[] = {2, 0};
-	const BfSourceShape shape = {.n_columns = 3, .columns = (BfSourceColumn[3]){0}};
+	const BfSourceShape shape = {.n_columns = 3, .columns = (BfSourceColumn[3]){{0}}};
 	BfPgValue row[3];
 
 	bf_change_complete(&change, 2);

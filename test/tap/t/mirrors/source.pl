@@ -123,9 +123,9 @@ sub restore
 	ok(run_log([ @restore, '--clean' ]), 'pg_restore --clean');
 	app('INSERT INTO r VALUES (3)');
 	follows('r', 'is followed');
-	ok($source->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_publication WHERE pubupdate'), 'the restored publications refuse no UPDATE');
 	app('ALTER TABLE r REPLICA IDENTITY NOTHING');
 	identities('r:f', 'a table without an identity gets one');
+	is(app('SELECT count(*) FROM pg_publication WHERE pubupdate'), 1, 'the restored publications refuse no UPDATE');
 	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
 	return is(app("SELECT count(*) FROM pg_publication; $IDENTITIES"), "0\nr:n", 'all publications go with the mirrors, and so does that identity');
 }
