@@ -12,6 +12,7 @@
 #include "storage/lmgr.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
+#include "utils/snapmgr.h"
 #include "utils/varlena.h"
 
 #include "pg/catalog/rows/rows.h"
@@ -288,6 +289,7 @@ find_start(void)
 	LogicalDecodingContext *ctx = CreateInitDecodingContext(
 		BIFANG_OUTPUT_PLUGIN, NIL, false, InvalidXLogRecPtr, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
 
+	InvalidateCatalogSnapshot();
 	DecodingContextFindStartpoint(ctx);
 	FreeDecodingContext(ctx);
 	return MyReplicationSlot->data.confirmed_flush;

@@ -5,6 +5,7 @@
 
 #include "access/xact.h"
 #include "utils/guc.h"
+#include "utils/snapmgr.h"
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
@@ -62,9 +63,14 @@ renew_slot(BifangRun *r, const char *problem)
 								 set->slot),
 						  errdetail_internal("%s", problem)));
 	if (r->runner == BIFANG_RUNNER_FOLLOWER)
+	{
 		bifang_capture_set("lock_timeout", "0");
+		PopActiveSnapshot(); /* CREATE INDEX CONCURRENTLY would wait with the slot */
+	}
 	(void) bifang_set_lock(bifang_set_id(set), BIFANG_SET_RENEWAL, true);
 	r->upstream->calls->create_slot(r->upstream, set);
+	if (r->runner == BIFANG_RUNNER_FOLLOWER)
+		PushActiveSnapshot(GetTransactionSnapshot());
 	AtEOXact_GUC(true, level);
 	bifang_inbox_clear(r->upstream->inbox);
 	r->upstream->confirmed = InvalidXLogRecPtr;

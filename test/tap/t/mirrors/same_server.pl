@@ -1,4 +1,4 @@
-# A source in another database of the same server, where a new slot waits for the mirrors' own transactions.
+# Sources on the same server, where a new slot waits for the mirrors' own transactions, and DDL for their snapshots.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -35,4 +35,13 @@ ok(await(q{SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'walse
 $gate->quit;
 $node->safe_psql('app', 'DELETE FROM big WHERE id > 10');
 is(await_following($node, $node) . sql('SELECT count(*) FROM copy.big'), 10, 'the copier gives way to a new slot');
+
+my $writer = open_session($node);
+
+sql('CREATE SCHEMA shop; CREATE TABLE shop.busy (id int); CREATE TABLE shop.other (id int)');
+said($writer, 'BEGIN; INSERT INTO shop.busy VALUES (1)');
+sql(q{SELECT bifang.mirror_schema('shop', 'local_copy', 'lake')});
+await(q{SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'bifang mirror' AND wait_event = 'transactionid'});
+is(scalar $node->psql('postgres', q{SET lock_timeout = '10s'; CREATE INDEX CONCURRENTLY ON shop.other (id)}), 0, 'a new slot that waits for a writer holds up no index');
+$writer->quit;
 done_testing();
