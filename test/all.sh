@@ -154,7 +154,7 @@ slow() {
 
 # What depends most on the server's version: the planner, DDL and logical decoding.
 sql() {
-	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns} mirrors/{single,migrations}
+	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns} mirrors/{single,migrations,types,source,standby}
 		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
 	# The vector engine builds plan nodes, slots and Datums of its own.
 	[ "${PG:-}" != cassert ] || files+=(scan/threads queries/{functions,regexes,aggregate_cache,long_numerics,guards})

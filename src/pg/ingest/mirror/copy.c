@@ -336,7 +336,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->target = c->target;
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
 	bifang_mirror_set_shape(m, c->plan->shape);
-	m->has.left_out = c->plan->left_out;
+	m->has.left_out = list_union(c->plan->left_out, m->has.left_out);
 	m->has.kept = c->plan->kept;
 	m->has.fields = c->plan->fields;
 	m->has.pending = NIL;

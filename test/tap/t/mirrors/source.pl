@@ -112,7 +112,7 @@ sub restore
 	my @restore = (qw(pg_restore --exit-on-error -d), $source->connstr('postgres'), $dump);
 
 	app('CREATE TABLE r (id int PRIMARY KEY); INSERT INTO r VALUES (1)');
-	await_following($lake, $source);
+	await(q{SELECT state = 'following' FROM bifang.mirrors WHERE source_name = 'shop.r'});
 	system_or_bail(qw(pg_dump -Fc -f), $dump, $source->connstr('postgres'));
 	app(q{INSERT INTO r VALUES (2); SELECT format('DROP PUBLICATION %I', pubname) FROM pg_publication \gexec
 		DROP TABLE r; RESET ROLE; DROP SCHEMA shop});

@@ -169,12 +169,22 @@ sub without_key
 
 sub excluded
 {
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc}')");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc}')");
 	create('hidden', 'PRIMARY KEY');
 	steps(2);
 	app('ALTER TABLE hidden RENAME doc TO other; ALTER TABLE hidden RENAME v TO w; ALTER TABLE hidden ADD more text');
 	$gate->quit;
 	is(await_following($lake, $source) . sql(contents_query('copy', 'hidden')) =~ s/\|\d.*//rx, 'hidden|id,pad,w', "$kind: an excluded column stays out when a first copy begins again");
+	create('gone', 'PRIMARY KEY');
+	steps(2);
+	app('ALTER TABLE gone RENAME doc TO other');
+	await(q{SELECT left_out::text ~ 'other' FROM bifang.schema_mirror_table WHERE source_name = 'gone'});
+	steps(1);
+	app('ALTER TABLE gone DROP other');
+	$gate->quit;
+	await_following($lake, $source);
+	app('ALTER TABLE gone ADD other text');
+	is(await_following($lake, $source) . sql(contents_query('copy', 'gone')) =~ s/\|\d.*//rx, 'gone|id,pad,v', "$kind: and so does one that takes its place");
 	return;
 }
 
