@@ -409,3 +409,20 @@ bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now)
 	}
 	return same;
 }
+
+/* The lower bits of a numeric's modifier are its scale, with a sign. */
+static int32_t
+scale_of(int32_t typmod)
+{
+	const int32_t header = 4;
+
+	return (((typmod - header) & 0x7ff) ^ 0x400) - 0x400;
+}
+
+bool
+bf_column_may_round(const BfSourceColumn *c, bool is_numeric, int32_t typmod)
+{
+	if (typmod < 0 || c->base_typmod < 0)
+		return typmod >= 0;
+	return is_numeric ? scale_of(typmod) < scale_of(c->base_typmod) : typmod < c->base_typmod;
+}

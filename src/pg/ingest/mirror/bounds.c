@@ -95,22 +95,6 @@ range_side(Level *l, const List *values, bool is_lower)
 					is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"), literals.data);
 }
 
-/* The lower bits of a numeric's modifier are its scale, with a sign. */
-static int
-scale_of(int32 typmod)
-{
-	return (((typmod - VARHDRSZ) & 0x7ff) ^ 0x400) - 0x400;
-}
-
-/* A single mirror's column can have fewer digits than its source. */
-static bool
-may_round(Oid typid, int32 from, int32 to)
-{
-	if (to < 0 || from < 0)
-		return to >= 0;
-	return typid == NUMERICOID ? scale_of(to) < scale_of(from) : to < from;
-}
-
 /* Equal values must be equal here too, and for a range have the same order. */
 static bool
 compares_alike(const BfSourceColumn *c, Oid target, bool is_range)
@@ -127,7 +111,7 @@ compares_alike(const BfSourceColumn *c, Oid target, bool is_range)
 	if (c->base >= FirstGenbkiObjectId)
 		return !is_range && c->type_parts.n > 0;
 	typid = getBaseTypeAndTypmod(typid, &typmod);
-	return typid == c->base && !may_round(typid, c->base_typmod, typmod);
+	return typid == c->base && !bf_column_may_round(c, typid == NUMERICOID, typmod);
 }
 
 static const PartitionBoundSpec *

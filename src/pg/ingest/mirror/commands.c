@@ -25,6 +25,7 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
+#include "mirror/statements.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
@@ -130,17 +131,10 @@ release_type(TypeName *name, bool returns)
 				   returns && set->release != BIFANG_MIRRORS_0_4);
 }
 
-/* `condition` is for the rows of pg_extension that the current user may drop, with the name as $1.
- */
 static void
-release_extensions(const char *condition, const char *name)
+release_extensions(const char *query, const char *name)
 {
-	const BifangSpiRows dropped = bifang_spi_internal(
-		psprintf("WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE %s UNION SELECT objid "
-				 "FROM pg_depend JOIN e ON refobjid = e.oid "
-				 "WHERE classid = 'pg_extension'::regclass AND refclassid = classid) TABLE e",
-				 condition),
-		1, &name);
+	const BifangSpiRows dropped = bifang_spi_internal(query, 1, &name);
 	List *sets = dropped.n > 0 ? bifang_singles() : NIL;
 
 	bifang_foreach (const BifangMirrorSet, other, dropped.n > 0 ? bifang_schema_sets() : NIL)
@@ -162,18 +156,15 @@ release_dropped_extensions(const Node *command)
 
 	bifang_foreach (RoleSpec, role,
 					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
-		release_extensions("extowner = $1::oid AND pg_has_role(extowner, 'USAGE')",
-						   psprintf("%u", get_rolespec_oid(role, true)));
+		release_extensions(BF_EXTENSIONS_OWNED_SQL, psprintf("%u", get_rolespec_oid(role, true)));
 	if (!IsA(command, DropStmt))
 		return;
 	bifang_foreach (String, name, drop->removeType == OBJECT_EXTENSION ? drop->objects : NIL)
-		release_extensions("extname = $1::name AND pg_has_role(extowner, 'USAGE')", strVal(name));
+		release_extensions(BF_EXTENSIONS_NAMED_SQL, strVal(name));
 	bifang_foreach (
 		String, name,
 		drop->removeType == OBJECT_SCHEMA && drop->behavior == DROP_CASCADE ? drop->objects : NIL)
-		release_extensions("extnamespace = (SELECT oid FROM pg_namespace WHERE nspname = $1::name "
-						   "AND pg_has_role(nspowner, 'USAGE'))",
-						   strVal(name));
+		release_extensions(BF_EXTENSIONS_IN_SCHEMA_SQL, strVal(name));
 }
 
 static void

@@ -10,6 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "mirror/statements.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ddl/options/table_options.h"
@@ -116,10 +117,8 @@ bifang_staging_becomes_mirror(const BifangMirrorSet *set, const BifangMirror *m)
 static void
 revoke_all(Oid relid)
 {
-	const BifangSpiRows roles = bifang_spi_internal(
-		"SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') FROM pg_class, "
-		"aclexplode(relacl) WHERE oid = $1::oid AND grantee <> relowner",
-		1, (const char *[]){psprintf("%u", relid)});
+	const BifangSpiRows roles =
+		bifang_spi_internal(BF_GRANTEES_SQL, 1, (const char *[]){psprintf("%u", relid)});
 
 	for (uint64 i = 0; i < roles.n; i++)
 		(void) bifang_capture_execute(psprintf("REVOKE ALL ON %s FROM %s",

@@ -18,6 +18,7 @@
 
 #include "mirror/catalog_query.h"
 #include "mirror/collation.h"
+#include "mirror/statements.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
@@ -168,12 +169,8 @@ static Oid
 extension_type(const BifangMirrorSet *set, const BfSourceType *type)
 {
 	const BifangSpiRows rows = bifang_spi_internal(
-		"SELECT t.oid FROM pg_type t JOIN pg_depend ON classid = 'pg_type'::regclass AND objid = "
-		"t.oid AND deptype = 'e' "
-		"JOIN pg_extension e ON e.oid = refobjid WHERE typname = $1::name AND extname = $2::name "
-		"AND has_schema_privilege($3::oid, typnamespace, 'USAGE') AND has_type_privilege($3::oid, "
-		"t.oid, 'USAGE')",
-		3, (const char *[]){type->name, type->extension, psprintf("%u", set->owner)});
+		BF_EXTENSION_TYPE_SQL, 3,
+		(const char *[]){type->name, type->extension, psprintf("%u", set->owner)});
 
 	return rows.n == 1 ? DatumGetObjectId(bifang_spi_value(&rows, 0, 1)) : InvalidOid;
 }

@@ -32,6 +32,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "mirror/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -126,30 +127,16 @@ typedef struct Definition
 	const char *search_path;
 } Definition;
 
-/* USING, CASE, NULLIF and IS DISTINCT FROM cannot name the schema of their operator. */
-static const char *
-search_path_of(Oid rule)
-{
-	const BifangSpiRows rows = bifang_spi_run(&(BifangSpiQuery){
-		psprintf(
-			"SELECT concat_ws(',', 'pg_catalog', string_agg(DISTINCT "
-			"oprnamespace::regnamespace::text, ','), 'pg_temp') "
-			"FROM pg_depend JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid) "
-			"WHERE classid = 'pg_rewrite'::regclass AND objid = %u",
-			rule),
-		.read_only = true});
-
-	return bifang_spi_text(&rows, 0, 1);
-}
-
 static Definition *
 detach(Oid view)
 {
 	const Oid rule = get_rewrite_oid(view, ViewSelectRuleName, false);
+	const BifangSpiRows path = bifang_spi_run(
+		&(BifangSpiQuery){psprintf(BF_RULE_SEARCH_PATH_SQL, rule), .read_only = true});
 	Definition *d = palloc(sizeof *d);
 	BifangIdentitySwitch before;
 
-	d->search_path = search_path_of(rule);
+	d->search_path = bifang_spi_text(&path, 0, 1);
 	before = bifang_become_owner(view);
 	bifang_capture_set("search_path", d->search_path);
 	d->text = TextDatumGetCString(DirectFunctionCall1(pg_get_viewdef, ObjectIdGetDatum(view)));

@@ -12,6 +12,7 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
+#include "mirror/statements.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/version.h"
@@ -68,10 +69,7 @@ check_server(BifangRemoteSource *s)
 	BifangWire *w = &s->control;
 
 	(void) bifang_wire_run(
-		w, psprintf("SELECT current_setting('wal_level') = 'logical', "
-					"has_database_privilege(current_database(), 'CREATE') OR EXISTS (SELECT FROM "
-					"pg_publication WHERE pubname = %s)",
-					quote_literal_cstr(s->upstream.publication)));
+		w, psprintf(BF_SOURCE_CHECK_SQL, quote_literal_cstr(s->upstream.publication)));
 	require(s, s->upstream.version >= VERSION_MIN, "it is older than PostgreSQL 13", "Upgrade it.");
 	require(s, !s->is_standby || s->upstream.version >= VERSION_WITH_STANDBYS,
 			"it is a standby, and older than PostgreSQL 16",
@@ -91,9 +89,7 @@ check_server(BifangRemoteSource *s)
 static void
 check_standby_names(BifangRemoteSource *s)
 {
-	(void) bifang_wire_run(&s->control,
-						   "SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0 "
-						   "OR pg_is_in_recovery()");
+	(void) bifang_wire_run(&s->control, BF_SOURCE_STANDBY_NAMES_SQL);
 	require(s, is_true(&s->control, 0),
 			"its synchronous_standby_names has a *, which would match the mirror",
 			"Name its standbys in that setting.");
@@ -156,12 +152,9 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 	XLogRecPtr inserted;
 	XLogRecPtr restart;
 
-	(void) bifang_wire_run(
-		w, psprintf("SELECT %s, wal_status, restart_lsn, pg_is_in_recovery() FROM (SELECT) one "
-					"LEFT JOIN pg_replication_slots ON slot_name = %s",
-					s->is_standby ? "NULL, pg_last_wal_replay_lsn()"
-								  : "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()",
-					quote_literal_cstr(set->slot)));
+	(void) bifang_wire_run(w, psprintf(BF_SOURCE_POSITION_SQL,
+									   s->is_standby ? BF_STANDBY_POSITIONS : BF_PRIMARY_POSITIONS,
+									   quote_literal_cstr(set->slot)));
 	if (s->is_standby && !is_true(w, 4))
 		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
 						errmsg("server \"%s\" was promoted", s->params.server)));
@@ -265,12 +258,8 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 
 	check_server(s);
 	(void) position(u, set, false);
-	if (PQntuples(bifang_wire_run(
-			w, psprintf("SELECT wal_status = 'lost' OR restart_lsn IS NULL OR to_jsonb(s) ->> "
-						"'invalidation_reason' IS NOT NULL, confirmed_flush_lsn FROM "
-						"pg_replication_slots s WHERE slot_name = %s AND database = "
-						"current_database() AND NOT temporary",
-						quote_literal_cstr(set->slot)))) == 0)
+	if (PQntuples(
+			bifang_wire_run(w, psprintf(BF_SOURCE_SLOT_SQL, quote_literal_cstr(set->slot)))) == 0)
 		return "The slot does not exist.";
 	if (is_true(w, 0))
 		return "The server has invalidated the slot, for example by max_slot_wal_keep_size.";

@@ -19,6 +19,7 @@
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 
+#include "mirror/statements.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/server/lists.h"
 
@@ -96,9 +97,7 @@ bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *comm
 			return;
 		if (i == SLOT_TRIES_BEFORE_ENDING)
 			(void) bifang_wire_try(&s->control,
-								   psprintf("SELECT pg_terminate_backend(active_pid) FROM "
-											"pg_replication_slots WHERE slot_name = %s",
-											quote_literal_cstr(slot)));
+								   psprintf(BF_SOURCE_END_READER_SQL, quote_literal_cstr(slot)));
 		bifang_mirror_pause(SLOT_PAUSE_MS);
 	}
 }
@@ -126,10 +125,7 @@ start(BifangRemoteSource *s)
 		command_literal(quote_identifier(s->upstream.publication)));
 	int timeout_ms;
 
-	(void) bifang_wire_run(&s->stream,
-						   "SET lock_timeout = 0; SELECT setting, set_config('client_encoding', "
-						   "current_setting('server_encoding'), false) FROM pg_settings "
-						   "WHERE name = 'wal_sender_timeout'");
+	(void) bifang_wire_run(&s->stream, BF_SOURCE_STREAM_SQL);
 	timeout_ms = (int) strtol(bifang_wire_value(&s->stream, 0, 0), NULL, 10);
 	s->unanswered_ms = timeout_ms > 0 ? Min(timeout_ms / 2, UNANSWERED_MS_MAX) : UNANSWERED_MS_MAX;
 	s->encoding = pg_char_to_encoding(bifang_wire_value(&s->stream, 0, 1));

@@ -1,0 +1,78 @@
+/*
+ * mirror/statements.h: what mirrors ask a source about itself, and this database about its objects.
+ */
+#ifndef BF_MIRROR_STATEMENTS_H
+#define BF_MIRROR_STATEMENTS_H
+
+/* ---- for a source on another server ---- */
+
+/* Is the WAL logical, and can the user have the publication whose name is the argument? */
+#define BF_SOURCE_CHECK_SQL                                 \
+	"SELECT current_setting('wal_level') = 'logical',"      \
+	" has_database_privilege(current_database(), 'CREATE')" \
+	" OR EXISTS (SELECT FROM pg_publication WHERE pubname = %s)"
+
+/* True if the server cannot take a mirror for a synchronous standby. */
+#define BF_SOURCE_STANDBY_NAMES_SQL \
+	"SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0 OR pg_is_in_recovery()"
+
+/* Its arguments: one of the two lists of positions below, and the slot's name. */
+#define BF_SOURCE_POSITION_SQL                                \
+	"SELECT %s, wal_status, restart_lsn, pg_is_in_recovery()" \
+	" FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s"
+#define BF_PRIMARY_POSITIONS "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()"
+#define BF_STANDBY_POSITIONS "NULL, pg_last_wal_replay_lsn()"
+
+/* Is the slot of this name invalid, and what has it confirmed? */
+#define BF_SOURCE_SLOT_SQL                                                       \
+	"SELECT wal_status = 'lost' OR restart_lsn IS NULL"                          \
+	" OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL, confirmed_flush_lsn" \
+	" FROM pg_replication_slots s"                                               \
+	" WHERE slot_name = %s AND database = current_database() AND NOT temporary"
+
+#define BF_SOURCE_END_READER_SQL \
+	"SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = %s"
+
+/* Prepares a connection for streaming. Returns the sender's timeout and the encoding. */
+#define BF_SOURCE_STREAM_SQL                                                    \
+	"SET lock_timeout = 0; SELECT setting,"                                     \
+	" set_config('client_encoding', current_setting('server_encoding'), false)" \
+	" FROM pg_settings WHERE name = 'wal_sender_timeout'"
+
+/* ---- for this database ---- */
+
+/* The type $1 of the extension $2, if the role $3 may use it. */
+#define BF_EXTENSION_TYPE_SQL                                                                  \
+	"SELECT t.oid FROM pg_type t"                                                              \
+	" JOIN pg_depend ON classid = 'pg_type'::regclass AND objid = t.oid AND deptype = 'e'"     \
+	" JOIN pg_extension e ON e.oid = refobjid WHERE typname = $1::name AND extname = $2::name" \
+	" AND has_schema_privilege($3::oid, typnamespace, 'USAGE')"                                \
+	" AND has_type_privilege($3::oid, t.oid, 'USAGE')"
+
+/* The extensions that go with the object $1, if the current user may drop it. */
+#define BF_EXTENSIONS_SQL(condition)                                     \
+	"WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE " condition \
+	" UNION SELECT objid FROM pg_depend JOIN e ON refobjid = e.oid"      \
+	" WHERE classid = 'pg_extension'::regclass AND refclassid = classid) TABLE e"
+#define BF_EXTENSIONS_NAMED_SQL \
+	BF_EXTENSIONS_SQL("extname = $1::name AND pg_has_role(extowner, 'USAGE')")
+#define BF_EXTENSIONS_OWNED_SQL \
+	BF_EXTENSIONS_SQL("extowner = $1::oid AND pg_has_role(extowner, 'USAGE')")
+#define BF_EXTENSIONS_IN_SCHEMA_SQL                                  \
+	BF_EXTENSIONS_SQL("extnamespace = (SELECT oid FROM pg_namespace" \
+					  " WHERE nspname = $1::name AND pg_has_role(nspowner, 'USAGE'))")
+
+/* A search path for the operators of the rule whose OID is the argument. USING, CASE, NULLIF and
+ * IS DISTINCT FROM cannot name the schema of theirs. */
+#define BF_RULE_SEARCH_PATH_SQL                                                          \
+	"SELECT concat_ws(',', 'pg_catalog',"                                                \
+	" string_agg(DISTINCT oprnamespace::regnamespace::text, ','), 'pg_temp')"            \
+	" FROM pg_depend JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid)" \
+	" WHERE classid = 'pg_rewrite'::regclass AND objid = %u"
+
+/* The roles but the owner that have privileges on the table $1. */
+#define BF_GRANTEES_SQL                                                     \
+	"SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')" \
+	" FROM pg_class, aclexplode(relacl) WHERE oid = $1::oid AND grantee <> relowner"
+
+#endif
