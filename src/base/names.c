@@ -81,3 +81,21 @@ bf_path_same_directory(const char *x, const char *y)
 
 	return strncmp(x, y, n) == 0 && strchr(y + n, '/') == NULL;
 }
+
+int
+bf_word_number(const char *value, const char *const *words)
+{
+	for (int i = 0; words[i] != NULL; i++)
+		if (strcmp(value, words[i]) == 0)
+			return i;
+	return -1;
+}
+
+const char *
+bf_hosts_after(const char *hosts, const char *host)
+{
+	for (const char *comma; (comma = strchr(hosts, ',')) != NULL; hosts = comma + 1)
+		if (strlen(host) == (size_t) (comma - hosts) && strncmp(hosts, host, strlen(host)) == 0)
+			return comma + 1;
+	return NULL;
+}

@@ -22,3 +22,15 @@ bf_member_tree_fill(BfMemberTree *tree, const BfMembers *m)
 {
 	return add_nodes(tree, m, -1);
 }
+
+bool
+bf_member_tree_equal(const BfMemberTree *a, const BfMemberTree *b)
+{
+	if (a == NULL || b == NULL || a->n != b->n)
+		return a == b;
+	for (int32_t i = 0; i < a->n; i++)
+		if (a->nodes[i].parent != b->nodes[i].parent || a->nodes[i].whole != b->nodes[i].whole ||
+			!bf_view_equal(a->nodes[i].name, b->nodes[i].name))
+			return false;
+	return true;
+}

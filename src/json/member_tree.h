@@ -12,5 +12,7 @@
 
 /* Fills an empty tree that has room for that number. Returns false if it needs more. */
 extern bool bf_member_tree_fill(BfMemberTree *tree, const BfMembers *m);
+/* Do two trees have the same nodes in the same order? NULL equals only NULL. */
+extern bool bf_member_tree_equal(const BfMemberTree *a, const BfMemberTree *b);
 
 #endif

@@ -82,3 +82,40 @@ bf_directory_lacks_log(const BfHost *host, const char *dir)
 
 	return host->list(host, dir, no_log, &none, &err) == BF_OK && none;
 }
+
+static BfStatus
+only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
+{
+	bool *only = arg;
+
+	(void) kind;
+	(void) err;
+	*only &= strcmp(name, BF_OWNER_FILE) == 0 || strcmp(name, BF_OLD_OWNER_FILE) == 0;
+	return BF_OK;
+}
+
+bool
+bf_directory_has_only_marker(const BfHost *host, const char *dir)
+{
+	bool only = true;
+	BfError err = {0};
+
+	return host->list(host, dir, only_owner, &only, &err) == BF_OK && only;
+}
+
+void
+bf_directory_remove_parents(const BfHost *host, char *path, int n)
+{
+	BfError err = {0};
+
+	for (; n > 0; n--)
+	{
+		char *slash = strrchr(path, '/');
+
+		if (slash == NULL)
+			return;
+		*slash = '\0';
+		if (host->rmdir(host, path, &err) != BF_OK) /* something else is in it */
+			return;
+	}
+}

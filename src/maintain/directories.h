@@ -19,5 +19,9 @@ extern int64_t bf_ledger_of_name(const char *name, const char *suffix);
 
 /* Returns true if the local directory can be listed, and has no segment of a log. */
 extern bool bf_directory_lacks_log(const BfHost *host, const char *dir);
+/* Returns true if the local directory can be listed, and has at most ownership markers. */
+extern bool bf_directory_has_only_marker(const BfHost *host, const char *dir);
+/* Removes up to n directories above a local path, while they are empty. Cuts `path` on its way. */
+extern void bf_directory_remove_parents(const BfHost *host, char *path, int n);
 
 #endif

@@ -3,6 +3,8 @@
  */
 #include "maintain/traces.h"
 
+#include <string.h>
+
 #include "iceberg/commit/commit.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/table/history.h"
@@ -28,4 +30,13 @@ bf_has_undelivered_deletes(const BfIceMetadata *m)
 			return true;
 	}
 	return false;
+}
+
+bool
+bf_file_is_undelivered(const BfIceMetadata *m, const BfIceDataFile *f)
+{
+	const BfIceSnapshot *s = f->logical ? NULL : bf_ice_snapshot(m, f->snapshot_id);
+
+	return s != NULL && !bf_ice_is_foreign(s) && s->sequence_number > bf_ice_local_sequence(m) &&
+		   s->operation != NULL && strcmp(s->operation, "replace") != 0;
 }

@@ -151,3 +151,17 @@ bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_
 			s->rows = (int64_t) rint(
 				fmin(rows * (double) s->bytes / (double) total, (double) INT64_MAX / 2));
 }
+
+double
+bf_scan_rows_by_sample(const BfScanList *l, int32_t step, double seen)
+{
+	double bytes = 0;
+
+	if (step == 1)
+		return seen;
+	if (l->totals.exact)
+		return (double) l->totals.rows;
+	for (int32_t i = 0; i < l->n_units; i += step)
+		bytes += (double) l->units[i].bytes;
+	return bytes > 0 ? seen * (double) l->totals.bytes / bytes : seen;
+}

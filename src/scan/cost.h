@@ -80,5 +80,7 @@ extern BfScanCost bf_scan_cost(const BfScanEstimate *e, const BfCostUnits *units
 /* Gives sources that nobody has counted the density of rows that a sample has found. The sample had
  * `bytes` in whole pages, or 0 if there is none. */
 extern void bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_bytes);
+/* Estimates the rows of the whole list, if units 0, step, 2 * step ... had `seen` rows. */
+extern double bf_scan_rows_by_sample(const BfScanList *l, int32_t step, double seen);
 
 #endif

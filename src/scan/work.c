@@ -126,3 +126,13 @@ bf_scan_list_fingerprint(const BfScanList *l)
 	}
 	return h | 1;
 }
+
+bool
+bf_scan_list_adds_up(const BfScanList *l)
+{
+	int64_t n = 0;
+
+	for (int i = 0; i < BF_SCAN_TIERS_MAX && l->tiers[i].name != NULL; i++)
+		n += l->totals.n_of_tier[i];
+	return l->how == BF_SCAN_CUT ? l->n_units >= n : l->n_units + l->totals.counted == n;
+}

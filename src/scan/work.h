@@ -201,5 +201,8 @@ extern int32_t bf_scan_piece_start(const BfScanUnit *u, int64_t groups, int64_t 
 extern int64_t bf_scan_list_pieces(const BfScanList *l);
 /* What tells lists apart: those who share one by numbers must have made the same. Never 0. */
 extern uint64_t bf_scan_list_fingerprint(const BfScanList *l);
+/* For assertions: units are those of the tiers, but for pieces and for what an estimate only
+ * counts. */
+extern bool bf_scan_list_adds_up(const BfScanList *l);
 
 #endif

@@ -27,3 +27,13 @@ bf_fields_have_kind(const BfField *fields, int32_t n, BfKind kind)
 			return true;
 	return false;
 }
+
+bool
+bf_field_may_be_ragged(const BfField *f)
+{
+	for (int32_t i = 0; i < f->n_children; i++)
+		if ((f->type.kind == BF_KIND_LIST && f->children[i].type.kind == BF_KIND_LIST) ||
+			bf_field_may_be_ragged(&f->children[i]))
+			return true;
+	return false;
+}

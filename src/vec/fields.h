@@ -10,5 +10,7 @@
 extern bool bf_field_same_shape(const BfField *a, const BfField *b);
 /* Is one of the n fields, or a field in one of them, of that kind? */
 extern bool bf_fields_have_kind(const BfField *fields, int32_t n, BfKind kind);
+/* Has the field a list of lists at any depth? The server's arrays must be rectangular. */
+extern bool bf_field_may_be_ragged(const BfField *f);
 
 #endif

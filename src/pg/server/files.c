@@ -4,6 +4,7 @@
 #include "pg/server/files.h"
 
 #include "access/xact.h"
+#include "maintain/directories.h"
 #include "options/location.h"
 #include "utils/memutils.h"
 
@@ -83,21 +84,10 @@ remove_aborted(OnAbort *o)
 	const BfHost *host = bifang_host();
 	BfError err = {0};
 
-	if (host->unlink(host, o->path, &err) != BF_OK)
-	{
+	if (host->unlink(host, o->path, &err) == BF_OK)
+		bf_directory_remove_parents(host, o->path, o->parents);
+	else
 		bifang_warn(LOG, &err);
-		return;
-	}
-	for (; o->parents > 0; o->parents--)
-	{
-		char *slash = strrchr(o->path, '/');
-
-		if (slash == NULL)
-			return;
-		*slash = '\0';
-		if (host->rmdir(host, o->path, &err) != BF_OK) /* something else is in it */
-			return;
-	}
 }
 
 void

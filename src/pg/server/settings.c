@@ -11,6 +11,7 @@
 #include "utils/rls.h"
 #include "utils/timestamp.h"
 
+#include "base/names.h"
 #include "kernels/kernels.h"
 #include "pg/server/host.h"
 #include "scan/position.h"
@@ -65,19 +66,10 @@ check_snapshot(char **value, void **extra, GucSource source)
 }
 
 /* -1: it is none of them. */
-static int
-word_number(const char *value, const char *const *words)
-{
-	for (int i = 0; words[i] != NULL; i++)
-		if (strcmp(value, words[i]) == 0)
-			return i;
-	return -1;
-}
-
 static bool
 check_word(const char *value, const char *const *words, const char *detail)
 {
-	if (word_number(value, words) >= 0)
+	if (bf_word_number(value, words) >= 0)
 		return true;
 	GUC_check_errdetail("%s", detail);
 	return false;
@@ -157,7 +149,7 @@ check_position(char **value, void **extra, GucSource source)
 BfCodec
 bifang_log_codec(void)
 {
-	int i = word_number(bifang_settings.writing.log_compression, log_codec_words);
+	int i = bf_word_number(bifang_settings.writing.log_compression, log_codec_words);
 
 	Assert(i >= 0 && i < (int) lengthof(log_codecs));
 	return log_codecs[i];

@@ -21,6 +21,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "base/names.h"
 #include "pg/server/error.h"
 #include "pg/server/net.h"
 
@@ -317,16 +318,6 @@ start_connecting(BifangRemote *r, const BifangRemoteParams *p, const char *hosts
 	PQsetNoticeProcessor(r->conn, ignore_notice, r);
 }
 
-/* The rest of a list with commas, behind that host; NULL = there is none. */
-static const char *
-hosts_after(const char *hosts, const char *host)
-{
-	for (const char *comma; (comma = strchr(hosts, ',')) != NULL; hosts = comma + 1)
-		if (strlen(host) == (size_t) (comma - hosts) && strncmp(hosts, host, strlen(host)) == 0)
-			return comma + 1;
-	return NULL;
-}
-
 /* False: the host that libpq has come to did not answer in time. */
 static bool
 poll_connection(BifangRemote *r, const BifangRemoteParams *p)
@@ -359,7 +350,7 @@ establish(BifangRemote *r, const BifangRemoteParams *p)
 	start_connecting(r, p, hosts);
 	while (!poll_connection(r, p))
 	{
-		hosts = hosts_after(hosts, PQhost(r->conn));
+		hosts = bf_hosts_after(hosts, PQhost(r->conn));
 		if (hosts == NULL)
 			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
 						"could not connect to",

@@ -9,7 +9,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "iceberg/spec/shared.h"
+#include "maintain/traces.h"
 #include "pg/dml/change/row_deleter.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/rows.h"
@@ -26,16 +26,10 @@ typedef struct Search
 	int64 n_deleted;
 } Search;
 
-/* A compaction's files do not count, because they have other engines' rows too. */
 static bool
 is_undelivered(const BifangKeyIndex *x, int32 file)
 {
-	const BfIceMetadata *m = x->lake->table->metadata;
-	const BfIceDataFile *f = &x->lake->plan->files[file];
-	const BfIceSnapshot *s = f->logical ? NULL : bf_ice_snapshot(m, f->snapshot_id);
-
-	return s != NULL && !bf_ice_is_foreign(s) && s->sequence_number > bf_ice_local_sequence(m) &&
-		   s->operation != NULL && strcmp(s->operation, "replace") != 0;
+	return bf_file_is_undelivered(x->lake->table->metadata, &x->lake->plan->files[file]);
 }
 
 static int64

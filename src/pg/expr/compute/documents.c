@@ -68,15 +68,3 @@ bifang_document_datum(const BfMemberTree *tree, const BfLane *lanes, int32 row)
 	BIFANG_CHECK(bf_member_text(tree, 0, bf_member_in_lanes, &at, &text, &err), &err);
 	return (NullableDatum){bifang_jsonb_of_text((BfView){text.data, (uint32) text.len})};
 }
-
-bool
-bifang_same_members(const BfMemberTree *a, const BfMemberTree *b)
-{
-	if (a == NULL || b == NULL || a->n != b->n)
-		return a == b;
-	for (int32 i = 0; i < a->n; i++)
-		if (a->nodes[i].parent != b->nodes[i].parent || a->nodes[i].whole != b->nodes[i].whole ||
-			!bf_view_equal(a->nodes[i].name, b->nodes[i].name))
-			return false;
-	return true;
-}

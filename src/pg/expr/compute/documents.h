@@ -13,6 +13,5 @@ extern void bifang_document_cells(const BfMemberTree *tree, NullableDatum d, BfC
 /* Makes a jsonb that has only the tree's members, in the current context. */
 extern NullableDatum
 bifang_document_datum(const BfMemberTree *tree, const BfLane *lanes, int32 row);
-extern bool bifang_same_members(const BfMemberTree *a, const BfMemberTree *b);
 
 #endif

@@ -3,6 +3,7 @@
  */
 #include "pg/maintain/gc/remove_path.h"
 
+#include "maintain/directories.h"
 #include "pg/maintain/gc/named.h"
 #include "pg/maintain/gc/store_objects.h"
 #include "pg/maintain/gc/places.h"
@@ -34,27 +35,15 @@ is_our_directory(BfStore *store, const char *dir)
 		   (owner == BIFANG_OWNER_NONE && bifang_in_data_directory(dir));
 }
 
-static BfStatus
-only_owner(void *arg, const char *name, BfPathKind kind, BfError *err)
-{
-	bool *only = arg;
-
-	(void) kind;
-	(void) err;
-	*only &= strcmp(name, BF_OWNER_FILE) == 0 || strcmp(name, BF_OLD_OWNER_FILE) == 0;
-	return BF_OK;
-}
-
 /* A table's directory is removed when nothing but our ownership marker is left in it. */
 static void
 remove_table_directory(const char *dir)
 {
 	const BfHost *host = bifang_host();
-	bool only = true;
 	BfError err = {0};
 
 	Assert(dir[0] == '/' && dir[1] != '\0');
-	if (host->list(host, dir, only_owner, &only, &err) == BF_OK && only &&
+	if (bf_directory_has_only_marker(host, dir) &&
 		host->unlink(host, psprintf("%s/" BF_OLD_OWNER_FILE, dir), &err) == BF_OK &&
 		host->unlink(host, psprintf("%s/" BF_OWNER_FILE, dir), &err) == BF_OK &&
 		host->rmdir(host, dir, &err) == BF_OK &&

@@ -19,6 +19,7 @@
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/version.h"
+#include "scan/cost.h"
 
 /* Units that are read at least, when there are more. */
 #define UNITS_WANTED 64
@@ -83,22 +84,6 @@ compare_order(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Rows of the whole table, by what was seen of it. */
-static double
-total_rows(const Sampler *sm)
-{
-	const BfScanList *l = &bifang_scan_worklist(sm->scan)->list;
-	double bytes = 0;
-
-	if (sm->step == 1)
-		return sm->seen;
-	if (l->totals.exact)
-		return (double) l->totals.rows;
-	for (int32 i = 0; i < l->n_units; i += sm->step)
-		bytes += (double) l->units[i].bytes;
-	return bytes > 0 ? sm->seen * (double) l->totals.bytes / bytes : sm->seen;
-}
-
 /* Statistics are for all sessions, whichever past this one is looking at. The server
  * samples as the table's owner, also for a role that has only the privilege MAINTAIN. */
 static BifangOptions
@@ -154,7 +139,7 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 	qsort(sm.rows, (size_t) sm.n, sizeof *sm.rows, compare_order);
 	for (int i = 0; i < sm.n; i++)
 		rows[i] = sm.rows[i].row;
-	*totalrows = total_rows(&sm);
+	*totalrows = bf_scan_rows_by_sample(&bifang_scan_worklist(sm.scan)->list, sm.step, sm.seen);
 	*totaldeadrows = 0;
 	bifang_scan_free(sm.scan);
 	UnregisterSnapshot(snapshot);

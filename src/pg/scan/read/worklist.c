@@ -85,16 +85,6 @@ bifang_worklist_pack(BifangWorklist *w, const BifangOptions *o, BfArena *a)
 }
 
 #ifdef USE_ASSERT_CHECKING
-/* Units are those of the tiers, but for pieces and for what an estimate only counts. */
-static bool
-adds_up(const BfScanList *l)
-{
-	int64 n = 0;
-
-	for (int i = 0; i < BF_SCAN_TIERS_MAX && l->tiers[i].name != NULL; i++)
-		n += l->totals.n_of_tier[i];
-	return l->how == BF_SCAN_CUT ? l->n_units >= n : l->n_units + l->totals.counted == n;
-}
 #endif
 
 void
@@ -113,7 +103,7 @@ bifang_worklist_plan(BifangWorklist *w, const BfPred *pred, uint32 prune, BfScan
 						   .how = how,
 						   .arena = bifang_arena(w->plan_cxt, "plan", BIFANG_ARENA_MAX_METADATA)};
 	w->kind->plan(w, prune);
-	Assert(adds_up(&w->list));
+	Assert(bf_scan_list_adds_up(&w->list));
 	MemoryContextSwitchTo(old);
 }
 

@@ -28,6 +28,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/table/binding.h"
+#include "vec/fields.h"
 
 typedef struct Column
 {
@@ -275,17 +276,6 @@ may_refuse(Oid typid, int32 typmod, bool is_member)
 	return false;
 }
 
-/* Lists of lists must be rectangular. */
-static bool
-may_be_ragged(const BfField *f)
-{
-	for (int32 i = 0; i < f->n_children; i++)
-		if ((f->type.kind == BF_KIND_LIST && f->children[i].type.kind == BF_KIND_LIST) ||
-			may_be_ragged(&f->children[i]))
-			return true;
-	return false;
-}
-
 /* The planner already calls immutable functions. */
 static void
 plan_check(void *arg)
@@ -364,7 +354,8 @@ add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_ro
 		is_variant = feeds_variant(s, att);
 		if (!(not_null || is_variant ||
 			  may_refuse(att->atttypid, att->atttypmod, field >= checker->spec->reason_field) ||
-			  may_be_ragged(f) || bms_is_member(-FirstLowInvalidHeapAttributeNumber, read) ||
+			  bf_field_may_be_ragged(f) ||
+			  bms_is_member(-FirstLowInvalidHeapAttributeNumber, read) ||
 			  bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, read)) ||
 			!bifang_out_can_read(f, att->atttypid, att->atttypmod))
 			continue;

@@ -5,7 +5,7 @@
 #include "pg/query/vector/fragment/fragment.h"
 
 #include "engine/operator/project.h"
-#include "pg/expr/compute/documents.h"
+#include "json/member_tree.h"
 
 /* The nodes of an expression that may stay an output. */
 #define OUTPUT_NODES_MAX 100
@@ -63,7 +63,7 @@ can_keep(const BifangFragment *f, const Expr *e, const BifangField *wanted)
 		   (wanted == NULL ||
 			(own->form.kind == wanted->form.kind && own->form.scale == wanted->form.scale &&
 			 own->form.as_text == wanted->form.as_text && own->ragged == wanted->ragged &&
-			 bifang_same_members(own->form.members, wanted->form.members)));
+			 bf_member_tree_equal(own->form.members, wanted->form.members)));
 }
 
 /* Afterwards the fragment has one field for each expression, and no other lane. Returns their Vars.
