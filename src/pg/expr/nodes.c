@@ -159,3 +159,15 @@ bifang_integer_of(const Expr *e, int64 *out)
 									 : DatumGetInt64(k->constvalue);
 	return true;
 }
+
+bool
+bifang_has_lateral_subquery(const Query *q)
+{
+	ListCell *lc;
+
+	foreach (lc, q->rtable)
+		if (lfirst_node(RangeTblEntry, lc)->lateral &&
+			lfirst_node(RangeTblEntry, lc)->subquery != NULL)
+			return true;
+	return false;
+}

@@ -46,5 +46,6 @@ extern Expr *bifang_coalesce(Expr *x, Expr *y);
 extern Expr *bifang_bare(const Expr *e);
 /* Returns false unless the expression is an integer constant that is not NULL. */
 extern bool bifang_integer_of(const Expr *e, int64 *out);
+extern bool bifang_has_lateral_subquery(const Query *q);
 
 #endif

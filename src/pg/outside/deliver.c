@@ -220,16 +220,6 @@ take_step(const BifangOptions *o, BfCatalogName *name, const char **taken)
 	return sent;
 }
 
-static bool
-seek_table(void *arg, const BifangLakeTable *row)
-{
-	BifangLakeTable *wanted = arg;
-
-	if (row->id == wanted->id)
-		*wanted = *row;
-	return row->id != wanted->id;
-}
-
 static void
 complete_marks(void *arg)
 {
@@ -244,12 +234,11 @@ complete_marks(void *arg)
 static void
 deliver_commits(BifangOptions *o, const BifangIntent *intent)
 {
-	BifangLakeTable row = {.id = intent->table.id};
+	BifangLakeTable row;
 	BfCatalogName name = {0};
 	const char *taken = NULL;
 
-	bifang_catalog_visit_tables(seek_table, &row);
-	if (row.metadata_location == NULL)
+	if (!bifang_catalog_table_by_id(intent->table.id, NULL, &row))
 		return;
 	o->ns = row.ns;
 	o->table = row.name;

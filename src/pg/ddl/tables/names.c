@@ -42,22 +42,12 @@ find_in_catalog(const char *catalog, BifangName name, BifangLakeTable *row)
 	return found;
 }
 
-static bool
-seek_id(void *arg, const BifangLakeTable *row)
-{
-	BifangLakeTable *wanted = arg;
-
-	if (row->id == wanted->id)
-		*wanted = *row;
-	return row->id != wanted->id;
-}
-
 bool
 bifang_name_find(const char *catalog, BifangName name, BifangLakeTable *row)
 {
 	*row = (BifangLakeTable){.id = bifang_alias_holder(catalog, name)};
 	if (row->id != 0)
-		bifang_catalog_visit_tables(seek_id, row);
+		(void) bifang_catalog_table_by_id(row->id, NULL, row);
 	/* Another engine may have dropped the holder of the alias. */
 	return row->metadata_location != NULL ||
 		   (find_in_catalog(catalog, name, row) && bifang_name_equal(bifang_alias_of(row), name));

@@ -5,7 +5,6 @@
 
 #include "access/xact.h"
 #include "executor/executor.h"
-#include "executor/nodeModifyTable.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/apply/key_values.h"
@@ -58,17 +57,6 @@ bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows)
 }
 
 static void
-insert_row(BifangRowWriter *w, TupleTableSlot *row)
-{
-	const TupleConstr *constraints = RelationGetDescr(w->into->ri_RelationDesc)->constr;
-
-	ResetPerTupleExprContext(w->estate);
-	if (constraints != NULL && constraints->has_generated_stored)
-		ExecComputeStoredGenerated(w->into, w->estate, row, CMD_INSERT);
-	(void) bifang_modify_insert(w->estate, w->into, row);
-}
-
-static void
 name_row(void *arg)
 {
 	const BifangRowWriter *w = arg;
@@ -90,7 +78,7 @@ bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row)
 	if (w->keyed != NULL)
 		bifang_upserter_upsert(w->keyed, row);
 	else
-		insert_row(w, row);
+		bifang_insert_unplanned(w->estate, w->into, row);
 	error_context_stack = context.previous;
 }
 

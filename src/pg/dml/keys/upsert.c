@@ -41,14 +41,20 @@ bifang_upserter_target(const BifangUpserter *a)
 }
 
 void
+bifang_insert_unplanned(EState *estate, ResultRelInfo *rri, TupleTableSlot *row)
+{
+	const TupleConstr *constraints = RelationGetDescr(rri->ri_RelationDesc)->constr;
+
+	ResetPerTupleExprContext(estate);
+	if (constraints != NULL && constraints->has_generated_stored)
+		ExecComputeStoredGenerated(rri, estate, row, CMD_INSERT);
+	(void) bifang_modify_insert(estate, rri, row);
+}
+
+void
 bifang_upserter_upsert(BifangUpserter *a, TupleTableSlot *row)
 {
-	const TupleConstr *constraints = RelationGetDescr(a->rri->ri_RelationDesc)->constr;
-
-	ResetPerTupleExprContext(a->estate);
-	if (constraints != NULL && constraints->has_generated_stored)
-		ExecComputeStoredGenerated(a->rri, a->estate, row, CMD_INSERT);
-	(void) bifang_modify_insert(a->estate, a->rri, row);
+	bifang_insert_unplanned(a->estate, a->rri, row);
 }
 
 bool

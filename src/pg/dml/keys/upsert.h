@@ -28,5 +28,7 @@ extern void bifang_upserter_upsert(BifangUpserter *a, TupleTableSlot *row);
 extern bool bifang_upserter_delete(BifangUpserter *a, TupleTableSlot *key);
 /* Writes the rows out, and increments the command counter. */
 extern void bifang_upserter_end(BifangUpserter *a);
+/* Computes a row's generated columns and inserts it. The table need not have a key. */
+extern void bifang_insert_unplanned(EState *estate, ResultRelInfo *rri, TupleTableSlot *row);
 
 #endif

@@ -89,19 +89,6 @@ needs_all(Node *node, void *arg)
 	return expression_tree_walker(node, needs_all, u);
 }
 
-/* The walk does not enter a subquery that was not merged into the query. */
-static bool
-has_lateral_subquery(const Query *q)
-{
-	ListCell *lc;
-
-	foreach (lc, q->rtable)
-		if (lfirst_node(RangeTblEntry, lc)->lateral &&
-			lfirst_node(RangeTblEntry, lc)->subquery != NULL)
-			return true;
-	return false;
-}
-
 static bool is_needed_above(PlannerInfo *root, Uses *u);
 
 /* The parent's columns are expressions of a partition's or of a branch of UNION ALL. */
@@ -142,8 +129,9 @@ query_needs_all(PlannerInfo *root, Uses *u)
 {
 	const Query *q = root->parse;
 
+	/* The walk does not enter a subquery that was not merged into the query. */
 	return (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) ||
-		   root->rowMarks != NIL || has_lateral_subquery(q) || is_needed_above(root, u);
+		   root->rowMarks != NIL || bifang_has_lateral_subquery(q) || is_needed_above(root, u);
 }
 
 List *

@@ -8,6 +8,7 @@
 
 #include "optimizer/planner.h"
 
+#include "pg/expr/nodes.h"
 #include "pg/server/settings.h"
 
 typedef struct Visit
@@ -22,12 +23,7 @@ typedef struct Visit
 static bool
 runs_subqueries(const Query *q)
 {
-	ListCell *lc;
-
-	foreach (lc, q->rtable)
-		if (lfirst_node(RangeTblEntry, lc)->lateral && lfirst_node(RangeTblEntry, lc)->subquery)
-			return true;
-	return q->hasSubLinks;
+	return bifang_has_lateral_subquery(q) || q->hasSubLinks;
 }
 
 static bool

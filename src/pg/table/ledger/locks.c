@@ -36,6 +36,19 @@ static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
 									   [BIFANG_TABLE_DROP] = AccessExclusiveLock};
 
+/* Waits for a lock of the transaction. */
+static void
+acquire(LOCKTAG tag, LOCKMODE mode)
+{
+	(void) LockAcquire(&tag, mode, false, false);
+}
+
+static void
+release(LOCKTAG tag, LOCKMODE mode)
+{
+	LockRelease(&tag, mode, false);
+}
+
 static LOCKTAG
 ledger_tag(int64 ledger_id)
 {
@@ -80,9 +93,7 @@ bifang_try_lock_table(int64 table_id, BifangTableLock mode)
 void
 bifang_unlock_table(int64 table_id, BifangTableLock mode)
 {
-	LOCKTAG tag = table_tag(table_id);
-
-	LockRelease(&tag, table_modes[mode], false);
+	release(table_tag(table_id), table_modes[mode]);
 }
 
 bool
@@ -124,17 +135,13 @@ numbering_tag(int64 table_id)
 void
 bifang_numbering_begin(int64 table_id)
 {
-	LOCKTAG tag = numbering_tag(table_id);
-
-	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+	acquire(numbering_tag(table_id), RowExclusiveLock);
 }
 
 void
 bifang_numbering_end(int64 table_id)
 {
-	LOCKTAG tag = numbering_tag(table_id);
-
-	LockRelease(&tag, RowExclusiveLock, false);
+	release(numbering_tag(table_id), RowExclusiveLock);
 }
 
 bool
@@ -196,25 +203,19 @@ bifang_lock_ledger(int64 ledger_id, bool wait)
 void
 bifang_unlock_ledger(int64 ledger_id)
 {
-	LOCKTAG tag = ledger_tag(ledger_id);
-
-	LockRelease(&tag, ExclusiveLock, false);
+	release(ledger_tag(ledger_id), ExclusiveLock);
 }
 
 void
 bifang_reserve_ledger(int64 ledger_id)
 {
-	LOCKTAG tag = reservation_tag(ledger_id);
-
-	(void) LockAcquire(&tag, ShareLock, false, false);
+	acquire(reservation_tag(ledger_id), ShareLock);
 }
 
 void
 bifang_release_ledger(int64 ledger_id)
 {
-	LOCKTAG tag = reservation_tag(ledger_id);
-
-	LockRelease(&tag, ShareLock, false);
+	release(reservation_tag(ledger_id), ShareLock);
 }
 
 /* Pairs that share a tag are only in each other's way more than they have to be. */
@@ -230,9 +231,7 @@ pair_tag(int64 a, int64 b, uint16 kind)
 void
 bifang_lock_staging(int64 table_id)
 {
-	LOCKTAG tag = pair_tag(0, table_id, LOCK_STAGING);
-
-	(void) LockAcquire(&tag, RowExclusiveLock, false, false);
+	acquire(pair_tag(0, table_id, LOCK_STAGING), RowExclusiveLock);
 }
 
 static void
@@ -287,9 +286,7 @@ bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
 void
 bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
 {
-	LOCKTAG tag = pair_tag(0, table_id, rows_locks[mode].kind);
-
-	LockRelease(&tag, rows_locks[mode].mode, false);
+	release(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode);
 }
 
 bool
@@ -335,65 +332,47 @@ bifang_claim_lane(int64 table_id, int64 lane)
 void
 bifang_release_lane(int64 table_id, int64 lane)
 {
-	LOCKTAG tag = pair_tag(lane, table_id, LOCK_LANE);
-
-	LockRelease(&tag, ExclusiveLock, false);
+	release(pair_tag(lane, table_id, LOCK_LANE), ExclusiveLock);
 }
 
 void
 bifang_latch_row(int64 table_id, int64 source, int64 row)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
-	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
-
-	(void) LockAcquire(&all, RowExclusiveLock, false, false);
-	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+	acquire(pair_tag(0, table_id, LOCK_ALL_ROWS), RowExclusiveLock);
+	acquire(pair_tag(source, row, LOCK_ROW), ExclusiveLock);
 }
 
 void
 bifang_unlatch_row(int64 table_id, int64 source, int64 row)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
-	LOCKTAG tag = pair_tag(source, row, LOCK_ROW);
-
-	LockRelease(&tag, ExclusiveLock, false);
-	LockRelease(&all, RowExclusiveLock, false);
+	release(pair_tag(source, row, LOCK_ROW), ExclusiveLock);
+	release(pair_tag(0, table_id, LOCK_ALL_ROWS), RowExclusiveLock);
 }
 
 void
 bifang_latch_all_rows(int64 table_id)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
-
-	(void) LockAcquire(&all, ExclusiveLock, false, false);
+	acquire(pair_tag(0, table_id, LOCK_ALL_ROWS), ExclusiveLock);
 }
 
 void
 bifang_unlatch_all_rows(int64 table_id)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_ROWS);
-
-	LockRelease(&all, ExclusiveLock, false);
+	release(pair_tag(0, table_id, LOCK_ALL_ROWS), ExclusiveLock);
 }
 
 void
 bifang_latch_key(int64 table_id, uint32 hash)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_KEYS);
-	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
-
-	(void) LockAcquire(&all, RowExclusiveLock, false, false);
-	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+	acquire(pair_tag(0, table_id, LOCK_ALL_KEYS), RowExclusiveLock);
+	acquire(pair_tag(hash, table_id, LOCK_KEY), ExclusiveLock);
 }
 
 void
 bifang_unlatch_key(int64 table_id, uint32 hash)
 {
-	LOCKTAG all = pair_tag(0, table_id, LOCK_ALL_KEYS);
-	LOCKTAG tag = pair_tag(hash, table_id, LOCK_KEY);
-
-	LockRelease(&tag, ExclusiveLock, false);
-	LockRelease(&all, RowExclusiveLock, false);
+	release(pair_tag(hash, table_id, LOCK_KEY), ExclusiveLock);
+	release(pair_tag(0, table_id, LOCK_ALL_KEYS), RowExclusiveLock);
 }
 
 void
@@ -427,9 +406,7 @@ bifang_lock_key_index(int64 table_id, bool wait)
 void
 bifang_unlock_key_index(int64 table_id)
 {
-	LOCKTAG tag = pair_tag(0, table_id, LOCK_KEY_INDEX);
-
-	LockRelease(&tag, ExclusiveLock, false);
+	release(pair_tag(0, table_id, LOCK_KEY_INDEX), ExclusiveLock);
 }
 
 void
@@ -454,17 +431,13 @@ recovery_tag(void)
 void
 bifang_recovery_begin(void)
 {
-	LOCKTAG tag = recovery_tag();
-
-	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+	acquire(recovery_tag(), ExclusiveLock);
 }
 
 void
 bifang_recovery_end(void)
 {
-	LOCKTAG tag = recovery_tag();
-
-	LockRelease(&tag, ExclusiveLock, false);
+	release(recovery_tag(), ExclusiveLock);
 }
 
 bool
