@@ -165,3 +165,23 @@ bf_scan_rows_by_sample(const BfScanList *l, int32_t step, double seen)
 		bytes += (double) l->units[i].bytes;
 	return bytes > 0 ? seen * (double) l->totals.bytes / bytes : seen;
 }
+
+double
+bf_scan_source_rows(const BfScanPins *pins)
+{
+	double rows = 0;
+
+	for (int64_t i = 0; i < pins->n_sources; i++)
+		rows += (double) pins->sources[i].rows;
+	return rows;
+}
+
+double
+bf_scan_ledger_rows(const BfScanPins *pins)
+{
+	double rows = 0;
+
+	for (int32_t i = 0; i < pins->n_ledgers; i++)
+		rows += (double) pins->ledgers[i].end;
+	return rows;
+}

@@ -82,5 +82,8 @@ extern BfScanCost bf_scan_cost(const BfScanEstimate *e, const BfCostUnits *units
 extern void bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_bytes);
 /* Estimates the rows of the whole list, if units 0, step, 2 * step ... had `seen` rows. */
 extern double bf_scan_rows_by_sample(const BfScanList *l, int32_t step, double seen);
+/* The rows of all pinned sources, and of all pinned ledgers, before any predicate. */
+extern double bf_scan_source_rows(const BfScanPins *pins);
+extern double bf_scan_ledger_rows(const BfScanPins *pins);
 
 #endif

@@ -65,7 +65,6 @@ check_snapshot(char **value, void **extra, GucSource source)
 	return true;
 }
 
-/* -1: it is none of them. */
 static bool
 check_word(const char *value, const char *const *words, const char *detail)
 {

@@ -48,6 +48,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
 #include "pg/server/version.h"
+#include "scan/cost.h"
 
 /* Files are compressed: what a heap would have. */
 #define PARALLEL_BYTES_FACTOR 3
@@ -84,13 +85,7 @@ is_pushed(RelOptInfo *rel, RestrictInfo *rinfo)
 static double
 table_rows(const BifangWorklist *w)
 {
-	double rows = 0;
-
-	if (w->kind->table_rows != NULL)
-		return w->kind->table_rows(w);
-	for (int64 i = 0; i < w->pins->n_sources; i++)
-		rows += (double) w->pins->sources[i].rows;
-	return rows;
+	return w->kind->table_rows != NULL ? w->kind->table_rows(w) : bf_scan_source_rows(w->pins);
 }
 
 /* Clauses with the values that are known now, others as they are. */

@@ -84,9 +84,6 @@ bifang_worklist_pack(BifangWorklist *w, const BifangOptions *o, BfArena *a)
 	return bytes;
 }
 
-#ifdef USE_ASSERT_CHECKING
-#endif
-
 void
 bifang_worklist_plan(BifangWorklist *w, const BfPred *pred, uint32 prune, BfScanHow how)
 {

@@ -12,6 +12,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "scan/cost.h"
 #include "scan/offload_files.h"
 
 #define SUFFIX ".bfo"
@@ -93,11 +94,7 @@ plan_files(BifangWorklist *w, uint32 prune)
 static double
 table_rows(const BifangWorklist *w)
 {
-	double rows = 0;
-
-	for (int32 i = 0; i < w->pins->n_ledgers; i++)
-		rows += (double) w->pins->ledgers[i].end;
-	return rows;
+	return bf_scan_ledger_rows(w->pins);
 }
 
 /* ---- rows ---- */
