@@ -346,16 +346,6 @@ add_all_offloads(Recovery *r, Finding *f)
 
 /* Tables -------------------------------------------------------------------------------------- */
 
-static bool
-has_uuid(void *arg, const BifangLakeTable *row)
-{
-	Finding *f = arg;
-
-	if (row->uuid != NULL && strcmp(row->uuid, f->mark.uuid) == 0)
-		f->row.id = row->id;
-	return f->row.id == 0;
-}
-
 /* A name. With a problem it is the newest, whose numbers of ledgers are reserved, or NULL. */
 static const char *
 choose_metadata(const Recovery *r, Finding *f)
@@ -581,8 +571,7 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 
 	CHECK_FOR_INTERRUPTS();
 	Assert(is_left(mark, dir));
-	bifang_catalog_visit_tables(has_uuid, &f);
-	if (f.row.id != 0)
+	if (bifang_catalog_has_uuid(mark->uuid))
 		return;
 	f.row.ns = o.ns = bifang_shown(mark->ns);
 	f.row.name = o.table = bifang_shown(mark->name);

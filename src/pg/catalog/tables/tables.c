@@ -151,6 +151,23 @@ bifang_catalog_visit_tables(BifangTableVisit visit, void *arg)
 }
 
 static bool
+seek_uuid(void *arg, const BifangLakeTable *row)
+{
+	const char **uuid = arg;
+
+	if (row->uuid != NULL && strcmp(row->uuid, *uuid) == 0)
+		*uuid = NULL;
+	return *uuid != NULL;
+}
+
+bool
+bifang_catalog_has_uuid(const char *uuid)
+{
+	bifang_catalog_visit_tables(seek_uuid, &uuid);
+	return uuid == NULL;
+}
+
+static bool
 take_first(void *arg, const BifangLakeTable *row)
 {
 	*(BifangLakeTable *) arg = *row;

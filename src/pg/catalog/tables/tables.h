@@ -39,6 +39,9 @@ extern bool bifang_catalog_table_now(int64 table_id, BifangLakeTable *row);
 /* Visits every table of every catalog as of now, until `visit` returns false. */
 typedef bool (*BifangTableVisit)(void *arg, const BifangLakeTable *row);
 extern void bifang_catalog_visit_tables(BifangTableVisit visit, void *arg);
+/* Has any of these tables the uuid? The catalog of a standby, or of a copied warehouse, may name a
+ * table's metadata in another copy of its directory. */
+extern bool bifang_catalog_has_uuid(const char *uuid);
 
 /* The local path or URI that a recorded location means; NULL: it is neither. */
 extern char *bifang_catalog_find_path(const char *location);

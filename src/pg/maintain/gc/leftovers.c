@@ -72,25 +72,6 @@ is_queued(const char *dir)
 	return queued;
 }
 
-static bool
-seek_uuid(void *arg, const BifangLakeTable *row)
-{
-	const char **uuid = arg;
-
-	if (row->uuid != NULL && strcmp(row->uuid, *uuid) == 0)
-		*uuid = NULL;
-	return *uuid != NULL;
-}
-
-/* The catalog of a standby, or of a copied warehouse, may name a table's metadata in another copy
- * of its directory. */
-static bool
-is_in_catalog(const char *uuid)
-{
-	bifang_catalog_visit_tables(seek_uuid, &uuid);
-	return uuid == NULL;
-}
-
 /* NULL: nothing to tell. */
 static const char *
 what_is(const char *dir, const BifangMark *m, bool table)
@@ -98,7 +79,7 @@ what_is(const char *dir, const BifangMark *m, bool table)
 	switch (bifang_owner_by(m, dir, NULL))
 	{
 		case BIFANG_OWNER_OURS:
-			return table && !is_queued(dir) && !is_in_catalog(m->uuid)
+			return table && !is_queued(dir) && !bifang_catalog_has_uuid(m->uuid)
 					   ? "a table that was dropped without purge; register_table() takes it back"
 					   : NULL;
 		case BIFANG_OWNER_FORMER:
