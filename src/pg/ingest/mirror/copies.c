@@ -367,6 +367,7 @@ read_sources(BifangRun *r, const List *mirrors, bool has_staging)
 	bifang_foreach (BifangCopy, c, copies)
 		if (!r->has_steps_left && (has_staging || bifang_steps_are_needed(c)))
 		{
+			c->position = position;
 			run_phase(r, list_make1(c), bifang_steps_make);
 			r->has_steps_left = true;
 		}

@@ -21,7 +21,8 @@ typedef struct BifangCopy
 	Jsonb *json;		  /* its source under the snapshot; NULL: that is gone */
 	List *snapshot;
 	const BifangStaging
-		*staged; /* has the rows of that snapshot; NULL: they come from the source */
+		*staged;		 /* has the rows of that snapshot; NULL: they come from the source */
+	XLogRecPtr position; /* of another server, after the snapshot was taken */
 
 	/* Results. */
 	BifangPlan *plan;

@@ -222,6 +222,9 @@ bifang_steps_make(void *copy)
 	const BfSourceShape *first;
 	BifangMirror staged;
 
+	/* These steps may make types, for which the follower would wait in turn. */
+	if (s == NULL || s->leaf == list_length(c->leaves))
+		bifang_steps_await_follower(c->run, c->position);
 	s = s != NULL ? s : begin(c);
 	staged = bifang_staging_as_mirror(s, c->mirror);
 	first = bifang_mirror_shape(&staged);
