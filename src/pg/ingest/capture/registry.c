@@ -70,7 +70,8 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(has.fields),
 									  MIRROR(entries),
 									  MIRROR(copy_began),
-									  MIRROR(restarts)};
+									  MIRROR(restarts),
+									  MIRROR(seen)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
 										   lengthof(mirror_offsets), mirror_offsets};
 

@@ -69,6 +69,7 @@ typedef struct BifangMirror
 	List *entries;			/* into the publication; see mirror/writers.h */
 	TimestampTz copy_began; /* when it has last entered the state COPYING */
 	int32 restarts;			/* copies in a row that the source has changed under */
+	List *seen;				/* which columns its first copy takes; see mirror/exclude.c */
 
 	/* Not stored. */
 	ItemPointerData row; /* invalid: it is not stored yet */

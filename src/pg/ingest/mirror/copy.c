@@ -345,6 +345,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->trouble = (BifangFailures){.retry_at = now + COPY_PAUSES * (now - c->began)};
 	m->n_copies++;
 	m->restarts = 0;
+	m->seen = NIL;
 	m->is_changed = true;
 	c->run->rows += c->rows;
 }

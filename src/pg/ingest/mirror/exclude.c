@@ -75,3 +75,64 @@ bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *table
 							  errhint("Write 'table' or 'table.column', without the schema. Put a "
 									  "name with capitals in double quotes.")));
 }
+
+/* ---- before the first copy ---- */
+
+/* A mirror without a shape must know a column that was left out under another name. So
+ * BifangMirror.seen has a text for each column number: + or -, and the name. */
+
+static const char *
+seen_at(const BifangMirror *m, int attnum)
+{
+	return attnum <= list_length(m->seen) ? strVal(list_nth(m->seen, attnum - 1)) : "";
+}
+
+bool
+bifang_exclude_has_seen_out(const BifangMirror *m, int attnum)
+{
+	return m->seen != NIL && seen_at(m, attnum)[0] != '+';
+}
+
+void
+bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
+{
+	const BfSourceShape *shape = bifang_shape_parse(t->json);
+	const bool is_replaced = m->source != t->relid;
+	bool is_partial = false;
+	List *seen = NIL;
+
+	for (int attnum = 1; attnum <= list_length(m->seen); attnum++)
+		if (seen_at(m, attnum)[0] == '-' && (is_replaced || bf_shape_column(shape, attnum) == NULL))
+			m->has.left_out =
+				list_append_unique(m->has.left_out, makeString(pstrdup(seen_at(m, attnum) + 1)));
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+	{
+		String *text = makeString(psprintf("+%s", c->name));
+
+		if (bifang_is_excluded(set, t->name, c->name) ||
+			(is_replaced ? m->seen != NIL && !list_member(m->seen, text)
+						 : bifang_exclude_has_seen_out(m, c->attnum)))
+			strVal(text)[0] = '-';
+		is_partial |= strVal(text)[0] == '-';
+		while (list_length(seen) < c->attnum - 1)
+			seen = lappend(seen, makeString(""));
+		seen = lappend(seen, text);
+	}
+	seen = is_partial || (m->seen != NIL && m->has.left_out != NIL) ? seen : NIL;
+	m->is_changed |= !equal(seen, m->seen);
+	m->seen = seen;
+}
+
+bool
+bifang_exclude_admit(BifangMirror *m, const List *patterns)
+{
+	bool found = false;
+
+	bifang_foreach (String, text, m->seen)
+		if (strVal(text)[0] == '-' && bifang_patterns_match(patterns, m->name, strVal(text) + 1))
+		{
+			strVal(text)[0] = '+';
+			found = true;
+		}
+	return found;
+}

@@ -58,6 +58,12 @@ extern bool bifang_patterns_match(const List *patterns, const char *table, const
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
 /* Raises for a pattern that is malformed, and warns of one that matches nothing. */
 extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
+/* These three are for a mirror without a shape. The first notes which columns stay out. */
+extern void
+bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t);
+extern bool bifang_exclude_has_seen_out(const BifangMirror *m, int attnum);
+/* Returns whether a column comes in. */
+extern bool bifang_exclude_admit(BifangMirror *m, const List *patterns);
 
 /* follow.c */
 

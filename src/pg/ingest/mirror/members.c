@@ -155,6 +155,9 @@ name_tables(const Members *x)
 static void
 take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
 {
+	if ((set->asked.exclude != NIL || m->seen != NIL) && bifang_mirror_shape(m) == NULL &&
+		(m->state != BIFANG_MIRROR_COPYING || m->source == t->relid))
+		bifang_exclude_note(set, m, t);
 	if (m->state == BIFANG_MIRROR_COPYING)
 		return;
 	if (bifang_is_excluded(set, t->name, NULL))
@@ -330,7 +333,8 @@ bifang_members_admit(BifangMirrorSet *set, const List *patterns)
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
 		admit_columns(m, patterns);
-		if (m->state == BIFANG_MIRROR_LEFT_OUT && bifang_patterns_match(patterns, m->name, NULL))
+		if ((bifang_exclude_admit(m, patterns) && m->state == BIFANG_MIRROR_COPYING) ||
+			(m->state == BIFANG_MIRROR_LEFT_OUT && bifang_patterns_match(patterns, m->name, NULL)))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 		m->is_changed = true;
 	}

@@ -296,7 +296,6 @@ bifang_run_round(BifangRun *r)
 		run_further_pass(r, false);
 	if (problem == NULL || r->runner != BIFANG_RUNNER_FOLLOWER)
 	{
-		bifang_staging_pass_on(set, r->tables);
 		while (bifang_copies_make(r))
 			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;

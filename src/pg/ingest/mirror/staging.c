@@ -236,36 +236,6 @@ bifang_staging_read(const BifangStaging *s, const BfSourceShape *shape, Relation
 }
 
 static void
-pass_on(const BifangStaging *s, BifangMirror *m, const BfSourceShape *now)
-{
-	BifangMirror staged = bifang_staging_as_mirror(s, m);
-	const int n_before = list_length(m->has.left_out);
-
-	for (int i = 0; list_member_int(s->targets, 0) && i < now->n_columns; i++)
-	{
-		const BfSourceColumn *before =
-			bf_shape_column(bifang_mirror_shape(&staged), now->columns[i].attnum);
-
-		if (before == NULL ? m->state != BIFANG_MIRROR_COPYING
-						   : before->target == 0 && strcmp(before->name, now->columns[i].name) != 0)
-			m->has.left_out =
-				list_append_unique(m->has.left_out, makeString(pstrdup(now->columns[i].name)));
-	}
-	m->is_changed |= list_length(m->has.left_out) > n_before;
-}
-
-void
-bifang_staging_pass_on(const BifangMirrorSet *set, const BifangSourceTables *tables)
-{
-	bifang_foreach (const BifangStaging, s,
-					bifang_set_rules(set)->follows_schema ? all_stagings() : NIL)
-		bifang_foreach (BifangMirror, m, set->mirrors)
-			if (m->source == s->source && m->copy_began == s->copy_began &&
-				!OidIsValid(m->target) && bifang_source_json(tables, m->source) != NULL)
-				pass_on(s, m, bifang_shape_parse(bifang_source_json(tables, m->source)));
-}
-
-static void
 drop(void *staging)
 {
 	const BifangStaging *s = staging;

@@ -49,9 +49,6 @@ extern void bifang_staging_read(const BifangStaging *s, const BfSourceShape *sha
 /* Makes the staging table the new mirror, and returns its plan. */
 extern BifangPlan *
 bifang_staging_release(const BifangRun *r, const BifangStaging *s, const BifangMirror *m);
-/* A mirror that was never copied has no shape of its own. So it takes over from its staging table
- * which columns stay out, by the names that they have in `tables`. */
-extern void bifang_staging_pass_on(const BifangMirrorSet *set, const BifangSourceTables *tables);
 /* Drops the set's staging tables that no longer count, unless they are in use. */
 extern void bifang_staging_sweep(const BifangMirrorSet *set);
 

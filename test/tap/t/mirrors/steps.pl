@@ -169,7 +169,7 @@ sub without_key
 
 sub excluded
 {
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc}')");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc, later.doc}')");
 	create('hidden', 'PRIMARY KEY');
 	steps(2);
 	app('ALTER TABLE hidden RENAME doc TO other; ALTER TABLE hidden RENAME v TO w; ALTER TABLE hidden ADD more text');
@@ -177,14 +177,18 @@ sub excluded
 	is(await_following($lake, $source) . sql(contents_query('copy', 'hidden')) =~ s/\|\d.*//rx, 'hidden|id,pad,w', "$kind: an excluded column stays out when a first copy begins again");
 	create('gone', 'PRIMARY KEY');
 	steps(2);
+	app('CREATE TABLE later (LIKE gone INCLUDING ALL); INSERT INTO later TABLE gone');
+	await(q{SELECT seen::text ~ '-doc' FROM bifang.schema_mirror_table WHERE source_name = 'later'});
+	app('BEGIN; CREATE TABLE next (LIKE later INCLUDING ALL); INSERT INTO next TABLE later; ALTER TABLE next RENAME doc TO other; DROP TABLE later; ALTER TABLE next RENAME TO later; COMMIT');
 	app('ALTER TABLE gone RENAME doc TO other');
-	await(q{SELECT left_out::text ~ 'other' FROM bifang.schema_mirror_table WHERE source_name = 'gone'});
+	await(q{SELECT seen::text ~ '-other' FROM bifang.schema_mirror_table WHERE source_name = 'gone'});
 	steps(1);
 	app('ALTER TABLE gone DROP other');
 	$gate->quit;
 	await_following($lake, $source);
 	app('ALTER TABLE gone ADD other text');
 	is(await_following($lake, $source) . sql(contents_query('copy', 'gone')) =~ s/\|\d.*//rx, 'gone|id,pad,v', "$kind: and so does one that takes its place");
+	is(sql(contents_query('copy', 'later')) =~ s/\|\d.*//rx, 'later|id,pad,v', "$kind: and one that is renamed while its table waits for its first copy");
 	return;
 }
 
