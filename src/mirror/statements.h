@@ -56,8 +56,10 @@
 	" WHERE classid = 'pg_extension'::regclass AND refclassid = classid) TABLE e"
 #define BF_EXTENSIONS_NAMED_SQL \
 	BF_EXTENSIONS_SQL("extname = $1::name AND pg_has_role(extowner, 'USAGE')")
-#define BF_EXTENSIONS_OWNED_SQL \
-	BF_EXTENSIONS_SQL("extowner = $1::oid AND pg_has_role(extowner, 'USAGE')")
+#define BF_EXTENSIONS_OWNED_SQL                                 \
+	BF_EXTENSIONS_SQL(                                          \
+		"pg_has_role($1::oid, 'USAGE') AND (extowner = $1::oid" \
+		" OR extnamespace IN (SELECT oid FROM pg_namespace WHERE nspowner = $1::oid))")
 #define BF_EXTENSIONS_IN_SCHEMA_SQL                                  \
 	BF_EXTENSIONS_SQL("extnamespace = (SELECT oid FROM pg_namespace" \
 					  " WHERE nspname = $1::name AND pg_has_role(nspowner, 'USAGE'))")

@@ -32,6 +32,7 @@
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/catalog/option/options.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/ingest/mirror/types.h"
 #include "pg/server/lists.h"
@@ -68,6 +69,12 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 		ReleaseSysCache(tuple);
 	}
 	*out = bifang_builtin_type(set, &c);
+	/* Only a domain is in the way. */
+	if (object.classId == TypeRelationId && get_typtype(object.objectId) == TYPTYPE_DOMAIN &&
+		(type_is_enum(c.base) || OidIsValid(getExtensionOfObject(TypeRelationId, c.base))))
+		*out = (BifangColumnType){.typid = c.n_dims > 0 ? get_array_type(c.base) : c.base,
+								  .typmod = c.base_typmod,
+								  .collation = c.collation};
 	return found && get_typtype(c.base) != TYPTYPE_COMPOSITE;
 }
 
@@ -87,38 +94,47 @@ note_as_source(Oid target, int position, Oid typid)
 	bifang_single_store(set);
 }
 
-/* With `returns`, a column that has its source's type gets it again after the command. */
+/* After a renamed label, a column that has its source's type gets it again. The values have their
+ * new types in the lake already. */
 static void
-release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
+release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object,
+		   BifangRelabel *renamed)
 {
+	BifangPlan plan = {.relabeled = renamed != NULL ? list_make1(renamed) : NIL, .alters = true};
+	BifangIdentitySwitch before;
+
 	bifang_foreach_int (attnum, m->has.targets)
 	{
 		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
+		Form_pg_attribute att = tuple != NULL ? (Form_pg_attribute) GETSTRUCT(tuple) : NULL;
 		const int position = foreach_current_index(attnum);
-		BifangIdentitySwitch before;
+		BifangPlannedColumn *c = palloc(sizeof *c);
 		BifangColumnType type;
 
-		if (tuple == NULL ||
-			!without_type(set, (Form_pg_attribute) GETSTRUCT(tuple), object, &type))
+		if (att == NULL || !without_type(set, att, object, &type))
 			continue;
-		if (returns &&
-			bifang_mirror_shape(m)->columns[position].typid ==
-				get_atttype(m->target, (AttrNumber) attnum) &&
+		if (renamed != NULL && set->release != BIFANG_MIRRORS_0_4 &&
+			bifang_mirror_shape(m)->columns[position].typid == att->atttypid &&
 			bifang_set_lock(m->target, BIFANG_SET_STREAM, true))
 			note_as_source(m->target, position, type.typid);
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
-								NameStr(((Form_pg_attribute) GETSTRUCT(tuple))->attname),
-								get_rel_name(m->target),
+								NameStr(att->attname), get_rel_name(m->target),
 								format_type_with_typemod(type.typid, type.typmod))));
-		before = bifang_become_owner(m->target);
-		bifang_capture_fix_settings();
-		bifang_target_retype(m->target, (AttrNumber) attnum, type);
-		bifang_become_again(before);
+		type.is_literal = bifang_column_is_literal(m->target, att->attnum);
+		*c = (BifangPlannedColumn){att->attnum, NameStr(att->attname), NameStr(att->attname), type,
+								   .is_retyped = true};
+		plan.columns = lappend(plan.columns, c);
 	}
+	if (plan.columns == NIL)
+		return;
+	before = bifang_become_owner(m->target);
+	bifang_capture_fix_settings();
+	bifang_target_alter(&(BifangRun){0}, &plan, m->target);
+	bifang_become_again(before);
 }
 
 static void
-release_type(TypeName *name, bool returns)
+release_type(TypeName *name, const AlterEnumStmt *rename)
 {
 	const Oid typid = LookupTypeNameOid(NULL, name, true);
 
@@ -128,7 +144,7 @@ release_type(TypeName *name, bool returns)
 		return;
 	bifang_foreach (BifangMirrorSet, set, bifang_singles())
 		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid},
-				   returns && set->release != BIFANG_MIRRORS_0_4);
+				   rename != NULL ? &(BifangRelabel){typid, rename->oldVal, rename->newVal} : NULL);
 }
 
 static void
@@ -146,7 +162,7 @@ release_extensions(const char *query, const char *name)
 				release_in(set, m,
 						   (ObjectAddress){ExtensionRelationId,
 										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
-						   false);
+						   NULL);
 }
 
 static void
@@ -171,17 +187,18 @@ static void
 release_types(const Node *command)
 {
 	const DropStmt *drop = (const DropStmt *) command;
+	const AlterEnumStmt *labels = (const AlterEnumStmt *) command;
 	const AlterDomainStmt *domain = (const AlterDomainStmt *) command;
 	ListCell *lc;
 
-	if (IsA(command, AlterEnumStmt) && ((const AlterEnumStmt *) command)->oldVal != NULL)
-		release_type(makeTypeNameFromNameList(((const AlterEnumStmt *) command)->typeName), true);
+	if (IsA(command, AlterEnumStmt) && labels->oldVal != NULL)
+		release_type(makeTypeNameFromNameList(labels->typeName), labels);
 	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
-		release_type(makeTypeNameFromNameList(domain->typeName), false);
+		release_type(makeTypeNameFromNameList(domain->typeName), NULL);
 	else if (IsA(command, DropStmt) &&
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		foreach (lc, drop->objects)
-			release_type(lfirst(lc), false);
+			release_type(lfirst(lc), NULL);
 	else if (!bifang_drops_extension(command))
 		release_dropped_extensions(command);
 }

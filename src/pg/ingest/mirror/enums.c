@@ -4,7 +4,6 @@
 #include "pg/ingest/mirror/types.h"
 
 #include "access/htup_details.h"
-#include "access/xact.h"
 #include "catalog/pg_enum.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
@@ -121,26 +120,6 @@ create(Oid schema, const BfSourceType *type)
 				 name, labels.data, name));
 }
 
-/* The constants of views have a label's OID, so that goes with the new name. Stored rows have its
- * text, so the former name is added again. */
-static void
-rename_labels(Oid typid, const BfSourceColumn *before, const BfSourceColumn *c)
-{
-	const char *from;
-	const char *to;
-	float4 ignored;
-
-	for (int i = 0; before != NULL && i < before->type_parts.n; i++)
-		if (bf_column_renamed_label(before, c, i, &from, &to) &&
-			find_label(typid, from, &ignored) && !find_label(typid, to, &ignored))
-		{
-			RenameEnumLabel(typid, from, to);
-			CommandCounterIncrement();
-			alter(typid, psprintf("ADD VALUE %s AFTER %s", quote_literal_cstr(from),
-								  quote_literal_cstr(to)));
-		}
-}
-
 /* Each label goes before the next one, which exists by then. */
 static void
 add_labels(Oid typid, BfSourceTexts labels)
@@ -158,15 +137,13 @@ add_labels(Oid typid, BfSourceTexts labels)
  * rollback. Mirrors store the text, and need it at once. So the server's list of such labels is put
  * back as it was. */
 static void
-follow_labels(Oid typid, const BfSourceColumn *before, const BfSourceColumn *c)
+follow_labels(Oid typid, BfSourceTexts labels)
 {
 	const Size bytes = EstimateUncommittedEnumsSpace();
 	void *uncommitted = palloc(bytes);
 
 	SerializeUncommittedEnums(uncommitted, bytes);
-	rename_labels(typid, before, c);
-	if (fit_of(typid, c->own_type.labels) == FIT_SOME)
-		add_labels(typid, c->own_type.labels);
+	add_labels(typid, labels);
 	AtEOXact_Enum();
 	RestoreUncommittedEnums(uncommitted);
 }
@@ -181,16 +158,15 @@ bifang_enum_make_room(Oid schema, const char *name)
 }
 
 void
-bifang_enum_provide(Oid schema, const BfSourceColumn *c, const BfSourceColumn *before, Oid had)
+bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had)
 {
-	const BfSourceType *type = &c->own_type;
 	const char *name = name_of_copy(schema, type);
 	Oid typid = type_named(schema, name);
 
 	if (!OidIsValid(typid) && is_copy(had))
 		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
 	if (fit_of(typid, type->labels) == FIT_SOME && is_copy(typid))
-		follow_labels(typid, before, c);
+		follow_labels(typid, type->labels);
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
 		bifang_enum_make_room(schema, name);

@@ -216,7 +216,7 @@ lock_with_views(const BifangRun *r, const BifangPlan *p, Oid relid)
 	List *all = list_make1_oid(relid);
 
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
-		if (column->is_retyped && views == NIL)
+		if ((column->is_retyped || p->relabeled != NIL) && views == NIL)
 			views = bifang_views_on(relid);
 	bifang_foreach_oid (view, views)
 		all = lcons_oid(view, all);
@@ -285,7 +285,7 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 			retype_column(relid, c);
 		}
 	error_context_stack = context.previous;
-	bifang_views_attach(views, definitions, retyped);
+	bifang_views_attach(views, definitions, &(BifangViewChange){retyped, p->relabeled});
 	AtEOXact_GUC(true, level);
 }
 
@@ -358,17 +358,6 @@ bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid)
 	}
 	set_targets(p, relid);
 	rename_table(r, p, relid);
-}
-
-void
-bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type)
-{
-	const char *name = get_attname(relid, attnum, false);
-	BifangPlannedColumn column = {attnum, name, name, type, .is_retyped = true};
-
-	column.type.is_literal = bifang_column_is_literal(relid, attnum);
-	bifang_target_alter(&(BifangRun){0},
-						&(BifangPlan){.columns = list_make1(&column), .alters = true}, relid);
 }
 
 /* ---- shadow tables ---- */

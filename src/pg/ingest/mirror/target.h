@@ -29,8 +29,6 @@ extern bool bifang_shadow_is_possible(Oid relid, bool needs_checks);
 extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
 extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
 extern void bifang_target_rename(Oid relid, const char *name);
-/* Gives one column a type that its values have in the lake already. */
-extern void bifang_target_retype(Oid relid, AttrNumber attnum, BifangColumnType type);
 
 /* Locks tables. Background work never stands in a lock's queue for long, because queries would wait
  * behind it. */

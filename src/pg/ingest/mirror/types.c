@@ -269,7 +269,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 			(before != NULL && before->target == 0 && old->relid == now->relid))
 			continue;
 		if (c->own_type.is_enum)
-			bifang_enum_provide(set->schema, c, had_type ? before : NULL,
+			bifang_enum_provide(set->schema, &c->own_type,
 								had_type ? element_of(get_atttype(m->target, before->target))
 										 : InvalidOid);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))

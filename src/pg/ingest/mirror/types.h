@@ -27,9 +27,8 @@ extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const Bf
 /* The schema's copy of the enum, or else `had` if that has its labels. InvalidOid: neither is
  * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
-/* `before` is the column as it was, if it had the same type, or NULL. `had` has stood for that. */
-extern void
-bifang_enum_provide(Oid schema, const BfSourceColumn *c, const BfSourceColumn *before, Oid had);
+/* `had` has stood for the type so far, or is InvalidOid. */
+extern void bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
 

@@ -13,6 +13,7 @@
 #include "catalog/pg_collation.h"
 #include "catalog/pg_constraint.h"
 #include "catalog/pg_depend.h"
+#include "catalog/pg_proc.h"
 #include "catalog/pg_rewrite.h"
 #include "catalog/pg_type.h"
 #include "commands/tablecmds.h"
@@ -23,11 +24,14 @@
 #include "parser/analyze.h"
 #include "parser/parse_type.h"
 #include "parser/parser.h"
+#include "rewrite/rewriteHandler.h"
 #include "rewrite/rewriteSupport.h"
+#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
+#include "utils/regproc.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
@@ -121,25 +125,53 @@ bifang_views_on(Oid relid)
 	return list_delete_first(done);
 }
 
+/* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
 typedef struct Definition
 {
-	const char *text;
-	const char *search_path;
+	const char *paths[2];
+	const char *texts[2];
+	List *calls;
 } Definition;
 
-static Definition *
-detach(Oid view)
+static bool
+note_call(Oid function, void *calls)
 {
-	const Oid rule = get_rewrite_oid(view, ViewSelectRuleName, false);
+	if (function >= FirstNormalObjectId)
+		*(List **) calls = lappend_oid(*(List **) calls, function);
+	return false;
+}
+
+/* Lists the functions that are not built in, once for each call or operator. */
+static bool
+find_calls(Node *node, void *calls)
+{
+	if (node == NULL)
+		return false;
+	(void) check_functions_in_node(node, note_call, calls);
+	return IsA(node, Query)
+			   ? query_tree_walker((Query *) node, find_calls, calls, QTW_IGNORE_JOINALIASES)
+			   : expression_tree_walker(node, find_calls, calls);
+}
+
+static Definition *
+detach(Oid relid)
+{
+	const Oid rule = get_rewrite_oid(relid, ViewSelectRuleName, false);
 	const BifangSpiRows path = bifang_spi_run(
 		&(BifangSpiQuery){psprintf(BF_RULE_SEARCH_PATH_SQL, rule), .read_only = true});
+	const BifangIdentitySwitch before = bifang_become_owner(relid);
+	Relation view = relation_open(relid, NoLock);
 	Definition *d = palloc(sizeof *d);
-	BifangIdentitySwitch before;
 
-	d->search_path = bifang_spi_text(&path, 0, 1);
-	before = bifang_become_owner(view);
-	bifang_capture_set("search_path", d->search_path);
-	d->text = TextDatumGetCString(DirectFunctionCall1(pg_get_viewdef, ObjectIdGetDatum(view)));
+	*d = (Definition){{bifang_spi_text(&path, 0, 1), "pg_catalog,pg_temp"}};
+	(void) find_calls((Node *) get_view_query(view), &d->calls);
+	relation_close(view, NoLock);
+	for (int i = 0; i < lengthof(d->paths); i++)
+	{
+		bifang_capture_set("search_path", d->paths[i]);
+		d->texts[i] =
+			TextDatumGetCString(DirectFunctionCall1(pg_get_viewdef, ObjectIdGetDatum(relid)));
+	}
 	bifang_become_again(before);
 	(void) deleteDependencyRecordsFor(RewriteRelationId, rule, false);
 	return d;
@@ -220,20 +252,58 @@ element_of(Oid typid)
 	return type_is_array(typid) ? get_element_type(typid) : typid;
 }
 
-/* A constant of a former enum gets the new type. For another former type, its place decides again.
- */
+typedef struct Parsing
+{
+	const Definition *definition;
+	int path;
+	BifangViewChange change; /* as far as constants follow it */
+	const List *retyped;
+	Query *query;
+} Parsing;
+
+static char *
+relabeled(const Parsing *p, Oid typid, char *label)
+{
+	bifang_foreach (const BifangRelabel, r, p->change.relabeled)
+		if (r->typid == typid && strcmp(r->from, label) == 0)
+			return pstrdup(r->to);
+	return label;
+}
+
+static char *
+relabeled_array(const Parsing *p, Oid typid, char *text)
+{
+	ArrayType *a = DatumGetArrayTypeP(OidInputFunctionCall(F_ARRAY_IN, text, CSTRINGOID, -1));
+	Datum *labels;
+	bool *nulls;
+	int n;
+
+	deconstruct_array(a, CSTRINGOID, -2, false, TYPALIGN_CHAR, &labels, &nulls, &n);
+	for (int i = 0; i < n; i++)
+		labels[i] = nulls[i] ? 0 : CStringGetDatum(relabeled(p, typid, DatumGetCString(labels[i])));
+	a = construct_md_array(labels, nulls, ARR_NDIM(a), ARR_DIMS(a), ARR_LBOUND(a), CSTRINGOID, -2,
+						   false, TYPALIGN_CHAR);
+	return OidOutputFunctionCall(F_ARRAY_OUT, PointerGetDatum(a));
+}
+
+/* A constant of a former enum gets the new type. For another former type, its place decides. */
 static void
-retype_constant(TypeCast *cast, const List *retyped)
+retype_constant(TypeCast *cast, const Parsing *p)
 {
 	const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
+	const Oid element = element_of(typid);
+	A_Const *constant = (A_Const *) cast->arg;
 
-	for (int i = 0; i < list_length(retyped); i += 2)
+	if (type_is_enum(element) && !constant->isnull)
+		constant->val.sval.sval =
+			(element == typid ? relabeled : relabeled_array)(p, element, constant->val.sval.sval);
+	for (int i = 0; i < list_length(p->change.retyped); i += 2)
 	{
-		const Oid now = element_of(list_nth_oid(retyped, i + 1));
+		const Oid now = element_of(list_nth_oid(p->change.retyped, i + 1));
 
-		if (element_of(list_nth_oid(retyped, i)) == element_of(typid))
-			cast->typeName = makeTypeNameFromOid(!type_is_enum(element_of(typid)) ? UNKNOWNOID
-												 : type_is_array(typid) ? get_array_type(now)
+		if (element_of(list_nth_oid(p->change.retyped, i)) == element)
+			cast->typeName = makeTypeNameFromOid(!type_is_enum(element) ? UNKNOWNOID
+												 : element != typid		? get_array_type(now)
 																		: now,
 												 -1);
 	}
@@ -242,72 +312,125 @@ retype_constant(TypeCast *cast, const List *retyped)
 /* A stored view has a cast at each string constant, where its author usually wrote none, and an
  * array where the author wrote IN. */
 static bool
-retype_constants(Node *node, void *retyped)
+retype_constants(Node *node, void *parsing)
 {
 	A_Expr *test = (A_Expr *) node;
 
 	if (node == NULL)
 		return false;
 	if (IsA(node, TypeCast) && IsA(((TypeCast *) node)->arg, A_Const))
-		retype_constant((TypeCast *) node, retyped);
-	if (IsA(node, A_Expr) && (test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
+		retype_constant((TypeCast *) node, parsing);
+	if (((const Parsing *) parsing)->change.retyped != NIL && IsA(node, A_Expr) &&
+		(test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
 		IsA(test->rexpr, A_ArrayExpr) && ((A_ArrayExpr *) test->rexpr)->elements != NIL &&
 		equal(test->name, list_make1(makeString(test->kind == AEXPR_OP_ANY ? "=" : "<>"))))
 	{
 		test->kind = AEXPR_IN;
 		test->rexpr = (Node *) ((A_ArrayExpr *) test->rexpr)->elements;
 	}
-	return raw_expression_tree_walker(node, retype_constants, retyped);
+	return raw_expression_tree_walker(node, retype_constants, parsing);
 }
 
-typedef struct Parsing
+static bool
+has_retyped(const Parsing *p, Oid function)
 {
-	const char *definition;
-	const List *retyped; /* NIL: constants stay as they are */
-	Query *query;
-} Parsing;
+	Oid *types;
+	int n;
+	const Oid result = get_func_signature(function, &types, &n);
+
+	bifang_foreach_oid (typid, p->retyped)
+		for (int i = 0; i <= n; i++)
+			if (element_of(typid) == element_of(i < n ? types[i] : result))
+				return true;
+	return false;
+}
+
+/* Only a new type may change which function of an extension is called. The wider path must change
+ * no other call, because other roles may create functions there. */
+static void
+check_calls(const Parsing *p)
+{
+	List *changed = list_copy(p->definition->calls);
+	List *calls = NIL;
+	List *added = NIL;
+
+	(void) find_calls((Node *) p->query, &calls);
+	bifang_foreach_oid (function, calls)
+		if (list_member_oid(changed, function))
+			changed = list_delete_oid(changed, function);
+		else
+			added = lappend_oid(added, function);
+	bifang_foreach_oid (function, list_concat(changed, added))
+		if (OidIsValid(getExtensionOfObject(ProcedureRelationId, function))
+				? !has_retyped(p, function)
+				: p->path == 0)
+			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+							errmsg("the view would change its use of function %s",
+								   format_procedure(function))));
+}
 
 static void
 parse(void *arg)
 {
 	Parsing *p = arg;
-	RawStmt *raw = linitial(raw_parser(p->definition, RAW_PARSE_DEFAULT));
+	const char *text = p->definition->texts[p->path];
+	RawStmt *raw = linitial(raw_parser(text, RAW_PARSE_DEFAULT));
 
-	if (p->retyped != NIL)
-		(void) retype_constants(raw->stmt, unconstify(List *, p->retyped));
-	p->query = parse_analyze_fixedparams(raw, p->definition, NULL, 0, NULL);
+	bifang_capture_set("search_path", p->definition->paths[p->path]);
+	if (p->change.retyped != NIL || p->change.relabeled != NIL)
+		(void) retype_constants(raw->stmt, p);
+	p->query = parse_analyze_fixedparams(raw, text, NULL, 0, NULL);
+	check_calls(p);
+}
+
+/* Constants keep their types if they can, unless those may be about to go. A label keeps its name
+ * if the view also compares it with a table that lacks the new one. */
+static Query *
+parse_somehow(const Definition *d, const BifangViewChange *change)
+{
+	const BifangViewChange ways[] = {{NIL, change->relabeled}, *change, {change->retyped}};
+	ErrorData *error = NULL;
+	bool may_go = false;
+	Parsing p = {d};
+
+	bifang_foreach_oid (typid, change->retyped)
+		may_go |= foreach_current_index(typid) % 2 == 0 && typid >= FirstNormalObjectId;
+	p.retyped = change->retyped;
+	for (int i = 0; i < lengthof(ways); i++)
+		for (p.path = 0; p.path < lengthof(d->paths); p.path++)
+		{
+			p.change = ways[(i + may_go) % lengthof(ways)];
+			if ((error = bifang_attempt(parse, &p)) == NULL)
+				return p.query;
+		}
+	ReThrowError(error);
 }
 
 static void
-attach(Oid relid, const Definition *definition, const List *retyped)
+attach(Oid relid, const Definition *definition, const BifangViewChange *change)
 {
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
-	Parsing p = {definition->text};
+	Query *query;
 
-	bifang_capture_set("search_path", definition->search_path);
 	error_context_stack = &context;
-	if (bifang_attempt(parse, &p) != NULL)
-	{
-		p.retyped = retyped;
-		parse(&p);
-	}
-	bifang_foreach_node (TargetEntry, entry, p.query->targetList)
+	query = parse_somehow(definition, change);
+	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
 	relation_close(view, NoLock);
-	depend_on_types(relid, p.query);
+	depend_on_types(relid, query);
 	CommandCounterIncrement();
-	StoreViewQuery(relid, p.query, true);
+	StoreViewQuery(relid, query, true);
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
 }
 
 void
-bifang_views_attach(const List *views, const List *definitions, const List *retyped)
+bifang_views_attach(const List *views, const List *definitions, const BifangViewChange *change)
 {
 	bifang_foreach_oid (view, views)
-		attach(view, list_nth(definitions, foreach_current_index(view)), retyped);
+		attach(view, list_nth(definitions, foreach_current_index(view)), change);
 }

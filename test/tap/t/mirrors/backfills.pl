@@ -62,6 +62,15 @@ follows('p', 'INSERT INTO p VALUES (63); DROP TABLE p6; INSERT INTO p VALUES (64
 follows('h', q{CREATE TABLE h3 PARTITION OF h FOR VALUES FROM (200) TO (300) PARTITION BY HASH (id); CREATE TABLE h30 PARTITION OF h3 FOR VALUES WITH (MODULUS 2, REMAINDER 0);
 	CREATE TABLE h31 PARTITION OF h3 FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO h SELECT generate_series(200, 205); UPDATE h SET v = 1 WHERE id = 1}, 7, 'a new partition with hash partitions');
 follows('h', 'UPDATE h SET v = 2 WHERE id IN (1, 200); DROP TABLE h3', 1, 'and its end');
+app(q{CREATE TABLE k (LIKE p INCLUDING ALL) PARTITION BY RANGE (id); CREATE TABLE k0 PARTITION OF k DEFAULT; CREATE TABLE k1 PARTITION OF k FOR VALUES FROM (0) TO (10);
+	INSERT INTO k (id) VALUES (1), (11), (21); ALTER PUBLICATION given ADD TABLE k});
+sql(q{SELECT bifang.ingest_schema('copy'); ALTER FOREIGN TABLE copy.k OPTIONS (ADD dropped_partitions 'keep')});
+for my $migration ('DROP TABLE k1', 'DELETE FROM k WHERE id = 11; CREATE TABLE k2 PARTITION OF k FOR VALUES FROM (10) TO (20)')
+{
+	app($migration);
+	sql(q{SELECT bifang.ingest_schema('copy')});
+}
+is(sql('SELECT array_agg(id ORDER BY id) FROM copy.k'), '{1,21}', 'beside kept rows, those go that were deleted to make room for a partition');
 
 # ---- backfills
 

@@ -85,7 +85,7 @@ sub spellings
 	gives(app(q{UPDATE s SET id = 1.00, email = 'ADA@x.example' WHERE id = 1}) . ingest(), 1, 'a key gets another spelling');
 	same(q{SELECT id, email, md5(doc) FROM s WHERE id = 1 AND email = 'ada@x.example'}, 'and is found by its value');
 	return if $kind ne 'local';
-	sql('CREATE VIEW emails AS SELECT email FROM s');
+	sql(q{CREATE VIEW emails AS SELECT email FROM s WHERE email <> 'x'});
 	gives(app('RESET ROLE; BEGIN; ALTER TABLE s ALTER email TYPE text; DROP EXTENSION citext; COMMIT; SET ROLE app'), q{}, 'a mirror does not keep its source from dropping an extension');
 	sql('DROP VIEW emails');
 	app(q{RESET ROLE; CREATE SCHEMA tools; GRANT USAGE ON SCHEMA tools TO PUBLIC; CREATE EXTENSION citext SCHEMA tools; SET ROLE app; ALTER TABLE s ALTER email TYPE tools.citext});
@@ -108,9 +108,14 @@ sub views
 	$lake->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE relation = 'copy.replaced'::regclass AND NOT granted}) or die "the round does not wait\n";
 	sql('COMMIT');
 	finish_script($round);
-	gives(sql('TABLE joined'), '1|1|', 'a view keeps the operators of an extension when a column gets another type');
+	gives(troubles_of_mirrors() . sql('TABLE joined'), '1|1|', 'a view keeps the operators of an extension when a column gets another type');
 	gives(sql('TABLE replaced'), 1, 'and stays as it was replaced meanwhile');
-	sql('DROP VIEW joined, replaced');
+	sql(q{CREATE VIEW shouted AS SELECT upper(a.n) FROM va a WHERE e = 'ann'; DROP VIEW joined});
+	app(q{UPDATE va SET n = 'x'; ALTER TABLE va ALTER n TYPE text});
+	ingest();
+	sql(q{CREATE OR REPLACE VIEW shouted AS SELECT upper(a.n) FROM va a WHERE e = 'ann'; CREATE FUNCTION public.upper(varchar) RETURNS text RETURN 'foreign'});
+	gives(app('ALTER TABLE va ALTER n TYPE varchar(9)') . ingest() . sql('TABLE shouted'), '1X', 'and takes no other function from the schema of an operator');
+	sql('DROP VIEW shouted, replaced; DROP FUNCTION public.upper(varchar)');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
@@ -130,8 +135,13 @@ sub enums
 	app(q{ALTER TYPE mood RENAME VALUE 'great' TO 'superb'});
 	ingest();
 	same('TABLE best', 'a view follows a renamed label');
-	app(q{DROP VIEW best; ALTER TYPE mood RENAME VALUE 'superb' TO 'great'});
-	ingest();
+	for my $renames ('superb great', 'ok swap, great ok, swap great', 'ok next, great ok', 'next great')
+	{
+		app(join ';', map { sprintf q{ALTER TYPE mood RENAME VALUE '%s' TO '%s'}, split } split /,/x, $renames);
+		ingest();
+		same('TABLE best', "also from $renames");
+	}
+	app('DROP VIEW best');
 	sql(q{CREATE OR REPLACE VIEW best AS SELECT id FROM e WHERE m = ANY ('{ok}')});
 	gives(app('ALTER TYPE mood RENAME TO temper') . ingest(), 0, 'nor does a new name of the type');
 	same(q{SELECT id FROM e WHERE m = 'ok'::temper}, 'which the mirror follows');
@@ -151,12 +161,12 @@ sub enums
 sub single
 {
 	return if $kind ne 'local';
-	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE TYPE sizes AS RANGE (subtype = size); CREATE DOMAIN took AS interval; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took, r sizes, c text COLLATE "POSIX");
-		INSERT INTO one VALUES (9, 'small', '9 days'), (10, 'large', '10 days')});
-	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake')});
-	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0'); ALTER TABLE one ALTER c TYPE text COLLATE "C"});
+	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE TYPE sizes AS RANGE (subtype = size); CREATE DOMAIN took AS interval; CREATE DOMAIN ranked AS priority; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took, r sizes, c text COLLATE "POSIX", s2 size DEFAULT 'large', d ranked);
+		INSERT INTO one VALUES (9, 'small', '9 days'), (10, 'large', '10 days'); UPDATE one SET d = CASE id WHEN 9 THEN 'low' ELSE 'high' END::priority});
+	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake'); CREATE VIEW public.large AS SELECT id FROM of_one WHERE s = 'large' AND s2 = 'large'});
+	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0'); ALTER DOMAIN ranked ADD CHECK (true); ALTER TABLE one ALTER c TYPE text COLLATE "C"});
 	sql(q{SELECT bifang.ingest('of_one')});
-	return gives(sql('SELECT max(id), max(s), max(t), collation for (max(c)) FROM of_one'), '10|huge|10 days|"C"', 'a single mirror keeps its answers when its types are altered');
+	return gives(sql('SELECT max(id), max(s), max(t), collation for (max(c)), max(d), (TABLE large) FROM of_one'), '10|huge|10 days|"C"|high|10', 'a single mirror keeps its answers when its types are altered');
 }
 
 sub collations
