@@ -327,29 +327,6 @@ bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const Bf
 char *
 bifang_bounds_keep(const char *kept, Oid leaf, const char *condition)
 {
-	return psprintf("%s%s/* %u */ %s", kept != NULL ? kept : "", kept != NULL ? " OR " : "", leaf,
+	return psprintf("%s" BF_KEPT_MARK " %s", kept != NULL ? psprintf("%s OR ", kept) : "", leaf,
 					condition);
-}
-
-char *
-bifang_bounds_release(const char *kept, Oid leaf, const char *condition)
-{
-	const char *mark = psprintf("/* %u */", leaf);
-	char *rest = psprintf("(%s) AND (%s) IS NOT TRUE", kept, condition);
-
-	for (char *at; (at = strstr(rest, mark)) != NULL;)
-		memset(at, ' ', strlen(mark));
-	return rest;
-}
-
-bool
-bifang_bounds_may_meet(const char *kept, const char *condition)
-{
-	return kept != NULL && (strstr(kept, "IS NOT TRUE") != NULL || strstr(kept, condition) != NULL);
-}
-
-bool
-bifang_bounds_kept(const char *kept, Oid leaf)
-{
-	return kept != NULL && strstr(kept, psprintf("/* %u */", leaf)) != NULL;
 }

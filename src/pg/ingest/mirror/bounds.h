@@ -12,6 +12,7 @@
 #include "nodes/execnodes.h"
 #include "utils/rel.h"
 
+#include "mirror/kept.h"
 #include "pg/ingest/capture/shape.h"
 
 /* The condition for a leaf's rows. NULL: the mirror's values do not tell them, as for a hash or an
@@ -38,10 +39,5 @@ bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const Bf
 
 /* Adds a dropped leaf's rows to those that are kept, which may be NULL. */
 extern char *bifang_bounds_keep(const char *kept, Oid leaf, const char *condition);
-/* Removes from the kept rows those of a leaf that the source has again. */
-extern char *bifang_bounds_release(const char *kept, Oid leaf, const char *condition);
-/* Could the kept rows and those of the condition be the same, judging by their text? */
-extern bool bifang_bounds_may_meet(const char *kept, const char *condition);
-extern bool bifang_bounds_kept(const char *kept, Oid leaf);
 
 #endif

@@ -122,11 +122,11 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 
 	if (condition == NULL)
 		return;
-	if (bifang_bounds_kept(p->kept, leaf))
+	if (bf_kept_has(p->kept, leaf))
 		bifang_bounds_delete(condition, p->shape, target);
-	else if (!bifang_bounds_may_meet(p->kept, condition) || has_rows(target, p->shape, condition))
+	else if (!bf_kept_may_meet(p->kept, condition) || has_rows(target, p->shape, condition))
 		return;
-	p->kept = bifang_bounds_release(p->kept, leaf, condition);
+	p->kept = bf_kept_unmark(psprintf(BF_KEPT_WITHOUT, p->kept, condition), leaf);
 }
 
 BifangInbox *
@@ -142,7 +142,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 		if (column->source != NULL)
 			column->source->target = column->attnum;
 	for (int i = 0; i < p->shape->n_leaves; i++)
-		if (bifang_bounds_kept(p->kept, p->shape->leaves[i].relid) ||
+		if (bf_kept_has(p->kept, p->shape->leaves[i].relid) ||
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);

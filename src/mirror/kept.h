@@ -1,0 +1,22 @@
+/*
+ * mirror/kept.h: the stored condition for the rows that a mirror keeps of dropped partitions.
+ *
+ * Each partition's condition follows a mark with its OID. NULL keeps no rows.
+ */
+#ifndef BF_MIRROR_KEPT_H
+#define BF_MIRROR_KEPT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define BF_KEPT_MARK "/* %u */"
+/* The kept rows without those of a condition. */
+#define BF_KEPT_WITHOUT "(%s) AND (%s) IS NOT TRUE"
+
+extern bool bf_kept_has(const char *kept, uint32_t leaf);
+/* Blanks the marks of a leaf that the source has again, and returns `kept`. */
+extern char *bf_kept_unmark(char *kept, uint32_t leaf);
+/* Could the kept rows and those of the condition be the same, judging by their text? */
+extern bool bf_kept_may_meet(const char *kept, const char *condition);
+
+#endif
