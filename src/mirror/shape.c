@@ -164,8 +164,8 @@ is_word(const char *text, size_t length, const char *word)
 }
 
 /* NULL: the part is no label. */
-static const char *
-label_in(const char *part)
+const char *
+bf_part_label(const char *part)
 {
 	const char *xmin = strchr(part, ':');
 	const char *label = xmin != NULL ? strchr(xmin + 1, ':') : NULL;
@@ -178,7 +178,7 @@ has_label(const BfSourceColumn *c, const char *text, size_t length)
 {
 	for (int32_t i = 0; i < c->type_parts.n; i++)
 	{
-		const char *label = label_in(c->type_parts.all[i]);
+		const char *label = bf_part_label(c->type_parts.all[i]);
 
 		if (label != NULL && is_word(text, length, label))
 			return true;
@@ -329,25 +329,6 @@ bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSou
 				is_subset(old->uniques[k].attnums, attnums))
 				return true;
 	return false;
-}
-
-bool
-bf_column_renamed_label(const BfSourceColumn *old, const BfSourceColumn *now, int32_t i,
-						const char **from, const char **to)
-{
-	const char *part = old->type_parts.all[i];
-	const size_t oid_bytes = strcspn(part, ":") + 1;
-
-	*from = label_in(part);
-	*to = NULL;
-	for (int32_t k = 0; *from != NULL && *to == NULL && k < now->type_parts.n; k++)
-	{
-		const char *other = now->type_parts.all[(i + k) % now->type_parts.n];
-
-		if (strncmp(part, other, oid_bytes) == 0)
-			*to = label_in(other);
-	}
-	return *to != NULL && strcmp(*from, *to) != 0;
 }
 
 bool

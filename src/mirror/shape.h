@@ -173,9 +173,8 @@ extern const char *bf_shape_initial_value(const BfSourceShape *old, const BfSour
 /* Has one and the same index kept these columns unique in both shapes? */
 extern bool
 bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums);
-/* Is the i-th of the old column's type parts a label that has another name now? */
-extern bool bf_column_renamed_label(const BfSourceColumn *old, const BfSourceColumn *now, int32_t i,
-									const char **from, const char **to);
+/* The label in one of a column's type_parts; NULL: that is no enum's. */
+extern const char *bf_part_label(const char *part);
 /* Has the type of a column of the newer shape other labels or members than it had in `old`? */
 extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also

@@ -39,6 +39,18 @@
 	" set_config('client_encoding', current_setting('server_encoding'), false)" \
 	" FROM pg_settings WHERE name = 'wal_sender_timeout'"
 
+/* The publication of an OID, if its name has the second argument as its beginning. */
+#define BF_PUBLICATION_NAME_SQL \
+	"SELECT pubname FROM pg_publication WHERE oid = %u AND starts_with(pubname, %s)"
+/* Does the publication of this name send all changes of rows, and TRUNCATE? */
+#define BF_PUBLICATION_ACTIONS_SQL                                   \
+	"SELECT oid, pubinsert AND pubupdate AND pubdelete, pubtruncate" \
+	" FROM pg_publication WHERE pubname = %s"
+/* The publications whose names begin with the argument. */
+#define BF_PUBLICATION_COMMENTS_SQL                          \
+	"SELECT pubname, obj_description(oid, 'pg_publication')" \
+	" FROM pg_publication WHERE starts_with(pubname, %s)"
+
 /* ---- for this database ---- */
 
 /* The type $1 of the extension $2, if the role $3 may use it. */

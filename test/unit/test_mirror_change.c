@@ -3,6 +3,7 @@
 
 #include "unit/lib/runner.h"
 
+#include "mirror/labels.h"
 #include "mirror/renumber.h"
 
 TEST(mirror_change)
@@ -50,4 +51,19 @@ TEST(mirror_renumber)
 	bf_shape_renumber(&(BfSourceShape){.n_columns = 3, .columns = stored},
 					  &(BfSourceShape){.n_columns = 2, .columns = now}, out);
 	EXPECT(out[0].attnum == 0 && out[1].attnum == 2 && out[2].attnum == 1);
+}
+
+TEST(mirror_labels)
+{
+	const char *comment = "text with 1=2\n7 10=50 12=52";
+	BfSourceColumn c = {
+		.base = 7, .type_parts = {.all = (const char *[]){"10:3:b", "12:3:a", "14:4:c"}, .n = 3}};
+
+	EXPECT(bf_labels_find(comment, "12:3:a") == 52 && bf_labels_find(comment, "1:3:a") == 0);
+	EXPECT(bf_labels_are_of(comment, &c) && !bf_labels_are_of("text", &c));
+	c.type_parts.n = 1;
+	EXPECT(!bf_labels_are_of(comment, &c));
+	c.type_parts.n = 3;
+	c.base = 8;
+	EXPECT(!bf_labels_are_of(comment, &c));
 }

@@ -94,13 +94,12 @@ note_as_source(Oid target, int position, Oid typid)
 	bifang_single_store(set);
 }
 
-/* After a renamed label, a column that has its source's type gets it again. The values have their
- * new types in the lake already. */
+/* With `returns`, a column that has its source's type gets it again after the command. The values
+ * have their new types in the lake already. */
 static void
-release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object,
-		   BifangRelabel *renamed)
+release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
 {
-	BifangPlan plan = {.relabeled = renamed != NULL ? list_make1(renamed) : NIL, .alters = true};
+	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
 	BifangIdentitySwitch before;
 
 	bifang_foreach_int (attnum, m->has.targets)
@@ -113,8 +112,9 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object,
 
 		if (att == NULL || !without_type(set, att, object, &type))
 			continue;
-		if (renamed != NULL && set->release != BIFANG_MIRRORS_0_4 &&
-			bifang_mirror_shape(m)->columns[position].typid == att->atttypid &&
+		if (returns &&
+			(bifang_mirror_shape(m)->columns[position].typid == att->atttypid ||
+			 bifang_mirror_shape(m)->columns[position].base == att->atttypid) &&
 			bifang_set_lock(m->target, BIFANG_SET_STREAM, true))
 			note_as_source(m->target, position, type.typid);
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
@@ -134,7 +134,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object,
 }
 
 static void
-release_type(TypeName *name, const AlterEnumStmt *rename)
+release_type(TypeName *name, bool returns)
 {
 	const Oid typid = LookupTypeNameOid(NULL, name, true);
 
@@ -144,7 +144,7 @@ release_type(TypeName *name, const AlterEnumStmt *rename)
 		return;
 	bifang_foreach (BifangMirrorSet, set, bifang_singles())
 		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid},
-				   rename != NULL ? &(BifangRelabel){typid, rename->oldVal, rename->newVal} : NULL);
+				   returns && set->release != BIFANG_MIRRORS_0_4);
 }
 
 static void
@@ -162,7 +162,7 @@ release_extensions(const char *query, const char *name)
 				release_in(set, m,
 						   (ObjectAddress){ExtensionRelationId,
 										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
-						   NULL);
+						   false);
 }
 
 static void
@@ -192,13 +192,13 @@ release_types(const Node *command)
 	ListCell *lc;
 
 	if (IsA(command, AlterEnumStmt) && labels->oldVal != NULL)
-		release_type(makeTypeNameFromNameList(labels->typeName), labels);
+		release_type(makeTypeNameFromNameList(labels->typeName), true);
 	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
-		release_type(makeTypeNameFromNameList(domain->typeName), NULL);
+		release_type(makeTypeNameFromNameList(domain->typeName), false);
 	else if (IsA(command, DropStmt) &&
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		foreach (lc, drop->objects)
-			release_type(lfirst(lc), NULL);
+			release_type(lfirst(lc), false);
 	else if (!bifang_drops_extension(command))
 		release_dropped_extensions(command);
 }

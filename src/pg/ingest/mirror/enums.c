@@ -4,16 +4,21 @@
 #include "pg/ingest/mirror/types.h"
 
 #include "access/htup_details.h"
+#include "access/xact.h"
 #include "catalog/pg_enum.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
+#include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
 #include "mirror/catalog_query.h"
+#include "mirror/labels.h"
 #include "pg/server/sql.h"
+
+#define SWAP_LABEL "bifang_fdw renames this label"
 
 /* How an enum's labels compare with those of the source. */
 typedef enum Fit
@@ -72,7 +77,8 @@ is_copy(Oid typid)
 {
 	const char *comment = type_is_enum(typid) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
-	return comment != NULL && strcmp(comment, BF_OWN_TYPE_COMMENT) == 0;
+	return comment != NULL &&
+		   strncmp(comment, BF_OWN_TYPE_COMMENT, strlen(BF_OWN_TYPE_COMMENT)) == 0;
 }
 
 /* The source's name, unless a type of somebody else has that. */
@@ -115,19 +121,73 @@ create(Oid schema, const BfSourceType *type)
 	for (int i = 0; i < type->labels.n; i++)
 		appendStringInfo(&labels, "%s%s", i > 0 ? ", " : "",
 						 quote_literal_cstr(type->labels.all[i]));
-	(void) bifang_capture_execute(
-		psprintf("CREATE TYPE %s AS ENUM (%s); COMMENT ON TYPE %s IS '" BF_OWN_TYPE_COMMENT "'",
-				 name, labels.data, name));
+	(void) bifang_capture_execute(psprintf("CREATE TYPE %s AS ENUM (%s)", name, labels.data));
+}
+
+static Oid
+label_named(Oid typid, const char *label)
+{
+	return GetSysCacheOid2(ENUMTYPOIDNAME, Anum_pg_enum_oid, ObjectIdGetDatum(typid),
+						   CStringGetDatum(label));
+}
+
+static char *
+comment_for(Oid typid, const BfSourceColumn *c)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	appendStringInfo(&s, BF_OWN_TYPE_COMMENT "\n%u", c->base);
+	for (const char *const *part = c->type_parts.all; part < c->type_parts.all + c->type_parts.n;
+		 part++)
+		if (bf_part_label(*part) != NULL)
+			appendStringInfo(&s, " %u=%u", atooid(*part), label_named(typid, bf_part_label(*part)));
+	return s.data;
+}
+
+static void
+rename_label(Oid typid, const char *from, const char *to)
+{
+	RenameEnumLabel(typid, from, to);
+	CommandCounterIncrement();
+}
+
+/* The constants of views have a label's OID, so that goes with the new name. Stored rows have its
+ * text, so another label gets the former name. */
+static void
+give_name(Oid typid, Oid label, const char *to)
+{
+	HeapTuple tuple = SearchSysCacheCopy1(ENUMOID, ObjectIdGetDatum(label));
+	const FormData_pg_enum *row = tuple != NULL ? (Form_pg_enum) GETSTRUCT(tuple) : NULL;
+
+	if (row == NULL || row->enumtypid != typid || label == label_named(typid, to))
+		return;
+	if (!OidIsValid(label_named(typid, to)))
+		alter(typid, psprintf("ADD VALUE %s AFTER %s", quote_literal_cstr(to),
+							  quote_literal_cstr(NameStr(row->enumlabel))));
+	rename_label(typid, to, SWAP_LABEL);
+	rename_label(typid, NameStr(row->enumlabel), to);
+	rename_label(typid, SWAP_LABEL, NameStr(row->enumlabel));
+}
+
+static void
+rename_labels(Oid typid, const BfSourceColumn *c)
+{
+	const char *comment = GetComment(typid, TypeRelationId, 0);
+	const bool is_same = bf_labels_are_of(comment, c);
+
+	for (int i = 0; is_same && i < c->type_parts.n; i++)
+		if (bf_part_label(c->type_parts.all[i]) != NULL)
+			give_name(typid, bf_labels_find(comment, c->type_parts.all[i]),
+					  bf_part_label(c->type_parts.all[i]));
 }
 
 /* Each label goes before the next one, which exists by then. */
 static void
 add_labels(Oid typid, BfSourceTexts labels)
 {
-	float4 ignored;
-
 	for (int i = labels.n - 1; i >= 0; i--)
-		if (!find_label(typid, labels.all[i], &ignored))
+		if (!OidIsValid(label_named(typid, labels.all[i])))
 			alter(typid, psprintf("ADD VALUE %s%s%s", quote_literal_cstr(labels.all[i]),
 								  i + 1 < labels.n ? " BEFORE " : "",
 								  i + 1 < labels.n ? quote_literal_cstr(labels.all[i + 1]) : ""));
@@ -137,13 +197,16 @@ add_labels(Oid typid, BfSourceTexts labels)
  * rollback. Mirrors store the text, and need it at once. So the server's list of such labels is put
  * back as it was. */
 static void
-follow_labels(Oid typid, BfSourceTexts labels)
+follow_labels(Oid typid, const BfSourceColumn *c)
 {
 	const Size bytes = EstimateUncommittedEnumsSpace();
 	void *uncommitted = palloc(bytes);
 
 	SerializeUncommittedEnums(uncommitted, bytes);
-	add_labels(typid, labels);
+	LockDatabaseObject(TypeRelationId, typid, 0, ExclusiveLock);
+	rename_labels(typid, c);
+	if (fit_of(typid, c->own_type.labels) == FIT_SOME)
+		add_labels(typid, c->own_type.labels);
 	AtEOXact_Enum();
 	RestoreUncommittedEnums(uncommitted);
 }
@@ -158,18 +221,28 @@ bifang_enum_make_room(Oid schema, const char *name)
 }
 
 void
-bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had)
+bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 {
+	const BfSourceType *type = &c->own_type;
 	const char *name = name_of_copy(schema, type);
 	Oid typid = type_named(schema, name);
 
 	if (!OidIsValid(typid) && is_copy(had))
 		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
-	if (fit_of(typid, type->labels) == FIT_SOME && is_copy(typid))
-		follow_labels(typid, type->labels);
+	if (is_copy(typid) &&
+		strcmp(GetComment(typid, TypeRelationId, 0), comment_for(typid, c)) == 0 &&
+		fit_of(typid, type->labels) == FIT_ALL)
+		return;
+	if (is_copy(typid))
+		follow_labels(typid, c);
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
 		bifang_enum_make_room(schema, name);
 		create(schema, type);
 	}
+	else if (!is_copy(typid))
+		return;
+	typid = type_named(schema, name);
+	CreateComments(typid, TypeRelationId, 0, comment_for(typid, c));
+	CommandCounterIncrement();
 }

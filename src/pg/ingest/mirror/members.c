@@ -80,6 +80,9 @@ bifang_members_left_out(BifangMirror *m)
 	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
 		if (shape->columns[i].target == 0)
 			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
+	bifang_foreach (String, text, m != NULL ? m->seen : NIL)
+		if (strVal(text)[0] == '-')
+			names = list_append_unique(names, makeString(strVal(text) + 1));
 	return names;
 }
 
@@ -156,6 +159,7 @@ static void
 take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
 {
 	if ((set->asked.exclude != NIL || m->seen != NIL) && bifang_mirror_shape(m) == NULL &&
+		(m->seen != NIL || !bifang_is_excluded(set, t->name, NULL)) &&
 		(m->state != BIFANG_MIRROR_COPYING || m->source == t->relid))
 		bifang_exclude_note(set, m, t);
 	if (m->state == BIFANG_MIRROR_COPYING)

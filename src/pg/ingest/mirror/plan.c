@@ -57,17 +57,6 @@ follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn 
 }
 
 static void
-plan_labels(const Planning *p, Oid typid, const BfSourceColumn *old, const BfSourceColumn *c)
-{
-	BifangRelabel r = {type_is_array(typid) ? get_element_type(typid) : typid};
-
-	for (int i = 0; old != NULL && type_is_enum(r.typid) && i < old->type_parts.n; i++)
-		if (bf_column_renamed_label(old, c, i, &r.from, &r.to))
-			p->plan->relabeled =
-				lappend(p->plan->relabeled, memcpy(palloc(sizeof r), &r, sizeof r));
-}
-
-static void
 plan_type(const Planning *p, BifangPlannedColumn *column)
 {
 	const BfSourceColumn *c = column->source;
@@ -77,7 +66,6 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	BifangColumnType wanted;
 
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
-	plan_labels(p, had.typid, old, c);
 	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
 		return;
@@ -516,7 +504,7 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 		plan->alters |= column->attnum == 0 || column->is_dropped || column->is_retyped ||
 						strcmp(column->name, column->old_name) != 0;
 	}
-	plan->alters |= plan->needs_empty || plan->relabeled != NIL;
+	plan->alters |= plan->needs_empty;
 	plan->needs_copy |= plan->needs_empty;
 	if (m->name != NULL && p.stored != NULL && strcmp(p.stored->name, m->name) != 0 &&
 		strcmp(get_rel_name(m->target), p.stored->name) == 0)

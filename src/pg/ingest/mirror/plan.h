@@ -13,7 +13,6 @@
 
 #include "pg/ingest/capture/set.h"
 #include "pg/ddl/tables/redefine.h"
-#include "pg/ingest/mirror/views.h"
 
 /* The target of a column that was left out, and is to be mirrored from now on. */
 #define BIFANG_TARGET_ADMITTED (-1)
@@ -39,12 +38,12 @@ typedef struct BifangPlan
 	List *columns;		  /* BifangPlannedColumn * */
 	List *key;			  /* the columns of the key */
 	List *left_out;
-	List *relabeled; /* BifangRelabel * */
 	const char *kept;
 	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
 	const char *name; /* the foreign table's new name; NULL: it keeps its name */
 	bool alters;	  /* the mirror's columns or its key change */
 	bool needs_copy;
+	bool types_go;	  /* the former types of its columns are about to be dropped */
 	bool needs_empty; /* the lake table can change so only without rows */
 } BifangPlan;
 

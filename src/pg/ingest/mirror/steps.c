@@ -223,7 +223,8 @@ bifang_steps_make(void *copy)
 	BifangMirror staged;
 
 	/* These steps may make types, for which the follower would wait in turn. */
-	if (s == NULL || s->leaf == list_length(c->leaves))
+	if ((s == NULL || s->leaf == list_length(c->leaves)) &&
+		bifang_types_may_change(c->run->set, now))
 		bifang_steps_await_follower(c->run, c->position);
 	s = s != NULL ? s : begin(c);
 	staged = bifang_staging_as_mirror(s, c->mirror);

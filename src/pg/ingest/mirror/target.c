@@ -216,7 +216,7 @@ lock_with_views(const BifangRun *r, const BifangPlan *p, Oid relid)
 	List *all = list_make1_oid(relid);
 
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
-		if ((column->is_retyped || p->relabeled != NIL) && views == NIL)
+		if (column->is_retyped && views == NIL)
 			views = bifang_views_on(relid);
 	bifang_foreach_oid (view, views)
 		all = lcons_oid(view, all);
@@ -285,7 +285,7 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 			retype_column(relid, c);
 		}
 	error_context_stack = context.previous;
-	bifang_views_attach(views, definitions, &(BifangViewChange){retyped, p->relabeled});
+	bifang_views_attach(views, definitions, retyped, p->types_go);
 	AtEOXact_GUC(true, level);
 }
 

@@ -175,8 +175,8 @@ extension_type(const BifangMirrorSet *set, const BfSourceType *type)
 	return rows.n == 1 ? DatumGetObjectId(bifang_spi_value(&rows, 0, 1)) : InvalidOid;
 }
 
-static Oid
-element_of(Oid typid)
+Oid
+bifang_element_of(Oid typid)
 {
 	return type_is_array(typid) ? get_element_type(typid) : typid;
 }
@@ -187,7 +187,7 @@ base_here(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
 	if (c->base < FirstGenbkiObjectId)
 		return get_typisdefined(c->base) && !type_is_rowtype(c->base) ? c->base : InvalidOid;
 	if (c->own_type.is_enum)
-		return bifang_enum_find(set->schema, &c->own_type, element_of(had));
+		return bifang_enum_find(set->schema, &c->own_type, bifang_element_of(had));
 	return c->own_type.extension[0] != '\0' ? extension_type(set, &c->own_type) : InvalidOid;
 }
 
@@ -198,7 +198,7 @@ is_storable(BifangColumnType type)
 	BfField *field = bifang_fields_new(1);
 
 	field->name = "";
-	return OidIsValid(type.typid) && element_of(getBaseType(type.typid)) != ACLITEMOID &&
+	return OidIsValid(type.typid) && bifang_element_of(getBaseType(type.typid)) != ACLITEMOID &&
 		   (bifang_literal_needs(type.typid) & BIFANG_LITERAL_NAMES) == 0 &&
 		   bifang_type_try_stored(type.typid, type.typmod, type.n_dims, field) == NULL;
 }
@@ -269,10 +269,20 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 			(before != NULL && before->target == 0 && old->relid == now->relid))
 			continue;
 		if (c->own_type.is_enum)
-			bifang_enum_provide(set->schema, &c->own_type,
-								had_type ? element_of(get_atttype(m->target, before->target))
+			bifang_enum_provide(set->schema, c,
+								had_type ? bifang_element_of(get_atttype(m->target, before->target))
 										 : InvalidOid);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
 			create_collation(set->schema, c);
 	}
+}
+
+bool
+bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape)
+{
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+		if (c->own_type.is_enum ||
+			(c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated))))
+			return true;
+	return false;
 }

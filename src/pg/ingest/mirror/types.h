@@ -16,11 +16,15 @@
 
 /* Creates and alters the enums and collations that the columns of a schema's mirror need. */
 extern void bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
+/* Returns false if that would have nothing to do. */
+extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
 /* `had` is the column's type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);
 /* The built-in type for a column of this database whose own type is in the way of a command. */
 extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
+/* Returns the type itself if it is no array. */
+extern Oid bifang_element_of(Oid typid);
 
 /* enums.c */
 
@@ -28,7 +32,7 @@ extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const Bf
  * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
 /* `had` has stood for the type so far, or is InvalidOid. */
-extern void bifang_enum_provide(Oid schema, const BfSourceType *type, Oid had);
+extern void bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
 

@@ -26,7 +26,6 @@
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
 #include "rewrite/rewriteSupport.h"
-#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
@@ -37,6 +36,7 @@
 #include "utils/syscache.h"
 
 #include "mirror/statements.h"
+#include "pg/ingest/mirror/types.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -147,7 +147,8 @@ find_calls(Node *node, void *calls)
 {
 	if (node == NULL)
 		return false;
-	(void) check_functions_in_node(node, note_call, calls);
+	if (!IsA(node, CoerceViaIO))
+		(void) check_functions_in_node(node, note_call, calls);
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_calls, calls, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_calls, calls);
@@ -246,62 +247,27 @@ depend_on_types(Oid relid, const Query *query)
 	}
 }
 
-static Oid
-element_of(Oid typid)
-{
-	return type_is_array(typid) ? get_element_type(typid) : typid;
-}
-
 typedef struct Parsing
 {
 	const Definition *definition;
 	int path;
-	BifangViewChange change; /* as far as constants follow it */
+	bool keeps_constants;
 	const List *retyped;
 	Query *query;
 } Parsing;
-
-static char *
-relabeled(const Parsing *p, Oid typid, char *label)
-{
-	bifang_foreach (const BifangRelabel, r, p->change.relabeled)
-		if (r->typid == typid && strcmp(r->from, label) == 0)
-			return pstrdup(r->to);
-	return label;
-}
-
-static char *
-relabeled_array(const Parsing *p, Oid typid, char *text)
-{
-	ArrayType *a = DatumGetArrayTypeP(OidInputFunctionCall(F_ARRAY_IN, text, CSTRINGOID, -1));
-	Datum *labels;
-	bool *nulls;
-	int n;
-
-	deconstruct_array(a, CSTRINGOID, -2, false, TYPALIGN_CHAR, &labels, &nulls, &n);
-	for (int i = 0; i < n; i++)
-		labels[i] = nulls[i] ? 0 : CStringGetDatum(relabeled(p, typid, DatumGetCString(labels[i])));
-	a = construct_md_array(labels, nulls, ARR_NDIM(a), ARR_DIMS(a), ARR_LBOUND(a), CSTRINGOID, -2,
-						   false, TYPALIGN_CHAR);
-	return OidOutputFunctionCall(F_ARRAY_OUT, PointerGetDatum(a));
-}
 
 /* A constant of a former enum gets the new type. For another former type, its place decides. */
 static void
 retype_constant(TypeCast *cast, const Parsing *p)
 {
 	const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
-	const Oid element = element_of(typid);
-	A_Const *constant = (A_Const *) cast->arg;
+	const Oid element = bifang_element_of(typid);
 
-	if (type_is_enum(element) && !constant->isnull)
-		constant->val.sval.sval =
-			(element == typid ? relabeled : relabeled_array)(p, element, constant->val.sval.sval);
-	for (int i = 0; i < list_length(p->change.retyped); i += 2)
+	for (int i = 0; i < list_length(p->retyped); i += 2)
 	{
-		const Oid now = element_of(list_nth_oid(p->change.retyped, i + 1));
+		const Oid now = bifang_element_of(list_nth_oid(p->retyped, i + 1));
 
-		if (element_of(list_nth_oid(p->change.retyped, i)) == element)
+		if (bifang_element_of(list_nth_oid(p->retyped, i)) == element)
 			cast->typeName = makeTypeNameFromOid(!type_is_enum(element) ? UNKNOWNOID
 												 : element != typid		? get_array_type(now)
 																		: now,
@@ -320,8 +286,7 @@ retype_constants(Node *node, void *parsing)
 		return false;
 	if (IsA(node, TypeCast) && IsA(((TypeCast *) node)->arg, A_Const))
 		retype_constant((TypeCast *) node, parsing);
-	if (((const Parsing *) parsing)->change.retyped != NIL && IsA(node, A_Expr) &&
-		(test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
+	if (IsA(node, A_Expr) && (test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
 		IsA(test->rexpr, A_ArrayExpr) && ((A_ArrayExpr *) test->rexpr)->elements != NIL &&
 		equal(test->name, list_make1(makeString(test->kind == AEXPR_OP_ANY ? "=" : "<>"))))
 	{
@@ -340,7 +305,7 @@ has_retyped(const Parsing *p, Oid function)
 
 	bifang_foreach_oid (typid, p->retyped)
 		for (int i = 0; i <= n; i++)
-			if (element_of(typid) == element_of(i < n ? types[i] : result))
+			if (bifang_element_of(typid) == bifang_element_of(i < n ? types[i] : result))
 				return true;
 	return false;
 }
@@ -377,37 +342,30 @@ parse(void *arg)
 	RawStmt *raw = linitial(raw_parser(text, RAW_PARSE_DEFAULT));
 
 	bifang_capture_set("search_path", p->definition->paths[p->path]);
-	if (p->change.retyped != NIL || p->change.relabeled != NIL)
+	if (!p->keeps_constants)
 		(void) retype_constants(raw->stmt, p);
 	p->query = parse_analyze_fixedparams(raw, text, NULL, 0, NULL);
 	check_calls(p);
 }
 
-/* Constants keep their types if they can, unless those may be about to go. A label keeps its name
- * if the view also compares it with a table that lacks the new one. */
+/* Constants keep their types if they can. */
 static Query *
-parse_somehow(const Definition *d, const BifangViewChange *change)
+parse_somehow(Parsing p)
 {
-	const BifangViewChange ways[] = {{NIL, change->relabeled}, *change, {change->retyped}};
-	ErrorData *error = NULL;
-	bool may_go = false;
-	Parsing p = {d};
+	for (;; p.keeps_constants = false)
+	{
+		ErrorData *error = NULL;
 
-	bifang_foreach_oid (typid, change->retyped)
-		may_go |= foreach_current_index(typid) % 2 == 0 && typid >= FirstNormalObjectId;
-	p.retyped = change->retyped;
-	for (int i = 0; i < lengthof(ways); i++)
-		for (p.path = 0; p.path < lengthof(d->paths); p.path++)
-		{
-			p.change = ways[(i + may_go) % lengthof(ways)];
+		for (p.path = 0; p.path < lengthof(p.definition->paths); p.path++)
 			if ((error = bifang_attempt(parse, &p)) == NULL)
 				return p.query;
-		}
-	ReThrowError(error);
+		if (!p.keeps_constants)
+			ReThrowError(error);
+	}
 }
 
 static void
-attach(Oid relid, const Definition *definition, const BifangViewChange *change)
+attach(Oid relid, Parsing p)
 {
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
@@ -415,7 +373,7 @@ attach(Oid relid, const Definition *definition, const BifangViewChange *change)
 	Query *query;
 
 	error_context_stack = &context;
-	query = parse_somehow(definition, change);
+	query = parse_somehow(p);
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
@@ -429,8 +387,9 @@ attach(Oid relid, const Definition *definition, const BifangViewChange *change)
 }
 
 void
-bifang_views_attach(const List *views, const List *definitions, const BifangViewChange *change)
+bifang_views_attach(const List *views, const List *definitions, const List *retyped, bool types_go)
 {
 	bifang_foreach_oid (view, views)
-		attach(view, list_nth(definitions, foreach_current_index(view)), change);
+		attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0, !types_go,
+							   retyped});
 }

@@ -11,27 +11,15 @@
 #include "access/attnum.h"
 #include "nodes/pg_list.h"
 
-/* A label that an enum of a column has had, and what stands for it now. */
-typedef struct BifangRelabel
-{
-	Oid typid;
-	const char *from;
-	const char *to;
-} BifangRelabel;
-
-typedef struct BifangViewChange
-{
-	const List *retyped; /* two OIDs for each column: its former type, and its new one */
-	const List *relabeled;
-} BifangViewChange;
-
 /* The views that read the table, directly or through other views. Each comes after the views that
  * it reads. */
 extern List *bifang_views_on(Oid relid);
 /* Removes the dependencies of the views, which the caller has locked. Returns their definitions. */
 extern List *bifang_views_detach(const List *views);
+/* `retyped` has two OIDs for each column that has changed: its former type, and its new one. With
+ * `types_go`, no constant may keep a former type. */
 extern void
-bifang_views_attach(const List *views, const List *definitions, const BifangViewChange *change);
+bifang_views_attach(const List *views, const List *definitions, const List *retyped, bool types_go);
 /* Would DROP COLUMN need CASCADE? */
 extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 

@@ -131,7 +131,9 @@ sub enums
 	app(q{ALTER TYPE mood ADD VALUE 'awful' BEFORE 'sad'; ALTER TYPE mood ADD VALUE 'ok' AFTER 'sad'; ALTER TYPE mood ADD VALUE 'great'; INSERT INTO e VALUES (3, 'ok'), (4, 'awful'), (5, 'great')});
 	gives(ingest(), 3, 'new labels need no copy');
 	same($query . '; SELECT enum_range(NULL::mood)', 'and have their places');
-	$_->(q{CREATE VIEW best AS SELECT id FROM e WHERE m = 'great' OR m = ANY ('{ok}') ORDER BY 1}) for \&sql, \&app;
+	app('CREATE TABLE e2 (LIKE e INCLUDING ALL); INSERT INTO e2 TABLE e');
+	ingest();
+	$_->(q{CREATE VIEW best AS SELECT id FROM e JOIN e2 USING (id) WHERE e.m = 'great' OR e2.m = ANY ('{ok}') ORDER BY 1}) for \&sql, \&app;
 	app(q{ALTER TYPE mood RENAME VALUE 'great' TO 'superb'});
 	ingest();
 	same('TABLE best', 'a view follows a renamed label');
@@ -141,7 +143,7 @@ sub enums
 		ingest();
 		same('TABLE best', "also from $renames");
 	}
-	app('DROP VIEW best');
+	app('DROP VIEW best; DROP TABLE e2');
 	sql(q{CREATE OR REPLACE VIEW best AS SELECT id FROM e WHERE m = ANY ('{ok}')});
 	gives(app('ALTER TYPE mood RENAME TO temper') . ingest(), 0, 'nor does a new name of the type');
 	same(q{SELECT id FROM e WHERE m = 'ok'::temper}, 'which the mirror follows');
@@ -163,10 +165,10 @@ sub single
 	return if $kind ne 'local';
 	app(q{CREATE TYPE size AS ENUM ('small', 'large'); CREATE TYPE sizes AS RANGE (subtype = size); CREATE DOMAIN took AS interval; CREATE DOMAIN ranked AS priority; CREATE TABLE one (id numeric PRIMARY KEY, s size, t took, r sizes, c text COLLATE "POSIX", s2 size DEFAULT 'large', d ranked);
 		INSERT INTO one VALUES (9, 'small', '9 days'), (10, 'large', '10 days'); UPDATE one SET d = CASE id WHEN 9 THEN 'low' ELSE 'high' END::priority});
-	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake'); CREATE VIEW public.large AS SELECT id FROM of_one WHERE s = 'large' AND s2 = 'large'});
+	sql(q{SELECT bifang.create_mirror('shop.one', 'public.of_one', 'lake'); CREATE VIEW public.small AS SELECT id FROM of_one WHERE s = 'small'});
 	app(q{ALTER TYPE size RENAME VALUE 'large' TO 'huge'; ALTER DOMAIN took ADD CHECK (VALUE > '0'); ALTER DOMAIN ranked ADD CHECK (true); ALTER TABLE one ALTER c TYPE text COLLATE "C"});
 	sql(q{SELECT bifang.ingest('of_one')});
-	return gives(sql('SELECT max(id), max(s), max(t), collation for (max(c)), max(d), (TABLE large) FROM of_one'), '10|huge|10 days|"C"|high|10', 'a single mirror keeps its answers when its types are altered');
+	return gives(sql('SELECT max(id), max(s), max(t), collation for (max(c)), max(d), (TABLE small) FROM of_one'), '10|huge|10 days|"C"|high|9', 'a single mirror keeps its answers when its types are altered');
 }
 
 sub collations

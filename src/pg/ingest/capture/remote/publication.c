@@ -15,6 +15,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "mirror/statements.h"
 #include "pg/ingest/capture/describe.h"
 #include "pg/server/lists.h"
 
@@ -51,10 +52,8 @@ bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set)
 	const char *name = s->owns_publication ? set->slot : set->asked.publication;
 
 	if (s->owns_publication && OidIsValid(last))
-		name = PQntuples(
-				   bifang_wire_run(&s->control, psprintf("SELECT pubname FROM pg_publication WHERE "
-														 "oid = %u AND starts_with(pubname, %s)",
-														 last, quote_literal_cstr(name)))) > 0
+		name = PQntuples(bifang_wire_run(&s->control, psprintf(BF_PUBLICATION_NAME_SQL, last,
+															   quote_literal_cstr(name)))) > 0
 				   ? bifang_wire_value(&s->control, 0, 0)
 				   : psprintf("%s_%u", name, last);
 	s->upstream.publication = MemoryContextStrdup(GetMemoryChunkContext(s), name);
@@ -66,9 +65,7 @@ bifang_publication_find(BifangRemoteSource *s)
 	const char *name = s->upstream.publication;
 	BifangWire *w = &s->control;
 
-	(void) bifang_wire_run(w, psprintf("SELECT oid, pubinsert AND pubupdate AND pubdelete, "
-									   "pubtruncate FROM pg_publication WHERE pubname = %s",
-									   quote_literal_cstr(name)));
+	(void) bifang_wire_run(w, psprintf(BF_PUBLICATION_ACTIONS_SQL, quote_literal_cstr(name)));
 	if (PQntuples(w->result) == 0 && !s->owns_publication)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
 						errmsg("server \"%s\" has no publication \"%s\"", s->params.server, name)));
@@ -108,9 +105,8 @@ read_comments(Adjusting *a)
 	BifangWire *w = &a->source->control;
 	List *names = NIL;
 
-	(void) bifang_wire_run(w, psprintf("SELECT pubname, obj_description(oid, 'pg_publication') "
-									   "FROM pg_publication WHERE starts_with(pubname, %s)",
-									   quote_literal_cstr(NameStr(a->source->slot))));
+	(void) bifang_wire_run(
+		w, psprintf(BF_PUBLICATION_COMMENTS_SQL, quote_literal_cstr(NameStr(a->source->slot))));
 	for (int i = 0; i < PQntuples(w->result); i++)
 	{
 		const char *text = bifang_wire_value(w, i, 1);

@@ -1,0 +1,48 @@
+/*
+ * mirror/labels.c: see labels.h.
+ */
+#include "mirror/labels.h"
+
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+static uint32_t
+oid_at(const char *text)
+{
+	const char *end = text + strspn(text, DIGITS);
+	uint32_t oid = 0;
+
+	for (; text < end; text++)
+		oid = oid * 10 + (uint32_t) (*text - '0');
+	return oid;
+}
+
+uint32_t
+bf_labels_find(const char *comment, const char *part)
+{
+	for (const char *at = strchr(comment, '\n'); at != NULL && (at = strchr(at, ' ')) != NULL;)
+	{
+		const char *there = ++at;
+
+		at += strspn(at, DIGITS);
+		if (*at == '=' && oid_at(there) == oid_at(part))
+			return oid_at(at + 1);
+	}
+	return 0;
+}
+
+bool
+bf_labels_are_of(const char *comment, const BfSourceColumn *c)
+{
+	const char *line = strchr(comment, '\n');
+	int32_t missing = 0;
+
+	if (line == NULL || oid_at(line + 1) != c->base)
+		return false;
+	for (; *line != '\0'; line++)
+		missing += *line == '=';
+	for (int32_t i = 0; i < c->type_parts.n; i++)
+		missing -= bf_labels_find(comment, c->type_parts.all[i]) != 0;
+	return missing == 0;
+}
