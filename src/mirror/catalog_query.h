@@ -9,7 +9,7 @@
 #include "base/arena.h"
 
 /* The comment of the enums that mirrors make for themselves. A second line has the OID of the
- * source's type, and " <OID there>=<OID here>" for each label. */
+ * source's type, and " <its OID there>=<a hash of its text>" for each label. */
 #define BF_OWN_TYPE_COMMENT "bifang_fdw keeps this type in step with the source of its mirrors."
 
 /* A query for the database's default collation, as the JSON of a BfSourceCollation. */

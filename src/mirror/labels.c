@@ -18,6 +18,17 @@ oid_at(const char *text)
 	return oid;
 }
 
+/* FNV-1a. */
+uint32_t
+bf_label_hash(const char *label)
+{
+	uint32_t hash = UINT32_C(2166136261);
+
+	for (; *label != '\0'; label++)
+		hash = (hash ^ (uint8_t) *label) * UINT32_C(16777619);
+	return hash != 0 ? hash : 1;
+}
+
 uint32_t
 bf_labels_find(const char *comment, const char *part)
 {

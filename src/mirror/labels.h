@@ -11,7 +11,9 @@
 /* Is the comment about the column's enum? An enum never loses a label, so one that lacks a label of
  * the comment is another one with the same OID. */
 extern bool bf_labels_are_of(const char *comment, const BfSourceColumn *c);
-/* The OID here of the label in one of a column's type_parts; 0: the comment lacks it. */
+/* Never 0. Comments store it, so it must not change. */
+extern uint32_t bf_label_hash(const char *label);
+/* The hash that the label in one of a column's type_parts has had; 0: the comment lacks it. */
 extern uint32_t bf_labels_find(const char *comment, const char *part);
 
 #endif

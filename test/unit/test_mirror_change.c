@@ -60,6 +60,7 @@ TEST(mirror_labels)
 		.base = 7, .type_parts = {.all = (const char *[]){"10:3:b", "12:3:a", "14:4:c"}, .n = 3}};
 
 	EXPECT(bf_labels_find(comment, "12:3:a") == 52 && bf_labels_find(comment, "1:3:a") == 0);
+	EXPECT(bf_label_hash("a") == 0xe40c292c);
 	EXPECT(bf_labels_are_of(comment, &c) && !bf_labels_are_of("text", &c));
 	c.type_parts.n = 1;
 	EXPECT(!bf_labels_are_of(comment, &c));

@@ -11,6 +11,7 @@
 #include "commands/defrem.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
+#include "utils/catcache.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
@@ -132,7 +133,7 @@ label_named(Oid typid, const char *label)
 }
 
 static char *
-comment_for(Oid typid, const BfSourceColumn *c)
+comment_for(const BfSourceColumn *c)
 {
 	StringInfoData s;
 
@@ -141,7 +142,7 @@ comment_for(Oid typid, const BfSourceColumn *c)
 	for (const char *const *part = c->type_parts.all; part < c->type_parts.all + c->type_parts.n;
 		 part++)
 		if (bf_part_label(*part) != NULL)
-			appendStringInfo(&s, " %u=%u", atooid(*part), label_named(typid, bf_part_label(*part)));
+			appendStringInfo(&s, " %u=%u", atooid(*part), bf_label_hash(bf_part_label(*part)));
 	return s.data;
 }
 
@@ -158,9 +159,9 @@ static void
 give_name(Oid typid, Oid label, const char *to)
 {
 	HeapTuple tuple = SearchSysCacheCopy1(ENUMOID, ObjectIdGetDatum(label));
-	const FormData_pg_enum *row = tuple != NULL ? (Form_pg_enum) GETSTRUCT(tuple) : NULL;
+	const FormData_pg_enum *row = (Form_pg_enum) GETSTRUCT(tuple);
 
-	if (row == NULL || row->enumtypid != typid || label == label_named(typid, to))
+	if (label == label_named(typid, to))
 		return;
 	if (!OidIsValid(label_named(typid, to)))
 		alter(typid, psprintf("ADD VALUE %s AFTER %s", quote_literal_cstr(to),
@@ -175,11 +176,21 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 {
 	const char *comment = GetComment(typid, TypeRelationId, 0);
 	const bool is_same = bf_labels_are_of(comment, c);
+	CatCList *before = SearchSysCacheList1(ENUMTYPOIDNAME, ObjectIdGetDatum(typid));
 
 	for (int i = 0; is_same && i < c->type_parts.n; i++)
-		if (bf_part_label(c->type_parts.all[i]) != NULL)
-			give_name(typid, bf_labels_find(comment, c->type_parts.all[i]),
-					  bf_part_label(c->type_parts.all[i]));
+	{
+		const uint32 hash = bf_labels_find(comment, c->type_parts.all[i]);
+
+		for (int k = 0; hash != 0 && k < before->n_members; k++)
+		{
+			const FormData_pg_enum *row = (Form_pg_enum) GETSTRUCT(&before->members[k]->tuple);
+
+			if (bf_label_hash(NameStr(row->enumlabel)) == hash)
+				give_name(typid, row->oid, bf_part_label(c->type_parts.all[i]));
+		}
+	}
+	ReleaseSysCacheList(before);
 }
 
 /* Each label goes before the next one, which exists by then. */
@@ -229,8 +240,7 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 
 	if (!OidIsValid(typid) && is_copy(had))
 		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
-	if (is_copy(typid) &&
-		strcmp(GetComment(typid, TypeRelationId, 0), comment_for(typid, c)) == 0 &&
+	if (is_copy(typid) && strcmp(GetComment(typid, TypeRelationId, 0), comment_for(c)) == 0 &&
 		fit_of(typid, type->labels) == FIT_ALL)
 		return;
 	if (is_copy(typid))
@@ -243,6 +253,6 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 	else if (!is_copy(typid))
 		return;
 	typid = type_named(schema, name);
-	CreateComments(typid, TypeRelationId, 0, comment_for(typid, c));
+	CreateComments(typid, TypeRelationId, 0, comment_for(c));
 	CommandCounterIncrement();
 }

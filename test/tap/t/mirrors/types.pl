@@ -143,7 +143,15 @@ sub enums
 		ingest();
 		same('TABLE best', "also from $renames");
 	}
-	app('DROP VIEW best; DROP TABLE e2');
+	sql(q{ALTER TYPE mood RENAME TO dumped; CREATE TYPE mood AS ENUM ('awful', 'sad', 'ok', 'fine', 'great'); CREATE TABLE public.notes AS SELECT 'ok'::mood AS m;
+		SELECT format('COMMENT ON TYPE mood IS %L', obj_description('dumped'::regtype)) \gexec});
+	app(q{ALTER TYPE mood RENAME VALUE 'ok' TO 'fair'});
+	sql('DROP VIEW best, good');
+	ingest();
+	gives(sql('TABLE notes; DROP TABLE notes'), 'fair', 'and so does an enum that has come from a dump');
+	app(q{DROP VIEW best; DROP TABLE e2; ALTER TYPE mood RENAME VALUE 'fair' TO 'ok'});
+	ingest();
+	sql(q{CREATE VIEW good AS SELECT id, m FROM e WHERE m IN ('fine', 'sad') AND m >= 'fine'});
 	sql(q{CREATE OR REPLACE VIEW best AS SELECT id FROM e WHERE m = ANY ('{ok}')});
 	gives(app('ALTER TYPE mood RENAME TO temper') . ingest(), 0, 'nor does a new name of the type');
 	same(q{SELECT id FROM e WHERE m = 'ok'::temper}, 'which the mirror follows');
