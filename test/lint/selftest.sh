@@ -213,7 +213,7 @@ rm src/pg/entry/README.md
 planted+=('src/pg/entry:|has no README.md')
 sed -i 's/\[worker => qw(server/& convert/' test/lint/Layers.pm
 planted+=('test/lint/Layers.pm:|pg/worker may use pg/convert, and does not')
-plant src/pg/worker/plant.h 'BifangInputRow is another type' <<<'typedef struct BifangInputRow { int a; } BifangInputRow;'
+plant src/pg/worker/plant.h 'BifangMirrorSet is another type' <<<'typedef struct BifangMirrorSet { int a; } BifangMirrorSet;'
 plant src/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
 plant src/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
 plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
