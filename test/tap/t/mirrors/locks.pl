@@ -103,5 +103,10 @@ for my $case ([ 'LOCK u1', 'a locked partition' ], [ 'REINDEX INDEX s_pkey', 'a 
 caught_up('u');
 ok(equal('s') && equal('u'), 'the mirrors have caught up');
 
+sql('ALTER TABLE s ALTER a TYPE int USING id');
+wait_for(q{SELECT atttypid = 'int'::regtype FROM pg_attribute WHERE attrelid = 's_m'::regclass AND attname = 'a'});
+rounds();
+unlike(slurp_file($node->logfile), qr/temporary\ file\ leak/x, 'the worker flushes a new copy, and leaves no file open');
+
 $_->quit for $session, $app;
 done_testing();
