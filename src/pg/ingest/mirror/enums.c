@@ -36,17 +36,13 @@ type_named(Oid schema, const char *name)
 						   ObjectIdGetDatum(schema));
 }
 
-static bool
-find_label(Oid typid, const char *label, float4 *order)
+static const FormData_pg_enum *
+find_label(Oid typid, const char *label)
 {
 	HeapTuple tuple =
-		SearchSysCache2(ENUMTYPOIDNAME, ObjectIdGetDatum(typid), CStringGetDatum(label));
+		SearchSysCacheCopy2(ENUMTYPOIDNAME, ObjectIdGetDatum(typid), CStringGetDatum(label));
 
-	if (tuple == NULL)
-		return false;
-	*order = ((Form_pg_enum) GETSTRUCT(tuple))->enumsortorder;
-	ReleaseSysCache(tuple);
-	return true;
+	return tuple != NULL ? (Form_pg_enum) GETSTRUCT(tuple) : NULL;
 }
 
 static Fit
@@ -58,16 +54,16 @@ fit_of(Oid typid, BfSourceTexts labels)
 
 	for (int i = 0; fit != FIT_NONE && i < labels.n; i++)
 	{
-		float4 order;
+		const FormData_pg_enum *row = find_label(typid, labels.all[i]);
 
-		if (!find_label(typid, labels.all[i], &order))
+		if (row == NULL)
 		{
 			fit = FIT_SOME;
 			continue;
 		}
-		if (!is_first && order < last)
+		if (!is_first && row->enumsortorder < last)
 			fit = FIT_NONE;
-		last = order;
+		last = row->enumsortorder;
 		is_first = false;
 	}
 	return fit;
@@ -125,13 +121,6 @@ create(Oid schema, const BfSourceType *type)
 	(void) bifang_capture_execute(psprintf("CREATE TYPE %s AS ENUM (%s)", name, labels.data));
 }
 
-static Oid
-label_named(Oid typid, const char *label)
-{
-	return GetSysCacheOid2(ENUMTYPOIDNAME, Anum_pg_enum_oid, ObjectIdGetDatum(typid),
-						   CStringGetDatum(label));
-}
-
 static char *
 comment_for(const BfSourceColumn *c)
 {
@@ -161,9 +150,9 @@ give_name(Oid typid, Oid label, const char *to)
 	HeapTuple tuple = SearchSysCacheCopy1(ENUMOID, ObjectIdGetDatum(label));
 	const FormData_pg_enum *row = (Form_pg_enum) GETSTRUCT(tuple);
 
-	if (label == label_named(typid, to))
+	if (strcmp(NameStr(row->enumlabel), to) == 0)
 		return;
-	if (!OidIsValid(label_named(typid, to)))
+	if (find_label(typid, to) == NULL)
 		alter(typid, psprintf("ADD VALUE %s AFTER %s", quote_literal_cstr(to),
 							  quote_literal_cstr(NameStr(row->enumlabel))));
 	rename_label(typid, to, SWAP_LABEL);
@@ -198,7 +187,7 @@ static void
 add_labels(Oid typid, BfSourceTexts labels)
 {
 	for (int i = labels.n - 1; i >= 0; i--)
-		if (!OidIsValid(label_named(typid, labels.all[i])))
+		if (find_label(typid, labels.all[i]) == NULL)
 			alter(typid, psprintf("ADD VALUE %s%s%s", quote_literal_cstr(labels.all[i]),
 								  i + 1 < labels.n ? " BEFORE " : "",
 								  i + 1 < labels.n ? quote_literal_cstr(labels.all[i + 1]) : ""));
