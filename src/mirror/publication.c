@@ -14,9 +14,8 @@ bf_publication_is_safe(const BfPublishedTable *t, char identity)
 BfIdentityChoice
 bf_publication_choose(const BfPublishedTable *t, BfIdentityNeed need, bool was_made_full)
 {
-	const char former = t->had_nothing	? BF_IDENTITY_NOTHING
-						: t->index != 0 ? BF_IDENTITY_INDEX
-										: BF_IDENTITY_DEFAULT;
+	const char usual = t->index != 0 ? BF_IDENTITY_INDEX : BF_IDENTITY_DEFAULT;
+	const char former = (char) (t->had_nothing ? BF_IDENTITY_NOTHING : usual);
 	const char own = (char) (was_made_full ? former : t->identity);
 	const bool has_key = own != BF_IDENTITY_FULL && bf_publication_is_safe(t, own);
 	const bool key_serves = has_key && t->has_key_of_root && need != BF_NEEDS_ROWS &&

@@ -11,14 +11,14 @@ bf_change_copy(const BfChangeRow *c, BfRowSource file)
 	const BfChangeRow *origin = bf_change_origin(c);
 
 	BF_ASSERT(!bf_change_lane_has_copies(origin->lane));
-	return (BfChangeRow){.table_id = c->table_id,
-						 .lane = bf_change_lane_of_copies(origin->lane),
-						 .statement_id = origin->id,
-						 .kind =
-							 c->kind == BF_CHANGE_KIND_TRUNCATE ? BF_CHANGE_KIND_DELETE : c->kind,
-						 .source = file,
-						 .first_ordinal = c->id,
-						 .origin = origin};
+	return (BfChangeRow){
+		.table_id = c->table_id,
+		.lane = bf_change_lane_of_copies(origin->lane),
+		.statement_id = origin->id,
+		.kind = (char) (c->kind == BF_CHANGE_KIND_TRUNCATE ? BF_CHANGE_KIND_DELETE : c->kind),
+		.source = file,
+		.first_ordinal = c->id,
+		.origin = origin};
 }
 
 static bool

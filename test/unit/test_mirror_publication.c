@@ -9,27 +9,27 @@ TEST(mirror_publication_identity)
 	{
 		char identity;
 		bool has_primary_key;
-		uint32_t index;
 		bool may_be_full, has_key_of_root;
+		uint32_t index;
 		BfIdentityNeed need;
 		bool was_made_full;
 		BfIdentityChoice expected;
 		bool is_safe;
-	} cases[] = {{'d', false, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
-				 {'d', true, 0, true, true, BF_NEEDS_KEY, false, {'d', false}, true},
-				 {'d', true, 0, true, true, BF_NEEDS_ROWS, false, {'f', false}, true},
-				 {'d', true, 0, true, false, BF_NEEDS_KEY, false, {'f', false}, true},
-				 {'d', true, 0, false, true, BF_NEEDS_ROWS, false, {'d', false}, true},
-				 {'i', false, 7, true, true, BF_NEEDS_SAME_KEY, false, {'i', false}, true},
-				 {'i', true, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
-				 {'n', true, 0, false, true, BF_NEEDS_KEY, false, {'n', false}, false},
-				 {'f', true, 0, true, true, BF_NEEDS_KEY, true, {'d', false}, true},
-				 {'f', true, 0, true, true, BF_NEEDS_KEY, false, {'f', false}, true},
-				 {'f', true, 7, true, true, BF_NEEDS_SAME_KEY, true, {'f', false}, true},
-				 {'f', false, 0, false, true, BF_NEEDS_KEY, false, {'f', false}, false},
-				 {'f', false, 7, true, true, BF_NEEDS_NOTHING, true, {'i', false}, true},
-				 {'f', false, 0, true, true, BF_NEEDS_NOTHING, true, {'d', true}, false},
-				 {'f', false, 0, true, true, BF_NEEDS_NOTHING, false, {'f', false}, true}};
+	} cases[] = {{'d', false, true, true, 0, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'d', true, true, true, 0, BF_NEEDS_KEY, false, {'d', false}, true},
+				 {'d', true, true, true, 0, BF_NEEDS_ROWS, false, {'f', false}, true},
+				 {'d', true, true, false, 0, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'d', true, false, true, 0, BF_NEEDS_ROWS, false, {'d', false}, true},
+				 {'i', false, true, true, 7, BF_NEEDS_SAME_KEY, false, {'i', false}, true},
+				 {'i', true, true, true, 0, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'n', true, false, true, 0, BF_NEEDS_KEY, false, {'n', false}, false},
+				 {'f', true, true, true, 0, BF_NEEDS_KEY, true, {'d', false}, true},
+				 {'f', true, true, true, 0, BF_NEEDS_KEY, false, {'f', false}, true},
+				 {'f', true, true, true, 7, BF_NEEDS_SAME_KEY, true, {'f', false}, true},
+				 {'f', false, false, true, 0, BF_NEEDS_KEY, false, {'f', false}, false},
+				 {'f', false, true, true, 7, BF_NEEDS_NOTHING, true, {'i', false}, true},
+				 {'f', false, true, true, 0, BF_NEEDS_NOTHING, true, {'d', true}, false},
+				 {'f', false, true, true, 0, BF_NEEDS_NOTHING, false, {'f', false}, true}};
 
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
 	{
