@@ -77,77 +77,7 @@ table_notices(Oid relid, bool with_triggers)
 	return notices;
 }
 
-static Oid
-target_of(const Query *query)
-{
-	return query->resultRelation > 0 ? rt_fetch(query->resultRelation, query->rtable)->relid
-									 : InvalidOid;
-}
-
-/* The triggers of the query's own table are looked at when the statement starts. */
-static bool
-other_target_notices(const Query *other, const Query *own)
-{
-	if (!OidIsValid(target_of(other)) ||
-		(target_of(other) == target_of(own) && other->commandType == own->commandType))
-		return false;
-	bifang_foreach_oid (relid, find_all_inheritors(target_of(other), AccessShareLock, NULL))
-		if (table_notices(relid, true))
-			return true;
-	return false;
-}
-
 /* The parts of a statement with WITH take turns where one reads the rows of another. */
-static bool
-statement_notices(const Query *statement, const Query *own)
-{
-	bifang_foreach (const CommonTableExpr, cte, statement->cteList)
-		if (other_target_notices((const Query *) cte->ctequery, own))
-			return true;
-	return other_target_notices(statement, own) || calls_what_notices((Node *) statement, NULL);
-}
-
-/* Does the query write the table, maybe through another foreign table, whose options *o gets? */
-static bool
-writes_table(const Query *query, Oid relid, BifangOptions *o)
-{
-	const Oid target = target_of(query);
-	BifangOptions own;
-
-	if (!OidIsValid(target))
-		return false;
-	bifang_options_get(relid, &own);
-	*o = own;
-	if (list_member_oid(find_all_inheritors(target, AccessShareLock, NULL), relid))
-		return true;
-	if (!bifang_table_is_ours(target))
-		return false;
-	bifang_options_get(target, o);
-	return o->ns != NULL && o->table != NULL && own.ns != NULL && own.table != NULL &&
-		   strcmp(o->ns, own.ns) == 0 && strcmp(o->table, own.table) == 0;
-}
-
-/* An upsert that gets the rows of another change of its table searches keys between them. */
-static bool
-change_feeds_upsert(const Query *statement, Oid relid)
-{
-	List *parts = list_make1(unconstify(Query *, statement));
-	List *feeders = NIL;
-	BifangOptions o;
-
-	bifang_foreach (const CommonTableExpr, cte, statement->cteList)
-		parts = lappend(parts, cte->ctequery);
-	bifang_foreach (Query, part, parts)
-		if (part != statement && part->returningList != NIL && writes_table(part, relid, &o))
-			feeders = lappend(feeders, part);
-	bifang_foreach (const Query, part, parts)
-		if (part->commandType == CMD_INSERT && writes_table(part, relid, &o) &&
-			(part->onConflict != NULL || o.on_conflict != BF_CONFLICT_ERROR) &&
-			list_length(feeders) > (list_member_ptr(feeders, part) ? 1 : 0))
-			return true;
-	return false;
-}
-
 static bool
 is_unnoticed(PlannerInfo *root, Oid relid)
 {
@@ -155,8 +85,7 @@ is_unnoticed(PlannerInfo *root, Oid relid)
 
 	if (root->parse->commandType != CMD_DELETE && table_notices(relid, false))
 		return false;
-	if (statement->hasModifyingCTE &&
-		(statement_notices(statement, root->parse) || change_feeds_upsert(statement, relid)))
+	if (statement->hasModifyingCTE && calls_what_notices((Node *) statement, NULL))
 		return false;
 	bifang_foreach (const PlannerInfo, subroot, root->glob->subroots)
 		if (subroot != NULL && calls_what_notices((Node *) subroot->parse, NULL))
@@ -192,15 +121,73 @@ needs_node(const Plan *plan)
 	return false;
 }
 
+/* An INSERT may route rows to each partition of its table, and so may an UPDATE of the key. */
+static List *
+tables_written(const PlannedStmt *stmt, const ModifyTable *part)
+{
+	const Index named = part->rootRelation != 0 ? part->rootRelation : part->nominalRelation;
+	List *tables = NIL;
+
+	if (part->operation == CMD_INSERT || part->partColsUpdated)
+		return find_all_inheritors(rt_fetch(named, stmt->rtable)->relid, AccessShareLock, NULL);
+	bifang_foreach_int (index, part->resultRelations)
+		tables = lappend_oid(tables, rt_fetch(index, stmt->rtable)->relid);
+	return tables;
+}
+
+/* Several foreign tables can name one lake table. */
+static List *
+add_lake_table(List *names, Oid relid)
+{
+	BifangOptions o;
+
+	if (!bifang_table_is_ours(relid))
+		return names;
+	bifang_options_get(relid, &o);
+	if (o.ns == NULL || o.table == NULL)
+		return names;
+	return lappend(names, makeString(psprintf("%s.%s", o.ns, o.table)));
+}
+
+/* Parts that write cannot notice each other if each has lake tables of its own, and if none has a
+ * trigger or a constraint that could read them. */
+static bool
+parts_keep_apart(const PlannedStmt *stmt, const List *parts)
+{
+	List *written = NIL;
+
+	bifang_foreach (const ModifyTable, part, parts)
+	{
+		List *own = NIL;
+
+		bifang_foreach_oid (relid, tables_written(stmt, part))
+		{
+			if (table_notices(relid, true))
+				return false;
+			own = add_lake_table(own, relid);
+		}
+		if (list_intersection(own, written) != NIL)
+			return false;
+		written = list_concat(written, own);
+	}
+	return true;
+}
+
 bool
 bifang_batch_needs_nodes(const PlannedStmt *stmt)
 {
-	if (!bifang_enable_delete_bitmaps)
-		return false;
-	bifang_foreach (Plan, subplan, stmt->hasModifyingCTE ? stmt->subplans : NIL)
-		if (needs_node(subplan))
-			return true;
-	return needs_node(stmt->planTree);
+	List *parts = NIL;
+	bool needs = false;
+
+	if (!bifang_enable_delete_bitmaps || !stmt->hasModifyingCTE)
+		return bifang_enable_delete_bitmaps && needs_node(stmt->planTree);
+	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
+	{
+		if (plan != NULL && IsA(plan, ModifyTable))
+			parts = lappend(parts, plan);
+		needs |= needs_node(plan);
+	}
+	return needs && (list_length(parts) == 1 || parts_keep_apart(stmt, parts));
 }
 
 static Plan *

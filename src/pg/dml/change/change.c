@@ -168,7 +168,7 @@ begin_taking_early(Statement *s)
 
 	s->batch = bifang_batch_begin(s->node, RelationGetRelid(s->rri->ri_RelationDesc), &s->deleter,
 								  updates ? &s->n_added : NULL);
-	if (!updates)
+	if (!updates && (s->batch != NULL || !s->estate->es_plannedstmt->hasModifyingCTE))
 		bifang_delete_whole_files(s->node, s->rri, &s->deleter);
 }
 

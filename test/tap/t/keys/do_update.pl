@@ -88,7 +88,15 @@ create();
 agrees('WITH w AS (' . upsert(501, 600) . ' NOTHING RETURNING id) INSERT INTO TBL SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... and misses those that it has not added');
 sql(q{CREATE VIEW heap_too AS TABLE heap; CREATE FOREIGN TABLE lake_too (id int, n int, s text) SERVER lake OPTIONS (namespace 'public', "table" 'lake')});
 agrees('WITH w AS (DELETE FROM TBL RETURNING id) INSERT INTO TBL_too SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... also through another foreign table');
+create();
+agrees('WITH w AS (DELETE FROM TBL RETURNING id) INSERT INTO TBL SELECT id + 1, 0 FROM w', 'an INSERT finds the keys that WITH has not reached');
+agrees('WITH w AS (DELETE FROM TBL RETURNING id) UPDATE TBL t SET n = 0 WHERE EXISTS (SELECT FROM w WHERE id = t.id - 1 OFFSET 0)', '... and an UPDATE the rows');
+create();
+both('CREATE TABLE TBL_parent (LIKE TBL) PARTITION BY RANGE (id); ALTER TABLE TBL_parent ATTACH PARTITION TBL DEFAULT');
+sql('CREATE VIEW heap_too AS TABLE heap');
+agrees('WITH w AS (DELETE FROM TBL_parent RETURNING id) INSERT INTO TBL_too SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... also those of a partition');
 sql('DROP FOREIGN TABLE lake_too');
+both('ALTER TABLE TBL_parent DETACH PARTITION TBL');
 
 create();
 agrees('INSERT INTO TBL SELECT id + 1, 0 FROM (TABLE TBL ORDER BY id FOR UPDATE) locked ON CONFLICT (id) DO UPDATE SET n = 0', 'FOR UPDATE skips the rows that its upsert has changed');
