@@ -49,7 +49,7 @@ history_of(BfChangeFeed *f, const char *branch, int64_t from, int64_t sequence_n
 	if (!since.whole && bf_ice_is_local_copy(m) && since.n == 1 && since.oldest->parent_id == -1)
 		REFUSE(f, err, "The catalog shows no history before snapshot %lld.",
 			   (long long) since.oldest->id);
-	if (!since.whole ||
+	if (!since.whole || (since.in_gap && !bf_position_fits_gap(f->since, m, since.oldest)) ||
 		(strcmp(branch, BF_ICE_BRANCH_MAIN) == 0 && *bf_ice_covered_without_main(m) != '\0'))
 		REFUSE(f, err, "Branch %s has not come from snapshot %lld.", branch, (long long) from);
 	*out = since;

@@ -3,11 +3,12 @@
  */
 #include "scan/position.h"
 
+#include "base/minmax.h"
 #include "base/sort.h"
 #include "codec/codec.h"
 #include "iceberg/table/history.h"
 
-#define VERSION 2
+#define VERSION 3
 #define BYTES_MAX ((size_t) 1 << 28)
 #define CRC_BYTES 4
 #define TABLE_BYTES_MIN 8
@@ -24,8 +25,14 @@ bf_position_end(const BfPositionEnds *ends, int64_t id)
 	return at < ends->n && ends->items[at].id == id ? ends->items[at].end : 0;
 }
 
+bool
+bf_position_counts(const BfPosition *p, const BfChangeRow *c)
+{
+	return bf_change_origin(c)->id <= bf_position_end(&p->lanes, bf_change_origin(c)->lane);
+}
+
 static BfStatus
-put_ends(BfBuffer *b, const BfPositionEnds *ends, BfError *err)
+put_ends(BfBuffer *b, int64_t version, const BfPositionEnds *ends, BfError *err)
 {
 	BF_TRY(bf_buffer_varint(b, ends->n, err));
 	for (int32_t i = 0; i < ends->n; i++)
@@ -35,6 +42,8 @@ put_ends(BfBuffer *b, const BfPositionEnds *ends, BfError *err)
 		BF_TRY(bf_buffer_varint(b, ends->items[i].id, err));
 		BF_TRY(bf_buffer_varint(b, ends->items[i].end, err));
 		BF_TRY(bf_buffer_varint(b, ends->items[i].made_at, err));
+		if (version >= 3)
+			BF_TRY(bf_buffer_varint(b, ends->items[i].is_pending, err));
 	}
 	return BF_OK;
 }
@@ -42,12 +51,16 @@ put_ends(BfBuffer *b, const BfPositionEnds *ends, BfError *err)
 BfStatus
 bf_position_format(BfArena *a, const BfPosition *tables, int32_t n, const char **out, BfError *err)
 {
+	int64_t version = 2;
 	BfBuffer *b;
 	char *text;
 
 	BF_ASSERT(n >= 0);
+	for (int32_t i = 0; i < n; i++)
+		if (tables[i].heads_ms != 0)
+			version = 3;
 	BF_TRY(bf_buffer_new(a, BYTES_MAX, &b, err));
-	BF_TRY(bf_buffer_varint(b, VERSION, err));
+	BF_TRY(bf_buffer_varint(b, version, err));
 	BF_TRY(bf_buffer_varint(b, n, err));
 	for (const BfPosition *p = tables; p < tables + n; p++)
 	{
@@ -55,12 +68,16 @@ bf_position_format(BfArena *a, const BfPosition *tables, int32_t n, const char *
 		BF_TRY(bf_buffer_varint(b, p->name, err));
 		BF_TRY(bf_buffer_varint(b, p->main_id, err));
 		BF_TRY(bf_buffer_varint(b, p->branch_id, err));
-		BF_TRY(put_ends(b, &p->ledgers, err));
-		BF_TRY(put_ends(b, &p->lanes, err));
+		BF_TRY(put_ends(b, version, &p->ledgers, err));
+		BF_TRY(put_ends(b, version, &p->lanes, err));
 		BF_TRY(bf_buffer_varint(b, p->cluster, err));
 		BF_TRY(bf_buffer_varint(b, p->xid, err));
 		BF_TRY(bf_buffer_varint(b, p->main_sequence, err));
 		BF_TRY(bf_buffer_varint(b, p->branch_sequence, err));
+		if (version == 2)
+			continue;
+		BF_TRY(bf_buffer_varint(b, p->heads_ms, err));
+		BF_TRY(bf_buffer_varint(b, p->foreign_sequence, err));
 	}
 	BF_TRY(bf_buffer_u32be(b, bf_crc32c(b->data, b->len), err));
 	BF_NEW(a, text, 2 * b->len + 1, err);
@@ -106,17 +123,21 @@ get_count(BfCursor *c, size_t bytes_min, int32_t *out, BfError *err)
 }
 
 static BfStatus
-get_ends(BfArena *a, BfCursor *c, BfPositionEnds *ends, BfError *err)
+get_ends(BfArena *a, BfCursor *c, int64_t version, BfPositionEnds *ends, BfError *err)
 {
 	BF_TRY(get_count(c, END_BYTES_MIN, &ends->n, err));
 	BF_NEW(a, ends->items, ends->n, err);
 	for (int32_t i = 0; i < ends->n; i++)
 	{
 		BfPositionEnd *e = &ends->items[i];
+		int64_t is_pending = 0;
 
 		BF_TRY(bf_cursor_varint(c, &e->id, err));
 		BF_TRY(bf_cursor_varint(c, &e->end, err));
 		BF_TRY(bf_cursor_varint(c, &e->made_at, err));
+		if (version >= 3)
+			BF_TRY(bf_cursor_varint(c, &is_pending, err));
+		e->is_pending = is_pending != 0;
 		BF_DATA(err, e->end >= 0 && (i == 0 || e[-1].id < e->id), bf_cursor_offset(c),
 				"its ends are out of order");
 	}
@@ -141,8 +162,8 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 		BF_TRY(bf_cursor_varint(&c, &p->name, err));
 		BF_TRY(bf_cursor_varint(&c, &p->main_id, err));
 		BF_TRY(bf_cursor_varint(&c, &p->branch_id, err));
-		BF_TRY(get_ends(a, &c, &p->ledgers, err));
-		BF_TRY(get_ends(a, &c, &p->lanes, err));
+		BF_TRY(get_ends(a, &c, version, &p->ledgers, err));
+		BF_TRY(get_ends(a, &c, version, &p->lanes, err));
 		BF_TRY(bf_cursor_varint(&c, &p->cluster, err));
 		BF_TRY(bf_cursor_varint(&c, &p->xid, err));
 		p->main_sequence = p->branch_sequence = -1;
@@ -150,6 +171,10 @@ bf_position_parse(BfArena *a, const char *text, BfPosition **tables, int32_t *n,
 			continue;
 		BF_TRY(bf_cursor_varint(&c, &p->main_sequence, err));
 		BF_TRY(bf_cursor_varint(&c, &p->branch_sequence, err));
+		if (version == 2)
+			continue;
+		BF_TRY(bf_cursor_varint(&c, &p->heads_ms, err));
+		BF_TRY(bf_cursor_varint(&c, &p->foreign_sequence, err));
 	}
 	BF_DATA(err, bf_cursor_left(&c) == 0, bf_cursor_offset(&c), "something follows its last table");
 	return BF_OK;
@@ -172,4 +197,44 @@ bf_position_of_heads(const BfIceMetadata *m, int64_t uuid, int64_t name)
 						.branch_id = bf_ice_head_id(m, BF_ICE_BRANCH_BIFANG),
 						.main_sequence = sequence_of(m, BF_ICE_BRANCH_MAIN),
 						.branch_sequence = sequence_of(m, BF_ICE_BRANCH_BIFANG)};
+}
+
+/* Searches `s` and its ancestors. Returns 0 if there is no such snapshot, or if it has expired. */
+static int64_t
+foreign_sequence(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	for (int32_t i = 0; s != NULL && i < m->snapshots.n; i++, s = bf_ice_ancestor(m, s))
+		if ((bf_ice_effect(s) & (BF_ICE_APPENDS | BF_ICE_OVERWRITES)) != 0)
+			return s->sequence_number;
+	return 0;
+}
+
+void
+bf_position_describe_history(BfPosition *p, const BfIceMetadata *m)
+{
+	const BfIceSnapshot *main = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	const BfIceSnapshot *branch = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+
+	p->heads_ms =
+		BF_MAX(main != NULL ? main->timestamp_ms : 1, branch != NULL ? branch->timestamp_ms : 1);
+	p->foreign_sequence = foreign_sequence(m, main);
+}
+
+/* A gap that begins after a failover is later than all lost snapshots. One that spans the failover
+ * has only our own snapshots, whose rows and deletes the ledgers and lanes account for. Commits of
+ * other engines are never thinned, so the position must know the last one before the gap. */
+bool
+bf_position_fits_gap(const BfPosition *p, const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	const BfIceGap gap = bf_ice_gap(s);
+	int64_t foreign;
+
+	if (p->heads_ms == 0)
+		return true;
+	if (gap.first_ms > p->heads_ms)
+		return false;
+	if (bf_ice_is_of_bifang(s))
+		return true;
+	foreign = foreign_sequence(m, bf_ice_ancestor(m, s));
+	return foreign != 0 ? foreign == p->foreign_sequence : p->foreign_sequence < gap.first_sequence;
 }

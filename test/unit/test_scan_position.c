@@ -4,9 +4,11 @@
 #include "codec/codec.h"
 #include "scan/position.h"
 
-static BfPositionEnd ends[] = {{0, 7, -1}, {5, 0, 0}, {INT64_MAX, INT64_MAX, INT64_MAX}};
-static const BfPosition tables[] = {{INT64_MIN, 1, -1, -1, -1, -1, {0, NULL}, {0, NULL}, 0, 0},
-									{2, 3, INT64_MAX, 4, 8, 9, {3, ends}, {1, ends}, -5, 6}};
+static BfPositionEnd ends[] = {
+	{0, 7, -1, true}, {5, 0, 0, false}, {INT64_MAX, INT64_MAX, INT64_MAX, false}};
+static const BfPosition tables[] = {
+	{INT64_MIN, 1, -1, -1, -1, -1, {0, NULL}, {0, NULL}, 0, 0, 0, 0},
+	{2, 3, INT64_MAX, 4, 8, 9, {3, ends}, {1, ends}, -5, 6, 10, 7}};
 
 TEST(scan_position_there_and_back)
 {
@@ -20,6 +22,7 @@ TEST(scan_position_there_and_back)
 	REQUIRE_OK(bf_position_format(a, p, n, &again, &test_err));
 	EXPECT_STR(again, text);
 	EXPECT(p[1].main_sequence == 8 && p[1].branch_sequence == 9);
+	EXPECT(p[1].heads_ms == 10 && p[1].foreign_sequence == 7 && p[1].lanes.items[0].is_pending);
 	EXPECT_EQ(bf_position_end(&p[1].ledgers, INT64_MAX), INT64_MAX);
 	EXPECT_EQ(bf_position_end(&p[1].ledgers, 6), 0);
 	EXPECT_EQ(bf_position_end(&p[0].lanes, 0), 0);

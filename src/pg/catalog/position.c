@@ -55,9 +55,10 @@ bifang_position_now(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 	bifang_foreach (const BifangLedger, l, ledgers)
 		if (l->state != BIFANG_LEDGER_TRIMMED && l->end_entry > 0)
 			now.ledgers.items[now.ledgers.n++] =
-				(BfPositionEnd){l->id, l->end_entry, l->created_at};
+				(BfPositionEnd){l->id, l->end_entry, l->created_at, false};
 	bifang_foreach (const BifangChange, c, lanes)
-		now.lanes.items[now.lanes.n++] = (BfPositionEnd){c->lane, c->id, c->made_at};
+		now.lanes.items[now.lanes.n++] =
+			(BfPositionEnd){c->lane, c->id, c->made_at, c->sequence_number == 0};
 	return now;
 }
 
@@ -157,11 +158,22 @@ was_rolled_back(const BfPosition *since)
 	return !call->isnull && strcmp(TextDatumGetCString(status), "aborted") == 0;
 }
 
+/* The oldest changes are forgotten first. A pending one outlasts its position. */
+static bool
+may_be_missing(const BfPositionEnd *e, const BifangPoint *p, Snapshot snap)
+{
+	const BfIceMetadata *m = p->table->metadata;
+
+	return !e->is_pending &&
+		   (bf_change_may_be_forgotten(m, e->made_at) ||
+			bf_change_may_precede_catalog(
+				m, e->made_at, list_length(bifang_changes_published(p->table_id, 1, snap))));
+}
+
 bool
 bifang_position_is_undone(const BfPosition *since, const BifangPoint *p, Snapshot snap)
 {
-	const BfIceMetadata *m = p->table->metadata;
-	int64 released = bf_ice_released(m);
+	int64 released = bf_ice_released(p->table->metadata);
 
 	Assert(p->newest);
 	if (p->table_id == 0)
@@ -181,12 +193,7 @@ bifang_position_is_undone(const BfPosition *since, const BifangPoint *p, Snapsho
 		const BfPositionEnd *e = &since->lanes.items[i];
 		const BifangChange *c = bifang_changes_up_to(p->table_id, e->id, e->end, snap);
 
-		/* The oldest are forgotten first. */
-		if (c != NULL ? c->id != e->end || c->made_at != e->made_at
-					  : !bf_change_may_be_forgotten(m, e->made_at) &&
-							!bf_change_may_precede_catalog(
-								m, e->made_at,
-								list_length(bifang_changes_published(p->table_id, 1, snap))))
+		if (c != NULL ? c->id != e->end || c->made_at != e->made_at : !may_be_missing(e, p, snap))
 			return true;
 	}
 	return was_rolled_back(since);

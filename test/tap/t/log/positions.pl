@@ -7,6 +7,7 @@ use Lake;
 
 my $node = new_lake('positions', init => [ allows_streaming => 1 ], fsync => 'off', wal_writer_delay => '10s');
 my $position = "SELECT bifang.position('t');";
+my $as_of_0_4 = "SELECT split_part(token, '.', 1) FROM bifang.read_point('t');";    # a token has the form that release 0.4 wrote
 my $refused = qr/since the position are not known/;
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
@@ -25,7 +26,7 @@ sql(put(5));
 is(since($kept), 5, 'no crash takes back what a position counts');
 
 $node->backup('b');
-my %lost = (deletes => sql('DELETE FROM t WHERE i = 1;' . $position), rows => sql(put(-1) . $position));
+my %lost = (deletes => sql('DELETE FROM t WHERE i = 1;' . $position), old => sql($as_of_0_4), rows => sql(put(-1) . $position));
 $node->stop;
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($node, 'b', has_streaming => 1);
@@ -35,6 +36,7 @@ $node->promote;
 sql(put('6, 7'));
 like(since($lost{rows}), $refused, 'rows that a failover has lost');
 like(since($lost{deletes}), $refused, 'and deletes');
+like(since($lost{old}), $refused, 'also in a position of release 0.4');
 sql('DELETE FROM t WHERE i = 2');
 like(since($lost{deletes}), $refused, 'also when another delete has followed');
 is(since($kept), '5 6 7', 'a position from before holds');
@@ -70,6 +72,14 @@ sql("$server CREATE FOREIGN TABLE t (i int) SERVER lake;" . put('1, 2, 3') . "$f
 $kept = sql("DELETE FROM t WHERE i = 1; $flush $position");
 sql(put(4) . "SELECT bifang.roll('t'); SELECT bifang.offload('t')");
 $later = sql("DELETE FROM t WHERE i = 2; $position");
+$lost{old} = sql($as_of_0_4);
+sql("CREATE FOREIGN TABLE u (i int) SERVER lake; INSERT INTO u VALUES (1), (2); SELECT bifang.roll('u'); SELECT bifang.offload('u'); DELETE FROM u WHERE i = 1");
+my $open = $node->background_psql('postgres');
+$open->query_safe('BEGIN; DELETE FROM u WHERE i = 2');
+sql("SELECT bifang.commit('u')");
+$open->query_safe('COMMIT');
+$open->quit;
+my $spanning = sql("SELECT bifang.position('u')");
 $node->stop;
 $node = PostgreSQL::Test::Cluster->new('recovered');
 $node->init;
@@ -77,5 +87,7 @@ $node->start;
 sql("$server SELECT bifang.recover('lake', force => true); IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO public; SELECT bifang.adopt()");
 is(since($kept), 4, 'a position without ledgers holds after a recovery from files');
 like(since($later), $refused, 'but none whose delete was not flushed');
+like(since($lost{old}), $refused, 'also in the form of release 0.4');
+like((outcome($node, "SET bifang.changes_since = '$spanning'; TABLE u"))[2], $refused, 'even if its transaction was open while the last deletes were published');
 
 done_testing();

@@ -22,6 +22,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/modify.h"
 
 typedef struct Search
@@ -77,7 +78,9 @@ recent_changes(const Search *s, BfIceSince branch)
 		const BfFeedChange of_file = bf_feed_change_of(c, false);
 
 		CHECK_FOR_INTERRUPTS();
-		if (c->sequence_number <= s->lake->since->branch_sequence)
+		/* After a failover, a later change can have one of the position's sequence numbers. */
+		if (c->sequence_number <= s->lake->since->branch_sequence &&
+			bf_position_counts(s->lake->since, c))
 			changes = foreach_delete_current(changes, lc);
 		else if (c->source.file != NULL && bf_change_feed_publisher(s->feed, &of_file) == NULL)
 			refuse(s, psprintf("Snapshot " INT64_FORMAT " was rolled back.", c->snapshot_id));
@@ -90,17 +93,11 @@ static List *
 unseen(const Search *s, const List *changes)
 {
 	List *result = NIL;
-	ListCell *lc;
 
-	foreach (lc, changes)
-	{
-		BifangChange *c = lfirst(lc);
-		const BifangChange *origin = bf_change_origin(c);
-
-		if (origin->id > bf_position_end(&s->lake->since->lanes, origin->lane) &&
-			(origin == c || origin->source.file != NULL))
+	bifang_foreach (BifangChange, c, changes)
+		if (!bf_position_counts(s->lake->since, c) &&
+			(c->origin == NULL || c->origin->source.file != NULL))
 			result = lappend(result, c);
-	}
 	return result;
 }
 
@@ -119,20 +116,15 @@ static void
 add_new_entries(Search *s, const BfScanLedger *l, const List *changes)
 {
 	StringInfoData updated;
-	ListCell *lc;
 	BfError err = {0};
 
 	CHECK_FOR_INTERRUPTS();
 	if (bf_position_end(&s->lake->since->ledgers, l->id) == l->end)
 		return;
 	initStringInfo(&updated);
-	foreach (lc, changes)
-	{
-		const BifangChange *c = lfirst(lc);
-
+	bifang_foreach (const BifangChange, c, changes)
 		if (c->kind == BIFANG_CHANGE_AFTER && c->source.key == l->id)
 			add_successors(s, c, &updated);
-	}
 	check(s,
 		  bf_change_feed_add_new_entries(s->feed, l, (const BfRange *) updated.data,
 										 (int32) ((size_t) updated.len / sizeof(BfRange)), &err),
@@ -190,13 +182,12 @@ static void
 add_taken(Search *s, const BifangTouched *t)
 {
 	List *changes = unseen(s, t->changes);
-	ListCell *lc;
 
 	add_old_rows(s, t, rows_of(s, changes, BIFANG_CHANGE_DELETE), BF_CHANGE_DELETE);
 	add_old_rows(s, t, rows_of(s, changes, BIFANG_CHANGE_BEFORE), BF_CHANGE_BEFORE);
-	foreach (lc, changes)
-		if (((BifangChange *) lfirst(lc))->kind == BIFANG_CHANGE_TRUNCATE)
-			add_truncated(s, t, lfirst(lc));
+	bifang_foreach (const BifangChange, c, changes)
+		if (c->kind == BIFANG_CHANGE_TRUNCATE)
+			add_truncated(s, t, c);
 }
 
 static bool
@@ -221,7 +212,6 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 	BfError err = {0};
 	List *changes;
 	List *fresh;
-	ListCell *lc;
 
 	Assert(lake->changes == NULL && lake->point.newest);
 	bifang_modify_check_settled(lake->point.table_id, "changes_since");
@@ -243,8 +233,8 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 		if (w->pins->ledgers[i].place != BF_SCAN_GONE)
 			add_new_entries(&s, &w->pins->ledgers[i], fresh);
 	if (s.feed->has_deletes)
-		foreach (lc, bifang_touched(changes))
-			add_taken(&s, lfirst(lc));
+		bifang_foreach (const BifangTouched, t, bifang_touched(changes))
+			add_taken(&s, t);
 }
 
 void

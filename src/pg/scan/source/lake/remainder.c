@@ -184,14 +184,12 @@ find_changes(const BifangWorklist *w, const BifangOptions *o, const BifangRemain
 
 	bifang_foreach (BifangChange, c, changes)
 	{
-		const BifangChange *origin = bf_change_origin(c);
-
 		/* The read point may have the file that was rewritten since. */
 		c->copied = false;
-		if (origin->id > bf_position_end(&token->position.lanes, origin->lane))
-			later = lappend(later, c);
-		else
+		if (bf_position_counts(&token->position, c))
 			earlier = lappend(earlier, c);
+		else
+			later = lappend(later, c);
 	}
 	if (count_origins(earlier) != token->n_pending)
 		refuse(o->relid, "Some of its deletes are not visible.");
