@@ -98,6 +98,8 @@ is(sql(q{SELECT count(*) FROM busy; SELECT * FROM bifang.check('busy'); SELECT *
 # Another engine takes a flush back, and expires it by its id. Later snapshots have sequence numbers on both sides of it.
 sub worker_flushes { my ($sql, $seconds) = @_; sql($sql); $clock->pass_time($seconds); return metadata('undone'); }
 sql('CREATE FOREIGN TABLE undone (id int) SERVER lake');
+# The last state of every 15 minutes is kept anyway, so these flushes are the first of such a period.
+$clock->pass_time(sql('SELECT 900 - extract(epoch FROM now())::bigint % 900'));
 my $head = worker_flushes('INSERT INTO undone VALUES (1), (2)', 70)->{'current-snapshot-id'};
 my $back = worker_flushes('DELETE FROM undone WHERE id = 1', 70);
 my $rollback = path_of('undone') =~ s{-[^/]+\z}{-theirs.metadata.json}rx;
