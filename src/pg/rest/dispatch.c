@@ -88,9 +88,11 @@ has_expired(HeapTuple role)
 static bool
 may_keep_role(Oid user)
 {
+	const char *name = GetUserNameFromId(GetOuterUserId(), true);
+
 	return GetOuterUserId() == user ||
-		   set_config_option("role", GetConfigOption("role", false, false), PGC_USERSET,
-							 PGC_S_SESSION, GUC_ACTION_SET, false, DEBUG1, false) != 0;
+		   (name != NULL && set_config_option("role", name, PGC_USERSET, PGC_S_SESSION,
+											  GUC_ACTION_SET, false, DEBUG1, false) != 0);
 }
 
 /* The program keeps its connections, but each request counts as a new login. */

@@ -61,6 +61,10 @@ for my $change ([ 'RESET role', 403 ], [ 'SET role = engine', 200 ])
 	sql("ALTER ROLE analyst $change->[0]");
 	is(answer_of(load())->{status}, $change->[1], "a pooled connection after ALTER ROLE $change->[0]");
 }
+sql('ALTER ROLE engine RENAME TO former; CREATE ROLE engine ROLE analyst; REVOKE former FROM analyst');
+is(answer_of(load())->{status}, 403, 'a new role of the same name does not keep the old one in use');
+sql('DROP ROLE engine; ALTER ROLE former RENAME TO engine; GRANT engine TO analyst');
+is(answer_of(load())->{status}, 200, 'the old role has its name again');
 sql('ALTER ROLE analyst RESET role');
 is(answer_of(load())->{status}, 403, 'the default role ends with its setting');
 SKIP:
