@@ -49,6 +49,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/table/ledger/locks.h"
+#include "pg/table/owner/witness.h"
 #include "write/file_names.h"
 #include "write/logical_files.h"
 
@@ -297,6 +298,7 @@ begin_work(Oid relid, const char *function, bool needs_commit)
 		bifang_logical_files_follow(&t);
 	else if (needs_commit)
 	{
+		bifang_report_guest(&t.row, WARNING);
 		bifang_unlock_table(t.row.id, BIFANG_TABLE_MAINTAIN);
 		return 0;
 	}

@@ -204,7 +204,14 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 	bifang_catalog_check_uuid(row, l.t.ice->metadata->uuid);
 	l.t.uuid = l.t.ice->metadata->uuid;
-	bifang_table_claim(l.t.ice, row);
+	if (!bifang_table_claim(l.t.ice, row))
+	{
+		ereport(WARNING,
+				(errmsg("pending deletes of lake table %s.%s are discarded", row->ns, row->name),
+				 errdetail("Its directory belongs to another database. If the table is brought "
+						   "back, it has the deleted rows again.")));
+		return;
+	}
 	l.snap = RegisterSnapshot(GetLatestSnapshot());
 	(void) bifang_commit_run(&(BifangCommitter){
 		.prepare = prepare_last, .done = published_last, .arg = &l, .keeps_memory = true});

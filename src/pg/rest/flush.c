@@ -24,6 +24,7 @@
 #include "pg/catalog/feeds.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
 
 /* A standby has only those changes of a mirror's source that its primary has applied. */
@@ -149,7 +150,7 @@ plan_flush(void *arg)
 	bifang_foreach_oid (relid, p->relids)
 		check_flush(p->request, &t->table.row, relid);
 	if (p->relids != NIL)
-		bifang_table_refuse_guest(t->table.ice, &t->table.row);
+		bifang_refuse_guest(&t->table.row, t->table.row.metadata_location);
 	p->needs_worker = p->relids != NIL && follows_a_source(linitial_oid(p->relids));
 	if (p->needs_worker)
 		elog(ERROR, "the flush needs a worker");

@@ -306,35 +306,7 @@ bifang_table_refuse_copied_outside(const BfIceTable *t, const BifangLakeTable *r
 								"bifang.adopt().")));
 }
 
-/* Reports a local directory that another database of this cluster looks after, such as the original
- * of a restored dump. A database that has dropped the table has left its directory to others. */
-static bool
-report_guest(const BfIceTable *t, const BifangLakeTable *row, int level)
-{
-	BifangMark m;
-
-	if (bifang_mark_read(NULL, t->location.found, &m) != BIFANG_MARK_READ ||
-		!bifang_owner_lives(&m) || bifang_mark_has_left(&m) ||
-		bifang_witness_says_dropped(NULL, t->location.found))
-		return false;
-	ereport(level, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
-						   row->name),
-					errdetail("That database deletes the files that this one commits there, so "
-							  "this one leaves its rows in the log."),
-					errhint("Copy the rows into a new table, or drop the other database and call "
-							"bifang.adopt().")));
-	return true;
-}
-
-void
-bifang_table_refuse_guest(const BfIceTable *t, const BifangLakeTable *row)
-{
-	if (!bf_is_uri(t->location.found) && lies_around(t, row->metadata_location))
-		(void) report_guest(t, row, ERROR);
-}
-
-/* Sessions get no error in another database's local directory, because release 0.2 gave none. */
+/* The worker is refused at once, so that it raises an alert and writes no file in vain. */
 bool
 bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 {
@@ -346,7 +318,11 @@ bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 		(owner == BIFANG_OWNER_NONE && !bifang_table_is_own(t)))
 		return true;
 	if (owner == BIFANG_OWNER_OTHER && !bf_is_uri(t->location.found))
-		return !report_guest(t, row, MyBackendType == B_BG_WORKER ? ERROR : WARNING);
+	{
+		if (MyBackendType == B_BG_WORKER)
+			bifang_refuse_guest(row, row->metadata_location);
+		return !bifang_is_guest(row->metadata_location);
+	}
 	bifang_owner_claim(t->location.store, t->location.found, &ours);
 	return true;
 }

@@ -50,10 +50,8 @@ extern void bifang_table_mark_offload_root(const BfIceTable *t, const BifangMark
  * and was marked as ours. */
 extern bool bifang_table_may_remove(const BfIceTable *t, const char *metadata_path);
 /* Before it is written to: raises when it is the table of another copy of this cluster. Returns
- * false, after a WARNING, if another database would delete the files of a commit. */
+ * false if this database is a guest there (owner/witness.h), and so cannot commit. */
 extern bool bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row);
-/* Raises where bifang_table_claim only warns. */
-extern void bifang_table_refuse_guest(const BfIceTable *t, const BifangLakeTable *row);
 /* Is it the local copy of an outside catalog's table, and this database a copy of the one that has
  * it? Nothing may reach the catalog from such a copy. */
 extern bool bifang_table_is_copied_outside(const BfIceTable *t);

@@ -168,12 +168,7 @@ lock_alone(Oid relid)
 				 errmsg("cannot write the rows of foreign table \"%s\" again", get_rel_name(relid)),
 				 errdetail("The table follows a topic or a mirror's source."),
 				 errhint("Change the source, or compute the column in a view.")));
-	if (bifang_table_begin_commit(relid, "ALTER FOREIGN TABLE") == 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("cannot write the rows of foreign table \"%s\" again", get_rel_name(relid)),
-				 errdetail("Its directory belongs to another database."),
-				 errhint("Copy the rows with CREATE TABLE ... AS.")));
+	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
 }
 
 /* ---- the steps ---- */

@@ -22,6 +22,7 @@
 #include "pg/maintain/amend.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/table/owner/witness.h"
 #include "pg/table/write/choices.h"
 
 #define OPTION "indexes"
@@ -153,6 +154,9 @@ write_filters(void *arg, BfArena *a, const BifangTable *t)
 	bool *is_indexed = palloc0((Size) t->ice->schema->n_fields);
 	const char *path = NULL;
 
+	/* A guest writes no data file, so it needs no filter. */
+	if (bifang_is_guest(t->row.metadata_location))
+		return NULL;
 	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
 		bifang_foreach (const BifangIndex, index, bifang_indexes_of(relid))
 			bifang_foreach (const char, column, index->columns)

@@ -40,6 +40,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
+#include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_optimize);
@@ -249,9 +250,8 @@ tell_of_uncommitted(const Optimize *o)
 static void
 optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum)
 {
-	const char *function = request->flush ? "bifang.flush()" : "bifang.optimize()";
-	int64 table_id = request->is_of_ddl ? bifang_table_begin_work(relid, function)
-										: bifang_table_begin_commit(relid, function);
+	int64 table_id =
+		bifang_table_begin_commit(relid, request->flush ? "bifang.flush()" : "bifang.optimize()");
 	BifangScratch scratch;
 	Optimize o = {.relid = relid, .request = request};
 	BifangCommitResult deletes = {.snapshot_id = -1};
@@ -332,12 +332,15 @@ rewrite_of(const char *word)
 void
 bifang_flush_own_rows(Oid relid)
 {
+	BifangTable t;
+
 	CommandCounterIncrement();
 	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_optimize_table(
-		relid,
-		&(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true, .is_of_ddl = true},
-		&(BifangOptimizeResult){0});
+	bifang_commit_open(relid, &t);
+	bifang_refuse_guest(&t.row, t.row.metadata_location);
+	bifang_optimize_table(relid,
+						  &(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true},
+						  &(BifangOptimizeResult){0});
 	PopActiveSnapshot();
 	CommandCounterIncrement();
 }

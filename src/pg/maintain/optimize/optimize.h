@@ -16,7 +16,6 @@ typedef struct BifangOptimizeRequest
 	bool is_routine; /* as in a worker, another engine's table keeps that engine's files */
 	struct BifangCommitResult *committed; /* gets the result of that commit; may be NULL */
 	bool is_thinned; /* the caller has begun a job's history (jobs.h), as a worker always has */
-	bool is_of_ddl;	 /* a change of columns relies on it, also in another database's directory */
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult
@@ -33,7 +32,7 @@ typedef struct BifangOptimizeResult
 /* Checks rights, takes the locks, and adds to `sum`. */
 extern void
 bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum);
-/* Puts all rows and deletes on main, those of this transaction too. */
+/* Puts all rows and deletes on main, those of this transaction too. Raises for a guest. */
 extern void bifang_flush_own_rows(Oid relid);
 
 #endif

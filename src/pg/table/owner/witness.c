@@ -98,9 +98,41 @@ bifang_witness(const char *table_uuid, const char *metadata_path)
 					  strrchr(metadata_path, '/') + 1);
 }
 
+/* A database that has dropped the table has left its directory to others. */
+bool
+bifang_is_guest(const char *metadata_path)
+{
+	const char *dir = bifang_table_directory(metadata_path);
+	BifangMark m;
+
+	return !bf_is_uri(dir) && bifang_mark_read(NULL, dir, &m) == BIFANG_MARK_READ &&
+		   bifang_owner_lives(&m) && !bifang_mark_has_left(&m) &&
+		   !bifang_witness_says_dropped(NULL, dir);
+}
+
+void
+bifang_report_guest(const BifangLakeTable *row, int level)
+{
+	ereport(level, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
+						   row->name),
+					errdetail("That database would delete new files there, so this one keeps its "
+							  "rows in the log and cannot change the table's definition."),
+					errhint("Copy the rows into a new table, or drop the other database and call "
+							"bifang.adopt().")));
+}
+
+void
+bifang_refuse_guest(const BifangLakeTable *row, const char *metadata_path)
+{
+	if (bifang_is_guest(metadata_path))
+		bifang_report_guest(row, ERROR);
+}
+
 bool
 bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path)
 {
+	bifang_refuse_guest(row, metadata_path);
 	if (!bifang_catalog_move_pointer(row, metadata_path))
 		return false;
 	if (first_left == NULL)

@@ -14,6 +14,7 @@ my $load = 'INSERT INTO t (i) SELECT generate_series(1, 100000)';
 my $garbage = 'SELECT FROM bifang.remove_garbage();' x 3;
 
 sub load_files { return glob "$dir/lake/public/t/_offload/{,*/}*.load.avro"; }
+sub commit_files { return join q{ }, glob "$dir/lake/public/*/{metadata,_bifang}/*"; }
 
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
@@ -40,6 +41,7 @@ like($node->safe_psql('restored', q{SELECT alert, failing FROM bifang.lag WHERE 
 $node->safe_psql('postgres', $garbage);
 is($node->safe_psql('restored', 'SELECT sum(i) FROM t'), 5_000_050_000, 'so its rows stay');
 my $pointer = q{SELECT metadata_location FROM bifang.tables WHERE table_name = 't'};
+my $commit_files = commit_files();
 $node->safe_psql('restored', 'DELETE FROM t WHERE i = 1');
 for my $case ([ q{SELECT bifang.flush('t')}, '(,0,0,0)' ], [ q{SELECT bifang.commit('t')}, '(,0,0)' ], [ q{SELECT bifang.optimize('t')}, '(,0,0,0,0,0)' ],
 	[ q{SELECT bifang.expire('t', '0s', 1)}, '(0,0)' ], [ q{LOAD 'bifang_fdw'; VACUUM t}, q{} ])
@@ -48,7 +50,16 @@ for my $case ([ q{SELECT bifang.flush('t')}, '(,0,0,0)' ], [ q{SELECT bifang.com
 
 	like(join(q{ }, $node->psql('restored', $call)), qr/\A0[ ]\Q$nothing\E[ ].*WARNING:.*belongs[ ]to[ ]another[ ]database.*HINT/sx, "$call warns, and does nothing");
 }
-like(($node->psql('restored', 'ALTER FOREIGN TABLE t ALTER i TYPE text'))[2], qr/ERROR:.*again/x, 'a rewrite is refused');
+for my $change (
+	'ALTER FOREIGN TABLE t ALTER i TYPE text', 'ALTER FOREIGN TABLE t ADD more int', q{SELECT bifang.set_primary_key('t', 'i')},
+	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')}, q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')},
+	q{UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location WHERE table_name = 't'})
+{
+	like(($node->psql('restored', "BEGIN; $change"))[2], qr/\A\S+[ ]ERROR:.*belongs[ ]to[ ]another[ ]database.*HINT/sx, "$change is refused");
+}
+like(($node->psql('restored', q{INSERT INTO p VALUES (1, 1), (1, 2); DELETE FROM p WHERE i = 1; SELECT bifang.drop_table('lake', 'public', 'p')}))[2],
+	qr/\A\S+[ ]WARNING:[ ]+pending[ ]deletes(?!.*ERROR)/sx, 'a table with pending deletes can be dropped');
+is(commit_files(), $commit_files, q{the original's directories have no new metadata});
 is($node->safe_psql('restored', $pointer), $node->safe_psql('postgres', $pointer), 'the copy has committed nothing');
 $node->safe_psql('postgres', $garbage);
 is(join(q{}, ($node->psql('restored', 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_049_999, 'and keeps its rows');
