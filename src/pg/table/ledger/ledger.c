@@ -11,7 +11,8 @@
  * Isolation. The visible end of a ledger is the largest end under the reader's snapshot. A
  * transaction with one snapshot for all its statements must therefore not append behind entries
  * that its snapshot does not see, or its own append row would make them visible: it takes only a
- * ledger whose newest end is the one that it sees.
+ * ledger whose newest end is the one that it sees. So does a statement whose functions have taken
+ * snapshots, because a cursor may keep one and would see the statement's rows.
  */
 #include "pg/table/ledger/ledger_internal.h"
 
@@ -70,13 +71,14 @@ find_by_ledger(int64 ledger_id)
 
 /* A writer without its log, linked when nothing can fail any more. */
 static BifangWriter *
-writer_new(const BifangTarget *target)
+writer_new(const BifangTarget *target, CommandId cid)
 {
 	MemoryContext cxt = AllocSetContextCreate(TopTransactionContext, "bifang ledger writer",
 											  ALLOCSET_DEFAULT_SIZES);
 	BifangWriter *w = MemoryContextAllocZero(cxt, sizeof *w);
 
 	w->cxt = cxt;
+	w->cid = cid;
 	w->ledger.table_id = target->table_id;
 	w->key_id = target->key_id;
 	w->subid = GetCurrentSubTransactionId();
@@ -150,7 +152,7 @@ read_ledger(const BifangTarget *target, int64 ledger_id)
 /* Locked, still open, and not beyond what this transaction sees: then it is ours. Returns the
  * newest state of the ledger or NULL, unlocked. */
 static BifangLedger *
-claim_ledger(const BifangTarget *target, int64 ledger_id)
+claim_ledger(const BifangTarget *target, int64 ledger_id, CommandId cid)
 {
 	BifangLedger *l;
 	bool good;
@@ -159,9 +161,12 @@ claim_ledger(const BifangTarget *target, int64 ledger_id)
 		return NULL;
 	l = read_ledger(target, ledger_id);
 	good = l != NULL && !ledger_full(ledger_place(l));
-	if (good && IsolationUsesXactSnapshot())
+	if (good &&
+		(IsolationUsesXactSnapshot() || (cid < GetCurrentCommandId(false) && ActiveSnapshotSet())))
 	{
-		const BifangLedger *seen = bifang_catalog_ledger(ledger_id, GetTransactionSnapshot());
+		const BifangLedger *seen =
+			bifang_catalog_ledger(ledger_id, IsolationUsesXactSnapshot() ? GetTransactionSnapshot()
+																		 : GetActiveSnapshot());
 
 		good = seen != NULL && seen->end_entry == l->end_entry;
 	}
@@ -324,9 +329,9 @@ suits(const BifangLedger *l, const BifangTarget *target)
 
 /* A writer on a ledger that was claimed. NULL, and unlocked: it is damaged. */
 static BifangWriter *
-write_claimed(const BifangTarget *target, const BifangLedger *l)
+write_claimed(const BifangTarget *target, const BifangLedger *l, CommandId cid)
 {
-	BifangWriter *w = writer_new(target);
+	BifangWriter *w = writer_new(target, cid);
 	BfError err = {0};
 
 	if (writer_open(w, l, &err))
@@ -340,17 +345,17 @@ write_claimed(const BifangTarget *target, const BifangLedger *l)
 
 /* A writer on the ledger, if it is free and good. */
 static BifangWriter *
-write_ledger(const BifangTarget *target, int64 ledger_id)
+write_ledger(const BifangTarget *target, int64 ledger_id, CommandId cid)
 {
 	const BifangLedger *claimed;
 
 	if (find_by_ledger(ledger_id) != NULL)
 		return NULL;
-	claimed = claim_ledger(target, ledger_id);
+	claimed = claim_ledger(target, ledger_id, cid);
 	if (claimed == NULL)
 		return NULL;
 	if (suits(claimed, target) && is_on_our_timeline(claimed))
-		return write_claimed(target, claimed);
+		return write_claimed(target, claimed, cid);
 	bifang_unlock_ledger(ledger_id);
 	return NULL;
 }
@@ -358,10 +363,10 @@ write_ledger(const BifangTarget *target, int64 ledger_id)
 /* The one that this backend wrote last, else the next that is free, all around: if everybody began
  * at the first, writers would keep taking each other's. */
 static BifangWriter *
-write_free_ledger(const BifangTarget *target)
+write_free_ledger(const BifangTarget *target, CommandId cid)
 {
 	int64 last = bf_recent_ledger(&recent, target->table_id).ledger_id;
-	BifangWriter *w = last != 0 ? write_ledger(target, last) : NULL;
+	BifangWriter *w = last != 0 ? write_ledger(target, last, cid) : NULL;
 	List *ledgers;
 	int from = 0;
 
@@ -375,7 +380,7 @@ write_free_ledger(const BifangTarget *target)
 	{
 		const BifangLedger *l = list_nth(ledgers, (from + i) % list_length(ledgers));
 
-		w = suits(l, target) ? write_ledger(target, l->id) : NULL;
+		w = suits(l, target) ? write_ledger(target, l->id, cid) : NULL;
 	}
 	return w;
 }
@@ -406,12 +411,11 @@ bifang_writer_get(const BifangTarget *target, CommandId cid)
 			return w;
 	}
 
-	w = write_free_ledger(target);
+	w = write_free_ledger(target, cid);
 	if (w != NULL)
 		return w;
-	w = writer_new(target);
+	w = writer_new(target, cid);
 	w->created = !target->in_wal;
-	w->cid = cid;
 	if (!writer_open(w, create_ledger(target, cid), &err))
 		bifang_report(&err);
 	return w;
@@ -625,8 +629,8 @@ bifang_writer_settle(const BifangTarget *target, const BifangLedger *seen)
 		/* What was copied from another database stays as that has it. */
 		if (bifang_owner_of(NULL, seen->live_dir, seen->table_uuid) != BIFANG_OWNER_OURS)
 			return false;
-		l = claim_ledger(target, seen->id);
-		w = l != NULL ? write_claimed(target, l) : NULL;
+		l = claim_ledger(target, seen->id, GetCurrentCommandId(false));
+		w = l != NULL ? write_claimed(target, l, GetCurrentCommandId(false)) : NULL;
 		if (w == NULL)
 			return false;
 	}

@@ -69,7 +69,7 @@ struct BifangWriter
 	MemoryContextCallback free_batches;
 	int64 tail_kept;
 	int64 newest_ms; /* time of those batches */
-	CommandId cid;	 /* of the youngest statement that made it or has rows in it */
+	CommandId cid;	 /* of the youngest statement that took it or has rows in it */
 	BifangWriterMark *marks;
 	BifangBeforeMark before_mark; /* NULL: no statement buffers rows for it */
 	bool created;				  /* by this transaction: its directory goes with it */

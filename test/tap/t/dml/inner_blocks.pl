@@ -58,6 +58,19 @@ for my $case ([ 'files', q{} ], [ 'wal', q{} ], [ 'files', 'PRIMARY KEY' ])
 	agrees('INSERT INTO TBL SELECT g, TBL_span(g) FROM generate_series(1, 5) g', "$storage $key: a cursor across calls has the rows of an INSERT");
 	agrees('INSERT INTO TBL SELECT generate_series(1, 5); UPDATE TBL SET s = TBL_span(id)', "$storage $key: and every row of an UPDATE");
 }
+
+# Another session commits between the opening of a cursor and the outer statement's first row.
+sql(q{CREATE FOREIGN TABLE late (id int) SERVER lake OPTIONS (log_storage 'files'); INSERT INTO late VALUES (-1);
+	CREATE FUNCTION late_span(g int) RETURNS int LANGUAGE plpgsql AS $$DECLARE c refcursor := 'late'; n int; BEGIN
+	IF g = 1 THEN OPEN c FOR SELECT count(*) FROM late WHERE id < 0; PERFORM pg_advisory_xact_lock(2, 2); RETURN 0; END IF;
+	FETCH c INTO n; CLOSE c; RETURN n; END$$});
+sql('SELECT pg_advisory_lock(2, 2)');
+my $outer = open_session($node);
+$outer->query_until(qr/begun/x, "\\echo begun\nSET bifang.tail_limit = 0; INSERT INTO late SELECT late_span(g) FROM generate_series(1, 2) g;\n");
+$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted});
+sql('INSERT INTO late VALUES (-2); SELECT pg_advisory_unlock(2, 2)');
+is(said($outer, 'SELECT max(id) FROM late'), 1, 'a cursor does not see what another session has committed since it was opened');
+$outer->quit;
 $session->quit;
 $node->stop;
 done_testing();
