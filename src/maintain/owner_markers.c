@@ -3,6 +3,8 @@
  */
 #include "maintain/owner_markers.h"
 
+#include <stdio.h>
+
 #include "write/file_names.h"
 
 typedef struct BfKnownMarker
@@ -70,4 +72,21 @@ bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store, const c
 	if (status == BF_OK && bytes->len > 0 && known->arena != NULL && bf_is_uri(dir))
 		return remember(known, store, dir, *bytes, err);
 	return status;
+}
+
+bool
+bf_marker_stamp(const BfHost *host, const char *dir, BfMarkerStamp *out)
+{
+	BfError err = {0};
+
+	return !bf_is_uri(dir) &&
+		   snprintf(out->path, sizeof out->path, "%s/" BF_OWNER_FILE, dir) <
+			   (int) sizeof out->path &&
+		   host->stat(host, out->path, &out->file, &err) == BF_OK && out->file.kind == BF_PATH_FILE;
+}
+
+bool
+bf_marker_stamp_equal(const BfMarkerStamp *a, const BfMarkerStamp *b)
+{
+	return strcmp(a->path, b->path) == 0 && bf_same_file(&a->file, &b->file);
 }

@@ -22,4 +22,15 @@ bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err) BF_MUST_
 extern BfStatus bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store,
 									  const char *dir, BfView *bytes, BfError *err) BF_MUST_CHECK;
 
+/* A marker is replaced and never changed, so equal stamps mean the same text. */
+typedef struct BfMarkerStamp
+{
+	char path[1024];
+	BfPathInfo file;
+} BfMarkerStamp;
+
+/* False: the directory is not local, has no marker under today's name, or has too long a path. */
+extern bool bf_marker_stamp(const BfHost *host, const char *dir, BfMarkerStamp *out);
+extern bool bf_marker_stamp_equal(const BfMarkerStamp *a, const BfMarkerStamp *b);
+
 #endif

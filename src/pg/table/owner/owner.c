@@ -7,6 +7,7 @@
 #include "utils/syscache.h"
 
 #include "maintain/directories.h"
+#include "maintain/owner_markers.h"
 #include "pg/catalog/identity.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
@@ -101,45 +102,20 @@ bifang_owner_refuse_copy(const char *dir)
 		   "Rows that the owner has committed there must not be changed from this database.");
 }
 
-/* The directory that was found to be ours last, and its mark at that time: a writer claims the same
- * one with each transaction. A mark is never changed but replaced. */
-static struct
-{
-	char dir[MAXPGPATH];
-	BfPathInfo mark;
-} known;
-
-static bool
-mark_info(const char *dir, BfPathInfo *info)
-{
-	const BfHost *host = bifang_host();
-	char path[MAXPGPATH];
-	BfError err = {0};
-
-	return !bf_is_uri(dir) &&
-		   snprintf(path, sizeof path, "%s/" BF_OWNER_FILE, dir) < (int) sizeof path &&
-		   host->stat(host, path, info, &err) == BF_OK && info->kind == BF_PATH_FILE;
-}
-
-static bool
-is_known(const char *dir)
-{
-	BfPathInfo now;
-
-	return strcmp(known.dir, dir) == 0 && mark_info(dir, &now) && bf_same_file(&now, &known.mark);
-}
+/* The directory that was found to be ours last: a writer claims the same one with each transaction.
+ */
+static BfMarkerStamp known;
 
 void
 bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 {
-	BfPathInfo before;
-	bool stated;
+	BfMarkerStamp before;
+	const bool stated = bf_marker_stamp(bifang_host(), dir, &before);
 	BifangMark m;
 	BifangMarkState state;
 
-	if (is_known(dir))
+	if (stated && bf_marker_stamp_equal(&before, &known))
 		return;
-	stated = mark_info(dir, &before);
 	state = bifang_mark_read(store, dir, &m);
 	if (state == BIFANG_MARK_NONE && bf_is_uri(dir))
 	{
@@ -162,11 +138,8 @@ bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 				bifang_mark_write(store, dir, ours);
 			else if (!stated && !bf_is_uri(dir))
 				bifang_mark_rename(dir);
-			else if (stated && strlen(dir) < sizeof known.dir)
-			{
-				strlcpy(known.dir, dir, sizeof known.dir);
-				known.mark = before;
-			}
+			else if (stated)
+				known = before;
 			break;
 		case BIFANG_OWNER_NONE:
 		case BIFANG_OWNER_OTHER:
