@@ -102,7 +102,7 @@ remove_for_good(const BifangLakeTable *row)
 
 /* False: it has left this database, but stays in its outside catalog. */
 static bool
-drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
+drop_keeping_files(const BifangOptions *o, BifangLakeTable *row, bool until_purged)
 {
 	bool dropped = true;
 
@@ -112,7 +112,7 @@ drop_keeping_files(const BifangOptions *o, BifangLakeTable *row)
 	else
 		dropped = bifang_outside_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
 	remove_for_good(row);
-	bifang_witness_drop(row->uuid, row->metadata_location);
+	bifang_witness_drop(row, until_purged && dropped);
 	return dropped;
 }
 
@@ -187,7 +187,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	if (PG_GETARG_BOOL(3))
 		drop_with_files(&o, &row);
 	else
-		(void) drop_keeping_files(&o, &row);
+		(void) drop_keeping_files(&o, &row, false);
 	CommandCounterIncrement();
 	PG_RETURN_VOID();
 }
@@ -202,7 +202,7 @@ bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purg
 								row->metadata_location))
 		drop_with_files(o, row);
 	else
-		(void) drop_keeping_files(o, row);
+		(void) drop_keeping_files(o, row, false);
 }
 
 /* DROP FOREIGN TABLE -------------------------------------------------------------------------- */
@@ -219,7 +219,7 @@ bifang_drop_managed(const BifangOptions *o)
 	bifang_table_check_write(o, t.ice, GetUserId(), "remove");
 	bifang_refuse_running_insert(&t.row);
 	t.row.uuid = t.uuid;
-	if (!drop_keeping_files(o, &t.row))
+	if (!drop_keeping_files(o, &t.row, true))
 		return;
 	bifang_dropped_insert(&t.row);
 	CommandCounterIncrement();

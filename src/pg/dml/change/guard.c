@@ -252,7 +252,7 @@ check_drop(const BifangLakeTable *row)
 	bifang_deleted_drop(row->id);
 	bifang_key_forget(row->id);
 	if (row->metadata_location != NULL)
-		bifang_witness_drop(row->uuid, row->metadata_location);
+		bifang_witness_drop(row, false);
 }
 
 Datum

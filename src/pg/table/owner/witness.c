@@ -18,6 +18,7 @@
 #include "maintain/commit_marker.h"
 
 #define DROPPED "\ndropped"
+#define UNTIL_PURGED "\nuntil purged"
 /* The reason of a queued row; the table's uuid, a space and the text follow. */
 #define QUEUED "commit marker "
 
@@ -98,7 +99,7 @@ bifang_witness(const char *table_uuid, const char *metadata_path)
 					  strrchr(metadata_path, '/') + 1);
 }
 
-/* A database that has dropped the table has left its directory to others. */
+/* A database that has dropped the table leaves its directory to others, unless it will purge it. */
 bool
 bifang_is_guest(const char *metadata_path)
 {
@@ -107,7 +108,7 @@ bifang_is_guest(const char *metadata_path)
 
 	return !bf_is_uri(dir) && bifang_mark_read(NULL, dir, &m) == BIFANG_MARK_READ &&
 		   bifang_owner_lives(&m) && !bifang_mark_has_left(&m) &&
-		   !bifang_witness_says_dropped(NULL, dir);
+		   !pg_str_endswith(read_text(NULL, dir), DROPPED);
 }
 
 void
@@ -207,10 +208,11 @@ bifang_witness_write_queued(BfStore *store, const BifangGarbage *g)
 }
 
 void
-bifang_witness_drop(const char *table_uuid, const char *metadata_path)
+bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 {
-	say_at_commit(table_uuid, bifang_table_directory(metadata_path),
-				  psprintf("%s" DROPPED, strrchr(metadata_path, '/') + 1));
+	say_at_commit(row->uuid, bifang_table_directory(row->metadata_location),
+				  psprintf("%s" DROPPED "%s", strrchr(row->metadata_location, '/') + 1,
+						   until_purged ? UNTIL_PURGED : ""));
 }
 
 void

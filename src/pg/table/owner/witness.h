@@ -39,8 +39,8 @@ extern const char *bifang_pointer_first_left(void);
 extern void bifang_pointer_forget_moves(void);
 /* For a pointer that stands: costs a write only where the file says something else. */
 extern void bifang_witness_catch_up(BfStore *store, const BifangLakeTable *row);
-/* The table leaves the catalog with this file: a second line says so. */
-extern void bifang_witness_drop(const char *table_uuid, const char *metadata_path);
+/* The table leaves the catalog: a second line says so, and a third that it waits for its purge. */
+extern void bifang_witness_drop(const BifangLakeTable *row, bool until_purged);
 extern void bifang_witness_purge(const char *table_uuid, const char *table_dir);
 /* Is the row one that a drop has queued? The caller deletes it after it is written. */
 extern bool bifang_witness_is_queued(const BifangGarbage *g);

@@ -71,6 +71,12 @@ $node->safe_psql('restored', qq{SELECT bifang.register_table('lake', 'public', '
 is(join(q{}, ($node->psql('restored', q{SELECT rows FROM bifang.flush('moved')}))[ 1, 2 ]), 1, 'a table that its first database has dropped is flushed');
 $node->safe_psql('postgres', $garbage);
 is($node->safe_psql('restored', 'TABLE moved'), 7, 'and that database leaves the new files');
+
+# A managed table can come back, and is purged otherwise, so its directory is not free.
+$node->safe_psql('postgres', q{ALTER FOREIGN TABLE t OPTIONS (ADD managed 'true'); DROP FOREIGN TABLE t});
+$node->psql('restored', q{SELECT bifang.flush('t')});
+$node->safe_psql('postgres', qq{SELECT bifang.undrop_table('lake', 'public', 't'); CREATE FOREIGN TABLE t (w int, i int) SERVER lake; $garbage});
+is(join(q{}, ($node->psql('restored', 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_049_999, 'the copy keeps its rows when the original drops the table and brings it back');
 $node->safe_psql('postgres', 'DROP DATABASE restored WITH (FORCE)');
 
 # The load's file is moved aside, as if its transaction had not written it yet.
