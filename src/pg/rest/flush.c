@@ -150,7 +150,7 @@ plan_flush(void *arg)
 	bifang_foreach_oid (relid, p->relids)
 		check_flush(p->request, &t->table.row, relid);
 	if (p->relids != NIL)
-		bifang_refuse_guest(&t->table.row, t->table.row.metadata_location);
+		bifang_refuse_guest(&t->table.row);
 	p->needs_worker = p->relids != NIL && follows_a_source(linitial_oid(p->relids));
 	if (p->needs_worker)
 		elog(ERROR, "the flush needs a worker");

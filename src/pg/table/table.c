@@ -320,8 +320,8 @@ bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 	if (owner == BIFANG_OWNER_OTHER && !bf_is_uri(t->location.found))
 	{
 		if (MyBackendType == B_BG_WORKER)
-			bifang_refuse_guest(row, row->metadata_location);
-		return !bifang_is_guest(row->metadata_location);
+			bifang_refuse_guest(row);
+		return !bifang_is_guest(row);
 	}
 	bifang_owner_claim(t->location.store, t->location.found, &ours);
 	return true;

@@ -89,7 +89,7 @@ take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours,
 		case BIFANG_OWNER_NONE:
 		case BIFANG_OWNER_OTHER: break;
 	}
-	if (strcmp(m.uuid, ours->uuid) == 0 && !bifang_owner_lives(&m) &&
+	if (strcmp(m.uuid, ours->uuid) == 0 && !bifang_owner_lives(m.origin) &&
 		(origin == NULL || strcmp(origin, m.origin) == 0))
 	{
 		take(a, store, dir, ours);
@@ -136,9 +136,7 @@ is_there(Adoption *a, BfStore *store, const char *path)
 static bool
 is_settled(const BifangLedger *l)
 {
-	BifangMark row = {.origin = l->origin};
-
-	return strcmp(l->origin, bifang_catalog_origin()) == 0 || bifang_owner_lives(&row);
+	return strcmp(l->origin, bifang_catalog_origin()) == 0 || bifang_owner_lives(l->origin);
 }
 
 static void

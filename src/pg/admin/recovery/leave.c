@@ -83,9 +83,7 @@ make_directory(const BifangLedger *l, Snapshot snap)
 static void
 refuse_loss(const BifangLedger *l)
 {
-	const BifangMark row = {.origin = l->origin};
-
-	if (l->files_entry < l->end_entry && !bifang_owner_lives(&row) &&
+	if (l->files_entry < l->end_entry && !bifang_owner_lives(l->origin) &&
 		!bifang_session_restores_dump())
 		ereport(
 			ERROR,

@@ -288,12 +288,11 @@ database_of_directory(const char *name)
 {
 	char *origin = pstrdup(name);
 	char *dash = strchr(origin, '-');
-	const BifangMark m = {.origin = origin};
 
 	if (dash == NULL || strchr(name, '.') != NULL)
 		return NULL;
 	*dash = '/';
-	return bifang_owner_lives(&m) ? NULL : origin;
+	return bifang_owner_lives(origin) ? NULL : origin;
 }
 
 /* `of`: the database that they are of, NULL = the table's own. */
@@ -479,8 +478,7 @@ become_heir(const Recovery *r, Finding *f)
 	const char *name = strrchr(f->row.metadata_location, '/') + 1;
 	BifangMark m = f->mark;
 
-	if (m.heir != NULL && bifang_owner_lives(&(BifangMark){.origin = m.heir}) &&
-		strcmp(r->chosen, name) != 0)
+	if (m.heir != NULL && bifang_owner_lives(m.heir) && strcmp(r->chosen, name) != 0)
 	{
 		f->problem = psprintf("database %s (system identifier/oid) has recovered it; if that has "
 							  "not kept it, metadata => '%s' takes it",
@@ -551,7 +549,7 @@ is_left(const BifangMark *m, const char *dir)
 	switch (bifang_owner_by(m, dir, NULL))
 	{
 		case BIFANG_OWNER_FORMER: return true;
-		case BIFANG_OWNER_OTHER: return !bifang_owner_lives(m);
+		case BIFANG_OWNER_OTHER: return !bifang_owner_lives(m->origin);
 		default: return false;
 	}
 }

@@ -208,7 +208,7 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 	BfError err = {0};
 	BfStatus status = bf_ice_load(arena, store, row->metadata_location, NULL, &old, &err);
 
-	bifang_refuse_guest(row, new_path);
+	bifang_refuse_guest(row);
 	if (status == BF_OK)
 		status = bf_ice_load(arena, store, new_path, NULL, &next, &err);
 	if (status == BF_OK)

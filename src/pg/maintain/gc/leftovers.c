@@ -82,7 +82,7 @@ what_is(const char *dir, const BifangMark *m, bool table)
 					   : NULL;
 		case BIFANG_OWNER_FORMER:
 			return "of a catalog that this database had before; recover() takes it back";
-		case BIFANG_OWNER_OTHER: return bifang_owner_lives(m) ? NULL : what_other(m);
+		case BIFANG_OWNER_OTHER: return bifang_owner_lives(m->origin) ? NULL : what_other(m);
 		case BIFANG_OWNER_COPY: return "of another copy of this cluster; adopt() takes it over";
 		case BIFANG_OWNER_NONE: break;
 	}

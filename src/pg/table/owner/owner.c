@@ -64,19 +64,18 @@ bifang_database_exists(Oid database)
 }
 
 bool
-bifang_owner_lives(const BifangMark *m)
+bifang_owner_is_in_cluster(const char *origin)
 {
 	const char *ours = bifang_catalog_origin();
-	const char *slash = strrchr(m->origin, '/');
-	size_t n;
 
-	Assert(slash != NULL || strchr(m->origin, '/') == NULL);
-	if (slash == NULL || strcmp(m->origin, ours) == 0)
-		return false;
-	n = (size_t) (slash - m->origin) + 1;
-	if (strncmp(m->origin, ours, n) != 0)
-		return false;
-	return bifang_database_exists(bf_database_of_name(slash + 1));
+	return strncmp(origin, ours, strcspn(ours, "/") + 1) == 0;
+}
+
+bool
+bifang_owner_lives(const char *origin)
+{
+	return bifang_owner_is_in_cluster(origin) && strcmp(origin, bifang_catalog_origin()) != 0 &&
+		   bifang_database_exists(bf_database_of_name(strchr(origin, '/') + 1));
 }
 
 bool

@@ -82,8 +82,9 @@ extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const c
 /* Is it of this database in this copy of the cluster, whichever catalog that had then? */
 extern bool bifang_owner_was_here(const BifangMark *m, const char *dir);
 extern bool bifang_database_exists(Oid database);
-/* Does another database of this cluster, as it is now, have it? */
-extern bool bifang_owner_lives(const BifangMark *m);
+extern bool bifang_owner_is_in_cluster(const char *origin);
+/* Is the origin that of another database of this cluster, as it is now? */
+extern bool bifang_owner_lives(const char *origin);
 /* Has the ledger a directory that goes with it? A copied database must not take the files of the
  * one it was copied from. A ledger that is in_wal has one after a DROP EXTENSION that was rolled
  * back. */

@@ -11,9 +11,11 @@
 #include "utils/memutils.h"
 
 #include "iceberg/table/private.h"
+#include "pg/catalog/identity.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/storage/storage.h"
 #include "pg/table/owner/owner.h"
 #include "maintain/commit_marker.h"
 
@@ -99,41 +101,50 @@ bifang_witness(const char *table_uuid, const char *metadata_path)
 					  strrchr(metadata_path, '/') + 1);
 }
 
-/* A database that has dropped the table leaves its directory to others, unless it will purge it. */
+/* Whether another cluster lives only bifang.adopt() or bifang.recover() can say. A table that has
+ * gone on beyond that cluster's last commit needs neither, as up to release 0.4. A database that
+ * has dropped the table leaves its directory to others, unless it will purge it. */
 bool
-bifang_is_guest(const char *metadata_path)
+bifang_is_guest(const BifangLakeTable *row)
 {
-	const char *dir = bifang_table_directory(metadata_path);
+	const char *dir = bifang_table_directory(row->metadata_location);
+	const char *name = strrchr(row->metadata_location, '/') + 1;
 	BifangMark m;
 
-	return !bf_is_uri(dir) && bifang_mark_read(NULL, dir, &m) == BIFANG_MARK_READ &&
-		   bifang_owner_lives(&m) && !bifang_mark_has_left(&m) &&
-		   !pg_str_endswith(read_text(NULL, dir), DROPPED);
+	if (bf_is_uri(dir) || bifang_mark_read(NULL, dir, &m) != BIFANG_MARK_READ ||
+		bifang_mark_has_left(&m) || pg_str_endswith(read_text(NULL, dir), DROPPED))
+		return false;
+	if (bifang_owner_is_in_cluster(m.origin))
+		return bifang_owner_lives(m.origin);
+	return !bifang_in_data_directory(dir) &&
+		   (m.heir == NULL || strcmp(m.heir, bifang_catalog_origin()) != 0) &&
+		   strtoi64(name, NULL, 10) <= strtoi64(read_text(NULL, dir), NULL, 10);
 }
 
 void
 bifang_report_guest(const BifangLakeTable *row, int level)
 {
-	ereport(level, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
-						   row->name),
-					errdetail("That database would delete new files there, so this one keeps its "
-							  "rows in the log and cannot change the table's definition."),
-					errhint("Copy the rows into a new table, or drop the other database and call "
-							"bifang.adopt().")));
+	ereport(level,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
+					row->name),
+			 errdetail("That database would delete new files there, so this one keeps its "
+					   "rows in the log and cannot change the table's definition."),
+			 errhint("If that database is gone for good, call bifang.adopt(). Otherwise copy "
+					 "the rows into a new table.")));
 }
 
 void
-bifang_refuse_guest(const BifangLakeTable *row, const char *metadata_path)
+bifang_refuse_guest(const BifangLakeTable *row)
 {
-	if (bifang_is_guest(metadata_path))
+	if (bifang_is_guest(row))
 		bifang_report_guest(row, ERROR);
 }
 
 bool
 bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path)
 {
-	bifang_refuse_guest(row, metadata_path);
+	bifang_refuse_guest(row);
 	if (!bifang_catalog_move_pointer(row, metadata_path))
 		return false;
 	if (first_left == NULL)

@@ -26,11 +26,11 @@
 
 /* The catalog's pointer has come to stand at this file: it is told when the transaction commits. */
 extern void bifang_witness(const char *table_uuid, const char *metadata_path);
-/* Does the file lie in a local directory whose garbage another database of this cluster removes,
- * such as the original of a restored dump? bifang_table_claim() refuses such a one in a store. */
-extern bool bifang_is_guest(const char *metadata_path);
+/* Does the table lie in a local directory whose garbage another database removes, such as the
+ * original of a restored dump? In a store, bifang_table_claim() raises. */
+extern bool bifang_is_guest(const BifangLakeTable *row);
 extern void bifang_report_guest(const BifangLakeTable *row, int level);
-extern void bifang_refuse_guest(const BifangLakeTable *row, const char *metadata_path);
+extern void bifang_refuse_guest(const BifangLakeTable *row);
 /* bifang_catalog_move_pointer(), witnessed. Raises for a guest. */
 extern bool bifang_move_pointer(const BifangLakeTable *row, const char *metadata_path);
 /* The metadata file from which this transaction first moved a pointer; NULL: it has moved none. */

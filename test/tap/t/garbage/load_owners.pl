@@ -91,4 +91,24 @@ said($loader, 'COMMIT');
 $loader->quit;
 is($node->safe_psql('postgres', "$garbage SELECT sum(i) FROM t"), 5_000_050_000, 'and leaves its rows');
 
+# Another cluster cannot tell whether the original lives.
+my $other = PostgreSQL::Test::Cluster->new('other');
+$other->init;
+$other->start;
+$node->safe_psql('postgres', q{INSERT INTO p VALUES (1, 1); SELECT bifang.flush('p')});
+system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
+$other->safe_psql('postgres', slurp_file("$dir/dump"));
+like(($other->psql('postgres', q{INSERT INTO p VALUES (1, 2); SELECT bifang.flush('p')}))[2], qr/WARNING:.*belongs[ ]to[ ]another[ ]database.*adopt/sx, 'a dump in another cluster is not flushed');
+$node->safe_psql('postgres', $garbage);
+is(join(q{}, ($other->psql('postgres', 'SELECT sum(i) FROM p'))[ 1, 2 ]), 3, 'and keeps its rows');
+$node->stop;
+
+# The older commit marker stands for commits that release 0.4 has made here.
+my $marker = "$dir/lake/public/p/_bifang/_committed";
+unlink $marker or die "$marker: $!";
+append_to_file($marker, '00000-older.metadata.json');
+is($other->safe_psql('postgres', q{SELECT rows FROM bifang.flush('p')}), 1, 'a table that has gone on without bifang.adopt() is flushed as before');
+is($other->safe_psql('postgres', q{SELECT FROM bifang.adopt(); SELECT rows FROM bifang.flush('t')}), 100_000, 'and the others after that call');
+$other->stop;
+
 done_testing();
