@@ -317,12 +317,10 @@ bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 	if (!lies_around(t, row->metadata_location) ||
 		(owner == BIFANG_OWNER_NONE && !bifang_table_is_own(t)))
 		return true;
+	if (MyBackendType == B_BG_WORKER)
+		bifang_refuse_guest(row);
 	if (owner == BIFANG_OWNER_OTHER && !bf_is_uri(t->location.found))
-	{
-		if (MyBackendType == B_BG_WORKER)
-			bifang_refuse_guest(row);
 		return !bifang_is_guest(row);
-	}
 	bifang_owner_claim(t->location.store, t->location.found, &ours);
 	return true;
 }

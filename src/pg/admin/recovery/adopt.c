@@ -190,7 +190,6 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	BfArena *arena =
 		bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
 	const char *dir = bifang_parent_of(bifang_parent_of(row->metadata_location));
-	BifangMark m = {0};
 	BifangMark ours;
 	BfIceTable *t;
 	BfError err = {0};
@@ -207,7 +206,7 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	}
 	ours = bifang_mark_ours(pstrdup(t->metadata->uuid), row->ns, row->name);
 	origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
-	m.origin = origin != NULL ? pstrdup(origin) : NULL;
+	origin = origin != NULL ? pstrdup(origin) : NULL;
 	offload_root = bifang_table_offload_root(t);
 	is_local_copy = bf_ice_is_local_copy(t->metadata);
 	bifang_arena_free(arena);
@@ -215,7 +214,7 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 		return;
 	bifang_guest_forget(ours.uuid);
 	if (bifang_owner_of(store, dir, NULL) == BIFANG_OWNER_NONE &&
-		(m.origin == NULL || strcmp(m.origin, a->former) != 0))
+		(origin == NULL || strcmp(origin, a->former) != 0))
 		return; /* registered, and nobody's of ours */
 	if (is_local_copy && bifang_owner_of_shared(store, dir, ours.uuid) == BIFANG_OWNER_COPY)
 		take(a, store, dir, &ours);

@@ -55,14 +55,15 @@ static void
 find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *gone)
 {
 	const BfStoredLedger stored = bf_stored_ledger(NULL, l, bifang_ledger_tail(l, snap));
-	List *found = NIL;
 	int64 entry = l->files_entry;
-	ListCell *lc;
-	BfGone *all;
+	StringInfoData all;
 
+	initStringInfo(&all);
+	if (gone->n > 0)
+		appendBinaryStringInfo(&all, (const char *) gone->items, gone->n * (int) sizeof(BfGone));
 	while (entry < l->end_entry)
 	{
-		BfGone *one = palloc(sizeof *one);
+		BfGone one;
 		int64 good;
 		BfError err = {0};
 		BfStatus status = bf_inspect_tail(r->arena, &stored, entry, &good, &err);
@@ -75,16 +76,10 @@ find_gone_in_tail(Repair *r, const BifangLedger *l, Snapshot snap, BfGoneList *g
 		if (entry < 0)
 			entry = l->end_entry;
 		Assert(entry > good);
-		one->entries = (BfRange){good, entry - 1};
-		one->why = psprintf("\"%s\": %s", err.object, err.text);
-		found = lappend(found, one);
+		one = (BfGone){{good, entry - 1}, psprintf("\"%s\": %s", err.object, err.text)};
+		appendBinaryStringInfo(&all, (const char *) &one, sizeof one);
 	}
-	all = palloc(sizeof *all * (Size) (gone->n + list_length(found)));
-	if (gone->n > 0)
-		memcpy(all, gone->items, sizeof *all * (Size) gone->n);
-	foreach (lc, found)
-		all[gone->n++] = *(BfGone *) lfirst(lc);
-	gone->items = all;
+	*gone = (BfGoneList){all.len / (int) sizeof(BfGone), (BfGone *) all.data};
 }
 
 static void

@@ -101,8 +101,7 @@ bifang_owner_refuse_copy(const char *dir)
 		   "Rows that the owner has committed there must not be changed from this database.");
 }
 
-/* The directory that was found to be ours last: a writer claims the same one with each transaction.
- */
+/* The marker that was last found to be ours. A writer claims it again with each transaction. */
 static BfMarkerStamp known;
 
 void
