@@ -25,7 +25,7 @@ my %mixed = (
 	'pg/admin/update/update_guard.c' => 2, 'maintain/directories.c' => 8, 'pg/maintain/gc/places.c' => 1, 'maintain/offload_file.c' => 1,
 	'pg/admin/recovery/adopt.c' => 1, 'pg/rest/load.c' => 2, 'pg/scan/read/splits.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 1, 'pg/server/storage/calls.c' => 1,
-	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'pg/table/owner/owner.c' => 1, 'pg/table/owner/witness.c' => 3,
+	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'maintain/owner_markers.c' => 1, 'pg/table/owner/witness.c' => 3,
 	'maintain/commit_marker.c' => 8, 'scan/kafka_pins.c' => 1, 'pg/scan/source/location.c' => 1,
 );
 
