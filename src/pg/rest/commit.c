@@ -18,7 +18,6 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/backup.h"
 #include "pg/server/files.h"
-#include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
 
 #define TRIES 10
@@ -111,8 +110,8 @@ store_for_writing(const BifangRestTable *t)
 	}
 	bifang_options_check_write(&table->options);
 	bifang_table_check_write(&table->options, &ice, writer, "write to");
-	if (!bifang_table_claim(&ice, &table->row))
-		bifang_report_guest(&table->row, ERROR);
+	/* The pointer's trigger refuses a guest. */
+	(void) bifang_table_claim(&ice, &table->row);
 	return ice.location.store;
 }
 
