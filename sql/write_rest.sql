@@ -231,13 +231,19 @@ CREATE FUNCTION append_head(source text, target text) RETURNS jsonb LANGUAGE sql
 	SELECT replace(append(target, 424242, head(source)->>'manifest-list')::text, '424242', head(source)->>'snapshot-id')::jsonb - 'requirements' $$;
 ALTER FOREIGN TABLE retyped ALTER v TYPE text;
 SELECT left(failure($$SELECT ask('updateTable', at('rc:retyped'), append_head('rc:early', 'rc:retyped'))$$), 140);
+-- Without metrics, the file itself tells.
+CREATE FOREIGN TABLE bare (id int, v int) SERVER rc;
 CREATE FOREIGN TABLE later (id int, v int) SERVER rc;
+SELECT bifang.set_property(t, 'write.metadata.metrics.default', 'none') FROM unnest('{bare,later}'::regclass[]) t;
+INSERT INTO bare VALUES (1, 1);
+CALL flush('rc:bare');
+SELECT left(failure($$SELECT ask('updateTable', at('rc:retyped'), append_head('rc:bare', 'rc:retyped'))$$), 140);
 ALTER FOREIGN TABLE later ALTER v TYPE text;
 INSERT INTO later VALUES (2, 'two');
 CALL flush('rc:later');
 SELECT ask('updateTable', at('rc:retyped'), append_head('rc:later', 'rc:retyped'));
 TABLE retyped;
-DROP FOREIGN TABLE early, retyped, later;
+DROP FOREIGN TABLE early, retyped, bare, later;
 
 -- A replacement without a sequence number would bring the log's rows back.
 SELECT ask('createTable', at('rc'), definition('v1', '{"properties": {"format-version": "1"}}'));

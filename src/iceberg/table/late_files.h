@@ -2,8 +2,8 @@
  * iceberg/table/late_files.h: data files that an engine wrote before a column got another type, and
  * commits afterwards.
  *
- * Such a column is a new field, which those files lack, so their rows would have NULL in it. Only
- * the metrics of a manifest's entry tell which fields a file has. A file without metrics passes.
+ * Such a column is a new field, which those files lack, so their rows would have NULL in it. The
+ * metrics of a manifest's entry tell which fields a file has, or else its Parquet footer does.
  */
 #ifndef BF_ICEBERG_LATE_FILES_H
 #define BF_ICEBERG_LATE_FILES_H
