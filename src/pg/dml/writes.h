@@ -63,8 +63,8 @@ extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
 extern void bifang_row_writer_end(BifangRowWriter *w);
 
 /* Raises if rows that are read through the foreign table and written again would lose something.
- * `assigned` has the columns that get new values, as ExecGetUpdatedCols has them. */
-extern void bifang_check_rows_are_whole(Relation rel, const Bitmapset *assigned);
+ * With `checks_variants`, the data files are searched for types that jsonb lacks. */
+extern void bifang_check_rows_are_whole(Relation rel, bool checks_variants);
 /* Deletes all rows without blocking readers. No writer may be open. */
 extern void bifang_delete_all_rows(Relation rel, const BifangWriteRules *rules);
 

@@ -226,7 +226,7 @@ bifang_rewrite_begin(const Node *command, Oid relid, const List *values, const L
 	level = NewGUCNestLevel();
 	bifang_read_newest_rows();
 	begin_file(r, read, values);
-	bifang_check_rows_are_whole(rel, r->changed);
+	bifang_check_rows_are_whole(rel, true);
 	table_close(rel, NoLock);
 	bifang_foreach_int (attnum, unread)
 		TupleDescAttr(read, attnum - 1)->attisdropped = true;
@@ -314,9 +314,7 @@ bifang_rewrite_end(BifangRewrite *r, const List *generated)
 													 (AttrNumber) attnum, NULL, false));
 		r->changed = bms_add_member(r->changed, attnum - FirstLowInvalidHeapAttributeNumber);
 	}
-	bifang_check_rows_are_whole(rel, bms_add_range(NULL, 0,
-												   RelationGetNumberOfAttributes(rel) -
-													   FirstLowInvalidHeapAttributeNumber));
+	bifang_check_rows_are_whole(rel, false);
 	bifang_progress_begin(BIFANG_COMMAND_ALTER, r->relid);
 	bifang_progress_phase(BIFANG_PHASE_NEW_ROWS);
 	bifang_progress_total(r->n_rows, 0);

@@ -124,7 +124,7 @@ bifang_row_writer_end(BifangRowWriter *w)
 }
 
 void
-bifang_check_rows_are_whole(Relation rel, const Bitmapset *assigned)
+bifang_check_rows_are_whole(Relation rel, bool checks_variants)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	const BifangBinding *b = bifang_binding(rel, "alter", true);
@@ -137,7 +137,8 @@ bifang_check_rows_are_whole(Relation rel, const Bitmapset *assigned)
 						errdetail_internal("%s", why),
 						errhint("Declare the columns as the lake table has them, with the options "
 								"out_of_range and invalid_text set to 'error'.")));
-	bifang_variant_guard_check_all(bifang_variant_guard_new(b, assigned, snap));
+	if (checks_variants)
+		bifang_variant_guard_check_all(bifang_variant_guard_new(b, NULL, snap));
 	UnregisterSnapshot(snap);
 }
 

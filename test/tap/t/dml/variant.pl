@@ -114,6 +114,7 @@ for my $when ('before', 'after')
 is(sql('SELECT count(*) FROM ((TABLE theirs EXCEPT ALL TABLE before) UNION ALL (TABLE before EXCEPT ALL TABLE theirs)) d'), 0, 'other updates keep the rows');
 my $rewrite = 'ALTER TABLE theirs ALTER id TYPE text';
 like(said($rewrite), qr/cannot write the rows of foreign table "theirs" again.*HINT: .*UPDATE, and then call bifang\.optimize/s, 'no rewrite changes their types');
+like(said("$rewrite, ALTER doc TYPE jsonb, ALTER l TYPE jsonb USING l"), qr/type that jsonb lacks/, '... even if it names their columns');
 sql(q{UPDATE theirs SET doc = doc, l = l; SELECT bifang.optimize('theirs', rewrite => 'all')});
 is(sql("$rewrite; SELECT count(*) FROM theirs"), sql('SELECT count(*) FROM before'), '... until its hint is followed');
 
