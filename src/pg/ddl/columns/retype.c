@@ -133,7 +133,7 @@ stays_string(const BfField *field, const BifangNotedColumn *before, const Bifang
 {
 	const BifangRetyping r = bifang_retyping(field, now);
 
-	return r.is_same && r.to.kind == BF_KIND_STRING &&
+	return r.is_same && r.from.kind == BF_KIND_STRING && r.to.kind == BF_KIND_STRING &&
 		   (field->type.kind == BF_KIND_STRING || type_is_array_domain(before->typid));
 }
 

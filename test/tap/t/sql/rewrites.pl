@@ -136,6 +136,9 @@ is(sql(there_and_back('other_name')), '1e3|w1', 'another name for a lake table w
 is(sql('BEGIN; ALTER TABLE other_name ADD more int; ' . there_and_back('spelled') . '; ROLLBACK'), '1e3|w1', 'nor does a table that lacks a column');
 is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values of the cast');
 
+sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
+is(sql(managed('c text[]', q{('{}'), ('{a}')}) . 'ALTER TABLE m ALTER c TYPE jsonb; TABLE m ORDER BY 1'), qq{[]\n["a"]}, 'a list that is declared as jsonb is an array');
+
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
 	CREATE FUNCTION fixed(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1; END'});
