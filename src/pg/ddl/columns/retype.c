@@ -36,6 +36,7 @@
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/redefine.h"
 #include "pg/maintain/amend.h"
+#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -230,42 +231,6 @@ column_of(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 	return attnum > 0 && table->all[attnum - 1].name != NULL ? &table->all[attnum - 1] : NULL;
 }
 
-static bool
-needs_rewrite(const BifangNotedColumns *table, const AlterTableCmd *cmd)
-{
-	const BifangNotedColumn *before = column_of(table, cmd);
-	const BfField *field;
-	BifangNotedColumn now;
-	BifangRetyping r;
-	BifangTable t;
-
-	if (before == NULL || computes_values(cmd))
-		return before != NULL;
-	now = retyped(*before, cmd);
-	bifang_open_newest(table->relid, &t);
-	field = bifang_noted_field(&t, before);
-	if (field == NULL || bifang_noted_same_type(before, &now))
-		return false;
-	r = bifang_retyping(field, &now);
-	if (r.is_wider || !r.is_same)
-		return !r.is_wider;
-	if (now.typid == VARCHAROID && now.typmod >= 0 &&
-		(before->typid == TEXTOID || before->typid == VARCHAROID) &&
-		(before->typmod < 0 || before->typmod > now.typmod) &&
-		bifang_retype_obstacle(&t, before, &now) == NULL)
-		return bifang_has_row(
-			table->relid,
-			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d",
-					 bifang_qualified_name(table->relid), quote_identifier(cmd->name),
-					 now.typmod - VARHDRSZ));
-	if (stays_string(field, before, &now) && respells(before, &now) &&
-		bifang_owns_lake_table(table->relid) && bifang_rewrite_is_possible(&t) &&
-		bifang_has_any_row(table->relid))
-		return true;
-	return (cuts_values(cmd, before) || bifang_retype_obstacle(&t, before, &now) != NULL) &&
-		   (!r.is_exact || bifang_has_any_row(table->relid));
-}
-
 /* PostgreSQL would refuse the command too, but only after all rows were read. */
 static void
 check_unused(Oid relid, AttrNumber attnum, const AlterTableCmd *cmd)
@@ -341,10 +306,9 @@ conversion_of(Relation rel, char *name, const AlterTableCmd *cmd, const BifangNo
 	return makeTargetEntry((Expr *) value, attnum, NULL, false);
 }
 
-static void
-begin_rewrite(const AlterTableStmt *stmt, BifangNotedColumns *table)
+static List *
+conversions_of(const AlterTableStmt *stmt, const BifangNotedColumns *table)
 {
-	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(table));
 	Relation rel = relation_open(table->relid, NoLock);
 	List *converted = NIL;
 
@@ -353,7 +317,100 @@ begin_rewrite(const AlterTableStmt *stmt, BifangNotedColumns *table)
 			converted = lappend(
 				converted, conversion_of(rel, stmt->relation->relname, cmd, column_of(table, cmd)));
 	relation_close(rel, NoLock);
-	table->rewrite = bifang_rewrite_begin((const Node *) stmt, table->relid, converted, NIL);
+	return converted;
+}
+
+/* A question to a managed table, whose answer may be an error about its values or columns. */
+typedef struct Probe
+{
+	const BifangNotedColumns *table;
+	const char *condition;		/* WHERE or HAVING, for a query that must find a row */
+	const AlterTableStmt *stmt; /* must then be able to write the rows again; may be NULL */
+	bool has_row;
+} Probe;
+
+static void
+run_probe(void *arg)
+{
+	Probe *p = arg;
+	const Oid relid = p->table->relid;
+	Relation rel = relation_open(relid, NoLock);
+
+	p->has_row = bifang_has_row(
+		relid, psprintf("SELECT FROM ONLY %s %s", bifang_qualified_name(relid), p->condition));
+	if (p->has_row && p->stmt != NULL && conversions_of(p->stmt, p->table) != NIL)
+		bifang_rewrite_check(rel);
+	relation_close(rel, NoLock);
+}
+
+/* An error that a second try might not have is no answer. */
+static bool
+holds(Probe p)
+{
+	ErrorData *error =
+		bifang_owns_lake_table(p.table->relid) ? bifang_attempt(run_probe, &p) : NULL;
+	const int category = error != NULL ? ERRCODE_TO_CATEGORY(error->sqlerrcode) : 0;
+
+	if (category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_TRANSACTION_ROLLBACK ||
+		category == ERRCODE_INSUFFICIENT_RESOURCES || category == ERRCODE_SYSTEM_ERROR ||
+		(error != NULL && error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE))
+		ReThrowError(error);
+	return error == NULL && p.has_row;
+}
+
+/* Can a managed table get the cast's values? A column that its present type cannot read has none,
+ * and a new declaration is the way to read it. */
+static bool
+can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
+{
+	return holds((Probe){
+		table,
+		psprintf("HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0",
+				 quote_identifier(cmd->name)),
+		stmt});
+}
+
+static bool
+needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
+{
+	const BifangNotedColumn *before = column_of(table, cmd);
+	const BfField *field;
+	BifangNotedColumn now;
+	BifangRetyping r;
+	BifangTable t;
+
+	if (before == NULL || computes_values(cmd))
+		return before != NULL;
+	now = retyped(*before, cmd);
+	bifang_open_newest(table->relid, &t);
+	field = bifang_noted_field(&t, before);
+	if (field == NULL || bifang_noted_same_type(before, &now))
+		return false;
+	r = bifang_retyping(field, &now);
+	if (r.is_wider || !r.is_same)
+		return !r.is_wider;
+	if (now.typid == VARCHAROID && now.typmod >= 0 &&
+		(before->typid == TEXTOID || before->typid == VARCHAROID) &&
+		(before->typmod < 0 || before->typmod > now.typmod) &&
+		bifang_retype_obstacle(&t, before, &now) == NULL)
+		return bifang_has_row(
+			table->relid,
+			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d",
+					 bifang_qualified_name(table->relid), quote_identifier(cmd->name),
+					 now.typmod - VARHDRSZ));
+	if (stays_string(field, before, &now) && respells(before, &now) && can_cast(stmt, table, cmd))
+		return true;
+	return (cuts_values(cmd, before) || bifang_retype_obstacle(&t, before, &now) != NULL) &&
+		   (!r.is_exact || bifang_has_any_row(table->relid));
+}
+
+static void
+begin_rewrite(const AlterTableStmt *stmt, BifangNotedColumns *table)
+{
+	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(table));
+
+	table->rewrite =
+		bifang_rewrite_begin((const Node *) stmt, table->relid, conversions_of(stmt, table), NIL);
 	MemoryContextSwitchTo(caller);
 }
 
@@ -408,7 +465,7 @@ bifang_retype_begin(Node *command, const List *tables)
 	}
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			if (table->rewrite == NULL && needs_rewrite(table, cmd))
+			if (table->rewrite == NULL && needs_rewrite(stmt, table, cmd))
 				begin_rewrite(stmt, table);
 	bifang_foreach (ColumnDef, column, with_using)
 		column->raw_default = NULL;

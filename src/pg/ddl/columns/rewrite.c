@@ -122,30 +122,9 @@ check_unchanged(Oid relid, bool is_unchanged)
 				 errhint("Stop the other engines that write it, and run the command again.")));
 }
 
-/* A feed or mirror has rows that the table does not store yet, and would go on with old values. */
-static bool
-follows_source(const BifangLakeTable *row)
-{
-	bifang_foreach_oid (member, bifang_bound_tables(row))
-		if (bifang_is_mirror(member) || bifang_feeds_of(member, true) != NIL)
-			return true;
-	return false;
-}
-
-bool
-bifang_rewrite_is_possible(const BifangTable *t)
-{
-	Relation rel = table_open(t->options.relid, NoLock);
-	const bool is_possible = !bifang_options_outside(&t->options) && !t->options.read_only &&
-							 !follows_source(&t->row) &&
-							 bifang_binding_loss(&(BifangBinding){.table = *t}, rel, NULL) == NULL;
-
-	table_close(rel, NoLock);
-	return is_possible;
-}
-
 /* An outside catalog would get the schema and the rows in separate commits, after ours, when a
- * conflict could no longer undo the command. */
+ * conflict could no longer undo the command. A feed or mirror has rows that the table does not
+ * store yet, and would go on with old values. */
 static void
 lock_alone(Oid relid)
 {
@@ -162,13 +141,22 @@ lock_alone(Oid relid)
 			 errhint("Add a column without a default, fill it by UPDATE, and then SET DEFAULT or "
 					 "drop the old column. Or copy the rows with CREATE TABLE ... AS.")));
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
-	if (follows_source(&row))
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("cannot write the rows of foreign table \"%s\" again", get_rel_name(relid)),
-				 errdetail("The table follows a topic or a mirror's source."),
-				 errhint("Change the source, or compute the column in a view.")));
+	bifang_foreach_oid (member, bifang_bound_tables(&row))
+		if (bifang_is_mirror(member) || bifang_feeds_of(member, true) != NIL)
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("cannot write the rows of foreign table \"%s\" again",
+								   get_rel_name(relid)),
+							errdetail("The table follows a topic or a mirror's source."),
+							errhint("Change the source, or compute the column in a view.")));
 	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
+}
+
+void
+bifang_rewrite_check(Relation rel)
+{
+	lock_alone(RelationGetRelid(rel));
+	(void) position_now(RelationGetRelid(rel));
+	bifang_check_rows_are_whole(rel, true);
 }
 
 /* ---- the steps ---- */

@@ -15,13 +15,12 @@
 #include "postgres.h"
 
 #include "nodes/pg_list.h"
-
-#include "pg/table/table.h"
+#include "utils/relcache.h"
 
 typedef struct BifangRewrite BifangRewrite;
 
-/* False: bifang_rewrite_begin would refuse this foreign table. */
-extern bool bifang_rewrite_is_possible(const BifangTable *t);
+/* Takes the locks of bifang_rewrite_begin, and raises if that would refuse the foreign table. */
+extern void bifang_rewrite_check(Relation rel);
 
 /* `values` has a TargetEntry for each column that gets a new value, which may refer to the row as
  * it is now. The columns in `unread` (AttrNumber) have no value yet. The result lives in the

@@ -138,6 +138,12 @@ is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values o
 
 sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
 is(sql(managed('c text[]', q{('{}'), ('{a}')}) . 'ALTER TABLE m ALTER c TYPE jsonb; TABLE m ORDER BY 1'), qq{[]\n["a"]}, 'a list that is declared as jsonb is an array');
+my $second = q{CREATE FOREIGN TABLE m2 (c text) SERVER lake OPTIONS ("table" 'm');};
+is(sql(managed('c numeric', '(1)') . "$second INSERT INTO m2 VALUES ('n/a'); ALTER TABLE m ALTER c TYPE text; TABLE m ORDER BY 1"), "1\nn/a", 'text shows a value that the old type cannot read');
+is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABLE gone; ALTER TABLE m ALTER c TYPE text; TABLE m'), 'public.gone', '... such as the name of a dropped table');
+is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
+is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
+	'1|', '... nor that the other columns can be written');
 
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
