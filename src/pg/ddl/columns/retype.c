@@ -42,6 +42,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
+#include "vec/lists.h"
 
 /* ---- which values can stay ---- */
 
@@ -370,6 +371,20 @@ can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const Alte
 		stmt});
 }
 
+/* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
+static void
+keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
+				const AlterTableCmd *cmd, const BfField *field)
+{
+	List *bounds = ((ColumnDef *) cmd->def)->typeName->arrayBounds;
+	int32 n_dims;
+
+	(void) bf_field_innermost(field, &n_dims);
+	if (bounds != NIL && list_length(bounds) < n_dims && can_cast(stmt, table, cmd))
+		while (list_length(bounds) < n_dims)
+			bounds = lappend(bounds, linitial(bounds));
+}
+
 static bool
 needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
 {
@@ -381,9 +396,11 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 
 	if (before == NULL || computes_values(cmd))
 		return before != NULL;
-	now = retyped(*before, cmd);
 	bifang_open_newest(table->relid, &t);
 	field = bifang_noted_field(&t, before);
+	if (field != NULL)
+		keep_dimensions(stmt, table, cmd, field);
+	now = retyped(*before, cmd);
 	if (field == NULL || bifang_noted_same_type(before, &now))
 		return false;
 	r = bifang_retyping(field, &now);
@@ -452,6 +469,7 @@ bifang_retype_begin(Node *command, const List *tables)
 	const AlterTableStmt *stmt = (AlterTableStmt *) command;
 	const List *cmds = IsA(command, AlterTableStmt) ? stmt->cmds : NIL;
 	List *with_using = NIL;
+	List *rewritten = NIL;
 
 	bifang_foreach (AlterTableCmd, cmd, cmds)
 	{
@@ -465,8 +483,10 @@ bifang_retype_begin(Node *command, const List *tables)
 	}
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			if (table->rewrite == NULL && needs_rewrite(stmt, table, cmd))
-				begin_rewrite(stmt, table);
+			if (needs_rewrite(stmt, table, cmd))
+				rewritten = list_append_unique_ptr(rewritten, table);
+	bifang_foreach (BifangNotedColumns, table, rewritten)
+		begin_rewrite(stmt, table);
 	bifang_foreach (ColumnDef, column, with_using)
 		column->raw_default = NULL;
 }

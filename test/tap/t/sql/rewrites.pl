@@ -114,7 +114,11 @@ same_as_heap($_) for
   'ALTER p TYPE text USING p::text',
   'ALTER b TYPE int[][] USING ARRAY[b]',
   q{ALTER q DROP DEFAULT, ALTER q TYPE jsonb USING jsonb_build_object('x', (q).a)},
-  'ALTER v TYPE numeric(50,2)';
+  'ALTER v TYPE numeric(50,2)',
+  q{ADD s text[][] DEFAULT '{{1e3},{2}}', ADD z timestamptz[][] DEFAULT '{{2026-03-01}}'},
+  'ALTER s DROP DEFAULT, ALTER s TYPE numeric[] USING s::numeric[], ALTER b TYPE text[]',
+  'ALTER s TYPE text[]',
+  'ALTER z DROP DEFAULT, ALTER z TYPE text[]';
 
 # A cast may spell a value otherwise, which the next type shows.
 for (
