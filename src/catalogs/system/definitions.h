@@ -66,6 +66,16 @@ extern const BfObstacle bf_definition_obstacles[];
 	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
 	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
 
+/* A format for the end of a query that reads a column's values, and has a row if there is one. */
+#define BF_DEFINITION_HAS_VALUE \
+	"HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0"
+
+/* A format for the condition that a column shows another text than a cast from its old type gives.
+ * Its arguments are the column, the old type, a cast in between, and the new type. */
+#define BF_DEFINITION_RESPELLED                                                               \
+	"WHERE pg_catalog.concat(%1$s::pg_catalog.text::%2$s%3$s::%4$s) OPERATOR(pg_catalog.<>) " \
+	"pg_catalog.concat(%1$s) COLLATE pg_catalog.\"C\""
+
 /* A format for the actions that add the constraints of $1. Its argument is a condition. */
 #define BF_DEFINITION_CONSTRAINTS                       \
 	"SELECT format('ADD CONSTRAINT %%I %%s', conname, " \

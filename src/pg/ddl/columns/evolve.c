@@ -324,12 +324,14 @@ is_redeclared(const Alteration *a, int i)
 	return field != NULL && !bifang_noted_same_type(before, now);
 }
 
-/* A new type has had its rewrite, so this concerns a change of the option lake_type. */
+/* This concerns a change of the option lake_type, and a table that could not be written again. */
 static void
 check_cast(const Alteration *a, int i, const char *column)
 {
 	const char *why = bifang_retype_obstacle(&a->t, &a->before->all[i], &a->now->all[i]);
 
+	if (why == NULL && bifang_retype_misspells(&a->t, a->before, i, &a->now->all[i]))
+		why = "Some values are stored in another spelling than the cast gives.";
 	if (why != NULL && bifang_has_any_row(a->now->relid))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

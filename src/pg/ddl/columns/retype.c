@@ -321,7 +321,7 @@ conversions_of(const AlterTableStmt *stmt, const BifangNotedColumns *table)
 	return converted;
 }
 
-/* A question to a managed table, whose answer may be an error about its values or columns. */
+/* A question to a table, whose answer may be an error about its values or columns. */
 typedef struct Probe
 {
 	const BifangNotedColumns *table;
@@ -348,8 +348,7 @@ run_probe(void *arg)
 static bool
 holds(Probe p)
 {
-	ErrorData *error =
-		bifang_owns_lake_table(p.table->relid) ? bifang_attempt(run_probe, &p) : NULL;
+	ErrorData *error = bifang_attempt(run_probe, &p);
 	const int category = error != NULL ? ERRCODE_TO_CATEGORY(error->sqlerrcode) : 0;
 
 	if (category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_TRANSACTION_ROLLBACK ||
@@ -359,16 +358,13 @@ holds(Probe p)
 	return error == NULL && p.has_row;
 }
 
-/* Can a managed table get the cast's values? A column that its present type cannot read has none,
+/* Can the table get the cast's values? A column that its present type cannot read has none,
  * and a new declaration is the way to read it. */
 static bool
 can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
 {
-	return holds((Probe){
-		table,
-		psprintf("HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0",
-				 quote_identifier(cmd->name)),
-		stmt});
+	return holds(
+		(Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
 }
 
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
@@ -380,7 +376,8 @@ keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
 	int32 n_dims;
 
 	(void) bf_field_innermost(field, &n_dims);
-	if (bounds != NIL && list_length(bounds) < n_dims && can_cast(stmt, table, cmd))
+	if (bounds != NIL && list_length(bounds) < n_dims && bifang_owns_lake_table(table->relid) &&
+		can_cast(stmt, table, cmd))
 		while (list_length(bounds) < n_dims)
 			bounds = lappend(bounds, linitial(bounds));
 }
@@ -415,7 +412,8 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d",
 					 bifang_qualified_name(table->relid), quote_identifier(cmd->name),
 					 now.typmod - VARHDRSZ));
-	if (stays_string(field, before, &now) && respells(before, &now) && can_cast(stmt, table, cmd))
+	if (stays_string(field, before, &now) && respells(before, &now) &&
+		bifang_owns_lake_table(table->relid) && can_cast(stmt, table, cmd))
 		return true;
 	return (cuts_values(cmd, before) || bifang_retype_obstacle(&t, before, &now) != NULL) &&
 		   (!r.is_exact || bifang_has_any_row(table->relid));
@@ -489,6 +487,24 @@ bifang_retype_begin(Node *command, const List *tables)
 		begin_rewrite(stmt, table);
 	bifang_foreach (ColumnDef, column, with_using)
 		column->raw_default = NULL;
+}
+
+bool
+bifang_retype_misspells(const BifangTable *t, const BifangNotedColumns *table, int i,
+						const BifangNotedColumn *now)
+{
+	const BifangNotedColumn *before = &table->all[i];
+	int32 typmod;
+	const Oid from = value_type(before, &typmod);
+
+	return !is_verbatim(from) && respells(before, now) && bifang_owns_lake_table(table->relid) &&
+		   stays_string(bifang_noted_field(t, before), before, now) &&
+		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED,
+										 quote_identifier(get_attname(table->relid,
+																	  (AttrNumber) (i + 1), false)),
+										 format_type_with_typemod(before->typid, before->typmod),
+										 from == BPCHAROID ? "" : "::pg_catalog.text",
+										 format_type_with_typemod(now->typid, now->typmod))});
 }
 
 /* ---- the lake table ---- */

@@ -31,6 +31,9 @@ extern const char *bifang_retype_obstacle(const BifangTable *t, const BifangNote
 /* When a command starts: begins the rewrite of each BifangNotedColumns that needs one. PostgreSQL
  * refuses USING on foreign tables, so that is taken out of the command. */
 extern void bifang_retype_begin(Node *command, const List *tables);
+/* Without a rewrite: does column i of a managed table show stored text that a cast would change? */
+extern bool bifang_retype_misspells(const BifangTable *t, const BifangNotedColumns *table, int i,
+									const BifangNotedColumn *now);
 
 /* What replaced fields can have again only when all files have them. */
 typedef struct BifangReplaced

@@ -132,12 +132,14 @@ for (
 	is($values[0], $values[1], "$first to @next");
 }
 
-# A foreign table needs no USING for that, and keeps the stored text unless it is managed and can be written again.
+# A foreign table needs no USING for that, and keeps the stored text unless it is managed.
 sql(q{CREATE FOREIGN TABLE spelled (c text, m text) SERVER lake OPTIONS (managed 'true'); INSERT INTO spelled VALUES ('1e3', 'w1');
 	CREATE FOREIGN TABLE other_name (c text, m text) SERVER lake OPTIONS ("table" 'spelled')});
 sub there_and_back { my ($table) = @_; return "ALTER TABLE $table ALTER c TYPE numeric, ALTER m TYPE mood; ALTER TABLE $table ALTER c TYPE text, ALTER m TYPE text; SELECT c, m FROM $table" }
 is(sql(there_and_back('other_name')), '1e3|w1', 'another name for a lake table writes no row');
-is(sql('BEGIN; ALTER TABLE other_name ADD more int; ' . there_and_back('spelled') . '; ROLLBACK'), '1e3|w1', 'nor does a table that lacks a column');
+my $lacking = 'BEGIN; ALTER TABLE other_name ADD more int;';
+like(error_of($lacking . there_and_back('spelled')), qr/stored[ ]in[ ]another[ ]spelling/x, 'a managed table that lacks a column refuses to show the stored text');
+is(sql("$lacking UPDATE other_name SET c = '1000';" . there_and_back('spelled') . '; ROLLBACK'), '1000|w1', '... unless the cast gives the same');
 is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values of the cast');
 
 sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
