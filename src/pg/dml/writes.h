@@ -52,11 +52,9 @@ extern BifangRowWriter *
 bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriting how);
 /* For BIFANG_WRITING_COPY, before the first row: the rows may become a direct load. */
 extern void bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows);
-/* Before the first row, for rows that the table has had. No generated column is computed, and only
- * validated constraints of the columns in `changed` are tested, which is as pull_varattnos has it.
- */
-extern void bifang_row_writer_of_old_rows(BifangRowWriter *w, const Bitmapset *changed);
 extern void bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row);
+/* For a row that the table has had. It computes no generated column, and checks only the key. */
+extern void bifang_row_writer_put_again(BifangRowWriter *w, TupleTableSlot *row);
 /* Reads only the key's columns. A key that the table lacks is no error. */
 extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
 /* Makes the changes visible to later commands. */

@@ -21,6 +21,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/position.h"
+#include "pg/ddl/columns/validate.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/dml/writes.h"
@@ -28,6 +29,7 @@
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
+#include "pg/server/columns.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
@@ -264,25 +266,26 @@ write_note(void *arg, BfArena *a, const BifangTable *t)
 	return path;
 }
 
-/* Metadata columns tell where a row was, and take no value. */
 static void
 write_rows(BifangRewrite *r, Relation rel, const List *computed)
 {
 	TupleTableSlot *kept = slot_of_file(r);
 	const Projection p = begin_projection(CreateTupleDescCopy(RelationGetDescr(rel)), computed);
-	const BifangBinding *to = bifang_binding(rel, "alter", true);
 	BifangRowWriter *w = bifang_row_writer_begin(rel, &bifang_user_writes, BIFANG_WRITING_COPY);
 
-	bifang_row_writer_of_old_rows(w, r->changed);
 	bifang_row_writer_allow_load(w, (double) r->n_rows);
 	p.row->tts_tableOid = kept->tts_tableOid = r->relid;
 	while (tuplestore_gettupleslot(r->rows, true, false, kept))
 	{
 		TupleTableSlot *row = project(&p, kept);
 
-		for (int i = 0; i < to->n_meta; i++)
-			row->tts_isnull[to->meta[i] - 1] = true;
-		bifang_row_writer_put(w, row);
+		for (int i = 0; i < row->tts_nvalid; i++)
+			if (row->tts_isnull[i] && bifang_has_no_nulls(rel, (AttrNumber) (i + 1)))
+				ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
+								errmsg("column \"%s\" of relation \"%s\" contains null values",
+									   get_attname(r->relid, (AttrNumber) (i + 1), false),
+									   RelationGetRelationName(rel))));
+		bifang_row_writer_put_again(w, row);
 	}
 	bifang_row_writer_end(w);
 	FreeExecutorState(p.estate);
@@ -310,6 +313,8 @@ bifang_rewrite_end(BifangRewrite *r, const List *generated)
 	bifang_progress_end();
 	tuplestore_end(r->rows);
 	table_close(rel, NoLock);
+	if (r->changed != NULL)
+		bifang_validate_checks(r->relid, r->changed);
 	check_unchanged(r->relid, head_now(r->relid) == r->head_id);
 	bifang_flush_own_rows(r->relid);
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_note});

@@ -6,8 +6,6 @@
 #include "access/xact.h"
 #include "executor/executor.h"
 #include "executor/nodeModifyTable.h"
-#include "nodes/makefuncs.h"
-#include "optimizer/optimizer.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/apply/key_values.h"
@@ -22,7 +20,6 @@ struct BifangRowWriter
 	BifangKeyColumns keys;
 	TupleTableSlot *row; /* the row that is being written, for error messages */
 	ResultRelInfo *into;
-	bool has_old_rows;
 };
 
 BifangRowWriter *
@@ -55,28 +52,6 @@ bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows)
 	bifang_modify_allow_load(w->into->ri_FdwState, w->into, NULL, expected_rows);
 }
 
-void
-bifang_row_writer_of_old_rows(BifangRowWriter *w, const Bitmapset *changed)
-{
-	ResultRelInfo *rri = w->into;
-	const TupleConstr *constr = RelationGetDescr(rri->ri_RelationDesc)->constr;
-	const int n = constr != NULL ? constr->num_check : 0;
-	ExprState **checks = MemoryContextAllocZero(w->estate->es_query_cxt, sizeof(void *) * (Size) n);
-
-	for (int i = 0; i < n; i++)
-	{
-		Node *check = stringToNode(constr->check[i].ccbin);
-		Bitmapset *columns = NULL;
-
-		pull_varattnos(check, 1, &columns);
-		if (constr->check[i].ccvalid && bms_overlap(columns, changed))
-			checks[i] = ExecPrepareExpr((Expr *) check, w->estate);
-	}
-	bifang_check_states(rri) = checks;
-	rri->ri_PartitionCheckExpr = ExecPrepareExpr((Expr *) makeBoolConst(true, false), w->estate);
-	w->has_old_rows = true;
-}
-
 static void
 name_row(void *arg)
 {
@@ -98,10 +73,17 @@ bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row)
 	w->row = row;
 	error_context_stack = &context;
 	ResetPerTupleExprContext(w->estate);
-	if (!w->has_old_rows && constraints != NULL && constraints->has_generated_stored)
+	if (constraints != NULL && constraints->has_generated_stored)
 		ExecComputeStoredGenerated(w->into, w->estate, row, CMD_INSERT);
 	(void) bifang_modify_insert(w->estate, w->into, row);
 	error_context_stack = context.previous;
+}
+
+void
+bifang_row_writer_put_again(BifangRowWriter *w, TupleTableSlot *row)
+{
+	ResetPerTupleExprContext(w->estate);
+	bifang_modify_add_version(w->into->ri_FdwState, row, row);
 }
 
 void

@@ -285,7 +285,7 @@ bifang_modify_keeps_key(const BifangModify *m, const TupleTableSlot *slot, Tuple
 void
 bifang_modify_add_version(BifangModify *m, TupleTableSlot *slot, TupleTableSlot *old)
 {
-	Assert(m->changer != NULL && m->changer->operation == CMD_UPDATE);
+	Assert(m->changer != NULL ? m->changer->operation == CMD_UPDATE : slot == old);
 	slot_getallattrs(slot);
 	bifang_modify_clear_meta(m, slot);
 	if (m->loading.spec.to != NULL && !bifang_modify_keeps_key(m, slot, old))

@@ -161,7 +161,7 @@ same_as_heap($_) for 'ADD h int DEFAULT 1', 'ALTER price TYPE int';
 # A type that writes no row can still break a check, and a collation the key.
 make_tables(q{});
 same_as_heap($_) for q{ADD CHECK (word::text < 'w3'), ADD CHECK (octet_length(digits) < 3)}, 'ALTER word TYPE varchar(5)';
-same_as_heap('ALTER digits TYPE char(5)', '23514');
+same_as_heap($_, '23514') for 'ALTER digits TYPE char(5)', q{ALTER digits TYPE text USING 'long'};
 sql(q{CREATE COLLATION loose (provider = icu, locale = 'und-u-ks-level2', deterministic = false); CREATE FOREIGN TABLE cased (k text) SERVER lake OPTIONS (primary_key 'k')});
 like(error_of('ALTER TABLE cased ALTER k TYPE text COLLATE loose'), qr/nondeterministic collation/, 'a key keeps a collation that compares bytes');
 sql(q{CREATE FOREIGN TABLE capitals (k text COLLATE "C" CHECK (k < 'a')) SERVER lake; INSERT INTO capitals VALUES ('Z')});
@@ -261,6 +261,13 @@ SKIP:
 		sql("CREATE OR REPLACE FUNCTION fixed(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN \$1 + $step; END'");
 		same_as_heap('ALTER g SET EXPRESSION AS (fixed(id))');
 	}
+}
+
+SKIP:
+{
+	skip 'NOT NULL NOT VALID needs PostgreSQL 18', 6 if $node->pg_version < 18;
+	make_tables(q{});
+	same_as_heap($_) for 'ADD NOT NULL n NOT VALID', 'ADD c int DEFAULT 1', 'ALTER n TYPE bigint USING n + 1';
 }
 
 # The function sees the command's own progress.
