@@ -71,13 +71,17 @@ static List *
 added_columns(const AlterTableStmt *alter, Oid relid)
 {
 	List *columns = NIL;
+	List *names = NIL;
 
 	bifang_foreach (const AlterTableCmd, cmd, alter->cmds)
 	{
 		ColumnDef *column = cmd->subtype == AT_AddColumn ? (ColumnDef *) cmd->def : NULL;
 
-		if (column != NULL && (get_attnum(relid, column->colname) == InvalidAttrNumber ||
-							   drops(alter, AT_DropColumn, column->colname)))
+		if (column == NULL || bifang_has_text(names, column->colname))
+			continue;
+		names = lappend(names, column->colname);
+		if (get_attnum(relid, column->colname) == InvalidAttrNumber ||
+			drops(alter, AT_DropColumn, column->colname))
 			columns = lappend(columns, column);
 	}
 	return columns;

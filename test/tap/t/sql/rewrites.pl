@@ -104,6 +104,7 @@ is_whole('a key of rewritten columns');
 
 make_tables(q{});
 same_as_heap('ADD c int, ADD IF NOT EXISTS c int DEFAULT 2, ALTER c SET DEFAULT 3');
+is(error_of(q{LOAD 'bifang_fdw'; ALTER TABLE lake.t ADD d int DEFAULT 1, ADD IF NOT EXISTS d int PRIMARY KEY}), q{}, 'a skipped column brings no key');
 is(sql('ALTER TABLE lake.t ADD s serial, ALTER s SET DEFAULT 0; SELECT count(DISTINCT s) FROM lake.t'), 48, 'the rows get the default with which their column came');
 
 # Nested values, and values that are stored as text.
