@@ -2,6 +2,7 @@
  * pg/outside/load.c: finding a local copy's table in its catalog, and merging the two.
  */
 #include "iceberg/commit/choices.h"
+#include "iceberg/serve/validate.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/dml/change/rewrites.h"
@@ -302,6 +303,13 @@ bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLocalCopy *loc
 	Storing s = {.t = t};
 
 	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
+	if (!bf_ice_serve_keeps_rows_valid(t->ice->metadata, local->table.metadata) &&
+		bifang_has_unpublished(&t->row))
+		ereport(
+			WARNING,
+			(errmsg("lake table %s.%s has unflushed rows that its catalog's new schema may not fit",
+					t->row.ns, t->row.name),
+			 errdetail("They have NULL in each column that has got an incompatible type.")));
 	BIFANG_CALL(bf_ice_local_save, a, local, &s.path);
 	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_storing, .arg = &s});
 }

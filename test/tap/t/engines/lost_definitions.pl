@@ -102,6 +102,7 @@ for my $catalog (qw(cat own))
 		new_table($partitioning);
 		fill();
 		they_define(type => 'int');
+		like(said(on(q{SELECT bifang.sync('%s')})), qr/WARNING: .* has[ ]unflushed[ ]rows/x, 'a new type from an outside catalog gets a warning') if $server eq 'cat';
 		import_again();
 		ours(on(q{INSERT INTO %s VALUES (5, 5)}));
 		is(rows(), '1- 2- 3-*5000 4- 55', "$server$partitioning: rows of the log have NULL in a column that was replaced by one of another type");
