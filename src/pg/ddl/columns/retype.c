@@ -367,6 +367,18 @@ can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const Alte
 		(Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
 }
 
+/* A table that is not managed only declares a string anew. But a later key would compare a char(n)
+ * by its stored blanks, so those are written if the table was made here and has the column alone.
+ */
+static bool
+owns_spelling(const BifangTable *t, const BfField *field, const BifangNotedColumn *now)
+{
+	return bifang_owns_lake_table(t->options.relid) ||
+		   (getBaseType(now->typid) == BPCHAROID &&
+			bf_ice_property(t->ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
+			!OidIsValid(bifang_column_other_user(t, field)));
+}
+
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
 static void
 keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
@@ -413,7 +425,7 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 					 bifang_qualified_name(table->relid), quote_identifier(cmd->name),
 					 now.typmod - VARHDRSZ));
 	if (stays_string(field, before, &now) && respells(before, &now) &&
-		bifang_owns_lake_table(table->relid) && can_cast(stmt, table, cmd))
+		owns_spelling(&t, field, &now) && can_cast(stmt, table, cmd))
 		return true;
 	return (cuts_values(cmd, before) || bifang_retype_obstacle(&t, before, &now) != NULL) &&
 		   (!r.is_exact || bifang_has_any_row(table->relid));

@@ -151,6 +151,8 @@ is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABL
 is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
 is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
 	'1|', '... nor that the other columns can be written');
+is(state_of(q{CREATE FOREIGN TABLE padded (c char(2)) SERVER lake; INSERT INTO padded VALUES ('a'); ALTER TABLE padded ALTER c TYPE char(3);
+	SELECT bifang.set_primary_key('padded', 'c'); INSERT INTO padded VALUES ('a')}), '23505', 'a key finds the rows of a char(n) that was shorter');
 
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
