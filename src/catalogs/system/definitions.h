@@ -1,6 +1,6 @@
 /*
  * catalogs/system/definitions.h: queries that print parts of a table's definition from PostgreSQL's
- * system catalogs.
+ * system catalogs, and queries by which DDL tests a table's rows.
  *
  * $1 is the table's oid. The caller's search path decides which names are qualified.
  */
@@ -65,6 +65,17 @@ extern const BfObstacle bf_definition_obstacles[];
 	" WHERE attrelid = rel AND attnum > 0 AND NOT attisdropped"                                    \
 	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
 	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
+
+/* Formats for the conditions that more than so many of the columns are NULL, and that a text is
+ * longer than that. */
+#define BF_DEFINITION_MORE_NULLS "WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) %d"
+#define BF_DEFINITION_LONGER "WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d"
+
+/* A format for a query that describes a duplicated key. Its arguments are the key and the table. */
+#define BF_DEFINITION_DOUBLED_KEY                                                                  \
+	"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "                \
+	"pg_catalog.concat_ws(', ', %1$s), pg_catalog.count(*) OVER ()) FROM ONLY %2$s GROUP BY %1$s " \
+	"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1"
 
 /* A format for the end of a query that reads a column's values, and has a row if there is one. */
 #define BF_DEFINITION_HAS_VALUE \

@@ -27,6 +27,13 @@ bf_ice_changes_find(const BfIceChangeList *list, BfIceColumnChangeKind kind, int
 }
 
 bool
+bf_ice_changes_free_name(const BfIceChangeList *list, int32_t id)
+{
+	return bf_ice_changes_find(list, BF_ICE_COLUMN_DROP, id) != NULL ||
+		   bf_ice_changes_find(list, BF_ICE_COLUMN_RENAME, id) != NULL;
+}
+
+bool
 bf_ice_type_promotable(BfType from, BfType to)
 {
 	switch (from.kind)
@@ -50,6 +57,22 @@ bf_ice_same_type(const BfField *a, const BfField *b)
 			   (a->type.kind != BF_KIND_STRUCT ||
 				strcmp(a->children[i].name, b->children[i].name) == 0);
 	return same;
+}
+
+BfIceRetyping
+bf_ice_retyping(const BfField *from, const BfField *to)
+{
+	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
+	{
+		from = from->children;
+		to = to->children;
+	}
+	return (BfIceRetyping){.from = from->type,
+						   .to = to->type,
+						   .is_nested = from->n_children > 0,
+						   .is_exact = bf_ice_same_type(from, to),
+						   .is_same = bf_type_equal(from->type, to->type),
+						   .is_wider = bf_ice_type_promotable(from->type, to->type)};
 }
 
 static void

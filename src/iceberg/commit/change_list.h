@@ -23,6 +23,26 @@ bf_ice_changes_add(BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id
 extern const BfIceColumnChange *
 bf_ice_changes_find(const BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id);
 
+/* Does the field leave its name to another one? */
+extern bool bf_ice_changes_free_name(const BfIceChangeList *list, int32_t id);
+
+/* How a field takes a new type. */
+typedef struct BfIceRetyping
+{
+	BfType from; /* of the values, or of the elements of lists on both sides */
+	BfType to;
+	bool is_nested; /* those values have fields of their own, which is_same does not compare */
+	bool is_exact;	/* it is the field that a new column of that type would get */
+	bool is_same;	/* the field takes the new type as it is */
+	bool is_wider;	/* it takes it after a promotion */
+} BfIceRetyping;
+
+extern BfIceRetyping bf_ice_retyping(const BfField *from, const BfField *to);
+/* Writes metadata in which the fields are required. */
+extern BfStatus
+bf_ice_require_fields(BfArena *a, const BfIceTable *t, const int32_t *ids, int32_t n,
+					  const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
 /* Do the fields have the same type at every depth, and their structs the same names of members? */
 extern bool bf_ice_same_type(const BfField *a, const BfField *b);
 

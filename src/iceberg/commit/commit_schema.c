@@ -678,3 +678,15 @@ bf_ice_set_identifier(BfArena *a, const BfIceTable *t, const BfIceIdentifier *id
 		return bf_error_object(err, t->metadata_path);
 	return BF_OK;
 }
+
+BfStatus
+bf_ice_require_fields(BfArena *a, const BfIceTable *t, const int32_t *ids, int32_t n,
+					  const char **metadata_path, BfError *err)
+{
+	BfIceColumnChange *changes;
+
+	BF_NEW(a, changes, n, err);
+	for (int32_t i = 0; i < n; i++)
+		changes[i] = (BfIceColumnChange){.kind = BF_ICE_COLUMN_REQUIRE, .id = ids[i]};
+	return bf_ice_change_columns(a, t, changes, n, metadata_path, err);
+}

@@ -27,6 +27,16 @@ bf_ice_last_head_sequence(const BfIceMetadata *m)
 	return branch != NULL && branch->sequence_number > of_main ? branch->sequence_number : of_main;
 }
 
+bool
+bf_ice_all_files_have(const BfIceMetadata *m, int32_t field_id)
+{
+	bool always = true;
+
+	for (int32_t i = 0; always && i < m->schemas.n; i++)
+		always = bf_schema_find_id(&m->schemas.all[i], field_id) >= 0;
+	return always || field_id <= bf_ice_property_number(m, BF_ICE_REWRITTEN_KEY, 1, INT32_MAX, 0);
+}
+
 const char *
 bf_ice_other_branch(const BfIceMetadata *m)
 {

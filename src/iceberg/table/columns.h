@@ -51,6 +51,9 @@ bf_ice_column_was_retyped(const BfIceMetadata *m, const BfSchema *then, const Bf
 /* A property with the sequence number of that rewrite's last snapshot on main. */
 #define BF_ICE_REWRITTEN_AT_KEY "bifang.rewritten-at"
 
+/* Has every schema the field, or were all rows written again after it was added? */
+extern bool bf_ice_all_files_have(const BfIceMetadata *m, int32_t field_id);
+
 /* The greater sequence number of the heads of main and of the branch bifang; -1 if both are
  * missing. */
 extern int64_t bf_ice_last_head_sequence(const BfIceMetadata *m);

@@ -25,12 +25,12 @@
 
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
+#include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/columns.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
-#include "pg/server/sql.h"
 
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;
@@ -38,8 +38,7 @@ static Oid in_bounds;
 static bool
 is_violated(Oid relid, const char *condition)
 {
-	return bifang_has_row(relid, psprintf("SELECT FROM ONLY %s WHERE NOT (%s)",
-										  bifang_qualified_name(relid), condition));
+	return bifang_has_row(relid, psprintf("WHERE NOT (%s)", condition));
 }
 
 void
@@ -176,13 +175,6 @@ validate_altered(const AlterTableStmt *stmt)
 		check_family(relid, validate_checks);
 }
 
-static bool
-is_lake_table(Oid relid)
-{
-	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
-		   list_member_oid(bifang_lake_family(relid), relid);
-}
-
 /* A scan checks each value that it returns. The domain's owner may have no right to the table. */
 static void
 validate_domain(const AlterDomainStmt *stmt)
@@ -192,7 +184,7 @@ validate_domain(const AlterDomainStmt *stmt)
 	const Oid domain = typenameTypeId(NULL, makeTypeNameFromNameList(stmt->typeName));
 
 	bifang_foreach (const ObjectAddress, column,
-					narrows ? bifang_columns_of_type(domain, is_lake_table) : NIL)
+					narrows ? bifang_columns_of_type(domain, bifang_layout_can_change) : NIL)
 	{
 		BifangIdentitySwitch before;
 		const char *name;

@@ -30,6 +30,7 @@
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
+#include "catalogs/system/definitions.h"
 #include "iceberg/commit/change_list.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/key.h"
@@ -38,7 +39,6 @@
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/columns/validate.h"
 #include "pg/dml/keys/keys.h"
-#include "pg/server/sql.h"
 #include "pg/table/commit/commit.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
@@ -128,7 +128,7 @@ is_shared(const Alteration *a, const BfField *field, int except)
 static void
 change_type(Alteration *a, const BfField *field, const BifangNotedColumn *now)
 {
-	const BifangRetyping r = bifang_retyping(field, now);
+	const BfIceRetyping r = bifang_retyping(field, now);
 
 	if (r.is_wider)
 		bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_PROMOTE, field->id)->field.type = r.to;
@@ -235,14 +235,6 @@ bind_column(Alteration *a, int i, const BfField *field)
 	a->binds[i] = field;
 }
 
-/* Does it leave its name to another one? */
-static bool
-goes_away(const Alteration *a, const BfField *field)
-{
-	return bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_DROP, field->id) != NULL ||
-		   bf_ice_changes_find(&a->changes, BF_ICE_COLUMN_RENAME, field->id) != NULL;
-}
-
 static void
 add_column(Alteration *a, int i)
 {
@@ -252,7 +244,7 @@ add_column(Alteration *a, int i)
 
 	if (now->name == NULL)
 		return;
-	if (field != NULL && !goes_away(a, field))
+	if (field != NULL && !bf_ice_changes_free_name(&a->changes, field->id))
 	{
 		bind_column(a, i, field);
 		return;
@@ -358,7 +350,6 @@ static void
 check_rows(Alteration *a, BfArena *arena)
 {
 	Oid relid = a->now->relid;
-	const char *table = bifang_qualified_name(relid);
 
 	for (int i = 0; i < a->now->n; i++)
 	{
@@ -378,10 +369,8 @@ check_rows(Alteration *a, BfArena *arena)
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
 		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
-				 bifang_has_row(a->now->relid,
-								psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) "
-										 "OPERATOR(pg_catalog.>) %d",
-										 table, quote_identifier(column), no_nulls ? 0 : 1)))
+				 bifang_has_row(relid, psprintf(BF_DEFINITION_MORE_NULLS, quote_identifier(column),
+												no_nulls ? 0 : 1)))
 			refuse_nulls(a, column);
 	}
 }

@@ -22,7 +22,6 @@
 #include "utils/snapmgr.h"
 
 #include "catalogs/system/definitions.h"
-#include "iceberg/commit/change_list.h"
 #include "iceberg/table/columns.h"
 #include "pg/catalog/key/key.h"
 #include "pg/convert/literal.h"
@@ -41,32 +40,24 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
-#include "pg/server/sql.h"
 #include "vec/lists.h"
 
 /* ---- which values can stay ---- */
 
 /* Structs and maps can stay what they are, however they are declared. */
-BifangRetyping
+BfIceRetyping
 bifang_retyping(const BfField *field, const BifangNotedColumn *now)
 {
 	BfField stored = {.name = now->name};
-	const BfField *from = field;
-	const BfField *to = &stored;
+	BfIceRetyping r = {.is_exact = true, .is_same = true};
 
 	if (field->type.kind == BF_KIND_VARIANT && getBaseType(now->typid) == JSONBOID)
-		return (BifangRetyping){.is_exact = true, .is_same = true};
+		return r;
 	bifang_type_stored_as(now->lake_type, now->typid, now->typmod, now->n_dims, &stored);
-	while (from->type.kind == BF_KIND_LIST && to->type.kind == BF_KIND_LIST)
-	{
-		from = from->children;
-		to = to->children;
-	}
-	return (BifangRetyping){from->type, to->type, bf_ice_same_type(from, to),
-							from->n_children > 0
-								? bifang_out_can_read(field, now->typid, now->typmod)
-								: bf_type_equal(from->type, to->type),
-							bf_ice_type_promotable(from->type, to->type)};
+	r = bf_ice_retyping(field, &stored);
+	if (r.is_nested)
+		r.is_same = bifang_out_can_read(field, now->typid, now->typmod);
+	return r;
 }
 
 /* Of the values themselves, or of an array's elements. */
@@ -133,7 +124,7 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 static bool
 stays_string(const BfField *field, const BifangNotedColumn *before, const BifangNotedColumn *now)
 {
-	const BifangRetyping r = bifang_retyping(field, now);
+	const BfIceRetyping r = bifang_retyping(field, now);
 
 	return r.is_same && r.from.kind == BF_KIND_STRING && r.to.kind == BF_KIND_STRING &&
 		   (field->type.kind == BF_KIND_STRING || type_is_array_domain(before->typid));
@@ -334,11 +325,9 @@ static void
 run_probe(void *arg)
 {
 	Probe *p = arg;
-	const Oid relid = p->table->relid;
-	Relation rel = relation_open(relid, NoLock);
+	Relation rel = relation_open(p->table->relid, NoLock);
 
-	p->has_row = bifang_has_row(
-		relid, psprintf("SELECT FROM ONLY %s %s", bifang_qualified_name(relid), p->condition));
+	p->has_row = bifang_has_row(p->table->relid, p->condition);
 	if (p->has_row && p->stmt != NULL && conversions_of(p->stmt, p->table) != NIL)
 		bifang_rewrite_check(rel);
 	relation_close(rel, NoLock);
@@ -368,8 +357,7 @@ can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const Alte
 }
 
 /* A table that is not managed only declares a string anew. But a later key would compare a char(n)
- * by its stored blanks, so those are written if the table was made here and has the column alone.
- */
+ * by its stored blanks, so a table that was made here gets those, unless it shares the column. */
 static bool
 owns_spelling(const BifangTable *t, const BfField *field, const BifangNotedColumn *now)
 {
@@ -382,14 +370,19 @@ owns_spelling(const BifangTable *t, const BfField *field, const BifangNotedColum
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
 static void
 keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
-				const AlterTableCmd *cmd, const BfField *field)
+				const AlterTableCmd *cmd)
 {
-	List *bounds = ((ColumnDef *) cmd->def)->typeName->arrayBounds;
-	int32 n_dims;
+	const BifangNotedColumn *before = computes_values(cmd) ? NULL : column_of(table, cmd);
+	List *bounds = before != NULL ? ((ColumnDef *) cmd->def)->typeName->arrayBounds : NIL;
+	int32 n_dims = 0;
+	BifangTable t;
 
-	(void) bf_field_innermost(field, &n_dims);
-	if (bounds != NIL && list_length(bounds) < n_dims && bifang_owns_lake_table(table->relid) &&
-		can_cast(stmt, table, cmd))
+	if (bounds == NIL || !bifang_owns_lake_table(table->relid))
+		return;
+	bifang_open_newest(table->relid, &t);
+	if (bifang_noted_field(&t, before) != NULL)
+		(void) bf_field_innermost(bifang_noted_field(&t, before), &n_dims);
+	if (list_length(bounds) < n_dims && can_cast(stmt, table, cmd))
 		while (list_length(bounds) < n_dims)
 			bounds = lappend(bounds, linitial(bounds));
 }
@@ -400,15 +393,13 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 	const BifangNotedColumn *before = column_of(table, cmd);
 	const BfField *field;
 	BifangNotedColumn now;
-	BifangRetyping r;
+	BfIceRetyping r;
 	BifangTable t;
 
 	if (before == NULL || computes_values(cmd))
 		return before != NULL;
 	bifang_open_newest(table->relid, &t);
 	field = bifang_noted_field(&t, before);
-	if (field != NULL)
-		keep_dimensions(stmt, table, cmd, field);
 	now = retyped(*before, cmd);
 	if (field == NULL || bifang_noted_same_type(before, &now))
 		return false;
@@ -421,9 +412,7 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 		bifang_retype_obstacle(&t, before, &now) == NULL)
 		return bifang_has_row(
 			table->relid,
-			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d",
-					 bifang_qualified_name(table->relid), quote_identifier(cmd->name),
-					 now.typmod - VARHDRSZ));
+			psprintf(BF_DEFINITION_LONGER, quote_identifier(cmd->name), now.typmod - VARHDRSZ));
 	if (stays_string(field, before, &now) && respells(before, &now) &&
 		owns_spelling(&t, field, &now) && can_cast(stmt, table, cmd))
 		return true;
@@ -479,7 +468,6 @@ bifang_retype_begin(Node *command, const List *tables)
 	const AlterTableStmt *stmt = (AlterTableStmt *) command;
 	const List *cmds = IsA(command, AlterTableStmt) ? stmt->cmds : NIL;
 	List *with_using = NIL;
-	List *rewritten = NIL;
 
 	bifang_foreach (AlterTableCmd, cmd, cmds)
 	{
@@ -493,10 +481,11 @@ bifang_retype_begin(Node *command, const List *tables)
 	}
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			if (needs_rewrite(stmt, table, cmd))
-				rewritten = list_append_unique_ptr(rewritten, table);
-	bifang_foreach (BifangNotedColumns, table, rewritten)
-		begin_rewrite(stmt, table);
+			keep_dimensions(stmt, table, cmd);
+	bifang_foreach (BifangNotedColumns, table, tables)
+		bifang_foreach (const AlterTableCmd, cmd, cmds)
+			if (table->rewrite == NULL && needs_rewrite(stmt, table, cmd))
+				begin_rewrite(stmt, table);
 	bifang_foreach (ColumnDef, column, with_using)
 		column->raw_default = NULL;
 }
@@ -505,15 +494,14 @@ bool
 bifang_retype_misspells(const BifangTable *t, const BifangNotedColumns *table, int i,
 						const BifangNotedColumn *now)
 {
+	const char *name = quote_identifier(get_attname(table->relid, (AttrNumber) (i + 1), false));
 	const BifangNotedColumn *before = &table->all[i];
 	int32 typmod;
 	const Oid from = value_type(before, &typmod);
 
 	return !is_verbatim(from) && respells(before, now) && bifang_owns_lake_table(table->relid) &&
 		   stays_string(bifang_noted_field(t, before), before, now) &&
-		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED,
-										 quote_identifier(get_attname(table->relid,
-																	  (AttrNumber) (i + 1), false)),
+		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED, name,
 										 format_type_with_typemod(before->typid, before->typmod),
 										 from == BPCHAROID ? "" : "::pg_catalog.text",
 										 format_type_with_typemod(now->typid, now->typmod))});
@@ -534,7 +522,7 @@ bifang_retype_fields(BifangNotedColumns *before)
 {
 	const BifangNotedColumns *now = bifang_columns_now(before->relid);
 	BifangRedefinition r = {.relid = before->relid, .is_empty = true, .keeps_key = true};
-	BifangReplaced replaced = {0};
+	BifangReplaced replaced = {palloc(sizeof(int32) * (Size) before->n)};
 	BifangTable t;
 	BifangKey key;
 
@@ -576,32 +564,25 @@ bifang_retype_fields(BifangNotedColumns *before)
 		c->default_expr = NULL;
 		bifang_tell_of_decimal_as_text(bifang_noted_field(&t, c), c->typid, c->lake_type);
 		if (c->not_null)
-			replaced.required = lappend_int(replaced.required, c->field_id);
+			replaced.required[replaced.n_required++] = c->field_id;
 	}
 	return replaced;
 }
 
 static const char *
-write_required(void *ids, BfArena *a, const BifangTable *t)
+write_required(void *arg, BfArena *a, const BifangTable *t)
 {
-	BfIceColumnChange *changes = bf_arena_alloc_array(a, (Size) list_length(ids), sizeof *changes);
-	const char *path = NULL;
+	const BifangReplaced *r = arg;
 
-	if (changes == NULL)
-		BIFANG_CALL(bf_arena_fail, a, 0);
-	bifang_foreach_int (id, (List *) ids)
-		changes[foreach_current_index(id)] =
-			(BfIceColumnChange){.kind = BF_ICE_COLUMN_REQUIRE, .id = id};
-	BIFANG_CALL(bf_ice_change_columns, a, t->ice, changes, list_length(ids), &path);
-	return path;
+	return BIFANG_RESULT(const char *, bf_ice_require_fields, a, t->ice, r->required,
+						 r->n_required);
 }
 
 void
-bifang_retype_end(Oid relid, const BifangReplaced *replaced)
+bifang_retype_end(Oid relid, BifangReplaced *replaced)
 {
-	if (replaced->required != NIL)
-		(void) bifang_amend(relid,
-							&(BifangAmendment){.write = write_required, .arg = replaced->required});
+	if (replaced->n_required > 0)
+		(void) bifang_amend(relid, &(BifangAmendment){.write = write_required, .arg = replaced});
 	CommandCounterIncrement();
 	if (replaced->key != NULL)
 		bifang_primary_key_alter(relid, replaced->key);

@@ -11,19 +11,11 @@
 
 #include "postgres.h"
 
+#include "iceberg/commit/change_list.h"
 #include "pg/ddl/columns/noted.h"
 #include "pg/table/table.h"
 
-typedef struct BifangRetyping
-{
-	BfType from; /* of the values, or of an array's elements */
-	BfType to;
-	bool is_exact; /* it is the field that a new column of that type would get */
-	bool is_same;  /* the field takes the new type as it is */
-	bool is_wider; /* it takes it after a promotion */
-} BifangRetyping;
-
-extern BifangRetyping bifang_retyping(const BfField *field, const BifangNotedColumn *now);
+extern BfIceRetyping bifang_retyping(const BfField *field, const BifangNotedColumn *now);
 /* Why the values of a field that takes the new type cannot stay, as a sentence; NULL: they can. */
 extern const char *bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 										  const BifangNotedColumn *now);
@@ -38,7 +30,8 @@ extern bool bifang_retype_misspells(const BifangTable *t, const BifangNotedColum
 /* What replaced fields can have again only when all files have them. */
 typedef struct BifangReplaced
 {
-	List *required;	 /* field ids */
+	int32 *required; /* field ids */
+	int32 n_required;
 	const char *key; /* as for the option primary_key; NULL: the key has stayed */
 } BifangReplaced;
 
@@ -46,6 +39,6 @@ typedef struct BifangReplaced
  * their new types, and changes `before` as if they always had those. */
 extern BifangReplaced bifang_retype_fields(BifangNotedColumns *before);
 /* After the rewrite. */
-extern void bifang_retype_end(Oid relid, const BifangReplaced *replaced);
+extern void bifang_retype_end(Oid relid, BifangReplaced *replaced);
 
 #endif

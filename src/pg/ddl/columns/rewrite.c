@@ -260,10 +260,7 @@ bifang_rewrite_empty(const BifangRewrite *r)
 static const char *
 write_note(void *arg, BfArena *a, const BifangTable *t)
 {
-	const char *path = NULL;
-
-	BIFANG_CALL(bf_ice_note_rewrite, a, t->ice, &path);
-	return path;
+	return BIFANG_RESULT(const char *, bf_ice_note_rewrite, a, t->ice);
 }
 
 static void

@@ -11,11 +11,11 @@
 #include "catalog/pg_inherits.h"
 #include "nodes/parsenodes.h"
 
+#include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/table/table.h"
 
 /* Has it no effect on rows, or one that evolve.c and constraints.c follow? These are the
  * subcommands that the parser makes. Those that ALTER TABLE makes of them are not in the text. */
@@ -94,14 +94,8 @@ bifang_lake_family(Oid parent)
 
 	bifang_foreach_oid (
 		member, OidIsValid(parent) ? find_all_inheritors(parent, AccessShareLock, NULL) : NIL)
-	{
-		BifangLakeTable row;
-		BifangOptions o;
-
-		if (bifang_table_is_ours(member) && bifang_find_bound(member, &o, &row) &&
-			bifang_table_is_managed(&o))
+		if (bifang_layout_can_change(member))
 			tables = lappend_oid(tables, member);
-	}
 	return tables;
 }
 

@@ -10,7 +10,6 @@
 #include "commands/defrem.h"
 #include "fmgr.h"
 #include "utils/builtins.h"
-#include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/cache.h"
@@ -18,6 +17,7 @@
 #include "pg/ddl/tables/key.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/primary_key.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lake.h"
@@ -55,10 +55,7 @@ renew_option(Oid relid, const char *name, Describe describe)
 	BifangTable t;
 
 	CommandCounterIncrement();
-	bifang_options_get(relid, &t.options);
-	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_table_open_named(&t, GetActiveSnapshot());
-	PopActiveSnapshot();
+	bifang_open_newest(relid, &t);
 	bifang_set_table_option(relid, name, describe(t.ice));
 }
 
@@ -171,7 +168,8 @@ bifang_layout_can_change(Oid relid)
 	BifangLakeTable row;
 	BifangOptions o;
 
-	return bifang_find_bound(relid, &o, &row) && bifang_table_is_managed(&o);
+	return bifang_table_is_ours(relid) && bifang_find_bound(relid, &o, &row) &&
+		   bifang_table_is_managed(&o);
 }
 
 void

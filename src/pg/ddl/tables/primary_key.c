@@ -18,13 +18,13 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "catalogs/system/definitions.h"
 #include "iceberg/commit/identify.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/local_columns.h"
 #include "pg/ddl/tables/names.h"
-#include "pg/ddl/tables/ownership.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
@@ -161,9 +161,7 @@ bifang_primary_key_renew_option(Oid relid)
 	bifang_options_get(relid, &t.options);
 	if (t.options.primary_key == NULL)
 		return;
-	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_table_open_named(&t, GetActiveSnapshot());
-	PopActiveSnapshot();
+	bifang_open_newest(relid, &t);
 	if (bifang_key_find(t.row.id, SnapshotSelf, &key))
 		bifang_set_table_option(relid, "primary_key", bifang_key_text(&key.is, t.ice->schema));
 }
@@ -207,13 +205,9 @@ bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 	const char *columns = check_columns(t->options.relid, t->ice->schema, is, false);
 	const char *keys = check_columns(t->options.relid, t->ice->schema, is, true);
 	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
-	char *values = bifang_first_text(
-		t->options.relid,
-		psprintf(
-			"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "
-			"pg_catalog.concat_ws(', ', %s), pg_catalog.count(*) OVER ()) FROM ONLY %s GROUP BY %s "
-			"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1",
-			keys, bifang_qualified_name(t->options.relid), keys));
+	char *values =
+		bifang_first_text(t->options.relid, psprintf(BF_DEFINITION_DOUBLED_KEY, keys,
+													 bifang_qualified_name(t->options.relid)));
 
 	bifang_literal_end(level);
 	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
@@ -228,10 +222,7 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 
 	for (int32 i = 0; i < is->n; i++)
 		check_in_all_files(t, bf_ice_field(t->ice->schema, is->ids[i]));
-	if (bifang_has_row(
-			relid,
-			psprintf("SELECT FROM ONLY %s WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) 0",
-					 bifang_qualified_name(relid), columns)))
+	if (bifang_has_row(relid, psprintf(BF_DEFINITION_MORE_NULLS, columns, 0)))
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
 						errdetail("Key (%s) contains null values.", columns)));

@@ -84,9 +84,10 @@ bifang_first_text(Oid relid, const char *query)
 }
 
 bool
-bifang_has_row(Oid relid, const char *query)
+bifang_has_row(Oid relid, const char *clause)
 {
-	return bifang_first_text(relid, query) != NULL;
+	return bifang_first_text(relid, psprintf("SELECT FROM ONLY %s %s", bifang_qualified_name(relid),
+											 clause)) != NULL;
 }
 
 void
@@ -100,7 +101,7 @@ bifang_open_newest(Oid relid, BifangTable *t)
 bool
 bifang_has_any_row(Oid relid)
 {
-	return bifang_has_row(relid, psprintf("SELECT FROM ONLY %s", bifang_qualified_name(relid)));
+	return bifang_has_row(relid, "");
 }
 
 /* A dropped column keeps its place, so that a result has the table's attribute numbers. */
@@ -153,13 +154,9 @@ bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 bool
 bifang_field_is_in_all_files(const BifangTable *t, int32 id)
 {
-	const BfIceMetadata *m = t->ice->metadata;
-	bool always = id > 0;
+	bool always = id > 0 && bf_ice_all_files_have(t->ice->metadata, id);
 
-	for (int32 i = 0; always && i < m->schemas.n; i++)
-		always = bf_schema_find_id(&m->schemas.all[i], id) >= 0;
-	always |= id > 0 && id <= bf_ice_property_number(m, BF_ICE_REWRITTEN_KEY, 1, INT32_MAX, 0);
-	if (always || m->snapshots.n > 0)
+	if (always || t->ice->metadata->snapshots.n > 0)
 		return always;
 	PushActiveSnapshot(GetLatestSnapshot());
 	always = bifang_catalog_ledgers(t->row.id, GetActiveSnapshot()) == NIL;

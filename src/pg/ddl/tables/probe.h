@@ -10,10 +10,10 @@
 
 #include "pg/table/table.h"
 
-/* Does the query of that table return a row? It reads the newest rows, whatever point in time the
- * session reads at, and the planner does not rely on constraints. */
-extern bool bifang_has_row(Oid relid, const char *query);
-/* The same, but returns the first value of that row as text, or NULL if there is no row. */
+/* Has a query of the table with this WHERE or HAVING a row? It reads the newest rows, whatever
+ * point in time the session reads at, and the planner does not rely on constraints. */
+extern bool bifang_has_row(Oid relid, const char *clause);
+/* Likewise runs a whole query, and returns its first value as text, or NULL if there is no row. */
 extern char *bifang_first_text(Oid relid, const char *query);
 /* Has the foreign table any row? */
 extern bool bifang_has_any_row(Oid relid);

@@ -4,7 +4,6 @@
 #include "pg/ddl/tables/restore.h"
 
 #include "access/relation.h"
-#include "catalog/pg_class.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
@@ -21,7 +20,6 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
-#include "pg/server/sql.h"
 #include "pg/server/version.h"
 #include "pg/table/owner/owner.h"
 #include "utils/acl.h"
@@ -89,9 +87,9 @@ skip_row(BifangSink *sink, TupleTableSlot *row)
 static void
 check_count(const Skipper *s)
 {
-	if (bifang_has_row(s->relid, psprintf("SELECT FROM ONLY %s HAVING pg_catalog.count(*) "
-										  "OPERATOR(pg_catalog.<>) " INT64_FORMAT,
-										  bifang_qualified_name(s->relid), s->n_rows)))
+	if (bifang_has_row(s->relid,
+					   psprintf("HAVING pg_catalog.count(*) OPERATOR(pg_catalog.<>) " INT64_FORMAT,
+								s->n_rows)))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

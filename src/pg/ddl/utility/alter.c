@@ -6,12 +6,12 @@
 #include "commands/defrem.h"
 #include "commands/tablecmds.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "utils/lsyscache.h"
 
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/primary_key.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
@@ -30,11 +30,7 @@ change_of(Oid relid, char *name, char *value)
 static AlterTableCmd *
 command_of(AlterTableType subtype, void *def)
 {
-	AlterTableCmd *cmd = makeNode(AlterTableCmd);
-
-	cmd->subtype = subtype;
-	cmd->def = def;
-	return cmd;
+	return BIFANG_NEW(AlterTableCmd, T_AlterTableCmd, subtype, .def = def);
 }
 
 /* SET and RESET. A command without changes goes, because it would lock readers out. */

@@ -9,12 +9,13 @@
 #include "executor/executor.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
-#include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/ddl/options/table_options.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
@@ -124,12 +125,11 @@ bifang_utility_parse(const char *sql)
 char *
 bifang_utility_names(const List *names)
 {
-	StringInfoData s;
+	List *texts = NIL;
 
-	initStringInfo(&s);
 	bifang_foreach (String, name, names)
-		appendStringInfo(&s, "%s%s", s.len > 0 ? ", " : "", quote_identifier(strVal(name)));
-	return s.data;
+		texts = lappend(texts, strVal(name));
+	return bifang_quoted_names(texts);
 }
 
 List *
@@ -150,12 +150,7 @@ bifang_utility_require(const List *columns)
 	List *cmds = NIL;
 
 	bifang_foreach (String, column, columns)
-	{
-		AlterTableCmd *cmd = makeNode(AlterTableCmd);
-
-		cmd->subtype = AT_SetNotNull;
-		cmd->name = strVal(column);
-		cmds = lappend(cmds, cmd);
-	}
+		cmds = lappend(cmds,
+					   BIFANG_NEW(AlterTableCmd, T_AlterTableCmd, AT_SetNotNull, strVal(column)));
 	return cmds;
 }

@@ -17,19 +17,13 @@
 #include "utils/rls.h"
 #include "utils/ruleutils.h"
 
+#include "format/copy_text.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "store/uri.h"
 
 #define PARQUET_OPTION "parquet"
-
-static bool
-ends_with(const char *path, const char *suffix)
-{
-	return strlen(path) >= strlen(suffix) &&
-		   pg_strcasecmp(path + strlen(path) - strlen(suffix), suffix) == 0;
-}
 
 static const char *
 path_of(const CopyStmt *stmt)
@@ -211,9 +205,9 @@ format_of(CopyStmt *stmt)
 {
 	DefElem *format = bifang_option_in(stmt->options, "format");
 	const char *path = path_of(stmt);
-	const bool is_parquet = ends_with(path, ".parquet");
+	const bool is_parquet = bf_copy_has_suffix(path, ".parquet");
 
-	if (format != NULL || !(is_parquet || ends_with(path, ".csv")))
+	if (format != NULL || !(is_parquet || bf_copy_has_suffix(path, ".csv")))
 		return format;
 	if (bf_is_uri(path))
 	{
@@ -257,7 +251,7 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 	if (reads_ours)
 		copy_as_query(copy);
 	if (bf_is_uri(path_of(copy)) &&
-		(ends_with(copy->filename, ".gz") || ends_with(copy->filename, ".zst")))
+		(bf_copy_has_suffix(copy->filename, ".gz") || bf_copy_has_suffix(copy->filename, ".zst")))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("COPY does not compress or decompress text"),
 						errhint("Read such a file through a foreign table with the format 'csv', "

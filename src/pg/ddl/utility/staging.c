@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/wait_event.h"
 
+#include "format/copy_text.h"
 #include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/option/formats.h"
@@ -141,18 +142,8 @@ write_lines(Lines *l)
 static void
 add_escaped(StringInfo to, const char *value)
 {
-	static const char special[] = "\\\t\n\r";
-
-	for (;;)
-	{
-		const size_t n = strcspn(value, special);
-
-		appendBinaryStringInfo(to, value, (int) n);
-		if (value[n] == '\0')
-			return;
-		appendStringInfo(to, "\\%c", "\\tnr"[strchr(special, value[n]) - special]);
-		value += n + 1;
-	}
+	enlargeStringInfo(to, (int) bf_copy_escape(value, NULL));
+	to->len += (int) bf_copy_escape(value, to->data + to->len);
 }
 
 static void
