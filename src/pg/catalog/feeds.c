@@ -163,16 +163,23 @@ bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out)
 }
 
 bool
+bifang_is_single_mirror(Oid relid)
+{
+	static const BifangFields singles = {"mirror"};
+	const AttrNumber target = 1;
+
+	return OidIsValid(relid) && bifang_fields_read(&singles, NULL, target, relid, NULL) != NIL;
+}
+
+bool
 bifang_is_mirror(Oid relid)
 {
 	static const BifangFields in_schemas = {"schema_mirror_table"};
-	static const BifangFields singles = {"mirror"};
-	const AttrNumber target_in_schemas = 2, target_in_singles = 1;
+	const AttrNumber target = 2;
 
-	return OidIsValid(relid) &&
-		   (bifang_fields_read(&in_schemas, "schema_mirror_table_target_idx", target_in_schemas,
-							   relid, NULL) != NIL ||
-			bifang_fields_read(&singles, NULL, target_in_singles, relid, NULL) != NIL);
+	return (OidIsValid(relid) && bifang_fields_read(&in_schemas, "schema_mirror_table_target_idx",
+													target, relid, NULL) != NIL) ||
+		   bifang_is_single_mirror(relid);
 }
 
 bool

@@ -44,6 +44,7 @@ typedef struct BifangFeedSeek
 
 /* Is the table fed by a mirror (pg/ingest/), of one table or of a schema? */
 extern bool bifang_is_mirror(Oid relid);
+extern bool bifang_is_single_mirror(Oid relid);
 /* Does the table collect a mirror's unfinished copy? No snapshot may show a part of that copy. */
 extern bool bifang_is_staging_table(Oid relid);
 /* Of a table of this wrapper. */

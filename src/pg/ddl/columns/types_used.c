@@ -14,6 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/server/cache.h"
 #include "pg/server/lists.h"
 
@@ -75,10 +76,14 @@ void
 bifang_check_types_used(const Node *command, bool (*counts)(Oid relid))
 {
 	const Oid typid = changed_type(command);
-	const List *columns = OidIsValid(typid) ? bifang_columns_of_type(typid, counts) : NIL;
-	const Oid user =
-		columns != NIL ? ((const ObjectAddress *) linitial(columns))->objectId : InvalidOid;
+	Oid user = InvalidOid;
 
+	/* An earlier trigger has given the rows of single mirrors the new name of a label. */
+	bifang_foreach (const ObjectAddress, column,
+					OidIsValid(typid) ? bifang_columns_of_type(typid, counts) : NIL)
+		if (!OidIsValid(user) &&
+			!(IsA(command, AlterEnumStmt) && bifang_is_single_mirror(column->objectId)))
+			user = column->objectId;
 	if (OidIsValid(user))
 		ereport(
 			ERROR,

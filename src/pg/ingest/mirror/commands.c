@@ -4,7 +4,7 @@
  * A schema's set ends with the schema or the extension, and keeps its servers from being dropped.
  * A single mirror has the enums and domains of its source, until a command would fail because of
  * it. Then its column gets the built-in type. So does any column with an extension's type whose
- * source is in this database.
+ * source is in this database. RENAME VALUE changes the rows instead (relabel.c).
  */
 #include "pg/ingest/mirror/internal.h"
 
@@ -92,8 +92,7 @@ note_as_source(Oid target, int position, Oid typid)
 static void
 release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
 {
-	BifangPlan plan = {
-		.alters = true, .types_go = object.classId == ExtensionRelationId, .types_return = returns};
+	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
 	BifangIdentitySwitch before;
 
 	bifang_foreach_int (attnum, m->has.targets)
@@ -127,16 +126,22 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 	bifang_become_again(before);
 }
 
+/* InvalidOid: the command is going to fail. */
+static Oid
+owned_type(TypeName *name)
+{
+	const Oid typid = LookupTypeNameOid(NULL, name, true);
+	const Oid owner = GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid));
+
+	return OidIsValid(owner) && has_privs_of_role(GetUserId(), owner) ? typid : InvalidOid;
+}
+
 static void
 release_type(TypeName *name, bool returns)
 {
-	const Oid typid = LookupTypeNameOid(NULL, name, true);
+	const Oid typid = owned_type(name);
 
-	if (!OidIsValid(typid) ||
-		!has_privs_of_role(
-			GetUserId(), GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid))))
-		return;
-	bifang_foreach (BifangMirrorSet, set, bifang_singles())
+	bifang_foreach (BifangMirrorSet, set, OidIsValid(typid) ? bifang_singles() : NIL)
 		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid},
 				   returns && set->release != BIFANG_MIRRORS_0_4);
 }
@@ -185,7 +190,7 @@ release_types(const Node *command)
 	const AlterDomainStmt *domain = (const AlterDomainStmt *) command;
 
 	if (IsA(command, AlterEnumStmt) && labels->oldVal != NULL)
-		release_type(makeTypeNameFromNameList(labels->typeName), true);
+		bifang_enum_relabel_singles(owned_type(makeTypeNameFromNameList(labels->typeName)), labels);
 	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
 		release_type(makeTypeNameFromNameList(domain->typeName), false);
 	else if (IsA(command, DropStmt) &&

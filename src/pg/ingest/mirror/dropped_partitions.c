@@ -7,6 +7,7 @@
 #include "access/table.h"
 #include "common/hashfn.h"
 #include "libpq/pqformat.h"
+#include "parser/parse_coerce.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
@@ -150,18 +151,26 @@ check_inner_labels(Oid target, const BifangPlan *p, const BfSourceColumn *old,
 					 "dropped_partitions to 'delete'.")));
 }
 
+/* RENAME VALUE itself has changed the rows of a single mirror, unless their column is text. */
 static void
 follow_labels(BifangMirror *m, BifangPlan *p, const BfSourceColumn *now)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
+	const bool has_former =
+		now->target > 0 &&
+		(OidIsValid(m->schema) ||
+		 TypeCategory(bifang_element_of(getBaseType(get_atttype(m->target, now->target)))) ==
+			 TYPCATEGORY_STRING);
 
 	for (int i = 0; old != NULL && now->target > 0 && i < old->n_columns; i++)
 		if (old->columns[i].target == now->target && now->own_type.is_enum)
 		{
-			bifang_enum_relabel(m->target, now->target, &old->columns[i], now);
+			if (has_former)
+				bifang_enum_relabel(m->target, now->target, &old->columns[i], now);
 			p->kept = BIFANG_TEXT(bf_labels_rename_kept, &old->columns[i], now, p->kept);
 		}
-		else if (old->columns[i].target == now->target && old->columns[i].base == now->base)
+		else if (has_former && old->columns[i].target == now->target &&
+				 old->columns[i].base == now->base)
 			check_inner_labels(m->target, p, &old->columns[i], now);
 }
 

@@ -131,8 +131,8 @@ note_labels(Oid typid, const BfSourceColumn *c)
 	CommandCounterIncrement();
 }
 
-static void
-rename_label(Oid typid, const char *from, const char *to)
+void
+bifang_enum_rename_label(Oid typid, const char *from, const char *to)
 {
 	RenameEnumLabel(typid, from, to);
 	CommandCounterIncrement();
@@ -151,9 +151,9 @@ give_name(Oid typid, Oid label, const char *to)
 	if (find_label(typid, to) == NULL)
 		alter(typid, psprintf("ADD VALUE %s AFTER %s", quote_literal_cstr(to),
 							  quote_literal_cstr(NameStr(row->enumlabel))));
-	rename_label(typid, to, SWAP_LABEL);
-	rename_label(typid, NameStr(row->enumlabel), to);
-	rename_label(typid, SWAP_LABEL, NameStr(row->enumlabel));
+	bifang_enum_rename_label(typid, to, SWAP_LABEL);
+	bifang_enum_rename_label(typid, NameStr(row->enumlabel), to);
+	bifang_enum_rename_label(typid, SWAP_LABEL, NameStr(row->enumlabel));
 	return true;
 }
 

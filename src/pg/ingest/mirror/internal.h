@@ -78,9 +78,8 @@ typedef struct BifangPlan
 	const char *name; /* the foreign table's new name; NULL: it keeps its name */
 	bool alters;	  /* the mirror's columns or its key change */
 	bool needs_copy;
-	bool types_go;	   /* the former types of its columns are about to be dropped */
-	bool types_return; /* its enums become text, but only until the next copy */
-	bool needs_empty;  /* the lake table can change so only without rows */
+	bool types_go;	  /* the former types of its columns are about to be dropped */
+	bool needs_empty; /* the lake table can change so only without rows */
 } BifangPlan;
 
 /* Makes the plan, and changes nothing. The mirror's foreign table must be locked, if it has one. */
@@ -276,6 +275,7 @@ extern bool bifang_enum_is_copy(Oid typid);
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
 /* `had` has stood for the type so far, or is InvalidOid. Returns whether a label was renamed. */
 extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had);
+extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
 /* Gives a copy the column's labels. Returns whether one was renamed. */
@@ -286,6 +286,8 @@ extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
 /* Gives the rows the new names of their labels. The two columns are as in mirror/labels.h. */
 extern void bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 								const BfSourceColumn *now);
+/* Does so for the single mirrors that store the enum itself, before the command renames a label. */
+extern void bifang_enum_relabel_singles(Oid typid, const AlterEnumStmt *command);
 /* Does so for the mirrors that apply no changes, because their views get a new label at once.
  * `is_same`: the source's catalog has not changed since the last pass. False: a lock has put that
  * off, also for the views. Raises if it would be put off only for the rows. */

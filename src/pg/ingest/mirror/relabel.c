@@ -3,19 +3,28 @@
  */
 #include "pg/ingest/mirror/target.h"
 
+#include "access/table.h"
+#include "catalog/objectaddress.h"
 #include "commands/comment.h"
+#include "miscadmin.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
+#include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "mirror/labels.h"
+#include "pg/catalog/feeds.h"
+#include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/dml/writes.h"
+#include "pg/maintain/lag.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/sql.h"
+#include "pg/table/binding.h"
 
 void
 bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
@@ -31,6 +40,74 @@ bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 		(void) bifang_capture_execute(sql);
 	bifang_become_again(before);
 }
+
+/* ---- single mirrors ---- */
+
+static void
+keep_row(void *rows, TupleTableSlot *row)
+{
+	tuplestore_puttupleslot(rows, row);
+}
+
+/* Metadata columns take no value. */
+static void
+write_rows(Relation rel, Tuplestorestate *rows)
+{
+	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
+	TupleTableSlot *kept = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);
+	TupleTableSlot *row = MakeSingleTupleTableSlot(desc, &TTSOpsVirtual);
+	const BifangBinding *to = bifang_binding(rel, "alter", true);
+	BifangRowWriter *w = bifang_row_writer_begin(rel, &bifang_mirror_writes, BIFANG_WRITING_COPY);
+
+	bifang_row_writer_of_old_rows(w, NULL);
+	bifang_row_writer_allow_load(w, (double) tuplestore_tuple_count(rows));
+	while (tuplestore_gettupleslot(rows, true, false, kept))
+	{
+		CHECK_FOR_INTERRUPTS();
+		ExecCopySlot(row, kept);
+		for (int i = 0; i < to->n_meta; i++)
+			row->tts_isnull[to->meta[i] - 1] = true;
+		bifang_row_writer_put(w, row);
+	}
+	bifang_row_writer_end(w);
+}
+
+/* A value in memory has its label's OID. So the rows are read under the former name, and written
+ * under the new one. Then the label gets the former name back, because the command expects it. */
+static void
+rewrite_single(Oid relid, Oid typid, const AlterEnumStmt *command)
+{
+	Relation rel = table_open(relid, AccessExclusiveLock);
+	Tuplestorestate *rows = tuplestore_begin_heap(false, false, maintenance_work_mem);
+	const BifangIdentitySwitch before = bifang_become_owner(relid);
+
+	bifang_capture_fix_settings();
+	bifang_read_newest_rows();
+	bifang_each_row(relid, RelationGetDescr(rel), GetLatestSnapshot(), "true", keep_row, rows);
+	bifang_delete_all_rows(rel, &bifang_mirror_writes);
+	bifang_enum_rename_label(typid, command->oldVal, command->newVal);
+	write_rows(rel, rows);
+	CacheInvalidateRelcache(rel); /* plans may have the label's text */
+	bifang_enum_rename_label(typid, command->newVal, command->oldVal);
+	bifang_become_again(before);
+	tuplestore_end(rows);
+	table_close(rel, NoLock);
+}
+
+void
+bifang_enum_relabel_singles(Oid typid, const AlterEnumStmt *command)
+{
+	List *mirrors = NIL;
+
+	bifang_foreach (const ObjectAddress, column,
+					type_is_enum(typid) ? bifang_columns_of_type(typid, bifang_is_single_mirror)
+										: NIL)
+		mirrors = list_append_unique_oid(mirrors, column->objectId);
+	bifang_foreach_oid (relid, mirrors)
+		rewrite_single(relid, typid, command);
+}
+
+/* ---- the mirrors of a schema ---- */
 
 typedef struct Relabeling
 {

@@ -228,44 +228,9 @@ typedef struct Parsing
 	const Definition *definition;
 	int path;
 	bool keeps_constants;
-	bool types_return;
 	const List *retyped;
 	Query *query;
 } Parsing;
-
-static TypeCast *
-cast_to(void *arg, Oid typid)
-{
-	return BIFANG_NEW(TypeCast, T_TypeCast, arg, makeTypeNameFromOid(typid, -1), -1);
-}
-
-/* While a single mirror's enum is text, 'a'::enum stands as COALESCE('a', 'a'::enum)::text, with
- * both arguments as varchar. The first fits the rows, and the second follows a new name. */
-static void
-park_label(TypeCast *cast, Oid varchar)
-{
-	List *both = list_make2(cast_to(cast->arg, varchar), cast_to(copyObject(cast), varchar));
-
-	cast->arg = (Node *) BIFANG_NEW(CoalesceExpr, {T_CoalesceExpr}, .args = both, .location = -1);
-}
-
-static void
-restore_label(TypeCast *cast, const Parsing *p)
-{
-	const List *args = ((CoalesceExpr *) cast->arg)->args;
-	const TypeCast *last = llast(args);
-	const TypeCast *label = IsA(last, TypeCast) && IsA(linitial(args), TypeCast) &&
-									IsA(((TypeCast *) linitial(args))->arg, A_Const)
-								? (TypeCast *) last->arg
-								: NULL;
-	const Oid typid = label != NULL && IsA(label, TypeCast) && IsA(label->arg, A_Const)
-						  ? bifang_element_of(LookupTypeNameOid(NULL, label->typeName, true))
-						  : InvalidOid;
-
-	for (int i = 1; type_is_enum(typid) && i < list_length(p->retyped); i += 2)
-		if (bifang_element_of(list_nth_oid(p->retyped, i)) == typid)
-			*cast = *label;
-}
 
 /* A constant of a former enum gets the new type. For another former type, its place decides. */
 static void
@@ -280,8 +245,6 @@ retype_constant(TypeCast *cast, const Parsing *p)
 
 		if (bifang_element_of(list_nth_oid(p->retyped, i)) != element)
 			continue;
-		if (p->types_return && type_is_enum(element) && IsA(cast->arg, A_Const))
-			park_label(cast, element != typid ? VARCHARARRAYOID : VARCHAROID);
 		cast->typeName = makeTypeNameFromOid(!type_is_enum(element) ? UNKNOWNOID
 											 : element != typid		? get_array_type(now)
 																	: now,
@@ -303,8 +266,6 @@ retype_constants(Node *node, void *parsing)
 		retype_constant((TypeCast *) node, parsing);
 		return false;
 	}
-	if (IsA(node, TypeCast) && IsA(((TypeCast *) node)->arg, CoalesceExpr))
-		restore_label((TypeCast *) node, parsing);
 	if (IsA(node, A_Expr) && (test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
 		IsA(test->rexpr, A_ArrayExpr) && ((A_ArrayExpr *) test->rexpr)->elements != NIL &&
 		equal(test->name, list_make1(makeString(test->kind == AEXPR_OP_ANY ? "=" : "<>"))))
@@ -411,5 +372,5 @@ bifang_views_attach(const List *views, const List *definitions, const List *rety
 {
 	bifang_foreach_oid (view, views)
 		attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0, !p->types_go,
-							   p->types_return, retyped});
+							   retyped});
 }

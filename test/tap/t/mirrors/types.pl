@@ -224,23 +224,22 @@ sub inner_labels
 
 sub single_views
 {
-	my $query = 'TABLE public.firsts; TABLE public.listed';
+	my $query = 'TABLE public.firsts; TABLE public.listed; SELECT id FROM of_two JOIN sides USING (s) ORDER BY s';
 
 	return if $kind ne 'local';
 	app(q{CREATE TYPE side AS ENUM ('l', 'r', 'm'); CREATE TABLE two (id int PRIMARY KEY, s side, t text) PARTITION BY LIST (id); CREATE TABLE two1 PARTITION OF two FOR VALUES IN (1);
 		CREATE TABLE two2 PARTITION OF two FOR VALUES IN (2, 3); INSERT INTO two VALUES (1, 'l', 'l'), (2, 'r', 'l'), (3, 'm', 'r')});
 	sql(q{CREATE FOREIGN TABLE public.of_two (id int, s shop.side, t text, twice int GENERATED ALWAYS AS (2 * id) STORED) SERVER lake OPTIONS (primary_key 'id')});
 	sql(q{SELECT bifang.create_mirror('shop.two', 'public.of_two'); CREATE VIEW public.firsts AS SELECT id FROM of_two WHERE s = 'l' AND t = 'l';
-		CREATE VIEW public.listed AS SELECT id FROM of_two WHERE s IN ('r', 'm') AND s = ANY ('{l,r}'); ALTER FOREIGN TABLE of_two OPTIONS (ADD dropped_partitions 'keep')});
+		CREATE VIEW public.listed AS SELECT id FROM of_two WHERE s IN ('r', 'm') AND s = ANY ('{l,r}'); CREATE MATERIALIZED VIEW public.sides AS SELECT s FROM of_two; ALTER FOREIGN TABLE of_two OPTIONS (ADD dropped_partitions 'keep')});
 	app('DROP TABLE two1');
 	for my $renames ('l x, r l, x r', 'l right')
 	{
-		app(join ';', map { sprintf q{ALTER TYPE side RENAME VALUE '%s' TO '%s'}, split } split /,/x, $renames);
-		gives(sql($query), "1\n2", "the views of a single mirror keep their rows after $renames");
-		gives(sql(q{SELECT FROM bifang.ingest('of_two')}) . sql($query), "1\n2", 'and after its next copy');
+		gives(app(join ';', map { sprintf q{ALTER TYPE side RENAME VALUE '%s' TO '%s'}, split } split /,/x, $renames), q{}, 'no view is in the way of a rename');
+		gives(sql($query), "1\n2\n1\n2\n3", "a single mirror keeps its order, and its views their rows, after $renames");
+		gives(sql(q{SELECT FROM bifang.ingest('of_two')}) . sql($query), "1\n2\n1\n2\n3", 'and after its next copy');
 	}
 	gives(sql('SELECT id, s, twice FROM of_two ORDER BY s'), "1|r|2\n2|right|4\n3|m|6", 'which gives kept rows the new labels');
-	unlike(sql(q{SELECT pg_get_viewdef('public.firsts')}), qr/COALESCE/x, 'and leaves the views as they were written');
 	return sql('DROP FOREIGN TABLE of_two CASCADE');
 }
 
