@@ -80,15 +80,30 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 static void
 note_as_source(Oid target, int position, Oid typid)
 {
-	BifangMirrorSet *set = bifang_single_of(target);
-	BifangMirror *m = linitial(set->mirrors);
+	BifangMirrorSet *set;
+	BifangMirror *m;
 
+	(void) bifang_set_lock(target, BIFANG_SET_STREAM, true);
+	set = bifang_single_existing(target);
+	m = linitial(set->mirrors);
 	m->has.stored = bifang_shape_with(m->has.stored, position, "type", psprintf("%u", typid));
 	bifang_single_store(set);
 }
 
-/* With `returns`, a column that has its source's type gets it again after the command. The values
- * have their new types in the lake already. */
+/* If the source has another enum in place of a dropped one, the column takes that at once, because
+ * text would have another order until the next ingest. */
+static void
+take_next_enum(const BifangMirror *m, const BfSourceColumn *c, Oid dropped, BifangColumnType *type)
+{
+	const Oid now = get_atttype(m->source, get_attnum(m->source, c->name));
+
+	if (c->base == dropped && type_is_enum(dropped) && type_is_enum(bifang_element_of(now)) &&
+		bifang_element_of(now) != dropped && type_is_array(now) == (type->n_dims > 0))
+		*type = (BifangColumnType){now, -1, type->n_dims};
+}
+
+/* With `returns`, a column that has had its source's type follows the source again at the next
+ * ingest. The values have their new types in the lake already. */
 static void
 release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
 {
@@ -100,16 +115,17 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
 		Form_pg_attribute att = tuple != NULL ? (Form_pg_attribute) GETSTRUCT(tuple) : NULL;
 		const int position = foreach_current_index(attnum);
+		const BfSourceColumn *source = returns ? &bifang_mirror_shape(m)->columns[position] : NULL;
 		BifangPlannedColumn *c = palloc(sizeof *c);
 		BifangColumnType type;
 
 		if (att == NULL || !without_type(set, att, object, &type))
 			continue;
-		if (returns &&
-			(bifang_mirror_shape(m)->columns[position].typid == att->atttypid ||
-			 bifang_mirror_shape(m)->columns[position].base == att->atttypid) &&
-			bifang_set_lock(m->target, BIFANG_SET_STREAM, true))
+		if (source != NULL && (source->typid == att->atttypid || source->base == att->atttypid))
+		{
+			take_next_enum(m, source, object.objectId, &type);
 			note_as_source(m->target, position, type.typid);
+		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
 								NameStr(att->attname), get_rel_name(m->target),
 								format_type_with_typemod(type.typid, type.typmod))));
@@ -196,7 +212,7 @@ release_types(const Node *command)
 	else if (IsA(command, DropStmt) &&
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		bifang_foreach (TypeName, name, drop->objects)
-			release_type(name, false);
+			release_type(name, true);
 	else if (!bifang_drops_extension(command))
 		release_dropped_extensions(command);
 }

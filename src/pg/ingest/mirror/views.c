@@ -232,24 +232,24 @@ typedef struct Parsing
 	Query *query;
 } Parsing;
 
-/* A constant of a former enum gets the new type. For another former type, its place decides. */
+/* A constant of a former enum gets the new type. For another former type, or if the enum's columns
+ * get different types, its place decides. */
 static void
 retype_constant(TypeCast *cast, const Parsing *p)
 {
 	const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
 	const Oid element = bifang_element_of(typid);
+	List *now = NIL;
 
 	for (int i = 0; i < list_length(p->retyped); i += 2)
-	{
-		const Oid now = bifang_element_of(list_nth_oid(p->retyped, i + 1));
-
-		if (bifang_element_of(list_nth_oid(p->retyped, i)) != element)
-			continue;
-		cast->typeName = makeTypeNameFromOid(!type_is_enum(element) ? UNKNOWNOID
-											 : element != typid		? get_array_type(now)
-																	: now,
-											 -1);
-	}
+		if (bifang_element_of(list_nth_oid(p->retyped, i)) == element)
+			now = list_append_unique_oid(now, bifang_element_of(list_nth_oid(p->retyped, i + 1)));
+	if (now != NIL)
+		cast->typeName =
+			makeTypeNameFromOid(!type_is_enum(element) || list_length(now) > 1 ? UNKNOWNOID
+								: element != typid ? get_array_type(linitial_oid(now))
+												   : linitial_oid(now),
+								-1);
 }
 
 /* A stored view has a cast at each string constant, where its author usually wrote none, and an

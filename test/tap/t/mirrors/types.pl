@@ -243,6 +243,20 @@ sub single_views
 	return sql('DROP FOREIGN TABLE of_two CASCADE');
 }
 
+sub single_replaced_enum
+{
+	my $query = 'SELECT id FROM of_staff ORDER BY r; TABLE public.chiefs';
+
+	return if $kind ne 'local';
+	app(q{CREATE TYPE rank AS ENUM ('user', 'admin', 'unused'); CREATE TABLE staff (id int PRIMARY KEY, r rank, n rank); INSERT INTO staff VALUES (1, 'user', 'user'), (2, 'admin', 'admin')});
+	sql(q{SELECT bifang.create_mirror('shop.staff', 'public.of_staff', 'lake'); CREATE VIEW public.chiefs AS SELECT id FROM of_staff WHERE r >= 'admin'});
+	app(q{BEGIN; CREATE TYPE rank_new AS ENUM ('user', 'admin'); ALTER TABLE staff ALTER r TYPE rank_new USING r::text::rank_new, ALTER n TYPE int USING id + 8;
+		ALTER TYPE rank RENAME TO rank_old; ALTER TYPE rank_new RENAME TO rank; DROP TYPE rank_old; COMMIT});
+	gives(sql($query), "1\n2\n2", 'a single mirror keeps its order when a migration replaces an enum');
+	gives(sql(qq{SELECT FROM bifang.ingest('of_staff'); $query; SELECT max(n) FROM of_staff}), "1\n2\n2\n10", 'and follows the new types');
+	return sql('DROP FOREIGN TABLE of_staff CASCADE');
+}
+
 sub single
 {
 	return if $kind ne 'local';
@@ -315,7 +329,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&inner_labels, \&single_views, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
