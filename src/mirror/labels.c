@@ -127,6 +127,22 @@ bf_labels_are_current(const BfSourceColumn *old, const BfSourceColumn *now)
 	return same;
 }
 
+bool
+bf_labels_are_newer(const char *comment, const BfSourceColumn *old)
+{
+	const BfSourceTexts parts = parts_of_rows(old);
+
+	for (int32_t i = 0; i < parts.n; i++)
+	{
+		const char *label = bf_part_label(parts.all[i]);
+		const uint32_t hash = bf_labels_find(comment, parts.all[i]);
+
+		if (label != NULL && hash != 0 && hash != bf_label_hash(label))
+			return true;
+	}
+	return false;
+}
+
 static bool
 has_name(const BfSourceColumn *c, const char *name)
 {

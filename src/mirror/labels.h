@@ -35,6 +35,8 @@ typedef struct BfLabeledColumn
 
 /* Do the mirror's rows have the labels of `now`? */
 extern bool bf_labels_are_current(const BfSourceColumn *old, const BfSourceColumn *now);
+/* Has the copy with this comment another name for a label of the mirror's rows? */
+extern bool bf_labels_are_newer(const char *comment, const BfSourceColumn *old);
 /* Returns the former name of a renamed label anywhere in the column's type, or NULL. With
  * `is_reused`, only a name that another label has now. */
 extern const char *

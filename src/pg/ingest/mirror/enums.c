@@ -247,11 +247,9 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 	return has_renamed;
 }
 
-bool
+void
 bifang_enum_follow(Oid typid, const BfSourceColumn *c)
 {
-	const bool has_renamed = follow_labels(typid, c);
-
+	(void) follow_labels(typid, c);
 	note_labels(typid, c);
-	return has_renamed;
 }

@@ -278,8 +278,8 @@ extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
-/* Gives a copy the column's labels. Returns whether one was renamed. */
-extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
+/* Gives a copy the column's labels. */
+extern void bifang_enum_follow(Oid typid, const BfSourceColumn *c);
 
 /* relabel.c */
 

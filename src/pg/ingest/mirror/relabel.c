@@ -113,8 +113,7 @@ typedef struct Relabeling
 {
 	const BifangRun *run;
 	BifangMirror *mirror;
-	List *shapes;  /* of all the source's tables */
-	bool is_split; /* the mirror's views had a new label before its rows */
+	List *shapes; /* of all the source's tables */
 } Relabeling;
 
 /* A column of the enum that the type is a copy of, or NULL. */
@@ -130,6 +129,29 @@ original_of(Oid typid, const List *shapes)
 	return NULL;
 }
 
+static AttrNumber
+target_of(const BifangMirror *m, const BfSourceColumn *c)
+{
+	return (AttrNumber) (m->has.by_names ? get_attnum(m->target, c->name) : c->target);
+}
+
+/* Do the mirror's views have a new label that its rows lack? */
+static bool
+is_split(BifangMirror *m)
+{
+	const BfSourceShape *shape = bifang_mirror_shape(m);
+
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+	{
+		const Oid typid = bifang_element_of(get_atttype(m->target, target_of(m, c)));
+
+		if (bifang_enum_is_copy(typid) &&
+			bf_labels_are_newer(GetComment(typid, TypeRelationId, 0), c))
+			return true;
+	}
+	return false;
+}
+
 static void
 relabel_mirror(void *arg)
 {
@@ -141,8 +163,7 @@ relabel_mirror(void *arg)
 	for (int i = 0; i < shape->n_columns; i++)
 	{
 		const BfSourceColumn *old = &shape->columns[i];
-		const AttrNumber attnum =
-			(AttrNumber) (m->has.by_names ? get_attnum(m->target, old->name) : old->target);
+		const AttrNumber attnum = target_of(m, old);
 		const Oid typid = bifang_element_of(get_atttype(m->target, attnum));
 		const BfSourceColumn *now = old->own_type.is_enum ? original_of(typid, x->shapes) : NULL;
 
@@ -151,7 +172,7 @@ relabel_mirror(void *arg)
 		/* The copier may be replacing the rows already. */
 		if (m->state == BIFANG_MIRROR_COPYING || x->run->runner == BIFANG_RUNNER_FOLLOWER)
 			bifang_capture_set("lock_timeout", "100ms");
-		x->is_split |= !bifang_enum_follow(typid, now);
+		bifang_enum_follow(typid, now);
 		bifang_target_lock(x->run, list_make1_oid(m->target), RowExclusiveLock);
 		bifang_enum_relabel(m->target, attnum, old, now);
 		stored = bifang_shape_with(stored, i, "row_facts", BIFANG_TEXT(bf_labels_json, now));
@@ -184,7 +205,6 @@ try_mirror(Relabeling *x, BifangMirror *m, bool is_same)
 	bifang_foreach (const BifangSourceTable, t, x->shapes == NIL ? x->run->tables->all : NIL)
 		x->shapes = lappend(x->shapes, bifang_shape_parse(t->json));
 	x->mirror = m;
-	x->is_split = false;
 	error = bifang_attempt(relabel_mirror, x);
 	if (error != NULL && (error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
 						  error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED))
@@ -212,7 +232,7 @@ bifang_enums_relabel_idle(const BifangRun *r, bool is_same)
 	{
 		const ErrorData *error = try_mirror(&x, m, false);
 
-		if (error != NULL && x.is_split)
+		if (error != NULL && is_split(m))
 			ereport(ERROR,
 					(errcode(error->sqlerrcode),
 					 errmsg("mirror \"%s\" is locked, so its rows cannot get a renamed label",

@@ -202,6 +202,33 @@ sub renamed_labels
 	return sql('DROP FOREIGN TABLE whole, gone, stuck, clash, out, parted, by_step CASCADE');
 }
 
+sub swap_of
+{
+	my ($type) = @_;
+
+	return join q{}, map { sprintf q{ALTER TYPE %s RENAME VALUE '%s' TO '%s';}, $type, split } 'a x', 'b a', 'x b';
+}
+
+# Only the second enum of `pair` is used by a mirror that follows.
+sub locked_labels
+{
+	my $locker = open_session($lake);
+
+	app(q{CREATE TYPE e1 AS ENUM ('a', 'b'); CREATE TYPE e2 AS ENUM ('a', 'b'); CREATE TABLE pair AS SELECT 'a'::e1 AS x, 'a'::e2 AS y; CREATE TABLE half AS SELECT y FROM pair});
+	ingest();
+	sql(qq{CREATE VIEW of_pair AS SELECT count(*) FROM pair WHERE y = 'a'; SELECT bifang.mirror_schema($arguments, exclude => '{pair}')});
+	ingest();
+	said($locker, 'BEGIN; CREATE TRIGGER t BEFORE UPDATE ON copy.pair FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()');
+	app(swap_of('e1') . swap_of('e2'));
+	sql(q{SET lock_timeout = '100ms'});
+	like(ingest() . sql('RESET lock_timeout; TABLE of_pair'), qr/is[ ]locked.*1\z/sx, "$kind: a view keeps its rows while a lock keeps a label from any column");
+	$locker->quit;
+	app('DROP TABLE pair, half');
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{}')");
+	ingest();
+	return sql('DROP FOREIGN TABLE pair, half CASCADE');
+}
+
 sub inner_labels
 {
 	app(q{CREATE TYPE hand AS ENUM ('l', 'r'); CREATE TYPE glove AS (h hand, size int); CREATE TABLE worn (id int PRIMARY KEY, g glove) PARTITION BY LIST (id);
@@ -329,7 +356,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
