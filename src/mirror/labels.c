@@ -171,6 +171,16 @@ bf_labels_former_name(const BfSourceColumn *old, const BfSourceColumn *now, bool
 	return NULL;
 }
 
+bool
+bf_labels_are_reused(const BfSourceShape *old, const BfSourceShape *other)
+{
+	for (const BfSourceColumn *c = old->columns; c < old->columns + old->n_columns; c++)
+		for (int32_t i = 0; c->target > 0 && i < other->n_columns; i++)
+			if (bf_labels_former_name(c, &other->columns[i], true) != NULL)
+				return true;
+	return false;
+}
+
 BfStatus
 bf_labels_json(const BfSourceColumn *now, BfBuffer *out, BfError *err)
 {

@@ -10,6 +10,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "mirror/labels.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/optimize/optimize.h"
@@ -122,6 +123,20 @@ finish_table(void *arg)
 	bifang_become_again(before);
 }
 
+/* The last changes of a dropped table may be older or newer than a rename. Their labels are not
+ * certain if another table shows that a name has gone from one label to another. */
+static bool
+has_uncertain_labels(const BifangRun *r, BifangMirror *m)
+{
+	const bool may_have = m->ends && bifang_held_exist(m, r->upstream->inbox) &&
+						  bifang_types_may_change(r->set, bifang_mirror_shape(m));
+
+	bifang_foreach (const BifangSourceTable, t, may_have ? r->tables->all : NIL)
+		if (bf_labels_are_reused(bifang_mirror_shape(m), bifang_shape_parse(t->json)))
+			return true;
+	return false;
+}
+
 static void
 follow(void *arg)
 {
@@ -142,7 +157,8 @@ follow(void *arg)
 	before = bifang_become_owner(f->mirror->target);
 	f->plan = bifang_plan(r->set, f->mirror, f->json);
 	f->plan->needs_copy |=
-		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending));
+		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending)) ||
+		has_uncertain_labels(r, f->mirror);
 	if (f->plan->needs_copy)
 	{
 		bifang_become_again(before);

@@ -229,6 +229,18 @@ sub locked_labels
 	return sql('DROP FOREIGN TABLE pair, half CASCADE');
 }
 
+sub last_labels
+{
+	app(q{CREATE TYPE e3 AS ENUM ('a', 'b'); CREATE TABLE brief (id int PRIMARY KEY, e e3); INSERT INTO brief VALUES (1, 'a'); CREATE TABLE lasting AS TABLE brief});
+	ingest();
+	app(swap_of('e3') . q{INSERT INTO brief VALUES (2, 'b'); DROP TABLE brief});
+	ingest();
+	like(sql(q{TABLE brief; SELECT warnings FROM bifang.lag WHERE foreign_table = 'brief'::regclass}), qr/\A1[|]b\nmirror.*lacks[ ]the[ ]last/x, "$kind: a dropped table gets no row whose label is not certain");
+	app('DROP TABLE lasting');
+	ingest();
+	return sql('DROP FOREIGN TABLE brief, lasting');
+}
+
 sub inner_labels
 {
 	app(q{CREATE TYPE hand AS ENUM ('l', 'r'); CREATE TYPE glove AS (h hand, size int); CREATE TABLE worn (id int PRIMARY KEY, g glove) PARTITION BY LIST (id);
@@ -356,7 +368,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
