@@ -7,23 +7,31 @@
 #ifndef BF_MIRROR_BOUNDS_H
 #define BF_MIRROR_BOUNDS_H
 
-#include "base/names.h"
+#include "base/bytes.h"
 #include "mirror/shape.h"
 
 #define BF_BOUND_COLUMN_BEGIN '\1'
 #define BF_BOUND_COLUMN_END '\2'
 
-/* Appends the condition of a list partition. */
-extern BfStatus bf_list_bound_sql(const char *column, BfNames literals, bool has_null,
-								  BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends one side of a range, for as many columns as there are literals. `is_above`: the bound is
- * above the rows that equal the literals. */
-extern BfStatus bf_range_bound_sql(BfNames columns, BfNames literals, bool is_lower, bool is_above,
-								   BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Judging by its text, could the bound take an infinity, NaN or NULL? */
-extern bool bf_bound_takes_special_values(const BfSourceBound *bound);
-/* Are all leaves with the leaf's bounds on so many levels among these? */
-extern bool bf_leaf_has_siblings(const BfSourceShape *shape, const BfSourceLeaf *leaf,
-								 int32_t levels, BfSourceIds leaves);
+/* A source, and how its mirror stores the columns. */
+typedef struct BfSourcePartitions
+{
+	const BfSourceShape *shape;
+	BfSourceIds for_lists;	/* the columns whose equal values are equal in the mirror too */
+	BfSourceIds for_ranges; /* the columns whose values also have the same order there */
+	bool maps_values;		/* the mirror replaces values that the lake cannot hold */
+} BfSourcePartitions;
+
+/* These functions append nothing if the mirror's values do not tell the rows. They read bounds as
+ * pg_get_expr() writes them with standard_conforming_strings. Stored conditions are compared by
+ * their text, so that must not change. */
+
+/* Appends the condition of one leaf. A leaf below exact bounds, such as one of a day's hash
+ * partitions, has the condition of those if all leaves there are `together`. */
+extern BfStatus bf_leaf_sql(BfSourcePartitions b, const BfSourceLeaf *leaf, BfSourceIds together,
+							BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* Appends the condition of the leaves with these OIDs. */
+extern BfStatus
+bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

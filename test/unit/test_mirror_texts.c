@@ -78,18 +78,76 @@ TEST(mirror_texts_of_settings_and_conflicts)
 				bf_follow_reason, &m, &(BfFollowConflict){0}, "");
 }
 
+#define A "\0014\002"
+#define B "\0017\002"
+
 TEST(mirror_texts_of_bounds)
 {
-	const BfNames columns = {(const char *[]){"a", "b"}, 2, 2};
-	const BfNames literals = {(const char *[]){"'1'", "'2'"}, 2, 2};
-	const BfNames first = {literals.all, 1, 1};
+	static const struct
+	{
+		int32_t n_columns;
+		const char *values;
+		const char *condition;
+	} cases[] = {
+		{1, "FOR VALUES IN (NULL)", A " IS NULL"},
+		{1, "FOR VALUES IN (1, '-2', 1.5e+30, true)", A " IN ('1', '-2', '1.5e+30', 'true')"},
+		{1, "FOR VALUES IN ('', NULL, 'it''s), \\')",
+		 "(" A " IN ('', E'it''s), \\\\') OR " A " IS NULL)"},
+		{1, "FOR VALUES IN (NULL, 'NULL')", "(" A " IN ('NULL') OR " A " IS NULL)"},
+		{1, "FOR VALUES FROM (MINVALUE) TO (5)", "true AND (" A ") < ('5') AND " A " IS NOT NULL"},
+		{2, "FOR VALUES FROM (1, 2) TO (3, MAXVALUE)",
+		 "(" A ", " B ") >= ('1', '2') AND (" A ") <= ('3') AND " A " IS NOT NULL AND " B
+		 " IS NOT NULL"},
+		{2, "FOR VALUES FROM (1, MAXVALUE) TO (3, MINVALUE)",
+		 "(" A ") > ('1') AND (" A ") < ('3') AND " A " IS NOT NULL AND " B " IS NOT NULL"},
+		{1, "DEFAULT", ""},
+		{1, "FOR VALUES WITH (modulus 2, remainder 0)", ""},
+		{1, "FOR VALUES IN ('a'::text)", ""},
+		{1, "FOR VALUES IN ('a) ", ""},
+		{1, "FOR VALUES IN (1, )", ""},
+		{1, "FOR VALUES IN (1) OR (true)", ""},
+		{1, "FOR VALUES IN ('\1')", ""},
+		{2, "FOR VALUES FROM (1) TO (2)", ""},
+		{1, "FOR VALUES FROM (NULL) TO (2)", ""},
+		{3, "FOR VALUES IN (1)", ""}};
+	const BfSourceShape shape = {
+		.n_columns = 2,
+		.columns = (BfSourceColumn[]){{.attnum = 4, .name = "a"}, {.attnum = 7, .name = "b"}}};
+	const BfSourceIds both = {2, (uint32_t[]){4, 7}};
 
-	EXPECT_TEXT("a IS NULL", bf_list_bound_sql, "a", (BfNames){0}, true);
-	EXPECT_TEXT("a IN ('1', '2')", bf_list_bound_sql, "a", literals, false);
-	EXPECT_TEXT("(a IN ('1') OR a IS NULL)", bf_list_bound_sql, "a", first, true);
-	EXPECT_TEXT("(a, b) >= ('1', '2')", bf_range_bound_sql, columns, literals, true, false);
-	EXPECT_TEXT("(a) <= ('1')", bf_range_bound_sql, columns, first, false, true);
-	EXPECT_TEXT("true", bf_range_bound_sql, columns, (BfNames){0}, true, false);
-	EXPECT(bf_bound_takes_special_values(&(BfSourceBound){.values = "FOR VALUES IN (NULL)"}));
-	EXPECT(!bf_bound_takes_special_values(&(BfSourceBound){.values = "FOR VALUES IN (1)"}));
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+	{
+		BfSourceBound bound = {{cases[i].n_columns, (const char *[]){"a", "b", ""}},
+							   cases[i].values};
+		const BfSourceLeaf leaf = {.n_bounds = 1, .bounds = &bound};
+
+		EXPECT_TEXT(cases[i].condition, bf_leaf_sql,
+					((BfSourcePartitions){&shape, both, both, false}), &leaf, (BfSourceIds){0});
+	}
+}
+
+/* The leaves 1 and 2 are hash partitions of one list. */
+TEST(mirror_texts_of_leaves)
+{
+	const BfSourceTexts key = {1, (const char *[]){"a"}};
+	BfSourceBound hashed[] = {{key, "FOR VALUES IN (1)"}, {key, "FOR VALUES WITH (modulus 2)"}};
+	BfSourceLeaf leaves[] = {
+		{.relid = 1, .n_bounds = 2, .bounds = hashed},
+		{.relid = 2, .n_bounds = 2, .bounds = hashed},
+		{.relid = 3, .n_bounds = 1, .bounds = &(BfSourceBound){key, "FOR VALUES IN (NULL)"}}};
+	const BfSourceShape shape = {.n_columns = 1,
+								 .columns = &(BfSourceColumn){.attnum = 4, .name = "a"},
+								 .n_leaves = 3,
+								 .leaves = leaves};
+	uint32_t oids[] = {1, 2, 3};
+	BfSourcePartitions b = {.shape = &shape, .for_lists = {1, (uint32_t[]){4}}};
+
+	EXPECT_TEXT("false", bf_leaves_sql, b, (BfSourceIds){0});
+	EXPECT_TEXT(A " IN ('1') OR " A " IN ('1') OR " A " IS NULL", bf_leaves_sql, b,
+				((BfSourceIds){3, oids}));
+	EXPECT_TEXT("", bf_leaves_sql, b, ((BfSourceIds){2, oids + 1}));
+	b.maps_values = true;
+	EXPECT_TEXT("", bf_leaves_sql, b, ((BfSourceIds){3, oids}));
+	b.for_lists.n = 0;
+	EXPECT_TEXT("", bf_leaves_sql, b, ((BfSourceIds){2, oids}));
 }

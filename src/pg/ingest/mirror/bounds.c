@@ -18,66 +18,6 @@
 #include "mirror/bounds.h"
 #include "pg/server/host.h"
 #include "pg/server/sql.h"
-#include "pg/server/storage/listing.h"
-#include "pg/server/lists.h"
-
-/* One level of partitions. */
-typedef struct Level
-{
-	List *columns; /* their placeholders */
-	bool is_exact;
-} Level;
-
-static char *
-literal_of(Level *l, Node *value)
-{
-	const A_Const *c = (A_Const *) value;
-	const char *text = NULL;
-
-	if (IsA(value, A_Const) && !c->isnull)
-		text = IsA(&c->val, Integer)   ? psprintf("%d", c->val.ival.ival)
-			   : IsA(&c->val, Float)   ? c->val.fval.fval
-			   : IsA(&c->val, Boolean) ? (c->val.boolval.boolval ? "true" : "false")
-			   : IsA(&c->val, String)  ? c->val.sval.sval
-									   : NULL;
-	l->is_exact &= text != NULL && strchr(text, BF_BOUND_COLUMN_BEGIN) == NULL;
-	return text != NULL ? quote_literal_cstr(text) : pstrdup("");
-}
-
-static char *
-list_condition(Level *l, const List *values)
-{
-	List *literals = NIL;
-
-	bifang_foreach (Node, value, values)
-		if (!IsA(value, A_Const) || !((A_Const *) value)->isnull)
-			literals = lappend(literals, literal_of(l, value));
-	return BIFANG_TEXT(bf_list_bound_sql, linitial(l->columns), bifang_names_of_list(literals),
-					   list_length(literals) < list_length(values));
-}
-
-/* MINVALUE and MAXVALUE end the comparison, and decide it for equal rows. */
-static char *
-range_side(Level *l, const List *values, bool is_lower)
-{
-	List *literals = NIL;
-	bool is_above = false; /* the bound is above the rows that equal it so far */
-
-	l->is_exact &= list_length(values) == list_length(l->columns);
-	for (int i = 0; l->is_exact && i < list_length(values); i++)
-	{
-		Node *value = list_nth(values, i);
-
-		if (IsA(value, ColumnRef))
-		{
-			is_above = equal(((ColumnRef *) value)->fields, list_make1(makeString("maxvalue")));
-			break;
-		}
-		literals = lappend(literals, literal_of(l, value));
-	}
-	return BIFANG_TEXT(bf_range_bound_sql, bifang_names_of_list(l->columns),
-					   bifang_names_of_list(literals), is_lower, is_above);
-}
 
 /* Equal values must be equal here too, and for a range have the same order. */
 static bool
@@ -87,7 +27,7 @@ compares_alike(const BfSourceColumn *c, Oid target, bool is_range)
 	int32 typmod;
 	Oid collation;
 
-	if (c == NULL || c->target <= 0 || c->n_dims > 0 || !OidIsValid(get_atttype(target, c->target)))
+	if (c->target <= 0 || c->n_dims > 0 || !OidIsValid(get_atttype(target, c->target)))
 		return false;
 	get_atttypetypmodcoll(target, c->target, &typid, &typmod, &collation);
 	if (OidIsValid(collation) && (is_range || !get_collation_isdeterministic(collation)))
@@ -98,91 +38,31 @@ compares_alike(const BfSourceColumn *c, Oid target, bool is_range)
 	return typid == c->base && !bf_column_may_round(c, typid == NUMERICOID, typmod);
 }
 
-static const PartitionBoundSpec *
-parse(const char *values)
+static BfSourcePartitions
+bounds_for(const BfSourceShape *shape, Oid target)
 {
-	const List *parsed =
-		raw_parser(psprintf("CREATE TABLE leaf PARTITION OF root %s", values), RAW_PARSE_DEFAULT);
-	const Node *stmt = linitial_node(RawStmt, parsed)->stmt;
-
-	return IsA(stmt, CreateStmt) ? ((const CreateStmt *) stmt)->partbound : NULL;
-}
-
-static char *
-level_condition(const BfSourceShape *shape, const BfSourceBound *bound, Oid target)
-{
-	const PartitionBoundSpec *spec = parse(bound->values);
-	Level l = {NIL, spec != NULL && !spec->is_default && bound->key.n > 0};
-	const bool is_range = l.is_exact && spec->strategy == PARTITION_STRATEGY_RANGE;
-	char *condition;
-
-	for (int i = 0; i < bound->key.n; i++)
-	{
-		const BfSourceColumn *c = bf_shape_column_named(shape, bound->key.all[i]);
-
-		if (!compares_alike(c, target, is_range))
-			return NULL;
-		l.columns = lappend(
-			l.columns, psprintf("%c%d%c", BF_BOUND_COLUMN_BEGIN, c->attnum, BF_BOUND_COLUMN_END));
-	}
-	if (!l.is_exact || (!is_range && spec->strategy != PARTITION_STRATEGY_LIST))
-		return NULL;
-	condition = is_range ? psprintf("%s AND %s", range_side(&l, spec->lowerdatums, true),
-									range_side(&l, spec->upperdatums, false))
-						 : list_condition(&l, spec->listdatums);
-	bifang_foreach (const char, column, is_range ? l.columns : NIL)
-		condition = psprintf("%s AND %s IS NOT NULL", condition, column);
-	return l.is_exact ? condition : NULL;
-}
-
-/* Mapped values may lie outside the bounds that their originals had. */
-static bool
-may_have_mapped_key(const BfSourceBound *bound, Oid target)
-{
+	List *for_lists = NIL;
+	List *for_ranges = NIL;
 	BifangOptions o;
 
-	bifang_options_get(target, &o);
-	return o.bad_values != BF_BAD_VALUE_ERROR && bf_bound_takes_special_values(bound);
-}
-
-/* A leaf below exact bounds, such as one of a day's hash partitions, has the condition of those if
- * all leaves there are `together`. */
-static char *
-own_condition(const BfSourceShape *shape, const BfSourceLeaf *leaf, const List *together,
-			  Oid target)
-{
-	char *all = NULL;
-
-	for (int i = 0; i < leaf->n_bounds; i++)
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 	{
-		char *level = level_condition(shape, &leaf->bounds[i], target);
-
-		if (level == NULL || may_have_mapped_key(&leaf->bounds[i], target))
-			return all != NULL && bf_leaf_has_siblings(shape, leaf, i, bifang_source_ids(together))
-					   ? all
-					   : NULL;
-		all = all != NULL ? psprintf("%s AND %s", all, level) : level;
+		if (compares_alike(c, target, false))
+			for_lists = lappend_int(for_lists, c->attnum);
+		if (compares_alike(c, target, true))
+			for_ranges = lappend_int(for_ranges, c->attnum);
 	}
-	return all;
+	bifang_options_get(target, &o);
+	return (BfSourcePartitions){shape, bifang_source_ids(for_lists), bifang_source_ids(for_ranges),
+								o.bad_values != BF_BAD_VALUE_ERROR};
 }
 
 char *
 bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target)
 {
-	StringInfoData all;
+	char *all = BIFANG_TEXT(bf_leaves_sql, bounds_for(shape, target), bifang_source_ids(leaves));
 
-	initStringInfo(&all);
-	for (int i = 0; i < shape->n_leaves; i++)
-	{
-		const char *own = list_member_oid(leaves, shape->leaves[i].relid)
-							  ? own_condition(shape, &shape->leaves[i], leaves, target)
-							  : "";
-
-		if (own == NULL)
-			return NULL;
-		appendStringInfo(&all, "%s%s", all.len > 0 && own[0] != '\0' ? " OR " : "", own);
-	}
-	return all.len > 0 ? all.data : pstrdup("false");
+	return all[0] != '\0' ? all : NULL;
 }
 
 /* A default partition has the rows that no other one has. */
@@ -208,11 +88,13 @@ bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid targe
 List *
 bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target)
 {
+	const BfSourcePartitions bounds = bounds_for(shape, target);
+	const BfSourceIds ids = bifang_source_ids(together);
 	List *vague = NIL;
 
 	for (int i = 0; i < shape->n_leaves; i++)
-		if (list_member_oid(together, shape->leaves[i].relid) &&
-			own_condition(shape, &shape->leaves[i], together, target) == NULL)
+		if (bf_source_ids_have(ids, shape->leaves[i].relid) &&
+			BIFANG_TEXT(bf_leaf_sql, bounds, &shape->leaves[i], ids)[0] == '\0')
 			vague = lappend_oid(vague, shape->leaves[i].relid);
 	return vague;
 }

@@ -257,9 +257,8 @@ need_of(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *shape)
 		if (bifang_is_excluded(set, m->name, c->name) ||
 			list_member(left_out, makeString(pstrdup(c->name))))
 		{
-			for (int i = 0; i < key.n; i++)
-				if (key.all[i] == (uint32) c->attnum)
-					return BF_NEEDS_ROWS;
+			if (bf_source_ids_have(key, (uint32) c->attnum))
+				return BF_NEEDS_ROWS;
 			need = BF_NEEDS_SAME_KEY;
 		}
 	return need;

@@ -11,7 +11,6 @@
 #include "postgres.h"
 
 #include "storage/lockdefs.h"
-#include "utils/snapshot.h"
 
 #include "pg/ingest/mirror/internal.h"
 

@@ -37,7 +37,6 @@
 #include "mirror/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
