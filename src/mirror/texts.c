@@ -21,6 +21,31 @@ bf_command_literal(const char *text, BfBuffer *out, BfError *err)
 	return bf_text_put(out, "'", err);
 }
 
+static BfStatus
+put_option(const char *name, const char *value, BfBuffer *out, BfError *err)
+{
+	BF_TRY(bf_buffer_printf(out, err, ", %s = ", name));
+	return bf_command_literal(value, out, err);
+}
+
+BfStatus
+bf_collation_create_sql(const BfSourceCollation *c, const char *name, BfBuffer *out, BfError *err)
+{
+	const bool is_libc = c->provider == 'c';
+
+	BF_TRY(bf_buffer_printf(out, err, "CREATE COLLATION %s (provider = %s", name,
+							is_libc				 ? "libc"
+							: c->provider == 'i' ? "icu"
+												 : "builtin"));
+	BF_TRY(put_option(is_libc ? "lc_collate" : "locale", c->locale, out, err));
+	if (is_libc)
+		BF_TRY(put_option("lc_ctype", c->ctype, out, err));
+	if (c->rules[0] != '\0')
+		BF_TRY(put_option("rules", c->rules, out, err));
+	return bf_buffer_printf(out, err, ", deterministic = %s)",
+							c->is_deterministic ? "true" : "false");
+}
+
 BfStatus
 bf_oid_array(BfSourceIds oids, BfBuffer *out, BfError *err)
 {

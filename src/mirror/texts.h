@@ -11,6 +11,10 @@
 
 /* A string in a command of the replication protocol, whose scanner knows no escapes. */
 extern BfStatus bf_command_literal(const char *text, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+/* The statement that creates a copy of the collation under a quoted name. It needs
+ * standard_conforming_strings. */
+extern BfStatus bf_collation_create_sql(const BfSourceCollation *c, const char *name, BfBuffer *out,
+										BfError *err) BF_MUST_CHECK;
 /* An SQL constant of the type oid[]. */
 extern BfStatus bf_oid_array(BfSourceIds oids, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* These two are texts of the type int8[], in which release 0.3 stored a shape. Each column has its

@@ -78,6 +78,19 @@ TEST(mirror_texts_of_settings_and_conflicts)
 				bf_follow_reason, &m, &(BfFollowConflict){0}, "");
 }
 
+TEST(mirror_texts_of_collations)
+{
+	BfSourceCollation c = {.provider = 'c', .locale = "x", .ctype = "y", .rules = ""};
+
+	EXPECT_TEXT("CREATE COLLATION n (provider = libc, lc_collate = 'x', lc_ctype = 'y', "
+				"deterministic = false)",
+				bf_collation_create_sql, &c, "n");
+	c = (BfSourceCollation){.provider = 'i', .locale = "x", .rules = "'", .is_deterministic = true};
+	EXPECT_TEXT(
+		"CREATE COLLATION n (provider = icu, locale = 'x', rules = '''', deterministic = true)",
+		bf_collation_create_sql, &c, "n");
+}
+
 #define A "\0014\002"
 #define B "\0017\002"
 

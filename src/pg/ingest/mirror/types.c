@@ -20,10 +20,12 @@
 #include "mirror/catalog_query.h"
 #include "mirror/collation.h"
 #include "mirror/statements.h"
+#include "mirror/texts.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"
+#include "pg/server/host.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -78,23 +80,13 @@ static void
 create_collation(Oid schema, const BfSourceColumn *column)
 {
 	const BfSourceCollation *c = &column->collated;
-	const char *locale = quote_literal_cstr(c->locale);
 	char name[BF_COLLATION_NAME_BYTES];
 	const ErrorData *error;
 
 	bf_collation_name(c, name);
 	error = bifang_attempt(
-		run_statement,
-		psprintf("CREATE COLLATION %s (provider = %s, %s, deterministic = %s%s%s)",
-				 quote_qualified_identifier(get_namespace_name(schema), name),
-				 c->provider == COLLPROVIDER_LIBC  ? "libc"
-				 : c->provider == COLLPROVIDER_ICU ? "icu"
-												   : "builtin",
-				 c->provider == COLLPROVIDER_LIBC ? psprintf("lc_collate = %s, lc_ctype = %s",
-															 locale, quote_literal_cstr(c->ctype))
-												  : psprintf("locale = %s", locale),
-				 c->is_deterministic ? "true" : "false", c->rules[0] != '\0' ? ", rules = " : "",
-				 c->rules[0] != '\0' ? quote_literal_cstr(c->rules) : ""));
+		run_statement, BIFANG_TEXT(bf_collation_create_sql, c,
+								   quote_qualified_identifier(get_namespace_name(schema), name)));
 	if (error != NULL && (error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
 						  error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION ||
 						  ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK))
