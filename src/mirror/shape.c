@@ -391,6 +391,14 @@ bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now)
 	return same;
 }
 
+bool
+bf_column_leaves_base(const BfSourceColumn *old, const BfSourceColumn *now, uint32_t typid,
+					  int32_t typmod)
+{
+	return old != NULL && old->n_dims == 0 && old->base == typid && old->base_typmod == typmod &&
+		   now->base != typid;
+}
+
 /* The lower bits of a numeric's modifier are its scale, with a sign. */
 static int32_t
 scale_of(int32_t typmod)

@@ -80,34 +80,44 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 static void
 note_as_source(Oid target, int position, Oid typid)
 {
-	BifangMirrorSet *set;
-	BifangMirror *m;
+	BifangMirrorSet *set = bifang_single_existing(target);
+	BifangMirror *m = linitial(set->mirrors);
 
-	(void) bifang_set_lock(target, BIFANG_SET_STREAM, true);
-	set = bifang_single_existing(target);
-	m = linitial(set->mirrors);
 	m->has.stored = bifang_shape_with(m->has.stored, position, "type", psprintf("%u", typid));
 	bifang_single_store(set);
 }
 
-/* If the source has another enum in place of a dropped one, the column takes that at once, because
- * text would have another order until the next ingest. */
+/* Plain text would have another order until the next ingest. So the column takes at once the enum
+ * that the source has in place of a dropped one, or the collation that it has in place of citext.
+ */
 static void
-take_next_enum(const BifangMirror *m, const BfSourceColumn *c, Oid dropped, BifangColumnType *type)
+take_order(const BifangMirror *m, const BfSourceColumn *c, ObjectAddress dropped,
+		   BifangColumnType *type)
 {
-	const Oid now = get_atttype(m->source, get_attnum(m->source, c->name));
+	const AttrNumber attnum = get_attnum(m->source, c->name);
+	BifangColumnType now = {.n_dims = type->n_dims};
+	Oid element;
 
-	if (c->base == dropped && type_is_enum(dropped) && type_is_enum(bifang_element_of(now)) &&
-		bifang_element_of(now) != dropped && type_is_array(now) == (type->n_dims > 0))
-		*type = (BifangColumnType){now, -1, type->n_dims};
+	if (attnum <= 0)
+		return;
+	get_atttypetypmodcoll(m->source, attnum, &now.typid, &now.typmod, &now.collation);
+	element = bifang_element_of(now.typid);
+	if (c->base == dropped.objectId && type_is_enum(c->base) && type_is_enum(element) &&
+		element != c->base && type_is_array(now.typid) == (type->n_dims > 0))
+		*type = now;
+	else if (dropped.classId == ExtensionRelationId && type_is_collatable(type->typid) &&
+			 OidIsValid(now.collation))
+		type->collation = now.collation;
 }
 
-/* With `returns`, a column that has had its source's type follows the source again at the next
- * ingest. The values have their new types in the lake already. */
+/* With `returns`, a single mirror's column that has had its source's type follows the source again
+ * at the next ingest. The values have their new types in the lake already. */
 static void
 release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
 {
 	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
+	const bool follows =
+		returns && bifang_set_rules(set)->keeps_definition && set->release != BIFANG_MIRRORS_0_4;
 	BifangIdentitySwitch before;
 
 	bifang_foreach_int (attnum, m->has.targets)
@@ -115,7 +125,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
 		Form_pg_attribute att = tuple != NULL ? (Form_pg_attribute) GETSTRUCT(tuple) : NULL;
 		const int position = foreach_current_index(attnum);
-		const BfSourceColumn *source = returns ? &bifang_mirror_shape(m)->columns[position] : NULL;
+		const BfSourceColumn *source = follows ? &bifang_mirror_shape(m)->columns[position] : NULL;
 		BifangPlannedColumn *c = palloc(sizeof *c);
 		BifangColumnType type;
 
@@ -123,7 +133,8 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 			continue;
 		if (source != NULL && (source->typid == att->atttypid || source->base == att->atttypid))
 		{
-			take_next_enum(m, source, object.objectId, &type);
+			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
+			take_order(m, source, object, &type);
 			note_as_source(m->target, position, type.typid);
 		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
@@ -158,8 +169,7 @@ release_type(TypeName *name, bool returns)
 	const Oid typid = owned_type(name);
 
 	bifang_foreach (BifangMirrorSet, set, OidIsValid(typid) ? bifang_singles() : NIL)
-		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid},
-				   returns && set->release != BIFANG_MIRRORS_0_4);
+		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid}, returns);
 }
 
 static void
@@ -177,7 +187,7 @@ release_extensions(const char *query, const char *name)
 				release_in(set, m,
 						   (ObjectAddress){ExtensionRelationId,
 										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
-						   false);
+						   true);
 }
 
 static void

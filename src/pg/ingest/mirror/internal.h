@@ -8,7 +8,6 @@
 
 #include "access/attnum.h"
 #include "catalog/pg_attribute.h"
-#include "executor/tuptable.h"
 #include "nodes/execnodes.h"
 #include "nodes/pg_list.h"
 

@@ -67,7 +67,9 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
 	if (p->keeps_definition && column->attnum != 0 &&
-		(old == NULL || had.typid != old->typid || had.typmod != old->typmod))
+		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
+		(p->set->release == BIFANG_MIRRORS_0_4 ||
+		 !bf_column_leaves_base(old, c, had.typid, had.typmod)))
 		return;
 	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && !follows_collation(p, had, old, c) &&

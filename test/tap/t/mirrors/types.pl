@@ -296,6 +296,18 @@ sub single_replaced_enum
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
+sub single_replaced_types
+{
+	return if $kind ne 'local';
+	app(q{RESET ROLE; CREATE EXTENSION citext SCHEMA public; SET ROLE app; CREATE DOMAIN digits AS text;
+		CREATE TABLE mail (id int PRIMARY KEY, address citext, code citext, n digits); INSERT INTO mail VALUES (1, 'B', '9', '9'), (2, 'a', '10', '10')});
+	sql(q{SELECT bifang.create_mirror('shop.mail', 'public.of_mail', 'lake')});
+	gives(app(q{ALTER DOMAIN digits ADD CHECK (true); RESET ROLE; BEGIN; ALTER TABLE mail ALTER address TYPE text COLLATE "POSIX", ALTER code TYPE int USING code::text::int,
+		ALTER n TYPE int USING n::int; DROP EXTENSION citext; COMMIT; SET ROLE app}) . sql('SELECT collation for (max(address)) FROM of_mail'), '"POSIX"', 'a single mirror takes the collation that replaces citext');
+	gives(sql(q{SELECT FROM bifang.ingest('of_mail'); SELECT max(code), max(n) FROM of_mail}), '10|10', 'and the types that replace it or a domain');
+	return sql('DROP FOREIGN TABLE of_mail');
+}
+
 sub single
 {
 	return if $kind ne 'local';
@@ -368,7 +380,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
