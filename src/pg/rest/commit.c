@@ -161,7 +161,7 @@ try_commit(BifangRest *r, Commit *c)
 	if (updated.effects == 0)
 		return true;
 	check_changes(r, t, base, &updated);
-	/* The trigger would wait for open writers with the catalog's row locked. */
+	/* The trigger refuses the commit while a writer is open, so wait for the writers here. */
 	if (!bf_ice_serve_keeps_rows_valid(base, updated.metadata))
 		(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
 	(void) bifang_lock_table(row->id, BIFANG_TABLE_WRITE);

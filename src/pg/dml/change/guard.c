@@ -182,14 +182,12 @@ check_rollback(const BifangLakeTable *row, BfArena *a, const BfIceMetadata *old,
 }
 
 /* Unflushed rows would have NULL for a field of another type, and a NULL in a required field would
- * stop every flush. The lock waits for open writers. */
+ * stop every flush. An open writer counts as such rows, since waiting for it could deadlock. */
 static void
 check_schema(const BifangLakeTable *row, const BfIceMetadata *old, const BfIceMetadata *next)
 {
-	if (bf_ice_serve_keeps_rows_valid(old, next))
-		return;
-	(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
-	if (bifang_has_unpublished(row))
+	if (!bf_ice_serve_keeps_rows_valid(old, next) &&
+		(!bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) || bifang_has_unpublished(row)))
 		ereport(ERROR,
 				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 				 errmsg("lake table %s.%s has unflushed rows that the new schema may not fit",

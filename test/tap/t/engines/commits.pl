@@ -125,5 +125,12 @@ sql("COMMIT PREPARED 'writer'; " . sprintf($replace, 'next'));
 is(sql("INSERT INTO again VALUES (5, 6); SELECT rows FROM bifang.commit('again'); TABLE again"), "1\n5|6", 'the same name is another table');
 sql(sprintf($replace, 'swapped'));
 like((outcome($node, $_))[2], qr/column "a" .* is bound to field id 1, which is "b"/, "with other columns: $_") for 'TABLE again', 'INSERT INTO again VALUES (7, 8)';
+
+# Such a commit holds the catalog's row and keeps rows from being deleted, so it must not wait for a writer.
+my $writer = $node->background_psql('postgres');
+sql("SELECT bifang.flush('t'); ALTER DATABASE postgres SET lock_timeout = '5s'");
+$writer->query_safe('BEGIN; INSERT INTO t (i) VALUES (1)');
+like(they(sub { $_->{fields}[0]{required} = JSON::PP::true for @{ $_[0]{schemas} } }), qr/unflushed[ ]rows/x, 'a column cannot become required beside an open writer');
+$writer->quit;
 $node->stop;
 done_testing();
