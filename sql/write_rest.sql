@@ -214,12 +214,12 @@ ALTER FOREIGN TABLE fit ALTER v TYPE bigint;
 CALL flush('rc:fit');
 SELECT redefine('{"type": "date"}');
 DROP FOREIGN TABLE fit;
--- Not every date is a timestamp in nanoseconds, and not all bytes are text.
+-- Not every date is a timestamp, and not all bytes are text.
 CREATE FOREIGN TABLE ends (d date, b bytea) SERVER rc;
-INSERT INTO ends VALUES ('9999-12-31', '\xff');
+INSERT INTO ends VALUES ('500000-12-31', '\xff');
 SELECT left(failure(format($$SELECT ask('updateTable', at('rc:ends'), change('{"action": "upgrade-format-version", "format-version": 3}',
 	jsonb_build_object('action', 'add-schema', 'schema', %L::jsonb), '{"action": "set-current-schema", "schema-id": -1}'))$$,
-	replace((metadata('rc:ends')#>'{schemas,0}')::text, old, new))), 5) FROM (VALUES ('"date"', '"timestamp_ns"'), ('"binary"', '"string"')) v(old, new);
+	replace((metadata('rc:ends')#>'{schemas,0}')::text, old, new))), 5) FROM (VALUES ('"date"', '"timestamp"'), ('"date"', '"timestamp_ns"'), ('"binary"', '"string"')) v(old, new);
 DROP FOREIGN TABLE ends;
 
 -- A file that was written for a column's former type would have NULL in the column.

@@ -151,11 +151,11 @@ bf_ice_serve_new_on_main(const BfIceMetadata *base, const BfIceMetadata *next)
 	return bf_ice_since(next, BF_ICE_BRANCH_MAIN, bf_ice_head_id(base, BF_ICE_BRANCH_MAIN));
 }
 
-/* Readers also promote bytes to text and dates to nanoseconds, but not all such values fit. */
+/* Readers also promote bytes to text and dates to timestamps, but not all such values fit. */
 static bool
 has_all_values(BfType from, BfType to)
 {
-	if (is_nested(to.kind) || from.kind == BF_KIND_BINARY || to.kind == BF_KIND_TIMESTAMP_NS)
+	if (is_nested(to.kind) || from.kind == BF_KIND_BINARY || from.kind == BF_KIND_DATE)
 		return from.kind == to.kind;
 	return bf_type_promotable(from, to);
 }
