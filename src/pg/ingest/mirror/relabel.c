@@ -56,18 +56,13 @@ write_rows(Relation rel, Tuplestorestate *rows)
 	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
 	TupleTableSlot *kept = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);
 	TupleTableSlot *row = MakeSingleTupleTableSlot(desc, &TTSOpsVirtual);
-	const BifangBinding *to = bifang_binding(rel, "alter", true);
 	BifangRowWriter *w = bifang_row_writer_begin(rel, &bifang_mirror_writes, BIFANG_WRITING_COPY);
 
-	bifang_row_writer_of_old_rows(w, NULL);
 	bifang_row_writer_allow_load(w, (double) tuplestore_tuple_count(rows));
 	while (tuplestore_gettupleslot(rows, true, false, kept))
 	{
 		CHECK_FOR_INTERRUPTS();
-		ExecCopySlot(row, kept);
-		for (int i = 0; i < to->n_meta; i++)
-			row->tts_isnull[to->meta[i] - 1] = true;
-		bifang_row_writer_put(w, row);
+		bifang_row_writer_put_again(w, ExecCopySlot(row, kept));
 	}
 	bifang_row_writer_end(w);
 }
