@@ -24,7 +24,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/sql.h"
-#include "pg/table/binding.h"
 
 void
 bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
@@ -49,7 +48,6 @@ keep_row(void *rows, TupleTableSlot *row)
 	tuplestore_puttupleslot(rows, row);
 }
 
-/* Metadata columns take no value. */
 static void
 write_rows(Relation rel, Tuplestorestate *rows)
 {
