@@ -13,7 +13,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(rows_in_files lakes_in_store new_lake build_forget start_forgetful crash outcome start_script finish_script differences troubles);
+our @EXPORT = qw(rows_in_files lakes_in_store new_lake build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
 
 my $in_files = 0;
 
@@ -134,6 +134,21 @@ sub crash
 	sleep 0.05 while kill 0, $pid;
 	$node->{_pid} = undef;
 	$node->start;
+	return;
+}
+
+# kill -9 of all but the postmaster, which needs restart_after_crash. Unlike after a new start, writers go on in their ledgers.
+sub crash_backends
+{
+	my ($node) = @_;
+	my $pid = (split /\n/, slurp_file($node->data_dir . '/postmaster.pid'))[0];
+
+	kill 'STOP', $pid;
+	my @children = split ' ', `ps -o pid= --ppid $pid`;
+	my $logged = -s $node->logfile;
+	kill 'KILL', @children;
+	kill 'CONT', $pid;
+	$node->wait_for_log(qr/ready to accept connections/, $logged);
 	return;
 }
 

@@ -22,6 +22,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
+#include "utils/timestamp.h"
 
 #include "io/publish.h"
 #include "log/ledger/recent.h"
@@ -234,15 +235,14 @@ new_number(const BifangTarget *target)
 	return bifang_catalog_new_ledger_id();
 }
 
-/* Differs after a failover or a restore. Not every restore changes WAL's timeline, but the others
- * make a new data directory or a new catalog. Up to release 0.4 it was WAL's timeline alone. */
+/* Differs after a failover or a restore. A disk that was set back shows no sign of it, so each
+ * start of the server counts as one. Up to release 0.4 it was WAL's timeline. */
 static uint32
 our_timeline(void)
 {
-	const uint32 place =
-		hash_combine(string_hash(bifang_mark_identity(), NAMEDATALEN), bifang_rows_relid("ledger"));
+	const uint32 start = hash_bytes((const unsigned char *) &PgStartTime, sizeof PgStartTime);
 
-	return (hash_combine(place, GetWALInsertionTimeLine()) & PG_INT32_MAX) | 1 << 30;
+	return (hash_combine(start, bifang_rows_relid("ledger")) & PG_INT32_MAX) | 1 << 30;
 }
 
 /* On another timeline the ledger may have gone on, and positions may count those entries. */

@@ -13,7 +13,7 @@ my $seed = $ENV{BIFANG_SEED} || 20240229;
 srand($seed);
 note "seed $seed";
 
-my $node = new_lake('crash', 'bifang.ledger_size_max' => '256kB', 'bifang.garbage_grace' => 0);
+my $node = new_lake('crash', 'bifang.ledger_size_max' => '256kB', 'bifang.garbage_grace' => 0, restart_after_crash => 'on');
 $node->safe_psql('postgres', "SELECT bifang.set_property('$_', 'commit.manifest.min-count-to-merge', '4')") for 't', 'p';
 my %next = (1 => 0, 2 => 0, 3 => 0);
 
@@ -63,7 +63,7 @@ for my $round (1 .. 5 * $rounds)
 	my $optimizer = start_script($node, optimizer());
 
 	sleep(0.3 + rand(2));
-	crash($node);
+	$round % 3 == 0 ? crash($node) : crash_backends($node);
 	finish_script($optimizer);
 	my %out = map { $_ => (finish_script($run{$_}))[0] } 1 .. 3;
 

@@ -60,6 +60,18 @@ sql(put('10, 11'));
 like(since($later), $refused, 'rows that the restore of a base backup has lost');
 is(since($kept), '5 6 7 8 9 10 11', 'a position from before both restores holds');
 
+# PG_VERSION keeps its inode, as on a disk that is set back.
+my ($data, $image) = ($node->data_dir, PostgreSQL::Test::Utils::tempdir() . '/image');
+$node->stop;
+system_or_bail('cp', '-a', $data, $image);
+$node->start;
+$later = sql(put(-4) . $position);
+$node->stop;
+system_or_bail('sh', '-c', 'cd "$1" && rm -rf base global pg_wal pg_xact bifang && cp -a "$2/." "$1"', 'sh', $data, $image);
+$node->start;
+sql(put('12, 13'));
+like(since($later), $refused, 'rows that a disk has lost by being set back');
+
 # A recovery from files has only the deletes that were flushed, and no row of bifang.change for them.
 my $warehouse = PostgreSQL::Test::Utils::tempdir();
 my $server = "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$warehouse');";

@@ -6,7 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('tail', 'bifang.log_storage' => 'files', 'max_connections' => 60);
+my $node = new_lake('tail', 'bifang.log_storage' => 'files', 'max_connections' => 60, restart_after_crash => 'on');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub both { return "INSERT INTO t SELECT $_[0], g FROM generate_series(1, $_[1]) g; INSERT INTO twin SELECT $_[0], g FROM generate_series(1, $_[1]) g;"; }
@@ -24,7 +24,7 @@ sub killed_at
 
 	$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE query LIKE '%pg_sleep%' AND wait_event = 'PgSleep'})
 		or die 'does not get there';
-	crash($node);
+	crash_backends($node);
 	finish_script($run);
 	is(differences($node), $same, "killed $what");
 	is(troubles($node), '', 'check agrees');
