@@ -66,10 +66,14 @@ extern const BfObstacle bf_definition_obstacles[];
 	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
 	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
 
-/* Formats for the conditions that more than so many of the columns are NULL, and that a text is
- * longer than that. */
+/* A format for the condition that more than so many of the columns are NULL. */
 #define BF_DEFINITION_MORE_NULLS "WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) %d"
-#define BF_DEFINITION_LONGER "WHERE pg_catalog.length(%s) OPERATOR(pg_catalog.>) %d"
+
+/* A format for the condition that a type cuts or rounds a value. Its arguments are the column, the
+ * type, the name of a like type without limits, and "[]" for an array. */
+#define BF_DEFINITION_EXCEEDS                                                         \
+	"WHERE %1$s::pg_catalog.text::%2$s::pg_catalog.%3$s%4$s OPERATOR(pg_catalog.<>) " \
+	"%1$s::pg_catalog.text::pg_catalog.%3$s%4$s"
 
 /* A format for a query that describes a duplicated key. Its arguments are the key and the table. */
 #define BF_DEFINITION_DOUBLED_KEY                                                                  \
@@ -81,11 +85,11 @@ extern const BfObstacle bf_definition_obstacles[];
 #define BF_DEFINITION_HAS_VALUE \
 	"HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0"
 
-/* A format for the condition that a column shows another text than a cast from its old type gives.
- * Its arguments are the column, the old type, a cast in between, and the new type. */
-#define BF_DEFINITION_RESPELLED                                                               \
-	"WHERE pg_catalog.concat(%1$s::pg_catalog.text::%2$s%3$s::%4$s) OPERATOR(pg_catalog.<>) " \
-	"pg_catalog.concat(%1$s) COLLATE pg_catalog.\"C\""
+/* Likewise, with a row if the old type reads all values of a column, and its cast gives one of them
+ * another text. Its arguments are the column, the old type, a cast in between, and the new type. */
+#define BF_DEFINITION_RESPELLED                                                           \
+	"HAVING pg_catalog.bool_or(pg_catalog.concat(%1$s::pg_catalog.text::%2$s%3$s::%4$s) " \
+	"OPERATOR(pg_catalog.<>) pg_catalog.concat(%1$s) COLLATE pg_catalog.\"C\")"
 
 /* A format for the actions that add the constraints of $1. Its argument is a condition. */
 #define BF_DEFINITION_CONSTRAINTS                       \

@@ -316,14 +316,12 @@ is_redeclared(const Alteration *a, int i)
 	return field != NULL && !bifang_noted_same_type(before, now);
 }
 
-/* This concerns a change of the option lake_type, and a table that could not be written again. */
+/* A new type has had its rewrite, so this concerns a change of the option lake_type. */
 static void
 check_cast(const Alteration *a, int i, const char *column)
 {
 	const char *why = bifang_retype_obstacle(&a->t, &a->before->all[i], &a->now->all[i]);
 
-	if (why == NULL && bifang_retype_misspells(&a->t, a->before, i, &a->now->all[i]))
-		why = "Some values are stored in another spelling than the cast gives.";
 	if (why != NULL && bifang_has_any_row(a->now->relid))
 		ereport(ERROR,
 				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -618,6 +616,7 @@ change_table(const Node *command, BifangNotedColumns *before)
 	BifangRewrite *rewrite = before->rewrite;
 	BifangReplaced replaced = {0};
 	NewValues v = {0};
+	List *respelled;
 	Alteration a;
 
 	if (rewrite != NULL)
@@ -636,12 +635,15 @@ change_table(const Node *command, BifangNotedColumns *before)
 					 errmsg("column \"%s\" exists in the lake table, and would lose its values",
 							get_attname(before->relid, (AttrNumber) attnum, false)),
 					 errhint("Add it in a command of its own.")));
-	if (rewrite == NULL && (a.needs_values || key_needs_rewrite(command, before->relid) ||
-							(sets_expression(command) && bifang_columns_reach_lake(before->relid) &&
-							 bifang_has_any_row(before->relid))))
+	respelled = rewrite == NULL ? bifang_retype_respellings(before, a.now) : NIL;
+	if (rewrite == NULL &&
+		(a.needs_values || respelled != NIL || key_needs_rewrite(command, before->relid) ||
+		 (sets_expression(command) && bifang_columns_reach_lake(before->relid) &&
+		  bifang_has_any_row(before->relid))))
 	{
 		v = new_values(stmt, before, &a);
-		rewrite = bifang_rewrite_begin(command, before->relid, v.defaults, v.added);
+		rewrite = bifang_rewrite_begin(command, before->relid, list_concat(respelled, v.defaults),
+									   v.added);
 		bifang_rewrite_empty(rewrite);
 	}
 	if (rewrite != NULL)

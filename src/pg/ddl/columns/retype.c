@@ -98,8 +98,9 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 		(type_is_rowtype(from) ||
 		 (type_is_array_domain(before->typid) && !type_is_array_domain(now->typid))))
 		return "Its values would be read as JSON.";
-	if ((to == NUMERICOID || to == INTERVALOID) && from == to && to_typmod >= 0 &&
-		to_typmod != from_typmod &&
+	if (((to == NUMERICOID && by_option) || to == INTERVALOID ||
+		 (to == TIMETZOID && from_typmod >= 0)) &&
+		from == to && to_typmod >= 0 && to_typmod != from_typmod &&
 		bifang_retyping(bifang_noted_field(t, before), now).to.kind == BF_KIND_STRING)
 		return "Its values would not be rounded.";
 	if (from == BPCHAROID && to != BPCHAROID)
@@ -128,27 +129,6 @@ stays_string(const BfField *field, const BifangNotedColumn *before, const Bifang
 
 	return r.is_same && r.from.kind == BF_KIND_STRING && r.to.kind == BF_KIND_STRING &&
 		   (field->type.kind == BF_KIND_STRING || type_is_array_domain(before->typid));
-}
-
-/* Does a value of the type print exactly as it is stored, whoever has stored it? */
-static bool
-is_verbatim(Oid typid)
-{
-	return typid == TEXTOID || typid == VARCHAROID || typid == JSONOID || type_is_enum(typid);
-}
-
-/* May the cast spell a string otherwise, as '1e3' becomes '1000' in a numeric? A later type would
- * show the difference. A shorter varchar cuts blanks. */
-static bool
-respells(const BifangNotedColumn *before, const BifangNotedColumn *now)
-{
-	int32 from_typmod, to_typmod;
-	const Oid from = value_type(before, &from_typmod);
-	const Oid to = value_type(now, &to_typmod);
-
-	if (is_verbatim(from) && is_verbatim(to))
-		return to_typmod >= 0 && (from_typmod < 0 || from_typmod > to_typmod);
-	return from != to || from_typmod != to_typmod;
 }
 
 /* ---- the command ---- */
@@ -241,6 +221,13 @@ check_unused(Oid relid, AttrNumber attnum, const AlterTableCmd *cmd)
 						errmsg("cannot specify USING when altering type of generated column")));
 }
 
+static Node *
+via_text(Node *value, const BifangNotedColumn *to)
+{
+	return (Node *) BIFANG_NEW(CoerceViaIO, {T_CoerceViaIO}, (Expr *) value, getBaseType(to->typid),
+							   InvalidOid, COERCE_IMPLICIT_CAST, -1);
+}
+
 /* Without a rewrite, a foreign table needs no cast between types that are stored as strings. So a
  * rewrite converts such a column through its text. Any other column's value is left as it is. */
 static Node *
@@ -254,8 +241,7 @@ through_text(Oid relid, Node *value, const BifangNotedColumn *before, const Bifa
 	if (field == NULL || !stays_string(field, before, now) ||
 		bifang_retype_obstacle(&t, before, now) != NULL)
 		return value;
-	return (Node *) BIFANG_NEW(CoerceViaIO, {T_CoerceViaIO}, (Expr *) value,
-							   getBaseType(now->typid), InvalidOid, COERCE_IMPLICIT_CAST, -1);
+	return via_text(value, now);
 }
 
 /* The new value, by PostgreSQL's rules for a heap table. `name` is the table's in the command. */
@@ -356,15 +342,24 @@ can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const Alte
 		(Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
 }
 
-/* A table that is not managed only declares a string anew. But a later key would compare a char(n)
- * by its stored blanks, so a table that was made here gets those, unless it shares the column. */
+/* Has the column a string that the cast would cut or round? The new type could not read that. */
 static bool
-owns_spelling(const BifangTable *t, const BfField *field, const BifangNotedColumn *now)
+exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNotedColumn *before,
+			 const BifangNotedColumn *now)
 {
-	return bifang_owns_lake_table(t->options.relid) ||
-		   (getBaseType(now->typid) == BPCHAROID &&
-			bf_ice_property(t->ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
-			!OidIsValid(bifang_column_other_user(t, field)));
+	int32 from_typmod, to_typmod;
+	const Oid from = value_type(before, &from_typmod);
+	const Oid to = value_type(now, &to_typmod);
+	const bool has_limit = to_typmod >= 0 && (to == VARCHAROID || to == NUMERICOID);
+
+	if (from == to
+			? !has_limit || (to == VARCHAROID && from_typmod >= 0 && from_typmod <= to_typmod)
+			: !has_limit && to != NAMEOID)
+		return false;
+	return holds((Probe){table, psprintf(BF_DEFINITION_EXCEEDS, quote_identifier(column),
+										 format_type_with_typemod(now->typid, now->typmod),
+										 to == NUMERICOID ? "numeric" : "text",
+										 type_is_array_domain(now->typid) ? "[]" : "")});
 }
 
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
@@ -395,6 +390,7 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 	BifangNotedColumn now;
 	BfIceRetyping r;
 	BifangTable t;
+	bool is_string;
 
 	if (before == NULL || computes_values(cmd))
 		return before != NULL;
@@ -406,18 +402,11 @@ needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const
 	r = bifang_retyping(field, &now);
 	if (r.is_wider || !r.is_same)
 		return !r.is_wider;
-	if (now.typid == VARCHAROID && now.typmod >= 0 &&
-		(before->typid == TEXTOID || before->typid == VARCHAROID) &&
-		(before->typmod < 0 || before->typmod > now.typmod) &&
-		bifang_retype_obstacle(&t, before, &now) == NULL)
-		return bifang_has_row(
-			table->relid,
-			psprintf(BF_DEFINITION_LONGER, quote_identifier(cmd->name), now.typmod - VARHDRSZ));
-	if (stays_string(field, before, &now) && respells(before, &now) &&
-		owns_spelling(&t, field, &now) && can_cast(stmt, table, cmd))
-		return true;
-	return (cuts_values(cmd, before) || bifang_retype_obstacle(&t, before, &now) != NULL) &&
-		   (!r.is_exact || bifang_has_any_row(table->relid));
+	is_string = stays_string(field, before, &now);
+	if ((cuts_values(cmd, before) && !(is_string && value_type(&now, &(int32){0}) == VARCHAROID)) ||
+		bifang_retype_obstacle(&t, before, &now) != NULL)
+		return !r.is_exact || bifang_has_any_row(table->relid);
+	return is_string && exceeds_type(table, cmd->name, before, &now);
 }
 
 static void
@@ -490,21 +479,59 @@ bifang_retype_begin(Node *command, const List *tables)
 		column->raw_default = NULL;
 }
 
-bool
-bifang_retype_misspells(const BifangTable *t, const BifangNotedColumns *table, int i,
-						const BifangNotedColumn *now)
-{
-	const char *name = quote_identifier(get_attname(table->relid, (AttrNumber) (i + 1), false));
-	const BifangNotedColumn *before = &table->all[i];
-	int32 typmod;
-	const Oid from = value_type(before, &typmod);
+/* ---- stored text in another spelling ---- */
 
-	return !is_verbatim(from) && respells(before, now) && bifang_owns_lake_table(table->relid) &&
-		   stays_string(bifang_noted_field(t, before), before, now) &&
-		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED, name,
+/* Does column i, which has its new type, show a string that the old type spelled otherwise, as a
+ * numeric did '1e3'? The types that are left out print a string as it is stored. */
+static bool
+misspells(const BifangNotedColumns *table, int i, const BifangNotedColumn *now)
+{
+	const BifangNotedColumn *before = &table->all[i];
+	int32 from_typmod, to_typmod;
+	const Oid from = value_type(before, &from_typmod);
+	BifangTable t;
+
+	if ((value_type(now, &to_typmod) == from && to_typmod == from_typmod) || from == TEXTOID ||
+		from == VARCHAROID || from == JSONOID || type_is_enum(from))
+		return false;
+	bifang_open_newest(table->relid, &t);
+	return bifang_noted_field(&t, now) != NULL &&
+		   stays_string(bifang_noted_field(&t, now), before, now) &&
+		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED,
+										 quote_identifier(get_attname(table->relid,
+																	  (AttrNumber) (i + 1), false)),
 										 format_type_with_typemod(before->typid, before->typmod),
 										 from == BPCHAROID ? "" : "::pg_catalog.text",
 										 format_type_with_typemod(now->typid, now->typmod))});
+}
+
+static Node *
+cast_to(Node *value, Oid typid, int32 typmod, CoercionContext context)
+{
+	return coerce_to_target_type(NULL, value, exprType(value), typid, typmod, context,
+								 COERCE_IMPLICIT_CAST, -1);
+}
+
+List *
+bifang_retype_respellings(const BifangNotedColumns *table, const BifangNotedColumns *after)
+{
+	List *values = NIL;
+
+	for (int i = 0; i < table->n && bifang_owns_lake_table(table->relid); i++)
+	{
+		const BifangNotedColumn *now = &after->all[i];
+		const AttrNumber attnum = (AttrNumber) (i + 1);
+		Node *value = (Node *) makeVar(1, attnum, now->typid, now->typmod, now->collation, 0);
+
+		if (table->all[i].name == NULL || now->name == NULL || !misspells(table, i, now))
+			continue;
+		value = cast_to(value, TEXTOID, -1, COERCION_EXPLICIT);
+		value = cast_to(value, table->all[i].typid, table->all[i].typmod, COERCION_EXPLICIT);
+		value = cast_to(via_text(value, now), now->typid, now->typmod, COERCION_ASSIGNMENT);
+		assign_expr_collations(NULL, value);
+		values = lappend(values, makeTargetEntry((Expr *) value, attnum, NULL, false));
+	}
+	return values;
 }
 
 /* ---- the lake table ---- */

@@ -3,8 +3,8 @@
  *
  * The stored values stay if reading them as the new type gives what a cast would have made of them,
  * or an error. Otherwise the rows are written again (rewrite.h), into a new field if Iceberg cannot
- * change the old one. A managed table is also written again, if it can be, where the cast may spell
- * a stored string otherwise.
+ * change the old one. A string keeps its stored spelling, such as '1e3' in a numeric, until a type
+ * would show that. A managed table is then written again.
  */
 #ifndef BIFANG_PG_DDL_COLUMNS_RETYPE_H
 #define BIFANG_PG_DDL_COLUMNS_RETYPE_H
@@ -23,9 +23,10 @@ extern const char *bifang_retype_obstacle(const BifangTable *t, const BifangNote
 /* When a command starts: begins the rewrite of each BifangNotedColumns that needs one. PostgreSQL
  * refuses USING on foreign tables, so that is taken out of the command. */
 extern void bifang_retype_begin(Node *command, const List *tables);
-/* Without a rewrite: does column i of a managed table show stored text that a cast would change? */
-extern bool bifang_retype_misspells(const BifangTable *t, const BifangNotedColumns *table, int i,
-									const BifangNotedColumn *now);
+/* When it ends without such a rewrite: a TargetEntry with the cast's value for each column of a
+ * managed table that now shows stored text in another spelling. */
+extern List *
+bifang_retype_respellings(const BifangNotedColumns *table, const BifangNotedColumns *after);
 
 /* What replaced fields can have again only when all files have them. */
 typedef struct BifangReplaced

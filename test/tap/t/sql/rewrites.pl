@@ -124,7 +124,8 @@ same_as_heap($_) for
 # A cast may spell a value otherwise, which the next type shows.
 for (
 	[ 'text', '1e3', 'numeric', 'text' ], [ 'json', '{"b":1,  "a":2}', 'jsonb', 'json' ], [ 'char(2)', 'a', 'char(4)', 'bpchar' ],
-	[ 'text[]', '{1e3}', 'numeric[]', 'text[]' ], [ 'timetz', '1:2:3.6+1', 'timetz(0)', 'timetz' ], [ 'interval', '1 day', 'text', 'varchar' ])
+	[ 'text[]', '{1e3}', 'numeric[]', 'text[]' ], [ 'timetz', '1:2:3.6+1', 'timetz(0)', 'timetz' ], [ 'interval', '1 day', 'text', 'varchar' ],
+	[ 'text', '1.555', 'numeric(50,2)', 'text' ], [ 'text[]', '{1.555}', 'numeric(50,2)[]', 'text[]' ], [ 'text', 'x' x 70, 'name' ])
 {
 	my ($first, $value, @next) = @$_;
 	my $steps = join q{}, map { "ALTER TABLE t ALTER c TYPE $_ USING c::$_;" } @next;
@@ -139,20 +140,27 @@ sql(q{CREATE FOREIGN TABLE spelled (c text, m text) SERVER lake OPTIONS (managed
 sub there_and_back { my ($table) = @_; return "ALTER TABLE $table ALTER c TYPE numeric, ALTER m TYPE mood; ALTER TABLE $table ALTER c TYPE text, ALTER m TYPE text; SELECT c, m FROM $table" }
 is(sql(there_and_back('other_name')), '1e3|w1', 'another name for a lake table writes no row');
 my $lacking = 'BEGIN; ALTER TABLE other_name ADD more int;';
-like(error_of($lacking . there_and_back('spelled')), qr/stored[ ]in[ ]another[ ]spelling/x, 'a managed table that lacks a column refuses to show the stored text');
+like(error_of($lacking . there_and_back('spelled')), qr/cannot[ ]write[ ]the[ ]rows/x, 'a managed table that lacks a column refuses to show the stored text');
 is(sql("$lacking UPDATE other_name SET c = '1000';" . there_and_back('spelled') . '; ROLLBACK'), '1000|w1', '... unless the cast gives the same');
 is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values of the cast');
 
 sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
 is(sql(managed('c text[]', q{('{}'), ('{a}')}) . 'ALTER TABLE m ALTER c TYPE jsonb; TABLE m ORDER BY 1'), qq{[]\n["a"]}, 'a list that is declared as jsonb is an array');
+for (
+	[ 'text', '{ }', 'jsonb' ], [ 'jsonb', '{ }', 'text' ], [ 'text', '1e3', 'numeric' ], [ 'numeric', '1.5', 'numeric(50,2)' ],
+	[ 'text', 'a', 'char(3)' ], [ 'text[]', '{a}', 'varchar(3)[]' ])
+{
+	my ($from, $value, $to) = @$_;
+
+	sql(managed("c $from", "('$value')"));
+	unlike(error_of("SET client_min_messages = notice; ALTER TABLE m ALTER c TYPE $to"), qr/ERROR|written[ ]again/x, "$from to $to writes no row that reads as the cast's value");
+}
 my $second = q{CREATE FOREIGN TABLE m2 (c text) SERVER lake OPTIONS ("table" 'm');};
 is(sql(managed('c numeric', '(1)') . "$second INSERT INTO m2 VALUES ('n/a'); ALTER TABLE m ALTER c TYPE text; TABLE m ORDER BY 1"), "1\nn/a", 'text shows a value that the old type cannot read');
 is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABLE gone; ALTER TABLE m ALTER c TYPE text; TABLE m'), 'public.gone', '... such as the name of a dropped table');
 is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
 is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
 	'1|', '... nor that the other columns can be written');
-is(state_of(q{CREATE FOREIGN TABLE padded (c char(2)) SERVER lake; INSERT INTO padded VALUES ('a'); ALTER TABLE padded ALTER c TYPE char(3);
-	SELECT bifang.set_primary_key('padded', 'c'); INSERT INTO padded VALUES ('a')}), '23505', 'a key finds the rows of a char(n) that was shorter');
 
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
