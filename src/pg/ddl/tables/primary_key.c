@@ -8,6 +8,7 @@
 #include "catalog/heap.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_constraint.h"
+#include "catalog/pg_type.h"
 #include "commands/defrem.h"
 #include "commands/tablecmds.h"
 #include "fmgr.h"
@@ -33,6 +34,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
@@ -244,13 +246,84 @@ write_identifier(void *arg, BfArena *a, const BifangTable *t)
 	return path;
 }
 
-static void
-build_index(const BifangTable *t, const BfIceIdentifier *is)
+/* The key's columns, as a writer converts them. */
+typedef struct Search
 {
-	const BifangKey key = {.table_id = t->row.id, .is = *is};
+	BifangKeyIndex *index;
+	BifangColumnIn *columns;
+	BfArena *bytes;
+} Search;
+
+static void
+find_row(void *search, TupleTableSlot *row)
+{
+	const Search *s = search;
+	BfVector values[BF_ICE_IDENTIFIER_MAX];
+	bool is_found = false;
+	BfPkKey key;
+
+	bf_arena_reset(s->bytes);
+	for (int32 i = 0; i < s->index->key.is.n; i++)
+	{
+		const BifangColumnIn *c = &s->columns[i];
+
+		BIFANG_CALL(bf_vector_init_field, s->bytes, &values[i], c->field, 1);
+		bifang_in_store(c, &values[i], 0, row->tts_values[c->attnum - 1], false, s->bytes);
+		values[i].n = 1;
+	}
+	(void) bifang_key_of_row(&s->index->key, values, 0, &key);
+	bifang_foreach (const BifangKeyPlace, p, bifang_key_index_find(s->index, &key))
+		is_found |= p->fate == BIFANG_ROW_THERE;
+	if (!is_found)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("could not create the primary key of \"%s\"", get_rel_name(s->index->relid)),
+			 errdetail("A key is stored in another spelling than its type gives it."),
+			 errhint("Assign the key's columns to themselves first, as in UPDATE t SET id = id.")));
+}
+
+/* The index has the stored bytes. A string that was written under another type may lack the blanks
+ * of a char(n), or be '1e3' for 1000, and a writer would not find its row. */
+static void
+check_spelling(BifangKeyIndex *x)
+{
+	Relation rel = relation_open(x->relid, NoLock);
+	TupleDesc read = CreateTupleDescCopy(RelationGetDescr(rel));
+	Search s = {x, palloc0(sizeof *s.columns * (Size) x->key.is.n),
+				bifang_arena(CurrentMemoryContext, "key", BIFANG_ARENA_MAX_SCAN)};
+	bool may_differ = false;
+
+	for (int i = 0; i < read->natts; i++)
+		TupleDescAttr(read, i)->attisdropped = true;
+	for (int32 i = 0; i < x->key.is.n; i++)
+	{
+		const BfField *field = &x->lake->table->schema->fields[x->key.fields[i]];
+		Form_pg_attribute att = TupleDescAttr(read, bifang_keys_need_column(rel, field) - 1);
+		const bool is_literal = bifang_column_is_literal(x->relid, att->attnum);
+
+		att->attisdropped = false;
+		may_differ |= is_literal || getBaseType(att->atttypid) == BPCHAROID;
+		bifang_in_prepare(&s.columns[i], field, att, is_literal);
+	}
+	relation_close(rel, NoLock);
+	if (!may_differ)
+		return;
+	bifang_key_index_begin(x, false);
+	bifang_probe_rows(x->relid, read, x->snap, find_row, &s);
+	bifang_key_index_end(x);
+}
+
+static void
+build_index(const BifangTable *t, const BfIceIdentifier *is, bool checks_rows)
+{
+	BifangKeyIndex *x;
 
 	bifang_key_declare(t->row.id, is);
-	UnregisterSnapshot(bifang_keys_complete(&t->options, &key)->snap);
+	x = bifang_keys_complete(&t->options, &(BifangKey){.table_id = t->row.id, .is = *is});
+	if (checks_rows)
+		check_spelling(x);
+	UnregisterSnapshot(x->snap);
 }
 
 static void
@@ -267,7 +340,7 @@ set_key(Oid relid, const char *columns, bool is_empty)
 	(void) bifang_amend(relid, &(BifangAmendment){write_identifier, NULL, &is});
 	CommandCounterIncrement();
 	if (columns != NULL)
-		build_index(&t, &is);
+		build_index(&t, &is, !is_empty);
 	else
 		bifang_key_forget(t.row.id);
 	bifang_set_table_option(relid, "primary_key", bifang_key_text(&is, t.ice->schema));
@@ -406,7 +479,7 @@ bifang_reindex(PG_FUNCTION_ARGS)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					 errmsg("foreign table \"%s\" has no primary key", get_rel_name(relid))));
-		build_index(&t, &key.is);
+		build_index(&t, &key.is, false);
 	}
 	PG_RETURN_VOID();
 }

@@ -151,6 +151,21 @@ bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 	PopActiveSnapshot();
 }
 
+void
+bifang_probe_rows(Oid relid, TupleDesc desc, Snapshot snap, BifangRowFn take, void *arg)
+{
+	const bool needs_owner = has_statistics_of_expressions(relid);
+	const BifangIdentitySwitch caller =
+		needs_owner ? bifang_become_owner(relid) : (BifangIdentitySwitch){0};
+	const int level = NewGUCNestLevel();
+
+	bifang_read_newest_rows();
+	bifang_each_row(relid, desc, snap, "true", take, arg);
+	AtEOXact_GUC(true, level);
+	if (needs_owner)
+		bifang_become_again(caller);
+}
+
 bool
 bifang_field_is_in_all_files(const BifangTable *t, int32 id)
 {

@@ -26,6 +26,9 @@ typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
 /* Passes the rows that meet a condition to `take`. Columns that `desc` has as dropped are NULL. */
 extern void bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 							BifangRowFn take, void *arg);
+/* The same for all rows, with the settings and the rights of bifang_has_row. */
+extern void
+bifang_probe_rows(Oid relid, TupleDesc desc, Snapshot snap, BifangRowFn take, void *arg);
 
 /* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
  * of a new column. */

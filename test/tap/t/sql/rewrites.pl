@@ -125,7 +125,8 @@ same_as_heap($_) for
 for (
 	[ 'text', '1e3', 'numeric', 'text' ], [ 'json', '{"b":1,  "a":2}', 'jsonb', 'json' ], [ 'char(2)', 'a', 'char(4)', 'bpchar' ],
 	[ 'text[]', '{1e3}', 'numeric[]', 'text[]' ], [ 'timetz', '1:2:3.6+1', 'timetz(0)', 'timetz' ], [ 'interval', '1 day', 'text', 'varchar' ],
-	[ 'text', '1.555', 'numeric(50,2)', 'text' ], [ 'text[]', '{1.555}', 'numeric(50,2)[]', 'text[]' ], [ 'text', 'x' x 70, 'name' ])
+	[ 'text', '1.555', 'numeric(50,2)', 'text' ], [ 'text[]', '{1.555}', 'numeric(50,2)[]', 'text[]' ], [ 'text', 'x' x 70, 'name' ],
+	[ 'timetz', '1:2:3.46+1', 'timetz(1)', 'timetz(0)' ])
 {
 	my ($first, $value, @next) = @$_;
 	my $steps = join q{}, map { "ALTER TABLE t ALTER c TYPE $_ USING c::$_;" } @next;
@@ -161,6 +162,21 @@ is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABL
 is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
 is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
 	'1|', '... nor that the other columns can be written');
+
+# A key compares stored bytes, which a new declaration leaves as they are.
+for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
+{
+	my ($value, $type, $option) = @$_;
+	my $key = q{SELECT bifang.set_primary_key('m', 'i, c');};
+
+	for my $flush (q{}, q{SELECT bifang.flush('m');})
+	{
+		sql(managed('i int, c text', "(1, '$value')") . "$flush ALTER TABLE m ALTER c TYPE $type; $option");
+		is(state_of($key), '55000', "no key is built over text that a $type would spell otherwise");
+		sql("UPDATE m SET c = c; $key");
+		is(state_of("INSERT INTO m VALUES (1, '$value')"), '23505', '... and after an UPDATE, the key finds the row');
+	}
+}
 
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
