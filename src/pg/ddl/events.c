@@ -70,9 +70,7 @@ note_name(Oid relid)
 static void
 note_names_in_schema(Oid schema)
 {
-	List *tables = bifang_foreign_tables(InvalidOid);
-
-	bifang_foreach_oid (relid, tables)
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 		if (get_rel_namespace(relid) == schema)
 			note_name(relid);
 }

@@ -214,15 +214,11 @@ bifang_validate_constraints(const Node *command)
 		validate_new_partition(
 			RangeVarGetRelid(((const CreateStmt *) command)->relation, NoLock, true));
 	else if (IsA(command, CreateForeignTableStmt))
-	{
 		/* The new table may be bound to a lake table that has rows. */
-		List *created = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
-
-		bifang_foreach_oid (relid, created)
+		bifang_foreach_oid (relid, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
 		{
 			check_family(relid, refuse_virtual_columns);
 			check_family(relid, validate_checks);
 			validate_new_partition(relid);
 		}
-	}
 }

@@ -333,15 +333,6 @@ holds(Probe p)
 	return error == NULL && p.has_row;
 }
 
-/* Can the table get the cast's values? A column that its present type cannot read has none,
- * and a new declaration is the way to read it. */
-static bool
-can_cast(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
-{
-	return holds(
-		(Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
-}
-
 /* Has the column a string that the cast would cut or round? The new type could not read that. */
 static bool
 exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNotedColumn *before,
@@ -362,7 +353,8 @@ exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNo
 										 type_is_array_domain(now->typid) ? "[]" : "")});
 }
 
-/* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does. */
+/* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does.
+ * A table that cannot get the cast's values is only declared anew. */
 static void
 keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
 				const AlterTableCmd *cmd)
@@ -377,13 +369,14 @@ keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
 	bifang_open_newest(table->relid, &t);
 	if (bifang_noted_field(&t, before) != NULL)
 		(void) bf_field_innermost(bifang_noted_field(&t, before), &n_dims);
-	if (list_length(bounds) < n_dims && can_cast(stmt, table, cmd))
+	if (list_length(bounds) < n_dims &&
+		holds((Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt}))
 		while (list_length(bounds) < n_dims)
 			bounds = lappend(bounds, linitial(bounds));
 }
 
 static bool
-needs_rewrite(const AlterTableStmt *stmt, const BifangNotedColumns *table, const AlterTableCmd *cmd)
+needs_rewrite(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 {
 	const BifangNotedColumn *before = column_of(table, cmd);
 	const BfField *field;
@@ -473,7 +466,7 @@ bifang_retype_begin(Node *command, const List *tables)
 			keep_dimensions(stmt, table, cmd);
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			if (table->rewrite == NULL && needs_rewrite(stmt, table, cmd))
+			if (table->rewrite == NULL && needs_rewrite(table, cmd))
 				begin_rewrite(stmt, table);
 	bifang_foreach (ColumnDef, column, with_using)
 		column->raw_default = NULL;

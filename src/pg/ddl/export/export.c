@@ -16,10 +16,8 @@
 #include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 
 #include "options/files.h"
-#include "parquet/write/writer.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
@@ -29,26 +27,13 @@
 #include "pg/server/host.h"
 #include "pg/ddl/export/query.h"
 #include "pg/server/spi.h"
+#include "write/export.h"
 
 #define FETCH_ROWS 100
-#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings */
 #define ARENA_BYTES_MAX ((size_t) 4 << 30)
 #define EXPORT_MODE 0644 /* that of COPY TO */
 
 PG_FUNCTION_INFO_V1(bifang_export_parquet);
-
-typedef struct Export
-{
-	BfArena *arena;
-	BfArena *bytes;		   /* of the batch's values */
-	MemoryContext row_cxt; /* likewise */
-	BfSchema schema;
-	BifangColumnIn *columns;
-	BfBatch *batch;
-	BfParquetWriteOptions options;
-	BfPublish *file;
-	BfParquetWriter *writer;
-} Export;
 
 static void
 refuse_existing(const char *path)
@@ -96,11 +81,12 @@ learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
 	}
 }
 
-static void
-describe(Export *e, TupleDesc desc)
+static BifangColumnIn *
+describe(BfExport *e, TupleDesc desc)
 {
+	BifangColumnIn *columns = palloc0((Size) desc->natts * sizeof *columns);
+
 	e->schema.fields = bifang_fields_new(desc->natts);
-	e->columns = palloc0((Size) desc->natts * sizeof *e->columns);
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
@@ -124,33 +110,15 @@ describe(Export *e, TupleDesc desc)
 				NOTICE,
 				(errmsg("column \"%s\" is exported as text", name),
 				 errhint("Cast it to numeric(p, s) with at most 38 digits to export a decimal.")));
-		bifang_in_prepare(&e->columns[i], f, att, false);
+		bifang_in_prepare(&columns[i], f, att, false);
 	}
-}
-
-static BfStatus
-begin_file(Export *e, BfStore *store, const char *path, BfStoreCreate how, BfError *err)
-{
-	BF_TRY(bf_batch_new(e->arena, e->schema.fields, e->schema.n_fields, &e->batch, err));
-	BF_TRY(bf_publish_open(e->arena, store, path, how, &e->file, err));
-	return bf_parquet_writer_new(e->arena, bf_output_publish(e->file), &e->schema, &e->options,
-								 &e->writer, err);
+	return columns;
 }
 
 static void
-write_batch(Export *e)
+add_rows(BfExport *e, const BifangColumnIn *columns, const SPITupleTable *rows)
 {
-	bf_batch_complete(e->batch);
-	if (e->batch->n_rows > 0)
-		BIFANG_CALL(bf_parquet_writer_write, e->writer, e->batch);
-	e->batch->n_rows = 0;
-	bf_arena_reset(e->bytes);
-}
-
-static void
-add_rows(Export *e, const SPITupleTable *rows)
-{
-	MemoryContext old = MemoryContextSwitchTo(e->row_cxt);
+	const BifangScratch scratch = bifang_scratch_begin("export rows");
 	Datum *values = palloc((Size) e->schema.n_fields * sizeof *values);
 	bool *nulls = palloc((Size) e->schema.n_fields * sizeof *nulls);
 
@@ -159,37 +127,11 @@ add_rows(Export *e, const SPITupleTable *rows)
 		CHECK_FOR_INTERRUPTS();
 		heap_deform_tuple(rows->vals[row], rows->tupdesc, values, nulls);
 		for (int32 i = 0; i < e->schema.n_fields; i++)
-			bifang_in_store(&e->columns[i], &e->batch->cols[i], e->batch->n_rows, values[i],
-							nulls[i], e->bytes);
-		if (++e->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(e->bytes) >= BATCH_BYTES_MAX)
-			write_batch(e);
+			bifang_in_store(&columns[i], &e->batch->cols[i], e->batch->n_rows, values[i], nulls[i],
+							e->bytes);
+		BIFANG_CALL(bf_export_end_row, e);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextReset(e->row_cxt);
-}
-
-static SPITupleTable *
-fetch(Portal portal)
-{
-	SPI_cursor_fetch(portal, true, FETCH_ROWS);
-	return SPI_tuptable;
-}
-
-/* `rows` are the first ones. */
-static int64
-write_rows(Export *e, Portal portal, SPITupleTable *rows)
-{
-	BfParquetWritten written;
-
-	for (; rows->numvals > 0; rows = fetch(portal))
-	{
-		add_rows(e, rows);
-		SPI_freetuptable(rows);
-	}
-	write_batch(e);
-	BIFANG_CALL(bf_parquet_writer_close, e->writer, &written);
-	BIFANG_CALL(bf_publish_finish, e->file);
-	return written.rows;
+	bifang_scratch_end(scratch);
 }
 
 static void
@@ -233,12 +175,13 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	const char *hidden =
 		psprintf("%s.export-%08x", dir, (unsigned) pg_prng_uint32(&pg_global_prng_state));
 	bool overwrite = PG_GETARG_BOOL(2);
-	Export e = {.options = bf_parquet_write_defaults};
+	BfExport e = {.options = bf_parquet_write_defaults};
+	const BifangColumnIn *columns;
 	BfStore *store;
 	BifangQuery query;
 	Portal portal;
-	SPITupleTable *first;
-	int64 rows;
+	SPITupleTable *rows;
+	int64_t n_rows;
 	BfRefusal *refusal;
 
 	if (!has_privs_of_role(GetUserId(), ROLE_PG_WRITE_SERVER_FILES))
@@ -253,22 +196,28 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	store = bifang_store_of_argument(path);
 	check_target(store, path, overwrite);
 	bifang_spi_begin();
-	e.arena = bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX);
 	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
-	e.row_cxt = AllocSetContextCreate(CurrentMemoryContext, "export rows", ALLOCSET_DEFAULT_SIZES);
 	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(0)));
 	portal = SPI_cursor_open(NULL, query.plan, NULL, NULL, false);
 	PinPortal(portal);
-	first = fetch(portal);
-	learn_dimensions(query.desc, first);
-	describe(&e, query.desc);
-	BIFANG_CALL(begin_file, &e, store, store != NULL ? path : hidden,
+	SPI_cursor_fetch(portal, true, FETCH_ROWS);
+	rows = SPI_tuptable;
+	learn_dimensions(query.desc, rows);
+	columns = describe(&e, query.desc);
+	BIFANG_CALL(bf_export_open, bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX), &e,
+				store, store != NULL ? path : hidden,
 				store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT);
-	rows = write_rows(&e, portal, first);
+	for (; rows->numvals > 0; rows = SPI_tuptable)
+	{
+		add_rows(&e, columns, rows);
+		SPI_freetuptable(rows);
+		SPI_cursor_fetch(portal, true, FETCH_ROWS);
+	}
+	BIFANG_CALL(bf_export_close, &e, &n_rows);
 	UnpinPortal(portal);
 	SPI_cursor_close(portal);
 	if (store == NULL)
 		move_into_place(hidden, dir, path, overwrite);
 	bifang_spi_end();
-	PG_RETURN_INT64(rows);
+	PG_RETURN_INT64(n_rows);
 }

@@ -33,7 +33,7 @@
 #include "pg/ddl/columns/validate.h"
 #include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/key_name.h"
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/lists.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/table_options.h"
@@ -279,7 +279,7 @@ bifang_replacement_create(BifangReplacement *t)
 	const char *bounds = text_of(t->partition, "SELECT pg_get_partition_constraintdef($1)");
 	Relation rel = relation_open(t->partition, NoLock);
 	int level = bifang_literal_begin(BIFANG_LITERAL_ALL);
-	const char *columns = bifang_column_definitions(rel, true);
+	const char *columns = bifang_column_definitions(RelationGetDescr(rel), rel, true);
 
 	bifang_literal_end(level);
 	relation_close(rel, NoLock);

@@ -58,9 +58,8 @@ append_default(StringInfo s, Relation source, Form_pg_attribute att)
 						 bifang_is_virtual(att->attgenerated) ? "VIRTUAL" : "STORED");
 }
 
-/* `source` is the relation that has the columns, or NULL for those of a query. */
-static char *
-column_definitions(TupleDesc desc, Relation source, bool generated)
+char *
+bifang_column_definitions(TupleDesc desc, Relation source, bool generated)
 {
 	StringInfoData s;
 
@@ -86,12 +85,6 @@ column_definitions(TupleDesc desc, Relation source, bool generated)
 			append_default(&s, source, att);
 	}
 	return s.data;
-}
-
-char *
-bifang_column_definitions(Relation source, bool generated)
-{
-	return column_definitions(RelationGetDescr(source), source, generated);
 }
 
 /* The OPTIONS clause for a JSON object. Members that are null are left out. */
@@ -191,7 +184,7 @@ bifang_copy_table(PG_FUNCTION_ARGS)
 {
 	Relation source = relation_open(PG_GETARG_OID(2), AccessShareLock);
 	const char *name = bifang_qualified_name(RelationGetRelid(source));
-	const char *columns = bifang_column_definitions(source, false);
+	const char *columns = bifang_column_definitions(RelationGetDescr(source), source, false);
 	BifangQuery query;
 	int64 rows;
 
@@ -211,7 +204,7 @@ bifang_copy_query(PG_FUNCTION_ARGS)
 
 	bifang_spi_begin();
 	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(2)));
-	rows = create_and_fill(fcinfo, column_definitions(query.desc, NULL, false), &query);
+	rows = create_and_fill(fcinfo, bifang_column_definitions(query.desc, NULL, false), &query);
 	bifang_spi_end();
 	PG_RETURN_INT64(rows);
 }

@@ -10,8 +10,9 @@
 
 #include "utils/relcache.h"
 
-/* The column list for CREATE TABLE. Generated columns become plain ones unless `generated`. */
-extern char *bifang_column_definitions(Relation source, bool generated);
+/* The column list for CREATE TABLE. Generated columns become plain ones unless `generated`.
+ * `source` is the relation that has the columns, or NULL for those of a query. */
+extern char *bifang_column_definitions(TupleDesc desc, Relation source, bool generated);
 /* Creates a foreign table and its lake table, which must be new. `options` is a jsonb object. */
 extern Oid bifang_create_lake_table(Oid schema, const char *name, const char *columns,
 									const char *server, Datum options);

@@ -20,6 +20,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/amend.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
@@ -28,12 +29,6 @@
 #define OPTION "indexes"
 
 /* ---- the option ---- */
-
-BifangIndex *
-bifang_index_new(char *name, List *columns)
-{
-	return memcpy(palloc(sizeof(BifangIndex)), &(BifangIndex){name, columns}, sizeof(BifangIndex));
-}
 
 BifangIndex *
 bifang_index_in(const List *indexes, const char *name)
@@ -58,8 +53,8 @@ parse_index(const char *text)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("invalid index \"%s\" in option \"" OPTION "\"", text),
 						errhint("Write a name and columns, as in 'by_place (country, city)'.")));
-	return bifang_index_new(linitial(name),
-							bifang_spelled_names(pnstrdup(open + 1, (Size) (close - open - 1))));
+	return BIFANG_NEW(BifangIndex, linitial(name),
+					  bifang_spelled_names(pnstrdup(open + 1, (Size) (close - open - 1))));
 }
 
 List *

@@ -21,7 +21,6 @@ typedef struct BifangIndex
 	List *columns; /* char * */
 } BifangIndex;
 
-extern BifangIndex *bifang_index_new(char *name, List *columns);
 /* NULL: the list has none of that name. */
 extern BifangIndex *bifang_index_in(const List *indexes, const char *name);
 extern List *bifang_indexes_of(Oid relid);

@@ -22,6 +22,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -42,31 +43,21 @@ add_columns(Oid relid, const char *command, List *definitions)
 {
 	RangeVar *name =
 		makeRangeVar(get_namespace_name(get_rel_namespace(relid)), get_rel_name(relid), -1);
-	MemoryContext scratch =
-		AllocSetContextCreate(CurrentMemoryContext, "inferred column", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext old = MemoryContextSwitchTo(scratch);
+	const BifangScratch scratch = bifang_scratch_begin("inferred column");
 
 	bifang_foreach (Node, definition, definitions)
 	{
-		AlterTableStmt *alter = makeNode(AlterTableStmt);
-		AlterTableCmd *cmd = makeNode(AlterTableCmd);
-		PlannedStmt *plan = makeNode(PlannedStmt);
+		AlterTableCmd cmd = {T_AlterTableCmd, AT_AddColumn, .def = definition};
+		AlterTableStmt alter = {T_AlterTableStmt, name, list_make1(&cmd), OBJECT_FOREIGN_TABLE};
+		PlannedStmt plan = {T_PlannedStmt, CMD_UTILITY, .utilityStmt = (Node *) &alter,
+							.stmt_location = -1};
 
-		cmd->subtype = AT_AddColumn;
-		cmd->def = definition;
-		alter->relation = name;
-		alter->objtype = OBJECT_FOREIGN_TABLE;
-		alter->cmds = list_make1(cmd);
-		plan->commandType = CMD_UTILITY;
-		plan->utilityStmt = (Node *) alter;
-		plan->stmt_location = -1;
-		ProcessUtility(plan, command, false, PROCESS_UTILITY_SUBCOMMAND, NULL, NULL, None_Receiver,
+		ProcessUtility(&plan, command, false, PROCESS_UTILITY_SUBCOMMAND, NULL, NULL, None_Receiver,
 					   NULL);
 		CommandCounterIncrement();
-		MemoryContextReset(scratch);
+		MemoryContextReset(scratch.cxt);
 	}
-	MemoryContextSwitchTo(old);
-	MemoryContextDelete(scratch);
+	bifang_scratch_end(scratch);
 }
 
 static void

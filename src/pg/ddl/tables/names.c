@@ -143,10 +143,9 @@ is_bound_to(Oid relid, const BifangLakeTable *row)
 List *
 bifang_bound_tables(const BifangLakeTable *row)
 {
-	List *all = bifang_foreign_tables(InvalidOid);
 	List *bound = NIL;
 
-	bifang_foreach_oid (relid, all)
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 	{
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_table_is_ours(relid) && is_bound_to(relid, row))
@@ -187,10 +186,9 @@ has_no_alias(const BifangLakeTable *row)
 Oid
 bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given)
 {
-	List *bound = has_no_alias(row) ? bifang_bound_tables(row) : NIL;
 	Oid withholder = InvalidOid;
 
-	bifang_foreach_oid (relid, bound)
+	bifang_foreach_oid (relid, has_no_alias(row) ? bifang_bound_tables(row) : NIL)
 	{
 		if (has_name_of(relid, row, ns_given))
 			return InvalidOid;

@@ -292,6 +292,7 @@ check_spelling(BifangKeyIndex *x)
 	TupleDesc read = CreateTupleDescCopy(RelationGetDescr(rel));
 	Search s = {x, palloc0(sizeof *s.columns * (Size) x->key.is.n),
 				bifang_arena(CurrentMemoryContext, "key", BIFANG_ARENA_MAX_SCAN)};
+	BifangIdentitySwitch caller;
 	bool may_differ = false;
 
 	for (int i = 0; i < read->natts; i++)
@@ -310,7 +311,9 @@ check_spelling(BifangKeyIndex *x)
 	if (!may_differ)
 		return;
 	bifang_key_index_begin(x, false);
-	bifang_probe_rows(x->relid, read, x->snap, find_row, &s);
+	caller = bifang_probe_begin(x->relid);
+	bifang_each_row(x->relid, read, x->snap, "true", find_row, &s);
+	bifang_become_again(caller);
 	bifang_key_index_end(x);
 }
 

@@ -6,6 +6,7 @@
 #include "access/htup_details.h"
 #include "access/relation.h"
 #include "catalog/pg_statistic_ext.h"
+#include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/relcache.h"
@@ -14,7 +15,6 @@
 
 #include "iceberg/table/columns.h"
 #include "pg/server/lists.h"
-#include "pg/server/roles.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
@@ -27,24 +27,6 @@ bifang_read_newest_rows(void)
 	for (int i = 0; i < (int) lengthof(points); i++)
 		bifang_capture_set(points[i], "");
 	bifang_capture_set("constraint_exclusion", "off");
-}
-
-/* Returns the first column of the first row, "" if that is null or missing, and NULL without rows.
- */
-static char *
-first_text(const char *query)
-{
-	const int level = NewGUCNestLevel();
-	BifangSpiRows rows;
-	char *found;
-
-	bifang_read_newest_rows();
-	PushActiveSnapshot(GetLatestSnapshot());
-	rows = bifang_spi_run(&(BifangSpiQuery){.sql = query, .read_only = true, .rows_max = 1});
-	found = rows.n > 0 && rows.desc->natts > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
-	PopActiveSnapshot();
-	AtEOXact_GUC(true, level);
-	return found == NULL && rows.n > 0 ? pstrdup("") : found;
 }
 
 static bool
@@ -69,18 +51,36 @@ has_statistics_of_expressions(Oid relid)
 
 /* The planner calls the immutable functions of a statistics object, which are the owner's code.
  * Other tables are read as the caller, because an owner may have no right to the table's schema. */
+BifangIdentitySwitch
+bifang_probe_begin(Oid relid)
+{
+	BifangIdentitySwitch caller;
+
+	if (has_statistics_of_expressions(relid))
+		caller = bifang_become_owner(relid);
+	else
+	{
+		GetUserIdAndSecContext(&caller.user, &caller.context);
+		caller.settings_level = NewGUCNestLevel();
+	}
+	bifang_read_newest_rows();
+	return caller;
+}
+
+/* A first value that is null or missing gives "". */
 char *
 bifang_first_text(Oid relid, const char *query)
 {
-	BifangIdentitySwitch caller;
+	const BifangIdentitySwitch caller = bifang_probe_begin(relid);
+	BifangSpiRows rows;
 	char *found;
 
-	if (!has_statistics_of_expressions(relid))
-		return first_text(query);
-	caller = bifang_become_owner(relid);
-	found = first_text(query);
+	PushActiveSnapshot(GetLatestSnapshot());
+	rows = bifang_spi_run(&(BifangSpiQuery){.sql = query, .read_only = true, .rows_max = 1});
+	found = rows.n > 0 && rows.desc->natts > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
+	PopActiveSnapshot();
 	bifang_become_again(caller);
-	return found;
+	return found == NULL && rows.n > 0 ? pstrdup("") : found;
 }
 
 bool
@@ -149,21 +149,6 @@ bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 	PushActiveSnapshot(snap);
 	bifang_spi_each(select_sql(relid, desc, condition), take_tuple, &r);
 	PopActiveSnapshot();
-}
-
-void
-bifang_probe_rows(Oid relid, TupleDesc desc, Snapshot snap, BifangRowFn take, void *arg)
-{
-	const bool needs_owner = has_statistics_of_expressions(relid);
-	const BifangIdentitySwitch caller =
-		needs_owner ? bifang_become_owner(relid) : (BifangIdentitySwitch){0};
-	const int level = NewGUCNestLevel();
-
-	bifang_read_newest_rows();
-	bifang_each_row(relid, desc, snap, "true", take, arg);
-	AtEOXact_GUC(true, level);
-	if (needs_owner)
-		bifang_become_again(caller);
 }
 
 bool

@@ -8,6 +8,7 @@
 
 #include "executor/tuptable.h"
 
+#include "pg/server/roles.h"
 #include "pg/table/table.h"
 
 /* Has a query of the table with this WHERE or HAVING a row? It reads the newest rows, whatever
@@ -21,14 +22,13 @@ extern bool bifang_has_any_row(Oid relid);
 extern void bifang_open_newest(Oid relid, BifangTable *t);
 /* Gives all queries those settings, until the caller's nesting level of settings ends. */
 extern void bifang_read_newest_rows(void);
+/* Gives them the settings and the role of bifang_has_row, until bifang_become_again. */
+extern BifangIdentitySwitch bifang_probe_begin(Oid relid);
 
 typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
 /* Passes the rows that meet a condition to `take`. Columns that `desc` has as dropped are NULL. */
 extern void bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 							BifangRowFn take, void *arg);
-/* The same for all rows, with the settings and the rights of bifang_has_row. */
-extern void
-bifang_probe_rows(Oid relid, TupleDesc desc, Snapshot snap, BifangRowFn take, void *arg);
 
 /* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
  * of a new column. */

@@ -228,9 +228,7 @@ bifang_redefine(const BifangRedefinition *r)
 	}
 	if (r->is_empty && r->key != NULL)
 		bifang_primary_key_of_empty(r->relid, r->key);
-	bifang_layout_renew_options(r->relid);
-	if (bifang_indexes_of(r->relid) != NIL)
-		bifang_indexes_apply(r->relid);
+	bifang_redefine_options(r->relid, bifang_table_option(r->relid, "primary_key"));
 }
 
 void

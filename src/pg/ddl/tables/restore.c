@@ -53,10 +53,9 @@ bifang_restore_note_server(Oid serverid)
 void
 bifang_restore_note_tables(void)
 {
-	List *tables =
-		bifang_session_restores_dump() ? bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE) : NIL;
-
-	bifang_foreach_oid (relid, tables)
+	if (!bifang_session_restores_dump())
+		return;
+	bifang_foreach_oid (relid, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
 		remember(&created_tables, relid);
 }
 
@@ -239,10 +238,9 @@ wider_first(const ListCell *a, const ListCell *b)
 static List *
 tables_without_lake_table(void)
 {
-	List *all = bifang_foreign_tables(InvalidOid);
 	List *missing = NIL;
 
-	bifang_foreach_oid (relid, all)
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
 	{
 		BifangLakeTable row;
 		BifangOptions o;

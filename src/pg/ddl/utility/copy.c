@@ -7,7 +7,6 @@
 #include "commands/copy.h"
 #include "commands/defrem.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "parser/analyze.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
@@ -211,8 +210,7 @@ format_of(CopyStmt *stmt)
 		return format;
 	if (bf_is_uri(path))
 	{
-		format =
-			makeDefElem("format", (Node *) makeString(is_parquet ? PARQUET_OPTION : "csv"), -1);
+		format = bifang_option_change("format", is_parquet ? PARQUET_OPTION : "csv");
 		stmt->options = lappend(stmt->options, format);
 	}
 	else if (is_parquet)

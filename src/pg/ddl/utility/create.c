@@ -216,14 +216,12 @@ bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt, BifangStep 
 								"files, write CREATE FOREIGN TABLE.")));
 	bifang_foreach_node (DefElem, option,
 						 bifang_utility_lake_options(list_delete_ptr(stmt->options, server), false))
-		create->options = lappend(
-			create->options,
-			makeDefElem(option->defname,
-						(Node *) makeString(option->arg != NULL ? defGetString(option) : "true"),
-						-1));
-	if (bifang_option_in(create->options, "managed") == NULL)
 		create->options =
-			lappend(create->options, makeDefElem("managed", (Node *) makeString("true"), -1));
+			lappend(create->options,
+					bifang_option_change(option->defname,
+										 option->arg != NULL ? defGetString(option) : "true"));
+	if (bifang_option_in(create->options, "managed") == NULL)
+		create->options = lappend(create->options, bifang_option_change("managed", "true"));
 	create->base = *stmt;
 	create->base.type = T_CreateForeignTableStmt;
 	create->base.options = NIL;

@@ -89,31 +89,11 @@ result_of(Query *query)
 	return bifang_prepared_result(prepared->plansource);
 }
 
-/* A column definition without a collation would get the default one. */
-static void
-check_collations(TupleDesc desc)
-{
-	for (int i = 0; i < desc->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(desc, i);
-
-		if (!OidIsValid(att->attcollation) && type_is_collatable(att->atttypid))
-			ereport(ERROR, (errcode(ERRCODE_INDETERMINATE_COLLATION),
-							errmsg("could not determine the collation of column \"%s\"",
-								   NameStr(att->attname)),
-							errhint("Give the column a COLLATE clause in the query.")));
-	}
-}
-
 static CreateStmt *
 definition_of(const IntoClause *into, TupleDesc desc)
 {
 	CreateStmt *create = makeNode(CreateStmt);
 
-	check_collations(desc);
-	if (list_length(into->colNames) > desc->natts)
-		ereport(ERROR,
-				(errcode(ERRCODE_SYNTAX_ERROR), errmsg("too many column names were specified")));
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
@@ -122,10 +102,19 @@ definition_of(const IntoClause *into, TupleDesc desc)
 														  : NameStr(att->attname),
 						  att->atttypid, att->atttypmod, att->attcollation);
 
+		/* A column definition without a collation would get the default one. */
+		if (!OidIsValid(att->attcollation) && type_is_collatable(att->atttypid))
+			ereport(ERROR, (errcode(ERRCODE_INDETERMINATE_COLLATION),
+							errmsg("could not determine the collation of column \"%s\"",
+								   NameStr(att->attname)),
+							errhint("Give the column a COLLATE clause in the query.")));
 		for (int k = 0; k < att->attndims && att->attndims > 1; k++)
 			column->typeName->arrayBounds = lappend(column->typeName->arrayBounds, makeInteger(-1));
 		create->tableElts = lappend(create->tableElts, column);
 	}
+	if (list_length(into->colNames) > desc->natts)
+		ereport(ERROR,
+				(errcode(ERRCODE_SYNTAX_ERROR), errmsg("too many column names were specified")));
 	create->relation = into->rel;
 	create->options = into->options;
 	create->oncommit = into->onCommit;

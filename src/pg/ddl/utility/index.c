@@ -26,6 +26,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/maintain/lake.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
@@ -35,7 +36,8 @@
 static AlterTableStmt *
 begin_change(Oid relid, LOCKMODE lock)
 {
-	AlterTableStmt *alter = makeNode(AlterTableStmt);
+	AlterTableStmt *alter =
+		BIFANG_NEW(AlterTableStmt, T_AlterTableStmt, .objtype = OBJECT_FOREIGN_TABLE);
 	BifangLakeTable row;
 	BifangOptions o;
 
@@ -48,7 +50,6 @@ begin_change(Oid relid, LOCKMODE lock)
 	}
 	alter->relation =
 		makeRangeVar(get_namespace_name(get_rel_namespace(relid)), get_rel_name(relid), -1);
-	alter->objtype = OBJECT_FOREIGN_TABLE;
 	if (alter->relation->relname == NULL || AlterTableLookupRelation(alter, lock) != relid)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("the index's table was replaced meanwhile")));
@@ -186,7 +187,7 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 		index->idxname = bifang_index_name(get_rel_namespace(n.relid), get_rel_name(n.relid), parts,
 										   "idx", NIL, NIL);
 	if (!is_taken(n.relid, index->idxname))
-		n.index = bifang_index_new(index->idxname, columns);
+		n.index = BIFANG_NEW(BifangIndex, index->idxname, columns);
 	else
 		ereport(index->if_not_exists ? NOTICE : ERROR,
 				(errcode(ERRCODE_DUPLICATE_TABLE),

@@ -8,7 +8,6 @@
 
 #include "access/table.h"
 #include "catalog/namespace.h"
-#include "nodes/makefuncs.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
@@ -215,8 +214,7 @@ bifang_utility_declare_key(CreateForeignTableStmt *stmt)
 	inherited = list_copy(key->keys);
 	stmt->options = lappend(
 		stmt->options,
-		makeDefElem("primary_key",
-					(Node *) makeString(bifang_utility_key_option(key, elements, InvalidOid)), -1));
+		bifang_option_change("primary_key", bifang_utility_key_option(key, elements, InvalidOid)));
 	bifang_foreach (ColumnDef, column, elements)
 		if (IsA(column, ColumnDef) && list_member(inherited, makeString(column->colname)))
 		{

@@ -12,7 +12,6 @@
 #include "commands/comment.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
@@ -27,6 +26,7 @@
 #include "pg/ddl/tables/probe.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/columns.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
 #include "pg/server/spi.h"
@@ -224,8 +224,7 @@ copy_options(const TableLikeClause *like, Oid source, CreateForeignTableStmt *st
 
 		if (value != NULL && (like->options & copied_options[i].part) != 0 &&
 			bifang_option_in(stmt->options, name) == NULL)
-			stmt->options =
-				lappend(stmt->options, makeDefElem(name, (Node *) makeString(pstrdup(value)), -1));
+			stmt->options = lappend(stmt->options, bifang_option_change(name, value));
 	}
 }
 
@@ -255,8 +254,8 @@ copy_indexes(const List *copied, CreateForeignTableStmt *stmt)
 
 	bifang_foreach (List, columns, copied)
 		if (columns != NIL)
-			indexes =
-				lappend(indexes, bifang_index_new(bifang_index_name(schema, table->relname, columns,
+			indexes = lappend(indexes, BIFANG_NEW(BifangIndex,
+												  bifang_index_name(schema, table->relname, columns,
 																	"idx", indexes, NIL),
 												  columns));
 	if (indexes != NIL && bifang_option_in(stmt->options, "indexes") == NULL &&

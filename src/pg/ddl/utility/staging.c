@@ -8,7 +8,6 @@
 #include "catalog/pg_authid.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "storage/fd.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
@@ -20,6 +19,7 @@
 #include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/option/formats.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
@@ -186,8 +186,7 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 	write_lines(&l);
 	AtEOXact_GUC(true, level);
 	stmt->filename = path_of(l.file);
-	stmt->options = list_make1(
-		makeDefElem("encoding", (Node *) makeString(pstrdup(GetDatabaseEncodingName())), -1));
+	stmt->options = list_make1(bifang_option_change("encoding", GetDatabaseEncodingName()));
 	/* Without this setting, an array's input would take a NULL for a text. */
 	level = NewGUCNestLevel();
 	bifang_capture_set("array_nulls", "on");
