@@ -47,6 +47,7 @@ esac
 	exit 1
 }
 pgxs=$("$PG_CONFIG" --pkglibdir)/pgxs
+cppflags="-I$("$PG_CONFIG" --includedir-server) $("$PG_CONFIG" --cppflags)"
 # A server that was built without PostgreSQL::Test borrows the system's.
 modules=$pgxs/src/test/perl
 [ -d "$modules" ] || modules=$(find /usr/lib/postgresql/*/lib/pgxs/src/test/perl -maxdepth 0 | tail -1)
@@ -65,7 +66,7 @@ if [ "$(id -u)" = 0 ]; then chown -R "$SERVER_USER" "$dir"; fi
 export TMPDIR=${TMPDIR:-$(dirname "$(mktemp -u)")}
 export PATH="$PGBIN:$PATH" PG_REGRESS="$pgxs/src/test/regress/pg_regress"
 export TESTDATADIR="$dir/tmp" TESTLOGDIR="$dir/tmp/log" TESTDIR="$dir" PGPORT=26543
-export BIFANG_LARGE_TABLE="$dir/tmp/large_table"
+export BIFANG_LARGE_TABLE="$dir/tmp/large_table" BIFANG_SERVER_CPPFLAGS="$cppflags"
 export BIFANG_TEST_DATA="$RUN/data" BIFANG_CORPUS LANG=C.UTF-8
 
 run_one() {

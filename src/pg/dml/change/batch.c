@@ -285,9 +285,11 @@ bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source)
 {
 	BifangBatch *b = batch_of(node);
 
-	if (b != NULL)
-		b->source = source;
-	return b != NULL;
+	if (b == NULL)
+		return false;
+	b->source = source;
+	b->targets = NIL;
+	return true;
 }
 
 bool

@@ -39,7 +39,7 @@ typedef struct BifangRowSource
 	TupleTableSlot *(*next)(struct BifangRowSource *source, PlanState *input);
 } BifangRowSource;
 
-/* Returns false if the statement has no such node. */
+/* With a NULL source, nobody reads ahead. Returns false if the statement has no such node. */
 extern bool bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source);
 /* Is the row that the executor has got last taken already? */
 extern bool bifang_batch_has_taken(const BifangBatch *b);

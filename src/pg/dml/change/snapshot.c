@@ -23,6 +23,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/batch.h"
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/turn.h"
 #include "pg/server/lists.h"
@@ -216,6 +217,9 @@ bifang_change_run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS, ExecutorRun_
 {
 	bool pushed = push_if_renewed(query);
 
+	/* With a limit from SPI, the executor changes only the rows that it returns. */
+	if (count > 0 && query->plannedstmt->hasReturning && IsA(query->planstate, ModifyTableState))
+		(void) bifang_batch_hand_over((ModifyTableState *) query->planstate, NULL);
 	next(query, BIFANG_RUN_ARGUMENTS);
 	if (pushed)
 		PopActiveSnapshot();

@@ -7,7 +7,7 @@
  * left to the scan, which waits for that row.
  *
  * A file that was taken is still read if its rows are to be reported, or if only their values tell
- * how many are left.
+ * how many are left. RETURNING outside WITH takes no file, because SPI may stop it at any row.
  */
 #include "pg/dml/change/internal.h"
 
@@ -106,12 +106,11 @@ bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowD
 {
 	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
 	const Whole w = {node, rri, deleter};
-	const ForeignScan *plan;
+	const ForeignScan *plan = state != NULL ? (const ForeignScan *) state->ss.ps.plan : NULL;
+	const bool may_stop = node->canSetTag && node->ps.state->es_plannedstmt->hasReturning;
 
-	if (state == NULL || !bifang_enable_file_deletes)
-		return;
-	plan = (const ForeignScan *) state->ss.ps.plan;
-	if (list_length(plan->fdw_exprs) != list_length(plan->scan.plan.qual))
+	if (plan == NULL || !bifang_enable_file_deletes || may_stop ||
+		list_length(plan->fdw_exprs) != list_length(plan->scan.plan.qual))
 		return;
 	bifang_scan_use(bifang_scan_of(&state->ss.ps))->whole_files = true;
 	bifang_node_before_reading(state, take_files, bifang_copy_bytes(&w, sizeof w));

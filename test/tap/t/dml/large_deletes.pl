@@ -86,6 +86,31 @@ like_heap(@$_) for
 my ($expected, $run) = like_heap(q{DELETE FROM @ WHERE ts < '2026-01-02 12:00'}, 1, 24);
 is(join(q{ }, $run->('e', $off)), "$expected 0 749", 'switched off, each row has a record');
 
+# plpy.execute() and spi_exec_query() can limit the rows of a statement. PL/pgSQL cannot, so a function in C does.
+SKIP:
+{
+	my $dir = PostgreSQL::Test::Utils::tempdir();
+
+	skip 'needs a C compiler', 4 if !grep { -x "$_/cc" } split /:/x, $ENV{PATH};
+	append_to_file("$dir/limited.c", <<~'C');
+		#include "postgres.h"
+		#include "executor/spi.h"
+		#include "utils/builtins.h"
+		PG_MODULE_MAGIC;
+		PG_FUNCTION_INFO_V1(run_limited);
+		Datum run_limited(PG_FUNCTION_ARGS)
+		{
+			SPI_connect();
+			SPI_execute(text_to_cstring(PG_GETARG_TEXT_PP(0)), false, PG_GETARG_INT32(1));
+			SPI_finish();
+			PG_RETURN_VOID();
+		}
+		C
+	system_or_bail('cc', '-shared', '-fPIC', split(q{ }, $ENV{BIFANG_SERVER_CPPFLAGS}), '-o', "$dir/limited.so", "$dir/limited.c");
+	sql("CREATE FUNCTION run_limited(text, int) RETURNS void LANGUAGE C AS '$dir/limited.so'");
+	like_heap("SELECT run_limited('$_ WHERE k = 1 RETURNING id', 100)", 0, 100) for 'UPDATE @ SET x = 0', 'DELETE FROM @';
+}
+
 my $plan = sql(q{BEGIN; EXPLAIN ANALYZE DELETE FROM e WHERE k IN (2, 3); ROLLBACK});
 like($plan, qr/Foreign Scan.*actual .*rows=0[ .].*Files Deleted Whole: 2/s, 'whole files are not read');
 
