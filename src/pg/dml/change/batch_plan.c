@@ -121,15 +121,16 @@ needs_node(const Plan *plan)
 	return false;
 }
 
-/* An INSERT may route rows to each partition of its table, and so may an UPDATE of the key. */
+/* All but a DELETE and an UPDATE that keeps the key may route rows to each partition. The named
+ * table always counts, for its statement triggers. */
 static List *
 tables_written(const PlannedStmt *stmt, const ModifyTable *part)
 {
 	const Index named = part->rootRelation != 0 ? part->rootRelation : part->nominalRelation;
-	List *tables = NIL;
+	List *tables = list_make1_oid(rt_fetch(named, stmt->rtable)->relid);
 
-	if (part->operation == CMD_INSERT || part->partColsUpdated)
-		return find_all_inheritors(rt_fetch(named, stmt->rtable)->relid, AccessShareLock, NULL);
+	if (part->operation == CMD_INSERT || part->operation == CMD_MERGE || part->partColsUpdated)
+		return find_all_inheritors(linitial_oid(tables), AccessShareLock, NULL);
 	bifang_foreach_int (index, part->resultRelations)
 		tables = lappend_oid(tables, rt_fetch(index, stmt->rtable)->relid);
 	return tables;

@@ -78,6 +78,10 @@ like_heap(@$_) for
 	[ q{CREATE TABLE counts (n int); CREATE TRIGGER f BEFORE INSERT ON counts FOR EACH ROW EXECUTE FUNCTION counts_rows('@');
 		WITH u AS (UPDATE @ SET x = 0 WHERE id BETWEEN 500 AND 540 RETURNING id) INSERT INTO counts TABLE u; SELECT sum(n) FROM counts}, 0, 41 ],
 	[ q{CREATE TABLE counts (n int); WITH d AS (DELETE FROM @ WHERE k < 3 RETURNING id) INSERT INTO counts TABLE d}, 3, 4 ],
+	[ q{CREATE TABLE counts (n int); CREATE TABLE empty (n int) PARTITION BY LIST (n); CREATE TABLE empty1 PARTITION OF empty DEFAULT;
+		CREATE FUNCTION notes_rows() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO counts VALUES (rows_of(TG_ARGV[0])); RETURN NULL; END';
+		CREATE TRIGGER f BEFORE DELETE ON empty EXECUTE FUNCTION notes_rows('@');
+		WITH u AS (UPDATE @ SET x = 0 WHERE id BETWEEN 500 AND 540 RETURNING id), d AS (DELETE FROM empty) SELECT FROM u LIMIT 20; TABLE counts}, 0, 41 ],
 	[ q{ALTER TABLE @ ADD CHECK (x <> -7 OR rows_of('@') > 2990); UPDATE @ SET x = -7 WHERE id BETWEEN 500 AND 540}, 0, 41 ],
 	[ q{DELETE FROM @ USING generate_series(0, 3999) g WHERE id = g / 2 AND k < 3}, 0, 40 ],
 	[ q{SAVEPOINT s; DELETE FROM @ WHERE k < 2; ROLLBACK TO s; DELETE FROM @ WHERE id % 2 = 0; DELETE FROM @ WHERE k = 3}, 1, 40 ],
