@@ -174,21 +174,25 @@ parts_keep_apart(const PlannedStmt *stmt, const List *parts)
 	return true;
 }
 
+/* A part of WITH runs in one piece unless it returns rows. */
 bool
 bifang_batch_needs_nodes(const PlannedStmt *stmt)
 {
 	List *parts = NIL;
 	bool needs = false;
+	bool take_turns = false;
 
 	if (!bifang_enable_delete_bitmaps || !stmt->hasModifyingCTE)
 		return bifang_enable_delete_bitmaps && needs_node(stmt->planTree);
 	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
 	{
-		if (plan != NULL && IsA(plan, ModifyTable))
-			parts = lappend(parts, plan);
+		if (plan == NULL || !IsA(plan, ModifyTable))
+			continue;
+		parts = lappend(parts, plan);
 		needs |= needs_node(plan);
+		take_turns |= plan != stmt->planTree && ((ModifyTable *) plan)->returningLists != NIL;
 	}
-	return needs && (list_length(parts) == 1 || parts_keep_apart(stmt, parts));
+	return needs && (!take_turns || list_length(parts) == 1 || parts_keep_apart(stmt, parts));
 }
 
 static Plan *

@@ -2,8 +2,8 @@
  * pg/dml/change/batch_plan.h: which statements may take their rows early, and their node (batch.h).
  *
  * The node is put in when the statement starts. While it is planned, a partitioned table's row
- * identity has no form yet that a custom node could pass on. A statement with several parts that
- * write gets no node unless they cannot notice each other.
+ * identity has no form yet that a custom node could pass on. A statement whose writing parts take
+ * turns gets no node unless they cannot notice each other.
  */
 #ifndef BIFANG_PG_DML_CHANGE_BATCH_PLAN_H
 #define BIFANG_PG_DML_CHANGE_BATCH_PLAN_H

@@ -82,6 +82,9 @@ like_heap(@$_) for
 		CREATE FUNCTION notes_rows() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO counts VALUES (rows_of(TG_ARGV[0])); RETURN NULL; END';
 		CREATE TRIGGER f BEFORE DELETE ON empty EXECUTE FUNCTION notes_rows('@');
 		WITH u AS (UPDATE @ SET x = 0 WHERE id BETWEEN 500 AND 540 RETURNING id), d AS (DELETE FROM empty) SELECT FROM u LIMIT 20; TABLE counts}, 0, 41 ],
+	[ q{WITH d AS (DELETE FROM @ WHERE k < 3) INSERT INTO @ VALUES (-2, '2026-01-01')}, 3, 4 ],
+	[ q{WITH u AS (UPDATE @ SET x = 0 WHERE k IN (2, 3)) DELETE FROM @ WHERE k < 3}, 3, 30 ],
+	[ q{WITH d AS (DELETE FROM @ WHERE k < 3) UPDATE @ SET x = 0 WHERE k IN (2, 3)}, 2, 50 ],
 	[ q{ALTER TABLE @ ADD CHECK (x <> -7 OR rows_of('@') > 2990); UPDATE @ SET x = -7 WHERE id BETWEEN 500 AND 540}, 0, 41 ],
 	[ q{DELETE FROM @ USING generate_series(0, 3999) g WHERE id = g / 2 AND k < 3}, 0, 40 ],
 	[ q{SAVEPOINT s; DELETE FROM @ WHERE k < 2; ROLLBACK TO s; DELETE FROM @ WHERE id % 2 = 0; DELETE FROM @ WHERE k = 3}, 1, 40 ],
