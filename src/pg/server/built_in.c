@@ -9,8 +9,10 @@
 #include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/typcache.h"
 
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 static bool
@@ -85,4 +87,19 @@ bifang_is_generator(Oid function)
 {
 	return function == F_CLOCK_TIMESTAMP || function == F_NEXTVAL ||
 		   function == F_GEN_RANDOM_UUID || function == BIFANG_F_RANDOM;
+}
+
+List *
+bifang_domain_checks_in(const Node *node)
+{
+	DomainConstraintRef *ref;
+	List *checks = NIL;
+
+	if (!IsA(node, CoerceToDomain))
+		return NIL;
+	ref = palloc(sizeof *ref);
+	InitDomainConstraintRef(exprType(node), ref, CurrentMemoryContext, false);
+	bifang_foreach (const DomainConstraintState, constraint, ref->constraints)
+		checks = lappend(checks, constraint->check_expr);
+	return checks;
 }

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "nodes/nodes.h"
+#include "nodes/pg_list.h"
 
 /* Does the expression call only built-in functions? Those leave nothing behind after an error. */
 extern bool bifang_is_built_in(const Node *e);
@@ -18,5 +18,7 @@ extern bool bifang_is_often_guarded(Node *node);
 /* Is it a volatile function that only makes a value, and cannot notice what a statement has done?
  */
 extern bool bifang_is_generator(Oid function);
+/* The checks that the node runs as a cast to a domain. They live as long as the current context. */
+extern List *bifang_domain_checks_in(const Node *node);
 
 #endif

@@ -200,7 +200,7 @@ walk(Node *node, Walk *w)
 	w->found.reads_settings |= IsA(node, SQLValueFunction);
 	w->found.wants_guard |= bifang_is_often_guarded(node);
 	(void) check_functions_in_node(node, note_function, &w->found);
-	return expression_tree_walker(node, walk, w);
+	return walk((Node *) bifang_domain_checks_in(node), w) || expression_tree_walker(node, walk, w);
 }
 
 BifangDependence

@@ -11,7 +11,6 @@
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
-#include "utils/typcache.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/dml/change/batch.h"
@@ -32,19 +31,6 @@ can_notice(Oid function, void *arg)
 	return func_volatile(function) == PROVOLATILE_VOLATILE && !bifang_is_generator(function);
 }
 
-/* The list lives as long as the current context. */
-static List *
-checks_of_domain(Oid domain)
-{
-	DomainConstraintRef *ref = palloc(sizeof *ref);
-	List *checks = NIL;
-
-	InitDomainConstraintRef(domain, ref, CurrentMemoryContext, false);
-	bifang_foreach (const DomainConstraintState, constraint, ref->constraints)
-		checks = lappend(checks, constraint->check_expr);
-	return checks;
-}
-
 /* FOR UPDATE notices too, because it skips the rows that its statement has changed. */
 static bool
 calls_what_notices(Node *node, void *arg)
@@ -54,10 +40,8 @@ calls_what_notices(Node *node, void *arg)
 	if (IsA(node, Query))
 		return ((Query *) node)->rowMarks != NIL ||
 			   query_tree_walker((Query *) node, calls_what_notices, arg, 0);
-	if (IsA(node, CoerceToDomain) &&
-		calls_what_notices((Node *) checks_of_domain(((CoerceToDomain *) node)->resulttype), arg))
-		return true;
 	return check_functions_in_node(node, can_notice, arg) ||
+		   calls_what_notices((Node *) bifang_domain_checks_in(node), arg) ||
 		   expression_tree_walker(node, calls_what_notices, arg);
 }
 

@@ -67,6 +67,7 @@ for my $parent ('int CHECK (TBL_has(parent))', 'TBL_id')
 	create(", parent $parent");
 	agrees(q{INSERT INTO TBL SELECT g, 1, 'new', g - 1 FROM generate_series(400, 520) g ON CONFLICT DO NOTHING}, "the function of $parent sees the earlier rows of an upsert");
 }
+agrees(q{BEGIN; SET LOCAL cpu_tuple_cost = 1; INSERT INTO TBL SELECT id + 1000, n, s, nullif(id, 1) + 999 FROM TBL WHERE id <= 300; COMMIT}, '... and of an INSERT that could run on vectors');
 
 create();
 both(q{CREATE FUNCTION TBL_run(command text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE command; RETURN 7; END'});
