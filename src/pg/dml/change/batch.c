@@ -257,14 +257,6 @@ batch_of(const ModifyTableState *node)
 			   : NULL;
 }
 
-PlanState *
-bifang_batch_input(const ModifyTableState *node)
-{
-	const BifangBatch *b = batch_of(node);
-
-	return b != NULL ? outerPlanState(b) : outerPlanState(node);
-}
-
 BifangBatch *
 bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 				   const int64 *n_added)

@@ -26,8 +26,6 @@ typedef struct BifangBatch BifangBatch;
 
 extern const CustomScanMethods bifang_batch_methods;
 
-/* The plan that finds the statement's rows. */
-extern PlanState *bifang_batch_input(const ModifyTableState *node);
 /* Begins batches for one of the node's tables. `n_added` counts the new rows of an UPDATE, and is
  * NULL for a DELETE. Returns NULL where there are no batches. The result lives in the executor's
  * memory. */

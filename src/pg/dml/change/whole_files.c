@@ -36,7 +36,9 @@ scan_under(PlanState *plan, Index rti)
 
 	if (plan == NULL)
 		return NULL;
-	if (IsA(plan, ResultState) && plan->plan->qual == NIL)
+	if (IsA(plan, CustomScanState)
+			? ((const CustomScan *) plan->plan)->methods == &bifang_batch_methods
+			: IsA(plan, ResultState) && plan->plan->qual == NIL)
 		return scan_under(outerPlanState(plan), rti);
 	for (int i = 0; IsA(plan, AppendState) && i < ((AppendState *) plan)->as_nplans; i++)
 		if ((found = scan_under(((AppendState *) plan)->appendplans[i], rti)) != NULL)
@@ -104,7 +106,7 @@ take_files(void *arg, BifangScan *scan)
 void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter)
 {
-	ForeignScanState *state = scan_under(bifang_batch_input(node), rri->ri_RangeTableIndex);
+	ForeignScanState *state = scan_under(outerPlanState(node), rri->ri_RangeTableIndex);
 	const Whole w = {node, rri, deleter};
 	const ForeignScan *plan = state != NULL ? (const ForeignScan *) state->ss.ps.plan : NULL;
 	const bool may_stop = node->canSetTag && node->ps.state->es_plannedstmt->hasReturning;

@@ -9,10 +9,7 @@
  */
 #include "pg/dml/writes.h"
 
-#include "postgres.h"
-
 #include "access/xact.h"
-#include "commands/defrem.h"
 #include "foreign/foreign.h"
 #include "lib/ilist.h"
 #include "utils/memutils.h"
@@ -56,22 +53,16 @@ static dlist_head loads = DLIST_STATIC_INIT(loads);
 
 /* ---- which tables ---- */
 
-static const char *
-option_in(List *options, const char *name)
-{
-	bifang_foreach_node (DefElem, option, options)
-		if (strcmp(option->defname, name) == 0)
-			return defGetString(option);
-	return NULL;
-}
-
 /* Does an option, and not only the default of the setting, ask for rows in WAL? */
 static bool
 asks_for_wal(const BifangOptions *o)
 {
-	return o->log_storage == BF_LOG_WAL &&
-		   (option_in(GetForeignTable(o->relid)->options, "log_storage") != NULL ||
-			option_in(GetForeignServer(o->serverid)->options, "log_storage") != NULL);
+	bifang_foreach_node (DefElem, option,
+						 list_concat_copy(GetForeignTable(o->relid)->options,
+										  GetForeignServer(o->serverid)->options))
+		if (strcmp(option->defname, "log_storage") == 0)
+			return o->log_storage == BF_LOG_WAL;
+	return false;
 }
 
 /* The directory of the table's data files. NULL: its catalog has not created it yet. */
