@@ -45,9 +45,8 @@ calls_what_notices(Node *node, void *arg)
 		   expression_tree_walker(node, calls_what_notices, arg);
 }
 
-/* Does writing a row of the table run such a function, in a constraint or a trigger? */
-static bool
-table_notices(Oid relid, bool with_triggers)
+bool
+bifang_table_notices(Oid relid, bool with_triggers)
 {
 	Relation rel = table_open(relid, NoLock);
 	const TupleConstr *constr = RelationGetDescr(rel)->constr;
@@ -67,7 +66,7 @@ is_unnoticed(PlannerInfo *root, Oid relid)
 {
 	const Query *statement = (root->parent_root != NULL ? root->parent_root : root)->parse;
 
-	if (root->parse->commandType != CMD_DELETE && table_notices(relid, false))
+	if (root->parse->commandType != CMD_DELETE && bifang_table_notices(relid, false))
 		return false;
 	if (statement->hasModifyingCTE && calls_what_notices((Node *) statement, NULL))
 		return false;
@@ -147,7 +146,7 @@ parts_keep_apart(const PlannedStmt *stmt, const List *parts)
 
 		bifang_foreach_oid (relid, tables_written(stmt, part))
 		{
-			if (table_notices(relid, true))
+			if (bifang_table_notices(relid, true))
 				return false;
 			own = add_lake_table(own, relid);
 		}

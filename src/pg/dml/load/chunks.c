@@ -18,6 +18,7 @@
 #include "rewrite/rewriteManip.h"
 #include "utils/partcache.h"
 
+#include "pg/dml/change/batch_plan.h"
 #include "pg/expr/nodes.h"
 #include "pg/query/vector/executor/sink.h"
 #include "pg/scan/read/vectors.h"
@@ -30,6 +31,7 @@ typedef struct Target
 {
 	ResultRelInfo *rri;
 	const BifangBinding *to;
+	bool notices;		   /* a row trigger or a CHECK may read other tables */
 	BifangChunkTest *test; /* NULL: the table needs rows */
 	AttrNumber *columns;   /* by the lake's column: the plan's, or 0 */
 	BfLaneSource *sources; /* likewise; with lane -1 the values go through Datums */
@@ -149,12 +151,12 @@ target_of(Puller *p, ResultRelInfo *rri)
 		if (known->rri == rri)
 			return known;
 	caller = MemoryContextSwitchTo(p->node->ps.state->es_query_cxt);
-	t = palloc0(sizeof *t);
-	t->rri = rri;
+	t = BIFANG_NEW(Target, rri);
+	t->notices = has_row_triggers(rri) || bifang_table_notices(rri->ri_RelationDesc->rd_id, false);
 	if (rri->ri_FdwRoutine != NULL &&
 		rri->ri_FdwRoutine->ExecForeignInsert == p->ours->ExecForeignInsert)
 		t->to = bifang_modify_binding(rri->ri_FdwState);
-	if (t->to != NULL && !has_row_triggers(rri) && rri->ri_WithCheckOptions == NIL &&
+	if (t->to != NULL && !t->notices && rri->ri_WithCheckOptions == NIL &&
 		(constr == NULL || !constr->has_generated_stored))
 		plan_target(p, t);
 	p->targets = lappend(p->targets, t);
@@ -278,7 +280,7 @@ route(Puller *p, const BfChunk *chunk)
 
 /* ---- the statement ---- */
 
-/* A partition's trigger may read the others, so nothing is taken from its chunk. Numbers of a
+/* A partition that notices may read the others, so nothing is taken from its chunk. Numbers of a
  * sequence must follow the rows, so a chunk with defaults is taken only for one table. */
 static void
 take_chunk(Puller *p, const BfChunk *chunk)
@@ -292,8 +294,8 @@ take_chunk(Puller *p, const BfChunk *chunk)
 		t->chunk.lanes = chunk->lanes;
 		if (p->key == NULL)
 			t->chunk = *chunk;
-		passes = passes && !has_row_triggers(t->rri) &&
-				 (t->test == NULL || bifang_sink_passes(t->test, t->chunk));
+		passes =
+			passes && !t->notices && (t->test == NULL || bifang_sink_passes(t->test, t->chunk));
 	}
 	bifang_foreach (Target, t, targets)
 	{

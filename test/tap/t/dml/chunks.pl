@@ -117,4 +117,9 @@ is($node->safe_psql('postgres', q{CREATE TABLE many USING bifang AS SELECT g AS 
 	CREATE VIEW positive AS SELECT * FROM routed WHERE n > 0 WITH CHECK OPTION; INSERT INTO positive TABLE many; SELECT count(n) FROM routed}),
 	60000, 'a check option sees whole rows of a default partition with another order of columns');
 
+create(q{(id int, k int) PARTITION BY LIST (k); CREATE TABLE TBL0 PARTITION OF TBL FOR VALUES IN (0) LAKE;
+	CREATE FUNCTION TBL_ends_before(i int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN NOT EXISTS (SELECT FROM TBL0 WHERE id > i); END';
+	CREATE TABLE TBL1 PARTITION OF TBL (CHECK (TBL_ends_before(id))) DEFAULT});
+agrees('INSERT INTO TBL SELECT id, (id = 7000)::int FROM source WHERE id < 9000', "a partition's CHECK sees no later rows of another");
+
 done_testing();
