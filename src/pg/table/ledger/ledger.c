@@ -177,8 +177,6 @@ claim_ledger(const BifangTarget *target, int64 ledger_id, CommandId cid)
 
 		bifang_owner_claim(NULL, l->live_dir, &ours);
 	}
-	if (good && !is_as_left(l))
-		bifang_catalog_sign_ledger(ledger_id);
 	if (good)
 		return l;
 	bifang_unlock_ledger(ledger_id);
@@ -334,6 +332,9 @@ write_claimed(const BifangTarget *target, const BifangLedger *l, CommandId cid)
 	BifangWriter *w = writer_new(target, cid);
 	BfError err = {0};
 
+	/* Only here, because the row's lock keeps the worker from closing the ledger. */
+	if (!is_as_left(l))
+		bifang_catalog_sign_ledger(l->id);
 	if (writer_open(w, l, &err))
 		return w;
 	/* Its readers are told, and check() tells. Rows go on coming meanwhile. */

@@ -69,6 +69,10 @@ $later = sql(put(-4) . $position);
 $node->stop;
 system_or_bail('sh', '-c', 'cd "$1" && rm -rf base global pg_wal pg_xact bifang && cp -a "$2/." "$1"', 'sh', $data, $image);
 $node->start;
+my $writer = $node->background_psql('postgres');
+$writer->query_safe('BEGIN;' . put(-5));
+is((outcome($node, 'SELECT FROM bifang.ledger FOR UPDATE NOWAIT'))[2], '', 'a writer does not keep the worker from closing the ledgers of before a restart');
+$writer->quit;
 sql(put('12, 13'));
 like(since($later), $refused, 'rows that a disk has lost by being set back');
 
