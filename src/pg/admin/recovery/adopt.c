@@ -22,6 +22,7 @@
 #include "postgres.h"
 
 #include "access/xact.h"
+#include "access/xlog.h"
 #include "fmgr.h"
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
@@ -68,6 +69,17 @@ take(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours)
 	a->taken++;
 }
 
+/* pg_upgrade keeps the OIDs of databases, so the owner may be here and not have had its turn. */
+static bool
+owner_lives(const Adoption *a, const char *origin)
+{
+	const size_t n = strcspn(a->former, "/") + 1;
+
+	if (strncmp(origin, a->former, n) == 0)
+		origin = psprintf(UINT64_FORMAT "/%s", GetSystemIdentifier(), origin + n);
+	return bifang_owner_lives(origin);
+}
+
 /* origin: of who had it, by the catalog; NULL = it does not say. False: it stays whose it is. */
 static bool
 take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours, const char *origin)
@@ -89,7 +101,7 @@ take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours,
 		case BIFANG_OWNER_NONE:
 		case BIFANG_OWNER_OTHER: break;
 	}
-	if (strcmp(m.uuid, ours->uuid) == 0 && !bifang_owner_lives(m.origin) &&
+	if (strcmp(m.uuid, ours->uuid) == 0 && !owner_lives(a, m.origin) &&
 		(origin == NULL || strcmp(origin, m.origin) == 0))
 	{
 		take(a, store, dir, ours);

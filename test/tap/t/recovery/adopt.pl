@@ -149,6 +149,10 @@ $old->safe_psql('second', q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FORE
 	INSERT INTO n VALUES (1)});
 $old->safe_psql('second', q{LOAD 'bifang_fdw'; CREATE TABLE keyed (id int PRIMARY KEY, note text) USING bifang; INSERT INTO keyed VALUES (1, 'lake');
 	SELECT bifang.flush('keyed'); INSERT INTO keyed VALUES (2, 'live')});
+$old->safe_psql('postgres', 'CREATE DATABASE staging TEMPLATE second');
+$old->safe_psql('second', q{LOAD 'bifang_fdw'; CREATE TABLE later USING bifang AS SELECT 1 AS i; SELECT bifang.flush('later')});
+$old->safe_psql('second', q{LOAD 'bifang_fdw'; DROP TABLE later});
+$old->safe_psql('second', q{SELECT bifang.flush('n')});
 my $new = upgrade($old, 'new');
 refuses($new, 0);
 system('cp', '-a', $old->data_dir . '/bifang', $new->data_dir) == 0 or die 'cp';
@@ -160,6 +164,12 @@ like(complaint($new, 'INSERT INTO o VALUES (0, 0)'), qr/bifang\.adopt/, 'an adop
 like(complaint($new, 'BEGIN; CREATE TABLE x (); SELECT bifang.adopt()'), qr/has changed something/, 'what changed something does not adopt');
 like(complaint($new, 'CREATE ROLE r; SET ROLE r; SELECT bifang.adopt()'), qr/permission denied/, 'not for everybody');
 is($new->safe_psql('postgres', 'SELECT bifang.adopt() >= 0'), 't', 'marks are there already, rows are not');
+
+# A copy of a database may have its turn before the original.
+$new->safe_psql('staging', 'SELECT bifang.adopt()');
+$new->safe_psql('staging', 'SELECT bifang.remove_garbage()') for 1 .. 3;
+ok(-e $new->data_dir . ($new->safe_psql('second', q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'n'}) =~ s{.*(?=/bifang/lake/)}{}rx),
+	q{a copy that adopts first leaves the original's files});
 
 # Another database whose turn it is later has left nothing.
 my $others = q{SELECT string_agg(what, '; ') FROM bifang.leftovers() WHERE what ~ '^of database'};
