@@ -11,8 +11,8 @@
  *   ledgers' directories                of the origin in the ledger's row, or of this database in
  *                                       another copy, another cluster, an earlier catalog
  *   tables' directories                 of the table's uuid, but for living databases
- *   left-overs and what is queued for   of this very catalog in another cluster or copy
- *   removal
+ *   left-overs, dropped tables, and     of this very catalog in another cluster or copy
+ *   what is queued for removal
  *
  * Ledgers that were open are closed: whoever had them may have the same files by hard links and
  * still append, so nothing is written to them any more. Rows and marks can't change in one step. A
@@ -29,6 +29,7 @@
 
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
+#include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
@@ -36,6 +37,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
@@ -111,23 +113,22 @@ take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours,
 	return false;
 }
 
-/* What this very catalog had, in whatever cluster. */
-static void
+/* What this very catalog had, in whatever cluster. Returns whether it has taken the directory. */
+static bool
 take_left(Adoption *a, BfStore *store, const char *dir)
 {
 	BifangMark m;
-	BifangMark ours;
 
+	CHECK_FOR_INTERRUPTS();
 	if (bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
-		bifang_owner_by(&m, dir, NULL) == BIFANG_OWNER_OURS)
-		return;
-	if (strcmp(m.catalog_id, bifang_catalog_id()) != 0 ||
+		bifang_owner_by(&m, dir, NULL) == BIFANG_OWNER_OURS ||
+		strcmp(m.catalog_id, bifang_catalog_id()) != 0 ||
 		(strcmp(m.origin, a->former) != 0 && strcmp(m.origin, bifang_catalog_origin()) != 0))
-		return;
-	ours = m;
-	ours.origin = bifang_catalog_origin();
-	ours.identity = bifang_mark_identity();
-	take(a, store, dir, &ours);
+		return false;
+	m.origin = bifang_catalog_origin();
+	m.identity = bifang_mark_identity();
+	take(a, store, dir, &m);
+	return true;
 }
 
 /* Is there what the catalog names? A store that no server reaches cannot be asked. */
@@ -271,24 +272,20 @@ visit_table(void *arg, const BifangLakeTable *row)
 static void
 adopt_left(Adoption *a, List *ledgers)
 {
-	List *garbage = bifang_catalog_garbage(0);
-	List *dirs = bifang_live_directories(ledgers);
-	ListCell *lc;
-	ListCell *name;
-
-	foreach (lc, dirs)
+	bifang_foreach (const char, dir, bifang_live_directories(ledgers))
+		bifang_foreach (const char, name, bifang_names_in(NULL, dir))
+			take_left(a, NULL, psprintf("%s/%s", dir, name));
+	/* Another catalog may have registered and adopted a dropped table, and then keeps it. */
+	bifang_foreach (const BifangDropped, d, bifang_dropped_tables())
 	{
-		List *names = bifang_names_in(NULL, lfirst(lc));
+		const char *dir = bifang_table_directory(d->table.metadata_location);
+		BfStore *store = bifang_store_of_row(&d->table);
 
-		foreach (name, names)
-		{
-			CHECK_FOR_INTERRUPTS();
-			take_left(a, NULL, psprintf("%s/%s", (char *) lfirst(lc), (char *) lfirst(name)));
-		}
+		if ((store != NULL || !bf_is_uri(dir)) && take_left(a, store, dir))
+			adopt_table(a, &d->table);
 	}
-	foreach (lc, garbage)
+	bifang_foreach (const BifangGarbage, g, bifang_catalog_garbage(0))
 	{
-		const BifangGarbage *g = lfirst(lc);
 		BfStore *store = bifang_store_of_place(g->path);
 
 		if (g->is_dir && (store != NULL || !bf_is_uri(g->path)))
