@@ -207,6 +207,11 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 	BfStatus status = bf_ice_load(arena, store, row->metadata_location, NULL, &old, &err);
 
 	bifang_refuse_guest(row);
+	/* An original that has gone on would delete the commit. A failover alone stops no engine. */
+	if (status == BF_OK &&
+		bifang_owner_of(store, old->location.found, old->metadata->uuid) == BIFANG_OWNER_COPY &&
+		bifang_witness_is_ahead(store, row->metadata_location, 1))
+		bifang_owner_refuse_copy(old->location.found);
 	if (status == BF_OK)
 		status = bf_ice_load(arena, store, new_path, NULL, &next, &err);
 	if (status == BF_OK)

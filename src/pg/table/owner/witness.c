@@ -11,6 +11,7 @@
 #include "utils/memutils.h"
 
 #include "iceberg/table/private.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/identity.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -101,14 +102,28 @@ bifang_witness(const char *table_uuid, const char *metadata_path)
 					  strrchr(metadata_path, '/') + 1);
 }
 
+bool
+bifang_witness_is_ahead(BfStore *store, const char *metadata_path, int commits)
+{
+	return strtoi64(read_text(store, bifang_table_directory(metadata_path)), NULL, 10) - commits >=
+		   strtoi64(strrchr(metadata_path, '/') + 1, NULL, 10);
+}
+
+/* A row that an engine has made has no uuid. */
+static const char *
+uuid_of(const BifangLakeTable *row)
+{
+	return bifang_lake_table(CurrentMemoryContext, NULL, row->metadata_location)->metadata->uuid;
+}
+
 /* Whether another cluster lives only bifang.adopt() or bifang.recover() can say. A table that has
- * gone on beyond that cluster's last commit needs neither, as up to release 0.4. A database that
- * has dropped the table leaves its directory to others, unless it will purge it. */
+ * gone on beyond that cluster's last commit needs neither, as up to release 0.4. Nor does a new
+ * table in the directory of a former one, whose marker neither call would take. A database that has
+ * dropped the table leaves its directory to others, unless it will purge it. */
 bool
 bifang_is_guest(const BifangLakeTable *row)
 {
 	const char *dir = bifang_table_directory(row->metadata_location);
-	const char *name = strrchr(row->metadata_location, '/') + 1;
 	BifangMark m;
 
 	if (bf_is_uri(dir) || bifang_mark_read(NULL, dir, &m) != BIFANG_MARK_READ ||
@@ -118,7 +133,8 @@ bifang_is_guest(const BifangLakeTable *row)
 		return bifang_owner_lives(m.origin);
 	return !bifang_in_data_directory(dir) &&
 		   (m.heir == NULL || strcmp(m.heir, bifang_catalog_origin()) != 0) &&
-		   strtoi64(name, NULL, 10) <= strtoi64(read_text(NULL, dir), NULL, 10);
+		   bifang_witness_is_ahead(NULL, row->metadata_location, 0) &&
+		   strcmp(m.uuid, uuid_of(row)) == 0;
 }
 
 void

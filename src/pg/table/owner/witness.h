@@ -26,6 +26,8 @@
 
 /* The catalog's pointer has come to stand at this file: it is told when the transaction commits. */
 extern void bifang_witness(const char *table_uuid, const char *metadata_path);
+/* Does the marker name a file that is at least so many commits beyond this one? */
+extern bool bifang_witness_is_ahead(BfStore *store, const char *metadata_path, int commits);
 /* Does the table lie in a local directory whose garbage another database removes, such as the
  * original of a restored dump? In a store, bifang_table_claim() raises. */
 extern bool bifang_is_guest(const BifangLakeTable *row);

@@ -32,6 +32,10 @@ for my $case ([ 'a copy of the cluster', $copy, 'postgres' ], [ 'a restored dump
 	$node->safe_psql('postgres', $garbage);
 	is(join(q{}, ($server->psql($database, 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_050_000, "$what keeps its rows");
 }
+my $engine_commit = q{BEGIN; UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location WHERE table_name = 'p'};
+is(($copy->psql('postgres', $engine_commit))[2], q{}, 'engines commit to a promoted standby before bifang.adopt()');
+$node->safe_psql('postgres', q{SELECT bifang.set_property('p', 'a', 'b')});
+like(($copy->psql('postgres', $engine_commit))[2], qr/belongs[ ]to[ ]another[ ]copy.*adopt/sx, 'but not to a copy whose original has gone on');
 $copy->stop;
 
 $node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1'); SELECT bifang.start_worker()});
@@ -102,6 +106,12 @@ like(($other->psql('postgres', q{INSERT INTO p VALUES (1, 2); SELECT bifang.flus
 $node->safe_psql('postgres', $garbage);
 is(join(q{}, ($other->psql('postgres', 'SELECT sum(i) FROM p'))[ 1, 2 ]), 3, 'and keeps its rows');
 $node->stop;
+
+# An engine creates a table under its usual path, where one of a former cluster has left its markers.
+$other->safe_psql('postgres', q{CREATE FOREIGN TABLE reused (i int) SERVER lake; INSERT INTO reused VALUES (1)});
+system_or_bail('cp', "$dir/lake/public/p/_table", "$dir/lake/public/reused/_table");
+$other->safe_psql('postgres', q{UPDATE bifang.iceberg_tables SET table_uuid = NULL WHERE table_name = 'reused'});
+is(join(q{}, ($other->psql('postgres', q{SELECT rows FROM bifang.flush('reused')}))[ 1, 2 ]), 1, q{another table's marker, which bifang.adopt() leaves, stops no flush});
 
 # The older commit marker stands for commits that release 0.4 has made here.
 my $marker = "$dir/lake/public/p/_bifang/_committed";
