@@ -8,9 +8,24 @@
 
 #include "base/ascii.h"
 #include "base/names.h"
+#include "iceberg/table/private.h"
 #include "write/file_names.h"
 
 #define PATH_BYTES 4096
+
+const char *const bf_table_parts[BF_TABLE_PARTS] = {"data", BF_OFFLOAD_DIR, BF_OLD_OFFLOAD_DIR,
+													"metadata", BF_ICE_PRIVATE_DIR};
+
+bool
+bf_is_table_part(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	for (int i = 0; slash != NULL && i < BF_TABLE_PARTS; i++)
+		if (strcmp(slash + 1, bf_table_parts[i]) == 0)
+			return true;
+	return false;
+}
 
 bool
 bf_path_part(const char *name, char out[BF_PATH_PART_BYTES])

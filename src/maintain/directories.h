@@ -8,6 +8,13 @@
 
 #define BF_PATH_PART_BYTES 101
 
+/* The subdirectories of a table. Removing the last of them removes the table's directory too,
+ * unless something else is in it. The one with the commit marker comes last. */
+#define BF_TABLE_PARTS 5
+extern const char *const bf_table_parts[BF_TABLE_PARTS];
+/* Does the path end with the name of such a subdirectory? */
+extern bool bf_is_table_part(const char *path);
+
 /* A name as a part of a path that any file system and URI takes as it is. Returns whether the name
  * had to be changed. */
 extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);

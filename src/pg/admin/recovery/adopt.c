@@ -56,14 +56,6 @@ typedef struct Adoption
 /* Directories --------------------------------------------------------------------------------- */
 
 static void
-leave(const char *dir, const BifangMark *m)
-{
-	ereport(NOTICE, (errmsg("\"%s\" is not taken over", bifang_shown(dir)),
-					 errdetail("It belongs to table %s of database %s (system identifier/oid).",
-							   bifang_shown(m->uuid), bifang_shown(m->origin))));
-}
-
-static void
 take(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours)
 {
 	Assert(strcmp(ours->origin, bifang_catalog_origin()) == 0);
@@ -109,7 +101,9 @@ take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours,
 		take(a, store, dir, ours);
 		return true;
 	}
-	leave(dir, &m);
+	ereport(NOTICE, (errmsg("\"%s\" is not taken over", bifang_shown(dir)),
+					 errdetail("It belongs to table %s of database %s (system identifier/oid).",
+							   bifang_shown(m.uuid), bifang_shown(m.origin))));
 	return false;
 }
 
@@ -289,9 +283,7 @@ adopt_left(Adoption *a, List *ledgers)
 		BfStore *store = bifang_store_of_place(g->path);
 
 		if (g->is_dir && (store != NULL || !bf_is_uri(g->path)))
-			take_left(a, store,
-					  bifang_is_table_part(strrchr(g->path, '/') + 1) ? bifang_parent_of(g->path)
-																	  : g->path);
+			take_left(a, store, bf_is_table_part(g->path) ? bifang_parent_of(g->path) : g->path);
 	}
 }
 

@@ -71,9 +71,8 @@ write_marker_of_queued(const BifangGarbage *g)
 
 	if (!g->is_dir)
 		return false;
-	return bifang_is_table_part(strrchr(g->path, '/') + 1)
-			   ? write_marker_of_table(parent, parent, "", "")
-			   : write_marker_of_ledger(g->path, NULL, "", "");
+	return bf_is_table_part(g->path) ? write_marker_of_table(parent, parent, "", "")
+									 : write_marker_of_ledger(g->path, NULL, "", "");
 }
 
 int32

@@ -72,8 +72,7 @@ remove_queued_path(BifangGarbageRun *run, const BifangGarbage *g)
 static bool
 is_due_directory(const BifangGarbage *g)
 {
-	return g->is_dir &&
-		   (!bifang_is_table_part(strrchr(g->path, '/') + 1) || bifang_garbage_has_waited(g));
+	return g->is_dir && (!bf_is_table_part(g->path) || bifang_garbage_has_waited(g));
 }
 
 /* Markers are written first, or one would come back into an empty directory. Nothing is ours to

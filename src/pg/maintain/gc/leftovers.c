@@ -65,8 +65,8 @@ is_queued(const char *dir)
 {
 	bool queued = false;
 
-	for (int i = 0; !queued && i < (int) lengthof(bifang_table_subdirs); i++)
-		queued = bifang_catalog_is_queued(0, psprintf("%s/%s", dir, bifang_table_subdirs[i]));
+	for (int i = 0; !queued && i < BF_TABLE_PARTS; i++)
+		queued = bifang_catalog_is_queued(0, psprintf("%s/%s", dir, bf_table_parts[i]));
 	return queued;
 }
 

@@ -31,15 +31,6 @@ bifang_is_reached_directly(const char *root, const char *path)
 	return true;
 }
 
-bool
-bifang_is_table_part(const char *name)
-{
-	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
-		if (strcmp(name, bifang_table_subdirs[i]) == 0)
-			return true;
-	return false;
-}
-
 /* Where to look ------------------------------------------------------------------------------- */
 
 static List *

@@ -13,11 +13,6 @@
 #include "pg/server/storage/listing.h"
 #include "maintain/directories.h"
 
-/* What a table's directory is made of. Removing the last of them removes the directory, too, unless
- * something else is in it. The one with the commit marker comes last. */
-static const char *const bifang_table_subdirs[] = {"data", BF_OFFLOAD_DIR, BF_OLD_OFFLOAD_DIR,
-												   "metadata", BF_ICE_PRIVATE_DIR};
-
 /* The directories that ledgers of this database are in, or may be: the default one, those of
  * servers, and wherever `ledgers` are. */
 extern List *bifang_live_directories(List *ledgers);
@@ -25,7 +20,5 @@ extern char *bifang_parent_of(const char *path);
 /* Is the way from a table's directory down to `path` without a symbolic link? What lies behind one
  * may be another table's: nobody looks for left-overs there. */
 extern bool bifang_is_reached_directly(const char *root, const char *path);
-/* Is it the name of a part of a lake table's directory? */
-extern bool bifang_is_table_part(const char *name);
 
 #endif

@@ -60,11 +60,11 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 											"table dropped", dropped_at);
 	/* Only the known subdirectories are queued, because other files in the table's directory are
 	 * not ours. */
-	for (int i = 0; i < (int) lengthof(bifang_table_subdirs); i++)
+	for (int i = 0; i < BF_TABLE_PARTS; i++)
 	{
-		const char *part = psprintf("%s/%s", t->location.found, bifang_table_subdirs[i]);
+		const char *part = psprintf("%s/%s", t->location.found, bf_table_parts[i]);
 
-		if (may_exist(bifang_table_subdirs[i], part))
+		if (may_exist(bf_table_parts[i], part))
 			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
 	}
 }

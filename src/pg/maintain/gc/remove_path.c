@@ -70,8 +70,7 @@ static bool
 remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 {
 	HTAB *named = bifang_garbage_named(run);
-	const char *name = strrchr(g->path, '/') + 1;
-	bool part = g->is_dir && bifang_is_table_part(name);
+	bool part = g->is_dir && bf_is_table_part(g->path);
 	char *parent = bifang_parent_of(g->path);
 	const char *marked = part ? parent : g->path;
 	BifangRemoveKind kind = !g->is_dir ? BIFANG_REMOVE_FILE

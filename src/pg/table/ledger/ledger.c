@@ -204,19 +204,6 @@ make_directory(const BifangTarget *target, const char *dir)
 	return status == BF_OK;
 }
 
-static char *
-schema_text(const BfSchema *schema)
-{
-	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
-	const char *json;
-	char *copy;
-
-	BIFANG_CALL(bf_exec_ledger_schema_text, arena, schema, &json);
-	copy = pstrdup(json);
-	bifang_arena_free(arena);
-	return copy;
-}
-
 /* A catalog's first ledger begins behind those of one that was dropped, and a table's behind those
  * that it had in another catalog. */
 static int64
@@ -289,9 +276,14 @@ number_ledger(const BifangTarget *target)
 static BifangLedger *
 create_ledger(const BifangTarget *target, CommandId cid)
 {
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
 	BifangLedger *l = number_ledger(target);
+	const char *schema = NULL;
 
-	bifang_catalog_insert_ledger(l, l->in_wal ? schema_text(target->schema) : NULL, cid);
+	if (l->in_wal)
+		BIFANG_CALL(bf_exec_ledger_schema_text, arena, target->schema, &schema);
+	bifang_catalog_insert_ledger(l, schema, cid);
+	bifang_arena_free(arena);
 	bifang_numbering_end(l->table_id);
 	return l;
 }
