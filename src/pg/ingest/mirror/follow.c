@@ -264,7 +264,7 @@ warn_of_last_changes(void *arg)
 	const Following *f = arg;
 	const char *name = get_rel_name(f->mirror->target);
 
-	if (f->mirror->state == BIFANG_MIRROR_OUTDATED)
+	if (bifang_mirror_lacks_rows(f->mirror))
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
 				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));
@@ -275,6 +275,15 @@ warn_of_last_changes(void *arg)
 					name),
 			 errhint("That is so if its last changes came after a TRUNCATE, which the "
 					 "publication leaves out.")));
+}
+
+void
+bifang_follow_end(BifangRun *r, BifangMirror *m, int64 n_changes)
+{
+	Following f = {r, m, .replay.n_changes = n_changes};
+
+	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, &f);
+	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
 }
 
 static const ErrorData *
@@ -310,10 +319,8 @@ bifang_follow_source(BifangRun *r, BifangMirror *m)
 	else
 		record(f);
 	MemoryContextDelete(f->cxt);
-	if (!m->ends || m->state == BIFANG_MIRROR_WAITING)
-		return;
-	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, f);
-	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
+	if (m->ends && m->state != BIFANG_MIRROR_WAITING)
+		bifang_follow_end(r, m, f->replay.n_changes);
 }
 
 /* An error fails the round. The next one defers nothing, so there it stops only its own mirror. */

@@ -69,6 +69,18 @@ sub last_changes
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
 }
 
+# The value 'infinity' keeps the mirror from its copy.
+sub dropped_before_copy
+{
+	app('CREATE TABLE late (id int PRIMARY KEY, day date); INSERT INTO late VALUES (1)');
+	ingest();
+	app(q{TRUNCATE late; INSERT INTO late VALUES (2, 'infinity')});
+	ingest();
+	app('DROP TABLE late');
+	ingest();
+	return like(ids('late') . warnings_of('late'), qr/\A1mirror.*lacks\ the\ last\ changes/sx, "$kind: a table that is dropped while its copy is due leaves a warning");
+}
+
 sub lose_slot
 {
 	$source->poll_query_until('postgres', 'SELECT NOT bool_or(active) FROM pg_replication_slots');
@@ -153,7 +165,7 @@ for my $each (qw(local remote))
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
 	sql("SELECT bifang.mirror_schema($arguments)");
-	$_->() for \&bounds, \&last_changes, \&renamed_columns, $kind eq 'remote' ? \&through_root : ();
+	$_->() for \&bounds, \&last_changes, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
