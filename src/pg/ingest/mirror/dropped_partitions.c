@@ -63,6 +63,14 @@ bifang_kept_rows_choose(BifangMirror *m)
 		m->has.kept = NULL;
 }
 
+void
+bifang_kept_rows_warn(Oid target)
+{
+	if (keeps(target))
+		ereport(WARNING, (errmsg("mirror \"%s\" may lack the last changes of a dropped partition",
+								 get_rel_name(target))));
+}
+
 /* Values are kept as text, which the column's new type may read. */
 static void
 take_row(void *arg, TupleTableSlot *row)
@@ -177,10 +185,13 @@ follow_labels(BifangMirror *m, BifangPlan *p, const BfSourceColumn *now)
 BifangInbox *
 bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 {
+	const char *kept_before = p->kept;
 	Taking t = {p->shape};
 	Relation rel;
 
 	keep_dropped_since(m, p);
+	if (p->kept != kept_before)
+		bifang_kept_rows_warn(m->target);
 	if (p->kept == NULL)
 		return NULL;
 	bifang_foreach (BifangPlannedColumn, column, p->columns)

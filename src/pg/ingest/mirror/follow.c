@@ -174,6 +174,8 @@ follow(void *arg)
 							   .skipped = list_difference_oid(f->mirror->leaves, counted.leaves)};
 	if (bifang_held_exist(&counted, r->upstream->inbox))
 		apply_changes(f, written);
+	if (f->replay.has_uncounted && f->plan->kept != f->mirror->has.kept)
+		bifang_kept_rows_warn(f->mirror->target);
 	/* Other engines see the new column at once. */
 	if (f->is_filled)
 		bifang_flush_own_rows(written);

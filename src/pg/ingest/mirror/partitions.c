@@ -119,6 +119,8 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
 	set_old_targets(p);
+	if (list_length(dropped) < list_length(gone))
+		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
 	vague = out->is_routed ? bifang_bounds_vague(old, m->has.pending, m->target) : NIL;
 	dropped = list_concat(dropped, list_difference_oid(vague, after));

@@ -63,6 +63,7 @@ sub last_changes
 	is(ids('emptied'), '1 2', "$kind: a table that is emptied, filled and dropped keeps a state that it had");
 	like(warnings_of('emptied'), qr/lacks\ the\ last\ changes/x, "$kind: and says that it is not the last one");
 	is(ids('k'), '1 2 11', "$kind: so does a partition that is kept");
+	like(warnings_of('k'), qr/may\ lack\ the\ last\ changes/x, "$kind: with a warning too");
 	is(ids('filled') . warnings_of('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
 	app('CREATE TABLE filled (id int PRIMARY KEY)');
 	ingest();
@@ -149,6 +150,9 @@ sub through_root
 	follows('h', q{CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO h SELECT generate_series(1, 9); DROP TABLE h1}, undef, 'a hash partition leads to a copy');
 	sql(q{ALTER FOREIGN TABLE copy.e OPTIONS (dropped_partitions 'keep')});
 	is(app('DROP TABLE e7;' . $new->('e', 6) . 'INSERT INTO e VALUES (6, 1)') . ingest() . sql('SELECT k, id FROM copy.e WHERE k > 1 ORDER BY 1'), "16|1\n7|2", 'a partition is kept beside a new one');
+	app('INSERT INTO e VALUES (6, 2); DROP TABLE e6');
+	ingest();
+	like(warnings_of('e'), qr/may\ lack\ the\ last\ changes/x, 'its last changes cannot be told from others, which gives a warning');
 	app('INSERT INTO lone VALUES (2); DROP TABLE lone');
 	ingest();
 	return like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
