@@ -171,16 +171,6 @@ bf_labels_former_name(const BfSourceColumn *old, const BfSourceColumn *now, bool
 	return NULL;
 }
 
-bool
-bf_labels_are_reused(const BfSourceShape *old, const BfSourceShape *other)
-{
-	for (const BfSourceColumn *c = old->columns; c < old->columns + old->n_columns; c++)
-		for (int32_t i = 0; c->target > 0 && i < other->n_columns; i++)
-			if (bf_labels_former_name(c, &other->columns[i], true) != NULL)
-				return true;
-	return false;
-}
-
 BfStatus
 bf_labels_json(const BfSourceColumn *now, BfBuffer *out, BfError *err)
 {
@@ -210,6 +200,27 @@ put_literal(const char *before, const char *label, BfBuffer *out, BfError *err)
 	for (; *label != '\0'; label++)
 		BF_TRY(bf_buffer_printf(out, err, "%c%.*s", *label, (int) is_doubled(*label), label));
 	return bf_buffer_printf(out, err, "'");
+}
+
+BfStatus
+bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err)
+{
+	BF_TRY(bf_buffer_printf(out, err, "SELECT 1 FROM (VALUES (0::oid, ''::text)"));
+	for (const BfSourceColumn *c = old->columns; c < old->columns + old->n_columns; c++)
+		for (int32_t i = 0; c->target > 0 && i < c->type_parts.n; i++)
+		{
+			const char *part = c->type_parts.all[i];
+
+			if (bf_part_label(part) == NULL)
+				continue;
+			BF_TRY(bf_buffer_printf(out, err, ", ('%u'", oid_at(part)));
+			BF_TRY(put_literal(", ", bf_part_label(part), out, err));
+			BF_TRY(bf_buffer_printf(out, err, ")"));
+		}
+	return bf_buffer_printf(
+		out, err,
+		") had (id, label) JOIN pg_enum own ON own.oid = had.id JOIN pg_enum other ON "
+		"other.enumtypid = own.enumtypid AND other.enumlabel = had.label AND other.oid <> own.oid");
 }
 
 /* Appends the last two arguments of an array_replace() for each renamed label. */

@@ -17,6 +17,7 @@
 #include "pg/server/sql.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
@@ -124,17 +125,15 @@ finish_table(void *arg)
 }
 
 /* The last changes of a dropped table may be older or newer than a rename. Their labels are not
- * certain if another table shows that a name has gone from one label to another. */
+ * certain if a name has gone from one label to another. */
 static bool
 has_uncertain_labels(const BifangRun *r, BifangMirror *m)
 {
-	const bool may_have = m->ends && bifang_held_exist(m, r->upstream->inbox) &&
-						  bifang_types_may_change(r->set, bifang_mirror_shape(m));
+	BifangUpstream *u = r->upstream;
 
-	bifang_foreach (const BifangSourceTable, t, may_have ? r->tables->all : NIL)
-		if (bf_labels_are_reused(bifang_mirror_shape(m), bifang_shape_parse(t->json)))
-			return true;
-	return false;
+	return m->ends && bifang_held_exist(m, u->inbox) &&
+		   u->calls->query(u, BIFANG_TEXT(bf_labels_reused_sql, bifang_mirror_shape(m)), false) !=
+			   NIL;
 }
 
 static void
