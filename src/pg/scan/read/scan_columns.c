@@ -4,8 +4,16 @@
  */
 #include "pg/scan/read/internal.h"
 
-#include "utils/lsyscache.h"
+#include "access/genam.h"
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/pg_enum.h"
 #include "catalog/pg_type.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+#include "utils/syscache.h"
+#include "utils/typcache.h"
 
 #include "pg/catalog/type_chooser.h"
 #include "pg/convert/typemap.h"
@@ -33,6 +41,48 @@ check_meta_type(const BifangColumn *c)
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 						errmsg("column \"%s\" must be of type %s", c->name,
 							   bifang_pg_type_text(types[c->number], -1))));
+}
+
+/* A mirror's rows have the names that labels had in the transaction's snapshot. The server knows
+ * only the newest names, so it would take such a text for another label. */
+static void
+check_enum(Oid typid, const char *column)
+{
+	Relation rel = table_open(EnumRelationId, AccessShareLock);
+	ScanKeyData key;
+	SysScanDesc scan;
+
+	ScanKeyInit(&key, Anum_pg_enum_enumtypid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(typid));
+	scan = systable_beginscan(rel, EnumTypIdLabelIndexId, true, GetTransactionSnapshot(), 1, &key);
+	for (HeapTuple tuple; (tuple = systable_getnext(scan)) != NULL;)
+	{
+		Form_pg_enum had = (Form_pg_enum) GETSTRUCT(tuple);
+
+		if (had->oid != GetSysCacheOid2(ENUMTYPOIDNAME, Anum_pg_enum_oid, ObjectIdGetDatum(typid),
+										NameGetDatum(&had->enumlabel)))
+			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+							errmsg("could not serialize access: a label of column \"%s\" was "
+								   "renamed meanwhile",
+								   column)));
+	}
+	systable_endscan(scan);
+	table_close(rel, AccessShareLock);
+}
+
+static void
+check_labels(Oid typid, const char *column)
+{
+	const TypeCacheEntry *type = lookup_type_cache(getBaseType(typid), TYPECACHE_TUPDESC);
+	TupleDesc members = type->tupDesc != NULL ? CreateTupleDescCopy(type->tupDesc) : NULL;
+
+	if (type->typtype == TYPTYPE_ENUM)
+		check_enum(type->type_id, column);
+	if (OidIsValid(type->typelem))
+		check_labels(type->typelem, column);
+	for (int i = 0; members != NULL && i < members->natts; i++)
+		if (!TupleDescAttr(members, i)->attisdropped)
+			check_labels(TupleDescAttr(members, i)->atttypid, column);
 }
 
 void
@@ -64,6 +114,8 @@ bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att)
 	else
 		c->kind =
 			bifang_kind_of(&s->options)->column != NULL ? BIFANG_FROM_FIELD : BIFANG_FROM_NAME;
+	if (c->kind == BIFANG_FROM_FIELD && IsolationUsesXactSnapshot())
+		check_labels(c->typid, c->name);
 }
 
 int32

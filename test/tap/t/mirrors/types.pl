@@ -242,6 +242,28 @@ sub last_labels
 	return sql('DROP FOREIGN TABLE brief, lasting');
 }
 
+sub old_snapshots
+{
+	my $reader = open_session($lake);
+
+	app(q{CREATE TYPE e4 AS ENUM ('a', 'b'); CREATE TYPE holder AS (e e4); CREATE TABLE seen (id int PRIMARY KEY, e e4, list e4[], h holder); INSERT INTO seen VALUES (1, 'a', '{a}', '(a)'), (2, 'b', '{b}', '(b)')});
+	ingest();
+	sql(q{SELECT bifang.create_mirror('shop.seen', 'public.of_seen', 'lake')}) if $kind eq 'local';
+	said($reader, "\\set ON_ERROR_ROLLBACK on\nBEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+	app(q{ALTER TYPE e4 ADD VALUE 'c'});
+	ingest();
+	gives(said($reader, 'SELECT max(e) FROM copy.seen'), 'b', 'an old snapshot reads a mirror whose enum has a new label');
+	app(swap_of('e4'));
+	ingest();
+	like(said($reader, "SELECT $_"), qr/\A40001/x, "$kind: but not $_ after a swap") for 'e FROM copy.seen', 'list FROM copy.seen', $kind eq 'local' ? 'h FROM of_seen' : ();
+	gives(said($reader, 'SELECT max(id) FROM copy.seen; COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT max(e) FROM copy.seen'), "2\na", 'other columns and later snapshots are read');
+	$reader->quit;
+	sql('DROP FOREIGN TABLE IF EXISTS of_seen');
+	app('DROP TABLE seen');
+	ingest();
+	return sql('DROP FOREIGN TABLE seen');
+}
+
 sub inner_labels
 {
 	app(q{CREATE TYPE hand AS ENUM ('l', 'r'); CREATE TYPE glove AS (h hand, size int); CREATE TABLE worn (id int PRIMARY KEY, g glove) PARTITION BY LIST (id);
@@ -381,7 +403,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
