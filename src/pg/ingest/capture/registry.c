@@ -119,21 +119,14 @@ bifang_set_of_schema(Oid schema)
 	return set;
 }
 
-static BifangMirror *
-mirror_in_schema(Oid target)
+Oid
+bifang_schema_of_mirror(Oid target)
 {
 	const List *rows = bifang_fields_read(&mirror_fields, "schema_mirror_table_target_idx",
 										  COLUMN_TARGET, target, NULL);
 
-	return rows != NIL && OidIsValid(target) ? linitial(rows) : NULL;
-}
-
-Oid
-bifang_schema_of_mirror(Oid target)
-{
-	const BifangMirror *m = mirror_in_schema(target);
-
-	return m != NULL ? m->schema : InvalidOid;
+	return rows != NIL && OidIsValid(target) ? ((BifangMirror *) linitial(rows))->schema
+											 : InvalidOid;
 }
 
 void

@@ -195,7 +195,6 @@ extern BfSourceShape *bifang_shape_parse(Jsonb *json);
 extern char *bifang_shape_member(Jsonb *json, const char *key);
 /* Returns a stored shape in which a member of the column at that position has this JSON. */
 extern Datum bifang_shape_with(Datum stored, int position, const char *key, const char *value);
-extern BfSourceCollation bifang_shape_parse_collation(Jsonb *json);
 extern bool bifang_json_equal(const Jsonb *a, const Jsonb *b);
 
 extern List *bifang_shape_leaf_oids(const BfSourceShape *shape);

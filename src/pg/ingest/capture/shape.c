@@ -57,31 +57,15 @@ bifang_json_equal(const Jsonb *a, const Jsonb *b)
 
 /* ---- shapes ---- */
 
-static BfArena *
-new_arena(void)
-{
-	BfArena *a = bifang_arena(CurrentMemoryContext, "shape", BIFANG_ARENA_MAX_METADATA);
-
-	bf_arena_dense(a);
-	return a;
-}
-
-BfSourceCollation
-bifang_shape_parse_collation(Jsonb *json)
-{
-	BfSourceCollation collation;
-
-	BIFANG_CALL(bf_collation_read, new_arena(), JsonbToCString(NULL, &json->root, 0), &collation);
-	return collation;
-}
-
 BfSourceShape *
 bifang_shape_parse(Jsonb *json)
 {
+	BfArena *a = bifang_arena(CurrentMemoryContext, "shape", BIFANG_ARENA_MAX_METADATA);
 	BfSourceShape *s = palloc(sizeof *s);
 	char *text = JsonbToCString(NULL, &json->root, (int) VARSIZE(json));
 
-	BIFANG_CALL(bf_shape_read, new_arena(), text, s);
+	bf_arena_dense(a);
+	BIFANG_CALL(bf_shape_read, a, text, s);
 	pfree(text);
 	s->json = json;
 	for (int i = 0; i < s->n_leaves; i++)

@@ -72,24 +72,19 @@ due_groups(const BifangRun *r)
 	return list_concat(visible, others);
 }
 
-static int64
-bytes_of(const List *group)
+static bool
+is_for_copier(const BifangRun *r, const List *group)
 {
 	int64 bytes = 0;
 
 	bifang_foreach (const BifangMirror, m, group)
-		bytes += Max(m->copy_bytes, 0);
-	return bytes;
-}
-
-static bool
-is_for_copier(const BifangRun *r, const List *group)
-{
-	bifang_foreach (const BifangMirror, m, group)
+	{
 		if (OidIsValid(r->asked) && m->target == r->asked)
 			return false;
+		bytes += Max(m->copy_bytes, 0);
+	}
 	return !r->copies_all &&
-		   (bytes_of(group) > BIFANG_SMALL_COPY_BYTES || list_length(group) > SMALL_TABLES_MAX);
+		   (bytes > BIFANG_SMALL_COPY_BYTES || list_length(group) > SMALL_TABLES_MAX);
 }
 
 static List *

@@ -195,27 +195,20 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 	bifang_inbox_clear(inbox);
 }
 
-static bool
-has_waiting(const BifangMirrorSet *set)
-{
-	bool found = false;
-
-	bifang_foreach (const BifangMirror, m, set->mirrors)
-		found |= m->state == BIFANG_MIRROR_WAITING;
-	return found;
-}
-
 static void
 advance(BifangRun *r, const BifangSourceTables *before)
 {
 	BifangMirrorSet *set = r->set;
 	const bool follows_schema = bifang_set_rules(set)->follows_schema;
 	const bool is_same = follows_schema && is_reconciled(r, r->tables);
+	bool has_waiting = false;
 
 	if (follows_schema)
 	{
 		bifang_members_check_targets(set);
-		if (!is_same || has_waiting(set))
+		bifang_foreach (const BifangMirror, m, set->mirrors)
+			has_waiting |= m->state == BIFANG_MIRROR_WAITING;
+		if (!is_same || has_waiting)
 			bifang_members_reconcile(set, r->tables);
 	}
 	else if (bifang_source_json(r->tables, ((BifangMirror *) linitial(set->mirrors))->source) ==

@@ -19,6 +19,7 @@
 
 #include "mirror/catalog_query.h"
 #include "mirror/collation.h"
+#include "mirror/shape_json.h"
 #include "mirror/statements.h"
 #include "mirror/texts.h"
 #include "pg/convert/literal.h"
@@ -40,10 +41,9 @@ default_collation(void)
 	if (known.provider == 0)
 	{
 		const BifangSpiRows rows = bifang_spi_internal(BF_DEFAULT_COLLATION_SQL, 0, NULL);
-		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+		BfArena *a = bifang_arena(TopMemoryContext, "collation", BIFANG_ARENA_MAX_METADATA);
 
-		known = bifang_shape_parse_collation(DatumGetJsonbP(bifang_spi_value(&rows, 0, 1)));
-		MemoryContextSwitchTo(caller);
+		BIFANG_CALL(bf_collation_read, a, bifang_spi_text(&rows, 0, 1), &known);
 	}
 	return &known;
 }
