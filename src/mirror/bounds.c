@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/ascii.h"
 #include "base/text.h"
 
 #define LIST_BEGIN "FOR VALUES IN ("
@@ -250,4 +251,41 @@ bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *
 		}
 	}
 	return out->len == start ? bf_text_put(out, "false", err) : BF_OK;
+}
+
+/* ---- stored conditions ---- */
+
+const BfSourceColumn *
+bf_bound_column(const BfSourceShape *shape, const char *at, const char **behind)
+{
+	int64_t attnum = 0;
+	const char *end =
+		at + 1 + bf_ascii_number(at + 1, strspn(at + 1, "0123456789"), INT16_MAX, &attnum);
+
+	*behind = end + (*end != '\0');
+	return bf_shape_column(shape, (int32_t) attnum);
+}
+
+BfStatus
+bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now,
+				   BfBuffer *out, BfError *err)
+{
+	const size_t start = out->len;
+
+	for (const char *at; (at = strchr(condition, BF_BOUND_COLUMN_BEGIN)) != NULL;)
+	{
+		const BfSourceColumn *c;
+
+		BF_TRY(bf_buffer_append(out, condition, (size_t) (at - condition), err));
+		c = bf_bound_column(old, at, &condition);
+		c = c != NULL ? bf_shape_column_named(now, c->name) : NULL;
+		if (c == NULL)
+		{
+			out->len = start;
+			return BF_OK;
+		}
+		BF_TRY(bf_buffer_printf(out, err, "%c%d%c", BF_BOUND_COLUMN_BEGIN, c->attnum,
+								BF_BOUND_COLUMN_END));
+	}
+	return bf_text_put(out, condition, err);
 }

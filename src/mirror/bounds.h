@@ -34,4 +34,13 @@ extern BfStatus bf_leaf_sql(BfSourcePartitions b, const BfSourceLeaf *leaf, BfSo
 extern BfStatus
 bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
+/* Reads the column at a BF_BOUND_COLUMN_BEGIN of a condition. NULL: the shape lacks it. */
+extern const BfSourceColumn *
+bf_bound_column(const BfSourceShape *shape, const char *at, const char **behind);
+/* Appends the condition for the columns of the same names in `now`, or nothing if one is missing.
+ */
+extern BfStatus
+bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now,
+				   BfBuffer *out, BfError *err) BF_MUST_CHECK;
+
 #endif

@@ -9,6 +9,11 @@
 #define CHUNK_BYTES (4 << 20)
 #define CHUNK_MS 200
 
+#define RETRY_MS 250
+#define RETRY_DOUBLINGS_MAX 8
+#define RETRY_PAUSES 4 /* a pause is at least so many times as long as the attempt */
+#define RETRY_MS_MAX 3600000
+
 static int64_t
 least(int64_t a, int64_t b)
 {
@@ -57,4 +62,14 @@ bf_copy_pace_adjust(BfCopyPace *p, int64_t bytes, int64_t ms)
 	const int64_t load = greatest(bytes / CHUNK_BYTES, ms / CHUNK_MS);
 
 	p->items = load == 0 ? least(2 * p->items, p->items_max) : greatest(p->items / load, 1);
+}
+
+int64_t
+bf_retry_pause_ms(int32_t failures, bool passes, int64_t attempt_ms)
+{
+	const int64_t doubled_ms = (int64_t) RETRY_MS
+							   << (passes ? least(failures, BF_PASSING_DOUBLINGS_MAX)
+										  : least(failures + 2, RETRY_DOUBLINGS_MAX));
+
+	return least(greatest(doubled_ms, passes ? 0 : RETRY_PAUSES * attempt_ms), RETRY_MS_MAX);
 }

@@ -37,4 +37,10 @@ extern bool bf_copy_pace_next(BfCopyPace *p);
 /* Says how many bytes the chunk had, and how long it took. */
 extern void bf_copy_pace_adjust(BfCopyPace *p, int64_t bytes, int64_t ms);
 
+#define BF_PASSING_DOUBLINGS_MAX 4
+
+/* The pause before a mirror's next attempt, after so many earlier failures. `passes`: the cause
+ * ends by itself, as a lock does. */
+extern int64_t bf_retry_pause_ms(int32_t failures, bool passes, int64_t attempt_ms);
+
 #endif

@@ -8,6 +8,14 @@
 
 #define MARK_BYTES sizeof "/* 4294967295 */"
 
+BfStatus
+bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out, BfError *err)
+{
+	if (kept != NULL)
+		BF_TRY(bf_buffer_printf(out, err, "%s OR ", kept));
+	return bf_buffer_printf(out, err, BF_KEPT_MARK " %s", leaf, condition);
+}
+
 bool
 bf_kept_has(const char *kept, uint32_t leaf)
 {

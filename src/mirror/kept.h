@@ -6,8 +6,7 @@
 #ifndef BF_MIRROR_KEPT_H
 #define BF_MIRROR_KEPT_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "base/bytes.h"
 
 #define BF_KEPT_MARK "/* %u */"
 /* The kept rows without those of a condition. */
@@ -15,6 +14,9 @@
 /* The kept rows that have a value in the column of that number; see bounds.h. */
 #define BF_KEPT_WITH_VALUE "(%s) AND \1%d\2::text IS NOT NULL"
 
+/* Appends the condition for the kept rows and those of another dropped leaf. */
+extern BfStatus bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out,
+							BfError *err) BF_MUST_CHECK;
 extern bool bf_kept_has(const char *kept, uint32_t leaf);
 /* Blanks the marks of a leaf that the source has again, and returns `kept`. */
 extern char *bf_kept_unmark(char *kept, uint32_t leaf);

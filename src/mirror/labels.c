@@ -203,6 +203,15 @@ put_literal(const char *before, const char *label, BfBuffer *out, BfError *err)
 }
 
 BfStatus
+bf_labels_create_sql(const char *name, BfSourceTexts labels, BfBuffer *out, BfError *err)
+{
+	BF_TRY(bf_buffer_printf(out, err, "CREATE TYPE %s AS ENUM (", name));
+	for (int32_t i = 0; i < labels.n; i++)
+		BF_TRY(put_literal(i > 0 ? ", " : "", labels.all[i], out, err));
+	return bf_buffer_printf(out, err, ")");
+}
+
+BfStatus
 bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err)
 {
 	BF_TRY(bf_buffer_printf(out, err, "SELECT 1 FROM (VALUES (0::oid, ''::text)"));

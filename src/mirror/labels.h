@@ -17,6 +17,9 @@ extern uint32_t bf_label_hash(const char *label);
 /* The hash that the label in one of a column's type_parts has had; 0: the comment lacks it. */
 extern uint32_t bf_labels_find(const char *comment, const char *part);
 
+/* Appends the statement that creates an enum under a quoted name. */
+extern BfStatus bf_labels_create_sql(const char *name, BfSourceTexts labels, BfBuffer *out,
+									 BfError *err) BF_MUST_CHECK;
 /* Appends the comment of the type that is a copy of the column's enum. */
 extern BfStatus
 bf_labels_comment(const BfSourceColumn *c, BfBuffer *out, BfError *err) BF_MUST_CHECK;

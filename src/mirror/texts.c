@@ -9,6 +9,8 @@
 #include "base/text.h"
 #include "mirror/transactions.h"
 
+#define NUMBERS_PER_COLUMN 4
+#define NUMBERS_PER_LEAF 3
 #define VERSION_WITH_TID_RANGES 140000
 #define RANGE_SQL "ctid >= '(%u,%u)' AND ctid < '(%u,%u)'"
 
@@ -81,6 +83,29 @@ bf_leaves_array(const BfSourceShape *shape, BfBuffer *out, BfError *err)
 								leaf->filenode, leaf->toast_filenode));
 	}
 	return bf_buffer_printf(out, err, "}");
+}
+
+BfStatus
+bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStoredNumbers leaves, BfSourceShape *out,
+				   BfError *err)
+{
+	const int64_t *v = columns.all;
+
+	out->n_columns = columns.n / NUMBERS_PER_COLUMN;
+	out->n_leaves = leaves.n / NUMBERS_PER_LEAF;
+	BF_NEW(a, out->columns, out->n_columns, err);
+	BF_NEW(a, out->leaves, out->n_leaves, err);
+	for (int32_t i = 0; i < out->n_columns; i++, v += NUMBERS_PER_COLUMN)
+		out->columns[i] = (BfSourceColumn){.attnum = (int16_t) v[0],
+										   .typid = (uint32_t) v[1],
+										   .typmod = (int32_t) v[2],
+										   .target = (int16_t) v[3]};
+	v = leaves.all;
+	for (int32_t i = 0; i < out->n_leaves; i++, v += NUMBERS_PER_LEAF)
+		out->leaves[i] = (BfSourceLeaf){.relid = (uint32_t) v[0],
+										.filenode = (uint32_t) v[1],
+										.toast_filenode = (uint32_t) v[2]};
+	return BF_OK;
 }
 
 BfStatus

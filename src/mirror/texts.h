@@ -23,6 +23,17 @@ extern BfStatus
 bf_columns_array(const BfSourceShape *shape, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_leaves_array(const BfSourceShape *shape, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+
+typedef struct BfStoredNumbers
+{
+	int32_t n;
+	const int64_t *all;
+} BfStoredNumbers;
+
+/* Gives the shape the columns and leaves of those two arrays. The columns lack their names. */
+extern BfStatus bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStoredNumbers leaves,
+								   BfSourceShape *out, BfError *err) BF_MUST_CHECK;
+
 /* The condition for the rows from `first` to before `end`, on a server of that version. */
 extern BfStatus bf_pages_condition(int version, BfHeapPlace first, BfHeapPlace end, BfBuffer *out,
 								   BfError *err) BF_MUST_CHECK;

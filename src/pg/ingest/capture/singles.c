@@ -24,9 +24,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
-#define NUMBERS_PER_COLUMN 4
-#define NUMBERS_PER_LEAF 3
-
 typedef struct Row
 {
 	BifangMirrorSet set;
@@ -56,46 +53,33 @@ static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof
 
 /* ---- shapes as arrays ---- */
 
-static Datum *
-numbers_of(Datum array, int *n)
+static BfStoredNumbers
+numbers_of(Datum datum)
 {
-	Datum *numbers;
+	ArrayType *array = DatumGetArrayTypeP(datum);
 
-	deconstruct_array(DatumGetArrayTypeP(array), INT8OID, sizeof(int64), FLOAT8PASSBYVAL,
-					  TYPALIGN_DOUBLE, &numbers, NULL, n);
-	return numbers;
+	return (BfStoredNumbers){
+		array_contains_nulls(array) ? 0 : ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array)),
+		(const int64_t *) ARR_DATA_PTR(array)};
 }
 
 static void
 read_arrays(Row *r)
 {
-	BfSourceShape *shape = palloc0(sizeof *shape);
-	int n;
-	const Datum *v = numbers_of(r->columns, &n);
+	BfSourceShape *shape = BIFANG_NEW(BfSourceShape, .relid = r->mirror.source);
 
-	shape->relid = r->mirror.source;
-	shape->n_columns = Min(list_length(r->names), n / NUMBERS_PER_COLUMN);
-	shape->columns = palloc((Size) shape->n_columns * sizeof *shape->columns);
-	for (int i = 0; i < shape->n_columns; i++, v += NUMBERS_PER_COLUMN)
+	BIFANG_CALL(bf_shape_of_arrays,
+				bifang_arena(CurrentMemoryContext, "shape", BIFANG_ARENA_MAX_METADATA),
+				numbers_of(r->columns), numbers_of(r->leaves), shape);
+	shape->n_columns = Min(shape->n_columns, list_length(r->names));
+	for (int i = 0; i < shape->n_columns; i++)
 	{
-		shape->columns[i] = (BfSourceColumn){.attnum = (AttrNumber) DatumGetInt64(v[0]),
-											 .name = strVal(list_nth(r->names, i)),
-											 .typid = (Oid) DatumGetInt64(v[1]),
-											 .typmod = (int32) DatumGetInt64(v[2]),
-											 .target = (AttrNumber) DatumGetInt64(v[3])};
+		shape->columns[i].name = strVal(list_nth(r->names, i));
 		r->mirror.has.targets = lappend_int(r->mirror.has.targets, shape->columns[i].target);
 	}
-	v = numbers_of(r->leaves, &n);
-	shape->n_leaves = n / NUMBERS_PER_LEAF;
-	shape->leaves = palloc((Size) shape->n_leaves * sizeof *shape->leaves);
-	for (int i = 0; i < shape->n_leaves; i++, v += NUMBERS_PER_LEAF)
-	{
-		shape->leaves[i] = (BfSourceLeaf){.relid = (Oid) DatumGetInt64(v[0]),
-										  .filenode = (Oid) DatumGetInt64(v[1]),
-										  .toast_filenode = (Oid) DatumGetInt64(v[2])};
+	for (int i = 0; i < shape->n_leaves; i++)
 		if (!OidIsValid(shape->leaves[i].filenode))
 			r->mirror.state = BIFANG_MIRROR_OUTDATED;
-	}
 	r->mirror.leaves = bifang_shape_leaf_oids(shape);
 	if (r->mirror.has.stored == 0)
 		r->mirror.has.shape = shape;

@@ -113,38 +113,24 @@ refuse_lost_column(const BfSourceShape *shape)
 					 "dropped_partitions to 'delete'.")));
 }
 
-/* Writes either the target's names, or the numbers in `now`. */
-static char *
-replace_columns(const char *condition, const BfSourceShape *shape, Oid target,
-				const BfSourceShape *now)
+char *
+bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target)
 {
 	StringInfoData s;
 
 	initStringInfo(&s);
 	for (const char *at; (at = strchr(condition, BF_BOUND_COLUMN_BEGIN)) != NULL;)
 	{
-		char *end;
-		const BfSourceColumn *c = bf_shape_column(shape, (int) strtol(at + 1, &end, 10));
+		const BfSourceColumn *c;
 
-		if (c != NULL && now != NULL)
-			c = bf_shape_column_named(now, c->name);
-		if (c == NULL || (now == NULL && c->target <= 0))
-			refuse_lost_column(now != NULL ? now : shape);
 		appendBinaryStringInfo(&s, condition, (int) (at - condition));
-		if (now != NULL)
-			appendStringInfo(&s, "%c%d%c", BF_BOUND_COLUMN_BEGIN, c->attnum, BF_BOUND_COLUMN_END);
-		else
-			appendStringInfoString(&s, quote_identifier(get_attname(target, c->target, false)));
-		condition = end + (*end != '\0');
+		c = bf_bound_column(shape, at, &condition);
+		if (c == NULL || c->target <= 0)
+			refuse_lost_column(shape);
+		appendStringInfoString(&s, quote_identifier(get_attname(target, c->target, false)));
 	}
 	appendStringInfoString(&s, condition);
 	return s.data;
-}
-
-char *
-bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target)
-{
-	return replace_columns(condition, shape, target, NULL);
 }
 
 void
@@ -177,12 +163,9 @@ bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relatio
 char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now)
 {
-	return condition != NULL ? replace_columns(condition, old, InvalidOid, now) : NULL;
-}
+	char *text = condition != NULL ? BIFANG_TEXT(bf_bounds_renumber, condition, old, now) : NULL;
 
-char *
-bifang_bounds_keep(const char *kept, Oid leaf, const char *condition)
-{
-	return psprintf("%s" BF_KEPT_MARK " %s", kept != NULL ? psprintf("%s OR ", kept) : "", leaf,
-					condition);
+	if (text != NULL && text[0] == '\0')
+		refuse_lost_column(now);
+	return text;
 }

@@ -112,7 +112,7 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 		if (condition != NULL && m->has.by_names)
 			condition = bifang_bounds_renumber(condition, old, p->shape);
 		if (condition != NULL)
-			p->kept = bifang_bounds_keep(p->kept, leaf->relid, condition);
+			p->kept = BIFANG_TEXT(bf_kept_add, p->kept, leaf->relid, condition);
 	}
 }
 

@@ -115,13 +115,8 @@ create(Oid schema, const BfSourceType *type)
 {
 	const char *name =
 		quote_qualified_identifier(get_namespace_name(schema), name_of_copy(schema, type));
-	StringInfoData labels;
 
-	initStringInfo(&labels);
-	for (int i = 0; i < type->labels.n; i++)
-		appendStringInfo(&labels, "%s%s", i > 0 ? ", " : "",
-						 quote_literal_cstr(type->labels.all[i]));
-	(void) bifang_capture_execute(psprintf("CREATE TYPE %s AS ENUM (%s)", name, labels.data));
+	(void) bifang_capture_execute(BIFANG_TEXT(bf_labels_create_sql, name, type->labels));
 }
 
 static void

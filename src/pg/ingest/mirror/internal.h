@@ -43,9 +43,6 @@ bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relatio
 extern char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 
-/* Adds a dropped leaf's rows to those that are kept, which may be NULL. */
-extern char *bifang_bounds_keep(const char *kept, Oid leaf, const char *condition);
-
 /* plan.c */
 
 /* The target of a column that was left out, and is to be mirrored from now on. */

@@ -13,6 +13,7 @@
 
 #include "utils/lsyscache.h"
 
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 #define NO_BOUNDS "The rows of a partition cannot be told from the others."
@@ -36,7 +37,7 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 		const char *condition = bifang_bounds_of(old, leaf, m->target);
 
 		if (condition != NULL)
-			p->kept = bifang_bounds_keep(p->kept, relid, condition);
+			p->kept = BIFANG_TEXT(bf_kept_add, p->kept, relid, condition);
 		else
 			ereport(WARNING,
 					(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",

@@ -10,6 +10,7 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "mirror/copy_pace.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/tables/names.h"
@@ -20,12 +21,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/owner/owner.h"
-
-#define RETRY_MS 250
-#define RETRY_DOUBLINGS_MAX 8
-#define PASSING_DOUBLINGS_MAX 4
-#define RETRY_PAUSES 4 /* a pause is at least so many times as long as the attempt */
-#define RETRY_MS_MAX 3600000
 
 static bool is_running = false;
 
@@ -200,14 +195,11 @@ bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began
 {
 	const TimestampTz now = GetCurrentTimestamp();
 	const bool passes = error != NULL && is_passing(error);
-	int64 pause_ms = RETRY_MS << Min(t->failures + (passes ? 0 : 2),
-									 passes ? PASSING_DOUBLINGS_MAX : RETRY_DOUBLINGS_MAX);
 
-	if (!passes)
-		pause_ms = Max(pause_ms, RETRY_PAUSES * TimestampDifferenceMilliseconds(began, now));
-	t->retry_at = TimestampTzPlusMilliseconds(now, Min(pause_ms, RETRY_MS_MAX));
+	t->retry_at = TimestampTzPlusMilliseconds(
+		now, bf_retry_pause_ms(t->failures, passes, TimestampDifferenceMilliseconds(began, now)));
 	t->failures += t->failures < PG_INT16_MAX;
-	if (error != NULL && (!passes || t->failures > PASSING_DOUBLINGS_MAX))
+	if (error != NULL && (!passes || t->failures > BF_PASSING_DOUBLINGS_MAX))
 		t->error = bifang_error_text(error);
 }
 
