@@ -209,14 +209,33 @@ foreign_sequence(const BfIceMetadata *m, const BfIceSnapshot *s)
 	return 0;
 }
 
+/* The latest time at which a gap with that head can begin. The head's own time may be earlier,
+ * because a commit of another engine can set the table's clock back. */
+static int64_t
+latest_ms(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	int64_t ms = s != NULL ? s->timestamp_ms : 1;
+
+	for (int32_t i = 0;
+		 s != NULL && i < m->snapshots.n && bf_ice_summary(s, BF_ICE_ROUTINE) != NULL;
+		 i++, s = bf_ice_ancestor(m, s))
+	{
+		const BfIceGap gap = bf_ice_gap(s);
+
+		ms = BF_MAX(ms, s->timestamp_ms);
+		ms = BF_MAX(ms, gap.first_ms);
+	}
+	return ms;
+}
+
 void
 bf_position_describe_history(BfPosition *p, const BfIceMetadata *m)
 {
 	const BfIceSnapshot *main = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-	const BfIceSnapshot *branch = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+	const int64_t main_ms = latest_ms(m, main);
+	const int64_t branch_ms = latest_ms(m, bf_ice_ref(m, BF_ICE_BRANCH_BIFANG));
 
-	p->heads_ms =
-		BF_MAX(main != NULL ? main->timestamp_ms : 1, branch != NULL ? branch->timestamp_ms : 1);
+	p->heads_ms = BF_MAX(main_ms, branch_ms);
 	p->foreign_sequence = foreign_sequence(m, main);
 }
 

@@ -47,7 +47,8 @@ typedef struct BfPosition
 	/* The transaction whose own rows it counts, before they are committed; both 0 = none. */
 	int64_t cluster;
 	int64_t xid;
-	/* The time of the later head; 0 = neither this nor foreign_sequence is known. */
+	/* The latest time of the heads, and of the ancestors with which they may be thinned; 0 =
+	 * neither this nor foreign_sequence is known. */
 	int64_t heads_ms;
 	/* Of main's newest snapshot in which another engine has changed rows; 0 = there was none. */
 	int64_t foreign_sequence;

@@ -70,7 +70,14 @@ my $after = position('theirs_new');
 sql("DELETE FROM $_ WHERE i = 1; SELECT bifang.flush('$_')") for qw(deleted forgotten);
 they('forgotten', \&tag_head);
 sql(flushed('forgotten', 9) . q{SELECT bifang.expire('forgotten', '0')});
-sql(flushed($_, 9) x 230) for @tables;
+sql('CREATE FOREIGN TABLE skewed (i int, change text OPTIONS (meta \'change\')) SERVER lake;' . flushed('skewed', 1) . flushed('skewed', 2));
+they('skewed', sub { tag_head(@_); $_[0]{'last-updated-ms'} += 3000 });
+sql(flushed('skewed', 3));
+they('skewed', sub { $_[0]{'last-updated-ms'} -= 3000 });
+sql(flushed('skewed', 4));
+my $skewed = position('skewed');
+sql(flushed('skewed', 5));
+sql(flushed($_, 9) x 230) for @tables, 'skewed';
 
 like(since('theirs_lost', $lost{theirs_lost}), $refused, 'the position counts a lost commit of another engine');
 like(since('theirs_new', $lost{theirs_new}), $refused, 'another engine has got one of its sequence numbers');
@@ -79,5 +86,6 @@ like(since('forgotten', $lost{forgotten}), $refused, 'and these deletes are forg
 is(since('theirs_lost', $before{theirs_lost}), q{}, 'a position from before the failover holds');
 is(since('theirs_new', $before{theirs_new}), 'delete2', 'also across the commit of another engine');
 is(since('theirs_new', $after), q{}, 'and so does a position behind that commit');
+is(since('skewed', $skewed), 'insert5', 'and a position behind commits of engines whose clocks differ');
 
 done_testing();
