@@ -6,6 +6,7 @@
  */
 #include "iceberg/table/late_files.h"
 
+#include "avro/container.h"
 #include "iceberg/table/columns.h"
 #include "iceberg/table/internal.h"
 #include "parquet/parquet.h"
@@ -63,45 +64,100 @@ is_late_by(const Search *s, const BfIceFile *file, const BfIceCount *counts, int
 	return false;
 }
 
-/* A writer may leave any column out of the metrics, but not out of the file's own schema. */
-static BfStatus
-search_footer(Search *s, const BfIceFile *file, BfError *err)
+/* The top-level fields of a data file, or the key of an equality delete. */
+typedef struct FieldIds
+{
+	int32_t *all;
+	int32_t n;
+} FieldIds;
+
+static bool
+are_late(const Search *s, const BfIceFile *file, FieldIds ids)
 {
 	bool has_new = false, has_old = false;
+
+	for (int32_t i = 0; i < ids.n; i++)
+	{
+		has_new |= ids.all[i] >= s->replacing_id;
+		has_old |= ids.all[i] > 0 && is_given_up(s, file, ids.all[i], true);
+	}
+	return has_old && !has_new;
+}
+
+static BfStatus
+read_parquet_ids(BfArena *a, BfSource *source, FieldIds *out, BfError *err)
+{
 	const BfSchema *schema;
 	BfParquetFile *parquet;
+
+	BF_TRY(bf_parquet_open(a, source, NULL, &parquet, err));
+	schema = bf_parquet_schema(parquet);
+	BF_NEW(a, out->all, schema->n_fields, err);
+	for (out->n = 0; out->n < schema->n_fields; out->n++)
+		out->all[out->n] = schema->fields[out->n].id;
+	return BF_OK;
+}
+
+static BfStatus
+read_avro_ids(BfArena *a, BfSource *source, FieldIds *out, BfError *err)
+{
+	const BfAvroSchema *schema;
+	BfAvroReader *reader;
+
+	BF_TRY(bf_avro_open(a, source, &reader, err));
+	schema = bf_avro_reader_schema(reader);
+	*out = (FieldIds){schema->field_ids, schema->type == BF_AVRO_RECORD ? schema->n_children : 0};
+	return BF_OK;
+}
+
+/* A writer may leave any column out of the metrics, but not out of the file's own schema. */
+static BfStatus
+search_schema(Search *s, const BfIceFile *file, BfError *err)
+{
+	const bool is_avro = strcmp(file->format, "AVRO") == 0;
+	FieldIds ids = {NULL, 0};
 	BfSource *source;
 	const char *path;
 
+	if (!is_avro && strcmp(file->format, "PARQUET") != 0)
+		return BF_OK;
 	BF_TRY(bf_location_resolve(s->entries, &s->table->location, file->path, &path, err));
 	BF_TRY(bf_source_open_file(s->entries, bf_ice_file(s->table, path, file->file_size), NULL,
 							   &source, err));
-	BF_TRY(bf_parquet_open(s->entries, source, NULL, &parquet, err));
-	schema = bf_parquet_schema(parquet);
-	for (const BfField *f = schema->fields; f < schema->fields + schema->n_fields; f++)
-	{
-		has_new |= f->id >= s->replacing_id;
-		has_old |= f->id > 0 && is_given_up(s, file, f->id, true);
-	}
-	s->is_found = has_old && !has_new;
+	BF_TRY(is_avro ? read_avro_ids(s->entries, source, &ids, err)
+				   : read_parquet_ids(s->entries, source, &ids, err));
+	s->is_found = are_late(s, file, ids);
 	bf_source_close(source);
 	return BF_OK;
 }
 
 static BfStatus
-visit_file(void *arg, const BfIceFile *file, BfError *err)
+search_data_file(Search *s, const BfIceFile *file, BfError *err)
 {
 	const BfIceFileMetrics *m = &file->metrics;
+
+	s->is_found = is_late_by(s, file, m->sizes, m->n_sizes) ||
+				  is_late_by(s, file, m->value_counts, m->n_value_counts) ||
+				  is_late_by(s, file, m->null_counts, m->n_null_counts);
+	if (s->is_found || has_new_field(s, m->sizes, m->n_sizes) ||
+		has_new_field(s, m->value_counts, m->n_value_counts))
+		return BF_OK;
+	return search_schema(s, file, err);
+}
+
+static BfStatus
+visit_file(void *arg, const BfIceFile *file, BfError *err)
+{
 	Search *s = arg;
 
-	if (file->status == BF_ICE_ADDED)
-		s->is_found |= is_late_by(s, file, m->sizes, m->n_sizes) ||
-					   is_late_by(s, file, m->value_counts, m->n_value_counts) ||
-					   is_late_by(s, file, m->null_counts, m->n_null_counts);
-	if (file->status == BF_ICE_ADDED && !s->is_found && strcmp(file->format, "PARQUET") == 0 &&
-		!has_new_field(s, m->sizes, m->n_sizes) &&
-		!has_new_field(s, m->value_counts, m->n_value_counts))
-		BF_TRY(search_footer(s, file, err));
+	if (file->status == BF_ICE_ADDED && !s->is_found)
+	{
+		if (file->content == BF_ICE_DATA)
+			BF_TRY(search_data_file(s, file, err));
+		else if (file->content == BF_ICE_EQUALITY_DELETES)
+			s->is_found = are_late(
+				s, file, (FieldIds){file->deletes.equality_ids, file->deletes.n_equality_ids});
+	}
 	bf_arena_reset(s->entries);
 	return BF_OK;
 }
@@ -119,7 +175,7 @@ search_snapshot(BfArena *a, Search *s, const BfIceTable *t, const BfIceSnapshot 
 		const BfIceManifest *m = &manifests[i];
 		const char *path;
 
-		if (m->deletes || m->added_snapshot_id != snapshot->id || m->added_files == 0)
+		if (m->added_snapshot_id != snapshot->id || m->added_files == 0)
 			continue;
 		BF_TRY(bf_location_resolve(a, &t->location, m->path, &path, err));
 		BF_TRY(bf_ice_read_manifest(s->entries, bf_ice_file(t, path, m->length), m, t->metadata,

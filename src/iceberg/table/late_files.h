@@ -1,9 +1,10 @@
 /*
- * iceberg/table/late_files.h: data files that an engine wrote before a column got another type, and
+ * iceberg/table/late_files.h: files that an engine wrote before a column got another type, and
  * commits afterwards.
  *
  * Such a column is a new field, which those files lack, so their rows would have NULL in it. The
- * metrics of a manifest's entry tell which fields a file has, or else its Parquet footer does.
+ * metrics of a manifest's entry tell which fields a file has, or else its own schema does. An
+ * equality delete whose key has the former field would delete no row.
  */
 #ifndef BF_ICEBERG_LATE_FILES_H
 #define BF_ICEBERG_LATE_FILES_H

@@ -65,6 +65,26 @@ sub expire
 	};
 }
 
+# Makes t a copy of a table of Spark with its first $n snapshots, alters a column, and commits the next snapshot.
+sub commit_late
+{
+	my ($n, $alter) = @_;
+	my $dir = PostgreSQL::Test::Utils::tempdir() . '/t';
+
+	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", $dir);
+	my $start = decode_json(slurp_file("$dir/metadata/v" . ($n + 1) . '.metadata.json'));
+
+	substr $start->{'table-uuid'}, 0, 4, ++$number;
+	$start->{properties} = {};
+	append_to_file("$dir/metadata/00009-start.metadata.json", encode_json($start));
+	sql("DROP FOREIGN TABLE t; SELECT bifang.drop_table('lake', 'public', 't');"
+		  . "SELECT bifang.register_table('lake', 'public', 't', '$dir/metadata/00009-start.metadata.json');"
+		  . "IMPORT FOREIGN SCHEMA public LIMIT TO (t) FROM SERVER lake INTO public; ALTER FOREIGN TABLE t ALTER $alter");
+	my $late = decode_json(slurp_file("$dir/metadata/v4.metadata.json"))->{snapshots}[$n];
+
+	return they(sub { push @{ $_[0]{snapshots} }, { %$late, 'sequence-number' => ++$_[0]{'last-sequence-number'} } });
+}
+
 for my $engine ('Java', 'PyIceberg')
 {
 	optimize();
@@ -132,5 +152,14 @@ sql("SELECT bifang.flush('t'); ALTER DATABASE postgres SET lock_timeout = '5s'")
 $writer->query_safe('BEGIN; INSERT INTO t (i) VALUES (1)');
 like(they(sub { $_->{fields}[0]{required} = JSON::PP::true for @{ $_[0]{schemas} } }), qr/unflushed[ ]rows/x, 'a column cannot become required beside an open writer');
 $writer->quit;
+
+# Spark's files from before a column got another type. Avro files have no metrics.
+for my $case ([ 'an Avro file', 0, 's TYPE int USING length(s)', 'id TYPE bigint USING id + 1' ], [ 'an equality delete', 2, 's TYPE int USING length(s)', 'id TYPE text' ])
+{
+	my ($what, $before, $unfit, $fit) = @$case;
+
+	like(commit_late($before, $unfit), qr/written[ ]before[ ]column/x, "$what is refused after ALTER $unfit");
+	is(commit_late($before, $fit), q{}, "but not after ALTER $fit");
+}
 $node->stop;
 done_testing();
