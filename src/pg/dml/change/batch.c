@@ -10,6 +10,7 @@
 #include "pg/dml/change/internal.h"
 #include "pg/scan/read/ctid.h"
 #include "pg/server/custom.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 #define BATCH_ROWS_MIN 16
@@ -125,9 +126,7 @@ fill_buffer(BifangBatch *b)
 static void
 take_rows(BifangBatch *b, int most)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(b->rows_cxt, "bifang taken batch", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang taken batch");
 	Buffered *rows = &b->rows[b->next];
 	const Target *target = rows->target;
 	BifangRowToDelete *wanted = palloc0(sizeof *wanted * (Size) most);
@@ -149,8 +148,7 @@ take_rows(BifangBatch *b, int most)
 	if (n_tried < n)
 		b->streak = 0;
 	b->n_tried = b->next + Max(n_tried, 1);
-	MemoryContextSwitchTo(caller);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 }
 
 /* A short row is packed in a tuple. The executor would unpack it into the statement's memory. */

@@ -21,7 +21,6 @@
 #include "optimizer/appendinfo.h"
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 
 #include "pg/catalog/position.h"
 #include "pg/dml/change/batch.h"
@@ -46,7 +45,6 @@ typedef struct Statement
 	BifangBatch *batch; /* NULL: there are none */
 	BifangVariantGuard *variants;
 	/* From the first row on. */
-	MemoryContext row_cxt;
 	BifangFetch fetch;
 	BifangSuccessors successors;
 	int64 n_added;
@@ -209,14 +207,6 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		begin_taking_early(s);
 }
 
-static void
-before_first_row(Statement *s)
-{
-	s->row_cxt = AllocSetContextCreate(s->estate->es_query_cxt, "bifang changed row",
-									   ALLOCSET_DEFAULT_SIZES);
-	bifang_deleter_open(&s->deleter);
-}
-
 /* ---- taking a row ---- */
 
 /* False: *taker has it. */
@@ -285,10 +275,9 @@ recheck(Statement *s, Version *v, TupleTableSlot *old)
 
 	Assert(v->source.file == NULL && !IsolationUsesXactSnapshot());
 	bifang_fetch(&s->fetch, s->estate->es_query_cxt, rel, v->source.key, v->row, old);
-	caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(s->estate));
 	if (s->changer.operation == CMD_UPDATE)
 		(void) bifang_binding_check_newest(bifang_modify_binding(s->rri->ri_FdwState));
-	MemoryContextSwitchTo(s->estate->es_query_cxt);
+	caller = MemoryContextSwitchTo(s->estate->es_query_cxt);
 	EvalPlanQualSlot(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex)->tts_tableOid =
 		RelationGetRelid(rel);
 	v->planned = EvalPlanQual(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex, old);
@@ -334,15 +323,13 @@ take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
 
 	if (isnull || !bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &v.source, &v.row))
 		refuse_past(s->rri->ri_RelationDesc);
-	if (s->row_cxt == NULL)
-		before_first_row(s);
-	caller = MemoryContextSwitchTo(s->row_cxt);
+	bifang_deleter_open(&s->deleter);
+	caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(s->estate));
 	bifang_deleter_record(&s->deleter);
 	taken = bifang_batch_has_taken(s->batch) || take_newest(s, &v, old);
 	if (taken)
 		bifang_variant_guard_check(s->variants, v.source, v.row);
 	MemoryContextSwitchTo(caller);
-	MemoryContextReset(s->row_cxt);
 	return taken ? v.planned : NULL;
 }
 

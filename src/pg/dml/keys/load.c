@@ -3,12 +3,12 @@
  */
 #include "pg/dml/keys/load.h"
 
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/internal.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/ledger/locks.h"
 
@@ -22,7 +22,6 @@ typedef struct Check
 	const BifangLedger *ledger;
 	BifangKey key;
 	BifangKeyIndex *index;
-	MemoryContext key_cxt;
 	BifangKeySort *sort;
 	int64 n_keys;
 	int64 first_null; /* the entry of a row that has no key; -1 = none was seen */
@@ -99,14 +98,13 @@ close_index(Check *c)
 static bool
 exists(Check *c, const BfPkKey *key)
 {
-	MemoryContext caller = MemoryContextSwitchTo(c->key_cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang key");
 	bool found = false;
 
 	bifang_foreach (const BifangKeyPlace, p, bifang_keys_latch(c->index, key, NULL))
 		found |= p->fate == BIFANG_ROW_THERE && p->source.key != c->ledger->id;
 	bifang_keys_unlatch(c->index, key, InvalidTransactionId);
-	MemoryContextSwitchTo(caller);
-	MemoryContextReset(c->key_cxt);
+	bifang_scratch_end(scratch);
 	return found;
 }
 
@@ -147,7 +145,6 @@ bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger)
 
 	if (!bifang_keys_of_table(&spec->to->table, &c.key))
 		elog(ERROR, "the primary key was removed during a load");
-	c.key_cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang key", ALLOCSET_DEFAULT_SIZES);
 	/* The load's own files stay where they are, so they are read without the lock against moves. */
 	open_index(&c);
 	reading = *c.index;
