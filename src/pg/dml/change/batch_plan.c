@@ -46,16 +46,24 @@ calls_what_notices(Node *node, void *arg)
 }
 
 bool
-bifang_table_notices(Oid relid, bool with_triggers)
+bifang_table_notices(Oid relid, CmdType operation, bool with_triggers)
 {
 	Relation rel = table_open(relid, NoLock);
-	const TupleConstr *constr = RelationGetDescr(rel)->constr;
+	const TupleConstr *constr = operation != CMD_DELETE ? RelationGetDescr(rel)->constr : NULL;
 	bool notices = false;
 
 	for (int i = 0; constr != NULL && i < constr->num_check; i++)
 		notices |= calls_what_notices(stringToNode(constr->check[i].ccbin), NULL);
-	for (int i = 0; with_triggers && rel->trigdesc != NULL && i < rel->trigdesc->numtriggers; i++)
-		notices |= !TRIGGER_FOR_AFTER(rel->trigdesc->triggers[i].tgtype);
+	for (int i = 0; constr != NULL && i < constr->num_defval; i++)
+		if (TupleDescAttr(RelationGetDescr(rel), constr->defval[i].adnum - 1)->attgenerated)
+			notices |= calls_what_notices(stringToNode(constr->defval[i].adbin), NULL);
+	for (int i = 0; rel->trigdesc != NULL && i < rel->trigdesc->numtriggers; i++)
+	{
+		const Trigger *t = &rel->trigdesc->triggers[i];
+
+		notices |= (with_triggers && !TRIGGER_FOR_AFTER(t->tgtype)) ||
+				   (t->tgqual != NULL && calls_what_notices(stringToNode(t->tgqual), NULL));
+	}
 	table_close(rel, NoLock);
 	return notices;
 }
@@ -66,7 +74,7 @@ is_unnoticed(PlannerInfo *root, Oid relid)
 {
 	const Query *statement = (root->parent_root != NULL ? root->parent_root : root)->parse;
 
-	if (root->parse->commandType != CMD_DELETE && bifang_table_notices(relid, false))
+	if (bifang_table_notices(relid, root->parse->commandType, false))
 		return false;
 	if (statement->hasModifyingCTE && calls_what_notices((Node *) statement, NULL))
 		return false;
@@ -146,7 +154,7 @@ parts_keep_apart(const PlannedStmt *stmt, const List *parts)
 
 		bifang_foreach_oid (relid, tables_written(stmt, part))
 		{
-			if (bifang_table_notices(relid, true))
+			if (bifang_table_notices(relid, part->operation, true))
 				return false;
 			own = add_lake_table(own, relid);
 		}

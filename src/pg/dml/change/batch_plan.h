@@ -15,7 +15,8 @@
 /* May the statement delete rows early? Not if it calls a function that could notice that, or if the
  * list is another wrapper's. */
 extern bool bifang_batch_is_planned(const List *planned);
-/* Does writing a row of the table run such a function, in a constraint or a trigger? */
-extern bool bifang_table_notices(Oid relid, bool with_triggers);
+/* Does writing a row of the table run such a function, in a constraint or a trigger? A trigger's
+ * WHEN always counts, because even that of an AFTER trigger runs between two rows. */
+extern bool bifang_table_notices(Oid relid, CmdType operation, bool with_triggers);
 
 #endif

@@ -152,7 +152,8 @@ target_of(Puller *p, ResultRelInfo *rri)
 			return known;
 	caller = MemoryContextSwitchTo(p->node->ps.state->es_query_cxt);
 	t = BIFANG_NEW(Target, rri);
-	t->notices = has_row_triggers(rri) || bifang_table_notices(rri->ri_RelationDesc->rd_id, false);
+	t->notices = has_row_triggers(rri) ||
+				 bifang_table_notices(rri->ri_RelationDesc->rd_id, CMD_INSERT, false);
 	if (rri->ri_FdwRoutine != NULL &&
 		rri->ri_FdwRoutine->ExecForeignInsert == p->ours->ExecForeignInsert)
 		t->to = bifang_modify_binding(rri->ri_FdwState);
