@@ -8,9 +8,11 @@
 #include "catalog/pg_proc.h"
 #include "catalog/pg_trigger.h"
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/dml/change/batch.h"
@@ -31,7 +33,8 @@ can_notice(Oid function, void *arg)
 	return func_volatile(function) == PROVOLATILE_VOLATILE && !bifang_is_generator(function);
 }
 
-/* FOR UPDATE notices too, because it skips the rows that its statement has changed. */
+/* FOR UPDATE notices too, because it skips the rows that its statement has changed. A call that is
+ * not planned yet lacks its default arguments. */
 static bool
 calls_what_notices(Node *node, void *arg)
 {
@@ -40,6 +43,15 @@ calls_what_notices(Node *node, void *arg)
 	if (IsA(node, Query))
 		return ((Query *) node)->rowMarks != NIL ||
 			   query_tree_walker((Query *) node, calls_what_notices, arg, 0);
+	if (IsA(node, FuncExpr))
+	{
+		const FuncExpr *call = (const FuncExpr *) node;
+		HeapTuple function = SearchSysCache1(PROCOID, ObjectIdGetDatum(call->funcid));
+		List *args = expand_function_arguments(call->args, false, call->funcresulttype, function);
+
+		ReleaseSysCache(function);
+		return can_notice(call->funcid, arg) || calls_what_notices((Node *) args, arg);
+	}
 	return check_functions_in_node(node, can_notice, arg) ||
 		   calls_what_notices((Node *) bifang_domain_checks_in(node), arg) ||
 		   expression_tree_walker(node, calls_what_notices, arg);
