@@ -349,22 +349,26 @@ was_there_before(const Guard *u, const BifangKeyPlace *p, Snapshot snap)
 	return p->row < *end;
 }
 
+/* A loaded row has no entry, but its transaction holds the lock of its ledger. */
 static bool
 is_of_statement(const Guard *u, const BifangKeyPlace *p)
 {
-	bifang_foreach (const int64, load, u->own_loads)
-		if (*load == p->source.key)
-			return true;
-	return p->entry != NULL && p->entry->cmin != InvalidCommandId &&
-		   p->entry->cmin >= u->deleter.cid && !was_there_before(u, p, u->index->snap);
+	const bool may_be_own =
+		p->entry != NULL ? p->entry->cmin != InvalidCommandId && p->entry->cmin >= u->deleter.cid
+						 : p->file < 0 && bifang_ledger_is_locked(p->source.key);
+
+	return may_be_own && !was_there_before(u, p, u->index->snap);
 }
 
 /* The same without the rows that a trigger or another part of WITH may have added. */
 static bool
 is_of_guard(const Guard *u, const BifangKeyPlace *p)
 {
-	return is_of_statement(u, p) &&
-		   (p->entry == NULL || p->entry->is_remembered ||
+	bifang_foreach (const int64, load, u->own_loads)
+		if (*load == p->source.key)
+			return true;
+	return p->entry != NULL && is_of_statement(u, p) &&
+		   (p->entry->is_remembered ||
 			(p->entry->cmin == u->deleter.cid && bifang_modify_writes_alone(u->modify, true)));
 }
 
