@@ -209,15 +209,6 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 
 /* ---- taking a row ---- */
 
-/* False: *taker has it. */
-static bool
-try_take(Statement *s, BifangSource source, int64 row, BifangTaker *taker)
-{
-	return bifang_deleter_try(&s->deleter, source, row,
-							  s->changer.operation == CMD_UPDATE ? s->n_added : -1,
-							  s->estate->es_snapshot, taker);
-}
-
 /* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
  * ahead of the wrapper. */
 static bool
@@ -259,13 +250,6 @@ typedef struct Version
 	TupleTableSlot *planned; /* what the plan makes of it; NULL = it was not asked yet */
 } Version;
 
-static void
-follow(Statement *s, const BifangTaker *taker, Version *v)
-{
-	memset(v, 0, sizeof *v);
-	bifang_taker_successor(taker, &s->successors, &v->source.key, &v->row);
-}
-
 /* Does the statement mean this version, too? It is read into `old`. */
 static bool
 recheck(Statement *s, Version *v, TupleTableSlot *old)
@@ -289,6 +273,8 @@ recheck(Statement *s, Version *v, TupleTableSlot *old)
 static bool
 take_newest(Statement *s, Version *v, TupleTableSlot *old)
 {
+	const int64 successor = s->changer.operation == CMD_UPDATE ? s->n_added : -1;
+
 	for (;;)
 	{
 		BifangTaker taker;
@@ -299,12 +285,16 @@ take_newest(Statement *s, Version *v, TupleTableSlot *old)
 								 v->row, s->estate->es_snapshot, &taker) &&
 			!recheck(s, v, old))
 			return false;
-		if (v->planned != NULL && try_take(s, v->source, v->row, &taker))
+		if (v->planned != NULL && bifang_deleter_try(&s->deleter, v->source, v->row, successor,
+													 s->estate->es_snapshot, &taker))
 			return true;
 		if (TransactionIdIsValid(taker.running))
 			XactLockTableWait(taker.running, NULL, NULL, XLTW_None);
 		else if (may_follow(s, &taker))
-			follow(s, &taker, v);
+		{
+			*v = (Version){0};
+			bifang_taker_successor(&taker, &s->successors, &v->source.key, &v->row);
+		}
 		else
 			return false;
 	}
