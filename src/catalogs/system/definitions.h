@@ -85,11 +85,13 @@ extern const BfObstacle bf_definition_obstacles[];
 #define BF_DEFINITION_HAS_VALUE \
 	"HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0"
 
-/* Likewise, with a row if the old type reads all values of a column, and its cast gives one of them
- * another text. Its arguments are the column, the old type, a cast in between, and the new type. */
-#define BF_DEFINITION_RESPELLED                                                           \
-	"HAVING pg_catalog.bool_or(pg_catalog.concat(%1$s::pg_catalog.text::%2$s%3$s::%4$s) " \
-	"OPERATOR(pg_catalog.<>) pg_catalog.concat(%1$s) COLLATE pg_catalog.\"C\")"
+/* Likewise, with a row if the old type reads all values of a column, and prints one of them so that
+ * the new type has another text. Its arguments are the column, the old type and the new type.
+ * concat calls a type's output function, from which the cast to text may differ. */
+#define BF_DEFINITION_RESPELLED                                                              \
+	"HAVING pg_catalog.bool_or(pg_catalog.concat(pg_catalog.concat("                         \
+	"pg_catalog.concat(%1$s)::%2$s)::%3$s) OPERATOR(pg_catalog.<>) pg_catalog.concat(%1$s) " \
+	"COLLATE pg_catalog.\"C\") FILTER (WHERE %1$s IS NOT NULL)"
 
 /* A format for the actions that add the constraints of $1. Its argument is a condition. */
 #define BF_DEFINITION_CONSTRAINTS                       \

@@ -222,9 +222,9 @@ check_unused(Oid relid, AttrNumber attnum, const AlterTableCmd *cmd)
 }
 
 static Node *
-via_text(Node *value, const BifangNotedColumn *to)
+via_text(Node *value, Oid typid)
 {
-	return (Node *) BIFANG_NEW(CoerceViaIO, {T_CoerceViaIO}, (Expr *) value, getBaseType(to->typid),
+	return (Node *) BIFANG_NEW(CoerceViaIO, {T_CoerceViaIO}, (Expr *) value, getBaseType(typid),
 							   InvalidOid, COERCE_IMPLICIT_CAST, -1);
 }
 
@@ -241,7 +241,7 @@ through_text(Oid relid, Node *value, const BifangNotedColumn *before, const Bifa
 	if (field == NULL || !stays_string(field, before, now) ||
 		bifang_retype_obstacle(&t, before, now) != NULL)
 		return value;
-	return via_text(value, now);
+	return via_text(value, now->typid);
 }
 
 /* The new value, by PostgreSQL's rules for a heap table. `name` is the table's in the command. */
@@ -494,7 +494,6 @@ misspells(const BifangNotedColumns *table, int i, const BifangNotedColumn *now)
 										 quote_identifier(get_attname(table->relid,
 																	  (AttrNumber) (i + 1), false)),
 										 format_type_with_typemod(before->typid, before->typmod),
-										 from == BPCHAROID ? "" : "::pg_catalog.text",
 										 format_type_with_typemod(now->typid, now->typmod))});
 }
 
@@ -518,9 +517,9 @@ bifang_retype_respellings(const BifangNotedColumns *table, const BifangNotedColu
 
 		if (table->all[i].name == NULL || now->name == NULL || !misspells(table, i, now))
 			continue;
-		value = cast_to(value, TEXTOID, -1, COERCION_EXPLICIT);
+		value = via_text(value, TEXTOID);
 		value = cast_to(value, table->all[i].typid, table->all[i].typmod, COERCION_EXPLICIT);
-		value = cast_to(via_text(value, now), now->typid, now->typmod, COERCION_ASSIGNMENT);
+		value = cast_to(via_text(value, now->typid), now->typid, now->typmod, COERCION_ASSIGNMENT);
 		assign_expr_collations(NULL, value);
 		values = lappend(values, makeTargetEntry((Expr *) value, attnum, NULL, false));
 	}

@@ -126,7 +126,7 @@ for (
 	[ 'text', '1e3', 'numeric', 'text' ], [ 'json', '{"b":1,  "a":2}', 'jsonb', 'json' ], [ 'char(2)', 'a', 'char(4)', 'bpchar' ],
 	[ 'text[]', '{1e3}', 'numeric[]', 'text[]' ], [ 'timetz', '1:2:3.6+1', 'timetz(0)', 'timetz' ], [ 'interval', '1 day', 'text', 'varchar' ],
 	[ 'text', '1.555', 'numeric(50,2)', 'text' ], [ 'text[]', '{1.555}', 'numeric(50,2)[]', 'text[]' ], [ 'text', 'x' x 70, 'name' ],
-	[ 'timetz', '1:2:3.46+1', 'timetz(1)', 'timetz(0)' ])
+	[ 'timetz', '1:2:3.46+1', 'timetz(1)', 'timetz(0)' ], [ 'cidr', '10.0.0.1', 'inet', 'name' ], [ 'name', '1  ', 'bpchar' ])
 {
 	my ($first, $value, @next) = @$_;
 	my $steps = join q{}, map { "ALTER TABLE t ALTER c TYPE $_ USING c::$_;" } @next;
