@@ -98,8 +98,8 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 		(type_is_rowtype(from) ||
 		 (type_is_array_domain(before->typid) && !type_is_array_domain(now->typid))))
 		return "Its values would be read as JSON.";
-	if (((to == NUMERICOID && by_option) || to == INTERVALOID ||
-		 (to == TIMETZOID && from_typmod >= 0)) &&
+	if ((to == INTERVALOID || to == TIMETZOID || (to == NUMERICOID && by_option)) &&
+		(by_option || (from_typmod >= 0 && bifang_owns_lake_table(t->options.relid))) &&
 		from == to && to_typmod >= 0 && to_typmod != from_typmod &&
 		bifang_retyping(bifang_noted_field(t, before), now).to.kind == BF_KIND_STRING)
 		return "Its values would not be rounded.";
@@ -354,25 +354,32 @@ exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNo
 }
 
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does.
- * A table that cannot get the cast's values is only declared anew. */
+ * The tables share the new type, so it gets only the dimensions that all of them have. A table that
+ * cannot get the cast's values is only declared anew. */
 static void
-keep_dimensions(const AlterTableStmt *stmt, const BifangNotedColumns *table,
-				const AlterTableCmd *cmd)
+keep_dimensions(const AlterTableStmt *stmt, const List *tables, const AlterTableCmd *cmd)
 {
-	const BifangNotedColumn *before = computes_values(cmd) ? NULL : column_of(table, cmd);
-	List *bounds = before != NULL ? ((ColumnDef *) cmd->def)->typeName->arrayBounds : NIL;
-	int32 n_dims = 0;
-	BifangTable t;
+	const bool is_cast = cmd->subtype == AT_AlterColumnType && !computes_values(cmd);
+	List *bounds = is_cast ? ((ColumnDef *) cmd->def)->typeName->arrayBounds : NIL;
+	int32 fewest = PG_INT32_MAX;
+	bool can_cast = false;
 
-	if (bounds == NIL || !bifang_owns_lake_table(table->relid))
-		return;
-	bifang_open_newest(table->relid, &t);
-	if (bifang_noted_field(&t, before) != NULL)
-		(void) bf_field_innermost(bifang_noted_field(&t, before), &n_dims);
-	if (list_length(bounds) < n_dims &&
-		holds((Probe){table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt}))
-		while (list_length(bounds) < n_dims)
-			bounds = lappend(bounds, linitial(bounds));
+	bifang_foreach (const BifangNotedColumns, table, bounds != NIL ? tables : NIL)
+	{
+		const BifangNotedColumn *before = column_of(table, cmd);
+		int32 n_dims = 0;
+		BifangTable t;
+
+		bifang_open_newest(table->relid, &t);
+		if (before != NULL && bifang_noted_field(&t, before) != NULL)
+			(void) bf_field_innermost(bifang_noted_field(&t, before), &n_dims);
+		fewest = Min(fewest, n_dims);
+		if (!can_cast && list_length(bounds) < fewest && bifang_owns_lake_table(table->relid))
+			can_cast = holds((Probe){
+				table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
+	}
+	while (can_cast && list_length(bounds) < fewest)
+		bounds = lappend(bounds, linitial(bounds));
 }
 
 static bool
@@ -461,9 +468,8 @@ bifang_retype_begin(Node *command, const List *tables)
 		check_using(stmt, cmd, relid, tables);
 		with_using = lappend(with_using, cmd->def);
 	}
-	bifang_foreach (BifangNotedColumns, table, tables)
-		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			keep_dimensions(stmt, table, cmd);
+	bifang_foreach (const AlterTableCmd, cmd, cmds)
+		keep_dimensions(stmt, tables, cmd);
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
 			if (table->rewrite == NULL && needs_rewrite(table, cmd))

@@ -149,7 +149,7 @@ sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, 
 is(sql(managed('c text[]', q{('{}'), ('{a}')}) . 'ALTER TABLE m ALTER c TYPE jsonb; TABLE m ORDER BY 1'), qq{[]\n["a"]}, 'a list that is declared as jsonb is an array');
 for (
 	[ 'text', '{ }', 'jsonb' ], [ 'jsonb', '{ }', 'text' ], [ 'text', '1e3', 'numeric' ], [ 'numeric', '1.5', 'numeric(50,2)' ],
-	[ 'text', 'a', 'char(3)' ], [ 'text[]', '{a}', 'varchar(3)[]' ])
+	[ 'text', 'a', 'char(3)' ], [ 'text[]', '{a}', 'varchar(3)[]' ], [ 'interval', '1.6 s', 'interval(0)' ])
 {
 	my ($from, $value, $to) = @$_;
 
@@ -162,6 +162,12 @@ is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABL
 is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
 is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
 	'1|', '... nor that the other columns can be written');
+
+is(sql(managed('c interval(1), d int', q{('1.6 s', 1)}) . q{CREATE FOREIGN TABLE m2 (c interval(1)) SERVER lake OPTIONS ("table" 'm');
+	ALTER TABLE m2 ALTER c TYPE interval(0); TABLE m2; TABLE m}), "00:00:02\n00:00:01.6|1", 'another name for a lake table rounds only what it shows');
+is(sql(q{BEGIN; CREATE TABLE mixed (a int[]); CREATE FOREIGN TABLE deep (a int[][]) SERVER lake OPTIONS (managed 'true'); ALTER TABLE deep INHERIT mixed;
+	CREATE FOREIGN TABLE flat () INHERITS (mixed) SERVER lake OPTIONS (managed 'true'); INSERT INTO deep VALUES ('{{1}}'); INSERT INTO flat VALUES ('{2}');
+	ALTER TABLE mixed ALTER a TYPE bigint[]; TABLE mixed ORDER BY 1; ROLLBACK}), "{{1}}\n{2}", 'the tables below a parent keep their own dimensions');
 
 # A key compares stored bytes, which a new declaration leaves as they are.
 for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
