@@ -48,6 +48,7 @@ struct BifangRewrite
 	Projection kept; /* of the rows in the file */
 	Tuplestorestate *rows;
 	int64 n_rows;
+	BifangIdentitySwitch caller;
 	Bitmapset *changed; /* the columns with new values, as pull_varattnos has them */
 	/* The table's state when they were read. */
 	const char *position;
@@ -163,13 +164,15 @@ bifang_rewrite_check(Relation rel)
 
 /* ---- the steps ---- */
 
+/* The scan begins as a probe does. New values are computed as the caller, as in the heap. */
 static void
 keep_row(void *rewrite, TupleTableSlot *row)
 {
 	BifangRewrite *r = rewrite;
 
+	if (r->n_rows++ == 0)
+		bifang_become_again(r->caller);
 	tuplestore_puttupleslot(r->rows, project(&r->kept, row));
-	r->n_rows++;
 }
 
 /* Begins a file for rows with the columns of `desc`, and the types of their new values. A copy of
@@ -188,7 +191,6 @@ begin_file(BifangRewrite *r, TupleDesc desc, const List *values)
 	}
 	r->kept = begin_projection(kept, values);
 	r->rows = tuplestore_begin_heap(false, false, maintenance_work_mem);
-	r->n_rows = 0;
 	bifang_progress_begin(BIFANG_COMMAND_ALTER, r->relid);
 	bifang_progress_phase(BIFANG_PHASE_OLD_ROWS);
 }
@@ -220,7 +222,10 @@ bifang_rewrite_begin(const Node *command, Oid relid, const List *values, const L
 	table_close(rel, NoLock);
 	bifang_foreach_int (attnum, unread)
 		TupleDescAttr(read, attnum - 1)->attisdropped = true;
+	r->caller = bifang_probe_begin(relid);
 	bifang_each_row(relid, read, GetLatestSnapshot(), "true", keep_row, r);
+	if (r->n_rows == 0)
+		bifang_become_again(r->caller);
 	end_file(r);
 	AtEOXact_GUC(true, level);
 	return r;
@@ -242,7 +247,7 @@ bifang_rewrite_extend(BifangRewrite *r, const List *values)
 	begin_file(r, RelationGetDescr(rel), values);
 	table_close(rel, NoLock);
 	while (tuplestore_gettupleslot(rows, true, false, row))
-		keep_row(r, row);
+		tuplestore_puttupleslot(r->rows, project(&r->kept, row));
 	tuplestore_end(rows);
 	end_file(r);
 }

@@ -140,6 +140,8 @@ sql(q{CREATE FUNCTION is_lower(v varchar) RETURNS boolean LANGUAGE plpgsql AS 'B
 	SET ROLE ann; CREATE FUNCTION public.lower(varchar) RETURNS text LANGUAGE sql AS 'SELECT public.noted(1)::text'});
 only_ann(q{SET search_path = pg_catalog, pg_temp; ANALYZE public.codes; TABLE public.codes});
 
+only_ann(q{ALTER TABLE estimated ADD who text; ALTER TABLE estimated ALTER who TYPE name USING current_user}, 1);
+is(sql('SET ROLE ann; SELECT DISTINCT who FROM estimated'), 'postgres', 'a rewrite computes its values as the caller');
 is((outcome($node, 'CREATE SCHEMA closed; CREATE TABLE closed.t (a int, b int) USING bifang; CREATE STATISTICS closed.s ON a, b FROM closed.t; ALTER TABLE closed.t OWNER TO bob;
 	ALTER TABLE closed.t ADD CHECK (a > 0)'))[0], 0, 'statistics without expressions need no rights of the owner');
 
