@@ -220,12 +220,6 @@ add_constraints(const BifangReplacement *t, const char *which)
 		alter(t, command);
 }
 
-static char *
-temporary_name(const BifangReplacement *t)
-{
-	return psprintf("bifang_move_%u", t->partition);
-}
-
 /* The option is for later writes. The copy would drop rows with equal keys in silence. */
 static void
 suspend_on_conflict(BifangReplacement *t)
@@ -239,17 +233,10 @@ suspend_on_conflict(BifangReplacement *t)
 	bifang_set_table_option(t->relid, "on_conflict", "error");
 }
 
-/* NULL: it is the default. */
-static const char *
-replica_identity(Oid relid)
-{
-	return text_of(relid, bf_definition_replica_identity);
-}
-
 static void
 remember_replica_identity(const BifangReplacement *t)
 {
-	const char *identity = replica_identity(t->partition);
+	const char *identity = text_of(t->partition, bf_definition_replica_identity);
 
 	if (identity != NULL)
 		(void) text_of(
@@ -267,7 +254,7 @@ restore_replica_identity(const BifangReplacement *t)
 	bifang_table_open(t->partition, GetActiveSnapshot(), CurrentMemoryContext, &table);
 	identity = bf_ice_property(table.ice->metadata, IDENTITY_PROPERTY);
 	if (identity == NULL && table.options.primary_key == NULL)
-		identity = replica_identity(t->parent);
+		identity = text_of(t->parent, bf_definition_replica_identity);
 	if (identity != NULL && (strcmp(identity, "FULL") == 0 || strcmp(identity, "NOTHING") == 0))
 		alter(t, psprintf("REPLICA IDENTITY %s", identity));
 }
@@ -276,6 +263,7 @@ void
 bifang_replacement_create(BifangReplacement *t)
 {
 	const Oid schema = get_rel_namespace(t->partition);
+	const char *name = psprintf("bifang_move_%u", t->partition);
 	const char *bounds = text_of(t->partition, "SELECT pg_get_partition_constraintdef($1)");
 	Relation rel = relation_open(t->partition, NoLock);
 	int level = bifang_literal_begin(BIFANG_LITERAL_ALL);
@@ -284,9 +272,9 @@ bifang_replacement_create(BifangReplacement *t)
 	bifang_literal_end(level);
 	relation_close(rel, NoLock);
 	level = bifang_literal_begin(RUNNING);
-	t->relid = t->server == NULL ? create_heap_table(t, schema, temporary_name(t), columns)
-								 : bifang_create_lake_table(schema, temporary_name(t), columns,
-															t->server, lake_options(t));
+	t->relid = t->server == NULL
+				   ? create_heap_table(t, schema, name, columns)
+				   : bifang_create_lake_table(schema, name, columns, t->server, lake_options(t));
 	bifang_literal_end(level);
 	if (t->server != NULL)
 	{

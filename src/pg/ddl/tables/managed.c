@@ -40,15 +40,13 @@ bifang_check_new_owner(Oid relid)
 	BifangOptions o;
 	BifangLakeTable row;
 	const bool found = bifang_find_bound(relid, &o, &row);
-	List *bound;
 
 	if (!found || !bifang_restored_table_has(&row, true))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
 	if (!found)
 		return;
 	bifang_check_catalog_owner(&o);
-	bound = bifang_bound_tables(&row);
-	bifang_foreach_oid (other, bound)
+	bifang_foreach_oid (other, bifang_bound_tables(&row))
 		if (other != relid && bifang_owns_lake_table(other))
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 							errmsg("lake table %s.%s is managed by foreign table \"%s\"", row.ns,
