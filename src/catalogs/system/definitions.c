@@ -80,24 +80,3 @@ bf_is_storage_parameter(const char *name)
 			return true;
 	return false;
 }
-
-static bool
-begins_with(const char *type, const char *start)
-{
-	return type != NULL && strncmp(type, start, strlen(start)) == 0;
-}
-
-bool
-bf_definition_respells(const char *recorded, const char *own)
-{
-	const bool is_literal = begins_with(own, "literal ");
-
-	if (is_literal != begins_with(recorded, "literal "))
-		return true;
-	if (recorded != NULL && strchr(recorded, '.') != NULL &&
-		strstr(recorded, "pg_catalog.") == NULL)
-		return false;
-	if (!is_literal && !begins_with(own, "character(") && !begins_with(recorded, "character("))
-		return false;
-	return own == NULL || recorded == NULL || strcmp(recorded, own) != 0;
-}

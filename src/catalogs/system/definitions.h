@@ -99,9 +99,4 @@ extern const BfObstacle bf_definition_obstacles[];
 	"pg_get_constraintdef(oid)) FROM pg_constraint "    \
 	"WHERE conrelid = $1 AND %s ORDER BY conname"
 
-/* Do two types store one value as different strings? Both are written as the table property
- * bifang.declared-type has them, and NULL is text. `own` is no domain. The name of a user's type
- * in `recorded` does not tell, because that type may be a domain or have been renamed. */
-extern bool bf_definition_respells(const char *recorded, const char *own);
-
 #endif

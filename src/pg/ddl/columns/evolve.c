@@ -520,7 +520,7 @@ change_columns(const Node *command, const BifangNotedColumns *before, Alteration
 												.keeps_memory = true});
 	finish(a);
 	for (int i = 0; i < now->n; i++)
-		if (now->all[i].name != NULL && !bifang_key_has_field(a->t.row.id, a->binds[i]) &&
+		if (now->all[i].name != NULL &&
 			(i >= before->n || !bifang_noted_same_type(&before->all[i], &now->all[i])))
 			bifang_record_declared_type(now->relid, (AttrNumber) (i + 1));
 	bifang_layout_renew_options(before->relid);

@@ -26,15 +26,12 @@
 #include "executor/executor.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
-#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "catalogs/system/definitions.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/convert/declared.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/writes.h"
@@ -689,24 +686,6 @@ action_of(const BifangOptions *o, BifangKeyUse use)
 	return BF_CONFLICT_ERROR;
 }
 
-/* A table that was made here after release 0.2 records each type of a string except text. */
-static void
-check_spelling(const BfIceMetadata *m, Form_pg_attribute att, const BfField *field)
-{
-	const char *recorded = bf_ice_property(m, bifang_declared_key(field->id));
-	int32 typmod = att->atttypmod;
-	const Oid typid = getBaseTypeAndTypmod(att->atttypid, &typmod);
-	const bool is_literal = bifang_column_is_literal(att->attrelid, att->attnum);
-
-	if ((recorded != NULL || (bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL &&
-							  bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) != NULL)) &&
-		bf_definition_respells(recorded, bifang_declared_value(field, typid, typmod, is_literal)))
-		ereport(ERROR,
-				(errcode(ERRCODE_DATATYPE_MISMATCH),
-				 errmsg("column \"%s\" would spell its keys otherwise", NameStr(att->attname)),
-				 errhint("To write, declare it as IMPORT FOREIGN SCHEMA does.")));
-}
-
 static void
 check_columns(const BifangBinding *to, Relation rel, const BifangKey *key)
 {
@@ -717,9 +696,6 @@ check_columns(const BifangBinding *to, Relation rel, const BifangKey *key)
 		if (c->attnum == 0)
 			(void) bifang_keys_need_column(rel, c->field);
 		bifang_keys_check_column(rel, c->attnum, c->field);
-		if (c->field->type.kind == BF_KIND_STRING)
-			check_spelling(to->table.ice->metadata, TupleDescAttr(rel->rd_att, c->attnum - 1),
-						   c->field);
 	}
 }
 

@@ -184,21 +184,6 @@ for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTION
 	}
 }
 
-is(state_of(managed('i int, c text', q{(1, '1')}) . q{SELECT bifang.set_primary_key('m', 'c'); CREATE FOREIGN TABLE m2 (i int) SERVER lake OPTIONS ("table" 'm');
-	ALTER TABLE m2 ADD c char(3); INSERT INTO m VALUES (2, '2')}), 'ok', "a reader that adds the key's column leaves its spelling alone");
-
-my $literal = q{numeric OPTIONS (lake_type 'literal')};
-for ([ 'text', 'char(3)', 42804 ], [ 'char(3)', 'text', 42804 ], [ 'char(3)', 'char(4)', 42804 ], [ 'text', $literal, 42804 ], [ $literal, 'text', 42804 ],
-	[ $literal, $literal =~ s/numeric/numeric(50,1)/xr, 42804 ], [ 'char(3)', 'char(3)', 23505 ], [ $literal, $literal, 23505 ], [ 'varchar(3)', 'text', 23505 ])
-{
-	my ($keyed, $other, $state) = @$_;
-
-	sql(managed("c $keyed", q{('1')}) . qq{SELECT bifang.set_primary_key('m', 'c'); CREATE FOREIGN TABLE m2 (c $other) SERVER lake OPTIONS ("table" 'm'); TABLE m2});
-	is(state_of(q{INSERT INTO m2 VALUES ('1')}), $state, "a key of $keyed is not stored again as $other");
-}
-is(state_of(managed('c text', q{('1')}) . q{CREATE DOMAIN three AS char(3); SELECT bifang.set_primary_key('m', 'c'); ALTER TABLE m ALTER c TYPE three;
-	ALTER DOMAIN three RENAME TO code; INSERT INTO m VALUES ('1')}), '23505', 'a key follows its column to a new type, whatever that is called');
-
 # Functions run as often as in the heap, and see the table with its rows.
 sql(q{CREATE FUNCTION size() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM t); END';
 	CREATE FUNCTION fixed(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1; END'});
