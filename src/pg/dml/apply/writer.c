@@ -5,7 +5,6 @@
 
 #include "access/xact.h"
 #include "executor/executor.h"
-#include "executor/nodeModifyTable.h"
 #include "utils/snapmgr.h"
 
 #include "pg/dml/apply/key_values.h"
@@ -67,14 +66,12 @@ name_row(void *arg)
 void
 bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row)
 {
-	const TupleConstr *constraints = RelationGetDescr(w->into->ri_RelationDesc)->constr;
 	ErrorContextCallback context = {error_context_stack, name_row, w};
 
 	w->row = row;
 	error_context_stack = &context;
 	ResetPerTupleExprContext(w->estate);
-	if (constraints != NULL && constraints->has_generated_stored)
-		ExecComputeStoredGenerated(w->into, w->estate, row, CMD_INSERT);
+	bifang_change_generate(w->estate, w->into, row, CMD_INSERT);
 	(void) bifang_modify_insert(w->estate, w->into, row);
 	error_context_stack = context.previous;
 }

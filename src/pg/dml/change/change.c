@@ -44,6 +44,7 @@ typedef struct Statement
 	BifangRowDeleter deleter;
 	BifangBatch *batch; /* NULL: there are none */
 	BifangVariantGuard *variants;
+	bool checks_first; /* a constraint or policy may read the table, and must find the old row */
 	/* From the first row on. */
 	BifangFetch fetch;
 	BifangSuccessors successors;
@@ -148,10 +149,13 @@ has_triggers_before(const Statement *s)
 
 /* The planner's estimate is for all tables of the statement together. */
 static void
-begin_new_versions(Statement *s)
+begin_new_versions(Statement *s, const List *planned)
 {
 	BifangModify *m = s->rri->ri_FdwState;
 
+	s->checks_first = !bifang_batch_is_planned(planned) &&
+					  (((const ModifyTable *) s->node->ps.plan)->withCheckOptionLists != NIL ||
+					   bifang_table_notices(s->rri->ri_RelationDesc->rd_id, CMD_UPDATE, false));
 	(void) bifang_modify_guard(m, s->estate, s->rri, BIFANG_KEY_UPDATE);
 	bifang_modify_allow_load(m, s->rri, NULL,
 							 s->node->mt_nrels == 1 ? outerPlan(s->node->ps.plan)->plan_rows : 0);
@@ -202,7 +206,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.cxt = estate->es_query_cxt,
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
-		begin_new_versions(s);
+		begin_new_versions(s, planned);
 	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
 		begin_taking_early(s);
 }
@@ -250,7 +254,8 @@ typedef struct Version
 	TupleTableSlot *planned; /* what the plan makes of it; NULL = it was not asked yet */
 } Version;
 
-/* Does the statement mean this version, too? It is read into `old`. */
+/* Does the statement mean this version, too? It is read into `old`, and an UPDATE makes its new row
+ * again. */
 static bool
 recheck(Statement *s, Version *v, TupleTableSlot *old)
 {
@@ -266,7 +271,14 @@ recheck(Statement *s, Version *v, TupleTableSlot *old)
 		RelationGetRelid(rel);
 	v->planned = EvalPlanQual(&s->node->mt_epqstate, rel, s->rri->ri_RangeTableIndex, old);
 	MemoryContextSwitchTo(caller);
-	return !TupIsNull(v->planned);
+	if (TupIsNull(v->planned))
+		return false;
+	if (s->changer.operation == CMD_UPDATE)
+		bifang_change_generate(s->estate, s->rri, ExecGetUpdateNewTuple(s->rri, v->planned, old),
+							   CMD_UPDATE);
+	if (s->checks_first)
+		bifang_change_check_version(s->estate, s->rri, s->rri->ri_newTupleSlot);
+	return true;
 }
 
 /* False: there is nothing to do. */
@@ -340,6 +352,16 @@ bifangExecForeignDelete(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot
 }
 
 void
+bifang_change_generate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, CmdType operation)
+{
+	const TupleConstr *constraints = RelationGetDescr(rri->ri_RelationDesc)->constr;
+
+	slot->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
+	if (constraints != NULL && constraints->has_generated_stored)
+		ExecComputeStoredGenerated(rri, estate, slot, operation);
+}
+
+void
 bifang_change_check_version(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
 {
 	Relation rel = rri->ri_RelationDesc;
@@ -361,20 +383,14 @@ bifang_change_update(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot,
 					 TupleTableSlot *plan_slot)
 {
 	Statement *s = (Statement *) bifang_modify_changer(rri->ri_FdwState);
-	Relation rel = rri->ri_RelationDesc;
-	const TupleConstr *constraints = RelationGetDescr(rel)->constr;
-	TupleTableSlot *planned = take(s, plan_slot, rri->ri_oldTupleSlot);
 
-	if (planned == NULL)
+	Assert(slot == rri->ri_newTupleSlot);
+	if (s->checks_first)
+		bifang_change_check_version(estate, rri, slot);
+	if (take(s, plan_slot, rri->ri_oldTupleSlot) == NULL)
 		return NULL;
-	if (planned != plan_slot)
-	{
-		slot = ExecGetUpdateNewTuple(rri, planned, rri->ri_oldTupleSlot);
-		slot->tts_tableOid = RelationGetRelid(rel);
-		if (constraints != NULL && constraints->has_generated_stored)
-			ExecComputeStoredGenerated(rri, estate, slot, CMD_UPDATE);
-	}
-	bifang_change_check_version(estate, rri, slot);
+	if (!s->checks_first)
+		bifang_change_check_version(estate, rri, slot);
 	s->n_added++;
 	bifang_modify_add_version(rri->ri_FdwState, slot, rri->ri_oldTupleSlot);
 	return slot;

@@ -20,6 +20,9 @@ extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
 extern void bifang_change_check_targets(ResultRelInfo *rri, EState *estate);
 /* Raises if the statement reads an earlier state of the table. */
 extern void bifang_change_check_present(ResultRelInfo *rri, const BifangTable *t);
+/* Computes the stored generated columns of a new row. */
+extern void
+bifang_change_generate(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot, CmdType operation);
 /* Raises if the new version of a row breaks a policy or a constraint. */
 extern void bifang_change_check_version(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot);
 extern TupleTableSlot *bifang_change_update(EState *estate, ResultRelInfo *rri,

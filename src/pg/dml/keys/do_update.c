@@ -8,7 +8,7 @@
 #include "pg/dml/keys/internal.h"
 
 #include "commands/trigger.h"
-#include "executor/nodeModifyTable.h"
+#include "executor/executor.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 
@@ -48,7 +48,6 @@ bifang_do_update_apply(BifangDoUpdate *d, TupleTableSlot *proposed)
 	ResultRelInfo *rri = d->rri;
 	EState *estate = d->node->ps.state;
 	ExprContext *context = d->node->ps.ps_ExprContext;
-	const TupleConstr *constraints = RelationGetDescr(rri->ri_RelationDesc)->constr;
 	TupleTableSlot *row;
 
 	context->ecxt_scantuple = bifang_do_update_old(d);
@@ -67,8 +66,7 @@ bifang_do_update_apply(BifangDoUpdate *d, TupleTableSlot *proposed)
 	if (rri->ri_TrigDesc != NULL && rri->ri_TrigDesc->trig_update_before_row &&
 		!bifang_before_update_triggers(estate, &d->node->mt_epqstate, rri, old_tuple(d), row))
 		return NULL;
-	if (constraints != NULL && constraints->has_generated_stored)
-		ExecComputeStoredGenerated(rri, estate, row, CMD_UPDATE);
+	bifang_change_generate(estate, rri, row, CMD_UPDATE);
 	bifang_change_check_version(estate, rri, row);
 	slot_getallattrs(row);
 	bifang_modify_clear_meta(rri->ri_FdwState, row);

@@ -9,9 +9,11 @@
 #include "pg/dml/keys/internal.h"
 
 #include "catalog/pg_operator.h"
-#include "executor/nodeModifyTable.h"
+#include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
+
+#include "pg/dml/change/statements.h"
 
 /* The sorts of keys, of matches and of old rows. */
 #define SORTS 3
@@ -67,7 +69,6 @@ bifang_upsert_set_rewind(BifangUpsertSet *s)
 void
 bifang_upsert_set_next_row(BifangUpsertSet *s)
 {
-	const TupleConstr *constraints = s->row->tts_tupleDescriptor->constr;
 	MemoryContext caller = MemoryContextSwitchTo(s->guard->estate->es_query_cxt);
 
 	CHECK_FOR_INTERRUPTS();
@@ -75,9 +76,7 @@ bifang_upsert_set_next_row(BifangUpsertSet *s)
 	MemoryContextSwitchTo(caller);
 	ResetPerTupleExprContext(s->guard->estate);
 	copy_columns(s->row, s->stored);
-	s->row->tts_tableOid = RelationGetRelid(s->guard->rri->ri_RelationDesc);
-	if (constraints != NULL && constraints->has_generated_stored)
-		ExecComputeStoredGenerated(s->guard->rri, s->guard->estate, s->row, CMD_INSERT);
+	bifang_change_generate(s->guard->estate, s->guard->rri, s->row, CMD_INSERT);
 }
 
 void

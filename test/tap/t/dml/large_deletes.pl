@@ -188,6 +188,17 @@ race('also where rows came in another order',
 	'SET LOCAL enable_hashjoin = off; SET LOCAL enable_nestloop = off; UPDATE @ SET n = g FROM generate_series(0, 299) g WHERE id * 7 % 300 = g',
 	'COMMIT', 'UPDATE @ SET n = n * 2 + id');
 
+sql(qq{CREATE FUNCTION n_of_$_(i int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM $_ WHERE id = i); END';
+	ALTER TABLE $_ ADD CONSTRAINT grows CHECK (n >= n_of_$_(id))}) for qw(r hr);
+race('a CHECK finds the old row', 'UPDATE @ SET n = 5 WHERE id = 1', 'COMMIT', 'UPDATE @ SET n = 1 - id WHERE id IN (1, 2) AND n = 0');
+race('also where that is a newer version', 'UPDATE @ SET n = 5 WHERE id = 1', 'COMMIT', 'UPDATE @ SET n = 7 - n WHERE id = 1');
+race('a wait does not repeat the CHECK', 'UPDATE @ SET n = 5 WHERE id = 1', 'COMMIT', 'UPDATE @ SET n = n + 1 WHERE id = 1');
+sql("ALTER TABLE $_ DROP CONSTRAINT grows") for qw(r hr);
+like((outcome($node, q{BEGIN; CREATE ROLE writer; GRANT ALL ON parent TO writer; ALTER TABLE parent ENABLE ROW LEVEL SECURITY;
+	CREATE FUNCTION is_new(i int) RETURNS bool SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN RETURN NOT EXISTS (SELECT FROM parent0 WHERE id = i); END';
+	CREATE POLICY p ON parent USING (true) WITH CHECK (is_new(id)); SET ROLE writer; UPDATE parent SET k = 0 WHERE id = 3}))[2],
+	qr/violates row-level security/, 'and so does a policy');
+
 # The server runs the plan again for each changed row of a heap partition, through the node of the batches.
 $first->query_safe('BEGIN; UPDATE parent SET id = id + 3000 WHERE k = 1 AND id < 100');
 my $beside = start_script($node, q{BEGIN; UPDATE parent SET (id, k) = (SELECT -id, k) FROM generate_series(0, 899) g WHERE g = id % 1500 AND id < 3050;
