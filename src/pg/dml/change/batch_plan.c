@@ -43,17 +43,18 @@ calls_what_notices(Node *node, void *arg)
 	if (IsA(node, Query))
 		return ((Query *) node)->rowMarks != NIL ||
 			   query_tree_walker((Query *) node, calls_what_notices, arg, 0);
-	if (IsA(node, FuncExpr))
+	if (check_functions_in_node(node, can_notice, arg))
+		return true;
+	if (IsA(node, FuncExpr)) /* can_notice has raised if its function was dropped */
 	{
 		const FuncExpr *call = (const FuncExpr *) node;
 		HeapTuple function = SearchSysCache1(PROCOID, ObjectIdGetDatum(call->funcid));
 		List *args = expand_function_arguments(call->args, false, call->funcresulttype, function);
 
 		ReleaseSysCache(function);
-		return can_notice(call->funcid, arg) || calls_what_notices((Node *) args, arg);
+		return calls_what_notices((Node *) args, arg);
 	}
-	return check_functions_in_node(node, can_notice, arg) ||
-		   calls_what_notices((Node *) bifang_domain_checks_in(node), arg) ||
+	return calls_what_notices((Node *) bifang_domain_checks_in(node), arg) ||
 		   expression_tree_walker(node, calls_what_notices, arg);
 }
 

@@ -199,6 +199,13 @@ like((outcome($node, q{BEGIN; CREATE ROLE writer; GRANT ALL ON parent TO writer;
 	CREATE POLICY p ON parent USING (true) WITH CHECK (is_new(id)); SET ROLE writer; UPDATE parent SET k = 0 WHERE id = 3}))[2],
 	qr/violates row-level security/, 'and so does a policy');
 
+$first->query_safe(q{CREATE FUNCTION gone() RETURNS int RETURN 1});
+$first->query_safe(q{BEGIN; LOCK hr; DROP FUNCTION gone});
+my $parsed = start_script($node, q{WITH d AS (DELETE FROM r) SELECT gone(), (SELECT count(*) FROM hr)});
+becomes(q{SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'relation'});
+$first->query_safe('COMMIT');
+like((finish_script($parsed))[1], qr/cache lookup failed for function/, 'a function is dropped before its statement is planned');
+
 # The server runs the plan again for each changed row of a heap partition, through the node of the batches.
 $first->query_safe('BEGIN; UPDATE parent SET id = id + 3000 WHERE k = 1 AND id < 100');
 my $beside = start_script($node, q{BEGIN; UPDATE parent SET (id, k) = (SELECT -id, k) FROM generate_series(0, 899) g WHERE g = id % 1500 AND id < 3050;
