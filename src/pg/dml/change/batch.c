@@ -95,7 +95,6 @@ read_row(BifangBatch *b)
 static void
 fill_buffer(BifangBatch *b)
 {
-	const int wanted = b->streak;
 	TupleTableSlot *slot;
 	Size bytes = 0;
 
@@ -103,7 +102,7 @@ fill_buffer(BifangBatch *b)
 		b->rows_cxt = AllocSetContextCreate(b->css.ss.ps.state->es_query_cxt, "bifang batch",
 											ALLOCSET_DEFAULT_SIZES);
 	MemoryContextReset(b->rows_cxt);
-	b->rows = MemoryContextAlloc(b->rows_cxt, sizeof *b->rows * (Size) wanted);
+	b->rows = MemoryContextAlloc(b->rows_cxt, sizeof *b->rows * (Size) b->streak);
 	b->n_rows = b->next = b->n_tried = 0;
 	while (b->n_rows < b->streak && bytes < (Size) work_mem * 1024 && (slot = read_row(b)) != NULL)
 	{
@@ -214,7 +213,8 @@ next_row(CustomScanState *node)
 static void
 end(CustomScanState *node)
 {
-	bifang_row_order_end(&((BifangBatch *) node)->order);
+	if (((BifangBatch *) node)->order.sorted != NULL)
+		tuplesort_end(((BifangBatch *) node)->order.sorted);
 	ExecEndNode(outerPlanState(node));
 }
 

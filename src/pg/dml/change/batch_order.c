@@ -81,10 +81,3 @@ bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row)
 {
 	bf_scatter_add(&o->scatter, ctid_of(o, row) >> 16);
 }
-
-void
-bifang_row_order_end(BifangRowOrder *o)
-{
-	if (o->sorted != NULL)
-		tuplesort_end(o->sorted);
-}

@@ -7,8 +7,7 @@
  *   its transaction runs        wait for it, look again
  *   it is this statement's      a join found the row twice: nothing to do
  *   it has committed            40001; in READ COMMITTED nothing to do after a DELETE, and after an
- *                               UPDATE the same with the new version, if the statement means that
- * too
+ *                               UPDATE the same with the new version, if that still qualifies
  */
 #include "pg/dml/change/statements.h"
 

@@ -22,7 +22,7 @@ typedef struct BifangRowOrder
 	AttrNumber ctid;
 	AttrNumber table; /* invalid if the statement has one table */
 	BfScatter scatter;
-	Tuplesortstate *sorted; /* NULL: rows come as the input gives them */
+	Tuplesortstate *sorted; /* the node ends it; NULL: rows come as the input gives them */
 	TupleTableSlot *slot;
 } BifangRowOrder;
 
@@ -30,7 +30,6 @@ typedef struct BifangRowOrder
 extern TupleTableSlot *bifang_row_order_next(BifangRowOrder *o, PlanState *input);
 /* Is called for each row of a lake table. */
 extern void bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row);
-extern void bifang_row_order_end(BifangRowOrder *o);
 
 /* rewrite_conflicts.c */
 typedef struct BifangClaimant

@@ -130,17 +130,6 @@ lock_alone(Oid relid, const BifangWriteRules *rules, BifangTable *t)
 		bifang_rows_refuse();
 }
 
-/* The table becomes the one with the commits of an outside catalog's other writers. */
-static const BifangLake *
-open_lake(BifangTable *t, Snapshot snap)
-{
-	const BifangLake *lake = bifang_lake_open(CurrentMemoryContext, t->ice->location.store,
-											  bifang_metadata_path(&t->options, snap));
-
-	t->ice = lake->table;
-	return lake;
-}
-
 /* TRUNCATE leaves out the rows that earlier changes have taken of a file, so displaced rows get
  * their copies first. No pointer moves, so sessions may overlook those copies. That is harmless
  * only because TRUNCATE records the same files and entries as without them. */
@@ -185,7 +174,10 @@ truncate_table(Oid relid, const BifangWriteRules *rules)
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &x.t);
 	Assert(bifang_table_is_locked(x.t.row.id, BIFANG_TABLE_DROP));
-	lake = open_lake(&x.t, snap);
+	/* The table becomes the one with the commits of an outside catalog's other writers. */
+	lake = bifang_lake_open(CurrentMemoryContext, x.t.ice->location.store,
+							bifang_metadata_path(&x.t.options, snap));
+	x.t.ice = lake->table;
 	x.plan = lake->plan;
 	x.snap = snap;
 	x.touched = bifang_touched(bifang_changes_pending(x.t.row.id, snap, false));
