@@ -7,6 +7,7 @@
 #include "iceberg/table/late_files.h"
 
 #include "avro/container.h"
+#include "base/names.h"
 #include "iceberg/table/columns.h"
 #include "iceberg/table/internal.h"
 #include "parquet/parquet.h"
@@ -184,6 +185,21 @@ search_snapshot(BfArena *a, Search *s, const BfIceTable *t, const BfIceSnapshot 
 	return BF_OK;
 }
 
+/* A file that cannot be read now may be a late one, and may be readable later. */
+static BfStatus
+refuse_unreadable(const BfIceTable *t, BfStatus status, BfError *err)
+{
+	const BfError cause = *err;
+
+	if (status == BF_ERR_CANCEL || status == BF_ERR_NOMEM || status == BF_ERR_HOST ||
+		(status == BF_ERR_IO && bf_is_uri(t->metadata_path)))
+		return status;
+	(void) bf_error(err, BF_ERR_CONFLICT, "its file \"%.100s\" cannot be read: %.200s",
+					bf_path_name(cause.object), cause.text);
+	err->hint = "Make the file readable for the server, and repeat the statement.";
+	return BF_ERR_CONFLICT;
+}
+
 BfStatus
 bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old, const BfIceTable *next, BfError *err)
 {
@@ -202,8 +218,10 @@ bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old, const BfIceTable 
 		if (bf_ice_snapshot(old, m->snapshots.all[i].id) == NULL)
 			status = search_snapshot(a, &s, next, &m->snapshots.all[i], err);
 	bf_arena_free(s.entries);
-	if (status != BF_OK || !s.is_found)
-		return status;
+	if (status != BF_OK)
+		return refuse_unreadable(next, status, err);
+	if (!s.is_found)
+		return BF_OK;
 	(void) bf_error(err, BF_ERR_CONFLICT,
 					"it adds a file that was written before column \"%.100s\" got another type",
 					s.schema->fields[bf_schema_find_id(s.schema, s.replacing_id)].name);

@@ -66,9 +66,10 @@ sub expire
 }
 
 # Makes t a copy of a table of Spark with its first $n snapshots, alters a column, and commits the next snapshot.
+# The files that match $hidden cannot be read meanwhile.
 sub commit_late
 {
-	my ($n, $alter) = @_;
+	my ($n, $alter, $hidden) = @_;
 	my $dir = PostgreSQL::Test::Utils::tempdir() . '/t';
 
 	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", $dir);
@@ -82,6 +83,7 @@ sub commit_late
 		  . "IMPORT FOREIGN SCHEMA public LIMIT TO (t) FROM SERVER lake INTO public; ALTER FOREIGN TABLE t ALTER $alter");
 	my $late = decode_json(slurp_file("$dir/metadata/v4.metadata.json"))->{snapshots}[$n];
 
+	chmod 0, glob "$dir/$hidden" if defined $hidden;
 	return they(sub { push @{ $_[0]{snapshots} }, { %$late, 'sequence-number' => ++$_[0]{'last-sequence-number'} } });
 }
 
@@ -161,5 +163,6 @@ for my $case ([ 'an Avro file', 0, 's TYPE int USING length(s)', 'id TYPE bigint
 	like(commit_late($before, $unfit), qr/written[ ]before[ ]column/x, "$what is refused after ALTER $unfit");
 	is(commit_late($before, $fit), q{}, "but not after ALTER $fit");
 }
+like(commit_late(0, 's TYPE int USING length(s)', $_), qr/cannot[ ]be[ ]read.*HINT/sx, "so is a file that cannot be examined: $_") for 'data/*', 'metadata/snap-*';
 $node->stop;
 done_testing();
