@@ -96,20 +96,6 @@ first_ledgers(int64 table_id, const BfIceTable *t, int64 first)
 	return id_at(ledgers, 0) < bf_ice_released(t->metadata) ? list_delete_first(ledgers) : NIL;
 }
 
-static BfCoverage
-entries_of(BfArena *a, const List *ledgers)
-{
-	BfCoverage entries = {.n = list_length(ledgers)};
-
-	entries.items = palloc(sizeof *entries.items * (Size) entries.n);
-	for (int i = 0; i < entries.n; i++)
-	{
-		entries.items[i].ledger_id = id_at(ledgers, i);
-		entries.items[i].ranges = bifang_ledger_entries(a, list_nth(ledgers, i), NULL);
-	}
-	return entries;
-}
-
 BfCoverage
 bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t)
 {
@@ -119,13 +105,13 @@ bifang_ledgers_ended(BfArena *a, int64 table_id, const BfIceTable *t)
 	while (n < list_length(ledgers) &&
 		   ((BifangLedger *) list_nth(ledgers, n))->state != BIFANG_LEDGER_OPEN)
 		n++;
-	return entries_of(a, list_truncate(ledgers, n));
+	return bifang_ledgers_entries(a, list_truncate(ledgers, n));
 }
 
 static List *
 cut_to_releasable(BfArena *a, List *ledgers, const BfIceTable *t)
 {
-	BfCoverage entries = entries_of(a, ledgers);
+	BfCoverage entries = bifang_ledgers_entries(a, ledgers);
 
 	BIFANG_CALL(bf_ice_releasable, a, t, &entries);
 	return list_truncate(ledgers, entries.n);

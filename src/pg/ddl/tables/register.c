@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "iceberg/table/registration.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/option/options.h"
@@ -26,6 +27,7 @@
 #include "pg/maintain/gc/guests.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -130,38 +132,38 @@ ledgers_left(const BifangLakeTable *row)
 /* The table comes with coverage of ledgers. Those that this database does not know must not be
  * read from here, nor may their numbers be given out again. */
 static void
-check_foreign_coverage(const BifangLake *lake, List *known)
+check_foreign_coverage(const BifangLake *lake, const BfCoverage *log)
 {
-	int64 id_max = 0;
+	const BfIceDataFile *f = bf_ice_file_of_unknown_ledger(lake->plan, log);
 
-	for (int32_t i = 0; i < lake->plan->covered.n; i++)
-	{
-		int64 id = lake->plan->covered.items[i].ledger_id;
-		bool found = false;
-		ListCell *lc;
+	if (f != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("the table references rows in ledger " INT64_FORMAT
+						", which this database does not have",
+						f->log.ledger_id),
+				 errhint("Run bifang.optimize() in the database that wrote the rows first.")));
+	bifang_catalog_reserve_ledger_ids(bf_ice_last_unknown_ledger(lake->plan, log));
+}
 
-		foreach (lc, known)
-			found |= ((BifangLedger *) lfirst(lc))->id == id;
-		if (!found)
-			id_max = Max(id_max, id);
-	}
-	for (int32_t i = 0; i < lake->plan->n_files; i++)
-	{
-		const BfIceDataFile *f = &lake->plan->files[i];
-		bool found = !f->logical;
-		ListCell *lc;
+/* An older metadata file is a rollback, and the drop has removed the record of what was updated. */
+static void
+refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
+{
+	BfStore *store = lake->table->location.store;
+	const char *dir = bifang_table_directory(lake->table->metadata_path);
+	const char *last = NULL;
 
-		foreach (lc, known)
-			found |= ((BifangLedger *) lfirst(lc))->id == f->log.ledger_id;
-		if (!found)
-			ereport(ERROR,
-					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					 errmsg("the table references rows in ledger " INT64_FORMAT
-							", which this database does not have",
-							f->log.ledger_id),
-					 errhint("Run bifang.optimize() in the database that wrote the rows first.")));
-	}
-	bifang_catalog_reserve_ledger_ids(id_max);
+	if (log->n > 0 && bifang_witness_says_dropped(store, dir))
+		last = bifang_witness_read(store, dir);
+	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, last, &last);
+	if (last != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("the metadata file may lack later deletes of the table"),
+				 errdetail("The log has later rows, so updated rows could be there twice."),
+				 errhint("Register \"%s\", and read the old rows with bifang.as_of_snapshot.",
+						 bifang_shown(last))));
 }
 
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
@@ -250,6 +252,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	BfError err = {0};
 	const char *uuid;
+	BfCoverage log;
 	List *left;
 
 	bifang_check_path_role("bifang.register_table");
@@ -276,7 +279,9 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	left = ledgers_left(&row);
 	if (left != NIL)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
-	check_foreign_coverage(lake, left);
+	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
+	check_foreign_coverage(lake, &log);
+	refuse_doubled_rows(arena, lake, &log);
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

@@ -57,6 +57,21 @@ bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *excep
 	return BIFANG_RESULT(BfRangeSet, bf_entries_left, a, l->end_entry, &lost, except);
 }
 
+BfCoverage
+bifang_ledgers_entries(BfArena *a, const List *ledgers)
+{
+	BfCoverage entries = {.n = list_length(ledgers)};
+
+	entries.items = palloc(sizeof *entries.items * (Size) entries.n);
+	for (int i = 0; i < entries.n; i++)
+	{
+		const BifangLedger *l = list_nth(ledgers, i);
+
+		entries.items[i] = (struct BfCoverageItem){l->id, bifang_ledger_entries(a, l, NULL)};
+	}
+	return entries;
+}
+
 BfStatus
 bifang_load_file_read(BfArena *a, Oid relid, const BfIceTable *t, const char *path,
 					  BfIceLoaded **out, BfError *err)

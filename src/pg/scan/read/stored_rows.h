@@ -19,6 +19,8 @@ extern void bifang_check_file_access(Oid relid, const BfIceTable *t, const BfIce
 /* Its entries that are not lost, and not in `except`, which may be NULL. */
 extern BfRangeSet
 bifang_ledger_entries(BfArena *a, const BifangLedger *l, const BfRangeSet *except);
+/* The entries that are not lost of each ledger of a list. */
+extern BfCoverage bifang_ledgers_entries(BfArena *a, const List *ledgers);
 
 /* Reads a load file. Raises if it names a file that the foreign table's owner may not read. */
 extern BfStatus bifang_load_file_read(BfArena *a, Oid relid, const BfIceTable *t, const char *path,

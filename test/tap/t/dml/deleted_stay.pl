@@ -88,4 +88,34 @@ sql('CREATE DATABASE here; CREATE DATABASE there');
 $location = $node->safe_psql('here', "$fresh $insert DELETE FROM t; SELECT metadata_location FROM bifang.tables; SELECT FROM bifang.drop_table('lake', 'public', 't')") =~ s{/metadata/.*}{}r;
 is($node->safe_psql('there', "$fresh SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $insert $left"), '{1}', 'a vector deletes nothing of a new ledger');
 
+# Registers a table again with its metadata file from before $later. Returns the rows and the error.
+sub register_older
+{
+	my ($t, $create, $before, $later) = @_;
+
+	sql("$create; INSERT INTO $t VALUES (1, 1); $before");
+	my $older = pointer($t);
+
+	sql("$later; DROP FOREIGN TABLE $t; SELECT bifang.drop_table('lake', 'public', '$t')");
+	return join q{}, (outcome($node, "SELECT FROM bifang.register_table('lake', 'public', '$t', '$older');
+		IMPORT FOREIGN SCHEMA public LIMIT TO ($t) FROM SERVER lake INTO public; SELECT array_agg(x ORDER BY x) FROM $t x"))[ 1, 2 ];
+}
+
+my $n = 0;
+my $doubled = qr/may[ ]lack[ ]later[ ]deletes.*HINT/sx;
+for my $case (
+	[ 'a flushed UPDATE', 'flush', q{UPDATE @ SET v = 2; SELECT bifang.flush('@')}, $doubled ],
+	[ 'a pending UPDATE', 'flush', 'UPDATE @ SET v = 2', $doubled ],
+	[ 'an UPDATE of a row of the log', 'roll', 'UPDATE @ SET v = 2', $doubled ],
+	[ 'an UPDATE that has expired', 'flush', q{UPDATE @ SET v = 2; SELECT bifang.flush('@'); INSERT INTO @ VALUES (2, 2); SELECT bifang.flush('@'), bifang.expire('@', '0'); INSERT INTO @ VALUES (3, 3)}, $doubled ],
+	[ 'a rewriting ALTER TABLE', 'flush', 'ALTER TABLE @ ALTER v TYPE int USING v + 1', $doubled ],
+	[ 'a DELETE', 'flush', q{DELETE FROM @; SELECT bifang.flush('@')}, qr/^\{"\(1,1\)"\}$/x ],
+	[ 'an INSERT', 'flush', q{INSERT INTO @ VALUES (2, 2); SELECT bifang.flush('@')}, qr/^\{"\(1,1\)","\(2,2\)"\}$/x ])
+{
+	my ($what, $job, $later, $result) = @$case;
+	my $t = 'older' . ++$n;
+
+	like(register_older($t, "CREATE FOREIGN TABLE $t (i int, v int) SERVER lake", "SELECT bifang.$job('$t')", $later =~ s/@/$t/grx), $result, "metadata from before $what");
+}
+
 done_testing();

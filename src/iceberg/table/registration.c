@@ -1,0 +1,87 @@
+/*
+ * iceberg/table/registration.c: see registration.h.
+ */
+#include "iceberg/table/registration.h"
+
+#include <string.h>
+
+#include "base/names.h"
+#include "iceberg/table/history.h"
+
+static bool
+has_ledger(const BfCoverage *log, int64_t id)
+{
+	for (int32_t i = 0; i < log->n; i++)
+		if (log->items[i].ledger_id == id)
+			return true;
+	return false;
+}
+
+int64_t
+bf_ice_last_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log)
+{
+	for (int32_t i = plan->covered.n - 1; i >= 0; i--)
+		if (!has_ledger(log, plan->covered.items[i].ledger_id))
+			return plan->covered.items[i].ledger_id;
+	return 0;
+}
+
+const BfIceDataFile *
+bf_ice_file_of_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log)
+{
+	for (int32_t i = 0; i < plan->n_files; i++)
+		if (plan->files[i].logical && !has_ledger(log, plan->files[i].log.ledger_id))
+			return &plan->files[i];
+	return NULL;
+}
+
+static BfStatus
+load_last(BfArena *a, const BfIceTable *t, const char *name, BfIceTable **out, BfError *err)
+{
+	const int dir_length = (int) (bf_path_name(t->metadata_path) - t->metadata_path);
+	const char *path;
+
+	if (name != NULL)
+		BF_TRY_PTR(a, path, bf_arena_printf(a, "%.*s%s", dir_length, t->metadata_path, name), err);
+	else
+		BF_TRY(bf_ice_find_metadata(a, t->location.store, t->location.found, &path, err));
+	return bf_ice_load(a, t->location.store, path, NULL, out, err);
+}
+
+/* All our deletes are published on the branch bifang. Its expired snapshots may have had some. */
+static bool
+may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
+{
+	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+	const BfIceSince since = head != NULL ? bf_ice_since_thinned(last, BF_ICE_BRANCH_BIFANG,
+																 head->id, head->sequence_number)
+										  : bf_ice_since(last, BF_ICE_BRANCH_BIFANG, -1);
+
+	return strcmp(last->uuid, m->uuid) == 0 &&
+		   last->last_sequence_number >= m->last_sequence_number &&
+		   (!since.whole || (since.effects & BF_ICE_PUBLISHES) != 0);
+}
+
+BfStatus
+bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
+						  const BfCoverage *log, const char *last_name, const char **last,
+						  BfError *err)
+{
+	BfRangeSet later_rows = {0};
+	BfIceTable *newer;
+	BfStatus status;
+
+	*last = NULL;
+	for (int32_t i = 0; i < log->n && later_rows.n == 0; i++)
+		BF_TRY(bf_rangeset_subtract(a, &log->items[i].ranges,
+									bf_coverage_of(&plan->covered, log->items[i].ledger_id),
+									&later_rows, err));
+	if (later_rows.n == 0)
+		return BF_OK;
+	status = load_last(a, t, last_name, &newer, err);
+	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
+		return BF_OK;
+	if (status == BF_OK && may_have_later_deletes(newer->metadata, t->metadata))
+		*last = newer->metadata_path;
+	return status;
+}
