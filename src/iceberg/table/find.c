@@ -14,6 +14,7 @@
 
 #include "base/ascii.h"
 #include "base/map.h"
+#include "base/names.h"
 #include "iceberg/table/internal.h"
 
 #define HINT_BYTES_MAX 256
@@ -280,9 +281,31 @@ open_directory(Directory *d, bool *exists, BfError *err)
 	return BF_OK;
 }
 
+/* A catalog that continues a file-system table writes files of its own naming, and leaves the hint
+ * behind. Sets *hinted to NULL then. */
+static BfStatus
+forget_outdated_hint(Directory *d, const char **hinted, BfError *err)
+{
+	if (*hinted == NULL || bf_path_name(*hinted)[0] != 'v')
+		return BF_OK;
+	if (!bf_is_uri(d->path))
+		BF_TRY(list_directory(d, err));
+	if (d->newest.n_numbered > 0 && d->newest.name[0] != 'v' &&
+		d->newest.version > bfi_metadata_version(bf_path_name(*hinted)))
+		*hinted = NULL;
+	return BF_OK;
+}
+
 BfStatus
 bf_ice_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const char **out,
 					 BfError *err)
+{
+	return bfi_find_metadata(a, store, dir_or_file, false, out, err);
+}
+
+BfStatus
+bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, bool for_catalog,
+				  const char **out, BfError *err)
 {
 	size_t n = strlen(dir_or_file);
 	Directory d = {.arena = a, .store = store};
@@ -302,7 +325,8 @@ bf_ice_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const 
 		bf_error(err, BF_ERR_NOTFOUND, "not an Iceberg table: there is no directory \"metadata\"");
 		return bf_error_object(err, dir_or_file);
 	}
-	if (follow_hint(&d, out, err) != BF_OK)
+	if (follow_hint(&d, out, err) != BF_OK ||
+		(for_catalog && forget_outdated_hint(&d, out, err) != BF_OK))
 		return bf_error_object(err, d.path);
 	if (*out == NULL && find_greatest(&d, out, err) != BF_OK)
 		return bf_error_object(err, d.path);

@@ -60,4 +60,8 @@ extern BfStatus bfi_coverage_of_files(BfArena *a, const BfIceDataFile *files, in
 extern BfStatus bfi_commit_keep_boundary(BfArena *a, const BfIceMetadata *m, const json_t *root,
 										 BfError *err) BF_MUST_CHECK;
 
+/* bf_ice_find_metadata(), or with `for_catalog` bf_ice_find_to_register(). */
+extern BfStatus bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file,
+								  bool for_catalog, const char **out, BfError *err) BF_MUST_CHECK;
+
 #endif

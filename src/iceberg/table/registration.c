@@ -7,6 +7,14 @@
 
 #include "base/names.h"
 #include "iceberg/table/history.h"
+#include "iceberg/table/internal.h"
+
+BfStatus
+bf_ice_find_to_register(BfArena *a, BfStore *store, const char *dir_or_file, const char **out,
+						BfError *err)
+{
+	return bfi_find_metadata(a, store, dir_or_file, true, out, err);
+}
 
 static bool
 has_ledger(const BfCoverage *log, int64_t id)
@@ -44,7 +52,7 @@ load_last(BfArena *a, const BfIceTable *t, const char *name, BfIceTable **out, B
 	if (name != NULL)
 		BF_TRY_PTR(a, path, bf_arena_printf(a, "%.*s%s", dir_length, t->metadata_path, name), err);
 	else
-		BF_TRY(bf_ice_find_metadata(a, t->location.store, t->location.found, &path, err));
+		BF_TRY(bf_ice_find_to_register(a, t->location.store, t->location.found, &path, err));
 	return bf_ice_load(a, t->location.store, path, NULL, out, err);
 }
 

@@ -10,6 +10,10 @@
 
 #include "iceberg/table/table.h"
 
+/* As bf_ice_find_metadata(), but passes a version hint that a catalog has left behind. */
+extern BfStatus bf_ice_find_to_register(BfArena *a, BfStore *store, const char *dir_or_file,
+										const char **out, BfError *err) BF_MUST_CHECK;
+
 /* The greatest id of a ledger that the plan covers and the log lacks; 0 = there is none. */
 extern int64_t bf_ice_last_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log);
 /* A logical file whose ledger the log lacks; NULL = there is none. */

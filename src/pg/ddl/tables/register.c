@@ -250,7 +250,6 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	const BifangLake *lake;
 	BifangLakeTable row;
 	BifangOptions o;
-	BfError err = {0};
 	const char *uuid;
 	BfCoverage log;
 	List *left;
@@ -261,8 +260,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
-	BIFANG_CHECK(bf_ice_find_metadata(arena, bifang_store_of(&o), location, &metadata_path, &err),
-				 &err);
+	BIFANG_CALL(bf_ice_find_to_register, arena, bifang_store_of(&o), location, &metadata_path);
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of(&o), metadata_path);
 	uuid = lake->table->metadata->uuid;
 	if (uuid[0] == '\0')

@@ -118,4 +118,10 @@ for my $case (
 	like(register_older($t, "CREATE FOREIGN TABLE $t (i int, v int) SERVER lake", "SELECT bifang.$job('$t')", $later =~ s/@/$t/grx), $result, "metadata from before $what");
 }
 
+# No catalog moves the version hint of a file-system table.
+my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
+system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
+is(sql(qq{$hinted SELECT FROM bifang.set_property('hinted', 'write.delete.format.default', 'parquet'); DELETE FROM hinted;
+	DROP FOREIGN TABLE hinted; SELECT FROM bifang.drop_table('lake', 'x', 'hinted'); $hinted SELECT count(*) FROM hinted}), 0, 'a directory is registered beyond its version hint');
+
 done_testing();
