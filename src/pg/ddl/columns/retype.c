@@ -9,6 +9,7 @@
 #include "catalog/pg_inherits.h"
 #include "catalog/pg_type.h"
 #include "datatype/timestamp.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/parse_coerce.h"
@@ -98,6 +99,13 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 		(type_is_rowtype(from) ||
 		 (type_is_array_domain(before->typid) && !type_is_array_domain(now->typid))))
 		return "Its values would be read as JSON.";
+	if ((from == TIMESTAMPOID || from == TIMESTAMPTZOID || from == BYTEAOID ||
+		 (from == DATEOID && TypeCategory(to) == TYPCATEGORY_STRING &&
+		  DateStyle != USE_ISO_DATES)) &&
+		from != to && type_is_array_domain(now->typid) &&
+		bifang_owns_lake_table(t->options.relid) &&
+		bifang_retyping(bifang_noted_field(t, before), now).is_nested)
+		return "It has more dimensions than the new type, so its elements would not be cast.";
 	if ((to == INTERVALOID || to == TIMETZOID || (to == NUMERICOID && by_option)) &&
 		(by_option || (from_typmod >= 0 && bifang_owns_lake_table(t->options.relid))) &&
 		from == to && to_typmod >= 0 && to_typmod != from_typmod &&

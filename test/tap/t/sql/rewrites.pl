@@ -168,6 +168,14 @@ is(sql(managed('c interval(1), d int', q{('1.6 s', 1)}) . q{CREATE FOREIGN TABLE
 is(sql(q{BEGIN; CREATE TABLE mixed (a int[]); CREATE FOREIGN TABLE deep (a int[][]) SERVER lake OPTIONS (managed 'true'); ALTER TABLE deep INHERIT mixed;
 	CREATE FOREIGN TABLE flat () INHERITS (mixed) SERVER lake OPTIONS (managed 'true'); INSERT INTO deep VALUES ('{{1}}'); INSERT INTO flat VALUES ('{2}');
 	ALTER TABLE mixed ALTER a TYPE bigint[]; TABLE mixed ORDER BY 1; ROLLBACK}), "{{1}}\n{2}", 'the tables below a parent keep their own dimensions');
+for ([ 'timestamptz', 'timestamp[]' ], [ 'timestamp', 'text[]' ], [ 'bytea', 'text[]' ], [ 'date', 'text[]' ])
+{
+	my ($from, $to) = @$_;
+
+	is(state_of(qq{BEGIN; SET datestyle = german; CREATE TABLE mixed (a $from\[]); CREATE FOREIGN TABLE deep (a $from\[][]) SERVER lake OPTIONS (managed 'true'); ALTER TABLE deep INHERIT mixed;
+		CREATE FOREIGN TABLE flat () INHERITS (mixed) SERVER lake OPTIONS (managed 'true'); INSERT INTO deep VALUES ('{{2026-03-01}}');
+		ALTER TABLE mixed ALTER a TYPE $to; ROLLBACK}), '2202E', "... and a deeper array of $from is not just declared as $to");
+}
 
 # A key compares stored bytes, which a new declaration leaves as they are.
 for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
