@@ -13,17 +13,34 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "iceberg/commit/relabeled.h"
 #include "mirror/labels.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/writes.h"
+#include "pg/maintain/amend.h"
 #include "pg/maintain/lag.h"
+#include "pg/maintain/optimize/optimize.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/sql.h"
+
+static const char *
+write_note(void *arg, BfArena *a, const BifangTable *t)
+{
+	return BIFANG_RESULT(const char *, bf_ice_note_relabeled, a, t->ice);
+}
+
+/* Publishes the rows with the new names, so that time travel can tell earlier snapshots. */
+static void
+note_relabeled(Oid target)
+{
+	bifang_flush_own_rows(target);
+	bifang_amend_all(target, "RENAME VALUE", &(BifangAmendment){.write = write_note});
+}
 
 void
 bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
@@ -37,6 +54,8 @@ bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 
 	if (sql[0] != '\0')
 		(void) bifang_capture_execute(sql);
+	if (sql[0] != '\0' && bifang_enum_is_copy(bifang_element_of(get_atttype(target, attnum))))
+		note_relabeled(target);
 	bifang_become_again(before);
 }
 
@@ -82,6 +101,7 @@ rewrite_single(Oid relid, Oid typid, const AlterEnumStmt *command)
 	write_rows(rel, rows);
 	CacheInvalidateRelcache(rel); /* plans may have the label's text */
 	bifang_enum_rename_label(typid, command->newVal, command->oldVal);
+	note_relabeled(relid);
 	bifang_become_again(before);
 	tuplestore_end(rows);
 	table_close(rel, NoLock);

@@ -19,6 +19,8 @@
 extern void bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att);
 /* Matches columns with the schema: which vectors readers are asked for. */
 extern void bifang_scan_bind_columns(BifangScan *s);
+/* Call it after texts have become labels of enums, or labels texts. Raises if one was renamed. */
+extern void bifang_scan_check_labels(const BifangScan *s);
 /* The open unit is the one whose rows come now: makes the columns ready for its values. */
 extern void bifang_scan_enter_unit(BifangScan *s);
 

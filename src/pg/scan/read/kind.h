@@ -71,6 +71,7 @@ typedef struct BifangFileCalls
 	 * of `conditions` than it does, or its rows are being deleted; else NIL. The unit learns which
 	 * conditions on members it fulfils. */
 	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
+	bool (*has_former_labels)(const BifangWorklist *w); /* see iceberg/commit/relabeled.h */
 } BifangFileCalls;
 
 /* What becomes of the records that a transaction holds back for another system. */

@@ -190,6 +190,7 @@ bifang_scan_work(BifangScan *s, Snapshot snapshot)
 	for (int i = 0; s->use.conditions && bifang_member_columns && i < BIFANG_FIRST_ASKED; i++)
 		bifang_pushdown_member_misses(s->pred.push, i, s->pred.arena, bifang_scan_push_column, s,
 									  &s->work->member_misses[i]);
+	bifang_scan_check_labels(s);
 	if (s->work->kind->prune != NULL)
 		s->work->kind->prune(s);
 	bifang_worklist_plan(s->work, s->pred.tree, s->pred.prune,

@@ -6,12 +6,10 @@
 
 #include "access/genam.h"
 #include "access/table.h"
-#include "access/xact.h"
 #include "catalog/pg_enum.h"
 #include "catalog/pg_type.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
-#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
@@ -20,6 +18,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 static void
@@ -43,46 +42,55 @@ check_meta_type(const BifangColumn *c)
 							   bifang_pg_type_text(types[c->number], -1))));
 }
 
-/* A mirror's rows have the names that labels had in the transaction's snapshot. The server knows
- * only the newest names, so it would take such a text for another label. */
+/* A mirror's rows have the names that labels had in the scan's snapshot. The server knows only the
+ * newest names, so it would take such a text for another label. */
 static void
-check_enum(Oid typid, const char *column)
+note_enum(BifangScan *s, Oid typid)
 {
 	Relation rel = table_open(EnumRelationId, AccessShareLock);
 	ScanKeyData key;
 	SysScanDesc scan;
 
+	if (s->work->kind->files->has_former_labels(s->work))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("a label of an enum in \"%s\" had another name at that time", s->relname),
+				 errhint("Read the column as text, through another foreign table.")));
 	ScanKeyInit(&key, Anum_pg_enum_enumtypid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(typid));
-	scan = systable_beginscan(rel, EnumTypIdLabelIndexId, true, GetTransactionSnapshot(), 1, &key);
+	scan = systable_beginscan(rel, EnumTypIdLabelIndexId, true, s->work->snap, 1, &key);
 	for (HeapTuple tuple; (tuple = systable_getnext(scan)) != NULL;)
-	{
-		Form_pg_enum had = (Form_pg_enum) GETSTRUCT(tuple);
-
-		if (had->oid != GetSysCacheOid2(ENUMTYPOIDNAME, Anum_pg_enum_oid, ObjectIdGetDatum(typid),
-										NameGetDatum(&had->enumlabel)))
-			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-							errmsg("could not serialize access: a label of column \"%s\" was "
-								   "renamed meanwhile",
-								   column)));
-	}
+		s->cols.labels = lappend(s->cols.labels, GETSTRUCT(heap_copytuple(tuple)));
 	systable_endscan(scan);
 	table_close(rel, AccessShareLock);
 }
 
 static void
-check_labels(Oid typid, const char *column)
+note_labels(BifangScan *s, Oid typid)
 {
 	const TypeCacheEntry *type = lookup_type_cache(getBaseType(typid), TYPECACHE_TUPDESC);
 	TupleDesc members = type->tupDesc != NULL ? CreateTupleDescCopy(type->tupDesc) : NULL;
 
 	if (type->typtype == TYPTYPE_ENUM)
-		check_enum(type->type_id, column);
+		note_enum(s, type->type_id);
 	if (OidIsValid(type->typelem))
-		check_labels(type->typelem, column);
+		note_labels(s, type->typelem);
 	for (int i = 0; members != NULL && i < members->natts; i++)
 		if (!TupleDescAttr(members, i)->attisdropped)
-			check_labels(TupleDescAttr(members, i)->atttypid, column);
+			note_labels(s, TupleDescAttr(members, i)->atttypid);
+}
+
+void
+bifang_scan_check_labels(const BifangScan *s)
+{
+	bifang_foreach (FormData_pg_enum, had, s->cols.labels)
+		if (had->oid != GetSysCacheOid2(ENUMTYPOIDNAME, Anum_pg_enum_oid,
+										ObjectIdGetDatum(had->enumtypid),
+										NameGetDatum(&had->enumlabel)))
+			ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+							errmsg("could not serialize access: a label of an enum in \"%s\" was "
+								   "renamed meanwhile",
+								   s->relname)));
 }
 
 void
@@ -114,8 +122,6 @@ bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att)
 	else
 		c->kind =
 			bifang_kind_of(&s->options)->column != NULL ? BIFANG_FROM_FIELD : BIFANG_FROM_NAME;
-	if (c->kind == BIFANG_FROM_FIELD && IsolationUsesXactSnapshot())
-		check_labels(c->typid, c->name);
 }
 
 int32
@@ -235,6 +241,8 @@ bifang_scan_bind_columns(BifangScan *s)
 			c->number = s->work->kind->column(s->work, s->relname, c->field_id, c->source);
 			Assert(c->number >= 0 && c->number < s->work->schema->n_fields);
 		}
+		if (s->work->kind->files != NULL && !s->estimate && !s->is_sample)
+			note_labels(s, c->typid);
 		c->vector = vector_for(s, c);
 	}
 	if (s->work->kind->column != NULL)

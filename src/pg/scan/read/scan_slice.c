@@ -168,6 +168,8 @@ bifang_scan_fill_column(BifangScan *s, BifangColumn *c, const BifangRowNumbers *
 	else
 		c->has_nulls =
 			bifang_out_convert(c->out, &s->open.batch->cols[c->vector], rows, c->values, c->isnull);
+	if (c->typid >= FirstGenbkiObjectId)
+		bifang_scan_check_labels(s);
 }
 
 void

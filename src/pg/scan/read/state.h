@@ -23,6 +23,7 @@ typedef struct BifangScanColumns
 	bool want_lineage;		/* row_id or last_updated_sequence_number */
 	bool bound;				/* columns have been matched with the schema */
 	const BfSchema *schema; /* the table's, without members of structs that nobody wants */
+	List *labels; /* Form_pg_enum: those of the columns' enums, under the scan's snapshot */
 } BifangScanColumns;
 
 /* Where only the best rows are wanted. */

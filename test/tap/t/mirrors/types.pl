@@ -264,6 +264,37 @@ sub old_snapshots
 	return sql('DROP FOREIGN TABLE seen');
 }
 
+# The cursors are open during the swap. `part` has converted only some of its rows by then.
+sub old_readers
+{
+	my $reader = open_session($lake);
+	my @mirrors = ('past', 'ended', $kind eq 'local' ? 'of_past' : ());
+
+	app(q{CREATE TYPE e5 AS ENUM ('a', 'b'); CREATE TABLE past (id int PRIMARY KEY, e e5); INSERT INTO past SELECT generate_series(1, 5000), 'a'; CREATE TABLE ended AS TABLE past});
+	ingest();
+	app('DROP TABLE ended');
+	ingest();
+	sql(q{SELECT bifang.create_mirror('shop.past', 'public.of_past', 'lake')}) if $kind eq 'local';
+	sql("SELECT bifang.flush('$_')") for @mirrors;
+	my $before = sql('SELECT clock_timestamp()');
+	said($reader, "\\set ON_ERROR_ROLLBACK on\n" . q{BEGIN; DECLARE fresh CURSOR FOR SELECT count(*) FROM copy.ended WHERE e = 'a'; DECLARE part CURSOR FOR SELECT e FROM copy.past; FETCH part});
+	app(swap_of('e5'));
+	ingest();
+	like(said($reader, "SELECT FROM bifang.mirrors LIMIT 0; FETCH ALL $_"), qr/\A40001/x, "$kind: the cursor $_ does not read former names") for qw(fresh part);
+	$reader->quit;
+	for my $mirror (@mirrors)
+	{
+		like(sql("SET bifang.as_of_timestamp = '$before'; SELECT max(e) FROM $mirror"), qr/another[ ]name/x, "$kind: nor does time travel in $mirror");
+		gives(sql("SELECT max(id) FROM $mirror"), 5000, 'which reads other columns');
+		gives(sql("SELECT FROM set_config('bifang.as_of_timestamp', now()::text, false); SELECT max(e) FROM $mirror; RESET bifang.as_of_timestamp"), 'b', 'and later snapshots');
+	}
+	gives(sql(qq{CREATE FOREIGN TABLE public.texts (e text) SERVER lake OPTIONS (namespace 'copy', "table" 'past', as_of_timestamp '$before'); SELECT max(e) FROM texts}), 'a', 'the former names are read as text');
+	sql('DROP FOREIGN TABLE IF EXISTS of_past, texts');
+	app('DROP TABLE past');
+	ingest();
+	return sql('DROP FOREIGN TABLE past, ended');
+}
+
 sub inner_labels
 {
 	app(q{CREATE TYPE hand AS ENUM ('l', 'r'); CREATE TYPE glove AS (h hand, size int); CREATE TABLE worn (id int PRIMARY KEY, g glove) PARTITION BY LIST (id);
@@ -403,7 +434,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }

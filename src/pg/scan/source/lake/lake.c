@@ -3,6 +3,7 @@
  */
 #include "pg/scan/source/lake/lake.h"
 
+#include "iceberg/commit/relabeled.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/changes/changes.h"
@@ -339,11 +340,20 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 	}
 }
 
+static bool
+has_former_labels(const BifangWorklist *w)
+{
+	const BifangPoint *p = &bifang_lake_work(w)->point;
+
+	return bf_ice_has_former_labels(p->table->metadata, &p->at);
+}
+
 static const BifangFileCalls file_calls = {
 	.identify_columns = bifang_lake_identify_columns,
 	.identify_unit = bifang_lake_identify_unit,
 	.sections = bifang_lake_sections,
 	.rows_left = bifang_lake_rows_left,
+	.has_former_labels = has_former_labels,
 };
 
 const BifangKind bifang_kind_lake = {
