@@ -214,7 +214,8 @@ bf_labels_create_sql(const char *name, BfSourceTexts labels, BfBuffer *out, BfEr
 BfStatus
 bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err)
 {
-	BF_TRY(bf_buffer_printf(out, err, "SELECT 1 FROM (VALUES (0::oid, ''::text)"));
+	const size_t start = out->len;
+
 	for (const BfSourceColumn *c = old->columns; c < old->columns + old->n_columns; c++)
 		for (int32_t i = 0; c->target > 0 && i < c->type_parts.n; i++)
 		{
@@ -222,10 +223,14 @@ bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err)
 
 			if (bf_part_label(part) == NULL)
 				continue;
-			BF_TRY(bf_buffer_printf(out, err, ", ('%u'", oid_at(part)));
+			BF_TRY(bf_buffer_printf(out, err, "%s('%u'::oid",
+									out->len > start ? ", " : "SELECT 1 FROM (VALUES ",
+									oid_at(part)));
 			BF_TRY(put_literal(", ", bf_part_label(part), out, err));
 			BF_TRY(bf_buffer_printf(out, err, ")"));
 		}
+	if (out->len == start)
+		return BF_OK;
 	return bf_buffer_printf(
 		out, err,
 		") had (id, label) JOIN pg_enum own ON own.oid = had.id JOIN pg_enum other ON "

@@ -44,7 +44,8 @@ extern bool bf_labels_are_newer(const char *comment, const BfSourceColumn *old);
  * `is_reused`, only a name that another label has now. */
 extern const char *
 bf_labels_former_name(const BfSourceColumn *old, const BfSourceColumn *now, bool is_reused);
-/* Appends a query for the source that has a row if a mirrored column has such a reused name. */
+/* Appends a query for the source that has a row if a mirrored column has such a reused name.
+ * Appends nothing if those columns have no labels. */
 extern BfStatus
 bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* Appends the type_parts as a JSON array. */

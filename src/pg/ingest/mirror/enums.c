@@ -101,6 +101,14 @@ bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
 												  : InvalidOid;
 }
 
+bool
+bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape)
+{
+	const char *sql = BIFANG_TEXT(bf_labels_reused_sql, shape);
+
+	return sql[0] != '\0' && r->upstream->calls->query(r->upstream, sql, false) != NIL;
+}
+
 /* ---- changes ---- */
 
 static void

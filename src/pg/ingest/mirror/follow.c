@@ -10,14 +10,12 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "mirror/labels.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/server/sql.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
@@ -124,18 +122,6 @@ finish_table(void *arg)
 	bifang_become_again(before);
 }
 
-/* The last changes of a dropped table may be older or newer than a rename. Their labels are not
- * certain if a name has gone from one label to another. */
-static bool
-has_uncertain_labels(const BifangRun *r, BifangMirror *m)
-{
-	BifangUpstream *u = r->upstream;
-
-	return m->ends && bifang_held_exist(m, u->inbox) &&
-		   u->calls->query(u, BIFANG_TEXT(bf_labels_reused_sql, bifang_mirror_shape(m)), false) !=
-			   NIL;
-}
-
 static void
 follow(void *arg)
 {
@@ -155,9 +141,11 @@ follow(void *arg)
 		(void) bifang_types_provide(r->set, f->mirror, f->json);
 	before = bifang_become_owner(f->mirror->target);
 	f->plan = bifang_plan(r->set, f->mirror, f->json);
+	/* The last changes of a dropped table may be older or newer than a rename. */
 	f->plan->needs_copy |=
 		!bf_shape_follows(old, f->plan->shape, bifang_source_ids(f->mirror->has.pending)) ||
-		has_uncertain_labels(r, f->mirror);
+		(f->mirror->ends && bifang_held_exist(f->mirror, r->upstream->inbox) &&
+		 bifang_labels_are_reused(r, old));
 	if (f->plan->needs_copy)
 	{
 		bifang_become_again(before);

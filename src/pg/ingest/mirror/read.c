@@ -133,6 +133,9 @@ bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceC
 					  shape, bf_shape_leaf(shape, list_nth_oid(at->leaves, at->leaf)), at->age},
 				  at, rows, &reading);
 	error_context_stack = context.previous;
+	/* The source prints a label by its newest name, whatever the snapshot is. */
+	if (bifang_labels_are_reused(r, shape))
+		bifang_upstream_refuse_changed(shape);
 	return reading.rows;
 }
 

@@ -295,6 +295,27 @@ sub old_readers
 	return sql('DROP FOREIGN TABLE past, ended');
 }
 
+# The copy has its snapshot when it waits for the lock. The value 'infinity' prevents the next copy.
+sub labels_during_copy
+{
+	my ($locker, $copier) = map { open_session($_) } $source, $lake;
+
+	app(q{CREATE TYPE e6 AS ENUM ('a', 'b'); CREATE TABLE raced (id int PRIMARY KEY, e e6, day date); INSERT INTO raced VALUES (1, 'a'), (2, 'b')});
+	ingest();
+	app('VACUUM FULL raced');
+	said($locker, 'SET search_path = shop; BEGIN; LOCK raced');
+	$copier->query_until(qr/begun/x, "\\echo begun\nSELECT bifang.ingest_schema('copy');\n");
+	$lake->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event_type = 'Extension' AND query LIKE '%ingest_schema%' AND now() > query_start + '1 s'});
+	said($locker, swap_of('e6') . q{UPDATE raced SET day = 'infinity' WHERE id = 2; COMMIT});
+	said($copier, 'SELECT 1');
+	$_->quit for $locker, $copier;
+	ingest();
+	same('SELECT id, e FROM raced ORDER BY id', 'a swap during a copy leaves the right labels');
+	app('DROP TABLE raced');
+	ingest();
+	return sql('DROP FOREIGN TABLE raced');
+}
+
 sub inner_labels
 {
 	app(q{CREATE TYPE hand AS ENUM ('l', 'r'); CREATE TYPE glove AS (h hand, size int); CREATE TABLE worn (id int PRIMARY KEY, g glove) PARTITION BY LIST (id);
@@ -434,7 +455,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
