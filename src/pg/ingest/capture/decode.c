@@ -306,19 +306,10 @@ bifang_decoder_quieten(ErrorData *e)
 		e->output_to_server = false;
 }
 
-static void
-watch_relations(void)
-{
-	static bool registered = false;
-
-	if (!registered)
-		CacheRegisterRelcacheCallback(forget_layout, 0);
-	registered = true;
-}
-
 void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out)
 {
+	static bool watches_relations = false;
 	MemoryContext cxt = AllocSetContextCreate(u->cxt, "bifang decoder", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(cxt);
 	BifangDecoder *d = palloc0(sizeof *d);
@@ -326,7 +317,9 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	if (decoder != NULL || MyReplicationSlot != NULL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 						errmsg("this session is reading a replication slot already")));
-	watch_relations();
+	if (!watches_relations)
+		CacheRegisterRelcacheCallback(forget_layout, 0);
+	watches_relations = true;
 	d->upstream = u;
 	d->cxt = cxt;
 	d->change_cxt = AllocSetContextCreate(cxt, "bifang decoded change", ALLOCSET_DEFAULT_SIZES);

@@ -195,18 +195,6 @@ succeeds(BifangCopy *c, void (*step)(void *copy))
 	return false;
 }
 
-/* A copier that was to copy one of the mirrors does not run. */
-static void
-prepare(const BifangRun *r, const List *mirrors)
-{
-	bifang_foreach (BifangMirror, m, mirrors)
-	{
-		if (m->state == BIFANG_MIRROR_COPYING)
-			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
-		watch(r, m);
-	}
-}
-
 static void
 copy_and_finish(void *copy)
 {
@@ -310,7 +298,13 @@ bifang_copies_make(BifangRun *r)
 			groups = lappend(groups, group);
 			mirrors = list_concat(mirrors, group);
 		}
-	prepare(r, mirrors);
+	/* A copier that was to copy one of the mirrors does not run. */
+	bifang_foreach (BifangMirror, m, mirrors)
+	{
+		if (m->state == BIFANG_MIRROR_COPYING)
+			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
+		watch(r, m);
+	}
 	if (mirrors != NIL)
 	{
 		/* The source would end a stream that is left unanswered for long. */

@@ -119,15 +119,6 @@ alter(Oid typid, const char *action)
 }
 
 static void
-create(Oid schema, const BfSourceType *type)
-{
-	const char *name =
-		quote_qualified_identifier(get_namespace_name(schema), name_of_copy(schema, type));
-
-	(void) bifang_capture_execute(BIFANG_TEXT(bf_labels_create_sql, name, type->labels));
-}
-
-static void
 note_labels(Oid typid, const BfSourceColumn *c)
 {
 	CreateComments(typid, TypeRelationId, 0, BIFANG_TEXT(bf_labels_comment, c));
@@ -242,7 +233,10 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
 		bifang_enum_make_room(schema, name);
-		create(schema, type);
+		(void) bifang_capture_execute(BIFANG_TEXT(
+			bf_labels_create_sql,
+			quote_qualified_identifier(get_namespace_name(schema), name_of_copy(schema, type)),
+			type->labels));
 	}
 	else if (!bifang_enum_is_copy(typid))
 		return false;

@@ -71,15 +71,6 @@ clear_new_bounds(BifangMirror *m, const BifangPlan *p, const char *condition)
 						 p->shape, m->target);
 }
 
-/* The plan's shape with the mirror's columns as they are before it is altered. */
-static void
-set_old_targets(const BifangPlan *p)
-{
-	bifang_foreach (const BifangPlannedColumn, column, p->columns)
-		if (column->source != NULL)
-			column->source->target = column->attnum;
-}
-
 /* Returns the leaves that must be copied again, although they have stayed. */
 static List *
 plan_routing(BifangMirror *m, const BifangPlan *p, const List *gone, const List *stayed,
@@ -119,7 +110,10 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	out->is_wary |= p->shape->via_root && has_passing_leaf(r, m, p->shape);
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
-	set_old_targets(p);
+	/* The plan's shape gets the mirror's columns as they are before it is altered. */
+	bifang_foreach (const BifangPlannedColumn, column, p->columns)
+		if (column->source != NULL)
+			column->source->target = column->attnum;
 	if (list_length(dropped) < list_length(gone))
 		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
