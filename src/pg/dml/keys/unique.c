@@ -505,14 +505,15 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 
 /* ---- DO UPDATE ---- */
 
-/* The clause can run a function, a trigger or a query of WITH that takes the old row. The snapshot
- * of the index may be too new to tell. */
+/* The clause can run a function, a trigger or a query of WITH that takes the old row. So can a
+ * constraint or a policy, but only by a later command. The snapshot of the index may be too new to
+ * tell. */
 static bool
 has_taken_itself(const Guard *u, const BifangKeyPlace *p)
 {
 	BifangTaker taker;
 
-	return u->do_update->locks_first &&
+	return (u->do_update->locks_first || GetCurrentCommandId(false) != u->deleter.cid) &&
 		   bifang_deleted_find(u->deleter.deleted, u->key.table_id, p->source.key, p->row,
 							   snapshot_of(u), &taker) &&
 		   bifang_taker_is_statement(&taker, u->deleter.cid, CMD_UPDATE);

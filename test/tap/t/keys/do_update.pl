@@ -78,6 +78,10 @@ for my $change ('UPDATE TBL SET n = 0 WHERE id = 1', 'DELETE FROM TBL WHERE id =
 	agrees("$upsert TBL_run('$change')", "a function of SET must not take the old row: $change");
 	agrees("WITH w AS ($change RETURNING id) " . $upsert =~ s/g,\ 1/g, TBL_run('CREATE TEMP TABLE TBL_later () ON COMMIT DROP')/rx . " (SELECT count(*) FROM w);\n\\echo :ROW_COUNT\n", '... but a query of WITH that it reads may');
 }
+both(q{CREATE DOMAIN TBL_takes AS int CHECK (TBL_run('DELETE FROM TBL WHERE id = 4') > 0);
+	ALTER TABLE TBL ADD CHECK (n <> -1 OR TBL_run('DELETE FROM TBL WHERE id = 3') > 0)});
+agrees(upsert(3, 3) . ' UPDATE SET n = -1', 'a CHECK must not take the old row');
+agrees(upsert(4, 4) . ' UPDATE SET n = excluded.n::TBL_takes', '... nor that of a domain');
 
 for my $change ('UPDATE TBL SET n = n + 1', 'DELETE FROM TBL')
 {
