@@ -281,18 +281,20 @@ open_directory(Directory *d, bool *exists, BfError *err)
 	return BF_OK;
 }
 
-/* A catalog that continues a file-system table writes files of its own naming, and leaves the hint
- * behind. Sets *hinted to NULL then. */
+/* Moves *hinted to *passed if a file with a catalog's naming has a higher number. */
 static BfStatus
-forget_outdated_hint(Directory *d, const char **hinted, BfError *err)
+pass_hint(Directory *d, const char **hinted, const char **passed, BfError *err)
 {
-	if (*hinted == NULL || bf_path_name(*hinted)[0] != 'v')
+	if (*hinted == NULL)
 		return BF_OK;
 	if (!bf_is_uri(d->path))
 		BF_TRY(list_directory(d, err));
 	if (d->newest.n_numbered > 0 && d->newest.name[0] != 'v' &&
 		d->newest.version > bfi_metadata_version(bf_path_name(*hinted)))
+	{
+		*passed = *hinted;
 		*hinted = NULL;
+	}
 	return BF_OK;
 }
 
@@ -300,11 +302,11 @@ BfStatus
 bf_ice_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const char **out,
 					 BfError *err)
 {
-	return bfi_find_metadata(a, store, dir_or_file, false, out, err);
+	return bfi_find_metadata(a, store, dir_or_file, NULL, out, err);
 }
 
 BfStatus
-bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, bool for_catalog,
+bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const char **passed,
 				  const char **out, BfError *err)
 {
 	size_t n = strlen(dir_or_file);
@@ -326,7 +328,7 @@ bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, bool for_
 		return bf_error_object(err, dir_or_file);
 	}
 	if (follow_hint(&d, out, err) != BF_OK ||
-		(for_catalog && forget_outdated_hint(&d, out, err) != BF_OK))
+		(passed != NULL && pass_hint(&d, out, passed, err) != BF_OK))
 		return bf_error_object(err, d.path);
 	if (*out == NULL && find_greatest(&d, out, err) != BF_OK)
 		return bf_error_object(err, d.path);

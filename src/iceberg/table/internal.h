@@ -60,8 +60,10 @@ extern BfStatus bfi_coverage_of_files(BfArena *a, const BfIceDataFile *files, in
 extern BfStatus bfi_commit_keep_boundary(BfArena *a, const BfIceMetadata *m, const json_t *root,
 										 BfError *err) BF_MUST_CHECK;
 
-/* bf_ice_find_metadata(), or with `for_catalog` bf_ice_find_to_register(). */
-extern BfStatus bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file,
-								  bool for_catalog, const char **out, BfError *err) BF_MUST_CHECK;
+/* As bf_ice_find_metadata(). With `passed`, a file with a catalog's naming and a higher number goes
+ * before the version hint, and only then *passed is set, to the hint's file. */
+extern BfStatus
+bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const char **passed,
+				  const char **out, BfError *err) BF_MUST_CHECK;
 
 #endif

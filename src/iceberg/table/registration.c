@@ -9,11 +9,38 @@
 #include "iceberg/table/history.h"
 #include "iceberg/table/internal.h"
 
+/* A file with a higher number can also be of another table, or from before the table left a
+ * catalog. If the hint's writer names files as a catalog does, the very next one can be its failed
+ * commit. */
+static bool
+continues(const BfIceTable *t, const BfIceTable *hinted)
+{
+	const BfIceMetadata *m = t->metadata, *h = hinted->metadata;
+	const char *name = bf_path_name(hinted->metadata_path);
+
+	if (strcmp(m->uuid, h->uuid) != 0 || m->last_sequence_number < h->last_sequence_number ||
+		(m->last_sequence_number == h->last_sequence_number &&
+		 m->last_updated_ms < h->last_updated_ms))
+		return false;
+	return name[0] == 'v' || bf_ice_ref(m, BF_ICE_BRANCH_BIFANG) != NULL ||
+		   bfi_metadata_version(bf_path_name(t->metadata_path)) > bfi_metadata_version(name) + 1;
+}
+
 BfStatus
 bf_ice_find_to_register(BfArena *a, BfStore *store, const char *dir_or_file, const char **out,
 						BfError *err)
 {
-	return bfi_find_metadata(a, store, dir_or_file, true, out, err);
+	const char *passed = NULL;
+	BfIceTable *greatest, *hinted;
+
+	BF_TRY(bfi_find_metadata(a, store, dir_or_file, &passed, out, err));
+	if (passed == NULL)
+		return BF_OK;
+	BF_TRY(bf_ice_load(a, store, *out, NULL, &greatest, err));
+	BF_TRY(bf_ice_load(a, store, passed, NULL, &hinted, err));
+	if (!continues(greatest, hinted))
+		*out = passed;
+	return BF_OK;
 }
 
 static bool

@@ -3,6 +3,7 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use JSON::PP;
 use Lake;
 
 my $node = new_lake('stay', fsync => 'off', client_min_messages => 'warning');
@@ -123,5 +124,40 @@ my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hin
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
 is(sql(qq{$hinted SELECT FROM bifang.set_property('hinted', 'write.delete.format.default', 'parquet'); DELETE FROM hinted;
 	DROP FOREIGN TABLE hinted; SELECT FROM bifang.drop_table('lake', 'x', 'hinted'); $hinted SELECT count(*) FROM hinted}), 0, 'a directory is registered beyond its version hint');
+
+# Registers a location as table "again", runs $then, and drops the table. Returns the count of its rows.
+sub count_registered
+{
+	my ($path, $then) = @_;
+
+	return sql("SELECT FROM bifang.register_table('lake', 'x', 'again', '$path'); IMPORT FOREIGN SCHEMA x LIMIT TO (again) FROM SERVER lake INTO public;
+		SELECT count(*) FROM again; $then; DROP FOREIGN TABLE again; SELECT FROM bifang.drop_table('lake', 'x', 'again')");
+}
+
+# Copies a table of Spark with 12 rows, under a uuid of its own. Adds a file $name, which $edit makes from version $version.
+sub spark_table_with
+{
+	my ($name, $version, $edit) = @_;
+	my $path = "$dir/spark" . ++$n;
+	my $prefix = sprintf '%04d', $n;
+
+	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", $path);
+	system_or_bail('sed', '-i', '-E', qq{s/("table-uuid" *: *")..../\\1$prefix/}, glob "$path/metadata/*.json");
+	my $m = decode_json(slurp_file("$path/metadata/v$version.metadata.json"));
+
+	$m->{properties} = {};
+	$edit->($m) if defined $edit;
+	append_to_file("$path/metadata/$name.metadata.json", encode_json($m));
+	return $path;
+}
+
+is(count_registered(spark_table_with('00009-a', 2), q{}), 12, 'but not with an earlier state that has a higher number');
+is(count_registered(spark_table_with('00009-a', 2, sub { $_[0]{'table-uuid'} =~ s/^..../ffff/x; $_[0]{'last-sequence-number'} = 9 }), q{}), 12, 'nor with another table');
+
+my $named = spark_table_with('00005-a', 4);
+truncate "$named/metadata/version-hint.text", 0 or die "$named: $!";
+append_to_file("$named/metadata/version-hint.text", '00005-a');
+count_registered($named, 'DELETE FROM again');
+is(count_registered($named, q{}), 0, 'a hint that names the file of a catalog is passed too');
 
 done_testing();
