@@ -83,18 +83,27 @@ load_last(BfArena *a, const BfIceTable *t, const char *name, BfIceTable **out, B
 	return bf_ice_load(a, t->location.store, path, NULL, out, err);
 }
 
-/* All our deletes are published on the branch bifang. Its expired snapshots may have had some. */
+/* All our deletes are published on the branch bifang. Its expired snapshots may have had some.
+ * `from` is NULL for the whole history. */
+static bool
+may_delete_since(const BfIceMetadata *m, const BfIceSnapshot *from)
+{
+	const BfIceSince since = from != NULL ? bf_ice_since_thinned(m, BF_ICE_BRANCH_BIFANG, from->id,
+																 from->sequence_number)
+										  : bf_ice_since(m, BF_ICE_BRANCH_BIFANG, -1);
+
+	return !since.whole || (since.effects & BF_ICE_PUBLISHES) != 0;
+}
+
+/* The branch begins on a snapshot of main, whose ancestors may have expired. */
 static bool
 may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 {
 	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
-	const BfIceSince since = head != NULL ? bf_ice_since_thinned(last, BF_ICE_BRANCH_BIFANG,
-																 head->id, head->sequence_number)
-										  : bf_ice_since(last, BF_ICE_BRANCH_BIFANG, -1);
 
 	return strcmp(last->uuid, m->uuid) == 0 &&
-		   last->last_sequence_number >= m->last_sequence_number &&
-		   (!since.whole || (since.effects & BF_ICE_PUBLISHES) != 0);
+		   last->last_sequence_number >= m->last_sequence_number && may_delete_since(last, head) &&
+		   (head != NULL || may_delete_since(last, bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
 BfStatus

@@ -160,4 +160,10 @@ append_to_file("$named/metadata/version-hint.text", '00005-a');
 count_registered($named, 'DELETE FROM again');
 is(count_registered($named, q{}), 0, 'a hint that names the file of a catalog is passed too');
 
+my ($inserted, $updated) = map { spark_table_with('v5', 4, sub { splice @{ $_[0]{$_} }, 0, 2 for 'snapshots', 'snapshot-log' }) . '/metadata/v5.metadata.json' } 1, 2;
+count_registered($inserted, q{INSERT INTO again (id) VALUES (99); SELECT bifang.flush('again')});
+is(count_registered($inserted, q{}), 13, 'a file whose history had expired is registered again after an INSERT');
+count_registered($updated, q{UPDATE again SET s = 'new'});
+like((outcome($node, "SELECT bifang.register_table('lake', 'x', 'again', '$updated')"))[2], $doubled, 'but not after an UPDATE');
+
 done_testing();
