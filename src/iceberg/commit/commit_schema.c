@@ -321,7 +321,8 @@ set_write_default(Evolution *e, json_t *json, const BfField *f, const BfValue *v
 	return bfi_json_set(json, "write-default", json_incref(text), err);
 }
 
-/* A table without a snapshot has no earlier values. */
+/* A table without a snapshot has no earlier values, and gets -1. An engine may be writing its first
+ * file all the same (late_files.h). */
 static BfStatus
 note_replacement(Evolution *e, int32_t field_id, BfError *err)
 {
@@ -329,8 +330,6 @@ note_replacement(Evolution *e, int32_t field_id, BfError *err)
 	json_t *properties;
 	const char *key;
 
-	if (last < 0)
-		return BF_OK;
 	BF_TRY(bfi_json_child(e->c.root, "properties", false, &properties, err));
 	BF_TRY_PTR(e->c.arena, key, bf_arena_printf(e->c.arena, BF_ICE_REPLACED_KEY "%d", field_id),
 			   err);

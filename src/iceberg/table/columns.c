@@ -76,6 +76,17 @@ predecessor_of(const BfIceMetadata *m, int32_t field_id)
 	return 0;
 }
 
+/* A column that is dropped and added in one step has a predecessor too, but not the property. The
+ * property's value is -1 if the table had no snapshot. */
+static bool
+is_noted_as_replacing(const BfIceMetadata *m, int32_t field_id)
+{
+	char key[sizeof BF_ICE_REPLACED_KEY + 12];
+
+	(void) snprintf(key, sizeof key, BF_ICE_REPLACED_KEY "%d", field_id);
+	return bf_ice_property(m, key) != NULL;
+}
+
 int32_t
 bfi_last_replacing_field(const BfIceMetadata *m)
 {
@@ -83,7 +94,7 @@ bfi_last_replacing_field(const BfIceMetadata *m)
 	int32_t last = 0;
 
 	for (const BfField *f = now->fields; f < now->fields + now->n_fields; f++)
-		if (f->id > last && predecessor_of(m, f->id) != 0)
+		if (f->id > last && is_noted_as_replacing(m, f->id))
 			last = f->id;
 	return last;
 }

@@ -164,5 +164,6 @@ for my $case ([ 'an Avro file', 0, 's TYPE int USING length(s)', 'id TYPE bigint
 	is(commit_late($before, $fit), q{}, "but not after ALTER $fit");
 }
 like(commit_late(0, 's TYPE int USING length(s)', $_), qr/cannot[ ]be[ ]read.*HINT/sx, "so is a file that cannot be examined: $_") for 'data/*', 'metadata/snap-*';
+is(commit_late(0, 's DROP NOT NULL, DROP s, ADD s int', $_), q{}, 'a column that was dropped and added stops no commit') for undef, 'data/*';
 $node->stop;
 done_testing();
