@@ -89,6 +89,11 @@ sql('CREATE DATABASE here; CREATE DATABASE there');
 $location = $node->safe_psql('here', "$fresh $insert DELETE FROM t; SELECT metadata_location FROM bifang.tables; SELECT FROM bifang.drop_table('lake', 'public', 't')") =~ s{/metadata/.*}{}r;
 is($node->safe_psql('there', "$fresh SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $insert $left"), '{1}', 'a vector deletes nothing of a new ledger');
 
+# The commit marker still names the file with which the first database dropped the table.
+my $moved = $node->safe_psql('there', "SELECT FROM bifang.flush('t'); SELECT metadata_location FROM bifang.tables; UPDATE t SET i = 2; SELECT FROM bifang.drop_table('lake', 'public', 't')");
+$node->psql('there', "SELECT bifang.register_table('lake', 'public', 't', '$moved')", stderr => \my $refusal);
+like($refusal, qr/may[ ]lack[ ]later[ ]deletes/x, 'an older file is refused in a database that does not own the directory');
+
 # Registers a table again with its metadata file from before $later. Returns the rows and the error.
 sub register_older
 {
