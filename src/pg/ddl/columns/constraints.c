@@ -20,9 +20,11 @@
 #include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
+#include "utils/partcache.h"
 #include "utils/rel.h"
 #include "utils/ruleutils.h"
 
+#include "pg/convert/literal.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/tables/layout.h"
@@ -35,10 +37,16 @@
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;
 
+/* The session's styles may round a constant, or abbreviate its zone: CST is China and Chicago. */
 static bool
-is_violated(Oid relid, const char *condition)
+is_violated(Oid relid, Node *condition)
 {
-	return bifang_has_row(relid, psprintf("WHERE NOT (%s)", condition));
+	List *context = deparse_context_for(get_rel_name(relid), relid);
+	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
+	const char *text = deparse_expression(condition, context, false, false);
+
+	bifang_literal_end(level);
+	return bifang_has_row(relid, psprintf("WHERE NOT (%s)", text));
 }
 
 void
@@ -46,7 +54,6 @@ bifang_validate_checks(Oid relid, const Bitmapset *columns)
 {
 	Relation rel = relation_open(relid, NoLock);
 	const TupleConstr *constr = CreateTupleDescCopyConstr(RelationGetDescr(rel))->constr;
-	List *context = deparse_context_for(get_rel_name(relid), relid);
 
 	relation_close(rel, NoLock);
 	for (int i = 0; constr != NULL && i < constr->num_check; i++)
@@ -57,7 +64,7 @@ bifang_validate_checks(Oid relid, const Bitmapset *columns)
 
 		pull_varattnos(condition, 1, &used);
 		if (check->ccvalid && (columns == NULL || bms_overlap(used, columns)) &&
-			is_violated(relid, deparse_expression(condition, context, false, false)))
+			is_violated(relid, condition))
 			ereport(ERROR,
 					(errcode(ERRCODE_CHECK_VIOLATION),
 					 errmsg("check constraint \"%s\" of relation \"%s\" is violated by some row",
@@ -73,21 +80,16 @@ validate_checks(Oid relid)
 
 /* Sessions cache a partition's constraint, which includes those of its ancestors. When a default
  * partition gets narrower, PostgreSQL invalidates none of the partitions below it. */
-static const char *
-present_bounds(Oid relid)
-{
-	bifang_foreach_oid (member, lcons_oid(relid, get_partition_ancestors(relid)))
-		CacheInvalidateRelcacheByRelid(member);
-	CommandCounterIncrement();
-	return pg_get_partconstrdef_string(relid, get_rel_name(relid));
-}
-
 static void
 validate_partition(Oid relid)
 {
-	const char *condition = present_bounds(relid);
+	Node *condition;
 
-	if (condition[0] != '\0' && is_violated(relid, condition))
+	bifang_foreach_oid (member, lcons_oid(relid, get_partition_ancestors(relid)))
+		CacheInvalidateRelcacheByRelid(member);
+	CommandCounterIncrement();
+	condition = (Node *) get_partition_qual_relid(relid);
+	if (condition != NULL && is_violated(relid, condition))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("partition constraint of relation \"%s\" is violated by some row",
 							   get_rel_name(relid))));
@@ -194,9 +196,10 @@ validate_domain(const AlterDomainStmt *stmt)
 		if (name == NULL)
 			continue;
 		before = bifang_become_owner(column->objectId);
-		(void) is_violated(column->objectId,
-						   psprintf("pg_catalog.pg_column_size(%s) OPERATOR(pg_catalog.>=) 0",
-									quote_identifier(name)));
+		(void) bifang_has_row(
+			column->objectId,
+			psprintf("WHERE NOT (pg_catalog.pg_column_size(%s) OPERATOR(pg_catalog.>=) 0)",
+					 quote_identifier(name)));
 		bifang_become_again(before);
 	}
 }

@@ -177,6 +177,17 @@ for ([ 'timestamptz', 'timestamp[]' ], [ 'timestamp', 'text[]' ], [ 'bytea', 'te
 		ALTER TABLE mixed ALTER a TYPE $to; ROLLBACK}), '2202E', "... and a deeper array of $from is not just declared as $to");
 }
 
+# These styles print China's zone as CST, which is read as Chicago's, and round a float.
+my $zoned = q{BEGIN; SET datestyle = sql; SET timezone = 'Asia/Shanghai'; SET extra_float_digits = 0;
+	CREATE TABLE years (c timestamptz DEFAULT '2026-01-01', f float8) PARTITION BY RANGE (c);
+	CREATE FOREIGN TABLE zoned (c timestamptz, f float8) SERVER lake OPTIONS (managed 'true'); INSERT INTO zoned VALUES ('2026-01-01 05:00', 0.3);};
+for ([ q{zoned ADD CHECK (c < '2026-01-01')}, '23514' ], [ q{zoned ADD CHECK (f >= '0.30000000000000004')}, '23514' ],
+	[ q{years ATTACH PARTITION zoned FOR VALUES FROM ('2025-01-01') TO ('2026-01-01')}, '23514' ],
+	[ q{years ATTACH PARTITION zoned FOR VALUES FROM ('2026-01-01') TO ('2027-01-01')}, 'ok' ], [ 'years ATTACH PARTITION zoned DEFAULT', 'ok' ])
+{
+	is(state_of("$zoned ALTER TABLE $_->[0]; ROLLBACK"), $_->[1], "the rows are checked against the exact constants of $_->[0]");
+}
+
 # A key compares stored bytes, which a new declaration leaves as they are.
 for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
 {
