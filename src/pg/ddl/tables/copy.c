@@ -18,6 +18,7 @@
 #include "utils/varlena.h"
 
 #include "pg/convert/declared.h"
+#include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/columns.h"
@@ -46,11 +47,13 @@ check_type(Form_pg_attribute att)
 static void
 append_default(StringInfo s, Relation source, Form_pg_attribute att)
 {
+	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
 	const char *expression = deparse_expression(
 		build_column_default(source, att->attnum),
 		deparse_context_for(RelationGetRelationName(source), RelationGetRelid(source)), false,
 		false);
 
+	bifang_literal_end(level);
 	if (att->attgenerated == '\0')
 		appendStringInfo(s, " DEFAULT (%s)", expression);
 	else

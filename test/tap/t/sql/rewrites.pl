@@ -187,6 +187,8 @@ for ([ q{zoned ADD CHECK (c < '2026-01-01')}, '23514' ], [ q{zoned ADD CHECK (f 
 {
 	is(state_of("$zoned ALTER TABLE $_->[0]; ROLLBACK"), $_->[1], "the rows are checked against the exact constants of $_->[0]");
 }
+is(sql(qq{$zoned SELECT bifang.copy_table('lake', 'copied', 'years'); INSERT INTO copied DEFAULT VALUES RETURNING c = '2026-01-01'; ROLLBACK}),
+	"0\nt", 'bifang.copy_table() copies the exact default');
 
 # A key compares stored bytes, which a new declaration leaves as they are.
 for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
