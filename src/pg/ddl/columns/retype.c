@@ -99,7 +99,8 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 		(type_is_rowtype(from) ||
 		 (type_is_array_domain(before->typid) && !type_is_array_domain(now->typid))))
 		return "Its values would be read as JSON.";
-	if ((from == TIMESTAMPOID || from == TIMESTAMPTZOID || from == BYTEAOID ||
+	if ((from == TIMESTAMPOID || from == TIMESTAMPTZOID || from == BYTEAOID || to == BYTEAOID ||
+		 (from == FLOAT8OID && to == NUMERICOID) ||
 		 (from == DATEOID && TypeCategory(to) == TYPCATEGORY_STRING &&
 		  DateStyle != USE_ISO_DATES)) &&
 		from != to && type_is_array_domain(now->typid) &&

@@ -176,6 +176,13 @@ for ([ 'timestamptz', 'timestamp[]' ], [ 'timestamp', 'text[]' ], [ 'bytea', 'te
 		CREATE FOREIGN TABLE flat () INHERITS (mixed) SERVER lake OPTIONS (managed 'true'); INSERT INTO deep VALUES ('{{2026-03-01}}');
 		ALTER TABLE mixed ALTER a TYPE $to; ROLLBACK}), '2202E', "... and a deeper array of $from is not just declared as $to");
 }
+for ([ 'float8', '0.30000000000000004', 'numeric' ], [ 'text', '\x41', 'bytea' ])
+{
+	my ($from, $value, $to) = @$_;
+
+	is(state_of(qq{BEGIN; CREATE DOMAIN flat AS $to\[]; CREATE FOREIGN TABLE deep (a $from\[][]) SERVER lake OPTIONS (managed 'true'); INSERT INTO deep VALUES (ARRAY[['$value'::$from]]);
+		ALTER TABLE deep ALTER a TYPE flat USING a::flat; ROLLBACK}), '2202E', "... nor one of $from as a domain over $to\[]");
+}
 
 # These styles print China's zone as CST, which is read as Chicago's, and round a float.
 my $zoned = q{BEGIN; SET datestyle = sql; SET timezone = 'Asia/Shanghai'; SET extra_float_digits = 0;
