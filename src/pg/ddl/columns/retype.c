@@ -84,6 +84,14 @@ converts_literal(Oid from, Oid to, bool by_option)
 		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &function) == COERCION_PATH_FUNC;
 }
 
+/* A function that a user or an extension has given a cast may compute anything. */
+static bool
+has_user_cast(Oid from, Oid to)
+{
+	return get_cast_oid(from, to, true) >= FirstNormalObjectId &&
+		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &(Oid){0}) == COERCION_PATH_FUNC;
+}
+
 const char *
 bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 					   const BifangNotedColumn *now)
@@ -121,6 +129,10 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 	if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
 		to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
 		return "Its values would not be rounded.";
+	if (bifang_owns_lake_table(t->options.relid) &&
+		(has_user_cast(getBaseType(before->typid), getBaseType(now->typid)) ||
+		 has_user_cast(from, to)))
+		return "The cast's function may give other values.";
 	if (converts_literal(from, to, by_option))
 		return "Its values are stored as text, which the new type may read as other values.";
 	if (to != TEXTOID && (t->options.out_of_range != BF_RANGE_ERROR ||

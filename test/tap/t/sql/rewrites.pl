@@ -197,6 +197,17 @@ for ([ q{zoned ADD CHECK (c < '2026-01-01')}, '23514' ], [ q{zoned ADD CHECK (f 
 is(sql(qq{$zoned SELECT bifang.copy_table('lake', 'copied', 'years'); INSERT INTO copied DEFAULT VALUES RETURNING c = '2026-01-01'; ROLLBACK}),
 	"0\nt", 'bifang.copy_table() copies the exact default');
 
+# Both types have the same field, but the cast has the user's function.
+for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
+	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
+{
+	my ($from, $value, $to, $body, $result) = @$_;
+
+	is(sql(qq{BEGIN; CREATE FUNCTION own($from) RETURNS $to RETURN $body; CREATE CAST ($from AS $to) WITH FUNCTION own($from);
+		CREATE FOREIGN TABLE cast_by_user (c $from) SERVER lake OPTIONS (managed 'true'); INSERT INTO cast_by_user VALUES ('$value');
+		ALTER TABLE cast_by_user ALTER c TYPE $to USING c::$to; TABLE cast_by_user; ROLLBACK}), $result, "a user's cast from $from to $to is called");
+}
+
 # A key compares stored bytes, which a new declaration leaves as they are.
 for ([ 'a', 'char(3)', q{} ], [ '1e3', 'numeric', q{ALTER TABLE m ALTER c OPTIONS (lake_type 'literal');} ])
 {
