@@ -154,8 +154,9 @@ refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
 	const char *dir = bifang_table_directory(lake->table->metadata_path);
 	const char *last = NULL;
 
-	/* Only the directory's owner keeps the commit marker up to date. */
-	if (log->n > 0 && bifang_witness_says_dropped(store, dir) &&
+	/* Only the directory's owner writes the commit marker, and only when a transaction commits. */
+	if (log->n > 0 && bifang_pointer_first_left() == NULL &&
+		bifang_witness_says_dropped(store, dir) &&
 		bifang_owner_of(store, dir, lake->table->metadata->uuid) == BIFANG_OWNER_OURS)
 		last = bifang_witness_read(store, dir);
 	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, last, &last);

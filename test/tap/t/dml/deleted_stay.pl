@@ -124,6 +124,11 @@ for my $case (
 	like(register_older($t, "CREATE FOREIGN TABLE $t (i int, v int) SERVER lake", "SELECT bifang.$job('$t')", $later =~ s/@/$t/grx), $result, "metadata from before $what");
 }
 
+my $first_file = sql(q{CREATE FOREIGN TABLE once (i int) SERVER lake; INSERT INTO once VALUES (1); SELECT FROM bifang.flush('once')}) . pointer('once');
+my $register_once = "SELECT FROM bifang.register_table('lake', 'public', 'once', '$first_file');";
+my $drop_once = q{SELECT FROM bifang.drop_table('lake', 'public', 'once');};
+like((outcome($node, "$drop_once BEGIN; $register_once UPDATE once SET i = 2; $drop_once $register_once"))[2], $doubled, 'metadata from before an UPDATE of the same transaction');
+
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
