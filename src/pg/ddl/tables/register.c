@@ -148,17 +148,23 @@ check_foreign_coverage(const BifangLake *lake, const BfCoverage *log)
 
 /* An older metadata file is a rollback, and the drop has removed the record of what was updated. */
 static void
-refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
+refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_directory)
 {
 	BfStore *store = lake->table->location.store;
 	const char *dir = bifang_table_directory(lake->table->metadata_path);
 	const char *last = NULL;
 
 	/* Only the directory's owner writes the commit marker, and only when a transaction commits. */
-	if (log->n > 0 && bifang_pointer_first_left() == NULL &&
+	if ((log->n > 0 || !bf_is_uri(dir)) && bifang_pointer_first_left() == NULL &&
 		bifang_witness_says_dropped(store, dir) &&
 		bifang_owner_of(store, dir, lake->table->metadata->uuid) == BIFANG_OWNER_OURS)
 		last = bifang_witness_read(store, dir);
+	if (by_directory && last != NULL && !bf_is_uri(dir) &&
+		strcmp(last, strrchr(lake->table->metadata_path, '/') + 1) != 0)
+		ereport(WARNING, (errmsg("the directory's newest metadata file may have been rolled back"),
+						  errhint("Unless the table was changed elsewhere since its drop, drop it "
+								  "without purge, and register \"%s/metadata/%s\".",
+								  bifang_shown(dir), last)));
 	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, last, &last);
 	if (last != NULL)
 		ereport(ERROR,
@@ -282,7 +288,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
 	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
 	check_foreign_coverage(lake, &log);
-	refuse_doubled_rows(arena, lake, &log);
+	refuse_doubled_rows(arena, lake, &log, !bifang_same_file(location, metadata_path));
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

@@ -124,10 +124,17 @@ for my $case (
 	like(register_older($t, "CREATE FOREIGN TABLE $t (i int, v int) SERVER lake", "SELECT bifang.$job('$t')", $later =~ s/@/$t/grx), $result, "metadata from before $what");
 }
 
-my $first_file = sql(q{CREATE FOREIGN TABLE once (i int) SERVER lake; INSERT INTO once VALUES (1); SELECT FROM bifang.flush('once')}) . pointer('once');
+my $first_file = sql(q{CREATE FOREIGN TABLE once (i int) SERVER lake; INSERT INTO once VALUES (1); SELECT FROM bifang.flush('once')}) . pointer('once') =~ s{^file://}{}rx;
 my $register_once = "SELECT FROM bifang.register_table('lake', 'public', 'once', '$first_file');";
 my $drop_once = q{SELECT FROM bifang.drop_table('lake', 'public', 'once');};
 like((outcome($node, "$drop_once BEGIN; $register_once UPDATE once SET i = 2; $drop_once $register_once"))[2], $doubled, 'metadata from before an UPDATE of the same transaction');
+
+# A prepared transaction that is rolled back leaves its metadata files.
+my $by_directory = $register_once =~ s{/metadata/[^']*}{}rx;
+is((outcome($node, $by_directory))[2], q{}, 'a directory with the file of the drop is registered without a warning');
+sql("BEGIN; DELETE FROM once; SELECT bifang.flush('once'); PREPARE TRANSACTION 'once'; ROLLBACK PREPARED 'once'; $drop_once");
+like((outcome($node, $by_directory))[2], qr/WARNING.*rolled[ ]back.*\Q$first_file\E/sx, 'one with a newer file gets a warning');
+is(sql("$drop_once $register_once TABLE once"), 1, 'whose hint brings the rows back');
 
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
