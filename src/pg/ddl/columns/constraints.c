@@ -14,6 +14,7 @@
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
 #include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_type.h"
 #include "storage/lmgr.h"
@@ -30,6 +31,7 @@
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/columns.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/settings.h"
@@ -78,6 +80,18 @@ validate_checks(Oid relid)
 	bifang_validate_checks(relid, NULL);
 }
 
+/* A partition's constraint has its COLLATE clauses as RelabelType, whose text leaves them out. */
+static Node *
+with_collate(Node *node, void *arg)
+{
+	RelabelType *r = (RelabelType *) expression_tree_mutator(node, with_collate, arg);
+
+	if (r == NULL || !IsA(r, RelabelType) || !OidIsValid(r->resultcollid) ||
+		r->resultcollid == exprCollation((Node *) r->arg))
+		return (Node *) r;
+	return (Node *) BIFANG_NEW(CollateExpr, {T_CollateExpr}, (Expr *) r, r->resultcollid, -1);
+}
+
 /* Sessions cache a partition's constraint, which includes those of its ancestors. When a default
  * partition gets narrower, PostgreSQL invalidates none of the partitions below it. */
 static void
@@ -88,7 +102,7 @@ validate_partition(Oid relid)
 	bifang_foreach_oid (member, lcons_oid(relid, get_partition_ancestors(relid)))
 		CacheInvalidateRelcacheByRelid(member);
 	CommandCounterIncrement();
-	condition = (Node *) get_partition_qual_relid(relid);
+	condition = with_collate((Node *) get_partition_qual_relid(relid), NULL);
 	if (condition != NULL && is_violated(relid, condition))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("partition constraint of relation \"%s\" is violated by some row",

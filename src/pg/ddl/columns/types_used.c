@@ -21,15 +21,10 @@
 static bool
 changes_members(const AlterTableStmt *stmt)
 {
-	ListCell *lc;
-
-	foreach (lc, stmt->cmds)
-	{
-		AlterTableType kind = lfirst_node(AlterTableCmd, lc)->subtype;
-
-		if (kind == AT_AddColumn || kind == AT_DropColumn || kind == AT_AlterColumnType)
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
+		if (cmd->subtype == AT_AddColumn || cmd->subtype == AT_DropColumn ||
+			cmd->subtype == AT_AlterColumnType)
 			return true;
-	}
 	return false;
 }
 

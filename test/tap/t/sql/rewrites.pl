@@ -197,6 +197,13 @@ for ([ q{zoned ADD CHECK (c < '2026-01-01')}, '23514' ], [ q{zoned ADD CHECK (f 
 is(sql(qq{$zoned SELECT bifang.copy_table('lake', 'copied', 'years'); INSERT INTO copied DEFAULT VALUES RETURNING c = '2026-01-01'; ROLLBACK}),
 	"0\nt", 'bifang.copy_table() copies the exact default');
 
+for ([ q{LIST ((k COLLATE "und-x-icu" < 'a'))}, 'IN (true)', '23514' ], [ q{LIST ((k COLLATE "und-x-icu" < 'a'))}, 'IN (false)', 'ok' ],
+	[ 'RANGE (k COLLATE "und-x-icu")', q{FROM ('a') TO ('c')}, 'ok' ])
+{
+	is(state_of(qq{BEGIN; CREATE TABLE letters (k text COLLATE "C") PARTITION BY $_->[0]; CREATE FOREIGN TABLE letter (k text COLLATE "C") SERVER lake OPTIONS (managed 'true');
+		INSERT INTO letter VALUES ('B'); ALTER TABLE letters ATTACH PARTITION letter FOR VALUES $_->[1]; ROLLBACK}), $_->[2], "a partition $_->[1] is checked with its key's collation");
+}
+
 # Both types have the same field, but the cast has the user's function.
 for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
 	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
