@@ -279,7 +279,7 @@ is_domain(Oid typid)
 	return get_typtype(typid) == TYPTYPE_DOMAIN;
 }
 
-/* Older rows have the default, or NULL. */
+/* Older rows have the default, or NULL. Other writers must not repeat the value of a now(). */
 static void
 check_added(Alteration *a, BfArena *arena, int i, const char *column)
 {
@@ -289,6 +289,9 @@ check_added(Alteration *a, BfArena *arena, int i, const char *column)
 		!bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								  (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
+	a->adds[i]->is_initial_only =
+		field->has_default &&
+		bifang_write_default(arena, a->now->relid, (AttrNumber) (i + 1), field) == NULL;
 	field->required =
 		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (!needs_values && !now->not_null && !is_domain(now->typid)) ||
@@ -388,16 +391,10 @@ requires_more(const BifangNotedColumns *before, const BifangNotedColumns *now)
 static void
 finish_local(const Alteration *a)
 {
-	ListCell *lc;
-
-	foreach (lc, a->renamed_here)
-		bifang_add_column_option(
-			a->now->relid, (AttrNumber) (lfirst_int(lc) + 1), "column_name",
-			bifang_shown(bifang_noted_field(&a->t, &a->before->all[lfirst_int(lc)])->name));
-	foreach (lc, a->kept)
-	{
-		const KeptColumn *kept = lfirst(lc);
-
+	bifang_foreach_int (i, a->renamed_here)
+		bifang_add_column_option(a->now->relid, (AttrNumber) (i + 1), "column_name",
+								 bifang_shown(bifang_noted_field(&a->t, &a->before->all[i])->name));
+	bifang_foreach (const KeptColumn, kept, a->kept)
 		ereport(
 			NOTICE,
 			(errmsg("column \"%s\" stays in lake table %s.%s", bifang_shown(kept->field->name),
@@ -406,7 +403,6 @@ finish_local(const Alteration *a)
 				 ? errdetail("Foreign table \"%s\" uses it.", get_rel_name(kept->user))
 				 : errhint(
 					   "With the option alter_columns 'lake', DROP COLUMN drops it there too.")));
-	}
 }
 
 /* What the command did is told, and new columns keep the ids that they are bound to. */

@@ -31,16 +31,10 @@
 static bool
 changes_default(const AlterTableStmt *command, const char *column)
 {
-	ListCell *lc;
-
-	foreach (lc, command->cmds)
-	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
+	bifang_foreach (const AlterTableCmd, cmd, command->cmds)
 		if ((cmd->subtype == AT_ColumnDefault || cmd->subtype == AT_AddIdentity) &&
 			strcmp(cmd->name, column) == 0)
 			return true;
-	}
 	return false;
 }
 
@@ -185,7 +179,7 @@ bifang_added_value(const AlterTableStmt *command, Oid relid, AttrNumber attnum)
 										  COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
 }
 
-/* An initial default is also the write-default, which the same command must then not change. */
+/* A constant is also the write-default, which the same command must then not change. */
 bool
 bifang_default_of_column(BfArena *arena, const AlterTableStmt *command, Oid relid,
 						 AttrNumber attnum, const BfIceMetadata *m, BfField *field)
