@@ -40,6 +40,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/listing.h"
 #include "pg/table/owner/owner.h"
@@ -124,23 +125,21 @@ bifang_columns_of_relation(Oid relid)
 	return columns;
 }
 
+/* Earlier releases took any constraint behind NOT NULL, so that one gets only a warning. */
 static bool
 is_not_null(const ColumnDef *column)
 {
-	ListCell *lc;
+	bool found = column->is_not_null;
 
-	foreach (lc, column->constraints)
-	{
-		const Constraint *c = lfirst(lc);
-
+	bifang_foreach_node (Constraint, c, column->constraints)
 		if (c->contype == CONSTR_NOTNULL)
-			return true;
-		if (c->contype != CONSTR_NULL)
-			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-							errmsg("column \"%s\" of a lake table can only be NOT NULL",
-								   column->colname)));
-	}
-	return column->is_not_null;
+			found = true;
+		else if (c->contype != CONSTR_NULL)
+			ereport(found ? WARNING : ERROR,
+					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					 errmsg("column \"%s\" of a lake table can only be NOT NULL", column->colname),
+					 found ? errdetail("Its key, default or other constraint is ignored.") : 0));
+	return found;
 }
 
 static BfLakeType
@@ -159,7 +158,6 @@ columns_of_text(const char *text)
 	List *parsed = raw_parser(psprintf("CREATE TABLE columns (%s)", text), RAW_PARSE_DEFAULT);
 	CreateStmt *stmt = NULL;
 	BifangNewColumns *columns;
-	ListCell *lc;
 
 	if (list_length(parsed) == 1 && IsA(linitial_node(RawStmt, parsed)->stmt, CreateStmt))
 		stmt = (CreateStmt *) linitial_node(RawStmt, parsed)->stmt;
@@ -170,9 +168,8 @@ columns_of_text(const char *text)
 				 errmsg("not a list of columns: \"%s\"", text),
 				 errhint("Write it as in CREATE TABLE: 'id bigint not null, ts timestamptz'.")));
 	columns = new_columns(list_length(stmt->tableElts));
-	foreach (lc, stmt->tableElts)
+	bifang_foreach (const ColumnDef, column, stmt->tableElts)
 	{
-		const ColumnDef *column = lfirst(lc);
 		int32 typmod;
 		Oid typid;
 

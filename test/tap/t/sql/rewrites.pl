@@ -209,6 +209,9 @@ is(sql(q{BEGIN; CREATE FOREIGN TABLE stamped (a int) SERVER lake OPTIONS (manage
 	CREATE FOREIGN TABLE unstamped (a int) SERVER lake OPTIONS ("table" 'stamped'); INSERT INTO unstamped VALUES (2);
 	SELECT a, at = now(), n FROM stamped ORDER BY a; ROLLBACK}), "1|t|5\n2||5", 'other writers get the default of a new column only if it is constant');
 
+like(error_of(q{BEGIN; SELECT bifang.create_table('lake', 'public', 'keyless', 'id bigint not null primary key'); ROLLBACK}),
+	qr/WARNING: .* can[ ]only[ ]be[ ]NOT[ ]NULL/x, 'bifang.create_table() tells of a constraint that it ignores');
+
 # Both types have the same field, but the cast has the user's function.
 for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
 	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
