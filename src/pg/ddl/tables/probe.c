@@ -64,6 +64,7 @@ bifang_probe_begin(Oid relid)
 		caller.settings_level = NewGUCNestLevel();
 	}
 	bifang_read_newest_rows();
+	bifang_capture_set("array_nulls", "on"); /* as a printed constant needs it */
 	return caller;
 }
 

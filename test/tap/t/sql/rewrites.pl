@@ -212,6 +212,10 @@ is(sql(q{BEGIN; CREATE FOREIGN TABLE stamped (a int) SERVER lake OPTIONS (manage
 like(error_of(q{BEGIN; SELECT bifang.create_table('lake', 'public', 'keyless', 'id bigint not null primary key'); ROLLBACK}),
 	qr/WARNING: .* can[ ]only[ ]be[ ]NOT[ ]NULL/x, 'bifang.create_table() tells of a constraint that it ignores');
 
+is(state_of(q{BEGIN; CREATE FOREIGN TABLE worded (k text) SERVER lake; INSERT INTO worded VALUES ('NULL');
+	ALTER TABLE worded ADD CONSTRAINT listed CHECK (coalesce(k = ANY ('{NULL,b}'), false)) NOT VALID;
+	SET LOCAL array_nulls = off; ALTER TABLE worded VALIDATE CONSTRAINT listed; ROLLBACK}), '23514', 'a NULL in a check stays one without array_nulls');
+
 # Both types have the same field, but the cast has the user's function.
 for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
 	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
