@@ -94,7 +94,8 @@ keep_views(BfiColumnOut *c, const BfView *v, int32_t n, BfError *err)
 	BF_ASSERT(is_bytes(c->leaf));
 	for (int32_t i = 0; i < n; i++)
 		bytes += v[i].len;
-	BF_TRY(bf_buffer_reserve(c->fill.values, bytes, err));
+	/* A buffer without memory has a NULL, to which not even 0 may be added. */
+	BF_TRY(bf_buffer_reserve(c->fill.values, bytes > 0 ? bytes : 1, err));
 	to = c->fill.values->data + c->fill.values->len;
 	for (int32_t i = 0, next; i < n; i = next)
 	{
