@@ -29,7 +29,7 @@ def named(target):
         patterns = TEST / "fuzz/seeds" / target / name
         if root and patterns.exists():
             for pattern in patterns.read_text().split():
-                yield from (p.read_bytes() for p in Path(root).glob(pattern) if p.stat().st_size <= 256 << 10)
+                yield from (p.read_bytes() for p in Path(root).glob(pattern) if p.is_file() and p.stat().st_size <= 256 << 10)
 
 
 def legacy(logs):
