@@ -130,7 +130,8 @@ mkdir "$dir/live" or die $!;
 sql(qq{
 	CREATE SERVER outside FOREIGN DATA WRAPPER bifang_fdw OPTIONS (live_dir '$dir/live');
 	CREATE FOREIGN TABLE o (i int) SERVER outside;
-	INSERT INTO o SELECT generate_series(1, 30)});
+	INSERT INTO o SELECT generate_series(1, 30);
+	INSERT INTO t VALUES (2, 0)});
 $node->stop;
 my $copy = PostgreSQL::Test::Cluster->new('copy');
 system('cp', '-a', $data, $copy->data_dir) == 0 or die 'copying';

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('keys', init => [ allows_streaming => 1 ], 'bifang.tail_limit' => 0);
+my $node = new_lake('keys', init => [ allows_streaming => 1 ], 'bifang.tail_limit' => 0, restart_after_crash => 'on');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 
@@ -35,15 +35,14 @@ sql('BEGIN; ' . insert(20000) . "PREPARE TRANSACTION 'lost'");
 my $stale = slurp_file($index);
 cmp_ok(length $stale, '>', $size, 'a transaction that is prepared has made its run');
 is(look($node, $_, '10005, 20005'), '10005 of 1', "$_: which shows nothing") for qw(wal files);
-crash($node);
+crash_backends($node);
 sql("ROLLBACK PREPARED 'lost'; " . insert(30000));
 is(look($node, $_, '10005, 20005, 30005'), '10005,30005 of 2', "$_: others have its entries") for qw(wal files);
 
 # The file is never synced.
-$node->stop('immediate');
+crash_backends($node);
 unlink $index;
 append_to_file($index, $stale);
-$node->start;
 is(look($node, 'files', '10005, 20005, 30005'), '10005,30005 of 3001', 'the run of the lost transaction is there again');
 truncate $index, $size - 1;
 is(look($node, 'files', '10005, 30005'), '10005,30005 of 6000', 'torn');
