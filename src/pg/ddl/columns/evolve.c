@@ -279,7 +279,7 @@ is_domain(Oid typid)
 	return get_typtype(typid) == TYPTYPE_DOMAIN;
 }
 
-/* Older rows have the default, or NULL. Other writers must not repeat the value of a now(). */
+/* Older rows have the default, or NULL. */
 static void
 check_added(Alteration *a, BfArena *arena, int i, const char *column)
 {
@@ -289,9 +289,6 @@ check_added(Alteration *a, BfArena *arena, int i, const char *column)
 		!bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								  (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
-	a->adds[i]->is_initial_only =
-		field->has_default &&
-		bifang_write_default(arena, a->now->relid, (AttrNumber) (i + 1), field) == NULL;
 	field->required =
 		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (!needs_values && !now->not_null && !is_domain(now->typid)) ||

@@ -179,7 +179,7 @@ bifang_added_value(const AlterTableStmt *command, Oid relid, AttrNumber attnum)
 										  COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
 }
 
-/* A constant is also the write-default, which the same command must then not change. */
+/* An initial default is also the write-default, which the same command must then not change. */
 bool
 bifang_default_of_column(BfArena *arena, const AlterTableStmt *command, Oid relid,
 						 AttrNumber attnum, const BfIceMetadata *m, BfField *field)

@@ -204,11 +204,6 @@ for ([ q{LIST ((k COLLATE "und-x-icu" < 'a'))}, 'IN (true)', '23514' ], [ q{LIST
 		INSERT INTO letter VALUES ('B'); ALTER TABLE letters ATTACH PARTITION letter FOR VALUES $_->[1]; ROLLBACK}), $_->[2], "a partition $_->[1] is checked with its key's collation");
 }
 
-is(sql(q{BEGIN; CREATE FOREIGN TABLE stamped (a int) SERVER lake OPTIONS (managed 'true'); DO 'BEGIN PERFORM bifang.set_property(''stamped'', ''format-version'', ''3''); END';
-	INSERT INTO stamped VALUES (1); ALTER TABLE stamped ADD at timestamptz DEFAULT now(), ADD n int DEFAULT 5;
-	CREATE FOREIGN TABLE unstamped (a int) SERVER lake OPTIONS ("table" 'stamped'); INSERT INTO unstamped VALUES (2);
-	SELECT a, at = now(), n FROM stamped ORDER BY a; ROLLBACK}), "1|t|5\n2||5", 'other writers get the default of a new column only if it is constant');
-
 like(error_of(q{BEGIN; SELECT bifang.create_table('lake', 'public', 'keyless', 'id bigint not null primary key'); ROLLBACK}),
 	qr/WARNING: .* can[ ]only[ ]be[ ]NOT[ ]NULL/x, 'bifang.create_table() tells of a constraint that it ignores');
 
