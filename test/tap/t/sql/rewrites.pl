@@ -147,6 +147,7 @@ is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values o
 
 sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
 is(sql(managed('c text[]', q{('{}'), ('{a}')}) . 'ALTER TABLE m ALTER c TYPE jsonb; TABLE m ORDER BY 1'), qq{[]\n["a"]}, 'a list that is declared as jsonb is an array');
+is(state_of(managed('c text[], n int', q{('{}', 1)}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER n TYPE int USING n + 1'), '42804', '... and a rewrite has no cast for it');
 for (
 	[ 'text', '{ }', 'jsonb' ], [ 'jsonb', '{ }', 'text' ], [ 'text', '1e3', 'numeric' ], [ 'numeric', '1.5', 'numeric(50,2)' ],
 	[ 'text', 'a', 'char(3)' ], [ 'text[]', '{a}', 'varchar(3)[]' ], [ 'interval', '1.6 s', 'interval(0)' ])
