@@ -396,11 +396,9 @@ bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
 /* Version 18 has LIKE for foreign tables, temporal keys, and constraints that are not enforced. */
 #define BIFANG_FOREIGN_TABLES_HAVE_LIKE (PG_VERSION_NUM >= 180000)
 #if PG_VERSION_NUM >= 180000
-#define bifang_check_states(rri) ((rri)->ri_CheckConstraintExprs)
 #define bifang_key_has_period(c) ((c)->without_overlaps)
 #define bifang_constraint_enforce(c) ((c)->is_enforced = (c)->initially_valid = true)
 #else
-#define bifang_check_states(rri) ((rri)->ri_ConstraintExprs)
 #define bifang_key_has_period(c) false
 #define bifang_constraint_enforce(c) ((void) 0)
 #endif
