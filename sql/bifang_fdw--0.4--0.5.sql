@@ -81,6 +81,13 @@ COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
 	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
 
+CREATE TABLE bifang.last_file (
+	directory text PRIMARY KEY,
+	metadata_path text NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.last_file IS 'The metadata file with which the table in each directory was dropped, until it is purged.';
+REVOKE ALL ON bifang.last_file FROM PUBLIC;
+
 CREATE TABLE bifang.mirror_copy (
 	staging regclass PRIMARY KEY,
 	source oid NOT NULL,

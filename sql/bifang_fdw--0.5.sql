@@ -508,6 +508,13 @@ REVOKE ALL ON bifang.table_alias, bifang.dropped_table FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.table_alias', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.dropped_table', '');
 
+CREATE TABLE bifang.last_file (
+	directory text PRIMARY KEY,
+	metadata_path text NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.last_file IS 'The metadata file with which the table in each directory was dropped, until it is purged.';
+REVOKE ALL ON bifang.last_file FROM PUBLIC;
+
 -- Dumps of version 0.1 ----------------------------------------------------------------------------
 -- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
 

@@ -70,17 +70,20 @@ bf_ice_file_of_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log)
 	return NULL;
 }
 
-static BfStatus
-load_last(BfArena *a, const BfIceTable *t, const char *name, BfIceTable **out, BfError *err)
+bool
+bf_ice_may_be_uncommitted(const BfIceTable *t, const char *last)
 {
-	const int dir_length = (int) (bf_path_name(t->metadata_path) - t->metadata_path);
-	const char *path;
+	const char *name = bf_path_name(t->metadata_path), *last_name = bf_path_name(last);
 
-	if (name != NULL)
-		BF_TRY_PTR(a, path, bf_arena_printf(a, "%.*s%s", dir_length, t->metadata_path, name), err);
-	else
-		BF_TRY(bf_ice_find_to_register(a, t->location.store, t->location.found, &path, err));
-	return bf_ice_load(a, t->location.store, path, NULL, out, err);
+	return strcmp(name, last_name) != 0 && (name[0] != 'v' || last_name[0] != 'v');
+}
+
+static BfStatus
+load_last(BfArena *a, const BfIceTable *t, const char **last, BfIceTable **out, BfError *err)
+{
+	if (*last == NULL)
+		BF_TRY(bf_ice_find_to_register(a, t->location.store, t->location.found, last, err));
+	return bf_ice_load(a, t->location.store, *last, NULL, out, err);
 }
 
 /* All our deletes are published on the branch bifang. Its expired snapshots may have had some.
@@ -108,24 +111,28 @@ may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 
 BfStatus
 bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
-						  const BfCoverage *log, const char *last_name, const char **last,
+						  const BfCoverage *log, const char **last, BfIceLaterDeletes *out,
 						  BfError *err)
 {
 	BfRangeSet later_rows = {0};
 	BfIceTable *newer;
 	BfStatus status;
 
-	*last = NULL;
+	*out = BF_ICE_LATER_DELETES_HARMLESS;
 	for (int32_t i = 0; i < log->n && later_rows.n == 0; i++)
 		BF_TRY(bf_rangeset_subtract(a, &log->items[i].ranges,
 									bf_coverage_of(&plan->covered, log->items[i].ledger_id),
 									&later_rows, err));
 	if (later_rows.n == 0)
 		return BF_OK;
-	status = load_last(a, t, last_name, &newer, err);
+	status = load_last(a, t, last, &newer, err);
 	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
+	{
+		*out = BF_ICE_LATER_DELETES_UNKNOWN;
+		bf_error_clear(err);
 		return BF_OK;
+	}
 	if (status == BF_OK && may_have_later_deletes(newer->metadata, t->metadata))
-		*last = newer->metadata_path;
+		*out = BF_ICE_LATER_DELETES_POSSIBLE;
 	return status;
 }

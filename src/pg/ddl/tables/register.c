@@ -22,6 +22,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/maintain/gc/guests.h"
@@ -35,10 +36,12 @@
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
 #include "pg/server/storage/listing.h"
+#include "pg/server/storage/storage.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_register_table);
 
@@ -146,27 +149,59 @@ check_foreign_coverage(const BifangLake *lake, const BfCoverage *log)
 	bifang_catalog_reserve_ledger_ids(bf_ice_last_unknown_ledger(lake->plan, log));
 }
 
+/* Which metadata file? ------------------------------------------------------------------------- */
+
+static const char *
+find_file(BfArena *a, BfStore *store, const char *location)
+{
+	const char *path;
+	BfError err = {0};
+
+	if (bf_ice_find_to_register(a, store, location, &path, &err) == BF_OK)
+		return path;
+	if ((err.code == BF_ERR_UNSUPPORTED || err.code == BF_ERR_CORRUPT) &&
+		bifang_last_file(location) != NULL)
+		err.hint = psprintf("The table was dropped with \"%s\".",
+							bifang_shown(bifang_last_file(location)));
+	bifang_report(&err);
+}
+
+/* A directory stands for its newest file, but only the user knows if a commit elsewhere made that.
+ * The marker tells of a drop in another database, or under an earlier release. */
+static void
+doubt_newest_file(const BfIceTable *t)
+{
+	BfStore *store = t->location.store;
+	const char *dir = bifang_table_directory(t->metadata_path);
+	const char *last = bifang_last_file(dir);
+
+	if (last == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
+		bifang_witness_says_dropped(store, dir))
+		last = psprintf("%s/metadata/%s", dir, bifang_witness_read(store, dir));
+	if (last != NULL && bf_ice_may_be_uncommitted(t, last) &&
+		bifang_store_stat(store, last).file.kind == BF_PATH_FILE)
+		ereport(WARNING,
+				(errmsg("the table was dropped with another metadata file than \"%s\"",
+						bifang_shown(t->metadata_path)),
+				 errdetail("That file may be of a commit that was rolled back."),
+				 errhint("Unless you expect commits of another catalog, drop the table without "
+						 "purge, and register \"%s\".",
+						 bifang_shown(last))));
+}
+
 /* An older metadata file is a rollback, and the drop has removed the record of what was updated. */
 static void
-refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_directory)
+refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
 {
-	BfStore *store = lake->table->location.store;
-	const char *dir = bifang_table_directory(lake->table->metadata_path);
-	const char *last = NULL;
+	const char *last = bifang_last_file(bifang_table_directory(lake->table->metadata_path));
+	BfIceLaterDeletes later;
 
-	/* Only the directory's owner writes the commit marker, and only when a transaction commits. */
-	if ((log->n > 0 || !bf_is_uri(dir)) && bifang_pointer_first_left() == NULL &&
-		bifang_witness_says_dropped(store, dir) &&
-		bifang_owner_of(store, dir, lake->table->metadata->uuid) == BIFANG_OWNER_OURS)
-		last = bifang_witness_read(store, dir);
-	if (by_directory && last != NULL && !bf_is_uri(dir) &&
-		strcmp(last, strrchr(lake->table->metadata_path, '/') + 1) != 0)
-		ereport(WARNING, (errmsg("the directory's newest metadata file may have been rolled back"),
-						  errhint("Unless the table was changed elsewhere since its drop, drop it "
-								  "without purge, and register \"%s/metadata/%s\".",
-								  bifang_shown(dir), last)));
-	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, last, &last);
-	if (last != NULL)
+	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &last, &later);
+	if (later == BF_ICE_LATER_DELETES_UNKNOWN)
+		ereport(WARNING, (errmsg("the table's last metadata file cannot be read"),
+						  errdetail("Rows that were updated after this file are there twice."),
+						  errhint("Look for such rows, and delete their old versions.")));
+	else if (later == BF_ICE_LATER_DELETES_POSSIBLE)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("the metadata file may lack later deletes of the table"),
@@ -269,7 +304,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
-	BIFANG_CALL(bf_ice_find_to_register, arena, bifang_store_of(&o), location, &metadata_path);
+	metadata_path = find_file(arena, bifang_store_of(&o), location);
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of(&o), metadata_path);
 	uuid = lake->table->metadata->uuid;
 	if (uuid[0] == '\0')
@@ -279,7 +314,10 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_lock_uuid(uuid);
 	bifang_catalog_visit_tables(same_uuid, (void *) uuid);
 	if (!bifang_same_file(location, metadata_path))
+	{
 		refuse_left(bifang_store_of(&o), bifang_table_directory(metadata_path), uuid);
+		doubt_newest_file(lake->table);
+	}
 	row.catalog = bifang_catalog_claim(&o);
 	row.metadata_location = metadata_path;
 	row.uuid = uuid;
@@ -288,7 +326,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
 	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
 	check_foreign_coverage(lake, &log);
-	refuse_doubled_rows(arena, lake, &log, !bifang_same_file(location, metadata_path));
+	refuse_doubled_rows(arena, lake, &log);
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

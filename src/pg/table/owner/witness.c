@@ -13,6 +13,7 @@
 #include "iceberg/table/private.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/identity.h"
+#include "pg/catalog/tables/last_file.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -237,7 +238,10 @@ bifang_witness_write_queued(BfStore *store, const BifangGarbage *g)
 void
 bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 {
-	say_at_commit(row->uuid, bifang_table_directory(row->metadata_location),
+	const char *dir = bifang_table_directory(row->metadata_location);
+
+	bifang_last_file_set(dir, row->metadata_location);
+	say_at_commit(row->uuid, dir,
 				  psprintf("%s" DROPPED "%s", strrchr(row->metadata_location, '/') + 1,
 						   until_purged ? UNTIL_PURGED : ""));
 }
@@ -245,6 +249,7 @@ bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 void
 bifang_witness_purge(const char *table_uuid, const char *table_dir)
 {
+	bifang_last_file_set(table_dir, NULL);
 	say_at_commit(table_uuid, table_dir, BIFANG_WITNESS_PURGED);
 }
 

@@ -41,7 +41,8 @@ extern const char *bifang_pointer_first_left(void);
 extern void bifang_pointer_forget_moves(void);
 /* For a pointer that stands: costs a write only where the file says something else. */
 extern void bifang_witness_catch_up(BfStore *store, const BifangLakeTable *row);
-/* The table leaves the catalog: a second line says so, and a third that it waits for its purge. */
+/* The table leaves the catalog: a second line says so, and a third that it waits for its purge.
+ * The catalog remembers the file too (last_file.h), whoever owns the directory. */
 extern void bifang_witness_drop(const BifangLakeTable *row, bool until_purged);
 extern void bifang_witness_purge(const char *table_uuid, const char *table_dir);
 /* Is the row one that a drop has queued? The caller deletes it after it is written. */

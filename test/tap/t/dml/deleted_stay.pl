@@ -135,6 +135,25 @@ is((outcome($node, $by_directory))[2], q{}, 'a directory with the file of the dr
 sql("BEGIN; DELETE FROM once; SELECT bifang.flush('once'); PREPARE TRANSACTION 'once'; ROLLBACK PREPARED 'once'; $drop_once");
 like((outcome($node, $by_directory))[2], qr/WARNING.*rolled[ ]back.*\Q$first_file\E/sx, 'one with a newer file gets a warning');
 is(sql("$drop_once $register_once TABLE once"), 1, 'whose hint brings the rows back');
+sql($drop_once);
+$node->psql('there', $by_directory =~ s/'once'/'guest'/rx, stderr => \my $warning);
+like($warning, qr/WARNING.*rolled[ ]back.*\Q$first_file\E/sx, 'also in another database');
+
+# The rolled-back file and the next commit have the same number.
+sql("$register_once SELECT bifang.set_property('once', 'a', 'b')");
+my $last_file = pointer('once') =~ s{^file://}{}rx;
+sql($drop_once);
+system_or_bail('cp', $first_file, $last_file =~ s{/\d+-[^/]*$}{/00099-$_.metadata.json}rx) for 'a', 'b';
+like((outcome($node, $by_directory))[2], qr/same[ ]version.*HINT.*\Q$last_file\E/sx, 'of two newest files, the hint names that of the drop');
+
+sql(($register_once =~ s/\Q$first_file\E/$last_file/rx) . q{UPDATE once SET i = 3; SELECT bifang.flush('once')});
+$last_file = pointer('once') =~ s{^file://}{}rx;
+symlink $first_file =~ s{/metadata/.*}{}rx, "$dir/link" or die "$dir/link: $!";
+like((outcome($node, $drop_once . $register_once =~ s{'/.*(?=/metadata/)}{'$dir/link}rx))[2], $doubled, 'an older file is refused beside files with higher numbers, and behind a link');
+unlink $last_file or die "$last_file: $!";
+like((outcome($node, $register_once))[2], qr/WARNING.*last[ ]metadata[ ]file[ ]cannot[ ]be[ ]read/sx, 'without the last file, it gets a warning');
+my $remembered = sql('SELECT count(*) FROM bifang.last_file');
+is(sql(q{SELECT FROM bifang.drop_table('lake', 'public', 'once', purge => true); SELECT count(*) FROM bifang.last_file}), $remembered - 1, 'a purged table is forgotten');
 
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
@@ -176,6 +195,15 @@ truncate "$named/metadata/version-hint.text", 0 or die "$named: $!";
 append_to_file("$named/metadata/version-hint.text", '00005-a');
 count_registered($named, 'DELETE FROM again');
 is(count_registered($named, q{}), 0, 'a hint that names the file of a catalog is passed too');
+
+my $undone = spark_table_with('v5', 4);
+count_registered($undone, q{BEGIN; DELETE FROM again; SELECT bifang.flush('again'); PREPARE TRANSACTION 'again'; ROLLBACK PREPARED 'again'});
+like((outcome($node, "BEGIN; SELECT bifang.register_table('lake', 'x', 'again', '$undone'); ROLLBACK"))[2], qr/WARNING.*rolled[ ]back.*v5[.]metadata/sx, 'a rolled-back file beyond a hint gets a warning');
+
+my $continued = spark_table_with('v5', 4);
+count_registered($continued, q{});
+system_or_bail('cp', "$continued/metadata/v5.metadata.json", "$continued/metadata/v6.metadata.json");
+is((outcome($node, "BEGIN; SELECT bifang.register_table('lake', 'x', 'again', '$continued'); ROLLBACK"))[2], q{}, 'the next file of a file-system table gets none');
 
 my ($inserted, $updated) = map { spark_table_with('v5', 4, sub { splice @{ $_[0]{$_} }, 0, 2 for 'snapshots', 'snapshot-log' }) . '/metadata/v5.metadata.json' } 1, 2;
 count_registered($inserted, q{INSERT INTO again (id) VALUES (99); SELECT bifang.flush('again')});

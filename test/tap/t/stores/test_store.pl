@@ -175,5 +175,9 @@ sql("SELECT bifang.register_table('files', 'shop', 'orders', 'bifang-test://file
 is(sql("INSERT INTO shop.orders SELECT * FROM shop.orders LIMIT 5; SELECT FROM bifang.commit('shop.orders'); SELECT FROM bifang.optimize('shop.orders'); SELECT count(*) - 5 FROM shop.orders") =~ s/\s//gr,
 	sql('SELECT count(*) FROM shop_disk.orders'), 'a registered table is written');
 
+my $committed = sql(q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'orders'});
+like(failure(q{BEGIN; DELETE FROM shop.orders; SELECT bifang.flush('shop.orders'); ROLLBACK; SELECT bifang.drop_table('files', 'shop', 'orders');
+	SELECT bifang.register_table('files', 'shop', 'orders', 'bifang-test://files/shop/orders')}), qr/WARNING.*rolled back.*\Q$committed\E/s, 'the file that a ROLLBACK has left is registered with a warning');
+
 $node->stop;
 done_testing();
