@@ -21,7 +21,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/version.h"
 #include "vec/server_numeric_read.h"
 
 /* numeric -------------------------------------------------------------------------------------

@@ -7,7 +7,6 @@
 #include "utils/jsonb.h"
 
 #include "json/stored_order.h"
-#include "pg/server/version.h"
 #include "vec/server_numeric.h"
 
 /* Beside its text: two entries, padding, and a numeric or a container's header. */

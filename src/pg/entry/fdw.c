@@ -10,7 +10,6 @@
 #include "pg/entry/internal.h"
 #include "pg/query/fdw.h"
 #include "pg/scan/read/kind.h"
-#include "pg/server/version.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_fdw_handler);

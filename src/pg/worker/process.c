@@ -14,7 +14,6 @@
 
 #include "catalogs/system/settings.h"
 #include "pg/server/roles.h"
-#include "pg/server/version.h"
 
 void
 bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database)

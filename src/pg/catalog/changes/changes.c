@@ -14,7 +14,6 @@
 
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/catalog/rows/mapper.h"
-#include "pg/server/version.h"
 
 enum
 {

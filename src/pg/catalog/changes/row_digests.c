@@ -11,7 +11,6 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/host.h"
-#include "pg/server/version.h"
 
 /* A lock's tuple has so few digests that it is not toasted, since its own command deletes it. */
 #define LOCK_DIGESTS_MAX 32

@@ -10,7 +10,6 @@
 
 #include "base/sort.h"
 #include "exec/key_index/fences.h"
-#include "pg/server/version.h"
 
 enum
 {

@@ -9,7 +9,6 @@
 #include "exec/key_index/fences.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
-#include "pg/server/version.h"
 
 /* The two columns that are read only for whole runs. */
 enum

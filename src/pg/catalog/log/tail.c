@@ -17,7 +17,6 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/version.h"
 
 /* Of batches in a row, which then fills a page, also one that has been used before. TOAST would
  * make four tuples of them, each with an index entry and two records in the WAL. */

@@ -7,7 +7,6 @@
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
-#include "utils/snapmgr.h"
 
 #include "base/names.h"
 #include "pg/catalog/rows/release.h"

@@ -11,7 +11,6 @@
 
 #include "engine/compute/symbols.h"
 #include "pg/convert/in.h"
-#include "pg/server/version.h"
 
 BifangTerm
 bifang_term_arithmetic(BifangCompiler *c, BfOp op, Oid type, BifangTerm x, BifangTerm y)

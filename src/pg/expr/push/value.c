@@ -11,7 +11,6 @@
 #include "utils/uuid.h"
 
 #include "pg/expr/push/monotonic.h"
-#include "pg/server/version.h"
 
 #define UNIX_DAYS ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE))
 

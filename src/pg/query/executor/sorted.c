@@ -23,7 +23,6 @@
 #include "pg/query/planner/top.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"
-#include "pg/server/version.h"
 
 #define NODE_NAME "Stored Order"
 #define CORRELATION_MIN 0.9999

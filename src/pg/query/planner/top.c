@@ -11,7 +11,6 @@
 
 #include "pg/expr/compute/compile.h"
 #include "pg/server/settings.h"
-#include "pg/server/version.h"
 
 /* Their ranks fit the least work_mem. */
 #define TOP_ROWS_MAX 8192

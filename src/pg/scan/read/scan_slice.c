@@ -3,7 +3,6 @@
  */
 #include "pg/scan/read/internal.h"
 
-#include "datatype/timestamp.h"
 #include "utils/builtins.h"
 
 #include "json/member_texts.h"

@@ -13,13 +13,11 @@
 #include "pg/table/write/internal.h"
 
 #include "access/xact.h"
-#include "catalog/pg_class.h"
 #include "executor/executor.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
 
 #include "pg/server/settings.h"
-#include "pg/server/version.h"
 
 /* Setting up ---------------------------------------------------------------------------------- */
 

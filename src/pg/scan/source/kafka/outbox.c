@@ -20,7 +20,6 @@
 #include "net/kafka_produce.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/version.h"
 
 /* Sending less than this is not worth a request for the topic's limit of a batch. */
 #define SMALL_BYTES 4096
