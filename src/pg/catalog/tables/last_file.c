@@ -3,10 +3,9 @@
  */
 #include "pg/catalog/tables/last_file.h"
 
-#include <limits.h>
-
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
+#include "pg/server/remove.h"
 #include "store/uri.h"
 
 typedef struct Row
@@ -24,12 +23,12 @@ static const BifangFields fields = BIFANG_FIELDS("last_file", Row, AT(place), co
 static Row
 row_of(const char *dir)
 {
-	char real[PATH_MAX];
+	const char *real = bifang_real_path(dir);
 	Row row = {0};
 
 	if (bf_is_uri(dir))
 		dir = strchr(dir, ':') + 1;
-	else if (realpath(dir, real) != NULL)
+	else if (real != NULL)
 		dir = bifang_rows_stored_path(real);
 	row.dir = pstrdup(bifang_shown(dir));
 	if (bifang_rows_exist("last_file"))
