@@ -86,12 +86,9 @@ bifang_position_make_durable(void)
 const char *
 bifang_position_text(const BfPosition *tables, int32 n)
 {
-	const char *text;
-
-	BIFANG_CALL(bf_position_format,
-				bifang_arena(CurrentMemoryContext, "position", BIFANG_ARENA_MAX_METADATA), tables,
-				n, &text);
-	return text;
+	return BIFANG_RESULT(const char *, bf_position_format,
+						 bifang_arena(CurrentMemoryContext, "position", BIFANG_ARENA_MAX_METADATA),
+						 tables, n);
 }
 
 static BfPosition *

@@ -46,8 +46,6 @@ bifang_inputs_of_files(BfArena *a, const BifangLake *lake, BfRewrite rewrite, bo
 		 GetCurrentTimestamp() - bifang_worker_compact_age_s * USECS_PER_SEC},
 		.only_ours = is_routine && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) == NULL,
 		.fresh = fresh};
-	BfInputs inputs;
 
-	BIFANG_CALL(bf_inputs_of_files, a, m, lake->plan, &choice, &inputs);
-	return inputs;
+	return BIFANG_RESULT(BfInputs, bf_inputs_of_files, a, m, lake->plan, &choice);
 }

@@ -17,8 +17,6 @@
 #include "pg/table/commit/catalogs.h"
 #include "pg/outside/internal.h"
 
-#include <sys/stat.h>
-
 #include "access/xact.h"
 #include "miscadmin.h"
 #include "storage/fd.h"

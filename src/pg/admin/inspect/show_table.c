@@ -41,10 +41,8 @@ all_files(const BfIceTable *t, const BfIcePoint *at)
 {
 	BfIceScan scan = {.point = *at, .cache = bifang_manifest_cache()};
 	BfArena *a = bifang_arena(CurrentMemoryContext, "files", BIFANG_ARENA_MAX_METADATA);
-	BfIcePlan *plan;
 
-	BIFANG_CALL(bf_inspect_files, a, t, scan, &plan);
-	return plan;
+	return BIFANG_RESULT(BfIcePlan *, bf_inspect_files, a, t, scan);
 }
 
 static void

@@ -12,6 +12,7 @@
 #include "engine/build/characters.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 typedef struct Class
 {
@@ -42,15 +43,11 @@ const uint8 *
 bifang_class_members(Oid collation, int32 number)
 {
 	MemoryContext old;
-	ListCell *lc;
 	Class *c;
 
-	foreach (lc, classes)
-	{
-		c = lfirst(lc);
-		if (c->collation == collation && c->number == number)
-			return c->members;
-	}
+	bifang_foreach (const Class, known, classes)
+		if (known->collation == collation && known->number == number)
+			return known->members;
 	c = palloc0(sizeof *c);
 	c->collation = collation;
 	c->number = number;

@@ -3,8 +3,6 @@
  */
 #include "pg/query/planner/top.h"
 
-#include <math.h>
-
 #include "optimizer/appendinfo.h"
 #include "optimizer/optimizer.h"
 #include "utils/typcache.h"

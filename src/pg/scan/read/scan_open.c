@@ -144,10 +144,8 @@ bifang_scan_filter(BifangScan *s, BfArena *a, const BfProjection *projection, in
 				   BfDeletes *deletes)
 {
 	BfRowFilter what = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
-	BfFilter *f;
 
-	BIFANG_CALL(bf_filter_new, a, projection, &what, &f);
-	return f;
+	return BIFANG_RESULT(BfFilter *, bf_filter_new, a, projection, &what);
 }
 
 void

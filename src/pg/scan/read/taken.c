@@ -16,19 +16,14 @@ bifang_delete_set_new(MemoryContext cxt, const BfIceTable *table, bool verify_ch
 					  BfIoCounters *io, BfDeleteCounters *count)
 {
 	BfArena *a = bifang_arena(cxt, "delete set", BIFANG_ARENA_MAX_METADATA);
-	BfDeleteSet *set;
 
-	BIFANG_CALL(bf_delete_set_new, a, table, verify_checksums, io, count, &set);
-	return set;
+	return BIFANG_RESULT(BfDeleteSet *, bf_delete_set_new, a, table, verify_checksums, io, count);
 }
 
 BfDeletes *
 bifang_delete_set_of(BfDeleteSet *set, BfArena *a, const BfIceDataFile *f, bool count)
 {
-	BfDeletes *deletes;
-
-	BIFANG_CALL(bf_delete_set_of, set, a, f, count, &deletes);
-	return deletes;
+	return BIFANG_RESULT(BfDeletes *, bf_delete_set_of, set, a, f, count);
 }
 
 void

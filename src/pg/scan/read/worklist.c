@@ -72,12 +72,9 @@ bifang_worklist_join(MemoryContext cxt, const BifangOptions *o, Snapshot snap, B
 BfView
 bifang_worklist_pack(BifangWorklist *w, const BifangOptions *o, BfArena *a)
 {
-	BfView bytes;
-
 	if (w->kind->fix != NULL)
 		w->kind->fix(w, o);
-	BIFANG_CALL(bf_scan_pins_pack, a, w->pins, &bytes);
-	return bytes;
+	return BIFANG_RESULT(BfView, bf_scan_pins_pack, a, w->pins);
 }
 
 void

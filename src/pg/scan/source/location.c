@@ -134,11 +134,8 @@ bifang_report_other_files(const BfFileFormat *type, const char *location, List *
 bool
 bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file)
 {
-	bool counts;
-
 	CHECK_FOR_INTERRUPTS();
-	BIFANG_CALL(bf_file_counts, bifang_host(), type, location, file, &counts);
-	return counts;
+	return BIFANG_RESULT(bool, bf_file_counts, bifang_host(), type, location, file);
 }
 
 List *

@@ -16,11 +16,7 @@ struct BifangListing
 BifangListing *
 bifang_listing(BfStore *store)
 {
-	BifangListing *l = palloc0(sizeof *l);
-
-	l->store = store;
-	l->cxt = CurrentMemoryContext;
-	return l;
+	return BIFANG_NEW(BifangListing, .store = store, .cxt = CurrentMemoryContext);
 }
 
 BfStore *

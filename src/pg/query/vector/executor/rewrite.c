@@ -275,7 +275,6 @@ static Plan *
 rewrite(Plan *plan, BifangNodeDemands place)
 {
 	BifangSubstitute *substitute;
-	ListCell *lc;
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
@@ -289,12 +288,8 @@ rewrite(Plan *plan, BifangNodeDemands place)
 		return finish_substitute(substitute);
 	if (IsA(plan, ModifyTable) && rewrite_written((ModifyTable *) plan, place))
 		return plan;
-	foreach (lc, bifang_plan_is_closed(plan) ? NIL : bifang_plan_inputs(plan))
-	{
-		Plan **input = lfirst(lc);
-
+	bifang_foreach (Plan *, input, bifang_plan_is_closed(plan) ? NIL : bifang_plan_inputs(plan))
 		*input = rewrite(*input, place_below(plan, place, input == &plan->righttree));
-	}
 	return plan;
 }
 

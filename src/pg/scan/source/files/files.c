@@ -112,7 +112,6 @@ plan_files(BifangWorklist *w, uint32 prune)
 {
 	const BifangFilesWork *work = bifang_files_work(w);
 	BfScanPins left = {0};
-	BfError err = {0};
 
 	(void) prune;
 	if (w->list.how != BF_SCAN_ESTIMATE)
@@ -124,7 +123,7 @@ plan_files(BifangWorklist *w, uint32 prune)
 			w->list.totals.pruned++;
 		else if (!work->foreign[i])
 			left.sources[left.n_sources++] = w->pins->sources[i];
-	BIFANG_CHECK(bf_scan_plan_files(&w->list, &left, work->set.format->splits, &err), &err);
+	BIFANG_CALL(bf_scan_plan_files, &w->list, &left, work->set.format->splits);
 }
 
 static uint64
@@ -138,9 +137,8 @@ static void
 statistics(const BifangWorklist *w, BfStatistics *k)
 {
 	const BfStatisticsFiles from = {bifang_footer_cache(), w->store, w->pins};
-	BfError err = {0};
 
-	BIFANG_CHECK(bf_statistics_of_files(&from, k, &err), &err);
+	BIFANG_CALL(bf_statistics_of_files, &from, k);
 }
 
 /* The members that all kinds of plain files have, and those of a format with row groups. */

@@ -55,12 +55,10 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part
 	BfKafkaFetchedHow how = {.name = s->open.unit->path,
 							 .time_or_null = s->options.out_of_range == BF_RANGE_NULL,
 							 .n_fetched = &s->open.count->log.entries_decoded};
-	BfReader *log;
 
 	Assert(!s->open.for_thread);
-	BIFANG_CALL(bf_exec_kafka_fetched, a, bifang_kafka_client(s->open.cxt, &settings), part, fields,
-				&how, &log);
-	return log;
+	return BIFANG_RESULT(BfReader *, bf_exec_kafka_fetched, a,
+						 bifang_kafka_client(s->open.cxt, &settings), part, fields, &how);
 }
 
 static void
@@ -80,12 +78,6 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 
 /* ---- IMPORT ---- */
 
-static int
-compare_names(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *) a, *(const char *const *) b);
-}
-
 static void
 import_topics(BifangImport *im)
 {
@@ -100,7 +92,7 @@ import_topics(BifangImport *im)
 	BIFANG_CALL_OF(bifang_to_utf8(im->stmt->server_name), bf_kafka_topics,
 				   bifang_kafka_client(cxt, &settings),
 				   bifang_arena(cxt, "topics", BIFANG_ARENA_MAX_METADATA), &names, &n);
-	qsort(names, (size_t) n, sizeof *names, compare_names);
+	qsort(names, (size_t) n, sizeof *names, pg_qsort_strcmp);
 	for (int32 i = 0; i < n; i++)
 		/* Those with two underscores are the brokers' own. */
 		if (strncmp(names[i], "__", 2) != 0 || im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO)

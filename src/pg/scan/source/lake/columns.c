@@ -22,13 +22,12 @@ const BfSchema *
 bifang_lake_columns(BifangWorklist *w)
 {
 	const BifangPoint *p = &bifang_lake_work(w)->point;
-	const BfSchema *out;
 
 	if (!p->at.past)
 		return p->at.schema;
-	BIFANG_CALL(bf_ice_point_columns, bifang_arena(w->cxt, "columns", BIFANG_ARENA_MAX_METADATA),
-				p->table, &p->at, &out);
-	return out;
+	return BIFANG_RESULT(const BfSchema *, bf_ice_point_columns,
+						 bifang_arena(w->cxt, "columns", BIFANG_ARENA_MAX_METADATA), p->table,
+						 &p->at);
 }
 
 /* The column whose name is nearest, NULL = none is near. */

@@ -243,11 +243,8 @@ plan_lake(BifangWorklist *w, uint32 prune)
 static BfView
 pack_plan(const BifangWorklist *w, BfArena *a)
 {
-	BfView bytes;
-
 	Assert(bifang_lake_work(w)->plan != NULL);
-	BIFANG_CALL(bf_ice_plan_pack, a, bifang_lake_work(w)->plan, &bytes);
-	return bytes;
+	return BIFANG_RESULT(BfView, bf_ice_plan_pack, a, bifang_lake_work(w)->plan);
 }
 
 static double
@@ -275,10 +272,8 @@ static uint64
 statistics_version(const BifangWorklist *w)
 {
 	const BfStatisticsLake from = statistics_source(w);
-	uint64_t version;
 
-	BIFANG_CALL(bf_statistics_lake_version, &from, &version);
-	return version;
+	return BIFANG_RESULT(uint64_t, bf_statistics_lake_version, &from);
 }
 
 static void

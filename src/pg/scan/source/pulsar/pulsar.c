@@ -63,11 +63,8 @@ plan_ledgers(BifangWorklist *w, uint32 prune)
 static BfReader *
 open_messages(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part)
 {
-	BfReader *messages;
-
-	BIFANG_CALL(bf_exec_pulsar_reader, a, part, fields, s->options.out_of_range == BF_RANGE_NULL,
-				&s->open.count->log, &messages);
-	return messages;
+	return BIFANG_RESULT(BfReader *, bf_exec_pulsar_reader, a, part, fields,
+						 s->options.out_of_range == BF_RANGE_NULL, &s->open.count->log);
 }
 
 static void

@@ -10,12 +10,9 @@
 BfRocketStore *
 bifang_rocket_open(BfArena *a, const char *path, const char *topic, BfLogCounters *counters)
 {
-	BfRocketStore *store;
-
 	if (bifang_path_kind(NULL, path) != BF_PATH_DIR)
 		return NULL;
-	BIFANG_CALL(bf_rocket_open, a, path, topic, counters, &store);
-	return store;
+	return BIFANG_RESULT(BfRocketStore *, bf_rocket_open, a, path, topic, counters);
 }
 
 void
