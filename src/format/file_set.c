@@ -131,3 +131,23 @@ bf_file_same_types(const BfField *a, const BfField *b, int32_t n)
 			return false;
 	return true;
 }
+
+BfStatus
+bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, const char *const *names, int32_t n,
+						 int64_t *bytes, BfError *err)
+{
+	BfProjection projection = {.schema = f->schema};
+	int32_t *fields;
+
+	BF_NEW_RAW(a, fields, n, err);
+	projection.fields = fields;
+	for (int32_t i = 0; i < n; i++)
+	{
+		int32_t field = bf_schema_find_name(f->schema, names[i]);
+
+		if (field >= 0 && f->schema->fields[field].n_children == 0)
+			fields[projection.n_fields++] = field;
+	}
+	return f->format->row_groups->prefetch(a, f, &(BfFileRead){.projection = &projection}, bytes,
+										   err);
+}

@@ -38,5 +38,9 @@ extern int64_t bf_file_guess_rows(const BfFileFormat *format, const char *path, 
 extern const BfHiveKey *bf_file_key_for(BfHiveKeys keys, const BfFileColumn *c, bool is_in_file);
 /* Have the n fields of two files the same types, at every depth? */
 extern bool bf_file_same_types(const BfField *a, const BfField *b, int32_t n);
+/* Starts to fetch the columns with these names, but no nested ones, and sets *bytes to their size.
+ * The file's format has row groups. */
+extern BfStatus bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, const char *const *names,
+										 int32_t n, int64_t *bytes, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -86,3 +86,24 @@ bf_scan_prefetch_file(BfArena *a, const BfFileFormat *format, const BfFileAccess
 	}
 	return BF_OK;
 }
+
+void
+bf_scan_choose_row_groups(const BfScanUnit *u, int32_t n_groups, bool tapers, bool last_first,
+						  BfFileRead *read, BfRowFilter *once)
+{
+	int64_t groups = u->n_groups > 0 ? u->n_groups : n_groups;
+
+	read->first_group = bf_scan_piece_start(u, groups, u->piece, tapers);
+	read->end_group = bf_scan_piece_start(u, groups, u->piece + 1, tapers);
+	/* The best row groups are often neighbours, and would all be one thread's. */
+	if (u->pieces > 1 && once->bound != NULL)
+	{
+		BF_ASSERT(read->kept == NULL && u->n_groups == 0);
+		once->shares = u->pieces;
+		once->share = last_first ? u->pieces - 1 - u->piece : u->piece;
+		read->first_group = 0;
+		read->end_group = (int32_t) groups;
+	}
+	if (read->kept == NULL)
+		read->filter = once;
+}

@@ -8,6 +8,7 @@
 
 #include "format/format.h"
 #include "iceberg/table/table.h"
+#include "scan/work.h"
 
 /* Limits of the arenas that this layer makes: for metadata, and for the buffers of a reader. */
 #define BF_SCAN_METADATA_BYTES_MAX ((size_t) 1 << 30)
@@ -25,6 +26,10 @@ extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, cons
 /* Ranges that a reader is asked for to get these rows. They include small gaps. */
 extern BfStatus
 bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+/* Sets the row groups that a task reads of a file with n_groups of them. `once` is the filter of a
+ * reader without the rescan cache, and becomes the read's filter if it is such a reader. */
+extern void bf_scan_choose_row_groups(const BfScanUnit *u, int32_t n_groups, bool tapers,
+									  bool last_first, BfFileRead *read, BfRowFilter *once);
 
 /* Starts to fetch what opening a remote file will read, for as long as `a` lives. Of a lake table's
  * file `f`, also its own delete files or all of them. The only error is a cancel. */

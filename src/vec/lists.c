@@ -38,3 +38,29 @@ bf_vector_innermost(const BfVector *v, int32_t levels, int32_t *first, int32_t *
 	}
 	return v;
 }
+
+static bool
+measure(const BfVector *v, int32_t row, int32_t levels, int32_t *lengths)
+{
+	int32_t first;
+	int32_t end;
+
+	bf_vector_items(v, row, &first, &end);
+	if (*lengths >= 0 && *lengths != end - first)
+		return false;
+	*lengths = end - first;
+	for (int32_t i = first; levels > 1 && i < end; i++)
+		if (!bf_valid(v->children[0].validity, v->children[0].form == BF_VEC_CONST ? 0 : i) ||
+			!measure(&v->children[0], i, levels - 1, lengths + 1))
+			return false;
+	return true;
+}
+
+bool
+bf_vector_dimensions(const BfVector *v, int32_t row, int32_t levels, int32_t *lengths)
+{
+	BF_ASSERT(levels > 0);
+	for (int32_t i = 0; i < levels; i++)
+		lengths[i] = -1;
+	return measure(v, row, levels, lengths);
+}

@@ -135,6 +135,31 @@ TEST(format_union_has_the_columns_of_all_files)
 	EXPECT_STR(test_err.text, "the file has no column in common with \"a.csv\"");
 }
 
+/* Gives the number of the only field as its size. */
+static BfStatus
+prefetch_one(BfArena *a, const BfOpenFile *f, const BfFileRead *read, int64_t *bytes, BfError *err)
+{
+	(void) a;
+	(void) f;
+	(void) err;
+	*bytes = read->projection->n_fields == 1 ? read->projection->fields[0] : -1;
+	return BF_OK;
+}
+
+TEST(format_prefetch_skips_nested_and_missing_columns)
+{
+	static const char *const names[] = {"missing", "nested", "flat"};
+	BfField fields[] = {{.name = "nested", .n_children = 1}, {.name = "flat"}};
+	const BfSchema schema = {.n_fields = 2, .fields = fields};
+	const BfRowGroupCalls calls = {.prefetch = prefetch_one};
+	const BfFileFormat format = {.row_groups = &calls};
+	const BfOpenFile file = {.format = &format, .schema = &schema};
+	int64_t bytes;
+
+	REQUIRE_OK(bf_file_prefetch_columns(test_arena(), &file, names, 3, &bytes, &test_err));
+	EXPECT_EQ(bytes, 1);
+}
+
 /* Returns the sum of the column "a". */
 static BfStatus
 sum_of(const BfFileFormat *format, BfFileRef ref, int64_t n_expected, int64_t *sum)

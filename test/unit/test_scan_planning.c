@@ -4,6 +4,7 @@
  */
 #include "scan/cost.h"
 #include "scan/counters.h"
+#include "scan/data_file.h"
 #include "scan/order.h"
 #include "scan/summary.h"
 #include "unit/lib/runner.h"
@@ -128,4 +129,17 @@ TEST(scan_splits_taper)
 	EXPECT_EQ(bf_scan_piece_start(&task, 16, 1, false), 14);
 	EXPECT_EQ(bf_scan_piece_start(&task, 16, 1, true), 17);
 	EXPECT_EQ(bf_scan_piece_start(&task, 16, 4, true), 26);
+}
+
+TEST(scan_splits_with_a_bound_share_all_row_groups)
+{
+	const BfScanUnit task = {.piece = 1, .pieces = 4};
+	BfRowFilter once = {0};
+	BfFileRead read = {0};
+
+	bf_scan_choose_row_groups(&task, 16, false, true, &read, &once);
+	EXPECT(read.first_group == 4 && read.end_group == 8 && read.filter == &once);
+	once.bound = &(BfRowBound){0};
+	bf_scan_choose_row_groups(&task, 16, false, true, &read, &once);
+	EXPECT(read.first_group == 0 && read.end_group == 16 && once.shares == 4 && once.share == 2);
 }

@@ -148,13 +148,6 @@ json_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values
 
 /* ---- arrays ---- */
 
-typedef struct Shape
-{
-	const BifangOut *o;
-	int dims[MAXDIM];
-	bool known[MAXDIM];
-} Shape;
-
 static void
 ragged(const BifangOut *o)
 {
@@ -165,45 +158,24 @@ ragged(const BifangOut *o)
 					errhint("Declare the column as jsonb.")));
 }
 
-/* Lengths on each level, which must be the same everywhere. */
-static void
-measure(Shape *s, const BfVector *v, int32 row, int32 level)
-{
-	int32 first;
-	int32 end;
-
-	Assert(level < s->o->array.n_dims && s->o->array.n_dims <= MAXDIM);
-	bf_vector_items(v, row, &first, &end);
-	if (s->known[level] && s->dims[level] != end - first)
-		ragged(s->o);
-	s->known[level] = true;
-	s->dims[level] = end - first;
-	if (level + 1 == s->o->array.n_dims)
-		return;
-	for (int32 i = first; i < end; i++)
-	{
-		if (!bf_valid(v->children[0].validity, v->children[0].form == BF_VEC_CONST ? 0 : i))
-			ragged(s->o);
-		measure(s, &v->children[0], i, level + 1);
-	}
-}
-
 static Datum
 make_array(BifangOut *o, const BfVector *v, int32 row, Datum *items, bool *nulls)
 {
-	Shape s = {.o = o};
+	int32 dims[MAXDIM];
 	int lower[MAXDIM];
 	int n_items = 1;
 
-	measure(&s, v, row, 0);
+	Assert(o->array.n_dims <= MAXDIM);
+	if (!bf_vector_dimensions(v, row, o->array.n_dims, dims))
+		ragged(o);
 	for (int32 i = 0; i < o->array.n_dims; i++)
 	{
 		lower[i] = 1;
-		n_items = s.dims[i] == 0 ? 0 : n_items;
+		n_items = dims[i] == 0 ? 0 : n_items;
 	}
 	if (n_items == 0)
 		return PointerGetDatum(construct_empty_array(o->parts.outs[0]->to.declared));
-	return PointerGetDatum(construct_md_array(items, nulls, o->array.n_dims, s.dims, lower,
+	return PointerGetDatum(construct_md_array(items, nulls, o->array.n_dims, dims, lower,
 											  o->parts.outs[0]->to.declared, o->array.elem_len,
 											  o->array.elem_by_value, o->array.elem_align));
 }

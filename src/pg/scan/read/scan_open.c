@@ -10,6 +10,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 #include "pg/server/threads.h"
+#include "scan/data_file.h"
 #include "scan/pred.h"
 
 /* ---- what is kept ---- */
@@ -185,28 +186,6 @@ ask_footer(const BifangScan *s, const BfProjection *p, BfRowFilter *filter)
 }
 
 static void
-choose_row_groups(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *file,
-				  BfFileRead *read, BfRowFilter *once)
-{
-	int64 groups = u->n_groups > 0 ? u->n_groups : file->n_groups;
-
-	read->first_group = bf_scan_piece_start(u, groups, u->piece, s->use.tapers);
-	read->end_group = bf_scan_piece_start(u, groups, u->piece + 1, s->use.tapers);
-	ask_footer(s, read->projection, once);
-	/* The best row groups are often neighbours, and would all be one thread's. */
-	if (u->pieces > 1 && once->bound != NULL)
-	{
-		Assert(s->open.kept == NULL && u->n_groups == 0);
-		once->shares = u->pieces;
-		once->share = s->pred.bound.last_first ? u->pieces - 1 - u->piece : u->piece;
-		read->first_group = 0;
-		read->end_group = (int32) groups;
-	}
-	if (s->open.kept == NULL)
-		read->filter = once;
-}
-
-static void
 note_member_places(BifangScan *s, BfArena *a, const BfOpenFile *file, const BfProjection *p)
 {
 	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
@@ -237,7 +216,9 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	read.n_bad_records = &s->open.count->log.bad_records;
 	if (file->format->row_groups != NULL)
 	{
-		choose_row_groups(s, u, file, &read, &once);
+		ask_footer(s, read.projection, &once);
+		bf_scan_choose_row_groups(u, file->n_groups, s->use.tapers, s->pred.bound.last_first, &read,
+								  &once);
 		if (s->use.explains)
 			note_member_places(s, a, file, read.projection);
 		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);

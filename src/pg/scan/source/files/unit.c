@@ -133,23 +133,10 @@ BfStatus
 bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
 						   BfError *err)
 {
-	BfProjection projection = {0};
-	int32 *fields;
 	BfOpenFile *file;
 
 	if (s->pred.push != NULL || s->pred.keys != NIL)
 		return BF_OK;
 	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
-	BF_NEW_RAW(a, fields, s->cols.n_vectors, err);
-	projection.fields = fields;
-	projection.schema = file->schema;
-	for (int32 i = 0; i < s->cols.n_vectors; i++)
-	{
-		int32 field = bf_schema_find_name(projection.schema, s->cols.names[i]);
-
-		if (field >= 0 && projection.schema->fields[field].n_children == 0)
-			fields[projection.n_fields++] = field;
-	}
-	return file->format->row_groups->prefetch(a, file, &(BfFileRead){.projection = &projection},
-											  bytes, err);
+	return bf_file_prefetch_columns(a, file, s->cols.names, s->cols.n_vectors, bytes, err);
 }
