@@ -98,14 +98,17 @@ may_delete_since(const BfIceMetadata *m, const BfIceSnapshot *from)
 	return !since.whole || (since.effects & BF_ICE_PUBLISHES) != 0;
 }
 
-/* The branch begins on a snapshot of main, whose ancestors may have expired. */
+/* The branch begins on a snapshot of main, whose ancestors may have expired. A table that went on
+ * from an older file has lower sequence numbers than the files that it has abandoned. */
 static bool
 may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 {
 	const BfIceSnapshot *head = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+	const bool is_later =
+		last->last_sequence_number >= m->last_sequence_number ||
+		(last->last_updated_ms > m->last_updated_ms && may_delete_since(last, NULL));
 
-	return strcmp(last->uuid, m->uuid) == 0 &&
-		   last->last_sequence_number >= m->last_sequence_number && may_delete_since(last, head) &&
+	return strcmp(last->uuid, m->uuid) == 0 && is_later && may_delete_since(last, head) &&
 		   (head != NULL || may_delete_since(last, bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 

@@ -155,6 +155,24 @@ like((outcome($node, $register_once))[2], qr/WARNING.*last[ ]metadata[ ]file[ ]c
 my $remembered = sql('SELECT count(*) FROM bifang.last_file');
 is(sql(q{SELECT FROM bifang.drop_table('lake', 'public', 'once', purge => true); SELECT count(*) FROM bifang.last_file}), $remembered - 1, 'a purged table is forgotten');
 
+sub registering { return "SELECT FROM bifang.register_table('lake', 'public', '$_[0]', '$_[1]');"; }
+sub dropping { return "SELECT FROM bifang.drop_table('lake', 'public', '$_[0]');"; }
+
+# Lets a new table go on from its first file with $then, and drops it. Returns that file and the abandoned newest one.
+sub fork_table
+{
+	my ($t, $then) = @_;
+	my $insert = "INSERT INTO $t VALUES (1); SELECT FROM bifang.flush('$t');";
+	my @files = map { sql($_) . pointer($t) =~ s{^file://}{}rx } "CREATE FOREIGN TABLE $t (i int) SERVER lake; $insert", $insert x 4;
+
+	sql(dropping($t) . registering($t, $files[0]) . "$then; SELECT bifang.flush('$t');" . dropping($t));
+	return @files;
+}
+
+my ($fork_base, $abandoned) = fork_table('forked', 'UPDATE forked SET i = 2');
+like((outcome($node, registering('forked', $abandoned)))[2], $doubled, 'an abandoned file with a higher sequence number is refused after an UPDATE');
+is(sql(registering('grown', (fork_table('grown', 'INSERT INTO grown VALUES (2)'))[1]) . 'SELECT sum(i) FROM grown'), 7, 'but not after an INSERT');
+
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
