@@ -108,7 +108,7 @@ may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 		last->last_sequence_number >= m->last_sequence_number ||
 		(last->last_updated_ms > m->last_updated_ms && may_delete_since(last, NULL));
 
-	return strcmp(last->uuid, m->uuid) == 0 && is_later && may_delete_since(last, head) &&
+	return is_later && may_delete_since(last, head) &&
 		   (head != NULL || may_delete_since(last, bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
@@ -129,7 +129,8 @@ bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan
 	if (later_rows.n == 0)
 		return BF_OK;
 	status = load_last(a, t, last, &newer, err);
-	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
+	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED ||
+		(status == BF_OK && strcmp(newer->metadata->uuid, t->metadata->uuid) != 0))
 	{
 		*out = BF_ICE_LATER_DELETES_UNKNOWN;
 		bf_error_clear(err);

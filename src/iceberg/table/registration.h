@@ -28,7 +28,7 @@ typedef enum BfIceLaterDeletes
 {
 	BF_ICE_LATER_DELETES_HARMLESS, /* there are none, or the log has no later rows */
 	BF_ICE_LATER_DELETES_POSSIBLE,
-	BF_ICE_LATER_DELETES_UNKNOWN /* the last file is lost or damaged */
+	BF_ICE_LATER_DELETES_UNKNOWN /* the last file is lost, damaged or of another table */
 } BfIceLaterDeletes;
 
 /* A dropped table's file lacks the deletes that came after it, but the log keeps the rows that came

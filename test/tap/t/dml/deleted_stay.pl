@@ -173,6 +173,14 @@ my ($fork_base, $abandoned) = fork_table('forked', 'UPDATE forked SET i = 2');
 like((outcome($node, registering('forked', $abandoned)))[2], $doubled, 'an abandoned file with a higher sequence number is refused after an UPDATE');
 is(sql(registering('grown', (fork_table('grown', 'INSERT INTO grown VALUES (2)'))[1]) . 'SELECT sum(i) FROM grown'), 7, 'but not after an INSERT');
 
+# Engines give a new table the directory of a dropped one with the same name.
+my ($replaced) = fork_table('replaced', 'UPDATE replaced SET i = 2');
+my $successor = $replaced =~ s{[^/]*$}{00000-a.metadata.json}rx;
+sql('CREATE FOREIGN TABLE successor (i int) SERVER lake');
+system_or_bail('cp', pointer('successor') =~ s{^file://}{}rx, $successor);
+like((outcome($node, dropping('successor') . registering('successor', $successor) . dropping('successor') . registering('replaced', $replaced)))[2],
+	qr/WARNING.*last[ ]metadata[ ]file[ ]cannot[ ]be[ ]read/sx, 'the last file of another table proves nothing');
+
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
