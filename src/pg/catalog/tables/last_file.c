@@ -3,6 +3,7 @@
  */
 #include "pg/catalog/tables/last_file.h"
 
+#include "base/names.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
 #include "pg/server/remove.h"
@@ -40,7 +41,9 @@ row_of(const char *dir)
 const char *
 bifang_last_file(const char *dir)
 {
-	return row_of(dir).path;
+	const char *path = row_of(dir).path;
+
+	return path != NULL ? psprintf("%s%s", dir, path + bf_path_length_above(path, 2)) : NULL;
 }
 
 void

@@ -9,7 +9,7 @@
 
 #include "postgres.h"
 
-/* The file's path; NULL if there is no such row. */
+/* The file's path below `dir`, since the link of the drop may be gone. NULL if there is no row. */
 extern const char *bifang_last_file(const char *dir);
 /* With NULL for `path`, the row is deleted. */
 extern void bifang_last_file_set(const char *dir, const char *path);

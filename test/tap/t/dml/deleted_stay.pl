@@ -181,6 +181,12 @@ system_or_bail('cp', pointer('successor') =~ s{^file://}{}rx, $successor);
 like((outcome($node, dropping('successor') . registering('successor', $successor) . dropping('successor') . registering('replaced', $replaced)))[2],
 	qr/WARNING.*last[ ]metadata[ ]file[ ]cannot[ ]be[ ]read/sx, 'the last file of another table proves nothing');
 
+my ($linked) = fork_table('linked', 'SELECT');
+symlink $linked =~ s{/metadata/.*}{}rx, "$dir/gone" or die "$dir/gone: $!";
+sql(registering('linked', $linked =~ s{.*(?=/metadata/)}{$dir/gone}rx) . 'UPDATE linked SET i = 2;' . dropping('linked'));
+unlink "$dir/gone" or die "$dir/gone: $!";
+like((outcome($node, registering('linked', $linked)))[2], $doubled, 'the last file is found without the link of the drop');
+
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
