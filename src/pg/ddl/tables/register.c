@@ -166,8 +166,16 @@ find_file(BfArena *a, BfStore *store, const char *location)
 	bifang_report(&err);
 }
 
-/* A directory stands for its newest file, but only the user knows if a commit elsewhere made that.
- * The marker tells of a drop in another database, or under an earlier release. */
+/* The marker tells of a drop in another database, before a dump, or under an earlier release. */
+static const char *
+marked_file(BfStore *store, const char *dir)
+{
+	if (!bifang_witness_says_dropped(store, dir))
+		return NULL;
+	return psprintf("%s/metadata/%s", dir, bifang_witness_read(store, dir));
+}
+
+/* A directory stands for its newest file. Only the user knows if a commit elsewhere made that. */
 static void
 doubt_newest_file(const BfIceTable *t)
 {
@@ -175,9 +183,8 @@ doubt_newest_file(const BfIceTable *t)
 	const char *dir = bifang_table_directory(t->metadata_path);
 	const char *last = bifang_last_file(dir);
 
-	if (last == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
-		bifang_witness_says_dropped(store, dir))
-		last = psprintf("%s/metadata/%s", dir, bifang_witness_read(store, dir));
+	if (last == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL)
+		last = marked_file(store, dir);
 	if (last != NULL && bf_ice_may_be_uncommitted(t, last) &&
 		bifang_store_stat(store, last).file.kind == BF_PATH_FILE)
 		ereport(WARNING,
@@ -193,10 +200,19 @@ doubt_newest_file(const BfIceTable *t)
 static void
 refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
 {
-	const char *last = bifang_last_file(bifang_table_directory(lake->table->metadata_path));
-	BfIceLaterDeletes later;
+	const char *dir = bifang_table_directory(lake->table->metadata_path);
+	const char *last = bifang_last_file(dir);
+	const char *marked =
+		last == NULL && log->n > 0 ? marked_file(lake->table->location.store, dir) : NULL;
+	BfIceLaterDeletes later = BF_ICE_LATER_DELETES_HARMLESS;
 
-	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &last, &later);
+	/* A marker can be outdated, so it can only refuse a file. */
+	if (marked != NULL)
+		BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &marked, &later);
+	if (later == BF_ICE_LATER_DELETES_POSSIBLE)
+		last = marked;
+	else
+		BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &last, &later);
 	if (later == BF_ICE_LATER_DELETES_UNKNOWN)
 		ereport(WARNING, (errmsg("the table's last metadata file cannot be read"),
 						  errdetail("Rows that were updated after this file are there twice."),

@@ -187,6 +187,16 @@ sql(registering('linked', $linked =~ s{.*(?=/metadata/)}{$dir/gone}rx) . 'UPDATE
 unlink "$dir/gone" or die "$dir/gone: $!";
 like((outcome($node, registering('linked', $linked)))[2], $doubled, 'the last file is found without the link of the drop');
 
+sql('CREATE DATABASE restored');
+system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
+$node->safe_psql('restored', slurp_file("$dir/dump"));
+$node->psql('restored', registering('forked', $fork_base), stderr => \$refusal);
+like($refusal, $doubled, 'after a dump, the commit marker knows the last file');
+
+my ($unmarked) = fork_table('unmarked', 'SELECT');
+like((outcome($node, 'BEGIN;' . registering('unmarked', $unmarked) . 'UPDATE unmarked SET i = 2;' . dropping('unmarked') . registering('unmarked', $unmarked)))[2],
+	$doubled, 'before the marker is written, the catalog knows it');
+
 # No catalog moves the version hint of a file-system table.
 my $hinted = "SELECT FROM bifang.register_table('lake', 'x', 'hinted', '$dir/hinted'); IMPORT FOREIGN SCHEMA x LIMIT TO (hinted) FROM SERVER lake INTO public;";
 system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", "$dir/hinted");
