@@ -37,10 +37,10 @@ const char bf_definition_replica_identity[] =
 	"SELECT CASE relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING' "
 	"END FROM pg_class WHERE oid = $1";
 
-const char bf_definition_indexes[] = "SELECT substr(pg_get_indexdef(indexrelid), "
-									 "length(format('CREATE INDEX %I ON ONLY %s ', relname, "
-									 "$1::regclass)) + 1) FROM pg_index, pg_class "
-									 "WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid";
+const char bf_definition_indexes[] =
+	"SELECT substr(pg_get_indexdef(indexrelid), length(format('CREATE INDEX %I ON ONLY %s ', "
+	"relname, (pg_identify_object('pg_class'::regclass, $1, 0)).identity)) + 1) "
+	"FROM pg_index, pg_class WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid";
 
 const BfObstacle bf_definition_obstacles[] = {
 	{"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
@@ -64,6 +64,10 @@ const char bf_definition_column_users[] =
 	"SELECT pg_describe_object(classid, objid, 0) FROM pg_depend"
 	" WHERE (refclassid, refobjid, refobjsubid) = ('pg_class'::regclass, $1::oid, $2::integer)"
 	" AND classid = ANY ('{pg_rewrite, pg_trigger, pg_policy, pg_proc}'::regclass[]) ORDER BY 1";
+
+const char bf_definition_options[] =
+	"SELECT concat(' OPTIONS (' || string_agg(format('%I %L', key, value), ', ') || ')')"
+	" FROM jsonb_each_text($1::jsonb) WHERE value IS NOT NULL";
 
 bool
 bf_is_storage_parameter(const char *name)

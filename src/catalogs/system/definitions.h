@@ -24,6 +24,8 @@ extern const char bf_definition_replica_identity[];
 extern const char bf_definition_indexes[];
 /* The views, triggers, policies and functions that use column $2. Both arguments are texts. */
 extern const char bf_definition_column_users[];
+/* The OPTIONS clause for the JSON object in the text $1, without its members that are null. */
+extern const char bf_definition_options[];
 
 /* Is it the name of a heap table's storage parameter, in any version of PostgreSQL? */
 extern bool bf_is_storage_parameter(const char *name);
@@ -40,11 +42,11 @@ typedef struct BfObstacle
 /* It ends with a row whose query is NULL. */
 extern const BfObstacle bf_definition_obstacles[];
 
-/* A format for the elements of CREATE TABLE that LIKE stands for. Its arguments: the table, and
- * whether defaults, generated columns, identities and checks are included. */
+/* A format for the elements of CREATE TABLE that LIKE stands for. Its arguments say whether
+ * defaults, generated columns, identities and checks are included. */
 #define BF_DEFINITION_ELEMENTS                                                                     \
-	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES (%u::oid, %s, %s, %s, %s))"  \
-	" SELECT string_agg(element, ', ' ORDER BY attnum, element) FROM o, LATERAL ("                 \
+	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES ($1, %s, %s, %s, %s))"       \
+	" SELECT concat(string_agg(element, ', ' ORDER BY attnum, element)) FROM o, LATERAL ("         \
 	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
 	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
 	"  'COLLATE ' || nullif(attcollation, typcollation)::regcollation,"                            \

@@ -100,13 +100,15 @@ bifang_literal_begin(int needs)
 
 	if (needs == 0)
 		return 0;
+	set_unless(xmloption == XMLOPTION_CONTENT, "xmloption", "content", &level);
+	set_unless(Array_nulls, "array_nulls", "on", &level);
+	if (needs == BIFANG_LITERAL_INPUT)
+		return level;
 	set_unless(DateStyle == USE_ISO_DATES && (!has_times || DateOrder == DATEORDER_MDY),
 			   "DateStyle", "ISO, MDY", &level);
 	set_unless(IntervalStyle == INTSTYLE_POSTGRES, "IntervalStyle", "postgres", &level);
 	set_unless(extra_float_digits > 0, "extra_float_digits", "1", &level);
 	set_unless(bytea_output == BYTEA_OUTPUT_HEX, "bytea_output", "hex", &level);
-	set_unless(xmloption == XMLOPTION_CONTENT, "xmloption", "content", &level);
-	set_unless(Array_nulls, "array_nulls", "on", &level);
 	set_unless(!quote_all_identifiers, "quote_all_identifiers", "off", &level);
 	set_unless(!has_times || is_utc(), "TimeZone", "UTC", &level);
 	set_unless((needs & BIFANG_LITERAL_MONEY) == 0 || is_money_of_c(), "lc_monetary", "C", &level);

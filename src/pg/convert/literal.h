@@ -11,6 +11,9 @@
  * Changing a setting takes longer than converting most values. So only those are changed that
  * matter to the type and that the session has otherwise.
  *
+ * SQL that is printed and parsed again is printed with BIFANG_LITERAL_STYLES, and parsed with at
+ * least BIFANG_LITERAL_INPUT. Both steps have the same role, search path and other settings.
+ *
  * Equal values may have different strings ('1 day' and '24:00:00'), and the order of the strings is
  * not the type's. Whoever compares stored values therefore lists the types for which that is right.
  */
@@ -23,8 +26,8 @@
 #define BIFANG_LITERAL_STYLES 1 /* settings that only choose between spellings */
 #define BIFANG_LITERAL_TIMES 2	/* the time zone, and the order of day and month */
 #define BIFANG_LITERAL_MONEY 4
-#define BIFANG_LITERAL_NAMES 8 /* the search path */
-#define BIFANG_LITERAL_ALL 15
+#define BIFANG_LITERAL_NAMES 8	/* the search path */
+#define BIFANG_LITERAL_INPUT 16 /* of the styles, only xmloption and array_nulls */
 
 /* Returns the bits that the type's text depends on, which are never 0. */
 extern int bifang_literal_needs(Oid typid);

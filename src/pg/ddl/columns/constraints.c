@@ -23,11 +23,10 @@
 #include "utils/lsyscache.h"
 #include "utils/partcache.h"
 #include "utils/rel.h"
-#include "utils/ruleutils.h"
 
-#include "pg/convert/literal.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
+#include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/server/columns.h"
@@ -39,15 +38,14 @@
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;
 
-/* The session's styles may round a constant, or abbreviate its zone: CST is China and Chicago. */
+/* The probe may run as the owner, for whom "$user" in the search path is another schema. */
 static bool
 is_violated(Oid relid, Node *condition)
 {
-	List *context = deparse_context_for(get_rel_name(relid), relid);
-	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
-	const char *text = deparse_expression(condition, context, false, false);
+	const BifangIdentitySwitch caller = bifang_probe_begin(relid);
+	const char *text = bifang_expression_text(relid, condition);
 
-	bifang_literal_end(level);
+	bifang_become_again(caller);
 	return bifang_has_row(relid, psprintf("WHERE NOT (%s)", text));
 }
 
@@ -92,6 +90,12 @@ with_collate(Node *node, void *arg)
 	return (Node *) BIFANG_NEW(CollateExpr, {T_CollateExpr}, (Expr *) r, r->resultcollid, -1);
 }
 
+Node *
+bifang_partition_condition(Oid relid)
+{
+	return with_collate((Node *) get_partition_qual_relid(relid), NULL);
+}
+
 /* Sessions cache a partition's constraint, which includes those of its ancestors. When a default
  * partition gets narrower, PostgreSQL invalidates none of the partitions below it. */
 static void
@@ -102,7 +106,7 @@ validate_partition(Oid relid)
 	bifang_foreach_oid (member, lcons_oid(relid, get_partition_ancestors(relid)))
 		CacheInvalidateRelcacheByRelid(member);
 	CommandCounterIncrement();
-	condition = with_collate((Node *) get_partition_qual_relid(relid), NULL);
+	condition = bifang_partition_condition(relid);
 	if (condition != NULL && is_violated(relid, condition))
 		ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 						errmsg("partition constraint of relation \"%s\" is violated by some row",

@@ -1,9 +1,7 @@
 /*
  * pg/ddl/move/replacement.c: see replacement.h.
  *
- * Definitions travel as SQL text. They are printed with a search path of pg_catalog alone, so that
- * their names are qualified, and under settings that keep their constants exact (literal.h). They
- * are run with the caller's search path, which the functions of an index may need.
+ * Definitions travel as SQL text, under the settings that literal.h has for that.
  */
 #include "pg/ddl/move/replacement.h"
 
@@ -12,7 +10,6 @@
 #include "access/xact.h"
 #include "catalog/dependency.h"
 #include "catalog/indexing.h"
-#include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
 #include "commands/tablespace.h"
@@ -45,46 +42,24 @@
 #define BOUNDS_CHECK "bifang_move_bounds"
 /* A foreign table has no replica identity, so its lake table remembers that of the heap table. */
 #define IDENTITY_PROPERTY "postgresql.replica-identity"
-#define RUNNING (BIFANG_LITERAL_ALL & ~BIFANG_LITERAL_NAMES)
 
 /* ---- reading the catalog ---- */
 
-/* The first column of a query about the relation $1 (char *), without its NULLs. */
-static List *
-texts_of(Oid relid, const char *query)
-{
-	const int level = bifang_literal_begin(BIFANG_LITERAL_ALL);
-	const BifangSpiRows rows =
-		bifang_spi_run(&(BifangSpiQuery){.sql = query,
-										 .n_args = 1,
-										 .types = &(Oid){OIDOID},
-										 .args = &(Datum){ObjectIdGetDatum(relid)}});
-	List *texts = NIL;
-
-	for (uint64 i = 0; i < rows.n; i++)
-	{
-		char *text = bifang_spi_text(&rows, i, 1);
-
-		if (text != NULL)
-			texts = lappend(texts, text);
-	}
-	bifang_literal_end(level);
-	return texts;
-}
-
-/* NULL: there is none. */
+/* The first of bifang_definition_texts, with the schemas of its names. NULL: there is none. */
 static const char *
 text_of(Oid relid, const char *query)
 {
-	const List *texts = texts_of(relid, query);
+	const int level = bifang_literal_begin(BIFANG_LITERAL_NAMES);
+	const List *texts = bifang_definition_texts(relid, query);
 
+	bifang_literal_end(level);
 	return texts != NIL ? linitial(texts) : NULL;
 }
 
 static void
 run(const char *sql)
 {
-	const int level = bifang_literal_begin(RUNNING);
+	const int level = bifang_literal_begin(BIFANG_LITERAL_INPUT);
 
 	(void) bifang_spi(sql);
 	bifang_literal_end(level);
@@ -215,8 +190,9 @@ add_constraints(const BifangReplacement *t, const char *which)
 {
 	bifang_foreach (const char, name, bifang_key_names(t->partition))
 		which = psprintf("%s AND conname <> %s", which, quote_literal_cstr(name));
-	bifang_foreach (const char, command,
-					texts_of(t->partition, psprintf(BF_DEFINITION_CONSTRAINTS, which)))
+	bifang_foreach (
+		const char, command,
+		bifang_definition_texts(t->partition, psprintf(BF_DEFINITION_CONSTRAINTS, which)))
 		alter(t, command);
 }
 
@@ -264,18 +240,14 @@ bifang_replacement_create(BifangReplacement *t)
 {
 	const Oid schema = get_rel_namespace(t->partition);
 	const char *name = psprintf("bifang_move_%u", t->partition);
-	const char *bounds = text_of(t->partition, "SELECT pg_get_partition_constraintdef($1)");
+	Node *bounds = bifang_partition_condition(t->partition);
 	Relation rel = relation_open(t->partition, NoLock);
-	int level = bifang_literal_begin(BIFANG_LITERAL_ALL);
 	const char *columns = bifang_column_definitions(RelationGetDescr(rel), rel, true);
 
-	bifang_literal_end(level);
 	relation_close(rel, NoLock);
-	level = bifang_literal_begin(RUNNING);
 	t->relid = t->server == NULL
 				   ? create_heap_table(t, schema, name, columns)
 				   : bifang_create_lake_table(schema, name, columns, t->server, lake_options(t));
-	bifang_literal_end(level);
 	if (t->server != NULL)
 	{
 		const char *key =
@@ -291,8 +263,8 @@ bifang_replacement_create(BifangReplacement *t)
 	else
 		restore_replica_identity(t);
 	add_constraints(t, "contype = 'c' AND convalidated");
-	alter(t,
-		  psprintf("ADD CONSTRAINT " BOUNDS_CHECK " CHECK (%s)", bounds != NULL ? bounds : "true"));
+	alter(t, psprintf("ADD CONSTRAINT " BOUNDS_CHECK " CHECK (%s)",
+					  bounds != NULL ? bifang_expression_text(t->partition, bounds) : "true"));
 }
 
 static const char *
@@ -326,7 +298,8 @@ void
 bifang_replacement_build_indexes(const BifangReplacement *t)
 {
 	add_primary_key(t);
-	bifang_foreach (const char, definition, texts_of(t->parent, bf_definition_indexes))
+	bifang_foreach (const char, definition,
+					bifang_definition_texts(t->parent, bf_definition_indexes))
 		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"),
 					 bifang_qualified_name(t->relid), definition));
 }
@@ -420,7 +393,7 @@ bifang_replacement_take_place(const BifangReplacement *t)
 	const char *name = quote_identifier(get_rel_name(t->partition));
 	const char *bounds =
 		text_of(t->partition, "SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE oid = $1");
-	const List *triggers = texts_of(t->partition, bf_definition_trigger_states);
+	const List *triggers = bifang_definition_texts(t->partition, bf_definition_trigger_states);
 
 	if (t->on_conflict != NULL)
 		bifang_set_table_option(t->relid, "on_conflict", t->on_conflict);

@@ -17,6 +17,7 @@
 #include "utils/ruleutils.h"
 #include "utils/varlena.h"
 
+#include "catalogs/system/definitions.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
@@ -44,16 +45,47 @@ check_type(Form_pg_attribute att)
 				 errdetail("%s", why), errhint("Copy a query that casts the column to text.")));
 }
 
+char *
+bifang_expression_text(Oid relid, Node *expression)
+{
+	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
+	char *text = deparse_expression(expression, deparse_context_for(get_rel_name(relid), relid),
+									false, false);
+
+	bifang_literal_end(level);
+	return text;
+}
+
+/* A cursor is parsed when it is opened, and prints when it is fetched. */
+List *
+bifang_definition_texts(Oid relid, const char *query)
+{
+	MemoryContext caller = CurrentMemoryContext;
+	int level = bifang_literal_begin(BIFANG_LITERAL_NAMES);
+	List *texts = NIL;
+	Portal cursor;
+
+	bifang_spi_begin();
+	cursor = SPI_cursor_open_with_args(NULL, query, 1, &(Oid){OIDOID},
+									   &(Datum){ObjectIdGetDatum(relid)}, NULL, false, 0);
+	bifang_literal_end(level);
+	level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
+	SPI_cursor_fetch(cursor, true, FETCH_ALL);
+	MemoryContextSwitchTo(caller);
+	for (uint64 i = 0; i < SPI_processed; i++)
+		texts = lappend(texts, SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1));
+	bifang_literal_end(level);
+	SPI_cursor_close(cursor);
+	bifang_spi_end();
+	return list_difference_ptr(texts, list_make1(NULL));
+}
+
 static void
 append_default(StringInfo s, Relation source, Form_pg_attribute att)
 {
-	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
-	const char *expression = deparse_expression(
-		build_column_default(source, att->attnum),
-		deparse_context_for(RelationGetRelationName(source), RelationGetRelid(source)), false,
-		false);
+	const char *expression =
+		bifang_expression_text(RelationGetRelid(source), build_column_default(source, att->attnum));
 
-	bifang_literal_end(level);
 	if (att->attgenerated == '\0')
 		appendStringInfo(s, " DEFAULT (%s)", expression);
 	else
@@ -87,33 +119,6 @@ bifang_column_definitions(TupleDesc desc, Relation source, bool generated)
 		if (att->atthasdef && (att->attgenerated == '\0' || generated))
 			append_default(&s, source, att);
 	}
-	return s.data;
-}
-
-/* The OPTIONS clause for a JSON object. Members that are null are left out. */
-static char *
-options_clause(Datum options)
-{
-	const BifangSpiRows members =
-		bifang_spi_run(&(BifangSpiQuery){.sql = "SELECT * FROM pg_catalog.jsonb_each_text($1)",
-										 .read_only = true,
-										 .n_args = 1,
-										 .types = &(Oid){JSONBOID},
-										 .args = &options});
-	StringInfoData s;
-
-	initStringInfo(&s);
-	for (uint64 i = 0; i < members.n; i++)
-	{
-		const char *name = bifang_spi_text(&members, i, 1);
-		const char *value = bifang_spi_text(&members, i, 2);
-
-		if (value != NULL)
-			appendStringInfo(&s, "%s%s %s", s.len == 0 ? " OPTIONS (" : ", ",
-							 quote_identifier(name), quote_literal_cstr(value));
-	}
-	if (s.len > 0)
-		appendStringInfoChar(&s, ')');
 	return s.data;
 }
 
@@ -153,13 +158,17 @@ Oid
 bifang_create_lake_table(Oid schema, const char *name, const char *columns, const char *server,
 						 Datum options)
 {
+	const char *json = DatumGetCString(DirectFunctionCall1(jsonb_out, options));
+	const BifangSpiRows clause = bifang_spi_internal(bf_definition_options, 1, &json);
+	const int level = bifang_literal_begin(BIFANG_LITERAL_INPUT);
 	int64 newest = 0;
 	Oid relid;
 
 	bifang_catalog_visit_tables(note_newest, &newest);
 	(void) bifang_spi(psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s%s",
 							   quote_qualified_identifier(get_namespace_name(schema), name),
-							   columns, quote_identifier(server), options_clause(options)));
+							   columns, quote_identifier(server), bifang_spi_text(&clause, 0, 1)));
+	bifang_literal_end(level);
 	relid = get_relname_relid(name, schema);
 	check_new(relid, newest);
 	return relid;

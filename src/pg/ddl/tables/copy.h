@@ -10,6 +10,11 @@
 
 #include "utils/relcache.h"
 
+/* The SQL of an expression over a table's columns, printed as literal.h says. */
+extern char *bifang_expression_text(Oid relid, Node *expression);
+/* Likewise the first column of a query about the relation $1 (char *), without its NULLs. The
+ * query's own names are those of pg_catalog. */
+extern List *bifang_definition_texts(Oid relid, const char *query);
 /* The column list for CREATE TABLE. Generated columns become plain ones unless `generated`.
  * `source` is the relation that has the columns, or NULL for those of a query. */
 extern char *bifang_column_definitions(TupleDesc desc, Relation source, bool generated);

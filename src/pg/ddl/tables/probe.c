@@ -14,6 +14,7 @@
 #include "utils/syscache.h"
 
 #include "iceberg/table/columns.h"
+#include "pg/convert/literal.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
@@ -64,7 +65,7 @@ bifang_probe_begin(Oid relid)
 		caller.settings_level = NewGUCNestLevel();
 	}
 	bifang_read_newest_rows();
-	bifang_capture_set("array_nulls", "on"); /* as a printed constant needs it */
+	(void) bifang_literal_begin(BIFANG_LITERAL_INPUT);
 	return caller;
 }
 

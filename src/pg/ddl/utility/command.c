@@ -9,7 +9,6 @@
 #include "executor/executor.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
@@ -17,7 +16,6 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/version.h"
 
@@ -103,17 +101,6 @@ bifang_utility_table(const RangeVar *name)
 	const Oid relid = name != NULL ? RangeVarGetRelid(name, NoLock, true) : InvalidOid;
 
 	return OidIsValid(relid) && bifang_table_is_ours(relid) ? relid : InvalidOid;
-}
-
-/* Other date styles abbreviate the zone, and IST is both India and Israel. */
-int
-bifang_utility_exact_constants(void)
-{
-	const int level = NewGUCNestLevel();
-
-	bifang_capture_set("DateStyle", "ISO");
-	bifang_capture_set("extra_float_digits", "1");
-	return level;
 }
 
 Node *

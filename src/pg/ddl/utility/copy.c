@@ -10,13 +10,13 @@
 #include "parser/analyze.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/rls.h"
 #include "utils/ruleutils.h"
 
 #include "format/copy_text.h"
+#include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
@@ -146,7 +146,7 @@ import_parquet(const BifangUtility *u, CopyStmt *stmt)
 static char *
 text_of(Query *query)
 {
-	const int level = bifang_utility_exact_constants();
+	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
 	char *text;
 
 	if (query->commandType != CMD_SELECT)
@@ -156,7 +156,7 @@ text_of(Query *query)
 			 errmsg("COPY to Parquet takes only a table or a plain query"),
 			 errhint("Leave out INTO. Put the rows of RETURNING into a temporary table first.")));
 	text = pg_get_querydef(query, false);
-	AtEOXact_GUC(true, level);
+	bifang_literal_end(level);
 	return text;
 }
 

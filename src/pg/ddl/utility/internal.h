@@ -27,8 +27,6 @@ extern uint64 bifang_utility_run(const BifangUtility *u, Query *query, DestRecei
 extern void bifang_utility_complete(const BifangUtility *u, CommandTag tag, uint64 rows);
 /* The foreign table of this wrapper with that name, unlocked; InvalidOid: it is none. */
 extern Oid bifang_utility_table(const RangeVar *name);
-/* Until the GUC nest level that it returns ends, deparsed constants read back exactly. */
-extern int bifang_utility_exact_constants(void);
 /* The first statement of the text. */
 extern Node *bifang_utility_parse(const char *sql);
 /* String: quoted, and with commas between them. */

@@ -13,13 +13,14 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
-#include "utils/guc.h"
+#include "utils/array.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
 #include "catalogs/system/definitions.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/catalog/rows/release.h"
+#include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/layout.h"
@@ -29,8 +30,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
-#include "pg/server/spi.h"
-#include "pg/server/sql.h"
 #include "pg/catalog/option/options.h"
 
 /* The options of a lake table that a copy gets, and with which part of the source. */
@@ -48,26 +47,24 @@ includes(const TableLikeClause *like, bits32 what)
 	return (like->options & what) != 0 ? "true" : "false";
 }
 
-/* With a fixed search_path, every name in the text has its schema. A key gets a name of its own. */
+/* The elements are analyzed with the statement's own, so under the session's array_nulls. A key
+ * gets a name of its own. */
 static List *
 elements_of(const TableLikeClause *like, Oid relid)
 {
-	const int level = bifang_utility_exact_constants();
-	BifangSpiRows rows;
-	const char *text;
-	List *elements;
-
-	bifang_capture_set("search_path", "pg_catalog, pg_temp");
-	rows = bifang_spi(psprintf(
-		BF_DEFINITION_ELEMENTS, relid, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
-		includes(like, CREATE_TABLE_LIKE_GENERATED), includes(like, CREATE_TABLE_LIKE_IDENTITY),
-		includes(like, CREATE_TABLE_LIKE_CONSTRAINTS)));
-	text = bifang_spi_text(&rows, 0, 1);
-	AtEOXact_GUC(true, level);
-	elements =
-		castNode(CreateStmt,
-				 bifang_utility_parse(psprintf("CREATE TABLE t (%s)", text != NULL ? text : "")))
+	const char *text = linitial(bifang_definition_texts(
+		relid, psprintf(BF_DEFINITION_ELEMENTS, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
+						includes(like, CREATE_TABLE_LIKE_GENERATED),
+						includes(like, CREATE_TABLE_LIKE_IDENTITY),
+						includes(like, CREATE_TABLE_LIKE_CONSTRAINTS))));
+	List *elements =
+		castNode(CreateStmt, bifang_utility_parse(psprintf("CREATE TABLE t (%s)", text)))
 			->tableElts;
+
+	if (!Array_nulls && (strstr(text, "{NULL") != NULL || strstr(text, ",NULL") != NULL))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot copy an array constant with NULL while array_nulls is off"),
+						errhint("Turn array_nulls on for this statement.")));
 	bifang_foreach (Constraint, c, bifang_table_is_ours(relid) ? list_copy(elements) : NIL)
 		if (IsA(c, Constraint) && bifang_has_text(bifang_key_names(relid), c->conname))
 			elements = list_delete_ptr(elements, c);

@@ -11,7 +11,6 @@
 #include "storage/fd.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/wait_event.h"
 
@@ -19,8 +18,8 @@
 #include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/option/formats.h"
+#include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/server/sql.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -170,7 +169,7 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 {
 	ErrorContextCallback context = {error_context_stack, name_uri, stmt->filename};
 	Lines l = {.file = OpenTemporaryFile(false), .n_columns = columns->natts};
-	int level = bifang_utility_exact_constants();
+	int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
 
 	initStringInfo(&l.text);
 	l.outputs = palloc((Size) l.n_columns * sizeof *l.outputs);
@@ -184,16 +183,14 @@ bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc co
 	}
 	bifang_format_find("parquet")->read_path(stmt->filename, columns, add_line, &l);
 	write_lines(&l);
-	AtEOXact_GUC(true, level);
+	bifang_literal_end(level);
 	stmt->filename = path_of(l.file);
 	stmt->options = list_make1(bifang_option_change("encoding", GetDatabaseEncodingName()));
-	/* Without this setting, an array's input would take a NULL for a text. */
-	level = NewGUCNestLevel();
-	bifang_capture_set("array_nulls", "on");
+	level = bifang_literal_begin(BIFANG_LITERAL_INPUT);
 	error_context_stack = &context;
 	bifang_utility_pass(u, stmt);
 	error_context_stack = context.previous;
-	AtEOXact_GUC(true, level);
+	bifang_literal_end(level);
 	FileClose(l.file);
 }
 

@@ -212,6 +212,17 @@ is(state_of(q{BEGIN; CREATE FOREIGN TABLE worded (k text) SERVER lake; INSERT IN
 	ALTER TABLE worded ADD CONSTRAINT listed CHECK (coalesce(k = ANY ('{NULL,b}'), false)) NOT VALID;
 	SET LOCAL array_nulls = off; ALTER TABLE worded VALIDATE CONSTRAINT listed; ROLLBACK}), '23514', 'a NULL in a check stays one without array_nulls');
 
+my $nulls = q{BEGIN; CREATE TABLE source (c text[] DEFAULT '{NULL}', x xml DEFAULT 'a'); SET LOCAL array_nulls = off; SET LOCAL xmloption = document;};
+is(sql(qq{$nulls SELECT bifang.copy_table('lake', 'copied', 'source'); INSERT INTO copied DEFAULT VALUES RETURNING c[1] IS NULL, x; ROLLBACK}), "0\nt|a", '... and in a copied default');
+is(state_of("$nulls RESET xmloption; CREATE TABLE copied (LIKE source INCLUDING ALL) USING bifang WITH (server = 'lake'); ROLLBACK"), '0A000', '... and LIKE refuses to change it');
+is(sql(q{BEGIN; CREATE TABLE source (u text DEFAULT upper('a'), d date DEFAULT '2026-01-01') PARTITION BY LIST (u); CREATE TABLE part PARTITION OF source DEFAULT;
+	CREATE INDEX ON source (upper(u)); CREATE FUNCTION public.upper(text) RETURNS text IMMUTABLE RETURN 'other'; CREATE DOMAIN public.date AS timestamp;
+	SET LOCAL search_path = public, pg_catalog; CREATE TABLE copied (LIKE source INCLUDING DEFAULTS) USING bifang WITH (server = 'lake'); INSERT INTO copied DEFAULT VALUES RETURNING *;
+	SELECT bifang.move_to_lake('part', 'lake'); INSERT INTO part DEFAULT VALUES RETURNING *; SELECT bifang.move_to_heap('part');
+	SELECT count(*) FROM pg_index WHERE indrelid = 'part'::regclass; ROLLBACK}), "A|2026-01-01\n0\nA|2026-01-01\n1\n1", 'LIKE and moves keep the names that the search path hides');
+is(sql(q{BEGIN; CREATE TABLE source (k text COLLATE "und-x-icu") PARTITION BY LIST ((k COLLATE "C" < 'a')); CREATE TABLE part PARTITION OF source FOR VALUES IN (true);
+	INSERT INTO source VALUES ('Z'); SELECT bifang.move_to_lake('part', 'lake'); SELECT bifang.move_to_heap('part'); ROLLBACK}), "1\n1", 'a move checks its bounds with the collations of the key');
+
 # Both types have the same field, but the cast has the user's function.
 for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
 	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
