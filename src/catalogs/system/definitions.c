@@ -65,6 +65,40 @@ const char bf_definition_column_users[] =
 	" WHERE (refclassid, refobjid, refobjsubid) = ('pg_class'::regclass, $1::oid, $2::integer)"
 	" AND classid = ANY ('{pg_rewrite, pg_trigger, pg_policy, pg_proc}'::regclass[]) ORDER BY 1";
 
+const char bf_definition_safe_change[] =
+	"SELECT FROM (VALUES ($1::oid::regtype, $2::oid::regtype)) AS change (was, becomes)"
+	" LEFT JOIN pg_cast ON (castsource, casttarget) = (was, becomes)"
+	" LEFT JOIN pg_range ON becomes IN (rngtypid, rngmultitypid)"
+	" JOIN pg_type part ON part.oid = coalesce(rngsubtype, becomes)"
+	" JOIN pg_proc input ON input.oid = part.typinput"
+	" WHERE was = becomes AND ($3::integer[])[1] = ($3::integer[])[2] OR CASE $4 WHEN 'string' THEN"
+	/* An interval with fields reads '1' as a day, or '1:2' as minutes and seconds. */
+	" format_type(was, ($3::integer[])[1]) !~ '^interval [a-z]'"
+	" AND (was <> becomes OR format_type(becomes, ($3::integer[])[2]) !~ '^interval [a-z]')"
+	/* An array is spelled anew through its text, which must keep its NULLs. */
+	" AND (current_setting('array_nulls')::boolean"
+	"  OR was = ANY ('{text, varchar, json}'::regtype[]))"
+	" AND (was = becomes OR was <> 'money'::regtype"
+	/* The cast reads the old type's text as the new type, or its function does as much. */
+	"  AND (castmethod IS DISTINCT FROM 'f' OR ARRAY[was, becomes] = '{jsonb, numeric}'::regtype[]"
+	"   OR ARRAY[was, becomes] <@ '{text, varchar, bpchar, name}'::regtype[])"
+	/* Every later session reads that text as this one does. */
+	"  AND (input.provolatile = 'i' OR part.typtype = 'e' OR becomes = 'xml'::regtype"
+	"   OR becomes = 'interval'::regtype AND current_setting('IntervalStyle') <> 'sql_standard'))"
+	" WHEN 'nested' THEN was = becomes"
+	"  OR was = ANY ('{text, json}'::regtype[]) AND castmethod IS DISTINCT FROM 'f'"
+	"   AND becomes = ANY ('{text, json, jsonb}'::regtype[])"
+	" WHEN 'deeper' THEN was = becomes"
+	"  OR ARRAY[was, becomes] <@ '{int2, int4, int8, numeric}'::regtype[]"
+	"  OR ARRAY[was, becomes] <@ '{float4, float8}'::regtype[]"
+	"  OR was = ANY ('{int2, int4, int8}'::regtype[]) AND becomes = 'float8'::regtype"
+	"  OR was = ANY ('{text, varchar, name, jsonb}'::regtype[]) AND becomes = 'numeric'::regtype"
+	"  OR ARRAY[was, becomes] = '{date, timestamp}'::regtype[]"
+	"  OR becomes = 'text'::regtype AND castmethod IS NULL"
+	"   AND (was = ANY ('{uuid, time}'::regtype[])"
+	"    OR was = 'date'::regtype AND current_setting('DateStyle') LIKE 'ISO%')"
+	" ELSE true END";
+
 const char bf_definition_options[] =
 	"SELECT concat(' OPTIONS (' || string_agg(format('%I %L', key, value), ', ') || ')')"
 	" FROM jsonb_each_text($1::jsonb) WHERE value IS NOT NULL";

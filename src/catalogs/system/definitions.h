@@ -24,6 +24,17 @@ extern const char bf_definition_replica_identity[];
 extern const char bf_definition_indexes[];
 /* The views, triggers, policies and functions that use column $2. Both arguments are texts. */
 extern const char bf_definition_column_users[];
+/* Has a row if a field of type $1 that is read as type $2 gives what their cast gives, or an error.
+ * The types are base types, or the elements of arrays that are cast one by one. $3 is an array of
+ * their modifiers, but the caller must look for values that those cut or round. All arguments are
+ * texts. $4 says what the field is:
+ *
+ *     string   a string for both types
+ *     nested   a struct, a map or a list, which is read as a whole
+ *     deeper   lists of another primitive type, with more levels than the new type has dimensions
+ *     own      any other field that a new column of type $2 would get
+ */
+extern const char bf_definition_safe_change[];
 /* The OPTIONS clause for the JSON object in the text $1, without its members that are null. */
 extern const char bf_definition_options[];
 

@@ -9,7 +9,6 @@
 #include "catalog/pg_inherits.h"
 #include "catalog/pg_type.h"
 #include "datatype/timestamp.h"
-#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/parse_coerce.h"
@@ -61,6 +60,14 @@ bifang_retyping(const BfField *field, const BifangNotedColumn *now)
 	return r;
 }
 
+/* With its schema, because a probe may run as another role. */
+static char *
+type_sql(const BifangNotedColumn *c)
+{
+	return format_type_extended(c->typid, c->typmod,
+								FORMAT_TYPE_TYPEMOD_GIVEN | FORMAT_TYPE_FORCE_QUALIFY);
+}
+
 /* Of the values themselves, or of an array's elements. */
 static Oid
 value_type(const BifangNotedColumn *c, int32 *typmod)
@@ -84,14 +91,6 @@ converts_literal(Oid from, Oid to, bool by_option)
 		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &function) == COERCION_PATH_FUNC;
 }
 
-/* A function that a user or an extension has given a cast may compute anything. */
-static bool
-has_user_cast(Oid from, Oid to)
-{
-	return get_cast_oid(from, to, true) >= FirstNormalObjectId &&
-		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &(Oid){0}) == COERCION_PATH_FUNC;
-}
-
 const char *
 bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 					   const BifangNotedColumn *now)
@@ -107,14 +106,6 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 		(type_is_rowtype(from) ||
 		 (type_is_array_domain(before->typid) && !type_is_array_domain(now->typid))))
 		return "Its values would be read as JSON.";
-	if ((from == TIMESTAMPOID || from == TIMESTAMPTZOID || from == BYTEAOID || to == BYTEAOID ||
-		 (from == FLOAT8OID && to == NUMERICOID) ||
-		 (from == DATEOID && TypeCategory(to) == TYPCATEGORY_STRING &&
-		  DateStyle != USE_ISO_DATES)) &&
-		from != to && type_is_array_domain(now->typid) &&
-		bifang_owns_lake_table(t->options.relid) &&
-		bifang_retyping(bifang_noted_field(t, before), now).is_nested)
-		return "It has more dimensions than the new type, so its elements would not be cast.";
 	if ((to == INTERVALOID || to == TIMETZOID || (to == NUMERICOID && by_option)) &&
 		(by_option || (from_typmod >= 0 && bifang_owns_lake_table(t->options.relid))) &&
 		from == to && to_typmod >= 0 && to_typmod != from_typmod &&
@@ -129,10 +120,6 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 	if ((to == TIMEOID || to == TIMESTAMPOID || to == TIMESTAMPTZOID) && to_typmod >= 0 &&
 		to_typmod < (from_typmod < 0 ? MAX_TIMESTAMP_PRECISION : from_typmod))
 		return "Its values would not be rounded.";
-	if (bifang_owns_lake_table(t->options.relid) &&
-		(has_user_cast(getBaseType(before->typid), getBaseType(now->typid)) ||
-		 has_user_cast(from, to)))
-		return "The cast's function may give other values.";
 	if (converts_literal(from, to, by_option))
 		return "Its values are stored as text, which the new type may read as other values.";
 	if (to != TEXTOID && (t->options.out_of_range != BF_RANGE_ERROR ||
@@ -142,14 +129,47 @@ bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 	return NULL;
 }
 
+/* Compares the elements of an array, even if the new type has fewer dimensions than the field. */
+static BfIceRetyping
+retyping_of_elements(const BfField *field, BifangNotedColumn now)
+{
+	(void) bf_field_innermost(field, &now.n_dims);
+	return bifang_retyping(field, &now);
+}
+
 /* Is the column's value, or each element of its array, stored as one string in both types? */
 static bool
 stays_string(const BfField *field, const BifangNotedColumn *before, const BifangNotedColumn *now)
 {
-	const BfIceRetyping r = bifang_retyping(field, now);
+	const BfIceRetyping r = retyping_of_elements(field, *now);
 
 	return r.is_same && r.from.kind == BF_KIND_STRING && r.to.kind == BF_KIND_STRING &&
 		   (field->type.kind == BF_KIND_STRING || type_is_array_domain(before->typid));
+}
+
+/* Is the change on the list of those after which the field reads as the cast's values? Between
+ * types without a cast, a command without USING only says how to read the field. */
+static bool
+is_safe(const BfField *field, const BifangNotedColumn *before, const BifangNotedColumn *now,
+		bool has_using)
+{
+	int32 from_typmod, to_typmod;
+	const Oid from = value_type(before, &from_typmod);
+	const Oid to = value_type(now, &to_typmod);
+	const CoercionPathType path =
+		find_coercion_pathway(now->typid, before->typid, COERCION_EXPLICIT, &(Oid){0});
+	const bool by_element = path == COERCION_PATH_ARRAYCOERCE;
+	const char *kind = stays_string(field, before, now)				 ? "string"
+					   : retyping_of_elements(field, *now).is_nested ? "nested"
+					   : bifang_retyping(field, now).is_nested		 ? "deeper"
+																	 : "own";
+	const char *arguments[] = {psprintf("%u", by_element ? from : getBaseType(before->typid)),
+							   psprintf("%u", by_element ? to : getBaseType(now->typid)),
+							   psprintf("{%d,%d}", from_typmod, to_typmod), kind};
+
+	if (path == COERCION_PATH_NONE)
+		return !has_using;
+	return bifang_spi_internal(bf_definition_safe_change, lengthof(arguments), arguments).n > 0;
 }
 
 /* ---- the command ---- */
@@ -243,6 +263,13 @@ check_unused(Oid relid, AttrNumber attnum, const AlterTableCmd *cmd)
 }
 
 static Node *
+cast_to(Node *value, Oid typid, int32 typmod, CoercionContext context)
+{
+	return coerce_to_target_type(NULL, value, exprType(value), typid, typmod, context,
+								 COERCE_IMPLICIT_CAST, -1);
+}
+
+static Node *
 via_text(Node *value, Oid typid)
 {
 	return (Node *) BIFANG_NEW(CoerceViaIO, {T_CoerceViaIO}, (Expr *) value, getBaseType(typid),
@@ -250,7 +277,7 @@ via_text(Node *value, Oid typid)
 }
 
 /* Without a rewrite, a foreign table needs no cast between types that are stored as strings. So a
- * rewrite converts such a column through its text. Any other column's value is left as it is. */
+ * rewrite converts such a column by its explicit cast, or through its text. Others stay. */
 static Node *
 through_text(Oid relid, Node *value, const BifangNotedColumn *before, const BifangNotedColumn *now)
 {
@@ -262,6 +289,8 @@ through_text(Oid relid, Node *value, const BifangNotedColumn *before, const Bifa
 	if (field == NULL || !stays_string(field, before, now) ||
 		bifang_retype_obstacle(&t, before, now) != NULL)
 		return value;
+	if (can_coerce_type(1, &before->typid, &now->typid, COERCION_EXPLICIT))
+		return cast_to(value, getBaseType(now->typid), -1, COERCION_EXPLICIT);
 	return via_text(value, now->typid);
 }
 
@@ -291,8 +320,7 @@ conversion_of(Relation rel, char *name, const AlterTableCmd *cmd, const BifangNo
 	if (using_of(cmd) == NULL &&
 		!can_coerce_type(1, &before->typid, &now.typid, COERCION_ASSIGNMENT))
 		value = through_text(RelationGetRelid(rel), value, before, &now);
-	value = coerce_to_target_type(pstate, value, exprType(value), now.typid, now.typmod,
-								  COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
+	value = cast_to(value, now.typid, now.typmod, COERCION_ASSIGNMENT);
 	if (value == NULL)
 		ereport(
 			ERROR,
@@ -369,8 +397,7 @@ exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNo
 			: !has_limit && to != NAMEOID)
 		return false;
 	return holds((Probe){table, psprintf(BF_DEFINITION_EXCEEDS, quote_identifier(column),
-										 format_type_with_typemod(now->typid, now->typmod),
-										 to == NUMERICOID ? "numeric" : "text",
+										 type_sql(now), to == NUMERICOID ? "numeric" : "text",
 										 type_is_array_domain(now->typid) ? "[]" : "")});
 }
 
@@ -425,7 +452,9 @@ needs_rewrite(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 		return !r.is_wider;
 	is_string = stays_string(field, before, &now);
 	if ((cuts_values(cmd, before) && !(is_string && value_type(&now, &(int32){0}) == VARCHAROID)) ||
-		bifang_retype_obstacle(&t, before, &now) != NULL)
+		bifang_retype_obstacle(&t, before, &now) != NULL ||
+		(bifang_owns_lake_table(table->relid) &&
+		 !is_safe(field, before, &now, using_of(cmd) != NULL)))
 		return !r.is_exact || bifang_has_any_row(table->relid);
 	return is_string && exceeds_type(table, cmd->name, before, &now);
 }
@@ -520,15 +549,7 @@ misspells(const BifangNotedColumns *table, int i, const BifangNotedColumn *now)
 		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED,
 										 quote_identifier(get_attname(table->relid,
 																	  (AttrNumber) (i + 1), false)),
-										 format_type_with_typemod(before->typid, before->typmod),
-										 format_type_with_typemod(now->typid, now->typmod))});
-}
-
-static Node *
-cast_to(Node *value, Oid typid, int32 typmod, CoercionContext context)
-{
-	return coerce_to_target_type(NULL, value, exprType(value), typid, typmod, context,
-								 COERCE_IMPLICIT_CAST, -1);
+										 type_sql(before), type_sql(now))});
 }
 
 List *

@@ -4,7 +4,8 @@
  * The stored values stay if reading them as the new type gives what a cast would have made of them,
  * or an error. Otherwise the rows are written again (rewrite.h), into a new field if Iceberg cannot
  * change the old one. A string keeps its stored spelling, such as '1e3' in a numeric, until a type
- * would show that. A managed table is then written again.
+ * would show that. A managed table is then written again, as after each change that is not on the
+ * list of safe ones (bf_definition_safe_change).
  */
 #ifndef BIFANG_PG_DDL_COLUMNS_RETYPE_H
 #define BIFANG_PG_DDL_COLUMNS_RETYPE_H

@@ -84,4 +84,16 @@ for (
 	is($node->safe_psql('postgres', "SET client_min_messages = warning; SELECT differences(string_to_array('$types', ';'), string_to_array('$samples', ';'), '$seed', $cases)"),
 		q{}, "seed $seed: $types");
 }
+
+# A domain has one dimension, so its field cannot be written again with two. Every pair of types has the heap's values or an error.
+is($node->safe_psql('postgres', <<'SQL'), q{}, 'arrays with more dimensions than their new type');
+SET client_min_messages = warning; SET intervalstyle = sql_standard; SET datestyle = german;
+CREATE TABLE samples (type, value) AS VALUES ('int', '16777217'), ('bigint', '1'), ('real', '0.1'), ('float8', '0.30000000000000004'), ('numeric', '1.449'),
+	('numeric(6,2)', '2.5'), ('text', '1e3'), ('varchar(12)', '-1 2:03:04'), ('char(4)', 'a'), ('name', '\x41'), ('jsonb', '1.50'), ('bytea', 'A'), ('date', '2026-03-29'),
+	('time', '1:2:3.46'), ('timestamp', '2026-03-29 02:30:00.46'), ('timestamptz', '2026-01-01'), ('interval', '1 day'), ('interval day', '1 day'), ('inet', '10.0.0.1');
+SELECT format('CREATE DOMAIN %I AS %s[]', 'of ' || type, type) FROM samples \gexec
+WITH pairs AS MATERIALIZED (SELECT ARRAY[a.type || '[][]', quote_ident('of ' || b.type)] AS path, format('(ARRAY[[%L::%s, NULL]])', a.value, a.type) AS rows
+	FROM samples a, samples b WHERE passes(format('SELECT %L::%s::%s', a.value, a.type, b.type)))
+SELECT path, lake, heap FROM pairs, outcome(true, path, rows, true) lake, outcome(false, path, rows, true) heap WHERE lake <> heap AND lake LIKE '%P0001';
+SQL
 done_testing();

@@ -223,6 +223,18 @@ is(sql(q{BEGIN; CREATE TABLE source (u text DEFAULT upper('a'), d date DEFAULT '
 is(sql(q{BEGIN; CREATE TABLE source (k text COLLATE "und-x-icu") PARTITION BY LIST ((k COLLATE "C" < 'a')); CREATE TABLE part PARTITION OF source FOR VALUES IN (true);
 	INSERT INTO source VALUES ('Z'); SELECT bifang.move_to_lake('part', 'lake'); SELECT bifang.move_to_heap('part'); ROLLBACK}), "1\n1", 'a move checks its bounds with the collations of the key');
 
+# The stored text would read as another value than the cast's.
+for ([ 'text', '1:2:3', q{timetz; SET timezone = 'Asia/Tokyo'}, '01:02:03+00' ], [ 'text', '1:2', 'interval; ALTER TABLE m ALTER c TYPE interval minute to second', '01:02:00' ],
+	[ 'text', '-1 2:03:04', 'interval; RESET intervalstyle', '-1 days -02:03:04', 'SET intervalstyle = sql_standard;' ],
+	[ 'int[]', '{1,2}', 'jsonb; ALTER TABLE m ALTER c TYPE text', '[1, 2]' ], [ 'char(1)[]', '{a,NULL}', 'char(5)[]; ALTER TABLE m ALTER c TYPE bpchar[]', '{"a    ",NULL}', 'SET array_nulls = off;' ],
+	[ 'text', '1', 'interval day; ALTER TABLE m ALTER c TYPE text', '1 day' ],
+	[ 'text[][]', '{{1e3}}', 'numbers; ALTER TABLE m ALTER c TYPE words', '{{1000}}', 'CREATE DOMAIN numbers AS numeric[]; CREATE DOMAIN words AS text[];' ])
+{
+	my ($from, $value, $to, $result, $settings) = @$_;
+
+	is(sql(managed("c $from", "('$value')") . "SET timezone = 'UTC'; @{[ $settings // q{} ]} ALTER TABLE m ALTER c TYPE $to; TABLE m"), $result, "$from to $to");
+}
+
 # Both types have the same field, but the cast has the user's function.
 for ([ 'mood', 'w0', 'text', q{'low'}, 'low' ], [ 'text', 'w0', 'mood', q{'w2'::mood}, 'w2' ], [ 'pair', '(1,a)', 'jsonb', 'to_jsonb($1.a)', '1' ],
 	[ 'text[]', '{a}', 'jsonb', 'to_jsonb($1[1])', '"a"' ])
