@@ -82,11 +82,13 @@ COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
 	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
 
 CREATE TABLE bifang.last_file (
-	directory text PRIMARY KEY,
+	table_key text PRIMARY KEY,
 	metadata_path text NOT NULL
 ) USING heap;
-COMMENT ON TABLE bifang.last_file IS 'The metadata file with which the table in each directory was dropped, until it is purged.';
+COMMENT ON TABLE bifang.last_file IS 'The metadata file with which each table was dropped, until the table is purged.';
+COMMENT ON COLUMN bifang.last_file.table_key IS 'The table''s uuid, or its directory if only other engines have written it.';
 REVOKE ALL ON bifang.last_file FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.last_file', '');
 
 CREATE TABLE bifang.mirror_copy (
 	staging regclass PRIMARY KEY,

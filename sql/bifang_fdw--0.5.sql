@@ -509,11 +509,13 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.table_alias', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.dropped_table', '');
 
 CREATE TABLE bifang.last_file (
-	directory text PRIMARY KEY,
+	table_key text PRIMARY KEY,
 	metadata_path text NOT NULL
 ) USING heap;
-COMMENT ON TABLE bifang.last_file IS 'The metadata file with which the table in each directory was dropped, until it is purged.';
+COMMENT ON TABLE bifang.last_file IS 'The metadata file with which each table was dropped, until the table is purged.';
+COMMENT ON COLUMN bifang.last_file.table_key IS 'The table''s uuid, or its directory if only other engines have written it.';
 REVOKE ALL ON bifang.last_file FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.last_file', '');
 
 -- Dumps of version 0.1 ----------------------------------------------------------------------------
 -- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.

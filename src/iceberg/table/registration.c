@@ -71,7 +71,7 @@ bf_ice_file_of_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log)
 }
 
 bool
-bf_ice_may_be_uncommitted(const BfIceTable *t, const char *last)
+bf_ice_is_other_file(const BfIceTable *t, const char *last)
 {
 	const char *name = bf_path_name(t->metadata_path), *last_name = bf_path_name(last);
 
@@ -79,11 +79,16 @@ bf_ice_may_be_uncommitted(const BfIceTable *t, const char *last)
 }
 
 static BfStatus
-load_last(BfArena *a, const BfIceTable *t, const char **last, BfIceTable **out, BfError *err)
+load_last(BfArena *a, const BfIceTable *t, const char *name, BfIceTable **out, BfError *err)
 {
-	if (*last == NULL)
-		BF_TRY(bf_ice_find_to_register(a, t->location.store, t->location.found, last, err));
-	return bf_ice_load(a, t->location.store, *last, NULL, out, err);
+	const int dir_length = (int) (bf_path_name(t->metadata_path) - t->metadata_path);
+	const char *path;
+
+	if (name != NULL)
+		BF_TRY_PTR(a, path, bf_arena_printf(a, "%.*s%s", dir_length, t->metadata_path, name), err);
+	else
+		BF_TRY(bf_ice_find_to_register(a, t->location.store, t->location.found, &path, err));
+	return bf_ice_load(a, t->location.store, path, NULL, out, err);
 }
 
 /* All our deletes are published on the branch bifang. Its expired snapshots may have had some.
@@ -108,35 +113,30 @@ may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 		last->last_sequence_number >= m->last_sequence_number ||
 		(last->last_updated_ms > m->last_updated_ms && may_delete_since(last, NULL));
 
-	return is_later && may_delete_since(last, head) &&
+	return strcmp(last->uuid, m->uuid) == 0 && is_later && may_delete_since(last, head) &&
 		   (head != NULL || may_delete_since(last, bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
 BfStatus
 bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
-						  const BfCoverage *log, const char **last, BfIceLaterDeletes *out,
+						  const BfCoverage *log, const char *last_name, const char **last,
 						  BfError *err)
 {
 	BfRangeSet later_rows = {0};
 	BfIceTable *newer;
 	BfStatus status;
 
-	*out = BF_ICE_LATER_DELETES_HARMLESS;
+	*last = NULL;
 	for (int32_t i = 0; i < log->n && later_rows.n == 0; i++)
 		BF_TRY(bf_rangeset_subtract(a, &log->items[i].ranges,
 									bf_coverage_of(&plan->covered, log->items[i].ledger_id),
 									&later_rows, err));
 	if (later_rows.n == 0)
 		return BF_OK;
-	status = load_last(a, t, last, &newer, err);
-	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED ||
-		(status == BF_OK && strcmp(newer->metadata->uuid, t->metadata->uuid) != 0))
-	{
-		*out = BF_ICE_LATER_DELETES_UNKNOWN;
-		bf_error_clear(err);
+	status = load_last(a, t, last_name, &newer, err);
+	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
 		return BF_OK;
-	}
 	if (status == BF_OK && may_have_later_deletes(newer->metadata, t->metadata))
-		*out = BF_ICE_LATER_DELETES_POSSIBLE;
+		*last = newer->metadata_path;
 	return status;
 }

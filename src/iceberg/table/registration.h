@@ -21,21 +21,15 @@ extern const BfIceDataFile *
 bf_ice_file_of_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log);
 
 /* Is the table's file another one than `last`, with which it was dropped? A writer that numbers
- * its files v1, v2 and so on commits each of them by its name. */
-extern bool bf_ice_may_be_uncommitted(const BfIceTable *t, const char *last);
-
-typedef enum BfIceLaterDeletes
-{
-	BF_ICE_LATER_DELETES_HARMLESS, /* there are none, or the log has no later rows */
-	BF_ICE_LATER_DELETES_POSSIBLE,
-	BF_ICE_LATER_DELETES_UNKNOWN /* the last file is lost, damaged or of another table */
-} BfIceLaterDeletes;
+ * its files v1, v2 and so on commits each of them by its name, so among those none is. */
+extern bool bf_ice_is_other_file(const BfIceTable *t, const char *last);
 
 /* A dropped table's file lacks the deletes that came after it, but the log keeps the rows that came
- * after it. If there are both, an updated row may be there twice. *last is the path of the table's
- * last metadata file. If it is NULL, the directory's newest file is taken, and stored there. */
+ * after it. If there are both, an updated row may be there twice, and *last is the path of the
+ * table's last metadata file. Otherwise, and if that file is lost or damaged, *last is NULL.
+ * `last_name` is that file's name, or NULL for the newest file of the directory. */
 extern BfStatus bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
-										  const BfCoverage *log, const char **last,
-										  BfIceLaterDeletes *out, BfError *err) BF_MUST_CHECK;
+										  const BfCoverage *log, const char *last_name,
+										  const char **last, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -3,53 +3,41 @@
  */
 #include "pg/catalog/tables/last_file.h"
 
-#include "base/names.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
-#include "pg/server/remove.h"
-#include "store/uri.h"
 
 typedef struct Row
 {
-	const char *dir;
+	const char *key;
 	const char *path;
 	ItemPointerData place;
 } Row;
 
 #define AT(member) BIFANG_MEMBER(Row, member)
-static const Size columns[] = {AT(dir), AT(path) | BIFANG_AS_PATH};
+static const Size columns[] = {AT(key), AT(path) | BIFANG_AS_PATH};
 static const BifangFields fields = BIFANG_FIELDS("last_file", Row, AT(place), columns);
 
-/* A directory has one row, whichever link or scheme leads to it. */
 static Row
-row_of(const char *dir)
+row_of(const char *key)
 {
-	const char *real = bifang_real_path(dir);
-	Row row = {0};
+	Row row = {bifang_shown(key)};
 
-	if (bf_is_uri(dir))
-		dir = strchr(dir, ':') + 1;
-	else if (real != NULL)
-		dir = bifang_rows_stored_path(real);
-	row.dir = pstrdup(bifang_shown(dir));
 	if (bifang_rows_exist("last_file"))
 		(void) bifang_fields_find(
-			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.dir)}}, &row);
+			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}}, &row);
 	return row;
 }
 
 const char *
-bifang_last_file(const char *dir)
+bifang_last_file(const char *key)
 {
-	const char *path = row_of(dir).path;
-
-	return path != NULL ? psprintf("%s%s", dir, path + bf_path_length_above(path, 2)) : NULL;
+	return row_of(key).path;
 }
 
 void
-bifang_last_file_set(const char *dir, const char *path)
+bifang_last_file_set(const char *key, const char *path)
 {
-	Row row = row_of(dir);
+	Row row = row_of(key);
 
 	if (path == NULL && row.path != NULL)
 		bifang_fields_delete(&fields, &row);

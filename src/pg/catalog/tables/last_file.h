@@ -2,16 +2,17 @@
  * pg/catalog/tables/last_file.h: rows of bifang.last_file: the metadata file with which a table
  * left the catalog. Its directory cannot tell, because commits that were rolled back leave files.
  *
- * `dir` is the table's directory. Before ALTER EXTENSION UPDATE, nothing is remembered.
+ * `key` is the table's uuid, or its directory if its row had no uuid. Before ALTER EXTENSION
+ * UPDATE, nothing is remembered.
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_LAST_FILE_H
 #define BIFANG_PG_CATALOG_TABLES_LAST_FILE_H
 
 #include "postgres.h"
 
-/* The file's path below `dir`, since the link of the drop may be gone. NULL if there is no row. */
-extern const char *bifang_last_file(const char *dir);
+/* The file's path; NULL if there is no such row. */
+extern const char *bifang_last_file(const char *key);
 /* With NULL for `path`, the row is deleted. */
-extern void bifang_last_file_set(const char *dir, const char *path);
+extern void bifang_last_file_set(const char *key, const char *path);
 
 #endif

@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "base/names.h"
 #include "iceberg/table/registration.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
@@ -36,7 +37,6 @@
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
 #include "pg/server/storage/listing.h"
-#include "pg/server/storage/storage.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -151,79 +151,49 @@ check_foreign_coverage(const BifangLake *lake, const BfCoverage *log)
 
 /* Which metadata file? ------------------------------------------------------------------------- */
 
+/* The file with which the table left this catalog, or NULL. The marker tells of a drop in another
+ * database, or under an earlier release. */
 static const char *
-find_file(BfArena *a, BfStore *store, const char *location)
+file_of_drop(const BfIceTable *t)
 {
-	const char *path;
-	BfError err = {0};
-
-	if (bf_ice_find_to_register(a, store, location, &path, &err) == BF_OK)
-		return path;
-	if ((err.code == BF_ERR_UNSUPPORTED || err.code == BF_ERR_CORRUPT) &&
-		bifang_last_file(location) != NULL)
-		err.hint = psprintf("The table was dropped with \"%s\".",
-							bifang_shown(bifang_last_file(location)));
-	bifang_report(&err);
-}
-
-/* The marker tells of a drop in another database, before a dump, or under an earlier release. */
-static const char *
-marked_file(BfStore *store, const char *dir)
-{
-	if (!bifang_witness_says_dropped(store, dir))
-		return NULL;
-	return psprintf("%s/metadata/%s", dir, bifang_witness_read(store, dir));
-}
-
-/* A directory stands for its newest file. Only the user knows if a commit elsewhere made that. */
-static void
-doubt_newest_file(const BfIceTable *t)
-{
-	BfStore *store = t->location.store;
 	const char *dir = bifang_table_directory(t->metadata_path);
-	const char *last = bifang_last_file(dir);
+	const char *path = bifang_last_file(t->metadata->uuid);
 
-	if (last == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL)
-		last = marked_file(store, dir);
-	if (last != NULL && bf_ice_may_be_uncommitted(t, last) &&
-		bifang_store_stat(store, last).file.kind == BF_PATH_FILE)
-		ereport(WARNING,
-				(errmsg("the table was dropped with another metadata file than \"%s\"",
-						bifang_shown(t->metadata_path)),
-				 errdetail("That file may be of a commit that was rolled back."),
-				 errhint("Unless you expect commits of another catalog, drop the table without "
-						 "purge, and register \"%s\".",
-						 bifang_shown(last))));
+	if (path == NULL)
+		path = bifang_last_file(dir);
+	if (path == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
+		bifang_witness_says_dropped(t->location.store, dir))
+		path = psprintf("%s/metadata/%s", dir, bifang_witness_read(t->location.store, dir));
+	return path;
 }
 
-/* An older metadata file is a rollback, and the drop has removed the record of what was updated. */
+/* Only the file of the drop is known to fit the log, and to be committed. Of any other file, only
+ * the user knows whether a commit elsewhere has made it. An older one is a rollback, and the drop
+ * has removed the record of what was updated. */
 static void
-refuse_doubled_rows(BfArena *a, const BifangLake *lake, const BfCoverage *log)
+check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_directory)
 {
-	const char *dir = bifang_table_directory(lake->table->metadata_path);
-	const char *last = bifang_last_file(dir);
-	const char *marked =
-		last == NULL && log->n > 0 ? marked_file(lake->table->location.store, dir) : NULL;
-	BfIceLaterDeletes later = BF_ICE_LATER_DELETES_HARMLESS;
+	const char *dropped = by_directory || log->n > 0 ? file_of_drop(lake->table) : NULL;
+	const char *last;
 
-	/* A marker can be outdated, so it can only refuse a file. */
-	if (marked != NULL)
-		BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &marked, &later);
-	if (later == BF_ICE_LATER_DELETES_POSSIBLE)
-		last = marked;
-	else
-		BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log, &last, &later);
-	if (later == BF_ICE_LATER_DELETES_UNKNOWN)
-		ereport(WARNING, (errmsg("the table's last metadata file cannot be read"),
-						  errdetail("Rows that were updated after this file are there twice."),
-						  errhint("Look for such rows, and delete their old versions.")));
-	else if (later == BF_ICE_LATER_DELETES_POSSIBLE)
+	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log,
+				dropped != NULL ? bf_path_name(dropped) : NULL, &last);
+	if (last != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("the metadata file may lack later deletes of the table"),
 				 errdetail("The log has later rows, so updated rows could be there twice."),
 				 errhint("Register \"%s\", and read the old rows with bifang.as_of_snapshot.",
 						 bifang_shown(last))));
+	if (dropped != NULL && bf_ice_is_other_file(lake->table, dropped))
+		ereport(WARNING,
+				(errmsg("the table was dropped with another metadata file than \"%s\"",
+						bifang_shown(lake->table->metadata_path)),
+				 errdetail("That file may be of a commit that was rolled back. If it is older, "
+						   "rows that were updated after it may be there twice."),
+				 errhint("Unless you mean that file, drop the table without purge, and register "
+						 "\"%s\".",
+						 bifang_shown(dropped))));
 }
 
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
@@ -320,7 +290,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
-	metadata_path = find_file(arena, bifang_store_of(&o), location);
+	BIFANG_CALL(bf_ice_find_to_register, arena, bifang_store_of(&o), location, &metadata_path);
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of(&o), metadata_path);
 	uuid = lake->table->metadata->uuid;
 	if (uuid[0] == '\0')
@@ -330,10 +300,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_lock_uuid(uuid);
 	bifang_catalog_visit_tables(same_uuid, (void *) uuid);
 	if (!bifang_same_file(location, metadata_path))
-	{
 		refuse_left(bifang_store_of(&o), bifang_table_directory(metadata_path), uuid);
-		doubt_newest_file(lake->table);
-	}
 	row.catalog = bifang_catalog_claim(&o);
 	row.metadata_location = metadata_path;
 	row.uuid = uuid;
@@ -342,7 +309,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
 	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
 	check_foreign_coverage(lake, &log);
-	refuse_doubled_rows(arena, lake, &log);
+	check_file(arena, lake, &log, !bifang_same_file(location, metadata_path));
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

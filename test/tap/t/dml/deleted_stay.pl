@@ -115,8 +115,8 @@ for my $case (
 	[ 'an UPDATE of a row of the log', 'roll', 'UPDATE @ SET v = 2', $doubled ],
 	[ 'an UPDATE that has expired', 'flush', q{UPDATE @ SET v = 2; SELECT bifang.flush('@'); INSERT INTO @ VALUES (2, 2); SELECT bifang.flush('@'), bifang.expire('@', '0'); INSERT INTO @ VALUES (3, 3)}, $doubled ],
 	[ 'a rewriting ALTER TABLE', 'flush', 'ALTER TABLE @ ALTER v TYPE int USING v + 1', $doubled ],
-	[ 'a DELETE', 'flush', q{DELETE FROM @; SELECT bifang.flush('@')}, qr/^\{"\(1,1\)"\}$/x ],
-	[ 'an INSERT', 'flush', q{INSERT INTO @ VALUES (2, 2); SELECT bifang.flush('@')}, qr/^\{"\(1,1\)","\(2,2\)"\}$/x ])
+	[ 'a DELETE', 'flush', q{DELETE FROM @; SELECT bifang.flush('@')}, qr/^\{"\(1,1\)"\}[^\n]*WARNING/x ],
+	[ 'an INSERT', 'flush', q{INSERT INTO @ VALUES (2, 2); SELECT bifang.flush('@')}, qr/^\{"\(1,1\)","\(2,2\)"\}[^\n]*WARNING/x ])
 {
 	my ($what, $job, $later, $result) = @$case;
 	my $t = 'older' . ++$n;
@@ -139,19 +139,13 @@ sql($drop_once);
 $node->psql('there', $by_directory =~ s/'once'/'guest'/rx, stderr => \my $warning);
 like($warning, qr/WARNING.*rolled[ ]back.*\Q$first_file\E/sx, 'also in another database');
 
-# The rolled-back file and the next commit have the same number.
-sql("$register_once SELECT bifang.set_property('once', 'a', 'b')");
+system_or_bail('cp', $first_file, $first_file =~ s{/\d+-[^/]*$}{/00099-$_.metadata.json}rx) for 'a', 'b';
+sql($register_once . q{UPDATE once SET i = 3; SELECT bifang.flush('once')});
 my $last_file = pointer('once') =~ s{^file://}{}rx;
-sql($drop_once);
-system_or_bail('cp', $first_file, $last_file =~ s{/\d+-[^/]*$}{/00099-$_.metadata.json}rx) for 'a', 'b';
-like((outcome($node, $by_directory))[2], qr/same[ ]version.*HINT.*\Q$last_file\E/sx, 'of two newest files, the hint names that of the drop');
-
-sql(($register_once =~ s/\Q$first_file\E/$last_file/rx) . q{UPDATE once SET i = 3; SELECT bifang.flush('once')});
-$last_file = pointer('once') =~ s{^file://}{}rx;
 symlink $first_file =~ s{/metadata/.*}{}rx, "$dir/link" or die "$dir/link: $!";
 like((outcome($node, $drop_once . $register_once =~ s{'/.*(?=/metadata/)}{'$dir/link}rx))[2], $doubled, 'an older file is refused beside files with higher numbers, and behind a link');
 unlink $last_file or die "$last_file: $!";
-like((outcome($node, $register_once))[2], qr/WARNING.*last[ ]metadata[ ]file[ ]cannot[ ]be[ ]read/sx, 'without the last file, it gets a warning');
+like((outcome($node, $register_once))[2], qr/WARNING.*there[ ]twice/sx, 'without the last file, it gets a warning');
 my $remembered = sql('SELECT count(*) FROM bifang.last_file');
 is(sql(q{SELECT FROM bifang.drop_table('lake', 'public', 'once', purge => true); SELECT count(*) FROM bifang.last_file}), $remembered - 1, 'a purged table is forgotten');
 
@@ -179,7 +173,7 @@ my $successor = $replaced =~ s{[^/]*$}{00000-a.metadata.json}rx;
 sql('CREATE FOREIGN TABLE successor (i int) SERVER lake');
 system_or_bail('cp', pointer('successor') =~ s{^file://}{}rx, $successor);
 like((outcome($node, dropping('successor') . registering('successor', $successor) . dropping('successor') . registering('replaced', $replaced)))[2],
-	qr/WARNING.*last[ ]metadata[ ]file[ ]cannot[ ]be[ ]read/sx, 'the last file of another table proves nothing');
+	$doubled, 'the last file of another table proves nothing');
 
 my ($linked) = fork_table('linked', 'SELECT');
 symlink $linked =~ s{/metadata/.*}{}rx, "$dir/gone" or die "$dir/gone: $!";
@@ -187,11 +181,17 @@ sql(registering('linked', $linked =~ s{.*(?=/metadata/)}{$dir/gone}rx) . 'UPDATE
 unlink "$dir/gone" or die "$dir/gone: $!";
 like((outcome($node, registering('linked', $linked)))[2], $doubled, 'the last file is found without the link of the drop');
 
+my ($copied) = fork_table('copied', 'SELECT');
+system_or_bail('cp', '-a', $copied =~ s{/metadata/.*}{}rx, "$dir/copy");
+sql(registering('copied', $copied =~ s{.*(?=/metadata/)}{$dir/copy}rx) . 'UPDATE copied SET i = 2;' . dropping('copied'));
+like((outcome($node, registering('copied', $copied)))[2], qr{WARNING.*there[ ]twice.*\Q$dir\E/copy}sx, 'a table that went on in a copy of its directory gets a warning');
+
 sql('CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $node->safe_psql('restored', slurp_file("$dir/dump"));
-$node->psql('restored', registering('forked', $fork_base), stderr => \$refusal);
-like($refusal, $doubled, 'after a dump, the commit marker knows the last file');
+is($node->safe_psql('restored', 'SELECT count(*) FROM bifang.last_file'), sql('SELECT count(*) FROM bifang.last_file'), 'a dump has the last files');
+$node->psql('restored', 'DELETE FROM bifang.last_file;' . registering('forked', $fork_base), stderr => \$refusal);
+like($refusal, $doubled, 'after a drop under an earlier release, the commit marker knows the last file');
 
 my ($unmarked) = fork_table('unmarked', 'SELECT');
 like((outcome($node, 'BEGIN;' . registering('unmarked', $unmarked) . 'UPDATE unmarked SET i = 2;' . dropping('unmarked') . registering('unmarked', $unmarked)))[2],
