@@ -230,7 +230,10 @@ SELECT bifang.commit('state');
 -- A table outside of the warehouse: whoever writes it to the lake needs the role for that.
 CREATE SERVER wl2 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '/nowhere');
 SELECT bifang.drop_table('wl', 'wl', 't');
+-- The file is older than that of the drop, so it gets a warning.
+\set VERBOSITY sqlstate
 SELECT bifang.register_table('wl2', 'wl', 't', :'location') IS NOT NULL AS registered;
+\set VERBOSITY default
 CREATE FOREIGN TABLE outside (id int, s text) SERVER wl2 OPTIONS ("table" 't');
 GRANT pg_read_server_files TO bifang_wl_owner;
 ALTER FOREIGN TABLE outside OWNER TO bifang_wl_owner;
