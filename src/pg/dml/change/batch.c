@@ -32,7 +32,7 @@ typedef struct Buffered
 	bool is_repeated; /* the statement has taken it before, since a join found it twice */
 } Buffered;
 
-/* The input of a ModifyTable node. Without targets it only passes rows on. */
+/* The input of a ModifyTable node. Without targets it reads no row ahead. */
 struct BifangBatch
 {
 	CustomScanState css;
@@ -41,9 +41,11 @@ struct BifangBatch
 	AttrNumber whole_row;
 	BifangRowSource *source; /* may be NULL */
 	List *targets;			 /* Target * */
+	List *with_triggers;	 /* Target *: the tables of bifang_batch_drop_changed */
 	const Target *last;		 /* the table of the row that was read last */
 	int streak;				 /* rows since the last conflict or other table */
 	bool has_taken;
+	bool may_read_ahead;
 
 	MemoryContext rows_cxt; /* NULL before the first batch */
 	Buffered *rows;
@@ -56,17 +58,17 @@ struct BifangBatch
 /* ---- reading ahead ---- */
 
 static const Target *
-target_of(const BifangBatch *b, TupleTableSlot *slot)
+target_of(const BifangBatch *b, const List *targets, const Target *likely, TupleTableSlot *slot)
 {
 	bool isnull;
 	Oid relid;
 
 	if (!AttributeNumberIsValid(b->node->mt_resultOidAttno))
-		return linitial(b->targets);
+		return linitial(targets);
 	relid = DatumGetObjectId(ExecGetJunkAttribute(slot, b->node->mt_resultOidAttno, &isnull));
-	if (b->last != NULL && b->last->relid == relid)
-		return b->last;
-	bifang_foreach (const Target, known, b->targets)
+	if (likely != NULL && likely->relid == relid)
+		return likely;
+	bifang_foreach (const Target, known, targets)
 		if (known->relid == relid)
 			return known;
 	return NULL;
@@ -82,7 +84,7 @@ read_row(BifangBatch *b)
 	b->at_end = TupIsNull(slot);
 	if (b->at_end)
 		return NULL;
-	target = target_of(b, slot);
+	target = target_of(b, b->targets, b->last, slot);
 	if (target != NULL)
 		bifang_row_order_watch(&b->order, slot);
 	if (target == NULL || target != b->last)
@@ -189,7 +191,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 }
 
 static TupleTableSlot *
-next_row(CustomScanState *node)
+next_candidate(CustomScanState *node)
 {
 	BifangBatch *b = (BifangBatch *) node;
 	const int most = b->streak;
@@ -207,6 +209,41 @@ next_row(CustomScanState *node)
 	else
 		slot = bifang_custom_pass(node, b->at_end ? NULL : read_row(b));
 	b->streak = Min(b->streak + 1, BATCH_ROWS_MAX);
+	return slot;
+}
+
+/* A row that its trigger has kept was not taken, so the next match fires again, as in a heap. */
+static bool
+is_changed(const BifangBatch *b, TupleTableSlot *slot)
+{
+	const Target *target = target_of(b, b->with_triggers, NULL, slot);
+	bool isnull;
+	Datum ctid = ExecGetJunkAttribute(slot, b->order.ctid, &isnull);
+	BifangSource source;
+	int64 row;
+	BifangTaker taker;
+	MemoryContext caller;
+	bool found;
+
+	if (target == NULL || isnull ||
+		!bifang_ctid_row((ItemPointer) DatumGetPointer(ctid), &source, &row))
+		return false;
+	bifang_deleter_open(target->deleter);
+	caller = MemoryContextSwitchTo(b->css.ss.ps.ps_ExprContext->ecxt_per_tuple_memory);
+	found = bifang_deleted_find(target->deleter->deleted, target->deleter->like.table_id,
+								source.key, row, b->node->ps.state->es_snapshot, &taker);
+	MemoryContextSwitchTo(caller);
+	return found && bifang_taker_is_statement(&taker, target->deleter->cid, b->node->operation);
+}
+
+static TupleTableSlot *
+next_row(CustomScanState *node)
+{
+	const BifangBatch *b = (BifangBatch *) node;
+	TupleTableSlot *slot = next_candidate(node);
+
+	while (b->with_triggers != NIL && !TupIsNull(slot) && is_changed(b, slot))
+		slot = next_candidate(node);
 	return slot;
 }
 
@@ -235,6 +272,7 @@ new_state(CustomScan *plan)
 	BifangBatch *b = (BifangBatch *) newNode(sizeof *b, T_CustomScanState);
 
 	b->css.methods = &methods;
+	b->may_read_ahead = linitial_int(plan->custom_private);
 	b->order.ctid = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "ctid");
 	b->order.table = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "tableoid");
 	b->whole_row = ExecFindJunkAttributeInTlist(plan->scan.plan.targetlist, "wholerow");
@@ -263,11 +301,24 @@ bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 	const Target target = {relid, deleter, n_added};
 
 	Assert(CurrentMemoryContext == node->ps.state->es_query_cxt);
-	if (b == NULL)
+	if (b == NULL || !b->may_read_ahead)
 		return NULL;
 	b->node = node;
 	b->targets = lappend(b->targets, memcpy(palloc(sizeof target), &target, sizeof target));
 	return b;
+}
+
+void
+bifang_batch_drop_changed(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter)
+{
+	BifangBatch *b = batch_of(node);
+	const Target target = {relid, deleter};
+
+	if (b == NULL)
+		elog(ERROR, "the plan of a change lacks the node for its row triggers");
+	b->node = node;
+	b->with_triggers =
+		lappend(b->with_triggers, memcpy(palloc(sizeof target), &target, sizeof target));
 }
 
 bool
@@ -275,7 +326,7 @@ bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source)
 {
 	BifangBatch *b = batch_of(node);
 
-	if (b == NULL)
+	if (b == NULL || !b->may_read_ahead)
 		return false;
 	b->source = source;
 	b->targets = NIL;

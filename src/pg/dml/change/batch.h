@@ -11,6 +11,9 @@
  * therefore locked in the order in which they come (batch_order.c). A batch is as long as the run
  * of rows without a conflict before it, so small statements have none. A row that a join finds
  * again is dropped here.
+ *
+ * The executor fires BEFORE row triggers ahead of the wrapper. So a table with such a trigger has
+ * no batches, but always has the node, which drops the rows that the statement has changed already.
  */
 #ifndef BIFANG_PG_DML_CHANGE_BATCH_H
 #define BIFANG_PG_DML_CHANGE_BATCH_H
@@ -24,6 +27,7 @@
 
 typedef struct BifangBatch BifangBatch;
 
+/* The plan node's custom_private is one int, which is false if nobody may read ahead. */
 extern const CustomScanMethods bifang_batch_methods;
 
 /* Begins batches for one of the node's tables. `n_added` counts the new rows of an UPDATE, and is
@@ -31,6 +35,8 @@ extern const CustomScanMethods bifang_batch_methods;
  * memory. */
 extern BifangBatch *bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 									   const int64 *n_added);
+/* For a table with BEFORE row triggers: the executor gets no row that the deleter has taken. */
+extern void bifang_batch_drop_changed(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter);
 /* Whoever else reads the input ahead, and decides which rows the executor gets. */
 typedef struct BifangRowSource
 {

@@ -24,6 +24,7 @@
 #include "pg/server/settings.h"
 
 #define TAKES_EARLY "bifang takes rows early"
+#define HAS_TRIGGERS "bifang has triggers before rows"
 
 /* ---- when the statement is planned ---- */
 
@@ -97,32 +98,57 @@ is_unnoticed(PlannerInfo *root, Oid relid)
 	return !calls_what_notices((Node *) root->parse, NULL);
 }
 
+bool
+bifang_has_triggers_before(const TriggerDesc *t, CmdType operation)
+{
+	return t != NULL && ((operation == CMD_UPDATE && t->trig_update_before_row) ||
+						 (operation == CMD_DELETE && t->trig_delete_before_row));
+}
+
+/* A BEFORE trigger may keep its row, and sees which of the other rows are gone. */
 List *
 bifang_batch_plan(PlannerInfo *root, Oid relid)
 {
+	Relation rel = table_open(relid, NoLock);
+	const bool has_triggers = bifang_has_triggers_before(rel->trigdesc, root->parse->commandType);
+
+	table_close(rel, NoLock);
+	if (has_triggers)
+		return list_make1(makeString(pstrdup(HAS_TRIGGERS)));
 	return is_unnoticed(root, relid) ? list_make1(makeString(pstrdup(TAKES_EARLY))) : NIL;
+}
+
+static bool
+is_marked(const List *planned, const char *mark)
+{
+	return planned != NIL && IsA(planned, List) && linitial(planned) != NULL &&
+		   IsA(linitial(planned), String) && strcmp(strVal(linitial(planned)), mark) == 0;
 }
 
 bool
 bifang_batch_is_planned(const List *planned)
 {
-	return planned != NIL && IsA(planned, List) && linitial(planned) != NULL &&
-		   IsA(linitial(planned), String) && strcmp(strVal(linitial(planned)), TAKES_EARLY) == 0;
+	return is_marked(planned, TAKES_EARLY);
 }
 
 /* ---- when it starts ---- */
 
+static bool
+has_table_marked(const Plan *plan, const char *mark)
+{
+	if (plan != NULL && IsA(plan, ModifyTable))
+		bifang_foreach (List, private, ((const ModifyTable *) plan)->fdwPrivLists)
+			if (is_marked(private, mark))
+				return true;
+	return false;
+}
+
 /* A direct change of another wrapper happens when its row is read, and must not be read ahead. */
 static bool
-needs_node(const Plan *plan)
+wants_batches(const Plan *plan)
 {
-	if (plan == NULL || !IsA(plan, ModifyTable) ||
-		!bms_is_empty(((const ModifyTable *) plan)->fdwDirectModifyPlans))
-		return false;
-	bifang_foreach (List, private, ((const ModifyTable *) plan)->fdwPrivLists)
-		if (bifang_batch_is_planned(private))
-			return true;
-	return false;
+	return has_table_marked(plan, TAKES_EARLY) &&
+		   bms_is_empty(((const ModifyTable *) plan)->fdwDirectModifyPlans);
 }
 
 /* All but a DELETE and an UPDATE that keeps the key may route rows to each partition. The named
@@ -179,38 +205,49 @@ parts_keep_apart(const PlannedStmt *stmt, const List *parts)
 }
 
 /* A part of WITH runs in one piece unless it returns rows. */
-bool
-bifang_batch_needs_nodes(const PlannedStmt *stmt)
+static bool
+allows_batches(const PlannedStmt *stmt)
 {
 	List *parts = NIL;
 	bool needs = false;
 	bool take_turns = false;
 
 	if (!bifang_enable_delete_bitmaps || !stmt->hasModifyingCTE)
-		return bifang_enable_delete_bitmaps && needs_node(stmt->planTree);
+		return bifang_enable_delete_bitmaps && wants_batches(stmt->planTree);
 	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
 	{
 		if (plan == NULL || !IsA(plan, ModifyTable))
 			continue;
 		parts = lappend(parts, plan);
-		needs |= needs_node(plan);
+		needs |= wants_batches(plan);
 		take_turns |= plan != stmt->planTree && ((ModifyTable *) plan)->returningLists != NIL;
 	}
 	return needs && (!take_turns || list_length(parts) == 1 || parts_keep_apart(stmt, parts));
 }
 
-static Plan *
-with_node(Plan *plan)
+bool
+bifang_batch_needs_nodes(const PlannedStmt *stmt)
 {
+	bifang_foreach (const Plan, subplan, stmt->subplans)
+		if (has_table_marked(subplan, HAS_TRIGGERS))
+			return true;
+	return has_table_marked(stmt->planTree, HAS_TRIGGERS) || allows_batches(stmt);
+}
+
+static Plan *
+with_node(Plan *plan, bool is_allowed)
+{
+	const bool has_batches = is_allowed && wants_batches(plan);
 	ModifyTable *copy;
 	CustomScan *node;
 
-	if (!needs_node(plan))
+	if (!has_batches && !has_table_marked(plan, HAS_TRIGGERS))
 		return plan;
 	copy = memcpy(palloc(sizeof *copy), plan, sizeof *copy);
 	node = makeNode(CustomScan);
 	bifang_custom_cover(node, outerPlan(plan), &bifang_batch_methods);
 	node->scan.plan.initPlan = NIL;
+	node->custom_private = list_make1_int(has_batches);
 	outerPlan(copy) = &node->scan.plan;
 	return &copy->plan;
 }
@@ -219,11 +256,12 @@ with_node(Plan *plan)
 PlannedStmt *
 bifang_batch_add_nodes(const PlannedStmt *stmt)
 {
+	const bool is_allowed = allows_batches(stmt);
 	PlannedStmt *copy = memcpy(palloc(sizeof *copy), stmt, sizeof *copy);
 
-	copy->planTree = with_node(stmt->planTree);
+	copy->planTree = with_node(stmt->planTree, is_allowed);
 	copy->subplans = NIL;
 	bifang_foreach (Plan, subplan, stmt->subplans)
-		copy->subplans = lappend(copy->subplans, with_node(subplan));
+		copy->subplans = lappend(copy->subplans, with_node(subplan, is_allowed));
 	return copy;
 }

@@ -136,16 +136,6 @@ seen_by_scan(const BifangTable *t, const EState *estate)
 	return point.table;
 }
 
-/* Such a trigger may keep its row, and sees which of the other rows are gone. */
-static bool
-has_triggers_before(const Statement *s)
-{
-	const TriggerDesc *t = s->rri->ri_TrigDesc;
-
-	return t != NULL && (s->changer.operation == CMD_UPDATE ? t->trig_update_before_row
-															: t->trig_delete_before_row);
-}
-
 /* The planner's estimate is for all tables of the statement together. */
 static void
 begin_new_versions(Statement *s, const List *planned)
@@ -206,7 +196,9 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
 		begin_new_versions(s, planned);
-	if (bifang_batch_is_planned(planned) && !has_triggers_before(s))
+	if (bifang_has_triggers_before(rri->ri_TrigDesc, mtstate->operation))
+		bifang_batch_drop_changed(mtstate, RelationGetRelid(rri->ri_RelationDesc), &s->deleter);
+	else if (bifang_batch_is_planned(planned))
 		begin_taking_early(s);
 }
 
@@ -221,7 +213,7 @@ misleads_triggers(const Statement *s, bool updated)
 
 	if (t == NULL)
 		return false;
-	return has_triggers_before(s) ||
+	return bifang_has_triggers_before(t, s->changer.operation) ||
 		   (updated && (s->changer.operation == CMD_UPDATE ? t->trig_update_after_row
 														   : t->trig_delete_after_row));
 }

@@ -53,6 +53,10 @@ sub like_heap
 	return $expected, $run;
 }
 
+# The trigger keeps every third row, and then fires again for its next match.
+my $before = 'CREATE TRIGGER f BEFORE UPDATE OR DELETE ON @ FOR EACH ROW EXECUTE FUNCTION fires()';
+my $twice = 'USING generate_series(1000, 1079) g WHERE id = g / 2';
+
 like_heap(@$_) for
 	[ q{DELETE FROM @ WHERE ts < '2026-01-04'}, 3, 4 ],
 	[ q{DELETE FROM @}, 6, 7 ],
@@ -92,6 +96,11 @@ like_heap(@$_) for
 	[ q{WITH d AS (DELETE FROM @ WHERE k < 3) UPDATE @ SET x = 0 WHERE k IN (2, 3)}, 2, 50 ],
 	[ q{ALTER TABLE @ ADD CHECK (x <> -7 OR rows_of('@') > 2990); UPDATE @ SET x = -7 WHERE id BETWEEN 500 AND 540}, 0, 41 ],
 	[ q{DELETE FROM @ USING generate_series(0, 3999) g WHERE id = g / 2 AND k < 3}, 0, 40 ],
+	[ qq{$before; DELETE FROM @ $twice}, 0, 27 ],
+	[ qq{$before; UPDATE @ SET x = 0 ${\ ($twice =~ s/USING/FROM/r)}}, 0, 27 ],
+	[ qq{$before; DELETE FROM @ $twice AND rows_of('\@') > 0}, 0, 27 ],
+	[ qq{$off $before; DELETE FROM @ $twice}, 0, 27 ],
+	[ qq{$before; WITH d AS (DELETE FROM @ $twice RETURNING id) DELETE FROM @ WHERE id IN (SELECT id + 5 FROM d)}, 0, 34 ],
 	[ q{SAVEPOINT s; DELETE FROM @ WHERE k < 2; ROLLBACK TO s; DELETE FROM @ WHERE id % 2 = 0; DELETE FROM @ WHERE k = 3}, 1, 40 ],
 	[ q{DELETE FROM @ WHERE k = 0; INSERT INTO @ VALUES (10, '2026-01-01 00:28:48'); DELETE FROM @ WHERE k = 1; TRUNCATE @}, 2, 3 ],
 	[ q{UPDATE @ SET x = -x WHERE id % 3 > 0}, 0, 40 ];
@@ -132,6 +141,8 @@ sql(q{CREATE TABLE parent (id int, k int) PARTITION BY LIST (k); CREATE TABLE pa
 	INSERT INTO parent SELECT g, g % 3 FROM generate_series(0, 899) g; SELECT bifang.flush('parent')});
 is(sql(qq{BEGIN; DELETE FROM parent WHERE id < 290;\n\\echo :ROW_COUNT\nUPDATE parent SET id = -id;\n\\echo :ROW_COUNT
 	SELECT count(*), max(id), (SELECT count(*) $pending AND row_number = -1) FROM parent; ROLLBACK}), "290\n610\n610|-290|4", 'a partitioned table');
+is(sql(qq{BEGIN; SET test.sum = 0; ${\ ($before =~ s/@/parent2/r)}; UPDATE parent SET id = id FROM generate_series(0, 599) g WHERE id = g / 2;
+	SHOW test.sum; SELECT count(*) FROM parent; ROLLBACK}), "15050\n900", "a partition's trigger fires once for a row that a join finds twice");
 
 SKIP:
 {
@@ -142,6 +153,7 @@ SKIP:
 		CREATE FOREIGN TABLE mixed1 PARTITION OF mixed DEFAULT SERVER self OPTIONS (table_name 'remote')});
 	is(sql(q{BEGIN; WITH u AS (UPDATE mixed SET id = id RETURNING id) SELECT sum(id) FROM u; WITH d AS (DELETE FROM mixed RETURNING id) SELECT sum(id) FROM d; ROLLBACK}),
 		"310\n310", "another wrapper's direct change is not read ahead");
+	is(sql(qq{BEGIN; SET test.sum = 0; ${\ ($before =~ s/@/mixed0/r)}; WITH d AS (DELETE FROM mixed RETURNING id) SELECT sum(id) FROM d; ROLLBACK}), 247, 'also beside a trigger');
 }
 
 # The server refuses transition tables over foreign partitions when it meets the first row.
