@@ -333,6 +333,8 @@ note_replacement(Evolution *e, int32_t field_id, BfError *err)
 	BF_TRY(bfi_json_child(e->c.root, "properties", false, &properties, err));
 	BF_TRY_PTR(e->c.arena, key, bf_arena_printf(e->c.arena, BF_ICE_REPLACED_KEY "%d", field_id),
 			   err);
+	BF_TRY(bfi_json_set(properties, BF_ICE_REPLACED_AT_KEY,
+						json_sprintf("%lld", (long long) e->c.now_ms), err));
 	return bfi_json_set(properties, key, json_sprintf("%lld", (long long) last), err);
 }
 

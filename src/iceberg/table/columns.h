@@ -35,6 +35,8 @@ extern bool bf_ice_is_retired(const BfField *f);
  * in which earlier snapshots have the column's values. The value is the sequence number of the last
  * of those snapshots. */
 #define BF_ICE_REPLACED_KEY "bifang.replaced-after."
+/* A property with the time of the last such replacement, in milliseconds. */
+#define BF_ICE_REPLACED_AT_KEY "bifang.replaced-at-ms"
 
 /* That number, or -1 if the field has replaced none. */
 extern int64_t bf_ice_replaced_after(const BfIceMetadata *m, int32_t field_id);

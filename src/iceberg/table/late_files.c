@@ -12,13 +12,19 @@
 #include "iceberg/table/internal.h"
 #include "parquet/parquet.h"
 
+/* No write takes longer, because Iceberg's removal of orphan files deletes older ones by default.
+ */
+#define WRITE_MS_MAX (INT64_C(3) * 24 * 60 * 60 * 1000)
+
 typedef struct Search
 {
 	BfArena *entries; /* is reset for each entry of a manifest */
 	const BfIceTable *table;
 	const BfSchema *schema;
 	int32_t replacing_id;
+	bool is_recent; /* a write that began before the replacement may still run */
 	bool is_found;
+	bool is_in_doubt; /* the file that was found may not be late */
 } Search;
 
 static const BfField *
@@ -121,7 +127,10 @@ search_schema(Search *s, const BfIceFile *file, BfError *err)
 	const char *path;
 
 	if (!is_avro && strcmp(file->format, "PARQUET") != 0)
+	{
+		s->is_found = s->is_in_doubt = s->is_recent && strcmp(file->format, "ORC") == 0;
 		return BF_OK;
+	}
 	BF_TRY(bf_location_resolve(s->entries, &s->table->location, file->path, &path, err));
 	BF_TRY(bf_source_open_file(s->entries, bf_ice_file(s->table, path, file->file_size), NULL,
 							   &source, err));
@@ -208,9 +217,13 @@ bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old, const BfIceTable 
 				.schema = bf_ice_current_schema(old),
 				.replacing_id = bfi_last_replacing_field(old)};
 	BfStatus status = BF_OK;
+	const char *column;
 
 	if (s.replacing_id == 0)
 		return BF_OK;
+	s.is_recent = m->last_updated_ms < bf_ice_property_number(old, BF_ICE_REPLACED_AT_KEY, 0,
+															  INT64_MAX - WRITE_MS_MAX, 0) +
+										   WRITE_MS_MAX;
 	s.entries = bf_arena_new(bf_arena_host(a), "manifest entry", BF_ICE_RECORD_BYTES_MAX);
 	if (s.entries == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
@@ -222,9 +235,12 @@ bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old, const BfIceTable 
 		return refuse_unreadable(next, status, err);
 	if (!s.is_found)
 		return BF_OK;
+	column = s.schema->fields[bf_schema_find_id(s.schema, s.replacing_id)].name;
 	(void) bf_error(err, BF_ERR_CONFLICT,
-					"it adds a file that was written before column \"%.100s\" got another type",
-					s.schema->fields[bf_schema_find_id(s.schema, s.replacing_id)].name);
-	err->hint = "Load the table again, and repeat the statement.";
+					"it adds %s written before column \"%.100s\" got another type",
+					s.is_in_doubt ? "an ORC file that may have been" : "a file that was", column);
+	err->hint = s.is_in_doubt ? "Let the engine write metrics for that column, or wait until the "
+								"change is three days old. Then repeat the statement."
+							  : "Load the table again, and repeat the statement.";
 	return BF_ERR_CONFLICT;
 }

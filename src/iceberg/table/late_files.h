@@ -5,6 +5,9 @@
  * Such a column is a new field, which those files lack, so their rows would have NULL in it. The
  * metrics of a manifest's entry tell which fields a file has, or else its own schema does. An
  * equality delete whose key has the former field would delete no row.
+ *
+ * We cannot read an ORC file's schema. Unless its metrics show the new field, such a file counts as
+ * late for three days after the change.
  */
 #ifndef BF_ICEBERG_LATE_FILES_H
 #define BF_ICEBERG_LATE_FILES_H

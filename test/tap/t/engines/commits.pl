@@ -2,6 +2,8 @@
 # is refused and says why. The engines are played by changes of the metadata; test/interop has the real ones.
 use strict;
 use warnings;
+use IO::Compress::RawDeflate 'rawdeflate';
+use IO::Uncompress::RawInflate 'rawinflate';
 use JSON::PP;
 use PostgreSQL::Test::Utils;
 use Test::More;
@@ -65,11 +67,29 @@ sub expire
 	};
 }
 
+# Makes a manifest of one block say ORC for AVRO. A text in its header shrinks or grows, so that the file keeps its size.
+sub relabel_as_orc
+{
+	my ($path) = @_;
+	my $bytes = slurp_file($path);
+	my $sync = substr $bytes, -16;
+	my ($head, $block) = $bytes =~ /\A(.*?\Q$sync\E\x02)..(.*)\Q$sync\E\z/sx or die "$path has another layout";
+	my $long = sub { return pack 'CC', 2 * $_[0] % 128 + 128, $_[0] >> 6 };
+
+	rawinflate(\$block, \my $entry);
+	rawdeflate(\($entry =~ s/\x08AVRO/\x06ORC/rx), \my $new);
+	my $room = length($block) - length $new;
+	$head =~ s/(\x1ciceberg[.]schema)(..)(.{40})/my ($low, $high) = unpack 'CC', $2; $1 . $long->(($low % 128 + 128 * $high) \/ 2 + $room) . q{ } x (40 + $room)/sex;
+	unlink $path;
+	return append_to_file($path, $head . $long->(length $new) . $new . $sync);
+}
+
 # Makes t a copy of a table of Spark with its first $n snapshots, alters a column, and commits the next snapshot.
+# With $orc_days its files are ORC, and the commit comes so many days later.
 # The files that match $hidden cannot be read meanwhile.
 sub commit_late
 {
-	my ($n, $alter, $hidden) = @_;
+	my ($n, $alter, $hidden, $orc_days) = @_;
 	my $dir = PostgreSQL::Test::Utils::tempdir() . '/t';
 
 	system_or_bail('cp', '-rL', '--no-preserve=mode', "$ENV{BIFANG_TEST_DATA}/dels/avro_all", $dir);
@@ -84,7 +104,9 @@ sub commit_late
 	my $late = decode_json(slurp_file("$dir/metadata/v4.metadata.json"))->{snapshots}[$n];
 
 	chmod 0, glob "$dir/$hidden" if defined $hidden;
-	return they(sub { push @{ $_[0]{snapshots} }, { %$late, 'sequence-number' => ++$_[0]{'last-sequence-number'} } });
+	relabel_as_orc("$dir/metadata/" . ($late->{'manifest-list'} =~ s/.*snap-\d+-1-(.*)[.]avro/$1-m0.avro/rx)) if defined $orc_days;
+	return they(sub { push @{ $_[0]{snapshots} }, { %$late, 'sequence-number' => ++$_[0]{'last-sequence-number'} } },
+		sub { $_[0]{'last-updated-ms'} += 86_400_000 * ($orc_days // 0) });
 }
 
 for my $engine ('Java', 'PyIceberg')
@@ -165,5 +187,7 @@ for my $case ([ 'an Avro file', 0, 's TYPE int USING length(s)', 'id TYPE bigint
 }
 like(commit_late(0, 's TYPE int USING length(s)', $_), qr/cannot[ ]be[ ]read.*HINT/sx, "so is a file that cannot be examined: $_") for 'data/*', 'metadata/snap-*';
 is(commit_late(0, 's DROP NOT NULL, DROP s, ADD s int', $_), q{}, 'a column that was dropped and added stops no commit') for undef, 'data/*';
+like(commit_late(0, 's TYPE int USING length(s)', undef, 2), qr/ORC[ ]file.*HINT:.*metrics/sx, 'an ORC file without metrics may be as old');
+is(commit_late(0, 's TYPE int USING length(s)', undef, 4), q{}, 'but not after three days');
 $node->stop;
 done_testing();
