@@ -16,6 +16,7 @@
 #include "iceberg/table/private.h"
 #include "io/source.h"
 #include "maintain/busy_time.h"
+#include "maintain/commit_marker.h"
 #include "write/file_names.h"
 
 #define ARENA_BYTES_MAX ((size_t) 1 << 30)
@@ -30,7 +31,8 @@ typedef enum Kind
 	MANIFEST,
 	LEDGER_VECTOR,
 	PRIVATE_BRANCH,
-	COMMIT_MARKER
+	COMMIT_MARKER,
+	COPY_MARKER
 } Kind;
 
 /* A file of one of these kinds, by its name. */
@@ -87,6 +89,8 @@ kind_of(const char *name)
 		return PRIVATE_BRANCH;
 	if (strcmp(name, BF_COMMIT_MARKER_FILE) == 0)
 		return COMMIT_MARKER;
+	if (strcmp(name, BF_COPY_MARKER_FILE) == 0)
+		return COPY_MARKER;
 	if (!ends_in(name, len, ".avro"))
 		return OTHER;
 	if (strncmp(without_private_prefix(name), "snap-", 5) == 0)
@@ -293,6 +297,51 @@ name_by_metadata(Candidates *c, BfError *err)
 	return name_vectors(c, err);
 }
 
+/* Returns NULL if the directories have no such file. */
+static const Candidate *
+find_candidate(Candidates *c, const char *name)
+{
+	const int64_t *at = bf_map_find_name(&c->by_name, name);
+
+	return at != NULL ? &c->all[*at] : NULL;
+}
+
+/* The last commit that a copy of the cluster has accepted. The lists that it shares with this table
+ * may have expired and gone. */
+static BfStatus
+name_by_copy(Candidates *c, BfError *err)
+{
+	BfArena *a = c->search->arena;
+	BfStore *store = c->search->t->location.store;
+	const Candidate *f = find_candidate(c, BF_COPY_MARKER_FILE);
+	const char *path, *name;
+	BfIceMetadata *m;
+	BfFileRef file;
+	BfView bytes;
+
+	if (f == NULL)
+		return BF_OK;
+	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", f->dir, f->name), err);
+	BF_TRY(bf_commit_marker_read(a, store, path, &name, err));
+	if (name == NULL || (f = find_candidate(c, name)) == NULL)
+		return BF_OK;
+	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", f->dir, f->name), err);
+	if (bf_ice_metadata_file(a, store, path, &file, err) != BF_OK ||
+		bf_source_read_file(a, file, METADATA_BYTES_MAX, NULL, &bytes, err) != BF_OK ||
+		bf_ice_metadata_parse(a, bytes.ptr, bytes.len, &m, err) != BF_OK)
+		return unreadable(c, err);
+	name_by_text(c, path, strlen(path));
+	for (const BfIceSnapshot *s = m->snapshots.all; s < m->snapshots.all + m->snapshots.n; s++)
+	{
+		if (s->manifest_list != NULL &&
+			!name_one(c, bf_path_name(s->manifest_list), strlen(bf_path_name(s->manifest_list))))
+			continue;
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
+		BF_TRY(name_by_list(c, s, err));
+	}
+	return BF_OK;
+}
+
 static BfStatus
 find_named(Candidates *c, BfError *err)
 {
@@ -314,7 +363,7 @@ find_named(Candidates *c, BfError *err)
 		if (!bf_ice_is_local_copy(m) || bf_ice_is_of_bifang(&snapshots->all[i]))
 			BF_TRY(name_by_list(c, &snapshots->all[i], err));
 	}
-	return BF_OK;
+	return name_by_copy(c, err);
 }
 
 /* How long they wait -------------------------------------------------------------------------- */
@@ -387,7 +436,7 @@ add_candidates(Candidates *c, const char *dir, BfNames names, BfError *err)
 		f = &c->all[*bf_map_find_name(&c->by_name, name)];
 		c->n += f->name == NULL;
 		*f = (Candidate){name, dir, kind == LEDGER_VECTOR || kind == COMMIT_MARKER ? f->dir : NULL,
-						 kind, kind == COMMIT_MARKER};
+						 kind, kind == COMMIT_MARKER || kind == COPY_MARKER};
 	}
 	return BF_OK;
 }

@@ -19,6 +19,7 @@
  *
  * The same goes for lists and manifests of snapshots that have expired. A ledger's vector or the
  * commit marker in `metadata` is release 0.4's, and goes once the private directory has its name.
+ * The metadata file that a copy marker (commit_marker.h) names stays, with its lists and manifests.
  *
  * Only names as we make them are looked at. A manifest list is read only if there is a manifest
  * whose own commit is not among the snapshots: where nothing failed, none is.

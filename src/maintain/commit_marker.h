@@ -4,11 +4,20 @@
  * A table's private directory has a commit marker with the name of its current metadata file. An
  * offload file whose rows may not have been committed has an empty file beside it.
  * pg/table/owner/witness.h says when they are written.
+ *
+ * A copy of the cluster that accepts an engine's commit before it has adopted the directory writes
+ * that metadata file's name into a copy marker beside it. The directory's owner then keeps the
+ * commit's files (commit_files.h), until either of the two calls bifang.adopt().
  */
 #ifndef BF_MAINTAIN_COMMIT_MARKER_H
 #define BF_MAINTAIN_COMMIT_MARKER_H
 
+#include "iceberg/table/private.h"
 #include "io/source.h"
+#include "write/file_names.h"
+
+/* Within a table's directory. */
+#define BF_COPY_MARKER_PATH BF_ICE_PRIVATE_DIR "/" BF_COPY_MARKER_FILE
 
 /* The marker's text; NULL if there is no such file, and "" if it cannot be read. Fails only for a
  * cancel and for an error of a store. */

@@ -29,6 +29,7 @@
 
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
+#include "maintain/commit_marker.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/guests.h"
@@ -225,8 +226,10 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 		return; /* registered, and nobody's of ours */
 	if (is_local_copy && bifang_owner_of_shared(store, dir, ours.uuid) == BIFANG_OWNER_COPY)
 		take(a, store, dir, &ours);
-	if (take_named(a, store, dir, &ours, NULL) && offload_root != NULL &&
-		bifang_owner_of(store, offload_root, NULL) != BIFANG_OWNER_NONE)
+	if (!take_named(a, store, dir, &ours, NULL))
+		return;
+	bifang_store_remove(store, list_make1(psprintf("%s/" BF_COPY_MARKER_PATH, dir)));
+	if (offload_root != NULL && bifang_owner_of(store, offload_root, NULL) != BIFANG_OWNER_NONE)
 		(void) take_named(a, store, offload_root, &ours, NULL);
 }
 

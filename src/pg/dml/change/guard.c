@@ -24,6 +24,7 @@
 #include "iceberg/table/columns.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/late_files.h"
+#include "maintain/commit_marker.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/key.h"
@@ -205,12 +206,13 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 	BfIceTable *old, *next;
 	BfError err = {0};
 	BfStatus status = bf_ice_load(arena, store, row->metadata_location, NULL, &old, &err);
+	const bool is_copy =
+		status == BF_OK &&
+		bifang_owner_of(store, old->location.found, old->metadata->uuid) == BIFANG_OWNER_COPY;
 
 	bifang_refuse_guest(row);
-	/* An original that has gone on would delete the commit. A failover alone stops no engine. */
-	if (status == BF_OK &&
-		bifang_owner_of(store, old->location.found, old->metadata->uuid) == BIFANG_OWNER_COPY &&
-		bifang_witness_is_ahead(store, row->metadata_location, 1))
+	/* An original that has gone on is alive. A failover alone stops no engine. */
+	if (is_copy && bifang_witness_is_ahead(store, row->metadata_location, 1))
 		bifang_owner_refuse_copy(old->location.found);
 	if (status == BF_OK)
 		status = bf_ice_load(arena, store, new_path, NULL, &next, &err);
@@ -239,6 +241,9 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 					 : "Snapshots can expire after the next bifang.commit() that has rows, or by "
 					   "bifang.expire(). Only PostgreSQL may change the branch \"bifang\" and "
 					   "the properties \"bifang.*\".")));
+	if (is_copy)
+		(void) bifang_store_put(store, psprintf("%s/" BF_COPY_MARKER_PATH, old->location.found),
+								bf_path_name(new_path), BF_STORE_REPLACE);
 	bifang_arena_free(arena);
 }
 

@@ -19,6 +19,7 @@ sub commit_files { return join q{ }, glob "$dir/lake/public/*/{metadata,_bifang}
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $node->safe_psql('restored', slurp_file("$dir/dump"));
+$node->safe_psql('postgres', q{CREATE FOREIGN TABLE e (i int) SERVER lake; INSERT INTO e VALUES (1); SELECT bifang.flush('e')});
 $node->backup('base', backup_options => ['--checkpoint=fast']);
 my $copy = PostgreSQL::Test::Cluster->new('copy');
 $copy->init_from_backup($node, 'base');
@@ -34,6 +35,19 @@ for my $case ([ 'a copy of the cluster', $copy, 'postgres' ], [ 'a restored dump
 }
 my $engine_commit = q{BEGIN; UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location WHERE table_name = 'p'};
 is(($copy->psql('postgres', $engine_commit))[2], q{}, 'engines commit to a promoted standby before bifang.adopt()');
+
+# An engine's commit to the copy, with a manifest list of its own.
+my $base = $copy->safe_psql('postgres', q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'e'}) =~ s{^file://}{}rx;
+my ($list) = slurp_file($base) =~ m{/(snap-[^/"]*)"}x;
+my @theirs = map { "$dir/lake/public/e/metadata/$_" } '00099-theirs.metadata.json', 'snap-1-1-theirs.avro';
+append_to_file($theirs[0], slurp_file($base) =~ s/\Q$list\E/snap-1-1-theirs.avro/grx);
+append_to_file($theirs[1], slurp_file("$dir/lake/public/e/metadata/$list"));
+$copy->safe_psql('postgres', "UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location, metadata_location = '$theirs[0]' WHERE table_name = 'e'");
+$node->safe_psql('postgres', "INSERT INTO e VALUES (2); SELECT bifang.flush('e')");
+$node->safe_psql('postgres', $garbage);
+is(join(q{}, ($copy->psql('postgres', 'TABLE e'))[ 1, 2 ]), 1, 'and the original leaves the files of such a commit');
+$node->safe_psql('postgres', "SELECT bifang.adopt(); $garbage");
+is(scalar(grep { -e } @theirs), 0, 'until it calls bifang.adopt() itself');
 $node->safe_psql('postgres', q{SELECT bifang.set_property('p', 'a', 'b')});
 like(($copy->psql('postgres', $engine_commit))[2], qr/belongs[ ]to[ ]another[ ]copy.*adopt/sx, 'but not to a copy whose original has gone on');
 $copy->stop;
