@@ -13,7 +13,7 @@
  * database gives. These two messages are our own:
  *
  *   'T' relid:4                         the table was truncated
- *   'P' relid:4 partition:4 [ layout ]  this partition has changes that come as those of its root
+ *   'P' relid:4 partition:4 [ layout ]  this partition's changes come as its root's, or not at all
  *
  * A replication connection sends frames:
  *

@@ -9,6 +9,7 @@
 #include "access/htup_details.h"
 #include "access/table.h"
 #include "access/xlogutils.h"
+#include "catalog/partition.h"
 #include "catalog/pg_class.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
@@ -42,6 +43,7 @@ struct BifangDecoder
 	MemoryContext cxt;
 	MemoryContext change_cxt;
 	HTAB *leaves;
+	HTAB *other_partitions; /* those that were named to their ancestors */
 	HTAB *other_filenodes;
 	LogicalDecodingContext *ctx;
 	bool has_slot;
@@ -134,6 +136,24 @@ add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 	}
 }
 
+/* A partition may be gone before a mirror has seen it in the catalog. */
+static void
+name_partition(BifangDecoder *d, TransactionId xid, Oid relid)
+{
+	MemoryContext caller = MemoryContextSwitchTo(d->change_cxt);
+	bool is_named;
+
+	(void) hash_search(d->other_partitions, &relid, HASH_ENTER, &is_named);
+	bifang_foreach_oid (ancestor, is_named ? NIL : get_partition_ancestors(relid))
+	{
+		bifang_message_begin(&d->message, 'P', ancestor);
+		pq_sendint32(&d->message, relid);
+		bifang_inbox_put(d->upstream->inbox, xid, d->message.data, d->message.len);
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextReset(d->change_cxt);
+}
+
 /* A table without a replica identity has a DELETE without a row. */
 static void
 on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
@@ -143,6 +163,8 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	Leaf *leaf = hash_search(d->leaves, &RelationGetRelid(rel), HASH_FIND, NULL);
 	MemoryContext caller;
 
+	if (leaf == NULL && rel->rd_rel->relispartition)
+		name_partition(d, txn->xid, RelationGetRelid(rel));
 	if (leaf == NULL)
 		return;
 	caller = MemoryContextSwitchTo(d->change_cxt);
@@ -324,6 +346,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	d->cxt = cxt;
 	d->change_cxt = AllocSetContextCreate(cxt, "bifang decoded change", ALLOCSET_DEFAULT_SIZES);
 	d->leaves = new_table("bifang leaves", sizeof(Leaf));
+	d->other_partitions = new_table("bifang other partitions", sizeof(Oid));
 	d->other_filenodes = new_table("bifang file nodes", sizeof(Oid));
 	initStringInfo(&d->message);
 	bifang_foreach_oid (leaf, leaves)

@@ -47,8 +47,8 @@ typedef struct Restoring
 	HTAB *copied; /* Copied; NULL: the table has a key */
 } Restoring;
 
-static bool
-keeps(Oid target)
+bool
+bifang_mirror_keeps_rows(Oid target)
 {
 	BifangOptions o;
 
@@ -59,14 +59,14 @@ keeps(Oid target)
 void
 bifang_kept_rows_choose(BifangMirror *m)
 {
-	if (m->has.pending == NIL && !keeps(m->target))
+	if (m->has.pending == NIL && !bifang_mirror_keeps_rows(m->target))
 		m->has.kept = NULL;
 }
 
 void
 bifang_kept_rows_warn(Oid target)
 {
-	if (keeps(target))
+	if (bifang_mirror_keeps_rows(target))
 		ereport(WARNING, (errmsg("mirror \"%s\" may lack the last changes of a dropped partition",
 								 get_rel_name(target))));
 }
@@ -99,7 +99,8 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
 
-	if (old == NULL || old->json == NULL || old->relid != p->shape->relid || !keeps(m->target))
+	if (old == NULL || old->json == NULL || old->relid != p->shape->relid ||
+		!bifang_mirror_keeps_rows(m->target))
 		return;
 	for (int i = 0; i < old->n_leaves; i++)
 	{

@@ -24,14 +24,13 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
 	const char *all = bifang_bounds_of_some(old, dropped, m->target);
-	BifangOptions o;
+	const bool keeps = bifang_mirror_keeps_rows(m->target);
 
-	bifang_options_get(m->target, &o);
-	if (o.dropped_partitions != BF_DROPPED_KEEP && all == NULL)
+	if (!keeps && all == NULL)
 		bifang_replay_refuse(NO_BOUNDS);
-	if (o.dropped_partitions != BF_DROPPED_KEEP)
+	if (!keeps)
 		bifang_bounds_delete(all, old, m->target);
-	bifang_foreach_oid (relid, o.dropped_partitions == BF_DROPPED_KEEP ? dropped : NIL)
+	bifang_foreach_oid (relid, keeps ? dropped : NIL)
 	{
 		const BfSourceLeaf *leaf = bf_shape_leaf(old, relid);
 		const char *condition = bifang_bounds_of(old, leaf, m->target);
@@ -45,7 +44,7 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 					 errhint("Copy them into another table. Only lists, and ranges of numbers "
 							 "or times, can be told from other rows.")));
 	}
-	return o.dropped_partitions == BF_DROPPED_KEEP;
+	return keeps;
 }
 
 /* A stream names a partition only before its first change. A short-lived one may have more changes
@@ -53,10 +52,17 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 static bool
 has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
 {
-	const bool found = bifang_replay_has_passing_leaf(
-		&(BifangReplay){.run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});
+	const bool keeps =
+		bf_shape_leaf(now, now->relid) == NULL && bifang_mirror_keeps_rows(m->target);
+	const bool found = (keeps || now->via_root) &&
+					   bifang_replay_has_passing_leaf(&(BifangReplay){
+						   .run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});
 
-	if (found)
+	if (found && keeps)
+		ereport(WARNING, (errmsg("mirror \"%s\" lacks the rows of a partition that came and went "
+								 "before the mirror saw it",
+								 get_rel_name(m->target))));
+	if (found && now->via_root)
 		r->upstream->calls->end_reading(r->upstream);
 	return found;
 }
@@ -107,7 +113,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
-	out->is_wary |= p->shape->via_root && has_passing_leaf(r, m, p->shape);
+	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
 	/* The plan's shape gets the mirror's columns as they are before it is altered. */

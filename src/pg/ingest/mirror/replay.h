@@ -38,7 +38,7 @@ typedef struct BifangReplay
 	int64 n_changes;
 } BifangReplay;
 
-/* Did a partition that neither shape has send changes as its root's? It needs no cast. */
+/* Does a 'P' name a partition that neither shape has? It needs no cast. */
 extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
 /* Puts the changes of a mirror with a key into a delta. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);

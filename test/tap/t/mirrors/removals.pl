@@ -70,6 +70,19 @@ sub last_changes
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
 }
 
+sub passing_partition
+{
+	app(q{CREATE TABLE brief (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE brief1 PARTITION OF brief FOR VALUES FROM (0) TO (20) PARTITION BY RANGE (id)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.brief OPTIONS (dropped_partitions 'keep')});
+	app(q{CREATE TABLE stays PARTITION OF brief1 FOR VALUES FROM (0) TO (10); INSERT INTO brief VALUES (1)});
+	ingest();
+	is(ids('brief') . warnings_of('brief'), '1', 'a new partition gives no warning');
+	app(q{CREATE TABLE goes PARTITION OF brief1 FOR VALUES FROM (10) TO (20); INSERT INTO brief VALUES (2), (11); DROP TABLE goes});
+	ingest();
+	return like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'one that comes and goes between two rounds does');
+}
+
 # The value 'infinity' keeps the mirror from its copy.
 sub dropped_before_copy
 {
@@ -153,6 +166,9 @@ sub through_root
 	app('INSERT INTO e VALUES (6, 2); DROP TABLE e6');
 	ingest();
 	like(warnings_of('e'), qr/may\ lack\ the\ last\ changes/x, 'its last changes cannot be told from others, which gives a warning');
+	app($new->('e', 8) . 'INSERT INTO e VALUES (8, 1); DROP TABLE e8');
+	ingest();
+	like(warnings_of('e'), qr/came\ and\ went/x, 'and so does a short-lived one');
 	app('INSERT INTO lone VALUES (2); DROP TABLE lone');
 	ingest();
 	return like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
@@ -169,7 +185,7 @@ for my $each (qw(local remote))
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
 	sql("SELECT bifang.mirror_schema($arguments)");
-	$_->() for \&bounds, \&last_changes, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : ();
+	$_->() for \&bounds, \&last_changes, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
