@@ -2,6 +2,7 @@
  * mirror/shape.c: see shape.h.
  */
 #include "mirror/shape.h"
+#include "base/same_text.h"
 
 /* Values of relreplident. */
 #define IDENTITY_FULL 'f'
@@ -205,12 +206,6 @@ bf_column_has_labels(const BfSourceColumn *c, const char *text)
 
 /* ---- two shapes ---- */
 
-static bool
-same_text(const char *a, const char *b)
-{
-	return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
-}
-
 /* A leaf may get a TOAST table at any time. */
 static bool
 leaves_follow(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds pending)
@@ -221,8 +216,8 @@ leaves_follow(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds pe
 		const BfSourceLeaf *b = bf_shape_leaf(now, a->relid);
 
 		if (b != NULL && !bf_source_ids_have(pending, a->relid) &&
-			(a->filenode != b->filenode || !same_text(a->attached, b->attached) ||
-			 !same_text(a->published, b->published) ||
+			(a->filenode != b->filenode || !bf_same_text(a->attached, b->attached) ||
+			 !bf_same_text(a->published, b->published) ||
 			 (a->toast_filenode != 0 && a->toast_filenode != b->toast_filenode)))
 			return false;
 	}

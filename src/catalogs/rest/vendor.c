@@ -7,6 +7,7 @@
 #include "catalogs/rest/vendor.h"
 
 #include "base/ascii.h"
+#include "base/same_text.h"
 #include "catalogs/rest/internal.h"
 #include "store/driver.h"
 
@@ -362,12 +363,6 @@ choose(const BfRestAccess *x, BfArena *a, const char *uri, Choice *c, BfError *e
 	return BF_OK;
 }
 
-static bool
-same_text(const char *x, const char *y)
-{
-	return x == NULL || y == NULL ? x == y : strcmp(x, y) == 0;
-}
-
 BfStatus
 bf_rest_vendor_adds_encryption(BfRestVendor *v, BfArena *a, const char *uri, bool *out,
 							   BfError *err)
@@ -382,9 +377,10 @@ bf_rest_vendor_adds_encryption(BfRestVendor *v, BfArena *a, const char *uri, boo
 	c = (Choice){.layers = {[OVERRIDES] = c.layers[OVERRIDES], [DEFAULTS] = c.layers[DEFAULTS]}};
 	take_encryption(&c, uri);
 	before = c.credentials.encryption;
-	*out = asked.unknown != NULL ||
-		   (asked.s3_type != NULL && !bf_ascii_same(asked.s3_type, "none") &&
-			!(same_text(asked.s3_type, before.s3_type) && same_text(asked.s3_key, before.s3_key)));
+	*out =
+		asked.unknown != NULL || (asked.s3_type != NULL && !bf_ascii_same(asked.s3_type, "none") &&
+								  !(bf_same_text(asked.s3_type, before.s3_type) &&
+									bf_same_text(asked.s3_key, before.s3_key)));
 	return BF_OK;
 }
 

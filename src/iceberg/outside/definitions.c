@@ -8,6 +8,7 @@
  */
 #include "iceberg/outside/internal.h"
 
+#include "base/same_text.h"
 #include "iceberg/table/history.h"
 
 static bool
@@ -244,12 +245,6 @@ merge_kind(BfiMerge *m, const BfiDefinition *d, BfError *err)
 
 /* ---- properties ---- */
 
-static bool
-same_text(const char *x, const char *y)
-{
-	return x == NULL || y == NULL ? x == y : strcmp(x, y) == 0;
-}
-
 /* Where both sides have changed it, the catalog's value stays. */
 static BfStatus
 merge_property(const BfiMerge *m, json_t *properties, const char *key, BfError *err)
@@ -258,7 +253,7 @@ merge_property(const BfiMerge *m, json_t *properties, const char *key, BfError *
 
 	if (!bf_ice_property_is_private(key) &&
 		(m->how->discard ||
-		 !same_text(bf_ice_property(m->base, key), bf_ice_property(m->outside, key))))
+		 !bf_same_text(bf_ice_property(m->base, key), bf_ice_property(m->outside, key))))
 		return BF_OK;
 	if (ours != NULL)
 		return bfi_json_set(properties, key, json_string(ours), err);
@@ -302,7 +297,8 @@ keeps_public_properties(const BfIceMetadata *from, const BfIceMetadata *to)
 {
 	for (int32_t i = 0; i < from->properties.n; i++)
 		if (!bf_ice_property_is_private(from->properties.keys[i]) &&
-			!same_text(from->properties.values[i], bf_ice_property(to, from->properties.keys[i])))
+			!bf_same_text(from->properties.values[i],
+						  bf_ice_property(to, from->properties.keys[i])))
 			return false;
 	return true;
 }

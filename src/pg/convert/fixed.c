@@ -153,13 +153,13 @@ datetime_text(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *va
 	MemoryContextSwitchTo(old);
 }
 
+#define LARGEST_OF(t) ((t) == INT2OID ? PG_INT16_MAX : (t) == INT4OID ? PG_INT32_MAX : PG_INT64_MAX)
+
 /* UINT64 is kept as its bits. */
 static void
 u64_int(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
 {
-	uint64 most = o->to.typid == INT2OID   ? PG_INT16_MAX
-				  : o->to.typid == INT4OID ? PG_INT32_MAX
-										   : PG_INT64_MAX;
+	uint64 most = LARGEST_OF(o->to.typid);
 
 	for (int32 i = 0; i < n; i++)
 	{
@@ -309,9 +309,7 @@ f64_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *valu
 static void
 decimal_int(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
 {
-	int64 max = o->to.typid == INT2OID	 ? PG_INT16_MAX
-				: o->to.typid == INT4OID ? PG_INT32_MAX
-										 : PG_INT64_MAX;
+	int64 max = LARGEST_OF(o->to.typid);
 
 	for (int32 i = 0; i < n; i++)
 	{

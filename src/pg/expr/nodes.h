@@ -9,6 +9,10 @@
 #include "catalog/pg_type_d.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
+#include "utils/lsyscache.h"
+
+#include "base/bytes.h"
+#include "pg/server/version.h"
 
 static inline Oid
 bifang_type_of(const Expr *e)
@@ -20,6 +24,20 @@ static inline bool
 bifang_is_integer(Oid type)
 {
 	return type == INT2OID || type == INT4OID || type == INT8OID;
+}
+
+static inline bool
+bifang_equals_bytewise(Oid collation)
+{
+	return OidIsValid(collation) && get_collation_isdeterministic(collation);
+}
+
+static inline BfView
+bifang_view_of_varlena(Datum d)
+{
+	const struct varlena *v = PG_DETOAST_DATUM_PACKED(d);
+
+	return (BfView){(const uint8 *) VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v)};
 }
 
 /* These return NULL if the expression is no constant, or is NULL. */

@@ -9,7 +9,6 @@
  */
 #include "pg/admin/calls/flush.h"
 
-#include "fmgr.h"
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
@@ -141,17 +140,9 @@ bifang_flush_for_load(Oid relid)
 Datum
 bifang_flush(PG_FUNCTION_ARGS)
 {
-	List *tables = bifang_tables_of(PG_GETARG_OID(0));
 	BifangOptimizeResult result = {0};
-	Datum values[4];
-	bool nulls[4] = {false};
 
-	bifang_foreach_oid (relid, tables)
+	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
 		bifang_flush_table(relid, &result);
-	values[0] = Int64GetDatum(result.snapshot_id);
-	nulls[0] = result.tables != 1;
-	values[1] = Int32GetDatum(result.files);
-	values[2] = Int64GetDatum(result.rows);
-	values[3] = Int64GetDatum(result.bytes);
-	return bifang_lake_row(fcinfo, values, nulls);
+	return bifang_optimize_row(fcinfo, &result);
 }

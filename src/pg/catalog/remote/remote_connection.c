@@ -409,16 +409,15 @@ bifang_remote_connect(const BifangRemoteParams *p)
 static BifangRemote *
 open_remote(const BifangRemoteParams *p)
 {
-	dlist_mutable_iter it;
+	dlist_iter it;
 
-	dlist_foreach_modify(it, &remotes)
+	bifang_remotes_close_busy();
+	dlist_foreach(it, &remotes)
 	{
 		BifangRemote *r = dlist_container(BifangRemote, node, it.cur);
 
-		if (r->busy)
-			close_remote(r);
-		else if (r->serverid == p->serverid && r->userid == p->userid && r->hash == p->hash &&
-				 r->transaction == 0)
+		if (r->serverid == p->serverid && r->userid == p->userid && r->hash == p->hash &&
+			r->transaction == 0)
 			return r;
 	}
 	return NULL;

@@ -5,8 +5,10 @@
 
 #include "access/xact.h"
 
+#include "base/map.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
+#include "pg/server/host.h"
 
 #define AT(member) BIFANG_MEMBER(BifangWork, member)
 static const Size columns[] = {AT(table_id), AT(kind),	   AT(started_at), AT(ended_at),
@@ -72,44 +74,28 @@ bifang_catalog_forget_run(const BifangWork *w)
 	CommandCounterIncrement();
 }
 
-typedef struct TableIds
-{
-	int64 *ids;
-	int n;
-	int n_max;
-} TableIds;
-
 static bool
-note_id(void *arg, const BifangLakeTable *row)
+note_id(void *ids, const BifangLakeTable *row)
 {
-	TableIds *t = arg;
+	int64_t *ignored;
 
-	if (t->n == t->n_max)
-		t->ids = repalloc(t->ids, sizeof *t->ids * (Size) (t->n_max *= 2));
-	t->ids[t->n++] = row->id;
+	BIFANG_CALL(bf_map_put_number, ids, row->id, 0, &ignored);
 	return true;
-}
-
-static bool
-has_id(const TableIds *t, int64 id)
-{
-	for (int i = 0; i < t->n; i++)
-		if (t->ids[i] == id)
-			return true;
-	return false;
 }
 
 void
 bifang_catalog_forget_work(void)
 {
-	TableIds tables = {.ids = palloc(sizeof(int64) * 64), .n_max = 64};
+	BfMap tables;
 	BifangCursor c;
 	BifangWork w;
 
+	bf_map_init(&tables, bifang_arena(CurrentMemoryContext, "ids", BIFANG_ARENA_MAX_METADATA), 0);
 	bifang_cursor_open(&c, &fields, &(BifangLookup){.lock = RowExclusiveLock});
 	bifang_catalog_visit_tables(note_id, &tables);
 	while (bifang_cursor_next(&c, &w))
-		if (w.table_id != 0 && !has_id(&tables, w.table_id) && bifang_rows_lock(c.rel, c.tuple))
+		if (w.table_id != 0 && bf_map_find_number(&tables, w.table_id) == NULL &&
+			bifang_rows_lock(c.rel, c.tuple))
 			bifang_cursor_delete(&c);
 	bifang_cursor_close(&c);
 }

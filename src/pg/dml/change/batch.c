@@ -298,13 +298,12 @@ bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 				   const int64 *n_added)
 {
 	BifangBatch *b = batch_of(node);
-	const Target target = {relid, deleter, n_added};
 
 	Assert(CurrentMemoryContext == node->ps.state->es_query_cxt);
 	if (b == NULL || !b->may_read_ahead)
 		return NULL;
 	b->node = node;
-	b->targets = lappend(b->targets, memcpy(palloc(sizeof target), &target, sizeof target));
+	b->targets = lappend(b->targets, BIFANG_NEW(Target, relid, deleter, n_added));
 	return b;
 }
 
@@ -312,13 +311,11 @@ void
 bifang_batch_drop_changed(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter)
 {
 	BifangBatch *b = batch_of(node);
-	const Target target = {relid, deleter};
 
 	if (b == NULL)
 		elog(ERROR, "the plan of a change lacks the node for its row triggers");
 	b->node = node;
-	b->with_triggers =
-		lappend(b->with_triggers, memcpy(palloc(sizeof target), &target, sizeof target));
+	b->with_triggers = lappend(b->with_triggers, BIFANG_NEW(Target, relid, deleter));
 }
 
 bool

@@ -84,5 +84,7 @@ extern void bifang_give_way_to_waiters(const LOCKTAG *lock);
 extern bool bifang_turn_to_move(int64 table_id);
 /* Ends that turn early. */
 extern void bifang_turn_moved_nothing(int64 table_id);
+/* Is one of the changes (BifangChange *) that of a TRUNCATE statement? */
+extern bool bifang_has_truncate(const List *changes);
 
 #endif

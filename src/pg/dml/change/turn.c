@@ -47,10 +47,10 @@ rows_have_moved(const BifangOptions *o, Snapshot then, Snapshot now)
 	return !since.whole || (since.effects & (BF_ICE_MOVES | BF_ICE_OVERWRITES)) != 0;
 }
 
-static bool
-was_truncated(int64 table_id, Snapshot then, Snapshot now)
+bool
+bifang_has_truncate(const List *changes)
 {
-	bifang_foreach (const BifangChange, c, bifang_changes_between(table_id, then, now))
+	bifang_foreach (const BifangChange, c, changes)
 		if (c->kind == BIFANG_CHANGE_TRUNCATE && !bf_change_drops_file(c))
 			return true;
 	return false;
@@ -92,7 +92,8 @@ bifang_turn_to_change(const BifangOptions *o, int64 table_id, Snapshot snap)
 
 	bifang_turn_to_look(o, table_id);
 	now = RegisterSnapshot(GetLatestSnapshot());
-	usable = !rows_have_moved(o, snap, now) && !was_truncated(table_id, snap, now);
+	usable = !rows_have_moved(o, snap, now) &&
+			 !bifang_has_truncate(bifang_changes_between(table_id, snap, now));
 	UnregisterSnapshot(now);
 	return usable;
 }

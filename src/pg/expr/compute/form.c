@@ -11,7 +11,6 @@
 
 #include "pg/convert/jsonb_out.h"
 #include "pg/expr/compute/internal.h"
-#include "pg/server/version.h"
 #include "engine/compute/numeric.h"
 #include "vec/server_numeric.h"
 #include "access/tupmacs.h"
@@ -40,14 +39,6 @@ bifang_form(Oid type, int32 typmod)
 }
 
 static BfView
-view_of_varlena(Datum d)
-{
-	const struct varlena *v = PG_DETOAST_DATUM_PACKED(d);
-
-	return (BfView){(const uint8 *) VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v)};
-}
-
-static BfView
 text_of_jsonb(Datum d)
 {
 	const char *text = DatumGetCString(DirectFunctionCall1(jsonb_out, d));
@@ -58,7 +49,7 @@ text_of_jsonb(Datum d)
 int
 bifang_numeric_scale(Datum numeric)
 {
-	return bf_numeric_scale(view_of_varlena(numeric));
+	return bf_numeric_scale(bifang_view_of_varlena(numeric));
 }
 
 static Datum
@@ -85,13 +76,13 @@ bifang_form_cell(const BifangForm *f, NullableDatum d, BfCell *out)
 	else if (f->kind == BF_LANE_FLOAT)
 		out->v.f = f->type == FLOAT4OID ? DatumGetFloat4(d.value) : DatumGetFloat8(d.value);
 	else if (f->kind == BF_LANE_BYTES && f->length == -1)
-		out->v.view = view_of_varlena(d.value);
+		out->v.view = bifang_view_of_varlena(d.value);
 	else if (f->kind == BF_LANE_BYTES)
 		out->v.view = (BfView){(const uint8 *) DatumGetPointer(d.value),
 							   datumGetSize(d.value, false, f->length)};
 	else if (f->type == NUMERICOID)
 	{
-		const BfView numeric = view_of_varlena(d.value);
+		const BfView numeric = bifang_view_of_varlena(d.value);
 
 		out->v.i = bf_numeric_unscale(numeric, f->scale);
 		return bf_numeric_scale(numeric) == f->scale && !bf_numeric_overflows(out->v.i);
@@ -200,7 +191,7 @@ bifang_field_cells(const BifangField *f, NullableDatum d, BfCell *cells)
 		cells[i] = (BfCell){.is_null = true};
 	if (d.isnull)
 		return;
-	numeric = view_of_varlena(d.value);
+	numeric = bifang_view_of_varlena(d.value);
 	cells[0] = (BfCell){.v.i = bf_numeric_unscale(numeric, f->form.scale)};
 	if (bf_numeric_overflows(cells[0].v.i))
 		cells[1] = (BfCell){.v.view = numeric};

@@ -122,15 +122,14 @@ static int32
 emit_once(BifangCompiler *c, const Expr *e, const BifangJsonUse *use, BfJsonFunction function)
 {
 	Compiled *known;
-	ListCell *lc;
 
 	if (GetDatabaseEncoding() != PG_UTF8)
 		return BF_EXPR_NONE;
 	if (!IsA(use->source, Var))
 		return emit(c, use, function);
-	foreach (lc, c->jsons)
-		if ((known = lfirst(lc))->function == function && equal(known->e, e))
-			return known->expr;
+	bifang_foreach (const Compiled, earlier, c->jsons)
+		if (earlier->function == function && equal(earlier->e, e))
+			return earlier->expr;
 	known = palloc(sizeof *known);
 	*known = (Compiled){e, function, emit(c, use, function)};
 	c->jsons = lappend(c->jsons, known);

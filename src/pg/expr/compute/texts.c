@@ -3,14 +3,11 @@
  */
 #include "pg/expr/compute/internal.h"
 
-#include "catalog/pg_type.h"
 #include "common/md5.h"
 #include "common/string.h"
 #include "mb/pg_wchar.h"
-#include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 #include "utils/formatting.h"
-#include "utils/lsyscache.h"
 
 #define SMALL_SIGMA "\xcf\x83"
 #define FINAL_SIGMA "\xcf\x82"
@@ -36,12 +33,6 @@ static const struct
 	{F_SPLIT_PART, BF_TEXT_SPLIT_PART, true},
 	{F_REPLACE, BF_TEXT_REPLACE, true},
 };
-
-static bool
-is_deterministic(Oid collation)
-{
-	return OidIsValid(collation) && get_collation_isdeterministic(collation);
-}
 
 static int32
 argument(BifangCompiler *c, List *args, int i)
@@ -255,7 +246,7 @@ computed_pattern_test(BifangCompiler *c, Oid funcid, int32 text, int32 pattern, 
 static BifangTerm
 pattern_test(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 {
-	const int32 text = is_deterministic(collation) ? argument(c, args, 0) : BF_EXPR_NONE;
+	const int32 text = bifang_equals_bytewise(collation) ? argument(c, args, 0) : BF_EXPR_NONE;
 	const char *pattern;
 	int32 truth;
 
@@ -281,7 +272,7 @@ plain_function(BifangCompiler *c, Oid funcid, List *args, Oid collation)
 		int32 operands[BF_EXPR_ARGS_MAX];
 
 		if (plain_functions[i].funcid != funcid ||
-			(plain_functions[i].searches && !is_deterministic(collation)))
+			(plain_functions[i].searches && !bifang_equals_bytewise(collation)))
 			continue;
 		for (int32 k = 0; k < list_length(args); k++)
 			operands[k] = argument(c, args, k);

@@ -168,12 +168,6 @@ bytewise_order(Oid collation)
 	return OidIsValid(collation) && bifang_collation_is_c(collation);
 }
 
-static bool
-bytewise_equality(Oid collation)
-{
-	return OidIsValid(collation) && get_collation_isdeterministic(collation);
-}
-
 /* The operator as one of the column's order, the column at its left; FALSE: something else. */
 static BfPredKind
 operator_kind(Oid op, Oid domain, Oid collation)
@@ -191,7 +185,7 @@ operator_kind(Oid op, Oid domain, Oid collation)
 		kind = BF_PRED_NE;
 	if (domain != TEXTOID || kind == BF_PRED_FALSE)
 		return kind;
-	return (kind == BF_PRED_EQ || kind == BF_PRED_NE ? bytewise_equality
+	return (kind == BF_PRED_EQ || kind == BF_PRED_NE ? bifang_equals_bytewise
 													 : bytewise_order)(collation)
 			   ? kind
 			   : BF_PRED_FALSE;
@@ -248,7 +242,7 @@ parse_like(BifangPushParse *p, Node *left, Node *right, Oid collation, BifangCon
 	BifangCond *c = cond_new(kind);
 
 	if (!match_side(p, left, c) || c->cmp.domain != TEXTOID || exprType(right) != TEXTOID ||
-		!is_value(p, right) || !bytewise_equality(collation))
+		!is_value(p, right) || !bifang_equals_bytewise(collation))
 		return unknown();
 	c->value = add_value(p, (Expr *) right);
 	return c;
@@ -262,7 +256,7 @@ parse_has(BifangPushParse *p, Node *list, Node *texts, Oid type, Oid collation, 
 
 	if (!match_column(p, list, &c->attnum, &c->cmp.domain, &c->cmp.steps) ||
 		c->cmp.domain != TEXTARRAYOID || exprType(texts) != type || !is_value(p, texts) ||
-		!bytewise_equality(collation))
+		!bifang_equals_bytewise(collation))
 		return unknown();
 	c->cmp.value_type = type;
 	c->any = any;

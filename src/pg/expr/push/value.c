@@ -11,6 +11,7 @@
 #include "utils/uuid.h"
 
 #include "pg/expr/push/monotonic.h"
+#include "pg/expr/nodes.h"
 
 #define UNIX_DAYS ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE))
 
@@ -116,14 +117,6 @@ compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *
 
 /* ---- texts and bytes ---- */
 
-static BfView
-view_of(Datum bytes)
-{
-	const struct varlena *v = PG_DETOAST_DATUM_PACKED(bytes);
-
-	return (BfView){(const uint8 *) VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v)};
-}
-
 /* Texts of the lake are UTF-8; where the server has them otherwise nothing is said about them. */
 static bool
 same_text(const BifangPushColumn *c)
@@ -137,8 +130,8 @@ bifang_push_pattern(BfPredMaker *m, const BifangPushColumn *c, Datum pattern, bo
 {
 	if (!same_text(c) || c->type.kind == BF_KIND_UUID)
 		return not_null(m, c);
-	return is_prefix ? bf_pred_bytes(m, c, BF_PRED_PREFIX, view_of(pattern))
-					 : bf_pred_like(m, c, view_of(pattern));
+	return is_prefix ? bf_pred_bytes(m, c, BF_PRED_PREFIX, bifang_view_of_varlena(pattern))
+					 : bf_pred_like(m, c, bifang_view_of_varlena(pattern));
 }
 
 BfPred *
@@ -147,7 +140,7 @@ bifang_push_has(BfPredMaker *m, const BifangPushColumn *c, const Datum *texts, i
 	BfView *views = palloc_extended(n * sizeof *views, MCXT_ALLOC_HUGE);
 
 	for (int32 i = 0; i < n; i++)
-		views[i] = view_of(texts[i]);
+		views[i] = bifang_view_of_varlena(texts[i]);
 	return same_text(c) ? bf_pred_has(m, c, views, n) : bf_pred_constant(m, BF_PRED_UNKNOWN);
 }
 
@@ -158,7 +151,7 @@ compare_bytes(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison 
 		return not_null(m, c);
 	return bf_pred_bytes(m, c, cmp->op,
 						 cmp->value_type == UUIDOID ? (BfView){DatumGetUUIDP(value)->data, UUID_LEN}
-													: view_of(value));
+													: bifang_view_of_varlena(value));
 }
 
 /* ---- all ---- */

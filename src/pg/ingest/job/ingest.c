@@ -30,6 +30,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "base/same_text.h"
 #include "iceberg/commit/commit.h"
 #include "pg/dml/apply/events.h"
 #include "pg/dml/keys/keys.h"
@@ -319,12 +320,6 @@ take_records(Ingest *in)
 		ReThrowError(error);
 }
 
-static bool
-same_text(const char *a, const char *b)
-{
-	return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
-}
-
 static const char *
 write_mark(void *arg, BfArena *a, const BifangTable *t)
 {
@@ -332,7 +327,7 @@ write_mark(void *arg, BfArena *a, const BifangTable *t)
 	const char *key = bifang_feed_property(in->feed);
 	const char *path;
 
-	if (!same_text(bf_ice_property(t->ice->metadata, key), in->mark_before))
+	if (!bf_same_text(bf_ice_property(t->ice->metadata, key), in->mark_before))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("topic \"%s\" was ingested concurrently by another session",
 							   in->feed->topic)));

@@ -220,7 +220,6 @@ extern bool bifang_writers_have_ended(const BifangMirror *m, const BfSourceShape
 extern void bifang_kept_rows_choose(BifangMirror *m);
 /* Warns that changes of a dropped partition were not applied, if the mirror keeps such rows. */
 extern void bifang_kept_rows_warn(Oid target);
-/* Is its option dropped_partitions 'keep'? */
 extern bool bifang_mirror_keeps_rows(Oid target);
 /* Reads the kept rows as rows of the plan's shape. Partitions that were dropped since the mirror's
  * shape are added to the plan's kept rows first. NULL: there are none. */

@@ -23,7 +23,6 @@
 #include "pg/outside/outside.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
@@ -40,16 +39,6 @@ typedef struct Compaction
 	bool only_indexes;
 	int64_t snapshot_id; /* -1: the new files cannot be used */
 } Compaction;
-
-/* Is a TRUNCATE pending? Then the table's files are about to leave it whole. */
-static bool
-awaits_truncation(int64 table_id, Snapshot snap)
-{
-	bifang_foreach (const BifangChange, c, bifang_changes_pending(table_id, snap, false))
-		if (c->kind == BIFANG_CHANGE_TRUNCATE && !bf_change_drops_file(c))
-			return true;
-	return false;
-}
 
 /* The lock for writing keeps TRUNCATE and DROP away, also those of another foreign table. */
 static void
@@ -149,7 +138,8 @@ stage(Compaction *c, Snapshot snap)
 {
 	BIFANG_CALL(bf_ice_can_commit, c->read.ice);
 	bifang_give_way_if_blocked();
-	if (awaits_truncation(c->read.row.id, snap))
+	/* With a pending TRUNCATE, the table's files are about to leave it whole. */
+	if (bifang_has_truncate(bifang_changes_pending(c->read.row.id, snap, false)))
 		bifang_give_way();
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, c->relid);
 	if (!c->only_indexes)

@@ -27,6 +27,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/dml/keys/keys.h"
+#include "pg/server/lists.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/jobs.h"
@@ -346,15 +347,21 @@ bifang_flush_own_rows(Oid relid)
 }
 
 Datum
+bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeResult *r)
+{
+	Datum values[] = {Int64GetDatum(r->snapshot_id), Int32GetDatum(r->files),
+					  Int64GetDatum(r->rows),		 Int64GetDatum(r->bytes),
+					  Int32GetDatum(r->rewritten),	 Int32GetDatum(r->rewritten_to)};
+
+	return bifang_lake_row(fcinfo, values, (bool[lengthof(values)]){r->tables != 1});
+}
+
+Datum
 bifang_optimize(PG_FUNCTION_ARGS)
 {
 	BifangOptimizeRequest request = {PG_ARGISNULL(1) ? 0 : PG_GETARG_INT64(1), BF_REWRITE_SMALL,
 									 false};
 	BifangOptimizeResult result = {0};
-	List *tables;
-	ListCell *lc;
-	Datum values[6];
-	bool nulls[6] = {false};
 
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
@@ -366,15 +373,7 @@ bifang_optimize(PG_FUNCTION_ARGS)
 	if (!PG_ARGISNULL(2))
 		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	request.is_routine = request.rewrite == BF_REWRITE_DUE;
-	tables = bifang_tables_of(PG_GETARG_OID(0));
-	foreach (lc, tables)
-		bifang_optimize_table(lfirst_oid(lc), &request, &result);
-	values[0] = Int64GetDatum(result.snapshot_id);
-	nulls[0] = result.tables != 1;
-	values[1] = Int32GetDatum(result.files);
-	values[2] = Int64GetDatum(result.rows);
-	values[3] = Int64GetDatum(result.bytes);
-	values[4] = Int32GetDatum(result.rewritten);
-	values[5] = Int32GetDatum(result.rewritten_to);
-	return bifang_lake_row(fcinfo, values, nulls);
+	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
+		bifang_optimize_table(relid, &request, &result);
+	return bifang_optimize_row(fcinfo, &result);
 }

@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "fmgr.h"
+
 #include "policy/compact.h"
 
 typedef struct BifangOptimizeRequest
@@ -32,6 +34,8 @@ typedef struct BifangOptimizeResult
 /* Checks rights, takes the locks, and adds to `sum`. */
 extern void
 bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum);
+/* The row that bifang.optimize() returns. That of bifang.flush() has its first columns. */
+extern Datum bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeResult *r);
 /* Puts all rows and deletes on main, those of this transaction too. Raises for a guest. */
 extern void bifang_flush_own_rows(Oid relid);
 

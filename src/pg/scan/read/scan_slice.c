@@ -6,6 +6,7 @@
 #include "utils/builtins.h"
 
 #include "json/member_texts.h"
+#include "engine/compute/narrow.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -108,18 +109,9 @@ bifang_scan_want_ctids(BifangScan *s, bool to_delete)
 void
 bifang_scan_narrow_batch(BifangScan *s, const BfFeed *f)
 {
-	const BfBatch *b = s->open.batch;
-	BifangScanCut *l = &s->cut;
-	int32 n = bf_validity_count(f->rows, f->n);
-
-	Assert(l->at == 0 && b != &l->narrowed);
-	if (n == bf_batch_n(b))
-		return;
-	bf_feed_rows_in_batch(f, f->rows, l->wanted);
-	l->narrowed = *b;
-	l->narrowed.selected = l->wanted;
-	l->narrowed.n_selected = n;
-	s->open.batch = &l->narrowed;
+	Assert(s->cut.at == 0 && s->open.batch != &s->cut.narrowed);
+	if (bf_feed_narrow_batch(f, s->open.batch, s->cut.wanted, &s->cut.narrowed))
+		s->open.batch = &s->cut.narrowed;
 }
 
 static bool

@@ -253,7 +253,6 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	List *defaults = NIL;
 	Plan *input = bifang_write_input(place.statement, modify, &defaults);
 	BifangSubstitute *s;
-	ListCell *lc;
 
 	place.statement->fixed_params = bms_add_member(place.statement->fixed_params, modify->epqParam);
 	place = place_below(&modify->plan, place, false);
@@ -264,10 +263,10 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	s->recheck = outerPlan(modify);
 	s->has_whole_rows = modify->operation != CMD_INSERT;
 	outerPlan(modify) = finish_substitute(s);
-	foreach (lc, defaults)
-		if (lfirst(lc) != NULL)
-			list_nth_node(TargetEntry, s->scan.custom_scan_tlist, foreach_current_index(lc))->expr =
-				lfirst(lc);
+	bifang_foreach (Expr, value, defaults)
+		if (value != NULL)
+			list_nth_node(TargetEntry, s->scan.custom_scan_tlist, foreach_current_index(value))
+				->expr = value;
 	return true;
 }
 
@@ -325,12 +324,11 @@ bool
 bifang_vectors_may_gain(const PlannedStmt *stmt)
 {
 	bool has_foreign_table = false;
-	ListCell *lc;
 
-	foreach (lc, IsParallelWorker() ? NIL : stmt->rtable)
-		if (bifang_entry_has_candidates(lfirst(lc)))
+	bifang_foreach_node (RangeTblEntry, rte, IsParallelWorker() ? NIL : stmt->rtable)
+		if (bifang_entry_has_candidates(rte))
 			return true;
-		else if (lfirst_node(RangeTblEntry, lc)->relkind == RELKIND_FOREIGN_TABLE)
+		else if (rte->relkind == RELKIND_FOREIGN_TABLE)
 			has_foreign_table = true;
 	if (!has_foreign_table)
 		return false;

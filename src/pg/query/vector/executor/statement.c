@@ -81,7 +81,6 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 	const bool only_reads = (stmt->commandType == CMD_SELECT || stmt->commandType == CMD_INSERT) &&
 							stmt->rowMarks == NIL && !stmt->hasModifyingCTE;
 	Survey found = {NIL};
-	ListCell *lc;
 
 	s->stmt = stmt;
 	s->dependences = bifang_dependences_new(stmt);
@@ -93,11 +92,11 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 	}
 	s->asks_for_order = found.asks_for_order;
 	classify_params(s, found.init_plans);
-	foreach (lc, found.cte_scans)
+	bifang_foreach (CteScan, scan, found.cte_scans)
 	{
-		Bitmapset **set = can_share(s, lfirst(lc)) ? &s->shared_ctes : &found.unshared;
+		Bitmapset **set = can_share(s, scan) ? &s->shared_ctes : &found.unshared;
 
-		*set = bms_add_member(*set, lfirst_node(CteScan, lc)->ctePlanId);
+		*set = bms_add_member(*set, scan->ctePlanId);
 	}
 	s->shared_ctes = bms_del_members(s->shared_ctes, found.unshared);
 	return s;

@@ -143,12 +143,11 @@ bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs)
 	List *computed = bifang_fragment_resolve(f, exprs);
 	Carrying c = {computed};
 	List *vars = NIL;
-	ListCell *lc;
 
 	(void) carry((Node *) f->outputs, &c);
-	foreach (lc, computed)
-		if (lfirst(lc) != NULL)
-			c.exprs = list_append_unique(c.exprs, lfirst(lc));
+	bifang_foreach (Expr, e, computed)
+		if (e != NULL)
+			c.exprs = list_append_unique(c.exprs, e);
 	c.vars = project(f, bifang_fragment_resolve(f, conditions), c.exprs, NIL);
 	bifang_foreach (Expr, expr, computed)
 		vars = lappend(vars,

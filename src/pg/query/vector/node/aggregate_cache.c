@@ -111,7 +111,6 @@ bifang_group_cache_begin(BifangNode *aggregate, List *exprs)
 	PlanState *ps = follow(linitial(aggregate->css.custom_ps), true, &path);
 	BifangGroupCache *m = palloc0(sizeof *m);
 	const List *inputs = NIL;
-	ListCell *lc;
 
 	if (ps != NULL && (IsA(ps, AppendState) || IsA(ps, MergeAppendState)))
 		inputs = bifang_append_inputs(m->append = ps);
@@ -130,7 +129,7 @@ bifang_group_cache_begin(BifangNode *aggregate, List *exprs)
 	initStringInfo(&m->forms);
 	bifang_group_cache_write_settings(&m->forms);
 	m->exprs = lappend(claim(m, path), bifang_group_cache_find_thresholds(m, exprs));
-	foreach (lc, m->sources)
-		bifang_group_cache_ask(lfirst(lc));
+	bifang_foreach (void, source, m->sources)
+		bifang_group_cache_ask(source);
 	aggregate->cache = m;
 }

@@ -81,14 +81,13 @@ static void
 compute_outputs(BifangFragment *f)
 {
 	List *exprs = NIL;
-	ListCell *lc;
 
 	bifang_foreach (Const, k, f->outputs)
 		exprs = lappend(exprs, k != NULL && IsA(k, Const) && k->constisnull ? NULL : k);
 	exprs = bifang_fragment_compute(f, NIL, exprs);
-	foreach (lc, exprs)
-		if (lfirst(lc) != NULL)
-			lfirst(list_nth_cell(f->outputs, foreach_current_index(lc))) = lfirst(lc);
+	bifang_foreach (Expr, e, exprs)
+		if (e != NULL)
+			lfirst(list_nth_cell(f->outputs, foreach_current_index(e))) = e;
 }
 
 BifangFragment *
@@ -96,18 +95,16 @@ bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice 
 {
 	BifangFragment *all = bifang_fragment_new(n->engine, &n->css.ss);
 	BfOperator **inputs = palloc(list_length(fragments) * sizeof *inputs);
-	ListCell *lc;
 
 	bifang_foreach (BifangFragment, fragment, fragments)
 		compute_outputs(fragment);
-	foreach (lc, like)
+	bifang_foreach (const Node, e, like)
 	{
-		BifangField field = lfirst(lc) == NULL ? (BifangField){0} : bifang_field_of(lfirst(lc));
+		BifangField field = e == NULL ? (BifangField){0} : bifang_field_of(e);
 
 		if (field.form.type == NUMERICOID || field.form.type == JSONBOID)
-			widen(&field, fragments, foreach_current_index(lc));
-		all->outputs =
-			lappend(all->outputs, lfirst(lc) == NULL ? NULL : bifang_fragment_append(all, field));
+			widen(&field, fragments, foreach_current_index(e));
+		all->outputs = lappend(all->outputs, e == NULL ? NULL : bifang_fragment_append(all, field));
 	}
 	all->in_order = true;
 	bifang_foreach (BifangFragment, f, fragments)

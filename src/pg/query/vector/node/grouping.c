@@ -79,16 +79,14 @@ make_lists(BifangFragment *f, const BifangGrouping *g, const BifangCall *first)
 {
 	List *calls = NIL;
 	List *values;
-	ListCell *lc;
 
 	bifang_foreach (BifangCall, call, g->calls)
 		if (call->kind >= BF_CALL_FRACTION && !call->distinct && have_same_order(first, call))
 			calls = lappend(calls, call);
 	values = window_over_groups(f, g, filtered_order(first), calls);
-	foreach (lc, calls)
-		*(BifangCall *) lfirst(lc) =
-			(BifangCall){BF_CALL_MAX, .type = ((BifangCall *) lfirst(lc))->type,
-						 .args = list_make1(list_nth(values, foreach_current_index(lc)))};
+	bifang_foreach (BifangCall, call, calls)
+		*call = (BifangCall){BF_CALL_MAX, .type = call->type,
+							 .args = list_make1(list_nth(values, foreach_current_index(call)))};
 }
 
 /* Lists without an order of their own come first, while the rows have that of the input. */
@@ -153,11 +151,8 @@ key_value(BifangCalls *calls, const Expr *var, const Keys *keys, int k, bool has
 static BfUnseen *
 unseen_of(BifangFragment *f, BifangFooters *footers, const List *columns)
 {
-	ListCell *lc;
-
-	foreach (lc, footers->numbers)
-		*(int32 *) lfirst(lc) =
-			bifang_fragment_field(f, list_nth(columns, *(int32 *) lfirst(lc) - 1))->lane;
+	bifang_foreach (int32, number, footers->numbers)
+		*number = bifang_fragment_field(f, list_nth(columns, *number - 1))->lane;
 	return &footers->unseen;
 }
 

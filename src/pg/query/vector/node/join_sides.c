@@ -354,16 +354,15 @@ static BifangFragment *
 gather(const BifangJoin *j, Bitmapset *const *columns, BfJoinLane **lanes, int32 *n_lanes)
 {
 	BifangFragment *f = bifang_fragment_new(j->sides[0]->engine, j->sides[0]->host);
-	ListCell *lc;
 
 	*lanes = palloc(sizeof **lanes);
 	*n_lanes = 0;
 	for (int side = 0; side < 2; side++)
-		foreach (lc, j->sides[side]->outputs)
+		bifang_foreach (Expr, output, j->sides[side]->outputs)
 		{
 			const BifangField *field =
-				lfirst(lc) != NULL && bms_is_member(foreach_current_index(lc) + 1, columns[side])
-					? bifang_fragment_field(j->sides[side], lfirst(lc))
+				output != NULL && bms_is_member(foreach_current_index(output) + 1, columns[side])
+					? bifang_fragment_field(j->sides[side], output)
 					: NULL;
 
 			if (field != NULL)

@@ -57,20 +57,19 @@ find_row_work(PlannerInfo *root, List **exprs)
 	List *parts = pull_var_clause((Node *) list_make2(root->processed_tlist, q->havingQual),
 								  PVC_INCLUDE_AGGREGATES | PVC_RECURSE_WINDOWFUNCS |
 									  PVC_RECURSE_PLACEHOLDERS);
-	ListCell *lc;
 
 	*exprs = get_sortgrouplist_exprs(q->groupClause, root->processed_tlist);
 	bifang_foreach (Expr, expr, *exprs)
 		if (!bifang_row_key_equates(
 				bifang_row_key_new(expr, InvalidOid, exprCollation((Node *) expr), false)))
 			return false;
-	foreach (lc, parts)
+	bifang_foreach (Aggref, call, parts)
 	{
-		if (!IsA(lfirst(lc), Aggref))
+		if (!IsA(call, Aggref))
 			continue;
-		if (!bifang_aggregate_is_supported(lfirst(lc)))
+		if (!bifang_aggregate_is_supported(call))
 			return false;
-		bifang_foreach_node (TargetEntry, argument, lfirst_node(Aggref, lc)->args)
+		bifang_foreach_node (TargetEntry, argument, call->args)
 			*exprs = lappend(*exprs, argument->expr);
 	}
 	return true;

@@ -17,92 +17,38 @@
 #include "net/http/address.h"
 #include "pg/server/net.h"
 
-#define LOOK_MS 50
-
-typedef struct Socket
+static bool
+is_ready(BfConnection *c, bool to_send, int32 ms)
 {
-	int fd; /* -1 = none */
-	int32 timeout_s;
-	bool broken; /* an exchange was cut short, so the next bytes would be misread */
-} Socket;
+	struct pollfd p = {.fd = c->fd, .events = to_send ? POLLOUT : POLLIN};
+	int n;
 
-static BfStatus
-await(Socket *s, short events, BfError *err)
-{
-	const BfHost *host = bifang_net_host()->host;
-	int64 end_us = host->now_us(host) + (int64) s->timeout_s * 1000000;
-	struct pollfd p = {.fd = s->fd, .events = events};
-
-	if (s->broken)
-		return bf_net_unreachable(err, "the connection to the metastore is lost");
-	s->broken = true;
-	while (host->now_us(host) < end_us)
-	{
-		int ready;
-
-		BF_TRY(bf_check_cancel(host, err));
-		pgstat_report_wait_start(PG_WAIT_EXTENSION);
-		ready = poll(&p, 1, LOOK_MS);
-		pgstat_report_wait_end();
-		s->broken = ready <= 0;
-		if (ready > 0)
-			return BF_OK;
-	}
-	return bf_net_unreachable(err, "the metastore has not answered within %d seconds",
-							  s->timeout_s);
+	pgstat_report_wait_start(PG_WAIT_EXTENSION);
+	n = poll(&p, 1, ms);
+	pgstat_report_wait_end();
+	return n > 0;
 }
 
-static BfStatus
-send_bytes(void *arg, BfView bytes, BfError *err)
+static int64_t
+transfer(BfConnection *c, const uint8_t *from, uint8_t *to, size_t n)
 {
-	Socket *s = arg;
+	const ssize_t done = from != NULL ? send(c->fd, from, n, MSG_NOSIGNAL) : recv(c->fd, to, n, 0);
 
-	for (size_t at = 0; at < bytes.len;)
-	{
-		ssize_t n;
-
-		BF_TRY(await(s, POLLOUT, err));
-		n = send(s->fd, bytes.ptr + at, bytes.len - at, MSG_NOSIGNAL);
-		if (n < 0 && errno != EINTR && errno != EAGAIN)
-			return bf_net_unreachable(err, "could not send to the metastore: %s", strerror(errno));
-		at += (size_t) Max(n, 0);
-	}
-	return BF_OK;
-}
-
-static BfStatus
-receive_bytes(void *arg, uint8_t *to, size_t room, size_t *got, BfError *err)
-{
-	Socket *s = arg;
-	ssize_t n;
-
-	do
-	{
-		BF_TRY(await(s, POLLIN, err));
-		n = recv(s->fd, to, room, 0);
-	} while (n < 0 && (errno == EINTR || errno == EAGAIN));
-	if (n > 0)
-	{
-		*got = (size_t) n;
-		return BF_OK;
-	}
-	(void) bf_net_unreachable(err, "the metastore has closed the connection");
-	err->hint = "A metastore that demands Kerberos, TLS or framed transport does so at once. These "
-				"are not supported.";
-	return BF_ERR_IO;
+	return done < 0 ? -errno : done;
 }
 
 static void
 close_socket(void *arg)
 {
-	Socket *s = arg;
+	BfConnection *s = arg;
 
 	if (s->fd >= 0)
 	{
 		close(s->fd);
 		ReleaseExternalFD();
 	}
-	*s = (Socket){.fd = -1, .timeout_s = s->timeout_s};
+	s->fd = -1;
+	s->broken = false;
 }
 
 static bool
@@ -118,7 +64,7 @@ is_refused(const struct addrinfo *to)
 }
 
 static BfStatus
-connect_to(Socket *s, const struct addrinfo *to, BfError *err)
+connect_to(BfConnection *s, const struct addrinfo *to, BfError *err)
 {
 	socklen_t size = sizeof(int);
 	int failure = 0;
@@ -136,7 +82,7 @@ connect_to(Socket *s, const struct addrinfo *to, BfError *err)
 		ReleaseExternalFD();
 	if (failure == 0)
 	{
-		BF_TRY(await(s, POLLOUT, err));
+		BF_TRY(bf_connection_await(s, true, err));
 		if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &failure, &size) != 0)
 			failure = errno;
 	}
@@ -152,11 +98,11 @@ bifang_socket_connect(BfArena *a, const char *host, const char *port, int32 time
 	const struct addrinfo wanted = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV};
 	struct addrinfo *all;
 	BfStatus status = BF_ERR_IO;
-	Socket *s;
+	BfConnection *s;
 	int failure;
 
 	BF_NEW(a, s, 1, err);
-	*s = (Socket){.fd = -1, .timeout_s = timeout_s};
+	*s = (BfConnection){bifang_net_host()->host, is_ready, transfer, timeout_s, .fd = -1};
 	if (!bf_arena_on_cleanup(a, close_socket, s))
 		return bf_arena_fail(a, 0, err);
 	failure = getaddrinfo(host, port, &wanted, &all);
@@ -167,6 +113,6 @@ bifang_socket_connect(BfArena *a, const char *host, const char *port, int32 time
 		 to = to->ai_next)
 		status = connect_to(s, to, err);
 	freeaddrinfo(all);
-	*out = (BfWire){send_bytes, receive_bytes, s};
+	*out = bf_connection_wire(s);
 	return status;
 }

@@ -9,7 +9,7 @@
 
 #include "postgres.h"
 
-#include "catalogs/hive/thrift.h"
+#include "catalogs/hive/connection.h"
 
 /* The connection is closed with the arena. */
 extern BfStatus bifang_socket_connect(BfArena *a, const char *host, const char *port,
