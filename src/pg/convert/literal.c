@@ -105,7 +105,7 @@ bifang_literal_begin(int needs)
 	if (needs == BIFANG_LITERAL_INPUT)
 		return level;
 	set_unless(DateStyle == USE_ISO_DATES && (!has_times || DateOrder == DATEORDER_MDY),
-			   "DateStyle", "ISO, MDY", &level);
+			   "DateStyle", has_times ? "ISO, MDY" : "ISO", &level);
 	set_unless(IntervalStyle == INTSTYLE_POSTGRES, "IntervalStyle", "postgres", &level);
 	set_unless(extra_float_digits > 0, "extra_float_digits", "1", &level);
 	set_unless(bytea_output == BYTEA_OUTPUT_HEX, "bytea_output", "hex", &level);

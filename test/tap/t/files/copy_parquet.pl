@@ -31,6 +31,7 @@ for my $case (
 
 	is($copied, $inserted, "$value goes into $type as by INSERT");
 }
+is(sql("COPY (SELECT '01/02/2026' AS c) TO $file; CREATE TABLE days (c date); COPY days FROM $file; SELECT extract(month FROM c) FROM days"), 2, 'a string has the session\'s order of day and month');
 sql('RESET TimeZone; RESET DateStyle; RESET IntervalStyle');
 is(sql("COPY (SELECT ROW($late)::fine AS c) TO $file; CREATE TABLE members (c coarse); COPY members FROM $file; SELECT (c).ts FROM members"), '2026-01-02 10:00:01', 'members are rounded too');
 is(sql("COPY (SELECT timestamp $late AS c, 7 AS \"N\") TO $file; CREATE TABLE lake (c timestamp(0) PRIMARY KEY, n text) USING bifang; COPY lake FROM $file; TABLE lake"),
