@@ -53,11 +53,18 @@ typedef struct BfObstacle
 /* It ends with a row whose query is NULL. */
 extern const BfObstacle bf_definition_obstacles[];
 
-/* A format for the elements of CREATE TABLE that LIKE stands for. Its arguments say whether
- * defaults, generated columns, identities and checks are included. */
+/* A format for the elements of CREATE TABLE that LIKE stands for. Its arguments are 0 to leave out
+ * defaults, generated columns, identities and checks. A regclass constant becomes a number, because
+ * the new table or its sequence may hide the name before the constant is read. */
 #define BF_DEFINITION_ELEMENTS                                                                     \
-	"WITH o (rel, defaults, generated, identities, checks) AS (VALUES ($1, %s, %s, %s, %s))"       \
-	" SELECT concat(string_agg(element, ', ' ORDER BY attnum, element)) FROM o, LATERAL ("         \
+	"WITH o (rel, defaults, generated, identities, checks)"                                        \
+	" AS (VALUES ($1, %u > 0, %u > 0, %u > 0, %u > 0))"                                            \
+	" SELECT concat(string_agg((SELECT string_agg(coalesce("                                       \
+	"  quote_literal(to_regclass(replace(m[2], $$''$$, $$'$$))::oid) || m[3], m[1]),"              \
+	"  '' ORDER BY n)"                                                                             \
+	"  FROM regexp_matches(element, $$('((?:[^']|'')*)'(::(?:pg_catalog[.])?regclass)(?![[])"      \
+	"|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"                   \
+	" ', ' ORDER BY attnum, element)) FROM o, LATERAL ("                                           \
 	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
 	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
 	"  'COLLATE ' || nullif(attcollation, typcollation)::regcollation,"                            \

@@ -181,7 +181,7 @@ bifang_utility_create_foreign(const BifangUtility *u, Node *stmt)
 		!is_ours(GetForeignServerByName(create->servername, true)))
 		return false;
 	if (BIFANG_FOREIGN_TABLES_HAVE_LIKE)
-		bifang_utility_warn_of_like(&create->base);
+		(void) bifang_utility_complete_like(&create->base);
 	else
 		c.liked = bifang_utility_expand_like(create);
 	create_foreign(u, create, c);
@@ -269,7 +269,7 @@ bifang_utility_create(const BifangUtility *u, Node *stmt)
 		const bool wants_lake =
 			create->accessMethod != NULL && strcmp(create->accessMethod, METHOD) == 0;
 
-		if (!bifang_utility_like_lake(create) && !wants_lake)
+		if (!bifang_utility_complete_like(create) && !wants_lake)
 			return false;
 		bifang_utility_pass_hinted(
 			u, create,
@@ -286,7 +286,7 @@ bifang_utility_create(const BifangUtility *u, Node *stmt)
 	given = create->accessMethod;
 	if (bifang_utility_wants_lake(&create->accessMethod, create->relation, true))
 		bifang_utility_create_lake(u, create, NULL);
-	else if (bifang_utility_like_lake(create) || create->accessMethod != given)
+	else if (bifang_utility_complete_like(create) || create->accessMethod != given)
 		bifang_utility_pass(u, create);
 	else
 		return false;

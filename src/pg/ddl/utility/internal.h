@@ -109,10 +109,9 @@ typedef struct BifangLiked
 
 /* Replaces each LIKE with columns, constraints and options. */
 extern BifangLiked bifang_utility_expand_like(CreateForeignTableStmt *stmt);
-/* For a LIKE that PostgreSQL expands for a foreign table. */
-extern void bifang_utility_warn_of_like(CreateStmt *stmt);
-/* Gives a heap table the key of a lake table that it is LIKE. False: nothing was changed. */
-extern bool bifang_utility_like_lake(CreateStmt *stmt);
+/* For a LIKE that PostgreSQL expands. A heap table gets the key of a lake table, and a foreign
+ * table a warning for each key. False: nothing was changed. */
+extern bool bifang_utility_complete_like(CreateStmt *stmt);
 
 /* create_as.c */
 

@@ -41,22 +41,16 @@ static const struct
 					  {"key_column", CREATE_TABLE_LIKE_INDEXES},
 					  {"on_conflict", CREATE_TABLE_LIKE_INDEXES}};
 
-static const char *
-includes(const TableLikeClause *like, bits32 what)
-{
-	return (like->options & what) != 0 ? "true" : "false";
-}
-
 /* The elements are analyzed with the statement's own, so under the session's array_nulls. A key
  * gets a name of its own. */
 static List *
 elements_of(const TableLikeClause *like, Oid relid)
 {
+	const bits32 has = like->options;
 	const char *text = linitial(bifang_definition_texts(
-		relid, psprintf(BF_DEFINITION_ELEMENTS, includes(like, CREATE_TABLE_LIKE_DEFAULTS),
-						includes(like, CREATE_TABLE_LIKE_GENERATED),
-						includes(like, CREATE_TABLE_LIKE_IDENTITY),
-						includes(like, CREATE_TABLE_LIKE_CONSTRAINTS))));
+		relid, psprintf(BF_DEFINITION_ELEMENTS, has & CREATE_TABLE_LIKE_DEFAULTS,
+						has & CREATE_TABLE_LIKE_GENERATED, has & CREATE_TABLE_LIKE_IDENTITY,
+						has & CREATE_TABLE_LIKE_CONSTRAINTS)));
 	List *elements =
 		castNode(CreateStmt, bifang_utility_parse(psprintf("CREATE TABLE t (%s)", text)))
 			->tableElts;
@@ -330,37 +324,25 @@ take_checks(TableLikeClause *like, Oid source)
 	return checks;
 }
 
-/* Adds what PostgreSQL does not copy itself. */
-static void
-complete_like(CreateStmt *stmt, TableLikeClause *like, bool takes_key)
-{
-	Relation source = open_source(like);
-	const List *key = key_of(like, source, takes_key, &(List *){NIL});
-
-	stmt->tableElts = list_concat(stmt->tableElts, constraint_of(key));
-	stmt->tableElts = list_concat(stmt->tableElts, take_checks(like, RelationGetRelid(source)));
-	relation_close(source, NoLock);
-}
-
-void
-bifang_utility_warn_of_like(CreateStmt *stmt)
-{
-	bifang_foreach (TableLikeClause, like, list_copy(stmt->tableElts))
-		if (IsA(like, TableLikeClause))
-			complete_like(stmt, like, false);
-}
-
 /* A partitioned table with a key could have no lake partitions. */
 bool
-bifang_utility_like_lake(CreateStmt *stmt)
+bifang_utility_complete_like(CreateStmt *stmt)
 {
-	const bool takes_key = stmt->partspec == NULL && !has_key(stmt->tableElts);
+	const bool is_foreign = IsA(stmt, CreateForeignTableStmt);
+	const bool takes_key = !is_foreign && stmt->partspec == NULL && !has_key(stmt->tableElts);
 	bool is_changed = false;
 
 	bifang_foreach (TableLikeClause, like, list_copy(stmt->tableElts))
-		if (IsA(like, TableLikeClause) && OidIsValid(bifang_utility_table(like->relation)))
+		if (IsA(like, TableLikeClause) &&
+			(is_foreign || OidIsValid(bifang_utility_table(like->relation))))
 		{
-			complete_like(stmt, like, takes_key);
+			Relation source = open_source(like);
+			const List *key = key_of(like, source, takes_key, &(List *){NIL});
+
+			stmt->tableElts = list_concat(stmt->tableElts, constraint_of(key));
+			stmt->tableElts =
+				list_concat(stmt->tableElts, take_checks(like, RelationGetRelid(source)));
+			relation_close(source, NoLock);
 			is_changed = true;
 		}
 	return is_changed;

@@ -220,6 +220,9 @@ is(sql(q{BEGIN; CREATE TABLE source (u text DEFAULT upper('a'), d date DEFAULT '
 	SET LOCAL search_path = public, pg_catalog; CREATE TABLE copied (LIKE source INCLUDING DEFAULTS) USING bifang WITH (server = 'lake'); INSERT INTO copied DEFAULT VALUES RETURNING *;
 	SELECT bifang.move_to_lake('part', 'lake'); INSERT INTO part DEFAULT VALUES RETURNING *; SELECT bifang.move_to_heap('part');
 	SELECT count(*) FROM pg_index WHERE indrelid = 'part'::regclass; ROLLBACK}), "A|2026-01-01\n0\nA|2026-01-01\n1\n1", 'LIKE and moves keep the names that the search path hides');
+is(sql(q{BEGIN; CREATE SEQUENCE copied_id_seq START 100; CREATE TABLE source (n int DEFAULT nextval('copied_id_seq'), "it's" text DEFAULT $$'source'::regclass$$, r regclass[] DEFAULT '{source}');
+	SET LOCAL search_path = lake, public; CREATE TABLE copied (id serial, LIKE source INCLUDING DEFAULTS) USING bifang WITH (server = 'lake');
+	INSERT INTO copied DEFAULT VALUES RETURNING *; ROLLBACK}), "1|100|'source'::regclass|{source}", 'LIKE keeps a sequence that the new table\'s own hides');
 is(sql(q{BEGIN; CREATE TABLE source (k text COLLATE "und-x-icu") PARTITION BY LIST ((k COLLATE "C" < 'a')); CREATE TABLE part PARTITION OF source FOR VALUES IN (true);
 	INSERT INTO source VALUES ('Z'); SELECT bifang.move_to_lake('part', 'lake'); SELECT bifang.move_to_heap('part'); ROLLBACK}), "1\n1", 'a move checks its bounds with the collations of the key');
 
