@@ -3,9 +3,11 @@
  */
 #include "pg/catalog/point.h"
 
+#include "access/relation.h"
 #include "access/xact.h"
 #include "datatype/timestamp.h"
 #include "utils/fmgrprotos.h"
+#include "utils/rel.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -145,6 +147,23 @@ bifang_point_wanted(const BifangOptions *o)
 			TIMESTAMP_IS_NOBEGIN(t) ? PG_INT64_MIN : t / 1000 - (t % 1000 < 0) + BIFANG_UNIX_MSECS;
 	}
 	return at;
+}
+
+bool
+bifang_may_break_constraints(Oid relid)
+{
+	Relation rel = relation_open(relid, NoLock);
+	const TupleConstr c = rel->rd_att->constr != NULL ? *rel->rd_att->constr : (TupleConstr){0};
+	BifangOptions o;
+
+	relation_close(rel, NoLock);
+	if (!c.has_not_null && c.num_check == 0)
+		return false;
+	bifang_options_get(relid, &o);
+	return (c.has_not_null && (o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
+							   o.invalid_text == BF_INVALID_TEXT_NULL)) ||
+		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
+							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
 }
 
 /* `table` is that of the metadata file, or NULL if it must be opened. */

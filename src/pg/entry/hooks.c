@@ -13,17 +13,20 @@
 #include "optimizer/paths.h"
 #include "optimizer/plancat.h"
 #include "storage/ipc.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
 #include "pg/admin/hooks.h"
-#include "pg/catalog/option/options.h"
+#include "pg/catalog/point.h"
 #include "pg/ddl/events.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
+#include "pg/server/lists.h"
 #include "pg/server/shared.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 
 static shmem_request_hook_type next_shmem_request;
@@ -65,6 +68,7 @@ on_shmem_startup(void)
 static PlannedStmt *
 on_plan(Query *query, const char *text, int options, ParamListInfo params)
 {
+	const int level = NewGUCNestLevel(); /* ends the setting of on_relation_info */
 	List *partitions = NIL;
 	PlannedStmt *stmt;
 
@@ -73,18 +77,29 @@ on_plan(Query *query, const char *text, int options, ParamListInfo params)
 								  next_planner != NULL ? next_planner : standard_planner,
 								  bifang_vectors_leave_candidates);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
+	AtEOXact_GUC(true, level);
 	return stmt;
 }
 
-/* An earlier snapshot, a deleted row of the change feed and a bad record can have NULL in a column
- * that is NOT NULL. A cached plan may read any of them, so the planner must keep tests for NULL. */
+/* An earlier snapshot, a deleted row of the change feed and a bad record can break constraints. So
+ * the planner must keep tests for NULL, also those of a parent, whose partitions it sees later. No
+ * hook can hide one table from constraint exclusion, so that is off for the rest of the plan. */
 static void
 on_relation_info(PlannerInfo *root, Oid relid, bool is_parent, RelOptInfo *rel)
 {
+	const bool is_ours = OidIsValid(rel->serverid) && bifang_table_is_ours(relid);
+
 	if (next_relation_info != NULL)
 		next_relation_info(root, relid, is_parent, rel);
-	if (OidIsValid(rel->serverid) && bifang_table_is_ours(relid))
+	bifang_foreach (const IndexOptInfo, index, rel->indexlist)
+		is_parent &= !index->unique; /* such a parent has no foreign partition */
+	if (is_ours || is_parent)
 		bifang_forget_not_null(rel);
+	if (is_ours && bifang_may_break_constraints(relid))
+	{
+		(void) NewGUCNestLevel(); /* on_plan does not run for the query that loads the library */
+		bifang_capture_set("constraint_exclusion", "off");
+	}
 }
 
 static bool

@@ -8,6 +8,7 @@
 #include "catalog/namespace.h"
 #include "utils/datetime.h"
 #include "utils/guc.h"
+#include "utils/plancache.h"
 #include "utils/rls.h"
 #include "utils/timestamp.h"
 
@@ -40,6 +41,14 @@ static void
 assign_simd(bool value, void *extra)
 {
 	bf_kernels_use_simd(value);
+}
+
+/* A plan for current rows may have left a table out because of its constraints. */
+static void
+assign_point(const char *value, void *extra)
+{
+	if (value[0] != '\0')
+		ResetPlanCache();
 }
 
 /* What is set is looked at in configuration files too, at a start and without a transaction: these
@@ -184,6 +193,8 @@ define(const BfSetting *s)
 		[BF_SETTING_CHECK_LAG_ACTION] = check_lag_action,
 	};
 	void *value = (char *) &bifang_settings + s->offset;
+	const bool is_point = value == &bifang_as_of_snapshot || value == &bifang_as_of_timestamp ||
+						  value == &bifang_ref || value == &bifang_changes_since;
 	GucContext who = s->configured					 ? PGC_SIGHUP
 					 : s->seconds || s->administered ? PGC_SUSET
 													 : PGC_USERSET;
@@ -202,7 +213,7 @@ define(const BfSetting *s)
 	else
 		DefineCustomStringVariable(s->name, s->about, s->more, value,
 								   s->initial != NULL ? s->initial : "", who, 0, checks[s->check],
-								   NULL, NULL);
+								   is_point ? assign_point : NULL, NULL);
 }
 
 void

@@ -328,6 +328,22 @@ is(sql('SELECT sum(digits), sum(c) FROM lake.t'), sql('SELECT sum(id), count(*) 
 is(sql("ALTER TABLE lake.t ADD later int NOT NULL DEFAULT 5; SET bifang.as_of_snapshot = '$snapshot'; SELECT count(*) > 0 FROM lake.t WHERE later IS NULL; RESET ALL; ALTER TABLE lake.t DROP later"), 't',
 	'IS NULL finds the past of a column that is NOT NULL');
 
+# Rows need not obey a constraint that came later, and the planner must not exclude their table by it.
+sql(q{CREATE TABLE ages (k int, c int) PARTITION BY LIST (k); CREATE FOREIGN TABLE past PARTITION OF ages DEFAULT SERVER lake OPTIONS (managed 'true')});
+my $start = sql(q{INSERT INTO past VALUES (0, 1); SELECT FROM bifang.flush('past')}) . sql(q{SELECT bifang.position('past')});
+my $earlier = sql(q{INSERT INTO past VALUES (1, NULL), (2, -1); SELECT FROM bifang.flush('past')}) . sql('SELECT clock_timestamp()');
+sql(qq{UPDATE past SET c = 1; SELECT bifang.flush('past'); ALTER TABLE ages ALTER c SET NOT NULL, ADD CHECK (c > 0); CREATE TABLE frozen (LIKE ages INCLUDING CONSTRAINTS) PARTITION BY LIST (k);
+	CREATE FOREIGN TABLE named PARTITION OF frozen DEFAULT SERVER lake OPTIONS ("table" 'past', as_of_timestamp '$earlier')});
+sub breaking { my (@tables) = @_; return 'SELECT ' . join ', ', map { "(SELECT count(*) FROM $_ t WHERE c IS NULL), (SELECT count(*) FROM $_ t WHERE c < 0)" } @tables }
+my $prepared = q{LOAD 'bifang_fdw'; PREPARE q AS } . breaking('ages', '(TABLE past UNION ALL TABLE past)') . '; EXECUTE q;';
+is(sql("$prepared SET bifang.as_of_timestamp = '$earlier'; EXECUTE q; SHOW constraint_exclusion"), "0|0|0|0\n1|1|2|2\npartition", 'a prepared query finds earlier rows that break a constraint');
+is(sql("$prepared SET bifang.changes_since = '$start'; EXECUTE q"), "0|0|0|0\n1|1|2|2", '... and such changes');
+is(sql(q{LOAD 'bifang_fdw'; SET constraint_exclusion = on;} . breaking('frozen', 'named')), '1|1|1|1', '... and so does a table with the option');
+unlike(sql('EXPLAIN SELECT FROM ages WHERE c < 0'), qr/Scan/, 'a constraint still excludes current rows');
+is(sql(q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake OPTIONS (managed 'true'); INSERT INTO wide VALUES (1e12);
+	CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null');
+	SELECT count(*) FROM (TABLE narrow UNION ALL TABLE narrow) t WHERE n IS NULL}), 2, 'NOT NULL excludes no table that reads a misfit as NULL');
+
 # A consumer that is up to date is told too, also of rows that were never flushed.
 for my $flush (q{}, q{SELECT FROM bifang.flush('fed')})
 {
