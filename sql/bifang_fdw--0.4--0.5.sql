@@ -89,6 +89,7 @@ COMMENT ON TABLE bifang.last_file IS 'The metadata file with which each table wa
 COMMENT ON COLUMN bifang.last_file.table_key IS 'The table''s uuid, or its directory if only other engines have written it.';
 REVOKE ALL ON bifang.last_file FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.last_file', '');
+CREATE TRIGGER guard_restore BEFORE INSERT ON bifang.last_file FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
 
 CREATE TABLE bifang.mirror_copy (
 	staging regclass PRIMARY KEY,
