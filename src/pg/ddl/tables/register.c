@@ -175,9 +175,10 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_di
 {
 	const char *dropped = by_directory || log->n > 0 ? file_of_drop(lake->table) : NULL;
 	const char *last;
+	bool is_unknown;
 
 	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log,
-				dropped != NULL ? bf_path_name(dropped) : NULL, &last);
+				dropped != NULL ? bf_path_name(dropped) : NULL, &last, &is_unknown);
 	if (last != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
@@ -194,6 +195,10 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_di
 				 errhint("Unless you mean that file, drop the table without purge, and register "
 						 "\"%s\".",
 						 bifang_shown(dropped))));
+	else if (is_unknown)
+		ereport(WARNING, (errmsg("the table's last metadata file cannot be read"),
+						  errdetail("Rows that were updated after this file are there twice."),
+						  errhint("Look for such rows, and delete their old versions.")));
 }
 
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */

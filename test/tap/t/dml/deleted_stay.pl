@@ -186,6 +186,13 @@ system_or_bail('cp', '-a', $copied =~ s{/metadata/.*}{}rx, "$dir/copy");
 sql(registering('copied', $copied =~ s{.*(?=/metadata/)}{$dir/copy}rx) . 'UPDATE copied SET i = 2;' . dropping('copied'));
 like((outcome($node, registering('copied', $copied)))[2], qr{WARNING.*there[ ]twice.*\Q$dir\E/copy}sx, 'a table that went on in a copy of its directory gets a warning');
 
+my ($untold) = fork_table('untold', 'UPDATE untold SET i = 2');
+my ($untold_uuid) = slurp_file($untold) =~ /"table-uuid"\s*:\s*"([^"]+)"/x;
+system_or_bail('cp', $untold, $untold =~ s{[^/]*$}{00099-$_.metadata.json}rx) for 'a', 'b';
+system_or_bail('rm', $untold =~ s{/metadata/.*}{/_bifang/_committed}rx);
+like((outcome($node, "DELETE FROM bifang.last_file WHERE table_key = '$untold_uuid';" . registering('untold', $untold)))[2],
+	qr/WARNING.*there[ ]twice/sx, 'an older file gets a warning if nothing tells the last one');
+
 sql('CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $node->safe_psql('restored', slurp_file("$dir/dump"));
