@@ -64,6 +64,14 @@ same_mount(const char *a, const char *b)
 	return (x.stx_mask & y.stx_mask & STATX_MNT_ID) == 0 || x.stx_mnt_id == y.stx_mnt_id;
 }
 
+char *
+bifang_real_path(const char *path)
+{
+	char real[PATH_MAX];
+
+	return path[0] == '/' && realpath(path, real) != NULL ? pstrdup(real) : NULL;
+}
+
 bool
 bifang_in_data_directory(const char *path)
 {

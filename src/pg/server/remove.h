@@ -24,6 +24,8 @@ typedef struct BifangFileId
 extern bool bifang_file_id(const char *path, BifangFileId *id);
 /* One file by two names? By text when one of them isn't there. */
 extern bool bifang_same_file(const char *a, const char *b);
+/* Without its links; palloc'd. NULL unless it is an absolute local path that exists. */
+extern char *bifang_real_path(const char *path);
 /* Does it lie in the data directory, wherever links lead, and not in what is mounted into it? Then
  * a copy of the data directory has a copy of it. */
 extern bool bifang_in_data_directory(const char *path);

@@ -5,6 +5,8 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
+#include "pg/server/remove.h"
+#include "store/uri.h"
 
 typedef struct Row
 {
@@ -17,11 +19,18 @@ typedef struct Row
 static const Size columns[] = {AT(key), AT(path) | BIFANG_AS_PATH};
 static const BifangFields fields = BIFANG_FIELDS("last_file", Row, AT(place), columns);
 
+/* A directory has one row, whichever link or scheme leads to it. */
 static Row
 row_of(const char *key)
 {
-	Row row = {bifang_shown(key)};
+	const char *real = bifang_real_path(key);
+	Row row = {0};
 
+	if (bf_is_uri(key))
+		key = strchr(key, ':') + 1;
+	else if (real != NULL)
+		key = bifang_rows_stored_path(real);
+	row.key = pstrdup(bifang_shown(key));
 	if (bifang_rows_exist("last_file"))
 		(void) bifang_fields_find(
 			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}}, &row);

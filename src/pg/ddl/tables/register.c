@@ -34,6 +34,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
 #include "pg/server/storage/listing.h"
@@ -81,20 +82,15 @@ same_uuid(void *arg, const BifangLakeTable *row)
 	return true;
 }
 
-typedef struct Attached
-{
-	List *ledgers; /* BifangLedger * */
-} Attached;
-
 static bool
 drop_attached(void *arg, const BifangLakeTable *row)
 {
-	Attached *a = arg;
+	List **ledgers = arg;
 	ListCell *lc;
 
-	foreach (lc, a->ledgers)
+	foreach (lc, *ledgers)
 		if (((BifangLedger *) lfirst(lc))->table_id == row->id)
-			a->ledgers = foreach_delete_current(a->ledgers, lc);
+			*ledgers = foreach_delete_current(*ledgers, lc);
 	return true;
 }
 
@@ -104,32 +100,28 @@ drop_attached(void *arg, const BifangLakeTable *row)
 static List *
 ledgers_left(const BifangLakeTable *row)
 {
-	Attached a = {NIL};
-	List *all = bifang_catalog_all_ledgers(NULL);
-	ListCell *lc;
+	List *left = NIL;
 
-	foreach (lc, all)
-		if (strcmp(((BifangLedger *) lfirst(lc))->table_uuid, row->uuid) == 0)
-			a.ledgers = lappend(a.ledgers, lfirst(lc));
-	if (a.ledgers != NIL)
-		bifang_catalog_visit_tables(drop_attached, &a);
-	foreach (lc, a.ledgers)
+	bifang_foreach (BifangLedger, l, bifang_catalog_all_ledgers(NULL))
+		if (strcmp(l->table_uuid, row->uuid) == 0)
+			left = lappend(left, l);
+	if (left != NIL)
+		bifang_catalog_visit_tables(drop_attached, &left);
+	bifang_foreach (const BifangLedger, l, left)
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		if (strcmp(l->catalog, row->catalog) != 0 && !superuser())
 			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 							errmsg("rows of table %s.%s are in ledgers of another catalog", row->ns,
 								   row->name),
 							errhint("A superuser can register the table with all its rows.")));
-		if (l->table_id != ((BifangLedger *) linitial(a.ledgers))->table_id)
+		if (l->table_id != ((BifangLedger *) linitial(left))->table_id)
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 							errmsg("rows of two tables have uuid %s", row->uuid),
 							errdetail("Ledger " INT64_FORMAT
 									  " is of another one than ledger " INT64_FORMAT ".",
-									  l->id, ((BifangLedger *) linitial(a.ledgers))->id)));
+									  l->id, ((BifangLedger *) linitial(left))->id)));
 	}
-	return a.ledgers;
+	return left;
 }
 
 /* The table comes with coverage of ledgers. Those that this database does not know must not be
@@ -159,8 +151,6 @@ file_of_drop(const BfIceTable *t)
 	const char *dir = bifang_table_directory(t->metadata_path);
 	const char *path = bifang_last_file(t->metadata->uuid);
 
-	if (path == NULL)
-		path = bifang_last_file(dir);
 	if (path == NULL && bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY) != NULL &&
 		bifang_witness_says_dropped(t->location.store, dir))
 		path = psprintf("%s/metadata/%s", dir, bifang_witness_read(t->location.store, dir));
@@ -171,9 +161,8 @@ file_of_drop(const BfIceTable *t)
  * the user knows whether a commit elsewhere has made it. An older one is a rollback, and the drop
  * has removed the record of what was updated. */
 static void
-check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_directory)
+check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char *dropped)
 {
-	const char *dropped = by_directory || log->n > 0 ? file_of_drop(lake->table) : NULL;
 	const char *last;
 	bool is_unknown;
 
@@ -201,6 +190,19 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_di
 						  errhint("Look for such rows, and delete their old versions.")));
 }
 
+/* A drop by the directory is the later one, but the log belongs to the drop by the uuid. */
+static void
+check_drops(BfArena *a, const BifangLake *lake, const BfCoverage *log)
+{
+	const char *dropped = file_of_drop(lake->table);
+	const char *later = bifang_last_file(bifang_table_directory(lake->table->metadata_path));
+
+	if (later == NULL || (dropped != NULL && log->n > 0))
+		check_file(a, lake, log, dropped);
+	if (later != NULL)
+		check_file(a, lake, log, later);
+}
+
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
 static void
 refuse_left(BfStore *store, const char *dir, const char *uuid)
@@ -217,12 +219,8 @@ refuse_left(BfStore *store, const char *dir, const char *uuid)
 static void
 forget_dropped(const char *uuid)
 {
-	List *dropped = bifang_dropped_tables();
-	ListCell *lc;
-
-	foreach (lc, dropped)
-		if (strcmp(((BifangDropped *) lfirst(lc))->table.uuid, uuid) == 0 &&
-			!bifang_dropped_take(lfirst(lc)))
+	bifang_foreach (const BifangDropped, d, bifang_dropped_tables())
+		if (strcmp(d->table.uuid, uuid) == 0 && !bifang_dropped_take(d))
 			bifang_rows_refuse();
 }
 
@@ -314,7 +312,8 @@ bifang_register_table(PG_FUNCTION_ARGS)
 		row.id = ((BifangLedger *) linitial(left))->table_id;
 	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
 	check_foreign_coverage(lake, &log);
-	check_file(arena, lake, &log, !bifang_same_file(location, metadata_path));
+	if (log.n > 0 || !bifang_same_file(location, metadata_path))
+		check_drops(arena, lake, &log);
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

@@ -240,6 +240,7 @@ bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 {
 	const char *dir = bifang_table_directory(row->metadata_location);
 
+	bifang_last_file_set(dir, NULL);
 	bifang_last_file_set(row->uuid != NULL ? row->uuid : dir, row->metadata_location);
 	say_at_commit(row->uuid, dir,
 				  psprintf("%s" DROPPED "%s", strrchr(row->metadata_location, '/') + 1,
@@ -249,6 +250,7 @@ bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 void
 bifang_witness_purge(const char *table_uuid, const char *table_dir)
 {
+	bifang_last_file_set(table_dir, NULL);
 	bifang_last_file_set(table_uuid, NULL);
 	say_at_commit(table_uuid, table_dir, BIFANG_WITNESS_PURGED);
 }

@@ -193,6 +193,25 @@ system_or_bail('rm', $untold =~ s{/metadata/.*}{/_bifang/_committed}rx);
 like((outcome($node, "DELETE FROM bifang.last_file WHERE table_key = '$untold_uuid';" . registering('untold', $untold)))[2],
 	qr/WARNING.*there[ ]twice/sx, 'an older file gets a warning if nothing tells the last one');
 
+# Registers and drops a table as an engine does through JDBC, whose row has no uuid.
+sub engine_visit
+{
+	return "INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location) VALUES ('lake', 'public', 'visit', 'file:$_[0]');
+		DELETE FROM bifang.iceberg_tables WHERE table_name = 'visit';";
+}
+
+my ($visited) = fork_table('visited', 'SELECT');
+my $visit = $visited =~ s{[^/]*$}{00001-visit.metadata.json}rx;
+system_or_bail('cp', $visited, $visit);
+symlink $visited =~ s{/metadata/.*}{}rx, "$dir/other" or die "$dir/other: $!";
+for my $path ($visited, $visited =~ s{.*(?=/metadata/)}{$dir/other}rx)
+{
+	like((outcome($node, engine_visit($visit) . registering('visited', $path) . dropping('visited')))[2], qr/WARNING.*\Q$visit\E/sx, 'the file of a later drop by an engine is named');
+}
+is((outcome($node, registering('visited', $visited)))[2], q{}, 'until the next drop');
+my ($revisited) = fork_table('revisited', 'UPDATE revisited SET i = 2');
+like((outcome($node, engine_visit($revisited) . registering('revisited', $revisited)))[2], $doubled, 'that file must still fit the log');
+
 sql('CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $node->safe_psql('restored', slurp_file("$dir/dump"));
