@@ -150,12 +150,8 @@ is_settled(const BifangLedger *l)
 static void
 look_for_ledgers(Adoption *a, List *ledgers)
 {
-	ListCell *lc;
-
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (is_settled(l))
 			continue;
@@ -314,7 +310,6 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	Adoption a = {.force = PG_GETARG_BOOL(0)};
 	Snapshot snap;
 	List *ledgers;
-	ListCell *lc;
 
 	PreventCommandIfReadOnly("bifang.adopt()");
 	/* Marks stay when rows roll back: what they are about must have been committed. */
@@ -332,8 +327,8 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	if (!bifang_catalog_is_adopted())
 		bifang_catalog_set_adopted();
 	a.taken += bifang_old_markers_replace();
-	foreach (lc, ledgers)
-		adopt_ledger(&a, lfirst(lc));
+	bifang_foreach (const BifangLedger, l, ledgers)
+		adopt_ledger(&a, l);
 	bifang_catalog_visit_tables(visit_table, &a);
 	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);

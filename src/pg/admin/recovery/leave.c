@@ -28,6 +28,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
@@ -123,13 +124,9 @@ static void
 tell_ledgers(void)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	List *ledgers = bifang_catalog_all_ledgers(snap);
-	ListCell *lc;
 
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, bifang_catalog_all_ledgers(snap))
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		tell_ledger(bifang_catalog_ledger(l->id, snap), snap);
 	}

@@ -259,14 +259,12 @@ bind_foreign_table(Oid relid, const BifangLakeTable *row)
 static void
 bind_foreign_tables(const BifangOptions *o, const BifangLakeTable *row)
 {
-	List *tables = bifang_foreign_tables(o->serverid);
 	BifangOptions server;
-	ListCell *lc;
 
 	bifang_server_options_get(o->serverid, &server);
-	foreach (lc, tables)
-		if (is_found_there(lfirst_oid(lc), server, row))
-			bind_foreign_table(lfirst_oid(lc), row);
+	bifang_foreach_oid (relid, bifang_foreign_tables(o->serverid))
+		if (is_found_there(relid, server, row))
+			bind_foreign_table(relid, row);
 	CommandCounterIncrement();
 }
 
