@@ -16,6 +16,7 @@
 #include "replication/decode.h"
 #include "replication/logical.h"
 #include "replication/slot.h"
+#include "storage/procarray.h"
 #include "utils/hsearch.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
@@ -136,15 +137,15 @@ add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 	}
 }
 
-/* A partition may be gone before a mirror has seen it in the catalog. */
+/* A partition may be gone before a mirror has seen it in the catalog. One whose commit is still
+ * waiting for a standby is not in the catalog yet. */
 static void
 name_partition(BifangDecoder *d, TransactionId xid, Oid relid)
 {
 	MemoryContext caller = MemoryContextSwitchTo(d->change_cxt);
-	bool is_named;
 
-	(void) hash_search(d->other_partitions, &relid, HASH_ENTER, &is_named);
-	bifang_foreach_oid (ancestor, is_named ? NIL : get_partition_ancestors(relid))
+	(void) hash_search(d->other_partitions, &relid, HASH_ENTER, NULL);
+	bifang_foreach_oid (ancestor, get_partition_ancestors(relid))
 	{
 		bifang_message_begin(&d->message, 'P', ancestor);
 		pq_sendint32(&d->message, relid);
@@ -163,7 +164,9 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	Leaf *leaf = hash_search(d->leaves, &RelationGetRelid(rel), HASH_FIND, NULL);
 	MemoryContext caller;
 
-	if (leaf == NULL && rel->rd_rel->relispartition)
+	if (leaf == NULL && rel->rd_rel->relispartition &&
+		hash_search(d->other_partitions, &RelationGetRelid(rel), HASH_FIND, NULL) == NULL &&
+		!TransactionIdIsInProgress(txn->xid))
 		name_partition(d, txn->xid, RelationGetRelid(rel));
 	if (leaf == NULL)
 		return;
@@ -289,12 +292,13 @@ new_table(const char *name, Size entry_bytes)
 }
 
 /* A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
- * tablespaces may have the same file node. */
+ * tablespaces may have the same file node. A table that was altered lately may be detached. */
 static void
 find_other_filenodes(BifangDecoder *d)
 {
 	Relation rel = table_open(RelationRelationId, AccessShareLock);
 	HTAB *ours = new_table("bifang own tables", sizeof(Oid));
+	bool has_partitions = false;
 
 	for (int pass = 0; pass < 2; pass++)
 	{
@@ -306,11 +310,15 @@ find_other_filenodes(BifangDecoder *d)
 			const FormData_pg_class *c = (Form_pg_class) GETSTRUCT(tuple);
 			const bool is_leaf = hash_search(d->leaves, &c->oid, HASH_FIND, NULL) != NULL;
 
+			has_partitions |= is_leaf && c->relispartition;
 			if (pass == 0 && is_leaf)
 				(void) hash_search(ours, &c->reltoastrelid, HASH_ENTER, NULL);
 			if (pass == 0 && (c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
 				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_ENTER, NULL);
-			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL))
+			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL ||
+							  (has_partitions &&
+							   TransactionIdFollowsOrEquals(HeapTupleHeaderGetXmin(tuple->t_data),
+															MyReplicationSlot->data.catalog_xmin))))
 				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL);
 		}
 		systable_endscan(scan);
@@ -352,12 +360,12 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	bifang_foreach_oid (leaf, leaves)
 		((Leaf *) hash_search(d->leaves, &leaf, HASH_ENTER, NULL))->is_described = false;
 	decoder = *out = d;
-	find_other_filenodes(d);
 	bifang_slot_acquire(slot);
 	d->has_slot = true;
 	if (MyReplicationSlot == NULL || MyReplicationSlot->data.confirmed_flush > u->reached)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("replication slot \"%s\" was advanced by somebody else", slot)));
+	find_other_filenodes(d);
 	bifang_decoder_confirm(d);
 	is_running = true;
 	d->ctx = CreateDecodingContext(u->reached, NIL, false, BIFANG_LOCAL_WAL, NULL, NULL, NULL);

@@ -1,6 +1,7 @@
 # Rows that the source of a mirror removes without a DELETE, partitions that are published as their root, and columns after a lost slot.
 use strict;
 use warnings;
+use IPC::Run;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -78,9 +79,25 @@ sub passing_partition
 	app(q{CREATE TABLE stays PARTITION OF brief1 FOR VALUES FROM (0) TO (10); INSERT INTO brief VALUES (1)});
 	ingest();
 	is(ids('brief') . warnings_of('brief'), '1', 'a new partition gives no warning');
+	sql(q{SET synchronous_commit = local; ALTER SYSTEM SET synchronous_standby_names = 'nobody'});
+	$lake->reload;
+	$lake->safe_psql('postgres', 'CHECKPOINT');
+	my $waiting = IPC::Run::start([ 'psql', '-Xq', $lake->connstr('postgres'), '-c',
+		'CREATE TABLE shop.waits PARTITION OF shop.brief FOR VALUES FROM (20) TO (30); INSERT INTO shop.brief VALUES (21)' ]);
+	$lake->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event = 'SyncRep'});
+	ingest();
+	sql('ALTER SYSTEM RESET synchronous_standby_names');
+	$lake->reload;
+	$waiting->finish;
+	ingest();
+	is(ids('brief') . warnings_of('brief'), '1 21', 'nor does one whose commit waits for a standby');
+	app('DELETE FROM brief WHERE id = 21; CREATE TABLE leaves PARTITION OF brief FOR VALUES FROM (30) TO (40); INSERT INTO brief VALUES (31); ALTER TABLE brief DETACH PARTITION leaves');
+	ingest();
+	like(warnings_of('brief'), qr/came\ and\ went/x, 'one that comes and is detached between two rounds does');
+	is(sql(q{SELECT bifang.forget_warnings('copy.brief')}), 1, 'that is the only warning');
 	app(q{CREATE TABLE goes PARTITION OF brief1 FOR VALUES FROM (10) TO (20); INSERT INTO brief VALUES (2), (11); DROP TABLE goes});
 	ingest();
-	return like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'one that comes and goes between two rounds does');
+	return like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
 }
 
 # The value 'infinity' keeps the mirror from its copy.
