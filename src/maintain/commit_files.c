@@ -16,7 +16,6 @@
 #include "iceberg/table/private.h"
 #include "io/source.h"
 #include "maintain/busy_time.h"
-#include "maintain/commit_marker.h"
 #include "write/file_names.h"
 
 #define ARENA_BYTES_MAX ((size_t) 1 << 30)
@@ -43,6 +42,7 @@ typedef struct Candidate
 	const char *former_dir; /* has a file of the same name; NULL = none has */
 	Kind kind;
 	bool named;
+	bool is_of_copy; /* a list that was read for a commit to a copy of the cluster */
 } Candidate;
 
 typedef struct Candidates
@@ -89,7 +89,7 @@ kind_of(const char *name)
 		return PRIVATE_BRANCH;
 	if (strcmp(name, BF_COMMIT_MARKER_FILE) == 0)
 		return COMMIT_MARKER;
-	if (strcmp(name, BF_COPY_MARKER_FILE) == 0)
+	if (ends_in(name, strlen(name), BF_COPY_MARKER_SUFFIX))
 		return COPY_MARKER;
 	if (!ends_in(name, len, ".avro"))
 		return OTHER;
@@ -298,7 +298,7 @@ name_by_metadata(Candidates *c, BfError *err)
 }
 
 /* Returns NULL if the directories have no such file. */
-static const Candidate *
+static Candidate *
 find_candidate(Candidates *c, const char *name)
 {
 	const int64_t *at = bf_map_find_name(&c->by_name, name);
@@ -306,39 +306,52 @@ find_candidate(Candidates *c, const char *name)
 	return at != NULL ? &c->all[*at] : NULL;
 }
 
-/* The last commit that a copy of the cluster has accepted. The lists that it shares with this table
- * may have expired and gone. */
+/* A commit that a copy of the cluster has accepted. The lists that it shares with this table may
+ * have expired and gone. */
 static BfStatus
-name_by_copy(Candidates *c, BfError *err)
+name_by_copy(Candidates *c, BfArena *a, const char *marker, BfError *err)
 {
-	BfArena *a = c->search->arena;
-	BfStore *store = c->search->t->location.store;
-	const Candidate *f = find_candidate(c, BF_COPY_MARKER_FILE);
 	const char *path, *name;
 	BfIceMetadata *m;
+	Candidate *f;
 	BfFileRef file;
 	BfView bytes;
 
-	if (f == NULL)
+	BF_TRY_PTR(a, name, bf_arena_strndup(a, marker, strlen(marker) - strlen(BF_COPY_MARKER_SUFFIX)),
+			   err);
+	if ((f = find_candidate(c, name)) == NULL)
 		return BF_OK;
+	f->named = true;
 	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", f->dir, f->name), err);
-	BF_TRY(bf_commit_marker_read(a, store, path, &name, err));
-	if (name == NULL || (f = find_candidate(c, name)) == NULL)
-		return BF_OK;
-	BF_TRY_PTR(a, path, bf_arena_printf(a, "%s/%s", f->dir, f->name), err);
-	if (bf_ice_metadata_file(a, store, path, &file, err) != BF_OK ||
+	if (bf_ice_metadata_file(a, c->search->t->location.store, path, &file, err) != BF_OK ||
 		bf_source_read_file(a, file, METADATA_BYTES_MAX, NULL, &bytes, err) != BF_OK ||
 		bf_ice_metadata_parse(a, bytes.ptr, bytes.len, &m, err) != BF_OK)
 		return unreadable(c, err);
-	name_by_text(c, path, strlen(path));
 	for (const BfIceSnapshot *s = m->snapshots.all; s < m->snapshots.all + m->snapshots.n; s++)
 	{
-		if (s->manifest_list != NULL &&
-			!name_one(c, bf_path_name(s->manifest_list), strlen(bf_path_name(s->manifest_list))))
+		f = s->manifest_list != NULL ? find_candidate(c, bf_path_name(s->manifest_list)) : NULL;
+		if (s->manifest_list != NULL && (f == NULL || f->is_of_copy))
 			continue;
+		if (f != NULL)
+			f->named = f->is_of_copy = true;
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		BF_TRY(name_by_list(c, s, err));
 	}
+	return BF_OK;
+}
+
+static BfStatus
+name_by_copies(Candidates *c, BfError *err)
+{
+	BfArena *a;
+
+	BF_TRY(bf_arena_child(c->search->arena, "commit to a copy", ARENA_BYTES_MAX, &a, err));
+	for (const Candidate *f = c->all; c->is_known && f < c->all + c->n; f++)
+		if (f->kind == COPY_MARKER)
+		{
+			BF_TRY(name_by_copy(c, a, f->name, err));
+			bf_arena_reset(a);
+		}
 	return BF_OK;
 }
 
@@ -363,7 +376,7 @@ find_named(Candidates *c, BfError *err)
 		if (!bf_ice_is_local_copy(m) || bf_ice_is_of_bifang(&snapshots->all[i]))
 			BF_TRY(name_by_list(c, &snapshots->all[i], err));
 	}
-	return name_by_copy(c, err);
+	return name_by_copies(c, err);
 }
 
 /* How long they wait -------------------------------------------------------------------------- */
@@ -435,8 +448,12 @@ add_candidates(Candidates *c, const char *dir, BfNames names, BfError *err)
 		BF_TRY(bf_map_add_name(&c->by_name, name, c->n, err));
 		f = &c->all[*bf_map_find_name(&c->by_name, name)];
 		c->n += f->name == NULL;
-		*f = (Candidate){name, dir, kind == LEDGER_VECTOR || kind == COMMIT_MARKER ? f->dir : NULL,
-						 kind, kind == COMMIT_MARKER || kind == COPY_MARKER};
+		*f = (Candidate){name,
+						 dir,
+						 kind == LEDGER_VECTOR || kind == COMMIT_MARKER ? f->dir : NULL,
+						 kind,
+						 kind == COMMIT_MARKER || kind == COPY_MARKER,
+						 false};
 	}
 	return BF_OK;
 }

@@ -5,6 +5,11 @@
 
 #include <string.h>
 
+#include "iceberg/table/private.h"
+#include "io/publish.h"
+#include "store/directory.h"
+#include "write/file_names.h"
+
 #define MARKER_BYTES_MAX 1024
 
 BfStatus
@@ -21,6 +26,36 @@ bf_commit_marker_read(BfArena *a, BfStore *store, const char *path, const char *
 	if (status == BF_OK && bytes.len > 0)
 		BF_TRY_PTR(a, *text, bf_arena_strndup(a, (const char *) bytes.ptr, bytes.len), err);
 	return BF_OK;
+}
+
+BfStatus
+bf_copy_marker_write(BfArena *a, BfStore *store, const char *table_dir, const char *metadata_path,
+					 BfError *err)
+{
+	const char *path;
+
+	BF_TRY_PTR(a, path,
+			   bf_arena_printf(a, "%s/" BF_ICE_PRIVATE_DIR "/%s" BF_COPY_MARKER_SUFFIX, table_dir,
+							   bf_path_name(metadata_path)),
+			   err);
+	return bf_publish_replace(a, store, path, "", 0, err);
+}
+
+BfStatus
+bf_copy_markers_remove(BfArena *a, BfStore *store, const char *table_dir, BfError *err)
+{
+	BfListing *listing = NULL;
+	BfNames names, paths = {0};
+	const char *dir;
+
+	BF_TRY_PTR(a, dir, bf_arena_printf(a, "%s/" BF_ICE_PRIVATE_DIR, table_dir), err);
+	if (bf_is_uri(dir))
+		BF_TRY(bf_listing_new(a, store, &listing, err));
+	BF_TRY(bf_directory_names(a, listing, dir, false, &names, err));
+	for (int32_t i = 0; i < names.n; i++)
+		if (strstr(names.all[i], BF_COPY_MARKER_SUFFIX) != NULL)
+			BF_TRY(bf_names_add(a, &paths, bf_arena_printf(a, "%s/%s", dir, names.all[i]), err));
+	return paths.n > 0 ? bf_store_remove(a, store, paths.all, paths.n, err) : BF_OK;
 }
 
 BfStatus

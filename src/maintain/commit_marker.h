@@ -5,24 +5,26 @@
  * offload file whose rows may not have been committed has an empty file beside it.
  * pg/table/owner/witness.h says when they are written.
  *
- * A copy of the cluster that accepts an engine's commit before it has adopted the directory writes
- * that metadata file's name into a copy marker beside it. The directory's owner then keeps the
- * commit's files (commit_files.h), until either of the two calls bifang.adopt().
+ * A copy of the cluster that accepts an engine's commit before it has adopted the directory puts
+ * an empty copy marker beside the commit marker, named after that metadata file. The directory's
+ * owner then keeps the commit's files (commit_files.h), until either of the two calls
+ * bifang.adopt(). Each commit has its own marker, because it may yet be rolled back, and because
+ * there may be several copies.
  */
 #ifndef BF_MAINTAIN_COMMIT_MARKER_H
 #define BF_MAINTAIN_COMMIT_MARKER_H
 
-#include "iceberg/table/private.h"
 #include "io/source.h"
-#include "write/file_names.h"
-
-/* Within a table's directory. */
-#define BF_COPY_MARKER_PATH BF_ICE_PRIVATE_DIR "/" BF_COPY_MARKER_FILE
 
 /* The marker's text; NULL if there is no such file, and "" if it cannot be read. Fails only for a
  * cancel and for an error of a store. */
 extern BfStatus bf_commit_marker_read(BfArena *a, BfStore *store, const char *path,
 									  const char **text, BfError *err) BF_MUST_CHECK;
+
+extern BfStatus bf_copy_marker_write(BfArena *a, BfStore *store, const char *table_dir,
+									 const char *metadata_path, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_copy_markers_remove(BfArena *a, BfStore *store, const char *table_dir,
+									   BfError *err) BF_MUST_CHECK;
 
 /* A file in a local directory. */
 typedef struct BfMarkerFile

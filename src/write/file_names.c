@@ -92,7 +92,7 @@ bf_is_table_file(const char *name)
 		if (ends_in(name, len, made[i]))
 			return true;
 	return strcmp(name, "version-hint.text") == 0 || strcmp(name, "_SUCCESS") == 0 ||
-		   strcmp(name, BF_COMMIT_MARKER_FILE) == 0 || strcmp(name, BF_COPY_MARKER_FILE) == 0 ||
+		   strcmp(name, BF_COMMIT_MARKER_FILE) == 0 || ends_in(name, len, BF_COPY_MARKER_SUFFIX) ||
 		   strcmp(name, BF_NEXT_COMMIT_MARKER_FILE) == 0;
 }
 

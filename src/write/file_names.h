@@ -34,7 +34,7 @@ extern bool bf_is_table_file(const char *name);
 /* In a table's private directory (pg/table/owner/witness.h). */
 #define BF_COMMIT_MARKER_FILE "_committed"
 #define BF_NEXT_COMMIT_MARKER_FILE "_committed.next"
-#define BF_COPY_MARKER_FILE "_committed.copy"
+#define BF_COPY_MARKER_SUFFIX ".committed_to_copy"
 
 /* Is it a name that we give to a file in a ledger's directory? */
 extern bool bf_is_ledger_file(const char *name);

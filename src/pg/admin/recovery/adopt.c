@@ -224,7 +224,9 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 		take(a, store, dir, &ours);
 	if (!take_named(a, store, dir, &ours, NULL))
 		return;
-	bifang_store_remove(store, list_make1(psprintf("%s/" BF_COPY_MARKER_PATH, dir)));
+	arena = bifang_arena(CurrentMemoryContext, "copy markers", BIFANG_ARENA_MAX_METADATA);
+	BIFANG_CALL(bf_copy_markers_remove, arena, store, dir);
+	bifang_arena_free(arena);
 	if (offload_root != NULL && bifang_owner_of(store, offload_root, NULL) != BIFANG_OWNER_NONE)
 		(void) take_named(a, store, offload_root, &ours, NULL);
 }

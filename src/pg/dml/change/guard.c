@@ -242,8 +242,7 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 					   "bifang.expire(). Only PostgreSQL may change the branch \"bifang\" and "
 					   "the properties \"bifang.*\".")));
 	if (is_copy)
-		(void) bifang_store_put(store, psprintf("%s/" BF_COPY_MARKER_PATH, old->location.found),
-								bf_path_name(new_path), BF_STORE_REPLACE);
+		BIFANG_CALL(bf_copy_marker_write, arena, store, old->location.found, new_path);
 	bifang_arena_free(arena);
 }
 

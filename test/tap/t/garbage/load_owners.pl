@@ -43,9 +43,11 @@ my @theirs = map { "$dir/lake/public/e/metadata/$_" } '00099-theirs.metadata.jso
 append_to_file($theirs[0], slurp_file($base) =~ s/\Q$list\E/snap-1-1-theirs.avro/grx);
 append_to_file($theirs[1], slurp_file("$dir/lake/public/e/metadata/$list"));
 $copy->safe_psql('postgres', "UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location, metadata_location = '$theirs[0]' WHERE table_name = 'e'");
+$copy->safe_psql('postgres', "BEGIN; UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location,
+	metadata_location = replace(metadata_location, '00099-', '00100-') WHERE table_name = 'e'; ROLLBACK");
 $node->safe_psql('postgres', "INSERT INTO e VALUES (2); SELECT bifang.flush('e')");
 $node->safe_psql('postgres', $garbage);
-is(join(q{}, ($copy->psql('postgres', 'TABLE e'))[ 1, 2 ]), 1, 'and the original leaves the files of such a commit');
+is(join(q{}, ($copy->psql('postgres', 'TABLE e'))[ 1, 2 ]), 1, 'and the original leaves the files of such a commit, also after one that is rolled back');
 $node->safe_psql('postgres', "SELECT bifang.adopt(); $garbage");
 is(scalar(grep { -e } @theirs), 0, 'until it calls bifang.adopt() itself');
 $node->safe_psql('postgres', q{SELECT bifang.set_property('p', 'a', 'b')});
