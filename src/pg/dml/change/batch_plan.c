@@ -16,6 +16,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/dml/change/batch.h"
+#include "pg/dml/change/internal.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
 #include "pg/server/built_in.h"
@@ -24,7 +25,6 @@
 #include "pg/server/settings.h"
 
 #define TAKES_EARLY "bifang takes rows early"
-#define HAS_TRIGGERS "bifang has triggers before rows"
 
 /* ---- when the statement is planned ---- */
 
@@ -105,50 +105,48 @@ bifang_has_triggers_before(const TriggerDesc *t, CmdType operation)
 						 (operation == CMD_DELETE && t->trig_delete_before_row));
 }
 
-/* A BEFORE trigger may keep its row, and sees which of the other rows are gone. */
 List *
 bifang_batch_plan(PlannerInfo *root, Oid relid)
 {
-	Relation rel = table_open(relid, NoLock);
-	const bool has_triggers = bifang_has_triggers_before(rel->trigdesc, root->parse->commandType);
-
-	table_close(rel, NoLock);
-	if (has_triggers)
-		return list_make1(makeString(pstrdup(HAS_TRIGGERS)));
 	return is_unnoticed(root, relid) ? list_make1(makeString(pstrdup(TAKES_EARLY))) : NIL;
-}
-
-static bool
-is_marked(const List *planned, const char *mark)
-{
-	return planned != NIL && IsA(planned, List) && linitial(planned) != NULL &&
-		   IsA(linitial(planned), String) && strcmp(strVal(linitial(planned)), mark) == 0;
 }
 
 bool
 bifang_batch_is_planned(const List *planned)
 {
-	return is_marked(planned, TAKES_EARLY);
+	return planned != NIL && IsA(planned, List) && linitial(planned) != NULL &&
+		   IsA(linitial(planned), String) && strcmp(strVal(linitial(planned)), TAKES_EARLY) == 0;
 }
 
 /* ---- when it starts ---- */
 
+/* A trigger can be newer than the plan, since a SQL function plans all its statements at once. */
 static bool
-has_table_marked(const Plan *plan, const char *mark)
+fires_triggers_before(const PlannedStmt *stmt, const Plan *plan)
 {
-	if (plan != NULL && IsA(plan, ModifyTable))
-		bifang_foreach (List, private, ((const ModifyTable *) plan)->fdwPrivLists)
-			if (is_marked(private, mark))
-				return true;
-	return false;
+	bool fires = false;
+
+	bifang_foreach_oid (relid, bifang_add_changed_tables(NIL, stmt, plan))
+	{
+		Relation rel = table_open(relid, NoLock);
+
+		fires |= bifang_has_triggers_before(rel->trigdesc, ((const ModifyTable *) plan)->operation);
+		table_close(rel, NoLock);
+	}
+	return fires;
 }
 
 /* A direct change of another wrapper happens when its row is read, and must not be read ahead. */
 static bool
 wants_batches(const Plan *plan)
 {
-	return has_table_marked(plan, TAKES_EARLY) &&
-		   bms_is_empty(((const ModifyTable *) plan)->fdwDirectModifyPlans);
+	if (plan == NULL || !IsA(plan, ModifyTable) ||
+		!bms_is_empty(((const ModifyTable *) plan)->fdwDirectModifyPlans))
+		return false;
+	bifang_foreach (List, private, ((const ModifyTable *) plan)->fdwPrivLists)
+		if (bifang_batch_is_planned(private))
+			return true;
+	return false;
 }
 
 /* All but a DELETE and an UPDATE that keeps the key may route rows to each partition. The named
@@ -229,19 +227,19 @@ bool
 bifang_batch_needs_nodes(const PlannedStmt *stmt)
 {
 	bifang_foreach (const Plan, subplan, stmt->subplans)
-		if (has_table_marked(subplan, HAS_TRIGGERS))
+		if (fires_triggers_before(stmt, subplan))
 			return true;
-	return has_table_marked(stmt->planTree, HAS_TRIGGERS) || allows_batches(stmt);
+	return fires_triggers_before(stmt, stmt->planTree) || allows_batches(stmt);
 }
 
 static Plan *
-with_node(Plan *plan, bool is_allowed)
+with_node(const PlannedStmt *stmt, Plan *plan, bool is_allowed)
 {
 	const bool has_batches = is_allowed && wants_batches(plan);
 	ModifyTable *copy;
 	CustomScan *node;
 
-	if (!has_batches && !has_table_marked(plan, HAS_TRIGGERS))
+	if (!has_batches && !fires_triggers_before(stmt, plan))
 		return plan;
 	copy = memcpy(palloc(sizeof *copy), plan, sizeof *copy);
 	node = makeNode(CustomScan);
@@ -259,9 +257,9 @@ bifang_batch_add_nodes(const PlannedStmt *stmt)
 	const bool is_allowed = allows_batches(stmt);
 	PlannedStmt *copy = memcpy(palloc(sizeof *copy), stmt, sizeof *copy);
 
-	copy->planTree = with_node(stmt->planTree, is_allowed);
+	copy->planTree = with_node(stmt, stmt->planTree, is_allowed);
 	copy->subplans = NIL;
 	bifang_foreach (Plan, subplan, stmt->subplans)
-		copy->subplans = lappend(copy->subplans, with_node(subplan, is_allowed));
+		copy->subplans = lappend(copy->subplans, with_node(stmt, subplan, is_allowed));
 	return copy;
 }

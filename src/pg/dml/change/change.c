@@ -196,6 +196,7 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
 	if (mtstate->operation == CMD_UPDATE)
 		begin_new_versions(s, planned);
+	/* Such a trigger may keep its row, and sees which of the other rows are gone. */
 	if (bifang_has_triggers_before(rri->ri_TrigDesc, mtstate->operation))
 		bifang_batch_drop_changed(mtstate, RelationGetRelid(rri->ri_RelationDesc), &s->deleter);
 	else if (bifang_batch_is_planned(planned))

@@ -24,6 +24,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/batch.h"
+#include "pg/dml/change/internal.h"
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/turn.h"
 #include "pg/server/lists.h"
@@ -51,8 +52,8 @@ add_if_ours(List *relids, const PlannedStmt *statement, int rti)
 			   : relids;
 }
 
-static List *
-add_targets(List *relids, const PlannedStmt *statement, const Plan *plan)
+List *
+bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan *plan)
 {
 	const ModifyTable *modify = (const ModifyTable *) plan;
 
@@ -67,10 +68,10 @@ add_targets(List *relids, const PlannedStmt *statement, const Plan *plan)
 static List *
 targets_of(const PlannedStmt *statement)
 {
-	List *relids = add_targets(NIL, statement, statement->planTree);
+	List *relids = bifang_add_changed_tables(NIL, statement, statement->planTree);
 
 	bifang_foreach (Plan, subplan, statement->subplans)
-		relids = add_targets(relids, statement, subplan);
+		relids = bifang_add_changed_tables(relids, statement, subplan);
 	bifang_foreach_node (PlanRowMark, mark, statement->rowMarks)
 		if (RowMarkRequiresRowShareLock(mark->markType))
 			relids = add_if_ours(relids, statement, (int) mark->rti);

@@ -100,6 +100,7 @@ like_heap(@$_) for
 	[ qq{$before; UPDATE @ SET x = 0 ${\ ($twice =~ s/USING/FROM/r)}}, 0, 27 ],
 	[ qq{$before; DELETE FROM @ $twice AND rows_of('\@') > 0}, 0, 27 ],
 	[ qq{$off $before; DELETE FROM @ $twice}, 0, 27 ],
+	[ qq{CREATE FUNCTION late() RETURNS void LANGUAGE sql AS \$\$ $before; UPDATE @ SET x = 0 ${\ ($twice =~ s/USING/FROM/r)} AND rows_of('\@') > 0 \$\$; SELECT late()}, 0, 27 ],
 	[ qq{$before; WITH d AS (DELETE FROM @ $twice RETURNING id) DELETE FROM @ WHERE id IN (SELECT id + 5 FROM d)}, 0, 34 ],
 	[ q{SAVEPOINT s; DELETE FROM @ WHERE k < 2; ROLLBACK TO s; DELETE FROM @ WHERE id % 2 = 0; DELETE FROM @ WHERE k = 3}, 1, 40 ],
 	[ q{DELETE FROM @ WHERE k = 0; INSERT INTO @ VALUES (10, '2026-01-01 00:28:48'); DELETE FROM @ WHERE k = 1; TRUNCATE @}, 2, 3 ],
