@@ -21,6 +21,7 @@
 
 #include "pg/dml/apply/events.h"
 #include "pg/dml/change/lock.h"
+#include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/query/fdw.h"
@@ -334,6 +335,7 @@ replace_paths_if_changes(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 void
 bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 {
+	bifang_change_share_whole_row(root);
 	filter_if_fed(root, rel, relid);
 	bifangGetForeignRelSize(root, rel, relid);
 	if (bifang_is_feed(relid))

@@ -29,6 +29,7 @@
 #include "pg/dml/change/turn.h"
 #include "pg/dml/change/variant_types.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
 
 /* What a statement does to one table; in the executor's memory. */
@@ -50,6 +51,22 @@ typedef struct Statement
 	int64 n_added;
 } Statement;
 
+static bool
+has_delete_triggers(const TriggerDesc *t)
+{
+	return t != NULL && (t->trig_delete_before_row || t->trig_delete_after_row);
+}
+
+void
+bifang_change_share_whole_row(PlannerInfo *root)
+{
+	bifang_foreach (RowIdentityVarInfo, id, root->row_identity_vars)
+		if (root->parse->commandType == CMD_DELETE && strcmp(id->rowidname, "wholerow") == 0)
+			for (int i = -1; (i = bms_next_member(root->leaf_result_relids, i)) >= 0;)
+				if (planner_rt_fetch(i, root)->relkind == RELKIND_FOREIGN_TABLE)
+					id->rowidrels = bms_add_member(id->rowidrels, i);
+}
+
 void
 bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *target_rte,
 							  Relation target_relation)
@@ -57,11 +74,13 @@ bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *t
 	add_row_identity_var(
 		root, makeVar((int) rtindex, SelfItemPointerAttributeNumber, TIDOID, -1, InvalidOid, 0),
 		rtindex, "ctid");
-	/* For UPDATE and for triggers the server asks for it itself. */
-	if (root->parse->commandType == CMD_DELETE && root->parse->returningList != NIL)
+	/* The server asks for it for UPDATE. For triggers it does so only after this call. */
+	if (root->parse->commandType == CMD_DELETE &&
+		(root->parse->returningList != NIL || has_delete_triggers(target_relation->trigdesc)))
 		add_row_identity_var(
 			root, makeVar((int) rtindex, InvalidAttrNumber, RECORDOID, -1, InvalidOid, 0), rtindex,
 			"wholerow");
+	bifang_change_share_whole_row(root);
 }
 
 /* ---- beginning and end ---- */

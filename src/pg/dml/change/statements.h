@@ -11,6 +11,9 @@
 
 extern void bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex,
 										  RangeTblEntry *target_rte, Relation target_relation);
+/* If one foreign table of a DELETE has a whole row, the executor demands it of each. This asks it
+ * of those that the planner knows and has not sized yet. */
+extern void bifang_change_share_whole_row(PlannerInfo *root);
 /* batch_plan.c: the plan's private list for a table of an UPDATE, a DELETE or an upsert. */
 extern List *bifang_batch_plan(PlannerInfo *root, Oid relid);
 /* `planned` is that list. The statement ends, and is explained, as an INSERT (write/modify.h). */

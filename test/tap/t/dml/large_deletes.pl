@@ -144,10 +144,12 @@ is(sql(qq{BEGIN; DELETE FROM parent WHERE id < 290;\n\\echo :ROW_COUNT\nUPDATE p
 	SELECT count(*), max(id), (SELECT count(*) $pending AND row_number = -1) FROM parent; ROLLBACK}), "290\n610\n610|-290|4", 'a partitioned table');
 is(sql(qq{BEGIN; SET test.sum = 0; ${\ ($before =~ s/@/parent2/r)}; UPDATE parent SET id = id FROM generate_series(0, 599) g WHERE id = g / 2;
 	SHOW test.sum; SELECT count(*) FROM parent; ROLLBACK}), "15050\n900", "a partition's trigger fires once for a row that a join finds twice");
+is(sql(qq{BEGIN; SET test.sum = 0; ${\ ($before =~ s/@/parent$_/r)}; DELETE FROM parent USING generate_series(0, 299) g WHERE id = g;
+	SHOW test.sum; SELECT count(*) FROM parent; ROLLBACK}), $_ ? "15050\n600" : "14850\n700", "only partition $_ has a trigger for DELETE") for 0, 2;
 
 SKIP:
 {
-	skip 'postgres_fdw is not installed', 1 if !sql(q{SELECT count(*) FROM pg_available_extensions WHERE name = 'postgres_fdw'});
+	skip 'postgres_fdw is not installed', 3 if !sql(q{SELECT count(*) FROM pg_available_extensions WHERE name = 'postgres_fdw'});
 	sql(qq{CREATE EXTENSION postgres_fdw; CREATE SERVER self FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '${\ $node->host}', port '${\ $node->port}', dbname 'postgres');
 		CREATE USER MAPPING FOR CURRENT_USER SERVER self; CREATE TABLE remote AS SELECT 100 AS id; CREATE TABLE mixed (id int) PARTITION BY RANGE (id);
 		CREATE FOREIGN TABLE mixed0 PARTITION OF mixed FOR VALUES FROM (0) TO (100) SERVER lake; INSERT INTO mixed SELECT generate_series(1, 20);
@@ -155,6 +157,7 @@ SKIP:
 	is(sql(q{BEGIN; WITH u AS (UPDATE mixed SET id = id RETURNING id) SELECT sum(id) FROM u; WITH d AS (DELETE FROM mixed RETURNING id) SELECT sum(id) FROM d; ROLLBACK}),
 		"310\n310", "another wrapper's direct change is not read ahead");
 	is(sql(qq{BEGIN; SET test.sum = 0; ${\ ($before =~ s/@/mixed0/r)}; WITH d AS (DELETE FROM mixed RETURNING id) SELECT sum(id) FROM d; ROLLBACK}), 247, 'also beside a trigger');
+	is(sql(q{BEGIN; WITH d AS (DELETE FROM mixed WHERE random() < 2 RETURNING id) SELECT sum(id) FROM d; ROLLBACK}), 310, 'another wrapper deletes row by row');
 }
 
 # The server refuses transition tables over foreign partitions when it meets the first row.
