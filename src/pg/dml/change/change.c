@@ -202,6 +202,10 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
 	if (mtstate->operation == CMD_UPDATE)
 		bifang_change_check_targets(rri, estate);
+	else if (has_delete_triggers(rri->ri_TrigDesc) && !AttributeNumberIsValid(s->whole_row))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot fire a trigger that is newer than the plan of its DELETE"),
+						errhint("Create the trigger before the SQL function is called.")));
 	rri->ri_FdwState = bifang_modify_begin(estate, rri->ri_RelationDesc, rules, &s->changer);
 	t = &bifang_modify_binding(rri->ri_FdwState)->table;
 	bifang_change_check_present(rri, t);

@@ -160,6 +160,9 @@ SKIP:
 	is(sql(q{BEGIN; WITH d AS (DELETE FROM mixed WHERE random() < 2 RETURNING id) SELECT sum(id) FROM d; ROLLBACK}), 310, 'another wrapper deletes row by row');
 }
 
+like(($node->psql('postgres', qq{BEGIN; CREATE FUNCTION late() RETURNS void LANGUAGE sql AS '${\ ($before =~ s/@/e/r)}; DELETE FROM e WHERE id = 1';
+	SET test.sum = 0; SELECT late()}))[2], $node->pg_version < 18 ? qr/newer than the plan/ : qr/\A\z/, 'a trigger that the plan does not know ends no session');
+
 # The server refuses transition tables over foreign partitions when it meets the first row.
 like(($node->psql('postgres', q{BEGIN; CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
 	CREATE TRIGGER a AFTER DELETE ON parent REFERENCING OLD TABLE o EXECUTE FUNCTION audit(); DELETE FROM parent WHERE k = 0}))[2],
