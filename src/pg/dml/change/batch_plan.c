@@ -99,10 +99,12 @@ is_unnoticed(PlannerInfo *root, Oid relid)
 }
 
 bool
-bifang_has_triggers_before(const TriggerDesc *t, CmdType operation)
+bifang_has_row_triggers(const TriggerDesc *t, CmdType operation, bool also_after)
 {
-	return t != NULL && ((operation == CMD_UPDATE && t->trig_update_before_row) ||
-						 (operation == CMD_DELETE && t->trig_delete_before_row));
+	if (t != NULL && operation == CMD_UPDATE)
+		return t->trig_update_before_row || (also_after && t->trig_update_after_row);
+	return t != NULL && operation == CMD_DELETE &&
+		   (t->trig_delete_before_row || (also_after && t->trig_delete_after_row));
 }
 
 List *
@@ -130,7 +132,8 @@ fires_triggers_before(const PlannedStmt *stmt, const Plan *plan)
 	{
 		Relation rel = table_open(relid, NoLock);
 
-		fires |= bifang_has_triggers_before(rel->trigdesc, ((const ModifyTable *) plan)->operation);
+		fires |=
+			bifang_has_row_triggers(rel->trigdesc, ((const ModifyTable *) plan)->operation, false);
 		table_close(rel, NoLock);
 	}
 	return fires;

@@ -19,7 +19,7 @@ extern bool bifang_batch_is_planned(const List *planned);
 /* Does writing a row of the table run such a function, in a constraint or a trigger? A trigger's
  * WHEN always counts, because even that of an AFTER trigger runs between two rows. */
 extern bool bifang_table_notices(Oid relid, CmdType operation, bool with_triggers);
-/* Does the UPDATE or DELETE fire a BEFORE trigger for each row? `t` may be NULL. */
-extern bool bifang_has_triggers_before(const TriggerDesc *t, CmdType operation);
+/* Does the UPDATE or DELETE fire a BEFORE row trigger, or any row trigger? `t` may be NULL. */
+extern bool bifang_has_row_triggers(const TriggerDesc *t, CmdType operation, bool also_after);
 
 #endif

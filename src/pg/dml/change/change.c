@@ -51,12 +51,6 @@ typedef struct Statement
 	int64 n_added;
 } Statement;
 
-static bool
-has_delete_triggers(const TriggerDesc *t)
-{
-	return t != NULL && (t->trig_delete_before_row || t->trig_delete_after_row);
-}
-
 void
 bifang_change_share_whole_row(PlannerInfo *root)
 {
@@ -76,7 +70,8 @@ bifangAddForeignUpdateTargets(PlannerInfo *root, Index rtindex, RangeTblEntry *t
 		rtindex, "ctid");
 	/* The server asks for it for UPDATE. For triggers it does so only after this call. */
 	if (root->parse->commandType == CMD_DELETE &&
-		(root->parse->returningList != NIL || has_delete_triggers(target_relation->trigdesc)))
+		(root->parse->returningList != NIL ||
+		 bifang_has_row_triggers(target_relation->trigdesc, CMD_DELETE, true)))
 		add_row_identity_var(
 			root, makeVar((int) rtindex, InvalidAttrNumber, RECORDOID, -1, InvalidOid, 0), rtindex,
 			"wholerow");
@@ -202,7 +197,8 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 	Assert(CurrentMemoryContext == estate->es_query_cxt && AttributeNumberIsValid(s->ctid));
 	if (mtstate->operation == CMD_UPDATE)
 		bifang_change_check_targets(rri, estate);
-	else if (has_delete_triggers(rri->ri_TrigDesc) && !AttributeNumberIsValid(s->whole_row))
+	else if (bifang_has_row_triggers(rri->ri_TrigDesc, CMD_DELETE, true) &&
+			 !AttributeNumberIsValid(s->whole_row))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("cannot fire a trigger that is newer than the plan of its DELETE"),
 						errhint("Create the trigger before the SQL function is called.")));
@@ -220,27 +216,13 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 	if (mtstate->operation == CMD_UPDATE)
 		begin_new_versions(s, planned);
 	/* Such a trigger may keep its row, and sees which of the other rows are gone. */
-	if (bifang_has_triggers_before(rri->ri_TrigDesc, mtstate->operation))
+	if (bifang_has_row_triggers(rri->ri_TrigDesc, mtstate->operation, false))
 		bifang_batch_drop_changed(mtstate, RelationGetRelid(rri->ri_RelationDesc), &s->deleter);
 	else if (bifang_batch_is_planned(planned))
 		begin_taking_early(s);
 }
 
 /* ---- taking a row ---- */
-
-/* The server shows triggers of foreign tables the version that was scanned, and fires those BEFORE
- * ahead of the wrapper. */
-static bool
-misleads_triggers(const Statement *s, bool updated)
-{
-	const TriggerDesc *t = s->rri->ri_TrigDesc;
-
-	if (t == NULL)
-		return false;
-	return bifang_has_triggers_before(t, s->changer.operation) ||
-		   (updated && (s->changer.operation == CMD_UPDATE ? t->trig_update_after_row
-														   : t->trig_delete_after_row));
-}
 
 /* Is there a newer version to go on with? Messages are those of heaps. */
 static bool
@@ -250,7 +232,10 @@ may_follow(const Statement *s, const BifangTaker *taker)
 
 	if (bifang_taker_is_statement(taker, s->estate->es_output_cid, s->changer.operation))
 		return false;
-	if (IsolationUsesXactSnapshot() || misleads_triggers(s, updated))
+	/* The server shows triggers of foreign tables the version that was scanned, and fires those
+	 * BEFORE ahead of the wrapper. */
+	if (IsolationUsesXactSnapshot() ||
+		bifang_has_row_triggers(s->rri->ri_TrigDesc, s->changer.operation, updated))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to concurrent %s",
 							   updated ? "update" : "delete"),

@@ -48,7 +48,7 @@ extern void bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, B
 /* Raises if one of the statement's rows is among them. */
 extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own);
 
-/* snapshot.c: adds our tables whose rows the node updates or deletes. It may be any, or NULL. */
+/* snapshot.c: adds our tables whose rows the plan node updates or deletes. It may be NULL. */
 extern List *
 bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan *plan);
 

@@ -18,7 +18,6 @@
 
 #include "access/relation.h"
 #include "access/xact.h"
-#include "executor/executor.h"
 #include "lib/ilist.h"
 #include "utils/snapmgr.h"
 
@@ -28,7 +27,6 @@
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/turn.h"
 #include "pg/server/lists.h"
-#include "pg/server/version.h"
 
 /* A query that runs under another snapshot than its caller's. It lives in the executor's memory. */
 typedef struct Renewed
