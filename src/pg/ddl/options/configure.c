@@ -10,7 +10,6 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/properties.h"
-#include "pg/catalog/option/options.h"
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -31,11 +30,8 @@ static const char *
 write_property(void *arg, BfArena *a, const BifangTable *t)
 {
 	const Property *p = arg;
-	const char *path;
-	BfError err = {0};
 
-	BIFANG_CHECK(bf_ice_set_property(a, t->ice, p->key, p->value, &path, &err), &err);
-	return path;
+	return BIFANG_RESULT(const char *, bf_ice_set_property, a, t->ice, p->key, p->value);
 }
 
 /* An error takes the change back. */
@@ -99,14 +95,8 @@ bifang_set_property(PG_FUNCTION_ARGS)
 static const char *
 write_sort_order(void *arg, BfArena *a, const BifangTable *t)
 {
-	const char *path;
-	BfError err = {0};
-
-	BIFANG_CHECK(
-		bf_ice_set_sort_order(
-			a, t->ice, bifang_sort_order(t->ice->schema, bifang_partition_split(arg)), &path, &err),
-		&err);
-	return path;
+	return BIFANG_RESULT(const char *, bf_ice_set_sort_order, a, t->ice,
+						 bifang_sort_order(t->ice->schema, bifang_partition_split(arg)));
 }
 
 Datum

@@ -17,7 +17,6 @@
 #include "access/relation.h"
 #include "catalog/pg_class.h"
 #include "commands/comment.h"
-#include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"

@@ -3,7 +3,6 @@
  */
 #include "pg/table/owner/owner.h"
 
-#include "catalog/pg_database.h"
 #include "utils/syscache.h"
 
 #include "maintain/directories.h"

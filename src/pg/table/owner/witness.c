@@ -12,7 +12,6 @@
 
 #include "iceberg/table/private.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/identity.h"
 #include "pg/catalog/tables/last_file.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
