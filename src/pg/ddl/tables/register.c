@@ -192,11 +192,10 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 static void
 check_drops(BfArena *a, const BifangLake *lake, const BfCoverage *log)
 {
-	const char *dropped = file_of_drop(lake->table);
 	const char *later = bifang_last_file(bifang_table_directory(lake->table->metadata_path));
 
-	if (later == NULL || (dropped != NULL && log->n > 0))
-		check_file(a, lake, log, dropped);
+	if (later == NULL || log->n > 0)
+		check_file(a, lake, log, file_of_drop(lake->table));
 	if (later != NULL)
 		check_file(a, lake, log, later);
 }

@@ -211,6 +211,11 @@ for my $path ($visited, $visited =~ s{.*(?=/metadata/)}{$dir/other}rx)
 is((outcome($node, registering('visited', $visited)))[2], q{}, 'until the next drop');
 my ($revisited) = fork_table('revisited', 'UPDATE revisited SET i = 2');
 like((outcome($node, engine_visit($revisited) . registering('revisited', $revisited)))[2], $doubled, 'that file must still fit the log');
+my $forgotten = sql(q{CREATE FOREIGN TABLE forgotten (i int) SERVER lake; INSERT INTO forgotten VALUES (1); SELECT FROM bifang.flush('forgotten')}) . pointer('forgotten') =~ s{^file://}{}rx;
+sql('UPDATE forgotten SET i = 2;' . dropping('forgotten'));
+system_or_bail('rm', $forgotten =~ s{/metadata/.*}{/_bifang/_committed}rx);
+like((outcome($node, 'BEGIN; DELETE FROM bifang.last_file;' . engine_visit($forgotten) . registering('forgotten', $forgotten)))[2],
+	$doubled, 'also if the earlier drop is not remembered');
 
 sql('CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
