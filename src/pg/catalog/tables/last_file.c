@@ -21,7 +21,7 @@ static const BifangFields fields = BIFANG_FIELDS("last_file", Row, AT(place), co
 
 /* A directory has one row, whichever link or scheme leads to it. */
 static Row
-row_of(const char *key)
+row_of(const char *key, BifangSees sees)
 {
 	const char *real = bifang_real_path(key);
 	Row row = {0};
@@ -33,20 +33,25 @@ row_of(const char *key)
 	row.key = pstrdup(bifang_shown(key));
 	if (bifang_rows_exist("last_file"))
 		(void) bifang_fields_find(
-			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}}, &row);
+			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}, .sees = sees},
+			&row);
 	return row;
 }
 
 const char *
 bifang_last_file(const char *key)
 {
-	return row_of(key).path;
+	const Row seen = row_of(key, BIFANG_SEES_WORK), row = row_of(key, BIFANG_SEES_LATEST);
+
+	if (memcmp(&seen.place, &row.place, sizeof row.place) != 0)
+		bifang_rows_refuse();
+	return row.path;
 }
 
 void
 bifang_last_file_set(const char *key, const char *path)
 {
-	Row row = row_of(key);
+	Row row = row_of(key, BIFANG_SEES_LATEST);
 
 	if (path == NULL && row.path != NULL)
 		bifang_fields_delete(&fields, &row);

@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-/* The file's path; NULL if there is no such row. */
+/* The file's path; NULL if there is no such row. Raises if the snapshot is older than the drop. */
 extern const char *bifang_last_file(const char *key);
 /* With NULL for `path`, the row is deleted. */
 extern void bifang_last_file_set(const char *key, const char *path);

@@ -23,6 +23,7 @@
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/names.h"
@@ -291,6 +292,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 				 errhint("The view bifang.dropped_tables lists the tables that can be "
 						 "brought back.")));
 	row = d->table;
+	(void) bifang_last_file(row.uuid); /* An older snapshot would lack rows of the log. */
 	bifang_add_to_catalog(&row);
 	bifang_witness(row.uuid, row.metadata_location);
 	PG_RETURN_VOID();

@@ -35,7 +35,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
-#include "pg/server/storage/listing.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"

@@ -217,6 +217,18 @@ system_or_bail('rm', $forgotten =~ s{/metadata/.*}{/_bifang/_committed}rx);
 like((outcome($node, 'BEGIN; DELETE FROM bifang.last_file;' . engine_visit($forgotten) . registering('forgotten', $forgotten)))[2],
 	$doubled, 'also if the earlier drop is not remembered');
 
+sql('CREATE FOREIGN TABLE overtaken (i int) SERVER lake OPTIONS (managed $$true$$); INSERT INTO overtaken VALUES (1)');
+my $overtaken = pointer('overtaken') =~ s{^file://|/metadata/.*}{}grx;
+my $early = $node->background_psql('postgres');
+$early->query_safe('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
+sql('UPDATE overtaken SET i = 2; DROP FOREIGN TABLE overtaken');
+for my $call ("register_table('lake', 'public', 'early', '$overtaken')", q{undrop_table('lake', 'public', 'overtaken')})
+{
+	is($early->query_safe("DO \$\$ BEGIN PERFORM bifang.$call; SET application_name = 'taken'; EXCEPTION WHEN serialization_failure THEN SET application_name = 'refused'; END \$\$;
+		SHOW application_name"), 'refused', 'a snapshot from before the drop does not get the table back');
+}
+$early->quit;
+
 sql('CREATE DATABASE restored');
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $node->safe_psql('restored', slurp_file("$dir/dump"));
