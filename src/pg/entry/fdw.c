@@ -40,7 +40,6 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 {
 	FdwRoutine *r = makeNode(FdwRoutine);
 
-	(void) fcinfo;
 	r->GetForeignRelSize = bifang_overlay_rel_size;
 	r->GetForeignPaths = bifangGetForeignPaths;
 	r->GetForeignPlan = bifangGetForeignPlan;
