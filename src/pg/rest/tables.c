@@ -124,11 +124,16 @@ bifang_rest_register_table(BifangRest *r)
 						  CStringGetTextDatum(bifang_rest_text(r, r->body, "metadata-location"))};
 
 	bifang_rest_check_new_name(r, name);
+	bifang_registered_in_doubt = false;
 	(void) bifang_spi_run(
 		&(BifangSpiQuery){.sql = "SELECT bifang.register_table($1::pg_catalog.name, $2, $3, $4)",
 						  .n_args = lengthof(args),
 						  .types = types,
 						  .args = args});
+	if (bifang_registered_in_doubt) /* The protocol has no warnings. */
+		bifang_rest_refuse(
+			r, BF_SERVE_BAD_REQUEST,
+			"The rows may be wrong. Call bifang.register_table(), and read its warning.");
 	(void) bifang_rest_sql("UPDATE bifang.iceberg_tables SET creator = $4 WHERE catalog_name = $1 "
 						   "AND table_namespace = $2 AND table_name = $3",
 						   r->catalog.name, name.ns, name.name,

@@ -22,6 +22,9 @@ extern BfIceProperties bifang_default_properties(const BifangOptions *o);
 extern void bifang_enter_table(const BifangOptions *o, BifangLakeTable *row,
 							   const char *metadata_path, bool marks);
 
+/* Set by bifang.register_table() with a warning that rows may be wrong. Its reader clears it. */
+extern bool bifang_registered_in_doubt;
+
 /* Locks the table and its foreign tables, which follow it. *row gets the new row. */
 extern void bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangName to);
 

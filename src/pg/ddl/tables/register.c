@@ -24,6 +24,7 @@
 #include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
@@ -42,6 +43,8 @@
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_register_table);
+
+bool bifang_registered_in_doubt = false;
 
 /* What is the same table? -----------------------------------------------------------------------
  */
@@ -158,8 +161,10 @@ file_of_drop(const BfIceTable *t)
  * the user knows whether a commit elsewhere has made it. An older one is a rollback, and the drop
  * has removed the record of what was updated. */
 static void
-check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char *dropped)
+check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char *dropped,
+		   bool by_directory)
 {
+	const bool is_other = dropped != NULL && bf_ice_is_other_file(lake->table, dropped);
 	const char *last;
 	bool is_unknown;
 
@@ -172,7 +177,8 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 				 errdetail("The log has later rows, so updated rows could be there twice."),
 				 errhint("Register \"%s\", and read the old rows with bifang.as_of_snapshot.",
 						 bifang_shown(last))));
-	if (dropped != NULL && bf_ice_is_other_file(lake->table, dropped))
+	bifang_registered_in_doubt |= is_unknown || (is_other && by_directory);
+	if (is_other)
 		ereport(WARNING,
 				(errmsg("the table was dropped with another metadata file than \"%s\"",
 						bifang_shown(lake->table->metadata_path)),
@@ -189,14 +195,14 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 
 /* A drop by the directory is the later one, but the log belongs to the drop by the uuid. */
 static void
-check_drops(BfArena *a, const BifangLake *lake, const BfCoverage *log)
+check_drops(BfArena *a, const BifangLake *lake, const BfCoverage *log, bool by_directory)
 {
 	const char *later = bifang_last_file(bifang_table_directory(lake->table->metadata_path));
 
 	if (later == NULL || log->n > 0)
-		check_file(a, lake, log, file_of_drop(lake->table));
+		check_file(a, lake, log, file_of_drop(lake->table), by_directory);
 	if (later != NULL)
-		check_file(a, lake, log, later);
+		check_file(a, lake, log, later, by_directory);
 }
 
 /* Its directory alone tells neither of its ledgers nor, for certain, of its last commit. */
@@ -307,7 +313,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	log = bifang_ledgers_entries(arena, left != NIL ? bifang_catalog_ledgers(row.id, NULL) : NIL);
 	check_foreign_coverage(lake, &log);
 	if (log.n > 0 || !bifang_same_file(location, metadata_path))
-		check_drops(arena, lake, &log);
+		check_drops(arena, lake, &log, !bifang_same_file(location, metadata_path));
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);

@@ -187,6 +187,24 @@ push @on_standby, $refused->{status}, $refused->{body} =~ /(a[ ]standby[ ]cannot
 push @on_standby, $strict->request(DELETE => path('t'), login => 'engine:secret')->{json}{error}{message} =~ /(read-only)/x;
 is("@on_standby", '200 503 a standby cannot flush read-only', 'a standby serves a table while all its rows are flushed');
 
+my ($older, $lost) = map { sql("$_; SELECT FROM bifang.flush('doubt'); SELECT substr(metadata_location, 8) FROM bifang.iceberg_tables WHERE table_name = 'doubt'") =~ s/^\s+//rx }
+	'CREATE FOREIGN TABLE doubt (i int) SERVER lake; INSERT INTO doubt VALUES (1)', 'UPDATE doubt SET i = 2';
+sql(q{CREATE ROLE admin SUPERUSER LOGIN PASSWORD 'secret'; SELECT bifang.drop_table('lake', 'public', 'doubt')});
+
+sub register
+{
+	my $answer = $rest->request(POST => '/v1/lake/namespaces/public/register', login => 'admin:secret', body => { name => 'doubt', 'metadata-location' => $_[0] });
+
+	return join q{ }, $answer->{status}, $answer->{body} =~ /(may[ ]be[ ]wrong)/x;
+}
+
+rename $lost, "$lost.away" or die "$lost: $!";
+is(register($older), '400 may be wrong', 'a file that may double rows is refused, since an engine gets no warning');
+my $leftover = $lost =~ s{[^/]*$}{00099-left.metadata.json}rx;
+system_or_bail('cp', '-p', "$lost.away", $_) for $lost, $leftover;
+is(register($lost =~ s{/metadata/.*}{}rx), '400 may be wrong', 'and so is a directory whose newest file is not that of the drop');
+is(register($leftover), 200, 'but not that file by its name');
+
 sql(q{CREATE DATABASE latin ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0});
 $node->safe_psql('latin', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE FOREIGN TABLE U&"caf\\00E9" (U&"\\00E4" int) SERVER lake; GRANT SELECT ON U&"caf\\00E9" TO engine});
