@@ -45,7 +45,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -95,9 +94,11 @@ typedef struct Finding
 static BifangLedger *
 ledger_of(const Finding *f, int64 id)
 {
-	bifang_foreach (BifangLedger, l, f->ledgers)
-		if (l->id == id)
-			return l;
+	ListCell *lc;
+
+	foreach (lc, f->ledgers)
+		if (((BifangLedger *) lfirst(lc))->id == id)
+			return lfirst(lc);
 	return NULL;
 }
 
@@ -169,8 +170,11 @@ add_without_bytes(Recovery *r, Finding *f, int64 id)
 static void
 add_live(Recovery *r, Finding *f)
 {
-	bifang_foreach (const Live, live, r->live)
+	ListCell *lc;
+
+	foreach (lc, r->live)
 	{
+		const Live *live = lfirst(lc);
 		BifangLedger *l;
 
 		CHECK_FOR_INTERRUPTS();
@@ -442,11 +446,12 @@ static void
 check_numbers(Finding *f)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
+	ListCell *lc;
 
-	bifang_foreach (const BifangLedger, l, f->ledgers)
-		if (f->problem == NULL && bifang_catalog_ledger(l->id, snap))
-			f->problem =
-				psprintf("number " INT64_FORMAT " of a ledger is taken by a newer one", l->id);
+	foreach (lc, f->ledgers)
+		if (f->problem == NULL && bifang_catalog_ledger(((BifangLedger *) lfirst(lc))->id, snap))
+			f->problem = psprintf("number " INT64_FORMAT " of a ledger is taken by a newer one",
+								  ((BifangLedger *) lfirst(lc))->id);
 	UnregisterSnapshot(snap);
 }
 
@@ -458,9 +463,10 @@ reserve_numbers(const Finding *f)
 	const BfCoverage *covered = &f->plan->covered;
 	int64 id_max =
 		covered->n > 0 ? covered->items[covered->n - 1].ledger_id : covered->whole_below - 1;
+	ListCell *lc;
 
-	bifang_foreach (const BifangLedger, l, f->ledgers)
-		id_max = Max(id_max, l->id);
+	foreach (lc, f->ledgers)
+		id_max = Max(id_max, ((BifangLedger *) lfirst(lc))->id);
 	if (id_max > 0)
 		bifang_catalog_reserve_ledger_ids(id_max);
 }
@@ -637,8 +643,12 @@ collect_all_live(Recovery *r)
 static void
 recover_guests(Recovery *r)
 {
-	bifang_foreach (BifangMark, mark, bifang_guests())
+	List *marks = bifang_guests();
+	ListCell *lc;
+
+	foreach (lc, marks)
 	{
+		BifangMark *mark = lfirst(lc);
 		const char *dir = bifang_parent_of(bifang_parent_of(mark->metadata));
 
 		mark->metadata = strrchr(mark->metadata, '/') + 1;
