@@ -113,32 +113,29 @@ may_have_later_deletes(const BfIceMetadata *last, const BfIceMetadata *m)
 		last->last_sequence_number >= m->last_sequence_number ||
 		(last->last_updated_ms > m->last_updated_ms && may_delete_since(last, NULL));
 
-	return is_later && may_delete_since(last, head) &&
+	return strcmp(last->uuid, m->uuid) == 0 && is_later && may_delete_since(last, head) &&
 		   (head != NULL || may_delete_since(last, bf_ice_ref(m, BF_ICE_BRANCH_MAIN)));
 }
 
 BfStatus
 bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 						  const BfCoverage *log, const char *last_name, const char **last,
-						  bool *is_unknown, BfError *err)
+						  bool *has_later_rows, BfError *err)
 {
 	BfRangeSet later_rows = {0};
 	BfIceTable *newer;
 	BfStatus status;
 
 	*last = NULL;
-	*is_unknown = false;
 	for (int32_t i = 0; i < log->n && later_rows.n == 0; i++)
 		BF_TRY(bf_rangeset_subtract(a, &log->items[i].ranges,
 									bf_coverage_of(&plan->covered, log->items[i].ledger_id),
 									&later_rows, err));
-	if (later_rows.n == 0)
+	*has_later_rows = later_rows.n > 0;
+	if (!*has_later_rows)
 		return BF_OK;
 	status = load_last(a, t, last_name, &newer, err);
-	*is_unknown = status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT ||
-				  status == BF_ERR_UNSUPPORTED ||
-				  (status == BF_OK && strcmp(newer->metadata->uuid, t->metadata->uuid) != 0);
-	if (*is_unknown)
+	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT || status == BF_ERR_UNSUPPORTED)
 		return BF_OK;
 	if (status == BF_OK && may_have_later_deletes(newer->metadata, t->metadata))
 		*last = newer->metadata_path;

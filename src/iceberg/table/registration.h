@@ -26,12 +26,11 @@ extern bool bf_ice_is_other_file(const BfIceTable *t, const char *last);
 
 /* A dropped table's file lacks the deletes that came after it, but the log keeps the rows that came
  * after it. If there are both, an updated row may be there twice, and *last is the path of the
- * table's last metadata file. Otherwise *last is NULL. *is_unknown says that the log has later
- * rows, but that file is lost, damaged or of another table. `last_name` is that file's name, or
- * NULL for the newest file of the directory. */
+ * table's last metadata file. Otherwise, and if that file is lost or damaged, *last is NULL.
+ * `last_name` is that file's name, or NULL for the newest file of the directory. */
 extern BfStatus
 bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 						  const BfCoverage *log, const char *last_name, const char **last,
-						  bool *is_unknown, BfError *err) BF_MUST_CHECK;
+						  bool *has_later_rows, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -166,10 +166,10 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 {
 	const bool is_other = dropped != NULL && bf_ice_is_other_file(lake->table, dropped);
 	const char *last;
-	bool is_unknown;
+	bool has_later_rows;
 
 	BIFANG_CALL(bf_ice_find_later_deletes, a, lake->table, lake->plan, log,
-				dropped != NULL ? bf_path_name(dropped) : NULL, &last, &is_unknown);
+				dropped != NULL ? bf_path_name(dropped) : NULL, &last, &has_later_rows);
 	if (last != NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
@@ -177,7 +177,8 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 				 errdetail("The log has later rows, so updated rows could be there twice."),
 				 errhint("Register \"%s\", and read the old rows with bifang.as_of_snapshot.",
 						 bifang_shown(last))));
-	bifang_registered_in_doubt |= is_unknown || (is_other && by_directory);
+	bifang_registered_in_doubt |=
+		(has_later_rows && (is_other || dropped == NULL)) || (is_other && by_directory);
 	if (is_other)
 		ereport(WARNING,
 				(errmsg("the table was dropped with another metadata file than \"%s\"",
@@ -187,9 +188,9 @@ check_file(BfArena *a, const BifangLake *lake, const BfCoverage *log, const char
 				 errhint("Unless you mean that file, drop the table without purge, and register "
 						 "\"%s\".",
 						 bifang_shown(dropped))));
-	else if (is_unknown)
-		ereport(WARNING, (errmsg("the table's last metadata file cannot be read"),
-						  errdetail("Rows that were updated after this file are there twice."),
+	else if (has_later_rows && dropped == NULL)
+		ereport(WARNING, (errmsg("the metadata file with which the table was dropped is not known"),
+						  errdetail("If this is an older one, updated rows may be there twice."),
 						  errhint("Look for such rows, and delete their old versions.")));
 }
 

@@ -188,7 +188,6 @@ like((outcome($node, registering('copied', $copied)))[2], qr{WARNING.*there[ ]tw
 
 my ($untold) = fork_table('untold', 'UPDATE untold SET i = 2');
 my ($untold_uuid) = slurp_file($untold) =~ /"table-uuid"\s*:\s*"([^"]+)"/x;
-system_or_bail('cp', $untold, $untold =~ s{[^/]*$}{00099-$_.metadata.json}rx) for 'a', 'b';
 system_or_bail('rm', $untold =~ s{/metadata/.*}{/_bifang/_committed}rx);
 like((outcome($node, "DELETE FROM bifang.last_file WHERE table_key = '$untold_uuid';" . registering('untold', $untold)))[2],
 	qr/WARNING.*there[ ]twice/sx, 'an older file gets a warning if nothing tells the last one');
