@@ -62,8 +62,8 @@ extern const BfObstacle bf_definition_obstacles[];
 	" SELECT concat(string_agg((SELECT string_agg(coalesce("                                       \
 	"  quote_literal(to_regclass(replace(m[2], $$''$$, $$'$$))::oid) || m[3], m[1]),"              \
 	"  '' ORDER BY n)"                                                                             \
-	"  FROM regexp_matches(element, $$('((?:[^']|'')*)'(::(?:pg_catalog[.])?regclass)(?![[])"      \
-	"|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"                   \
+	"  FROM regexp_matches(element, $$('((?:[^']|'')*)'(::(?:pg_catalog[.])?regclass)"             \
+	"(?![a-z0-9_.[])|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"                   \
 	" ', ' ORDER BY attnum, element)) FROM o, LATERAL ("                                           \
 	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
 	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \

@@ -223,6 +223,8 @@ is(sql(q{BEGIN; CREATE TABLE source (u text DEFAULT upper('a'), d date DEFAULT '
 is(sql(q{BEGIN; CREATE SEQUENCE copied_id_seq START 100; CREATE TABLE source (n int DEFAULT nextval('copied_id_seq'), "it's" text DEFAULT $$'source'::regclass$$, r regclass[] DEFAULT '{source}');
 	SET LOCAL search_path = lake, public; CREATE TABLE copied (id serial, LIKE source INCLUDING DEFAULTS) USING bifang WITH (server = 'lake');
 	INSERT INTO copied DEFAULT VALUES RETURNING *; ROLLBACK}), "1|100|'source'::regclass|{source}", 'LIKE keeps a sequence that the new table\'s own hides');
+is(sql(q{BEGIN; CREATE TYPE regclasses AS ENUM ('pg_class'); CREATE TABLE source (c regclasses DEFAULT 'pg_class'); CREATE TABLE copied (LIKE source INCLUDING DEFAULTS) USING bifang WITH (server = 'lake');
+	INSERT INTO copied DEFAULT VALUES RETURNING *; ROLLBACK}), 'pg_class', '... and a constant whose type only begins like regclass');
 is(sql(q{BEGIN; CREATE TABLE source (k text COLLATE "und-x-icu") PARTITION BY LIST ((k COLLATE "C" < 'a')); CREATE TABLE part PARTITION OF source FOR VALUES IN (true);
 	INSERT INTO source VALUES ('Z'); SELECT bifang.move_to_lake('part', 'lake'); SELECT bifang.move_to_heap('part'); ROLLBACK}), "1\n1", 'a move checks its bounds with the collations of the key');
 
