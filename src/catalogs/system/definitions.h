@@ -63,7 +63,7 @@ extern const BfObstacle bf_definition_obstacles[];
 	"  quote_literal(to_regclass(replace(m[2], $$''$$, $$'$$))::oid) || m[3], m[1]),"              \
 	"  '' ORDER BY n)"                                                                             \
 	"  FROM regexp_matches(element, $$('((?:[^']|'')*)'(::(?:pg_catalog[.])?regclass)"             \
-	"(?![a-z0-9_.[])|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"                   \
+	"(?![a-z0-9_.[])|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"    \
 	" ', ' ORDER BY attnum, element)) FROM o, LATERAL ("                                           \
 	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
 	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \

@@ -6,6 +6,7 @@
 #include "access/relation.h"
 #include "access/xact.h"
 #include "datatype/timestamp.h"
+#include "nodes/nodeFuncs.h"
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
@@ -149,8 +150,18 @@ bifang_point_wanted(const BifangOptions *o)
 	return at;
 }
 
+/* Only such a test contradicts NOT NULL. */
+static bool
+tests_null(Node *node, void *arg)
+{
+	if (node == NULL || IsA(node, NullTest) || IsA(node, BooleanTest))
+		return node != NULL;
+	return IsA(node, Query) ? query_tree_walker((Query *) node, tests_null, arg, 0)
+							: expression_tree_walker(node, tests_null, arg);
+}
+
 bool
-bifang_may_break_constraints(Oid relid)
+bifang_may_break_constraints(Oid relid, List *query)
 {
 	Relation rel = relation_open(relid, NoLock);
 	const TupleConstr c = rel->rd_att->constr != NULL ? *rel->rd_att->constr : (TupleConstr){0};
@@ -160,8 +171,9 @@ bifang_may_break_constraints(Oid relid)
 	if (!c.has_not_null && c.num_check == 0)
 		return false;
 	bifang_options_get(relid, &o);
-	return (c.has_not_null && (o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
-							   o.invalid_text == BF_INVALID_TEXT_NULL)) ||
+	return ((o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
+			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
+			c.has_not_null && tests_null((Node *) query, NULL)) ||
 		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
 							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
 }

@@ -95,7 +95,8 @@ on_relation_info(PlannerInfo *root, Oid relid, bool is_parent, RelOptInfo *rel)
 		is_parent &= !index->unique; /* such a parent has no foreign partition */
 	if (is_ours || is_parent)
 		bifang_forget_not_null(rel);
-	if (is_ours && bifang_may_break_constraints(relid))
+	if (is_ours &&
+		bifang_may_break_constraints(relid, list_make2(root->parse, root->append_rel_list)))
 	{
 		(void) NewGUCNestLevel(); /* on_plan does not run for the query that loads the library */
 		bifang_capture_set("constraint_exclusion", "off");
