@@ -260,7 +260,7 @@ void
 bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out)
 {
 	MemoryContext old = MemoryContextSwitchTo(cxt);
-	BifangLakeTable row;
+	BifangLakeTable row = {0};
 	bool known;
 	bool current;
 	const BfIceTable *table;
