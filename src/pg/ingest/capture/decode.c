@@ -20,7 +20,6 @@
 #include "utils/hsearch.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
-#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/ingest/hooks.h"
@@ -46,6 +45,7 @@ struct BifangDecoder
 	HTAB *leaves;
 	HTAB *other_partitions; /* those that were named to their ancestors */
 	HTAB *other_filenodes;
+	HTAB *toasting_xids; /* a chunk of a TOAST value of theirs has passed the filter */
 	LogicalDecodingContext *ctx;
 	bool has_slot;
 	StringInfoData message;
@@ -164,6 +164,7 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	Leaf *leaf = hash_search(d->leaves, &RelationGetRelid(rel), HASH_FIND, NULL);
 	MemoryContext caller;
 
+	(void) hash_search(d->toasting_xids, &change->txn->xid, HASH_REMOVE, NULL);
 	if (leaf == NULL && rel->rd_rel->relispartition &&
 		hash_search(d->other_partitions, &RelationGetRelid(rel), HASH_FIND, NULL) == NULL &&
 		!TransactionIdIsInProgress(txn->xid))
@@ -236,18 +237,26 @@ changes_rows(XLogReaderState *record)
 
 /* The server calls the origin filter before it buffers a row, perhaps on disk, until the commit.
  * Most rows are those that mirrors write themselves, so the rows of other tables are refused here.
- */
+ * A TOAST table may be newer than its table's file. Once its chunks have passed, their row must
+ * pass too, or the server takes them for those of the next row, and fails or crashes. */
 static bool
 is_of_other_table(LogicalDecodingContext *ctx, RepOriginId origin)
 {
 	XLogReaderState *record = ctx->reader;
+	const TransactionId xid = XLogRecGetXid(record);
 	Oid filenode;
 
 	if (!is_running || !bifang_enable_wal_filter || !changes_rows(record) ||
 		!XLogRecHasBlockRef(record, 0))
 		return false;
 	filenode = bifang_wal_filenode(record);
-	return hash_search(decoder->other_filenodes, &filenode, HASH_FIND, NULL) != NULL;
+	if (hash_search(decoder->other_filenodes, &filenode, HASH_FIND, NULL) != NULL)
+		return hash_search(decoder->toasting_xids, &xid, HASH_FIND, NULL) == NULL;
+	if (XLogRecGetRmid(record) == RM_HEAP_ID &&
+		(XLogRecGetInfo(record) & XLOG_HEAP_OPMASK) == XLOG_HEAP_INSERT &&
+		(((xl_heap_insert *) XLogRecGetData(record))->flags & XLH_INSERT_ON_TOAST_RELATION) != 0)
+		(void) hash_search(decoder->toasting_xids, &xid, HASH_ENTER, NULL);
+	return false;
 }
 
 static void
@@ -291,14 +300,18 @@ new_table(const char *name, Size entry_bytes)
 	return hash_create(name, 256, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
 }
 
-/* A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
- * tablespaces may have the same file node. A table that was altered lately may be detached. */
-static void
-find_other_filenodes(BifangDecoder *d)
+/* Fills a new filter, or checks an old one. Returns whether a file had to be taken out of it.
+ *
+ * A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
+ * tablespaces may have the same file node. A table that was altered lately may be detached.
+ * pg_repack and its like fill another table, and then give its files to the source. */
+static bool
+find_other_filenodes(BifangDecoder *d, bool is_new)
 {
 	Relation rel = table_open(RelationRelationId, AccessShareLock);
 	HTAB *ours = new_table("bifang own tables", sizeof(Oid));
 	bool has_partitions = false;
+	bool has_removed = false;
 
 	for (int pass = 0; pass < 2; pass++)
 	{
@@ -313,18 +326,21 @@ find_other_filenodes(BifangDecoder *d)
 			has_partitions |= is_leaf && c->relispartition;
 			if (pass == 0 && is_leaf)
 				(void) hash_search(ours, &c->reltoastrelid, HASH_ENTER, NULL);
-			if (pass == 0 && (c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
+			if (pass == 0 && is_new &&
+				(c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
 				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_ENTER, NULL);
 			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL ||
-							  (has_partitions &&
+							  (is_new && has_partitions &&
 							   TransactionIdFollowsOrEquals(HeapTupleHeaderGetXmin(tuple->t_data),
 															MyReplicationSlot->data.catalog_xmin))))
-				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL);
+				has_removed |=
+					hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL) != NULL;
 		}
 		systable_endscan(scan);
 	}
 	hash_destroy(ours);
 	table_close(rel, AccessShareLock);
+	return has_removed;
 }
 
 /* The server logs two lines whenever decoding starts, which may be every few seconds. */
@@ -356,6 +372,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	d->leaves = new_table("bifang leaves", sizeof(Leaf));
 	d->other_partitions = new_table("bifang other partitions", sizeof(Oid));
 	d->other_filenodes = new_table("bifang file nodes", sizeof(Oid));
+	d->toasting_xids = new_table("bifang toasting transactions", sizeof(TransactionId));
 	initStringInfo(&d->message);
 	bifang_foreach_oid (leaf, leaves)
 		((Leaf *) hash_search(d->leaves, &leaf, HASH_ENTER, NULL))->is_described = false;
@@ -365,7 +382,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	if (MyReplicationSlot == NULL || MyReplicationSlot->data.confirmed_flush > u->reached)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("replication slot \"%s\" was advanced by somebody else", slot)));
-	find_other_filenodes(d);
+	(void) find_other_filenodes(d, true);
 	bifang_decoder_confirm(d);
 	is_running = true;
 	d->ctx = CreateDecodingContext(u->reached, NIL, false, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
@@ -374,30 +391,13 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	MemoryContextSwitchTo(caller);
 }
 
-/* pg_repack and its like fill another table, and then give its files to the source. */
-static bool
-has_filtered_file(const BifangDecoder *d, Oid relid)
-{
-	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(relid));
-	Oid filenode;
-	Oid toast;
-
-	if (tuple == NULL)
-		return false;
-	filenode = ((Form_pg_class) GETSTRUCT(tuple))->relfilenode;
-	toast = ((Form_pg_class) GETSTRUCT(tuple))->reltoastrelid;
-	ReleaseSysCache(tuple);
-	return hash_search(d->other_filenodes, &filenode, HASH_FIND, NULL) != NULL ||
-		   (OidIsValid(toast) && has_filtered_file(d, toast));
-}
-
 bool
-bifang_decoder_has(const BifangDecoder *d, const List *leaves)
+bifang_decoder_has(BifangDecoder *d, const List *leaves)
 {
 	bifang_foreach_oid (leaf, leaves)
-		if (hash_search(d->leaves, &leaf, HASH_FIND, NULL) == NULL || has_filtered_file(d, leaf))
+		if (hash_search(d->leaves, &leaf, HASH_FIND, NULL) == NULL)
 			return false;
-	return true;
+	return !find_other_filenodes(d, false);
 }
 
 /* A transaction's changes all arrive with its commit record, so every stop is between two.

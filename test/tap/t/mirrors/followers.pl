@@ -48,6 +48,12 @@ sub changes_after
 sub swapped_files
 {
 	app('CREATE TABLE public.noise (p text); CREATE TABLE public.twin_of_t (LIKE t INCLUDING ALL); INSERT INTO public.twin_of_t TABLE t');
+	app('CREATE TABLE public.wide (id int PRIMARY KEY)');
+	changes_after(sub {
+		app(q{ALTER TABLE public.wide ADD doc text, ALTER doc SET STORAGE EXTERNAL; BEGIN; SAVEPOINT s;
+			INSERT INTO public.wide VALUES (1, repeat('x', 9000)) ON CONFLICT DO NOTHING; DELETE FROM t WHERE id = 50; COMMIT});
+	}, 'changes after another table has got a TOAST table');
+	unlike(slurp_file($lake->logfile), qr/could not open toast relation/, 'fail no round');
 	return changes_after(sub {
 		app(q{UPDATE pg_class c SET relfilenode = o.relfilenode FROM pg_class o, (VALUES ('t', 'public.twin_of_t'), ('t_pkey', 'public.twin_of_t_pkey')) p (a, b)
 			WHERE (c.oid, o.oid) IN ((a::regclass, b::regclass), (b::regclass, a::regclass))});

@@ -66,6 +66,10 @@ for my $case ([ 'on', 'f' ], [ 'off', 't' ])
 		"with enable_wal_filter $filter, do the rows of other tables spill");
 }
 sql('RESET bifang.enable_wal_filter');
+sql('CREATE TABLE wide (doc text)');
+my $rewrite = 'VACUUM FULL ' . sql(q{SELECT reltoastrelid::regclass FROM pg_class WHERE relname = 'wide'});
+is(after('a', qq{BEGIN; INSERT INTO wide VALUES (big(1)); DELETE FROM a WHERE id = 1001; INSERT INTO a (id) VALUES (1001); COMMIT; $rewrite}), '2 28|0|0',
+	'the TOAST table of another table is rewritten alone');
 is(after('a', q{ALTER TABLE a REPLICA IDENTITY FULL; UPDATE a SET n = 3, id = -id WHERE id IN (11, 12); ALTER TABLE a REPLICA IDENTITY DEFAULT}), '2 28|0|0', 'REPLICA IDENTITY FULL');
 is(after('a', q{ALTER TABLE a REPLICA IDENTITY NOTHING; UPDATE a SET id = -id WHERE id < 0; ALTER TABLE a REPLICA IDENTITY DEFAULT}), '28 28|0|0',
 	'a change without its key leads to a copy');
