@@ -26,6 +26,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
 void
@@ -124,17 +125,12 @@ List *
 bifang_altered_options(const Node *command)
 {
 	List *options = NIL;
-	ListCell *lc;
 
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
 		return NIL;
-	foreach (lc, ((const AlterTableStmt *) command)->cmds)
-	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
+	bifang_foreach (const AlterTableCmd, cmd, ((const AlterTableStmt *) command)->cmds)
 		if (cmd->subtype == AT_GenericOptions)
 			options = list_concat(options, (List *) cmd->def);
-	}
 	return options;
 }
 
@@ -143,15 +139,10 @@ bifang_binds_anew(const Node *command)
 {
 	List *names = list_make4(makeString("namespace"), makeString("table"), makeString("topic"),
 							 makeString("managed"));
-	ListCell *lc;
 
-	foreach (lc, bifang_altered_options(command))
-	{
-		const DefElem *def = lfirst(lc);
-
+	bifang_foreach (const DefElem, def, bifang_altered_options(command))
 		if (def->defaction != DEFELEM_DROP && list_member(names, makeString(def->defname)))
 			return true;
-	}
 	return false;
 }
 
