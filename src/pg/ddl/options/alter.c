@@ -26,7 +26,6 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
-#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
 void
@@ -125,12 +124,17 @@ List *
 bifang_altered_options(const Node *command)
 {
 	List *options = NIL;
+	ListCell *lc;
 
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
 		return NIL;
-	bifang_foreach (const AlterTableCmd, cmd, ((const AlterTableStmt *) command)->cmds)
+	foreach (lc, ((const AlterTableStmt *) command)->cmds)
+	{
+		const AlterTableCmd *cmd = lfirst(lc);
+
 		if (cmd->subtype == AT_GenericOptions)
 			options = list_concat(options, (List *) cmd->def);
+	}
 	return options;
 }
 
@@ -139,10 +143,15 @@ bifang_binds_anew(const Node *command)
 {
 	List *names = list_make4(makeString("namespace"), makeString("table"), makeString("topic"),
 							 makeString("managed"));
+	ListCell *lc;
 
-	bifang_foreach (const DefElem, def, bifang_altered_options(command))
+	foreach (lc, bifang_altered_options(command))
+	{
+		const DefElem *def = lfirst(lc);
+
 		if (def->defaction != DEFELEM_DROP && list_member(names, makeString(def->defname)))
 			return true;
+	}
 	return false;
 }
 
