@@ -75,15 +75,12 @@ bifang_real_path(const char *path)
 bool
 bifang_in_data_directory(const char *path)
 {
-	char *real = bf_is_uri(path) ? NULL : realpath(path, NULL);
-	char *data = realpath(DataDir, NULL);
+	const char *real = bifang_real_path(path);
+	const char *data = bifang_real_path(DataDir);
 	size_t n = data != NULL ? strlen(data) : 0;
-	bool inside = real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
-				  same_mount(real, data);
 
-	free(real);
-	free(data);
-	return inside;
+	return real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
+		   same_mount(real, data);
 }
 
 /* Removing ------------------------------------------------------------------------------------ */

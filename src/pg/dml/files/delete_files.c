@@ -19,7 +19,6 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 	const BfIceTable *t = to->t->ice;
 	const bool vector = t->metadata->format_version >= 3;
 	BfDeleteWritten is;
-	BfError err = {0};
 
 	BIFANG_CALL(bf_new_data_path, to->arena,
 				to->dir != NULL ? (BfDataPlace){to->dir, false}
@@ -27,9 +26,8 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 				vector ? BF_VECTOR_FILE_SUFFIX : BF_DATA_FILE_SUFFIX, &thinned->path);
 	if (!to->outlast_abort)
 		bifang_remove_on_abort(thinned->path, 0);
-	BIFANG_CHECK((vector ? bf_delete_write_vector : bf_delete_write_positions)(
-					 a, t->location.store, thinned->path, thinned->recorded, rows, &is, &err),
-				 &err);
+	BIFANG_CALL((vector ? bf_delete_write_vector : bf_delete_write_positions), a, t->location.store,
+				thinned->path, thinned->recorded, rows, &is);
 	thinned->rows = is.rows;
 	thinned->bytes = is.bytes;
 	thinned->vector_offset = BF_DELETE_VECTOR_OFFSET;
