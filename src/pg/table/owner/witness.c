@@ -238,9 +238,11 @@ void
 bifang_witness_drop(const BifangLakeTable *row, bool until_purged)
 {
 	const char *dir = bifang_table_directory(row->metadata_location);
+	const List *log = row->uuid == NULL ? bifang_catalog_ledgers(row->id, NULL) : NIL;
+	const char *uuid = log != NIL ? ((BifangLedger *) linitial(log))->table_uuid : row->uuid;
 
 	bifang_last_file_set(dir, NULL);
-	bifang_last_file_set(row->uuid != NULL ? row->uuid : dir, row->metadata_location);
+	bifang_last_file_set(uuid != NULL ? uuid : dir, row->metadata_location);
 	say_at_commit(row->uuid, dir,
 				  psprintf("%s" DROPPED "%s", strrchr(row->metadata_location, '/') + 1,
 						   until_purged ? UNTIL_PURGED : ""));

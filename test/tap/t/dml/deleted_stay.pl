@@ -216,6 +216,14 @@ system_or_bail('rm', $forgotten =~ s{/metadata/.*}{/_bifang/_committed}rx);
 like((outcome($node, 'BEGIN; DELETE FROM bifang.last_file;' . engine_visit($forgotten) . registering('forgotten', $forgotten)))[2],
 	$doubled, 'also if the earlier drop is not remembered');
 
+my $unnamed = sql('CREATE FOREIGN TABLE unnamed (i int) SERVER lake') . pointer('unnamed') =~ s{^file://}{}rx;
+sql(dropping('unnamed'));
+system_or_bail('rm', $unnamed =~ s{/metadata/.*}{/_bifang/_committed}rx);
+is((outcome($node, "BEGIN; DELETE FROM bifang.last_file;
+	INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location) VALUES ('lake', 'public', 'unnamed', 'file:$unnamed');
+	INSERT INTO unnamed VALUES (1);" . dropping('unnamed') . registering('unnamed', $unnamed)))[2],
+	q{}, 'the drop of a table that an engine made is remembered for the rows that were inserted here');
+
 sql('CREATE FOREIGN TABLE overtaken (i int) SERVER lake OPTIONS (managed $$true$$); INSERT INTO overtaken VALUES (1)');
 my $overtaken = pointer('overtaken') =~ s{^file://|/metadata/.*}{}grx;
 my $early = $node->background_psql('postgres');
