@@ -16,7 +16,6 @@
 #include "utils/tuplesort.h"
 
 #include "pg/server/error.h"
-#include "pg/server/version.h"
 #include "vec/packed.h"
 
 /* A batch of wide rows ends early. */

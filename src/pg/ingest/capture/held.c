@@ -10,7 +10,6 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/lists.h"
-#include "pg/server/version.h"
 
 #define TABLE_NAME "held_change"
 #define INDEX_NAME "held_change_pkey"

@@ -11,7 +11,6 @@
 #include "mirror/shape_json.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/version.h"
 
 /* ---- JSON ---- */
 

@@ -29,7 +29,6 @@
 #include "pg/server/host.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
-#include "pg/server/version.h"
 
 /* ---- collations ---- */
 
