@@ -246,8 +246,7 @@ is_of_other_table(LogicalDecodingContext *ctx, RepOriginId origin)
 	const TransactionId xid = XLogRecGetXid(record);
 	Oid filenode;
 
-	if (!is_running || !bifang_enable_wal_filter || !changes_rows(record) ||
-		!XLogRecHasBlockRef(record, 0))
+	if (!is_running || !changes_rows(record) || !XLogRecHasBlockRef(record, 0))
 		return false;
 	filenode = bifang_wal_filenode(record);
 	if (hash_search(decoder->other_filenodes, &filenode, HASH_FIND, NULL) != NULL)
@@ -301,6 +300,7 @@ new_table(const char *name, Size entry_bytes)
 }
 
 /* Fills a new filter, or checks an old one. Returns whether a file had to be taken out of it.
+ * The setting counts only for a new one, because a round may end between the records of one row.
  *
  * A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
  * tablespaces may have the same file node. A table that was altered lately may be detached.
@@ -326,7 +326,7 @@ find_other_filenodes(BifangDecoder *d, bool is_new)
 			has_partitions |= is_leaf && c->relispartition;
 			if (pass == 0 && is_leaf)
 				(void) hash_search(ours, &c->reltoastrelid, HASH_ENTER, NULL);
-			if (pass == 0 && is_new &&
+			if (pass == 0 && is_new && bifang_enable_wal_filter &&
 				(c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
 				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_ENTER, NULL);
 			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL ||

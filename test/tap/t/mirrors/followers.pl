@@ -60,6 +60,28 @@ sub swapped_files
 	}, 'changes in a file that the table has taken over');
 }
 
+# The index stops another table's row between its speculative insertion and its confirmation.
+sub switched_filter
+{
+	my ($gate, $writer) = map { open_session($source) } 1, 2;
+
+	app(q{CREATE FUNCTION public.stop(i int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$BEGIN PERFORM pg_advisory_xact_lock_shared(2); RETURN i; END$$;
+		CREATE INDEX ON public.wide (public.stop(id))});
+	sql('ALTER SYSTEM SET bifang.enable_wal_filter = off');
+	$lake->reload;
+	changes_after(sub {
+		said($gate, 'SELECT pg_advisory_lock(2)');
+		$writer->query_until(qr/begun/, qq{\\echo begun\nBEGIN; INSERT INTO wide VALUES (2, repeat('x', 9000)) ON CONFLICT (id) DO NOTHING; DELETE FROM shop.t WHERE id = 51; COMMIT;\n});
+		await($source, q{SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = 2 AND classid = 0});
+		await_following($lake, $source);
+		sql('ALTER SYSTEM RESET bifang.enable_wal_filter');
+		$lake->reload;
+		await_following($lake, $source);
+		$_->quit for $gate, $writer;
+	}, 'changes after the filter was switched on in the middle of a row');
+	return unlike(slurp_file($lake->logfile), qr/could not open toast relation/, 'fail no round either');
+}
+
 # pg_repack waits for older transactions only before its copy, so the batch begins while it builds an index.
 sub repacked
 {
@@ -144,7 +166,7 @@ sub synchronous_standbys
 }
 
 start('local');
-$_->() for \&swapped_files, \&repacked, \&large_records, \&stopped_single;
+$_->() for \&swapped_files, \&switched_filter, \&repacked, \&large_records, \&stopped_single;
 $lake->stop;
 start('remote', wal_sender_timeout => '3s');
 $_->() for \&long_round, \&synchronous_standbys;
