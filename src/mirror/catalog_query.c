@@ -52,15 +52,8 @@ static const char tree_sql[] =
 	" WHERE a.attnum > 0 AND NOT a.attisdropped AND coalesce(l.attnums @> to_jsonb(a.attnum)," \
 	"  a.attgenerated = '' OR a.attgenerated = 's' AND %s)),"
 
-static const char types_sql[] =
-	"peeled (type, base, typmod, is_array, depth) AS ("
-	" SELECT DISTINCT atttypid, atttypid, -1, false, 0 FROM cols"
-	" UNION ALL"
-	" SELECT p.type, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END,"
-	"  greatest(p.typmod, t.typtypmod), p.is_array OR t.typtype <> 'd', p.depth + 1"
-	" FROM peeled p JOIN pg_type t ON t.oid = p.base"
-	" WHERE t.typtype = 'd' OR NOT p.is_array AND t.typinput = 'array_in'::regproc"
-	"  AND t.typdelim = ','),"
+/* The user's types that the types of `cols` are made of. */
+static const char type_parts_sql[] =
 	"parts (type, part) AS ("
 	" SELECT DISTINCT atttypid, atttypid FROM cols WHERE atttypid >= 16384"
 	" UNION"
@@ -70,7 +63,17 @@ static const char types_sql[] =
 	"   WHERE t.typtype IN ('r', 'm') AND t.oid::text IN (rngtypid::text,"
 	"    to_jsonb(r) ->> 'rngmultitypid')"
 	"  UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid) n (part)"
-	" WHERE n.part >= 16384),"
+	" WHERE n.part >= 16384),";
+
+static const char types_sql[] =
+	"peeled (type, base, typmod, is_array, depth) AS ("
+	" SELECT DISTINCT atttypid, atttypid, -1, false, 0 FROM cols"
+	" UNION ALL"
+	" SELECT p.type, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END,"
+	"  greatest(p.typmod, t.typtypmod), p.is_array OR t.typtype <> 'd', p.depth + 1"
+	" FROM peeled p JOIN pg_type t ON t.oid = p.base"
+	" WHERE t.typtype = 'd' OR NOT p.is_array AND t.typinput = 'array_in'::regproc"
+	"  AND t.typdelim = ','),"
 	"types AS MATERIALIZED ("
 	" SELECT DISTINCT ON (type) *, ("
 	"  SELECT jsonb_agg(fact ORDER BY id) FROM parts p, LATERAL ("
@@ -183,12 +186,14 @@ static const char parts_sql[] =
 	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
 /* A new version of a catalog's row has another xmin. The first number changes with the form of the
- * descriptions, so that stored ones are renewed. */
+ * descriptions, so that stored ones are renewed. A column may have the row type of any table. */
 static const char digest_sql[] =
+	"cols AS (SELECT atttypid FROM roots JOIN pg_attribute ON attrelid = oid),"
 	"rels (oid) AS ("
 	" SELECT oid FROM roots UNION SELECT inhrelid FROM rels JOIN pg_inherits ON inhparent = oid),"
 	"wide AS ("
 	" SELECT c.oid, c.reltoastrelid FROM rels JOIN pg_class c USING (oid)"
+	" UNION ALL SELECT typrelid, 0 FROM pg_type WHERE oid IN (SELECT part FROM parts)"
 	" UNION ALL SELECT oid, 0 FROM pg_class WHERE relkind = 'c')"
 	" SELECT '2 ' || count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text, id)), 0) FROM ("
 	"  SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.oid"
@@ -247,8 +252,9 @@ bf_catalog_query_shapes(BfArena *a, const BfCatalogQuery *q, const char **out, B
 
 	BF_TRY(head_sql(a, q, &head, err));
 	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s%s" TABLES_SQL, head, tree_sql,
-							   sends_generated, types_sql, own_types_sql, parts_sql, counts),
+			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head, tree_sql,
+							   sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
+							   counts),
 			   err);
 	return BF_OK;
 }
@@ -259,6 +265,6 @@ bf_catalog_query_digest(BfArena *a, const BfCatalogQuery *q, const char **out, B
 	const char *head;
 
 	BF_TRY(head_sql(a, q, &head, err));
-	BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s", head, digest_sql), err);
+	BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s%s", head, type_parts_sql, digest_sql), err);
 	return BF_OK;
 }

@@ -151,11 +151,15 @@ sub types_that_change_twice
 	follows('twice', q{CREATE TYPE e AS ENUM ('a'); CREATE TYPE c AS (x int); CREATE TABLE twice (id int PRIMARY KEY, e e, c c); INSERT INTO twice VALUES (1, 'a')}, 1, 'a table with types');
 	follows('twice', q{ALTER TYPE e ADD VALUE 'b'; INSERT INTO twice VALUES (2, 'b')}, 1, 'a new label in use needs no copy');
 	follows('twice', q{ALTER TYPE e ADD VALUE 'x'; INSERT INTO twice VALUES (3, 'x'); ALTER TYPE e RENAME VALUE 'x' TO 'y'}, 3, 'but one that is renamed at once');
+	$source->safe_psql('postgres', 'CREATE TABLE public.address (street text)');
+	follows('homes', q{CREATE TABLE homes (id int PRIMARY KEY, at public.address[]); INSERT INTO homes VALUES (1, '{(a)}')}, 1, 'the row type of a table in another schema');
+	$source->safe_psql('postgres', 'ALTER TABLE public.address ADD town text');
+	gives(ingest() . sql('SELECT at FROM copy.homes'), '1{"(a,)"}', 'and a column that this table gets');
 	follows('twice', q{ALTER TYPE c ADD ATTRIBUTE y int; INSERT INTO twice VALUES (4, NULL, '(1,2)'); ALTER TYPE c DROP ATTRIBUTE y}, 4, 'and a member that comes and goes');
 	follows('twice', q{CREATE UNIQUE INDEX by_id ON twice (id); ALTER TABLE twice REPLICA IDENTITY USING INDEX by_id}, 0, 'an index as the identity');
 	gives(app('DROP INDEX by_id') . ingest() . app('UPDATE twice SET e = NULL WHERE id = 1'), '0', 'can be dropped a moment before an UPDATE');
-	app('DROP TABLE twice');
-	sql('DROP FOREIGN TABLE copy.twice');
+	app('DROP TABLE twice, homes');
+	sql('DROP FOREIGN TABLE copy.twice, copy.homes');
 	return;
 }
 
