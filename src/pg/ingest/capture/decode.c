@@ -43,7 +43,7 @@ struct BifangDecoder
 	MemoryContext cxt;
 	MemoryContext change_cxt;
 	HTAB *leaves;
-	HTAB *other_partitions; /* those that were named to their ancestors */
+	HTAB *named_partitions; /* those that were named to their ancestors */
 	HTAB *other_filenodes;
 	HTAB *toasting_xids; /* a chunk of a TOAST value of theirs has passed the filter */
 	LogicalDecodingContext *ctx;
@@ -137,14 +137,14 @@ add_row(BifangDecoder *d, char kind, TupleDesc desc, HeapTuple tuple)
 	}
 }
 
-/* A partition may be gone before a mirror has seen it in the catalog. One whose commit is still
- * waiting for a standby is not in the catalog yet. */
+/* A partition may be gone before a mirror has seen it in the catalog, also if it is another
+ * mirror's leaf. One whose commit is still waiting for a standby is not in the catalog yet. */
 static void
 name_partition(BifangDecoder *d, TransactionId xid, Oid relid)
 {
 	MemoryContext caller = MemoryContextSwitchTo(d->change_cxt);
 
-	(void) hash_search(d->other_partitions, &relid, HASH_ENTER, NULL);
+	(void) hash_search(d->named_partitions, &relid, HASH_ENTER, NULL);
 	bifang_foreach_oid (ancestor, get_partition_ancestors(relid))
 	{
 		bifang_message_begin(&d->message, 'P', ancestor);
@@ -165,8 +165,8 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	MemoryContext caller;
 
 	(void) hash_search(d->toasting_xids, &change->txn->xid, HASH_REMOVE, NULL);
-	if (leaf == NULL && rel->rd_rel->relispartition &&
-		hash_search(d->other_partitions, &RelationGetRelid(rel), HASH_FIND, NULL) == NULL &&
+	if (rel->rd_rel->relispartition &&
+		hash_search(d->named_partitions, &RelationGetRelid(rel), HASH_FIND, NULL) == NULL &&
 		!TransactionIdIsInProgress(txn->xid))
 		name_partition(d, txn->xid, RelationGetRelid(rel));
 	if (leaf == NULL)
@@ -370,7 +370,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	d->cxt = cxt;
 	d->change_cxt = AllocSetContextCreate(cxt, "bifang decoded change", ALLOCSET_DEFAULT_SIZES);
 	d->leaves = new_table("bifang leaves", sizeof(Leaf));
-	d->other_partitions = new_table("bifang other partitions", sizeof(Oid));
+	d->named_partitions = new_table("bifang named partitions", sizeof(Oid));
 	d->other_filenodes = new_table("bifang file nodes", sizeof(Oid));
 	d->toasting_xids = new_table("bifang toasting transactions", sizeof(TransactionId));
 	initStringInfo(&d->message);

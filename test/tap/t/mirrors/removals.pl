@@ -95,6 +95,9 @@ sub passing_partition
 	ingest();
 	like(warnings_of('brief'), qr/came\ and\ went/x, 'one that comes and is detached between two rounds does');
 	is(sql(q{SELECT bifang.forget_warnings('copy.brief')}), 1, 'that is the only warning');
+	app('ALTER TABLE brief ATTACH PARTITION leaves FOR VALUES FROM (30) TO (40); INSERT INTO brief VALUES (32); ALTER TABLE brief DETACH PARTITION leaves');
+	ingest();
+	is(sql(q{SELECT bifang.forget_warnings('copy.brief')}), 1, 'so does one that has a mirror of its own');
 	app(q{CREATE TABLE goes PARTITION OF brief1 FOR VALUES FROM (10) TO (20); INSERT INTO brief VALUES (2), (11); DROP TABLE goes});
 	ingest();
 	return like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
