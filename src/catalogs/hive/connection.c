@@ -4,7 +4,6 @@
 #include "catalogs/hive/connection.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "net/outside.h"
 
@@ -41,8 +40,12 @@ send_bytes(void *arg, BfView bytes, BfError *err)
 		BF_TRY(bf_connection_await(c, true, err));
 		n = c->transfer(c, bytes.ptr + at, NULL, bytes.len - at);
 		if (n < 0 && n != -EINTR && n != -EAGAIN)
-			return bf_net_unreachable(err, "could not send to the metastore: %s",
-									  strerror((int) -n));
+		{
+			BfError cause = {0};
+
+			(void) bf_error_errno(&cause, (int) -n, NULL, "send to the metastore");
+			return bf_net_unreachable(err, "%s", cause.text);
+		}
 		at += n > 0 ? (size_t) n : 0;
 	}
 	return BF_OK;
