@@ -162,27 +162,29 @@ static const char parts_sql[] =
 	" WHERE n.relkind <> 'p' GROUP BY 1)";
 
 /* Its argument says which tables count. */
-#define TABLES_SQL                                                                               \
-	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"            \
-	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"           \
-	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"      \
-	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"    \
-	"  false), 'leaves', l.leaves, 'problem', CASE"                                              \
-	"   WHEN n.relkind = 'p' AND n.published IS NULL AND (SELECT pubviaroot FROM pub)"           \
-	"   THEN 'The publication has publish_via_partition_root, but only some partitions.'"        \
-	"   ELSE l.problem END, 'uniques', ("                                                        \
-	"   SELECT jsonb_agg(jsonb_build_object('id', coalesce(k.oid, i.indexrelid), 'attnums', "    \
-	"x.key,"                                                                                     \
-	"    'primary', i.indisprimary, 'identity', i.indisreplident, 'not_null', NOT EXISTS ("      \
-	"     SELECT FROM pg_attribute WHERE attrelid = n.oid AND attnum = ANY (x.key)"              \
-	"      AND NOT attnotnull)) ORDER BY coalesce(k.oid, i.indexrelid))"                         \
-	"   FROM pg_index i"                                                                         \
-	"   CROSS JOIN LATERAL (SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]) x (key)"             \
-	"   LEFT JOIN pg_constraint k ON k.conrelid = n.oid AND k.conindid = i.indexrelid"           \
-	"    AND k.contype IN ('p', 'u')"                                                            \
-	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"          \
-	"    AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"                                  \
-	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid" \
+#define TABLES_SQL                                                                                \
+	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"             \
+	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"            \
+	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"       \
+	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"     \
+	"  false), 'detaching', nullif(n.oid IN (SELECT t.root FROM tree t JOIN pg_inherits i"        \
+	"   ON i.inhparent = t.oid WHERE to_jsonb(i) ->> 'inhdetachpending' = 'true'), false)::text," \
+	"  'leaves', l.leaves, 'problem', CASE"                                                       \
+	"   WHEN n.relkind = 'p' AND n.published IS NULL AND (SELECT pubviaroot FROM pub)"            \
+	"   THEN 'The publication has publish_via_partition_root, but only some partitions.'"         \
+	"   ELSE l.problem END, 'uniques', ("                                                         \
+	"   SELECT jsonb_agg(jsonb_build_object('id', coalesce(k.oid, i.indexrelid), 'attnums', "     \
+	"x.key,"                                                                                      \
+	"    'primary', i.indisprimary, 'identity', i.indisreplident, 'not_null', NOT EXISTS ("       \
+	"     SELECT FROM pg_attribute WHERE attrelid = n.oid AND attnum = ANY (x.key)"               \
+	"      AND NOT attnotnull)) ORDER BY coalesce(k.oid, i.indexrelid))"                          \
+	"   FROM pg_index i"                                                                          \
+	"   CROSS JOIN LATERAL (SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]) x (key)"              \
+	"   LEFT JOIN pg_constraint k ON k.conrelid = n.oid AND k.conindid = i.indexrelid"            \
+	"    AND k.contype IN ('p', 'u')"                                                             \
+	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"           \
+	"    AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"                                   \
+	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid"  \
 	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
 /* A new version of a catalog's row has another xmin. The first number changes with the form of the

@@ -121,6 +121,7 @@ bf_pgoutput_layout(BfArena *a, BfView message, BfPgLayout *out, BfError *err)
 	BF_TRY(take_byte(&c, &identity, err));
 	BF_TRY(take_count(&c, &out->n, err));
 	out->relid = bf_load32be(message.ptr + 1);
+	BF_TRY_PTR(a, out->name, bf_arena_printf(a, "%s", (const char *) name.ptr), err);
 	BF_NEW_RAW(a, out->columns, out->n, err);
 	for (int32_t i = 0; i < out->n; i++)
 		BF_TRY(take_column(a, &c, &out->columns[i], err));

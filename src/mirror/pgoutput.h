@@ -65,6 +65,7 @@ typedef struct BfPgLayout
 	uint32_t relid;
 	int32_t n;
 	BfPgColumn *columns;
+	const char *name; /* the table's */
 } BfPgLayout;
 
 typedef struct BfPgChange

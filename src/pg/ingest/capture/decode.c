@@ -11,6 +11,7 @@
 #include "access/xlogutils.h"
 #include "catalog/partition.h"
 #include "catalog/pg_class.h"
+#include "catalog/pg_inherits.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
 #include "replication/decode.h"
@@ -19,6 +20,7 @@
 #include "storage/procarray.h"
 #include "utils/hsearch.h"
 #include "utils/inval.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
@@ -77,6 +79,7 @@ add_count(StringInfo message, TupleDesc desc)
 	pq_sendint16(message, n);
 }
 
+/* In place of the table's name come its OID and those of its ancestors, each between spaces. */
 static void
 describe(BifangDecoder *d, Relation rel)
 {
@@ -84,7 +87,11 @@ describe(BifangDecoder *d, Relation rel)
 	StringInfo m = &d->message;
 
 	bifang_message_begin(m, 'R', RelationGetRelid(rel));
-	pq_sendint16(m, 0); /* two empty names */
+	pq_sendbyte(m, '\0'); /* the schema's name */
+	appendStringInfo(m, " %u ", RelationGetRelid(rel));
+	for (Oid at = RelationGetRelid(rel); get_rel_relispartition(at) && has_superclass(at);)
+		appendStringInfo(m, "%u ", at = get_partition_parent(at, true));
+	pq_sendbyte(m, '\0');
 	pq_sendbyte(m, (uint8) rel->rd_rel->relreplident);
 	add_count(m, RelationGetDescr(rel));
 	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)

@@ -47,6 +47,21 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 	return keeps;
 }
 
+/* Another server sends a detached table's changes like those that it had as a partition. */
+static void
+warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
+{
+	BifangUpstream *u = r->upstream;
+
+	bifang_foreach_oid (leaf, bifang_set_is_local(r->set) ? NIL : kept)
+		if ((m->held_bytes > 0 || bifang_inbox_has(u->inbox, leaf)) &&
+			u->calls->query(u, psprintf("SELECT 1 FROM pg_class WHERE oid = %u", leaf), false) !=
+				NIL)
+			ereport(WARNING, (errmsg("mirror \"%s\" may have changes that a partition got after it "
+									 "was detached",
+									 get_rel_name(m->target))));
+}
+
 /* A stream names a partition only before its first change. A short-lived one may have more changes
  * than this round has read, so the next round needs a new stream, which names it again. */
 static bool
@@ -120,13 +135,16 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
 		if (column->source != NULL)
 			column->source->target = column->attnum;
-	if (list_length(dropped) < list_length(gone))
+	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. */
+	if (list_length(dropped) < list_length(gone) ||
+		(gone != NIL && bifang_shape_member(p->shape->json, "detaching") != NULL))
 		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
 	vague = out->is_routed ? bifang_bounds_vague(old, m->has.pending, m->target) : NIL;
 	dropped = list_concat(dropped, list_difference_oid(vague, after));
 	/* Dropped leaves come first, because another leaf may have taken over their keys. */
 	out->counted = dropped != NIL && drop_leaves(m, p, dropped) && !out->is_routed ? dropped : NIL;
+	warn_of_detached(r, m, out->counted);
 	if (out->is_routed)
 		copied_again = plan_routing(m, p, gone, stayed, out);
 	out->counted = list_concat(out->counted, list_difference_oid(stayed, copied_again));

@@ -78,6 +78,15 @@ is_in_time(const BifangReplay *replay, TransactionId xid)
 	return replay->until == NIL || bifang_xids_have(replay->until, xid);
 }
 
+/* Only the local decoder tells where a table was. Release 0.4 has held layouts without that. */
+static bool
+was_detached(const BifangReplay *replay, const BfPgLayout *layout)
+{
+	return bifang_set_is_local(replay->run->set) && layout->name[0] != '\0' &&
+		   bf_shape_leaf(replay->now, layout->relid) == NULL &&
+		   strstr(layout->name, psprintf(" %u ", replay->now->relid)) == NULL;
+}
+
 static void
 take_layout(Reader *r)
 {
@@ -87,7 +96,8 @@ take_layout(Reader *r)
 	MemoryContextReset(r->layout_cxt);
 	r->layout = bifang_message_layout(&r->message);
 	r->positions = NULL;
-	r->is_skipped = list_member_oid(replay->skipped, r->layout->relid);
+	r->is_skipped =
+		list_member_oid(replay->skipped, r->layout->relid) || was_detached(replay, r->layout);
 	r->is_copied = was_copied(replay, r->layout->relid);
 	MemoryContextSwitchTo(caller);
 }

@@ -71,6 +71,25 @@ sub last_changes
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
 }
 
+sub detached_partitions
+{
+	app(q{CREATE TABLE d (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE d1 PARTITION OF d FOR VALUES FROM (0) TO (10) PARTITION BY RANGE (id);
+		CREATE TABLE d11 PARTITION OF d1 FOR VALUES FROM (0) TO (10); CREATE TABLE d2 PARTITION OF d FOR VALUES FROM (10) TO (20); INSERT INTO d VALUES (1), (11)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.d OPTIONS (dropped_partitions 'keep')});
+	app('INSERT INTO d VALUES (2); ALTER TABLE d DETACH PARTITION d1; DELETE FROM d1; INSERT INTO d1 VALUES (3)');
+	ingest();
+	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH stay out, or give a warning");
+	sql(q{SELECT bifang.forget_warnings('copy.d')});
+	app('BEGIN; INSERT INTO d VALUES (12)');
+	my $detaching = IPC::Run::start([ 'psql', '-Xq', $source->connstr('postgres'), '-c', 'ALTER TABLE shop.d DETACH PARTITION shop.d2 CONCURRENTLY' ]);
+	$source->poll_query_until('postgres', 'SELECT bool_or(inhdetachpending) FROM pg_inherits');
+	ingest();
+	app('COMMIT');
+	$detaching->finish;
+	return like(warnings_of('d'), qr/may\ lack\ the\ last\ changes/x, "$kind: a writer that DETACH CONCURRENTLY waits for gives a warning");
+}
+
 sub passing_partition
 {
 	app(q{CREATE TABLE brief (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE brief1 PARTITION OF brief FOR VALUES FROM (0) TO (20) PARTITION BY RANGE (id)});
@@ -205,7 +224,7 @@ for my $each (qw(local remote))
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
 	sql("SELECT bifang.mirror_schema($arguments)");
-	$_->() for \&bounds, \&last_changes, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&detached_partitions, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
