@@ -47,16 +47,13 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 	return keeps;
 }
 
-/* Another server sends a detached table's changes like those that it had as a partition. */
+/* Another server sends a detached table's changes like those that it had as a partition. Once the
+ * table is dropped, nothing tells whether it was detached first. */
 static void
 warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 {
-	BifangUpstream *u = r->upstream;
-
 	bifang_foreach_oid (leaf, bifang_set_is_local(r->set) ? NIL : kept)
-		if ((m->held_bytes > 0 || bifang_inbox_has(u->inbox, leaf)) &&
-			u->calls->query(u, psprintf("SELECT 1 FROM pg_class WHERE oid = %u", leaf), false) !=
-				NIL)
+		if (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf))
 			ereport(WARNING, (errmsg("mirror \"%s\" may have changes that a partition got after it "
 									 "was detached",
 									 get_rel_name(m->target))));

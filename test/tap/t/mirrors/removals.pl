@@ -82,6 +82,12 @@ sub detached_partitions
 	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH stay out, or give a warning");
 	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	return if app('SHOW server_version_num') < 140_000;
+	app('CREATE TABLE d3 PARTITION OF d FOR VALUES FROM (20) TO (30)');
+	ingest();
+	app('ALTER TABLE d DETACH PARTITION d3; INSERT INTO d3 VALUES (23); DROP TABLE d3');
+	ingest();
+	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: also if the table is dropped by then");
+	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	app('BEGIN; INSERT INTO d VALUES (12)');
 	my $detaching = IPC::Run::start([ 'psql', '-Xq', $source->connstr('postgres'), '-c', 'ALTER TABLE shop.d DETACH PARTITION shop.d2 CONCURRENTLY' ]);
 	$source->poll_query_until('postgres', 'SELECT bool_or(inhdetachpending) FROM pg_inherits');
