@@ -5,33 +5,26 @@
 
 #include "miscadmin.h"
 
-#include "exec/delete/write.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "write/delete_file.h"
 
 void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "delete file", BIFANG_ARENA_MAX_SCAN);
 	const BfIceTable *t = to->t->ice;
-	const bool vector = t->metadata->format_version >= 3;
-	BfDeleteWritten is;
 
 	BIFANG_CALL(bf_new_data_path, to->arena,
 				to->dir != NULL ? (BfDataPlace){to->dir, false}
 								: bifang_data_place(to->arena, to->t),
-				vector ? BF_VECTOR_FILE_SUFFIX : BF_DATA_FILE_SUFFIX, &thinned->path);
+				bf_delete_file_suffix(t), &thinned->path);
 	if (!to->outlast_abort)
 		bifang_remove_on_abort(thinned->path, 0);
-	BIFANG_CALL((vector ? bf_delete_write_vector : bf_delete_write_positions), a, t->location.store,
-				thinned->path, thinned->recorded, rows, &is);
-	thinned->rows = is.rows;
-	thinned->bytes = is.bytes;
-	thinned->vector_offset = BF_DELETE_VECTOR_OFFSET;
-	thinned->vector_length = is.vector_length;
+	BIFANG_CALL(bf_delete_file_write, a, t, rows, thinned);
 	bifang_arena_free(a);
 }
 
