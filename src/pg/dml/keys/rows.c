@@ -54,17 +54,13 @@ static BfRangeSet
 rows_in_log(BfArena *a, const BifangKeyIndex *x, const BifangLedger *l, const List *touched)
 {
 	const BifangTouched *changed = bifang_touched_find(touched, (BifangSource){l->id, NULL});
-	BfRange all = {changed != NULL && changed->truncated != NULL ? changed->truncated->end_entry
-																 : 0,
-				   l->end_entry - 1};
-	BfRangeSet left = {all.first <= all.last, &all};
-	BfRangeSet lost = bifang_ledger_lost(a, l);
+	const int64 first =
+		changed != NULL && changed->truncated != NULL ? changed->truncated->end_entry : 0;
+	const BfRangeSet truncated = {first > 0, &(BfRange){0, first - 1}};
+	const BfRangeSet entries =
+		bifang_ledger_entries(a, l, bf_coverage_of(&x->lake->plan->covered_parquet, l->id));
 
-	BIFANG_CALL(bf_rangeset_make, a, &all, left.n, &left);
-	BIFANG_CALL(bf_rangeset_subtract, a, &left, &lost, &left);
-	BIFANG_CALL(bf_rangeset_subtract, a, &left,
-				bf_coverage_of(&x->lake->plan->covered_parquet, l->id), &left);
-	return left;
+	return BIFANG_RESULT(BfRangeSet, bf_rangeset_subtract, a, &entries, &truncated);
 }
 
 void
