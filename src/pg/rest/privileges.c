@@ -26,6 +26,7 @@
 #include "iceberg/table/columns.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/attempt.h"
@@ -103,11 +104,7 @@ field_of_column(const BfSchema *schema, Form_pg_attribute att)
 	if (att->attisdropped)
 		return -1;
 	bifang_column_options_get(att->attrelid, att->attnum, &o);
-	if (o.meta != BF_FACT_NONE || o.member != NULL)
-		return -1;
-	f = o.field_id > 0 ? bf_schema_find_id(schema, o.field_id)
-					   : bf_schema_find_name(
-							 schema, bifang_to_utf8(bifang_column_name(&o, NameStr(att->attname))));
+	f = o.member == NULL ? bifang_column_field(schema, att) : -1;
 	return f >= 0 && shows_all_members(&schema->fields[f], att) ? f : -1;
 }
 
