@@ -23,6 +23,10 @@
 #define BF_PRIMARY_POSITIONS "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()"
 #define BF_STANDBY_POSITIONS "NULL, pg_last_wal_replay_lsn()"
 
+/* How far has a standby replayed, and is that all that it has received? */
+#define BF_STANDBY_REPLAY_SQL \
+	"SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()"
+
 /* Is the slot of this name invalid, and what has it confirmed? */
 #define BF_SOURCE_SLOT_SQL                                                       \
 	"SELECT wal_status = 'lost' OR restart_lsn IS NULL"                          \

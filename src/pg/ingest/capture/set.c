@@ -9,24 +9,16 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/server/lists.h"
 
-const BifangSetRules *
+const BfSetRules *
 bifang_set_rules(const BifangMirrorSet *set)
 {
-	static const BifangSetRules of_schema = {.follows_schema = true,
-											 .has_owner = true,
-											 .holds_changes = true,
-											 .reports_mirrors = true,
-											 .settle_tries = 3};
-	static const BifangSetRules of_single = {
-		.keeps_definition = true, .casts_values = true, .settle_tries = 50};
-
-	return OidIsValid(set->schema) ? &of_schema : &of_single;
+	return OidIsValid(set->schema) ? &bf_rules_of_schema : &bf_rules_of_single;
 }
 
-BifangMirrorRelease
+BfMirrorRelease
 bifang_mirror_release(void)
 {
-	return bifang_release_is_reached(BIFANG_RELEASE_0_5) ? BIFANG_MIRRORS_0_5 : BIFANG_MIRRORS_0_4;
+	return bifang_release_is_reached(BIFANG_RELEASE_0_5) ? BF_MIRRORS_0_5 : BF_MIRRORS_0_4;
 }
 
 BfSourceShape *

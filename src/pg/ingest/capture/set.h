@@ -15,6 +15,7 @@
 #include "storage/itemptr.h"
 #include "utils/jsonb.h"
 
+#include "mirror/set_rules.h"
 #include "mirror/shape.h"
 #include "pg/ingest/capture/message.h"
 
@@ -102,13 +103,6 @@ typedef struct BifangSlotReport
 	XLogRecPtr wal_end; /* not stored; invalid: the source was not asked */
 } BifangSlotReport;
 
-/* A set keeps the rules of the release that has made it, until it is upgraded. */
-typedef enum BifangMirrorRelease
-{
-	BIFANG_MIRRORS_0_4, /* many types become text, and all sources get REPLICA IDENTITY FULL */
-	BIFANG_MIRRORS_0_5
-} BifangMirrorRelease;
-
 typedef struct BifangMirrorSet
 {
 	Oid schema; /* InvalidOid: it is a single mirror */
@@ -124,7 +118,7 @@ typedef struct BifangMirrorSet
 	const char *digest;		/* the digest of the source's catalog then */
 	BifangSlotReport report;
 	const char *error;
-	BifangMirrorRelease release;
+	BfMirrorRelease release;
 
 	/* Not stored. */
 	List *mirrors; /* BifangMirror * */
@@ -132,30 +126,9 @@ typedef struct BifangMirrorSet
 	bool is_committed; /* another transaction has stored this version */
 } BifangMirrorSet;
 
-/* How the two kinds of sets differ. */
-typedef struct BifangSetRules
-{
-	/* The set gets and loses mirrors with the tables of a schema, and finds them by name. Its rows
-	 * are those of registry.h. Otherwise it has one mirror, and a row of singles.h. */
-	bool follows_schema;
-	/* The set stores its owner and its holder. Otherwise it runs as the owner of its mirror. */
-	bool has_owner;
-	/* A mirror's owner chooses its columns, their types and its key (mirror/plan.c). */
-	bool keeps_definition;
-	/* Values are cast as in an assignment. Otherwise the column's type reads their text. */
-	bool casts_values;
-	/* Changes are held while a source is being altered. Otherwise the round fails. */
-	bool holds_changes;
-	/* The run keeps the warnings and ends the progress report of each mirror, and hides notices.
-	 * Otherwise its caller does the first two. */
-	bool reports_mirrors;
-	/* How often a round reads again because the source's catalog has changed meanwhile. */
-	int settle_tries;
-} BifangSetRules;
-
-extern const BifangSetRules *bifang_set_rules(const BifangMirrorSet *set);
+extern const BfSetRules *bifang_set_rules(const BifangMirrorSet *set);
 /* The release of a set that is made now. */
-extern BifangMirrorRelease bifang_mirror_release(void);
+extern BfMirrorRelease bifang_mirror_release(void);
 
 static inline bool
 bifang_set_is_local(const BifangMirrorSet *set)

@@ -117,7 +117,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 {
 	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
 	const bool follows =
-		returns && bifang_set_rules(set)->keeps_definition && set->release != BIFANG_MIRRORS_0_4;
+		returns && bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
 	BifangIdentitySwitch before;
 
 	bifang_foreach_int (attnum, m->has.targets)

@@ -31,7 +31,7 @@ typedef struct Planning
 	const BfSourceShape *old;	 /* the same, with the numbers that its columns have now */
 	List *old_key;				 /* BifangPlannedColumn * */
 	bool is_partial;			 /* the mirror leaves out a column */
-	bool keeps_definition;		 /* as in BifangSetRules */
+	bool keeps_definition;		 /* as in BfSetRules */
 } Planning;
 
 /* ---- types ---- */
@@ -42,7 +42,7 @@ is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 	return a.typid == b.typid && a.typmod == b.typmod && a.is_literal == b.is_literal &&
 		   (p->keeps_definition ||
 			(Max(a.n_dims, 1) == Max(b.n_dims, 1) &&
-			 (a.collation == b.collation || p->set->release == BIFANG_MIRRORS_0_4)));
+			 (a.collation == b.collation || p->set->release == BF_MIRRORS_0_4)));
 }
 
 /* Has the source another collation now, while a single mirror has the former one? */
@@ -50,7 +50,7 @@ static bool
 follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn *old,
 				  const BfSourceColumn *c)
 {
-	return p->keeps_definition && p->set->release != BIFANG_MIRRORS_0_4 && old != NULL &&
+	return p->keeps_definition && p->set->release != BF_MIRRORS_0_4 && old != NULL &&
 		   old->collation != c->collation &&
 		   old->collation ==
 			   (OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid));
@@ -68,7 +68,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
 	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
-		(p->set->release == BIFANG_MIRRORS_0_4 ||
+		(p->set->release == BF_MIRRORS_0_4 ||
 		 !bf_column_leaves_base(old, c, had.typid, had.typmod)))
 		return;
 	/* The mirror's owner has declared the column with the source's type. */

@@ -212,7 +212,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	const bool is_single = bifang_set_rules(set)->keeps_definition;
 	BifangColumnType type;
 
-	if (set->release == BIFANG_MIRRORS_0_4)
+	if (set->release == BF_MIRRORS_0_4)
 		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
 	/* A range or a composite type would keep commands from the types that it is made of. */
 	if (is_single && c->base >= FirstGenbkiObjectId && !c->own_type.is_enum &&
@@ -235,7 +235,7 @@ bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
 	BifangColumnType type = with_base(c, c->base < FirstGenbkiObjectId ? c->base : InvalidOid);
 
-	if (set->release == BIFANG_MIRRORS_0_4)
+	if (set->release == BF_MIRRORS_0_4)
 		return portable_type(c, false);
 	type = is_storable(type) ? type : as_text(c, false);
 	type.collation = type_is_collatable(type.typid) ? c->collation : InvalidOid;
@@ -249,8 +249,8 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	const BfSourceShape *now = bifang_shape_parse(json);
 	bool has_renamed = false;
 
-	for (int i = 0; set->release != BIFANG_MIRRORS_0_4 &&
-					!bifang_set_rules(set)->keeps_definition && i < now->n_columns;
+	for (int i = 0; set->release != BF_MIRRORS_0_4 && !bifang_set_rules(set)->keeps_definition &&
+					i < now->n_columns;
 		 i++)
 	{
 		const BfSourceColumn *c = &now->columns[i];

@@ -133,8 +133,7 @@ await_replay(BifangWire *w, XLogRecPtr first)
 
 	for (int i = 0; i < REPLAY_LOOKS_MAX; i++)
 	{
-		(void) bifang_wire_run(w, "SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() = "
-								  "pg_last_wal_replay_lsn()");
+		(void) bifang_wire_run(w, BF_STANDBY_REPLAY_SQL);
 		replayed = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
 		if (replayed > first || is_true(w, 1))
 			break;
@@ -316,7 +315,7 @@ find_params(const BifangMirrorSet *set, BifangRemoteParams *params)
 					   GetForeignServer(o.serverid)->servername);
 	bifang_options_check_read(&o);
 	bifang_remote_params(&o, params);
-	return o.replica_identity == BF_REPLICA_FULL || set->release == BIFANG_MIRRORS_0_4;
+	return o.replica_identity == BF_REPLICA_FULL || set->release == BF_MIRRORS_0_4;
 }
 
 static bool
@@ -356,7 +355,7 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 	MemoryContextCallback *at_end = palloc(sizeof *at_end);
 
 	s->wants_full = find_params(set, &s->params);
-	s->reads_money = set->release != BIFANG_MIRRORS_0_4;
+	s->reads_money = set->release != BF_MIRRORS_0_4;
 	namestrcpy(&s->slot, set->slot);
 	s->upstream.calls = &calls;
 	s->owns_publication = set->asked.publication == NULL;
