@@ -19,12 +19,18 @@ void
 bf_tally_add(BfTally *t, const char *item)
 {
 	const char *tail = item + strlen(item) + 1;
+	const BfRowSide side = (BfRowSide) tail[sizeof t->hash];
 	uint64_t hash;
 
 	memcpy(&hash, tail, sizeof hash);
-	t->differs |= t->n_items++ > 0 && hash != t->hash;
+	if (hash != t->hash)
+	{
+		t->differs |= t->unmatched > 0;
+		t->unmatched = 0;
+	}
 	t->hash = hash;
-	t->n[(int) tail[sizeof hash]]++;
+	t->unmatched += side == BF_SIDE_SOURCE || side == BF_SIDE_REMOVED ? 1 : -1;
+	t->n[side]++;
 }
 
 const char *
@@ -34,6 +40,6 @@ bf_tally_difference(const BfTally *t)
 
 	return surplus > 0						  ? "extra"
 		   : surplus + t->n[BF_SIDE_KEPT] < 0 ? "missing"
-		   : t->differs						  ? "different"
+		   : t->differs || t->unmatched > 0	  ? "different"
 											  : NULL;
 }

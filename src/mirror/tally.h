@@ -5,7 +5,8 @@
  *
  *     key \0   hash of the row:8   side:1
  *
- * A table without a key has its whole row as the key.
+ * A table without a key has its whole row as the key. Two keys may have the same text, if their
+ * values contain the separator.
  */
 #ifndef BF_MIRROR_TALLY_H
 #define BF_MIRROR_TALLY_H
@@ -27,8 +28,8 @@ typedef enum BfRowSide
 typedef struct BfTally
 {
 	int64_t n[BF_SIDES];
-	int64_t n_items;
 	uint64_t hash;
+	int64_t unmatched; /* the source's rows with that hash, less the mirror's */
 	bool differs;
 } BfTally;
 

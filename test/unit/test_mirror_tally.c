@@ -9,9 +9,9 @@ TEST(mirror_tally_difference)
 {
 	/* Each row is a side and a hash. */
 	static const char *const cases[][2] = {
-		{"", "same"},	   {"0a1a", "same"}, {"0a1b", "different"},
-		{"0a", "missing"}, {"1a", "extra"},	 {"2a", "same"},
-		{"0a2a", "same"},  {"1a3a", "same"}, {"0a0a1a", "missing"}};
+		{"", "same"},		   {"0a1a", "same"},	 {"0a1b", "different"},	   {"0a", "missing"},
+		{"1a", "extra"},	   {"2a", "same"},		 {"0a2a", "same"},		   {"1a3a", "same"},
+		{"0a0a1a", "missing"}, {"0a1a0b1b", "same"}, {"0a1a1b0c", "different"}};
 
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
 	{
