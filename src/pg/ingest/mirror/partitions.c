@@ -53,7 +53,7 @@ static void
 warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 {
 	bifang_foreach_oid (leaf, bifang_set_is_local(r->set) ? NIL : kept)
-		if (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf))
+		if (leaf != m->source && (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf)))
 			ereport(WARNING, (errmsg("mirror \"%s\" may have changes that a partition got after it "
 									 "was detached",
 									 get_rel_name(m->target))));
@@ -141,7 +141,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	dropped = list_concat(dropped, list_difference_oid(vague, after));
 	/* Dropped leaves come first, because another leaf may have taken over their keys. */
 	out->counted = dropped != NIL && drop_leaves(m, p, dropped) && !out->is_routed ? dropped : NIL;
-	warn_of_detached(r, m, out->counted);
+	warn_of_detached(r, m, m->ends ? stayed : out->counted);
 	if (out->is_routed)
 		copied_again = plan_routing(m, p, gone, stayed, out);
 	out->counted = list_concat(out->counted, list_difference_oid(stayed, copied_again));

@@ -24,6 +24,7 @@ typedef struct Reader
 	List *doubted;	 /* positions of columns whose types have labels or members that are new */
 	List *bounded;	 /* positions of the columns that partition the source */
 	List *unlogged;	 /* String: columns that the identity of some partition has lacked */
+	List *detached;	 /* leaves that were changed while they were detached */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -83,7 +84,7 @@ static bool
 was_detached(const BifangReplay *replay, const BfPgLayout *layout)
 {
 	return bifang_set_is_local(replay->run->set) && layout->name[0] != '\0' &&
-		   bf_shape_leaf(replay->now, layout->relid) == NULL &&
+		   (replay->mirror->ends || bf_shape_leaf(replay->now, layout->relid) == NULL) &&
 		   strstr(layout->name, psprintf(" %u ", replay->now->relid)) == NULL;
 }
 
@@ -96,9 +97,14 @@ take_layout(Reader *r)
 	MemoryContextReset(r->layout_cxt);
 	r->layout = bifang_message_layout(&r->message);
 	r->positions = NULL;
-	r->is_skipped =
-		list_member_oid(replay->skipped, r->layout->relid) || was_detached(replay, r->layout);
 	r->is_copied = was_copied(replay, r->layout->relid);
+	r->is_skipped = list_member_oid(replay->skipped, r->layout->relid);
+	MemoryContextSwitchTo(GetMemoryChunkContext(r->message.data));
+	if (!r->is_skipped && was_detached(replay, r->layout))
+		r->detached = list_append_unique_oid(r->detached, r->layout->relid);
+	else if (list_member_oid(r->detached, r->layout->relid))
+		bifang_replay_refuse("A partition was changed while it was detached.");
+	r->is_skipped |= list_member_oid(r->detached, r->layout->relid);
 	MemoryContextSwitchTo(caller);
 }
 

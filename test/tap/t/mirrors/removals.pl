@@ -97,6 +97,19 @@ sub detached_partitions
 	return like(warnings_of('d'), qr/may\ lack\ the\ last\ changes/x, "$kind: a writer that DETACH CONCURRENTLY waits for gives a warning");
 }
 
+sub detached_before_drop
+{
+	app(qq{CREATE TABLE $_ (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES FROM (0) TO (10);
+		CREATE TABLE ${_}2 PARTITION OF $_ FOR VALUES FROM (10) TO (20); INSERT INTO $_ VALUES (1), (11)}) for qw(back ended);
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.back OPTIONS (dropped_partitions 'keep')});
+	app(q{ALTER TABLE back DETACH PARTITION back1; DELETE FROM back1; ALTER TABLE back ATTACH PARTITION back1 FOR VALUES FROM (0) TO (10); INSERT INTO back VALUES (4); DROP TABLE back1;
+		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
+	ingest();
+	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
+	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
+}
+
 sub passing_partition
 {
 	app(q{CREATE TABLE brief (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE brief1 PARTITION OF brief FOR VALUES FROM (0) TO (20) PARTITION BY RANGE (id)});
@@ -231,7 +244,7 @@ for my $each (qw(local remote))
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
 	sql("SELECT bifang.mirror_schema($arguments)");
-	$_->() for \&bounds, \&last_changes, \&detached_partitions, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&detached_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
