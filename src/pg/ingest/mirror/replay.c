@@ -5,6 +5,7 @@
 
 #include "executor/executor.h"
 #include "miscadmin.h"
+#include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
 #include "mirror/change.h"
@@ -101,7 +102,14 @@ take_layout(Reader *r)
 	r->is_skipped = list_member_oid(replay->skipped, r->layout->relid);
 	MemoryContextSwitchTo(GetMemoryChunkContext(r->message.data));
 	if (!r->is_skipped && was_detached(replay, r->layout))
+	{
+		/* Nothing tells whether the table was attached again before it went. */
+		if (!list_member_oid(r->detached, r->layout->relid))
+			ereport(WARNING, (errmsg("mirror \"%s\" leaves out changes that a partition got after "
+									 "it was detached",
+									 get_rel_name(replay->mirror->target))));
 		r->detached = list_append_unique_oid(r->detached, r->layout->relid);
+	}
 	else if (list_member_oid(r->detached, r->layout->relid))
 		bifang_replay_refuse("A partition was changed while it was detached.");
 	r->is_skipped |= list_member_oid(r->detached, r->layout->relid);

@@ -79,14 +79,14 @@ sub detached_partitions
 	sql(q{ALTER FOREIGN TABLE copy.d OPTIONS (dropped_partitions 'keep')});
 	app('INSERT INTO d VALUES (2); ALTER TABLE d DETACH PARTITION d1; DELETE FROM d1; INSERT INTO d1 VALUES (3)');
 	ingest();
-	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH stay out, or give a warning");
+	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH give a warning, and local ones stay out");
 	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	return if app('SHOW server_version_num') < 140_000;
 	app('CREATE TABLE d3 PARTITION OF d FOR VALUES FROM (20) TO (30)');
 	ingest();
 	app('ALTER TABLE d DETACH PARTITION d3; INSERT INTO d3 VALUES (23); DROP TABLE d3');
 	ingest();
-	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: also if the table is dropped by then");
+	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: also if the table is dropped by then");
 	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	app('BEGIN; INSERT INTO d VALUES (12)');
 	my $detaching = IPC::Run::start([ 'psql', '-Xq', $source->connstr('postgres'), '-c', 'ALTER TABLE shop.d DETACH PARTITION shop.d2 CONCURRENTLY' ]);
@@ -107,7 +107,7 @@ sub detached_before_drop
 		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
 	ingest();
 	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
-	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\z/x : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
+	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
 }
 
 sub passing_partition
