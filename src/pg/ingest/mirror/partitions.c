@@ -65,7 +65,7 @@ static bool
 has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
 {
 	const bool keeps =
-		bf_shape_leaf(now, now->relid) == NULL && bifang_mirror_keeps_rows(m->target);
+		bf_shape_leaf(now, now->relid) == NULL && (m->ends || bifang_mirror_keeps_rows(m->target));
 	const bool found = (keeps || now->via_root) &&
 					   bifang_replay_has_passing_leaf(&(BifangReplay){
 						   .run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});

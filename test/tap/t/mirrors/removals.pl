@@ -139,7 +139,12 @@ sub passing_partition
 	is(sql(q{SELECT bifang.forget_warnings('copy.brief')}), 1, 'so does one that has a mirror of its own');
 	app(q{CREATE TABLE goes PARTITION OF brief1 FOR VALUES FROM (10) TO (20); INSERT INTO brief VALUES (2), (11); DROP TABLE goes});
 	ingest();
-	return like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
+	like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
+	app('CREATE TABLE short (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE short1 PARTITION OF short FOR VALUES FROM (0) TO (10); INSERT INTO short VALUES (1), (2)');
+	ingest();
+	app('CREATE TABLE short2 PARTITION OF short FOR VALUES FROM (10) TO (20); UPDATE short SET id = 12 WHERE id = 2; DROP TABLE short');
+	ingest();
+	return like(ids('short') . warnings_of('short'), qr/\A1\D.*came\ and\ went/sx, 'a mirror that does not keep partitions warns of one that goes with its root');
 }
 
 # The value 'infinity' keeps the mirror from its copy.
