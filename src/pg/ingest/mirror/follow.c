@@ -252,6 +252,7 @@ warn_of_last_changes(void *arg)
 {
 	const Following *f = arg;
 	const char *name = get_rel_name(f->mirror->target);
+	const BfSourceShape *shape = bifang_mirror_shape(f->mirror);
 
 	if (bifang_mirror_lacks_rows(f->mirror))
 		ereport(WARNING,
@@ -264,6 +265,9 @@ warn_of_last_changes(void *arg)
 					name),
 			 errhint("That is so if its last changes came after a TRUNCATE, which the "
 					 "publication leaves out.")));
+	else if (shape != NULL && shape->json != NULL && bf_shape_leaf(shape, shape->relid) == NULL)
+		ereport(WARNING, (errmsg("mirror \"%s\" has the partitions of its last round", name),
+						  errhint("Its source is gone, and may have got or lost others since.")));
 }
 
 void

@@ -107,6 +107,7 @@ sub detached_before_drop
 		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
 	ingest();
 	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
+	like(warnings_of('ended'), qr/partitions\ of\ its\ last\ round/x, "$kind: a dropped root says which partitions it has");
 	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
 }
 
