@@ -161,8 +161,6 @@ follow(void *arg)
 							   .skipped = list_difference_oid(f->mirror->leaves, counted.leaves)};
 	if (bifang_held_exist(&counted, r->upstream->inbox))
 		apply_changes(f, written);
-	if (f->replay.has_uncounted && f->plan->kept != f->mirror->has.kept)
-		bifang_kept_rows_warn(f->mirror->target);
 	/* Other engines see the new column at once. */
 	if (f->is_filled)
 		bifang_flush_own_rows(written);
@@ -258,22 +256,21 @@ warn_of_last_changes(void *arg)
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
 				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));
-	else if (f->replay.n_changes > 0 && f->run->upstream->hides_truncate)
+	else if (f->run->upstream->hides_truncate || (shape != NULL && shape->via_root))
 		ereport(
 			WARNING,
 			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",
 					name),
-			 errhint("That is so if its last changes came after a TRUNCATE, which the "
-					 "publication leaves out.")));
-	else if (shape != NULL && shape->json != NULL && bf_shape_leaf(shape, shape->relid) == NULL)
+			 errhint("That is so after a TRUNCATE that the publication leaves out.")));
+	if (shape != NULL && shape->json != NULL && bf_shape_leaf(shape, shape->relid) == NULL)
 		ereport(WARNING, (errmsg("mirror \"%s\" has the partitions of its last round", name),
 						  errhint("Its source is gone, and may have got or lost others since.")));
 }
 
 void
-bifang_follow_end(BifangRun *r, BifangMirror *m, int64 n_changes)
+bifang_follow_end(BifangRun *r, BifangMirror *m)
 {
-	Following f = {r, m, .replay.n_changes = n_changes};
+	Following f = {r, m};
 
 	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, &f);
 	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
@@ -313,7 +310,7 @@ bifang_follow_source(BifangRun *r, BifangMirror *m)
 		record(f);
 	MemoryContextDelete(f->cxt);
 	if (m->ends && m->state != BIFANG_MIRROR_WAITING)
-		bifang_follow_end(r, m, f->replay.n_changes);
+		bifang_follow_end(r, m);
 }
 
 /* An error fails the round. The next one defers nothing, so there it stops only its own mirror. */

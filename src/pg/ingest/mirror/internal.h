@@ -141,8 +141,8 @@ extern bool bifang_exclude_admit(BifangMirror *m, const List *patterns);
 
 /* Applies the mirror's changes, or holds them, or finds that it needs a copy. */
 extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
-/* The mirror's source is gone, and this round has applied so many of its changes. */
-extern void bifang_follow_end(BifangRun *r, BifangMirror *m, int64 n_changes);
+/* The mirror's source is gone. */
+extern void bifang_follow_end(BifangRun *r, BifangMirror *m);
 /* Alters the foreign tables for which the run has deferred that. */
 extern void bifang_follow_finish(BifangRun *r);
 

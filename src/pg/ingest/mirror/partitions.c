@@ -132,9 +132,11 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
 		if (column->source != NULL)
 			column->source->target = column->attnum;
-	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. */
+	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. A publication
+	 * that names only the root leaves out a partition's TRUNCATE. */
 	if (list_length(dropped) < list_length(gone) ||
-		(gone != NIL && bifang_shape_member(p->shape->json, "detaching") != NULL))
+		(gone != NIL && (p->shape->via_root || r->upstream->hides_truncate ||
+						 bifang_shape_member(p->shape->json, "detaching") != NULL)))
 		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
 	vague = out->is_routed ? bifang_bounds_vague(old, m->has.pending, m->target) : NIL;

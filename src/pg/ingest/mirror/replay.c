@@ -226,10 +226,7 @@ take_change(Reader *r, ExprState *test)
 						   : NULL;
 	check_labels(r);
 	if (!passes(r, test))
-	{
-		r->replay->has_uncounted |= test == r->replay->counted;
 		return;
-	}
 	r->take(r);
 	r->replay->n_changes++;
 }

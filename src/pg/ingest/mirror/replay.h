@@ -33,7 +33,6 @@ typedef struct BifangReplay
 	ExprState
 		*doubtful; /* such a row sets `has_doubts` and raises BIFANG_NEEDS_COPY; NULL: none does */
 	bool has_doubts;
-	bool has_uncounted; /* a row has failed the test `counted` */
 	BifangRowCast *cast;
 	int64 n_changes;
 } BifangReplay;

@@ -177,7 +177,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
 		if (m->ends && m->state == BIFANG_MIRROR_OUTDATED)
-			bifang_follow_end(r, m, 0);
+			bifang_follow_end(r, m);
 		if (!bifang_mirror_takes_changes(m))
 			continue;
 		if (is_moving(r, before, m) && !bifang_set_rules(r->set)->holds_changes)

@@ -209,7 +209,8 @@ sub through_root
 	sql('DROP SCHEMA copy CASCADE');
 	app(q{CREATE TABLE e (k int, id int, v text, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE n (k int, id int, v text) PARTITION BY LIST (k);
 		CREATE TABLE h (id int PRIMARY KEY) PARTITION BY HASH (id); CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);
-		CREATE TABLE lone (id int PRIMARY KEY); INSERT INTO lone VALUES (1); CREATE PUBLICATION p FOR TABLE e, n, h, lone WITH (publish_via_partition_root, publish = 'insert, update, delete')});
+		CREATE TABLE lone (id int PRIMARY KEY); INSERT INTO lone VALUES (1); CREATE TABLE bare (id int PRIMARY KEY); INSERT INTO bare VALUES (1);
+		CREATE PUBLICATION p FOR TABLE e, n, h, lone, bare WITH (publish_via_partition_root, publish = 'insert, update, delete')});
 	app($new->($_, 1) . "INSERT INTO $_ SELECT 1, generate_series(1, 100)") for qw(e n);
 	sql("SELECT bifang.mirror_schema($arguments, 'p')");
 	ingest();
@@ -228,15 +229,24 @@ sub through_root
 	follows('h', q{CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO h SELECT generate_series(1, 9); DROP TABLE h1}, undef, 'a hash partition leads to a copy');
 	sql(q{ALTER FOREIGN TABLE copy.e OPTIONS (dropped_partitions 'keep')});
 	is(app('DROP TABLE e7;' . $new->('e', 6) . 'INSERT INTO e VALUES (6, 1)') . ingest() . sql('SELECT k, id FROM copy.e WHERE k > 1 ORDER BY 1'), "16|1\n7|2", 'a partition is kept beside a new one');
+	sql(q{SELECT bifang.forget_warnings('copy.e')});
 	app('INSERT INTO e VALUES (6, 2); DROP TABLE e6');
 	ingest();
 	like(warnings_of('e'), qr/may\ lack\ the\ last\ changes/x, 'its last changes cannot be told from others, which gives a warning');
 	app($new->('e', 8) . 'INSERT INTO e VALUES (8, 1); DROP TABLE e8');
 	ingest();
 	like(warnings_of('e'), qr/came\ and\ went/x, 'and so does a short-lived one');
-	app('INSERT INTO lone VALUES (2); DROP TABLE lone');
+	app('INSERT INTO lone VALUES (2); DROP TABLE lone; TRUNCATE bare; DROP TABLE bare');
 	ingest();
-	return like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
+	like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
+	like(warnings_of('bare'), qr/TRUNCATE/x, 'and so are the rows of a table without other changes');
+	app(q{ALTER PUBLICATION p SET (publish = 'insert, update, delete, truncate')});
+	ingest();
+	sql(q{SELECT bifang.forget_warnings('copy.e')});
+	app('TRUNCATE e1, n1; DROP TABLE e1; INSERT INTO n VALUES (1, 1); DROP TABLE n');
+	ingest();
+	like(warnings_of('e'), qr/may\ lack\ the\ last\ changes/x, 'no message tells of the TRUNCATE of a partition, so a kept one gives a warning');
+	return like(warnings_of('n'), qr/TRUNCATE/x, 'and so does a dropped root');
 }
 
 for my $each (qw(local remote))
