@@ -166,6 +166,7 @@ static const char parts_sql[] =
 	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"             \
 	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"            \
 	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"       \
+	"  'hides_truncate', (SELECT true FROM pub WHERE NOT pubtruncate),"                           \
 	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"     \
 	"  false), 'detaching', nullif(n.oid IN (SELECT t.root FROM tree t JOIN pg_inherits i"        \
 	"   ON i.inhparent = t.oid WHERE to_jsonb(i) ->> 'inhdetachpending' = 'true'), false)::text," \

@@ -123,6 +123,7 @@ typedef struct BfSourceShape
 	const char *name;
 	int32_t natts;		 /* with dropped columns */
 	bool via_root;		 /* changes of partitions come as changes of the source */
+	bool hides_truncate; /* no message tells of the TRUNCATE of a leaf */
 	bool has_heirs;		 /* other tables inherit from it, and are no partitions */
 	const char *problem; /* why it cannot be mirrored; NULL: it can */
 	BfSourceIds attnums; /* of its columns */

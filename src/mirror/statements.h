@@ -16,9 +16,11 @@
 #define BF_SOURCE_STANDBY_NAMES_SQL \
 	"SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0 OR pg_is_in_recovery()"
 
-/* Its arguments: one of the two lists of positions below, and the slot's name. */
-#define BF_SOURCE_POSITION_SQL                                \
-	"SELECT %s, wal_status, restart_lsn, pg_is_in_recovery()" \
+/* Its arguments: one of the two lists of positions below, the name of the publication, and that of
+ * the slot. */
+#define BF_SOURCE_POSITION_SQL                                         \
+	"SELECT %s, wal_status, restart_lsn, pg_is_in_recovery(),"         \
+	" (SELECT NOT pubtruncate FROM pg_publication WHERE pubname = %s)" \
 	" FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s"
 #define BF_PRIMARY_POSITIONS "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()"
 #define BF_STANDBY_POSITIONS "NULL, pg_last_wal_replay_lsn()"

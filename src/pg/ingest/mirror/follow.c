@@ -256,7 +256,7 @@ warn_of_last_changes(void *arg)
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
 				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));
-	else if (f->run->upstream->hides_truncate || (shape != NULL && shape->via_root))
+	else if (f->run->upstream->hides_truncate || (shape != NULL && shape->hides_truncate))
 		ereport(
 			WARNING,
 			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",

@@ -132,10 +132,9 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
 		if (column->source != NULL)
 			column->source->target = column->attnum;
-	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. A publication
-	 * that names only the root leaves out a partition's TRUNCATE. */
+	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. */
 	if (list_length(dropped) < list_length(gone) ||
-		(gone != NIL && (p->shape->via_root || r->upstream->hides_truncate ||
+		(gone != NIL && (old->hides_truncate || p->shape->hides_truncate ||
 						 bifang_shape_member(p->shape->json, "detaching") != NULL)))
 		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */

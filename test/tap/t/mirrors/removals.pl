@@ -210,7 +210,8 @@ sub through_root
 	app(q{CREATE TABLE e (k int, id int, v text, PRIMARY KEY (k, id)) PARTITION BY LIST (k); CREATE TABLE n (k int, id int, v text) PARTITION BY LIST (k);
 		CREATE TABLE h (id int PRIMARY KEY) PARTITION BY HASH (id); CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);
 		CREATE TABLE lone (id int PRIMARY KEY); INSERT INTO lone VALUES (1); CREATE TABLE bare (id int PRIMARY KEY); INSERT INTO bare VALUES (1);
-		CREATE PUBLICATION p FOR TABLE e, n, h, lone, bare WITH (publish_via_partition_root, publish = 'insert, update, delete')});
+		CREATE TABLE early (id int PRIMARY KEY); INSERT INTO early VALUES (1);
+		CREATE PUBLICATION p FOR TABLE e, n, h, lone, bare, early WITH (publish_via_partition_root, publish = 'insert, update, delete')});
 	app($new->($_, 1) . "INSERT INTO $_ SELECT 1, generate_series(1, 100)") for qw(e n);
 	sql("SELECT bifang.mirror_schema($arguments, 'p')");
 	ingest();
@@ -240,8 +241,9 @@ sub through_root
 	ingest();
 	like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
 	like(warnings_of('bare'), qr/TRUNCATE/x, 'and so are the rows of a table without other changes');
-	app(q{ALTER PUBLICATION p SET (publish = 'insert, update, delete, truncate')});
+	app(q{TRUNCATE early; DROP TABLE early; ALTER PUBLICATION p SET (publish = 'insert, update, delete, truncate')});
 	ingest();
+	like(warnings_of('early'), qr/TRUNCATE/x, 'also if the publication has got TRUNCATE since');
 	sql(q{SELECT bifang.forget_warnings('copy.e')});
 	app('TRUNCATE e1, n1; DROP TABLE e1; INSERT INTO n VALUES (1, 1); DROP TABLE n');
 	ingest();

@@ -63,7 +63,7 @@ bifang_publication_find(BifangRemoteSource *s)
 	if (bifang_wire_value(w, 0, 1)[0] == 'f')
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("publication \"%s\" leaves out inserts, updates or deletes", name),
-						errhint("Set its parameter publish to 'insert, update, delete'.")));
+						errhint("Add them to its parameter publish.")));
 	s->upstream.hides_truncate = bifang_wire_value(w, 0, 2)[0] == 'f';
 	return bifang_wire_value(w, 0, 0);
 }

@@ -155,6 +155,7 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 
 	(void) bifang_wire_run(w, psprintf(BF_SOURCE_POSITION_SQL,
 									   s->is_standby ? BF_STANDBY_POSITIONS : BF_PRIMARY_POSITIONS,
+									   quote_literal_cstr(u->publication),
 									   quote_literal_cstr(set->slot)));
 	if (s->is_standby && !is_true(w, 4))
 		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
@@ -165,6 +166,7 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 	set->report.status = bifang_wire_value(w, 0, 2);
 	set->report.wal_bytes = restart != InvalidXLogRecPtr ? (int64) (flushed - restart) : 0;
 	set->report.wal_end = flushed;
+	u->hides_truncate = is_true(w, 5);
 	check_standby_names(s);
 	if (is_exact && s->is_standby)
 		return await_replay(w, flushed);
