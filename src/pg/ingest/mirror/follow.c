@@ -244,7 +244,7 @@ record_failure(Following *f, const ErrorData *error)
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 }
 
-/* Its source is gone, so no copy can mend the mirror. */
+/* Its source is gone, so no copy can mend the mirror, and no catalog tells of its last DDL. */
 static void
 warn_of_last_changes(void *arg)
 {
@@ -262,9 +262,9 @@ warn_of_last_changes(void *arg)
 			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",
 					name),
 			 errhint("That is so after a TRUNCATE that the publication leaves out.")));
-	if (shape != NULL && shape->json != NULL && bf_shape_leaf(shape, shape->relid) == NULL)
-		ereport(WARNING, (errmsg("mirror \"%s\" has the partitions of its last round", name),
-						  errhint("Its source is gone, and may have got or lost others since.")));
+	ereport(WARNING, (errmsg("mirror \"%s\" follows its source no more", name),
+					  errhint("It does not show a change of types or partitions that came just "
+							  "before the source went.")));
 }
 
 void

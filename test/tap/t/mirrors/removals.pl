@@ -65,7 +65,8 @@ sub last_changes
 	like(warnings_of('emptied'), qr/lacks\ the\ last\ changes/x, "$kind: and says that it is not the last one");
 	is(ids('k'), '1 2 11', "$kind: so does a partition that is kept");
 	like(warnings_of('k'), qr/may\ lack\ the\ last\ changes/x, "$kind: with a warning too");
-	is(ids('filled') . warnings_of('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
+	is(ids('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
+	like(warnings_of('filled'), qr/\Amirror\ "filled"\ follows\ its\ source\ no\ more[^"]*\z/x, "$kind: and warns only that it cannot know the table's last DDL");
 	app('CREATE TABLE filled (id int PRIMARY KEY)');
 	ingest();
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
@@ -107,7 +108,7 @@ sub detached_before_drop
 		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
 	ingest();
 	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
-	like(warnings_of('ended'), qr/partitions\ of\ its\ last\ round/x, "$kind: a dropped root says which partitions it has");
+	like(warnings_of('ended'), qr/follows\ its\ source\ no\ more/x, "$kind: a dropped root warns of its last partitions");
 	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
 }
 
