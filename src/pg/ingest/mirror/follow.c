@@ -252,7 +252,7 @@ warn_of_last_changes(void *arg)
 	const char *name = get_rel_name(f->mirror->target);
 	const BfSourceShape *shape = bifang_mirror_shape(f->mirror);
 
-	if (bifang_mirror_lacks_rows(f->mirror))
+	if (bifang_mirror_lacks_rows(f->mirror) || f->mirror->state == BIFANG_MIRROR_LEFT_OUT)
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
 				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));

@@ -204,10 +204,8 @@ end_mirror(const Members *x, BifangMirror *m)
 		return;
 	if (!OidIsValid(m->target) || (has_moved(x, m) && bifang_attempt(drop_target, m) == NULL))
 		m->is_removed = true;
-	else if (bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m))
-		m->ends = true;
 	else
-		bifang_mirror_set_state(x->set, m, BIFANG_MIRROR_DROPPED);
+		m->ends = m->state != BIFANG_MIRROR_DROPPED;
 }
 
 void

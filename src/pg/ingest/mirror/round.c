@@ -176,7 +176,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 
 	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
-		if (m->ends && m->state == BIFANG_MIRROR_OUTDATED)
+		if (m->ends && (m->state == BIFANG_MIRROR_OUTDATED || m->state == BIFANG_MIRROR_LEFT_OUT))
 			bifang_follow_end(r, m);
 		if (!bifang_mirror_takes_changes(m))
 			continue;

@@ -266,12 +266,16 @@ meet_source(BifangRun *r)
 	set->asked.replaces = false;
 }
 
-/* Whoever calls it again may have removed the cause of a failure. */
+/* Whoever calls it again may have removed the cause of a failure. A table is left out at once,
+ * because it may have another name by the next round. */
 static void
 change_mirrors(BifangMirrorSet *set, bool sets_options)
 {
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
+		if (m->state != BIFANG_MIRROR_DROPPED && m->state != BIFANG_MIRROR_COPYING &&
+			bifang_is_excluded(set, m->name, NULL))
+			bifang_mirror_set_state(set, m, BIFANG_MIRROR_LEFT_OUT);
 		m->trouble.retry_at = 0;
 		m->is_changed = true;
 		if (sets_options && get_rel_name(m->target) != NULL)

@@ -72,6 +72,20 @@ sub last_changes
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
 }
 
+sub excluded_late
+{
+	app('CREATE TABLE secret (id int PRIMARY KEY); INSERT INTO secret VALUES (1)');
+	ingest();
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{secret}')");
+	app('ALTER TABLE secret RENAME TO known; INSERT INTO known VALUES (2)');
+	ingest();
+	is(ids('secret'), '1', "$kind: a table that is renamed just after its exclusion stays out");
+	app('DROP TABLE known');
+	ingest();
+	like(warnings_of('secret'), qr/lacks\ the\ last\ changes/x, "$kind: after its drop the mirror says that its rows are not the last ones");
+	return sql("SELECT bifang.mirror_schema($arguments, exclude => '{}')");
+}
+
 sub detached_partitions
 {
 	app(q{CREATE TABLE d (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE d1 PARTITION OF d FOR VALUES FROM (0) TO (10) PARTITION BY RANGE (id);
@@ -263,7 +277,7 @@ for my $each (qw(local remote))
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
 	sql("SELECT bifang.mirror_schema($arguments)");
-	$_->() for \&bounds, \&last_changes, \&detached_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
