@@ -264,6 +264,9 @@ meet_source(BifangRun *r)
 							errhint("Pass replace => true to replace the rows of lake tables.")));
 	}
 	set->asked.replaces = false;
+	/* What the patterns name may have another name by the first round. */
+	if (!ItemPointerIsValid(&set->row) && set->asked.exclude != NIL)
+		bifang_members_reconcile(set, tables);
 }
 
 /* Whoever calls it again may have removed the cause of a failure. A table is left out at once,

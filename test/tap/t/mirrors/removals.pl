@@ -276,7 +276,11 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	sql("SELECT bifang.mirror_schema($arguments)");
+	app(q{CREATE TABLE hidden (id int PRIMARY KEY); CREATE TABLE users (id int PRIMARY KEY, pw text); INSERT INTO users VALUES (1, 'x')});
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden, users.pw}')");
+	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
+	ingest();
+	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
 	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
