@@ -295,7 +295,7 @@ follow_old_columns(const Planning *p)
 
 		if (column == NULL)
 			continue;
-		if (c == NULL || is_excluded(p, c))
+		if (c == NULL || is_excluded(p, c) || is_excluded(p, old))
 		{
 			p->plan->needs_copy |= c != NULL;
 			drop_column(p, column);

@@ -74,12 +74,13 @@ sub last_changes
 
 sub excluded_late
 {
-	app('CREATE TABLE secret (id int PRIMARY KEY); INSERT INTO secret VALUES (1)');
+	app('CREATE TABLE secret (id int PRIMARY KEY); INSERT INTO secret VALUES (1); CREATE TABLE cards (id int PRIMARY KEY, pin int); INSERT INTO cards VALUES (1, 7)');
 	ingest();
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{secret}')");
-	app('ALTER TABLE secret RENAME TO known; INSERT INTO known VALUES (2)');
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{secret, cards.pin}')");
+	app('ALTER TABLE secret RENAME TO known; INSERT INTO known VALUES (2); ALTER TABLE cards RENAME pin TO code');
 	ingest();
 	is(ids('secret'), '1', "$kind: a table that is renamed just after its exclusion stays out");
+	is(sql('TABLE copy.cards'), '1', "$kind: and so does a column");
 	app('DROP TABLE known');
 	ingest();
 	like(warnings_of('secret'), qr/lacks\ the\ last\ changes/x, "$kind: after its drop the mirror says that its rows are not the last ones");
