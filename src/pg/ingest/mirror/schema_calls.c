@@ -252,6 +252,11 @@ meet_source(BifangRun *r)
 	{
 		const char *name = table->name;
 
+		/* A table is left out at once, because it may have another name by the next round. */
+		bifang_foreach (BifangMirror, m, bifang_is_excluded(set, name, NULL) ? set->mirrors : NIL)
+			if (m->source == table->relid && bifang_is_excluded(set, m->name, NULL) &&
+				m->state != BIFANG_MIRROR_DROPPED && m->state != BIFANG_MIRROR_COPYING)
+				bifang_mirror_set_state(set, m, BIFANG_MIRROR_LEFT_OUT);
 		if (!OidIsValid(get_relname_relid(name, set->schema)) ||
 			bifang_is_excluded(set, name, NULL))
 			continue;
@@ -269,16 +274,12 @@ meet_source(BifangRun *r)
 		bifang_members_reconcile(set, tables);
 }
 
-/* Whoever calls it again may have removed the cause of a failure. A table is left out at once,
- * because it may have another name by the next round. */
+/* Whoever calls it again may have removed the cause of a failure. */
 static void
 change_mirrors(BifangMirrorSet *set, bool sets_options)
 {
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
-		if (m->state != BIFANG_MIRROR_DROPPED && m->state != BIFANG_MIRROR_COPYING &&
-			bifang_is_excluded(set, m->name, NULL))
-			bifang_mirror_set_state(set, m, BIFANG_MIRROR_LEFT_OUT);
 		m->trouble.retry_at = 0;
 		m->is_changed = true;
 		if (sets_options && get_rel_name(m->target) != NULL)

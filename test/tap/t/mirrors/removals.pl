@@ -84,6 +84,12 @@ sub excluded_late
 	app('DROP TABLE known');
 	ingest();
 	like(warnings_of('secret'), qr/lacks\ the\ last\ changes/x, "$kind: after its drop the mirror says that its rows are not the last ones");
+	app('CREATE TABLE tmp_sales (id int PRIMARY KEY); INSERT INTO tmp_sales VALUES (1)');
+	ingest();
+	app('ALTER TABLE tmp_sales RENAME TO sales; INSERT INTO sales VALUES (2)');
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{tmp_*}')");
+	ingest();
+	is(ids('sales'), '1 2', "$kind: a table that loses a name just before that is excluded is mirrored on");
 	return sql("SELECT bifang.mirror_schema($arguments, exclude => '{}')");
 }
 
