@@ -50,7 +50,7 @@ static const char *
 placed(const BfSourceShape *old, const BfSourceShape *now, const char *letters)
 {
 	BfPgColumn columns[8];
-	const BfPgLayout layout = {TABLE, (int32_t) strlen(letters), columns};
+	const BfPgLayout layout = {TABLE, (int32_t) strlen(letters), columns, ""};
 	char *text = zeroed(9);
 	int32_t positions[8];
 
