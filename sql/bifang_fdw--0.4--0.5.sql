@@ -77,7 +77,7 @@ ALTER TABLE bifang.schema_mirror ADD rules integer;
 COMMENT ON COLUMN bifang.schema_mirror.rules IS '1: tables keep their types and replica identities. Null: the rules of release 0.4 hold.';
 ALTER TABLE bifang.schema_mirror_table ADD fields integer[], ADD entries oid[], ADD copy_began timestamptz, ADD restarts integer, ADD seen text[];
 COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
-	'Before the first copy of a table that leaves columns out: the names of its columns by number, each after a + or a -.';
+	'For a mirror that leaves columns out: the names of the source''s columns by number, each after a + or a -.';
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
 	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
 

@@ -707,7 +707,7 @@ CREATE TABLE bifang.schema_mirror_table (
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';
 COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
-	'Before the first copy of a table that leaves columns out: the names of its columns by number, each after a + or a -.';
+	'For a mirror that leaves columns out: the names of the source''s columns by number, each after a + or a -.';
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
 	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
 REVOKE ALL ON bifang.schema_mirror_table FROM PUBLIC;

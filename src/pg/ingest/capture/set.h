@@ -72,7 +72,7 @@ typedef struct BifangMirror
 	List *entries;			/* into the publication; see mirror/writers.c */
 	TimestampTz copy_began; /* when it has last entered the state COPYING */
 	int32 restarts;			/* copies in a row that the source has changed under */
-	List *seen;				/* which columns its first copy takes; see mirror/exclude.c */
+	List *seen;				/* which columns of its source stay out; see mirror/exclude.c */
 
 	/* Not stored. */
 	ItemPointerData row; /* invalid: it is not stored yet */
@@ -90,6 +90,7 @@ typedef struct BifangMirroring
 	Oid source_server;		 /* InvalidOid: the source is in this database */
 	const char *publication; /* that the user has given; NULL: the set has one of the slot's name */
 	List *exclude;			 /* String */
+	List *admit;			 /* String; counts only during the call */
 	Datum options;			 /* jsonb */
 	bool replaces;			 /* counts only during the call, although release 0.4 stored it */
 } BifangMirroring;

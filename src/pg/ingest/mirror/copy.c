@@ -264,7 +264,7 @@ warn_of_omissions(void *copy)
 	const BfSourceShape *shape = c->plan->shape;
 
 	for (const BfSourceColumn *at = shape->columns; at < shape->columns + shape->n_columns; at++)
-		if (at->target == 0 && bifang_exclude_has_seen_out(c->mirror, at->attnum) &&
+		if (c->mirror->has.stored == 0 && bifang_exclude_has_seen_out(c->mirror, at->attnum) &&
 			!bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
 			!list_member(c->plan->left_out, makeString(pstrdup(at->name))))
 			bifang_exclude_warn(c->target, at);
@@ -352,7 +352,6 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->trouble = (BifangFailures){.retry_at = now + COPY_PAUSES * (now - c->began)};
 	m->n_copies++;
 	m->restarts = 0;
-	m->seen = NIL;
 	m->is_changed = true;
 	c->run->rows += c->rows;
 }

@@ -34,8 +34,8 @@ excludes(const List *names, const char *table, const char *column)
 		   (column == NULL || bf_wildcard_match(lsecond(names), column));
 }
 
-bool
-bifang_patterns_match(const List *patterns, const char *table, const char *column)
+static bool
+patterns_match(const List *patterns, const char *table, const char *column)
 {
 	bifang_foreach (String, pattern, patterns)
 		if (excludes(names_of(strVal(pattern)), table, column))
@@ -46,7 +46,7 @@ bifang_patterns_match(const List *patterns, const char *table, const char *colum
 bool
 bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column)
 {
-	return bifang_patterns_match(set->asked.exclude, table, column);
+	return patterns_match(set->asked.exclude, table, column);
 }
 
 static bool
@@ -86,63 +86,135 @@ bifang_exclude_warn(Oid target, const BfSourceColumn *c)
 			 errhint("To get it, call bifang.mirror_schema() again with the argument admit.")));
 }
 
-/* ---- before the first copy ---- */
+/* ---- columns by number ---- */
 
-/* A mirror without a shape must know a column that was left out under another name. So
- * BifangMirror.seen has a text for each column number: + or -, and the name. */
+/* A column may have another name by the time that its mirror is planned. So BifangMirror.seen has
+ * a mark for each column number of the source: + or -, and the name that the column had when a
+ * round or a call last saw it. A mirror that leaves nothing out has no marks. */
 
 static const char *
-seen_at(const BifangMirror *m, int attnum)
+mark_at(const List *marks, int attnum)
 {
-	return attnum <= list_length(m->seen) ? strVal(list_nth(m->seen, attnum - 1)) : "";
+	return attnum <= list_length(marks) ? strVal(list_nth(marks, attnum - 1)) : "";
+}
+
+static List *
+add_mark(List *marks, const BfSourceColumn *c, bool is_out)
+{
+	while (list_length(marks) < c->attnum - 1)
+		marks = lappend(marks, makeString(""));
+	return lappend(marks, makeString(psprintf("%c%s", is_out ? '-' : '+', c->name)));
+}
+
+static const char *
+mark_named(const List *marks, const char *name)
+{
+	bifang_foreach (String, mark, marks)
+		if (strVal(mark)[0] != '\0' && strcmp(strVal(mark) + 1, name) == 0)
+			return strVal(mark);
+	return "";
 }
 
 bool
 bifang_exclude_has_seen_out(const BifangMirror *m, int attnum)
 {
-	return m->seen != NIL && seen_at(m, attnum)[0] != '+';
+	return m->seen != NIL && mark_at(m->seen, attnum)[0] != '+';
+}
+
+List *
+bifang_exclude_left_out(BifangMirror *m)
+{
+	const BfSourceShape *shape = bifang_mirror_shape(m);
+	List *names = list_copy(m->has.left_out);
+
+	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
+		if (shape->columns[i].target == 0)
+			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
+	bifang_foreach (String, mark, m->seen)
+		if (strVal(mark)[0] == '-')
+			names = list_append_unique(names, makeString(strVal(mark) + 1));
+	return names;
+}
+
+/* The numbers of another table mean nothing. After a lost slot they count only for a new name. */
+static const char *
+former_mark(const BifangMirror *m, const List *marks, Oid marked, const BfSourceShape *now,
+			const BfSourceColumn *c)
+{
+	const char *numbered = marked == now->relid ? mark_at(marks, c->attnum) : "";
+
+	if (marked == now->relid && (!m->has.by_names || m->has.stored == 0))
+		return numbered;
+	return numbered[0] != '\0' && bf_shape_column_named(now, numbered + 1) == NULL &&
+				   mark_named(marks, c->name)[0] == '\0'
+			   ? numbered
+			   : mark_named(marks, c->name);
 }
 
 void
 bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
 {
-	const BfSourceShape *shape = bifang_shape_parse(t->json);
-	const bool is_replaced = m->source != t->relid;
-	bool is_partial = false;
+	const BfSourceShape *stored = m->seen == NIL ? bifang_mirror_shape(m) : NULL;
+	const BfSourceShape *now = bifang_shape_parse(t->json);
+	const bool was_partial = bifang_exclude_left_out(m) != NIL;
+	bool is_partial = was_partial;
+	List *marks = m->seen;
+	List *found = NIL;
 	List *seen = NIL;
 
-	for (int attnum = 1; attnum <= list_length(m->seen); attnum++)
-		if (seen_at(m, attnum)[0] == '-' && (is_replaced || bf_shape_column(shape, attnum) == NULL))
-			m->has.left_out =
-				list_append_unique(m->has.left_out, makeString(pstrdup(seen_at(m, attnum) + 1)));
-	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+	for (int i = 0; was_partial && stored != NULL && i < stored->n_columns; i++)
+		marks = add_mark(marks, &stored->columns[i], stored->columns[i].target == 0);
+	for (const BfSourceColumn *c = now->columns; c < now->columns + now->n_columns; c++)
 	{
-		String *text = makeString(psprintf("+%s", c->name));
+		const char *mark =
+			former_mark(m, marks, stored != NULL ? stored->relid : m->source, now, c);
+		const bool is_out =
+			bifang_is_excluded(set, t->name, c->name) ||
+			(marks != NIL ? was_partial && mark[0] != '+'
+						  : list_member(m->has.left_out, makeString(pstrdup(c->name))));
 
-		if (bifang_is_excluded(set, t->name, c->name) ||
-			(is_replaced ? m->seen != NIL && !list_member(m->seen, text)
-						 : bifang_exclude_has_seen_out(m, c->attnum)))
-			strVal(text)[0] = '-';
-		is_partial |= strVal(text)[0] == '-';
-		while (list_length(seen) < c->attnum - 1)
-			seen = lappend(seen, makeString(""));
-		seen = lappend(seen, text);
+		found = lappend(found, unconstify(char *, mark));
+		seen = add_mark(seen, c, is_out);
+		is_partial |= is_out;
 	}
-	seen = is_partial || (m->seen != NIL && m->has.left_out != NIL) ? seen : NIL;
+	/* The choice outlives the column. */
+	bifang_foreach (String, mark, marks)
+		if (strVal(mark)[0] == '-' && !list_member_ptr(found, strVal(mark)))
+			m->has.left_out = list_append_unique(m->has.left_out, makeString(strVal(mark) + 1));
+	seen = is_partial ? seen : NIL;
 	m->is_changed |= !equal(seen, m->seen);
 	m->seen = seen;
 }
 
-bool
-bifang_exclude_admit(BifangMirror *m, const List *patterns)
+static bool
+is_admitted(const BifangMirrorSet *set, const BifangMirror *m, const char *column)
 {
-	bool found = false;
+	return patterns_match(set->asked.admit, m->name, column) &&
+		   !bifang_is_excluded(set, m->name, column);
+}
 
-	bifang_foreach (String, text, m->seen)
-		if (strVal(text)[0] == '-' && bifang_patterns_match(patterns, m->name, strVal(text) + 1))
-		{
-			strVal(text)[0] = '+';
-			found = true;
-		}
-	return found;
+void
+bifang_exclude_admit(const BifangMirrorSet *set, BifangMirror *m)
+{
+	const BfSourceShape *shape = bifang_mirror_shape(m);
+	ListCell *lc;
+
+	if (m->state == BIFANG_MIRROR_LEFT_OUT && is_admitted(set, m, NULL))
+		bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
+	{
+		BfSourceColumn *c = &shape->columns[i];
+		const char *mark = mark_named(m->seen, c->name);
+
+		if (shape->relid == m->source && !m->has.by_names)
+			mark = mark_at(m->seen, c->attnum);
+		if (c->target == 0 && is_admitted(set, m, mark[0] != '\0' ? mark + 1 : c->name))
+			lfirst_int(list_nth_cell(m->has.targets, i)) = c->target = BIFANG_TARGET_ADMITTED;
+	}
+	foreach (lc, m->has.left_out)
+		if (is_admitted(set, m, strVal(lfirst(lc))))
+			m->has.left_out = foreach_delete_current(m->has.left_out, lc);
+	bifang_foreach (String, mark, m->seen)
+		if (strVal(mark)[0] == '-' && is_admitted(set, m, strVal(mark) + 1))
+			strVal(mark)[0] = '+';
 }

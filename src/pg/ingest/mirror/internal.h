@@ -109,33 +109,32 @@ bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), v
 
 /* members.c */
 
-extern void bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables);
-/* String: the names of the columns that the mirror leaves out, apart from the set's patterns. */
-extern List *bifang_members_left_out(BifangMirror *m);
+/* `is_same`: neither the source's catalog nor the patterns have changed since the last time. */
+extern void
+bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables, bool is_same);
 /* A mirror whose foreign table was dropped is made again. */
 extern void bifang_members_check_targets(BifangMirrorSet *set);
 /* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
  * The next copy replaces its rows. Raises if its owner would get rows that it may not read. */
 extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
-/* Lets in the tables and columns that match these patterns now, unless the set excludes them by
- * name. */
-extern void bifang_members_admit(BifangMirrorSet *set, const List *patterns);
 
 /* exclude.c */
 
 /* `column` is NULL to ask for the whole table. */
-extern bool bifang_patterns_match(const List *patterns, const char *table, const char *column);
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
 /* Raises for a pattern that is malformed, and warns of one that matches nothing. */
 extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
 /* Warns of a column that no pattern names, and that stays out because others do. */
 extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
-/* These three are for a mirror without a shape. The first notes which columns stay out. */
+/* Marks the columns of the table that stay out. The mirror still has its former source. */
 extern void
 bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t);
+/* Is the column marked so, or newer than the marks? */
 extern bool bifang_exclude_has_seen_out(const BifangMirror *m, int attnum);
-/* Returns whether a column comes in. */
-extern bool bifang_exclude_admit(BifangMirror *m, const List *patterns);
+/* String: the names of the columns that the mirror leaves out, apart from the set's patterns. */
+extern List *bifang_exclude_left_out(BifangMirror *m);
+/* Lets in the table and the columns that the call admits, unless a pattern excludes them. */
+extern void bifang_exclude_admit(const BifangMirrorSet *set, BifangMirror *m);
 
 /* follow.c */
 

@@ -71,42 +71,22 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 	return found;
 }
 
-List *
-bifang_members_left_out(BifangMirror *m)
-{
-	const BfSourceShape *shape = m != NULL ? bifang_mirror_shape(m) : NULL;
-	List *names = m != NULL ? list_copy(m->has.left_out) : NIL;
-
-	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
-		if (shape->columns[i].target == 0)
-			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
-	bifang_foreach (String, text, m != NULL ? m->seen : NIL)
-		if (strVal(text)[0] == '-')
-			names = list_append_unique(names, makeString(strVal(text) + 1));
-	return names;
-}
-
-/* With the columns that the patterns name under the table's former name. */
-static List *
-inherited_left_out(const BifangMirrorSet *set, BifangMirror *former, const BifangSourceTable *t)
-{
-	const BfSourceShape *shape = former != NULL ? bifang_shape_parse(t->json) : NULL;
-	List *names = bifang_members_left_out(former);
-
-	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
-		if (bifang_is_excluded(set, former->name, shape->columns[i].name))
-			names = list_append_unique(names, makeString(pstrdup(shape->columns[i].name)));
-	return names;
-}
-
+/* It begins with the former mirror's source, for which take_table() reads the marks. */
 static BifangMirror *
-new_mirror(const BifangMirrorSet *set, const BifangSourceTable *t, BifangMirror *former)
+new_mirror(const BifangMirrorSet *set, const char *name, BifangMirror *former)
 {
-	return BIFANG_NEW(
-		BifangMirror, .schema = set->schema, .name = pstrdup(t->name), .source = t->relid,
-		.state = former != NULL && former->state == BIFANG_MIRROR_LEFT_OUT ? BIFANG_MIRROR_LEFT_OUT
-																		   : BIFANG_MIRROR_OUTDATED,
-		.has.left_out = inherited_left_out(set, former, t), .copy_bytes = -1, .is_changed = true);
+	BifangMirror *m =
+		BIFANG_NEW(BifangMirror, .schema = set->schema, .name = pstrdup(name),
+				   .state = BIFANG_MIRROR_OUTDATED, .copy_bytes = -1, .is_changed = true);
+
+	if (former == NULL)
+		return m;
+	if (former->state == BIFANG_MIRROR_LEFT_OUT)
+		m->state = BIFANG_MIRROR_LEFT_OUT;
+	m->source = former->source;
+	m->seen = copyObject(former->seen);
+	m->has.left_out = bifang_exclude_left_out(former);
+	return m;
 }
 
 static bool
@@ -134,26 +114,23 @@ name_tables(const Members *x)
 			n->mirror = NULL;
 		else if (n->mirror != NULL && former != NULL)
 			n->mirror->has.left_out =
-				list_concat_unique(n->mirror->has.left_out, inherited_left_out(x->set, former, t));
+				list_concat_unique(n->mirror->has.left_out, bifang_exclude_left_out(former));
 		else if (n->mirror == NULL && may_rename(x, former, t))
 		{
-			former->has.left_out = inherited_left_out(x->set, former, t);
 			former->name = pstrdup(t->name);
 			former->is_changed = true;
 			n->mirror = former;
 		}
 		else if (n->mirror == NULL)
-			added = lappend(added, n->mirror = new_mirror(x->set, t, former));
+			added = lappend(added, n->mirror = new_mirror(x->set, t->name, former));
 	}
 	return added;
 }
 
 static void
-take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
+take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t, bool is_same)
 {
-	if ((set->asked.exclude != NIL || m->seen != NIL) && bifang_mirror_shape(m) == NULL &&
-		(m->seen != NIL || !bifang_is_excluded(set, t->name, NULL)) &&
-		(m->state != BIFANG_MIRROR_COPYING || m->source == t->relid))
+	if (m->source == t->relid ? !is_same : m->state != BIFANG_MIRROR_COPYING)
 		bifang_exclude_note(set, m, t);
 	if (m->state == BIFANG_MIRROR_COPYING)
 		return;
@@ -167,7 +144,7 @@ take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable 
 	}
 	m->is_changed |= m->source != t->relid;
 	m->source = t->relid;
-	if (m->state == BIFANG_MIRROR_LEFT_OUT)
+	if (!bifang_mirror_takes_changes(m))
 	{
 		List *leaves = bifang_shape_leaf_oids(bifang_shape_parse(t->json));
 
@@ -209,7 +186,7 @@ end_mirror(const Members *x, BifangMirror *m)
 }
 
 void
-bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
+bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables, bool is_same)
 {
 	HASHCTL how = {
 		.keysize = NAMEDATALEN, .entrysize = sizeof(NameEntry), .hcxt = CurrentMemoryContext};
@@ -233,7 +210,7 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables)
 		if (n->table == NULL)
 			end_mirror(&x, m);
 		else if (n->mirror == m)
-			take_table(set, m, n->table);
+			take_table(set, m, n->table, is_same);
 		else if (m->state != BIFANG_MIRROR_COPYING && bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	}
@@ -251,7 +228,7 @@ bifang_members_check_targets(BifangMirrorSet *set)
 		m->is_removed = m->state == BIFANG_MIRROR_DROPPED;
 		if (m->state != BIFANG_MIRROR_LEFT_OUT)
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->has = (BifangMirrored){.left_out = bifang_members_left_out(m)};
+		m->has = (BifangMirrored){.left_out = bifang_exclude_left_out(m)};
 		m->target = InvalidOid;
 		m->is_changed = true;
 	}
@@ -295,42 +272,11 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 		relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
 	if (m == NULL)
 	{
-		m = new_mirror(set, &(BifangSourceTable){.name = t->name}, NULL);
+		m = new_mirror(set, t->name, NULL);
 		set->mirrors = lappend(set->mirrors, m);
 	}
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	m->target = relid;
 	m->trouble = (BifangFailures){0};
 	m->is_changed = true;
-}
-
-static void
-admit_columns(BifangMirror *m, const List *patterns)
-{
-	const BfSourceShape *shape = bifang_mirror_shape(m);
-	ListCell *lc;
-
-	for (int i = 0; shape != NULL && i < shape->n_columns; i++)
-	{
-		BfSourceColumn *c = &shape->columns[i];
-
-		if (c->target == 0 && bifang_patterns_match(patterns, m->name, c->name))
-			lfirst_int(list_nth_cell(m->has.targets, i)) = c->target = BIFANG_TARGET_ADMITTED;
-	}
-	foreach (lc, m->has.left_out)
-		if (bifang_patterns_match(patterns, m->name, strVal(lfirst(lc))))
-			m->has.left_out = foreach_delete_current(m->has.left_out, lc);
-}
-
-void
-bifang_members_admit(BifangMirrorSet *set, const List *patterns)
-{
-	bifang_foreach (BifangMirror, m, set->mirrors)
-	{
-		admit_columns(m, patterns);
-		if ((bifang_exclude_admit(m, patterns) && m->state == BIFANG_MIRROR_COPYING) ||
-			(m->state == BIFANG_MIRROR_LEFT_OUT && bifang_patterns_match(patterns, m->name, NULL)))
-			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->is_changed = true;
-	}
 }

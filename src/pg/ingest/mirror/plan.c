@@ -252,8 +252,6 @@ find_left_out(Planning *p)
 {
 	const BfSourceShape *now = p->plan->shape;
 
-	bifang_foreach (String, name, p->mirror->has.left_out)
-		remember_left_out(p, strVal(name));
 	for (int i = 0; p->old != NULL && i < p->old->n_columns; i++)
 	{
 		const BfSourceColumn *old = &p->old->columns[i];
@@ -267,7 +265,6 @@ find_left_out(Planning *p)
 									  (!p->keeps_definition || get_typisdefined(old->typid))))
 			remember_left_out(p, old->name);
 	}
-	p->is_partial |= p->plan->left_out != NIL;
 }
 
 static void
@@ -295,7 +292,7 @@ follow_old_columns(const Planning *p)
 
 		if (column == NULL)
 			continue;
-		if (c == NULL || is_excluded(p, c) || is_excluded(p, old))
+		if (c == NULL || is_excluded(p, c) || bifang_exclude_has_seen_out(p->mirror, c->attnum))
 		{
 			p->plan->needs_copy |= c != NULL;
 			drop_column(p, column);
@@ -329,14 +326,15 @@ free_names(const Planning *p)
 static bool
 is_wanted(const Planning *p, const BfSourceColumn *c, const BfSourceColumn *old)
 {
+	const bool is_listed = list_member(p->plan->left_out, makeString(pstrdup(c->name)));
+	const bool is_out = p->mirror->seen != NIL ? bifang_exclude_has_seen_out(p->mirror, c->attnum)
+											   : p->old != NULL && old == NULL && p->is_partial;
+
 	if (p->old == NULL)
-		return (!OidIsValid(p->mirror->target) || !p->keeps_definition) &&
-			   !bifang_exclude_has_seen_out(p->mirror, c->attnum) &&
-			   !list_member(p->plan->left_out, makeString(pstrdup(c->name)));
-	if (old == NULL && p->is_partial && !p->keeps_definition &&
-		!list_member(p->plan->left_out, makeString(pstrdup(c->name))))
+		return (!OidIsValid(p->mirror->target) || !p->keeps_definition) && !is_out && !is_listed;
+	if (is_out && !is_listed && !p->keeps_definition && (old == NULL || old->target > 0))
 		bifang_exclude_warn(p->mirror->target, c);
-	return old != NULL ? old->target == BIFANG_TARGET_ADMITTED : !p->is_partial;
+	return !is_out && (old == NULL || old->target == BIFANG_TARGET_ADMITTED);
 }
 
 static void
@@ -346,7 +344,8 @@ follow_new_column(const Planning *p, BfSourceColumn *c)
 	BifangPlannedColumn *column = column_named(p, c->name);
 
 	/* One that was kept for a view must not get what stays out. */
-	if (column != NULL && !p->keeps_definition && (old == NULL || old->target == 0) &&
+	if (column != NULL && !p->keeps_definition &&
+		(old == NULL || old->target == 0 || bifang_exclude_has_seen_out(p->mirror, c->attnum)) &&
 		!is_wanted(p, c, old))
 		return;
 	if (column != NULL && column->source != NULL && is_wanted(p, c, old))
@@ -376,6 +375,9 @@ plan_columns(Planning *p)
 {
 	find_left_out(p);
 	follow_old_columns(p);
+	bifang_foreach (String, name, p->mirror->has.left_out)
+		remember_left_out(p, strVal(name));
+	p->is_partial |= p->plan->left_out != NIL;
 	free_names(p);
 	for (int i = 0; i < p->plan->shape->n_columns; i++)
 		if (column_of(p, p->plan->shape->columns[i].attnum) == NULL &&

@@ -136,7 +136,9 @@ static const BifangSourceTables *
 settle(BifangRun *r, bool is_exact, const char **problem)
 {
 	BifangUpstream *u = r->upstream;
-	const BifangSourceTables *before = u->tables != NULL ? u->tables : bifang_describe(u, r->set);
+	/* A call of bifang.mirror_schema() may have seen a newer catalog than the upstream has. */
+	const BifangSourceTables *before =
+		u->tables != NULL && r->set->digest != NULL ? u->tables : bifang_describe(u, r->set);
 	const int tries = bifang_set_rules(r->set)->settle_tries;
 
 	is_exact |= !is_reconciled(r, before);
@@ -209,7 +211,7 @@ advance(BifangRun *r, const BifangSourceTables *before)
 		bifang_foreach (const BifangMirror, m, set->mirrors)
 			has_waiting |= m->state == BIFANG_MIRROR_WAITING;
 		if (!is_same || has_waiting)
-			bifang_members_reconcile(set, r->tables);
+			bifang_members_reconcile(set, r->tables, is_same);
 	}
 	else if (bifang_source_json(r->tables, ((BifangMirror *) linitial(set->mirrors))->source) ==
 			 NULL)

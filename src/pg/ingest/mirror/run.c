@@ -242,7 +242,7 @@ static BfIdentityNeed
 need_of(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *shape)
 {
 	const BfSourceIds key = bf_shape_key(shape);
-	const List *left_out = bifang_members_left_out(m);
+	const List *left_out = bifang_exclude_left_out(m);
 	BfIdentityNeed need = BF_NEEDS_KEY;
 
 	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)

@@ -195,6 +195,10 @@ arguments_of(FunctionCallInfo fcinfo, const BifangMirroring *old)
 		asked.publication = name_argument(fcinfo, ARG_PUBLICATION);
 	if (!PG_ARGISNULL(ARG_EXCLUDE))
 		asked.exclude = bifang_array_list(PG_GETARG_DATUM(ARG_EXCLUDE), TEXTOID);
+	asked.admit = list_difference(old->exclude, asked.exclude);
+	if (!PG_ARGISNULL(ARG_ADMIT))
+		asked.admit =
+			list_concat(asked.admit, bifang_array_list(PG_GETARG_DATUM(ARG_ADMIT), TEXTOID));
 	if (!PG_ARGISNULL(ARG_OPTIONS))
 		asked.options = PointerGetDatum(PG_GETARG_JSONB_P(ARG_OPTIONS));
 	if (asked.options == 0)
@@ -234,6 +238,8 @@ give_own_slot(BifangMirrorSet *set)
 		tell_of_slot(set, NOTICE, "It belongs to the database of which this one is a copy.");
 	set->slot = bifang_slot_new_name();
 	set->history = NULL;
+	bifang_foreach (BifangMirror, m, set->mirrors)
+		m->has.by_names = true;
 	set->holder = bifang_set_holder(set);
 }
 
@@ -248,15 +254,15 @@ meet_source(BifangRun *r)
 	tables = bifang_describe(r->upstream, set);
 	bifang_exclude_check(set, tables);
 	bifang_members_check_targets(set);
+	/* Patterns mean the present names, which may be others by the next round. */
+	if (set->asked.exclude != NIL || set->asked.admit != NIL)
+		bifang_members_reconcile(set, tables, false);
+	bifang_foreach (BifangMirror, m, set->asked.admit != NIL ? set->mirrors : NIL)
+		bifang_exclude_admit(set, m);
 	bifang_foreach (const BifangSourceTable, table, tables->all)
 	{
 		const char *name = table->name;
 
-		/* A table is left out at once, because it may have another name by the next round. */
-		bifang_foreach (BifangMirror, m, bifang_is_excluded(set, name, NULL) ? set->mirrors : NIL)
-			if (m->source == table->relid && bifang_is_excluded(set, m->name, NULL) &&
-				m->state != BIFANG_MIRROR_DROPPED && m->state != BIFANG_MIRROR_COPYING)
-				bifang_mirror_set_state(set, m, BIFANG_MIRROR_LEFT_OUT);
 		if (!OidIsValid(get_relname_relid(name, set->schema)) ||
 			bifang_is_excluded(set, name, NULL))
 			continue;
@@ -269,9 +275,6 @@ meet_source(BifangRun *r)
 							errhint("Pass replace => true to replace the rows of lake tables.")));
 	}
 	set->asked.replaces = false;
-	/* What the patterns name may have another name by the first round. */
-	if (!ItemPointerIsValid(&set->row) && set->asked.exclude != NIL)
-		bifang_members_reconcile(set, tables);
 }
 
 /* Whoever calls it again may have removed the cause of a failure. */
@@ -309,7 +312,6 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 {
 	BifangMirrorSet *set;
 	BifangMirroring asked;
-	List *admitted;
 	bool has_changed;
 	Oid schema;
 
@@ -329,9 +331,6 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	asked = arguments_of(fcinfo, &set->asked);
 	if (set->holder != NULL && strcmp(set->holder, bifang_set_holder(set)) == 0)
 		check_same_source(set, &asked);
-	admitted = list_difference(set->asked.exclude, asked.exclude);
-	if (!PG_ARGISNULL(ARG_ADMIT))
-		admitted = list_concat(admitted, bifang_array_list(PG_GETARG_DATUM(ARG_ADMIT), TEXTOID));
 	has_changed = !equal(set->asked.exclude, asked.exclude) ||
 				  (set->asked.options != 0 && !bifang_json_equal(DatumGetJsonbP(set->asked.options),
 																 DatumGetJsonbP(asked.options)));
@@ -344,9 +343,8 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
 		give_own_slot(set);
 	check_options(set);
-	if (has_changed || admitted != NIL)
+	if (has_changed || asked.admit != NIL)
 		bifang_copies_cancel(set);
-	bifang_members_admit(set, admitted);
 	bifang_run(&(BifangRun){.set = set}, meet_source);
 	change_mirrors(set, !PG_ARGISNULL(ARG_OPTIONS));
 	set->digest = set->error = NULL;

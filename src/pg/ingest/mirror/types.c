@@ -258,6 +258,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 		const bool had_type = before != NULL && before->base == c->base && before->target > 0;
 
 		if (bifang_is_excluded(set, m->name, c->name) ||
+			bifang_exclude_has_seen_out(m, c->attnum) ||
 			(before != NULL && before->target == 0 && old->relid == now->relid))
 			continue;
 		if (c->own_type.is_enum)

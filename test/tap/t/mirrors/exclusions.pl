@@ -1,0 +1,120 @@
+# Patterns of mirror_schema mean the names at the time of the call, whatever migrations do before the next round.
+#   BIFANG_SEED     the seed of the random migrations (default 1)
+#   BIFANG_CALLS    how many calls they have (default 25)
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of);
+use Peer;
+
+my ($kind, $arguments, $here, $there);
+
+sub sql { my ($sql) = @_; return said($here, $sql); }
+sub app { my ($sql) = @_; return said($there, $sql); }
+sub ingest { my ($schema) = @_; return sql("SELECT bifang.ingest_schema('@{[ $schema // 'copy' ]}')"); }
+sub call { my ($more, $schema) = @_; return sql('SELECT bifang.mirror_schema(' . ($arguments =~ s/copy/$schema \/\/ 'copy'/erx) . ", $more)"); }
+sub tables { my (@names) = @_; return app(join q{;}, map { "CREATE TABLE $_ (id int PRIMARY KEY, pw text); INSERT INTO $_ VALUES (1, 'x')" } @names); }
+sub pick { my (@all) = @_; return $all[rand @all]; }
+
+# Each table that is followed, with the columns of its mirror.
+sub followed
+{
+	my ($names, $schema) = @_;
+
+	ingest($schema);
+	return sql(qq{SELECT string_agg(substr(source_name, 6) || '(' || coalesce(error, (SELECT string_agg(attname, ' ' ORDER BY attname) FROM pg_attribute WHERE attrelid = foreign_table AND attnum > 0 AND NOT attisdropped)) || ')',
+		' ' ORDER BY source_name) FROM bifang.mirrors WHERE target_schema = '@{[ $schema // 'copy' ]}'::regnamespace AND state NOT IN ('dropped', 'left out') AND source_name ~ '^shop.($names)'});
+}
+
+sub first_call
+{
+	tables(qw(a_hidden a_users));
+	app('CREATE TABLE a_root (id int PRIMARY KEY, pw text) PARTITION BY LIST (id); CREATE TABLE a_part PARTITION OF a_root FOR VALUES IN (1)');
+	call(q{exclude => '{a_hidden, a_users.pw, a_root.pw}'});
+	app('ALTER TABLE a_hidden RENAME TO a_shown; ALTER TABLE a_users RENAME pw TO word; ALTER TABLE a_root DETACH PARTITION a_part; ALTER TABLE a_part RENAME pw TO word');
+	return is(followed('a_'), 'a_part(id) a_root(id) a_users(id)', "$kind: what is excluded stays out if it is renamed or detached before the first round");
+}
+
+sub later_call
+{
+	tables(qw(b_both b_table b_column b_copied b_dropped b_former b_tmp b_lost));
+	app('ALTER TABLE b_former RENAME pw TO tmp_price');
+	ingest();
+	tables(qw(b_new b_fresh));
+	app('ALTER TABLE b_former RENAME tmp_price TO price; ALTER TABLE b_tmp RENAME TO b_sales; ALTER TABLE b_copied ADD nick text');
+	call(q{exclude => '{b_both.pw, b_table.pw, b_column.pw, b_copied.pw, b_dropped.pw, b_lost.pw, b_new, b_fresh.pw, *.tmp_*, b_tmp}'});
+	app(q{ALTER TABLE b_both RENAME pw TO w; ALTER TABLE b_both RENAME TO b_both2; ALTER TABLE b_table RENAME TO b_table2; ALTER TABLE b_column RENAME pw TO w;
+		ALTER TABLE b_new RENAME TO b_new2; ALTER TABLE b_fresh RENAME pw TO w; ALTER TABLE b_copied ADD w text; ALTER TABLE b_dropped DROP pw});
+	is(followed('b_(both|table|column|new|fresh)'), 'b_both2(id) b_column(id) b_fresh(id) b_table2(id)', "$kind: what is renamed just after its exclusion stays out");
+	is(followed('b_(former|sales)'), 'b_former(id price) b_sales(id pw)', "$kind: what has lost the name just before is mirrored on");
+	is(followed('b_copied'), 'b_copied(id nick)', "$kind: a column from before the exclusion comes in, and a later one does not");
+	like(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'b_copied'}), qr/"w"\ stays\ out/x, "$kind: with a warning");
+	sql('DROP FOREIGN TABLE copy.b_lost');
+	app('ALTER TABLE b_dropped ADD w text; ALTER TABLE b_lost RENAME pw TO w');
+	is(followed('b_(dropped|lost)'), 'b_dropped(id) b_lost(id)', "$kind: an exclusion outlives its column, and the mirror");
+	app(q{ALTER TABLE b_column ADD nick text DEFAULT 'n'; ALTER TABLE b_fresh RENAME w TO word});
+	call(q{admit => '{b_column.nick, b_fresh.word}'});
+	ingest();
+	is(sql('SELECT c::text, f::text FROM copy.b_column c, copy.b_fresh f'), '(1,n)|(1,x)', "$kind: a column is admitted by a name that no round has seen");
+	return app('DROP TABLE ' . app(q{SELECT string_agg(relname, ', ') FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind IN ('r', 'p')}));
+}
+
+sub migration
+{
+	my $table = pick(split /\n/x, app(q{SELECT relname FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r' ORDER BY 1}));
+	my ($column, $other) = map { pick(qw(a b c d)) } 1 .. 2;
+	my $free = 't' . int rand 6;
+
+	return pick(("ALTER TABLE $table RENAME $column TO $other") x 3, ("ALTER TABLE $table ADD $column int DEFAULT 1") x 2, "ALTER TABLE $table DROP $column",
+		"ALTER TABLE $table RENAME TO $free", "CREATE TABLE $free (id int PRIMARY KEY, $column int)");
+}
+
+sub migrate
+{
+	return app('DO $$BEGIN ' . migration() . '; EXCEPTION WHEN duplicate_column OR undefined_column OR duplicate_table THEN NULL; END$$');
+}
+
+# The mirrors in `eager` get a round just before and after each call.
+sub at_random
+{
+	my $history = q{};
+
+	srand($ENV{BIFANG_SEED} // 1);
+	app(join q{;}, map { "CREATE TABLE t$_ (id int PRIMARY KEY, a int, b int); INSERT INTO t$_ VALUES (1, 2, 3)" } 0 .. 2);
+	call(q{exclude => '{}'}, $_) for qw(copy eager);
+	for my $i (1 .. $ENV{BIFANG_CALLS} // 25)
+	{
+		my $pattern = sub { return pick(qw(* t0 t1 t2 t3 t4 t5)) . q{.} . pick(qw(a b c d)); };
+		my $more = sprintf q{exclude => '{%s}', admit => '{%s}'}, join(q{,}, $pattern->(), rand 3 < 1 ? 't' . int rand 6 : ()), pick('*.*', q{*}, $pattern->(), q{});
+
+		ingest($_) for qw(copy eager);
+		migrate() for 1 .. 3;
+		ingest('eager');
+		call($more, $_) for qw(copy eager);
+		ingest('eager');
+		migrate() for 1 .. 3;
+		my ($lazy, $eager) = map { followed('t', $_) } qw(copy eager);
+
+		$history ||= $lazy ne $eager || $lazy !~ /\At/x ? "call $i, $more: $lazy; with rounds: $eager" : q{};
+	}
+	return is($history, q{}, "$kind: rounds around a call change nothing");
+}
+
+for my $each (qw(local remote))
+{
+	$kind = $each;
+	my $lake = new_lake("exclusions_$kind", fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
+
+	allow_mirrors($lake);
+	$lake->restart;
+	(my $source, $arguments) = source_of($lake, $kind, wal_writer_delay => '5ms');
+	($here, $there) = map { open_session($_) } $lake, $source;
+	sql('SET client_min_messages = error');
+	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
+	$_->() for \&first_call, \&later_call, $kind eq 'local' ? \&at_random : ();
+	$_->quit for $here, $there;
+	$lake->stop;
+}
+done_testing();
