@@ -89,7 +89,8 @@ typedef struct BifangUpstreamCalls
 	/* Begins a snapshot (set.h) that sees every transaction that was read. NIL: it would have to
 	 * wait for longer. */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
-	/* Reads a range of pages. False: the leaf is locked. Raises if it is not as the shape says. */
+	/* Reads a range of pages into an empty inbox. False: a lock is in the way, and the inbox is
+	 * still empty. Raises if the leaf is not as the shape says. */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
 	void (*end_snapshot)(BifangUpstream *u);
 

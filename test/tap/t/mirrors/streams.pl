@@ -6,6 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors source_of);
+use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
 my $lake = new_lake('streams', %settings, init => [ extra => [ '-E', 'UTF8', '--locale=C' ] ]);
@@ -93,6 +94,17 @@ app('ALTER PUBLICATION given RENAME TO away; INSERT INTO t VALUES (9); ALTER PUB
 like(ingest('copy') . ids('copy.t'), qr/\A(?:renewed\ )?1\ 4\ 5\ 6\ 8\ 9\z/x, 'a change from a time when the publication had another name');
 app('INSERT INTO t VALUES (10)');
 is(ingest('copy') . ids('copy.t'), '1 4 5 6 8 9 10', 'is passed once');
+
+# The text of the last row needs a catalog that is locked, as a large value needs its TOAST table.
+app(q{CREATE TABLE halting (id int, d regdictionary); INSERT INTO halting VALUES (1, NULL), (2, 'simple'); ALTER PUBLICATION given ADD TABLE halting});
+my $holder = open_session($source);
+my $logged = -s $source->logfile;
+said($holder, 'BEGIN; LOCK pg_ts_dict');
+my $copy = start_script($lake, q{SELECT bifang.ingest_schema('copy')});
+$source->wait_for_log(qr/lock\ timeout/x, $logged);
+$holder->quit;
+finish_script($copy);
+is(ids('copy.halting'), '1 2', 'a chunk that meets a lock after its first rows has them only once');
 
 for my $case ([ 'sql_ascii', 'e9', 'c3a9' ], [ 'win1252', '81', 'e9' ])
 {

@@ -151,7 +151,12 @@ bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 			f->leaf_bytes = strtoi64(bifang_wire_value(w, 0, 2), NULL, 10);
 		}
 	if (bifang_wire_failed(w, ERRCODE_LOCK_NOT_AVAILABLE))
+	{
+		/* A TOAST table is locked for each value, so some rows may have come. */
+		if (f->rows != NULL)
+			bifang_inbox_clear(f->rows);
 		return false;
+	}
 	if (!is_same || bifang_wire_failed(w, ERRCODE_UNDEFINED_TABLE) ||
 		bifang_wire_failed(w, ERRCODE_UNDEFINED_COLUMN))
 		bifang_upstream_refuse_changed(f->shape);
