@@ -66,7 +66,7 @@ sub last_changes
 	is(ids('k'), '1 2 11', "$kind: so does a partition that is kept");
 	like(warnings_of('k'), qr/may\ lack\ the\ last\ changes/x, "$kind: with a warning too");
 	is(ids('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
-	like(warnings_of('filled'), qr/\Amirror\ "filled"\ follows\ its\ source\ no\ more[^"]*\z/x, "$kind: and warns only that it cannot know the table's last DDL");
+	like(warnings_of('filled'), qr/\Amirror\ "filled"\ lost\ its\ source[^"]*\z/x, "$kind: and warns only that it cannot know the table's last DDL");
 	app('CREATE TABLE filled (id int PRIMARY KEY)');
 	ingest();
 	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
@@ -129,7 +129,7 @@ sub detached_before_drop
 		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
 	ingest();
 	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
-	like(warnings_of('ended'), qr/follows\ its\ source\ no\ more/x, "$kind: a dropped root warns of its last partitions");
+	like(warnings_of('ended'), qr/lost\ its\ source/x, "$kind: a dropped root warns of its last partitions");
 	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
 }
 

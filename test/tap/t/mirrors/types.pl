@@ -235,10 +235,10 @@ sub last_labels
 	ingest();
 	app(swap_of('e3') . q{INSERT INTO brief VALUES (2, 'b'); DROP TABLE brief});
 	ingest();
-	like(sql(q{TABLE brief; SELECT warnings FROM bifang.lag WHERE foreign_table = 'brief'::regclass}), qr/\A1[|]b\n(?:mirror.*no[ ]more.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: a dropped table gets no row whose label is not certain");
+	like(sql(q{TABLE brief; SELECT warnings FROM bifang.lag WHERE foreign_table = 'brief'::regclass}), qr/\A1[|]b\n(?:mirror.*lost[ ]its[ ]source.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: a dropped table gets no row whose label is not certain");
 	app(swap_of('e3') . q{INSERT INTO lasting VALUES (2, 'a'); DROP TABLE lasting});
 	ingest();
-	like(sql(q{TABLE lasting; SELECT warnings FROM bifang.lag WHERE foreign_table = 'lasting'::regclass}), qr/\A1[|]b\n(?:mirror.*no[ ]more.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: nor does the last table with that enum");
+	like(sql(q{TABLE lasting; SELECT warnings FROM bifang.lag WHERE foreign_table = 'lasting'::regclass}), qr/\A1[|]b\n(?:mirror.*lost[ ]its[ ]source.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: nor does the last table with that enum");
 	return sql('DROP FOREIGN TABLE brief, lasting');
 }
 
