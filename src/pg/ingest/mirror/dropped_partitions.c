@@ -183,6 +183,28 @@ follow_labels(BifangMirror *m, BifangPlan *p, const BfSourceColumn *now)
 			check_inner_labels(m->target, p, &old->columns[i], now);
 }
 
+/* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
+ * them from another partition, such as the default one. */
+static void
+warn_of_shared_bounds(BifangMirror *m, const BifangPlan *p)
+{
+	const BfSourceShape *old = bifang_mirror_shape(m);
+	List *stayed = NIL;
+	const char *bounds;
+
+	for (int i = 0; old != NULL && i < p->shape->n_leaves; i++)
+		if (!bf_shape_has_dropped(old, &p->shape->leaves[i], m->has.by_names))
+			stayed = lappend_oid(stayed, p->shape->leaves[i].relid);
+	bounds = bifang_bounds_of_all(p->shape, stayed, m->target);
+	if (has_rows(m->target, p->shape,
+				 psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true")))
+		ereport(WARNING,
+				(errmsg("mirror \"%s\" may keep rows that its source has removed",
+						get_rel_name(m->target)),
+				 errhint("A copy keeps all rows within the bounds of dropped partitions, also "
+						 "those that came from another partition, such as the default one.")));
+}
+
 BifangInbox *
 bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 {
@@ -205,6 +227,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
+	warn_of_shared_bounds(m, p);
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

@@ -119,6 +119,18 @@ sub detached_partitions
 	return like(warnings_of('d'), qr/may\ lack\ the\ last\ changes/x, "$kind: a writer that DETACH CONCURRENTLY waits for gives a warning");
 }
 
+sub shared_bounds
+{
+	app(q{CREATE TABLE sh (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE sh1 PARTITION OF sh FOR VALUES FROM (0) TO (10);
+		CREATE TABLE sh2 PARTITION OF sh FOR VALUES FROM (10) TO (20); INSERT INTO sh VALUES (1), (11)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.sh OPTIONS (dropped_partitions 'keep')});
+	for ('DROP TABLE sh1', 'TRUNCATE sh2') { app($_); ingest(); }
+	is(ids('sh') . warnings_of('sh'), '1', "$kind: a copy beside kept rows gives no warning");
+	for ('CREATE TABLE sh0 PARTITION OF sh DEFAULT', 'INSERT INTO sh VALUES (2)', 'TRUNCATE sh0') { app($_); ingest(); }
+	return like(warnings_of('sh'), qr/may\ keep\ rows/x, "$kind: unless a partition shares their bounds");
+}
+
 sub detached_before_drop
 {
 	app(qq{CREATE TABLE $_ (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES FROM (0) TO (10);
@@ -288,7 +300,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
