@@ -22,6 +22,7 @@
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
+#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/ingest/hooks.h"
@@ -306,19 +307,16 @@ new_table(const char *name, Size entry_bytes)
 	return hash_create(name, 256, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
 }
 
-/* Fills a new filter, or checks an old one. Returns whether a file had to be taken out of it.
- * The setting counts only for a new one, because a round may end between the records of one row.
+/* The setting counts only here, because a round may end between the records of one row.
  *
  * A file that comes later passes the filter, because a leaf may get a TOAST table at any time. Two
- * tablespaces may have the same file node. A table that was altered lately may be detached.
- * pg_repack and its like fill another table, and then give its files to the source. */
-static bool
-find_other_filenodes(BifangDecoder *d, bool is_new)
+ * tablespaces may have the same file node. A table that was altered lately may be detached. */
+static void
+find_other_filenodes(BifangDecoder *d)
 {
 	Relation rel = table_open(RelationRelationId, AccessShareLock);
 	HTAB *ours = new_table("bifang own tables", sizeof(Oid));
 	bool has_partitions = false;
-	bool has_removed = false;
 
 	for (int pass = 0; pass < 2; pass++)
 	{
@@ -333,21 +331,19 @@ find_other_filenodes(BifangDecoder *d, bool is_new)
 			has_partitions |= is_leaf && c->relispartition;
 			if (pass == 0 && is_leaf)
 				(void) hash_search(ours, &c->reltoastrelid, HASH_ENTER, NULL);
-			if (pass == 0 && is_new && bifang_enable_wal_filter &&
+			if (pass == 0 && bifang_enable_wal_filter &&
 				(c->relkind == RELKIND_RELATION || c->relkind == RELKIND_TOASTVALUE))
 				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_ENTER, NULL);
 			if (pass == 1 && (is_leaf || hash_search(ours, &c->oid, HASH_FIND, NULL) != NULL ||
-							  (is_new && has_partitions &&
+							  (has_partitions &&
 							   TransactionIdFollowsOrEquals(HeapTupleHeaderGetXmin(tuple->t_data),
 															MyReplicationSlot->data.catalog_xmin))))
-				has_removed |=
-					hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL) != NULL;
+				(void) hash_search(d->other_filenodes, &c->relfilenode, HASH_REMOVE, NULL);
 		}
 		systable_endscan(scan);
 	}
 	hash_destroy(ours);
 	table_close(rel, AccessShareLock);
-	return has_removed;
 }
 
 /* The server logs two lines whenever decoding starts, which may be every few seconds. */
@@ -389,7 +385,7 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	if (MyReplicationSlot == NULL || MyReplicationSlot->data.confirmed_flush > u->reached)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("replication slot \"%s\" was advanced by somebody else", slot)));
-	(void) find_other_filenodes(d, true);
+	find_other_filenodes(d);
 	bifang_decoder_confirm(d);
 	is_running = true;
 	d->ctx = CreateDecodingContext(u->reached, NIL, false, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
@@ -398,13 +394,31 @@ bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, Bifa
 	MemoryContextSwitchTo(caller);
 }
 
-bool
-bifang_decoder_has(BifangDecoder *d, const List *leaves)
+/* pg_repack and its like fill another table, and then give its files to the source. */
+static bool
+has_filtered_file(const BifangDecoder *d, Oid relid)
 {
+	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(relid));
+	Oid filenode;
+	Oid toast;
+
+	if (tuple == NULL)
+		return false;
+	filenode = ((Form_pg_class) GETSTRUCT(tuple))->relfilenode;
+	toast = ((Form_pg_class) GETSTRUCT(tuple))->reltoastrelid;
+	ReleaseSysCache(tuple);
+	return hash_search(d->other_filenodes, &filenode, HASH_FIND, NULL) != NULL ||
+		   (OidIsValid(toast) && has_filtered_file(d, toast));
+}
+
+bool
+bifang_decoder_has(const BifangDecoder *d, const List *leaves)
+{
+	AcceptInvalidationMessages();
 	bifang_foreach_oid (leaf, leaves)
-		if (hash_search(d->leaves, &leaf, HASH_FIND, NULL) == NULL)
+		if (hash_search(d->leaves, &leaf, HASH_FIND, NULL) == NULL || has_filtered_file(d, leaf))
 			return false;
-	return !find_other_filenodes(d, false);
+	return true;
 }
 
 /* A transaction's changes all arrive with its commit record, so every stop is between two.

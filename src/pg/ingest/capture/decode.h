@@ -20,9 +20,8 @@ typedef struct BifangDecoder BifangDecoder;
  * can fail. */
 extern void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
-/* Does the decoder pass on the changes of all these leaves, in the files that they have now? If
- * not, the caller must free it. */
-extern bool bifang_decoder_has(BifangDecoder *d, const List *leaves);
+/* Does the decoder pass on the changes of all these leaves, in the files that they have now? */
+extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
 /* Decodes into the upstream's inbox. The WAL must be flushed up to the limit's end. */
 extern void bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit);
 extern void bifang_decoder_confirm(const BifangDecoder *d);
