@@ -75,7 +75,7 @@ COMMENT ON COLUMN bifang.mirror.follows IS
 	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
 ALTER TABLE bifang.schema_mirror ADD rules integer;
 COMMENT ON COLUMN bifang.schema_mirror.rules IS '1: tables keep their types and replica identities. Null: the rules of release 0.4 hold.';
-ALTER TABLE bifang.schema_mirror_table ADD fields integer[], ADD entries oid[], ADD copy_began timestamptz, ADD restarts integer, ADD seen text[];
+ALTER TABLE bifang.schema_mirror_table ADD fields integer[], ADD entries oid[], ADD copy_began timestamptz, ADD restarts integer, ADD seen text[], ADD partitions oid[];
 COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
 	'For a mirror that leaves columns out: the names of the source''s columns by number, each after a + or a -.';
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS

@@ -702,7 +702,8 @@ CREATE TABLE bifang.schema_mirror_table (
 	entries oid[],
 	copy_began timestamptz,
 	restarts integer,
-	seen text[]
+	seen text[],
+	partitions oid[]
 ) USING heap;
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';

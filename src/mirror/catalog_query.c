@@ -134,6 +134,10 @@ static const char parts_sql[] =
 	" FROM cols c JOIN types t ON t.type = c.atttypid LEFT JOIN own_types y ON y.oid = t.base"
 	" LEFT JOIN collations k ON k.oid = c.attcollation"
 	" LEFT JOIN defaults d ON d.root = c.attrelid AND d.attnum = c.attnum GROUP BY 1),"
+	"branches AS ("
+	" SELECT t.root, jsonb_agg(c.oid ORDER BY c.oid) AS branches FROM tree t"
+	" JOIN pg_inherits i ON i.inhparent = t.oid JOIN pg_class c ON c.oid = i.inhrelid"
+	" WHERE c.relkind = 'p' OR to_jsonb(i) ->> 'inhdetachpending' = 'true' GROUP BY 1),"
 	"leaves AS ("
 	" SELECT n.root, jsonb_agg(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"
 	"  'name', n.relname, 'filenode', n.relfilenode, 'toast', n.toast, 'attached', n.attached,"
@@ -170,7 +174,7 @@ static const char parts_sql[] =
 	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"     \
 	"  false), 'detaching', nullif(n.oid IN (SELECT t.root FROM tree t JOIN pg_inherits i"        \
 	"   ON i.inhparent = t.oid WHERE to_jsonb(i) ->> 'inhdetachpending' = 'true'), false)::text," \
-	"  'leaves', l.leaves, 'problem', CASE"                                                       \
+	"  'branches', b.branches, 'leaves', l.leaves, 'problem', CASE"                               \
 	"   WHEN n.relkind = 'p' AND n.published IS NULL AND (SELECT pubviaroot FROM pub)"            \
 	"   THEN 'The publication has publish_via_partition_root, but only some partitions.'"         \
 	"   ELSE l.problem END, 'uniques', ("                                                         \
@@ -186,7 +190,7 @@ static const char parts_sql[] =
 	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"           \
 	"    AND i.indpred IS NULL AND i.indexprs IS NULL)))::text"                                   \
 	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid"  \
-	" WHERE n.oid = n.root AND %s ORDER BY n.oid"
+	" LEFT JOIN branches b ON b.root = n.oid WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
 /* A new version of a catalog's row has another xmin. The first number changes with the form of the
  * descriptions, so that stored ones are renewed. A column may have the row type of any table. */

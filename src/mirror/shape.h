@@ -131,6 +131,7 @@ typedef struct BfSourceShape
 	BfSourceColumn *columns;
 	int32_t n_leaves;
 	BfSourceLeaf *leaves;
+	BfSourceIds branches; /* its other partitions: those that are partitioned, or being detached */
 	int32_t n_uniques;
 	BfSourceUnique *uniques;
 } BfSourceShape;

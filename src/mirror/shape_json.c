@@ -312,6 +312,7 @@ bf_shape_read(BfArena *a, const char *json, BfSourceShape *out, BfError *err)
 	out->hides_truncate = out->via_root || number_at(r, o, "hides_truncate") != 0;
 	out->columns = array_at(r, o, "columns", read_column, sizeof *out->columns, &out->n_columns);
 	out->leaves = array_at(r, o, "leaves", read_leaf, sizeof *out->leaves, &out->n_leaves);
+	out->branches = ids_at(r, o, "branches");
 	out->uniques = array_at(r, o, "uniques", read_unique, sizeof *out->uniques, &out->n_uniques);
 	out->attnums =
 		(BfSourceIds){out->n_columns, allocate(r, (size_t) out->n_columns, sizeof(uint32_t))};

@@ -71,7 +71,8 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(entries),
 									  MIRROR(copy_began),
 									  MIRROR(restarts),
-									  MIRROR(seen)};
+									  MIRROR(seen),
+									  MIRROR(partitions)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
 										   lengthof(mirror_offsets), mirror_offsets};
 

@@ -73,6 +73,7 @@ typedef struct BifangMirror
 	TimestampTz copy_began; /* when it has last entered the state COPYING */
 	int32 restarts;			/* copies in a row that the source has changed under */
 	List *seen;				/* which columns of its source stay out; see mirror/exclude.c */
+	List *partitions; /* all that a round or a call has last seen; they inherit what stays out */
 
 	/* Not stored. */
 	ItemPointerData row; /* invalid: it is not stored yet */

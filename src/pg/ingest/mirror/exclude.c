@@ -152,10 +152,9 @@ former_mark(const BifangMirror *m, const List *marks, Oid marked, const BfSource
 }
 
 void
-bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t)
+bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now)
 {
 	const BfSourceShape *stored = m->seen == NIL ? bifang_mirror_shape(m) : NULL;
-	const BfSourceShape *now = bifang_shape_parse(t->json);
 	const bool was_partial = bifang_exclude_left_out(m) != NIL;
 	bool is_partial = was_partial;
 	List *marks = m->seen;
@@ -169,7 +168,7 @@ bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSou
 		const char *mark =
 			former_mark(m, marks, stored != NULL ? stored->relid : m->source, now, c);
 		const bool is_out =
-			bifang_is_excluded(set, t->name, c->name) ||
+			bifang_is_excluded(set, now->name, c->name) ||
 			(marks != NIL ? was_partial && mark[0] != '+'
 						  : list_member(m->has.left_out, makeString(pstrdup(c->name))));
 

@@ -128,7 +128,7 @@ extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceT
 extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
 /* Marks the columns of the table that stay out. The mirror still has its former source. */
 extern void
-bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t);
+bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now);
 /* Is the column marked so, or newer than the marks? */
 extern bool bifang_exclude_has_seen_out(const BifangMirror *m, int attnum);
 /* String: the names of the columns that the mirror leaves out, apart from the set's patterns. */

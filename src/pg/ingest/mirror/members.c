@@ -65,7 +65,7 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 			continue;
 		if (m->source == relid)
 			return m;
-		if (list_member_oid(m->leaves, relid))
+		if (list_member_oid(m->leaves, relid) || list_member_oid(m->partitions, relid))
 			found = m;
 	}
 	return found;
@@ -128,10 +128,22 @@ name_tables(const Members *x)
 }
 
 static void
+note_table(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *shape)
+{
+	List *partitions = bifang_shape_leaf_oids(shape);
+
+	for (int i = 0; i < shape->branches.n; i++)
+		partitions = lappend_oid(partitions, shape->branches.all[i]);
+	m->is_changed |= !equal(partitions, m->partitions);
+	m->partitions = partitions;
+	bifang_exclude_note(set, m, shape);
+}
+
+static void
 take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t, bool is_same)
 {
 	if (m->source == t->relid ? !is_same : m->state != BIFANG_MIRROR_COPYING)
-		bifang_exclude_note(set, m, t);
+		note_table(set, m, bifang_shape_parse(t->json));
 	if (m->state == BIFANG_MIRROR_COPYING)
 		return;
 	if (bifang_is_excluded(set, t->name, NULL))
@@ -144,6 +156,7 @@ take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable 
 	}
 	m->is_changed |= m->source != t->relid;
 	m->source = t->relid;
+	/* Before its update, the extension stores no other partitions than these. */
 	if (!bifang_mirror_takes_changes(m))
 	{
 		List *leaves = bifang_shape_leaf_oids(bifang_shape_parse(t->json));

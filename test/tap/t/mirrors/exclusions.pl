@@ -3,13 +3,14 @@
 #   BIFANG_CALLS    how many calls they have (default 25)
 use strict;
 use warnings;
+use IPC::Run;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors source_of);
 use Peer;
 
-my ($kind, $arguments, $here, $there);
+my ($kind, $arguments, $source, $here, $there);
 
 sub sql { my ($sql) = @_; return said($here, $sql); }
 sub app { my ($sql) = @_; return said($there, $sql); }
@@ -35,6 +36,26 @@ sub first_call
 	call(q{exclude => '{a_hidden, a_users.pw, a_root.pw}'});
 	app('ALTER TABLE a_hidden RENAME TO a_shown; ALTER TABLE a_users RENAME pw TO word; ALTER TABLE a_root DETACH PARTITION a_part; ALTER TABLE a_part RENAME pw TO word');
 	return is(followed('a_'), 'a_part(id) a_root(id) a_users(id)', "$kind: what is excluded stays out if it is renamed or detached before the first round");
+}
+
+sub detached
+{
+	app(join q{;}, map { "CREATE TABLE $_ (id int PRIMARY KEY, pw text) PARTITION BY LIST (id)" } qw(c_root c_hidden));
+	app(join q{;}, map { "CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES IN (1) PARTITION BY LIST (id); CREATE TABLE ${_}2 PARTITION OF $_ FOR VALUES IN (2)" } qw(c_root c_hidden));
+	call(q{exclude => '{c_root.pw, c_hidden}'});
+	ingest();
+	app('CREATE TABLE c_root3 PARTITION OF c_root FOR VALUES IN (3)');
+	call(q{admit => '{}'});
+	app('ALTER TABLE c_root DETACH PARTITION c_root1; ALTER TABLE c_root DETACH PARTITION c_root3; ALTER TABLE c_hidden DETACH PARTITION c_hidden1');
+	is(followed('c_'), 'c_root(id) c_root1(id) c_root3(id)', "$kind: exclusions go with a partitioned partition, and with one that only a call has seen");
+	return if app('SHOW server_version_num') < 140_000;
+	app('BEGIN; SELECT FROM c_root');
+	my $detaching = IPC::Run::start([ 'psql', '-Xq', $source->connstr('postgres'), '-c', 'ALTER TABLE shop.c_root DETACH PARTITION shop.c_root2 CONCURRENTLY' ]);
+	$source->poll_query_until('postgres', 'SELECT bool_or(inhdetachpending) FROM pg_inherits');
+	ingest();
+	app('COMMIT');
+	$detaching->finish;
+	return is(followed('c_root2'), 'c_root2(id)', "$kind: and through a DETACH CONCURRENTLY that has to wait");
 }
 
 sub later_call
@@ -109,11 +130,11 @@ for my $each (qw(local remote))
 
 	allow_mirrors($lake);
 	$lake->restart;
-	(my $source, $arguments) = source_of($lake, $kind, wal_writer_delay => '5ms');
+	($source, $arguments) = source_of($lake, $kind, wal_writer_delay => '5ms');
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&later_call, $kind eq 'local' ? \&at_random : ();
+	$_->() for \&first_call, \&detached, \&later_call, $kind eq 'local' ? \&at_random : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
