@@ -53,6 +53,18 @@ entry_of(const Members *x, const char *name)
 	return n;
 }
 
+/* How much the mirror knows of the table; 0: nothing. A table that has just got an excluded name
+ * has two mirrors. After a restore, the OID of a source that is gone may be another table's. */
+static int
+closeness(const BifangMirror *m, Oid relid)
+{
+	if (m->state == BIFANG_MIRROR_DROPPED)
+		return m->source == relid && !m->has.by_names ? 1 : 0;
+	if (m->source == relid)
+		return m->state == BIFANG_MIRROR_LEFT_OUT ? 4 : 3;
+	return list_member_oid(m->leaves, relid) || list_member_oid(m->partitions, relid) ? 2 : 0;
+}
+
 /* The mirror of the table, or else of one whose partition it was. */
 static BifangMirror *
 former_mirror(const BifangMirrorSet *set, Oid relid)
@@ -60,14 +72,8 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 	BifangMirror *found = NULL;
 
 	bifang_foreach (BifangMirror, m, set->mirrors)
-	{
-		if (m->is_removed || m->state == BIFANG_MIRROR_DROPPED)
-			continue;
-		if (m->source == relid)
-			return m;
-		if (list_member_oid(m->leaves, relid) || list_member_oid(m->partitions, relid))
+		if (!m->is_removed && closeness(m, relid) > (found != NULL ? closeness(found, relid) : 0))
 			found = m;
-	}
 	return found;
 }
 
@@ -92,7 +98,8 @@ new_mirror(const BifangMirrorSet *set, const char *name, BifangMirror *former)
 static bool
 may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
 {
-	return m != NULL && m->source == t->relid && entry_of(x, m->name)->table == NULL &&
+	return m != NULL && m->source == t->relid && m->state != BIFANG_MIRROR_DROPPED &&
+		   entry_of(x, m->name)->table == NULL &&
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
@@ -174,25 +181,33 @@ drop_target(void *arg)
 		"DROP FOREIGN TABLE %s", bifang_qualified_name(((const BifangMirror *) arg)->target)));
 }
 
-/* Has its table taken the name of another mirror, which then gets its rows? */
-static bool
-has_moved(const Members *x, const BifangMirror *m)
+/* The other mirror whose name its table has taken, or NULL. */
+static const BifangMirror *
+heir_of(const Members *x, const BifangMirror *m)
 {
 	Jsonb *json =
 		m->state != BIFANG_MIRROR_DROPPED ? bifang_source_json(x->tables, m->source) : NULL;
 	const BifangMirror *heir =
 		json != NULL ? entry_of(x, bifang_shape_member(json, "name"))->mirror : NULL;
 
-	return heir != NULL && heir != m && heir->state != BIFANG_MIRROR_LEFT_OUT &&
-		   m->has.kept == NULL;
+	return heir != m ? heir : NULL;
 }
 
+/* A mirror is dropped if its heir gets all its rows. An heir that is left out gets none, and the
+ * table's last changes may be newer than its exclusion. */
 static void
 end_mirror(const Members *x, BifangMirror *m)
 {
+	const BifangMirror *heir = heir_of(x, m);
+	const bool is_out = heir != NULL && (heir->state == BIFANG_MIRROR_LEFT_OUT ||
+										 bifang_is_excluded(x->set, heir->name, NULL));
+
 	if (m->state == BIFANG_MIRROR_COPYING || m->is_removed)
 		return;
-	if (!OidIsValid(m->target) || (has_moved(x, m) && bifang_attempt(drop_target, m) == NULL))
+	if (is_out && bifang_mirror_takes_changes(m))
+		bifang_mirror_set_state(x->set, m, BIFANG_MIRROR_OUTDATED);
+	if (!OidIsValid(m->target) ||
+		(heir != NULL && !is_out && m->has.kept == NULL && bifang_attempt(drop_target, m) == NULL))
 		m->is_removed = true;
 	else
 		m->ends = m->state != BIFANG_MIRROR_DROPPED;

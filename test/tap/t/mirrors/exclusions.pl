@@ -58,6 +58,21 @@ sub detached
 	return is(followed('c_root2'), 'c_root2(id)', "$kind: and through a DETACH CONCURRENTLY that has to wait");
 }
 
+sub moved
+{
+	tables(qw(d_away d_first d_second));
+	call(q{exclude => '{d_away.pw, d_tmp*}'});
+	ingest();
+	app(q{ALTER TABLE d_first RENAME TO d_tmp1; INSERT INTO d_tmp1 VALUES (2, 'y'); ALTER TABLE d_second RENAME TO d_tmp2});
+	app(q{RESET ROLE; CREATE SCHEMA away AUTHORIZATION app; SET ROLE app; ALTER TABLE d_away SET SCHEMA away});
+	call(q{admit => '{}'});
+	app('ALTER TABLE d_tmp2 RENAME TO d_third');
+	is(followed('d_'), q{}, "$kind: a table that has had an excluded name stays out");
+	is(sql('TABLE copy.d_first'), '1|x', "$kind: its mirror keeps the former rows");
+	app('ALTER TABLE d_tmp1 RENAME TO d_first; ALTER TABLE away.d_away RENAME TO d_back; ALTER TABLE away.d_back SET SCHEMA shop');
+	return is(followed('d_'), 'd_back(id) d_first(id pw)', "$kind: a table comes back with the exclusions that it had");
+}
+
 sub later_call
 {
 	tables(qw(b_both b_table b_column b_copied b_dropped b_former b_tmp b_lost));
@@ -134,7 +149,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&later_call, $kind eq 'local' ? \&at_random : ();
+	$_->() for \&first_call, \&detached, \&moved, \&later_call, $kind eq 'local' ? \&at_random : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
