@@ -329,12 +329,15 @@ is_wanted(const Planning *p, const BfSourceColumn *c, const BfSourceColumn *old)
 	const bool is_listed = list_member(p->plan->left_out, makeString(pstrdup(c->name)));
 	const bool is_out = p->mirror->seen != NIL ? bifang_exclude_has_seen_out(p->mirror, c->attnum)
 											   : p->old != NULL && old == NULL && p->is_partial;
+	/* After a swap or a lost slot, only its number ties a column with a new name to `old`. */
+	const bool is_guess = old != NULL && p->old != p->stored && strcmp(old->name, c->name) != 0;
 
 	if (p->old == NULL)
 		return (!OidIsValid(p->mirror->target) || !p->keeps_definition) && !is_out && !is_listed;
 	if (is_out && !is_listed && !p->keeps_definition && (old == NULL || old->target > 0))
 		bifang_exclude_warn(p->mirror->target, c);
-	return !is_out && (old == NULL || old->target == BIFANG_TARGET_ADMITTED);
+	return !is_out && (old == NULL || old->target == BIFANG_TARGET_ADMITTED ||
+					   (is_guess && p->mirror->seen != NIL));
 }
 
 static void

@@ -73,6 +73,16 @@ sub moved
 	return is(followed('d_'), 'd_back(id) d_first(id pw)', "$kind: a table comes back with the exclusions that it had");
 }
 
+sub replaced
+{
+	tables(qw(e_admitted e_secret));
+	call(q{exclude => '{e_*.pw}'});
+	ingest();
+	app(join q{;}, map { "DROP TABLE $_; CREATE TABLE $_ (id int PRIMARY KEY, city text)" } qw(e_admitted e_secret));
+	call(q{admit => '{e_admitted.city}'});
+	return is(followed('e_'), 'e_admitted(city id) e_secret(id)', "$kind: a new table's column is admitted in the place of an excluded one");
+}
+
 sub later_call
 {
 	tables(qw(b_both b_table b_column b_copied b_dropped b_former b_tmp b_lost));
@@ -149,7 +159,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&moved, \&later_call, $kind eq 'local' ? \&at_random : ();
+	$_->() for \&first_call, \&detached, \&moved, \&replaced, \&later_call, $kind eq 'local' ? \&at_random : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
