@@ -9,6 +9,7 @@
 #include "utils/varlena.h"
 
 #include "base/wildcard.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/server/lists.h"
 
 static List *
@@ -167,11 +168,14 @@ bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceS
 	{
 		const char *mark =
 			former_mark(m, marks, stored != NULL ? stored->relid : m->source, now, c);
+		const bool is_named = bifang_is_excluded(set, now->name, c->name);
 		const bool is_out =
-			bifang_is_excluded(set, now->name, c->name) ||
-			(marks != NIL ? was_partial && mark[0] != '+'
-						  : list_member(m->has.left_out, makeString(pstrdup(c->name))));
+			is_named || (marks != NIL ? was_partial && mark[0] != '+'
+									  : list_member(m->has.left_out, makeString(pstrdup(c->name))));
 
+		/* Before its update, the extension stores no marks, but only names. */
+		if (is_named && mark[0] != '-' && !bifang_release_is_reached(BIFANG_RELEASE_0_5))
+			m->has.left_out = list_append_unique(m->has.left_out, makeString(pstrdup(c->name)));
 		found = lappend(found, unconstify(char *, mark));
 		seen = add_mark(seen, c, is_out);
 		is_partial |= is_out;
