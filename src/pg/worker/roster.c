@@ -54,7 +54,7 @@ close_databases(void)
 			link = &d->pool.next;
 			continue;
 		}
-		bifang_activity_forget_database(d->oid);
+		bf_activity_forget_database(bifang_activities(), d->oid);
 		bf_roster_forget(&bifang_roster, d);
 	}
 }
@@ -109,19 +109,19 @@ static void
 publish(Oid database, BfRosterServer *s, int64 now)
 {
 	const bool is_there = s->counts.tables > 0 || s->unreported_us > 0;
-	BifangActivity *a = is_there ? bifang_activity_of(database, s->is.oid, s->is.name)
-								 : bifang_activity_find(database, s->is.oid);
+	BfActivity *a = is_there ? bf_activity_of(bifang_activities(), database, s->is.oid, s->is.name)
+							 : bf_activity_find(bifang_activities(), database, s->is.oid);
 
 	if (a == NULL)
 		return;
-	a->figures[BIFANG_FIGURE_TABLES] = s->counts.tables;
-	a->figures[BIFANG_FIGURE_FAILING_TABLES] = s->counts.failing_tables;
-	a->figures[BIFANG_FIGURE_RUNNING_JOBS] = s->pool.n_running;
-	a->figures[BIFANG_FIGURE_OVERDUE_JOBS] = s->counts.overdue_jobs;
-	a->figures[BIFANG_FIGURE_UNPUBLISHED_SINCE] = s->counts.unpublished_since;
-	a->figures[BIFANG_FIGURE_OUTAGE_SINCE] =
+	a->figures[BF_FIGURE_TABLES] = s->counts.tables;
+	a->figures[BF_FIGURE_FAILING_TABLES] = s->counts.failing_tables;
+	a->figures[BF_FIGURE_RUNNING_JOBS] = s->pool.n_running;
+	a->figures[BF_FIGURE_OVERDUE_JOBS] = s->counts.overdue_jobs;
+	a->figures[BF_FIGURE_UNPUBLISHED_SINCE] = s->counts.unpublished_since;
+	a->figures[BF_FIGURE_OUTAGE_SINCE] =
 		bf_pool_has_outage(&s->pool, now) ? s->pool.silent_since : 0;
-	a->figures[BIFANG_FIGURE_BUSY_US] += s->unreported_us;
+	a->figures[BF_FIGURE_BUSY_US] += s->unreported_us;
 	s->unreported_us = 0;
 }
 
@@ -139,6 +139,6 @@ bifang_report_activity(int64 now)
 				publish(d->oid, s, now);
 		}
 		else if (d->n_absent > 0)
-			bifang_activity_forget_database(d->oid);
+			bf_activity_forget_database(bifang_activities(), d->oid);
 	}
 }

@@ -12,11 +12,10 @@ PG_FUNCTION_INFO_V1(bifang_activity_rows);
 
 /* The name may be in another database's encoding. */
 static void
-show_name(BifangShow *r, NameData name)
+show_name(BifangShow *r, const BfActivity *a)
 {
-	char *text = NameStr(name);
+	char *text = pnstrdup(a->name, sizeof a->name - 1);
 
-	text[NAMEDATALEN - 1] = '\0';
 	if (!pg_verifymbstr(text, (int) strlen(text), true))
 		for (char *c = text; *c != '\0'; c++)
 			if (IS_HIGHBIT_SET(*c))
@@ -28,10 +27,9 @@ show_name(BifangShow *r, NameData name)
 }
 
 static void
-show_figure(BifangShow *r, BifangFigure figure, int64 value)
+show_figure(BifangShow *r, BfFigure figure, int64 value)
 {
-	const bool is_time =
-		figure == BIFANG_FIGURE_UNPUBLISHED_SINCE || figure == BIFANG_FIGURE_OUTAGE_SINCE;
+	const bool is_time = figure == BF_FIGURE_UNPUBLISHED_SINCE || figure == BF_FIGURE_OUTAGE_SINCE;
 
 	/* A timestamptz is an int64 too. */
 	if (is_time && value == 0)
@@ -44,18 +42,17 @@ Datum
 bifang_activity_rows(PG_FUNCTION_ARGS)
 {
 	BifangShow r = bifang_show_begin(fcinfo);
-	int n;
-	const BifangActivity *all = bifang_activities(&n);
+	const BfActivities t = bifang_activities();
 
-	for (const BifangActivity *a = all; a < all + n; a++)
+	for (const BfActivity *a = t.all; a < t.all + t.n; a++)
 	{
-		const Oid database = bifang_activity_database(a);
+		const Oid database = bf_activity_database(a);
 
 		if (!OidIsValid(database))
 			continue;
 		bifang_show(&r, ObjectIdGetDatum(database));
-		show_name(&r, a->name);
-		for (BifangFigure f = 0; f < BIFANG_FIGURE_COUNT; f++)
+		show_name(&r, a);
+		for (BfFigure f = 0; f < BF_FIGURE_COUNT; f++)
 			show_figure(&r, f, a->figures[f]);
 		bifang_show_end_row(&r);
 	}

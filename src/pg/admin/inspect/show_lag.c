@@ -150,8 +150,8 @@ worker_of(const BifangOptions *o)
 static void
 show_outage(BifangShow *r, const BifangOptions *o)
 {
-	const BifangActivity *a = bifang_activity_find(MyDatabaseId, o->serverid);
-	const int64 since = a == NULL || !o->worker ? 0 : a->figures[BIFANG_FIGURE_OUTAGE_SINCE];
+	const BfActivity *a = bf_activity_find(bifang_activities(), MyDatabaseId, o->serverid);
+	const int64 since = a == NULL || !o->worker ? 0 : a->figures[BF_FIGURE_OUTAGE_SINCE];
 
 	if (since == 0)
 		bifang_show_null(r);

@@ -65,7 +65,7 @@ wait_for_mover(const BifangOptions *o, int64 table_id, BifangRowsLock mode)
 		return;
 	began = GetCurrentTimestamp();
 	(void) bifang_lock_rows(table_id, mode, true);
-	bifang_activity_of_server(o->serverid)->figures[BIFANG_FIGURE_WRITER_WAIT_US] +=
+	bifang_activity_of_server(o->serverid)->figures[BF_FIGURE_WRITER_WAIT_US] +=
 		Max(GetCurrentTimestamp() - began, 0);
 }
 

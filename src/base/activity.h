@@ -1,0 +1,64 @@
+/*
+ * base/activity.h: the totals of each foreign server of a cluster, in memory that processes share.
+ *
+ * No lock is taken, because totals are added when a transaction aborts, too. Two processes that
+ * make the same server's totals at once try the same free place first, and so agree.
+ */
+#ifndef BF_BASE_ACTIVITY_H
+#define BF_BASE_ACTIVITY_H
+
+#include <stdatomic.h>
+#include <stdint.h>
+
+#define BF_ACTIVITY_NAME_BYTES 64
+
+/* In the order of the columns of bifang.activity_rows(). */
+typedef enum BfFigure
+{
+	/* The scheduler sets these figures each time it wakes up. */
+	BF_FIGURE_TABLES,
+	BF_FIGURE_FAILING_TABLES,
+	BF_FIGURE_RUNNING_JOBS,
+	BF_FIGURE_OVERDUE_JOBS,
+	BF_FIGURE_UNPUBLISHED_SINCE, /* 0: nothing waits */
+	BF_FIGURE_OUTAGE_SINCE,		 /* 0: there is none */
+	/* These only grow. */
+	BF_FIGURE_BUSY_US,
+	BF_FIGURE_WRITER_WAIT_US,
+	BF_FIGURE_REQUESTS,
+	BF_FIGURE_RETRIES,
+	BF_FIGURE_ERRORS,
+	BF_FIGURE_BYTES_SENT,
+	BF_FIGURE_BYTES_FETCHED,
+	BF_FIGURE_BYTES_CACHED,
+	BF_FIGURE_COUNT
+} BfFigure;
+
+typedef struct BfActivity
+{
+	_Atomic uint64_t key;			   /* 0: the place is free */
+	char name[BF_ACTIVITY_NAME_BYTES]; /* of the server, in its database's encoding */
+	_Atomic int64_t figures[BF_FIGURE_COUNT];
+} BfActivity;
+
+/* All places for totals, also the free ones. They begin zeroed. */
+typedef struct BfActivities
+{
+	BfActivity *all; /* borrowed */
+	int n;
+} BfActivities;
+
+/* Returns NULL if the server has no totals. */
+extern BfActivity *bf_activity_find(BfActivities t, uint32_t database, uint32_t server);
+/* Returns the server's totals, which are made if need be, and updates their name. If no place is
+ * free, the result is a stand-in that nobody reads. */
+extern BfActivity *
+bf_activity_of(BfActivities t, uint32_t database, uint32_t server, const char *name);
+/* Returns 0 for a free place. */
+extern uint32_t bf_activity_database(const BfActivity *a);
+
+extern void bf_activity_forget(BfActivity *a);
+/* Frees the totals of a database that is gone. */
+extern void bf_activity_forget_database(BfActivities t, uint32_t database);
+
+#endif
