@@ -427,3 +427,42 @@ bf_roster_listed_table(int64_t table_id, const char *ns, const char *name)
 		t.past[job].started = BF_TIME_NEVER;
 	return t;
 }
+
+/* A server that has no tables and has done nothing may have been dropped. */
+static void
+publish(BfActivities totals, uint32_t database, BfRosterServer *s, int64_t now)
+{
+	const bool is_there = s->counts.tables > 0 || s->unreported_us > 0;
+	BfActivity *a = is_there ? bf_activity_of(totals, database, s->is.oid, s->is.name)
+							 : bf_activity_find(totals, database, s->is.oid);
+
+	if (a == NULL)
+		return;
+	a->figures[BF_FIGURE_TABLES] = s->counts.tables;
+	a->figures[BF_FIGURE_FAILING_TABLES] = s->counts.failing_tables;
+	a->figures[BF_FIGURE_RUNNING_JOBS] = s->pool.n_running;
+	a->figures[BF_FIGURE_OVERDUE_JOBS] = s->counts.overdue_jobs;
+	a->figures[BF_FIGURE_UNPUBLISHED_SINCE] = s->counts.unpublished_since;
+	a->figures[BF_FIGURE_OUTAGE_SINCE] =
+		bf_pool_has_outage(&s->pool, now) ? s->pool.silent_since : 0;
+	a->figures[BF_FIGURE_BUSY_US] += s->unreported_us;
+	s->unreported_us = 0;
+}
+
+void
+bf_roster_report(const BfRoster *r, BfActivities totals, int64_t now)
+{
+	for (BfPoolDatabase *each = r->pool.databases; each != NULL; each = each->next)
+	{
+		BfRosterDatabase *d = (BfRosterDatabase *) each;
+
+		if (d->own->is_listed)
+		{
+			bf_roster_count(r, d, now);
+			for (BfRosterServer *s = d->servers; s != NULL; s = s->next)
+				publish(totals, d->oid, s, now);
+		}
+		else if (d->n_absent > 0)
+			bf_activity_forget_database(totals, d->oid);
+	}
+}

@@ -12,6 +12,7 @@
 #ifndef BF_POLICY_ROSTER_H
 #define BF_POLICY_ROSTER_H
 
+#include "base/activity.h"
 #include "base/bytes.h"
 #include "policy/task.h"
 
@@ -93,6 +94,8 @@ extern BfStatus bf_roster_learn(BfRoster *r, const BfPoolJob *job, BfRosterStamp
 
 /* Sets the counts of the database's servers. */
 extern void bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now);
+/* Publishes the figures of each server in its totals. */
+extern void bf_roster_report(const BfRoster *r, BfActivities totals, int64_t now);
 
 /* Clears `is_found` of all databases. */
 extern void bf_roster_lose_databases(BfRoster *r);

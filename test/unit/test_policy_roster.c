@@ -132,3 +132,30 @@ TEST(survey_asks_idle_catalogs_less_often)
 	bf_survey_followed(&s, true, NOW);
 	EXPECT_EQ(bf_survey_next_follow(&s), NOW + 60);
 }
+
+TEST(roster_report)
+{
+	BfRoster r = {.host = bf_arena_host(test_arena())};
+	BfRosterServer server = {.is = {.oid = 7, .name = "lake"}, .unreported_us = 30};
+	BfActivity all[2] = {0};
+	const BfActivities totals = {all, 2};
+	BfRosterDatabase *d;
+	BfRosterServer *own;
+	BfError err = {0};
+
+	EXPECT(bf_roster_database(&r, 5, NOW, &d, &err) == BF_OK);
+	own = d->servers;
+	d->servers = &server;
+	d->own->is_listed = true;
+	bf_roster_report(&r, totals, NOW);
+	EXPECT(bf_activity_find(totals, 5, 7) == &all[0] && strcmp(all[0].name, "lake") == 0);
+	bf_roster_report(&r, totals, NOW);
+	EXPECT(all[0].figures[BF_FIGURE_BUSY_US] == 30 && server.unreported_us == 0);
+
+	d->own->is_listed = false;
+	d->n_absent = 1;
+	bf_roster_report(&r, totals, NOW);
+	EXPECT(bf_activity_find(totals, 5, 7) == NULL);
+	d->servers = own;
+	bf_roster_forget(&r, d);
+}

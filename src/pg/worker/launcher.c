@@ -11,6 +11,7 @@
  */
 #include "pg/maintain/lag.h"
 #include "pg/maintain/backlog.h"
+#include "pg/server/activity.h"
 #include "pg/server/changed.h"
 #include "pg/server/host.h"
 #include "pg/worker/internal.h"
@@ -103,7 +104,7 @@ end_nap(Launcher *l, int64 now)
 	room = bf_pool_count(&bifang_roster.pool, NULL) + bifang_free_worker_slots();
 	bifang_roster.pool.size = Max(1, Min(bifang_max_workers, room));
 	bifang_roster.pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
-	bifang_report_activity(now);
+	bf_roster_report(&bifang_roster, bifang_activities(), now);
 	bf_roster_notice(&bifang_roster, bifang_changed_count, l->has_reloaded || now < l->napped_at,
 					 now);
 	l->has_reloaded = false;

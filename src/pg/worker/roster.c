@@ -1,6 +1,5 @@
 /*
- * pg/worker/roster.c: keeps the scheduler's roster (policy/roster.h) in step with pg_database, and
- * publishes its figures.
+ * pg/worker/roster.c: keeps the scheduler's roster (policy/roster.h) in step with pg_database.
  */
 #include "pg/worker/scheduler.h"
 
@@ -100,45 +99,4 @@ bifang_roster_find_databases(Oid only)
 	CommitTransactionCommand();
 	MemoryContextSwitchTo(TopMemoryContext);
 	close_databases();
-}
-
-/* ---- figures ---- */
-
-/* A server that has no tables and has done nothing may have been dropped. */
-static void
-publish(Oid database, BfRosterServer *s, int64 now)
-{
-	const bool is_there = s->counts.tables > 0 || s->unreported_us > 0;
-	BfActivity *a = is_there ? bf_activity_of(bifang_activities(), database, s->is.oid, s->is.name)
-							 : bf_activity_find(bifang_activities(), database, s->is.oid);
-
-	if (a == NULL)
-		return;
-	a->figures[BF_FIGURE_TABLES] = s->counts.tables;
-	a->figures[BF_FIGURE_FAILING_TABLES] = s->counts.failing_tables;
-	a->figures[BF_FIGURE_RUNNING_JOBS] = s->pool.n_running;
-	a->figures[BF_FIGURE_OVERDUE_JOBS] = s->counts.overdue_jobs;
-	a->figures[BF_FIGURE_UNPUBLISHED_SINCE] = s->counts.unpublished_since;
-	a->figures[BF_FIGURE_OUTAGE_SINCE] =
-		bf_pool_has_outage(&s->pool, now) ? s->pool.silent_since : 0;
-	a->figures[BF_FIGURE_BUSY_US] += s->unreported_us;
-	s->unreported_us = 0;
-}
-
-void
-bifang_report_activity(int64 now)
-{
-	for (BfPoolDatabase *each = bifang_roster.pool.databases; each != NULL; each = each->next)
-	{
-		BfRosterDatabase *d = (BfRosterDatabase *) each;
-
-		if (d->own->is_listed)
-		{
-			bf_roster_count(&bifang_roster, d, now);
-			for (BfRosterServer *s = d->servers; s != NULL; s = s->next)
-				publish(d->oid, s, now);
-		}
-		else if (d->n_absent > 0)
-			bf_activity_forget_database(bifang_activities(), d->oid);
-	}
 }

@@ -19,8 +19,6 @@ extern void bifang_roster_find_databases(Oid only);
 extern bool bifang_database_is_wanted(Oid database);
 /* Closes all databases, and forgets those that have no worker. */
 extern void bifang_roster_give_up(void);
-/* Publishes the figures of each server in pg/server/activity.h. */
-extern void bifang_report_activity(int64 now);
 
 /* pool.c */
 
