@@ -12,6 +12,7 @@
 #include "common/hashfn.h"
 #include "miscadmin.h"
 
+#include "base/durable_dirs.h"
 #include "base/names.h"
 
 static BfPathKind
@@ -143,39 +144,12 @@ bifang_host_sync_dir(const BfHost *h, const char *dir, BfError *err)
 	return BF_OK;
 }
 
-/*
- * Directories whose name this process knows to be durable. That a directory is there says nothing:
- * whoever made it may have failed to sync its parent, or be about to. Rather too few than too many:
- * one more sync does no harm.
- */
-#define DURABLE_MAX 256
+static BfDurableDirs durable;
 
-typedef struct DurableDir
-{
-	dev_t device;
-	ino_t inode;
-	uint32 path_hash; /* inodes are used again */
-} DurableDir;
-
-static DurableDir durable[DURABLE_MAX];
-static int next_durable = 0;
-
-static DurableDir
+static BfDurableDir
 durable_key(const char *path, const struct stat *st)
 {
-	return (DurableDir){st->st_dev, st->st_ino, string_hash(path, MAXPGPATH)};
-}
-
-static bool
-is_durable(const char *path, const struct stat *st)
-{
-	DurableDir key = durable_key(path, st);
-
-	for (int i = 0; i < DURABLE_MAX; i++)
-		if (durable[i].inode == key.inode && durable[i].device == key.device &&
-			durable[i].path_hash == key.path_hash)
-			return true;
-	return false;
+	return (BfDurableDir){st->st_dev, st->st_ino, string_hash(path, MAXPGPATH)};
 }
 
 static BfStatus make_dirs(const BfHost *h, char *path, BfError *err);
@@ -198,7 +172,7 @@ name_dir(const BfHost *h, char *path, BfError *err)
 		BF_TRY(status);
 	}
 	if (stat(path, &st) == 0)
-		durable[next_durable++ % DURABLE_MAX] = durable_key(path, &st);
+		bf_durable_dirs_add(&durable, durable_key(path, &st));
 	return BF_OK;
 }
 
@@ -221,7 +195,7 @@ static BfStatus
 rely_on_dir(const BfHost *h, char *path, const struct stat *st, BfError *err)
 {
 	if (!enableFsync || st->st_uid != geteuid() || strcmp(path, DataDir) == 0 ||
-		is_durable(path, st))
+		bf_durable_dirs_have(&durable, durable_key(path, st)))
 		return BF_OK;
 	BF_TRY(make_parents(h, path, err));
 	return name_dir(h, path, err);
