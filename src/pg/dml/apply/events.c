@@ -9,6 +9,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "exec/value/event_pass.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
@@ -20,13 +21,9 @@ typedef struct Pass
 	BifangEvents *e;
 	BifangScan *scan;
 	TupleTableSlot *row;
-	int64 truncate_offset; /* the last truncate's offset in its partition; -1: it is before the
-							  ingest offset */
-	bool met_truncate;	   /* a truncate in a topic with several partitions needs another pass */
+	bool met_truncate; /* a truncate in a topic with several partitions needs another pass */
 	TupleTableSlot *old_key;
-	int32 last_partition; /* the partition of the previous change */
-	BfEvent last;
-	int64 n_ignored; /* tombstones that were ignored */
+	BfEventPass seen;
 } Pass;
 
 /* The change that the scan has just read. */
@@ -156,21 +153,6 @@ load_row(const Pass *p, const char *lacking)
 
 /* ---- tombstones ---- */
 
-/* Nothing is lost with the tombstone that Debezium sends after a delete. */
-static bool
-ignores_tombstone(Pass *p, const Change *c)
-{
-	BfEventTrust *trust = bifang_feed_trust(&p->e->past, c->partition);
-	bool ignores =
-		c->event.kind == BF_EVENT_UNREAD_TOMBSTONE || !bf_event_is_trusted(trust, &c->event);
-
-	bf_event_trust_note(trust, &c->event);
-	p->n_ignored +=
-		ignores && !(p->last_partition == c->partition && p->last.kind == BF_EVENT_DELETE &&
-					 p->last.key != BF_EVENT_KEY_USED);
-	return ignores;
-}
-
 static void
 warn_of_tombstones(const BifangEvents *e)
 {
@@ -186,17 +168,6 @@ warn_of_tombstones(const BifangEvents *e)
 
 /* ---- changes ---- */
 
-static bool
-is_truncated(const Pass *p, int32 partition, const BfEvent *change)
-{
-	const BifangFeedTruncate *last = &p->e->past.truncate;
-
-	if (!last->happened)
-		return false;
-	return partition == last->partition ? change->entry <= p->truncate_offset
-										: bf_event_precedes(&change->order, &last->order);
-}
-
 static void
 take_truncate(Pass *p, int32 partition, const BfEvent *change)
 {
@@ -204,7 +175,7 @@ take_truncate(Pass *p, int32 partition, const BfEvent *change)
 	if (bifang_scan_worklist(p->scan)->pins->n_sources == 1)
 		return;
 	p->e->past.truncate = (BifangFeedTruncate){true, partition, change->order};
-	p->truncate_offset = change->entry;
+	p->seen.truncate_offset = change->entry;
 	p->met_truncate = true;
 }
 
@@ -213,8 +184,7 @@ apply_change(Pass *p, const Change *c)
 {
 	BifangDeltaSource source = {p->e->origin, c->partition, c->event.order.timestamp_ms};
 	Bitmapset *unchanged = load_row(p, c->lacking);
-	bool has_old_key = p->last.kind == BF_EVENT_OLD_KEY && p->last_partition == c->partition &&
-					   p->last.entry == c->event.entry;
+	bool has_old_key = bf_event_follows_old_key(&p->seen, c->partition, &c->event);
 
 	p->e->n_rows += c->event.kind == BF_EVENT_ROW;
 	if (c->event.kind == BF_EVENT_OLD_KEY)
@@ -226,28 +196,25 @@ apply_change(Pass *p, const Change *c)
 	bms_free(unchanged);
 }
 
-static bool
-has_key(BfEventKind kind)
-{
-	return kind == BF_EVENT_ROW || kind == BF_EVENT_DELETE || kind == BF_EVENT_OLD_KEY;
-}
-
 /* The first pass has found the last truncate, so the second one takes no other. */
 static bool
 take_change(Pass *p)
 {
 	Change c = current_change(p->scan);
 	BfEventKind kind = c.event.kind;
-	bool counts = !ignores_tombstone(p, &c) && kind != BF_EVENT_NONE;
+	BfEventTrust *trust = bifang_feed_trust(&p->e->past, c.partition);
+	bool counts = !bf_event_ignores_tombstone(&p->seen, trust, c.partition, &c.event) &&
+				  kind != BF_EVENT_NONE;
 
 	p->e->n_changes += !p->e->rereading && counts && kind != BF_EVENT_OLD_KEY;
-	counts = counts && !is_truncated(p, c.partition, &c.event);
+	counts =
+		counts && !bf_event_is_truncated(&p->seen, &p->e->past.truncate, c.partition, &c.event);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->e->rereading)
 		take_truncate(p, c.partition, &c.event);
-	else if (counts && has_key(kind) && !p->met_truncate)
+	else if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
-	p->last_partition = c.partition;
-	p->last = c.event;
+	p->seen.last_partition = c.partition;
+	p->seen.last = c.event;
 	return false;
 }
 
@@ -306,9 +273,8 @@ bifang_events_read(BifangEvents *e)
 {
 	Pass p = {.e = e,
 			  .row = new_slot(e),
-			  .truncate_offset = -1,
 			  .old_key = new_slot(e),
-			  .last_partition = -1};
+			  .seen = {.truncate_offset = -1, .last_partition = -1}};
 	BifangFeedPast marked = e->past;
 
 	e->past = bifang_feed_past_copy(&marked);
@@ -322,7 +288,7 @@ bifang_events_read(BifangEvents *e)
 		read_pass(&p);
 		e->rereading = false;
 	}
-	if (p.n_ignored > 0)
+	if (p.seen.n_ignored > 0)
 		warn_of_tombstones(e);
 }
 
@@ -331,7 +297,7 @@ has_moved_key(Pass *p)
 {
 	Change c = current_change(p->scan);
 
-	if (!has_key(c.event.kind))
+	if (!bf_event_has_key(c.event.kind))
 		return false;
 	bms_free(load_row(p, c.lacking));
 	return bifang_delta_has_elsewhere(p->e->delta, c.partition, p->row);
