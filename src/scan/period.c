@@ -183,3 +183,30 @@ bf_number_threshold(BfNumberFunction f, int64_t operand, bf_i128 result, bool la
 		default: return whole > 0 ? whole * operand : (whole - BF_MILLIONTHS) * operand + 1;
 	}
 }
+
+/* ---- steps ---- */
+
+bf_i128
+bf_step_threshold(const BfMonotonicStep *s, BfPeriod unit, bf_i128 result, bool latest)
+{
+	if (s->kind == BF_STEP_DAY)
+		return bf_period_threshold(BF_PERIOD_DAY, false, result, latest);
+	if (s->kind == BF_STEP_NUMBER)
+		return bf_number_threshold(s->function, s->operand, result, latest);
+	if (s->kind == BF_STEP_EPOCH)
+		return bf_epoch_threshold(result, latest);
+	if (s->kind == BF_STEP_SUM)
+		return bf_calendar_sum_threshold(&s->sum, bf_whole_threshold(result), latest);
+	BF_ASSERT(bf_step_has_unit(s->kind));
+	return bf_period_threshold(unit, s->kind == BF_STEP_PART,
+							   s->kind == BF_STEP_PART ? bf_whole_threshold(result) : result,
+							   latest);
+}
+
+bf_i128
+bf_step_zone_threshold(BfStepKind kind, BfZoneOffsets o, bf_i128 result, bool latest)
+{
+	if (kind == BF_STEP_TO_LOCAL)
+		return result - (latest ? o.least : o.most);
+	return result + (latest ? o.most : o.least);
+}

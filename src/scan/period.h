@@ -82,4 +82,47 @@ bf_number_threshold(BfNumberFunction f, int64_t operand, bf_i128 result, bool la
 /* The least whole number that has at least so many millionths. */
 extern bf_i128 bf_whole_threshold(bf_i128 result);
 
+/* ---- steps, of which pg/expr/push/monotonic.h makes whole expressions ---- */
+
+typedef enum BfStepKind
+{
+	BF_STEP_NONE,
+	BF_STEP_DAY,   /* midnight of a timestamp's day */
+	BF_STEP_TRUNC, /* date_trunc of a timestamp */
+	BF_STEP_PART,  /* a field of a timestamp that never starts again, such as the year */
+	BF_STEP_SUM,   /* a sum of fields of a timestamp */
+	BF_STEP_EPOCH,
+	BF_STEP_NUMBER,	   /* a function of the result of those three */
+	BF_STEP_TO_LOCAL,  /* timestamptz to timestamp */
+	BF_STEP_FROM_LOCAL /* timestamp to timestamptz */
+} BfStepKind;
+
+typedef struct BfMonotonicStep
+{
+	BfStepKind kind;
+	BfCalendarSum sum;
+	BfNumberFunction function;
+	int64_t operand;
+} BfMonotonicStep;
+
+/* Local time less UTC. */
+typedef struct BfZoneOffsets
+{
+	int64_t least;
+	int64_t most;
+} BfZoneOffsets;
+
+static inline bool
+bf_step_has_unit(BfStepKind kind)
+{
+	return kind == BF_STEP_TRUNC || kind == BF_STEP_PART;
+}
+
+/* The threshold of a step that needs no zone. `unit` counts only if the step has one. */
+extern bf_i128
+bf_step_threshold(const BfMonotonicStep *s, BfPeriod unit, bf_i128 result, bool latest);
+/* The threshold of a step to or from local time, by the zone's offsets near the result. */
+extern bf_i128
+bf_step_zone_threshold(BfStepKind kind, BfZoneOffsets o, bf_i128 result, bool latest);
+
 #endif

@@ -68,3 +68,22 @@ TEST(scan_period_of_a_function_of_a_number)
 	EXPECT(bf_number_threshold(BF_NUMBER_MULTIPLY, 9, 2 * BF_TIME_ENDLESS, true) ==
 		   BF_TIME_ENDLESS);
 }
+
+TEST(period_steps)
+{
+	const bf_i128 day = INT64_C(86400000000);
+	const BfMonotonicStep add = {.kind = BF_STEP_NUMBER, .function = BF_NUMBER_ADD, .operand = 2};
+	const BfZoneOffsets o = {1, 2};
+
+	EXPECT(bf_step_threshold(&(BfMonotonicStep){.kind = BF_STEP_DAY}, BF_PERIOD_YEAR, 1, false) ==
+		   day);
+	EXPECT(bf_step_threshold(&(BfMonotonicStep){.kind = BF_STEP_TRUNC}, BF_PERIOD_MONTH, 1,
+							 false) == 31 * day);
+	EXPECT(bf_step_threshold(&(BfMonotonicStep){.kind = BF_STEP_PART}, BF_PERIOD_YEAR,
+							 INT64_C(1970500000), false) == 365 * day);
+	EXPECT(bf_step_threshold(&add, BF_PERIOD_DAY, 5000000, false) == 3000000);
+	EXPECT(bf_step_zone_threshold(BF_STEP_TO_LOCAL, o, 10, false) == 8);
+	EXPECT(bf_step_zone_threshold(BF_STEP_TO_LOCAL, o, 10, true) == 9);
+	EXPECT(bf_step_zone_threshold(BF_STEP_FROM_LOCAL, o, 10, false) == 11);
+	EXPECT(bf_step_zone_threshold(BF_STEP_FROM_LOCAL, o, 10, true) == 12);
+}

@@ -34,32 +34,32 @@ typedef struct Function
 	Oid oid;
 	int time; /* positions among the arguments */
 	int zone;
-	BifangStepKind steps[STEPS_MAX]; /* a unit is the first argument */
+	BfStepKind steps[STEPS_MAX]; /* a unit is the first argument */
 } Function;
 
 static const Function functions[] = {
-	{F_DATE_TIMESTAMP, 0, NO_NAME, {BIFANG_STEP_DAY}},
-	{F_DATE_TIMESTAMPTZ, 0, NO_NAME, {BIFANG_STEP_DAY, BIFANG_STEP_TO_LOCAL}},
-	{F_TIMESTAMP_TIMESTAMPTZ, 0, NO_NAME, {BIFANG_STEP_TO_LOCAL}},
-	{F_TIMESTAMPTZ_TIMESTAMP, 0, NO_NAME, {BIFANG_STEP_FROM_LOCAL}},
-	{F_TIMESTAMPTZ_DATE, 0, NO_NAME, {BIFANG_STEP_FROM_LOCAL}},
-	{F_TIMEZONE_TEXT_TIMESTAMPTZ, 1, 0, {BIFANG_STEP_TO_LOCAL}},
-	{F_TIMEZONE_TEXT_TIMESTAMP, 1, 0, {BIFANG_STEP_FROM_LOCAL}},
-	{F_DATE_TRUNC_TEXT_TIMESTAMP, 1, NO_NAME, {BIFANG_STEP_TRUNC}},
+	{F_DATE_TIMESTAMP, 0, NO_NAME, {BF_STEP_DAY}},
+	{F_DATE_TIMESTAMPTZ, 0, NO_NAME, {BF_STEP_DAY, BF_STEP_TO_LOCAL}},
+	{F_TIMESTAMP_TIMESTAMPTZ, 0, NO_NAME, {BF_STEP_TO_LOCAL}},
+	{F_TIMESTAMPTZ_TIMESTAMP, 0, NO_NAME, {BF_STEP_FROM_LOCAL}},
+	{F_TIMESTAMPTZ_DATE, 0, NO_NAME, {BF_STEP_FROM_LOCAL}},
+	{F_TIMEZONE_TEXT_TIMESTAMPTZ, 1, 0, {BF_STEP_TO_LOCAL}},
+	{F_TIMEZONE_TEXT_TIMESTAMP, 1, 0, {BF_STEP_FROM_LOCAL}},
+	{F_DATE_TRUNC_TEXT_TIMESTAMP, 1, NO_NAME, {BF_STEP_TRUNC}},
 	{F_DATE_TRUNC_TEXT_TIMESTAMPTZ,
 	 1,
 	 NO_NAME,
-	 {BIFANG_STEP_FROM_LOCAL, BIFANG_STEP_TRUNC, BIFANG_STEP_TO_LOCAL}},
+	 {BF_STEP_FROM_LOCAL, BF_STEP_TRUNC, BF_STEP_TO_LOCAL}},
 	{F_DATE_TRUNC_TEXT_TIMESTAMPTZ_TEXT,
 	 1,
 	 2,
-	 {BIFANG_STEP_FROM_LOCAL, BIFANG_STEP_TRUNC, BIFANG_STEP_TO_LOCAL}},
-	{F_EXTRACT_TEXT_DATE, 1, NO_NAME, {BIFANG_STEP_PART}},
-	{F_EXTRACT_TEXT_TIMESTAMP, 1, NO_NAME, {BIFANG_STEP_PART}},
-	{F_EXTRACT_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BIFANG_STEP_PART, BIFANG_STEP_TO_LOCAL}},
-	{F_DATE_PART_TEXT_DATE, 1, NO_NAME, {BIFANG_STEP_PART}},
-	{F_DATE_PART_TEXT_TIMESTAMP, 1, NO_NAME, {BIFANG_STEP_PART}},
-	{F_DATE_PART_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BIFANG_STEP_PART, BIFANG_STEP_TO_LOCAL}},
+	 {BF_STEP_FROM_LOCAL, BF_STEP_TRUNC, BF_STEP_TO_LOCAL}},
+	{F_EXTRACT_TEXT_DATE, 1, NO_NAME, {BF_STEP_PART}},
+	{F_EXTRACT_TEXT_TIMESTAMP, 1, NO_NAME, {BF_STEP_PART}},
+	{F_EXTRACT_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BF_STEP_PART, BF_STEP_TO_LOCAL}},
+	{F_DATE_PART_TEXT_DATE, 1, NO_NAME, {BF_STEP_PART}},
+	{F_DATE_PART_TEXT_TIMESTAMP, 1, NO_NAME, {BF_STEP_PART}},
+	{F_DATE_PART_TEXT_TIMESTAMPTZ, 1, NO_NAME, {BF_STEP_PART, BF_STEP_TO_LOCAL}},
 };
 
 /* Functions and casts that make a number whole. */
@@ -94,35 +94,29 @@ static const int tokens[BF_PERIOD_COUNT] = {[BF_PERIOD_MICROSECOND] = DTK_MICROS
 
 /* ---- steps ---- */
 
-static bool
-has_unit(BifangStepKind kind)
-{
-	return kind == BIFANG_STEP_TRUNC || kind == BIFANG_STEP_PART;
-}
-
 /* Returns the BfPeriod of that name, or NO_UNIT if the step is not monotonic with it. */
 static int
-find_unit(BifangStepKind kind, Datum name)
+find_unit(BfStepKind kind, Datum name)
 {
 	const char *given = TextDatumGetCString(name);
 	char *lower = downcase_truncate_identifier(given, (int) strlen(given), false);
 	int token;
 	int type = DecodeUnits(0, lower, &token);
 
-	if (type == UNKNOWN_FIELD && kind == BIFANG_STEP_PART)
+	if (type == UNKNOWN_FIELD && kind == BF_STEP_PART)
 		type = DecodeSpecial(0, lower, &token);
 	for (int i = 0; i < BF_PERIOD_COUNT && type == UNITS; i++)
-		if (tokens[i] == token && bf_period_is_monotonic(i, kind == BIFANG_STEP_PART))
+		if (tokens[i] == token && bf_period_is_monotonic(i, kind == BF_STEP_PART))
 			return i;
 	return NO_UNIT;
 }
 
 BifangMonotonicStep *
-bifang_step_new(BifangStepKind kind, Expr *name)
+bifang_step_new(BfStepKind kind, Expr *name)
 {
 	BifangMonotonicStep *s = palloc0(sizeof *s);
 
-	s->kind = kind;
+	s->is.kind = kind;
 	if (name != NULL)
 	{
 		s->name = palloc0(sizeof *s->name);
@@ -132,7 +126,7 @@ bifang_step_new(BifangStepKind kind, Expr *name)
 }
 
 static bool
-is_useless_unit(BifangStepKind kind, const Expr *name)
+is_useless_unit(BfStepKind kind, const Expr *name)
 {
 	const Const *c = (const Const *) name;
 
@@ -152,7 +146,7 @@ static bool
 extracts(const Expr *e, const char *unit)
 {
 	const Function *f = find_function(e);
-	const char *name = f != NULL && f->steps[0] == BIFANG_STEP_PART
+	const char *name = f != NULL && f->steps[0] == BF_STEP_PART
 						   ? bifang_constant_text(linitial(bifang_arguments_of(e)))
 						   : NULL;
 
@@ -206,10 +200,10 @@ arithmetic_of(const Expr *e)
 static bool
 add_to_sum(BifangMonotonicStep *s, Expr **time, const Expr *e, int64 factor)
 {
-	int64 *field = extracts(e, "year")		? &s->sum.year
-				   : extracts(e, "quarter") ? &s->sum.quarter
-				   : extracts(e, "month")	? &s->sum.month
-				   : extracts(e, "day")		? &s->sum.day
+	int64 *field = extracts(e, "year")		? &s->is.sum.year
+				   : extracts(e, "quarter") ? &s->is.sum.quarter
+				   : extracts(e, "month")	? &s->is.sum.month
+				   : extracts(e, "day")		? &s->is.sum.day
 											: NULL;
 	List *args = bifang_arguments_of(e);
 	const char op = arithmetic_of(e);
@@ -218,11 +212,11 @@ add_to_sum(BifangMonotonicStep *s, Expr **time, const Expr *e, int64 factor)
 	check_stack_depth();
 	if (field != NULL || is_whole_constant(e, SUM_CONSTANT_MAX, &k))
 	{
-		*(field != NULL ? field : &s->operand) += factor * k;
+		*(field != NULL ? field : &s->is.operand) += factor * k;
 		*time = *time == NULL && field != NULL ? lsecond(args) : *time;
 		return field == NULL || equal(*time, lsecond(args));
 	}
-	if (is_rounding(e, &s->function) || bifang_push_is_exact_cast(bifang_function_of(e)))
+	if (is_rounding(e, &s->is.function) || bifang_push_is_exact_cast(bifang_function_of(e)))
 		return add_to_sum(s, time, linitial(args), factor);
 	if (op == '+' || op == '-')
 		return add_to_sum(s, time, linitial(args), factor) &&
@@ -236,10 +230,10 @@ add_to_sum(BifangMonotonicStep *s, Expr **time, const Expr *e, int64 factor)
 static void
 add_number_step(List **steps, BfNumberFunction f, int64 operand)
 {
-	BifangMonotonicStep *s = bifang_step_new(BIFANG_STEP_NUMBER, NULL);
+	BifangMonotonicStep *s = bifang_step_new(BF_STEP_NUMBER, NULL);
 
-	s->function = f;
-	s->operand = operand;
+	s->is.function = f;
+	s->is.operand = operand;
 	*steps = lappend(*steps, s);
 }
 
@@ -247,19 +241,19 @@ add_number_step(List **steps, BfNumberFunction f, int64 operand)
 static Node *
 add_arithmetic(List **steps, const Expr *e, char op)
 {
-	BifangMonotonicStep *s = bifang_step_new(BIFANG_STEP_SUM, NULL);
+	BifangMonotonicStep *s = bifang_step_new(BF_STEP_SUM, NULL);
 	List *args = bifang_arguments_of(e);
 	const int at = IsA(lsecond(args), Const) || op == '-' || op == '/';
 	Expr *time = NULL;
 	int64 k;
 
-	if (add_to_sum(s, &time, e, 1) && time != NULL && bf_calendar_sum_is_monotonic(&s->sum) &&
-		Max(s->operand, -s->operand) <= BF_NUMBER_OPERAND_MAX)
+	if (add_to_sum(s, &time, e, 1) && time != NULL && bf_calendar_sum_is_monotonic(&s->is.sum) &&
+		Max(s->is.operand, -s->is.operand) <= BF_NUMBER_OPERAND_MAX)
 	{
-		add_number_step(steps, BF_NUMBER_ADD, s->operand);
+		add_number_step(steps, BF_NUMBER_ADD, s->is.operand);
 		*steps = lappend(*steps, s);
 		if (getBaseType(bifang_type_of(time)) == TIMESTAMPTZOID)
-			*steps = lappend(*steps, bifang_step_new(BIFANG_STEP_TO_LOCAL, NULL));
+			*steps = lappend(*steps, bifang_step_new(BF_STEP_TO_LOCAL, NULL));
 		return (Node *) time;
 	}
 	if (bifang_type_of(e) == FLOAT8OID ||
@@ -275,10 +269,10 @@ add_arithmetic(List **steps, const Expr *e, char op)
 }
 
 bool
-bifang_steps_have(const List *steps, BifangStepKind kind)
+bifang_steps_have(const List *steps, BfStepKind kind)
 {
 	for (int i = 0; i < list_length(steps); i++)
-		if (((const BifangMonotonicStep *) list_nth(steps, i))->kind == kind)
+		if (((const BifangMonotonicStep *) list_nth(steps, i))->is.kind == kind)
 			return true;
 	return false;
 }
@@ -302,18 +296,18 @@ bifang_steps_add(List **steps, const Expr *e)
 		return linitial(args);
 	if (extracts(e, "epoch"))
 	{
-		*steps = lappend(*steps, bifang_step_new(BIFANG_STEP_EPOCH, NULL));
+		*steps = lappend(*steps, bifang_step_new(BF_STEP_EPOCH, NULL));
 		return lsecond(args);
 	}
 	if (f == NULL)
 		return NULL;
-	for (int i = 0; i < STEPS_MAX && f->steps[i] != BIFANG_STEP_NONE; i++)
+	for (int i = 0; i < STEPS_MAX && f->steps[i] != BF_STEP_NONE; i++)
 	{
-		const BifangStepKind kind = f->steps[i];
-		const int position = has_unit(kind) ? 0 : f->zone;
+		const BfStepKind kind = f->steps[i];
+		const int position = bf_step_has_unit(kind) ? 0 : f->zone;
 		Expr *name = position == NO_NAME ? NULL : list_nth(args, position);
 
-		if (has_unit(kind) && is_useless_unit(kind, name))
+		if (bf_step_has_unit(kind) && is_useless_unit(kind, name))
 			return NULL;
 		*steps = lappend(*steps, bifang_step_new(kind, name));
 	}
@@ -327,20 +321,14 @@ bifang_steps_are_usable(const List *steps)
 	{
 		if (s->name != NULL && (!s->name->known || s->name->isnull))
 			return false;
-		if (s->name != NULL && has_unit(s->kind) && find_unit(s->kind, s->name->datum) == NO_UNIT)
+		if (s->name != NULL && bf_step_has_unit(s->is.kind) &&
+			find_unit(s->is.kind, s->name->datum) == NO_UNIT)
 			return false;
 	}
 	return true;
 }
 
 /* ---- zones ---- */
-
-/* Local time less UTC. */
-typedef struct Offsets
-{
-	int64 least;
-	int64 most;
-} Offsets;
 
 /* NULL: the name is wrong or may be an abbreviation. The server prefers those to the zones of the
  * same name, and reads them in more than one way. */
@@ -359,7 +347,7 @@ find_zone(const BifangMonotonicStep *s)
 }
 
 static void
-add_offset(Offsets *o, const BifangMonotonicStep *s, TimestampTz at)
+add_offset(BfZoneOffsets *o, const BifangMonotonicStep *s, TimestampTz at)
 {
 	const Datum time = TimestampTzGetDatum(at);
 	const Datum local = s->name == NULL
@@ -370,16 +358,16 @@ add_offset(Offsets *o, const BifangMonotonicStep *s, TimestampTz at)
 	o->most = Max(o->most, DatumGetTimestamp(local) - at);
 }
 
-static Offsets
+static BfZoneOffsets
 offsets_near(const BifangMonotonicStep *s, TimestampTz center)
 {
 	const pg_tz *zone = find_zone(s);
-	Offsets o = {PG_INT64_MAX, PG_INT64_MIN};
+	BfZoneOffsets o = {PG_INT64_MAX, PG_INT64_MIN};
 	pg_time_t at = timestamptz_to_time_t(center - ZONE_REACH);
 	const pg_time_t end = timestamptz_to_time_t(center + ZONE_REACH);
 
 	if (zone == NULL)
-		return (Offsets){-USECS_PER_DAY, USECS_PER_DAY};
+		return (BfZoneOffsets){-USECS_PER_DAY, USECS_PER_DAY};
 	while (at <= end)
 	{
 		pg_time_t change;
@@ -389,7 +377,7 @@ offsets_near(const BifangMonotonicStep *s, TimestampTz center)
 											   &is_dst[1], zone);
 
 		if (found < 0 || (found > 0 && change <= at))
-			return (Offsets){-ZONE_REACH, ZONE_REACH};
+			return (BfZoneOffsets){-ZONE_REACH, ZONE_REACH};
 		add_offset(&o, s, time_t_to_timestamptz(at));
 		if (found == 0)
 			break;
@@ -401,15 +389,13 @@ offsets_near(const BifangMonotonicStep *s, TimestampTz center)
 static bf_i128
 zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
-	Offsets o;
+	BfZoneOffsets o;
 
 	if (latest ? result > TIME_MAX : result < TIME_MIN)
 		return latest ? BF_TIME_ENDLESS : -BF_TIME_ENDLESS;
 	result = Max(TIME_MIN, Min(result, TIME_MAX));
 	o = offsets_near(s, (TimestampTz) (result - EPOCH_US));
-	if (s->kind == BIFANG_STEP_TO_LOCAL)
-		return result - (latest ? o.least : o.most);
-	return result + (latest ? o.most : o.least);
+	return bf_step_zone_threshold(s->is.kind, o, result, latest);
 }
 
 /* ---- all steps ---- */
@@ -417,19 +403,12 @@ zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 static bf_i128
 step_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
-	if (s->kind == BIFANG_STEP_DAY)
-		return bf_period_threshold(BF_PERIOD_DAY, false, result, latest);
-	if (s->kind == BIFANG_STEP_NUMBER)
-		return bf_number_threshold(s->function, s->operand, result, latest);
-	if (s->kind == BIFANG_STEP_EPOCH)
-		return bf_epoch_threshold(result, latest);
-	if (s->kind == BIFANG_STEP_SUM)
-		return bf_calendar_sum_threshold(&s->sum, bf_whole_threshold(result), latest);
-	if (!has_unit(s->kind))
+	if (s->is.kind == BF_STEP_TO_LOCAL || s->is.kind == BF_STEP_FROM_LOCAL)
 		return zone_threshold(s, result, latest);
-	return bf_period_threshold(find_unit(s->kind, s->name->datum), s->kind == BIFANG_STEP_PART,
-							   s->kind == BIFANG_STEP_PART ? bf_whole_threshold(result) : result,
-							   latest);
+	return bf_step_threshold(&s->is,
+							 bf_step_has_unit(s->is.kind) ? find_unit(s->is.kind, s->name->datum)
+														  : BF_PERIOD_DAY,
+							 result, latest);
 }
 
 bf_i128

@@ -24,33 +24,17 @@
 
 #include "scan/period.h"
 
-typedef enum BifangStepKind
-{
-	BIFANG_STEP_NONE,
-	BIFANG_STEP_DAY,   /* midnight of a timestamp's day */
-	BIFANG_STEP_TRUNC, /* date_trunc of a timestamp */
-	BIFANG_STEP_PART,  /* a field of a timestamp that never starts again, such as the year */
-	BIFANG_STEP_SUM,   /* a sum of fields of a timestamp */
-	BIFANG_STEP_EPOCH,
-	BIFANG_STEP_NUMBER,	   /* a function of the result of those three */
-	BIFANG_STEP_TO_LOCAL,  /* timestamptz to timestamp */
-	BIFANG_STEP_FROM_LOCAL /* timestamp to timestamptz */
-} BifangStepKind;
-
 typedef struct BifangMonotonicStep
 {
-	BifangStepKind kind;
+	BfMonotonicStep is;
 	BifangPushValue *name; /* of the unit or zone; NULL: none, or the session's zone */
-	BfCalendarSum sum;
-	BfNumberFunction function;
-	int64 operand;
 } BifangMonotonicStep;
 
-extern BifangMonotonicStep *bifang_step_new(BifangStepKind kind, Expr *name);
+extern BifangMonotonicStep *bifang_step_new(BfStepKind kind, Expr *name);
 /* Appends the steps of a call or an operator, and returns its argument. NULL: it is not monotonic.
  */
 extern Node *bifang_steps_add(List **steps, const Expr *e);
-extern bool bifang_steps_have(const List *steps, BifangStepKind kind);
+extern bool bifang_steps_have(const List *steps, BfStepKind kind);
 /* Once the units and zones of the steps are evaluated: are all known, and is each step
  * monotonic? */
 extern bool bifang_steps_are_usable(const List *steps);

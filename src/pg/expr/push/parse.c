@@ -129,13 +129,13 @@ match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *doma
 	}
 	/* Only times have thresholds. */
 	if (!is_own_column(p, node) ||
-		(*steps != NIL && ((BifangMonotonicStep *) llast(*steps))->kind == BIFANG_STEP_NUMBER))
+		(*steps != NIL && ((BifangMonotonicStep *) llast(*steps))->is.kind == BF_STEP_NUMBER))
 		return false;
 	foreach (lc, names_of(*steps))
 		if (!is_value(p, (Node *) ((BifangPushValue *) lfirst(lc))->expr))
 			return false;
 	if (getBaseType(exprType(node)) == DATEOID)
-		*steps = lappend(*steps, bifang_step_new(BIFANG_STEP_DAY, NULL));
+		*steps = lappend(*steps, bifang_step_new(BF_STEP_DAY, NULL));
 	*attnum = ((Var *) node)->varattno;
 	return true;
 }
@@ -229,7 +229,7 @@ parse_comparison(BifangPushParse *p, Oid op, Oid collation, Node *left, Node *ri
 	Assert(c->cmp.op >= BF_PRED_EQ && c->cmp.op <= BF_PRED_GE);
 	/* The operator converts the column's side. */
 	if (type == TIMESTAMPTZOID && c->cmp.domain != TIMESTAMPTZOID)
-		c->cmp.steps = lcons(bifang_step_new(BIFANG_STEP_FROM_LOCAL, NULL), c->cmp.steps);
+		c->cmp.steps = lcons(bifang_step_new(BF_STEP_FROM_LOCAL, NULL), c->cmp.steps);
 	c->names = names_of(c->cmp.steps);
 	p->values = list_concat(p->values, c->names);
 	c->value = add_value(p, (Expr *) right);

@@ -102,7 +102,7 @@ compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *
 	bool is_empty;
 
 	/* The fraction of a float is lost, which only an epoch would need. */
-	if (is_float && !at.exact && bifang_steps_have(cmp->steps, BIFANG_STEP_EPOCH))
+	if (is_float && !at.exact && bifang_steps_have(cmp->steps, BF_STEP_EPOCH))
 		return not_null(m, c);
 	if (is_float)
 		at.floor = Max(-TIME_INFINITY, Min(at.floor, TIME_INFINITY)) * BF_MILLIONTHS;
