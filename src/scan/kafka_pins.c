@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/minmax.h"
+#include "exec/read/broker/kafka_columns.h"
 #include "log/kafka/segment.h"
 
 /* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */
@@ -153,4 +154,12 @@ bf_kafka_dir_estimate(const BfHost *h, int64_t (*bytes_of)(const char *path), Bf
 		dir->rows = BF_MIN(s.last - dir->offset_start, INT64_MAX / 2) +
 					s.last_bytes / BF_TOPIC_RECORD_BYTES + 1;
 	return BF_OK;
+}
+
+bool
+bf_scan_topic_searches(const char *column)
+{
+	int32_t found = bf_schema_find_name(&bf_kafka_schema, column);
+
+	return found >= 0 && bf_kafka_searchable((BfKafkaColumn) found);
 }

@@ -33,4 +33,7 @@ extern void bf_kafka_pins_read_rest(BfScanPins *pins, const BfKafkaMoment *all);
 extern BfStatus bf_kafka_dir_estimate(const BfHost *h, int64_t (*bytes_of)(const char *path),
 									  BfScanSource *dir, BfError *err) BF_MUST_CHECK;
 
+/* Does an index of the log answer a condition on that column? */
+extern bool bf_scan_topic_searches(const char *column);
+
 #endif

@@ -107,3 +107,11 @@ bf_scan_plan_pulsar(BfScanList *l, const BfScanPins *pins, BfError *err)
 	}
 	return BF_OK;
 }
+
+bool
+bf_scan_pulsar_searches(const char *name)
+{
+	int32_t found = bf_schema_find_name(&bf_pulsar_schema, name);
+
+	return found >= 0 && bf_pulsar_searchable((BfPulsarColumn) found);
+}

@@ -18,6 +18,8 @@ extern BfStatus bf_scan_pin_pulsar(BfArena *a, const BfPulsarStore *s, BfScanPin
 extern BfStatus
 bf_scan_plan_pulsar(BfScanList *l, const BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 extern bool bf_scan_pulsar_stats(const BfScanUnit *u, int32_t field, BfColumnStats *stats);
+/* Does an index of the store answer a condition on that column? */
+extern bool bf_scan_pulsar_searches(const char *name);
 
 static inline const BfPulsarStore *
 bf_scan_pulsar_store(const BfScanPins *pins)

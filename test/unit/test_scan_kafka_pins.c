@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "scan/plan_pulsar.h"
 #include "unit/lib/runner.h"
 
 TEST(kafka_pins_prefer_the_witness_of_a_partition)
@@ -22,4 +23,12 @@ TEST(kafka_pins_prefer_the_witness_of_a_partition)
 	ends[1] = 34;
 	bf_kafka_pins_read_rest(&pins, &m);
 	EXPECT(pins.sources[1].offset_start == 30 && pins.sources[1].rows == 4);
+}
+
+TEST(logs_search_by_their_indexes)
+{
+	EXPECT(bf_scan_topic_searches("offset") && bf_scan_topic_searches("timestamp"));
+	EXPECT(!bf_scan_topic_searches("value") && !bf_scan_topic_searches("no such column"));
+	EXPECT(bf_scan_pulsar_searches("topic"));
+	EXPECT(!bf_scan_pulsar_searches("value") && !bf_scan_pulsar_searches("no such column"));
 }

@@ -79,6 +79,13 @@ bf_pulsar_text(const BfPulsarStore *s, uint32_t text)
 	return (const char *) s + s->texts_at + text;
 }
 
+static inline const char *
+bf_pulsar_topic_of(const BfPulsarStore *s, int32_t ledger)
+{
+	BF_ASSERT(ledger >= 0 && ledger < s->n_ledgers);
+	return bf_pulsar_text(s, s->ledgers[ledger].topic);
+}
+
 /* Ids with commas between them, in any order. BF_ERR_VALUE: it is no such list. */
 extern BfStatus
 bf_pulsar_ledger_list(BfArena *a, const char *text, BfRangeSet *out, BfError *err) BF_MUST_CHECK;

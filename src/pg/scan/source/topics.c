@@ -24,14 +24,6 @@ bifang_topic_plan(BifangWorklist *w, uint32 prune)
 	BIFANG_CALL(bf_scan_plan_partitions, &w->list, w->pins);
 }
 
-bool
-bifang_topic_searches(const char *column)
-{
-	int32 found = bf_schema_find_name(&bf_kafka_schema, column);
-
-	return found >= 0 && bf_kafka_searchable((BfKafkaColumn) found);
-}
-
 void
 bifang_topic_import(BifangImport *im, const char *topic)
 {

@@ -14,10 +14,9 @@
 
 extern const BifangLogColumns bifang_topic_columns;
 
-/* A kind's `join`, `plan` and `searches`. */
+/* A kind's `join` and `plan`. */
 extern void bifang_topic_describe(BifangWorklist *w, const BifangOptions *o);
 extern void bifang_topic_plan(BifangWorklist *w, uint32 prune);
-extern bool bifang_topic_searches(const char *column);
 /* The command for a table with all partitions of the topic, if it is wanted. */
 extern void bifang_topic_import(BifangImport *im, const char *topic);
 

@@ -138,7 +138,7 @@ const BifangKind bifang_kind_kafka = {
 	.field_stats = bf_scan_partition_stats,
 	.column = bifang_records_column,
 	.open_unit = open_unit,
-	.searches = bifang_topic_searches,
+	.searches = bf_scan_topic_searches,
 	.feed = &feed_calls,
 	.import = import_topics,
 };

@@ -135,6 +135,6 @@ const BifangKind bifang_kind_kafka_dir = {
 	.field_stats = bf_scan_partition_stats,
 	.column = bifang_records_column,
 	.open_unit = bifang_kafka_dir_open_unit,
-	.searches = bifang_topic_searches,
+	.searches = bf_scan_topic_searches,
 	.import = bifang_kafka_dir_import,
 };

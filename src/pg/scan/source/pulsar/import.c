@@ -12,13 +12,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
-static const char *
-topic_of(const BfPulsarStore *s, int32 ledger)
-{
-	Assert(ledger >= 0 && ledger < s->n_ledgers);
-	return bf_pulsar_text(s, s->ledgers[ledger].topic);
-}
-
 /* With tenant and namespace only where another topic has the same name. */
 static const char *
 table_of(List *topics, const char *topic)
@@ -67,7 +60,7 @@ bifang_pulsar_import(BifangImport *im)
 
 	for (int32 i = 0; i < s->n_ledgers; i++)
 	{
-		const char *topic = topic_of(s, i);
+		const char *topic = bf_pulsar_topic_of(s, i);
 		char *id = psprintf("%lld", (long long) s->ledgers[i].id);
 
 		some_unknown |= topic[0] == '\0';

@@ -81,14 +81,6 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	bifang_records_read(s, a, open_messages, &part);
 }
 
-static bool
-searches(const char *name)
-{
-	int32 found = bf_schema_find_name(&bf_pulsar_schema, name);
-
-	return found >= 0 && bf_pulsar_searchable((BfPulsarColumn) found);
-}
-
 const BifangKind bifang_kind_pulsar = {
 	.format = {.name = "pulsar",
 			   .is = "ledgers of Pulsar",
@@ -106,6 +98,6 @@ const BifangKind bifang_kind_pulsar = {
 	.field_stats = bf_scan_pulsar_stats,
 	.column = bifang_records_column,
 	.open_unit = open_unit,
-	.searches = searches,
+	.searches = bf_scan_pulsar_searches,
 	.import = bifang_pulsar_import,
 };
