@@ -3,6 +3,16 @@
  */
 #include "scan/rows.h"
 
+#include "base/minmax.h"
+
+/* Rows of the first slice of a scan, and how many times as many each one behind it has: whoever
+ * wants one row has not made two thousand. */
+#define SLICE_ROWS_FIRST 64
+#define SLICE_ROWS_FACTOR 8
+/* A slice is made by columns and read by rows, so it is to stay in the CPU's cache. */
+#define SLICE_DATUMS 4096
+#define SLICE_ROWS_MIN 256
+
 /* ---- metadata columns ---- */
 
 static int32_t
@@ -127,4 +137,17 @@ bf_row_blocks_find(BfRowBlocks *b, int64_t source, const char *file, int64_t row
 		BF_FAIL(err, BF_ERR_CONFLICT, "paths of two data files have the same hash");
 	*number = b->last = (uint32_t) *found;
 	return BF_OK;
+}
+
+int32_t
+bf_slice_rows(int32_t *rows_max, int32_t n, int32_t n_columns)
+{
+	if (*rows_max < BF_BATCH_ROWS)
+	{
+		*rows_max = *rows_max == 0 ? SLICE_ROWS_FIRST : *rows_max * SLICE_ROWS_FACTOR;
+		n = BF_MIN(n, *rows_max);
+	}
+	if (n_columns > 1)
+		n = BF_MIN(n, BF_MAX(SLICE_DATUMS / n_columns, SLICE_ROWS_MIN));
+	return n;
 }

@@ -27,6 +27,10 @@ typedef struct BfTaskRows
 extern void bf_fact_numbers(const BfTaskRows *rows, BfFact fact, int64_t epoch_ms, int64_t *values,
 							bool *is_null);
 
+/* How many of the `n` remaining rows of a batch the server converts at once, as a slice. The scan
+ * keeps *rows_max between calls; it is 0 at first. */
+extern int32_t bf_slice_rows(int32_t *rows_max, int32_t n, int32_t n_columns);
+
 #define BF_BLOCK_ROWS 32768
 
 /* The rows of one block. */

@@ -59,3 +59,15 @@ TEST(scan_rows_get_blocks)
 	EXPECT_STR(bf_row_blocks_at(&b, 0).file, "a");
 	EXPECT_EQ(bf_row_blocks_find(&b, -3, "b", 0, &number, &test_err), BF_ERR_CONFLICT);
 }
+
+TEST(scan_slices_grow)
+{
+	int32_t most = 0;
+
+	EXPECT(bf_slice_rows(&most, 4096, 1) == 64);
+	EXPECT(bf_slice_rows(&most, 4096, 1) == 512);
+	EXPECT(bf_slice_rows(&most, 4096, 1) == 4096);
+	EXPECT(bf_slice_rows(&most, 4096, 4) == 1024);
+	EXPECT(bf_slice_rows(&most, 4096, 100) == 256);
+	EXPECT(bf_slice_rows(&most, 7, 100) == 7 && most == 4096);
+}

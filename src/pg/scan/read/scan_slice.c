@@ -16,14 +16,6 @@
 /* Datums of a slice may take this much, one row's worth at least; wide rows make short slices. */
 #define SLICE_BYTES ((int64) 8 * 1024 * 1024)
 
-/* Rows of the first slice of a scan, and how many times as many each one behind it has: whoever
- * wants one row has not made two thousand. */
-#define SLICE_ROWS_FIRST 64
-#define SLICE_ROWS_FACTOR 8
-/* A slice is made by columns and read by rows, so it is to stay in the CPU's cache. */
-#define SLICE_DATUMS 4096
-#define SLICE_ROWS_MIN 256
-
 /* The same for all rows of a unit, so made once. */
 static Datum
 unit_text(BifangScan *s, BifangColumn *c, const char *text)
@@ -174,14 +166,7 @@ bifang_scan_fill_slice(BifangScan *s)
 	Assert(rows.n > 0 && rows.n <= BF_BATCH_ROWS);
 	if (s->cut.at == 0 && b->selected != NULL)
 		bf_bits_list(b->selected, b->n_rows, s->cut.rows);
-	if (s->cut.rows_max < BF_BATCH_ROWS)
-	{
-		s->cut.rows_max =
-			s->cut.rows_max == 0 ? SLICE_ROWS_FIRST : s->cut.rows_max * SLICE_ROWS_FACTOR;
-		rows.n = Min(rows.n, s->cut.rows_max);
-	}
-	if (s->cols.n > 1)
-		rows.n = Min(rows.n, Max(SLICE_DATUMS / s->cols.n, SLICE_ROWS_MIN));
+	rows.n = bf_slice_rows(&s->cut.rows_max, rows.n, s->cols.n);
 	for (int32 i = 0; i < s->cols.n; i++)
 		rows.n = bifang_scan_rows_that_fit(s, &s->cols.list[i], &rows);
 	for (int32 i = 0; i < s->cols.n; i++)
