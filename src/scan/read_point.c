@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/ascii.h"
+#include "scan/ledger_entries.h"
 
 static bool
 take_last_number(char *text, int64_t *out)
@@ -31,4 +32,26 @@ bf_read_point_parse(BfArena *a, char *text, BfReadPointToken *out)
 		return false;
 	out->position = tables[0];
 	return true;
+}
+
+BfStatus
+bf_read_point_count_entries(BfArena *a, const BfScanPins *pins, const BfCoverage *covered,
+							BfReadPointToken *token, BfError *err)
+{
+	BfPositionEnds *ledgers = &token->position.ledgers;
+	int32_t n_kept = 0;
+
+	for (int32_t i = 0; i < ledgers->n; i++)
+	{
+		const BfPositionEnd end = ledgers->items[i];
+		const BfScanLedger *l = bf_scan_pins_ledger(pins, end.id);
+		BfRangeSet left;
+
+		BF_TRY(bf_entries_left(a, end.end, &l->lost, bf_coverage_of(covered, l->id), &left, err));
+		token->n_entries += bf_rangeset_count(&left);
+		if (left.n > 0)
+			ledgers->items[n_kept++] = end;
+	}
+	ledgers->n = n_kept;
+	return BF_OK;
 }

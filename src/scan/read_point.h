@@ -7,6 +7,8 @@
 #ifndef BF_SCAN_READ_POINT_H
 #define BF_SCAN_READ_POINT_H
 
+#include "log/rangeset.h"
+#include "scan/pins.h"
 #include "scan/position.h"
 
 typedef struct BfReadPointToken
@@ -19,5 +21,11 @@ typedef struct BfReadPointToken
 /* Returns false if the text, which is overwritten, is no token. A number that is too large becomes
  * -1, which equals no count. */
 extern bool bf_read_point_parse(BfArena *a, char *text, BfReadPointToken *out);
+
+/* Adds the entries of the token's ledgers that main does not cover to its count. Ledgers that main
+ * has whole are left out, which keeps the token short. */
+extern BfStatus
+bf_read_point_count_entries(BfArena *a, const BfScanPins *pins, const BfCoverage *covered,
+							BfReadPointToken *token, BfError *err) BF_MUST_CHECK;
 
 #endif

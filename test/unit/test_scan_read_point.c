@@ -26,3 +26,16 @@ TEST(scan_read_point_token)
 	REQUIRE_OK(bf_position_format(test_arena(), tables, 2, &position, &test_err));
 	EXPECT(!parse(position, ".120.3", &token));
 }
+
+TEST(scan_read_point_entries)
+{
+	BfScanLedger ledgers[] = {{.id = 1}, {.id = 2, .lost = {1, &(BfRange){8, 9}}}};
+	struct BfCoverageItem items[] = {{1, {1, &(BfRange){0, 4}}}, {2, {1, &(BfRange){0, 2}}}};
+	BfPositionEnd ends[] = {{.id = 1, .end = 5}, {.id = 2, .end = 10}};
+	const BfScanPins pins = {.n_ledgers = 2, .ledgers = ledgers};
+	BfReadPointToken token = {.position.ledgers = {2, ends}};
+
+	REQUIRE_OK(bf_read_point_count_entries(test_arena(), &pins, &(BfCoverage){2, items, 0}, &token,
+										   &test_err));
+	EXPECT(token.n_entries == 5 && token.position.ledgers.n == 1 && ends[0].id == 2);
+}

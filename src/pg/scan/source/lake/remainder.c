@@ -75,7 +75,6 @@ count_origins(const List *changes)
 	return n;
 }
 
-/* Ledgers that main has whole are left out, which keeps the token short. */
 BifangRemainderToken
 bifang_remainder_token_now(BifangWorklist *w, const BifangOptions *o)
 {
@@ -83,20 +82,8 @@ bifang_remainder_token_now(BifangWorklist *w, const BifangOptions *o)
 	BfArena *a = bifang_arena(CurrentMemoryContext, "read point", BIFANG_ARENA_MAX_METADATA);
 	const BfCoverage covered = covered_by(w, a, lake->point.at.main);
 	BifangRemainderToken token = {.position = bifang_position_now(o, &lake->point, w->snap)};
-	BfPositionEnds *ledgers = &token.position.ledgers;
-	int32 n_kept = 0;
 
-	for (int32 i = 0; i < ledgers->n; i++)
-	{
-		const BfPositionEnd end = ledgers->items[i];
-		const BfRangeSet left =
-			uncovered(a, bf_scan_pins_ledger(w->pins, end.id), end.end, &covered);
-
-		token.n_entries += bf_rangeset_count(&left);
-		if (left.n > 0)
-			ledgers->items[n_kept++] = end;
-	}
-	ledgers->n = n_kept;
+	BIFANG_CALL(bf_read_point_count_entries, a, w->pins, &covered, &token);
 	token.n_pending = count_origins(bifang_changes_pending(lake->point.table_id, w->snap, false));
 	return token;
 }
