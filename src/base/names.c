@@ -75,6 +75,13 @@ bf_path_is_below(const char *dir, const char *path)
 }
 
 bool
+bf_path_is_within(const char *dir, const char *path)
+{
+	return dir != NULL && strncmp(dir, path, strlen(dir)) == 0 &&
+		   (path[strlen(dir)] == '/' || path[strlen(dir)] == '\0');
+}
+
+bool
 bf_path_same_directory(const char *x, const char *y)
 {
 	const size_t n = (size_t) (bf_path_name(x) - x);

@@ -28,6 +28,8 @@ extern size_t bf_path_length_above(const char *path, int n_parts);
 extern bool bf_path_same_directory(const char *x, const char *y);
 /* Does the path begin with the directory and a slash? Only the texts are compared. */
 extern bool bf_path_is_below(const char *dir, const char *path);
+/* The same, but the directory itself counts too. No path is within NULL. */
+extern bool bf_path_is_within(const char *dir, const char *path);
 
 /* The position of the value among words that end with NULL; -1: it is none of them. */
 extern int bf_word_number(const char *value, const char *const *words);

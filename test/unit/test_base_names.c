@@ -28,3 +28,10 @@ TEST(names_of_paths)
 	EXPECT(bf_path_is_below("/a", "/a/b"));
 	EXPECT(!bf_path_is_below("/a", "/a") && !bf_path_is_below("/a", "/ab/c"));
 }
+
+TEST(path_is_within)
+{
+	EXPECT(bf_path_is_within("/a/b", "/a/b") && bf_path_is_within("/a/b", "/a/b/c"));
+	EXPECT(!bf_path_is_within("/a/b", "/a/bc") && !bf_path_is_within("/a/b", "/a"));
+	EXPECT(!bf_path_is_within(NULL, "/a"));
+}

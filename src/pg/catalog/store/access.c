@@ -6,6 +6,7 @@
 #include "commands/defrem.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "base/names.h"
 #include "options/store_config.h"
 #include "utils/acl.h"
 #include "utils/memutils.h"
@@ -254,13 +255,6 @@ bifang_store_of_row(const BifangLakeTable *row)
 
 /* ---- which server ---- */
 
-static bool
-is_below(const char *dir, const char *path)
-{
-	return dir != NULL && strncmp(dir, path, strlen(dir)) == 0 &&
-		   (path[strlen(dir)] == '/' || path[strlen(dir)] == '\0');
-}
-
 Oid
 bifang_server_of_place(const char *path)
 {
@@ -269,7 +263,7 @@ bifang_server_of_place(const char *path)
 		BifangOptions o;
 
 		bifang_server_options_get(serverid, &o);
-		if (is_below(o.warehouse, path) || is_below(o.offload_location, path))
+		if (bf_path_is_within(o.warehouse, path) || bf_path_is_within(o.offload_location, path))
 			return o.serverid;
 	}
 	return InvalidOid;
@@ -291,7 +285,7 @@ covers(Oid serverid, const char *path)
 	bool found;
 
 	bifang_server_options_get(serverid, &o);
-	found = is_below(o.warehouse, path) || is_below(o.offload_location, path) ||
+	found = bf_path_is_within(o.warehouse, path) || bf_path_is_within(o.offload_location, path) ||
 			bf_store_lists_location(a, bifang_store_of(&o), path);
 	bifang_arena_free(a);
 	return found;
