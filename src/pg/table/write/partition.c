@@ -106,11 +106,11 @@ static bool
 append_element(StringInfo s, const BfSchema *schema, int32 at, BfTransform transform)
 {
 	const BfTransformRow *row = bf_transform_row(transform.kind);
-	const char *column =
-		at < 0 ? NULL : quote_identifier(bifang_from_utf8(schema->fields[at].name));
+	const char *column = at < 0 ? NULL : bifang_from_utf8(schema->fields[at].name);
 
 	if (row == NULL || column == NULL)
 		return false;
+	column = quote_identifier(column);
 	appendStringInfoString(s, s->len > 0 ? ", " : "");
 	if (transform.kind == BF_TRANSFORM_IDENTITY)
 		appendStringInfoString(s, column);
