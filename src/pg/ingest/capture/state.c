@@ -29,3 +29,11 @@ bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirro
 	if (state != BIFANG_MIRROR_FOLLOWING)
 		m->has.pending = NIL;
 }
+
+void
+bifang_mirror_cancel_copy(const BifangMirrorSet *set, BifangMirror *m)
+{
+	if (m->state == BIFANG_MIRROR_COPYING)
+		bifang_mirror_set_state(
+			set, m, m->has.pending != NIL ? BIFANG_MIRROR_WAITING : BIFANG_MIRROR_OUTDATED);
+}

@@ -12,5 +12,7 @@
 /* Leaving the state FOLLOWING fixes the mirror's moment at the set's. */
 extern void
 bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirrorState state);
+/* If the copier has the mirror, its copy begins again. */
+extern void bifang_mirror_cancel_copy(const BifangMirrorSet *set, BifangMirror *m);
 
 #endif

@@ -420,9 +420,8 @@ is_outage(const ErrorData *error)
 void
 bifang_copies_cancel(const BifangMirrorSet *set)
 {
-	bifang_foreach (BifangMirror, m, being_copied(set))
-		bifang_mirror_set_state(
-			set, m, m->has.pending != NIL ? BIFANG_MIRROR_WAITING : BIFANG_MIRROR_OUTDATED);
+	bifang_foreach (BifangMirror, m, set->mirrors)
+		bifang_mirror_cancel_copy(set, m);
 }
 
 /* The mirrors that were not at fault are tried again at once. */

@@ -103,8 +103,8 @@ may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
-/* No mirror changes its source here, so each table still finds its former one. A mirror that is
- * being copied is looked at when that is done. Returns the new mirrors. */
+/* No mirror changes its source here, so each table still finds its former one. Returns the new
+ * mirrors. */
 static List *
 name_tables(const Members *x)
 {
@@ -117,9 +117,7 @@ name_tables(const Members *x)
 								   ? former_mirror(x->set, t->relid)
 								   : NULL;
 
-		if (former != NULL && former->state == BIFANG_MIRROR_COPYING && former->source == t->relid)
-			n->mirror = NULL;
-		else if (n->mirror != NULL && former != NULL)
+		if (n->mirror != NULL && former != NULL)
 			n->mirror->has.left_out =
 				list_concat_unique(n->mirror->has.left_out, bifang_exclude_left_out(former));
 		else if (n->mirror == NULL && may_rename(x, former, t))
@@ -149,7 +147,7 @@ note_table(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *sha
 static void
 take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable *t, bool is_same)
 {
-	if (m->source == t->relid ? !is_same : m->state != BIFANG_MIRROR_COPYING)
+	if (!is_same || m->source != t->relid)
 		note_table(set, m, bifang_shape_parse(t->json));
 	if (m->state == BIFANG_MIRROR_COPYING)
 		return;
@@ -202,7 +200,7 @@ end_mirror(const Members *x, BifangMirror *m)
 	const bool is_out = heir != NULL && (heir->state == BIFANG_MIRROR_LEFT_OUT ||
 										 bifang_is_excluded(x->set, heir->name, NULL));
 
-	if (m->state == BIFANG_MIRROR_COPYING || m->is_removed)
+	if (m->is_removed)
 		return;
 	if (is_out && bifang_mirror_takes_changes(m))
 		bifang_mirror_set_state(x->set, m, BIFANG_MIRROR_OUTDATED);
@@ -222,14 +220,19 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables,
 		set, tables,
 		hash_create("bifang members", 64, &how, HASH_ELEM | HASH_STRINGS | HASH_CONTEXT)};
 
-	bifang_foreach (BifangMirror, m, set->mirrors)
-	{
-		m->ends = false;
-		if (!m->is_removed)
-			entry_of(&x, m->name)->mirror = m;
-	}
 	bifang_foreach (const BifangSourceTable, table, tables->all)
 		entry_of(&x, table->name)->table = table;
+	bifang_foreach (BifangMirror, m, set->mirrors)
+	{
+		NameEntry *n = entry_of(&x, m->name);
+
+		m->ends = false;
+		if (!m->is_removed)
+			n->mirror = m;
+		/* Its copy would fail, and exclusions cannot wait for that. */
+		if (n->table == NULL || n->table->relid != m->source)
+			bifang_mirror_cancel_copy(set, m);
+	}
 	set->mirrors = list_concat(set->mirrors, name_tables(&x));
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
@@ -239,7 +242,7 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables,
 			end_mirror(&x, m);
 		else if (n->mirror == m)
 			take_table(set, m, n->table, is_same);
-		else if (m->state != BIFANG_MIRROR_COPYING && bifang_mirror_takes_changes(m))
+		else if (bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	}
 	hash_destroy(x.names);

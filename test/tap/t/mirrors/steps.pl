@@ -247,6 +247,14 @@ sub excluded
 	app('ALTER TABLE gone ADD other text');
 	is(await_following($lake, $source) . sql(contents_query('copy', 'gone')) =~ s/\|\d.*//rx, 'gone|id,pad,v', "$kind: and so does one that takes its place");
 	is(sql(contents_query('copy', 'later')) =~ s/\|\d.*//rx, 'later|id,pad,v', "$kind: and one that is renamed while its table waits for its first copy");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc, later.doc, moved.doc}')");
+	create('moving', 'PRIMARY KEY');
+	steps(1);
+	app('ALTER TABLE moving RENAME TO moved');
+	await(q{SELECT count(*) = 1 FROM bifang.mirrors WHERE source_name = 'shop.moved'});
+	app('ALTER TABLE moved RENAME doc TO other');
+	$gate->quit;
+	is(await_following($lake, $source) . sql(contents_query('copy', 'moved')) =~ s/\|\d.*//rx, 'moved|id,pad,v', "$kind: and one whose table gets a pattern's name during a copy");
 	return;
 }
 
