@@ -15,6 +15,7 @@
 #include "parser/parse_collate.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 
 #include "mirror/change.h"
 #include "pg/dml/apply/key_values.h"
@@ -291,6 +292,29 @@ run_cast(void *arg)
 	c->to.value = ExecEvalExpr(c->column->cast, c->memory, &c->to.isnull);
 }
 
+/* A process warns once for each table, because such keys may come in every round. */
+static void
+map_value(const BifangRowCast *cast, const Column *c, NullableDatum *v)
+{
+	static List *told = NIL;
+	const Oid relid = RelationGetRelid(cast->keys.rel);
+
+	if (c < cast->columns + cast->keys.n && bifang_value_is_limit(c->limits, v->value) &&
+		!list_member_oid(told, relid))
+	{
+		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+
+		told = lappend_oid(told, relid);
+		MemoryContextSwitchTo(caller);
+		ereport(WARNING,
+				(errmsg("key column \"%s\" of a mirror has the value that stands for infinity too",
+						c->name),
+				 errhint("With bad_values 'limit', two rows become one if only that tells their "
+						 "keys apart.")));
+	}
+	v->value = bifang_value_map(c->limits, v->value, &v->isnull);
+}
+
 static TupleTableSlot *
 convert(BifangRowCast *cast, const BfPgValue *values, int n, ExprContext *memory,
 		TupleTableSlot *row)
@@ -313,7 +337,7 @@ convert(BifangRowCast *cast, const BfPgValue *values, int n, ExprContext *memory
 		if (c->cast != NULL)
 			bifang_run_as_author(c->cast_author, run_cast, &one);
 		if (c->limits != NULL && !one.to.isnull)
-			one.to.value = bifang_value_map(c->limits, one.to.value, &one.to.isnull);
+			map_value(cast, c, &one.to);
 		row->tts_values[c->index] = one.to.value;
 		row->tts_isnull[c->index] = one.to.isnull;
 	}

@@ -238,6 +238,8 @@ typedef struct BifangValueLimits BifangValueLimits;
 extern BifangValueLimits *bifang_value_limits(Form_pg_attribute att, BfBadValues how);
 /* Returns the value itself if the lake can hold it, and otherwise its substitute. */
 extern Datum bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull);
+/* Is it a finite value that gets, or already is, the substitute of another value? */
+extern bool bifang_value_is_limit(const BifangValueLimits *l, Datum value);
 
 /* views.c */
 

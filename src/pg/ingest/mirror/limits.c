@@ -112,3 +112,20 @@ bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull)
 	(void) exceeds(l, &value, isnull);
 	return value;
 }
+
+bool
+bifang_value_is_limit(const BifangValueLimits *l, Datum value)
+{
+	const bool is_timestamp = l->typid == TIMESTAMPOID || l->typid == TIMESTAMPTZOID;
+
+	if (l->how == BF_BAD_VALUE_NULL || l->n_dims > 0)
+		return false;
+	if (l->typid == DATEOID)
+		return DatumGetDateADT(value) == FIRST_DAY || DatumGetDateADT(value) == LAST_DAY;
+	if (l->typid == TIMEOID)
+		return DatumGetTimeADT(value) == USECS_PER_DAY - l->tick;
+	return is_timestamp && !TIMESTAMP_IS_NOEND(DatumGetTimestamp(value)) &&
+		   (DatumGetTimestamp(value) == FIRST_DAY * USECS_PER_DAY ||
+			DatumGetTimestamp(value) == (LAST_DAY + 1) * USECS_PER_DAY - l->tick ||
+			DatumGetTimestamp(value) > PG_INT64_MAX - BIFANG_UNIX_USECS);
+}

@@ -207,6 +207,16 @@ sub bad_values
 	ingest();
 	gives(again(q{options => '{"bad_values": "limit"}'}) . ingest() . sql(q{SET TimeZone = 'UTC'; SELECT * FROM copy.ends WHERE id = 1; RESET TimeZone}),
 		'11|9999-12-31 23:59:59+00|{0001-01-01,2026-01-01}|', 'an option maps it');
+	app('CREATE TABLE spans (until date PRIMARY KEY)');
+	ingest();
+	for my $day (qw(infinity 9999-12-31))
+	{
+		app("INSERT INTO spans VALUES ('$day')");
+		ingest();
+		gives(sql(q{SELECT count(*) FROM bifang.lag WHERE table_name = 'spans' AND warnings ~ 'stands for infinity'}), $day eq 'infinity' ? 0 : 1, "whether the key $day can be another's too");
+	}
+	app('DELETE FROM spans');
+	ingest();
 	gives(again(q{options => '{"bad_values": "null"}'}) . sql(q{SELECT bifang.reload_mirror('copy.ends'); SELECT * FROM copy.ends WHERE id = 1}), "2\n1||{NULL,2026-01-01}|", 'or makes it NULL');
 	app('DELETE FROM ends WHERE id = 1');
 	return;
