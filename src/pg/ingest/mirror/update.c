@@ -38,20 +38,16 @@ static void
 name_other_owners(const BifangMirrorSet *set)
 {
 	bifang_foreach (const BifangMirror, m, set != NULL && set->asked.replaces ? set->mirrors : NIL)
-	{
-		const Oid target = m->target;
-
-		if (get_rel_name(target) != NULL &&
-			!has_privs_of_role(bifang_relation_owner(target), set->owner))
+		if (get_rel_name(m->target) != NULL &&
+			!has_privs_of_role(bifang_relation_owner(m->target), set->owner))
 			ereport(WARNING,
 					(errmsg("mirror %s belongs to role \"%s\", who can read its rows",
-							bifang_qualified_name(target),
-							GetUserNameFromId(bifang_relation_owner(target), false)),
+							bifang_qualified_name(m->target),
+							GetUserNameFromId(bifang_relation_owner(m->target), false)),
 					 errdetail("Release 0.4 may have replaced the rows of a table that this "
 							   "role had made."),
 					 errhint("If the role must not read the source, drop the mirror. The "
 							 "workers create it again.")));
-	}
 }
 
 void
