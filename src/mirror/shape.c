@@ -386,12 +386,18 @@ bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now)
 	return same;
 }
 
+static bool
+has_base(const BfSourceColumn *c, uint32_t typid, int32_t typmod, bool is_array)
+{
+	return c->base == typid && c->base_typmod == typmod && (c->n_dims > 0) == is_array;
+}
+
 bool
 bf_column_leaves_base(const BfSourceColumn *old, const BfSourceColumn *now, uint32_t typid,
-					  int32_t typmod)
+					  int32_t typmod, bool is_array)
 {
-	return old != NULL && old->n_dims == 0 && old->base == typid && old->base_typmod == typmod &&
-		   now->base != typid;
+	return old != NULL && has_base(old, typid, typmod, is_array) &&
+		   !has_base(now, typid, typmod, is_array);
 }
 
 /* The lower bits of a numeric's modifier are its scale, with a sign. */

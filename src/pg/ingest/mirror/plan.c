@@ -69,7 +69,8 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||
-		 !bf_column_leaves_base(old, c, had.typid, had.typmod)))
+		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
+								type_is_array(had.typid))))
 		return;
 	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && !follows_collation(p, had, old, c) &&

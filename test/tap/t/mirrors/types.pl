@@ -380,7 +380,12 @@ sub single_replaced_types
 	gives(app(q{ALTER DOMAIN digits ADD CHECK (true); RESET ROLE; BEGIN; ALTER TABLE mail ALTER address TYPE text COLLATE "POSIX", ALTER code TYPE int USING code::text::int,
 		ALTER n TYPE int USING n::int; DROP EXTENSION citext; COMMIT; SET ROLE app}) . sql('SELECT collation for (max(address)) FROM of_mail'), '"POSIX"', 'a single mirror takes the collation that replaces citext');
 	gives(sql(q{SELECT FROM bifang.ingest('of_mail'); SELECT max(code), max(n) FROM of_mail}), '10|10', 'and the types that replace it or a domain');
-	return sql('DROP FOREIGN TABLE of_mail');
+	app('CREATE DOMAIN cents AS numeric(9,2); CREATE DOMAIN counts AS int[]; CREATE TABLE prices (id int PRIMARY KEY, p cents, ps cents[], c counts)');
+	sql(q{SELECT bifang.create_mirror('shop.prices', 'public.of_prices', 'lake')});
+	app(q{ALTER DOMAIN counts ADD CHECK (true); ALTER TABLE prices ALTER p TYPE numeric(9,3), ALTER ps TYPE numeric(9,3)[], ALTER c TYPE numeric[];
+		DROP DOMAIN cents; INSERT INTO prices VALUES (1, 1.125, '{1.125}', '{1.5}')});
+	gives(sql(q{SELECT FROM bifang.ingest('of_prices'); TABLE of_prices}), '1|1.125|{1.125}|{1.5}', 'also if only the digits change, and in arrays');
+	return sql('DROP FOREIGN TABLE of_mail, of_prices');
 }
 
 sub single
