@@ -77,21 +77,24 @@ former_mirror(const BifangMirrorSet *set, Oid relid)
 	return found;
 }
 
-/* It begins with the former mirror's source, for which take_table() reads the marks. */
 static BifangMirror *
-new_mirror(const BifangMirrorSet *set, const char *name, BifangMirror *former)
+new_mirror(const BifangMirrorSet *set, const char *name)
 {
-	BifangMirror *m =
-		BIFANG_NEW(BifangMirror, .schema = set->schema, .name = pstrdup(name),
-				   .state = BIFANG_MIRROR_OUTDATED, .copy_bytes = -1, .is_changed = true);
+	return BIFANG_NEW(BifangMirror, .schema = set->schema, .name = pstrdup(name),
+					  .state = BIFANG_MIRROR_OUTDATED, .copy_bytes = -1, .is_changed = true);
+}
 
+/* The mirror gets the former one's source, for which take_table() reads the marks. */
+static BifangMirror *
+inherit(BifangMirror *m, BifangMirror *former)
+{
 	if (former == NULL)
 		return m;
 	if (former->state == BIFANG_MIRROR_LEFT_OUT)
 		m->state = BIFANG_MIRROR_LEFT_OUT;
+	m->has.left_out = list_union(bifang_exclude_left_out(m), bifang_exclude_left_out(former));
 	m->source = former->source;
 	m->seen = copyObject(former->seen);
-	m->has.left_out = bifang_exclude_left_out(former);
 	return m;
 }
 
@@ -103,8 +106,8 @@ may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
-/* No mirror changes its source here, so each table still finds its former one. Returns the new
- * mirrors. */
+/* No mirror loses a source here that another table may look for. A table that has been a partition
+ * may come back to its dropped mirror. Returns the new mirrors. */
 static List *
 name_tables(const Members *x)
 {
@@ -113,11 +116,14 @@ name_tables(const Members *x)
 	bifang_foreach (const BifangSourceTable, t, x->tables->all)
 	{
 		NameEntry *n = entry_of(x, t->name);
-		BifangMirror *former = n->mirror == NULL || n->mirror->source != t->relid
+		const bool is_own = n->mirror != NULL && n->mirror->source == t->relid;
+		BifangMirror *former = !is_own || n->mirror->state == BIFANG_MIRROR_DROPPED
 								   ? former_mirror(x->set, t->relid)
 								   : NULL;
 
-		if (n->mirror != NULL && former != NULL)
+		if (is_own && former != NULL && former->source != t->relid)
+			(void) inherit(n->mirror, former);
+		else if (!is_own && n->mirror != NULL && former != NULL)
 			n->mirror->has.left_out =
 				list_concat_unique(n->mirror->has.left_out, bifang_exclude_left_out(former));
 		else if (n->mirror == NULL && may_rename(x, former, t))
@@ -127,7 +133,7 @@ name_tables(const Members *x)
 			n->mirror = former;
 		}
 		else if (n->mirror == NULL)
-			added = lappend(added, n->mirror = new_mirror(x->set, t->name, former));
+			added = lappend(added, n->mirror = inherit(new_mirror(x->set, t->name), former));
 	}
 	return added;
 }
@@ -142,6 +148,14 @@ note_table(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *sha
 	m->is_changed |= !equal(partitions, m->partitions);
 	m->partitions = partitions;
 	bifang_exclude_note(set, m, shape);
+	if (m->seen == NIL && m->state != BIFANG_MIRROR_LEFT_OUT &&
+		!bifang_is_excluded(set, shape->name, NULL))
+		return;
+	/* The last changes of a table that was attached may have what stays out. */
+	bifang_foreach (BifangMirror, other, set->mirrors)
+		if (other != m && other->source != shape->relid && bifang_mirror_takes_changes(other) &&
+			list_member_oid(partitions, other->source))
+			bifang_mirror_set_state(set, other, BIFANG_MIRROR_OUTDATED);
 }
 
 static void
@@ -303,7 +317,7 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 		relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
 	if (m == NULL)
 	{
-		m = new_mirror(set, t->name, NULL);
+		m = new_mirror(set, t->name);
 		set->mirrors = lappend(set->mirrors, m);
 	}
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);

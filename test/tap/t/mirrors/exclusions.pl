@@ -58,6 +58,18 @@ sub detached
 	return is(followed('c_root2'), 'c_root2(id)', "$kind: and through a DETACH CONCURRENTLY that has to wait");
 }
 
+sub attached
+{
+	app(join q{;}, map { "CREATE TABLE $_ (id int PRIMARY KEY, pw text) PARTITION BY LIST (id); CREATE TABLE ${_}1 (LIKE $_ INCLUDING ALL)" } qw(g_root g_hidden));
+	call(q{exclude => '{g_root.pw, g_hidden}'});
+	ingest();
+	app(join q{;}, map { "ALTER TABLE $_ ATTACH PARTITION ${_}1 FOR VALUES IN (1); INSERT INTO $_ VALUES (1, 'x')" } qw(g_root g_hidden));
+	ingest();
+	is(sql('TABLE copy.g_root1 UNION ALL TABLE copy.g_hidden1'), q{}, "$kind: the mirror of a table that is attached gets nothing that its root leaves out");
+	app(join q{;}, map { "ALTER TABLE $_ DETACH PARTITION ${_}1" } qw(g_root g_hidden));
+	return is(followed('g_'), 'g_root(id) g_root1(id)', "$kind: nor when the table is detached again");
+}
+
 sub moved
 {
 	tables(qw(d_away d_first d_second));
@@ -169,7 +181,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&moved, \&replaced, \&later_call, $kind eq 'local' ? (\&at_random, \&before_update) : ();
+	$_->() for \&first_call, \&detached, \&attached, \&moved, \&replaced, \&later_call, $kind eq 'local' ? (\&at_random, \&before_update) : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
