@@ -23,6 +23,7 @@
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/analyze.h"
+#include "parser/parse_coerce.h"
 #include "parser/parse_type.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
@@ -100,12 +101,18 @@ bifang_views_on(Oid relid)
 	return list_delete_first(done);
 }
 
+typedef struct Uses
+{
+	List *calls; /* the functions that are not built in, once for each call or operator */
+	List *casts; /* the result types of the casts that the parser would not make by itself */
+} Uses;
+
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
 typedef struct Definition
 {
 	const char *paths[2];
 	const char *texts[2];
-	List *calls;
+	Uses uses;
 } Definition;
 
 static bool
@@ -116,17 +123,26 @@ note_call(Oid function, void *calls)
 	return false;
 }
 
-/* Lists the functions that are not built in, once for each call or operator. */
 static bool
-find_calls(Node *node, void *calls)
+find_uses(Node *node, void *arg)
 {
+	Uses *uses = arg;
+	const Node *cast = NULL;
+
 	if (node == NULL)
 		return false;
-	if (!IsA(node, CoerceViaIO))
-		(void) check_functions_in_node(node, note_call, calls);
+	if (IsA(node, CoerceViaIO))
+		cast = (Node *) ((CoerceViaIO *) node)->arg;
+	else
+		(void) check_functions_in_node(node, note_call, &uses->calls);
+	if (IsA(node, FuncExpr) && ((FuncExpr *) node)->funcformat == COERCE_EXPLICIT_CAST)
+		cast = linitial(((FuncExpr *) node)->args);
+	if (cast != NULL &&
+		!can_coerce_type(1, &(Oid){exprType(cast)}, &(Oid){exprType(node)}, COERCION_IMPLICIT))
+		uses->casts = lappend_oid(uses->casts, exprType(node));
 	return IsA(node, Query)
-			   ? query_tree_walker((Query *) node, find_calls, calls, QTW_IGNORE_JOINALIASES)
-			   : expression_tree_walker(node, find_calls, calls);
+			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
+			   : expression_tree_walker(node, find_uses, uses);
 }
 
 static Definition *
@@ -140,7 +156,7 @@ detach(Oid relid)
 	Definition *d = palloc(sizeof *d);
 
 	*d = (Definition){{bifang_spi_text(&path, 0, 1), "pg_catalog,pg_temp"}};
-	(void) find_calls((Node *) get_view_query(view), &d->calls);
+	(void) find_uses((Node *) get_view_query(view), &d->uses);
 	relation_close(view, NoLock);
 	for (int i = 0; i < lengthof(d->paths); i++)
 	{
@@ -294,12 +310,12 @@ has_retyped(const Parsing *p, Oid function)
 static void
 check_calls(const Parsing *p)
 {
-	List *changed = list_copy(p->definition->calls);
-	List *calls = NIL;
+	List *changed = list_copy(p->definition->uses.calls);
+	Uses uses = {0};
 	List *added = NIL;
 
-	(void) find_calls((Node *) p->query, &calls);
-	bifang_foreach_oid (function, calls)
+	(void) find_uses((Node *) p->query, &uses);
+	bifang_foreach_oid (function, uses.calls)
 		if (list_member_oid(changed, function))
 			changed = list_delete_oid(changed, function);
 		else
@@ -349,10 +365,18 @@ attach(Oid relid, Parsing p)
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
+	Uses uses = {0};
 	Query *query;
 
 	error_context_stack = &context;
 	query = parse_somehow(p);
+	/* The text of a view spells out its implicit casts, which may round a new type's values. */
+	(void) find_uses((Node *) query, &uses);
+	bifang_foreach_oid (typid, p.definition->uses.casts)
+		uses.casts = list_delete_oid(uses.casts, typid);
+	if (uses.casts != NIL)
+		ereport(WARNING, (errmsg("view \"%s\" casts the new type of a mirror's column to %s",
+								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts)))));
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);

@@ -116,6 +116,13 @@ sub views
 	sql(q{CREATE OR REPLACE VIEW shouted AS SELECT upper(a.n) FROM va a WHERE e = 'ann'; CREATE FUNCTION public.upper(varchar) RETURNS text RETURN 'foreign'});
 	gives(app('ALTER TABLE va ALTER n TYPE varchar(9)') . ingest() . sql('TABLE shouted'), '1X', 'and takes no other function from the schema of an operator');
 	sql('DROP VIEW shouted, replaced; DROP FUNCTION public.upper(varchar)');
+	my $warnings = q{SELECT string_agg(warnings, ' ') FROM bifang.lag WHERE table_name = 'vb'};
+	sql('CREATE VIEW rounded AS SELECT coalesce(id, 9999999999) FROM vb; CREATE VIEW exact AS SELECT id * 1.5 AS more, id::text, n FROM vb');
+	app('ALTER TABLE vb ALTER id TYPE numeric(9,2)');
+	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ casts/gx), 'rounded', 'a warning names a view whose implicit cast now rounds');
+	app('DROP TABLE vb; CREATE TABLE vb (id numeric(9,2) PRIMARY KEY, e citext, city varchar(5))');
+	like(ingest() . sql($warnings), qr/column\ "n".*now\ read\ "city"/x, "$kind: and a column of views that another table fills from another name");
+	sql('DROP VIEW rounded, exact');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
