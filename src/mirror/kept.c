@@ -25,15 +25,17 @@ bf_kept_has(const char *kept, uint32_t leaf)
 	return kept != NULL && strstr(kept, mark) != NULL;
 }
 
-char *
-bf_kept_unmark(char *kept, uint32_t leaf)
+/* A leaf's condition has no OR outside parentheses. */
+BfStatus
+bf_kept_return(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out, BfError *err)
 {
 	char mark[MARK_BYTES];
 
 	(void) snprintf(mark, sizeof mark, BF_KEPT_MARK, leaf);
-	for (char *at; (at = strstr(kept, mark)) != NULL;)
-		memset(at, ' ', strlen(mark));
-	return kept;
+	for (const char *at; (at = strstr(kept, mark)) != NULL; kept = at + strlen(mark))
+		BF_TRY(bf_buffer_printf(out, err, "%.*s(%s) IS NOT TRUE AND", (int) (at - kept), kept,
+								condition));
+	return bf_buffer_printf(out, err, "%s", kept);
 }
 
 bool

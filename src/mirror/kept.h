@@ -18,8 +18,10 @@
 extern BfStatus bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out,
 							BfError *err) BF_MUST_CHECK;
 extern bool bf_kept_has(const char *kept, uint32_t leaf);
-/* Blanks the marks of a leaf that the source has again, and returns `kept`. */
-extern char *bf_kept_unmark(char *kept, uint32_t leaf);
+/* Appends `kept` without the marks of a leaf that the source has again. The rows of `condition` are
+ * then kept only for other leaves. */
+extern BfStatus bf_kept_return(const char *kept, uint32_t leaf, const char *condition,
+							   BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* Could the kept rows and those of the condition be the same, judging by their text? */
 extern bool bf_kept_may_meet(const char *kept, const char *condition);
 

@@ -125,6 +125,22 @@ has_rows(Oid target, const BfSourceShape *shape, const char *condition)
 										   bifang_bounds_sql(condition, shape, target))) > 0;
 }
 
+/* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
+ * them from another partition, such as the default one. */
+static void
+warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
+{
+	const char *bounds = bifang_bounds_of_all(p->shape, leaves, target);
+
+	if (has_rows(target, p->shape,
+				 psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true")))
+		ereport(WARNING,
+				(errmsg("mirror \"%s\" may keep rows that its source has removed",
+						get_rel_name(target)),
+				 errhint("A copy keeps all rows within the bounds of dropped partitions, also "
+						 "those that came from another partition, such as the default one.")));
+}
+
 void
 bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 {
@@ -134,10 +150,13 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 	if (condition == NULL)
 		return;
 	if (bf_kept_has(p->kept, leaf))
-		bifang_bounds_delete(condition, p->shape, target);
-	else if (!bf_kept_may_meet(p->kept, condition) || has_rows(target, p->shape, condition))
-		return;
-	p->kept = bf_kept_unmark(psprintf(BF_KEPT_WITHOUT, p->kept, condition), leaf);
+	{
+		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, leaf, condition);
+		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, condition, p->kept), p->shape, target);
+		warn_of_shared_bounds(target, p, list_make1_oid(leaf));
+	}
+	if (bf_kept_may_meet(p->kept, condition) && !has_rows(target, p->shape, condition))
+		p->kept = psprintf(BF_KEPT_WITHOUT, p->kept, condition);
 }
 
 /* The text of a composite or a range does not tell its labels from its other parts. */
@@ -183,26 +202,16 @@ follow_labels(BifangMirror *m, BifangPlan *p, const BfSourceColumn *now)
 			check_inner_labels(m->target, p, &old->columns[i], now);
 }
 
-/* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
- * them from another partition, such as the default one. */
-static void
-warn_of_shared_bounds(BifangMirror *m, const BifangPlan *p)
+static List *
+stayed_leaves(BifangMirror *m, const BfSourceShape *now)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
 	List *stayed = NIL;
-	const char *bounds;
 
-	for (int i = 0; old != NULL && i < p->shape->n_leaves; i++)
-		if (!bf_shape_has_dropped(old, &p->shape->leaves[i], m->has.by_names))
-			stayed = lappend_oid(stayed, p->shape->leaves[i].relid);
-	bounds = bifang_bounds_of_all(p->shape, stayed, m->target);
-	if (has_rows(m->target, p->shape,
-				 psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true")))
-		ereport(WARNING,
-				(errmsg("mirror \"%s\" may keep rows that its source has removed",
-						get_rel_name(m->target)),
-				 errhint("A copy keeps all rows within the bounds of dropped partitions, also "
-						 "those that came from another partition, such as the default one.")));
+	for (int i = 0; old != NULL && i < now->n_leaves; i++)
+		if (!bf_shape_has_dropped(old, &now->leaves[i], m->has.by_names))
+			stayed = lappend_oid(stayed, now->leaves[i].relid);
+	return stayed;
 }
 
 BifangInbox *
@@ -227,7 +236,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
-	warn_of_shared_bounds(m, p);
+	warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

@@ -125,6 +125,10 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
+	/* Without a key, only a whole copy leaves out the kept rows that a leaf brings back. */
+	bifang_foreach_oid (leaf, p->key == NIL ? list_difference_oid(after, before) : NIL)
+		if (bf_kept_has(p->kept, leaf))
+			bifang_replay_refuse("A partition has come back.");
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));

@@ -131,6 +131,28 @@ sub shared_bounds
 	return like(warnings_of('sh'), qr/may\ keep\ rows/x, "$kind: unless a partition shares their bounds");
 }
 
+sub returning_partitions
+{
+	for my $table ([ 'ret', 'PRIMARY KEY' ], [ 'bag', q{} ])
+	{
+		my ($t, $key) = @{$table};
+
+		app("CREATE TABLE $t (id int $key) PARTITION BY RANGE (id); CREATE TABLE ${t}0 PARTITION OF $t DEFAULT; CREATE TABLE ${t}1 PARTITION OF $t FOR VALUES FROM (0) TO (10);
+			CREATE TABLE ${t}2 PARTITION OF $t FOR VALUES FROM (10) TO (20); ALTER TABLE ${t}0 REPLICA IDENTITY FULL; INSERT INTO $t VALUES (1), (11), (35), (100)");
+		ingest();
+		sql("ALTER FOREIGN TABLE copy.$t OPTIONS (dropped_partitions 'keep')");
+		for ("DROP TABLE ${t}1", "INSERT INTO $t VALUES (2)", "ALTER TABLE $t DETACH PARTITION ${t}0") { app($_); ingest(); }
+		app("CREATE TABLE ${t}3 PARTITION OF $t FOR VALUES FROM (30) TO (40); INSERT INTO $t VALUES (35); TRUNCATE ${t}0; INSERT INTO ${t}0 VALUES (2), (101);
+			ALTER TABLE $t ATTACH PARTITION ${t}0 DEFAULT");
+		ingest();
+		is(ids($t), '1 2 11 35 101', "$kind, $t: a default partition that comes back replaces only its own rows");
+		like(warnings_of($t), qr/may\ keep\ rows/x, "$kind, $t: and warns of the bounds that it shares");
+		for ("DELETE FROM $t WHERE id = 2", "ALTER TABLE $t DETACH PARTITION ${t}2", "DELETE FROM ${t}2; ALTER TABLE $t ATTACH PARTITION ${t}2 FOR VALUES FROM (MINVALUE) TO (20)") { app($_); ingest(); }
+		is(ids($t), '1 35 101', "$kind, $t: so does one that comes back with wider bounds");
+	}
+	return;
+}
+
 sub detached_before_drop
 {
 	app(qq{CREATE TABLE $_ (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES FROM (0) TO (10);
@@ -300,7 +322,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
