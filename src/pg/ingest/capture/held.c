@@ -53,10 +53,14 @@ add_chunk(void *arg, const char *data, int length)
 	m->is_changed = true;
 }
 
+/* Dropped leaves come first, because another leaf may have taken over their keys. */
 void
-bifang_held_add(BifangMirror *m, BifangInbox *in)
+bifang_held_add(BifangMirror *m, BifangInbox *in, Jsonb *now)
 {
-	bifang_foreach_oid (sender, senders_of(m))
+	const List *stayed = now != NULL ? bifang_shape_leaf_oids(bifang_shape_parse(now)) : NIL;
+	const List *senders = list_union_oid(list_difference_oid(m->leaves, stayed), senders_of(m));
+
+	bifang_foreach_oid (sender, senders)
 		bifang_inbox_visit(in, sender, add_chunk, m);
 	CommandCounterIncrement();
 }

@@ -12,8 +12,8 @@
 #include "pg/ingest/capture/inbox.h"
 #include "pg/ingest/capture/set.h"
 
-/* Stores the changes that the inbox has for the mirror. */
-extern void bifang_held_add(BifangMirror *m, BifangInbox *in);
+/* Stores the changes that the inbox has for the mirror. `now` is its source's shape, or NULL. */
+extern void bifang_held_add(BifangMirror *m, BifangInbox *in, Jsonb *now);
 /* Visits the chunks that are held for the mirror, and then those in the inbox. */
 extern void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);

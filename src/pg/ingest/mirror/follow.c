@@ -239,7 +239,7 @@ record_failure(Following *f, const ErrorData *error)
 	}
 	bifang_round_note_failure(r, m, error, GetCurrentTimestamp());
 	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
-	bifang_held_add(m, r->upstream->inbox);
+	bifang_held_add(m, r->upstream->inbox, f->json);
 	if (m->held_bytes > HELD_BYTES_MAX && m->trouble.failures > 1)
 		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
 }

@@ -188,7 +188,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
 		if (m->state == BIFANG_MIRROR_COPYING || is_moving(r, before, m) ||
 			(m->state == BIFANG_MIRROR_WAITING && !is_retried(r, m)))
-			bifang_held_add(m, inbox);
+			bifang_held_add(m, inbox, bifang_source_json(r->tables, m->source));
 		else if (!is_same || m->ends || m->state == BIFANG_MIRROR_WAITING ||
 				 bifang_held_exist(m, inbox))
 			bifang_follow_source(r, m);

@@ -153,6 +153,21 @@ sub returning_partitions
 	return;
 }
 
+# The value 'infinity' makes the mirror hold its changes.
+sub held_partition
+{
+	app(q{CREATE TABLE held (id int PRIMARY KEY, day date) PARTITION BY RANGE (id); CREATE TABLE held0 PARTITION OF held DEFAULT;
+		CREATE TABLE held1 PARTITION OF held FOR VALUES FROM (0) TO (10); INSERT INTO held VALUES (1)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.held OPTIONS (dropped_partitions 'keep')});
+	app(q{DELETE FROM held; DROP TABLE held1; INSERT INTO held VALUES (1, NULL), (11, 'infinity')});
+	ingest();
+	is(sql(q{SELECT count(*) FROM bifang.held_change}) > 0, 1, "$kind: changes are held");
+	app('UPDATE held SET day = NULL WHERE id = 11');
+	ingest();
+	return is(ids('held'), '1 11', "$kind: an older partition takes over a key of a dropped one meanwhile");
+}
+
 sub detached_before_drop
 {
 	app(qq{CREATE TABLE $_ (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES FROM (0) TO (10);
@@ -322,7 +337,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
