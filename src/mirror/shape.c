@@ -355,9 +355,14 @@ bool
 bf_shape_has_dropped(const BfSourceShape *now, const BfSourceLeaf *leaf, bool by_bounds)
 {
 	for (int32_t i = 0; i < now->n_leaves; i++)
-		if (now->leaves[i].relid == leaf->relid ||
-			(by_bounds && has_bounds_of(leaf, &now->leaves[i])))
+	{
+		const BfSourceLeaf *other = &now->leaves[i];
+
+		if ((other->relid == leaf->relid &&
+			 (!by_bounds || bf_same_text(other->name, leaf->name))) ||
+			(by_bounds && has_bounds_of(leaf, other)))
 			return false;
+	}
 	return true;
 }
 

@@ -185,7 +185,7 @@ extern const char *bf_part_label(const char *part);
 /* Has the type of a column of the newer shape other labels or members than it had in `old`? */
 extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
- * accepts a leaf with the same bounds. */
+ * accepts a leaf with the same bounds, and trusts an OID only together with the name. */
 extern bool
 bf_shape_has_dropped(const BfSourceShape *now, const BfSourceLeaf *leaf, bool by_bounds);
 /* If nothing has changed since release 0.3 stored `old`, gives `now` its targets and returns true.

@@ -94,13 +94,21 @@ take_row(void *arg, TupleTableSlot *row)
 	bifang_inbox_put(t->rows, InvalidTransactionId, t->message.data, t->message.len);
 }
 
+/* A logical restore gives a partitioned table and its leaves other OIDs. */
+static bool
+seems_restored(BifangMirror *m, const BfSourceShape *now)
+{
+	return m->has.by_names && bifang_mirror_shape(m) != NULL &&
+		   bifang_mirror_shape(m)->relid != now->relid && bf_shape_leaf(now, now->relid) == NULL;
+}
+
 static void
 keep_dropped_since(BifangMirror *m, BifangPlan *p)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
 
-	if (old == NULL || old->json == NULL || old->relid != p->shape->relid ||
-		!bifang_mirror_keeps_rows(m->target))
+	if (old == NULL || old->json == NULL || !bifang_mirror_keeps_rows(m->target) ||
+		(old->relid != p->shape->relid && !seems_restored(m, p->shape)))
 		return;
 	for (int i = 0; i < old->n_leaves; i++)
 	{
@@ -231,6 +239,9 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			column->source->target = column->attnum;
 	for (int i = 0; i < p->shape->n_columns; i++)
 		follow_labels(m, p, &p->shape->columns[i]);
+	/* Then a leaf with the OID of a kept one is another table. */
+	for (int i = 0; seems_restored(m, p->shape) && i < p->shape->n_leaves; i++)
+		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, p->shape->leaves[i].relid, "false");
 	for (int i = 0; i < p->shape->n_leaves; i++)
 		if (bf_kept_has(p->kept, p->shape->leaves[i].relid) ||
 			(bifang_mirror_shape(m) != NULL &&

@@ -237,6 +237,20 @@ sub lose_slot
 	return $source->safe_psql('postgres', 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
 }
 
+sub restored_partitions
+{
+	my $create = q{CREATE TABLE again (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE again1 PARTITION OF again FOR VALUES FROM (0) TO (10);
+		CREATE TABLE again2 PARTITION OF again FOR VALUES FROM (10) TO (20); INSERT INTO again VALUES (1), (11), (12)};
+
+	app($create);
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.again OPTIONS (dropped_partitions 'keep')});
+	lose_slot();
+	app("DROP TABLE again; $create; DROP TABLE again1; DELETE FROM again WHERE id = 12");
+	ingest();
+	return is(ids('again'), '1 11', "$kind: a partition is kept that goes just after a restore");
+}
+
 sub renamed_columns
 {
 	my $rows = 'SELECT id, holder, a, b FROM copy.r';
@@ -337,7 +351,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
