@@ -148,8 +148,9 @@ note_table(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *sha
 	m->is_changed |= !equal(partitions, m->partitions);
 	m->partitions = partitions;
 	bifang_exclude_note(set, m, shape);
-	if (m->seen == NIL && m->state != BIFANG_MIRROR_LEFT_OUT &&
-		!bifang_is_excluded(set, shape->name, NULL))
+	if (bf_shape_leaf(shape, shape->relid) != NULL ||
+		(m->seen == NIL && m->state != BIFANG_MIRROR_LEFT_OUT &&
+		 !bifang_is_excluded(set, shape->name, NULL)))
 		return;
 	/* The last changes of a table that was attached may have what stays out. */
 	bifang_foreach (BifangMirror, other, set->mirrors)
@@ -313,6 +314,7 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 	bifang_table_check_owner(relid);
 	LockRelationOid(relid, RowExclusiveLock);
 	check_new_reader(set, relid, t->relid);
+	bifang_target_check_idle(relid);
 	bifang_target_set_options(
 		relid, lappend(bifang_set_options(set), bifang_option_change("read_only", "true")));
 	if (m == NULL)

@@ -303,7 +303,8 @@ follow_old_columns(const Planning *p)
 		if (p->old != p->stored && strcmp(old->name, c->name) != 0 &&
 			bifang_column_is_used(p->mirror->target, column->attnum))
 			ereport(WARNING, (errmsg("views of column \"%s\" of mirror \"%s\" now read \"%s\"",
-									 column->old_name, get_rel_name(p->mirror->target), c->name)));
+									 column->old_name, get_rel_name(p->mirror->target), c->name),
+							  errhint("If that is no rename of the column, change the views.")));
 		if (strcmp(column->old_name, old->name) == 0)
 			column->name = c->name;
 	}

@@ -18,12 +18,12 @@
 #include "utils/varlena.h"
 
 #include "pg/dml/keys/keys.h"
+#include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/server/sql.h"
-#include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/maintain/lake.h"
 #include "pg/ingest/warnings.h"
@@ -173,22 +173,11 @@ describe_source(const BifangMirrorSet *set)
 static void
 check_target(Oid relid, bool replace)
 {
-	BifangOptions o;
-
 	if (bifang_is_mirror(relid))
 		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
 						errmsg("\"%s\" is a mirror already", get_rel_name(relid)),
 						errhint("bifang.reload_mirror() copies its source again.")));
-	if (bifang_feeds_of(relid, true) != NIL)
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-						errmsg("\"%s\" is fed by a topic, and cannot be a mirror too",
-							   get_rel_name(relid))));
-	bifang_options_get(relid, &o);
-	if (o.retention != NULL)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_IN_USE),
-				 errmsg("\"%s\" has a retention, and cannot be a mirror too", get_rel_name(relid)),
-				 errhint("Drop its option \"retention\".")));
+	bifang_target_check_idle(relid);
 	bifang_check_is_oldest(relid, "Make that foreign table the mirror.");
 	if (!replace && bifang_capture_execute(
 						psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)

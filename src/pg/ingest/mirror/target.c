@@ -17,6 +17,7 @@
 #include "utils/ruleutils.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
@@ -446,4 +447,21 @@ bifang_target_set_options(Oid relid, const List *options)
 			alter(relid, psprintf("OPTIONS (%s %s %s)", value != NULL ? "SET" : "ADD", name,
 								  quote_literal_cstr(defGetString(wanted))));
 	}
+}
+
+void
+bifang_target_check_idle(Oid relid)
+{
+	BifangOptions o;
+
+	if (bifang_feeds_of(relid, true) != NIL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("\"%s\" is fed by a topic, and cannot be a mirror too",
+							   get_rel_name(relid))));
+	bifang_options_get(relid, &o);
+	if (o.retention != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_IN_USE),
+				 errmsg("\"%s\" has a retention, and cannot be a mirror too", get_rel_name(relid)),
+				 errhint("Drop its option \"retention\".")));
 }

@@ -41,5 +41,7 @@ extern List *bifang_set_options(const BifangMirrorSet *set);
 extern void bifang_target_set_options(Oid relid, const List *options);
 /* Sets the plan's fields, once the foreign table has its columns. */
 extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
+/* Raises if background work adds or removes rows of the table that is to become a mirror. */
+extern void bifang_target_check_idle(Oid relid);
 
 #endif

@@ -376,7 +376,8 @@ attach(Oid relid, Parsing p)
 		uses.casts = list_delete_oid(uses.casts, typid);
 	if (uses.casts != NIL)
 		ereport(WARNING, (errmsg("view \"%s\" casts the new type of a mirror's column to %s",
-								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts)))));
+								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts))),
+						  errhint("Create the view again, unless you want that cast.")));
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);

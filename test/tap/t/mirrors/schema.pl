@@ -248,6 +248,9 @@ sub slot
 		  . app(q{SELECT count(*) FROM pg_publication; SELECT relreplident FROM pg_class WHERE oid IN ('a'::regclass, 'log'::regclass) ORDER BY relname}),
 		$kind eq 'local' ? "000\nd\nf" : "000\nd\nd", 'the source is left as it was');
 	gives(again('replace => false'), qr/^42P07/x, 'tables are in the way');
+	sql(q{ALTER FOREIGN TABLE copy.ends OPTIONS (ADD retention '30 days', ADD retention_column 'until')});
+	gives(again('replace => true'), qr/has\ a\ retention/x, 'a retention would remove rows that the source has');
+	sql('ALTER FOREIGN TABLE copy.ends OPTIONS (DROP retention, DROP retention_column)');
 	gives(again('replace => true') . ingest() . differs(), $rows, 'or are taken over');
 	gives(sql('DROP SCHEMA copy CASCADE; SELECT count(*) FROM bifang.mirrors') . slots(), '00', 'DROP SCHEMA drops the slot');
 	return;
