@@ -179,3 +179,16 @@ TEST(primary_fences_as_bytes)
 	EXPECT(bf_pk_compare(&read[0], &fences[0]) == 0 && bf_pk_compare(&read[1], &fences[1]) == 0);
 	EXPECT_EQ(bf_pk_fences_read((BfView){room, bytes.len - 1}, NULL), 1);
 }
+
+TEST(key_index_files_as_bytes)
+{
+	const int64_t files[] = {0x0102, -2};
+	uint8_t room[sizeof files];
+	const BfView bytes = bf_pk_files_write(files, 2, room);
+	int64_t back[2];
+
+	EXPECT_EQ(bytes.len, 16);
+	EXPECT(memcmp(bytes.ptr, "\2\1\0\0\0\0\0\0\376\377\377\377\377\377\377\377", 16) == 0);
+	bf_pk_files_read(bytes.ptr, 2, back);
+	EXPECT(memcmp(back, files, sizeof files) == 0);
+}

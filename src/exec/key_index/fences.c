@@ -59,3 +59,18 @@ bf_pk_fences_read(BfView bytes, BfPkKey *out)
 	}
 	return n;
 }
+
+BfView
+bf_pk_files_write(const int64_t *files, int32_t n, uint8_t *room)
+{
+	for (int32_t i = 0; i < n; i++)
+		bf_store64le(room + (size_t) i * sizeof *files, (uint64_t) files[i]);
+	return (BfView){room, (uint32_t) ((size_t) n * sizeof *files)};
+}
+
+void
+bf_pk_files_read(const uint8_t *bytes, int32_t n, int64_t *out)
+{
+	for (int32_t i = 0; i < n; i++)
+		out[i] = (int64_t) bf_load64le(bytes + (size_t) i * sizeof *out);
+}

@@ -1,7 +1,8 @@
 /*
  * exec/key_index/fences.h: the last keys of some blocks of a run, which end a search early.
  *
- * Each fence is stored as its length in one byte, followed by its bytes.
+ * Each fence is stored as its length in one byte, followed by its bytes. The keys of the run's
+ * files are stored beside the fences, each as 8 bytes in little-endian order.
  */
 #ifndef BF_EXEC_KEY_INDEX_FENCES_H
 #define BF_EXEC_KEY_INDEX_FENCES_H
@@ -27,5 +28,9 @@ extern void bf_pk_fences_add_block(BfPkFences *f, int32_t n_blocks, const BfPkKe
 extern BfView bf_pk_fences_write(const BfPkKey *fences, int32_t n, uint8_t *room);
 /* Returns the number of fences before the first damaged one. With `out` NULL, it only counts. */
 extern int32_t bf_pk_fences_read(BfView bytes, BfPkKey *out);
+
+/* `room` has as many bytes as the n keys. */
+extern BfView bf_pk_files_write(const int64_t *files, int32_t n, uint8_t *room);
+extern void bf_pk_files_read(const uint8_t *bytes, int32_t n, int64_t *out);
 
 #endif

@@ -41,9 +41,7 @@ read_files(Datum files, BifangKeyRun *run)
 
 	run->n_files = (int32) (VARSIZE_ANY_EXHDR(bytes) / sizeof(int64));
 	run->files = palloc(sizeof *run->files * (Size) run->n_files);
-	for (int32 i = 0; i < run->n_files; i++)
-		run->files[i] =
-			(int64) bf_load64le((const uint8 *) VARDATA_ANY(bytes) + (Size) i * sizeof(int64));
+	bf_pk_files_read((const uint8 *) VARDATA_ANY(bytes), run->n_files, run->files);
 }
 
 static void
@@ -80,24 +78,15 @@ bifang_key_runs(int64 table_id, Snapshot snap, bool whole)
 	return runs;
 }
 
-static BfView
-files_bytes(const int64 *files, int32 n)
-{
-	uint8 *bytes = palloc((Size) n * sizeof *files);
-
-	for (int32 i = 0; i < n; i++)
-		bf_store64le(bytes + (Size) i * sizeof *files, (uint64) files[i]);
-	return (BfView){bytes, (uint32) n * sizeof *files};
-}
-
 void
 bifang_key_run_insert(int64 table_id, const BifangKeyRun *run, CommandId cid)
 {
+	const BfView files = bf_pk_files_write(run->files, run->n_files,
+										   palloc(sizeof *run->files * (Size) run->n_files));
 	const BfView fences = bf_pk_fences_write(run->fences, run->n_fences,
 											 palloc(sizeof *run->fences * (Size) run->n_fences));
 
-	(void) bifang_fields_insert_at(
-		&fields, &(Row){*run, table_id, files_bytes(run->files, run->n_files), fences}, cid);
+	(void) bifang_fields_insert_at(&fields, &(Row){*run, table_id, files, fences}, cid);
 	CommandCounterIncrement();
 }
 
