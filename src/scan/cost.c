@@ -185,3 +185,11 @@ bf_scan_ledger_rows(const BfScanPins *pins)
 		rows += (double) pins->ledgers[i].end;
 	return rows;
 }
+
+double
+bf_scan_processes(int workers, bool leader_helps)
+{
+	double leader = leader_helps ? 1.0 - 0.3 * workers : 0;
+
+	return workers == 0 ? 1 : workers + (leader > 0 ? leader : 0);
+}

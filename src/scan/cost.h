@@ -77,6 +77,9 @@ typedef struct BfScanCost
 extern BfScanVolume bf_scan_volume(const BfScanList *l, bool of_logs, double rows);
 /* The cost of one run. */
 extern BfScanCost bf_scan_cost(const BfScanEstimate *e, const BfCostUnits *units);
+/* How many processes' worth of work so many workers do: the leader helps, but has the others' rows
+ * to collect too. As the server's own scans have it. */
+extern double bf_scan_processes(int workers, bool leader_helps);
 /* Gives sources that nobody has counted the density of rows that a sample has found. The sample had
  * `bytes` in whole pages, or 0 if there is none. */
 extern void bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_bytes);

@@ -143,3 +143,11 @@ TEST(scan_splits_with_a_bound_share_all_row_groups)
 	bf_scan_choose_row_groups(&task, 16, false, true, &read, &once);
 	EXPECT(read.first_group == 0 && read.end_group == 16 && once.shares == 4 && once.share == 2);
 }
+
+TEST(scan_cost_counts_the_leader)
+{
+	EXPECT(bf_scan_processes(0, true) == 1 && bf_scan_processes(0, false) == 1);
+	EXPECT(bf_scan_processes(2, false) == 2);
+	EXPECT(bf_scan_processes(2, true) > 2.39 && bf_scan_processes(2, true) < 2.41);
+	EXPECT(bf_scan_processes(4, true) == 4);
+}

@@ -234,16 +234,6 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 
 /* ---- paths ---- */
 
-/* How many processes' worth of work so many workers do: the leader helps, but has the others' rows
- * to collect too. As the server's own scans have it. */
-static double
-processes_of(int workers)
-{
-	double leader = parallel_leader_participation ? 1.0 - 0.3 * workers : 0;
-
-	return workers == 0 ? 1 : workers + Max(leader, 0);
-}
-
 /* A scan with the table's own conditions. */
 static BifangScanAsk
 plain_ask(PlannerInfo *root, RelOptInfo *rel)
@@ -262,7 +252,7 @@ plain_ask(PlannerInfo *root, RelOptInfo *rel)
 static Path *
 scan_path(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, int workers)
 {
-	double processes = processes_of(workers);
+	double processes = bf_scan_processes(workers, parallel_leader_participation);
 	const BifangOptions *o = &((RelInfo *) rel->fdw_private)->options;
 	Cost startup;
 	Cost run;
