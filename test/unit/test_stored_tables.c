@@ -140,3 +140,19 @@ TEST(stored_store_options)
 	EXPECT(c.settings.store_timeout == 5 && c.settings.s3_region != o.s3_region);
 	EXPECT_STR(c.credentials.hdfs_user, "u");
 }
+
+TEST(recent_ledger_is_as_left)
+{
+	const BfLedgerRow l = {.id = 7, .table_id = 2, .end_entry = 30, .files_entry = 20};
+	const BfRecentLedger others[] = {{2, 8, 30, 20}, {2, 7, 31, 20}, {2, 7, 30, 21}};
+	BfRecentLedgers all = {0};
+
+	EXPECT(!bf_recent_is_as_left(&all, &l));
+	for (int i = 0; i < 3; i++)
+	{
+		bf_recent_leave(&all, others[i]);
+		EXPECT(!bf_recent_is_as_left(&all, &l));
+	}
+	bf_recent_leave(&all, (BfRecentLedger){2, 7, 30, 20});
+	EXPECT(bf_recent_is_as_left(&all, &l));
+}

@@ -22,6 +22,14 @@ bf_recent_ledger(const BfRecentLedgers *all, int64_t table_id)
 	return at >= 0 ? all->tables[at] : (BfRecentLedger){0};
 }
 
+bool
+bf_recent_is_as_left(const BfRecentLedgers *all, const BfLedgerRow *l)
+{
+	const BfRecentLedger r = bf_recent_ledger(all, l->table_id);
+
+	return r.ledger_id == l->id && r.end_entry == l->end_entry && r.files_entry == l->files_entry;
+}
+
 void
 bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left)
 {

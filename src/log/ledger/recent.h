@@ -7,6 +7,7 @@
 #define BF_LOG_LEDGER_RECENT_H
 
 #include "base/status.h"
+#include "log/ledger/row.h"
 
 #define BF_RECENT_TABLES_MAX 16
 
@@ -27,6 +28,8 @@ typedef struct BfRecentLedgers
 
 /* Returns zeroes if the table has none. */
 extern BfRecentLedger bf_recent_ledger(const BfRecentLedgers *all, int64_t table_id);
+/* Does the ledger end where this process left it? */
+extern bool bf_recent_is_as_left(const BfRecentLedgers *all, const BfLedgerRow *l);
 /* Notes where a commit has left the ledger. */
 extern void bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left);
 

@@ -122,15 +122,6 @@ ledger_full(BifangNextEntry end)
 		   end.files.position + end.tail_bytes >= (int64) bifang_ledger_kb_max * 1024;
 }
 
-/* Does the ledger end where this backend left it? */
-static bool
-is_as_left(const BifangLedger *l)
-{
-	const BfRecentLedger r = bf_recent_ledger(&recent, l->table_id);
-
-	return r.ledger_id == l->id && r.end_entry == l->end_entry && r.files_entry == l->files_entry;
-}
-
 /* Of who has its lock. NULL: it is not ours to write. */
 static BifangLedger *
 read_ledger(const BifangTarget *target, int64 ledger_id)
@@ -325,7 +316,7 @@ write_claimed(const BifangTarget *target, const BifangLedger *l, CommandId cid)
 	BfError err = {0};
 
 	/* Only here, because the row's lock keeps the worker from closing the ledger. */
-	if (!is_as_left(l))
+	if (!bf_recent_is_as_left(&recent, l))
 		bifang_catalog_sign_ledger(l->id);
 	if (writer_open(w, l, &err))
 		return w;
