@@ -564,3 +564,24 @@ TEST(exec_filter_faults)
 			bf_error_clear(&test_err);
 		}
 }
+
+TEST(filter_row_bound_narrows)
+{
+	const BfValue five = {.type = BF_TYPE(INT64), .v.i64 = 5};
+	const BfValue nine = {.type = BF_TYPE(INT64), .v.i64 = 9};
+	BfRowBound b;
+
+	bf_row_bound_begin(&b, 3, five.type, false);
+	EXPECT(b.values.kind == BF_PRED_NOT_NULL && b.nulls.kind == BF_PRED_IS_NULL);
+	bf_row_bound_narrow(&b, &nine, true, true);
+	EXPECT(b.values.kind == BF_PRED_LE && b.nulls.kind == BF_PRED_IS_NULL);
+	bf_row_bound_narrow(&b, &five, false, false);
+	bf_row_bound_narrow(&b, &nine, true, false);
+	EXPECT(b.values.kind == BF_PRED_LT && b.value.v.i64 == 5 && b.nulls.kind == BF_PRED_FALSE);
+
+	bf_row_bound_begin(&b, 3, five.type, true);
+	bf_row_bound_narrow(&b, &five, true, false);
+	EXPECT(b.values.kind == BF_PRED_GE);
+	bf_row_bound_narrow(&b, &nine, false, false);
+	EXPECT(b.values.kind == BF_PRED_GT && b.value.v.i64 == 9);
+}

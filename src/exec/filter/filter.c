@@ -221,6 +221,28 @@ bf_filter_any(const BfFilter *f)
 /* ---- rows ---- */
 
 void
+bf_row_bound_begin(BfRowBound *b, int32_t field, BfType type, bool descending)
+{
+	*b = (BfRowBound){.descending = descending,
+					  .values = {BF_PRED_NOT_NULL, field, 1, &b->value},
+					  .value.type = type,
+					  .nulls = {BF_PRED_IS_NULL, field}};
+}
+
+void
+bf_row_bound_narrow(BfRowBound *b, const BfValue *worst, bool ties, bool nulls)
+{
+	BfRowBound best = {.value = *worst};
+
+	if (ties)
+		best.values.kind = b->descending ? BF_PRED_GE : BF_PRED_LE;
+	else
+		best.values.kind = b->descending ? BF_PRED_GT : BF_PRED_LT;
+	best.nulls.kind = nulls ? BF_PRED_IS_NULL : BF_PRED_FALSE;
+	bf_row_bound_follow(b, &best);
+}
+
+void
 bf_row_bound_follow(BfRowBound *b, const BfRowBound *to)
 {
 	if (b == NULL || to->values.kind == BF_PRED_NOT_NULL ||

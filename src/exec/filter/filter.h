@@ -41,6 +41,11 @@ typedef struct BfRowBound
 	BfPred nulls;
 } BfRowBound;
 
+/* Makes a bound that all rows pass. It points into itself, so it must stay in its place. */
+extern void bf_row_bound_begin(BfRowBound *b, int32_t field, BfType type, bool descending);
+/* Keeps the rows that are better than `worst`, those equal to it with `ties`, and NULLs with
+ * `nulls`. A value that is worse than the bound's own is ignored. */
+extern void bf_row_bound_narrow(BfRowBound *b, const BfValue *worst, bool ties, bool nulls);
 /* Makes `b` (may be NULL) at least as strict as a bound of the same type is. */
 extern void bf_row_bound_follow(BfRowBound *b, const BfRowBound *to);
 

@@ -93,10 +93,7 @@ with_bound(BifangScan *s, BfPredMaker *m, const BfPred *pred, int32 n_fields)
 	own = s->open.bound;
 	if (own == NULL)
 		own = s->open.bound = palloc(sizeof *own);
-	*own = (BfRowBound){.descending = b->last_first,
-						.values = {BF_PRED_NOT_NULL, c.field, 1, &own->value},
-						.value.type = c.type,
-						.nulls = {BF_PRED_IS_NULL, c.field}};
+	bf_row_bound_begin(own, c.field, c.type, b->last_first);
 	return bf_pred_pair(m, BF_PRED_AND, bf_pred_pair(m, BF_PRED_OR, &own->values, &own->nulls),
 						pred);
 }

@@ -205,21 +205,16 @@ narrow(const BfScanSupply *core, BfScanSplit *split)
 {
 	const Supply *s = (const Supply *) core;
 	BfRowBound *own = ((BifangSplit *) split)->open.bound;
-	BfRowBound best;
+	BfValue value;
 	int64 worst;
 
 	if (own == NULL)
 		return;
 	worst = own->descending ? s->bound->low : s->bound->high;
 	if (bf_numeric_overflows(worst) ||
-		!bifang_lane_value(s->bound_form, worst, own->value.type, &best.value))
+		!bifang_lane_value(s->bound_form, worst, own->value.type, &value))
 		return;
-	if (s->wants_ties)
-		best.values.kind = own->descending ? BF_PRED_GE : BF_PRED_LE;
-	else
-		best.values.kind = own->descending ? BF_PRED_GT : BF_PRED_LT;
-	best.nulls.kind = s->wants_nulls && s->bound->nulls_pass ? BF_PRED_IS_NULL : BF_PRED_FALSE;
-	bf_row_bound_follow(own, &best);
+	bf_row_bound_narrow(own, &value, s->wants_ties, s->wants_nulls && s->bound->nulls_pass);
 }
 
 static void
