@@ -2,6 +2,7 @@
 #include "options/combinations.h"
 #include "options/layout.h"
 #include "options/location.h"
+#include "options/maintenance.h"
 #include "unit/lib/runner.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -212,4 +213,19 @@ TEST(options_layout)
 	EXPECT_EQ(bf_layout_next(&rest).len, 12);
 	EXPECT_EQ(bf_layout_next(&rest).len, 6);
 	EXPECT(rest == NULL);
+}
+
+TEST(options_lake_maintenance)
+{
+	const char *keys[] = {BF_ICE_LOCAL_BASE, BF_ICE_LOCAL_CREATED};
+	const char *values[] = {"1", "true"};
+	BfIceMetadata m = {.properties = {.keys = keys, .values = values}};
+
+	EXPECT(bf_table_is_maintained(BF_MAINTENANCE_OFF, &m));
+	m.properties.n = 1;
+	EXPECT(bf_table_is_maintained(BF_MAINTENANCE_ON, &m));
+	EXPECT(!bf_table_is_maintained(BF_MAINTENANCE_AUTO, &m));
+	m.properties.n = 2;
+	EXPECT(bf_table_is_maintained(BF_MAINTENANCE_AUTO, &m));
+	EXPECT(!bf_table_is_maintained(BF_MAINTENANCE_OFF, &m));
 }

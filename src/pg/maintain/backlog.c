@@ -13,6 +13,7 @@
 #include "iceberg/commit/commit.h"
 #include "maintain/backlog.h"
 #include "maintain/times.h"
+#include "options/maintenance.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
@@ -31,7 +32,6 @@
 #include "pg/maintain/inputs.h"
 #include "pg/maintain/internal.h"
 #include "pg/maintain/release.h"
-#include "pg/outside/outside.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/source/key_index.h"
@@ -265,7 +265,7 @@ add_lake_upkeep(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 	if (bf_ice_can_commit(lake->table, &err) != BF_OK)
 		return false;
-	maintained = bifang_outside_is_maintained(o, lake->table->metadata);
+	maintained = bf_table_is_maintained(o->lake_maintenance, lake->table->metadata);
 	if (maintained)
 		add_files(b, arena, lake);
 	add_history(b, arena, row->id, lake->table, maintained);

@@ -31,15 +31,6 @@ bifang_outside_names_alike(const BifangOptions *o, const BifangLakeTable *row)
 		   bf_catalog_spelled_alike(o->table, row->name);
 }
 
-bool
-bifang_outside_is_maintained(const BifangOptions *o, const BfIceMetadata *m)
-{
-	if (!bf_ice_is_local_copy(m) || o->lake_maintenance == BF_MAINTENANCE_ON)
-		return true;
-	return o->lake_maintenance == BF_MAINTENANCE_AUTO &&
-		   bf_ice_property(m, BF_ICE_LOCAL_CREATED) != NULL;
-}
-
 BifangOptions
 bifang_outside_options(const BifangLakeTable *row)
 {

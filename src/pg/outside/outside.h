@@ -29,9 +29,6 @@ extern bool bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside
 /* For work on a row without a foreign table: the options of its server, with the user whose mapping
  * opens its store. Raises if that server has no outside catalog. */
 extern BifangOptions bifang_outside_options(const BifangLakeTable *row);
-/* Do we compact the table, expire its snapshots and remove its files? Only local copies can opt
- * out. */
-extern bool bifang_outside_is_maintained(const BifangOptions *o, const BfIceMetadata *m);
 
 /* view.c */
 
