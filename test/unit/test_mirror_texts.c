@@ -8,6 +8,7 @@
 #include "follow/follow.h"
 #include "mirror/bounds.h"
 #include "mirror/catalog_query.h"
+#include "mirror/kept.h"
 #include "mirror/labels.h"
 #include "mirror/publication.h"
 #include "unit/lib/runner.h"
@@ -163,4 +164,15 @@ TEST(mirror_texts_of_leaves)
 	EXPECT_TEXT("", bf_leaves_sql, b, ((BfSourceIds){3, oids}));
 	b.for_lists.n = 0;
 	EXPECT_TEXT("", bf_leaves_sql, b, ((BfSourceIds){2, oids}));
+}
+
+TEST(mirror_texts_of_returning_leaves)
+{
+	const char *kept = "/* 1 */ a OR /* 12 */ b OR /* 1 */ c AND d";
+
+	EXPECT_TEXT("(x OR y) IS NOT TRUE AND a OR /* 12 */ b OR (x OR y) IS NOT TRUE AND c AND d",
+				bf_kept_return, kept, 1, "x OR y");
+	EXPECT_TEXT("/* 1 */ a OR (x) IS NOT TRUE AND b OR /* 1 */ c AND d", bf_kept_return, kept, 12,
+				"x");
+	EXPECT_TEXT(kept, bf_kept_return, kept, 2, "x");
 }

@@ -113,11 +113,18 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 	for (int i = 0; i < old->n_leaves; i++)
 	{
 		const BfSourceLeaf *leaf = &old->leaves[i];
-		const char *condition =
-			leaf->n_bounds > 0 && bf_shape_has_dropped(p->shape, leaf, m->has.by_names)
-				? bifang_bounds_of(old, leaf, m->target)
-				: NULL;
+		/* If the root has kept its OID, a leaf with the same bounds may well be another table. */
+		const bool is_gone =
+			leaf->n_bounds > 0 &&
+			(bf_shape_has_dropped(p->shape, leaf, m->has.by_names) ||
+			 (old->relid == p->shape->relid && bf_shape_leaf(p->shape, leaf->relid) == NULL));
+		const char *condition = is_gone ? bifang_bounds_of(old, leaf, m->target) : NULL;
 
+		if (is_gone && condition == NULL)
+			ereport(WARNING, (errmsg("mirror \"%s\" loses the rows of partition %s",
+									 get_rel_name(m->target), leaf->name),
+							  errhint("Its bounds do not tell them from other rows. Older "
+									  "snapshots of the mirror have them until they expire.")));
 		if (condition != NULL && m->has.by_names)
 			condition = bifang_bounds_renumber(condition, old, p->shape);
 		if (condition != NULL)
@@ -135,8 +142,8 @@ has_rows(Oid target, const BfSourceShape *shape, const char *condition)
 
 /* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
  * them from another partition, such as the default one. */
-static void
-warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
+void
+bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
 {
 	const char *bounds = bifang_bounds_of_all(p->shape, leaves, target);
 
@@ -155,15 +162,16 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 	const char *condition =
 		p->kept != NULL ? bifang_bounds_of(p->shape, bf_shape_leaf(p->shape, leaf), target) : NULL;
 
-	if (condition == NULL)
-		return;
 	if (bf_kept_has(p->kept, leaf))
 	{
-		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, leaf, condition);
-		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, condition, p->kept), p->shape, target);
-		warn_of_shared_bounds(target, p, list_make1_oid(leaf));
+		const char *replaced = condition != NULL ? condition : "false";
+
+		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, leaf, replaced);
+		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, replaced, p->kept), p->shape, target);
+		bifang_warn_of_shared_bounds(target, p, list_make1_oid(leaf));
 	}
-	if (bf_kept_may_meet(p->kept, condition) && !has_rows(target, p->shape, condition))
+	if (condition != NULL && bf_kept_may_meet(p->kept, condition) &&
+		!has_rows(target, p->shape, condition))
 		p->kept = psprintf(BF_KEPT_WITHOUT, p->kept, condition);
 }
 
@@ -247,7 +255,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
-	warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
+	bifang_warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

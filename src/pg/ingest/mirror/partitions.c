@@ -35,9 +35,9 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 		const BfSourceLeaf *leaf = bf_shape_leaf(old, relid);
 		const char *condition = bifang_bounds_of(old, leaf, m->target);
 
-		if (condition != NULL)
-			p->kept = BIFANG_TEXT(bf_kept_add, p->kept, relid, condition);
-		else
+		/* Without bounds, the mark alone tells that the mirror has rows of the leaf. */
+		p->kept = BIFANG_TEXT(bf_kept_add, p->kept, relid, condition != NULL ? condition : "false");
+		if (condition == NULL)
 			ereport(WARNING,
 					(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",
 							get_rel_name(m->target), leaf->name),
@@ -57,6 +57,19 @@ warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 			ereport(WARNING, (errmsg("mirror \"%s\" may have changes that a partition got after it "
 									 "was detached",
 									 get_rel_name(m->target))));
+}
+
+/* Changes are applied leaf by leaf. A vague leaf may have taken over the keys of another one before
+ * it went too, and then their order counts. */
+static bool
+may_share_keys(const BifangRun *r, BifangMirror *m, const List *dropped)
+{
+	bifang_foreach_oid (leaf, list_length(dropped) > 1
+								  ? bifang_bounds_vague(bifang_mirror_shape(m), dropped, m->target)
+								  : NIL)
+		if (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf))
+			return true;
+	return false;
 }
 
 /* A stream names a partition only before its first change. A short-lived one may have more changes
@@ -80,10 +93,12 @@ has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
 }
 
 /* A vague leaf may have had rows within the bounds of a new one, and has lost them in changes that
- * do not count. */
+ * do not count. Such rows stay if they lie among the kept ones. */
 static void
-clear_new_bounds(BifangMirror *m, const BifangPlan *p, const char *condition)
+clear_new_bounds(BifangMirror *m, const BifangPlan *p, const List *leaves, const char *condition)
 {
+	if (p->kept != NULL)
+		bifang_warn_of_shared_bounds(m->target, p, leaves);
 	bifang_bounds_delete(p->kept != NULL ? psprintf("(%s) AND (%s) IS NOT TRUE", condition, p->kept)
 										 : condition,
 						 p->shape, m->target);
@@ -109,7 +124,7 @@ plan_routing(BifangMirror *m, const BifangPlan *p, const List *gone, const List 
 		return vague;
 	}
 	if (list_difference_oid(lacking, m->has.pending) != NIL)
-		clear_new_bounds(m, p, new_bounds);
+		clear_new_bounds(m, p, lacking, new_bounds);
 	return NIL;
 }
 
@@ -125,10 +140,6 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
-	/* Without a key, only a whole copy leaves out the kept rows that a leaf brings back. */
-	bifang_foreach_oid (leaf, p->key == NIL ? list_difference_oid(after, before) : NIL)
-		if (bf_kept_has(p->kept, leaf))
-			bifang_replay_refuse("A partition has come back.");
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
@@ -136,8 +147,15 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
 		if (column->source != NULL)
 			column->source->target = column->attnum;
+	/* Without a key or bounds, only a whole copy replaces the kept rows of a leaf that is back. */
+	bifang_foreach_oid (leaf, list_difference_oid(after, before))
+		if (bf_kept_has(p->kept, leaf) &&
+			(p->key == NIL ||
+			 bifang_bounds_of(p->shape, bf_shape_leaf(p->shape, leaf), m->target) == NULL))
+			bifang_replay_refuse("A partition has come back.");
 	/* DETACH CONCURRENTLY hides a partition first, and then waits for its writers. */
 	if (list_length(dropped) < list_length(gone) ||
+		(p->key != NIL && may_share_keys(r, m, dropped)) ||
 		(gone != NIL && (old->hides_truncate || p->shape->hides_truncate ||
 						 bifang_shape_member(p->shape->json, "detaching") != NULL)))
 		bifang_kept_rows_warn(m->target);

@@ -80,6 +80,9 @@ extern void bifang_partitions_follow(const BifangRun *r, BifangMirror *m, Bifang
 extern void
 bifang_partitions_route(const BifangLeafChanges *leaves, BifangReplay *replay, Relation target);
 
+/* dropped_partitions.c: warns if the mirror has kept rows within the bounds of these leaves. */
+extern void bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves);
+
 /* cast.c */
 
 /* The shape must have its targets. Raises if a column has no cast. */

@@ -251,6 +251,35 @@ sub restored_partitions
 	return is(ids('again'), '1 11', "$kind: a partition is kept that goes just after a restore");
 }
 
+sub replaced_partitions
+{
+	app(q{CREATE TABLE anew (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE anew1 PARTITION OF anew FOR VALUES IN (1, 2); INSERT INTO anew VALUES (1)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.anew OPTIONS (dropped_partitions 'keep')});
+	lose_slot();
+	app('DROP TABLE anew1; CREATE TABLE anew1 PARTITION OF anew FOR VALUES IN (1, 2); INSERT INTO anew VALUES (2)');
+	ingest();
+	is(ids('anew'), '1 2', "$kind: a partition is kept if another one takes its bounds while the slot is lost");
+	for ('CREATE TABLE anew0 PARTITION OF anew DEFAULT; CREATE TABLE anew3 PARTITION OF anew FOR VALUES IN (3)', 'SELECT') { app($_); ingest(); }
+	sql(q{SELECT bifang.forget_warnings('copy.anew')});
+	app('INSERT INTO anew VALUES (3); DELETE FROM anew3; DROP TABLE anew3; INSERT INTO anew VALUES (3); DROP TABLE anew0');
+	ingest();
+	return like(warnings_of('anew'), qr/may\ lack\ the\ last/x, "$kind: a key that passes between two dropped partitions gives a warning");
+}
+
+sub vague_partitions
+{
+	app(q{CREATE TABLE vague (id int) PARTITION BY LIST (id); CREATE TABLE vague0 PARTITION OF vague DEFAULT PARTITION BY LIST (id);
+		CREATE TABLE vague1 PARTITION OF vague0 FOR VALUES IN (1); CREATE TABLE vague2 PARTITION OF vague0 DEFAULT; INSERT INTO vague VALUES (1), (2)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.vague OPTIONS (dropped_partitions 'keep')});
+	for ('ALTER TABLE vague0 DETACH PARTITION vague1', 'ALTER TABLE vague0 ATTACH PARTITION vague1 FOR VALUES IN (1)') { app($_); ingest(); }
+	is(ids('vague'), '1 2', "$kind: a partition below a default one comes back without doubling its rows");
+	app('DROP TABLE vague1; TRUNCATE vague2');
+	ingest();
+	return like(warnings_of('vague'), qr/loses\ the\ rows/x, "$kind: a copy warns that it cannot keep such a partition");
+}
+
 sub renamed_columns
 {
 	my $rows = 'SELECT id, holder, a, b FROM copy.r';
@@ -351,7 +380,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
