@@ -38,4 +38,7 @@ typedef struct BfSetRules
 extern const BfSetRules bf_rules_of_schema;
 extern const BfSetRules bf_rules_of_single;
 
+/* Is it a table option that the user cannot give to the mirrors of a schema? */
+extern bool bf_set_reserves_option(const char *name);
+
 #endif

@@ -409,11 +409,9 @@ source_attnums(const List *key)
 
 	bifang_foreach (const BifangPlannedColumn, column, key)
 	{
-		const BfSourceColumn *c = column->source;
-
-		if (c == NULL)
+		if (column->source == NULL)
 			return NIL;
-		attnums = lappend_int(attnums, c->attnum);
+		attnums = lappend_int(attnums, column->source->attnum);
 	}
 	return attnums;
 }

@@ -139,9 +139,6 @@ bifang_set_end(BifangMirrorSet *set)
 static void
 check_options(const BifangMirrorSet *set)
 {
-	static const char *const ours[] = {
-		"format",	 "location",	   "table",			  "primary_key", "read_only",
-		"retention", "as_of_snapshot", "as_of_timestamp", "ref",		 "changes_since"};
 	List *options;
 
 	if (!JB_ROOT_IS_OBJECT(DatumGetJsonbP(set->asked.options)))
@@ -150,11 +147,10 @@ check_options(const BifangMirrorSet *set)
 	options = bifang_set_options(set);
 	bifang_option_check(options, BF_ON_TABLE);
 	bifang_foreach_node (DefElem, option, options)
-		for (int i = 0; i < (int) lengthof(ours); i++)
-			if (strcmp(option->defname, ours[i]) == 0)
-				ereport(ERROR,
-						(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-						 errmsg("the mirrors of a schema cannot have option \"%s\"", ours[i])));
+		if (bf_set_reserves_option(option->defname))
+			ereport(ERROR,
+					(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+					 errmsg("the mirrors of a schema cannot have option \"%s\"", option->defname)));
 }
 
 static const char *
@@ -444,12 +440,9 @@ bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
 	PreventCommandIfReadOnly("bifang.drop_mirror_schema()");
 	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
 	bifang_foreach (const BifangMirror, m, set->mirrors)
-	{
-		const Oid target = m->target;
-
-		if (get_rel_name(target) != NULL && bifang_owns_relation(target, GetUserId()))
-			bifang_target_set_options(target, list_make1(bifang_option_change("read_only", NULL)));
-	}
+		if (get_rel_name(m->target) != NULL && bifang_owns_relation(m->target, GetUserId()))
+			bifang_target_set_options(m->target,
+									  list_make1(bifang_option_change("read_only", NULL)));
 	bifang_set_end(set);
 	PG_RETURN_VOID();
 }
