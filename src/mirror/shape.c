@@ -399,10 +399,10 @@ has_base(const BfSourceColumn *c, uint32_t typid, int32_t typmod, bool is_array)
 
 bool
 bf_column_leaves_base(const BfSourceColumn *old, const BfSourceColumn *now, uint32_t typid,
-					  int32_t typmod, bool is_array)
+					  int32_t typmod, bool is_array, bool leaves_collation)
 {
 	return old != NULL && has_base(old, typid, typmod, is_array) &&
-		   !has_base(now, typid, typmod, is_array);
+		   (leaves_collation || !has_base(now, typid, typmod, is_array));
 }
 
 /* The lower bits of a numeric's modifier are its scale, with a sign. */

@@ -191,10 +191,11 @@ bf_shape_has_dropped(const BfSourceShape *now, const BfSourceLeaf *leaf, bool by
 /* If nothing has changed since release 0.3 stored `old`, gives `now` its targets and returns true.
  */
 extern bool bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now);
-/* Was this the base type of the source's domain, while the source has another base type or modifier
- * now? For an array, `typid` is the type of its elements. `old` may be NULL. */
-extern bool bf_column_leaves_base(const BfSourceColumn *old, const BfSourceColumn *now,
-								  uint32_t typid, int32_t typmod, bool is_array);
+/* Was this the base type of the source's domain, while the source has another base type, modifier
+ * or collation now? For an array, `typid` is the type of its elements. `old` may be NULL. */
+extern bool
+bf_column_leaves_base(const BfSourceColumn *old, const BfSourceColumn *now, uint32_t typid,
+					  int32_t typmod, bool is_array, bool leaves_collation);
 /* Would a column of the same type with this modifier have fewer digits? */
 extern bool bf_column_may_round(const BfSourceColumn *c, bool is_numeric, int32_t typmod);
 

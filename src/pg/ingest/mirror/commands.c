@@ -75,15 +75,19 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 	return found && get_typtype(c.base) != TYPTYPE_COMPOSITE;
 }
 
-/* The stored shape now says that the source had the mirror's type. So the next ingest finds a
- * change of type, and the column follows it. */
+/* The stored shape now says that the source had the mirror's type, modifier and collation. So the
+ * next ingest finds a change of each, and the column follows it. */
 static void
-note_as_source(Oid target, int position, Oid typid)
+note_as_source(Oid target, int at, BifangColumnType type)
 {
 	BifangMirrorSet *set = bifang_single_existing(target);
 	BifangMirror *m = linitial(set->mirrors);
+	const Oid collation =
+		OidIsValid(type.collation) ? type.collation : get_typcollation(type.typid);
 
-	m->has.stored = bifang_shape_with(m->has.stored, position, "type", psprintf("%u", typid));
+	m->has.stored = bifang_shape_with(m->has.stored, at, "type", psprintf("%u", type.typid));
+	m->has.stored = bifang_shape_with(m->has.stored, at, "typmod", psprintf("%d", type.typmod));
+	m->has.stored = bifang_shape_with(m->has.stored, at, "collation", psprintf("%u", collation));
 	bifang_single_store(set);
 }
 
@@ -131,11 +135,12 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 
 		if (att == NULL || !without_type(set, att, object, &type))
 			continue;
-		if (source != NULL && (source->typid == att->atttypid || source->base == att->atttypid))
+		if (source != NULL &&
+			(source->typid == att->atttypid || source->base == bifang_element_of(att->atttypid)))
 		{
 			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
 			take_order(m, source, object, &type);
-			note_as_source(m->target, position, type.typid);
+			note_as_source(m->target, position, type);
 		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
 								NameStr(att->attname), get_rel_name(m->target),

@@ -70,7 +70,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
-								type_is_array(had.typid))))
+								type_is_array(had.typid), follows_collation(p, had, old, c))))
 		return;
 	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && !follows_collation(p, had, old, c) &&

@@ -392,7 +392,13 @@ sub single_replaced_types
 	app(q{ALTER DOMAIN counts ADD CHECK (true); ALTER TABLE prices ALTER p TYPE numeric(9,3), ALTER ps TYPE numeric(9,3)[], ALTER c TYPE numeric[];
 		DROP DOMAIN cents; INSERT INTO prices VALUES (1, 1.125, '{1.125}', '{1.5}')});
 	gives(sql(q{SELECT FROM bifang.ingest('of_prices'); TABLE of_prices}), '1|1.125|{1.125}|{1.5}', 'also if only the digits change, and in arrays');
-	return sql('DROP FOREIGN TABLE of_mail, of_prices');
+	app(q{CREATE TYPE gone AS ENUM ('1'); CREATE DOMAIN one_gone AS gone; CREATE DOMAIN short AS varchar(9); CREATE DOMAIN checked AS text;
+		CREATE TABLE words (id int PRIMARY KEY, e gone, s short, c checked, es one_gone[]); INSERT INTO words VALUES (1)});
+	sql(q{SELECT bifang.create_mirror('shop.words', 'public.of_words', 'lake')});
+	app(q{ALTER DOMAIN checked ADD CHECK (true); ALTER TABLE words ALTER e TYPE text COLLATE "POSIX", ALTER s TYPE varchar(9) COLLATE "POSIX", ALTER c TYPE checked COLLATE "POSIX",
+		ALTER es TYPE int[] USING NULL; DROP DOMAIN short, one_gone; DROP TYPE gone});
+	gives(sql(q{SELECT FROM bifang.ingest('of_words'); SELECT collation for (e), collation for (s), collation for (c), pg_typeof(es) FROM of_words}), '"POSIX"|"POSIX"|"POSIX"|integer[]', 'or only the collation');
+	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
 sub single
