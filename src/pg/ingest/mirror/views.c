@@ -140,6 +140,10 @@ find_uses(Node *node, void *arg)
 	if (cast != NULL &&
 		!can_coerce_type(1, &(Oid){exprType(cast)}, &(Oid){exprType(node)}, COERCION_IMPLICIT))
 		uses->casts = lappend_oid(uses->casts, exprType(node));
+	/* A type such as citext becomes text without a function, and then compares otherwise. */
+	if (IsA(node, RelabelType) && exprType(node) == TEXTOID &&
+		getBaseType(exprType((Node *) ((RelabelType *) node)->arg)) >= FirstGenbkiObjectId)
+		uses->casts = lappend_oid(uses->casts, TEXTOID);
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_uses, uses);

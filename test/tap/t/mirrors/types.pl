@@ -122,7 +122,10 @@ sub views
 	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ casts/gx), 'rounded', 'a warning names a view whose implicit cast now rounds');
 	app('DROP TABLE vb; CREATE TABLE vb (id numeric(9,2) PRIMARY KEY, e citext, city varchar(5))');
 	like(ingest() . sql($warnings), qr/column\ "n".*now\ read\ "city"/x, "$kind: and a column of views that another table fills from another name");
-	sql('DROP VIEW rounded, exact');
+	sql(q{DROP VIEW rounded, exact; CREATE VIEW in_rome AS SELECT id FROM vb WHERE city = 'rome'; CREATE VIEW lowered AS SELECT lower(e), city FROM vb; SELECT bifang.forget_warnings('vb')});
+	app('ALTER TABLE vb ALTER city TYPE citext');
+	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ casts/gx), 'in_rome', 'and a view that compares a new citext column as text');
+	sql('DROP VIEW in_rome, lowered');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
