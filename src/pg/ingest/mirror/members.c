@@ -106,10 +106,41 @@ may_rename(const Members *x, const BifangMirror *m, const BifangSourceTable *t)
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
+static void
+warn_of_values(void *name)
+{
+	ereport(WARNING, (errmsg("a mirror gets excluded values of table \"%s\"", (char *) name),
+					  errhint("Exclude the root or the name that it has now, or their column.")));
+}
+
+/* A table may have taken the mirror's name, or become a partition. Its exclusions count only for
+ * the columns that the mirror lacks, because kept rows may have the only copy of the others. */
+static void
+take_exclusions(BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now)
+{
+	const List *known = m->source == now->relid ? m->partitions : NIL;
+	const List *tables = list_append_unique_oid(bifang_shape_leaf_oids(now), now->relid);
+
+	bifang_foreach_oid (relid, list_difference_oid(tables, known))
+	{
+		BifangMirror *former = former_mirror(set, relid);
+		List *names = former != NULL && former != m ? bifang_exclude_left_out(former) : NIL;
+		bool shows = former != NULL && former->state == BIFANG_MIRROR_LEFT_OUT;
+
+		m->has.left_out = list_concat_unique(m->has.left_out, names);
+		bifang_foreach (String, name, names)
+			shows |= get_attnum(m->target, strVal(name)) > 0;
+		if (shows && former->source != m->source && m->state != BIFANG_MIRROR_LEFT_OUT &&
+			!bifang_is_excluded(set, m->name, NULL))
+			(void) bifang_mirror_attempt(&(BifangRun){.set = set}, m->target, warn_of_values,
+										 pstrdup(former->name));
+	}
+}
+
 /* No mirror loses a source here that another table may look for. A table that has been a partition
  * may come back to its dropped mirror. Returns the new mirrors. */
 static List *
-name_tables(const Members *x)
+name_tables(const Members *x, bool is_same)
 {
 	List *added = NIL;
 
@@ -123,9 +154,6 @@ name_tables(const Members *x)
 
 		if (is_own && former != NULL && former->source != t->relid)
 			(void) inherit(n->mirror, former);
-		else if (!is_own && n->mirror != NULL && former != NULL)
-			n->mirror->has.left_out =
-				list_concat_unique(n->mirror->has.left_out, bifang_exclude_left_out(former));
 		else if (n->mirror == NULL && may_rename(x, former, t))
 		{
 			former->name = pstrdup(t->name);
@@ -134,6 +162,8 @@ name_tables(const Members *x)
 		}
 		else if (n->mirror == NULL)
 			added = lappend(added, n->mirror = inherit(new_mirror(x->set, t->name), former));
+		if (!is_same || !is_own)
+			take_exclusions(x->set, n->mirror, bifang_shape_parse(t->json));
 	}
 	return added;
 }
@@ -248,7 +278,7 @@ bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables,
 		if (n->table == NULL || n->table->relid != m->source)
 			bifang_mirror_cancel_copy(set, m);
 	}
-	set->mirrors = list_concat(set->mirrors, name_tables(&x));
+	set->mirrors = list_concat(set->mirrors, name_tables(&x, is_same));
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
 		const NameEntry *n = entry_of(&x, m->name);

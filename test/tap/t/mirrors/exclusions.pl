@@ -70,6 +70,20 @@ sub attached
 	return is(followed('g_'), 'g_root(id) g_root1(id)', "$kind: nor when the table is detached again");
 }
 
+sub brought_along
+{
+	my $root = '(id int PRIMARY KEY, pw text) PARTITION BY LIST (id)';
+
+	tables(qw(h_first h_second h_hidden h_plain));
+	app(join q{;}, map { "CREATE TABLE h_$_ $root" } qw(old other));
+	call(q{exclude => '{h_first.pw, h_second.pw, h_hidden}'});
+	ingest();
+	app("CREATE TABLE h_new $root; UPDATE h_plain SET id = 2; ALTER TABLE h_old ATTACH PARTITION h_plain FOR VALUES IN (2);" . join q{;},
+		map { "ALTER TABLE h_$_->[0] ATTACH PARTITION h_$_->[1] FOR VALUES IN (1)" } [qw(new first)], [qw(old second)], [qw(other hidden)]);
+	is(followed('h_'), 'h_new(id) h_old(id pw) h_other(id pw)', "$kind: a new root leaves out the excluded column of a table that is attached");
+	return is(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name ~ '^h_' ORDER BY table_name}) =~ /excluded\ values\ of\ table\ "(\w+)/gx), 'h_second h_hidden', "$kind: and a mirror that gets excluded values warns");
+}
+
 sub moved
 {
 	tables(qw(d_away d_first d_second));
@@ -181,7 +195,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&attached, \&moved, \&replaced, \&later_call, $kind eq 'local' ? (\&at_random, \&before_update) : ();
+	$_->() for \&first_call, \&detached, \&attached, \&brought_along, \&moved, \&replaced, \&later_call, $kind eq 'local' ? (\&at_random, \&before_update) : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
