@@ -378,10 +378,6 @@ attach(Oid relid, Parsing p)
 	(void) find_uses((Node *) query, &uses);
 	bifang_foreach_oid (typid, p.definition->uses.casts)
 		uses.casts = list_delete_oid(uses.casts, typid);
-	if (uses.casts != NIL)
-		ereport(WARNING, (errmsg("view \"%s\" casts the new type of a mirror's column to %s",
-								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts))),
-						  errhint("Create the view again, unless you want that cast.")));
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
@@ -392,6 +388,10 @@ attach(Oid relid, Parsing p)
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
+	if (uses.casts != NIL)
+		ereport(WARNING, (errmsg("view \"%s\" casts the new type of a mirror's column to %s",
+								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts))),
+						  errhint("Create the view again, unless you want that cast.")));
 }
 
 void
