@@ -334,6 +334,12 @@ bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan
 
 	if (error != NULL && error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION)
 	{
+		/* The source has not checked the kept rows against a new key, or a key of another type. */
+		if (p->needs_empty)
+			ereport(WARNING,
+					(errmsg("the mirror of table \"%s\" loses kept rows with equal keys",
+							p->shape->name),
+					 errhint("Older snapshots of the mirror have them until they expire.")));
 		restoring.how = BIFANG_WRITING_MISSING;
 		error = bifang_attempt(restore, &restoring);
 	}

@@ -267,6 +267,17 @@ sub replaced_partitions
 	return like(warnings_of('anew'), qr/may\ lack\ the\ last/x, "$kind: a key that passes between two dropped partitions gives a warning");
 }
 
+sub later_keys
+{
+	app("CREATE TABLE $_ (id int, v int) PARTITION BY LIST (id); CREATE TABLE ${_}1 PARTITION OF $_ FOR VALUES IN (1); CREATE TABLE ${_}2 PARTITION OF $_ FOR VALUES IN (2);
+		INSERT INTO $_ VALUES (1, 1), (1, 2), (2, 1)") for qw(narrow wide);
+	ingest();
+	sql("ALTER FOREIGN TABLE copy.$_ OPTIONS (dropped_partitions 'keep')") for qw(narrow wide);
+	for ('DROP TABLE narrow1, wide1', 'ALTER TABLE narrow ADD PRIMARY KEY (id); ALTER TABLE wide ADD PRIMARY KEY (id, v)') { app($_); ingest(); }
+	is(ids('wide') . warnings_of('wide'), '1 1 2', "$kind: kept rows get a new key");
+	return like(ids('narrow') . warnings_of('narrow'), qr/\A1\ 2\D.*equal\ keys/sx, "$kind: with a warning if it does not tell them apart");
+}
+
 sub vague_partitions
 {
 	app(q{CREATE TABLE vague (id int) PARTITION BY LIST (id); CREATE TABLE vague0 PARTITION OF vague DEFAULT PARTITION BY LIST (id);
@@ -380,7 +391,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
