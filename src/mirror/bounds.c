@@ -7,6 +7,7 @@
 
 #include "base/ascii.h"
 #include "base/text.h"
+#include "mirror/renumber.h"
 
 #define LIST_BEGIN "FOR VALUES IN ("
 #define RANGE_BEGIN "FOR VALUES FROM ("
@@ -274,12 +275,14 @@ bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSour
 
 	for (const char *at; (at = strchr(condition, BF_BOUND_COLUMN_BEGIN)) != NULL;)
 	{
+		const BfSourceColumn *was;
 		const BfSourceColumn *c;
 
 		BF_TRY(bf_buffer_append(out, condition, (size_t) (at - condition), err));
-		c = bf_bound_column(old, at, &condition);
-		c = c != NULL ? bf_shape_column_named(now, c->name) : NULL;
-		if (c == NULL)
+		was = bf_bound_column(old, at, &condition);
+		c = was != NULL ? bf_column_successor(old, now, was) : NULL;
+		/* A rename keeps the type, and with it the meaning of the constants. */
+		if (c == NULL || (strcmp(c->name, was->name) != 0 && c->typid != was->typid))
 		{
 			out->len = start;
 			return BF_OK;

@@ -37,8 +37,7 @@ bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *
 /* Reads the column at a BF_BOUND_COLUMN_BEGIN of a condition. NULL: the shape lacks it. */
 extern const BfSourceColumn *
 bf_bound_column(const BfSourceShape *shape, const char *at, const char **behind);
-/* Appends the condition for the columns of the same names in `now`, or nothing if one is missing.
- */
+/* Appends the condition for its columns' successors (renumber.h), or nothing if one has none. */
 extern BfStatus
 bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now,
 				   BfBuffer *out, BfError *err) BF_MUST_CHECK;

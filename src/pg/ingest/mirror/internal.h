@@ -39,7 +39,7 @@ extern void bifang_bounds_delete(const char *condition, const BfSourceShape *sha
 /* Compiles the condition for ExecQual(), with a row of the mirror as the scan tuple. */
 extern ExprState *
 bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target);
-/* Rewrites the condition for the columns of the same names in another shape. NULL gives NULL. */
+/* Gives the columns of the condition their numbers in another shape. NULL gives NULL. */
 extern char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 

@@ -278,6 +278,20 @@ sub later_keys
 	return like(ids('narrow') . warnings_of('narrow'), qr/\A1\ 2\D.*equal\ keys/sx, "$kind: with a warning if it does not tell them apart");
 }
 
+sub renamed_partition_key
+{
+	app(q{CREATE TABLE called (k int, id int) PARTITION BY LIST (k); CREATE TABLE called1 PARTITION OF called FOR VALUES IN (1);
+		CREATE TABLE called2 PARTITION OF called FOR VALUES IN (2); INSERT INTO called VALUES (1, 1), (2, 2)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.called OPTIONS (dropped_partitions 'keep')});
+	app('DROP TABLE called1');
+	ingest();
+	lose_slot();
+	app('ALTER TABLE called RENAME k TO land; UPDATE called SET id = 3');
+	ingest();
+	return is(sql('SELECT land, id FROM copy.called ORDER BY 1'), "1|1\n2|3", "$kind: kept rows stay if the partition key is renamed while the slot is lost");
+}
+
 sub vague_partitions
 {
 	app(q{CREATE TABLE vague (id int) PARTITION BY LIST (id); CREATE TABLE vague0 PARTITION OF vague DEFAULT PARTITION BY LIST (id);
@@ -391,7 +405,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&renamed_partition_key, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
