@@ -187,7 +187,7 @@ extern int64
 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
 				   Relation target, BifangRowFn take, void *arg);
 
-/* The same for rows in an inbox, under the shape's OID. */
+/* The same for rows in an inbox, under the shape's OID. Their texts are of the mirror's types. */
 extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows,
 							 Relation target, BifangRowFn take, void *arg);
 

@@ -10,6 +10,7 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirror/replay.h"
+#include "pg/server/host.h"
 #include "pg/server/progress.h"
 
 #define LOCKED_PAUSE_MS 20
@@ -143,7 +144,16 @@ void
 bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows, Relation target,
 				 BifangRowFn take, void *arg)
 {
-	Reading reading = reading_of(r, shape, target, take, arg);
+	BfSourceShape own = *shape;
+	Reading reading;
 
+	own.columns = bifang_copy_bytes(shape->columns, (Size) own.n_columns * sizeof *own.columns);
+	for (BfSourceColumn *c = own.columns; c < own.columns + own.n_columns; c++)
+		if (c->target > 0)
+		{
+			c->typid = TupleDescAttr(RelationGetDescr(target), c->target - 1)->atttypid;
+			c->typmod = TupleDescAttr(RelationGetDescr(target), c->target - 1)->atttypmod;
+		}
+	reading = reading_of(r, &own, target, take, arg);
 	bifang_inbox_visit(rows, shape->relid, take_chunk, &reading);
 }

@@ -49,6 +49,10 @@ sub bounds
 	sql(q{CREATE TABLE exact (n numeric(4,1), id int) PARTITION BY RANGE (n); CREATE TABLE exact1 PARTITION OF exact FOR VALUES FROM (0) TO (1);
 		CREATE TABLE exact2 PARTITION OF exact FOR VALUES FROM (1) TO (2); INSERT INTO exact VALUES (0.9, 1), (1.1, 2); CREATE FOREIGN TABLE rounded (n numeric(4,0), id int) SERVER lake});
 	sql(q{SELECT bifang.create_mirror('exact', 'rounded')});
+	sql(q{CREATE TABLE whole (id int, n int) PARTITION BY LIST (id); CREATE TABLE whole1 PARTITION OF whole FOR VALUES IN (1); CREATE TABLE whole2 PARTITION OF whole FOR VALUES IN (2);
+		INSERT INTO whole VALUES (1, 5), (2, 6); CREATE FOREIGN TABLE cents (id int, n numeric(4,2)) SERVER lake OPTIONS (dropped_partitions 'keep')});
+	sql($_) for q{SELECT bifang.create_mirror('whole', 'cents')}, 'DROP TABLE whole1', q{SELECT bifang.ingest('cents')}, 'TRUNCATE whole2';
+	is(sql(q{SELECT FROM bifang.ingest('cents'); TABLE cents; DROP FOREIGN TABLE cents}), '1|5.00', 'a copy keeps values that the type of the source cannot read');
 	return is(sql(q{DROP TABLE exact1; SELECT FROM bifang.ingest('rounded'); SELECT id FROM rounded; DROP FOREIGN TABLE rounded}), 2, 'a mirror that rounds its values across a bound');
 }
 
