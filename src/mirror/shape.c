@@ -67,6 +67,15 @@ bf_shape_column_named(const BfSourceShape *shape, const char *name)
 	return NULL;
 }
 
+const BfSourceColumn *
+bf_shape_source_of(const BfSourceShape *shape, int32_t target)
+{
+	for (int32_t i = 0; shape != NULL && target > 0 && i < shape->n_columns; i++)
+		if (shape->columns[i].target == target)
+			return &shape->columns[i];
+	return NULL;
+}
+
 const BfSourceLeaf *
 bf_shape_leaf(const BfSourceShape *shape, uint32_t relid)
 {

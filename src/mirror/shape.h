@@ -146,6 +146,8 @@ extern void bf_shape_order_leaf(const BfSourceShape *shape, BfSourceLeaf *leaf, 
 extern BfSourceColumn *bf_shape_column(const BfSourceShape *shape, int32_t attnum);
 extern BfSourceColumn *bf_shape_column_named(const BfSourceShape *shape, const char *name);
 extern const BfSourceLeaf *bf_shape_leaf(const BfSourceShape *shape, uint32_t relid);
+/* The column that fills this column of the mirror, or NULL. `shape` may be NULL. */
+extern const BfSourceColumn *bf_shape_source_of(const BfSourceShape *shape, int32_t target);
 
 /* The attribute numbers of the columns that identify a row in the WAL. There may be none. */
 extern BfSourceIds bf_shape_key(const BfSourceShape *shape);

@@ -56,22 +56,35 @@ follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn 
 			   (OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid));
 }
 
+/* A column that was kept for a view may get another source. Its former one tells whether the owner
+ * has chosen its type. */
 static void
 plan_type(const Planning *p, BifangPlannedColumn *column)
 {
 	const BfSourceColumn *c = column->source;
 	const BfSourceColumn *old = p->old != NULL ? bf_shape_column(p->old, c->attnum) : NULL;
+	const BfSourceColumn *former = bf_shape_source_of(p->old, column->attnum);
 	const bool is_key = list_member_ptr(p->plan->key, column);
 	const BifangColumnType had = column->type;
 	BifangColumnType wanted;
 
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
+	if (former != NULL && p->set->release != BF_MIRRORS_0_4)
+		old = former;
 	if (p->keeps_definition && column->attnum != 0 &&
 		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
 								type_is_array(had.typid), follows_collation(p, had, old, c))))
+	{
+		if (p->old != NULL && (former == NULL || former->attnum != c->attnum) &&
+			(had.typid != c->typid || had.typmod != c->typmod))
+			ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" casts its new source to %s",
+									 column->name, get_rel_name(p->mirror->target),
+									 format_type_with_typemod(had.typid, had.typmod)),
+							  errhint("For another type, drop the column and add it again.")));
 		return;
+	}
 	/* The mirror's owner has declared the column with the source's type. */
 	if (p->keeps_definition && !is_key && !follows_collation(p, had, old, c) &&
 		had.typid == c->typid && had.typmod == c->typmod)

@@ -404,6 +404,19 @@ sub single_replaced_types
 	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
+sub single_replaced_columns
+{
+	return if $kind ne 'local';
+	app('CREATE TABLE stock (id int PRIMARY KEY, a int, b int, c int); INSERT INTO stock VALUES (1)');
+	sql(q{SELECT bifang.create_mirror('shop.stock', 'public.of_stock', 'lake'); CREATE VIEW public.in_stock AS SELECT a, b, c FROM of_stock});
+	app('ALTER TABLE stock ADD new_a numeric DEFAULT 1.5, DROP c');
+	sql(q{SELECT bifang.ingest('of_stock')});
+	app('ALTER TABLE stock DROP a, DROP b, ADD b numeric DEFAULT 2.5, ADD c numeric DEFAULT 3; ALTER TABLE stock RENAME new_a TO a');
+	gives(sql(q{SELECT FROM bifang.ingest('of_stock'); TABLE in_stock}), '1.5|2.5|3', 'a column under a view gets the type of the one that replaces its source');
+	gives(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}) =~ /column\ "(\w+)"\ of\ mirror\ "of_stock"\ casts/gx), 'c', 'or a warning, if it had no source meanwhile');
+	return sql('DROP FOREIGN TABLE of_stock CASCADE');
+}
+
 sub single
 {
 	return if $kind ne 'local';
@@ -476,7 +489,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
