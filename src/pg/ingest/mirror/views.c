@@ -29,6 +29,7 @@
 #include "rewrite/rewriteHandler.h"
 #include "rewrite/rewriteSupport.h"
 #include "utils/builtins.h"
+#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
@@ -144,6 +145,9 @@ find_uses(Node *node, void *arg)
 	if (IsA(node, RelabelType) && exprType(node) == TEXTOID &&
 		getBaseType(exprType((Node *) ((RelabelType *) node)->arg)) >= FirstGenbkiObjectId)
 		uses->casts = lappend_oid(uses->casts, TEXTOID);
+	/* A numeric loses digits beside a constant that was cast for a former float. */
+	if (IsA(node, FuncExpr) && ((FuncExpr *) node)->funcid == F_FLOAT8_NUMERIC)
+		uses->casts = lappend_oid(uses->casts, FLOAT8OID);
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_uses, uses);

@@ -125,7 +125,12 @@ sub views
 	sql(q{DROP VIEW rounded, exact; CREATE VIEW in_rome AS SELECT id FROM vb WHERE city = 'rome'; CREATE VIEW lowered AS SELECT lower(e), city FROM vb; SELECT bifang.forget_warnings('vb')});
 	app('ALTER TABLE vb ALTER city TYPE citext');
 	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ casts/gx), 'in_rome', 'and a view that compares a new citext column as text');
-	sql('DROP VIEW in_rome, lowered');
+	app('DROP TABLE vb; CREATE TABLE vb (id numeric(9,2) PRIMARY KEY, e citext, city citext, price float8, share float8)');
+	ingest();
+	sql(q{CREATE VIEW gross AS SELECT price * 1.1 FROM vb; CREATE VIEW shares AS SELECT share * 1.1 AS more, price FROM vb; SELECT bifang.forget_warnings('vb')});
+	app('ALTER TABLE vb ALTER price TYPE numeric(9,2)');
+	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ casts/gx), 'gross', 'or computes with a new numeric column as a float');
+	sql('DROP VIEW in_rome, lowered, gross, shares');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
