@@ -137,7 +137,7 @@ bifang_set_end(BifangMirrorSet *set)
 /* ---- arguments ---- */
 
 static void
-check_options(const BifangMirrorSet *set)
+check_options(const BifangMirrorSet *set, const List *former)
 {
 	List *options;
 
@@ -151,6 +151,11 @@ check_options(const BifangMirrorSet *set)
 			ereport(ERROR,
 					(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 					 errmsg("the mirrors of a schema cannot have option \"%s\"", option->defname)));
+	bifang_foreach_node (DefElem, option, former)
+		if (bifang_option_in(options, option->defname) == NULL)
+			ereport(WARNING,
+					(errmsg("only the present mirrors keep option \"%s\"", option->defname),
+					 errhint("Pass it again, or drop it with ALTER FOREIGN TABLE.")));
 }
 
 static const char *
@@ -308,6 +313,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 {
 	BifangMirrorSet *set;
 	BifangMirroring asked;
+	const List *former;
 	bool has_changed;
 	Oid schema;
 
@@ -330,6 +336,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	has_changed = !equal(set->asked.exclude, asked.exclude) ||
 				  (set->asked.options != 0 && !bifang_json_equal(DatumGetJsonbP(set->asked.options),
 																 DatumGetJsonbP(asked.options)));
+	former = set->asked.options != 0 ? bifang_set_options(set) : NIL;
 	set->schema = schema;
 	set->asked = asked;
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0 ||
@@ -338,7 +345,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 		set->owner = GetUserId();
 	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
 		give_own_slot(set);
-	check_options(set);
+	check_options(set, former);
 	if (has_changed || asked.admit != NIL)
 		bifang_copies_cancel(set);
 	bifang_run(&(BifangRun){.set = set}, meet_source);
