@@ -247,6 +247,16 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			column->source->target = column->attnum;
 	for (int i = 0; i < p->shape->n_columns; i++)
 		follow_labels(m, p, &p->shape->columns[i]);
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
+		if (c->is_retyped && bifang_type_family(get_atttype(m->target, c->attnum)) !=
+								 bifang_type_family(c->type.typid))
+			ereport(
+				WARNING,
+				(errmsg("the kept rows of mirror \"%s\" get the new type of column \"%s\" from "
+						"their text",
+						get_rel_name(m->target), c->name),
+				 errhint(
+					 "The USING clause and the time zone of the migration do not reach them.")));
 	/* Then a leaf with the OID of a kept one is another table. */
 	for (int i = 0; seems_restored(m, p->shape) && i < p->shape->n_leaves; i++)
 		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, p->shape->leaves[i].relid, "false");

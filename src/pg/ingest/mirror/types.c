@@ -280,3 +280,12 @@ bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape)
 			return true;
 	return false;
 }
+
+Oid
+bifang_type_family(Oid typid)
+{
+	typid = getBaseType(bifang_element_of(getBaseType(typid)));
+	if (typid == INT2OID || typid == INT4OID)
+		return INT8OID;
+	return typid == VARCHAROID ? TEXTOID : type_is_enum(typid) ? ANYENUMOID : typid;
+}

@@ -23,13 +23,11 @@
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "parser/analyze.h"
-#include "parser/parse_coerce.h"
 #include "parser/parse_type.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
 #include "rewrite/rewriteSupport.h"
 #include "utils/builtins.h"
-#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
@@ -105,7 +103,7 @@ bifang_views_on(Oid relid)
 typedef struct Uses
 {
 	List *calls; /* the functions that are not built in, once for each call or operator */
-	List *casts; /* the result types of the casts that the parser would not make by itself */
+	List *types; /* bifang_type_family() of each column that an expression uses */
 } Uses;
 
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
@@ -128,26 +126,13 @@ static bool
 find_uses(Node *node, void *arg)
 {
 	Uses *uses = arg;
-	const Node *cast = NULL;
 
-	if (node == NULL)
+	if (node == NULL || (IsA(node, TargetEntry) && IsA(((TargetEntry *) node)->expr, Var)))
 		return false;
-	if (IsA(node, CoerceViaIO))
-		cast = (Node *) ((CoerceViaIO *) node)->arg;
-	else
+	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
-	if (IsA(node, FuncExpr) && ((FuncExpr *) node)->funcformat == COERCE_EXPLICIT_CAST)
-		cast = linitial(((FuncExpr *) node)->args);
-	if (cast != NULL &&
-		!can_coerce_type(1, &(Oid){exprType(cast)}, &(Oid){exprType(node)}, COERCION_IMPLICIT))
-		uses->casts = lappend_oid(uses->casts, exprType(node));
-	/* A type such as citext becomes text without a function, and then compares otherwise. */
-	if (IsA(node, RelabelType) && exprType(node) == TEXTOID &&
-		getBaseType(exprType((Node *) ((RelabelType *) node)->arg)) >= FirstGenbkiObjectId)
-		uses->casts = lappend_oid(uses->casts, TEXTOID);
-	/* A numeric loses digits beside a constant that was cast for a former float. */
-	if (IsA(node, FuncExpr) && ((FuncExpr *) node)->funcid == F_FLOAT8_NUMERIC)
-		uses->casts = lappend_oid(uses->casts, FLOAT8OID);
+	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref))
+		uses->types = lappend_oid(uses->types, bifang_type_family(exprType(node)));
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_uses, uses);
@@ -378,10 +363,9 @@ attach(Oid relid, Parsing p)
 
 	error_context_stack = &context;
 	query = parse_somehow(p);
-	/* The text of a view spells out its implicit casts, which may round a new type's values. */
 	(void) find_uses((Node *) query, &uses);
-	bifang_foreach_oid (typid, p.definition->uses.casts)
-		uses.casts = list_delete_oid(uses.casts, typid);
+	bifang_foreach_oid (typid, p.definition->uses.types)
+		uses.types = list_delete_oid(uses.types, typid);
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
@@ -392,10 +376,12 @@ attach(Oid relid, Parsing p)
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
-	if (uses.casts != NIL)
-		ereport(WARNING, (errmsg("view \"%s\" casts the new type of a mirror's column to %s",
-								 get_rel_name(relid), format_type_be(linitial_oid(uses.casts))),
-						  errhint("Create the view again, unless you want that cast.")));
+	/* The text of a view spells out the casts that the parser chose for the former types. */
+	if (uses.types != NIL)
+		ereport(WARNING, (errmsg("view \"%s\" was made for the former type of a mirror's column",
+								 get_rel_name(relid)),
+						  errhint("Create the view again, because it keeps its casts and the types "
+								  "of its constants.")));
 }
 
 void

@@ -279,6 +279,8 @@ sub later_keys
 	sql("ALTER FOREIGN TABLE copy.$_ OPTIONS (dropped_partitions 'keep')") for qw(narrow wide);
 	for ('DROP TABLE narrow1, wide1', 'ALTER TABLE narrow ADD PRIMARY KEY (id); ALTER TABLE wide ADD PRIMARY KEY (id, v)') { app($_); ingest(); }
 	is(ids('wide') . warnings_of('wide'), '1 1 2', "$kind: kept rows get a new key");
+	app('ALTER TABLE wide ALTER v TYPE numeric USING v / 100.0');
+	like(ingest() . warnings_of('wide'), qr/new\ type\ of\ column\ "v"/x, "$kind: and a new type, with a warning that USING misses them");
 	return like(ids('narrow') . warnings_of('narrow'), qr/\A1\ 2\D.*equal\ keys/sx, "$kind: with a warning if it does not tell them apart");
 }
 
