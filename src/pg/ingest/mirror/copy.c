@@ -162,7 +162,6 @@ bifang_copy_create_table(BifangCopy *c)
 static Oid
 replace_definition(BifangCopy *c)
 {
-	const BifangRun *r = c->run;
 	Relation rel = table_open(c->target, NoLock);
 
 	bifang_delete_all_rows(rel, &bifang_mirror_writes);
@@ -170,9 +169,9 @@ replace_definition(BifangCopy *c)
 	if (c->plan->needs_empty)
 		bifang_flush_own_rows(c->target);
 	if (c->plan->alters && c->bytes > BIFANG_SMALL_COPY_BYTES &&
-		bifang_shadow_is_possible(c->target, bifang_set_rules(r->set)->keeps_definition))
+		bifang_shadow_is_possible(c->target, bifang_set_rules(c->run->set)->keeps_definition))
 		return c->shadow = bifang_shadow_begin(c->plan, c->target);
-	bifang_target_alter(r, c->plan, c->target);
+	bifang_target_alter(c->run, c->plan, c->target);
 	return c->target;
 }
 
@@ -294,7 +293,6 @@ void
 bifang_copy_rows(void *copy)
 {
 	BifangCopy *c = copy;
-	const BifangMirrorSet *set = c->run->set;
 	BifangMirror m = *c->mirror;
 	BifangIdentitySwitch before;
 
@@ -308,11 +306,11 @@ bifang_copy_rows(void *copy)
 	}
 	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
 	before = bifang_become_owner(c->target);
-	if (bifang_set_rules(set)->follows_schema && !m.has.by_names &&
+	if (bifang_set_rules(c->run->set)->follows_schema && !m.has.by_names &&
 		bifang_mirror_shape(&m) != NULL && bifang_mirror_shape(&m)->relid != m.source)
 		bifang_mirror_warn_of_new_source(&m, m.name);
 	bifang_kept_rows_choose(&m);
-	c->plan = bifang_plan(set, &m, c->json);
+	c->plan = bifang_plan(c->run->set, &m, c->json);
 	if (is_whole(c))
 		copy_all(c, &m);
 	else

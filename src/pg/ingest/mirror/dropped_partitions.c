@@ -142,18 +142,20 @@ has_rows(Oid target, const BfSourceShape *shape, const char *condition)
 
 /* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
  * them from another partition, such as the default one. */
-void
+bool
 bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
 {
 	const char *bounds = bifang_bounds_of_all(p->shape, leaves, target);
+	const char *shared = psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true");
+	const bool found = has_rows(target, p->shape, shared);
 
-	if (has_rows(target, p->shape,
-				 psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true")))
+	if (found)
 		ereport(WARNING,
 				(errmsg("mirror \"%s\" may keep rows that its source has removed",
 						get_rel_name(target)),
 				 errhint("A copy keeps all rows within the bounds of dropped partitions, also "
 						 "those that came from another partition, such as the default one.")));
+	return found;
 }
 
 void
@@ -168,7 +170,7 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 
 		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, leaf, replaced);
 		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, replaced, p->kept), p->shape, target);
-		bifang_warn_of_shared_bounds(target, p, list_make1_oid(leaf));
+		(void) bifang_warn_of_shared_bounds(target, p, list_make1_oid(leaf));
 	}
 	if (condition != NULL && bf_kept_may_meet(p->kept, condition) &&
 		!has_rows(target, p->shape, condition))
@@ -265,7 +267,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
-	bifang_warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
+	(void) bifang_warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

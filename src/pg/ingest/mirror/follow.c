@@ -197,6 +197,8 @@ record(const Following *f)
 	m->has.pending = f->leaves.pending;
 	m->has.copied_under = m->has.copied = NIL;
 	f->run->rows += f->replay.n_changes;
+	if (f->leaves.needs_copy)
+		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);
 }
 
 /* A worker gives this warning once for each mirror. */

@@ -67,6 +67,7 @@ typedef struct BifangLeafChanges
 
 	/* Results. */
 	bool is_routed;
+	bool needs_copy;	  /* a whole one, once the changes are applied */
 	List *counted;		  /* the leaves whose changes count */
 	List *pending;		  /* those that need a copy */
 	const char *doubtful; /* a condition for the rows that need wary routing; NULL: none does */
@@ -80,8 +81,8 @@ extern void bifang_partitions_follow(const BifangRun *r, BifangMirror *m, Bifang
 extern void
 bifang_partitions_route(const BifangLeafChanges *leaves, BifangReplay *replay, Relation target);
 
-/* dropped_partitions.c: warns if the mirror has kept rows within the bounds of these leaves. */
-extern void bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves);
+/* dropped_partitions.c: warns and returns true if kept rows are within the leaves' bounds. */
+extern bool bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves);
 
 /* cast.c */
 

@@ -157,6 +157,17 @@ sub returning_partitions
 	return;
 }
 
+sub rebuilt_partition
+{
+	app(q{CREATE TABLE re (id int) PARTITION BY RANGE (id); CREATE TABLE re1 PARTITION OF re FOR VALUES FROM (0) TO (10); INSERT INTO re VALUES (1), (1), (2)});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE copy.re OPTIONS (dropped_partitions 'keep')});
+	app('INSERT INTO re VALUES (3), (4); CREATE TABLE re2 AS SELECT id FROM re WHERE id IN (1, 3); DROP TABLE re1; ALTER TABLE re ATTACH PARTITION re2 FOR VALUES FROM (0) TO (20)');
+	ingest();
+	is(ids('re'), '1 1 2 3 4', "$kind: without a key, a new partition does not double the rows that it has taken from a dropped one");
+	return like(warnings_of('re'), qr/may\ keep\ rows/x, "$kind: and the mirror warns of the shared bounds");
+}
+
 # The value 'infinity' makes the mirror hold its changes.
 sub held_partition
 {
@@ -411,7 +422,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&renamed_partition_key, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&rebuilt_partition, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&renamed_partition_key, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
