@@ -241,23 +241,27 @@ typedef struct Parsing
 } Parsing;
 
 /* A constant of a former enum gets the new type. For another former type, or if the enum's columns
- * get different types, its place decides. */
+ * get different types, its place decides. The parser may name a column after the type, so an OID
+ * is not enough. */
 static void
 retype_constant(TypeCast *cast, const Parsing *p)
 {
-	const Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
+	Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
 	const Oid element = bifang_element_of(typid);
 	List *now = NIL;
 
 	for (int i = 0; i < list_length(p->retyped); i += 2)
 		if (bifang_element_of(list_nth_oid(p->retyped, i)) == element)
 			now = list_append_unique_oid(now, bifang_element_of(list_nth_oid(p->retyped, i + 1)));
-	if (now != NIL)
-		cast->typeName =
-			makeTypeNameFromOid(!type_is_enum(element) || list_length(now) > 1 ? UNKNOWNOID
-								: element != typid ? get_array_type(linitial_oid(now))
-												   : linitial_oid(now),
-								-1);
+	if (now == NIL)
+		return;
+	typid = element != typid ? get_array_type(linitial_oid(now)) : linitial_oid(now);
+	if (!type_is_enum(element) || list_length(now) > 1)
+		typid = UNKNOWNOID;
+	bifang_foreach (FormData_pg_type, t,
+					bifang_system_rows(TypeRelationId, TypeOidIndexId, Anum_pg_type_oid, typid))
+		cast->typeName = makeTypeNameFromNameList(list_make2(
+			makeString(get_namespace_name(t->typnamespace)), makeString(NameStr(t->typname))));
 }
 
 /* A stored view has a cast at each string constant, where its author usually wrote none, and an

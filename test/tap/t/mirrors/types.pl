@@ -137,6 +137,12 @@ sub views
 	app('ALTER TABLE vb ALTER day TYPE timestamp, ALTER qty TYPE bigint');
 	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'late', 'or has a constant of the former type, unless that is only a smaller integer');
 	sql('DROP VIEW late, doubled');
+	app(q{ALTER TABLE vb ADD p priority; INSERT INTO vb (id, p) VALUES (1, 'low'), (2, 'high')});
+	ingest();
+	sql(q{CREATE VIEW first AS SELECT min(p) FROM (SELECT p FROM vb UNION ALL SELECT NULL) u});
+	app(q{CREATE TYPE urgency AS ENUM ('high', 'low'); ALTER TABLE vb ALTER p TYPE urgency USING p::text::urgency});
+	ingest();
+	gives(sql('TABLE first; DROP VIEW first'), 'high', 'a constant without a column name gets the new type');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
