@@ -284,7 +284,9 @@ bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape)
 Oid
 bifang_type_family(Oid typid)
 {
-	typid = getBaseType(bifang_element_of(getBaseType(typid)));
+	typid = getBaseType(typid);
+	if (type_is_array(typid))
+		return get_array_type(bifang_type_family(get_element_type(typid)));
 	if (typid == INT2OID || typid == INT4OID)
 		return INT8OID;
 	return typid == VARCHAROID ? TEXTOID : type_is_enum(typid) ? ANYENUMOID : typid;

@@ -102,8 +102,9 @@ bifang_views_on(Oid relid)
 
 typedef struct Uses
 {
-	List *calls; /* the functions that are not built in, once for each call or operator */
-	List *types; /* bifang_type_family() of each column that an expression uses */
+	List *calls;	/* the functions that are not built in, once for each call or operator */
+	List *types;	/* bifang_type_family() of each column that an expression uses */
+	bool has_union; /* or INTERSECT or EXCEPT, which also cast a bare column of their branches */
 } Uses;
 
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
@@ -127,8 +128,10 @@ find_uses(Node *node, void *arg)
 {
 	Uses *uses = arg;
 
-	if (node == NULL || (IsA(node, TargetEntry) && IsA(((TargetEntry *) node)->expr, Var)))
+	if (node == NULL ||
+		(IsA(node, TargetEntry) && IsA(((TargetEntry *) node)->expr, Var) && !uses->has_union))
 		return false;
+	uses->has_union |= IsA(node, SetOperationStmt);
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
 	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref))
@@ -368,8 +371,6 @@ attach(Oid relid, Parsing p)
 	error_context_stack = &context;
 	query = parse_somehow(p);
 	(void) find_uses((Node *) query, &uses);
-	bifang_foreach_oid (typid, p.definition->uses.types)
-		uses.types = list_delete_oid(uses.types, typid);
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
@@ -381,7 +382,7 @@ attach(Oid relid, Parsing p)
 	error_context_stack = context.previous;
 	bifang_become_again(before);
 	/* The text of a view spells out the casts that the parser chose for the former types. */
-	if (uses.types != NIL)
+	if (!equal(uses.types, p.definition->uses.types))
 		ereport(WARNING, (errmsg("view \"%s\" was made for the former type of a mirror's column",
 								 get_rel_name(relid)),
 						  errhint("Create the view again, because it keeps its casts and the types "

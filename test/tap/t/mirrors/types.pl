@@ -143,6 +143,14 @@ sub views
 	app(q{CREATE TYPE urgency AS ENUM ('high', 'low'); ALTER TABLE vb ALTER p TYPE urgency USING p::text::urgency});
 	ingest();
 	gives(sql('TABLE first; DROP VIEW first'), 'high', 'a constant without a column name gets the new type');
+	app('ALTER TABLE vb ADD tag varchar(9), ADD fee float8, ADD rate float8');
+	ingest();
+	sql(q{CREATE VIEW tagged AS SELECT id FROM vb WHERE tag LIKE 'a%'; CREATE VIEW fees AS SELECT fee FROM vb UNION ALL SELECT NULL;
+		CREATE VIEW crossed AS SELECT rate * 3 AS a, price * 3 AS b FROM vb; SELECT bifang.forget_warnings('vb')});
+	app('ALTER TABLE vb ALTER tag TYPE text[] USING ARRAY[tag], ALTER fee TYPE numeric, ALTER rate TYPE numeric, ALTER price TYPE float8');
+	my %named = map { $_ => 1 } (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx;
+	gives(join(q{ }, sort keys %named), 'crossed fees tagged', "a warning also tells of columns that take each other's types, of a UNION, and of a new array");
+	sql('DROP VIEW tagged, fees, crossed');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
