@@ -285,13 +285,7 @@ static void
 drop_column(const Planning *p, BifangPlannedColumn *column)
 {
 	column->is_dropped = !bifang_column_is_used(p->mirror->target, column->attnum);
-	if (column->is_dropped)
-		return;
-	p->plan->needs_copy = true;
-	ereport(WARNING,
-			(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it has no source any more",
-					column->name, get_rel_name(p->mirror->target)),
-			 errhint("Drop what depends on the column, and then the column.")));
+	p->plan->needs_copy |= !column->is_dropped;
 }
 
 /* A column that has a name of its own keeps it. */
@@ -522,6 +516,14 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	{
 		if (column->source != NULL)
 			plan_type(&p, column);
+		else if (!column->is_dropped && !column->is_computed &&
+				 (p.old != NULL ? bf_shape_source_of(p.old, column->attnum) != NULL
+								: !p.keeps_definition))
+			ereport(
+				WARNING,
+				(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it has no source any more",
+						column->name, get_rel_name(m->target)),
+				 errhint("Drop what depends on the column, and then the column.")));
 		plan->alters |= column->attnum == 0 || column->is_dropped || column->is_retyped ||
 						strcmp(column->name, column->old_name) != 0;
 	}

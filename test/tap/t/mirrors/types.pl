@@ -439,6 +439,7 @@ sub single_replaced_columns
 	app('ALTER TABLE stock DROP a, DROP b, ADD b numeric DEFAULT 2.5, ADD c numeric DEFAULT 3; ALTER TABLE stock RENAME new_a TO a');
 	gives(sql(q{SELECT FROM bifang.ingest('of_stock'); TABLE in_stock}), '1.5|2.5|3', 'a column under a view gets the type of the one that replaces its source');
 	gives(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}) =~ /column\ "(\w+)"\ of\ mirror\ "of_stock"\ casts/gx), 'c', 'or a warning, if it had no source meanwhile');
+	unlike(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}), qr/"[ab]"\ of\ mirror\ "of_stock"\ is\ NULL/x, 'no warning calls a replaced column NULL');
 	return sql('DROP FOREIGN TABLE of_stock CASCADE');
 }
 
