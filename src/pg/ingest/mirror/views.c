@@ -244,19 +244,20 @@ typedef struct Parsing
 } Parsing;
 
 /* A constant of a former enum gets the new type. For another former type, or if the enum's columns
- * get different types, its place decides. The parser may name a column after the type, so an OID
- * is not enough. */
+ * get different types, its place decides; only a number cannot do without its type. The parser may
+ * name a column after the type, so an OID is not enough. */
 static void
 retype_constant(TypeCast *cast, const Parsing *p)
 {
 	Oid typid = LookupTypeNameOid(NULL, cast->typeName, true);
 	const Oid element = bifang_element_of(typid);
+	const Node *value = (Node *) &((A_Const *) cast->arg)->val;
 	List *now = NIL;
 
 	for (int i = 0; i < list_length(p->retyped); i += 2)
 		if (bifang_element_of(list_nth_oid(p->retyped, i)) == element)
 			now = list_append_unique_oid(now, bifang_element_of(list_nth_oid(p->retyped, i + 1)));
-	if (now == NIL)
+	if (now == NIL || IsA(value, Integer) || IsA(value, Float))
 		return;
 	typid = element != typid ? get_array_type(linitial_oid(now)) : linitial_oid(now);
 	if (!type_is_enum(element) || list_length(now) > 1)
@@ -277,10 +278,7 @@ retype_constants(Node *node, void *parsing)
 	if (node == NULL)
 		return false;
 	if (IsA(node, TypeCast) && IsA(((TypeCast *) node)->arg, A_Const))
-	{
 		retype_constant((TypeCast *) node, parsing);
-		return false;
-	}
 	if (IsA(node, A_Expr) && (test->kind == AEXPR_OP_ANY || test->kind == AEXPR_OP_ALL) &&
 		IsA(test->rexpr, A_ArrayExpr) && ((A_ArrayExpr *) test->rexpr)->elements != NIL &&
 		equal(test->name, list_make1(makeString(test->kind == AEXPR_OP_ANY ? "=" : "<>"))))

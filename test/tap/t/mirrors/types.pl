@@ -150,7 +150,10 @@ sub views
 	app('ALTER TABLE vb ALTER tag TYPE text[] USING ARRAY[tag], ALTER fee TYPE numeric, ALTER rate TYPE numeric, ALTER price TYPE float8');
 	my %named = map { $_ => 1 } (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx;
 	gives(join(q{ }, sort keys %named), 'crossed fees tagged', "a warning also tells of columns that take each other's types, of a UNION, and of a new array");
-	sql('DROP VIEW tagged, fees, crossed');
+	sql(q{DROP VIEW tagged, fees, crossed; CREATE VIEW paid AS SELECT id FROM vb WHERE p = 'low' AND id > 0 AND share > 0.5});
+	app('UPDATE vb SET share = 1; ALTER TABLE vb ALTER p TYPE priority USING p::text::priority, ALTER id TYPE numeric(12,2), ALTER share TYPE numeric');
+	ingest();
+	gives(troubles_of_mirrors() . sql('TABLE paid; DROP VIEW paid'), '1.00', 'numbers keep their types while other constants get new ones');
 	app('DROP TABLE va, vb');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
