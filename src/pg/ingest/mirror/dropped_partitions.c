@@ -220,16 +220,17 @@ follow_labels(BifangMirror *m, BifangPlan *p, const BfSourceColumn *now)
 			check_inner_labels(m->target, p, &old->columns[i], now);
 }
 
+/* The leaves that have stayed. Without a key, a new one may get kept rows a second time. */
 static List *
-stayed_leaves(BifangMirror *m, const BfSourceShape *now)
+doubtful_leaves(BifangMirror *m, const BifangPlan *p)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
-	List *stayed = NIL;
+	List *leaves = NIL;
 
-	for (int i = 0; old != NULL && i < now->n_leaves; i++)
-		if (!bf_shape_has_dropped(old, &now->leaves[i], m->has.by_names))
-			stayed = lappend_oid(stayed, now->leaves[i].relid);
-	return stayed;
+	for (int i = 0; old != NULL && i < p->shape->n_leaves; i++)
+		if (p->key == NIL || !bf_shape_has_dropped(old, &p->shape->leaves[i], m->has.by_names))
+			leaves = lappend_oid(leaves, p->shape->leaves[i].relid);
+	return leaves;
 }
 
 BifangInbox *
@@ -267,7 +268,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
-	(void) bifang_warn_of_shared_bounds(m->target, p, stayed_leaves(m, p->shape));
+	(void) bifang_warn_of_shared_bounds(m->target, p, doubtful_leaves(m, p));
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

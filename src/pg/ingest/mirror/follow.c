@@ -226,7 +226,6 @@ warn_of_copies(void *arg)
 static void
 record_failure(Following *f, const ErrorData *error)
 {
-	BifangRun *r = f->run;
 	BifangMirror *m = f->mirror;
 
 	if (error->sqlerrcode == BIFANG_NEEDS_COPY || bifang_row_cast_has_failed(f->replay.cast) ||
@@ -234,16 +233,16 @@ record_failure(Following *f, const ErrorData *error)
 		(ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_DATA_EXCEPTION && f->plan != NULL &&
 		 (f->plan->key == NIL || f->is_altering)))
 	{
-		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
+		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);
 		if (f->plan != NULL && bf_shape_lacks_identity(f->plan->shape))
-			(void) bifang_mirror_attempt(r, m->target, warn_of_copies, f);
+			(void) bifang_mirror_attempt(f->run, m->target, warn_of_copies, f);
 		return;
 	}
-	bifang_round_note_failure(r, m, error, GetCurrentTimestamp());
-	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
-	bifang_held_add(m, r->upstream->inbox, f->json);
+	bifang_round_note_failure(f->run, m, error, GetCurrentTimestamp());
+	bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_WAITING);
+	bifang_held_add(m, f->run->upstream->inbox, f->json);
 	if (m->held_bytes > HELD_BYTES_MAX && m->trouble.failures > 1)
-		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_OUTDATED);
+		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);
 }
 
 /* Its source is gone, so no copy can mend the mirror, and no catalog tells of its last DDL. */

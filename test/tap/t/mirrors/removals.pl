@@ -165,7 +165,13 @@ sub rebuilt_partition
 	app('INSERT INTO re VALUES (3), (4); CREATE TABLE re2 AS SELECT id FROM re WHERE id IN (1, 3); DROP TABLE re1; ALTER TABLE re ATTACH PARTITION re2 FOR VALUES FROM (0) TO (20)');
 	ingest();
 	is(ids('re'), '1 1 2 3 4', "$kind: without a key, a new partition does not double the rows that it has taken from a dropped one");
-	return like(warnings_of('re'), qr/may\ keep\ rows/x, "$kind: and the mirror warns of the shared bounds");
+	like(warnings_of('re'), qr/may\ keep\ rows/x, "$kind: and the mirror warns of the shared bounds");
+	app('DROP TABLE re2; CREATE TABLE re3 PARTITION OF re FOR VALUES FROM (20) TO (30)');
+	ingest();
+	sql(q{SELECT bifang.forget_warnings('copy.re')});
+	app('CREATE TABLE re4 PARTITION OF re FOR VALUES FROM (0) TO (5); TRUNCATE re3');
+	ingest();
+	return like(warnings_of('re'), qr/may\ keep\ rows/x, "$kind: also if the partition comes while a copy is due");
 }
 
 # The value 'infinity' makes the mirror hold its changes.
