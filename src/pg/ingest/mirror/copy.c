@@ -227,12 +227,11 @@ copy_all(BifangCopy *c, BifangMirror *m)
 static void
 delete_old_rows(const BifangCopy *c)
 {
-	const BfSourceShape *shape = c->plan->shape;
-	const char *condition = bifang_bounds_of_some(shape, c->leaves, c->target);
+	const char *condition = bifang_bounds_of_some(c->plan->shape, c->leaves, c->target);
 
 	if (condition == NULL)
-		bifang_upstream_refuse_changed(shape);
-	bifang_bounds_delete(condition, shape, c->target);
+		bifang_upstream_refuse_changed(c->plan->shape);
+	bifang_bounds_delete(condition, c->plan->shape, c->target);
 }
 
 /* Their rows may have the keys of kept rows. */
