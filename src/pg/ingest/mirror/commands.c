@@ -40,8 +40,7 @@ PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 
 /* ---- types ---- */
 
-/* Returns the type without its enum or domains, if `object` is among those, or is their extension.
- */
+/* Returns the type without its enum or domains, if `object` is one of them or their extension. */
 static bool
 without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress object,
 			 BifangColumnType *out)

@@ -51,8 +51,7 @@ static Fit
 fit_of(Oid typid, BfSourceTexts labels)
 {
 	Fit fit = type_is_enum(typid) ? FIT_ALL : FIT_NONE;
-	bool is_first = true;
-	float4 last = 0;
+	const FormData_pg_enum *last = NULL;
 
 	for (int i = 0; fit != FIT_NONE && i < labels.n; i++)
 	{
@@ -63,10 +62,9 @@ fit_of(Oid typid, BfSourceTexts labels)
 			fit = FIT_SOME;
 			continue;
 		}
-		if (!is_first && row->enumsortorder < last)
+		if (last != NULL && row->enumsortorder < last->enumsortorder)
 			fit = FIT_NONE;
-		last = row->enumsortorder;
-		is_first = false;
+		last = row;
 	}
 	return fit;
 }
