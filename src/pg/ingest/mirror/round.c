@@ -96,11 +96,13 @@ is_reconciled(const BifangRun *r, const BifangSourceTables *tables)
 			bifang_json_equal(bifang_mirror_shape(m)->json, bifang_source_json(tables, m->source)));
 }
 
+/* The answer must not change between reading and applying. */
 static bool
 is_retried(const BifangRun *r, const BifangMirror *m)
 {
 	return m->state == BIFANG_MIRROR_WAITING &&
-		   (m->trouble.failures == 0 || m->trouble.retry_at <= GetCurrentTimestamp() ||
+		   (m->trouble.failures == 0 ||
+			m->trouble.retry_at <= GetCurrentTransactionStartTimestamp() ||
 			r->runner == BIFANG_RUNNER_CALLER);
 }
 
