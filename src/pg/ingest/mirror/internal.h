@@ -268,7 +268,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
 /* Returns the type itself if it is no array. */
 extern Oid bifang_element_of(Oid typid);
-/* Returns one type for all whose values convert and compare alike, such as the integers. */
+/* Returns one type for all whose values convert and compare alike, such as int and bigint. */
 extern Oid bifang_type_family(Oid typid);
 
 /* enums.c */

@@ -287,7 +287,7 @@ bifang_type_family(Oid typid)
 	typid = getBaseType(typid);
 	if (type_is_array(typid))
 		return get_array_type(bifang_type_family(get_element_type(typid)));
-	if (typid == INT2OID || typid == INT4OID)
-		return INT8OID;
-	return typid == VARCHAROID ? TEXTOID : type_is_enum(typid) ? ANYENUMOID : typid;
+	if (type_is_enum(typid))
+		return ANYENUMOID;
+	return typid == VARCHAROID ? TEXTOID : typid == INT4OID ? INT8OID : typid;
 }
