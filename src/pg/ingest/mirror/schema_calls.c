@@ -153,9 +153,8 @@ check_options(const BifangMirrorSet *set, const List *former)
 					 errmsg("the mirrors of a schema cannot have option \"%s\"", option->defname)));
 	bifang_foreach_node (DefElem, option, former)
 		if (bifang_option_in(options, option->defname) == NULL)
-			ereport(WARNING,
-					(errmsg("only the present mirrors keep option \"%s\"", option->defname),
-					 errhint("Pass it again, or drop it with ALTER FOREIGN TABLE.")));
+			ereport(NOTICE, (errmsg("only the present mirrors keep option \"%s\"", option->defname),
+							 errhint("Pass it again, or drop it with ALTER FOREIGN TABLE.")));
 }
 
 static const char *
