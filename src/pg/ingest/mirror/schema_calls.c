@@ -168,8 +168,6 @@ server_argument(const char *name, bool is_source)
 {
 	BifangOptions o;
 
-	if (name == NULL)
-		return InvalidOid;
 	bifang_server_named(name, &o);
 	if (is_source ? !o.format->database : !o.format->lake || o.remote_catalog)
 		ereport(ERROR,
