@@ -134,7 +134,8 @@ find_uses(Node *node, void *arg)
 	uses->has_union |= IsA(node, SetOperationStmt);
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
-	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref))
+	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref) ||
+		IsA(node, FieldSelect))
 		uses->types = lappend_oid(uses->types, bifang_type_family(exprType(node)));
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)

@@ -146,11 +146,12 @@ sub views
 	app('ALTER TABLE vb ADD tag varchar(9), ADD fee float8, ADD rate float8');
 	ingest();
 	sql(q{CREATE VIEW tagged AS SELECT id FROM vb WHERE tag LIKE 'a%'; CREATE VIEW fees AS SELECT fee FROM vb UNION ALL SELECT NULL;
-		CREATE VIEW crossed AS SELECT rate * 3 AS a, price * 3 AS b FROM vb; SELECT bifang.forget_warnings('vb')});
+		CREATE VIEW crossed AS SELECT rate * 3 AS a, price * 3 AS b FROM vb; CREATE VIEW fields AS SELECT (x).rate * 3 FROM (SELECT vb AS x FROM vb) t;
+		SELECT bifang.forget_warnings('vb')});
 	app('ALTER TABLE vb ALTER tag TYPE text[] USING ARRAY[tag], ALTER fee TYPE numeric, ALTER rate TYPE numeric, ALTER price TYPE float8');
 	my %named = map { $_ => 1 } (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx;
-	gives(join(q{ }, sort keys %named), 'crossed fees tagged', "a warning also tells of columns that take each other's types, of a UNION, and of a new array");
-	sql(q{DROP VIEW tagged, fees, crossed; CREATE VIEW paid AS SELECT id FROM vb WHERE p = 'low' AND id > 0 AND share > 0.5});
+	gives(join(q{ }, sort keys %named), 'crossed fees fields tagged', "a warning also tells of columns that take each other's types, of a UNION, of a row's field, and of a new array");
+	sql(q{DROP VIEW tagged, fees, crossed, fields; CREATE VIEW paid AS SELECT id FROM vb WHERE p = 'low' AND id > 0 AND share > 0.5});
 	app('UPDATE vb SET share = 1; ALTER TABLE vb ALTER p TYPE priority USING p::text::priority, ALTER id TYPE numeric(12,2), ALTER share TYPE numeric');
 	ingest();
 	gives(troubles_of_mirrors() . sql('TABLE paid; DROP VIEW paid'), '1.00', 'numbers keep their types while other constants get new ones');
