@@ -626,8 +626,8 @@ change_table(const Node *command, BifangNotedColumns *before)
 		  bifang_has_any_row(before->relid))))
 	{
 		v = new_values(stmt, before, &a);
-		rewrite = bifang_rewrite_begin(command, before->relid, list_concat(respelled, v.defaults),
-									   v.added);
+		rewrite =
+			bifang_rewrite_begin(stmt, before->relid, list_concat(respelled, v.defaults), v.added);
 		bifang_rewrite_empty(rewrite);
 	}
 	if (rewrite != NULL)

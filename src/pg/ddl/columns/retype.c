@@ -464,8 +464,7 @@ begin_rewrite(const AlterTableStmt *stmt, BifangNotedColumns *table)
 {
 	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(table));
 
-	table->rewrite =
-		bifang_rewrite_begin((const Node *) stmt, table->relid, conversions_of(stmt, table), NIL);
+	table->rewrite = bifang_rewrite_begin(stmt, table->relid, conversions_of(stmt, table), NIL);
 	MemoryContextSwitchTo(caller);
 }
 

@@ -203,14 +203,17 @@ end_file(const BifangRewrite *r)
 }
 
 BifangRewrite *
-bifang_rewrite_begin(const Node *command, Oid relid, const List *values, const List *unread)
+bifang_rewrite_begin(const AlterTableStmt *command, Oid relid, const List *values,
+					 const List *unread)
 {
 	Relation rel = table_open(relid, NoLock);
 	TupleDesc read = CreateTupleDescCopy(RelationGetDescr(rel));
 	BifangRewrite *r = palloc(sizeof *r);
+	AlterTableStmt plain = *command;
 	int level;
 
-	EventTriggerTableRewrite(unconstify(Node *, command), relid,
+	plain.objtype = OBJECT_TABLE; /* the event does not take the tag ALTER FOREIGN TABLE */
+	EventTriggerTableRewrite((Node *) &plain, relid,
 							 unread != NIL ? AT_REWRITE_DEFAULT_VAL : AT_REWRITE_COLUMN_REWRITE);
 	lock_alone(relid);
 	*r = (BifangRewrite){.relid = relid, .head_id = head_now(relid)};

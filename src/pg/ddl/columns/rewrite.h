@@ -14,7 +14,7 @@
 
 #include "postgres.h"
 
-#include "nodes/pg_list.h"
+#include "nodes/parsenodes.h"
 #include "utils/relcache.h"
 
 typedef struct BifangRewrite BifangRewrite;
@@ -25,8 +25,8 @@ extern void bifang_rewrite_check(Relation rel);
 /* `values` has a TargetEntry for each column that gets a new value, which may refer to the row as
  * it is now. The columns in `unread` (AttrNumber) have no value yet. The result lives in the
  * current memory context. */
-extern BifangRewrite *
-bifang_rewrite_begin(const Node *command, Oid relid, const List *values, const List *unread);
+extern BifangRewrite *bifang_rewrite_begin(const AlterTableStmt *command, Oid relid,
+										   const List *values, const List *unread);
 extern void bifang_rewrite_extend(BifangRewrite *r, const List *values);
 extern void bifang_rewrite_empty(const BifangRewrite *r);
 /* Computes the stored generated columns in `generated` (AttrNumber). As in PostgreSQL, other such

@@ -299,8 +299,9 @@ is(sql(q{INSERT INTO widths VALUES (3, false, 9) RETURNING widths::text; ALTER T
 	'a narrower column moves no other');
 
 sql(q{CREATE FUNCTION forbid() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE EXCEPTION ''no rewrite of %'', pg_event_trigger_table_rewrite_oid()::regclass; END';
-	CREATE EVENT TRIGGER guard ON table_rewrite EXECUTE FUNCTION forbid()});
+	CREATE EVENT TRIGGER guard ON table_rewrite WHEN TAG IN ('ALTER TABLE') EXECUTE FUNCTION forbid()});
 like(error_of("ALTER TABLE widths $_"), qr/no rewrite of widths/, "a trigger on table_rewrite stops $_") for 'ALTER a TYPE text', 'ADD d int DEFAULT 1';
+like(error_of('ALTER FOREIGN TABLE widths ALTER a TYPE text'), qr/no rewrite of widths/, 'and ALTER FOREIGN TABLE, under the same tag');
 sql('DROP EVENT TRIGGER guard');
 
 # Format version 3 has defaults of its own.
