@@ -102,9 +102,8 @@ bifang_views_on(Oid relid)
 
 typedef struct Uses
 {
-	List *calls;	/* the functions that are not built in, once for each call or operator */
-	List *types;	/* bifang_type_family() of each column that an expression uses */
-	bool has_union; /* or INTERSECT or EXCEPT, which also cast a bare column of their branches */
+	List *calls; /* the functions that are not built in, once for each call or operator */
+	List *types; /* the family of each column that the view uses, and its modifier if no text */
 } Uses;
 
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
@@ -128,15 +127,15 @@ find_uses(Node *node, void *arg)
 {
 	Uses *uses = arg;
 
-	if (node == NULL ||
-		(IsA(node, TargetEntry) && IsA(((TargetEntry *) node)->expr, Var) && !uses->has_union))
+	if (node == NULL)
 		return false;
-	uses->has_union |= IsA(node, SetOperationStmt);
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
 	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref) ||
 		IsA(node, FieldSelect))
-		uses->types = lappend_oid(uses->types, bifang_type_family(exprType(node)));
+		uses->types = lappend_oid(
+			lappend_oid(uses->types, bifang_type_family(exprType(node))),
+			(Oid) (bifang_type_family(exprType(node)) == TEXTOID ? -1 : exprTypmod(node)));
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_uses, uses);
@@ -380,7 +379,7 @@ attach(Oid relid, Parsing p)
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
-	/* The text of a view spells out the casts that the parser chose for the former types. */
+	/* A view keeps the parser's casts for the former types, and lacks its author's to them. */
 	if (!equal(uses.types, p.definition->uses.types))
 		ereport(WARNING, (errmsg("view \"%s\" was made for the former type of a mirror's column",
 								 get_rel_name(relid)),

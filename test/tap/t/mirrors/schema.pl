@@ -220,7 +220,6 @@ sub bad_values
 	gives(again(q{options => '{"bad_values": "null"}'}) . sql(q{SELECT bifang.reload_mirror('copy.ends'); SELECT * FROM copy.ends WHERE id = 1}), "2\n1||{NULL,2026-01-01}|", 'or makes it NULL');
 	gives((outcome($lake, "SELECT bifang.mirror_schema($arguments, options => '{}')"))[2], qr/NOTICE:\ \ only\ the\ present\ mirrors\ keep\ option\ "bad_values"/x, 'an option that a call omits');
 	app('DELETE FROM ends WHERE id = 1');
-	like(($lake->psql('postgres', "SELECT FROM bifang.mirror_schema($arguments, options => '{}')"))[2], qr/present\ mirrors\ keep\ option\ "bad_values"/x, 'a call that omits the option warns');
 	again(q{options => '{"bad_values": "null"}'});
 	return;
 }
