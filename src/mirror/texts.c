@@ -14,13 +14,23 @@
 #define VERSION_WITH_TID_RANGES 140000
 #define RANGE_SQL "ctid >= '(%u,%u)' AND ctid < '(%u,%u)'"
 
+static BfStatus
+put_quoted(const char *text, char quote, BfBuffer *out, BfError *err)
+{
+	BF_TRY(bf_buffer_append(out, &quote, 1, err));
+	for (const char *p = text; *p != '\0'; p++)
+	{
+		if (*p == quote)
+			BF_TRY(bf_buffer_append(out, p, 1, err));
+		BF_TRY(bf_buffer_append(out, p, 1, err));
+	}
+	return bf_buffer_append(out, &quote, 1, err);
+}
+
 BfStatus
 bf_command_literal(const char *text, BfBuffer *out, BfError *err)
 {
-	BF_TRY(bf_text_put(out, "'", err));
-	for (const char *p = text; *p != '\0'; p++)
-		BF_TRY(*p == '\'' ? bf_text_put(out, "''", err) : bf_buffer_append(out, p, 1, err));
-	return bf_text_put(out, "'", err);
+	return put_quoted(text, '\'', out, err);
 }
 
 static BfStatus
@@ -106,6 +116,21 @@ bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStoredNumbers leaves, 
 										.filenode = (uint32_t) v[1],
 										.toast_filenode = (uint32_t) v[2]};
 	return BF_OK;
+}
+
+BfStatus
+bf_leaf_select_sql(const BfSourceShape *shape, const BfSourceLeaf *leaf, BfBuffer *out,
+				   BfError *err)
+{
+	BF_TRY(bf_text_put(out, "SELECT ", err));
+	for (int32_t i = 0; i < shape->n_columns; i++)
+	{
+		const BfSourceColumn *c = &shape->columns[i];
+
+		BF_TRY(bf_text_put(out, i > 0 ? ", " : "", err));
+		BF_TRY(c->target != 0 ? put_quoted(c->name, '"', out, err) : bf_text_put(out, "NULL", err));
+	}
+	return bf_buffer_printf(out, err, " FROM ONLY %s", leaf->name);
 }
 
 BfStatus

@@ -34,6 +34,9 @@ typedef struct BfStoredNumbers
 extern BfStatus bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStoredNumbers leaves,
 								   BfSourceShape *out, BfError *err) BF_MUST_CHECK;
 
+/* Selects the leaf's rows, with NULL for the columns that have no target. */
+extern BfStatus bf_leaf_select_sql(const BfSourceShape *shape, const BfSourceLeaf *leaf,
+								   BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* The condition for the rows from `first` to before `end`, on a server of that version. */
 extern BfStatus bf_pages_condition(int version, BfHeapPlace first, BfHeapPlace end, BfBuffer *out,
 								   BfError *err) BF_MUST_CHECK;

@@ -30,8 +30,12 @@ TEST(mirror_texts_of_statements)
 {
 	const char *history = "1\t0/3000000\tno target\n\n2\t1/A0\n";
 	uint32_t oids[] = {7, 4000000000};
+	BfSourceColumn selected[] = {{.name = "a\"b", .target = 1}, {.name = "c"}};
 
 	EXPECT_TEXT("'a''b\\'", bf_command_literal, "a'b\\");
+	EXPECT_TEXT("SELECT \"a\"\"b\", NULL FROM ONLY s.t", bf_leaf_select_sql,
+				&(BfSourceShape){.n_columns = 2, .columns = selected},
+				&(BfSourceLeaf){.name = "s.t"});
 	EXPECT_TEXT("'{7,4000000000}'::oid[]", bf_oid_array, (BfSourceIds){2, oids});
 	EXPECT_TEXT("{2,4000000000,-1,3}", bf_columns_array,
 				&(BfSourceShape){.n_columns = 1,

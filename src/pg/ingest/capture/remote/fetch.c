@@ -92,22 +92,6 @@ take_rows(BifangWire *w, const BifangPageRange *f)
 /* ---- chunks ---- */
 
 static char *
-select_sql(const BifangPageRange *f)
-{
-	StringInfoData list;
-
-	initStringInfo(&list);
-	for (int i = 0; i < f->shape->n_columns; i++)
-	{
-		const BfSourceColumn *c = &f->shape->columns[i];
-
-		appendStringInfo(&list, "%s%s", list.len > 0 ? ", " : "",
-						 c->target != 0 ? quote_identifier(c->name) : "NULL");
-	}
-	return psprintf("SELECT %s FROM ONLY %s", list.data, f->leaf->name);
-}
-
-static char *
 pages_sql(const BifangUpstream *u, const BifangPageRange *f)
 {
 	const BfHeapPlace first = {ItemPointerGetBlockNumberNoCheck(&f->first), f->first.ip_posid};
@@ -133,7 +117,7 @@ bool
 bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 {
 	BifangWire *w = &((BifangRemoteSource *) u)->snapshot;
-	const char *select = select_sql(f);
+	const char *select = BIFANG_TEXT(bf_leaf_select_sql, f->shape, f->leaf);
 	const Oid leaf = f->leaf->relid;
 	bool is_same = true;
 
