@@ -25,12 +25,14 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 #define RECORDS_PER_LOOK 4096
+#define COMMIT_LOOK_MS 2
 /* A message must stay below the largest allocation, and a value's text can be twice its size. */
 #define MESSAGE_BYTES_MAX ((Size) 1000 << 20)
 
@@ -163,6 +165,18 @@ name_partition(BifangDecoder *d, TransactionId xid, Oid relid)
 	MemoryContextReset(d->change_cxt);
 }
 
+/* A commit is in the WAL before snapshots see it, above all while it waits for a standby. Its rows
+ * must not be applied under the former catalog, in which a partition may still own their bounds. */
+static void
+await_catalog(const BifangDecoder *d, const ReorderBufferTXN *txn)
+{
+	while (rbtxn_has_catalog_changes(txn) && TransactionIdIsInProgress(txn->xid))
+	{
+		bifang_upstream_give_way(d->upstream);
+		bifang_mirror_pause(COMMIT_LOOK_MS);
+	}
+}
+
 /* A table without a replica identity has a DELETE without a row. */
 static void
 on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
@@ -179,6 +193,7 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 		name_partition(d, txn->xid, RelationGetRelid(rel));
 	if (leaf == NULL)
 		return;
+	await_catalog(d, txn);
 	caller = MemoryContextSwitchTo(d->change_cxt);
 	if (!leaf->is_described)
 		describe(d, rel);

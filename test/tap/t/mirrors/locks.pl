@@ -56,6 +56,16 @@ sql("SELECT pg_cancel_backend(pid) $standby_awaited");
 finish_script($_) for $unseen, $script;
 ok(equal('s'), 'a copy has a commit that waited for its standby');
 
+sql(q{CREATE TABLE v (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE v1 PARTITION OF v FOR VALUES IN (1); CREATE TABLE v2 PARTITION OF v DEFAULT; INSERT INTO v VALUES (1)});
+sql(q{SELECT bifang.create_mirror('v', 'v_m', 'lake')});
+$unseen = start_script($node, 'SET synchronous_commit = on; BEGIN; DROP TABLE v1; INSERT INTO v VALUES (1); COMMIT');
+wait_for("SELECT count(*) = 1 $standby_awaited");
+$script = start_script($node, q{SELECT 'moved', bifang.ingest('v_m'); SELECT nextval('other_id_seq')});
+wait_for(q{SELECT EXISTS (SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT ''moved%' AND wait_event_type = 'Extension') OR is_called FROM other_id_seq});
+sql("SELECT pg_cancel_backend(pid) $standby_awaited");
+finish_script($_) for $unseen, $script;
+is(sql(q{SELECT FROM bifang.ingest('v_m'); TABLE v_m; DROP FOREIGN TABLE v_m}), 1, 'such a commit can move the rows of a dropped partition into the default one');
+
 # ---- the worker
 
 # Returns when the worker has been at every mirror since, or dies if it does not get to the other one.
