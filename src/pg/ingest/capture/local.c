@@ -8,6 +8,7 @@
 
 #include "access/relation.h"
 #include "access/tableam.h"
+#include "access/xact.h"
 #include "access/xlog.h"
 #include "catalog/namespace.h"
 #include "libpq/pqformat.h"
@@ -163,6 +164,7 @@ confirm(BifangUpstream *u)
 
 /* ---- copies ---- */
 
+/* A snapshot does not list its own transaction, which may write the source after the copy. */
 static List *
 begin_snapshot(BifangUpstream *u, int patience_ms)
 {
@@ -172,7 +174,7 @@ begin_snapshot(BifangUpstream *u, int patience_ms)
 	if (!bifang_await_commits(patience_ms < 0))
 		return NIL;
 	l->snap = RegisterSnapshot(GetLatestSnapshot());
-	xids = list_make2_oid(l->snap->xmin, l->snap->xmax);
+	xids = list_make3_oid(l->snap->xmin, l->snap->xmax, GetTopTransactionIdIfAny());
 	for (uint32 i = 0; i < l->snap->xcnt; i++)
 		xids = lappend_oid(xids, l->snap->xip[i]);
 	return xids;

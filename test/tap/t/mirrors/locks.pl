@@ -66,6 +66,21 @@ sql("SELECT pg_cancel_backend(pid) $standby_awaited");
 finish_script($_) for $unseen, $script;
 is(sql(q{SELECT FROM bifang.ingest('v_m'); TABLE v_m; DROP FOREIGN TABLE v_m}), 1, 'such a commit can move the rows of a dropped partition into the default one');
 
+# A lock delays the copy of w, which gets a bad value meanwhile. So the mirror holds its changes beyond the transaction of the copy.
+sql('CREATE SCHEMA held; CREATE TABLE held.w (id int PRIMARY KEY, day date)');
+sql($_) for q{SELECT bifang.mirror_schema('held', 'held_m', 'lake')}, q{SELECT bifang.ingest_schema('held_m')}, 'TRUNCATE held.w';
+said($app, 'BEGIN; LOCK held.w');
+sql('SELECT pg_advisory_lock(1)');
+$script = start_script($node, q{BEGIN; SELECT txid_current(); SELECT pg_advisory_lock(1); SELECT 'own', bifang.ingest_schema('held_m'); INSERT INTO held.w VALUES (2); COMMIT});
+somebody_waits();
+sql($_) for 'SELECT txid_current()', 'SELECT pg_advisory_unlock(1)';
+wait_for(q{SELECT EXISTS (SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT ''own%' AND wait_event_type = 'Extension')});
+said($app, q{INSERT INTO held.w VALUES (1, 'infinity'); COMMIT});
+finish_script($script);
+sql($_) for 'DELETE FROM held.w WHERE id = 1', q{SELECT bifang.ingest_schema('held_m')};
+is(sql('SELECT id FROM held_m.w'), 2, 'a mirror gets what the transaction of its copy has written afterwards');
+sql('DROP SCHEMA held_m CASCADE');
+
 # ---- the worker
 
 # Returns when the worker has been at every mirror since, or dies if it does not get to the other one.
