@@ -37,7 +37,8 @@ typedef struct Following
 	BifangLeafChanges leaves;
 	Oid shadow; /* that is still to be ended */
 	bool is_altering;
-	bool is_filled; /* its rows were written again, with the default of a new column */
+	bool is_filled;	  /* its rows were written again, with the default of a new column */
+	bool is_outdated; /* it needs a whole copy, although its changes are applied */
 	BifangReplay replay;
 } Following;
 
@@ -119,6 +120,11 @@ finish_table(void *arg)
 	f->shadow = InvalidOid;
 	if (f->plan->alters || list_length(f->plan->fields) != f->plan->shape->n_columns)
 		bifang_target_find_fields(f->plan, f->mirror->target);
+	/* A new leaf may have the rows of a dropped one. Without a key, a whole copy matches them. */
+	if (f->plan->key == NIL && f->plan->kept != NULL && f->leaves.added != NIL &&
+		bifang_warn_of_shared_bounds(f->mirror->target, f->plan, f->leaves.added))
+		f->is_outdated =
+			bifang_bounds_of_some(f->plan->shape, f->leaves.added, f->mirror->target) != NULL;
 	bifang_become_again(before);
 }
 
@@ -197,7 +203,7 @@ record(const Following *f)
 	m->has.pending = f->leaves.pending;
 	m->has.copied_under = m->has.copied = NIL;
 	f->run->rows += f->replay.n_changes;
-	if (f->leaves.needs_copy)
+	if (f->is_outdated)
 		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);
 }
 

@@ -135,12 +135,12 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *before = bifang_shape_leaf_oids(old);
 	const List *after = bifang_shape_leaf_oids(p->shape);
 	const List *gone = list_difference_oid(before, after);
-	const List *added = list_difference_oid(after, before);
 	List *stayed = list_difference_oid(list_difference_oid(before, gone), m->has.pending);
 	List *dropped = list_difference_oid(gone, m->has.pending);
 	const List *copied_again = NIL;
 	const List *vague;
 
+	out->added = list_difference_oid(after, before);
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =
 		p->shape->via_root && (out->is_wary || m->has.pending != NIL || !equal(before, after));
@@ -149,7 +149,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 		if (column->source != NULL)
 			column->source->target = column->attnum;
 	/* Without a key or bounds, only a whole copy replaces the kept rows of a leaf that is back. */
-	bifang_foreach_oid (leaf, added)
+	bifang_foreach_oid (leaf, out->added)
 		if (bf_kept_has(p->kept, leaf) &&
 			(p->key == NIL ||
 			 bifang_bounds_of(p->shape, bf_shape_leaf(p->shape, leaf), m->target) == NULL))
@@ -172,10 +172,6 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	if (out->is_routed && (out->counted == NIL || (copied_again != NIL && p->kept != NULL)))
 		bifang_replay_refuse(NO_BOUNDS);
 	out->pending = list_difference_oid(after, out->counted);
-	/* A new leaf may have the rows of a dropped one. Without a key, a whole copy matches them. */
-	if (p->key == NIL && p->kept != NULL && added != NIL &&
-		bifang_warn_of_shared_bounds(m->target, p, added))
-		out->needs_copy = bifang_bounds_of_some(p->shape, added, m->target) != NULL;
 }
 
 static ExprState *

@@ -67,7 +67,7 @@ typedef struct BifangLeafChanges
 
 	/* Results. */
 	bool is_routed;
-	bool needs_copy;	  /* a whole one, once the changes are applied */
+	List *added;		  /* the leaves that are new */
 	List *counted;		  /* the leaves whose changes count */
 	List *pending;		  /* those that need a copy */
 	const char *doubtful; /* a condition for the rows that need wary routing; NULL: none does */
