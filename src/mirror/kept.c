@@ -8,6 +8,16 @@
 
 #define MARK_BYTES sizeof "/* 4294967295 */"
 
+/* If the root has kept its OID, a leaf with the same bounds may well be another table. */
+bool
+bf_kept_leaf_is_gone(const BfSourceShape *old, const BfSourceShape *now, const BfSourceLeaf *leaf,
+					 bool by_bounds)
+{
+	return leaf->n_bounds > 0 &&
+		   (bf_shape_has_dropped(now, leaf, by_bounds) ||
+			(old->relid == now->relid && bf_shape_leaf(now, leaf->relid) == NULL));
+}
+
 BfStatus
 bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out, BfError *err)
 {

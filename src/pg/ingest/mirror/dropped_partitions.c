@@ -113,11 +113,7 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 	for (int i = 0; i < old->n_leaves; i++)
 	{
 		const BfSourceLeaf *leaf = &old->leaves[i];
-		/* If the root has kept its OID, a leaf with the same bounds may well be another table. */
-		const bool is_gone =
-			leaf->n_bounds > 0 &&
-			(bf_shape_has_dropped(p->shape, leaf, m->has.by_names) ||
-			 (old->relid == p->shape->relid && bf_shape_leaf(p->shape, leaf->relid) == NULL));
+		const bool is_gone = bf_kept_leaf_is_gone(old, p->shape, leaf, m->has.by_names);
 		const char *condition = is_gone ? bifang_bounds_of(old, leaf, m->target) : NULL;
 
 		if (is_gone && condition == NULL)
