@@ -159,12 +159,12 @@ sub returning_partitions
 
 sub rebuilt_partition
 {
-	app('CREATE TABLE early (id int) PARTITION BY LIST (id); CREATE TABLE early1 PARTITION OF early FOR VALUES IN (1)');
+	app('CREATE TABLE first_rows (id int) PARTITION BY LIST (id); CREATE TABLE first_rows1 PARTITION OF first_rows FOR VALUES IN (1)');
 	ingest();
-	sql(q{ALTER FOREIGN TABLE copy.early OPTIONS (dropped_partitions 'keep')});
-	app('INSERT INTO early VALUES (1); DROP TABLE early1; CREATE TABLE early2 PARTITION OF early FOR VALUES IN (1, 2); INSERT INTO early VALUES (1), (2)');
+	sql(q{ALTER FOREIGN TABLE copy.first_rows OPTIONS (dropped_partitions 'keep')});
+	app('INSERT INTO first_rows VALUES (1); DROP TABLE first_rows1; CREATE TABLE first_rows2 PARTITION OF first_rows FOR VALUES IN (1, 2); INSERT INTO first_rows VALUES (1), (2)');
 	ingest();
-	is(ids('early'), '1 2', "$kind: without a key, a partition can get its first rows and be rebuilt in one round");
+	is(ids('first_rows'), '1 2', "$kind: without a key, a partition can get its first rows and be rebuilt in one round");
 	app(q{CREATE TABLE re (id int) PARTITION BY RANGE (id); CREATE TABLE re1 PARTITION OF re FOR VALUES FROM (0) TO (10); INSERT INTO re VALUES (1), (1), (2)});
 	ingest();
 	sql(q{ALTER FOREIGN TABLE copy.re OPTIONS (dropped_partitions 'keep')});
