@@ -96,6 +96,9 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 	}
 	if (confirmed > set->applied_lsn)
 		return "The slot was advanced beyond changes that the mirror lacks.";
+	/* The server can miss a table that was created while the slot waited for its first snapshot. */
+	if (set->error != NULL && strstr(set->error, "could not map filen") == set->error)
+		return "The server cannot decode a change, because the slot's catalog lacks its table.";
 	bifang_slot_check_server();
 	return NULL;
 }

@@ -79,6 +79,11 @@ said($app, q{INSERT INTO held.w VALUES (1, 'infinity'); COMMIT});
 finish_script($script);
 sql($_) for 'DELETE FROM held.w WHERE id = 1', q{SELECT bifang.ingest_schema('held_m')};
 is(sql('SELECT id FROM held_m.w'), 2, 'a mirror gets what the transaction of its copy has written afterwards');
+
+# The error needs DDL at a rare moment of the slot's creation, so the test stores it as a follower would.
+my $slot = sql('SELECT slot_name FROM bifang.schema_mirror');
+sql($_) for q{UPDATE bifang.schema_mirror SET error = 'could not map filenode "base/5/1" to relation OID.'}, 'INSERT INTO held.w VALUES (3)', q{SELECT bifang.ingest_schema('held_m')};
+is(sql("SELECT slot_name <> '$slot', error, (SELECT sum(id) FROM held_m.w) FROM bifang.schema_mirror"), 't||5', 'a slot that cannot decode a change is replaced');
 sql('DROP SCHEMA held_m CASCADE');
 
 # ---- the worker
