@@ -427,6 +427,12 @@ sub single_replaced_types
 	app(q{ALTER DOMAIN counts ADD CHECK (true); ALTER TABLE prices ALTER p TYPE numeric(9,3), ALTER ps TYPE numeric(9,3)[], ALTER c TYPE numeric[];
 		DROP DOMAIN cents; INSERT INTO prices VALUES (1, 1.125, '{1.125}', '{1.5}')});
 	gives(sql(q{SELECT FROM bifang.ingest('of_prices'); TABLE of_prices}), '1|1.125|{1.125}|{1.5}', 'also if only the digits change, and in arrays');
+	for ('CREATE DOMAIN fees AS numeric(9,2); ALTER TABLE prices ADD fee fees', 'ALTER DOMAIN fees ADD CHECK (true)', 'ALTER TABLE prices ALTER fee TYPE numeric(9,3); UPDATE prices SET fee = 1.125')
+	{
+		app($_);
+		sql(q{SELECT FROM bifang.ingest('of_prices')});
+	}
+	gives(sql('SELECT fee FROM of_prices'), '1.125', 'or change only after another ingest');
 	app(q{CREATE TYPE gone AS ENUM ('1'); CREATE DOMAIN one_gone AS gone; CREATE DOMAIN short AS varchar(9); CREATE DOMAIN checked AS text;
 		CREATE TABLE words (id int PRIMARY KEY, e gone, s short, c checked, es one_gone[]); INSERT INTO words VALUES (1)});
 	sql(q{SELECT bifang.create_mirror('shop.words', 'public.of_words', 'lake')});
