@@ -315,7 +315,7 @@ bifang_jsonb_by_hand(BifangOut *o, BfView text, Datum *out)
 
 	if (!bf_json_pick(text, &o->members, nodes) || nodes[0].kind < BF_JSON_ARRAY)
 		return false;
-	room = bifang_jsonb_room(nodes, text);
+	room = bf_jsonb_room(nodes, text);
 	/* Twice: the room that one value has not needed serves the next. */
 	if (o->bump->left < room)
 		bifang_bump_reserve(o, o->bump, 2 * room);
