@@ -78,13 +78,12 @@ bifang_server_argument(const char *function, const char *server, BifangOptions *
 }
 
 void
-bifang_name_arguments(const char *function, const char *server, const char *ns, const char *table,
-					  BifangOptions *o)
+bifang_name_arguments(const char *function, FunctionCallInfo fcinfo, BifangOptions *o)
 {
 	bifang_catalog_check_adopted();
-	bifang_server_argument(function, server, o);
-	o->ns = ns;
-	o->table = table;
+	bifang_server_argument(function, NameStr(*PG_GETARG_NAME(0)), o);
+	o->ns = text_to_cstring(PG_GETARG_TEXT_PP(1));
+	o->table = text_to_cstring(PG_GETARG_TEXT_PP(2));
 }
 
 void

@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "fmgr.h"
+
 #include "pg/catalog/option/options.h"
 
 /* Raises 42501 unless the current user has USAGE on it. */
@@ -16,9 +18,9 @@ extern void bifang_server_named(const char *server, BifangOptions *o);
 extern void bifang_server_to_read(const char *server, BifangOptions *o);
 /* The same where the transaction may write. `function` is for messages. */
 extern void bifang_server_argument(const char *function, const char *server, BifangOptions *o);
-/* The same as a foreign table of that server, namespace and name would have them. */
-extern void bifang_name_arguments(const char *function, const char *server, const char *ns,
-								  const char *table, BifangOptions *o);
+/* The same as a foreign table would have them whose server, namespace and name are the call's first
+ * three arguments. */
+extern void bifang_name_arguments(const char *function, FunctionCallInfo fcinfo, BifangOptions *o);
 /* Raises 42501 unless the current user has the rights of its owner. InvalidOid: superusers only. */
 extern void bifang_check_server_owner(Oid serverid);
 

@@ -470,9 +470,7 @@ create_named(FunctionCallInfo fcinfo, BifangNewColumns *columns)
 	BifangOptions o;
 	BifangLakeTable row;
 
-	bifang_name_arguments("bifang.create_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_name_arguments("bifang.create_table()", fcinfo, &o);
 	bifang_refuse_existing(&o, &row);
 	return CStringGetTextDatum(bifang_make_table(
 		&o, columns, PG_ARGISNULL(4) ? NIL : bifang_partition_list(PG_GETARG_ARRAYTYPE_P(4))));

@@ -173,9 +173,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	BifangLakeTable row;
 
-	bifang_name_arguments("bifang.drop_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_name_arguments("bifang.drop_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
 	/* A missing table is reported when it is locked. */
 	if (!bifang_lookup_or_attach(&o, &row) && replace_waiting_drop(&o, PG_GETARG_BOOL(3)))
@@ -271,9 +269,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	const char *catalog;
 
-	bifang_name_arguments("bifang.undrop_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_name_arguments("bifang.undrop_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
 	bifang_check_catalog_owner(&o);
 	bifang_refuse_outside(&o, "bifang.undrop_table()");

@@ -289,9 +289,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	List *left;
 
 	bifang_check_path_role("bifang.register_table");
-	bifang_name_arguments("bifang.register_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_name_arguments("bifang.register_table()", fcinfo, &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
 	BIFANG_CALL(bf_ice_find_to_register, arena, bifang_store_of(&o), location, &metadata_path);

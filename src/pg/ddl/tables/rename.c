@@ -60,9 +60,7 @@ bifang_rename_table(PG_FUNCTION_ARGS)
 	BifangOptions to;
 	BifangLakeTable row;
 
-	bifang_name_arguments("bifang.rename_table()", NameStr(*PG_GETARG_NAME(0)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(1)),
-						  text_to_cstring(PG_GETARG_TEXT_PP(2)), &o);
+	bifang_name_arguments("bifang.rename_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
 	bifang_check_catalog_owner(&o);
 	to = o;
