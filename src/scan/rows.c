@@ -151,3 +151,25 @@ bf_slice_rows(int32_t *rows_max, int32_t n, int32_t n_columns)
 		n = BF_MIN(n, BF_MAX(SLICE_DATUMS / n_columns, SLICE_ROWS_MIN));
 	return n;
 }
+
+int32_t
+bf_scan_views_within(const BfView *views, const uint16_t *list, int32_t first, int32_t n,
+					 int64_t bytes)
+{
+	int64_t total = 0;
+
+	BF_ASSERT(n > 0 && bytes > 0);
+	/* Most slices fit, and this loop has no exit to test. */
+	for (int32_t i = 0; i < n; i++)
+		total += views[list != NULL ? list[i] : first + i].len;
+	if (total <= bytes)
+		return n;
+	total = views[list != NULL ? list[0] : first].len;
+	for (int32_t i = 1; i < n; i++)
+	{
+		total += views[list != NULL ? list[i] : first + i].len;
+		if (total > bytes)
+			return i;
+	}
+	return n;
+}

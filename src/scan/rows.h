@@ -54,5 +54,9 @@ extern BfStatus bf_row_blocks_init(BfArena *a, BfRowBlocks *b, BfError *err) BF_
 extern BfStatus bf_row_blocks_find(BfRowBlocks *b, int64_t source, const char *file, int64_t row,
 								   uint32_t *number, BfError *err) BF_MUST_CHECK;
 extern BfRowBlock bf_row_blocks_at(const BfRowBlocks *b, uint32_t number);
+/* Returns how many of n rows, from the first on, have views of at most `bytes` together; at
+ * least 1. The rows are those in `list`, or without a list all from `first` on. */
+extern int32_t bf_scan_views_within(const BfView *views, const uint16_t *list, int32_t first,
+									int32_t n, int64_t bytes);
 
 #endif

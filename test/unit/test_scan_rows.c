@@ -71,3 +71,16 @@ TEST(scan_slices_grow)
 	EXPECT(bf_slice_rows(&most, 4096, 100) == 256);
 	EXPECT(bf_slice_rows(&most, 7, 100) == 7 && most == 4096);
 }
+
+TEST(scan_views_within)
+{
+	const BfView views[] = {{.len = 50}, {.len = 4}, {.len = 6}, {.len = 1}};
+	const uint16_t list[] = {1, 3};
+
+	EXPECT_EQ(bf_scan_views_within(views, NULL, 0, 4, 61), 4);
+	EXPECT_EQ(bf_scan_views_within(views, NULL, 1, 3, 10), 2);
+	EXPECT_EQ(bf_scan_views_within(views, NULL, 0, 4, 10), 1);
+	EXPECT_EQ(bf_scan_views_within(views, NULL, 0, 1, 10), 1);
+	EXPECT_EQ(bf_scan_views_within(views, list, 0, 2, 5), 2);
+	EXPECT_EQ(bf_scan_views_within(views, list, 0, 2, 4), 1);
+}

@@ -15,6 +15,7 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "scan/rows.h"
 #include "vec/digits.h"
 #include "vec/null_flags.h"
 
@@ -272,24 +273,9 @@ bifang_out_begin(BifangOut *o, const char *file)
 int32
 bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRowNumbers *rows, int64 bytes)
 {
-	int32 n = rows->n;
-	int64 total = 0;
-
-	Assert(n > 0 && bytes > 0);
-	if (o->view == NULL || v->form != BF_VEC_FLAT || n <= 1)
-		return n;
-	for (int32 i = 0; i < n; i++)
-		total += v->data.view[bifang_row(rows, i)].len;
-	if (likely(total <= bytes))
-		return n;
-	total = v->data.view[bifang_row(rows, 0)].len;
-	for (int32 i = 1; i < n; i++)
-	{
-		total += v->data.view[bifang_row(rows, i)].len;
-		if (total > bytes)
-			return i;
-	}
-	return n;
+	if (o->view == NULL || v->form != BF_VEC_FLAT)
+		return rows->n;
+	return bf_scan_views_within(v->data.view, rows->list, rows->first, rows->n, bytes);
 }
 
 /* States of entries. */
