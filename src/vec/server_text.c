@@ -4,6 +4,7 @@
 #include "vec/server_text.h"
 
 #include "base/ascii.h"
+#include "base/text.h"
 
 /* The code unit of the escape at p, `\uXXXX`; -1: none. */
 static int
@@ -44,4 +45,22 @@ bf_json_next_escape(const uint8_t **p, const uint8_t *end, uint32_t *code)
 		return at;
 	}
 	return NULL;
+}
+
+size_t
+bf_replace_invalid(BfView text, const char *replacement, uint8_t *to)
+{
+	const BfView other = {(const uint8_t *) replacement, (uint32_t) strlen(replacement)};
+	size_t len = 0;
+
+	for (uint32_t i = 0; i < text.len;)
+	{
+		const uint32_t n = text.ptr[i] == 0 ? 0 : bf_utf8_length(text.ptr + i, text.len - i);
+		const BfView piece = n > 0 ? (BfView){text.ptr + i, n} : other;
+
+		memcpy(to + len, piece.ptr, piece.len);
+		len += piece.len;
+		i += n > 0 ? n : 1;
+	}
+	return len;
 }

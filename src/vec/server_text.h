@@ -80,5 +80,8 @@ bf_copy_ascii(char *to, const uint8_t *from, uint32_t len)
  * surrogate pair count as one. *code is the character, or 0 for half a pair. Returns NULL if there
  * is no more. */
 extern const uint8_t *bf_json_next_escape(const uint8_t **p, const uint8_t *end, uint32_t *code);
+/* Copies a text, with `replacement` for each byte that is zero or belongs to no character of UTF-8.
+ * `to` has room for as many replacements as the text has bytes. Returns the bytes written. */
+extern size_t bf_replace_invalid(BfView text, const char *replacement, uint8_t *to);
 
 #endif

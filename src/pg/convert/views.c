@@ -70,29 +70,12 @@ bad_text(const BifangOut *o, BfView v)
 static BfView
 replaced_text(BifangOut *o, BfView v)
 {
-	bool utf8 = GetDatabaseEncoding() == PG_UTF8;
 	uint8 *to = MemoryContextAllocHuge(o->bump->cxt, (size_t) v.len * 3 + 1);
-	uint8 *start = to;
+	size_t len = bf_replace_invalid(v, GetDatabaseEncoding() == PG_UTF8 ? "\xef\xbf\xbd" : "?", to);
 
-	for (uint32 i = 0; i < v.len;)
-	{
-		int n = pg_utf_mblen(v.ptr + i);
-
-		if (v.ptr[i] != 0 && i + (uint32) n <= v.len && pg_utf8_islegal(v.ptr + i, n))
-		{
-			memcpy(to, v.ptr + i, (size_t) n);
-			to += n;
-			i += (uint32) n;
-			continue;
-		}
-		memcpy(to, utf8 ? "\xef\xbf\xbd" : "?", utf8 ? 3 : 1);
-		to += utf8 ? 3 : 1;
-		i++;
-	}
-	Assert(to - start <= (ptrdiff_t) v.len * 3);
-	if (to - start > MaxAllocSize - VARHDRSZ)
+	if (len > MaxAllocSize - VARHDRSZ)
 		check_datum_length(o, PG_UINT32_MAX);
-	return (BfView){start, (uint32) (to - start)};
+	return (BfView){to, (uint32) len};
 }
 
 BIFANG_NORETURN static void
