@@ -11,6 +11,8 @@
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
 
+#include "vec/server_typmod.h"
+
 #define N 300
 
 /* One in ten is NULL. */
@@ -301,4 +303,16 @@ TEST(compute_aggregate_with_every_fault)
 	REQUIRE_OK(run_aggregation(test_host()));
 	test_faults_of_kind(TEST_FAULT_ALLOC, run_aggregation, false);
 	test_faults_of_kind(TEST_FAULT_CANCEL, run_aggregation, false);
+}
+
+TEST(feed_numeric_rule)
+{
+	const BfType wide = {.kind = BF_KIND_DECIMAL, .precision = 30, .scale = 2};
+	const BfFeedRule any = bf_feed_numeric_rule(-1);
+	const BfFeedRule exact = bf_feed_numeric_rule(bf_typmod_of_type(wide));
+
+	EXPECT(bf_feed_takes(&any, wide) && bf_feed_takes(&any, BF_TYPE(STRING)));
+	EXPECT(bf_feed_takes(&exact, wide) && !bf_feed_takes(&exact, BF_TYPE(STRING)));
+	EXPECT(!bf_feed_takes(&exact, (BfType){.kind = BF_KIND_DECIMAL, .precision = 30, .scale = 3}));
+	EXPECT(!bf_feed_takes(&exact, (BfType){.kind = BF_KIND_DECIMAL, .precision = 31, .scale = 2}));
 }

@@ -2,6 +2,8 @@
 #include "unit/lib/runner.h"
 #include "vec/server_text.h"
 
+#include "vec/server_typmod.h"
+
 static const char *
 replaced(const char *text, uint32_t len, const char *replacement)
 {
@@ -17,4 +19,23 @@ TEST(vec_replace_invalid)
 	EXPECT_STR(replaced("\xed\xa0\x80-\xc0\x80-\xf4\x90\x80\x80", 11, "."), "...-..-....");
 	EXPECT_STR(replaced("\xff\xf0\x9f\x98\x80", 5, "<>"), "<>\xf0\x9f\x98\x80");
 	EXPECT_STR(replaced("", 0, "?"), "");
+}
+
+TEST(vec_typmods)
+{
+	const BfType money = {.kind = BF_KIND_DECIMAL, .precision = 10, .scale = 2};
+	const int32_t of_money = 655366;
+	const int32_t of_hundreds = 329730; /* numeric(5, -2) */
+
+	EXPECT_EQ(bf_typmod_of_type(money), of_money);
+	EXPECT_EQ(bf_typmod_precision(bf_typmod_of_type(BF_TYPE(UINT64))), 20);
+	EXPECT_EQ(bf_typmod_of_type(BF_TYPE(INT64)), -1);
+	EXPECT_EQ(bf_typmod_of_type((BfType){.kind = BF_KIND_DECIMAL, .precision = 2, .scale = 3}), -1);
+	EXPECT_EQ(bf_typmod_scale(of_hundreds), -2);
+	EXPECT(bf_type_equal(bf_typmod_stored_type(of_money), money));
+	EXPECT_EQ(bf_typmod_stored_type(of_hundreds).kind, BF_KIND_STRING);
+	EXPECT_EQ(bf_typmod_stored_type(-1).kind, BF_KIND_STRING);
+	EXPECT_EQ(bf_typmod_stored_type((39 << 16) + BF_TYPMOD_MIN).kind, BF_KIND_STRING);
+	EXPECT(bf_typmod_takes(-1, 38, 9) && bf_typmod_takes(of_money, 10, 2));
+	EXPECT(!bf_typmod_takes(of_money, 11, 2) && !bf_typmod_takes(of_money, 5, 1));
 }

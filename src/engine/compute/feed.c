@@ -4,6 +4,7 @@
 #include "engine/compute/feed.h"
 
 #include "engine/compute/feed_internal.h"
+#include "vec/server_typmod.h"
 
 BfStatus
 bf_feed_new(BfArena *a, BfProgram *p, const BfFeedRule *rules, int32_t n, BfFeed **out,
@@ -119,4 +120,22 @@ bf_feed_stored_value(const BfFeedRule *rule, int64_t value, BfType type, BfValue
 		case BF_STORE_I128: out->v.i128 = value; return true;
 		default: return false;
 	}
+}
+
+BfFeedRule
+bf_feed_numeric_rule(int32_t typmod)
+{
+	BfFeedRule rule = {.kinds = UINT64_C(1) << BF_KIND_DECIMAL | UINT64_C(1) << BF_KIND_STRING,
+					   .scale = -1,
+					   .precision_max = INT32_MAX,
+					   .bytes = BF_FEED_NUMERIC,
+					   .kind = BF_LANE_BYTES};
+
+	if (typmod < BF_TYPMOD_MIN)
+		return rule;
+	rule.kinds = UINT64_C(1) << BF_KIND_DECIMAL;
+	/* A negative scale stays unsigned, so that it is not taken for "any". */
+	rule.scale = (typmod - BF_TYPMOD_MIN) & 0x7ff;
+	rule.precision_max = bf_typmod_precision(typmod);
+	return rule;
 }

@@ -75,6 +75,9 @@ extern BfStatus bf_feed_new(BfArena *a, BfProgram *p, const BfFeedRule *rules, i
 							BfFeed **out, BfError *err) BF_MUST_CHECK;
 /* Makes the rules for all member lanes of a tree from the first one, which takes their texts. */
 extern void bf_feed_member_rules(const BfMemberTree *tree, BfFeedRule *rules);
+/* The rule for a lane of numerics as bytes. A numeric with a precision (vec/server_typmod.h) takes
+ * only values that need no rounding. */
+extern BfFeedRule bf_feed_numeric_rule(int32_t typmod);
 extern bool bf_feed_takes(const BfFeedRule *rule, BfType type);
 
 /* Begins the program's next batch, with lanes of the rows that count. `reader`: any number that

@@ -14,6 +14,7 @@
 
 #include "vec/iso.h"
 #include "vec/server_numeric.h"
+#include "vec/server_typmod.h"
 
 /* 4713-11-24 BC, PostgreSQL's first instant, and its last date, in Unix terms. */
 #define UNIX_USECS_MIN (MIN_TIMESTAMP + BIFANG_UNIX_USECS)
@@ -188,9 +189,8 @@ bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale)
 static bool
 numeric_fits(BifangOut *o, Datum num)
 {
-	int32 typmod = o->to.typmod - VARHDRSZ;
-	int32 scale = ((typmod & 0x7ff) ^ 1024) - 1024;
-	int32 digits = ((typmod >> 16) & 0xffff) - scale;
+	int32 scale = bf_typmod_scale(o->to.typmod);
+	int32 digits = bf_typmod_precision(o->to.typmod) - scale;
 	Datum rounded = DirectFunctionCall2(numeric_round, num, Int32GetDatum(scale));
 
 	if (o->to.numeric_limit == (Datum) 0)
@@ -220,16 +220,6 @@ bifang_numeric_fit(BifangOut *o, Datum num)
 		bifang_out_of_range(o, DatumGetCString(DirectFunctionCall1(numeric_out, num)));
 	MemoryContextSwitchTo(old);
 	return fitted;
-}
-
-bool
-bifang_numeric_fits_always(const BifangOut *o, int precision, int scale)
-{
-	int32 typmod = o->to.typmod - VARHDRSZ;
-
-	if (o->to.typmod < (int32) VARHDRSZ)
-		return true;
-	return (((typmod & 0x7ff) ^ 1024) - 1024) == scale && ((typmod >> 16) & 0xffff) >= precision;
 }
 
 #define NUMERIC_LOOP(name, make, fit)                                                        \

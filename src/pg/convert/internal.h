@@ -169,8 +169,6 @@ extern void bifang_out_reset(BifangOut *o);
 
 /* Big-endian two's complement of any length, palloc'd; scale 0 .. 16383. */
 extern Datum bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale);
-/* Is every value of decimal(precision, scale) one of the declared type, with the same scale? */
-extern bool bifang_numeric_fits_always(const BifangOut *o, int precision, int scale);
 /* To a declared precision and scale that may not hold the value. */
 extern Datum bifang_numeric_fit(BifangOut *o, Datum num);
 

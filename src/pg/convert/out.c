@@ -18,6 +18,7 @@
 #include "scan/rows.h"
 #include "vec/digits.h"
 #include "vec/null_flags.h"
+#include "vec/server_typmod.h"
 
 #define CHUNK_BYTES ((size_t) 64 * 1024)
 #define KEPT_BYTES_MAX ((size_t) 16 * 1024 * 1024)
@@ -197,10 +198,10 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 		return;
 	}
 	if (o->from.kind == BF_KIND_DECIMAL)
-		fits = bifang_numeric_fits_always(o, o->from.precision, o->from.scale);
+		fits = bf_typmod_takes(o->to.typmod, o->from.precision, o->from.scale);
 	else
-		fits = bifang_numeric_fits_always(
-			o,
+		fits = bf_typmod_takes(
+			o->to.typmod,
 			bf_integer_digits(bf_integer_digits(o->from.kind) > 0 ? o->from.kind : BF_KIND_UINT64),
 			0);
 	c = is_literal || is_by_input(o->field) ? bifang_choose_input()

@@ -14,9 +14,7 @@
 #include "avro/rowcodec.h"
 #include "pg/server/encoding.h"
 #include "vec/batch.h"
-
-#define DECIMAL_PRECISION_MAX 38   /* Iceberg */
-#define NUMERIC_PRECISION_MAX 1000 /* PostgreSQL's typmod */
+#include "vec/server_typmod.h"
 
 /* What IMPORT declares. DECIMAL and UINT64 get a typmod. */
 static const struct
@@ -88,12 +86,6 @@ static const struct
 	{UUIDOID, BF_KIND_UUID},
 };
 
-static int32
-numeric_typmod(int32 precision, int32 scale)
-{
-	return ((precision << 16) | (scale & 0x7ff)) + VARHDRSZ;
-}
-
 bool
 bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
 {
@@ -112,11 +104,7 @@ bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
 		if (default_types[i].kind != t.kind)
 			continue;
 		*typid = default_types[i].typid;
-		if (t.kind == BF_KIND_UINT64)
-			*typmod = numeric_typmod(20, 0);
-		else if (t.kind == BF_KIND_DECIMAL && t.precision >= 1 &&
-				 t.precision <= NUMERIC_PRECISION_MAX && t.scale >= 0 && t.scale <= t.precision)
-			*typmod = numeric_typmod(t.precision, t.scale);
+		*typmod = bf_typmod_of_type(t);
 		return true;
 	}
 	return false;
@@ -129,16 +117,7 @@ leaf_type(Oid typid, int32 typmod, BfType *out)
 	memset(out, 0, sizeof *out);
 	if (typid == NUMERICOID)
 	{
-		int32 precision = ((typmod - VARHDRSZ) >> 16) & 0xffff;
-		int32 scale = (((typmod - VARHDRSZ) & 0x7ff) ^ 1024) - 1024;
-
-		/* No decimal of Iceberg holds all values of these, with their own scales: their text does.
-		 */
-		if (typmod < VARHDRSZ || precision > DECIMAL_PRECISION_MAX || scale < 0 ||
-			scale > precision)
-			*out = BF_TYPE(STRING);
-		else
-			*out = (BfType){.kind = BF_KIND_DECIMAL, .precision = precision, .scale = scale};
+		*out = bf_typmod_stored_type(typmod);
 		return true;
 	}
 	for (int i = 0; i < (int) lengthof(stored_types); i++)

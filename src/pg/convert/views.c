@@ -17,6 +17,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/version.h"
 #include "vec/server_text.h"
+#include "vec/server_typmod.h"
 
 /* ---- values of variable length, one at a time ---- */
 
@@ -410,7 +411,7 @@ view_numeric(BifangOut *o, BfView v)
 	MemoryContext old = MemoryContextSwitchTo(o->bump->cxt);
 	Datum result = bifang_numeric_bytes(v.ptr, v.len, o->from.scale);
 
-	if (!bifang_numeric_fits_always(o, o->from.precision, o->from.scale))
+	if (!bf_typmod_takes(o->to.typmod, o->from.precision, o->from.scale))
 		result = bifang_numeric_fit(o, result);
 	MemoryContextSwitchTo(old);
 	return result;

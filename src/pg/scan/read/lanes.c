@@ -68,21 +68,6 @@ bifang_lane_rule_of_form(const BifangForm *form)
 	return rule;
 }
 
-/* A numeric with a precision takes only values that need no rounding. */
-static BfFeedRule
-rule_of_general(int32 typmod)
-{
-	BfFeedRule rule = {KIND(DECIMAL) | KIND(STRING), .scale = -1, .precision_max = PG_INT32_MAX,
-					   .bytes = BF_FEED_NUMERIC, .kind = BF_LANE_BYTES};
-
-	if (typmod < VARHDRSZ)
-		return rule;
-	rule.kinds = KIND(DECIMAL);
-	rule.scale = (typmod - VARHDRSZ) & 0x7ff;
-	rule.precision_max = (typmod - VARHDRSZ) >> 16;
-	return rule;
-}
-
 static void
 take_lists(Oid type, int32 typmod, BfFeedRule *rule)
 {
@@ -102,7 +87,7 @@ bifang_lane_rule(const BifangColumn *c)
 	BfFeedRule rule = bifang_lane_rule_of_form(&form);
 
 	if (form.type == NUMERICOID && form.kind == BF_LANE_BYTES)
-		rule = rule_of_general(c->typmod);
+		rule = bf_feed_numeric_rule(c->typmod);
 	else
 		rule.precision_max = (c->typmod - VARHDRSZ) >> 16;
 	take_lists(form.type, c->typmod, &rule);
