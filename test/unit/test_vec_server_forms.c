@@ -2,6 +2,7 @@
 #include "unit/lib/runner.h"
 #include "vec/server_text.h"
 
+#include "vec/server_time.h"
 #include "vec/server_typmod.h"
 
 static const char *
@@ -38,4 +39,22 @@ TEST(vec_typmods)
 	EXPECT_EQ(bf_typmod_stored_type((39 << 16) + BF_TYPMOD_MIN).kind, BF_KIND_STRING);
 	EXPECT(bf_typmod_takes(-1, 38, 9) && bf_typmod_takes(of_money, 10, 2));
 	EXPECT(!bf_typmod_takes(of_money, 11, 2) && !bf_typmod_takes(of_money, 5, 1));
+}
+
+TEST(vec_server_times)
+{
+	uint8_t int96[12];
+
+	EXPECT(bf_server_timestamp_us(1) == INT64_C(946684800000001));
+	EXPECT(bf_server_timestamp_us(INT64_MAX - 1) > INT64_MAX);
+	EXPECT(bf_server_timestamp_us(INT64_MAX) == BF_TIME_INFINITY);
+	EXPECT(bf_server_timestamp_us(INT64_MIN) == -BF_TIME_INFINITY);
+	EXPECT(bf_server_date_us(-10957) == 0);
+	EXPECT(bf_server_date_us(INT32_MAX) == BF_TIME_INFINITY);
+	EXPECT(bf_server_date_us(INT32_MIN) == -BF_TIME_INFINITY);
+	bf_store64le(int96, 1999);
+	bf_store32le(int96 + 8, 2440587);
+	EXPECT(bf_int96_us(int96) == INT64_C(-86399999999));
+	bf_store64le(int96, (uint64_t) -1);
+	EXPECT(bf_int96_us(int96) == INT64_C(-86400000001));
 }

@@ -32,6 +32,7 @@
 
 #include "pg/server/encoding.h"
 #include "vec/server_numeric.h"
+#include "vec/server_time.h"
 
 static void
 put_chars(StringInfo s, const char *text, size_t n)
@@ -194,15 +195,8 @@ put_other(BifangOut *o, const BfField *f, BfView v, StringInfo s)
 		case BF_KIND_INT96:
 			if (v.len != 12)
 				break;
-			{
-				bf_i128 ns = (int64) bf_load64le(v.ptr);
-				bf_i128 days = (int32) bf_load32le(v.ptr + 8) - (bf_i128) UNIX_EPOCH_JDATE;
-
-				ns += days * USECS_PER_DAY * 1000;
-				put_date_time(o, TIMESTAMPOID, ns / 1000 - (ns % 1000 < 0),
-							  MIN_TIMESTAMP + BIFANG_UNIX_USECS,
-							  (bf_i128) END_TIMESTAMP + BIFANG_UNIX_USECS - 1, s);
-			}
+			put_date_time(o, TIMESTAMPOID, bf_int96_us(v.ptr), MIN_TIMESTAMP + BIFANG_UNIX_USECS,
+						  (bf_i128) END_TIMESTAMP + BIFANG_UNIX_USECS - 1, s);
 			return;
 		case BF_KIND_DECIMAL:
 			text = DatumGetCString(DirectFunctionCall1(

@@ -17,6 +17,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/version.h"
 #include "vec/server_text.h"
+#include "vec/server_time.h"
 #include "vec/server_typmod.h"
 
 /* ---- values of variable length, one at a time ---- */
@@ -399,7 +400,7 @@ view_int96(BifangOut *o, BfView v)
 							   o->column, o->file, v.len)));
 	nanos = (int64) bf_load64le(v.ptr);
 	day = (int32) bf_load32le(v.ptr + 8);
-	us = ((bf_i128) day - POSTGRES_EPOCH_JDATE) * USECS_PER_DAY + nanos / 1000 - (nanos % 1000 < 0);
+	us = bf_int96_us(v.ptr) - BIFANG_UNIX_USECS;
 	if (us < MIN_TIMESTAMP || us >= END_TIMESTAMP)
 		bifang_out_of_range(o, psprintf("day %d, " INT64_FORMAT " ns", day, nanos));
 	return TimestampGetDatum((int64) us);

@@ -10,13 +10,9 @@
 #include "utils/timestamp.h"
 #include "utils/uuid.h"
 
-#include "pg/expr/push/monotonic.h"
 #include "pg/expr/nodes.h"
-
-#define UNIX_DAYS ((bf_i128) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE))
-
-/* Beyond every time. */
-#define TIME_INFINITY (((bf_i128) 1) << 90)
+#include "pg/expr/push/monotonic.h"
+#include "vec/server_time.h"
 
 static BfPred *
 not_null(BfPredMaker *m, const BifangPushColumn *c)
@@ -46,26 +42,6 @@ compare_number(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison
 
 /* ---- dates and times ---- */
 
-static bf_i128
-timestamp_us(Timestamp t)
-{
-	if (TIMESTAMP_IS_NOBEGIN(t))
-		return -TIME_INFINITY;
-	if (TIMESTAMP_IS_NOEND(t))
-		return TIME_INFINITY;
-	return t + UNIX_DAYS * USECS_PER_DAY;
-}
-
-static bf_i128
-date_us(DateADT d)
-{
-	if (DATE_IS_NOBEGIN(d))
-		return -TIME_INFINITY;
-	if (DATE_IS_NOEND(d))
-		return TIME_INFINITY;
-	return ((bf_i128) d + UNIX_DAYS) * USECS_PER_DAY;
-}
-
 /* Where the value stands, in microseconds since 1970. */
 static bf_i128
 time_position(const BifangComparison *cmp, Datum value)
@@ -77,15 +53,15 @@ time_position(const BifangComparison *cmp, Datum value)
 		case TIMEOID: return DatumGetTimeADT(value);
 		case DATEOID:
 			if (cmp->domain == TIMESTAMPTZOID && !DATE_NOT_FINITE(DatumGetDateADT(value)))
-				return timestamp_us(
+				return bf_server_timestamp_us(
 					date2timestamptz_opt_overflow(DatumGetDateADT(value), &overflow));
-			return date_us(DatumGetDateADT(value));
+			return bf_server_date_us(DatumGetDateADT(value));
 		case TIMESTAMPOID:
 			if (cmp->domain == TIMESTAMPTZOID && !TIMESTAMP_NOT_FINITE(DatumGetTimestamp(value)))
-				return timestamp_us(
+				return bf_server_timestamp_us(
 					timestamp2timestamptz_opt_overflow(DatumGetTimestamp(value), &overflow));
-			return timestamp_us(DatumGetTimestamp(value));
-		default: return timestamp_us(DatumGetTimestampTz(value));
+			return bf_server_timestamp_us(DatumGetTimestamp(value));
+		default: return bf_server_timestamp_us(DatumGetTimestampTz(value));
 	}
 }
 
@@ -105,7 +81,7 @@ compare_time(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison *
 	if (is_float && !at.exact && bifang_steps_have(cmp->steps, BF_STEP_EPOCH))
 		return not_null(m, c);
 	if (is_float)
-		at.floor = Max(-TIME_INFINITY, Min(at.floor, TIME_INFINITY)) * BF_MILLIONTHS;
+		at.floor = Max(-BF_TIME_INFINITY, Min(at.floor, BF_TIME_INFINITY)) * BF_MILLIONTHS;
 	i = bf_number_span(cmp->op, at);
 	is_empty = i.low > i.high;
 	if (!is_empty && i.low != BF_SPAN_NO_LOW)
