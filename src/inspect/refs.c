@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "iceberg/commit/commit_repair.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/history.h"
@@ -30,4 +31,19 @@ bf_inspect_refs_at(BfArena *a, const BfIceMetadata *m, int64_t snapshot_id, cons
 			BF_TRY(bf_buffer_printf(names, err, "%s%s", names->len == 0 ? "" : ", ",
 									m->refs.all[i].name));
 	return names->len > 0 ? bf_text_end(names, out, err) : BF_OK;
+}
+
+int32_t
+bf_inspect_overwrites(const BfIceMetadata *m, const BfIceSnapshot **out, int32_t n_max)
+{
+	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	int32_t n = 0;
+
+	for (int32_t i = 0; s != NULL && i < m->snapshots.n && n < n_max; i++)
+	{
+		if (bf_ice_effect(s) == BF_ICE_OVERWRITES && bf_ice_summary(s, BF_ICE_REPAIR) == NULL)
+			out[n++] = s;
+		s = bf_ice_ancestor(m, s);
+	}
+	return n;
 }

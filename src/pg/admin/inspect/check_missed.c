@@ -9,10 +9,9 @@
 
 #include "miscadmin.h"
 
-#include "iceberg/commit/commit_repair.h"
 #include "iceberg/table/boundary.h"
-#include "iceberg/table/history.h"
 #include "inspect/ledger.h"
+#include "inspect/refs.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -72,17 +71,9 @@ check_snapshot(BifangCheck *c, const BfIceSnapshot *s)
 void
 bifang_check_missed(BifangCheck *c)
 {
-	const BfIceMetadata *m = c->t.ice->metadata;
-	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-	int left = SNAPSHOTS_MAX;
+	const BfIceSnapshot *overwrites[SNAPSHOTS_MAX];
+	const int32 n = bf_inspect_overwrites(c->t.ice->metadata, overwrites, SNAPSHOTS_MAX);
 
-	for (int32 i = 0; s != NULL && i < m->snapshots.n && left > 0; i++)
-	{
-		if (bf_ice_effect(s) == BF_ICE_OVERWRITES && bf_ice_summary(s, BF_ICE_REPAIR) == NULL)
-		{
-			check_snapshot(c, s);
-			left--;
-		}
-		s = bf_ice_ancestor(m, s);
-	}
+	for (int32 i = 0; i < n; i++)
+		check_snapshot(c, overwrites[i]);
 }
