@@ -3,9 +3,7 @@
  */
 #include "pg/server/authors.h"
 
-#include "access/genam.h"
 #include "access/htup_details.h"
-#include "access/table.h"
 #include "access/transam.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_constraint.h"
@@ -21,10 +19,11 @@
 #include "utils/fmgroids.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
-#include "utils/rel.h"
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "pg/server/cache.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 #define DEFAULT_SEARCH_PATH "\"$user\", public"
@@ -77,26 +76,18 @@ search_expression(Node *node, Search *s)
 static void
 search_constraints(Search *s, Oid domain)
 {
-	Relation catalog = table_open(ConstraintRelationId, AccessShareLock);
 	ScanKeyData key;
-	SysScanDesc scan;
-	HeapTuple tuple;
 
 	ScanKeyInit(&key, Anum_pg_constraint_contypid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(domain));
-	scan = systable_beginscan(catalog, ConstraintTypidIndexId, true, NULL, 1, &key);
-	while ((tuple = systable_getnext(scan)) != NULL)
+	bifang_foreach (const text, check,
+					bifang_system_scan(ConstraintRelationId, ConstraintTypidIndexId, 1, &key,
+									   Anum_pg_constraint_conbin))
 	{
-		bool isnull;
-		const Datum check =
-			heap_getattr(tuple, Anum_pg_constraint_conbin, RelationGetDescr(catalog), &isnull);
-
 		s->has_code = true;
-		if (!isnull)
-			(void) search_expression(stringToNode(TextDatumGetCString(check)), s);
+		if (check != NULL)
+			(void) search_expression(stringToNode(text_to_cstring(check)), s);
 	}
-	systable_endscan(scan);
-	table_close(catalog, AccessShareLock);
 }
 
 static void

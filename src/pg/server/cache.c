@@ -6,6 +6,7 @@
 #include "port/pg_bitutils.h"
 #include "utils/inval.h"
 #include "utils/memutils.h"
+#include "utils/rel.h"
 #include "utils/syscache.h"
 
 #include "access/genam.h"
@@ -126,15 +127,26 @@ bifang_cache_pin(MemoryContext cxt, BfLru *lru, BfLruItem *item)
 	bf_lru_pin(item);
 }
 
-static List *
-read_rows(Oid catalog, Oid index, int n_keys, ScanKey keys)
+static void *
+copy_value(HeapTuple tuple, TupleDesc desc, AttrNumber column)
+{
+	bool is_null;
+	const Datum value = heap_getattr(tuple, column, desc, &is_null);
+
+	return is_null ? NULL : PG_DETOAST_DATUM_COPY(value);
+}
+
+List *
+bifang_system_scan(Oid catalog, Oid index, int n_keys, ScanKey keys, AttrNumber column)
 {
 	Relation rel = table_open(catalog, AccessShareLock);
 	SysScanDesc scan = systable_beginscan(rel, index, OidIsValid(index), NULL, n_keys, keys);
 	List *rows = NIL;
 
 	for (HeapTuple tuple; (tuple = systable_getnext(scan)) != NULL;)
-		rows = lappend(rows, GETSTRUCT(heap_copytuple(tuple)));
+		rows = lappend(rows, column != InvalidAttrNumber
+								 ? copy_value(tuple, RelationGetDescr(rel), column)
+								 : GETSTRUCT(heap_copytuple(tuple)));
 	systable_endscan(scan);
 	table_close(rel, AccessShareLock);
 	return rows;
@@ -146,7 +158,7 @@ bifang_system_rows(Oid catalog, Oid index, AttrNumber column, Oid oid)
 	ScanKeyData key;
 
 	ScanKeyInit(&key, column, BTEqualStrategyNumber, F_OIDEQ, ObjectIdGetDatum(oid));
-	return read_rows(catalog, index, column != InvalidAttrNumber, &key);
+	return bifang_system_scan(catalog, index, column != InvalidAttrNumber, &key, InvalidAttrNumber);
 }
 
 List *
@@ -158,5 +170,6 @@ bifang_system_dependents(Oid catalog, Oid oid)
 				ObjectIdGetDatum(catalog));
 	ScanKeyInit(&keys[1], Anum_pg_depend_refobjid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(oid));
-	return read_rows(DependRelationId, DependReferenceIndexId, lengthof(keys), keys);
+	return bifang_system_scan(DependRelationId, DependReferenceIndexId, lengthof(keys), keys,
+							  InvalidAttrNumber);
 }

@@ -13,7 +13,7 @@
 
 #include "postgres.h"
 
-#include "access/attnum.h"
+#include "access/skey.h"
 #include "base/lru.h"
 #include "nodes/pg_list.h"
 
@@ -58,8 +58,12 @@ extern BifangCacheEntry *bifang_cache_put(BifangCache *cache, const char *key, u
 /* Keeps an item of any BfLru until `cxt` is reset, even if it is evicted before. */
 extern void bifang_cache_pin(MemoryContext cxt, BfLru *lru, BfLruItem *item);
 
-/* Reads a system catalog past the server's caches. Returns copies of the fixed parts (Form_pg_...)
- * of the rows that have `oid` in `column`. Without a column, it returns all rows. */
+/* Reads a system catalog past the server's caches. Returns a copy of each row's value in a column
+ * of variable length, or NULL for a NULL. Without a column, it copies the fixed parts
+ * (Form_pg_...). */
+extern List *
+bifang_system_scan(Oid catalog, Oid index, int n_keys, ScanKey keys, AttrNumber column);
+/* The fixed parts of the rows that have `oid` in `column`; without a column, of all rows. */
 extern List *bifang_system_rows(Oid catalog, Oid index, AttrNumber column, Oid oid);
 /* The Form_pg_depend of all that depends on an object, or on one of its columns. */
 extern List *bifang_system_dependents(Oid catalog, Oid oid);

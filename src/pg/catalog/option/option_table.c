@@ -3,10 +3,7 @@
  */
 #include "pg/catalog/option/options.h"
 
-#include "access/genam.h"
-#include "access/htup_details.h"
 #include "access/reloptions.h"
-#include "access/table.h"
 #include "catalog/pg_attribute.h"
 #include "catalog/pg_foreign_server.h"
 #include "catalog/pg_foreign_table.h"
@@ -26,11 +23,13 @@
 #include "base/ascii.h"
 #include "net/token/token.h"
 #include "pg/server/attempt.h"
+#include "pg/server/cache.h"
 #include "pg/server/changed.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/net.h"
 #include "pg/server/settings.h"
 
@@ -41,21 +40,10 @@
 static bool
 is_stored_in(Oid catalog, AttrNumber column, const DefElem *option)
 {
-	Relation rel = table_open(catalog, AccessShareLock);
-	SysScanDesc scan = systable_beginscan(rel, InvalidOid, false, NULL, 0, NULL);
-	bool found = false;
-	HeapTuple tuple;
-
-	while (!found && (tuple = systable_getnext(scan)) != NULL)
-	{
-		bool is_null;
-		const Datum options = heap_getattr(tuple, column, RelationGetDescr(rel), &is_null);
-
-		found = !is_null && list_member(untransformRelOptions(options), option);
-	}
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
-	return found;
+	bifang_foreach (void, options, bifang_system_scan(catalog, InvalidOid, 0, NULL, column))
+		if (options != NULL && list_member(untransformRelOptions(PointerGetDatum(options)), option))
+			return true;
+	return false;
 }
 
 /* A validator gets all options of an object, and is not told which of them the statement sets. */

@@ -3,13 +3,9 @@
  */
 #include "pg/catalog/rows/release.h"
 
-#include "access/genam.h"
-#include "access/htup_details.h"
-#include "access/table.h"
 #include "catalog/pg_extension.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
-#include "utils/rel.h"
 
 #include "catalogs/local/releases.h"
 #include "pg/server/cache.h"
@@ -18,23 +14,14 @@
 static const char *
 version_of_extension(void)
 {
-	Relation rel = table_open(ExtensionRelationId, AccessShareLock);
-	const char *version = "";
 	ScanKeyData key;
-	SysScanDesc scan;
-	HeapTuple tuple;
-	bool isnull;
+	List *versions;
 
 	ScanKeyInit(&key, Anum_pg_extension_extname, BTEqualStrategyNumber, F_NAMEEQ,
 				CStringGetDatum("bifang_fdw"));
-	scan = systable_beginscan(rel, ExtensionNameIndexId, true, NULL, 1, &key);
-	tuple = systable_getnext(scan);
-	if (tuple != NULL)
-		version = TextDatumGetCString(
-			heap_getattr(tuple, Anum_pg_extension_extversion, RelationGetDescr(rel), &isnull));
-	systable_endscan(scan);
-	table_close(rel, AccessShareLock);
-	return version;
+	versions = bifang_system_scan(ExtensionRelationId, ExtensionNameIndexId, 1, &key,
+								  Anum_pg_extension_extversion);
+	return versions != NIL ? text_to_cstring(linitial(versions)) : "";
 }
 
 bool
