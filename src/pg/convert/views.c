@@ -505,8 +505,6 @@ choose_text(Oid typid, bool typmod)
 	{
 		case TEXTOID: return (BifangChoice){text_flat, view_text};
 		case VARCHAROID:
-			return typmod ? (BifangChoice){views_flat, view_text_typmod}
-						  : (BifangChoice){text_flat, view_text};
 		case BPCHAROID:
 			return typmod ? (BifangChoice){views_flat, view_text_typmod}
 						  : (BifangChoice){text_flat, view_text};
