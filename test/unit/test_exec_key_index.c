@@ -192,3 +192,18 @@ TEST(key_index_files_as_bytes)
 	bf_pk_files_read(bytes.ptr, 2, back);
 	EXPECT(memcmp(back, files, sizeof files) == 0);
 }
+
+TEST(primary_key_of_row)
+{
+	const BfValue row[] = {{.type = BF_TYPE(INT64), .v.i64 = 0},
+						   {.type = BF_TYPE(INT64), .v.i64 = -1},
+						   {.type = BF_TYPE(INT64), .is_null = true}};
+	BfBuffer *bytes;
+	bool is_whole;
+
+	REQUIRE_OK(bf_buffer_new(test_arena(), BF_PK_BYTES_MAX, &bytes, &test_err));
+	REQUIRE_OK(bf_pk_encode(bytes, row, 3, &is_whole, &test_err));
+	EXPECT(!is_whole);
+	REQUIRE_OK(bf_pk_encode(bytes, row, 2, &is_whole, &test_err));
+	EXPECT(is_whole && bytes->len == 2 && memcmp(bytes->data, "\x80\x7f", 2) == 0);
+}

@@ -81,3 +81,18 @@ bf_pk_compare(const BfPkKey *a, const BfPkKey *b)
 
 	return order != 0 ? order : a->len - b->len;
 }
+
+BfStatus
+bf_pk_encode(BfBuffer *key, const BfValue *values, int32_t n, bool *is_whole, BfError *err)
+{
+	key->len = 0;
+	*is_whole = false;
+	for (int32_t i = 0; i < n; i++)
+	{
+		if (values[i].is_null)
+			return BF_OK;
+		BF_TRY(bf_pk_append(key, &values[i], err));
+	}
+	*is_whole = true;
+	return BF_OK;
+}

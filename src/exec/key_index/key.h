@@ -39,6 +39,10 @@ extern bool bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n,
 						  int64_t *format);
 /* The value is not NULL, and is of a type that a key takes. */
 extern BfStatus bf_pk_append(BfBuffer *key, const BfValue *v, BfError *err) BF_MUST_CHECK;
+/* Replaces the bytes of `key` by those of n such values. *is_whole is false if one of them is NULL.
+ */
+extern BfStatus bf_pk_encode(BfBuffer *key, const BfValue *values, int32_t n, bool *is_whole,
+							 BfError *err) BF_MUST_CHECK;
 /* As memcmp, and a prefix comes first. */
 extern int bf_pk_compare(const BfPkKey *a, const BfPkKey *b);
 

@@ -91,18 +91,11 @@ bool
 bifang_key_encode(const BifangKey *key, const BfValue *values, BfPkKey *out)
 {
 	static BfBuffer whole;
-	static BfError err;
 
 	if (whole.host == NULL)
 		bf_buffer_init(&whole, bifang_host(), MaxAllocSize);
-	whole.len = 0;
-	for (int32 i = 0; i < key->is.n; i++)
-	{
-		if (values[i].is_null)
-			return false;
-		bf_error_clear(&err);
-		BIFANG_CHECK(bf_pk_append(&whole, &values[i], &err), &err);
-	}
+	if (!BIFANG_RESULT(bool, bf_pk_encode, &whole, values, key->is.n))
+		return false;
 	if (whole.len <= BF_PK_BYTES_MAX)
 	{
 		out->len = (uint8) whole.len;
