@@ -221,3 +221,15 @@ bf_layout_check_last(const BfIceSpec *spec, const char *text, BfRefusal *r)
 		return BF_OK;
 	return refuse(&(Parser){"partition", text, r}, "the column is partitioned like that already");
 }
+
+BfStatus
+bf_layout_print(BfTransform transform, const char *column, BfBuffer *out, BfError *err)
+{
+	const BfTransformRow *row = bf_transform_row(transform.kind);
+
+	if (transform.kind == BF_TRANSFORM_IDENTITY)
+		return bf_buffer_printf(out, err, "%s", column);
+	if (row->has_param)
+		return bf_buffer_printf(out, err, "%s(%d, %s)", row->name, transform.param, column);
+	return bf_buffer_printf(out, err, "%s(%s)", row->name, column);
+}

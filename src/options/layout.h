@@ -33,5 +33,8 @@ bf_layout_parse(const char *text, bool is_sorted, BfLayoutElement *out, BfRefusa
 /* Refuses the spec's last field, which `text` has made, if Iceberg calls it redundant. */
 extern BfStatus
 bf_layout_check_last(const BfIceSpec *spec, const char *text, BfRefusal *r) BF_MUST_CHECK;
+/* Appends an element. The transform is a known one, and `column` has the quotes that it needs. */
+extern BfStatus bf_layout_print(BfTransform transform, const char *column, BfBuffer *out,
+								BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -229,3 +229,19 @@ TEST(options_lake_maintenance)
 	EXPECT(bf_table_is_maintained(BF_MAINTENANCE_AUTO, &m));
 	EXPECT(!bf_table_is_maintained(BF_MAINTENANCE_OFF, &m));
 }
+
+TEST(options_layout_printed)
+{
+	static const char *const texts[] = {"id", "day(id)", "bucket(16, id)"};
+
+	for (size_t i = 0; i < COUNT(texts); i++)
+	{
+		BfLayoutElement e;
+		BfBuffer *out;
+
+		REQUIRE(bf_layout_parse(texts[i], false, &e, refusal()) == BF_OK);
+		REQUIRE_OK(bf_buffer_new(test_arena(), 100, &out, &test_err));
+		REQUIRE_OK(bf_layout_print(e.transform, e.column, out, &test_err));
+		EXPECT(out->len == strlen(texts[i]) && memcmp(out->data, texts[i], out->len) == 0);
+	}
+}

@@ -8,6 +8,7 @@
 #include "options/layout.h"
 #include "parser/scansup.h"
 #include "utils/builtins.h"
+#include "utils/memutils.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/convert/typemap.h"
@@ -105,19 +106,12 @@ bifang_partition_spec(const BfSchema *schema, List *elements)
 static bool
 append_element(StringInfo s, const BfSchema *schema, int32 at, BfTransform transform)
 {
-	const BfTransformRow *row = bf_transform_row(transform.kind);
 	const char *column = at < 0 ? NULL : bifang_from_utf8(schema->fields[at].name);
 
-	if (row == NULL || column == NULL)
+	if (bf_transform_row(transform.kind) == NULL || column == NULL)
 		return false;
-	column = quote_identifier(column);
 	appendStringInfoString(s, s->len > 0 ? ", " : "");
-	if (transform.kind == BF_TRANSFORM_IDENTITY)
-		appendStringInfoString(s, column);
-	else if (row->has_param)
-		appendStringInfo(s, "%s(%d, %s)", row->name, transform.param, column);
-	else
-		appendStringInfo(s, "%s(%s)", row->name, column);
+	appendStringInfoString(s, BIFANG_TEXT(bf_layout_print, transform, quote_identifier(column)));
 	return true;
 }
 
