@@ -42,3 +42,11 @@ bf_name_is_bookkeeping(const char *name, bool is_directory)
 		return !(is_directory && name[strcspn(name, ".=")] == '=');
 	return is_directory && strcmp(name, "lost+found") == 0;
 }
+
+char *
+bf_pattern_of_one_depth(char *pattern)
+{
+	for (char *at = strstr(pattern, "/**/"); at != NULL; at = strstr(at, "/**/"))
+		memmove(at + 1, at + 2, strlen(at + 2) + 1);
+	return pattern;
+}

@@ -14,6 +14,8 @@ extern size_t bf_pattern_root(const char *pattern);
 extern size_t bf_pattern_base(const char *pattern);
 /* What a location is, told from the path of one of its files. A pattern is BF_PATH_MISSING. */
 extern BfPathKind bf_pattern_kind(const char *location, const char *path);
+/* Turns each directory of two stars into one of a single star, in place. Returns the pattern. */
+extern char *bf_pattern_of_one_depth(char *pattern);
 /* Is this "lost+found", or a name that Hadoop's tools treat as bookkeeping? Those begin with an
  * underscore, except for key=value directories whose key has no dot. */
 extern bool bf_name_is_bookkeeping(const char *name, bool is_directory);

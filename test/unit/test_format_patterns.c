@@ -22,3 +22,10 @@ TEST(format_bookkeeping_names)
 	EXPECT(bf_name_is_bookkeeping("_a.b=1", true));
 	EXPECT(bf_name_is_bookkeeping("lost+found", true) && !bf_name_is_bookkeeping("data", true));
 }
+
+TEST(format_pattern_of_one_depth)
+{
+	char pattern[] = "/a/**/**/b**/**";
+
+	EXPECT_STR(bf_pattern_of_one_depth(pattern), "/a/*/*/b**/**");
+}

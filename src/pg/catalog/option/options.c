@@ -14,6 +14,7 @@
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
+#include "format/patterns.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/server/cache.h"
 #include "pg/server/error.h"
@@ -83,13 +84,8 @@ check_together(const BifangOptions *o)
 static void
 follow_compatibility(BifangOptions *o)
 {
-	char *location;
-
-	if (o->compatibility != BF_RULES_0_2 || o->location == NULL)
-		return;
-	o->location = location = pstrdup(o->location);
-	for (char *at = strstr(location, "/**/"); at != NULL; at = strstr(at, "/**/"))
-		memmove(at + 1, at + 2, strlen(at + 2) + 1);
+	if (o->compatibility == BF_RULES_0_2 && o->location != NULL)
+		o->location = bf_pattern_of_one_depth(pstrdup(o->location));
 }
 
 void
