@@ -27,7 +27,6 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "tcop/utility.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/syscache.h"
