@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "vec/batch.h"
+
 bool
 bf_field_same_shape(const BfField *a, const BfField *b)
 {
@@ -36,4 +38,16 @@ bf_field_may_be_ragged(const BfField *f)
 			bf_field_may_be_ragged(&f->children[i]))
 			return true;
 	return false;
+}
+
+static bool
+is_integer(BfKind k)
+{
+	return k == BF_KIND_INT32 || k == BF_KIND_INT64;
+}
+
+bool
+bf_type_may_be_written(BfType from, BfType to)
+{
+	return (is_integer(from.kind) && is_integer(to.kind)) || bf_type_promotable(from, to);
 }

@@ -20,3 +20,10 @@ TEST(vec_fields_at_every_depth)
 	EXPECT(bf_fields_have_kind(outer, 2, BF_KIND_NULL) &&
 		   !bf_fields_have_kind(outer, 1, BF_KIND_NULL));
 }
+
+TEST(vec_type_may_be_written)
+{
+	EXPECT(bf_type_may_be_written(BF_TYPE(INT64), BF_TYPE(INT32)));
+	EXPECT(bf_type_may_be_written(BF_TYPE(FLOAT32), BF_TYPE(FLOAT64)));
+	EXPECT(!bf_type_may_be_written(BF_TYPE(FLOAT64), BF_TYPE(FLOAT32)));
+}

@@ -13,7 +13,7 @@
 
 #include "avro/rowcodec.h"
 #include "pg/server/encoding.h"
-#include "vec/batch.h"
+#include "vec/fields.h"
 #include "vec/server_typmod.h"
 
 /* What IMPORT declares. DECIMAL and UINT64 get a typmod. */
@@ -319,12 +319,6 @@ bifang_type_stored_as(BfLakeType lake_type, Oid typid, int32 typmod, int n_dims,
 	field->children = NULL;
 }
 
-static bool
-is_integer(BfKind k)
-{
-	return k == BF_KIND_INT32 || k == BF_KIND_INT64;
-}
-
 /* Values are checked one by one where the declared type is wider than the stored one. */
 bool
 bifang_type_can_write(BfType t, Oid typid, int32 typmod)
@@ -342,7 +336,7 @@ bifang_type_can_write(BfType t, Oid typid, int32 typmod)
 		return true;
 	if (!leaf_type(typid, typmod, &from))
 		return t.kind == BF_KIND_STRING && bifang_type_is_literal(typid);
-	return (is_integer(from.kind) && is_integer(t.kind)) || bf_type_promotable(from, t);
+	return bf_type_may_be_written(from, t);
 }
 
 char *
