@@ -116,3 +116,23 @@ bf_parquet_member_infos(const BfParquetFile *f, BfArena *a, int32_t rg,
 	*n = (int32_t) (l.infos->len / sizeof **out);
 	return BF_OK;
 }
+
+BfStatus
+bf_parquet_row_group_infos(const BfParquetFile *f, BfArena *a, int32_t rg, BfParquetChunkInfo **out,
+						   int32_t *n, BfError *err)
+{
+	const int32_t n_leaves = bf_parquet_n_leaves(f);
+	const BfParquetChunkInfo *members = NULL;
+	BfParquetChunkInfo *columns;
+	int32_t n_members = 0;
+
+	BF_NEW(a, columns, n_leaves, err);
+	for (int32_t leaf = 0; leaf < n_leaves; leaf++)
+		BF_TRY(bf_parquet_chunk_info(f, a, rg, leaf, &columns[leaf], err));
+	BF_TRY(bf_parquet_member_infos(f, a, rg, &members, &n_members, err));
+	*n = n_leaves + n_members;
+	BF_NEW(a, *out, *n, err);
+	for (int32_t i = 0; i < *n; i++)
+		(*out)[i] = i < n_leaves ? columns[i] : members[i - n_leaves];
+	return BF_OK;
+}

@@ -76,5 +76,9 @@ extern bool bf_parquet_member_has_many_values(const BfParquetMembers *m, int32_t
 extern BfStatus
 bf_parquet_member_infos(const BfParquetFile *f, BfArena *a, int32_t rg,
 						const BfParquetChunkInfo **out, int32_t *n, BfError *err) BF_MUST_CHECK;
+/* Describes the chunks of a row group's columns, and then those parts. */
+extern BfStatus
+bf_parquet_row_group_infos(const BfParquetFile *f, BfArena *a, int32_t rg, BfParquetChunkInfo **out,
+						   int32_t *n, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -372,8 +372,10 @@ write_and_read(BfArena *a, const Docs *d, DocsQuery *q)
 {
 	BfParquetWriteOptions o = docs_options();
 	const BfParquetChunkInfo *infos;
+	BfParquetChunkInfo *chunks;
 	BfParquetFile *f;
 	BfBuffer *bytes;
+	int32_t n_chunks;
 	int32_t n;
 
 	o.page_rows = 100;
@@ -381,6 +383,10 @@ write_and_read(BfArena *a, const Docs *d, DocsQuery *q)
 	BF_TRY(docs_write(a, d, &o, BF_BATCH_ROWS, bytes, &test_err));
 	BF_TRY(docs_open(a, bytes, &f, &test_err));
 	BF_TRY(bf_parquet_member_infos(f, a, 0, &infos, &n, &test_err));
+	BF_TRY(bf_parquet_row_group_infos(f, a, 0, &chunks, &n_chunks, &test_err));
+	EXPECT_EQ(n_chunks, bf_parquet_n_leaves(f) + n);
+	if (n > 0)
+		EXPECT_STR(chunks[n_chunks - 1].path, infos[n - 1].path);
 	return docs_read(a, d, f, q, &test_err);
 }
 

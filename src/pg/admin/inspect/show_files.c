@@ -90,23 +90,16 @@ put_chunk(BifangShow *r, const BfParquetFile *f, const char *path, int32 rg, BfP
 	bifang_show_end_row(r);
 }
 
-/* The members of documents follow the columns. */
 static void
 put_row_group(BifangShow *r, const BfParquetFile *f, BfArena *a, const char *path, int32 rg)
 {
 	const BfArenaMark mark = bf_arena_mark(a);
-	const BfParquetChunkInfo *members = NULL;
-	BfParquetChunkInfo c;
-	int32 n = 0;
+	BfParquetChunkInfo *chunks;
+	int32 n;
 
-	for (int32 leaf = 0; leaf < bf_parquet_n_leaves(f); leaf++)
-	{
-		BIFANG_CALL_OF(path, bf_parquet_chunk_info, f, a, rg, leaf, &c);
-		put_chunk(r, f, path, rg, c);
-	}
-	BIFANG_CALL_OF(path, bf_parquet_member_infos, f, a, rg, &members, &n);
+	BIFANG_CALL_OF(path, bf_parquet_row_group_infos, f, a, rg, &chunks, &n);
 	for (int32 i = 0; i < n; i++)
-		put_chunk(r, f, path, rg, members[i]);
+		put_chunk(r, f, path, rg, chunks[i]);
 	bf_arena_rewind(a, mark);
 }
 
