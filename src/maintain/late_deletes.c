@@ -76,3 +76,12 @@ bf_late_rows(const BfRows *now, const BfRows *old, BfRows *added, bool *is_super
 		bf_rows_cardinality(now) == bf_rows_cardinality(old) + bf_rows_cardinality(added);
 	return BF_OK;
 }
+
+BfStatus
+bf_late_new_sets(BfArena *a, int32_t n, BfRows **out, BfError *err)
+{
+	BF_NEW(a, *out, n, err);
+	for (int32_t i = 0; i < n; i++)
+		bf_rows_init(&(*out)[i], a);
+	return BF_OK;
+}

@@ -23,5 +23,7 @@ extern bool bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile
  * are back, because another engine has set main back. */
 extern BfStatus bf_late_rows(const BfRows *now, const BfRows *old, BfRows *added, bool *is_superset,
 							 BfError *err) BF_MUST_CHECK;
+/* Makes an empty set of rows for each of n files. */
+extern BfStatus bf_late_new_sets(BfArena *a, int32_t n, BfRows **out, BfError *err) BF_MUST_CHECK;
 
 #endif

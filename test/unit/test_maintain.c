@@ -462,3 +462,14 @@ TEST(maintain_warnings_are_alike)
 	EXPECT(!bf_warnings_are_alike("7 rows of \"t1\"", "7 rows of \"t2\""));
 	EXPECT(!bf_warnings_are_alike("7 rows", "7 rows of a table"));
 }
+
+TEST(maintain_late_new_sets)
+{
+	BfRows *sets;
+
+	REQUIRE_OK(bf_late_new_sets(test_arena(), 0, &sets, &test_err));
+	REQUIRE_OK(bf_late_new_sets(test_arena(), 2, &sets, &test_err));
+	REQUIRE_OK(bf_rows_add_range(&sets[1], 0, 3, &test_err));
+	EXPECT_EQ(bf_rows_cardinality(&sets[0]), 0);
+	EXPECT_EQ(bf_rows_cardinality(&sets[1]), 3);
+}

@@ -23,20 +23,10 @@ deleted_positions(const BifangPass *p, BfDeleteSet *set, BfIceDataFile f)
 	return bifang_rows_of_deletes(p->arena, bifang_delete_set_of(set, p->arena, &f, false));
 }
 
-static BfRows *
-new_sets(BfArena *a, int n)
-{
-	BfRows *sets = palloc(sizeof *sets * (Size) n);
-
-	for (int i = 0; i < n; i++)
-		bf_rows_init(&sets[i], a);
-	return sets;
-}
-
 static void
 write_deletes(const BifangPass *p, const BifangTable *t, const BfRows *gone, BfIceDeleting *out)
 {
-	BfRows *positions = new_sets(p->arena, p->n_files);
+	BfRows *positions = BIFANG_RESULT(BfRows *, bf_late_new_sets, p->arena, p->n_files);
 	const BfIceDataFile *files = bifang_pass_files(p);
 
 	bifang_moves_trace(p->moves, gone, positions);
@@ -110,7 +100,7 @@ bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIceP
 {
 	const BfIceDataFile **now;
 	BfIceDataFile *inputs = palloc(sizeof *inputs * (Size) p->n_done);
-	BfRows *gone = new_sets(p->arena, p->n_done);
+	BfRows *gone = BIFANG_RESULT(BfRows *, bf_late_new_sets, p->arena, p->n_done);
 	BfDeleteSet *set = bifang_delete_set_new(CurrentMemoryContext, t->ice, true, NULL,
 											 palloc0(sizeof(BfDeleteCounters)));
 	bool any = false;
