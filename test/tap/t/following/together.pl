@@ -128,30 +128,17 @@ is(ours("$parallel SET $force = on; PREPARE total AS SELECT sum(i) FROM t; EXECU
 unlike(ours("SET $force = on; SET max_parallel_workers_per_gather = 1; EXPLAIN TABLE t"), qr/Single\ Copy/x, 'a worker does not ask the catalog by itself');
 ours($sync . $flush);
 
-# ---- an open transaction, whose row the worker moves ----
+# ---- a key that is updated on both sides of a rewrite ----
 
-new_table('1, 2');
-ours(both(insert('3, 4')));
+# ON CONFLICT needs the preloaded library. The worker stays off, because beside it the second statement can succeed at its first try.
 theirs(q{ALTER SERVER cat OPTIONS (ADD worker 'off')});
 ours(q{ALTER SERVER cat OPTIONS (ADD worker 'off')});
 $node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
 $node->restart;
-my $open = $node->background_psql('postgres');
-$open->query_safe('BEGIN;' . both(q{UPDATE %s SET s = 'open' WHERE i = 3}));
-ours(q{ALTER SERVER cat OPTIONS (DROP worker)});
-$node->poll_query_until('other', 'SELECT count(*) = 4 FROM t') or die "the worker does not flush\n";
-theirs($compact . q{SET bifang.garbage_grace = 0; SELECT bifang.expire('t', '0'); SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()});
-like(said(q{UPDATE t SET s = 'twice' WHERE i = 3}), qr/could\ not\ serialize.*rewritten/sx, 'a row that an open transaction has taken in the log is not taken again');
-$open->query_safe('COMMIT');
-$open->quit;
-agrees('... and its change follows the row through both moves');
-
-# ---- a key that is updated on both sides of a rewrite ----
-
 $keyed =~ s/'keyed'/'met'/x;
 ours($keyed . sprintf(insert('1, 2'), 't') . "; $flush");
 theirs($keyed);
-$open = $node->background_psql('postgres');
+my $open = $node->background_psql('postgres');
 for my $second (q{UPDATE t SET s = s || '+' WHERE i = 1}, q{INSERT INTO t VALUES (1) ON CONFLICT (i) DO UPDATE SET s = t.s || '+'})
 {
 	$open->query_safe(q{BEGIN; UPDATE t SET s = 'first' WHERE i = 1});
@@ -164,5 +151,19 @@ for my $second (q{UPDATE t SET s = s || '+' WHERE i = 1}, q{INSERT INTO t VALUES
 	ours($flush);
 }
 $open->quit;
+
+# ---- an open transaction, whose row the worker moves ----
+
+new_table('1, 2');
+ours(both(insert('3, 4')));
+$open = $node->background_psql('postgres');
+$open->query_safe('BEGIN;' . both(q{UPDATE %s SET s = 'open' WHERE i = 3}));
+ours(q{ALTER SERVER cat OPTIONS (DROP worker)});
+$node->poll_query_until('other', 'SELECT count(*) = 4 FROM t') or die "the worker does not flush\n";
+theirs($compact . q{SET bifang.garbage_grace = 0; SELECT bifang.expire('t', '0'); SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()});
+like(said(q{UPDATE t SET s = 'twice' WHERE i = 3}), qr/could\ not\ serialize.*rewritten/sx, 'a row that an open transaction has taken in the log is not taken again');
+$open->query_safe('COMMIT');
+$open->quit;
+agrees('... and its change follows the row through both moves');
 
 done_testing();
