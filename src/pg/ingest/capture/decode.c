@@ -27,6 +27,7 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/hooks.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -442,8 +443,10 @@ bifang_decoder_has(const BifangDecoder *d, const List *leaves)
  * allocates the buffers for a large record in the current context, and frees them when it reads a
  * later record, perhaps in another transaction. So each record is read in the decoder's context. */
 static void
-read_wal(BifangDecoder *d, const BifangReadLimit *limit)
+read_wal(void *arg)
 {
+	const BifangReadLimit *limit = arg;
+	BifangDecoder *d = decoder;
 	XLogReaderState *reader = d->ctx->reader;
 	BifangUpstream *u = d->upstream;
 
@@ -468,28 +471,28 @@ read_wal(BifangDecoder *d, const BifangReadLimit *limit)
 	u->reached = Max(u->reached, reader->EndRecPtr);
 }
 
-/* Decoding sees the catalogs of the past. Its subtransactions leave another resource owner and
- * context current. */
-void
-bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit)
+/* Decoding sees the catalogs of the past. They can lack a table that was created while the slot
+ * waited for its first snapshot, and the server's error for that has no code of its own. */
+const char *
+bifang_decoder_read(const BifangReadLimit *limit)
 {
-	ResourceOwner owner = CurrentResourceOwner;
-	MemoryContext caller = MemoryContextSwitchTo(d->cxt);
+	ErrorData *error;
 
 	InvalidateSystemCaches();
 	PG_TRY();
 	{
 		is_running = true;
-		read_wal(d, limit);
+		error = bifang_attempt(read_wal, unconstify(BifangReadLimit *, limit));
 	}
 	PG_FINALLY();
 	{
 		is_running = false;
 		InvalidateSystemCaches();
-		CurrentResourceOwner = owner;
-		MemoryContextSwitchTo(caller);
 	}
 	PG_END_TRY();
+	if (error != NULL && strstr(error->message, "could not map filen") != error->message)
+		ReThrowError(error);
+	return error != NULL ? "The slot's catalog lacks a table whose change it must decode." : NULL;
 }
 
 void

@@ -22,8 +22,9 @@ extern void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
 /* Does the decoder pass on the changes of all these leaves, in the files that they have now? */
 extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
-/* Decodes into the upstream's inbox. The WAL must be flushed up to the limit's end. */
-extern void bifang_decoder_read(BifangDecoder *d, const BifangReadLimit *limit);
+/* Lets this process's decoder fill its inbox. The WAL must be flushed up to the limit's end.
+ * Returns why the slot will never get beyond a change, or NULL. */
+extern const char *bifang_decoder_read(const BifangReadLimit *limit);
 extern void bifang_decoder_confirm(const BifangDecoder *d);
 /* The bytes of WAL that a new decoder would have to read again. */
 extern int64 bifang_decoder_backlog(const BifangDecoder *d);

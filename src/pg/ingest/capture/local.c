@@ -33,6 +33,7 @@ typedef struct Local
 {
 	BifangUpstream upstream;
 	BifangDecoder *decoder;
+	const char *problem; /* that it has met */
 	Snapshot snap;
 	XLogRecPtr last_important; /* when `end` was found */
 	XLogRecPtr end;
@@ -96,9 +97,6 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 	}
 	if (confirmed > set->applied_lsn)
 		return "The slot was advanced beyond changes that the mirror lacks.";
-	/* The server can miss a table that was created while the slot waited for its first snapshot. */
-	if (set->error != NULL && strstr(set->error, "could not map filen") == set->error)
-		return "The server cannot decode a change, because the slot's catalog lacks its table.";
 	bifang_slot_check_server();
 	return NULL;
 }
@@ -106,8 +104,10 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 static void
 create_slot(BifangUpstream *u, BifangMirrorSet *set)
 {
-	close_decoder(u, false);
-	if (set->slot != NULL && slot_problem(u, set) != NULL)
+	const bool has_failed = ((Local *) u)->problem != NULL;
+
+	close_decoder(u, has_failed);
+	if (set->slot != NULL && (has_failed || slot_problem(u, set) != NULL))
 		bifang_slot_drop_now(set->slot);
 	else if (set->slot != NULL)
 		bifang_slot_drop_at_commit(set->slot);
@@ -143,8 +143,7 @@ read_changes(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
 		close_decoder(u, false);
 	if (l->decoder == NULL)
 		bifang_decoder_new(u, set->slot, leaves, &l->decoder);
-	bifang_decoder_read(l->decoder, limit);
-	return NULL;
+	return l->problem = bifang_decoder_read(limit);
 }
 
 static void

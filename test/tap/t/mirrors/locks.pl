@@ -80,11 +80,28 @@ finish_script($script);
 sql($_) for 'DELETE FROM held.w WHERE id = 1', q{SELECT bifang.ingest_schema('held_m')};
 is(sql('SELECT id FROM held_m.w'), 2, 'a mirror gets what the transaction of its copy has written afterwards');
 
-# The error needs DDL at a rare moment of the slot's creation, so the test stores it as a follower would.
-my $slot = sql('SELECT slot_name FROM bifang.schema_mirror');
-sql($_) for q{UPDATE bifang.schema_mirror SET error = 'could not map filenode "base/5/1" to relation OID.'}, 'INSERT INTO held.w VALUES (3)', q{SELECT bifang.ingest_schema('held_m')};
-is(sql("SELECT slot_name <> '$slot', error, (SELECT sum(id) FROM held_m.w) FROM bifang.schema_mirror"), 't||5', 'a slot that cannot decode a change is replaced');
 sql('DROP SCHEMA held_m CASCADE');
+
+# A new slot waits twice for writers. Its catalog lacks a table that is created during the first wait, unless the server has mended that.
+my $late = open_session($node);
+for my $call (q{SELECT FROM bifang.mirror_schema('held', 'held_m', 'lake'); SELECT FROM bifang.ingest_schema('held_m')}, q{SELECT bifang.create_mirror('held.w', 'held_m.w', 'lake')})
+{
+	sql('CREATE SCHEMA held_m');
+	said($app, 'BEGIN; SELECT txid_current()');
+	$script = start_script($node, $call);
+	somebody_waits();
+	my $second = said($late, 'BEGIN; SELECT txid_current()');
+	sql('CREATE TABLE missed (i int)');
+	said($app, 'COMMIT');
+	wait_for("SELECT count(*) > 0 FROM pg_locks WHERE NOT granted AND transactionid = '$second'");
+	said($app, 'BEGIN; INSERT INTO missed VALUES (1)');
+	said($late, 'COMMIT');
+	finish_script($script);
+	said($app, 'INSERT INTO held.w SELECT max(id) + 1 FROM held.w; COMMIT; DROP TABLE missed');
+	is(sql(q{SELECT FROM bifang.ingest('held_m.w'); TABLE held_m.w ORDER BY 1}), sql('TABLE held.w ORDER BY 1'), 'a slot that cannot decode a change is replaced');
+	sql('DROP SCHEMA held_m CASCADE');
+}
+$late->quit;
 
 # ---- the worker
 
