@@ -182,9 +182,13 @@ static const char parts_sql[] =
 	"x.key,"                                                                                      \
 	"    'primary', i.indisprimary, 'identity', i.indisreplident, 'not_null', NOT EXISTS ("       \
 	"     SELECT FROM pg_attribute WHERE attrelid = n.oid AND attnum = ANY (x.key)"               \
-	"      AND NOT attnotnull)) ORDER BY coalesce(k.oid, i.indexrelid))"                          \
+	"      AND NOT attnotnull UNION ALL SELECT FROM pg_constraint WHERE conrelid = n.oid"         \
+	"      AND contype = 'n' AND NOT convalidated AND conkey && x.key))"                          \
+	"    ORDER BY coalesce(k.oid, i.indexrelid))"                                                 \
 	"   FROM pg_index i"                                                                          \
-	"   CROSS JOIN LATERAL (SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]) x (key)"              \
+	"   CROSS JOIN LATERAL (SELECT ARRAY(SELECT a FROM unnest(i.indkey::int2[])"                  \
+	"    WITH ORDINALITY u (a, at) WHERE at <= i.indnkeyatts GROUP BY a ORDER BY min(at))) x "    \
+	"(key)"                                                                                       \
 	"   LEFT JOIN pg_constraint k ON k.conrelid = n.oid AND k.conindid = i.indexrelid"            \
 	"    AND k.contype IN ('p', 'u')"                                                             \
 	"   WHERE i.indrelid = n.oid AND i.indisunique AND i.indimmediate AND i.indisvalid"           \
@@ -209,6 +213,10 @@ static const char digest_sql[] =
 	"   WHERE attnum > 0"
 	"  UNION ALL SELECT indexrelid::int8, i.xmin FROM rels JOIN pg_index i ON indrelid = oid"
 	"  UNION ALL SELECT oid::int8, i.xmin FROM rels JOIN pg_inherits i ON inhrelid = oid"
+	"  UNION ALL SELECT oid::int8, xmin FROM pg_namespace"
+	"   WHERE oid IN (SELECT relnamespace FROM rels JOIN pg_class USING (oid))"
+	"  UNION ALL SELECT k.oid::int8, k.xmin FROM roots r JOIN pg_constraint k ON conrelid = r.oid"
+	"   WHERE contype = 'n' AND NOT convalidated"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_enum"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_type WHERE oid IN (SELECT enumtypid FROM pg_enum)"
 	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication"

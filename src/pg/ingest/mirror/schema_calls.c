@@ -275,16 +275,17 @@ meet_source(BifangRun *r)
 	set->asked.replaces = false;
 }
 
-/* Whoever calls it again may have removed the cause of a failure. */
+/* Whoever calls it again may have removed the cause of a failure. A lake table cannot move. */
 static void
-change_mirrors(BifangMirrorSet *set, bool sets_options)
+change_mirrors(BifangMirrorSet *set, List *options)
 {
+	options = list_delete_ptr(options, bifang_option_in(options, "namespace"));
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
 		m->trouble.retry_at = 0;
 		m->is_changed = true;
-		if (sets_options && get_rel_name(m->target) != NULL)
-			bifang_target_set_options(m->target, bifang_set_options(set));
+		if (get_rel_name(m->target) != NULL)
+			bifang_target_set_options(m->target, options);
 	}
 }
 
@@ -346,7 +347,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	if (has_changed || asked.admit != NIL)
 		bifang_copies_cancel(set);
 	bifang_run(&(BifangRun){.set = set}, meet_source);
-	change_mirrors(set, !PG_ARGISNULL(ARG_OPTIONS));
+	change_mirrors(set, PG_ARGISNULL(ARG_OPTIONS) ? NIL : bifang_set_options(set));
 	set->digest = set->error = NULL;
 	bifang_set_store(set);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
@@ -366,7 +367,7 @@ bifang_upgrade_mirror_schema(PG_FUNCTION_ARGS)
 	set->release = bifang_mirror_release();
 	set->digest = NULL;
 	bifang_copies_cancel(set);
-	change_mirrors(set, false);
+	change_mirrors(set, NIL);
 	bifang_set_store(set);
 	PG_RETURN_VOID();
 }

@@ -224,6 +224,23 @@ sub bad_values
 	return;
 }
 
+sub odd_catalogs
+{
+	my $unchecked = app('SHOW server_version_num') >= 180_000 ? 'ALTER TABLE loose ADD NOT NULL id NOT VALID;' : q{};
+
+	ingest();
+	follows('twice|loose|spread', qq{CREATE TABLE twice (id int NOT NULL); CREATE UNIQUE INDEX ON twice (id, id); CREATE TABLE loose (id int UNIQUE); INSERT INTO loose VALUES (NULL); $unchecked
+		ALTER TABLE twice REPLICA IDENTITY FULL; ALTER TABLE loose REPLICA IDENTITY FULL; RESET ROLE; CREATE SCHEMA parts AUTHORIZATION app; SET ROLE app;
+		CREATE TABLE spread (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE parts.spread1 PARTITION OF spread DEFAULT}, 1, 'a key is not taken from an unchecked column, nor has it a column twice');
+	gives(app('RESET ROLE; ALTER SCHEMA parts RENAME TO pieces; SET ROLE app') . ingest() . sql(q{SELECT bifang.verify_mirror('copy.spread')}), 0, "a partition's schema can be renamed");
+	again(q{options => '{"namespace": "elsewhere"}'});
+	follows('twice', 'INSERT INTO twice VALUES (1)', 1, 'another namespace leaves the present mirrors where they are');
+	again(q{options => '{}'});
+	app('DROP TABLE twice, loose, spread');
+	ingest();
+	return sql('DROP FOREIGN TABLE copy.twice, copy.loose, copy.spread');
+}
+
 sub verification
 {
 	ingest();
@@ -268,7 +285,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_copy, \&migrations, \&without_key, \&partitions, \&kept_rows, \&types_that_change_twice, \&large_values, \&left_out, \&bad_values, \&verification, \&slot;
+	$_->() for \&first_copy, \&migrations, \&without_key, \&partitions, \&kept_rows, \&types_that_change_twice, \&large_values, \&left_out, \&bad_values, \&odd_catalogs, \&verification, \&slot;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
