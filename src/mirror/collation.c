@@ -70,6 +70,14 @@ bf_collations_agree(const BfSourceCollation *a, const BfSourceCollation *b)
 		   strcmp(a->rules, b->rules) == 0 && a->is_deterministic == b->is_deterministic;
 }
 
+bool
+bf_column_folds_otherwise(const BfSourceColumn *c, const BfSourceCollation *here)
+{
+	return c->collated.provider != 0 && c->collated.name[0] == '\0' &&
+		   strcmp(c->own_type.extension, "citext") == 0 &&
+		   !is_same_locale(ctype_of(&c->collated), ctype_of(here));
+}
+
 /* The name is stored in the catalog, so the hash must never change. */
 static uint32_t
 hash_on(uint32_t hash, const char *text)

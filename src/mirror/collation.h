@@ -15,6 +15,9 @@ extern bool bf_collation_is_bytewise(const BfSourceCollation *c);
 /* Do both sort alike, and know the same letters? A locale may be spelled as en_US.UTF-8 or as
  * en_US.utf8. */
 extern bool bf_collations_agree(const BfSourceCollation *a, const BfSourceCollation *b);
+/* Does the column's type ignore case by the default collation of its database, which knows other
+ * letters than `here`? */
+extern bool bf_column_folds_otherwise(const BfSourceColumn *c, const BfSourceCollation *here);
 /* Writes a name for a copy of it. Another definition gets another name. */
 extern void bf_collation_name(const BfSourceCollation *c, char out[BF_COLLATION_NAME_BYTES]);
 

@@ -12,6 +12,8 @@
 /* Is the comment about the column's enum? An enum never loses a label, so one that lacks a label of
  * the comment is another one with the same OID. */
 extern bool bf_labels_are_of(const char *comment, const BfSourceColumn *c);
+/* Does the column's enum lack the name of a label that the comment lists? */
+extern bool bf_labels_are_missing(const char *comment, const BfSourceColumn *c);
 /* Never 0. Comments store it, so it must not change. */
 extern uint32_t bf_label_hash(const char *label);
 /* The hash that the label in one of a column's type_parts has had; 0: the comment lacks it. */

@@ -2,7 +2,9 @@
  * mirror/shape.c: see shape.h.
  */
 #include "mirror/shape.h"
+#include "base/ascii.h"
 #include "base/same_text.h"
+#include "mirror/transactions.h"
 
 /* Values of relreplident. */
 #define IDENTITY_FULL 'f'
@@ -183,30 +185,59 @@ bf_part_label(const char *part)
 	return label != NULL ? label + 1 : NULL;
 }
 
+static uint32_t
+xmin_of(const char *part)
+{
+	const char *digits = strchr(part, ':') + 1;
+	int64_t xmin = 0;
+
+	(void) bf_ascii_number(digits, strlen(digits), UINT32_MAX, &xmin);
+	return (uint32_t) xmin;
+}
+
+/* A label can have taken the name of another one only if both have changed since. An enum that the
+ * transaction itself has made is trusted. */
 static bool
-has_label(const BfSourceColumn *c, const char *text, size_t length)
+may_be_reused(const BfSourceColumn *c, const char *part, uint32_t xid)
+{
+	int32_t n_recent = 0;
+	bool is_own = true;
+
+	if (!bf_xid_is_recent(xmin_of(part), xid))
+		return false;
+	for (int32_t i = 0; i < c->type_parts.n; i++)
+		if (bf_part_label(c->type_parts.all[i]) != NULL)
+		{
+			n_recent += bf_xid_is_recent(xmin_of(c->type_parts.all[i]), xid);
+			is_own &= xmin_of(c->type_parts.all[i]) == xid;
+		}
+	return n_recent > 1 && !is_own;
+}
+
+static bool
+has_label(const BfSourceColumn *c, const char *text, size_t length, uint32_t xid)
 {
 	for (int32_t i = 0; i < c->type_parts.n; i++)
 	{
 		const char *label = bf_part_label(c->type_parts.all[i]);
 
 		if (label != NULL && is_word(text, length, label))
-			return true;
+			return !may_be_reused(c, c->type_parts.all[i], xid);
 	}
 	return false;
 }
 
 /* An array's element in quotes is taken for no label. */
 bool
-bf_column_has_labels(const BfSourceColumn *c, const char *text)
+bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid)
 {
 	if (c->n_dims == 0)
-		return has_label(c, text, strlen(text));
+		return has_label(c, text, strlen(text), xid);
 	for (text += strspn(text, "{,}"); *text != '\0'; text += strspn(text, "{,}"))
 	{
 		const size_t length = strcspn(text, "{,}");
 
-		if (!is_word(text, length, "NULL") && !has_label(c, text, length))
+		if (!is_word(text, length, "NULL") && !has_label(c, text, length, xid))
 			return false;
 		text += length;
 	}

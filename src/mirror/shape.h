@@ -163,8 +163,9 @@ extern bool bf_shape_lacks_identity(const BfSourceShape *shape);
 extern bool bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourceColumn *c);
 /* Do the two leaves have the same bounds on their first `levels` levels? */
 extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels);
-/* Is the text a label of the column's enum, or an array of its labels? */
-extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text);
+/* Is the text a label of the column's enum, or an array of its labels, with the meaning that it
+ * had for the transaction `xid`? */
+extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid);
 
 /* ---- two shapes of one table ---- */
 

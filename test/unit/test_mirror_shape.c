@@ -87,10 +87,12 @@ TEST(shape_follows_files_and_labels)
 	EXPECT(bf_shape_follows(old, now, none));
 	EXPECT(bf_shape_type_has_changed(old, now->columns) &&
 		   !bf_shape_type_has_changed(now, now->columns));
-	EXPECT(bf_column_has_labels(now->columns, "a:b") && !bf_column_has_labels(now->columns, "re"));
+	EXPECT(bf_column_has_labels(now->columns, "a:b", 8) &&
+		   !bf_column_has_labels(now->columns, "re", 8));
+	EXPECT(!bf_column_has_labels(now->columns, "a:b", 7));
 	now->columns[0].n_dims = 1;
-	EXPECT(bf_column_has_labels(now->columns, "{red,NULL,a:b}") &&
-		   !bf_column_has_labels(now->columns, "{red,x}"));
+	EXPECT(bf_column_has_labels(now->columns, "{red,NULL,a:b}", 9) &&
+		   !bf_column_has_labels(now->columns, "{red,x}", 9));
 	now->leaves[0].filenode = 2;
 	EXPECT(!bf_shape_follows(old, now, none) && bf_shape_follows(old, now, IDS(TABLE)));
 	now->columns[0].type_parts.all[0] = "1:9:rose";

@@ -134,8 +134,8 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 
 		if (att == NULL || !without_type(set, att, object, &type))
 			continue;
-		if (source != NULL &&
-			(source->typid == att->atttypid || source->base == bifang_element_of(att->atttypid)))
+		if (source != NULL && (bifang_type_was_of_source(m, source, att->atttypid) ||
+							   source->base == bifang_element_of(att->atttypid)))
 		{
 			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
 			take_order(m, source, object, &type);

@@ -262,9 +262,11 @@ warn_of_omissions(void *copy)
 	const BfSourceShape *shape = c->plan->shape;
 
 	for (const BfSourceColumn *at = shape->columns; at < shape->columns + shape->n_columns; at++)
-		if (c->mirror->has.stored == 0 && bifang_exclude_has_seen_out(c->mirror, at->attnum) &&
-			!bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
-			!list_member(c->plan->left_out, makeString(pstrdup(at->name))))
+		if (c->mirror->has.stored == 0 && at->target > 0)
+			bifang_collation_warn(c->run->set, at);
+		else if (c->mirror->has.stored == 0 && bifang_exclude_has_seen_out(c->mirror, at->attnum) &&
+				 !bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
+				 !list_member(c->plan->left_out, makeString(pstrdup(at->name))))
 			bifang_exclude_warn(c->target, at);
 	if (shape->has_heirs)
 		ereport(

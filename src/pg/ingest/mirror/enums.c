@@ -5,7 +5,10 @@
 
 #include "access/htup_details.h"
 #include "access/xact.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_depend.h"
 #include "catalog/pg_enum.h"
+#include "catalog/pg_rewrite.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
@@ -18,7 +21,12 @@
 
 #include "mirror/catalog_query.h"
 #include "mirror/labels.h"
+#include "pg/catalog/feeds.h"
+#include "pg/ddl/columns/types_used.h"
+#include "pg/ddl/tables/layout.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/sql.h"
 
 #define SWAP_LABEL "bifang_fdw renames this label"
@@ -76,6 +84,12 @@ bifang_enum_is_copy(Oid typid)
 
 	return comment != NULL &&
 		   strncmp(comment, BF_OWN_TYPE_COMMENT, strlen(BF_OWN_TYPE_COMMENT)) == 0;
+}
+
+static bool
+is_copy_of(Oid typid, const BfSourceColumn *c)
+{
+	return bifang_enum_is_copy(typid) && bf_labels_are_of(GetComment(typid, TypeRelationId, 0), c);
 }
 
 /* The source's name, unless a type of somebody else has that. */
@@ -150,14 +164,21 @@ give_name(Oid typid, Oid label, const char *to)
 }
 
 static bool
+is_other_lake_table(Oid relid)
+{
+	return bifang_layout_can_change(relid) && !bifang_is_mirror(relid) &&
+		   !bifang_is_staging_table(relid);
+}
+
+/* The comment gets the new names at once, or the next call would swap them back. */
+static bool
 rename_labels(Oid typid, const BfSourceColumn *c)
 {
 	const char *comment = GetComment(typid, TypeRelationId, 0);
-	const bool is_same = bf_labels_are_of(comment, c);
 	CatCList *before = SearchSysCacheList1(ENUMTYPOIDNAME, ObjectIdGetDatum(typid));
 	bool any = false;
 
-	for (int i = 0; is_same && i < c->type_parts.n; i++)
+	for (int i = 0; i < c->type_parts.n; i++)
 	{
 		const uint32 hash = bf_labels_find(comment, c->type_parts.all[i]);
 
@@ -170,7 +191,28 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 		}
 	}
 	ReleaseSysCacheList(before);
+	note_labels(typid, c);
+	bifang_foreach (const ObjectAddress, column,
+					any ? bifang_columns_of_type(typid, is_other_lake_table) : NIL)
+		ereport(WARNING, (errmsg("lake table \"%s\" keeps the former name of a label of %s",
+								 get_rel_name(column->objectId), format_type_be(typid)),
+						  errhint("Update its rows, because its views have the new name.")));
 	return any;
+}
+
+/* Nothing ties the labels of a replaced or restored enum to the former ones. So one that is missing
+ * may have been renamed. A view depends on the types of its constants. */
+static void
+warn_of_missing_label(Oid typid, const BfSourceColumn *c)
+{
+	bool has_views = false;
+
+	bifang_foreach (const FormData_pg_depend, d, bifang_system_dependents(TypeRelationId, typid))
+		has_views |= d->classid == RewriteRelationId;
+	if (has_views && bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c))
+		ereport(WARNING, (errmsg("views may name a label that the source's new enum \"%s\" lacks",
+								 c->own_type.name),
+						  errhint("If the label was renamed, give those views its new name.")));
 }
 
 /* Each label goes before the next one, which exists by then. */
@@ -186,9 +228,9 @@ add_labels(Oid typid, BfSourceTexts labels)
 
 /* The server refuses a new label until it is committed, because an index would keep its OID after a
  * rollback. Mirrors store the text, and need it at once. So the server's list of such labels is put
- * back as it was. Returns whether a label was renamed. */
-static bool
-follow_labels(Oid typid, const BfSourceColumn *c)
+ * back as it was. */
+bool
+bifang_enum_follow(Oid typid, const BfSourceColumn *c)
 {
 	const Size bytes = EstimateUncommittedEnumsSpace();
 	void *uncommitted = palloc(bytes);
@@ -196,7 +238,9 @@ follow_labels(Oid typid, const BfSourceColumn *c)
 
 	SerializeUncommittedEnums(uncommitted, bytes);
 	LockDatabaseObject(TypeRelationId, typid, 0, ExclusiveLock);
-	has_renamed = rename_labels(typid, c);
+	has_renamed = is_copy_of(typid, c) && rename_labels(typid, c);
+	if (!is_copy_of(typid, c))
+		warn_of_missing_label(typid, c);
 	if (fit_of(typid, c->own_type.labels) == FIT_SOME)
 		add_labels(typid, c->own_type.labels);
 	AtEOXact_Enum();
@@ -221,13 +265,13 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 	Oid typid = type_named(schema, name);
 	bool has_renamed;
 
-	if (!OidIsValid(typid) && bifang_enum_is_copy(had))
+	if (!OidIsValid(typid) && is_copy_of(had, c))
 		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
 	if (bifang_enum_is_copy(typid) &&
 		strcmp(GetComment(typid, TypeRelationId, 0), BIFANG_TEXT(bf_labels_comment, c)) == 0 &&
 		fit_of(typid, type->labels) == FIT_ALL)
 		return false;
-	has_renamed = bifang_enum_is_copy(typid) && follow_labels(typid, c);
+	has_renamed = bifang_enum_is_copy(typid) && bifang_enum_follow(typid, c);
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
 		bifang_enum_make_room(schema, name);
@@ -240,11 +284,4 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
 		return false;
 	note_labels(type_named(schema, name), c);
 	return has_renamed;
-}
-
-void
-bifang_enum_follow(Oid typid, const BfSourceColumn *c)
-{
-	(void) follow_labels(typid, c);
-	note_labels(typid, c);
 }

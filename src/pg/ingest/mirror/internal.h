@@ -259,13 +259,17 @@ extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 /* Creates and alters the enums and collations that the columns of a schema's mirror need. Returns
  * whether a label was renamed. */
 extern bool bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
-/* Returns false if that would have nothing to do. */
+/* Warns if the mirror cannot compare the column's texts as its source does. */
+extern void bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
+/* Returns false if bifang_types_provide() would have nothing to do. */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
 /* `had` is the column's type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);
 /* The built-in type for a column of this database whose own type is in the way of a command. */
 extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
+/* Is it the type that a column of the mirror's stored shape has had? */
+extern bool bifang_type_was_of_source(const BifangMirror *m, const BfSourceColumn *old, Oid typid);
 /* Returns the type itself if it is no array. */
 extern Oid bifang_element_of(Oid typid);
 /* Returns one type for all whose values convert and compare alike, such as int and bigint. */
@@ -284,8 +288,8 @@ extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *sh
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
 /* Renames a copy that has the name which a table is to get. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
-/* Gives a copy the column's labels. */
-extern void bifang_enum_follow(Oid typid, const BfSourceColumn *c);
+/* Gives a copy the column's labels. Returns whether one was renamed. */
+extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
 
 /* relabel.c */
 

@@ -72,7 +72,8 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	if (former != NULL && p->set->release != BF_MIRRORS_0_4)
 		old = former;
 	if (p->keeps_definition && column->attnum != 0 &&
-		(old == NULL || had.typid != old->typid || had.typmod != old->typmod) &&
+		(old == NULL || !bifang_type_was_of_source(p->mirror, old, had.typid) ||
+		 had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
 								type_is_array(had.typid), follows_collation(p, had, old, c))))
@@ -524,6 +525,10 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 				(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it has no source any more",
 						column->name, get_rel_name(m->target)),
 				 errhint("Drop what depends on the column, and then the column.")));
+		else if (column->is_dropped && p.keeps_definition && p.is_partial)
+			ereport(WARNING, (errmsg("mirror \"%s\" loses column \"%s\", and gets no new columns",
+									 get_rel_name(m->target), column->name),
+							  errhint("If another column replaces it, add that to the mirror.")));
 		plan->alters |= column->attnum == 0 || column->is_dropped || column->is_retyped ||
 						strcmp(column->name, column->old_name) != 0;
 	}

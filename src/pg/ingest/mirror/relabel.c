@@ -185,7 +185,7 @@ relabel_mirror(void *arg)
 		/* The copier may be replacing the rows already. */
 		if (m->state == BIFANG_MIRROR_COPYING || x->run->runner == BIFANG_RUNNER_FOLLOWER)
 			bifang_capture_set("lock_timeout", "100ms");
-		bifang_enum_follow(typid, now);
+		(void) bifang_enum_follow(typid, now);
 		bifang_target_lock(x->run, list_make1_oid(m->target), RowExclusiveLock);
 		bifang_enum_relabel(m->target, attnum, old, now);
 		stored = bifang_shape_with(stored, i, "row_facts", BIFANG_TEXT(bf_labels_json, now));

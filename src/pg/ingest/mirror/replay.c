@@ -159,11 +159,11 @@ place_columns(Reader *r)
 
 /* A new label may have had another name when the row was written. */
 static void
-check_labels(const Reader *r)
+check_labels(const Reader *r, TransactionId xid)
 {
 	bifang_foreach_int (position, r->new != NULL ? r->doubted : NIL)
 		if (r->new[position].kind == BF_PG_VALUE_TEXT &&
-			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data))
+			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
 }
 
@@ -206,7 +206,7 @@ passes(const Reader *r, ExprState *test)
 }
 
 static void
-take_change(Reader *r, ExprState *test)
+take_change(Reader *r, TransactionId xid, ExprState *test)
 {
 	const char kind = r->message.data[0];
 	const BfSourceShape *now = r->replay->now;
@@ -224,7 +224,7 @@ take_change(Reader *r, ExprState *test)
 				 : NULL;
 	r->new = sent->has_new ? bf_change_arrange(r->layout, r->positions, sent->new, now, r->room[1])
 						   : NULL;
-	check_labels(r);
+	check_labels(r, xid);
 	if (!passes(r, test))
 		return;
 	r->take(r);
@@ -241,9 +241,9 @@ take_if_counted(Reader *r, TransactionId xid)
 	if (r->is_skipped || (r->only_removed && r->message.data[0] == 'I') || !is_in_time(replay, xid))
 		return;
 	if (!r->is_copied || !is_in_copy(replay, xid))
-		take_change(r, replay->counted);
+		take_change(r, xid, replay->counted);
 	else if (replay->uncopied != NULL)
-		take_change(r, replay->uncopied);
+		take_change(r, xid, replay->uncopied);
 }
 
 /* The shape shows a TRUNCATE too, but not of a table that was dropped since. */

@@ -91,13 +91,34 @@ create_collation(Oid schema, const BfSourceColumn *column)
 						  ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK))
 		ReThrowError(unconstify(ErrorData *, error));
 	if (error != NULL)
+		ereport(LOG, (errmsg("could not create a mirror's collation: %s", error->message)));
+}
+
+static bool
+copies_types(const BifangMirrorSet *set)
+{
+	return set->release != BF_MIRRORS_0_4 && !bifang_set_rules(set)->keeps_definition;
+}
+
+void
+bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
+{
+	if (!copies_types(set) || c->collated.provider == 0)
+		return;
+	if (!OidIsValid(find_collation(set->schema, &c->collated)))
 		ereport(
 			WARNING,
 			(errmsg("column \"%s\" of the mirror may sort and compare otherwise than its source",
-					column->name),
-			 errdetail("Its collation \"%s\" cannot be created here: %s.", c->locale,
-					   error->message),
-			 errhint("Install that locale, and call bifang.mirror_schema() again.")));
+					c->name),
+			 errhint("Install the locale \"%s\", and call bifang.mirror_schema() again.",
+					 c->collated.locale)));
+	if (bf_column_folds_otherwise(c, default_collation()))
+		ereport(
+			WARNING,
+			(errmsg("column \"%s\" of the mirror may ignore case otherwise than its source",
+					c->name),
+			 errhint(
+				 "citext uses the database's locale. Create this database with the source's.")));
 }
 
 /* ---- the types of release 0.4 ---- */
@@ -242,6 +263,22 @@ bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c)
 	return type;
 }
 
+/* A restore gives the source and the user's types other OIDs, so then only the base can tell. */
+bool
+bifang_type_was_of_source(const BifangMirror *m, const BfSourceColumn *old, Oid typid)
+{
+	int32 typmod = -1;
+	Oid base;
+
+	if (typid == old->typid || m->has.shape->relid == m->source ||
+		Min(typid, old->typid) < FirstNormalObjectId)
+		return typid == old->typid;
+	base = getBaseTypeAndTypmod(bifang_element_of(getBaseTypeAndTypmod(typid, &typmod)), &typmod);
+	if (Min(base, old->base) < FirstNormalObjectId)
+		return base == old->base && typmod == old->base_typmod;
+	return type_is_enum(base) == old->own_type.is_enum;
+}
+
 bool
 bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 {
@@ -249,9 +286,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	const BfSourceShape *now = bifang_shape_parse(json);
 	bool has_renamed = false;
 
-	for (int i = 0; set->release != BF_MIRRORS_0_4 && !bifang_set_rules(set)->keeps_definition &&
-					i < now->n_columns;
-		 i++)
+	for (int i = 0; copies_types(set) && i < now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &now->columns[i];
 		const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;
@@ -267,6 +302,8 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
 			create_collation(set->schema, c);
+		if (m->has.stored != 0 && (!had_type || before->collation != c->collation))
+			bifang_collation_warn(set, c);
 	}
 	return has_renamed;
 }

@@ -244,6 +244,35 @@ sub renamed_labels
 	return sql('DROP FOREIGN TABLE whole, gone, stuck, clash, out, parted, by_step CASCADE');
 }
 
+sub warnings_of { my ($table) = @_; return sql("SELECT warnings FROM bifang.lag WHERE foreign_table = '$table'::regclass"); }
+
+sub reused_names
+{
+	my $reuse = q{ALTER TYPE %1$s RENAME VALUE 'active' TO 'legacy'; ALTER TYPE %1$s ADD VALUE 'active'};
+
+	app(q{CREATE TYPE state AS ENUM ('active', 'closed'); CREATE TYPE later AS ENUM ('active', 'closed'); CREATE TABLE cases (id int PRIMARY KEY, s state); INSERT INTO cases VALUES (1, 'active');
+		CREATE TABLE bare (id int PRIMARY KEY)});
+	ingest();
+	$_->(q{CREATE VIEW running AS SELECT id FROM cases WHERE s = 'active'}) for \&sql, \&app;
+	app(sprintf($reuse, 'state') . q{; INSERT INTO cases VALUES (2, 'active')});
+	ingest();
+	same('TABLE running', 'a view follows a label whose name a new label takes in the same round');
+	app(q{ALTER TABLE cases ADD l later; UPDATE cases SET l = 'active';} . sprintf $reuse, 'later');
+	ingest();
+	same('SELECT id, l FROM cases ORDER BY 1', 'and so do the rows of a new column');
+	app(q{ALTER TYPE state RENAME TO former; CREATE TYPE state AS ENUM ('legacy', 'x'); ALTER TABLE bare ADD s state});
+	ingest();
+	sql(q{CREATE FOREIGN TABLE public.mine (s former) SERVER lake});
+	app(q{ALTER TYPE former RENAME VALUE 'legacy' TO 'old'});
+	ingest();
+	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id}, 'two enums do not share a copy when one takes the name of the other');
+	like(warnings_of('cases'), qr/"mine"\ keeps\ the\ former\ name/x, "$kind: a warning names another lake table that has a renamed label");
+	$_->('DROP VIEW running') for \&sql, \&app;
+	app('DROP TABLE cases, bare');
+	ingest();
+	return sql('DROP FOREIGN TABLE cases, bare, mine');
+}
+
 sub swap_of
 {
 	my ($type) = @_;
@@ -453,6 +482,9 @@ sub single_replaced_columns
 	gives(sql(q{SELECT FROM bifang.ingest('of_stock'); TABLE in_stock}), '1.5|2.5|3', 'a column under a view gets the type of the one that replaces its source');
 	gives(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}) =~ /column\ "(\w+)"\ of\ mirror\ "of_stock"\ casts/gx), 'c', 'or a warning, if it had no source meanwhile');
 	unlike(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}), qr/"[ab]"\ of\ mirror\ "of_stock"\ is\ NULL/x, 'no warning calls a replaced column NULL');
+	sql('ALTER FOREIGN TABLE of_stock DROP c CASCADE');
+	app('ALTER TABLE stock ADD new_a int; ALTER TABLE stock DROP a');
+	like(sql(q{SELECT FROM bifang.ingest('of_stock')}) . warnings_of('of_stock'), qr/loses\ column\ "a"/x, 'a mirror that gets no new columns warns when it loses one');
 	return sql('DROP FOREIGN TABLE of_stock CASCADE');
 }
 
@@ -489,10 +521,13 @@ sub letters
 		my $ours = sql(q{SELECT upper(chr(233)) = chr(201)}) eq 't' ? 'C' : 'C.utf8';
 
 		$source->safe_psql('postgres', "CREATE DATABASE other OWNER app ENCODING 'UTF8' LOCALE '$ours' TEMPLATE template0");
-		$source->safe_psql('other', q{SET ROLE app; CREATE SCHEMA shop; CREATE TABLE shop.names AS SELECT chr(233) AS n});
+		$source->safe_psql('other', q{SET ROLE app; CREATE SCHEMA shop; CREATE TABLE shop.names AS SELECT chr(233) AS n;
+			RESET ROLE; CREATE EXTENSION citext; ALTER TABLE shop.names ADD folded citext});
+		sql('CREATE EXTENSION IF NOT EXISTS citext SCHEMA public');
 		sql(qq{CREATE SERVER other FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $source->host ]}', port '@{[ $source->port ]}', dbname 'other');
 			CREATE USER MAPPING FOR CURRENT_USER SERVER other OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); SELECT bifang.ingest_schema('other')});
 		gives(sql('SELECT upper(n) = n, upper(n) <> n FROM other.names'), $source->safe_psql('other', 'SELECT upper(n) = n, upper(n) <> n FROM shop.names'), "and the letters of the source's locale");
+		like(warnings_of('other.names'), qr/"folded".*may\ ignore\ case/x, 'or a warning for citext, which has those of the database');
 		sql('DROP SCHEMA other CASCADE');
 	}
 	return;
@@ -528,7 +563,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
