@@ -116,14 +116,14 @@ create_slot(BifangUpstream *u, BifangMirrorSet *set)
 }
 
 /* The record also gives the slot a recent point to restart from. It is no important one, so an idle
- * server gets no more of them. */
+ * server gets no more of them. After a clean start, the server knows of no important record. */
 static XLogRecPtr
 position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 {
 	Local *l = (Local *) u;
 	const XLogRecPtr important = GetLastImportantRecPtr();
 
-	if (important != l->last_important)
+	if (important != l->last_important || l->end == InvalidXLogRecPtr)
 	{
 		l->end = LogStandbySnapshot();
 		XLogFlush(l->end);

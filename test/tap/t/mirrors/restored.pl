@@ -1,4 +1,4 @@
-# A restore gives types other OIDs. Mirrors still follow a migration that comes before their first ingest.
+# Mirrors after a restart, and after a restore, which gives types other OIDs.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors);
 
-my $node = new_lake('mirror_restored', fsync => 'off', jit => 'off', client_min_messages => 'error');
+my $node = new_lake('mirror_restored', fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'error');
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
 
 allow_mirrors($node);
@@ -20,6 +20,12 @@ $node->safe_psql('postgres', q{CREATE EXTENSION citext; CREATE SCHEMA s; CREATE 
 	CREATE FOREIGN TABLE m (id int, p price, c citext, g grade, chosen rounded) SERVER lake OPTIONS (primary_key 'id'); SELECT bifang.create_mirror('src', 'm');
 	CREATE TABLE s.cases AS SELECT 'open'::state AS s; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy');
 	CREATE VIEW running AS SELECT FROM copy.cases WHERE s = 'open'});
+
+# Nothing may write between the start and the ingest, so the catalogs have nothing left to prune.
+$node->safe_psql('postgres', q{INSERT INTO s.cases VALUES ('done'); VACUUM FREEZE});
+$node->restart;
+is($node->safe_psql('postgres', q{SELECT bifang.ingest_schema('copy')}), 1, 'the first ingest after a restart reads the changes from before it');
+
 system_or_bail(qw(pg_dump -Fc -f), $dump, $node->connstr('postgres'));
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 system_or_bail(qw(pg_restore -d), $node->connstr('restored'), $dump);
@@ -31,6 +37,6 @@ is(restored('SELECT max(p), count(DISTINCT c), max(g), pg_typeof(max(g)) FROM m'
 is(restored('SELECT pg_typeof(chosen), chosen FROM m WHERE id = 1'), 'rounded|1.2', 'but keeps a type that its owner has chosen');
 
 restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
-like(restored(q{TABLE copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*views\ may\ name\ a\ label/sx, 'a label that is renamed meanwhile leads to a warning about views');
+like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*views\ may\ name\ a\ label/sx, 'a label that is renamed meanwhile leads to a warning about views');
 
 done_testing();
