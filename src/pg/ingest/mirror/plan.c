@@ -12,6 +12,8 @@
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/table.h"
+#include "access/transam.h"
+#include "catalog/pg_type.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
@@ -56,6 +58,15 @@ follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn 
 			   (OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid));
 }
 
+/* Is the column text because a mirror cannot have the built-in type that its source had? */
+static bool
+had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old)
+{
+	return p->set->release != BF_MIRRORS_0_4 && had.typid == TEXTOID && old != NULL &&
+		   old->typid < FirstGenbkiObjectId &&
+		   bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
+}
+
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
  * has chosen its type. */
 static void
@@ -71,7 +82,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
 	if (former != NULL && p->set->release != BF_MIRRORS_0_4)
 		old = former;
-	if (p->keeps_definition && column->attnum != 0 &&
+	if (p->keeps_definition && column->attnum != 0 && !had_no_choice(p, had, old) &&
 		(old == NULL || !bifang_type_was_of_source(p->mirror, old, had.typid) ||
 		 had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||

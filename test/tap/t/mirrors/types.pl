@@ -468,6 +468,12 @@ sub single_replaced_types
 	app(q{ALTER DOMAIN checked ADD CHECK (true); ALTER TABLE words ALTER e TYPE text COLLATE "POSIX", ALTER s TYPE varchar(9) COLLATE "POSIX", ALTER c TYPE checked COLLATE "POSIX",
 		ALTER es TYPE int[] USING NULL; DROP DOMAIN short, one_gone; DROP TYPE gone});
 	gives(sql(q{SELECT FROM bifang.ingest('of_words'); SELECT collation for (e), collation for (s), collation for (c), pg_typeof(es) FROM of_words}), '"POSIX"|"POSIX"|"POSIX"|integer[]', 'or only the collation');
+	for ('ALTER TABLE words ADD r regclass', 'ALTER TABLE words ALTER r TYPE int USING 9')
+	{
+		app($_);
+		sql(q{SELECT FROM bifang.ingest('of_words')});
+	}
+	gives(sql('SELECT pg_typeof(r) FROM of_words'), 'integer', 'and a type that replaces one which the mirror had as text');
 	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
