@@ -102,14 +102,18 @@ static BifangStaging *
 begin(BifangCopy *c)
 {
 	const BifangMirrorSet *set = c->run->set;
+	BifangMirror planned = *c->mirror;
 	BifangStaging *s;
 
-	if (OidIsValid(c->mirror->target))
-		bifang_target_lock(c->run, list_make1_oid(c->mirror->target), AccessShareLock);
+	if (OidIsValid(planned.target))
+	{
+		bifang_target_lock(c->run, list_make1_oid(planned.target), AccessShareLock);
+		bifang_kept_rows_choose(&planned);
+	}
 	if (bifang_staging_becomes_mirror(set, c->mirror))
 		bifang_copy_create_table(c);
 	else
-		c->plan = bifang_plan(set, c->mirror, c->json);
+		c->plan = bifang_plan(set, &planned, c->json);
 	s = bifang_staging_new(set, c->mirror, c->plan, c->target);
 	s->first_snapshot = c->snapshot;
 	s->bytes = c->bytes;
