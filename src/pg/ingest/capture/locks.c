@@ -81,6 +81,15 @@ bifang_set_is_wanted(Oid id, BifangSetLock lock)
 	return LockHasWaiters(&tag, ExclusiveLock, true);
 }
 
+bool
+bifang_table_is_written_and_altered(Oid relid)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
+	return bifang_lock_held(&tag, RowExclusiveLock) && bifang_lock_held(&tag, AccessExclusiveLock);
+}
+
 void
 bifang_mirror_pause(int ms)
 {

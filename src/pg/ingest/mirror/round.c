@@ -166,11 +166,41 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 
 /* ---- applying ---- */
 
+/* A caller sees the tables that its transaction has dropped or attached, but cannot read yet what
+ * that has written. */
 static bool
-is_moving(const BifangRun *r, const BifangSourceTables *before, const BifangMirror *m)
+is_ahead_of_changes(const BifangRun *r, const BifangMirror *m)
 {
-	return before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source),
-													 bifang_source_json(r->tables, m->source));
+	Jsonb *json = bifang_source_json(r->tables, m->source);
+
+	if (r->runner != BIFANG_RUNNER_CALLER || !bifang_set_is_local(r->set))
+		return false;
+	bifang_foreach_oid (leaf, m->leaves)
+		if (bifang_table_is_written_and_altered(leaf))
+			return json == NULL ||
+				   !equal(bifang_shape_leaf_oids(bifang_shape_parse(json)), m->leaves);
+	return false;
+}
+
+/* Must the changes be held, because the source's catalog is not the one at their end? */
+static bool
+is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
+{
+	const bool has_changed =
+		before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source),
+												  bifang_source_json(r->tables, m->source));
+
+	if (bifang_set_rules(r->set)->holds_changes)
+		return has_changed || is_ahead_of_changes(r, m);
+	if (has_changed)
+		bifang_upstream_refuse_changed(bifang_mirror_shape(m));
+	if (is_ahead_of_changes(r, m) && bifang_mirror_keeps_rows(m->target))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_IN_USE),
+				 errmsg("cannot ingest in a transaction that has changed both the rows and the "
+						"partitions of the source"),
+				 errhint("Commit the transaction first.")));
+	return false;
 }
 
 static void
@@ -180,15 +210,16 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 
 	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
+		bool moves;
+
 		if (m->ends && (m->state == BIFANG_MIRROR_OUTDATED || m->state == BIFANG_MIRROR_LEFT_OUT))
 			bifang_follow_end(r, m);
 		if (!bifang_mirror_takes_changes(m))
 			continue;
-		if (is_moving(r, before, m) && !bifang_set_rules(r->set)->holds_changes)
-			bifang_upstream_refuse_changed(bifang_mirror_shape(m));
-		if (is_moving(r, before, m) && m->state == BIFANG_MIRROR_FOLLOWING)
+		moves = is_moving(r, before, m);
+		if (moves && m->state == BIFANG_MIRROR_FOLLOWING)
 			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_WAITING);
-		if (m->state == BIFANG_MIRROR_COPYING || is_moving(r, before, m) ||
+		if (moves || m->state == BIFANG_MIRROR_COPYING ||
 			(m->state == BIFANG_MIRROR_WAITING && !is_retried(r, m)))
 			bifang_held_add(m, inbox, bifang_source_json(r->tables, m->source));
 		else if (!is_same || m->ends || m->state == BIFANG_MIRROR_WAITING ||

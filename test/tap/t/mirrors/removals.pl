@@ -56,6 +56,23 @@ sub bounds
 	return is(sql(q{DROP TABLE exact1; SELECT FROM bifang.ingest('rounded'); SELECT id FROM rounded; DROP FOREIGN TABLE rounded}), 2, 'a mirror that rounds its values across a bound');
 }
 
+# The transaction of an ingest has written rows, which its round cannot read yet.
+sub own_transaction
+{
+	return if $kind ne 'local';
+	app(q{CREATE TABLE fleeting (id int PRIMARY KEY); CREATE TABLE days (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE days1 PARTITION OF days FOR VALUES IN (1)});
+	ingest();
+	sql(q{SELECT bifang.create_mirror('shop.days', 'of_days', 'lake')});
+	sql("ALTER FOREIGN TABLE $_ OPTIONS (ADD dropped_partitions 'keep')") for qw(copy.days of_days);
+	sql(q{BEGIN; INSERT INTO shop.fleeting VALUES (1); INSERT INTO shop.days VALUES (1); DROP TABLE shop.fleeting, shop.days1; SELECT bifang.ingest_schema('copy')});
+	like(sql(q{SAVEPOINT s; SELECT bifang.ingest('of_days'); ROLLBACK TO s; COMMIT}), qr/\A55006/x, 'a single mirror refuses to keep a partition whose last rows it cannot read');
+	ingest();
+	is(ids('fleeting') . ids('days') . sql(q{SELECT FROM bifang.ingest('of_days'); TABLE of_days}), '111', 'mirrors get the last rows of what the transaction of an ingest has dropped');
+	app('DROP TABLE days');
+	ingest();
+	return sql('DROP FOREIGN TABLE IF EXISTS copy.fleeting, copy.days, of_days');
+}
+
 sub last_changes
 {
 	app("CREATE TABLE $_ (id int PRIMARY KEY); INSERT INTO $_ VALUES (1), (2)") for qw(emptied filled other);
@@ -434,7 +451,7 @@ for my $each (qw(local remote))
 	app('ALTER TABLE hidden RENAME TO shown; ALTER TABLE users RENAME pw TO word');
 	ingest();
 	is(sql(q{SELECT to_regclass('copy.shown') IS NULL, u::text FROM copy.users u}), 't|(1)', "$kind: what is excluded stays out if it is renamed before the first round");
-	$_->() for \&bounds, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&rebuilt_partition, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&renamed_partition_key, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
+	$_->() for \&bounds, \&own_transaction, \&last_changes, \&excluded_late, \&detached_partitions, \&shared_bounds, \&returning_partitions, \&rebuilt_partition, \&held_partition, \&detached_before_drop, \&dropped_before_copy, \&restored_partitions, \&replaced_partitions, \&later_keys, \&renamed_partition_key, \&vague_partitions, \&renamed_columns, $kind eq 'remote' ? \&through_root : \&passing_partition;
 	$_->quit for $here, $there;
 	$lake->stop;
 }
