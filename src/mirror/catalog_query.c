@@ -196,8 +196,9 @@ static const char parts_sql[] =
 	" FROM nodes n LEFT JOIN described d ON d.root = n.oid LEFT JOIN leaves l ON l.root = n.oid"  \
 	" LEFT JOIN branches b ON b.root = n.oid WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
-/* A new version of a catalog's row has another xmin. The first number changes with the form of the
- * descriptions, so that stored ones are renewed. A column may have the row type of any table. */
+/* A new version of a catalog's row has another xmin, or another place if its transaction has made
+ * both. The first number changes with the form of the descriptions, so that stored ones are
+ * renewed. A column may have the row type of any table. */
 static const char digest_sql[] =
 	"cols AS (SELECT atttypid FROM roots JOIN pg_attribute ON attrelid = oid),"
 	"rels (oid) AS ("
@@ -206,23 +207,27 @@ static const char digest_sql[] =
 	" SELECT c.oid, c.reltoastrelid FROM rels JOIN pg_class c USING (oid)"
 	" UNION ALL SELECT typrelid, 0 FROM pg_type WHERE oid IN (SELECT part FROM parts)"
 	" UNION ALL SELECT oid, 0 FROM pg_class WHERE relkind = 'c')"
-	" SELECT '2 ' || count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text, id)), 0) FROM ("
-	"  SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.oid"
-	"  UNION ALL SELECT c.oid::int8, c.xmin FROM wide w JOIN pg_class c ON c.oid = w.reltoastrelid"
-	"  UNION ALL SELECT attnum, a.xmin FROM wide JOIN pg_attribute a ON attrelid = oid"
+	" SELECT '2 ' || count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text || at, id)), 0)"
+	" FROM ("
+	"  SELECT c.oid::int8, c.xmin, c.ctid FROM wide w JOIN pg_class c ON c.oid = w.oid"
+	"  UNION ALL SELECT c.oid::int8, c.xmin, c.ctid FROM wide w"
+	"   JOIN pg_class c ON c.oid = w.reltoastrelid"
+	"  UNION ALL SELECT attnum, a.xmin, a.ctid FROM wide JOIN pg_attribute a ON attrelid = oid"
 	"   WHERE attnum > 0"
-	"  UNION ALL SELECT indexrelid::int8, i.xmin FROM rels JOIN pg_index i ON indrelid = oid"
-	"  UNION ALL SELECT oid::int8, i.xmin FROM rels JOIN pg_inherits i ON inhrelid = oid"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_namespace"
+	"  UNION ALL SELECT indexrelid::int8, i.xmin, i.ctid FROM rels"
+	"   JOIN pg_index i ON indrelid = oid"
+	"  UNION ALL SELECT oid::int8, i.xmin, i.ctid FROM rels JOIN pg_inherits i ON inhrelid = oid"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_namespace"
 	"   WHERE oid IN (SELECT relnamespace FROM rels JOIN pg_class USING (oid))"
-	"  UNION ALL SELECT k.oid::int8, k.xmin FROM roots r JOIN pg_constraint k ON conrelid = r.oid"
-	"   WHERE contype = 'n' AND NOT convalidated"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_enum"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_type WHERE oid IN (SELECT enumtypid FROM pg_enum)"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication"
-	"  UNION ALL SELECT oid::int8, xmin FROM pub_schema"
-	"  UNION ALL SELECT oid::int8, xmin FROM pg_publication_rel"
-	" ) versions (id, xmin)";
+	"  UNION ALL SELECT k.oid::int8, k.xmin, k.ctid FROM roots r"
+	"   JOIN pg_constraint k ON conrelid = r.oid WHERE contype = 'n' AND NOT convalidated"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_enum"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_type"
+	"   WHERE oid IN (SELECT enumtypid FROM pg_enum)"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_publication"
+	"  UNION ALL SELECT oid::int8, xmin, '(0,0)' FROM pub_schema"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_publication_rel"
+	" ) versions (id, xmin, at)";
 
 /* Its argument is the schema. The tables of extensions belong to those. */
 #define SCHEMA_SQL                                                            \

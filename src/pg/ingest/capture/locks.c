@@ -81,13 +81,20 @@ bifang_set_is_wanted(Oid id, BifangSetLock lock)
 	return LockHasWaiters(&tag, ExclusiveLock, true);
 }
 
-bool
-bifang_table_is_written_and_altered(Oid relid)
+static bool
+holds(Oid relid, LOCKMODE mode)
 {
 	LOCKTAG tag;
 
 	SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
-	return bifang_lock_held(&tag, RowExclusiveLock) && bifang_lock_held(&tag, AccessExclusiveLock);
+	return bifang_lock_held(&tag, mode);
+}
+
+bool
+bifang_leaf_is_written_and_altered(Oid leaf, Oid root)
+{
+	return holds(leaf, RowExclusiveLock) &&
+		   (holds(leaf, AccessExclusiveLock) || holds(root, AccessExclusiveLock));
 }
 
 void

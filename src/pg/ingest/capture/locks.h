@@ -29,8 +29,9 @@ extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
 /* Does somebody wait for the lock that this process has claimed? */
 extern bool bifang_set_is_wanted(Oid id, BifangSetLock lock);
 
-/* Has this transaction written rows of the table, and altered it too? It may have dropped it. */
-extern bool bifang_table_is_written_and_altered(Oid relid);
+/* Has this transaction written rows of the leaf, and altered it or its root too? It may have
+ * dropped them. */
+extern bool bifang_leaf_is_written_and_altered(Oid leaf, Oid root);
 
 /* Sleeps, and serves interrupts. It may return early. */
 extern void bifang_mirror_pause(int ms);

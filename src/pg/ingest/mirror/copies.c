@@ -34,6 +34,13 @@ is_due(const BifangRun *r, const BifangMirror *m, TimestampTz now)
 	return m->state != BIFANG_MIRROR_COPYING && m->trouble.retry_at <= now;
 }
 
+void
+bifang_copy_later(const BifangMirrorSet *set, BifangMirror *m)
+{
+	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	m->n_copies = COPIES_IN_ONE_RUN;
+}
+
 static bool
 goes_with(const BifangMirror *a, const BifangMirror *b)
 {

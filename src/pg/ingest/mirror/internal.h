@@ -158,6 +158,8 @@ extern bool bifang_copies_make(BifangRun *r);
 /* Makes a step of the copier's copies. True: they are complete. Then the run holds
  * BIFANG_SET_STREAM, and has read the set again. */
 extern bool bifang_copies_make_large(BifangRun *r);
+/* The mirror needs a copy, which this run does not make. */
+extern void bifang_copy_later(const BifangMirrorSet *set, BifangMirror *m);
 /* The copier's mirrors begin again. */
 extern void bifang_copies_cancel(const BifangMirrorSet *set);
 

@@ -166,20 +166,24 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 
 /* ---- applying ---- */
 
-/* A caller sees the tables that its transaction has dropped or attached, but cannot read yet what
- * that has written. */
+/* A caller sees the DDL of its own transaction, but cannot read yet what that has written. */
 static bool
 is_ahead_of_changes(const BifangRun *r, const BifangMirror *m)
 {
-	Jsonb *json = bifang_source_json(r->tables, m->source);
-
 	if (r->runner != BIFANG_RUNNER_CALLER || !bifang_set_is_local(r->set))
 		return false;
 	bifang_foreach_oid (leaf, m->leaves)
-		if (bifang_table_is_written_and_altered(leaf))
-			return json == NULL ||
-				   !equal(bifang_shape_leaf_oids(bifang_shape_parse(json)), m->leaves);
+		if (bifang_leaf_is_written_and_altered(leaf, m->source))
+			return true;
 	return false;
+}
+
+static bool
+has_other_leaves(const BifangRun *r, const BifangMirror *m)
+{
+	Jsonb *json = bifang_source_json(r->tables, m->source);
+
+	return json == NULL || !equal(bifang_shape_leaf_oids(bifang_shape_parse(json)), m->leaves);
 }
 
 /* Must the changes be held, because the source's catalog is not the one at their end? */
@@ -189,18 +193,30 @@ is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
 	const bool has_changed =
 		before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source),
 												  bifang_source_json(r->tables, m->source));
+	const bool is_ahead = is_ahead_of_changes(r, m) && has_other_leaves(r, m);
 
 	if (bifang_set_rules(r->set)->holds_changes)
-		return has_changed || is_ahead_of_changes(r, m);
+		return has_changed || is_ahead;
 	if (has_changed)
 		bifang_upstream_refuse_changed(bifang_mirror_shape(m));
-	if (is_ahead_of_changes(r, m) && bifang_mirror_keeps_rows(m->target))
+	if (is_ahead && bifang_mirror_keeps_rows(m->target))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_IN_USE),
 				 errmsg("cannot ingest in a transaction that has changed both the rows and the "
 						"partitions of the source"),
 				 errhint("Commit the transaction first.")));
 	return false;
+}
+
+/* Changes that are still to come with a dropped column could be taken for those of a new one. */
+static void
+follow(BifangRun *r, BifangMirror *m)
+{
+	const int n_columns = list_length(m->has.targets);
+
+	bifang_follow_source(r, m);
+	if (list_length(m->has.targets) < n_columns && is_ahead_of_changes(r, m))
+		bifang_copy_later(r->set, m);
 }
 
 static void
@@ -224,7 +240,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 			bifang_held_add(m, inbox, bifang_source_json(r->tables, m->source));
 		else if (!is_same || m->ends || m->state == BIFANG_MIRROR_WAITING ||
 				 bifang_held_exist(m, inbox))
-			bifang_follow_source(r, m);
+			follow(r, m);
 	}
 	bifang_follow_finish(r);
 	bifang_inbox_clear(inbox);
