@@ -96,6 +96,9 @@ bifang_copy_measure(void *copy)
 	const BfSourceShape *shape = bifang_copy_check(c);
 
 	bifang_copy_provide_types(c, c->mirror);
+	/* An enum's copy may stand for another enum now, which the idle mirrors must learn. */
+	if (bifang_types_may_change(c->run->set, shape))
+		c->run->set->digest = NULL;
 	c->bytes = 0;
 	bifang_foreach_oid (leaf, c->leaves)
 	{

@@ -6,9 +6,7 @@
 #include "access/htup_details.h"
 #include "access/xact.h"
 #include "catalog/objectaddress.h"
-#include "catalog/pg_depend.h"
 #include "catalog/pg_enum.h"
-#include "catalog/pg_rewrite.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
@@ -24,7 +22,6 @@
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/tables/layout.h"
-#include "pg/server/cache.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
@@ -201,18 +198,15 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 }
 
 /* Nothing ties the labels of a replaced or restored enum to the former ones. So one that is missing
- * may have been renamed. A view depends on the types of its constants. */
+ * may have been renamed. */
 static void
 warn_of_missing_label(Oid typid, const BfSourceColumn *c)
 {
-	bool has_views = false;
-
-	bifang_foreach (const FormData_pg_depend, d, bifang_system_dependents(TypeRelationId, typid))
-		has_views |= d->classid == RewriteRelationId;
-	if (has_views && bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c))
-		ereport(WARNING, (errmsg("views may name a label that the source's new enum \"%s\" lacks",
-								 c->own_type.name),
-						  errhint("If the label was renamed, give those views its new name.")));
+	if (bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c))
+		ereport(WARNING,
+				(errmsg("the source's new enum \"%s\" lacks a label of the former one",
+						c->own_type.name),
+				 errhint("If the label was renamed, views and kept rows have its former name.")));
 }
 
 /* Each label goes before the next one, which exists by then. */

@@ -47,24 +47,32 @@ is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 			 (a.collation == b.collation || p->set->release == BF_MIRRORS_0_4)));
 }
 
-/* Has the source another collation now, while a single mirror has the former one? */
+/* Has the source another collation now, while a single mirror has the former one? A restore keeps
+ * only its name. */
 static bool
 follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn *old,
 				  const BfSourceColumn *c)
 {
+	const Oid own = OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid);
+
 	return p->keeps_definition && p->set->release != BF_MIRRORS_0_4 && old != NULL &&
-		   old->collation != c->collation &&
-		   old->collation ==
-			   (OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid));
+		   own != c->collation &&
+		   (own == old->collation || (own >= FirstGenbkiObjectId && old->collated.provider != 0 &&
+									  strcmp(get_collation_name(own), old->collated.name) == 0));
 }
 
-/* Is the column text because a mirror cannot have the built-in type that its source had? */
+/* Is the column text because a mirror cannot have the type that its source had? A type of the user,
+ * such as a range, may be gone by now. */
 static bool
-had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old)
+had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old,
+			  const BfSourceColumn *c)
 {
-	return p->set->release != BF_MIRRORS_0_4 && had.typid == TEXTOID && old != NULL &&
-		   old->typid < FirstGenbkiObjectId &&
-		   bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
+	if (p->set->release == BF_MIRRORS_0_4 || had.typid != TEXTOID || old == NULL)
+		return false;
+	if (old->typid < FirstGenbkiObjectId)
+		return bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
+	return old->base >= FirstGenbkiObjectId && old->type_parts.n == 0 &&
+		   old->own_type.extension[0] == '\0' && c->base < FirstGenbkiObjectId;
 }
 
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
@@ -82,7 +90,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
 	if (former != NULL && p->set->release != BF_MIRRORS_0_4)
 		old = former;
-	if (p->keeps_definition && column->attnum != 0 && !had_no_choice(p, had, old) &&
+	if (p->keeps_definition && column->attnum != 0 && !had_no_choice(p, had, old, c) &&
 		(old == NULL || !bifang_type_was_of_source(p->mirror, old, had.typid) ||
 		 had.typmod != old->typmod) &&
 		(p->set->release == BF_MIRRORS_0_4 ||

@@ -275,11 +275,10 @@ meet_source(BifangRun *r)
 	set->asked.replaces = false;
 }
 
-/* Whoever calls it again may have removed the cause of a failure. A lake table cannot move. */
+/* Whoever calls it again may have removed the cause of a failure. */
 static void
-change_mirrors(BifangMirrorSet *set, List *options)
+change_mirrors(BifangMirrorSet *set, const List *options)
 {
-	options = list_delete_ptr(options, bifang_option_in(options, "namespace"));
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
 		m->trouble.retry_at = 0;

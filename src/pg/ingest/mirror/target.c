@@ -441,6 +441,9 @@ bifang_target_set_options(Oid relid, const List *options)
 		const char *name = quote_identifier(wanted->defname);
 		const char *value = bifang_table_option(relid, wanted->defname);
 
+		/* Another namespace would name another lake table. */
+		if (strcmp(wanted->defname, "namespace") == 0)
+			continue;
 		if (wanted->arg == NULL && value != NULL)
 			alter(relid, psprintf("OPTIONS (DROP %s)", name));
 		else if (wanted->arg != NULL && (value == NULL || strcmp(value, defGetString(wanted)) != 0))

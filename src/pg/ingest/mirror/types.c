@@ -302,7 +302,8 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
 			create_collation(set->schema, c);
-		if (m->has.stored != 0 && (!had_type || before->collation != c->collation))
+		if (m->has.stored != 0 &&
+			(set->digest == NULL || !had_type || before->collation != c->collation))
 			bifang_collation_warn(set, c);
 	}
 	return has_renamed;

@@ -265,7 +265,7 @@ sub reused_names
 	sql(q{CREATE FOREIGN TABLE public.mine (s former) SERVER lake});
 	app(q{ALTER TYPE former RENAME VALUE 'legacy' TO 'old'});
 	ingest();
-	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id}, 'two enums do not share a copy when one takes the name of the other');
+	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id; SELECT pg_typeof((NULL::bare).s)}, 'two enums do not share a copy when one takes the name of the other');
 	like(warnings_of('cases'), qr/"mine"\ keeps\ the\ former\ name/x, "$kind: a warning names another lake table that has a renamed label");
 	$_->('DROP VIEW running') for \&sql, \&app;
 	app('DROP TABLE cases, bare');
@@ -468,12 +468,12 @@ sub single_replaced_types
 	app(q{ALTER DOMAIN checked ADD CHECK (true); ALTER TABLE words ALTER e TYPE text COLLATE "POSIX", ALTER s TYPE varchar(9) COLLATE "POSIX", ALTER c TYPE checked COLLATE "POSIX",
 		ALTER es TYPE int[] USING NULL; DROP DOMAIN short, one_gone; DROP TYPE gone});
 	gives(sql(q{SELECT FROM bifang.ingest('of_words'); SELECT collation for (e), collation for (s), collation for (c), pg_typeof(es) FROM of_words}), '"POSIX"|"POSIX"|"POSIX"|integer[]', 'or only the collation');
-	for ('ALTER TABLE words ADD r regclass', 'ALTER TABLE words ALTER r TYPE int USING 9')
+	for ('CREATE TYPE own_range AS RANGE (subtype = int); ALTER TABLE words ADD r regclass, ADD o own_range', 'ALTER TABLE words ALTER r TYPE int USING 9, ALTER o TYPE int4range USING NULL')
 	{
 		app($_);
 		sql(q{SELECT FROM bifang.ingest('of_words')});
 	}
-	gives(sql('SELECT pg_typeof(r) FROM of_words'), 'integer', 'and a type that replaces one which the mirror had as text');
+	gives(sql('SELECT pg_typeof(r), pg_typeof(o) FROM of_words'), 'integer|int4range', 'and a type that replaces one which the mirror had as text');
 	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
@@ -534,6 +534,9 @@ sub letters
 			CREATE USER MAPPING FOR CURRENT_USER SERVER other OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); SELECT bifang.ingest_schema('other')});
 		gives(sql('SELECT upper(n) = n, upper(n) <> n FROM other.names'), $source->safe_psql('other', 'SELECT upper(n) = n, upper(n) <> n FROM shop.names'), "and the letters of the source's locale");
 		like(warnings_of('other.names'), qr/"folded".*may\ ignore\ case/x, 'or a warning for citext, which has those of the database');
+		sql(q{DROP SCHEMA other CASCADE; SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); UPDATE bifang.schema_mirror SET rules = NULL WHERE target_schema = 'other';
+			SELECT bifang.ingest_schema('other'); SELECT bifang.upgrade_mirror_schema('other'); SELECT bifang.ingest_schema('other')});
+		like(warnings_of('other.names'), qr/"folded".*may\ ignore\ case/x, 'also after the upgrade of a set');
 		sql('DROP SCHEMA other CASCADE');
 	}
 	return;
