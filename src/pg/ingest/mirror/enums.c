@@ -21,10 +21,10 @@
 #include "mirror/labels.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"
-#include "pg/ddl/tables/layout.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
+#include "pg/table/table.h"
 
 #define SWAP_LABEL "bifang_fdw renames this label"
 
@@ -161,9 +161,9 @@ give_name(Oid typid, Oid label, const char *to)
 }
 
 static bool
-is_other_lake_table(Oid relid)
+is_other_table(Oid relid)
 {
-	return bifang_layout_can_change(relid) && !bifang_is_mirror(relid) &&
+	return bifang_table_is_ours(relid) && !bifang_is_mirror(relid) &&
 		   !bifang_is_staging_table(relid);
 }
 
@@ -190,8 +190,8 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 	ReleaseSysCacheList(before);
 	note_labels(typid, c);
 	bifang_foreach (const ObjectAddress, column,
-					any ? bifang_columns_of_type(typid, is_other_lake_table) : NIL)
-		ereport(WARNING, (errmsg("lake table \"%s\" keeps the former name of a label of %s",
+					any ? bifang_columns_of_type(typid, is_other_table) : NIL)
+		ereport(WARNING, (errmsg("foreign table \"%s\" keeps the former name of a label of %s",
 								 get_rel_name(column->objectId), format_type_be(typid)),
 						  errhint("Update its rows, because its views have the new name.")));
 	return any;
