@@ -166,56 +166,51 @@ settle(BifangRun *r, bool is_exact, const char **problem)
 
 /* ---- applying ---- */
 
-/* A caller sees the DDL of its own transaction, but cannot read yet what that has written. */
-static bool
-is_ahead_of_changes(const BifangRun *r, const BifangMirror *m)
+/* A caller sees the DDL of its own transaction, but cannot read yet what that has written. Returns
+ * the leaves that have both. */
+static List *
+leaves_ahead(const BifangRun *r, const BifangMirror *m)
 {
-	if (r->runner != BIFANG_RUNNER_CALLER || !bifang_set_is_local(r->set))
-		return false;
-	bifang_foreach_oid (leaf, m->leaves)
+	const bool is_possible = r->runner == BIFANG_RUNNER_CALLER && bifang_set_is_local(r->set);
+	List *leaves = NIL;
+
+	bifang_foreach_oid (leaf, is_possible ? m->leaves : NIL)
 		if (bifang_leaf_is_written_and_altered(leaf, m->source))
-			return true;
-	return false;
-}
-
-static bool
-has_other_leaves(const BifangRun *r, const BifangMirror *m)
-{
-	Jsonb *json = bifang_source_json(r->tables, m->source);
-
-	return json == NULL || !equal(bifang_shape_leaf_oids(bifang_shape_parse(json)), m->leaves);
+			leaves = lappend_oid(leaves, leaf);
+	return leaves;
 }
 
 /* Must the changes be held, because the source's catalog is not the one at their end? */
 static bool
 is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
 {
+	Jsonb *json = bifang_source_json(r->tables, m->source);
 	const bool has_changed =
-		before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source),
-												  bifang_source_json(r->tables, m->source));
-	const bool is_ahead = is_ahead_of_changes(r, m) && has_other_leaves(r, m);
+		before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source), json);
+	const List *ahead = leaves_ahead(r, m);
+	const List *leaves =
+		ahead != NIL && json != NULL ? bifang_shape_leaf_oids(bifang_shape_parse(json)) : NIL;
 
 	if (bifang_set_rules(r->set)->holds_changes)
-		return has_changed || is_ahead;
+		return has_changed || (ahead != NIL && !equal(leaves, m->leaves));
 	if (has_changed)
 		bifang_upstream_refuse_changed(bifang_mirror_shape(m));
-	if (is_ahead && bifang_mirror_keeps_rows(m->target))
+	if (list_difference_oid(ahead, leaves) != NIL && bifang_mirror_keeps_rows(m->target))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_IN_USE),
-				 errmsg("cannot ingest in a transaction that has changed both the rows and the "
-						"partitions of the source"),
+				 errmsg("cannot keep a partition that this transaction has written and dropped"),
 				 errhint("Commit the transaction first.")));
 	return false;
 }
 
-/* Changes that are still to come with a dropped column could be taken for those of a new one. */
+/* Changes that are still to come with the former columns could be taken for those of later ones. */
 static void
 follow(BifangRun *r, BifangMirror *m)
 {
 	const int n_columns = list_length(m->has.targets);
 
 	bifang_follow_source(r, m);
-	if (list_length(m->has.targets) < n_columns && is_ahead_of_changes(r, m))
+	if (list_length(m->has.targets) != n_columns && leaves_ahead(r, m) != NIL)
 		bifang_copy_later(r->set, m);
 }
 

@@ -68,10 +68,13 @@ sub own_transaction
 	like(sql(q{SAVEPOINT s; SELECT bifang.ingest('of_days'); ROLLBACK TO s; COMMIT}), qr/\A55006/x, 'a single mirror refuses to keep a partition whose last rows it cannot read');
 	ingest();
 	is(ids('fleeting') . ids('days') . sql(q{SELECT FROM bifang.ingest('of_days'); TABLE of_days}), '111', 'mirrors get the last rows of what the transaction of an ingest has dropped');
-	app('CREATE TABLE days2 PARTITION OF days FOR VALUES IN (2); ALTER TABLE days ADD v int, ADD w int');
+	app('CREATE TABLE days2 PARTITION OF days FOR VALUES IN (2); CREATE TABLE days3 PARTITION OF days FOR VALUES IN (3); ALTER TABLE days ADD v int, ADD w int');
 	my $ingest = q{SELECT FROM bifang.ingest_schema('copy'); SELECT FROM bifang.ingest('of_days');};
 	is(sql(qq{$ingest BEGIN; INSERT INTO shop.days VALUES (2, 2, 2); ALTER TABLE shop.days DROP w; $ingest ALTER TABLE shop.days ADD w int; COMMIT; $ingest
 		SELECT count(v), count(w) FROM copy.days; SELECT count(v), count(w) FROM of_days}), "1|0\n1|0", 'a new column does not get what that transaction has written into a dropped one');
+	is(sql(qq{BEGIN; UPDATE shop.days SET w = 2; ALTER TABLE shop.days ADD c int; $ingest ALTER TABLE shop.days DROP w; ALTER TABLE shop.days RENAME c TO w; COMMIT; $ingest
+		SELECT count(w) FROM copy.days; SELECT count(w) FROM of_days}), "0\n0", 'also if it takes that name later');
+	is(sql(qq{BEGIN; UPDATE shop.days2 SET v = 2; DROP TABLE shop.days3; $ingest COMMIT}), q{}, 'that transaction can drop a partition that it has not written');
 	is(sql(qq{BEGIN; ALTER TABLE shop.days RENAME v TO x; $ingest ALTER TABLE shop.days RENAME x TO y; COMMIT; $ingest SELECT max(y) FROM copy.days}), 2, 'a mirror follows what it alters after the ingest');
 	sql(q{BEGIN; UPDATE shop.days SET y = 3; ALTER TABLE shop.days SET SCHEMA public; SELECT bifang.ingest_schema('copy'); COMMIT; SELECT bifang.ingest_schema('copy')});
 	is(sql('SELECT max(y) FROM copy.days; DROP TABLE public.days'), 3, 'and gets the last rows of a root that leaves the schema');

@@ -18,8 +18,7 @@ $node->safe_psql('postgres', q{CREATE EXTENSION citext; CREATE SCHEMA s; CREATE 
 	CREATE TYPE grade AS ENUM ('b', 'a'); CREATE TYPE state AS ENUM ('open', 'done'); CREATE COLLATION bytes FROM "C";
 	CREATE TABLE src (id int PRIMARY KEY, p price, c citext, g grade, chosen price, b text COLLATE bytes); INSERT INTO src VALUES (1, 1.23, 'x', 'a', 1.23), (2, 1, 'X', 'b', 1);
 	CREATE FOREIGN TABLE m (id int, p price, c citext, g grade, chosen rounded, b text COLLATE bytes) SERVER lake OPTIONS (primary_key 'id'); SELECT bifang.create_mirror('src', 'm');
-	CREATE TABLE s.cases AS SELECT 'open'::state AS s; CREATE TABLE s.ended AS SELECT 'done'::state AS s;
-	SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy'); DROP TABLE s.ended; SELECT bifang.ingest_schema('copy')});
+	CREATE TABLE s.cases AS SELECT 'open'::state AS s; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
 
 # Nothing may write between the start and the ingest, so the catalogs have nothing left to prune.
 $node->safe_psql('postgres', q{INSERT INTO s.cases VALUES ('done'); VACUUM FREEZE});
@@ -38,7 +37,9 @@ is(restored('SELECT pg_typeof(chosen), chosen FROM m WHERE id = 1'), 'rounded|1.
 
 restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
 like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*lacks\ a\ label/sx, 'a label that is renamed meanwhile leads to a warning');
-restored(q{ALTER TYPE state RENAME VALUE 'done' TO 'closed'; SELECT bifang.ingest_schema('copy')});
-is(restored('TABLE copy.ended'), 'closed', 'the next rename reaches the mirror of a dropped table');
+
+my $enum = q{CREATE TYPE step AS ENUM ('a'); CREATE TABLE s.%s AS SELECT 'a'::step AS s};
+restored("$_; SELECT bifang.ingest_schema('copy')") for sprintf($enum, 'ended'), 'DROP TABLE s.ended; DROP TYPE step', sprintf($enum, 'anew'), q{ALTER TYPE step RENAME VALUE 'a' TO 'z'};
+is(restored('TABLE copy.ended'), 'z', 'a rename in an enum that was made again reaches the mirror of a dropped table');
 
 done_testing();
