@@ -375,6 +375,27 @@ bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c)
 	return parts.n != c->type_parts.n || !parts_remain(parts, c->type_parts);
 }
 
+uint32_t
+bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now)
+{
+	uint32_t hash = 0;
+
+	for (int32_t i = 0; old != NULL && i < now->n_columns; i++)
+	{
+		const BfSourceColumn *b = &now->columns[i];
+		const BfSourceColumn *a = bf_shape_column(old, b->attnum);
+
+		if (a == NULL || a->target == 0 || a->typid != b->typid ||
+			parts_remain(a->type_parts, b->type_parts))
+			continue;
+		for (int32_t k = 0; k < b->type_parts.n; k++)
+			for (const char *c = b->type_parts.all[k]; *c != '\0'; c++)
+				hash = hash * 31 + (uint8_t) *c;
+		hash |= 1;
+	}
+	return hash;
+}
+
 bool
 bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels)
 {

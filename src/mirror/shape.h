@@ -187,6 +187,10 @@ bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSou
 extern const char *bf_part_label(const char *part);
 /* Has the type of a column of the newer shape other labels or members than it had in `old`? */
 extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
+/* Has a mirrored column kept its type, while a label or a member of that has changed? Such a change
+ * waits for no writer of the table. Returns a hash of the types' new state, or else 0. `old` may be
+ * NULL. */
+extern uint32_t bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
  * accepts a leaf with the same bounds, and trusts an OID only together with the name. */
 extern bool

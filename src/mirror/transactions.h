@@ -33,13 +33,14 @@ bf_xid_is_recent(uint32_t xid, uint32_t since)
 	" FROM mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296) x"
 
 /* A running transaction below the id of the first argument that has written one of the tables of
- * the second. A standby does not know what they have written, so there any transaction counts. */
+ * the second, in another session. A standby does not know what they have written, so there any
+ * transaction counts. */
 #define BF_WRITER_SQL                                                                             \
 	"WITH l AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted), b AS (SELECT age('%u'::xid))" \
 	" SELECT x FROM (SELECT t.transactionid FROM l r JOIN l t USING (virtualtransaction)"         \
 	"  WHERE r.relation = ANY (%s) AND r.mode = 'RowExclusiveLock' AND t.mode = 'ExclusiveLock'"  \
 	"  AND r.database = (SELECT oid FROM pg_database WHERE datname = current_database())"         \
-	"  AND t.locktype = 'transactionid'"                                                          \
+	"  AND t.locktype = 'transactionid' AND t.pid IS DISTINCT FROM pg_backend_pid()"              \
 	" UNION ALL SELECT mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296)"      \
 	"  ::text::xid WHERE pg_is_in_recovery()) w (x) WHERE age(x) > (TABLE b) LIMIT 1"
 

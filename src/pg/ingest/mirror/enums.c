@@ -24,7 +24,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
-#include "pg/table/table.h"
 
 #define SWAP_LABEL "bifang_fdw renames this label"
 

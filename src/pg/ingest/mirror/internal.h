@@ -213,7 +213,7 @@ extern BifangMirrorSet *bifang_single_existing(Oid relid);
  */
 extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
 /* Have the writers ended, for all entries of the shape? */
-extern bool bifang_writers_have_ended(const BifangMirror *m, const BfSourceShape *shape);
+extern bool bifang_writers_have_ended(BifangMirror *m, const BfSourceShape *shape);
 
 /* dropped_partitions.c */
 

@@ -1,8 +1,9 @@
 /*
  * pg/ingest/mirror/writers.c: waits for the transactions that have written a table before it
- * entered the publication.
+ * entered the publication, or before a type of its columns was altered.
  *
- * The stream lacks those changes, so a copy must have them. Each entry is awaited once. Its mirror
+ * The stream lacks the former changes, and has the latter with the type's former texts. So a copy
+ * must have them. Both events are entries here. Each entry is awaited once. Its mirror
  * stores a transaction id that is above those of its writers, so later writers delay nothing, and
  * the wait goes on where it was in each round.
  *
@@ -30,10 +31,14 @@ typedef struct Waiting
 	TransactionId next; /* invalid: the source was not asked yet */
 } Waiting;
 
+/* `types` is the result of bf_shape_altered_types(). Returns 0 if the leaf has no entry. */
 static Oid
-entry_of(const BfSourceLeaf *leaf)
+entry_of(const BfSourceLeaf *leaf, uint32 types)
 {
-	return hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published));
+	if (leaf->published == NULL)
+		return types;
+	return types ^
+		   hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published));
 }
 
 /* Returns the cell of the entry's transaction id, or NULL. */
@@ -46,21 +51,28 @@ find(const List *entries, Oid entry)
 	return NULL;
 }
 
-static bool
-is_awaited(const List *entries, const BfSourceLeaf *leaf)
+/* Returns the OIDs of the leaves whose writers have not ended. */
+static List *
+awaited_leaves(BifangMirror *m, const BfSourceShape *shape)
 {
-	const ListCell *below = leaf->published != NULL ? find(entries, entry_of(leaf)) : NULL;
+	const uint32 types = bf_shape_altered_types(bifang_mirror_shape(m), shape);
+	List *leaves = NIL;
 
-	return leaf->published != NULL && (below == NULL || lfirst_oid(below) != InvalidTransactionId);
+	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
+	{
+		const ListCell *below = find(m->entries, entry_of(leaf, types));
+
+		if (entry_of(leaf, types) != 0 &&
+			(below == NULL || lfirst_oid(below) != InvalidTransactionId))
+			leaves = lappend_oid(leaves, leaf->relid);
+	}
+	return leaves;
 }
 
 bool
-bifang_writers_have_ended(const BifangMirror *m, const BfSourceShape *shape)
+bifang_writers_have_ended(BifangMirror *m, const BfSourceShape *shape)
 {
-	for (int i = 0; i < shape->n_leaves; i++)
-		if (is_awaited(m->entries, &shape->leaves[i]))
-			return false;
-	return true;
+	return awaited_leaves(m, shape) == NIL;
 }
 
 static TransactionId
@@ -75,22 +87,24 @@ ask(const Waiting *w, const char *sql)
 static TransactionId
 note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
 {
+	const uint32 types = bf_shape_altered_types(bifang_mirror_shape(m), shape);
 	TransactionId newest = InvalidTransactionId;
 	List *entries = NIL;
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
 	{
-		const ListCell *known;
+		const Oid entry = entry_of(leaf, types);
+		const ListCell *known = find(m->entries, entry);
 		TransactionId below;
 
-		if (leaf->published == NULL || find(entries, entry_of(leaf)) != NULL)
+		if (entry == 0 || find(entries, entry) != NULL)
 			continue;
-		known = find(m->entries, entry_of(leaf));
 		if (known == NULL && !TransactionIdIsValid(w->next))
-			w->next = ask(w, BF_NEXT_XID_SQL);
+			w->next = bifang_set_is_local(w->run->set) ? ReadNextTransactionId()
+													   : ask(w, BF_NEXT_XID_SQL);
 		below = known != NULL ? lfirst_oid(known) : w->next;
 		newest = TransactionIdFollows(below, newest) ? below : newest;
-		entries = lappend_oid(lappend_oid(entries, entry_of(leaf)), below);
+		entries = lappend_oid(lappend_oid(entries, entry), below);
 	}
 	m->is_changed |= !equal(entries, m->entries);
 	m->entries = entries;
@@ -121,24 +135,21 @@ await_mirror(Waiting *w, BifangMirror *m)
 	const BfSourceShape *shape = bifang_shape_parse(bifang_source_json(w->run->tables, m->source));
 	const TransactionId below = note_entries(w, m, shape);
 	TransactionId writer;
-	List *leaves = NIL;
 
 	if (!TransactionIdIsValid(below))
 		return false;
-	for (int i = 0; i < shape->n_leaves; i++)
-		if (is_awaited(m->entries, &shape->leaves[i]))
-			leaves = lappend_oid(leaves, shape->leaves[i].relid);
-	writer = await(w, leaves, below);
+	writer = await(w, awaited_leaves(m, shape), below);
 	m->is_changed = true;
 	if (TransactionIdIsValid(writer))
 	{
 		m->trouble.retry_at = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), LOOK_AGAIN_MS);
 		m->trouble.failures += m->trouble.failures < LOOKS_BEFORE_TELLING;
-		m->trouble.error = m->trouble.failures < LOOKS_BEFORE_TELLING
-							   ? NULL
-							   : psprintf("The copy waits for transaction %u of the source, which "
-										  "began before the table was published.",
-										  writer);
+		m->trouble.error =
+			m->trouble.failures < LOOKS_BEFORE_TELLING
+				? NULL
+				: psprintf("The copy waits for transaction %u of the source, which "
+						   "began before the table was published or its type was altered.",
+						   writer);
 		return false;
 	}
 	for (int i = 1; i < list_length(m->entries); i += 2)
@@ -153,7 +164,7 @@ bifang_writers_await(const BifangRun *r, const List *mirrors)
 	Waiting w = {r, GetCurrentTimestamp()};
 	bool any = false;
 
-	bifang_foreach (BifangMirror, m, r->upstream->publication != NULL ? mirrors : NIL)
+	bifang_foreach (BifangMirror, m, mirrors)
 		any |= await_mirror(&w, m);
 	return any;
 }

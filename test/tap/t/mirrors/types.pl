@@ -273,6 +273,31 @@ sub reused_names
 	return sql('DROP FOREIGN TABLE cases, bare, mine');
 }
 
+# A change of a type waits for no writer, whose changes come with the type's former texts.
+sub open_writers
+{
+	my $writer = open_session($source);
+
+	app(q{CREATE TYPE phase AS ENUM ('a', 'b'); CREATE TYPE spot AS (x int, y int); CREATE TABLE jobs (id int PRIMARY KEY, p phase, s spot)});
+	ingest();
+	for my $change (q{phase RENAME VALUE 'a' TO 'z'}, 'spot DROP ATTRIBUTE x')
+	{
+		said($writer, q{BEGIN; INSERT INTO shop.jobs SELECT count(*), enum_first(NULL::shop.phase), '(3,4)' FROM shop.jobs});
+		app("ALTER TYPE $change");
+		my $round = start_script($lake, q{SELECT 'open', bifang.ingest_schema('copy'); CREATE TABLE public.ended ()});
+		$lake->poll_query_until('postgres', q{SELECT to_regclass('public.ended') IS NOT NULL OR EXISTS (SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT ''open%' AND now() > query_start + '1 s')});
+		said($writer, 'COMMIT');
+		finish_script($round);
+		sql('DROP TABLE public.ended');
+		ingest();
+		same('SELECT id, p, s FROM jobs ORDER BY 1', "a transaction is open during ALTER TYPE $change");
+	}
+	$writer->quit;
+	app('DROP TABLE jobs');
+	ingest();
+	return sql('DROP FOREIGN TABLE jobs');
+}
+
 sub swap_of
 {
 	my ($type) = @_;
@@ -572,7 +597,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
