@@ -68,9 +68,10 @@ ALTER EVENT TRIGGER bifang_on_typed_end ENABLE ALWAYS;
 
 -- Mirrors -----------------------------------------------------------------------------------------
 
-ALTER TABLE bifang.mirror ADD fields integer[], ADD follows text, ADD rules integer;
+ALTER TABLE bifang.mirror ADD fields integer[], ADD follows text, ADD rules integer, ADD entries oid[];
 COMMENT ON COLUMN bifang.mirror.rules IS '1: new columns keep the types of the source. Null: many become text, as in release 0.4.';
 COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the field of the lake table that has its values.';
+COMMENT ON COLUMN bifang.mirror.entries IS 'The transactions that a copy waits for, as in bifang.schema_mirror_table.';
 COMMENT ON COLUMN bifang.mirror.follows IS
 	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
 ALTER TABLE bifang.schema_mirror ADD rules integer;
@@ -79,7 +80,7 @@ ALTER TABLE bifang.schema_mirror_table ADD fields integer[], ADD entries oid[], 
 COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
 	'For a mirror that leaves columns out: the names of the source''s columns by number, each after a + or a -.';
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
-	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
+	'Two numbers for each entry of the source into the publication, or change of its types: a hash of it, and the transaction id below which writers are awaited, or 0.';
 
 CREATE TABLE bifang.last_file (
 	table_key text PRIMARY KEY,

@@ -627,7 +627,8 @@ CREATE TABLE bifang.mirror (
 	kept text,
 	fields integer[],
 	follows text,
-	rules integer
+	rules integer,
+	entries oid[]
 ) USING heap;
 COMMENT ON TABLE bifang.mirror IS
 	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
@@ -640,6 +641,7 @@ COMMENT ON COLUMN bifang.mirror.left_out IS
 COMMENT ON COLUMN bifang.mirror.shape IS 'The columns, partitions and keys of the source.';
 COMMENT ON COLUMN bifang.mirror.kept IS 'A condition for the rows of partitions that the source has dropped.';
 COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the field of the lake table that has its values.';
+COMMENT ON COLUMN bifang.mirror.entries IS 'The transactions that a copy waits for, as in bifang.schema_mirror_table.';
 COMMENT ON COLUMN bifang.mirror.follows IS
 	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
 COMMENT ON COLUMN bifang.mirror.rules IS '1: new columns keep the types of the source. Null: many become text, as in release 0.4.';
@@ -710,7 +712,7 @@ COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, 
 COMMENT ON COLUMN bifang.schema_mirror_table.seen IS
 	'For a mirror that leaves columns out: the names of the source''s columns by number, each after a + or a -.';
 COMMENT ON COLUMN bifang.schema_mirror_table.entries IS
-	'Two numbers for each entry of the source into the publication: a hash of it, and the transaction id below which writers are awaited, or 0.';
+	'Two numbers for each entry of the source into the publication, or change of its types: a hash of it, and the transaction id below which writers are awaited, or 0.';
 REVOKE ALL ON bifang.schema_mirror_table FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.schema_mirror_table', '');
 

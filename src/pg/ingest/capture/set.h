@@ -69,7 +69,7 @@ typedef struct BifangMirror
 	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
 	BifangFailures trouble;
 	const char *follows;	/* of a single mirror; see singles.h */
-	List *entries;			/* into the publication; see mirror/writers.c */
+	List *entries;			/* whose writers a copy awaits; see mirror/writers.c */
 	TimestampTz copy_began; /* when it has last entered the state COPYING */
 	int32 restarts;			/* copies in a row that the source has changed under */
 	List *seen;				/* which columns of its source stay out; see mirror/exclude.c */

@@ -48,7 +48,8 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.has.kept),
 							   AT(mirror.has.fields),
 							   AT(mirror.follows),
-							   AT(set.release)};
+							   AT(set.release),
+							   AT(mirror.entries)};
 static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
 
 /* ---- shapes as arrays ---- */
