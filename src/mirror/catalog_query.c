@@ -221,6 +221,7 @@ static const char digest_sql[] =
 	"   WHERE oid IN (SELECT relnamespace FROM rels JOIN pg_class USING (oid))"
 	"  UNION ALL SELECT k.oid::int8, k.xmin, k.ctid FROM roots r"
 	"   JOIN pg_constraint k ON conrelid = r.oid WHERE contype = 'n' AND NOT convalidated"
+	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_collation WHERE oid >= 16384"
 	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_enum"
 	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_type"
 	"   WHERE oid IN (SELECT enumtypid FROM pg_enum)"

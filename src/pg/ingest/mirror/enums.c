@@ -6,7 +6,9 @@
 #include "access/htup_details.h"
 #include "access/xact.h"
 #include "catalog/objectaddress.h"
+#include "catalog/pg_depend.h"
 #include "catalog/pg_enum.h"
+#include "catalog/pg_namespace.h"
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
@@ -21,6 +23,7 @@
 #include "mirror/labels.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
@@ -196,16 +199,17 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 	return any;
 }
 
-/* Nothing ties the labels of a replaced or restored enum to the former ones. So one that is missing
- * may have been renamed. */
+/* Nothing ties the labels of a replaced or restored enum to the former ones. One that is missing
+ * may have been renamed. After a restore, a new one or another order may hide that. */
 static void
-warn_of_missing_label(Oid typid, const BfSourceColumn *c)
+warn_of_other_labels(Oid typid, const BfSourceColumn *c, bool is_restored)
 {
-	if (bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c))
+	if (bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c) ||
+		(is_restored && fit_of(typid, c->own_type.labels) != FIT_ALL))
 		ereport(WARNING,
-				(errmsg("the source's new enum \"%s\" lacks a label of the former one",
+				(errmsg("the source's new enum \"%s\" has other labels than the former one",
 						c->own_type.name),
-				 errhint("If the label was renamed, views and kept rows have its former name.")));
+				 errhint("If a label was renamed, views and kept rows have its former name.")));
 }
 
 /* Each label goes before the next one, which exists by then. */
@@ -232,8 +236,6 @@ bifang_enum_follow(Oid typid, const BfSourceColumn *c)
 	SerializeUncommittedEnums(uncommitted, bytes);
 	LockDatabaseObject(TypeRelationId, typid, 0, ExclusiveLock);
 	has_renamed = is_copy_of(typid, c) && rename_labels(typid, c);
-	if (!is_copy_of(typid, c))
-		warn_of_missing_label(typid, c);
 	if (fit_of(typid, c->own_type.labels) == FIT_SOME)
 		add_labels(typid, c->own_type.labels);
 	AtEOXact_Enum();
@@ -250,20 +252,37 @@ bifang_enum_make_room(Oid schema, const char *name)
 		alter(typid, psprintf("RENAME TO bifang_replaced_%u", typid));
 }
 
+/* The copy of an enum that has got another name, or InvalidOid. A copy that was put aside has
+ * another order. */
+static Oid
+renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
+{
+	if (is_copy_of(had, c))
+		return had;
+	bifang_foreach (const FormData_pg_depend, d,
+					bifang_system_dependents(NamespaceRelationId, schema))
+		if (d->classid == TypeRelationId && is_copy_of(d->objid, c) &&
+			fit_of(d->objid, c->own_type.labels) != FIT_NONE)
+			return d->objid;
+	return InvalidOid;
+}
+
 bool
-bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had)
+bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored)
 {
 	const BfSourceType *type = &c->own_type;
 	const char *name = name_of_copy(schema, type);
 	Oid typid = type_named(schema, name);
 	bool has_renamed;
 
-	if (!OidIsValid(typid) && is_copy_of(had, c))
-		alter(typid = had, psprintf("RENAME TO %s", quote_identifier(name)));
+	if (!OidIsValid(typid) && OidIsValid(typid = renamed_copy(schema, c, had)))
+		alter(typid, psprintf("RENAME TO %s", quote_identifier(name)));
 	if (bifang_enum_is_copy(typid) &&
 		strcmp(GetComment(typid, TypeRelationId, 0), BIFANG_TEXT(bf_labels_comment, c)) == 0 &&
 		fit_of(typid, type->labels) == FIT_ALL)
 		return false;
+	if (bifang_enum_is_copy(typid) && !is_copy_of(typid, c))
+		warn_of_other_labels(typid, c, is_restored);
 	has_renamed = bifang_enum_is_copy(typid) && bifang_enum_follow(typid, c);
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{

@@ -143,7 +143,8 @@ follow(void *arg)
 	if (r->runner != BIFANG_RUNNER_CALLER && f->mirror->trouble.failures > 0)
 		bifang_capture_set("lock_timeout", "100ms");
 	bifang_target_lock(r, list_make1_oid(f->mirror->target), RowExclusiveLock);
-	if (r->set->digest == NULL || !bifang_json_equal(old->json, f->json))
+	/* The shape of a dropped table may have former labels. */
+	if (!f->mirror->ends && (r->set->digest == NULL || !bifang_json_equal(old->json, f->json)))
 		(void) bifang_types_provide(r->set, f->mirror, f->json);
 	before = bifang_become_owner(f->mirror->target);
 	f->plan = bifang_plan(r->set, f->mirror, f->json);

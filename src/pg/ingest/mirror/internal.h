@@ -284,7 +284,7 @@ extern bool bifang_enum_is_copy(Oid typid);
  * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
 /* `had` has stood for the type so far, or is InvalidOid. Returns whether a label was renamed. */
-extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had);
+extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored);
 /* Has the source given the name that a label has in the shape to another label? */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);

@@ -26,7 +26,9 @@
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
@@ -276,7 +278,12 @@ bifang_type_was_of_source(const BifangMirror *m, const BfSourceColumn *old, Oid 
 	base = getBaseTypeAndTypmod(bifang_element_of(getBaseTypeAndTypmod(typid, &typmod)), &typmod);
 	if (Min(base, old->base) < FirstNormalObjectId)
 		return base == old->base && typmod == old->base_typmod;
-	return type_is_enum(base) == old->own_type.is_enum;
+	if (type_is_enum(base))
+		return old->own_type.is_enum;
+	bifang_foreach (FormData_pg_type, t,
+					bifang_system_rows(TypeRelationId, TypeOidIndexId, Anum_pg_type_oid, base))
+		return namestrcmp(&t->typname, old->own_type.name) == 0;
+	return false;
 }
 
 bool
@@ -299,7 +306,8 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 		if (c->own_type.is_enum)
 			has_renamed |= bifang_enum_provide(
 				set->schema, c,
-				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid);
+				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid,
+				m->has.by_names);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
 			create_collation(set->schema, c);
 		if (m->has.stored != 0 &&

@@ -14,10 +14,10 @@ $node->restart;
 
 sub restored { my ($sql) = @_; return $node->safe_psql('restored', $sql); }
 
-$node->safe_psql('postgres', q{CREATE EXTENSION citext; CREATE SCHEMA s; CREATE DOMAIN price AS numeric(9,2); CREATE DOMAIN rounded AS numeric(9,1);
+$node->safe_psql('postgres', q{CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE SCHEMA s; CREATE DOMAIN price AS numeric(9,2); CREATE DOMAIN rounded AS numeric(9,1);
 	CREATE TYPE grade AS ENUM ('b', 'a'); CREATE TYPE state AS ENUM ('open', 'done'); CREATE COLLATION bytes FROM "C";
-	CREATE TABLE src (id int PRIMARY KEY, p price, c citext, g grade, chosen price, b text COLLATE bytes); INSERT INTO src VALUES (1, 1.23, 'x', 'a', 1.23), (2, 1, 'X', 'b', 1);
-	CREATE FOREIGN TABLE m (id int, p price, c citext, g grade, chosen rounded, b text COLLATE bytes) SERVER lake OPTIONS (primary_key 'id'); SELECT bifang.create_mirror('src', 'm');
+	CREATE TABLE src (id int PRIMARY KEY, p price, c citext, g grade, chosen price, b text COLLATE bytes, l ltree); INSERT INTO src VALUES (1, 1.23, 'x', 'a', 1.23), (2, 1, 'X', 'b', 1);
+	CREATE FOREIGN TABLE m (id int, p price, c citext, g grade, chosen rounded, b text COLLATE bytes, l citext) SERVER lake OPTIONS (primary_key 'id'); SELECT bifang.create_mirror('src', 'm');
 	CREATE TABLE s.cases AS SELECT 'open'::state AS s; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
 
 # Nothing may write between the start and the ingest, so the catalogs have nothing left to prune.
@@ -33,10 +33,10 @@ restored(q{DROP DATABASE postgres; SELECT bifang.adopt(); ALTER TYPE grade RENAM
 	ALTER TABLE src ALTER p TYPE numeric(9,4), ALTER c TYPE text, ALTER b TYPE text COLLATE "POSIX", ALTER g TYPE grade USING g::text::grade; DROP TYPE former; UPDATE src SET p = 1.2345;
 	SELECT bifang.ingest('m')});
 is(restored('SELECT max(p), count(DISTINCT c), max(g), pg_typeof(max(g)), collation for (max(b)) FROM m'), '1.2345|2|b|grade|"POSIX"', 'a single mirror follows what replaces a domain, citext, an enum and a collation');
-is(restored('SELECT pg_typeof(chosen), chosen FROM m WHERE id = 1'), 'rounded|1.2', 'but keeps a type that its owner has chosen');
+is(restored('SELECT pg_typeof(chosen), chosen, pg_typeof(l) FROM m WHERE id = 1'), 'rounded|1.2|citext', 'but keeps the types that its owner has chosen');
 
-restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
-like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*lacks\ a\ label/sx, 'a label that is renamed meanwhile leads to a warning');
+restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; ALTER TYPE state ADD VALUE 'open'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
+like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*has\ other\ labels/sx, 'a label that is renamed meanwhile leads to a warning');
 
 my $enum = q{CREATE TYPE step AS ENUM ('a'); CREATE TABLE s.%s AS SELECT 'a'::step AS s};
 restored("$_; SELECT bifang.ingest_schema('copy')") for sprintf($enum, 'ended'), 'DROP TABLE s.ended; DROP TYPE step', sprintf($enum, 'anew'), q{ALTER TYPE step RENAME VALUE 'a' TO 'z'};

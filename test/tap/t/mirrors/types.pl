@@ -267,10 +267,18 @@ sub reused_names
 	ingest();
 	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id; SELECT pg_typeof((NULL::bare).s)}, 'two enums do not share a copy when one takes the name of the other');
 	like(warnings_of('cases'), qr/"mine"\ keeps\ the\ former\ name/x, "$kind: a warning names another lake table that has a renamed label");
+	app('CREATE TABLE zone (s former)');
+	ingest();
+	app(q{DROP TABLE zone; ALTER TYPE former RENAME VALUE 'old' TO 'older'; ALTER TYPE former ADD VALUE 'spare'});
+	sql("SELECT bifang.mirror_schema($arguments)");
+	ingest();
+	same('TABLE running', 'a table that is dropped beside a rename does not undo it');
+	app(q{ALTER TYPE former RENAME TO oldest; ALTER TABLE bare ADD o oldest});
+	gives(ingest(), 0, 'a new column beside a new name of its enum needs no copy');
 	$_->('DROP VIEW running') for \&sql, \&app;
 	app('DROP TABLE cases, bare');
 	ingest();
-	return sql('DROP FOREIGN TABLE cases, bare, mine');
+	return sql('DROP FOREIGN TABLE cases, bare, mine, zone');
 }
 
 # A change of a type waits for no writer, whose changes come with the type's former texts.
@@ -540,6 +548,7 @@ sub collations
 			INSERT INTO c SELECT w, w, w, w FROM unnest('{b,A,C,_d}'::text[]) w});
 		ingest();
 		same(join(q{}, map { "SELECT $_ FROM c ORDER BY 1; SELECT max($_), count(*) FILTER (WHERE $_ = 'a') FROM c;" } qw(folded icu bytes plain)), 'columns keep their collations');
+		gives(app('ALTER COLLATION ci RENAME TO folding') . ingest() . sql(q{SELECT bifang.verify_mirror('c')}), 0, 'which can be renamed');
 	}
 	return;
 }
