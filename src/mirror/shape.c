@@ -397,6 +397,16 @@ bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now)
 }
 
 bool
+bf_shapes_have_same_names(const BfSourceShape *a, const BfSourceShape *b)
+{
+	bool same = a->n_columns == b->n_columns;
+
+	for (int32_t i = 0; same && i < a->n_columns; i++)
+		same = strcmp(a->columns[i].name, b->columns[i].name) == 0;
+	return same;
+}
+
+bool
 bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels)
 {
 	bool same = a->n_bounds >= levels && b->n_bounds >= levels;

@@ -191,6 +191,8 @@ extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceCo
  * waits for no writer of the table. Returns a hash of the types' new state, or else 0. `old` may be
  * NULL. */
 extern uint32_t bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now);
+/* Have both the same names of columns, in the same order? */
+extern bool bf_shapes_have_same_names(const BfSourceShape *a, const BfSourceShape *b);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
  * accepts a leaf with the same bounds, and trusts an OID only together with the name. */
 extern bool

@@ -102,6 +102,15 @@ name_of_copy(Oid schema, const BfSourceType *type)
 			   : makeObjectName("bifang", type->name, NULL);
 }
 
+/* After a restore, the OIDs in a comment may be those of another enum. */
+bool
+bifang_enum_stands_for(Oid schema, Oid typid, const BfSourceColumn *c, bool needs_names)
+{
+	return is_copy_of(typid, c) &&
+		   (!needs_names || type_named(schema, name_of_copy(schema, &c->own_type)) == typid ||
+			!bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c));
+}
+
 Oid
 bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
 {
@@ -261,7 +270,7 @@ renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
 		return had;
 	bifang_foreach (const FormData_pg_depend, d,
 					bifang_system_dependents(NamespaceRelationId, schema))
-		if (d->classid == TypeRelationId && is_copy_of(d->objid, c) &&
+		if (d->classid == TypeRelationId && bifang_enum_stands_for(schema, d->objid, c, true) &&
 			fit_of(d->objid, c->own_type.labels) != FIT_NONE)
 			return d->objid;
 	return InvalidOid;

@@ -131,13 +131,14 @@ typedef struct Relabeling
 
 /* A column of the enum that the type is a copy of, or NULL. */
 static const BfSourceColumn *
-original_of(Oid typid, const List *shapes)
+original_of(const BifangMirror *m, Oid typid, const List *shapes)
 {
 	const char *comment = bifang_enum_is_copy(typid) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
 	bifang_foreach (const BfSourceShape, shape, comment != NULL ? shapes : NIL)
 		for (int i = 0; i < shape->n_columns; i++)
-			if (bf_labels_are_of(comment, &shape->columns[i]))
+			if (bf_labels_are_of(comment, &shape->columns[i]) &&
+				bifang_enum_stands_for(m->schema, typid, &shape->columns[i], m->has.by_names))
 				return &shape->columns[i];
 	return NULL;
 }
@@ -178,7 +179,7 @@ relabel_mirror(void *arg)
 		const BfSourceColumn *old = &shape->columns[i];
 		const AttrNumber attnum = target_of(m, old);
 		const Oid typid = bifang_element_of(get_atttype(m->target, attnum));
-		const BfSourceColumn *now = old->own_type.is_enum ? original_of(typid, x->shapes) : NULL;
+		const BfSourceColumn *now = old->own_type.is_enum ? original_of(m, typid, x->shapes) : NULL;
 
 		if (now == NULL || bf_labels_are_current(old, now))
 			continue;

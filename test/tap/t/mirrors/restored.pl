@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors);
+use Mirrors qw(allow_mirrors new_source);
 
 my $node = new_lake('mirror_restored', fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'error');
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
@@ -41,5 +41,17 @@ like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag W
 my $enum = q{CREATE TYPE step AS ENUM ('a'); CREATE TABLE s.%s AS SELECT 'a'::step AS s};
 restored("$_; SELECT bifang.ingest_schema('copy')") for sprintf($enum, 'ended'), 'DROP TABLE s.ended; DROP TYPE step', sprintf($enum, 'anew'), q{ALTER TYPE step RENAME VALUE 'a' TO 'z'};
 is(restored('TABLE copy.ended'), 'z', 'a rename in an enum that was made again reaches the mirror of a dropped table');
+
+# A dump creates its objects in the order of their names. So in a new cluster, the enums and the tables swap their OIDs.
+my ($old, $new) = map { new_source($_) } qw(old_source new_source);
+$old->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE role AS ENUM ('user'); CREATE TYPE plan AS ENUM ('free');
+	CREATE TABLE users (r role PRIMARY KEY); CREATE TABLE plans (p plan PRIMARY KEY); INSERT INTO users VALUES ('user')});
+my $oids = q{SELECT 'shop.%s'::regtype::oid, min(oid) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r'};
+restored(qq{CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $old->host ]}', port '@{[ $old->port ]}', dbname 'postgres');
+	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'moved', 'lake', 'app'); SELECT bifang.ingest_schema('moved')});
+$new->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE plan AS ENUM ('free'); CREATE TYPE role AS ENUM ('user'); CREATE TABLE plans (p plan PRIMARY KEY)});
+is($new->safe_psql('postgres', sprintf $oids, 'plan'), $old->safe_psql('postgres', sprintf $oids, 'role'), 'another enum and another table have the former OIDs');
+restored("ALTER SERVER app OPTIONS (SET port '@{[ $new->port ]}'); SELECT bifang.ingest_schema('moved')");
+is(restored('TABLE moved.users'), 'user', 'the mirror of a missing table keeps its rows and their labels');
 
 done_testing();
