@@ -38,6 +38,8 @@ typedef struct BfSetRules
 extern const BfSetRules bf_rules_of_schema;
 extern const BfSetRules bf_rules_of_single;
 
+/* Does the set's schema get copies of the source's enums and collations? */
+extern bool bf_set_copies_types(const BfSetRules *rules, BfMirrorRelease release);
 /* Is it a table option that the user cannot give to the mirrors of a schema? */
 extern bool bf_set_reserves_option(const char *name);
 

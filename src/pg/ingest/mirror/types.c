@@ -96,16 +96,10 @@ create_collation(Oid schema, const BfSourceColumn *column)
 		ereport(LOG, (errmsg("could not create a mirror's collation: %s", error->message)));
 }
 
-static bool
-copies_types(const BifangMirrorSet *set)
-{
-	return set->release != BF_MIRRORS_0_4 && !bifang_set_rules(set)->keeps_definition;
-}
-
 void
 bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
-	if (!copies_types(set) || c->collated.provider == 0)
+	if (!bf_set_copies_types(bifang_set_rules(set), set->release) || c->collated.provider == 0)
 		return;
 	if (!OidIsValid(find_collation(set->schema, &c->collated)))
 		ereport(
@@ -293,7 +287,8 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	const BfSourceShape *now = bifang_shape_parse(json);
 	bool has_renamed = false;
 
-	for (int i = 0; copies_types(set) && i < now->n_columns; i++)
+	for (int i = 0; bf_set_copies_types(bifang_set_rules(set), set->release) && i < now->n_columns;
+		 i++)
 	{
 		const BfSourceColumn *c = &now->columns[i];
 		const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;
