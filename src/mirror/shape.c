@@ -195,6 +195,17 @@ xmin_of(const char *part)
 	return (uint32_t) xmin;
 }
 
+bool
+bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid))
+{
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+		for (int32_t i = 0; i < c->type_parts.n; i++)
+			if (bf_part_label(c->type_parts.all[i]) != NULL &&
+				is_wanted(xmin_of(c->type_parts.all[i])))
+				return true;
+	return false;
+}
+
 /* A label can have taken the name of another one only if both have changed since. An enum that the
  * transaction itself has made is trusted. */
 static bool

@@ -166,6 +166,8 @@ extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b,
 /* Is the text a label of the column's enum, or an array of its labels, with the meaning that it
  * had for the transaction `xid`? */
 extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid);
+/* Was a label last changed by a transaction for which `is_wanted` is true? */
+extern bool bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid));
 
 /* ---- two shapes of one table ---- */
 

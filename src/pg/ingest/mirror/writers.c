@@ -13,7 +13,9 @@
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/transam.h"
+#include "access/xact.h"
 #include "common/hashfn.h"
+#include "storage/lmgr.h"
 #include "utils/timestamp.h"
 
 #include "mirror/transactions.h"
@@ -111,7 +113,8 @@ note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
 	return newest;
 }
 
-/* Returns a writer that is left. Background work waits only at its first look. */
+/* Returns a writer that is left. Background work waits only at its first look. A caller has
+ * locks that a writer here may want, so the server must know of its wait. */
 static TransactionId
 await(const Waiting *w, const List *leaves, TransactionId below)
 {
@@ -126,6 +129,8 @@ await(const Waiting *w, const List *leaves, TransactionId below)
 			(patience_ms >= 0 &&
 			 TimestampDifferenceExceeds(w->began, GetCurrentTimestamp(), patience_ms)))
 			return writer;
+		if (patience_ms < 0 && bifang_set_is_local(w->run->set))
+			XactLockTableWait(writer, NULL, NULL, XLTW_None);
 	}
 }
 
@@ -133,9 +138,13 @@ static bool
 await_mirror(Waiting *w, BifangMirror *m)
 {
 	const BfSourceShape *shape = bifang_shape_parse(bifang_source_json(w->run->tables, m->source));
-	const TransactionId below = note_entries(w, m, shape);
+	TransactionId below = InvalidTransactionId;
 	TransactionId writer;
 
+	/* Until this transaction commits its rename, new writers have the former label too. */
+	if (!bifang_set_is_local(w->run->set) ||
+		!bf_shape_has_label_of(shape, TransactionIdIsCurrentTransactionId))
+		below = note_entries(w, m, shape);
 	if (!TransactionIdIsValid(below))
 		return false;
 	writer = await(w, awaited_leaves(m, shape), below);

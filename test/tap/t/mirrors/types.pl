@@ -300,6 +300,18 @@ sub open_writers
 		ingest();
 		same('SELECT id, p, s FROM jobs ORDER BY 1', "a transaction is open during ALTER TYPE $change");
 	}
+	if ($kind eq 'local')
+	{
+		sql(q{BEGIN; ALTER TYPE shop.phase RENAME VALUE 'b' TO 'y'; SELECT bifang.ingest_schema('copy')});
+		said($writer, q{INSERT INTO shop.jobs VALUES (8, 'b')});
+		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
+		same('SELECT p FROM jobs WHERE id = 8', 'or writes after an ingest in the transaction of the rename');
+		said($writer, q{BEGIN; INSERT INTO shop.jobs VALUES (9)});
+		app(q{ALTER TYPE phase RENAME VALUE 'y' TO 'b'});
+		my $round = start_script($lake, q{SET statement_timeout = '20s'; BEGIN; SELECT pg_advisory_xact_lock(1); SELECT bifang.ingest_schema('copy')});
+		$lake->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity WHERE query LIKE 'SELECT bifang.ingest%' AND wait_event_type IN ('Lock', 'Extension')});
+		like(said($writer, 'SELECT pg_advisory_xact_lock(1); ROLLBACK') . join(q{}, finish_script($round)), qr/deadlock\ detected/x, 'the server finds a deadlock with such a writer');
+	}
 	$writer->quit;
 	app('DROP TABLE jobs');
 	ingest();
