@@ -3,6 +3,12 @@
  */
 #include "mirror/copy_pace.h"
 
+/* Each step compares its keys with those of the earlier ones. */
+#define STEPS_MAX 32
+/* Each step sets up a load, so one that is fast reads more. */
+#define STEP_MS 2000
+#define STEP_GROWTH_MAX 4
+
 #define FIRST_PAGES 8
 #define PAGE_ITEMS 256 /* the last part of a page has all further items */
 #define PAGE_MAX (UINT32_MAX - 1)
@@ -62,6 +68,13 @@ bf_copy_pace_adjust(BfCopyPace *p, int64_t bytes, int64_t ms)
 	const int64_t load = greatest(bytes / CHUNK_BYTES, ms / CHUNK_MS);
 
 	p->items = load == 0 ? least(2 * p->items, p->items_max) : greatest(p->items / load, 1);
+}
+
+BfCopyStep
+bf_copy_step(int64_t table_bytes, int64_t least_bytes)
+{
+	return (BfCopyStep){greatest(least_bytes, table_bytes / STEPS_MAX), STEP_MS,
+						STEP_GROWTH_MAX * least_bytes};
 }
 
 int64_t

@@ -37,6 +37,16 @@ extern bool bf_copy_pace_next(BfCopyPace *p);
 /* Says how many bytes the chunk had, and how long it took. */
 extern void bf_copy_pace_adjust(BfCopyPace *p, int64_t bytes, int64_t ms);
 
+/* A step of a large copy reads at least `bytes_min`. It goes on for `ms`, up to `bytes_max`. */
+typedef struct BfCopyStep
+{
+	int64_t bytes_min;
+	int64_t ms;
+	int64_t bytes_max;
+} BfCopyStep;
+
+extern BfCopyStep bf_copy_step(int64_t table_bytes, int64_t least_bytes);
+
 #define BF_PASSING_DOUBLINGS_MAX 4
 
 /* The pause before a mirror's next attempt, after so many earlier failures. `passes`: the cause

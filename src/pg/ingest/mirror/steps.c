@@ -24,6 +24,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "mirror/copy_pace.h"
 #include "mirror/transactions.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
@@ -36,13 +37,6 @@
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
-
-/* Each step compares its keys with those of the earlier ones. */
-#define STEPS_MAX 32
-
-/* Each step sets up a load, so one that is fast reads more. */
-#define STEP_MS 2000
-#define STEP_GROWTH_MAX 4
 
 #define LOOK_MS 20
 
@@ -191,14 +185,15 @@ make_last_step(BifangCopy *c, BifangStaging *s, BifangMirror *staged)
 static void
 read_old_rows(BifangCopy *c, BifangStaging *s, const BfSourceShape *shape)
 {
+	const BfCopyStep step = bf_copy_step(s->bytes, least_step_bytes());
 	BifangSourceCursor at = {c->leaves,
 							 {linitial_oid(s->first_snapshot)},
 							 s->leaf,
 							 (BlockNumber) s->page,
 							 s->bytes_read,
-							 s->bytes_read + Max(least_step_bytes(), s->bytes / STEPS_MAX),
-							 TimestampTzPlusMilliseconds(GetCurrentTimestamp(), STEP_MS),
-							 s->bytes_read + STEP_GROWTH_MAX * least_step_bytes()};
+							 s->bytes_read + step.bytes_min,
+							 TimestampTzPlusMilliseconds(GetCurrentTimestamp(), step.ms),
+							 s->bytes_read + step.bytes_max};
 
 	bifang_copy_write(c, shape, s->table, &at, BIFANG_WRITING_COPY);
 	s->leaf = at.leaf;
