@@ -72,7 +72,7 @@ bifang_copy_check(BifangCopy *c)
 	bifang_shape_check(shape);
 	if (!equal(bifang_shape_leaf_oids(shape), c->mirror->leaves) ||
 		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0) ||
-		(!bifang_writers_have_ended(c->mirror, shape) &&
+		(bifang_writers_left(c->mirror, shape) != NIL &&
 		 bifang_release_is_reached(BIFANG_RELEASE_0_5)))
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;

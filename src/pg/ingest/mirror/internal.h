@@ -212,8 +212,8 @@ extern BifangMirrorSet *bifang_single_existing(Oid relid);
 /* Waits as long as the runner may. Returns whether the writers of some entry have ended just now.
  */
 extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
-/* Have the writers ended, for all entries of the shape? */
-extern bool bifang_writers_have_ended(BifangMirror *m, const BfSourceShape *shape);
+/* Returns the OIDs of the shape's leaves whose writers have not ended. */
+extern List *bifang_writers_left(BifangMirror *m, const BfSourceShape *shape);
 
 /* dropped_partitions.c */
 

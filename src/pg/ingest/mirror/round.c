@@ -343,6 +343,9 @@ bifang_run_round(BifangRun *r)
 			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;
 	}
+	/* A single mirror has no age of its own. */
+	if (!bifang_set_rules(set)->follows_schema && bifang_mirror_lacks_rows(linitial(set->mirrors)))
+		set->applied_at = stored_at;
 	bifang_staging_sweep(set);
 	r->is_stored = is_worth_storing(r, stored_at, stored_lsn);
 	set->error = NULL;

@@ -19,6 +19,7 @@
 #include "utils/timestamp.h"
 
 #include "mirror/transactions.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/server/lists.h"
 
@@ -33,7 +34,16 @@ typedef struct Waiting
 	TransactionId next; /* invalid: the source was not asked yet */
 } Waiting;
 
-/* `types` is the result of bf_shape_altered_types(). Returns 0 if the leaf has no entry. */
+/* Before its update, the extension stores no entries, so writers could delay a copy for ever. */
+static uint32
+altered_types(BifangMirror *m, const BfSourceShape *shape)
+{
+	return bifang_release_is_reached(BIFANG_RELEASE_0_5)
+			   ? bf_shape_altered_types(bifang_mirror_shape(m), shape)
+			   : 0;
+}
+
+/* Returns 0 if the leaf has no entry. */
 static Oid
 entry_of(const BfSourceLeaf *leaf, uint32 types)
 {
@@ -53,11 +63,10 @@ find(const List *entries, Oid entry)
 	return NULL;
 }
 
-/* Returns the OIDs of the leaves whose writers have not ended. */
-static List *
-awaited_leaves(BifangMirror *m, const BfSourceShape *shape)
+List *
+bifang_writers_left(BifangMirror *m, const BfSourceShape *shape)
 {
-	const uint32 types = bf_shape_altered_types(bifang_mirror_shape(m), shape);
+	const uint32 types = altered_types(m, shape);
 	List *leaves = NIL;
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
@@ -69,12 +78,6 @@ awaited_leaves(BifangMirror *m, const BfSourceShape *shape)
 			leaves = lappend_oid(leaves, leaf->relid);
 	}
 	return leaves;
-}
-
-bool
-bifang_writers_have_ended(BifangMirror *m, const BfSourceShape *shape)
-{
-	return awaited_leaves(m, shape) == NIL;
 }
 
 static TransactionId
@@ -89,7 +92,7 @@ ask(const Waiting *w, const char *sql)
 static TransactionId
 note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
 {
-	const uint32 types = bf_shape_altered_types(bifang_mirror_shape(m), shape);
+	const uint32 types = altered_types(m, shape);
 	TransactionId newest = InvalidTransactionId;
 	List *entries = NIL;
 
@@ -116,9 +119,11 @@ note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
 /* Returns a writer that is left. Background work waits only at its first look. A caller has
  * locks that a writer here may want, so the server must know of its wait. */
 static TransactionId
-await(const Waiting *w, const List *leaves, TransactionId below)
+await(const Waiting *w, const BifangMirror *m, const List *leaves, TransactionId below)
 {
-	const int patience_ms = w->run->patience_ms < 0 || below == w->next ? w->run->patience_ms : 0;
+	const bool is_wanted = !OidIsValid(w->run->asked) || m->target == w->run->asked;
+	const int patience_ms =
+		is_wanted && (w->run->patience_ms < 0 || below == w->next) ? w->run->patience_ms : 0;
 
 	for (;; bifang_mirror_pause(LOOK_MS))
 	{
@@ -147,7 +152,7 @@ await_mirror(Waiting *w, BifangMirror *m)
 		below = note_entries(w, m, shape);
 	if (!TransactionIdIsValid(below))
 		return false;
-	writer = await(w, awaited_leaves(m, shape), below);
+	writer = await(w, m, bifang_writers_left(m, shape), below);
 	m->is_changed = true;
 	if (TransactionIdIsValid(writer))
 	{

@@ -308,6 +308,7 @@ sub open_writers
 		same('SELECT p FROM jobs WHERE id = 8', 'or writes after an ingest in the transaction of the rename');
 		said($writer, q{BEGIN; INSERT INTO shop.jobs VALUES (9)});
 		app(q{ALTER TYPE phase RENAME VALUE 'y' TO 'b'});
+		gives(sql(q{SELECT bifang.ingest('copy.e')}), 0, 'the ingest of another mirror does not wait');
 		my $round = start_script($lake, q{SET statement_timeout = '20s'; BEGIN; SELECT pg_advisory_xact_lock(1); SELECT bifang.ingest_schema('copy')});
 		$lake->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity WHERE query LIKE 'SELECT bifang.ingest%' AND wait_event_type IN ('Lock', 'Extension')});
 		like(said($writer, 'SELECT pg_advisory_xact_lock(1); ROLLBACK') . join(q{}, finish_script($round)), qr/deadlock\ detected/x, 'the server finds a deadlock with such a writer');
