@@ -343,8 +343,9 @@ bifang_run_round(BifangRun *r)
 			run_further_pass(r, true);
 		r->has_more |= !set->caught_up;
 	}
-	/* A single mirror has no age of its own. */
-	if (!bifang_set_rules(set)->follows_schema && bifang_mirror_lacks_rows(linitial(set->mirrors)))
+	/* A single mirror that waits for its copy has no age of its own. */
+	if (!bifang_set_rules(set)->follows_schema &&
+		bifang_mirror_lacks_rows(linitial(set->mirrors)) && r->rows == 0)
 		set->applied_at = stored_at;
 	bifang_staging_sweep(set);
 	r->is_stored = is_worth_storing(r, stored_at, stored_lsn);
