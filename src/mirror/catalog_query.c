@@ -165,10 +165,11 @@ static const char parts_sql[] =
 	"  GROUP BY oid HAVING bool_or(own <> attnum)) o ON o.oid = n.oid"
 	" WHERE n.relkind <> 'p' GROUP BY 1)";
 
-/* Its argument says which tables count. */
+/* Its arguments are the number of the cluster, and which tables count. */
 #define TABLES_SQL                                                                                \
 	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"             \
 	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"            \
+	"  'cluster', %u,"                                                                            \
 	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"       \
 	"  'hides_truncate', (SELECT true FROM pub WHERE NOT pubtruncate),"                           \
 	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"     \
@@ -237,6 +238,17 @@ static const char digest_sql[] =
 	"EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND " \
 	"objid = c.oid AND deptype = 'e')"
 
+/* Shapes store the number, so it must not change. Only an unknown cluster has 0. */
+static uint32_t
+number_of_cluster(const char *text)
+{
+	uint32_t number = 0;
+
+	for (; text != NULL && *text >= '0' && *text <= '9'; text++)
+		number = number * 10 + (uint32_t) (*text - '0');
+	return number != 0 || text == NULL ? number : 1;
+}
+
 static BfStatus
 head_sql(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err)
 {
@@ -275,7 +287,7 @@ bf_catalog_query_shapes(BfArena *a, const BfCatalogQuery *q, const char **out, B
 	BF_TRY_PTR(a, *out,
 			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head, tree_sql,
 							   sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
-							   counts),
+							   number_of_cluster(q->cluster), counts),
 			   err);
 	return BF_OK;
 }

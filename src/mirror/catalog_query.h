@@ -26,6 +26,7 @@ typedef struct BfCatalogQuery
 	const char *relids;		 /* an array of the tables' OIDs; NULL: all tables of `schema` */
 	const char *schema;		 /* a literal */
 	const char *publication; /* a literal; NULL: changes are decoded without one */
+	const char *cluster;	 /* begins with the source's system identifier; NULL: it is not known */
 	bool only_published;	 /* tables outside the publication are left out */
 } BfCatalogQuery;
 

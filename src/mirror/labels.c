@@ -78,6 +78,19 @@ bf_labels_are_missing(const char *comment, const BfSourceColumn *c)
 	return false;
 }
 
+bool
+bf_labels_keep_a_name(const char *comment, const BfSourceColumn *c)
+{
+	for (int32_t i = 0; i < c->type_parts.n; i++)
+	{
+		const char *label = bf_part_label(c->type_parts.all[i]);
+
+		if (label != NULL && bf_labels_find(comment, c->type_parts.all[i]) == bf_label_hash(label))
+			return true;
+	}
+	return false;
+}
+
 BfStatus
 bf_labels_comment(const BfSourceColumn *c, BfBuffer *out, BfError *err)
 {
@@ -141,6 +154,18 @@ bf_labels_are_current(const BfSourceColumn *old, const BfSourceColumn *now)
 	for (int32_t i = 0; same && i < parts.n; i++)
 		same = !is_renamed(now, parts.all[i]);
 	return same;
+}
+
+bool
+bf_labels_share_a_part(const BfSourceColumn *old, const BfSourceColumn *now)
+{
+	const BfSourceTexts parts = parts_of_rows(old);
+
+	for (int32_t i = 0; i < parts.n; i++)
+		for (int32_t k = 0; k < now->type_parts.n; k++)
+			if (strcmp(parts.all[i], now->type_parts.all[k]) == 0)
+				return true;
+	return false;
 }
 
 bool

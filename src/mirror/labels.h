@@ -14,6 +14,9 @@
 extern bool bf_labels_are_of(const char *comment, const BfSourceColumn *c);
 /* Does the column's enum lack the name of a label that the comment lists? */
 extern bool bf_labels_are_missing(const char *comment, const BfSourceColumn *c);
+/* Has a label of the comment still its OID and its name? Another enum with the same OIDs seldom
+ * has. */
+extern bool bf_labels_keep_a_name(const char *comment, const BfSourceColumn *c);
 /* Never 0. Comments store it, so it must not change. */
 extern uint32_t bf_label_hash(const char *label);
 /* The hash that the label in one of a column's type_parts has had; 0: the comment lacks it. */
@@ -40,6 +43,8 @@ typedef struct BfLabeledColumn
 
 /* Do the mirror's rows have the labels of `now`? */
 extern bool bf_labels_are_current(const BfSourceColumn *old, const BfSourceColumn *now);
+/* Is a label of the mirror's rows untouched in `now`? No label is after a restore. */
+extern bool bf_labels_share_a_part(const BfSourceColumn *old, const BfSourceColumn *now);
 /* Has the copy with this comment another name for a label of the mirror's rows? */
 extern bool bf_labels_are_newer(const char *comment, const BfSourceColumn *old);
 /* Returns the former name of a renamed label anywhere in the column's type, or NULL. With

@@ -408,13 +408,10 @@ bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now)
 }
 
 bool
-bf_shapes_have_same_names(const BfSourceShape *a, const BfSourceShape *b)
+bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now)
 {
-	bool same = a->n_columns == b->n_columns;
-
-	for (int32_t i = 0; same && i < a->n_columns; i++)
-		same = strcmp(a->columns[i].name, b->columns[i].name) == 0;
-	return same;
+	return old != NULL && old->relid == now->relid && old->cluster != 0 &&
+		   old->cluster != now->cluster;
 }
 
 bool

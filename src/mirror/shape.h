@@ -119,6 +119,7 @@ typedef struct BfSourceShape
 	 */
 	void *json;
 	uint32_t relid;
+	uint32_t cluster; /* made of the source's system identifier; 0: it is not known */
 	const char *schema;
 	const char *name;
 	int32_t natts;		 /* with dropped columns */
@@ -193,8 +194,9 @@ extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceCo
  * waits for no writer of the table. Returns a hash of the types' new state, or else 0. `old` may be
  * NULL. */
 extern uint32_t bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now);
-/* Have both the same names of columns, in the same order? */
-extern bool bf_shapes_have_same_names(const BfSourceShape *a, const BfSourceShape *b);
+/* May another table have got the OID of the older shape's, as a restore into a new cluster can do?
+ * `old` may be NULL. */
+extern bool bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
  * accepts a leaf with the same bounds, and trusts an OID only together with the name. */
 extern bool

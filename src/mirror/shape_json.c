@@ -305,6 +305,7 @@ bf_shape_read(BfArena *a, const char *json, BfSourceShape *out, BfError *err)
 	*out = (BfSourceShape){.relid = (uint32_t) number_at(r, o, "oid"),
 						   .schema = text_at(r, o, "schema"),
 						   .name = text_at(r, o, "name"),
+						   .cluster = (uint32_t) number_at(r, o, "cluster"),
 						   .natts = (int32_t) number_at(r, o, "natts"),
 						   .via_root = number_at(r, o, "via_root") != 0,
 						   .has_heirs = number_at(r, o, "has_heirs") != 0,

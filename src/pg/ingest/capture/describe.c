@@ -10,6 +10,7 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/log/ledgers.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
@@ -38,6 +39,7 @@ ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_s
 		q.schema = quote_literal_cstr(set->asked.source_schema);
 	if (u->publication != NULL)
 		q.publication = quote_literal_cstr(u->publication);
+	q.cluster = bifang_set_is_local(set) ? bifang_catalog_origin() : set->history;
 	BIFANG_CALL(build, a, &q, &sql);
 	rows = u->calls->query(u, sql, in_snapshot);
 	bifang_arena_free(a);

@@ -102,19 +102,16 @@ name_of_copy(Oid schema, const BfSourceType *type)
 			   : makeObjectName("bifang", type->name, NULL);
 }
 
-/* After a restore, the OIDs in a comment may be those of another enum. */
-bool
-bifang_enum_stands_for(Oid schema, Oid typid, const BfSourceColumn *c, bool needs_names)
+Oid
+bifang_enum_named(Oid schema, const BfSourceType *type)
 {
-	return is_copy_of(typid, c) &&
-		   (!needs_names || type_named(schema, name_of_copy(schema, &c->own_type)) == typid ||
-			!bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c));
+	return type_named(schema, name_of_copy(schema, type));
 }
 
 Oid
 bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
 {
-	const Oid named = type_named(schema, name_of_copy(schema, type));
+	const Oid named = bifang_enum_named(schema, type);
 
 	return fit_of(named, type->labels) == FIT_ALL ? named
 		   : fit_of(had, type->labels) == FIT_ALL ? had
@@ -262,7 +259,7 @@ bifang_enum_make_room(Oid schema, const char *name)
 }
 
 /* The copy of an enum that has got another name, or InvalidOid. A copy that was put aside has
- * another order. */
+ * another order. One from before a restore may have the OIDs of another enum. */
 static Oid
 renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
 {
@@ -270,9 +267,14 @@ renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
 		return had;
 	bifang_foreach (const FormData_pg_depend, d,
 					bifang_system_dependents(NamespaceRelationId, schema))
-		if (d->classid == TypeRelationId && bifang_enum_stands_for(schema, d->objid, c, true) &&
+	{
+		if (d->classid != TypeRelationId || !is_copy_of(d->objid, c))
+			continue;
+		if (bf_labels_keep_a_name(GetComment(d->objid, TypeRelationId, 0), c) &&
 			fit_of(d->objid, c->own_type.labels) != FIT_NONE)
 			return d->objid;
+		warn_of_other_labels(d->objid, c, true);
+	}
 	return InvalidOid;
 }
 

@@ -280,9 +280,8 @@ extern Oid bifang_type_family(Oid typid);
 /* enums.c */
 
 extern bool bifang_enum_is_copy(Oid typid);
-/* Is it a copy of the column's enum? With `needs_names`, its name or its labels must agree too. */
-extern bool
-bifang_enum_stands_for(Oid schema, Oid typid, const BfSourceColumn *c, bool needs_names);
+/* The type with the name that the schema's copy of the enum is to have, or InvalidOid. */
+extern Oid bifang_enum_named(Oid schema, const BfSourceType *type);
 /* The schema's copy of the enum, or else `had` if that has its labels. InvalidOid: neither is
  * there. */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);

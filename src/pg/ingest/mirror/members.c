@@ -98,20 +98,12 @@ inherit(BifangMirror *m, BifangMirror *former)
 	return m;
 }
 
-/* After a restore, another table may have the source's OID. The mirror must not give way to that.
- */
-static bool
-is_still_source(BifangMirror *m, Jsonb *json)
-{
-	return !m->has.by_names || bifang_mirror_shape(m) == NULL ||
-		   bf_shapes_have_same_names(bifang_mirror_shape(m), bifang_shape_parse(json));
-}
-
 static bool
 may_rename(const Members *x, BifangMirror *m, const BifangSourceTable *t)
 {
 	return m != NULL && m->source == t->relid && m->state != BIFANG_MIRROR_DROPPED &&
-		   is_still_source(m, t->json) && entry_of(x, m->name)->table == NULL &&
+		   !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(t->json)) &&
+		   entry_of(x, m->name)->table == NULL &&
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
 
@@ -239,9 +231,10 @@ heir_of(const Members *x, BifangMirror *m)
 {
 	Jsonb *json =
 		m->state != BIFANG_MIRROR_DROPPED ? bifang_source_json(x->tables, m->source) : NULL;
-	const BifangMirror *heir = json != NULL && is_still_source(m, json)
-								   ? entry_of(x, bifang_shape_member(json, "name"))->mirror
-								   : NULL;
+	const BifangMirror *heir =
+		json != NULL && !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(json))
+			? entry_of(x, bifang_shape_member(json, "name"))->mirror
+			: NULL;
 
 	return heir != m ? heir : NULL;
 }

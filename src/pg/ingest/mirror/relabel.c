@@ -129,17 +129,19 @@ typedef struct Relabeling
 	List *shapes; /* of all the source's tables */
 } Relabeling;
 
-/* A column of the enum that the type is a copy of, or NULL. */
+/* A column of the enum that the type of `old` is a copy of, or NULL. After a restore, the OIDs in
+ * the comment may be those of another enum. */
 static const BfSourceColumn *
-original_of(const BifangMirror *m, Oid typid, const List *shapes)
+original_of(const BifangMirror *m, const BfSourceColumn *old, Oid typid, const List *shapes)
 {
 	const char *comment = bifang_enum_is_copy(typid) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
 	bifang_foreach (const BfSourceShape, shape, comment != NULL ? shapes : NIL)
-		for (int i = 0; i < shape->n_columns; i++)
-			if (bf_labels_are_of(comment, &shape->columns[i]) &&
-				bifang_enum_stands_for(m->schema, typid, &shape->columns[i], m->has.by_names))
-				return &shape->columns[i];
+		for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+			if (bf_labels_are_of(comment, c) &&
+				(!m->has.by_names || bf_labels_share_a_part(old, c) ||
+				 bifang_enum_named(m->schema, &c->own_type) == typid))
+				return c;
 	return NULL;
 }
 
@@ -179,7 +181,8 @@ relabel_mirror(void *arg)
 		const BfSourceColumn *old = &shape->columns[i];
 		const AttrNumber attnum = target_of(m, old);
 		const Oid typid = bifang_element_of(get_atttype(m->target, attnum));
-		const BfSourceColumn *now = old->own_type.is_enum ? original_of(m, typid, x->shapes) : NULL;
+		const BfSourceColumn *now =
+			old->own_type.is_enum ? original_of(m, old, typid, x->shapes) : NULL;
 
 		if (now == NULL || bf_labels_are_current(old, now))
 			continue;

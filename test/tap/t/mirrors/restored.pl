@@ -42,6 +42,12 @@ my $enum = q{CREATE TYPE step AS ENUM ('a'); CREATE TABLE s.%s AS SELECT 'a'::st
 restored("$_; SELECT bifang.ingest_schema('copy')") for sprintf($enum, 'ended'), 'DROP TABLE s.ended; DROP TYPE step', sprintf($enum, 'anew'), q{ALTER TYPE step RENAME VALUE 'a' TO 'z'};
 is(restored('TABLE copy.ended'), 'z', 'a rename in an enum that was made again reaches the mirror of a dropped table');
 
+restored(q{CREATE TYPE size AS ENUM ('s', 'm'); CREATE TABLE s.shirts AS SELECT 's'::size AS z; CREATE TABLE s.socks AS TABLE s.shirts; SELECT bifang.ingest_schema('copy');
+	CREATE VIEW small AS SELECT count(*) FROM copy.shirts JOIN copy.socks USING (z) WHERE z = 's'; DROP TABLE s.socks; SELECT bifang.ingest_schema('copy');
+	SELECT pg_drop_replication_slot(slot_name) FROM bifang.schema_mirror;
+	ALTER TYPE size RENAME TO fit; ALTER TYPE fit RENAME VALUE 's' TO 'xs'; ALTER TABLE s.shirts RENAME TO tops; ALTER TABLE s.tops ADD n int; SELECT bifang.ingest_schema('copy')});
+is(restored(q{SELECT z, (TABLE small), to_regclass('copy.shirts') FROM copy.socks}), 'xs|1|', 'after a lost slot, the OIDs still tell a renamed table, enum and label');
+
 # A dump creates its objects in the order of their names. So in a new cluster, the enums and the tables swap their OIDs.
 my ($old, $new) = map { new_source($_) } qw(old_source new_source);
 $old->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE role AS ENUM ('user'); CREATE TYPE plan AS ENUM ('free');
@@ -49,7 +55,7 @@ $old->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE 
 my $oids = q{SELECT 'shop.%s'::regtype::oid, min(oid) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r'};
 restored(qq{CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $old->host ]}', port '@{[ $old->port ]}', dbname 'postgres');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'moved', 'lake', 'app'); SELECT bifang.ingest_schema('moved')});
-$new->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE plan AS ENUM ('free'); CREATE TYPE role AS ENUM ('user'); CREATE TABLE plans (p plan PRIMARY KEY)});
+$new->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE plan AS ENUM ('free'); CREATE TYPE role AS ENUM ('user'); CREATE TABLE plans (r plan PRIMARY KEY)});
 is($new->safe_psql('postgres', sprintf $oids, 'plan'), $old->safe_psql('postgres', sprintf $oids, 'role'), 'another enum and another table have the former OIDs');
 restored("ALTER SERVER app OPTIONS (SET port '@{[ $new->port ]}'); SELECT bifang.ingest_schema('moved')");
 is(restored('TABLE moved.users'), 'user', 'the mirror of a missing table keeps its rows and their labels');
