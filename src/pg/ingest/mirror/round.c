@@ -184,10 +184,11 @@ leaves_ahead(const BifangRun *r, const BifangMirror *m)
 static bool
 is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
 {
-	Jsonb *json = bifang_source_json(r->tables, m->source);
+	const List *ahead = leaves_ahead(r, m);
+	Jsonb *json =
+		before != r->tables || ahead != NIL ? bifang_source_json(r->tables, m->source) : NULL;
 	const bool has_changed =
 		before != r->tables && !bifang_json_equal(bifang_source_json(before, m->source), json);
-	const List *ahead = leaves_ahead(r, m);
 	const List *leaves =
 		ahead != NIL && json != NULL ? bifang_shape_leaf_oids(bifang_shape_parse(json)) : NIL;
 
