@@ -206,23 +206,18 @@ bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid
 	return false;
 }
 
-/* A label can have taken the name of another one only if both have changed since. An enum that the
- * transaction itself has made is trusted. */
+/* A label can have taken the name of another one only if both have changed since. */
 static bool
 may_be_reused(const BfSourceColumn *c, const char *part, uint32_t xid)
 {
 	int32_t n_recent = 0;
-	bool is_own = true;
 
 	if (!bf_xid_is_recent(xmin_of(part), xid))
 		return false;
 	for (int32_t i = 0; i < c->type_parts.n; i++)
 		if (bf_part_label(c->type_parts.all[i]) != NULL)
-		{
 			n_recent += bf_xid_is_recent(xmin_of(c->type_parts.all[i]), xid);
-			is_own &= xmin_of(c->type_parts.all[i]) == xid;
-		}
-	return n_recent > 1 && !is_own;
+	return n_recent > 1;
 }
 
 static bool
@@ -387,31 +382,41 @@ bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c)
 }
 
 uint32_t
-bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now)
+bf_shape_hash_types(const BfSourceShape *shape)
 {
 	uint32_t hash = 0;
 
-	for (int32_t i = 0; old != NULL && i < now->n_columns; i++)
-	{
-		const BfSourceColumn *b = &now->columns[i];
-		const BfSourceColumn *a = bf_shape_column(old, b->attnum);
-
-		if (a == NULL || a->target == 0 || a->typid != b->typid ||
-			parts_remain(a->type_parts, b->type_parts))
-			continue;
-		for (int32_t k = 0; k < b->type_parts.n; k++)
-			for (const char *c = b->type_parts.all[k]; *c != '\0'; c++)
+	for (int32_t i = 0; shape != NULL && i < shape->n_columns; i++)
+		for (int32_t k = 0; k < shape->columns[i].type_parts.n; k++)
+		{
+			hash = hash * 31 + (uint16_t) shape->columns[i].attnum;
+			for (const char *c = shape->columns[i].type_parts.all[k]; *c != '\0'; c++)
 				hash = hash * 31 + (uint8_t) *c;
-		hash |= 1;
-	}
+			hash += hash == 0;
+		}
 	return hash;
 }
 
 bool
-bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now)
+bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape *now)
 {
-	return old != NULL && old->relid == now->relid && old->cluster != 0 &&
-		   old->cluster != now->cluster;
+	for (const BfSourceColumn *b = now->columns; b < now->columns + now->n_columns; b++)
+	{
+		const BfSourceColumn *a = old != NULL ? bf_shape_column(old, b->attnum) : NULL;
+
+		if (a != NULL && a->typid == b->typid
+				? a->target != 0 && !parts_remain(a->type_parts, b->type_parts)
+				: b->type_parts.n > 0)
+			return true;
+	}
+	return false;
+}
+
+bool
+bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now, bool lost_slot)
+{
+	return old != NULL && old->relid == now->relid &&
+		   (old->cluster != 0 ? old->cluster != now->cluster : lost_slot);
 }
 
 bool

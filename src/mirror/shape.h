@@ -167,6 +167,9 @@ extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b,
 /* Is the text a label of the column's enum, or an array of its labels, with the meaning that it
  * had for the transaction `xid`? */
 extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid);
+/* A hash of the labels and members of all columns' types. 0: there are none, or `shape` is NULL.
+ * Mirrors store it. */
+extern uint32_t bf_shape_hash_types(const BfSourceShape *shape);
 /* Was a label last changed by a transaction for which `is_wanted` is true? */
 extern bool bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid));
 
@@ -190,13 +193,14 @@ bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSou
 extern const char *bf_part_label(const char *part);
 /* Has the type of a column of the newer shape other labels or members than it had in `old`? */
 extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
-/* Has a mirrored column kept its type, while a label or a member of that has changed? Such a change
- * waits for no writer of the table. Returns a hash of the types' new state, or else 0. `old` may be
- * NULL. */
-extern uint32_t bf_shape_altered_types(const BfSourceShape *old, const BfSourceShape *now);
+/* May the values of a column have had other texts than they have under `now`? That is so if a label
+ * or a member of its type has changed, and if the column is new to a type that has some. `old` may
+ * be NULL. */
+extern bool bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape *now);
 /* May another table have got the OID of the older shape's, as a restore into a new cluster can do?
- * `old` may be NULL. */
-extern bool bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now);
+ * Release 0.4 stored no cluster, so there a lost slot is enough. `old` may be NULL. */
+extern bool
+bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now, bool lost_slot);
 /* Is a leaf of an older shape gone? After a restore the leaves have other OIDs, so `by_bounds` also
  * accepts a leaf with the same bounds, and trusts an OID only together with the name. */
 extern bool

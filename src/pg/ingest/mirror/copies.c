@@ -61,8 +61,8 @@ due_groups(const BifangRun *r)
 	bifang_foreach (BifangMirror, m, r->set->mirrors)
 	{
 		if (!is_due(r, m, now) ||
-			bifang_writers_left(m, bifang_shape_parse(bifang_source_json(r->tables, m->source))) !=
-				NIL)
+			bifang_writers_left(
+				r, m, bifang_shape_parse(bifang_source_json(r->tables, m->source))) != NIL)
 			continue;
 		foreach (group, visible)
 			if (m != NULL && goes_with(linitial(lfirst(group)), m) &&

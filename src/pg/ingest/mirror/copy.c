@@ -72,7 +72,7 @@ bifang_copy_check(BifangCopy *c)
 	bifang_shape_check(shape);
 	if (!equal(bifang_shape_leaf_oids(shape), c->mirror->leaves) ||
 		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0) ||
-		(bifang_writers_left(c->mirror, shape) != NIL &&
+		(bifang_writers_left(c->run, c->mirror, shape) != NIL &&
 		 bifang_release_is_reached(BIFANG_RELEASE_0_5)))
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
@@ -344,6 +344,7 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 
 	m->target = c->target;
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
+	bifang_writers_note_types(c->run, m, c->plan->shape);
 	bifang_mirror_set_shape(m, c->plan->shape);
 	m->has.left_out = list_union(c->plan->left_out, m->has.left_out);
 	m->has.kept = c->plan->kept;

@@ -195,6 +195,7 @@ record(const Following *f)
 	}
 	else if (f->leaves.pending == NIL)
 		m->trouble = (BifangFailures){.retry_at = m->trouble.retry_at};
+	bifang_writers_note_types(f->run, m, f->plan->shape);
 	bifang_mirror_set_shape(m, f->plan->shape);
 	bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_FOLLOWING);
 	bifang_held_forget(m);

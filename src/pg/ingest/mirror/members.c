@@ -102,7 +102,8 @@ static bool
 may_rename(const Members *x, BifangMirror *m, const BifangSourceTable *t)
 {
 	return m != NULL && m->source == t->relid && m->state != BIFANG_MIRROR_DROPPED &&
-		   !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(t->json)) &&
+		   !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(t->json),
+								   m->has.by_names) &&
 		   entry_of(x, m->name)->table == NULL &&
 		   (m->state == BIFANG_MIRROR_LEFT_OUT || !bifang_is_excluded(x->set, t->name, NULL));
 }
@@ -232,7 +233,8 @@ heir_of(const Members *x, BifangMirror *m)
 	Jsonb *json =
 		m->state != BIFANG_MIRROR_DROPPED ? bifang_source_json(x->tables, m->source) : NULL;
 	const BifangMirror *heir =
-		json != NULL && !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(json))
+		json != NULL && !bf_shape_oid_is_reused(bifang_mirror_shape(m), bifang_shape_parse(json),
+												m->has.by_names)
 			? entry_of(x, bifang_shape_member(json, "name"))->mirror
 			: NULL;
 

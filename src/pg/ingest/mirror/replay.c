@@ -23,9 +23,11 @@ typedef struct Reader
 	bool only_removed;
 	BfSourceIds key; /* positions of its columns */
 	List *doubted;	 /* positions of columns whose types have labels or members that are new */
-	List *bounded;	 /* positions of the columns that partition the source */
-	List *unlogged;	 /* String: columns that the identity of some partition has lacked */
-	List *detached;	 /* leaves that were changed while they were detached */
+	List *typed;	 /* the same, also if those are not new */
+	TransactionId typed_below; /* for these writers, all of those are doubted; invalid: for none */
+	List *bounded;			   /* positions of the columns that partition the source */
+	List *unlogged;			   /* String: columns that the identity of some partition has lacked */
+	List *detached;			   /* leaves that were changed while they were detached */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -161,7 +163,10 @@ place_columns(Reader *r)
 static void
 check_labels(const Reader *r, TransactionId xid)
 {
-	bifang_foreach_int (position, r->new != NULL ? r->doubted : NIL)
+	const bool is_older =
+		TransactionIdIsValid(r->typed_below) && TransactionIdPrecedes(xid, r->typed_below);
+
+	bifang_foreach_int (position, r->new == NULL ? NIL : is_older ? r->typed : r->doubted)
 		if (r->new[position].kind == BF_PG_VALUE_TEXT &&
 			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
@@ -173,12 +178,15 @@ find_special_columns(Reader *r)
 	const BifangReplay *replay = r->replay;
 	const bool tests_rows = replay->counted != NULL || replay->uncopied != NULL;
 
+	r->typed_below = bifang_writers_doubted_below(replay->mirror, replay->old);
 	for (int i = 0; i < replay->now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &replay->now->columns[i];
 
 		if (c->target > 0 && bf_shape_type_has_changed(replay->old, c))
 			r->doubted = lappend_int(r->doubted, i);
+		if (c->target > 0 && c->type_parts.n > 0)
+			r->typed = lappend_int(r->typed, i);
 		if (tests_rows && bf_shape_is_partitioned_by(replay->now, c))
 			r->bounded = lappend_int(r->bounded, i);
 	}

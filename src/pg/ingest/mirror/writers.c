@@ -1,11 +1,12 @@
 /*
- * pg/ingest/mirror/writers.c: waits for the transactions that have written a table before it
- * entered the publication, or before a type of its columns was altered.
+ * pg/ingest/mirror/writers.c: the transactions that have written a table before it entered the
+ * publication, or before the mirror saw the present state of its enums and composite types.
  *
- * The stream lacks the former changes, and has the latter with the type's former texts. So a copy
- * must have them. Both events are entries here. Each entry is awaited once. Its mirror
- * stores a transaction id that is above those of its writers, so later writers delay nothing, and
- * the wait goes on where it was in each round.
+ * The stream lacks the former changes, and may have the latter with a type's former texts. Both
+ * events are entries here. The mirror stores a transaction id that is above those of an entry's
+ * writers. A copy awaits each entry once, so later writers delay nothing, and the wait goes on
+ * where it was in each round. A mirror that follows its types without a copy does not wait, but
+ * doubts the values of those writers (replay.c).
  *
  * BifangMirror.entries has two numbers for each entry: its hash, and the transaction id, or 0 when
  * the wait is over.
@@ -34,23 +35,13 @@ typedef struct Waiting
 	TransactionId next; /* invalid: the source was not asked yet */
 } Waiting;
 
-/* Before its update, the extension stores no entries, so writers could delay a copy for ever. */
-static uint32
-altered_types(BifangMirror *m, const BfSourceShape *shape)
-{
-	return bifang_release_is_reached(BIFANG_RELEASE_0_5)
-			   ? bf_shape_altered_types(bifang_mirror_shape(m), shape)
-			   : 0;
-}
-
 /* Returns 0 if the leaf has no entry. */
 static Oid
-entry_of(const BfSourceLeaf *leaf, uint32 types)
+entry_of(const BfSourceLeaf *leaf)
 {
-	if (leaf->published == NULL)
-		return types;
-	return types ^
-		   hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published));
+	return leaf->published != NULL
+			   ? hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published))
+			   : 0;
 }
 
 /* Returns the cell of the entry's transaction id, or NULL. */
@@ -63,20 +54,39 @@ find(const List *entries, Oid entry)
 	return NULL;
 }
 
-List *
-bifang_writers_left(BifangMirror *m, const BfSourceShape *shape)
+/* The entry of the types, if the mirror's next copy is to await it; otherwise 0. A copier
+ * began after that wait. Before its update, the extension stores no entries, so writers could delay
+ * a copy for ever. */
+static Oid
+awaited_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
 {
-	const uint32 types = altered_types(m, shape);
+	const Oid entry = bf_shape_hash_types(shape);
+
+	if (entry == 0 || m->has.pending != NIL || r->runner == BIFANG_RUNNER_COPIER ||
+		!bifang_release_is_reached(BIFANG_RELEASE_0_5))
+		return 0;
+	return find(m->entries, entry) != NULL || bf_shape_has_new_texts(bifang_mirror_shape(m), shape)
+			   ? entry
+			   : 0;
+}
+
+static bool
+is_open(const BifangMirror *m, Oid entry)
+{
+	const ListCell *below = find(m->entries, entry);
+
+	return entry != 0 && (below == NULL || lfirst_oid(below) != InvalidTransactionId);
+}
+
+List *
+bifang_writers_left(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
+{
+	const bool awaits_types = is_open(m, awaited_types(r, m, shape));
 	List *leaves = NIL;
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
-	{
-		const ListCell *below = find(m->entries, entry_of(leaf, types));
-
-		if (entry_of(leaf, types) != 0 &&
-			(below == NULL || lfirst_oid(below) != InvalidTransactionId))
+		if (awaits_types || is_open(m, entry_of(leaf)))
 			leaves = lappend_oid(leaves, leaf->relid);
-	}
 	return leaves;
 }
 
@@ -88,32 +98,68 @@ ask(const Waiting *w, const char *sql)
 	return rows != NIL ? atooid(strVal(linitial(rows))) : InvalidTransactionId;
 }
 
-/* Gives the mirror the entries of the shape. Returns the newest id that any of them awaits. */
 static TransactionId
-note_entries(Waiting *w, BifangMirror *m, const BfSourceShape *shape)
+next_xid(Waiting *w)
 {
-	const uint32 types = altered_types(m, shape);
-	TransactionId newest = InvalidTransactionId;
-	List *entries = NIL;
+	if (!TransactionIdIsValid(w->next))
+		w->next =
+			bifang_set_is_local(w->run->set) ? ReadNextTransactionId() : ask(w, BF_NEXT_XID_SQL);
+	return w->next;
+}
+
+/* Returns the id that the entry awaits. One that seems to lie ahead is from before a wraparound. */
+static TransactionId
+note_entry(Waiting *w, const BifangMirror *m, Oid entry, List **entries)
+{
+	const ListCell *known = find(m->entries, entry);
+	TransactionId below = known != NULL ? lfirst_oid(known) : InvalidTransactionId;
+
+	if (entry == 0 || find(*entries, entry) != NULL)
+		return InvalidTransactionId;
+	if (known == NULL || (TransactionIdIsValid(below) && TransactionIdFollows(below, next_xid(w))))
+		below = next_xid(w);
+	*entries = lappend_oid(lappend_oid(*entries, entry), below);
+	return below;
+}
+
+/* Appends the entries that a copy awaits. Returns the newest of their ids. */
+static TransactionId
+note_awaited(Waiting *w, BifangMirror *m, const BfSourceShape *shape, List **entries)
+{
+	TransactionId newest = note_entry(w, m, awaited_types(w->run, m, shape), entries);
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
 	{
-		const Oid entry = entry_of(leaf, types);
-		const ListCell *known = find(m->entries, entry);
-		TransactionId below;
+		const TransactionId below = note_entry(w, m, entry_of(leaf), entries);
 
-		if (entry == 0 || find(entries, entry) != NULL)
-			continue;
-		if (known == NULL && !TransactionIdIsValid(w->next))
-			w->next = bifang_set_is_local(w->run->set) ? ReadNextTransactionId()
-													   : ask(w, BF_NEXT_XID_SQL);
-		below = known != NULL ? lfirst_oid(known) : w->next;
 		newest = TransactionIdFollows(below, newest) ? below : newest;
-		entries = lappend_oid(lappend_oid(entries, entry), below);
 	}
-	m->is_changed |= !equal(entries, m->entries);
-	m->entries = entries;
 	return newest;
+}
+
+void
+bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
+{
+	const Oid entry = bf_shape_hash_types(shape);
+	const Oid former = bf_shape_hash_types(bifang_mirror_shape(m));
+	Waiting w = {r};
+	List *entries = NIL;
+
+	if (entry == former || !bifang_release_is_reached(BIFANG_RELEASE_0_5))
+		return;
+	(void) note_entry(&w, m, entry, &entries);
+	for (int i = 0; i + 1 < list_length(m->entries); i += 2)
+		if (list_nth_oid(m->entries, i) != entry && list_nth_oid(m->entries, i) != former)
+			(void) note_entry(&w, m, list_nth_oid(m->entries, i), &entries);
+	m->entries = entries;
+}
+
+TransactionId
+bifang_writers_doubted_below(const BifangMirror *m, const BfSourceShape *stored)
+{
+	const ListCell *below = find(m->entries, bf_shape_hash_types(stored));
+
+	return below != NULL ? lfirst_oid(below) : InvalidTransactionId;
 }
 
 /* Returns a writer that is left. Background work waits only at its first look. A caller has
@@ -143,16 +189,27 @@ static bool
 await_mirror(Waiting *w, BifangMirror *m)
 {
 	const BfSourceShape *shape = bifang_shape_parse(bifang_source_json(w->run->tables, m->source));
-	TransactionId below = InvalidTransactionId;
+	const Oid types = awaited_types(w->run, m, shape);
+	const Oid doubted = types == 0 ? bf_shape_hash_types(bifang_mirror_shape(m)) : 0;
+	List *entries = NIL;
+	TransactionId below;
 	TransactionId writer;
+	int n_awaited;
 
 	/* Until this transaction commits its rename, new writers have the former label too. */
-	if (!bifang_set_is_local(w->run->set) ||
-		!bf_shape_has_label_of(shape, TransactionIdIsCurrentTransactionId))
-		below = note_entries(w, m, shape);
+	if (types != 0 && bifang_set_is_local(w->run->set) &&
+		bf_shape_has_new_texts(bifang_mirror_shape(m), shape) &&
+		bf_shape_has_label_of(shape, TransactionIdIsCurrentTransactionId))
+		return false;
+	below = note_awaited(w, m, shape, &entries);
+	n_awaited = list_length(entries);
+	if (find(m->entries, doubted) != NULL)
+		(void) note_entry(w, m, doubted, &entries);
+	m->is_changed |= !equal(entries, m->entries);
+	m->entries = entries;
 	if (!TransactionIdIsValid(below))
 		return false;
-	writer = await(w, m, bifang_writers_left(m, shape), below);
+	writer = await(w, m, bifang_writers_left(w->run, m, shape), below);
 	m->is_changed = true;
 	if (TransactionIdIsValid(writer))
 	{
@@ -166,7 +223,7 @@ await_mirror(Waiting *w, BifangMirror *m)
 						   writer);
 		return false;
 	}
-	for (int i = 1; i < list_length(m->entries); i += 2)
+	for (int i = 1; i < n_awaited; i += 2)
 		lfirst_oid(list_nth_cell(m->entries, i)) = InvalidTransactionId;
 	m->trouble = (BifangFailures){0};
 	return true;

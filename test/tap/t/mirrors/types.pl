@@ -260,6 +260,10 @@ sub reused_names
 	app(q{ALTER TABLE cases ADD l later; UPDATE cases SET l = 'active';} . sprintf $reuse, 'later');
 	ingest();
 	same('SELECT id, l FROM cases ORDER BY 1', 'and so do the rows of a new column');
+	app(q{CREATE TYPE coin AS ENUM ('a', 'b')});
+	app(q{BEGIN; ALTER TABLE cases ADD c coin; UPDATE cases SET c = 'a';} . swap_of('coin') . 'COMMIT');
+	ingest();
+	same('SELECT id, c FROM cases ORDER BY 1', 'also if their own transaction swaps all labels');
 	app(q{ALTER TYPE state RENAME TO former; CREATE TYPE state AS ENUM ('legacy', 'x'); ALTER TABLE bare ADD s state});
 	ingest();
 	sql(q{CREATE FOREIGN TABLE public.mine (s former) SERVER lake});
@@ -288,9 +292,16 @@ sub open_writers
 
 	app(q{CREATE TYPE phase AS ENUM ('a', 'b'); CREATE TYPE spot AS (x int, y int); CREATE TABLE jobs (id int PRIMARY KEY, p phase, s spot)});
 	ingest();
-	for my $change (q{phase RENAME VALUE 'a' TO 'z'}, 'spot DROP ATTRIBUTE x')
+	# Each case: a migration in the same round, the table and the column that are written, and the change of the type.
+	for my $case ([ q{}, 'jobs', 'p', q{phase RENAME VALUE 'a' TO 'z'} ], [ q{}, 'jobs', 'p', 'spot DROP ATTRIBUTE x' ],
+		[ 'ALTER TABLE jobs ADD q phase', 'jobs', 'q', q{phase RENAME VALUE 'z' TO 'a'} ],
+		[ 'CREATE TABLE tasks (id int PRIMARY KEY, p phase, s spot)', 'tasks', 'p', q{phase RENAME VALUE 'a' TO 'z'} ],
+		[ 'CREATE TABLE chores (id int PRIMARY KEY, p text); ALTER TABLE chores ADD s spot', 'chores', 'p', 'spot ADD ATTRIBUTE z int' ])
 	{
-		said($writer, q{BEGIN; INSERT INTO shop.jobs SELECT count(*), enum_first(NULL::shop.phase), '(3,4)' FROM shop.jobs});
+		my ($migration, $table, $column, $change) = @$case;
+
+		app($migration) if $migration;
+		said($writer, qq{BEGIN; INSERT INTO shop.$table (id, $column, s) SELECT count(*), enum_first(NULL::shop.phase), jsonb_populate_record(NULL::shop.spot, '{"x": 3, "y": 4}') FROM shop.$table});
 		app("ALTER TYPE $change");
 		my $round = start_script($lake, q{SELECT 'open', bifang.ingest_schema('copy'); CREATE TABLE public.ended ()});
 		$lake->poll_query_until('postgres', q{SELECT to_regclass('public.ended') IS NOT NULL OR EXISTS (SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT ''open%' AND now() > query_start + '1 s')});
@@ -298,7 +309,22 @@ sub open_writers
 		finish_script($round);
 		sql('DROP TABLE public.ended');
 		ingest();
-		same('SELECT id, p, s FROM jobs ORDER BY 1', "a transaction is open during ALTER TYPE $change");
+		same("SELECT id, $column, s FROM $table ORDER BY 1", "a transaction that writes $table.$column is open during ALTER TYPE $change");
+	}
+	for my $case ([ 'ALTER TABLE plain ADD p phase', 'p', q{'z'}, q{RENAME VALUE 'z' TO 'a'} ],
+		[ q{ALTER TYPE phase ADD VALUE 'c'}, 'p', q{'c'}, q{RENAME VALUE 'c' TO 'd'; ALTER TYPE phase ADD VALUE 'c'} ])
+	{
+		my ($migration, $column, $value, $change) = @$case;
+
+		app('CREATE TABLE IF NOT EXISTS plain (id int PRIMARY KEY)');
+		ingest();
+		app($migration);
+		said($writer, "BEGIN; INSERT INTO shop.plain (id, $column) SELECT count(*), $value FROM shop.plain");
+		app("ALTER TYPE phase $change");
+		gives(sql(q{SELECT state FROM bifang.ingest('plain'), bifang.mirrors WHERE source_name = 'shop.plain'}), 'following', "$migration waits for no writer");
+		said($writer, 'COMMIT');
+		ingest();
+		same('TABLE plain ORDER BY 1', 'whose row gets the new name of its label');
 	}
 	if ($kind eq 'local')
 	{
@@ -308,15 +334,15 @@ sub open_writers
 		same('SELECT p FROM jobs WHERE id = 8', 'or writes after an ingest in the transaction of the rename');
 		said($writer, q{BEGIN; INSERT INTO shop.jobs VALUES (9)});
 		app(q{ALTER TYPE phase RENAME VALUE 'y' TO 'b'});
-		gives(sql(q{SELECT bifang.ingest('copy.e')}), 0, 'the ingest of another mirror does not wait');
+		gives(sql(q{SELECT FROM bifang.ingest('copy.e')}), q{}, 'the ingest of another mirror does not wait');
 		my $round = start_script($lake, q{SET statement_timeout = '20s'; BEGIN; SELECT pg_advisory_xact_lock(1); SELECT bifang.ingest_schema('copy')});
 		$lake->poll_query_until('postgres', q{SELECT count(*) > 0 FROM pg_stat_activity WHERE query LIKE 'SELECT bifang.ingest%' AND wait_event_type IN ('Lock', 'Extension')});
 		like(said($writer, 'SELECT pg_advisory_xact_lock(1); ROLLBACK') . join(q{}, finish_script($round)), qr/deadlock\ detected/x, 'the server finds a deadlock with such a writer');
 	}
 	$writer->quit;
-	app('DROP TABLE jobs');
+	app('DROP TABLE jobs, tasks, chores, plain');
 	ingest();
-	return sql('DROP FOREIGN TABLE jobs');
+	return sql('DROP FOREIGN TABLE jobs, tasks, chores, plain');
 }
 
 sub swap_of
