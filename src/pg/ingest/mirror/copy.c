@@ -17,6 +17,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
@@ -271,13 +272,7 @@ warn_of_omissions(void *copy)
 				 !bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
 				 !list_member(c->plan->left_out, makeString(pstrdup(at->name))))
 			bifang_exclude_warn(c->target, at);
-	if (shape->has_heirs)
-		ereport(
-			WARNING,
-			(errmsg("mirror \"%s\" lacks the rows of the tables that inherit from its source",
-					get_rel_name(c->target)),
-			 errhint(
-				 "Mirror those tables too, and combine the mirrors in a view with UNION ALL.")));
+	bifang_warn_of_heirs(c->target, NULL, shape);
 }
 
 static void

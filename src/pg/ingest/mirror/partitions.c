@@ -18,6 +18,18 @@
 
 #define NO_BOUNDS "The rows of a partition cannot be told from the others."
 
+void
+bifang_warn_of_heirs(Oid target, const BfSourceShape *old, const BfSourceShape *now)
+{
+	if (now->has_heirs && (old == NULL || !old->has_heirs))
+		ereport(
+			WARNING,
+			(errmsg("mirror \"%s\" lacks the rows of the tables that inherit from its source",
+					get_rel_name(target)),
+			 errhint(
+				 "Mirror those tables too, and combine the mirrors in a view with UNION ALL.")));
+}
+
 /* Returns whether the last changes of the leaves count. */
 static bool
 drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
@@ -140,6 +152,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
+	bifang_warn_of_heirs(m->target, old, p->shape);
 	out->added = list_difference_oid(after, before);
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =

@@ -34,6 +34,9 @@ app(q{SET client_min_messages = error; SET ROLE app; SET search_path = shop; CRE
 app("INSERT INTO $_ SELECT g, 0 FROM generate_series(1, 50) g") for qw(two three loose p h);
 sql("SELECT bifang.mirror_schema($arguments, 'given')");
 like((outcome($lake, q{SELECT bifang.ingest_schema('copy')}))[2], qr/"parent"\ lacks\ the\ rows\ of\ the\ tables\ that\ inherit/x, 'an inheritance parent gets a warning');
+app('CREATE TABLE heir () INHERITS (loose)');
+like((outcome($lake, q{SELECT bifang.ingest_schema('copy')}))[2], qr/"loose"\ lacks\ the\ rows\ of\ the\ tables\ that\ inherit/x, 'also one that gets its first heir later');
+app('DROP TABLE heir');
 
 # ---- defaults
 
