@@ -75,6 +75,15 @@ had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old
 		   old->own_type.extension[0] == '\0' && c->base < FirstGenbkiObjectId;
 }
 
+/* Nothing tells whether the owner has chosen text for a composite type that is gone. */
+static bool
+has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColumnType had)
+{
+	return former == NULL || former->attnum != c->attnum ||
+		   (had.typid == TEXTOID && former->type_parts.n > 0 && !former->own_type.is_enum &&
+			c->base < FirstGenbkiObjectId);
+}
+
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
  * has chosen its type. */
 static void
@@ -97,7 +106,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
 								type_is_array(had.typid), follows_collation(p, had, old, c))))
 	{
-		if (p->old != NULL && (former == NULL || former->attnum != c->attnum) &&
+		if (p->old != NULL && has_new_source(former, c, had) &&
 			(had.typid != c->typid || had.typmod != c->typmod))
 			ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" casts its new source to %s",
 									 column->name, get_rel_name(p->mirror->target),

@@ -546,6 +546,12 @@ sub single_replaced_types
 		sql(q{SELECT FROM bifang.ingest('of_words')});
 	}
 	gives(sql('SELECT pg_typeof(r), pg_typeof(o) FROM of_words'), 'integer|int4range', 'and a type that replaces one which the mirror had as text');
+	for ('CREATE TYPE link AS (t regclass); ALTER TABLE words ADD l link', 'ALTER TABLE words ALTER l TYPE jsonb USING to_jsonb(l)')
+	{
+		app($_);
+		sql(q{SELECT FROM bifang.ingest('of_words')});
+	}
+	like(warnings_of('of_words'), qr/"l".*casts\ its\ new\ source\ to\ text/x, 'or warns that it keeps the text of a composite type');
 	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
