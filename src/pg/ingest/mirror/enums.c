@@ -199,9 +199,10 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 	note_labels(typid, c);
 	bifang_foreach (const ObjectAddress, column,
 					any ? bifang_columns_of_type(typid, is_other_table) : NIL)
-		ereport(WARNING, (errmsg("foreign table \"%s\" keeps the former name of a label of %s",
-								 get_rel_name(column->objectId), format_type_be(typid)),
-						  errhint("Update its rows, because its views have the new name.")));
+		ereport(WARNING,
+				(errmsg("foreign table \"%s\" keeps the former name of a label of %s",
+						get_rel_name(column->objectId), format_type_be(typid)),
+				 errhint("Its views have the new name, so give its rows or files that name too.")));
 	return any;
 }
 

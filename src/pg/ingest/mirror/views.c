@@ -208,7 +208,9 @@ retype(Relation view, AttrNumber attnum, const Node *expr)
 static void
 name_view(void *arg)
 {
-	errhint("View %s does not fit the new type of a mirror's column. Change or drop it.",
+	errhint(geterrcode() == ERRCODE_INSUFFICIENT_PRIVILEGE
+				? "View %s must be parsed again as its owner. Grant that role USAGE on the schema."
+				: "View %s does not fit the new type of a mirror's column. Change or drop it.",
 			(const char *) arg);
 }
 

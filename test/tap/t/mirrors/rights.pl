@@ -81,4 +81,11 @@ sql('ALTER TABLE log RENAME TO log_old; CREATE TABLE log (id int PRIMARY KEY)');
 like((outcome($node, q{SELECT bifang.ingest('of_log')}))[2], qr/WARNING:.*another\ table/x, 'a single mirror is not emptied without a message');
 
 $session->quit;
+# ---- views
+
+sql(q{CREATE SCHEMA hidden; CREATE TABLE hidden.t (id int PRIMARY KEY, v int)});
+sql(q{SELECT bifang.create_mirror('hidden.t', 'hidden.m', 'lake'); CREATE VIEW public.of_m AS TABLE hidden.m; ALTER VIEW of_m OWNER TO ann; ALTER TABLE hidden.t ALTER v TYPE bigint});
+like((outcome($node, q{SELECT bifang.ingest('hidden.m')}))[2], qr/Grant\ that\ role\ USAGE/x, 'a hint names the right that the owner of a view lacks');
+is(sql(q{GRANT USAGE ON SCHEMA hidden TO ann; SELECT FROM bifang.ingest('hidden.m'); SELECT pg_typeof((NULL::of_m).v)}), 'bigint', 'and the mirror follows with it');
+
 done_testing();
