@@ -139,6 +139,22 @@ take_exclusions(BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now)
 	}
 }
 
+/* A table that is left out may have no shape that tells its cluster. Leaving out is the safe guess.
+ */
+static void
+warn_of_inherited_exclusion(const BifangMirrorSet *set, const BifangMirror *former,
+							const BifangSourceTable *t)
+{
+	if (former->state == BIFANG_MIRROR_LEFT_OUT && former->has.by_names &&
+		!bifang_is_excluded(set, t->name, NULL))
+		ereport(
+			WARNING,
+			(errmsg("table \"%s\" is left out, because it has an OID of the excluded table \"%s\"",
+					t->name, former->name),
+			 errhint("After a restore it can be another table. To mirror it, call "
+					 "bifang.mirror_schema() with the argument admit.")));
+}
+
 /* No mirror loses a source here that another table may look for. A table that has been a partition
  * may come back to its dropped mirror. Returns the new mirrors. */
 static List *
@@ -154,6 +170,8 @@ name_tables(const Members *x, bool is_same)
 								   ? former_mirror(x->set, t->relid)
 								   : NULL;
 
+		if (n->mirror == NULL && former != NULL)
+			warn_of_inherited_exclusion(x->set, former, t);
 		if (is_own && former != NULL && former->source != t->relid)
 			(void) inherit(n->mirror, former);
 		else if (n->mirror == NULL && may_rename(x, former, t))

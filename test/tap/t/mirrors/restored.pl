@@ -60,4 +60,9 @@ is($new->safe_psql('postgres', sprintf $oids, 'plan'), $old->safe_psql('postgres
 restored("ALTER SERVER app OPTIONS (SET port '@{[ $new->port ]}'); SELECT bifang.ingest_schema('moved')");
 is(restored('TABLE moved.users'), 'user', 'the mirror of a missing table keeps its rows and their labels');
 
+restored(q{SELECT bifang.mirror_schema('shop', 'moved', 'lake', exclude => '{plans}'); SELECT bifang.ingest_schema('moved')});
+$old->safe_psql('postgres', 'DROP TABLE shop.plans; ALTER TABLE shop.users RENAME TO news');
+restored("ALTER SERVER app OPTIONS (SET port '@{[ $old->port ]}')");
+like(($node->psql('restored', q{SET client_min_messages = warning; SELECT bifang.ingest_schema('moved')}))[2], qr/"news"\ is\ left\ out/x, 'a table with the OID of an excluded one is left out with a warning');
+
 done_testing();
