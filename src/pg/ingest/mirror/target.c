@@ -248,7 +248,8 @@ retype_column(Oid relid, const BifangPlannedColumn *c)
 		alter(relid, psprintf("ALTER COLUMN %s OPTIONS (ADD lake_type 'literal')", name));
 }
 
-/* Several columns may have swapped their names. */
+/* Several columns may have swapped their names. The text of a view fits only the columns and names
+ * that the table has when it is written, so those change first. */
 static void
 alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 {
@@ -267,12 +268,13 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 	bifang_foreach (const BifangPlannedColumn, column, p->columns)
 		if (is_renamed(column))
 			rename_column(relid, column->attnum, column->name);
-	definitions = bifang_views_detach(views);
-	error_context_stack = &context;
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (c->attnum == 0)
 			alter(relid, psprintf("ADD COLUMN %s", column_sql(c)));
-		else if (c->is_retyped)
+	definitions = bifang_views_detach(views);
+	error_context_stack = &context;
+	bifang_foreach (const BifangPlannedColumn, c, p->columns)
+		if (c->is_retyped)
 		{
 			retyped =
 				lappend_oid(lappend_oid(retyped, get_atttype(relid, c->attnum)), c->type.typid);
