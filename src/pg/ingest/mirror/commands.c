@@ -113,6 +113,16 @@ take_order(const BifangMirror *m, const BfSourceColumn *c, ObjectAddress dropped
 		type->collation = now.collation;
 }
 
+/* A restore gives the source another OID, and may give the mirror's columns other numbers. */
+static const BfSourceColumn *
+source_of(BifangMirror *m, Form_pg_attribute att)
+{
+	const BfSourceShape *shape = bifang_mirror_shape(m);
+
+	return shape->relid == m->source ? bf_shape_source_of(shape, att->attnum)
+									 : bf_shape_column_named(shape, NameStr(att->attname));
+}
+
 /* With `returns`, a single mirror's column that has had its source's type follows the source again
  * at the next ingest. The values have their new types in the lake already. */
 static void
@@ -122,24 +132,27 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 	const bool follows =
 		returns && bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
 	BifangIdentitySwitch before;
+	HeapTuple tuple;
 
-	bifang_foreach_int (attnum, m->has.targets)
+	for (AttrNumber attnum = 1; (tuple = SearchSysCacheCopy2(ATTNUM, ObjectIdGetDatum(m->target),
+															 Int16GetDatum(attnum))) != NULL;
+		 attnum++)
 	{
-		HeapTuple tuple = SearchSysCacheCopyAttNum(m->target, (AttrNumber) attnum);
-		Form_pg_attribute att = tuple != NULL ? (Form_pg_attribute) GETSTRUCT(tuple) : NULL;
-		const int position = foreach_current_index(attnum);
-		const BfSourceColumn *source = follows ? &bifang_mirror_shape(m)->columns[position] : NULL;
+		Form_pg_attribute att = (Form_pg_attribute) GETSTRUCT(tuple);
 		BifangPlannedColumn *c = palloc(sizeof *c);
+		const BfSourceColumn *source;
 		BifangColumnType type;
 
-		if (att == NULL || !without_type(set, att, object, &type))
+		if (att->attisdropped || att->attgenerated != '\0' ||
+			!without_type(set, att, object, &type))
 			continue;
+		source = follows ? source_of(m, att) : NULL;
 		if (source != NULL && (bifang_type_was_of_source(m, source, att->atttypid) ||
 							   source->base == bifang_element_of(att->atttypid)))
 		{
 			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
 			take_order(m, source, object, &type);
-			note_as_source(m->target, position, type);
+			note_as_source(m->target, (int) (source - bifang_mirror_shape(m)->columns), type);
 		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
 								NameStr(att->attname), get_rel_name(m->target),
