@@ -22,6 +22,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
+#include "vec/lists.h"
 
 /* Each keeps its table's metadata in memory. */
 #define KEPT_MAX 8
@@ -289,20 +290,40 @@ bifang_binding_is_own(Relation rel)
 	return bifang_options_own(&o);
 }
 
-bool
-bifang_column_is_variant(Form_pg_attribute att, Snapshot snap)
+/* NULL: the lake table has none for the column. */
+static const BfField *
+stored_field(Form_pg_attribute att, Snapshot snap)
 {
 	BifangColumnOptions options;
 	BifangTable t = {0};
 	int32_t f;
 
-	if (getBaseType(att->atttypid) != JSONBOID)
-		return false;
 	bifang_options_get(att->attrelid, &t.options);
 	snap = RegisterSnapshot(snap);
 	bifang_table_open_named(&t, snap);
 	UnregisterSnapshot(snap);
 	bifang_column_options_get(att->attrelid, att->attnum, &options);
 	f = find_field(t.ice->schema, att, &options);
-	return f >= 0 && t.ice->schema->fields[f].type.kind == BF_KIND_VARIANT;
+	return f >= 0 ? &t.ice->schema->fields[f] : NULL;
+}
+
+bool
+bifang_column_is_variant(Form_pg_attribute att, Snapshot snap)
+{
+	const BfField *field = getBaseType(att->atttypid) == JSONBOID ? stored_field(att, snap) : NULL;
+
+	return field != NULL && field->type.kind == BF_KIND_VARIANT;
+}
+
+int
+bifang_column_dimensions(Form_pg_attribute att, Snapshot snap)
+{
+	const Oid element = get_element_type(att->atttypid);
+	const BfField *field =
+		OidIsValid(element) && !type_is_array_domain(element) ? stored_field(att, snap) : NULL;
+	int32_t levels = 0;
+
+	if (field != NULL)
+		(void) bf_field_innermost(field, &levels);
+	return Max(levels, att->attndims);
 }

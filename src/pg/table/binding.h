@@ -41,6 +41,8 @@ extern const BfIceTable *bifang_binding_check_newest(const BifangBinding *b);
 /* Is the column of a lake table a jsonb that is stored as a variant, with or without the option
  * lake_type? */
 extern bool bifang_column_is_variant(Form_pg_attribute att, Snapshot snap);
+/* The dimensions of an array column as they are stored. A dump declares only one. */
+extern int bifang_column_dimensions(Form_pg_attribute att, Snapshot snap);
 /* Do its options name a table of this database's catalog? */
 extern bool bifang_binding_is_own(Relation rel);
 

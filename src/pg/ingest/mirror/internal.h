@@ -124,6 +124,8 @@ extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTab
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
 /* Raises for a pattern that is malformed, and warns of one that matches nothing. */
 extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
+/* Warns of the excluded columns of a mirror that no round will alter. */
+extern void bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m);
 /* Warns of a column that no pattern names, and that stays out because others do. */
 extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
 /* Marks the columns of the table that stay out. The mirror still has its former source. */
@@ -272,6 +274,8 @@ extern bool bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Js
 extern void bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
 /* Returns false if bifang_types_provide() would have nothing to do. */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
+/* Is it a user's own range or composite type? */
+extern bool bifang_type_is_made_of_others(const BfSourceColumn *c);
 /* `had` is the column's type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);

@@ -39,7 +39,9 @@ bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 
 	field->name = "";
 	if (how == BF_BAD_VALUE_ERROR || bifang_column_is_literal(att->attrelid, att->attnum) ||
-		bifang_type_try_stored(att->atttypid, att->atttypmod, att->attndims, field) != NULL)
+		bifang_type_try_stored(att->atttypid, att->atttypmod,
+							   bifang_column_dimensions(att, bifang_work_snapshot()),
+							   field) != NULL)
 		return NULL;
 	for (; field->type.kind == BF_KIND_LIST; field = field->children)
 		l.n_dims++;

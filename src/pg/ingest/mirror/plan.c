@@ -19,7 +19,9 @@
 
 #include "mirror/renumber.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/binding.h"
 
 /* The target of a column if the mirror had the column, and has dropped it. */
 #define TARGET_GONE MaxAttrNumber
@@ -72,7 +74,7 @@ had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old
 	if (old->typid < FirstGenbkiObjectId)
 		return bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
 	return old->base >= FirstGenbkiObjectId && old->type_parts.n == 0 &&
-		   old->own_type.extension[0] == '\0' && c->base < FirstGenbkiObjectId;
+		   old->own_type.extension[0] == '\0' && !bifang_type_is_made_of_others(c);
 }
 
 /* Nothing tells whether the owner has chosen text for a composite type that is gone. */
@@ -81,7 +83,7 @@ has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColu
 {
 	return former == NULL || former->attnum != c->attnum ||
 		   (had.typid == TEXTOID && former->type_parts.n > 0 && !former->own_type.is_enum &&
-			c->base < FirstGenbkiObjectId);
+			!bifang_type_is_made_of_others(c));
 }
 
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
@@ -119,6 +121,9 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		had.typid == c->typid && had.typmod == c->typmod)
 		return;
 	wanted = bifang_mirror_type(p->set, c, is_key, had.typid);
+	/* A dump and LIKE declare an array with one dimension, whatever it had. */
+	if (wanted.n_dims == 1 && old != NULL && (old->n_dims == 1 || p->old != p->stored))
+		wanted.n_dims = Max(had.n_dims, 1);
 	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
 	if (is_same_type(p, wanted, had) && !follows_collation(p, had, old, c))
 		return;
@@ -176,7 +181,7 @@ read_target(Planning *p)
 		column->attnum = att->attnum;
 		column->name = column->old_name = pstrdup(NameStr(att->attname));
 		column->type = (BifangColumnType){
-			att->atttypid, att->atttypmod, att->attndims,
+			att->atttypid, att->atttypmod, bifang_column_dimensions(att, bifang_work_snapshot()),
 			att->attcollation != get_typcollation(att->atttypid) ? att->attcollation : InvalidOid,
 			bifang_column_is_literal(RelationGetRelid(rel), att->attnum)};
 		column->is_variant = options.lake_type == BF_LAKE_TYPE_VARIANT;

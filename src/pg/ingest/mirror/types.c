@@ -223,6 +223,13 @@ collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
 			   : found;
 }
 
+bool
+bifang_type_is_made_of_others(const BfSourceColumn *c)
+{
+	return c->base >= FirstGenbkiObjectId && !c->own_type.is_enum &&
+		   c->own_type.extension[0] == '\0';
+}
+
 BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had)
 {
@@ -232,8 +239,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	if (set->release == BF_MIRRORS_0_4)
 		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
 	/* A range or a composite type would keep commands from the types that it is made of. */
-	if (is_single && c->base >= FirstGenbkiObjectId && !c->own_type.is_enum &&
-		c->own_type.extension[0] == '\0')
+	if (is_single && bifang_type_is_made_of_others(c))
 		return declared_type(c, is_key);
 	type = is_single ? (BifangColumnType){c->typid, c->typmod, c->n_dims}
 					 : with_base(c, base_here(set, c, had));

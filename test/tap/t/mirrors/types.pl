@@ -158,9 +158,15 @@ sub views
 	app('UPDATE vb SET share = 1; ALTER TABLE vb ALTER p TYPE priority USING p::text::priority, ALTER id TYPE numeric(12,2), ALTER share TYPE numeric');
 	ingest();
 	gives(troubles_of_mirrors() . sql('TABLE paid; DROP VIEW paid'), '1.00', 'numbers keep their types while other constants get new ones');
-	app('DROP TABLE va, vb');
+	app(q{CREATE TABLE orders (k int PRIMARY KEY, code varchar(5)); CREATE TABLE buyers (k int PRIMARY KEY, note text, name text); INSERT INTO orders VALUES (1); INSERT INTO buyers VALUES (1, 'note', 'Ada')});
 	ingest();
-	return sql('DROP FOREIGN TABLE IF EXISTS va, vb');
+	sql('CREATE VIEW joined AS SELECT j.name FROM (orders JOIN buyers USING (k)) j');
+	app('ALTER TABLE orders ADD added text, ALTER code TYPE varchar(20)');
+	ingest();
+	gives(sql('TABLE joined; DROP VIEW joined'), 'Ada', 'a view keeps its columns when one round adds a column and changes a type');
+	app('DROP TABLE va, vb, orders, buyers');
+	ingest();
+	return sql('DROP FOREIGN TABLE IF EXISTS va, vb, orders, buyers');
 }
 
 sub enums
@@ -345,6 +351,22 @@ sub open_writers
 	return sql('DROP FOREIGN TABLE jobs, tasks, chores, plain');
 }
 
+sub dimensions
+{
+	app(q{CREATE TABLE grid (id int PRIMARY KEY, g int[][]); INSERT INTO grid VALUES (1, '{{1,2},{3,4}}')});
+	ingest();
+	sql(q{ALTER FOREIGN TABLE grid OPTIONS (ADD bad_values 'null')});
+	for ('CREATE TABLE next (LIKE grid INCLUDING ALL); INSERT INTO next TABLE grid; DROP TABLE grid; ALTER TABLE next RENAME TO grid', q{INSERT INTO grid VALUES (2, '{{5}}')})
+	{
+		app($_);
+		ingest();
+		same('TABLE grid ORDER BY 1', 'arrays keep their dimensions after a swap with a table that LIKE has made');
+	}
+	app('DROP TABLE grid');
+	ingest();
+	return sql('DROP FOREIGN TABLE grid');
+}
+
 sub swap_of
 {
 	my ($type) = @_;
@@ -511,6 +533,9 @@ sub single_replaced_enum
 		ALTER TYPE rank RENAME TO rank_old; ALTER TYPE rank_new RENAME TO rank; DROP TYPE rank_old; COMMIT});
 	gives(sql($query), "1\n2\n2", 'a single mirror keeps its order when a migration replaces an enum');
 	gives(sql(qq{SELECT FROM bifang.ingest('of_staff'); $query; SELECT max(n) FROM of_staff}), "1\n2\n2\n10", 'and follows the new types');
+	app('ALTER TABLE staff DROP r');
+	sql(q{SELECT FROM bifang.ingest('of_staff'); DROP VIEW chiefs; CREATE VIEW public.ranks AS SELECT r FROM of_staff});
+	gives(app('DROP TYPE rank'), q{}, 'a column that only a view has kept does not keep its enum');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
@@ -540,12 +565,12 @@ sub single_replaced_types
 	app(q{ALTER DOMAIN checked ADD CHECK (true); ALTER TABLE words ALTER e TYPE text COLLATE "POSIX", ALTER s TYPE varchar(9) COLLATE "POSIX", ALTER c TYPE checked COLLATE "POSIX",
 		ALTER es TYPE int[] USING NULL; DROP DOMAIN short, one_gone; DROP TYPE gone});
 	gives(sql(q{SELECT FROM bifang.ingest('of_words'); SELECT collation for (e), collation for (s), collation for (c), pg_typeof(es) FROM of_words}), '"POSIX"|"POSIX"|"POSIX"|integer[]', 'or only the collation');
-	for ('CREATE TYPE own_range AS RANGE (subtype = int); ALTER TABLE words ADD r regclass, ADD o own_range', 'ALTER TABLE words ALTER r TYPE int USING 9, ALTER o TYPE int4range USING NULL')
+	for ('CREATE TYPE own_range AS RANGE (subtype = int); ALTER TABLE words ADD r regclass, ADD o own_range, ADD p own_range', 'ALTER TABLE words ALTER p TYPE priority USING NULL, ALTER r TYPE int USING 9, ALTER o TYPE int4range USING NULL')
 	{
 		app($_);
 		sql(q{SELECT FROM bifang.ingest('of_words')});
 	}
-	gives(sql('SELECT pg_typeof(r), pg_typeof(o) FROM of_words'), 'integer|int4range', 'and a type that replaces one which the mirror had as text');
+	gives(sql('SELECT pg_typeof(r), pg_typeof(o), pg_typeof(p) FROM of_words'), 'integer|int4range|shop.priority', 'and a type that replaces one which the mirror had as text');
 	for ('CREATE TYPE link AS (t regclass); ALTER TABLE words ADD l link', 'ALTER TABLE words ALTER l TYPE jsonb USING to_jsonb(l)')
 	{
 		app($_);
@@ -651,7 +676,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&dimensions, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }
