@@ -79,6 +79,23 @@ bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *table
 }
 
 void
+bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m)
+{
+	const bool has_ended =
+		m->ends || m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT;
+	const char *name;
+
+	for (AttrNumber i = 1; has_ended && (name = get_attname(m->target, i, true)) != NULL; i++)
+		if (get_attnum(m->target, name) == i && bifang_is_excluded(set, m->name, name))
+			ereport(
+				WARNING,
+				(errmsg(
+					 "mirror \"%s\" keeps the excluded column \"%s\", because it follows no table",
+					 get_rel_name(m->target), name),
+				 errhint("Drop the mirror, or its column.")));
+}
+
+void
 bifang_exclude_warn(Oid target, const BfSourceColumn *c)
 {
 	ereport(WARNING,

@@ -25,13 +25,13 @@
 /* ---- the slot ---- */
 
 static void
-outdate_all(BifangMirrorSet *set)
+outdate_all(BifangMirrorSet *set, bool had_slot)
 {
 	bifang_foreach (BifangMirror, m, set->mirrors)
 	{
 		if (bifang_mirror_takes_changes(m))
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->has.by_names = true;
+		m->has.by_names |= had_slot;
 		m->entries = NIL;
 		m->trouble = (BifangFailures){0};
 		m->is_changed = true;
@@ -53,6 +53,7 @@ renew_slot(BifangRun *r, const char *problem)
 {
 	BifangMirrorSet *set = r->set;
 	const XLogRecPtr before = set->applied_lsn;
+	const bool had_slot = set->history != NULL;
 	const int level = NewGUCNestLevel();
 
 	if (r->runner == BIFANG_RUNNER_COPIER ||
@@ -76,7 +77,7 @@ renew_slot(BifangRun *r, const char *problem)
 	r->upstream->confirmed = InvalidXLogRecPtr;
 	r->upstream->reached = set->slot_start = set->applied_lsn;
 	set->applied_lsn = before;
-	outdate_all(set);
+	outdate_all(set, had_slot);
 	set->applied_lsn = set->slot_start;
 	set->is_committed = false;
 	set->digest = NULL;

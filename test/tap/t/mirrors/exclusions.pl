@@ -10,7 +10,7 @@ use Lake;
 use Mirrors qw(allow_mirrors source_of);
 use Peer;
 
-my ($kind, $arguments, $source, $here, $there);
+my ($kind, $lake, $arguments, $source, $here, $there);
 
 sub sql { my ($sql) = @_; return said($here, $sql); }
 sub app { my ($sql) = @_; return said($there, $sql); }
@@ -184,10 +184,25 @@ sub at_random
 	return is($history, q{}, "$kind: rounds around a call change nothing");
 }
 
+sub ended
+{
+	tables(qw(past hidden));
+	call(q{exclude => '{hidden}'}, 'ended');
+	ingest('ended');
+	app('DROP TABLE past');
+	ingest('ended');
+	app('ALTER TABLE hidden RENAME TO secret');
+	unlike((outcome($lake, q{SELECT bifang.ingest_schema('ended')}))[2], qr/has\ an\ OID/x, "$kind: a rename of an excluded table gives no warning of a restore");
+	like((outcome($lake, 'SELECT bifang.mirror_schema(' . ($arguments =~ s/copy/ended/rx) . q{, exclude => '{hidden,*.pw}')}))[2], qr/"past"\ keeps\ the\ excluded\ column/x,
+		"$kind: a warning tells of an excluded column in the mirror of a dropped table");
+	app('DROP TABLE secret');
+	return sql('DROP SCHEMA ended CASCADE');
+}
+
 for my $each (qw(local remote))
 {
 	$kind = $each;
-	my $lake = new_lake("exclusions_$kind", fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
+	$lake = new_lake("exclusions_$kind", fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
 
 	allow_mirrors($lake);
 	$lake->restart;
@@ -195,7 +210,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&attached, \&brought_along, \&moved, \&replaced, \&later_call, $kind eq 'local' ? (\&at_random, \&before_update) : ();
+	$_->() for \&first_call, \&detached, \&attached, \&brought_along, \&moved, \&replaced, \&later_call, \&ended, $kind eq 'local' ? (\&at_random, \&before_update) : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }
