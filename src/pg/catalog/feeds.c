@@ -16,6 +16,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* ---- tables ---- */
 
@@ -44,13 +45,11 @@ List *
 bifang_feeds_of(Oid relid, bool wait)
 {
 	List *feeds = NIL;
-	ListCell *lc;
 
-	foreach (lc, find_inheritance_children(relid, wait ? AccessShareLock : NoLock))
+	bifang_foreach_oid (child, find_inheritance_children(relid, wait ? AccessShareLock : NoLock))
 	{
-		BifangOptions *o = wait || ConditionalLockRelationOid(lfirst_oid(lc), AccessShareLock)
-							   ? options_of(lfirst_oid(lc))
-							   : NULL;
+		BifangOptions *o =
+			wait || ConditionalLockRelationOid(child, AccessShareLock) ? options_of(child) : NULL;
 
 		if (o != NULL && o->feeds_parent && o->format->cluster)
 			feeds = lappend(feeds, o);
@@ -71,11 +70,9 @@ bifang_feeds_check_parent(Oid relid)
 void
 bifang_feeds_check_rename(Oid relid, const char *column)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_feeds_of(relid, true))
+	bifang_foreach (const BifangOptions, options, bifang_feeds_of(relid, true))
 	{
-		Oid feed = ((BifangOptions *) lfirst(lc))->relid;
+		Oid feed = options->relid;
 		AttrNumber attnum = get_attnum(feed, column);
 		BifangColumnOptions o;
 
@@ -122,7 +119,6 @@ bifang_feed_parent(const BifangOptions *feed)
 {
 	Oid relid = only_parent(feed->relid);
 	BifangOptions *parent;
-	ListCell *lc;
 
 	if (OidIsValid(relid))
 		LockRelationOid(relid, AccessShareLock);
@@ -134,17 +130,13 @@ bifang_feed_parent(const BifangOptions *feed)
 								"a lake table of this database's catalog.")));
 	bifang_feeds_check_parent(relid);
 	check_columns(relid);
-	foreach (lc, bifang_feeds_of(relid, true))
-	{
-		const BifangOptions *other = lfirst(lc);
-
+	bifang_foreach (const BifangOptions, other, bifang_feeds_of(relid, true))
 		if (other->relid != feed->relid && strcmp(other->topic, feed->topic) == 0)
 			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
 							errmsg("\"%s\" and \"%s\" both feed \"%s\" from a topic called \"%s\"",
 								   get_rel_name(feed->relid), get_rel_name(other->relid),
 								   get_rel_name(relid), feed->topic),
 							errhint("Drop one of them.")));
-	}
 	return parent;
 }
 

@@ -16,6 +16,7 @@
 
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 void
 bifang_show(BifangShow *r, Datum value)
@@ -129,16 +130,15 @@ List *
 bifang_show_lake_tables(Oid relid)
 {
 	List *tables = NIL;
-	ListCell *lc;
 
 	if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE)
 		return list_make1(readable_lake_table(relid));
 	if (pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, get_rel_name(relid));
 	LockRelationOid(relid, AccessShareLock);
-	foreach (lc, find_all_inheritors(relid, AccessShareLock, NULL))
-		if (is_lake_table(lfirst_oid(lc)))
-			tables = lappend(tables, readable_lake_table(lfirst_oid(lc)));
+	bifang_foreach_oid (member, find_all_inheritors(relid, AccessShareLock, NULL))
+		if (is_lake_table(member))
+			tables = lappend(tables, readable_lake_table(member));
 	if (tables == NIL)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("no partition of \"%s\" is a lake table", get_rel_name(relid))));
@@ -151,12 +151,11 @@ bifang_show_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const Bifa
 	List *tables = bifang_show_lake_tables(PG_GETARG_OID(0));
 	BifangShow r = bifang_show_begin(fcinfo);
 	const BifangScratch scratch = bifang_scratch_begin("bifang show");
-	ListCell *lc;
 
-	foreach (lc, tables)
+	bifang_foreach (BifangOptions, table, tables)
 	{
 		CHECK_FOR_INTERRUPTS();
-		show(&r, lfirst(lc));
+		show(&r, table);
 		MemoryContextReset(scratch.cxt);
 	}
 	bifang_scratch_end(scratch);

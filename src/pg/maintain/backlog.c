@@ -301,17 +301,15 @@ bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, Bf
 void
 bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_feeds_of(relid, false))
+	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, false))
 	{
 		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row),
 												row->metadata_location);
 
-		if (((const BifangOptions *) lfirst(lc))->feed_paused)
+		if (feed->feed_paused)
 			continue;
 		b->feeds++;
-		b->feeds_behind += !bifang_feed_mark_in(t, lfirst(lc)).all;
+		b->feeds_behind += !bifang_feed_mark_in(t, feed).all;
 	}
 }
 

@@ -204,13 +204,12 @@ needs_move(const Committing *all)
 {
 	const Commit *c = &all->c;
 	BifangKey key;
-	ListCell *lc;
 
 	if (!all->will_move && !bifang_concurrent_move_is_on(c->t.row.id) &&
 		!bifang_key_find(c->t.row.id, c->snap, &key) && !bifang_is_mirror(all->relid))
 		return false;
-	foreach (lc, bifang_changes_pending(c->t.row.id, c->snap, false))
-		if (((const BifangChange *) lfirst(lc))->source.file != NULL)
+	bifang_foreach (const BifangChange, change, bifang_changes_pending(c->t.row.id, c->snap, false))
+		if (change->source.file != NULL)
 			return true;
 	return false;
 }
@@ -373,12 +372,11 @@ bifang_settle(PG_FUNCTION_ARGS)
 {
 	List *tables = bifang_tables_of(PG_GETARG_OID(0));
 	int32 settled = 0;
-	ListCell *lc;
 
-	foreach (lc, tables)
+	bifang_foreach_oid (relid, tables)
 	{
-		int64 table_id = bifang_table_begin_work(lfirst_oid(lc), "bifang.settle()");
-		int32 n = settle_tails(lfirst_oid(lc));
+		int64 table_id = bifang_table_begin_work(relid, "bifang.settle()");
+		int32 n = settle_tails(relid);
 
 		if (n == 0)
 			bifang_unlock_table(table_id, BIFANG_TABLE_MAINTAIN);

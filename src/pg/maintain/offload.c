@@ -126,17 +126,16 @@ wait_for_writers(Oid relid)
 	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
 	BifangTable t;
 	List *ledgers;
-	ListCell *lc;
 
 	bifang_table_check_owner(relid);
 	bifang_table_open(relid, snap, CurrentMemoryContext, &t);
 	UnregisterSnapshot(snap);
 	ledgers = bifang_catalog_open_or_coming(t.row.id);
-	foreach (lc, ledgers)
-		bifang_reserve_ledger(((BifangLedger *) lfirst(lc))->id);
-	foreach (lc, ledgers)
+	bifang_foreach (BifangLedger, l, ledgers)
+		bifang_reserve_ledger(l->id);
+	bifang_foreach (BifangLedger, l, ledgers)
 	{
-		int64 id = ((BifangLedger *) lfirst(lc))->id;
+		int64 id = l->id;
 
 		(void) bifang_lock_ledger(id, true);
 		bifang_unlock_ledger(id);
@@ -180,19 +179,18 @@ bifang_roll(PG_FUNCTION_ARGS)
 	bool wait = PG_GETARG_BOOL(1);
 	List *tables;
 	List *reserved = NIL;
-	ListCell *lc;
 	int32 closed = 0;
 
 	PreventCommandIfReadOnly("bifang.roll()");
 	tables = bifang_tables_of(PG_GETARG_OID(0));
 	/* Of all tables first: work on one holds what the writers of another may want. */
 	if (wait)
-		foreach (lc, tables)
-			reserved = list_concat(reserved, wait_for_writers(lfirst_oid(lc)));
-	foreach (lc, tables)
-		closed += roll_table(lfirst_oid(lc));
-	foreach (lc, reserved)
-		bifang_release_ledger(((BifangLedger *) lfirst(lc))->id);
+		bifang_foreach_oid (relid, tables)
+			reserved = list_concat(reserved, wait_for_writers(relid));
+	bifang_foreach_oid (relid, tables)
+		closed += roll_table(relid);
+	bifang_foreach (BifangLedger, l, reserved)
+		bifang_release_ledger(l->id);
 	PG_RETURN_INT32(closed);
 }
 
@@ -425,16 +423,15 @@ bifang_offload(PG_FUNCTION_ARGS)
 {
 	BifangJob sum = {0};
 	List *tables;
-	ListCell *lc;
 	Datum values[3];
 	bool nulls[3] = {false};
 
 	tables = bifang_tables_of(PG_GETARG_OID(0));
-	foreach (lc, tables)
+	bifang_foreach_oid (relid, tables)
 	{
 		BifangUploads *uploads = bifang_uploads_begin(false);
 
-		offload_table(lfirst_oid(lc), &sum);
+		offload_table(relid, &sum);
 		bifang_uploads_end(uploads);
 	}
 	values[0] = Int32GetDatum((int32) sum.files);

@@ -20,6 +20,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/maintain/lake.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
 
@@ -46,7 +47,6 @@ bifang_tables_of(Oid relid)
 {
 	List *all;
 	List *result = NIL;
-	ListCell *lc;
 
 	if (get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE)
 		return list_make1_oid(relid);
@@ -57,9 +57,9 @@ bifang_tables_of(Oid relid)
 		return list_make1_oid(relid);
 	check_parent(relid);
 	all = find_all_inheritors(relid, AccessShareLock, NULL);
-	foreach (lc, all)
-		if (bifang_relation_is_managed(lfirst_oid(lc)))
-			result = lappend_oid(result, lfirst_oid(lc));
+	bifang_foreach_oid (member, all)
+		if (bifang_relation_is_managed(member))
+			result = lappend_oid(result, member);
 	if (result == NIL)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("no partition of \"%s\" is a lake table that bifang_fdw maintains",
@@ -80,16 +80,15 @@ void
 bifang_check_is_oldest(Oid relid, const char *hint)
 {
 	BifangOptions own;
-	ListCell *lc;
 
 	bifang_options_get(relid, &own);
-	foreach (lc, bifang_foreign_tables(own.serverid))
+	bifang_foreach_oid (other, bifang_foreign_tables(own.serverid))
 	{
 		BifangOptions o;
 
-		if (lfirst_oid(lc) == relid)
+		if (other == relid)
 			return;
-		bifang_options_get(lfirst_oid(lc), &o);
+		bifang_options_get(other, &o);
 		if (o.worker && bifang_table_is_managed(&o) && o.ns != NULL && o.table != NULL &&
 			strcmp(o.ns, own.ns) == 0 && strcmp(o.table, own.table) == 0)
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),

@@ -19,6 +19,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/modify.h"
 
 typedef struct Writing
@@ -39,10 +40,9 @@ static void
 warn_of_missing(const Writing *w)
 {
 	int n = -w->out->n_files;
-	ListCell *lc;
 
-	foreach (lc, w->touched)
-		n += ((BifangTouched *) lfirst(lc))->source.file != NULL;
+	bifang_foreach (BifangTouched, touched, w->touched)
+		n += touched->source.file != NULL;
 	if (n > 0)
 		ereport(
 			WARNING,
@@ -102,13 +102,11 @@ write_of_ledgers(const Writing *w)
 	List *ledgers = bifang_catalog_ledgers(w->t->row.id, w->snap);
 	BfIceLedgerDeletes *out = &w->out->ledgers;
 	BfIceLedgerDeletes old;
-	ListCell *lc;
 
 	BIFANG_CALL(bf_ice_ledger_deletes, w->arena, w->t->ice->metadata, NULL, &old);
 	out->items = palloc(sizeof *out->items * (Size) list_length(ledgers));
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
 		const BfIceLedgerVector *kept = bf_ice_ledger_vector(&old, l->id);
 
 		if (bifang_touched_find(w->touched, (BifangSource){l->id, NULL}) != NULL)

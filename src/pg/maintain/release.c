@@ -16,6 +16,7 @@
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
 
 int64
@@ -169,14 +170,12 @@ bifang_ledgers_release(const List *held)
 	const BifangLedger *last = llast(held);
 	const BifangLedger *before = linitial(latest_ledgers(last->table_id, 0, 1));
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	ListCell *lc;
 
 	Assert(bifang_table_is_locked(last->table_id, BIFANG_TABLE_MAINTAIN));
 	if (before->released)
 		bifang_catalog_delete_ledger(before->id);
-	foreach (lc, held)
+	bifang_foreach (const BifangLedger, l, held)
 	{
-		const BifangLedger *l = lfirst(lc);
 		bool live = l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED;
 
 		CHECK_FOR_INTERRUPTS();

@@ -17,6 +17,7 @@
 
 #include "pg/catalog/work/work.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 typedef struct Run
@@ -87,15 +88,13 @@ look_at_table(void *arg)
 {
 	const Run *r = arg;
 	BfJobOutcome *o = r->outcome;
-	ListCell *lc;
 
 	o->looked = bifang_look(&r->task->subject, o);
 	if (!o->looked)
 		return;
-	foreach (lc, bifang_catalog_work_of_table(r->task->subject.table_id, GetActiveSnapshot()))
+	bifang_foreach (const BifangWork, w,
+					bifang_catalog_work_of_table(r->task->subject.table_id, GetActiveSnapshot()))
 	{
-		const BifangWork *w = lfirst(lc);
-
 		if (w->error == NULL ||
 			!(is_needless(w, &o->seen) || was_ingested_since(w, r->task->subject.relid)))
 			continue;

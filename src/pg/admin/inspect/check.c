@@ -44,6 +44,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/owner.h"
@@ -54,11 +55,10 @@ static void
 read_ledgers(BifangCheck *c, Snapshot snap)
 {
 	List *ledgers = bifang_catalog_ledgers(c->t.row.id, snap);
-	ListCell *lc;
 
 	c->ledgers = palloc(sizeof *c->ledgers * (Size) Max(1, list_length(ledgers)));
-	foreach (lc, ledgers)
-		c->ledgers[c->n_ledgers++] = lfirst(lc);
+	bifang_foreach (BifangLedger, l, ledgers)
+		c->ledgers[c->n_ledgers++] = l;
 }
 
 /* What nothing names -------------------------------------------------------------------------- */
@@ -102,11 +102,9 @@ check_orphans(BifangCheck *c)
 static void
 check_feeds(BifangCheck *c)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_feeds_of(c->relid, true))
+	bifang_foreach (BifangOptions, feed, bifang_feeds_of(c->relid, true))
 	{
-		BifangFeedBacklog f = bifang_backlog_of_feed(lfirst(lc));
+		BifangFeedBacklog f = bifang_backlog_of_feed(feed);
 		char *subject = psprintf("topic %s", f.feed->topic);
 
 		if (f.problem != NULL)
@@ -126,15 +124,14 @@ check_publications(BifangCheck *c)
 {
 	List *publications = list_concat(GetAllTablesPublications(),
 									 GetSchemaPublications(get_namespace_oid("bifang", false)));
-	ListCell *lc;
 
-	foreach (lc, publications)
+	bifang_foreach_oid (publication, publications)
 		bifang_check_found(
 			c, "warning", "catalog",
 			"publication \"%s\" includes the tables of schema bifang, which stops its "
 			"subscribers and shows them the rows of lake tables. Publish other "
 			"schemas or single tables instead.",
-			bifang_to_utf8(get_publication_name(lfirst_oid(lc), false)));
+			bifang_to_utf8(get_publication_name(publication, false)));
 }
 
 /* The local copy alone may name files that other engines have removed since. */
@@ -239,13 +236,11 @@ bifang_check(PG_FUNCTION_ARGS)
 {
 	Oid relid = PG_GETARG_OID(0);
 	List *tables;
-	ListCell *lc;
 
 	InitMaterializedSRF(fcinfo, 0);
 	tables = bifang_tables_of(relid);
-	foreach (lc, tables)
+	bifang_foreach_oid (one, tables)
 	{
-		Oid one = lfirst_oid(lc);
 		const BifangScratch scratch = bifang_scratch_begin("bifang check");
 
 		check_table(one, (ReturnSetInfo *) fcinfo->resultinfo,

@@ -7,6 +7,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 #include "scan/ledger_entries.h"
 
 /* Tells of what can't be read; raises what is not the table's fault. */
@@ -51,7 +52,6 @@ check_pending(BifangCheck *c)
 	BfIceScan scan = {.point = {.main = bf_ice_ref(c->t.ice->metadata, BF_ICE_BRANCH_MAIN),
 								.schema = c->t.ice->schema}};
 	BfIcePlan *plan;
-	ListCell *lc;
 	BfError err = {0};
 
 	bf_arena_reset(c->scratch);
@@ -69,15 +69,11 @@ check_pending(BifangCheck *c)
 		if (t != NULL)
 			t->changes = NIL; /* accounted for */
 	}
-	foreach (lc, touched)
-	{
-		const BifangTouched *t = lfirst(lc);
-
+	bifang_foreach (const BifangTouched, t, touched)
 		if (t->source.file != NULL && t->changes != NIL)
 			bifang_check_found(c, "error", t->source.file,
 							   "has pending deletes but is not in the table: if it was rewritten, "
 							   "those rows are back");
-	}
 }
 
 void

@@ -29,6 +29,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* Of an answer, but for its last batch. */
 #define ANSWER_BYTES_MAX (64 << 20)
@@ -158,7 +159,6 @@ bifang_serve_manifest(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	BifangPoint point;
 	List *touched;
-	ListCell *lc;
 
 	take_table(fcinfo, &o, &point);
 	pins = bifang_worklist_open(CurrentMemoryContext, &o, snap)->pins;
@@ -176,10 +176,8 @@ bifang_serve_manifest(PG_FUNCTION_ARGS)
 		part.deleted = t == NULL ? NULL : bifang_touched_rows(a, t, snap);
 		show_part(&r, a, part);
 	}
-	foreach (lc, touched)
+	bifang_foreach (const BifangTouched, t, touched)
 	{
-		const BifangTouched *t = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_reset(a);
 		if (t->source.file != NULL && t->truncated != NULL)

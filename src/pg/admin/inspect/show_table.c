@@ -16,17 +16,16 @@
 #include "pg/catalog/point.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* What repair() found to be gone. */
 static BfCoverage
 lost_entries(BfArena *a, List *ledgers)
 {
 	BfCoverage lost = {.n = 0};
-	ListCell *lc;
 
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
 		BfRangeSet entries = bifang_ledger_lost(a, l);
 
 		if (entries.n > 0)
@@ -57,7 +56,6 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 	List *ledgers = NIL;
 	BfArenaMark mark;
 	BfArena *a;
-	ListCell *lc;
 
 	bifang_point_open(CurrentMemoryContext, o, snapshot, &point);
 	BIFANG_CALL(bf_ice_at_resolve, point.table, &now, &current);
@@ -74,9 +72,8 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 		BIFANG_CALL(bf_shown_tier_of_file, a, &tiers, &tiers.plan->files[i], &row);
 		bifang_show_row(r, row);
 	}
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
 		const char *path = bf_ledger_path(l);
 
 		CHECK_FOR_INTERRUPTS();

@@ -45,6 +45,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -94,11 +95,9 @@ typedef struct Finding
 static BifangLedger *
 ledger_of(const Finding *f, int64 id)
 {
-	ListCell *lc;
-
-	foreach (lc, f->ledgers)
-		if (((BifangLedger *) lfirst(lc))->id == id)
-			return lfirst(lc);
+	bifang_foreach (BifangLedger, l, f->ledgers)
+		if (l->id == id)
+			return l;
 	return NULL;
 }
 
@@ -170,11 +169,8 @@ add_without_bytes(Recovery *r, Finding *f, int64 id)
 static void
 add_live(Recovery *r, Finding *f)
 {
-	ListCell *lc;
-
-	foreach (lc, r->live)
+	bifang_foreach (const Live, live, r->live)
 	{
-		const Live *live = lfirst(lc);
 		BifangLedger *l;
 
 		CHECK_FOR_INTERRUPTS();
@@ -300,11 +296,9 @@ static void
 add_offloads(Recovery *r, Finding *f, const char *dir, const char *of)
 {
 	List *names = bifang_names_in(r->listing, dir);
-	ListCell *lc;
 
-	foreach (lc, names)
+	bifang_foreach (const char, name, names)
 	{
-		const char *name = lfirst(lc);
 		int64 id = bf_ledger_of_name(name, ".bfo");
 
 		CHECK_FOR_INTERRUPTS();
@@ -324,7 +318,6 @@ add_all_offloads(Recovery *r, Finding *f)
 	const char *dirs[] = {psprintf("%s/" BF_OLD_OFFLOAD_DIR, f->dir),
 						  psprintf("%s/" BF_OFFLOAD_DIR, f->dir)};
 	BifangMark m;
-	ListCell *lc;
 
 	for (int i = 0; i < (int) lengthof(dirs); i++)
 		add_offloads(r, f, dirs[i], NULL);
@@ -333,12 +326,12 @@ add_all_offloads(Recovery *r, Finding *f)
 		strcmp(m.uuid, f->mark.uuid) == 0)
 		add_offloads(r, f, psprintf("%s/" BF_OFFLOAD_DIR, f->offload_root), NULL);
 	for (int i = 0; i < (int) lengthof(dirs); i++)
-		foreach (lc, bifang_names_in(r->listing, dirs[i]))
+		bifang_foreach (char, name, bifang_names_in(r->listing, dirs[i]))
 		{
-			const char *other = database_of_directory(lfirst(lc));
+			const char *other = database_of_directory(name);
 
 			if (other != NULL)
-				add_offloads(r, f, psprintf("%s/%s", dirs[i], (char *) lfirst(lc)),
+				add_offloads(r, f, psprintf("%s/%s", dirs[i], name),
 							 strcmp(other, f->mark.origin) == 0 ? NULL : other);
 		}
 }
@@ -446,12 +439,11 @@ static void
 check_numbers(Finding *f)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	ListCell *lc;
 
-	foreach (lc, f->ledgers)
-		if (f->problem == NULL && bifang_catalog_ledger(((BifangLedger *) lfirst(lc))->id, snap))
-			f->problem = psprintf("number " INT64_FORMAT " of a ledger is taken by a newer one",
-								  ((BifangLedger *) lfirst(lc))->id);
+	bifang_foreach (BifangLedger, l, f->ledgers)
+		if (f->problem == NULL && bifang_catalog_ledger(l->id, snap))
+			f->problem =
+				psprintf("number " INT64_FORMAT " of a ledger is taken by a newer one", l->id);
 	UnregisterSnapshot(snap);
 }
 
@@ -463,10 +455,9 @@ reserve_numbers(const Finding *f)
 	const BfCoverage *covered = &f->plan->covered;
 	int64 id_max =
 		covered->n > 0 ? covered->items[covered->n - 1].ledger_id : covered->whole_below - 1;
-	ListCell *lc;
 
-	foreach (lc, f->ledgers)
-		id_max = Max(id_max, ((BifangLedger *) lfirst(lc))->id);
+	bifang_foreach (BifangLedger, l, f->ledgers)
+		id_max = Max(id_max, l->id);
 	if (id_max > 0)
 		bifang_catalog_reserve_ledger_ids(id_max);
 }
@@ -494,15 +485,12 @@ write_rows(Recovery *r, Finding *f)
 {
 	CommandId cid = GetCurrentCommandId(true);
 	BifangFileId id;
-	ListCell *lc;
 
 	Assert(f->problem == NULL && f->row.metadata_location != NULL && f->row.id == 0);
 	f->row.catalog = r->catalog;
 	bifang_catalog_insert_table(&f->row);
-	foreach (lc, f->ledgers)
+	bifang_foreach (BifangLedger, l, f->ledgers)
 	{
-		BifangLedger *l = lfirst(lc);
-
 		Assert((l->end_entry > 0 || l->released) && l->state != BIFANG_LEDGER_OPEN);
 		l->table_id = f->row.id;
 		l->catalog = f->row.catalog;
@@ -609,14 +597,13 @@ static void
 collect_live(Recovery *r, const char *root)
 {
 	List *names = bifang_names_in(r->listing, root);
-	ListCell *lc;
 
-	foreach (lc, names)
+	bifang_foreach (char, name, names)
 	{
-		Live live = {.id = bf_ledger_of_name(lfirst(lc), "")};
+		Live live = {.id = bf_ledger_of_name(name, "")};
 
 		CHECK_FOR_INTERRUPTS();
-		live.dir = psprintf("%s/%s", root, (char *) lfirst(lc));
+		live.dir = psprintf("%s/%s", root, name);
 		if (live.id >= 0 && is_left_ledger(r, root, &live))
 			r->live = lappend(r->live, memcpy(palloc(sizeof live), &live, sizeof live));
 	}
@@ -627,7 +614,6 @@ static void
 collect_all_live(Recovery *r)
 {
 	char *root = psprintf("%s/bifang/live", DataDir);
-	ListCell *lc;
 	List *names;
 
 	if (strcmp(r->o.live_dir, psprintf("%s/%u", root, MyDatabaseId)) != 0)
@@ -636,19 +622,17 @@ collect_all_live(Recovery *r)
 		return;
 	}
 	names = bifang_names_in(r->listing, root);
-	foreach (lc, names)
-		collect_live(r, psprintf("%s/%s", root, (char *) lfirst(lc)));
+	bifang_foreach (char, name, names)
+		collect_live(r, psprintf("%s/%s", root, name));
 }
 
 static void
 recover_guests(Recovery *r)
 {
 	List *marks = bifang_guests();
-	ListCell *lc;
 
-	foreach (lc, marks)
+	bifang_foreach (BifangMark, mark, marks)
 	{
-		BifangMark *mark = lfirst(lc);
 		const char *dir = bifang_parent_of(bifang_parent_of(mark->metadata));
 
 		mark->metadata = strrchr(mark->metadata, '/') + 1;
@@ -678,11 +662,10 @@ static void
 recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 {
 	List *names = bifang_names_in(r->listing, dir);
-	ListCell *lc;
 
-	foreach (lc, names)
+	bifang_foreach (char, name, names)
 	{
-		char *path = psprintf("%s/%s", dir, (char *) lfirst(lc));
+		char *path = psprintf("%s/%s", dir, name);
 		BifangMark mark;
 
 		CHECK_FOR_INTERRUPTS();

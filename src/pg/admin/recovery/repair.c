@@ -35,6 +35,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_repair);
@@ -214,7 +215,6 @@ bifang_repair(PG_FUNCTION_ARGS)
 	Repair r = {.job = {.kind = "repair", .started_at = GetCurrentTimestamp(), .snapshot_id = -1}};
 	Snapshot snap;
 	List *ledgers;
-	ListCell *lc;
 
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;
@@ -227,10 +227,8 @@ bifang_repair(PG_FUNCTION_ARGS)
 			->plan;
 	ledgers = bifang_catalog_ledgers(r.t.row.id, snap);
 	UnregisterSnapshot(snap);
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		if (l->end_entry > 0 && l->state != BIFANG_LEDGER_TRIMMED)
 			repair_ledger(&r, l);

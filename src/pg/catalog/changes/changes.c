@@ -14,6 +14,7 @@
 
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/server/lists.h"
 
 enum
 {
@@ -138,14 +139,9 @@ index_by_id(const List *changes)
 		.keysize = sizeof(int64), .entrysize = sizeof(ById), .hcxt = CurrentMemoryContext};
 	HTAB *all = hash_create("bifang changes", list_length(changes), &ctl,
 							HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
-	ListCell *lc;
 
-	foreach (lc, changes)
-	{
-		BifangChange *c = lfirst(lc);
-
+	bifang_foreach (BifangChange, c, changes)
 		((ById *) hash_search(all, &c->id, HASH_ENTER, NULL))->change = c;
-	}
 	return all;
 }
 
@@ -155,12 +151,10 @@ link_copies(List *changes, List **without)
 {
 	HTAB *all = NULL;
 	List *linked = NIL;
-	ListCell *lc;
 
 	*without = NIL;
-	foreach (lc, changes)
+	bifang_foreach (BifangChange, c, changes)
 	{
-		BifangChange *c = lfirst(lc);
 		const ById *found;
 
 		if (!bf_change_lane_has_copies(c->lane))
@@ -246,11 +240,10 @@ bifang_changes_pending_awaited(int64 table_id, Snapshot snap, int64 *awaited)
 {
 	List *copies;
 	List *changes = with_sequences(table_id, 0, 0, snap, true, &copies);
-	ListCell *lc;
 
 	*awaited = 0;
-	foreach (lc, copies)
-		*awaited = Max(*awaited, ((const BifangChange *) lfirst(lc))->statement_id);
+	bifang_foreach (const BifangChange, copy, copies)
+		*awaited = Max(*awaited, copy->statement_id);
 	list_free_deep(copies);
 	return changes;
 }
@@ -332,11 +325,9 @@ List *
 bifang_changes_between(int64 table_id, Snapshot then, Snapshot now)
 {
 	List *changes = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_changes_last(table_id, now))
+	bifang_foreach (const BifangChange, last, bifang_changes_last(table_id, now))
 	{
-		const BifangChange *last = lfirst(lc);
 		int64 seen = bifang_changes_lane_end(table_id, last->lane, then);
 
 		if (seen < last->id)
@@ -442,12 +433,11 @@ bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapsho
 	int atts[] = {CHANGE_SEQUENCE, CHANGE_SNAPSHOT};
 	Datum values[] = {Int64GetDatum(sequence_number), Int64GetDatum(snapshot_id)};
 	bool nulls[] = {false, false};
-	ListCell *lc;
 
 	Assert(sequence_number >= 0);
-	foreach (lc, changes)
+	bifang_foreach (BifangChange, change, changes)
 	{
-		HeapTuple old = tuple_of(lfirst(lc), snap);
+		HeapTuple old = tuple_of(change, snap);
 		HeapTuple tuple = heap_modify_tuple_by_cols(old, RelationGetDescr(rel), lengthof(atts),
 													atts, values, nulls);
 
@@ -488,7 +478,6 @@ bifang_changes_delete_void(int64 table_id, BifangChangeGoes goes)
 	List *copies;
 	Relation rel;
 	Snapshot snap;
-	ListCell *lc;
 
 	InitDirtySnapshot(dirty);
 	list_free_deep(with_sequences(table_id, 0, 0, &dirty, false, &copies));
@@ -496,10 +485,8 @@ bifang_changes_delete_void(int64 table_id, BifangChangeGoes goes)
 		return;
 	rel = bifang_rows_open("change", RowExclusiveLock);
 	snap = RegisterSnapshot(GetLatestSnapshot());
-	foreach (lc, copies)
+	bifang_foreach (const BifangChange, c, copies)
 	{
-		const BifangChange *c = lfirst(lc);
-
 		goes(c->id, snap);
 		bifang_rows_delete(rel, &tuple_of(c, snap)->t_self);
 	}

@@ -243,11 +243,8 @@ bifang_option_defaults(int places, void *out)
 void
 bifang_option_take(List *options, BfOptionPlace place, void *io)
 {
-	ListCell *lc;
-
-	foreach (lc, options)
+	bifang_foreach (DefElem, def, options)
 	{
-		DefElem *def = lfirst(lc);
 		const BfOption *d = bf_option_find(def->defname, place);
 
 		if (d != NULL)
@@ -273,13 +270,11 @@ place_of(Oid catalog)
 void
 bifang_option_check_format(List *options, BfOptionPlace place, const BifangFormat *format)
 {
-	ListCell *lc;
-
 	if (bifang_session_restores_dump())
 		return;
-	foreach (lc, options)
+	bifang_foreach (DefElem, option, options)
 	{
-		const BfOption *d = bf_option_find(((DefElem *) lfirst(lc))->defname, place);
+		const BfOption *d = bf_option_find(option->defname, place);
 		BfRefusal *r = bifang_refusal();
 
 		if (d != NULL)
@@ -312,11 +307,10 @@ static const BfGivenOption *
 given_of(List *options)
 {
 	BfGivenOption *given = palloc0(sizeof *given * (Size) (list_length(options) + 1));
-	ListCell *lc;
 
-	foreach (lc, options)
-		given[foreach_current_index(lc)] =
-			(BfGivenOption){((DefElem *) lfirst(lc))->defname, defGetString(lfirst(lc))};
+	bifang_foreach (DefElem, option, options)
+		given[foreach_current_index(option)] =
+			(BfGivenOption){option->defname, defGetString(option)};
 	return given;
 }
 

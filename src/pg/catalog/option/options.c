@@ -231,12 +231,10 @@ bifang_table_is_ours(Oid relid)
 bool
 bifang_has_our_partition(Oid relid)
 {
-	ListCell *lc;
-
-	foreach (lc, get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE
-					 ? find_inheritance_children(relid, NoLock)
-					 : NIL)
-		if (bifang_table_is_ours(lfirst_oid(lc)) || bifang_has_our_partition(lfirst_oid(lc)))
+	bifang_foreach_oid (child, get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE
+								   ? find_inheritance_children(relid, NoLock)
+								   : NIL)
+		if (bifang_table_is_ours(child) || bifang_has_our_partition(child))
 			return true;
 	return false;
 }

@@ -14,6 +14,7 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 
 #define INDEX "garbage_table_idx"
@@ -98,11 +99,9 @@ bifang_catalog_garbage(int64 table_id)
 	/* The lock stays, so that the rows keep their places. */
 	const BifangLookup lookup = of_table(table_id, NULL, AccessShareLock);
 	List *found = bifang_fields_list(&fields, &lookup);
-	ListCell *lc;
 
-	foreach (lc, found)
+	bifang_foreach (Row, row, found)
 	{
-		Row *row = lfirst(lc);
 		ArrayType *ids = (ArrayType *) DatumGetPointer(row->writers);
 
 		if (ids == NULL)
@@ -159,13 +158,14 @@ bifang_catalog_forget_garbage(void)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangLakeTable row;
-	ListCell *lc;
 
 	for (int64 id = 0; (id = next_table(id, snap)) != 0;)
-		foreach (lc, bifang_catalog_table_by_id(id, snap, &row) ? NIL : bifang_catalog_garbage(id))
+		bifang_foreach (BifangGarbage, g,
+						bifang_catalog_table_by_id(id, snap, &row) ? NIL
+																   : bifang_catalog_garbage(id))
 		{
 			CHECK_FOR_INTERRUPTS();
-			(void) bifang_catalog_delete_garbage(lfirst(lc));
+			(void) bifang_catalog_delete_garbage(g);
 		}
 	UnregisterSnapshot(snap);
 }
@@ -175,12 +175,11 @@ bifang_catalog_is_queued(int64 table_id, const char *path)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang queue");
 	bool found = false;
-	ListCell *lc;
 
-	foreach (lc, bifang_catalog_garbage(table_id))
+	bifang_foreach (BifangGarbage, g, bifang_catalog_garbage(table_id))
 	{
 		CHECK_FOR_INTERRUPTS();
-		found = found || bifang_same_file(((BifangGarbage *) lfirst(lc))->path, path);
+		found = found || bifang_same_file(g->path, path);
 	}
 	bifang_scratch_end(scratch);
 	return found;

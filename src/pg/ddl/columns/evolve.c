@@ -643,14 +643,13 @@ static void
 follow_options(const EventTriggerData *trigger)
 {
 	List *options = bifang_altered_options(trigger->parsetree);
-	ListCell *lc;
 
-	foreach (lc,
-			 options != NIL ? bifang_tables_of_event(CreateCommandTag(trigger->parsetree)) : NIL)
+	bifang_foreach_oid (
+		table, options != NIL ? bifang_tables_of_event(CreateCommandTag(trigger->parsetree)) : NIL)
 	{
 		if (bifang_logical_files_is_among(options))
-			bifang_logical_files_altered(lfirst_oid(lc));
-		bifang_layout_altered(lfirst_oid(lc), options);
+			bifang_logical_files_altered(table);
+		bifang_layout_altered(table, options);
 	}
 }
 

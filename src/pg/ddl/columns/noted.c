@@ -16,6 +16,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* The columns that tables had before a command that is still running. */
@@ -120,10 +121,8 @@ bifang_columns_reach_lake(Oid relid)
 static bool
 changes_columns(const AlterTableStmt *stmt)
 {
-	ListCell *lc;
-
-	foreach (lc, stmt->cmds)
-		switch (lfirst_node(AlterTableCmd, lc)->subtype)
+	bifang_foreach_node (AlterTableCmd, cmd, stmt->cmds)
+		switch (cmd->subtype)
 		{
 			case AT_AddColumn:
 			case AT_DropColumn:
@@ -136,12 +135,11 @@ changes_columns(const AlterTableStmt *stmt)
 			case AT_ValidateConstraint:
 			case AT_AlterConstraint: return true;
 			case AT_AlterColumnGenericOptions:
-				if (bifang_option_in((List *) lfirst_node(AlterTableCmd, lc)->def, "lake_type") !=
-					NULL)
+				if (bifang_option_in((List *) cmd->def, "lake_type") != NULL)
 					return true;
 				break;
 			default:
-				if (bifang_sets_expression(lfirst_node(AlterTableCmd, lc)->subtype))
+				if (bifang_sets_expression(cmd->subtype))
 					return true;
 		}
 	return false;
@@ -171,7 +169,6 @@ bifang_columns_note(const Node *command)
 	MemoryContext old;
 	List *relids;
 	Before *b;
-	ListCell *lc;
 
 	/* A command that failed may have had the same memory by chance. */
 	(void) bifang_columns_before(command);
@@ -183,15 +180,15 @@ bifang_columns_note(const Node *command)
 	if (!OidIsValid(relid))
 		return NIL;
 	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
-	foreach (lc, IsA(command, RenameStmt) ? relids : NIL)
-		bifang_feeds_check_rename(lfirst_oid(lc), ((const RenameStmt *) command)->subname);
+	bifang_foreach_oid (member, IsA(command, RenameStmt) ? relids : NIL)
+		bifang_feeds_check_rename(member, ((const RenameStmt *) command)->subname);
 	old = MemoryContextSwitchTo(transaction_context());
 	b = palloc0(sizeof *b);
 	b->command = command;
 	b->outer = running;
-	foreach (lc, relids)
-		if (bifang_columns_reach_lake(lfirst_oid(lc)))
-			b->tables = lappend(b->tables, bifang_columns_now(lfirst_oid(lc)));
+	bifang_foreach_oid (member, relids)
+		if (bifang_columns_reach_lake(member))
+			b->tables = lappend(b->tables, bifang_columns_now(member));
 	MemoryContextSwitchTo(old);
 	Assert(running == b->outer);
 	if (b->tables != NIL)

@@ -26,6 +26,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
 void
@@ -89,33 +90,28 @@ bifang_check_tables_of_server(Oid serverid)
 {
 	List *tables = bifang_foreign_tables(serverid);
 	BifangOptions server;
-	ListCell *lc;
 
 	bifang_server_options_get(serverid, &server);
-	foreach (lc, tables)
-		(void) check_table(lfirst_oid(lc), &server);
+	bifang_foreach_oid (relid, tables)
+		(void) check_table(relid, &server);
 }
 
 /* Options of columns that the command gives. */
 static void
 check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
 {
-	ListCell *lc;
-
-	foreach (lc, stmt->cmds)
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
 	{
-		const AlterTableCmd *cmd = lfirst(lc);
 		List *options = NIL;
 		List *kept = NIL;
-		ListCell *option;
 
 		if (cmd->subtype == AT_AlterColumnGenericOptions)
 			options = (List *) cmd->def;
 		else if (cmd->subtype == AT_AddColumn)
 			options = ((ColumnDef *) cmd->def)->fdwoptions;
-		foreach (option, options)
-			if (((DefElem *) lfirst(option))->defaction != DEFELEM_DROP)
-				kept = lappend(kept, lfirst(option));
+		bifang_foreach (DefElem, option, options)
+			if (option->defaction != DEFELEM_DROP)
+				kept = lappend(kept, option);
 		bifang_option_check_format(kept, BF_ON_COLUMN, format);
 	}
 }
@@ -124,17 +120,12 @@ List *
 bifang_altered_options(const Node *command)
 {
 	List *options = NIL;
-	ListCell *lc;
 
 	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
 		return NIL;
-	foreach (lc, ((const AlterTableStmt *) command)->cmds)
-	{
-		const AlterTableCmd *cmd = lfirst(lc);
-
+	bifang_foreach (const AlterTableCmd, cmd, ((const AlterTableStmt *) command)->cmds)
 		if (cmd->subtype == AT_GenericOptions)
 			options = list_concat(options, (List *) cmd->def);
-	}
 	return options;
 }
 
@@ -143,15 +134,10 @@ bifang_binds_anew(const Node *command)
 {
 	List *names = list_make4(makeString("namespace"), makeString("table"), makeString("topic"),
 							 makeString("managed"));
-	ListCell *lc;
 
-	foreach (lc, bifang_altered_options(command))
-	{
-		const DefElem *def = lfirst(lc);
-
+	bifang_foreach (const DefElem, def, bifang_altered_options(command))
 		if (def->defaction != DEFELEM_DROP && list_member(names, makeString(def->defname)))
 			return true;
-	}
 	return false;
 }
 
@@ -194,11 +180,10 @@ bifang_drops_extension(const Node *parsetree)
 {
 	const DropStmt *stmt = (const DropStmt *) parsetree;
 	bool meant = false;
-	ListCell *lc;
 
 	if (IsA(parsetree, DropOwnedStmt))
-		foreach (lc, ((const DropOwnedStmt *) parsetree)->roles)
-			meant |= owns_extension_or_schema(get_rolespec_oid(lfirst(lc), true));
+		bifang_foreach (RoleSpec, role, ((const DropOwnedStmt *) parsetree)->roles)
+			meant |= owns_extension_or_schema(get_rolespec_oid(role, true));
 	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_EXTENSION)
 		meant = list_member(stmt->objects, makeString("bifang_fdw"));
 	else if (IsA(parsetree, DropStmt) && stmt->removeType == OBJECT_SCHEMA)

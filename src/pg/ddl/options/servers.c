@@ -30,6 +30,7 @@
 #include "pg/catalog/work/intents.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/apply.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_share_catalog);
@@ -279,12 +280,10 @@ bifang_on_alter_server(PG_FUNCTION_ARGS)
 static void
 tell_left(const char *server, List *catalogs)
 {
-	ListCell *lc;
-
-	foreach (lc, catalogs)
+	bifang_foreach (char, catalog, catalogs)
 		ereport(NOTICE,
 				(errmsg("lake tables of catalog \"%s\" are kept after server \"%s\" is dropped",
-						(char *) lfirst(lc), server),
+						catalog, server),
 				 errhint("Use bifang.adopt_catalog() to assign them to another server.")));
 }
 
@@ -293,13 +292,10 @@ static void
 give_up_drops(void)
 {
 	List *intents = bifang_intents(0);
-	ListCell *lc;
 
-	foreach (lc, intents)
+	bifang_foreach (const BifangIntent, intent, intents)
 	{
-		const BifangIntent *intent = lfirst(lc);
 		List *of_table;
-		ListCell *other;
 
 		if ((intent->kind != BIFANG_INTENT_DROP && intent->kind != BIFANG_INTENT_PURGE) ||
 			OidIsValid(bifang_catalog_server(intent->table.catalog)))
@@ -311,8 +307,8 @@ give_up_drops(void)
 						  errdetail("A drop is sent after the commit, when the server is gone."),
 						  errhint("Drop the table with another engine. Drop managed tables in a "
 								  "transaction before the one that drops their server.")));
-		foreach (other, of_table)
-			bifang_intent_delete(lfirst(other));
+		bifang_foreach (BifangIntent, other, of_table)
+			bifang_intent_delete(other);
 	}
 }
 

@@ -25,11 +25,9 @@
 DefElem *
 bifang_option_in(const List *options, const char *name)
 {
-	ListCell *lc;
-
-	foreach (lc, options)
-		if (strcmp(lfirst_node(DefElem, lc)->defname, name) == 0)
-			return lfirst(lc);
+	bifang_foreach_node (DefElem, option, options)
+		if (strcmp(option->defname, name) == 0)
+			return option;
 	return NULL;
 }
 

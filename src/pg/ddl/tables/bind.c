@@ -54,6 +54,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
 #include "pg/table/write/choices.h"
@@ -331,11 +332,10 @@ static void
 warn_of_older_tables(Oid relid, const BifangLakeTable *row)
 {
 	List *bound = list_delete_oid(bifang_bound_tables(row), relid);
-	ListCell *lc;
 
-	foreach (lc, bound)
+	bifang_foreach_oid (other, bound)
 		ereport(WARNING, (errmsg("foreign table \"%s\" now reads the new lake table %s.%s",
-								 get_rel_name(lfirst_oid(lc)), row->ns, row->name),
+								 get_rel_name(other), row->ns, row->name),
 						  errdetail("It was bound to an earlier lake table of that name."),
 						  errhint("Drop it, and create it again if you need it.")));
 }
@@ -471,14 +471,13 @@ Datum
 bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 {
 	List *tables;
-	ListCell *lc;
 
 	bifang_check_event(fcinfo, "bifang.on_create_foreign_table()");
 	if (!IsBinaryUpgrade)
 	{
 		tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
-		foreach (lc, tables)
-			bind_table(lfirst_oid(lc));
+		bifang_foreach_oid (relid, tables)
+			bind_table(relid);
 	}
 	PG_RETURN_NULL();
 }
@@ -488,18 +487,17 @@ bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 {
 	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
 	bool binds;
-	ListCell *lc;
 
 	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
 	bifang_check_altered_table(trigger->parsetree);
 	binds = bifang_binds_anew(trigger->parsetree);
 	/* Not by the command's name for it, which may lead elsewhere by now. */
 	if (binds || bifang_layout_is_among(bifang_altered_options(trigger->parsetree)))
-		foreach (lc, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
-			if (binds || !bifang_layout_can_change(lfirst_oid(lc)))
-				check_binding(lfirst_oid(lc));
+		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
+			if (binds || !bifang_layout_can_change(relid))
+				check_binding(relid);
 	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "table_location") != NULL)
-		foreach (lc, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
-			follow_location(lfirst_oid(lc));
+		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
+			follow_location(relid);
 	PG_RETURN_NULL();
 }

@@ -22,6 +22,7 @@
 #include "pg/table/commit/catalogs.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/table/write/modify.h"
 #include "scan/ledger_entries.h"
 
@@ -168,7 +169,6 @@ truncate_table(Oid relid, const BifangWriteRules *rules)
 	Truncate x = {.change.kind = BIFANG_CHANGE_TRUNCATE};
 	const BifangLake *lake;
 	Snapshot snap;
-	ListCell *lc;
 
 	lock_alone(relid, rules, &x.t);
 	snap = RegisterSnapshot(bifang_work_snapshot());
@@ -190,9 +190,9 @@ truncate_table(Oid relid, const BifangWriteRules *rules)
 	x.marker = bifang_digester_new(x.t.ice, snap, NULL, GetCurrentCommandId(true));
 	truncate_files(&x);
 	bifang_digester_end(x.marker);
-	foreach (lc, bifang_catalog_ledgers(x.t.row.id, snap))
-		if (((BifangLedger *) lfirst(lc))->end_entry > 0)
-			truncate_ledger(&x, lfirst(lc));
+	bifang_foreach (BifangLedger, l, bifang_catalog_ledgers(x.t.row.id, snap))
+		if (l->end_entry > 0)
+			truncate_ledger(&x, l);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
 	empty_key_index(&x);
@@ -202,11 +202,10 @@ void
 bifang_truncate(List *rels, const BifangWriteRules *rules)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang truncate");
-	ListCell *lc;
 
-	foreach (lc, rels)
+	bifang_foreach (RelationData, rel, rels)
 	{
-		truncate_table(RelationGetRelid((Relation) lfirst(lc)), rules);
+		truncate_table(RelationGetRelid(rel), rules);
 		MemoryContextReset(scratch.cxt);
 	}
 	bifang_scratch_end(scratch);

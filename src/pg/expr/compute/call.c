@@ -15,6 +15,7 @@
 #include "pg/expr/json/use.h"
 #include "pg/server/built_in.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 /* Making Datums and keeping a result, in terms of cpu_tuple_cost. */
 #define CALL_COST_FACTOR 3.0
@@ -217,11 +218,10 @@ distinct_arguments(PlannerInfo *root, const Call *call, double rows)
 {
 	List *columns = NIL;
 	double n = 1;
-	ListCell *lc;
 
-	foreach (lc, call->arguments)
-		if (IsA(lfirst(lc), Var))
-			columns = lappend(columns, lfirst(lc));
+	bifang_foreach (Node, argument, call->arguments)
+		if (IsA(argument, Var))
+			columns = lappend(columns, argument);
 		else
 			n *= DEFAULT_NUM_DISTINCT;
 	return n * estimate_num_groups(root, columns, rows, NULL, NULL);
@@ -231,11 +231,9 @@ Cost
 bifang_calls_cost(PlannerInfo *root, const BifangCompiler *c, double rows)
 {
 	Cost total = 0;
-	ListCell *lc;
 
-	foreach (lc, c->calls)
+	bifang_foreach (const Call, call, c->calls)
 	{
-		const Call *call = lfirst(lc);
 		double n = distinct_arguments(root, call, rows);
 		QualCost cost;
 

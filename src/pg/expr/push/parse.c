@@ -23,6 +23,7 @@
 
 #include "pg/expr/nodes.h"
 #include "pg/expr/push/monotonic.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 static BifangCond *
@@ -65,11 +66,10 @@ static List *
 names_of(const List *steps)
 {
 	List *names = NIL;
-	ListCell *lc;
 
-	foreach (lc, steps)
-		if (((BifangMonotonicStep *) lfirst(lc))->name != NULL)
-			names = lappend(names, ((BifangMonotonicStep *) lfirst(lc))->name);
+	bifang_foreach (BifangMonotonicStep, step, steps)
+		if (step->name != NULL)
+			names = lappend(names, step->name);
 	return names;
 }
 
@@ -102,8 +102,6 @@ match_member(const BifangPushParse *p, Node *node, BifangCond *c)
 static bool
 match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *domain, List **steps)
 {
-	ListCell *lc;
-
 	*steps = NIL;
 	*domain = getBaseType(exprType(node));
 	if (*domain == VARCHAROID)
@@ -131,8 +129,8 @@ match_column(const BifangPushParse *p, Node *node, AttrNumber *attnum, Oid *doma
 	if (!is_own_column(p, node) ||
 		(*steps != NIL && ((BifangMonotonicStep *) llast(*steps))->is.kind == BF_STEP_NUMBER))
 		return false;
-	foreach (lc, names_of(*steps))
-		if (!is_value(p, (Node *) ((BifangPushValue *) lfirst(lc))->expr))
+	bifang_foreach (BifangPushValue, name, names_of(*steps))
+		if (!is_value(p, (Node *) name->expr))
 			return false;
 	if (getBaseType(exprType(node)) == DATEOID)
 		*steps = lappend(*steps, bifang_step_new(BF_STEP_DAY, NULL));
@@ -349,13 +347,12 @@ static BifangCond *
 parse_connective(BifangPushParse *p, BoolExpr *e, bool negate)
 {
 	BifangCond *c;
-	ListCell *lc;
 
 	if (e->boolop == NOT_EXPR)
 		return bifang_push_parse(p, linitial(e->args), !negate);
 	c = cond_new((e->boolop == AND_EXPR) != negate ? BIFANG_COND_AND : BIFANG_COND_OR);
-	foreach (lc, e->args)
-		c->children = lappend(c->children, bifang_push_parse(p, lfirst(lc), negate));
+	bifang_foreach (Node, arg, e->args)
+		c->children = lappend(c->children, bifang_push_parse(p, arg, negate));
 	return c;
 }
 
@@ -488,20 +485,18 @@ bifang_push_parse(BifangPushParse *p, Node *node, bool negate)
 bool
 bifang_push_is_useful(const BifangCond *c, bool lists, bool members)
 {
-	ListCell *lc;
-
 	switch (c->kind)
 	{
 		case BIFANG_COND_UNKNOWN: return false;
 		case BIFANG_COND_HAS: return lists;
 		case BIFANG_COND_AND:
-			foreach (lc, c->children)
-				if (bifang_push_is_useful(lfirst(lc), lists, members))
+			bifang_foreach (BifangCond, child, c->children)
+				if (bifang_push_is_useful(child, lists, members))
 					return true;
 			return false;
 		case BIFANG_COND_OR:
-			foreach (lc, c->children)
-				if (!bifang_push_is_useful(lfirst(lc), lists, members))
+			bifang_foreach (BifangCond, child, c->children)
+				if (!bifang_push_is_useful(child, lists, members))
 					return false;
 			return true;
 		case BIFANG_COND_VALUE: return true;

@@ -13,6 +13,7 @@
 
 #include "pg/server/attempt.h"
 #include "pg/server/built_in.h"
+#include "pg/server/lists.h"
 
 /* Parameters that only a running query has. */
 static bool
@@ -45,7 +46,6 @@ bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 {
 	BifangPushdown *p = palloc0(sizeof *p);
 	BifangPushParse parser = {.varno = varno};
-	ListCell *lc;
 
 	p->cxt = CurrentMemoryContext;
 	p->value_cxt =
@@ -54,13 +54,11 @@ bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 	p->varno = varno;
 	p->begins_qual = node != NULL && clauses != NIL && node->plan->qual != NIL &&
 					 equal(linitial(clauses), linitial(node->plan->qual));
-	foreach (lc, clauses)
-		p->conds = lappend(p->conds, bifang_push_parse(&parser, lfirst(lc), false));
+	bifang_foreach (Node, clause, clauses)
+		p->conds = lappend(p->conds, bifang_push_parse(&parser, clause, false));
 	p->values = parser.values;
-	foreach (lc, p->values)
+	bifang_foreach (BifangPushValue, v, p->values)
 	{
-		BifangPushValue *v = lfirst(lc);
-
 		get_typlenbyval(exprType((Node *) v->expr), &v->len, &v->by_value);
 		if (node != NULL)
 		{
@@ -244,13 +242,9 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 			break;
 		e.guarded = true;
 	}
-	foreach (lc, p->values)
-	{
-		BifangPushValue *v = lfirst(lc);
-
+	bifang_foreach (BifangPushValue, v, p->values)
 		if (!v->seen)
 			set_value(&e, v, false, false, (Datum) 0);
-	}
 	MemoryContextDelete(p->value_cxt);
 	p->value_cxt = e.fresh;
 	p->evaluated = true;

@@ -24,6 +24,7 @@
 #include "pg/maintain/gc/internal.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_leftovers);
@@ -129,13 +130,12 @@ static void
 look_at_ledgers(Look *l, const char *root)
 {
 	List *names = bifang_names_if_readable(NULL, root);
-	ListCell *lc;
 
 	Assert(root[0] == '/');
-	foreach (lc, names)
+	bifang_foreach (char, name, names)
 	{
-		int64 id = bf_ledger_of_name(lfirst(lc), "");
-		char *dir = psprintf("%s/%s", root, (char *) lfirst(lc));
+		int64 id = bf_ledger_of_name(name, "");
+		char *dir = psprintf("%s/%s", root, name);
 
 		CHECK_FOR_INTERRUPTS();
 		if (id >= 0 && !is_being_made(id, dir))
@@ -147,12 +147,11 @@ static void
 look_at_tables(Look *l, const char *root, int depth)
 {
 	List *names = bifang_names_if_readable(l->listing, root);
-	ListCell *lc;
 
 	Assert(depth >= 0);
-	foreach (lc, names)
+	bifang_foreach (char, name, names)
 	{
-		char *dir = psprintf("%s/%s", root, (char *) lfirst(lc));
+		char *dir = psprintf("%s/%s", root, name);
 
 		CHECK_FOR_INTERRUPTS();
 		if (!look_at(l, dir, true) && depth > 0)
@@ -166,16 +165,11 @@ look_at_dropped(Look *l)
 {
 	char *root = psprintf("%s/bifang/live", DataDir);
 	List *names = bifang_names_if_readable(NULL, root);
-	ListCell *lc;
 
-	foreach (lc, names)
-	{
-		const char *name = lfirst(lc);
-
+	bifang_foreach (const char, name, names)
 		if (bf_database_of_name(name) != InvalidOid &&
 			!bifang_database_exists(bf_database_of_name(name)))
 			look_at_ledgers(l, psprintf("%s/%s", root, name));
-	}
 }
 
 /* The embedded one, and each of the servers' once. */
@@ -183,14 +177,13 @@ static void
 look_at_warehouses(Look *l)
 {
 	List *seen = list_make1(makeString(psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir)));
-	ListCell *lc;
 
 	look_at_tables(l, strVal(linitial(seen)), 1);
-	foreach (lc, bifang_servers())
+	bifang_foreach_oid (server, bifang_servers())
 	{
 		BifangOptions o;
 
-		bifang_server_options_get(lfirst_oid(lc), &o);
+		bifang_server_options_get(server, &o);
 		if (list_member(seen, makeString(pstrdup(o.warehouse))))
 			continue;
 		seen = lappend(seen, makeString(pstrdup(o.warehouse)));
@@ -226,15 +219,14 @@ bifang_leftovers(PG_FUNCTION_ARGS)
 	Look l = {.visit = put_row};
 	List *ledgers = bifang_catalog_all_ledgers(NULL);
 	List *dirs;
-	ListCell *lc;
 
 	InitMaterializedSRF(fcinfo, 0);
 	l.arg = fcinfo->resultinfo;
 	/* Live files of offloaded ledgers wait in the queue. */
 	l.named = bifang_named(ledgers, true);
 	dirs = bifang_live_directories(ledgers);
-	foreach (lc, dirs)
-		look_at_ledgers(&l, lfirst(lc));
+	bifang_foreach (char, dir, dirs)
+		look_at_ledgers(&l, dir);
 	look_at_dropped(&l);
 	look_at_warehouses(&l);
 	return (Datum) 0;

@@ -8,6 +8,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
 #include "pg/maintain/gc/places.h"
+#include "pg/server/lists.h"
 
 static void
 add(HTAB *named, const char *path)
@@ -36,12 +37,9 @@ bifang_named(List *ledgers, bool all)
 				   .hcxt = CurrentMemoryContext};
 	HTAB *named =
 		hash_create("bifang named files", 1024, &ctl, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
-	ListCell *lc;
 
-	foreach (lc, ledgers)
+	bifang_foreach (const BifangLedger, l, ledgers)
 	{
-		const BifangLedger *l = lfirst(lc);
-
 		CHECK_FOR_INTERRUPTS();
 		Assert(l->live_dir[0] == '/');
 		if (all || l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED)
@@ -49,8 +47,8 @@ bifang_named(List *ledgers, bool all)
 		add(named, l->offload_path);
 	}
 	bifang_catalog_visit_tables(add_table, named);
-	foreach (lc, bifang_dropped_tables())
-		(void) add_table(named, &((BifangDropped *) lfirst(lc))->table);
+	bifang_foreach (BifangDropped, dropped, bifang_dropped_tables())
+		(void) add_table(named, &dropped->table);
 	return named;
 }
 

@@ -44,15 +44,14 @@ List *
 bifang_live_directories(List *ledgers)
 {
 	List *dirs = list_make1(psprintf("%s/bifang/live/%u", DataDir, MyDatabaseId));
-	ListCell *lc;
 
-	foreach (lc, ledgers)
-		dirs = add_directory(dirs, bifang_parent_of(((BifangLedger *) lfirst(lc))->live_dir));
-	foreach (lc, bifang_servers())
+	bifang_foreach (BifangLedger, l, ledgers)
+		dirs = add_directory(dirs, bifang_parent_of(l->live_dir));
+	bifang_foreach_oid (server, bifang_servers())
 	{
 		BifangOptions o;
 
-		bifang_server_options_get(lfirst_oid(lc), &o);
+		bifang_server_options_get(server, &o);
 		dirs = add_directory(dirs, pstrdup(o.live_dir));
 	}
 	return dirs;

@@ -19,6 +19,7 @@
 #include "pg/query/planner/members.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* Making a whole jsonb, in terms of cpu_tuple_cost. */
@@ -113,12 +114,10 @@ static double
 part_read(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, double unit)
 {
 	double part = 1;
-	ListCell *lc;
 
 	Assert(unit > 0 && unit <= 1);
-	foreach (lc, ask->pushed)
+	bifang_foreach (RestrictInfo, rinfo, ask->pushed)
 	{
-		RestrictInfo *rinfo = lfirst(lc);
 		double sel = clause_selectivity(root, (Node *) rinfo, (int) rel->relid, JOIN_INNER, NULL);
 		double c = 0;
 		List *attrs;
@@ -161,11 +160,9 @@ static double
 part_by_key(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask)
 {
 	double part = 1;
-	ListCell *lc;
 
-	foreach (lc, ask->size->key_id > 0 ? ask->pushed : NIL)
+	bifang_foreach (RestrictInfo, rinfo, ask->size->key_id > 0 ? ask->pushed : NIL)
 	{
-		RestrictInfo *rinfo = lfirst(lc);
 		List *attrs = bifang_attrs_of((Node *) rinfo->clause, rel, ask->relid);
 		double values = values_wanted((Node *) rinfo->clause);
 		BifangColumnOptions o;
@@ -185,20 +182,18 @@ double
 bifang_scan_keys(RelOptInfo *rel, const BifangScanAsk *ask)
 {
 	double keys = ask->size->primary != NIL;
-	ListCell *column;
-	ListCell *lc;
 
-	foreach (column, ask->size->primary)
+	bifang_foreach_int (column, ask->size->primary)
 	{
 		double least = 0;
 
-		foreach (lc, ask->pushed)
+		bifang_foreach_node (RestrictInfo, rinfo, ask->pushed)
 		{
-			Node *clause = (Node *) lfirst_node(RestrictInfo, lc)->clause;
+			Node *clause = (Node *) rinfo->clause;
 			List *attrs = bifang_attrs_of(clause, rel, ask->relid);
 			double values = values_wanted(clause);
 
-			if (values > 0 && list_length(attrs) == 1 && linitial_int(attrs) == lfirst_int(column))
+			if (values > 0 && list_length(attrs) == 1 && linitial_int(attrs) == column)
 				least = least == 0 ? values : Min(least, values);
 		}
 		keys *= least;
@@ -222,7 +217,6 @@ runs(PlannerInfo *root, const BifangScanAsk *ask)
 {
 	double least = 0;
 	int outer = -1;
-	ListCell *lc;
 
 	while ((outer = bms_next_member(ask->outer, outer)) >= 0)
 	{
@@ -234,8 +228,8 @@ runs(PlannerInfo *root, const BifangScanAsk *ask)
 	}
 	if (least > 0)
 		return Max(least, 1);
-	foreach (lc, ask->pushed)
-		if (has_exec_param((Node *) lfirst_node(RestrictInfo, lc)->clause, NULL))
+	bifang_foreach_node (RestrictInfo, rinfo, ask->pushed)
+		if (has_exec_param((Node *) rinfo->clause, NULL))
 			return SUBQUERY_RUNS;
 	return 1;
 }
@@ -262,10 +256,9 @@ static double
 width_of(const BifangScanSize *size, List *attrs)
 {
 	double width = 0;
-	ListCell *lc;
 
-	foreach (lc, attrs)
-		width += size->widths[lfirst_int(lc)];
+	bifang_foreach_int (attnum, attrs)
+		width += size->widths[attnum];
 	return width;
 }
 

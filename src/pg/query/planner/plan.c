@@ -87,11 +87,9 @@ static List *
 known_clauses(PlannerInfo *root, List *rinfos)
 {
 	List *clauses = NIL;
-	ListCell *lc;
 
-	foreach (lc, rinfos)
-		clauses = lappend(clauses, estimate_expression_value(
-									   root, (Node *) lfirst_node(RestrictInfo, lc)->clause));
+	bifang_foreach_node (RestrictInfo, rinfo, rinfos)
+		clauses = lappend(clauses, estimate_expression_value(root, (Node *) rinfo->clause));
 	return clauses;
 }
 
@@ -142,7 +140,6 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	const BifangWorklist *w;
 	const BfScanTotals *t;
 	List *attrs;
-	ListCell *lc;
 	double total;
 
 	if (clauses != NIL)
@@ -165,8 +162,8 @@ plan_size(PlannerInfo *root, RelOptInfo *rel, RelInfo *info, Oid relid)
 	attrs = needed_attrs(rel, relid);
 	bifang_statistics_renew(relation, w, attrs, total);
 	/* The server has asked for widths before it asked for the size. */
-	foreach (lc, attrs)
-		rel->attr_widths[lfirst_int(lc) - rel->min_attr] = 0;
+	bifang_foreach_int (attnum, attrs)
+		rel->attr_widths[attnum - rel->min_attr] = 0;
 	MemoryContextSwitchTo(old);
 	bifang_scan_widths(RelationGetDescr(relation), &info->size);
 	if (w->unindexed_rows >= 0)
@@ -193,11 +190,8 @@ at_most_keys(RelOptInfo *rel, const BifangScanAsk *ask)
 static void
 doubt_patterns(PlannerInfo *root, const RelOptInfo *rel)
 {
-	ListCell *lc;
-
-	foreach (lc, rel->baserestrictinfo)
+	bifang_foreach (RestrictInfo, r, rel->baserestrictinfo)
 	{
-		RestrictInfo *r = lfirst(lc);
 		const Oid estimator =
 			IsA(r->clause, OpExpr) ? get_oprrest(((OpExpr *) r->clause)->opno) : InvalidOid;
 
@@ -212,15 +206,14 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 {
 	const bool analyzed = rel->tuples >= 0;
 	RelInfo *info = palloc0(sizeof *info);
-	ListCell *lc;
 
 	bifang_options_get(foreigntableid, &info->options);
 	if (OidIsValid(bifang_rel_user(root, rel)))
 		info->options.userid = bifang_rel_user(root, rel);
 	rel->fdw_private = info;
-	foreach (lc, rel->baserestrictinfo)
-		if (is_pushed(rel, lfirst(lc)))
-			info->pushed = lappend(info->pushed, lfirst(lc));
+	bifang_foreach (RestrictInfo, rinfo, rel->baserestrictinfo)
+		if (is_pushed(rel, rinfo))
+			info->pushed = lappend(info->pushed, rinfo);
 	plan_size(root, rel, info, foreigntableid);
 	if (!analyzed && bms_membership(root->all_baserels) == BMS_MULTIPLE)
 		doubt_patterns(root, rel);
@@ -293,29 +286,21 @@ static List *
 join_clauses(PlannerInfo *root, RelOptInfo *rel)
 {
 	List *result = NIL;
-	ListCell *lc;
 
-	foreach (lc, rel->joininfo)
-	{
-		RestrictInfo *rinfo = lfirst(lc);
-
+	bifang_foreach (RestrictInfo, rinfo, rel->joininfo)
 		if (join_clause_is_movable_to(rinfo, rel) && is_pushed(rel, rinfo))
 			result = lappend(result, rinfo);
-	}
 	if (!rel->has_eclass_joins)
 		return result;
 	for (AttrNumber att = 1; att <= rel->max_attr; att++)
 	{
 		EcArgs args = {att};
 
-		foreach (lc, generate_implied_equalities_for_column(root, rel, ec_member_matches, &args,
-															rel->lateral_referencers))
-		{
-			RestrictInfo *rinfo = lfirst(lc);
-
+		bifang_foreach (RestrictInfo, rinfo,
+						generate_implied_equalities_for_column(root, rel, ec_member_matches, &args,
+															   rel->lateral_referencers))
 			if (join_clause_is_movable_to(rinfo, rel) && is_pushed(rel, rinfo))
 				result = lappend(result, rinfo);
-		}
 	}
 	return result;
 }
@@ -324,15 +309,12 @@ static void
 add_param_paths(PlannerInfo *root, RelOptInfo *rel)
 {
 	List *seen = NIL;
-	ListCell *lc;
 
-	foreach (lc, join_clauses(root, rel))
+	bifang_foreach (RestrictInfo, join, join_clauses(root, rel))
 	{
-		RestrictInfo *join = lfirst(lc);
 		Relids outer = bms_union(join->clause_relids, rel->lateral_relids);
 		ParamPathInfo *param;
 		BifangScanAsk ask = plain_ask(root, rel);
-		ListCell *other;
 
 		outer = bms_del_member(outer, (int) rel->relid);
 		if (bms_is_empty(outer))
@@ -345,9 +327,9 @@ add_param_paths(PlannerInfo *root, RelOptInfo *rel)
 		ask.rows = param->ppi_rows;
 		ask.quals = list_concat_copy(param->ppi_clauses, ask.quals);
 		ask.pushed = list_copy(ask.pushed);
-		foreach (other, param->ppi_clauses)
-			if (is_pushed(rel, lfirst(other)))
-				ask.pushed = lappend(ask.pushed, lfirst(other));
+		bifang_foreach (RestrictInfo, other, param->ppi_clauses)
+			if (is_pushed(rel, other))
+				ask.pushed = lappend(ask.pushed, other);
 		ask.rows = param->ppi_rows = at_most_keys(rel, &ask);
 		add_path(rel, scan_path(root, rel, &ask, 0));
 	}
@@ -454,17 +436,12 @@ static bool
 asks_for_order(const Query *q)
 {
 	bool asks = q->sortClause != NIL;
-	ListCell *lc;
 
-	foreach (lc, q->cteList)
-		asks = asks || asks_for_order((const Query *) lfirst_node(CommonTableExpr, lc)->ctequery);
-	foreach (lc, q->rtable)
-	{
-		const RangeTblEntry *rte = lfirst(lc);
-
+	bifang_foreach_node (CommonTableExpr, cte, q->cteList)
+		asks = asks || asks_for_order((const Query *) cte->ctequery);
+	bifang_foreach (const RangeTblEntry, rte, q->rtable)
 		asks = asks || (rte->subquery != NULL && asks_for_order(rte->subquery)) ||
 			   (rte->functions != NIL && !bifang_is_built_in((const Node *) rte->functions));
-	}
 	return asks;
 }
 
@@ -483,13 +460,12 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	int pruned = (int) (1000 * (1 - bifang_scan_part_read(root, rel, &ask)));
 	List *pushed = NIL;
 	List *attrs;
-	ListCell *lc;
 
 	bifang_check_ctid_use(root, rel, &((RelInfo *) rel->fdw_private)->options, clauses);
-	foreach (lc, scan_clauses)
-		if (is_pushed(rel, lfirst(lc)) || (list_member_ptr(rel->baserestrictinfo, lfirst(lc)) &&
-										   bifang_push_member_clause(rel, lfirst(lc))))
-			pushed = lappend(pushed, copyObject(lfirst_node(RestrictInfo, lc)->clause));
+	bifang_foreach_node (RestrictInfo, rinfo, scan_clauses)
+		if (is_pushed(rel, rinfo) || (list_member_ptr(rel->baserestrictinfo, rinfo) &&
+									  bifang_push_member_clause(rel, rinfo)))
+			pushed = lappend(pushed, copyObject(rinfo->clause));
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);

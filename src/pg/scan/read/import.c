@@ -25,12 +25,10 @@
 bool
 bifang_import_wants(const BifangImport *im, const char *name)
 {
-	ListCell *lc;
-
 	if (im->stmt->list_type == FDW_IMPORT_SCHEMA_ALL)
 		return true;
-	foreach (lc, im->stmt->table_list)
-		if (strcmp(((RangeVar *) lfirst(lc))->relname, name) == 0)
+	bifang_foreach (RangeVar, table, im->stmt->table_list)
+		if (strcmp(table->relname, name) == 0)
 			return im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO;
 	return im->stmt->list_type == FDW_IMPORT_SCHEMA_EXCEPT;
 }

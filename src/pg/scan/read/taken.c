@@ -10,6 +10,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 BfDeleteSet *
 bifang_delete_set_new(MemoryContext cxt, const BfIceTable *table, bool verify_checksums,
@@ -54,13 +55,10 @@ bifang_touched(const List *changes)
 	List *sorted = list_copy(changes);
 	List *all = NIL;
 	BifangTouched *last = NULL;
-	ListCell *lc;
 
 	list_sort(sorted, compare_changes);
-	foreach (lc, sorted)
+	bifang_foreach (BifangChange, c, sorted)
 	{
-		BifangChange *c = lfirst(lc);
-
 		if (c->kind == BIFANG_CHANGE_AFTER || bf_change_is_superseded(c))
 			continue;
 		if (last == NULL || bf_row_source_compare(last->source, c->source) != 0)
@@ -105,11 +103,9 @@ List *
 bifang_touched_with(List *touched, const List *followed)
 {
 	List *others = NIL;
-	ListCell *lc;
 
-	foreach (lc, followed)
+	bifang_foreach (BifangTouched, more, followed)
 	{
-		BifangTouched *more = lfirst(lc);
 		BifangTouched *known = bifang_touched_find(touched, more->source);
 
 		if (known == NULL)

@@ -15,17 +15,16 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 
 static List *
 files_ending_in(BifangListing *listing, const char *dir, const char *suffix)
 {
 	List *paths = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_names_in(listing, dir))
+	bifang_foreach (const char, name, bifang_names_in(listing, dir))
 	{
-		const char *name = lfirst(lc);
 		char *path = psprintf("%s/%s", dir, name);
 
 		if (name[0] != '.' && name[0] != '_' && strlen(name) > strlen(suffix) &&
@@ -144,13 +143,12 @@ bifang_files_among(BifangListing *listing, const BfFileFormat *type, const char 
 {
 	List *files = NIL;
 	List *skipped = NIL;
-	ListCell *lc;
 
-	foreach (lc, paths)
-		if (bifang_file_counts(type, location, bifang_listing_file(listing, lfirst(lc))))
-			files = lappend(files, lfirst(lc));
+	bifang_foreach (char, path, paths)
+		if (bifang_file_counts(type, location, bifang_listing_file(listing, path)))
+			files = lappend(files, path);
 		else
-			skipped = lappend(skipped, lfirst(lc));
+			skipped = lappend(skipped, path);
 	bifang_report_other_files(type, location, skipped, false);
 	return files;
 }
@@ -211,14 +209,13 @@ bifang_pin_files(BifangListing *listing, const char *location, const char *what,
 {
 	List *files = NIL;
 	StringInfoData s;
-	ListCell *lc;
 
 	initStringInfo(&s);
-	foreach (lc, paths)
+	bifang_foreach (char, path, paths)
 	{
 		BfFileRef *file = palloc(sizeof *file);
 
-		*file = bifang_listing_file(listing, lfirst(lc));
+		*file = bifang_listing_file(listing, path);
 		appendStringInfo(&s, "%s%c" INT64_FORMAT "%c%s%c", file->uri, 0, (int64) file->size, 0,
 						 file->version != NULL ? file->version : "", 0);
 		files = lappend(files, file);
@@ -235,12 +232,11 @@ bifang_pinned_location(BifangListing *listing, const char *location, const char 
 {
 	List *files = bifang_pinned_files(bifang_listing_store(listing), location, what, snap);
 	List *paths = NIL;
-	ListCell *lc;
 
 	if (files == NIL)
 		files = bifang_pin_files(listing, location, what, snap,
 								 bifang_expand_location(listing, location, suffix, ERROR));
-	foreach (lc, files)
-		paths = lappend(paths, unconstify(char *, ((BfFileRef *) lfirst(lc))->uri));
+	bifang_foreach (BfFileRef, file, files)
+		paths = lappend(paths, unconstify(char *, file->uri));
 	return paths;
 }

@@ -38,11 +38,9 @@ table_name(const BifangImport *im, const char *path)
 static void
 pass_options(BifangImport *im)
 {
-	ListCell *lc;
-
-	foreach (lc, im->stmt->options)
-		if (bifang_option_is_of_text(lfirst_node(DefElem, lc)->defname))
-			bifang_import_option(im, lfirst_node(DefElem, lc)->defname, defGetString(lfirst(lc)));
+	bifang_foreach_node (DefElem, option, im->stmt->options)
+		if (bifang_option_is_of_text(option->defname))
+			bifang_import_option(im, option->defname, defGetString(option));
 }
 
 /* `paths` are the files of `location`. */
@@ -119,17 +117,17 @@ static bool
 import_files(BifangImport *im, BifangListing *listing, List *files)
 {
 	bool parts = false;
-	ListCell *lc;
 
-	foreach (lc, bifang_files_among(listing, type_of(im), im->options.location, files))
+	bifang_foreach (char, file,
+					bifang_files_among(listing, type_of(im), im->options.location, files))
 	{
-		const char *name = table_name(im, lfirst(lc));
+		const char *name = table_name(im, file);
 
 		if (!bifang_import_wants(im, name))
 			continue;
 		parts |= im->names != NIL &&
 				 (strncmp(name, "part-", 5) == 0 || bifang_has_text(im->names, name));
-		import_table(im, listing, name, lfirst(lc), list_make1(lfirst(lc)));
+		import_table(im, listing, name, file, list_make1(file));
 	}
 	return parts;
 }
@@ -143,27 +141,26 @@ import_entries(BifangImport *im, BifangListing *listing)
 	List *directories = NIL;
 	bool partitions = false;
 	bool named_files = false;
-	ListCell *lc;
 
-	foreach (lc, entries)
+	bifang_foreach (char, entry, entries)
 	{
-		const char *name = bf_path_name(lfirst(lc));
+		const char *name = bf_path_name(entry);
 
 		CHECK_FOR_INTERRUPTS();
-		if (bifang_path_kind(listing, lfirst(lc)) != BF_PATH_DIR)
+		if (bifang_path_kind(listing, entry) != BF_PATH_DIR)
 		{
-			files = lappend(files, lfirst(lc));
+			files = lappend(files, entry);
 			named_files |= bf_file_stem_length(type_of(im), name) < strlen(name);
 		}
 		else if (!layout.is_off && bf_hive_is_key(name))
 			partitions = true;
 		else
-			directories = lappend(directories, lfirst(lc));
+			directories = lappend(directories, entry);
 		/* The subdirectories of an Iceberg table must not become tables. */
 		if (strcmp(name, "metadata") == 0)
-			(void) bifang_files_check_plain(
-				listing, &im->options, bifang_walk_trees(listing, list_make1(lfirst(lc)), WARNING),
-				ERROR);
+			(void) bifang_files_check_plain(listing, &im->options,
+											bifang_walk_trees(listing, list_make1(entry), WARNING),
+											ERROR);
 	}
 	if (partitions && !named_files)
 	{
@@ -179,8 +176,8 @@ import_entries(BifangImport *im, BifangListing *listing)
 		ereport(WARNING, (errmsg("the key=value directories of location \"%s\" are left out",
 								 bifang_shown(im->options.location)),
 						  errhint(AS_TABLE_HINT)));
-	foreach (lc, directories)
-		import_directory(im, listing, lfirst(lc));
+	bifang_foreach (char, directory, directories)
+		import_directory(im, listing, directory);
 }
 
 void

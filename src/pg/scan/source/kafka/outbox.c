@@ -20,6 +20,7 @@
 #include "net/kafka_produce.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
 /* Sending less than this is not worth a request for the topic's limit of a batch. */
 #define SMALL_BYTES 4096
@@ -171,15 +172,9 @@ send_record(Address *to, BfArena *scratch, const TupleTableSlot *slot)
 static BfKafkaClient *
 client_for(const BifangOutbox *box, MemoryContext cxt, const Address *to)
 {
-	ListCell *lc;
-
-	foreach (lc, box->addresses)
-	{
-		const Address *other = lfirst(lc);
-
+	bifang_foreach (const Address, other, box->addresses)
 		if (other->client != NULL && bf_kafka_settings_equal(&other->settings, &to->settings))
 			return other->client;
-	}
 	return bifang_kafka_client(cxt, &to->settings);
 }
 
@@ -209,7 +204,6 @@ bifang_outbox_send(BifangOutbox *box)
 	TupleTableSlot *slot = MakeSingleTupleTableSlot(box->desc, &TTSOpsMinimalTuple);
 	BfArena *scratch = bifang_arena(cxt, "a record", BIFANG_ARENA_MAX_METADATA);
 	ErrorContextCallback context = {error_context_stack, while_sending};
-	ListCell *lc;
 
 	check_whole(box);
 	error_context_stack = &context;
@@ -226,13 +220,9 @@ bifang_outbox_send(BifangOutbox *box)
 			to->client = client_within_limit(box, cxt, to);
 		send_record(to, scratch, slot);
 	}
-	foreach (lc, box->addresses)
-	{
-		const Address *to = lfirst(lc);
-
+	bifang_foreach (const Address, to, box->addresses)
 		if (to->client != NULL)
 			BIFANG_CALL_OF(to->topic, bf_kafka_flush, to->client);
-	}
 	error_context_stack = context.previous;
 	ExecDropSingleTupleTableSlot(slot);
 	tuplestore_end(box->records);

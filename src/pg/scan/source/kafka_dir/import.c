@@ -12,15 +12,13 @@ void
 bifang_kafka_dir_import(BifangImport *im)
 {
 	List *topics = NIL;
-	ListCell *lc;
 
-	foreach (lc, bifang_expand_location(NULL, im->options.location, NULL, WARNING))
+	bifang_foreach (char, path, bifang_expand_location(NULL, im->options.location, NULL, WARNING))
 	{
 		char *topic;
 		int32 partition;
 
-		if (bifang_kafka_dir_partition(lfirst(lc), &topic, &partition) &&
-			!bifang_has_text(topics, topic))
+		if (bifang_kafka_dir_partition(path, &topic, &partition) && !bifang_has_text(topics, topic))
 			topics = lappend(topics, topic);
 	}
 	if (topics == NIL)
@@ -28,6 +26,6 @@ bifang_kafka_dir_import(BifangImport *im)
 						errmsg("location \"%s\" names no partition directory",
 							   bifang_shown(im->options.location)),
 						errhint("Directories of a Kafka broker are called <topic>-<partition>.")));
-	foreach (lc, topics)
-		bifang_topic_import(im, lfirst(lc));
+	bifang_foreach (char, name, topics)
+		bifang_topic_import(im, name);
 }

@@ -9,6 +9,7 @@
 #include "pg/scan/source/topics.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
 #include "scan/kafka_pins.h"
@@ -31,14 +32,12 @@ open_kafka_dir(BifangWorklist *w, const BifangOptions *o)
 	List *paths = bifang_pinned_location(NULL, o->location, NULL, o->format->name, w->snap);
 	BfScanPins *pins = w->pins;
 	const char *topic = o->topic;
-	ListCell *lc;
 
 	bifang_topic_describe(w, o);
 	pins->sources =
 		palloc_extended((Size) list_length(paths) * sizeof *pins->sources, MCXT_ALLOC_HUGE);
-	foreach (lc, paths)
+	bifang_foreach (const char, path, paths)
 	{
-		const char *path = lfirst(lc);
 		char *found;
 		int32 partition;
 		BfScanSource *f;

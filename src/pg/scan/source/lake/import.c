@@ -205,7 +205,6 @@ import_catalog(LakeImport *l)
 	const BifangImport *im = l->im;
 	const char *dir;
 	BifangListing *listing = bifang_listing(bifang_store_of(&im->options));
-	ListCell *lc;
 
 	bifang_options_check_read(&im->options);
 	if (!im->options.remote_catalog)
@@ -228,9 +227,8 @@ import_catalog(LakeImport *l)
 	}
 	if (!im->options.own_dirs) /* the embedded warehouse has nothing that the catalog has not */
 		return;
-	foreach (lc, bifang_names_in(listing, dir))
+	bifang_foreach (const char, name, bifang_names_in(listing, dir))
 	{
-		const char *name = lfirst(lc);
 		const char *path = psprintf("%s/%s", dir, name);
 
 		CHECK_FOR_INTERRUPTS();
@@ -243,12 +241,10 @@ import_catalog(LakeImport *l)
 static void
 import_directories(LakeImport *l)
 {
-	ListCell *lc;
-
-	foreach (lc, bifang_expand_location(bifang_listing(bifang_store_of(&l->im->options)),
-										l->im->options.location, NULL, WARNING))
+	bifang_foreach (const char, place,
+					bifang_expand_location(bifang_listing(bifang_store_of(&l->im->options)),
+										   l->im->options.location, NULL, WARNING))
 	{
-		const char *place = lfirst(lc);
 		const char *dir = is_metadata_file(place) ? bifang_table_directory(place) : place;
 
 		CHECK_FOR_INTERRUPTS();

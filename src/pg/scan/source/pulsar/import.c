@@ -16,10 +16,8 @@
 static const char *
 table_of(List *topics, const char *topic)
 {
-	ListCell *lc;
-
-	foreach (lc, topics)
-		if (lfirst(lc) != topic && strcmp(bf_path_name(lfirst(lc)), bf_path_name(topic)) == 0)
+	bifang_foreach (char, other, topics)
+		if (other != topic && strcmp(bf_path_name(other), bf_path_name(topic)) == 0)
 			return strstr(topic, "//") + 2;
 	return bf_path_name(topic);
 }
@@ -56,7 +54,6 @@ bifang_pulsar_import(BifangImport *im)
 	const BfPulsarStore *s = bifang_pulsar_store(a, &im->options, WARNING);
 	List *topics = NIL;
 	bool some_unknown = false;
-	ListCell *lc;
 
 	for (int32 i = 0; i < s->n_ledgers; i++)
 	{
@@ -69,8 +66,8 @@ bifang_pulsar_import(BifangImport *im)
 		else if (!bifang_has_text(topics, topic))
 			topics = lappend(topics, unconstify(char *, topic));
 	}
-	foreach (lc, topics)
-		import_table(im, table_of(topics, lfirst(lc)), lfirst(lc),
-					 some_unknown ? BIFANG_TEXT(bf_pulsar_ledgers_of, s, lfirst(lc)) : NULL);
+	bifang_foreach (char, name, topics)
+		import_table(im, table_of(topics, name), name,
+					 some_unknown ? BIFANG_TEXT(bf_pulsar_ledgers_of, s, name) : NULL);
 	bifang_arena_free(a);
 }
