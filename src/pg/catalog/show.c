@@ -19,19 +19,23 @@
 #include "pg/server/lists.h"
 
 void
-bifang_show(BifangShow *r, Datum value)
+bifang_show_or_null(BifangShow *r, Datum value, bool isnull)
 {
 	Assert(r->n < BIFANG_SHOW_COLUMNS_MAX);
-	r->nulls[r->n] = false;
-	r->values[r->n++] = value;
+	r->nulls[r->n] = isnull;
+	r->values[r->n++] = isnull ? (Datum) 0 : value;
+}
+
+void
+bifang_show(BifangShow *r, Datum value)
+{
+	bifang_show_or_null(r, value, false);
 }
 
 void
 bifang_show_null(BifangShow *r)
 {
-	Assert(r->n < BIFANG_SHOW_COLUMNS_MAX);
-	r->nulls[r->n] = true;
-	r->values[r->n++] = (Datum) 0;
+	bifang_show_or_null(r, (Datum) 0, true);
 }
 
 void
@@ -48,10 +52,7 @@ bifang_show_text(BifangShow *r, const char *text)
 void
 bifang_show_count(BifangShow *r, int64 n)
 {
-	if (n < 0)
-		bifang_show_null(r);
-	else
-		bifang_show(r, Int64GetDatum(n));
+	bifang_show_or_null(r, Int64GetDatum(n), n < 0);
 }
 
 void

@@ -33,6 +33,7 @@ typedef struct BifangShow
 extern BifangShow bifang_show_begin(FunctionCallInfo fcinfo);
 /* The next column. */
 extern void bifang_show(BifangShow *r, Datum value);
+extern void bifang_show_or_null(BifangShow *r, Datum value, bool isnull);
 extern void bifang_show_null(BifangShow *r);
 /* UTF-8 out of a file, shown as far as this database can; NULL for NULL. */
 extern void bifang_show_text(BifangShow *r, const char *text);

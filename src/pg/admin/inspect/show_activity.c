@@ -20,10 +20,7 @@ show_name(BifangShow *r, const BfActivity *a)
 		for (char *c = text; *c != '\0'; c++)
 			if (IS_HIGHBIT_SET(*c))
 				*c = '?';
-	if (text[0] == '\0')
-		bifang_show_null(r);
-	else
-		bifang_show(r, CStringGetTextDatum(text));
+	bifang_show_or_null(r, CStringGetTextDatum(text), text[0] == '\0');
 }
 
 static void
@@ -32,10 +29,7 @@ show_figure(BifangShow *r, BfFigure figure, int64 value)
 	const bool is_time = figure == BF_FIGURE_UNPUBLISHED_SINCE || figure == BF_FIGURE_OUTAGE_SINCE;
 
 	/* A timestamptz is an int64 too. */
-	if (is_time && value == 0)
-		bifang_show_null(r);
-	else
-		bifang_show(r, Int64GetDatum(value));
+	bifang_show_or_null(r, Int64GetDatum(value), is_time && value == 0);
 }
 
 Datum

@@ -110,10 +110,7 @@ show_numbers(BifangShow *r, const Seen *s)
 	bifang_show(r, Int64GetDatum(b->closed.bytes));
 	bifang_show(r, Int64GetDatum(b->uncommitted.rows));
 	bifang_show(r, Int64GetDatum(b->uncommitted.bytes));
-	if (b->uncommitted.rows == 0)
-		bifang_show_null(r);
-	else
-		bifang_show(r, TimestampTzGetDatum(b->uncommitted.since));
+	bifang_show_or_null(r, TimestampTzGetDatum(b->uncommitted.since), b->uncommitted.rows == 0);
 	bifang_show_count(r, s->feeds == NIL || s->feed_problem != NULL ? -1 : s->topic_offsets);
 	if (s->near_loss)
 		bifang_show(r, CStringGetTextDatum("retention"));
@@ -131,10 +128,7 @@ show_unpublished(BifangShow *r, const BfBacklog *b)
 	if (b->deleted.rows > 0)
 		bf_backlog_add(&all, b->deleted.rows, 0, b->deleted.since);
 	bifang_show(r, Int64GetDatum(all.rows));
-	if (all.rows == 0)
-		bifang_show_null(r);
-	else
-		bifang_show(r, TimestampTzGetDatum(all.since));
+	bifang_show_or_null(r, TimestampTzGetDatum(all.since), all.rows == 0);
 }
 
 static const char *
@@ -153,10 +147,7 @@ show_outage(BifangShow *r, const BifangOptions *o)
 	const BfActivity *a = bf_activity_find(bifang_activities(), MyDatabaseId, o->serverid);
 	const int64 since = a == NULL || !o->worker ? 0 : a->figures[BF_FIGURE_OUTAGE_SINCE];
 
-	if (since == 0)
-		bifang_show_null(r);
-	else
-		bifang_show(r, TimestampTzGetDatum(since));
+	bifang_show_or_null(r, TimestampTzGetDatum(since), since == 0);
 }
 
 static void
