@@ -188,16 +188,14 @@ step_done(void *arg, const BifangUpdate *update)
 static bool
 take_step(const BifangOptions *o, BfCatalogName *name, const char **taken)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang delivery", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang delivery");
 	Step s = {.t.options = *o,
-			  .arena = bifang_arena(cxt, "delivery", BIFANG_ARENA_MAX_METADATA),
+			  .arena = bifang_arena(scratch.cxt, "delivery", BIFANG_ARENA_MAX_METADATA),
 			  .name = *name,
 			  .taken = *taken};
 	bool sent;
 
-	bifang_table_open_locked(&s.t, BIFANG_TABLE_MAINTAIN, cxt);
+	bifang_table_open_locked(&s.t, BIFANG_TABLE_MAINTAIN, scratch.cxt);
 	bifang_table_claim(s.t.ice, &s.t.row);
 	BIFANG_CALL(bf_ice_local_open, s.arena, s.t.ice, &s.local);
 	s.version = bf_ice_property(s.t.ice->metadata, BF_ICE_LOCAL_VERSION);
@@ -209,11 +207,11 @@ take_step(const BifangOptions *o, BfCatalogName *name, const char **taken)
 												.keeps_memory = true});
 	if (s.merged)
 		bifang_outside_store(&s.t, s.arena, &s.local);
-	MemoryContextSwitchTo(caller);
+	MemoryContextSwitchTo(scratch.caller);
 	*taken = pstrdup(s.request != NULL ? s.request : "");
 	*name = s.name.ns != NULL ? (BfCatalogName){pstrdup(s.name.ns), pstrdup(s.name.table)}
 							  : (BfCatalogName){0};
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	return sent;
 }
 

@@ -55,9 +55,8 @@ show_snapshots(BifangShow *r, const BifangOptions *o)
 	const BfIceMetadata *m = lake_metadata(o);
 	BfArena *a = bifang_arena(CurrentMemoryContext, "refs", BIFANG_ARENA_MAX_METADATA);
 	BfShownRow row;
-	BfBuffer *json;
+	BfBuffer *json = BIFANG_RESULT(BfBuffer *, bf_buffer_new, a, BIFANG_ARENA_MAX_METADATA);
 
-	BIFANG_CALL(bf_buffer_new, a, BIFANG_ARENA_MAX_METADATA, &json);
 	for (int32 i = 0; i < m->snapshots.n; i++)
 	{
 		BIFANG_CALL(bf_shown_snapshot, a, m, &m->snapshots.all[i], &row);

@@ -225,12 +225,11 @@ free_directory(const BifangOptions *o, const char *root, bool is_unique)
 	for (int attempt = 0; attempt < 100; attempt++)
 	{
 		uint32 random;
-		BfError err = {0};
 		char *candidate = dir;
 
 		if (attempt > 0 || changed || embedded || is_unique)
 		{
-			BIFANG_CHECK(host->random(host, &random, sizeof random, &err), &err);
+			BIFANG_CALL(host->random, host, &random, sizeof random);
 			candidate =
 				embedded ? psprintf("%s/%08x", root, random) : psprintf("%s-%08x", dir, random);
 		}
@@ -368,9 +367,8 @@ unused_location(const BifangOptions *o)
 {
 	bool changed = false;
 	uint32 random;
-	BfError err = {0};
 
-	BIFANG_CHECK(bifang_host()->random(bifang_host(), &random, sizeof random, &err), &err);
+	BIFANG_CALL(bifang_host()->random, bifang_host(), &random, sizeof random);
 	return psprintf("%s/%s-%08x", path_part(o->ns, &changed), path_part(o->table, &changed),
 					random);
 }

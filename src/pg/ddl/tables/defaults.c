@@ -43,9 +43,8 @@ convert(BfArena *arena, Form_pg_attribute att, Datum value, const BfField *field
 {
 	BifangColumnIn in = {0};
 	BfVector v;
-	BfError err = {0};
 
-	BIFANG_CHECK(bf_vector_init_field(arena, &v, field, 1, &err), &err);
+	BIFANG_CALL(bf_vector_init_field, arena, &v, field, 1);
 	bifang_in_prepare(&in, field, att, bifang_column_is_literal(att->attrelid, att->attnum));
 	bifang_in_store(&in, &v, 0, value, false, arena);
 	v.n = 1;
@@ -106,7 +105,6 @@ bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField
 	Expr *expr = (Expr *) build_column_default(rel, attnum);
 	const Const *value;
 	BfValue *out;
-	BfError err = {0};
 
 	relation_close(rel, NoLock);
 	if (expr == NULL || att.attgenerated != '\0' || bf_type_storage(field->type) == BF_STORE_NESTED)
@@ -116,7 +114,7 @@ bifang_write_default(BfArena *arena, Oid relid, AttrNumber attnum, const BfField
 		return NULL;
 	out = bf_arena_alloc_array(arena, 1, sizeof *out);
 	if (out == NULL)
-		BIFANG_CHECK(bf_arena_fail(arena, sizeof *out, &err), &err);
+		BIFANG_CALL(bf_arena_fail, arena, sizeof *out);
 	convert(arena, &att, value->constvalue, field, out);
 	return out;
 }

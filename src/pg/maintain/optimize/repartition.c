@@ -90,9 +90,7 @@ begin_regrouping(Regrouping *g, BifangPass *p, const BfFileLayout *layout)
 int
 bifang_pass_repartition(BifangPass *p, int start)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang repartition", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang repartition");
 	BifangPass writing = *p;
 	Regrouping g;
 	int n;
@@ -112,11 +110,11 @@ bifang_pass_repartition(BifangPass *p, int start)
 	writing.spool = g.rows;
 	writing.done = palloc(sizeof *writing.done * (Size) writing.inputs.n);
 	writing.n_done = 0;
-	MemoryContextSwitchTo(caller);
+	MemoryContextSwitchTo(scratch.caller);
 	for (int i = 0; i < writing.inputs.n; i++)
 		(void) bifang_pass_write_partition(&writing, &writing.inputs.all[i], 1);
 	bifang_sort_end(g.rows);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	p->files = writing.files;
 	p->n_files = writing.n_files;
 	p->n_files_max = writing.n_files_max;

@@ -147,9 +147,7 @@ note_files(const BifangPass *p, int first)
 bool
 bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
-	MemoryContext cxt =
-		AllocSetContextCreate(CurrentMemoryContext, "bifang partition", ALLOCSET_DEFAULT_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(cxt);
+	const BifangScratch scratch = bifang_scratch_begin("bifang partition");
 	BifangFileWriter *w = bifang_file_writer_new(
 		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves});
 	const int first_done = p->n_done;
@@ -157,14 +155,14 @@ bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 	const BifangLedger *damaged;
 	BfIceNewFile file;
 
-	p->deletes =
-		bifang_delete_set_new(cxt, p->lake->table, true, NULL, palloc0(sizeof(BfDeleteCounters)));
+	p->deletes = bifang_delete_set_new(scratch.cxt, p->lake->table, true, NULL,
+									   palloc0(sizeof(BfDeleteCounters)));
 	damaged = copy_inputs(p, inputs, n, w);
 	bifang_file_writer_drop_rows(w);
-	MemoryContextSwitchTo(caller);
+	MemoryContextSwitchTo(scratch.caller);
 	while (bifang_file_writer_next(w, p->arena, &file))
 		add_file(p, inputs, &file);
-	MemoryContextDelete(cxt);
+	bifang_scratch_end(scratch);
 	p->deletes = NULL;
 	if (p->moves != NULL)
 		note_files(p, damaged == NULL ? first_file : p->n_files);

@@ -36,9 +36,8 @@ bifang_store_catalog_conflict(const BfIceTable *t, const char *why)
 const char *
 bifang_stored_conflict_of(const BfIceTable *t, const List *changes)
 {
-	BfRowConflict stored;
+	const BfRowConflict stored = BIFANG_RESULT(BfRowConflict, bf_conflict_of_rows, new_arena(), t);
 
-	BIFANG_CALL(bf_conflict_of_rows, new_arena(), t, &stored);
 	bifang_foreach (const BifangChange, c, stored.why != NULL ? changes : NIL)
 		if (c->id == stored.change_id)
 			return stored.why;
@@ -50,9 +49,8 @@ bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap)
 {
 	BfArena *a = new_arena();
 	const BifangChange *c;
-	BfRowConflict stored;
+	BfRowConflict stored = BIFANG_RESULT(BfRowConflict, bf_conflict_of_rows, a, t);
 
-	BIFANG_CALL(bf_conflict_of_rows, a, t, &stored);
 	c = stored.why != NULL ? bifang_changes_up_to(table_id, stored.lane, stored.change_id, snap)
 						   : NULL;
 	if (c == NULL || c->id != stored.change_id || !bf_conflict_is_unsettled(t->metadata, c))

@@ -243,10 +243,8 @@ bifang_recover_ledger_vector(BfArena *a, const BfIceTable *t, int64 table_id, in
 {
 	const BifangTouched none = {.source = {ledger_id, NULL}};
 	const BifangTouched *known;
-	bool is_lost;
 
-	BIFANG_CALL(bf_ledger_vector_is_lost, a, t, ledger_id, &is_lost);
-	if (!is_lost)
+	if (!BIFANG_RESULT(bool, bf_ledger_vector_is_lost, a, t, ledger_id))
 		return NULL;
 	known = bifang_touched_find(bifang_touched(bifang_changes_published(table_id, 1, snap)),
 								none.source);

@@ -179,9 +179,7 @@ bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err)
 	CommandCounterIncrement();
 	if (!move_entries(w, &written_at, err))
 	{
-		BfError rewind = {0};
-
-		BIFANG_CHECK(bf_ledger_writer_rewind(w->log->writer, w->end.files, &rewind), &rewind);
+		BIFANG_CALL(bf_ledger_writer_rewind, w->log->writer, w->end.files);
 		return false;
 	}
 	w->in_files = true;

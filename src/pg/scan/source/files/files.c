@@ -57,7 +57,6 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 {
 	List *files = pinned_tree(w, o);
 	BfScanPins *pins = w->pins;
-	BfError err = {0};
 	ListCell *lc;
 
 	pins->sources =
@@ -70,7 +69,7 @@ open_files(BifangWorklist *w, const BifangOptions *o)
 
 		CHECK_FOR_INTERRUPTS();
 		*f = (BfScanSource){.path = file->uri, .version = file->version};
-		BIFANG_CHECK(bf_file_key(bifang_host(), *file, &key, &err), &err);
+		BIFANG_CALL(bf_file_key, bifang_host(), *file, &key);
 		f->bytes = bf_is_uri(file->uri) ? file->size : key.info.size;
 		f->counted = bifang_files_remembered(&key, &f->rows);
 		if (!f->counted)

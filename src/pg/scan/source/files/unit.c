@@ -88,10 +88,9 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 	BifangFilesWork *work = bifang_files_work(s->work);
 	BfRowFilter filter;
 	BfFileRead read = {.projection = projection, .filter = &filter};
-	BfOpenFile *file;
-	BfError err = {0};
+	BfOpenFile *file =
+		BIFANG_RESULT(BfOpenFile *, bifang_unit_open, s->work, a, u, &s->open.count->io);
 
-	BIFANG_CHECK(bifang_unit_open(s->work, a, u, &s->open.count->io, &file, &err), &err);
 	if (file->notice != NULL && u->piece == 0 && !work->has_given_notice)
 	{
 		bifang_warn(NOTICE, file->notice);

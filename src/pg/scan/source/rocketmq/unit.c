@@ -59,10 +59,8 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *stor
 						 .time_or_null = s->options.out_of_range == BF_RANGE_NULL,
 						 .name = u->path,
 						 .n_rows = &s->open.count->log.entries_decoded};
-	BfReader *log;
 
-	BIFANG_CALL(bf_exec_rocket_reader, a, &what, &log);
-	return log;
+	return BIFANG_RESULT(BfReader *, bf_exec_rocket_reader, a, &what);
 }
 
 void
