@@ -8,7 +8,6 @@
 #include "datatype/timestamp.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/fmgrprotos.h"
-#include "utils/rel.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 

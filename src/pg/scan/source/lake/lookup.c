@@ -18,7 +18,6 @@
 /* A look-up costs as much as scanning so many rows. A few keys are looked up in any table. */
 #define ROWS_PER_KEY 500
 #define FEW_KEYS 16
-#define KEYS_MAX (BF_PK_ANY_VALUE - 1)
 #define HEAP_KEPT_BYTES ((Size) 2 << 20)
 
 /* ---- the rows of the keys ---- */
