@@ -148,12 +148,10 @@ move_pointer(BifangTable *t, const char *path)
 static void
 load_whole(BfArena *arena, BifangTable *t)
 {
-	BfIceTable *whole;
-
 	if (!t->ice->metadata->lean)
 		return;
-	BIFANG_CALL(bf_ice_load, arena, t->ice->location.store, t->row.metadata_location, NULL, &whole);
-	t->ice = whole;
+	t->ice = BIFANG_RESULT(BfIceTable *, bf_ice_load, arena, t->ice->location.store,
+						   t->row.metadata_location, NULL);
 }
 
 static void

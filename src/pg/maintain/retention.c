@@ -74,7 +74,6 @@ static const char *
 write_expiry(void *arg, BfArena *a, const BifangTable *t)
 {
 	Expiry *e = arg;
-	const char *path;
 	BfIceExpiry rule;
 
 	(void) bf_ice_expiry(t->ice->metadata, &rule);
@@ -86,8 +85,7 @@ write_expiry(void *arg, BfArena *a, const BifangTable *t)
 		rule.max_snapshot_age_ms = e->max_age_ms;
 	if (e->keep > 0)
 		rule.min_snapshots = e->keep;
-	BIFANG_CALL(bf_ice_expire, a, t->ice, &rule, &e->gone, &path);
-	return path;
+	return BIFANG_RESULT(const char *, bf_ice_expire, a, t->ice, &rule, &e->gone);
 }
 
 static void

@@ -204,7 +204,6 @@ bifang_values_registry(const BifangOptions *o, const BfValueSource *of)
 	BfRegistrySource source = {
 		.urls = bifang_to_utf8(o->schema_registry),
 		.subject = bifang_to_utf8_or_null(of->is_key ? o->key_subject : o->value_subject)};
-	BfRegistry *r;
 
 	if (source.subject == NULL && o->topic != NULL)
 		source.subject = psprintf("%s-%s", bifang_to_utf8(o->topic), of->is_key ? "key" : "value");
@@ -217,10 +216,9 @@ bifang_values_registry(const BifangOptions *o, const BfValueSource *of)
 		source.cache = bf_registry_cache(who);
 	}
 	set_registry_login(&source, o);
-	BIFANG_CALL(bf_registry_new, bifang_net_host(),
-				bifang_arena(CurrentMemoryContext, "schemas", SCHEMAS_BYTES_MAX), &source, encoding,
-				&r);
-	return r;
+	return BIFANG_RESULT(BfRegistry *, bf_registry_new, bifang_net_host(),
+						 bifang_arena(CurrentMemoryContext, "schemas", SCHEMAS_BYTES_MAX), &source,
+						 encoding);
 }
 
 BfValueSource

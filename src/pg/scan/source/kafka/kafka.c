@@ -112,12 +112,10 @@ count_topics(const BifangOptions *o)
 	BfArena *a = bifang_arena(CurrentMemoryContext, "topics", BIFANG_ARENA_MAX_METADATA);
 	BfKafkaSettings settings = bifang_kafka_settings(o, false);
 	const char **names;
-	int32_t n;
 
 	settings.impatient = true;
-	BIFANG_CALL(bf_kafka_topics, bifang_kafka_client(CurTransactionContext, &settings), a, &names,
-				&n);
-	return n;
+	return BIFANG_RESULT(int32_t, bf_kafka_topics,
+						 bifang_kafka_client(CurTransactionContext, &settings), a, &names);
 }
 
 const BifangKind bifang_kind_kafka = {

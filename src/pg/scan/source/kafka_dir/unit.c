@@ -38,14 +38,12 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *rang
 {
 	const BfScanUnit *u = s->open.unit;
 	BfKafkaColumn *columns = palloc0((Size) (fields->n_fields + 1) * sizeof *columns);
-	BfReader *log;
 
 	for (int32 i = 0; i < fields->n_fields; i++)
 		columns[i] = (BfKafkaColumn) fields->fields[i];
-	BIFANG_CALL(bf_exec_kafka_reader, a, u->path, u->source->partition,
-				s->options.isolation == BF_READ_COMMITTED, range, columns, fields->n_fields,
-				&s->open.count->log, &log);
-	return log;
+	return BIFANG_RESULT(BfReader *, bf_exec_kafka_reader, a, u->path, u->source->partition,
+						 s->options.isolation == BF_READ_COMMITTED, range, columns,
+						 fields->n_fields, &s->open.count->log);
 }
 
 void

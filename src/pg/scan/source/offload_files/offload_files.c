@@ -45,13 +45,11 @@ static void
 join_files(BifangWorklist *w, const BifangOptions *o)
 {
 	BfArena *a = bifang_arena(w->cxt, "columns", BIFANG_ARENA_MAX_METADATA);
-	BfSchema *schema;
 
 	Assert(w->pins->n_ledgers > 0);
-	BIFANG_CALL(bf_exec_ledger_schema, a, BF_LEDGER_OFFLOAD,
-				bf_file_ref(w->store, w->pins->ledgers[w->pins->n_ledgers - 1].path), NULL,
-				&schema);
-	w->schema = schema;
+	w->schema =
+		BIFANG_RESULT(BfSchema *, bf_exec_ledger_schema, a, BF_LEDGER_OFFLOAD,
+					  bf_file_ref(w->store, w->pins->ledgers[w->pins->n_ledgers - 1].path), NULL);
 }
 
 static void
