@@ -13,7 +13,6 @@
 
 struct BifangLoadFiles
 {
-	const BfIceTable *table;
 	BfArena *arena;
 	BfFileLayout layout;
 	BifangFileWriter *writer;
@@ -38,7 +37,6 @@ bifang_load_files_new(const BifangTable *t, bool wants_order)
 	BifangLoadFiles *f = palloc0(sizeof *f);
 	BfDataPlace place;
 
-	f->table = t->ice;
 	f->spec = bf_ice_spec(m, m->specs.default_id);
 	if (f->spec == NULL ||
 		bf_fields_have_kind(t->ice->schema->fields, t->ice->schema->n_fields, BF_KIND_NULL))
