@@ -35,3 +35,12 @@ bifang_attempt(void (*work)(void *arg), void *arg)
 		ReThrowError(error);
 	return error;
 }
+
+BfStatus
+bifang_drop_data_error(BfError *unused)
+{
+	if (ERRCODE_TO_CATEGORY(geterrcode()) != ERRCODE_DATA_EXCEPTION)
+		PG_RE_THROW();
+	FlushErrorState();
+	return BF_ERR_VALUE;
+}

@@ -6,7 +6,13 @@
 
 #include "postgres.h"
 
+#include "pg/server/error.h"
+
 /* In a subtransaction. Returns the error that ended it, palloc'd, or NULL; a cancel is raised. */
 extern ErrorData *bifang_attempt(void (*work)(void *arg), void *arg);
+
+/* For BIFANG_GUARDED_BY, where no subtransaction is possible: forgets a data exception and returns
+ * BF_ERR_VALUE, and raises any other error again. */
+extern BfStatus bifang_drop_data_error(BfError *unused);
 
 #endif

@@ -128,20 +128,9 @@ compute_value(Eval *e, BifangPushValue *v)
 static void
 try_value(Eval *e, BifangPushValue *v)
 {
-	MemoryContext caller = CurrentMemoryContext;
+	BfStatus status pg_attribute_unused();
 
-	PG_TRY();
-	{
-		compute_value(e, v);
-	}
-	PG_CATCH();
-	{
-		MemoryContextSwitchTo(caller);
-		if (ERRCODE_TO_CATEGORY(geterrcode()) != ERRCODE_DATA_EXCEPTION)
-			PG_RE_THROW();
-		FlushErrorState();
-	}
-	PG_END_TRY();
+	BIFANG_GUARDED_BY(bifang_drop_data_error, status, compute_value(e, v), NULL);
 }
 
 static void

@@ -11,6 +11,7 @@
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
+#include "pg/server/attempt.h"
 #include "pg/server/authors.h"
 #include "pg/server/error.h"
 
@@ -73,23 +74,10 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
 static bool
 try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *field, BfValue *out)
 {
-	MemoryContext cxt = CurrentMemoryContext;
-	volatile bool valid = true;
+	volatile BfStatus status = BF_OK;
 
-	PG_TRY();
-	{
-		convert(a, text, att, field, out);
-	}
-	PG_CATCH();
-	{
-		if (ERRCODE_TO_CATEGORY(geterrcode()) != ERRCODE_DATA_EXCEPTION)
-			PG_RE_THROW();
-		MemoryContextSwitchTo(cxt);
-		FlushErrorState();
-		valid = false;
-	}
-	PG_END_TRY();
-	return valid;
+	BIFANG_GUARDED_BY(bifang_drop_data_error, status, convert(a, text, att, field, out), NULL);
+	return status == BF_OK;
 }
 
 bool
