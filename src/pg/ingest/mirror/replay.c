@@ -14,6 +14,14 @@
 
 #define NO_IDENTITY "An UPDATE or DELETE does not say which row it has changed."
 
+/* The positions of the columns whose values may have the former texts of their types. */
+typedef struct Doubts
+{
+	List *of_all;		 /* their labels or members are new */
+	List *of_older;		 /* they have any */
+	TransactionId below; /* the older writers; invalid: there are none */
+} Doubts;
+
 typedef struct Reader
 {
 	BifangReplay *replay;
@@ -22,12 +30,10 @@ typedef struct Reader
 	BifangRowFn take_row;
 	bool only_removed;
 	BfSourceIds key; /* positions of its columns */
-	List *doubted;	 /* positions of columns whose types have labels or members that are new */
-	List *typed;	 /* the same, also if those are not new */
-	TransactionId typed_below; /* for these writers, all of those are doubted; invalid: for none */
-	List *bounded;			   /* positions of the columns that partition the source */
-	List *unlogged;			   /* String: columns that the identity of some partition has lacked */
-	List *detached;			   /* leaves that were changed while they were detached */
+	Doubts doubts;
+	List *bounded;	/* positions of the columns that partition the source */
+	List *unlogged; /* String: columns that the identity of some partition has lacked */
+	List *detached; /* leaves that were changed while they were detached */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -164,9 +170,11 @@ static void
 check_labels(const Reader *r, TransactionId xid)
 {
 	const bool is_older =
-		TransactionIdIsValid(r->typed_below) && TransactionIdPrecedes(xid, r->typed_below);
+		TransactionIdIsValid(r->doubts.below) && TransactionIdPrecedes(xid, r->doubts.below);
 
-	bifang_foreach_int (position, r->new == NULL ? NIL : is_older ? r->typed : r->doubted)
+	bifang_foreach_int (position, r->new == NULL ? NIL
+								  : is_older	 ? r->doubts.of_older
+												 : r->doubts.of_all)
 		if (r->new[position].kind == BF_PG_VALUE_TEXT &&
 			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
@@ -178,15 +186,15 @@ find_special_columns(Reader *r)
 	const BifangReplay *replay = r->replay;
 	const bool tests_rows = replay->counted != NULL || replay->uncopied != NULL;
 
-	r->typed_below = bifang_writers_doubted_below(replay->mirror, replay->old);
+	r->doubts.below = bifang_writers_doubted_below(replay->mirror, replay->old);
 	for (int i = 0; i < replay->now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &replay->now->columns[i];
 
 		if (c->target > 0 && bf_shape_type_has_changed(replay->old, c))
-			r->doubted = lappend_int(r->doubted, i);
+			r->doubts.of_all = lappend_int(r->doubts.of_all, i);
 		if (c->target > 0 && c->type_parts.n > 0)
-			r->typed = lappend_int(r->typed, i);
+			r->doubts.of_older = lappend_int(r->doubts.of_older, i);
 		if (tests_rows && bf_shape_is_partitioned_by(replay->now, c))
 			r->bounded = lappend_int(r->bounded, i);
 	}

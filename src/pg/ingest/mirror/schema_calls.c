@@ -257,7 +257,7 @@ meet_source(BifangRun *r)
 		bifang_members_reconcile(set, tables, false);
 	bifang_foreach (BifangMirror, m, set->asked.admit != NIL ? set->mirrors : NIL)
 		bifang_exclude_admit(set, m);
-	bifang_foreach (const BifangMirror, m, set->asked.exclude != NIL ? set->mirrors : NIL)
+	bifang_foreach (const BifangMirror, m, set->mirrors)
 		bifang_exclude_check_ended(set, m);
 	bifang_foreach (const BifangSourceTable, table, tables->all)
 	{
