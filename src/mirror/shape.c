@@ -4,7 +4,6 @@
 #include "mirror/shape.h"
 #include "base/ascii.h"
 #include "base/same_text.h"
-#include "mirror/transactions.h"
 
 /* Values of relreplident. */
 #define IDENTITY_FULL 'f'
@@ -150,8 +149,8 @@ bf_shape_lacks_identity(const BfSourceShape *shape)
 	return bf_shape_leaf_without(shape, key) != NULL || !bf_shape_leaves_log(shape, key);
 }
 
-static bool
-has_text(BfSourceTexts texts, const char *text)
+bool
+bf_source_texts_have(BfSourceTexts texts, const char *text)
 {
 	for (int32_t i = 0; i < texts.n; i++)
 		if (strcmp(texts.all[i], text) == 0)
@@ -164,15 +163,9 @@ bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourceColumn *c)
 {
 	for (int32_t i = 0; i < shape->n_leaves; i++)
 		for (int32_t k = 0; k < shape->leaves[i].n_bounds; k++)
-			if (has_text(shape->leaves[i].bounds[k].key, c->name))
+			if (bf_source_texts_have(shape->leaves[i].bounds[k].key, c->name))
 				return true;
 	return false;
-}
-
-static bool
-is_word(const char *text, size_t length, const char *word)
-{
-	return strncmp(word, text, length) == 0 && word[length] == '\0';
 }
 
 /* NULL: the part is no label. */
@@ -186,68 +179,34 @@ bf_part_label(const char *part)
 }
 
 static uint32_t
-xmin_of(const char *part)
+number_at(const char *digits)
 {
-	const char *digits = strchr(part, ':') + 1;
-	int64_t xmin = 0;
+	int64_t number = 0;
 
-	(void) bf_ascii_number(digits, strlen(digits), UINT32_MAX, &xmin);
-	return (uint32_t) xmin;
+	(void) bf_ascii_number(digits, strlen(digits), UINT32_MAX, &number);
+	return (uint32_t) number;
+}
+
+uint32_t
+bf_part_xmin(const char *part)
+{
+	return number_at(strchr(part, ':') + 1);
 }
 
 bool
-bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid))
+bf_shape_has_part_of(const BfSourceShape *shape, bool (*is_xid)(uint32_t xid),
+					 bool (*is_composite)(uint32_t typid))
 {
 	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 		for (int32_t i = 0; i < c->type_parts.n; i++)
-			if (bf_part_label(c->type_parts.all[i]) != NULL &&
-				is_wanted(xmin_of(c->type_parts.all[i])))
+		{
+			const char *part = c->type_parts.all[i];
+
+			if (bf_part_label(part) != NULL ? is_xid(bf_part_xmin(part))
+											: is_composite(number_at(part)))
 				return true;
+		}
 	return false;
-}
-
-/* A label can have taken the name of another one only if both have changed since. */
-static bool
-may_be_reused(const BfSourceColumn *c, const char *part, uint32_t xid)
-{
-	int32_t n_recent = 0;
-
-	if (!bf_xid_is_recent(xmin_of(part), xid))
-		return false;
-	for (int32_t i = 0; i < c->type_parts.n; i++)
-		if (bf_part_label(c->type_parts.all[i]) != NULL)
-			n_recent += bf_xid_is_recent(xmin_of(c->type_parts.all[i]), xid);
-	return n_recent > 1;
-}
-
-static bool
-has_label(const BfSourceColumn *c, const char *text, size_t length, uint32_t xid)
-{
-	for (int32_t i = 0; i < c->type_parts.n; i++)
-	{
-		const char *label = bf_part_label(c->type_parts.all[i]);
-
-		if (label != NULL && is_word(text, length, label))
-			return !may_be_reused(c, c->type_parts.all[i], xid);
-	}
-	return false;
-}
-
-/* An array's element in quotes is taken for no label. */
-bool
-bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid)
-{
-	if (c->n_dims == 0)
-		return has_label(c, text, strlen(text), xid);
-	for (text += strspn(text, "{,}"); *text != '\0'; text += strspn(text, "{,}"))
-	{
-		const size_t length = strcspn(text, "{,}");
-
-		if (!is_word(text, length, "NULL") && !has_label(c, text, length, xid))
-			return false;
-		text += length;
-	}
-	return true;
 }
 
 /* ---- two shapes ---- */
@@ -373,28 +332,17 @@ bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSou
 }
 
 bool
-bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c)
+bf_shape_has_new_parts(const BfSourceShape *old, const BfSourceShape *now)
 {
-	const BfSourceColumn *before = bf_shape_column(old, c->attnum);
-	const BfSourceTexts parts = before != NULL ? before->type_parts : (BfSourceTexts){0};
+	for (const BfSourceColumn *b = now->columns; b < now->columns + now->n_columns; b++)
+	{
+		const BfSourceColumn *a = old != NULL ? bf_shape_column(old, b->attnum) : NULL;
 
-	return parts.n != c->type_parts.n || !parts_remain(parts, c->type_parts);
-}
-
-uint32_t
-bf_shape_hash_types(const BfSourceShape *shape)
-{
-	uint32_t hash = 0;
-
-	for (int32_t i = 0; shape != NULL && i < shape->n_columns; i++)
-		for (int32_t k = 0; k < shape->columns[i].type_parts.n; k++)
-		{
-			hash = hash * 31 + (uint16_t) shape->columns[i].attnum;
-			for (const char *c = shape->columns[i].type_parts.all[k]; *c != '\0'; c++)
-				hash = hash * 31 + (uint8_t) *c;
-			hash += hash == 0;
-		}
-	return hash;
+		if (b->type_parts.n > 0 &&
+			(a == NULL || a->typid != b->typid || !parts_remain(b->type_parts, a->type_parts)))
+			return true;
+	}
+	return false;
 }
 
 bool

@@ -26,13 +26,16 @@ typedef struct BfSourceTexts
 	const char **all;
 } BfSourceTexts;
 
+extern bool bf_source_texts_have(BfSourceTexts texts, const char *text);
+
 /* A type that is not built in. Texts that it lacks are empty. */
 typedef struct BfSourceType
 {
 	const char *name; /* no two enums of a schema's tables have the same */
 	const char *extension;
 	bool is_enum;
-	BfSourceTexts labels; /* in their order */
+	BfSourceTexts labels;  /* in their order */
+	BfSourceTexts changed; /* those that were added or renamed since CREATE TYPE */
 } BfSourceType;
 
 /* Texts that it lacks are empty. */
@@ -164,14 +167,9 @@ extern bool bf_shape_lacks_identity(const BfSourceShape *shape);
 extern bool bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourceColumn *c);
 /* Do the two leaves have the same bounds on their first `levels` levels? */
 extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels);
-/* Is the text a label of the column's enum, or an array of its labels, with the meaning that it
- * had for the transaction `xid`? */
-extern bool bf_column_has_labels(const BfSourceColumn *c, const char *text, uint32_t xid);
-/* A hash of the labels and members of all columns' types. 0: there are none, or `shape` is NULL.
- * Mirrors store it. */
-extern uint32_t bf_shape_hash_types(const BfSourceShape *shape);
-/* Was a label last changed by a transaction for which `is_wanted` is true? */
-extern bool bf_shape_has_label_of(const BfSourceShape *shape, bool (*is_wanted)(uint32_t xid));
+/* Is a function true for the transaction that has last changed a label, or for a composite type? */
+extern bool bf_shape_has_part_of(const BfSourceShape *shape, bool (*is_xid)(uint32_t xid),
+								 bool (*is_composite)(uint32_t typid));
 
 /* ---- two shapes of one table ---- */
 
@@ -191,8 +189,10 @@ extern bool
 bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums);
 /* The label in one of a column's type_parts; NULL: that is no enum's. */
 extern const char *bf_part_label(const char *part);
-/* Has the type of a column of the newer shape other labels or members than it had in `old`? */
-extern bool bf_shape_type_has_changed(const BfSourceShape *old, const BfSourceColumn *c);
+/* The transaction that has last changed that label. */
+extern uint32_t bf_part_xmin(const char *part);
+/* Has a column a label or a member that it lacks in `old`? That may be NULL. */
+extern bool bf_shape_has_new_parts(const BfSourceShape *old, const BfSourceShape *now);
 /* May the values of a column have had other texts than they have under `now`? That is so if a label
  * or a member of its type has changed, and if the column is new to a type that has some. `old` may
  * be NULL. */

@@ -255,7 +255,8 @@ read_column(Reader *r, const Value *o, void *out)
 						 .type_parts = texts_at(r, o, "facts"),
 						 .row_parts = texts_at(r, o, "row_facts"),
 						 .own_type = {text_at(r, type, "name"), text_at(r, type, "extension"),
-									  number_at(r, type, "enum") != 0, texts_at(r, type, "labels")},
+									  number_at(r, type, "enum") != 0, texts_at(r, type, "labels"),
+									  texts_at(r, type, "changed")},
 						 .collated = read_collation(r, member(r, o, "collated")),
 						 .initial = {number_at(r, o, "has_default") != 0,
 									 text_of(member(r, o, "default")), ids_at(r, o, "lacking")}};

@@ -85,14 +85,8 @@ TEST(shape_follows_files_and_labels)
 	old->columns[0].type_parts = (BfSourceTexts){1, (const char *[]){"1:7:red"}};
 	now->columns[0].type_parts = (BfSourceTexts){2, (const char *[]){"1:7:red", "2:8:a:b"}};
 	EXPECT(bf_shape_follows(old, now, none));
-	EXPECT(bf_shape_type_has_changed(old, now->columns) &&
-		   !bf_shape_type_has_changed(now, now->columns));
-	EXPECT(bf_column_has_labels(now->columns, "a:b", 8) &&
-		   !bf_column_has_labels(now->columns, "re", 8));
-	EXPECT(!bf_column_has_labels(now->columns, "a:b", 7));
-	now->columns[0].n_dims = 1;
-	EXPECT(bf_column_has_labels(now->columns, "{red,NULL,a:b}", 9) &&
-		   !bf_column_has_labels(now->columns, "{red,x}", 9));
+	EXPECT(bf_shape_has_new_parts(old, now) && !bf_shape_has_new_parts(now, now));
+	EXPECT(!bf_shape_has_new_texts(old, now) && bf_shape_has_new_texts(now, old));
 	now->leaves[0].filenode = 2;
 	EXPECT(!bf_shape_follows(old, now, none) && bf_shape_follows(old, now, IDS(TABLE)));
 	now->columns[0].type_parts.all[0] = "1:9:rose";

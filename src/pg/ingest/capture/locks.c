@@ -91,10 +91,16 @@ holds(Oid relid, LOCKMODE mode)
 }
 
 bool
+bifang_table_is_altered(Oid relid)
+{
+	return holds(relid, AccessExclusiveLock);
+}
+
+bool
 bifang_leaf_is_written_and_altered(Oid leaf, Oid root)
 {
 	return holds(leaf, RowExclusiveLock) &&
-		   (holds(leaf, AccessExclusiveLock) || holds(root, AccessExclusiveLock));
+		   (bifang_table_is_altered(leaf) || bifang_table_is_altered(root));
 }
 
 void

@@ -29,6 +29,8 @@ extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
 /* Does somebody wait for the lock that this process has claimed? */
 extern bool bifang_set_is_wanted(Oid id, BifangSetLock lock);
 
+/* Has this transaction made or altered the table? */
+extern bool bifang_table_is_altered(Oid relid);
 /* Has this transaction written rows of the leaf, and altered it or its root too? It may have
  * dropped them. */
 extern bool bifang_leaf_is_written_and_altered(Oid leaf, Oid root);

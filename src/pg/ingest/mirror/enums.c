@@ -23,6 +23,7 @@
 #include "mirror/labels.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"
+#include "pg/ingest/capture/locks.h"
 #include "pg/server/cache.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -168,11 +169,12 @@ give_name(Oid typid, Oid label, const char *to)
 	return true;
 }
 
+/* A mirror that this transaction has made is not stored yet. */
 static bool
 is_other_table(Oid relid)
 {
 	return bifang_table_is_ours(relid) && !bifang_is_mirror(relid) &&
-		   !bifang_is_staging_table(relid);
+		   !bifang_is_staging_table(relid) && !bifang_table_is_altered(relid);
 }
 
 /* The comment gets the new names at once, or the next call would swap them back. */

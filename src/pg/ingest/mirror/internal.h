@@ -215,14 +215,15 @@ extern BifangMirrorSet *bifang_single_existing(Oid relid);
  */
 extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
 /* Returns the OIDs of the shape's leaves whose writers have not ended. */
-extern List *bifang_writers_left(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape);
+extern List *
+bifang_writers_left(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape);
 /* Call it before the mirror takes the shape. Writers that are older may have its types' former
  * texts. */
 extern void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape);
-/* The id that those writers are below. Invalid: a copy has awaited them. */
-extern TransactionId
-bifang_writers_doubted_below(const BifangMirror *m, const BfSourceShape *stored);
+/* Has this transaction changed the texts of a type of the mirror's source? Until its commit, new
+ * writers have the former texts too. */
+extern bool bifang_writers_need_commit(const BifangRun *r, BifangMirror *m);
 
 /* dropped_partitions.c */
 

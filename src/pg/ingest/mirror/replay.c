@@ -9,18 +9,12 @@
 #include "utils/memutils.h"
 
 #include "mirror/change.h"
+#include "mirror/entries.h"
 #include "pg/ingest/capture/held.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 #define NO_IDENTITY "An UPDATE or DELETE does not say which row it has changed."
-
-/* The positions of the columns whose values may have the former texts of their types. */
-typedef struct Doubts
-{
-	List *of_all;		 /* their labels or members are new */
-	List *of_older;		 /* they have any */
-	TransactionId below; /* the older writers; invalid: there are none */
-} Doubts;
 
 typedef struct Reader
 {
@@ -30,10 +24,10 @@ typedef struct Reader
 	BifangRowFn take_row;
 	bool only_removed;
 	BfSourceIds key; /* positions of its columns */
-	Doubts doubts;
-	List *bounded;	/* positions of the columns that partition the source */
-	List *unlogged; /* String: columns that the identity of some partition has lacked */
-	List *detached; /* leaves that were changed while they were detached */
+	List *doubts;	 /* BfDoubt * */
+	List *bounded;	 /* positions of the columns that partition the source */
+	List *unlogged;	 /* String: columns that the identity of some partition has lacked */
+	List *detached;	 /* leaves that were changed while they were detached */
 	StringInfoData message;
 	MemoryContext change_cxt;
 	ExprContext *test_memory;
@@ -165,19 +159,17 @@ place_columns(Reader *r)
 	MemoryContextSwitchTo(caller);
 }
 
-/* A new label may have had another name when the row was written. */
+/* A label may have had another name when the row was written. */
 static void
-check_labels(const Reader *r, TransactionId xid)
+check_labels(const Reader *r, const BfPgValue *row, TransactionId xid)
 {
-	const bool is_older =
-		TransactionIdIsValid(r->doubts.below) && TransactionIdPrecedes(xid, r->doubts.below);
+	bifang_foreach (const BfDoubt, d, row != NULL ? r->doubts : NIL)
+	{
+		const BfPgValue *v = &row[d->column - r->replay->now->columns];
 
-	bifang_foreach_int (position, r->new == NULL ? NIL
-								  : is_older	 ? r->doubts.of_older
-												 : r->doubts.of_all)
-		if (r->new[position].kind == BF_PG_VALUE_TEXT &&
-			!bf_column_has_labels(&r->replay->now->columns[position], r->new[position].data, xid))
+		if (v->kind == BF_PG_VALUE_TEXT && !bf_doubt_allows(d, v->data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
+	}
 }
 
 static void
@@ -185,16 +177,15 @@ find_special_columns(Reader *r)
 {
 	const BifangReplay *replay = r->replay;
 	const bool tests_rows = replay->counted != NULL || replay->uncopied != NULL;
+	const BfSourceIds entries = bifang_source_ids(replay->mirror->entries);
 
-	r->doubts.below = bifang_writers_doubted_below(replay->mirror, replay->old);
 	for (int i = 0; i < replay->now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &replay->now->columns[i];
+		BfDoubt d;
 
-		if (c->target > 0 && bf_shape_type_has_changed(replay->old, c))
-			r->doubts.of_all = lappend_int(r->doubts.of_all, i);
-		if (c->target > 0 && c->type_parts.n > 0)
-			r->doubts.of_older = lappend_int(r->doubts.of_older, i);
+		if (c->target > 0 && bf_doubt_of(entries, replay->old, c, &d))
+			r->doubts = lappend(r->doubts, bifang_copy_bytes(&d, sizeof d));
 		if (tests_rows && bf_shape_is_partitioned_by(replay->now, c))
 			r->bounded = lappend_int(r->bounded, i);
 	}
@@ -240,7 +231,8 @@ take_change(Reader *r, TransactionId xid, ExprState *test)
 				 : NULL;
 	r->new = sent->has_new ? bf_change_arrange(r->layout, r->positions, sent->new, now, r->room[1])
 						   : NULL;
-	check_labels(r, xid);
+	check_labels(r, r->old, xid);
+	check_labels(r, r->new, xid);
 	if (!passes(r, test))
 		return;
 	r->take(r);

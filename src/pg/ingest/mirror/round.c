@@ -205,12 +205,18 @@ is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
 	return false;
 }
 
-/* Changes that are still to come with the former columns could be taken for those of later ones. */
+/* Changes that are still to come with the former columns could be taken for those of later ones. A
+ * table that this transaction has altered has no other writers. */
 static void
 follow(BifangRun *r, BifangMirror *m)
 {
 	const int n_columns = list_length(m->has.targets);
 
+	if (!m->ends && !bifang_table_is_altered(m->source) && bifang_writers_need_commit(r, m))
+	{
+		bifang_copy_later(r->set, m);
+		return;
+	}
 	bifang_follow_source(r, m);
 	if (list_length(m->has.targets) != n_columns && leaves_ahead(r, m) != NIL)
 		bifang_copy_later(r->set, m);

@@ -1,24 +1,20 @@
 /*
- * pg/ingest/mirror/writers.c: the transactions that have written a table before it entered the
- * publication, or before the mirror saw the present state of its enums and composite types.
+ * pg/ingest/mirror/writers.c: notes a mirror's entries (mirror/entries.h), and waits for their
+ * writers.
  *
- * The stream lacks the former changes, and may have the latter with a type's former texts. Both
- * events are entries here. The mirror stores a transaction id that is above those of an entry's
- * writers. A copy awaits each entry once, so later writers delay nothing, and the wait goes on
- * where it was in each round. A mirror that follows its types without a copy does not wait, but
- * doubts the values of those writers (replay.c).
- *
- * BifangMirror.entries has two numbers for each entry: its hash, and the transaction id, or 0 when
- * the wait is over.
+ * A copy awaits each entry once, so later writers delay nothing, and the wait goes on where it was
+ * in each round. A mirror that follows its types without a copy does not wait, but doubts the
+ * values of those writers (replay.c).
  */
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/transam.h"
 #include "access/xact.h"
-#include "common/hashfn.h"
 #include "storage/lmgr.h"
+#include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
+#include "mirror/entries.h"
 #include "mirror/transactions.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
@@ -35,57 +31,38 @@ typedef struct Waiting
 	TransactionId next; /* invalid: the source was not asked yet */
 } Waiting;
 
-/* Returns 0 if the leaf has no entry. */
-static Oid
-entry_of(const BfSourceLeaf *leaf)
+/* The entries of a mirror that is due for a copy. The other leaves go on under doubts while new
+ * ones are copied, and a copier began after the wait. Before its update, the extension stores no
+ * entries, so writers could delay a copy for ever. */
+static BfEntries
+entries_of(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape)
 {
-	return leaf->published != NULL
-			   ? hash_bytes((const unsigned char *) leaf->published, (int) strlen(leaf->published))
-			   : 0;
+	const bool awaits_types = m->has.pending == NIL && r->runner != BIFANG_RUNNER_COPIER &&
+							  bifang_release_is_reached(BIFANG_RELEASE_0_5);
+
+	return (BfEntries){bifang_source_ids(m->entries), shape,
+					   awaits_types ? BF_AWAITS_ALL : BF_AWAITS_LEAVES};
 }
 
-/* Returns the cell of the entry's transaction id, or NULL. */
-static const ListCell *
-find(const List *entries, Oid entry)
+static void
+store_entries(BifangMirror *m, BfSourceIds numbers)
 {
-	for (int i = 0; i + 1 < list_length(entries); i += 2)
-		if (list_nth_oid(entries, i) == entry)
-			return list_nth_cell(entries, i + 1);
-	return NULL;
-}
+	List *entries = NIL;
 
-/* The entry of the types, if the mirror's next copy is to await it; otherwise 0. A copier
- * began after that wait. Before its update, the extension stores no entries, so writers could delay
- * a copy for ever. */
-static Oid
-awaited_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
-{
-	const Oid entry = bf_shape_hash_types(shape);
-
-	if (entry == 0 || m->has.pending != NIL || r->runner == BIFANG_RUNNER_COPIER ||
-		!bifang_release_is_reached(BIFANG_RELEASE_0_5))
-		return 0;
-	return find(m->entries, entry) != NULL || bf_shape_has_new_texts(bifang_mirror_shape(m), shape)
-			   ? entry
-			   : 0;
-}
-
-static bool
-is_open(const BifangMirror *m, Oid entry)
-{
-	const ListCell *below = find(m->entries, entry);
-
-	return entry != 0 && (below == NULL || lfirst_oid(below) != InvalidTransactionId);
+	for (int i = 0; i < numbers.n; i++)
+		entries = lappend_oid(entries, numbers.all[i]);
+	m->is_changed |= !equal(entries, m->entries);
+	m->entries = entries;
 }
 
 List *
-bifang_writers_left(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
+bifang_writers_left(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape)
 {
-	const bool awaits_types = is_open(m, awaited_types(r, m, shape));
+	const BfEntries e = entries_of(r, m, shape);
 	List *leaves = NIL;
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
-		if (awaits_types || is_open(m, entry_of(leaf)))
+		if (bf_entries_are_open(&e, leaf))
 			leaves = lappend_oid(leaves, leaf->relid);
 	return leaves;
 }
@@ -98,68 +75,42 @@ ask(const Waiting *w, const char *sql)
 	return rows != NIL ? atooid(strVal(linitial(rows))) : InvalidTransactionId;
 }
 
-static TransactionId
-next_xid(Waiting *w)
+static void
+renew(Waiting *w, BifangMirror *m, BfEntries *e)
 {
+	uint32 *room = palloc((Size) bf_entries_room(e->shape) * sizeof *room);
+
 	if (!TransactionIdIsValid(w->next))
 		w->next =
 			bifang_set_is_local(w->run->set) ? ReadNextTransactionId() : ask(w, BF_NEXT_XID_SQL);
-	return w->next;
-}
-
-/* Returns the id that the entry awaits. One that seems to lie ahead is from before a wraparound. */
-static TransactionId
-note_entry(Waiting *w, const BifangMirror *m, Oid entry, List **entries)
-{
-	const ListCell *known = find(m->entries, entry);
-	TransactionId below = known != NULL ? lfirst_oid(known) : InvalidTransactionId;
-
-	if (entry == 0 || find(*entries, entry) != NULL)
-		return InvalidTransactionId;
-	if (known == NULL || (TransactionIdIsValid(below) && TransactionIdFollows(below, next_xid(w))))
-		below = next_xid(w);
-	*entries = lappend_oid(lappend_oid(*entries, entry), below);
-	return below;
-}
-
-/* Appends the entries that a copy awaits. Returns the newest of their ids. */
-static TransactionId
-note_awaited(Waiting *w, BifangMirror *m, const BfSourceShape *shape, List **entries)
-{
-	TransactionId newest = note_entry(w, m, awaited_types(w->run, m, shape), entries);
-
-	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
-	{
-		const TransactionId below = note_entry(w, m, entry_of(leaf), entries);
-
-		newest = TransactionIdFollows(below, newest) ? below : newest;
-	}
-	return newest;
+	e->numbers = bf_entries_renew(e, bifang_mirror_shape(m), w->next, room);
+	store_entries(m, e->numbers);
 }
 
 void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
 {
-	const Oid entry = bf_shape_hash_types(shape);
-	const Oid former = bf_shape_hash_types(bifang_mirror_shape(m));
-	Waiting w = {r};
-	List *entries = NIL;
-
-	if (entry == former || !bifang_release_is_reached(BIFANG_RELEASE_0_5))
-		return;
-	(void) note_entry(&w, m, entry, &entries);
-	for (int i = 0; i + 1 < list_length(m->entries); i += 2)
-		if (list_nth_oid(m->entries, i) != entry && list_nth_oid(m->entries, i) != former)
-			(void) note_entry(&w, m, list_nth_oid(m->entries, i), &entries);
-	m->entries = entries;
+	if (bf_shape_has_new_parts(bifang_mirror_shape(m), shape))
+		renew(&(Waiting){r}, m, &(BfEntries){bifang_source_ids(m->entries), shape});
 }
 
-TransactionId
-bifang_writers_doubted_below(const BifangMirror *m, const BfSourceShape *stored)
+static bool
+is_altered_composite(uint32 typid)
 {
-	const ListCell *below = find(m->entries, bf_shape_hash_types(stored));
+	return bifang_table_is_altered(get_typ_typrelid(typid));
+}
 
-	return below != NULL ? lfirst_oid(below) : InvalidTransactionId;
+bool
+bifang_writers_need_commit(const BifangRun *r, BifangMirror *m)
+{
+	Jsonb *json = r->runner == BIFANG_RUNNER_CALLER && bifang_set_is_local(r->set) &&
+						  TransactionIdIsValid(GetTopTransactionIdIfAny())
+					  ? bifang_source_json(r->tables, m->source)
+					  : NULL;
+	const BfSourceShape *shape = json != NULL ? bifang_shape_parse(json) : NULL;
+
+	return shape != NULL && bf_shape_has_new_texts(bifang_mirror_shape(m), shape) &&
+		   bf_shape_has_part_of(shape, TransactionIdIsCurrentTransactionId, is_altered_composite);
 }
 
 /* Returns a writer that is left. Background work waits only at its first look. A caller has
@@ -189,27 +140,14 @@ static bool
 await_mirror(Waiting *w, BifangMirror *m)
 {
 	const BfSourceShape *shape = bifang_shape_parse(bifang_source_json(w->run->tables, m->source));
-	const Oid types = awaited_types(w->run, m, shape);
-	const Oid doubted = types == 0 ? bf_shape_hash_types(bifang_mirror_shape(m)) : 0;
-	List *entries = NIL;
-	TransactionId below;
+	const List *leaves = bifang_writers_left(w->run, m, shape);
+	BfEntries e = entries_of(w->run, m, shape);
 	TransactionId writer;
-	int n_awaited;
 
-	/* Until this transaction commits its rename, new writers have the former label too. */
-	if (types != 0 && bifang_set_is_local(w->run->set) &&
-		bf_shape_has_new_texts(bifang_mirror_shape(m), shape) &&
-		bf_shape_has_label_of(shape, TransactionIdIsCurrentTransactionId))
+	if (leaves == NIL || (e.awaited == BF_AWAITS_ALL && bifang_writers_need_commit(w->run, m)))
 		return false;
-	below = note_awaited(w, m, shape, &entries);
-	n_awaited = list_length(entries);
-	if (find(m->entries, doubted) != NULL)
-		(void) note_entry(w, m, doubted, &entries);
-	m->is_changed |= !equal(entries, m->entries);
-	m->entries = entries;
-	if (!TransactionIdIsValid(below))
-		return false;
-	writer = await(w, m, bifang_writers_left(w->run, m, shape), below);
+	renew(w, m, &e);
+	writer = await(w, m, leaves, bf_entries_newest(&e));
 	m->is_changed = true;
 	if (TransactionIdIsValid(writer))
 	{
@@ -223,8 +161,8 @@ await_mirror(Waiting *w, BifangMirror *m)
 						   writer);
 		return false;
 	}
-	for (int i = 1; i < n_awaited; i += 2)
-		lfirst_oid(list_nth_cell(m->entries, i)) = InvalidTransactionId;
+	bf_entries_close(&e);
+	store_entries(m, e.numbers);
 	m->trouble = (BifangFailures){0};
 	return true;
 }

@@ -338,6 +338,19 @@ sub open_writers
 		said($writer, q{INSERT INTO shop.jobs VALUES (8, 'b')});
 		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
 		same('SELECT p FROM jobs WHERE id = 8', 'or writes after an ingest in the transaction of the rename');
+		app('CREATE TABLE late (id int PRIMARY KEY)');
+		ingest();
+		app('ALTER TABLE late ADD p phase');
+		sql(q{BEGIN; ALTER TYPE shop.phase RENAME VALUE 'c' TO 'e'; SELECT bifang.ingest_schema('copy')});
+		said($writer, q{INSERT INTO shop.late VALUES (1, 'c')});
+		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
+		same('TABLE late', 'also into a column that is new to its mirror');
+		said($writer, q{INSERT INTO shop.jobs (id, s) VALUES (20, '(1,2)')});
+		sql(q{BEGIN; ALTER TYPE shop.spot ADD ATTRIBUTE w int; SELECT bifang.ingest_schema('copy')});
+		said($writer, q{INSERT INTO shop.jobs (id, s) SELECT 21, s FROM shop.jobs WHERE id = 20});
+		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
+		same('SELECT s FROM jobs WHERE id = 21', 'or in the transaction of ADD ATTRIBUTE');
+		app('DROP TABLE late');
 		said($writer, q{BEGIN; INSERT INTO shop.jobs VALUES (9)});
 		app(q{ALTER TYPE phase RENAME VALUE 'y' TO 'b'});
 		gives(sql(q{SELECT FROM bifang.ingest('copy.e')}), q{}, 'the ingest of another mirror does not wait');
@@ -348,7 +361,36 @@ sub open_writers
 	$writer->quit;
 	app('DROP TABLE jobs, tasks, chores, plain');
 	ingest();
-	return sql('DROP FOREIGN TABLE jobs, tasks, chores, plain');
+	return sql('DROP FOREIGN TABLE IF EXISTS jobs, tasks, chores, plain, late');
+}
+
+sub doubted_values
+{
+	my $other = open_session($source);
+
+	app(q{CREATE TYPE face AS ENUM ('a', 'b'); CREATE TYPE work AS ENUM ('in work'); CREATE TYPE pos AS (x int); CREATE TABLE dice (id int); ALTER TABLE dice REPLICA IDENTITY FULL; INSERT INTO dice VALUES (1);
+		CREATE TABLE busy (id int PRIMARY KEY, w work[], p pos); INSERT INTO busy VALUES (1), (2), (3)});
+	ingest();
+	said($other, q{BEGIN; INSERT INTO shop.busy VALUES (4, '{"in work"}', '(1)')});
+	app(q{ALTER TYPE work ADD VALUE 'done'});
+	ingest();
+	said($other, 'COMMIT');
+	gives(ingest(), 1, 'a new label needs no copy beside an open writer of a composite value and a quoted label');
+	app(q{BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag; UPDATE busy SET f = 'on' WHERE id = 1; COMMIT});
+	gives(ingest(), 1, 'nor does a new column that the maker of its enum fills');
+	app(q{ALTER TABLE dice ADD f face DEFAULT 'a'; DELETE FROM dice;} . swap_of('face') . q{INSERT INTO dice VALUES (1, 'a')});
+	ingest();
+	same('TABLE dice', 'a removed row with a former label cancels no new one');
+	app('ALTER TABLE busy ADD g face');
+	said($other, 'BEGIN; SELECT pg_current_xact_id()');
+	app(q{UPDATE busy SET g = 'a'});
+	said($other, swap_of('shop.face') . 'COMMIT');
+	ingest();
+	same('SELECT DISTINCT g FROM busy', 'a swap reaches a new column although its transaction began before the writer');
+	$other->quit;
+	app('DROP TABLE dice, busy');
+	ingest();
+	return sql('DROP FOREIGN TABLE dice, busy');
 }
 
 sub dimensions
@@ -676,7 +718,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&dimensions, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&doubted_values, \&dimensions, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }

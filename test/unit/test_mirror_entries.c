@@ -1,0 +1,65 @@
+/* Which writers a copy awaits, and which of their values a mirror doubts. */
+#include "mirror/entries.h"
+
+#include "unit/lib/runner.h"
+
+#define TEXTS(...)                                                           \
+	((BfSourceTexts){sizeof((const char *[]){__VA_ARGS__}) / sizeof(char *), \
+					 (const char *[]){__VA_ARGS__}})
+
+static BfSourceColumn
+enum_of(BfSourceTexts parts, BfSourceTexts changed)
+{
+	return (BfSourceColumn){.attnum = 1,
+							.typid = 20000,
+							.type_parts = parts,
+							.own_type = {.is_enum = true, .changed = changed}};
+}
+
+TEST(entries_are_awaited_once)
+{
+	BfSourceColumn c = enum_of(TEXTS("1:7:a"), (BfSourceTexts){0});
+	BfSourceLeaf leaf = {.published = "9 9"};
+	const BfSourceShape shape = {.n_columns = 1, .columns = &c, .n_leaves = 1, .leaves = &leaf};
+	BfEntries e = {{0}, &shape, BF_AWAITS_NOTHING};
+	uint32_t room[3][6];
+
+	EXPECT(bf_entries_room(&shape) == 6 && bf_entries_renew(&e, &shape, 50, room[0]).n == 0);
+	e.numbers = bf_entries_renew(&e, NULL, 50, room[0]);
+	EXPECT(e.numbers.n == 4 && !bf_entries_are_open(&e, &leaf));
+	e.awaited = BF_AWAITS_LEAVES;
+	e.numbers = bf_entries_renew(&e, &shape, 60, room[1]);
+	EXPECT(bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 60);
+	bf_entries_close(&e);
+	EXPECT(!bf_entries_are_open(&e, &leaf));
+	e.awaited = BF_AWAITS_ALL;
+	EXPECT(bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 50);
+	/* The ids have wrapped around. */
+	e.numbers = bf_entries_renew(&e, &shape, UINT32_MAX - 5, room[2]);
+	EXPECT(bf_entries_newest(&e) == UINT32_MAX - 5);
+	bf_entries_close(&e);
+	EXPECT(!bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 0);
+}
+
+TEST(entries_doubt_the_labels_that_may_be_reused)
+{
+	BfSourceColumn before = enum_of(TEXTS("1:7:red"), (BfSourceTexts){0});
+	BfSourceColumn c = enum_of(TEXTS("1:7:red", "2:8:a:b", "3:8:x \"y"), TEXTS("a:b", "x \"y"));
+	const BfSourceShape old = {.n_columns = 1, .columns = &before};
+	const BfSourceShape now = {.n_columns = 1, .columns = &c};
+	const BfSourceIds none = {0};
+	uint32_t room[4];
+	BfDoubt d;
+
+	EXPECT(!bf_doubt_of(none, &now, &c, &d) && bf_doubt_of(none, &old, &c, &d));
+	EXPECT(bf_doubt_allows(&d, "a:b", 9) && !bf_doubt_allows(&d, "a:b", 8));
+	EXPECT(bf_doubt_allows(&d, "red", 5) && !bf_doubt_allows(&d, "re", 9));
+	/* In a new column, the order of the ids tells nothing. */
+	EXPECT(bf_doubt_of(none, &(BfSourceShape){0}, &c, &d));
+	EXPECT(bf_doubt_allows(&d, "red", 9) && !bf_doubt_allows(&d, "a:b", 9));
+	EXPECT(bf_doubt_of(bf_entries_renew(&(BfEntries){none, &now}, &old, 20, room), &now, &c, &d));
+	EXPECT(!bf_doubt_allows(&d, "gone", 19) && bf_doubt_allows(&d, "gone", 20));
+	c.n_dims = 1;
+	EXPECT(bf_doubt_allows(&d, "{{red,NULL},{a:b,\"x \\\"y\"}}", 9));
+	EXPECT(!bf_doubt_allows(&d, "{red,\"NULL\"}", 9) && !bf_doubt_allows(&d, "{\"x \\", 9));
+}
