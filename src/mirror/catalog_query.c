@@ -100,11 +100,12 @@ static const char own_types_sql[] =
 	"   WHERE classid = 'pg_type'::regclass AND objid = y.oid AND deptype = 'e'),"
 	"  'labels', (SELECT jsonb_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum"
 	"   WHERE enumtypid = y.oid),"
-	/* The command that makes an enum makes its array type too, whose dependency never changes. */
+	/* The transaction that makes an enum makes its array type too, whose dependency never changes.
+	 */
 	"  'changed', (SELECT jsonb_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum l"
 	"   WHERE enumtypid = y.oid AND NOT EXISTS (SELECT FROM pg_depend d"
 	"    WHERE classid = 'pg_type'::regclass AND objid = y.typarray AND deptype = 'i'"
-	"     AND d.xmin = l.xmin AND d.cmin = l.cmin))) AS own"
+	"     AND d.xmin = l.xmin))) AS own"
 	" FROM pg_type y, (SELECT relnamespace FROM roots JOIN pg_class USING (oid) LIMIT 1) s (home)"
 	" WHERE y.oid >= 16384 AND y.oid IN (SELECT base FROM types)),"
 	"collations AS MATERIALIZED ("

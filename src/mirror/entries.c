@@ -185,9 +185,11 @@ is_unaware(BfUnaware u, uint32_t xid)
 static bool
 is_recent(const BfDoubt *d, const char *part, uint32_t xid)
 {
-	return bf_part_label(part) != NULL &&
-		   bf_source_texts_have(d->column->own_type.changed, bf_part_label(part)) &&
-		   (is_unaware(d->of_type, xid) || bf_xid_is_recent(bf_part_xmin(part), xid));
+	const char *label = bf_part_label(part);
+
+	return label != NULL && (bf_xid_is_recent(bf_part_xmin(part), xid) ||
+							 (is_unaware(d->of_type, xid) &&
+							  bf_source_texts_have(d->column->own_type.changed, label)));
 }
 
 /* A label can have taken the name of another one only if both have changed. */

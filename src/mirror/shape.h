@@ -35,7 +35,7 @@ typedef struct BfSourceType
 	const char *extension;
 	bool is_enum;
 	BfSourceTexts labels;  /* in their order */
-	BfSourceTexts changed; /* those that were added or renamed since CREATE TYPE */
+	BfSourceTexts changed; /* those that a later transaction than its maker has added or renamed */
 } BfSourceType;
 
 /* Texts that it lacks are empty. */

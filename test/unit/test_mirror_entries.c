@@ -53,11 +53,13 @@ TEST(entries_doubt_the_labels_that_may_be_reused)
 
 	EXPECT(!bf_doubt_of(none, &now, &c, &d) && bf_doubt_of(none, &old, &c, &d));
 	EXPECT(bf_doubt_allows(&d, "a:b", 9) && !bf_doubt_allows(&d, "a:b", 8));
-	EXPECT(bf_doubt_allows(&d, "red", 5) && !bf_doubt_allows(&d, "re", 9));
+	EXPECT(bf_doubt_allows(&d, "red", 8) && !bf_doubt_allows(&d, "re", 9));
 	/* In a new column, the order of the ids tells nothing. */
 	EXPECT(bf_doubt_of(none, &(BfSourceShape){0}, &c, &d));
 	EXPECT(bf_doubt_allows(&d, "red", 9) && !bf_doubt_allows(&d, "a:b", 9));
-	EXPECT(bf_doubt_of(bf_entries_renew(&(BfEntries){none, &now}, &old, 20, room), &now, &c, &d));
+	EXPECT(
+		bf_doubt_of(bf_entries_renew(&(BfEntries){none, &now, BF_AWAITS_NOTHING}, &old, 20, room),
+					&now, &c, &d));
 	EXPECT(!bf_doubt_allows(&d, "gone", 19) && bf_doubt_allows(&d, "gone", 20));
 	c.n_dims = 1;
 	EXPECT(bf_doubt_allows(&d, "{{red,NULL},{a:b,\"x \\\"y\"}}", 9));
