@@ -2,7 +2,8 @@
  * pg/ingest/capture/singles.c: see singles.h.
  *
  * Release 0.3 stored a shape as three arrays. They are still written, because the extension may
- * not be updated yet. A file node of 0 in them says that the mirror needs a copy.
+ * not be updated yet. A file node of 0 in them says that the mirror needs a copy, and a 1 after it
+ * that its slot was lost.
  */
 #include "pg/ingest/capture/singles.h"
 
@@ -80,7 +81,10 @@ read_arrays(Row *r)
 	}
 	for (int i = 0; i < shape->n_leaves; i++)
 		if (!OidIsValid(shape->leaves[i].filenode))
+		{
 			r->mirror.state = BIFANG_MIRROR_OUTDATED;
+			r->mirror.has.by_names = shape->leaves[i].toast_filenode == 1;
+		}
 	r->mirror.leaves = bifang_shape_leaf_oids(shape);
 	if (r->mirror.has.stored == 0)
 		r->mirror.has.shape = shape;
@@ -90,8 +94,9 @@ static void
 write_arrays(Row *r)
 {
 	const BfSourceShape *shape = bifang_mirror_shape(&r->mirror);
-	char *leaves = bifang_mirror_lacks_rows(&r->mirror) ? psprintf("{%u,0,0}", r->mirror.source)
-														: BIFANG_TEXT(bf_leaves_array, shape);
+	char *leaves = bifang_mirror_lacks_rows(&r->mirror)
+					   ? psprintf("{%u,0,%d}", r->mirror.source, r->mirror.has.by_names)
+					   : BIFANG_TEXT(bf_leaves_array, shape);
 
 	for (int i = 0; i < shape->n_columns; i++)
 		r->names = lappend(r->names, makeString(pstrdup(shape->columns[i].name)));
