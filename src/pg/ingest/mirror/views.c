@@ -104,6 +104,7 @@ typedef struct Uses
 {
 	List *calls; /* the functions that are not built in, once for each call or operator */
 	List *types; /* the family of each column that the view uses, and its modifier if no text */
+	Index reach; /* the sum of the levels that its columns reach out of their subqueries */
 } Uses;
 
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
@@ -129,6 +130,8 @@ find_uses(Node *node, void *arg)
 
 	if (node == NULL)
 		return false;
+	if (IsA(node, Var))
+		uses->reach += ((Var *) node)->varlevelsup;
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
 	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref) ||
@@ -371,6 +374,11 @@ attach(Oid relid, Parsing p)
 	error_context_stack = &context;
 	query = parse_somehow(p);
 	(void) find_uses((Node *) query, &uses);
+	/* The text of a view cannot qualify a column that a join has merged. */
+	if (uses.reach < p.definition->uses.reach)
+		ereport(ERROR,
+				(errcode(ERRCODE_AMBIGUOUS_COLUMN),
+				 errmsg("a subquery of the view would read a newer column of the same name")));
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		if (!entry->resjunk)
 			retype(view, entry->resno, (Node *) entry->expr);
