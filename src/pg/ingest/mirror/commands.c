@@ -32,9 +32,11 @@
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
+#include "pg/table/binding.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 
@@ -61,15 +63,18 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 										 : getExtensionOfObject(TypeRelationId, inner));
 		inner = type->typtype == TYPTYPE_DOMAIN ? type->typbasetype : get_element_type(inner);
 		if (type->typtype != TYPTYPE_DOMAIN && OidIsValid(inner))
-			c.n_dims = Max(att->attndims, 1);
+			c.n_dims = 1;
 		ReleaseSysCache(tuple);
 	}
+	if (found && c.n_dims > 0)
+		c.n_dims = Max(bifang_column_dimensions(att, bifang_work_snapshot()), 1);
 	*out = bifang_builtin_type(set, &c);
 	/* Only a domain is in the way. */
 	if (object.classId == TypeRelationId && get_typtype(object.objectId) == TYPTYPE_DOMAIN &&
 		(type_is_enum(c.base) || OidIsValid(getExtensionOfObject(TypeRelationId, c.base))))
 		*out = (BifangColumnType){.typid = c.n_dims > 0 ? get_array_type(c.base) : c.base,
 								  .typmod = c.base_typmod,
+								  .n_dims = c.n_dims,
 								  .collation = c.collation};
 	return found && get_typtype(c.base) != TYPTYPE_COMPOSITE;
 }
@@ -119,18 +124,31 @@ source_of(BifangMirror *m, Form_pg_attribute att)
 {
 	const BfSourceShape *shape = bifang_mirror_shape(m);
 
-	return shape->relid == m->source ? bf_shape_source_of(shape, att->attnum)
-									 : bf_shape_column_named(shape, NameStr(att->attname));
+	if (shape->relid == m->source)
+		return bf_shape_source_of(shape, att->attnum);
+	bifang_foreach_int (field, m->has.fields)
+		if (field > 0 && field == bifang_field_of_column(m->target, att->attnum))
+			return &shape->columns[foreach_current_index(field)];
+	return m->has.fields == NIL ? bf_shape_column_named(shape, NameStr(att->attname)) : NULL;
 }
 
-/* With `returns`, a single mirror's column that has had its source's type follows the source again
- * at the next ingest. The values have their new types in the lake already. */
+static bool
+cascades(const Node *command)
+{
+	return IsA(command, DropStmt) ? ((const DropStmt *) command)->behavior == DROP_CASCADE
+								  : IsA(command, DropOwnedStmt) &&
+										((const DropOwnedStmt *) command)->behavior == DROP_CASCADE;
+}
+
+/* If the type is dropped, a single mirror's column that has had its source's type follows the
+ * source again at the next ingest. The values have their new types in the lake already. CASCADE
+ * takes the columns that have no source. */
 static void
-release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bool returns)
+release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, const Node *command)
 {
 	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
-	const bool follows =
-		returns && bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
+	const bool follows = !IsA(command, AlterDomainStmt) &&
+						 bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
 	BifangIdentitySwitch before;
 	HeapTuple tuple;
 
@@ -147,6 +165,8 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, bo
 			!without_type(set, att, object, &type))
 			continue;
 		source = follows ? source_of(m, att) : NULL;
+		if (cascades(command) && source == NULL && !list_member_int(m->has.targets, attnum))
+			continue;
 		if (source != NULL && (bifang_type_was_of_source(m, source, att->atttypid) ||
 							   source->base == bifang_element_of(att->atttypid)))
 		{
@@ -181,16 +201,16 @@ owned_type(TypeName *name)
 }
 
 static void
-release_type(TypeName *name, bool returns)
+release_type(TypeName *name, const Node *command)
 {
 	const Oid typid = owned_type(name);
 
 	bifang_foreach (BifangMirrorSet, set, OidIsValid(typid) ? bifang_singles() : NIL)
-		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid}, returns);
+		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid}, command);
 }
 
 static void
-release_extensions(const char *query, const char *name)
+release_extensions(const char *query, const char *name, const Node *command)
 {
 	const BifangSpiRows dropped = bifang_spi_internal(query, 1, &name);
 	List *sets = dropped.n > 0 ? bifang_singles() : NIL;
@@ -204,7 +224,7 @@ release_extensions(const char *query, const char *name)
 				release_in(set, m,
 						   (ObjectAddress){ExtensionRelationId,
 										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
-						   true);
+						   command);
 }
 
 static void
@@ -214,15 +234,15 @@ release_dropped_extensions(const Node *command)
 
 	bifang_foreach (RoleSpec, role,
 					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
-		release_extensions(BF_EXTENSIONS_OWNED_SQL, psprintf("%u", get_rolespec_oid(role, true)));
+		release_extensions(BF_EXTENSIONS_OWNED_SQL, psprintf("%u", get_rolespec_oid(role, true)),
+						   command);
 	if (!IsA(command, DropStmt))
 		return;
 	bifang_foreach (String, name, drop->removeType == OBJECT_EXTENSION ? drop->objects : NIL)
-		release_extensions(BF_EXTENSIONS_NAMED_SQL, strVal(name));
-	bifang_foreach (
-		String, name,
-		drop->removeType == OBJECT_SCHEMA && drop->behavior == DROP_CASCADE ? drop->objects : NIL)
-		release_extensions(BF_EXTENSIONS_IN_SCHEMA_SQL, strVal(name));
+		release_extensions(BF_EXTENSIONS_NAMED_SQL, strVal(name), command);
+	bifang_foreach (String, name,
+					drop->removeType == OBJECT_SCHEMA && cascades(command) ? drop->objects : NIL)
+		release_extensions(BF_EXTENSIONS_IN_SCHEMA_SQL, strVal(name), command);
 }
 
 static void
@@ -235,11 +255,11 @@ release_types(const Node *command)
 	if (IsA(command, AlterEnumStmt) && labels->oldVal != NULL)
 		bifang_enum_relabel_singles(owned_type(makeTypeNameFromNameList(labels->typeName)), labels);
 	else if (IsA(command, AlterDomainStmt) && (domain->subtype == 'C' || domain->subtype == 'O'))
-		release_type(makeTypeNameFromNameList(domain->typeName), false);
+		release_type(makeTypeNameFromNameList(domain->typeName), command);
 	else if (IsA(command, DropStmt) &&
 			 (drop->removeType == OBJECT_TYPE || drop->removeType == OBJECT_DOMAIN))
 		bifang_foreach (TypeName, name, drop->objects)
-			release_type(name, true);
+			release_type(name, command);
 	else if (!bifang_drops_extension(command))
 		release_dropped_extensions(command);
 }

@@ -19,8 +19,10 @@ $node->safe_psql('postgres', q{CREATE EXTENSION citext; CREATE EXTENSION ltree; 
 	CREATE TABLE src (id int PRIMARY KEY, p price, c citext, g grade, chosen price, b text COLLATE bytes, l ltree); INSERT INTO src VALUES (1, 1.23, 'x', 'a', 1.23), (2, 1, 'X', 'b', 1);
 	CREATE FOREIGN TABLE m (id int, p price, c citext, g grade, chosen rounded, b text COLLATE bytes, l citext) SERVER lake OPTIONS (primary_key 'id'); SELECT bifang.create_mirror('src', 'm');
 	CREATE TABLE s.cases AS SELECT 'open'::state AS s; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
-$node->safe_psql('postgres', q{CREATE TYPE tier AS ENUM ('b', 'a'); CREATE TABLE grid (gap int, id int PRIMARY KEY, t tier, g int[][]); INSERT INTO grid VALUES (0, 1, 'a'), (0, 2, 'b');
-	SELECT bifang.create_mirror('grid', 'of_grid', 'lake'); ALTER TABLE grid DROP gap; SELECT bifang.ingest('of_grid'); ALTER FOREIGN TABLE of_grid OPTIONS (ADD bad_values 'null')});
+$node->safe_psql('postgres', q{CREATE TYPE tier AS ENUM ('b', 'a'); CREATE TABLE grid (gap int, id int PRIMARY KEY, t tier, g int[][], ts tier[][]); INSERT INTO grid VALUES (0, 1, 'a'), (0, 2, 'b');
+	SELECT bifang.create_mirror('grid', 'of_grid', 'lake'); ALTER TABLE grid DROP gap; SELECT bifang.ingest('of_grid'); ALTER FOREIGN TABLE of_grid OPTIONS (ADD bad_values 'null'); ALTER FOREIGN TABLE of_grid RENAME t TO renamed});
+$node->safe_psql('postgres', q{CREATE TYPE tier2 AS ENUM ('open'); CREATE TABLE bills (s tier2, junk int, billing text, shipping text); ALTER TABLE bills REPLICA IDENTITY FULL; INSERT INTO bills VALUES ('open', 0, 'bill', 'ship');
+	SELECT bifang.create_mirror('bills', 'of_bills', 'lake'); ALTER TABLE bills DROP junk; SELECT bifang.ingest('of_bills')});
 
 # Nothing may write between the start and the ingest, so the catalogs have nothing left to prune.
 $node->safe_psql('postgres', q{INSERT INTO s.cases VALUES ('done'); VACUUM FREEZE});
@@ -36,9 +38,14 @@ restored(q{DROP DATABASE postgres; SELECT bifang.adopt(); ALTER TYPE grade RENAM
 	SELECT bifang.ingest('m')});
 is(restored('SELECT max(p), count(DISTINCT c), max(g), pg_typeof(max(g)), collation for (max(b)) FROM m'), '1.2345|2|b|grade|"POSIX"', 'a single mirror follows what replaces a domain, citext, an enum and a collation');
 is(restored('SELECT pg_typeof(chosen), chosen, pg_typeof(l) FROM m WHERE id = 1'), 'rounded|1.2|citext', 'but keeps the types that its owner has chosen');
-restored(q{CREATE TYPE level AS ENUM ('b', 'a'); ALTER TABLE grid ALTER t TYPE level USING t::text::level; DROP TYPE tier; UPDATE grid SET g = '{{1},{2}}'; SELECT bifang.ingest('of_grid')});
-is(restored('SELECT max(t) FROM of_grid'), 'a', 'a dump closes the gaps between the numbers of columns, and they still get new types');
+restored(q{CREATE TYPE level AS ENUM ('b', 'a'); ALTER TABLE grid ALTER t TYPE level USING t::text::level, DROP ts; DROP TYPE tier; UPDATE grid SET g = '{{1},{2}}'; SELECT bifang.ingest('of_grid')});
+is(restored('SELECT max(renamed) FROM of_grid'), 'a', 'a dump closes the gaps between the numbers of columns, and they still get new types');
 is(restored('SELECT DISTINCT g FROM of_grid'), '{{1},{2}}', 'arrays keep the dimensions that a dump leaves out');
+
+# This is what a worker stores if it makes the new slot, and a writer delays the copy.
+restored(q{SELECT pg_create_logical_replication_slot(slot_name || '_2', 'bifang_fdw') FROM bifang.mirror WHERE target = 'of_bills'::regclass;
+	UPDATE bifang.mirror m SET slot_name = s.slot_name, applied_lsn = confirmed_flush_lsn, leaves = ARRAY[source::oid::bigint, 0, 1] FROM pg_replication_slots s WHERE s.slot_name = m.slot_name || '_2'});
+is(restored(q{SELECT FROM bifang.ingest('of_bills'); SELECT billing, shipping FROM of_bills}), 'bill|ship', 'a later copy still knows of the restore');
 
 restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; ALTER TYPE state ADD VALUE 'open'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
 like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*has\ other\ labels/sx, 'a label that is renamed meanwhile leads to a warning');
