@@ -21,6 +21,8 @@
 
 #define READ_MS 1000
 #define DESCRIBE_MS 2000 /* how often an idle source's catalog is read again */
+/* A job of the pool waits so long for each transaction that a new slot awaits. */
+#define JOB_RENEWAL_TIMEOUT "5s"
 
 /* ---- the slot ---- */
 
@@ -68,6 +70,8 @@ renew_slot(BifangRun *r, const char *problem)
 		bifang_capture_set("lock_timeout", "0");
 		PopActiveSnapshot(); /* CREATE INDEX CONCURRENTLY would wait with the slot */
 	}
+	else if (r->patience_ms >= 0)
+		bifang_capture_set("lock_timeout", JOB_RENEWAL_TIMEOUT);
 	(void) bifang_set_lock(bifang_set_id(set), BIFANG_SET_RENEWAL, true);
 	r->upstream->calls->create_slot(r->upstream, set);
 	if (r->runner == BIFANG_RUNNER_FOLLOWER)
@@ -206,13 +210,16 @@ is_moving(const BifangRun *r, const BifangSourceTables *before, BifangMirror *m)
 }
 
 /* Changes that are still to come with the former columns could be taken for those of later ones. A
- * table that this transaction has altered has no other writers. */
+ * leaf that this transaction has altered has no other writers. */
 static void
 follow(BifangRun *r, BifangMirror *m)
 {
 	const int n_columns = list_length(m->has.targets);
+	bool has_writers = false;
 
-	if (!m->ends && !bifang_table_is_altered(m->source) && bifang_writers_need_commit(r, m))
+	bifang_foreach_oid (leaf, r->runner == BIFANG_RUNNER_CALLER && !m->ends ? m->leaves : NIL)
+		has_writers |= !bifang_table_is_altered(leaf);
+	if (has_writers && bifang_writers_need_commit(r, m))
 	{
 		bifang_copy_later(r->set, m);
 		return;

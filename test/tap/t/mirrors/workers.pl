@@ -140,6 +140,23 @@ sub given_publication
 	return is(app(q{SELECT count(*) FROM pg_publication; SELECT relreplident FROM pg_class WHERE relname = 'secret'}), "2\nd", 'and is left as it was');
 }
 
+# At any moment a transaction runs that has most of a second ahead.
+sub busy_slot
+{
+	my $script = PostgreSQL::Test::Utils::tempdir() . '/slow.sql';
+
+	append_to_file($script, "SELECT pg_current_xact_id(), pg_sleep(1)\n");
+	sql('CREATE TABLE lone (id int PRIMARY KEY)');
+	sql(q{SELECT bifang.create_mirror('lone', 'of_lone', 'lake')});
+	my $pgbench = pgbench(qw(-n -c 12 -R 10 -T 600 -f), $script);
+
+	await(q{SELECT count(*) > 3 FROM pg_stat_activity WHERE wait_event = 'PgSleep'});
+	await(q{SELECT count(pg_drop_replication_slot(slot_name)) = 1 FROM bifang.mirror JOIN pg_replication_slots USING (slot_name) WHERE NOT active});
+	sql('INSERT INTO lone VALUES (1)');
+	ok(await('SELECT count(*) = 1 FROM of_lone'), 'a single mirror gets a new slot beside overlapping transactions');
+	return $pgbench->kill_kill;
+}
+
 sub failover
 {
 	my $has_slots = $source->safe_psql('postgres', 'SHOW server_version_num') >= 170_000;
@@ -172,7 +189,7 @@ for my $each (qw(local remote))
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, $arguments) = source_of($lake, $kind, %settings);
-	$_->() for \&one_moment, \&large_copies, \&idle_slot, $kind eq 'remote' ? (\&copy_of_cluster, \&given_publication, \&failover) : ();
+	$_->() for \&one_moment, \&large_copies, \&idle_slot, $kind eq 'remote' ? (\&copy_of_cluster, \&given_publication, \&failover) : \&busy_slot;
 	$lake->stop;
 }
 done_testing();
