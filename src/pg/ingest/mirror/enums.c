@@ -4,6 +4,7 @@
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/htup_details.h"
+#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/objectaddress.h"
 #include "catalog/pg_depend.h"
@@ -169,12 +170,23 @@ give_name(Oid typid, Oid label, const char *to)
 	return true;
 }
 
+static bool
+is_new_table(Oid relid)
+{
+	Relation rel = bifang_table_is_altered(relid) ? table_open(relid, NoLock) : NULL;
+	const bool is_new = rel != NULL && rel->rd_createSubid != InvalidSubTransactionId;
+
+	if (rel != NULL)
+		table_close(rel, NoLock);
+	return is_new;
+}
+
 /* A mirror that this transaction has made is not stored yet. */
 static bool
 is_other_table(Oid relid)
 {
 	return bifang_table_is_ours(relid) && !bifang_is_mirror(relid) &&
-		   !bifang_is_staging_table(relid) && !bifang_table_is_altered(relid);
+		   !bifang_is_staging_table(relid) && !is_new_table(relid);
 }
 
 /* The comment gets the new names at once, or the next call would swap them back. */

@@ -271,6 +271,7 @@ warn_of_last_changes(void *arg)
 			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",
 					name),
 			 errhint("That is so after a TRUNCATE that the publication leaves out.")));
+	bifang_exclude_check_ended(f->run->set, f->mirror);
 	ereport(WARNING, (errmsg("mirror \"%s\" lost its source", name),
 					  errhint("Until a table takes that name again, the mirror does not show a "
 							  "change of types or partitions that came just before.")));

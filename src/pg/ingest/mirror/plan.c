@@ -77,6 +77,19 @@ had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old
 		   old->own_type.extension[0] == '\0' && !bifang_type_is_made_of_others(c);
 }
 
+/* A dump and LIKE declare an array with one dimension, whatever it had. */
+static bool
+keeps_dimensions(const Planning *p, const BfSourceColumn *old, const BfSourceColumn *c)
+{
+	if (old != NULL && old->n_dims > 1 && p->old != p->stored)
+		ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" keeps its dimensions, although "
+								 "its source declares one",
+								 c->name, get_rel_name(p->mirror->target)),
+						  errhint("If the arrays have one dimension now, drop the mirror, which is "
+								  "then made again.")));
+	return old != NULL && (old->n_dims == 1 || p->old != p->stored);
+}
+
 /* Nothing tells whether the owner has chosen text for a composite type that is gone. */
 static bool
 has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColumnType had)
@@ -121,9 +134,9 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		had.typid == c->typid && had.typmod == c->typmod)
 		return;
 	wanted = bifang_mirror_type(p->set, c, is_key, had.typid);
-	/* A dump and LIKE declare an array with one dimension, whatever it had. */
-	if (wanted.n_dims == 1 && old != NULL && (old->n_dims == 1 || p->old != p->stored))
-		wanted.n_dims = Max(had.n_dims, 1);
+	if (wanted.n_dims == 1 && had.n_dims > 1 && wanted.typid == had.typid &&
+		keeps_dimensions(p, old, c))
+		wanted.n_dims = had.n_dims;
 	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
 	if (is_same_type(p, wanted, had) && !follows_collation(p, had, old, c))
 		return;

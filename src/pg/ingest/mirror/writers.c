@@ -18,6 +18,7 @@
 #include "mirror/transactions.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/mirror/staging.h"
 #include "pg/server/lists.h"
 
 #define LOOK_MS 10
@@ -32,12 +33,13 @@ typedef struct Waiting
 } Waiting;
 
 /* The entries of a mirror that is due for a copy. The other leaves go on under doubts while new
- * ones are copied, and a copier began after the wait. Before its update, the extension stores no
- * entries, so writers could delay a copy for ever. */
+ * ones are copied, and a copy in steps began after the wait. Before its update, the extension
+ * stores no entries, so writers could delay a copy for ever. */
 static BfEntries
 entries_of(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape)
 {
-	const bool awaits_types = m->has.pending == NIL && r->runner != BIFANG_RUNNER_COPIER &&
+	const bool awaits_types = m->has.pending == NIL &&
+							  (r->runner != BIFANG_RUNNER_COPIER || bifang_staging_of(m) == NULL) &&
 							  bifang_release_is_reached(BIFANG_RELEASE_0_5);
 
 	return (BfEntries){bifang_source_ids(m->entries), shape,
@@ -90,7 +92,8 @@ renew(Waiting *w, BifangMirror *m, BfEntries *e)
 void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
 {
-	if (bf_shape_has_new_parts(bifang_mirror_shape(m), shape))
+	if (bf_shape_has_new_parts(bifang_mirror_shape(m), shape) &&
+		bifang_release_is_reached(BIFANG_RELEASE_0_5))
 		renew(&(Waiting){r}, m, &(BfEntries){bifang_source_ids(m->entries), shape});
 }
 

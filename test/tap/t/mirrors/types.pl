@@ -164,6 +164,10 @@ sub views
 	app('ALTER TABLE orders ADD added text, ALTER code TYPE varchar(20)');
 	ingest();
 	gives(sql('TABLE joined; DROP VIEW joined'), 'Ada', 'a view keeps its columns when one round adds a column and changes a type');
+	sql('CREATE VIEW counted AS SELECT (SELECT count(*) FROM orders WHERE k = n) FROM (SELECT 1 AS n) a FULL JOIN (SELECT 1 AS n) b USING (n)');
+	app('ALTER TABLE orders ADD n int, ALTER code TYPE varchar(30)');
+	ingest();
+	like(troubles_of_mirrors() . sql('TABLE counted; DROP VIEW counted'), qr/newer\ column.*1\z/sx, 'the mirror stops if a new column would capture a name in a view');
 	app('DROP TABLE va, vb, orders, buyers');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb, orders, buyers');
@@ -274,7 +278,7 @@ sub reused_names
 	ingest();
 	sql(q{CREATE FOREIGN TABLE public.mine (s former) SERVER lake});
 	app(q{ALTER TYPE former RENAME VALUE 'legacy' TO 'old'});
-	ingest();
+	sql(q{BEGIN; ALTER FOREIGN TABLE mine ADD n int; SELECT bifang.ingest_schema('copy'); COMMIT});
 	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id; SELECT pg_typeof((NULL::bare).s)}, 'two enums do not share a copy when one takes the name of the other');
 	like(warnings_of('cases'), qr/"mine"\ keeps\ the\ former\ name/x, "$kind: a warning names another lake table that has a renamed label");
 	app('CREATE TABLE zone (s former)');
@@ -338,11 +342,12 @@ sub open_writers
 		said($writer, q{INSERT INTO shop.jobs VALUES (8, 'b')});
 		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
 		same('SELECT p FROM jobs WHERE id = 8', 'or writes after an ingest in the transaction of the rename');
-		app('CREATE TABLE late (id int PRIMARY KEY)');
+		app('CREATE TABLE late (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE late1 PARTITION OF late FOR VALUES IN (1)');
 		ingest();
 		app('ALTER TABLE late ADD p phase');
-		sql(q{BEGIN; ALTER TYPE shop.phase RENAME VALUE 'c' TO 'e'; SELECT bifang.ingest_schema('copy')});
-		said($writer, q{INSERT INTO shop.late VALUES (1, 'c')});
+		said($writer, q{INSERT INTO shop.late1 VALUES (1, 'c'); DELETE FROM shop.late1});
+		sql(q{BEGIN; CREATE TABLE shop.late2 PARTITION OF shop.late FOR VALUES IN (2); ALTER TYPE shop.phase RENAME VALUE 'c' TO 'e'; SELECT bifang.ingest_schema('copy')});
+		said($writer, q{INSERT INTO shop.late1 VALUES (1, 'c')});
 		sql(q{COMMIT; SELECT bifang.ingest_schema('copy')});
 		same('TABLE late', 'also into a column that is new to its mirror');
 		said($writer, q{INSERT INTO shop.jobs (id, s) VALUES (20, '(1,2)')});
@@ -376,8 +381,9 @@ sub doubted_values
 	ingest();
 	said($other, 'COMMIT');
 	gives(ingest(), 1, 'a new label needs no copy beside an open writer of a composite value and a quoted label');
-	app(q{BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag; UPDATE busy SET f = 'on' WHERE id = 1; COMMIT});
-	gives(ingest(), 1, 'nor does a new column that the maker of its enum fills');
+	app(q{BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag; COMMIT; UPDATE busy SET f = 'on' WHERE id = 1});
+	gives(ingest(), 1, 'nor does a new column of a new enum');
+	gives(app(q{BEGIN; ALTER TYPE flag RENAME VALUE 'on' TO 'up'; ROLLBACK}) . sql(q{SELECT bifang.verify_mirror('busy')}), q{}, 'a rename that is rolled back changes nothing');
 	app(q{ALTER TABLE dice ADD f face DEFAULT 'a'; DELETE FROM dice;} . swap_of('face') . q{INSERT INTO dice VALUES (1, 'a')});
 	ingest();
 	same('TABLE dice', 'a removed row with a former label cancels no new one');
@@ -404,6 +410,10 @@ sub dimensions
 		ingest();
 		same('TABLE grid ORDER BY 1', 'arrays keep their dimensions after a swap with a table that LIKE has made');
 	}
+	like(warnings_of('grid'), qr/keeps\ its\ dimensions/x, "$kind: with a warning");
+	app(q{ALTER TABLE grid ALTER g TYPE text[] USING '{a}'});
+	ingest();
+	same('TABLE grid ORDER BY 1', 'until they get another type');
 	app('DROP TABLE grid');
 	ingest();
 	return sql('DROP FOREIGN TABLE grid');
@@ -577,7 +587,9 @@ sub single_replaced_enum
 	gives(sql(qq{SELECT FROM bifang.ingest('of_staff'); $query; SELECT max(n) FROM of_staff}), "1\n2\n2\n10", 'and follows the new types');
 	app('ALTER TABLE staff DROP r');
 	sql(q{SELECT FROM bifang.ingest('of_staff'); DROP VIEW chiefs; CREATE VIEW public.ranks AS SELECT r FROM of_staff});
-	gives(app('DROP TYPE rank'), q{}, 'a column that only a view has kept does not keep its enum');
+	sql('CREATE MATERIALIZED VIEW public.stored_ranks AS TABLE ranks');
+	gives(app('BEGIN; RESET ROLE; DROP TYPE rank CASCADE; ROLLBACK') . sql('DROP MATERIALIZED VIEW stored_ranks'), q{}, 'CASCADE takes a column that only views have kept');
+	gives(app('DROP TYPE rank'), q{}, 'and without it, such a column does not keep its enum');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
