@@ -103,7 +103,8 @@ bifang_views_on(Oid relid)
 typedef struct Uses
 {
 	List *calls; /* the functions that are not built in, once for each call or operator */
-	List *types; /* the family of each column that the view uses, and its modifier if no text */
+	List *types; /* the family of each column and constant that the view uses, and its modifier if
+					no text */
 	Index reach; /* the sum of the levels that its columns reach out of their subqueries */
 } Uses;
 
@@ -135,7 +136,7 @@ find_uses(Node *node, void *arg)
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
 	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref) ||
-		IsA(node, FieldSelect))
+		IsA(node, FieldSelect) || IsA(node, Const))
 		uses->types = lappend_oid(
 			lappend_oid(uses->types, bifang_type_family(exprType(node))),
 			(Oid) (bifang_type_family(exprType(node)) == TEXTOID ? -1 : exprTypmod(node)));
@@ -239,11 +240,20 @@ depend_on_types(Oid relid, const Query *query)
 	}
 }
 
+/* Which constants get other types, in the order of the attempts. */
+typedef enum Constants
+{
+	CONSTANTS_KEPT,
+	CONSTANTS_OF_ENUMS,
+	CONSTANTS_OF_ENUMS_BY_PLACE, /* a former enum may still have other columns */
+	CONSTANTS_ALL
+} Constants;
+
 typedef struct Parsing
 {
 	const Definition *definition;
 	int path;
-	bool keeps_constants;
+	Constants constants;
 	const List *retyped;
 	Query *query;
 } Parsing;
@@ -262,10 +272,12 @@ retype_constant(TypeCast *cast, const Parsing *p)
 	for (int i = 0; i < list_length(p->retyped); i += 2)
 		if (bifang_element_of(list_nth_oid(p->retyped, i)) == element)
 			now = list_append_unique_oid(now, bifang_element_of(list_nth_oid(p->retyped, i + 1)));
-	if (now == NIL || IsA(value, Integer) || IsA(value, Float))
+	if (now == NIL || IsA(value, Integer) || IsA(value, Float) ||
+		(!type_is_enum(element) && p->constants != CONSTANTS_ALL))
 		return;
 	typid = element != typid ? get_array_type(linitial_oid(now)) : linitial_oid(now);
-	if (!type_is_enum(element) || list_length(now) > 1)
+	if (!type_is_enum(element) || list_length(now) > 1 ||
+		p->constants == CONSTANTS_OF_ENUMS_BY_PLACE)
 		typid = UNKNOWNOID;
 	bifang_foreach (FormData_pg_type, t,
 					bifang_system_rows(TypeRelationId, TypeOidIndexId, Anum_pg_type_oid, typid))
@@ -340,7 +352,7 @@ parse(void *arg)
 	RawStmt *raw = linitial(raw_parser(text, RAW_PARSE_DEFAULT));
 
 	bifang_capture_set("search_path", p->definition->paths[p->path]);
-	if (!p->keeps_constants)
+	if (p->constants != CONSTANTS_KEPT)
 		(void) retype_constants(raw->stmt, p);
 	p->query = parse_analyze_fixedparams(raw, text, NULL, 0, NULL);
 	check_calls(p);
@@ -350,14 +362,14 @@ parse(void *arg)
 static Query *
 parse_somehow(Parsing p)
 {
-	for (;; p.keeps_constants = false)
+	for (;; p.constants++)
 	{
 		ErrorData *error = NULL;
 
 		for (p.path = 0; p.path < lengthof(p.definition->paths); p.path++)
 			if ((error = bifang_attempt(parse, &p)) == NULL)
 				return p.query;
-		if (!p.keeps_constants)
+		if (p.constants == CONSTANTS_ALL)
 			ReThrowError(error);
 	}
 }
@@ -402,6 +414,6 @@ bifang_views_attach(const List *views, const List *definitions, const List *rety
 					const BifangPlan *p)
 {
 	bifang_foreach_oid (view, views)
-		attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0, !p->types_go,
-							   retyped});
+		attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0,
+							   p->types_go ? CONSTANTS_ALL : CONSTANTS_KEPT, retyped});
 }
