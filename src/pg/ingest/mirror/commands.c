@@ -165,7 +165,8 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 			!without_type(set, att, object, &type))
 			continue;
 		source = follows ? source_of(m, att) : NULL;
-		if (cascades(command) && source == NULL && !list_member_int(m->has.targets, attnum))
+		if (cascades(command) && m->has.fields != NIL &&
+			!list_member_int(m->has.fields, bifang_field_of_column(m->target, attnum)))
 			continue;
 		if (source != NULL && (bifang_type_was_of_source(m, source, att->atttypid) ||
 							   source->base == bifang_element_of(att->atttypid)))

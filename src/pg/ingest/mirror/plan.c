@@ -306,6 +306,16 @@ remember_left_out(Planning *p, const char *name)
 		p->plan->left_out = list_append_unique(p->plan->left_out, makeString(pstrdup(name)));
 }
 
+/* CASCADE may have taken a single mirror's column with a type or a collation that its source has
+ * left. */
+static bool
+went_with_type(const Planning *p, const BfSourceColumn *old)
+{
+	return p->keeps_definition && old->target > 0 && !p->mirror->has.by_names &&
+		   (!get_typisdefined(old->typid) ||
+			(OidIsValid(old->collation) && get_collation_name(old->collation) == NULL));
+}
+
 /* The choice outlives the source's column. One that both tables have dropped was not left out,
  * unless the source has only replaced it. DROP TYPE takes the columns of both tables. */
 static void
@@ -320,7 +330,9 @@ find_left_out(Planning *p)
 
 		if (old->target == BIFANG_TARGET_ADMITTED || column_at(p, old->target) != NULL)
 			continue;
-		if (c != NULL)
+		if (c != NULL && went_with_type(p, old))
+			p->old->columns[i].target = BIFANG_TARGET_ADMITTED;
+		else if (c != NULL)
 			p->is_partial |= column_named(p, c->name) == NULL;
 		else if (old->target == 0 || (bf_shape_column_named(now, old->name) != NULL &&
 									  (!p->keeps_definition || get_typisdefined(old->typid))))
