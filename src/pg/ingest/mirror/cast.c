@@ -15,7 +15,6 @@
 #include "parser/parse_collate.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 
 #include "mirror/change.h"
 #include "pg/dml/apply/key_values.h"
@@ -297,21 +296,14 @@ static void
 map_value(const BifangRowCast *cast, const Column *c, NullableDatum *v)
 {
 	static List *told = NIL;
-	const Oid relid = RelationGetRelid(cast->keys.rel);
 
 	if (c < cast->columns + cast->keys.n && bifang_value_is_limit(c->limits, v->value) &&
-		!list_member_oid(told, relid))
-	{
-		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
-
-		told = lappend_oid(told, relid);
-		MemoryContextSwitchTo(caller);
+		bifang_is_first_time(&told, RelationGetRelid(cast->keys.rel)))
 		ereport(WARNING,
 				(errmsg("key column \"%s\" of a mirror has the value that stands for infinity too",
 						c->name),
 				 errhint("With bad_values 'limit', two rows become one if only that tells their "
 						 "keys apart.")));
-	}
 	v->value = bifang_value_map(c->limits, v->value, &v->isnull);
 }
 

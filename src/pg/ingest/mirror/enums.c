@@ -233,6 +233,17 @@ warn_of_other_labels(Oid typid, const BfSourceColumn *c, bool is_restored)
 				 errhint("If a label was renamed, views and kept rows have its former name.")));
 }
 
+static void
+warn_of_lost_comment(Oid typid)
+{
+	if (type_is_enum(typid) && !bifang_enum_is_copy(typid) &&
+		bifang_columns_of_type(typid, bifang_is_mirror) != NIL)
+		ereport(WARNING,
+				(errmsg("mirrors leave enum %s, which lacks the comment of a copy",
+						format_type_be(typid)),
+				 errhint("The mirrors of dropped tables keep it, and get no renamed labels.")));
+}
+
 /* Each label goes before the next one, which exists by then. */
 static void
 add_labels(Oid typid, BfSourceTexts labels)
@@ -312,6 +323,7 @@ bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restor
 	has_renamed = bifang_enum_is_copy(typid) && bifang_enum_follow(typid, c);
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
+		warn_of_lost_comment(type_named(schema, type->name));
 		bifang_enum_make_room(schema, name);
 		(void) bifang_capture_execute(BIFANG_TEXT(
 			bf_labels_create_sql,

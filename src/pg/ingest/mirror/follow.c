@@ -215,13 +215,9 @@ warn_of_copies(void *arg)
 {
 	static List *told = NIL;
 	const Following *f = arg;
-	MemoryContext caller;
 
-	if (f->run->runner != BIFANG_RUNNER_CALLER && list_member_oid(told, f->mirror->target))
+	if (f->run->runner != BIFANG_RUNNER_CALLER && !bifang_is_first_time(&told, f->mirror->target))
 		return;
-	caller = MemoryContextSwitchTo(TopMemoryContext);
-	told = list_append_unique_oid(told, f->mirror->target);
-	MemoryContextSwitchTo(caller);
 	ereport(WARNING,
 			(errmsg("mirror \"%s\" needs a new copy for each UPDATE or DELETE of its source",
 					get_rel_name(f->mirror->target)),

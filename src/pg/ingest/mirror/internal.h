@@ -101,6 +101,8 @@ extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const
 extern void bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began);
 /* Brings the source's publication up to date with the mirrors. */
 extern void bifang_round_publish(BifangRun *r);
+/* For a warning that a process gives once for each table. `told` is a static list. */
+extern bool bifang_is_first_time(List **told, Oid relid);
 /* Calls `work`, and keeps its warnings for the mirror. */
 extern void bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
 /* The same in a subtransaction. Returns its error, or NULL. */

@@ -28,12 +28,14 @@ struct BifangValueLimits
 	BfType stored; /* likewise */
 	int64 tick;	   /* the microseconds between two of its times */
 	int n_dims;	   /* 0: it is no array */
+	Oid relid;
+	AttrNumber attnum;
 };
 
 BifangValueLimits *
 bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 {
-	BifangValueLimits l = {how, .tick = 1};
+	BifangValueLimits l = {how, .tick = 1, .relid = att->attrelid, .attnum = att->attnum};
 	int32 typmod = att->atttypmod;
 	BfField *field = bifang_fields_new(1);
 
@@ -81,6 +83,7 @@ exceeds(const BifangValueLimits *l, Datum *value, bool *isnull)
 static Datum
 map_array(const BifangValueLimits *l, Datum value, bool *isnull)
 {
+	static List *told = NIL;
 	ArrayType *array = DatumGetArrayTypeP(value);
 	bool is_mapped = false;
 	Datum *elements;
@@ -91,6 +94,12 @@ map_array(const BifangValueLimits *l, Datum value, bool *isnull)
 	int n;
 
 	*isnull = ARR_NDIM(array) != 0 && ARR_NDIM(array) != l->n_dims;
+	if (*isnull && bifang_is_first_time(&told, l->relid))
+		ereport(
+			WARNING,
+			(errmsg(
+				"arrays with %d dimensions become NULL in column \"%s\" of a mirror, which has %d",
+				ARR_NDIM(array), get_attname(l->relid, l->attnum, false), l->n_dims)));
 	for (int i = 0; i < ARR_NDIM(array); i++)
 		*isnull |= ARR_LBOUND(array)[i] != 1;
 	if (*isnull)

@@ -173,6 +173,17 @@ bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), v
 	return bifang_attempt(keep_warnings, &(Work){r, target, work, arg});
 }
 
+bool
+bifang_is_first_time(List **told, Oid relid)
+{
+	const int before = list_length(*told);
+	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+
+	*told = list_append_unique_oid(*told, relid);
+	MemoryContextSwitchTo(caller);
+	return list_length(*told) > before;
+}
+
 char *
 bifang_error_text(const ErrorData *error)
 {

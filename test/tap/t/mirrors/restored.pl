@@ -60,6 +60,9 @@ restored(q{CREATE TYPE size AS ENUM ('s', 'm'); CREATE TABLE s.shirts AS SELECT 
 	ALTER TYPE size RENAME TO fit; ALTER TYPE fit RENAME VALUE 's' TO 'xs'; ALTER TABLE s.shirts RENAME TO tops; ALTER TABLE s.tops ADD n int; SELECT bifang.ingest_schema('copy')});
 is(restored(q{SELECT z, (TABLE small), to_regclass('copy.shirts') FROM copy.socks}), 'xs|1|', 'after a lost slot, the OIDs still tell a renamed table, enum and label');
 
+restored(q{COMMENT ON TYPE copy.fit IS NULL; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
+like(restored(q{SELECT warnings FROM bifang.lag WHERE table_name = 'tops' OR foreign_table = 'copy.tops'::regclass}), qr/lacks\ the\ comment/x, 'a warning tells of an enum that has lost its comment');
+
 # A dump creates its objects in the order of their names. So in a new cluster, the enums and the tables swap their OIDs.
 my ($old, $new) = map { new_source($_) } qw(old_source new_source);
 $old->safe_psql('postgres', q{SET ROLE app; SET search_path = shop; CREATE TYPE role AS ENUM ('user'); CREATE TYPE plan AS ENUM ('free');

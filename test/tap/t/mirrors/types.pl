@@ -168,6 +168,12 @@ sub views
 	app('ALTER TABLE orders ADD n int, ALTER code TYPE varchar(30)');
 	ingest();
 	like(troubles_of_mirrors() . sql('TABLE counted; DROP VIEW counted'), qr/newer\ column.*1\z/sx, 'the mirror stops if a new column would capture a name in a view');
+	app(q{CREATE TYPE flow AS ENUM ('a', 'b'); ALTER TABLE orders ADD f flow DEFAULT 'a'; ALTER TABLE buyers ADD f flow DEFAULT 'b'});
+	ingest();
+	sql(q{CREATE VIEW signed AS SELECT CASE WHEN o.f = 'a' THEN -1 ELSE -2 END AS s FROM orders o JOIN buyers b USING (k) WHERE b.f = 'b'});
+	app(q{CREATE TYPE ebb AS ENUM ('b', 'a'); ALTER TABLE orders ALTER f DROP DEFAULT, ALTER f TYPE ebb USING f::text::ebb, ALTER n TYPE bigint});
+	ingest();
+	gives(troubles_of_mirrors() . sql('SELECT s, pg_typeof(s) FROM signed; DROP VIEW signed'), '-1|integer', 'only the labels of a column that gets another enum change their type');
 	app('DROP TABLE va, vb, orders, buyers');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb, orders, buyers');
@@ -411,6 +417,8 @@ sub dimensions
 		same('TABLE grid ORDER BY 1', 'arrays keep their dimensions after a swap with a table that LIKE has made');
 	}
 	like(warnings_of('grid'), qr/keeps\ its\ dimensions/x, "$kind: with a warning");
+	app(q{INSERT INTO grid VALUES (3, '{6}')});
+	like(ingest() . warnings_of('grid'), qr/arrays\ with\ 1\ dimensions\ become\ NULL/x, "$kind: and another one when other dimensions make an array NULL");
 	app(q{ALTER TABLE grid ALTER g TYPE text[] USING '{a}'});
 	ingest();
 	same('TABLE grid ORDER BY 1', 'until they get another type');
@@ -590,6 +598,12 @@ sub single_replaced_enum
 	sql('CREATE MATERIALIZED VIEW public.stored_ranks AS TABLE ranks');
 	gives(app('BEGIN; RESET ROLE; DROP TYPE rank CASCADE; ROLLBACK') . sql('DROP MATERIALIZED VIEW stored_ranks'), q{}, 'CASCADE takes a column that only views have kept');
 	gives(app('DROP TYPE rank'), q{}, 'and without it, such a column does not keep its enum');
+	for (q{CREATE SCHEMA former; CREATE TYPE former.post AS ENUM ('a'); ALTER TABLE staff ADD p former.post DEFAULT 'a'}, 'ALTER TABLE staff ALTER p DROP DEFAULT, ALTER p TYPE text; DROP SCHEMA former CASCADE')
+	{
+		app($_);
+		sql(q{SELECT FROM bifang.ingest('of_staff')});
+	}
+	gives(sql('SELECT DISTINCT p FROM of_staff'), 'a', 'a column comes back if CASCADE has taken it with the former type of its source');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
