@@ -25,15 +25,17 @@ of_leaf(const BfSourceLeaf *leaf)
 }
 
 static uint32_t
-of_type(const BfSourceColumn *c)
+of_type(const BfSourceShape *table, const BfSourceColumn *c)
 {
-	return c != NULL && c->type_parts.n > 0 ? mix(mix(0, (uint16_t) c->attnum), c->typid) : 0;
+	return c != NULL && c->type_parts.n > 0
+			   ? mix(mix(mix(0, table->relid), (uint16_t) c->attnum), c->typid)
+			   : 0;
 }
 
 static uint32_t
-of_parts(const BfSourceColumn *c)
+of_parts(const BfSourceShape *table, const BfSourceColumn *c)
 {
-	uint32_t hash = of_type(c);
+	uint32_t hash = of_type(table, c);
 
 	for (int32_t i = 0; hash != 0 && i < c->type_parts.n; i++)
 		hash = mix(hash, bf_label_hash(c->type_parts.all[i]));
@@ -59,7 +61,7 @@ entry_at(const BfSourceShape *shape, int32_t i, const BfSourceShape *in)
 	if (k < 0)
 		return of_leaf(&shape->leaves[i]);
 	c = in != NULL ? bf_shape_column(in, shape->columns[k / 2].attnum) : &shape->columns[k / 2];
-	return k % 2 == 0 ? of_type(c) : of_parts(c);
+	return (k % 2 == 0 ? of_type : of_parts)(in != NULL ? in : shape, c);
 }
 
 /* Returns the place of the entry's transaction id, or NULL. */
@@ -168,8 +170,8 @@ bf_doubt_of(BfSourceIds entries, const BfSourceShape *old, const BfSourceColumn 
 	const BfSourceColumn *before = bf_shape_column(old, c->attnum);
 
 	*out = (BfDoubt){c,
-					 {of_type(before) != of_type(c), id_of(entries, of_type(c))},
-					 {of_parts(before) != of_parts(c), id_of(entries, of_parts(c))}};
+					 {of_type(old, before) != of_type(old, c), id_of(entries, of_type(old, c))},
+					 {of_parts(old, before) != of_parts(old, c), id_of(entries, of_parts(old, c))}};
 	return out->of_parts.all || out->of_type.below != 0 || out->of_parts.below != 0;
 }
 

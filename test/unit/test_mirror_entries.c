@@ -39,6 +39,10 @@ TEST(entries_are_awaited_once)
 	EXPECT(bf_entries_newest(&e) == UINT32_MAX - 5);
 	bf_entries_close(&e);
 	EXPECT(!bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 0);
+	/* Another table has other writers. */
+	e.shape =
+		&(BfSourceShape){.relid = 7, .n_columns = 1, .columns = &c, .n_leaves = 1, .leaves = &leaf};
+	EXPECT(bf_entries_are_open(&e, &leaf));
 }
 
 TEST(entries_doubt_the_labels_that_may_be_reused)
