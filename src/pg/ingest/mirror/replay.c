@@ -159,7 +159,8 @@ place_columns(Reader *r)
 	MemoryContextSwitchTo(caller);
 }
 
-/* A label may have had another name when the row was written. */
+/* A label may have had another name when the row was written. A default that was filled in here
+ * has the present one. */
 static void
 check_labels(const Reader *r, const BfPgValue *row, TransactionId xid)
 {
@@ -167,7 +168,8 @@ check_labels(const Reader *r, const BfPgValue *row, TransactionId xid)
 	{
 		const BfPgValue *v = &row[d->column - r->replay->now->columns];
 
-		if (v->kind == BF_PG_VALUE_TEXT && !bf_doubt_allows(d, v->data, xid))
+		if (v->kind == BF_PG_VALUE_TEXT && v->data != d->column->initial.text &&
+			!bf_doubt_allows(d, v->data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
 	}
 }

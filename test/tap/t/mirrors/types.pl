@@ -387,8 +387,8 @@ sub doubted_values
 	ingest();
 	said($other, 'COMMIT');
 	gives(ingest(), 1, 'a new label needs no copy beside an open writer of a composite value and a quoted label');
-	app(q{BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag; COMMIT; UPDATE busy SET f = 'on' WHERE id = 1});
-	gives(ingest(), 1, 'nor does a new column of a new enum');
+	app(q{UPDATE busy SET id = 5 WHERE id = 4; BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag DEFAULT 'off'; COMMIT; UPDATE busy SET f = 'on' WHERE id = 1});
+	gives(ingest(), 2, 'nor does a new column of a new enum');
 	gives(app(q{BEGIN; ALTER TYPE flag RENAME VALUE 'on' TO 'up'; ROLLBACK}) . sql(q{SELECT bifang.verify_mirror('busy')}), q{}, 'a rename that is rolled back changes nothing');
 	app(q{ALTER TABLE dice ADD f face DEFAULT 'a'; DELETE FROM dice;} . swap_of('face') . q{INSERT INTO dice VALUES (1, 'a')});
 	ingest();
