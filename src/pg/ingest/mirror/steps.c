@@ -120,6 +120,7 @@ delete_removed(const BifangCopy *c, const BifangStaging *s, const BfSourceShape 
 			   const BifangMirror *m)
 {
 	BifangMirror staged = bifang_staging_as_mirror(s, m);
+	BifangMirror noted = *m; /* its types may have changed since their writers were awaited */
 	Relation rel = table_open(s->table, RowExclusiveLock);
 	BifangReplay replay = {.run = c->run,
 						   .mirror = &staged,
@@ -131,6 +132,8 @@ delete_removed(const BifangCopy *c, const BifangStaging *s, const BfSourceShape 
 	BifangDelta *delta = bifang_delta_new(&(BifangDeltaSpec){
 		rel, &bifang_mirror_writes, RelationGetDescr(rel), .userid = GetUserId()});
 
+	bifang_writers_note_types(c->run, &noted, now);
+	staged.entries = noted.entries;
 	staged.has.copied_under = s->first_snapshot;
 	staged.has.copied = c->leaves;
 	bifang_replay_removals(&replay, delta);

@@ -18,7 +18,6 @@
 #include "mirror/transactions.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
-#include "pg/ingest/mirror/staging.h"
 #include "pg/server/lists.h"
 
 #define LOOK_MS 10
@@ -33,13 +32,12 @@ typedef struct Waiting
 } Waiting;
 
 /* The entries of a mirror that is due for a copy. The other leaves go on under doubts while new
- * ones are copied, and a copy in steps began after the wait. Before its update, the extension
+ * ones are copied, and a copier began after the wait. Before its update, the extension
  * stores no entries, so writers could delay a copy for ever. */
 static BfEntries
 entries_of(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape)
 {
-	const bool awaits_types = m->has.pending == NIL &&
-							  (r->runner != BIFANG_RUNNER_COPIER || bifang_staging_of(m) == NULL) &&
+	const bool awaits_types = m->has.pending == NIL && r->runner != BIFANG_RUNNER_COPIER &&
 							  bifang_release_is_reached(BIFANG_RELEASE_0_5);
 
 	return (BfEntries){bifang_source_ids(m->entries), shape,
