@@ -4,6 +4,8 @@
 #include "pg/ingest/mirror/run.h"
 
 #include "access/xact.h"
+#include "storage/proc.h"
+#include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/snapmgr.h"
 #include "utils/lsyscache.h"
@@ -21,8 +23,6 @@
 
 #define READ_MS 1000
 #define DESCRIBE_MS 2000 /* how often an idle source's catalog is read again */
-/* A job of the pool waits so long for each transaction that a new slot awaits. */
-#define JOB_RENEWAL_TIMEOUT "5s"
 
 /* ---- the slot ---- */
 
@@ -70,8 +70,14 @@ renew_slot(BifangRun *r, const char *problem)
 		bifang_capture_set("lock_timeout", "0");
 		PopActiveSnapshot(); /* CREATE INDEX CONCURRENTLY would wait with the slot */
 	}
-	else if (r->patience_ms >= 0)
-		bifang_capture_set("lock_timeout", JOB_RENEWAL_TIMEOUT);
+	/* A job waits as long as it can, before a transaction that waits for it would find a deadlock.
+	 */
+	else if (r->patience_ms >= 0 && LockTimeout > 0)
+		bifang_capture_set(
+			"lock_timeout",
+			psprintf("%d",
+					 Max(LockTimeout,
+						 pg_strtoint32(GetConfigOptionResetString("deadlock_timeout")) / 4 * 3)));
 	(void) bifang_set_lock(bifang_set_id(set), BIFANG_SET_RENEWAL, true);
 	r->upstream->calls->create_slot(r->upstream, set);
 	if (r->runner == BIFANG_RUNNER_FOLLOWER)

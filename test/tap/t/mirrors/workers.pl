@@ -140,15 +140,15 @@ sub given_publication
 	return is(app(q{SELECT count(*) FROM pg_publication; SELECT relreplident FROM pg_class WHERE relname = 'secret'}), "2\nd", 'and is left as it was');
 }
 
-# At any moment a transaction runs that has most of a second ahead.
+# At any moment a transaction runs that has more time ahead than a job waits for other locks.
 sub busy_slot
 {
 	my $script = PostgreSQL::Test::Utils::tempdir() . '/slow.sql';
 
-	append_to_file($script, "SELECT pg_current_xact_id(), pg_sleep(1)\n");
+	append_to_file($script, "SELECT pg_current_xact_id(), pg_sleep(0.4)\n");
 	sql('CREATE TABLE lone (id int PRIMARY KEY)');
 	sql(q{SELECT bifang.create_mirror('lone', 'of_lone', 'lake')});
-	my $pgbench = pgbench(qw(-n -c 12 -R 10 -T 600 -f), $script);
+	my $pgbench = pgbench(qw(-n -c 16 -R 30 -T 600 -f), $script);
 
 	await(q{SELECT count(*) > 3 FROM pg_stat_activity WHERE wait_event = 'PgSleep'});
 	await(q{SELECT count(pg_drop_replication_slot(slot_name)) = 1 FROM bifang.mirror JOIN pg_replication_slots USING (slot_name) WHERE NOT active});
