@@ -12,9 +12,11 @@
 #include "access/genam.h"
 #include "access/htup_details.h"
 #include "access/table.h"
+#include "access/xact.h"
 #include "catalog/pg_depend.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "utils/fmgroids.h"
 
 /* In the order of the bits of BifangWatched. */
@@ -172,4 +174,32 @@ bifang_system_dependents(Oid catalog, Oid oid)
 				ObjectIdGetDatum(oid));
 	return bifang_system_scan(DependRelationId, DependReferenceIndexId, lengthof(keys), keys,
 							  InvalidAttrNumber);
+}
+
+static TimestampTz noted_statement;
+static List *notes; /* of BifangNote, in TopMemoryContext */
+
+bool
+bifang_statement_has_note(BifangNote note)
+{
+	if (noted_statement != GetCurrentStatementStartTimestamp())
+	{
+		list_free_deep(notes);
+		notes = NIL;
+		noted_statement = GetCurrentStatementStartTimestamp();
+	}
+	bifang_foreach (const BifangNote, n, notes)
+		if (n->object == note.object && n->number == note.number && strcmp(n->what, note.what) == 0)
+			return true;
+	return false;
+}
+
+void
+bifang_statement_note(BifangNote note)
+{
+	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+
+	if (!bifang_statement_has_note(note))
+		notes = lappend(notes, bifang_copy_bytes(&note, sizeof note));
+	MemoryContextSwitchTo(caller);
 }

@@ -68,4 +68,15 @@ extern List *bifang_system_rows(Oid catalog, Oid index, AttrNumber column, Oid o
 /* The Form_pg_depend of all that depends on an object, or on one of its columns. */
 extern List *bifang_system_dependents(Oid catalog, Oid oid);
 
+/* A fact about an object, which is forgotten when the next statement begins. */
+typedef struct BifangNote
+{
+	const char *what; /* a literal */
+	Oid object;
+	int64 number;
+} BifangNote;
+
+extern void bifang_statement_note(BifangNote note);
+extern bool bifang_statement_has_note(BifangNote note);
+
 #endif

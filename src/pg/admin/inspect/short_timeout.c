@@ -6,48 +6,28 @@
  */
 #include "pg/admin/inspect/internal.h"
 
-#include "access/xact.h"
-#include "utils/memutils.h"
 #include "utils/timestamp.h"
 
 #include "pg/server/attempt.h"
+#include "pg/server/cache.h"
 #include "pg/server/storage/storage.h"
 
 /* A request is tried again for as long once more, and Prometheus gives a scrape ten seconds. */
 #define STORE_WAIT_S 2
 #define LONG_WAIT_MS 1000
-
-/* The servers that are not asked again, in TopMemoryContext. */
-static List **
-silent_servers(void)
-{
-	static TimestampTz statement = 0;
-	static List *silent = NIL;
-
-	if (statement != GetCurrentStatementStartTimestamp())
-	{
-		list_free(silent);
-		silent = NIL;
-	}
-	statement = GetCurrentStatementStartTimestamp();
-	return &silent;
-}
+#define SILENT "silent server"
 
 bool
 bifang_server_is_silent(Oid serverid)
 {
-	return list_member_oid(*silent_servers(), serverid);
+	return bifang_statement_has_note((BifangNote){SILENT, serverid});
 }
 
 void
 bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms)
 {
-	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
-	List **silent = silent_servers();
-
 	if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), wait_ms))
-		*silent = lappend_oid(*silent, serverid);
-	MemoryContextSwitchTo(caller);
+		bifang_statement_note((BifangNote){SILENT, serverid});
 }
 
 const char *

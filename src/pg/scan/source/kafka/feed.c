@@ -17,6 +17,7 @@
 
 #include "exec/read/broker/kafka_ingest.h"
 #include "net/kafka_retention.h"
+#include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -107,26 +108,11 @@ check_not_overtaken(const BifangOptions *o, const BifangFeedMark *mark)
 }
 
 /* The feeds that a statement goes without. Its planning and its scans wait and warn once. */
-static List **
-left_out(void)
-{
-	static TimestampTz statement = 0;
-	static List *feeds = NIL;
-
-	if (statement != GetCurrentStatementStartTimestamp())
-	{
-		list_free(feeds);
-		feeds = NIL;
-		statement = GetCurrentStatementStartTimestamp();
-	}
-	return &feeds;
-}
+#define LEFT_OUT "feed left out"
 
 static void
 go_without(const BifangOptions *o, const BfError *err)
 {
-	MemoryContext old;
-
 	if (o->brokers_down == BF_DOWN_ERROR)
 		ereport(
 			ERROR,
@@ -140,9 +126,7 @@ go_without(const BifangOptions *o, const BfError *err)
 		(errcode(ERRCODE_CONNECTION_FAILURE),
 		 errmsg("the result lacks the records of topic \"%s\" that are not ingested yet", o->topic),
 		 errdetail("The brokers cannot be reached: %s.", bifang_shown(err->text))));
-	old = MemoryContextSwitchTo(TopMemoryContext);
-	*left_out() = lappend_oid(*left_out(), o->relid);
-	MemoryContextSwitchTo(old);
+	bifang_statement_note((BifangNote){LEFT_OUT, o->relid});
 }
 
 /* false: the brokers are down, and the table's option lets the query go on. */
@@ -151,7 +135,8 @@ reach_topic(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m)
 {
 	BfError err = {0};
 
-	if (o->brokers_down == BF_DOWN_WARN && list_member_oid(*left_out(), o->relid))
+	if (o->brokers_down == BF_DOWN_WARN &&
+		bifang_statement_has_note((BifangNote){LEFT_OUT, o->relid}))
 		return false;
 	if (bifang_moment_try(o, snap, m, &err) == BF_OK)
 		return true;

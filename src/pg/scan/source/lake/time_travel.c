@@ -7,41 +7,21 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "access/xact.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/timestamp.h"
 
 #include "iceberg/table/history.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
-
-typedef struct Reported
-{
-	Oid relid;
-	int64 ms;
-} Reported;
-
-static TimestampTz statement;
-static List *reported = NIL; /* Reported *, in TopMemoryContext; of that statement */
 
 static bool
 is_unreported(Oid relid, int64 ms)
 {
-	MemoryContext caller;
+	const BifangNote reported = {"time reported", relid, ms};
 
-	if (statement != GetCurrentStatementStartTimestamp())
-	{
-		list_free_deep(reported);
-		reported = NIL;
-		statement = GetCurrentStatementStartTimestamp();
-	}
-	bifang_foreach (const Reported, other, reported)
-		if (other->relid == relid && other->ms == ms)
-			return false;
-	caller = MemoryContextSwitchTo(TopMemoryContext);
-	reported = lappend(reported, BIFANG_NEW(Reported, relid, ms));
-	MemoryContextSwitchTo(caller);
+	if (bifang_statement_has_note(reported))
+		return false;
+	bifang_statement_note(reported);
 	return true;
 }
 
