@@ -260,3 +260,17 @@ bifang_dependences_new(const PlannedStmt *stmt)
 												 HASH_ELEM | HASH_BLOBS | HASH_CONTEXT)};
 	return all;
 }
+
+static bool
+find_parameter(Node *node, void *kind)
+{
+	if (node != NULL && IsA(node, Param))
+		return ((const Param *) node)->paramkind == *(const ParamKind *) kind;
+	return node != NULL && expression_tree_walker(node, find_parameter, kind);
+}
+
+bool
+bifang_has_parameter(Node *e, ParamKind kind)
+{
+	return find_parameter(e, &kind);
+}

@@ -41,5 +41,7 @@ extern BifangDependence bifang_expression_dependence(BifangDependences *all, con
 extern List *bifang_plan_expressions(const Plan *plan);
 /* The places where a node has the plans below it, as a List of Plan **. */
 extern List *bifang_plan_children(Plan *plan);
+/* Has the expression a parameter of that kind? The walk does not enter subqueries. */
+extern bool bifang_has_parameter(Node *e, ParamKind kind);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include "access/sysattr.h"
 #include "catalog/pg_statistic.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
@@ -19,6 +18,7 @@
 #include "pg/query/planner/members.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/columns.h"
+#include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -201,16 +201,6 @@ bifang_scan_keys(RelOptInfo *rel, const BifangScanAsk *ask)
 	return keys;
 }
 
-static bool
-has_exec_param(Node *node, void *arg)
-{
-	if (node == NULL)
-		return false;
-	if (IsA(node, Param))
-		return ((Param *) node)->paramkind == PARAM_EXEC;
-	return expression_tree_walker(node, has_exec_param, arg);
-}
-
 /* How often a path is run in a query, as far as one can say now. */
 static double
 runs(PlannerInfo *root, const BifangScanAsk *ask)
@@ -229,7 +219,7 @@ runs(PlannerInfo *root, const BifangScanAsk *ask)
 	if (least > 0)
 		return Max(least, 1);
 	bifang_foreach_node (RestrictInfo, rinfo, ask->pushed)
-		if (has_exec_param((Node *) rinfo->clause, NULL))
+		if (bifang_has_parameter((Node *) rinfo->clause, PARAM_EXEC))
 			return SUBQUERY_RUNS;
 	return 1;
 }

@@ -17,6 +17,7 @@
 
 #include "pg/expr/json/use.h"
 #include "pg/expr/nodes.h"
+#include "pg/server/dependence.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256
@@ -169,13 +170,6 @@ bifang_members_suffice(Node *e, const Var *column)
 	return !needs_all(e, &(Uses){column->varno, column->varattno});
 }
 
-static bool
-has_parameter(Node *node, void *context)
-{
-	return node != NULL && ((IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN) ||
-							expression_tree_walker(node, has_parameter, NULL));
-}
-
 /* Does an operator or a function take a document, and a parameter beside it? */
 static bool
 has_open_key(Node *node, void *context)
@@ -189,7 +183,7 @@ has_open_key(Node *node, void *context)
 									  : bifang_arguments_of((Expr *) node);
 	return (args != NIL && exprType(linitial(args)) == JSONBOID &&
 			contain_var_clause(linitial(args)) &&
-			has_parameter((Node *) list_copy_tail(args, 1), NULL)) ||
+			bifang_has_parameter((Node *) list_copy_tail(args, 1), PARAM_EXTERN)) ||
 		   expression_tree_walker(node, has_open_key, NULL);
 }
 

@@ -16,6 +16,7 @@
 #include "catalogs/system/functions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/built_in.h"
+#include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
@@ -354,21 +355,13 @@ bifang_fails_within_range(Node *node, void *context)
 							expression_tree_walker(node, bifang_fails_within_range, NULL));
 }
 
-static bool
-has_parameter(Node *node, void *context)
-{
-	if (node != NULL && IsA(node, Param))
-		return ((const Param *) node)->paramkind == PARAM_EXTERN;
-	return node != NULL && expression_tree_walker(node, has_parameter, NULL);
-}
-
 bool
 bifang_fails_by_parameter(Node *node, void *context)
 {
 	if (node == NULL || IsA(node, Query))
 		return node != NULL &&
 			   query_tree_walker((Query *) node, bifang_fails_by_parameter, NULL, 0);
-	return (bifang_is_often_guarded(node) && has_parameter(node, NULL)) ||
+	return (bifang_is_often_guarded(node) && bifang_has_parameter(node, PARAM_EXTERN)) ||
 		   expression_tree_walker(node, bifang_fails_by_parameter, NULL);
 }
 
@@ -385,7 +378,7 @@ bifang_parameter_is_guard(Node *node)
 
 		if (IsA(node, CaseExpr) && ((const CaseExpr *) node)->arg != NULL)
 			test = (Node *) ((const CaseExpr *) node)->arg;
-		if (has_parameter(test, NULL) && !depends_on_rows(test, NULL))
+		if (bifang_has_parameter(test, PARAM_EXTERN) && !depends_on_rows(test, NULL))
 			return bifang_fails_by_parameter(node, NULL);
 	}
 	return false;
