@@ -102,16 +102,14 @@ explain_work(const BifangWorklist *w, ExplainState *es)
 	for (int i = 0; w->list.tiers[i].name != NULL; i++)
 		explain_tier(w->list.tiers[i].units, w->list.tiers[i].rows, t->n_of_tier[i],
 					 t->rows_of_tier[i], t->exact, es);
-	if (t->live_rows > 0)
-		ExplainPropertyInteger("Rows Not In Lake", NULL, t->live_rows, es);
+	bifang_explain_count("Rows Not In Lake", t->live_rows, es);
 	explain_kind(w, BIFANG_EXPLAIN_PRUNED, es);
-	if (t->pruned > 0)
-		ExplainPropertyInteger("Units Pruned", NULL, t->pruned, es);
+	bifang_explain_count("Units Pruned", t->pruned, es);
 	explain_kind(w, BIFANG_EXPLAIN_REST, es);
 }
 
-static void
-explain_count(const char *label, int64 value, ExplainState *es)
+void
+bifang_explain_count(const char *label, int64 value, ExplainState *es)
 {
 	if (value > 0)
 		ExplainPropertyInteger(label, NULL, value, es);
@@ -128,7 +126,7 @@ explain_read(const BifangWorklist *w, const BfReadCounters *n, ExplainState *es)
 		if (l->title != NULL)
 			bifang_explain_counters(l->title, l->counters, l->n, es);
 		else
-			explain_count(l->counters[0].label, l->counters[0].value, es);
+			bifang_explain_count(l->counters[0].label, l->counters[0].value, es);
 }
 
 void
@@ -139,6 +137,6 @@ bifang_scan_explain(const BifangScan *s, bool is_parallel, ExplainState *es)
 		return;
 	if (is_parallel)
 		ExplainPropertyInteger("Pieces Read", NULL, s->count.units_read, es);
-	explain_count("Threads", s->count.threads, es);
+	bifang_explain_count("Threads", s->count.threads, es);
 	explain_read(s->work, &s->count, es);
 }

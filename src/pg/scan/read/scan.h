@@ -188,5 +188,7 @@ extern void bifang_scan_explain(const BifangScan *s, bool is_parallel, struct Ex
 /* Text: one line `Parquet Read: row groups=5 pages=10`; other formats: one property each. */
 extern void bifang_explain_counters(const char *group, const BfNamedCounter *counters, int n,
 									struct ExplainState *es);
+/* One property, which is left out unless it is positive. */
+extern void bifang_explain_count(const char *label, int64 value, struct ExplainState *es);
 
 #endif

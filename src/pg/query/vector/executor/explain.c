@@ -81,8 +81,7 @@ explain_counts(const BifangNode *n, ExplainState *es)
 												   {"files stored", n->cache->core.n_stored},
 												   {"files noted", n->cache->core.n_noted}},
 								3, es);
-	if (sums.reversals > 0)
-		ExplainPropertyInteger("Reversed Runs", NULL, sums.reversals, es);
+	bifang_explain_count("Reversed Runs", sums.reversals, es);
 	if (sums.spilled > 0)
 		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);
 }

@@ -320,17 +320,11 @@ explain_lake(const BifangWorklist *w, BifangExplainPart part, ExplainState *es)
 			if (bifang_lake_work(w)->served != NULL && es->analyze)
 				ExplainPropertyInteger("Remote Requests", NULL,
 									   bifang_served_requests(bifang_lake_work(w)->served), es);
-			if (bifang_lake_work(w)->n_keys > 0)
-				ExplainPropertyInteger("Primary Key Look-ups", NULL, bifang_lake_work(w)->n_keys,
-									   es);
-			if (bifang_lake_work(w)->n_pending > 0)
-				ExplainPropertyInteger("Pending Changes", NULL, bifang_lake_work(w)->n_pending, es);
-			if (w->files_dropped > 0)
-				ExplainPropertyInteger("Files Deleted Whole", NULL, w->files_dropped, es);
-			if (c->delete_files > 0)
-				ExplainPropertyInteger("Delete Files", NULL, c->delete_files, es);
-			if (c->delete_files_unused > 0)
-				ExplainPropertyInteger("Delete Files Unused", NULL, c->delete_files_unused, es);
+			bifang_explain_count("Primary Key Look-ups", bifang_lake_work(w)->n_keys, es);
+			bifang_explain_count("Pending Changes", bifang_lake_work(w)->n_pending, es);
+			bifang_explain_count("Files Deleted Whole", w->files_dropped, es);
+			bifang_explain_count("Delete Files", c->delete_files, es);
+			bifang_explain_count("Delete Files Unused", c->delete_files_unused, es);
 			break;
 	}
 }
