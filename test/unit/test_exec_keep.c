@@ -640,3 +640,26 @@ TEST(exec_keep_faults)
 {
 	test_every_fault(fallible_reads, true);
 }
+
+TEST(exec_keep_note_is_a_copy)
+{
+	char name[] = "member";
+	BfField member = {.name = name, .type = BF_TYPE(INT64), .required = true};
+	BfField field = {.name = "s", .type = BF_TYPE(STRUCT), .n_children = 1, .children = &member};
+	static BfKeepBudget budget;
+	static BfKeepCounters count;
+	const BfField *copy;
+	BfKeep *k;
+	BfKept *u;
+
+	REQUIRE_OK(bf_keep_new(test_arena(), &budget, &count, &k, &test_err));
+	REQUIRE_OK(bf_keep_unit(k, "u", 1, &u, &test_err));
+	EXPECT(bf_kept_note(u) == NULL);
+	REQUIRE_OK(bf_kept_set_note(u, &(BfSchema){.n_fields = 1, .fields = &field}, &test_err));
+	name[0] = 'x';
+	member.type = BF_TYPE(STRING);
+	REQUIRE(bf_kept_note(u)->n_fields == 1 && bf_kept_note(u)->fields[0].n_children == 1);
+	copy = bf_kept_note(u)->fields[0].children;
+	EXPECT_STR(copy->name, "member");
+	EXPECT(copy->type.kind == BF_KIND_INT64 && copy->required && copy->n_children == 0);
+}

@@ -70,9 +70,9 @@ typedef struct BfiKeptGroup
 struct BfKept
 {
 	BfKeep *keep;
-	const void *note; /* borrowed */
-	bool opened;	  /* before */
-	int32_t n_groups; /* 0: not known yet */
+	const BfSchema *note; /* in the notes of its keep */
+	bool opened;		  /* before */
+	int32_t n_groups;	  /* 0: not known yet */
 	BfiKeptGroup *groups;
 	int32_t n_fields; /* columns that are kept: those of the first filter; -1: none yet */
 	int32_t *fields;
@@ -82,6 +82,7 @@ struct BfKept
 struct BfKeep
 {
 	BfArena *arena; /* borrowed: this is in it */
+	BfArena *notes; /* a child of it, so that wide files do not reach its limit; NULL at first */
 	BfKeepBudget *budget;
 	BfKeepCounters *counters;
 	BfMap units;	/* key -> address */

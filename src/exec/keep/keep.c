@@ -103,13 +103,42 @@ bf_keep_unit(BfKeep *k, const void *key, size_t n, BfKept **out, BfError *err)
 	return BF_OK;
 }
 
-void
-bf_kept_set_note(BfKept *u, const void *note)
+static BfStatus
+copy_fields(BfArena *a, const BfField *fields, int32_t n, BfField **out, BfError *err)
 {
-	u->note = note;
+	BF_NEW(a, *out, n, err);
+	for (int32_t i = 0; i < n; i++)
+	{
+		const BfField *f = &fields[i];
+		BfField *copy = &(*out)[i];
+
+		*copy = (BfField){.name = bf_arena_strdup(a, f->name),
+						  .type = f->type,
+						  .required = f->required,
+						  .n_children = f->n_children};
+		if (copy->name == NULL)
+			return bf_arena_fail(a, strlen(f->name) + 1, err);
+		BF_TRY(copy_fields(a, f->children, f->n_children, &copy->children, err));
+	}
+	return BF_OK;
 }
 
-const void *
+BfStatus
+bf_kept_set_note(BfKept *u, const BfSchema *schema, BfError *err)
+{
+	BfKeep *k = u->keep;
+	BfSchema *note;
+
+	if (k->notes == NULL)
+		BF_TRY(bf_arena_child(k->arena, "fields of units kept", SIZE_MAX / 2, &k->notes, err));
+	BF_NEW(k->notes, note, 1, err);
+	BF_TRY(copy_fields(k->notes, schema->fields, schema->n_fields, &note->fields, err));
+	note->n_fields = schema->n_fields;
+	u->note = note;
+	return BF_OK;
+}
+
+const BfSchema *
 bf_kept_note(const BfKept *u)
 {
 	return u->note;

@@ -52,9 +52,10 @@ extern BfStatus bf_keep_new(BfArena *a, BfKeepBudget *budget, BfKeepCounters *co
 /* What is kept of the unit that the bytes name; the same bytes must mean the same rows. */
 extern BfStatus
 bf_keep_unit(BfKeep *k, const void *key, size_t n, BfKept **out, BfError *err) BF_MUST_CHECK;
-/* What the one who opens the unit wants to find again next time; borrowed, NULL at first. */
-extern void bf_kept_set_note(BfKept *u, const void *note);
-extern const void *bf_kept_note(const BfKept *u);
+/* Copies the names, types and members of the unit's fields, for whoever opens it next. */
+extern BfStatus bf_kept_set_note(BfKept *u, const BfSchema *schema, BfError *err) BF_MUST_CHECK;
+/* That copy, or NULL. */
+extern const BfSchema *bf_kept_note(const BfKept *u);
 
 /* Is all of it kept, with the columns that the filter reads? Then nothing has to be opened. */
 extern bool bf_kept_whole(const BfKept *u, const BfFilter *f);

@@ -23,42 +23,19 @@ choose_columns(const BifangScan *s, BfArena *a, const BfOpenFile *file, BfFileRe
 
 /* ---- files that are read again ---- */
 
-static BfField
-copy_field(const BfField *f)
-{
-	BfField copy = {.name = pstrdup(f->name), .type = f->type, .required = f->required};
-
-	copy.n_children = f->n_children;
-	copy.children = palloc((Size) (f->n_children + 1) * sizeof *copy.children);
-	for (int32 i = 0; i < f->n_children; i++)
-		copy.children[i] = copy_field(&f->children[i]);
-	return copy;
-}
-
 /* What is kept of a file has the types that it had then. If it is another file by now, nothing of
  * that counts. */
 static void
 note_schema(BifangScan *s, const BfSchema *schema)
 {
 	const BfSchema *before = s->open.kept == NULL ? NULL : bf_kept_note(s->open.kept);
-	BfField all = {.name = "", .children = schema->fields, .n_children = schema->n_fields};
-	MemoryContext old;
-	BfSchema *note;
 
 	if (s->open.kept == NULL)
 		return;
-	if (before != NULL)
-	{
-		if (!bf_file_same_types(before->fields, schema->fields, schema->n_fields))
-			s->open.kept = NULL;
-		return;
-	}
-	old = MemoryContextSwitchTo(s->cxt);
-	note = palloc0(sizeof *note);
-	note->fields = copy_field(&all).children;
-	note->n_fields = schema->n_fields;
-	bf_kept_set_note(s->open.kept, note);
-	MemoryContextSwitchTo(old);
+	if (before == NULL)
+		BIFANG_CALL(bf_kept_set_note, s->open.kept, schema);
+	else if (!bf_file_same_types(before->fields, schema->fields, schema->n_fields))
+		s->open.kept = NULL;
 }
 
 /* ---- units ---- */
