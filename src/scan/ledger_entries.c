@@ -80,3 +80,24 @@ bf_ledger_vector_is_lost(BfArena *a, const BfIceTable *t, int64_t ledger_id, boo
 	bf_error_clear(err);
 	return BF_OK;
 }
+
+static BfStatus
+stop_in_ranges(void *ranges, uint64_t entry, BfError *err)
+{
+	return bf_rangeset_contains(ranges, (int64_t) entry)
+			   ? bf_error(err, BF_ERR_CONFLICT, "an entry lies in the ranges")
+			   : BF_OK;
+}
+
+BfStatus
+bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out, BfError *err)
+{
+	BfRangeSet set = *ranges;
+	const BfStatus status = bf_rows_visit(entries, stop_in_ranges, &set, err);
+
+	*out = status == BF_ERR_CONFLICT;
+	if (!*out)
+		return status;
+	bf_error_clear(err);
+	return BF_OK;
+}

@@ -15,6 +15,9 @@ bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSe
 /* Adds the entries of the ranges that are not in `except`. */
 extern BfStatus bf_entries_except(const BfRangeSet *ranges, const BfRows *except, BfRows *out,
 								  BfError *err) BF_MUST_CHECK;
+/* Does one of the entries lie in the ranges? */
+extern BfStatus bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out,
+								BfError *err) BF_MUST_CHECK;
 /* Reads the deleted entries of a published vector. */
 extern BfStatus bf_ledger_vector_read(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v,
 									  BfRows *out, BfError *err) BF_MUST_CHECK;

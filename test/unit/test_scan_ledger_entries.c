@@ -77,3 +77,18 @@ TEST(scan_table_rows)
 	EXPECT_EQ(bf_scan_table_rows(&totals, &pruned, &head), 1002);
 	EXPECT_EQ(bf_scan_table_rows(&totals, &pruned, NULL), 40);
 }
+
+TEST(scan_entries_meet)
+{
+	const BfRangeSet ranges = {2, (BfRange[]){{1, 3}, {7, 8}}};
+	BfRows entries;
+	bool meet;
+
+	bf_rows_init(&entries, test_arena());
+	REQUIRE_OK(bf_rows_add_range(&entries, 4, 7, &test_err));
+	REQUIRE_OK(bf_entries_meet(&ranges, &entries, &meet, &test_err));
+	EXPECT(!meet);
+	REQUIRE_OK(bf_rows_add(&entries, 8, &test_err));
+	REQUIRE_OK(bf_entries_meet(&ranges, &entries, &meet, &test_err));
+	EXPECT(meet);
+}

@@ -17,6 +17,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "scan/ledger_entries.h"
 
 int64
 bifang_outside_newest_seen(const List *changes)
@@ -29,28 +30,15 @@ bifang_outside_newest_seen(const List *changes)
 	return seen;
 }
 
-static BfStatus
-refuse_covered(void *arg, uint64_t entry, BfError *err)
-{
-	return bf_rangeset_contains(arg, (int64) entry)
-			   ? bf_error(err, BF_ERR_CONFLICT, "a deleted entry is in Parquet")
-			   : BF_OK;
-}
-
 static bool
 takes_covered(BfArena *a, const BifangChange *c, const BfRangeSet *covered, Snapshot snap)
 {
 	const BifangTouched one = {.source = c->source,
 							   .changes = list_make1(unconstify(BifangChange *, c))};
-	BfError err = {0};
-	BfStatus status =
-		bf_rows_visit(c->kind == BIFANG_CHANGE_TRUNCATE ? bifang_truncated_entries(a, c, snap)
-														: bifang_touched_rows(a, &one, snap),
-					  refuse_covered, unconstify(BfRangeSet *, covered), &err);
+	const BfRows *rows = c->kind == BIFANG_CHANGE_TRUNCATE ? bifang_truncated_entries(a, c, snap)
+														   : bifang_touched_rows(a, &one, snap);
 
-	if (status != BF_ERR_CONFLICT)
-		BIFANG_CHECK(status, &err);
-	return status == BF_ERR_CONFLICT;
+	return BIFANG_RESULT(bool, bf_entries_meet, covered, rows);
 }
 
 void
