@@ -61,3 +61,19 @@ bf_fill_end(BfVector *v, int32_t n)
 	for (int32_t i = 0; i < v->n_children; i++)
 		bf_fill_end(&v->children[i], v->offsets != NULL ? v->offsets[n] : n);
 }
+
+BfStatus
+bf_fill_batch_new(BfArena *a, const BfField *fields, int32_t n, int32_t room, BfBatch **out,
+				  BfError *err)
+{
+	BfBatch *b;
+
+	BF_TRY(bf_batch_new(a, NULL, 0, &b, err));
+	BF_NEW(a, b->cols, n, err);
+	b->n_cols = n;
+	for (int32_t i = 0; i < n; i++)
+		BF_TRY(bf_vector_init_field(a, &b->cols[i], &fields[i],
+									fields[i].n_children > 0 ? BF_BATCH_ROWS : room, err));
+	*out = b;
+	return BF_OK;
+}

@@ -17,6 +17,9 @@
 /* Items of all rows of a vector. */
 #define BF_FILL_ITEMS_MAX (1 << 28)
 
+/* A batch whose nested vectors have room for BF_BATCH_ROWS rows, and the others for `room`. */
+extern BfStatus bf_fill_batch_new(BfArena *a, const BfField *fields, int32_t n, int32_t room,
+								  BfBatch **out, BfError *err) BF_MUST_CHECK;
 /* Room for n rows, in the members of a struct too; what is there stays. */
 extern BfStatus bf_fill_reserve(BfArena *a, BfVector *v, int32_t n, BfError *err) BF_MUST_CHECK;
 /* A NULL is complete then, with NULL members; a list or map is empty. */

@@ -1,6 +1,7 @@
 /* Nested vectors: values to vectors and back, mappings between a file's fields and a table's. */
 #include "unit/lib/runner.h"
 #include "vec/mapping.h"
+#include "vec/fill.h"
 
 /* An array of values as the view of a nested one. */
 #define NESTED(k, ...)                                                        \
@@ -319,4 +320,17 @@ TEST(vec_map_without_values)
 	REQUIRE_OK(bf_mapping_apply(m, &src, &dst, &test_err));
 	EXPECT_STR(row_text(&dst, 0), "{a,null}");
 	EXPECT_STR(row_text(&dst, 1), "{b,null}");
+}
+
+TEST(vec_fill_batch_new)
+{
+	BfField member = {.name = "m", .type = BF_TYPE(INT64)};
+	const BfField fields[] = {
+		member, {.name = "s", .type = BF_TYPE(STRUCT), .n_children = 1, .children = &member}};
+	BfBatch *b;
+
+	REQUIRE_OK(bf_fill_batch_new(test_arena(), fields, 2, 16, &b, &test_err));
+	REQUIRE(b->n_cols == 2 && b->n_rows == 0);
+	EXPECT(b->cols[0].capacity >= 16 && b->cols[0].capacity < BF_BATCH_ROWS);
+	EXPECT_EQ(b->cols[1].children[0].capacity, BF_BATCH_ROWS);
 }

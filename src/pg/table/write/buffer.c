@@ -33,23 +33,6 @@ prepare_partitions(BifangBuffer *b, const BifangBinding *to)
 	BIFANG_CALL(bf_partition_groups_new, b->arena, spec, to->target.schema, &b->groups);
 }
 
-/* Room for a few rows: clearing that for a full batch takes longer than a small transaction. */
-static BfStatus
-new_batch(BifangBuffer *b, const BifangBinding *to, BfError *err)
-{
-	BF_TRY(bf_batch_new(b->arena, NULL, 0, &b->batch, err));
-	BF_NEW(b->arena, b->batch->cols, to->n_cols, err);
-	b->batch->n_cols = to->n_cols;
-	for (int i = 0; i < to->n_cols; i++)
-	{
-		const BfField *f = to->cols[i].field;
-
-		BF_TRY(bf_vector_init_field(b->arena, &b->batch->cols[i], f,
-									f->n_children > 0 ? BF_BATCH_ROWS : FEW_ROWS, err));
-	}
-	return BF_OK;
-}
-
 static BifangBuffer *
 new_buffer(const BifangBinding *to)
 {
@@ -64,7 +47,9 @@ new_buffer(const BifangBinding *to)
 	b->bytes = bifang_arena(cxt, "insert strings", ARENA_BYTES_MAX);
 	bifang_choices_check(&to->table, NULL);
 	prepare_partitions(b, to);
-	BIFANG_CALL(new_batch, b, to);
+	/* Room for a few rows: clearing that for a full batch takes longer than a small transaction. */
+	BIFANG_CALL(bf_fill_batch_new, b->arena, to->target.schema->fields, to->n_cols, FEW_ROWS,
+				&b->batch);
 	MemoryContextSwitchTo(old);
 	return b;
 }
