@@ -63,3 +63,29 @@ bf_runs_entries(const BfInputRun *run, const BfInputRun *end, BfRange *room)
 			room[n++] = run->entries;
 	return (BfRangeSet){n, room};
 }
+
+const BfInputRun *
+bf_runs_place_rows(const BfInputRun *run, const BfInputRun *end, const BfBatch *batch,
+				   BfInputRow *places)
+{
+	(void) end;
+	for (int32_t row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
+	{
+		while (run->entries.last < batch->entry[row])
+			run++;
+		BF_ASSERT(run < end && run->entries.first <= batch->entry[row]);
+		places[row] = (BfInputRow){batch->entry[row], run->input};
+	}
+	return run;
+}
+
+void
+bf_input_place_rows(const BfInputs *inputs, const BfInput *input, const BfBatch *batch,
+					BfInputRow *places)
+{
+	BF_ASSERT(input->ledger != NULL ? batch->entry != NULL : batch->first_row >= 0);
+	for (int32_t row = 0; row < batch->n_rows; row++)
+		places[row] =
+			(BfInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
+						 input - inputs->all};
+}

@@ -8,6 +8,7 @@
 #define BF_MAINTAIN_RUNS_H
 
 #include "maintain/inputs.h"
+#include "write/input_rows.h"
 
 /* Consecutive entries of one input. */
 typedef struct BfInputRun
@@ -27,5 +28,12 @@ extern void bf_runs_list(const BfInputs *inputs, BfInputRun *runs);
 extern int bf_runs_compare(const BfInputRun *x, const BfInputRun *y);
 /* The entries of sorted runs of one ledger, in room for as many ranges. */
 extern BfRangeSet bf_runs_entries(const BfInputRun *run, const BfInputRun *end, BfRange *room);
+/* Sets the places of a batch's selected rows, whose entries lie in these sorted runs. Returns the
+ * run at which the next batch begins its search. */
+extern const BfInputRun *bf_runs_place_rows(const BfInputRun *run, const BfInputRun *end,
+											const BfBatch *batch, BfInputRow *places);
+/* Sets the places of all rows of a batch that was read from one of the inputs alone. */
+extern void bf_input_place_rows(const BfInputs *inputs, const BfInput *input, const BfBatch *batch,
+								BfInputRow *places);
 
 #endif

@@ -473,3 +473,20 @@ TEST(maintain_late_new_sets)
 	EXPECT_EQ(bf_rows_cardinality(&sets[0]), 0);
 	EXPECT_EQ(bf_rows_cardinality(&sets[1]), 3);
 }
+
+TEST(maintain_places_of_rows)
+{
+	const BfInputRun runs[] = {{7, {2, 3}, 1}, {7, {4, 4}, 0}, {7, {9, 12}, 1}};
+	int64_t entries[] = {3, 4, 9};
+	const BfBatch batch = {.n_rows = 3, .entry = entries, .first_row = 100};
+	BfInput all[] = {{.ledger = NULL}, {.ledger = runs}};
+	const BfInputs inputs = {.all = all, .n = 2};
+	BfInputRow places[3];
+
+	EXPECT(bf_runs_place_rows(runs, runs + 3, &batch, places) == &runs[2]);
+	EXPECT(places[0].input == 1 && places[1].input == 0 && places[2].row == 9);
+	bf_input_place_rows(&inputs, &all[0], &batch, places);
+	EXPECT(places[2].row == 102 && places[2].input == 0);
+	bf_input_place_rows(&inputs, &all[1], &batch, places);
+	EXPECT(places[1].row == 4 && places[1].input == 1);
+}

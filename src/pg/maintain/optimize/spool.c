@@ -44,13 +44,7 @@ spool_ledger(const BifangPass *p, BifangSort *spool, const BfInputRun *run, cons
 		BF_TRY(reader->next(reader, &batch, err));
 		if (batch == NULL)
 			return BF_OK;
-		for (int32 row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
-		{
-			while (run->entries.last < batch->entry[row])
-				run++;
-			Assert(run < end && run->entries.first <= batch->entry[row]);
-			places[row] = (BfInputRow){batch->entry[row], run->input};
-		}
+		run = bf_runs_place_rows(run, end, batch, places);
 		bifang_sort_put(spool, batch, places);
 	}
 }

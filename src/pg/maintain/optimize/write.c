@@ -11,6 +11,7 @@
 
 #include "maintain/damage.h"
 #include "maintain/late_deletes.h"
+#include "maintain/runs.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -88,11 +89,7 @@ copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfErro
 		status = reader->next(reader, &batch, err);
 		if (status != BF_OK || batch == NULL)
 			break;
-		Assert(input->ledger != NULL ? batch->entry != NULL : batch->first_row >= 0);
-		for (int32 row = 0; row < batch->n_rows; row++)
-			places[row] =
-				(BfInputRow){input->ledger != NULL ? batch->entry[row] : batch->first_row + row,
-							 input - p->inputs.all};
+		bf_input_place_rows(&p->inputs, input, batch, places);
 		bifang_file_writer_put(w, batch, places);
 	}
 	bifang_scratch_end(scratch);
