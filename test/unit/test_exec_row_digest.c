@@ -111,3 +111,18 @@ TEST(digests_meet_rivals_in_other_files)
 	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
 	EXPECT(!met);
 }
+
+TEST(exec_row_digest_adopted)
+{
+	BfDigestedRow row = {0};
+	const BfDigestedRows digests = {.all = &row, .n = 1};
+	BfDigestRecord r = {.scheme.kind = BF_DIGEST_KEY};
+
+	memset(&row.values, 7, sizeof row.values);
+	EXPECT(bf_digest_record_adopt(&r, digests, false) && r.digests.all == &row);
+	EXPECT(memcmp(&row.identity, &row.values, sizeof row.values) != 0);
+	r.scheme.kind = BF_DIGEST_VALUES;
+	EXPECT(bf_digest_record_adopt(&r, digests, true) && r.has_values);
+	EXPECT(memcmp(&row.identity, &row.values, sizeof row.values) == 0);
+	EXPECT(!bf_digest_record_adopt(&r, digests, false));
+}

@@ -153,3 +153,16 @@ bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,
 {
 	return bf_rows_visit(rows, pick_row, &(Picking){digests, out}, err);
 }
+
+bool
+bf_digest_record_adopt(BfDigestRecord *r, BfDigestedRows digests, bool has_values)
+{
+	r->has_values = has_values;
+	r->digests = digests;
+	if (r->scheme.kind == BF_DIGEST_KEY)
+		return true;
+	r->scheme.kind = BF_DIGEST_VALUES;
+	for (int64_t i = 0; i < digests.n; i++)
+		digests.all[i].identity = digests.all[i].values;
+	return has_values;
+}

@@ -36,5 +36,8 @@ extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
 /* Appends the digests of these rows to *out, which has room for all of the rows. */
 extern BfStatus bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,
 								BfError *err) BF_MUST_CHECK;
+/* Gives the record digests that were made of another file. Unless the scheme has a key, their
+ * values become their identities. Returns false if the rows then have no identity. */
+extern bool bf_digest_record_adopt(BfDigestRecord *r, BfDigestedRows digests, bool has_values);
 
 #endif

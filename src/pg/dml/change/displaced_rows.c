@@ -43,15 +43,7 @@ store_digests(const Storing *s, const BifangDisplaced *d, const BifangChange *co
 {
 	BfDigestRecord r = bifang_digest_record(s->lake, &d->record.scheme, file, s->seen);
 
-	r.has_values = d->record.has_values;
-	r.digests = marks;
-	if (r.scheme.kind != BF_DIGEST_KEY)
-	{
-		r.scheme.kind = BF_DIGEST_VALUES;
-		for (int64 i = 0; i < marks.n; i++)
-			marks.all[i].identity = marks.all[i].values;
-	}
-	if (r.has_values || r.scheme.kind == BF_DIGEST_KEY)
+	if (bf_digest_record_adopt(&r, marks, d->record.has_values))
 		bifang_row_digests_insert(copy->id, &r, s->cid);
 }
 
