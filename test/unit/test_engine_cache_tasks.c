@@ -41,3 +41,12 @@ TEST(engine_cache_reads_each_task_once)
 	c.rest_before = 3;
 	EXPECT(tasks_of(&c, 0, 0) == 0x10 && tasks_of(&c, 1, 3) == 0x03 && tasks_of(&c, 2, 4) == 0);
 }
+
+TEST(engine_cache_key_has_no_locations)
+{
+	char text[] = "{OP :args ({VAR :location 17} {CONST :location -1 :value 4}) :location 20}";
+	char plain[] = "<>";
+
+	EXPECT_STR(bf_group_cache_drop_locations(text), "{OP :args ({VAR} {CONST :value 4})}");
+	EXPECT_STR(bf_group_cache_drop_locations(plain), "<>");
+}

@@ -232,3 +232,21 @@ bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
 		how->rewind(how->whole);
 	return BF_OK;
 }
+
+char *
+bf_group_cache_drop_locations(char *text)
+{
+	static const char place[] = " :location ";
+	const char *from = text;
+	char *to = text;
+
+	for (const char *at; (at = strstr(from, place)) != NULL;)
+	{
+		memmove(to, from, (size_t) (at - from));
+		to += at - from;
+		from = at + strlen(place);
+		from += strspn(from, "-0123456789");
+	}
+	memmove(to, from, strlen(from) + 1);
+	return text;
+}

@@ -76,5 +76,8 @@ extern BfCacheTasks
 bf_group_cache_tasks(const BfGroupCache *c, int32_t input, int32_t first_file, int32_t n);
 /* Returns the place of the next task, or -1 at the end. */
 extern int32_t bf_group_cache_next_task(const BfGroupCache *c, BfCacheTasks *t);
+/* Removes each " :location N" from the text of an expression for a key, in place, and returns the
+ * text. */
+extern char *bf_group_cache_drop_locations(char *text);
 
 #endif

@@ -236,17 +236,10 @@ with_values(Node *node, Writing *w)
 bool
 bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 {
-	static const char place[] = " :location ";
 	Writing w = {key, ps, true};
 	const Node *node = with_values(e, &w);
-	const char *text = w.is_safe ? nodeToString(node) : "";
+	const char *text = w.is_safe ? bf_group_cache_drop_locations(nodeToString(node)) : "";
 
-	for (const char *at; (at = strstr(text, place)) != NULL;)
-	{
-		appendBinaryStringInfo(key, text, (int) (at - text));
-		text = at + strlen(place);
-		text += strspn(text, "-0123456789");
-	}
 	appendBinaryStringInfo(key, text, (int) strlen(text) + 1);
 	return w.is_safe;
 }
