@@ -232,3 +232,16 @@ TEST(engine_build_tables_of_characters)
 	for (uint32_t code = 0; code < BF_REGEX_CODE_END; code++)
 		EXPECT_EQ(members[code / 8] >> code % 8 & 1, code > 0 && (code < 0xd800 || code > 0xdfff));
 }
+
+TEST(engine_build_start_of_a_step)
+{
+	BfBuilder *b = new_builder();
+	int64_t start;
+
+	EXPECT(bf_step_start(b, bf_emit_int(b, -9), false, 10, &start) && start == -9);
+	EXPECT(!bf_step_start(b, bf_emit_int(b, -10), false, 10, &start));
+	EXPECT(bf_step_start(b, bf_emit_float(b, 20.5), true, 10, &start) &&
+		   start == bf_float_rank(20.5));
+	EXPECT(!bf_step_start(b, bf_emit_float(b, 1e100), true, 10, &start));
+	EXPECT(!bf_step_start(b, BF_EXPR_NONE, false, 10, &start));
+}

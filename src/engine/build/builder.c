@@ -263,3 +263,20 @@ bf_emit_step(BfBuilder *b, int32_t x, const BfStep *steps, size_t n)
 
 	return bf_emit(b, (BfExpr){BF_OP_STEP, BF_LANE_INT, 1, {x}, .value.v.view = bytes});
 }
+
+/* Below this, no product of a bound overflows. */
+#define FLOAT_BOUND_MAX 1e100
+
+bool
+bf_step_start(const BfBuilder *b, int32_t constant, bool is_float, int64_t most, int64_t *out)
+{
+	BfCell bound;
+
+	if (constant == BF_EXPR_NONE)
+		return false;
+	bound = bf_program_expr(b->program, constant)->value;
+	*out = is_float ? bf_float_rank(bound.v.f) : bound.v.i;
+	if (is_float)
+		return bound.v.f > -FLOAT_BOUND_MAX && bound.v.f < FLOAT_BOUND_MAX;
+	return bound.v.i > -most && bound.v.i < most;
+}

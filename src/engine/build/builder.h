@@ -72,6 +72,10 @@ extern int32_t bf_emit_at_most(BfBuilder *b, int32_t x, int64_t most);
 extern int32_t bf_emit_of_digits(BfBuilder *b, int32_t x, int digits);
 /* An INT times 10^digits. */
 extern int32_t bf_emit_scaled(BfBuilder *b, int32_t x, int digits);
+/* Reads a constant as the start of a BfStep. Returns false for BF_EXPR_NONE, for an INT whose size
+ * is not below `most`, and for a FLOAT so large that a product of it might overflow. */
+extern bool
+bf_step_start(const BfBuilder *b, int32_t constant, bool is_float, int64_t most, int64_t *out);
 /* x * 10^shift / y, rounded in that way. The scaled dividend must have at most `precision` digits.
  */
 extern int32_t

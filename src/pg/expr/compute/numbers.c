@@ -16,8 +16,6 @@
 #define FUNCIDS_MAX 12
 /* The server is asked about 60 times for each bucket. */
 #define BUCKETS_MAX 200
-/* Below this, no product of a bound overflows. */
-#define FLOAT_BOUND_MAX 1e100
 
 static const struct
 {
@@ -184,19 +182,11 @@ bucket_bound(BifangCompiler *c, Expr *e, const BifangForm *form, int64 *out)
 {
 	const BifangTerm t = bifang_constant(e) == NULL ? BIFANG_NO_TERM : bifang_compile(c, e);
 	const int64 most = (int64) bf_power_of_ten(QUOTIENT_DIGITS) / (2 * BUCKETS_MAX);
-	int32 scaled;
-	BfCell bound;
 
 	if (t.expr == BF_EXPR_NONE || t.form.kind != form->kind || t.form.scale > form->scale)
 		return false;
-	scaled = bf_emit_scaled(c->builder, t.expr, form->scale - t.form.scale);
-	if (scaled == BF_EXPR_NONE)
-		return false;
-	bound = bf_program_expr(c->builder->program, scaled)->value;
-	*out = form->kind == BF_LANE_FLOAT ? bf_float_rank(bound.v.f) : bound.v.i;
-	if (form->kind == BF_LANE_FLOAT)
-		return bound.v.f > -FLOAT_BOUND_MAX && bound.v.f < FLOAT_BOUND_MAX;
-	return bound.v.i > -most && bound.v.i < most;
+	return bf_step_start(c->builder, bf_emit_scaled(c->builder, t.expr, form->scale - t.form.scale),
+						 form->kind == BF_LANE_FLOAT, most, out);
 }
 
 static int32
