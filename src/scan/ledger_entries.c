@@ -101,3 +101,20 @@ bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out, BfEr
 	bf_error_clear(err);
 	return BF_OK;
 }
+
+BfStatus
+bf_deleted_rows_begin(BfArena *a, BfView told, int32_t n_changes, const BfChangeRow *truncated,
+					  BfRows **out, BfError *err)
+{
+	BfCursor c = bf_cursor(told.ptr, told.len, 0);
+
+	BF_NEW(a, *out, 1, err);
+	if (told.ptr != NULL)
+	{
+		BF_DATA(err, n_changes == 1, -1, "deleted rows of a file are told twice");
+		return bf_rows_read(*out, a, &c, 64, err);
+	}
+	bf_rows_init(*out, a);
+	return truncated == NULL ? BF_OK
+							 : bf_rows_add_range(*out, 0, (uint64_t) truncated->end_entry, err);
+}

@@ -7,6 +7,7 @@
 #include "exec/filter/rows.h"
 #include "iceberg/table/ledger_deletes.h"
 #include "iceberg/table/table.h"
+#include "scan/change_row.h"
 
 /* The entries below `end` that are neither lost nor covered. `covered` may be NULL. */
 extern BfStatus
@@ -18,6 +19,11 @@ extern BfStatus bf_entries_except(const BfRangeSet *ranges, const BfRows *except
 /* Does one of the entries lie in the ranges? */
 extern BfStatus bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out,
 								BfError *err) BF_MUST_CHECK;
+/* Begins the set of rows that some changes delete from one source. It gets the rows that a change
+ * of another database has `told`, or else the entries that `truncated` takes, which may be NULL. */
+extern BfStatus
+bf_deleted_rows_begin(BfArena *a, BfView told, int32_t n_changes, const BfChangeRow *truncated,
+					  BfRows **out, BfError *err) BF_MUST_CHECK;
 /* Reads the deleted entries of a published vector. */
 extern BfStatus bf_ledger_vector_read(BfArena *a, const BfIceTable *t, const BfIceLedgerVector *v,
 									  BfRows *out, BfError *err) BF_MUST_CHECK;

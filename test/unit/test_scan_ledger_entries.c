@@ -92,3 +92,23 @@ TEST(scan_entries_meet)
 	REQUIRE_OK(bf_entries_meet(&ranges, &entries, &meet, &test_err));
 	EXPECT(meet);
 }
+
+TEST(scan_entries_begin_deleted_rows)
+{
+	const BfChangeRow truncated = {.end_entry = 5};
+	BfView told = {NULL, 0};
+	BfBuffer *bytes;
+	BfRows *rows;
+
+	REQUIRE_OK(bf_deleted_rows_begin(test_arena(), told, 0, NULL, &rows, &test_err));
+	EXPECT(bf_rows_cardinality(rows) == 0);
+	REQUIRE_OK(bf_deleted_rows_begin(test_arena(), told, 2, &truncated, &rows, &test_err));
+	EXPECT(bf_rows_cardinality(rows) == 5 && !bf_rows_has(rows, 5));
+	REQUIRE_OK(bf_buffer_new(test_arena(), 1000, &bytes, &test_err));
+	REQUIRE_OK(bf_rows_write(rows, bytes, &test_err));
+	told = (BfView){bytes->data, (uint32_t) bytes->len};
+	REQUIRE_OK(bf_deleted_rows_begin(test_arena(), told, 1, NULL, &rows, &test_err));
+	EXPECT(bf_rows_cardinality(rows) == 5);
+	EXPECT_FAIL(bf_deleted_rows_begin(test_arena(), told, 2, NULL, &rows, &test_err),
+				BF_ERR_CORRUPT, -1);
+}

@@ -168,30 +168,13 @@ rows_told(const BifangTouched *of)
 							  : ((const BifangChange *) linitial(of->changes))->detail;
 }
 
-static BfStatus
-begin_rows(BfArena *a, const BifangTouched *of, BfRows **out, BfError *err)
-{
-	BfView told = rows_told(of);
-	BfCursor c = bf_cursor(told.ptr, told.len, 0);
-
-	BF_NEW(a, *out, 1, err);
-	if (told.ptr != NULL)
-	{
-		BF_DATA(err, list_length(of->changes) == 1, -1, "deleted rows of a file are told twice");
-		return bf_rows_read(*out, a, &c, 64, err);
-	}
-	bf_rows_init(*out, a);
-	return of->truncated == NULL
-			   ? BF_OK
-			   : bf_rows_add_range(*out, 0, (uint64) of->truncated->end_entry, err);
-}
-
 BfRows *
 bifang_touched_rows(BfArena *a, const BifangTouched *of, Snapshot snap)
 {
 	BfRows *rows;
 
-	BIFANG_CALL(begin_rows, a, of, &rows);
+	BIFANG_CALL(bf_deleted_rows_begin, a, rows_told(of), list_length(of->changes), of->truncated,
+				&rows);
 	if (of->cached != NULL)
 		of->add_cached_rows(of, snap, rows);
 	else if (rows_told(of).ptr == NULL)
