@@ -93,8 +93,6 @@ extern bool bifang_lane_value(const BifangForm *form, int64 value, BfType type, 
 extern BfMembers bifang_members_of(List *paths);
 /* Appends them as `column.member.member`, for EXPLAIN. */
 extern List *bifang_members_shown(List *shown, const char *column, const BfMembers *m);
-/* Gives a copy of a struct's field fewer children. */
-extern void bifang_members_narrow(BfField *f, const BfMembers *wanted);
 
 /* splits.c */
 typedef struct BifangSplit

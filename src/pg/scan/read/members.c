@@ -7,9 +7,7 @@
 #include "nodes/value.h"
 #include "utils/builtins.h"
 
-#include "base/ascii.h"
 #include "json/member_tree.h"
-#include "pg/server/encoding.h"
 
 static int
 compare_names(const ListCell *a, const ListCell *b)
@@ -73,33 +71,4 @@ bifang_members_shown(List *shown, const char *column, const BfMembers *m)
 								  : bifang_members_shown(shown, path, &m->list[i]);
 	}
 	return shown;
-}
-
-/* Attributes find their members whatever the case, so those that differ in it stay. A default has
- * its members by place. */
-void
-bifang_members_narrow(BfField *f, const BfMembers *wanted)
-{
-	BfField *kept;
-	int32 n = 0;
-
-	if (wanted->n == 0 || f->type.kind != BF_KIND_STRUCT || f->n_children == 0 || f->has_default)
-		return;
-	kept = palloc((Size) f->n_children * sizeof *kept);
-	for (int32 i = 0; i < f->n_children; i++)
-	{
-		const char *name = bifang_shown(f->children[i].name);
-		bool stays = false;
-
-		kept[n] = f->children[i];
-		for (const BfMembers *m = wanted->list; m < wanted->list + wanted->n; m++)
-		{
-			stays |= bf_ascii_same(name, (const char *) m->name.ptr);
-			if (strcmp(name, (const char *) m->name.ptr) == 0)
-				bifang_members_narrow(&kept[n], m);
-		}
-		n += stays;
-	}
-	f->children = kept;
-	f->n_children = Max(n, 1); /* one tells where the struct is NULL */
 }

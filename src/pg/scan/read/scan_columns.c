@@ -13,11 +13,14 @@
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
+#include "json/member_tree.h"
 #include "pg/catalog/type_chooser.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -194,11 +197,18 @@ bifang_scan_columns(const BifangScan *s, int32 *n)
 	return s->cols.list;
 }
 
+static BfStatus
+show_name(const char *name, const char **out, BfError *err)
+{
+	return BIFANG_GUARD(*out = bifang_shown(name), err);
+}
+
 const BfSchema *
 bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 {
 	const BifangColumn *end = s->cols.list + s->cols.n;
 	BfSchema *narrow = NULL;
+	BfArena *a = NULL;
 
 	for (const BifangColumn *c = s->cols.list; c < end; c++)
 	{
@@ -216,9 +226,10 @@ bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 
 			narrow = memcpy(palloc(sizeof *all), all, sizeof *all);
 			narrow->fields = memcpy(palloc(bytes), all->fields, bytes);
+			a = bifang_arena(CurrentMemoryContext, "members", BIFANG_ARENA_MAX_METADATA);
 		}
 		field = &narrow->fields[c->kind == BIFANG_FROM_FIELD ? c->number : c->vector];
-		bifang_members_narrow(field, &c->members);
+		BIFANG_CALL(bf_members_narrow, a, field, &c->members, show_name);
 		if (bifang_member_columns && bf_type_holds_documents(field->type))
 			field->members = c->tree;
 	}
