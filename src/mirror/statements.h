@@ -67,20 +67,29 @@
 	" AND has_schema_privilege($3::oid, typnamespace, 'USAGE')"                                \
 	" AND has_type_privilege($3::oid, t.oid, 'USAGE')"
 
-/* The extensions that go with the object $1, if the current user may drop it. */
-#define BF_EXTENSIONS_SQL(condition)                                     \
-	"WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE " condition \
-	" UNION SELECT objid FROM pg_depend JOIN e ON refobjid = e.oid"      \
-	" WHERE classid = 'pg_extension'::regclass AND refclassid = classid) TABLE e"
+/* The catalog and the OID of the extensions that go with the object $1, if the current user may
+ * drop it. */
+#define BF_EXTENSIONS_SQL(condition)                                      \
+	"WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE " condition  \
+	" UNION SELECT objid FROM pg_depend JOIN e ON refobjid = e.oid"       \
+	" WHERE classid = 'pg_extension'::regclass AND refclassid = classid)" \
+	" SELECT 'pg_extension'::regclass::oid, oid FROM e"
+/* The same with the enums and domains. */
+#define BF_DROPPED_SQL(extensions, types) \
+	BF_EXTENSIONS_SQL(extensions)         \
+	" UNION ALL SELECT tableoid, oid FROM pg_type WHERE typtype IN ('e', 'd') AND " types
 #define BF_EXTENSIONS_NAMED_SQL \
 	BF_EXTENSIONS_SQL("extname = $1::name AND pg_has_role(extowner, 'USAGE')")
-#define BF_EXTENSIONS_OWNED_SQL                                 \
-	BF_EXTENSIONS_SQL(                                          \
-		"pg_has_role($1::oid, 'USAGE') AND (extowner = $1::oid" \
-		" OR extnamespace IN (SELECT oid FROM pg_namespace WHERE nspowner = $1::oid))")
-#define BF_EXTENSIONS_IN_SCHEMA_SQL                                  \
-	BF_EXTENSIONS_SQL("extnamespace = (SELECT oid FROM pg_namespace" \
-					  " WHERE nspname = $1::name AND pg_has_role(nspowner, 'USAGE'))")
+#define BF_OWNED_SQL(owner, schema)                                     \
+	"pg_has_role($1::oid, 'USAGE') AND (" owner " = $1::oid OR " schema \
+	" IN (SELECT oid FROM pg_namespace WHERE nspowner = $1::oid))"
+#define BF_DROPPED_WITH_OWNER_SQL                            \
+	BF_DROPPED_SQL(BF_OWNED_SQL("extowner", "extnamespace"), \
+				   BF_OWNED_SQL("typowner", "typnamespace"))
+#define BF_OWN_SCHEMA_SQL \
+	"(SELECT oid FROM pg_namespace WHERE nspname = $1::name AND pg_has_role(nspowner, 'USAGE'))"
+#define BF_DROPPED_WITH_SCHEMA_SQL \
+	BF_DROPPED_SQL("extnamespace = " BF_OWN_SCHEMA_SQL, "typnamespace = " BF_OWN_SCHEMA_SQL)
 
 /* A search path for the operators of the rule whose OID is the argument. USING, CASE, NULLIF and
  * IS DISTINCT FROM cannot name the schema of theirs. */

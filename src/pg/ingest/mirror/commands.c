@@ -32,6 +32,7 @@
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/mirror/target.h"
+#include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -132,6 +133,23 @@ source_of(BifangMirror *m, Form_pg_attribute att)
 	return m->has.fields == NIL ? bf_shape_column_named(shape, NameStr(att->attname)) : NULL;
 }
 
+typedef struct Altering
+{
+	Oid target;
+	BifangPlan *plan;
+} Altering;
+
+static void
+alter_mirror(void *arg)
+{
+	const Altering *a = arg;
+	const BifangIdentitySwitch before = bifang_become_owner(a->target);
+
+	bifang_capture_fix_settings();
+	bifang_target_alter(&(BifangRun){0}, a->plan, a->target);
+	bifang_become_again(before);
+}
+
 static bool
 cascades(const Node *command)
 {
@@ -149,7 +167,6 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
 	const bool follows = !IsA(command, AlterDomainStmt) &&
 						 bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
-	BifangIdentitySwitch before;
 	HeapTuple tuple;
 
 	for (AttrNumber attnum = 1; (tuple = SearchSysCacheCopy2(ATTNUM, ObjectIdGetDatum(m->target),
@@ -185,10 +202,11 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 	}
 	if (plan.columns == NIL)
 		return;
-	before = bifang_become_owner(m->target);
-	bifang_capture_fix_settings();
-	bifang_target_alter(&(BifangRun){0}, &plan, m->target);
-	bifang_become_again(before);
+	/* CASCADE takes the columns that cannot change, such as those under a materialized view. */
+	if (cascades(command))
+		(void) bifang_attempt(alter_mirror, &(Altering){m->target, &plan});
+	else
+		alter_mirror(&(Altering){m->target, &plan});
 }
 
 /* InvalidOid: the command is going to fail. */
@@ -210,40 +228,45 @@ release_type(TypeName *name, const Node *command)
 		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid}, command);
 }
 
+/* The query gives the catalog and the OID of each object. Only single mirrors use the source's
+ * enums and domains. */
 static void
-release_extensions(const char *query, const char *name, const Node *command)
+release_objects(const char *query, const char *name, const Node *command)
 {
 	const BifangSpiRows dropped = bifang_spi_internal(query, 1, &name);
-	List *sets = dropped.n > 0 ? bifang_singles() : NIL;
+	const List *singles = dropped.n > 0 ? bifang_singles() : NIL;
+	List *all = list_copy(singles);
 
 	bifang_foreach (const BifangMirrorSet, other, dropped.n > 0 ? bifang_schema_sets() : NIL)
 		if (bifang_set_is_local(other) && get_namespace_name(other->schema) != NULL)
-			sets = lappend(sets, bifang_set_of_schema(other->schema));
+			all = lappend(all, bifang_set_of_schema(other->schema));
 	for (uint64 i = 0; i < dropped.n; i++)
-		bifang_foreach (BifangMirrorSet, set, sets)
+	{
+		const ObjectAddress object = {DatumGetObjectId(bifang_spi_value(&dropped, i, 1)),
+									  DatumGetObjectId(bifang_spi_value(&dropped, i, 2))};
+
+		bifang_foreach (BifangMirrorSet, set, object.classId == TypeRelationId ? singles : all)
 			bifang_foreach (BifangMirror, m, set->mirrors)
-				release_in(set, m,
-						   (ObjectAddress){ExtensionRelationId,
-										   DatumGetObjectId(bifang_spi_value(&dropped, i, 1))},
-						   command);
+				release_in(set, m, object, command);
+	}
 }
 
 static void
-release_dropped_extensions(const Node *command)
+release_dropped_objects(const Node *command)
 {
 	const DropStmt *drop = (const DropStmt *) command;
 
 	bifang_foreach (RoleSpec, role,
 					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
-		release_extensions(BF_EXTENSIONS_OWNED_SQL, psprintf("%u", get_rolespec_oid(role, true)),
-						   command);
+		release_objects(BF_DROPPED_WITH_OWNER_SQL, psprintf("%u", get_rolespec_oid(role, true)),
+						command);
 	if (!IsA(command, DropStmt))
 		return;
 	bifang_foreach (String, name, drop->removeType == OBJECT_EXTENSION ? drop->objects : NIL)
-		release_extensions(BF_EXTENSIONS_NAMED_SQL, strVal(name), command);
+		release_objects(BF_EXTENSIONS_NAMED_SQL, strVal(name), command);
 	bifang_foreach (String, name,
 					drop->removeType == OBJECT_SCHEMA && cascades(command) ? drop->objects : NIL)
-		release_extensions(BF_EXTENSIONS_IN_SCHEMA_SQL, strVal(name), command);
+		release_objects(BF_DROPPED_WITH_SCHEMA_SQL, strVal(name), command);
 }
 
 static void
@@ -262,7 +285,7 @@ release_types(const Node *command)
 		bifang_foreach (TypeName, name, drop->objects)
 			release_type(name, command);
 	else if (!bifang_drops_extension(command))
-		release_dropped_extensions(command);
+		release_dropped_objects(command);
 }
 
 /* ---- schemas, servers and the extension ---- */

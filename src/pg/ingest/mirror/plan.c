@@ -306,14 +306,20 @@ remember_left_out(Planning *p, const char *name)
 		p->plan->left_out = list_append_unique(p->plan->left_out, makeString(pstrdup(name)));
 }
 
-/* CASCADE may have taken a single mirror's column with a type or a collation that its source has
- * left. */
-static bool
-went_with_type(const Planning *p, const BfSourceColumn *old)
+/* Nothing tells a column that its owner has dropped from one that CASCADE has taken with its type.
+ */
+static void
+warn_of_missing_column(const Planning *p, const BfSourceColumn *old)
 {
-	return p->keeps_definition && old->target > 0 && !p->mirror->has.by_names &&
-		   (!get_typisdefined(old->typid) ||
-			(OidIsValid(old->collation) && get_collation_name(old->collation) == NULL));
+	if (old->target > 0 && Max(old->typid, old->collation) >= FirstNormalObjectId)
+		ereport(
+			WARNING,
+			(errmsg("mirror \"%s\" no longer has column \"%s\", and gets no new columns",
+					get_rel_name(p->mirror->target), old->name),
+			 errhint(
+				 p->keeps_definition
+					 ? "To get it back, add it to the mirror."
+					 : "To get it back, call bifang.mirror_schema() with the argument admit.")));
 }
 
 /* The choice outlives the source's column. One that both tables have dropped was not left out,
@@ -330,12 +336,14 @@ find_left_out(Planning *p)
 
 		if (old->target == BIFANG_TARGET_ADMITTED || column_at(p, old->target) != NULL)
 			continue;
-		if (c != NULL && went_with_type(p, old))
-			p->old->columns[i].target = BIFANG_TARGET_ADMITTED;
-		else if (c != NULL)
-			p->is_partial |= column_named(p, c->name) == NULL;
-		else if (old->target == 0 || (bf_shape_column_named(now, old->name) != NULL &&
-									  (!p->keeps_definition || get_typisdefined(old->typid))))
+		if (c != NULL && column_named(p, c->name) == NULL)
+		{
+			p->is_partial = true;
+			warn_of_missing_column(p, old);
+		}
+		else if (c == NULL &&
+				 (old->target == 0 || (bf_shape_column_named(now, old->name) != NULL &&
+									   (!p->keeps_definition || get_typisdefined(old->typid)))))
 			remember_left_out(p, old->name);
 	}
 }
