@@ -94,14 +94,12 @@ map_array(const BifangValueLimits *l, Datum value, bool *isnull)
 	int n;
 
 	*isnull = ARR_NDIM(array) != 0 && ARR_NDIM(array) != l->n_dims;
-	if (*isnull && bifang_is_first_time(&told, l->relid))
-		ereport(
-			WARNING,
-			(errmsg(
-				"arrays with %d dimensions become NULL in column \"%s\" of a mirror, which has %d",
-				ARR_NDIM(array), get_attname(l->relid, l->attnum, false), l->n_dims)));
 	for (int i = 0; i < ARR_NDIM(array); i++)
 		*isnull |= ARR_LBOUND(array)[i] != 1;
+	if (*isnull && bifang_is_first_time(&told, l->relid))
+		ereport(WARNING, (errmsg("an array becomes NULL in column \"%s\" of a mirror",
+								 get_attname(l->relid, l->attnum, false)),
+						  errdetail("The column needs %d dimensions that begin at 1.", l->n_dims)));
 	if (*isnull)
 		return 0;
 	get_typlenbyvalalign(ARR_ELEMTYPE(array), &length, &by_value, &align);

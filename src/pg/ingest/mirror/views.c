@@ -360,16 +360,16 @@ parse(void *arg)
 
 /* Constants keep their types if they can. */
 static Query *
-parse_somehow(Parsing p)
+parse_somehow(Parsing *p)
 {
-	for (;; p.constants++)
+	for (;; p->constants++)
 	{
 		ErrorData *error = NULL;
 
-		for (p.path = 0; p.path < lengthof(p.definition->paths); p.path++)
-			if ((error = bifang_attempt(parse, &p)) == NULL)
-				return p.query;
-		if (p.constants == CONSTANTS_ALL)
+		for (p->path = 0; p->path < lengthof(p->definition->paths); p->path++)
+			if ((error = bifang_attempt(parse, p)) == NULL)
+				return p->query;
+		if (p->constants == CONSTANTS_ALL)
 			ReThrowError(error);
 	}
 }
@@ -380,11 +380,12 @@ attach(Oid relid, Parsing p)
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
+	const Constants first = p.constants;
 	Uses uses = {0};
 	Query *query;
 
 	error_context_stack = &context;
-	query = parse_somehow(p);
+	query = parse_somehow(&p);
 	(void) find_uses((Node *) query, &uses);
 	/* The text of a view cannot qualify a column that a join has merged. */
 	if (uses.reach < p.definition->uses.reach)
@@ -401,8 +402,9 @@ attach(Oid relid, Parsing p)
 	CommandCounterIncrement();
 	error_context_stack = context.previous;
 	bifang_become_again(before);
-	/* A view keeps the parser's casts for the former types, and lacks its author's to them. */
-	if (!equal(uses.types, p.definition->uses.types))
+	/* A view keeps the parser's casts for the former types, and lacks its author's to them. The new
+	 * types of its constants are a guess. */
+	if (!equal(uses.types, p.definition->uses.types) || p.constants != first)
 		ereport(WARNING, (errmsg("view \"%s\" was made for the former type of a mirror's column",
 								 get_rel_name(relid)),
 						  errhint("Create the view again, because it keeps its casts and the types "

@@ -174,6 +174,7 @@ sub views
 	app(q{CREATE TYPE ebb AS ENUM ('b', 'a'); ALTER TABLE orders ALTER f DROP DEFAULT, ALTER f TYPE ebb USING f::text::ebb, ALTER n TYPE bigint});
 	ingest();
 	gives(troubles_of_mirrors() . sql('SELECT s, pg_typeof(s) FROM signed; DROP VIEW signed'), '-1|integer', 'only the labels of a column that gets another enum change their type');
+	like(warnings_of('orders'), qr/"signed"\ was\ made/x, "$kind: with a warning");
 	app('DROP TABLE va, vb, orders, buyers');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb, orders, buyers');
@@ -418,7 +419,7 @@ sub dimensions
 	}
 	like(warnings_of('grid'), qr/keeps\ its\ dimensions/x, "$kind: with a warning");
 	app(q{INSERT INTO grid VALUES (3, '{6}')});
-	like(ingest() . warnings_of('grid'), qr/arrays\ with\ 1\ dimensions\ become\ NULL/x, "$kind: and another one when other dimensions make an array NULL");
+	like(ingest() . warnings_of('grid'), qr/array\ becomes\ NULL/x, "$kind: and another one when other dimensions make an array NULL");
 	app(q{ALTER TABLE grid ALTER g TYPE text[] USING '{a}'});
 	ingest();
 	same('TABLE grid ORDER BY 1', 'until they get another type');
@@ -603,7 +604,11 @@ sub single_replaced_enum
 		app($_);
 		sql(q{SELECT FROM bifang.ingest('of_staff')});
 	}
-	gives(sql('SELECT DISTINCT p FROM of_staff'), 'a', 'a column comes back if CASCADE has taken it with the former type of its source');
+	gives(sql('SELECT DISTINCT p FROM of_staff'), 'a', 'a column outlives the schema of its former type');
+	app(q{CREATE TYPE badge AS (n int); CREATE TYPE shift AS ENUM ('a'); ALTER TABLE staff ADD b badge, ADD s shift});
+	sql(q{SELECT FROM bifang.ingest('of_staff'); CREATE MATERIALIZED VIEW public.shifts AS SELECT s FROM of_staff});
+	gives(app('ALTER TABLE staff ALTER b TYPE text; DROP TYPE badge, shift CASCADE'), q{}, 'a materialized view is not in the way of CASCADE');
+	like(sql(q{SELECT FROM bifang.ingest('of_staff')}) . warnings_of('of_staff'), qr/no\ longer\ has\ column\ "b"/x, 'a warning tells of a column that went with a composite type');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
