@@ -96,6 +96,17 @@ bf_entries_room(const BfSourceShape *shape)
 	return 2 * count_awaited(shape, BF_AWAITS_ALL);
 }
 
+/* Is it the entry of a column's type, whose texts may have changed since the last wait? Then the
+ * type is as little known as a new one. */
+static bool
+is_outworn(const BfEntries *e, const BfSourceShape *stored, int32_t i)
+{
+	const int32_t k = i - e->shape->n_leaves;
+
+	return k >= 0 && k % 2 == 0 && find(e->numbers, entry_at(e->shape, i + 1, NULL)) == NULL &&
+		   bf_column_has_new_texts(stored, &e->shape->columns[k / 2]);
+}
+
 /* An id that seems to lie ahead is from before a wraparound. */
 BfSourceIds
 bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next, uint32_t *room)
@@ -105,11 +116,12 @@ bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next,
 	for (int32_t i = 0; i < count_awaited(e->shape, BF_AWAITS_ALL); i++)
 	{
 		const uint32_t entry = entry_at(e->shape, i, NULL);
-		const uint32_t *known = find(e->numbers, entry);
+		const bool is_new = is_outworn(e, stored, i);
+		const uint32_t *known = is_new ? NULL : find(e->numbers, entry);
 
 		if (entry == 0 || find(out, entry) != NULL)
 			continue;
-		if (known == NULL && i >= count_awaited(e->shape, e->awaited) &&
+		if (known == NULL && !is_new && i >= count_awaited(e->shape, e->awaited) &&
 			(i < e->shape->n_leaves || (stored != NULL && entry_at(e->shape, i, stored) == entry)))
 			continue;
 		room[out.n++] = entry;

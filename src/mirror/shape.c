@@ -346,17 +346,21 @@ bf_shape_has_new_parts(const BfSourceShape *old, const BfSourceShape *now)
 }
 
 bool
+bf_column_has_new_texts(const BfSourceShape *old, const BfSourceColumn *c)
+{
+	const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;
+
+	return before != NULL && before->typid == c->typid
+			   ? before->target != 0 && !parts_remain(before->type_parts, c->type_parts)
+			   : c->type_parts.n > 0;
+}
+
+bool
 bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape *now)
 {
-	for (const BfSourceColumn *b = now->columns; b < now->columns + now->n_columns; b++)
-	{
-		const BfSourceColumn *a = old != NULL ? bf_shape_column(old, b->attnum) : NULL;
-
-		if (a != NULL && a->typid == b->typid
-				? a->target != 0 && !parts_remain(a->type_parts, b->type_parts)
-				: b->type_parts.n > 0)
+	for (int32_t i = 0; i < now->n_columns; i++)
+		if (bf_column_has_new_texts(old, &now->columns[i]))
 			return true;
-	}
 	return false;
 }
 

@@ -69,3 +69,19 @@ TEST(entries_doubt_the_labels_that_may_be_reused)
 	EXPECT(bf_doubt_allows(&d, "{{red,NULL},{a:b,\"x \\\"y\"}}", 9));
 	EXPECT(!bf_doubt_allows(&d, "{red,\"NULL\"}", 9) && !bf_doubt_allows(&d, "{\"x \\", 9));
 }
+
+TEST(entries_forget_a_wait_that_a_rename_has_followed)
+{
+	BfSourceColumn awaited = enum_of(TEXTS("1:7:a"), (BfSourceTexts){0});
+	BfSourceColumn c = enum_of(TEXTS("1:9:legacy", "2:9:a"), TEXTS("legacy", "a"));
+	const BfSourceShape now = {.n_columns = 1, .columns = &c};
+	BfEntries e = {{0}, &(BfSourceShape){.n_columns = 1, .columns = &awaited}, BF_AWAITS_ALL};
+	uint32_t room[2][4];
+	BfDoubt d;
+
+	e.numbers = bf_entries_renew(&e, NULL, 8, room[0]);
+	bf_entries_close(&e);
+	e = (BfEntries){e.numbers, &now, BF_AWAITS_NOTHING};
+	EXPECT(bf_doubt_of(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
+	EXPECT(!bf_doubt_allows(&d, "a", 10) && bf_doubt_allows(&d, "a", 20));
+}
