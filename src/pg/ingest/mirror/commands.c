@@ -150,12 +150,34 @@ alter_mirror(void *arg)
 	bifang_become_again(before);
 }
 
+/* A column that cannot change, such as one under a materialized view, must not keep a schema. */
+static void
+try_to_alter(Altering *a)
+{
+	ErrorData *error = bifang_attempt(alter_mirror, a);
+
+	if (error != NULL && bifang_error_is_passing(error))
+		ReThrowError(error);
+	if (error != NULL)
+		ereport(WARNING,
+				(errmsg("mirror \"%s\" loses its columns of that type, and gets no new ones: %s",
+						get_rel_name(a->target), error->message),
+				 errhint("To get them back, add them to the mirror.")));
+}
+
 static bool
 cascades(const Node *command)
 {
 	return IsA(command, DropStmt) ? ((const DropStmt *) command)->behavior == DROP_CASCADE
 								  : IsA(command, DropOwnedStmt) &&
 										((const DropOwnedStmt *) command)->behavior == DROP_CASCADE;
+}
+
+static bool
+drops_many(const Node *command)
+{
+	return cascades(command) && (IsA(command, DropOwnedStmt) ||
+								 ((const DropStmt *) command)->removeType == OBJECT_SCHEMA);
 }
 
 /* If the type is dropped, a single mirror's column that has had its source's type follows the
@@ -202,9 +224,8 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 	}
 	if (plan.columns == NIL)
 		return;
-	/* CASCADE takes the columns that cannot change, such as those under a materialized view. */
-	if (cascades(command))
-		(void) bifang_attempt(alter_mirror, &(Altering){m->target, &plan});
+	if (object.classId == TypeRelationId && drops_many(command))
+		try_to_alter(&(Altering){m->target, &plan});
 	else
 		alter_mirror(&(Altering){m->target, &plan});
 }

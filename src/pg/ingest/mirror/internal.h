@@ -96,6 +96,8 @@ extern const char *bifang_round_open(BifangRun *r);
  * later, after a pause that grows with its failures and with the time since `began`. */
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
+/* Is it of a lock, a conflict or a connection, so that another attempt may succeed? */
+extern bool bifang_error_is_passing(const ErrorData *error);
 /* Counts a failure, and sets the time of the next attempt. With `error` NULL the work begins, and
  * counts as failed until it has ended. */
 extern void bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began);

@@ -192,20 +192,20 @@ bifang_error_text(const ErrorData *error)
 					error->hint != NULL ? error->hint : "");
 }
 
-/* Such an error is told only if it keeps coming. */
-static bool
-is_passing(const ErrorData *error)
+bool
+bifang_error_is_passing(const ErrorData *error)
 {
 	return error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
 		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK ||
 		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION;
 }
 
+/* A passing error is told only if it keeps coming. */
 void
 bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began)
 {
 	const TimestampTz now = GetCurrentTimestamp();
-	const bool passes = error != NULL && is_passing(error);
+	const bool passes = error != NULL && bifang_error_is_passing(error);
 
 	t->retry_at = TimestampTzPlusMilliseconds(
 		now, bf_retry_pause_ms(t->failures, passes, TimestampDifferenceMilliseconds(began, now)));
