@@ -99,6 +99,14 @@ has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColu
 			!bifang_type_is_made_of_others(c));
 }
 
+/* A table that becomes a mirror again may have got text when its former source was dropped. */
+static bool
+may_be_released(const BfSourceColumn *c, BifangColumnType had)
+{
+	return bifang_element_of(had.typid) == TEXTOID &&
+		   (c->own_type.is_enum || c->own_type.extension[0] != '\0');
+}
+
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
  * has chosen its type. */
 static void
@@ -121,7 +129,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
 								type_is_array(had.typid), follows_collation(p, had, old, c))))
 	{
-		if (p->old != NULL && has_new_source(former, c, had) &&
+		if ((p->old != NULL ? has_new_source(former, c, had) : may_be_released(c, had)) &&
 			(had.typid != c->typid || had.typmod != c->typmod))
 			ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" casts its new source to %s",
 									 column->name, get_rel_name(p->mirror->target),
@@ -336,14 +344,16 @@ find_left_out(Planning *p)
 
 		if (old->target == BIFANG_TARGET_ADMITTED || column_at(p, old->target) != NULL)
 			continue;
-		if (c != NULL && column_named(p, c->name) == NULL)
-		{
+		if (c == NULL && old->target != 0 &&
+			(bf_shape_column_named(now, old->name) == NULL ||
+			 (p->keeps_definition && !get_typisdefined(old->typid))))
+			continue;
+		if (column_named(p, (c != NULL ? c : old)->name) != NULL)
+			continue;
+		warn_of_missing_column(p, old);
+		if (c != NULL)
 			p->is_partial = true;
-			warn_of_missing_column(p, old);
-		}
-		else if (c == NULL &&
-				 (old->target == 0 || (bf_shape_column_named(now, old->name) != NULL &&
-									   (!p->keeps_definition || get_typisdefined(old->typid)))))
+		else
 			remember_left_out(p, old->name);
 	}
 }

@@ -605,10 +605,14 @@ sub single_replaced_enum
 		sql(q{SELECT FROM bifang.ingest('of_staff')});
 	}
 	gives(sql('SELECT DISTINCT p FROM of_staff'), 'a', 'a column outlives the schema of its former type');
-	app(q{CREATE TYPE badge AS (n int); CREATE TYPE shift AS ENUM ('a'); ALTER TABLE staff ADD b badge, ADD s shift});
+	app(q{CREATE TYPE badge AS (n int); CREATE SCHEMA former; CREATE TYPE former.shift AS ENUM ('a'); ALTER TABLE staff ADD b badge, ADD s former.shift});
 	sql(q{SELECT FROM bifang.ingest('of_staff'); CREATE MATERIALIZED VIEW public.shifts AS SELECT s FROM of_staff});
-	gives(app('ALTER TABLE staff ALTER b TYPE text; DROP TYPE badge, shift CASCADE'), q{}, 'a materialized view is not in the way of CASCADE');
+	like(app('DROP TYPE former.shift CASCADE'), qr/\A0A000/x, 'a column that cannot change is not given up for its type');
+	like((outcome($lake, 'DROP SCHEMA former CASCADE'))[2], qr/"of_staff"\ loses\ its\ columns/x, 'but for its schema, with a warning');
+	app('ALTER TABLE staff ALTER b TYPE text; DROP TYPE badge CASCADE');
 	like(sql(q{SELECT FROM bifang.ingest('of_staff')}) . warnings_of('of_staff'), qr/no\ longer\ has\ column\ "b"/x, 'a warning tells of a column that went with a composite type');
+	app('DROP TABLE staff; CREATE TABLE staff (id int PRIMARY KEY, p priority)');
+	like((outcome($lake, q{SELECT bifang.create_mirror('shop.staff', 'of_staff', replace => true)}))[2], qr/"p".*casts\ its\ new\ source\ to\ text/x, 'and of text for the enum of a new source');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
