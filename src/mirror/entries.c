@@ -96,15 +96,22 @@ bf_entries_room(const BfSourceShape *shape)
 	return 2 * count_awaited(shape, BF_AWAITS_ALL);
 }
 
-/* Is it the entry of a column's type, whose texts may have changed since the last wait? Then the
- * type is as little known as a new one. */
+/* Is it the entry of a column's type, whose texts have changed since they got their entry? Then the
+ * type is as little known as a new one. Added labels come last, and change no text. */
 static bool
-is_outworn(const BfEntries *e, const BfSourceShape *stored, int32_t i)
+is_outworn(const BfEntries *e, int32_t i)
 {
 	const int32_t k = i - e->shape->n_leaves;
+	const BfSourceColumn *c = k >= 0 && k % 2 == 0 ? &e->shape->columns[k / 2] : NULL;
+	uint32_t hash = of_type(e->shape, c);
+	bool is_changed = find(e->numbers, hash) != NULL;
 
-	return k >= 0 && k % 2 == 0 && find(e->numbers, entry_at(e->shape, i + 1, NULL)) == NULL &&
-		   bf_column_has_new_texts(stored, &e->shape->columns[k / 2]);
+	for (int32_t n = 0; is_changed && n < c->type_parts.n; n++)
+	{
+		hash = mix(hash, bf_label_hash(c->type_parts.all[n]));
+		is_changed = find(e->numbers, hash) == NULL;
+	}
+	return is_changed;
 }
 
 /* An id that seems to lie ahead is from before a wraparound. */
@@ -116,7 +123,7 @@ bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next,
 	for (int32_t i = 0; i < count_awaited(e->shape, BF_AWAITS_ALL); i++)
 	{
 		const uint32_t entry = entry_at(e->shape, i, NULL);
-		const bool is_new = is_outworn(e, stored, i);
+		const bool is_new = is_outworn(e, i);
 		const uint32_t *known = is_new ? NULL : find(e->numbers, entry);
 
 		if (entry == 0 || find(out, entry) != NULL)

@@ -345,8 +345,8 @@ bf_shape_has_new_parts(const BfSourceShape *old, const BfSourceShape *now)
 	return false;
 }
 
-bool
-bf_column_has_new_texts(const BfSourceShape *old, const BfSourceColumn *c)
+static bool
+has_new_texts(const BfSourceShape *old, const BfSourceColumn *c)
 {
 	const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;
 
@@ -359,7 +359,7 @@ bool
 bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape *now)
 {
 	for (int32_t i = 0; i < now->n_columns; i++)
-		if (bf_column_has_new_texts(old, &now->columns[i]))
+		if (has_new_texts(old, &now->columns[i]))
 			return true;
 	return false;
 }

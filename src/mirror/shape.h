@@ -193,11 +193,8 @@ extern const char *bf_part_label(const char *part);
 extern uint32_t bf_part_xmin(const char *part);
 /* Has a column a label or a member that it lacks in `old`? That may be NULL. */
 extern bool bf_shape_has_new_parts(const BfSourceShape *old, const BfSourceShape *now);
-/* May the column's values have had other texts than they have now? That is so if a label or a
- * member of its type has changed, and if the column is new to a type that has some. `old` may be
- * NULL. */
-extern bool bf_column_has_new_texts(const BfSourceShape *old, const BfSourceColumn *c);
-/* The same for any column. */
+/* May a column's values have had other texts than they have now? That is so if a label or a member
+ * of its type has changed, and if the column is new to a type that has some. `old` may be NULL. */
 extern bool bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape *now);
 /* May another table have got the OID of the older shape's, as a restore into a new cluster can do?
  * Release 0.4 stored no cluster, so there a lost slot is enough. `old` may be NULL. */

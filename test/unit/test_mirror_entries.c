@@ -84,4 +84,8 @@ TEST(entries_forget_a_wait_that_a_rename_has_followed)
 	e = (BfEntries){e.numbers, &now, BF_AWAITS_NOTHING};
 	EXPECT(bf_doubt_of(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
 	EXPECT(!bf_doubt_allows(&d, "a", 10) && bf_doubt_allows(&d, "a", 20));
+	/* Labels that are only added leave the wait as it is. */
+	c = enum_of(TEXTS("1:7:a", "2:9:b", "3:9:c"), TEXTS("b", "c"));
+	EXPECT(bf_doubt_of(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
+	EXPECT(bf_doubt_allows(&d, "b", 10));
 }
