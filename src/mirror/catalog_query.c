@@ -79,9 +79,9 @@ static const char types_sql[] =
 	"  SELECT jsonb_agg(fact ORDER BY id) FROM parts p, LATERAL ("
 	"   SELECT oid, oid || ':' || xmin || ':' || enumlabel FROM pg_enum WHERE enumtypid = p.part"
 	"   UNION ALL"
-	"   SELECT t.oid, t.oid || ':' || string_agg(attisdropped::text, ' ' ORDER BY attnum)"
-	"   FROM pg_type t JOIN pg_attribute ON attrelid = t.typrelid AND attnum > 0"
-	"   WHERE t.oid = p.part GROUP BY t.oid) f (id, fact)"
+	"   SELECT t.oid, concat(t.oid, ':', string_agg(attisdropped::text, ' ' ORDER BY attnum))"
+	"   FROM pg_type t LEFT JOIN pg_attribute ON attrelid = t.typrelid AND attnum > 0"
+	"   WHERE t.oid = p.part AND t.typrelid <> 0 GROUP BY t.oid) f (id, fact)"
 	"  WHERE p.type = peeled.type) AS facts"
 	" FROM peeled ORDER BY type, depth DESC),";
 

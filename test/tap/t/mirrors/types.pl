@@ -400,6 +400,12 @@ sub doubted_values
 	said($other, swap_of('shop.face') . 'COMMIT');
 	ingest();
 	same('SELECT DISTINCT g FROM busy', 'a swap reaches a new column although its transaction began before the writer');
+	for (q{CREATE TYPE nothing AS (); ALTER TABLE dice ADD n nothing; UPDATE dice SET n = '()'}, 'ALTER TYPE nothing ADD ATTRIBUTE x int, ADD ATTRIBUTE y int')
+	{
+		app($_);
+		ingest();
+	}
+	same('SELECT n FROM dice', 'an empty composite type gets its members');
 	$other->quit;
 	app('DROP TABLE dice, busy');
 	ingest();
