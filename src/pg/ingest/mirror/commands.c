@@ -224,7 +224,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 	}
 	if (plan.columns == NIL)
 		return;
-	if (object.classId == TypeRelationId && drops_many(command))
+	if (drops_many(command))
 		try_to_alter(&(Altering){m->target, &plan});
 	else
 		alter_mirror(&(Altering){m->target, &plan});

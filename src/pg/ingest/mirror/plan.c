@@ -99,14 +99,6 @@ has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColu
 			!bifang_type_is_made_of_others(c));
 }
 
-/* A table that becomes a mirror again may have got text when its former source was dropped. */
-static bool
-may_be_released(const BfSourceColumn *c, BifangColumnType had)
-{
-	return bifang_element_of(had.typid) == TEXTOID &&
-		   (c->own_type.is_enum || c->own_type.extension[0] != '\0');
-}
-
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
  * has chosen its type. */
 static void
@@ -129,7 +121,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
 								type_is_array(had.typid), follows_collation(p, had, old, c))))
 	{
-		if ((p->old != NULL ? has_new_source(former, c, had) : may_be_released(c, had)) &&
+		if (p->old != NULL && has_new_source(former, c, had) &&
 			(had.typid != c->typid || had.typmod != c->typmod))
 			ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" casts its new source to %s",
 									 column->name, get_rel_name(p->mirror->target),

@@ -7,6 +7,7 @@
  */
 #include "pg/ingest/mirror/internal.h"
 
+#include "access/htup_details.h"
 #include "access/relation.h"
 #include "catalog/catalog.h"
 #include "catalog/namespace.h"
@@ -15,6 +16,7 @@
 #include "storage/lmgr.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/syscache.h"
 #include "utils/varlena.h"
 
 #include "pg/dml/keys/keys.h"
@@ -225,6 +227,32 @@ check_key(const BfSourceShape *shape, Oid relid)
 	relation_close(target, NoLock);
 }
 
+/* A table whose rows are replaced may have been made for a former source, and not by choice. */
+static void
+warn_of_other_columns(const BfSourceShape *shape, Oid relid)
+{
+	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
+	{
+		HeapTuple tuple = SearchSysCacheCopyAttName(relid, c->name);
+		const FormData_pg_attribute *att =
+			tuple != NULL ? (Form_pg_attribute) GETSTRUCT(tuple) : NULL;
+
+		if (att == NULL)
+			ereport(WARNING, (errmsg("mirror \"%s\" lacks column \"%s\", and gets no new columns",
+									 get_rel_name(relid), c->name),
+							  errhint("To get it, add it to the mirror.")));
+		else if (att->atttypid != c->typid || att->atttypmod != c->typmod ||
+				 att->attcollation != c->collation)
+			ereport(
+				WARNING,
+				(errmsg(
+					 "column \"%s\" of mirror \"%s\" has another type or collation than its source",
+					 c->name, get_rel_name(relid)),
+				 errhint("Its values are cast. For the source's types, let bifang.create_mirror() "
+						 "make a new table.")));
+	}
+}
+
 static void
 check_server_argument(const RangeVar *name, Oid existing, const char *server)
 {
@@ -265,6 +293,7 @@ Datum
 bifang_create_mirror(PG_FUNCTION_ARGS)
 {
 	const char *server = PG_ARGISNULL(2) ? NULL : NameStr(*PG_GETARG_NAME(2));
+	const bool replaces = !PG_ARGISNULL(3) && PG_GETARG_BOOL(3);
 	BifangMirrorSet *set;
 	BifangMirror *m;
 	RangeVar *name;
@@ -287,9 +316,11 @@ bifang_create_mirror(PG_FUNCTION_ARGS)
 	if (server != NULL)
 		m->target = create_target(set, json, name, server);
 	table_id = lock_target(m->target, "bifang.create_mirror()");
-	check_target(m->target, !PG_ARGISNULL(3) && PG_GETARG_BOOL(3));
+	check_target(m->target, replaces);
 	if (server == NULL)
 		check_key(bifang_shape_parse(json), m->target);
+	if (server == NULL && replaces)
+		warn_of_other_columns(bifang_shape_parse(json), m->target);
 	PG_RETURN_INT64(load(set, false, table_id));
 }
 

@@ -617,8 +617,8 @@ sub single_replaced_enum
 	like((outcome($lake, 'DROP SCHEMA former CASCADE'))[2], qr/"of_staff"\ loses\ its\ columns/x, 'but for its schema, with a warning');
 	app('ALTER TABLE staff ALTER b TYPE text; DROP TYPE badge CASCADE');
 	like(sql(q{SELECT FROM bifang.ingest('of_staff')}) . warnings_of('of_staff'), qr/no\ longer\ has\ column\ "b"/x, 'a warning tells of a column that went with a composite type');
-	app('DROP TABLE staff; CREATE TABLE staff (id int PRIMARY KEY, p priority)');
-	like((outcome($lake, q{SELECT bifang.create_mirror('shop.staff', 'of_staff', replace => true)}))[2], qr/"p".*casts\ its\ new\ source\ to\ text/x, 'and of text for the enum of a new source');
+	app('DROP TABLE staff; CREATE TABLE staff (id int PRIMARY KEY, p priority, b int)');
+	like((outcome($lake, q{SELECT bifang.create_mirror('shop.staff', 'of_staff', replace => true)}))[2], qr/"p".*has\ another\ type.*lacks\ column\ "b"/sx, 'and of the columns that differ from those of a new source');
 	return sql('DROP FOREIGN TABLE of_staff CASCADE');
 }
 
