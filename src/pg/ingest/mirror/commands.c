@@ -211,7 +211,9 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 							   source->base == bifang_element_of(att->atttypid)))
 		{
 			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
-			take_order(m, source, object, &type);
+			/* The source's new enum may go in the same command. */
+			if (object.classId != TypeRelationId || !drops_many(command))
+				take_order(m, source, object, &type);
 			note_as_source(m->target, (int) (source - bifang_mirror_shape(m)->columns), type);
 		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",

@@ -391,6 +391,12 @@ sub doubted_values
 	app(q{UPDATE busy SET id = 5 WHERE id = 4; BEGIN; CREATE TYPE flag AS ENUM ('on', 'off'); ALTER TABLE busy ADD f flag DEFAULT 'off'; COMMIT; UPDATE busy SET f = 'on' WHERE id = 1});
 	gives(ingest(), 2, 'nor does a new column of a new enum');
 	gives(app(q{BEGIN; ALTER TYPE flag RENAME VALUE 'on' TO 'up'; ROLLBACK}) . sql(q{SELECT bifang.verify_mirror('busy')}), q{}, 'a rename that is rolled back changes nothing');
+	for ('CREATE UNIQUE INDEX once ON busy (id, f)', 'ALTER TABLE busy ADD UNIQUE USING INDEX once')
+	{
+		app($_);
+		ingest();
+	}
+	gives(sql(q{SELECT bifang.verify_mirror('busy')}), q{}, 'a constraint for an index is noticed');
 	app(q{ALTER TABLE dice ADD f face DEFAULT 'a'; DELETE FROM dice;} . swap_of('face') . q{INSERT INTO dice VALUES (1, 'a')});
 	ingest();
 	same('TABLE dice', 'a removed row with a former label cancels no new one');
@@ -611,6 +617,10 @@ sub single_replaced_enum
 		sql(q{SELECT FROM bifang.ingest('of_staff')});
 	}
 	gives(sql('SELECT DISTINCT p FROM of_staff'), 'a', 'a column outlives the schema of its former type');
+	app(q{CREATE SCHEMA former; CREATE TYPE former.older AS ENUM ('a'); CREATE TYPE former.newer AS ENUM ('a'); ALTER TABLE staff ADD o former.newer DEFAULT 'a'});
+	sql(q{SELECT FROM bifang.ingest('of_staff')});
+	app('ALTER TABLE staff ALTER o DROP DEFAULT, ALTER o TYPE former.older USING o::text::former.older; DROP SCHEMA former CASCADE');
+	gives(sql('SELECT DISTINCT o FROM of_staff'), 'a', 'also if its new type goes with it');
 	app(q{CREATE TYPE badge AS (n int); CREATE SCHEMA former; CREATE TYPE former.shift AS ENUM ('a'); ALTER TABLE staff ADD b badge, ADD s former.shift});
 	sql(q{SELECT FROM bifang.ingest('of_staff'); CREATE MATERIALIZED VIEW public.shifts AS SELECT s FROM of_staff});
 	like(app('DROP TYPE former.shift CASCADE'), qr/\A0A000/x, 'a column that cannot change is not given up for its type');
