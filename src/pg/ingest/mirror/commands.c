@@ -25,6 +25,7 @@
 #include "utils/syscache.h"
 
 #include "mirror/statements.h"
+#include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
@@ -159,10 +160,14 @@ try_to_alter(Altering *a)
 	if (error != NULL && bifang_error_is_passing(error))
 		ReThrowError(error);
 	if (error != NULL)
-		ereport(WARNING,
-				(errmsg("mirror \"%s\" loses its columns of that type, and gets no new ones: %s",
-						get_rel_name(a->target), error->message),
-				 errhint("To get them back, add them to the mirror.")));
+		ereport(
+			WARNING,
+			(errmsg("mirror \"%s\" loses its columns of that type, and gets no new ones: %s",
+					get_rel_name(a->target), error->message),
+			 errhint(
+				 bifang_is_single_mirror(a->target)
+					 ? "To get them back, add them to the mirror."
+					 : "To get them back, call bifang.mirror_schema() with the argument admit.")));
 }
 
 static bool
@@ -211,9 +216,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 							   source->base == bifang_element_of(att->atttypid)))
 		{
 			(void) bifang_set_lock(m->target, BIFANG_SET_STREAM, true);
-			/* The source's new enum may go in the same command. */
-			if (object.classId != TypeRelationId || !drops_many(command))
-				take_order(m, source, object, &type);
+			take_order(m, source, object, &type);
 			note_as_source(m->target, (int) (source - bifang_mirror_shape(m)->columns), type);
 		}
 		ereport(NOTICE, (errmsg("column \"%s\" of mirror \"%s\" becomes of type %s",
@@ -263,8 +266,10 @@ release_objects(const char *query, const char *name, const Node *command)
 	bifang_foreach (const BifangMirrorSet, other, dropped.n > 0 ? bifang_schema_sets() : NIL)
 		if (bifang_set_is_local(other) && get_namespace_name(other->schema) != NULL)
 			all = lappend(all, bifang_set_of_schema(other->schema));
-	for (uint64 i = 0; i < dropped.n; i++)
+	/* A column may get its source's new enum, which goes too. So each object comes twice. */
+	for (uint64 k = 0; k < 2 * dropped.n; k++)
 	{
+		const uint64 i = k % dropped.n;
 		const ObjectAddress object = {DatumGetObjectId(bifang_spi_value(&dropped, i, 1)),
 									  DatumGetObjectId(bifang_spi_value(&dropped, i, 2))};
 
