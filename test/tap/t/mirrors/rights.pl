@@ -81,6 +81,14 @@ sql('ALTER TABLE log RENAME TO log_old; CREATE TABLE log (id int PRIMARY KEY)');
 like((outcome($node, q{SELECT bifang.ingest('of_log')}))[2], qr/WARNING:.*another\ table/x, 'a single mirror is not emptied without a message');
 
 $session->quit;
+# ---- types
+
+sql(q{CREATE SCHEMA ext; CREATE EXTENSION citext SCHEMA ext; CREATE SCHEMA names; CREATE TABLE names.t (id int PRIMARY KEY, v ext.citext); CREATE SCHEMA of_names AUTHORIZATION ann;
+	GRANT USAGE ON SCHEMA names TO ann; GRANT SELECT ON names.t TO ann; GRANT EXECUTE ON FUNCTION bifang.mirror_schema TO ann});
+as_ann(q{SELECT bifang.mirror_schema('names', 'of_names', 'lake')});
+like((outcome($node, q{SELECT bifang.ingest_schema('of_names')}))[2], qr/"v".*is\ text\ instead\ of\ citext/x, 'a warning tells of a type that the owner may not use');
+is(sql(q{GRANT USAGE ON SCHEMA ext TO ann; INSERT INTO names.t VALUES (1, 'a'), (2, 'A'); SELECT FROM bifang.ingest_schema('of_names'); SELECT count(DISTINCT v) FROM of_names.t}), 1, 'and the column gets it with the right');
+
 # ---- views
 
 sql(q{CREATE SCHEMA hidden; CREATE TABLE hidden.t (id int PRIMARY KEY, v int)});
