@@ -104,7 +104,7 @@ is_outworn(const BfEntries *e, int32_t i)
 	const int32_t k = i - e->shape->n_leaves;
 	const BfSourceColumn *c = k >= 0 && k % 2 == 0 ? &e->shape->columns[k / 2] : NULL;
 	uint32_t hash = of_type(e->shape, c);
-	bool is_changed = find(e->numbers, hash) != NULL;
+	bool is_changed = c != NULL && find(e->numbers, hash) != NULL;
 
 	for (int32_t n = 0; is_changed && n < c->type_parts.n; n++)
 	{
