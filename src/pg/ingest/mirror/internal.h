@@ -275,8 +275,8 @@ extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 /* Creates and alters the enums and collations that the columns of a schema's mirror need. Returns
  * whether a label was renamed. */
 extern bool bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
-/* Warns if the mirror cannot compare the column's texts as its source does. */
-extern void bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
+/* Warns if the mirror lacks the column's type or collation, and so compares otherwise. */
+extern void bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
 /* Returns false if bifang_types_provide() would have nothing to do. */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
 /* Is it a user's own range or composite type? */

@@ -140,14 +140,10 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
 	if (is_same_type(p, wanted, had) && !follows_collation(p, had, old, c))
 		return;
-	if (p->set->release != BF_MIRRORS_0_4 && !p->keeps_definition &&
-		c->own_type.extension[0] != '\0' && bifang_element_of(wanted.typid) == TEXTOID &&
-		wanted.typid != had.typid)
-		ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" is text instead of %s", c->name,
-								 p->mirror->name, c->own_type.name),
-						  errhint("Create extension %s in this database, and give the mirrors' "
-								  "owner USAGE on its schema.",
-								  c->own_type.extension)));
+	/* The source's type is the same, so this database or the owner's rights have changed. */
+	if (old != NULL && old->base == c->base && column->attnum != 0 && wanted.typid != had.typid &&
+		bifang_element_of(wanted.typid) == TEXTOID)
+		bifang_types_warn(p->set, c);
 	p->plan->needs_empty |= column->is_variant;
 	column->is_variant = false;
 	column->type = wanted;

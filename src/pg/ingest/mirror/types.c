@@ -97,8 +97,17 @@ create_collation(Oid schema, const BfSourceColumn *column)
 }
 
 void
-bifang_collation_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
+bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
+	if (bf_set_copies_types(bifang_set_rules(set), set->release) && !c->own_type.is_enum &&
+		c->own_type.extension[0] != '\0' &&
+		bifang_element_of(bifang_mirror_type(set, c, false, InvalidOid).typid) == TEXTOID)
+		ereport(
+			WARNING,
+			(errmsg("column \"%s\" of the mirror is text instead of %s", c->name, c->own_type.name),
+			 errhint("Create extension %s in this database, give the mirrors' owner USAGE on "
+					 "its schema, and call bifang.mirror_schema() again.",
+					 c->own_type.extension)));
 	if (!bf_set_copies_types(bifang_set_rules(set), set->release) || c->collated.provider == 0)
 		return;
 	if (!OidIsValid(find_collation(set->schema, &c->collated)))
@@ -313,7 +322,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 			create_collation(set->schema, c);
 		if (m->has.stored != 0 &&
 			(set->digest == NULL || !had_type || before->collation != c->collation))
-			bifang_collation_warn(set, c);
+			bifang_types_warn(set, c);
 	}
 	return has_renamed;
 }

@@ -88,6 +88,9 @@ sql(q{CREATE SCHEMA ext; CREATE EXTENSION citext SCHEMA ext; CREATE SCHEMA names
 as_ann(q{SELECT bifang.mirror_schema('names', 'of_names', 'lake')});
 like((outcome($node, q{SELECT bifang.ingest_schema('of_names')}))[2], qr/"v".*is\ text\ instead\ of\ citext/x, 'a warning tells of a type that the owner may not use');
 is(sql(q{GRANT USAGE ON SCHEMA ext TO ann; INSERT INTO names.t VALUES (1, 'a'), (2, 'A'); SELECT FROM bifang.ingest_schema('of_names'); SELECT count(DISTINCT v) FROM of_names.t}), 1, 'and the column gets it with the right');
+like((outcome($node, q{REVOKE USAGE ON SCHEMA ext FROM ann; INSERT INTO names.t VALUES (3); SELECT bifang.ingest_schema('of_names')}))[2], qr/is\ text\ instead/x, 'or loses it, with that warning');
+sql(q{SELECT bifang.forget_warnings('of_names.t'); ALTER TABLE names.t ADD w text; SELECT bifang.ingest_schema('of_names'); ALTER TABLE names.t ALTER w TYPE ext.citext; SELECT bifang.ingest_schema('of_names')});
+like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'of_names.t'::regclass}), qr/"w".*is\ text\ instead/x, 'which also comes for a text column that becomes of that type');
 
 # ---- views
 
