@@ -254,6 +254,20 @@ release_type(TypeName *name, const Node *command)
 		release_in(set, linitial(set->mirrors), (ObjectAddress){TypeRelationId, typid}, command);
 }
 
+/* Does the command drop the mirror itself? */
+static bool
+drops_mirror(const Node *command, Oid target)
+{
+	const DropStmt *drop = (const DropStmt *) command;
+
+	bifang_foreach (RoleSpec, role,
+					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
+		if (get_rolespec_oid(role, true) == bifang_relation_owner(target))
+			return true;
+	return IsA(command, DropStmt) && drop->removeType == OBJECT_SCHEMA &&
+		   list_member(drop->objects, makeString(get_namespace_name(get_rel_namespace(target))));
+}
+
 /* The query gives the catalog and the OID of each object. Only single mirrors use the source's
  * enums and domains. */
 static void
@@ -275,7 +289,8 @@ release_objects(const char *query, const char *name, const Node *command)
 
 		bifang_foreach (BifangMirrorSet, set, object.classId == TypeRelationId ? singles : all)
 			bifang_foreach (BifangMirror, m, set->mirrors)
-				release_in(set, m, object, command);
+				if (get_rel_name(m->target) != NULL && !drops_mirror(command, m->target))
+					release_in(set, m, object, command);
 	}
 }
 

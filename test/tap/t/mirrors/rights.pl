@@ -99,4 +99,8 @@ sql(q{SELECT bifang.create_mirror('hidden.t', 'hidden.m', 'lake'); CREATE VIEW p
 like((outcome($node, q{SELECT bifang.ingest('hidden.m')}))[2], qr/Grant\ that\ role\ USAGE/x, 'a hint names the right that the owner of a view lacks');
 is(sql(q{GRANT USAGE ON SCHEMA hidden TO ann; SELECT FROM bifang.ingest('hidden.m'); SELECT pg_typeof((NULL::of_m).v)}), 'bigint', 'and the mirror follows with it');
 
+sql(q{CREATE ROLE bob SUPERUSER; SET ROLE bob; CREATE TYPE tone AS ENUM ('a'); CREATE TABLE toned (id int PRIMARY KEY, t tone)});
+sql(q{SELECT bifang.create_mirror('toned', 'of_toned', 'lake'); CREATE MATERIALIZED VIEW tones AS TABLE of_toned; RESET ROLE});
+is(sql(q{DROP OWNED BY bob; SELECT to_regclass('of_toned') IS NULL}), 't', 'DROP OWNED takes a mirror together with its enum and its materialized view');
+
 done_testing();
