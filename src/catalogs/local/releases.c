@@ -25,7 +25,8 @@ static const struct
 		   {"bad_record", "mirror", "primary_key", "table_alias", "dropped_table", "catalog_intent",
 			"catalog_intent_id_seq"}},
 	[4] = {"release", {"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
-	[5] = {NULL, {NULL}}};
+	[5] = {"last_file", {"last_file"}},
+	[6] = {NULL, {NULL}}};
 
 const char *
 bf_release_first_table(int release)

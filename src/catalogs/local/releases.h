@@ -6,7 +6,7 @@
 #ifndef BF_CATALOGS_LOCAL_RELEASES_H
 #define BF_CATALOGS_LOCAL_RELEASES_H
 
-#define BF_RELEASE_LAST 5
+#define BF_RELEASE_LAST 6
 
 /* Returns 100 * major + minor of an extension's version, or 0 if it has no such form. */
 extern int bf_release_of_version(const char *version);

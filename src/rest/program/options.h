@@ -6,7 +6,7 @@
 
 #include "base/status.h"
 
-#define BFI_REST_VERSION "0.5"
+#define BFI_REST_VERSION "0.6"
 
 /* Texts point into argv, and are NULL if the option is not given. */
 typedef struct BfiOptions

@@ -8,7 +8,7 @@
  *
  * In a database, the release follows from oids. A release has a table that its predecessor
  * lacked, and a foreign table that is older than this table was made by an earlier release.
- * pg_upgrade keeps these oids. Release 0.5 has no such table, so its foreign tables count as 0.4's.
+ * pg_upgrade keeps these oids.
  *
  * Callers are superusers.
  */

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#define BIFANG_VERSION "0.5"
+#define BIFANG_VERSION "0.6"
 
 /* 100 * major + minor of the extension's version. */
 typedef enum BifangRelease
@@ -17,7 +17,8 @@ typedef enum BifangRelease
 	BIFANG_RELEASE_0_3,
 	BIFANG_RELEASE_0_4,
 	BIFANG_RELEASE_0_5,
-	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_5
+	BIFANG_RELEASE_0_6,
+	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_6
 } BifangRelease;
 
 /* Has ALTER EXTENSION UPDATE brought the database to that release? Until then an older library may
