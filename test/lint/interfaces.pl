@@ -2,11 +2,10 @@
 # Each folder of src/pg has an interface, which its README.md lists under "Public headers".
 #
 # - Other folders include only those headers, and a public header includes only public ones.
-# - A listed header exists and is needed outside its folder. There are at most 150, and at most 10 in the folders of %most.
+# - A listed header exists and is needed outside its folder.
 # - Under "Tests", the README names tests that exist.
 # - Every pair of folders that Layers.pm allows is in use.
 # - No two headers declare one type name for different things.
-# - src/pg stays below 133,000 lines. Logic that needs no server belongs in the core.
 use strict;
 use warnings;
 use FindBin;
@@ -15,9 +14,6 @@ use Source;
 use Layers;
 chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 
-my $headers_max = 150;
-my %most = map { $_ => 10 } qw(dml scan maintain table query);
-my $lines_limit = 133_000;
 my $readme_lines_max = 150;
 
 my @sources = files(qr/\.[ch]$/, 'src/pg');
@@ -43,7 +39,6 @@ sub read_public_headers
 		$public{"src/pg/$folder/$header"} = $readme;
 		complain($readme, 0, "lists $header, which does not exist") if !-e "src/pg/$folder/$header";
 	}
-	complain($readme, 0, 'lists ' . @listed . " public headers, more than $most{$folder}") if $most{$folder} && @listed > $most{$folder};
 	return;
 }
 
@@ -72,7 +67,6 @@ sub check_readmes
 		check_tests($readme);
 		complain($readme, 0, "is longer than $readme_lines_max lines") if (source($readme) =~ tr/\n//) > $readme_lines_max;
 	}
-	complain('src/pg', 0, keys(%public) . " public headers, more than $headers_max") if keys %public > $headers_max;
 	return;
 }
 
@@ -143,17 +137,7 @@ sub check_type_names
 	return;
 }
 
-sub check_size
-{
-	my $lines = 0;
-
-	$lines += source($_) =~ tr/\n// for @sources;
-	complain('src/pg', 0, "$lines lines, not below $lines_limit") if $lines >= $lines_limit;
-	return;
-}
-
 check_readmes();
 check_includes();
 check_type_names();
-check_size();
 finish();

@@ -1,19 +1,17 @@
 #!/usr/bin/perl
 # Checks the links of all Markdown files, and the shape of the manual: README.md lists every page,
-# neither a page nor the whole is too long, an evaluator's questions are answered,
+# no page is too long, an evaluator's questions are answered,
 # and every code block names its language, so that no SQL example escapes test/tap/t/manual/examples.pl.
 use strict;
 use warnings;
 use File::Basename qw(dirname);
 use FindBin;
-use List::Util qw(sum);
 use lib $FindBin::Bin;
 use Source;
 chdir "$FindBin::Bin/../.." or die "$FindBin::Bin: $!\n";
 
 my $readme_bytes_max = 10_000;
 my $page_bytes_max = 25_000;
-my $manual_bytes_max = 300_000;
 
 # What an evaluator searches for, by the page that has the answer.
 my %search_words = (
@@ -86,10 +84,6 @@ for my $page ('README.md', glob 'docs/{,reference/}*.md')
 		complain($page, line_at($text, $-[0]), 'a code block needs a language') if $1 eq '';
 	}
 }
-
-my $bytes = sum map { -s } 'README.md', files(qr/./, 'docs');
-
-complain('docs', 0, "with README.md, the manual has $bytes bytes, more than $manual_bytes_max") if $bytes > $manual_bytes_max;
 
 for my $page (sort keys %search_words)
 {

@@ -203,10 +203,8 @@ list() {
 plant src/pg/admin/plant.c 'src/pg/dml/change/batch.h is not a public header of pg/dml' <<<'#include "pg/dml/change/batch.h"'
 plant src/pg/dml/writes.h 'is public, and includes the private src/pg/dml/change/batch_plan.h' <<<'#include "pg/dml/change/batch_plan.h"'
 list maintain damage.h plant.h
-planted+=('src/pg/maintain/README.md:|public headers, more than 10' 'src/pg/maintain/README.md:|lists plant.h, which does not exist'
+planted+=('src/pg/maintain/README.md:|lists plant.h, which does not exist'
 	'src/pg/maintain/README.md:|lists src/pg/maintain/damage.h, which no other folder needs')
-list server plant{1..150}.h
-planted+=('src/pg:|public headers, more than 150')
 sed -i 's|test/tap/t/keys/|test/tap/t/plant/|' src/pg/dml/README.md
 planted+=('src/pg/dml/README.md:|names the test test/tap/t/plant/, which does not exist')
 rm src/pg/entry/README.md
@@ -217,8 +215,6 @@ plant src/pg/worker/plant.h 'BifangMirrorSet is another type' <<<'typedef struct
 plant src/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
 plant src/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
 plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
-seq 200000 >src/pg/worker/plant2.c
-planted+=('src/pg:|lines, not below')
 judge test/lint/interfaces.pl
 
 # --- outside.pl ---------------------------------------------------------------------------------
@@ -494,15 +490,6 @@ plant src/pg/scan/plant_macro.h 'macro BIFANG_PLANT has 71 lines, more than 70' 
 	BIFANG_PLANT \\
 $(repeat 68 $'\t/* */ "text" \\')
 	a++"
-plant src/vec/plant_long.h 'struct BfPlant has 25 members, more than 24' <<<"typedef struct BfPlant
-{
-$(repeat 12 $'\tint a, b;')
-	int (*f)(int a, int b, int c);
-} BfPlant;"
-plant src/vec/plant_long.c 'struct  has 25 members, more than 24' <<<"static struct {
-$(repeat 24 $'\tint a;')
-	struct { int b, c, d; } e;
-} plant;"
 plant src/vec/plant_di.c 'a digraph, <%' <<<'int f(void) <% return 1; %>'
 plant src/vec/plant_di2.c 'a digraph, %:' <<<'%:define A 1'
 plant src/vec/plant_di3.c 'a digraph, <:' <<<'int a<:3:>;'
@@ -558,8 +545,6 @@ plant docs/plant.md 'README.md does not list' <<<'# Planted'
 plant docs/reference/plant.md 'README.md does not list' <<<'# Planted'
 plant docs/kafka.md 'more than 25000' < <(repeat 2500 'ten bytes')
 plant README.md 'more than 10000' < <(repeat 1000 'ten bytes')
-repeat 30000 'ten bytes' >docs/plant.txt
-planted+=('docs: with README.md, the manual has')
 sed -i 's/[Uu]ninstall/remove/g' docs/backup-and-recovery.md
 plant docs/backup-and-recovery.md 'a search for "uninstall"' </dev/null
 judge test/lint/manual.pl

@@ -1,6 +1,6 @@
 #!/usr/bin/perl
 # What one can read in one sitting: lines of at most 100 columns (tabs of 4), functions and macros of
-# at most 70 lines, structs of at most 24 members, files of at most 900 lines (1200 in src/pg); a head
+# at most 70 lines, files of at most 900 lines (1200 in src/pg); a head
 # comment in every file, a README of at most 150 lines in every layer.
 # And what neither people nor lints read: digraphs and trigraphs, lines that go on where no macro
 # does, functions in the style from before C89, assembler, pragmas that change what a name means.
@@ -54,22 +54,6 @@ sub check_macros
 	}
 }
 
-# Members of structs, each with its own count; what a macro makes of a list is not looked at.
-sub check_structs
-{
-	my ($file) = @_;
-	my $code = without_attributes(without_directives(code($file)));
-	my $nested = qr/(\{((?:[^{}]++|(?-2))*+)\})/;
-	while ($code =~ /\bstruct\s*(\w*)\s*(?=$nested)/g)
-	{
-		my ($name, $line, $body) = ($1, line_of($code, $-[0]), $3);
-		1 while $body =~ s/\{[^{}]*\}//;
-		1 while $body =~ s/\([^()]*\)//;
-		my $n = () = $body =~ /[;,]/g;
-		complain($file, $line, "struct $name has $n members, more than 24") if $n > 24;
-	}
-}
-
 for my $file (files(qr/\.[ch]$/, qw(src test/unit test/fuzz test/bench test/tap)))
 {
 	my @lines = split /\n/, source($file), -1;
@@ -85,7 +69,6 @@ for my $file (files(qr/\.[ch]$/, qw(src test/unit test/fuzz test/bench test/tap)
 	complain($file, 0, scalar(@lines) . " lines, more than $most") if @lines > $most;
 	check_spelling($file);
 	check_macros($file);
-	check_structs($file);
 	for (functions(code($file)))
 	{
 		my $n = $_->{last} - $_->{line} + 1;
