@@ -47,6 +47,9 @@ SHLIB_LINK = $(CORE_LIBS) -lpq -pthread -Wl,-Bsymbolic-functions -Wl,--version-s
 
 EXTRA_CLEAN = $(BUILD) $(OBJS:.o=.d) bifang_rest $(REST_SRC:.c=.o) $(REST_SRC:.c=.d)
 
+# Bitcode for the server's JIT would compile each file a second time, with a clang that may be missing.
+override with_llvm = no
+
 PG_CONFIG ?= pg_config
 ifneq ($(shell command -v $(PG_CONFIG) 2>/dev/null),)
 PGXS := $(shell $(PG_CONFIG) --pgxs)

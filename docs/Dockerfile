@@ -16,7 +16,7 @@ COPY . /src
 # A library that is built with the headers of a later minor release may not load.
 RUN apt-get update && apt-get install -y --no-install-recommends "postgresql-server-dev-$PG_MAJOR=$PG_VERSION" \
     && test/deps.sh build
-RUN make -s -j"$(nproc)" with_llvm=no DESTDIR=/installed install
+RUN make -s -j"$(nproc)" DESTDIR=/installed install
 
 FROM postgres:${POSTGRES}-bookworm
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libbrotli1 libcurl4 libexpat1 \

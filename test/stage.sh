@@ -51,7 +51,7 @@ if [ -n "${SANITIZE:-}" ]; then
 fi
 # Without -r, make spends two seconds on looking for built-in rules.
 make --no-print-directory -r -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
-	PG_CONFIG="$PG_CONFIG" with_llvm=no COPT="$flags" all-lib rest 9>&- | show_progress 9>&-
+	PG_CONFIG="$PG_CONFIG" COPT="$flags" all-lib rest 9>&- | show_progress 9>&-
 [ "${PIPESTATUS[0]}" = 0 ] || die "the extension does not build"
 # Other tests may be using the stage.
 [ "${1:-}" != objects ] || exit 0

@@ -27,7 +27,7 @@ install_deb() {
 install_dist() {
 	local archive
 	archive=$(test/package.sh dist) && python3 -m zipfile -e "$archive" "$work/source" &&
-		make -s -j"${JOBS:-2}" -C "$work"/source/bifang_fdw-* PG_CONFIG="$PG_CONFIG" with_llvm=no DESTDIR="$1" install &&
+		make -s -j"${JOBS:-2}" -C "$work"/source/bifang_fdw-* PG_CONFIG="$PG_CONFIG" DESTDIR="$1" install &&
 		"$1$("$PG_CONFIG" --bindir)/bifang_rest" --version &&
 		rm -rf "$work/source"
 }
