@@ -32,6 +32,8 @@ UPDATE bifang.release SET version = '0.6';
 
 -- Failovers of mirrors and outside catalogs -------------------------------------------------------
 
+ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name text;
+
 -- Embedded warehouses -----------------------------------------------------------------------------
 
 -- The end -----------------------------------------------------------------------------------------

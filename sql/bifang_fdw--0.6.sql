@@ -670,7 +670,9 @@ CREATE TABLE bifang.schema_mirror (
 	lag_bytes bigint NOT NULL,
 	wal_bytes bigint NOT NULL,
 	error text,
-	rules integer
+	rules integer,
+	server_name text,
+	source_server_name text
 ) USING heap;
 COMMENT ON TABLE bifang.schema_mirror IS
 	'The schemas whose lake tables mirror another schema, and how far each has applied the WAL.';

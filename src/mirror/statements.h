@@ -36,6 +36,7 @@
 	" FROM pg_replication_slots s"                                               \
 	" WHERE slot_name = %s AND database = current_database() AND NOT temporary"
 
+#define BF_SOURCE_READER_SQL "SELECT 1 FROM pg_replication_slots WHERE slot_name = %s AND active"
 #define BF_SOURCE_END_READER_SQL \
 	"SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = %s"
 

@@ -32,6 +32,7 @@
 #include "maintain/commit_marker.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/admin/update/old_objects.h"
@@ -335,5 +336,6 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
+	bifang_mirrors_adopt(a.former, a.force);
 	PG_RETURN_INT32(a.taken);
 }

@@ -8,7 +8,7 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
 
 #define TABLE_NAME "held_change"
@@ -120,4 +120,11 @@ bifang_held_forget(BifangMirror *m)
 	CommandCounterIncrement();
 	m->held_bytes = 0;
 	m->is_changed = true;
+}
+
+void
+bifang_held_forget_all(void)
+{
+	(void) bifang_fields_delete_all(&(BifangFields){TABLE_NAME}, &(BifangLookup){0});
+	CommandCounterIncrement();
 }

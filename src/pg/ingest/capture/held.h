@@ -19,5 +19,7 @@ extern void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);
 extern bool bifang_held_exist(const BifangMirror *m, BifangInbox *in);
 extern void bifang_held_forget(BifangMirror *m);
+/* Deletes the held changes of all mirrors. */
+extern void bifang_held_forget_all(void);
 
 #endif

@@ -4,11 +4,14 @@
 #include "pg/ingest/capture/registry.h"
 
 #include "catalog/pg_class.h"
+#include "foreign/foreign.h"
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
@@ -41,7 +44,9 @@ static const Size set_offsets[] = {SET(schema),
 								   SET(report.lag_bytes),
 								   SET(report.wal_bytes),
 								   SET(error),
-								   SET(release)};
+								   SET(release),
+								   SET(server_name),
+								   SET(source_server_name)};
 static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet), SET(row),
 										lengthof(set_offsets), set_offsets};
 
@@ -130,6 +135,14 @@ bifang_schema_of_mirror(Oid target)
 											 : InvalidOid;
 }
 
+static const char *
+name_of_server(Oid serverid)
+{
+	const ForeignServer *server = GetForeignServerExtended(serverid, FSV_MISSING_OK);
+
+	return server != NULL ? server->servername : NULL;
+}
+
 void
 bifang_set_store(BifangMirrorSet *set)
 {
@@ -147,6 +160,11 @@ bifang_set_store(BifangMirrorSet *set)
 		}
 		else if (m->is_changed)
 			bifang_fields_write(&mirror_fields, m);
+	}
+	if (bifang_set_lease_name(set, bifang_catalog_origin()) != NULL)
+	{
+		set->server_name = name_of_server(set->asked.server);
+		set->source_server_name = name_of_server(set->asked.source_server);
 	}
 	bifang_fields_write(&set_fields, set);
 }

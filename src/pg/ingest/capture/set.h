@@ -110,7 +110,7 @@ typedef struct BifangMirrorSet
 	Oid schema; /* InvalidOid: it is a single mirror */
 	Oid owner;
 	BifangMirroring asked;
-	const char *holder; /* the database, in this copy of the cluster, that the slot serves */
+	const char *holder; /* whom the slot serves; see ownership.h */
 	const char *slot;
 	const char *history;	/* identifies the source's WAL; NULL: there is no slot yet */
 	XLogRecPtr slot_start;	/* no two slots of the set have the same */
@@ -121,12 +121,29 @@ typedef struct BifangMirrorSet
 	BifangSlotReport report;
 	const char *error;
 	BfMirrorRelease release;
+	/* The servers' names when the set was last stored, because pg_upgrade changes their OIDs. */
+	const char *server_name;
+	const char *source_server_name;
 
 	/* Not stored. */
 	List *mirrors; /* BifangMirror * */
 	ItemPointerData row;
 	bool is_committed; /* another transaction has stored this version */
 } BifangMirrorSet;
+
+/* A position that a set has stored, and the slot in which it counts. */
+typedef struct BifangSetPosition
+{
+	Oid schema;
+	XLogRecPtr slot_start;
+	XLogRecPtr lsn;
+} BifangSetPosition;
+
+static inline BifangSetPosition
+bifang_set_position(const BifangMirrorSet *set)
+{
+	return (BifangSetPosition){set->schema, set->slot_start, set->applied_lsn};
+}
 
 extern const BfSetRules *bifang_set_rules(const BifangMirrorSet *set);
 /* The release of a set that is made now. */

@@ -10,15 +10,19 @@
 #include "utils/rls.h"
 
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/standbys.h"
 
-/* A commit's record is an important one. */
+/* A commit's record is an important one. Without a worker there is no lease that a standby could
+ * inherit, and nobody would confirm a position later. */
 void
-bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position)
+bifang_upstream_confirm(BifangUpstream *u, BifangSetPosition stored)
 {
-	if (position > u->confirmed)
+	if (stored.lsn > u->confirmed)
 	{
 		XLogFlush(GetLastImportantRecPtr() + 1);
-		u->confirmed = position;
+		if (u->publication != NULL && bifang_set_is_locked(stored.schema, BIFANG_SET_FOLLOWER))
+			stored.lsn = bifang_standbys_position(stored);
+		u->confirmed = Max(u->confirmed, stored.lsn);
 	}
 	u->calls->confirm(u);
 }

@@ -118,8 +118,8 @@ struct BifangUpstream
 };
 
 /* Lets the source forget its WAL before the position. That must be committed here, and is made
- * durable first. */
-extern void bifang_upstream_confirm(BifangUpstream *u, XLogRecPtr position);
+ * durable first. Another server may be told an earlier position (standbys.h). */
+extern void bifang_upstream_confirm(BifangUpstream *u, BifangSetPosition stored);
 /* Raises a lock timeout if somebody waits to change or drop the set, or to make its slot. */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
 /* Raises what `fetch` does for a table that has changed. */

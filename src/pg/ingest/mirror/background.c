@@ -25,7 +25,7 @@ struct BifangFollower
 	bool has_stream;	/* the process holds BIFANG_SET_STREAM */
 	bool copies_itself; /* no copier could be started */
 	bool has_ended;
-	XLogRecPtr stored; /* the position that the last round has stored */
+	BifangSetPosition stored; /* the position that the last round has stored */
 	int failures;
 	TimestampTz began;
 	const ErrorData *error;
@@ -48,7 +48,7 @@ run_round(void *arg)
 	if (f->has_ended)
 		return;
 	bifang_run(&f->run, bifang_run_round);
-	f->stored = f->run.set->applied_lsn;
+	f->stored = bifang_set_position(f->run.set);
 }
 
 static void

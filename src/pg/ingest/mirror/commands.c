@@ -27,6 +27,7 @@
 #include "mirror/statements.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/hooks.h"
@@ -366,7 +367,7 @@ check_server_unused(Oid server)
 {
 	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
 		if ((set->asked.server == server || set->asked.source_server == server) &&
-			strcmp(set->holder, bifang_set_holder(set)) == 0)
+			bifang_set_is_ours(set))
 			ereport(
 				ERROR,
 				(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),

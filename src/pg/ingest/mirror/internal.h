@@ -87,8 +87,6 @@ extern char *bifang_plan_key(const BifangPlan *p);
 
 /* Connects to the set's source. The upstream's memory is a child of `parent`. */
 extern BifangUpstream *bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent);
-/* What BifangMirrorSet.holder is in this database. */
-extern char *bifang_set_holder(const BifangMirrorSet *set);
 /* Checks the slot when the upstream is new. Returns why it is lost, "" if there is none yet, or
  * NULL. */
 extern const char *bifang_round_open(BifangRun *r);

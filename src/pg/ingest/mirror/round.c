@@ -348,7 +348,7 @@ bifang_run_round(BifangRun *r)
 
 	bifang_catalog_check_adopted();
 	if (problem == NULL && set->is_committed)
-		bifang_upstream_confirm(r->upstream, set->applied_lsn);
+		bifang_upstream_confirm(r->upstream, bifang_set_position(set));
 	if (problem == NULL)
 		problem = try_pass(r, r->runner == BIFANG_RUNNER_COPIER);
 	if (problem != NULL)

@@ -11,6 +11,7 @@
 #include "utils/timestamp.h"
 
 #include "mirror/copy_pace.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/tables/names.h"
@@ -20,7 +21,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
-#include "pg/table/owner/owner.h"
 
 static bool is_running = false;
 
@@ -31,27 +31,6 @@ bifang_mirrors_are_running(void)
 }
 
 /* ---- runs ---- */
-
-/* A slot on another server serves one copy of this cluster. A slot here is copied or lost. */
-char *
-bifang_set_holder(const BifangMirrorSet *set)
-{
-	return psprintf("%s %s", bifang_catalog_origin(),
-					bifang_set_is_local(set) ? "" : bifang_mark_identity());
-}
-
-/* Raises if the set belongs to another database, of which this one is a copy. */
-static void
-check_holder(const BifangMirrorSet *set)
-{
-	if (bifang_set_rules(set)->has_owner && strcmp(set->holder, bifang_set_holder(set)) != 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("the mirrors of schema \"%s\" belong to another database",
-						get_namespace_name(set->schema)),
-				 errdetail("This one is a copy of it, or was restored or upgraded."),
-				 errhint("Call bifang.mirror_schema() again to give them a slot of their own.")));
-}
 
 BifangUpstream *
 bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent)
@@ -74,7 +53,9 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	const bool keeps = r->runner == BIFANG_RUNNER_FOLLOWER;
 	BifangIdentitySwitch before;
 
-	check_holder(r->set);
+	/* An upstream that is kept asks again before it changes anything on its source. */
+	if (bifang_set_rules(r->set)->has_owner && r->upstream == NULL)
+		bifang_set_check_ours(r->set);
 	if (!bifang_set_rules(r->set)->has_owner)
 		r->set->owner = bifang_relation_owner(bifang_set_id(r->set));
 	if (!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(r->set->owner)))

@@ -22,6 +22,7 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/mirrors.h"
@@ -238,7 +239,7 @@ give_own_slot(BifangMirrorSet *set)
 	set->history = NULL;
 	bifang_foreach (BifangMirror, m, set->mirrors)
 		m->has.by_names = true;
-	set->holder = bifang_set_holder(set);
+	bifang_set_make_ours(set);
 }
 
 /* The argument replace is used up here, so it covers only the tables that both schemas have now. */
@@ -314,23 +315,24 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	BifangMirroring asked;
 	const List *former;
 	bool has_changed;
+	bool is_ours;
 	Oid schema;
 
 	PreventCommandIfReadOnly("bifang.mirror_schema()");
 	schema = target_schema(fcinfo);
 	lock_all(schema);
 	set = bifang_set_of_schema(schema);
+	is_ours = set != NULL && bifang_set_is_ours(set);
 	if (set == NULL)
 	{
 		set = palloc0(sizeof *set);
 		set->release = bifang_mirror_release();
 	}
-	else if (strcmp(set->holder, bifang_set_holder(set)) != 0 && !bifang_set_is_local(set) &&
-			 PG_ARGISNULL(ARG_SOURCE))
+	else if (!is_ours && !bifang_set_is_local(set) && PG_ARGISNULL(ARG_SOURCE))
 		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
 						errmsg("in a copy of the database, the argument source is needed again")));
 	asked = arguments_of(fcinfo, &set->asked);
-	if (set->holder != NULL && strcmp(set->holder, bifang_set_holder(set)) == 0)
+	if (is_ours)
 		check_same_source(set, &asked);
 	has_changed = !equal(set->asked.exclude, asked.exclude) ||
 				  (set->asked.options != 0 && !bifang_json_equal(DatumGetJsonbP(set->asked.options),
@@ -338,11 +340,10 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	former = set->asked.options != 0 ? bifang_set_options(set) : NIL;
 	set->schema = schema;
 	set->asked = asked;
-	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0 ||
-		!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(set->owner)) ||
+	if (!is_ours || !SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(set->owner)) ||
 		!has_privs_of_role(GetUserId(), set->owner))
 		set->owner = GetUserId();
-	if (set->holder == NULL || strcmp(set->holder, bifang_set_holder(set)) != 0)
+	if (!is_ours)
 		give_own_slot(set);
 	check_options(set, former);
 	if (has_changed || asked.admit != NIL)

@@ -41,6 +41,8 @@ typedef struct BifangRemoteSource
 {
 	BifangUpstream upstream;
 	BifangRemoteParams params;
+	BifangMirrorSet claim; /* what bifang_set_check_ours() needs of the set */
+	TimestampTz owned_at;  /* when that check last passed */
 	bool owns_publication;
 	bool wants_full;  /* all tables of its own publication get REPLICA IDENTITY FULL */
 	bool reads_money; /* its connections send money as the locale C writes it */
@@ -96,6 +98,8 @@ extern List *bifang_parse_xids(const char *text);
 
 /* stream.c */
 
+/* Raises unless this server still owns the slot and the publication. */
+extern void bifang_remote_check_ours(BifangRemoteSource *s);
 /* Runs a command on the replication connection, when the slot's last reader has let go of it. */
 extern void bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *command);
 extern const char *bifang_remote_read(BifangUpstream *u, const BifangMirrorSet *set,

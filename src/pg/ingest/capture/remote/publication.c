@@ -274,6 +274,7 @@ bifang_remote_publish(BifangUpstream *u, const List *leaves)
 
 	if (!s->owns_publication)
 		return NIL;
+	bifang_remote_check_ours(s);
 	if (atooid(bifang_publication_find(s)) != bf_publication_of_history(s->origin))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
 						errmsg("publication \"%s\" was dropped", u->publication)));

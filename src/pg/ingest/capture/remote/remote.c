@@ -357,6 +357,10 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 	MemoryContextCallback *at_end = palloc(sizeof *at_end);
 
 	s->wants_full = find_params(set, &s->params);
+	s->claim = (BifangMirrorSet){
+		.schema = set->schema,
+		.asked = {.server = set->asked.server, .source_server = set->asked.source_server},
+		.holder = set->holder != NULL ? pstrdup(set->holder) : NULL};
 	s->reads_money = set->release != BF_MIRRORS_0_4;
 	namestrcpy(&s->slot, set->slot);
 	s->upstream.calls = &calls;

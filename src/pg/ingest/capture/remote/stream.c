@@ -20,6 +20,7 @@
 #include "mirror/statements.h"
 #include "mirror/texts.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "utils/memutils.h"
@@ -27,6 +28,7 @@
 #define ASK_MS 10
 #define ASK_BYTES (4 << 20)
 #define SLOT_PAUSE_MS 20
+#define LEASE_LOOK_MS 5000
 #define SLOT_TRIES 250
 #define SLOT_TRIES_BEFORE_ENDING 50
 #define UNANSWERED_MS_MAX 10000 /* well within the connection's tcp_user_timeout */
@@ -81,20 +83,48 @@ bifang_remote_end_reading(BifangUpstream *u)
 	((BifangRemoteSource *) u)->is_streaming = false;
 }
 
-/* This process has the set's lock, so any other reader has lost its client. */
+void
+bifang_remote_check_ours(BifangRemoteSource *s)
+{
+	const TimestampTz now = GetCurrentTimestamp();
+
+	bifang_set_check_ours(&s->claim);
+	s->owned_at = now;
+}
+
+/* This process has the set's lock and the lease, so any other reader has lost its client, or serves
+ * a former primary. */
 void
 bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *command)
 {
+	bifang_remote_check_ours(s);
 	for (int i = 0; i < SLOT_TRIES; i++)
 	{
 		(void) bifang_wire_try(&s->stream, command);
 		if (!bifang_wire_failed(&s->stream, ERRCODE_OBJECT_IN_USE))
 			return;
 		if (i == SLOT_TRIES_BEFORE_ENDING)
+		{
+			bifang_remote_check_ours(s);
 			(void) bifang_wire_try(&s->control,
 								   psprintf(BF_SOURCE_END_READER_SQL, quote_literal_cstr(slot)));
+		}
 		bifang_mirror_pause(SLOT_PAUSE_MS);
 	}
+}
+
+/* Raises if another reader has advanced the slot since it was checked, because the server then
+ * skips changes without a word. The stream has the slot by now, so the answer stays true. */
+static void
+check_no_gap(BifangRemoteSource *s)
+{
+	(void) bifang_wire_run(&s->control,
+						   psprintf(BF_SOURCE_SLOT_SQL, quote_literal_cstr(NameStr(s->slot))));
+	if (bifang_parse_lsn(bifang_wire_value(&s->control, 0, 1)) > s->upstream.reached)
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("another reader has advanced replication slot \"%s\"", NameStr(s->slot)),
+				 errhint("The next ingest copies the tables again.")));
 }
 
 /* The control connection is as old as the check of the slot. While it lives, the server is the one
@@ -119,6 +149,7 @@ start(BifangRemoteSource *s)
 						   pg_server_to_any(command, (int) strlen(command), s->encoding));
 	if (PQresultStatus(s->stream.result) != PGRES_COPY_BOTH)
 		bifang_wire_raise(&s->stream);
+	check_no_gap(s);
 	s->is_streaming = true;
 	s->told = InvalidXLogRecPtr;
 }
@@ -133,6 +164,10 @@ resume(BifangRemoteSource *s)
 		bifang_remote_end_reading(&s->upstream);
 	if (!s->is_streaming)
 		start(s);
+	/* A successor has to end this stream before it reads, so no row depends on this interval. */
+	else if (s->told != s->upstream.confirmed &&
+			 TimestampDifferenceExceeds(s->owned_at, GetCurrentTimestamp(), LEASE_LOOK_MS))
+		bifang_remote_check_ours(s);
 	send_status(s, false);
 }
 
