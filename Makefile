@@ -21,7 +21,7 @@ OBJS = $(CORE_SRC:.c=.o) $(PG_SRC:.c=.o)
 # The program bifang_rest, if its libraries are installed. The extension does not need it.
 HAVE_REST := $(shell $(CC) $(CPPFLAGS) -include microhttpd.h -include gnutls/crypto.h -E -x c /dev/null >/dev/null 2>&1 && echo yes)
 REST_SRC := $(if $(HAVE_REST),$(call c_files,rest))
-REST_OBJS = $(REST_SRC:.c=.o) $(addprefix src/base/,arena.o bytes.o map.o status.o text.o)
+REST_OBJS = $(REST_SRC:.c=.o) $(addprefix src/base/,arena.o bytes.o host_search.o map.o status.o text.o)
 REST_LIBS = -lmicrohttpd -lgnutls -lpq -ljansson -lxxhash -lm
 
 ifneq ($(SRC),)

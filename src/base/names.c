@@ -97,12 +97,3 @@ bf_word_number(const char *value, const char *const *words)
 			return i;
 	return -1;
 }
-
-const char *
-bf_hosts_after(const char *hosts, const char *host)
-{
-	for (const char *comma; (comma = strchr(hosts, ',')) != NULL; hosts = comma + 1)
-		if (strlen(host) == (size_t) (comma - hosts) && strncmp(hosts, host, strlen(host)) == 0)
-			return comma + 1;
-	return NULL;
-}

@@ -33,7 +33,5 @@ extern bool bf_path_is_within(const char *dir, const char *path);
 
 /* The position of the value among words that end with NULL; -1: it is none of them. */
 extern int bf_word_number(const char *value, const char *const *words);
-/* The rest of a list with commas, behind that host; NULL = there is none. */
-extern const char *bf_hosts_after(const char *hosts, const char *host);
 
 #endif

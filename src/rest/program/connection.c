@@ -15,6 +15,14 @@
 #define INSUFFICIENT_PRIVILEGE "42501"
 #define GREETING "SELECT FROM bifang.rest_request(NULL, 'checkLogin', NULL, NULL)"
 #define READ_COMMITTED "SET default_transaction_isolation = 'read committed'; "
+/* For so long, new connections try a silent host last. */
+#define AVOID_S 60
+
+static struct
+{
+	int32_t next_host;
+	int64_t until_ms;
+} avoided;
 
 /* While it connects, libpq can replace its socket, which also takes it out of the set. */
 static bool
@@ -33,21 +41,56 @@ ignore_notice(void *arg, const PGresult *notice)
 	(void) notice;
 }
 
-BfiConnectionEvent
-bfi_connection_open(BfiConnection *c, int epoll_fd, const char *conninfo, const BfApiLogin *login)
+static void
+note_host(BfiConnection *c)
 {
-	*c = (BfiConnection){.state = BFI_STATE_CONNECTING,
-						 .epoll_fd = epoll_fd,
-						 .pg = bfi_conninfo_connect(conninfo, login),
-						 .login = *login,
-						 .since_ms = bfi_clock_ms(),
-						 .opened = bfi_clock_event()};
+	bf_host_search_note(&c->search, PQhost(c->pg), PQport(c->pg), bfi_clock_ms());
+}
+
+static BfiConnectionEvent
+start_login(BfiConnection *c)
+{
+	PQfinish(c->pg);
+	c->pg = bfi_conninfo_connect(&c->search, &c->login);
 	if (PQstatus(c->pg) == CONNECTION_BAD)
 		return BFI_EVENT_REFUSED;
+	note_host(c);
 	/* The verbose message is the only place where libpq gives the SQLSTATE of a refusal. */
 	PQsetErrorVerbosity(c->pg, PQERRORS_VERBOSE);
 	PQsetNoticeReceiver(c->pg, ignore_notice, NULL);
 	return watch(c, EPOLLOUT) ? BFI_EVENT_NONE : BFI_EVENT_REFUSED;
+}
+
+BfiConnectionEvent
+bfi_connection_open(BfiConnection *c, int epoll_fd, int32_t first_host, const BfApiLogin *login)
+{
+	const BfiServers *servers = bfi_conninfo_servers();
+	const int64_t now_ms = bfi_clock_ms();
+
+	if (first_host == BFI_ANY_HOST)
+		first_host = now_ms < avoided.until_ms ? avoided.next_host : 0;
+	*c = (BfiConnection){
+		.state = BFI_STATE_CONNECTING,
+		.epoll_fd = epoll_fd,
+		.login = *login,
+		.search = bf_host_search_begin(servers->lists, first_host, servers->patience_ms, now_ms),
+		.since_ms = now_ms,
+		.opened = bfi_clock_event()};
+	return start_login(c);
+}
+
+BfiConnectionEvent
+bfi_connection_check_host(BfiConnection *c)
+{
+	const BfHostVerdict verdict =
+		c->is_greeting ? BF_HOST_WAIT : bf_host_search_judge(&c->search, bfi_clock_ms());
+
+	if (verdict != BF_HOST_TRY_NEXT)
+		return verdict == BF_HOST_WAIT ? BFI_EVENT_NONE : BFI_EVENT_REFUSED;
+	c->since_ms = bfi_clock_ms();
+	avoided.next_host = c->search.first;
+	avoided.until_ms = bfi_clock_after(AVOID_S);
+	return start_login(c);
 }
 
 void
@@ -102,6 +145,7 @@ advance_login(BfiConnection *c)
 	if (polled == PGRES_POLLING_FAILED ||
 		!watch(c, polled == PGRES_POLLING_WRITING ? EPOLLOUT : EPOLLIN))
 		return BFI_EVENT_REFUSED;
+	note_host(c);
 	if (polled != PGRES_POLLING_OK)
 		return BFI_EVENT_NONE;
 	/* Otherwise the server has trusted the program, and nobody has checked the caller. */
@@ -140,6 +184,7 @@ bfi_connection_send(BfiConnection *c, BfiCall *call)
 	const char *probe = probe_of(call);
 
 	c->call = call;
+	c->since_ms = bfi_clock_ms();
 	bfi_reply_clear(call->reply);
 	if (probe == NULL)
 		return run(c);

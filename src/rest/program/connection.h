@@ -12,6 +12,7 @@
 #ifndef BF_REST_PROGRAM_CONNECTION_H
 #define BF_REST_PROGRAM_CONNECTION_H
 
+#include "base/host_search.h"
 #include "rest/program/call.h"
 
 struct pg_conn;
@@ -41,10 +42,11 @@ typedef struct BfiConnection
 	int epoll_fd;
 	struct pg_conn *pg; /* owned */
 	BfApiLogin login;
+	BfHostSearch search;	/* after the login, `at` is the connection's host */
 	bool is_greeting;		/* the login has succeeded, and the server takes note of it */
 	BfiCall *call;			/* borrowed */
 	struct pg_result *held; /* owned: the first row of a large answer that waits for memory */
-	int64_t since_ms;		/* when it was opened, became idle or began to wait for memory */
+	int64_t since_ms;		/* when it was opened, became idle, or began a call or a wait */
 	uint64_t opened;		/* an event of clock.h */
 
 	/* These are the pool's. */
@@ -55,15 +57,20 @@ typedef struct BfiConnection
 	int64_t no_more_until_ms; /* the server has refused a further connection for this login */
 } BfiConnection;
 
-/* The socket joins the epoll set, with the connection's address as its data. */
+/* The socket joins the epoll set, with the connection's address as its data. The search begins at
+ * `first_host`. BFI_ANY_HOST is the first of the list, or the one behind a host that was just
+ * silent. */
+#define BFI_ANY_HOST (-1)
 extern BfiConnectionEvent
-bfi_connection_open(BfiConnection *c, int epoll_fd, const char *conninfo, const BfApiLogin *login);
+bfi_connection_open(BfiConnection *c, int epoll_fd, int32_t first_host, const BfApiLogin *login);
 extern void bfi_connection_close(BfiConnection *c);
 
 extern BfiConnectionEvent bfi_connection_send(BfiConnection *c, BfiCall *call);
 
 /* For when the socket is ready, or bfi_connection_is_ready says so. */
 extern BfiConnectionEvent bfi_connection_advance(BfiConnection *c);
+/* Goes on to the next host if the present one has not accepted the login in time. */
+extern BfiConnectionEvent bfi_connection_check_host(BfiConnection *c);
 /* Can the connection have work that its socket does not announce? */
 extern bool bfi_connection_is_ready(const BfiConnection *c);
 

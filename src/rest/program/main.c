@@ -82,7 +82,7 @@ start(BfArena *a, const BfiOptions *options, Loop *loop, BfError *err)
 	int clients_fd;
 
 	BF_TRY(bfi_listener_check(options, err));
-	BF_TRY(bfi_conninfo_check(options->conninfo, err));
+	BF_TRY(bfi_conninfo_start(a, options->conninfo, err));
 	BF_TRY(reserve_files(options, err));
 	BF_TRY(open_loop(loop, err));
 	BF_TRY(bfi_seal_start(a, options->token_key_file, err));

@@ -5,17 +5,25 @@
  * meanwhile has another one opened. A login in progress does not count toward the pool's size, and
  * an idle connection makes room only after that login has succeeded. So wrong passwords cannot take
  * connections from other roles.
+ *
+ * A slow call and a frozen server look alike. So if there are several hosts, a slow call gets a
+ * trial login, which begins at the call's host. If that login ends at another host, all connections
+ * to the first one count as broken. Nothing is given up while no other host could serve.
  */
 #include "rest/program/pool.h"
 
 #include "base/minmax.h"
 #include "rest/program/clock.h"
 #include "rest/program/connection.h"
+#include "rest/program/conninfo.h"
+#include "rest/program/log.h"
 
 #define LOGINS_MAX 8
 #define LOGINS_OF_ROLE_MAX 4
 /* How long a login makes do with its connections after the server has refused it another one. */
 #define BACK_OFF_S 1
+/* After so long without an answer, and so often, a call's host gets a trial login. */
+#define TRIAL_MS 3000
 /* libpq keeps the buffer of the largest body, so a connection is closed after a body this large. */
 #define KEPT_BODY_BYTES_MAX (512 * 1024)
 
@@ -34,6 +42,12 @@ static Calls waiting = {NULL, &waiting.first, 0};
 static Calls finished = {NULL, &finished.first, 0};
 static bool has_changed; /* so that a waiting call may be able to start */
 static bool is_stopped;
+static struct
+{
+	BfiConnection connection; /* serves no call */
+	int32_t host;
+	int64_t next_ms;
+} trial;
 
 BfStatus
 bfi_db_pool_start(BfArena *a, const BfiOptions *with, int epoll_fd, BfError *err)
@@ -238,10 +252,30 @@ on_broken(BfiConnection *c)
 }
 
 static void
+end_trial(bool has_succeeded)
+{
+	const BfHostSearch search = trial.connection.search;
+	const bool met_silence = search.n_given < bf_host_count(&search.all);
+
+	bfi_connection_close(&trial.connection);
+	trial.next_ms = bfi_clock_ms() + TRIAL_MS;
+	if (!has_succeeded || search.at == trial.host ||
+		!(bfi_conninfo_servers()->is_ordered || met_silence))
+		return;
+	bfi_log("giving up the connections to host %d of the list, since host %d serves in its place",
+			trial.host + 1, search.at + 1);
+	for (BfiConnection *c = slots; c < slots_end; c++)
+		if (c->state != BFI_STATE_CLOSED && c->search.at == trial.host)
+			on_broken(c);
+}
+
+static void
 handle(BfiConnection *c, BfiConnectionEvent event)
 {
 	has_changed |= event != BFI_EVENT_NONE;
-	if (event == BFI_EVENT_CONNECTED)
+	if (c == &trial.connection && event != BFI_EVENT_NONE)
+		end_trial(event == BFI_EVENT_CONNECTED);
+	else if (event == BFI_EVENT_CONNECTED)
 		c->is_new = true;
 	else if (event == BFI_EVENT_REFUSED)
 		on_refused(c);
@@ -361,7 +395,7 @@ try_to_start(BfiCall **link, int64_t now_ms)
 	}
 	if (!is_within_share(call, true) || (c = claim_or_find_slot(call, now_ms)) == NULL)
 		return false;
-	event = bfi_connection_open(c, epoll_set, options->conninfo, call->login);
+	event = bfi_connection_open(c, epoll_set, BFI_ANY_HOST, call->login);
 	claim(c, call);
 	handle(c, event);
 	return event != BFI_EVENT_NONE;
@@ -406,24 +440,59 @@ close_spare_connections(int64_t now_ms)
 	}
 }
 
+/* Such a login goes on after its calls have given up, so that later ones avoid a silent host. */
+static bool
+has_other_hosts(const BfiConnection *c)
+{
+	return !c->is_greeting && c->search.n_given > 1;
+}
+
+static void
+check_connection(BfiConnection *c, int64_t now_ms)
+{
+	const bool is_late = now_ms - c->since_ms >= options->queue_timeout_s * 1000;
+
+	if (bfi_connection_is_ready(c))
+		bfi_db_pool_event(c);
+	else if (c->state == BFI_STATE_CONNECTING)
+		handle(c,
+			   is_late && !has_other_hosts(c) ? BFI_EVENT_REFUSED : bfi_connection_check_host(c));
+	else if (is_late && c->held != NULL)
+	{
+		bfi_reply_fail(c->call->reply, 503, "too many large answers wait for their clients");
+		finish(c->call);
+		bfi_connection_close(c);
+	}
+}
+
+/* Begins a trial login for the call that has gone longest without an answer or a trial. */
+static void
+begin_trial(int64_t now_ms)
+{
+	BfiConnection *slowest = NULL;
+
+	for (BfiConnection *c = slots; c < slots_end; c++)
+		if (c->call != NULL && c->held == NULL &&
+			(slowest == NULL || c->since_ms < slowest->since_ms))
+			slowest = c;
+	if (slowest == NULL || now_ms - slowest->since_ms < TRIAL_MS ||
+		bf_host_count(&slowest->search.all) == 1)
+		return;
+	slowest->since_ms = now_ms;
+	trial.host = slowest->search.at;
+	handle(&trial.connection,
+		   bfi_connection_open(&trial.connection, epoll_set, trial.host, &slowest->login));
+}
+
 static void
 check_connections(int64_t now_ms)
 {
 	for (BfiConnection *c = slots; c < slots_end; c++)
-	{
-		const bool is_late = now_ms - c->since_ms >= options->queue_timeout_s * 1000;
-
-		if (bfi_connection_is_ready(c))
-			bfi_db_pool_event(c);
-		else if (is_late && c->state == BFI_STATE_CONNECTING)
-			handle(c, BFI_EVENT_REFUSED);
-		else if (is_late && c->held != NULL)
-		{
-			bfi_reply_fail(c->call->reply, 503, "too many large answers wait for their clients");
-			finish(c->call);
-			bfi_connection_close(c);
-		}
-	}
+		check_connection(c, now_ms);
+	if (trial.connection.state != BFI_STATE_CLOSED)
+		check_connection(&trial.connection, now_ms);
+	else if (now_ms >= trial.next_ms)
+		begin_trial(now_ms);
 }
 
 static void
@@ -468,6 +537,7 @@ void
 bfi_db_pool_stop(void)
 {
 	is_stopped = true;
+	bfi_connection_close(&trial.connection);
 	for (BfiConnection *c = slots; c < slots_end; c++)
 		on_broken(c);
 	bfi_db_pool_work();

@@ -20,13 +20,15 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "base/names.h"
+#include "base/host_search.h"
 #include "pg/server/error.h"
 #include "pg/server/net.h"
 
 /* A cancel request to a silent server may wait long, on a thread of its own. */
 #define CANCELS_MAX 4
 #define LAST_ANSWER_MS 300
+/* The longest wait for one host of a list. */
+#define LISTED_HOST_S_MAX 10
 
 static dlist_head remotes = DLIST_STATIC_INIT(remotes);
 static atomic_int n_cancels;
@@ -298,8 +300,9 @@ ignore_notice(void *arg, const char *message)
 
 /* In place of the connection that there may be. */
 static void
-start_connecting(BifangRemote *r, const BifangRemoteParams *p, const char *hosts)
+start_connecting(BifangRemote *r, const BifangRemoteParams *p, const BfHostSearch *search)
 {
+	const char *hosts = bf_host_search_list(search, p->host, palloc(bf_host_list_bytes(p->host)));
 	const char *values[lengthof(p->values)];
 
 	for (size_t i = 0; i < lengthof(values); i++)
@@ -314,45 +317,53 @@ start_connecting(BifangRemote *r, const BifangRemoteParams *p, const char *hosts
 	PQsetNoticeProcessor(r->conn, ignore_notice, r);
 }
 
-/* False: the host that libpq has come to did not answer in time. */
-static bool
-poll_connection(BifangRemote *r, const BifangRemoteParams *p)
+static int64
+now_ms(void)
 {
-	TimestampTz deadline = deadline_of(p);
+	return GetCurrentTimestamp() / 1000;
+}
+
+/* False: a host was silent, and the search has others. */
+static bool
+poll_connection(BifangRemote *r, const BifangRemoteParams *p, BfHostSearch *search)
+{
 	PostgresPollingStatusType state =
 		PQstatus(r->conn) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
 
 	while (state != PGRES_POLLING_OK)
 	{
+		BfHostVerdict verdict;
+
 		if (state == PGRES_POLLING_FAILED)
 			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
 						"could not connect to", NULL);
-		if (GetCurrentTimestamp() >= deadline ||
-			wait_socket(r->conn,
-						state == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
-						deadline, PG_WAIT_EXTENSION) == 0)
+		bf_host_search_note(search, PQhost(r->conn), PQport(r->conn), now_ms());
+		verdict = bf_host_search_judge(search, now_ms());
+		if (verdict == BF_HOST_TRY_NEXT)
 			return false;
-		state = PQconnectPoll(r->conn);
+		if (verdict == BF_HOST_NONE_LEFT)
+			fail_remote(
+				r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, "could not connect to",
+				psprintf("There was no answer within %d s.", (int) (search->patience_ms / 1000)));
+		if (wait_socket(r->conn,
+						state == PGRES_POLLING_READING ? WL_SOCKET_READABLE : WL_SOCKET_WRITEABLE,
+						search->deadline_ms * 1000, PG_WAIT_EXTENSION) != 0)
+			state = PQconnectPoll(r->conn);
 	}
 	return true;
 }
 
-/* When it is polled, libpq goes on to the next host after a refusal, but not after silence. */
 static void
 establish(BifangRemote *r, const BifangRemoteParams *p)
 {
-	const char *hosts = p->host;
+	const BfHostLists hosts = {.host = p->host};
+	const int64 seconds =
+		bf_host_count(&hosts) > 1 ? Min(p->timeout, LISTED_HOST_S_MAX) : p->timeout;
+	BfHostSearch search = bf_host_search_begin(hosts, 0, seconds * 1000, now_ms());
 
-	start_connecting(r, p, hosts);
-	while (!poll_connection(r, p))
-	{
-		hosts = bf_hosts_after(hosts, PQhost(r->conn));
-		if (hosts == NULL)
-			fail_remote(r, p, ERRCODE_SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION,
-						"could not connect to",
-						psprintf("There was no answer within %d s.", p->timeout));
-		start_connecting(r, p, hosts);
-	}
+	do
+		start_connecting(r, p, &search);
+	while (!poll_connection(r, p, &search));
 	if (p->login.password_required && !PQconnectionUsedPassword(r->conn))
 	{
 		close_remote(r);

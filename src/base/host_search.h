@@ -1,0 +1,57 @@
+/*
+ * base/host_search.h: a deadline for each host of a connection to PostgreSQL.
+ *
+ * libpq goes on to the next host of a list after a refusal. When it is polled, it never does so
+ * after silence. The caller therefore reports which host libpq is at, and is told when to connect
+ * anew with the hosts that remain:
+ *
+ *   host=a,b,c port=1,2,3   a refuses, b is silent   -->   host=c,a port=3,1
+ */
+#ifndef BF_BASE_HOST_SEARCH_H
+#define BF_BASE_HOST_SEARCH_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* libpq's parameters of these names: lists with commas, or NULL. One port serves all hosts. */
+typedef struct BfHostLists
+{
+	const char *host;
+	const char *hostaddr;
+	const char *port;
+} BfHostLists;
+
+/* Hosts are numbered from 0, and the first one follows the last. */
+typedef struct BfHostSearch
+{
+	BfHostLists all; /* borrowed */
+	int32_t first;	 /* of the hosts that libpq was given */
+	int32_t n_given;
+	int32_t at; /* the host that libpq was last seen at */
+	int64_t patience_ms;
+	int64_t deadline_ms; /* of that host */
+} BfHostSearch;
+
+typedef enum BfHostVerdict
+{
+	BF_HOST_WAIT,	  /* until the deadline */
+	BF_HOST_TRY_NEXT, /* connect anew, with the lists of bf_host_search_list */
+	BF_HOST_NONE_LEFT
+} BfHostVerdict;
+
+extern int32_t bf_host_count(const BfHostLists *lists);
+extern BfHostSearch
+bf_host_search_begin(BfHostLists all, int32_t first, int64_t patience_ms, int64_t now_ms);
+/* Notes libpq's present host, as PQhost and PQport tell it. Another host gets a new deadline. */
+extern void
+bf_host_search_note(BfHostSearch *s, const char *host, const char *port, int64_t now_ms);
+/* Passes over the present host if its time is up. */
+extern BfHostVerdict bf_host_search_judge(BfHostSearch *s, int64_t now_ms);
+
+/* The room that the next function needs for a list. */
+extern size_t bf_host_list_bytes(const char *list);
+/* Returns what libpq is to get in place of one of the search's lists: `out`, or the list itself. */
+extern const char *bf_host_search_list(const BfHostSearch *s, const char *list, char *out);
+
+#endif
