@@ -58,6 +58,17 @@ ifneq ($(wildcard $(PGXS)),)
 include $(PGXS)
 $(MODULE_big)$(DLSUFFIX): $(EXPORTS)
 
+# PGXS names the compiler that built the server, and conda-forge's does not come with it. The system's
+# compiler may lack that one's newest warning, and its C library the header xlocale.h.
+ifeq ($(shell command -v $(firstword $(CC))),)
+CC = gcc
+override CFLAGS := $(filter-out -Wmissing-variable-declarations,$(CFLAGS))
+override CPPFLAGS += -idirafter build/include
+$(OBJS): | build/include/xlocale.h
+build/include/xlocale.h:
+	mkdir -p $(@D) && echo '#include <locale.h>' >$@
+endif
+
 .PHONY: rest install-rest uninstall-rest
 all: rest
 install: install-rest
