@@ -28,6 +28,7 @@ commands=(
 	'make test-sharing'
 	'make test-rest'
 	'make test-rest PARTS=together'
+	'make test-production'
 	'make test-changes'
 	'make test-package'
 	'make faults'

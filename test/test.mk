@@ -265,7 +265,7 @@ test-interop: $(BUILD)/core/unit stage ## Other programs against ours, in both d
 test-clients: stage ## The recipes of docs/clients.md, with dbt, dlt, pandas, Django and JDBC; a step of test-interop
 	@test/interop.sh clients
 
-.PHONY: test-catalogs test-sharing test-rest test-stores bench-store
+.PHONY: test-catalogs test-sharing test-rest test-production test-stores bench-store
 test-catalogs: stage ## Iceberg's REST server, SeaweedFS and Hive Metastore (PARTS="rest ...")
 	@test/catalogs/run.sh $(PARTS)
 
@@ -274,6 +274,9 @@ test-sharing: stage ## Two databases write while Spark compacts and expires, wit
 
 test-rest: stage ## Iceberg's Compatibility Kit and six engines against bifang_rest (PARTS="kit spark ...", quick or together)
 	@test/rest/run.sh $(PARTS)
+
+test-production: stage ## Patroni, pgBackRest, pg_dump and pg_upgrade (PARTS="roles recovery dump upgrade" or quick)
+	@test/production/run.sh $(PARTS)
 
 test-stores: $(BUILD)/core/unit stage ## MinIO, SeaweedFS, Azurite, HDFS and fake-gcs-server (PARTS="minio ...")
 	@test/stores/run.sh $(PARTS)

@@ -18,10 +18,11 @@ install_engines() {
 		'pyiceberg[pyarrow,pyiceberg-core,sql-sqlite]==0.12.*' pytz psycopg2-binary
 }
 
-# All that the quick passes need.
+# All that the quick passes need. Both lanes of CI can ask for it at once, and for MinIO too.
 install_pyiceberg() {
+	flock 7
 	install_python quick-py 'pyiceberg[pyarrow,pyiceberg-core]==0.12.*' psycopg2-binary
-}
+} 7>"$PEERS/quick-py.lock"
 
 # install_jars NAME GROUP:ARTIFACT:VERSION...
 install_jars() {
@@ -42,9 +43,10 @@ install_jars() {
 }
 
 install_minio() {
+	flock 7
 	[ -x "$PEERS/stores/bin/minio" ] ||
 		micromamba create -q -y -p "$PEERS/stores" --override-channels -c conda-forge minio-server seaweedfs >/dev/null
-}
+} 7>"$PEERS/stores.lock"
 
 install_seaweedfs() {
 	install_minio
