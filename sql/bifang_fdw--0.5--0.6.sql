@@ -36,6 +36,90 @@ ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name te
 
 -- Embedded warehouses -----------------------------------------------------------------------------
 
+CREATE FUNCTION bifang.move_to_warehouse("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_move_to_warehouse';
+COMMENT ON FUNCTION bifang.move_to_warehouse(regclass) IS
+	'Moves a lake table into the present warehouse of its server, without its history. Also accepts a partitioned table. Returns the number of moved tables.';
+
+CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
+COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
+	'Returns a row if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+
+CREATE OR REPLACE VIEW bifang.lag WITH (security_barrier) AS
+SELECT t.namespace,
+	t.table_name,
+	t.foreign_table,
+	l.live_rows,
+	l.live_bytes,
+	l.tail_rows,
+	l.tail_bytes,
+	l.open_ledgers,
+	l.closed_ledgers,
+	l.closed_bytes,
+	l.uncommitted_rows,
+	l.uncommitted_bytes,
+	l.uncommitted_since,
+	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
+	l.topic_offsets,
+	l.beyond,
+	coalesce(w.failing, 'ingest: ' || m.error) AS failing,
+	w.retry_at,
+	coalesce(l.problem, d.message || '. ' || d.hint) AS problem,
+	l.unpublished_rows,
+	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
+	l.worker,
+	CASE WHEN t.watched IS NOT NULL THEN
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records,
+	pg_catalog.clock_timestamp() - m.applied_at AS mirror_age,
+	m.lag_bytes AS mirror_lag_bytes,
+	m.wal_bytes AS mirror_wal_bytes,
+	n.warnings,
+	n.warned_at,
+	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
+		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
+		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
+		WHEN d.message IS NOT NULL THEN 'embedded' END AS alert,
+	l.outage_since
+FROM (
+	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched
+	FROM bifang.bound_table b
+	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
+	UNION ALL
+	-- The database has a row while something fails that belongs to no table.
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
+			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
+				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
+) t
+LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
+LEFT JOIN LATERAL bifang.lag_danger(t.watched) d ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
+		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
+	FROM bifang.work f
+	-- A run counts as a failure until it ends. One earlier run that did not end may have met a restart.
+	WHERE f.table_id = t.table_id
+		AND (f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END
+			OR (f.ended_at IS NOT NULL AND f.error IS NOT NULL AND l.unpublished_rows > 0))
+) w ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.bool_or(i.error IS NOT NULL) AS is_late FROM bifang.catalog_intent i WHERE i.table_id = t.table_id
+) u ON true
+LEFT JOIN bifang.mirrors m ON m.foreign_table = t.watched
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(CASE WHEN t.readable IS NULL THEN '(hidden)' ELSE pg_catalog.concat_ws('. ', g.message, g.hint) END,
+			E'\n' ORDER BY g.warned_at DESC) AS warnings,
+		pg_catalog.max(g.warned_at) AS warned_at
+	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL
+) n ON true;
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue or embedded.';
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

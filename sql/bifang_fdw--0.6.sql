@@ -1102,6 +1102,11 @@ CREATE FUNCTION bifang.move_to_heap(partition regclass) RETURNS bigint
 COMMENT ON FUNCTION bifang.move_to_heap(regclass) IS
 	'Replaces a partition in the lake by a heap table with the same name, bounds, privileges and rows. Returns the number of rows.';
 
+CREATE FUNCTION bifang.move_to_warehouse("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_move_to_warehouse';
+COMMENT ON FUNCTION bifang.move_to_warehouse(regclass) IS
+	'Moves a lake table into the present warehouse of its server, without its history. Also accepts a partitioned table. Returns the number of moved tables.';
+
 CREATE FUNCTION bifang.register_table(server name, namespace text, table_name text, location text)
 	RETURNS text
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_register_table';
@@ -1735,6 +1740,11 @@ CREATE FUNCTION bifang.lag_row("table" regclass, OUT live_rows bigint, OUT live_
 COMMENT ON FUNCTION bifang.lag_row(regclass) IS
 	'Returns the columns of lag_of and the state of the table''s maintenance. The view bifang.lag uses it.';
 
+CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
+COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
+	'Returns a row if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+
 CREATE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
 	t.table_name,
@@ -1754,7 +1764,7 @@ SELECT t.namespace,
 	l.beyond,
 	coalesce(w.failing, 'ingest: ' || m.error) AS failing,
 	w.retry_at,
-	l.problem,
+	coalesce(l.problem, d.message || '. ' || d.hint) AS problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
 	l.worker,
@@ -1767,7 +1777,8 @@ SELECT t.namespace,
 	n.warned_at,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
-		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue' END AS alert,
+		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
+		WHEN d.message IS NOT NULL THEN 'embedded' END AS alert,
 	l.outage_since
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
@@ -1785,6 +1796,7 @@ FROM (
 				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
 ) t
 LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
+LEFT JOIN LATERAL bifang.lag_danger(t.watched) d ON true
 LEFT JOIN LATERAL (
 	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
 		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
@@ -1824,7 +1836,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, the danger to an embedded table, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -1834,7 +1846,7 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved or overdue.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue or embedded.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;
 

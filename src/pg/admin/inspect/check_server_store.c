@@ -10,6 +10,7 @@
 
 #include "pg/catalog/store/access.h"
 #include "pg/server/attempt.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -194,6 +195,8 @@ bifang_check_server_stores(BifangServerCheck *t)
 		t->target = BF_EMBEDDED_WAREHOUSE;
 		try_place(t, o, o->warehouse, NULL, t->read_only);
 	}
+	if (o->format->lake && !o->remote_catalog)
+		bifang_warn_of_embedded(o->warehouse);
 	if (o->offload_location != NULL)
 		try_option(t, "offload_location", o->offload_location, t->read_only);
 	for (p += strspn(p, ", "); *p != '\0'; p += strspn(p, ", "))

@@ -16,9 +16,12 @@
 #include "pg/maintain/lag.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/activity.h"
+#include "pg/server/attempt.h"
+#include "pg/server/embedded.h"
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
 
+PG_FUNCTION_INFO_V1(bifang_table_danger);
 PG_FUNCTION_INFO_V1(bifang_table_lag);
 
 #define BROKER_WAIT_S 2
@@ -189,4 +192,35 @@ Datum
 bifang_table_lag(PG_FUNCTION_ARGS)
 {
 	return bifang_inspect_each(fcinfo, show_lag);
+}
+
+static void
+see_danger(void *arg)
+{
+	Seen *s = arg;
+	BifangLakeTable row;
+
+	if (bifang_options_own(s->options) &&
+		bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row))
+		s->problem = bifang_embedded_danger(row.metadata_location);
+}
+
+/* An error is left out, because show_lag reports it. */
+static void
+show_danger(BifangShow *r, const BifangOptions *o)
+{
+	Seen s = {.options = o};
+
+	if (o->ns == NULL || o->table == NULL || bifang_attempt(see_danger, &s) != NULL ||
+		s.problem == NULL)
+		return;
+	bifang_show(r, CStringGetTextDatum(s.problem));
+	bifang_show(r, CStringGetTextDatum(BIFANG_EMBEDDED_HINT));
+	bifang_show_end_row(r);
+}
+
+Datum
+bifang_table_danger(PG_FUNCTION_ARGS)
+{
+	return bifang_inspect_each(fcinfo, show_danger);
 }

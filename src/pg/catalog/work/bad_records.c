@@ -88,3 +88,23 @@ bifang_bad_records_delete(const BifangBadRecords *which)
 	bifang_cursor_close(&c);
 	return n;
 }
+
+void
+bifang_bad_records_copy(int64 from_table_id, int64 to_table_id)
+{
+	BifangCursor c;
+	Row row;
+
+	bifang_cursor_open(&c, &fields,
+					   &(BifangLookup){"bad_record_table_idx",
+									   {BIFANG_IS(from_table_id)},
+									   .lock = RowExclusiveLock});
+	while (bifang_cursor_next(&c, &row))
+	{
+		row.table_id = to_table_id;
+		bifang_fields_insert(&fields, &row);
+		pfree(row.topic);
+		pfree(row.reason);
+	}
+	bifang_cursor_close(&c);
+}

@@ -26,5 +26,7 @@ extern void bifang_bad_record_insert(int64 table_id, const char *topic, int32 pa
 									 const BfBadRecord *record);
 /* Deletes the selected records, and returns their number. */
 extern int64 bifang_bad_records_delete(const BifangBadRecords *which);
+/* Gives a table copies of all records of another. */
+extern void bifang_bad_records_copy(int64 from_table_id, int64 to_table_id);
 
 #endif

@@ -36,6 +36,7 @@
 #include "pg/ddl/options/servers.h"
 #include "pg/outside/attach.h"
 #include "pg/server/columns.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -350,6 +351,7 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	row->metadata_location = metadata_path;
 	row->uuid = t->metadata->uuid;
 	bifang_add_to_catalog(row);
+	bifang_warn_of_embedded(t->location.found);
 	if (!marks)
 		return;
 	ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);

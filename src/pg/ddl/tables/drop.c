@@ -88,15 +88,21 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
+void
+bifang_forget_table(int64 table_id)
+{
+	bifang_deleted_drop(table_id);
+	bifang_key_forget(table_id);
+	(void) bifang_bad_records_delete(
+		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
+	(void) bifang_warnings_delete(table_id, DT_NOEND);
+}
+
 /* A rename keeps the rest. */
 static void
 remove_for_good(const BifangLakeTable *row)
 {
-	bifang_deleted_drop(row->id);
-	bifang_key_forget(row->id);
-	(void) bifang_bad_records_delete(
-		&(BifangBadRecords){.table_id = row->id, .before = PG_INT64_MAX});
-	(void) bifang_warnings_delete(row->id, DT_NOEND);
+	bifang_forget_table(row->id);
 	bifang_remove_from_catalog(row);
 }
 

@@ -1,0 +1,22 @@
+/*
+ * pg/server/embedded.h: is a warehouse in the data directory in danger?
+ *
+ * Its files are not in WAL. A standby lacks them, and pg_rewind or a restore over the data
+ * directory deletes those that its source does not have.
+ */
+#ifndef BIFANG_PG_SERVER_EMBEDDED_H
+#define BIFANG_PG_SERVER_EMBEDDED_H
+
+#include "postgres.h"
+
+#define BIFANG_EMBEDDED_HINT                                                                   \
+	"Set the foreign server's option \"warehouse\" to a shared directory or an object store, " \
+	"and call bifang.move_to_warehouse() for each table."
+
+/* Describes the danger to a warehouse or a table's directory, as a message does. NULL: it lies
+ * outside the data directory, or the cluster has neither a standby nor a WAL archive. */
+extern const char *bifang_embedded_danger(const char *dir);
+/* Gives that description as a WARNING, if there is one. */
+extern void bifang_warn_of_embedded(const char *dir);
+
+#endif
