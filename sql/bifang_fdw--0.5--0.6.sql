@@ -33,6 +33,8 @@ UPDATE bifang.release SET version = '0.6';
 -- Failovers of mirrors and outside catalogs -------------------------------------------------------
 
 ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name text;
+COMMENT ON FUNCTION bifang.sync(regclass, text) IS
+	'Exchanges a table''s commits with its outside catalog. Returns the number of changes that were waiting. With discard ''conflicts'' or ''all'', it accepts the catalog''s state and gives up the conflicting or all undelivered changes. With ''later'', it rolls back the catalog''s commits that a restore of this database has lost.';
 
 -- Embedded warehouses -----------------------------------------------------------------------------
 

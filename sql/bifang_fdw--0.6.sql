@@ -1890,7 +1890,7 @@ GRANT SELECT ON bifang.activity TO pg_read_all_stats;
 CREATE FUNCTION bifang.sync("table" regclass, discard text DEFAULT 'nothing') RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_sync';
 COMMENT ON FUNCTION bifang.sync(regclass, text) IS
-	'Exchanges a table''s commits with its outside catalog. Returns the number of changes that were waiting. With discard ''conflicts'' or ''all'', it accepts the catalog''s state and gives up the conflicting or all undelivered changes.';
+	'Exchanges a table''s commits with its outside catalog. Returns the number of changes that were waiting. With discard ''conflicts'' or ''all'', it accepts the catalog''s state and gives up the conflicting or all undelivered changes. With ''later'', it rolls back the catalog''s commits that a restore of this database has lost.';
 
 CREATE FUNCTION bifang.sync_server(server name) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_sync_server';

@@ -51,6 +51,12 @@ is_our_expired(const Adoption *x, const BfIceSnapshot *s)
 		   bf_ice_summary(s, BFI_OUTSIDE_COVERED) != NULL;
 }
 
+static bool
+is_our_carried(const Adoption *x, const BfIceSnapshot *s)
+{
+	return bfi_is_our_carried(bfi_merge_histories(x->m), s);
+}
+
 /* ---- coverage ---- */
 
 /* The last snapshot that the local copy knows to have been the head of the catalog's main. */
@@ -106,7 +112,7 @@ find_covered(const Adoption *x, const BfIceSnapshot *s)
 
 		if (x->covered[s - outside->snapshots.all] != NULL)
 			return x->covered[s - outside->snapshots.all];
-		if (known == NULL && is_our_expired(x, s))
+		if (known == NULL && (is_our_expired(x, s) || is_our_carried(x, s)))
 			return bf_ice_summary(s, BFI_OUTSIDE_COVERED);
 		if (known == NULL && parent == NULL)
 			known = bf_ice_snapshot(x->old, s->parent_id);
@@ -128,7 +134,7 @@ needs_validation(const Adoption *x, const BfIceSnapshot *s)
 	const char *foreign = known != NULL ? bf_ice_summary(known, BF_ICE_FOREIGN) : NULL;
 
 	if (known == NULL)
-		return bf_ice_snapshot(x->m->base, s->id) == NULL;
+		return bf_ice_snapshot(x->m->base, s->id) == NULL && !is_our_carried(x, s);
 	return foreign != NULL && strcmp(foreign, ACCEPTED) != 0;
 }
 
@@ -275,6 +281,7 @@ adopt_summary(const Adoption *x, int32_t i, json_t *summary, BfError *err)
 {
 	const BfIceSnapshot *s = &x->m->outside->snapshots.all[i];
 	const BfIceSnapshot *known = bf_ice_snapshot(x->old, s->id);
+	const char *covered = x->covered[i];
 
 	for (int32_t k = 0; k < s->n_summary; k++)
 		if (bf_ice_key_is_ours(s->summary_keys[k]))
@@ -283,12 +290,14 @@ adopt_summary(const Adoption *x, int32_t i, json_t *summary, BfError *err)
 		if (bf_ice_key_is_ours(known->summary_keys[k]))
 			BF_TRY(bfi_json_set(summary, known->summary_keys[k],
 								json_string(known->summary_values[k]), err));
-	if (is_our_expired(x, s))
+	if (is_our_expired(x, s) || is_our_carried(x, s))
 		BF_TRY(bfi_json_set(summary, BF_ICE_WRITER, json_string("bifang_fdw"), err));
 	else if (known == NULL || x->accepted[i])
 		BF_TRY(bfi_json_set(summary, BF_ICE_FOREIGN,
 							json_string(x->accepted[i] ? ACCEPTED : "true"), err));
-	return bfi_json_set(summary, BF_ICE_COVERED_PARQUET, json_string(x->covered[i]), err);
+	if (known == NULL && x->m->how->mode == BF_ICE_MERGE_FORCE)
+		BF_TRY(bfi_cover_abandoned(x->m, s, &covered, err));
+	return bfi_json_set(summary, BF_ICE_COVERED_PARQUET, json_string(covered), err);
 }
 
 /* A table in the catalog of another database may show that database's branch, which is left out. */
@@ -326,10 +335,12 @@ bfi_merge_adopt(BfiMerge *m, BfError *err)
 	BF_TRY(validate_main(&x, &head, err));
 	BF_TRY(validate_last(&x, err));
 	BF_TRY(validate_rollback(&x, err));
+	m->how->unchanged &= !m->how->takes_back;
 	if (m->how->unchanged)
 		return BF_OK;
 	m->removed_head = m->outside->snapshots.current_id == -1 ? former_head(&x) : NULL;
 	m->replaced = covered_when_replaced(&x);
 	BF_TRY(adopt_all(&x, err));
-	return m->how->later_id != 0 ? bfi_local_set_main(m->root, head, -1, err) : BF_OK;
+	return m->how->later_id != 0 && !m->how->takes_back ? bfi_local_set_main(m->root, head, -1, err)
+														: BF_OK;
 }

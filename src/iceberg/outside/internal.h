@@ -9,6 +9,8 @@
 
 /* What other engines see of us. This stands in summaries, beside BF_ICE_OUTSIDE_WRITER. */
 #define BFI_OUTSIDE_COVERED "bifang_fdw.covered"
+/* In the summary of an append that take_back.c has made again: the id that it first had. */
+#define BFI_OUTSIDE_CARRIED "bifang_fdw.carried-snapshot-id"
 /* These two are properties, with the local copy's uuid behind them. The first has the id of its
  * last snapshot, and 0 in a table that it has just created. */
 #define BFI_OUTSIDE_LAST "bifang_fdw.last-snapshot."
@@ -45,6 +47,40 @@ extern BfStatus bfi_merge_definitions(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 /* adopt.c: the snapshots of `outside` get the keys that the local copy knows of them. */
 extern BfStatus bfi_merge_adopt(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
+/* abandoned.c */
+
+/* The three states that tell which snapshots are abandoned. */
+typedef struct BfiHistories
+{
+	const BfIceMetadata *local;
+	const BfIceMetadata *base;
+	const BfIceMetadata *outside;
+} BfiHistories;
+
+static inline BfiHistories
+bfi_merge_histories(const BfiMerge *m)
+{
+	return (BfiHistories){m->old->metadata, m->base, m->outside};
+}
+
+/* A number in a snapshot's summary; 0 = there is none. */
+extern int64_t bfi_summary_number(const BfIceSnapshot *s, const char *key);
+extern bool bfi_histories_know(BfiHistories h, int64_t snapshot_id);
+/* Is it a known snapshot of ours that another database has made again (take_back.c)? */
+extern bool bfi_is_our_carried(BfiHistories h, const BfIceSnapshot *s);
+extern bool bfi_is_abandoned(BfiHistories h, const BfIceSnapshot *s);
+/* Adds the entries of our log that the snapshot has through abandoned ones to a coverage's text. */
+extern BfStatus bfi_cover_abandoned(const BfiMerge *m, const BfIceSnapshot *s, const char **covered,
+									BfError *err) BF_MUST_CHECK;
+
+/* take_back.c: takes the abandoned snapshots off the result's main, and makes how->take_back. */
+extern BfStatus bfi_merge_take_back(BfiMerge *m, BfError *err) BF_MUST_CHECK;
+
+/* request.c: the update that sets main, which keeps the rules of retention that it has in `tree`.
+ */
+extern BfStatus
+bfi_request_set_main(json_t *updates, const json_t *tree, int64_t id, BfError *err) BF_MUST_CHECK;
+
 /* lost.c: has our snapshot lost a file, or a definition that it needs in the metadata `now`? */
 extern BfStatus bfi_local_is_lost(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s,
 								  const BfIceMetadata *now, bool *out, BfError *err) BF_MUST_CHECK;
@@ -76,6 +112,10 @@ extern BfStatus bfi_merge_rebase(BfiMerge *m, BfError *err) BF_MUST_CHECK;
  * compaction is left out if another writer has changed one of its inputs. */
 extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t sequence_number,
 								 BfError *err) BF_MUST_CHECK;
+/* Adds the files that a snapshot of m->table has appended to that table's main, as a new snapshot.
+ */
+extern BfStatus
+bfi_merge_append_again(BfiMerge *m, int64_t snapshot_id, BfError *err) BF_MUST_CHECK;
 
 /* tree.c */
 

@@ -4,7 +4,7 @@
  *   1. what the local copy knows of its snapshots (adopt.c)
  *   2. our definitions and properties (numbering.c, definitions.c)
  *   3. the local copy's identity
- *   4. our undelivered snapshots (rebase.c)
+ *   4. our undelivered snapshots (rebase.c), in the place of abandoned ones (take_back.c)
  *   5. our expiry, unless another writer has been at the snapshots since
  *   6. the private branch
  */
@@ -151,6 +151,8 @@ bf_ice_local_merge(BfArena *a, BfIceLocalCopy *local, const BfIceOutside *outsid
 	BF_TRY(bfi_merge_numbering(&m, old_tree, base_tree, err));
 	BF_TRY(bfi_merge_definitions(&m, err));
 	BF_TRY(put_identity(&m, outside, err));
+	if (how->takes_back && how->later_id != 0)
+		BF_TRY(bfi_merge_take_back(&m, err));
 	BF_TRY(bfi_merge_rebase(&m, err));
 	if (how->mode == BF_ICE_MERGE_SYNC)
 		BF_TRY(keep_expiry(&m, err));

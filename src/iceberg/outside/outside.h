@@ -23,6 +23,9 @@
  * that.
  *   5. A merge that would lose or double rows is BF_ERR_CONFLICT.
  *   6. The base never goes back to an older state, except by force.
+ *   7. A snapshot with our uuid that the newest local copy does not know is abandoned: its commit
+ * was lost in a failover or restore. Either main goes back behind it (take_back.c), or it is
+ * accepted by force, and covers the entries that both histories have (abandoned.c).
  */
 #ifndef BF_ICEBERG_OUTSIDE_H
 #define BF_ICEBERG_OUTSIDE_H
@@ -71,6 +74,20 @@ typedef struct BfIceRepublishing
 	const char *conflict; /* NULL = none */
 } BfIceRepublishing;
 
+/* A ledger of the table, as this database has it. */
+typedef struct BfIceOwnLedger
+{
+	int64_t id;
+	int64_t n_entries;
+	int64_t created_ms;
+} BfIceOwnLedger;
+
+typedef struct BfIceOwnLog
+{
+	const BfIceOwnLedger *ledgers;
+	int32_t n;
+} BfIceOwnLog;
+
 typedef struct BfIceMerge
 {
 	BfIceMergeMode mode;
@@ -78,6 +95,8 @@ typedef struct BfIceMerge
 	const char *manifest_dir; /* READ: for rebased snapshots; NULL = the table's */
 	bool may_note;			  /* a rollback is noted in the local copy's directory */
 	bool is_result;			  /* `outside` is the answer to a commit, which cannot be late */
+	bool takes_back; /* READ: the local copy is the newest one, so later snapshots are abandoned */
+	BfIceOwnLog log; /* FORCE */
 	BfStatus (*republish)(void *arg, BfIceRepublishing *r, BfError *err);
 	void *republish_arg;
 
@@ -85,6 +104,7 @@ typedef struct BfIceMerge
 	const BfIceSnapshot *returned; /* as in BfIceFork; the caller knows of later deletes */
 	int64_t
 		later_id; /* READ: a snapshot with the local copy's uuid that it does not know; 0 = none */
+	const char *take_back; /* the request that takes abandoned snapshots off main; NULL = none */
 	/* The local copy stays as it is: the answer is late, or that snapshot cannot be left out. */
 	bool unchanged;
 	int32_t n_given_up; /* FORCE: snapshots and changes of definitions */
@@ -105,6 +125,13 @@ extern bool
 bf_ice_outside_is_of(const BfIceOutside *outside, const char *local_uuid, const char *uuid);
 /* Is it a state from before the base, as a read replica may give? */
 extern bool bf_ice_outside_is_late(const BfIceOutside *outside, const BfIceOutside *base);
+/* The id of the last snapshot that the catalog got with the local copy's uuid, if the local copy
+ * has never known it; 0 = there is none. */
+extern int64_t bf_ice_last_abandoned(const BfIceLocalCopy *local, const BfIceMetadata *outside);
+/* Does the log have every row that abandoned snapshots have added? */
+extern BfStatus
+bf_ice_abandoned_are_in_log(BfArena *a, const BfIceLocalCopy *local, const BfIceMetadata *outside,
+							BfIceOwnLog log, bool *out, BfError *err) BF_MUST_CHECK;
 
 /* Writes the first local copy of an existing table into `dir`, with private properties of its own.
  */

@@ -29,6 +29,7 @@ typedef struct Replay
 {
 	BfiMerge *m;
 	const BfIceSnapshot *s;
+	bool is_copy; /* the snapshot is one of m->table, and stays there beside the new one */
 	BfiCommit c;
 	Added data;
 	Added deletes;
@@ -96,7 +97,7 @@ note_entry(void *arg, const BfIceFile *file, BfError *err)
 static BfStatus
 read_changes(Replay *r, BfError *err)
 {
-	const BfIceTable *old = r->m->old;
+	const BfIceTable *old = r->is_copy ? &r->m->table : r->m->old;
 	BfArena *a = r->m->arena;
 	BfIceManifest *list;
 	const char *path;
@@ -278,6 +279,8 @@ write_snapshot(Replay *r, int64_t sequence_number, const BfIceDeleting *deleting
 	bfi_commit_init(c, r->m->arena, t, NULL, 0);
 	BF_TRY(bfi_commit_begin(c, err));
 	c->main_id = r->s->id;
+	if (r->is_copy)
+		BF_TRY(bfi_commit_new_id(c, &c->main_id, err));
 	c->sequence_number = sequence_number;
 	c->branch.main_dir = r->m->how->manifest_dir;
 	BF_TRY(bfi_branch_collect(&c->branch, 2 * t->metadata->specs.n, err));
@@ -326,4 +329,18 @@ bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t sequence_number, B
 	if (r.n_removed > 0)
 		BF_TRY(count_unchanged(&r, &n_unchanged, err));
 	return n_unchanged < r.n_removed ? BF_OK : write_snapshot(&r, sequence_number, NULL, err);
+}
+
+BfStatus
+bfi_merge_append_again(BfiMerge *m, int64_t snapshot_id, BfError *err)
+{
+	const BfIceMetadata *now = m->table.metadata;
+	Replay r = {.m = m, .s = bf_ice_snapshot(now, snapshot_id), .is_copy = true};
+
+	BF_NEVER(err, r.s == NULL || r.s->operation == NULL);
+	bf_map_init(&r.fates, m->arena, (uint64_t) snapshot_id);
+	BF_TRY(read_changes(&r, err));
+	BF_DATA(err, r.n_removed == 0 && r.deletes.n == 0, -1, "an append removes rows");
+	BF_DATA(err, now->last_sequence_number < INT64_MAX, -1, "sequence numbers exceed 2^63");
+	return write_snapshot(&r, now->last_sequence_number + 1, NULL, err);
 }

@@ -125,12 +125,25 @@ put_amendments(const Request *r, BfError *err)
 
 /* ---- snapshots ---- */
 
+BfStatus
+bfi_request_set_main(json_t *updates, const json_t *tree, int64_t id, BfError *err)
+{
+	json_t *ref = json_object_get(json_object_get(tree, "refs"), BF_ICE_BRANCH_MAIN);
+	json_t *update =
+		json_pack("{s:s, s:s, s:s, s:I}", "action", "set-snapshot-ref", "ref-name",
+				  BF_ICE_BRANCH_MAIN, "type", "branch", "snapshot-id", (json_int_t) id);
+
+	BF_TRY(bfi_json_append(updates, update, err));
+	if (ref != NULL && json_object_update_missing(update, ref) != 0)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for a request");
+	return BF_OK;
+}
+
 static BfStatus
 put_snapshot(const Request *r, const BfIceSnapshot *s, BfError *err)
 {
 	const char *covered = bf_ice_summary(s, BF_ICE_COVERED_PARQUET);
 	json_t *snapshot = json_deep_copy(bfi_local_snapshot_json(r->ours, s));
-	json_t *ref = json_object_get(json_object_get(r->base_tree, "refs"), BF_ICE_BRANCH_MAIN);
 	json_t *summary = json_object_get(snapshot, "summary"), *update, *properties;
 	char key[BFI_KEY_BYTES];
 
@@ -143,12 +156,7 @@ put_snapshot(const Request *r, const BfIceSnapshot *s, BfError *err)
 	BF_TRY(bfi_json_set(summary, BF_ICE_OUTSIDE_WRITER, json_string(r->ours->uuid), err));
 	BF_TRY(bfi_json_set(summary, BFI_OUTSIDE_COVERED, json_string(covered), err));
 
-	/* The ref keeps its rules of retention. */
-	update = json_pack("{s:s, s:s, s:s, s:I}", "action", "set-snapshot-ref", "ref-name",
-					   BF_ICE_BRANCH_MAIN, "type", "branch", "snapshot-id", (json_int_t) s->id);
-	BF_TRY(bfi_json_append(r->updates, update, err));
-	if (ref != NULL && json_object_update_missing(update, ref) != 0)
-		BF_FAIL(err, BF_ERR_NOMEM, "out of memory for a request");
+	BF_TRY(bfi_request_set_main(r->updates, r->base_tree, s->id, err));
 
 	update = json_pack("{s:s}", "action", "set-properties");
 	BF_TRY(bfi_json_append(r->updates, update, err));

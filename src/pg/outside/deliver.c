@@ -85,6 +85,13 @@ load(Step *s)
 	if (is_lost)
 		search.loaded.known = NULL;
 	found = bifang_search(&search, s->arena);
+	if (found && search.loaded.outside.metadata != NULL &&
+		bf_ice_last_abandoned(&s->local, search.loaded.outside.metadata) != 0)
+	{
+		bifang_outside_take_back(&s->t, false);
+		search.loaded = (BifangLoaded){0};
+		found = bifang_search(&search, s->arena);
+	}
 	s->name = search.name;
 	s->late = false;
 	/* A table that does not exist yet is created under its newest name. */

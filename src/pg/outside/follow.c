@@ -67,6 +67,12 @@ has_news(const BifangTable *t, BfArena *a, bool in_any_case, BfIceOutside *out)
 	}
 }
 
+static void
+take_back(void *table)
+{
+	bifang_outside_take_back(table, false);
+}
+
 /* After a wait for the lock, the catalog is asked again, since the local copy's base may be newer.
  */
 static bool
@@ -90,7 +96,18 @@ follow(const BifangOptions *o, BfIceMerge *how)
 		!has_news(&t, a, how->mode == BF_ICE_MERGE_FORCE, &outside))
 		return false;
 	bifang_table_claim(t.ice, &t.row);
-	local = bifang_outside_merged(&t.row, a, t.ice, &outside, how);
+	BIFANG_CALL(bf_ice_local_open, a, t.ice, &local);
+	if (bf_ice_last_abandoned(&local, outside.metadata) != 0)
+	{
+		/* What cannot be taken back is accepted by force. */
+		if (how->mode == BF_ICE_MERGE_FORCE)
+			(void) bifang_attempt(take_back, &t);
+		else
+			take_back(&t);
+		if (!has_news(&t, a, true, &outside))
+			return false;
+	}
+	bifang_outside_merge(&t.row, a, &local, &outside, how);
 	bifang_outside_store(&t, a, &local);
 	return true;
 }
@@ -138,6 +155,18 @@ bifang_outside_try_to_follow(Oid relid)
 	if (error != NULL)
 		ereport(LOG, (errmsg("lake table %s.%s does not follow its catalog: %s", o.ns, o.table,
 							 error->message)));
+}
+
+void
+bifang_outside_discard_later(const BifangOptions *o)
+{
+	BifangTable t;
+
+	open_local_copy(o, &t);
+	bifang_catalog_check_adopted();
+	bifang_options_check_write(o);
+	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
+	bifang_outside_take_back(&t, true);
 }
 
 int32

@@ -51,6 +51,16 @@ extern void bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLo
 /* Raises the error that stops a table. */
 extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why) BIFANG_NORETURN;
 
+/* view.c: does a new snapshot show the same pointer? A standby cannot know. */
+extern bool bifang_outside_is_newest(const BifangOptions *o, const BifangLakeTable *row);
+
+/* abandoned.c */
+
+extern BfIceOwnLog bifang_outside_own_log(int64 table_id);
+/* Takes abandoned snapshots off the catalog's main, or raises why they stay. The caller has locked
+ * the table for maintenance, and loads it again afterwards. */
+extern void bifang_outside_take_back(const BifangTable *t, bool has_consent);
+
 /* withdraw.c */
 
 /* Has one of the oldest n_max undelivered snapshots lost a file? Then the local copy needs a merge,

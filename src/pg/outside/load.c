@@ -250,6 +250,8 @@ bifang_outside_merge(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *loc
 	how->republish_arg = &table;
 	if (how->mode != BF_ICE_MERGE_READ && remove_unencrypted(&table, a, local, outside))
 		how->is_result = false;
+	if (how->mode == BF_ICE_MERGE_FORCE)
+		how->log = bifang_outside_own_log(row->id);
 	status = bf_ice_local_merge(a, local, outside, how, &err);
 	if (status == BF_ERR_CONFLICT)
 		refuse_merge(row, &before, bifang_shown(err.text));

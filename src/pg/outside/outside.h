@@ -18,7 +18,8 @@ typedef enum BifangDiscard
 {
 	BIFANG_DISCARD_NOTHING,
 	BIFANG_DISCARD_CONFLICTS,
-	BIFANG_DISCARD_ALL
+	BIFANG_DISCARD_ALL,
+	BIFANG_DISCARD_LATER /* the catalog's snapshots of commits that a restore has lost */
 } BifangDiscard;
 
 /* load.c */
@@ -53,6 +54,8 @@ extern void bifang_outside_try_to_follow(Oid relid);
 /* A registered snapshot under which the local copy has the data files of all pending changes.
  * Raises if another engine has changed them meanwhile. The table is locked for maintenance. */
 extern Snapshot bifang_outside_snapshot_to_publish(Oid relid);
+/* Takes the snapshots of lost commits off the catalog's main, whatever rows they have. */
+extern void bifang_outside_discard_later(const BifangOptions *o);
 /* Follows the catalog in spite of conflicts, and lets this transaction publish the pending changes.
  * Returns how many of the local copy's changes were given up. */
 extern int32 bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard);

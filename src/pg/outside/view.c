@@ -50,7 +50,8 @@ typedef struct Answer
 	char *local_path;
 	char *version; /* NULL = the catalog does not have the table yet */
 	char *etag;
-	char *view_path; /* NULL = the local copy itself */
+	char *view_path;	 /* NULL = the local copy itself */
+	bool is_provisional; /* the view is made again, even if the catalog has no news */
 	TimestampTz asked_at;
 	TimestampTz statement;	/* when the statement that asked began */
 	uint64 options_version; /* of WATCHED, when the answer came */
@@ -197,10 +198,9 @@ is_fresh(const Answer *answer, const BifangOptions *o)
 
 /* ---- asking ---- */
 
-/* Does a new snapshot show the same pointer? A standby cannot know. A parallel operation may take
- * no new snapshot. */
-static bool
-is_newest(const BifangOptions *o, const BifangLakeTable *row)
+/* A parallel operation may take no new snapshot. */
+bool
+bifang_outside_is_newest(const BifangOptions *o, const BifangLakeTable *row)
 {
 	Snapshot snap = RegisterSnapshot(IsInParallelMode() ? SnapshotSelf : GetLatestSnapshot());
 	BifangLakeTable now;
@@ -210,9 +210,10 @@ is_newest(const BifangOptions *o, const BifangLakeTable *row)
 	return found && strcmp(now.metadata_location, row->metadata_location) == 0;
 }
 
-/* Writes the merged metadata. Returns NULL if the local copy is to be read as it is. */
+/* Writes the merged metadata. Returns NULL if the local copy is to be read as it is.
+ * *is_provisional: it lacks commits that it will have if this server gets the lease. */
 static char *
-write_view(const BifangSearch *s, BfArena *a, const BfIceTable *t)
+write_view(const BifangSearch *s, BfArena *a, const BfIceTable *t, bool *is_provisional)
 {
 	char *dir = new_view_dir();
 	char *path = psprintf("%s/view.metadata.json", dir);
@@ -222,11 +223,15 @@ write_view(const BifangSearch *s, BfArena *a, const BfIceTable *t)
 
 	retire_view(dir);
 	local = bifang_outside_merged(s->row, a, t, &s->loaded.outside, &how);
-	if (how.later_id != 0 && !RecoveryInProgress() && is_newest(s->options, s->row))
-		bifang_outside_conflict(
-			s->row, psprintf("snapshot " INT64_FORMAT
-							 " was committed by a copy of this database, or before it was restored",
-							 how.later_id));
+	*is_provisional = how.later_id != 0;
+	/* Only the owner goes on from here. A copy of the database stays at the state that it knows. */
+	if (how.later_id != 0 && !RecoveryInProgress() &&
+		bifang_outside_is_newest(s->options, s->row) && !bifang_table_is_copied_outside(t))
+	{
+		how = (BfIceMerge){.mode = BF_ICE_MERGE_READ, .manifest_dir = dir, .takes_back = true};
+		local = bifang_outside_merged(s->row, a, t, &s->loaded.outside, &how);
+		*is_provisional = false;
+	}
 	if (how.unchanged)
 		return NULL;
 	BIFANG_CALL(bf_ice_local_view, a, &local, &text);
@@ -255,19 +260,20 @@ ask(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t, Ans
 
 	if (has_lost)
 		s.loaded.known = NULL;
-	else if (last != NULL && last->version != NULL)
+	else if (last != NULL && last->version != NULL && !last->is_provisional)
 		s.loaded = (BifangLoaded){.known = last->version, .etag = last->etag};
 	if (bifang_search(&s, a))
 	{
 		now.version = unconstify(char *, s.loaded.outside.version);
 		now.etag = unconstify(char *, s.loaded.etag);
 	}
-	else if (s.uuid != NULL && is_newest(o, row))
+	else if (s.uuid != NULL && bifang_outside_is_newest(o, row))
 		bifang_search_refuse(&s);
 	if (s.loaded.outside.metadata != NULL &&
 		(base_version == NULL || now.version == NULL || strcmp(now.version, base_version) != 0))
-		now.view_path = write_view(&s, a, t);
-	else if (now.version != NULL && s.loaded.outside.metadata == NULL && last != NULL)
+		now.view_path = write_view(&s, a, t, &now.is_provisional);
+	else if (now.version != NULL && s.loaded.outside.metadata == NULL && last != NULL &&
+			 !last->is_provisional)
 	{
 		now.view_path = last->view_path;
 		last->view_path = NULL;

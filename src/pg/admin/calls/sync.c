@@ -30,14 +30,15 @@ discard_of(const char *word)
 {
 	static const char *const words[] = {[BIFANG_DISCARD_NOTHING] = "nothing",
 										[BIFANG_DISCARD_CONFLICTS] = "conflicts",
-										[BIFANG_DISCARD_ALL] = "all"};
+										[BIFANG_DISCARD_ALL] = "all",
+										[BIFANG_DISCARD_LATER] = "later"};
 
 	for (int i = 0; i < (int) lengthof(words); i++)
 		if (strcmp(word, words[i]) == 0)
 			return (BifangDiscard) i;
 	ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 					errmsg("invalid value for discard: \"%s\"", word),
-					errhint("It is \"nothing\", \"conflicts\" or \"all\".")));
+					errhint("It is \"nothing\", \"conflicts\", \"all\" or \"later\".")));
 }
 
 /* With the catalog NULL, whichever they are of. Returns how many were pending. */
@@ -149,7 +150,9 @@ bifang_sync(PG_FUNCTION_ARGS)
 		bifang_options_get(relid, &o);
 		if (!bifang_options_outside(&o))
 			continue;
-		if (discard != BIFANG_DISCARD_NOTHING)
+		if (discard == BIFANG_DISCARD_LATER)
+			bifang_outside_discard_later(&o);
+		else if (discard != BIFANG_DISCARD_NOTHING)
 		{
 			give_up(&o, table_id, discard);
 			continue;

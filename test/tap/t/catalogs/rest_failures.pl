@@ -190,7 +190,7 @@ is($copy->safe_psql('postgres', 'SELECT count(*) FROM t'), ours('SELECT count(*)
 $node->wait_for_catchup($copy);
 $copy->promote;
 ours($flush);
-like(($copy->psql('postgres', 'SELECT FROM t'))[2], qr/was committed by a copy of this database/, "a promoted copy is stopped by the original's commit");
+is($copy->safe_psql('postgres', 'SELECT count(*) FROM t'), ours('SELECT count(*) FROM twin'), "a promoted copy leaves out the original's commit");
 $copy->stop;
 
 # ---- catalogs with rules of their own ----
