@@ -6,6 +6,9 @@
  * The lake table of a managed table leaves the catalog as with bifang.drop_table() without purge,
  * and gets a row in bifang.dropped_table. bifang.undrop_table() puts it back until
  * bifang.remove_garbage() purges it.
+ *
+ * A drop needs no file and no free disk. It goes on if it cannot read the table's
+ * metadata, or cannot write the pending deletes.
  */
 #include "pg/ddl/tables/ownership.h"
 
@@ -30,12 +33,43 @@
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
+#include "pg/server/attempt.h"
+#include "pg/server/files.h"
 #include "pg/table/write/modify.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_drop_table);
 PG_FUNCTION_INFO_V1(bifang_undrop_table);
+
+/* A table that is being dropped. */
+typedef struct Drop
+{
+	const BifangOptions *options;
+	BifangLakeTable *row;
+	const BfIceTable *table;
+	bool is_readable; /* else `table` only stands in for it */
+} Drop;
+
+static void
+read_metadata(void *arg)
+{
+	Drop *d = arg;
+
+	d->table = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(d->row),
+								 d->row->metadata_location);
+}
+
+static Drop
+begin_drop(const BifangOptions *o, BifangLakeTable *row)
+{
+	Drop d = {o, row};
+
+	d.is_readable = bifang_attempt(read_metadata, &d) == NULL;
+	if (!d.is_readable)
+		d.table = bifang_table_without_metadata(row);
+	return d;
+}
 
 /* Files of a table that another database made are not ours to remove, nor those of a directory that
  * the metadata calls its own but that we did not make. Files that the server's own directories
@@ -64,18 +98,47 @@ check_purge(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable
 	bifang_table_check_write(o, t, GetUserId(), "remove");
 }
 
-/* Whoever takes the directory up again must not find the rows that were deleted. */
 static void
-keep_deletes(const BifangOptions *o, BifangLakeTable *row)
+publish_deletes(void *row)
 {
-	if (!bifang_publish_is_due(row->id))
-		return;
-	bifang_options_check_write(o);
-	bifang_table_check_write(
-		o,
-		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location),
-		GetUserId(), "write to");
 	bifang_publish_before_leaving(row);
+}
+
+/* Writes the pending deletes to the lake, so that whoever takes the directory up again does not
+ * find their rows. Returns false if they have to stay in the database instead. */
+static bool
+keep_deletes(Drop *d)
+{
+	ErrorData *error;
+
+	if (!bifang_publish_is_due(d->row->id))
+		return true;
+	bifang_options_check_write(d->options);
+	bifang_table_check_write(d->options, d->table, GetUserId(), "write to");
+	bifang_catalog_check_adopted();
+	error = bifang_attempt(publish_deletes, d->row);
+	if (error == NULL)
+		return true;
+	if (ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK)
+		ReThrowError(error);
+	ereport(WARNING, (errmsg("pending deletes of lake table %s.%s could not be written: %s",
+							 d->row->ns, d->row->name, error->message),
+					  errdetail("They stay in this database. Whoever reads the table's files alone "
+								"finds the deleted rows.")));
+	return false;
+}
+
+/* Asks the outside catalog to drop the table. Only the metadata tells which table that is. */
+static bool
+drop_outside(const Drop *d)
+{
+	if (d->is_readable)
+		return bifang_outside_intend(d->options, d->row, BIFANG_INTENT_DROP, (BifangName){0});
+	ereport(WARNING,
+			(errmsg("lake table %s.%s stays in its outside catalog", d->row->ns, d->row->name),
+			 errdetail("This database's copy of its metadata cannot be read."),
+			 errhint("To drop it there too, call bifang.drop_table() for it.")));
+	return false;
 }
 
 void
@@ -88,51 +151,53 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
-void
-bifang_forget_table(int64 table_id)
+static void
+forget_all_but_deletes(int64 table_id)
 {
-	bifang_deleted_drop(table_id);
 	bifang_key_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
 	(void) bifang_warnings_delete(table_id, DT_NOEND);
 }
 
+void
+bifang_forget_table(int64 table_id)
+{
+	bifang_deleted_drop(table_id);
+	forget_all_but_deletes(table_id);
+}
+
 /* A rename keeps the rest. */
 static void
 remove_for_good(const BifangLakeTable *row)
 {
-	bifang_forget_table(row->id);
+	forget_all_but_deletes(row->id);
 	bifang_remove_from_catalog(row);
 }
 
 /* False: it has left this database, but stays in its outside catalog. */
 static bool
-drop_keeping_files(const BifangOptions *o, BifangLakeTable *row, bool until_purged)
+drop_keeping_files(Drop *d, bool until_purged)
 {
-	bool dropped = true;
+	const bool is_outside = bifang_options_outside(d->options);
+	const bool dropped = !is_outside || drop_outside(d);
 
 	/* An outside catalog keeps nothing of a dropped table that its deletes could be added to. */
-	if (!bifang_options_outside(o))
-		keep_deletes(o, row);
-	else
-		dropped = bifang_outside_intend(o, row, BIFANG_INTENT_DROP, (BifangName){0});
-	remove_for_good(row);
-	bifang_witness_drop(row, until_purged && dropped);
+	if (is_outside || keep_deletes(d))
+		bifang_deleted_drop(d->row->id);
+	remove_for_good(d->row);
+	bifang_witness_drop(d->row, until_purged && dropped);
 	return dropped;
 }
 
 static void
-drop_with_files(const BifangOptions *o, const BifangLakeTable *row)
+drop_with_files(const Drop *d)
 {
-	const BfIceTable *t =
-		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
-
-	bifang_catalog_check_uuid(row, t->metadata->uuid);
-	check_purge(o, row, t);
-	(void) bifang_outside_intend(o, row, BIFANG_INTENT_PURGE, (BifangName){0});
-	remove_for_good(row);
-	bifang_purge_table(row, t, GetCurrentTimestamp());
+	bifang_catalog_check_uuid(d->row, d->table->metadata->uuid);
+	check_purge(d->options, d->row, d->table);
+	(void) bifang_outside_intend(d->options, d->row, BIFANG_INTENT_PURGE, (BifangName){0});
+	remove_for_good(d->row);
+	bifang_purge_table(d->row, d->table, GetCurrentTimestamp());
 }
 
 /* After RENAME and CREATE, one name stands for two tables: in the catalog for the renamed one, and
@@ -177,6 +242,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 {
 	BifangOptions o;
 	BifangLakeTable row;
+	Drop d;
 
 	bifang_name_arguments("bifang.drop_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
@@ -188,10 +254,11 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
 	bifang_refuse_running_insert(&row);
 	refuse_ambiguous_name(&row);
+	d = begin_drop(&o, &row);
 	if (PG_GETARG_BOOL(3))
-		drop_with_files(&o, &row);
+		drop_with_files(&d);
 	else
-		(void) drop_keeping_files(&o, &row, false);
+		(void) drop_keeping_files(&d, false);
 	CommandCounterIncrement();
 	PG_RETURN_VOID();
 }
@@ -199,14 +266,13 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 void
 bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purge)
 {
+	Drop d = begin_drop(o, row);
+
 	bifang_refuse_running_insert(row);
-	if (purge &&
-		bifang_table_may_remove(bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row),
-												  row->metadata_location),
-								row->metadata_location))
-		drop_with_files(o, row);
+	if (purge && bifang_table_may_remove(d.table, row->metadata_location))
+		drop_with_files(&d);
 	else
-		(void) drop_keeping_files(o, row, false);
+		(void) drop_keeping_files(&d, false);
 }
 
 /* DROP FOREIGN TABLE -------------------------------------------------------------------------- */
@@ -214,21 +280,27 @@ bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purg
 void
 bifang_drop_managed(const BifangOptions *o)
 {
-	BifangTable t = {.options = *o};
+	BifangLakeTable row;
+	Drop d;
 
 	bifang_catalog_check_adopted();
 	bifang_check_catalog_owner(o);
 	bifang_options_check_write(o);
-	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
-	bifang_table_check_write(o, t.ice, GetUserId(), "remove");
-	bifang_refuse_running_insert(&t.row);
-	t.row.uuid = t.uuid;
-	if (!drop_keeping_files(o, &t.row, true))
+	bifang_table_lock(o, BIFANG_TABLE_DROP, &row);
+	d = begin_drop(o, &row);
+	bifang_catalog_check_uuid(&row, d.table->metadata->uuid);
+	if (d.is_readable)
+		bifang_catalog_check_kind(o, &row, d.table->metadata);
+	bifang_table_check_write(o, d.table, GetUserId(), "remove");
+	bifang_refuse_running_insert(&row);
+	bifang_file_mode_set(d.table->location.found, o->file_mode);
+	row.uuid = d.table->metadata->uuid;
+	if (!drop_keeping_files(&d, true))
 		return;
-	bifang_dropped_insert(&t.row);
+	bifang_dropped_insert(&row);
 	CommandCounterIncrement();
 	ereport(NOTICE,
-			(errmsg("lake table %s.%s is dropped", t.row.ns, t.row.name),
+			(errmsg("lake table %s.%s is dropped", row.ns, row.name),
 			 bifang_options_outside(o)
 				 ? 0
 				 : errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "

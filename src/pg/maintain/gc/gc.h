@@ -55,5 +55,8 @@ typedef void (*BifangLeftVisit)(void *arg, const char *path, const char *what);
 
 /* Directories of ledgers in `live_dir` that don't say whose they are and that no row names. */
 extern void bifang_unmarked_ledgers(const char *live_dir, BifangLeftVisit visit, void *arg);
+/* Stands in for a table whose metadata file cannot be read, so that it can be dropped and purged.
+ * It has only a directory, a store and a uuid. */
+extern BfIceTable *bifang_table_without_metadata(const BifangLakeTable *row);
 
 #endif

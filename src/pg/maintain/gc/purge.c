@@ -9,6 +9,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/log/tail.h"
@@ -32,6 +33,18 @@ may_exist(const char *name, const char *path)
 	return strcmp(name, BF_OLD_OFFLOAD_DIR) != 0 || (!bf_is_uri(path) && bifang_file_id(path, &id));
 }
 
+BfIceTable *
+bifang_table_without_metadata(const BifangLakeTable *row)
+{
+	BfIceTable *t = palloc0(sizeof *t);
+
+	t->metadata = palloc0(sizeof *t->metadata);
+	t->metadata->uuid = row->uuid != NULL ? row->uuid : "";
+	t->location.store = bifang_store_of_row(row);
+	t->location.found = bifang_table_directory(row->metadata_location);
+	return t;
+}
+
 void
 bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
 {
@@ -50,9 +63,10 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
 		(void) bifang_catalog_delete_tail(l->id, snap);
 		if (l->state != BIFANG_LEDGER_OFFLOADED && bifang_owner_has_directory(l))
-			bifang_catalog_insert_garbage(l->live_dir, true, "table dropped");
+			bifang_catalog_insert_garbage_since(l->live_dir, true, "table dropped", dropped_at);
 	}
 	UnregisterSnapshot(snap);
+	bifang_deleted_drop(row->id);
 	bifang_witness_purge(t->metadata->uuid, t->location.found);
 	if (root != NULL &&
 		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
@@ -69,8 +83,9 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	}
 }
 
-/* A table whose metadata cannot be read waits for another run. Files that are not this database's
- * own stay, as after bifang.drop_table() without purge. */
+/* A table whose metadata cannot be read waits for another run, unless that file is lost and the
+ * ownership marker is not. Files that are not this database's own stay, as after
+ * bifang.drop_table() without purge. */
 static void
 purge_dropped(void *arg)
 {
@@ -84,6 +99,12 @@ purge_dropped(void *arg)
 
 	if (status == BF_ERR_CANCEL || (status == BF_ERR_IO && bf_is_uri(row->metadata_location)))
 		bifang_report(&err);
+	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT)
+	{
+		t = bifang_table_without_metadata(row);
+		if (bifang_table_may_remove(t, row->metadata_location))
+			status = BF_OK;
+	}
 	if (status == BF_OK && bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) &&
 		bifang_dropped_take(d) && strcmp(t->metadata->uuid, row->uuid) == 0 &&
 		bifang_table_may_remove(t, row->metadata_location))
