@@ -26,6 +26,34 @@ UPDATE bifang.release SET version = '0.6';
 
 -- The recovery window -----------------------------------------------------------------------------
 
+CREATE TABLE bifang.archived_snapshot (
+	table_id bigint NOT NULL,
+	snapshot_id bigint NOT NULL,
+	sequence_number bigint NOT NULL,
+	made_ms bigint NOT NULL,
+	replaced_ms bigint NOT NULL,
+	is_step boolean NOT NULL,
+	snapshot bytea NOT NULL,
+	PRIMARY KEY (table_id, snapshot_id)
+) USING heap;
+CREATE INDEX archived_snapshot_sequence_idx ON bifang.archived_snapshot (table_id, sequence_number);
+CREATE INDEX archived_snapshot_time_idx ON bifang.archived_snapshot (table_id, made_ms, sequence_number);
+COMMENT ON TABLE bifang.archived_snapshot IS 'Snapshots of frequent flushes that have left the Iceberg metadata, until they expire.';
+COMMENT ON COLUMN bifang.archived_snapshot.snapshot IS 'Its JSON in UTF-8.';
+REVOKE ALL ON bifang.archived_snapshot FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.archived_snapshot', '');
+
+CREATE SEQUENCE bifang.recovery_window_seq AS bigint;
+COMMENT ON SEQUENCE bifang.recovery_window_seq IS 'The beginning of the recovery window, in microseconds since 1970.';
+SELECT pg_catalog.setval('bifang.recovery_window_seq', (extract(epoch FROM pg_catalog.now()) * 1000000)::bigint);
+
+CREATE VIEW bifang.recovery_window AS
+SELECT pg_catalog.to_timestamp(0) + s.last_value * interval '1 microsecond' AS recoverable_since
+FROM bifang.recovery_window_seq s;
+COMMENT ON VIEW bifang.recovery_window IS 'How far back a backup of this database can be restored.';
+COMMENT ON COLUMN bifang.recovery_window.recoverable_since IS 'Garbage removal has deleted no file that the database needed at this time or later.';
+GRANT SELECT ON bifang.recovery_window TO PUBLIC;
+
 -- Dumps and restores ------------------------------------------------------------------------------
 
 -- The lease ---------------------------------------------------------------------------------------

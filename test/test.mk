@@ -377,6 +377,10 @@ bench-day: stage ## What a table consists of during a simulated day with an inse
 bench-week: stage ## Metadata, files and cost of a simulated week with an insert each second
 	@test/tap.sh test/bench/week.pl
 
+.PHONY: bench-flushes
+bench-flushes: stage ## Bytes of metadata for each flush, with one flush a second (FLUSHES=3600)
+	@test/tap.sh test/bench/flushes.pl
+
 .PHONY: bench-maintenance
 bench-maintenance: stage ## 1,000 tables on a slow store, a silent one, upserts, bulk loads and retention (PARTS="many")
 	@rc=0; test/tap.sh test/bench/maintenance.pl || rc=1; \

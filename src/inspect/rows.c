@@ -159,6 +159,13 @@ bf_shown_history(const BfIceMetadata *m, int32_t entry)
 			   COUNT(s == NULL ? -1 : s->parent_id), NUMBER(BOOL, bf_inspect_is_on_main(m, id)));
 }
 
+BfShownRow
+bf_shown_archived(const BfIceSnapshot *s, bool is_on_main)
+{
+	return ROW(NUMBER(TIME_MS, s->timestamp_ms), NUMBER(INT64, s->id), COUNT(s->parent_id),
+			   NUMBER(BOOL, is_on_main));
+}
+
 /* ---- files by their paths ---- */
 
 BfShownRow

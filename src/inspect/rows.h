@@ -84,6 +84,8 @@ extern BfStatus bf_shown_summary(const BfIceSnapshot *s, BfSummaryKeys keys, BfB
 extern BfShownRow bf_shown_ref(const BfIceMetadata *m, const BfIceRef *ref);
 /* bifang.history(), for an entry of the snapshot log. */
 extern BfShownRow bf_shown_history(const BfIceMetadata *m, int32_t entry);
+/* The same row for an archived snapshot. */
+extern BfShownRow bf_shown_archived(const BfIceSnapshot *s, bool is_on_main);
 
 /* ---- files by their paths ---- */
 

@@ -5,17 +5,15 @@
 
 #include <string.h>
 
+#include "base/ascii.h"
 #include "base/name_map.h"
 #include "iceberg/commit/commit.h"
-#include "iceberg/commit/commit_thin.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/manifest.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/history.h"
-#include "iceberg/table/pace.h"
 #include "iceberg/table/private.h"
 #include "io/source.h"
-#include "maintain/busy_time.h"
 #include "write/file_names.h"
 
 #define ARENA_BYTES_MAX ((size_t) 1 << 30)
@@ -104,6 +102,17 @@ kind_of(const char *name)
 			   : OTHER;
 }
 
+/* The number with which the name of a metadata file begins. */
+static int64_t
+version_of(const char *path)
+{
+	const char *name = bf_path_name(path);
+	int64_t version;
+
+	(void) bf_ascii_number(name, strlen(name), INT64_MAX, &version);
+	return version < 0 ? INT64_MAX : version;
+}
+
 bool
 bf_is_manifest(const char *path)
 {
@@ -151,18 +160,18 @@ unreadable(Candidates *c, BfError *err)
 static BfStatus
 keep_old_metadata(Candidates *c, BfError *err)
 {
-	const int64_t newest = bf_metadata_version(c->search->metadata_path);
+	const int64_t newest = version_of(c->search->metadata_path);
 	int64_t *ignored;
 	BfMap numbers;
 
 	bf_map_init(&numbers, c->search->arena, c->search->seed);
 	for (const Candidate *f = c->all; f < c->all + c->n; f++)
 		if (f->kind == METADATA && f->named)
-			BF_TRY(bf_map_put_number(&numbers, bf_metadata_version(f->name), 0, &ignored, err));
+			BF_TRY(bf_map_put_number(&numbers, version_of(f->name), 0, &ignored, err));
 	for (Candidate *f = c->all; f < c->all + c->n; f++)
 		if (f->kind == METADATA && !f->named)
-			f->named = bf_metadata_version(f->name) < newest &&
-					   bf_map_find_number(&numbers, bf_metadata_version(f->name)) == NULL;
+			f->named = version_of(f->name) < newest &&
+					   bf_map_find_number(&numbers, version_of(f->name)) == NULL;
 	return BF_OK;
 }
 
@@ -363,7 +372,7 @@ find_named(Candidates *c, BfError *err)
 
 	BF_TRY(name_by_metadata(c, err));
 	BF_TRY(name_private(c, err));
-	/* Version 0.1 did not give its tables the property. */
+	/* Our own tables lack the property, so that no other engine deletes these files. */
 	if (!bf_ice_is_local_copy(m) &&
 		!bf_ice_property_bool(m, BF_ICE_DELETE_OLD_METADATA, c->search->has_origin))
 		BF_TRY(keep_old_metadata(c, err));
@@ -379,60 +388,14 @@ find_named(Candidates *c, BfError *err)
 	return name_by_copies(c, err);
 }
 
-/* How long they wait -------------------------------------------------------------------------- */
+/* The search ---------------------------------------------------------------------------------- */
 
 /* No commit that still runs can make such a metadata file current, however young it is. */
 static bool
 is_superseded(const BfFileSearch *s, const char *name)
 {
-	return kind_of(name) == METADATA &&
-		   bf_metadata_version(name) < bf_metadata_version(s->metadata_path) - 1;
+	return kind_of(name) == METADATA && version_of(name) < version_of(s->metadata_path) - 1;
 }
-
-static bool
-may_be_disposable(const BfFileSearch *s, const char *path)
-{
-	const char *name = bf_path_name(path);
-	const Kind kind = s->is_busy || s->was_busy ? kind_of(name) : OTHER;
-
-	if (kind == MANIFEST_LIST || kind == MANIFEST)
-		return bf_ice_is_disposable(name);
-	return kind == LEDGER_VECTOR || kind == PRIVATE_BRANCH ||
-		   (kind == METADATA && is_superseded(s, name));
-}
-
-/* The file is not named. */
-static BfStatus
-is_left_over(BfFileSearch *s, const char *path, bool *out, BfError *err)
-{
-	*out = !s->only_disposable;
-	if (s->only_disposable || is_superseded(s, bf_path_name(path)))
-		return BF_OK;
-	return bf_search_is_past_grace(s, path, out, err);
-}
-
-BfStatus
-bf_search_wait_of(BfFileSearch *s, const char *path, BfFileWait *out, BfError *err)
-{
-	BfPathInfo info;
-	bool is_left;
-
-	*out = BF_WAIT_GRACE;
-	if (!may_be_disposable(s, path))
-		return BF_OK;
-	if (s->is_busy)
-	{
-		BF_TRY(bf_search_stat(s, path, &info, err));
-		*out = BF_WAIT_BRIEFLY;
-		if (info.mtime_us > s->busy_since_us)
-			return BF_OK;
-	}
-	BF_TRY(is_left_over(s, path, &is_left, err));
-	*out = is_left ? BF_WAIT_GRACE : BF_WAIT_NOT_YET;
-	return BF_OK;
-}
-
-/* The search ---------------------------------------------------------------------------------- */
 
 static BfStatus
 add_candidates(Candidates *c, const char *dir, BfNames names, BfError *err)
@@ -481,19 +444,6 @@ add_path(BfArena *a, BfNames *paths, const char *dir, const char *name, BfError 
 }
 
 static BfStatus
-find_busy_time(const Candidates *c, BfError *err)
-{
-	BfNames paths = {0};
-
-	for (const Candidate *f = c->all; f < c->all + c->n; f++)
-		if (f->kind == METADATA)
-			BF_TRY(add_path(c->scratch, &paths, f->dir, f->name, err));
-	BF_TRY(bf_search_find_busy_time(c->search, &paths, err));
-	bf_arena_reset(c->scratch);
-	return BF_OK;
-}
-
-static BfStatus
 add_if_left(const Candidates *c, const Candidate *f, BfNames *out, BfError *err)
 {
 	BfFileSearch *s = c->search;
@@ -503,8 +453,8 @@ add_if_left(const Candidates *c, const Candidate *f, BfNames *out, BfError *err)
 	bf_arena_reset(c->scratch);
 	BF_TRY_PTR(c->scratch, path, bf_arena_printf(c->scratch, "%s/%s", f->dir, f->name), err);
 	goes = !f->named;
-	if (goes && !may_be_disposable(s, path))
-		BF_TRY(is_left_over(s, path, &goes, err));
+	if (goes && !is_superseded(s, f->name))
+		BF_TRY(bf_search_is_past_grace(s, path, &goes, err));
 	if (goes)
 		BF_TRY(add_path(s->arena, out, f->dir, f->name, err));
 	if (f->former_dir == NULL)
@@ -524,8 +474,6 @@ bf_search_commit_files(BfFileSearch *s, const char *dir, const char *private_dir
 		return BF_OK;
 	BF_TRY(bf_arena_child(s->arena, "metadata", ARENA_BYTES_MAX, &c.scratch, err));
 	BF_TRY(list_candidates(&c, dir, private_dir, err));
-	if (s->is_busy)
-		BF_TRY(find_busy_time(&c, err));
 	BF_TRY(find_named(&c, err));
 	for (int32_t i = 0; c.is_known && i < c.n; i++)
 		BF_TRY(add_if_left(&c, &c.all[i], out, err));

@@ -7,7 +7,8 @@
  *   00007-<uuid>.metadata.json   when the catalog or the metadata's log names another file of its
  *                                number, or none that is as high. Older ones than the log goes back
  *                                may have counted once: they stay unless the table's property
- *                                write.metadata.delete-after-commit.enabled says that they go
+ *                                write.metadata.delete-after-commit.enabled says that they go,
+ *                                which is the default of our own tables
  *   snap-<id>-1-<uuid>.avro      when no snapshot names it
  *   <uuid>-m0.avro               when no manifest list of any snapshot names it
  *   _deleted-<number>.puffin     when neither the table nor a snapshot has it as a ledger's vector
@@ -34,17 +35,6 @@
 extern BfStatus bf_search_commit_files(BfFileSearch *s, const char *dir, const char *private_dir,
 									   BfNames *out, BfError *err) BF_MUST_CHECK;
 
-typedef enum BfFileWait
-{
-	BF_WAIT_GRACE,	 /* the whole grace period */
-	BF_WAIT_BRIEFLY, /* a disposable file: written while the table was busy, and of a kind that no
-						other engine can be about to name */
-	BF_WAIT_NOT_YET	 /* it was found only because it might have been disposable */
-} BfFileWait;
-
-/* How long a path that the search has found for the first time waits for its removal. */
-extern BfStatus
-bf_search_wait_of(BfFileSearch *s, const char *path, BfFileWait *out, BfError *err) BF_MUST_CHECK;
 /* By its name. */
 extern bool bf_is_manifest(const char *path);
 

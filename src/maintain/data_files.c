@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/name_map.h"
+#include "iceberg/commit/commit_thin.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/manifest.h"
 #include "iceberg/spec/shared.h"
@@ -125,7 +126,8 @@ find_candidates(Search *s, BfNames of_commits, BfError *err)
 	has_others |= has_private_others &&
 				  bf_ice_property_bool(s->t->metadata, "write.object-storage.enabled", false);
 	for (int32_t i = 0; has_others && i < of_commits.n; i++)
-		if (bf_is_manifest(of_commits.all[i]))
+		if (bf_is_manifest(of_commits.all[i]) &&
+			!bf_ice_lists_own_files(bf_path_name(of_commits.all[i])))
 			BF_TRY(find_theirs(s, of_commits.all[i], err));
 	return BF_OK;
 }

@@ -6,8 +6,6 @@
 #include <errno.h>
 
 #include "base/minmax.h"
-#include "iceberg/commit/choices.h"
-#include "iceberg/table/pace.h"
 
 #define LISTING_BYTES_MAX ((size_t) 2 << 30)
 
@@ -16,8 +14,7 @@ bf_search_begin(BfFileSearch *s, BfError *err)
 {
 	BfArena *a;
 
-	s->is_busy = bf_ice_has_short_history(s->t->metadata) && bf_ice_is_busy(s->t->metadata);
-	s->busy_since_us = s->young_since_us = INT64_MAX;
+	s->young_since_us = INT64_MAX;
 	s->failures = NULL;
 	BF_TRY(bf_arena_child(s->arena, "listing", LISTING_BYTES_MAX, &a, err));
 	return bf_listing_new(a, s->t->location.store, &s->listing, err);

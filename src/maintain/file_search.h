@@ -27,12 +27,8 @@ typedef struct BfFileSearch
 	bool has_origin;		   /* bifang_fdw has created the table */
 	uint64_t seed;			   /* of hash tables */
 	int64_t grace_us;		   /* younger files stay */
-	bool was_busy;		  /* disposable files of an earlier search still wait for their removal */
-	bool only_disposable; /* no other files are searched */
 
 	BfListing *listing;
-	bool is_busy;			   /* commits come so fast that disposable files wait only minutes */
-	int64_t busy_since_us;	   /* by the store's clock; older files are not disposable */
 	int64_t young_since_us;	   /* of the oldest file that was too young; INT64_MAX = none was */
 	BfSearchFailure *failures; /* oldest first; the caller may take them */
 } BfFileSearch;

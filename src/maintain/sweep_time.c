@@ -6,13 +6,10 @@
 #include <string.h>
 
 #include "base/minmax.h"
-#include "maintain/busy_time.h"
 
 #define SECOND_US INT64_C(1000000)
 #define SEARCHES_PER_GRACE 3
 #define SEARCH_AGE_MAX (SECOND_US * 7 * 24 * 3600)
-#define MANY_COMMITS 50
-#define BUSY_PAUSE_S 150
 
 /* The end of a pause that began at `time`. A beginning in the future means that the clock was set
  * back, and is not waited for. */
@@ -37,13 +34,6 @@ bf_sweep_search_due(const BfSweepRule *rule, const BfSweepRecord *last, const ch
 	return BF_MAX(wanted, allowed);
 }
 
-bool
-bf_sweep_may_be_busy(const BfSweepRecord *last, const char *pointer)
-{
-	return strcmp(last->swept_metadata, BF_SWEEP_UNFINISHED) == 0 ||
-		   bf_metadata_version(pointer) - bf_metadata_version(last->swept_metadata) >= MANY_COMMITS;
-}
-
 int64_t
 bf_sweep_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer)
 {
@@ -51,7 +41,5 @@ bf_sweep_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *poi
 
 	if (strcmp(last->swept_metadata, pointer) != 0)
 		due = BF_MIN(due, after(rule, last->swept_at, rule->interval_s));
-	if (bf_sweep_may_be_busy(last, pointer))
-		due = BF_MIN(due, after(rule, last->swept_at, BUSY_PAUSE_S));
 	return due;
 }

@@ -18,9 +18,6 @@ typedef struct BfSweepRecord
 	int64_t waiting_since; /* the earliest grace period that still runs; BF_TIME_NEVER = none */
 } BfSweepRecord;
 
-/* In place of the pointer at the last sweep, while disposable files wait. */
-#define BF_SWEEP_UNFINISHED "/"
-
 typedef struct BfSweepRule
 {
 	int64_t interval_s; /* the shortest time between two sweeps */
@@ -34,7 +31,5 @@ bf_sweep_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *poi
 /* When a sweep has to list all files. */
 extern int64_t
 bf_sweep_search_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer);
-/* May the table have disposable files? */
-extern bool bf_sweep_may_be_busy(const BfSweepRecord *last, const char *pointer);
 
 #endif

@@ -87,12 +87,12 @@ name_of(const BfChangeFeed *f, const BfIceDataFile *file)
 																	: file->path;
 }
 
-/* -1: before the first one. */
+/* `s` is the snapshot with that id, or NULL if it is gone. */
 static BfStatus
-state_of(BfChangeFeed *f, int64_t snapshot_id, const State **out, BfError *err)
+state_at(BfChangeFeed *f, int64_t snapshot_id, const BfIceSnapshot *s, const State **out,
+		 BfError *err)
 {
-	const BfIceScan scan = {.point = {.main = bf_ice_snapshot(f->table->metadata, snapshot_id),
-									  .schema = f->table->schema},
+	const BfIceScan scan = {.point = {.main = s, .schema = f->table->schema},
 							.cache = f->manifests};
 	State **place = &f->states;
 	BfIcePlan *plan;
@@ -122,6 +122,13 @@ state_of(BfChangeFeed *f, int64_t snapshot_id, const State **out, BfError *err)
 	}
 	*out = *place = state;
 	return BF_OK;
+}
+
+/* -1: before the first one. */
+static BfStatus
+state_of(BfChangeFeed *f, int64_t snapshot_id, const State **out, BfError *err)
+{
+	return state_at(f, snapshot_id, bf_ice_snapshot(f->table->metadata, snapshot_id), out, err);
 }
 
 static const BfIceDataFile *
@@ -305,6 +312,11 @@ bf_change_feed_file(BfChangeFeed *f, const BfFeedChange *c, const BfIceDataFile 
 	*out = NULL;
 	for (state = f->states; state != NULL && *out == NULL && !c->is_whole; state = state->next)
 		*out = file_in(state, c->file);
+	if (*out == NULL && c->archived != NULL)
+	{
+		BF_TRY(state_at(f, c->archived->id, c->archived, &state, err));
+		*out = file_in(state, c->file);
+	}
 	if (*out != NULL)
 		return BF_OK;
 	BF_TRY(state_of(f,
@@ -363,5 +375,5 @@ bf_change_feed_plan(const BfChangeFeed *f, BfScanList *l, BfError *err)
 BfFeedChange
 bf_feed_change_of(const BfChangeRow *c, bool is_whole)
 {
-	return (BfFeedChange){c->source.file, c->sequence_number, c->snapshot_id, is_whole};
+	return (BfFeedChange){c->source.file, c->sequence_number, c->snapshot_id, is_whole, NULL};
 }

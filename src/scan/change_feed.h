@@ -42,6 +42,8 @@ typedef struct BfFeedChange
 		sequence_number; /* of the snapshot of the branch that published it; 0 = it is pending */
 	int64_t snapshot_id; /* of main then */
 	bool is_whole;		 /* it takes the whole file */
+	const BfIceSnapshot
+		*archived; /* an archived snapshot, or its parent, that should have the file; NULL = none */
 } BfFeedChange;
 
 /* Adds the rows that other engines have inserted and deleted. */

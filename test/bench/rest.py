@@ -234,7 +234,7 @@ def hour(lake):
             before = lake.cpu_seconds()
     print(f"       {lake.label}: CPU time of fixed work, last hundred to first: {sum(calibrations[-100:]) / sum(calibrations[:100]):.2f}")
     lake.report("CPU time of the last hundred commits and loads, to the first hundred", hundreds[-1] / hundreds[0], 1.5)
-    lake.report("MB of metadata on disk", metadata_mb, 300)
+    lake.report("kB of metadata for each load", metadata_mb * 10 / len(hundreds), 150)
     lake.report("data files at most", files, 200)
 
 

@@ -5,7 +5,6 @@
 #include <sys/time.h>
 
 #include "iceberg/table/pace.h"
-#include "maintain/busy_time.h"
 #include "maintain/commit_files.h"
 #include "maintain/damage.h"
 #include "maintain/data_files.h"
@@ -138,34 +137,6 @@ TEST(maintain_commit_files)
 	REQUIRE_OK(bf_search_commit_files(&s, dir, NULL, &found, &test_err));
 	EXPECT_STR(names_of(found),
 			   "00003-a.metadata.json 00005-b.metadata.json snap-7-1-x.avro x-m0.avro");
-}
-
-TEST(maintain_busy_time)
-{
-	const BfIceTable *t = two_snapshots();
-	BfNames paths = {0};
-	BfFileSearch s;
-	BfFileWait wait;
-
-	REQUIRE(t != NULL);
-	s = search_of(t, "300-a.metadata.json");
-	/* A commit each second, but a day between the versions 49 and 50. A restore gave 301 up. */
-	for (int version = 1; version <= 301; version++)
-	{
-		const char *name = bf_arena_printf(test_arena(), "%d-a.metadata.json", version);
-
-		write_at(name, version + (version >= 50) * 86400 + (version > 300) * 86400);
-		REQUIRE_OK(bf_names_add(test_arena(), &paths, test_path(name), &test_err));
-	}
-	REQUIRE_OK(bf_search_find_busy_time(&s, &paths, &test_err));
-	EXPECT_EQ(s.busy_since_us, (86400 + 49 + BF_ICE_BUSY_COMMITS) * SECOND_US);
-	s.is_busy = s.only_disposable = true;
-	REQUIRE_OK(bf_search_wait_of(&s, test_path("200-a.metadata.json"), &wait, &test_err));
-	EXPECT_EQ(wait, BF_WAIT_BRIEFLY);
-	REQUIRE_OK(bf_search_wait_of(&s, test_path("60-a.metadata.json"), &wait, &test_err));
-	EXPECT_EQ(wait, BF_WAIT_NOT_YET);
-	REQUIRE_OK(bf_search_wait_of(&s, test_path("299-a.metadata.json"), &wait, &test_err));
-	EXPECT_EQ(wait, BF_WAIT_GRACE);
 }
 
 TEST(maintain_data_files)

@@ -222,10 +222,10 @@ for my $version (versions())
 	like(error_of($update), qr/transaction\ "p"\ is\ prepared.*HINT/sx, "$version: no update beside a prepared transaction");
 	sql(q{COMMIT PREPARED 'p'});
 	check_before_update($version);
-	# The steps to 0.4 and to 0.5 each grant their new tables.
+	# The steps from 0.4 on each grant their new tables.
 	my $granted = qr/\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:/x;
-	my $earlier = $version eq '0.4' ? q{} : qr/$granted [^\n]*\n/x;
-	like(error_of($update), qr/\A $earlier $granted \ \ They\ are\ bifang[.]last_file[.]\z/x, "$version: updated");
+	my $earlier = grep { $version lt $_ } qw(0.4 0.5);
+	like(error_of($update), qr/\A (?: $granted [^\n]*\n ){$earlier} $granted \ \ They\ are\ bifang[.]archived_snapshot[^\n]*\z/x, "$version: updated");
 	$node->command_ok([ 'pg_dump', '-U', 'backup', '-f', "$dir/new", '-d', $node->connstr('postgres') ], "$version: a role that could dump still can");
 	like(slurp_file("$dir/new"), qr/^GRANT\ SELECT\ ON\ TABLE\ bifang.release\ TO\ backup/mx, "$version: and the dump has its new grants");
 	check_options($version, 'postgres');

@@ -178,7 +178,7 @@ manifest_name(BfiCommit *c, const BfiNewEntry *entries, int32_t n, const char **
 	char uuid[BF_UUID_TEXT_BYTES];
 
 	memcpy(uuid, c->uuid, sizeof uuid);
-	for (int32_t i = 0; i < n && uuid[BFI_UUID_VERSION_AT] == BFI_UUID_DISPOSABLE; i++)
+	for (int32_t i = 0; i < n && uuid[BFI_UUID_VERSION_AT] == BFI_UUID_OWN_FILES; i++)
 		if (!is_found_by_name(entries[i].file->path))
 			uuid[BFI_UUID_VERSION_AT] = '4';
 	BF_TRY_PTR(c->arena, *out,
@@ -565,7 +565,7 @@ bfi_commit_open(BfiCommit *c, BfError *err)
 			   err);
 	BF_TRY(bfi_uuid(host, c->uuid, err));
 	if (bf_ice_has_short_history(m))
-		c->uuid[BFI_UUID_VERSION_AT] = BFI_UUID_DISPOSABLE;
+		c->uuid[BFI_UUID_VERSION_AT] = BFI_UUID_OWN_FILES;
 	c->now_ms = host->now_us(host) / 1000;
 	if (c->now_ms < m->last_updated_ms)
 		c->now_ms = m->last_updated_ms;

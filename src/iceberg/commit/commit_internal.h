@@ -8,9 +8,9 @@
 #include "iceberg/commit/internal.h"
 
 /* Other writers make the names of their manifests with random UUIDs, of version 4 or 7. Version 8
- * is for custom ones, and marks our disposable files (commit_thin.h). */
+ * is for custom ones, and marks manifests of our own files (commit_thin.h). */
 #define BFI_UUID_VERSION_AT 14
-#define BFI_UUID_DISPOSABLE '8'
+#define BFI_UUID_OWN_FILES '8'
 
 /* What leaves main; by BfIceContent. */
 typedef struct BfiRemoved

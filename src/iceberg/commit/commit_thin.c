@@ -18,25 +18,28 @@
 #define STEP BF_ICE_ROUTINE_STEP
 #define LOAD BF_ICE_ROUTINE_LOAD
 #define END "end"
-#define ASKED "asked" /* the result of a job that a user has called for */
+#define ASKED "asked"		/* the result of a job that a user has called for */
+#define ASKED_AGAIN "again" /* the same, within AGAIN_MS of another one */
+#define AGAIN_MS 30000
 
 #define BARRIER "bifang.barrier" /* a key of the summary */
 /* A barrier is due after so many routine snapshots of main, and that part of the rule's age. */
 #define BARRIER_SNAPSHOTS 4
 #define BARRIERS_PER_AGE 4
 
-/* The bounds of a short history. A worker with default settings compacts 240 times in five days. */
-#define FEED_SNAPSHOTS_MAX 250
-#define RECENT_ON_BIFANG 16
-#define WHOLE_SUMMARIES 16
+/* The bounds of a short history. */
+#define RECENT_ON_BIFANG 4
+#define WHOLE_SUMMARIES 4
+#define LOGGED_METADATA_FILES 10
 
 typedef struct Node
 {
 	const BfIceSnapshot *snapshot;
 	BfIceGap gap;	  /* grows as ancestors are thinned */
-	const char *mark; /* STEP, END, LOAD, ASKED, or NULL if it is no routine snapshot */
+	const char *mark; /* one of those above, or NULL if it is no routine snapshot */
 	int32_t children;
 	bool kept;
+	bool is_needed; /* it is archived unless it is kept */
 	bool thinned;
 	bool is_brief;		/* its summary loses figures */
 	bool stops_streams; /* it is a barrier behind a gap */
@@ -80,16 +83,16 @@ bf_ice_heads_sequence(const BfIceMetadata *m)
 																: sequence;
 }
 
-/* "snap-<id>-1-<uuid>.avro" or "<uuid>-m0.avro", perhaps after the private prefix. */
+/* The name is "<uuid>-m0.avro", perhaps after the private prefix. */
 bool
-bf_ice_is_disposable(const char *name)
+bf_ice_lists_own_files(const char *name)
 {
 	const size_t uuid_length = BF_UUID_TEXT_BYTES - 1;
-	const char *end = strstr(name, "snap-") != NULL ? strrchr(name, '.') : strrchr(name, '-');
+	const char *end = strrchr(name, '-');
 
 	return end != NULL && (size_t) (end - name) >= uuid_length &&
 		   (end - uuid_length)[BFI_UUID_VERSION_AT - 1] == '-' &&
-		   (end - uuid_length)[BFI_UUID_VERSION_AT] == BFI_UUID_DISPOSABLE;
+		   (end - uuid_length)[BFI_UUID_VERSION_AT] == BFI_UUID_OWN_FILES;
 }
 
 /* Reading the history ------------------------------------------------------------------------- */
@@ -136,6 +139,30 @@ read_history(Thinning *t, BfError *err)
 	return read_line(t, BF_ICE_BRANCH_BIFANG, &t->bifang, err);
 }
 
+static bool
+has_mark(const Node *node, const char *mark)
+{
+	return node->mark != NULL && strcmp(node->mark, mark) == 0;
+}
+
+static bool
+is_asked(const Node *node)
+{
+	return has_mark(node, ASKED) || has_mark(node, ASKED_AGAIN);
+}
+
+/* Did a user ask for a snapshot shortly before the one at that place? */
+static bool
+follows_asked(const Line *main, int32_t at)
+{
+	const int64_t since_ms = main->nodes[at]->snapshot->timestamp_ms - AGAIN_MS;
+
+	while (at-- > 0 && main->nodes[at]->snapshot->timestamp_ms > since_ms)
+		if (is_asked(main->nodes[at]))
+			return true;
+	return false;
+}
+
 static const char *
 mark_of(const Thinning *t, const Line *line, int32_t at)
 {
@@ -144,7 +171,7 @@ mark_of(const Thinning *t, const Line *line, int32_t at)
 	if (s->parent_id == -1)
 		return NULL;
 	if (t->job->is_asked && line == &t->main && bf_ice_summary(s, BARRIER) == NULL)
-		return ASKED;
+		return follows_asked(line, at) ? ASKED_AGAIN : ASKED;
 	if (at < line->n - 1)
 		return STEP;
 	return t->job->is_for_load && line == &t->main ? LOAD : END;
@@ -188,12 +215,6 @@ static bool
 is_barrier(const Node *node)
 {
 	return node->mark != NULL && bf_ice_summary(node->snapshot, BARRIER) != NULL;
-}
-
-static bool
-is_asked(const Node *node)
-{
-	return node->mark != NULL && strcmp(node->mark, ASKED) == 0;
 }
 
 static int64_t
@@ -313,14 +334,23 @@ keep_fixed(const Thinning *t)
 static void
 keep_asked(const Thinning *t)
 {
-	int64_t room = t->job->is_short ? recent_snapshots(t) : INT64_MAX;
+	int64_t room = t->job->is_short && t->job->has_archive ? recent_snapshots(t) : INT64_MAX;
 
-	for (int32_t i = t->main.n; i-- > 0 && room > 0;)
-		if (is_asked(t->main.nodes[i]))
-		{
-			t->main.nodes[i]->kept = true;
-			room--;
-		}
+	for (int32_t i = t->main.n; i-- > 0;)
+	{
+		Node *node = t->main.nodes[i];
+
+		node->is_needed = is_asked(node);
+		if (node->is_needed && (room-- > 0 || has_mark(node, ASKED)))
+			node->kept = true;
+	}
+}
+
+/* Does the count of snapshots decide rule 2, and not their age? */
+static bool
+is_busy(const Thinning *t)
+{
+	return t->age_ms < t->job->age_ms;
 }
 
 static int64_t
@@ -354,7 +384,7 @@ period_ms(int64_t age_ms)
 static bool
 is_step(const Node *node)
 {
-	return node->mark != NULL && strcmp(node->mark, STEP) == 0;
+	return has_mark(node, STEP);
 }
 
 /* Has main moved after `made_ms`, within the same period? */
@@ -367,7 +397,8 @@ main_moves_in_period(const Line *main, int64_t made_ms, int64_t period)
 	return at < main->n && main->nodes[at]->snapshot->timestamp_ms / period == made_ms / period;
 }
 
-/* Rules 2 and 3. A count of changes stays in its period, so that it expires with them. */
+/* Rules 2 and 3. A count of changes stays in its period, so that it expires with them. In a busy
+ * table that period is a day. */
 static bool
 is_scheduled(const Thinning *t, const Line *line, int32_t at)
 {
@@ -376,6 +407,7 @@ is_scheduled(const Thinning *t, const Line *line, int32_t at)
 	const int64_t age_ms = t->commit.now_ms - made_ms;
 	const bool only_counts =
 		t->job->is_short && bf_ice_adds_nothing(node->snapshot) && line->n - at > RECENT_ON_BIFANG;
+	const int64_t period = only_counts && is_busy(t) ? 24 * HOUR_MS : period_ms(age_ms);
 	int32_t next = at + 1;
 
 	if (line == &t->bifang &&
@@ -389,8 +421,7 @@ is_scheduled(const Thinning *t, const Line *line, int32_t at)
 		return false;
 	while (next < line->n - 1 && is_step(line->nodes[next]))
 		next++;
-	return !is_step(node) && made_ms / period_ms(age_ms) !=
-								 line->nodes[next]->snapshot->timestamp_ms / period_ms(age_ms);
+	return !is_step(node) && made_ms / period != line->nodes[next]->snapshot->timestamp_ms / period;
 }
 
 /* Rules 1 to 3. */
@@ -440,36 +471,34 @@ stop_streams_at(const Line *main, int32_t barrier)
 		main->nodes[barrier]->stops_streams = true;
 }
 
-/* The place on main from which rule 4 applies. */
-static int32_t
-first_for_feeds(const Thinning *t)
+static void
+keep_or_archive(Node *node, bool archives)
 {
-	int32_t at = t->job->is_short ? t->main.n - 1 : 0;
-
-	for (int32_t n = 0; at > 0 && n < FEED_SNAPSHOTS_MAX; at--)
-		n += t->main.nodes[at]->gap.removes_files ||
-			 bf_ice_removes_files(t->main.nodes[at]->snapshot);
-	return at > 0 ? at : 0;
+	node->is_needed = true;
+	node->kept |= !archives;
 }
 
 /* Rule 4. A snapshot that publishes deletes and removes files, a TRUNCATE, is read with its parent.
  */
 static void
-keep_files_of_changes(const Line *main, int32_t first)
+keep_files_of_changes(const Line *main, bool archives)
 {
-	bool published = first > 0; /* since the last snapshot that is kept */
+	bool published = false; /* since the last snapshot that is kept */
 
-	for (int32_t i = first; i + 1 < main->n; i++)
+	for (int32_t i = 0; i + 1 < main->n; i++)
 	{
 		Node *node = main->nodes[i];
 		Node *child = main->nodes[i + 1];
 
 		if (bf_ice_removes_files(child->snapshot) && bf_ice_changes(child->snapshot) > 0)
-			node->kept = child->kept = true;
+		{
+			keep_or_archive(node, archives);
+			keep_or_archive(child, archives);
+		}
 		published = published || node->gap.changes > 0 || bf_ice_changes(node->snapshot) > 0;
 		if (published && (child->gap.removes_files || bf_ice_removes_files(child->snapshot)))
-			node->kept = true;
-		published = published && !node->kept;
+			keep_or_archive(node, archives);
+		published = published && !node->kept && !node->is_needed;
 	}
 }
 
@@ -550,7 +579,7 @@ choose(Thinning *t)
 	keep_on_line(t, &t->main, rule.min_snapshots);
 	keep_on_line(t, &t->bifang, rule.min_snapshots);
 	barrier = keep_from_barrier(t);
-	keep_files_of_changes(&t->main, first_for_feeds(t));
+	keep_files_of_changes(&t->main, is_busy(t) && t->job->has_archive);
 	while (more)
 	{
 		more = keep_rows_of_deletes(&t->main);
@@ -560,7 +589,7 @@ choose(Thinning *t)
 	thin_line(&t->main);
 	thin_line(&t->bifang);
 	stop_streams_at(&t->main, barrier);
-	for (int32_t i = 0; t->age_ms < t->job->age_ms && i < t->main.n - WHOLE_SUMMARIES; i++)
+	for (int32_t i = 0; is_busy(t) && i < t->main.n - WHOLE_SUMMARIES; i++)
 		t->main.nodes[i]->is_brief = true;
 }
 
@@ -594,6 +623,7 @@ shorten_summary(const Node *node, json_t *list, BfError *err)
 									   "added-files-size",
 									   "added-position-deletes",
 									   "added-position-delete-files",
+									   "removed-delete-files",
 									   "removed-position-deletes",
 									   "removed-position-delete-files"};
 	json_t *snapshot;
@@ -603,6 +633,8 @@ shorten_summary(const Node *node, json_t *list, BfError *err)
 	BF_TRY(bfi_metadata_unshare(list, json_array_size(list) - 1, &snapshot, err));
 	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
 		json_object_del(json_object_get(snapshot, "summary"), keys[i]);
+	if (!bf_ice_removes_files(node->snapshot))
+		json_object_del(json_object_get(snapshot, "summary"), "removed-files-size");
 	return BF_OK;
 }
 
@@ -644,6 +676,66 @@ write_list(const Thinning *t, const char *key, BfError *err)
 									   : put_summary(node, left, BF_ICE_ROUTINE, node->mark, err));
 	}
 	return bfi_json_set(t->commit.root, key, json_incref(left), err);
+}
+
+/* When main got other rows than its snapshot at that place has, or may have got them. */
+static int64_t
+replaced_ms(const Line *main, int32_t at)
+{
+	while (++at < main->n - 1)
+	{
+		const BfIceSnapshot *s = main->nodes[at]->snapshot;
+
+		if (bf_ice_gap(s).ancestor_id != s->parent_id ||
+			(!is_barrier(main->nodes[at]) &&
+			 (s->operation == NULL || strcmp(s->operation, "replace") != 0)))
+			break;
+	}
+	return bf_ice_gap(main->nodes[at]->snapshot).first_ms;
+}
+
+static BfStatus
+list_archived(const Thinning *t, BfIceThinning *out, BfError *err)
+{
+	const json_t *all = json_object_get(t->metadata->json, "snapshots");
+
+	BF_NEW(t->commit.arena, out->archived, t->main.n, err);
+	for (int32_t i = 0; i < t->main.n; i++)
+	{
+		const Node *node = t->main.nodes[i];
+		const BfIceSnapshot *s = node->snapshot;
+		BfBuffer *text;
+
+		if (!node->thinned || !node->is_needed)
+			continue;
+		BF_TRY(bf_buffer_new(t->commit.arena, BF_ICE_JSON_BYTES_MAX, &text, err));
+		if (!bfi_json_write(json_array_get(all, (size_t) (node - t->nodes)), NULL, text))
+			BF_FAIL(err, BF_ERR_NOMEM, "out of memory for JSON text");
+		BF_TRY(bf_buffer_append(text, "", 1, err));
+		out->archived[out->n_archived++] = (BfIceArchived){
+			s->id,		   s->sequence_number,		 s->timestamp_ms, replaced_ms(&t->main, i),
+			is_step(node), (const char *) text->data};
+	}
+	return BF_OK;
+}
+
+/* Leaves old metadata files to garbage removal: other engines are no longer told to delete them,
+ * and a busy table names few of them. */
+static BfStatus
+leave_old_metadata(const Thinning *t, BfError *err)
+{
+	const BfIceMetadata *m = t->metadata;
+	json_t *properties = json_object_get(t->commit.root, "properties");
+	json_t *log = json_object_get(t->commit.root, "metadata-log");
+
+	if (is_busy(t) && bf_ice_property(m, "write.metadata.previous-versions-max") == NULL)
+		while (json_array_size(log) >= LOGGED_METADATA_FILES)
+			json_array_remove(log, 0);
+	if (!t->job->sweeps_metadata || bf_ice_property(m, BF_ICE_SWEEP_OLD_METADATA) != NULL ||
+		!bf_ice_property_bool(m, BF_ICE_DELETE_OLD_METADATA, false))
+		return BF_OK;
+	json_object_del(properties, BF_ICE_DELETE_OLD_METADATA);
+	return bfi_json_set(properties, BF_ICE_SWEEP_OLD_METADATA, json_string("true"), err);
 }
 
 /* Walks the log of metadata files back to the one that others can see. *seen = its entry; NULL if
@@ -757,9 +849,11 @@ thin(Thinning *t, BfIceThinning *out, BfError *err)
 	BF_TRY(bfi_commit_begin(&t->commit, err));
 	if (t->job->age_ms >= 0)
 		choose(t);
+	BF_TRY(list_archived(t, out, err));
 	BF_TRY(write_list(t, "snapshots", err));
 	BF_TRY(write_list(t, "snapshot-log", err));
 	BF_TRY(follow_seen(t, out, err));
+	BF_TRY(leave_old_metadata(t, err));
 	out->follows_seen = out->n_unseen > 0;
 	if (out->follows_seen && bf_outbox_holds(t->commit.table->location.store))
 		BF_TRY(drop_drafts(t, out, err));

@@ -26,9 +26,12 @@
  * these rules:
  *
  *   - The rule's age is at most that of the BF_ICE_RECENT_SNAPSHOTS newest snapshots of main.
- *     While that count decides, older summaries lose the figures that are only for people.
- *   - Snapshots that a user has asked for are marked too, and the newest of them are kept.
- *   - Rule 4 keeps only its newest snapshots. A change feed that needs an older one fails.
+ *     While that count decides, the table is busy. Older summaries then lose the figures that are
+ *     only for people, the log of metadata files is short, and rule 4 archives its snapshots
+ *     (table/archive.h) instead of keeping them.
+ *   - Snapshots that a user has asked for are marked too, but last until they expire. Those that
+ *     came within 30 seconds of the one before are archived, except for the newest
+ *     BF_ICE_RECENT_SNAPSHOTS. All others are kept.
  *
  * A kept snapshot keeps its real parent-snapshot-id, which then names no snapshot, as after an
  * expiry. An engine that needs an unbroken history therefore fails instead of missing a commit.
@@ -47,15 +50,19 @@
 #define BF_ICEBERG_COMMIT_THIN_H
 
 #include "iceberg/commit/choices.h"
-#include "iceberg/table/table.h"
+#include "iceberg/table/archive.h"
 
 /* The least number of main's snapshots that a short history keeps without a gap. The property
  * history.expire.min-snapshots-to-keep raises it. */
 #define BF_ICE_RECENT_SNAPSHOTS 150
 
-/* Is it the name of a manifest list or manifest that we have written for a short history? Such a
- * manifest has only files that garbage removal can find without it. */
-extern bool bf_ice_is_disposable(const char *name);
+/* A table property that takes the place of BF_ICE_DELETE_OLD_METADATA in our own tables. With that
+ * one, another engine's commit would delete metadata files that backups still need. */
+#define BF_ICE_SWEEP_OLD_METADATA "bifang.sweep-old-metadata"
+
+/* Does a manifest's name say that it lists only files which garbage removal finds by their names?
+ * Then garbage removal need not read it. */
+extern bool bf_ice_lists_own_files(const char *name);
 
 /* One maintenance job, which has committed in a transaction that is still open. */
 typedef struct BfIceRoutine
@@ -65,9 +72,11 @@ typedef struct BfIceRoutine
 	int64_t age_ms;			/* rule 2; below 0: the job's snapshots are only marked */
 	const BfIceAt *fixed;	/* rule 1: the points to which foreign tables are fixed */
 	int32_t n_fixed;
-	bool is_short;	  /* counts bound the history */
-	bool is_asked;	  /* a user has called for the job */
-	bool is_for_load; /* it is the flush for another engine's load */
+	bool is_short;		  /* counts bound the history */
+	bool is_asked;		  /* a user has called for the job */
+	bool is_for_load;	  /* it is the flush for another engine's load */
+	bool has_archive;	  /* the caller stores archived snapshots; else they are kept */
+	bool sweeps_metadata; /* the table is to get BF_ICE_SWEEP_OLD_METADATA */
 } BfIceRoutine;
 
 /* The greater sequence number of the heads of main and bifang; 0 if there are none. */
@@ -86,6 +95,8 @@ typedef struct BfIceThinning
 	 * the drafts of thinned snapshots. */
 	const char **unseen_paths;
 	int32_t n_unseen;
+	BfIceArchived *archived; /* to be stored by the transaction that moves the pointer */
+	int32_t n_archived;
 } BfIceThinning;
 
 /* Marks the job's snapshots and thins the history. */

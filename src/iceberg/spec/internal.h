@@ -36,6 +36,9 @@ bfi_metadata_of_tree(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err
 extern BfStatus bfi_metadata_of_tree_after(BfArena *a, json_t *root, const BfIceMetadata *earlier,
 										   BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 
+/* Parses one item of the list of snapshots into `s`, which is zeroed and borrows from `json`. */
+extern BfStatus bfi_snapshot_parse(BfArena *a, const json_t *json, const char *where,
+								   int32_t version, BfIceSnapshot *s, BfError *err) BF_MUST_CHECK;
 /* The same as bf_ice_metadata_parse. The result shares items of history with `earlier`, which is
  * another version of the table or NULL. */
 extern BfStatus bfi_metadata_parse_after(BfArena *a, BfView bytes, const BfIceMetadata *earlier,

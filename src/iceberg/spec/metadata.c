@@ -271,9 +271,9 @@ has_only_strings(json_t *object)
 	return true;
 }
 
-static BfStatus
-parse_snapshot(BfArena *a, const json_t *json, const char *where, int32_t version, BfIceSnapshot *s,
-			   BfError *err)
+BfStatus
+bfi_snapshot_parse(BfArena *a, const json_t *json, const char *where, int32_t version,
+				   BfIceSnapshot *s, BfError *err)
 {
 	json_t *summary, *manifests;
 	const char *key_id = NULL, *sequence;
@@ -333,7 +333,7 @@ name_bad_snapshot(BfArena *a, const json_t *json, int32_t at, int32_t version, B
 		return err->code;
 	snprintf(where, sizeof where, "snapshots[%d]", at);
 	bf_error_clear(err);
-	BF_TRY(parse_snapshot(a, json, where, version, &unused, err));
+	BF_TRY(bfi_snapshot_parse(a, json, where, version, &unused, err));
 	BF_FAIL(err, BF_ERR_CORRUPT, "%s cannot be read", where);
 }
 
@@ -391,8 +391,8 @@ parse_snapshots(BfArena *a, const json_t *root, Parsed parsed, BfIceMetadata *m,
 			m->snapshots.all[i] = known[at];
 		else if (at >= 0 && known[at].is_in_tree)
 			BF_TRY(copy_snapshot(a, &known[at], &m->snapshots.all[i], err));
-		else if (parse_snapshot(a, item, "snapshots", m->format_version, &m->snapshots.all[i],
-								err) != BF_OK)
+		else if (bfi_snapshot_parse(a, item, "snapshots", m->format_version, &m->snapshots.all[i],
+									err) != BF_OK)
 			return name_bad_snapshot(a, item, i, m->format_version, err);
 		ids[i] = (IdIndex){m->snapshots.all[i].id, i};
 	}

@@ -13,26 +13,6 @@ is_within(int64_t earlier_ms, int64_t later_ms, int64_t span_ms)
 	return (double) later_ms - (double) earlier_ms < (double) span_ms;
 }
 
-/* A property can shorten the log of metadata files. The log of main has only some of the commits.
- */
-bool
-bf_ice_is_busy(const BfIceMetadata *m)
-{
-	const json_t *log = json_object_get(m->json, "metadata-log");
-	const size_t n = json_array_size(log);
-	int64_t first_ms;
-
-	if (n >= BF_ICE_BUSY_COMMITS)
-		first_ms = json_integer_value(
-			json_object_get(json_array_get(log, n - BF_ICE_BUSY_COMMITS), "timestamp-ms"));
-	else if (m->snapshot_log.n > BF_ICE_BUSY_COMMITS)
-		first_ms = m->snapshot_log.ms[m->snapshot_log.n - 1 - BF_ICE_BUSY_COMMITS];
-	else
-		return false;
-	return is_within(first_ms, m->last_updated_ms,
-					 (int64_t) BF_ICE_BUSY_COMMITS * BF_ICE_BUSY_PAUSE_MS);
-}
-
 static bool
 adds_rows(const BfIceSnapshot *s)
 {

@@ -6,12 +6,6 @@
 
 #include "iceberg/table/table.h"
 
-/* A table is busy while so many commits came less than that pause apart on average. */
-#define BF_ICE_BUSY_COMMITS 100
-#define BF_ICE_BUSY_PAUSE_MS 12000
-
-/* Was the table busy at its last commit? `m` is not lean. */
-extern bool bf_ice_is_busy(const BfIceMetadata *m);
 /* The n-th newest snapshot of main that adds rows; NULL if fewer are kept. */
 extern const BfIceSnapshot *bf_ice_nth_addition(const BfIceMetadata *m, int32_t n);
 

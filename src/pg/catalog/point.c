@@ -11,11 +11,13 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "iceberg/table/history.h"
 #include "io/identity.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/catalog_reads.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
@@ -177,10 +179,64 @@ bifang_may_break_constraints(Oid relid, List *query)
 							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
 }
 
-/* `table` is that of the metadata file, or NULL if it must be opened. */
+int64
+bifang_point_table_id(const BifangOptions *o, const char *metadata_path, Snapshot snap)
+{
+	BifangLakeTable row;
+	const bool is_known = bifang_options_own(o)
+							  ? bifang_catalog_lookup(o, snap, &row)
+							  : bifang_catalog_table_at(metadata_path, snap, &row);
+
+	return is_known ? row.id : 0;
+}
+
+/* The archived snapshot for a point that the metadata lacks; NULL if there is no better one. */
+static const BfIceArchived *
+find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, Snapshot snap)
+{
+	const int64 table_id = bifang_point_table_id(o, p->metadata_path, snap);
+	const BfIceArchived *found;
+
+	if (at->kind == BF_ICE_AT_SNAPSHOT)
+		return bifang_archive_by_id(table_id, at->snapshot_id, snap);
+	found = at->kind == BF_ICE_AT_TIME ? bifang_archive_at(table_id, at->time_ms, snap) : NULL;
+	if (found == NULL || at->time_ms < found->replaced_ms)
+		return found;
+	return p->is_thinned && found->sequence_number > p->at.main->sequence_number &&
+				   bf_ice_archived_is_on_main(p->table->metadata, found)
+			   ? found
+			   : NULL;
+}
+
+/* Finds the point in the table's metadata, or else in its archive. */
+static void
+resolve(MemoryContext cxt, const BifangOptions *o, const BfIceAt *at, Snapshot snap, BifangPoint *p)
+{
+	const BfIceArchived *archived = NULL;
+	BfError err = {0};
+	BfStatus status = bf_ice_at_resolve(p->table, at, &p->at, &err);
+
+	p->is_thinned = status == BF_OK && at->kind == BF_ICE_AT_TIME && p->at.main != NULL &&
+					bf_ice_was_thinned(p->table->metadata, p->at.main, at->time_ms);
+	if (status == BF_ERR_NOTFOUND || p->is_thinned)
+		archived = find_archived(o, at, p, snap != NULL ? snap : GetActiveSnapshot());
+	if (archived != NULL)
+	{
+		bf_error_clear(&err);
+		status =
+			bf_ice_archived_point(bifang_arena(cxt, "archived snapshot", BIFANG_ARENA_MAX_METADATA),
+								  p->table, archived, &p->at, &err);
+		p->is_thinned = p->is_thinned && at->time_ms >= archived->replaced_ms;
+	}
+	if (status != BF_OK)
+		BIFANG_CHECK(bf_error_object(&err, p->metadata_path), &err);
+}
+
+/* `table` is that of the metadata file, or NULL if it must be opened. `snap` NULL is the active
+ * one. */
 static void
 make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
-		   const BfIceTable *table, bool current, BifangPoint *out)
+		   const BfIceTable *table, bool current, Snapshot snap, BifangPoint *out)
 {
 	BfIceAt at = bifang_point_wanted(o);
 
@@ -192,14 +248,14 @@ make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
 	out->table = table != NULL ? table
 							   : bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path,
 														  o->location_map);
-	BIFANG_CALL_OF(metadata_path, bf_ice_at_resolve, out->table, &at, &out->at);
+	resolve(cxt, o, &at, snap, out);
 }
 
 void
 bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path, bool current,
 				BifangPoint *out)
 {
-	make_point(cxt, o, metadata_path, NULL, current, out);
+	make_point(cxt, o, metadata_path, NULL, current, NULL, out);
 }
 
 /* The metadata file, NULL = there is none, and the row of this database's catalog. A table that is
@@ -279,7 +335,7 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 	viewed = bifang_options_own(o)
 				 ? view_of(o, &row, snap, bifang_point_wanted(o).kind == BF_ICE_AT_CURRENT)
 				 : path;
-	make_point(cxt, o, viewed, strcmp(viewed, path) == 0 ? table : NULL, current, out);
+	make_point(cxt, o, viewed, strcmp(viewed, path) == 0 ? table : NULL, current, snap, out);
 	if (bifang_options_own(o))
 		bifang_catalog_check_kind(o, &row, out->table->metadata);
 	if (known)

@@ -22,8 +22,9 @@ typedef struct BifangPoint
 	const BfIceTable *table;
 	int64 table_id; /* whose ledgers count; 0 = it is no table of this database's catalog */
 	BfIcePoint at;
-	bool current; /* rows that the lake does not have yet belong to it */
-	bool newest;  /* it is no point of the past */
+	bool current;	 /* rows that the lake does not have yet belong to it */
+	bool newest;	 /* it is no point of the past */
+	bool is_thinned; /* the snapshot of the wanted time is gone, and this is an earlier one */
 } BifangPoint;
 
 /* The point in the table's history that options or settings name. */
@@ -32,6 +33,9 @@ extern BfIceAt bifang_point_wanted(const BifangOptions *o);
 extern bool bifang_may_break_constraints(Oid relid, List *query);
 /* The current metadata file; NULL when the table exists nowhere. Palloc'd. */
 extern const char *bifang_metadata_path(const BifangOptions *o, Snapshot snap);
+/* The id that this database's catalog has for the table with that metadata file, or 0. */
+extern int64
+bifang_point_table_id(const BifangOptions *o, const char *metadata_path, Snapshot snap);
 /* Lives as long as cxt. Raises when there is no such table or point. */
 extern void
 bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out);

@@ -13,11 +13,14 @@
 #include "utils/syscache.h"
 
 #include "iceberg/commit/choices.h"
+#include "iceberg/commit/commit.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/work/jobs.h"
 #include "pg/catalog/point.h"
 #include "pg/table/commit/commit.h"
+#include "pg/catalog/rows/release.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/server/attempt.h"
 #include "pg/server/backup.h"
 #include "pg/server/error.h"
@@ -26,6 +29,9 @@
 #include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/witness.h"
+
+/* The default of bifang.worker_thin_age. No count of snapshots shortens any other age. */
+#define DEFAULT_THIN_AGE_MS (3600 * 1000)
 
 bool
 bifang_history_is_short(const BifangTable *t)
@@ -167,6 +173,18 @@ add_barrier(BfArena *arena, BifangTable *t, const BfIceRoutine *job)
 	load_whole(arena, t);
 }
 
+/* A table with a maximum age of snapshots expires them at each commit, and so its archived ones. */
+static void
+archive(const BifangTable *t, const BfIceThinning *thinned)
+{
+	BfIceExpiry rule;
+
+	if (bf_ice_expiry(t->ice->metadata, &rule))
+		(void) bifang_archive_expire(t->row.id, t->ice->metadata, rule.max_snapshot_age_ms);
+	for (int32 i = 0; i < thinned->n_archived; i++)
+		bifang_archive_insert(t->row.id, &thinned->archived[i]);
+}
+
 static void
 thin(const BifangJobHistory *routine)
 {
@@ -188,7 +206,10 @@ thin(const BifangJobHistory *routine)
 	/* The mark of a flush for a load also holds compaction back. */
 	if (job.age_ms < 0 && !job.is_for_load)
 		return;
-	job.is_short = bifang_history_is_short(&t);
+	job.is_short = bifang_history_is_short(&t) && job.age_ms == DEFAULT_THIN_AGE_MS;
+	job.has_archive = bifang_archive_exists();
+	job.sweeps_metadata = bifang_release_is_reached(BIFANG_RELEASE_0_6) &&
+						  bf_ice_property(t.ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL;
 	job.heads_sequence = bf_ice_heads_sequence(
 		bifang_lake_table(CurrentMemoryContext, t.ice->location.store, job.seen_path)->metadata);
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);
@@ -202,6 +223,7 @@ thin(const BifangJobHistory *routine)
 	if (thinned.metadata_path == NULL)
 		return;
 	bifang_remove_on_abort(thinned.metadata_path, 0);
+	archive(&t, &thinned);
 	/* The pointer passes through the file that others have seen, so that the row names it as the
 	 * previous one. */
 	if (thinned.follows_seen)

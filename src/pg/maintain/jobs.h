@@ -22,7 +22,7 @@ typedef struct BifangJobHistory
 } BifangJobHistory;
 
 extern BifangJobHistory bifang_job_history_begin(Oid relid);
-/* The same for bifang.flush(), whose snapshots only a short history thins. */
+/* The same for bifang.flush(), whose snapshots last until they expire. */
 extern BifangJobHistory bifang_job_history_begin_asked(Oid relid);
 extern BifangJobHistory bifang_job_history_begin_for_load(Oid relid);
 extern void bifang_job_history_end(const BifangJobHistory *history);

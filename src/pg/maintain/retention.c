@@ -20,6 +20,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/outside.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/server/error.h"
 #include "pg/server/progress.h"
 
@@ -102,6 +103,18 @@ expired(void *arg, const BifangTable *t)
 	log_job(e, t, "expire", e->gone.snapshots);
 }
 
+static void
+expire_archived(Oid relid, Expiry *e)
+{
+	BfIceExpiry rule;
+	BifangTable t;
+
+	bifang_commit_open(relid, &t);
+	(void) bf_ice_expiry(t.ice->metadata, &rule);
+	e->sum.snapshots += bifang_archive_expire(
+		t.row.id, t.ice->metadata, e->max_age_ms >= 0 ? e->max_age_ms : rule.max_snapshot_age_ms);
+}
+
 /* Whoever keeps no history may be erasing rows. */
 static void
 purge_keys(Oid relid, int64 table_id)
@@ -126,6 +139,7 @@ expire_table(Oid relid, Expiry *e)
 	bifang_outside_follow_table(relid);
 	changed = bifang_amend(relid, &(BifangAmendment){write_forgetting, NULL, NULL});
 	changed |= bifang_amend(relid, &(BifangAmendment){write_expiry, expired, e});
+	expire_archived(relid, e);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	changed |= bifang_release_ledgers(relid, e->started_at);
 	if (e->max_age_ms == 0)

@@ -74,6 +74,9 @@ hint(const BfError *err)
 	if (err->code == BF_ERR_NOTFOUND && err->object[0] == '/' && RecoveryInProgress())
 		return errhint("Files are not in WAL. A standby reads a lake table where it shares the "
 					   "server's warehouse with the primary, and log_storage is wal.");
+	if (err->code == BF_ERR_NOTFOUND && strstr(err->text, "metadata file is missing") != NULL)
+		return errhint("A backup that is older than bifang.garbage_grace needs the warehouse's "
+					   "files of its own time. DROP TABLE works without them.");
 	return 0;
 }
 

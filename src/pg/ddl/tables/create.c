@@ -21,6 +21,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "iceberg/commit/commit_thin.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
@@ -306,7 +307,10 @@ default_properties(const BifangOptions *o, int more)
 
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
 	if (!bifang_options_outside(o))
-		add_property(&p, BF_ICE_DELETE_OLD_METADATA, "true");
+		add_property(&p,
+					 bifang_release_is_reached(BIFANG_RELEASE_0_6) ? BF_ICE_SWEEP_OLD_METADATA
+																   : BF_ICE_DELETE_OLD_METADATA,
+					 "true");
 	if (!bifang_options_outside(o) && bifang_release_is_reached(BIFANG_RELEASE_0_5))
 	{
 		add_property(&p, BF_ICE_FLUSH_HISTORY, BF_ICE_HISTORY_SHORT);

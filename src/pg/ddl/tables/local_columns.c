@@ -8,6 +8,7 @@
 #include "utils/rel.h"
 
 #include "iceberg/commit/commit.h"
+#include "iceberg/commit/commit_thin.h"
 #include "iceberg/spec/shared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/names.h"
@@ -22,7 +23,8 @@ bifang_columns_are_local(const BifangTable *t)
 		return t->options.alter_columns == BF_ALTER_LOCAL;
 	/* Every later version gives a new table both properties. */
 	return !bf_ice_is_local_copy(m) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL &&
-		   bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) == NULL;
+		   bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) == NULL &&
+		   bf_ice_property(m, BF_ICE_SWEEP_OLD_METADATA) == NULL;
 }
 
 /* A table that is read as of a snapshot or time has the columns of then. */

@@ -4,6 +4,8 @@
  *   found   --> suspect   another transaction was at the table, and may be about to name the file
  *   found   --> queued    nobody was, and the table's pointer stood
  *   suspect --> queued    those transactions have ended, and it is still not named
+ *   either  --> held      in place of queued, if an archived snapshot may need the file
+ *   held    --> queued    the snapshots that were archived by then have expired
  *   queued  --> removed   no snapshot is as old as its row, and bifang.garbage_grace has passed
  *   any     --> (no row)  a complete search finds it named, or gone
  *
@@ -11,30 +13,42 @@
  * back no horizon. The file's age says nothing of this: what a snapshot named for years is garbage
  * only since it expired. A suspect's wait begins anew, since it may have been named in between.
  *
+ * A table can have a snapshot in its archive (pg/catalog/tables/archive.h) for each second of five
+ * days. To hold all files that they may need saves reading their manifests.
+ *
  * No lock is held or waited for. Of two sweeps that queue a file at once, a later one keeps the
  * newer row.
  */
 #include "pg/maintain/gc/internal.h"
 
 #include "access/xact.h"
+#include "common/string.h"
 #include "miscadmin.h"
 #include "utils/timestamp.h"
 
 #include "base/sort.h"
 #include "iceberg/spec/shared.h"
+#include "iceberg/table/private.h"
 #include "maintain/times.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/server/error.h"
 #include "pg/maintain/gc/outside_files.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
 
+#define QUEUED "not named"
+/* The reason of a held file. The table's last sequence number at that time follows. */
+#define HELD "held for snapshots up to "
+
 typedef struct Step
 {
 	BifangFileSearch *files;
-	const BifangFileQueue *waiting; /* its rows are sorted by path */
-	bool *is_left;					/* for each row: nothing names the file */
-	List *due;						/* queue rows, in the order of their removal */
+	const BifangFileQueue *waiting;		  /* its rows are sorted by path */
+	bool *is_left;						  /* for each row: nothing names the file */
+	List *due;							  /* queue rows, in the order of their removal */
+	const BfIceArchived *oldest_archived; /* read after the pointer; NULL = there is none */
+	const char *held;					  /* the reason of the files that are held now */
 	TimestampTz since;
 } Step;
 
@@ -116,12 +130,23 @@ may_be_named(const BifangGarbage *suspect, const BifangWriters *running)
 	return running->has_unknown;
 }
 
+/* The reason with which a file enters the queue. A snapshot of main needs no metadata file, offload
+ * file or private file. */
+static const char *
+reason_of(const Step *s, const char *path)
+{
+	if (s->oldest_archived == NULL || pg_str_endswith(path, ".json") ||
+		pg_str_endswith(path, ".bfo") || bf_path_name(path)[0] == BF_ICE_PRIVATE_PREFIX[0])
+		return QUEUED;
+	return s->held;
+}
+
 /* Queues the path. `suspects` are the transactions that may be about to reference it, or NULL. */
 static void
-enqueue(Step *s, char *path, bool is_disposable, const BifangWriters *suspects)
+enqueue(Step *s, char *path, const char *reason, const BifangWriters *suspects)
 {
 	BifangGarbage g = {.path = path,
-					   .reason = is_disposable ? BIFANG_GARBAGE_DISPOSABLE : "not named",
+					   .reason = reason,
 					   .queued_at = GetCurrentTimestamp(),
 					   .table_id = s->files->row->id,
 					   .writers = suspects != NULL ? suspects->ids : NULL,
@@ -130,7 +155,6 @@ enqueue(Step *s, char *path, bool is_disposable, const BifangWriters *suspects)
 
 	g.bytes = info.size;
 	bifang_catalog_queue(&g);
-	s->files->has_brief_waits |= bifang_garbage_is_disposable(&g);
 	if (suspects != NULL)
 		note_suspect(s);
 	else
@@ -144,15 +168,26 @@ is_due(const Step *s, const BifangGarbage *g)
 }
 
 static void
+advance_held(Step *s, BifangGarbage *g)
+{
+	const int64 up_to = strtoi64(g->reason + strlen(HELD), NULL, 10);
+
+	if ((s->oldest_archived == NULL || s->oldest_archived->sequence_number > up_to) &&
+		bifang_catalog_delete_garbage(g))
+		enqueue(s, g->path, QUEUED, NULL);
+}
+
+static void
 advance_row(Step *s, BifangGarbage *g)
 {
-	s->files->has_brief_waits |= bifang_garbage_is_disposable(g);
-	if (g->writers == NULL && is_due(s, g))
+	if (g->writers == NULL && strncmp(g->reason, HELD, strlen(HELD)) == 0)
+		advance_held(s, g);
+	else if (g->writers == NULL && is_due(s, g))
 		s->due = lappend(s->due, g);
 	else if (g->writers == NULL)
 		note_wait(s, g->queued_at);
 	else if (!may_be_named(g, &s->waiting->writers) && bifang_catalog_delete_garbage(g))
-		enqueue(s, g->path, bifang_garbage_is_disposable(g), NULL);
+		enqueue(s, g->path, reason_of(s, g->path), NULL);
 	else
 		note_suspect(s);
 }
@@ -170,14 +205,11 @@ advance_unnamed(Step *s)
 	bifang_foreach (char, path, left)
 	{
 		const int at = find_row(s, path);
-		BfFileWait wait = BF_WAIT_NOT_YET;
 
 		CHECK_FOR_INTERRUPTS();
 		if (at < 0)
-			BIFANG_CALL(bf_search_wait_of, &s->files->core, path, &wait);
-		if (wait != BF_WAIT_NOT_YET)
-			enqueue(s, path, wait == BF_WAIT_BRIEFLY, at_rest ? NULL : &writers);
-		else if (at >= 0 && !s->is_left[at])
+			enqueue(s, path, reason_of(s, path), at_rest ? NULL : &writers);
+		else if (!s->is_left[at])
 		{
 			s->is_left[at] = true;
 			advance_row(s, row_at(s, at));
@@ -262,8 +294,7 @@ forget_files(const Step *s)
 	for (int i = 0; i < list_length(s->waiting->rows); i++)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (!s->is_left[i] && s->files->complete &&
-			(!s->files->core.only_disposable || bifang_garbage_is_disposable(row_at(s, i))))
+		if (!s->is_left[i] && s->files->complete)
 			(void) bifang_catalog_delete_garbage(row_at(s, i));
 	}
 }
@@ -298,10 +329,8 @@ bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files)
 {
 	Step s = {.files = files, .waiting = waiting, .since = DT_NOEND};
 
-	bifang_foreach (const BifangGarbage, g, waiting->rows)
-		files->core.was_busy |= bifang_garbage_is_disposable(g);
-	if (files->core.only_disposable && !files->core.is_busy && !files->core.was_busy)
-		return DT_NOEND;
+	s.oldest_archived = bifang_archive_from(files->row->id, 0, NULL);
+	s.held = psprintf(HELD INT64_FORMAT, files->core.t->metadata->last_sequence_number);
 	claim_strays(waiting, files);
 	list_sort(waiting->rows, compare_rows);
 	s.is_left = palloc0(sizeof *s.is_left * (Size) list_length(waiting->rows));

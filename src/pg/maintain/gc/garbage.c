@@ -3,9 +3,9 @@
  *
  * A queued path was named by rows until transaction `xid` changed them. Once xid is older than what
  * any snapshot of the database may still need (running transactions, prepared ones, physical
- * slots and standbys that report), nobody can be shown the path any more and the files go. The
- * queue row is deleted in the same transaction; should that roll back, the next run finds nothing
- * to remove and deletes the row again.
+ * slots and standbys that report), nobody can be shown the path any more. The files go once
+ * bifang.garbage_grace has passed too. The queue row is deleted in the same transaction; should
+ * that roll back, the next run finds nothing to remove and deletes the row again.
  */
 #include "pg/maintain/gc/gc.h"
 
@@ -16,6 +16,7 @@
 
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/internal.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/maintain/gc/sweep.h"
@@ -68,13 +69,6 @@ remove_queued_path(BifangGarbageRun *run, const BifangGarbage *g)
 		   q.done;
 }
 
-/* A purged table waits for backups that still have it. */
-static bool
-is_due_directory(const BifangGarbage *g)
-{
-	return g->is_dir && (!bf_is_table_part(g->path) || bifang_garbage_has_waited(g));
-}
-
 /* Markers are written first, or one would come back into an empty directory. Nothing is ours to
  * mark outside a server's warehouse. What can't be removed stays in the queue. */
 static void
@@ -89,7 +83,7 @@ remove_queued(BifangGarbageRun *run)
 			continue;
 		if (bifang_witness_is_queued(g))
 			markers = lappend(markers, g);
-		else if (is_due_directory(g))
+		else if (g->is_dir && bifang_garbage_has_waited(g))
 			dirs = lappend(dirs, g);
 	}
 	bifang_foreach (const BifangGarbage, g, bifang_garbage_take(markers))
@@ -240,6 +234,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 		forget_strays(&run);
 	CommandCounterIncrement();
 	bifang_catalog_forget_garbage();
+	bifang_archive_forget_tables();
 	bifang_sweep_records_forget();
 	bifang_catalog_forget_jobs();
 	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.

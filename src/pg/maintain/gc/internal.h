@@ -34,11 +34,10 @@ typedef struct BifangFileSearch
 	BfFileSearch core;
 	BifangGarbageRun *run;
 	const BifangLakeTable *row;
-	bool is_ours;		  /* else nothing is searched */
-	bool has_brief_waits; /* result: disposable files are in the queue */
-	List *offload_dirs;	  /* char * */
-	List *kept_loads; /* char *: load files that stay, although the catalog lacks their ledgers */
-	bool complete;	  /* cleared if something could not be read, so that files may be missed */
+	bool is_ours;		/* else nothing is searched */
+	List *offload_dirs; /* char * */
+	List *kept_loads;	/* char *: load files that stay, although the catalog lacks their ledgers */
+	bool complete;		/* cleared if something could not be read, so that files may be missed */
 } BifangFileSearch;
 
 extern BifangFileSearch

@@ -5,23 +5,20 @@
 
 #include "access/table.h"
 #include "access/xlog.h"
-#include "common/string.h"
 #include "miscadmin.h"
 #include "storage/procarray.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/catalog/work/window.h"
 #include "pg/maintain/gc/internal.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
-
-/* An engine reads a metadata file when it plans a query, but may read manifests while that runs. */
-#define DISPOSABLE_GRACE_S (5 * 60)
-#define DISPOSABLE_MANIFEST_GRACE_S (30 * 60)
+#include "pg/table/owner/witness.h"
 
 /* The horizon of this database's ordinary tables. That of system catalogs would also wait for the
  * logical replication slots of every database, which read no files of ours. */
@@ -62,21 +59,17 @@ bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g)
 	return FullTransactionIdPrecedes(g->xid, run->horizon);
 }
 
-bool
-bifang_garbage_is_disposable(const BifangGarbage *g)
+/* The time of the oldest state that has to stay readable. */
+static TimestampTz
+grace_begin(void)
 {
-	return strcmp(g->reason, BIFANG_GARBAGE_DISPOSABLE) == 0;
+	return GetCurrentTimestamp() - (TimestampTz) bifang_garbage_grace_s * USECS_PER_SEC;
 }
 
 bool
 bifang_garbage_has_waited(const BifangGarbage *g)
 {
-	int64 grace_s = bifang_garbage_grace_s;
-
-	if (bifang_garbage_is_disposable(g))
-		grace_s = Min(grace_s, pg_str_endswith(g->path, ".avro") ? DISPOSABLE_MANIFEST_GRACE_S
-																 : DISPOSABLE_GRACE_S);
-	return GetCurrentTimestamp() - g->queued_at >= grace_s * USECS_PER_SEC;
+	return g->queued_at <= grace_begin();
 }
 
 /* A transaction that queued a path may have been committed with synchronous_commit off: were its
@@ -93,8 +86,12 @@ bifang_garbage_take(List *due)
 		if (bifang_catalog_lock_garbage(g))
 			taken = lappend(taken, g);
 	}
-	if (taken != NIL)
-		XLogFlush(XactLastRecEnd);
+	if (taken == NIL)
+		return NIL;
+	/* Commit markers are taken apart from all other rows, and remove nothing. */
+	if (!bifang_witness_is_queued(linitial(taken)))
+		bifang_recovery_window_advance(grace_begin());
+	XLogFlush(XactLastRecEnd);
 	return taken;
 }
 

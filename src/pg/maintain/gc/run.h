@@ -32,15 +32,13 @@ extern BifangGarbageRun bifang_garbage_run(void);
 /* The set of the files that the catalog's rows reference (named.c). */
 extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
 
-/* The reason of a queued file that waits only minutes (maintain/commit_files.h). */
-#define BIFANG_GARBAGE_DISPOSABLE "superseded"
-
-extern bool bifang_garbage_is_disposable(const BifangGarbage *g);
 /* Can no snapshot of this cluster lead to the path any more? */
 extern bool bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g);
-/* Has the path been queued for the time that readers elsewhere have? */
+/* Has the path been queued for bifang.garbage_grace? Every queued path waits for this, so that
+ * backups of that age can be restored. */
 extern bool bifang_garbage_has_waited(const BifangGarbage *g);
-/* Locks rows of the queue (BifangGarbage *), and returns those whose paths may be removed now. */
+/* Locks rows of the queue (BifangGarbage *), and returns those whose paths may be removed now.
+ * Moves the beginning of the recovery window (pg/catalog/work/window.h) past them. */
 extern List *bifang_garbage_take(List *due);
 
 /* Notes a failure and reports it at `elevel`. Raises a cancel, a lack of memory and an outage. */

@@ -27,8 +27,6 @@ typedef struct Sweep
 	BifangFileQueue waiting;
 	BfSweepRecord record;
 	bool searches;
-	bool only_disposable;
-	bool has_brief_waits;
 	bool complete;
 } Sweep;
 
@@ -95,12 +93,7 @@ search(Sweep *s, BfStore *store)
 		return false;
 	}
 	files = bifang_file_search(s->run, &s->row, t);
-	files.core.only_disposable = s->only_disposable;
-	if (!s->only_disposable)
-		search_all(s, &files);
-	else
-		(void) bifang_file_queue_advance(&s->waiting, &files);
-	s->has_brief_waits = files.has_brief_waits;
+	search_all(s, &files);
 	bifang_witness_catch_up(store, &s->row);
 	return files.complete;
 }
@@ -117,7 +110,7 @@ sweep_row(void *arg)
 	if (!s->complete || s->kind != BIFANG_SWEEP_DUE)
 		return;
 	s->record.table_id = s->row.id;
-	s->record.swept_metadata = s->has_brief_waits ? BF_SWEEP_UNFINISHED : s->row.metadata_location;
+	s->record.swept_metadata = s->row.metadata_location;
 	s->record.swept_at = GetCurrentTimestamp();
 	bifang_sweep_record_set(&s->record);
 }
@@ -137,8 +130,6 @@ sweep_table(Sweep *s, int64 table_id)
 		return true;
 	s->searches = s->kind != BIFANG_SWEEP_DUE || !bifang_sweep_record_find(table_id, &s->record) ||
 				  is_search_due(s);
-	if (!s->searches && bf_sweep_may_be_busy(&s->record, s->row.metadata_location))
-		s->searches = s->only_disposable = true;
 	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
 	{
 		s->waiting = bifang_file_queue_of(table_id);

@@ -8,11 +8,6 @@
  * between two. One is due if the table has changed since the last, or a file's grace period ends.
  * A transaction that rolled back changes nothing, and its files are found by a search each week.
  *
- * A table that is flushed every second leaves gigabytes of metadata in a day. So after many commits
- * a sweep is due within minutes, and searches a busy table for its disposable files alone
- * (maintain/commit_files.h). It goes on at that pace while such files wait. Each search reads the
- * manifest list of every snapshot.
- *
  * A sweep holds no lock on the table.
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_SWEEP_H

@@ -146,8 +146,6 @@ bifang_unnamed_files(BifangFileSearch *files)
 	const BfNames of_commits = commit_files(files);
 	List *result = NIL;
 
-	if (files->core.only_disposable)
-		return bifang_list_of_names(of_commits);
 	bifang_foreach (const char, dir, files->offload_dirs)
 		result = list_concat(result, offload_files(files, dir));
 	if (files->is_ours && bf_ice_property_bool(files->core.t->metadata, "gc.enabled", true))

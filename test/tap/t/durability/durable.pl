@@ -116,7 +116,7 @@ published_well('offload', calls_of("SELECT bifang.roll('t'), bifang.offload('t')
 
 # What offload makes unreachable goes only when its reason is durable.
 $node->safe_psql('postgres', "BEGIN; $insert; COMMIT; SELECT bifang.roll('t')");
-@calls = calls_of("SET synchronous_commit = off; SELECT bifang.offload('t'); SELECT bifang.remove_garbage()");
+@calls = calls_of("SET bifang.garbage_grace = 0; SET synchronous_commit = off; SELECT bifang.offload('t'); SELECT bifang.remove_garbage()");
 my $offloaded = last_call('rename', qr/\.bfo$/, @calls);
 my $removed = first_call('unlink', qr{/live/}, @calls);
 cmp_ok($offloaded, '>=', 0, 'offloaded');

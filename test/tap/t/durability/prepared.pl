@@ -31,7 +31,7 @@ is(ledgers(), '1 with 5000', 'prepared rows are not seen');
 $node->restart;
 $node->safe_psql('postgres', both(3));
 is(ledgers(), '2 with 10000', 'after a restart a writer leaves both ledgers alone');
-$node->safe_psql('postgres', "SELECT bifang.roll('t'); SELECT bifang.offload('t'); SELECT bifang.commit('t'); SELECT bifang.remove_garbage()");
+$node->safe_psql('postgres', "SELECT bifang.roll('t'); SELECT bifang.offload('t'); SELECT bifang.commit('t'); SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()");
 crash($node);
 $node->safe_psql('postgres', both(4));
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'after a crash as well');
@@ -64,7 +64,7 @@ $node->safe_psql('postgres', q{
 	SELECT bifang.roll('t'); SELECT bifang.offload('t'); SELECT bifang.commit('t');
 	PREPARE TRANSACTION 'three'});
 $node->safe_psql('postgres', both(7));
-$node->safe_psql('postgres', 'SELECT bifang.remove_garbage()');
+$node->safe_psql('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 crash($node);
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'the old state is complete while it is prepared');
 $node->safe_psql('postgres', "COMMIT PREPARED 'three'");

@@ -94,7 +94,7 @@ sub set_deletes
 	my $path = sql(q{SELECT metadata_location FROM bifang.tables WHERE foreign_table = 't'::regclass}) =~ s{^file://}{}r;
 	my $text = slurp_file($path);
 
-	$text =~ s/("write.metadata.delete-after-commit.enabled": ?)"\w+"/$1"$_[0]"/ or die $text;
+	$text =~ s/"(?:write.metadata.delete-after-commit.enabled|bifang.sweep-old-metadata)": ?"\w+"/"write.metadata.delete-after-commit.enabled":"$_[0]"/ or die $text;
 	unlink $path;
 	append_to_file($path, $text);
 	return;
@@ -141,7 +141,7 @@ is(scalar(@ledgers = glob "$dir/live/*"), 0, 'it is gone');
 sql(q{INSERT INTO o SELECT generate_series(1, 10); SELECT bifang.roll('o'), bifang.offload('o')});
 my ($ledger) = glob "$dir/live/*";
 append_to_file("$ledger/letter.txt", 'x');
-like((outcome($node, 'SELECT bifang.remove_garbage()'))[2], qr/NOTICE: .*is not removed/, 'what else is in a ledger is told');
+like((outcome($node, 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()'))[2], qr/NOTICE: .*is not removed/, 'what else is in a ledger is told');
 is(join(' ', map { basename($_) } sort glob "$ledger/*"), '_table letter.txt', 'and stays, with the mark');
 unlink "$ledger/letter.txt";
 

@@ -32,9 +32,9 @@ in('other', "INSERT INTO t SELECT 2, g FROM generate_series(1, 10) g; SELECT bif
 is(in('postgres', 'SELECT count(*), min(w), max(w) FROM t'), '1000|1|1', 'one database');
 is(in('other', 'SELECT count(*), min(w), max(w) FROM t'), '10|2|2', 'the other');
 my $oid = in('other', 'SELECT oid FROM pg_database WHERE datname = current_database()');
-in('postgres', 'SELECT bifang.remove_garbage()');
+in('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 isnt(files($oid), '', 'garbage of one is not collected by the other');
-in('other', 'SELECT bifang.remove_garbage()');
+in('other', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 is(in('postgres', 'SELECT count(*) FROM t'), '1000', 'nor the other way round');
 is(in($_, "SELECT count(*) FROM bifang.check('t')"), '0', "check in $_") for 'postgres', 'other';
 
@@ -53,7 +53,7 @@ is(in('copy', 'SELECT count(*), max(w) FROM t'), '31|4', 'after commits: the cop
 is(in('other', 'SELECT count(*), max(w) FROM t'), '32|5', 'and the first');
 in('postgres', 'DROP DATABASE copy');
 is(in('other', 'SELECT count(*), max(w) FROM t'), '32|5', 'the copy is gone');
-in('other', "SELECT bifang.roll('t'), bifang.offload('t'); SELECT bifang.remove_garbage()");
+in('other', "SELECT bifang.roll('t'), bifang.offload('t'); SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()");
 is(in('other', "SELECT count(*) FROM t"), '32', 'and the first goes on');
 
 # Dropped and made again: nothing of before is bound by itself, and adopting a table whose log is not in
@@ -70,7 +70,7 @@ is(in('other', 'SELECT count(*), min(w), max(w) FROM t'), '100|6|6', 'and has it
 like(fails($node, 'other', "SELECT bifang.register_table('lake', 'public', 'old', '$old')"), qr/rows in ledger \d+, which this database does not have/, 'a table whose log is lost is not adopted');
 in('other', "CREATE FOREIGN TABLE old (w int, i int) SERVER lake OPTIONS (location '$old')");
 like(fails($node, 'other', 'SELECT * FROM old'), qr/ERROR/, 'and reading it is an error');
-in('other', "INSERT INTO t SELECT 7, g FROM generate_series(1, 100) g; SELECT bifang.commit('t'), bifang.roll('t'), bifang.offload('t'); SELECT bifang.remove_garbage()");
+in('other', "INSERT INTO t SELECT 7, g FROM generate_series(1, 100) g; SELECT bifang.commit('t'), bifang.roll('t'), bifang.offload('t'); SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()");
 is(in('other', 'SELECT count(*) FROM t'), '200', 'the new table goes its way');
 is(in('other', "SELECT count(*) FROM bifang.check('t')"), '0', 'check of the new one');
 in('postgres', 'DROP DATABASE other');
@@ -90,7 +90,7 @@ $second->safe_psql('postgres', 'INSERT INTO t SELECT 9, g FROM generate_series(1
 in('postgres', 'INSERT INTO t SELECT 10, g FROM generate_series(1, 5) g');
 is($second->safe_psql('postgres', 'SELECT count(*), max(w) FROM t'), '1057|9', 'the copy goes on by itself');
 is(in('postgres', 'SELECT count(*), max(w) FROM t'), '1055|10', 'and so does the first');
-$_->safe_psql('postgres', "SELECT bifang.roll('t'), bifang.offload('t'), bifang.commit('t'); SELECT bifang.remove_garbage()") for $node, $second;
+$_->safe_psql('postgres', "SELECT bifang.roll('t'), bifang.offload('t'), bifang.commit('t'); SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()") for $node, $second;
 is($second->safe_psql('postgres', 'SELECT count(*), max(w) FROM t'), '1057|9', 'through the lake: the copy');
 is(in('postgres', 'SELECT count(*), max(w) FROM t'), '1055|10', 'and the first');
 is($_->safe_psql('postgres', "SELECT count(*) FROM bifang.check('t')"), '0', 'check') for $node, $second;

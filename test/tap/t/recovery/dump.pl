@@ -30,7 +30,7 @@ in('postgres', 'INSERT INTO t SELECT 5, g FROM generate_series(1, 700) g');
 is(in('copy', 'SELECT count(*) FROM t'), '3500', 'what the copy gets stays there');
 is(in('postgres', 'SELECT count(*) FROM t'), '3700', 'and what the first gets, here');
 in('copy', q{INSERT INTO f VALUES (1000); SELECT bifang.roll('f'), bifang.offload('f')});
-in('copy', 'SELECT bifang.remove_garbage()');
+in('copy', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 is(in('copy', 'SELECT count(*), sum(i) FROM f'), '101|6050', 'the copy offloads the ledger that both have');
 is(join('', (outcome($node, 'SELECT count(*), sum(i) FROM f'))[ 1, 2 ]), '100|5050', 'and leaves its files to the first');
 for my $db ('copy', 'postgres')

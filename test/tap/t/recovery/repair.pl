@@ -80,7 +80,7 @@ for my $pair ([ 't', 'twin' ], [ 'p', 'ptwin' ])
 	is(counts($copy, $table, $twin), '0|0', "$table goes on");
 	is($copy->safe_psql('postgres', "SELECT count(*) FROM bifang.ledger l WHERE state IN ('o', 'c') AND l.table_name = '$table'"),
 		'0', 'and its ledgers are offloaded');
-	$copy->safe_psql('postgres', 'SELECT bifang.remove_garbage()');
+	$copy->safe_psql('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 	is(counts($copy, $table, $twin), '0|0', "all of $table is there afterwards");
 	is($copy->safe_psql('postgres', "SELECT * FROM bifang.check('$table')"), '', 'check');
 	is($copy->safe_psql('postgres', "SELECT sum(rows) = (SELECT count(*) FROM $table) FROM bifang.manifest('$table')"), 't',
@@ -159,7 +159,7 @@ is(sql(q{
 	't', 'in parallel too');
 is(sql("SELECT sum(rows) = (SELECT count(*) FROM d) FROM bifang.manifest('d')"), 't', 'the manifest');
 sql(q{DROP TABLE dtwin; CREATE TABLE dtwin AS SELECT i, l, e FROM d; SELECT bifang.commit('d'), bifang.roll('d'), bifang.offload('d');
-	SELECT bifang.remove_garbage()});
+	SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()});
 is(counts($node, 'd', 'dtwin'), '0|0', 'commit and offload keep it');
 is(sql("SELECT * FROM bifang.check('d')"), '', 'check again');
 is(sql("SELECT state FROM bifang.ledger WHERE ledger_id = $ledgers[2]"), 'c', 'what has a hole is not offloaded');

@@ -17,12 +17,13 @@ my %quick = (
 	'bifang.worker_commit_age' => '2s',
 	'bifang.worker_roll_age' => '3s',
 	'bifang.worker_optimize_age' => '2s',
-	'bifang.worker_garbage_interval' => '2s');
+	'bifang.worker_garbage_interval' => '2s',
+	'bifang.garbage_grace' => '2s');
 my $node = new_lake('worker', %quick);
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 my $workers = q{SELECT string_agg(backend_type || coalesce(' ' || datname, ''), ', ' ORDER BY backend_type) FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'};
 my $in_lake = q{SELECT bool_and(l.state = 'offloaded') AND NOT EXISTS (SELECT FROM bifang.manifest('t') WHERE form = 'live')
-	AND NOT EXISTS (SELECT FROM bifang.files('t') WHERE format <> 'parquet') AND NOT EXISTS (SELECT FROM bifang.garbage) FROM bifang.ledgers l};
+	AND NOT EXISTS (SELECT FROM bifang.files('t') WHERE format <> 'parquet') AND NOT EXISTS (SELECT FROM bifang.garbage WHERE is_dir) FROM bifang.ledgers l};
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub both { return "INSERT INTO t SELECT $_[0], g FROM generate_series(1, $_[1]) g; INSERT INTO twin SELECT $_[0], g FROM generate_series(1, $_[1]) g;"; }

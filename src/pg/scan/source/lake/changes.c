@@ -20,6 +20,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/tables/archive.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -31,6 +32,7 @@ typedef struct Search
 	BifangLakeWork *lake;
 	Oid relid;
 	BfChangeFeed *feed;
+	bool has_archive; /* the table has archived snapshots */
 } Search;
 
 BIFANG_NORETURN static void
@@ -142,14 +144,53 @@ rows_of(const Search *s, const List *changes, char kind)
 	return rows;
 }
 
+/* Parses an archived snapshot, unless it is NULL. */
+static const BfIceSnapshot *
+parse_archived(BfArena *a, const BfIceArchived *archived)
+{
+	return archived == NULL
+			   ? NULL
+			   : BIFANG_RESULT(const BfIceSnapshot *, bf_ice_archived_snapshot, a, archived);
+}
+
+/* A snapshot of the metadata or the archive; NULL if it is gone. */
+static const BfIceSnapshot *
+find_snapshot(const Search *s, BfArena *a, int64 id)
+{
+	const BfIceSnapshot *found = bf_ice_snapshot(s->feed->table->metadata, id);
+
+	return found != NULL
+			   ? found
+			   : parse_archived(a, bifang_archive_by_id(s->lake->point.table_id, id, s->w->snap));
+}
+
+/* The snapshot that thinning has archived for a change's file (rule 4 of
+ * iceberg/commit/commit_thin.h). */
+static const BfIceSnapshot *
+archived_for(const Search *s, BfArena *a, const BfFeedChange *c)
+{
+	const BfIceSnapshot *publisher;
+
+	if (c->sequence_number == 0 || !s->has_archive)
+		return NULL;
+	publisher = find_snapshot(s, a, c->snapshot_id);
+	if (publisher != NULL)
+		return bf_ice_removes_files(publisher) ? find_snapshot(s, a, publisher->parent_id)
+											   : publisher;
+	return c->is_whole ? NULL
+					   : parse_archived(a, bifang_archive_from(s->lake->point.table_id,
+															   c->sequence_number, s->w->snap));
+}
+
 static void
 add_file_rows(Search *s, const BifangTouched *t, BfScanPart rows, bool is_whole)
 {
-	const BfFeedChange c = bf_feed_change_of(
-		t->truncated != NULL ? t->truncated : llast(t->changes), t->truncated != NULL);
+	BfFeedChange c = bf_feed_change_of(t->truncated != NULL ? t->truncated : llast(t->changes),
+									   t->truncated != NULL);
 	const BfIceDataFile *file;
 	BfError err = {0};
 
+	c.archived = archived_for(s, s->feed->arena, &c);
 	check(s, bf_change_feed_file(s->feed, &c, &file, &err), &err);
 	rows.before = is_whole ? file : NULL;
 	check(s, bf_change_feed_add_file(s->feed, file, rows, &err), &err);
@@ -223,6 +264,7 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 							 .seed = (uint64) MyStartTimestamp,
 							 .has_deletes = has_change_column(relid)};
 	lake->changes = s.feed;
+	s.has_archive = bifang_archive_from(lake->point.table_id, 0, w->snap) != NULL;
 	check(&s, bf_change_feed_begin(s.feed, &err), &err);
 	if (bifang_position_is_undone(since, &lake->point, w->snap))
 		refuse(&s, "It counts rows or deletes that were rolled back, lost in a failover, or are "

@@ -99,7 +99,6 @@ static void
 join_lake(BifangWorklist *w, const BifangOptions *o)
 {
 	BifangLakeWork *lake;
-	BifangLakeTable row;
 
 	if (is_served(o))
 	{
@@ -115,9 +114,7 @@ join_lake(BifangWorklist *w, const BifangOptions *o)
 	if (snapshot_of(&lake->point) != w->pins->snapshot_id)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("processes of a parallel scan see different snapshots")));
-	if (bifang_options_own(o) ? bifang_catalog_lookup(o, w->snap, &row)
-							  : bifang_catalog_table_at(w->pins->metadata_path, w->snap, &row))
-		lake->point.table_id = row.id;
+	lake->point.table_id = bifang_point_table_id(o, w->pins->metadata_path, w->snap);
 	open_changes(w, o);
 }
 

@@ -43,7 +43,7 @@ bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 	if (wanted.kind != BF_ICE_AT_TIME || !is_unreported(o->relid, wanted.time_ms))
 		return;
 	made = time_text(bf_ice_point_ms(&p->at, wanted.time_ms));
-	if (p->at.main != NULL && bf_ice_was_thinned(p->table->metadata, p->at.main, wanted.time_ms))
+	if (p->is_thinned)
 		ereport(WARNING,
 				(errcode(ERRCODE_WARNING),
 				 errmsg("\"%s\" is read as of its snapshot of %s, because later ones were thinned",
