@@ -151,8 +151,8 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
-static void
-forget_all_but_deletes(int64 table_id)
+void
+bifang_forget_table(int64 table_id)
 {
 	bifang_key_forget(table_id);
 	(void) bifang_bad_records_delete(
@@ -160,18 +160,11 @@ forget_all_but_deletes(int64 table_id)
 	(void) bifang_warnings_delete(table_id, DT_NOEND);
 }
 
-void
-bifang_forget_table(int64 table_id)
-{
-	bifang_deleted_drop(table_id);
-	forget_all_but_deletes(table_id);
-}
-
 /* A rename keeps the rest. */
 static void
 remove_for_good(const BifangLakeTable *row)
 {
-	forget_all_but_deletes(row->id);
+	bifang_forget_table(row->id);
 	bifang_remove_from_catalog(row);
 }
 
