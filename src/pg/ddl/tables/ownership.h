@@ -25,7 +25,7 @@ extern void bifang_check_new_owner(Oid relid);
 
 /* Deletes the table's row and alias. The caller holds BIFANG_TABLE_DROP. */
 extern void bifang_remove_from_catalog(const BifangLakeTable *row);
-/* Deletes the table's pending deletes, key, bad records and warnings. */
+/* Deletes the table's key, bad records and warnings. */
 extern void bifang_forget_table(int64 table_id);
 /* Call it just before a foreign table of this wrapper is dropped. The lake table of a managed table
  * is dropped with it; of any other a NOTICE says that it stays. */
