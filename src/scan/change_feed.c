@@ -80,7 +80,7 @@ bf_change_feed_add_file(BfChangeFeed *f, const BfIceDataFile *file, BfScanPart r
 static const char *
 name_of(const BfChangeFeed *f, const BfIceDataFile *file)
 {
-	const char *dir = f->table->location.found;
+	const char *dir = bf_location_root(&f->table->location);
 	const size_t n = strlen(dir);
 
 	return strncmp(file->path, dir, n) == 0 && file->path[n] == '/' ? file->path + n + 1

@@ -88,6 +88,8 @@ bf_ice_data_dir(BfArena *a, const BfIceTable *t, const char **dir, const char **
 	BF_TRY(bf_ice_table_dir(t->metadata, &t->location, &usual, err));
 	BF_TRY_PTR(a, usual, bf_arena_printf(a, "%s/data", usual), err);
 	*dir = usual;
+	if (t->location.original != NULL)
+		return BF_OK;
 	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
 		if (bf_ice_property(t->metadata, keys[i]) != NULL)
 		{
@@ -105,7 +107,7 @@ check_metadata_dir(BfArena *a, const BfIceTable *t, BfError *err)
 	const char *dir, *file;
 
 	if (bf_ice_property(t->metadata, BF_ICE_METADATA_PATH) == NULL ||
-		bf_ice_is_local_copy(t->metadata))
+		bf_ice_is_local_copy(t->metadata) || t->location.original != NULL)
 		return BF_OK;
 	BF_TRY(local_dir(a, t, BF_ICE_METADATA_PATH, &dir, err));
 	BF_TRY(bf_location_canonical(a, dir, &dir, err));

@@ -258,6 +258,30 @@ parent(BfArena *a, const char *path, const char **out, BfError *err)
 	return BF_OK;
 }
 
+size_t
+bf_location_original_length(const char *dir)
+{
+	static const char copies[] = "/" BF_COPIES_DIR "/";
+	const size_t end = strlen(copies) + BF_COPY_ID_LENGTH;
+	const size_t n = strlen(dir);
+
+	return n > end && strncmp(dir + n - end, copies, strlen(copies)) == 0 &&
+				   strspn(dir + n - BF_COPY_ID_LENGTH, "0123456789abcdef") == BF_COPY_ID_LENGTH
+			   ? n - end
+			   : 0;
+}
+
+/* Sets the root of a copy. A table that was created in a directory of that form is none. */
+static BfStatus
+find_original(BfArena *a, BfLocation *l, BfError *err)
+{
+	const size_t n = bf_location_original_length(l->found);
+
+	if (n > 0 && bf_location_original_length(l->written) == 0)
+		BF_TRY_PTR(a, l->original, bf_arena_strndup(a, l->found, n), err);
+	return BF_OK;
+}
+
 BfStatus
 bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfLocation *out,
 				BfError *err)
@@ -285,14 +309,16 @@ bf_location_new(BfArena *a, const char *recorded, const char *metadata_path, BfL
 			strcmp(is.authority, was.authority) == 0)
 			return BF_OK;
 		BF_TRY(parent(a, dir, &dir, err));
-		return trim(a, dir, &out->found, err);
+		BF_TRY(trim(a, dir, &out->found, err));
+		return find_original(a, out, err);
 	}
 	if (strcmp(name, METADATA_DIR) != 0 && was.scheme[0] == '\0' && was.path[0] == '/')
 	{
 		out->found = was.path;
 		return BF_OK;
 	}
-	return parent(a, dir, &out->found, err);
+	BF_TRY(parent(a, dir, &out->found, err));
+	return find_original(a, out, err);
 }
 
 BfStatus
@@ -344,7 +370,7 @@ plain_below(const BfLocation *l, const char *path)
 static const char *
 relative_below(const BfLocation *l, const char *path)
 {
-	const char *base = strrchr(l->found, '/') + 1;
+	const char *base = strrchr(bf_location_root(l), '/') + 1;
 	const char *below = NULL;
 	size_t n = strlen(base);
 
@@ -407,7 +433,7 @@ look_up(BfArena *a, const BfLocation *l, const char *recorded_path, Parts *path,
 	const char *below_pair;
 	Parts own;
 
-	*dir = l->found;
+	*dir = bf_location_root(l);
 	*below = plain_below(l, recorded_path);
 	if (*below != NULL && l->map == NULL)
 		return BF_OK;
@@ -535,7 +561,7 @@ bf_location_is_shared(const BfLocation *l, const char *local_path)
 bool
 bf_location_inside(const BfLocation *l, const char *local_path)
 {
-	bool inside = path_below(l->found, local_path) != NULL;
+	bool inside = path_below(bf_location_root(l), local_path) != NULL;
 
 	inside |= bf_location_is_shared(l, local_path);
 	inside |= l->view != NULL && path_below(l->view, local_path) != NULL;
@@ -555,7 +581,7 @@ bf_location_record(BfArena *a, const BfLocation *l, const char *local_path, cons
 	BF_NEVER(err, path.path[0] != '/');
 	if (path.scheme[0] != '\0')
 		path.path = local_path;
-	below = path_below(l->found, path.path);
+	below = path_below(bf_location_root(l), path.path);
 	if (below == NULL && path.scheme[0] != '\0' && l->shared_scheme != NULL &&
 		bf_location_is_shared(l, local_path))
 		BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s", l->shared_scheme, strchr(local_path, ':')),

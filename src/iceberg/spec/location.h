@@ -36,6 +36,10 @@
  * table in a store may name no local file at all. The exception is a directory for which the
  * table's catalog vends credentials.
  *
+ * A copy of a database does not own its tables' directories. It writes a table's new files below
+ * <table>/_copies/<id>, where a metadata file tells by its own path that it is a copy's. The table
+ * is then found in that directory, while its recorded paths still count from <table>, the root.
+ *
  * The canonical form is only for comparing. In an object store, a//b and a/b are two keys, so a
  * file is reached by its name: the key as it was written, under the scheme as store/schemes.c
  * spells it. Pending deletes are stored by what bf_location_resolve returns, so no release may
@@ -73,7 +77,21 @@ typedef struct BfLocation
 	const char *shared_scheme;	   /* what a commit begins with; NULL = the path's own */
 	const char *view; /* of a local copy that a query has merged: where its rebased manifests are */
 	BfStore *store;	  /* borrowed: through which its files are reached; NULL = local files only */
+	const char *original; /* the root, if `found` is a copy's own directory; else NULL */
 } BfLocation;
+
+#define BF_COPIES_DIR "_copies"
+#define BF_COPY_ID_LENGTH 16
+
+/* The directory that stands for the recorded location. */
+static inline const char *
+bf_location_root(const BfLocation *l)
+{
+	return l->original != NULL ? l->original : l->found;
+}
+
+/* The length of the root in the path of a copy's own directory, or 0 for any other directory. */
+extern size_t bf_location_original_length(const char *dir);
 
 /* BF_ERR_VALUE telling what is wrong with the text. */
 extern BfStatus bf_location_map_parse(BfArena *a, const char *text, BfLocationMap **out,

@@ -53,10 +53,10 @@ source_named(const char *file)
 BifangSource
 bifang_source_of_file(const BfIceTable *t, const char *path)
 {
-	size_t n = strlen(t->location.found);
+	const char *root = bf_location_root(&t->location);
+	size_t n = strlen(root);
 
-	return source_named(strncmp(path, t->location.found, n) == 0 && path[n] == '/' ? path + n + 1
-																				   : path);
+	return source_named(strncmp(path, root, n) == 0 && path[n] == '/' ? path + n + 1 : path);
 }
 
 /* ---- rows ---- */

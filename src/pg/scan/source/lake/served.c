@@ -87,7 +87,8 @@ take_manifest(BifangWorklist *w, const BifangOptions *o, const BifangRemote *ans
 	pins->ledgers = palloc((Size) n * sizeof *pins->ledgers);
 	pins->n_ledgers = 0;
 	m = (BfServedManifest){s->arena, bifang_to_utf8(s->params.server),
-						   lake->point.table->location.found, lake->point.current, pins};
+						   bf_location_root(&lake->point.table->location), lake->point.current,
+						   pins};
 	for (int i = 1; i < n; i++)
 	{
 		BifangSource source;

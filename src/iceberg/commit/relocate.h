@@ -1,0 +1,15 @@
+/*
+ * iceberg/commit/relocate.h: moves a table's metadata to a copy's own directory, or back.
+ */
+#ifndef BF_ICEBERG_COMMIT_RELOCATE_H
+#define BF_ICEBERG_COMMIT_RELOCATE_H
+
+#include "iceberg/table/table.h"
+
+/* Writes the next metadata file below `dir`, which is the table's root or one of its copies'
+ * directories (spec/location.h). The private files that are named by a number go along. Every other
+ * file is named by its path, and stays. */
+extern BfStatus bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir,
+								const char **metadata_path, BfError *err) BF_MUST_CHECK;
+
+#endif
