@@ -58,6 +58,44 @@ GRANT SELECT ON bifang.recovery_window TO PUBLIC;
 
 -- The lease ---------------------------------------------------------------------------------------
 
+CREATE TABLE bifang.lease (
+	origin text NOT NULL,
+	warehouse bytea NOT NULL,
+	name text NOT NULL,
+	holder text NOT NULL,
+	node text NOT NULL,
+	timeline bigint NOT NULL,
+	state "char" NOT NULL,
+	term bigint NOT NULL,
+	first_beat bigint NOT NULL,
+	last_beat bigint NOT NULL,
+	silent_looks integer NOT NULL,
+	since timestamptz NOT NULL,
+	error text,
+	number bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.lease IS 'What this server knows of the lease of each warehouse.';
+REVOKE ALL ON bifang.lease FROM PUBLIC;
+
+CREATE FUNCTION bifang.lease_rows(OUT warehouse text, OUT state text, OUT since timestamptz, OUT term bigint, OUT error text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_show_leases';
+COMMENT ON FUNCTION bifang.lease_rows() IS 'Returns the rows of the view bifang.leases.';
+REVOKE ALL ON FUNCTION bifang.lease_rows() FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION bifang.lease_rows() TO pg_read_all_stats;
+
+CREATE VIEW bifang.leases WITH (security_barrier) AS SELECT * FROM bifang.lease_rows();
+COMMENT ON VIEW bifang.leases IS 'Whether this server owns its warehouses.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. A copy has a second row for the files that it writes itself.';
+COMMENT ON COLUMN bifang.leases.state IS 'One of held, waiting (after a promotion), copy, lost and standby.';
+COMMENT ON COLUMN bifang.leases.since IS 'When the state began.';
+COMMENT ON COLUMN bifang.leases.term IS 'How often the lease has been taken over.';
+COMMENT ON COLUMN bifang.leases.error IS 'Why the lease cannot be read or renewed. Only superusers see the text.';
+REVOKE ALL ON bifang.leases FROM PUBLIC;
+GRANT SELECT ON bifang.leases TO pg_read_all_stats;
+
+COMMENT ON FUNCTION bifang.adopt(boolean) IS
+	'Makes this database the owner of its tables after a restore or pg_upgrade, and returns the number of their directories. It refuses an owner that is still running, unless forced.';
+
 -- Failovers of mirrors and outside catalogs -------------------------------------------------------
 
 ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name text;

@@ -119,6 +119,41 @@ INSERT INTO bifang.identity
 	SELECT pg_catalog.replace(pg_catalog.gen_random_uuid()::text, '-', ''), system_identifier::text
 	FROM pg_catalog.pg_control_system();
 
+CREATE TABLE bifang.lease (
+	origin text NOT NULL,
+	warehouse bytea NOT NULL,
+	name text NOT NULL,
+	holder text NOT NULL,
+	node text NOT NULL,
+	timeline bigint NOT NULL,
+	state "char" NOT NULL,
+	term bigint NOT NULL,
+	first_beat bigint NOT NULL,
+	last_beat bigint NOT NULL,
+	silent_looks integer NOT NULL,
+	since timestamptz NOT NULL,
+	error text,
+	number bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.lease IS 'What this server knows of the lease of each warehouse.';
+REVOKE ALL ON bifang.lease FROM PUBLIC;
+
+CREATE FUNCTION bifang.lease_rows(OUT warehouse text, OUT state text, OUT since timestamptz, OUT term bigint, OUT error text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_show_leases';
+COMMENT ON FUNCTION bifang.lease_rows() IS 'Returns the rows of the view bifang.leases.';
+REVOKE ALL ON FUNCTION bifang.lease_rows() FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION bifang.lease_rows() TO pg_read_all_stats;
+
+CREATE VIEW bifang.leases WITH (security_barrier) AS SELECT * FROM bifang.lease_rows();
+COMMENT ON VIEW bifang.leases IS 'Whether this server owns its warehouses.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. A copy has a second row for the files that it writes itself.';
+COMMENT ON COLUMN bifang.leases.state IS 'One of held, waiting (after a promotion), copy, lost and standby.';
+COMMENT ON COLUMN bifang.leases.since IS 'When the state began.';
+COMMENT ON COLUMN bifang.leases.term IS 'How often the lease has been taken over.';
+COMMENT ON COLUMN bifang.leases.error IS 'Why the lease cannot be read or renewed. Only superusers see the text.';
+REVOKE ALL ON bifang.leases FROM PUBLIC;
+GRANT SELECT ON bifang.leases TO pg_read_all_stats;
+
 CREATE TABLE bifang.catalog (
 	catalog_name varchar(255) PRIMARY KEY,
 	server oid NOT NULL,
@@ -1337,7 +1372,7 @@ REVOKE ALL ON FUNCTION bifang.repair(regclass) FROM PUBLIC;
 CREATE FUNCTION bifang.adopt(force boolean DEFAULT false) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_adopt';
 COMMENT ON FUNCTION bifang.adopt(boolean) IS
-	'Makes this database the owner of the directories that its catalog references, after a restore, a promotion or pg_upgrade. Returns their number.';
+	'Makes this database the owner of its tables after a restore or pg_upgrade, and returns the number of their directories. It refuses an owner that is still running, unless forced.';
 REVOKE ALL ON FUNCTION bifang.adopt(boolean) FROM PUBLIC;
 
 CREATE FUNCTION bifang.recover(server name, force boolean DEFAULT false, metadata text DEFAULT '', OUT namespace text, OUT table_name text,

@@ -50,7 +50,7 @@ if [ "$for" = linters ]; then
 	packages="$packages git libroaring-dev clang-tidy shellcheck libperl-critic-perl python3-venv"
 fi
 if [ "$for" = test ]; then
-	packages="$packages git bsdextrautils libipc-run-perl libroaring-dev"
+	packages="$packages git spin bsdextrautils libipc-run-perl libroaring-dev"
 	# The layout is checked with the release that Debian 12 has, where there is one.
 	if apt-cache show clang-format-14 >/dev/null 2>&1; then packages="$packages clang-format-14"; fi
 	# The manual's example with pg_partman is run.

@@ -133,6 +133,7 @@ typedef struct BfMaintenanceSettings
 	int worker_naptime_s;
 	int max_workers;
 	int worker_launch_interval_s;
+	int lease_timeout_s;
 	int worker_ingest_age_s;
 	int worker_settle_age_s;
 	int worker_roll_age_s;

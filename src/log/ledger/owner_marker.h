@@ -5,7 +5,7 @@
  *
  *   <uuid of the table>
  *   <system identifier>/<oid of the database>
- *   <the data directory's own identity>
+ *   <name of a lease>           see pg/table/owner/README.md
  *   catalog <id>                what the database's catalog calls itself (pg/catalog/identity.h)
  *   namespace <name>            of the table at that time, UTF-8; % and ends of lines as %25, %0A
  *   name <name>

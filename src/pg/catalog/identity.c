@@ -3,6 +3,7 @@
  */
 #include "pg/catalog/identity.h"
 
+#include "access/htup_details.h"
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
@@ -132,4 +133,16 @@ bifang_catalog_set_adopted(void)
 	bifang_cursor_update(&c, &row, &row.system, NULL);
 	bifang_cursor_close(&c);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
+}
+
+uint64
+bifang_catalog_adoption_version(void)
+{
+	BifangCursor c;
+	uint64 version;
+
+	bifang_cursor_open(&c, &fields, &(BifangLookup){0});
+	version = bifang_cursor_next(&c, NULL) ? HeapTupleHeaderGetRawXmin(c.tuple->t_data) : 0;
+	bifang_cursor_close(&c);
+	return version;
 }

@@ -29,5 +29,7 @@ extern const char *bifang_catalog_adoption_hint(void);
 extern char *bifang_catalog_former_origin(void);
 /* From now on (with the transaction's commit) the catalog belongs to this cluster. */
 extern void bifang_catalog_set_adopted(void);
+/* A number that changes with each such call, after which the worker retries its failed jobs. */
+extern uint64 bifang_catalog_adoption_version(void);
 
 #endif

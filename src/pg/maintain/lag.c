@@ -75,18 +75,6 @@ bifang_lag_text(const BfBacklogPart *p, BfLagOver over)
 	return pstrdup("it is not");
 }
 
-bool
-bifang_maintenance_runs(void)
-{
-	HeapTuple tuple = SearchSysCache1(DATABASEOID, ObjectIdGetDatum(MyDatabaseId));
-	const FormData_pg_database *form = (Form_pg_database) GETSTRUCT(tuple);
-	const bool is_minded = form->datallowconn && !form->datistemplate;
-
-	ReleaseSysCache(tuple);
-	return is_minded && (bifang_has_worker(InvalidOid, BIFANG_ROLE_WORKER) ||
-						 bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER));
-}
-
 int
 bifang_free_worker_slots(void)
 {

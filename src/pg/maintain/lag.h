@@ -24,8 +24,6 @@ extern const BifangWriteRules bifang_mirror_writes;
  * after it. */
 extern void bifang_lag_tell_of_no_worker(const BifangOptions *o);
 
-/* Does a launcher run the jobs of this database? */
-extern bool bifang_maintenance_runs(void);
 /* How many more background workers max_worker_processes allows. */
 extern int bifang_free_worker_slots(void);
 

@@ -293,7 +293,7 @@ begin_work(Oid relid, const char *function, bool needs_commit)
 	bifang_options_check_write(&t.options);
 	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
 	bifang_table_check_write(&t.options, t.ice, bifang_relation_owner(relid), "write to");
-	if (bifang_table_claim(t.ice, &t.row))
+	if (bifang_table_claim_or_move(&t))
 		bifang_logical_files_follow(&t);
 	else if (needs_commit)
 	{

@@ -202,7 +202,7 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 	bifang_catalog_check_uuid(row, l.t.ice->metadata->uuid);
 	l.t.uuid = l.t.ice->metadata->uuid;
-	if (!bifang_table_claim(l.t.ice, row))
+	if (!bifang_table_claim_or_move(&l.t))
 	{
 		ereport(WARNING,
 				(errmsg("pending deletes of lake table %s.%s are discarded", row->ns, row->name),

@@ -71,14 +71,20 @@ bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err)
 	return host->mkdirs(host, psprintf("%s/data", table_dir), err);
 }
 
+/* An engine gets no keys with which it could change the original of a copy. */
+static bool
+may_write(const BifangRestTable *t)
+{
+	return t->right >= BIFANG_REST_WRITE && t->table.ice->location.original == NULL;
+}
+
 void
 bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 {
 	const BfIceTable *ice = t->table.ice;
 	const int64 now_ms = bifang_host()->now_us(bifang_host()) / 1000;
 	const char *known = bf_ice_json_text(r->parameters, "ifNoneMatch");
-	const char *config =
-		requested_credentials(r, ice->location.found, t->right >= BIFANG_REST_WRITE);
+	const char *config = requested_credentials(r, bf_location_root(&ice->location), may_write(t));
 	BfError err = {0};
 	BfIceView view;
 	BfView text;
@@ -97,7 +103,7 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 		return;
 	}
 	BIFANG_CALL(bf_ice_serve_file_text, r->arena, ice, view, &text);
-	put_result(r, t->table.row.metadata_location, text, ice->location.found, config);
+	put_result(r, t->table.row.metadata_location, text, bf_location_root(&ice->location), config);
 }
 
 /* Operations ----------------------------------------------------------------------------------- */
@@ -130,9 +136,9 @@ void
 bifang_rest_load_credentials(BifangRest *r)
 {
 	const BifangRestTable *t = bifang_rest_open(r, bifang_rest_path_table(r));
-	const char *table_dir = t->table.ice->location.found;
+	const char *table_dir = bf_location_root(&t->table.ice->location);
 	const BfIceAnswer loaded = {NULL, bifang_rest_location(table_dir),
-								bifang_rest_vend(r, table_dir, t->right >= BIFANG_REST_WRITE)};
+								bifang_rest_vend(r, table_dir, may_write(t))};
 	const char *text;
 
 	BIFANG_CALL(bf_ice_serve_loaded_credentials, r->arena, &loaded, &text);

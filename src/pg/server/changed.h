@@ -13,6 +13,8 @@
 /* The counter for the list of tables: which ones the database has, their options, and what they
  * have to tell an outside catalog. */
 #define BIFANG_CHANGED_LIST 0
+/* The counter by which a database asks for a look at its leases. */
+#define BIFANG_CHANGED_LEASES (-1)
 
 /* Notes whether the transaction has written anything, so it follows all writes before a commit. */
 extern void bifang_changed_before_commit(void);

@@ -76,6 +76,7 @@ extern BfSettings bifang_settings;
 #define bifang_worker_naptime_s (bifang_settings.maintenance.worker_naptime_s)
 #define bifang_max_workers (bifang_settings.maintenance.max_workers)
 #define bifang_worker_launch_interval_s (bifang_settings.maintenance.worker_launch_interval_s)
+#define bifang_lease_timeout_s (bifang_settings.maintenance.lease_timeout_s)
 #define bifang_worker_ingest_age_s (bifang_settings.maintenance.worker_ingest_age_s)
 #define bifang_worker_settle_age_s (bifang_settings.maintenance.worker_settle_age_s)
 #define bifang_worker_roll_age_s (bifang_settings.maintenance.worker_roll_age_s)

@@ -24,6 +24,7 @@
 #include "pg/server/remove.h"
 #include "pg/server/storage/listing.h"
 #include "pg/server/version.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 
 bool
@@ -95,7 +96,7 @@ open_row(MemoryContext cxt, BifangTable *out)
 						errhint("Let another engine upgrade it to format version 2.")));
 	bifang_catalog_check_uuid(&out->row, out->uuid);
 	bifang_catalog_check_kind(&out->options, &out->row, out->ice->metadata);
-	bifang_file_mode_set(out->ice->location.found, out->options.file_mode);
+	bifang_file_mode_set(bf_location_root(&out->ice->location), out->options.file_mode);
 	if (out->ice->location.shared != NULL)
 		bifang_file_mode_set(out->ice->location.shared, out->options.file_mode);
 }
@@ -173,8 +174,8 @@ refuse_old_schema(const BifangTable *t)
 		bifang_rows_refuse();
 }
 
-static bool
-lies_around(const BfIceTable *t, const char *metadata_path)
+bool
+bifang_table_lies_around(const BfIceTable *t, const char *metadata_path)
 {
 	return bifang_same_file(bifang_table_directory(metadata_path), t->location.found);
 }
@@ -185,7 +186,7 @@ refuse_same_table(void *arg, const BifangLakeTable *other)
 	const BifangTable *t = arg;
 
 	if (other->uuid != NULL && other->id != t->row.id && strcmp(other->uuid, t->uuid) == 0 &&
-		lies_around(t->ice, other->metadata_location))
+		bifang_table_lies_around(t->ice, other->metadata_location))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("lake table %s.%s is a second name for another table of this database",
@@ -279,8 +280,24 @@ bifang_table_offload_dir(const BfIceTable *t)
 bool
 bifang_table_may_remove(const BfIceTable *t, const char *metadata_path)
 {
-	return lies_around(t, metadata_path) && bifang_owner_of(t->location.store, t->location.found,
-															t->metadata->uuid) == BIFANG_OWNER_OURS;
+	return bifang_table_lies_around(t, metadata_path) &&
+		   bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid) ==
+			   BIFANG_OWNER_OURS;
+}
+
+/* A copy of the cluster takes an embedded directory along, but not the outside catalog's table. */
+BifangOwner
+bifang_table_owner(const BfIceTable *t)
+{
+	const char *dir = t->location.found;
+	const BifangOwner owner = bifang_owner_of(t->location.store, dir, t->metadata->uuid);
+	BifangMark m;
+
+	if (owner == BIFANG_OWNER_OURS && bf_ice_is_local_copy(t->metadata) && !bf_is_uri(dir) &&
+		bifang_mark_read(NULL, dir, &m) == BIFANG_MARK_READ &&
+		!bifang_lease_is_held(m.identity, dir))
+		return BIFANG_OWNER_COPY;
+	return owner;
 }
 
 bool
@@ -290,7 +307,7 @@ bifang_table_is_copied_outside(const BfIceTable *t)
 
 	if (!bf_ice_is_local_copy(t->metadata))
 		return false;
-	owner = bifang_owner_of_shared(t->location.store, t->location.found, t->metadata->uuid);
+	owner = bifang_table_owner(t);
 	return owner != BIFANG_OWNER_OURS && owner != BIFANG_OWNER_NONE;
 }
 
@@ -304,25 +321,6 @@ bifang_table_refuse_copied_outside(const BfIceTable *t, const BifangLakeTable *r
 							   row->ns, row->name),
 						errhint("If the original is gone for good, or this cluster was moved, call "
 								"bifang.adopt().")));
-}
-
-/* The worker is refused at once, so that it raises an alert and writes no file in vain. */
-bool
-bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
-{
-	BifangOwner owner = bifang_owner_of(t->location.store, t->location.found, t->metadata->uuid);
-	BifangMark ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);
-
-	bifang_table_refuse_copied_outside(t, row);
-	if (!lies_around(t, row->metadata_location) ||
-		(owner == BIFANG_OWNER_NONE && !bifang_table_is_own(t)))
-		return true;
-	if (MyBackendType == B_BG_WORKER)
-		bifang_refuse_guest(row);
-	if (owner == BIFANG_OWNER_OTHER && !bf_is_uri(t->location.found))
-		return !bifang_is_guest(row);
-	bifang_owner_claim(t->location.store, t->location.found, &ours);
-	return true;
 }
 
 void

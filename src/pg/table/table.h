@@ -49,9 +49,8 @@ extern void bifang_table_mark_offload_root(const BfIceTable *t, const BifangMark
 /* May files in the table's directory go? It lies around its metadata, not merely where that says,
  * and was marked as ours. */
 extern bool bifang_table_may_remove(const BfIceTable *t, const char *metadata_path);
-/* Before it is written to: raises when it is the table of another copy of this cluster. Returns
- * false if this database is a guest there (owner/witness.h), and so cannot commit. */
-extern bool bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row);
+extern bool bifang_table_lies_around(const BfIceTable *t, const char *metadata_path);
+extern BifangOwner bifang_table_owner(const BfIceTable *t);
 /* Is it the local copy of an outside catalog's table, and this database a copy of the one that has
  * it? Nothing may reach the catalog from such a copy. */
 extern bool bifang_table_is_copied_outside(const BfIceTable *t);
@@ -79,6 +78,22 @@ extern void bifang_table_check_owner(Oid relid);
 extern void bifang_table_log_job(const BifangTable *t, BifangJob *job);
 /* What a writer of the table needs to know; strings are borrowed from t. */
 extern BifangTarget bifang_table_target(const BifangTable *t);
+
+/* ---- where this server writes (claim.c) ---- */
+
+/* Before the table is written in place: raises when it is the table of another copy of this
+ * cluster. Returns false if this database is a guest there (owner/witness.h), and so cannot commit.
+ * After a promotion it waits for the lease. */
+extern bool bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row);
+/* The same, but a copy or a guest moves to a directory of its own, and `t` is opened there. The
+ * table is locked for maintenance. */
+extern bool bifang_table_claim_or_move(BifangTable *t);
+/* Moves it back, if this server owns the original directory by now. */
+extern void bifang_table_leave_own_directory(BifangTable *t);
+/* Begins the lease of the table's warehouse, if a worker is there to renew it. */
+extern void bifang_table_begin_lease(const BifangLakeTable *row);
+/* The text of an alert if another server owns the table's files, or NULL. */
+extern const char *bifang_table_ownership_problem(const BifangLakeTable *row);
 
 /* ---- what branch main lacks (unpublished.c) ---- */
 

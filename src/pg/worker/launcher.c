@@ -102,6 +102,7 @@ end_nap(Launcher *l, int64 now)
 	watch_databases(l, now);
 	pgstat_clear_snapshot();
 	room = bf_pool_count(&bifang_roster.pool, NULL) + bifang_free_worker_slots();
+	room -= bifang_leases_need_slot();
 	bifang_roster.pool.size = Max(1, Min(bifang_max_workers, room));
 	bifang_roster.pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
 	bf_roster_report(&bifang_roster, bifang_activities(), now);
@@ -130,12 +131,15 @@ static int64
 do_round(Launcher *l, int64 now)
 {
 	int64 wake;
+	int64 next_look;
 
 	if (l->has_reloaded || now < l->napped_at || now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
 	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
 	wake = bifang_pool_work(now);
+	next_look = bifang_leases_tend(now);
+	wake = Min(wake, next_look);
 	say_whether_it_runs(l);
 	if (bf_pool_needs_watching(&bifang_roster.pool))
 		wake = Min(wake, l->watched_at + WATCH_US);
@@ -153,6 +157,7 @@ bifang_launcher_main(Datum arg)
 	pqsignal(SIGINT, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
 	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
+	bifang_await_promotion();
 	if (OidIsValid(l.only) && !bifang_claim_worker(l.only, BIFANG_ROLE_LAUNCHER))
 		proc_exit(0);
 	before_shmem_exit(at_exit, 0);
@@ -187,6 +192,7 @@ bifang_worker_init(void)
 	if (IsBinaryUpgrade)
 		return;
 	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", InvalidOid);
+	w.bgw_start_time = BgWorkerStart_ConsistentState;
 	w.bgw_restart_time = RESTART_S;
 	RegisterBackgroundWorker(&w);
 }

@@ -31,7 +31,9 @@
 #include "pg/maintain/backlog.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
+#include "pg/server/changed.h"
 #include "pg/server/lists.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/table.h"
 #include "policy/roster.h"
 
@@ -39,6 +41,8 @@ typedef struct Listing
 {
 	HTAB *tables;	 /* BfListedTable by the table's number */
 	uint64 database; /* a hash of what all definitions depend on */
+	List *catalogs;	 /* the names of those whose leases were seen to */
+	List *waiting;	 /* the warehouses whose lease is undecided, so that their jobs would fail */
 	Oid relid;		 /* at hand */
 } Listing;
 
@@ -115,6 +119,37 @@ add(const Listing *l, int64 table_id, Oid serverid, const char *ns, const char *
 	return t;
 }
 
+/* Sees to the lease of a table's warehouse, which it lacks if its tables are older than the worker.
+ */
+static bool
+note_lease(void *arg, const BifangLakeTable *row)
+{
+	Listing *l = arg;
+	String *catalog = makeString(pstrdup(row->catalog));
+	BifangOptions o;
+
+	if (list_member(l->catalogs, catalog))
+		return true;
+	l->catalogs = lappend(l->catalogs, catalog);
+	o.serverid = bifang_catalog_server(row->catalog);
+	if (!OidIsValid(o.serverid))
+		return true;
+	bifang_server_options_get(o.serverid, &o);
+	if (!bifang_lease_exists(o.warehouse) && bifang_catalog_is_adopted())
+		bifang_lease_begin(o.warehouse);
+	if (bifang_lease_has_state(o.warehouse, BF_LEASE_WAITING))
+		l->waiting = lappend(l->waiting, makeString(pstrdup(o.warehouse)));
+	return true;
+}
+
+static void
+note_leases(void *listing)
+{
+	bifang_catalog_visit_tables(note_lease, listing);
+	if (bifang_leases_to_keep() != NIL)
+		bifang_changed_tell(BIFANG_CHANGED_LEASES);
+}
+
 static void
 add_foreign_table(void *arg)
 {
@@ -129,7 +164,8 @@ add_foreign_table(void *arg)
 	if (name == NULL || ns == NULL || !bifang_table_is_ours(l->relid))
 		return;
 	bifang_options_get(l->relid, &o);
-	if (!bifang_is_maintained(&o, &row))
+	if (!bifang_is_maintained(&o, &row) ||
+		list_member(l->waiting, makeString(pstrdup(o.warehouse))))
 		return;
 	definition = definition_of(l, &o);
 	t = add(l, row.id, o.serverid, ns, name);
@@ -197,6 +233,7 @@ bifang_list_tables(BfJobOutcome *o)
 		.keysize = sizeof(int64), .entrysize = sizeof(BfListedTable), .hcxt = CurrentMemoryContext};
 	Listing l = {hash_create("bifang list", 64, &how, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT)};
 	const BfListedTable *t;
+	const ErrorData *error;
 	HASH_SEQ_STATUS each;
 
 	if (!OidIsValid(bifang_rows_find("work")))
@@ -204,8 +241,11 @@ bifang_list_tables(BfJobOutcome *o)
 	bifang_followers_start();
 	bifang_capture_sweep();
 	bifang_activity_forget_servers();
-	l.database = extension_row_version() << 2 | (uint64) bifang_catalog_is_adopted() << 1;
+	l.database = hash_combine64(extension_row_version(), bifang_catalog_adoption_version()) << 1;
 	add(&l, 0, InvalidOid, "", "database")->definition = l.database | 1;
+	error = bifang_attempt(note_leases, &l);
+	if (error != NULL)
+		ereport(LOG, (errmsg("could not find the database's leases: %s", error->message)));
 	add_foreign_tables(&l);
 	add_intents(&l);
 	add_past(&l);

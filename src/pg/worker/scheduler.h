@@ -20,6 +20,15 @@ extern bool bifang_database_is_wanted(Oid database);
 /* Closes all databases, and forgets those that have no worker. */
 extern void bifang_roster_give_up(void);
 
+/* leases.c */
+
+/* Returns when the server is a primary. On a standby it notes that the server streams. */
+extern void bifang_await_promotion(void);
+/* Starts the looks at leases that are due, and returns when the next one is. */
+extern int64 bifang_leases_tend(int64 now);
+/* Must the pool leave a worker slot free for those looks? */
+extern bool bifang_leases_need_slot(void);
+
 /* pool.c */
 
 /* Takes the outcomes that have come, and carries out steps until there is none. Returns when the

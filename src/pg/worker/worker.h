@@ -29,6 +29,7 @@ extern PGDLLEXPORT void bifang_worker_main(Datum arg);
 /* The argument is the oid of a database. */
 extern PGDLLEXPORT void bifang_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_copier_main(Datum arg);
+extern PGDLLEXPORT void bifang_lease_main(Datum arg);
 
 /* Before a commit: notes the tables whose outside catalogs are to get the transaction's changes. */
 extern void bifang_delivery_prepare(void);

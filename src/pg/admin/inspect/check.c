@@ -163,16 +163,16 @@ check_adopted(BifangCheck *c)
 	}
 	if (RecoveryInProgress())
 		return;
-	owner = bifang_owner_of(at->store, at->found, c->t.uuid);
+	owner = bifang_owner_of(at->store, bf_location_root(at), c->t.uuid);
 	if (owner == BIFANG_OWNER_FORMER || owner == BIFANG_OWNER_COPY ||
-		(owner == BIFANG_OWNER_OTHER && bf_is_uri(at->found)) ||
+		(owner == BIFANG_OWNER_OTHER && (bf_is_uri(at->found) || at->original != NULL)) ||
 		bifang_table_is_copied_outside(c->t.ice))
-		bifang_check_found(
-			c, "warning", at->found,
-			"not adopted: the table cannot be flushed, because its directory belongs "
-			"to %s. If that is gone for good, call bifang.adopt().",
-			owner == BIFANG_OWNER_FORMER ? "a catalog that this database had before"
-										 : "another database or copy of this cluster");
+		bifang_check_found(c, "warning", bf_location_root(at),
+						   "not adopted: the table's directory belongs "
+						   "to %s. If that is gone for good, call bifang.adopt().",
+						   owner == BIFANG_OWNER_FORMER
+							   ? "a catalog that this database had before"
+							   : "another database or copy of this cluster");
 }
 
 static void

@@ -34,8 +34,9 @@ typedef struct Seen
 	BfBacklog backlog;
 	BfLagOver over;
 	bool overdue;
-	const char *problem;  /* NULL = none; then there is nothing else */
-	const char *conflict; /* with its outside catalog */
+	const char *problem;   /* NULL = none; then there is nothing else */
+	const char *conflict;  /* with its outside catalog */
+	const char *ownership; /* why the table's files are not this server's */
 	List *feeds;
 	int64 topic_offsets;
 	bool near_loss;
@@ -60,6 +61,7 @@ see(void *arg)
 	s->over = bf_lag_over(&s->backlog.uncommitted, &limits.lag, GetCurrentTimestamp());
 	s->overdue = o->worker && bifang_table_is_managed(o) &&
 				 bf_policy_is_overdue(&s->backlog, &limits, GetCurrentTimestamp());
+	s->ownership = bifang_table_ownership_problem(&row);
 	if (bifang_options_outside(o))
 		s->conflict = bifang_stored_conflict(bifang_lake_table(CurrentMemoryContext,
 															   bifang_store_of_row(&row),
@@ -168,6 +170,8 @@ show_lag(BifangShow *r, const BifangOptions *o)
 		show_numbers(r, &s);
 		s.problem = s.conflict != NULL ? psprintf("it conflicts with its catalog: %s", s.conflict)
 									   : s.feed_problem;
+		if (s.ownership != NULL)
+			s.problem = s.ownership;
 	}
 	while (r->n < PROBLEM_COLUMN)
 		bifang_show_null(r);

@@ -5,7 +5,8 @@
  * The catalog travels: pg_upgrade takes it into a new cluster, a data directory is copied or moved,
  * a control file is lost, a dump is restored. Directories say whose they are
  * (pg/table/owner/owner.h), so that two who have the same catalog don't destroy each other's rows;
- * only somebody who knows that there is but one left can say so.
+ * only somebody who knows that there is but one left can say so. The call waits for the owners'
+ * leases to lapse, and takes those that the catalog knows. Other directories are marked anew:
  *
  *   what                                mark that is replaced
  *   ledgers' directories                of the origin in the ledger's row, or of this database in
@@ -30,7 +31,9 @@
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 #include "maintain/commit_marker.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/gc/guests.h"
@@ -38,8 +41,10 @@
 #include "pg/admin/update/old_objects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
@@ -50,12 +55,22 @@ typedef struct Adoption
 {
 	bool force;
 	const char *former; /* origin of this database before */
+	List *foreign_leases;
 	int32 taken;
 	int32 n_missing;
 	char *missing; /* one of them */
 } Adoption;
 
 /* Directories --------------------------------------------------------------------------------- */
+
+/* The table's own directory, if this is the one in which a copy writes. */
+static const char *
+root_of(const char *dir)
+{
+	const size_t n = bf_location_original_length(dir);
+
+	return n > 0 ? pnstrdup(dir, n) : dir;
+}
 
 static void
 take(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours)
@@ -122,7 +137,7 @@ take_left(Adoption *a, BfStore *store, const char *dir)
 		(strcmp(m.origin, a->former) != 0 && strcmp(m.origin, bifang_catalog_origin()) != 0))
 		return false;
 	m.origin = bifang_catalog_origin();
-	m.identity = bifang_mark_identity();
+	m.identity = bifang_lease_name();
 	take(a, store, dir, &m);
 	return true;
 }
@@ -169,7 +184,7 @@ look_for_ledgers(Adoption *a, List *ledgers)
 static void
 adopt_ledger(Adoption *a, const BifangLedger *l)
 {
-	BifangMark ours = bifang_mark_ours(l->table_uuid, l->ns, l->table);
+	BifangMark ours = bifang_mark_of_ledger(l->table_uuid, l->ns, l->table);
 	BifangMark m;
 	bool mine = strcmp(l->origin, bifang_catalog_origin()) == 0;
 	BfPathInfo info;
@@ -201,7 +216,7 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	BfStore *store = bifang_store_of_row(row);
 	const char *offload_root;
 	const char *origin;
-	bool is_local_copy;
+	bool is_shared;
 
 	if (bf_ice_load(arena, store, row->metadata_location, NULL, &t, &err) != BF_OK)
 	{
@@ -213,7 +228,7 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
 	origin = origin != NULL ? pstrdup(origin) : NULL;
 	offload_root = bifang_table_offload_root(t);
-	is_local_copy = bf_ice_is_local_copy(t->metadata);
+	is_shared = bf_ice_is_local_copy(t->metadata) && bifang_table_owner(t) == BIFANG_OWNER_COPY;
 	bifang_arena_free(arena);
 	if (ours.uuid[0] == '\0')
 		return;
@@ -221,12 +236,15 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 	if (bifang_owner_of(store, dir, NULL) == BIFANG_OWNER_NONE &&
 		(origin == NULL || strcmp(origin, a->former) != 0))
 		return; /* registered, and nobody's of ours */
-	if (is_local_copy && bifang_owner_of_shared(store, dir, ours.uuid) == BIFANG_OWNER_COPY)
+	if (is_shared)
 		take(a, store, dir, &ours);
 	if (!take_named(a, store, dir, &ours, NULL))
 		return;
+	bifang_table_begin_lease(row);
+	if (root_of(dir) != dir && !take_named(a, store, root_of(dir), &ours, NULL))
+		return;
 	arena = bifang_arena(CurrentMemoryContext, "copy markers", BIFANG_ARENA_MAX_METADATA);
-	BIFANG_CALL(bf_copy_markers_remove, arena, store, dir);
+	BIFANG_CALL(bf_copy_markers_remove, arena, store, root_of(dir));
 	bifang_arena_free(arena);
 	if (offload_root != NULL && bifang_owner_of(store, offload_root, NULL) != BIFANG_OWNER_NONE)
 		(void) take_named(a, store, offload_root, &ours, NULL);
@@ -255,13 +273,66 @@ look_for_table(void *arg, const BifangLakeTable *row)
 	return true;
 }
 
+/* Notes the lease of a table's directory, and counts one that comes with a lease of the catalog. */
+static void
+note_owner(Adoption *a, const BifangLakeTable *row, const char *dir)
+{
+	BfStore *store = bifang_store_of_row(row);
+	BifangOwner owner;
+	BifangMark m;
+
+	if (store == NULL || bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ)
+		return;
+	owner = bifang_owner_by(&m, dir, NULL);
+	if (owner == BIFANG_OWNER_COPY && bifang_lease_is_known(m.identity))
+		a->taken++;
+	else if (owner != BIFANG_OWNER_OURS && !owner_lives(a, m.origin) &&
+			 !bifang_owner_has_released(store, dir, &m))
+		a->foreign_leases =
+			bifang_lease_add_foreign(a->foreign_leases, &m, bifang_catalog_server(row->catalog));
+}
+
+static bool
+note_owners(void *arg, const BifangLakeTable *row)
+{
+	const char *dir = bifang_table_directory(row->metadata_location);
+
+	CHECK_FOR_INTERRUPTS();
+	note_owner(arg, row, dir);
+	if (root_of(dir) != dir)
+		note_owner(arg, row, root_of(dir));
+	return true;
+}
+
+/* Moves a table's metadata out of the directory that it had as a copy. */
+static void
+move_back(int64 table_id)
+{
+	BifangTable t;
+
+	(void) bifang_lock_table(table_id, BIFANG_TABLE_MAINTAIN);
+	if (!bifang_catalog_table_now(table_id, &t.row))
+		return;
+	t.ice = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&t.row),
+							  t.row.metadata_location);
+	t.uuid = t.ice->metadata->uuid;
+	bifang_server_options_get(bifang_catalog_server(t.row.catalog), &t.options);
+	bifang_file_mode_set(bf_location_root(&t.ice->location), t.options.file_mode);
+	bifang_table_leave_own_directory(&t);
+}
+
 static bool
 visit_table(void *arg, const BifangLakeTable *row)
 {
+	const char *dir = bifang_table_directory(row->metadata_location);
+	BfStore *store = bifang_store_of_row(row);
+
 	CHECK_FOR_INTERRUPTS();
 	adopt_table(arg, row);
-	if (bifang_store_of_row(row) != NULL || !bf_is_uri(row->metadata_location))
-		bifang_witness_catch_up(bifang_store_of_row(row), row);
+	if (store != NULL && root_of(dir) != dir)
+		move_back(row->id);
+	else if (store != NULL || !bf_is_uri(dir))
+		bifang_witness_catch_up(store, row);
 	return true;
 }
 
@@ -321,12 +392,14 @@ bifang_adopt(PG_FUNCTION_ARGS)
 						errmsg("bifang.adopt() cannot run in a transaction that has changed "
 							   "something")));
 	a.former = bifang_catalog_former_origin();
-	snap = RegisterSnapshot(GetLatestSnapshot());
-	ledgers = bifang_catalog_all_ledgers(snap);
-	look_for_ledgers(&a, ledgers);
+	look_for_ledgers(&a, bifang_catalog_all_ledgers(NULL));
 	if (!bifang_catalog_is_adopted())
 		bifang_catalog_visit_tables(look_for_table, &a);
 	check_missing(&a);
+	bifang_catalog_visit_tables(note_owners, &a);
+	bifang_leases_adopt(a.foreign_leases, a.force);
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	ledgers = bifang_catalog_all_ledgers(snap);
 	if (!bifang_catalog_is_adopted())
 		bifang_catalog_set_adopted();
 	a.taken += bifang_old_markers_replace();
@@ -337,5 +410,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
 	bifang_mirrors_adopt(a.former, a.force);
+	if (a.taken > 0)
+		bifang_catalog_set_adopted();
 	PG_RETURN_INT32(a.taken);
 }

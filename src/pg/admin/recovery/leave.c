@@ -70,7 +70,7 @@ settled_end(const BifangLedger *l, Snapshot snap)
 static void
 make_directory(const BifangLedger *l, Snapshot snap)
 {
-	const BifangMark ours = bifang_mark_ours(l->table_uuid, l->ns, l->table);
+	const BifangMark ours = bifang_mark_of_ledger(l->table_uuid, l->ns, l->table);
 
 	(void) bifang_store_put(NULL, psprintf("%s/" BF_OWNER_FILE, l->live_dir),
 							bifang_mark_text(&ours), BF_STORE_UNIQUE);
@@ -114,7 +114,7 @@ tell_ledger(const BifangLedger *l, Snapshot snap)
 		refuse_loss(l);
 		return;
 	}
-	m = bifang_mark_ours(l->table_uuid, l->ns, l->table);
+	m = bifang_mark_of_ledger(l->table_uuid, l->ns, l->table);
 	m.end = settled_end(l, snap);
 	m.lost = l->lost != NULL ? l->lost : "";
 	bifang_mark_write(NULL, l->live_dir, &m);

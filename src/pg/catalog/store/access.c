@@ -277,6 +277,47 @@ bifang_store_of_place(const char *path)
 	return OidIsValid(serverid) ? store_of(serverid, user_of_server(serverid)) : NULL;
 }
 
+/* Returns the role whose mapping opens the warehouse, or InvalidOid if no role has a mapping. */
+static Oid
+user_of_warehouse(Oid serverid)
+{
+	const Oid owner = GetForeignServer(serverid)->owner;
+
+	if (has_mapping(serverid, owner))
+		return owner;
+	bifang_foreach_oid (relid, bifang_foreign_tables(serverid))
+		if (SearchSysCacheExists1(RELOID, ObjectIdGetDatum(relid)) &&
+			(has_mapping(serverid, bifang_relation_owner(relid)) ||
+			 has_mapping(serverid, InvalidOid)))
+			return bifang_relation_owner(relid);
+	return InvalidOid;
+}
+
+Oid
+bifang_server_of_warehouse(const char *warehouse)
+{
+	Oid found = InvalidOid;
+
+	bifang_foreach_oid (serverid, bifang_servers())
+	{
+		BifangOptions o;
+
+		bifang_server_options_get(serverid, &o);
+		if (strcmp(o.warehouse, warehouse) == 0 &&
+			(!OidIsValid(found) || !OidIsValid(user_of_warehouse(found))))
+			found = serverid;
+	}
+	return found;
+}
+
+BfStore *
+bifang_store_of_warehouse(Oid serverid)
+{
+	const Oid user = user_of_warehouse(serverid);
+
+	return store_of(serverid, OidIsValid(user) ? user : user_of_server(serverid));
+}
+
 static bool
 covers(Oid serverid, const char *path)
 {

@@ -32,6 +32,11 @@ extern BfStore *bifang_store_of_row(const BifangLakeTable *row);
  * Returns NULL for a local path, and if no server has the path. */
 extern BfStore *bifang_store_of_place(const char *path);
 extern Oid bifang_server_of_place(const char *path);
+/* A server with that warehouse, if possible one with a user mapping; InvalidOid if none has it. */
+extern Oid bifang_server_of_warehouse(const char *warehouse);
+/* The store for the files of a warehouse that belong to no table. The mapping is that of the
+ * server's owner, or else that of the oldest table's owner who has one. */
+extern BfStore *bifang_store_of_warehouse(Oid serverid);
 /* The store for a path that the current user passes to a function. The server is the one whose
  * warehouse or allowed_locations cover the path, or else the only one on which the user has a
  * store's credentials. Returns NULL for a local path. Raises if there is no such server. */

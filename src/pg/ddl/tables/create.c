@@ -363,6 +363,7 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	/* Removed before the directory that it is in. */
 	bifang_remove_on_abort(psprintf("%s/" BF_OWNER_FILE, t->location.found), 0);
 	bifang_table_mark_offload_root(t, &ours);
+	bifang_table_begin_lease(row);
 	bifang_witness(row->uuid, metadata_path);
 }
 

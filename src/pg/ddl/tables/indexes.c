@@ -150,7 +150,7 @@ write_filters(void *arg, BfArena *a, const BifangTable *t)
 	const char *path = NULL;
 
 	/* A guest writes no data file, so it needs no filter. */
-	if (bifang_is_guest(&t->row))
+	if (bifang_is_guest(NULL, &t->row))
 		return NULL;
 	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
 		bifang_foreach (const BifangIndex, index, bifang_indexes_of(relid))

@@ -211,6 +211,9 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 		bifang_owner_of(store, old->location.found, old->metadata->uuid) == BIFANG_OWNER_COPY;
 
 	bifang_refuse_guest(row);
+	/* An engine writes, and deletes, in the original's directory. */
+	if (status == BF_OK && old->location.original != NULL)
+		bifang_owner_refuse_copy(old->location.original);
 	/* An original that has gone on is alive. A failover alone stops no engine. */
 	if (is_copy && bifang_witness_is_ahead(store, row->metadata_location, 1))
 		bifang_owner_refuse_copy(old->location.found);

@@ -25,6 +25,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 
 /* The worker's transaction stays short. The other tables follow in its next runs. */
@@ -222,6 +223,9 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 
 	PreventCommandIfReadOnly("bifang.remove_garbage()");
 	bifang_catalog_check_adopted();
+	/* A run would forget the garbage that this server is about to inherit. */
+	if (job != NULL && bifang_lease_has_state(NULL, BF_LEASE_WAITING))
+		PG_RETURN_INT32(0);
 	bifang_progress_begin(BIFANG_COMMAND_GARBAGE, InvalidOid);
 	bifang_catalog_refresh_names();
 	run = bifang_garbage_run();

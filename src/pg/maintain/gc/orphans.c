@@ -17,8 +17,9 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/ledger/ledger.h"
-#include "pg/table/owner/owner.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/table.h"
 #include "write/file_names.h"
 
 /* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
@@ -190,12 +191,17 @@ bifang_remove_orphan_ledgers(BifangGarbageRun *run)
 	}
 }
 
+/* The file may be a successor's, so the lease is asked for after the file was found. It may also be
+ * a predecessor's, who can still take the lease back. */
 static void
 remove_offload(void *arg, const BifangGarbage *g)
 {
 	BifangFileSearch *files = arg;
+	const BfIceTable *t = files->core.t;
 
-	files->run->removed += bifang_remove_garbage_path(files->run, files->core.t->location.store, g);
+	if (!bifang_lease_is_recent(t->location.found) &&
+		bifang_table_may_remove(t, files->row->metadata_location))
+		files->run->removed += bifang_remove_garbage_path(files->run, t->location.store, g);
 }
 
 static void

@@ -338,11 +338,11 @@ bifang_flush_own_rows(Oid relid)
 
 	CommandCounterIncrement();
 	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_commit_open(relid, &t);
-	bifang_refuse_guest(&t.row);
 	bifang_optimize_table(relid,
 						  &(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true},
 						  &(BifangOptimizeResult){0});
+	bifang_commit_open(relid, &t);
+	bifang_refuse_guest(&t.row);
 	PopActiveSnapshot();
 	CommandCounterIncrement();
 }

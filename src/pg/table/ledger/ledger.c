@@ -164,7 +164,7 @@ claim_ledger(const BifangTarget *target, int64 ledger_id, CommandId cid)
 	}
 	if (good && !l->in_wal)
 	{
-		BifangMark ours = bifang_mark_ours(target->table_uuid, target->ns, target->table);
+		BifangMark ours = bifang_mark_of_ledger(target->table_uuid, target->ns, target->table);
 
 		bifang_owner_claim(NULL, l->live_dir, &ours);
 	}
@@ -180,7 +180,7 @@ static bool
 make_directory(const BifangTarget *target, const char *dir)
 {
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new ledger", BIFANG_ARENA_MAX_METADATA);
-	const BifangMark mark = bifang_mark_ours(target->table_uuid, target->ns, target->table);
+	const BifangMark mark = bifang_mark_of_ledger(target->table_uuid, target->ns, target->table);
 	const char *owner = bifang_mark_text(&mark);
 	BfError err = {0};
 	BfStatus status = bf_publish_bytes(arena, NULL, psprintf("%s/" BF_OWNER_FILE, dir), owner,

@@ -7,7 +7,10 @@
 #include "pg/table/ledger/locks.h"
 
 #include "common/hashfn.h"
+#include "access/htup_details.h"
+#include "catalog/pg_database.h"
 #include "miscadmin.h"
+#include "utils/syscache.h"
 #include "storage/lock.h"
 #include "storage/proc.h"
 
@@ -455,4 +458,16 @@ bool
 bifang_table_is_locked(int64 table_id, BifangTableLock mode)
 {
 	return holds(table_tag(table_id), table_modes[mode]);
+}
+
+bool
+bifang_maintenance_runs(void)
+{
+	HeapTuple tuple = SearchSysCache1(DATABASEOID, ObjectIdGetDatum(MyDatabaseId));
+	const FormData_pg_database *form = (Form_pg_database) GETSTRUCT(tuple);
+	const bool is_minded = form->datallowconn && !form->datistemplate;
+
+	ReleaseSysCache(tuple);
+	return is_minded && (bifang_has_worker(InvalidOid, BIFANG_ROLE_WORKER) ||
+						 bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER));
 }

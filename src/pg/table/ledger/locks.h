@@ -137,6 +137,8 @@ typedef enum BifangWorkerRole
 extern bool bifang_claim_worker(Oid database, BifangWorkerRole role);
 extern void bifang_release_worker(Oid database, BifangWorkerRole role);
 extern bool bifang_has_worker(Oid database, BifangWorkerRole role);
+/* Does a launcher run the jobs of this database? */
+extern bool bifang_maintenance_runs(void);
 
 /* Does this backend hold it? */
 extern bool bifang_ledger_is_locked(int64 ledger_id);

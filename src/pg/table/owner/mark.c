@@ -17,6 +17,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
+#include "pg/table/owner/lease.h"
 
 static BfKnownMarkers fetched;
 
@@ -51,7 +52,7 @@ bifang_mark_text(const BifangMark *m)
 }
 
 BifangMark
-bifang_mark_ours(const char *uuid, const char *ns, const char *name)
+bifang_mark_of_ledger(const char *uuid, const char *ns, const char *name)
 {
 	return (BifangMark){.uuid = uuid,
 						.origin = bifang_catalog_origin(),
@@ -62,6 +63,15 @@ bifang_mark_ours(const char *uuid, const char *ns, const char *name)
 						.end = {.entry = -1},
 						.lost = "",
 						.metadata = ""};
+}
+
+BifangMark
+bifang_mark_ours(const char *uuid, const char *ns, const char *name)
+{
+	BifangMark m = bifang_mark_of_ledger(uuid, ns, name);
+
+	m.identity = bifang_lease_name();
+	return m;
 }
 
 void
@@ -123,6 +133,7 @@ bifang_mark_set_last_ledger(int64 id)
 void
 bifang_marks_remember(MemoryContext cxt)
 {
+	bifang_leases_remember(cxt);
 	BIFANG_CALL(bf_known_markers_begin, &fetched,
 				bifang_arena(cxt, "marks", BIFANG_ARENA_MAX_METADATA));
 }

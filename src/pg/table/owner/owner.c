@@ -10,12 +10,14 @@
 #include "pg/catalog/identity.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
+#include "pg/table/owner/lease.h"
 
 bool
 bifang_owner_was_here(const BifangMark *m, const char *dir)
 {
 	return strcmp(m->origin, bifang_catalog_origin()) == 0 &&
-		   (strcmp(m->identity, bifang_mark_identity()) == 0 || bifang_in_data_directory(dir));
+		   ((!bf_is_uri(dir) && bifang_in_data_directory(dir)) ||
+			bifang_lease_is_held(m->identity, dir));
 }
 
 BifangOwner
@@ -41,19 +43,6 @@ bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid)
 		case BIFANG_MARK_READ: break;
 	}
 	return bifang_owner_by(&m, dir, table_uuid);
-}
-
-BifangOwner
-bifang_owner_of_shared(BfStore *store, const char *dir, const char *table_uuid)
-{
-	BifangOwner owner = bifang_owner_of(store, dir, table_uuid);
-	BifangMark m;
-
-	if (owner == BIFANG_OWNER_OURS && !bf_is_uri(dir) &&
-		bifang_mark_read(store, dir, &m) == BIFANG_MARK_READ &&
-		strcmp(m.identity, bifang_mark_identity()) != 0)
-		return BIFANG_OWNER_COPY;
-	return owner;
 }
 
 bool
@@ -100,6 +89,17 @@ bifang_owner_refuse_copy(const char *dir)
 		   "Rows that the owner has committed there must not be changed from this database.");
 }
 
+/* A marker that the caller would write itself is ours without a request, so that a commit to a
+ * ledger waits for no store. */
+static BifangOwner
+owner_for_claim(const BifangMark *m, const char *dir, const BifangMark *ours)
+{
+	return strcmp(m->origin, ours->origin) == 0 && strcmp(m->catalog_id, ours->catalog_id) == 0 &&
+				   strcmp(m->identity, ours->identity) == 0
+			   ? BIFANG_OWNER_OURS
+			   : bifang_owner_by(m, dir, NULL);
+}
+
 /* The marker that was last found to be ours. A writer claims it again with each transaction. */
 static BfMarkerStamp known;
 
@@ -127,7 +127,7 @@ bifang_owner_claim(BfStore *store, const char *dir, const BifangMark *ours)
 		bifang_mark_write(store, dir, ours);
 		return;
 	}
-	switch (state == BIFANG_MARK_READ ? bifang_owner_by(&m, dir, NULL) : BIFANG_OWNER_OTHER)
+	switch (state == BIFANG_MARK_READ ? owner_for_claim(&m, dir, ours) : BIFANG_OWNER_OTHER)
 	{
 		case BIFANG_OWNER_OURS:
 			/* Its catalog was to be dropped and was not: what it said then is not so any more. */

@@ -2,8 +2,8 @@
  * pg/table/owner/owner.h: whose directory is it?
  *
  * The mark in a directory (log/ledger/owner_marker.h) says so. A copy of the cluster has the same
- * names, numbers and system identifier, but its data directory was made by somebody else at another
- * time: where both reach one directory, it belongs to the one that is written in it. A directory
+ * names, numbers and system identifier: where both reach one directory, it belongs to the one that
+ * holds the lease which the mark names (lease.h). A directory
  * inside of the data directory was copied along with it, so that this doesn't matter there. A
  * catalog that was made anew in the same database has another id: what the dropped one had is not
  * its own.
@@ -46,6 +46,8 @@ extern BifangMarkState bifang_mark_read(BfStore *store, const char *dir, BifangM
 extern void bifang_marks_remember(MemoryContext cxt);
 /* A mark of this database; strings are borrowed. */
 extern BifangMark bifang_mark_ours(const char *uuid, const char *ns, const char *name);
+/* The same for a ledger's directory, which names this node: only one node ever appends to it. */
+extern BifangMark bifang_mark_of_ledger(const char *uuid, const char *ns, const char *name);
 /* The file's text; palloc'd. */
 extern char *bifang_mark_text(const BifangMark *m);
 /* In place of what is there. A directory that isn't there is left so. */
@@ -75,8 +77,6 @@ typedef enum BifangOwner
 
 /* table_uuid NULL: whatever the table. */
 extern BifangOwner bifang_owner_of(BfStore *store, const char *dir, const char *table_uuid);
-/* For a directory that stands for something which no copy of the cluster takes along. */
-extern BifangOwner bifang_owner_of_shared(BfStore *store, const char *dir, const char *table_uuid);
 /* By a mark that was read. */
 extern BifangOwner bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid);
 /* Is it of this database in this copy of the cluster, whichever catalog that had then? */

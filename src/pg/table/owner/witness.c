@@ -111,9 +111,15 @@ bifang_witness_is_ahead(BfStore *store, const char *metadata_path, int commits)
 
 /* A row that an engine has made has no uuid. */
 static const char *
-uuid_of(const BifangLakeTable *row)
+uuid_of(BfStore *store, const BifangLakeTable *row)
 {
-	return bifang_lake_table(CurrentMemoryContext, NULL, row->metadata_location)->metadata->uuid;
+	return bifang_lake_table(CurrentMemoryContext, store, row->metadata_location)->metadata->uuid;
+}
+
+bool
+bifang_owner_has_released(BfStore *store, const char *dir, const BfOwnerMarker *m)
+{
+	return bifang_mark_has_left(m) || pg_str_endswith(read_text(store, dir), DROPPED);
 }
 
 /* Whether another cluster lives only bifang.adopt() or bifang.recover() can say. A table that has
@@ -121,39 +127,39 @@ uuid_of(const BifangLakeTable *row)
  * table in the directory of a former one, whose marker neither call would take. A database that has
  * dropped the table leaves its directory to others, unless it will purge it. */
 bool
-bifang_is_guest(const BifangLakeTable *row)
+bifang_is_guest(BfStore *store, const BifangLakeTable *row)
 {
 	const char *dir = bifang_table_directory(row->metadata_location);
 	BifangMark m;
 
-	if (bf_is_uri(dir) || bifang_mark_read(NULL, dir, &m) != BIFANG_MARK_READ ||
-		bifang_mark_has_left(&m) || pg_str_endswith(read_text(NULL, dir), DROPPED))
+	if ((bf_is_uri(dir) && store == NULL) || bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
+		bifang_owner_has_released(store, dir, &m))
 		return false;
 	if (bifang_owner_is_in_cluster(m.origin))
 		return bifang_owner_lives(m.origin);
 	return !bifang_in_data_directory(dir) &&
 		   (m.heir == NULL || strcmp(m.heir, bifang_catalog_origin()) != 0) &&
-		   bifang_witness_is_ahead(NULL, row->metadata_location, 0) &&
-		   strcmp(m.uuid, uuid_of(row)) == 0;
+		   (bf_is_uri(dir) || bifang_witness_is_ahead(NULL, row->metadata_location, 0)) &&
+		   strcmp(m.uuid, uuid_of(store, row)) == 0;
 }
 
 void
 bifang_report_guest(const BifangLakeTable *row, int level)
 {
-	ereport(level,
-			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-			 errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
-					row->name),
-			 errdetail("That database would delete new files there, so this one keeps its "
-					   "rows in the log and cannot change the table's definition."),
-			 errhint("If that database is gone for good, call bifang.adopt(). Otherwise copy "
-					 "the rows into a new table.")));
+	ereport(
+		level,
+		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
+				row->name),
+		 errdetail("That database would delete new files there."),
+		 errhint("If that database is gone for good, call bifang.adopt(). A copy can change its "
+				 "tables by SQL once the extension is updated to version 0.6.")));
 }
 
 void
 bifang_refuse_guest(const BifangLakeTable *row)
 {
-	if (bifang_is_guest(row))
+	if (bifang_is_guest(NULL, row))
 		bifang_report_guest(row, ERROR);
 }
 

@@ -17,6 +17,7 @@
 
 #include "postgres.h"
 
+#include "log/ledger/owner_marker.h"
 #include "pg/catalog/work/queue.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/listing.h"
@@ -28,9 +29,11 @@
 extern void bifang_witness(const char *table_uuid, const char *metadata_path);
 /* Does the marker name a file that is at least so many commits beyond this one? */
 extern bool bifang_witness_is_ahead(BfStore *store, const char *metadata_path, int commits);
-/* Does the table lie in a local directory whose garbage another database removes, such as the
- * original of a restored dump? In a store, bifang_table_claim() raises. */
-extern bool bifang_is_guest(const BifangLakeTable *row);
+/* Has the marker's database given the directory up, by dropping the table or the extension? */
+extern bool bifang_owner_has_released(BfStore *store, const char *dir, const BfOwnerMarker *m);
+/* Does the table lie in a directory whose garbage another database removes, such as the original of
+ * a restored dump? With the store NULL, only a local directory counts. */
+extern bool bifang_is_guest(BfStore *store, const BifangLakeTable *row);
 extern void bifang_report_guest(const BifangLakeTable *row, int level);
 extern void bifang_refuse_guest(const BifangLakeTable *row);
 /* bifang_catalog_move_pointer(), witnessed. Raises for a guest. */

@@ -21,7 +21,8 @@ sub commit { return $rest->request(POST => $path, login => 'engine:secret', body
 is(load()->{status}, 200, 'a flushed table of the copy is served');
 like(commit()->{body}, qr/belongs[ ]to[ ]another[ ]database/x, q{an engine cannot commit to the original's directory});
 $node->safe_psql('copy', 'INSERT INTO t (i) VALUES (2)');
-like(load()->{body}, qr/belongs[ ]to[ ]another[ ]database/x, 'a load does not flush there');
+like(load()->{body}, qr{/_copies/\w+/metadata/}x, 'a load flushes into a directory of the copy');
+isnt(commit()->{status}, 200, 'where no engine commits');
 $node->safe_psql('postgres', 'SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage()');
 is(($node->psql('copy', 'SELECT sum(i) FROM t'))[1], 3, 'so the copy keeps its rows when the original removes garbage');
 

@@ -1,0 +1,274 @@
+/*
+ * pg/table/owner/succession.c: renews a lease, and passes it to a successor; see lease.h.
+ */
+#include "pg/table/owner/internal.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "storage/latch.h"
+#include "utils/timestamp.h"
+
+#include "maintain/directories.h"
+#include "pg/catalog/identity.h"
+#include "pg/catalog/work/queue.h"
+#include "pg/server/attempt.h"
+#include "pg/server/changed.h"
+#include "pg/server/encoding.h"
+#include "pg/server/lists.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
+#include "pg/table/owner/owner.h"
+
+int64
+bifang_lease_interval_us(void)
+{
+	return bifang_lease_timeout_s * USECS_PER_SEC / BF_LEASE_SILENT_LOOKS;
+}
+
+/* Taking a term -------------------------------------------------------------------------------- */
+
+/* Marks a ledger's directory as this node's, if it is shared and was the former holder's. */
+static bool
+inherit_directory(const char *dir, const char *former_holder)
+{
+	BifangMark m;
+
+	if (bf_is_uri(dir) || bifang_in_data_directory(dir) ||
+		bifang_mark_read(NULL, dir, &m) != BIFANG_MARK_READ ||
+		strcmp(m.origin, bifang_catalog_origin()) != 0 ||
+		(strcmp(m.identity, former_holder) != 0 && strcmp(m.identity, bifang_mark_identity()) != 0))
+		return false;
+	m.identity = bifang_mark_identity();
+	bifang_mark_write(NULL, dir, &m);
+	return true;
+}
+
+/* Closes the ledgers in a shared live_dir, because a paused holder may still append to them. */
+static void
+inherit_ledgers(const char *former_holder)
+{
+	bifang_foreach (const BifangLedger, l, bifang_catalog_all_ledgers(NULL))
+		if (!l->in_wal && (l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED) &&
+			inherit_directory(l->live_dir, former_holder))
+			bifang_catalog_adopt_ledger(l);
+	bifang_foreach (const BifangGarbage, g, bifang_catalog_garbage(0))
+		if (g->is_dir && !bf_is_table_part(g->path))
+			(void) inherit_directory(g->path, former_holder);
+}
+
+static void
+hold(BifangLease *l, int64 term)
+{
+	if (strcmp(l->holder, bifang_mark_identity()) != 0)
+		inherit_ledgers(l->holder);
+	l->known = (BfLease){BF_LEASE_HELD, term};
+	l->holder = bifang_mark_identity();
+	l->since = GetCurrentTimestamp();
+	l->error = NULL;
+	bifang_lease_store(l);
+	bifang_catalog_set_adopted();
+	bifang_changed_note(BIFANG_CHANGED_LEASES);
+	CommandCounterIncrement();
+	ereport(LOG, (errmsg("this server now holds the lease of warehouse \"%s\"",
+						 bifang_shown(l->warehouse))));
+}
+
+/* The worker's looks --------------------------------------------------------------------------- */
+
+List *
+bifang_leases_to_keep(void)
+{
+	List *kept = NIL;
+
+	bifang_foreach (BifangLease, l, bifang_lease_rows())
+		if (OidIsValid(l->serverid) && !bf_lease_is_given_up(&l->known))
+			kept = lappend(kept, l);
+	return kept;
+}
+
+/* Locks the leases, and returns whether the row is still as it was read. A look never waits. */
+static bool
+may_change(const BifangLease *l)
+{
+	bifang_foreach (BifangLease, now, bifang_leases_lock(false) ? bifang_lease_rows() : NIL)
+		if (ItemPointerEquals(&now->row, unconstify(ItemPointerData *, &l->row)))
+			return true;
+	return false;
+}
+
+static BfLeaseOrigin
+origin_of(const BifangLease *l)
+{
+	if (bifang_lease_is_own_row(l))
+		return BF_LEASE_OWN;
+	return bifang_has_streamed((uint32) l->timeline) ? BF_LEASE_STREAMED : BF_LEASE_RESTORED;
+}
+
+static void
+record(BifangLease *l, const BfLease *before)
+{
+	if (l->known.state != before->state)
+	{
+		l->since = GetCurrentTimestamp();
+		bifang_changed_note(BIFANG_CHANGED_LIST);
+	}
+	l->error = NULL;
+	bifang_lease_store(l);
+	if (bf_lease_is_given_up(&l->known))
+		ereport(WARNING, (errmsg("another server holds the lease of warehouse \"%s\"",
+								 bifang_shown(l->warehouse)),
+						  errhint("If this server is to replace that one, call bifang.adopt().")));
+}
+
+static void
+look_and_act(void *arg)
+{
+	const BifangLease *before = arg;
+	BifangLease l = *before;
+	BifangLeaseFiles files = bifang_lease_files(&l);
+	BfLeaseAction action;
+
+	bifang_lease_look(&files);
+	action = bf_lease_step(&l.known, origin_of(&l), &files.look);
+	if (action == BF_LEASE_RENEW)
+		bifang_lease_renew(&files);
+	if ((action == BF_LEASE_RENEW && l.error == NULL) || !may_change(&l))
+		return;
+	if (action != BF_LEASE_TAKE)
+		record(&l, &before->known);
+	else if (bifang_lease_create_term(&files, false))
+		hold(&l, files.look.term);
+}
+
+/* An outage silences the owner too, so the looks are counted anew after it. */
+void
+bifang_lease_keep(const BifangLease *lease)
+{
+	BifangLease l = *lease;
+	const ErrorData *error = bifang_attempt(look_and_act, &l);
+
+	if (error == NULL || l.error != NULL || !may_change(&l))
+		return;
+	l.error = error->message;
+	l.known.silent_looks = -1;
+	bifang_lease_update(&l);
+	ereport(LOG, (errmsg("could not keep the lease of warehouse \"%s\": %s",
+						 bifang_shown(l.warehouse), l.error)));
+}
+
+/* Adoption ------------------------------------------------------------------------------------- */
+
+static List *
+add_files(List *all, BifangLeaseFiles files)
+{
+	bifang_foreach (const BifangLeaseFiles, f, all)
+		if (strcmp(f->dir, files.dir) == 0)
+			return all;
+	bifang_lease_look(&files);
+	return lappend(all, memcpy(palloc(sizeof files), &files, sizeof files));
+}
+
+List *
+bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid)
+{
+	return add_files(foreign, bifang_lease_files_of_marker(m, serverid));
+}
+
+static void
+refuse_living_owner(const BifangLeaseFiles *f)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_OBJECT_IN_USE),
+			 errmsg("cannot adopt the tables of a server that is still running"),
+			 errdetail("That server has just renewed its lease in \"%s\".", bifang_shown(f->dir)),
+			 errhint("A copy for tests needs no bifang.adopt(). To replace that server, stop it "
+					 "first, or call bifang.adopt(force => true).")));
+}
+
+static void
+wait_one_interval(void)
+{
+	static uint32 event = 0;
+	const TimestampTz until = GetCurrentTimestamp() + bifang_lease_interval_us();
+	long left_ms;
+
+	while ((left_ms = TimestampDifferenceMilliseconds(GetCurrentTimestamp(), until)) > 0)
+	{
+		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, left_ms,
+						 bifang_wait_event(&event, "BifangLease"));
+		ResetLatch(MyLatch);
+		CHECK_FOR_INTERRUPTS();
+	}
+}
+
+/* This server's own worker may inherit a lease meanwhile, and then renews it. */
+static void
+await_lapse(const List *watched)
+{
+	if (watched == NIL)
+		return;
+	ereport(NOTICE, (errmsg("waiting %d seconds for the former owner's lease to lapse",
+							bifang_lease_timeout_s)));
+	for (int i = 0; i < BF_LEASE_SILENT_LOOKS; i++)
+	{
+		wait_one_interval();
+		bifang_foreach (BifangLeaseFiles, f, watched)
+		{
+			const BfLeaseLook before = f->look;
+
+			bifang_lease_look(f);
+			if ((f->look.term != before.term || f->look.beat != before.beat) &&
+				!(f->look.is_own && (f->run == 0 || f->run == PgStartTime)))
+				refuse_living_owner(f);
+		}
+	}
+}
+
+/* The leases of this database that the server does not hold. */
+static List *
+missing_leases(void)
+{
+	List *missing = NIL;
+
+	bifang_foreach (BifangLease, l, bifang_lease_rows())
+		if (!bifang_lease_is_own_row(l) || !bifang_lease_is_held(l->name, l->warehouse))
+			missing = lappend(missing, l);
+	return missing;
+}
+
+static void
+adopt(BifangLease *l)
+{
+	BifangLeaseFiles files;
+
+	if (!OidIsValid(l->serverid))
+	{
+		hold(l, l->known.term);
+		return;
+	}
+	files = bifang_lease_files(l);
+	bifang_lease_look(&files);
+	if (!bifang_lease_create_term(&files, true))
+		refuse_living_owner(&files);
+	hold(l, files.look.term);
+}
+
+/* A foreign lease without a file is that of a server without a worker, or with release 0.5. */
+void
+bifang_leases_adopt(const List *foreign, bool force)
+{
+	const List *missing = missing_leases();
+	List *watched = NIL;
+
+	bifang_foreach (BifangLeaseFiles, f, foreign)
+		if (!f->look.is_own && (f->look.term > 0 || f->look.beat > 0))
+			watched = lappend(watched, f);
+	bifang_foreach (const BifangLease, l, missing)
+		if (OidIsValid(l->serverid))
+			watched = add_files(watched, bifang_lease_files(l));
+	if (!force)
+		await_lapse(watched);
+	if (missing != NIL && bifang_leases_lock(true))
+		bifang_foreach (BifangLease, l, missing_leases())
+			adopt(l);
+}

@@ -1,0 +1,140 @@
+# A streaming standby inherits the lease of a silent owner. A clone, its standby and a rehearsal never do.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Time::HiRes qw(sleep);
+use Lake;
+
+my $warehouse = PostgreSQL::Test::Utils::tempdir();
+my $owner = new_lake('owner', init => [ allows_streaming => 1 ], options => "warehouse '$warehouse'", fsync => 'off',
+	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.lease_timeout' => 2);
+
+sub sql { my ($node, $text) = @_; return $node->safe_psql('postgres', $text) }
+sub error_of { my ($node, $text) = @_; return ($node->psql('postgres', $text))[2] }
+sub is_flushed_in_copy { my ($node) = @_; return sql($node, q{SELECT bool_or(metadata_location LIKE '%/_copies/%') FROM bifang.iceberg_tables}) }
+sub problem { my ($node) = @_; return sql($node, q{SELECT problem FROM bifang.lag WHERE table_name = 't'}) }
+
+sub comes_to
+{
+	my ($node, $state) = @_;
+	return $node->poll_query_until('postgres', "SELECT count(*) > 0 FROM bifang.leases WHERE state = '$state'");
+}
+
+sub write_rows
+{
+	my ($node, $from) = @_;
+	return sql($node, join('', map { "INSERT INTO $_ (i) SELECT generate_series($from, $from + 9); DELETE FROM $_ WHERE i = $from - 5;" } qw(t twin)) . "SELECT bifang.flush('t')");
+}
+
+sub is_whole
+{
+	my ($node, $name) = @_;
+	my $rows = 'SELECT count(*), sum(i) FROM';
+	return is(sql($node, "$rows t"), sql($node, "$rows twin"), $name);
+}
+
+# A server that must not take a living owner's lease looks less often than that owner, however busy the machine is.
+sub copy_of
+{
+	my ($node, $name, %how) = @_;
+	my $copy = PostgreSQL::Test::Cluster->new($name);
+
+	$node->backup($name);
+	$copy->init_from_backup($node, $name, has_streaming => $how{streams} // 0);
+	$copy->append_conf('postgresql.conf', 'bifang.lease_timeout = ' . ($how{timeout} // 2));
+	$copy->start;
+	return $copy if !$how{streams};
+	sql($node, 'SELECT txid_current()');
+	$node->wait_for_catchup($copy);
+	return $copy;
+}
+
+# Stops or continues all processes of a server.
+sub signal_server
+{
+	my ($node, $signal) = @_;
+	my ($postmaster) = slurp_file($node->data_dir . '/postmaster.pid') =~ /(\d+)/x;
+
+	kill $signal, $postmaster;
+	kill $signal, split ' ', (run_command([ 'pgrep', '-P', $postmaster ]))[0];
+	return;
+}
+
+ok(comes_to($owner, 'held'), 'the first server holds the lease');
+write_rows($owner, 0);
+my ($lease) = map { "$warehouse/_leases/$_" } do { sleep 0.05 until (() = glob "$warehouse/_leases/*/beat-0"); grep { /\w/x } slurp_dir("$warehouse/_leases") };
+
+my $clone = copy_of($owner, 'clone', timeout => 20);
+ok(comes_to($clone, 'copy'), 'a base backup is a copy');
+like(problem($clone), qr/is[ ]a[ ]copy/x, '... with an alert');
+like(error_of($clone, 'SELECT bifang.adopt()'), qr/ERROR:.*still[ ]running/x, '... and cannot adopt the tables of a living owner');
+write_rows($clone, 1000);
+my $clones_standby = copy_of($clone, 'clones_standby', streams => 1);
+$clone->stop;
+
+my $rehearsal = copy_of($owner, 'rehearsal', streams => 1, timeout => 16);
+is(sql($rehearsal, 'SELECT state FROM bifang.leases'), 'standby', 'a standby holds nothing');
+$rehearsal->promote;
+ok(comes_to($rehearsal, 'copy'), 'a standby that is promoted beside a living owner becomes a copy');
+
+my $heir = copy_of($owner, 'heir', streams => 1);
+write_rows($owner, 10);
+$owner->wait_for_catchup($heir);
+signal_server($owner, 'STOP');
+END { signal_server($owner, 'CONT') if $owner && -e $owner->data_dir . '/postmaster.pid'; }
+$clones_standby->promote;
+ok(comes_to($clones_standby, 'held'), q{a clone's standby inherits the clone's own lease});
+is_deeply([ glob "$lease/term-*" ], [], q{... but no copy takes the silent owner's});
+write_rows($clones_standby, 1010);
+is_whole($clones_standby, '... and it has its rows');
+$_->stop for $clones_standby, $rehearsal;
+
+$heir->restart;
+rename $lease, "$lease.away" or die "$lease: $!\n";
+mkdir $lease, 0;
+$heir->promote;
+ok($heir->poll_query_until('postgres', q{SELECT state = 'waiting' AND error IS NOT NULL FROM bifang.leases}), 'nothing is inherited during an outage');
+sql($heir, 'CREATE TABLE early USING bifang AS SELECT 1 AS i');
+rename "$lease.away", $lease or die "$lease: $!\n";
+ok($heir->poll_query_until('postgres', q{SELECT bool_and(state = 'held') FROM bifang.leases}), 'the standby inherits, although it was restarted meanwhile');
+write_rows($heir, 20);
+sql($heir, q{ALTER TABLE t ADD note text; SELECT bifang.flush('early')});
+is(is_flushed_in_copy($heir) . problem($heir), 'f', q{it writes in the tables' own directories, without an alert});
+is(sql($heir, 'SELECT bifang.adopt()'), 0, 'a callback that still adopts has nothing to do');
+
+signal_server($owner, 'CONT');
+sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3);
+is_whole($heir, q{the former owner wakes up, and deletes none of its successor's files});
+ok(comes_to($owner, 'lost'), 'it knows that it has lost the lease');
+like(problem($owner), qr/has[ ]taken[ ]the[ ]lease/x, '... and has an alert');
+write_rows($owner, 30);
+is(is_flushed_in_copy($owner), 't', '... and flushes as a copy');
+
+is(sql($owner, 'SELECT bifang.adopt(force => true) > 0'), 't', 'a takeover can be undone by force');
+is(is_flushed_in_copy($owner) . problem($owner), 'f', '... which brings the table back into its directory');
+ok(comes_to($heir, 'lost'), '... and deposes the successor');
+$heir->stop;
+write_rows($owner, 40);
+sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3);
+is_whole($owner, 'the table is whole');
+
+# With a hard link to PG_VERSION, a copy is the same node, as is a snapshot of the disk.
+my $twin = PostgreSQL::Test::Cluster->new('twin');
+$owner->backup('twin');
+$twin->init_from_backup($owner, 'twin');
+unlink $twin->data_dir . '/PG_VERSION';
+link $owner->data_dir . '/PG_VERSION', $twin->data_dir . '/PG_VERSION' or die "link: $!\n";
+$twin->start;
+ok($twin->poll_query_until('postgres', q{SELECT bool_and(state = 'lost') FROM bifang.leases}), 'the clone of a whole disk gives way');
+$twin->stop;
+is(sql($owner, 'SELECT DISTINCT state FROM bifang.leases'), 'held', '... to its original');
+
+my $restored = copy_of($owner, 'restored');
+$owner->stop;
+like(error_of($restored, 'SELECT bifang.adopt()'), qr/\A[^\n]*NOTICE:[^\n]*lapse\z/x, 'a restored backup adopts once the lease has lapsed');
+write_rows($restored, 50);
+is(is_flushed_in_copy($restored) . problem($restored), 'f', '... and owns the table');
+is_whole($restored, '... with its rows');
+done_testing();
