@@ -115,6 +115,24 @@ find_theirs(Search *s, const char *manifest_path, BfError *err)
 }
 
 static BfStatus
+find_in_former_dirs(Search *s, BfError *err)
+{
+	static const char *const parts[] = {"data", BF_ICE_PRIVATE_DIR};
+	BfArena *a = s->files->arena;
+	const BfNames dirs = s->files->former_dirs;
+	const char *dir;
+	bool has_others;
+
+	for (int32_t i = 0; i < dirs.n; i++)
+		for (size_t k = 0; k < sizeof parts / sizeof parts[0]; k++)
+		{
+			BF_TRY_PTR(a, dir, bf_arena_printf(a, "%s/%s", dirs.all[i], parts[k]), err);
+			BF_TRY(find_ours(s, dir, &has_others, err));
+		}
+	return BF_OK;
+}
+
+static BfStatus
 find_candidates(Search *s, BfNames of_commits, BfError *err)
 {
 	bool has_others;
@@ -211,6 +229,7 @@ bf_search_data_files(BfFileSearch *s, BfNames of_commits, BfNames *out, BfError 
 		BF_TRY_PTR(a, search.private_dir,
 				   bf_arena_printf(a, "%s/" BF_ICE_PRIVATE_DIR, s->t->location.found), err);
 	BF_TRY(find_candidates(&search, of_commits, err));
+	BF_TRY(find_in_former_dirs(&search, err));
 	BF_TRY(leave_what_is_named(&search, err));
 	for (int32_t i = 0; i < search.paths.n; i++)
 		if (*bf_map_find_name(&search.is_left, bf_path_name(search.paths.all[i])))

@@ -24,6 +24,7 @@ typedef struct BfFileSearch
 	BfArena *arena; /* gets all results */
 	const BfIceTable *t;
 	const char *metadata_path; /* the current one */
+	BfNames former_dirs;	   /* those in which this database wrote while it was a copy */
 	bool has_origin;		   /* bifang_fdw has created the table */
 	uint64_t seed;			   /* of hash tables */
 	int64_t grace_us;		   /* younger files stay */

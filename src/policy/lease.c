@@ -4,14 +4,14 @@
 #include "policy/lease.h"
 
 static BfLeaseAction
-give_up(BfLease *lease, BfLeaseState state)
+give_up(BfLeaseRecord *lease, BfLeaseState state)
 {
 	lease->state = (char) state;
 	return BF_LEASE_RECORD;
 }
 
 static BfLeaseAction
-watch(BfLease *lease, const BfLeaseLook *look)
+watch(BfLeaseRecord *lease, const BfLeaseLook *look)
 {
 	if (look->beat - lease->first_beat >= BF_LEASE_LIVING_BEATS)
 		return give_up(lease, BF_LEASE_COPY);
@@ -21,7 +21,7 @@ watch(BfLease *lease, const BfLeaseLook *look)
 }
 
 BfLeaseAction
-bf_lease_step(BfLease *lease, BfLeaseOrigin origin, const BfLeaseLook *look)
+bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeaseLook *look)
 {
 	if (bf_lease_is_given_up(lease))
 		return BF_LEASE_RECORD;
@@ -38,6 +38,6 @@ bf_lease_step(BfLease *lease, BfLeaseOrigin origin, const BfLeaseLook *look)
 		return give_up(lease, BF_LEASE_COPY);
 	if (origin == BF_LEASE_OWN && look->term == lease->term)
 		return watch(lease, look);
-	*lease = (BfLease){BF_LEASE_WAITING, look->term, look->beat, look->beat, 0};
+	*lease = (BfLeaseRecord){BF_LEASE_WAITING, look->term, look->beat, look->beat, 0};
 	return BF_LEASE_RECORD;
 }

@@ -24,14 +24,14 @@ typedef enum BfLeaseState
 } BfLeaseState;
 
 /* A server's knowledge of a lease. */
-typedef struct BfLease
+typedef struct BfLeaseRecord
 {
 	char state; /* a BfLeaseState */
 	int64_t term;
 	int64_t first_beat;	  /* the beat when the wait began */
 	int64_t last_beat;	  /* the beat at the last look */
 	int32_t silent_looks; /* -1 after a look that failed */
-} BfLease;
+} BfLeaseRecord;
 
 /* What one look has found in the warehouse. */
 typedef struct BfLeaseLook
@@ -60,12 +60,13 @@ typedef enum BfLeaseAction
 
 /* Has the server given the lease up, so that it needs no more looks? */
 static inline bool
-bf_lease_is_given_up(const BfLease *lease)
+bf_lease_is_given_up(const BfLeaseRecord *lease)
 {
 	return lease->state == BF_LEASE_COPY || lease->state == BF_LEASE_LOST;
 }
 
 /* Brings the knowledge up to date, and returns what the server has to do. */
-extern BfLeaseAction bf_lease_step(BfLease *lease, BfLeaseOrigin origin, const BfLeaseLook *look);
+extern BfLeaseAction
+bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeaseLook *look);
 
 #endif

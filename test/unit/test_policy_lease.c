@@ -3,10 +3,10 @@
 
 #include "unit/lib/runner.h"
 
-static BfLease
+static BfLeaseRecord
 promoted_at(int64_t beat)
 {
-	BfLease lease = {.state = BF_LEASE_HELD};
+	BfLeaseRecord lease = {.state = BF_LEASE_HELD};
 
 	(void) bf_lease_step(&lease, BF_LEASE_STREAMED, &(BfLeaseLook){.beat = beat});
 	return lease;
@@ -14,7 +14,7 @@ promoted_at(int64_t beat)
 
 /* Returns after how many equal looks the lease is taken, or 0 for never. */
 static int
-looks_until_taken(BfLease lease, BfLeaseLook look)
+looks_until_taken(BfLeaseRecord lease, BfLeaseLook look)
 {
 	for (int n = 1; n < 100; n++)
 		if (bf_lease_step(&lease, BF_LEASE_OWN, &look) == BF_LEASE_TAKE)
@@ -44,7 +44,7 @@ TEST(policy_lease_first_look)
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 	{
-		BfLease lease = {.state = (char) cases[i].before};
+		BfLeaseRecord lease = {.state = (char) cases[i].before};
 
 		CHECK(bf_lease_step(&lease, cases[i].origin, &cases[i].look) == cases[i].action);
 		CHECK(lease.state == (char) cases[i].after);
@@ -53,7 +53,7 @@ TEST(policy_lease_first_look)
 
 TEST(policy_lease_waiting)
 {
-	BfLease failed = promoted_at(7);
+	BfLeaseRecord failed = promoted_at(7);
 
 	failed.silent_looks = -1;
 	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 7}) == 4);

@@ -78,6 +78,7 @@ bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir, const char **m
 {
 	const BfIceMetadata *m = t->metadata;
 	Relocation r = {.arena = a, .from = t, .to = *t};
+	json_t *properties;
 	BfiCommit *c;
 
 	r.to.location.original = bf_location_root(&t->location);
@@ -92,5 +93,7 @@ bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir, const char **m
 	bfi_commit_init(c, a, &r.to, NULL, 0);
 	BF_TRY(bfi_commit_begin(c, err));
 	BF_TRY_PTR(a, c->dir, bf_arena_printf(a, "%s/metadata", dir), err);
+	BF_TRY(bfi_json_child(c->root, "properties", false, &properties, err));
+	BF_TRY(bfi_json_set(properties, BF_ICE_RELOCATED, json_string("true"), err));
 	return bfi_commit_publish(c, metadata_path, err);
 }

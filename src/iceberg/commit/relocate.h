@@ -6,6 +6,9 @@
 
 #include "iceberg/table/table.h"
 
+/* A property of the tables that may have files in the directories of copies. */
+#define BF_ICE_RELOCATED "bifang.relocated"
+
 /* Writes the next metadata file below `dir`, which is the table's root or one of its copies'
  * directories (spec/location.h). The private files that are named by a number go along. Every other
  * file is named by its path, and stays. */

@@ -47,6 +47,8 @@ extern List *bifang_names_to_sweep(BifangFileSearch *files, const char *dir);
 /* In a table's directory that is ours, in the order in which they are to go; char *, palloc'd. A
  * transaction that still runs may be about to name them. */
 extern List *bifang_unnamed_files(BifangFileSearch *files);
+/* The directories in which this database wrote as a copy, before it adopted the table. */
+extern List *bifang_former_directories(const BfIceTable *t);
 
 /* file_queue.c */
 typedef struct BifangFileQueue

@@ -45,6 +45,19 @@ bifang_table_without_metadata(const BifangLakeTable *row)
 	return t;
 }
 
+/* Queues the known subdirectories of a table, because other files in its directory are not ours. */
+static void
+queue_parts(const char *dir, TimestampTz dropped_at)
+{
+	for (int i = 0; i < BF_TABLE_PARTS; i++)
+	{
+		const char *part = psprintf("%s/%s", dir, bf_table_parts[i]);
+
+		if (may_exist(bf_table_parts[i], part))
+			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
+	}
+}
+
 void
 bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
 {
@@ -72,15 +85,9 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 		bifang_owner_of(t->location.store, root, t->metadata->uuid) == BIFANG_OWNER_OURS)
 		bifang_catalog_insert_garbage_since(psprintf("%s/" BF_OFFLOAD_DIR, root), true,
 											"table dropped", dropped_at);
-	/* Only the known subdirectories are queued, because other files in the table's directory are
-	 * not ours. */
-	for (int i = 0; i < BF_TABLE_PARTS; i++)
-	{
-		const char *part = psprintf("%s/%s", t->location.found, bf_table_parts[i]);
-
-		if (may_exist(bf_table_parts[i], part))
-			bifang_catalog_insert_garbage_since(part, true, "table dropped", dropped_at);
-	}
+	bifang_foreach (const char, dir, bifang_former_directories(t))
+		queue_parts(dir, dropped_at);
+	queue_parts(t->location.found, dropped_at);
 }
 
 /* A table whose metadata cannot be read waits for another run, unless that file is lost and the

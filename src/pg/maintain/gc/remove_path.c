@@ -66,6 +66,16 @@ remove_remote(BfStore *store, const BifangGarbage *g, HTAB *named)
 	return true;
 }
 
+/* Removes a table's local directory that has only its marker. The last directory of a copy takes
+ * its parent along, which would otherwise keep the table's own. */
+static void
+remove_if_empty(const char *dir)
+{
+	bf_directory_remove_with_marker(bifang_host(), dir);
+	if (bf_location_original_length(dir) > 0)
+		bf_directory_remove_parents(bifang_host(), pstrdup(dir), 1);
+}
+
 static bool
 remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 {
@@ -90,7 +100,7 @@ remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 			return false;
 		}
 		if (part)
-			bf_directory_remove_with_marker(bifang_host(), parent);
+			remove_if_empty(parent);
 		return true;
 	}
 	if (bifang_is_named(named, id) ||
@@ -115,7 +125,7 @@ remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 								 INT64_FORMAT " such entries are none that this database makes.",
 								 removed.kept);
 	else if (part)
-		bf_directory_remove_with_marker(bifang_host(), parent);
+		remove_if_empty(parent);
 	return true;
 }
 

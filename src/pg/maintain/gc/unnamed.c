@@ -10,6 +10,7 @@
 
 #include "miscadmin.h"
 
+#include "iceberg/commit/relocate.h"
 #include "maintain/data_files.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/stored_rows.h"
@@ -23,6 +24,25 @@ static bool
 is_no_link(const char *dir)
 {
 	return bifang_is_reached_directly(bifang_parent_of(dir), dir);
+}
+
+List *
+bifang_former_directories(const BfIceTable *t)
+{
+	const char *copies = psprintf("%s/" BF_COPIES_DIR, t->location.found);
+	List *dirs = NIL;
+
+	if (t->location.original != NULL || bf_ice_property(t->metadata, BF_ICE_RELOCATED) == NULL)
+		return NIL;
+	bifang_foreach (const char, name, bifang_names_in(bifang_listing(t->location.store), copies))
+	{
+		char *dir = psprintf("%s/%s", copies, name);
+
+		if (bifang_is_reached_directly(t->location.found, dir) &&
+			bifang_owner_of(t->location.store, dir, t->metadata->uuid) == BIFANG_OWNER_OURS)
+			dirs = lappend(dirs, dir);
+	}
+	return dirs;
 }
 
 BifangFileSearch
@@ -40,7 +60,11 @@ bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIc
 		.is_ours = bifang_table_may_remove(t, row->metadata_location),
 		.complete = true};
 	List *dirs = files.is_ours ? list_make1(bifang_table_offload_dir(t)) : NIL;
+	const List *former = files.is_ours ? bifang_former_directories(t) : NIL;
 
+	files.core.former_dirs = bifang_names_of_list(former);
+	bifang_foreach (const char, dir, former)
+		dirs = lappend(dirs, psprintf("%s/" BF_OFFLOAD_DIR, dir));
 	BIFANG_CALL(bf_search_begin, &files.core);
 	if (files.is_ours && !bf_is_uri(t->location.found)) /* release 0.1 had no stores */
 		dirs = lappend(dirs, psprintf("%s/" BF_OLD_OFFLOAD_DIR, t->location.found));

@@ -24,7 +24,7 @@ struct BifangLease
 	const char *holder; /* the node that last held the lease and wrote the row */
 	const char *node;	/* the node that wrote the row */
 	int64 timeline;
-	BfLease known;
+	BfLeaseRecord known;
 	TimestampTz since; /* of the state */
 	const char *error; /* of the last look; NULL: none */
 	int64 number;	   /* the transaction that inserted the row */

@@ -11,13 +11,14 @@
 #include "utils/timestamp.h"
 
 #include "base/names.h"
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/show.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
+#include "pg/server/remove.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/internal.h"
-#include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_show_leases);
 

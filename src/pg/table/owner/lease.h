@@ -58,8 +58,10 @@ extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid
  * is renewed. With `force` it does not wait. */
 extern void bifang_leases_adopt(const List *foreign, bool force);
 
-/* ---- standbys (streamed.c) ---- */
+/* ---- this node (node.c) ---- */
 
+/* What tells this data directory from a copy of it; lives as long as the backend. */
+extern const char *bifang_mark_identity(void);
 /* Notes in the data directory that it has received WAL from a server, if that is so. */
 extern void bifang_note_streaming(void);
 /* Was this server a streaming standby in that timeline or a later one, and then promoted? */

@@ -12,7 +12,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/table/owner/owner.h"
 
 #define LEASES_DIR "_leases"
 #define FILE_BYTES_MAX 1024

@@ -9,10 +9,10 @@
 #include "access/xlog.h"
 #include "storage/lmgr.h"
 
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/lists.h"
-#include "pg/table/owner/owner.h"
 
 #define AT(member) BIFANG_MEMBER(BifangLease, member)
 static const Size columns[] = {AT(origin),

@@ -3,9 +3,7 @@
  */
 #include "pg/table/owner/owner.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
-#include <sys/stat.h>
 
 #include "miscadmin.h"
 #include "utils/memutils.h"
@@ -20,28 +18,6 @@
 #include "pg/table/owner/lease.h"
 
 static BfKnownMarkers fetched;
-
-/* A file that initdb makes and nobody writes again: whoever copies the data directory makes another
- * one. The time of its birth besides, where the file system tells it: inodes of two file systems
- * that were filled alike may be the same. */
-const char *
-bifang_mark_identity(void)
-{
-	static char text[64];
-	char path[MAXPGPATH];
-	struct statx st;
-
-	if (text[0] != '\0')
-		return text;
-	snprintf(path, sizeof path, "%s/PG_VERSION", DataDir);
-	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &st) != 0)
-		ereport(ERROR, (errcode_for_file_access(), errmsg("could not stat file \"%s\": %m", path)));
-	if ((st.stx_mask & STATX_BTIME) == 0)
-		st.stx_btime = (struct statx_timestamp){0};
-	snprintf(text, sizeof text, "%llu-%lld.%09u", (unsigned long long) st.stx_ino,
-			 (long long) st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
-	return text;
-}
 
 /* Writing ------------------------------------------------------------------------------------- */
 

@@ -61,8 +61,6 @@ extern void bifang_mark_rename(const char *dir);
  * that come back keep their numbers. 0 = there was none, or it did not say. */
 extern int64 bifang_mark_last_ledger(void);
 extern void bifang_mark_set_last_ledger(int64 id);
-/* What tells this data directory from a copy of it; lives as long as the backend. */
-extern const char *bifang_mark_identity(void);
 
 /* ---- the owner ---- */
 

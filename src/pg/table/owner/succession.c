@@ -61,7 +61,7 @@ hold(BifangLease *l, int64 term)
 {
 	if (strcmp(l->holder, bifang_mark_identity()) != 0)
 		inherit_ledgers(l->holder);
-	l->known = (BfLease){BF_LEASE_HELD, term};
+	l->known = (BfLeaseRecord){BF_LEASE_HELD, term};
 	l->holder = bifang_mark_identity();
 	l->since = GetCurrentTimestamp();
 	l->error = NULL;
@@ -105,7 +105,7 @@ origin_of(const BifangLease *l)
 }
 
 static void
-record(BifangLease *l, const BfLease *before)
+record(BifangLease *l, const BfLeaseRecord *before)
 {
 	if (l->known.state != before->state)
 	{

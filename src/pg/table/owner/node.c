@@ -1,5 +1,6 @@
 /*
- * pg/table/owner/streamed.c: the note that tells a promoted standby from a restored backup.
+ * pg/table/owner/node.c: this data directory's identity, and the note that tells a promoted
+ * standby from a restored backup.
  *
  * The note is a file with the node and the timeline in which it last received WAL. It outlives a
  * restart, so a standby inherits also if the owner is gone by the time that the standby is back.
@@ -7,13 +8,37 @@
  */
 #include "pg/table/owner/lease.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "replication/walreceiver.h"
 #include "storage/fd.h"
 
 #include "pg/server/storage/storage.h"
-#include "pg/table/owner/owner.h"
+
+/* A file that initdb makes and nobody writes again: whoever copies the data directory makes another
+ * one. The time of its birth besides, where the file system tells it: inodes of two file systems
+ * that were filled alike may be the same. */
+const char *
+bifang_mark_identity(void)
+{
+	static char text[64];
+	char path[MAXPGPATH];
+	struct statx st;
+
+	if (text[0] != '\0')
+		return text;
+	snprintf(path, sizeof path, "%s/PG_VERSION", DataDir);
+	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &st) != 0)
+		ereport(ERROR, (errcode_for_file_access(), errmsg("could not stat file \"%s\": %m", path)));
+	if ((st.stx_mask & STATX_BTIME) == 0)
+		st.stx_btime = (struct statx_timestamp){0};
+	snprintf(text, sizeof text, "%llu-%lld.%09u", (unsigned long long) st.stx_ino,
+			 (long long) st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
+	return text;
+}
 
 static char *
 note_path(void)
