@@ -156,8 +156,8 @@ bifang_launcher_main(Datum arg)
 	pqsignal(SIGTERM, SignalHandlerForShutdownRequest);
 	pqsignal(SIGINT, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
 	bifang_await_promotion();
+	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
 	if (OidIsValid(l.only) && !bifang_claim_worker(l.only, BIFANG_ROLE_LAUNCHER))
 		proc_exit(0);
 	before_shmem_exit(at_exit, 0);

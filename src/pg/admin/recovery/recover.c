@@ -658,6 +658,32 @@ turn_of(const Recovery *r, const BifangMark *m, const char *dir)
 	return bifang_owner_was_here(m, dir) ? OWN_TABLES : TABLES_OF_OTHERS;
 }
 
+/* Recovers what this database had as a copy of the table when it dropped the extension. The commits
+ * of other copies are no part of the table, but a restored server may never have adopted it. */
+static void
+recover_copies(Recovery *r, const char *table_dir, const BifangMark *of_table)
+{
+	const char *copies = psprintf("%s/" BF_COPIES_DIR, table_dir);
+
+	bifang_foreach (const char, name, bifang_names_in(r->listing, copies))
+	{
+		const char *dir = psprintf("%s/%s", copies, name);
+		BifangMark m;
+
+		if (bifang_mark_read(r->store, dir, &m) != BIFANG_MARK_READ || !is_left(&m, dir))
+			continue;
+		if (bifang_mark_has_left(&m) && bifang_owner_was_here(&m, dir))
+			recover_table(r, dir, &m);
+		else if (is_left(of_table, table_dir))
+			ereport(NOTICE,
+					(errmsg("\"%s\" is not recovered", bifang_shown(dir)),
+					 errdetail("A copy of the database has written its own version of the table "
+							   "there."),
+					 errhint("To read that version, make it the option \"location\" of a foreign "
+							 "table.")));
+	}
+}
+
 static void
 recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 {
@@ -673,9 +699,12 @@ recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 		{
 			if (depth > 0)
 				recover_in(r, path, depth - 1, turn);
+			continue;
 		}
-		else if (is_left(&mark, path) && turn_of(r, &mark, path) == turn &&
-				 bifang_names_in(r->listing, psprintf("%s/metadata", path)) != NIL)
+		if (turn == OWN_TABLES)
+			recover_copies(r, path, &mark);
+		if (is_left(&mark, path) && turn_of(r, &mark, path) == turn &&
+			bifang_names_in(r->listing, psprintf("%s/metadata", path)) != NIL)
 			recover_table(r, path, &mark);
 	}
 }
