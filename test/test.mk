@@ -281,6 +281,10 @@ test-production: stage ## Patroni, pgBackRest, pg_dump and pg_upgrade (PARTS="ro
 test-stores: $(BUILD)/core/unit stage ## MinIO, SeaweedFS, Azurite, HDFS and fake-gcs-server (PARTS="minio ...")
 	@test/stores/run.sh $(PARTS)
 
+.PHONY: test-model
+test-model: ## The model of the lease's protocol, checked by spin
+	@test/model/run.sh
+
 .PHONY: test-changes bench-mirror
 test-changes: stage ## Mirrors under kill -9, and Debezium's embedded engine on a pgbench run (PARTS="crashes debezium")
 	@test/changes/run.sh $(PARTS)

@@ -54,33 +54,30 @@ $node->safe_psql('postgres', q{SELECT bifang.set_property('p', 'a', 'b')});
 like(($copy->psql('postgres', $engine_commit))[2], qr/belongs[ ]to[ ]another[ ]copy.*adopt/sx, 'but not to a copy whose original has gone on');
 $copy->stop;
 
+my $commit_files = commit_files();
 $node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1'); SELECT bifang.start_worker()});
 $node->poll_query_until('restored', q{SELECT failing IS NOT NULL OR unpublished_rows = 0 FROM bifang.lag WHERE table_name = 't'});
-like($node->safe_psql('restored', q{SELECT alert, failing FROM bifang.lag WHERE table_name = 't'}), qr/^stopped.*belongs[ ]to[ ]another[ ]database/x,
-	q{the worker of a restored dump commits nothing to the original's directory});
+like($node->safe_psql('restored', q{SELECT alert, failing, problem FROM bifang.lag WHERE table_name = 't'}), qr/^stopped[|][|]it[ ]is[ ]a[ ]copy/x,
+	q{the worker of a restored dump flushes, with an alert});
+is(commit_files(), $commit_files, q{... outside of the original's directories});
 $node->safe_psql('postgres', $garbage);
+$commit_files = commit_files();
 is($node->safe_psql('restored', 'SELECT sum(i) FROM t'), 5_000_050_000, 'so its rows stay');
 my $pointer = q{SELECT metadata_location FROM bifang.tables WHERE table_name = 't'};
-my $commit_files = commit_files();
 $node->safe_psql('restored', 'DELETE FROM t WHERE i = 1');
-for my $case ([ q{SELECT bifang.flush('t')}, '(,0,0,0)' ], [ q{SELECT bifang.commit('t')}, '(,0,0)' ], [ q{SELECT bifang.optimize('t')}, '(,0,0,0,0,0)' ],
-	[ q{SELECT bifang.expire('t', '0s', 1)}, '(0,0)' ], [ q{LOAD 'bifang_fdw'; VACUUM t}, q{} ])
-{
-	my ($call, $nothing) = @$case;
-
-	like(join(q{ }, $node->psql('restored', $call)), qr/\A0[ ]\Q$nothing\E[ ].*WARNING:.*belongs[ ]to[ ]another[ ]database.*HINT/sx, "$call warns, and does nothing");
-}
 for my $change (
-	'ALTER FOREIGN TABLE t ALTER i TYPE text', 'ALTER FOREIGN TABLE t ADD more int', q{SELECT bifang.set_primary_key('t', 'i')},
-	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')}, q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')},
-	q{UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location WHERE table_name = 't'})
+	q{SELECT bifang.flush('t')}, q{SELECT bifang.commit('t')}, q{SELECT bifang.optimize('t')}, q{SELECT bifang.expire('t', '0s', 1)}, q{LOAD 'bifang_fdw'; VACUUM t},
+	map { "BEGIN; $_" } 'ALTER FOREIGN TABLE t ALTER i TYPE text', 'ALTER FOREIGN TABLE t ADD more int', q{SELECT bifang.set_primary_key('t', 'i')},
+	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')}, q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')})
 {
-	like(($node->psql('restored', "BEGIN; $change"))[2], qr/\A\S+[ ]ERROR:.*belongs[ ]to[ ]another[ ]database.*HINT/sx, "$change is refused");
+	unlike(($node->psql('restored', $change))[2], qr/ERROR|WARNING/x, "$change works in the copy");
 }
-like(($node->psql('restored', q{INSERT INTO p VALUES (1, 1), (1, 2); DELETE FROM p WHERE i = 1; SELECT bifang.drop_table('lake', 'public', 'p')}))[2],
-	qr/\A\S+[ ]WARNING:[ ]+pending[ ]deletes(?!.*ERROR)/sx, 'a table with pending deletes can be dropped');
+like(($node->psql('restored', qq{UPDATE bifang.iceberg_tables SET previous_metadata_location = metadata_location WHERE table_name = '$_'}))[2],
+	qr/\A\S+[ ]ERROR:.*belongs[ ]to[ ]another.*HINT/sx, "an engine's commit to $_ is refused") for qw(t p);
+unlike(($node->psql('restored', q{INSERT INTO p VALUES (1, 1), (1, 2); DELETE FROM p WHERE i = 1; SELECT bifang.drop_table('lake', 'public', 'p')}))[2],
+	qr/ERROR|WARNING/x, 'a table with pending deletes can be dropped');
 is(commit_files(), $commit_files, q{the original's directories have no new metadata});
-is($node->safe_psql('restored', $pointer), $node->safe_psql('postgres', $pointer), 'the copy has committed nothing');
+like($node->safe_psql('restored', $pointer), qr{/t/_copies/}x, 'the copy has its own');
 $node->safe_psql('postgres', $garbage);
 is(join(q{}, ($node->psql('restored', 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_049_999, 'and keeps its rows');
 
@@ -118,7 +115,7 @@ $other->start;
 $node->safe_psql('postgres', q{INSERT INTO p VALUES (1, 1); SELECT bifang.flush('p')});
 system_or_bail('pg_dump', '-f', "$dir/dump", '-d', $node->connstr('postgres'));
 $other->safe_psql('postgres', slurp_file("$dir/dump"));
-like(($other->psql('postgres', q{INSERT INTO p VALUES (1, 2); SELECT bifang.flush('p')}))[2], qr/WARNING:.*belongs[ ]to[ ]another[ ]database.*adopt/sx, 'a dump in another cluster is not flushed');
+like(($other->psql('postgres', q{INSERT INTO p VALUES (1, 2); SELECT bifang.flush('p')}))[2], qr/NOTICE:.*directory[ ]of[ ]its[ ]own.*adopt/sx, 'a dump in another cluster is flushed as a copy');
 $node->safe_psql('postgres', $garbage);
 is(join(q{}, ($other->psql('postgres', 'SELECT sum(i) FROM p'))[ 1, 2 ]), 3, 'and keeps its rows');
 $node->stop;
@@ -130,10 +127,10 @@ $other->safe_psql('postgres', q{UPDATE bifang.iceberg_tables SET table_uuid = NU
 is(join(q{}, ($other->psql('postgres', q{SELECT rows FROM bifang.flush('reused')}))[ 1, 2 ]), 1, q{another table's marker, which bifang.adopt() leaves, stops no flush});
 
 # The older commit marker stands for commits that release 0.4 has made here.
-my $marker = "$dir/lake/public/p/_bifang/_committed";
+my $marker = "$dir/lake/public/e/_bifang/_committed";
 unlink $marker or die "$marker: $!";
 append_to_file($marker, '00000-older.metadata.json');
-is($other->safe_psql('postgres', q{SELECT rows FROM bifang.flush('p')}), 1, 'a table that has gone on without bifang.adopt() is flushed as before');
+is(join(q{}, ($other->psql('postgres', q{INSERT INTO e VALUES (3); SELECT rows FROM bifang.flush('e')}))[ 1, 2 ]), 1, 'a table that has gone on without bifang.adopt() is flushed as before');
 is($other->safe_psql('postgres', q{SELECT FROM bifang.adopt(); SELECT rows FROM bifang.flush('t')}), 100_000, 'and the others after that call');
 $other->stop;
 

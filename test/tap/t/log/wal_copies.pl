@@ -54,8 +54,8 @@ ok(!-e $primary->data_dir . '/bifang', 'no row was ever in a file of the data di
 $standby->promote;
 is(against_journal($standby, $journal), '0|0|0', 'promoted, it has all that was acknowledged');
 $standby->safe_psql('postgres', 'INSERT INTO t VALUES (0, 0); INSERT INTO twin VALUES (0, 0)');
-like((outcome($standby, "SELECT bifang.commit('t')"))[2], qr/another copy of this cluster.*bifang\.adopt/s,
-	'it takes rows at once, and leaves the warehouse alone');
+like((outcome($standby, "SELECT bifang.commit('t')"))[2], qr/gets a directory of its own.*bifang\.adopt/s,
+	'it takes rows at once, and without a lease commits them as a copy');
 
 # The backup itself, and moments behind it ---------------------------------------------------------------------------
 

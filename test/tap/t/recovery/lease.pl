@@ -44,7 +44,7 @@ sub copy_of
 	$node->backup($name);
 	$copy->init_from_backup($node, $name, has_streaming => $how{streams} // 0);
 	$copy->append_conf('postgresql.conf', 'bifang.lease_timeout = ' . ($how{timeout} // 2));
-	$copy->start;
+	$copy->start if !$how{stopped};
 	return $copy if !$how{streams};
 	sql($node, 'SELECT txid_current()');
 	$node->wait_for_catchup($copy);
@@ -64,7 +64,12 @@ sub signal_server
 
 ok(comes_to($owner, 'held'), 'the first server holds the lease');
 write_rows($owner, 0);
-my ($lease) = map { "$warehouse/_leases/$_" } do { sleep 0.05 until (() = glob "$warehouse/_leases/*/beat-0"); grep { /\w/x } slurp_dir("$warehouse/_leases") };
+for (1 .. 20 * $PostgreSQL::Test::Utils::timeout_default)
+{
+	last if () = glob "$warehouse/_leases/*/beat-0";
+	sleep 0.05;
+}
+my ($lease) = glob "$warehouse/_leases/*";
 
 my $clone = copy_of($owner, 'clone', timeout => 20);
 ok(comes_to($clone, 'copy'), 'a base backup is a copy');
@@ -82,8 +87,14 @@ ok(comes_to($rehearsal, 'copy'), 'a standby that is promoted beside a living own
 my $heir = copy_of($owner, 'heir', streams => 1);
 write_rows($owner, 10);
 $owner->wait_for_catchup($heir);
+my $backup = copy_of($owner, 'backup', stopped => 1);
+sql($owner, 'ALTER SYSTEM SET bifang.worker = off; SELECT pg_reload_conf()');
+$owner->poll_query_until('postgres', q{SELECT bool_and(worker = 'not running') FROM bifang.lag}) or die "the worker goes on\n";
 signal_server($owner, 'STOP');
 END { signal_server($owner, 'CONT') if $owner && -e $owner->data_dir . '/postmaster.pid'; }
+$backup->start;
+ok(comes_to($backup, 'copy'), 'a backup that starts while the owner is silent is a copy');
+$backup->stop;
 $clones_standby->promote;
 ok(comes_to($clones_standby, 'held'), q{a clone's standby inherits the clone's own lease});
 is_deeply([ glob "$lease/term-*" ], [], q{... but no copy takes the silent owner's});
@@ -106,8 +117,10 @@ is(sql($heir, 'SELECT bifang.adopt()'), 0, 'a callback that still adopts has not
 
 signal_server($owner, 'CONT');
 sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3);
+$heir->restart;
 is_whole($heir, q{the former owner wakes up, and deletes none of its successor's files});
-ok(comes_to($owner, 'lost'), 'it knows that it has lost the lease');
+sql($owner, 'ALTER SYSTEM RESET bifang.worker; SELECT pg_reload_conf()');
+ok(comes_to($owner, 'lost'), 'its worker finds that it has lost the lease');
 like(problem($owner), qr/has[ ]taken[ ]the[ ]lease/x, '... and has an alert');
 write_rows($owner, 30);
 is(is_flushed_in_copy($owner), 't', '... and flushes as a copy');

@@ -101,22 +101,23 @@ sub state_of_store
 {
 	my @objects;
 
-	find(sub { push @objects, join ' ', $File::Find::name, (stat)[ 1, 7 ] if -f }, $buckets);
+	find(sub { push @objects, join ' ', $File::Find::name, (stat)[ 1, 7 ] if -f && $File::Find::name !~ /_copies/ }, $buckets);
 	return join "\n", sort @objects;
 }
 
 $standby->promote;
 my $before = state_of_store();
 $standby->safe_psql('postgres', put(30));
-for my $step ("SELECT bifang.commit('t')", "SELECT bifang.roll('t'), bifang.offload('t')", "SELECT bifang.optimize('t')", "SELECT bifang.expire('t', '0')",
-	'ALTER FOREIGN TABLE t ADD x int', "SELECT bifang.drop_table('lake', 'public', 'after_fail', purge => true)")
-{
-	like((outcome($standby, $step))[2], qr/another copy of this cluster/, "a copy of the cluster is refused: $step");
-}
 # The first requests are for the metadata file, and those for the ownership marker follow.
-like((outcome($standby, "SET bifang.test_store_faults = 'fail=$_'; SELECT bifang.commit('t')"))[2], qr/ERROR/, "also if request $_ fails") for 1 .. 10;
+like((outcome($standby, "SET bifang.test_store_faults = 'fail=$_'; SELECT bifang.commit('t')"))[2], qr/ERROR/, "a copy of the cluster commits nothing if request $_ fails") for 1 .. 10;
+for my $step ("SELECT bifang.commit('t')", "SELECT bifang.roll('t'), bifang.offload('t')", "SELECT bifang.optimize('t')", "SELECT bifang.expire('t', '0')",
+	'ALTER FOREIGN TABLE t ADD x int; ALTER FOREIGN TABLE t DROP x')
+{
+	unlike((outcome($standby, $step))[2], qr/ERROR|WARNING/, "it works in a directory of its own: $step");
+}
+like((outcome($standby, "SELECT bifang.drop_table('lake', 'public', 'after_fail', purge => true)"))[2], qr/another copy of this cluster/, 'it cannot purge the original');
 outcome($standby, 'SELECT txid_current(); SELECT bifang.remove_garbage();' x 3);
-is(state_of_store(), $before, 'it has written and removed nothing');
+is(state_of_store(), $before, 'it has written and removed nothing elsewhere');
 $node->stop;
 $standby->safe_psql('postgres', "SELECT bifang.adopt(); SELECT bifang.commit('t'); SELECT bifang.optimize('t')");
 is(differences($standby), $same, 'after adopt() it goes on');

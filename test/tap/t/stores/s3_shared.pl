@@ -48,7 +48,7 @@ $node->command_ok([ 'pg_dump', '--file', $dump, 'postgres' ], 'the database is d
 sql('CREATE DATABASE restored');
 $node->safe_psql('restored', slurp_file($dump));
 is(rows_on($node, 'restored'), expected(), 'a restored dump reads the same files');
-like(($node->psql('restored', q{BEGIN; INSERT INTO s SELECT * FROM s LIMIT 1; SELECT bifang.flush('s')}))[2], qr/belongs to another database/, '... and cannot commit to them');
+like(($node->psql('restored', q{BEGIN; INSERT INTO s SELECT * FROM s LIMIT 1; SELECT bifang.flush('s')}))[2], qr/gets a directory of its own/, '... and commits beside them');
 sql('DROP DATABASE restored');
 
 # The server dies while the store holds back its answer to each kind of upload.
@@ -77,13 +77,13 @@ is(troubles($node), '', 'check finds nothing');
 $node->wait_for_catchup($standby, 'replay', $node->lsn('insert'));
 $standby->promote;
 store_requests();
-like((outcome($standby, "INSERT INTO s VALUES (-1, ''); SELECT bifang.flush('s')"))[2], qr/another copy of this cluster/, 'a promoted standby is refused');
+like((outcome($standby, "INSERT INTO s VALUES (-1, ''); SELECT bifang.flush('s')"))[2], qr/gets a directory of its own/, 'without a worker, a promoted standby is a copy');
 outcome($standby, 'SELECT txid_current(); SELECT bifang.remove_garbage();' x 3);
-is(scalar(grep { !/^(?:GET|HEAD) / } store_requests()), 0, 'and has only read');
+is(scalar(grep { !m{^(?:GET|HEAD) |^\S+ \S*/_copies/} } store_requests()), 0, 'and has only read the original');
 sql("INSERT INTO twin (i, s) VALUES (-1, '')");
 $standby->safe_psql('postgres', "SELECT bifang.adopt(); SELECT bifang.flush('s')");
 is(rows_on($standby), expected(), 'after adopt() it writes');
-like((outcome($node, put(9000) . "SELECT bifang.flush('s')"))[2], qr/another copy of this cluster/, 'and the old primary is refused');
+like((outcome($node, put(9000) . "SELECT bifang.flush('s')"))[2], qr/gets a directory of its own/, 'and the old primary is the copy');
 
 $standby->stop;
 done_testing();

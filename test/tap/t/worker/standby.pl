@@ -35,12 +35,12 @@ $primary->wait_for_catchup($standby);
 is($standby->safe_psql('postgres', $n_workers), '0', 'no workers on a standby');
 like((outcome($standby, 'SELECT bifang.start_worker()'))[2], qr/cannot execute bifang\.start_worker\(\) during recovery/, 'nor by hand');
 $standby->promote;
-$standby->poll_query_until('postgres', "SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'") or die;
+$standby->poll_query_until('postgres', "SELECT count(*) >= 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'") or die;
 pass('it has some once it is promoted');
 $standby->poll_query_until('postgres', "SELECT count(*) >= 1 FROM bifang.jobs WHERE table_name = 'u' AND kind = 'offload' AND error IS NULL") or die;
 pass('what was copied with it is looked after');
-$standby->poll_query_until('postgres', "SELECT count(*) >= 2 FROM bifang.jobs WHERE table_name = 't' AND error ~ 'belongs to another copy of this cluster'") or die;
-pass('what is the primary\'s is not');
+$standby->poll_query_until('postgres', "SELECT problem ~ 'is a copy' AND uncommitted_rows = 0 FROM bifang.lag WHERE table_name = 't'") or die;
+pass('a primary without a worker has no lease to inherit, so its table is a copy here');
 is($primary->safe_psql('postgres', "SELECT i FROM t ORDER BY i; SELECT count(*) FROM u; SELECT rows FROM bifang.commit('t'); SELECT count(*) FROM bifang.check()"),
 	"1\n2\n3\n2\n3\n0", 'which has lost nothing');
 is($standby->safe_psql('postgres', 'SELECT i FROM u ORDER BY i'), "1\n2", 'nor has the copy');
