@@ -56,6 +56,47 @@ GRANT SELECT ON bifang.recovery_window TO PUBLIC;
 
 -- Dumps and restores ------------------------------------------------------------------------------
 
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+COMMENT ON TABLE bifang.kept_table IS 'Not used since release 0.6.';
+
+CREATE TABLE bifang.restoring_table (
+	foreign_table oid PRIMARY KEY,
+	state "char" NOT NULL,
+	table_id bigint NOT NULL,
+	takes_catalog boolean NOT NULL,
+	creator bigint NOT NULL,
+	loader bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.restoring_table IS 'The foreign tables that a dump has created, and whose rows it may still bring.';
+
+CREATE TABLE bifang.replaced_id (
+	kind text,
+	id bigint,
+	PRIMARY KEY (kind, id)
+) USING heap;
+COMMENT ON TABLE bifang.replaced_id IS
+	'The tables, ledgers and changes that the last restore left out of its catalog, because it had their rows.';
+REVOKE ALL ON bifang.restoring_table, bifang.replaced_id FROM PUBLIC;
+
+CREATE FUNCTION bifang.merge_restore() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_merge_restore';
+COMMENT ON FUNCTION bifang.merge_restore() IS
+	'Trigger that merges the catalog of a dump with the lake tables that were made for its rows.';
+REVOKE ALL ON FUNCTION bifang.merge_restore() FROM PUBLIC;
+DO $$
+DECLARE
+	part text;
+BEGIN
+	FOREACH part IN ARRAY '{iceberg_tables,catalog,table_alias}'::text[] LOOP
+		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
+			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
+	END LOOP;
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,archived_snapshot}'::text[] LOOP
+		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
+			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
+	END LOOP;
+END $$;
+
 -- The lease ---------------------------------------------------------------------------------------
 
 CREATE TABLE bifang.lease (

@@ -59,6 +59,7 @@ INSERT INTO calls VALUES
 	('guard_deletes()', '', '42501'),
 	('guard_log()', '', '42501'),
 	('guard_restore()', '', '42501'),
+	('merge_restore()', '', '42501'),
 	('on_restore()', '', '42501'),
 	('refs(regclass)', $$'rights.t'$$, '42501'),
 	('register_table(name,text,text,text)', $$'rights', 'a', 'b', '/etc'$$, '42501'),

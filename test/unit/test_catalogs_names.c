@@ -17,6 +17,15 @@ TEST(catalogs_release_of_version)
 	EXPECT(bf_release_of_version("0.100") == 0);
 }
 
+TEST(catalogs_tables_of_releases)
+{
+	for (int release = 1; release < BF_RELEASE_LAST; release++)
+		EXPECT(bf_release_first_table(release) != NULL);
+	EXPECT(bf_release_of_dumped("ledger") == 1);
+	EXPECT(bf_release_of_dumped("last_file") == 5);
+	EXPECT(bf_release_of_dumped("a_new_table") == BF_RELEASE_LAST);
+}
+
 TEST(catalogs_built_in_groups)
 {
 	EXPECT(bf_built_in_is_of("var_pop", BF_BUILT_IN_SAFE_AGGREGATE));

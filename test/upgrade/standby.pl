@@ -39,7 +39,7 @@ sub read_on_standby
 	{
 		my (undef, $out, $err) = outcome($standby, join q{;}, map { "SELECT count(*), sum(id * v), sum((doc ->> 'a')::int) FROM $_" } $table, "${table}_twin");
 
-		push @found, $out =~ /\A([1-9].*)\n\1\z/x ? 'same' : $err =~ /ERROR.*(?:different\ versions|ALTER\ EXTENSION|puffin.:\ could\ not\ open)/sx ? 'refused' : "$table: $out $err";
+		push @found, $out =~ /\A([1-9].*)\n\1\z/x ? 'same' : $err =~ /ERROR.*(?:different\ versions|newer\ than\ its\ library|ALTER\ EXTENSION|puffin.:\ could\ not\ open)/sx ? 'refused' : "$table: $out $err";
 	}
 	return join q{ }, @found;
 }

@@ -158,7 +158,7 @@ sub check_options
 {
 	my ($version, $database) = @_;
 	my %options = ('0.1' => 'alter_columns=local compatibility=0.2 direct_load=false', '0.2' => 'compatibility=0.2 direct_load=false', '0.3' => 'direct_load=false',
-		'0.4' => 'key_column=i');
+		'0.4' => 'key_column=i', '0.5' => 'key_column=i');
 
 	is(sql(q{SELECT string_agg(o, ' ' ORDER BY o) FROM pg_foreign_table, unnest(ftoptions) o WHERE ftrelid = 'embedded'::regclass AND o !~ '^(namespace|table)='},
 		$database), $options{$version} // q{}, "$version: a table has the rules of its release ($database)");
@@ -203,6 +203,7 @@ for my $version (versions())
 	store($version, $dir);
 	my $position = $version eq '0.1' ? undef : sql(q{SELECT bifang.position('embedded')});
 	$node->command_ok([ 'pg_dump', '-Fc', '-f', "$dir/dump", '-d', $node->connstr('postgres') ], "$version: dumped");
+	system_or_bail(qw(pg_dump -Fc --include-foreign-data=lake|s3|keepers -f), "$dir/rows", $node->connstr('postgres'));
 	sql(q{BEGIN; CREATE FOREIGN TABLE prepared (i int) SERVER lake; INSERT INTO prepared VALUES (1), (2); PREPARE TRANSACTION 'p'});
 
 	# This session has the old library, and waits for the lock of the next one.
@@ -237,6 +238,7 @@ for my $version (versions())
 	check_dump($version, "$dir/dump", 'in_order');
 	check_dump($version, "$dir/dump", 'reversed', '-L', reversed_list("$dir/dump"));
 	check_dump($version, "$dir/dump", 'parallel', '-j', '4');
+	check_dump($version, "$dir/rows", 'with_rows', '-j', '2');
 
 	check_third() if $version ge '0.3';
 	insert(8000);

@@ -10,7 +10,9 @@
 
 /* The BifangTranslation of VACUUM, which flushes, compacts and expires lake tables. */
 extern bool bifang_vacuum(const BifangUtility *u, Node *stmt);
-/* Looks at a starting statement for a sign of the release that wrote the dump being restored. */
+/* Warns pg_dump, at its first query, of what a dump has of lake tables. */
+extern void bifang_warn_of_dump(void);
+/* Follows a starting statement that sets a sequence of a dump's catalog. */
 extern void bifang_dumps_note_statement(const PlannedStmt *stmt);
 
 #endif

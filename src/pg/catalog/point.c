@@ -16,6 +16,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/restoring.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/catalog_reads.h"
@@ -305,6 +306,8 @@ refuse_missing(const BifangOptions *o, const char *catalog)
 	const char *hint = bifang_dropped_hint(o, catalog);
 
 	bifang_refuse_if_newer(o);
+	if (hint == NULL && !IsInParallelMode() && bifang_restoring_find(o->relid) != NULL)
+		hint = "Restore the dump's data, or call bifang.create_missing_tables() for empty tables.";
 	ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 					errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",
 						   o->ns == NULL ? "" : o->ns, o->table == NULL ? "" : o->table, catalog),

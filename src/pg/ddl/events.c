@@ -14,7 +14,6 @@
 #include "catalog/dependency.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
-#include "catalog/pg_foreign_server.h"
 #include "catalog/pg_namespace.h"
 #include "commands/event_trigger.h"
 #include "fmgr.h"
@@ -22,6 +21,8 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/catalog/restoring.h"
+#include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/validate.h"
 #include "pg/ddl/tables/infer.h"
@@ -30,10 +31,10 @@
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/restore.h"
+#include "pg/ddl/tables/restore_begin.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_table_command);
 
@@ -84,8 +85,6 @@ bifang_ddl_has_begun(void)
 void
 bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
 {
-	if (access == OAT_POST_CREATE && class == ForeignServerRelationId)
-		bifang_restore_note_server(object);
 	if (!transaction.watching || column != 0)
 		return;
 	if (access == OAT_POST_ALTER && class == RelationRelationId)
@@ -98,6 +97,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 	{
 		bifang_name_outlive(object);
 		bifang_follow_drop(object);
+		(void) bifang_restoring_end(object);
 	}
 }
 
@@ -129,13 +129,30 @@ begin_command(Node *command)
 	bifang_key_drop_by_name(command);
 }
 
-static void
+/* False: a dump has created the table. Its columns still lack their options, so it cannot be read.
+ */
+static bool
 check_new_table(const RangeVar *name)
 {
-	Oid relid = RangeVarGetRelid(name, NoLock, true);
+	const Oid relid = RangeVarGetRelid(name, NoLock, true);
 
-	if (OidIsValid(relid) && bifang_table_is_ours(relid) && !bifang_session_restores_dump())
-		bifang_records_check_columns(relid);
+	if (!OidIsValid(relid) || !bifang_table_is_ours(relid))
+		return true;
+	if (bifang_restore_creates(relid))
+		return false;
+	bifang_records_check_columns(relid);
+	return true;
+}
+
+/* With --disable-triggers, no trigger tells that a dump's catalog arrives. */
+static bool
+disables_guard(const Node *command)
+{
+	const AlterTableStmt *alter = (const AlterTableStmt *) command;
+
+	return IsA(command, AlterTableStmt) && list_length(alter->cmds) == 1 &&
+		   linitial_node(AlterTableCmd, alter->cmds)->subtype == AT_DisableTrigAll &&
+		   RangeVarGetRelid(alter->relation, NoLock, true) == bifang_rows_find("iceberg_tables");
 }
 
 /* A table that a failed command noted has its old name again. */
@@ -148,11 +165,11 @@ end_command(const Node *command)
 	bifang_foreach (const Altered, a, altered)
 		if (bifang_table_is_ours(a->relid))
 			bifang_follow_rename(a->relid, a->old);
-	if (IsA(command, CreateForeignTableStmt))
-	{
-		bifang_restore_note_tables();
-		check_new_table(((const CreateForeignTableStmt *) command)->base.relation);
-	}
+	if (IsA(command, CreateForeignTableStmt) &&
+		!check_new_table(((const CreateStmt *) command)->relation))
+		return;
+	if (disables_guard(command))
+		bifang_restore_expect_catalog();
 	bifang_retention_follow(command);
 	bifang_indexes_follow(command);
 	bifang_check_subcommands(command);

@@ -24,6 +24,7 @@
 #include "pg/dml/hooks.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/shared.h"
 #include "pg/server/sql.h"
@@ -179,6 +180,8 @@ on_executor_start(QueryDesc *query, int eflags)
 {
 	MemoryContext plan_cxt;
 
+	bifang_warn_of_dump();
+	bifang_dump_follow(query->plannedstmt);
 	bifang_dumps_note_statement(query->plannedstmt);
 	plan_cxt = rewrite_plan(query, eflags);
 	bifang_change_start_executor(query, eflags,
@@ -220,6 +223,7 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 							 .completion = completion};
 	BifangTranslation translate = bifang_utility_translation(planned->utilityStmt);
 
+	bifang_dump_follow(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))
 		translate = bifang_vacuum;
 	if (translate == NULL || IsBinaryUpgrade ||

@@ -16,6 +16,7 @@
 #include "pg/maintain/lag.h"
 #include "pg/query/planner/ctid_use.h"
 #include "pg/server/columns.h"
+#include "pg/server/lists.h"
 
 /* A mirror also changes its table by SQL statements, which come here like a user's. */
 static const BifangWriteRules *
@@ -111,7 +112,7 @@ check_transition(const TransitionCaptureState *capture)
 						errhint("Replace the trigger by one that fires for each row.")));
 }
 
-/* The rows go to a topic, or are counted and left out because the dump's catalog has them. */
+/* The rows go to a topic, or are a dump's and are left out. */
 static BifangModify *
 begin_sink(EState *estate, ResultRelInfo *rri)
 {
@@ -185,7 +186,10 @@ bifangBeginForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri, List *fd
 	if (mtstate->operation == CMD_INSERT)
 		begin_insert(mtstate, rri, fdw_private);
 	else
+	{
+		bifang_restore_end(RelationGetRelid(rri->ri_RelationDesc));
 		bifang_change_begin(mtstate, rri, statement_rules(), fdw_private);
+	}
 }
 
 /* ---- rows, and the end ---- */
@@ -224,6 +228,8 @@ bifangEndForeignModify(EState *estate, ResultRelInfo *rri)
 void
 bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
 {
+	bifang_foreach (RelationData, rel, rels)
+		bifang_restore_end(RelationGetRelid(rel));
 	bifang_truncate(rels, statement_rules());
 }
 

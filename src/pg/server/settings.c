@@ -169,17 +169,6 @@ bifang_prune_flags(void)
 	return bf_settings_prune_flags(&bifang_settings);
 }
 
-bool bifang_translating;
-
-bool
-bifang_session_restores_dump(void)
-{
-	/* --enable-row-security leaves row_security on. */
-	return !bifang_translating && !check_function_bodies &&
-		   (!row_security || client_min_messages == WARNING) &&
-		   (namespace_search_path[0] == '\0' || strcmp(namespace_search_path, "\"\"") == 0);
-}
-
 static void
 define(const BfSetting *s)
 {

@@ -96,12 +96,6 @@ extern BfSettings bifang_settings;
  * with a warning, so nothing else may define one later. */
 extern void bifang_settings_define(void);
 
-/* A statement for heap tables is running on a lake table. No dump of lake tables has one. */
-extern bool bifang_translating;
-/* Does the session have the settings that every dump script begins with? Never while translating.
- */
-extern bool bifang_session_restores_dump(void);
-
 /* BF_PRUNE_* of the settings bifang.enable_... */
 extern uint32 bifang_prune_flags(void);
 /* What bifang.log_compression says. */

@@ -13,11 +13,13 @@
 #include "fmgr.h"
 
 #include "pg/catalog/identity.h"
+#include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/restore.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/attempt.h"
-#include "pg/server/settings.h"
+#include "pg/server/dump_script.h"
 #include "pg/table/owner/owner.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_restore);
@@ -51,6 +53,7 @@ survey_table(void *arg, const BifangLakeTable *row)
 	s->row = row;
 	if (!bf_is_uri(row->metadata_location) || s->n_requests++ < REQUESTS_MAX)
 		(void) bifang_attempt(read_marker, s);
+	s->in_use = s->in_use && !bifang_restoring_made(row->id);
 	return !s->in_use;
 }
 
@@ -60,11 +63,20 @@ bifang_guard_restore(PG_FUNCTION_ARGS)
 	/* The catalog that this session has found to be new, by its table bifang.identity. */
 	static Oid found_new = InvalidOid;
 	Survey s = {0};
+	Oid relid;
 
 	if (!CALLED_AS_TRIGGER(fcinfo))
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("bifang.guard_restore() must be called as trigger")));
-	if (!bifang_session_restores_dump() || found_new == bifang_rows_relid("identity"))
+	relid = RelationGetRelid(((const TriggerData *) fcinfo->context)->tg_relation);
+	if (!bifang_dump_loads(relid))
+		return PointerGetDatum(NULL);
+	/* A job that makes lake tables locks these two in its turn, so waiting here would deadlock. */
+	if (relid != bifang_rows_relid("catalog") && relid != bifang_rows_relid("catalog_share"))
+		bifang_restoring_lock();
+	if (relid == bifang_rows_relid("iceberg_tables"))
+		bifang_restore_expect_catalog();
+	if (found_new == bifang_rows_relid("identity"))
 		return PointerGetDatum(NULL);
 	bifang_catalog_visit_tables(survey_table, &s);
 	if (s.in_use)

@@ -25,11 +25,11 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/maintain/publish.h"
 #include "pg/server/attempt.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
 
@@ -85,7 +85,7 @@ static void
 refuse_loss(const BifangLedger *l)
 {
 	if (l->files_entry < l->end_entry && !bifang_owner_lives(l->origin) &&
-		!bifang_session_restores_dump())
+		bifang_dump_form() != BIFANG_DUMP_DROP)
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
@@ -147,7 +147,7 @@ publish_deletes(void *arg, const BifangLakeTable *row)
 	BifangLakeTable table = *row;
 	const ErrorData *error = NULL;
 
-	if (bifang_session_restores_dump())
+	if (bifang_dump_form() == BIFANG_DUMP_DROP)
 		error = bifang_attempt(publish_table, &table);
 	else
 		publish_table(&table);

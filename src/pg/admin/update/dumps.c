@@ -26,9 +26,7 @@
 #include "commands/trigger.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
-#include "storage/lmgr.h"
 #include "tcop/pquery.h"
-#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 
@@ -36,24 +34,19 @@
 #include "pg/admin/hooks.h"
 #include "pg/admin/update/internal.h"
 #include "pg/catalog/option/options.h"
+#include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/ddl/tables/restore_begin.h"
 #include "pg/server/attempt.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 #include "pg/server/spi.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_restore);
 PG_FUNCTION_INFO_V1(bifang_on_restore_command);
 
 static bool has_created_tables; /* this session, from a dump */
-
-/* Whichever part of a parallel restore comes last sees what the others did. */
-static void
-lock_restore(void)
-{
-	LockRelationOid(bifang_rows_relid("work"), ShareUpdateExclusiveLock);
-}
 
 static void
 change_rules(Oid relid, int assumed, int release)
@@ -73,7 +66,7 @@ assume_release(int release)
 
 	if (!bifang_rows_exist("restored_table"))
 		return;
-	lock_restore();
+	bifang_restoring_lock();
 	tables = bifang_spi_internal(bf_release_assume, 1, &argument);
 	for (uint64 i = 0; i < tables.n; i++)
 	{
@@ -92,16 +85,18 @@ assume_release(int release)
 static void
 ask_for_last_table_id(void *arg)
 {
-	(void) DirectFunctionCall1(currval_oid,
-							   ObjectIdGetDatum(bifang_rows_find("iceberg_tables_table_id_seq")));
+	*(int64 *) arg = DatumGetInt64(DirectFunctionCall1(
+		currval_oid, ObjectIdGetDatum(bifang_rows_find("iceberg_tables_table_id_seq"))));
 }
 
 /* Later releases dump the numbers of tables, so restoring them draws none from the sequence. */
 static void
 follow_lake_tables(void)
 {
-	lock_restore();
-	if (bifang_attempt(ask_for_last_table_id, NULL) == NULL)
+	int64 drawn = 0;
+
+	bifang_restoring_lock();
+	if (bifang_attempt(ask_for_last_table_id, &drawn) == NULL && !bifang_restoring_made(drawn))
 	{
 		bifang_old_rows_give_owners();
 		assume_release(BIFANG_RELEASE_0_1);
@@ -140,10 +135,10 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 		return PointerGetDatum(NULL);
 	if (strcmp(table, "ledger") == 0 || strcmp(table, "job") == 0)
 	{
-		lock_restore();
+		bifang_restoring_lock();
 		bifang_old_rows_link(BIFANG_OLD_ROWS_RESTORE);
 	}
-	else if (!bifang_session_restores_dump())
+	else if (!bifang_dump_loads(RelationGetRelid(trigger->tg_relation)))
 		return PointerGetDatum(NULL);
 	else if (RelationGetRelid(trigger->tg_relation) == bifang_rows_relid("iceberg_tables"))
 		follow_lake_tables();
@@ -161,27 +156,16 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 
 /* Sequences ------------------------------------------------------------------------------------ */
 
-/* The sequence that a statement such as pg_dump's sets, or InvalidOid. */
-static Oid
-sequence_set_by(const Plan *plan)
-{
-	const FuncExpr *call;
-
-	if (!IsA(plan, Result) || list_length(plan->targetlist) != 1)
-		return InvalidOid;
-	call = (const FuncExpr *) linitial_node(TargetEntry, plan->targetlist)->expr;
-	if (!IsA(call, FuncExpr) || call->funcid != F_SETVAL_REGCLASS_INT8_BOOL ||
-		!IsA(linitial(call->args), Const))
-		return InvalidOid;
-	return DatumGetObjectId(linitial_node(Const, call->args)->constvalue);
-}
-
 void
 bifang_dumps_note_statement(const PlannedStmt *stmt)
 {
-	const Oid sequence = has_created_tables ? sequence_set_by(stmt->planTree) : InvalidOid;
+	const Oid sequence = bifang_dump_sequence(stmt);
 
-	if (OidIsValid(sequence) && superuser() && bifang_session_restores_dump())
+	if (!OidIsValid(sequence))
+		return;
+	if (sequence == bifang_rows_find("ledger_id_seq"))
+		bifang_restoring_end_data();
+	if (has_created_tables && superuser())
 	{
 		if (sequence == bifang_rows_find("catalog_intent_id_seq"))
 			assume_release(BIFANG_RELEASE_0_3);
@@ -201,6 +185,8 @@ note_table(Oid relid)
 	BifangOptions o = {0};
 	Relation rel;
 
+	if (!bifang_restore_creates(relid))
+		return;
 	/* An option that the dump itself has must not be taken for an assumption. Both came with 0.4.
 	 */
 	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
@@ -235,7 +221,7 @@ bifang_on_restore_command(PG_FUNCTION_ARGS)
 
 	bifang_check_event(fcinfo, "bifang.on_restore_command()");
 	command = ((const EventTriggerData *) fcinfo->context)->parsetree;
-	if (IsBinaryUpgrade || !bifang_session_restores_dump())
+	if (IsBinaryUpgrade || bifang_dump_form() == BIFANG_DUMP_NONE)
 		PG_RETURN_NULL();
 	if (IsA(command, CreateForeignTableStmt))
 		bifang_foreach_oid (relid, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
@@ -245,7 +231,7 @@ bifang_on_restore_command(PG_FUNCTION_ARGS)
 	else if (IsA(command, GrantStmt) && superuser() &&
 			 grants_in_our_schema((const GrantStmt *) command))
 	{
-		lock_restore();
+		bifang_restoring_lock();
 		bifang_dumpers_extend(false);
 	}
 	PG_RETURN_NULL();

@@ -8,6 +8,7 @@
 #include "access/xlog.h"
 #include "catalog/pg_authid.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
 #include "utils/fmgrprotos.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
@@ -366,6 +367,19 @@ bifang_catalog_new_ledger_id(void)
 	return bifang_rows_new_id("ledger_id_seq", "ledger", "ledger_pkey", LEDGER_ID);
 }
 
+int64
+bifang_catalog_last_ledger_id(void)
+{
+	BifangCursor c;
+	int64 id;
+
+	bifang_cursor_open(&c, &all_fields, &(BifangLookup){"ledger_pkey", .backward = true});
+	id = bifang_cursor_next(&c, NULL) ? DatumGetInt64(bifang_cursor_value(&c, LEDGER_ID)) : 0;
+	bifang_cursor_close(&c);
+	return id;
+}
+
+/* Without the lock, a second session could set the sequence back behind a number that was given. */
 void
 bifang_catalog_reserve_ledger_ids(int64 id)
 {
@@ -373,12 +387,15 @@ bifang_catalog_reserve_ledger_ids(int64 id)
 	Oid user;
 	int context;
 
-	if (bifang_catalog_new_ledger_id() > id)
-		return;
-	GetUserIdAndSecContext(&user, &context);
-	SetUserIdAndSecContext(BOOTSTRAP_SUPERUSERID, context | SECURITY_LOCAL_USERID_CHANGE);
-	(void) DirectFunctionCall2(setval_oid, ObjectIdGetDatum(sequence), Int64GetDatum(id));
-	SetUserIdAndSecContext(user, context);
+	LockDatabaseObject(RelationRelationId, sequence, 0, ExclusiveLock);
+	if (bifang_catalog_new_ledger_id() <= id)
+	{
+		GetUserIdAndSecContext(&user, &context);
+		SetUserIdAndSecContext(BOOTSTRAP_SUPERUSERID, context | SECURITY_LOCAL_USERID_CHANGE);
+		(void) DirectFunctionCall2(setval_oid, ObjectIdGetDatum(sequence), Int64GetDatum(id));
+		SetUserIdAndSecContext(user, context);
+	}
+	UnlockDatabaseObject(RelationRelationId, sequence, 0, ExclusiveLock);
 }
 
 void

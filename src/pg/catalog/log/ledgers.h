@@ -57,6 +57,8 @@ extern List *bifang_catalog_open_or_coming(int64 table_id);
 extern List *bifang_catalog_all_ledgers(Snapshot snap);
 
 extern int64 bifang_catalog_new_ledger_id(void);
+/* The greatest number that a ledger has, or 0. */
+extern int64 bifang_catalog_last_ledger_id(void);
 /* Ids up to and including `id` are not given out any more. */
 extern void bifang_catalog_reserve_ledger_ids(int64 id);
 /* schema_json: of a ledger that is in_wal, else NULL. */

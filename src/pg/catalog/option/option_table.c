@@ -25,6 +25,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/changed.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -56,12 +57,19 @@ is_stored(const BfOption *d, const char *value)
 		   is_stored_in(ForeignTableRelationId, Anum_pg_foreign_table_ftoptions, option);
 }
 
+/* A dump can have options that an earlier release accepted. */
+static bool
+may_be_dumped(void)
+{
+	return bifang_dump_form() != BIFANG_DUMP_NONE;
+}
+
 /* A blank at the end is hard to see, and would name another directory. Release 0.3 took it. */
 static void
 check_path_end(const BfOption *d, const char *value)
 {
-	if (bf_ascii_space(value[strlen(value) - 1]) && !IsBinaryUpgrade &&
-		!bifang_session_restores_dump() && !is_stored(d, value))
+	if (bf_ascii_space(value[strlen(value) - 1]) && !IsBinaryUpgrade && !may_be_dumped() &&
+		!is_stored(d, value))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"%s\" ends with a space or a line end", d->name),
 						errhint("Remove it. If it is part of the name, write a slash after it.")));
@@ -270,7 +278,7 @@ place_of(Oid catalog)
 void
 bifang_option_check_format(List *options, BfOptionPlace place, const BifangFormat *format)
 {
-	if (bifang_session_restores_dump())
+	if (may_be_dumped())
 		return;
 	bifang_foreach (DefElem, option, options)
 	{
@@ -347,7 +355,7 @@ bifang_option_check(List *options, int place)
 	}
 	if (place == BF_ON_TABLE && format != NULL)
 		bifang_option_check_format(options, BF_ON_TABLE, bifang_format_find(format));
-	if (place == BF_ON_TABLE && !bifang_session_restores_dump())
+	if (place == BF_ON_TABLE && !may_be_dumped())
 		bifang_check_refusal(bf_options_check_place(given, r), r);
 	if (place == BF_ON_MAPPING)
 		bifang_check_refusal(bf_options_check_credentials(given, r), r);

@@ -33,7 +33,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
-#include "pg/server/settings.h"
 
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;
@@ -225,8 +224,6 @@ validate_domain(const AlterDomainStmt *stmt)
 void
 bifang_validate_constraints(const Node *command)
 {
-	if (bifang_session_restores_dump())
-		return;
 	if (IsA(command, AlterTableStmt))
 		validate_altered((const AlterTableStmt *) command);
 	else if (IsA(command, AlterDomainStmt))

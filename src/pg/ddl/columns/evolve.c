@@ -9,7 +9,7 @@
  * (rewrite.h). Options of columns bind them anew and change nothing.
  *
  * Tables that are only read (a location, another server's catalog, a point in time) are left alone,
- * as are all with bifang.create_on_ddl off and while a dump is restored.
+ * as are all with bifang.create_on_ddl off and those that complete a dump's CREATE.
  */
 #include "postgres.h"
 
@@ -663,7 +663,7 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	trigger = (const EventTriggerData *) fcinfo->context;
 	if (IsBinaryUpgrade)
 		PG_RETURN_NULL();
-	follows = bifang_create_on_ddl && !bifang_session_restores_dump();
+	follows = bifang_create_on_ddl;
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 	{
 		if (follows)

@@ -14,6 +14,7 @@
 
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/restore.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
@@ -187,7 +188,7 @@ bifang_columns_note(const Node *command)
 	b->command = command;
 	b->outer = running;
 	bifang_foreach_oid (member, relids)
-		if (bifang_columns_reach_lake(member))
+		if (bifang_columns_reach_lake(member) && !bifang_restore_defines(member))
 			b->tables = lappend(b->tables, bifang_columns_now(member));
 	MemoryContextSwitchTo(old);
 	Assert(running == b->outer);

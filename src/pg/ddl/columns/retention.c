@@ -12,7 +12,6 @@
 #include "pg/maintain/jobs.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 #include "pg/table/table.h"
 
 /* Unlike bifang_options_get, it does not fail on a table whose other options are wrong. */
@@ -99,8 +98,6 @@ bifang_retention_follow(const Node *command)
 {
 	if (IsA(command, RenameStmt) && ((const RenameStmt *) command)->renameType == OBJECT_COLUMN)
 		follow_rename((const RenameStmt *) command);
-	else if (bifang_session_restores_dump())
-		return;
 	else if (IsA(command, AlterTableStmt))
 		check_alteration((const AlterTableStmt *) command);
 	else if (IsA(command, CreateForeignTableStmt))

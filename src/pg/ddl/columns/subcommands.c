@@ -114,7 +114,7 @@ bifang_check_subcommands(const Node *command)
 {
 	const AlterTableStmt *stmt = (const AlterTableStmt *) command;
 
-	if (!IsA(command, AlterTableStmt) || !bifang_create_on_ddl || bifang_session_restores_dump())
+	if (!IsA(command, AlterTableStmt) || !bifang_create_on_ddl)
 		return;
 	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
 	{

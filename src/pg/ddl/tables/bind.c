@@ -13,8 +13,7 @@
  *
  * A table without columns gets those of its source (infer.h), whatever its format.
  *
- * Step 2 and 3 are left out with bifang.create_on_ddl off and in a session that restores a dump:
- * there the catalog rows come after the table definitions.
+ * Step 2 and 3 are left out with bifang.create_on_ddl off, and for a dump's table (restore.h).
  */
 #include "postgres.h"
 
@@ -27,6 +26,7 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "tcop/utility.h"
+#include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/syscache.h"
@@ -42,6 +42,7 @@
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/ownership.h"
@@ -49,6 +50,7 @@
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/restore_begin.h"
 #include "pg/maintain/lag.h"
 #include "pg/outside/attach.h"
 #include "pg/server/attempt.h"
@@ -269,7 +271,7 @@ choose_name(void *arg)
 	BifangCatalog c;
 
 	o->table = name.name;
-	if (o->remote_catalog || bifang_session_restores_dump())
+	if (o->remote_catalog)
 		return;
 	c = bifang_catalog_of(o);
 	if (c.standing != BIFANG_CATALOG_OWN && c.standing != BIFANG_CATALOG_SHARED)
@@ -287,14 +289,14 @@ choose_name(void *arg)
 
 /* `named`: the name is the user's option, which may be misspelt. */
 static void
-create_lake_table(const BifangOptions *o, bool named, BifangLakeTable *row)
+create_lake_table(const BifangOptions *o, BifangNewColumns *columns, bool named,
+				  BifangLakeTable *row)
 {
 	const char *near = named ? nearest_table(row) : NULL;
 	const char *relname = get_rel_name(o->relid);
 
-	(void) bifang_make_table(o, bifang_columns_of_relation(o->relid),
-							 o->partition_by == NULL ? NIL
-													 : bifang_partition_split(o->partition_by));
+	(void) bifang_make_table(
+		o, columns, o->partition_by == NULL ? NIL : bifang_partition_split(o->partition_by));
 	if (!bifang_lookup_now(o, row))
 		elog(ERROR, "lake table %s.%s vanished", o->ns, o->table);
 	if (!named)
@@ -366,7 +368,8 @@ bifang_bind_imported(Oid relid)
 static void
 bind_table(Oid relid)
 {
-	const bool creates = bifang_create_on_ddl && !bifang_session_restores_dump();
+	const bool is_dumped = bifang_restore_creates(relid);
+	const bool creates = bifang_create_on_ddl && !is_dumped;
 	BifangOptions o;
 	BifangLakeTable row;
 	bool ns_given;
@@ -377,8 +380,12 @@ bind_table(Oid relid)
 	bifang_options_get(relid, &o);
 	bifang_option_check_format(GetForeignTable(relid)->options, BF_ON_TABLE, o.format);
 	check_column_options(relid, o.format);
+	if (is_dumped && bifang_options_own(&o))
+		bifang_restore_begin(relid);
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
 		bifang_check_new_owner(relid);
+	if (is_dumped)
+		return;
 	if (!o.format->lake || o.location != NULL)
 	{
 		bifang_infer_columns(&o);
@@ -405,7 +412,7 @@ bind_table(Oid relid)
 		bifang_infer_columns(&o);
 	}
 	else
-		create_lake_table(&o, named, &row);
+		create_lake_table(&o, bifang_columns_of_relation(relid), named, &row);
 	if (owns)
 		warn_of_older_tables(relid, &row);
 	if (!o.remote_catalog) /* nobody here drops what is another server's */
@@ -419,8 +426,9 @@ bind_table(Oid relid)
 		bifang_lag_tell_of_no_worker(&o);
 }
 
+/* Drops the columns' field ids, except those that `kept` has. It may be NULL. */
 static void
-forget_field_ids(Oid relid)
+forget_field_ids(Oid relid, const BfSchema *kept)
 {
 	for (AttrNumber attnum = 1;
 		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
@@ -428,7 +436,8 @@ forget_field_ids(Oid relid)
 		BifangColumnOptions column;
 
 		bifang_column_options_get(relid, attnum, &column);
-		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)))
+		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)) &&
+			(kept == NULL || bf_schema_find_id(kept, column.field_id) < 0))
 			bifang_add_column_option(relid, attnum, "field_id", NULL);
 	}
 	CommandCounterIncrement();
@@ -437,7 +446,7 @@ forget_field_ids(Oid relid)
 void
 bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
 {
-	forget_field_ids(relid);
+	forget_field_ids(relid, NULL);
 	bind_columns(relid, row);
 	CommandCounterIncrement();
 }
@@ -451,20 +460,37 @@ bifang_bind_to_new_table(Oid relid)
 	bifang_table_check_owner(relid);
 	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
 	bifang_options_get(relid, &o);
-	if (bifang_options_outside(&o) && bifang_session_restores_dump())
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("a restore cannot give foreign table \"%s\" a new table in an outside catalog",
-					get_rel_name(relid)),
-			 errhint("Leave its data out of the dump, and bind it with "
-					 "bifang.create_missing_tables().")));
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
 	bifang_bind_options(relid, o.ns, o.table);
-	forget_field_ids(relid);
-	create_lake_table(&o, false, &row);
+	forget_field_ids(relid, NULL);
+	create_lake_table(&o, bifang_columns_of_relation(relid), false, &row);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();
+}
+
+void
+bifang_bind_as_dumped(const List *tables, BifangLakeTable *row)
+{
+	const Oid first = linitial_oid(tables);
+	const BfIceTable *t;
+	BifangOptions o;
+
+	bifang_table_check_owner(first);
+	bifang_check_server_usage(GetForeignServerIdByRelId(first));
+	bifang_options_get(first, &o);
+	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
+	create_lake_table(&o, bifang_columns_with_ids(first), false, row);
+	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	bifang_foreach_oid (relid, tables)
+	{
+		bifang_set_table_option(relid, "table", o.table);
+		forget_field_ids(relid, t->schema);
+		CacheInvalidateRelcacheByRelid(relid);
+	}
+	bind_columns(first, row);
+	CommandCounterIncrement();
+	if (bifang_indexes_of(first) != NIL)
+		bifang_indexes_apply(first);
 }
 
 Datum

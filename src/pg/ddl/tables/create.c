@@ -60,13 +60,15 @@ struct BifangNewColumns
 {
 	BfSchema schema;
 	const char **declared; /* for each field, as in convert/declared.h */
+	int32 *ids;			   /* for each field, the column's option field_id, or 0 */
+	bool keeps_ids;
 };
 
 void
 bifang_tell_of_decimal_as_text(const BfField *f, Oid typid, BfLakeType lake_type)
 {
 	if (f->type.kind == BF_KIND_STRING && getBaseType(typid) == NUMERICOID &&
-		lake_type == BF_LAKE_TYPE_USUAL && !bifang_session_restores_dump())
+		lake_type == BF_LAKE_TYPE_USUAL)
 		ereport(
 			NOTICE,
 			(errmsg("other engines will read numeric column \"%s\" as a string",
@@ -99,6 +101,7 @@ new_columns(int n_max)
 
 	columns->schema.fields = bifang_fields_new(n_max);
 	columns->declared = palloc0((Size) n_max * sizeof *columns->declared);
+	columns->ids = palloc0((Size) n_max * sizeof *columns->ids);
 	return columns;
 }
 
@@ -118,6 +121,7 @@ bifang_columns_of_relation(Oid relid)
 			continue;
 		if (rel->rd_rel->relkind == RELKIND_FOREIGN_TABLE)
 			bifang_column_options_get(relid, att->attnum, &options);
+		columns->ids[columns->schema.n_fields] = options.field_id;
 		if (options.meta == BF_FACT_NONE)
 			add_field(columns, bifang_column_name(&options, NameStr(att->attname)), att->atttypid,
 					  att->atttypmod, att->attndims, bifang_has_no_nulls(rel, att->attnum),
@@ -125,6 +129,29 @@ bifang_columns_of_relation(Oid relid)
 	}
 	relation_close(rel, AccessShareLock);
 	return columns;
+}
+
+BifangNewColumns *
+bifang_columns_with_ids(Oid relid)
+{
+	BifangNewColumns *columns = bifang_columns_of_relation(relid);
+
+	columns->keeps_ids = true;
+	return columns;
+}
+
+static void
+number_fields(BifangNewColumns *columns)
+{
+	const int32 n_kept = columns->keeps_ids ? columns->schema.n_fields : 0;
+	int32 last = 0;
+
+	for (int32 i = 0; i < n_kept; i++)
+		last = Max(last, columns->ids[i]);
+	bf_fields_number(columns->schema.fields, columns->schema.n_fields, &last);
+	for (int32 i = 0; i < n_kept; i++)
+		if (columns->ids[i] > 0 && bf_schema_find_id(&columns->schema, columns->ids[i]) < 0)
+			columns->schema.fields[i].id = columns->ids[i];
 }
 
 /* Earlier releases took any constraint behind NOT NULL, so that one gets only a warning. */
@@ -418,7 +445,6 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
 	Properties properties;
 	const char *metadata_path;
-	int32 last_id = 0;
 	int32 seed = 0;
 	BfIceIdentifier key;
 	BfIceSpec *spec;
@@ -437,7 +463,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	if (bifang_catalog_kind(o)->chooses_ids)
 		seed = bf_ice_local_number_fields(schema);
 	else
-		bf_fields_number(schema->fields, schema->n_fields, &last_id);
+		number_fields(columns);
 	key = bifang_primary_key_of_new(o, schema);
 	spec = bifang_partition_spec(schema, partition_by);
 	properties = initial_properties(o, columns);

@@ -17,6 +17,8 @@ typedef struct BifangNewColumns BifangNewColumns;
 /* The columns of a relation, without those of a foreign table that are facts about rows. Raises
  * for a type that cannot be stored. */
 extern BifangNewColumns *bifang_columns_of_relation(Oid relid);
+/* The same, but the fields get the ids that the columns' options have. */
+extern BifangNewColumns *bifang_columns_with_ids(Oid relid);
 /* Gives a NOTICE if the new field stores numbers as strings. */
 extern void bifang_tell_of_decimal_as_text(const BfField *f, Oid typid, BfLakeType lake_type);
 /* Writes the metadata of a new table and its catalog row; field ids are given by position.

@@ -84,7 +84,7 @@ void
 bifang_indexes_set(Oid relid, const List *indexes)
 {
 	bifang_set_table_option(relid, OPTION, bifang_indexes_text(indexes));
-	if (bifang_create_on_ddl && !bifang_session_restores_dump() && bifang_layout_can_change(relid))
+	if (bifang_create_on_ddl && bifang_layout_can_change(relid))
 		bifang_indexes_apply(relid);
 }
 

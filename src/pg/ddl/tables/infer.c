@@ -24,7 +24,6 @@
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 
 static bool
 has_columns_or_parent(Oid relid)
@@ -90,7 +89,7 @@ infer(void *arg)
 void
 bifang_infer_columns(const BifangOptions *o)
 {
-	if (bifang_session_restores_dump() || o->compatibility == BF_RULES_0_2)
+	if (o->compatibility == BF_RULES_0_2)
 		return;
 	if (!has_columns_or_parent(o->relid))
 		infer(unconstify(BifangOptions *, o));

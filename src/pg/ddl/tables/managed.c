@@ -41,7 +41,7 @@ bifang_check_new_owner(Oid relid)
 	BifangLakeTable row;
 	const bool found = bifang_find_bound(relid, &o, &row);
 
-	if (!found || !bifang_restored_table_has(&row, true))
+	if (!found || !bifang_restored_table_has(relid, &row))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
 	if (!found)
 		return;

@@ -42,11 +42,8 @@ extern void bifang_follow_rename(Oid relid, BifangName old);
 
 /* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
 extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
-/* Did this session keep the lake table? With `as_owner`, only if the foreign table was managed and
- * the current user dropped it. */
-extern bool bifang_restored_table_has(const BifangLakeTable *row, bool as_owner);
-/* Did any session keep the lake table within a day? The jobs and sections of a restore have
- * sessions of their own. Only the first call says so. */
-extern bool bifang_restored_table_take(const BifangLakeTable *row);
+/* Is the foreign table being restored in the place of a managed one, which the current user has
+ * dropped in this session? */
+extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
 
 #endif

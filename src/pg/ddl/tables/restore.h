@@ -1,21 +1,20 @@
 /*
- * pg/ddl/tables/restore.h: what a session does differently while it restores a dump.
+ * pg/ddl/tables/restore.h: what statements do to a table that is being restored.
  *
- * With --clean, a dump drops each foreign table and creates it again, usually without rows. So such
- * a DROP leaves the lake table alone, also of a managed table.
+ * A dump's CREATE FOREIGN TABLE makes no lake table, because the dump's catalog may bring one. It
+ * records the state of pg/catalog/restoring.h instead. A table without that state takes all rows
+ * that it is given.
  *
- * A dump of pg_dump --include-foreign-data has the rows of each foreign table, and a dump of the
- * whole database also has the catalog, which names the same rows in files. A session that restores
- * a dump therefore decides for each table where its rows come from:
+ * A dump's rows go into a new lake table (renew.h). pg_dump takes the rows of a whole server or
+ * none, and writes nothing for an excluded table, or with --inserts for an empty one. So the first
+ * rows renew all awaiting tables of their server.
  *
- *   the catalog came with the dump, and the files are there   the files; the dump's rows are
- *                                                             counted and left out
- *   the catalog came with the dump, and the files are missing the dump, into a new lake table
- *   the catalog is still to come                              the files, with a WARNING
- *   the dump has the table but no catalog (-t, -n)            the dump, into a new lake table
- *   the lake table is this database's own (--data-only)       the dump; rows are appended
- *   --clean has kept a managed table of the built-in catalog  the dump, into a new lake table
- *   --clean has kept any other table, or in another session   the files, as in the first case
+ * With --clean, a dump drops each foreign table and creates it again, usually without rows. So its
+ * DROP keeps the lake table, also of a managed table, and only that table's own rows replace it.
+ *
+ * Some foreign tables cannot get a lake table of their own: those of an outside catalog, those that
+ * show an earlier state, and a second one of the same lake table. Their rows are left out with a
+ * WARNING.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RESTORE_H
 #define BIFANG_PG_DDL_TABLES_RESTORE_H
@@ -26,12 +25,16 @@
 
 #include "pg/catalog/option/formats.h"
 
+/* Called before the rows of a dump's bifang.iceberg_tables are loaded. */
+extern void bifang_restore_expect_catalog(void);
 /* Is asked before each INSERT or COPY into a lake table. Returns a sink that takes the rows
  * instead, or NULL. `whole_table` is true for COPY. */
 extern BifangSink *bifang_restore_sink(Relation rel, bool whole_table);
-/* Called when the session creates a server, and at the end of CREATE FOREIGN TABLE. Only a dump of
- * the whole database creates servers, and that dump also has the catalog. */
-extern void bifang_restore_note_server(Oid serverid);
-extern void bifang_restore_note_tables(void);
+/* Called before a change that no dump makes. It ends the table's state. In the session that has
+ * restored a schema without data, the tables get empty lake tables first. */
+extern void bifang_restore_end(Oid relid);
+/* Is asked before columns are altered. True: the statement is part of a dump's DROP or CREATE of
+ * the foreign table, and must not reach a lake table. */
+extern bool bifang_restore_defines(Oid relid);
 
 #endif

@@ -11,6 +11,8 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/primary_key.h"
+#include "pg/ddl/tables/restore.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -164,6 +166,7 @@ drop_unique_key(Oid relid)
 static bool
 add_key(AlterTableStmt *alter, Oid relid)
 {
+	const bool is_dumped = bifang_dump_form() != BIFANG_DUMP_NONE;
 	List *keys = take_keys(alter, relid);
 	const Constraint *key;
 	BifangOptions o;
@@ -174,8 +177,8 @@ add_key(AlterTableStmt *alter, Oid relid)
 	if (AlterTableLookupRelation(alter, AccessExclusiveLock) != relid)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("table \"%s\" was replaced meanwhile", alter->relation->relname)));
-	if (bifang_session_restores_dump() &&
-		linitial_node(Constraint, keys)->contype == CONSTR_PRIMARY)
+	bifang_restore_end(relid);
+	if (is_dumped && linitial_node(Constraint, keys)->contype == CONSTR_PRIMARY)
 		drop_unique_key(relid);
 	bifang_options_get(relid, &o);
 	key = bifang_utility_choose_key(&keys, required_after(alter, relid), get_rel_name(relid),

@@ -16,8 +16,10 @@
 #include "utils/ruleutils.h"
 
 #include "format/copy_text.h"
+#include "pg/catalog/feeds.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "store/uri.h"
@@ -232,11 +234,30 @@ drop_freeze(CopyStmt *stmt)
 	return true;
 }
 
+/* pg_dump reads a foreign table without ONLY, so a restore would have the rows of its children
+ * twice. A feed's records do belong to the parent. Returns whether ONLY was added. */
+static bool
+leave_out_children(const CopyStmt *stmt)
+{
+	const List *from = stmt->query != NULL && IsA(stmt->query, SelectStmt)
+						   ? ((const SelectStmt *) stmt->query)->fromClause
+						   : NIL;
+	Oid relid;
+
+	if (!bifang_client_is("pg_dump") || list_length(from) != 1 || !IsA(linitial(from), RangeVar))
+		return false;
+	relid = bifang_utility_table(linitial(from));
+	if (!OidIsValid(relid) || bifang_feeds_of(relid, true) != NIL)
+		return false;
+	linitial_node(RangeVar, from)->inh = false;
+	return true;
+}
+
 bool
 bifang_utility_copy(const BifangUtility *u, Node *stmt)
 {
 	CopyStmt *copy = (CopyStmt *) stmt;
-	const bool was_frozen = drop_freeze(copy);
+	const bool is_changed = drop_freeze(copy) || leave_out_children(copy);
 	DefElem *format = format_of(copy);
 	const bool reads_ours = !copy->is_from && OidIsValid(bifang_utility_table(copy->relation));
 
@@ -256,8 +277,8 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 								"or write Parquet.")));
 	if (bf_is_uri(path_of(copy)))
 		bifang_utility_copy_staged(u, copy);
-	else if (reads_ours || was_frozen)
+	else if (reads_ours || is_changed)
 		bifang_utility_pass(u, copy);
-	return reads_ours || was_frozen ||
+	return reads_ours || is_changed ||
 		   bf_is_uri(path_of((const CopyStmt *) u->planned->utilityStmt));
 }

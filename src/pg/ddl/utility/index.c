@@ -25,6 +25,7 @@
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
+#include "pg/ddl/tables/restore.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -181,6 +182,7 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 		PreventInTransactionBlock(u->context == PROCESS_UTILITY_TOPLEVEL,
 								  "CREATE INDEX CONCURRENTLY");
 	alter = begin_change(n.relid, index->unique ? AccessExclusiveLock : ShareUpdateExclusiveLock);
+	bifang_restore_end(n.relid);
 	index = transformIndexStmt(n.relid, index, u->text);
 	columns = columns_of(index, n.relid, &parts);
 	if (index->idxname == NULL)

@@ -22,7 +22,6 @@
 
 #include "pg/ddl/options/alter.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 
 #define START_TRIGGER "~bifang_on_typed_start"
 
@@ -58,10 +57,8 @@ bifang_utility_pass_typed(const BifangUtility *u, void *stmt, BifangTyped how)
 {
 	Passing p = {u, how, stmt, CreateCommandTag(u->planned->utilityStmt), CreateCommandTag(stmt)};
 	Passing *outer = innermost;
-	const bool was_translating = bifang_translating;
 
 	innermost = &p;
-	bifang_translating |= p.typed != CMDTAG_CREATE_FOREIGN_TABLE;
 	PG_TRY();
 	{
 		bifang_utility_pass_hinted(u, stmt, how.hint);
@@ -71,7 +68,6 @@ bifang_utility_pass_typed(const BifangUtility *u, void *stmt, BifangTyped how)
 	PG_FINALLY();
 	{
 		innermost = outer;
-		bifang_translating = was_translating;
 	}
 	PG_END_TRY();
 }

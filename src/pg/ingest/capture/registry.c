@@ -18,6 +18,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ingest/hooks.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -223,7 +224,7 @@ end_single(const BifangMirrorSet *set, Oid dropped)
 	const BifangMirror *m = linitial(set->mirrors);
 
 	/* A restore shows no notices, and creates the table again as if nothing had happened. */
-	if (bifang_session_restores_dump() && is_whole(m))
+	if (bifang_dump_form() == BIFANG_DUMP_DROP && is_whole(m))
 		ereport(WARNING,
 				(errmsg("\"%s\" no longer mirrors table \"%s\"", get_rel_name(m->target),
 						get_rel_name(m->source)),

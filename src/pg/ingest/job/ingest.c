@@ -32,6 +32,7 @@
 
 #include "base/same_text.h"
 #include "iceberg/commit/commit.h"
+#include "pg/catalog/restoring.h"
 #include "pg/dml/apply/events.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/ingest/capture/locks.h"
@@ -454,6 +455,14 @@ ingest_all(void *arg)
 	return rows;
 }
 
+static bool
+awaits_rows_of_dump(Oid relid)
+{
+	const BifangRestoring *r = bifang_restoring_find(relid);
+
+	return r != NULL && r->loader != 0;
+}
+
 int64
 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 {
@@ -467,6 +476,8 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("at_most must be positive")));
 	bifang_ingest_check_isolation("bifang.ingest()");
 	bifang_table_check_owner(in.relid);
+	if (MyBackendType == B_BG_WORKER && awaits_rows_of_dump(in.relid))
+		return 0;
 	/* The mirrors of a schema are locked after their set. */
 	if (OidIsValid(bifang_schema_of_mirror(in.relid)))
 	{

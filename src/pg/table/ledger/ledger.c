@@ -196,13 +196,16 @@ make_directory(const BifangTarget *target, const char *dir)
 }
 
 /* A catalog's first ledger begins behind those of one that was dropped, and a table's behind those
- * that it had in another catalog. */
+ * that it had in another catalog. A restore sets the sequence back after it has loaded rows. */
 static int64
 new_number(const BifangTarget *target)
 {
+	const int64 newest = bifang_catalog_last_ledger_id();
 	int64 id = bifang_catalog_new_ledger_id();
 	int64 last = id == 1 ? bifang_mark_last_ledger() : 0;
 
+	if (id < newest)
+		last = Max(last, newest);
 	if (id < target->first_ledger)
 		last = Max(last, target->first_ledger - 1);
 	if (last == 0)

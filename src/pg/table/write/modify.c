@@ -17,6 +17,8 @@
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/restoring.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/settings.h"
 
 /* Setting up ---------------------------------------------------------------------------------- */
@@ -52,11 +54,17 @@ bifang_modify_verb(CmdType operation)
 									 : "delete from";
 }
 
+static bool
+gets_rows_of_dump(Oid relid)
+{
+	return bifang_dump_loads(relid) && bifang_restoring_find(relid) != NULL;
+}
+
 void
 bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rules,
 							 const char *verb)
 {
-	if (o->read_only && !rules->for_mirror)
+	if (o->read_only && !rules->for_mirror && !gets_rows_of_dump(o->relid))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
 						errdetail("It has the option read_only, as the mirrors of a schema do."),
@@ -145,7 +153,7 @@ static void
 refuse_meta(const BifangModify *m, TupleTableSlot *slot)
 {
 	for (int i = 0; i < m->to->n_meta; i++)
-		if (!slot->tts_isnull[m->to->meta[i] - 1] && bifang_session_restores_dump())
+		if (!slot->tts_isnull[m->to->meta[i] - 1] && bifang_dump_form() == BIFANG_DUMP_ROWS)
 			bifang_modify_clear_meta(m, slot);
 		else if (!slot->tts_isnull[m->to->meta[i] - 1])
 			ereport(

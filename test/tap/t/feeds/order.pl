@@ -6,7 +6,7 @@ use Test::More;
 use Feeds qw(start_feeds sql fed send_to rows becomes event);
 use Peer;
 
-my (undef, $session) = start_feeds('feed_order');
+my ($node, $session) = start_feeds('feed_order');
 my $unavailable = '__debezium_unavailable_value';
 
 # The different results of a query before and after each ingest, until the topic is ingested.
@@ -73,6 +73,11 @@ sql(q{CREATE FOREIGN TABLE e_topic () INHERITS (d) SERVER k OPTIONS (topic 'e', 
 send_to('d', map { [ $_, qq({"id": $_, "v": "d"}) ] } 1, 2);
 send_to('e', [ 2, '{"id": 2, "v": "e"}' ]);
 is(results('d', 1, all_rows('d')), '(1,d)(2,e)', 'a key in two topics');
+
+$node->safe_psql('postgres', 'CREATE DATABASE restored');
+my ($dump) = run_command([ qw(pg_dump --include-foreign-data=lake --exclude-table-data=[^d]*), $node->connstr('postgres') ]);
+like(($node->psql('restored', $dump))[2], qr/feed[ ]"d_topic"[ ]is[ ]paused/x, 'a dump with rows has no offsets');
+is($node->safe_psql('restored', q{SELECT bifang.ingest('d'), count(*) FROM ONLY d}), '0|2', 'so nothing is ingested twice');
 
 $session->quit;
 done_testing();

@@ -19,7 +19,7 @@ for my $age ('6M', '6 m', '1y 6m', '"90"', '90,', '@ 90', '1 day 30', 'PT90')
 }
 is(join(q{ }, grep { sqlstate("ALTER FOREIGN TABLE aged OPTIONS (SET retention '$_')") ne 'accepted' } '6 mon', '6min', 'P6M', '1-6', '3 04:05:06.5', '@ 1.5 days, 2h', '500ms'),
 	q{}, 'ages with one meaning are accepted');
-is(sqlstate(q{SET check_function_bodies = off; SET row_security = off; SET search_path = '';} . create('public.restored', '6M')
+is(sqlstate(q{SET check_function_bodies = off; SET row_security = off; SET search_path = '';} . create('public.restored', '6M') =~ s/OPTIONS[ ][(]\K/namespace 'public', "table" 'restored', /rx
 	  . q{; RESET ALL; ALTER FOREIGN TABLE restored OPTIONS (ADD freshness '5')}), 'accepted', 'a dump restores its age, and other options can change');
 
 sql(q{SELECT bifang.start_worker()});

@@ -41,7 +41,7 @@ system_or_bail(@dump, '--include-foreign-data=lake', '-t', 'a.early', '--data-on
 
 for my $name (qw(rows inserts))
 {
-	like(restore($old, $name, "$tmp/$name.sql"), qr/rows of foreign table "early" are not loaded/, "$name: the restore says where rows come from");
+	like(restore($old, $name, "$tmp/$name.sql"), qr/\A.*rows of foreign table "narrow" are not loaded.*\n.*\z/, "$name: only a second foreign table is left out");
 	is($old->safe_psql($name, $sums), $all, "$name: each row is there once");
 }
 $old->safe_psql('postgres', 'CREATE DATABASE one');
@@ -77,9 +77,9 @@ rename $old->data_dir . '/bifang', "$tmp/bifang" or die "rename: $!";
 my $new = PostgreSQL::Test::Cluster->new('new');
 $new->init(allows_streaming => 'logical');
 $new->start;
-like(restore($new, 'alone', "$tmp/rows.sql"), qr/files of lake table public.t are missing/, 'missing files are told of');
-$new->safe_psql('alone', "\\i $tmp/data.sql");
+restore($new, 'alone', "$tmp/rows.sql");
 is($new->safe_psql('alone', $sums), $all, 'without the files the rows come from the dump');
+is($new->safe_psql('alone', "\\i $tmp/data.sql\nSELECT sum(i) FROM a.early") =~ s/^\n//r, 12, 'a later dump of data adds its rows');
 $new->safe_psql('alone', "SELECT bifang.roll('t'); INSERT INTO t VALUES (1, 1); CREATE FOREIGN TABLE more (i int) SERVER lake; INSERT INTO more VALUES (1)");
 is($new->safe_psql('alone', 'SELECT sum(i) FROM t'), '10001', 'new tables and ledgers get unused numbers');
 

@@ -85,13 +85,14 @@ dump_to('own', qw(-Fc -t own --include-foreign-data=own));
 dump_to('rest', qw(-Fc -t rest --include-foreign-data=rest));
 my $left_out = qr/WARNING:.*are not loaded from the dump.*(?:1238 ){4}$/s;
 like(complaints(qw(pg_restore -v --clean), "$dir/rest") . said("SELECT $rows"), $left_out, "an outside table does not get the dump's rows again");
-like(complaints(qw(pg_restore -v --clean -j 2), "$dir/$_") . said("SELECT $rows"), $left_out, "... nor does $_ from a job") for qw(own rest);
-like(complaints(qw(pg_restore --clean --section=pre-data), "$dir/own") . complaints(qw(pg_restore -v --section=data), "$dir/own") . said("SELECT $rows"),
-	$left_out, '... or from a later section');
+like(complaints(qw(pg_restore -v --clean -j 2), "$dir/rest") . said("SELECT $rows"), $left_out, '... nor from a job');
+is(said('INSERT INTO own VALUES (9)') . complaints(qw(pg_restore --clean -j 2), "$dir/own") . said("SELECT $rows"), '1238 ' x 4, "a job replaces a managed table's rows");
+is(said('INSERT INTO own VALUES (9)') . complaints(qw(pg_restore --clean --section=pre-data), "$dir/own") . complaints(qw(pg_restore --section=data), "$dir/own") . said("SELECT $rows"),
+	'1238 ' x 4, '... and so does a later section');
 is(complaints(qw(pg_restore --clean --section=pre-data), "$dir/own") . said('TRUNCATE own') . complaints(qw(pg_restore --data-only), "$dir/own") . said("SELECT $rows"),
-	'1238 ' x 4, '... unless it is empty');
+	'1238 ' x 4, '... also after TRUNCATE');
 sql('INSERT INTO own VALUES (9); INSERT INTO rest VALUES (9)');
-like(complaints('pg_restore', '--clean', "$dir/rest"), qr/does not have the 4 rows of the dump.*TRUNCATE/s, '... and other rows are an error');
+like(complaints('pg_restore', '--clean', "$dir/rest"), qr/does not have the 4 rows of the dump.*TRUNCATE/s, 'other rows in an outside table are an error');
 is(complaints('pg_restore', '--clean', "$dir/own") . said("SELECT $rows"), '1238 12389 1238 1238 ', "a managed table of the built-in catalog gets the dump's rows");
 
 # ---- other roles, and tables that are gone ----

@@ -148,7 +148,7 @@ gives(18, "a virtual column: $_", $_, '0A000 !') for "CREATE TABLE! t $virtual O
 	"CREATE TABLE h $virtual; CREATE TABLE! t (LIKE h INCLUDING ALL) ON!", 'CREATE TABLE! t (id int) ON!; ALTER TABLE t ADD g int GENERATED ALWAYS AS (id)',
 	'CREATE TABLE p (id int); CREATE TABLE! t () INHERITS (p) ON!; ALTER TABLE p ADD g int GENERATED ALWAYS AS (id)',
 	"CREATE TABLE! u (id int, g int) ON!; SET check_function_bodies = off; SET row_security = off; SELECT current_schema AS s \\gset
-	SET search_path = ''; CREATE TABLE! :s.t $virtual ON! OPTIONS (\"table\" 'u'); RESET search_path; INSERT INTO :s.t VALUES (1)";
+	SET search_path = ''; CREATE TABLE! :s.t $virtual ON! OPTIONS (namespace :'s', \"table\" 'u'); RESET search_path; INSERT INTO :s.t VALUES (1)";
 gives(18, 'copies of a virtual column', "CREATE TABLE h $virtual; INSERT INTO h VALUES (1); SELECT bifang.copy_table('lake', 't', 'h'); TABLE t;
 	SELECT bifang.export_parquet('TABLE h', '$dir/copy.parquet'); SELECT * FROM bifang.read_parquet('$dir/copy.parquet') r (id int, g int)", '1 1|2 1 1|2');
 gives(18, 'a virtual column of a Parquet table', "SELECT bifang.export_parquet('SELECT 1 AS id', '$dir/v.parquet');

@@ -1,0 +1,163 @@
+/*
+ * pg/catalog/restoring.c: see restoring.h.
+ */
+#include "pg/catalog/restoring.h"
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "storage/lock.h"
+#include "utils/inval.h"
+#include "utils/memutils.h"
+
+#include "pg/catalog/rows/mapper.h"
+#include "pg/server/lists.h"
+
+#define LOCK_RESTORE 0xBF40 /* with a loader's number, or with 0 for taking turns */
+#define PID_BITS 22
+
+#define AT(member) BIFANG_MEMBER(BifangRestoring, member)
+static const Size columns[] = {AT(relid),		  AT(state),   AT(table_id),
+							   AT(takes_catalog), AT(creator), AT(loader)};
+static const BifangFields fields =
+	BIFANG_FIELDS("restoring_table", BifangRestoring, offsetof(BifangRestoring, row), columns);
+
+static bool is_loading;	 /* this session has loaded a catalog, and has not set its sequences */
+static List *unrecorded; /* BifangRestoring *, while the extension lacks the table */
+
+static LOCKTAG
+tag_of(int64 number)
+{
+	LOCKTAG tag;
+
+	SET_LOCKTAG_ADVISORY(tag, MyDatabaseId, (uint32) (number >> 32), (uint32) number, LOCK_RESTORE);
+	return tag;
+}
+
+int64
+bifang_restoring_session(void)
+{
+	return ((int64) MyStartTime << PID_BITS) + MyProcPid;
+}
+
+static bool
+lasts(const BifangRestoring *r)
+{
+	const LOCKTAG tag = tag_of(r->loader);
+
+	if (r->loader == bifang_restoring_session())
+		return is_loading;
+	return r->loader == 0 || LockWaiterCount(&tag) > 0;
+}
+
+/* Also returns a row whose state has ended. */
+static BifangRestoring *
+row_of(Oid relid)
+{
+	const List *rows = unrecorded;
+
+	if (bifang_rows_exist("restoring_table"))
+		rows = bifang_fields_list(&fields,
+								  &(BifangLookup){"restoring_table_pkey", {BIFANG_IS_OID(relid)}});
+	bifang_foreach (BifangRestoring, r, rows)
+		if (r->relid == relid)
+			return r;
+	return NULL;
+}
+
+BifangRestoring *
+bifang_restoring_find(Oid relid)
+{
+	BifangRestoring *r = row_of(relid);
+
+	return r != NULL && lasts(r) ? r : NULL;
+}
+
+List *
+bifang_restoring_all(void)
+{
+	const List *rows = bifang_rows_exist("restoring_table")
+						   ? bifang_fields_list(&fields, &(BifangLookup){0})
+						   : unrecorded;
+	List *all = NIL;
+
+	bifang_foreach (BifangRestoring, r, rows)
+		if (lasts(r))
+			all = lappend(all, r);
+	return all;
+}
+
+bool
+bifang_restoring_made(int64 table_id)
+{
+	List *all = bifang_rows_exist("restoring_table") ? bifang_restoring_all() : NIL;
+	bool made = false;
+
+	bifang_foreach (const BifangRestoring, r, all)
+		made |= r->state == BIFANG_RESTORING_LOADING && r->takes_catalog && r->table_id == table_id;
+	list_free_deep(all);
+	return made;
+}
+
+void
+bifang_restoring_write(const BifangRestoring *r)
+{
+	if (bifang_rows_exist("restoring_table"))
+		bifang_fields_write(&fields, r);
+	else if (!list_member_ptr(unrecorded, r))
+	{
+		MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
+
+		unrecorded = lappend(unrecorded, memcpy(palloc(sizeof *r), r, sizeof *r));
+		MemoryContextSwitchTo(old);
+	}
+}
+
+bool
+bifang_restoring_end(Oid relid)
+{
+	BifangRestoring *r = row_of(relid);
+
+	if (r == NULL ||
+		(bifang_rows_exist("restoring_table") && !bifang_fields_take(&fields, r, false)))
+		return false;
+	unrecorded = list_delete_ptr(unrecorded, r);
+	CommandCounterIncrement();
+	return true;
+}
+
+int64
+bifang_restoring_begin_data(void)
+{
+	const LOCKTAG tag = tag_of(bifang_restoring_session());
+
+	(void) LockAcquire(&tag, ShareLock, true, false);
+	is_loading = true;
+	return bifang_restoring_session();
+}
+
+/* A loader that has also created the tables has no other jobs beside it. */
+void
+bifang_restoring_end_data(void)
+{
+	bifang_foreach (const BifangRestoring, r, is_loading ? bifang_restoring_all() : NIL)
+		if (r->loader == bifang_restoring_session() && r->creator == r->loader)
+			(void) bifang_restoring_end(r->relid);
+	is_loading = false;
+}
+
+void
+bifang_restoring_lock(void)
+{
+	const LOCKTAG tag = tag_of(0);
+
+	(void) LockAcquire(&tag, ExclusiveLock, false, false);
+	AcceptInvalidationMessages();
+}
+
+void
+bifang_restoring_unlock(void)
+{
+	const LOCKTAG tag = tag_of(0);
+
+	(void) LockRelease(&tag, ExclusiveLock, false);
+}

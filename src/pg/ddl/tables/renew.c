@@ -1,0 +1,307 @@
+/*
+ * pg/ddl/tables/renew.c: see renew.h; bifang.create_missing_tables().
+ */
+#include "pg/ddl/tables/renew.h"
+
+#include "access/relation.h"
+#include "access/xact.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
+#include "utils/lsyscache.h"
+#include "utils/rel.h"
+
+#include "pg/catalog/dropped.h"
+#include "pg/catalog/feeds.h"
+#include "pg/catalog/replaced.h"
+#include "pg/catalog/show.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/catalog/work/warnings.h"
+#include "pg/ddl/options/alter.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/bind.h"
+#include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/ownership.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/version.h"
+
+PG_FUNCTION_INFO_V1(bifang_create_missing_tables);
+
+#define FEED_HINT "Set its offsets with bifang.seek_feed(), and drop its option \"feed_paused\"."
+
+/* Counts the columns that a lake table stores. */
+static int
+width_of(Oid relid)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	int n = 0;
+
+	for (AttrNumber attnum = 1; attnum <= RelationGetNumberOfAttributes(rel); attnum++)
+	{
+		BifangColumnOptions column;
+
+		bifang_column_options_get(relid, attnum, &column);
+		n += OidIsValid(get_atttype(relid, attnum)) && column.meta == BF_FACT_NONE;
+	}
+	relation_close(rel, AccessShareLock);
+	return n;
+}
+
+/* Of two that are equally wide, the one with more options more likely has the key and the layout.
+ */
+static int
+wider_first(const ListCell *a, const ListCell *b)
+{
+	int order = width_of(lfirst_oid(b)) - width_of(lfirst_oid(a));
+
+	if (order == 0)
+		order = list_length(GetForeignTable(lfirst_oid(b))->options) -
+				list_length(GetForeignTable(lfirst_oid(a))->options);
+	return order != 0 ? order : list_oid_cmp(a, b);
+}
+
+/* ---- during a restore ---- */
+
+static bool
+has_got_data(const BifangRestoring *r)
+{
+	return r->loader != 0 || r->state == BIFANG_RESTORING_LOADING ||
+		   r->state == BIFANG_RESTORING_SECOND;
+}
+
+BifangRestoring *
+bifang_renew_state(Oid relid)
+{
+	BifangRestoring *r = bifang_restoring_find(relid);
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (r == NULL || has_got_data(r) ||
+		(bifang_find_bound(relid, &o, &row) ? row.id : 0) == r->table_id)
+		return r;
+	/* Another job may have brought the lake table since the state was read. */
+	r = bifang_restoring_find(relid);
+	return r != NULL && has_got_data(r) ? r : NULL;
+}
+
+bool
+bifang_renew_is_due(const BifangRestoring *r)
+{
+	BifangOptions o;
+
+	if (r == NULL || (r->state != BIFANG_RESTORING_AWAITING && r->state != BIFANG_RESTORING_KEPT))
+		return false;
+	bifang_options_get(r->relid, &o);
+	return bifang_table_is_managed(&o) && !bifang_options_outside(&o);
+}
+
+/* Lets the server use its catalog, whose owner and shares the dump may not have loaded yet. */
+static void
+enter_catalog(const BifangOptions *o)
+{
+	const BifangCatalog c = bifang_catalog_of(o);
+
+	if (c.standing == BIFANG_CATALOG_LEFT)
+		bifang_catalog_give(c.name, o);
+	else if (c.standing == BIFANG_CATALOG_OTHERS)
+		bifang_catalog_share(c.name, o->serverid);
+}
+
+/* Makes way for the dump's rows, by nothing that cannot be taken back. */
+static void
+set_aside(const BifangLakeTable *kept, const List *tables)
+{
+	bool is_dropped = false;
+
+	bifang_foreach_oid (relid, tables)
+		if (bifang_owns_lake_table(relid))
+		{
+			BifangOptions o;
+
+			bifang_table_check_owner(relid);
+			bifang_options_get(relid, &o);
+			bifang_drop_managed(&o);
+			is_dropped = true;
+		}
+	ereport(WARNING,
+			(errmsg("foreign table \"%s\" gets a new lake table for the rows of the dump",
+					get_rel_name(linitial_oid(tables))),
+			 errdetail("Its former rows are in lake table %s.%s, which %s.", kept->ns, kept->name,
+					   is_dropped ? "is in bifang.dropped_tables" : "stays in the catalog")));
+}
+
+/* A feed's offsets are in the original's metadata, so it would ingest the dump's rows again. */
+static void
+pause_feeds(Oid relid, int64 table_id)
+{
+	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
+	{
+		const char *message = psprintf("feed \"%s\" is paused, because a dump has no offsets",
+									   get_rel_name(feed->relid));
+
+		bifang_set_table_option(feed->relid, "feed_paused", "true");
+		bifang_warning_store(table_id, message, FEED_HINT);
+		ereport(WARNING, (errmsg("%s", message), errhint(FEED_HINT)));
+	}
+}
+
+/* The tables of the same dump that name the lake table. The first is the one to load it. */
+static List *
+namesakes(const BifangRestoring *r, const BifangLakeTable *row)
+{
+	List *loaders = NIL;
+	List *others = NIL;
+
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
+	{
+		const BifangRestoring *other = bifang_restoring_find(relid);
+
+		if (other == NULL || other->creator != r->creator)
+			continue;
+		if (bifang_renew_is_due(other) &&
+			GetForeignTable(relid)->serverid == GetForeignTable(r->relid)->serverid)
+			loaders = lappend_oid(loaders, relid);
+		else
+			others = lappend_oid(others, relid);
+	}
+	list_sort(loaders, wider_first);
+	return list_concat(loaders, others);
+}
+
+static void
+renew_table(const BifangRestoring *r, bool for_rows)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+	const List *tables;
+	bool exists;
+
+	bifang_options_get(r->relid, &o);
+	if (for_rows && r->takes_catalog && superuser())
+		enter_catalog(&o);
+	exists = bifang_lookup_now(&o, &row);
+	if (!for_rows && bifang_dropped_hint(&o, row.catalog) != NULL)
+		return;
+	tables = namesakes(r, &row);
+	if (exists && r->state == BIFANG_RESTORING_KEPT)
+		set_aside(&row, tables);
+	else if (exists)
+	{
+		bifang_replaced_add(row.id);
+		bifang_remove_from_catalog(&row);
+	}
+	bifang_bind_as_dumped(tables, &row);
+	if (for_rows)
+		pause_feeds(linitial_oid(tables), row.id);
+	bifang_foreach_oid (relid, tables)
+	{
+		BifangRestoring *state = bifang_restoring_find(relid);
+
+		if (state == NULL || !for_rows)
+		{
+			(void) bifang_restoring_end(relid);
+			continue;
+		}
+		state->state =
+			relid == linitial_oid(tables) ? BIFANG_RESTORING_LOADING : BIFANG_RESTORING_SECOND;
+		state->table_id = row.id;
+		bifang_restoring_write(state);
+	}
+}
+
+static void
+renew_companion(const BifangRestoring *first, Oid relid, bool for_rows)
+{
+	const BifangScratch scratch = bifang_scratch_begin("bifang restore");
+	const BifangRestoring *r = bifang_renew_state(relid);
+
+	if (bifang_renew_is_due(r) && r->state == BIFANG_RESTORING_AWAITING &&
+		r->creator == first->creator && bifang_owns_relation(relid, GetUserId()))
+		renew_table(r, for_rows);
+	bifang_scratch_end(scratch);
+}
+
+void
+bifang_renew(Oid relid, bool for_rows)
+{
+	const BifangRestoring *r;
+	bool is_awaiting;
+
+	bifang_restoring_lock();
+	r = bifang_renew_state(relid);
+	if (!bifang_renew_is_due(r))
+	{
+		bifang_restoring_unlock();
+		return;
+	}
+	bifang_table_check_owner(relid);
+	is_awaiting = r->state == BIFANG_RESTORING_AWAITING;
+	if (for_rows && r->takes_catalog)
+		bifang_replaced_avoid_ids();
+	renew_table(r, for_rows);
+	bifang_foreach_oid (other,
+						is_awaiting ? bifang_foreign_tables(GetForeignTable(relid)->serverid) : NIL)
+	{
+		CHECK_FOR_INTERRUPTS();
+		renew_companion(r, other, for_rows);
+	}
+	if (r->loader != 0)
+		bifang_replaced_sweep();
+}
+
+/* ---- after a restore without data ---- */
+
+/* The foreign tables of the current user whose lake table the catalog lacks. */
+static List *
+tables_without_lake_table(void)
+{
+	List *missing = NIL;
+
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+
+		CHECK_FOR_INTERRUPTS();
+		if (!bifang_table_is_ours(relid) || !bifang_owns_relation(relid, GetUserId()))
+			continue;
+		bifang_options_get(relid, &o);
+		if (bifang_options_own(&o) && o.ns != NULL && o.table != NULL &&
+			!bifang_lookup_now(&o, &row))
+			missing = lappend_oid(missing, relid);
+	}
+	return missing;
+}
+
+Datum
+bifang_create_missing_tables(PG_FUNCTION_ARGS)
+{
+	BifangShow result = bifang_show_begin(fcinfo);
+	List *missing;
+
+	PreventCommandIfReadOnly("bifang.create_missing_tables()");
+	missing = tables_without_lake_table();
+	bifang_foreach_oid (relid, missing)
+		LockRelationOid(relid, AccessExclusiveLock);
+	list_sort(missing, wider_first);
+	bifang_foreach_oid (relid, missing)
+	{
+		BifangLakeTable row;
+		BifangOptions o;
+		bool found;
+
+		bifang_options_get(relid, &o);
+		found = bifang_lookup_or_attach(&o, &row);
+		if (found)
+			bifang_bind_by_names(o.relid, &row);
+		else
+			bifang_bind_to_new_table(o.relid);
+		(void) bifang_restoring_end(relid);
+		bifang_show(&result, ObjectIdGetDatum(o.relid));
+		bifang_show(&result, BoolGetDatum(!found));
+		bifang_show_end_row(&result);
+	}
+	return (Datum) 0;
+}

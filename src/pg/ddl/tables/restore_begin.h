@@ -1,0 +1,14 @@
+/*
+ * pg/ddl/tables/restore_begin.h: a dump's CREATE FOREIGN TABLE, which begins a table's restore.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_RESTORE_BEGIN_H
+#define BIFANG_PG_DDL_TABLES_RESTORE_BEGIN_H
+
+#include "postgres.h"
+
+/* Is the running CREATE FOREIGN TABLE of this table a dump's? */
+extern bool bifang_restore_creates(Oid relid);
+/* Begins the state of such a table, which names a lake table of this database. */
+extern void bifang_restore_begin(Oid relid);
+
+#endif

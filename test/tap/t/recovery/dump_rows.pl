@@ -1,0 +1,98 @@
+# A dump with rows restores them into new lake tables, in any order, and whatever has become of the original.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+
+my $dir = PostgreSQL::Test::Utils::tempdir();
+my $node = PostgreSQL::Test::Cluster->new('rows');
+$node->init;
+$node->append_conf('postgresql.conf', 'session_preload_libraries = bifang_fdw');
+$node->start;
+local $ENV{PGPORT} = $node->port;
+delete local $ENV{PGAPPNAME};
+
+sub sql { my ($database, $sql) = @_; return $node->safe_psql($database, $sql); }
+sub said { my ($database, $sql) = @_; return join q{}, ($node->psql($database, "SET client_min_messages = warning; $sql"))[ 1, 2 ]; }
+sub complaints { my ($command) = @_; return (run_command([ 'sh', '-c', "cd $dir && $command" ]))[1]; }
+
+# Schema "a" is dumped before the catalog, and "z" after it.
+sub both { my ($sql) = @_; return join q{}, map { "SET search_path = $_; $sql;" } qw(a z); }
+
+sql('postgres', 'CREATE DATABASE shop; CREATE ROLE keeper IN ROLE pg_read_server_files, pg_write_server_files');
+sql('shop', 'CREATE EXTENSION bifang_fdw');
+is(complaints('pg_dump shop'), q{}, 'a database without lake tables is dumped silently');
+sql('shop', qq{CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake'); ALTER SERVER lake OWNER TO keeper; CREATE SCHEMA a; CREATE SCHEMA z;} . both(q{
+	CREATE TABLE first_name (gone int, id int PRIMARY KEY, v text, l int[]) USING bifang WITH (partition_by = 'bucket(2, id)'); CREATE INDEX ON first_name (v);
+	CREATE FOREIGN TABLE ids (id int) SERVER lake OPTIONS (table 'first_name');
+	ALTER TABLE first_name DROP gone; ALTER TABLE first_name RENAME TO keyed;
+	INSERT INTO keyed SELECT g, 'old', ARRAY[g] FROM generate_series(1, 9) g; SELECT bifang.flush('keyed');
+	INSERT INTO keyed VALUES (10, 'unflushed secret'); UPDATE keyed SET v = 'new' WHERE id = 1; DELETE FROM keyed WHERE id = 2;
+	CREATE TABLE empty (id int) USING bifang; CREATE TABLE child () INHERITS (empty); INSERT INTO child VALUES (1);
+	CREATE TABLE parted (id int, n serial) PARTITION BY RANGE (id); CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (5) USING bifang;
+	CREATE TABLE high PARTITION OF parted DEFAULT; INSERT INTO parted SELECT generate_series(1, 8); ALTER TABLE low ADD CHECK (id > 0) NOT VALID}));
+sql('shop', q{DROP TABLE a.ids; ALTER FOREIGN TABLE z.low OPTIONS (ADD read_only 'true')});
+
+my $rows = both('TABLE keyed ORDER BY id; TABLE empty; TABLE parted ORDER BY id') . 'SELECT sum(id) FROM z.ids; SELECT table_namespace, table_name FROM bifang.iceberg_tables ORDER BY 1, 2';
+my $expected = sql('shop', $rows);
+
+like(complaints($_), qr/WARNING:.*only[ ]with[ ]--include-foreign-data=lake\n.*--exclude-table-data/x, "$_ warns")
+  for 'pg_dump shop', 'pg_dumpall', 'pg_dump -j 2 -Fd -f jobs shop', 'pg_dump -t z.keyed shop';
+my %dumps = (
+	custom => '-Fc',
+	plain => '--clean --if-exists',
+	inserts => '--inserts',
+	batches => '-Fc --rows-per-insert=4 --column-inserts --load-via-partition-root',
+	excluded => '--exclude-table-data=z.keyed --exclude-table-data=z.ids',
+	alone => q{--exclude-table-data='bifang.*' --exclude-table-data=z.keyed --exclude-table-data=z.ids -T a.keyed});
+is(complaints("PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data=lake -f $_ $dumps{$_} shop"), q{}, "dump $_") for sort keys %dumps;
+unlike(slurp_file("$dir/alone"), qr/secret|COPY[ ]bifang/x, 'a dump without the catalog has nothing of excluded tables');
+
+my @list = split /^/mx, (run_command([ 'pg_restore', '-l', "$dir/custom" ]))[0] . "\n";
+my @data = grep { $list[$_] =~ /TABLE[ ]DATA/x } 0 .. $#list;
+@list[@data] = reverse @list[@data];
+append_to_file("$dir/reversed", join q{}, @list);
+append_to_file("$dir/late", join q{}, (grep { !/TABLE[ ]DATA[ ][az][ ]|SEQUENCE[ ]SET/x } @list), grep { /TABLE[ ]DATA[ ][az][ ]|SEQUENCE[ ]SET/x } @list);
+
+# The rows of z.ids are those of z.keyed.
+sub restores
+{
+	my ($command, $database) = @_;
+
+	sql('postgres', 'DROP DATABASE IF EXISTS copy; CREATE DATABASE copy') if !$database;
+	$database //= 'copy';
+	is(complaints($command) =~ s/^.*"ids"[ ]are[ ]not[ ]loaded.*\n.*//mrx . said($database, $rows), $expected, $command);
+	is(said($database, both(q{SELECT FROM bifang.roll('keyed'); INSERT INTO keyed VALUES (1), (11) ON CONFLICT DO NOTHING; SELECT FROM bifang.flush('keyed'); SELECT count(*) FROM keyed})
+		. q{SELECT what FROM bifang.check() WHERE severity <> 'notice' AND foreign_table IS NOT NULL;
+		SELECT count(*) FROM bifang.tail FULL JOIN bifang.ledger USING (ledger_id) LEFT JOIN bifang.iceberg_tables t USING (table_id)
+		WHERE t.table_id IS NULL AND coalesce(table_id, 0) NOT IN (SELECT table_id FROM bifang.dropped_table);
+		SELECT count(*) FROM bifang.ledger a JOIN bifang.ledger b USING (table_id) WHERE a.created_at < b.created_at AND a.ledger_id > b.ledger_id}) =~ s/\s+/ /grx =~ s/^[ ]//rx,
+		'10 10 0 0', '... and the tables are its own');
+	return;
+}
+
+restores('pg_restore -d copy custom');
+is(said('shop', $rows), $expected, 'the original is untouched');
+restores('pg_restore --clean -j 3 -n a -n z -d copy custom', 'copy');
+restores('pg_restore --clean -d shop custom', 'shop');
+restores('psql -Xq -1 -f plain shop', 'shop');
+
+# The warehouse is lost, and the library is loaded only on demand.
+rename "$dir/lake", "$dir/lost" or die "rename: $!\n";
+$node->append_conf('postgresql.conf', q{session_preload_libraries = ''});
+$node->restart;
+restores($_) for 'psql -Xq -f inserts copy', 'pg_restore -1 -d copy batches', 'pg_restore -L reversed -d copy custom', 'pg_restore -L late -d copy custom',
+  'pg_restore -s -d copy custom && pg_restore -a -d copy custom', 'pg_restore -s -d copy custom && pg_restore -a --disable-triggers -L late -d copy custom',
+  'pg_restore -j 4 -d copy custom';
+rename "$dir/lake", "$dir/lost again" or die "rename: $!\n";
+restores('pg_restore --clean -j 4 -d copy custom', 'copy');
+
+for my $name (qw(excluded alone))
+{
+	sql('postgres', "CREATE DATABASE $name");
+	is(complaints("psql -Xq -f $name $name") . said($name, 'SELECT count(*) FROM z.keyed; SELECT count(*) FROM z.parted'), "0\n8", "$name: an excluded table is empty");
+}
+
+done_testing();
