@@ -57,6 +57,8 @@ def run(site):
     # Recovery stops before the first commit after its target, so the archive needs such a commit.
     shop.change(primary, site.dice)
     starts = [ts for (ts,) in primary.sql(f"SELECT DISTINCT ts FROM {shop.EVENTS}_twin")]
+    window = (ended - primary.value("SELECT recoverable_since FROM bifang.recovery_window")).total_seconds()
+    check(f"the view's window of {window:.1f} s covers the grace period", window >= GRACE_SECONDS, True)
     primary.run("pgbackrest --stanza=shop check")
     primary.stop()
 

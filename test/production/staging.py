@@ -13,7 +13,7 @@ DORMANT = {
     "dropped": "DROP TABLE dropped",
 }
 # The only objects that production itself replaces or removes within bifang.garbage_grace.
-CHANGING = r"/_lease/|/version-hint\.text$"
+CHANGING = r"/_leases/|/version-hint\.text$"
 
 
 def create_dormant_tables(primary):
@@ -24,7 +24,8 @@ def create_dormant_tables(primary):
 
 
 def of_dormant_tables(objects):
-    return {path for path in objects if any(f"/public/{table}/" in path for table in DORMANT)}
+    """Leaves out the directories that a clone has for itself."""
+    return {path for path in objects if any(f"/public/{table}/" in path for table in DORMANT) and "/_copies/" not in path}
 
 
 class Clone(Node):
@@ -51,6 +52,7 @@ class Clone(Node):
     def check_harmless(self, primary):
         shop.compare(self, "at the end")
         check("the clone's migration", self.sql("SELECT note, count(*) FROM migrated GROUP BY 1"), [("new", 100)])
+        check("the clone holds only the lease of its own files", self.sql("SELECT state FROM bifang.leases ORDER BY 1"), [("copy",), ("held",)])
         self.sql("DROP SCHEMA app_lake CASCADE")
         for _ in range(2):
             self.sql("SELECT bifang.remove_garbage()")
