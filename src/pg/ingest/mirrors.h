@@ -32,9 +32,14 @@ extern bool bifang_mirror_outdate(Oid target);
 extern void bifang_remote_upstream_try(Oid server, bool *logged_in);
 /* Drops the single mirrors whose tables are gone, and the slots that belong to no set. */
 extern void bifang_capture_sweep(void);
-/* For bifang.adopt(), once it has the leases: takes over the sets that this database had under that
- * origin. Without `force`, a slot that another server reads is left alone. */
-extern void bifang_mirrors_adopt(const char *former_origin, bool force);
+/* For bifang.adopt(), before it takes the leases: the schemas whose sets this database had under
+ * that origin, and does not own now. */
+extern List *bifang_mirrors_to_adopt(const char *former_origin);
+/* Takes those over. Without `force`, a slot that another server reads is left alone. */
+extern void bifang_mirrors_adopt(const List *schemas, bool force);
+/* On a standby that follows a primary: drops the mirrors' slots from its own time as the primary,
+ * which would keep WAL for ever. It needs no database. */
+extern void bifang_slots_drop_on_standby(void);
 
 /* For the update to 0.5: gives each single mirror the rule of its release (capture/singles.h). A
  * WARNING names the mirrors whose rule 0.4 had changed, and the tables of other roles that a

@@ -277,22 +277,37 @@ committed(void *arg, const BifangUpdate *update)
 	}
 }
 
-static int64
-begin_work(Oid relid, const char *function, bool needs_commit)
+static void
+open_for_work(Oid relid, const char *function, BifangTable *t)
 {
-	BifangTable t;
-
 	PreventCommandIfReadOnly(function);
 	bifang_table_check_owner(relid);
 	/* Again, of what is there once it stays. */
 	LockRelationOid(relid, BIFANG_WORK_LOCK);
 	bifang_table_check_owner(relid);
-	bifang_options_get(relid, &t.options);
-	bifang_table_check_managed(&t.options, "change");
+	bifang_options_get(relid, &t->options);
+	bifang_table_check_managed(&t->options, "change");
 	bifang_catalog_check_adopted();
-	bifang_options_check_write(&t.options);
-	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
-	bifang_table_check_write(&t.options, t.ice, bifang_relation_owner(relid), "write to");
+	bifang_options_check_write(&t->options);
+	bifang_table_open_locked(t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
+	bifang_table_check_write(&t->options, t->ice, bifang_relation_owner(relid), "write to");
+}
+
+int64
+bifang_table_begin_writes(Oid relid, const char *function)
+{
+	BifangTable t;
+
+	open_for_work(relid, function, &t);
+	return t.row.id;
+}
+
+static int64
+begin_work(Oid relid, const char *function, bool needs_commit)
+{
+	BifangTable t;
+
+	open_for_work(relid, function, &t);
 	if (bifang_table_claim_or_move(&t))
 		bifang_logical_files_follow(&t);
 	else if (needs_commit)

@@ -25,6 +25,9 @@ typedef struct BifangCommitResult
  * write, and takes the locks for it, held to the end of the transaction unless bifang_unlock_table
  * is called with the table's id, which is returned. `function` is for messages. */
 extern int64 bifang_table_begin_work(Oid relid, const char *function);
+/* The same for work that only runs statements, which claim the directory if they need it. It writes
+ * nothing, so a mirror in a copy of the database can still make its slot. */
+extern int64 bifang_table_begin_writes(Oid relid, const char *function);
 /* The same for work that can be left undone. Returns 0, after a WARNING and without the table's
  * lock, if another database would delete the files of a commit. */
 extern int64 bifang_table_begin_commit(Oid relid, const char *function);

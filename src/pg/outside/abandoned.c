@@ -48,13 +48,21 @@ bifang_outside_own_log(int64 table_id)
 	return (BfIceOwnLog){ledgers, n};
 }
 
+/* A dump that is restored on a promoted standby has taken no lease from another server. */
+static bool
+has_failed_over(const BifangTable *t)
+{
+	return bifang_has_streamed(0) && bifang_lease_is_recent(t->ice->location.found);
+}
+
 static void
 check_consent(const TakingBack *x, BfArena *a, const BfIceMetadata *outside)
 {
 	const BifangLakeTable *row = &x->t->row;
 
-	if (x->has_consent || BIFANG_RESULT(bool, bf_ice_abandoned_are_in_log, a, &x->local, outside,
-										bifang_outside_own_log(row->id)))
+	if (x->has_consent || has_failed_over(x->t) ||
+		BIFANG_RESULT(bool, bf_ice_abandoned_are_in_log, a, &x->local, outside,
+					  bifang_outside_own_log(row->id)))
 		return;
 	ereport(ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

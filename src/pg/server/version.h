@@ -285,10 +285,12 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_slot_create_temporary(name) \
 	ReplicationSlotCreate(name, true, RS_TEMPORARY, false, false, false)
 #define bifang_slot_allow_failover(slot) ((slot)->data.failover = true)
+#define bifang_slot_is_synced(slot) ((slot)->data.synced)
 #define bifang_decoded_tuple(logged) (logged)
 #else
 #define bifang_slot_create_temporary(name) ReplicationSlotCreate(name, true, RS_TEMPORARY, false)
 #define bifang_slot_allow_failover(slot) ((void) 0)
+#define bifang_slot_is_synced(slot) false
 #define bifang_decoded_tuple(logged) ((logged) != NULL ? &(logged)->tuple : NULL)
 #endif
 

@@ -44,9 +44,9 @@ bifang_table_begin_lease(const BifangLakeTable *row)
 	bifang_lease_begin(o.warehouse);
 }
 
-/* Is the worker about to decide who owns the place? Just after a promotion it has not begun. */
-static bool
-is_undecided(const char *place)
+/* Just after a promotion the worker has not begun. */
+bool
+bifang_lease_is_undecided(const char *place)
 {
 	return bifang_worker &&
 		   bifang_lease_has_state(bifang_lease_exists(place) ? place : NULL, BF_LEASE_WAITING) &&
@@ -54,18 +54,17 @@ is_undecided(const char *place)
 }
 
 /* Background work holds locks that the application may need, and so does not wait. */
-static void
-await_decision(const char *place, const BifangLakeTable *row)
+void
+bifang_lease_await_decision(const char *place, const char *what)
 {
 	static uint32 event = 0;
 	int64 left_ms = (int64) bifang_lease_timeout_s * TIMEOUTS_MAX * 1000;
 
-	for (; is_undecided(place); left_ms -= POLL_MS)
+	for (; bifang_lease_is_undecided(place); left_ms -= POLL_MS)
 	{
 		if (left_ms <= 0 || MyBackendType == B_BG_WORKER)
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-							errmsg("this server is still waiting for the lease of lake table %s.%s",
-								   row->ns, row->name),
+							errmsg("this server is still waiting for the lease of %s", what),
 							errhint("Try again. The view bifang.leases shows the lease's state.")));
 		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, POLL_MS,
 						 bifang_wait_event(&event, "BifangLease"));
@@ -129,12 +128,12 @@ static BifangOwner
 decided_owner(const BfIceTable *t, const BifangLakeTable *row)
 {
 	const BfLocation *at = &t->location;
-	const bool was_undecided = is_undecided(at->found);
+	const bool was_undecided = bifang_lease_is_undecided(at->found);
 	const BifangOwner owner = bifang_table_owner(t);
 
 	if (owner != BIFANG_OWNER_COPY || !was_undecided)
 		return owner;
-	await_decision(at->found, row);
+	bifang_lease_await_decision(at->found, psprintf("lake table %s.%s", row->ns, row->name));
 	return bifang_table_owner(t);
 }
 
@@ -197,7 +196,7 @@ bifang_table_ownership_problem(const BifangLakeTable *row)
 		 (!(has_lost || waits || bifang_lease_has_state(dir, BF_LEASE_COPY)) ||
 		  bifang_owner_of(bifang_store_of_row(row), dir, NULL) != BIFANG_OWNER_COPY)))
 		return NULL;
-	if (is_undecided(dir))
+	if (bifang_lease_is_undecided(dir))
 		return "this server is waiting for the lease of its warehouse; see bifang.leases";
 	return has_lost ? "another server has taken the lease of its warehouse; to take it back, stop "
 					  "that server and call bifang.adopt()"

@@ -14,6 +14,7 @@
 #include "storage/latch.h"
 #include "utils/memutils.h"
 
+#include "pg/ingest/mirrors.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
@@ -52,6 +53,7 @@ bifang_await_promotion(void)
 	while (RecoveryInProgress())
 	{
 		bifang_note_streaming();
+		bifang_slots_drop_on_standby();
 		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
 						 PROMOTION_POLL_MS, bifang_wait_event(&event, "BifangLauncherMain"));
 		ResetLatch(MyLatch);

@@ -382,6 +382,7 @@ Datum
 bifang_adopt(PG_FUNCTION_ARGS)
 {
 	Adoption a = {.force = PG_GETARG_BOOL(0)};
+	const List *mirrored;
 	Snapshot snap;
 	List *ledgers;
 
@@ -397,6 +398,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 		bifang_catalog_visit_tables(look_for_table, &a);
 	check_missing(&a);
 	bifang_catalog_visit_tables(note_owners, &a);
+	mirrored = bifang_mirrors_to_adopt(a.former);
 	bifang_leases_adopt(a.foreign_leases, a.force);
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	ledgers = bifang_catalog_all_ledgers(snap);
@@ -409,7 +411,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
-	bifang_mirrors_adopt(a.former, a.force);
+	bifang_mirrors_adopt(mirrored, a.force);
 	if (a.taken > 0)
 		bifang_catalog_set_adopted();
 	PG_RETURN_INT32(a.taken);

@@ -17,6 +17,12 @@ bifang_set_make_ours(BifangMirrorSet *set)
 						   bifang_set_is_local(set) ? "" : bifang_lease_name());
 }
 
+void
+bifang_set_disown(BifangMirrorSet *set)
+{
+	set->holder = psprintf("%s " BIFANG_NO_HOLDER, bifang_catalog_origin());
+}
+
 const char *
 bifang_set_lease_name(const BifangMirrorSet *set, const char *origin)
 {
@@ -52,9 +58,29 @@ bifang_set_is_ours(const BifangMirrorSet *set)
 	return warehouse != NULL && bifang_lease_is_held(name, warehouse);
 }
 
+bool
+bifang_set_is_undecided(const BifangMirrorSet *set)
+{
+	const char *warehouse = bifang_set_lease_name(set, bifang_catalog_origin()) != NULL
+								? bifang_set_warehouse(set)
+								: NULL;
+
+	return warehouse != NULL && bifang_lease_is_undecided(warehouse);
+}
+
+void
+bifang_set_await_decision(const BifangMirrorSet *set)
+{
+	if (!bifang_set_is_local(set) && bifang_set_is_undecided(set))
+		bifang_lease_await_decision(
+			bifang_set_warehouse(set),
+			psprintf("the mirrors of schema \"%s\"", get_namespace_name(set->schema)));
+}
+
 void
 bifang_set_check_ours(const BifangMirrorSet *set)
 {
+	bifang_set_await_decision(set);
 	if (!bifang_set_is_ours(set))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

@@ -9,6 +9,7 @@
 #include "miscadmin.h"
 #include "replication/logical.h"
 #include "replication/slot.h"
+#include "replication/walreceiver.h"
 #include "storage/lmgr.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
@@ -17,6 +18,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/ingest/hooks.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
@@ -93,16 +95,44 @@ all_slots(void)
 	return slots;
 }
 
+static bool
+is_of_mirror(const ReplicationSlot *slot)
+{
+	return slot->data.persistency == RS_PERSISTENT &&
+		   strncmp(NameStr(slot->data.name), NAME_PREFIX, strlen(NAME_PREFIX)) == 0;
+}
+
 List *
 bifang_slot_names(void)
 {
 	List *names = NIL;
 
 	bifang_foreach (ReplicationSlot, slot, all_slots())
-		if (is_ours(slot) && slot->data.persistency == RS_PERSISTENT &&
-			strncmp(NameStr(slot->data.name), NAME_PREFIX, strlen(NAME_PREFIX)) == 0)
+		if (is_ours(slot) && is_of_mirror(slot))
 			names = lappend(names, NameStr(slot->data.name));
 	return names;
+}
+
+/* A primary that only passes through recovery receives no WAL, and keeps its slots. */
+void
+bifang_slots_drop_on_standby(void)
+{
+	static bool is_done = false;
+	XLogRecPtr chunk_start;
+
+	if (is_done || GetWalRcvFlushRecPtr(&chunk_start, NULL) <= chunk_start)
+		return;
+	is_done = true;
+	bifang_foreach (const ReplicationSlot, slot, all_slots())
+		if (strcmp(NameStr(slot->data.plugin), BIFANG_OUTPUT_PLUGIN) == 0 && is_of_mirror(slot) &&
+			!bifang_slot_is_synced(slot) && slot->active_pid == 0)
+		{
+			ereport(
+				LOG,
+				(errmsg("dropping replication slot \"%s\", because this server is a standby now",
+						NameStr(slot->data.name))));
+			ReplicationSlotDrop(NameStr(slot->data.name), true);
+		}
 }
 
 /* ---- the end of a transaction ---- */

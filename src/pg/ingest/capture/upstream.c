@@ -20,7 +20,8 @@ bifang_upstream_confirm(BifangUpstream *u, BifangSetPosition stored)
 	if (stored.lsn > u->confirmed)
 	{
 		XLogFlush(GetLastImportantRecPtr() + 1);
-		if (u->publication != NULL && bifang_set_is_locked(stored.schema, BIFANG_SET_FOLLOWER))
+		if (u->publication != NULL && (MyBackendType == B_BG_WORKER ||
+									   bifang_set_is_locked(stored.schema, BIFANG_SET_FOLLOWER)))
 			stored.lsn = bifang_standbys_position(stored);
 		u->confirmed = Max(u->confirmed, stored.lsn);
 	}

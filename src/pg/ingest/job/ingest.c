@@ -488,7 +488,7 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	LockRelationOid(in.relid, RowExclusiveLock);
 	feeds = bifang_feeds_of(in.relid, true);
 	in.table_id = feeds != NIL ? bifang_table_begin_commit(in.relid, "bifang.ingest()")
-							   : bifang_table_begin_work(in.relid, "bifang.ingest()");
+							   : bifang_table_begin_writes(in.relid, "bifang.ingest()");
 	if (in.table_id == 0)
 		return 0;
 	if (feeds == NIL && !bifang_is_mirror(in.relid))

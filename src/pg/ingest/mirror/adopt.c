@@ -20,6 +20,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
+#include "pg/table/owner/lease.h"
 
 static Oid
 server_named(const char *name)
@@ -45,11 +46,14 @@ follow_upgrade(BifangMirrorSet *set)
 /* A copy of the cluster adopts its own copy of an embedded warehouse, whatever the original does.
  */
 static bool
-has_shared_warehouse(const BifangMirrorSet *set)
+may_replace_original(const BifangMirrorSet *set)
 {
 	const char *warehouse = bifang_set_warehouse(set);
 
-	return warehouse != NULL && !bifang_in_data_directory(warehouse);
+	return warehouse != NULL &&
+		   (bf_is_uri(warehouse) || !bifang_in_data_directory(warehouse) ||
+			bifang_set_is_ours(set) ||
+			strcmp(bifang_set_lease_name(set, bifang_catalog_origin()), BIFANG_NO_HOLDER) == 0);
 }
 
 static void
@@ -74,31 +78,48 @@ adopt_set(BifangMirrorSet *set, bool is_upgraded, bool force)
 {
 	const ErrorData *error = NULL;
 
-	if (!(is_upgraded ? follow_upgrade(set) : has_shared_warehouse(set)))
+	if (!(is_upgraded ? follow_upgrade(set) : may_replace_original(set)))
 		return;
 	bifang_set_make_ours(set);
-	if (!force && !bifang_set_is_local(set))
+	/* A promoted standby ends the reader of a frozen primary. */
+	if (!force && !bifang_has_streamed(0) && !bifang_set_is_local(set))
 		error = bifang_attempt(check_slot_is_free, set);
 	if (error != NULL)
 	{
-		ereport(WARNING,
-				(errmsg("the mirrors of schema \"%s\" are not taken over: %s",
-						get_namespace_name(set->schema), error->message),
-				 errhint("Call bifang.mirror_schema() again to give them a slot of their own.")));
-		return;
+		ereport(
+			WARNING,
+			(errmsg("the mirrors of schema \"%s\" are not taken over: %s",
+					get_namespace_name(set->schema), error->message),
+			 errhint(
+				 "In a copy, call bifang.mirror_schema() again to give them a slot of their own. "
+				 "Otherwise remove the cause, and call bifang.adopt() again.")));
+		bifang_set_disown(set);
 	}
 	set->digest = set->error = NULL;
 	bifang_set_store(set);
 }
 
-void
-bifang_mirrors_adopt(const char *former_origin, bool force)
+List *
+bifang_mirrors_to_adopt(const char *former_origin)
 {
-	const bool is_upgraded = strcmp(former_origin, bifang_catalog_origin()) != 0;
+	List *schemas = NIL;
 
-	if (is_upgraded && bifang_schema_sets() != NIL)
-		bifang_held_forget_all();
 	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
 		if (bifang_set_lease_name(set, former_origin) != NULL && !bifang_set_is_ours(set))
-			adopt_set(bifang_set_take(set->schema), is_upgraded, force);
+			schemas = lappend_oid(schemas, set->schema);
+	return schemas;
+}
+
+void
+bifang_mirrors_adopt(const List *schemas, bool force)
+{
+	bifang_foreach_oid (schema, schemas)
+	{
+		BifangMirrorSet *set = bifang_set_take(schema);
+		const bool is_upgraded = bifang_set_lease_name(set, bifang_catalog_origin()) == NULL;
+
+		if (is_upgraded)
+			bifang_held_forget_all();
+		adopt_set(set, is_upgraded, force);
+	}
 }

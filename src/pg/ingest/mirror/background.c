@@ -7,6 +7,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/mirror/run.h"
 
@@ -45,7 +46,8 @@ run_round(void *arg)
 						 .patience_ms = PATIENCE_MS,
 						 .defers_locks = f->failures == 0};
 	f->has_ended = f->run.set == NULL;
-	if (f->has_ended)
+	/* Failures before the lease is inherited would lead to pauses after it. */
+	if (f->has_ended || (f->run.upstream == NULL && bifang_set_is_undecided(f->run.set)))
 		return;
 	bifang_run(&f->run, bifang_run_round);
 	f->stored = bifang_set_position(f->run.set);

@@ -37,6 +37,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/table/owner/lease.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest_schema);
 PG_FUNCTION_INFO_V1(bifang_upgrade_mirror_schema);
@@ -240,6 +241,9 @@ give_own_slot(BifangMirrorSet *set)
 	bifang_foreach (BifangMirror, m, set->mirrors)
 		m->has.by_names = true;
 	bifang_set_make_ours(set);
+	/* The slot needs the lease before the warehouse has a table. */
+	if (bifang_maintenance_runs())
+		bifang_lease_begin(bifang_set_warehouse(set));
 }
 
 /* The argument replace is used up here, so it covers only the tables that both schemas have now. */
@@ -322,6 +326,8 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	schema = target_schema(fcinfo);
 	lock_all(schema);
 	set = bifang_set_of_schema(schema);
+	if (set != NULL)
+		bifang_set_await_decision(set);
 	is_ours = set != NULL && bifang_set_is_ours(set);
 	if (set == NULL)
 	{

@@ -141,7 +141,7 @@ lock_target(Oid relid, const char *function)
 
 	bifang_table_check_owner(relid);
 	LockRelationOid(relid, RowExclusiveLock);
-	table_id = bifang_table_begin_work(relid, function);
+	table_id = bifang_table_begin_writes(relid, function);
 	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
 	return table_id;
 }

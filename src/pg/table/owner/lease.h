@@ -40,6 +40,13 @@ extern void bifang_lease_begin(const char *warehouse);
 /* A name for a directory that only the marker's owner has. */
 extern char *bifang_lease_id(const BfOwnerMarker *m);
 
+/* ---- the time after a promotion (../claim.c) ---- */
+
+/* Is the worker about to decide who owns the place? */
+extern bool bifang_lease_is_undecided(const char *place);
+/* Waits for that decision, or raises an error that names `what`. */
+extern void bifang_lease_await_decision(const char *place, const char *what);
+
 /* ---- changes of the holder (succession.c) ---- */
 
 /* The time between two looks at a lease. */
