@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/name_map.h"
 #include "iceberg/commit/commit.h"
+#include "iceberg/commit/commit_thin.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/manifest.h"
 #include "iceberg/spec/shared.h"
@@ -102,9 +103,8 @@ kind_of(const char *name)
 			   : OTHER;
 }
 
-/* The number with which the name of a metadata file begins. */
-static int64_t
-version_of(const char *path)
+int64_t
+bf_metadata_version(const char *path)
 {
 	const char *name = bf_path_name(path);
 	int64_t version;
@@ -117,6 +117,14 @@ bool
 bf_is_manifest(const char *path)
 {
 	return kind_of(bf_path_name(path)) == MANIFEST;
+}
+
+bool
+bf_commit_file_stands_alone(const char *name)
+{
+	const Kind kind = kind_of(name);
+
+	return kind == MANIFEST ? bf_ice_lists_own_files(name) : kind != OTHER && kind != COPY_MARKER;
 }
 
 /* What names them ----------------------------------------------------------------------------- */
@@ -160,18 +168,18 @@ unreadable(Candidates *c, BfError *err)
 static BfStatus
 keep_old_metadata(Candidates *c, BfError *err)
 {
-	const int64_t newest = version_of(c->search->metadata_path);
+	const int64_t newest = bf_metadata_version(c->search->metadata_path);
 	int64_t *ignored;
 	BfMap numbers;
 
 	bf_map_init(&numbers, c->search->arena, c->search->seed);
 	for (const Candidate *f = c->all; f < c->all + c->n; f++)
 		if (f->kind == METADATA && f->named)
-			BF_TRY(bf_map_put_number(&numbers, version_of(f->name), 0, &ignored, err));
+			BF_TRY(bf_map_put_number(&numbers, bf_metadata_version(f->name), 0, &ignored, err));
 	for (Candidate *f = c->all; f < c->all + c->n; f++)
 		if (f->kind == METADATA && !f->named)
-			f->named = version_of(f->name) < newest &&
-					   bf_map_find_number(&numbers, version_of(f->name)) == NULL;
+			f->named = bf_metadata_version(f->name) < newest &&
+					   bf_map_find_number(&numbers, bf_metadata_version(f->name)) == NULL;
 	return BF_OK;
 }
 
@@ -394,7 +402,8 @@ find_named(Candidates *c, BfError *err)
 static bool
 is_superseded(const BfFileSearch *s, const char *name)
 {
-	return kind_of(name) == METADATA && version_of(name) < version_of(s->metadata_path) - 1;
+	return kind_of(name) == METADATA &&
+		   bf_metadata_version(name) < bf_metadata_version(s->metadata_path) - 1;
 }
 
 static BfStatus

@@ -37,5 +37,9 @@ extern BfStatus bf_search_commit_files(BfFileSearch *s, const char *dir, const c
 
 /* By its name. */
 extern bool bf_is_manifest(const char *path);
+/* Is it the name of a commit's file through which a search finds no other file? */
+extern bool bf_commit_file_stands_alone(const char *name);
+/* The number with which the name of a metadata file begins. */
+extern int64_t bf_metadata_version(const char *path);
 
 #endif

@@ -41,7 +41,7 @@ bf_search_failed(BfFileSearch *s, bool is_of_directory, BfError *err)
 BfStatus
 bf_search_names(BfFileSearch *s, const char *dir, BfNames *out, BfError *err)
 {
-	if (bf_directory_names(s->arena, s->listing, dir, false, out, err) == BF_OK)
+	if (bf_slice_names(s->arena, s->slice, s->listing, dir, out, err) == BF_OK)
 		return BF_OK;
 	out->n = 0;
 	return bf_search_failed(s, true, err);

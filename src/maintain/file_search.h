@@ -9,7 +9,7 @@
 #define BF_MAINTAIN_FILE_SEARCH_H
 
 #include "iceberg/table/table.h"
-#include "store/directory.h"
+#include "maintain/inventory.h"
 
 typedef struct BfSearchFailure
 {
@@ -28,6 +28,7 @@ typedef struct BfFileSearch
 	bool has_origin;		   /* bifang_fdw has created the table */
 	uint64_t seed;			   /* of hash tables */
 	int64_t grace_us;		   /* younger files stay */
+	BfSlice slice;			   /* files of other slices may be missed */
 
 	BfListing *listing;
 	int64_t young_since_us;	   /* of the oldest file that was too young; INT64_MAX = none was */

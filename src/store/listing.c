@@ -222,6 +222,15 @@ bf_listing_stat(BfListing *l, const char *path, BfPathInfo *out, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bf_listing_note(BfListing *l, const char *dir, const char *name, BfPathInfo info, BfError *err)
+{
+	BfListed *parent;
+
+	BF_TRY(add_place(l, dir, strlen(dir), &parent, err));
+	return add_entry(&(Reading){l, dir, false}, name, &(BfStoreInfo){.file = info}, err);
+}
+
 const BfListed *
 bf_listing_find(const BfListing *l, const char *path)
 {

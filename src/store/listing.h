@@ -36,5 +36,8 @@ extern BfStatus
 bf_listing_stat(BfListing *l, const char *path, BfPathInfo *out, BfError *err) BF_MUST_CHECK;
 /* Returns NULL unless the listing, which may be NULL, has met the path. Makes no request. */
 extern const BfListed *bf_listing_find(const BfListing *l, const char *path);
+/* Adds an object that the caller has listed itself. */
+extern BfStatus bf_listing_note(BfListing *l, const char *dir, const char *name, BfPathInfo info,
+								BfError *err) BF_MUST_CHECK;
 
 #endif

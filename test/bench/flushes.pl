@@ -1,6 +1,7 @@
 # The metadata that a table gains with one flush a second: make bench-flushes.
 # The clock is set forward after each flush, and the worker compacts as usual. No file is deleted within bifang.garbage_grace, so the
 # growth on disk is what was written. FLUSHES sets the length of a run, and RUNS="load:upsert user:append" chooses the runs.
+# The worker looks at a table only every ten seconds, so its own flushes come at that pace.
 # With DAYS=5, each table begins with the thinned history of so many days.
 use strict;
 use warnings;
@@ -50,12 +51,12 @@ sub run
 		for my $i (($part - 1) * $quarter + 1 .. $part * $quarter)
 		{
 			sql("INSERT INTO $table SELECT id, id / 7.0, md5(id::text), now() FROM unnest(ARRAY[$i, $i / 2]) id; $flush{$who}");
-			$clock->pass_time(1);
+			$clock->pass_time($who eq 'worker' ? 11 : 1);
 		}
 		my %now = bytes_of($table);
 		my %kb = map { $_ => ($now{$_} - ($before{$_} // 0)) / $quarter / 1000 } keys %now;
 
-		diag sprintf '%s, up to second %d: %.0f kB a second (%s)', $table, $part * $quarter, sum(values %kb), join ', ', map { sprintf '%s %.0f', $_, $kb{$_} } sort keys %kb;
+		diag sprintf '%s, up to flush %d: %.0f kB a flush (%s)', $table, $part * $quarter, sum(values %kb), join ', ', map { sprintf '%s %.0f', $_, $kb{$_} } sort keys %kb;
 		cmp_ok(sum(values %kb), '<=', 150, "$table: quarter $part writes at most 150 kB a flush");
 		%before = %now;
 	}

@@ -94,12 +94,27 @@ of_table(int64 table_id, Snapshot snap, LOCKMODE lock)
 }
 
 List *
-bifang_catalog_garbage(int64 table_id)
+bifang_catalog_some_garbage(int64 table_id, bool (*is_wanted)(const void *arg, const char *path),
+							const void *arg)
 {
 	/* The lock stays, so that the rows keep their places. */
 	const BifangLookup lookup = of_table(table_id, NULL, AccessShareLock);
-	List *found = bifang_fields_list(&fields, &lookup);
+	List *found = NIL;
+	BifangCursor c;
 
+	bifang_cursor_open(&c, &fields, &lookup);
+	while (bifang_cursor_next(&c, NULL))
+	{
+		const BifangScratch scratch = bifang_scratch_begin_small("bifang queue");
+		const bool wanted =
+			is_wanted == NULL || is_wanted(arg, ((Row *) bifang_cursor_row(&c))->g.path);
+
+		bifang_scratch_end(scratch);
+		CHECK_FOR_INTERRUPTS();
+		if (wanted)
+			found = lappend(found, bifang_cursor_row(&c));
+	}
+	bifang_cursor_close(&c);
 	bifang_foreach (Row, row, found)
 	{
 		ArrayType *ids = (ArrayType *) DatumGetPointer(row->writers);
@@ -110,6 +125,12 @@ bifang_catalog_garbage(int64 table_id)
 		row->g.n_writers = ARR_HASNULL(ids) ? 0 : ArrayGetNItems(ARR_NDIM(ids), ARR_DIMS(ids));
 	}
 	return found;
+}
+
+List *
+bifang_catalog_garbage(int64 table_id)
+{
+	return bifang_catalog_some_garbage(table_id, NULL, NULL);
 }
 
 bool
@@ -170,17 +191,18 @@ bifang_catalog_forget_garbage(void)
 	UnregisterSnapshot(snap);
 }
 
+static bool
+is_same_file(const void *other, const char *path)
+{
+	return bifang_same_file(path, other);
+}
+
 bool
 bifang_catalog_is_queued(int64 table_id, const char *path)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang queue");
-	bool found = false;
+	const bool found = bifang_catalog_some_garbage(table_id, is_same_file, path) != NIL;
 
-	bifang_foreach (BifangGarbage, g, bifang_catalog_garbage(table_id))
-	{
-		CHECK_FOR_INTERRUPTS();
-		found = found || bifang_same_file(g->path, path);
-	}
 	bifang_scratch_end(scratch);
 	return found;
 }

@@ -39,6 +39,10 @@ extern void bifang_catalog_insert_garbage_since(const char *path, bool is_dir, c
 												TimestampTz since);
 /* The rows with that table_id, as they are now; BifangGarbage *, palloc'd. */
 extern List *bifang_catalog_garbage(int64 table_id);
+/* The same for the rows whose paths are wanted. The others take no memory. */
+extern List *
+bifang_catalog_some_garbage(int64 table_id, bool (*is_wanted)(const void *arg, const char *path),
+							const void *arg);
 /* False: another transaction is at the row, or has deleted it. The path may go once this lock is
  * durable, and with it what queued the path; then its row. */
 extern bool bifang_catalog_lock_garbage(const BifangGarbage *g);

@@ -52,10 +52,16 @@ typedef struct Step
 	TimestampTz since;
 } Step;
 
-BifangFileQueue
-bifang_file_queue_of(int64 table_id)
+static bool
+is_in_slice(const void *slice, const char *path)
 {
-	List *rows = bifang_catalog_garbage(table_id);
+	return bf_slice_has(*(const BfSlice *) slice, path);
+}
+
+BifangFileQueue
+bifang_file_queue_of(int64 table_id, BfSlice slice)
+{
+	List *rows = bifang_catalog_some_garbage(table_id, is_in_slice, &slice);
 
 	return (BifangFileQueue){rows, bifang_table_file_writers(table_id)};
 }
@@ -207,6 +213,8 @@ advance_unnamed(Step *s)
 		const int at = find_row(s, path);
 
 		CHECK_FOR_INTERRUPTS();
+		if (!bf_slice_has(s->files->core.slice, path))
+			continue;
 		if (at < 0)
 			enqueue(s, path, reason_of(s, path), at_rest ? NULL : &writers);
 		else if (!s->is_left[at])
@@ -315,7 +323,8 @@ claim_strays(BifangFileQueue *waiting, const BifangFileSearch *files)
 	bifang_foreach (BifangGarbage, g, files->run->strays)
 	{
 		CHECK_FOR_INTERRUPTS();
-		if (g->table_id != 0 || !is_of_table(files, g->path))
+		if (g->table_id != 0 || !is_of_table(files, g->path) ||
+			!bf_slice_has(files->core.slice, g->path))
 			continue;
 		g->table_id = files->row->id;
 		if (bifang_catalog_move_garbage(g))

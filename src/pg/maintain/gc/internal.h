@@ -57,8 +57,8 @@ typedef struct BifangFileQueue
 	BifangWriters writers; /* the table's writers before its pointer was read */
 } BifangFileQueue;
 
-/* Reads the table's queue. Must be called before the table's pointer is read. */
-extern BifangFileQueue bifang_file_queue_of(int64 table_id);
+/* Reads a slice of the table's queue. Must be called before the table's pointer is read. */
+extern BifangFileQueue bifang_file_queue_of(int64 table_id, BfSlice slice);
 /* Searches the table, and moves each file one step on. Returns the beginning of the earliest grace
  * period that has not led to a removal yet; DT_NOEND = there is none. */
 extern TimestampTz bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files);

@@ -19,12 +19,15 @@
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 
+/* A table with so many commits is searched in slices. */
+#define INVENTORY_COMMITS 10000
+#define INVENTORY_BYTES_MAX ((size_t) 16 << 30)
+
 typedef struct Sweep
 {
 	BifangGarbageRun *run;
 	BifangSweepKind kind;
 	BifangLakeTable row;
-	BifangFileQueue waiting;
 	BfSweepRecord record;
 	bool searches;
 	bool complete;
@@ -66,36 +69,72 @@ bifang_update_marked_name(const BifangLakeTable *row, const BfIceTable *t)
 		bifang_mark_write(t->location.store, t->location.found, &ours);
 }
 
-static void
-search_all(Sweep *s, BifangFileSearch *files)
-{
-	bifang_remove_orphan_offloads(files);
-	if (s->kind != BIFANG_SWEEP_ORPHANS)
-		s->record.waiting_since = bifang_file_queue_advance(&s->waiting, files);
-	bifang_update_marked_name(&s->row, files->core.t);
-	s->record.searched_metadata = s->row.metadata_location;
-	s->record.searched_at = GetCurrentTimestamp();
-}
-
-/* Reads the metadata past the cache, which a table that nobody uses should not fill. */
+/* Searches one slice, by the table's pointer of now. Reads the metadata past the cache, which a
+ * table that nobody uses should not fill. */
 static bool
-search(Sweep *s, BfStore *store)
+search_slice(Sweep *s, BfStore *store, BfSlice slice)
 {
 	BfArena *arena =
 		bifang_arena(CurrentMemoryContext, "table metadata", BIFANG_ARENA_MAX_METADATA);
+	BifangFileQueue waiting = {0};
 	BifangFileSearch files;
+	BifangLakeTable row;
 	BfIceTable *t;
 	BfError err = {0};
 
-	if (bf_ice_load(arena, store, s->row.metadata_location, NULL, &t, &err) != BF_OK)
+	if (s->kind != BIFANG_SWEEP_ORPHANS)
+		waiting = bifang_file_queue_of(s->row.id, slice);
+	if (!bifang_catalog_table_now(s->row.id, &row))
+		return true;
+	if (bf_ice_load(arena, store, row.metadata_location, NULL, &t, &err) != BF_OK)
 	{
 		bifang_garbage_failed(s->run, DEBUG1, &err);
 		return false;
 	}
-	files = bifang_file_search(s->run, &s->row, t);
-	search_all(s, &files);
-	bifang_witness_catch_up(store, &s->row);
+	files = bifang_file_search(s->run, &row, t);
+	files.core.slice = slice;
+	bifang_remove_orphan_offloads(&files);
+	if (s->kind != BIFANG_SWEEP_ORPHANS)
+	{
+		const TimestampTz since = bifang_file_queue_advance(&waiting, &files);
+
+		s->record.waiting_since = Min(s->record.waiting_since, since);
+	}
+	if (slice.number == bf_inventory_slices(slice.inventory) - 1)
+	{
+		bifang_update_marked_name(&row, t);
+		bifang_witness_catch_up(store, &row);
+	}
 	return files.complete;
+}
+
+static bool
+search(Sweep *s, BfStore *store)
+{
+	const char *pointer = s->row.metadata_location;
+	BfInventory *inventory = NULL;
+	bool complete = true;
+	BfError err = {0};
+
+	if (s->kind != BIFANG_SWEEP_ORPHANS && bf_metadata_version(pointer) >= INVENTORY_COMMITS &&
+		bf_inventory_new(bifang_arena(CurrentMemoryContext, "inventory", INVENTORY_BYTES_MAX),
+						 store, bifang_table_directory(pointer), bf_commit_file_stands_alone,
+						 &inventory, &err) != BF_OK)
+	{
+		bifang_garbage_failed(s->run, WARNING, &err);
+		return false;
+	}
+	s->record.waiting_since = DT_NOEND;
+	for (int32 i = 0; i < bf_inventory_slices(inventory); i++)
+	{
+		const BifangScratch scratch = bifang_scratch_begin("bifang slice");
+
+		complete &= search_slice(s, store, (BfSlice){inventory, i});
+		bifang_scratch_end(scratch);
+	}
+	s->record.searched_metadata = pointer;
+	s->record.searched_at = GetCurrentTimestamp();
+	return complete;
 }
 
 static void
@@ -130,12 +169,6 @@ sweep_table(Sweep *s, int64 table_id)
 		return true;
 	s->searches = s->kind != BIFANG_SWEEP_DUE || !bifang_sweep_record_find(table_id, &s->record) ||
 				  is_search_due(s);
-	if (s->searches && s->kind != BIFANG_SWEEP_ORPHANS)
-	{
-		s->waiting = bifang_file_queue_of(table_id);
-		if (!bifang_catalog_table_now(table_id, &s->row))
-			return true;
-	}
 	if (!bf_is_uri(s->row.metadata_location))
 		sweep_row(s);
 	else if (!bifang_garbage_try_in_store(
