@@ -36,7 +36,7 @@ sub run
 	my $table = "${who}_$writes";
 	my %flush = (worker => q{}, user => "SELECT FROM bifang.flush('$table')",
 		load => qq{CALL bifang.rest_flush('lake', '{"namespace": ["public"], "table": "$table", "waitMs": 100000}')});
-	my @options = (($who eq 'worker' ? q{freshness '1'} : q{freshness '60'}), $writes eq 'upsert' ? q{primary_key 'id', on_conflict 'update'} : ());
+	my @options = (($who eq 'worker' ? q{freshness '10'} : q{freshness '60'}), $writes eq 'upsert' ? q{primary_key 'id', on_conflict 'update'} : ());
 	my %before;
 
 	sql("CREATE FOREIGN TABLE $table (id int, amount numeric(12,2), note text, ts timestamptz) SERVER lake OPTIONS (" . join(', ', @options) . ')');

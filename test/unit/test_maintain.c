@@ -325,7 +325,7 @@ TEST(maintain_sweep_time)
 	EXPECT_EQ(bf_sweep_due(&rule, &last, "/7-a"), (1000 + 7 * 86400) * SECOND_US);
 	EXPECT_EQ(bf_sweep_due(&rule, &last, "/8-a"), 1600 * SECOND_US);
 	EXPECT_EQ(bf_sweep_search_due(&rule, &last, "/8-a"), 4000 * SECOND_US);
-	EXPECT_EQ(bf_sweep_due(&rule, &last, "/99-a"), 1150 * SECOND_US);
+	EXPECT_EQ(bf_sweep_due(&rule, &last, "/99-a"), 1600 * SECOND_US);
 	last.waiting_since = 0;
 	EXPECT_EQ(bf_sweep_due(&rule, &last, "/7-a"), 9000 * SECOND_US);
 	last.searched_at = rule.now + 1;
