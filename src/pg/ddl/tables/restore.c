@@ -157,6 +157,17 @@ check_insert(Oid relid)
 					 "restore.")));
 }
 
+/* Do the INSERTs of a plain dump with --clean replace a kept table's rows? They do if the script
+ * has dropped a managed table, whose rows an ordinary DROP would have taken along. */
+static bool
+inserts_replace(const BifangRestoring *r)
+{
+	BifangOptions o;
+
+	bifang_options_get(r->relid, &o);
+	return o.managed && r->creator == bifang_restoring_session();
+}
+
 BifangSink *
 bifang_restore_sink(Relation rel, bool whole_table)
 {
@@ -171,7 +182,7 @@ bifang_restore_sink(Relation rel, bool whole_table)
 	r = bifang_renew_state(relid);
 	if (bifang_renew_is_due(r))
 	{
-		if (r->state == BIFANG_RESTORING_KEPT && !whole_table)
+		if (r->state == BIFANG_RESTORING_KEPT && !whole_table && !inserts_replace(r))
 			check_insert(relid);
 		bifang_renew(relid, true);
 		r = bifang_renew_state(relid);

@@ -81,6 +81,9 @@ my $disturbed = dump_of(qw(--include-foreign-data=lake app)) =~ s/^\\(?:un)?rest
 like(said(fresh('copy'), $disturbed), qr/"t"[ ]was[ ]changed[ ]during[ ]its[ ]restore/x, 'a restore does not replace the rows of another session');
 is(sql('copy', $count), 3, '... nor add its own twice');
 
+my $with_inserts = dump_of(qw(--clean --inserts -t t --include-foreign-data=lake app));
+like(said('app', "INSERT INTO t VALUES (7); $with_inserts $count"), qr/^2\n(?!.*ERROR)/msx, q{a plain dump with --clean and --inserts replaces a managed table's rows});
+
 # ---- a table that is not managed
 
 sql('app', 'ALTER FOREIGN TABLE t OPTIONS (DROP managed)');

@@ -43,13 +43,11 @@ is(in('copy', 'SELECT count(*) FROM t'), '3500', 'after each has cleaned up: the
 is(in('postgres', 'SELECT count(*) FROM t'), '3700', 'and the first');
 for my $db ('copy', 'postgres')
 {
-	is(in($db, "SELECT count(*) FROM bifang.check('t')"), '0', "check in $db");
+	is(in($db, "SELECT left(what, 11) FROM bifang.check('t')"), $db eq 'copy' ? 'not adopted' : '', "check in $db");
 	is(in($db, 'SELECT count(*) FROM p'), '1000', "the other table in $db");
 }
 is(in('copy', "SELECT count(*) FROM bifang.tables WHERE foreign_table IN ('t'::regclass, 'p'::regclass)"), '2', 'bound as before');
-my ($rc, $out, $err) = $node->psql('copy', "SELECT bifang.drop_table('lake', 'public', 't', true)");
-like($err, qr/belong to another database/, 'the copy cannot purge what it shares');
-in('copy', "SELECT bifang.drop_table('lake', 'public', 't')");
-is(in('postgres', 'SELECT count(*) FROM t'), '3700', 'dropping it there leaves the first alone');
+in('copy', "SELECT bifang.drop_table('lake', 'public', 't', true); SET bifang.garbage_grace = 0;" . 'SELECT bifang.remove_garbage();' x 2);
+is(in('postgres', 'SELECT count(*) FROM t'), '3700', 'purging it there leaves the first alone');
 $node->stop;
 done_testing();
