@@ -113,7 +113,8 @@ CREATE TABLE bifang.lease (
 	silent_looks integer NOT NULL,
 	since timestamptz NOT NULL,
 	error text,
-	number bigint NOT NULL
+	number bigint NOT NULL,
+	server oid NOT NULL
 ) USING heap;
 COMMENT ON TABLE bifang.lease IS 'What this server knows of the lease of each warehouse.';
 REVOKE ALL ON bifang.lease FROM PUBLIC;

@@ -27,14 +27,13 @@ bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeaseLook *loo
 		return BF_LEASE_RECORD;
 	if (origin == BF_LEASE_OWN && lease->state == BF_LEASE_HELD)
 	{
-		if (look->term != lease->term)
+		if (look->term == lease->term)
+			return look->has_twin ? BF_LEASE_TAKE : BF_LEASE_RENEW;
+		if (!look->is_own)
 			return give_up(lease, BF_LEASE_LOST);
-		return look->has_twin ? BF_LEASE_TAKE : BF_LEASE_RENEW;
 	}
-	/* The new term shuts out a standby that is still about to take the lease. */
-	if (look->is_own)
-		return BF_LEASE_TAKE;
-	if (origin == BF_LEASE_RESTORED || look->line > lease->term)
+	/* A term of this node is waited for too, because a clone of the disk is the same node. */
+	if (!look->is_own && (origin == BF_LEASE_RESTORED || look->line > lease->term))
 		return give_up(lease, BF_LEASE_COPY);
 	if (origin == BF_LEASE_OWN && look->term == lease->term)
 		return watch(lease, look);

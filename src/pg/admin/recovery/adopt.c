@@ -28,6 +28,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
+#include "base/names.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 #include "maintain/commit_marker.h"
@@ -273,6 +274,18 @@ look_for_table(void *arg, const BifangLakeTable *row)
 	return true;
 }
 
+/* The warehouse in which a table's directory lies. Its server may have another one by now. */
+static const char *
+warehouse_of(const BifangLakeTable *row, const char *dir)
+{
+	const char *above = bifang_parent_of(bifang_parent_of(root_of(dir)));
+	BifangOptions o;
+
+	bifang_server_options_get(bifang_catalog_server(row->catalog), &o);
+	return bf_path_is_within(o.warehouse, dir) || bf_is_uri(above) != bf_is_uri(dir) ? o.warehouse
+																					 : above;
+}
+
 /* Notes the lease of a table's directory, and counts one that comes with a lease of the catalog. */
 static void
 note_owner(Adoption *a, const BifangLakeTable *row, const char *dir)
@@ -288,8 +301,8 @@ note_owner(Adoption *a, const BifangLakeTable *row, const char *dir)
 		a->taken++;
 	else if (owner != BIFANG_OWNER_OURS && !owner_lives(a, m.origin) &&
 			 !bifang_owner_has_released(store, dir, &m))
-		a->foreign_leases =
-			bifang_lease_add_foreign(a->foreign_leases, &m, bifang_catalog_server(row->catalog));
+		a->foreign_leases = bifang_lease_add_foreign(
+			a->foreign_leases, &m, bifang_catalog_server(row->catalog), warehouse_of(row, dir));
 }
 
 static bool

@@ -28,11 +28,11 @@ struct BifangLease
 	TimestampTz since; /* of the state */
 	const char *error; /* of the last look; NULL: none */
 	int64 number;	   /* the transaction that inserted the row */
-	Oid serverid;	   /* not stored: a server with that warehouse; InvalidOid: there is none */
+	Oid serverid;	   /* the server that has or had the warehouse; InvalidOid: it was dropped */
 };
 
-/* The latest rows of this database, ordered by warehouse and name. A row whose warehouse no server
- * has any more is left out, unless it is the last one of its name. */
+/* The latest rows of this database, ordered by warehouse and name. A row whose server was dropped
+ * is left out, unless it is the last one of its name. */
 extern List *bifang_lease_rows(void);
 /* Did this node write the row, and in this timeline? */
 extern bool bifang_lease_is_own_row(const BifangLease *l);
@@ -40,6 +40,7 @@ extern bool bifang_lease_is_own_row(const BifangLease *l);
 extern void bifang_lease_store(BifangLease *l);
 /* Updates the row, which stays that of the node that wrote it. */
 extern void bifang_lease_update(const BifangLease *l);
+extern void bifang_lease_delete(const BifangLease *l);
 /* Takes the lock for updates until the transaction ends. It does not keep out new rows. */
 extern bool bifang_leases_lock(bool wait);
 
@@ -61,7 +62,8 @@ typedef struct BifangLeaseFiles
 
 /* Neither makes a request. The first look begins with the row's term, or with term 0. */
 extern BifangLeaseFiles bifang_lease_files(const BifangLease *l);
-extern BifangLeaseFiles bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid);
+extern BifangLeaseFiles
+bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *warehouse);
 
 /* These raise the store's errors. */
 extern bool bifang_lease_has_later_term(const BifangLeaseFiles *f);

@@ -14,6 +14,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/store/access.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
@@ -73,10 +74,12 @@ is_own_name(const char *name)
 
 /* The question --------------------------------------------------------------------------------- */
 
+/* Is the place in the lease's warehouse, which may have become a link? */
 static bool
 covers(const BifangLease *l, const char *place)
 {
-	return place == NULL || bf_path_is_within(l->warehouse, place);
+	return place == NULL || bf_path_is_within(l->warehouse, place) ||
+		   (!bf_is_uri(l->warehouse) && bf_path_is_within(bifang_real_path(l->warehouse), place));
 }
 
 /* Returns the lease that decides a place. A place outside of all warehouses, such as an
@@ -135,8 +138,7 @@ bifang_lease_is_held(const char *name, const char *place)
 
 	if (l == NULL)
 		return is_own_name(name);
-	return l->known.state == BF_LEASE_HELD && strcmp(l->holder, bifang_mark_identity()) == 0 &&
-		   (!OidIsValid(l->serverid) || is_confirmed(l));
+	return state_of(l) == BF_LEASE_HELD && (!OidIsValid(l->serverid) || is_confirmed(l));
 }
 
 /* This server's knowledge ---------------------------------------------------------------------- */
@@ -145,7 +147,7 @@ bool
 bifang_lease_has_state(const char *place, BfLeaseState state)
 {
 	bifang_foreach (const BifangLease, l, bifang_lease_rows())
-		if (covers(l, place) && state_of(l) == state)
+		if (covers(l, place) && state_of(l) == state && (place != NULL || l->error == NULL))
 			return true;
 	return false;
 }
@@ -183,16 +185,16 @@ bifang_lease_begin(const char *warehouse)
 						 .holder = bifang_mark_identity(),
 						 .known = {BF_LEASE_HELD},
 						 .since = GetCurrentTimestamp()};
-	const BifangLease *l;
 
 	if (!OidIsValid(bifang_rows_find("lease")) ||
 		(!bf_is_uri(warehouse) &&
 		 (bifang_real_path(warehouse) == NULL || bifang_in_data_directory(warehouse))))
 		return;
 	fresh.name = bifang_lease_name();
-	l = find(fresh.name, warehouse);
-	if (l != NULL && strcmp(l->warehouse, warehouse) == 0)
-		return;
+	bifang_foreach (const BifangLease, l, bifang_lease_rows())
+		if (strcmp(l->name, fresh.name) == 0 && bifang_same_file(l->warehouse, warehouse))
+			return;
+	fresh.serverid = bifang_server_of_warehouse(warehouse);
 	fresh.number = (int64) U64FromFullTransactionId(GetTopFullTransactionId());
 	bifang_lease_store(&fresh);
 	bifang_changed_note(BIFANG_CHANGED_LEASES);

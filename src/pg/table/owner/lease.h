@@ -27,7 +27,8 @@ extern void bifang_leases_remember(MemoryContext cxt);
 /* The functions below make no request. A `place` of NULL stands for all warehouses. */
 
 /* Has this server a lease of that warehouse in that state? One that the worker has not looked at
- * since a promotion or restore counts as waiting. */
+ * since a promotion or restore counts as waiting. Among all warehouses, one that cannot be reached
+ * does not count. */
 extern bool bifang_lease_has_state(const char *place, BfLeaseState state);
 /* Did this server take a lease there from another one within bifang.garbage_grace? */
 extern bool bifang_lease_is_recent(const char *place);
@@ -60,7 +61,8 @@ extern List *bifang_leases_to_keep(void);
 extern void bifang_lease_keep(const BifangLease *lease);
 
 /* Adds the lease that a table's marker names to a list for bifang_leases_adopt(). */
-extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid);
+extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid,
+									  const char *warehouse);
 /* Waits until these leases and the database's own have lapsed, and takes the latter. Raises if one
  * is renewed. With `force` it does not wait. */
 extern void bifang_leases_adopt(const List *foreign, bool force);

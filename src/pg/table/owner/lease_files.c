@@ -25,15 +25,13 @@ bifang_lease_id(const BfOwnerMarker *m)
 }
 
 BifangLeaseFiles
-bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid)
+bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *warehouse)
 {
 	BifangLeaseFiles f = {0};
-	BifangOptions o;
 
-	bifang_server_options_get(serverid, &o);
-	f.store = bf_is_uri(o.warehouse) ? bifang_store_of_warehouse(serverid) : NULL;
-	f.warehouse = o.warehouse;
-	f.dir = psprintf("%s/" LEASES_DIR "/%s", o.warehouse, bifang_lease_id(m));
+	f.store = bf_is_uri(warehouse) ? bifang_store_of_warehouse(serverid) : NULL;
+	f.warehouse = warehouse;
+	f.dir = psprintf("%s/" LEASES_DIR "/%s", warehouse, bifang_lease_id(m));
 	strlcpy(f.holder, m->identity, sizeof f.holder);
 	return f;
 }
@@ -43,7 +41,7 @@ bifang_lease_files(const BifangLease *l)
 {
 	const BfOwnerMarker m = {
 		.origin = l->origin, .catalog_id = bifang_catalog_id(), .identity = l->name};
-	BifangLeaseFiles f = bifang_lease_files_of_marker(&m, l->serverid);
+	BifangLeaseFiles f = bifang_lease_files_of_marker(&m, l->serverid, l->warehouse);
 
 	f.look.term = l->known.term;
 	strlcpy(f.holder, l->holder, sizeof f.holder);

@@ -8,6 +8,7 @@
 
 #include "access/xlog.h"
 #include "storage/lmgr.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
@@ -28,7 +29,8 @@ static const Size columns[] = {AT(origin),
 							   AT(known.silent_looks),
 							   AT(since),
 							   AT(error),
-							   AT(number)};
+							   AT(number),
+							   AT(serverid)};
 static const BifangFields fields =
 	BIFANG_FIELDS("lease", BifangLease, offsetof(BifangLease, row), columns);
 
@@ -59,6 +61,17 @@ has_server(const List *rows, const char *name)
 	return false;
 }
 
+static Oid
+server_of(const BifangLease *l)
+{
+	const Oid present = bifang_server_of_warehouse(l->warehouse);
+
+	return OidIsValid(present) ||
+				   !SearchSysCacheExists1(FOREIGNSERVEROID, ObjectIdGetDatum(l->serverid))
+			   ? present
+			   : l->serverid;
+}
+
 List *
 bifang_lease_rows(void)
 {
@@ -72,7 +85,7 @@ bifang_lease_rows(void)
 		if (strcmp(l->origin, bifang_catalog_origin()) != 0 ||
 			(distinct != NIL && compare_leases(llast(distinct), l) == 0))
 			continue;
-		l->serverid = bifang_server_of_warehouse(l->warehouse);
+		l->serverid = server_of(l);
 		distinct = lappend(distinct, l);
 	}
 	bifang_foreach (BifangLease, l, distinct)
@@ -100,6 +113,12 @@ bifang_lease_store(BifangLease *l)
 	l->node = bifang_mark_identity();
 	l->timeline = GetWALInsertionTimeLine();
 	bifang_lease_update(l);
+}
+
+void
+bifang_lease_delete(const BifangLease *l)
+{
+	bifang_fields_delete(&fields, l);
 }
 
 bool

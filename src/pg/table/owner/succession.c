@@ -8,8 +8,10 @@
 #include "storage/latch.h"
 #include "utils/timestamp.h"
 
+#include "base/names.h"
 #include "maintain/directories.h"
 #include "pg/catalog/identity.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
@@ -140,6 +142,39 @@ look_and_act(void *arg)
 		hold(&l, files.look.term);
 }
 
+typedef struct Use
+{
+	const BifangLease *lease;
+	bool has_namesake; /* another lease of its name serves the tables that lie elsewhere */
+	bool is_used;
+} Use;
+
+static bool
+note_use(void *arg, const BifangLakeTable *row)
+{
+	Use *use = arg;
+
+	use->is_used =
+		!use->has_namesake || bf_path_is_within(use->lease->warehouse, row->metadata_location);
+	return !use->is_used;
+}
+
+/* Forgets the lease of a warehouse that no table needs. Returns whether it did. */
+static bool
+retire(const BifangLease *l)
+{
+	Use use = {l};
+
+	bifang_foreach (const BifangLease, other, bifang_lease_rows())
+		use.has_namesake |=
+			strcmp(other->name, l->name) == 0 && strcmp(other->warehouse, l->warehouse) != 0;
+	bifang_catalog_visit_tables(note_use, &use);
+	if (use.is_used || !may_change(l))
+		return false;
+	bifang_lease_delete(l);
+	return true;
+}
+
 /* An outage silences the owner too, so the looks are counted anew after it. */
 void
 bifang_lease_keep(const BifangLease *lease)
@@ -147,6 +182,10 @@ bifang_lease_keep(const BifangLease *lease)
 	BifangLease l = *lease;
 	const ErrorData *error = bifang_attempt(look_and_act, &l);
 
+	if (((error != NULL && error->sqlerrcode == ERRCODE_UNDEFINED_FILE) ||
+		 !OidIsValid(bifang_server_of_warehouse(l.warehouse))) &&
+		retire(&l))
+		return;
 	if (error == NULL || l.error != NULL || !may_change(&l))
 		return;
 	l.error = error->message;
@@ -164,14 +203,13 @@ add_files(List *all, BifangLeaseFiles files)
 	bifang_foreach (const BifangLeaseFiles, f, all)
 		if (strcmp(f->dir, files.dir) == 0)
 			return all;
-	bifang_lease_look(&files);
 	return lappend(all, memcpy(palloc(sizeof files), &files, sizeof files));
 }
 
 List *
-bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid)
+bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid, const char *warehouse)
 {
-	return add_files(foreign, bifang_lease_files_of_marker(m, serverid));
+	return add_files(foreign, bifang_lease_files_of_marker(m, serverid, warehouse));
 }
 
 static void
@@ -231,44 +269,88 @@ missing_leases(void)
 	List *missing = NIL;
 
 	bifang_foreach (BifangLease, l, bifang_lease_rows())
-		if (!bifang_lease_is_own_row(l) || !bifang_lease_is_held(l->name, l->warehouse))
+		if (OidIsValid(l->serverid) && !bifang_lease_is_held(l->name, l->warehouse))
 			missing = lappend(missing, l);
 	return missing;
 }
 
-static void
-adopt(BifangLease *l)
+/* Tries a step, and returns false if the lease's files are out of this server's reach. An outage is
+ * an error unless the caller forces the adoption. */
+static bool
+reaches(void (*step)(void *files), BifangLeaseFiles *files, bool force)
 {
-	BifangLeaseFiles files;
+	ErrorData *error = bifang_attempt(step, files);
 
-	if (!OidIsValid(l->serverid))
-	{
-		hold(l, l->known.term);
-		return;
-	}
-	files = bifang_lease_files(l);
-	bifang_lease_look(&files);
-	if (!bifang_lease_create_term(&files, true))
-		refuse_living_owner(&files);
-	hold(l, files.look.term);
+	if (error == NULL)
+		return true;
+	if (!force && error->sqlerrcode != ERRCODE_UNDEFINED_FILE &&
+		error->sqlerrcode != ERRCODE_INSUFFICIENT_PRIVILEGE &&
+		ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_INVALID_AUTHORIZATION_SPECIFICATION)
+		ReThrowError(error);
+	ereport(WARNING, (errmsg("tables of warehouse \"%s\" are adopted without its lease",
+							 bifang_shown(files->warehouse)),
+					  errdetail("%s", error->message)));
+	return false;
 }
 
-/* A foreign lease without a file is that of a server without a worker, or with release 0.5. */
+static void
+look(void *files)
+{
+	bifang_lease_look(files);
+}
+
+static void
+begin_line(void *files)
+{
+	bifang_lease_look(files);
+	if (!bifang_lease_create_term(files, true))
+		refuse_living_owner(files);
+}
+
+/* The directories of a lease that is out of reach get new markers, as those of a copy do. */
+static void
+adopt(BifangLease *l, bool force)
+{
+	BifangLeaseFiles files = bifang_lease_files(l);
+
+	if (reaches(begin_line, &files, force))
+		hold(l, files.look.term);
+	else
+	{
+		l->known.state = BF_LEASE_COPY;
+		bifang_lease_store(l);
+	}
+}
+
+/* The leases whose owners may be alive. A foreign one without a file is that of a server without a
+ * worker, or with release 0.5. */
+static List *
+leases_to_watch(const List *foreign, const List *missing)
+{
+	List *watched = NIL;
+
+	bifang_foreach (BifangLeaseFiles, f, foreign)
+		if (reaches(look, f, false) && f->run != PgStartTime &&
+			(f->look.term > 0 || f->look.beat > 0))
+			watched = lappend(watched, f);
+	bifang_foreach (const BifangLease, l, missing)
+	{
+		BifangLeaseFiles files = bifang_lease_files(l);
+
+		if (reaches(look, &files, false))
+			watched = add_files(watched, files);
+	}
+	return watched;
+}
+
 void
 bifang_leases_adopt(const List *foreign, bool force)
 {
 	const List *missing = missing_leases();
-	List *watched = NIL;
 
-	bifang_foreach (BifangLeaseFiles, f, foreign)
-		if (!f->look.is_own && (f->look.term > 0 || f->look.beat > 0))
-			watched = lappend(watched, f);
-	bifang_foreach (const BifangLease, l, missing)
-		if (OidIsValid(l->serverid))
-			watched = add_files(watched, bifang_lease_files(l));
 	if (!force)
-		await_lapse(watched);
+		await_lapse(leases_to_watch(foreign, missing));
 	if (missing != NIL && bifang_leases_lock(true))
 		bifang_foreach (BifangLease, l, missing_leases())
-			adopt(l);
+			adopt(l, force);
 }

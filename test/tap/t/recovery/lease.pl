@@ -8,6 +8,7 @@ use Time::HiRes qw(sleep);
 use Lake;
 
 my $warehouse = PostgreSQL::Test::Utils::tempdir();
+my $spare = PostgreSQL::Test::Utils::tempdir();
 my $owner = new_lake('owner', init => [ allows_streaming => 1 ], options => "warehouse '$warehouse'", fsync => 'off',
 	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.lease_timeout' => 2);
 
@@ -75,6 +76,9 @@ my $clone = copy_of($owner, 'clone', timeout => 20);
 ok(comes_to($clone, 'copy'), 'a base backup is a copy');
 like(problem($clone), qr/is[ ]a[ ]copy/x, '... with an alert');
 like(error_of($clone, 'SELECT bifang.adopt()'), qr/ERROR:.*still[ ]running/x, '... and cannot adopt the tables of a living owner');
+sql($clone, "ALTER SERVER lake OPTIONS (SET warehouse '$spare')");
+like(error_of($clone, 'SELECT bifang.adopt()'), qr/ERROR:.*still[ ]running/x, '... also if it has another warehouse');
+sql($clone, "ALTER SERVER lake OPTIONS (SET warehouse '$warehouse')");
 write_rows($clone, 1000);
 my $clones_standby = copy_of($clone, 'clones_standby', streams => 1);
 $clone->stop;
@@ -134,15 +138,19 @@ sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' 
 is_whole($owner, 'the table is whole');
 
 # With a hard link to PG_VERSION, a copy is the same node, as is a snapshot of the disk.
-my $twin = PostgreSQL::Test::Cluster->new('twin');
-$owner->backup('twin');
-$twin->init_from_backup($owner, 'twin');
-unlink $twin->data_dir . '/PG_VERSION';
-link $owner->data_dir . '/PG_VERSION', $twin->data_dir . '/PG_VERSION' or die "link: $!\n";
-$twin->start;
-ok($twin->poll_query_until('postgres', q{SELECT bool_and(state = 'lost') FROM bifang.leases}), 'the clone of a whole disk gives way');
-$twin->stop;
-is(sql($owner, 'SELECT DISTINCT state FROM bifang.leases'), 'held', '... to its original');
+for my $twin (map { copy_of($owner, $_, stopped => 1, timeout => 16) } qw(recovered_twin twin))
+{
+	my $data = $twin->data_dir;
+
+	unlink "$data/PG_VERSION";
+	link $owner->data_dir . '/PG_VERSION', "$data/PG_VERSION" or die "link: $!\n";
+	$twin->append_conf('postgresql.conf', q{restore_command = 'false'});
+	$twin->set_recovery_mode if $twin->name ne 'twin';
+	$twin->start;
+	ok($twin->poll_query_until('postgres', q{SELECT bool_and(state = 'copy') FROM bifang.leases}), $twin->name . ': the clone of a whole disk gives way');
+	$twin->stop;
+	is(sql($owner, 'SELECT DISTINCT state FROM bifang.leases'), 'held', '... to its original');
+}
 
 my $restored = copy_of($owner, 'restored');
 $owner->stop;
@@ -150,4 +158,17 @@ like(error_of($restored, 'SELECT bifang.adopt()'), qr/\A[^\n]*NOTICE:[^\n]*lapse
 write_rows($restored, 50);
 is(is_flushed_in_copy($restored) . problem($restored), 'f', '... and owns the table');
 is_whole($restored, '... with its rows');
+
+rename $warehouse, "$spare/moved" or die "$warehouse: $!\n";
+symlink "$spare/moved", $warehouse or die "$warehouse: $!\n";
+sql($restored, "ALTER SERVER lake OPTIONS (SET warehouse '$spare/moved'); CREATE TABLE later (i int) USING bifang");
+write_rows($restored, 60);
+is(is_flushed_in_copy($restored) . sql($restored, 'SELECT count(DISTINCT warehouse) FROM bifang.leases'), 'f1', 'a warehouse that is moved keeps its lease');
+
+sql($restored, qq{CREATE SERVER trial FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$spare/trial');
+	CREATE TABLE tried (i int) USING bifang WITH (server = 'trial'); DROP TABLE tried});
+$restored->stop;
+rename "$spare/trial", "$spare/retired" or die "$spare: $!\n";
+$restored->start;
+ok($restored->poll_query_until('postgres', 'SELECT count(DISTINCT warehouse) = 1 FROM bifang.leases'), 'the lease of a warehouse that is gone is forgotten');
 done_testing();
