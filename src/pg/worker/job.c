@@ -25,6 +25,7 @@
 #include "utils/syscache.h"
 #include "utils/wait_event.h"
 
+#include "pg/catalog/restoring.h"
 #include "pg/catalog/work/work.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/server/backup.h"
@@ -138,6 +139,15 @@ meets_backup(const BfJobSubject *b)
 	return bifang_backup_copies(o.warehouse);
 }
 
+/* May a running restore still replace the table's lake table by one with the dump's rows? */
+static bool
+meets_restore(const BfJobSubject *b)
+{
+	const BifangRestoring *r = bifang_restoring_find(b->relid);
+
+	return r != NULL && r->loader != 0 && r->state == BIFANG_RESTORING_AWAITING;
+}
+
 /* The work of garbage removal is committed, also if a part of it has failed. */
 static void
 commit_and_raise(const ErrorData *failure)
@@ -177,6 +187,11 @@ bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const
 	{
 		remove_garbage(b);
 		return true;
+	}
+	if (meets_restore(b))
+	{
+		*obstacle = "gave way to a restore";
+		return false;
 	}
 	if (job == BF_JOB_RETENTION)
 		return bifang_retention_job(b->relid, b->table_id);

@@ -3,6 +3,7 @@
  */
 #include "pg/ddl/tables/restore.h"
 
+#include "postmaster/bgworker.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
@@ -29,12 +30,19 @@ bifang_restore_expect_catalog(void)
 		}
 }
 
+/* What retention deletes, it would also delete from the dump's rows. */
+static bool
+is_job(void)
+{
+	return MyBgworkerEntry != NULL && strcmp(MyBgworkerEntry->bgw_library_name, "bifang_fdw") == 0;
+}
+
 void
 bifang_restore_end(Oid relid)
 {
 	BifangRestoring *r = bifang_renew_state(relid);
 
-	if (r == NULL)
+	if (r == NULL || is_job())
 		return;
 	if (r->state != BIFANG_RESTORING_AWAITING)
 	{

@@ -96,4 +96,16 @@ like(said('app', dump_of(qw(--clean -t t app)) . "INSERT INTO public.t VALUES (3
 sql(fresh('old'), q{CREATE EXTENSION bifang_fdw VERSION '0.5'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw});
 like(said('old', dump_of(qw(--clean --if-exists -t t --include-foreign-data=lake), fresh('app', 'bifang')) x 2 . $count), qr/\A\s*2\n(?!.*ERROR)/sx, 'a table is restored into release 0.5');
 
+# ---- the worker comes between the catalog and the rows
+
+sql(fresh('app', 'bifang'), q{ALTER FOREIGN TABLE t OPTIONS (ADD retention '1 day', ADD retention_column 'ts'); SELECT bifang.flush('t')});
+my $wait = q{DO $$ BEGIN FOR i IN 1 .. 1800 LOOP
+	EXIT WHEN EXISTS (SELECT FROM bifang.work w WHERE w::text ~ 'retention' AND ended_at IS NOT NULL); PERFORM pg_sleep(0.1); END LOOP; END $$;};
+my $slow = dump_of(qw(--include-foreign-data=lake app)) =~ s/^(?=COPY[ ]public[.]t[ ])/$wait\n/mrx;
+$node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
+sql('postgres', "DROP DATABASE $_") for qw(heaps cloned old);
+fresh('copy');
+$node->restart;
+is(after('copy', $slow, "$count WHERE id = 2"), "1\n", 'retention does not disturb a restore');
+
 done_testing();
