@@ -51,12 +51,17 @@ refuse(const BifangTable *t, const char *detail, const char *hint)
 					errdetail_internal("%s", detail), errhint("%s", hint)));
 }
 
-/* Locks the table against all readers and writers, and opens it again. */
+/* Locks the table against all readers and writers, and opens it again. The old directory is outside
+ * of the warehouse by now, so the caller's rights count there, and not those of the table's owner.
+ */
 static void
 lock_alone(BifangTable *t)
 {
 	const BifangOptions *o = &t->options;
 
+	PreventCommandIfReadOnly("bifang.move_to_warehouse()");
+	bifang_catalog_check_adopted();
+	bifang_options_check_write(o);
 	bifang_check_server_owner(o->serverid);
 	bifang_check_catalog_owner(o);
 	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
@@ -65,11 +70,12 @@ lock_alone(BifangTable *t)
 		CacheInvalidateRelcacheByRelid(relid);
 	}
 	bifang_table_lock(o, BIFANG_TABLE_DROP, &t->row);
-	(void) bifang_table_begin_work(o->relid, "bifang.move_to_warehouse()");
+	bifang_table_open_locked(t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
+	bifang_table_check_write(o, t->ice, GetUserId(), "remove");
+	(void) bifang_table_claim_or_move(t);
 	bifang_outside_follow_table(o->relid);
 	bifang_open_newest(o->relid, t);
 	bifang_refuse_running_insert(&t->row);
-	bifang_table_check_write(o, t->ice, GetUserId(), "remove");
 	bifang_table_refuse_copied_outside(t->ice, &t->row);
 	if (!bifang_table_may_remove(t->ice, t->row.metadata_location))
 		refuse(t, "Its directory does not belong to this database.",

@@ -69,6 +69,7 @@ sql(<<~"SQL");
 	CREATE FOREIGN TABLE renamed (i int) SERVER lake OPTIONS (log_storage 'files');
 	INSERT INTO renamed VALUES (1);
 	ALTER TABLE renamed RENAME TO former;
+	ALTER TABLE former OWNER TO plain;
 	CREATE FOREIGN TABLE renamed (i int) SERVER lake;
 	INSERT INTO renamed VALUES (2);
 	CREATE TABLE empty (i int) USING bifang;
