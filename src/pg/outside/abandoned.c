@@ -10,19 +10,13 @@
  */
 #include "pg/outside/internal.h"
 
-#include "utils/snapmgr.h"
-#include "utils/timestamp.h"
-
-#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
 #include "pg/table/commit/commit.h"
 #include "pg/table/owner/lease.h"
 
 #define SENDS_MAX 5
-#define EPOCH_MS ((int64) (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * SECS_PER_DAY * 1000)
 
 typedef struct TakingBack
 {
@@ -33,20 +27,6 @@ typedef struct TakingBack
 	int n_sent;
 	int n_waits;
 } TakingBack;
-
-BfIceOwnLog
-bifang_outside_own_log(int64 table_id)
-{
-	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
-	const List *rows = bifang_catalog_ledgers(table_id, snap);
-	BfIceOwnLedger *ledgers = palloc((Size) list_length(rows) * sizeof *ledgers);
-	int32 n = 0;
-
-	bifang_foreach (const BifangLedger, l, rows)
-		ledgers[n++] = (BfIceOwnLedger){l->id, l->end_entry, l->created_at / 1000 + EPOCH_MS};
-	UnregisterSnapshot(snap);
-	return (BfIceOwnLog){ledgers, n};
-}
 
 /* A dump that is restored on a promoted standby has taken no lease from another server. */
 static bool

@@ -54,9 +54,12 @@ extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why)
 /* view.c: does a new snapshot show the same pointer? A standby cannot know. */
 extern bool bifang_outside_is_newest(const BifangOptions *o, const BifangLakeTable *row);
 
-/* abandoned.c */
+/* own_log.c */
 
 extern BfIceOwnLog bifang_outside_own_log(int64 table_id);
+
+/* abandoned.c */
+
 /* Takes abandoned snapshots off the catalog's main, or raises why they stay. The caller has locked
  * the table for maintenance, and loads it again afterwards. */
 extern void bifang_outside_take_back(const BifangTable *t, bool has_consent);
