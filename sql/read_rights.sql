@@ -87,6 +87,7 @@ INSERT INTO calls VALUES
 	('lag_row(regclass)', $$'rights.t'$$, '42501'),
 	('lag_danger(regclass)', $$'rights.t'$$, '42501'),
 	('activity_rows()', '', '42501'),
+	('lease_rows()', '', '42501'),
 	('flush(regclass)', $$'rights.t'$$, '42501'),
 	('copy_query(name,text,text,jsonb)', $$'rights', 'a', 'SELECT 1 AS a'$$, '42501'),
 	('copy_table(name,text,regclass,jsonb)', $$'rights', 'a', 'rights.t'$$, '42501'),

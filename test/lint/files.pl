@@ -17,7 +17,7 @@ my @local = (
 	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/table/ledger/log_cache.c pg/maintain/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(exec/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
-	qw(pg/server/net.c pg/server/threads.c rest/program/files.c)); # certificates and the like
+	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c rest/program/files.c)); # certificates and the like
 
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
 my %mixed = (
@@ -25,7 +25,7 @@ my %mixed = (
 	'pg/admin/update/update_guard.c' => 2, 'maintain/directories.c' => 8, 'pg/maintain/gc/places.c' => 1, 'maintain/offload_file.c' => 1,
 	'pg/admin/recovery/adopt.c' => 1, 'pg/rest/load.c' => 2, 'pg/scan/read/splits.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 1, 'pg/server/storage/calls.c' => 1,
-	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'maintain/owner_markers.c' => 1, 'pg/table/owner/witness.c' => 3,
+	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'maintain/inventory.c' => 2, 'maintain/owner_markers.c' => 1, 'pg/table/owner/witness.c' => 3,
 	'maintain/commit_marker.c' => 8, 'scan/kafka_pins.c' => 1, 'pg/scan/source/location.c' => 1,
 );
 

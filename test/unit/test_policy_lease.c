@@ -51,8 +51,8 @@ TEST(policy_lease_first_look)
 	{
 		BfLeaseRecord lease = {.state = (char) cases[i].before};
 
-		CHECK(bf_lease_step(&lease, cases[i].origin, &cases[i].look) == cases[i].action);
-		CHECK(lease.state == (char) cases[i].after);
+		EXPECT(bf_lease_step(&lease, cases[i].origin, &cases[i].look) == cases[i].action);
+		EXPECT(lease.state == (char) cases[i].after);
 	}
 }
 
@@ -61,10 +61,10 @@ TEST(policy_lease_waiting)
 	BfLeaseRecord failed = promoted_at(7);
 
 	failed.silent_looks = -1;
-	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 7}) == 4);
-	CHECK(looks_until_taken(failed, (BfLeaseLook){.beat = 7}) == 5);
-	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 12}) == 5);
-	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 13}) == 0);
-	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .beat = 20}) == 5);
-	CHECK(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .line = 1}) == 0);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 7}) == 4);
+	EXPECT(looks_until_taken(failed, (BfLeaseLook){.beat = 7}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 12}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 13}) == 0);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .beat = 20}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .line = 1}) == 0);
 }

@@ -32,7 +32,8 @@ is(states() . ' ' . lying(), 'fco 1 1 1', 'a release that is rolled back takes n
 sql($expire);
 is(states(), 't', 'released, in whatever state they were');
 is(sql('SELECT (SELECT count(*) FROM bifang.append) + (SELECT count(*) FROM bifang.tail)'), 0, 'with their ends and tails');
-is(sql("SET bifang.garbage_grace = '1h'; $sweep RESET ALL; SELECT * FROM bifang.check('t')") . lying(), '0 1 1', 'offload files wait for readers elsewhere');
+is(sql("SET bifang.garbage_grace = '1h'; $sweep RESET ALL; SELECT * FROM bifang.check('t')") . lying(), '1 1 1', 'ledgers and offload files wait for backups');
+is(sql("UPDATE bifang.garbage SET queued_at = now() - interval '2h' WHERE is_dir; SET bifang.garbage_grace = '1h'; $sweep") . lying(), '0 1 1', '... each for its own time');
 
 my $late = pointer('t');
 point('t', $early);
