@@ -1,11 +1,12 @@
 #!/bin/bash
 # Prints the pg_config of a major version of PostgreSQL, for `PG=18 make regress` and the like.
 #   test/postgres.sh 18
+#   test/postgres.sh 15.18       that minor release, from conda-forge
 #   test/postgres.sh cassert     a server with --enable-cassert, built from the source of the system's
 # It prefers the system's server. Otherwise it installs conda-forge's with micromamba, below
 # BIFANG_POSTGRES, where the server's user can read it. The exit code is 77 if neither is to be had.
 major=$1
-[[ $major =~ ^([0-9]+|cassert)$ ]] || {
+[[ $major =~ ^([0-9]+(\.[0-9]+)?|cassert)$ ]] || {
 	echo "usage: test/postgres.sh MAJOR|cassert" >&2
 	exit 2
 }

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Failovers, backups and upgrades with real Patroni, etcd, pgBackRest and MinIO on loopback: `make test-production`.
 # Their configuration is that of docs/high-availability.md. The logs stay in build/test/production.
-#   test/production/run.sh [part ...]   roles recovery dump upgrade; default: all, in about 40 minutes
+#   test/production/run.sh [part ...]   roles recovery dump upgrade; default: all, in about 45 minutes
 #   test/production/run.sh quick        the first three, shortened, and with a generous limit of time: for CI
 #   ROLE_CHANGES                        how often the primary changes (20)
 #   HEALING_SECONDS                     the time from a fault until everything must work again (60)
@@ -38,9 +38,22 @@ unpack_tools() {
 	chmod -R a+rX "$TOOLS" && touch "$TOOLS/complete"
 } 7>"$TOOLS.lock"
 
-# Builds the extension for PostgreSQL 18 as .ci/run does, and prints the directory of that server's programs.
-stage_newest() {
-	CHECKED='' PG=18 COPT=-g0 test/stage.sh >&2 && PG=18 bash -c '. test/lib.sh && echo "$PGBIN"'
+# stage_for VERSION: builds the extension for another server, and prints the directory of that server's programs.
+stage_for() {
+	CHECKED='' PG=$1 COPT=-g0 test/stage.sh >&2 && PG=$1 bash -c '. test/lib.sh && echo "$PGBIN"'
+}
+
+# Chooses the two servers of pg_upgrade. PostgreSQL 18 is built as in .ci/run.
+# Recent minor releases give every column the option pg_attver, and cannot be upgraded to a release from before that option.
+# The old server is then an earlier one too. It shares the objects that include no header of the server.
+stage_upgrade() {
+	OLD_PGBIN=$PGBIN
+	NEW_PGBIN=$(stage_for 18) || return
+	if grep -q pg_attver "$OLD_PGBIN/postgres" && ! grep -q pg_attver "$NEW_PGBIN/postgres"; then
+		mkdir -p build/15.18/pg
+		(cd build/18/pg && find src -name '*.o' ! -path 'src/pg/*' -exec cp -u --parents -t ../../15.18/pg {} +)
+		OLD_PGBIN=$(stage_for 15.18)
+	fi
 }
 
 if [ "$*" = quick ]; then
@@ -53,7 +66,7 @@ fi
 unpack_tools || skip "apt cannot fetch Patroni, etcd and pgBackRest"
 { install_pyiceberg && install_minio; } || skip "PyIceberg and MinIO cannot be installed"
 if [[ " $* " == *" upgrade "* ]]; then
-	NEWEST_PGBIN=$(stage_newest) || [ $? = 77 ] || die "the extension cannot be staged for PostgreSQL 18"
+	stage_upgrade || [ $? = 77 ] || die "the extension cannot be staged for pg_upgrade"
 fi
 
 WORK=$(mktemp -d -t bifang-production.XXXXXXXX) LOGS=$OUT/test/production
@@ -61,5 +74,5 @@ trap 'rm -rf "$WORK"' EXIT
 trap 'exit 1' INT TERM
 chown "$SERVER_USER" "$WORK"
 mkdir -p "$LOGS"
-export WORK LOGS PGBIN NEWEST_PGBIN SERVER_USER
+export WORK LOGS PGBIN OLD_PGBIN NEW_PGBIN SERVER_USER
 PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/quick-py/bin/python" -B test/production/main.py "$@"

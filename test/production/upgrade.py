@@ -1,4 +1,4 @@
-"""pg_upgrade leads from the default server to PostgreSQL 18, by the steps of docs/upgrading.md."""
+"""pg_upgrade leads from PostgreSQL 15 to 18, by the steps of docs/upgrading.md."""
 
 import os
 import shutil
@@ -9,11 +9,11 @@ from read_all import check, counts
 
 
 def run(site):
-    if not os.environ.get("NEWEST_PGBIN"):
-        print("SKIPPED upgrade: PostgreSQL 18 cannot be installed")
+    if not (os.environ["OLD_PGBIN"] and os.environ["NEW_PGBIN"]):
+        print("SKIPPED upgrade: its servers cannot be installed")
         counts["skipped"] += 1
         return
-    old, new = Server(site, "old"), Server(site, "new", os.environ["NEWEST_PGBIN"])
+    old, new = Server(site, "old", os.environ["OLD_PGBIN"]), Server(site, "new", os.environ["NEW_PGBIN"])
     old.initdb()
     old.start()
     shop.create(old)
@@ -25,7 +25,9 @@ def run(site):
     old.stop()
 
     new.initdb()
-    new.run(f"pg_upgrade --no-sync -b {old.pgbin} -d {old.data} -p {old.port} -D {new.data} -P {new.port}; cp -a {old.data}/bifang {new.data}/")
+    show_logs = "{ grep -h -A 5 -E 'ERROR|FATAL' data/pg_upgrade_output.d/*/log/*.log; false; }"
+    new.run(f"pg_upgrade --no-sync -b {old.pgbin} -d {old.data} -p {old.port} -D {new.data} -P {new.port} || {show_logs}")
+    new.run(f"cp -a {old.data}/bifang {new.data}/")
     new.start()
     shop.compare(new, "upgraded")
     new.sql("SELECT bifang.adopt()")
