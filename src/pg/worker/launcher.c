@@ -133,7 +133,8 @@ do_round(Launcher *l, int64 now)
 	int64 wake;
 	int64 next_look;
 
-	if (l->has_reloaded || now < l->napped_at || now >= l->napped_at + bifang_roster.pool.nap)
+	if (bifang_leases_take_news() || l->has_reloaded || now < l->napped_at ||
+		now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
 	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);

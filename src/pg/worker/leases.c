@@ -36,7 +36,9 @@
 typedef struct Keeper
 {
 	Oid database;
-	uint32 requests; /* the counter BIFANG_CHANGED_LEASES when it was last read */
+	uint32 requests;	 /* the counter BIFANG_CHANGED_LEASES when it was last read */
+	uint32 list_changes; /* the counter BIFANG_CHANGED_LIST when the look began */
+	bool has_news;		 /* it moved during the look, as it does when a lease is decided */
 	int looks_left;
 	int64 started_at;
 	BackgroundWorkerHandle *process; /* owned; NULL: none runs */
@@ -84,6 +86,7 @@ is_running(Keeper *k)
 	{
 		pfree(k->process);
 		k->process = NULL;
+		k->has_news = k->list_changes != bifang_changed_count(k->database, BIFANG_CHANGED_LIST);
 	}
 	return k->process != NULL;
 }
@@ -105,6 +108,8 @@ tend(Keeper *k, int64 now)
 	if (is_running(k) || k->looks_left == 0 || bifang_database_is_wanted(k->database))
 		return now + interval;
 	bifang_worker_describe(&w, "bifang_lease_main", "bifang lease", k->database);
+	w.bgw_notify_pid = MyProcPid;
+	k->list_changes = bifang_changed_count(k->database, BIFANG_CHANGED_LIST);
 	if ((now >= last_start && now < last_start + STAGGER_US) ||
 		!RegisterDynamicBackgroundWorker(&w, &k->process))
 		return now + STAGGER_US;
@@ -144,6 +149,19 @@ bifang_leases_tend(int64 now)
 		}
 	}
 	return Min(wake, now + bifang_lease_interval_us());
+}
+
+bool
+bifang_leases_take_news(void)
+{
+	bool has_news = false;
+
+	bifang_foreach (Keeper, k, keepers)
+	{
+		has_news |= !is_running(k) && k->has_news;
+		k->has_news = false;
+	}
+	return has_news;
 }
 
 bool

@@ -26,6 +26,8 @@ extern void bifang_roster_give_up(void);
 extern void bifang_await_promotion(void);
 /* Starts the looks at leases that are due, and returns when the next one is. */
 extern int64 bifang_leases_tend(int64 now);
+/* Has a look ended that may have decided a lease? Its tables then do not wait for the nap's end. */
+extern bool bifang_leases_take_news(void);
 /* Must the pool leave a worker slot free for those looks? */
 extern bool bifang_leases_need_slot(void);
 
