@@ -1166,7 +1166,7 @@ COMMENT ON FUNCTION bifang.move_to_heap(regclass) IS
 	'Replaces a partition in the lake by a heap table with the same name, bounds, privileges and rows. Returns the number of rows.';
 
 CREATE FUNCTION bifang.move_to_warehouse("table" regclass) RETURNS integer
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_move_to_warehouse';
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_move_to_warehouse';
 COMMENT ON FUNCTION bifang.move_to_warehouse(regclass) IS
 	'Moves a lake table into the present warehouse of its server, without its history. Also accepts a partitioned table. Returns the number of moved tables.';
 

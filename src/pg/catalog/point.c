@@ -306,8 +306,8 @@ refuse_missing(const BifangOptions *o, const char *catalog)
 	const char *hint = bifang_dropped_hint(o, catalog);
 
 	bifang_refuse_if_newer(o);
-	if (hint == NULL && !IsInParallelMode() && bifang_restoring_find(o->relid) != NULL)
-		hint = "Restore the dump's data, or call bifang.create_missing_tables() for empty tables.";
+	if (hint == NULL)
+		hint = bifang_restoring_hint(o->relid);
 	ereport(ERROR, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 					errmsg("lake table \"%s.%s\" does not exist in catalog \"%s\"",
 						   o->ns == NULL ? "" : o->ns, o->table == NULL ? "" : o->table, catalog),

@@ -32,14 +32,16 @@ static const struct
 			 {"job", "table_id"},
 			 {"archived_snapshot", "table_id"}};
 
-/* The rows of a dump can be loaded by their table's owner, who has no rights to the catalog. */
-static void
+/* The rows of a dump can be loaded by their table's owner, who has no rights to the catalog.
+ * Returns whether the statement gave a row. */
+static bool
 run(const char *sql)
 {
 	const BifangIdentitySwitch before = bifang_become_owner(bifang_rows_relid("replaced_id"));
+	const bool has_row = bifang_spi_internal(sql, 0, NULL).n > 0;
 
-	(void) bifang_spi_internal(sql, 0, NULL);
 	bifang_become_again(before);
+	return has_row;
 }
 
 static bool
@@ -64,11 +66,24 @@ bifang_replaced_add(int64 table_id)
 				 table_id));
 }
 
+/* A key that arrives after its table's rows comes too late for the new lake table. */
+static void
+warn_of_lost_keys(void)
+{
+	if (run("SELECT 1 FROM bifang.primary_key JOIN bifang.replaced_id ON kind = 'table_id' "
+			"AND id = table_id EXCEPT ALL SELECT 1 FROM bifang.primary_key WHERE table_id "
+			"IN (SELECT table_id FROM bifang.restoring_table)"))
+		ereport(WARNING, (errmsg("a primary key of the dump is not restored"),
+						  errdetail("Its foreign table lacks the option \"primary_key\"."),
+						  errhint("Declare the key again with bifang.set_primary_key().")));
+}
+
 void
 bifang_replaced_sweep(void)
 {
 	if (!has_any())
 		return;
+	warn_of_lost_keys();
 	for (size_t i = 0; i < lengthof(parts); i++)
 	{
 		const char *sql = psprintf("DELETE FROM bifang.%s WHERE %s IN (SELECT id FROM "

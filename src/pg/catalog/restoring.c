@@ -44,6 +44,8 @@ lasts(const BifangRestoring *r)
 {
 	const LOCKTAG tag = tag_of(r->loader);
 
+	if (r->state == BIFANG_RESTORING_UNLOADED)
+		return false;
 	if (r->loader == bifang_restoring_session())
 		return is_loading;
 	return r->loader == 0 || LockWaiterCount(&tag) > 0;
@@ -72,6 +74,14 @@ bifang_restoring_find(Oid relid)
 	return r != NULL && lasts(r) ? r : NULL;
 }
 
+const char *
+bifang_restoring_hint(Oid relid)
+{
+	if (IsInParallelMode() || bifang_restoring_find(relid) == NULL)
+		return NULL;
+	return "Restore the dump's data, or call bifang.create_missing_tables() for empty tables.";
+}
+
 List *
 bifang_restoring_all(void)
 {
@@ -86,6 +96,23 @@ bifang_restoring_all(void)
 	return all;
 }
 
+const BifangRestoring *
+bifang_restoring_unloaded(Oid relid)
+{
+	const BifangRestoring *r = row_of(relid);
+
+	if (r == NULL || lasts(r))
+		return NULL;
+	return r->state == BIFANG_RESTORING_UNLOADED || r->state == BIFANG_RESTORING_AWAITING ? r
+																						  : NULL;
+}
+
+bool
+bifang_restoring_loads(const BifangRestoring *r)
+{
+	return r->state == BIFANG_RESTORING_LOADING || r->state == BIFANG_RESTORING_TWIN;
+}
+
 bool
 bifang_restoring_made(int64 table_id)
 {
@@ -93,7 +120,7 @@ bifang_restoring_made(int64 table_id)
 	bool made = false;
 
 	bifang_foreach (const BifangRestoring, r, all)
-		made |= r->state == BIFANG_RESTORING_LOADING && r->takes_catalog && r->table_id == table_id;
+		made |= bifang_restoring_loads(r) && r->takes_catalog && r->table_id == table_id;
 	list_free_deep(all);
 	return made;
 }
@@ -135,13 +162,23 @@ bifang_restoring_begin_data(void)
 	return bifang_restoring_session();
 }
 
+static void
+end_data_of(BifangRestoring r)
+{
+	if (!bifang_restoring_end(r.relid) || r.state != BIFANG_RESTORING_AWAITING)
+		return;
+	r.state = BIFANG_RESTORING_UNLOADED;
+	ItemPointerSetInvalid(&r.row);
+	bifang_restoring_write(&r);
+}
+
 /* A loader that has also created the tables has no other jobs beside it. */
 void
 bifang_restoring_end_data(void)
 {
 	bifang_foreach (const BifangRestoring, r, is_loading ? bifang_restoring_all() : NIL)
 		if (r->loader == bifang_restoring_session() && r->creator == r->loader)
-			(void) bifang_restoring_end(r->relid);
+			end_data_of(*r);
 	is_loading = false;
 }
 

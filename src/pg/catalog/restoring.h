@@ -5,6 +5,8 @@
  * A dump's CREATE FOREIGN TABLE begins the state, and pg/ddl/tables/restore.h says what it means.
  *
  *   CREATE --> AWAITING or KEPT --the dump's rows--> LOADING or SECOND
+ *              TWIN, between those, until its own rows or those of a twin arrive
+ *              AWAITING --the dump ends without rows--> UNLOADED, until the first write
  *              AWAITING --another session writes while the dump's data is loaded--> DISTURBED
  *
  * A dump with the catalog sets the catalog's sequences after all rows, and that ends the state.
@@ -27,6 +29,8 @@
 #define BIFANG_RESTORING_KEPT 'k'	  /* its lake table was there before the restore */
 #define BIFANG_RESTORING_LOADING 'l'  /* it has a new lake table for the dump's rows */
 #define BIFANG_RESTORING_SECOND 's'	  /* another foreign table loads its new lake table */
+#define BIFANG_RESTORING_TWIN 't'	  /* it or another with the same columns will load */
+#define BIFANG_RESTORING_UNLOADED 'u' /* see bifang_restoring_unloaded() */
 #define BIFANG_RESTORING_DISTURBED                                 \
 	'd' /* the dump's rows would replace another session's changes \
 		 */
@@ -49,6 +53,12 @@ extern int64 bifang_restoring_session(void);
 extern BifangRestoring *bifang_restoring_find(Oid relid);
 /* BifangRestoring * of all tables that are. */
 extern List *bifang_restoring_all(void);
+/* The hint for a table that lacks its lake table, or NULL if it is not being restored. */
+extern const char *bifang_restoring_hint(Oid relid);
+/* The row of a table whose restore has ended with the lake table of the dump's catalog, or NULL. */
+extern const BifangRestoring *bifang_restoring_unloaded(Oid relid);
+/* Has the table a new lake table that it loads, or may load? */
+extern bool bifang_restoring_loads(const BifangRestoring *r);
 /* Has a running restore made this lake table? */
 extern bool bifang_restoring_made(int64 table_id);
 /* Inserts a new row, or updates one that was read. */

@@ -16,6 +16,7 @@
 #include "iceberg/table/former.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
@@ -74,6 +75,8 @@ find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 		return;
 	bifang_refuse_if_newer(o);
 	hint = bifang_dropped_hint(o, row->catalog);
+	if (hint == NULL)
+		hint = bifang_restoring_hint(o->relid);
 	ereport(ERROR,
 			(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 			 errmsg("lake table %s.%s does not exist in catalog \"%s\"", row->ns, row->name,

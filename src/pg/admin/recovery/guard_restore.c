@@ -85,7 +85,8 @@ bifang_guard_restore(PG_FUNCTION_ARGS)
 				 errmsg("cannot restore the catalog of a dump into a catalog that has lake tables"),
 				 errdetail("The lake tables keep their present rows."),
 				 errhint("Restore into an empty database. With --clean, first drop the foreign "
-						 "tables and servers that the dump lacks.")));
+						 "tables and servers that the dump lacks. With --data-only, add "
+						 "--exclude-schema=bifang.")));
 	found_new = bifang_rows_relid("identity");
 	return PointerGetDatum(NULL);
 }

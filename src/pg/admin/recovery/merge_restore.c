@@ -35,7 +35,7 @@ static bool
 has_new_tables(void)
 {
 	bifang_foreach (const BifangRestoring, r, bifang_restoring_all())
-		if (r->state == BIFANG_RESTORING_LOADING && r->takes_catalog)
+		if (bifang_restoring_loads(r) && r->takes_catalog)
 			return true;
 	return false;
 }

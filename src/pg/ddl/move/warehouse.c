@@ -242,6 +242,13 @@ bifang_move_to_warehouse(PG_FUNCTION_ARGS)
 {
 	int32 n = 0;
 
+	if (PG_ARGISNULL(0))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+			 errmsg("cannot move a lake table without a foreign table"),
+			 errhint(
+				 "Give it one with IMPORT FOREIGN SCHEMA, or drop it with bifang.drop_table().")));
 	if (IsolationUsesXactSnapshot())
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("bifang.move_to_warehouse() needs a READ COMMITTED transaction")));

@@ -408,6 +408,7 @@ bind_table(Oid relid)
 		make_owner(&o, &row);
 	if (found)
 	{
+		bifang_restored_table_check(&row);
 		tell_bound(&o, &row);
 		bifang_infer_columns(&o);
 	}

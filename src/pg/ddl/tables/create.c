@@ -154,6 +154,15 @@ number_fields(BifangNewColumns *columns)
 			columns->schema.fields[i].id = columns->ids[i];
 }
 
+const BfSchema *
+bifang_schema_with_ids(Oid relid)
+{
+	BifangNewColumns *columns = bifang_columns_with_ids(relid);
+
+	number_fields(columns);
+	return &columns->schema;
+}
+
 /* Earlier releases took any constraint behind NOT NULL, so that one gets only a warning. */
 static bool
 is_not_null(const ColumnDef *column)

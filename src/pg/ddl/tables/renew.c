@@ -9,11 +9,14 @@
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/acl.h"
+#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/snapmgr.h"
 
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/feeds.h"
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/replaced.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/tables/walls.h"
@@ -67,8 +70,7 @@ wider_first(const ListCell *a, const ListCell *b)
 static bool
 has_got_data(const BifangRestoring *r)
 {
-	return r->loader != 0 || r->state == BIFANG_RESTORING_LOADING ||
-		   r->state == BIFANG_RESTORING_SECOND;
+	return r->loader != 0 || bifang_restoring_loads(r) || r->state == BIFANG_RESTORING_SECOND;
 }
 
 BifangRestoring *
@@ -170,12 +172,94 @@ namesakes(const BifangRestoring *r, const BifangLakeTable *row)
 	return list_concat(loaders, others);
 }
 
+/* The names, types and field ids of the table's columns, as a text to compare. */
+static char *
+columns_of(Oid relid)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	StringInfoData text;
+
+	initStringInfo(&text);
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		const FormData_pg_attribute *att = TupleDescAttr(RelationGetDescr(rel), i);
+		BifangColumnOptions column;
+
+		bifang_column_options_get(relid, att->attnum, &column);
+		if (!att->attisdropped && column.meta == BF_FACT_NONE)
+			appendStringInfo(&text, "%s %u %d %d,", quote_identifier(NameStr(att->attname)),
+							 att->atttypid, att->atttypmod, (int) column.field_id);
+	}
+	relation_close(rel, AccessShareLock);
+	return text.data;
+}
+
+/* The first of the namesakes and those that could load in its place, or NIL if none could. */
+static List *
+twins_among(const List *tables)
+{
+	const Oid first = linitial_oid(tables);
+	List *twins = NIL;
+
+	bifang_foreach_oid (relid, tables)
+		if (relid != first && bifang_renew_is_due(bifang_restoring_find(relid)) &&
+			GetForeignTable(relid)->serverid == GetForeignTable(first)->serverid &&
+			strcmp(columns_of(relid), columns_of(first)) == 0)
+			twins = lappend_oid(twins, relid);
+	return twins != NIL ? lcons_oid(first, twins) : NIL;
+}
+
+const BifangRestoring *
+bifang_renew_choose_twin(Oid relid)
+{
+	const BifangRestoring *r;
+
+	bifang_restoring_lock();
+	r = bifang_restoring_find(relid);
+	if (r == NULL || r->state != BIFANG_RESTORING_TWIN)
+	{
+		bifang_restoring_unlock();
+		return r;
+	}
+	bifang_foreach (BifangRestoring, twin, bifang_restoring_all())
+		if (twin->state == BIFANG_RESTORING_TWIN && twin->table_id == r->table_id)
+		{
+			twin->state = twin->relid == relid ? BIFANG_RESTORING_LOADING : BIFANG_RESTORING_SECOND;
+			bifang_restoring_write(twin);
+		}
+	return bifang_restoring_find(relid);
+}
+
+static void
+offer_option(Oid relid, const char *name, const char *value)
+{
+	if (value != NULL && bifang_table_option(relid, name) == NULL)
+		bifang_set_table_option(relid, name, value);
+}
+
+/* A foreign table that was bound to an existing lake table may lack the options for its layout.
+ * `dumped_id` is that lake table in the dump's catalog, or 0. */
+static void
+complete_layout(Oid relid, const List *twins, int64 dumped_id)
+{
+	BifangKey key;
+
+	if (dumped_id != 0 && bifang_key_find(dumped_id, SnapshotSelf, &key))
+		offer_option(relid, "primary_key", bifang_key_text(&key.is, bifang_schema_with_ids(relid)));
+	bifang_foreach_oid (twin, twins)
+	{
+		offer_option(relid, "primary_key", bifang_table_option(twin, "primary_key"));
+		offer_option(relid, "partition_by", bifang_table_option(twin, "partition_by"));
+	}
+}
+
 static void
 renew_table(const BifangRestoring *r, bool for_rows)
 {
 	BifangLakeTable row;
 	BifangOptions o;
 	const List *tables;
+	const List *twins;
 	bool exists;
 
 	bifang_options_get(r->relid, &o);
@@ -185,6 +269,9 @@ renew_table(const BifangRestoring *r, bool for_rows)
 	if (!for_rows && bifang_dropped_hint(&o, row.catalog) != NULL)
 		return;
 	tables = namesakes(r, &row);
+	twins = twins_among(tables);
+	complete_layout(linitial_oid(tables), twins,
+					exists && r->state != BIFANG_RESTORING_KEPT ? row.id : 0);
 	if (exists && r->state == BIFANG_RESTORING_KEPT)
 		set_aside(&row, tables);
 	else if (exists)
@@ -206,6 +293,8 @@ renew_table(const BifangRestoring *r, bool for_rows)
 		}
 		state->state =
 			relid == linitial_oid(tables) ? BIFANG_RESTORING_LOADING : BIFANG_RESTORING_SECOND;
+		if (list_member_oid(twins, relid))
+			state->state = BIFANG_RESTORING_TWIN;
 		state->table_id = row.id;
 		bifang_restoring_write(state);
 	}

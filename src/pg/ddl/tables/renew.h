@@ -3,7 +3,8 @@
  *
  * A new lake table has the name and the field ids that the dump gave to the foreign table, so other
  * foreign tables and mirrors still fit it. Of several foreign tables that name one lake table, the
- * widest gives it its columns and rows.
+ * widest gives it its columns and rows. If others have the same columns, they are twins, and the
+ * first whose rows arrive loads it.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RENEW_H
 #define BIFANG_PG_DDL_TABLES_RENEW_H
@@ -21,5 +22,7 @@ extern bool bifang_renew_is_due(const BifangRestoring *r);
  * current user's other awaiting tables of its server and its dump. Without `for_rows` the tables
  * stay empty, and their state ends. */
 extern void bifang_renew(Oid relid, bool for_rows);
+/* Lets a twin load its lake table, unless another job has chosen first. Returns its new state. */
+extern const BifangRestoring *bifang_renew_choose_twin(Oid relid);
 
 #endif

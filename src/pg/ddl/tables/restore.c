@@ -42,6 +42,8 @@ bifang_restore_end(Oid relid)
 {
 	BifangRestoring *r = bifang_renew_state(relid);
 
+	if (r == NULL && !is_job() && bifang_restoring_unloaded(relid) != NULL)
+		(void) bifang_restoring_end(relid);
 	if (r == NULL || is_job())
 		return;
 	if (r->state != BIFANG_RESTORING_AWAITING)
@@ -89,6 +91,7 @@ typedef struct Skipper
 	const char *reason;
 	bool whole_table;
 	bool compares; /* the table should have the dump's rows already */
+	bool loses;	   /* no table will have these rows */
 	int64 n_rows;
 } Skipper;
 
@@ -104,6 +107,15 @@ end_skipping(BifangSink *sink)
 	static Oid told = InvalidOid; /* pg_dump --inserts writes a statement for each row */
 	const Skipper *s = (const Skipper *) sink;
 
+	if (s->loses && s->n_rows > 0)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("cannot restore the rows of foreign table \"%s\"", get_rel_name(s->relid)),
+			 errdetail(
+				 "It shows an earlier state of a lake table, and a dump with rows has no history."),
+			 errhint(
+				 "Replace it by an ordinary table of the same name, and restore its data alone.")));
 	if (s->compares &&
 		bifang_has_row(s->relid,
 					   psprintf("HAVING pg_catalog.count(*) OPERATOR(pg_catalog.<>) " INT64_FORMAT,
@@ -133,7 +145,12 @@ new_skipper(const BifangRestoring *r, bool whole_table)
 				   "Another foreign table has the rows of its lake table.",
 				   whole_table};
 	if (!bifang_options_outside(&o))
+	{
+		s->loses = r->state != BIFANG_RESTORING_KEPT &&
+				   (o.as_of_snapshot != NULL || o.as_of_timestamp != NULL ||
+					(o.ref != NULL && strcmp(o.ref, "main") != 0));
 		return &s->sink;
+	}
 	if (r->state == BIFANG_RESTORING_AWAITING && !r->takes_catalog)
 		ereport(
 			ERROR,
@@ -176,6 +193,27 @@ inserts_replace(const BifangRestoring *r)
 	return o.managed && r->creator == bifang_restoring_session();
 }
 
+/* Checks the first rows for a table that was restored without any. From pg_restore they are most
+ * likely a second pass over the archive. A plain script is more likely a seed. */
+static void
+check_second_pass(Oid relid, bool whole_table)
+{
+	const BifangRestoring *r = bifang_restoring_unloaded(relid);
+	const bool refuses = bifang_client_is("pg_restore");
+
+	if (r == NULL)
+		return;
+	if ((refuses || (whole_table && r->loader != bifang_restoring_session())) &&
+		bifang_has_any_row(relid))
+		ereport(refuses ? ERROR : WARNING,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("foreign table \"%s\" already has the rows of its original",
+						get_rel_name(relid)),
+				 errdetail("It was restored without data, so it reads the original's files."),
+				 errhint(REPLACE_HINT " To add rows, load a plain script with psql.")));
+	(void) bifang_restoring_end(relid);
+}
+
 BifangSink *
 bifang_restore_sink(Relation rel, bool whole_table)
 {
@@ -195,6 +233,10 @@ bifang_restore_sink(Relation rel, bool whole_table)
 		bifang_renew(relid, true);
 		r = bifang_renew_state(relid);
 	}
+	if (r == NULL)
+		check_second_pass(relid, whole_table);
+	else if (r->state == BIFANG_RESTORING_TWIN)
+		r = bifang_renew_choose_twin(relid);
 	/* Before the extension's update, a job cannot see that the table was kept, so this raises. */
 	if (r == NULL && whole_table && !bifang_rows_exist("restoring_table") &&
 		bifang_client_is("pg_restore") && bifang_has_any_row(relid))

@@ -14,7 +14,7 @@
  *
  * Some foreign tables cannot get a lake table of their own: those of an outside catalog, those that
  * show an earlier state, and a second one of the same lake table. Their rows are left out with a
- * WARNING.
+ * WARNING, or with an ERROR if no other table has them.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RESTORE_H
 #define BIFANG_PG_DDL_TABLES_RESTORE_H

@@ -63,6 +63,9 @@ my $seed = dump_of(qw(--data-only -t seed), fresh('app', 'bifang'));
 is(after('app', $seed, q{CREATE TABLE public.u (id int) USING bifang; CREATE FOREIGN TABLE public.f (id int) SERVER lake; SELECT count(*) FROM public.u, public.f;
 	DROP FOREIGN TABLE public.u; SELECT count(*) FROM bifang.dropped_tables; DROP TABLE public.f}), "0\n1\n", 'tables are created and dropped');
 like(said(fresh('copy'), dump_of(qw(--schema-only app)) . 'TABLE public.t'), qr/HINT:.*create_missing_tables/x, 'a query names the way to empty tables');
+like(said('copy', 'INSERT INTO t VALUES (1)'), qr/HINT:.*create_missing_tables/x, '... and so does an INSERT in another session');
+like(said('app', dump_of(qw(--data-only -t seed --exclude-table-data=seed app)) . 'BEGIN; DROP FOREIGN TABLE public.t; CREATE FOREIGN TABLE public.t (id int) SERVER lake'),
+	qr/still[ ]has[ ]the[ ]rows/x, 'a new table does not get the rows of a dropped one');
 
 # ---- the rows of another dump are added
 
@@ -74,6 +77,8 @@ dump_of('-Fc', '-f', "$dir/dump", 'app');
 system_or_bail(qw(pg_restore -j 3 -d), fresh('copy'), "$dir/dump");
 $node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE datname = 'copy'}) or die "the jobs stay\n";
 is(after('copy', $data, $count), "4\n", 'after a parallel restore');
+system_or_bail(qw(pg_restore -d), fresh('copy'), "$dir/dump");
+is(after('copy', dump_of(qw(--data-only -t t heaps)) x 2, $count) =~ s/WARNING.*\n.*\nHINT.*/warned/rx, "6\nwarned", 'by COPY, with a warning for the first write');
 
 # ---- another session writes between the catalog and the rows
 

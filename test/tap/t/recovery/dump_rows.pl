@@ -95,4 +95,30 @@ for my $name (qw(excluded alone))
 	is(complaints("psql -Xq -f $name $name") . said($name, 'SELECT count(*) FROM z.keyed; SELECT count(*) FROM z.parted'), "0\n8", "$name: an excluded table is empty");
 }
 
+# ---- foreign tables that were bound to an existing lake table
+
+sql('postgres', "CREATE DATABASE $_") for qw(bound twins one_twin early passes);
+sql('bound', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake');} . q{
+	CREATE FOREIGN TABLE k (i int) SERVER lake OPTIONS (primary_key 'i'); DROP FOREIGN TABLE k; CREATE FOREIGN TABLE k (i int) SERVER lake;
+	CREATE FOREIGN TABLE t (i int) SERVER lake OPTIONS (primary_key 'i'); INSERT INTO t VALUES (1), (2); INSERT INTO k TABLE t; SELECT bifang.flush('t');
+	CREATE FOREIGN TABLE ro (i int) SERVER lake OPTIONS (table 't', read_only 'true', direct_load 'false');
+	SELECT now() AS at \gset
+	CREATE FOREIGN TABLE past (i int) SERVER lake OPTIONS (table 't', as_of_timestamp :'at')});
+my $dump = q{PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data=lake bound};
+sub keyed { my ($table) = @_; return "INSERT INTO $table VALUES (1) ON CONFLICT DO NOTHING; SELECT count(*) FROM $table;"; }
+
+like(complaints("$dump -Fc -f bound && pg_restore -j 3 -d twins bound"), qr/cannot[ ]restore[ ]the[ ]rows.*"past"/sx, 'the rows of an earlier state are refused');
+is(said('twins', keyed('t')), 2, 'one of two equal tables loads the rows');
+is(complaints("$dump -T past --exclude-table-data=ro | psql -Xq one_twin") . said('one_twin', keyed('t') . keyed('k')), "2\n2", '... whichever has them, and keys need no option');
+
+complaints(q{pg_restore -l bound | grep -v 'DATA public' > no_rows; pg_restore -L no_rows -d passes bound});
+like(complaints('pg_restore -a -t t -d passes bound'), qr/already[ ]has[ ]the[ ]rows.*TRUNCATE/sx, 'a second pass does not double the rows');
+is(said('passes', 'TRUNCATE t') . complaints('pg_restore -a -t t -d passes bound') . said('passes', keyed('t')), 2, '... and its hint works');
+sql('bound', 'DROP FOREIGN TABLE past; CREATE SCHEMA a; ALTER TABLE k SET SCHEMA a');
+like(complaints("$dump | psql -Xq early"), qr/WARNING:[ ]+a[ ]primary[ ]key/x, 'a key that comes after the rows is reported');
+is(said('early', keyed('t')), 2, '... unless an equal table has the option');
+like(complaints("$dump -a | psql -Xq -v ON_ERROR_STOP=1 early"), qr/HINT:.*--exclude-schema=bifang/x, 'a catalog in use says how to load data alone');
+is(said('early', 'TRUNCATE t') . complaints("$dump -a -T ro --exclude-schema=bifang | psql -Xq early") . said('early', keyed('t')), 2, '... which works');
+like(said('bound', 'SELECT bifang.move_to_warehouse(NULL)'), qr/HINT:.*IMPORT/x, 'a move does not pass over a lake table without a foreign table');
+
 done_testing();
