@@ -52,6 +52,10 @@ bifang_set_is_ours(const BifangMirrorSet *set)
 	const char *name = bifang_set_lease_name(set, bifang_catalog_origin());
 	const char *warehouse;
 
+	/* A dump that is restored into its own database has the OID of a former server. */
+	if (OidIsValid(set->asked.server) &&
+		GetForeignServerExtended(set->asked.server, FSV_MISSING_OK) == NULL)
+		return false;
 	if (name == NULL || bifang_set_is_local(set))
 		return name != NULL;
 	warehouse = bifang_set_warehouse(set);

@@ -35,6 +35,7 @@
 #include "pg/ddl/options/alter.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -362,6 +363,21 @@ take_sets(const Node *command)
 	}
 }
 
+/* A restore with --clean drops a server after its tables, and before their schema. */
+static void
+end_sets_of_server(Oid server)
+{
+	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
+		if ((set->asked.server == server || set->asked.source_server == server) &&
+			bifang_set_is_ours(set))
+		{
+			ereport(WARNING, (errmsg("the mirrors of schema \"%s\" end with their server",
+									 get_namespace_name(set->schema)),
+							  errhint("After the restore, call bifang.mirror_schema() again.")));
+			bifang_set_end(bifang_set_take(set->schema));
+		}
+}
+
 static void
 check_server_unused(Oid server)
 {
@@ -381,7 +397,9 @@ bifang_mirrors_follow_drop(Oid class, Oid object)
 {
 	if (IsBinaryUpgrade)
 		return;
-	if (class == ForeignServerRelationId)
+	if (class == ForeignServerRelationId && bifang_dump_form() == BIFANG_DUMP_DROP)
+		end_sets_of_server(object);
+	else if (class == ForeignServerRelationId)
 		check_server_unused(object);
 	else if (class == NamespaceRelationId && bifang_set_of_schema(object) != NULL)
 		bifang_set_end(bifang_set_take(object));

@@ -5,10 +5,12 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+use Mirrors qw(allow_mirrors);
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = PostgreSQL::Test::Cluster->new('rows');
 $node->init;
+allow_mirrors($node);
 $node->append_conf('postgresql.conf', 'session_preload_libraries = bifang_fdw');
 $node->start;
 local $ENV{PGPORT} = $node->port;
@@ -120,5 +122,18 @@ is(said('early', keyed('t')), 2, '... unless an equal table has the option');
 like(complaints("$dump -a | psql -Xq -v ON_ERROR_STOP=1 early"), qr/HINT:.*--exclude-schema=bifang/x, 'a catalog in use says how to load data alone');
 is(said('early', 'TRUNCATE t') . complaints("$dump -a -T ro --exclude-schema=bifang | psql -Xq early") . said('early', keyed('t')), 2, '... which works');
 like(said('bound', 'SELECT bifang.move_to_warehouse(NULL)'), qr/HINT:.*IMPORT/x, 'a move does not pass over a lake table without a foreign table');
+
+# ---- --clean with the mirrors of a schema
+
+my $mirror = q{SELECT FROM bifang.mirror_schema('src', 'm', 'lake'); SELECT FROM bifang.ingest_schema('m');};
+sql('postgres', 'CREATE DATABASE mirrored');
+sql('mirrored', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake');
+	CREATE SCHEMA src; CREATE TABLE src.t (i int PRIMARY KEY); INSERT INTO src.t VALUES (1); $mirror});
+complaints('pg_dump -Fc -f m_catalog mirrored; pg_dump -Fc -f m_rows --include-foreign-data=lake mirrored');
+for my $how ('-1 m_catalog', '-j 2 m_rows')
+{
+	is(complaints("pg_restore --clean -d mirrored $how"), q{}, "--clean $how beside mirrors");
+	is(said('mirrored', "SELECT FROM bifang.adopt(); INSERT INTO src.t VALUES (2); $mirror SELECT sum(i) FROM m.t") =~ s/^\s+//rx, 3, '... which then follow again');
+}
 
 done_testing();
