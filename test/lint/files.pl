@@ -17,7 +17,7 @@ my @local = (
 	qw(log/kafka/ log/ledger/ exec/read/ledger_schema.c pg/table/ledger/log_cache.c pg/maintain/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c exec/read/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(exec/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
-	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c rest/program/files.c)); # certificates and the like
+	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c pg/table/linked_copy.c rest/program/files.c)); # certificates and the like
 
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
 my %mixed = (

@@ -25,6 +25,7 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/table/linked_copy.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 
@@ -73,15 +74,10 @@ bifang_lease_await_decision(const char *place, const char *what)
 	}
 }
 
-/* Commits the table's metadata in another directory, and opens it there. */
+/* Makes a metadata file in another directory the table's, and opens the table there. */
 static void
-relocate(BifangTable *t, const char *dir)
+reopen(BifangTable *t, const char *path)
 {
-	BfArena *a = bifang_arena(CurrentMemoryContext, "relocation", BIFANG_ARENA_MAX_METADATA);
-	const char *path = pstrdup(BIFANG_RESULT(const char *, bf_ice_relocate, a, t->ice, dir));
-
-	bifang_arena_free(a);
-	bifang_remove_on_abort(path, 0);
 	/* A caller that finds nothing else to do gives its own lock back. */
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_MAINTAIN);
 	if (!bifang_catalog_move_pointer(&t->row, path))
@@ -92,6 +88,18 @@ relocate(BifangTable *t, const char *dir)
 	t->ice = bifang_lake_table(CurrentMemoryContext, t->ice->location.store, path);
 }
 
+/* Commits the table's metadata in another directory. */
+static void
+relocate(BifangTable *t, const char *dir)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "relocation", BIFANG_ARENA_MAX_METADATA);
+	const char *path = pstrdup(BIFANG_RESULT(const char *, bf_ice_relocate, a, t->ice, dir));
+
+	bifang_arena_free(a);
+	bifang_remove_on_abort(path, 0);
+	reopen(t, path);
+}
+
 static void
 move_to_own_directory(BifangTable *t)
 {
@@ -100,6 +108,11 @@ move_to_own_directory(BifangTable *t)
 	const char *dir =
 		psprintf("%s/" BF_COPIES_DIR "/%s", bf_location_root(at), bifang_lease_id(&ours));
 
+	if (!bf_is_uri(at->found) && at->original == NULL && bifang_in_data_directory(at->found))
+	{
+		reopen(t, bifang_link_table(&t->row, &ours));
+		return;
+	}
 	/* A former primary is about to be demoted, or needs an operator. */
 	if (!bifang_lease_is_held(ours.identity, dir) ||
 		(MyBackendType == B_BG_WORKER && bifang_lease_has_state(dir, BF_LEASE_LOST)))

@@ -485,6 +485,14 @@ bifang_catalog_adopt_ledger(const BifangLedger *l)
 }
 
 void
+bifang_catalog_set_offload_path(int64 ledger_id, const char *path)
+{
+	Row row = {{.id = ledger_id, .offload_path = path}};
+
+	set_and_close(&row, &row.l.offload_path);
+}
+
+void
 bifang_catalog_release_ledger(int64 ledger_id)
 {
 	const Row row = {{.state = BIFANG_LEDGER_TRIMMED, .released = true}};

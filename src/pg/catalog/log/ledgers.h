@@ -75,6 +75,8 @@ extern BfRangeSet bifang_ledger_lost(BfArena *a, const BifangLedger *l);
 /* The ledger is this database's from now on. One that was open is closed: who had it before may
  * have the same files, and append to them. */
 extern void bifang_catalog_adopt_ledger(const BifangLedger *l);
+/* Records another path of an offloaded ledger's file. */
+extern void bifang_catalog_set_offload_path(int64 ledger_id, const char *path);
 /* From any state. */
 extern void bifang_catalog_release_ledger(int64 ledger_id);
 /* Raises when a table's ledgers were released further than its metadata says (`released`): it is

@@ -1,4 +1,4 @@
-# A copy of a database migrates and flushes its tables in directories of its own, locally and in a store.
+# A copy of a database migrates and flushes its tables in directories of its own, in each kind of warehouse.
 use strict;
 use warnings;
 use Digest::MD5 qw(md5_hex);
@@ -10,7 +10,7 @@ use Lake;
 my $buckets = lakes_in_store();
 my $directory = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('copies', fsync => 'off', 'bifang.garbage_grace' => 0, 'bifang.direct_load_rows' => 500);
-my @tables = qw(plain keyed stored);
+my @tables = qw(plain keyed stored embedded);
 
 sub sql { my ($database, $text) = @_; return $node->safe_psql($database, $text) }
 sub on_each { my ($database, $text) = @_; return sql($database, join ';', map { $text =~ s/@/$_/gr } @tables) }
@@ -43,6 +43,7 @@ sub files
 
 sql('postgres', qq{CREATE SERVER disk FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$directory');
 	CREATE TABLE heap (id int, v int); SET bifang.default_server = lake; CREATE TABLE stored (id int PRIMARY KEY, v int) USING bifang;
+	CREATE SERVER inside FOREIGN DATA WRAPPER bifang_fdw; CREATE TABLE embedded (id int PRIMARY KEY, v int) USING bifang WITH (server = 'inside', direct_load = 'true');
 	SET bifang.default_server = disk; CREATE TABLE plain (id int, v int) USING bifang; CREATE TABLE keyed (id int PRIMARY KEY, v int) USING bifang});
 
 # Rows in each tier, with published and pending deletes.
@@ -59,7 +60,8 @@ change('copy', 'BEGIN; ALTER TABLE @ ADD gone int; ROLLBACK');
 change('copy', q{ALTER TABLE @ ADD note text DEFAULT 'new'; CREATE INDEX ON @ (v)});
 are_whole('copy', 'the tables of a copy get a column');
 change('copy', 'UPDATE @ SET v = -v WHERE id % 3 = 0');
-like(($node->psql('copy', 'INSERT INTO keyed VALUES (2, 2)'))[2], qr/duplicate[ ]key/x, q{the key covers the original's files});
+like(($node->psql('copy', "INSERT INTO $_ VALUES (2, 2)"))[2], qr/duplicate[ ]key/x, qq{the key of $_ covers the original's files}) for qw(keyed embedded);
+is(scalar(() = glob $node->data_dir . '/bifang/lake/*/_table'), 2, 'an embedded table has one more directory, and none of the rollback');
 sql('template1', 'CREATE DATABASE second TEMPLATE copy');
 change('second', 'ALTER TABLE @ ALTER v TYPE text');
 age('second');
@@ -74,9 +76,12 @@ is_deeply(files($outside_copies), $originals, 'neither copy has changed a file o
 are_whole('postgres', q{the original's tables are as they were});
 like(sql('copy', q{SELECT problem FROM bifang.lag WHERE table_name = 'plain'}), qr/is[ ]a[ ]copy/x, 'a copy has an alert');
 
+sql('postgres', 'DROP FOREIGN TABLE embedded');
 my $of_copies = files(qr/_copies/x);
 sql('postgres', 'SELECT bifang.remove_garbage();' x 3);
 is_deeply(files(qr/_copies/x), $of_copies, q{the original removes none of a copy's files});
+
+is(sql('copy', 'SELECT sum(v) FROM embedded'), sql('copy', 'SELECT sum(v) FROM heap'), 'the copy of an embedded table outlives its original');
 
 change('copy', 'DELETE FROM @ WHERE id % 11 = 0');
 sql('copy', 'DROP DATABASE postgres; SELECT bifang.adopt()');

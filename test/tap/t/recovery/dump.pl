@@ -43,7 +43,7 @@ is(in('copy', 'SELECT count(*) FROM t'), '3500', 'after each has cleaned up: the
 is(in('postgres', 'SELECT count(*) FROM t'), '3700', 'and the first');
 for my $db ('copy', 'postgres')
 {
-	is(in($db, "SELECT left(what, 11) FROM bifang.check('t')"), $db eq 'copy' ? 'not adopted' : '', "check in $db");
+	is(in($db, "SELECT count(*) FROM bifang.check('t')"), '0', "check in $db");
 	is(in($db, 'SELECT count(*) FROM p'), '1000', "the other table in $db");
 }
 is(in('copy', "SELECT count(*) FROM bifang.tables WHERE foreign_table IN ('t'::regclass, 'p'::regclass)"), '2', 'bound as before');

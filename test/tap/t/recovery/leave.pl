@@ -141,7 +141,7 @@ is($node->safe_psql('heir', q{SELECT count(*) FROM bifang.recover('apart') WHERE
 is($node->safe_psql('heir', q{SELECT count(*) FROM bifang.tables}), '1', 'is not made a table');
 
 # A copy of the database has ledgers of its own, with the same numbers, and puts its offload files beside those of the first.
-my $made = 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw';
+my $made = "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '@{[ PostgreSQL::Test::Utils::tempdir() ]}')";
 sub first { return $node->safe_psql('first', $_[0]); }
 $node->safe_psql('template1', 'CREATE DATABASE first');
 first("$made; CREATE FOREIGN TABLE c (w text, i int) SERVER lake; INSERT INTO c SELECT 'both', g FROM generate_series(1, 10) g");

@@ -7,7 +7,7 @@ use Lake;
 use RestProgram;
 
 need_rest_program();
-my $node = new_lake('copied_database', fsync => 'off');
+my $node = new_lake('copied_database', fsync => 'off', options => "warehouse '@{[ PostgreSQL::Test::Utils::tempdir() ]}'");
 
 $node->safe_psql('postgres', q{CREATE ROLE engine SUPERUSER LOGIN PASSWORD 'secret'; INSERT INTO t (i) VALUES (1); SELECT bifang.flush('t')});
 $node->safe_psql('template1', 'CREATE DATABASE copy TEMPLATE postgres');
