@@ -63,8 +63,12 @@ class Node(Server):
         return self.frozen
 
     def wake(self):
+        """PostgreSQL goes on as a primary, until a new Patroni demotes it. A woken Patroni 3.0 can overwrite its successor's leader key."""
+        self.process.kill()
+        self.process.wait()
         send(self.frozen, signal.SIGCONT)
         self.is_frozen = False
+        self.start()
 
 
 class Rest(Machine):
