@@ -72,7 +72,7 @@ for my $case ([ offload => 'bfo' ], [ optimize => 'parquet' ], [ optimize => 'av
 	sql("SELECT bifang.$step('s'); SELECT bifang.remove_garbage()");
 	is(rows_on($node), expected(), "a crash while $step uploads a .$suffix file loses nothing");
 }
-is(troubles($node), '', 'check finds nothing');
+is(sql(q{SELECT FROM bifang.remove_garbage(); SELECT * FROM bifang.check('s')}), '', 'check finds nothing');
 
 $node->wait_for_catchup($standby, 'replay', $node->lsn('insert'));
 $standby->promote;
