@@ -114,7 +114,9 @@ record(BifangLease *l, const BfLeaseRecord *before)
 		l->since = GetCurrentTimestamp();
 		bifang_changed_note(BIFANG_CHANGED_LIST);
 	}
-	l->error = NULL;
+	/* A server that can read a lease may still be unable to take it. */
+	if (l->known.state != BF_LEASE_WAITING)
+		l->error = NULL;
 	bifang_lease_store(l);
 	if (bf_lease_is_given_up(&l->known))
 		ereport(WARNING, (errmsg("another server holds the lease of warehouse \"%s\"",
@@ -186,7 +188,7 @@ bifang_lease_keep(const BifangLease *lease)
 		 !OidIsValid(bifang_server_of_warehouse(l.warehouse))) &&
 		retire(&l))
 		return;
-	if (error == NULL || l.error != NULL || !may_change(&l))
+	if (error == NULL || (l.error != NULL && l.known.silent_looks < 0) || !may_change(&l))
 		return;
 	l.error = error->message;
 	l.known.silent_looks = -1;
