@@ -15,6 +15,10 @@ extern const char *const bf_table_parts[BF_TABLE_PARTS];
 /* Does the path end with the name of such a subdirectory? */
 extern bool bf_is_table_part(const char *path);
 
+/* The name of a copy's directory of hard links (pg/table/linked_copy.h) is this and seven digits.
+ */
+#define BF_LINKED_COPY_PREFIX "+"
+
 /* A name as a part of a path that any file system and URI takes as it is. Returns whether the name
  * had to be changed. */
 extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);

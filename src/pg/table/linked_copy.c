@@ -11,6 +11,7 @@
 
 #include "base/names.h"
 #include "iceberg/table/private.h"
+#include "maintain/directories.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -111,8 +112,8 @@ bifang_link_table(const BifangLakeTable *row, const BfOwnerMarker *ours)
 
 	do
 	{
-		l.to = psprintf("%.*s%08x", (int) (bf_path_name(l.from) - l.from), l.from,
-						pg_prng_uint32(&pg_global_prng_state));
+		l.to = psprintf("%.*s" BF_LINKED_COPY_PREFIX "%07x", (int) (bf_path_name(l.from) - l.from),
+						l.from, pg_prng_uint32(&pg_global_prng_state) >> 4);
 		marker = psprintf("%s/" BF_OWNER_FILE, l.to);
 	} while (!bifang_store_put(NULL, marker, bifang_mark_text(ours), BF_STORE_IF_ABSENT));
 	bifang_remove_on_abort(marker, 0);

@@ -647,12 +647,15 @@ typedef enum Turn
 {
 	OWN_TABLES,
 	TABLES_OF_OTHERS,
-	DROPPED_TABLES
+	DROPPED_TABLES,
+	COPIES_OF_OTHERS
 } Turn;
 
 static Turn
 turn_of(const Recovery *r, const BifangMark *m, const char *dir)
 {
+	if (strrchr(dir, '/')[1] == BF_LINKED_COPY_PREFIX[0] && !bifang_owner_was_here(m, dir))
+		return COPIES_OF_OTHERS;
 	if (bifang_witness_says_dropped(r->store, dir))
 		return DROPPED_TABLES;
 	return bifang_owner_was_here(m, dir) ? OWN_TABLES : TABLES_OF_OTHERS;
@@ -705,7 +708,16 @@ recover_in(Recovery *r, const char *dir, int depth, Turn turn)
 			recover_copies(r, path, &mark);
 		if (is_left(&mark, path) && turn_of(r, &mark, path) == turn &&
 			bifang_names_in(r->listing, psprintf("%s/metadata", path)) != NIL)
-			recover_table(r, path, &mark);
+		{
+			if (turn == COPIES_OF_OTHERS)
+				ereport(NOTICE,
+						(errmsg("\"%s\" is recovered only with force, and if its original is not",
+								bifang_shown(path)),
+						 errdetail("A copy of the database has written its own version of "
+								   "the table there.")));
+			if (turn != COPIES_OF_OTHERS || r->force)
+				recover_table(r, path, &mark);
+		}
 	}
 }
 
@@ -729,6 +741,7 @@ bifang_recover(PG_FUNCTION_ARGS)
 	recover_in(&r, r.o.warehouse, 1, OWN_TABLES);
 	recover_in(&r, r.o.warehouse, 1, TABLES_OF_OTHERS);
 	recover_in(&r, r.o.warehouse, 1, DROPPED_TABLES);
+	recover_in(&r, r.o.warehouse, 1, COPIES_OF_OTHERS);
 	bifang_recovery_end();
 	return (Datum) 0;
 }

@@ -93,4 +93,13 @@ is_deeply([ keys %{ files(qr/_copies.*[.](?:parquet|bfo)\z/x) } ], [], 'the rows
 on_each('copy', 'DROP FOREIGN TABLE @');
 sql('copy', 'SELECT bifang.remove_garbage();' x 3);
 is_deeply([ keys %{ files(qr/plain|keyed|stored/x) } ], [], 'dropped tables leave no file');
+
+my $server = 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;';
+sql('copy', "CREATE DATABASE $_") for qw(lost heir);
+sql('lost', "$server CREATE TABLE e USING bifang AS SELECT 1 AS v; SELECT bifang.flush('e')");
+sql('copy', 'CREATE DATABASE trial TEMPLATE lost');
+sql('trial', q{UPDATE e SET v = 2; SELECT bifang.flush('e')});
+sql('heir', "DROP DATABASE trial; DROP DATABASE lost; $server");
+like(sql('heir', 'SELECT * FROM bifang.leftovers()'), qr{/lake/[+]}x, q{a dropped copy's embedded directory is listed});
+is(sql('heir', q{SELECT FROM bifang.recover('lake'); IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO public; TABLE e}), 1, 'a recovery prefers the original to it');
 done_testing();
