@@ -12,6 +12,8 @@ from read_all import check, finish
 
 def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    # A background job ignores SIGINT, and would pass that on to the programs that are stopped by it.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     print(f"BIFANG_SEED={SEED}", flush=True)
     with servers.minio() as store:
         for part in sys.argv[1:]:
