@@ -53,3 +53,20 @@ bifang_check_new_owner(Oid relid)
 								   row.name, get_rel_name(other)),
 							errhint("Drop option \"managed\" of that foreign table first.")));
 }
+
+void
+bifang_restored_table_check(const BifangLakeTable *row)
+{
+	if (!bifang_restored_table_was_managed(row))
+		return;
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
+		if (bifang_owns_lake_table(relid))
+			return;
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_DUPLICATE_TABLE),
+		 errmsg("lake table %s.%s still has the rows of a dropped table", row->ns, row->name),
+		 errdetail("Under a dump's settings, DROP FOREIGN TABLE keeps the rows for a restore."),
+		 errhint(
+			 "Use DROP TABLE in the script, or drop the lake table with bifang.drop_table().")));
+}

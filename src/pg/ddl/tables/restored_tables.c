@@ -8,7 +8,6 @@
 #include "utils/memutils.h"
 
 #include "pg/catalog/restoring.h"
-#include "pg/ddl/tables/names.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 
@@ -44,23 +43,11 @@ bifang_restored_table_has(Oid relid, const BifangLakeTable *row)
 	return false;
 }
 
-void
-bifang_restored_table_check(const BifangLakeTable *row)
+bool
+bifang_restored_table_was_managed(const BifangLakeTable *row)
 {
-	bool is_left = false;
-
-	bifang_foreach (const Kept, k, kept_tables)
-		is_left |= k->table_id == row->id && k->was_managed;
-	if (!is_left || bifang_dump_form() == BIFANG_DUMP_NONE)
-		return;
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
-		if (bifang_owns_lake_table(relid))
-			return;
-	ereport(
-		ERROR,
-		(errcode(ERRCODE_DUPLICATE_TABLE),
-		 errmsg("lake table %s.%s still has the rows of a dropped table", row->ns, row->name),
-		 errdetail("Under a dump's settings, DROP FOREIGN TABLE keeps the rows for a restore."),
-		 errhint(
-			 "Use DROP TABLE in the script, or drop the lake table with bifang.drop_table().")));
+	bifang_foreach (const Kept, k, bifang_dump_form() != BIFANG_DUMP_NONE ? kept_tables : NIL)
+		if (k->table_id == row->id && k->was_managed)
+			return true;
+	return false;
 }
