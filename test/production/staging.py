@@ -1,5 +1,6 @@
 """The manual's clone, which writes, migrates, drops and removes garbage beside production, and must change nothing there."""
 
+import contextlib
 import re
 
 import shop
@@ -13,7 +14,7 @@ DORMANT = {
     "dropped": "DROP TABLE dropped",
 }
 # The only objects that production itself replaces or removes within bifang.garbage_grace.
-CHANGING = r"/_leases/|/version-hint\.text$"
+CHANGING = r"/_leases/|/version-hint\.text$|/_bifang/_committed$"
 
 
 def create_dormant_tables(primary):
@@ -58,6 +59,10 @@ class Clone(Node):
             self.sql("SELECT bifang.remove_garbage()")
         before, now = self.objects_before, {path: state for path, state in self.site.objects().items() if not re.search(CHANGING, path)}
         check("objects from before the clone that are changed or gone", [path for path in before if now.get(path) != before[path]], [])
+        for table in DORMANT:
+            directory = f"{self.site.warehouse}/public/{table}"
+            with contextlib.suppress(FileNotFoundError), self.site.s3.open_input_stream(f"{directory}/_bifang/_committed") as marker:
+                check(f"the commit marker of {table} names a file of production", f"{directory}/metadata/{marker.read().decode()}" in before, True)
         check("production's dormant tables have objects", len(of_dormant_tables(before)) > 0, True)
         check("new objects in their directories", of_dormant_tables(now) - set(before), set())
         for table in DORMANT:
