@@ -70,6 +70,13 @@ remove_queued_path(BifangGarbageRun *run, const BifangGarbage *g)
 		   q.done;
 }
 
+/* Does the path lie in a copy's own directory? That must go before the table's directory can. */
+static bool
+is_of_copy(const BifangGarbage *g)
+{
+	return bf_location_original_length(bifang_parent_of(g->path)) > 0;
+}
+
 /* Markers are written first, or one would come back into an empty directory. Nothing is ours to
  * mark outside a server's warehouse. What can't be removed stays in the queue. */
 static void
@@ -85,7 +92,7 @@ remove_queued(BifangGarbageRun *run)
 		if (bifang_witness_is_queued(g))
 			markers = lappend(markers, g);
 		else if (g->is_dir && bifang_garbage_has_waited(g))
-			dirs = lappend(dirs, g);
+			dirs = is_of_copy(g) ? lcons(g, dirs) : lappend(dirs, g);
 	}
 	bifang_foreach (const BifangGarbage, g, bifang_garbage_take(markers))
 	{
