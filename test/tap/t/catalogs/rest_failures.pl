@@ -238,6 +238,7 @@ ours(q{CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE l
 	. join q{}, map { "CREATE FOREIGN TABLE t$_ (i int) SERVER cat;" } 1 .. 5);
 $node->safe_psql('other', 'DROP EXTENSION bifang_fdw CASCADE');
 ours(q{ALTER SERVER cat OPTIONS (SET catalog_timeout '1')});
+$node->restart;    # A job that has begun with the long timeout would keep the server from being probed.
 my $log_size = -s $node->logfile;
 $peer->faults(('tables/t => hang') x 100);
 ours(join q{}, map { "INSERT INTO t$_ VALUES (1);" } 1 .. 5);
