@@ -88,7 +88,7 @@ failures=()
 note_failed() {
 	local what
 	what=$(awk -v step="$1" '
-		/^# [0-9]+_[a-z_0-9]+\.pl$/ { file = " " $2 }
+		/^# [a-z_0-9]+\.pl$/ { file = " " $2 }
 		/^(test .*\.\.\. FAILED|not ok|FAIL)/ { print "FAILED " step file ": " $0; left = 8; next }
 		/^@@ / { left = 9 }
 		/^ok |\.\.\. ok |\) ok [0-9]|^1\.\.[0-9]|^# .* took [0-9]+ s$|^=====|^[0-9]+ passed, / { left = 0 }

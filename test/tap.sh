@@ -77,8 +77,9 @@ run_one() {
 	echo "# $name took $((SECONDS - began)) s"
 	[ $rc = 0 ] && touch "$dir/$name.passed" && return
 	echo "not ok - $name ended with $rc"
-	# What it died of, and what its servers said.
-	cat "$dir"/{tmp,tmp_check}/log/"regress_log_${name%.pl}" 2>/dev/null | tail -"${TAIL:-20}" | sed 's/^/# /'
+	# The cause of death follows the last test that passed. Starts and stops of servers are left out.
+	cat "$dir"/{tmp,tmp_check}/log/"regress_log_${name%.pl}" 2>/dev/null | tac | sed -E '/\) ok [0-9]/Q' | tac |
+		grep -vE '^(### |# (Running|(No p|P)ostmaster PID)|waiting for server|server st)' | tail -"${TAIL:-20}" | sed 's/^/# /'
 }
 
 for f in $files; do
