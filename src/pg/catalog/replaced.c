@@ -30,6 +30,7 @@ static const struct
 			 {"table_alias", "table_id"},
 			 {"bad_record", "table_id"},
 			 {"job", "table_id"},
+			 {"catalog_intent", "table_id"},
 			 {"archived_snapshot", "table_id"}};
 
 /* The rows of a dump can be loaded by their table's owner, who has no rights to the catalog.
@@ -103,7 +104,8 @@ bifang_replaced_sweep(void)
 void
 bifang_replaced_avoid_ids(void)
 {
-	static const char *const sequences[] = {"iceberg_tables_table_id_seq", "ledger_id_seq"};
+	static const char *const sequences[] = {"iceberg_tables_table_id_seq", "ledger_id_seq",
+											"catalog_intent_id_seq"};
 	const int start = FAR_ID + (int) pg_prng_uint64_range(&pg_global_prng_state, 0, FAR_ID);
 
 	for (size_t i = 0; i < lengthof(sequences) && bifang_rows_exist("replaced_id"); i++)

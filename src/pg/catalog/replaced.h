@@ -16,7 +16,7 @@ extern void bifang_replaced_reset(void);
 extern void bifang_replaced_add(int64 table_id);
 /* Deletes all rows of replaced tables that have arrived, except those of bifang.iceberg_tables. */
 extern void bifang_replaced_sweep(void);
-/* Makes new tables and ledgers take numbers that the dump's catalog does not have. */
+/* Makes new tables, ledgers and intents take numbers that the dump's catalog does not have. */
 extern void bifang_replaced_avoid_ids(void);
 
 #endif

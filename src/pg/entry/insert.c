@@ -9,6 +9,7 @@
 #include "commands/trigger.h"
 #include "executor/executor.h"
 
+#include "pg/catalog/restoring.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/writes.h"
@@ -38,6 +39,13 @@ bifangIsForeignRelUpdatable(Relation rel)
 	return o.format->sink != NULL ? 1 << CMD_INSERT : 0;
 }
 
+/* Can an INSERT succeed although the table is no writable lake table? The executor decides. */
+static bool
+may_take_rows(const BifangOptions *o)
+{
+	return o->format->sink != NULL || bifang_restoring_find(o->relid) != NULL;
+}
+
 List *
 bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
 						int subplan_index)
@@ -47,7 +55,7 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 
 	bifang_check_ctid_returned(root, result_relation);
 	bifang_options_get(rte->relid, &o);
-	if (o.format->sink == NULL || plan->operation != CMD_INSERT)
+	if (!bifang_table_is_managed(&o) && (plan->operation != CMD_INSERT || !may_take_rows(&o)))
 		bifang_table_check_managed(&o, bifang_modify_verb(plan->operation));
 	if (plan->operation == CMD_INSERT &&
 		((plan->onConflictAction == ONCONFLICT_NONE && o.on_conflict == BF_CONFLICT_ERROR) ||

@@ -427,19 +427,28 @@ bind_table(Oid relid)
 		bifang_lag_tell_of_no_worker(&o);
 }
 
-/* Drops the columns' field ids, except those that `kept` has. It may be NULL. */
+/* Replaces each column's field id in `from` by that of the field in the same place of `to`. It
+ * drops other ids, and with NULL for both it drops all. */
 static void
-forget_field_ids(Oid relid, const BfSchema *kept)
+change_field_ids(Oid relid, const BfSchema *from, const BfSchema *to)
 {
 	for (AttrNumber attnum = 1;
 		 SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(relid), Int16GetDatum(attnum)); attnum++)
 	{
 		BifangColumnOptions column;
+		int32 place;
 
 		bifang_column_options_get(relid, attnum, &column);
-		if (column.field_id > 0 && OidIsValid(get_atttype(relid, attnum)) &&
-			(kept == NULL || bf_schema_find_id(kept, column.field_id) < 0))
-			bifang_add_column_option(relid, attnum, "field_id", NULL);
+		if (column.field_id <= 0 || !OidIsValid(get_atttype(relid, attnum)))
+			continue;
+		place = from != NULL ? bf_schema_find_id(from, column.field_id) : -1;
+		if (place >= 0 && to->fields[place].id == column.field_id)
+			continue;
+		bifang_add_column_option(relid, attnum, "field_id", NULL);
+		CommandCounterIncrement();
+		if (place >= 0)
+			bifang_add_column_option(relid, attnum, "field_id",
+									 psprintf("%d", to->fields[place].id));
 	}
 	CommandCounterIncrement();
 }
@@ -447,7 +456,7 @@ forget_field_ids(Oid relid, const BfSchema *kept)
 void
 bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
 {
-	forget_field_ids(relid, NULL);
+	change_field_ids(relid, NULL, NULL);
 	bind_columns(relid, row);
 	CommandCounterIncrement();
 }
@@ -463,7 +472,7 @@ bifang_bind_to_new_table(Oid relid)
 	bifang_options_get(relid, &o);
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
 	bifang_bind_options(relid, o.ns, o.table);
-	forget_field_ids(relid, NULL);
+	change_field_ids(relid, NULL, NULL);
 	create_lake_table(&o, bifang_columns_of_relation(relid), false, &row);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();
@@ -473,21 +482,22 @@ void
 bifang_bind_as_dumped(const List *tables, BifangLakeTable *row)
 {
 	const Oid first = linitial_oid(tables);
-	const BfIceTable *t;
+	const BfSchema *dumped = bifang_schema_with_ids(first);
+	const BfSchema *made;
 	BifangOptions o;
 
 	bifang_table_check_owner(first);
 	bifang_check_server_usage(GetForeignServerIdByRelId(first));
 	bifang_options_get(first, &o);
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
-	create_lake_table(&o, bifang_columns_with_ids(first), false, row);
-	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	made = bifang_schema_in_catalog(&o);
 	bifang_foreach_oid (relid, tables)
 	{
 		bifang_set_table_option(relid, "table", o.table);
-		forget_field_ids(relid, t->schema);
+		change_field_ids(relid, dumped, made);
 		CacheInvalidateRelcacheByRelid(relid);
 	}
+	create_lake_table(&o, bifang_columns_with_ids(first), false, row);
 	bind_columns(first, row);
 	CommandCounterIncrement();
 	if (bifang_indexes_of(first) != NIL)

@@ -163,6 +163,25 @@ bifang_schema_with_ids(Oid relid)
 	return &columns->schema;
 }
 
+/* Returns the seed for bifang_outside_begin(). */
+static int32
+number_for_catalog(const BifangOptions *o, BifangNewColumns *columns)
+{
+	if (bifang_catalog_kind(o)->chooses_ids)
+		return bf_ice_local_number_fields(&columns->schema);
+	number_fields(columns);
+	return 0;
+}
+
+const BfSchema *
+bifang_schema_in_catalog(const BifangOptions *o)
+{
+	BifangNewColumns *columns = bifang_columns_with_ids(o->relid);
+
+	(void) number_for_catalog(o, columns);
+	return &columns->schema;
+}
+
 /* Earlier releases took any constraint behind NOT NULL, so that one gets only a warning. */
 static bool
 is_not_null(const ColumnDef *column)
@@ -454,7 +473,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
 	Properties properties;
 	const char *metadata_path;
-	int32 seed = 0;
+	int32 seed;
 	BfIceIdentifier key;
 	BfIceSpec *spec;
 	BfError err = {0};
@@ -469,10 +488,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 				 errmsg("option \"table_location\" needs a server with an outside catalog")));
 	if (bifang_options_outside(o))
 		bifang_outside_check_creation(o);
-	if (bifang_catalog_kind(o)->chooses_ids)
-		seed = bf_ice_local_number_fields(schema);
-	else
-		number_fields(columns);
+	seed = number_for_catalog(o, columns);
 	key = bifang_primary_key_of_new(o, schema);
 	spec = bifang_partition_spec(schema, partition_by);
 	properties = initial_properties(o, columns);

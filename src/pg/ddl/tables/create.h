@@ -19,8 +19,10 @@ typedef struct BifangNewColumns BifangNewColumns;
 extern BifangNewColumns *bifang_columns_of_relation(Oid relid);
 /* The same, but the fields get the ids that the columns' options have. */
 extern BifangNewColumns *bifang_columns_with_ids(Oid relid);
-/* The schema of a lake table that is made from those. */
+/* Those columns as a schema. */
 extern const BfSchema *bifang_schema_with_ids(Oid relid);
+/* The schema of a lake table that is made from those columns. Its catalog may choose other ids. */
+extern const BfSchema *bifang_schema_in_catalog(const BifangOptions *o);
 /* Gives a NOTICE if the new field stores numbers as strings. */
 extern void bifang_tell_of_decimal_as_text(const BfField *f, Oid typid, BfLakeType lake_type);
 /* Writes the metadata of a new table and its catalog row; field ids are given by position.

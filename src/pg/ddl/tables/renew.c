@@ -26,6 +26,8 @@
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/ownership.h"
+#include "pg/outside/outside.h"
+#include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
@@ -88,15 +90,100 @@ bifang_renew_state(Oid relid)
 	return r != NULL && has_got_data(r) ? r : NULL;
 }
 
+typedef struct Search
+{
+	const BifangOptions *o;
+	bool is_missing;
+} Search;
+
+static void
+search_outside(void *arg)
+{
+	Search *s = arg;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	BfIceOutside ignored;
+
+	s->is_missing = !bifang_outside_find(s->o, a, &ignored);
+	bifang_arena_free(a);
+}
+
+/* May the dump's rows take the place of the lake table? Other engines use an outside catalog, so
+ * that must answer that it has no such table. */
+static bool
+is_replaceable(const BifangRestoring *r, const BifangOptions *o)
+{
+	static Oid stays = InvalidOid; /* pg_dump --inserts writes a statement for each row */
+	Search s = {o, false};
+
+	if (!bifang_options_outside(o))
+		return true;
+	if (r->state == BIFANG_RESTORING_KEPT || r->relid == stays)
+		return false;
+	(void) bifang_attempt(search_outside, &s);
+	if (!s.is_missing)
+		stays = r->relid;
+	return s.is_missing;
+}
+
+static bool
+is_undecided(const BifangRestoring *r)
+{
+	return r != NULL &&
+		   (r->state == BIFANG_RESTORING_AWAITING || r->state == BIFANG_RESTORING_KEPT);
+}
+
 bool
 bifang_renew_is_due(const BifangRestoring *r)
 {
 	BifangOptions o;
 
-	if (r == NULL || (r->state != BIFANG_RESTORING_AWAITING && r->state != BIFANG_RESTORING_KEPT))
+	if (!is_undecided(r))
 		return false;
 	bifang_options_get(r->relid, &o);
-	return bifang_table_is_managed(&o) && !bifang_options_outside(&o);
+	return bifang_table_is_managed(&o) && is_replaceable(r, &o);
+}
+
+/* Does the table show a state that the new lake table will not have? */
+static bool
+loses_history(const BifangRestoring *r, BifangOptions *o)
+{
+	if (r == NULL || bifang_restoring_loads(r))
+		return false;
+	bifang_options_get(r->relid, o);
+	if (o->changes_since != NULL || (o->as_of_snapshot == NULL && o->as_of_timestamp == NULL &&
+									 (o->ref == NULL || strcmp(o->ref, "main") == 0)))
+		return false;
+	return r->state == BIFANG_RESTORING_SECOND || (is_undecided(r) && is_replaceable(r, o));
+}
+
+void
+bifang_renew_detach_past(Oid relid)
+{
+	static const char *const dropped[] = {"as_of_snapshot", "as_of_timestamp", "ref",
+										  "primary_key"};
+	const char *relname = get_rel_name(relid);
+	BifangRestoring *r;
+	BifangOptions o;
+
+	if (!loses_history(bifang_renew_state(relid), &o))
+		return;
+	bifang_table_check_owner(relid);
+	bifang_restoring_lock();
+	r = bifang_renew_state(relid);
+	if (!loses_history(r, &o))
+		return;
+	for (size_t i = 0; i < lengthof(dropped); i++)
+		bifang_set_table_option(relid, dropped[i], NULL);
+	bifang_set_table_option(relid, "read_only", "true");
+	/* The oid keeps the name apart from those that the rest of the dump brings. */
+	bifang_set_table_option(relid, "table", psprintf("%s_%u", o.table, relid));
+	r->state = BIFANG_RESTORING_AWAITING;
+	r->table_id = 0;
+	bifang_restoring_write(r);
+	ereport(WARNING,
+			(errmsg("foreign table \"%s\" gets a read-only lake table of its own", relname),
+			 errdetail("It showed another state of lake table %s.%s, and a dump has no history.",
+					   o.ns, o.table)));
 }
 
 /* Lets the server use its catalog, whose owner and shares the dump may not have loaded yet. */

@@ -4,7 +4,7 @@
  * A new lake table has the name and the field ids that the dump gave to the foreign table, so other
  * foreign tables and mirrors still fit it. Of several foreign tables that name one lake table, the
  * widest gives it its columns and rows. If others have the same columns, they are twins, and the
- * first whose rows arrive loads it.
+ * first whose rows arrive loads it. A REST catalog chooses the field ids itself.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RENEW_H
 #define BIFANG_PG_DDL_TABLES_RENEW_H
@@ -18,6 +18,9 @@
 extern BifangRestoring *bifang_renew_state(Oid relid);
 /* Does the table still need a new lake table, and can it get one? `r` may be NULL. */
 extern bool bifang_renew_is_due(const BifangRestoring *r);
+/* Is called when a table's rows arrive. If the table shows an earlier state or a branch of its lake
+ * table, it becomes a read-only table that is due for a lake table of its own. */
+extern void bifang_renew_detach_past(Oid relid);
 /* Gives the table a new lake table, unless another job has. An awaiting table takes along the
  * current user's other awaiting tables of its server and its dump. Without `for_rows` the tables
  * stay empty, and their state ends. */

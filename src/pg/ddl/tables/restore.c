@@ -91,7 +91,6 @@ typedef struct Skipper
 	const char *reason;
 	bool whole_table;
 	bool compares; /* the table should have the dump's rows already */
-	bool loses;	   /* no table will have these rows */
 	int64 n_rows;
 } Skipper;
 
@@ -107,15 +106,6 @@ end_skipping(BifangSink *sink)
 	static Oid told = InvalidOid; /* pg_dump --inserts writes a statement for each row */
 	const Skipper *s = (const Skipper *) sink;
 
-	if (s->loses && s->n_rows > 0)
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot restore the rows of foreign table \"%s\"", get_rel_name(s->relid)),
-			 errdetail(
-				 "It shows an earlier state of a lake table, and a dump with rows has no history."),
-			 errhint(
-				 "Replace it by an ordinary table of the same name, and restore its data alone.")));
 	if (s->compares &&
 		bifang_has_row(s->relid,
 					   psprintf("HAVING pg_catalog.count(*) OPERATOR(pg_catalog.<>) " INT64_FORMAT,
@@ -144,21 +134,15 @@ new_skipper(const BifangRestoring *r, bool whole_table)
 				   r->relid,
 				   "Another foreign table has the rows of its lake table.",
 				   whole_table};
-	if (!bifang_options_outside(&o))
-	{
-		s->loses = r->state != BIFANG_RESTORING_KEPT &&
-				   (o.as_of_snapshot != NULL || o.as_of_timestamp != NULL ||
-					(o.ref != NULL && strcmp(o.ref, "main") != 0));
+	if (!bifang_options_outside(&o) || r->state == BIFANG_RESTORING_SECOND)
 		return &s->sink;
-	}
 	if (r->state == BIFANG_RESTORING_AWAITING && !r->takes_catalog)
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("a restore cannot give foreign table \"%s\" a new table in an outside catalog",
-					get_rel_name(r->relid)),
-			 errhint("Leave its data out of the dump, and bind it with "
-					 "bifang.create_missing_tables().")));
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("a restore cannot replace the table that foreign table \"%s\" has "
+							   "in an outside catalog",
+							   get_rel_name(r->relid)),
+						errhint("Leave its data out of the dump, and bind it with "
+								"bifang.create_missing_tables().")));
 	s->reason = "A restore does not replace a table of an outside catalog.";
 	s->compares = whole_table && (r->state == BIFANG_RESTORING_KEPT || r->loader == r->creator);
 	return &s->sink;
@@ -225,6 +209,7 @@ bifang_restore_sink(Relation rel, bool whole_table)
 		bifang_restore_end(relid);
 		return NULL;
 	}
+	bifang_renew_detach_past(relid);
 	r = bifang_renew_state(relid);
 	if (bifang_renew_is_due(r))
 	{

@@ -12,9 +12,9 @@
  * With --clean, a dump drops each foreign table and creates it again, usually without rows. So its
  * DROP keeps the lake table, also of a managed table, and only that table's own rows replace it.
  *
- * Some foreign tables cannot get a lake table of their own: those of an outside catalog, those that
- * show an earlier state, and a second one of the same lake table. Their rows are left out with a
- * WARNING, or with an ERROR if no other table has them.
+ * Two kinds of foreign tables get no lake table of their own: one whose outside catalog still has
+ * the table, and a second one of the same lake table. Their rows are left out with a WARNING, or
+ * with an ERROR if the catalog's table has another number of rows.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RESTORE_H
 #define BIFANG_PG_DDL_TABLES_RESTORE_H

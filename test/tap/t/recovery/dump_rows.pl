@@ -99,17 +99,22 @@ for my $name (qw(excluded alone))
 
 # ---- foreign tables that were bound to an existing lake table
 
-sql('postgres', "CREATE DATABASE $_") for qw(bound twins one_twin early passes);
+sql('postgres', "CREATE DATABASE $_") for qw(bound twins inserted one_twin early passes);
 sql('bound', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake');} . q{
 	CREATE FOREIGN TABLE k (i int) SERVER lake OPTIONS (primary_key 'i'); DROP FOREIGN TABLE k; CREATE FOREIGN TABLE k (i int) SERVER lake;
 	CREATE FOREIGN TABLE t (i int) SERVER lake OPTIONS (primary_key 'i'); INSERT INTO t VALUES (1), (2); INSERT INTO k TABLE t; SELECT bifang.flush('t');
 	CREATE FOREIGN TABLE ro (i int) SERVER lake OPTIONS (table 't', read_only 'true', direct_load 'false');
 	SELECT now() AS at \gset
-	CREATE FOREIGN TABLE past (i int) SERVER lake OPTIONS (table 't', as_of_timestamp :'at')});
+	CREATE FOREIGN TABLE past (i int) SERVER lake OPTIONS (table 't', as_of_timestamp :'at');
+	UPDATE t SET i = 3 WHERE i = 2; SELECT bifang.flush('t')});
 my $dump = q{PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data=lake bound};
 sub keyed { my ($table) = @_; return "INSERT INTO $table VALUES (1) ON CONFLICT DO NOTHING; SELECT count(*) FROM $table;"; }
 
-like(complaints("$dump -Fc -f bound && pg_restore -j 3 -d twins bound"), qr/cannot[ ]restore[ ]the[ ]rows.*"past"/sx, 'the rows of an earlier state are refused');
+my $states = 'SELECT sum(i) FROM past; SELECT sum(i) FROM t';
+is(complaints("$dump -Fc -f bound && pg_restore -j 3 -d twins bound") . said('twins', $states), "3\n4", 'a table that shows an earlier state gets its rows');
+like(said('twins', 'DELETE FROM past'), qr/read_only/x, '... and stays read-only');
+like(complaints("$dump --inserts | psql -Xq -1 -f - inserted") . said('inserted', $states), qr/WARNING:.*"past".*of[ ]its[ ]own.*3\n4$/sx, '... with a warning');
+is(complaints('pg_restore --clean -1 -n public -d inserted bound') . said('inserted', $states), "3\n4", '... also beside a lake table that was kept');
 is(said('twins', keyed('t')), 2, 'one of two equal tables loads the rows');
 is(complaints("$dump -T past --exclude-table-data=ro | psql -Xq one_twin") . said('one_twin', keyed('t') . keyed('k')), "2\n2", '... whichever has them, and keys need no option');
 
