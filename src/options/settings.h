@@ -67,6 +67,7 @@ typedef struct BfEngineSettings
 typedef struct BfWriteSettings
 {
 	bool create_on_ddl; /* bifang.create_on_ddl: CREATE FOREIGN TABLE makes lake tables */
+	bool restore_lost_tables;
 
 	char *default_server;
 

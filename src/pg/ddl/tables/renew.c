@@ -27,9 +27,9 @@
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/ownership.h"
 #include "pg/outside/outside.h"
-#include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/settings.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_missing_tables);
@@ -90,39 +90,30 @@ bifang_renew_state(Oid relid)
 	return r != NULL && has_got_data(r) ? r : NULL;
 }
 
-typedef struct Search
+bool
+bifang_renew_is_lost(const BifangOptions *o)
 {
-	const BifangOptions *o;
-	bool is_missing;
-} Search;
-
-static void
-search_outside(void *arg)
-{
-	Search *s = arg;
-	BfArena *a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	static Oid last_found = InvalidOid; /* pg_dump --inserts writes a statement for each row */
 	BfIceOutside ignored;
+	BfArena *a;
 
-	s->is_missing = !bifang_outside_find(s->o, a, &ignored);
+	if (o->relid == last_found)
+		return false;
+	a = bifang_arena(CurrentMemoryContext, "outside table", BIFANG_ARENA_MAX_METADATA);
+	if (bifang_outside_find(o, a, &ignored))
+		last_found = o->relid;
 	bifang_arena_free(a);
+	return o->relid != last_found;
 }
 
-/* May the dump's rows take the place of the lake table? Other engines use an outside catalog, so
- * that must answer that it has no such table. */
+/* May the dump's rows take the place of the lake table? Only the user knows whether an outside
+ * catalog has lost a table, or whether a living original has dropped or renamed it. */
 static bool
 is_replaceable(const BifangRestoring *r, const BifangOptions *o)
 {
-	static Oid stays = InvalidOid; /* pg_dump --inserts writes a statement for each row */
-	Search s = {o, false};
-
-	if (!bifang_options_outside(o))
-		return true;
-	if (r->state == BIFANG_RESTORING_KEPT || r->relid == stays)
-		return false;
-	(void) bifang_attempt(search_outside, &s);
-	if (!s.is_missing)
-		stays = r->relid;
-	return s.is_missing;
+	return !bifang_options_outside(o) ||
+		   (bifang_restore_lost_tables && r->state != BIFANG_RESTORING_KEPT &&
+			bifang_renew_is_lost(o));
 }
 
 static bool
@@ -156,22 +147,23 @@ loses_history(const BifangRestoring *r, BifangOptions *o)
 	return r->state == BIFANG_RESTORING_SECOND || (is_undecided(r) && is_replaceable(r, o));
 }
 
-void
-bifang_renew_detach_past(Oid relid)
+const BifangRestoring *
+bifang_renew_detach_past(const BifangRestoring *before)
 {
 	static const char *const dropped[] = {"as_of_snapshot", "as_of_timestamp", "ref",
 										  "primary_key"};
-	const char *relname = get_rel_name(relid);
 	BifangRestoring *r;
 	BifangOptions o;
+	Oid relid;
 
-	if (!loses_history(bifang_renew_state(relid), &o))
-		return;
+	if (!loses_history(before, &o))
+		return before;
+	relid = before->relid;
 	bifang_table_check_owner(relid);
 	bifang_restoring_lock();
 	r = bifang_renew_state(relid);
 	if (!loses_history(r, &o))
-		return;
+		return r;
 	for (size_t i = 0; i < lengthof(dropped); i++)
 		bifang_set_table_option(relid, dropped[i], NULL);
 	bifang_set_table_option(relid, "read_only", "true");
@@ -180,10 +172,12 @@ bifang_renew_detach_past(Oid relid)
 	r->state = BIFANG_RESTORING_AWAITING;
 	r->table_id = 0;
 	bifang_restoring_write(r);
-	ereport(WARNING,
-			(errmsg("foreign table \"%s\" gets a read-only lake table of its own", relname),
-			 errdetail("It showed another state of lake table %s.%s, and a dump has no history.",
-					   o.ns, o.table)));
+	ereport(
+		WARNING,
+		(errmsg("foreign table \"%s\" gets a read-only lake table of its own", get_rel_name(relid)),
+		 errdetail("It showed another state of lake table %s.%s, and a dump has no history.", o.ns,
+				   o.table)));
+	return bifang_renew_state(relid);
 }
 
 /* Lets the server use its catalog, whose owner and shares the dump may not have loaded yet. */

@@ -11,16 +11,20 @@
 
 #include "postgres.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/restoring.h"
 
 /* As bifang_restoring_find, but also NULL if the table has got its lake table by other means than
  * the restore, such as bifang.undrop_table(). */
 extern BifangRestoring *bifang_renew_state(Oid relid);
+/* Does the outside catalog lack the table? Raises if the catalog gives no answer. */
+extern bool bifang_renew_is_lost(const BifangOptions *o);
 /* Does the table still need a new lake table, and can it get one? `r` may be NULL. */
 extern bool bifang_renew_is_due(const BifangRestoring *r);
 /* Is called when a table's rows arrive. If the table shows an earlier state or a branch of its lake
- * table, it becomes a read-only table that is due for a lake table of its own. */
-extern void bifang_renew_detach_past(Oid relid);
+ * table, it becomes a read-only table that is due for a lake table of its own. Returns the
+ * state that follows `before`, which may be NULL. */
+extern const BifangRestoring *bifang_renew_detach_past(const BifangRestoring *before);
 /* Gives the table a new lake table, unless another job has. An awaiting table takes along the
  * current user's other awaiting tables of its server and its dump. Without `for_rows` the tables
  * stay empty, and their state ends. */

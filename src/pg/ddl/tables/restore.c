@@ -13,6 +13,7 @@
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/table/table.h"
 
 #define REPLACE_HINT "To replace the table's rows, TRUNCATE it and restore its data alone."
 
@@ -123,6 +124,18 @@ end_skipping(BifangSink *sink)
 					  errdetail("%s", s->reason)));
 }
 
+static void
+refuse_lost(const BifangRestoring *r)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
+			 errmsg("cannot restore the rows of foreign table \"%s\"", get_rel_name(r->relid)),
+			 errdetail("Its outside catalog no longer has the table."),
+			 errhint("To create the table there, %srepeat the restore with "
+					 "PGOPTIONS='-c bifang.restore_lost_tables=on'.",
+					 r->state == BIFANG_RESTORING_KEPT ? "call bifang.drop_table(), and " : "")));
+}
+
 static BifangSink *
 new_skipper(const BifangRestoring *r, bool whole_table)
 {
@@ -136,6 +149,8 @@ new_skipper(const BifangRestoring *r, bool whole_table)
 				   whole_table};
 	if (!bifang_options_outside(&o) || r->state == BIFANG_RESTORING_SECOND)
 		return &s->sink;
+	if (o.changes_since == NULL && bifang_renew_is_lost(&o))
+		refuse_lost(r);
 	if (r->state == BIFANG_RESTORING_AWAITING && !r->takes_catalog)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("a restore cannot replace the table that foreign table \"%s\" has "
@@ -174,7 +189,7 @@ inserts_replace(const BifangRestoring *r)
 	BifangOptions o;
 
 	bifang_options_get(r->relid, &o);
-	return o.managed && r->creator == bifang_restoring_session();
+	return o.managed && bifang_table_is_managed(&o) && r->creator == bifang_restoring_session();
 }
 
 /* Checks the first rows for a table that was restored without any. From pg_restore they are most
@@ -209,12 +224,12 @@ bifang_restore_sink(Relation rel, bool whole_table)
 		bifang_restore_end(relid);
 		return NULL;
 	}
-	bifang_renew_detach_past(relid);
 	r = bifang_renew_state(relid);
+	if (r != NULL && r->state == BIFANG_RESTORING_KEPT && !whole_table && !inserts_replace(r))
+		check_insert(relid);
+	r = bifang_renew_detach_past(r);
 	if (bifang_renew_is_due(r))
 	{
-		if (r->state == BIFANG_RESTORING_KEPT && !whole_table && !inserts_replace(r))
-			check_insert(relid);
 		bifang_renew(relid, true);
 		r = bifang_renew_state(relid);
 	}

@@ -14,7 +14,8 @@
  *
  * Two kinds of foreign tables get no lake table of their own: one whose outside catalog still has
  * the table, and a second one of the same lake table. Their rows are left out with a WARNING, or
- * with an ERROR if the catalog's table has another number of rows.
+ * with an ERROR if the catalog's table has another number of rows. A table that its outside
+ * catalog has lost needs bifang.restore_lost_tables.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RESTORE_H
 #define BIFANG_PG_DDL_TABLES_RESTORE_H

@@ -1,4 +1,4 @@
-# A dump with rows makes the tables again that their outside catalog has lost, and leaves the catalog's other tables alone.
+# A dump with rows can make the tables again that their outside catalog has lost, and leaves the catalog's other tables alone.
 use strict;
 use warnings;
 use PostgreSQL::Test::Cluster;
@@ -56,23 +56,38 @@ sub engine_agrees
 	return;
 }
 
+my $allowed = q{PGOPTIONS='-c bifang.restore_lost_tables=on'};
 my $losses = 0;
 for my $command ('pg_restore -d shop custom', 'pg_restore -1 -d shop custom', 'pg_restore -j 3 -d shop custom', 'psql -Xq -f inserts shop')
 {
 	sql('postgres', 'DROP DATABASE shop WITH (FORCE); CREATE DATABASE shop; TRUNCATE iceberg_tables');
 	$rest->call(DELETE => "namespaces/$_") for qw(a/tables/rest z/tables/rest z/tables/empty);
 	rename "$dir/lake", "$dir/lost" . ++$losses or die "rename: $!\n";
-	is(complaints($command) . said('shop', "$rows SELECT sum(n) FROM narrow"), "$expected\n600", $command);
+	is(complaints("$allowed $command") . said('shop', "$rows SELECT sum(n) FROM narrow"), "$expected\n600", $command);
 	engine_agrees();
 }
 
+# ---- the original lives
+
+complaints(q{pg_dump --include-foreign-data='*' -Fc -f custom shop; pg_dump -s -f schema shop});
 sql('shop', 'DROP FOREIGN TABLE a.rest, a.sql');
-is(complaints('pg_restore -n a -d shop custom') . said('shop', $rows), $expected, 'tables that were dropped come back');
+sql('postgres', "CREATE DATABASE $_") for qw(staging migrated refused);
+$rest->requests;
+my $told = complaints('pg_restore -v -j 2 -d staging custom');
+like($told, qr/ERROR:.*"rest"\n.*\nHINT:.*restore_lost_tables/x, 'a staging copy refuses the rows of a table that the original has dropped');
+like($told, qr/does[ ]not[ ]replace[ ]a[ ]table/x, '... and leaves out those of a table that the catalog has');
+complaints(q{psql -Xq -f schema -c 'ALTER TABLE a.rest ADD j int' migrated});
+$rest->faults('^GET.*a/tables/rest => refuse 403');
+like(complaints("$allowed psql -Xq -v ON_ERROR_STOP=1 -f inserts refused"), qr/ERROR:.*403/x, "a catalog's refusal is the restore's error");
+is_deeply([ grep { !/^GET/x } $rest->requests ], [], 'none of these copies writes to the catalog');
+
+is(complaints("$allowed pg_restore -n a -d shop custom") . said('shop', $rows), $expected, 'the original gets its dropped tables back');
 engine_agrees();
 
-sql('postgres', 'CREATE DATABASE staging');
-$rest->requests;
-like(complaints('pg_dump --include-foreign-data=rest shop | psql -Xq staging'), qr/does[ ]not[ ]replace[ ]a[ ]table/x, 'tables that the catalog has are not loaded');
-is_deeply([ grep { !/^GET/x } $rest->requests ], [], '... and the catalog is only read');
+my $repair = "$allowed pg_restore --clean --if-exists -n a -t rest -d shop custom";
+$rest->call(DELETE => 'namespaces/a/tables/rest');
+like(complaints($repair), qr/HINT:.*drop_table.*restore_lost_tables/x, 'a lost table that the database still knows is refused');
+sql('shop', q{SELECT bifang.drop_table('rest', 'a', 'rest')});
+is(complaints($repair) . said('shop', $rows), $expected, '... and the hint works');
 
 done_testing();

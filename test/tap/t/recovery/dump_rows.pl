@@ -115,6 +115,8 @@ is(complaints("$dump -Fc -f bound && pg_restore -j 3 -d twins bound") . said('tw
 like(said('twins', 'DELETE FROM past'), qr/read_only/x, '... and stays read-only');
 like(complaints("$dump --inserts | psql -Xq -1 -f - inserted") . said('inserted', $states), qr/WARNING:.*"past".*of[ ]its[ ]own.*3\n4$/sx, '... with a warning');
 is(complaints('pg_restore --clean -1 -n public -d inserted bound') . said('inserted', $states), "3\n4", '... also beside a lake table that was kept');
+like(complaints(q{pg_dump --clean -t past bound > past; psql -Xq -f past -c 'INSERT INTO public.past VALUES (7)' bound}) . said('bound', $states),
+	qr/ERROR:[ ]+cannot[ ]insert.*3\n4$/sx, '... but not the rows of a script that follows a dump');
 is(said('twins', keyed('t')), 2, 'one of two equal tables loads the rows');
 is(complaints("$dump -T past --exclude-table-data=ro | psql -Xq one_twin") . said('one_twin', keyed('t') . keyed('k')), "2\n2", '... whichever has them, and keys need no option');
 
