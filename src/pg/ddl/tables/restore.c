@@ -131,7 +131,8 @@ refuse_lost(const BifangRestoring *r)
 			(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
 			 errmsg("cannot restore the rows of foreign table \"%s\"", get_rel_name(r->relid)),
 			 errdetail("Its outside catalog no longer has the table."),
-			 errhint("To create the table there, %srepeat the restore with "
+			 errhint("In a staging copy, leave out the table's data. To create the table in the "
+					 "catalog, %srepeat the restore with --clean and "
 					 "PGOPTIONS='-c bifang.restore_lost_tables=on'.",
 					 r->state == BIFANG_RESTORING_KEPT ? "call bifang.drop_table(), and " : "")));
 }
@@ -177,8 +178,8 @@ check_insert(Oid relid)
 			 errmsg("cannot insert into foreign table \"%s\" while it is being restored",
 					get_rel_name(relid)),
 			 errdetail("If these rows are the dump's, its lake table may have them already."),
-			 errhint("To add rows, run RESET ALL first. To replace them, drop the table before the "
-					 "restore.")));
+			 errhint("To add rows, run RESET ALL first. To replace them, use pg_restore or a dump "
+					 "without --inserts.")));
 }
 
 /* Do the INSERTs of a plain dump with --clean replace a kept table's rows? They do if the script
