@@ -5,7 +5,7 @@
 #define BF_FOLLOW_FILE_DIGESTS_H
 
 #include "base/stash.h"
-#include "exec/row_digest/record.h"
+#include "read/row_digest/record.h"
 #include "iceberg/table/table.h"
 
 /* A record with values and without digests, for a file of the plan. It has row ids in place of

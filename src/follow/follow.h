@@ -3,7 +3,7 @@
  *
  * A change names its rows by file and position. A row is displaced if the table no longer has that
  * file, or if another engine has deleted that position. It is then searched by its digest
- * (exec/row_digest/row_digest.h):
+ * (read/row_digest/row_digest.h):
  *
  *   found as it was                     the change takes it there
  *   found with other values             a conflict: the other engine has updated it
@@ -16,7 +16,7 @@
 #define BF_FOLLOW_FOLLOW_H
 
 #include "base/stash.h"
-#include "exec/row_digest/record.h"
+#include "read/row_digest/record.h"
 #include "iceberg/table/table.h"
 #include "scan/change_row.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/sort.h"
-#include "exec/read/parquet_reader.h"
+#include "read/readers/parquet_reader.h"
 #include "iceberg/table/private.h"
 
 static const BfLedgerExtent *

@@ -4,8 +4,8 @@
 #ifndef BF_INSPECT_LEDGER_H
 #define BF_INSPECT_LEDGER_H
 
-#include "exec/read/ledger_schema.h"
-#include "exec/reader.h"
+#include "read/readers/ledger_schema.h"
+#include "read/reader.h"
 #include "log/ledger/row.h"
 #include "log/ledger/writer.h"
 #include "log/offload/gone.h"

@@ -7,7 +7,7 @@
 #ifndef BF_MAINTAIN_LATE_DELETES_H
 #define BF_MAINTAIN_LATE_DELETES_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/commit/commit.h"
 
 /* A new file of a compaction, as a plan would have it. */

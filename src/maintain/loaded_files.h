@@ -8,7 +8,7 @@
 #ifndef BF_MAINTAIN_LOADED_FILES_H
 #define BF_MAINTAIN_LOADED_FILES_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/commit/loaded.h"
 #include "maintain/inputs.h"
 

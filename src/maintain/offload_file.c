@@ -3,7 +3,7 @@
  */
 #include "maintain/offload_file.h"
 
-#include "exec/write/offload_rows.h"
+#include "write/offload_rows.h"
 #include "io/source.h"
 #include "log/ledger/live.h"
 

@@ -7,7 +7,7 @@
 #ifndef BF_MAINTAIN_ROW_MOVES_H
 #define BF_MAINTAIN_ROW_MOVES_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 
 /* Consecutive rows of one input. */
 typedef struct BfMovedRun

@@ -5,7 +5,7 @@
 #define BF_OPTIONS_FILES_H
 
 #include "codec/codec.h"
-#include "exec/flat/flat.h"
+#include "read/flat/flat.h"
 #include "options/options.h"
 #include "options/refusal.h"
 

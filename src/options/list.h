@@ -15,7 +15,7 @@
 #ifndef BF_OPTIONS_LIST_H
 #define BF_OPTIONS_LIST_H
 
-#include "exec/value/format.h"
+#include "read/value/format.h"
 #include "options/words.h"
 #include "scan/facts.h"
 

@@ -4,7 +4,7 @@
 #ifndef BF_OPTIONS_MEMBERS_H
 #define BF_OPTIONS_MEMBERS_H
 
-#include "exec/value/declared.h"
+#include "read/value/declared.h"
 #include "options/options.h"
 
 typedef struct BfRecordColumn

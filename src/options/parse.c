@@ -4,7 +4,7 @@
 #include "options/internal.h"
 
 #include "base/ascii.h"
-#include "exec/flat/flat.h"
+#include "read/flat/flat.h"
 #include "iceberg/spec/location.h"
 #include "log/pulsar/store.h"
 #include "net/http.h"

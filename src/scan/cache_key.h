@@ -7,7 +7,7 @@
 #ifndef BF_SCAN_CACHE_KEY_H
 #define BF_SCAN_CACHE_KEY_H
 
-#include "exec/reader.h"
+#include "read/reader.h"
 #include "scan/work.h"
 
 /* The table, who reads it, and the columns that are read. */

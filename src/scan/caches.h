@@ -6,7 +6,7 @@
 #ifndef BF_SCAN_CACHES_H
 #define BF_SCAN_CACHES_H
 
-#include "exec/read/footer_cache.h"
+#include "read/readers/footer_cache.h"
 #include "iceberg/plan/cache.h"
 
 /* It begins zeroed. */

@@ -6,7 +6,7 @@
 #ifndef BF_SCAN_CHANGE_ROW_H
 #define BF_SCAN_CHANGE_ROW_H
 
-#include "exec/delete/row_batch.h"
+#include "read/delete/row_batch.h"
 #include "base/rangeset.h"
 
 #define BF_CHANGE_KIND_DELETE 'd'
@@ -26,7 +26,7 @@ typedef struct BfChangeRow
 	int64_t end_entry;
 	int64_t first_ordinal; /* AFTER: so many rows the statement had added before */
 	/* AFTER: per entry an int32_t, its ordinal less the first; none: they ascend. TRUNCATE of a
-	 * ledger: two sets of entries, as exec/filter/rows.h writes them. The first has those that were
+	 * ledger: two sets of entries, as read/filter/rows.h writes them. The first has those that were
 	 * rows until then and not in Parquet. The second has those that were deleted already; release
 	 * 0.4 did not write it. */
 	BfView detail;

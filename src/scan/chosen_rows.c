@@ -4,7 +4,7 @@
 #include "scan/chosen_rows.h"
 
 #include "base/minmax.h"
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 BfStatus
 bf_scan_add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows, BfError *err)

@@ -4,9 +4,9 @@
 #ifndef BF_SCAN_COUNTERS_H
 #define BF_SCAN_COUNTERS_H
 
-#include "exec/delete/load.h"
-#include "exec/filter/filter.h"
-#include "exec/keep/keep.h"
+#include "read/delete/load.h"
+#include "read/filter/filter.h"
+#include "read/keep/keep.h"
 #include "log/kafka/segment.h"
 #include "parquet/parquet.h"
 #include "scan/work.h"

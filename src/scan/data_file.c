@@ -3,7 +3,7 @@
  */
 #include "scan/data_file.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 /* Rows that are nearer to each other are read as one range. */
 #define GAP_ROWS 1024

@@ -4,9 +4,9 @@
 #ifndef BF_SCAN_DATA_FILE_H
 #define BF_SCAN_DATA_FILE_H
 
-#include "exec/filter/filter.h"
+#include "read/filter/filter.h"
 
-#include "format/format.h"
+#include "read/format/format.h"
 #include "iceberg/table/table.h"
 #include "scan/work.h"
 

@@ -2,13 +2,13 @@
  * scan/delete_set.h: the deleted rows of an Iceberg table's data files.
  *
  * A plan says which delete files apply to a data file (iceberg/table/table.h), and
- * exec/delete/load.h reads them. A set reads each delete file once, however many data files it
+ * read/delete/load.h reads them. A set reads each delete file once, however many data files it
  * applies to.
  */
 #ifndef BF_SCAN_DELETE_SET_H
 #define BF_SCAN_DELETE_SET_H
 
-#include "exec/delete/load.h"
+#include "read/delete/load.h"
 #include "iceberg/table/table.h"
 
 typedef struct BfDeleteSet BfDeleteSet;

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/minmax.h"
-#include "exec/read/broker/kafka_columns.h"
+#include "read/readers/broker/kafka_columns.h"
 #include "log/kafka/segment.h"
 
 /* What is fetched ahead at the end of a piece is fetched twice, so pieces are few and large. */

@@ -8,7 +8,7 @@
 #define BF_SCAN_KAFKA_PINS_H
 
 #include "net/kafka_topic.h"
-#include "exec/read/broker/kafka_ingest.h"
+#include "read/readers/broker/kafka_ingest.h"
 #include "scan/pins.h"
 
 /* A guess. */

@@ -3,8 +3,8 @@
  */
 #include "scan/ledger_entries.h"
 
-#include "exec/delete/load.h"
-#include "exec/delete/write.h"
+#include "read/delete/load.h"
+#include "read/delete/write.h"
 #include "iceberg/table/private.h"
 
 #define ENTRIES_PER_POLL 1024

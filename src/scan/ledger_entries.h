@@ -4,7 +4,7 @@
 #ifndef BF_SCAN_LEDGER_ENTRIES_H
 #define BF_SCAN_LEDGER_ENTRIES_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/table/ledger_deletes.h"
 #include "iceberg/table/table.h"
 #include "scan/change_row.h"

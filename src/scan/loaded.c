@@ -5,9 +5,9 @@
 
 #include <string.h>
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
-#include "exec/read/retyped.h"
+#include "read/readers/retyped.h"
 #include "json/members.h"
 #include "scan/data_file.h"
 

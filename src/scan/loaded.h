@@ -4,8 +4,8 @@
 #ifndef BF_SCAN_LOADED_H
 #define BF_SCAN_LOADED_H
 
-#include "exec/filter/filter.h"
-#include "exec/reader.h"
+#include "read/filter/filter.h"
+#include "read/reader.h"
 #include "iceberg/commit/loaded.h"
 #include "log/offload/gone.h"
 

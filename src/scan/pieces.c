@@ -7,7 +7,7 @@
  */
 #include "scan/work.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 #include "base/minmax.h"
 

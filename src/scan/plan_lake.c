@@ -12,7 +12,7 @@
  */
 #include "scan/work.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 const BfScanTier bf_scan_lake_tiers[BF_SCAN_LAKE_TIERS + 1] = {
 	[BF_SCAN_PARQUET] = {"parquet", "Parquet Files", "Parquet Rows", false},

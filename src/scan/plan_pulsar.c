@@ -3,7 +3,7 @@
  */
 #include "scan/plan_pulsar.h"
 
-#include "exec/read/broker/pulsar_reader.h"
+#include "read/readers/broker/pulsar_reader.h"
 
 enum
 {

@@ -2,7 +2,7 @@
  * scan/plan_pulsar.h: units of a table over Pulsar's ledgers, one for each or pieces of it.
  *
  * The pins have the store as their own bytes, and for each of its ledgers a source whose path is
- * the topic. Columns are those of exec/read/broker/pulsar_reader.h.
+ * the topic. Columns are those of read/readers/broker/pulsar_reader.h.
  */
 #ifndef BF_SCAN_PLAN_PULSAR_H
 #define BF_SCAN_PLAN_PULSAR_H

@@ -1,7 +1,7 @@
 /*
  * scan/plan_sources.c: units of tables without metadata, files and partitions of a log.
  */
-#include "exec/read/broker/kafka_columns.h"
+#include "read/readers/broker/kafka_columns.h"
 #include "scan/work.h"
 
 const BfScanTier bf_scan_file_tiers[2] = {{"parquet", "Parquet Files", "Parquet Rows", false}};

@@ -3,7 +3,7 @@
  */
 #include "scan/rocketmq.h"
 
-#include "exec/read/broker/rocketmq_reader.h"
+#include "read/readers/broker/rocketmq_reader.h"
 
 #define TEXTS_BYTES_MAX ((size_t) 256 << 20)
 

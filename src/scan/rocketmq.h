@@ -7,7 +7,7 @@
 #ifndef BF_SCAN_ROCKETMQ_H
 #define BF_SCAN_ROCKETMQ_H
 
-#include "exec/read/broker/rocketmq_reader.h"
+#include "read/readers/broker/rocketmq_reader.h"
 #include "scan/work.h"
 
 extern const BfScanTier bf_scan_rocket_tiers[2];

@@ -7,7 +7,7 @@
 #ifndef BF_SCAN_SECTIONS_H
 #define BF_SCAN_SECTIONS_H
 
-#include "format/format.h"
+#include "read/format/format.h"
 #include "scan/work.h"
 
 typedef struct BfSectionRule

@@ -3,7 +3,7 @@
  */
 #include "scan/statistics.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 #include "base/map.h"
 #include "base/minmax.h"

@@ -19,7 +19,7 @@
 #ifndef BF_SCAN_SUMMARY_H
 #define BF_SCAN_SUMMARY_H
 
-#include "format/format.h"
+#include "read/format/format.h"
 #include "vec/pred.h"
 
 /* Parts whose bounds are remembered one by one: of more, some. */

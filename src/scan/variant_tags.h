@@ -9,7 +9,7 @@
 #define BF_SCAN_VARIANT_TAGS_H
 
 #include "base/map.h"
-#include "exec/reader.h"
+#include "read/reader.h"
 #include "iceberg/table/table.h"
 
 typedef struct BfVariantTags

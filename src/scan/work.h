@@ -17,7 +17,7 @@
 #ifndef BF_SCAN_WORK_H
 #define BF_SCAN_WORK_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/table/table.h"
 #include "scan/facts.h"
 #include "scan/pins.h"
@@ -136,7 +136,7 @@ bf_scan_add_ledger(BfScanList *l, const BfScanLedger *ledger, const BfRangeSet *
 /* Files without metadata, a unit each. `row_groups`: they can be cut by row groups. */
 extern BfStatus bf_scan_plan_files(BfScanList *l, const BfScanPins *pins, bool row_groups,
 								   BfError *err) BF_MUST_CHECK;
-/* Partitions of a log in Kafka's columns (exec/read/broker/kafka_columns.h). */
+/* Partitions of a log in Kafka's columns (read/readers/broker/kafka_columns.h). */
 extern BfStatus
 bf_scan_plan_partitions(BfScanList *l, const BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 /* Of a unit of bf_scan_plan_partitions. */

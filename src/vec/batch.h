@@ -97,7 +97,7 @@ typedef struct BfBatch
 	 * nothing of use there. Row i is number first_row + i of its file all the same. */
 	const uint64_t *selected;
 	int32_t n_selected; /* how many; without meaning where all count */
-	/* Only for whoever has asked for extremes (exec/filter/filter.h): so many more rows count,
+	/* Only for whoever has asked for extremes (read/filter/filter.h): so many more rows count,
 	 * whose values are NULL or lie between those that are here. */
 	int64_t n_unseen;
 	const int64_t *unseen_nulls; /* among those, by column; NULL: that was not asked */

@@ -3,7 +3,7 @@
  */
 #include "write/delete_file.h"
 
-#include "exec/delete/write.h"
+#include "read/delete/write.h"
 #include "write/file_names.h"
 
 static bool

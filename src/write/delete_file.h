@@ -5,7 +5,7 @@
 #ifndef BF_WRITE_DELETE_FILE_H
 #define BF_WRITE_DELETE_FILE_H
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/commit/commit.h"
 
 /* The end of such a file's name. */

@@ -9,7 +9,7 @@
 #ifndef BF_WRITE_ENCODER_H
 #define BF_WRITE_ENCODER_H
 
-#include "exec/write/data_files.h"
+#include "parquet/write/data_files.h"
 
 typedef struct BfEncoder BfEncoder;
 

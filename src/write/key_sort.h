@@ -1,5 +1,5 @@
 /*
- * write/key_sort.h: sorts the items of a primary key's index (exec/key_index/block.h) by key.
+ * write/key_sort.h: sorts the items of a primary key's index (read/key_index/block.h) by key.
  *
  * Items with equal keys keep their order. Items that outgrow the memory go to the spool's file in
  * sorted parts, which are merged while they are read. The sorted items can be read several times.
@@ -8,7 +8,7 @@
 #define BF_WRITE_KEY_SORT_H
 
 #include "engine/spill/spool.h"
-#include "exec/key_index/block.h"
+#include "read/key_index/block.h"
 
 typedef struct BfKeySort BfKeySort;
 

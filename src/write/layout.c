@@ -9,7 +9,7 @@
 
 #include "base/ascii.h"
 #include "base/minmax.h"
-#include "exec/read/lineage.h"
+#include "read/readers/lineage.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/spec/identifier.h"
 #include "parquet/variant_text.h"

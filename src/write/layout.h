@@ -5,8 +5,8 @@
 #ifndef BF_WRITE_LAYOUT_H
 #define BF_WRITE_LAYOUT_H
 
-#include "exec/reader.h"
-#include "exec/write/data_files.h"
+#include "read/reader.h"
+#include "parquet/write/data_files.h"
 #include "iceberg/spec/file_metrics.h"
 #include "iceberg/spec/manifest.h"
 #include "iceberg/spec/sort_order.h"

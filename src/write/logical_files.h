@@ -12,8 +12,8 @@
 #ifndef BF_WRITE_LOGICAL_FILES_H
 #define BF_WRITE_LOGICAL_FILES_H
 
-#include "exec/read/ledger_bounds.h"
-#include "exec/reader.h"
+#include "read/readers/ledger_bounds.h"
+#include "read/reader.h"
 #include "iceberg/commit/loaded.h"
 #include "iceberg/spec/file_metrics.h"
 #include "write/partitions.h"

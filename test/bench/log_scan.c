@@ -3,7 +3,7 @@
  *
  *     gcc -std=c11 -D_GNU_SOURCE -O2 -Isrc -Itest -o log_scan test/bench/log_scan.c \
  *         $(ls src/{base,io,codec,log}/''*.c src/vec/{batch,promote,type}.c) \
- *         $(ls src/exec/read/kafka_''*.c) test/unit/lib/host_posix.c \
+ *         $(ls src/read/readers/kafka_''*.c) test/unit/lib/host_posix.c \
  *         -lzstd -llz4 -lsnappy -lz -lbrotlidec -lm
  *     log_scan DIR [codec [records per batch [bytes per record]]]
  *
@@ -21,7 +21,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "exec/read/broker/kafka_reader.h"
+#include "read/readers/broker/kafka_reader.h"
 #include "log/ledger/writer.h"
 #include "unit/lib/host_posix.h"
 

@@ -7,7 +7,7 @@
 #include "fuzz/fuzz.h"
 
 #include "base/map.h"
-#include "exec/flat/flat.h"
+#include "read/flat/flat.h"
 
 #define COLUMNS_MAX 8
 

@@ -6,10 +6,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "exec/read/avro_internal.h"
-#include "exec/read/avro_reader.h"
-#include "exec/delete/internal.h"
-#include "exec/read/parquet_reader.h"
+#include "read/readers/avro_internal.h"
+#include "read/readers/avro_reader.h"
+#include "read/delete/internal.h"
+#include "read/readers/parquet_reader.h"
 #include "fuzz/fuzz.h"
 
 /* A few bytes can describe billions of rows. */

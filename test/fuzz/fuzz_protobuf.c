@@ -5,8 +5,8 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "exec/value/internal.h"
-#include "exec/value/schema.h"
+#include "read/value/internal.h"
+#include "read/value/schema.h"
 
 #define BYTES_MAX ((size_t) 16 << 20)
 

@@ -5,7 +5,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "exec/read/broker/rocketmq_reader.h"
+#include "read/readers/broker/rocketmq_reader.h"
 #include "unit/test_rocketmq_model.h"
 
 static void

@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "exec/value/decode.h"
+#include "read/value/decode.h"
 
 static BfBatch *record;
 

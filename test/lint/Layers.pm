@@ -9,7 +9,7 @@ our @EXPORT = qw(layer_of folder_of is_layer is_placed why_not shares_internals 
 my @ground = qw(base kernels);
 my @second = (@ground, qw(vec json codec net store io));
 my @third = (@second, qw(parquet avro log));
-my @fourth = (@third, qw(iceberg exec));
+my @fourth = (@third, qw(iceberg read));
 my %may = (
 	base => ['base'],
 	kernels => [@ground],
@@ -19,20 +19,20 @@ my %may = (
 	store => [@ground, qw(codec net store)],
 	io => [@ground, qw(codec net store io)],
 	(map { $_ => [@second, $_] } qw(parquet avro log)),
-	(map { $_ => [@third, $_] } qw(iceberg exec)),
-	engine => [@third, qw(exec engine)],
+	(map { $_ => [@third, $_] } qw(iceberg read)),
+	engine => [@third, qw(read engine)],
 	write => [@fourth, qw(engine write)],
 	policy => [@ground, 'policy'],
 	mirror => [@ground, 'mirror'],
 	inspect => [@fourth, 'inspect'],
-	format => [@fourth, 'format'],
-	scan => [@fourth, qw(format scan)],
-	follow => [@fourth, qw(format scan follow)],
-	maintain => [@fourth, qw(engine format write policy scan maintain)],
+	'read/format' => [@fourth, 'read/format'],
+	scan => [@fourth, qw(read/format scan)],
+	follow => [@fourth, qw(read/format scan follow)],
+	maintain => [@fourth, qw(engine read/format write policy scan maintain)],
 	catalogs => [@third, qw(iceberg catalogs)],
 	options => [@fourth, qw(scan catalogs options)],
 	rest => [qw(base rest)],
-	pg => [@fourth, qw(engine format write policy mirror inspect scan follow maintain catalogs options pg)]);
+	pg => [@fourth, qw(engine read/format write policy mirror inspect scan follow maintain catalogs options pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (
@@ -78,7 +78,7 @@ my $catalogs = 'src/pg/table/commit/catalogs';
 # Folders that are divided into rooms, from below to above. A room may use the internal headers of
 # those below it.
 my %rooms = (
-	'src/exec' => [qw(value flat)],
+	'src/read' => [qw(value flat)],
 	'src/iceberg' => [qw(spec table plan commit serve outside)],
 	'src/log' => [qw(kafka ledger offload)],
 	'src/rest' => [qw(protocol program)],
@@ -87,8 +87,10 @@ my %rooms = (
 
 my %rank = map { $pg[$_][0] => $_ } 0 .. $#pg;
 
+# A layer is a folder of src, or a subfolder that has a row of its own in %may.
 sub layer_of
 {
+	return $1 if $_[0] =~ m{^src/([^/]+/[^/]+)/} && $may{$1};
 	return $_[0] =~ m{^src/([^/]+)/} ? $1 : undef;
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/perl
-# A file format is a row of functions in its own folder of src/format. Code that scans or plans asks the row what the format can do.
+# A file format is a row of functions in its own folder of src/read/format. Code that scans or plans asks the row what the format can do.
 # It does not compare a file's format, does not name a row, and does not call a format's reader.
 use strict;
 use warnings;
@@ -9,13 +9,13 @@ use Source;
 chdir "$FindBin::Bin/../.." or die "cannot find the sources: $!\n";
 
 # The two tables that list the rows: that of all formats, and that of the source types over plain files.
-my %lists_rows = map { $_ => 1 } qw(src/format/formats.c src/pg/scan/source/files/files.c);
+my %lists_rows = map { $_ => 1 } qw(src/read/format/formats.c src/pg/scan/source/files/files.c);
 
 # Its hint tells a user who gave a Parquet file as the location of an Iceberg table which format to ask for.
 except('src/pg/scan/source/lake/import.c: bifang_has_parquet_magic belongs to one file format');
 
 # It picks a row's own files by the row's usual ending.
-except('src/format/file_set.c: the name of a file format is compared');
+except('src/read/format/file_set.c: the name of a file format is compared');
 
 my $arguments = qr/(\((?:[^()]++|(?-1))*+\))/;
 my $of_row = qr/(?:\bfile_format|\b(?:file|f|set)(?:->|\.)format|\bbf_format_\w+|\b(?:bf_file_format_\w+|bifang_unit_format)\s*$arguments)/;
@@ -30,7 +30,7 @@ my @rules = (
 	[ qr/$row\s*[!=]=(?!\s*NULL\b)|[!=]=\s*&?$member$row/, 'file formats are compared' ],
 	[ qr/\w*(?:cmp|strstr|same|equal)\w*\s*\([^;]*?(?:$of_row|\btype)(?:->|\.)(?:name\b|extensions\s*\[\s*\d)/, 'the name of a file format is compared' ]);
 
-my @scanning = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/scan src/follow)), grep { $_ ne 'src/format/formats.c' } glob 'src/format/*.c');
+my @scanning = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/scan src/follow)), grep { $_ ne 'src/read/format/formats.c' } glob 'src/read/format/*.c');
 my %scans = map { $_ => 1 } @scanning;
 
 for my $file (@scanning, grep { !$scans{$_} } files(qr/\.[ch]$/, 'src/pg'))

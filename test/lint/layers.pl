@@ -28,9 +28,9 @@ my %library = (
 	'assert.h' => qr/^base$/,
 	(map { $_ => qr/^kernels$/ } qw(immintrin.h arm_neon.h arm_acle.h sys/auxv.h)),
 	'jansson.h' => qr/^(avro|net|store|iceberg|catalogs|rest)$/,
-	'stdatomic.h' => qr/^(base|avro|net|store|parquet|exec|engine|scan)$/,
+	'stdatomic.h' => qr/^(base|avro|net|store|parquet|read|engine|scan)$/,
 	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h expat.h)),
-	'xxhash.h' => qr/^(base|exec|engine|log|parquet)$/,
+	'xxhash.h' => qr/^(base|read|engine|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 
 my %other_file = ('src/pg/entry/exports.map' => 1);

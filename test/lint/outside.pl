@@ -24,10 +24,10 @@ my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|net|store|iceberg|catalogs|rest)$/, qr/^json_/],
 	[qr/^base$/, qr/^XXH3_64bits/],
-	[qr/^(exec|engine)$/, qr/^XXH3_128bits/],
+	[qr/^(read|engine)$/, qr/^XXH3_128bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
-	[qr/^(base|avro|net|store|parquet|exec|engine|scan)$/, qr/^atomic_/],
+	[qr/^(base|avro|net|store|parquet|read|engine|scan)$/, qr/^atomic_/],
 	# The libraries of net are loaded at first use: it knows the types of their functions, and calls none by name.
 	[qr/^net$/, qr/^(__typeof__|CURLcode)$/],
 	[qr/./, qr/^__has_/],

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/protobuf.h"
-#include "exec/read/broker/pulsar_reader.h"
+#include "read/readers/broker/pulsar_reader.h"
 #include "scan/plan_pulsar.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "base/text.h"
-#include "exec/read/parquet_reader.h"
+#include "read/readers/parquet_reader.h"
 #include "json/walk.h"
 #include "parquet/members.h"
 #include "parquet/write/writer.h"

@@ -4,7 +4,7 @@
  */
 #include <string.h>
 
-#include "exec/key_index/pred_values.h"
+#include "read/key_index/pred_values.h"
 #include "scan/cache_key.h"
 #include "scan/change_feed.h"
 

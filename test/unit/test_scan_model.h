@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "exec/read/broker/kafka_columns.h"
+#include "read/readers/broker/kafka_columns.h"
 #include "scan/work.h"
 
 #define MODEL_LEDGERS 5

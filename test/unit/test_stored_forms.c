@@ -1,6 +1,6 @@
 /* Small stored forms: delete bitmaps, ownership markers, ingest offsets, the server's numerics. */
-#include "exec/delete/delete_bitmap.h"
-#include "exec/value/ingest_offsets.h"
+#include "read/delete/delete_bitmap.h"
+#include "read/value/ingest_offsets.h"
 #include "log/ledger/owner_marker.h"
 #include "unit/lib/runner.h"
 #include "vec/server_numeric.h"

@@ -1,5 +1,5 @@
 /*
- * engine/operator/scan.h: a source of the rows of readers (exec/reader.h).
+ * engine/operator/scan.h: a source of the rows of readers (read/reader.h).
  *
  *   batch -> runtime filters -> condition -> the other columns
  *
@@ -10,7 +10,7 @@
 
 #include "engine/compute/feed.h"
 #include "engine/operator/evaluator.h"
-#include "exec/reader.h"
+#include "read/reader.h"
 
 /* The head of a task's data. The host's own members follow it. */
 typedef struct BfScanSplit

@@ -150,7 +150,7 @@ make_deletes(const BfiEntries *r, BfArena *keep, const BfIceFile *f, const BfiEn
 	return BF_OK;
 }
 
-/* Each of these has a row in src/format, which lies above this layer. */
+/* Each of these has a row in src/read/format, which lies above this layer. */
 bool
 bfi_data_format_is_read(const BfiEntry *e)
 {

@@ -23,7 +23,7 @@
  *
  * A look-up reads each run's head and the page that the hash belongs into, or more where many
  * entries have it. What a key and its hash are is told by whoever knows the rows
- * (exec/read/ledger_keys.h).
+ * (read/readers/ledger_keys.h).
  *
  * The index is a hint. A run counts only if its checksums are right and, beside a segment, if that
  * has the very batch that the head names: the file is never synced, and a copy may have taken it at

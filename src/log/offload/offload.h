@@ -45,7 +45,7 @@
  * the hole is at most 64 KiB. Every byte that is used is under a checksum that is checked.
  *
  * A block ends with the batch that brings it to 65536 entries. What its columns lie between is told
- * by its bounds, in the words of whoever knows the rows (exec/write/offload_bounds.h): bytes to
+ * by its bounds, in the words of whoever knows the rows (write/offload_bounds.h): bytes to
  * this folder. A block without any, as all of version 1, may have everything.
  */
 #ifndef BF_LOG_OFFLOAD_H

@@ -10,8 +10,8 @@
 
 #include "postgres.h"
 
-#include "exec/read/footer_cache.h"
-#include "exec/read/ledger_schema.h"
+#include "read/readers/footer_cache.h"
+#include "read/readers/ledger_schema.h"
 #include "iceberg/plan/cache.h"
 #include "iceberg/table/table.h"
 

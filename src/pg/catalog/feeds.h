@@ -9,7 +9,7 @@
  *
  * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
  * records (ingest/job/ingest.c). Every snapshot therefore has each record on exactly one side.
- * exec/value/ingest_offsets.h has its text.
+ * read/value/ingest_offsets.h has its text.
  */
 #ifndef BIFANG_PG_CATALOG_FEEDS_H
 #define BIFANG_PG_CATALOG_FEEDS_H
@@ -18,7 +18,7 @@
 
 #include "utils/snapshot.h"
 
-#include "exec/value/ingest_offsets.h"
+#include "read/value/ingest_offsets.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
 

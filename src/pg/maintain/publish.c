@@ -5,7 +5,7 @@
 
 #include "utils/snapmgr.h"
 
-#include "exec/delete/write.h"
+#include "read/delete/write.h"
 #include "iceberg/table/history.h"
 #include "maintain/traces.h"
 #include "pg/catalog/cache.h"

@@ -13,7 +13,7 @@
 
 #include "postgres.h"
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "iceberg/commit/commit.h"
 #include "pg/table/table.h"
 

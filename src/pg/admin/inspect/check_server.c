@@ -14,7 +14,7 @@
 #include "access/xlog.h"
 #include "foreign/foreign.h"
 
-#include "exec/value/registry.h"
+#include "read/value/registry.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/scan/source/log_tables.h"

@@ -18,7 +18,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "exec/read/ledger_schema.h"
+#include "read/readers/ledger_schema.h"
 #include "log/ledger/served.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"

@@ -16,7 +16,7 @@
 #include "storage/lmgr.h"
 #include "utils/snapmgr.h"
 
-#include "exec/read/ledger_schema.h"
+#include "read/readers/ledger_schema.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/options/alter.h"

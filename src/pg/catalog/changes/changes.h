@@ -26,7 +26,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
-#include "exec/delete/row_batch.h"
+#include "read/delete/row_batch.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 #include "scan/change_row.h"

@@ -13,8 +13,8 @@
 
 #include "postgres.h"
 
-#include "exec/delete/delete_bitmap.h"
-#include "exec/filter/rows.h"
+#include "read/delete/delete_bitmap.h"
+#include "read/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
 
 typedef void (*BifangDeletedVisit)(void *arg, int64 row, int64 ordinal);

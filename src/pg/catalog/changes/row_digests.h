@@ -1,6 +1,6 @@
 /*
  * pg/catalog/changes/row_digests.h: rows of bifang.row_mark: the digests of a change's rows
- * (exec/row_digest/record.h). Until ALTER EXTENSION has made that table, no change has digests.
+ * (read/row_digest/record.h). Until ALTER EXTENSION has made that table, no change has digests.
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_ROW_DIGESTS_H
 #define BIFANG_PG_CATALOG_CHANGES_ROW_DIGESTS_H
@@ -10,7 +10,7 @@
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 
-#include "exec/row_digest/record.h"
+#include "read/row_digest/record.h"
 
 /* Stores the digests of a change's rows. Commands after `cid` see them. */
 extern void bifang_row_digests_insert(int64 change_id, const BfDigestRecord *r, CommandId cid);

@@ -9,7 +9,7 @@
 #include "utils/fmgroids.h"
 
 #include "base/sort.h"
-#include "exec/key_index/fences.h"
+#include "read/key_index/fences.h"
 
 enum
 {

@@ -9,7 +9,7 @@
 #include "utils/rel.h"
 #include "utils/snapshot.h"
 
-#include "exec/key_index/key.h"
+#include "read/key_index/key.h"
 #include "iceberg/spec/identifier.h"
 #include "pg/server/error.h"
 

@@ -6,7 +6,7 @@
 #include "access/xact.h"
 #include "utils/snapmgr.h"
 
-#include "exec/key_index/fences.h"
+#include "read/key_index/fences.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
 

@@ -2,7 +2,7 @@
  * pg/catalog/key/runs.h: the part of a primary key's index that is about data files.
  *
  * A run has the keys of all rows of some data files, deleted rows included, sorted and packed into
- * blocks (exec/key_index/block.h). Data files never change, so a run never does: it is written
+ * blocks (read/key_index/block.h). Data files never change, so a run never does: it is written
  * once, and later merged into a larger one. bifang.key_run has its files, and bifang.key_block its
  * blocks.
  */
@@ -13,7 +13,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "exec/key_index/block.h"
+#include "read/key_index/block.h"
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/rows/rows.h"
 

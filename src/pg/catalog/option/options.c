@@ -14,7 +14,7 @@
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
-#include "format/patterns.h"
+#include "read/format/patterns.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/server/cache.h"
 #include "pg/server/error.h"

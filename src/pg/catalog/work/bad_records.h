@@ -8,7 +8,7 @@
 
 #include "postgres.h"
 
-#include "exec/value/decode.h"
+#include "read/value/decode.h"
 
 /* A selection among the bad records of one lake table. */
 typedef struct BifangBadRecords

@@ -3,7 +3,7 @@
  */
 #include "pg/ddl/tables/key.h"
 
-#include "exec/read/ledger_keys.h"
+#include "read/readers/ledger_keys.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/encoding.h"
 

@@ -8,7 +8,7 @@
 #include "catalog/pg_type.h"
 #include "utils/lsyscache.h"
 
-#include "exec/read/ledger_keys.h"
+#include "read/readers/ledger_keys.h"
 #include "iceberg/commit/change_list.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"

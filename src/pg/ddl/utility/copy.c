@@ -15,7 +15,7 @@
 #include "utils/rls.h"
 #include "utils/ruleutils.h"
 
-#include "format/copy_text.h"
+#include "read/format/copy_text.h"
 #include "pg/catalog/feeds.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"

@@ -14,7 +14,7 @@
 #include "utils/lsyscache.h"
 #include "utils/wait_event.h"
 
-#include "format/copy_text.h"
+#include "read/format/copy_text.h"
 #include "io/publish.h"
 #include "io/source.h"
 #include "pg/catalog/option/formats.h"

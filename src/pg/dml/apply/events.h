@@ -1,7 +1,7 @@
 /*
  * pg/dml/apply/events.h: reads the records of a feed (catalog/feeds.h) into a delta.
  *
- * The records of a feed are changes (exec/value/event.h) if its lake table has a primary key, or if
+ * The records of a feed are changes (read/value/event.h) if its lake table has a primary key, or if
  * it has the option "envelope". Kafka keeps the records of one key in one partition, so reading
  * each partition in its order keeps the order of each key.
  *

@@ -11,8 +11,8 @@
 #include "utils/tuplesort.h"
 
 #include "base/map.h"
-#include "exec/delete/scatter.h"
-#include "exec/row_digest/record.h"
+#include "read/delete/scatter.h"
+#include "read/row_digest/record.h"
 #include "pg/dml/change/row_deleter.h"
 
 /* batch_order.c */

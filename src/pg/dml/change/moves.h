@@ -14,7 +14,7 @@
 
 #include "storage/lock.h"
 
-#include "exec/filter/rows.h"
+#include "read/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/error.h"
 #include "policy/task.h"

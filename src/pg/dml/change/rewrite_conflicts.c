@@ -10,7 +10,7 @@
 
 #include "utils/snapmgr.h"
 
-#include "exec/row_digest/statement.h"
+#include "read/row_digest/statement.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/server/error.h"

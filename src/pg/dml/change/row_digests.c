@@ -14,7 +14,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "exec/row_digest/statement.h"
+#include "read/row_digest/statement.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/internal.h"

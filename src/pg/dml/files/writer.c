@@ -1,7 +1,8 @@
 /*
  * pg/dml/files/writer.c: the rows of one partition after another become data files; see files.h.
  *
- *   put --> [sort.c, if the table has an order] --> [write/encoder.h] --> exec/write/data_files.h
+ *   put --> [sort.c, if the table has an order] --> [write/encoder.h] -->
+ * parquet/write/data_files.h
  *
  * Maintenance does without the encoder: it runs beside the application, and is to take one CPU and
  * no more than bifang.optimize_memory. Threads cannot share the columns of variants.

@@ -10,7 +10,7 @@
 #include "utils/tuplesort.h"
 
 #include "base/map.h"
-#include "exec/key_index/block.h"
+#include "read/key_index/block.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/dml/change/fetch.h"

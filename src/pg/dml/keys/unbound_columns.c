@@ -12,7 +12,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "exec/filter/filled.h"
+#include "read/filter/filled.h"
 #include "iceberg/table/columns.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/scan/read/stored_rows.h"

@@ -40,7 +40,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/pathnodes.h"
 
-#include "exec/filter/filter.h"
+#include "read/filter/filter.h"
 #include "vec/pred_make.h"
 
 /* What a foreign table's column is in the lake. */

@@ -8,7 +8,7 @@
 
 #include "postgres.h"
 
-#include "exec/reader.h"
+#include "read/reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/inputs.h"

@@ -6,7 +6,7 @@
  */
 #include "pg/maintain/optimize/internal.h"
 
-#include "exec/read/lineage.h"
+#include "read/readers/lineage.h"
 #include "pg/scan/read/stored_rows.h"
 #include "scan/data_file.h"
 

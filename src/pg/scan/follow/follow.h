@@ -9,7 +9,7 @@
 
 #include "postgres.h"
 
-#include "exec/row_digest/record.h"
+#include "read/row_digest/record.h"
 #include "pg/catalog/cache.h"
 #include "pg/scan/read/taken.h"
 

@@ -33,7 +33,7 @@
 #include "lib/stringinfo.h"
 #include "nodes/parsenodes.h"
 
-#include "exec/value/declared.h"
+#include "read/value/declared.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
 #include "vec/type.h"

@@ -8,7 +8,7 @@
  *
  * With predicates, the worklist is planned at the first fill and again when their values change;
  * rows that are deleted or fail a predicate are left out before they become Datums: the reader of a
- * unit gives those that count (exec/filter/filter.h).
+ * unit gives those that count (read/filter/filter.h).
  *
  *   new --restart--> ready --fill--> slice --fill--> ... --fill--> end --restart--> ready
  */

@@ -4,8 +4,8 @@
 #include "pg/catalog/cache.h"
 #include "pg/scan/read/unit.h"
 
-#include "exec/read/ledger_keys.h"
-#include "exec/read/ledger_reader.h"
+#include "read/readers/ledger_keys.h"
+#include "read/readers/ledger_reader.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"

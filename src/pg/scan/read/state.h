@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "exec/reader.h"
+#include "read/reader.h"
 #include "pg/expr/compute/form.h"
 #include "pg/scan/read/scan.h"
 

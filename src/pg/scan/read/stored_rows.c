@@ -9,7 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "base/sort.h"
-#include "exec/read/ledger_reader.h"
+#include "read/readers/ledger_reader.h"
 #include "log/offload/gone.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/error.h"

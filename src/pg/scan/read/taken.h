@@ -11,7 +11,7 @@
 
 #include "postgres.h"
 
-#include "exec/filter/deletes.h"
+#include "read/filter/deletes.h"
 #include "pg/catalog/changes/changes.h"
 #include "scan/delete_set.h"
 #include "scan/ledger_entries.h"

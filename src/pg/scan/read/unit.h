@@ -5,7 +5,7 @@
  *              -> bifang_scan_read_through -> s->reader
  *
  * or, of files, bifang_scan_row_filter and bifang_scan_read_file. Where a scan runs
- * again, what it decoded before may be there still (exec/keep/keep.h): bifang_scan_keep says what
+ * again, what it decoded before may be there still (read/keep/keep.h): bifang_scan_keep says what
  * the rows of the unit depend on, bifang_scan_read_again may have them all.
  */
 #ifndef BIFANG_PG_SCAN_UNIT_H

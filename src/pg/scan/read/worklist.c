@@ -3,7 +3,7 @@
  */
 #include "pg/scan/read/worklist.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 #include "utils/memutils.h"
 
 #include "pg/catalog/cache.h"

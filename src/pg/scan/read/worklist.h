@@ -15,11 +15,11 @@
 
 #include "postgres.h"
 
-#include "format/format.h"
+#include "read/format/format.h"
 #include "utils/snapshot.h"
 
 #include "pg/catalog/option/options.h"
-#include "exec/filter/filter.h"
+#include "read/filter/filter.h"
 #include "scan/work.h"
 
 struct BifangKey;

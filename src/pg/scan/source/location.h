@@ -9,7 +9,7 @@
 
 #include "postgres.h"
 
-#include "format/file_set.h"
+#include "read/format/file_set.h"
 #include "nodes/pg_list.h"
 #include "utils/snapshot.h"
 

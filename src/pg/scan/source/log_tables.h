@@ -11,7 +11,7 @@
 
 #include "catalog/pg_attribute.h"
 
-#include "exec/value/decode.h"
+#include "read/value/decode.h"
 #include "pg/scan/read/scan.h"
 
 /* The server's registry, for that source. */

@@ -12,7 +12,7 @@
 
 #include "postgres.h"
 
-#include "exec/value/decode.h"
+#include "read/value/decode.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/source/values.h"
 

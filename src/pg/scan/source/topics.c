@@ -3,7 +3,7 @@
  */
 #include "pg/scan/source/topics.h"
 
-#include "exec/read/broker/kafka_columns.h"
+#include "read/readers/broker/kafka_columns.h"
 #include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

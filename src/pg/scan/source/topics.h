@@ -2,7 +2,7 @@
  * pg/scan/source/topics.h: what kinds share whose tables are topics of Kafka, wherever the records
  * are.
  *
- * Their columns are in exec/read/broker/kafka_columns.h and values.h; sources are partitions.
+ * Their columns are in read/readers/broker/kafka_columns.h and values.h; sources are partitions.
  */
 #ifndef BIFANG_PG_SCAN_TOPICS_H
 #define BIFANG_PG_SCAN_TOPICS_H

@@ -15,7 +15,7 @@
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
-#include "exec/value/registry_cache.h"
+#include "read/value/registry_cache.h"
 #include "options/members.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/cache.h"

@@ -9,9 +9,9 @@
 
 #include "catalog/pg_attribute.h"
 
-#include "exec/value/declared.h"
-#include "exec/value/decode.h"
-#include "exec/value/doubts.h"
+#include "read/value/declared.h"
+#include "read/value/decode.h"
+#include "read/value/doubts.h"
 #include "pg/catalog/option/options.h"
 #include "pg/scan/source/log_tables.h"
 
@@ -32,7 +32,7 @@ extern const char *bifang_zone_dir(void);
 /* Palloc'd. Where values are bytes its schema is the log's. */
 extern BfValueSpec *
 bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_field);
-/* Makes it read changes (exec/value/event.h). `key` has the attribute numbers of the primary key.
+/* Makes it read changes (read/value/event.h). `key` has the attribute numbers of the primary key.
  */
 extern void bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *key);
 /* The field that a column of the table reads; -1: it is no field of the records. */

@@ -11,7 +11,7 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
-#include "format/patterns.h"
+#include "read/format/patterns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"

@@ -23,7 +23,7 @@
 
 #include "nodes/pg_list.h"
 
-#include "format/table_markers.h"
+#include "read/format/table_markers.h"
 #include "pg/server/storage/listing.h"
 
 /* The files and directories that match an absolute pattern. */

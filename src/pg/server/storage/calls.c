@@ -3,7 +3,7 @@
  */
 #include "pg/server/storage/storage.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 #include "io/publish.h"
 #include "pg/server/error.h"

@@ -16,7 +16,7 @@
 #include "access/xact.h"
 #include "utils/snapmgr.h"
 
-#include "exec/read/ledger_keys.h"
+#include "read/readers/ledger_keys.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"

@@ -1,5 +1,5 @@
 # CSV and JSON files through SQL: types, folders, inference, a store, threads and parallel workers.
-# How a single file is understood is in test/unit/test_exec_flat.c.
+# How a single file is understood is in test/unit/test_read_flat.c.
 use strict;
 use warnings;
 use Encode qw(encode);

@@ -1,5 +1,5 @@
 # What CREATE decides about CSV and JSON files, what it says, and how a user overrules it.
-# The options' effect on one file, its pieces and its encodings is in test/unit/test_exec_flat.c.
+# The options' effect on one file, its pieces and its encodings is in test/unit/test_read_flat.c.
 use strict;
 use warnings;
 use File::Path qw(make_path remove_tree);

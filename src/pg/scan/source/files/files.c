@@ -4,8 +4,8 @@
 #include "pg/scan/source/files/files.h"
 
 #include "access/parallel.h"
-#include "format/parquet/parquet.h"
-#include "format/text/text.h"
+#include "read/format/parquet/parquet.h"
+#include "read/format/text/text.h"
 #include "miscadmin.h"
 
 #include "pg/catalog/cache.h"

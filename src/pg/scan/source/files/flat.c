@@ -1,6 +1,6 @@
 /*
  * pg/scan/source/files/flat.c: a table's options and columns, for the reader of CSV and JSON files
- * (exec/flat/flat.h).
+ * (read/flat/flat.h).
  *
  * Such files have no types of their own, so the reader makes vectors of the declared ones.
  */

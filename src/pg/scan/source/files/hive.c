@@ -1,5 +1,5 @@
 /*
- * pg/scan/source/files/hive.c: the keys of directories (format/hive.h) as values of SQL types.
+ * pg/scan/source/files/hive.c: the keys of directories (read/format/hive.h) as values of SQL types.
  */
 #include "pg/scan/source/files/internal.h"
 
@@ -7,7 +7,7 @@
 #include "common/string.h"
 #include "utils/lsyscache.h"
 
-#include "format/patterns.h"
+#include "read/format/patterns.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"

@@ -4,7 +4,7 @@
 #ifndef BIFANG_PG_SCAN_FILES_INTERNAL_H
 #define BIFANG_PG_SCAN_FILES_INTERNAL_H
 
-#include "format/inference.h"
+#include "read/format/inference.h"
 #include "io/identity.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"

@@ -4,15 +4,16 @@
  * The conditions are translated with each column in the type that a key would have. A key then is
  * the lower and the upper bound of its column in all files below the directory.
  *
- * Where a file's own column takes precedence over the key (format/hive.h), the key bounds nothing.
- * One file is opened to see whether the files have such a column, a matching file if there is one.
+ * Where a file's own column takes precedence over the key (read/format/hive.h), the key bounds
+ * nothing. One file is opened to see whether the files have such a column, a matching file if there
+ * is one.
  */
 #include "pg/scan/source/files/internal.h"
 
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "format/hive_prune.h"
+#include "read/format/hive_prune.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -1,6 +1,6 @@
 /*
- * pg/scan/source/files/schema.c: the columns and the layout of a set of files (format/inference.h),
- * with the messages about them.
+ * pg/scan/source/files/schema.c: the columns and the layout of a set of files
+ * (read/format/inference.h), with the messages about them.
  */
 #include "pg/scan/source/files/internal.h"
 

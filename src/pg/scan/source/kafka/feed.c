@@ -15,7 +15,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "exec/read/broker/kafka_ingest.h"
+#include "read/readers/broker/kafka_ingest.h"
 #include "net/kafka_retention.h"
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"

@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "exec/read/broker/kafka_fetched.h"
+#include "read/readers/broker/kafka_fetched.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/source/topics.h"
 #include "pg/scan/read/unit.h"

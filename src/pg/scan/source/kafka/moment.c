@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "exec/read/broker/kafka_ingest.h"
+#include "read/readers/broker/kafka_ingest.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

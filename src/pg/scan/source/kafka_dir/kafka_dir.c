@@ -4,7 +4,7 @@
  */
 #include "pg/scan/source/kafka_dir/kafka_dir.h"
 
-#include "exec/read/broker/kafka_dir.h"
+#include "read/readers/broker/kafka_dir.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/topics.h"
 #include "pg/server/error.h"

@@ -3,7 +3,7 @@
  */
 #include "pg/scan/source/kafka_dir/kafka_dir.h"
 
-#include "exec/read/broker/kafka_reader.h"
+#include "read/readers/broker/kafka_reader.h"
 #include "pg/scan/source/records.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"

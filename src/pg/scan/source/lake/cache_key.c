@@ -5,7 +5,7 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
 #include "pg/scan/read/state.h"
 #include "pg/scan/read/stored_rows.h"

@@ -8,7 +8,7 @@
 
 #include "miscadmin.h"
 
-#include "exec/key_index/pred_values.h"
+#include "read/key_index/pred_values.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -3,9 +3,9 @@
  */
 #include "pg/scan/source/lake/internal.h"
 
-#include "format/formats.h"
+#include "read/format/formats.h"
 
-#include "exec/read/lineage.h"
+#include "read/readers/lineage.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/stored_rows.h"

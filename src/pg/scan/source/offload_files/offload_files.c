@@ -5,7 +5,7 @@
 
 #include "miscadmin.h"
 
-#include "exec/read/ledger_schema.h"
+#include "read/readers/ledger_schema.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/read/unit.h"

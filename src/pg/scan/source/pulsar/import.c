@@ -4,7 +4,7 @@
  */
 #include "pg/scan/source/pulsar/pulsar.h"
 
-#include "exec/read/broker/pulsar_reader.h"
+#include "read/readers/broker/pulsar_reader.h"
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/declare.h"
 #include "pg/server/encoding.h"

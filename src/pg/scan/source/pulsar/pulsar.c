@@ -3,7 +3,7 @@
  */
 #include "pg/scan/source/pulsar/pulsar.h"
 
-#include "exec/read/broker/pulsar_reader.h"
+#include "read/readers/broker/pulsar_reader.h"
 #include "pg/scan/source/records.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"

@@ -1,9 +1,9 @@
 /*
  * pg/scan/source/pulsar/pulsar.h: ledgers of Pulsar, offloaded or in a bookie's entry logs.
  *
- * Their columns are in exec/read/broker/pulsar_reader.h and records.h. Which ledgers there are and
- * where each ends (log/pulsar/store.h) is found by the first scan of a snapshot, and kept for all
- * of it.
+ * Their columns are in read/readers/broker/pulsar_reader.h and records.h. Which ledgers there are
+ * and where each ends (log/pulsar/store.h) is found by the first scan of a snapshot, and kept for
+ * all of it.
  */
 #ifndef BIFANG_PG_SCAN_PULSAR_PULSAR_H
 #define BIFANG_PG_SCAN_PULSAR_PULSAR_H

@@ -1,0 +1,55 @@
+/*
+ * read/delete/delete_bitmap.h: the bitmap of a row of bifang.deleted, which deletes many rows at
+ * once.
+ *
+ * A bitmap covers one range of BF_DELETE_RANGE_ROWS consecutive rows of a file or ledger, so that
+ * it fits a page and needs no TOAST. Rows count from the range's first. Numbers are little-endian.
+ *
+ *   'b'  uint16 first byte, bytes    bit k of byte i is row 8 * (first byte + i) + k
+ *   'r'  { uint16 first row, uint16 number of rows, int32 successor of the first }
+ *
+ * The successor of an updated row is the ordinal of its new version. Successors count from the
+ * ordinal of the catalog's row. They ascend by one in the order of the bits, and within a run.
+ */
+#ifndef BF_READ_DELETE_DELETE_BITMAP_H
+#define BF_READ_DELETE_DELETE_BITMAP_H
+
+#include "base/bytes.h"
+
+#define BF_DELETE_RANGE_ROWS 16384
+#define BF_DELETE_BITMAP_BYTES_MAX (3 + BF_DELETE_RANGE_ROWS / 8)
+/* Fewer rows of a range get a record each, so that a range has few bitmaps to search. */
+#define BF_DELETE_BITMAP_ROWS_MIN 8
+
+typedef struct BfRowAndSuccessor
+{
+	int64_t row;
+	int64_t ordinal; /* of the row's successor; -1 = it has none */
+} BfRowAndSuccessor;
+
+/* The rows ascend within one range, and all or none have successors. Returns how many of the
+ * first ones fit the bitmap, whose successors count from that of rows[0]. `room` has
+ * BF_DELETE_BITMAP_BYTES_MAX bytes. */
+extern int bf_delete_bitmap_write(const BfRowAndSuccessor *rows, int n, uint8_t *room, BfView *out);
+
+typedef struct BfDeleteBitmapReader
+{
+	BfView bitmap; /* borrowed */
+	BfRowAndSuccessor base;
+	int64_t low;
+	int64_t high;
+	uint32_t at;	   /* the next byte of the bitmap */
+	uint32_t bits;	   /* the unread bits of the byte before it */
+	int64_t row;	   /* of that byte's bit 0, or the next row of a run */
+	int64_t run_end;   /* one past the run's last wanted row */
+	int64_t successor; /* of the next row */
+} BfDeleteBitmapReader;
+
+/* Begins to read the rows from `low` to `high`. `base` is the range's first row and the catalog's
+ * ordinal. Returns false if the bytes are no bitmap. */
+extern bool bf_delete_bitmap_open(BfDeleteBitmapReader *r, BfView bitmap, BfRowAndSuccessor base,
+								  int64_t low, int64_t high);
+/* Returns false after the last row. */
+extern bool bf_delete_bitmap_next(BfDeleteBitmapReader *r, BfRowAndSuccessor *out);
+
+#endif

@@ -1,0 +1,723 @@
+/*
+ * read/flat/column.c: a cell or a member as a row of its column's vector; see internal.h.
+ *
+ * Plain numbers, booleans and ISO times are read here in one pass. Everything else goes to the
+ * decoder of record values (read/value/put.c), after numbers have been respelled. Money, and the
+ * dates inside other values, are respelled for the server's input functions.
+ */
+#include "read/flat/internal.h"
+
+#include "base/ascii.h"
+#include "base/civil.h"
+
+#define SEPARATOR_HINT "Set option \"decimal_separator\" to '.' or ','."
+#define DIGITS_MAX 18
+#define MICROS INT64_C(1000000)
+
+static const BfValueSource json_source = {.encoding.format = BF_VALUES_JSON, .is_literal = true};
+
+/* ---- making one ---- */
+
+static void
+note_doubt(BfValueSeen *seen, BfValueDoubt doubt, const char *column)
+{
+	(void) column;
+	((BfiFlatValues *) (void *) seen)->doubts_unit |=
+		doubt == BF_DOUBT_SECONDS || doubt == BF_DOUBT_FAR_TIME;
+}
+
+BfStatus
+bfi_flat_values_init(BfArena *a, const BfFlatOptions *options, BfiFlatValues *v, BfError *err)
+{
+	*v = (BfiFlatValues){.seen.doubt = note_doubt, .zones = {.arena = a, .dir = options->zone_dir}};
+	BF_TRY(bfi_source_init(a, &json_source, &v->source, err));
+	v->source.seen = &v->seen;
+	return bf_arena_child(a, "values of a batch", BFI_RECORD_BYTES_MAX, &v->source.of_batch, err);
+}
+
+static BfiShortcut
+shortcut_of(const BfFlatColumn *c)
+{
+	const BfField *f = &c->field;
+
+	if (c->literal.content != BF_FLAT_AS_TYPED)
+		return c->literal.content == BF_FLAT_TEXT ? BFI_AS_TEXT : BFI_AS_OTHER;
+	if (bfi_wants_number(f))
+		return BFI_AS_NUMBER;
+	if (f->type.kind >= BF_KIND_DATE && f->type.kind <= BF_KIND_TIMESTAMPTZ)
+		return BFI_AS_TIME;
+	if (f->type.kind == BF_KIND_BINARY)
+		return BFI_AS_BYTES;
+	return f->type.kind == BF_KIND_STRING && f->doc == NULL ? BFI_AS_TEXT : BFI_AS_OTHER;
+}
+
+BfStatus
+bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColumn *of_table,
+					 BfiFlatValues *v, BfiFlatColumn *c, BfError *err)
+{
+	*c = (BfiFlatColumn){.put = {.field = &of_table->field,
+								 .member = &c->member,
+								 .source = &v->source,
+								 .arena = a,
+								 .zones = &v->zones,
+								 .quotes = of_table->member.may_quote},
+						 .member = of_table->member,
+						 .cell = -1,
+						 .literal = &of_table->literal,
+						 .is_inferred = of_table->is_inferred,
+						 .may_have_total = (!options->lines.has_last || options->lines.last > 0) &&
+										   (of_table->is_inferred ||
+											(of_table->was_inferred && options->usual.is_known)),
+						 .options = options,
+						 .shortcut = shortcut_of(of_table),
+						 .separator = options->decimal_separator};
+	c->member.date_order = options->date_order;
+	return c->member.path != NULL ? bfi_path_parse(a, c->member.path, &c->put.path, err) : BF_OK;
+}
+
+static BfDateOrder
+order_within(BfView text)
+{
+	BfDateOrder order = BF_DATES_UNORDERED;
+	BfiDateParts d = {0};
+
+	while (order == BF_DATES_UNORDERED && bfi_date_next(text, &d))
+		order = bfi_date_order(d.all);
+	return order;
+}
+
+static bool
+is_respelled(const BfiFlatColumn *c)
+{
+	return c->literal->content == BF_FLAT_MONEY || c->literal->content == BF_FLAT_DATES ||
+		   c->literal->n_parts > 0;
+}
+
+static BfStatus
+learn_from_part(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err)
+{
+	(void) err;
+	if (content == BF_FLAT_MONEY && c->separator == 0)
+		c->separator = bfi_number_separator(bfi_money_number(*text));
+	if (content == BF_FLAT_DATES && c->member.date_order == BF_DATES_UNORDERED)
+		c->member.date_order = order_within(*text);
+	return BF_OK;
+}
+
+static BfFlatPoint
+point_of(const BfiFlatColumn *c, const BfiLayout *layout)
+{
+	if (c->shortcut != BFI_AS_NUMBER || c->separator != 0 || c->doubts_point)
+		return BF_POINT_SETTLED;
+	for (const BfiRecord *r = layout->sample; r < layout->sample + layout->n_sample; r++)
+		if (c->cell < r->n && memchr(r->cells[c->cell].ptr, '.', r->cells[c->cell].len) != NULL)
+			return BF_POINT_GUESSED;
+	return layout->has_all_records ? BF_POINT_SETTLED : BF_POINT_UNSEEN;
+}
+
+/* The first value that has only one reading speaks for the column. One that contradicts it is an
+ * error when it is read. */
+BfStatus
+bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
+{
+	const BfKind kind = c->put.field->type.kind;
+
+	c->doubts_point = layout->doubts_point || kind <= BF_KIND_INT64 || is_respelled(c);
+	for (const BfiRecord *r = layout->sample; r < layout->sample + layout->n_sample; r++)
+	{
+		char room[BFI_SCALAR_BYTES];
+		BfView text;
+
+		if (c->cell >= r->n || !bfi_layout_fits(layout, c->options, r))
+			continue;
+		text = bfi_cell_trimmed(&r->cells[c->cell]);
+		if (c->shortcut == BFI_AS_NUMBER && c->separator == 0)
+			c->separator =
+				bfi_number_separator(bfi_number_unwrap(c->options->number_symbols, text, room));
+		else if (c->shortcut == BFI_AS_TIME && c->member.date_order == BF_DATES_UNORDERED)
+			c->member.date_order = bfi_date_order(text);
+		else if (is_respelled(c))
+		{
+			BF_TRY(bfi_cell_text(c->put.source->of_batch, &layout->dialect, &r->cells[c->cell],
+								 &text, err));
+			BF_TRY(bfi_literal_visit(c, c->literal, learn_from_part, &text, err));
+		}
+		else
+			break;
+	}
+	c->point = point_of(c, layout);
+	return BF_OK;
+}
+
+/* A later file with decimal commas can still put an assumed point in doubt (bf_flat_point). */
+void
+bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout)
+{
+	BfFlatUsual usual;
+
+	if (n == 0 || !layout->is_usual)
+		return;
+	usual = columns->options->usual;
+	for (const BfiFlatColumn *c = columns; c < columns + n; c++)
+	{
+		if ((c->separator != 0 && c->separator != usual.decimal_separator) ||
+			(layout->has_comma && usual.decimal_separator == '.'))
+			usual.decimal_separator = 0;
+		if (c->member.date_order != BF_DATES_UNORDERED && c->member.date_order != usual.date_order)
+			usual.date_order = BF_DATES_UNORDERED;
+	}
+	for (BfiFlatColumn *c = columns; c < columns + n; c++)
+	{
+		if (c->member.date_order == BF_DATES_UNORDERED)
+			c->member.date_order = usual.date_order;
+		if (!c->in_file || c->separator != 0 || usual.decimal_separator == 0)
+			continue;
+		c->doubts_point = false;
+		c->has_usual_separator = usual.decimal_separator == '.';
+		c->point = c->has_usual_separator ? point_of(c, layout) : BF_POINT_SETTLED;
+		c->separator = usual.decimal_separator;
+	}
+}
+
+/* ---- the general way ---- */
+
+static BfiFlatValues *
+values_of(const BfiFlatColumn *c)
+{
+	return (BfiFlatValues *) (void *) c->put.source->seen;
+}
+
+static BfStatus
+refuse(const BfiFlatColumn *c, BfView text, const char *what, const char *hint, BfError *err)
+{
+	char value[BFI_QUOTE_BYTES] = "";
+
+	if (c->put.quotes)
+		bfi_quote(text, value);
+	bf_error(err, BF_ERR_CORRUPT, "the value%s %s", value, what);
+	return bfi_hinted(err, hint);
+}
+
+/* Only against an option is a date a bad record. Otherwise the column's order may be the fault. */
+static BfStatus
+refuse_order(const BfiFlatColumn *c, BfView text, BfError *err)
+{
+	values_of(c)->is_ambiguous = c->options->date_order == BF_DATES_UNORDERED;
+	return refuse(c, text,
+				  c->member.date_order == BF_DATES_UNORDERED
+					  ? "can have the day or the month first"
+					  : "has day and month in another order than its column",
+				  "Set option \"date_order\" to 'dmy' or 'mdy'.", err);
+}
+
+static BfStatus
+put(const BfiFlatColumn *c, int32_t row, BfError *err)
+{
+	const BfiSource *s = c->put.source;
+
+	return s->top == NULL ? bfi_column_put(&c->put, row, err)
+						  : bfi_column_put_at(&c->put, (BfiPlace){&s->document, c->node}, row, err);
+}
+
+static bool
+fits_with(BfiFlatColumn *c, BfDateOrder order, int32_t row)
+{
+	const BfDateOrder own = c->member.date_order;
+	BfError ignored;
+	bool fits;
+
+	c->member.date_order = order;
+	fits = put(c, row, &ignored) == BF_OK;
+	c->member.date_order = own;
+	return fits;
+}
+
+BfView
+bfi_member_text(const BfiSource *s, const BfJsonNode *n)
+{
+	BfError ignored;
+	BfView text;
+
+	if (n->kind != BF_JSON_STRING)
+		return n->text;
+	return bfi_json_string(s->of_record, n, &text, &ignored) == BF_OK
+			   ? text
+			   : (BfView){n->text.ptr + 1, n->text.len - 2};
+}
+
+/* Of the cell or the member that is being read, without the quotes of a string. */
+static BfView
+text_of(const BfiFlatColumn *c)
+{
+	const BfJsonNode *n = c->node;
+
+	if (c->put.source->top == NULL)
+		return c->put.source->text;
+	if (n == NULL || n->kind == BF_JSON_NULL)
+		return (BfView){(const uint8_t *) "", 0};
+	return bfi_member_text(c->put.source, n);
+}
+
+/* For a value that is no number or date as it stands. */
+static const char *
+hint_for_spelling(const BfiFlatColumn *c, BfView text)
+{
+	const bool is_csv = !c->options->json;
+	char symbols[BF_FLAT_LIST_BYTES] = "";
+
+	if (bfi_is_null_word(text))
+		return "Add the value to option \"null_words\" if it stands for NULL.";
+	if (c->shortcut == BFI_AS_NUMBER && is_csv && bfi_number_find_symbols(text, symbols))
+		return "List the symbols around the numbers in option \"number_symbols\", as in '$, %, "
+			   "()'.";
+	if (c->shortcut == BFI_AS_TIME && text.len > 0 && bfi_json_number(text) == text.len)
+		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns' since "
+			   "1970. Otherwise set option \"date_format\", or declare the column as a number.";
+	if (c->shortcut == BFI_AS_TIME && bfi_money_number(text).len > 0)
+		return "Set option \"date_format\" to a pattern such as 'DD/MM/YY', or declare the column "
+			   "as "
+			   "text.";
+	return is_csv
+			   ? "Declare the column as text, or set option \"null_words\" or \"bad_records\". The "
+				 "options \"skip_last_lines\" and \"header\" skip footnotes and a second line of "
+				 "the header."
+			   : "Declare the column as text or jsonb, or set option \"bad_records\".";
+}
+
+/* The decoder's hints name options of topics, and its types are Iceberg's. */
+static BfStatus
+explain(BfiFlatColumn *c, int32_t row, BfError *err)
+{
+	const BfKind kind = c->put.field->type.kind;
+	const BfView text = text_of(c);
+
+	if (fits_with(c, BF_DATES_DMY, row) || fits_with(c, BF_DATES_MDY, row))
+		return refuse_order(c, text, err);
+	if (kind >= BF_KIND_INT16 && kind <= BF_KIND_INT64 && text.len > 0 &&
+		bfi_json_number(text) == text.len)
+		return refuse(c, text,
+					  kind == BF_KIND_INT64	  ? "does not fit type bigint"
+					  : kind == BF_KIND_INT32 ? "does not fit type integer"
+											  : "does not fit type smallint",
+					  "Change the column's type to numeric.", err);
+	if (kind == BF_KIND_INT64)
+		return refuse(c, text, "does not fit type bigint", hint_for_spelling(c, text), err);
+	return bfi_hinted(err, hint_for_spelling(c, text));
+}
+
+/* As year-month-day, over the date's own bytes at `to`. */
+static BfStatus
+put_year_first(const BfiFlatColumn *c, const BfiDateParts *d, uint8_t *to, BfError *err)
+{
+	const BfDateOrder told = c->member.date_order;
+	const BfDateOrder own = bfi_date_order(d->all);
+	const bool day_first = (told != BF_DATES_UNORDERED ? told : own) == BF_DATES_DMY;
+	const BfView parts[] = {d->numbers[2], d->numbers[day_first], d->numbers[!day_first]};
+
+	if (parts[0].len != 4)
+		return refuse(c, d->all, "has no year of four digits", "Declare the column as text.", err);
+	if (told == BF_DATES_UNORDERED ? bfi_date_is_ambiguous(d->all)
+								   : own != told && own != BF_DATES_UNORDERED)
+		return refuse_order(c, d->all, err);
+	memset(to, ' ', d->all.len);
+	for (int i = 0; i < 3; i++)
+	{
+		if (i > 0)
+			*to++ = '-';
+		memcpy(to, parts[i].ptr, parts[i].len);
+		to += parts[i].len;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+respell_dates(const BfiFlatColumn *c, BfView *value, BfError *err)
+{
+	BfArena *a = c->put.source->of_batch;
+	const BfView text = *value;
+	BfiDateParts d = {0};
+	uint8_t *copy = NULL;
+
+	while (bfi_date_next(text, &d))
+	{
+		if (copy == NULL)
+			BF_TRY_PTR(a, copy, bf_arena_memdup(a, text.ptr, text.len), err);
+		value->ptr = copy;
+		BF_TRY(put_year_first(c, &d, copy + (d.all.ptr - text.ptr), err));
+	}
+	return BF_OK;
+}
+
+/* Had the guess seen such a value, it would have made the column text. */
+static BfStatus
+check_not_code(const BfiFlatColumn *c, BfView text, BfError *err)
+{
+	if (!c->is_inferred || !bfi_number_is_code(text))
+		return BF_OK;
+	values_of(c)->is_ambiguous = true;
+	return refuse(c, text, "looks like a code, but the column was inferred to be a number",
+				  "Change the column's type to text. To read the value as a number, create the "
+				  "table with a list of columns.",
+				  err);
+}
+
+/* JSON has no option for a decimal comma, which the server would skip. */
+static BfStatus
+respell_part_of_member(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err)
+{
+	char ignored[BFI_SCALAR_BYTES];
+
+	if (content == BF_FLAT_DATES)
+		return respell_dates(c, text, err);
+	if (bfi_number_respell(bfi_money_number(*text), '.', ignored))
+		return BF_OK;
+	return refuse(c, *text, "is no amount of money with a decimal point",
+				  "Declare the column as text or jsonb.", err);
+}
+
+static BfStatus
+put_checked(BfiFlatColumn *c, int32_t row, BfError *err)
+{
+	BfiFlatValues *v = values_of(c);
+
+	v->doubts_unit = false;
+	if (c->is_inferred && c->node != NULL && c->node->kind == BF_JSON_STRING)
+		BF_TRY(check_not_code(c, text_of(c), err));
+	if (put(c, row, err) != BF_OK)
+		return err->code == BF_ERR_CORRUPT ? explain(c, row, err) : err->code;
+	if (c->node != NULL && is_respelled(c) && text_of(c).len > 0)
+		return bfi_literal_visit(c, c->literal, respell_part_of_member,
+								 &c->put.vector->data.view[row], err);
+	if (c->put.field->type.kind == BF_KIND_DATE &&
+		bfi_has_time_of_day(text_of(c),
+							(BfiTimeRules){.zones = &v->zones, .order = c->member.date_order}))
+		return refuse(c, text_of(c), "has a time of day", "Declare the column as timestamp.", err);
+	if (!v->doubts_unit)
+		return BF_OK;
+	return refuse(c, text_of(c), "is a number that is unlikely to count milliseconds",
+				  "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'.", err);
+}
+
+static BfStatus
+decode(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
+{
+	c->put.source->text = text;
+	return put_checked(c, row, err);
+}
+
+static bool
+has_date_format(const BfiFlatColumn *c)
+{
+	return c->options->date_format != NULL && c->shortcut == BFI_AS_TIME &&
+		   c->put.field->type.kind != BF_KIND_TIME;
+}
+
+/* Of a cell or a member. One that does not match is read as without the option, unless its order of
+ * day and month would be a guess. */
+static BfStatus
+put_formatted_date(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
+{
+	BfiSource *s = c->put.source;
+	const BfJsonNode *top = s->top;
+	char room[BFI_SCALAR_BYTES];
+	const BfView iso = bfi_date_reformat(c->options->date_format, text, room);
+	BfStatus status;
+
+	if (iso.ptr == NULL && bfi_date_needs_order(text))
+		return refuse(c, text, "does not match option \"date_format\"",
+					  "Correct the option, or add another pattern to it after a \"|\".", err);
+	s->top = iso.ptr != NULL ? NULL : top;
+	status = decode(c, iso.ptr != NULL ? iso : text, row, err);
+	s->top = top;
+	return status;
+}
+
+BfStatus
+bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
+{
+	if (c->node != NULL && c->node->kind == BF_JSON_STRING && c->shortcut != BFI_AS_TEXT &&
+		c->put.field->type.kind != BF_KIND_JSON && c->options->null_words != NULL &&
+		bf_flat_list_has(c->options->null_words, text_of(c)))
+		c->node = NULL;
+	return has_date_format(c) && text_of(c).len > 0 ? put_formatted_date(c, text_of(c), row, err)
+													: put_checked(c, row, err);
+}
+
+/* ---- numbers ---- */
+
+/* Only against an option is a number a bad record. */
+static BfStatus
+ask_separator(const BfiFlatColumn *c, BfView text, const char *what, BfError *err)
+{
+	values_of(c)->is_ambiguous = c->options->decimal_separator == 0;
+	return refuse(c, text, what, SEPARATOR_HINT, err);
+}
+
+/* With a point and without groups; "" if the text is no number. A column that has no separator and
+ * no doubt reads 1.234 as a fraction, so none of its values can have a decimal comma. */
+static BfStatus
+respell_number(const BfiFlatColumn *c, BfView text, char with_point[BFI_SCALAR_BYTES], BfError *err)
+{
+	char with_comma[BFI_SCALAR_BYTES];
+	const bool point = bfi_number_respell(text, '.', with_point);
+	const bool comma = bfi_number_respell(text, ',', with_comma);
+
+	if (!point && !comma)
+	{
+		with_point[0] = '\0';
+		return BF_OK;
+	}
+	if (c->separator == 0 && !point && !c->doubts_point)
+		return ask_separator(
+			c, text, "needs a decimal comma, which the column's first rows do not have", err);
+	if (c->separator != 0 && !(c->separator == '.' ? point : comma))
+		return ask_separator(c, text, "has another decimal separator than its column", err);
+	if (c->separator == 0 && point && comma && strcmp(with_point, with_comma) != 0 &&
+		(c->doubts_point || memchr(text.ptr, ',', text.len) != NULL))
+		return ask_separator(c, text, "can have a decimal or a thousands separator", err);
+	if (c->separator == ',' || !point)
+		memcpy(with_point, with_comma, strlen(with_comma) + 1);
+	return BF_OK;
+}
+
+static BfStatus
+put_spelled_number(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
+{
+	BfArena *a = c->put.source->of_batch;
+	char room[BFI_SCALAR_BYTES];
+	char number[BFI_SCALAR_BYTES];
+
+	text = bfi_number_unwrap(c->options->number_symbols, text, room);
+	BF_TRY(check_not_code(c, text, err));
+	BF_TRY(respell_number(c, text, number, err));
+	if (number[0] == '\0')
+		return decode(c, text, row, err);
+	text.len = (uint32_t) strlen(number);
+	BF_TRY_PTR(a, text.ptr, bf_arena_memdup(a, number, text.len), err);
+	return decode(c, text, row, err);
+}
+
+/* The server would skip a comma wherever it stands, and read a lone sign as 0. */
+static BfStatus
+respell_money(const BfiFlatColumn *c, BfView *value, BfError *err)
+{
+	BfArena *a = c->put.source->of_batch;
+	char room[BFI_SCALAR_BYTES];
+	const BfView text = bfi_number_unwrap(c->options->number_symbols, *value, room);
+	const BfView digits = bfi_money_number(text);
+	const int before = (int) (digits.ptr - text.ptr);
+	char number[BFI_SCALAR_BYTES];
+	const char *amount;
+
+	BF_TRY(respell_number(c, digits, number, err));
+	if (number[0] == '\0' || memchr(text.ptr, 0, text.len) != NULL)
+		return refuse(
+			c, text, "is no amount of money",
+			"Declare the column as text, or set option \"null\" if the value stands for NULL.",
+			err);
+	BF_TRY_PTR(a, amount,
+			   bf_arena_printf(a, "%.*s%s%.*s", before, (const char *) text.ptr, number,
+							   (int) (text.len - digits.len) - before,
+							   (const char *) digits.ptr + digits.len),
+			   err);
+	*value = (BfView){(const uint8_t *) amount, (uint32_t) strlen(amount)};
+	return BF_OK;
+}
+
+static BfStatus
+respell_part(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err)
+{
+	return content == BF_FLAT_MONEY ? respell_money(c, text, err) : respell_dates(c, text, err);
+}
+
+/* Each quotient of two numbers that the type holds exactly is rounded correctly. */
+static inline bool
+store_number(const BfField *f, BfVector *v, int32_t row, int64_t n, int32_t decimals)
+{
+	static const int64_t tens[DIGITS_MAX + 1] = {1,
+												 10,
+												 100,
+												 1000,
+												 10000,
+												 100000,
+												 1000000,
+												 10000000,
+												 100000000,
+												 1000000000,
+												 10000000000,
+												 100000000000,
+												 1000000000000,
+												 10000000000000,
+												 100000000000000,
+												 1000000000000000,
+												 10000000000000000,
+												 100000000000000000,
+												 1000000000000000000};
+	const int64_t size = n < 0 ? -n : n;
+	const int32_t zeros = f->type.scale - decimals;
+
+	switch (f->type.kind)
+	{
+		case BF_KIND_INT16:
+		case BF_KIND_INT32:
+			v->data.i32[row] = (int32_t) n;
+			return decimals == 0 && size <= (f->type.kind == BF_KIND_INT16 ? INT16_MAX : INT32_MAX);
+		case BF_KIND_INT64: v->data.i64[row] = n; return decimals == 0;
+		case BF_KIND_FLOAT32:
+			v->data.f32[row] = (float) n / (float) tens[decimals];
+			return size < 1 << 24 && decimals <= 10;
+		case BF_KIND_FLOAT64:
+			v->data.f64[row] = (double) n / (double) tens[decimals];
+			return size < INT64_C(1) << 53;
+		case BF_KIND_DECIMAL:
+			if (zeros < 0 || v->storage != BF_STORE_I64 || size >= tens[f->type.precision - zeros])
+				return false;
+			v->data.i64[row] = n * tens[zeros];
+			return true;
+		default: return false;
+	}
+}
+
+static inline bool
+put_plain_number(const BfiFlatColumn *c, BfView text, int32_t row)
+{
+	const uint8_t separator = c->separator == ',' ? ',' : '.';
+	const bool negative = *text.ptr == '-';
+	const uint8_t *first = text.ptr + negative;
+	const uint8_t *end = text.ptr + text.len;
+	int32_t decimals = 0;
+	int64_t n = 0;
+
+	if (first == end || end - first > DIGITS_MAX ||
+		(*first == '0' && c->is_inferred && end - first > 1 && bf_ascii_digit(first[1])))
+		return false;
+	for (const uint8_t *p = first; p < end; p++)
+		if (bf_ascii_digit(*p))
+			n = n * 10 + (*p - '0');
+		else if (*p == separator && decimals == 0 && p > first && p + 1 < end)
+			decimals = (int32_t) (end - p - 1);
+		else
+			return false;
+	if ((negative && n == 0) || (decimals == 3 && c->separator == 0 && c->doubts_point))
+		return false;
+	if (c->put.field->type.kind != BF_KIND_STRING)
+		return store_number(c->put.field, c->put.vector, row, negative ? -n : n, decimals);
+	c->put.vector->data.view[row] = text;
+	return (separator == '.' || decimals == 0) &&
+		   c->put.field->doc[sizeof BF_VALUE_NUMERIC - 1] == 0;
+}
+
+/* ---- times ---- */
+
+/* Above 99 if they are none. */
+static inline int32_t
+two_digits(const uint8_t *p)
+{
+	return bf_ascii_digit(p[0]) && bf_ascii_digit(p[1]) ? (p[0] - '0') * 10 + (p[1] - '0') : 100;
+}
+
+/* 12:00:00, with up to six decimals, and with Z or +00. */
+static inline bool
+plain_time(const uint8_t *p, const uint8_t *end, int64_t *micros)
+{
+	int64_t unit = MICROS;
+
+	if (end - p < 8 || p[2] != ':' || p[5] != ':' || two_digits(p) > 23 || two_digits(p + 3) > 59 ||
+		two_digits(p + 6) > 59)
+		return false;
+	*micros = (two_digits(p) * 3600 + two_digits(p + 3) * 60 + two_digits(p + 6)) * MICROS;
+	p += 8;
+	if (p < end && *p == '.')
+		for (p++; p < end && bf_ascii_digit(*p) && unit > 1; p++)
+			*micros += (*p - '0') * (unit /= 10);
+	return p == end || (end - p == 1 && *p == 'Z') || (end - p == 3 && memcmp(p, "+00", 3) == 0);
+}
+
+static inline bool
+put_plain_time(const BfiFlatColumn *c, BfView text, int32_t row)
+{
+	static const int32_t days_in[] = {0, 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+	const BfField *f = c->put.field;
+	const uint8_t *p = text.ptr;
+	int32_t year, month, day;
+	int64_t days, micros = 0;
+
+	if (text.len < 10 || p[4] != '-' || p[7] != '-' || f->type.kind == BF_KIND_TIME ||
+		f->doc != NULL || two_digits(p) > 99 || two_digits(p + 2) > 99)
+		return false;
+	year = two_digits(p) * 100 + two_digits(p + 2);
+	month = two_digits(p + 5);
+	day = two_digits(p + 8);
+	if (year == 0 || month > 12 || day == 0 || day > days_in[month])
+		return false;
+	if (text.len > 10 && (f->type.kind == BF_KIND_DATE || (p[10] != ' ' && p[10] != 'T') ||
+						  !plain_time(p + 11, p + text.len, &micros)))
+		return false;
+	days = bf_days_from_civil(year, month, day);
+	if (f->type.kind == BF_KIND_DATE)
+		c->put.vector->data.i32[row] = (int32_t) days;
+	else
+		c->put.vector->data.i64[row] = days * BF_SECONDS_PER_DAY * MICROS + micros;
+	return true;
+}
+
+/* ---- booleans and bytes ---- */
+
+static inline bool
+put_plain_boolean(const BfiFlatColumn *c, BfView text, int32_t row)
+{
+	const bool value = *text.ptr == 't';
+
+	c->put.vector->data.u8[row] = value;
+	if (text.len == 1)
+		return value || *text.ptr == 'f';
+	return text.len == 5U - value && (value || *text.ptr == 'f') &&
+		   bf_load32le(text.ptr + !value) == bf_load32le(value ? "true" : "alse");
+}
+
+/* As COPY writes them, or any text without a backslash. */
+static BfStatus
+put_bytes(const BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
+{
+	bool is_hex = text.len >= 2 && text.len % 2 == 0 && memcmp(text.ptr, "\\x", 2) == 0;
+	uint8_t *to;
+
+	c->put.vector->data.view[row] = text;
+	if (memchr(text.ptr, '\\', text.len) == NULL)
+		return BF_OK;
+	BF_NEW_RAW(c->put.source->of_batch, to, text.len / 2, err);
+	c->put.vector->data.view[row] = (BfView){to, text.len / 2 - 1};
+	for (uint32_t i = 2; is_hex && i < text.len; i += 2)
+	{
+		is_hex = bf_ascii_hex(text.ptr[i]) >= 0 && bf_ascii_hex(text.ptr[i + 1]) >= 0;
+		*to++ = (uint8_t) (bf_ascii_hex(text.ptr[i]) * 16 + bf_ascii_hex(text.ptr[i + 1]));
+	}
+	return is_hex ? BF_OK
+				  : refuse(c, text, "is not \\x followed by pairs of hexadecimal digits",
+						   "Declare the column as text.", err);
+}
+
+BfStatus
+bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
+{
+	if (has_date_format(c))
+		return put_formatted_date(c, bfi_cell_trimmed(&(BfiCell){.ptr = text.ptr, .len = text.len}),
+								  row, err);
+	if (c->shortcut == BFI_AS_NUMBER ? put_plain_number(c, text, row)
+									 : c->shortcut == BFI_AS_TIME && put_plain_time(c, text, row))
+		return BF_OK;
+	if (c->put.field->type.kind == BF_KIND_BOOL && put_plain_boolean(c, text, row))
+		return BF_OK;
+	if (c->shortcut == BFI_AS_BYTES)
+		return put_bytes(c, text, row, err);
+	text = bfi_cell_trimmed(&(BfiCell){.ptr = text.ptr, .len = text.len});
+	if (text.len == 0 && c->literal->content == BF_FLAT_OR_EMPTY)
+	{
+		c->put.vector->data.view[row] = text;
+		return BF_OK;
+	}
+	if (is_respelled(c))
+		BF_TRY(bfi_literal_visit(c, c->literal, respell_part, &text, err));
+	return c->shortcut == BFI_AS_NUMBER ? put_spelled_number(c, text, row, err)
+										: decode(c, text, row, err);
+}

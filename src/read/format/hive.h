@@ -1,0 +1,55 @@
+/*
+ * read/format/hive.h: key=value directories as columns (Hive partitioning).
+ *
+ *     /data/sales/year=2024/city=New%20York/part-0.parquet
+ *
+ * Keys and values are percent-encoded, and the value __HIVE_DEFAULT_PARTITION__ is NULL. A value is
+ * read by the input function of the column's declared type. The word null, in any letter case, is
+ * text to Spark and PyArrow but NULL to DuckDB, so for a text column the file decides.
+ *
+ * A file can have a column with the name of a key. The directory takes precedence if it lies below
+ * a location that is a directory, as in Spark and DuckDB. For other locations the file's column
+ * takes precedence. The option hive_partitioning replaces this rule.
+ */
+#ifndef BF_READ_FORMAT_HIVE_H
+#define BF_READ_FORMAT_HIVE_H
+
+#include "vec/batch.h"
+
+typedef struct BfHiveLayout
+{
+	bool is_off;	  /* no directory is a key */
+	bool always_wins; /* every key takes precedence over a column of the file */
+	size_t base;	  /* the length of the directories that the location itself names */
+	bool is_directory;
+} BfHiveLayout;
+
+typedef struct BfHiveKey
+{
+	const char *directory; /* the path component as it is written */
+	const char *name;
+	BfView value;	  /* decoded and terminated; ptr NULL = the value is NULL */
+	bool may_be_null; /* the value is the word null */
+	bool below;		  /* the directory lies below the layout's base */
+	bool wins;		  /* it takes precedence over a column of the file */
+} BfHiveKey;
+
+/* The keys in the path of a file, outermost first. */
+typedef struct BfHiveKeys
+{
+	BfHiveKey *all;
+	int32_t n;
+} BfHiveKeys;
+
+/* Is this the name of a key=value directory? */
+extern bool bf_hive_is_key(const char *name);
+extern BfStatus bf_hive_keys(BfArena *a, const BfHiveLayout *layout, const char *path,
+							 BfHiveKeys *out, BfError *err) BF_MUST_CHECK;
+/* The innermost key of that name, ignoring case if none matches exactly; NULL if there is none. */
+extern const BfHiveKey *bf_hive_find(BfHiveKeys keys, const char *name);
+/* Some writers spell NULL as an empty value or as the word. For text, those are ordinary values. */
+extern bool bf_hive_spells_null(const BfHiveKey *key);
+/* Widens `kind`, which starts as BF_KIND_NULL, to a type that also holds the key's value. */
+extern BfKind bf_hive_infer(BfKind kind, const BfHiveKey *key);
+
+#endif

@@ -1,0 +1,24 @@
+/*
+ * read/format/patterns.h: the parts of a location that may be a glob pattern, and names that it
+ * skips.
+ */
+#ifndef BF_READ_FORMAT_PATTERNS_H
+#define BF_READ_FORMAT_PATTERNS_H
+
+#include "base/host.h"
+
+#define BF_PATTERN_WILDCARDS "*?[\\"
+
+/* The length of a URI's scheme and bucket, which have no wildcards; 0 for a local path. */
+extern size_t bf_pattern_root(const char *pattern);
+/* The length of the directories at the start of a pattern that have no wildcard. */
+extern size_t bf_pattern_base(const char *pattern);
+/* What a location is, told from the path of one of its files. A pattern is BF_PATH_MISSING. */
+extern BfPathKind bf_pattern_kind(const char *location, const char *path);
+/* Turns each directory of two stars into one of a single star, in place. Returns the pattern. */
+extern char *bf_pattern_of_one_depth(char *pattern);
+/* Is this "lost+found", or a name that Hadoop's tools treat as bookkeeping? Those begin with an
+ * underscore, except for key=value directories whose key has no dot. */
+extern bool bf_name_is_bookkeeping(const char *name, bool is_directory);
+
+#endif

@@ -1,0 +1,45 @@
+/*
+ * read/format/schema_union.h: the columns of a set of plain files.
+ *
+ * Every file is read, because later files often have more columns. A column has the widest of its
+ * types. If the types cannot be reconciled, the first one stays and the scan names the other file.
+ */
+#ifndef BF_READ_FORMAT_SCHEMA_UNION_H
+#define BF_READ_FORMAT_SCHEMA_UNION_H
+
+#include "read/format/file_set.h"
+
+typedef struct BfSchemaUnion BfSchemaUnion;
+
+/* Can a column whose type is `as` read values of type `from`? */
+typedef bool (*BfTypeReads)(BfType from, BfType as);
+
+/* In which files a column is, and what made it text. */
+typedef struct BfColumnPresence
+{
+	int32_t n_files;	   /* that have it, in themselves or in their path */
+	int32_t first_without; /* the first file that lacks it; -1: none does */
+	BfFlatObstacles obstacles;
+	int32_t first_obstacle; /* the file that has obstacles.first */
+} BfColumnPresence;
+
+typedef struct BfUnionResult
+{
+	BfSchema schema; /* the files' columns, and then the keys of their directories */
+	const BfColumnPresence *presence; /* by field */
+	int32_t n_file_columns;
+	int32_t n_files; /* that have columns */
+	bool is_uneven;	 /* a file lacks one of the columns, and that matters in its format */
+} BfUnionResult;
+
+/* The set is borrowed. Of `declared` it needs only the options. */
+extern BfStatus bf_schema_union_new(BfArena *a, const BfFileSet *set, BfTypeReads reads,
+									BfSchemaUnion **out, BfError *err) BF_MUST_CHECK;
+/* Adds the set's next file, and returns that file's own schema in `scratch`. */
+extern BfStatus bf_schema_union_add(BfSchemaUnion *u, BfArena *scratch, BfFileSchema *own,
+									BfError *err) BF_MUST_CHECK;
+/* BF_ERR_VALUE if the format needs common columns, and a file has none. */
+extern BfStatus
+bf_schema_union_finish(BfSchemaUnion *u, BfUnionResult *out, BfError *err) BF_MUST_CHECK;
+
+#endif

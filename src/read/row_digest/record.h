@@ -1,0 +1,43 @@
+/*
+ * read/row_digest/record.h: the digests of one change's rows, as they are stored.
+ *
+ *     version = 1, kind, has_values, last_id, n_key, key_ids, seen, file_sequence   zigzag varints
+ *     shape                                                                         uint64 LE
+ *     length of the coverage, the coverage, number of digests
+ *     for each row: the distance from the row before, the identity, perhaps the values
+ *
+ * A digest takes 16 little-endian bytes. Where the identity is made of the values, it stands alone.
+ */
+#ifndef BF_READ_ROW_DIGEST_RECORD_H
+#define BF_READ_ROW_DIGEST_RECORD_H
+
+#include "read/row_digest/row_digest.h"
+
+/* The table's state when the digests were made is part of the record. */
+typedef struct BfDigestRecord
+{
+	BfDigestScheme scheme;
+	bool has_values;
+	uint64_t shape;		   /* of the schema, up to the scheme's last_id */
+	int64_t seen;		   /* the catalog's last sequence number */
+	int64_t file_sequence; /* of the snapshot that added the data file */
+	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
+	BfDigestedRows digests; /* by row */
+} BfDigestRecord;
+
+extern BfStatus
+bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *err) BF_MUST_CHECK;
+/* NULL: that row has none. */
+extern const BfDigestedRow *bf_digests_find(BfDigestedRows digests, int64_t row);
+/* Leaves out the digests of these rows. */
+extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
+/* Appends the digests of these rows to *out, which has room for all of the rows. */
+extern BfStatus bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,
+								BfError *err) BF_MUST_CHECK;
+/* Gives the record digests that were made of another file. Unless the scheme has a key, their
+ * values become their identities. Returns false if the rows then have no identity. */
+extern bool bf_digest_record_adopt(BfDigestRecord *r, BfDigestedRows digests, bool has_values);
+
+#endif

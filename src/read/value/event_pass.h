@@ -1,0 +1,32 @@
+/*
+ * read/value/event_pass.h: which changes count in one pass over the records of a topic; see
+ * event.h.
+ */
+#ifndef BF_READ_VALUE_EVENT_PASS_H
+#define BF_READ_VALUE_EVENT_PASS_H
+
+#include "read/value/ingest_offsets.h"
+
+/* The caller keeps all but `n_ignored` up to date. */
+typedef struct BfEventPass
+{
+	/* The last truncate's offset in its partition; -1: it is before the ingest offset. */
+	int64_t truncate_offset;
+	int32_t last_partition; /* the partition of the previous change; -1: there is none */
+	BfEvent last;
+	int64_t n_ignored; /* tombstones that were ignored */
+} BfEventPass;
+
+extern bool bf_event_has_key(BfEventKind kind);
+/* Is the change a tombstone that must not be applied? Notes every change in the trust of its
+ * partition. */
+extern bool bf_event_ignores_tombstone(BfEventPass *p, BfEventTrust *trust, int32_t partition,
+									   const BfEvent *change);
+/* Did the change happen before the last truncate? */
+extern bool bf_event_is_truncated(const BfEventPass *p, const BfIngestTruncate *last,
+								  int32_t partition, const BfEvent *change);
+/* Was the previous change the old key of this one's row? */
+extern bool
+bf_event_follows_old_key(const BfEventPass *p, int32_t partition, const BfEvent *change);
+
+#endif

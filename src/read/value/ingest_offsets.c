@@ -1,0 +1,142 @@
+/*
+ * read/value/ingest_offsets.c: see ingest_offsets.h.
+ */
+#include "read/value/ingest_offsets.h"
+
+#include "base/ascii.h"
+#include "base/text.h"
+
+#define TRUNCATED "truncated@"
+#define KEYS "keys@"
+#define SCHEMAS "schemas@"
+#define PARTITIONS_MAX 1000000
+
+static BfStatus
+append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
+{
+	const BfIngestTruncate *t = &past->truncate;
+
+	if (t->happened)
+		BF_TRY(bf_buffer_printf(text, err, " " TRUNCATED "%d:%lld:%lld:%lld", t->partition,
+								(long long) t->order.timestamp_ms, (long long) t->order.lsn,
+								(long long) t->order.event_ns));
+	for (int32_t p = 0; p < past->n_trust; p++)
+	{
+		const BfEventTrust *trust = &past->trust[p];
+
+		if (trust->excess > 0 || trust->n_keys > 0)
+			BF_TRY(bf_buffer_printf(text, err, " " KEYS "%d:%d", p, trust->excess));
+		for (int32_t i = 0; i < trust->n_keys; i++)
+			BF_TRY(bf_buffer_printf(text, err, ":%u", trust->keys[i]));
+	}
+	if (past->has_schema_ids)
+		BF_TRY(bf_buffer_printf(text, err, " " SCHEMAS "%lld:%lld", (long long) past->schema_ids[0],
+								(long long) past->schema_ids[1]));
+	return BF_OK;
+}
+
+BfStatus
+bf_ingest_offsets_write(const BfIngestOffsets *mark, BfBuffer *text, BfError *err)
+{
+	BF_ASSERT(mark->n > 0);
+	BF_TRY(bf_text_put(text, mark->all ? "all" : "some", err));
+	BF_TRY(append_past(text, &mark->past, err));
+	for (int32_t i = 0; i < mark->n; i++)
+		BF_TRY(bf_buffer_printf(text, err, " %lld/%s", (long long) mark->offsets[i],
+								mark->witnesses[i]));
+	return BF_OK;
+}
+
+/* Returns 0 for what is no number. The comparison of the whole text then finds it. */
+static int64_t
+next_number(const char **numbers)
+{
+	int64_t number;
+
+	*numbers += **numbers == ':' || **numbers == '@';
+	*numbers += bf_ascii_integer(*numbers, strlen(*numbers), &number);
+	return number;
+}
+
+/* Partitions ascend. The array's room is the power of two at or above n_trust. */
+static BfStatus
+read_trust(BfArena *a, const char *numbers, BfIngestPast *past, BfError *err)
+{
+	const int64_t partition = next_number(&numbers);
+	BfEventTrust *trust = past->trust;
+	int32_t room = 1;
+
+	BF_DATA(err, partition >= past->n_trust && partition < PARTITIONS_MAX, -1,
+			"a partition of doubted keys is out of order");
+	while (room <= partition)
+		room *= 2;
+	if (room / 2 >= past->n_trust)
+	{
+		BF_NEW(a, past->trust, room, err);
+		for (int32_t p = 0; p < past->n_trust; p++)
+			past->trust[p] = trust[p];
+	}
+	past->n_trust = (int32_t) partition + 1;
+	trust = &past->trust[partition];
+	trust->excess = (int32_t) next_number(&numbers);
+	while (*numbers == ':' && trust->n_keys < BF_EVENT_DOUBTED_KEYS)
+		trust->keys[trust->n_keys++] = (uint32_t) next_number(&numbers);
+	BF_DATA(err, trust->excess >= 0, -1, "a count of doubted keys is negative");
+	return BF_OK;
+}
+
+static BfStatus
+read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
+{
+	const char *numbers = strchr(word, '@');
+	BfIngestPast *past = &out->past;
+	BfIngestTruncate *t = &past->truncate;
+
+	if (strncmp(word, TRUNCATED, strlen(TRUNCATED)) == 0)
+	{
+		t->happened = true;
+		t->partition = (int32_t) next_number(&numbers);
+		t->order.timestamp_ms = next_number(&numbers);
+		t->order.lsn = next_number(&numbers);
+		t->order.event_ns = next_number(&numbers);
+	}
+	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
+		return read_trust(a, numbers, past, err);
+	else if (strncmp(word, SCHEMAS, strlen(SCHEMAS)) == 0)
+	{
+		past->has_schema_ids = true;
+		past->schema_ids[0] = next_number(&numbers);
+		past->schema_ids[1] = next_number(&numbers);
+	}
+	else if (word[0] != '-' && strchr(word, '/') != NULL)
+	{
+		numbers = word;
+		out->offsets[out->n] = next_number(&numbers);
+		out->witnesses[out->n++] = strchr(word, '/') + 1;
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_ingest_offsets_parse(BfArena *a, const char *text, BfIngestOffsets *out, BfError *err)
+{
+	const size_t n = strlen(text);
+	BfBuffer *written;
+	char *word;
+
+	*out = (BfIngestOffsets){.all = strncmp(text, "all", 3) == 0};
+	BF_NEW(a, out->offsets, n / 2 + 1, err);
+	BF_NEW(a, out->witnesses, n / 2 + 1, err);
+	BF_TRY_PTR(a, word, bf_arena_strdup(a, text), err);
+	for (char *end = word + n; word < end; word += strlen(word) + 1)
+	{
+		word[strcspn(word, " ")] = '\0';
+		BF_TRY(read_word(a, word, out, err));
+	}
+	BF_DATA(err, out->n > 0, -1, "there is no offset");
+	BF_TRY(bf_buffer_new(a, INT32_MAX, &written, err));
+	BF_TRY(bf_ingest_offsets_write(out, written, err));
+	BF_DATA(err, written->len == n && memcmp(written->data, text, n) == 0, -1,
+			"the offsets are not written as they should be");
+	return BF_OK;
+}

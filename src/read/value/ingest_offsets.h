@@ -1,0 +1,54 @@
+/*
+ * read/value/ingest_offsets.h: how far a lake table has ingested a topic, as the text of a
+ * property.
+ *
+ *   bifang.topic.<name> = all|some <first offset that is not ingested>/<witness> ...
+ *
+ * There is one offset for each partition. After all|some come those of these words that apply
+ * (event.h has the reasons):
+ *
+ *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
+ *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
+ *   schemas@<value's id>:<key's id>                        the last that were assumed, or -1
+ */
+#ifndef BF_READ_VALUE_INGEST_OFFSETS_H
+#define BF_READ_VALUE_INGEST_OFFSETS_H
+
+#include "base/bytes.h"
+#include "read/value/event.h"
+
+typedef struct BfIngestTruncate
+{
+	bool happened;
+	int32_t partition;
+	BfEventOrder order;
+} BfIngestTruncate;
+
+/* What the ingested records mean for those that follow. */
+typedef struct BfIngestPast
+{
+	BfIngestTruncate truncate;
+	int32_t n_trust; /* partitions beyond are without doubt */
+	BfEventTrust *trust;
+	bool has_schema_ids;
+	int64_t schema_ids[2];
+} BfIngestPast;
+
+typedef struct BfIngestOffsets
+{
+	int32_t n; /* partitions; 0: nothing was ever ingested */
+	int64_t *offsets;
+	bool all;		  /* that there was then */
+	char **witnesses; /* words of the kind's, by which it knows each partition again */
+	BfIngestPast past;
+} BfIngestOffsets;
+
+/* There must be a partition. */
+extern BfStatus
+bf_ingest_offsets_write(const BfIngestOffsets *mark, BfBuffer *text, BfError *err) BF_MUST_CHECK;
+/* Other engines can change properties, so the text is BF_ERR_CORRUPT unless it is exactly what the
+ * function above would write. */
+extern BfStatus bf_ingest_offsets_parse(BfArena *a, const char *text, BfIngestOffsets *out,
+										BfError *err) BF_MUST_CHECK;
+
+#endif

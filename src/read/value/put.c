@@ -1,0 +1,442 @@
+/*
+ * read/value/put.c: a member as a row of its column's vector; see internal.h.
+ *
+ * A bigint column of a MicroTimestamp has the microseconds. Text and JSON columns have logical
+ * types decoded in a member that was found inside an envelope. A member that the path spells out
+ * keeps its encoding as text, which is what release 0.2 gave.
+ */
+#include "base/civil.h"
+#include "read/value/internal.h"
+
+#include "base/ascii.h"
+#include "vec/fill.h"
+
+#define QUOTE_BYTES_MAX (BFI_QUOTE_BYTES - 8)
+/* As seconds, these are the years 1973 to 2286. */
+#define LIKE_SECONDS_DIGITS_MIN 9
+#define LIKE_SECONDS_DIGITS_MAX 10
+/* The years 1653 and 2286, and the years 1 and 9999, which stand for "always" and "never". */
+#define NEAR_DAYS 115740
+#define YEAR_2_DAY (-718797)
+#define YEAR_9999_DAY 2932532
+
+static bool
+is_numeric_text(const BfField *f)
+{
+	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
+		   strncmp(f->doc, BF_VALUE_NUMERIC, strlen(BF_VALUE_NUMERIC)) == 0;
+}
+
+static bool
+wants_interval(const BfField *f)
+{
+	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
+		   strcmp(f->doc, BF_VALUE_INTERVAL) == 0;
+}
+
+bool
+bfi_wants_number(const BfField *f)
+{
+	return (f->type.kind >= BF_KIND_INT8 && f->type.kind <= BF_KIND_DECIMAL) || is_numeric_text(f);
+}
+
+static bool
+wants_time(const BfField *f)
+{
+	return f->type.kind >= BF_KIND_DATE && f->type.kind <= BF_KIND_TIMESTAMPTZ;
+}
+
+/* ---- errors ---- */
+
+static const char *
+accepted_forms(const BfField *f)
+{
+	if (wants_interval(f))
+		return "an interval like 1 day or PT1H, or a number with a unit";
+	switch (f->type.kind)
+	{
+		case BF_KIND_BOOL: return "true or false, yes or no, on or off, 1 or 0";
+		case BF_KIND_INT16:
+		case BF_KIND_INT32:
+		case BF_KIND_INT64: return "an integer in its range";
+		case BF_KIND_FLOAT32:
+		case BF_KIND_FLOAT64: return "a number in its range, NaN or Infinity";
+		case BF_KIND_DATE: return "a date like 2024-02-29, or days since 1970";
+		case BF_KIND_TIME: return "a time like 12:00:00, or milliseconds since midnight";
+		case BF_KIND_TIMESTAMP:
+		case BF_KIND_TIMESTAMPTZ:
+			return "a timestamp like 2024-02-29 12:00:00+01:00, or milliseconds since 1970";
+		case BF_KIND_UUID: return "32 hexadecimal digits, with or without hyphens";
+		case BF_KIND_BINARY: return "a string in base64";
+		default: return "a number in its range";
+	}
+}
+
+void
+bfi_quote(BfView text, char out[BFI_QUOTE_BYTES])
+{
+	uint32_t n = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
+
+	while (n > 0 && n < text.len && (text.ptr[n] & 0xc0) == 0x80)
+		n--;
+	*out++ = ' ';
+	for (uint32_t i = 0; i < n; i++)
+		*out++ = (char) (text.ptr[i] < ' ' ? ' ' : text.ptr[i]);
+	memcpy(out, n < text.len ? "..." : "\0\0\0", 4);
+}
+
+/* By name, or by the numbers that Debezium takes over from PostgreSQL's JDBC driver. */
+static bool
+is_infinite(BfView text)
+{
+	static const char *const spellings[] = {
+		"infinity",	   "+infinity",			  "-infinity",
+		"nan",		   "9223372036825200000", "-9223372036832400000",
+		"-2147472692", "-2147472691"};
+
+	for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++)
+		if (text.len == strlen(spellings[i]) &&
+			bf_ascii_same_bytes((const char *) text.ptr, spellings[i], text.len))
+			return true;
+	return false;
+}
+
+static const char *
+hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
+{
+	uint32_t quotes = shown.len >= 2 && shown.ptr[0] == '"';
+	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
+	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
+
+	if (is_infinite(text) && (wants_time(f) || (f->type.kind == BF_KIND_DECIMAL && !is_number)))
+		return "Dates, timestamps and numeric(p,s) of records are finite. Declare the column as "
+			   "text or as numeric without a precision, or set option \"bad_members\" to 'null'.";
+	if ((wants_time(f) || wants_interval(f)) && is_number)
+		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
+	if (bfi_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
+		!c->member->in_base64)
+		return "If the value is a decimal in base64, set column option \"base64_scale\" to its "
+			   "scale.";
+	return "Change the column's type, or set option \"bad_members\" to 'null' to read such values "
+		   "as NULL.";
+}
+
+static BfStatus
+refuse(const BfiMemberColumn *c, const BfField *f, BfView shown, BfError *err)
+{
+	char value[BFI_QUOTE_BYTES] = "";
+	char type[64] = "numeric";
+
+	if (c->quotes)
+		bfi_quote(shown, value);
+	if (!is_numeric_text(f))
+		bf_type_name(wants_interval(f) ? BF_TYPE(INTERVAL) : f->type, type, sizeof type);
+	bf_error(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
+			 accepted_forms(f));
+	return bfi_hinted(err, hint_for(c, f, shown));
+}
+
+/* ---- scalars ---- */
+
+typedef struct Scalar
+{
+	BfView text;
+	bool quoted;
+	BfTimeUnit unit;
+	BfView shown; /* in an error */
+} Scalar;
+
+static BfStatus
+keep_text(const BfiMemberColumn *c, const char *text, BfView *out, BfError *err)
+{
+	BfArena *a = c->source->of_batch;
+
+	out->len = (uint32_t) strlen(text);
+	BF_TRY_PTR(a, out->ptr, bf_arena_memdup(a, text, out->len + 1), err);
+	return BF_OK;
+}
+
+static void
+doubt(const BfiMemberColumn *c, BfValueDoubt why)
+{
+	if (c->source->seen != NULL)
+		c->source->seen->doubt(c->source->seen, why, c->field->name);
+}
+
+/* The number had no unit, and has become that row. */
+static void
+doubt_unit(const BfiMemberColumn *c, BfView number, const BfVector *v, int32_t row)
+{
+	bool is_date = v->type.kind == BF_KIND_DATE;
+	int64_t day = is_date ? v->data.i32[row] : v->data.i64[row] / (BF_SECONDS_PER_DAY * 1000000);
+	int64_t ignored;
+	size_t digits = bf_ascii_number(number.ptr, number.len, INT64_MAX, &ignored);
+
+	if (!is_date && digits >= LIKE_SECONDS_DIGITS_MIN && digits <= LIKE_SECONDS_DIGITS_MAX)
+		doubt(c, BF_DOUBT_SECONDS);
+	else if ((day > NEAR_DAYS && day < YEAR_9999_DAY) || (day < -NEAR_DAYS && day >= YEAR_2_DAY))
+		doubt(c, BF_DOUBT_FAR_TIME);
+}
+
+static int64_t
+number_behind(const char *mark)
+{
+	int64_t n = 0;
+
+	(void) bf_ascii_integer(mark + 1, strlen(mark + 1), &n);
+	return n;
+}
+
+static BfStatus
+put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out,
+				 BfError *err)
+{
+	const char *modifier = strchr(f->doc, '(');
+	char number[BFI_SCALAR_BYTES];
+
+	if (modifier == NULL && s->text.len > 0 && bfi_json_number(s->text) == s->text.len)
+		return BF_OK;
+	if (!bfi_number_text(s->text, number) ||
+		(modifier != NULL &&
+		 !bfi_number_round(number, number_behind(modifier), number_behind(strchr(modifier, ',')))))
+		return refuse(c, f, s->shown, err);
+	return keep_text(c, number, out, err);
+}
+
+/* The server reads a number without a unit as seconds, which producers rarely mean. */
+static BfStatus
+put_interval(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
+{
+	char text[BFI_SCALAR_BYTES];
+
+	if (s->quoted && (s->text.len == 0 || bfi_json_number(s->text) != s->text.len))
+		return BF_OK;
+	return bfi_interval_text(s->text, s->unit, text) ? keep_text(c, text, out, err)
+													 : refuse(c, f, s->shown, err);
+}
+
+static BfStatus
+put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
+		   BfError *err)
+{
+	BfiTimeRules times = {s->unit, c->zones, wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
+						  c->member->for_lake, c->member->date_order};
+	uint8_t *room = NULL;
+
+	BF_ASSERT(s->text.ptr != NULL);
+	if (f->type.kind == BF_KIND_STRING)
+	{
+		v->data.view[row] = s->text;
+		if (wants_interval(f))
+			return put_interval(c, s, f, &v->data.view[row], err);
+		return is_numeric_text(f) ? put_numeric_text(c, s, f, &v->data.view[row], err) : BF_OK;
+	}
+	if (v->storage == BF_STORE_VIEW)
+		BF_NEW_RAW(c->source->of_batch, room, s->text.len, err);
+	if (!bfi_value_scalar(s->text, s->quoted, times, room, v, row))
+	{
+		if (c->zones->failure.code == BF_OK)
+			return refuse(c, f, s->shown, err);
+		*err = c->zones->failure;
+		return err->code;
+	}
+	if (!s->quoted && s->unit == BF_UNIT_NONE && wants_time(f) && f->type.kind != BF_KIND_TIME)
+		doubt_unit(c, s->text, v, row);
+	return BF_OK;
+}
+
+/* The string that has the node's decimal in base64; NULL: the node is no such decimal. */
+static const BfJsonNode *
+base64_decimal(const BfiMemberColumn *c, BfiPlace p, int32_t *scale)
+{
+	const BfJsonNode *decimal = bfi_logical_decimal(p, scale);
+
+	if (decimal != NULL || p.node->kind != BF_JSON_STRING || !c->member->in_base64)
+		return decimal;
+	*scale = c->member->scale;
+	return p.node;
+}
+
+/* For a text column. Leaves *out as it is, unless the node has a logical type to decode. */
+static BfStatus
+decode_text(const BfiMemberColumn *c, BfiPlace p, BfView *out, BfError *err)
+{
+	char text[BFI_SCALAR_BYTES];
+
+	if (bfi_type_of(p) == NULL || !(c->source->search.went_inside || c->member->is_named))
+		return BF_OK;
+	BF_TRY(bfi_logical_text(c->source, p, text, err));
+	if (text[0] != '\0' && !c->source->search.went_inside)
+		doubt(c, BF_DOUBT_ENCODED);
+	else if (text[0] != '\0')
+		return keep_text(c, text, out, err);
+	return BF_OK;
+}
+
+/* MongoDB's extended JSON wraps scalars, as in {"$numberLong": "1"}. */
+static BfiPlace
+unwrapped(const BfiSource *s, BfiPlace p)
+{
+	while (p.document == &s->inner && p.node->kind == BF_JSON_OBJECT && p.node->n_nodes > 1 &&
+		   p.node->n_nodes == 1 + p.node[1].n_nodes && p.node[1].name.len > 1 &&
+		   p.node[1].name.ptr[0] == '$')
+		p.node++;
+	return p;
+}
+
+/* Gives a number the unit of its logical type. */
+static BfStatus
+take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
+{
+	BfiConnectType logical = bfi_connect_logical(p);
+
+	s->unit = logical.unit;
+	if (logical.kind != BF_KIND_INT32 &&
+		(logical.kind != BF_KIND_INTERVAL || wants_interval(f) || f->type.kind == BF_KIND_TIME))
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT, "the value is a %s by its schema",
+			 logical.kind == BF_KIND_INT32 ? "year" : "duration");
+	return bfi_hinted(err, logical.kind == BF_KIND_INT32
+							   ? "Declare the column as integer."
+							   : "Declare the column as interval or bigint.");
+}
+
+static BfStatus
+put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
+		 BfError *err)
+{
+	int32_t scale = 0;
+	const BfJsonNode *decimal = bfi_wants_number(f) ? base64_decimal(c, p, &scale) : NULL;
+	const BfJsonNode *n = decimal != NULL ? decimal : p.node;
+	Scalar s = {n->text, n->kind == BF_JSON_STRING, c->member->unit, p.node->text};
+	char number[BFI_SCALAR_BYTES];
+
+	if (s.quoted)
+		BF_TRY(bfi_json_string(c->source->of_batch, n, &s.text, err));
+	if (decimal != NULL)
+	{
+		if (!bfi_decimal_text(s.text, scale, number))
+			return refuse(c, f, s.shown, err);
+		BF_TRY(keep_text(c, number, &s.text, err));
+	}
+	if (s.unit == BF_UNIT_NONE && (wants_time(f) || wants_interval(f)))
+		BF_TRY(take_unit(p, f, &s, err));
+	else if (f->type.kind == BF_KIND_STRING && f->doc == NULL)
+		BF_TRY(decode_text(c, p, &s.text, err));
+	return put_scalar(c, &s, f, v, row, err);
+}
+
+/* ---- nodes ---- */
+
+/* Debezium writes a JSON column as a string. Only a schema can say so, and an event may lack one.
+ */
+static BfStatus
+open_json_string(const BfiMemberColumn *c, BfiPlace *p, BfError *err)
+{
+	BfiSource *s = c->source;
+	const BfJsonNode *root;
+	BfView text;
+
+	if (!c->member->in_row || p->node->kind != BF_JSON_STRING || p->document != &s->document ||
+		bfi_type_of(*p) != NULL)
+		return BF_OK;
+	BF_TRY(bfi_json_string(s->of_batch, p->node, &text, err));
+	if (bfi_json_parse(s->of_record, text, s->fallback.nodes, &root, err) != BF_OK)
+		return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
+	*p = (BfiPlace){&s->fallback, root};
+	return BF_OK;
+}
+
+/* Fails for what jsonb would refuse. */
+static BfStatus
+put_json(const BfiMemberColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError *err)
+{
+	const BfJsonNode *n = p.node;
+	BfView ignored;
+
+	for (const BfJsonNode *e = n; e < n + n->n_nodes; e++)
+		BF_DATA(err, e->kind != BF_JSON_NUMBER || bf_ascii_digit(e->text.ptr[e->text.len - 1]), -1,
+				"JSON cannot hold NaN or Infinity; declare the column as text");
+	v->data.view[row] = n->text;
+	if (bfi_type_of(p) != NULL &&
+		(c->source->search.went_inside || bfi_connect_logical(p).kind == BF_KIND_JSON))
+		BF_TRY(bfi_logical_json(c->source, p, &v->data.view[row], err));
+	else
+		BF_TRY(decode_text(c, p, &ignored, err));
+	return bfi_json_unescape(c->source->of_record, v->data.view[row], &ignored, err);
+}
+
+static BfStatus
+put_node(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
+		 BfError *err)
+{
+	const BfJsonNode *n = p.node;
+	BfiPlace part = p;
+	int32_t item;
+
+	BF_ASSERT(v->n_children == f->n_children);
+	bf_fill_begin(v, row, n != NULL && n->kind != BF_JSON_NULL);
+	if (n == NULL || n->kind == BF_JSON_NULL)
+		return BF_OK;
+	switch (f->type.kind)
+	{
+		case BF_KIND_STRUCT:
+			BF_DATA(err, n->kind == BF_JSON_OBJECT, -1, "an object is expected");
+			for (int32_t i = 0; i < f->n_children; i++)
+			{
+				BF_TRY(bfi_member_find(c->source, p, f->children[i].name, &part, err));
+				BF_TRY(put_node(c, part, &f->children[i], &v->children[i], row, err));
+			}
+			return BF_OK;
+		case BF_KIND_LIST:
+			BF_DATA(err, n->kind == BF_JSON_ARRAY, -1, "an array is expected");
+			for (part.node = n + 1; part.node < n + n->n_nodes; part.node += part.node->n_nodes)
+			{
+				BF_TRY(bf_check_cancel(bf_arena_host(c->arena), err));
+				BF_TRY(bf_fill_items(c->arena, v, row, 1, &item, err));
+				BF_TRY(put_node(c, part, f->children, v->children, item, err));
+			}
+			return BF_OK;
+		case BF_KIND_JSON: BF_TRY(open_json_string(c, &p, err)); return put_json(c, p, v, row, err);
+		default: return put_leaf(c, unwrapped(c->source, p), f, v, row, err);
+	}
+}
+
+/* A value that is read as text or JSON is all of its envelope. */
+static bool
+wants_payload(const BfiMemberColumn *c)
+{
+	BfKind kind = c->field->type.kind;
+
+	return c->member->of_key || is_numeric_text(c->field) || wants_interval(c->field) ||
+		   (kind != BF_KIND_STRING && kind != BF_KIND_JSON && kind != BF_KIND_STRUCT);
+}
+
+BfStatus
+bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err)
+{
+	BfiSource *s = c->source;
+	BfiPlace p;
+
+	if (s->top == NULL)
+	{
+		bf_fill_begin(c->vector, row, s->text.ptr != NULL);
+		if (s->text.ptr == NULL)
+			return BF_OK;
+		return put_scalar(c, &(Scalar){s->text, true, c->member->unit, s->text}, c->field,
+						  c->vector, row, err);
+	}
+	s->search.row_first = c->member->in_row;
+	BF_TRY(bfi_path_find(s, &c->path, &p, err));
+	if (s->search.met_hidden && c->member->is_named)
+		doubt(c, BF_DOUBT_HIDDEN);
+	if (p.node == s->top && s->payload != NULL && wants_payload(c))
+		p.node = s->payload;
+	return put_node(c, p, c->field, c->vector, row, err);
+}
+
+BfStatus
+bfi_column_put_at(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err)
+{
+	return put_node(c, p, c->field, c->vector, row, err);
+}
