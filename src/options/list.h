@@ -17,7 +17,7 @@
 
 #include "read/value/format.h"
 #include "options/words.h"
-#include "scan/facts.h"
+#include "manifest/facts.h"
 
 /* Where lake tables are when the server has no option warehouse, below the data directory. Short:
  * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's

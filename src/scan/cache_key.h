@@ -8,7 +8,7 @@
 #define BF_SCAN_CACHE_KEY_H
 
 #include "read/reader.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* The table, who reads it, and the columns that are read. */
 extern BfStatus bf_scan_key_of_columns(const BfIceTable *t, const BfProjection *columns,

@@ -11,7 +11,7 @@
 #include "iceberg/table/history.h"
 #include "scan/change_row.h"
 #include "scan/position.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 typedef struct BfChangeFeed
 {

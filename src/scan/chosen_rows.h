@@ -4,7 +4,7 @@
 #ifndef BF_SCAN_CHOSEN_ROWS_H
 #define BF_SCAN_CHOSEN_ROWS_H
 
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* Adds a unit for these positions. A format without row groups is read whole. */
 extern BfStatus bf_scan_add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows,

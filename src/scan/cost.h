@@ -17,7 +17,7 @@
 #ifndef BF_SCAN_COST_H
 #define BF_SCAN_COST_H
 
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* The tasks of one form that planning has left. */
 typedef struct BfScanVolume

@@ -9,7 +9,7 @@
 #include "read/keep/keep.h"
 #include "log/kafka/segment.h"
 #include "parquet/parquet.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 #include "store/store.h"
 
 #define BF_COUNTER_LIST_MAX 13

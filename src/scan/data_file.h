@@ -8,7 +8,7 @@
 
 #include "read/format/format.h"
 #include "iceberg/table/table.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* Limits of the arenas that this layer makes: for metadata, and for the buffers of a reader. */
 #define BF_SCAN_METADATA_BYTES_MAX ((size_t) 1 << 30)

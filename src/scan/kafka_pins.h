@@ -9,7 +9,7 @@
 
 #include "net/kafka_topic.h"
 #include "read/readers/broker/kafka_ingest.h"
-#include "scan/pins.h"
+#include "manifest/pins.h"
 
 /* A guess. */
 #define BF_TOPIC_RECORD_BYTES 100

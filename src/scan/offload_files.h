@@ -4,8 +4,8 @@
 #ifndef BF_SCAN_OFFLOAD_FILES_H
 #define BF_SCAN_OFFLOAD_FILES_H
 
-#include "scan/pins.h"
-#include "scan/work.h"
+#include "manifest/pins.h"
+#include "manifest/work.h"
 
 /* The number with which the file's name begins; 0 where it was given another. */
 extern int64_t bf_scan_offload_ledger(const char *path);

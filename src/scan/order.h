@@ -8,7 +8,7 @@
 #ifndef BF_SCAN_ORDER_H
 #define BF_SCAN_ORDER_H
 
-#include "scan/work.h"
+#include "manifest/work.h"
 
 typedef struct BfOrderProof BfOrderProof;
 

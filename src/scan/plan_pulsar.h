@@ -8,7 +8,7 @@
 #define BF_SCAN_PLAN_PULSAR_H
 
 #include "log/pulsar/store.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 extern const BfScanTier bf_scan_pulsar_tiers[3];
 

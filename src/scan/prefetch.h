@@ -13,7 +13,7 @@
 #define BF_SCAN_PREFETCH_H
 
 #include "scan/next.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 typedef struct BfPrefetch BfPrefetch;
 

@@ -8,7 +8,7 @@
 #define BF_SCAN_READ_POINT_H
 
 #include "log/rangeset.h"
-#include "scan/pins.h"
+#include "manifest/pins.h"
 #include "scan/position.h"
 
 typedef struct BfReadPointToken

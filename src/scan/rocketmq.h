@@ -8,7 +8,7 @@
 #define BF_SCAN_ROCKETMQ_H
 
 #include "read/readers/broker/rocketmq_reader.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 extern const BfScanTier bf_scan_rocket_tiers[2];
 

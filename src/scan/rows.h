@@ -9,7 +9,7 @@
 #define BF_SCAN_ROWS_H
 
 #include "base/map.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* Some rows of a task's batch. */
 typedef struct BfTaskRows

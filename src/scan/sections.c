@@ -5,7 +5,7 @@
 
 #include "base/map.h"
 #include "base/minmax.h"
-#include "scan/pred.h"
+#include "manifest/pred.h"
 
 #define BLOCK_ROWS 16384
 

@@ -8,7 +8,7 @@
 #define BF_SCAN_SECTIONS_H
 
 #include "read/format/format.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 typedef struct BfSectionRule
 {

@@ -7,7 +7,7 @@
 #ifndef BF_SCAN_SERVED_H
 #define BF_SCAN_SERVED_H
 
-#include "scan/pins.h"
+#include "manifest/pins.h"
 
 typedef enum BfServedColumn
 {

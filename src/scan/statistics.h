@@ -8,7 +8,7 @@
 #ifndef BF_SCAN_STATISTICS_H
 #define BF_SCAN_STATISTICS_H
 
-#include "scan/pins.h"
+#include "manifest/pins.h"
 #include "scan/summary.h"
 
 typedef struct BfStatisticsColumn

@@ -5,7 +5,7 @@
 #define BF_SCAN_TABLE_ROWS_H
 
 #include "iceberg/table/table.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 /* From the tasks of a plan that may have left files out. `main` is its snapshot, and may be NULL.
  */

@@ -3,7 +3,7 @@
  * table and a predicate on facts, whose list must have what can match, once. */
 #include "fuzz/fuzz.h"
 
-#include "unit/test_scan_model.h"
+#include "unit/test_manifest_model.h"
 
 static uint64_t
 take_below(ScanModel *m, uint64_t n)

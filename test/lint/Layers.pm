@@ -26,13 +26,14 @@ my %may = (
 	mirror => [@ground, 'mirror'],
 	inspect => [@fourth, 'inspect'],
 	'read/format' => [@fourth, 'read/format'],
-	scan => [@fourth, qw(read/format scan)],
-	follow => [@fourth, qw(read/format scan follow)],
-	maintain => [@fourth, qw(engine read/format write policy scan maintain)],
+	manifest => [@fourth, qw(read/format manifest)],
+	scan => [@fourth, qw(read/format manifest scan)],
+	follow => [@fourth, qw(read/format manifest scan follow)],
+	maintain => [@fourth, qw(engine read/format write policy manifest scan maintain)],
 	catalogs => [@third, qw(iceberg catalogs)],
-	options => [@fourth, qw(scan catalogs options)],
+	options => [@fourth, qw(manifest scan catalogs options)],
 	rest => [qw(base rest)],
-	pg => [@fourth, qw(engine read/format write policy mirror inspect scan follow maintain catalogs options pg)]);
+	pg => [@fourth, qw(engine read/format write policy mirror inspect manifest scan follow maintain catalogs options pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

@@ -1,7 +1,7 @@
 /* A ledger's row: its states and the sizes of its entries. */
 #include "log/ledger/row.h"
 
-#include "scan/pins.h"
+#include "manifest/pins.h"
 #include "unit/lib/runner.h"
 
 TEST(ledger_states_lead_only_forward)

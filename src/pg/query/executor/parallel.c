@@ -1,11 +1,11 @@
 /*
  * pg/query/executor/parallel.c: one scan by several processes; see query/fdw.h.
  *
- * The leader pins the worklist and writes what it pinned into shared memory (scan/pins.h). It also
- * plans, and where the kind of the table has a word for it, writes the plan into a segment of its
- * own, anew at each rescan. Every process makes the same list of units from that and takes the next
- * one from a counter there (scan/next.h), the leader too. What each counted is added up in shared
- * memory when it is done.
+ * The leader pins the worklist and writes what it pinned into shared memory (manifest/pins.h). It
+ * also plans, and where the kind of the table has a word for it, writes the plan into a segment of
+ * its own, anew at each rescan. Every process makes the same list of units from that and takes the
+ * next one from a counter there (scan/next.h), the leader too. What each counted is added up in
+ * shared memory when it is done.
  */
 #include "pg/query/fdw.h"
 

@@ -11,7 +11,7 @@
 #include "pg/server/stashes.h"
 #include "pg/server/threads.h"
 #include "scan/data_file.h"
-#include "scan/pred.h"
+#include "manifest/pred.h"
 
 /* ---- what is kept ---- */
 

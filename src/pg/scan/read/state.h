@@ -50,7 +50,7 @@ typedef struct BifangScanPred
 {
 	BifangPushdown *push; /* NULL = none */
 	BfArena *arena;
-	const BfPred *tree; /* NULL = all rows; its fields: see scan/work.h */
+	const BfPred *tree; /* NULL = all rows; its fields: see manifest/work.h */
 	uint32 prune;
 	List *keys; /* BifangScanKeys *, borrowed for one run */
 	BifangScanBound bound;

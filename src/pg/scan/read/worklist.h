@@ -1,7 +1,7 @@
 /*
  * pg/scan/read/worklist.h: what a scan has to read, decided once per statement.
  *
- * The list itself is the core's (scan/work.h). Here is what it takes to make one of a foreign
+ * The list itself is the core's (manifest/work.h). Here is what it takes to make one of a foreign
  * table: its kind (kind.h) pins what the scan's snapshot decides, in the catalog, in directories
  * and in metadata, and plans that into units that may have rows for a predicate, again whenever the
  * predicate changes. Both read metadata and directories only, never a data file; planner, ANALYZE
@@ -20,7 +20,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "read/filter/filter.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 struct BifangKey;
 struct BifangKind;

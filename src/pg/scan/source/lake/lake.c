@@ -11,7 +11,7 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
-#include "scan/pred.h"
+#include "manifest/pred.h"
 #include "scan/table_rows.h"
 
 /* ---- pins ---- */

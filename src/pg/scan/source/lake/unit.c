@@ -12,7 +12,7 @@
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "scan/pred.h"
+#include "manifest/pred.h"
 #include "write/file_names.h"
 
 /* The table's fields, then those that row lineage needs. */

@@ -1,5 +1,5 @@
 /*
- * scan/pred.h: what a predicate says of one field that holds whole numbers.
+ * manifest/pred.h: what a predicate says of one field that holds whole numbers.
  *
  * Facts about rows that say where they are (entry, offset, time) are searched for and not tested
  * row by row, so a scan asks a predicate which of them can match at all. Both answers contain every
@@ -11,8 +11,8 @@
  * A condition on another field counts where `stats_of` (may be NULL) says that it fails for all
  * rows in question, and as true else. What lies deeper than BF_PRED_DEPTH_MAX counts as true.
  */
-#ifndef BF_SCAN_PRED_H
-#define BF_SCAN_PRED_H
+#ifndef BF_MANIFEST_PRED_H
+#define BF_MANIFEST_PRED_H
 
 #include "log/rangeset.h"
 #include "vec/pred.h"

@@ -1,11 +1,11 @@
 /*
- * scan/work.h: the work list, what a scan has to read as units that can be read apart.
+ * manifest/work.h: the work list, what a scan has to read as units that can be read apart.
  *
  * A unit is a data file, ranges of a ledger, ranges of a partition of a log, or a piece of one of
  * these. Units of a list are disjoint and together they are all that the scan has to read, so
  * whoever takes the next one (scan/next.h) reads each row once, in one process or in many.
  *
- *   pins (scan/pins.h)        what was decided once: files, ledgers with their ends
+ *   pins (manifest/pins.h)        what was decided once: files, ledgers with their ends
  *     + predicate             units that cannot have a row for it are left out, ranges are cut
  *     + how                   as they are, in pieces, or totals alone
  *     = list                  made again when the predicate's values change
@@ -14,13 +14,13 @@
  * field number n_fields + BfFact. What is known of them before a unit is opened decides about the
  * whole unit (bf_scan_unit_may_match), or about ranges of it.
  */
-#ifndef BF_SCAN_WORK_H
-#define BF_SCAN_WORK_H
+#ifndef BF_MANIFEST_WORK_H
+#define BF_MANIFEST_WORK_H
 
 #include "read/filter/rows.h"
 #include "iceberg/table/table.h"
-#include "scan/facts.h"
-#include "scan/pins.h"
+#include "manifest/facts.h"
+#include "manifest/pins.h"
 #include "vec/pred.h"
 
 /* A form in which a table keeps rows. */
@@ -178,7 +178,7 @@ bf_scan_unit_change(const BfScanUnit *u)
 
 /* By what is known before it is opened. */
 extern bool bf_scan_unit_may_match(const BfScanList *l, const BfScanUnit *u);
-/* scan/pred.h for the list's predicate and the rows of this unit; without a predicate all. */
+/* manifest/pred.h for the list's predicate and the rows of this unit; without a predicate all. */
 extern BfStatus bf_scan_unit_ranges(const BfScanList *l, const BfScanUnit *u, int32_t field,
 									BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 extern bool bf_scan_unit_hull(const BfScanList *l, const BfScanUnit *u, int32_t field, int64_t *low,

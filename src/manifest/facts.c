@@ -1,7 +1,7 @@
 /*
- * scan/facts.c: facts about rows; see facts.h.
+ * manifest/facts.c: facts about rows; see facts.h.
  */
-#include "scan/facts.h"
+#include "manifest/facts.h"
 
 BfType
 bf_fact_type(BfFact fact)

@@ -1,5 +1,5 @@
 /*
- * scan/pins.h: what decides a scan, fixed once.
+ * manifest/pins.h: what decides a scan, fixed once.
  *
  * A scan reads what one moment says, however often it starts over and whoever helps: the lake's
  * metadata file, ledgers with their ends; files of a table without metadata, or partitions with
@@ -19,8 +19,8 @@
  * Bytes come from this library, and are checked all the same: a reader of other bytes fails with
  * BF_ERR_CORRUPT, the position, and what was expected.
  */
-#ifndef BF_SCAN_PINS_H
-#define BF_SCAN_PINS_H
+#ifndef BF_MANIFEST_PINS_H
+#define BF_MANIFEST_PINS_H
 
 #include "base/bytes.h"
 #include "base/rangeset.h"

@@ -1,7 +1,7 @@
 /*
- * scan/pred.c: what a predicate says of one field that holds whole numbers; see pred.h.
+ * manifest/pred.c: what a predicate says of one field that holds whole numbers; see pred.h.
  */
-#include "scan/pred.h"
+#include "manifest/pred.h"
 
 typedef struct Ranges
 {

@@ -1,5 +1,5 @@
 /*
- * scan/plan_lake.c: units of a lake table, Parquet files and what ledgers have besides.
+ * manifest/plan_lake.c: units of a lake table, Parquet files and what ledgers have besides.
  *
  *   Parquet (and Avro) files of `main`
  *   + logical ranges of `bifang` that `main` does not cover    ranges of ledgers, from the offload
@@ -10,7 +10,7 @@
  * many files, logical files and ledgers: all files are gone over once, and the logical ones twice
  * more, to count what each ledger has and to lay its ranges side by side.
  */
-#include "scan/work.h"
+#include "manifest/work.h"
 
 #include "read/format/formats.h"
 

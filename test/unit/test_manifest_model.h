@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "read/readers/broker/kafka_columns.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 #define MODEL_LEDGERS 5
 #define MODEL_ENTRIES 48

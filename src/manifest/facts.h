@@ -1,11 +1,11 @@
 /*
- * scan/facts.h: facts about rows that are no columns, but tell where a row comes from.
+ * manifest/facts.h: facts about rows that are no columns, but tell where a row comes from.
  *
- * They take part in predicates as fields behind the table's own (scan/work.h), and a foreign table
- * can show them as columns.
+ * They take part in predicates as fields behind the table's own (manifest/work.h), and a foreign
+ * table can show them as columns.
  */
-#ifndef BF_SCAN_FACTS_H
-#define BF_SCAN_FACTS_H
+#ifndef BF_MANIFEST_FACTS_H
+#define BF_MANIFEST_FACTS_H
 
 #include "vec/type.h"
 

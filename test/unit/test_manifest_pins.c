@@ -4,7 +4,7 @@
 #include <pthread.h>
 
 #include "scan/next.h"
-#include "scan/pins.h"
+#include "manifest/pins.h"
 #include "unit/lib/host_posix.h"
 
 static bool

@@ -2,7 +2,7 @@
 #include "unit/lib/runner.h"
 
 #include "unit/lib/host_posix.h"
-#include "unit/test_scan_model.h"
+#include "unit/test_manifest_model.h"
 
 #define ROUNDS 3000
 

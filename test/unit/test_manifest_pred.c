@@ -1,9 +1,9 @@
 /* What predicates say of one field: ranges, hull, and what is left without facts. */
 #include "unit/lib/runner.h"
 
-#include "scan/pred.h"
+#include "manifest/pred.h"
 #include "unit/lib/host_posix.h"
-#include "unit/test_scan_model.h"
+#include "unit/test_manifest_model.h"
 
 #define ROUNDS 4000
 

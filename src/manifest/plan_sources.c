@@ -1,8 +1,8 @@
 /*
- * scan/plan_sources.c: units of tables without metadata, files and partitions of a log.
+ * manifest/plan_sources.c: units of tables without metadata, files and partitions of a log.
  */
 #include "read/readers/broker/kafka_columns.h"
-#include "scan/work.h"
+#include "manifest/work.h"
 
 const BfScanTier bf_scan_file_tiers[2] = {{"parquet", "Parquet Files", "Parquet Rows", false}};
 const BfScanTier bf_scan_kafka_tiers[2] = {{"kafka", "Kafka Partitions", "Kafka Rows", true}};

@@ -1,11 +1,11 @@
 /*
- * scan/pieces.c: units in pieces, for those who share a scan.
+ * manifest/pieces.c: units in pieces, for those who share a scan.
  *
  * A file is cut by numbers: piece i of n has row groups from G*i/n up to G*(i+1)/n, whatever number
  * G of row groups the one who opens it finds, so that nobody has to open it to cut it. What a log
  * has to be read of is cut by entries into pieces of as many.
  */
-#include "scan/work.h"
+#include "manifest/work.h"
 
 #include "read/format/formats.h"
 

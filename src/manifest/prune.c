@@ -1,8 +1,8 @@
 /*
- * scan/prune.c: what a predicate on facts leaves of units; see work.h.
+ * manifest/prune.c: what a predicate on facts leaves of units; see work.h.
  */
-#include "scan/pred.h"
-#include "scan/work.h"
+#include "manifest/pred.h"
+#include "manifest/work.h"
 
 typedef struct Facts
 {

@@ -1,7 +1,7 @@
 /*
- * scan/work.c: the work list; see work.h.
+ * manifest/work.c: the work list; see work.h.
  */
-#include "scan/work.h"
+#include "manifest/work.h"
 
 BfStatus
 bf_scan_list_reserve(BfScanList *l, int64_t n, BfError *err)

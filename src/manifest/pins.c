@@ -1,7 +1,7 @@
 /*
- * scan/pins.c: pins as bytes and back; see pins.h.
+ * manifest/pins.c: pins as bytes and back; see pins.h.
  */
-#include "scan/pins.h"
+#include "manifest/pins.h"
 
 #include <string.h>
 
