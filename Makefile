@@ -13,7 +13,7 @@ sources = $(sort $(patsubst $(SRC)%,%,$(wildcard $(addprefix $(SRC),$(1)))))
 c_files = $(sort $(patsubst $(SRC)%,%,$(shell find $(wildcard $(1:%=$(SRC)src/%)) /dev/null -name '*.c')))
 
 DATA = $(call sources,sql/bifang_fdw--*.sql)
-CORE_LAYERS = base kernels vec json codec net store io parquet avro log iceberg catalogs read engine write policy mirror inspect manifest scan follow maintain options
+CORE_LAYERS = base kernels vec json codec net store io parquet avro log iceberg catalogs read engine mirror manifest scan lake options
 CORE_SRC := $(call c_files,$(CORE_LAYERS))
 PG_SRC := $(call c_files,pg)
 OBJS = $(CORE_SRC:.c=.o) $(PG_SRC:.c=.o)

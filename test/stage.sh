@@ -46,7 +46,7 @@ echo "include $ROOT/Makefile" >"$objects/Makefile"
 # Only what joins, threads and the clients of stores and catalogs run is compiled again, which halves the time.
 if [ -n "${SANITIZE:-}" ]; then
 	SANITIZE='' CHECKED=1 "$ROOT/test/stage.sh" objects 9>&-
-	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|policy)/' |
+	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|lake/policy)/' |
 		grep -vE '^src/pg/(expr/compute|ingest/mirror|scan/read|server|table/commit)/' | xargs cp -u --parents -t "$objects")
 fi
 # Without -r, make spends two seconds on looking for built-in rules.

@@ -21,19 +21,19 @@ my %may = (
 	(map { $_ => [@second, $_] } qw(parquet avro log)),
 	(map { $_ => [@third, $_] } qw(iceberg read)),
 	engine => [@third, qw(read engine)],
-	write => [@fourth, qw(engine write)],
-	policy => [@ground, 'policy'],
+	'lake/write' => [@fourth, qw(engine lake/write)],
+	'lake/policy' => [@ground, 'lake/policy'],
 	mirror => [@ground, 'mirror'],
-	inspect => [@fourth, 'inspect'],
+	'lake/inspect' => [@fourth, 'lake/inspect'],
 	'read/format' => [@fourth, 'read/format'],
 	manifest => [@fourth, qw(read/format manifest)],
 	scan => [@fourth, qw(read/format manifest scan)],
-	follow => [@fourth, qw(read/format manifest scan follow)],
-	maintain => [@fourth, qw(engine read/format write policy manifest scan maintain)],
+	'lake/moved_rows' => [@fourth, qw(read/format manifest scan lake/moved_rows)],
+	'lake/maintain' => [@fourth, qw(engine read/format lake/write lake/policy manifest scan lake/maintain)],
 	catalogs => [@third, qw(iceberg catalogs)],
 	options => [@fourth, qw(manifest scan catalogs options)],
 	rest => [qw(base rest)],
-	pg => [@fourth, qw(engine read/format write policy mirror inspect manifest scan follow maintain catalogs options pg)]);
+	pg => [@fourth, qw(engine read/format lake/write lake/policy mirror lake/inspect manifest scan lake/moved_rows lake/maintain catalogs options pg)]);
 
 # The folders of src/pg from the bottom to the top, each with the folders that it may use.
 my @pg = (

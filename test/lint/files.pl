@@ -22,11 +22,11 @@ my @local = (
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
 my %mixed = (
 	'io/identity.c' => 2, 'log/offload/offload_write.c' => 1, 'pg/catalog/point.c' => 1, 'pg/catalog/tables/tables.c' => 1,
-	'pg/admin/update/update_guard.c' => 2, 'maintain/directories.c' => 8, 'pg/maintain/gc/places.c' => 1, 'maintain/offload_file.c' => 1,
+	'pg/admin/update/update_guard.c' => 2, 'lake/maintain/directories.c' => 8, 'pg/maintain/gc/places.c' => 1, 'lake/maintain/offload_file.c' => 1,
 	'pg/admin/recovery/adopt.c' => 1, 'pg/rest/load.c' => 2, 'pg/scan/read/splits.c' => 1, 'pg/scan/source/walk.c' => 8,
 	'pg/server/error.c' => 1, 'pg/server/files.c' => 1, 'pg/server/storage/calls.c' => 1,
-	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'maintain/inventory.c' => 2, 'maintain/owner_markers.c' => 1, 'pg/table/owner/witness.c' => 3,
-	'maintain/commit_marker.c' => 8, 'scan/kafka_pins.c' => 1, 'pg/scan/source/location.c' => 1,
+	'store/directory.c' => 4, 'pg/ddl/export/export.c' => 3, 'pg/table/owner/mark.c' => 1, 'lake/maintain/inventory.c' => 2, 'lake/maintain/owner_markers.c' => 1, 'pg/table/owner/witness.c' => 3,
+	'lake/maintain/commit_marker.c' => 8, 'scan/kafka_pins.c' => 1, 'pg/scan/source/location.c' => 1,
 );
 
 my $of_host = qr/\b(?:h|\w*host(?:\([^()]*\))?)(?:->|\.)(?:open|stat|list|mkdirs|rename|rename_new|unlink|rmdir|sync_dir)/;

@@ -30,7 +30,7 @@ my @rules = (
 	[ qr/$row\s*[!=]=(?!\s*NULL\b)|[!=]=\s*&?$member$row/, 'file formats are compared' ],
 	[ qr/\w*(?:cmp|strstr|same|equal)\w*\s*\([^;]*?(?:$of_row|\btype)(?:->|\.)(?:name\b|extensions\s*\[\s*\d)/, 'the name of a file format is compared' ]);
 
-my @scanning = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/manifest src/scan src/follow)), grep { $_ ne 'src/read/format/formats.c' } glob 'src/read/format/*.c');
+my @scanning = (files(qr/\.[ch]$/, qw(src/pg/scan src/pg/query src/manifest src/scan src/lake/moved_rows)), grep { $_ ne 'src/read/format/formats.c' } glob 'src/read/format/*.c');
 my %scans = map { $_ => 1 } @scanning;
 
 for my $file (@scanning, grep { !$scans{$_} } files(qr/\.[ch]$/, 'src/pg'))

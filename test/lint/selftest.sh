@@ -212,8 +212,8 @@ planted+=('src/pg/entry:|has no README.md')
 sed -i 's/\[worker => qw(server/& convert/' test/lint/Layers.pm
 planted+=('test/lint/Layers.pm:|pg/worker may use pg/convert, and does not')
 plant src/pg/worker/plant.h 'BifangMirrorSet is another type' <<<'typedef struct BifangMirrorSet { int a; } BifangMirrorSet;'
-plant src/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
-plant src/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
+plant src/lake/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
+plant src/lake/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
 plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
 judge test/lint/interfaces.pl
 
@@ -412,7 +412,7 @@ plant src/scan/plant.c 'BF_ICE_FORMAT_AVRO tells a file format' <<<'static int a
 plant src/pg/scan/read/plant2.c 'bf_format_csv is the row of a file format' <<<'static const void *a = &bf_format_csv;'
 plant src/pg/query/plant3.c 'bf_parquet_n_rows belongs to one file format' <<<'static int a = bf_parquet_n_rows(file->own);'
 plant src/pg/scan/source/lake/plant4.c 'bf_exec_avro_reader belongs to one file format' <<<'static void *a = bf_exec_avro_reader;'
-plant src/follow/plant5.c 'file formats are compared' <<<'static int a = bf_file_format_of(&files[i]) == wanted;'
+plant src/lake/moved_rows/plant5.c 'file formats are compared' <<<'static int a = bf_file_format_of(&files[i]) == wanted;'
 plant src/pg/scan/read/plant6.c 'file formats are compared' <<<'static int a = wanted != w->kind->format.file_format;'
 plant src/read/format/plant7.c 'the name of a file format is compared' <<<'static int a = strcmp(file->format->name, wanted);'
 plant src/pg/scan/source/files/files.c 'file formats are compared' <<<'static int a = wanted == &bf_format_json;'

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "catalogs/system/functions.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "options/logins.h"
 #include "unit/lib/runner.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "catalogs/system/settings.h"
-#include "follow/follow.h"
+#include "lake/moved_rows/follow.h"
 #include "mirror/bounds.h"
 #include "mirror/catalog_query.h"
 #include "mirror/kept.h"

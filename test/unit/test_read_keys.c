@@ -7,8 +7,8 @@
 
 #include "read/readers/ledger_keys.h"
 #include "read/readers/ledger_reader.h"
-#include "write/ledger_append.h"
-#include "write/offload_rows.h"
+#include "lake/write/ledger_append.h"
+#include "lake/write/offload_rows.h"
 #include "log/ledger/keys_internal.h"
 
 #define KEY_ID 7

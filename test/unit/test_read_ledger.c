@@ -2,7 +2,7 @@
 #include "unit/lib/runner.h"
 
 #include "read/readers/ledger_bounds.h"
-#include "write/ledger_append.h"
+#include "lake/write/ledger_append.h"
 #include "read/readers/ledger_reader.h"
 #include "io/publish.h"
 

@@ -3,7 +3,7 @@
  */
 #include "unit/lib/runner.h"
 
-#include "write/ledger_append.h"
+#include "lake/write/ledger_append.h"
 #include "read/readers/ledger_reader.h"
 #include "unit/lib/host_posix.h"
 

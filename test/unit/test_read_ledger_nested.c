@@ -2,7 +2,7 @@
 #include "unit/lib/runner.h"
 
 #include "avro/rowcodec.h"
-#include "write/ledger_append.h"
+#include "lake/write/ledger_append.h"
 #include "unit/test_parquet_rows.h"
 
 #define COLUMNS 3

@@ -3,8 +3,8 @@
 #include "unit/lib/runner.h"
 
 #include "read/readers/ledger_reader.h"
-#include "write/ledger_append.h"
-#include "write/offload_rows.h"
+#include "lake/write/ledger_append.h"
+#include "lake/write/offload_rows.h"
 #include "log/offload/offload_format.h"
 
 /* Row i of the ledger follows from i: ascending, descending with NULLs, text, a float now and then

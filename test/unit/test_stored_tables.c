@@ -6,8 +6,8 @@
 #include "store/listing.h"
 #include "options/store_config.h"
 #include "unit/lib/runner.h"
-#include "write/file_names.h"
-#include "write/partition_groups.h"
+#include "lake/write/file_names.h"
+#include "lake/write/partition_groups.h"
 
 #define BUCKET "bifang-test://bucket"
 

@@ -158,8 +158,8 @@ note_partition(BfiCommit *c, const BfIceNewFile *f, BfError *err)
 					  bf_map_hash(&c->partitions, key->data, key->len), 0, &ignored, err);
 }
 
-/* Garbage removal finds such a file by its name (write/file_names.h). Any other one it finds only
- * through a manifest that has listed it. */
+/* Garbage removal finds such a file by its name (lake/write/file_names.h). Any other one it finds
+ * only through a manifest that has listed it. */
 static bool
 is_found_by_name(const char *path)
 {

@@ -11,7 +11,7 @@
 #include "utils/snapmgr.h"
 #include "utils/xid8.h"
 
-#include "maintain/times.h"
+#include "lake/maintain/times.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/server/error.h"

@@ -12,7 +12,7 @@
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
-#include "maintain/warnings.h"
+#include "lake/maintain/warnings.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lake.h"

@@ -11,8 +11,8 @@
  */
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
-#include "maintain/backlog.h"
-#include "maintain/times.h"
+#include "lake/maintain/backlog.h"
+#include "lake/maintain/times.h"
 #include "options/maintenance.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/key.h"
@@ -23,7 +23,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
-#include "write/layout.h"
+#include "lake/write/layout.h"
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"

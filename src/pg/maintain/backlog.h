@@ -10,7 +10,7 @@
 
 #include "pg/catalog/tables/tables.h"
 #include "pg/catalog/feeds.h"
-#include "policy/task.h"
+#include "lake/policy/task.h"
 
 /* schedule.c: the schedule that the table's options and the settings ask of maintenance. With NULL,
  * that of the settings alone. */

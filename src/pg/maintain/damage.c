@@ -3,7 +3,7 @@
  */
 #include "pg/maintain/damage.h"
 
-#include "maintain/damage.h"
+#include "lake/maintain/damage.h"
 #include "pg/server/encoding.h"
 
 void

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "maintain/inputs.h"
+#include "lake/maintain/inputs.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
 

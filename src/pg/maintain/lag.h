@@ -7,7 +7,7 @@
 #include "postgres.h"
 
 #include "pg/table/write/modify.h"
-#include "policy/policy.h"
+#include "lake/policy/policy.h"
 
 /* What the table's options say, where they don't the settings. NULL: the settings alone. */
 extern void bifang_lag_limits(const BifangOptions *o, BfLagLimits *out);

@@ -28,7 +28,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
-#include "maintain/damage.h"
+#include "lake/maintain/damage.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/dml/change/moves.h"
@@ -50,8 +50,8 @@
 #include "pg/server/progress.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/witness.h"
-#include "write/file_names.h"
-#include "write/logical_files.h"
+#include "lake/write/file_names.h"
+#include "lake/write/logical_files.h"
 
 PG_FUNCTION_INFO_V1(bifang_settle);
 

@@ -15,7 +15,7 @@
 #include "pg/maintain/release.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/table/commit/commit.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

@@ -24,8 +24,8 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "maintain/damage.h"
-#include "maintain/offload_file.h"
+#include "lake/maintain/damage.h"
+#include "lake/maintain/offload_file.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"

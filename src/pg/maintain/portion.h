@@ -13,7 +13,7 @@
 
 #include "postmaster/bgworker.h"
 
-#include "maintain/inputs.h"
+#include "lake/maintain/inputs.h"
 #include "pg/server/settings.h"
 
 #define BIFANG_WORKER_PORTION_KB (1 << 20)

@@ -7,7 +7,7 @@
 
 #include "read/delete/write.h"
 #include "iceberg/table/history.h"
-#include "maintain/traces.h"
+#include "lake/maintain/traces.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/rows/rows.h"

@@ -10,7 +10,7 @@
 
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
-#include "maintain/times.h"
+#include "lake/maintain/times.h"
 #include "options/maintenance.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"

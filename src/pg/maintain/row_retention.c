@@ -3,7 +3,7 @@
  *
  * The job is an ordinary DELETE by the table's owner, so triggers, keys and the change feed see no
  * difference. The column's bounds in the manifests tell when it is due, and up to which time it
- * deletes (policy/retention.h). No data file is read for that.
+ * deletes (lake/policy/retention.h). No data file is read for that.
  *
  * Times are Timestamps: in UTC if the column or its field in the lake has a zone, and else of the
  * session's time zone. A date counts as its last microsecond.
@@ -20,7 +20,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/columns.h"
-#include "maintain/file_ages.h"
+#include "lake/maintain/file_ages.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/spi.h"

@@ -17,8 +17,8 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
-#include "maintain/backlog.h"
-#include "maintain/times.h"
+#include "lake/maintain/backlog.h"
+#include "lake/maintain/times.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/moves.h"

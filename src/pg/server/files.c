@@ -4,7 +4,7 @@
 #include "pg/server/files.h"
 
 #include "access/xact.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "options/location.h"
 #include "utils/memutils.h"
 

@@ -11,7 +11,7 @@
 
 #include "postgres.h"
 
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 typedef struct BifangFileId
 {

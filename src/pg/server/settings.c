@@ -18,7 +18,7 @@
 #include "scan/position.h"
 #include "store/test/test.h"
 #include "pg/server/version.h"
-#include "policy/pool.h"
+#include "lake/policy/pool.h"
 
 StaticAssertDecl(MAX_KILOBYTES == INT_MAX && BF_SETTING_WORKERS_MAX == BF_POOL_WORKERS_MAX,
 				 "the table of settings has the right limits");

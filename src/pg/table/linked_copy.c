@@ -11,7 +11,7 @@
 
 #include "base/names.h"
 #include "iceberg/table/private.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"

@@ -10,11 +10,11 @@
 
 #include "pg/catalog/tables/tables.h"
 #include "pg/worker/worker.h"
-#include "policy/task.h"
+#include "lake/policy/task.h"
 
 /*
- * The shared memory through which the structs of policy/task.h pass between the scheduler and a
- * worker.
+ * The shared memory through which the structs of lake/policy/task.h pass between the scheduler and
+ * a worker.
  */
 
 #define BIFANG_QUEUE_BYTES ((Size) 65536)

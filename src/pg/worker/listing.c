@@ -35,7 +35,7 @@
 #include "pg/server/lists.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/table.h"
-#include "policy/roster.h"
+#include "lake/policy/roster.h"
 
 typedef struct Listing
 {

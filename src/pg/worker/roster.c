@@ -1,5 +1,5 @@
 /*
- * pg/worker/roster.c: keeps the scheduler's roster (policy/roster.h) in step with pg_database.
+ * pg/worker/roster.c: keeps the scheduler's roster (lake/policy/roster.h) in step with pg_database.
  */
 #include "pg/worker/scheduler.h"
 

@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#include "policy/roster.h"
+#include "lake/policy/roster.h"
 
 extern BfRoster bifang_roster;
 

@@ -1,6 +1,6 @@
 /*
  * read/readers/offload_prune.c: see offload_prune.h; what a block's bounds look like is in
- * write/offload_rows.h.
+ * lake/write/offload_rows.h.
  *
  * Bounds are hints under a checksum: what contradicts itself or can't be understood says nothing.
  */

@@ -35,7 +35,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "inspect/ledger.h"
+#include "lake/inspect/ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/backlog.h"

@@ -8,7 +8,7 @@
 
 #include "funcapi.h"
 
-#include "inspect/lake.h"
+#include "lake/inspect/lake.h"
 #include "pg/table/table.h"
 
 typedef struct BifangCheck

@@ -8,12 +8,12 @@
 
 #include "utils/memutils.h"
 
-#include "inspect/ledger.h"
+#include "lake/inspect/ledger.h"
 #include "log/offload/gone.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 /* Nothing is left of it but what Parquet has. */
 static void

@@ -1,6 +1,6 @@
 /*
  * pg/admin/inspect/check_lake.c: the part of bifang.check() that looks at the lake's metadata
- * (inspect/lake.h), and at the properties that keep the table from being written here.
+ * (lake/inspect/lake.h), and at the properties that keep the table from being written here.
  */
 #include "pg/admin/inspect/check.h"
 

@@ -10,8 +10,8 @@
 #include "miscadmin.h"
 
 #include "iceberg/table/boundary.h"
-#include "inspect/ledger.h"
-#include "inspect/refs.h"
+#include "lake/inspect/ledger.h"
+#include "lake/inspect/refs.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -8,7 +8,7 @@
 
 #include "datatype/timestamp.h"
 
-#include "inspect/rows.h"
+#include "lake/inspect/rows.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/show.h"
 #include "store/access_check.h"

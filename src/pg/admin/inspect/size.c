@@ -10,7 +10,7 @@
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"
 #include "iceberg/table/private.h"
-#include "inspect/contents.h"
+#include "lake/inspect/contents.h"
 #include "pg/admin/inspect/internal.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
@@ -25,7 +25,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/lists.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_size);
 PG_FUNCTION_INFO_V1(bifang_tier_bytes);

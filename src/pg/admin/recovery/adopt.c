@@ -31,7 +31,7 @@
 #include "base/names.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
-#include "maintain/commit_marker.h"
+#include "lake/maintain/commit_marker.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/tables/walls.h"

@@ -9,7 +9,7 @@
 #include "iceberg/commit/commit_repair.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/private.h"
-#include "inspect/lake.h"
+#include "lake/inspect/lake.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/scan/read/taken.h"

@@ -27,8 +27,8 @@
 #include "access/xact.h"
 #include "fmgr.h"
 #include "funcapi.h"
-#include "inspect/ledger.h"
-#include "inspect/metadata_files.h"
+#include "lake/inspect/ledger.h"
+#include "lake/inspect/metadata_files.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
@@ -50,7 +50,7 @@
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 #include "pg/table/owner/witness.h"
 
 PG_FUNCTION_INFO_V1(bifang_recover);

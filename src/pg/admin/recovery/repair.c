@@ -25,7 +25,7 @@
 #include "utils/timestamp.h"
 #include "utils/tuplestore.h"
 
-#include "inspect/ledger.h"
+#include "lake/inspect/ledger.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/log/tail.h"
@@ -36,7 +36,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_repair);
 

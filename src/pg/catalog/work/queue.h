@@ -13,7 +13,7 @@
 #include "storage/itemptr.h"
 #include "utils/snapshot.h"
 
-#include "maintain/sweep_time.h"
+#include "lake/maintain/sweep_time.h"
 
 /* A path that nothing names, with all below it when it is a directory. */
 typedef struct BifangGarbage

@@ -6,7 +6,7 @@
 #include "access/xact.h"
 #include "utils/timestamp.h"
 
-#include "maintain/warnings.h"
+#include "lake/maintain/warnings.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/lists.h"
 

@@ -8,7 +8,7 @@
 #include "storage/lmgr.h"
 #include "utils/fmgrprotos.h"
 
-#include "maintain/times.h"
+#include "lake/maintain/times.h"
 #include "pg/catalog/rows/rows.h"
 
 #define SEQUENCE "recovery_window_seq"

@@ -7,7 +7,7 @@
 #include "catalog/pg_inherits.h"
 #include "utils/lsyscache.h"
 
-#include "policy/retention.h"
+#include "lake/policy/retention.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/jobs.h"
 #include "pg/maintain/lake.h"

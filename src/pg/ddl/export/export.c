@@ -27,7 +27,7 @@
 #include "pg/server/host.h"
 #include "pg/ddl/export/query.h"
 #include "pg/server/spi.h"
-#include "write/export.h"
+#include "lake/write/export.h"
 
 #define FETCH_ROWS 100
 #define ARENA_BYTES_MAX ((size_t) 4 << 30)

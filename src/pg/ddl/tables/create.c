@@ -49,7 +49,7 @@
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/write/choices.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);

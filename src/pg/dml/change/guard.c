@@ -24,7 +24,7 @@
 #include "iceberg/table/columns.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/late_files.h"
-#include "maintain/commit_marker.h"
+#include "lake/maintain/commit_marker.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/key/key.h"

@@ -14,7 +14,7 @@
 #include "utils/snapmgr.h"
 
 #include "base/sort.h"
-#include "maintain/row_moves.h"
+#include "lake/maintain/row_moves.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
 #include "pg/server/host.h"

@@ -17,8 +17,8 @@
 #include "read/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/error.h"
-#include "policy/task.h"
-#include "write/input_rows.h"
+#include "lake/policy/task.h"
+#include "lake/write/input_rows.h"
 
 /* ---- moves.c: where the rows of a job have gone ---- */
 

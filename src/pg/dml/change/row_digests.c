@@ -9,7 +9,7 @@
 #include "pg/dml/change/row_deleter.h"
 
 #include "access/xact.h"
-#include "follow/file_digests.h"
+#include "lake/moved_rows/file_digests.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"

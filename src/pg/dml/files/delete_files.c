@@ -10,7 +10,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "write/delete_file.h"
+#include "lake/write/delete_file.h"
 
 void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned)

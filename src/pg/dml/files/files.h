@@ -11,7 +11,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/dml/change/moves.h"
 #include "pg/table/write/choices.h"
-#include "write/layout.h"
+#include "lake/write/layout.h"
 
 /* ---- writer.c: the rows of one partition after another become data files ---- */
 

@@ -2,7 +2,8 @@
  * pg/dml/files/sort.c: batches in, the same rows out in the table's order.
  *
  * The server sorts, so what does not fit into memory goes where temp_tablespaces says, counts for
- * temp_file_limit, and is cleared away after a crash. To it a row is a bytea (write/input_rows.h).
+ * temp_file_limit, and is cleared away after a crash. To it a row is a bytea
+ * (lake/write/input_rows.h).
  *
  * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */

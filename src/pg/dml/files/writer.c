@@ -1,7 +1,7 @@
 /*
  * pg/dml/files/writer.c: the rows of one partition after another become data files; see files.h.
  *
- *   put --> [sort.c, if the table has an order] --> [write/encoder.h] -->
+ *   put --> [sort.c, if the table has an order] --> [lake/write/encoder.h] -->
  * parquet/write/data_files.h
  *
  * Maintenance does without the encoder: it runs beside the application, and is to take one CPU and
@@ -17,7 +17,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
 #include "utils/memutils.h"
-#include "write/encoder.h"
+#include "lake/write/encoder.h"
 
 struct BifangFileWriter
 {

@@ -7,7 +7,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "maintain/traces.h"
+#include "lake/maintain/traces.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/internal.h"
 #include "pg/scan/read/stored_rows.h"

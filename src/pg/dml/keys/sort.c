@@ -8,7 +8,7 @@
 
 #include "pg/server/host.h"
 #include "pg/server/spool.h"
-#include "write/key_sort.h"
+#include "lake/write/key_sort.h"
 
 struct BifangKeySort
 {

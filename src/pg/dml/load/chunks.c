@@ -4,8 +4,8 @@
  *   chunk --route--> rows of one table --constraints--> lanes as vectors --> its load, or its log
  *
  * That needs a table where nothing looks at single rows: no row trigger, RETURNING, policy or
- * generated column. A value that write/lane_vectors.h declines goes through its Datum. If a row
- * fails a constraint, the executor gets the chunk and raises the error.
+ * generated column. A value that lake/write/lane_vectors.h declines goes through its Datum. If a
+ * row fails a constraint, the executor gets the chunk and raises the error.
  */
 #include "pg/dml/writes.h"
 
@@ -24,7 +24,7 @@
 #include "pg/scan/read/vectors.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "write/lane_vectors.h"
+#include "lake/write/lane_vectors.h"
 
 /* A table that gets rows of the statement. */
 typedef struct Target

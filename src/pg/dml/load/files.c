@@ -9,7 +9,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "vec/fields.h"
-#include "write/partitions.h"
+#include "lake/write/partitions.h"
 
 struct BifangLoadFiles
 {

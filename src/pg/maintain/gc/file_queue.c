@@ -29,7 +29,7 @@
 #include "base/sort.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/private.h"
-#include "maintain/times.h"
+#include "lake/maintain/times.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/server/error.h"
 #include "pg/maintain/gc/outside_files.h"

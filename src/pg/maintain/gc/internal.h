@@ -11,7 +11,7 @@
 #include "utils/hsearch.h"
 
 #include "iceberg/table/table.h"
-#include "maintain/commit_files.h"
+#include "lake/maintain/commit_files.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/maintain/gc/run.h"
 #include "pg/server/remove.h"

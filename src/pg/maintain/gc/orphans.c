@@ -10,7 +10,7 @@
 
 #include "miscadmin.h"
 
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/places.h"
@@ -20,7 +20,7 @@
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 /* After a warehouse or live_dir was moved or copied, a ledger's row names the old place. The file
  * or directory at the new place may then be the only copy of its rows. */

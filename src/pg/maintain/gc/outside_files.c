@@ -8,7 +8,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/choices.h"
-#include "maintain/snapshot_files.h"
+#include "lake/maintain/snapshot_files.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"

@@ -11,7 +11,7 @@
 #include "iceberg/table/private.h"
 #include "pg/server/remove.h"
 #include "pg/server/storage/listing.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 
 /* The directories that ledgers of this database are in, or may be: the default one, those of
  * servers, and wherever `ledgers` are. */

@@ -6,7 +6,7 @@
  */
 #include "pg/maintain/gc/internal.h"
 
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

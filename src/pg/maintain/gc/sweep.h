@@ -8,7 +8,7 @@
  * between two. One is due if the table has changed since the last, or a file's grace period ends.
  * A transaction that rolled back changes nothing, and its files are found by a search each week.
  *
- * A table with very many commits is searched in slices (maintain/inventory.h).
+ * A table with very many commits is searched in slices (lake/maintain/inventory.h).
  *
  * A sweep holds no lock on the table.
  */

@@ -1,17 +1,16 @@
 /*
  * pg/maintain/gc/unnamed.c: files of a table that none of its snapshots needs.
  *
- *   data/, _bifang/       maintain/data_files.h. With the property gc.enabled = false, by which a
- *                         table says that it shares its files, they stay
- *   metadata/, _bifang/   maintain/commit_files.h
- *   _offload/, offload/   of ledgers that were released
+ *   data/, _bifang/       lake/maintain/data_files.h. With the property gc.enabled = false, by
+ * which a table says that it shares its files, they stay metadata/, _bifang/
+ * lake/maintain/commit_files.h _offload/, offload/   of ledgers that were released
  */
 #include "pg/maintain/gc/internal.h"
 
 #include "miscadmin.h"
 
 #include "iceberg/commit/relocate.h"
-#include "maintain/data_files.h"
+#include "lake/maintain/data_files.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"

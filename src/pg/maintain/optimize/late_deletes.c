@@ -3,14 +3,14 @@
  * files.
  *
  * They name positions in the inputs, and become delete files of the new files in the same snapshot.
- * maintain/late_deletes.h finds them. An input that a DELETE has dropped loses all its rows.
+ * lake/maintain/late_deletes.h finds them. An input that a DELETE has dropped loses all its rows.
  */
 #include "pg/maintain/optimize/internal.h"
 
 #include "miscadmin.h"
 
 #include "iceberg/commit/commit_thin.h"
-#include "maintain/late_deletes.h"
+#include "lake/maintain/late_deletes.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"

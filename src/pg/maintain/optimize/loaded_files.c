@@ -1,7 +1,7 @@
 /*
  * pg/maintain/optimize/loaded_files.c: the files of a direct load move to main as they are.
  *
- * maintain/loaded_files.h says which can.
+ * lake/maintain/loaded_files.h says which can.
  *
  * A table of an outside catalog gets a copy of the file's bytes. The load's own file stays in the
  * server's warehouse, because the copy may be removed as an orphan before it is delivered.
@@ -10,13 +10,13 @@
 
 #include "miscadmin.h"
 
-#include "maintain/loaded_files.h"
+#include "lake/maintain/loaded_files.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 typedef struct Load
 {

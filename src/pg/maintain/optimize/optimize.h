@@ -8,7 +8,7 @@
 
 #include "fmgr.h"
 
-#include "policy/compact.h"
+#include "lake/policy/compact.h"
 
 typedef struct BifangOptimizeRequest
 {

@@ -14,7 +14,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
-#include "write/partitions.h"
+#include "lake/write/partitions.h"
 
 /* A portion's inputs, whose rows wait in temporary files, have this many times the target size. */
 #define PORTION_TARGETS 8

@@ -1,16 +1,16 @@
 /*
  * pg/maintain/optimize/spool.c: rows of many partitions that lie interleaved in the log.
  *
- * Each ledger is read once (maintain/runs.h), and the rows are sorted by the input that they belong
- * to.
+ * Each ledger is read once (lake/maintain/runs.h), and the rows are sorted by the input that they
+ * belong to.
  */
 #include "pg/maintain/optimize/internal.h"
 
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "maintain/damage.h"
-#include "maintain/runs.h"
+#include "lake/maintain/damage.h"
+#include "lake/maintain/runs.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -9,9 +9,9 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "maintain/damage.h"
-#include "maintain/late_deletes.h"
-#include "maintain/runs.h"
+#include "lake/maintain/damage.h"
+#include "lake/maintain/late_deletes.h"
+#include "lake/maintain/runs.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -1,11 +1,12 @@
 /*
- * pg/scan/follow/conflicts.c: which stored conflicts (follow/stored_conflict.h) still hold.
+ * pg/scan/follow/conflicts.c: which stored conflicts (lake/moved_rows/stored_conflict.h) still
+ * hold.
  */
 #include "pg/scan/follow/internal.h"
 
 #include "access/xlog.h"
 
-#include "follow/stored_conflict.h"
+#include "lake/moved_rows/stored_conflict.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

@@ -1,5 +1,5 @@
 /*
- * pg/scan/follow/follow.c: the catalog's side of follow/follow.h.
+ * pg/scan/follow/follow.c: the catalog's side of lake/moved_rows/follow.h.
  *
  * Each callback of the core is a function that may raise, inside a guard.
  */
@@ -8,7 +8,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
-#include "follow/follow.h"
+#include "lake/moved_rows/follow.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/log/ledgers.h"

@@ -1,8 +1,8 @@
 /*
  * pg/scan/follow/follow.h: deletes follow their rows through the rewrites of other engines.
  *
- * The core finds the rows (follow/follow.h). Nothing is stored here but a conflict (conflicts.c),
- * so this works on a standby.
+ * The core finds the rows (lake/moved_rows/follow.h). Nothing is stored here but a conflict
+ * (conflicts.c), so this works on a standby.
  */
 #ifndef BIFANG_PG_SCAN_FOLLOW_H
 #define BIFANG_PG_SCAN_FOLLOW_H
@@ -64,7 +64,7 @@ bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot s
 
 /* Rows are identified by the primary key if the table has one, and else by values. */
 extern BfDigestScheme bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
-/* As bf_file_digest_record (follow/file_digests.h), in the current context. */
+/* As bf_file_digest_record (lake/moved_rows/file_digests.h), in the current context. */
 extern BfDigestRecord bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme,
 										   const BfIceDataFile *f, int64 seen);
 

@@ -3,7 +3,7 @@
  */
 #include "pg/scan/follow/follow.h"
 
-#include "follow/file_digests.h"
+#include "lake/moved_rows/file_digests.h"
 #include "pg/catalog/key/key.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

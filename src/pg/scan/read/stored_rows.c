@@ -16,7 +16,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "scan/ledger_entries.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 /* Metadata comes from outside and may name any file of the machine. An owner who may read all
  * files could read it anyway. For other owners, only files in the table's directory are opened. */

@@ -41,7 +41,7 @@ typedef struct BifangTouched
 	BifangCachedSource *cached;
 	int64 n_cached;
 	void (*add_cached_rows)(const struct BifangTouched *of, Snapshot snap, BfRows *out);
-	/* Rows of changes that name another file (follow/follow.h); NULL = none. */
+	/* Rows of changes that name another file (lake/moved_rows/follow.h); NULL = none. */
 	const BfRows *followed;
 } BifangTouched;
 

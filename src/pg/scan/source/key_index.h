@@ -50,7 +50,7 @@ typedef struct BifangKeyIndex
 	Snapshot snap; /* borrowed */
 	const BifangKeyCover *cover;
 	struct BifangKeyCache *cache;
-	const List *followed; /* as BifangFollowed.places (follow/follow.h) */
+	const List *followed; /* as BifangFollowed.places (lake/moved_rows/follow.h) */
 	/* Between bifang_key_index_begin and bifang_key_index_end. */
 	BifangKeyEntries *entries;
 	BifangIndexed blocks;

@@ -17,7 +17,7 @@
 
 #include "postgres.h"
 
-#include "write/ledger_append.h"
+#include "lake/write/ledger_append.h"
 #include "pg/catalog/catalog.h"
 
 typedef struct BifangWriter BifangWriter;

@@ -11,7 +11,7 @@
 #include "nodes/pg_list.h"
 
 #include "log/ledger/owner_marker.h"
-#include "policy/lease.h"
+#include "lake/policy/lease.h"
 
 /* ---- the question (lease.c) ---- */
 

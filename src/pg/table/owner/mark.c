@@ -8,8 +8,8 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "maintain/directories.h"
-#include "maintain/owner_markers.h"
+#include "lake/maintain/directories.h"
+#include "lake/maintain/owner_markers.h"
 #include "pg/catalog/identity.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"

@@ -5,8 +5,8 @@
 
 #include "utils/syscache.h"
 
-#include "maintain/directories.h"
-#include "maintain/owner_markers.h"
+#include "lake/maintain/directories.h"
+#include "lake/maintain/owner_markers.h"
 #include "pg/catalog/identity.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"

@@ -9,7 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "base/names.h"
-#include "maintain/directories.h"
+#include "lake/maintain/directories.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"

@@ -18,7 +18,7 @@
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/owner.h"
-#include "maintain/commit_marker.h"
+#include "lake/maintain/commit_marker.h"
 
 #define DROPPED "\ndropped"
 #define UNTIL_PURGED "\nuntil purged"

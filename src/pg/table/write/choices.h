@@ -9,7 +9,7 @@
 
 #include "nodes/pg_list.h"
 #include "utils/array.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 #include "iceberg/spec/sort_order.h"
 #include "pg/table/table.h"

@@ -13,7 +13,7 @@
 
 #include "pg/server/version.h"
 #include "pg/table/binding.h"
-#include "write/partition_groups.h"
+#include "lake/write/partition_groups.h"
 
 /* ---- buffer.c: rows as column vectors, until they go to a ledger or a load ---- */
 

@@ -13,7 +13,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "manifest/pred.h"
-#include "write/file_names.h"
+#include "lake/write/file_names.h"
 
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *

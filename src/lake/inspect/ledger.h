@@ -1,0 +1,54 @@
+/*
+ * lake/inspect/ledger.h: reads the batches of a ledger to find out how much of it is intact.
+ */
+#ifndef BF_LAKE_INSPECT_LEDGER_H
+#define BF_LAKE_INSPECT_LEDGER_H
+
+#include "read/readers/ledger_schema.h"
+#include "read/reader.h"
+#include "log/ledger/row.h"
+#include "log/ledger/writer.h"
+#include "log/offload/gone.h"
+
+/* Where a ledger is stored, and what was acknowledged of it. */
+typedef struct BfStoredLedger
+{
+	BfLedgerPlace place;
+	BfFileRef file;		   /* the offload file, or the directory of the live files */
+	const BfLogTail *tail; /* the entries from files_entry on */
+	int64_t files_entry;
+	int64_t end_entry;
+	int64_t end_position; /* of the entries before files_entry, in the last live file */
+} BfStoredLedger;
+
+/* Verifies the checksum of each batch that has these entries, that no entry is missing, and that
+ * the schema can be read. *problem is NULL, or says what is damaged. Fails only if the host does.
+ */
+extern BfStatus bf_inspect_batches(BfArena *a, const BfStoredLedger *l, const BfRangeSet *entries,
+								   const char **problem, BfError *err) BF_MUST_CHECK;
+/* Reads a live ledger from `entry` to its end. Sets *intact_end also if it fails. */
+extern BfStatus bf_inspect_tail(BfArena *a, const BfStoredLedger *l, int64_t entry,
+								int64_t *intact_end, BfError *err) BF_MUST_CHECK;
+/* Finds the place behind the last whole batch in a ledger's directory. */
+extern BfStatus
+bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err) BF_MUST_CHECK;
+
+/* Without its schema no entry can be read. Adds all entries to the empty list then. */
+extern BfStatus bf_inspect_schema(BfArena *a, const BfStoredLedger *l, BfGoneList *gone,
+								  BfError *err) BF_MUST_CHECK;
+/* Of entries that are gone, those that nobody knew of and Parquet does not have. Adds them to
+ * `known`. */
+extern BfStatus
+bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, BfRangeSet *known,
+					  BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+
+/* Its bytes are read past every cache. */
+extern BfStoredLedger bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail);
+
+/* Does the path exist, and was it last changed at least that long ago? */
+extern bool bf_inspect_is_older(BfArena *a, BfStore *store, const char *path, int64_t age_us);
+/* Adds the number of the reader's entries that had come by then. */
+extern BfStatus
+bf_inspect_count_until(BfReader *reader, int64_t until_ms, int64_t *n, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,44 @@
+/*
+ * lake/maintain/commit_marker.h: the files that tell a recovery what was committed.
+ *
+ * A table's private directory has a commit marker with the name of its current metadata file. An
+ * offload file whose rows may not have been committed has an empty file beside it.
+ * pg/table/owner/witness.h says when they are written.
+ *
+ * A copy of the cluster that accepts an engine's commit before it has adopted the directory puts
+ * an empty copy marker beside the commit marker, named after that metadata file. The directory's
+ * owner then keeps the commit's files (commit_files.h), until either of the two calls
+ * bifang.adopt(). Each commit has its own marker, because it may yet be rolled back, and because
+ * there may be several copies.
+ */
+#ifndef BF_LAKE_MAINTAIN_COMMIT_MARKER_H
+#define BF_LAKE_MAINTAIN_COMMIT_MARKER_H
+
+#include "io/source.h"
+
+/* The marker's text; NULL if there is no such file, and "" if it cannot be read. Fails only for a
+ * cancel and for an error of a store. */
+extern BfStatus bf_commit_marker_read(BfArena *a, BfStore *store, const char *path,
+									  const char **text, BfError *err) BF_MUST_CHECK;
+
+extern BfStatus bf_copy_marker_write(BfArena *a, BfStore *store, const char *table_dir,
+									 const char *metadata_path, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_copy_markers_remove(BfArena *a, BfStore *store, const char *table_dir,
+									   BfError *err) BF_MUST_CHECK;
+
+/* A file in a local directory. */
+typedef struct BfMarkerFile
+{
+	const char *dir;
+	const char *path;
+	const char *next; /* the name under which a new text is written */
+} BfMarkerFile;
+
+/* Both are durable when they return. Of two replacements at once the older may win, or the file may
+ * be left empty: both only say less. */
+extern BfStatus bf_marker_replace(const BfHost *h, const BfMarkerFile *f, const char *text,
+								  BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_marker_remove(const BfHost *h, const BfMarkerFile *f, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,29 @@
+/*
+ * lake/maintain/late_deletes.h: the rows that were deleted while a compaction wrote its files.
+ *
+ * The table's state tells which they are, not its history: what an input's position deletes have
+ * now, less what they had when it was read.
+ */
+#ifndef BF_LAKE_MAINTAIN_LATE_DELETES_H
+#define BF_LAKE_MAINTAIN_LATE_DELETES_H
+
+#include "read/filter/rows.h"
+#include "iceberg/commit/commit.h"
+
+/* A new file of a compaction, as a plan would have it. */
+extern BfIceDataFile bf_file_as_planned(const BfIceNewFile *f);
+/* Finds the inputs in a later plan, by their paths. found[i] is NULL if the plan lacks inputs[i].
+ */
+extern BfStatus bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,
+									const BfIcePlan *plan, const BfIceDataFile ***found,
+									BfError *err) BF_MUST_CHECK;
+/* Do two states of a file have the same position deletes? */
+extern bool bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile *y);
+/* Adds the rows that only `now` has to the empty set `added`. *is_superset is false if deleted rows
+ * are back, because another engine has set main back. */
+extern BfStatus bf_late_rows(const BfRows *now, const BfRows *old, BfRows *added, bool *is_superset,
+							 BfError *err) BF_MUST_CHECK;
+/* Makes an empty set of rows for each of n files. */
+extern BfStatus bf_late_new_sets(BfArena *a, int32_t n, BfRows **out, BfError *err) BF_MUST_CHECK;
+
+#endif

@@ -1,0 +1,37 @@
+/*
+ * lake/maintain/owner_markers.h: reads the ownership marker of a directory
+ * (log/ledger/owner_marker.h).
+ */
+#ifndef BF_LAKE_MAINTAIN_OWNER_MARKERS_H
+#define BF_LAKE_MAINTAIN_OWNER_MARKERS_H
+
+#include "io/source.h"
+
+#define BF_OWNER_MARKER_BYTES_MAX 8192
+
+/* The markers that were fetched from stores. Setting `first` to NULL forgets them. */
+typedef struct BfKnownMarkers
+{
+	BfArena *arena; /* NULL: nothing is remembered */
+	struct BfKnownMarker *first;
+} BfKnownMarkers;
+
+/* Remembers markers until the arena ends, which `known` outlives. */
+extern BfStatus
+bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err) BF_MUST_CHECK;
+/* A local marker is also found under its old name. */
+extern BfStatus bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store,
+									  const char *dir, BfView *bytes, BfError *err) BF_MUST_CHECK;
+
+/* A marker is replaced and never changed, so equal stamps mean the same text. */
+typedef struct BfMarkerStamp
+{
+	char path[1024];
+	BfPathInfo file;
+} BfMarkerStamp;
+
+/* False: the directory is not local, has no marker under today's name, or has too long a path. */
+extern bool bf_marker_stamp(const BfHost *host, const char *dir, BfMarkerStamp *out);
+extern bool bf_marker_stamp_equal(const BfMarkerStamp *a, const BfMarkerStamp *b);
+
+#endif

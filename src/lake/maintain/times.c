@@ -1,0 +1,86 @@
+/*
+ * lake/maintain/times.c: see times.h.
+ */
+#include "lake/maintain/times.h"
+
+#include "base/minmax.h"
+#include "base/sort.h"
+#include "iceberg/spec/shared.h"
+#include "iceberg/table/history.h"
+
+int64_t
+bf_snapshot_time(const BfIceSnapshot *s)
+{
+	const int64_t most = INT64_MAX / 4000;
+
+	return BF_MAX(BF_MIN(s->timestamp_ms, most), -most) * 1000 - BF_SERVER_EPOCH_US;
+}
+
+static int
+compare_sequences(const void *a, const void *b)
+{
+	int64_t x = (*(const BfIceSnapshot *const *) a)->sequence_number;
+	int64_t y = (*(const BfIceSnapshot *const *) b)->sequence_number;
+
+	return (x > y) - (x < y);
+}
+
+BfStatus
+bf_commit_times(BfArena *a, const BfIceMetadata *m, BfCommitTimes *out, BfError *err)
+{
+	out->n = m->snapshots.n;
+	BF_NEW(a, out->by_sequence, out->n, err);
+	for (int32_t i = 0; i < out->n; i++)
+		out->by_sequence[i] = &m->snapshots.all[i];
+	if (out->n > 1)
+		bf_sort((void *) out->by_sequence, (size_t) out->n, sizeof *out->by_sequence,
+				compare_sequences);
+	return BF_OK;
+}
+
+int64_t
+bf_commit_time(const BfCommitTimes *t, int64_t sequence_number)
+{
+	int32_t at;
+
+	BF_SEARCH(int32_t, at, t->n, i, t->by_sequence[i]->sequence_number < sequence_number);
+	if (at == t->n || sequence_number < t->by_sequence[0]->sequence_number)
+		return 0;
+	return bf_snapshot_time(t->by_sequence[at]);
+}
+
+bool
+bf_change_may_be_forgotten(const BfIceMetadata *m, int64_t made_at)
+{
+	const BfIceSince kept = bf_ice_since(m, BF_ICE_BRANCH_BIFANG, -1);
+
+	return !kept.whole && kept.oldest != NULL &&
+		   made_at / 1000 + BF_SERVER_EPOCH_US / 1000 <= bf_ice_gap(kept.oldest).first_ms;
+}
+
+bool
+bf_change_may_precede_catalog(const BfIceMetadata *m, int64_t made_at, int64_t n_known)
+{
+	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_BIFANG);
+
+	for (int32_t i = 0; s != NULL && i < m->snapshots.n; i++, s = bf_ice_ancestor(m, s))
+	{
+		n_known -= bf_ice_changes(s) + bf_ice_gap(s).changes;
+		if (n_known < 0)
+			return made_at / 1000 <= bf_snapshot_time(s) / 1000;
+	}
+	return false;
+}
+
+int64_t
+bf_age_ms(int32_t months, int32_t days, int64_t us)
+{
+	const int64_t month_days = 30;
+	const int64_t day_ms = 86400000;
+	int64_t ms;
+
+	if (__builtin_mul_overflow(months * month_days + days, day_ms, &ms) ||
+		__builtin_add_overflow(ms, us / 1000, &ms))
+		return -1;
+	return ms;
+}

@@ -1,0 +1,45 @@
+/*
+ * lake/moved_rows/stored_conflict.h: the conflicts of a local copy with its outside catalog, as
+ * files.
+ *
+ * A process that finds a conflict is about to fail, so it stores the conflict in the local copy's
+ * directory, and not in its transaction. The file is never removed. Its first line says what the
+ * conflict depends on, and the rest is the reason.
+ *
+ *   metadata/_conflict.rows       change, lane, sequence number of the other engine's snapshot
+ *   metadata/_conflict.catalog    the name of the local copy's base
+ *
+ * The first file keeps the table stopped after the traces of the conflict have expired.
+ */
+#ifndef BF_LAKE_MOVED_ROWS_STORED_CONFLICT_H
+#define BF_LAKE_MOVED_ROWS_STORED_CONFLICT_H
+
+#include "iceberg/table/table.h"
+
+#include "scan/change_row.h"
+
+typedef struct BfRowConflict
+{
+	int64_t change_id;
+	int64_t lane;
+	int64_t sequence_number;
+	const char *why; /* NULL: there is no conflict */
+} BfRowConflict;
+
+/* A directory that cannot be written is no error. */
+extern BfStatus bf_conflict_store_rows(BfArena *a, const BfIceTable *t, const BfRowConflict *c,
+									   BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_conflict_store_catalog(BfArena *a, const BfIceTable *t, const char *why,
+										  BfError *err) BF_MUST_CHECK;
+
+/* There is none if main was set back to before the other engine's snapshot. */
+extern BfStatus bf_conflict_of_rows(BfArena *a, const BfIceTable *t, BfRowConflict *out,
+									BfError *err) BF_MUST_CHECK;
+/* *why is NULL unless the local copy still has the base of the stored conflict. */
+extern BfStatus bf_conflict_of_catalog(BfArena *a, const BfIceTable *t, const char **why,
+									   BfError *err) BF_MUST_CHECK;
+
+/* A published change is in conflict only while its snapshot is undelivered. */
+extern bool bf_conflict_is_unsettled(const BfIceMetadata *m, const BfChangeRow *c);
+
+#endif

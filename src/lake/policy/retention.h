@@ -1,0 +1,47 @@
+/*
+ * lake/policy/retention.h: when old rows are deleted, and up to which time.
+ *
+ * Dropping a whole file costs next to nothing, and cutting one costs a delete file and later a
+ * rewrite. So a row may outlive its retention by a slack, to wait for the other rows of its file:
+ *
+ *   files     [--a--]  [--b--]  [--c--]
+ *   limit                  |                  rows before it are old
+ *   cutoff             |                      a is dropped, and b waits
+ *
+ * A run deletes the rows before the cutoff. That is the latest time up to the limit that divides no
+ * file, or the limit itself if there is no such time within the slack.
+ *
+ * Times are microseconds on the column's own axis, within BF_RETENTION_FAR of 0.
+ */
+#ifndef BF_LAKE_POLICY_RETENTION_H
+#define BF_LAKE_POLICY_RETENTION_H
+
+#include "lake/policy/policy.h"
+
+#define BF_RETENTION_FAR ((int64_t) 1 << 61)
+
+typedef struct BfRetentionFile
+{
+	int64_t oldest; /* -BF_RETENTION_FAR: unknown */
+	int64_t newest; /* BF_RETENTION_FAR: unknown */
+	bool exact;		/* the bounds are known, and no row of the file is deleted */
+} BfRetentionFile;
+
+/* Both functions sort the files. */
+typedef struct BfRetention
+{
+	int64_t age;   /* for which rows are kept */
+	int64_t limit; /* as of now */
+	BfRetentionFile *files;
+	int32_t n_files;
+} BfRetention;
+
+extern int64_t bf_retention_cutoff(const BfRetention *r);
+/* The time until the next run; BF_TIME_NEVER without files. The last run that succeeded began
+ * `last_run_ago`, or that is BF_TIME_NEVER. */
+extern int64_t bf_retention_wait(const BfRetention *r, int64_t last_run_ago);
+
+/* Could a user have meant this valid text of an interval otherwise than the server reads it? */
+extern bool bf_retention_age_is_ambiguous(const char *age);
+
+#endif

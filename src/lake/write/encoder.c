@@ -1,0 +1,145 @@
+/*
+ * lake/write/encoder.c: see encoder.h.
+ */
+#include "lake/write/encoder.h"
+
+#include "engine/pipeline/work.h"
+#include "vec/copy.h"
+
+#define CHUNK_BYTES_MAX ((int64_t) 8 << 20)
+#define CHUNK_ROWS_MAX ((int64_t) 16 * BF_BATCH_ROWS)
+#define CHUNK_BATCHES_MAX 256
+/* Row groups and files end between chunks, so a chunk is at most this fraction of a row group. */
+#define CHUNKS_IN_GROUP 4
+
+typedef struct Chunk
+{
+	uint8_t *bytes;
+	size_t used;
+	int64_t rows;
+	int32_t n;
+	const BfBatch *batches[CHUNK_BATCHES_MAX];
+} Chunk;
+
+struct BfEncoder
+{
+	BfDataFiles *files;
+	size_t chunk_bytes;
+	int64_t chunk_rows;
+	Chunk chunks[2];
+	Chunk *filling;
+	BfParquetWriter *busy; /* the writer that encodes the other chunk; NULL if that is empty */
+	int32_t n_threads;	   /* beside the caller's */
+	BfThreadPool *pool;
+};
+
+static int64_t
+smaller(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+BfStatus
+bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what, int32_t n_threads,
+			   BfEncoder **out, BfError *err)
+{
+	const int64_t least = smaller((int64_t) what->parquet->row_group_bytes, what->target_bytes);
+	BfEncoder *e;
+
+	BF_NEW(a, e, 1, err);
+	BF_TRY(bf_thread_pool_new(a, &e->pool, err));
+	e->files = files;
+	e->chunk_bytes = (size_t) smaller(CHUNK_BYTES_MAX, least / CHUNKS_IN_GROUP);
+	e->chunk_rows = smaller(CHUNK_ROWS_MAX, what->parquet->row_group_rows / CHUNKS_IN_GROUP);
+	e->filling = e->chunks;
+	e->n_threads =
+		(int32_t) smaller(smaller(n_threads, BF_PARQUET_LANES_MAX - 1), what->schema->n_fields);
+	BF_NEW_RAW(a, e->chunks[0].bytes, e->chunk_bytes, err);
+	BF_NEW_RAW(a, e->chunks[1].bytes, e->chunk_bytes, err);
+	*out = e;
+	return BF_OK;
+}
+
+static void
+help(void *writer, int32_t lane)
+{
+	bf_parquet_writer_help(writer, lane);
+}
+
+static BfStatus
+finish_chunk(BfEncoder *e, BfError *err)
+{
+	BfParquetWriter *w = e->busy;
+
+	if (w == NULL)
+		return BF_OK;
+	bf_parquet_writer_help(w, 0);
+	bf_work_wait(e->pool);
+	e->busy = NULL;
+	BF_TRY(bf_parquet_writer_gather(w, err));
+	BF_TRY(bf_data_files_written(e->files, err));
+	return BF_OK;
+}
+
+static BfStatus
+start_chunk(BfEncoder *e, BfError *err)
+{
+	Chunk *full = e->filling;
+
+	BF_TRY(finish_chunk(e, err));
+	if (full->n == 0)
+		return BF_OK;
+	BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
+	BF_TRY(bf_parquet_writer_share(e->busy, full->batches, full->n, e->n_threads + 1, err));
+	/* A thread is not worth a few rows, as many small partitions have them. */
+	if (full->n > 1)
+		(void) bf_work_start(e->pool, e->n_threads, help, e->busy);
+	e->filling = full == e->chunks ? full + 1 : e->chunks;
+	e->filling->used = 0;
+	e->filling->rows = e->filling->n = 0;
+	return BF_OK;
+}
+
+static bool
+fits(const BfEncoder *e, size_t bytes, int32_t rows)
+{
+	const Chunk *c = e->filling;
+
+	return bytes <= e->chunk_bytes - c->used && c->rows + rows <= e->chunk_rows &&
+		   c->n < CHUNK_BATCHES_MAX;
+}
+
+/* Nested columns and very wide rows are not copied, and are encoded by the caller. */
+BfStatus
+bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err)
+{
+	const size_t bytes = bf_batch_copy_bytes(batch);
+	const int32_t rows = bf_batch_n(batch);
+	Chunk *c;
+
+	if (!fits(e, bytes, rows))
+		BF_TRY(start_chunk(e, err));
+	if (!fits(e, bytes, rows))
+	{
+		BF_TRY(finish_chunk(e, err));
+		return bf_data_files_write(e->files, batch, err);
+	}
+	c = e->filling;
+	c->batches[c->n++] = bf_batch_copy(batch, 0, c->bytes + c->used);
+	c->used += bytes;
+	c->rows += rows;
+	return BF_OK;
+}
+
+BfStatus
+bf_encoder_drain(BfEncoder *e, BfError *err)
+{
+	BF_TRY(start_chunk(e, err));
+	return finish_chunk(e, err);
+}
+
+void
+bf_encoder_stop(BfEncoder *e)
+{
+	bf_work_cancel(e->pool);
+}

@@ -1,0 +1,47 @@
+/*
+ * lake/write/layout.h: what a table asks of its new data files
+ * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
+ */
+#ifndef BF_LAKE_WRITE_LAYOUT_H
+#define BF_LAKE_WRITE_LAYOUT_H
+
+#include "read/reader.h"
+#include "parquet/write/data_files.h"
+#include "iceberg/spec/file_metrics.h"
+#include "iceberg/spec/manifest.h"
+#include "iceberg/spec/sort_order.h"
+#include "iceberg/table/table.h"
+
+#define BF_TARGET_FILE_BYTES_MAX ((int64_t) 1 << 40)
+
+/* Table properties. The first is followed by a field's id; see pg/convert/declared.h. */
+#define BF_DECLARED_TYPE_KEY "bifang.declared-type."
+#define BF_JSON_MEMBERS_KEY "write.parquet.json-members.enabled"
+
+typedef struct BfFileLayout
+{
+	BfProjection columns; /* the table's stored columns, and with `lineage` those of row lineage */
+	bool lineage;
+	BfParquetWriteOptions parquet;
+	BfIceSortOrder order;
+	size_t sort_bytes;			 /* of memory, for sorting rows into that order */
+	BfIceMetricsColumn *metrics; /* the columns that manifests describe */
+	int32_t n_metrics;
+} BfFileLayout;
+
+/* `lineage`: rows have ids, and keep them. Of `memory_bytes`, half is for sorting and an eighth for
+ * a row group, whose buffers may be twice as large as their content. The rest is left to readers
+ * and compression. The layout borrows from the table. */
+extern BfStatus bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_bytes,
+							   BfFileLayout *out, BfError *err) BF_MUST_CHECK;
+
+/* The manifest entry of a file that was written by the layout, without its partition. `schema` is
+ * the table's. */
+extern BfStatus
+bf_file_layout_entry(BfArena *a, const BfFileLayout *layout, const BfSchema *schema,
+					 const BfDataFile *file, BfIceNewFile *out, BfError *err) BF_MUST_CHECK;
+
+/* The size that the table wants of its data files. */
+extern int64_t bf_target_file_bytes(const BfIceMetadata *m);
+
+#endif

@@ -1,0 +1,70 @@
+/* The decisions about a lease (lake/policy/lease.h). */
+#include "lake/policy/lease.h"
+
+#include "unit/lib/runner.h"
+
+static BfLeaseRecord
+promoted_at(int64_t beat)
+{
+	BfLeaseRecord lease = {.state = BF_LEASE_HELD};
+
+	(void) bf_lease_step(&lease, BF_LEASE_STREAMED, &(BfLeaseLook){.beat = beat});
+	return lease;
+}
+
+/* Returns after how many equal looks the lease is taken, or 0 for never. */
+static int
+looks_until_taken(BfLeaseRecord lease, BfLeaseLook look)
+{
+	for (int n = 1; n < 100; n++)
+		if (bf_lease_step(&lease, BF_LEASE_OWN, &look) == BF_LEASE_TAKE)
+			return n;
+	return 0;
+}
+
+TEST(policy_lease_first_look)
+{
+	static const struct
+	{
+		BfLeaseLook look;
+		BfLeaseState before;
+		BfLeaseOrigin origin;
+		BfLeaseAction action;
+		BfLeaseState after;
+	} cases[] = {
+		{{.is_own = true}, BF_LEASE_HELD, BF_LEASE_OWN, BF_LEASE_RENEW, BF_LEASE_HELD},
+		{{.term = 1}, BF_LEASE_HELD, BF_LEASE_OWN, BF_LEASE_RECORD, BF_LEASE_LOST},
+		{{.has_twin = true}, BF_LEASE_HELD, BF_LEASE_OWN, BF_LEASE_TAKE, BF_LEASE_HELD},
+		{{.is_own = true}, BF_LEASE_HELD, BF_LEASE_RESTORED, BF_LEASE_RECORD, BF_LEASE_WAITING},
+		{{.term = 1, .is_own = true},
+		 BF_LEASE_HELD,
+		 BF_LEASE_OWN,
+		 BF_LEASE_RECORD,
+		 BF_LEASE_WAITING},
+		{{.term = 0}, BF_LEASE_HELD, BF_LEASE_RESTORED, BF_LEASE_RECORD, BF_LEASE_COPY},
+		{{.term = 0}, BF_LEASE_WAITING, BF_LEASE_RESTORED, BF_LEASE_RECORD, BF_LEASE_COPY},
+		{{.term = 1}, BF_LEASE_WAITING, BF_LEASE_STREAMED, BF_LEASE_RECORD, BF_LEASE_WAITING},
+		{{.term = 1, .line = 1}, BF_LEASE_HELD, BF_LEASE_STREAMED, BF_LEASE_RECORD, BF_LEASE_COPY},
+		{{.term = 0}, BF_LEASE_COPY, BF_LEASE_STREAMED, BF_LEASE_RECORD, BF_LEASE_COPY}};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
+	{
+		BfLeaseRecord lease = {.state = (char) cases[i].before};
+
+		EXPECT(bf_lease_step(&lease, cases[i].origin, &cases[i].look) == cases[i].action);
+		EXPECT(lease.state == (char) cases[i].after);
+	}
+}
+
+TEST(policy_lease_waiting)
+{
+	BfLeaseRecord failed = promoted_at(7);
+
+	failed.silent_looks = -1;
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 7}) == 4);
+	EXPECT(looks_until_taken(failed, (BfLeaseLook){.beat = 7}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 12}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 13}) == 0);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .beat = 20}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .line = 1}) == 0);
+}
