@@ -15,7 +15,7 @@ WORKDIR /src
 COPY . /src
 # A library that is built with the headers of a later minor release may not load.
 RUN apt-get update && apt-get install -y --no-install-recommends "postgresql-server-dev-$PG_MAJOR=$PG_VERSION" \
-    && test/deps.sh build
+    && test/tools/deps.sh build
 RUN make -s -j"$(nproc)" DESTDIR=/installed install
 
 FROM postgres:${POSTGRES}-bookworm

@@ -92,14 +92,14 @@ step() {
 
 # As a server that the extension was installed into.
 installcheck() {
-	test/server.sh start installed fresh || return 1
+	test/tools/server.sh start installed fresh || return 1
 	(
-		eval "$(test/server.sh env installed)"
+		eval "$(test/tools/server.sh env installed)"
 		unset BIFANG_TEST_DATA
 		test/regress.sh --installed read_caches read_parquet
 	)
 	local rc=$?
-	test/server.sh drop installed
+	test/tools/server.sh drop installed
 	return $rc
 }
 
@@ -118,18 +118,18 @@ quick() {
 	} &
 	# Mutants rot where nobody sees that their lines have moved.
 	step mutants-fit work $make mutants-check
-	step package sum test/package.sh check
+	step package sum test/tools/package.sh check
 	if CHECKED=1 step stage work $make stage; then
 		step objects-pg work test/lint/objects.pl build/pg-checked
 		step symbols work test/lint/symbols.sh build/pg-checked/bifang_fdw.so
-		step docs work test/docs.sh check
+		step docs work test/tools/docs.sh check
 		# The steps run beside each other, because much of their time is waiting.
 		{
 			run diff test/diff/run.sh
 			run regress test/regress.sh
 			run installcheck installcheck
 			run isolation test/isolation.sh
-			run demo env ROWS=100000 SERVER=demo_test KEEP=0 test/demo.sh
+			run demo env ROWS=100000 SERVER=demo_test KEEP=0 test/tools/demo/run.sh
 		} &
 		step tap tap test/tap.sh --quick
 		wait

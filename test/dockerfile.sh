@@ -4,8 +4,8 @@
 #   OBJECTS=DIR    objects of an earlier build, such as build/pg, for the same minor release; they are not compiled again
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# shellcheck source=test/bare_tree.sh
-. test/bare_tree.sh
+# shellcheck source=test/tools/bare_tree.sh
+. test/tools/bare_tree.sh
 
 major=15
 image=$trees/image

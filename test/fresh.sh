@@ -9,7 +9,7 @@
 #                                  copied, not made anew
 cd "$(dirname "$0")/.." || exit 2
 suites=${*:-bookworm trixie sid}
-. test/bare_tree.sh
+. test/tools/bare_tree.sh
 what=${WHAT:-demo test}
 who=${WHO:-root sudo}
 passed=0 failed=0 skipped=0

@@ -120,8 +120,8 @@ venv() (
 
 served=
 serve() {
-	test/server.sh start interop "$@" || exit 1
-	eval "$(test/server.sh env interop)"
+	test/tools/server.sh start interop "$@" || exit 1
+	eval "$(test/tools/server.sh env interop)"
 	served=yes
 }
 
@@ -143,19 +143,19 @@ jar() {
 
 # A server of its own, which JDBC can reach.
 clients() (
-	trap 'test/server.sh drop clients' EXIT
-	eval "$(test/server.sh env clients)"
-	test/server.sh start clients fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 fsync=off statement_timeout=60s || return
+	trap 'test/tools/server.sh drop clients' EXIT
+	eval "$(test/tools/server.sh env clients)"
+	test/tools/server.sh start clients fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 fsync=off statement_timeout=60s || return
 	"$1" test/interop/clients.py "$(command -v javac >/dev/null && jar org.postgresql:postgresql:42.7.4)"
 )
 
 # A server of its own, which JDBC can reach. The arguments are Spark's interpreter and those of variants.py.
 variant() (
-	trap 'test/server.sh drop variant' EXIT
-	eval "$(test/server.sh env variant)"
-	test/server.sh start variant fresh listen_addresses=127.0.0.1 fsync=off || return
-	install -d -m 777 "$(test/server.sh path variant)/lake"
-	PGBIN=$PGBIN "$1" -B test/interop/variants.py "$(test/server.sh path variant)/lake" "${@:2}"
+	trap 'test/tools/server.sh drop variant' EXIT
+	eval "$(test/tools/server.sh env variant)"
+	test/tools/server.sh start variant fresh listen_addresses=127.0.0.1 fsync=off || return
+	install -d -m 777 "$(test/tools/server.sh path variant)/lake"
+	PGBIN=$PGBIN "$1" -B test/interop/variants.py "$(test/tools/server.sh path variant)/lake" "${@:2}"
 )
 
 # A step tries again to install what is missing, and reports it.
@@ -225,12 +225,12 @@ if wanted protobuf; then
 		skip "protobuf: Google's library cannot be installed: $(tail -1 build/venv/protobuf.log)"
 	else
 		serve
-		INTEROP_DIR=$(test/server.sh path interop) step protobuf "$google" -B test/interop/protobuf_check.py "${BIFANG_SEED:-1}"
+		INTEROP_DIR=$(test/tools/server.sh path interop) step protobuf "$google" -B test/interop/protobuf_check.py "${BIFANG_SEED:-1}"
 	fi
 fi
 if wanted folders; then
 	serve
-	trees=$(test/server.sh path interop)/folders
+	trees=$(test/tools/server.sh path interop)/folders
 	rm -rf "$trees"
 	install -d -m 755 "$trees"
 	step folders python3 -B test/interop/folder_trees.py "$trees" pyarrow="$peers" duckdb="$duckdb" spark="$(spark_python)"
@@ -239,9 +239,9 @@ segments=
 if wanted sql || wanted kafka; then
 	# Tables made and filled through SQL; the log directories are then judged by Kafka's tool.
 	serve fresh
-	export INTEROP_DIR=$(test/server.sh path interop)
+	export INTEROP_DIR=$(test/tools/server.sh path interop)
 	install -d -m 755 -o "$SERVER_USER" "$INTEROP_DIR/lake"
-	if ! test/server.sh psql interop -q -v ON_ERROR_STOP=1 -v lake="$INTEROP_DIR/lake" -f test/interop/fill.sql \
+	if ! test/tools/server.sh psql interop -q -v ON_ERROR_STOP=1 -v lake="$INTEROP_DIR/lake" -f test/interop/fill.sql \
 		>"$logs/interop-fill.log" 2>&1; then
 		failed=$((failed + 1))
 		tail -20 "$logs/interop-fill.log"
@@ -249,7 +249,7 @@ if wanted sql || wanted kafka; then
 	if [ -n "$peers" ]; then
 		wanted sql && step sql "$peers" test/interop/sql_check.py $duckdb
 	fi
-	segments=$(test/server.sh data interop)/bifang/live
+	segments=$(test/tools/server.sh data interop)/bifang/live
 fi
 if wanted kafka; then
 	step kafka-unit sh test/interop/kafka_dump.sh
@@ -304,7 +304,7 @@ trino_home() {
 fresh() (
 	local shared group other
 	shared=$(mktemp -d -t bifang-shared.XXXXXXXX)
-	trap 'test/server.sh drop fresh; rm -rf "$shared"' EXIT
+	trap 'test/tools/server.sh drop fresh; rm -rf "$shared"' EXIT
 	group=$(id -gn "$SERVER_USER")
 	chown "$SERVER_USER:$group" "$shared"
 	chmod 770 "$shared"
@@ -313,17 +313,17 @@ fresh() (
 		printf 'SKIPPED: user nobody cannot read the checkout, or run the interpreter of build/venv\n0 passed, 0 failed, 1 skipped\n'
 		return
 	fi
-	eval "$(test/server.sh env fresh)"
-	test/server.sh start fresh fresh shared_preload_libraries=bifang_fdw "unix_socket_directories=$PGHOST,$shared" || return
+	eval "$(test/tools/server.sh env fresh)"
+	test/tools/server.sh start fresh fresh shared_preload_libraries=bifang_fdw "unix_socket_directories=$PGHOST,$shared" || return
 	PGBIN=$PGBIN "$peers" -B test/interop/fresh.py "$shared" "$other" "${readers[@]}"
 )
 # A server of its own, with the worker, which JDBC can reach. The arguments are those of read_points.py.
 read_points() (
-	trap 'test/server.sh drop points' EXIT
-	eval "$(test/server.sh env points)"
-	test/server.sh start points fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
+	trap 'test/tools/server.sh drop points' EXIT
+	eval "$(test/tools/server.sh env points)"
+	test/tools/server.sh start points fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
 		bifang.worker_launch_interval=1s || return
-	SERVER_LOG=$(test/server.sh log points) PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "$@"
+	SERVER_LOG=$(test/tools/server.sh log points) PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "$@"
 )
 # A server of its own, with the worker and the test store. Its settings end at --; in the command, DIR stands for its directory.
 with_worker() (
@@ -334,11 +334,11 @@ with_worker() (
 		shift
 	done
 	shift
-	dir=$(test/server.sh path "$name")
+	dir=$(test/tools/server.sh path "$name")
 	# shellcheck disable=SC2064
-	trap "test/server.sh drop $name" EXIT
-	eval "$(test/server.sh env "$name")"
-	test/server.sh start "$name" fresh shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1s \
+	trap "test/tools/server.sh drop $name" EXIT
+	eval "$(test/tools/server.sh env "$name")"
+	test/tools/server.sh start "$name" fresh shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1s \
 		"bifang.test_store=$dir/buckets" "${settings[@]}" || return
 	install -d -m 755 -o "$SERVER_USER" "$dir/lake" "$dir/buckets" "$dir/buckets/lake"
 	PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "${@/#DIR/$dir}"
@@ -365,7 +365,7 @@ if [ -n "$peers" ]; then
 	fi
 	if wanted random || wanted keys || wanted pyiceberg || wanted turns || wanted engines || wanted trino || wanted spark; then
 		serve
-		INTEROP_DIR=$(test/server.sh path interop)
+		INTEROP_DIR=$(test/tools/server.sh path interop)
 		export INTEROP_DIR
 	fi
 	wanted random && step random "$peers" test/interop/random_run.py
@@ -381,7 +381,7 @@ if [ -n "$peers" ]; then
 	if wanted engines || wanted trino; then
 		rm -rf "$INTEROP_DIR/engines"
 		install -d -m 755 -o "$SERVER_USER" "$INTEROP_DIR/engines"
-		if ! test/server.sh psql interop -q -v ON_ERROR_STOP=1 -v lake="$INTEROP_DIR/engines" -c 'DROP DATABASE IF EXISTS engines' \
+		if ! test/tools/server.sh psql interop -q -v ON_ERROR_STOP=1 -v lake="$INTEROP_DIR/engines" -c 'DROP DATABASE IF EXISTS engines' \
 			-c 'CREATE DATABASE engines' -c '\connect engines' -f test/interop/engines.sql >"$logs/interop-engines-fill.log" 2>&1; then
 			failed=$((failed + 1))
 			tail -20 "$logs/interop-engines-fill.log"
@@ -441,5 +441,5 @@ if { wanted logic || wanted smith; } && [ -n "$peers" ]; then
 		step smith "${queries[@]}" smith "${QUERY_SECONDS:-60}"
 	fi
 fi
-[ -z "$served" ] || test/server.sh stop interop >/dev/null 2>&1
+[ -z "$served" ] || test/tools/server.sh stop interop >/dev/null 2>&1
 finish

@@ -9,8 +9,8 @@ tests=$*
 	echo "no isolation tests"
 	exit 1
 }
-"$ROOT/test/server.sh" start isolation fresh || exit 1
-eval "$("$ROOT/test/server.sh" env isolation)"
+"$ROOT/test/tools/server.sh" start isolation fresh || exit 1
+eval "$("$ROOT/test/tools/server.sh" env isolation)"
 out=$OUT/isolation
 mkdir -p "$out"
 "$("$PG_CONFIG" --pkglibdir)/pgxs/src/test/isolation/pg_isolation_regress" \
@@ -18,5 +18,5 @@ mkdir -p "$out"
 	--port="$PGPORT" --user=postgres --dbname=isolation --load-extension=bifang_fdw $tests
 rc=$?
 [ $rc = 0 ] || cat "$out/regression.diffs" 2>/dev/null | head -"${DIFF_LINES:-200}"
-"$ROOT/test/server.sh" stop isolation
+"$ROOT/test/tools/server.sh" stop isolation
 exit $rc

@@ -14,7 +14,7 @@
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 OUT=$ROOT/build${PG:+/$PG}${SANITIZE:+/$SANITIZE}
 PG_CONFIG=${PG_CONFIG:-pg_config}
-if [ -n "${PG:-}" ]; then PG_CONFIG=$("$ROOT/test/postgres.sh" "$PG") || exit; fi
+if [ -n "${PG:-}" ]; then PG_CONFIG=$("$ROOT/test/tools/postgres.sh" "$PG") || exit; fi
 
 if [ "$(id -u)" = 0 ]; then
 	SERVER_USER=${BIFANG_TEST_USER:-postgres}

@@ -48,8 +48,8 @@ if [ "$installed" = yes ]; then
 	PGHOST=${PGHOST:-$("$PGBIN/psql" -X -A -t -d postgres -c 'SHOW unix_socket_directories' | cut -d, -f1)}
 	PGPORT=${PGPORT:-5432}
 else
-	"$ROOT/test/server.sh" start regress fresh || exit 1
-	eval "$("$ROOT/test/server.sh" env regress)"
+	"$ROOT/test/tools/server.sh" start regress fresh || exit 1
+	eval "$("$ROOT/test/tools/server.sh" env regress)"
 fi
 # What a scan counts shall not depend on the queries before it.
 export PGOPTIONS="${PGOPTIONS:-} -c bifang.aggregate_cache=0 -c bifang.predicate_cache=0 -c bifang.shared_page_cache=0"
@@ -61,6 +61,6 @@ mkdir -p "$out"
 	--encoding=UTF8 --load-extension=bifang_fdw $tests
 rc=$?
 [ $rc = 0 ] || cat "$out/regression.diffs" 2>/dev/null | head -"${DIFF_LINES:-200}"
-[ "$installed" = yes ] || "$ROOT/test/server.sh" stop regress
+[ "$installed" = yes ] || "$ROOT/test/tools/server.sh" stop regress
 [ $rc = 0 ] && exit $missing
 exit $rc

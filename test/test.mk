@@ -26,11 +26,11 @@ help: ## This list
 
 .PHONY: compile_commands.json
 compile_commands.json: ## A compilation database, for clangd and other editors' tools
-	@test/compile_commands.pl '$(filter-out -Werror,$(CORE_CFLAGS)) -DBF_DEBUG -I$(includedir)' \
+	@test/tools/compile_commands.pl '$(filter-out -Werror,$(CORE_CFLAGS)) -DBF_DEBUG -I$(includedir)' \
 		'-std=gnu11 -Wall -D_GNU_SOURCE -DBF_DEBUG -DUSE_ASSERT_CHECKING -Isrc -I$(includedir_server) -I$(includedir)' >$@
 
 .PHONY: deps
-DEPS = PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/deps.sh
+DEPS = PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/tools/deps.sh
 deps: ## Install the packages that building and testing need (apt)
 	@$(DEPS)
 
@@ -65,7 +65,7 @@ unit: $(BUILD)/unit/run ## Unit tests of the core, under AddressSanitizer and UB
 # --- With a server ------------------------------------------------------------------------------
 .PHONY: stage
 stage: ## Build, and install into a private copy of the server under build/stage
-	@test/stage.sh
+	@test/tools/stage.sh
 
 # --- Fuzzing ------------------------------------------------------------------------------------
 # Each target is linked with a seeded driver (every test run) and with libFuzzer (make fuzz).
@@ -200,7 +200,7 @@ installcheck: ## SQL tests against the server that PGHOST, PGPORT and PGUSER nam
 # What is about to be removed may be running, a demo that was kept for one.
 clean: drop-servers
 drop-servers:
-	@[ ! -d build/servers ] || test/server.sh drop-all
+	@[ ! -d build/servers ] || test/tools/server.sh drop-all
 
 isolation: stage ## Isolation tests
 	@test/isolation.sh
@@ -409,20 +409,20 @@ bench-plan: stage large-table ## Plans over Iceberg tables of 100,000 data files
 .PHONY: docs docs-tables
 docs: stage ## The manual: its reference is up to date, its links lead somewhere, its examples run
 	@test/lint/manual.pl
-	@test/docs.sh check
+	@test/tools/docs.sh check
 	@test/tap.sh test/tap/t/manual/examples.pl
 
 docs-tables: stage ## Write options, settings, functions and views into docs/reference/
-	@test/docs.sh write
+	@test/tools/docs.sh write
 
 # --- Packages -----------------------------------------------------------------------------------
 .PHONY: dist deb package-check
 dist: ## A release as PGXN takes it, of what is committed, in build/
-	@test/package.sh dist
+	@test/tools/package.sh dist
 
 deb: ## Debian packages in build/deb
 	@$(DEPS) deb
-	@test/package.sh deb
+	@test/tools/package.sh deb
 
 .PHONY: test-package test-upgrade
 test-package: ## The Debian package, and a build from make dist, run the main job outside of the checkout
@@ -433,11 +433,11 @@ test-upgrade: stage ## Data and programs of each release with today's code (FROM
 	@test/upgrade.sh $(FROM)
 
 package-check: ## Do META.json, changelogs and files agree?
-	@test/package.sh check
+	@test/tools/package.sh check
 
 DEMO_JOBS = $(or $(JOBS),$(shell nproc))
 demo: ## Five screens on a private server: load, aggregate, upsert, dashboard, another engine (KEEP=1 ROWS=5000000)
-	@JOBS=$(DEMO_JOBS) PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/demo/announce.sh
+	@JOBS=$(DEMO_JOBS) PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/tools/demo/announce.sh
 	@$(DEPS) build
 	@$(MAKE) --no-print-directory stage JOBS=$(DEMO_JOBS)
-	@test/demo.sh
+	@test/tools/demo/run.sh

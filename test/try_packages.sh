@@ -20,13 +20,13 @@ copy_server() {
 }
 
 install_deb() {
-	test/package.sh deb && dpkg-deb -x build/deb/postgresql-"$major"-bifang-fdw_*.deb "$1" &&
+	test/tools/package.sh deb && dpkg-deb -x build/deb/postgresql-"$major"-bifang-fdw_*.deb "$1" &&
 		dpkg-deb -x build/deb/bifang-rest_*.deb "$1" && "$1/usr/bin/bifang_rest" --version
 }
 
 install_dist() {
 	local archive
-	archive=$(test/package.sh dist) && python3 -m zipfile -e "$archive" "$work/source" &&
+	archive=$(test/tools/package.sh dist) && python3 -m zipfile -e "$archive" "$work/source" &&
 		make -s -j"${JOBS:-2}" -C "$work"/source/bifang_fdw-* PG_CONFIG="$PG_CONFIG" DESTDIR="$1" install &&
 		"$1$("$PG_CONFIG" --bindir)/bifang_rest" --version &&
 		rm -rf "$work/source"

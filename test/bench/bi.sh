@@ -18,10 +18,10 @@ venv=build/venv/bi
 }
 
 if [ -z "${KEEP:-}" ]; then
-	trap 'test/server.sh drop bi' EXIT
-	test/server.sh start bi fresh jit=on || exit 1
-elif ! test/server.sh status bi >/dev/null; then
-	test/server.sh start bi jit=on || exit 1
+	trap 'test/tools/server.sh drop bi' EXIT
+	test/tools/server.sh start bi fresh jit=on || exit 1
+elif ! test/tools/server.sh status bi >/dev/null; then
+	test/tools/server.sh start bi jit=on || exit 1
 fi
-eval "$(test/server.sh env bi)"
-$venv/bin/python -B "test/bench/bi${GROWTH:+_growth}.py" "$(test/server.sh path bi)" "$@"
+eval "$(test/tools/server.sh env bi)"
+$venv/bin/python -B "test/bench/bi${GROWTH:+_growth}.py" "$(test/tools/server.sh path bi)" "$@"

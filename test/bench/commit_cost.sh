@@ -11,10 +11,10 @@
 . "$(dirname "$0")/../lib.sh"
 
 read -ra points <<<"${POINTS:-100 1000 5000 20000}"
-"$ROOT/test/server.sh" start commits fresh >/dev/null || exit 1
-eval "$("$ROOT/test/server.sh" env commits)"
-taskset -pc 0 "$(head -1 "$("$ROOT/test/server.sh" data commits)/postmaster.pid")" >/dev/null
-trap '"$ROOT/test/server.sh" drop commits >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" start commits fresh >/dev/null || exit 1
+eval "$("$ROOT/test/tools/server.sh" env commits)"
+taskset -pc 0 "$(head -1 "$("$ROOT/test/tools/server.sh" data commits)/postmaster.pid")" >/dev/null
+trap '"$ROOT/test/tools/server.sh" drop commits >/dev/null' EXIT
 sql() { "$PGBIN/psql" -X -A -t -q -U postgres -d "${db:-postgres}" -v ON_ERROR_STOP=1 -c "$1"; }
 
 set_property() { sql "SELECT bifang.set_property('t', '$1', '$2')" >/dev/null || exit 1; }

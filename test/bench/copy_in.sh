@@ -4,9 +4,9 @@
 #   ROWS=100000 TURNS=51 test/bench/copy_in.sh
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB min_wal_size=3GB max_wal_size=8GB >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-100000}" -v turns="${TURNS:-51}" <<'SQL'
+"$ROOT/test/tools/server.sh" start bench fresh shared_buffers=128MB min_wal_size=3GB max_wal_size=8GB >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-100000}" -v turns="${TURNS:-51}" <<'SQL'
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;

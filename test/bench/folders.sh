@@ -10,12 +10,12 @@ files=${FILES:-100000}
 per_partition=100
 
 psql_bench() {
-	"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 "$@"
+	"$ROOT/test/tools/server.sh" psql bench -q -v ON_ERROR_STOP=1 "$@"
 }
 
-"$ROOT/test/server.sh" start bench fresh max_parallel_workers_per_gather=0 jit=off >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-dir=$("$ROOT/test/server.sh" data bench)/folders
+"$ROOT/test/tools/server.sh" start bench fresh max_parallel_workers_per_gather=0 jit=off >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null' EXIT
+dir=$("$ROOT/test/tools/server.sh" data bench)/folders
 psql_bench -v seed="$dir/seed.parquet" <<'SQL' >/dev/null || exit 1
 CREATE EXTENSION bifang_fdw;
 SELECT bifang.export_parquet('SELECT generate_series(1, 10) AS id', :'seed');

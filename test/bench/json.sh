@@ -46,7 +46,7 @@ start() {
 finish() {
 	local how=drop
 	[ -z "${KEEP:-}" ] || how=stop
-	test/server.sh $how json
+	test/tools/server.sh $how json
 	[ -z "${RELEASE_SERVER:-}" ] || "$release/test/server.sh" $how "$old"
 }
 
@@ -60,6 +60,6 @@ if [ "$needs" = release ]; then
 	start "$release/test/server.sh" "$old" || exit 1
 	RELEASE_SERVER=$(eval "$("$release/test/server.sh" env "$old")" && echo "$PGPORT:$PGHOST:$("$release/test/server.sh" path "$old")")
 fi
-start test/server.sh json || exit 1
-eval "$(test/server.sh env json)"
-"$python" -B test/bench/json_run.py --directory "$(test/server.sh path json)" --release "${RELEASE_SERVER:-}" --cache "$cache" --rows "$rows" "$@"
+start test/tools/server.sh json || exit 1
+eval "$(test/tools/server.sh env json)"
+"$python" -B test/bench/json_run.py --directory "$(test/tools/server.sh path json)" --release "${RELEASE_SERVER:-}" --cache "$cache" --rows "$rows" "$@"

@@ -3,9 +3,9 @@
 #   ROWS=10000000 TURNS=5 test/bench/kafka_dir.sh
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh max_parallel_workers_per_gather=0 jit=off >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-10000000}" -v turns="${TURNS:-5}" <<'SQL'
+"$ROOT/test/tools/server.sh" start bench fresh max_parallel_workers_per_gather=0 jit=off >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-10000000}" -v turns="${TURNS:-5}" <<'SQL'
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;

@@ -3,9 +3,9 @@
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start compression fresh max_wal_size=4GB autovacuum=off fsync=off >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop compression >/dev/null' EXIT
-"$ROOT/test/server.sh" psql compression -q -v ON_ERROR_STOP=1 <<'SQL'
+"$ROOT/test/tools/server.sh" start compression fresh max_wal_size=4GB autovacuum=off fsync=off >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop compression >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" psql compression -q -v ON_ERROR_STOP=1 <<'SQL'
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (log_storage 'wal');

@@ -5,9 +5,9 @@
 # for that in which others had the processor.
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh shared_buffers=128MB min_wal_size=1GB >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-"$ROOT/test/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-1000000}" -v turns="${TURNS:-5}" <<-'END'
+"$ROOT/test/tools/server.sh" start bench fresh shared_buffers=128MB min_wal_size=1GB >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" psql bench -q -v ON_ERROR_STOP=1 -v rows="${ROWS:-1000000}" -v turns="${TURNS:-5}" <<-'END'
 	SET client_min_messages = warning;
 	SET max_parallel_workers_per_gather = 0;
 	CREATE EXTENSION bifang_fdw;

@@ -7,9 +7,9 @@
 
 tables=${TABLES:-1000}
 statements=${STATEMENTS:-2000}
-"$ROOT/test/server.sh" start many fresh >/dev/null || exit 1
-eval "$("$ROOT/test/server.sh" env many)"
-trap '"$ROOT/test/server.sh" drop many >/dev/null' EXIT
+"$ROOT/test/tools/server.sh" start many fresh >/dev/null || exit 1
+eval "$("$ROOT/test/tools/server.sh" env many)"
+trap '"$ROOT/test/tools/server.sh" drop many >/dev/null' EXIT
 export PGOPTIONS='-c client_min_messages=error -c synchronous_commit=off'
 sql() { "$PGBIN/psql" -X -A -t -q -U postgres -d postgres -v ON_ERROR_STOP=1; }
 query() { sql <<<"$1"; }

@@ -10,13 +10,13 @@ settings=(wal_level=logical fsync=on max_wal_size=4GB)
 if grep -q output_plugin_libraries "$("$PG_CONFIG" --sharedir)/postgresql.conf.sample"; then
 	settings+=("output_plugin_libraries=pgoutput,bifang_fdw")
 fi
-trap 'test/server.sh drop mirror >/dev/null; test/server.sh drop source >/dev/null' EXIT
-test/server.sh start source fresh "${settings[@]}" >/dev/null || exit 1
-eval "$(test/server.sh env source)"
+trap 'test/tools/server.sh drop mirror >/dev/null; test/tools/server.sh drop source >/dev/null' EXIT
+test/tools/server.sh start source fresh "${settings[@]}" >/dev/null || exit 1
+eval "$(test/tools/server.sh env source)"
 source_host=$PGHOST source_port=$PGPORT
 source="host=$PGHOST port=$PGPORT dbname=$PGDATABASE user=$PGUSER"
-test/server.sh start mirror fresh "${settings[@]}" shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1 >/dev/null || exit 1
-eval "$(test/server.sh env mirror)"
+test/tools/server.sh start mirror fresh "${settings[@]}" shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1 >/dev/null || exit 1
+eval "$(test/tools/server.sh env mirror)"
 
 sql() { "$PGBIN/psql" -XAtq -v ON_ERROR_STOP=1 -c 'SET client_min_messages = error' -c "$1" ${2:+"$2"}; }
 await() { until [ "$(sql "$@")" = t ]; do sleep 0.1; done; }

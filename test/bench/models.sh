@@ -14,12 +14,12 @@ $python -c 'import duckdb, psycopg2' 2>/dev/null || {
 	echo "SKIPPED: models: DuckDB cannot be installed from PyPI"
 	exit 0
 }
-[ -n "${KEEP:-}" ] || trap 'test/server.sh drop models >/dev/null' EXIT
-if [ -n "${KEEP:-}" ] && test/server.sh status models >/dev/null; then
-	test/server.sh restart models >/dev/null || exit 1
+[ -n "${KEEP:-}" ] || trap 'test/tools/server.sh drop models >/dev/null' EXIT
+if [ -n "${KEEP:-}" ] && test/tools/server.sh status models >/dev/null; then
+	test/tools/server.sh restart models >/dev/null || exit 1
 else
-	test/server.sh start models fresh shared_preload_libraries=bifang_fdw bifang.worker=off jit=on >/dev/null || exit 1
+	test/tools/server.sh start models fresh shared_preload_libraries=bifang_fdw bifang.worker=off jit=on >/dev/null || exit 1
 fi
-eval "$(test/server.sh env models)"
+eval "$(test/tools/server.sh env models)"
 read -ra only <<<"${ONLY:-}"
-$python -B test/bench/models.py "$(test/server.sh path models)" --rows "${ROWS:-5000000}" --turns "${TURNS:-3}" ${GROWTH:+--growth} "${only[@]}"
+$python -B test/bench/models.py "$(test/tools/server.sh path models)" --rows "${ROWS:-5000000}" --turns "${TURNS:-3}" ${GROWTH:+--growth} "${only[@]}"

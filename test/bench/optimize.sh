@@ -6,10 +6,10 @@
 cd "$ROOT" || exit 2
 
 rows=${ROWS:-10000000}
-test/server.sh start optimize fresh max_wal_size=4GB max_parallel_workers_per_gather=0 jit=off || exit 1
-trap 'test/server.sh drop optimize' EXIT
+test/tools/server.sh start optimize fresh max_wal_size=4GB max_parallel_workers_per_gather=0 jit=off || exit 1
+trap 'test/tools/server.sh drop optimize' EXIT
 sql() {
-	test/server.sh psql optimize -qAt -v ON_ERROR_STOP=1 "$@" || exit 1
+	test/tools/server.sh psql optimize -qAt -v ON_ERROR_STOP=1 "$@" || exit 1
 }
 sql <<'SQL'
 SET client_min_messages = error;

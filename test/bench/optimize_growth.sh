@@ -6,10 +6,10 @@
 cd "$ROOT" || exit 2
 
 partitions=${PARTITIONS:-100}
-test/server.sh start growth fresh jit=off || exit 1
-trap 'test/server.sh drop growth' EXIT
+test/tools/server.sh start growth fresh jit=off || exit 1
+trap 'test/tools/server.sh drop growth' EXIT
 sql() {
-	test/server.sh psql growth -qAt -v ON_ERROR_STOP=1 "$@" || exit 1
+	test/tools/server.sh psql growth -qAt -v ON_ERROR_STOP=1 "$@" || exit 1
 }
 sql <<'SQL'
 CREATE EXTENSION bifang_fdw;

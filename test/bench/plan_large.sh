@@ -19,11 +19,11 @@ columns40   manifests=100 columns=40
 commits     manifests=100 commits=50 rewrite=10
 commits_one manifests=1 commits=10 rewrite=1'
 tool=build/core/large_table
-test/server.sh start benchplan fresh shared_buffers=128MB || exit 1
-trap 'test/server.sh drop benchplan' EXIT
-dir=$(test/server.sh path benchplan)
+test/tools/server.sh start benchplan fresh shared_buffers=128MB || exit 1
+trap 'test/tools/server.sh drop benchplan' EXIT
+dir=$(test/tools/server.sh path benchplan)
 sql() {
-	test/server.sh psql benchplan -qAtX -v ON_ERROR_STOP=1 "$@"
+	test/tools/server.sh psql benchplan -qAtX -v ON_ERROR_STOP=1 "$@"
 }
 sql -c 'CREATE EXTENSION bifang_fdw'
 id=$((files / 2 * 10 + 7))

@@ -4,9 +4,9 @@
 #   ROWS=2000000 COMMITS=20000 TURNS=5 test/bench/remote.sh
 . "$(dirname "$0")/../lib.sh"
 
-"$ROOT/test/server.sh" start bench fresh shared_buffers=1GB synchronous_commit=off max_parallel_workers_per_gather=0 >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop bench >/dev/null' EXIT
-eval "$("$ROOT/test/server.sh" env bench)"
+"$ROOT/test/tools/server.sh" start bench fresh shared_buffers=1GB synchronous_commit=off max_parallel_workers_per_gather=0 >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null' EXIT
+eval "$("$ROOT/test/tools/server.sh" env bench)"
 psql -Xq -v ON_ERROR_STOP=1 <<SQL
 SET client_min_messages = warning;
 CREATE EXTENSION bifang_fdw;

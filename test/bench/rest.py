@@ -27,7 +27,7 @@ results = []
 
 
 def server_sh(*args):
-    return subprocess.run(["test/server.sh", *args], check=True, capture_output=True, text=True).stdout.strip()
+    return subprocess.run(["test/tools/server.sh", *args], check=True, capture_output=True, text=True).stdout.strip()
 
 
 def cpu_seconds(pid):

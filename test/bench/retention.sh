@@ -6,9 +6,9 @@
 . "$(dirname "$0")/../lib.sh"
 
 rows=${ROWS:-3000000}
-"$ROOT/test/server.sh" start retention fresh fsync=off jit=off autovacuum=off max_wal_size=4GB checkpoint_timeout=1d client_min_messages=warning >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop retention >/dev/null' EXIT
-sql() { "$ROOT/test/server.sh" psql retention -A -t -q -F ' ' -v ON_ERROR_STOP=1; }
+"$ROOT/test/tools/server.sh" start retention fresh fsync=off jit=off autovacuum=off max_wal_size=4GB checkpoint_timeout=1d client_min_messages=warning >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop retention >/dev/null' EXIT
+sql() { "$ROOT/test/tools/server.sh" psql retention -A -t -q -F ' ' -v ON_ERROR_STOP=1; }
 
 sql <<'END' || exit 1
 CREATE EXTENSION bifang_fdw;

@@ -22,11 +22,11 @@ duckdb.sql("""COPY (SELECT i AS id, timestamp '2026-01-01' + to_microseconds(i *
     ['view', 'click', 'cart', 'buy', 'refund'][(hash(i * 3) % 5)::int + 1] AS kind, (hash(i * 7) % 100000 / 100)::decimal(12, 2) AS amount
     FROM range(5000000) r(i)) TO 'build/bench/events.parquet' (COMPRESSION zstd)""")
 PYTHON
-test/server.sh start bench fresh shared_buffers=2GB max_wal_size=4GB work_mem=64MB || exit 1
-trap 'test/server.sh drop bench' EXIT
-files=$(test/server.sh path bench)
+test/tools/server.sh start bench fresh shared_buffers=2GB max_wal_size=4GB work_mem=64MB || exit 1
+trap 'test/tools/server.sh drop bench' EXIT
+files=$(test/tools/server.sh path bench)
 install -p -m 644 build/bench/{lineitem,events}.parquet "$files"
-eval "$(test/server.sh env bench)"
+eval "$(test/tools/server.sh env bench)"
 psql -Xq -v ON_ERROR_STOP=1 <<SQL || exit 1
 SET client_min_messages = error;
 CREATE EXTENSION bifang_fdw;

@@ -9,10 +9,10 @@
 . "$(dirname "$0")/../lib.sh"
 
 seconds=${SECONDS_EACH:-10}
-"$ROOT/test/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off min_wal_size=1GB >/dev/null || exit 1
-eval "$("$ROOT/test/server.sh" env bench)"
+"$ROOT/test/tools/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off min_wal_size=1GB >/dev/null || exit 1
+eval "$("$ROOT/test/tools/server.sh" env bench)"
 dir=$(mktemp -d)
-trap '"$ROOT/test/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT
+trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT
 sql() { "$PGBIN/psql" -X -A -t -q -U postgres -d postgres -v ON_ERROR_STOP=1 -c "$1"; }
 
 sql "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw"

@@ -16,11 +16,11 @@ $python -c 'import duckdb' 2>/dev/null || {
 	echo "SKIPPED: TPC-H and TPC-DS: DuckDB cannot be installed from PyPI"
 	exit 0
 }
-test/server.sh start tpc fresh shared_buffers=2GB max_wal_size=4GB work_mem=64MB jit=off \
+test/tools/server.sh start tpc fresh shared_buffers=2GB max_wal_size=4GB work_mem=64MB jit=off \
 	max_parallel_workers_per_gather="${PARALLEL:-0}" fsync=off || exit 1
-trap 'test/server.sh drop tpc' EXIT
+trap 'test/tools/server.sh drop tpc' EXIT
 sql() {
-	test/server.sh psql tpc -qAt -v ON_ERROR_STOP=1 "$@"
+	test/tools/server.sh psql tpc -qAt -v ON_ERROR_STOP=1 "$@"
 }
 
 # The primary keys of TPC-H.
@@ -55,7 +55,7 @@ for suite in $suites; do
 	kind=${suite%-*} scale=${suite#*-}
 	data=build/bench/$suite
 	$python test/bench/tpc_data.py "$kind" "$scale" "$data" || exit 1
-	dir=$(test/server.sh path tpc)/$suite
+	dir=$(test/tools/server.sh path tpc)/$suite
 	cp -r "$data" "$dir" && chmod -R a+rX "$dir"
 	load "${suite//[-.]/_}" "$dir" "$kind"
 	echo "$suite, analysed; CPU milliseconds, medians of ${RUNS:-5} runs in turns"
@@ -66,7 +66,7 @@ for suite in $suites; do
 	fi
 	# shellcheck disable=SC2086
 	$python test/bench/tpc_run.py "$data" $schemas $bars --runs="${RUNS:-5}" --timeout="${TIMEOUT:-30}" --only="$ONLY" \
-		--psql="test/server.sh psql tpc -d ${suite//[-.]/_}" || rc=1
+		--psql="test/tools/server.sh psql tpc -d ${suite//[-.]/_}" || rc=1
 	rm -r "$dir"
 done
 exit $rc

@@ -6,9 +6,9 @@
 . "$(dirname "$0")/../lib.sh"
 
 few=${UPDATES:-300}
-"$ROOT/test/server.sh" start growth fresh fsync=off jit=off client_min_messages=warning "bifang.log_storage=${STORAGE:-wal}" >/dev/null || exit 1
-trap '"$ROOT/test/server.sh" drop growth >/dev/null' EXIT
-sql() { "$ROOT/test/server.sh" psql growth -A -t -q -v ON_ERROR_STOP=1; }
+"$ROOT/test/tools/server.sh" start growth fresh fsync=off jit=off client_min_messages=warning "bifang.log_storage=${STORAGE:-wal}" >/dev/null || exit 1
+trap '"$ROOT/test/tools/server.sh" drop growth >/dev/null' EXIT
+sql() { "$ROOT/test/tools/server.sh" psql growth -A -t -q -v ON_ERROR_STOP=1; }
 
 sql <<'END' || exit 1
 CREATE EXTENSION bifang_fdw;

@@ -23,7 +23,7 @@ from pyiceberg.catalog import load_catalog
 SEED = int(os.environ.get("BIFANG_SEED") or 1)
 STEPS = int(os.environ.get("BIFANG_STEPS") or 300)
 STRIKES = [("after", False)] if os.environ.get("QUICK") else list(itertools.product(["before", "after"], [False, True]))
-SERVER = [os.path.join(peers.HERE, "..", "server.sh")]
+SERVER = [os.path.join(peers.HERE, "..", "tools", "server.sh")]
 CATALOGS = {"rest": peers.rest, "seaweedfs": peers.seaweedfs, "hive": peers.metastore, "hive-lock-free": peers.metastore}
 REFUSALS = ("55P03", "40001")
 SCHEMA = pa.schema([("id", pa.int64()), ("v", pa.int32()), ("k", pa.int32())])

@@ -30,9 +30,9 @@ else
 	jars spark org.apache.iceberg:iceberg-{spark-runtime-3.5_2.12,aws-bundle}:1.10.0
 fi
 
-test/server.sh start catalogs fresh >/dev/null || exit 1
-trap 'test/server.sh stop catalogs >/dev/null' EXIT
-eval "$(test/server.sh env catalogs)"
+test/tools/server.sh start catalogs fresh >/dev/null || exit 1
+trap 'test/tools/server.sh stop catalogs >/dev/null' EXIT
+eval "$(test/tools/server.sh env catalogs)"
 WORK=$ROOT/build/test/catalogs
 rm -rf "$WORK"
 mkdir -p "$WORK"

@@ -20,9 +20,9 @@ settings=(shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 wal_lev
 	bifang.worker_naptime=1s bifang.worker_freshness=30s)
 # Minor releases without this setting allow every plugin.
 if grep -q output_plugin_libraries "$PGSHARE/postgresql.conf.sample"; then settings+=(output_plugin_libraries=bifang_fdw); fi
-test/server.sh start sharing fresh "${settings[@]}" >/dev/null || exit 1
-trap 'test/server.sh stop sharing >/dev/null' EXIT
-eval "$(test/server.sh env sharing)"
+test/tools/server.sh start sharing fresh "${settings[@]}" >/dev/null || exit 1
+trap 'test/tools/server.sh stop sharing >/dev/null' EXIT
+eval "$(test/tools/server.sh env sharing)"
 WORK=$RUN/test/sharing
 rm -rf "$WORK"
 mkdir -p "$WORK"

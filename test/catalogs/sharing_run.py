@@ -25,7 +25,7 @@ SEED = int(os.environ.get("BIFANG_SEED") or 1)
 DURATION = int(os.environ["DURATION"])
 COMPACTS = not os.environ.get("NO_COMPACTION")
 COMPACTIONS_MIN = (20 if DURATION >= 900 else 1) if COMPACTS else 0
-SERVER = os.path.join(peers.HERE, "..", "server.sh")
+SERVER = os.path.join(peers.HERE, "..", "tools", "server.sh")
 CATALOGS = ("builtin", "rest")
 TABLES = ("keyed", "plain", "third")
 FIRST_ID = {"first": 0, "second": 1000}

@@ -7,7 +7,7 @@ if [ ! -d "${BIFANG_CORPUS:-}" ]; then
 	echo "0 passed, 0 failed, 1 skipped"
 	exit 0
 fi
-server=$(dirname "$0")/../server.sh
+server=$(dirname "$0")/../tools/server.sh
 "$server" start corpus || exit 1
 eval "$("$server" env corpus)"
 BIFANG_SERVER_FILES=$("$server" path corpus)

@@ -8,7 +8,7 @@
 # table and file of the corpus; DIFF_KEEP=1 leaves the server running. A query is one test, in however many modes.
 . "$(dirname "$0")/../lib.sh"
 here=$(dirname "$0")
-server=$here/../server.sh
+server=$here/../tools/server.sh
 
 "$server" start diff fresh fsync=off synchronous_commit=off shared_buffers=256MB || exit 1
 eval "$("$server" env diff)"

@@ -131,7 +131,7 @@ sub commands {
 	my ($test) = @_;
 	my ($kind, @args) = split ' ', $test;
 	my $make = "make --no-print-directory -r -s -j$jobs CORE_CC='$work/cc'";
-	my @stage = ("CC='$work/cc' MAKEFLAGS='CC=$work/cc' JOBS=$jobs test/stage.sh");
+	my @stage = ("CC='$work/cc' MAKEFLAGS='CC=$work/cc' JOBS=$jobs test/tools/stage.sh");
 	my $args = join ' ', map { m{^[\w.=*/-]+$} ? $_ : return } @args;
 	my %known = (
 		unit => [ ["$make build/core/unit"], "build/core/unit $args" ],
@@ -142,7 +142,7 @@ sub commands {
 		tap => [ [ @stage, "$make large-table" ], "TAP_BAIL=1 test/tap.sh $args" ],
 		diff => [ \@stage, "env $args test/diff/run.sh" ],
 		lint => [ [], "test/lint/run.sh $args" ],
-		package => [ [], "test/package.sh $args" ]);
+		package => [ [], "test/tools/package.sh $args" ]);
 	return @args || $kind eq 'diff' ? $known{$kind} : undef;
 }
 
@@ -212,7 +212,7 @@ sub stop_tap_servers {
 sub try {
 	my ($test, $log) = @_;
 	my $rc = run(commands($test)->[1], $log, $test =~ /^regress (.*)/ ? split ' ', $1 : ());
-	run("for s in build/servers/*/data/postmaster.pid; do [ ! -e \"\$s\" ] || { s=\${s%/data/*}; test/server.sh stop \"\${s##*/}\" immediate; }; done", $log);
+	run("for s in build/servers/*/data/postmaster.pid; do [ ! -e \"\$s\" ] || { s=\${s%/data/*}; test/tools/server.sh stop \"\${s##*/}\" immediate; }; done", $log);
 	stop_tap_servers() if !defined $rc && $test =~ /^tap /;
 	return 'hung' if !defined $rc;
 	return 'failed' if $rc != 0;

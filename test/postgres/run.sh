@@ -20,7 +20,7 @@ if ! grep -q "^PACKAGE_VERSION='$("$PG_CONFIG" --version | sed 's/[^0-9]*\([0-9]
 	skip
 fi
 
-server=$ROOT/test/server.sh
+server=$ROOT/test/tools/server.sh
 lake=${mode}_lake heap=${mode}_heap plain=${mode}_plain plain_socket=
 stop_servers() {
 	local name

@@ -40,7 +40,7 @@ unpack_tools() {
 
 # stage_for VERSION: builds the extension for another server, and prints the directory of that server's programs.
 stage_for() {
-	CHECKED='' PG=$1 COPT=-g0 test/stage.sh >&2 && PG=$1 bash -c '. test/lib.sh && echo "$PGBIN"'
+	CHECKED='' PG=$1 COPT=-g0 test/tools/stage.sh >&2 && PG=$1 bash -c '. test/lib.sh && echo "$PGBIN"'
 }
 
 # Chooses the two servers of pg_upgrade. PostgreSQL 18 is built as in .ci/run.

@@ -122,7 +122,7 @@ def server_state() -> str:
 
 
 def server(command: str) -> str:
-    return subprocess.run([HERE.parent / "server.sh", command, "rest"], check=True, capture_output=True, text=True).stdout.strip()
+    return subprocess.run([HERE.parent / "tools/server.sh", command, "rest"], check=True, capture_output=True, text=True).stdout.strip()
 
 
 class Program:

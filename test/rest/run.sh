@@ -46,7 +46,7 @@ done
 
 # The warehouse is shared as the manual says: by a group, and with the engines' umask.
 WORK=$(mktemp -d -t bifang-rest.XXXXXXXX)
-trap 'test/server.sh drop rest; rm -rf "$WORK"' EXIT
+trap 'test/tools/server.sh drop rest; rm -rf "$WORK"' EXIT
 chmod 755 "$WORK"
 install -d -o "$SERVER_USER" -g "$(id -gn "$SERVER_USER")" -m 2770 "$WORK/lake"
 script=check.py settings=(shared_preload_libraries=bifang_fdw fsync=off)
@@ -55,12 +55,12 @@ if [ "$*" = together ]; then
 	# Minor releases without this setting allow every plugin.
 	if grep -q output_plugin_libraries "$PGSHARE/postgresql.conf.sample"; then settings+=(output_plugin_libraries=bifang_fdw); fi
 fi
-test/server.sh start rest fresh "${settings[@]}" >/dev/null || exit 1
-eval "$(test/server.sh env rest)"
+test/tools/server.sh start rest fresh "${settings[@]}" >/dev/null || exit 1
+eval "$(test/tools/server.sh env rest)"
 LOGS=$OUT/test/rest
 rm -rf "$LOGS"
 mkdir -p "$LOGS"
 WORK=$WORK LOGS=$LOGS PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/store-py/bin/python" -B "test/rest/$script" "$@"
 status=$?
-cp "$(test/server.sh log rest)" "$LOGS/server.log"
+cp "$(test/tools/server.sh log rest)" "$LOGS/server.log"
 exit $status

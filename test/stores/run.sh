@@ -27,9 +27,9 @@ for part in "$@"; do
 	if "install_$part"; then parts+=("$part"); else parts+=("missing:$part"); fi
 done
 
-test/server.sh start stores fresh bifang.worker=off bifang.garbage_grace=0 >/dev/null || exit 1
-trap 'test/server.sh drop stores >/dev/null' EXIT
-eval "$(test/server.sh env stores)"
+test/tools/server.sh start stores fresh bifang.worker=off bifang.garbage_grace=0 >/dev/null || exit 1
+trap 'test/tools/server.sh drop stores >/dev/null' EXIT
+eval "$(test/tools/server.sh env stores)"
 export WORK=$ROOT/build/test/stores
 rm -rf "$WORK"
 mkdir -p "$WORK"

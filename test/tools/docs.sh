@@ -1,16 +1,16 @@
 #!/bin/bash
 # The tables of the manual that come from the extension itself: options, settings, functions and views.
-#   test/docs.sh check      fails when a page differs, or an object of the extension has no comment
-#   test/docs.sh write      puts them into the pages; test/docs/reference.pl says where
-. "$(dirname "$0")/lib.sh"
+#   test/tools/docs.sh check      fails when a page differs, or an object of the extension has no comment
+#   test/tools/docs.sh write      puts them into the pages; test/tools/reference.pl says where
+. "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
 out=$ROOT/build/test/docs
 mkdir -p "$out"
-test/server.sh start docs fresh || exit 1
-trap 'test/server.sh stop docs' EXIT
+test/tools/server.sh start docs fresh || exit 1
+trap 'test/tools/server.sh stop docs' EXIT
 sql() {
-	test/server.sh psql docs -qAt -F $'\t' -v ON_ERROR_STOP=1 "$@" || exit 1
+	test/tools/server.sh psql docs -qAt -F $'\t' -v ON_ERROR_STOP=1 "$@" || exit 1
 }
 sql -c "SET client_min_messages = error; DROP EXTENSION IF EXISTS bifang_fdw CASCADE; CREATE EXTENSION bifang_fdw" || exit 1
 
@@ -72,7 +72,7 @@ SQL
 
 pages="docs/reference/options.md docs/reference/settings.md docs/reference/functions.md docs/reference/views.md src/options/README.md src/pg/catalog/README.md"
 rc=0
-test/docs/reference.pl "$out" "$out" $pages || rc=1
+test/tools/reference.pl "$out" "$out" $pages || rc=1
 for page in $pages; do
 	case ${1:-check} in
 		write) cp "$out/${page//\//_}" "$page" ;;

@@ -1,23 +1,23 @@
 #!/bin/bash
 # Private servers for tests and for trying things out.
 #
-#   test/server.sh start NAME [fresh] [setting=value ...]   make it if needed (fresh: anew), start it;
+#   test/tools/server.sh start NAME [fresh] [setting=value ...]   make it if needed (fresh: anew), start it;
 #                                        settings are kept
-#   test/server.sh stop NAME [fast|immediate]
-#   test/server.sh restart NAME
-#   test/server.sh crash NAME            kill -9 of the whole server
-#   test/server.sh drop NAME             stop it and remove all that it has
-#   test/server.sh psql NAME [args ...]  psql as the superuser
-#   test/server.sh env NAME              shell lines that point PGHOST, PGPORT, PGUSER, PATH to it
-#   test/server.sh path NAME             its directory: the server can read what is put there
-#   test/server.sh data NAME             its data directory
-#   test/server.sh log NAME              its log file
-#   test/server.sh status NAME
-#   test/server.sh drop-all              all that there are; comes before make clean
+#   test/tools/server.sh stop NAME [fast|immediate]
+#   test/tools/server.sh restart NAME
+#   test/tools/server.sh crash NAME            kill -9 of the whole server
+#   test/tools/server.sh drop NAME             stop it and remove all that it has
+#   test/tools/server.sh psql NAME [args ...]  psql as the superuser
+#   test/tools/server.sh env NAME              shell lines that point PGHOST, PGPORT, PGUSER, PATH to it
+#   test/tools/server.sh path NAME             its directory: the server can read what is put there
+#   test/tools/server.sh data NAME             its data directory
+#   test/tools/server.sh log NAME              its log file
+#   test/tools/server.sh status NAME
+#   test/tools/server.sh drop-all              all that there are; comes before make clean
 #
 # An instance lives in build/servers/NAME, listens on a Unix socket only and runs with fsync on, from
 # the binaries that `make stage` made.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../lib.sh"
 
 usage() {
 	sed -n '2,19s/^# \{0,1\}//p' "$0"

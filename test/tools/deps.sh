@@ -1,6 +1,6 @@
 #!/bin/bash
 # Installs the Debian packages that building and testing need, or says which command would.
-#   test/deps.sh build|test|deb|linters [check]
+#   test/tools/deps.sh build|test|deb|linters [check]
 # `build` is what building and the demo need, `test` (the default) the tests' own on top, `deb` what
 # makes Debian packages, `linters` the linters (ruff by pip, into build/linters). With `check` it only tells whether something is missing.
 for=test
@@ -68,7 +68,7 @@ done
 # Debian 12 has no package of ruff.
 finish() {
 	local venv
-	venv=$(dirname "$0")/../build/linters
+	venv=$(dirname "$0")/../../build/linters
 	[ "$for" = linters ] && [ ! -x "$venv/bin/ruff" ] || exit 0
 	python3 -m venv "$venv" && "$venv/bin/pip" install -q --disable-pip-version-check 'ruff==0.17.*'
 	exit

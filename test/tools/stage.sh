@@ -3,7 +3,7 @@
 # that nothing of the system changes. The copy works because PostgreSQL finds its files relative to
 # its own programs. Safe to call from several shells at once.
 set -e
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../lib.sh"
 
 # Counts make's lines `compiling FILE`, and passes other lines on. A terminal shows each file, and a log the first and every fiftieth.
 show_progress() {
@@ -45,7 +45,7 @@ mkdir -p "$objects"
 echo "include $ROOT/Makefile" >"$objects/Makefile"
 # Only what joins, threads and the clients of stores and catalogs run is compiled again, which halves the time.
 if [ -n "${SANITIZE:-}" ]; then
-	SANITIZE='' CHECKED=1 "$ROOT/test/stage.sh" objects 9>&-
+	SANITIZE='' CHECKED=1 "$ROOT/test/tools/stage.sh" objects 9>&-
 	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|lake/policy)/' |
 		grep -vE '^src/pg/(expr/compute|ingest/mirror|scan/read|server|table/commit)/' | xargs cp -u --parents -t "$objects")
 fi
@@ -58,7 +58,7 @@ make --no-print-directory -r -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRE
 
 # conda-forge's server finds its files only where it was installed.
 if [ -n "${PG:-}" ] && [ -d "${PG_CONFIG%/bin/*}/conda-meta" ]; then
-	BIFANG_POSTGRES=${PGBIN%/*/bin} "$ROOT/test/postgres.sh" "$PG" >/dev/null 9>&-
+	BIFANG_POSTGRES=${PGBIN%/*/bin} "$ROOT/test/tools/postgres.sh" "$PG" >/dev/null 9>&-
 elif [ ! -x "$PGBIN/postgres" ]; then
 	echo "copying the server to $STAGE"
 	for dir in --bindir --pkglibdir --sharedir; do

@@ -1,6 +1,6 @@
 #!/usr/bin/perl
 # Fills the generated tables of the manual.
-#   test/docs/reference.pl ROWS_DIR OUT_DIR PAGE...
+#   test/tools/reference.pl ROWS_DIR OUT_DIR PAGE...
 # ROWS_DIR has a file for each kind of table, with lines of "key<TAB>Markdown". In a page, a table stands between
 # <!-- KIND: pattern ... --> and <!-- /KIND -->. Each row goes into the first table that has a pattern for its key.
 use strict;

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Says what `make demo` is about to install and build. It runs before PostgreSQL is there, so it does not use lib.sh.
-cd "$(dirname "$0")/../.." || exit 2
+cd "$(dirname "$0")/../../.." || exit 2
 
 # A full build was measured at 8 minutes on two cores.
 core_minutes=16
@@ -9,7 +9,7 @@ jobs=${JOBS:-2}
 echo "make demo runs a private PostgreSQL under build/, on up to 2 GB of disk. It touches no existing cluster."
 echo
 echo "1. Install what is missing of PostgreSQL, a compiler and libraries, with apt."
-if missing=$(test/deps.sh build check | grep -v 'apt-get update$'); [ -n "$missing" ]; then
+if missing=$(test/tools/deps.sh build check | grep -v 'apt-get update$'); [ -n "$missing" ]; then
 	fold -sw 100 <<<"${missing#deps: }" | sed 's/^/   /'
 else
 	echo "   Nothing is missing."

@@ -1,10 +1,10 @@
 #!/bin/bash
 # What packagers get.
-#   test/package.sh check    do META.json, the control file, the changelogs and the files agree?
-#   test/package.sh dist     build/bifang_fdw-VERSION.zip, as PGXN takes it: what is committed
-#   test/package.sh deb      Debian packages in build/deb, one for each PostgreSQL that is there with headers, and bifang-rest
+#   test/tools/package.sh check    do META.json, the control file, the changelogs and the files agree?
+#   test/tools/package.sh dist     build/bifang_fdw-VERSION.zip, as PGXN takes it: what is committed
+#   test/tools/package.sh deb      Debian packages in build/deb, one for each PostgreSQL that is there with headers, and bifang-rest
 # check ends with `N passed, N failed, N skipped`.
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
 
 die() {
@@ -46,7 +46,7 @@ check() {
 	done
 	# Libraries that are linked stand in both lists of packages.
 	for ref in $(sed -n '/^Build-Depends/,/^Standards/p' debian/control.in | grep -oE 'lib[a-z0-9]+-dev|zlib1g-dev' | sort -u); do
-		agree "deps.sh knows $ref" "$(grep -ow "$ref" test/deps.sh | head -1)" "$ref"
+		agree "deps.sh knows $ref" "$(grep -ow "$ref" test/tools/deps.sh | head -1)" "$ref"
 	done
 	echo "$passed passed, $failed failed, 0 skipped"
 	[ $failed = 0 ]

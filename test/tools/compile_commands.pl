@@ -1,6 +1,6 @@
 #!/usr/bin/perl
 # Prints a compilation database for clangd and other tools; `make compile_commands.json` calls it.
-#   test/compile_commands.pl CORE_FLAGS SERVER_FLAGS
+#   test/tools/compile_commands.pl CORE_FLAGS SERVER_FLAGS
 use strict;
 use warnings;
 use Cwd qw(getcwd);

@@ -3,9 +3,9 @@
 #   ROWS=5000000    the size of the table
 #   KEEP=1          leaves the server running, with bifang_rest in front of it
 #   PYTHON=PATH     an interpreter with DuckDB or PyIceberg; the default is that of build/engine, else python3
-#   SERVER=demo     the server's name for test/server.sh
+#   SERVER=demo     the server's name for test/tools/server.sh
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../../.."
 
 rows=${ROWS:-5000000}
 name=${SERVER:-demo}
@@ -63,20 +63,20 @@ ratio() {
 
 start_server() {
 	# The tests' servers have these caches off. Here they have their default sizes.
-	test/server.sh start "$name" fresh shared_preload_libraries=bifang_fdw shared_buffers=128MB \
+	test/tools/server.sh start "$name" fresh shared_preload_libraries=bifang_fdw shared_buffers=128MB \
 		bifang.aggregate_cache=16MB bifang.predicate_cache=4MB client_min_messages=warning
 	trap finish EXIT
-	eval "$(test/server.sh env "$name")"
-	directory=$(test/server.sh path "$name")
+	eval "$(test/tools/server.sh env "$name")"
+	directory=$(test/tools/server.sh path "$name")
 	coproc session { LC_ALL=C psql -Xq -v ON_ERROR_STOP=1 -P footer=off -c '\timing on' -f -; }
 }
 
 finish() {
 	if [ "${KEEP:-0}" = 1 ]; then
-		printf '\nThe server is still running.\n    test/server.sh psql %s    connects\n    test/server.sh drop %s    removes it\n' "$name" "$name"
+		printf '\nThe server is still running.\n    test/tools/server.sh psql %s    connects\n    test/tools/server.sh drop %s    removes it\n' "$name" "$name"
 		[ -z "${url:-}" ] || echo "Its REST catalog is $url, with the warehouse lake and the credential engine:$password"
 	else
-		test/server.sh drop "$name"
+		test/tools/server.sh drop "$name"
 	fi
 }
 
@@ -171,11 +171,11 @@ share() {
 		return
 	fi
 	password=$(od -An -N12 -tx1 /dev/urandom | tr -d ' \n')
-	printf 'local all engine scram-sha-256\nlocal all all trust\n' >"$(test/server.sh data "$name")/pg_hba.conf"
+	printf 'local all engine scram-sha-256\nlocal all all trust\n' >"$(test/tools/server.sh data "$name")/pg_hba.conf"
 	run "CREATE ROLE engine LOGIN PASSWORD '$password'; GRANT SELECT ON orders TO engine; SELECT pg_reload_conf();"
 	{ [ "${KEEP:-0}" = 1 ] && start_catalog 8181; } || start_catalog 0 || fail "$(cat "$directory/bifang_rest.log")"
 	echo "bifang_rest serves the database as an Iceberg REST catalog, at $url."
-	engine=$(! command -v "$python" >/dev/null || "$python" test/demo/engine.py)
+	engine=$(! command -v "$python" >/dev/null || "$python" test/tools/demo/engine.py)
 	if [ -z "$engine" ]; then
 		echo "Neither DuckDB with its Iceberg extension nor PyIceberg is installed for $python. To see this screen:"
 		echo "    sudo apt-get install python3-venv"
@@ -183,7 +183,7 @@ share() {
 		return
 	fi
 	show "INSERT INTO orders VALUES ($((rows + 3)), now(), 9, 'IN', 'newest', 5);"
-	printed=$(PASSWORD=$password "$python" test/demo/engine.py "$url")
+	printed=$(PASSWORD=$password "$python" test/tools/demo/engine.py "$url")
 	printf '\nIn %s:\n%s%s%s\n' "$engine" "$faint" "${printed%$'\n'*}" "$plain"
 	read -r count newest status ms <<<"${printed##*$'\n'}"
 	[ "$count $newest $status" = "$((rows + 3)) $((rows + 3)) newest" ] || fail "$engine has $count rows, and the last is $newest, $status"

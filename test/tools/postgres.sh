@@ -1,13 +1,13 @@
 #!/bin/bash
 # Prints the pg_config of a major version of PostgreSQL, for `PG=18 make regress` and the like.
-#   test/postgres.sh 18
-#   test/postgres.sh 15.18       that minor release, from conda-forge
-#   test/postgres.sh cassert     a server with --enable-cassert, built from the source of the system's
+#   test/tools/postgres.sh 18
+#   test/tools/postgres.sh 15.18       that minor release, from conda-forge
+#   test/tools/postgres.sh cassert     a server with --enable-cassert, built from the source of the system's
 # It prefers the system's server. Otherwise it installs conda-forge's with micromamba, below
 # BIFANG_POSTGRES, where the server's user can read it. The exit code is 77 if neither is to be had.
 major=$1
 [[ $major =~ ^([0-9]+(\.[0-9]+)?|cassert)$ ]] || {
-	echo "usage: test/postgres.sh MAJOR|cassert" >&2
+	echo "usage: test/tools/postgres.sh MAJOR|cassert" >&2
 	exit 2
 }
 if [ -f "/usr/include/postgresql/$major/server/postgres.h" ] && [ -x "/usr/lib/postgresql/$major/bin/postgres" ]; then
@@ -41,7 +41,7 @@ build_server() {
 		echo "skipped: PostgreSQL with assertions needs the packages pkg-config, libxml2-dev and libicu-dev" >&2
 		exit 77
 	}
-	source=$("$(dirname "$0")/postgres/source.sh") || exit
+	source=$("$(dirname "$0")/../postgres/source.sh") || exit
 	echo "building PostgreSQL with assertions; see $prefix/build.log" >&2
 	rm -rf "$prefix"
 	mkdir -p "$prefix/objects" && cd "$prefix/objects" || exit 1
