@@ -145,6 +145,12 @@ unseen_commits(void)
 	return xids;
 }
 
+static bool
+is_seen(TransactionId xid)
+{
+	return !XidInMVCCSnapshot(xid, GetLatestSnapshot());
+}
+
 bool
 bifang_await_commits(bool wait)
 {
@@ -152,7 +158,7 @@ bifang_await_commits(bool wait)
 
 	await_commit_log();
 	bifang_foreach_oid (xid, unseen_commits())
-		for (; XidInMVCCSnapshot(xid, GetLatestSnapshot()); waited_ms += LOOK_MS)
+		for (; !is_seen(xid); waited_ms += LOOK_MS)
 		{
 			if (!wait && waited_ms >= STANDBY_PATIENCE_MS)
 				return false;
