@@ -5,7 +5,6 @@
 
 #include "base/ascii.h"
 #include "mirror/bounds.h"
-#include "mirror/catalog_query.h"
 
 #include <string.h>
 

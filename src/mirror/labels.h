@@ -1,13 +1,17 @@
 /*
  * mirror/labels.h: follows the labels of a source's enum through their new names, by their OIDs.
  *
- * The copy of an enum names those OIDs in its comment, whose format is in catalog_query.h. A
+ * The copy of an enum names those OIDs in its comment. A
  * mirror's rows store the texts of labels, and its shape names their OIDs.
  */
 #ifndef BF_MIRROR_LABELS_H
 #define BF_MIRROR_LABELS_H
 
 #include "mirror/shape.h"
+
+/* The comment of the enums that mirrors make for themselves. A second line has the OID of the
+ * source's type, and " <its OID there>=<a hash of its text>" for each label. */
+#define BF_OWN_TYPE_COMMENT "bifang_fdw keeps this type in step with the source of its mirrors."
 
 /* Is the comment about the column's enum? An enum never loses a label, so one that lacks a label of
  * the comment is another one with the same OID. */

@@ -1,5 +1,5 @@
 /*
- * mirror/shape_json.h: reads a shape from the JSON that the query of catalog_query.h gives.
+ * mirror/shape_json.h: reads a shape from the JSON that the query of a source's catalog gives.
  *
  * The text is a jsonb as the server prints it, in any of its encodings. A member that is missing
  * counts as empty, or as 0. The results are allocated in the arena, and borrow nothing.

@@ -7,7 +7,6 @@
 
 #include "base/ascii.h"
 #include "base/text.h"
-#include "mirror/transactions.h"
 
 #define NUMBERS_PER_COLUMN 4
 #define NUMBERS_PER_LEAF 3
@@ -146,12 +145,16 @@ bf_pages_condition(int version, BfHeapPlace first, BfHeapPlace end, BfBuffer *ou
 		first.page, end.page, first.page, first.item, end.page, end.item);
 }
 
+/* The condition of bf_xid_is_recent for a row. Both its arguments are the id. */
+#define ROW_IS_RECENT_SQL \
+	"age(xmin) <= (SELECT age('%u'::xid)) AND age(xmin) > (SELECT age('%u'::xid) - 1073741824)"
+
 BfStatus
 bf_age_condition(uint32_t since, bool is_recent, BfBuffer *out, BfError *err)
 {
 	if (since == 0)
 		return BF_OK;
-	return bf_buffer_printf(out, err, " AND %s(" BF_ROW_IS_RECENT_SQL ")", is_recent ? "" : "NOT ",
+	return bf_buffer_printf(out, err, " AND %s(" ROW_IS_RECENT_SQL ")", is_recent ? "" : "NOT ",
 							since, since);
 }
 

@@ -2,7 +2,6 @@
  * query suits its source. */
 #include "mirror/inbox.h"
 
-#include "mirror/catalog_query.h"
 #include "mirror/copy_pace.h"
 #include "unit/lib/runner.h"
 
@@ -103,18 +102,4 @@ TEST(copy_pace_splits_pages_of_large_values)
 
 	REQUIRE(bf_copy_pace_next(&p));
 	EXPECT(p.end.page == 0 && p.end.item == 2 && p.bytes == 8 << 20);
-}
-
-TEST(catalog_query_suits_the_source)
-{
-	BfCatalogQuery q = {.version = 140009, .schema = "'shop'"};
-	const char *sql;
-
-	REQUIRE_OK(bf_catalog_query_digest(test_arena(), &q, &sql, &test_err));
-	EXPECT(strstr(sql, "nspname = 'shop'") != NULL &&
-		   strstr(sql, "pg_publication_namespace") == NULL);
-	q = (BfCatalogQuery){.version = 150000, .relids = "'{7}'", .publication = "'p'"};
-	REQUIRE_OK(bf_catalog_query_shapes(test_arena(), &q, &sql, &test_err));
-	EXPECT(strstr(sql, "oid = ANY ('{7}')") != NULL && strstr(sql, "pubname = 'p'") != NULL);
-	EXPECT(strstr(sql, "pg_publication_namespace") != NULL && strstr(sql, "pubgencols") != NULL);
 }

@@ -4,10 +4,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "catalogs/system/settings.h"
 #include "lake/moved_rows/follow.h"
 #include "mirror/bounds.h"
-#include "mirror/catalog_query.h"
 #include "mirror/kept.h"
 #include "mirror/labels.h"
 #include "mirror/publication.h"
@@ -70,14 +68,10 @@ TEST(mirror_texts_of_publications)
 	EXPECT(bf_publication_of_history("5/1 42 3") == 42 && bf_publication_of_history(NULL) == 0);
 }
 
-TEST(mirror_texts_of_settings_and_conflicts)
+TEST(mirror_texts_of_conflicts)
 {
-	const BfFixedSetting settings[] = {{"a", "1", true, false}, {"b", "2", false, true}, {0}};
 	const BfIceMetadata m = {.snapshots.current_id = 5};
 
-	EXPECT_TEXT("SELECT pg_catalog.set_config(name, value, false) FROM (VALUES ('b', '2')) s "
-				"(name, value) WHERE pg_catalog.current_setting(name, true) IS NOT NULL",
-				bf_settings_sql, settings);
 	EXPECT_TEXT("main was set to snapshot 5, which lacks data files from which rows were deleted "
 				"or updated here",
 				bf_follow_reason, &m, &(BfFollowConflict){0}, "");

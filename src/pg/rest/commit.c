@@ -10,7 +10,6 @@
 
 #include "miscadmin.h"
 
-#include "catalogs/local/served.h"
 #include "iceberg/serve/readable.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/serve/validate.h"
@@ -126,6 +125,11 @@ wait_for_deleters(const BifangLakeTable *row, const BfIceMetadata *base, const B
 		(void) bifang_lock_rows(row->id, BIFANG_ROWS_MOVE, true);
 }
 
+/* Points the table with the id $1 at the metadata file $2. */
+static const char move_pointer_sql[] =
+	"UPDATE bifang.iceberg_tables SET previous_metadata_location = "
+	"metadata_location, metadata_location = $2 WHERE table_id = $1::bigint";
+
 static const char *
 move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const BfIceMetadata *next)
 {
@@ -135,7 +139,7 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 	path = bifang_location(recorded, "metadata location of a lake table");
 	bifang_remove_on_abort(path, 0);
 	bifang_backup_wait(path);
-	(void) bifang_rest_sql(bf_served_sql_move_pointer, psprintf(INT64_FORMAT, row->id),
+	(void) bifang_rest_sql(move_pointer_sql, psprintf(INT64_FORMAT, row->id),
 						   bifang_catalog_stored_location(path), NULL);
 	return path;
 }

@@ -19,7 +19,6 @@
 #include "storage/lmgr.h"
 #include "utils/guc.h"
 
-#include "catalogs/system/settings.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/release.h"
@@ -68,10 +67,19 @@ set_for_flush(const char *name, const char *value)
 								 DEBUG1, false);
 }
 
+/* Each setting that the role or its session has chosen, with the server's value. The settings of
+ * the transaction and of the connection stay. */
+static const char chosen_settings_sql[] =
+	"SELECT name, coalesce((SELECT f.setting FROM pg_file_settings f WHERE lower(f.name) = "
+	"lower(s.name) ORDER BY seqno DESC LIMIT 1), boot_val, '') FROM pg_settings s WHERE source "
+	"IN "
+	"('user', 'database user', 'client', 'session') AND context = 'user' AND name !~ "
+	"'transaction|^(lock|statement)_timeout$|^(client_encoding|application_name|search_path)$'";
+
 static void
 use_database_settings(void)
 {
-	const BifangSpiRows chosen = bifang_rest_sql(bf_chosen_settings_sql, NULL);
+	const BifangSpiRows chosen = bifang_rest_sql(chosen_settings_sql, NULL);
 
 	for (uint64 i = 0; i < chosen.n; i++)
 	{

@@ -5,18 +5,26 @@
 
 #include "miscadmin.h"
 
-#include "catalogs/local/served.h"
 #include "iceberg/serve/pages.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/listing.h"
 
 #define PAGE_SIZE_DEFAULT 1000
 
+/* With $2 as '', every name is within. */
+#define WITHIN(column) "($2 = '' OR " column " = $2 OR starts_with(" column ", $2 || '.'))"
+
+/* The tables of the catalog $1 from the namespace $2 downward, which may be '': namespace, name and
+ * creator. */
+static const char tables_sql[] =
+	"SELECT table_namespace, table_name, creator FROM bifang.iceberg_tables WHERE catalog_name "
+	"= $1 AND coalesce(iceberg_type, 'TABLE') = 'TABLE' AND " WITHIN("table_namespace");
+
 List *
 bifang_rest_visible_tables(const BifangRest *r, const char *ns)
 {
 	const BifangSpiRows rows =
-		bifang_rest_sql(bf_served_sql_tables, r->catalog.name, ns != NULL ? ns : "", NULL);
+		bifang_rest_sql(tables_sql, r->catalog.name, ns != NULL ? ns : "", NULL);
 	List *tables = NIL;
 
 	for (uint64 i = 0; i < rows.n; i++)
@@ -34,6 +42,13 @@ bifang_rest_visible_tables(const BifangRest *r, const char *ns)
 	return tables;
 }
 
+/* The namespaces of the catalog $1 from $2 downward that have tables or properties. */
+static const char namespaces_sql[] =
+	"SELECT table_namespace FROM bifang.iceberg_tables WHERE catalog_name = $1 AND " WITHIN(
+		"table_namespace") " UNION SELECT namespace FROM "
+						   "bifang.iceberg_namespace_properties WHERE catalog_name = $1 "
+						   "AND " WITHIN("namespace");
+
 /* The names of the visible namespaces from `ns` downward, with repetitions. A namespace that exists
  * only as the parent of another is not among them. */
 static List *
@@ -48,7 +63,7 @@ visible_namespaces(const BifangRest *r, const char *ns)
 			names = lappend(names, unconstify(char *, table->ns));
 		return names;
 	}
-	rows = bifang_rest_sql(bf_served_sql_namespaces, r->catalog.name, ns != NULL ? ns : "", NULL);
+	rows = bifang_rest_sql(namespaces_sql, r->catalog.name, ns != NULL ? ns : "", NULL);
 	for (uint64 i = 0; i < rows.n; i++)
 		names = lappend(names, bifang_spi_text(&rows, i, 1));
 	return names;
@@ -67,10 +82,17 @@ bifang_rest_require_namespace(BifangRest *r, const char *ns)
 		bifang_rest_refuse(r, BF_SERVE_NO_NAMESPACE, "Namespace does not exist: %s", ns);
 }
 
+/* Has rows if the namespace $2 has tables or other namespaces. */
+static const char members_sql[] =
+	"SELECT 1 FROM bifang.iceberg_tables WHERE catalog_name = $1 AND " WITHIN(
+		"table_namespace") " UNION ALL SELECT 1 FROM bifang.iceberg_namespace_properties WHERE "
+						   "catalog_name = $1 AND "
+						   "starts_with(namespace, $2 || '.') LIMIT 1";
+
 bool
 bifang_rest_has_members(const BifangRest *r, const char *ns)
 {
-	return bifang_rest_sql(bf_served_sql_members, r->catalog.name, ns, NULL).n > 0;
+	return bifang_rest_sql(members_sql, r->catalog.name, ns, NULL).n > 0;
 }
 
 /* Pages ---------------------------------------------------------------------------------------- */

@@ -10,7 +10,6 @@
 #include "mb/pg_wchar.h"
 #include "utils/json.h"
 
-#include "catalogs/local/served.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
@@ -25,10 +24,19 @@ bifang_rest_enter_namespace(BifangRest *r, const char *ns)
 		bifang_rest_require_namespace(r, ns);
 }
 
+#define PROPERTIES "bifang.iceberg_namespace_properties"
+
+/* The property that keeps a namespace that has nothing else. */
+#define EXISTS_KEY "exists"
+
+/* Gives the namespace $2 of the catalog $1 the property EXISTS_KEY. */
+static const char keep_namespace_sql[] =
+	"INSERT INTO " PROPERTIES " VALUES ($1, $2, '" EXISTS_KEY "', 'true') ON CONFLICT DO NOTHING";
+
 bool
 bifang_rest_keep_namespace(const BifangRest *r, const char *ns)
 {
-	return bifang_rest_sql(bf_served_sql_keep_namespace, bifang_catalog_claim(&r->server), ns, NULL)
+	return bifang_rest_sql(keep_namespace_sql, bifang_catalog_claim(&r->server), ns, NULL)
 			   .processed > 0;
 }
 
@@ -49,14 +57,19 @@ checked_key(BifangRest *r, const char *utf8)
 {
 	char *key = utf8 != NULL ? bifang_from_utf8(utf8) : NULL;
 
-	if (key == NULL || pg_mbstrlen(key) > KEY_CHARACTERS_MAX ||
-		strcmp(key, BF_SERVED_EXISTS_KEY) == 0)
+	if (key == NULL || pg_mbstrlen(key) > KEY_CHARACTERS_MAX || strcmp(key, EXISTS_KEY) == 0)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 						   "The key of a namespace's property must be a string of at most %d "
-						   "characters, and not \"" BF_SERVED_EXISTS_KEY "\"",
+						   "characters, and not \"" EXISTS_KEY "\"",
 						   KEY_CHARACTERS_MAX);
 	return key;
 }
+
+/* Sets the property $3 to $4. */
+static const char set_property_sql[] =
+	"INSERT INTO " PROPERTIES " VALUES ($1, $2, $3, $4) ON CONFLICT "
+	"(catalog_name, namespace, property_key) DO UPDATE SET "
+	"property_value = $4";
 
 /* Stores the properties in that member of the body, and returns their keys. */
 static List *
@@ -77,17 +90,23 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 			bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
 							   "The value of property %s has more than %d characters",
 							   (char *) llast(keys), VALUE_CHARACTERS_MAX);
-		(void) bifang_rest_sql(bf_served_sql_set_property, r->catalog.name, ns, llast(keys), value,
-							   NULL);
+		(void) bifang_rest_sql(set_property_sql, r->catalog.name, ns, llast(keys), value, NULL);
 	}
 	return keys;
 }
+
+#define OF_NAMESPACE " WHERE catalog_name = $1 AND namespace = $2"
+
+/* The properties but EXISTS_KEY: key and value. */
+static const char properties_sql[] =
+	"SELECT property_key, property_value FROM " PROPERTIES OF_NAMESPACE
+	" AND property_key <> '" EXISTS_KEY "' AND property_value IS NOT NULL ORDER BY 1";
 
 /* Trino creates no table in a namespace that has no location. */
 static void
 put_namespace(BifangRest *r, const char *ns)
 {
-	const BifangSpiRows rows = bifang_rest_sql(bf_served_sql_properties, r->catalog.name, ns, NULL);
+	const BifangSpiRows rows = bifang_rest_sql(properties_sql, r->catalog.name, ns, NULL);
 	bool needs_location = r->has_usage;
 
 	appendStringInfoString(&r->answer, "{\"namespace\":");
@@ -136,6 +155,9 @@ bifang_rest_load_namespace(BifangRest *r)
 	put_namespace(r, bifang_rest_path_namespace(r));
 }
 
+/* Removes all properties. */
+static const char drop_namespace_sql[] = "DELETE FROM " PROPERTIES OF_NAMESPACE;
+
 void
 bifang_rest_drop_namespace(BifangRest *r)
 {
@@ -145,8 +167,12 @@ bifang_rest_drop_namespace(BifangRest *r)
 	bifang_rest_require_namespace(r, ns);
 	if (bifang_rest_has_members(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
-	(void) bifang_rest_sql(bf_served_sql_drop_namespace, r->catalog.name, ns, NULL);
+	(void) bifang_rest_sql(drop_namespace_sql, r->catalog.name, ns, NULL);
 }
+
+/* Removes the property $3. */
+static const char drop_property_sql[] =
+	"DELETE FROM " PROPERTIES OF_NAMESPACE " AND property_key = $3";
 
 void
 bifang_rest_update_properties(BifangRest *r)
@@ -168,8 +194,7 @@ bifang_rest_update_properties(BifangRest *r)
 		if (json_object_get(json_object_get(r->body, "updates"), utf8) != NULL)
 			bifang_rest_refuse(r, BF_SERVE_UNPROCESSABLE, "Property %s is both removed and updated",
 							   key);
-		if (bifang_rest_sql(bf_served_sql_drop_property, r->catalog.name, ns, key, NULL).processed >
-			0)
+		if (bifang_rest_sql(drop_property_sql, r->catalog.name, ns, key, NULL).processed > 0)
 			removed = lappend(removed, key);
 		else
 			missing = lappend(missing, key);

@@ -11,7 +11,6 @@
 #include "miscadmin.h"
 #include "utils/builtins.h"
 
-#include "catalogs/local/served.h"
 #include "iceberg/commit/choices.h"
 #include "iceberg/serve/serve.h"
 #include "pg/catalog/store/access.h"
@@ -43,12 +42,18 @@ bifang_rest_check_new_name(BifangRest *r, BifangName name)
 	refuse_existing(r, name);
 }
 
+/* Has rows if a table, a dropped table or a ledger has the uuid $1. */
+static const char uuid_sql[] =
+	"SELECT 1 FROM bifang.iceberg_tables WHERE table_uuid = $1 UNION ALL "
+	"SELECT 1 FROM bifang.dropped_table WHERE table_uuid = $1 UNION ALL "
+	"SELECT 1 FROM bifang.ledger WHERE table_uuid = $1 LIMIT 1";
+
 /* Ledgers and markers remember a table by its uuid, which a staged creation chooses. */
 static const char *
 unused_uuid(BifangRest *r, const char *uuid)
 {
 	bifang_lock_uuid(uuid);
-	if (uuid[0] == '\0' || bifang_rest_sql(bf_served_sql_uuid, uuid, NULL).n > 0)
+	if (uuid[0] == '\0' || bifang_rest_sql(uuid_sql, uuid, NULL).n > 0)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A new table needs a uuid of its own");
 	return uuid;
 }

@@ -15,4 +15,16 @@ extern void bifang_capture_set(const char *setting, const char *value);
 /* Fixes the settings that text output and look-ups depend on, likewise. */
 extern void bifang_capture_fix_settings(void);
 
+/* The value that a setting has while generated statements run. */
+typedef struct BifangFixedSetting
+{
+	const char *name;
+	const char *value;
+	bool here;	/* for statements in this server */
+	bool there; /* for a connection to another one */
+} BifangFixedSetting;
+
+/* The settings of generated statements. The list ends with a row whose name is NULL. */
+extern const BifangFixedSetting bifang_fixed_settings[];
+
 #endif

@@ -12,8 +12,8 @@
 #include "utils/guc.h"
 #include "utils/memutils.h"
 
-#include "catalogs/system/settings.h"
 #include "pg/server/roles.h"
+#include "pg/server/sql.h"
 
 void
 bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database)
@@ -31,12 +31,29 @@ bifang_worker_describe(BackgroundWorker *w, const char *function, const char *ty
 		snprintf(w->bgw_name, sizeof w->bgw_name, "%s of database %u", type, database);
 }
 
+/* The settings for the whole life of a background worker. The last name is NULL. */
+static const BifangFixedSetting worker_settings[] = {
+	{"role", "none", true, false},
+	{"search_path", "pg_catalog, pg_temp", true, false},
+	{"default_transaction_isolation", "read committed", true, false},
+	{"default_transaction_read_only", "off", true, false},
+	{"default_transaction_deferrable", "off", true, false},
+	{"lock_timeout", "1min", true, false},
+	{"statement_timeout", "0", true, false},
+	{"transaction_timeout", "0", true, false},
+	{"idle_in_transaction_session_timeout", "0", true, false},
+	{"bifang.as_of_snapshot", "", true, false},
+	{"bifang.as_of_timestamp", "", true, false},
+	{"bifang.changes_since", "", true, false},
+	{"bifang.ref", "", true, false},
+	{0}};
+
 /* Settings of roles and of the database that are meant for sessions. */
 static void
 set_session(void)
 {
 	/* Not every version has all of them. */
-	for (const BfFixedSetting *s = bf_worker_settings; s->name != NULL; s++)
+	for (const BifangFixedSetting *s = worker_settings; s->name != NULL; s++)
 		if (GetConfigOption(s->name, true, false) != NULL)
 			SetConfigOption(s->name, s->value, PGC_SUSET, PGC_S_OVERRIDE);
 }

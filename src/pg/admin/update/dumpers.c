@@ -12,7 +12,6 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
-#include "catalogs/local/releases.h"
 #include "pg/admin/update/internal.h"
 #include "pg/server/spi.h"
 
@@ -41,7 +40,7 @@ unreadable_for(Oid role, const BifangSpiRows *dumped, bool updating)
 	for (uint64 i = 0; i < dumped->n; i++)
 	{
 		const char *name = bifang_spi_text(dumped, i, DUMPED_NAME);
-		const int release = bf_release_of_dumped(name);
+		const int release = bifang_release_of_dumped(name);
 
 		if (pg_class_aclcheck(DatumGetUInt32(bifang_spi_value(dumped, i, DUMPED_OID)), role,
 							  ACL_SELECT) == ACLCHECK_OK)
@@ -101,12 +100,26 @@ extend(Oid role, const BifangSpiRows *dumped, bool updating)
 				 errhint("If it makes backups, run %s.", grant)));
 }
 
+#define DUMPED                                                                     \
+	"pg_class c JOIN pg_extension e ON c.oid = ANY (e.extconfig) AND e.extname = " \
+	"'bifang_fdw'"
+
+/* All roles, first those with grants of their own on dumped tables. */
+static const char dumpers_sql[] =
+	"SELECT r.oid FROM pg_roles r ORDER BY r.oid NOT IN (SELECT a.grantee FROM " DUMPED
+	", aclexplode(c.relacl) a), r.oid";
+
+/* The dumped tables and sequences: oid, name, and the xmin of their membership in the extension. */
+static const char dumped_sql[] =
+	"SELECT c.oid, c.relname, (SELECT d.xmin FROM pg_depend d WHERE d.classid = c.tableoid "
+	"  AND d.objid = c.oid AND d.deptype = 'e') FROM " DUMPED " ORDER BY c.relname";
+
 /* Roles with grants of their own come first, so that their members inherit the new ones. */
 void
 bifang_dumpers_extend(bool updating)
 {
-	const BifangSpiRows dumped = bifang_spi_internal(bf_release_dumped, 0, NULL);
-	const BifangSpiRows roles = bifang_spi_internal(bf_release_dumpers, 0, NULL);
+	const BifangSpiRows dumped = bifang_spi_internal(dumped_sql, 0, NULL);
+	const BifangSpiRows roles = bifang_spi_internal(dumpers_sql, 0, NULL);
 
 	extend(ACL_ID_PUBLIC, &dumped, updating);
 	for (uint64 i = 0; i < roles.n; i++)

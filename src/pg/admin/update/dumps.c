@@ -30,7 +30,7 @@
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 
-#include "catalogs/local/releases.h"
+#include "base/version.h"
 #include "pg/admin/hooks.h"
 #include "pg/admin/update/internal.h"
 #include "pg/catalog/option/options.h"
@@ -57,6 +57,14 @@ change_rules(Oid relid, int assumed, int release)
 		(void) bifang_release_keep_rules(relid, last);
 }
 
+/* Raises the release of restored tables to $1. Returns each table, and its release before. */
+static const char assume_sql[] =
+	"UPDATE bifang.restored_table r SET release = $1::integer "
+	"FROM bifang.restored_table old "
+	"WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
+	"  AND (r.release, $1::integer) <> (1, 2) "
+	"RETURNING r.foreign_table, old.release";
+
 /* The dump is of that release or a later one; only the first release is known exactly. */
 static void
 assume_release(int release)
@@ -67,7 +75,7 @@ assume_release(int release)
 	if (!bifang_rows_exist("restored_table"))
 		return;
 	bifang_restoring_lock();
-	tables = bifang_spi_internal(bf_release_assume, 1, &argument);
+	tables = bifang_spi_internal(assume_sql, 1, &argument);
 	for (uint64 i = 0; i < tables.n; i++)
 	{
 		const Oid relid = DatumGetUInt32(bifang_spi_value(&tables, i, 1));
@@ -150,7 +158,7 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 		follow_version(version != NULL ? version : "");
 	}
 	else
-		assume_release(bf_release_of_dumped(table));
+		assume_release(bifang_release_of_dumped(table));
 	return PointerGetDatum(NULL);
 }
 

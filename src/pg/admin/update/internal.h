@@ -32,4 +32,7 @@ extern void bifang_update_check(bool from_first_version);
 /* For the metadata file of a table that may own ledgers of version 0.1. */
 extern void bifang_update_refuse_unreadable(const char *path) BIFANG_NORETURN;
 
+/* releases.c: the release that added a table or sequence to those that pg_dump takes along. */
+extern int bifang_release_of_dumped(const char *name);
+
 #endif

@@ -15,7 +15,6 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "catalogs/local/releases.h"
 #include "iceberg/commit/commit.h"
 #include "pg/admin/update/internal.h"
 #include "pg/catalog/option/options.h"
@@ -49,13 +48,19 @@ bifang_old_tables_of_first(void)
 
 /* Rules ---------------------------------------------------------------------------------------- */
 
+/* The xmin of the foreign table $1, and that of its dependency on its server. */
+static const char table_xmins_sql[] =
+	"SELECT f.xmin, d.xmin FROM pg_foreign_table f JOIN pg_depend d ON d.objid = f.ftrelid "
+	"  AND d.classid = 'pg_class'::regclass AND d.refclassid = 'pg_foreign_server'::regclass "
+	"WHERE f.ftrelid = $1::oid";
+
 /* Were the table's options changed after that transaction? pg_upgrade writes all
  * rows again, so the time of the table's own creation does not count. */
 static bool
 was_altered_after(Oid relid, TransactionId since)
 {
 	const BifangSpiRows rows =
-		bifang_spi_internal(bf_release_table_xmins, 1, (const char *[]){psprintf("%u", relid)});
+		bifang_spi_internal(table_xmins_sql, 1, (const char *[]){psprintf("%u", relid)});
 	const TransactionId altered = DatumGetUInt32(bifang_spi_value(&rows, 0, 1));
 
 	return altered != DatumGetUInt32(bifang_spi_value(&rows, 0, 2)) &&
@@ -100,13 +105,19 @@ has_old_table(const BifangLakeTable *row)
 	return false;
 }
 
+/* The lake tables that have lost their names, each with the xmin of its alias. */
+static const char nameless_tables_sql[] =
+	"SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, a.xmin "
+	"FROM bifang.table_alias a JOIN bifang.iceberg_tables t USING (table_id) "
+	"WHERE a.name IS NULL ORDER BY 1";
+
 /* The update to 0.3 took the SQL name from each lake table that might have been renamed, for good.
  */
 static void
 give_names_back(void)
 {
 	const TransactionId third = bifang_release_began_in(BIFANG_RELEASE_0_3);
-	const BifangSpiRows rows = bifang_spi_internal(bf_release_nameless_tables, 0, NULL);
+	const BifangSpiRows rows = bifang_spi_internal(nameless_tables_sql, 0, NULL);
 
 	for (uint64 i = 0; i < rows.n; i++)
 	{

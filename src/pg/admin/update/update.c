@@ -11,7 +11,7 @@
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 
-#include "catalogs/local/releases.h"
+#include "base/version.h"
 #include "pg/admin/update/internal.h"
 #include "pg/catalog/work/work.h"
 #include "pg/admin/update/old_objects.h"

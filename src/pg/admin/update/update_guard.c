@@ -16,7 +16,6 @@
 #include "utils/syscache.h"
 #include "utils/timestamp.h"
 
-#include "catalogs/local/releases.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/spi.h"
@@ -45,13 +44,21 @@ first_value(const char *query)
 	return rows.n > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
 }
 
+/* A format. The pids of the sessions that began before a time of the server. */
+#define OLD_SESSIONS_SQL                                                               \
+	"SELECT string_agg(pid::text, ', ' ORDER BY pid) FROM pg_stat_activity "           \
+	"WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type " \
+	"<> 'autovacuum worker'"                                                           \
+	"  AND backend_type <> 'walsender' AND backend_start < '2000-01-01 "               \
+	"00:00+00'::timestamptz + interval '%lld microseconds'"
+
 static void
 refuse_old_sessions(void)
 {
 	const char *pids;
 
 	pgstat_clear_snapshot();
-	pids = first_value(psprintf(BF_RELEASE_OLD_SESSIONS, (long long) installed_at()));
+	pids = first_value(psprintf(OLD_SESSIONS_SQL, (long long) installed_at()));
 	if (pids != NULL)
 		ereport(
 			ERROR,
@@ -63,10 +70,19 @@ refuse_old_sessions(void)
 			 errhint("Restart the server, or end those sessions, and update again.")));
 }
 
+/* A format. Prepared transactions: with "true" all, else those that have locked our tables. */
+#define PREPARED_SQL                                                 \
+	"SELECT gid FROM pg_prepared_xacts p WHERE database = "          \
+	"current_database() AND (%s OR EXISTS ("                         \
+	"  SELECT FROM pg_locks own JOIN pg_locks l USING "              \
+	"(virtualtransaction) JOIN pg_class c ON c.oid = l.relation"     \
+	"  WHERE own.transactionid = p.transaction AND own.granted AND " \
+	"c.relnamespace = 'bifang'::regnamespace)) ORDER BY prepared"
+
 static void
 refuse_prepared(bool all)
 {
-	const char *gid = first_value(psprintf(BF_RELEASE_PREPARED, all ? "true" : "false"));
+	const char *gid = first_value(psprintf(PREPARED_SQL, all ? "true" : "false"));
 
 	if (gid != NULL)
 		ereport(

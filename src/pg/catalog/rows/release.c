@@ -7,7 +7,7 @@
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 
-#include "catalogs/local/releases.h"
+#include "base/version.h"
 #include "pg/server/cache.h"
 
 /* Returns "" if the database has no such extension. */

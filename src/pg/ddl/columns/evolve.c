@@ -25,12 +25,12 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "catalogs/system/definitions.h"
 #include "iceberg/commit/change_list.h"
 #include "pg/catalog/key/key.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/columns/validate.h"
+#include "pg/ddl/tables/primary_key.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
 #include "pg/convert/out.h"
@@ -358,7 +358,7 @@ check_rows(Alteration *a, BfArena *arena)
 		/* The planner takes the table's word for NOT NULL by now, so IS NULL would find nothing. A
 		 * value that the new type can't hold is the scan's error. */
 		else if ((no_nulls || (redeclared && a->now->all[i].typid != TEXTOID)) &&
-				 bifang_has_row(relid, psprintf(BF_DEFINITION_MORE_NULLS, quote_identifier(column),
+				 bifang_has_row(relid, psprintf(BIFANG_MORE_NULLS_SQL, quote_identifier(column),
 												no_nulls ? 0 : 1)))
 			refuse_nulls(a, column);
 	}

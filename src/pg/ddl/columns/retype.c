@@ -21,7 +21,6 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "catalogs/system/definitions.h"
 #include "iceberg/table/columns.h"
 #include "pg/catalog/key/key.h"
 #include "pg/convert/literal.h"
@@ -147,6 +146,50 @@ stays_string(const BfField *field, const BifangNotedColumn *before, const Bifang
 		   (field->type.kind == BF_KIND_STRING || type_is_array_domain(before->typid));
 }
 
+/* Has a row if a field of type $1 that is read as type $2 gives what their cast gives, or an error.
+ * The types are base types, or the elements of arrays that are cast one by one. $3 is an array of
+ * their modifiers, but the caller must look for values that those cut or round. All arguments are
+ * texts. $4 says what the field is:
+ *
+ *     string   a string for both types
+ *     nested   a struct, a map or a list, which is read as a whole
+ *     deeper   lists of another primitive type, with more levels than the new type has dimensions
+ *     own      any other field that a new column of type $2 would get
+ */
+static const char safe_change_sql[] =
+	"SELECT FROM (VALUES ($1::oid::regtype, $2::oid::regtype)) AS change (was, becomes)"
+	" LEFT JOIN pg_cast ON (castsource, casttarget) = (was, becomes)"
+	" LEFT JOIN pg_range ON becomes IN (rngtypid, rngmultitypid)"
+	" JOIN pg_type part ON part.oid = coalesce(rngsubtype, becomes)"
+	" JOIN pg_proc input ON input.oid = part.typinput"
+	" WHERE was = becomes AND ($3::integer[])[1] = ($3::integer[])[2] OR CASE $4 WHEN 'string' THEN"
+	/* An interval with fields reads '1' as a day, or '1:2' as minutes and seconds. */
+	" format_type(was, ($3::integer[])[1]) !~ '^interval [a-z]'"
+	" AND (was <> becomes OR format_type(becomes, ($3::integer[])[2]) !~ '^interval [a-z]')"
+	/* An array is spelled anew through its text, which must keep its NULLs. */
+	" AND (current_setting('array_nulls')::boolean"
+	"  OR was = ANY ('{text, varchar, json}'::regtype[]))"
+	" AND (was = becomes OR was <> 'money'::regtype"
+	/* The cast reads the old type's text as the new type, or its function does as much. */
+	"  AND (castmethod IS DISTINCT FROM 'f' OR ARRAY[was, becomes] = '{jsonb, numeric}'::regtype[]"
+	"   OR ARRAY[was, becomes] <@ '{text, varchar, bpchar, name}'::regtype[])"
+	/* Every later session reads that text as this one does. */
+	"  AND (input.provolatile = 'i' OR part.typtype = 'e' OR becomes = 'xml'::regtype"
+	"   OR becomes = 'interval'::regtype AND current_setting('IntervalStyle') <> 'sql_standard'))"
+	" WHEN 'nested' THEN was = becomes"
+	"  OR was = ANY ('{text, json}'::regtype[]) AND castmethod IS DISTINCT FROM 'f'"
+	"   AND becomes = ANY ('{text, json, jsonb}'::regtype[])"
+	" WHEN 'deeper' THEN was = becomes"
+	"  OR ARRAY[was, becomes] <@ '{int2, int4, int8, numeric}'::regtype[]"
+	"  OR ARRAY[was, becomes] <@ '{float4, float8}'::regtype[]"
+	"  OR was = ANY ('{int2, int4, int8}'::regtype[]) AND becomes = 'float8'::regtype"
+	"  OR was = ANY ('{text, varchar, name, jsonb}'::regtype[]) AND becomes = 'numeric'::regtype"
+	"  OR ARRAY[was, becomes] = '{date, timestamp}'::regtype[]"
+	"  OR becomes = 'text'::regtype AND castmethod IS NULL"
+	"   AND (was = ANY ('{uuid, time}'::regtype[])"
+	"    OR was = 'date'::regtype AND current_setting('DateStyle') LIKE 'ISO%')"
+	" ELSE true END";
+
 /* Is the change on the list of those after which the field reads as the cast's values? Between
  * types without a cast, a command without USING only says how to read the field. */
 static bool
@@ -169,7 +212,7 @@ is_safe(const BfField *field, const BifangNotedColumn *before, const BifangNoted
 
 	if (path == COERCION_PATH_NONE)
 		return !has_using;
-	return bifang_spi_internal(bf_definition_safe_change, lengthof(arguments), arguments).n > 0;
+	return bifang_spi_internal(safe_change_sql, lengthof(arguments), arguments).n > 0;
 }
 
 /* ---- the command ---- */
@@ -244,13 +287,19 @@ column_of(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 	return attnum > 0 && table->all[attnum - 1].name != NULL ? &table->all[attnum - 1] : NULL;
 }
 
+/* The views, triggers, policies and functions that use column $2 of the table $1. Both arguments
+ * are texts. */
+static const char column_users_sql[] =
+	"SELECT pg_describe_object(classid, objid, 0) FROM pg_depend"
+	" WHERE (refclassid, refobjid, refobjsubid) = ('pg_class'::regclass, $1::oid, $2::integer)"
+	" AND classid = ANY ('{pg_rewrite, pg_trigger, pg_policy, pg_proc}'::regclass[]) ORDER BY 1";
+
 /* PostgreSQL would refuse the command too, but only after all rows were read. */
 static void
 check_unused(Oid relid, AttrNumber attnum, const AlterTableCmd *cmd)
 {
-	const BifangSpiRows users =
-		bifang_spi_internal(bf_definition_column_users, 2,
-							(const char *[]){psprintf("%u", relid), psprintf("%d", attnum)});
+	const BifangSpiRows users = bifang_spi_internal(
+		column_users_sql, 2, (const char *[]){psprintf("%u", relid), psprintf("%d", attnum)});
 
 	if (users.n > 0)
 		ereport(ERROR,
@@ -382,6 +431,12 @@ holds(Probe p)
 	return error == NULL && p.has_row;
 }
 
+/* A format for the condition that a type cuts or rounds a value. Its arguments are the column, the
+ * type, the name of a like type without limits, and "[]" for an array. */
+#define EXCEEDS_SQL                                                                   \
+	"WHERE %1$s::pg_catalog.text::%2$s::pg_catalog.%3$s%4$s OPERATOR(pg_catalog.<>) " \
+	"%1$s::pg_catalog.text::pg_catalog.%3$s%4$s"
+
 /* Has the column a string that the cast would cut or round? The new type could not read that. */
 static bool
 exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNotedColumn *before,
@@ -396,10 +451,14 @@ exceeds_type(const BifangNotedColumns *table, const char *column, const BifangNo
 			? !has_limit || (to == VARCHAROID && from_typmod >= 0 && from_typmod <= to_typmod)
 			: !has_limit && to != NAMEOID)
 		return false;
-	return holds((Probe){table, psprintf(BF_DEFINITION_EXCEEDS, quote_identifier(column),
-										 type_sql(now), to == NUMERICOID ? "numeric" : "text",
+	return holds((Probe){table, psprintf(EXCEEDS_SQL, quote_identifier(column), type_sql(now),
+										 to == NUMERICOID ? "numeric" : "text",
 										 type_is_array_domain(now->typid) ? "[]" : "")});
 }
+
+/* A format for the end of a query that reads a column's values, and has a row if there is one. */
+#define HAS_VALUE_SQL \
+	"HAVING pg_catalog.count(pg_catalog.pg_column_size(%s)) OPERATOR(pg_catalog.>) 0"
 
 /* A cast keeps an array's dimensions, and PostgreSQL needs none in the new type. A field does.
  * The tables share the new type, so it gets only the dimensions that all of them have. A table that
@@ -423,8 +482,8 @@ keep_dimensions(const AlterTableStmt *stmt, const List *tables, const AlterTable
 			(void) bf_field_innermost(bifang_noted_field(&t, before), &n_dims);
 		fewest = Min(fewest, n_dims);
 		if (!can_cast && list_length(bounds) < fewest && bifang_owns_lake_table(table->relid))
-			can_cast = holds((Probe){
-				table, psprintf(BF_DEFINITION_HAS_VALUE, quote_identifier(cmd->name)), stmt});
+			can_cast =
+				holds((Probe){table, psprintf(HAS_VALUE_SQL, quote_identifier(cmd->name)), stmt});
 	}
 	while (can_cast && list_length(bounds) < fewest)
 		bounds = lappend(bounds, linitial(bounds));
@@ -529,6 +588,15 @@ bifang_retype_begin(Node *command, const List *tables)
 
 /* ---- stored text in another spelling ---- */
 
+/* A format for the end of a query that has a row if the old type reads all values of a column, and
+ * prints one of them so that the new type has another text. Its arguments are the column, the old
+ * type and the new type. concat calls a type's output function, from which the cast to text may
+ * differ. */
+#define RESPELLED_SQL                                                                        \
+	"HAVING pg_catalog.bool_or(pg_catalog.concat(pg_catalog.concat("                         \
+	"pg_catalog.concat(%1$s)::%2$s)::%3$s) OPERATOR(pg_catalog.<>) pg_catalog.concat(%1$s) " \
+	"COLLATE pg_catalog.\"C\") FILTER (WHERE %1$s IS NOT NULL)"
+
 /* Does column i, which has its new type, show a string that the old type spelled otherwise, as a
  * numeric did '1e3'? The types that are left out print a string as it is stored. */
 static bool
@@ -545,7 +613,7 @@ misspells(const BifangNotedColumns *table, int i, const BifangNotedColumn *now)
 	bifang_open_newest(table->relid, &t);
 	return bifang_noted_field(&t, now) != NULL &&
 		   stays_string(bifang_noted_field(&t, now), before, now) &&
-		   holds((Probe){table, psprintf(BF_DEFINITION_RESPELLED,
+		   holds((Probe){table, psprintf(RESPELLED_SQL,
 										 quote_identifier(get_attname(table->relid,
 																	  (AttrNumber) (i + 1), false)),
 										 type_sql(before), type_sql(now))});

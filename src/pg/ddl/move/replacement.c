@@ -23,7 +23,6 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "catalogs/system/definitions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
@@ -73,10 +72,38 @@ alter(const BifangReplacement *t, const char *action)
 
 /* ---- what stands in the way ---- */
 
+/* What PostgreSQL allows above no foreign table. Each query names one such thing of the parent $1.
+ */
+typedef struct Obstacle
+{
+	const char *query;
+	const char *kind;
+	const char *hint;
+} Obstacle;
+
+/* It ends with a row whose query is NULL. */
+static const Obstacle obstacles[] = {
+	{"SELECT indexrelid::regclass FROM pg_index WHERE indrelid = $1 AND "
+	 "(indisunique OR indisexclusion)",
+	 "a primary key or a unique index",
+	 "Drop the key of the partitioned table, and add it to each partition. A partition keeps its "
+	 "own primary key in the lake."},
+	{"SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'",
+	 "a foreign key", "Drop the constraint, and add it to each partition that stays on the heap."},
+	{"SELECT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = $1 AND tgconstraint <> 0 AND NOT "
+	 "tgisinternal",
+	 "a constraint trigger",
+	 "Drop the trigger, and add it to each partition that stays on the heap."},
+	{"SELECT format('%I on %s', tgname, tgrelid::regclass) FROM pg_trigger, "
+	 "pg_partition_ancestors($1) WHERE tgrelid = relid AND num_nonnulls(tgoldtable, tgnewtable) > "
+	 "0",
+	 "a trigger with transition tables", "Replace the trigger by one that fires for each row."},
+	{0}};
+
 static void
 check_parent(const BifangReplacement *t)
 {
-	for (const BfObstacle *o = bf_definition_obstacles; o->query != NULL; o++)
+	for (const Obstacle *o = obstacles; o->query != NULL; o++)
 	{
 		const char *name = text_of(t->parent, o->query);
 
@@ -126,6 +153,25 @@ bifang_replacement_check_values(const BifangReplacement *t)
 	UnregisterSnapshot(snap);
 }
 
+/* The objects that depend on the partition $1. All but the partition's own parts, its indexes,
+ * statistics and the parent's triggers. */
+static const char dependents_sql[] =
+	"SELECT pg_describe_object(classid, objid, 0) FROM pg_depend "
+	"WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND CASE classid "
+	"WHEN 'pg_class'::regclass THEN NOT EXISTS "
+	"(SELECT FROM pg_class c WHERE c.oid = objid AND (relkind IN ('i', 't') OR c.oid = $1)) "
+	"WHEN 'pg_constraint'::regclass THEN NOT EXISTS (SELECT FROM pg_constraint c "
+	"WHERE c.oid = objid AND conrelid = $1 AND contype IN ('c', 'n', 'p')) "
+	"WHEN 'pg_trigger'::regclass THEN "
+	"(SELECT tgparentid = 0 AND NOT tgisinternal FROM pg_trigger g WHERE g.oid = objid) "
+	"ELSE classid NOT IN ('pg_attrdef'::regclass, 'pg_type'::regclass, "
+	"'pg_statistic_ext'::regclass) END "
+	"UNION SELECT 'unique index ' || indexrelid::regclass FROM pg_index "
+	"WHERE indrelid = $1 AND indisunique AND NOT indisprimary "
+	"UNION SELECT 'the deferral of constraint ' || quote_ident(conname) FROM pg_constraint "
+	"WHERE conrelid = $1 AND contype = 'p' AND condeferrable "
+	"UNION SELECT 'row-level security' FROM pg_class WHERE oid = $1 AND relrowsecurity ORDER BY 1";
+
 void
 bifang_replacement_check(const BifangReplacement *t)
 {
@@ -135,7 +181,7 @@ bifang_replacement_check(const BifangReplacement *t)
 		check_parent(t);
 	else
 		bifang_replacement_check_values(t);
-	lost = text_of(t->partition, bf_definition_dependents);
+	lost = text_of(t->partition, dependents_sql);
 	if (lost == NULL)
 		lost = other_foreign_table(t->partition);
 	if (lost != NULL)
@@ -148,11 +194,17 @@ bifang_replacement_check(const BifangReplacement *t)
 
 /* ---- building it ---- */
 
+/* The columns of the primary key of the table $1, as a list of SQL. */
+static const char key_columns_sql[] =
+	"SELECT string_agg(quote_ident(attname), ', ' ORDER BY n) FROM pg_constraint, "
+	"unnest(conkey) WITH ORDINALITY k (number, n), pg_attribute "
+	"WHERE conrelid = $1 AND contype = 'p' AND attrelid = $1 AND attnum = number";
+
 /* The caller's options take precedence. */
 static Datum
 lake_options(const BifangReplacement *t)
 {
-	const char *key = text_of(t->partition, bf_definition_key_columns);
+	const char *key = text_of(t->partition, key_columns_sql);
 	StringInfoData json;
 	BifangOptions o;
 
@@ -184,15 +236,20 @@ create_heap_table(const BifangReplacement *t, Oid schema, const char *name, cons
 	return get_relname_relid(name, schema);
 }
 
+/* A format for the actions that add the constraints of $1. Its argument is a condition. */
+#define CONSTRAINTS_SQL                                 \
+	"SELECT format('ADD CONSTRAINT %%I %%s', conname, " \
+	"pg_get_constraintdef(oid)) FROM pg_constraint "    \
+	"WHERE conrelid = $1 AND %s ORDER BY conname"
+
 /* A heap table's key has its name by itself. */
 static void
 add_constraints(const BifangReplacement *t, const char *which)
 {
 	bifang_foreach (const char, name, bifang_key_names(t->partition))
 		which = psprintf("%s AND conname <> %s", which, quote_literal_cstr(name));
-	bifang_foreach (
-		const char, command,
-		bifang_definition_texts(t->partition, psprintf(BF_DEFINITION_CONSTRAINTS, which)))
+	bifang_foreach (const char, command,
+					bifang_definition_texts(t->partition, psprintf(CONSTRAINTS_SQL, which)))
 		alter(t, command);
 }
 
@@ -209,10 +266,15 @@ suspend_on_conflict(BifangReplacement *t)
 	bifang_set_table_option(t->relid, "on_conflict", "error");
 }
 
+/* The replica identity of the table $1: FULL, NOTHING, or else NULL. */
+static const char replica_identity_sql[] =
+	"SELECT CASE relreplident WHEN 'f' THEN 'FULL' WHEN 'n' THEN 'NOTHING' "
+	"END FROM pg_class WHERE oid = $1";
+
 static void
 remember_replica_identity(const BifangReplacement *t)
 {
-	const char *identity = text_of(t->partition, bf_definition_replica_identity);
+	const char *identity = text_of(t->partition, replica_identity_sql);
 
 	if (identity != NULL)
 		(void) text_of(
@@ -230,7 +292,7 @@ restore_replica_identity(const BifangReplacement *t)
 	bifang_table_open(t->partition, GetActiveSnapshot(), CurrentMemoryContext, &table);
 	identity = bf_ice_property(table.ice->metadata, IDENTITY_PROPERTY);
 	if (identity == NULL && table.options.primary_key == NULL)
-		identity = text_of(t->parent, bf_definition_replica_identity);
+		identity = text_of(t->parent, replica_identity_sql);
 	if (identity != NULL && (strcmp(identity, "FULL") == 0 || strcmp(identity, "NOTHING") == 0))
 		alter(t, psprintf("REPLICA IDENTITY %s", identity));
 }
@@ -293,13 +355,18 @@ add_primary_key(const BifangReplacement *t)
 						  bifang_quoted_names(columns)));
 }
 
+/* For each index of the partitioned table $1, what follows the table's name in CREATE INDEX. */
+static const char indexes_sql[] =
+	"SELECT substr(pg_get_indexdef(indexrelid), length(format('CREATE INDEX %I ON ONLY %s ', "
+	"relname, (pg_identify_object('pg_class'::regclass, $1, 0)).identity)) + 1) "
+	"FROM pg_index, pg_class WHERE indrelid = $1 AND oid = indexrelid ORDER BY oid";
+
 /* ATTACH would build the parent's indexes while it locks readers out. */
 void
 bifang_replacement_build_indexes(const BifangReplacement *t)
 {
 	add_primary_key(t);
-	bifang_foreach (const char, definition,
-					bifang_definition_texts(t->parent, bf_definition_indexes))
+	bifang_foreach (const char, definition, bifang_definition_texts(t->parent, indexes_sql))
 		run(psprintf("CREATE INDEX %s ON %s %s", index_name(t, "idx"),
 					 bifang_qualified_name(t->relid), definition));
 }
@@ -387,13 +454,21 @@ take_name(const BifangReplacement *t, const char *name)
 		bifang_set_table_option(t->relid, "managed", "true");
 }
 
+/* Actions of ALTER TABLE for the triggers of the partition $1 whose states are their own. ATTACH
+ * gives the triggers the state that they have on the parent. */
+static const char trigger_states_sql[] =
+	"SELECT format('%s TRIGGER %I', CASE g.tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'O' THEN "
+	"'ENABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, g.tgname) "
+	"FROM pg_trigger g, pg_trigger p WHERE g.tgrelid = $1 AND p.oid = g.tgparentid "
+	"AND p.tgenabled <> g.tgenabled AND g.tgconstraint = 0";
+
 void
 bifang_replacement_take_place(const BifangReplacement *t)
 {
 	const char *name = quote_identifier(get_rel_name(t->partition));
 	const char *bounds =
 		text_of(t->partition, "SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE oid = $1");
-	const List *triggers = bifang_definition_texts(t->partition, bf_definition_trigger_states);
+	const List *triggers = bifang_definition_texts(t->partition, trigger_states_sql);
 
 	if (t->on_conflict != NULL)
 		bifang_set_table_option(t->relid, "on_conflict", t->on_conflict);

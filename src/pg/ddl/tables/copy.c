@@ -17,7 +17,6 @@
 #include "utils/ruleutils.h"
 #include "utils/varlena.h"
 
-#include "catalogs/system/definitions.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
@@ -154,12 +153,17 @@ check_new(Oid relid, int64 newest_before)
 						errhint("Choose another name, or remove it with bifang.drop_table().")));
 }
 
+/* The OPTIONS clause for the JSON object in the text $1, without its members that are null. */
+static const char options_sql[] =
+	"SELECT concat(' OPTIONS (' || string_agg(format('%I %L', key, value), ', ') || ')')"
+	" FROM jsonb_each_text($1::jsonb) WHERE value IS NOT NULL";
+
 Oid
 bifang_create_lake_table(Oid schema, const char *name, const char *columns, const char *server,
 						 Datum options)
 {
 	const char *json = DatumGetCString(DirectFunctionCall1(jsonb_out, options));
-	const BifangSpiRows clause = bifang_spi_internal(bf_definition_options, 1, &json);
+	const BifangSpiRows clause = bifang_spi_internal(options_sql, 1, &json);
 	const int level = bifang_literal_begin(BIFANG_LITERAL_INPUT);
 	int64 newest = 0;
 	Oid relid;

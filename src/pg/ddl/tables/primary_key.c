@@ -19,7 +19,6 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "catalogs/system/definitions.h"
 #include "iceberg/commit/identify.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
@@ -201,15 +200,20 @@ check_in_all_files(const BifangTable *t, const BfField *field)
 				 : errhint("Write ALTER TABLE ... ADD PRIMARY KEY, which writes the rows again.")));
 }
 
+/* A format for a query that describes a duplicated key. Its arguments are the key and the table. */
+#define DOUBLED_KEY_SQL                                                                            \
+	"SELECT pg_catalog.format('%%s) is duplicated (duplicated keys in all: %%s)', "                \
+	"pg_catalog.concat_ws(', ', %1$s), pg_catalog.count(*) OVER ()) FROM ONLY %2$s GROUP BY %1$s " \
+	"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1"
+
 char *
 bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
 {
 	const char *columns = check_columns(t->options.relid, t->ice->schema, is, false);
 	const char *keys = check_columns(t->options.relid, t->ice->schema, is, true);
 	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
-	char *values =
-		bifang_first_text(t->options.relid, psprintf(BF_DEFINITION_DOUBLED_KEY, keys,
-													 bifang_qualified_name(t->options.relid)));
+	char *values = bifang_first_text(
+		t->options.relid, psprintf(DOUBLED_KEY_SQL, keys, bifang_qualified_name(t->options.relid)));
 
 	bifang_literal_end(level);
 	return values == NULL ? NULL : psprintf("(%s)=(%s", columns, values);
@@ -224,7 +228,7 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 
 	for (int32 i = 0; i < is->n; i++)
 		check_in_all_files(t, bf_ice_field(t->ice->schema, is->ids[i]));
-	if (bifang_has_row(relid, psprintf(BF_DEFINITION_MORE_NULLS, columns, 0)))
+	if (bifang_has_row(relid, psprintf(BIFANG_MORE_NULLS_SQL, columns, 0)))
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
 						errdetail("Key (%s) contains null values.", columns)));

@@ -34,4 +34,7 @@ extern void bifang_primary_key_of_empty(Oid relid, const char *columns);
 /* Before an ALTER TABLE: removes the key if the command drops its name (key_name.h) or a column. */
 extern void bifang_key_drop_by_name(const Node *command);
 
+/* A format for the condition that more than so many of the columns are NULL. */
+#define BIFANG_MORE_NULLS_SQL "WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) %d"
+
 #endif

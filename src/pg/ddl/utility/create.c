@@ -17,7 +17,6 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "catalogs/system/definitions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/cache.h"
@@ -89,6 +88,23 @@ choose_server(DefElem *option)
 
 /* ---- storage parameters ---- */
 
+/* Is it the name of a heap table's storage parameter, in any version of PostgreSQL? */
+static bool
+is_storage_parameter(const char *name)
+{
+	static const char *const prefixes[] = {"autovacuum_", "vacuum_", "log_auto"};
+	static const char *const names[] = {"fillfactor", "oids", "parallel_workers",
+										"toast_tuple_target", "user_catalog_table"};
+
+	for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
+		if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
+			return true;
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+		if (strcmp(name, names[i]) == 0)
+			return true;
+	return false;
+}
+
 List *
 bifang_utility_lake_options(const List *options, bool is_reset)
 {
@@ -97,7 +113,7 @@ bifang_utility_lake_options(const List *options, bool is_reset)
 	List *names = NIL;
 
 	bifang_foreach_node (DefElem, option, options)
-		if (option->defnamespace != NULL || bf_is_storage_parameter(option->defname))
+		if (option->defnamespace != NULL || is_storage_parameter(option->defname))
 		{
 			of_heap = lappend(of_heap, option);
 			names =

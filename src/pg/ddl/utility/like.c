@@ -17,7 +17,6 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
-#include "catalogs/system/definitions.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ddl/tables/copy.h"
@@ -41,6 +40,39 @@ static const struct
 					  {"key_column", CREATE_TABLE_LIKE_INDEXES},
 					  {"on_conflict", CREATE_TABLE_LIKE_INDEXES}};
 
+/* A format for the elements of CREATE TABLE that LIKE $1 stands for. Its arguments are 0 to leave
+ * out defaults, generated columns, identities and checks. A regclass constant becomes a number,
+ * because the new table or its sequence may hide the name before the constant is read. */
+#define ELEMENTS_SQL                                                                               \
+	"WITH o (rel, defaults, generated, identities, checks)"                                        \
+	" AS (VALUES ($1, %u > 0, %u > 0, %u > 0, %u > 0))"                                            \
+	" SELECT concat(string_agg((SELECT string_agg(coalesce("                                       \
+	"  quote_literal(to_regclass(replace(m[2], $$''$$, $$'$$))::oid) || m[3], m[1]),"              \
+	"  '' ORDER BY n)"                                                                             \
+	"  FROM regexp_matches(element, $$('((?:[^']|'')*)'(::(?:pg_catalog[.])?regclass)"             \
+	"(?![a-z0-9_.[])|'(?:[^']|'')*'|\"[^\"]*\"|[^'\"]+)$$, 'g') WITH ORDINALITY token (m, n)),"    \
+	" ', ' ORDER BY attnum, element)) FROM o, LATERAL ("                                           \
+	" SELECT attnum, concat_ws(' ', quote_ident(attname),"                                         \
+	"  format_type(atttypid, atttypmod) || repeat('[]', attndims - 1),"                            \
+	"  'COLLATE ' || nullif(attcollation, typcollation)::regcollation,"                            \
+	"  CASE WHEN attnotnull THEN 'NOT NULL' END, CASE"                                             \
+	"  WHEN attgenerated = '' AND attidentity = '' AND defaults THEN 'DEFAULT (' || e || ')'"      \
+	"  WHEN attgenerated <> '' AND generated THEN 'GENERATED ALWAYS AS (' || e || ')'"             \
+	"   || CASE attgenerated WHEN 's' THEN ' STORED' ELSE ' VIRTUAL' END"                          \
+	"  WHEN attidentity <> '' AND identities THEN 'GENERATED '"                                    \
+	"   || CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END || ' AS IDENTITY' || ("   \
+	"   SELECT format(' (START %%s INCREMENT %%s MINVALUE %%s MAXVALUE %%s CACHE %%s %%s "         \
+	"CYCLE)', seqstart,"                                                                           \
+	"    seqincrement, seqmin, seqmax, seqcache, CASE WHEN NOT seqcycle THEN 'NO' END)"            \
+	"   FROM pg_sequence JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = seqrelid"    \
+	"   WHERE (refobjid, refobjsubid, deptype) = (rel, attnum, 'i')) END)"                         \
+	" FROM pg_attribute JOIN pg_type t ON t.oid = atttypid"                                        \
+	" LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum), pg_get_expr(adbin, adrelid) " \
+	"e"                                                                                            \
+	" WHERE attrelid = rel AND attnum > 0 AND NOT attisdropped"                                    \
+	" UNION ALL SELECT NULL, format('CONSTRAINT %%I %%s', conname, pg_get_constraintdef(oid))"     \
+	" FROM pg_constraint WHERE conrelid = rel AND contype = 'c' AND checks) e (attnum, element)"
+
 /* The elements are analyzed with the statement's own, so under the session's array_nulls. A key
  * gets a name of its own. */
 static List *
@@ -48,9 +80,9 @@ elements_of(const TableLikeClause *like, Oid relid)
 {
 	const bits32 has = like->options;
 	const char *text = linitial(bifang_definition_texts(
-		relid, psprintf(BF_DEFINITION_ELEMENTS, has & CREATE_TABLE_LIKE_DEFAULTS,
-						has & CREATE_TABLE_LIKE_GENERATED, has & CREATE_TABLE_LIKE_IDENTITY,
-						has & CREATE_TABLE_LIKE_CONSTRAINTS)));
+		relid,
+		psprintf(ELEMENTS_SQL, has & CREATE_TABLE_LIKE_DEFAULTS, has & CREATE_TABLE_LIKE_GENERATED,
+				 has & CREATE_TABLE_LIKE_IDENTITY, has & CREATE_TABLE_LIKE_CONSTRAINTS)));
 	List *elements =
 		castNode(CreateStmt, bifang_utility_parse(psprintf("CREATE TABLE t (%s)", text)))
 			->tableElts;

@@ -3,7 +3,6 @@
  */
 #include "pg/ingest/capture/describe.h"
 
-#include "mirror/catalog_query.h"
 #include "mirror/texts.h"
 #include "nodes/value.h"
 #include "utils/builtins.h"
@@ -11,6 +10,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/log/ledgers.h"
+#include "pg/ingest/capture/catalog_query.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
@@ -20,16 +20,16 @@ bifang_oid_array(const List *oids)
 	return BIFANG_TEXT(bf_oid_array, bifang_source_ids(oids));
 }
 
-/* `build` is a function of mirror/catalog_query.h. Without `relids` it asks for the set's tables.
+/* `build` is a function of catalog_query.h. Without `relids` it asks for the set's tables.
  */
 static const List *
 ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_snapshot,
-	BfStatus (*build)(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err))
+	char *(*build)(const BifangCatalogQuery *q))
 {
-	BfArena *a = bifang_arena(CurrentMemoryContext, "catalog query", BIFANG_ARENA_MAX_METADATA);
-	BfCatalogQuery q = {.version = u->version, .only_published = set->asked.publication != NULL};
+	BifangCatalogQuery q = {.version = u->version,
+							.only_published = set->asked.publication != NULL};
 	const List *rows;
-	const char *sql;
+	char *sql;
 
 	if (relids == NIL && !bifang_set_rules(set)->follows_schema)
 		relids = list_make1_oid(((const BifangMirror *) linitial(set->mirrors))->source);
@@ -40,9 +40,9 @@ ask(BifangUpstream *u, const BifangMirrorSet *set, const List *relids, bool in_s
 	if (u->publication != NULL)
 		q.publication = quote_literal_cstr(u->publication);
 	q.cluster = bifang_set_is_local(set) ? bifang_catalog_origin() : set->history;
-	BIFANG_CALL(build, a, &q, &sql);
+	sql = build(&q);
 	rows = u->calls->query(u, sql, in_snapshot);
-	bifang_arena_free(a);
+	pfree(sql);
 	return rows;
 }
 
@@ -77,13 +77,13 @@ tables_of(const List *texts, const char *digest)
 const BifangSourceTables *
 bifang_describe(BifangUpstream *u, const BifangMirrorSet *set)
 {
-	const List *rows = ask(u, set, NIL, false, bf_catalog_query_digest);
+	const List *rows = ask(u, set, NIL, false, bifang_catalog_query_digest);
 	const char *digest = rows != NIL ? strVal(linitial(rows)) : "";
 
 	if (u->tables == NULL || strcmp(u->tables->digest, digest) != 0)
 	{
 		BifangSourceTables *now =
-			tables_of(ask(u, set, NIL, false, bf_catalog_query_shapes), digest);
+			tables_of(ask(u, set, NIL, false, bifang_catalog_query_shapes), digest);
 
 		if (u->tables != NULL)
 			MemoryContextSetParent(u->tables->cxt, TopTransactionContext);
@@ -98,7 +98,7 @@ bifang_describe(BifangUpstream *u, const BifangMirrorSet *set)
 const BifangSourceTables *
 bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const List *relids)
 {
-	return tables_of(ask(u, set, relids, true, bf_catalog_query_shapes), "");
+	return tables_of(ask(u, set, relids, true, bifang_catalog_query_shapes), "");
 }
 
 Jsonb *

@@ -11,7 +11,6 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "mirror/statements.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/ownership.h"
@@ -56,11 +55,13 @@ may_replace_original(const BifangMirrorSet *set)
 			strcmp(bifang_set_lease_name(set, bifang_catalog_origin()), BIFANG_NO_HOLDER) == 0);
 }
 
+#define SOURCE_READER_SQL "SELECT 1 FROM pg_replication_slots WHERE slot_name = %s AND active"
+
 static void
 refuse_reader(BifangRun *r)
 {
 	if (r->upstream->calls->query(r->upstream,
-								  psprintf(BF_SOURCE_READER_SQL, quote_literal_cstr(r->set->slot)),
+								  psprintf(SOURCE_READER_SQL, quote_literal_cstr(r->set->slot)),
 								  false) != NIL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 						errmsg("another server reads replication slot \"%s\"", r->set->slot)));

@@ -24,7 +24,6 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "mirror/statements.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/ownership.h"
@@ -296,6 +295,34 @@ release_objects(const char *query, const char *name, const Node *command)
 	}
 }
 
+#define OWN_SCHEMA_SQL \
+	"(SELECT oid FROM pg_namespace WHERE nspname = $1::name AND pg_has_role(nspowner, 'USAGE'))"
+
+/* The catalog and the OID of the extensions that go with the object $1, if the current user may
+ * drop it. */
+#define EXTENSIONS_SQL(condition)                                         \
+	"WITH RECURSIVE e AS (SELECT oid FROM pg_extension WHERE " condition  \
+	" UNION SELECT objid FROM pg_depend JOIN e ON refobjid = e.oid"       \
+	" WHERE classid = 'pg_extension'::regclass AND refclassid = classid)" \
+	" SELECT 'pg_extension'::regclass::oid, oid FROM e"
+
+/* The same with the enums and domains. */
+#define DROPPED_SQL(extensions, types) \
+	EXTENSIONS_SQL(extensions)         \
+	" UNION ALL SELECT tableoid, oid FROM pg_type WHERE typtype IN ('e', 'd') AND " types
+
+#define DROPPED_WITH_SCHEMA_SQL \
+	DROPPED_SQL("extnamespace = " OWN_SCHEMA_SQL, "typnamespace = " OWN_SCHEMA_SQL)
+
+#define OWNED_SQL(owner, schema)                                        \
+	"pg_has_role($1::oid, 'USAGE') AND (" owner " = $1::oid OR " schema \
+	" IN (SELECT oid FROM pg_namespace WHERE nspowner = $1::oid))"
+
+#define DROPPED_WITH_OWNER_SQL \
+	DROPPED_SQL(OWNED_SQL("extowner", "extnamespace"), OWNED_SQL("typowner", "typnamespace"))
+
+#define EXTENSIONS_NAMED_SQL EXTENSIONS_SQL("extname = $1::name AND pg_has_role(extowner, 'USAGE')")
+
 static void
 release_dropped_objects(const Node *command)
 {
@@ -303,15 +330,15 @@ release_dropped_objects(const Node *command)
 
 	bifang_foreach (RoleSpec, role,
 					IsA(command, DropOwnedStmt) ? ((const DropOwnedStmt *) command)->roles : NIL)
-		release_objects(BF_DROPPED_WITH_OWNER_SQL, psprintf("%u", get_rolespec_oid(role, true)),
+		release_objects(DROPPED_WITH_OWNER_SQL, psprintf("%u", get_rolespec_oid(role, true)),
 						command);
 	if (!IsA(command, DropStmt))
 		return;
 	bifang_foreach (String, name, drop->removeType == OBJECT_EXTENSION ? drop->objects : NIL)
-		release_objects(BF_EXTENSIONS_NAMED_SQL, strVal(name), command);
+		release_objects(EXTENSIONS_NAMED_SQL, strVal(name), command);
 	bifang_foreach (String, name,
 					drop->removeType == OBJECT_SCHEMA && cascades(command) ? drop->objects : NIL)
-		release_objects(BF_DROPPED_WITH_SCHEMA_SQL, strVal(name), command);
+		release_objects(DROPPED_WITH_SCHEMA_SQL, strVal(name), command);
 }
 
 static void

@@ -20,7 +20,6 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#include "mirror/catalog_query.h"
 #include "mirror/labels.h"
 #include "pg/catalog/feeds.h"
 #include "pg/ddl/columns/types_used.h"

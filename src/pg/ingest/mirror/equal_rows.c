@@ -18,7 +18,6 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "mirror/statements.h"
 #include "pg/dml/writes.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/lists.h"
@@ -213,6 +212,12 @@ narrowing(const Applying *a, const List *rows, Oid *array_type, Datum *array)
 	return "true";
 }
 
+/* Deletes the rows whose texts are in $1, and counts them by text. Its arguments: the table, a
+ * condition, and the columns twice. */
+#define DELETE_EQUAL_ROWS_SQL                                                          \
+	"WITH taken (line) AS (DELETE FROM ONLY %s WHERE %s AND ROW(%s)::text = ANY ($1) " \
+	"RETURNING ROW(%s)::text) SELECT line, count(*) FROM taken GROUP BY 1"
+
 static char *
 delete_sql(const Applying *a, const char *narrowed)
 {
@@ -223,7 +228,7 @@ delete_sql(const Applying *a, const char *narrowed)
 	for (int i = 0; i < a->text->desc->natts; i++)
 		appendStringInfo(&row, "%s%s", i > 0 ? ", " : "",
 						 quote_identifier(get_attname(relid, a->text->attnums[i], false)));
-	return psprintf(BF_DELETE_EQUAL_ROWS_SQL, bifang_qualified_name(relid), narrowed, row.data,
+	return psprintf(DELETE_EQUAL_ROWS_SQL, bifang_qualified_name(relid), narrowed, row.data,
 					row.data);
 }
 

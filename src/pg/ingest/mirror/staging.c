@@ -10,7 +10,6 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "mirror/statements.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ddl/options/table_options.h"
@@ -113,12 +112,17 @@ bifang_staging_becomes_mirror(const BifangMirrorSet *set, const BifangMirror *m)
 	return !OidIsValid(m->target) && bifang_option_in(bifang_set_options(set), "managed") == NULL;
 }
 
+/* The roles but the owner that have privileges on the table $1. */
+#define GRANTEES_SQL                                                        \
+	"SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')" \
+	" FROM pg_class, aclexplode(relacl) WHERE oid = $1::oid AND grantee <> relowner"
+
 /* Default privileges would show the rows to roles that the mirror does not. */
 static void
 revoke_all(Oid relid)
 {
 	const BifangSpiRows roles =
-		bifang_spi_internal(BF_GRANTEES_SQL, 1, (const char *[]){psprintf("%u", relid)});
+		bifang_spi_internal(GRANTEES_SQL, 1, (const char *[]){psprintf("%u", relid)});
 
 	for (uint64 i = 0; i < roles.n; i++)
 		(void) bifang_capture_execute(psprintf("REVOKE ALL ON %s FROM %s",

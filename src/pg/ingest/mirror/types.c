@@ -17,14 +17,13 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "mirror/catalog_query.h"
 #include "mirror/collation.h"
 #include "mirror/shape_json.h"
-#include "mirror/statements.h"
 #include "mirror/texts.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/ingest/capture/catalog_query.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/host.h"
@@ -41,7 +40,7 @@ default_collation(void)
 
 	if (known.provider == 0)
 	{
-		const BifangSpiRows rows = bifang_spi_internal(BF_DEFAULT_COLLATION_SQL, 0, NULL);
+		const BifangSpiRows rows = bifang_spi_internal(BIFANG_DEFAULT_COLLATION_SQL, 0, NULL);
 		BfArena *a = bifang_arena(TopMemoryContext, "collation", BIFANG_ARENA_MAX_METADATA);
 
 		BIFANG_CALL(bf_collation_read, a, bifang_spi_text(&rows, 0, 1), &known);
@@ -182,11 +181,19 @@ declared_type(const BfSourceColumn *c, bool is_key)
 
 /* ---- the source's types ---- */
 
+/* The type $1 of the extension $2, if the role $3 may use it. */
+#define EXTENSION_TYPE_SQL                                                                     \
+	"SELECT t.oid FROM pg_type t"                                                              \
+	" JOIN pg_depend ON classid = 'pg_type'::regclass AND objid = t.oid AND deptype = 'e'"     \
+	" JOIN pg_extension e ON e.oid = refobjid WHERE typname = $1::name AND extname = $2::name" \
+	" AND has_schema_privilege($3::oid, typnamespace, 'USAGE')"                                \
+	" AND has_type_privilege($3::oid, t.oid, 'USAGE')"
+
 static Oid
 extension_type(const BifangMirrorSet *set, const BfSourceType *type)
 {
 	const BifangSpiRows rows = bifang_spi_internal(
-		BF_EXTENSION_TYPE_SQL, 3,
+		EXTENSION_TYPE_SQL, 3,
 		(const char *[]){type->name, type->extension, psprintf("%u", set->owner)});
 
 	return rows.n == 1 ? DatumGetObjectId(bifang_spi_value(&rows, 0, 1)) : InvalidOid;

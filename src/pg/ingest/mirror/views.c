@@ -34,7 +34,6 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "mirror/statements.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/lists.h"
@@ -145,12 +144,20 @@ find_uses(Node *node, void *arg)
 			   : expression_tree_walker(node, find_uses, uses);
 }
 
+/* A search path for the operators of the rule whose OID is the argument. USING, CASE, NULLIF and
+ * IS DISTINCT FROM cannot name the schema of theirs. */
+#define RULE_SEARCH_PATH_SQL                                                             \
+	"SELECT concat_ws(',', 'pg_catalog',"                                                \
+	" string_agg(DISTINCT oprnamespace::regnamespace::text, ','), 'pg_temp')"            \
+	" FROM pg_depend JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid)" \
+	" WHERE classid = 'pg_rewrite'::regclass AND objid = %u"
+
 static Definition *
 detach(Oid relid)
 {
 	const Oid rule = get_rewrite_oid(relid, ViewSelectRuleName, false);
-	const BifangSpiRows path = bifang_spi_run(
-		&(BifangSpiQuery){psprintf(BF_RULE_SEARCH_PATH_SQL, rule), .read_only = true});
+	const BifangSpiRows path =
+		bifang_spi_run(&(BifangSpiQuery){psprintf(RULE_SEARCH_PATH_SQL, rule), .read_only = true});
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	Relation view = relation_open(relid, NoLock);
 	Definition *d = palloc(sizeof *d);

@@ -15,7 +15,6 @@
 #include "utils/timestamp.h"
 
 #include "mirror/entries.h"
-#include "mirror/transactions.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/server/lists.h"
@@ -75,14 +74,18 @@ ask(const Waiting *w, const char *sql)
 	return rows != NIL ? atooid(strVal(linitial(rows))) : InvalidTransactionId;
 }
 
+/* An id that is above those of all running transactions. */
+#define NEXT_XID_SQL                                           \
+	"SELECT greatest((x + age(x::text::xid)) % 4294967296, 3)" \
+	" FROM mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296) x"
+
 static void
 renew(Waiting *w, BifangMirror *m, BfEntries *e)
 {
 	uint32 *room = palloc((Size) bf_entries_room(e->shape) * sizeof *room);
 
 	if (!TransactionIdIsValid(w->next))
-		w->next =
-			bifang_set_is_local(w->run->set) ? ReadNextTransactionId() : ask(w, BF_NEXT_XID_SQL);
+		w->next = bifang_set_is_local(w->run->set) ? ReadNextTransactionId() : ask(w, NEXT_XID_SQL);
 	e->numbers = bf_entries_renew(e, bifang_mirror_shape(m), w->next, room);
 	store_entries(m, e->numbers);
 }
@@ -114,6 +117,18 @@ bifang_writers_need_commit(const BifangRun *r, BifangMirror *m)
 		   bf_shape_has_part_of(shape, TransactionIdIsCurrentTransactionId, is_altered_composite);
 }
 
+/* A running transaction below the id of the first argument that has written one of the tables of
+ * the second, in another session. A standby does not know what they have written, so there any
+ * transaction counts. */
+#define WRITER_SQL                                                                                \
+	"WITH l AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted), b AS (SELECT age('%u'::xid))" \
+	" SELECT x FROM (SELECT t.transactionid FROM l r JOIN l t USING (virtualtransaction)"         \
+	"  WHERE r.relation = ANY (%s) AND r.mode = 'RowExclusiveLock' AND t.mode = 'ExclusiveLock'"  \
+	"  AND r.database = (SELECT oid FROM pg_database WHERE datname = current_database())"         \
+	"  AND t.locktype = 'transactionid' AND t.pid IS DISTINCT FROM pg_backend_pid()"              \
+	" UNION ALL SELECT mod(pg_snapshot_xmin(pg_current_snapshot())::text::int8, 4294967296)"      \
+	"  ::text::xid WHERE pg_is_in_recovery()) w (x) WHERE age(x) > (TABLE b) LIMIT 1"
+
 /* Returns a writer that is left. Background work waits only at its first look. A caller has
  * locks that a writer here may want, so the server must know of its wait. */
 static TransactionId
@@ -125,8 +140,7 @@ await(const Waiting *w, const BifangMirror *m, const List *leaves, TransactionId
 
 	for (;; bifang_mirror_pause(LOOK_MS))
 	{
-		const TransactionId writer =
-			ask(w, psprintf(BF_WRITER_SQL, below, bifang_oid_array(leaves)));
+		const TransactionId writer = ask(w, psprintf(WRITER_SQL, below, bifang_oid_array(leaves)));
 
 		if (!TransactionIdIsValid(writer) ||
 			(patience_ms >= 0 &&

@@ -13,7 +13,6 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
-#include "catalogs/system/functions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/built_in.h"
 #include "pg/server/dependence.h"
@@ -116,10 +115,43 @@ bifang_query_is_plain(const Query *q)
 
 /* Errors -------------------------------------------------------------------------------------- */
 
-static bool
-is_built_in(Oid function, BfBuiltInGroup group)
+typedef enum BuiltInGroup
 {
-	return function < FirstGenbkiObjectId && bf_built_in_is_of(get_func_name(function), group);
+	BUILT_IN_SAFE_AGGREGATE, /* it cannot fail in practice */
+	BUILT_IN_RANKING,		 /* a window function without arguments */
+	BUILT_IN_TIME_UNIT,		 /* it takes the name of a unit and a time */
+	BUILT_IN_ARITHMETIC		 /* it fails only for a result that is out of range */
+} BuiltInGroup;
+
+#define NAMES_MAX 20
+
+/* Each group ends with NULL. */
+static const char *const built_in_groups[][NAMES_MAX] = {
+	[BUILT_IN_SAFE_AGGREGATE] = {"count", "sum", "avg", "min", "max", "bool_and", "bool_or",
+								 "every", "stddev", "stddev_samp", "stddev_pop", "variance",
+								 "var_samp", "var_pop"},
+	[BUILT_IN_RANKING] = {"row_number", "rank", "dense_rank"},
+	[BUILT_IN_TIME_UNIT] = {"date_trunc", "date_part", "extract"},
+	[BUILT_IN_ARITHMETIC] = {"int2", "int4", "int8", "float4", "float8", "numeric", "date",
+							 "timestamp", "timestamptz", "make_interval", "date_bin", "abs",
+							 "round", "trunc", "floor", "ceil"},
+};
+
+/* Is the built-in function of this name in the group? `name` may be NULL. */
+static bool
+built_in_is_of(const char *name, BuiltInGroup group)
+{
+	for (const char *const *member = built_in_groups[group]; name != NULL && *member != NULL;
+		 member++)
+		if (strcmp(name, *member) == 0)
+			return true;
+	return false;
+}
+
+static bool
+is_built_in(Oid function, BuiltInGroup group)
+{
+	return function < FirstGenbkiObjectId && built_in_is_of(get_func_name(function), group);
 }
 
 /* Numerics do not overflow in practice. */
@@ -166,7 +198,7 @@ function_may_fail(Oid function, void *context)
 static bool
 is_safe_aggregate(Oid function)
 {
-	return is_built_in(function, BF_BUILT_IN_SAFE_AGGREGATE);
+	return is_built_in(function, BUILT_IN_SAFE_AGGREGATE);
 }
 
 static bool
@@ -186,7 +218,7 @@ is_safe_call_on_times(const Node *node)
 	if (IsA(node, FuncExpr))
 		return list_length(call->args) == 2 && IsA(linitial(call->args), Const) &&
 			   is_point_in_time(lsecond(call->args)) &&
-			   is_built_in(call->funcid, BF_BUILT_IN_TIME_UNIT);
+			   is_built_in(call->funcid, BUILT_IN_TIME_UNIT);
 	return IsA(node, OpExpr) && op->opno < FirstGenbkiObjectId &&
 		   is_point_in_time(linitial(op->args)) &&
 		   (op->opresulttype == BOOLOID ? is_point_in_time(llast(op->args))
@@ -265,7 +297,7 @@ bifang_may_fail(Node *node, void *context)
 				   ((Aggref *) node)->agglevelsup > 0 || ((Aggref *) node)->aggorder != NIL ||
 				   expression_tree_walker(node, bifang_may_fail, NULL);
 		case T_WindowFunc:
-			return (!is_built_in(((WindowFunc *) node)->winfnoid, BF_BUILT_IN_RANKING) &&
+			return (!is_built_in(((WindowFunc *) node)->winfnoid, BUILT_IN_RANKING) &&
 					!is_safe_aggregate(((WindowFunc *) node)->winfnoid)) ||
 				   expression_tree_walker(node, bifang_may_fail, NULL);
 		case T_List:
@@ -348,7 +380,7 @@ bifang_fails_within_range(Node *node, void *context)
 	const FuncExpr *call = (const FuncExpr *) node;
 
 	if (node != NULL && IsA(node, FuncExpr) && depends_on_rows(node, NULL) && call_may_fail(node) &&
-		(!is_built_in(call->funcid, BF_BUILT_IN_ARITHMETIC) ||
+		(!is_built_in(call->funcid, BUILT_IN_ARITHMETIC) ||
 		 exprType(linitial(call->args)) == JSONBOID))
 		return true;
 	return node != NULL && ((bifang_is_often_guarded(node) && depends_on_rows(node, NULL)) ||

@@ -12,7 +12,6 @@
 #include "utils/timestamp.h"
 
 #include "mirror/texts.h"
-#include "mirror/transactions.h"
 #include "pg/server/host.h"
 #include "utils/memutils.h"
 
@@ -26,17 +25,58 @@ exact_text(BifangWire *w, const char *sql)
 	return bifang_wire_value(w, 0, 1)[0] == 't' ? bifang_wire_value(w, 0, 0) : NULL;
 }
 
+#define STANDBY_OLD_SQL "EXECUTE bifang_old"
+
+/* One message leaves little time between the last two calls. The last one begins a transaction. */
+#define STANDBY_SNAPSHOT_SQL                                                                \
+	"BEGIN; EXECUTE bifang_snapshot; EXECUTE bifang_trim; EXECUTE bifang_snapshot; COMMIT;" \
+	" BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; EXECUTE bifang_snapshot"
+
+/* pg_current_snapshot() of a standby lists no running transactions, so they are asked for one by
+ * one. Settings remember the answers from one statement to the next.
+ *
+ * - bifang_snapshot asks the young ones, and those that are newer than its last call. It returns
+ *   the snapshot, and whether that is exact: a transaction that has committed since the last call
+ *   may have done so after the snapshot was taken.
+ * - bifang_trim keeps that call short, because each subtransaction counts too. All but the newest
+ *   become old ones.
+ * - bifang_old asks those. It returns the ones that still run, and whether none has committed.
+ */
+#define STANDBY_SNAPSHOT_PREPARE_SQL                                                               \
+	"SET bifang_mirror.young = '0'; SET bifang_mirror.old = ''; PREPARE bifang_snapshot AS"        \
+	" WITH s AS (SELECT pg_snapshot_xmin(p)::text::int8 AS low, pg_snapshot_xmax(p)::text::int8"   \
+	"  AS high, string_to_array(current_setting('bifang_mirror.young'), ',')::int8[] AS before"    \
+	"  FROM pg_current_snapshot() p),"                                                             \
+	" asked AS MATERIALIZED (SELECT x, pg_xact_status(x::text::xid8) AS status FROM s, LATERAL ("  \
+	"  SELECT unnest(before[2:]) UNION ALL SELECT generate_series(greatest(before[1], low),"       \
+	"  high - 1)) c (x) WHERE x >= low)"                                                           \
+	" SELECT low || ',' || set_config('bifang_mirror.young', concat_ws(',', high, ("               \
+	"  SELECT string_agg(x::text, ',') FROM asked WHERE status = 'in progress')), false),"         \
+	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed' AND x % 4294967296 > 2) FROM s;"   \
+	"PREPARE bifang_trim AS SELECT"                                                                \
+	"  length(set_config('bifang_mirror.young', array_to_string(y[1] || y[n + 1:], ','), false))," \
+	"  length(set_config('bifang_mirror.old', concat_ws(',',"                                      \
+	"   nullif(current_setting('bifang_mirror.old'), ''), array_to_string(y[2:n], ',')), false))"  \
+	" FROM string_to_array(current_setting('bifang_mirror.young'), ',') y,"                        \
+	"  LATERAL (SELECT cardinality(y) - 300) l (n) WHERE n > 1;"                                   \
+	"PREPARE bifang_old AS WITH asked AS MATERIALIZED (SELECT x, pg_xact_status(x::xid8) AS "      \
+	"status"                                                                                       \
+	"  FROM string_to_table(current_setting('bifang_mirror.old'), ',') x)"                         \
+	" SELECT set_config('bifang_mirror.old', coalesce((SELECT string_agg(x, ',') FROM asked"       \
+	"  WHERE status = 'in progress'), ''), false),"                                                \
+	"  NOT EXISTS (SELECT FROM asked WHERE status = 'committed')"
+
 static List *
 begin_standby_snapshot(BifangWire *w, int patience_ms)
 {
 	const TimestampTz began = GetCurrentTimestamp();
 
-	(void) bifang_wire_run(w, BF_STANDBY_SNAPSHOT_PREPARE_SQL);
+	(void) bifang_wire_run(w, STANDBY_SNAPSHOT_PREPARE_SQL);
 	while (patience_ms < 0 ||
 		   !TimestampDifferenceExceeds(began, GetCurrentTimestamp(), STANDBY_PATIENCE_MS))
 	{
-		const char *young = exact_text(w, BF_STANDBY_SNAPSHOT_SQL);
-		const char *old = young != NULL ? exact_text(w, BF_STANDBY_OLD_SQL) : NULL;
+		const char *young = exact_text(w, STANDBY_SNAPSHOT_SQL);
+		const char *old = young != NULL ? exact_text(w, STANDBY_OLD_SQL) : NULL;
 
 		(void) bifang_wire_run(w, old != NULL ? "SAVEPOINT chunk" : "COMMIT");
 		if (old != NULL)
@@ -46,6 +86,11 @@ begin_standby_snapshot(BifangWire *w, int patience_ms)
 	return NIL;
 }
 
+/* Begins the transaction of a copy on a primary, and returns its snapshot. */
+#define PRIMARY_SNAPSHOT_SQL                            \
+	"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; " \
+	"SAVEPOINT chunk; SELECT pg_current_snapshot()"
+
 List *
 bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms)
 {
@@ -53,7 +98,7 @@ bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms)
 
 	if (s->is_standby)
 		return begin_standby_snapshot(&s->snapshot, patience_ms);
-	(void) bifang_wire_run(&s->snapshot, BF_PRIMARY_SNAPSHOT_SQL);
+	(void) bifang_wire_run(&s->snapshot, PRIMARY_SNAPSHOT_SQL);
 	return bifang_parse_xids(bifang_wire_value(&s->snapshot, 0, 0));
 }
 
@@ -112,6 +157,13 @@ has_columns(const BifangWire *w, const BifangPageRange *f)
 	return same;
 }
 
+/* Copies one chunk. Its arguments: the SELECT, the table's OID three times, the SELECT again, and
+ * the conditions on pages and on age. */
+#define CHUNK_SQL                                                                    \
+	"ROLLBACK TO chunk; %s LIMIT 0; SELECT pg_relation_filenode(%u), "               \
+	"pg_relation_size(%u) / current_setting('block_size')::int, pg_table_size(%u); " \
+	"SET LOCAL enable_seqscan = off; COPY (%s WHERE %s%s) TO STDOUT; ROLLBACK TO chunk"
+
 /* The first statement takes the lock, and its result describes the columns. */
 bool
 bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
@@ -121,7 +173,7 @@ bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 	const Oid leaf = f->leaf->relid;
 	bool is_same = true;
 
-	bifang_wire_send(w, psprintf(BF_CHUNK_SQL, select, leaf, leaf, leaf, select, pages_sql(u, f),
+	bifang_wire_send(w, psprintf(CHUNK_SQL, select, leaf, leaf, leaf, select, pages_sql(u, f),
 								 BIFANG_TEXT(bf_age_condition, f->age.since, f->age.is_recent)));
 	for (int step = 0; bifang_wire_next(w) != NULL; step++)
 		if (PQresultStatus(w->result) == PGRES_COPY_OUT)

@@ -137,4 +137,11 @@ extern List *bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms);
 extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f);
 extern void bifang_remote_end_snapshot(BifangUpstream *u);
 
+/* Is the slot of this name invalid, and what has it confirmed? */
+#define BIFANG_SOURCE_SLOT_SQL                                                   \
+	"SELECT wal_status = 'lost' OR restart_lsn IS NULL"                          \
+	" OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL, confirmed_flush_lsn" \
+	" FROM pg_replication_slots s"                                               \
+	" WHERE slot_name = %s AND database = current_database() AND NOT temporary"
+
 #endif

@@ -15,7 +15,6 @@
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
-#include "mirror/statements.h"
 #include "pg/ingest/capture/describe.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -36,6 +35,10 @@ typedef struct Adjusting
 	const char *why; /* the last statement has not run */
 } Adjusting;
 
+/* The publication of an OID, if its name has the second argument as its beginning. */
+#define PUBLICATION_NAME_SQL \
+	"SELECT pubname FROM pg_publication WHERE oid = %u AND starts_with(pubname, %s)"
+
 void
 bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set)
 {
@@ -43,12 +46,17 @@ bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set)
 	const char *name = s->owns_publication ? set->slot : set->asked.publication;
 
 	if (s->owns_publication && OidIsValid(last))
-		name = PQntuples(bifang_wire_run(&s->control, psprintf(BF_PUBLICATION_NAME_SQL, last,
-															   quote_literal_cstr(name)))) > 0
+		name = PQntuples(bifang_wire_run(
+				   &s->control, psprintf(PUBLICATION_NAME_SQL, last, quote_literal_cstr(name)))) > 0
 				   ? bifang_wire_value(&s->control, 0, 0)
 				   : psprintf("%s_%u", name, last);
 	s->upstream.publication = MemoryContextStrdup(GetMemoryChunkContext(s), name);
 }
+
+/* Does the publication of this name send all changes of rows, and TRUNCATE? */
+#define PUBLICATION_ACTIONS_SQL                                      \
+	"SELECT oid, pubinsert AND pubupdate AND pubdelete, pubtruncate" \
+	" FROM pg_publication WHERE pubname = %s"
 
 char *
 bifang_publication_find(BifangRemoteSource *s)
@@ -56,7 +64,7 @@ bifang_publication_find(BifangRemoteSource *s)
 	const char *name = s->upstream.publication;
 	BifangWire *w = &s->control;
 
-	(void) bifang_wire_run(w, psprintf(BF_PUBLICATION_ACTIONS_SQL, quote_literal_cstr(name)));
+	(void) bifang_wire_run(w, psprintf(PUBLICATION_ACTIONS_SQL, quote_literal_cstr(name)));
 	if (PQntuples(w->result) == 0 && !s->owns_publication)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
 						errmsg("server \"%s\" has no publication \"%s\"", s->params.server, name)));
@@ -89,6 +97,11 @@ bifang_publication_create(BifangRemoteSource *s)
 
 /* ---- what the source has ---- */
 
+/* The publications whose names begin with the argument. */
+#define PUBLICATION_COMMENTS_SQL                             \
+	"SELECT pubname, obj_description(oid, 'pg_publication')" \
+	" FROM pg_publication WHERE starts_with(pubname, %s)"
+
 /* Reads the lists of all the set's publications, and returns the names of those. */
 static List *
 read_comments(Adjusting *a)
@@ -97,7 +110,7 @@ read_comments(Adjusting *a)
 	List *names = NIL;
 
 	(void) bifang_wire_run(
-		w, psprintf(BF_PUBLICATION_COMMENTS_SQL, quote_literal_cstr(NameStr(a->source->slot))));
+		w, psprintf(PUBLICATION_COMMENTS_SQL, quote_literal_cstr(NameStr(a->source->slot))));
 	for (int i = 0; i < PQntuples(w->result); i++)
 	{
 		const char *text = bifang_wire_value(w, i, 1);
@@ -120,6 +133,43 @@ entry_of(const BfPublishedTable *t)
 	return OidIsValid(former) ? list_make2_oid(t->relid, former) : list_make1_oid(t->relid);
 }
 
+/* Changes when the table `c` gets a column, or gets or loses a key. */
+#define TABLE_VERSION_SQL                                                             \
+	"concat(c.relnatts, ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = c.oid" \
+	" AND indisunique ORDER BY 1))"
+
+/* Returns a BfPublishedTable for each table. Its arguments: the publication, the comment's list,
+ * UNPUBLISHED_GENERATED_SQL or false, and tables. */
+#define PUBLICATION_TABLES_SQL                                                                     \
+	"WITH pub AS (SELECT oid FROM pg_publication WHERE pubname = %s),"                             \
+	"listed AS (SELECT unnest(%s)),"                                                               \
+	"ours AS (SELECT prrelid FROM pg_publication_rel WHERE prpubid = (TABLE pub)),"                \
+	"others AS (SELECT * FROM pg_publication_rel WHERE prpubid NOT IN (TABLE pub))"                \
+	" SELECT c.oid, c.oid::regclass, c.relreplident, c.oid IN (TABLE ours),"                       \
+	"  EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate"        \
+	"   AND indisprimary), i.oid, quote_ident(i.relname),"                                         \
+	"  NOT EXISTS (SELECT FROM others r WHERE to_jsonb(r) ->> 'prattrs' IS NOT NULL"               \
+	"    AND (prrelid = c.oid OR prrelid IN (SELECT pg_partition_ancestors(c.oid)))) AND NOT %s,"  \
+	"  NOT c.relispartition OR EXISTS (SELECT FROM pg_index x WHERE x.indrelid = c.oid"            \
+	"   AND coalesce(x.indexrelid = i.oid, x.indisprimary)"                                        \
+	"   AND pg_partition_root(x.indexrelid) = (SELECT indexrelid FROM pg_index"                    \
+	"    WHERE indrelid = pg_partition_root(c.oid) AND (indisreplident OR indisprimary)"           \
+	"    ORDER BY indisreplident DESC LIMIT 1))," TABLE_VERSION_SQL                                \
+	" FROM pg_class c LEFT JOIN pg_class i ON i.oid = (SELECT min(indexrelid) FROM pg_index"       \
+	"  WHERE indrelid = c.oid AND indisvalid AND CASE c.relreplident WHEN 'i' THEN indisreplident" \
+	"   WHEN 'f' THEN indexrelid IN (TABLE listed) END)"                                           \
+	" WHERE c.relkind = 'r' AND (c.oid = ANY (%s) OR c.oid IN (TABLE ours UNION TABLE listed))"
+
+/* From version 18 on: a publication of the table `c` would leave out a generated column. */
+#define UNPUBLISHED_GENERATED_SQL                                                                \
+	"EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped AND ("         \
+	" attgenerated = 'v' OR attgenerated = 's' AND EXISTS (SELECT FROM pg_publication p, "       \
+	"pg_class a"                                                                                 \
+	"  WHERE pubgencols <> 's' AND (pubupdate OR pubdelete)"                                     \
+	"  AND a.oid IN (SELECT c.oid UNION SELECT pg_partition_ancestors(c.oid)) AND (puballtables" \
+	"   OR (p.oid, a.oid) IN (SELECT prpubid, prrelid FROM others)"                              \
+	"   OR (p.oid, a.relnamespace) IN (SELECT pnpubid, pnnspid FROM pg_publication_namespace)))))"
+
 /* Takes off the list what is gone, or is no longer FULL. */
 static List *
 read_tables(Adjusting *a, const List *wanted)
@@ -131,9 +181,9 @@ read_tables(Adjusting *a, const List *wanted)
 	const BfSourceIds listed = bifang_source_ids(a->listed);
 
 	(void) bifang_wire_run(
-		w, psprintf(BF_PUBLICATION_TABLES_SQL, quote_literal_cstr(s->upstream.publication),
+		w, psprintf(PUBLICATION_TABLES_SQL, quote_literal_cstr(s->upstream.publication),
 					bifang_oid_array(a->listed),
-					s->upstream.version >= VERSION_WITH_GENERATED ? BF_UNPUBLISHED_GENERATED_SQL
+					s->upstream.version >= VERSION_WITH_GENERATED ? UNPUBLISHED_GENERATED_SQL
 																  : "false",
 					bifang_oid_array(wanted)));
 	for (int i = 0; i < PQntuples(w->result); i++)
@@ -157,6 +207,14 @@ read_tables(Adjusting *a, const List *wanted)
 
 /* ---- changes ---- */
 
+/* Has a row if a publication that is not ours has the table. Its arguments: how the names of our
+ * publications begin, and the table twice. */
+#define PUBLICATION_OTHERS_SQL                                                        \
+	"SELECT FROM pg_publication_tables p JOIN pg_namespace n ON nspname = schemaname" \
+	" JOIN pg_class c ON relnamespace = n.oid AND relname = tablename"                \
+	" WHERE NOT starts_with(pubname, %s) AND (c.oid = %u OR c.oid IN (SELECT "        \
+	"pg_partition_ancestors(%u)))"
+
 static char
 identity_for(const Adjusting *a, const BfPublishedTable *t, BfIdentityNeed need)
 {
@@ -165,12 +223,29 @@ identity_for(const Adjusting *a, const BfPublishedTable *t, BfIdentityNeed need)
 
 	if (choice.unless_others &&
 		PQntuples(bifang_wire_run(&a->source->control,
-								  psprintf(BF_PUBLICATION_OTHERS_SQL,
+								  psprintf(PUBLICATION_OTHERS_SQL,
 										   quote_literal_cstr(NameStr(a->source->slot)), t->relid,
 										   t->relid))) > 0)
 		return t->identity;
 	return choice.identity;
 }
+
+#define WITH_LOCK_RESULT_SQL "SELECT current_setting('bifang_mirror.has_locked')"
+
+/* The body of a DO block that locks a table without ever standing in the lock's queue, where the
+ * application would wait behind it. It runs its statements only if the table is still as it was
+ * read. Its arguments: how often it tries, the table, the mode; the table's OID, its name as a
+ * literal, its identity, its version as a literal; and the statements. WITH_LOCK_RESULT_SQL then
+ * says whether they have run. */
+#define WITH_LOCK_SQL                                                                         \
+	"BEGIN PERFORM set_config('bifang_mirror.has_locked', 'f', true); FOR i IN 1 .. %d LOOP"  \
+	" BEGIN LOCK TABLE ONLY %s IN %s MODE NOWAIT;"                                            \
+	"  PERFORM FROM pg_class c WHERE oid = %u AND oid = %s::regclass AND relreplident = '%c'" \
+	"   AND " TABLE_VERSION_SQL " = %s;"                                                      \
+	"  IF FOUND THEN %s PERFORM set_config('bifang_mirror.has_locked', 't', true); END IF; "  \
+	"RETURN;"                                                                                 \
+	" EXCEPTION WHEN lock_not_available THEN PERFORM pg_sleep(0.001);"                        \
+	"  WHEN undefined_table THEN RETURN; END; END LOOP; END"
 
 static bool
 run_with_lock(Adjusting *a, const BfPublishedTable *t, const char *mode, const char *statements)
@@ -178,8 +253,8 @@ run_with_lock(Adjusting *a, const BfPublishedTable *t, const char *mode, const c
 	BifangWire *w = &a->source->control;
 
 	(void) bifang_wire_try(
-		w, psprintf("DO %s; " BF_WITH_LOCK_RESULT_SQL,
-					quote_literal_cstr(psprintf(BF_WITH_LOCK_SQL, a->tries, t->name, mode, t->relid,
+		w, psprintf("DO %s; " WITH_LOCK_RESULT_SQL,
+					quote_literal_cstr(psprintf(WITH_LOCK_SQL, a->tries, t->name, mode, t->relid,
 												quote_literal_cstr(t->name), t->identity,
 												quote_literal_cstr(t->version), statements))));
 	if (!bifang_wire_failed(w, 0) && bifang_wire_value(w, 0, 0)[0] == 't')
@@ -242,13 +317,21 @@ adjust(Adjusting *a, BfPublishedTable *t, BfIdentityNeed need)
 	return has_identity;
 }
 
+/* The statements that make our former publications publish nothing, so that they refuse no UPDATE.
+ * A restore adds the tables last, and has finished with the publication's own row by then. Its
+ * arguments: how the names of our publications begin, and the current one. */
+#define SILENCE_FORMER_SQL                                                                     \
+	"SELECT string_agg(format('ALTER PUBLICATION %%I SET (publish = %%L)', pubname, ''), ';')" \
+	" FROM pg_publication p WHERE starts_with(pubname, %s) AND pubname <> %s AND pubupdate"    \
+	" AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid)"
+
 /* After a restore another role may own them. */
 static void
 silence_former(BifangRemoteSource *s)
 {
 	BifangWire *w = &s->control;
 
-	(void) bifang_wire_run(w, psprintf(BF_SILENCE_FORMER_SQL, quote_literal_cstr(NameStr(s->slot)),
+	(void) bifang_wire_run(w, psprintf(SILENCE_FORMER_SQL, quote_literal_cstr(NameStr(s->slot)),
 									   quote_literal_cstr(s->upstream.publication)));
 	(void) bifang_wire_try(w, bifang_wire_value(w, 0, 0));
 }

@@ -12,7 +12,6 @@
 #include "utils/acl.h"
 #include "utils/builtins.h"
 
-#include "mirror/statements.h"
 #include "mirror/texts.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/mirrors.h"
@@ -65,13 +64,19 @@ is_true(const BifangWire *w, int column)
 	return bifang_wire_value(w, 0, column)[0] == 't';
 }
 
+/* Is the WAL logical, and can the user have the publication whose name is the argument? */
+#define SOURCE_CHECK_SQL                                    \
+	"SELECT current_setting('wal_level') = 'logical',"      \
+	" has_database_privilege(current_database(), 'CREATE')" \
+	" OR EXISTS (SELECT FROM pg_publication WHERE pubname = %s)"
+
 static void
 check_server(BifangRemoteSource *s)
 {
 	BifangWire *w = &s->control;
 
-	(void) bifang_wire_run(
-		w, psprintf(BF_SOURCE_CHECK_SQL, quote_literal_cstr(s->upstream.publication)));
+	(void) bifang_wire_run(w,
+						   psprintf(SOURCE_CHECK_SQL, quote_literal_cstr(s->upstream.publication)));
 	require(s, s->upstream.version >= VERSION_MIN, "it is older than PostgreSQL 13", "Upgrade it.");
 	require(s, !s->is_standby || s->upstream.version >= VERSION_WITH_STANDBYS,
 			"it is a standby, and older than PostgreSQL 16",
@@ -86,12 +91,16 @@ check_server(BifangRemoteSource *s)
 			"Grant CREATE on the database to the user, or pass a publication.");
 }
 
+/* True if the server cannot take a mirror for a synchronous standby. */
+#define SOURCE_STANDBY_NAMES_SQL \
+	"SELECT strpos(current_setting('synchronous_standby_names'), '*') = 0 OR pg_is_in_recovery()"
+
 /* A reload can change the setting at any time. While the stream confirms a position, the server
  * could take that for the answer of a synchronous standby. */
 static void
 check_standby_names(BifangRemoteSource *s)
 {
-	(void) bifang_wire_run(&s->control, BF_SOURCE_STANDBY_NAMES_SQL);
+	(void) bifang_wire_run(&s->control, SOURCE_STANDBY_NAMES_SQL);
 	require(s, is_true(&s->control, 0),
 			"its synchronous_standby_names has a *, which would match the mirror",
 			"Name its standbys in that setting.");
@@ -124,6 +133,10 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 
 /* ---- the slot ---- */
 
+/* How far has a standby replayed, and is that all that it has received? */
+#define STANDBY_REPLAY_SQL \
+	"SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()"
+
 /* A standby shows a commit a moment before its position is beyond it. That moment has passed if the
  * position has moved on, or if nothing is left to replay. Replay may also be paused or delayed. */
 static XLogRecPtr
@@ -133,7 +146,7 @@ await_replay(BifangWire *w, XLogRecPtr first)
 
 	for (int i = 0; i < REPLAY_LOOKS_MAX; i++)
 	{
-		(void) bifang_wire_run(w, BF_STANDBY_REPLAY_SQL);
+		(void) bifang_wire_run(w, STANDBY_REPLAY_SQL);
 		replayed = bifang_parse_lsn(bifang_wire_value(w, 0, 0));
 		if (replayed > first || is_true(w, 1))
 			break;
@@ -141,6 +154,17 @@ await_replay(BifangWire *w, XLogRecPtr first)
 	}
 	return replayed;
 }
+
+#define STANDBY_POSITIONS "NULL, pg_last_wal_replay_lsn()"
+
+#define PRIMARY_POSITIONS "pg_current_wal_insert_lsn(), pg_current_wal_flush_lsn()"
+
+/* Asks for a source's WAL positions and its slot's state. Its arguments: PRIMARY_POSITIONS or
+ * STANDBY_POSITIONS, the name of the publication, and that of the slot. */
+#define SOURCE_POSITION_SQL                                            \
+	"SELECT %s, wal_status, restart_lsn, pg_is_in_recovery(),"         \
+	" (SELECT NOT pubtruncate FROM pg_publication WHERE pubname = %s)" \
+	" FROM (SELECT) one LEFT JOIN pg_replication_slots ON slot_name = %s"
 
 /* The server sends only flushed WAL. A commit has its record flushed soon, and all before it. A
  * standby that was promoted has another timeline, which the next connection notes. */
@@ -153,10 +177,9 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 	XLogRecPtr inserted;
 	XLogRecPtr restart;
 
-	(void) bifang_wire_run(w, psprintf(BF_SOURCE_POSITION_SQL,
-									   s->is_standby ? BF_STANDBY_POSITIONS : BF_PRIMARY_POSITIONS,
-									   quote_literal_cstr(u->publication),
-									   quote_literal_cstr(set->slot)));
+	(void) bifang_wire_run(
+		w, psprintf(SOURCE_POSITION_SQL, s->is_standby ? STANDBY_POSITIONS : PRIMARY_POSITIONS,
+					quote_literal_cstr(u->publication), quote_literal_cstr(set->slot)));
 	if (s->is_standby && !is_true(w, 4))
 		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
 						errmsg("server \"%s\" was promoted", s->params.server)));
@@ -252,8 +275,8 @@ slot_problem(BifangUpstream *u, BifangMirrorSet *set)
 
 	check_server(s);
 	(void) position(u, set, false);
-	if (PQntuples(
-			bifang_wire_run(w, psprintf(BF_SOURCE_SLOT_SQL, quote_literal_cstr(set->slot)))) == 0)
+	if (PQntuples(bifang_wire_run(
+			w, psprintf(BIFANG_SOURCE_SLOT_SQL, quote_literal_cstr(set->slot)))) == 0)
 		return "The slot does not exist.";
 	if (is_true(w, 0))
 		return "The server has invalidated the slot, for example by max_slot_wal_keep_size.";

@@ -17,7 +17,6 @@
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 
-#include "mirror/statements.h"
 #include "mirror/texts.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/ownership.h"
@@ -92,6 +91,9 @@ bifang_remote_check_ours(BifangRemoteSource *s)
 	s->owned_at = now;
 }
 
+#define SOURCE_END_READER_SQL \
+	"SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = %s"
+
 /* This process has the set's lock and the lease, so any other reader has lost its client, or serves
  * a former primary. */
 void
@@ -107,7 +109,7 @@ bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *comm
 		{
 			bifang_remote_check_ours(s);
 			(void) bifang_wire_try(&s->control,
-								   psprintf(BF_SOURCE_END_READER_SQL, quote_literal_cstr(slot)));
+								   psprintf(SOURCE_END_READER_SQL, quote_literal_cstr(slot)));
 		}
 		bifang_mirror_pause(SLOT_PAUSE_MS);
 	}
@@ -119,13 +121,19 @@ static void
 check_no_gap(BifangRemoteSource *s)
 {
 	(void) bifang_wire_run(&s->control,
-						   psprintf(BF_SOURCE_SLOT_SQL, quote_literal_cstr(NameStr(s->slot))));
+						   psprintf(BIFANG_SOURCE_SLOT_SQL, quote_literal_cstr(NameStr(s->slot))));
 	if (bifang_parse_lsn(bifang_wire_value(&s->control, 0, 1)) > s->upstream.reached)
 		ereport(ERROR,
 				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 				 errmsg("another reader has advanced replication slot \"%s\"", NameStr(s->slot)),
 				 errhint("The next ingest copies the tables again.")));
 }
+
+/* Prepares a connection for streaming. Returns the sender's timeout and the encoding. */
+#define SOURCE_STREAM_SQL                                                       \
+	"SET lock_timeout = 0; SELECT setting,"                                     \
+	" set_config('client_encoding', current_setting('server_encoding'), false)" \
+	" FROM pg_settings WHERE name = 'wal_sender_timeout'"
 
 /* The control connection is as old as the check of the slot. While it lives, the server is the one
  * that was checked. */
@@ -138,7 +146,7 @@ start(BifangRemoteSource *s)
 		BIFANG_TEXT(bf_command_literal, quote_identifier(s->upstream.publication)));
 	int timeout_ms;
 
-	(void) bifang_wire_run(&s->stream, BF_SOURCE_STREAM_SQL);
+	(void) bifang_wire_run(&s->stream, SOURCE_STREAM_SQL);
 	timeout_ms = (int) strtol(bifang_wire_value(&s->stream, 0, 0), NULL, 10);
 	s->unanswered_ms = timeout_ms > 0 ? Min(timeout_ms / 2, UNANSWERED_MS_MAX) : UNANSWERED_MS_MAX;
 	s->encoding = pg_char_to_encoding(bifang_wire_value(&s->stream, 0, 1));

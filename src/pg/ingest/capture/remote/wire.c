@@ -3,14 +3,15 @@
  */
 #include "pg/ingest/capture/remote/internal.h"
 
+#include "lib/stringinfo.h"
 #include "libpq-fe.h"
 #include "mb/pg_wchar.h"
 #include "storage/fd.h"
 #include "utils/pg_lsn.h"
 #include "utils/timestamp.h"
 
-#include "catalogs/system/settings.h"
 #include "pg/server/host.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 
 #define LOOK_MS 100
@@ -91,6 +92,22 @@ send_query(BifangWire *w, const char *sql)
 		refuse_lost(w);
 }
 
+/* Returns a statement that fixes the settings that are meant for another server, whose version may
+ * lack some of them. */
+static char *
+settings_sql(void)
+{
+	StringInfoData rows;
+
+	initStringInfo(&rows);
+	for (const BifangFixedSetting *s = bifang_fixed_settings; s->name != NULL; s++)
+		if (s->there)
+			appendStringInfo(&rows, "%s('%s', '%s')", rows.len > 0 ? ", " : "", s->name, s->value);
+	return psprintf("SELECT pg_catalog.set_config(name, value, false) FROM (VALUES %s)"
+					" s (name, value) WHERE pg_catalog.current_setting(name, true) IS NOT NULL",
+					rows.data);
+}
+
 static void
 open_connection(BifangWire *w)
 {
@@ -101,7 +118,7 @@ open_connection(BifangWire *w)
 	w->conn = bifang_remote_connect(&p);
 	(void) PQsetnonblocking(w->conn, 1);
 	w->source->upstream.version = PQserverVersion(w->conn);
-	(void) bifang_wire_run(w, psprintf("%s%s", BIFANG_TEXT(bf_settings_sql, bf_fixed_settings),
+	(void) bifang_wire_run(w, psprintf("%s%s", settings_sql(),
 									   w->source->reads_money ? "; SET lc_monetary = 'C'" : ""));
 }
 

@@ -22,7 +22,6 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "catalogs/system/settings.h"
 #include "pg/expr/json/use.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/authors.h"
@@ -91,13 +90,46 @@ is_unknown(Oid function, void *arg)
 	return function >= FirstGenbkiObjectId || func_volatile(function) == PROVOLATILE_VOLATILE;
 }
 
+/* Does a stable built-in function depend on nothing but printing_settings? The list has neither
+ * age() nor functions that have a timetz or read a text, because those look at the clock. */
+static bool
+function_needs_only_settings(const char *name, bool returns_boolean)
+{
+	static const char *const names[] = {"date",
+										"time",
+										"timestamp",
+										"timestamptz",
+										"date_trunc",
+										"date_part",
+										"extract",
+										"to_char",
+										"date_out",
+										"timestamp_out",
+										"timestamptz_out",
+										"interval_out",
+										"enum_out",
+										"concat",
+										"concat_ws",
+										"format",
+										"timestamptz_pl_interval",
+										"timestamptz_mi_interval"};
+	const char *tail = strrchr(name, '_');
+
+	for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+		if (strcmp(name, names[i]) == 0)
+			return true;
+	return returns_boolean && tail != NULL &&
+		   (strcmp(tail, "_timestamptz") == 0 ||
+			strncmp(name, "timestamptz_", strlen("timestamptz_")) == 0);
+}
+
 static bool
 needs_more_than_settings(Oid function, void *arg)
 {
 	if (is_unknown(function, arg) || func_volatile(function) == PROVOLATILE_IMMUTABLE)
 		return is_unknown(function, arg);
-	return !bf_function_needs_only_settings(get_func_name(function),
-											get_func_rettype(function) == BOOLOID);
+	return !function_needs_only_settings(get_func_name(function),
+										 get_func_rettype(function) == BOOLOID);
 }
 
 /* A function that takes any type, such as concat(), prints it. */
@@ -244,10 +276,24 @@ bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 	return w.is_safe;
 }
 
+/* The settings by which times and other values are computed and printed. It ends with NULL. */
+static const char *const printing_settings[] = {"TimeZone",
+												"timezone_abbreviations",
+												"DateStyle",
+												"IntervalStyle",
+												"extra_float_digits",
+												"bytea_output",
+												"lc_time",
+												"lc_numeric",
+												"lc_monetary",
+												"array_nulls",
+												"quote_all_identifiers",
+												NULL};
+
 void
 bifang_group_cache_write_settings(StringInfo key)
 {
-	for (const char *const *name = bf_printing_settings; *name != NULL; name++)
+	for (const char *const *name = printing_settings; *name != NULL; name++)
 		appendStringInfo(key, "%s\n", GetConfigOption(*name, false, false));
 }
 

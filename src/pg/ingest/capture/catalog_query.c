@@ -1,9 +1,11 @@
 /*
- * mirror/catalog_query.c: see catalog_query.h.
+ * pg/ingest/capture/catalog_query.c: see catalog_query.h.
  *
  * A column that not every version has is read through to_jsonb().
  */
-#include "mirror/catalog_query.h"
+#include "pg/ingest/capture/catalog_query.h"
+
+#include "mirror/labels.h"
 
 #define VERSION_WITH_SCHEMAS 150000 /* in publications */
 
@@ -109,7 +111,7 @@ static const char own_types_sql[] =
 	" FROM pg_type y, (SELECT relnamespace FROM roots JOIN pg_class USING (oid) LIMIT 1) s (home)"
 	" WHERE y.oid >= 16384 AND y.oid IN (SELECT base FROM types)),"
 	"collations AS MATERIALIZED ("
-	" SELECT oid, CASE collprovider WHEN 'd' THEN (" BF_DEFAULT_COLLATION_SQL ")"
+	" SELECT oid, CASE collprovider WHEN 'd' THEN (" BIFANG_DEFAULT_COLLATION_SQL ")"
 	"  ELSE jsonb_build_object('name', collname, 'builtin', collnamespace = 11,"
 	"  'provider', collprovider, 'ctype', collctype, 'rules', j ->> 'collicurules',"
 	"  'locale', coalesce(j ->> 'colllocale', j ->> 'colliculocale', collcollate),"
@@ -256,55 +258,37 @@ number_of_cluster(const char *text)
 	return number != 0 || text == NULL ? number : 1;
 }
 
-static BfStatus
-head_sql(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err)
+static char *
+head_sql(const BifangCatalogQuery *q)
 {
 	const char *schemas = q->version >= VERSION_WITH_SCHEMAS
 							  ? "SELECT s.xmin, s.oid, pnnspid FROM pg_publication_namespace s, "
 								"pub p WHERE pnpubid = p.oid"
 							  : "SELECT xmin, oid, oid AS pnnspid FROM pub WHERE false";
-	const char *publication = "false";
-	const char *roots;
+	const char *publication =
+		q->publication != NULL ? psprintf("pubname = %s", q->publication) : "false";
+	const char *roots =
+		q->relids != NULL ? psprintf("oid = ANY (%s)", q->relids) : psprintf(SCHEMA_SQL, q->schema);
 
-	BF_TRY_PTR(a, roots,
-			   q->relids != NULL ? bf_arena_printf(a, "oid = ANY (%s)", q->relids)
-								 : bf_arena_printf(a, SCHEMA_SQL, q->schema),
-			   err);
-	if (q->publication != NULL)
-		BF_TRY_PTR(a, publication, bf_arena_printf(a, "pubname = %s", q->publication), err);
-	BF_TRY_PTR(
-		a, *out,
-		bf_arena_printf(a,
-						"WITH RECURSIVE roots AS (SELECT oid FROM pg_class c WHERE %s), pub AS "
-						"(SELECT xmin, * FROM pg_publication WHERE %s), pub_schema AS (%s),",
-						roots, publication, schemas),
-		err);
-	return BF_OK;
+	return psprintf("WITH RECURSIVE roots AS (SELECT oid FROM pg_class c WHERE %s), pub AS "
+					"(SELECT xmin, * FROM pg_publication WHERE %s), pub_schema AS (%s),",
+					roots, publication, schemas);
 }
 
-BfStatus
-bf_catalog_query_shapes(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err)
+char *
+bifang_catalog_query_shapes(const BifangCatalogQuery *q)
 {
 	const char *sends_generated =
 		q->publication == NULL ? "true" : "(SELECT to_jsonb(pub) ->> 'pubgencols' = 's' FROM pub)";
 	const char *counts = q->only_published ? "(l.is_published OR n.published IS NOT NULL)" : "true";
-	const char *head;
 
-	BF_TRY(head_sql(a, q, &head, err));
-	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(a, "%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head, tree_sql,
-							   sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
-							   number_of_cluster(q->cluster), counts),
-			   err);
-	return BF_OK;
+	return psprintf("%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head_sql(q), tree_sql,
+					sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
+					number_of_cluster(q->cluster), counts);
 }
 
-BfStatus
-bf_catalog_query_digest(BfArena *a, const BfCatalogQuery *q, const char **out, BfError *err)
+char *
+bifang_catalog_query_digest(const BifangCatalogQuery *q)
 {
-	const char *head;
-
-	BF_TRY(head_sql(a, q, &head, err));
-	BF_TRY_PTR(a, *out, bf_arena_printf(a, "%s%s%s", head, type_parts_sql, digest_sql), err);
-	return BF_OK;
+	return psprintf("%s%s%s", head_sql(q), type_parts_sql, digest_sql);
 }
