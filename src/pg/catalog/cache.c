@@ -6,12 +6,13 @@
 #include "postmaster/bgworker.h"
 
 #include "base/lru.h"
+#include "iceberg/plan/cache.h"
 #include "iceberg/plan/table_cache.h"
 #include "pg/server/cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "scan/caches.h"
+#include "read/readers/footer_cache.h"
 
 /* A statement opens its table several times, whatever the setting says. */
 #define TABLES_KB_MIN (16 * 1024)
@@ -19,7 +20,18 @@
 #define WORKER_SHARES 4
 #define SCHEMA_BYTES_MAX ((size_t) 16 * 1024 * 1024)
 
-static BfScanCaches caches;
+/* The process's caches, each with the size that it was made for. With 0 there is no cache. */
+typedef struct ScanCaches
+{
+	BfIceCache *manifests;
+	size_t manifest_bytes;
+	BfFooterCache *footers;
+	size_t footer_bytes;
+	BfPageCache *pages; /* is never freed: scans that are open may still leave their pages */
+	size_t page_bytes;
+} ScanCaches;
+
+static ScanCaches caches;
 
 static bool
 is_maintenance_worker(void)
@@ -102,19 +114,62 @@ bifang_ledger_schemas(void)
 	return bifang_metadata_cache_kb > 0 ? &known : NULL;
 }
 
+/* Sets c->manifests. A cache of another size is made anew. */
+static BfStatus
+size_manifest_cache(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
+{
+	if (c->manifests != NULL && c->manifest_bytes != bytes)
+	{
+		bf_ice_cache_free(c->manifests);
+		c->manifests = NULL;
+	}
+	if (c->manifests == NULL && bytes > 0)
+		BF_TRY(bf_ice_cache_new(h, bytes, &c->manifests, err));
+	c->manifest_bytes = bytes;
+	return BF_OK;
+}
+
 BfIceCache *
 bifang_manifest_cache(void)
 {
-	BIFANG_CALL(bf_scan_caches_manifests, &caches, bifang_host(),
+	BIFANG_CALL(size_manifest_cache, &caches, bifang_host(),
 				bytes_allowed(bifang_metadata_cache_kb));
 	return caches.manifests;
+}
+
+static BfStatus
+size_pages(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
+{
+	if (c->pages == NULL && bytes > 0)
+		BF_TRY(bf_page_cache_new(h, 0, &c->pages, err));
+	if (c->pages != NULL && c->page_bytes != bytes)
+		bf_page_cache_limit(c->pages, bytes);
+	c->page_bytes = bytes;
+	return BF_OK;
+}
+
+static BfStatus
+size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, size_t page_bytes, BfError *err)
+{
+	BF_TRY(size_pages(c, h, page_bytes, err));
+	if (c->footers != NULL && c->footer_bytes != bytes)
+	{
+		bf_footer_cache_free(c->footers);
+		c->footers = NULL;
+	}
+	if (c->footers == NULL && bytes > 0)
+		BF_TRY(bf_footer_cache_new(h, bytes, &c->footers, err));
+	c->footer_bytes = bytes;
+	if (c->footers != NULL)
+		bf_footer_cache_keep_pages(c->footers, page_bytes > 0 ? c->pages : NULL);
+	return BF_OK;
 }
 
 BfFooterCache *
 bifang_footer_cache(void)
 {
-	BIFANG_CALL(bf_scan_caches_footers, &caches, bifang_host(),
-				bytes_allowed(bifang_footer_cache_kb), bytes_allowed(bifang_page_cache_kb));
+	BIFANG_CALL(size_footer_cache, &caches, bifang_host(), bytes_allowed(bifang_footer_cache_kb),
+				bytes_allowed(bifang_page_cache_kb));
 	return caches.footers;
 }
 

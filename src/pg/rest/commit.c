@@ -10,9 +10,9 @@
 
 #include "miscadmin.h"
 
-#include "iceberg/serve/readable.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/serve/validate.h"
+#include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/backup.h"
@@ -144,6 +144,39 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 	return path;
 }
 
+static BfStatus
+plan_main(BfArena *a, BfIceCache *cache, const BfIceTable *t, BfError *err)
+{
+	BfIceScan scan = {.cache = cache};
+	BfIcePlan *plan;
+
+	BF_TRY(bf_ice_at_resolve(t, &(BfIceAt){.kind = BF_ICE_AT_CURRENT}, &scan.point, err));
+	return bf_ice_plan_scan(a, t, &scan, &plan, err);
+}
+
+/* Checks that a table can be read after an engine's commit. PostgreSQL's queries go on, so they
+ * must find the manifests and partition specs of main. A table that they could not read before
+ * takes any commit, since that may be a step of its cure. `cache` may be NULL. */
+static BfStatus
+check_still_readable(BfArena *a, BfIceCache *cache, const BfIceTable *before,
+					 const BfIceTable *after, BfError *err)
+{
+	BfError old_err = {0};
+	const BfStatus status = plan_main(a, cache, after, err);
+	const BfStatus old_status = status != BF_OK ? plan_main(a, cache, before, &old_err) : BF_OK;
+
+	if (old_status == BF_OK)
+		return status;
+	if (old_status == BF_ERR_UNSUPPORTED || old_status == BF_ERR_CORRUPT ||
+		old_status == BF_ERR_NOTFOUND)
+	{
+		bf_error_clear(err);
+		return BF_OK;
+	}
+	*err = old_err;
+	return old_status;
+}
+
 /* Returns false if the pointer has moved since the table was read. */
 static bool
 try_commit(BifangRest *r, Commit *c)
@@ -178,8 +211,7 @@ try_commit(BifangRest *r, Commit *c)
 	{
 		const BfIceTable *after = bifang_lake_table(CurrentMemoryContext, store, c->metadata_path);
 
-		status = bf_ice_serve_check_readable(r->arena, bifang_manifest_cache(), t->table.ice, after,
-											 &err);
+		status = check_still_readable(r->arena, bifang_manifest_cache(), t->table.ice, after, &err);
 		bifang_rest_check(r, status, &err);
 	}
 	return true;

@@ -17,7 +17,9 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "io/publish.h"
 #include "options/files.h"
+#include "parquet/write/writer.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
@@ -27,7 +29,6 @@
 #include "pg/server/host.h"
 #include "pg/ddl/export/query.h"
 #include "pg/server/spi.h"
-#include "lake/write/export.h"
 
 #define FETCH_ROWS 100
 #define ARENA_BYTES_MAX ((size_t) 4 << 30)
@@ -81,8 +82,22 @@ learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
 	}
 }
 
+/* The Parquet file that is being written. Each row's values are stored at `batch->n_rows`, and then
+ * export_end_row is called. */
+typedef struct Export
+{
+	/* Set by the caller. */
+	BfSchema schema;
+	BfParquetWriteOptions options;
+	BfArena *bytes; /* borrowed: holds the batch's strings, and is emptied with the batch */
+	/* Set by export_open, in its arena. */
+	BfBatch *batch;
+	BfPublish *file;
+	BfParquetWriter *writer;
+} Export;
+
 static BifangColumnIn *
-describe(BfExport *e, TupleDesc desc)
+describe(Export *e, TupleDesc desc)
 {
 	BifangColumnIn *columns = palloc0((Size) desc->natts * sizeof *columns);
 
@@ -115,8 +130,29 @@ describe(BfExport *e, TupleDesc desc)
 	return columns;
 }
 
+static BfStatus
+write_batch(Export *e, BfError *err)
+{
+	bf_batch_complete(e->batch);
+	if (e->batch->n_rows > 0)
+		BF_TRY(bf_parquet_writer_write(e->writer, e->batch, err));
+	e->batch->n_rows = 0;
+	bf_arena_reset(e->bytes);
+	return BF_OK;
+}
+
+#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings */
+
+static BfStatus
+export_end_row(Export *e, BfError *err)
+{
+	if (++e->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(e->bytes) >= BATCH_BYTES_MAX)
+		return write_batch(e, err);
+	return BF_OK;
+}
+
 static void
-add_rows(BfExport *e, const BifangColumnIn *columns, const SPITupleTable *rows)
+add_rows(Export *e, const BifangColumnIn *columns, const SPITupleTable *rows)
 {
 	const BifangScratch scratch = bifang_scratch_begin("export rows");
 	Datum *values = palloc((Size) e->schema.n_fields * sizeof *values);
@@ -129,7 +165,7 @@ add_rows(BfExport *e, const BifangColumnIn *columns, const SPITupleTable *rows)
 		for (int32 i = 0; i < e->schema.n_fields; i++)
 			bifang_in_store(&columns[i], &e->batch->cols[i], e->batch->n_rows, values[i], nulls[i],
 							e->bytes);
-		BIFANG_CALL(bf_export_end_row, e);
+		BIFANG_CALL(export_end_row, e);
 	}
 	bifang_scratch_end(scratch);
 }
@@ -167,6 +203,28 @@ file_path(const char *given)
 	return bifang_to_utf8(path);
 }
 
+/* Completes the file, and gives the number of its rows. */
+static BfStatus
+export_close(Export *e, int64_t *rows, BfError *err)
+{
+	BfParquetWritten written;
+
+	BF_TRY(write_batch(e, err));
+	BF_TRY(bf_parquet_writer_close(e->writer, &written, err));
+	*rows = written.rows;
+	return bf_publish_finish(e->file, err);
+}
+
+static BfStatus
+export_open(BfArena *a, Export *e, BfStore *store, const char *path, BfStoreCreate how,
+			BfError *err)
+{
+	BF_TRY(bf_batch_new(a, e->schema.fields, e->schema.n_fields, &e->batch, err));
+	BF_TRY(bf_publish_open(a, store, path, how, &e->file, err));
+	return bf_parquet_writer_new(a, bf_output_publish(e->file), &e->schema, &e->options, &e->writer,
+								 err);
+}
+
 Datum
 bifang_export_parquet(PG_FUNCTION_ARGS)
 {
@@ -175,7 +233,7 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	const char *hidden =
 		psprintf("%s.export-%08x", dir, (unsigned) pg_prng_uint32(&pg_global_prng_state));
 	bool overwrite = PG_GETARG_BOOL(2);
-	BfExport e = {.options = bf_parquet_write_defaults};
+	Export e = {.options = bf_parquet_write_defaults};
 	const BifangColumnIn *columns;
 	BfStore *store;
 	BifangQuery query;
@@ -204,7 +262,7 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	rows = SPI_tuptable;
 	learn_dimensions(query.desc, rows);
 	columns = describe(&e, query.desc);
-	BIFANG_CALL(bf_export_open, bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX), &e,
+	BIFANG_CALL(export_open, bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX), &e,
 				store, store != NULL ? path : hidden,
 				store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT);
 	for (; rows->numvals > 0; rows = SPI_tuptable)
@@ -213,7 +271,7 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 		SPI_freetuptable(rows);
 		SPI_cursor_fetch(portal, true, FETCH_ROWS);
 	}
-	BIFANG_CALL(bf_export_close, &e, &n_rows);
+	BIFANG_CALL(export_close, &e, &n_rows);
 	UnpinPortal(portal);
 	SPI_cursor_close(portal);
 	if (store == NULL)

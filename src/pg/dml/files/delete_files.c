@@ -5,12 +5,44 @@
 
 #include "miscadmin.h"
 
+#include "iceberg/commit/commit.h"
+#include "lake/write/file_names.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
-#include "lake/write/delete_file.h"
+#include "read/delete/write.h"
+#include "read/filter/rows.h"
+
+static bool
+takes_vectors(const BfIceTable *t)
+{
+	return t->metadata->format_version >= 3;
+}
+
+/* Writes the file at thinned->path, and sets the members that describe it. `rows` is not empty. */
+static BfStatus
+write_in_table_format(BfArena *a, const BfIceTable *t, const BfRows *rows, BfIceThinned *thinned,
+					  BfError *err)
+{
+	BfDeleteWritten is;
+
+	BF_TRY((takes_vectors(t) ? bf_delete_write_vector : bf_delete_write_positions)(
+		a, t->location.store, thinned->path, thinned->recorded, rows, &is, err));
+	thinned->rows = is.rows;
+	thinned->bytes = is.bytes;
+	thinned->vector_offset = BF_DELETE_VECTOR_OFFSET;
+	thinned->vector_length = is.vector_length;
+	return BF_OK;
+}
+
+/* The end of a delete file's name. */
+static const char *
+delete_file_suffix(const BfIceTable *t)
+{
+	return takes_vectors(t) ? BF_VECTOR_FILE_SUFFIX : BF_DATA_FILE_SUFFIX;
+}
 
 void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned)
@@ -21,10 +53,10 @@ bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceT
 	BIFANG_CALL(bf_new_data_path, to->arena,
 				to->dir != NULL ? (BfDataPlace){to->dir, false}
 								: bifang_data_place(to->arena, to->t),
-				bf_delete_file_suffix(t), &thinned->path);
+				delete_file_suffix(t), &thinned->path);
 	if (!to->outlast_abort)
 		bifang_remove_on_abort(thinned->path, 0);
-	BIFANG_CALL(bf_delete_file_write, a, t, rows, thinned);
+	BIFANG_CALL(write_in_table_format, a, t, rows, thinned);
 	bifang_arena_free(a);
 }
 

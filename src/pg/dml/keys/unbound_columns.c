@@ -12,12 +12,13 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "read/filter/filled.h"
 #include "iceberg/table/columns.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "read/filter/rows.h"
+#include "read/reader.h"
 #include "scan/data_file.h"
 
 /* So many entries of a ledger are read together. */
@@ -73,6 +74,41 @@ bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x)
 	return u;
 }
 
+static BfStatus
+note_values(const BfBatch *batch, int32_t column, bool by_entry, int64_t first, BfRows *out,
+			BfError *err)
+{
+	BfValue value;
+
+	for (int32_t row = bf_batch_next(batch, 0); row >= 0; row = bf_batch_next(batch, row + 1))
+		if (bf_vector_get(&batch->cols[column], row, &value))
+			BF_TRY(bf_rows_add(out, (uint64_t) (by_entry ? batch->entry[row] : first + row), err));
+	return BF_OK;
+}
+
+/* Finds the rows that have a value. *out gets a set for each column, in `a`. Rows are named by
+ * their entries, or else by their positions. A reader that is NULL has no rows. */
+static BfStatus
+rows_with_values(BfArena *a, BfReader *reader, int32_t n_columns, bool by_entry, BfRows **out,
+				 BfError *err)
+{
+	const BfBatch *batch;
+
+	BF_NEW(a, *out, n_columns, err);
+	for (int32_t i = 0; i < n_columns; i++)
+		bf_rows_init(&(*out)[i], a);
+	for (int64_t first = 0; reader != NULL; first += batch->n_rows)
+	{
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
+		BF_TRY(reader->next(reader, &batch, err));
+		if (batch == NULL)
+			break;
+		for (int32_t i = 0; i < n_columns; i++)
+			BF_TRY(note_values(batch, i, by_entry, first, &(*out)[i], err));
+	}
+	return BF_OK;
+}
+
 static Part *
 read_part(BifangUnbound *u, const BifangKeyPlace *p, const BfIceTable *t, Snapshot snap)
 {
@@ -95,7 +131,7 @@ read_part(BifangUnbound *u, const BifangKeyPlace *p, const BfIceTable *t, Snapsh
 	}
 	else if (l != NULL && (entries = bifang_ledger_entries(a, l, &others)).n > 0)
 		BIFANG_CALL(bifang_ledger_rows, a, x->relid, t, l, snap, &entries, &u->columns, &reader);
-	BIFANG_CALL(bf_rows_with_values, u->arena, reader, u->columns.n_fields, p->file < 0,
+	BIFANG_CALL(rows_with_values, u->arena, reader, u->columns.n_fields, p->file < 0,
 				&part->filled);
 	bifang_arena_free(a);
 	return part;

@@ -9,7 +9,7 @@
 #include "utils/array.h"
 #include "utils/lsyscache.h"
 
-#include "engine/compute/symbols.h"
+#include "engine/compute/expr.h"
 #include "pg/convert/in.h"
 
 BifangTerm
@@ -65,11 +65,43 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 							bf_emit_scaled(c->builder, y.expr, scale - y.form.scale));
 }
 
+typedef struct Symbol
+{
+	const char *name;
+	BfOp op;
+	bool swap;	 /* the operands change places */
+	bool negate; /* the result is negated */
+} Symbol;
+
+static const Symbol symbols[] = {
+	{.name = "+", .op = BF_OP_ADD},
+	{.name = "-", .op = BF_OP_SUBTRACT},
+	{.name = "*", .op = BF_OP_MULTIPLY},
+	{.name = "/", .op = BF_OP_DIVIDE},
+	{.name = "%", .op = BF_OP_MODULO},
+	{.name = "=", .op = BF_OP_EQUAL},
+	{.name = "<>", .op = BF_OP_EQUAL, .negate = true},
+	{.name = "<", .op = BF_OP_LESS},
+	{.name = ">", .op = BF_OP_LESS, .swap = true},
+	{.name = "<=", .op = BF_OP_LESS, .swap = true, .negate = true},
+	{.name = ">=", .op = BF_OP_LESS, .negate = true},
+};
+
+/* NULL: no operation stands for the operator. */
+static const Symbol *
+find_symbol(const char *name)
+{
+	for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++)
+		if (strcmp(symbols[i].name, name) == 0)
+			return &symbols[i];
+	return NULL;
+}
+
 /* Arithmetic is known only with a number as the result. */
-static const BfSymbol *
+static const Symbol *
 find_operator(Oid opno)
 {
-	const BfSymbol *o = opno < FirstGenbkiObjectId ? bf_symbol_find(get_opname(opno)) : NULL;
+	const Symbol *o = opno < FirstGenbkiObjectId ? find_symbol(get_opname(opno)) : NULL;
 
 	if (o == NULL || o->op > BF_OP_MODULO)
 		return o;
@@ -85,7 +117,7 @@ bifang_operator_is_known(Oid opno)
 BifangTerm
 bifang_term_operator(BifangCompiler *c, Oid opno, Oid collation, BifangTerm x, BifangTerm y)
 {
-	const BfSymbol *o = find_operator(opno);
+	const Symbol *o = find_operator(opno);
 	int32 truth;
 
 	if (o == NULL || x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE)

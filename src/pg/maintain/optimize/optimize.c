@@ -26,7 +26,6 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "options/maintenance.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/lists.h"
 #include "pg/table/commit/commit.h"
@@ -167,7 +166,7 @@ prepare_passes(void *arg, BifangUpdate *update)
 	if (o->log.n_done > 0)
 		commit_log(o);
 	if (o->request->rewrite != BF_REWRITE_NONE &&
-		bf_table_is_maintained(o->t.options.lake_maintenance, o->t.ice->metadata))
+		bifang_table_is_maintained(o->t.options.lake_maintenance, o->t.ice->metadata))
 		compact(o);
 	else if (o->request->rewrite > BF_REWRITE_DUE)
 		ereport(NOTICE,

@@ -5,8 +5,8 @@
 
 #include "utils/builtins.h"
 
-#include "json/member_texts.h"
 #include "engine/compute/narrow.h"
+#include "json/members.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -112,19 +112,57 @@ has_member_vector(const BifangScan *s, const BifangColumn *c)
 	return c->vector >= 0 && bf_is_member_vector(&s->open.batch->cols[c->vector]);
 }
 
+/* Rows of a vector of members, as a vector of JSON texts. */
+typedef struct MemberTexts
+{
+	BfVector vector;
+	BfView views[BF_BATCH_ROWS];
+	uint64_t valid[BF_VALIDITY_WORDS];
+} MemberTexts;
+
+/* Takes the `n` rows of `list`, or without one those from `first` on. Their texts replace the
+ * content of `bytes`. */
+static BfStatus
+fill_member_texts(MemberTexts *t, const BfMemberTree *tree, const BfVector *members,
+				  const uint16_t *list, int32_t first, int32_t n, BfBuffer *bytes, BfError *err)
+{
+	size_t done = 0;
+
+	t->vector = (BfVector){.type = BF_TYPE(JSON),
+						   .storage = BF_STORE_VIEW,
+						   .n = n,
+						   .validity = t->valid,
+						   .data.view = t->views};
+	memset(t->valid, 0, sizeof t->valid);
+	bytes->len = 0;
+	for (int32_t i = 0; i < n; i++)
+	{
+		const int32_t row = list != NULL ? list[i] : first + i;
+		const size_t before = bytes->len;
+
+		bf_validity_set(t->valid, i, bf_valid(members->validity, row));
+		if (bf_valid(t->valid, i))
+			BF_TRY(bf_member_vector_text(tree, members, row, bytes, err));
+		t->views[i].len = (uint32_t) (bytes->len - before);
+	}
+	for (int32_t i = 0; i < n; done += t->views[i++].len)
+		t->views[i].ptr = t->views[i].len == 0 ? NULL : bytes->data + done;
+	return BF_OK;
+}
+
 /* The documents are made of texts that have only the wanted members. */
 static void
 fill_from_members(BifangScan *s, BifangColumn *c, const BifangRowNumbers *rows)
 {
 	const BfVector *members = &s->open.batch->cols[c->vector];
-	static BfMemberTexts texts;
+	static MemberTexts texts;
 	BfError err = {0};
 
 	if (c->texts == NULL)
 		BIFANG_CALL(bf_buffer_new, bifang_arena(s->cxt, "documents", BIFANG_ARENA_MAX_SCAN),
 					BIFANG_ARENA_MAX_SCAN, &c->texts);
-	if (bf_member_texts_fill(&texts, c->tree, members, rows->list, rows->first, rows->n, c->texts,
-							 &err) != BF_OK)
+	if (fill_member_texts(&texts, c->tree, members, rows->list, rows->first, rows->n, c->texts,
+						  &err) != BF_OK)
 		BIFANG_CHECK(bf_error_object(&err, s->open.reader->name(s->open.reader)), &err);
 	c->has_nulls = bifang_out_convert(c->out, &texts.vector, &(BifangRowNumbers){.n = rows->n},
 									  c->values, c->isnull);

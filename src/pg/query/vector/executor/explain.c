@@ -6,7 +6,7 @@
 #include "parser/parsetree.h"
 #include "utils/ruleutils.h"
 
-#include "engine/pipeline/sums.h"
+#include "engine/pipeline/operator.h"
 #include "pg/query/executor/node.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
@@ -53,19 +53,45 @@ bifang_count_nodes(const BifangEngine *e)
 	}
 }
 
+typedef struct OperatorSums
+{
+	int64_t spilled;
+	int64_t partitioned;
+	int64_t rejected;
+	int64_t one_by_one;
+	int64_t reversals;
+} OperatorSums;
+
+/* Adds up `op` and the operators below it, down to but without the `n_inputs` given ones. */
+static void
+add_up_operators(const BfOperator *op, const BfOperator *const *inputs, int32_t n_inputs,
+				 OperatorSums *sums)
+{
+	for (int32_t i = 0; i < n_inputs; i++)
+		if (inputs[i] == op)
+			return;
+	sums->spilled += op->count.spilled_bytes;
+	sums->partitioned += op->count.partitioned_rows;
+	sums->rejected += op->count.rejected_rows;
+	sums->one_by_one += op->count.fallback_rows;
+	sums->reversals += op->count.reversals;
+	for (int32_t i = 0; i < op->n_inputs; i++)
+		add_up_operators(op->inputs[i], inputs, n_inputs, sums);
+}
+
 static void
 explain_counts(const BifangNode *n, ExplainState *es)
 {
 	const BifangBuilt *own = bifang_engine_built(n->engine, &n->css.ss.ps);
 	const BfOperator **inputs = palloc(list_length(n->css.custom_ps) * sizeof(BfOperator *));
-	BfOperatorSums sums = {0};
+	OperatorSums sums = {0};
 	int32 n_inputs = 0;
 
 	bifang_foreach (PlanState, child, n->css.custom_ps)
 		if (bifang_engine_built(n->engine, child) != NULL)
 			inputs[n_inputs++] = bifang_engine_built(n->engine, child)->op;
 	if (own != NULL)
-		bf_operator_add_up(own->op, inputs, n_inputs, &sums);
+		add_up_operators(own->op, inputs, n_inputs, &sums);
 	bifang_foreach (BifangBuilt, built,
 					IsA(bifang_replaced_node(n->substitute), CteScan) ? n->engine->built : NIL)
 		if (built->plan_id == ((CteScan *) bifang_replaced_node(n->substitute))->ctePlanId)
