@@ -4,7 +4,7 @@
  * Two calls bracket a job. The job's snapshots are marked, older marked ones are thinned
  * (iceberg/commit/commit_thin.h), and of the job's metadata files only one remains.
  */
-#include "pg/maintain/jobs.h"
+#include "pg/maintain/job_history.h"
 
 #include "access/xact.h"
 #include "foreign/foreign.h"

@@ -32,7 +32,7 @@
 #include "lake/maintain/damage.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/table/commit/commit.h"

@@ -5,6 +5,7 @@
 
 #include "utils/snapmgr.h"
 
+#include "pg/dml/files/delete_files.h"
 #include "read/delete/write.h"
 #include "iceberg/table/history.h"
 #include "lake/maintain/traces.h"
@@ -12,7 +13,6 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/files/files.h"
 #include "pg/maintain/internal.h"
 #include "pg/table/commit/commit.h"
 #include "pg/scan/read/taken.h"

@@ -21,7 +21,7 @@
 #include "lake/maintain/times.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -7,7 +7,6 @@
  * commits.
  */
 #include "iceberg/spec/identifier.h"
-#include "pg/dml/change/rewrites.h"
 #include "pg/outside/internal.h"
 
 #include "miscadmin.h"
@@ -16,6 +15,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"

@@ -12,7 +12,8 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/change/rewrites.h"
+#include "pg/dml/change/displaced_rows.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 

@@ -5,18 +5,19 @@
 #include "iceberg/serve/validate.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/dml/change/rewrites.h"
 #include "pg/outside/internal.h"
 
 #include "access/xlog.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 
-#include "pg/scan/follow/follow.h"
+#include "pg/dml/change/rollback.h"
+#include "pg/scan/follow/conflicts.h"
 #include "pg/table/commit/commit.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/server/net.h"
+#include "pg/table/unpublished.h"
 
 BfCatalogName
 bifang_outside_name(const char *ns, const char *table)

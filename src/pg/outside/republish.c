@@ -10,7 +10,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/rows.h"
-#include "pg/dml/files/files.h"
+#include "pg/dml/files/delete_files.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/pins.h"

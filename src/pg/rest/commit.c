@@ -18,6 +18,7 @@
 #include "pg/server/backup.h"
 #include "pg/server/files.h"
 #include "pg/table/table.h"
+#include "pg/table/unpublished.h"
 
 #define TRIES 10
 

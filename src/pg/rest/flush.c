@@ -26,6 +26,7 @@
 #include "pg/server/lists.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
+#include "pg/table/unpublished.h"
 
 /* A standby has only those changes of a mirror's source that its primary has applied. */
 static bool

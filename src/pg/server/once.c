@@ -1,10 +1,12 @@
 /*
- * pg/server/once.c: see shared.h. A table of hashes, in which 0 marks a free place.
+ * pg/server/once.c: see once.h. A table of hashes, in which 0 marks a free place.
  */
-#include "pg/server/shared.h"
+#include "pg/server/once.h"
 
 #include "common/hashfn.h"
 #include "miscadmin.h"
+
+#include "pg/server/shared.h"
 
 bool
 bifang_once_for_column(Oid relid, int attnum)

@@ -33,10 +33,4 @@ extern void bifang_shared_attach_all(void);
 extern void *bifang_shared(BifangSharedKind kind);
 extern Size bifang_shared_bytes(BifangSharedKind kind);
 
-/* ---- warnings that are given once ---- */
-
-/* Is this the first call for that column in this database? When the memory for it is full or
- * missing, the answer is yes again. */
-extern bool bifang_once_for_column(Oid relid, int attnum);
-
 #endif

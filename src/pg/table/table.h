@@ -95,14 +95,6 @@ extern void bifang_table_begin_lease(const BifangLakeTable *row);
 /* The text of an alert if another server owns the table's files, or NULL. */
 extern const char *bifang_table_ownership_problem(const BifangLakeTable *row);
 
-/* ---- what branch main lacks (unpublished.c) ---- */
-
-/* Does the table have committed rows or deletes that branch main lacks? Takes no lock and checks no
- * privilege. It reads the current metadata file, unless that is cached. */
-extern bool bifang_has_unpublished(const BifangLakeTable *row);
-/* The same for the rows and deletes that an earlier snapshot shows. */
-extern bool bifang_main_lacks(Oid relid, Snapshot then);
-
 /* ---- overlapping uploads ---- */
 
 /* Maintenance whose uploads overlap (store/outbox.h).

@@ -3,7 +3,7 @@
  *
  * The answer comes from catalog rows and the table's metadata file. No manifest is read.
  */
-#include "pg/table/table.h"
+#include "pg/table/unpublished.h"
 
 #include "utils/snapmgr.h"
 
@@ -14,6 +14,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/table.h"
 #include "scan/ledger_entries.h"
 
 /* The changes of a lane become visible in the order of their ids. */

@@ -5,7 +5,6 @@
  * one, by hand.
  */
 #include "pg/maintain/jobs.h"
-#include "pg/dml/change/moves.h"
 #include "pg/worker/internal.h"
 
 #include "access/xact.h"
@@ -27,7 +26,9 @@
 
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/work/work.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/gc/gc.h"
+#include "pg/maintain/job_history.h"
 #include "pg/server/backup.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"

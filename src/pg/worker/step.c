@@ -15,7 +15,7 @@
 
 #include "pg/catalog/work/jobs.h"
 #include "pg/catalog/work/work.h"
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 
 char bifang_gave_way[] = "gave way to UPDATE or DELETE";
 char bifang_interrupted[] = "gave way to more urgent jobs";

@@ -14,13 +14,14 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/feeds.h"
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/ingest/job/ingest.h"
-#include "pg/maintain/jobs.h"
+#include "pg/maintain/job_history.h"
 #include "pg/maintain/lake.h"
 #include "pg/outside/attach.h"
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
+#include "pg/table/unpublished.h"
 
 PG_FUNCTION_INFO_V1(bifang_flush);
 

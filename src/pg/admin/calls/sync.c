@@ -10,7 +10,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/names.h"

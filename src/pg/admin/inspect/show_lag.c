@@ -14,7 +14,7 @@
 #include "pg/catalog/catalog.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
-#include "pg/scan/follow/follow.h"
+#include "pg/scan/follow/conflicts.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
 #include "pg/server/embedded.h"

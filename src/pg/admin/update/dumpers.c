@@ -3,7 +3,7 @@
  *
  * pg_dump fails unless its role may read every table and sequence that the extension has dumped.
  */
-#include "pg/admin/update/old_objects.h"
+#include "pg/admin/update/dumpers.h"
 
 #include "access/xact.h"
 #include "commands/extension.h"

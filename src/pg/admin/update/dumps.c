@@ -19,7 +19,7 @@
  *
  * This file also has the triggers that follow a restore.
  */
-#include "pg/admin/update/old_objects.h"
+#include "postgres.h"
 
 #include "access/table.h"
 #include "commands/event_trigger.h"
@@ -32,7 +32,9 @@
 
 #include "base/version.h"
 #include "pg/admin/hooks.h"
+#include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/internal.h"
+#include "pg/admin/update/old_rows.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"

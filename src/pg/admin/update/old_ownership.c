@@ -5,7 +5,7 @@
  * Garbage removal, drop_table() with purge and recover() all need a marker
  * (pg/table/owner/owner.h).
  */
-#include "pg/admin/update/old_objects.h"
+#include "pg/admin/update/old_ownership.h"
 
 #include "miscadmin.h"
 

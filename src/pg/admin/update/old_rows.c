@@ -10,7 +10,7 @@
  *
  * Callers are superusers.
  */
-#include "pg/admin/update/old_objects.h"
+#include "pg/admin/update/old_rows.h"
 
 #include "miscadmin.h"
 

@@ -2,7 +2,7 @@
  * pg/admin/update/old_tables.c: what an update does for the foreign tables of releases 0.1 and
  * 0.2.
  */
-#include "pg/admin/update/old_objects.h"
+#include "pg/admin/update/old_tables.h"
 
 #include "access/transam.h"
 #include "access/xact.h"

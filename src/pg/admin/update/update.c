@@ -12,9 +12,12 @@
 #include "utils/snapmgr.h"
 
 #include "base/version.h"
+#include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/internal.h"
+#include "pg/admin/update/old_ownership.h"
+#include "pg/admin/update/old_rows.h"
+#include "pg/admin/update/old_tables.h"
 #include "pg/catalog/work/work.h"
-#include "pg/admin/update/old_objects.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"

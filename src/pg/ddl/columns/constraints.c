@@ -6,7 +6,7 @@
  * and UPDATE enforce them for lake tables that can be written, so DDL does too. Tables that are
  * only read keep PostgreSQL's rule.
  */
-#include "pg/ddl/columns/validate.h"
+#include "pg/ddl/columns/constraints.h"
 
 #include "access/relation.h"
 #include "access/xact.h"
@@ -24,6 +24,7 @@
 #include "utils/partcache.h"
 #include "utils/rel.h"
 
+#include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/tables/copy.h"

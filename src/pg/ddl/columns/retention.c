@@ -1,7 +1,7 @@
 /*
  * pg/ddl/columns/retention.c: DDL keeps the options retention and retention_column usable.
  */
-#include "pg/ddl/columns/validate.h"
+#include "pg/ddl/columns/retention.h"
 
 #include "catalog/namespace.h"
 #include "catalog/pg_inherits.h"

@@ -5,7 +5,7 @@
  * that nobody has looked at could leave wrong rows in silence. It is refused, also through a
  * parent.
  */
-#include "pg/ddl/columns/validate.h"
+#include "pg/ddl/columns/subcommands.h"
 
 #include "catalog/namespace.h"
 #include "catalog/pg_inherits.h"

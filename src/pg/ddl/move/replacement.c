@@ -26,7 +26,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
-#include "pg/ddl/columns/validate.h"
+#include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/lifecycle.h"

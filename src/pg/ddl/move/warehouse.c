@@ -26,11 +26,13 @@
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/ddl/options/servers.h"
+#include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
-#include "pg/ddl/tables/ownership.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/tables/probe.h"
-#include "pg/dml/writes.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
@@ -40,6 +42,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/unpublished.h"
 
 PG_FUNCTION_INFO_V1(bifang_move_to_warehouse);
 

@@ -2,7 +2,7 @@
  * pg/ddl/options/alter_branch.c: commands that change option logical_files
  * (pg/maintain/logical_files.c) change the lake tables at once.
  */
-#include "pg/ddl/options/apply.h"
+#include "pg/ddl/options/alter_branch.h"
 
 #include "foreign/foreign.h"
 #include "miscadmin.h"

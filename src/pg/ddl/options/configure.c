@@ -14,6 +14,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/table/write/choices.h"
+#include "pg/table/write/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_set_property);
 PG_FUNCTION_INFO_V1(bifang_set_sort_order);

@@ -26,10 +26,11 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/ddl/options/alter_branch.h"
+#include "pg/ddl/options/share_files.h"
 #include "pg/server/spi.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/ddl/options/alter.h"
-#include "pg/ddl/options/apply.h"
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
 

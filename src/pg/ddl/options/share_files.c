@@ -1,7 +1,7 @@
 /*
  * pg/ddl/options/share_files.c: existing files follow a change of the server option file_mode.
  */
-#include "pg/ddl/options/apply.h"
+#include "pg/ddl/options/share_files.h"
 
 #include "miscadmin.h"
 

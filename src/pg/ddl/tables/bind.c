@@ -45,12 +45,14 @@
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/layout.h"
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/restore_begin.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/maintain/lag.h"
 #include "pg/outside/attach.h"
 #include "pg/server/attempt.h"
@@ -59,7 +61,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
-#include "pg/table/write/choices.h"
+#include "pg/table/write/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);

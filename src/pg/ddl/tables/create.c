@@ -48,8 +48,8 @@
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/witness.h"
-#include "pg/table/write/choices.h"
 #include "lake/maintain/directories.h"
+#include "pg/table/write/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_table_like);
 PG_FUNCTION_INFO_V1(bifang_create_table_text);

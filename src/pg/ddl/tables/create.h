@@ -26,7 +26,7 @@ extern const BfSchema *bifang_schema_in_catalog(const BifangOptions *o);
 /* Gives a NOTICE if the new field stores numbers as strings. */
 extern void bifang_tell_of_decimal_as_text(const BfField *f, Oid typid, BfLakeType lake_type);
 /* Writes the metadata of a new table and its catalog row; field ids are given by position.
- * `partition_by` as in pg/table/write/choices.h. Returns the uuid. */
+ * `partition_by` as in pg/table/write/partition.h. Returns the uuid. */
 extern const char *
 bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by);
 /* Inserts the catalog row. Its name becomes the table's SQL name (names.h). */

@@ -10,7 +10,7 @@
  * A drop needs no file and no free disk. It goes on if it cannot read the table's
  * metadata, or cannot write the pending deletes.
  */
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/drop.h"
 
 #include "access/xact.h"
 #include "fmgr.h"
@@ -28,8 +28,11 @@
 #include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"

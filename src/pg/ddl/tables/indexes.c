@@ -24,7 +24,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/table/owner/witness.h"
-#include "pg/table/write/choices.h"
+#include "pg/table/write/partition.h"
 
 #define OPTION "indexes"
 

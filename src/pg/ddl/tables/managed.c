@@ -5,14 +5,16 @@
  * FOREIGN TABLE copies to a table whose lake table it makes, so that neither ALTER SERVER nor
  * IMPORT FOREIGN SCHEMA turns a table into an owner.
  */
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/managed.h"
 
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/restored_tables.h"
 #include "pg/server/lists.h"
 #include "pg/ddl/options/servers.h"
 

@@ -6,7 +6,7 @@
  * A renamed lake table keeps its number, ledgers and directory. All foreign tables that are bound
  * to it follow, whoever owns them: otherwise the next table of the old name would be theirs.
  */
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/rename.h"
 
 #include "catalog/namespace.h"
 #include "fmgr.h"
@@ -15,6 +15,9 @@
 #include "utils/lsyscache.h"
 
 #include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"

@@ -2,7 +2,7 @@
  * pg/ddl/tables/restored_tables.c: lake tables whose foreign tables a restore has dropped
  * (restore.h).
  */
-#include "pg/ddl/tables/ownership.h"
+#include "pg/ddl/tables/restored_tables.h"
 
 #include "miscadmin.h"
 #include "utils/memutils.h"

@@ -21,7 +21,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/export/query.h"
-#include "pg/dml/writes.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"

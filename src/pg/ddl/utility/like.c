@@ -28,8 +28,8 @@
 #include "pg/server/columns.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/table/write/choices.h"
 #include "pg/catalog/option/options.h"
+#include "pg/table/write/partition.h"
 
 /* The options of a lake table that a copy gets, and with which part of the source. */
 static const struct

@@ -22,8 +22,8 @@
 #include "utils/wait_event.h"
 
 #include "pg/dml/apply/key_values.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/server/spill.h"
-#include "pg/dml/writes.h"
 
 /* The memory that a query may take for the keys, whatever work_mem is. */
 #define KEYS_BYTES_MAX ((Size) 1 << 30)

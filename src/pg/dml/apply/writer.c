@@ -1,7 +1,7 @@
 /*
- * pg/dml/apply/writer.c: writes rows into a lake table without a plan; see pg/dml/writes.h.
+ * pg/dml/apply/writer.c: writes rows into a lake table without a plan; see writer.h.
  */
-#include "pg/dml/writes.h"
+#include "pg/dml/apply/writer.h"
 
 #include "access/xact.h"
 #include "executor/executor.h"

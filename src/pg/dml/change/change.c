@@ -26,6 +26,7 @@
 #include "pg/dml/change/batch_plan.h"
 #include "pg/dml/change/fetch.h"
 #include "pg/dml/change/internal.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/change/variant_types.h"
 #include "pg/server/error.h"

@@ -11,7 +11,7 @@
  * the job gives way. It is not tried again before that statement has ended, and has twice the
  * patience then. So statements of any length delay a job, but never starve it.
  */
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 
 #include "miscadmin.h"
 #include "storage/latch.h"
@@ -20,6 +20,7 @@
 #include "utils/memutils.h"
 #include "utils/wait_event.h"
 
+#include "pg/dml/change/moves.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

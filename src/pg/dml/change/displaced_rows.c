@@ -2,13 +2,14 @@
  * pg/dml/change/displaced_rows.c: the new places of displaced rows (scan/follow/follow.h) become
  * copies of their changes (catalog/changes/changes.h), so that nobody has to search again.
  */
-#include "pg/dml/change/rewrites.h"
+#include "pg/dml/change/displaced_rows.h"
 
 #include "access/xact.h"
 #include "miscadmin.h"
 
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
+#include "pg/scan/follow/row_digests.h"
 #include "pg/server/lists.h"
 
 typedef struct Storing

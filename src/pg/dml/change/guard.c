@@ -31,7 +31,8 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/tables.h"
-#include "pg/dml/change/rewrites.h"
+#include "pg/dml/change/displaced_rows.h"
+#include "pg/dml/change/rollback.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -40,6 +41,7 @@
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
+#include "pg/table/unpublished.h"
 
 PG_FUNCTION_INFO_V1(bifang_guard_deletes);
 PG_FUNCTION_INFO_V1(bifang_guard_log);

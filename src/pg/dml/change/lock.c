@@ -15,6 +15,7 @@
 
 #include "pg/catalog/point.h"
 #include "pg/catalog/changes/row_locks.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/change/fetch.h"
 #include "pg/dml/change/row_deleter.h"

@@ -17,6 +17,7 @@
 #include "lake/maintain/row_moves.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

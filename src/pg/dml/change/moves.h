@@ -12,15 +12,9 @@
 
 #include "postgres.h"
 
-#include "storage/lock.h"
-
 #include "read/filter/rows.h"
 #include "pg/catalog/changes/changes.h"
-#include "pg/server/error.h"
-#include "lake/policy/task.h"
 #include "lake/write/input_rows.h"
-
-/* ---- moves.c: where the rows of a job have gone ---- */
 
 typedef struct BifangMoves BifangMoves;
 
@@ -49,42 +43,5 @@ extern void bifang_moves_trace(const BifangMoves *m, const BfRows *by_input, BfR
  * has deleted a row of a rewritten file that is in no new one, or large inputs were deleted whole.
  */
 extern bool bifang_moves_follow(BifangMoves *m, bool running);
-
-/* ---- concurrent_move.c: the worker's job ---- */
-
-/* Begins a job in the current transaction. *setback is that of the table's last job. It is updated
- * for the next one, and must outlive an error.
- *
- * With NULL a session runs the job. It waits for running statements until lock_timeout, and raises
- * 55P03 where a worker gives way. */
-extern void bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback);
-/* Is a job running on that table in this backend? */
-extern bool bifang_concurrent_move_is_on(int64 table_id);
-/* Waits for BIFANG_TABLE_MAINTAIN, and gives way to whoever wants to alter or drop the table. */
-extern void bifang_concurrent_move_lock_table(Oid relid);
-/* Hands the notes over to the job. If rows move twice, the calls come in that order. */
-extern void bifang_concurrent_move_add(BifangMoves *moves);
-/* The job's last step, which lets the changes follow. Nothing may wait for a store afterwards. */
-extern void bifang_concurrent_move_finish(void);
-/* Ends the job after an error. Returns true if the job has only given way, which is no failure. */
-extern bool bifang_concurrent_move_abort(void);
-
-/* Ends the job with an error, so that it is tried again later. */
-extern BIFANG_NORETURN void bifang_give_way(void);
-/* Gives way if the statement to which the last job gave way is still running. */
-extern void bifang_give_way_if_blocked(void);
-/* Makes the job give way as soon as another session waits for that lock. NULL ends the watch. */
-extern void bifang_give_way_to_waiters(const LOCKTAG *lock);
-
-/* ---- turn.c: optimize by hand excludes UPDATE and DELETE instead ---- */
-
-/* Waits until nobody changes rows of the table, and keeps it so. The caller has
- * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. False: its transaction had that before,
- * so that waiting could be a deadlock. */
-extern bool bifang_turn_to_move(int64 table_id);
-/* Ends that turn early. */
-extern void bifang_turn_moved_nothing(int64 table_id);
-/* Is one of the changes (BifangChange *) that of a TRUNCATE statement? */
-extern bool bifang_has_truncate(const List *changes);
 
 #endif

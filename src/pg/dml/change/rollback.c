@@ -5,7 +5,7 @@
  * its Parquet files have those rows without their deletes. And a rollback past published deletes
  * brings old versions back, while the new ones stay in the log.
  */
-#include "pg/dml/change/rewrites.h"
+#include "pg/dml/change/rollback.h"
 
 #include "utils/snapmgr.h"
 

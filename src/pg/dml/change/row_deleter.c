@@ -5,6 +5,7 @@
 
 #include "utils/snapmgr.h"
 
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/error.h"

@@ -16,24 +16,8 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_locks.h"
+#include "pg/dml/change/row_digests.h"
 
-/* row_digests.c */
-typedef struct BifangRowDigester BifangRowDigester;
-
-/* `seen` is the table as the snapshot shows it. `key` has one row of the key's columns whenever a
- * row is added, or is NULL. All is borrowed. NULL: the table is in no outside catalog, and the
- * functions below accept that. */
-extern BifangRowDigester *
-bifang_digester_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid);
-extern void bifang_digester_add_change(BifangRowDigester *m, const BifangChange *c);
-extern void bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c, int64 row);
-extern void bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock);
-/* Has a transaction that `snap` does not show changed or locked rows in another state of the table?
- */
-extern bool bifang_digester_has_rivals(const BifangRowDigester *m, int64 table_id, Snapshot snap);
-extern void bifang_digester_end(BifangRowDigester *m);
-
-/* row_deleter.c */
 typedef struct BifangRowDeleter
 {
 	/* The statement sets the members up to `digester`, and zeroes the others. */

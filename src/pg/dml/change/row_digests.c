@@ -6,7 +6,7 @@
  * (scan/follow/follow.h). An upsert stores only the key's digest, so it reads no data file. Rows
  * that are only locked get digests too, for rewrite_conflicts.c.
  */
-#include "pg/dml/change/row_deleter.h"
+#include "pg/dml/change/row_digests.h"
 
 #include "access/xact.h"
 #include "lake/moved_rows/file_digests.h"
@@ -14,12 +14,11 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "pg/scan/follow/row_digests.h"
 #include "read/row_digest/statement.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/dml/change/internal.h"
-#include "pg/scan/follow/follow.h"
-#include "pg/dml/change/rewrites.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

@@ -16,7 +16,7 @@
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
-#include "pg/dml/change/moves.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/server/activity.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/modify.h"

@@ -24,4 +24,15 @@ extern void bifang_turn_end_look(int64 table_id, bool changed);
 /* A lane (catalog/changes/changes.h) for the rest of the transaction. */
 extern int64 bifang_turn_lane(int64 table_id);
 
+/* ---- optimize by hand excludes UPDATE and DELETE ---- */
+
+/* Waits until nobody changes rows of the table, and keeps it so. The caller has
+ * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. False: its transaction had that before,
+ * so that waiting could be a deadlock. */
+extern bool bifang_turn_to_move(int64 table_id);
+/* Ends that turn early. */
+extern void bifang_turn_moved_nothing(int64 table_id);
+/* Is one of the changes (BifangChange *) that of a TRUNCATE statement? */
+extern bool bifang_has_truncate(const List *changes);
+
 #endif

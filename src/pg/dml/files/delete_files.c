@@ -1,7 +1,7 @@
 /*
  * pg/dml/files/delete_files.c: the rows that changes delete of data files become delete files.
  */
-#include "pg/dml/files/files.h"
+#include "pg/dml/files/delete_files.h"
 
 #include "miscadmin.h"
 
@@ -12,6 +12,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/table/write/choices.h"
 #include "read/delete/write.h"
 #include "read/filter/rows.h"
 

@@ -7,11 +7,12 @@
  *
  * It is the one column of a tuple: a sort of Datums does not count their bytes in PostgreSQL 18.
  */
-#include "pg/dml/files/files.h"
+#include "pg/dml/files/sort.h"
 
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
 #include "executor/tuptable.h"
+#include "fmgr.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
 #include "utils/tuplesort.h"

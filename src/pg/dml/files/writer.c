@@ -1,5 +1,5 @@
 /*
- * pg/dml/files/writer.c: the rows of one partition after another become data files; see files.h.
+ * pg/dml/files/writer.c: the rows of one partition after another become data files; see writer.h.
  *
  *   put --> [sort.c, if the table has an order] --> [lake/write/encoder.h] -->
  * parquet/write/data_files.h
@@ -7,10 +7,11 @@
  * Maintenance does without the encoder: it runs beside the application, and is to take one CPU and
  * no more than bifang.optimize_memory. Threads cannot share the columns of variants.
  */
-#include "pg/dml/files/files.h"
+#include "pg/dml/files/writer.h"
 
 #include "miscadmin.h"
 
+#include "pg/dml/files/sort.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"

@@ -8,6 +8,7 @@
 #include "utils/snapmgr.h"
 
 #include "lake/maintain/traces.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/internal.h"
 #include "pg/scan/read/stored_rows.h"

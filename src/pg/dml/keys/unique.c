@@ -32,6 +32,7 @@
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/dml/writes.h"

@@ -5,7 +5,8 @@
 
 #include "utils/memutils.h"
 
-#include "pg/dml/files/files.h"
+#include "pg/dml/files/sort.h"
+#include "pg/dml/files/writer.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "vec/fields.h"

@@ -3,7 +3,7 @@
  *
  * The results are in the current context. NULL means that only the server can make the test.
  */
-#include "pg/expr/json/use.h"
+#include "pg/expr/json/tests.h"
 
 #include "utils/fmgrprotos.h"
 #include "utils/jsonb.h"

@@ -12,6 +12,7 @@
 #include "utils/fmgroids.h"
 #include "utils/jsonb.h"
 
+#include "pg/expr/json/tests.h"
 #include "pg/expr/nodes.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"

@@ -11,6 +11,7 @@
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/ingest/capture/catalog_query.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

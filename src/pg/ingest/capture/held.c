@@ -9,6 +9,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/mapper.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
 #define TABLE_NAME "held_change"

@@ -7,6 +7,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/rows/release.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
 const BfSetRules *

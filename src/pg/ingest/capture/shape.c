@@ -2,7 +2,7 @@
  * pg/ingest/capture/shape.c: reads a shape (mirror/shape.h) from the jsonb that describe.h gives,
  * and that a mirror stores.
  */
-#include "pg/ingest/capture/set.h"
+#include "pg/ingest/capture/shape.h"
 
 #include "catalog/pg_type.h"
 #include "utils/builtins.h"

@@ -18,6 +18,7 @@
 #include "mirror/texts.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirrors.h"

@@ -16,6 +16,7 @@
 #include "utils/lsyscache.h"
 
 #include "mirror/bounds.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/host.h"
 #include "pg/server/sql.h"
 

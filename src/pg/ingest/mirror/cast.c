@@ -4,7 +4,7 @@
  * A single mirror casts a value as in an assignment. A mirror of a schema reads its text, wherever
  * the source is. Columns that the source lacks are NULL.
  */
-#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/cast.h"
 
 #include "access/transam.h"
 #include "catalog/pg_type.h"
@@ -17,7 +17,9 @@
 #include "utils/lsyscache.h"
 
 #include "mirror/change.h"
+#include "pg/catalog/option/options.h"
 #include "pg/dml/apply/key_values.h"
+#include "pg/ingest/mirror/internal.h"
 #include "pg/server/authors.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"

@@ -28,6 +28,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"

@@ -11,8 +11,10 @@
 
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/copy.h"
 #include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/steps.h"
 #include "pg/server/lists.h"
 
 #define SMALL_TABLES_MAX 16

@@ -10,6 +10,9 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/release.h"
+#include "pg/dml/apply/writer.h"
+#include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/partitions.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
@@ -17,7 +20,6 @@
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"

@@ -2,7 +2,7 @@
  * pg/ingest/mirror/dropped_partitions.c: the rows of dropped partitions outlive a new copy of their
  * mirror.
  */
-#include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/dropped_partitions.h"
 
 #include "access/table.h"
 #include "common/hashfn.h"
@@ -13,10 +13,11 @@
 #include "utils/snapmgr.h"
 
 #include "mirror/labels.h"
-#include "pg/dml/writes.h"
+#include "pg/dml/apply/writer.h"
+#include "pg/ingest/mirror/equal_rows.h"
+#include "pg/ingest/mirror/internal.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
-#include "pg/ingest/mirror/replay.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

@@ -1,10 +1,10 @@
 /*
- * pg/ingest/mirror/equal_rows.c: see replay.h.
+ * pg/ingest/mirror/equal_rows.c: see equal_rows.h.
  *
  * A removed row first cancels an added one. One DELETE then takes all rows that equal the other
  * removed ones, and those that it has taken too many are inserted again.
  */
-#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/equal_rows.h"
 
 #include "access/htup_details.h"
 #include "catalog/pg_type.h"
@@ -18,7 +18,8 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
-#include "pg/dml/writes.h"
+#include "pg/dml/apply/writer.h"
+#include "pg/ingest/mirror/replay.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"

@@ -10,6 +10,7 @@
 
 #include "base/wildcard.h"
 #include "pg/catalog/rows/release.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
 static List *

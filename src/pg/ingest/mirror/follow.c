@@ -11,6 +11,11 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/cast.h"
+#include "pg/ingest/mirror/dropped_partitions.h"
+#include "pg/ingest/mirror/equal_rows.h"
+#include "pg/ingest/mirror/partitions.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/server/sql.h"

@@ -10,6 +10,7 @@
 #include "access/table.h"
 #include "utils/builtins.h"
 
+#include "pg/ingest/mirror/cast.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"

@@ -16,6 +16,7 @@
 #include "utils/rls.h"
 
 #include "pg/catalog/feeds.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ingest/mirror/target.h"

@@ -9,10 +9,13 @@
  * them over. If a change has such a row, or if those bounds are not known, the routing is wary: the
  * vague partitions are copied again, and a row counts if it lies within the bounds of another one.
  */
-#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/partitions.h"
 
 #include "utils/lsyscache.h"
 
+#include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/dropped_partitions.h"
+#include "pg/ingest/mirror/replay.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

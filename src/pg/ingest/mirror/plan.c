@@ -19,6 +19,7 @@
 
 #include "mirror/renumber.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/binding.h"

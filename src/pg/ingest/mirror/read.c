@@ -9,7 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/locks.h"
-#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/cast.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 

@@ -11,6 +11,8 @@
 #include "mirror/change.h"
 #include "mirror/entries.h"
 #include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/cast.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

@@ -14,6 +14,7 @@
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
 #include "pg/ingest/mirror/internal.h"

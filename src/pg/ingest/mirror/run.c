@@ -12,6 +12,7 @@
 
 #include "mirror/copy_pace.h"
 #include "pg/ingest/capture/ownership.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/tables/names.h"

@@ -24,6 +24,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/sql.h"

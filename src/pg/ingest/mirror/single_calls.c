@@ -23,6 +23,7 @@
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/server/sql.h"

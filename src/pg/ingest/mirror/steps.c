@@ -16,7 +16,7 @@
  * The staging table then has exactly the rows of the last snapshot. Without a key, a removed row
  * cannot be told from an equal one, so such a table is then copied in one step.
  */
-#include "pg/ingest/mirror/copy.h"
+#include "pg/ingest/mirror/steps.h"
 
 #include "access/table.h"
 #include "miscadmin.h"
@@ -26,8 +26,11 @@
 
 #include "mirror/copy_pace.h"
 #include "mirror/transactions.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/mirror/cast.h"
+#include "pg/ingest/mirror/copy.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/maintain/lag.h"

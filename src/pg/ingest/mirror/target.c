@@ -19,6 +19,7 @@
 
 #include "pg/catalog/feeds.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"

@@ -24,6 +24,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/ingest/capture/catalog_query.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/host.h"

@@ -17,6 +17,7 @@
 #include "mirror/entries.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
 #define LOOK_MS 10

@@ -24,6 +24,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
+#include "pg/server/storage/cache_file.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"

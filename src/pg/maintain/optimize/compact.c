@@ -15,7 +15,10 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
+#include "pg/maintain/job_history.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"

@@ -8,11 +8,13 @@
 
 #include "postgres.h"
 
+#include "lake/write/file_names.h"
+#include "pg/dml/files/sort.h"
+#include "pg/table/table.h"
 #include "read/reader.h"
 #include "iceberg/commit/commit.h"
 #include "pg/dml/change/moves.h"
 #include "pg/maintain/inputs.h"
-#include "pg/dml/files/files.h"
 #include "pg/scan/read/taken.h"
 
 /* The inputs from `first` to before `end`, which a store is fetching. */

@@ -11,6 +11,7 @@
 
 #include "iceberg/commit/commit_thin.h"
 #include "lake/maintain/late_deletes.h"
+#include "pg/dml/files/delete_files.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"

@@ -6,6 +6,9 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
+#include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/files/sort.h"
+#include "pg/dml/files/writer.h"
 #include "pg/server/progress.h"
 
 static BifangMoves *

@@ -11,6 +11,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "pg/dml/files/sort.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"

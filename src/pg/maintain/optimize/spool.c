@@ -11,6 +11,7 @@
 
 #include "lake/maintain/damage.h"
 #include "lake/maintain/runs.h"
+#include "pg/dml/files/sort.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -12,6 +12,8 @@
 #include "lake/maintain/damage.h"
 #include "lake/maintain/late_deletes.h"
 #include "lake/maintain/runs.h"
+#include "pg/dml/files/sort.h"
+#include "pg/dml/files/writer.h"
 #include "pg/maintain/damage.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

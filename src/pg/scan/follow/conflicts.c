@@ -2,11 +2,12 @@
  * pg/scan/follow/conflicts.c: which stored conflicts (lake/moved_rows/stored_conflict.h) still
  * hold.
  */
-#include "pg/scan/follow/internal.h"
+#include "pg/scan/follow/conflicts.h"
 
 #include "access/xlog.h"
 
 #include "lake/moved_rows/stored_conflict.h"
+#include "pg/scan/follow/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"

@@ -12,6 +12,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/log/ledgers.h"
+#include "pg/scan/follow/row_digests.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"

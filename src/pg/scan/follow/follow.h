@@ -60,19 +60,4 @@ extern BifangFollowed bifang_follow(const BifangFollowing *in);
 extern BifangFollowed
 bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot snap);
 
-/* ---- row digests (row_digests.c) ---- */
-
-/* Rows are identified by the primary key if the table has one, and else by values. */
-extern BfDigestScheme bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
-/* As bf_file_digest_record (lake/moved_rows/file_digests.h), in the current context. */
-extern BfDigestRecord bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme,
-										   const BfIceDataFile *f, int64 seen);
-
-/* ---- stored conflicts (conflicts.c) ---- */
-
-/* Does nothing on a standby, and raises no error if the directory cannot be written. */
-extern void bifang_store_catalog_conflict(const BfIceTable *t, const char *why);
-/* The reason of any stored conflict that still holds for the local copy. */
-extern const char *bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap);
-
 #endif

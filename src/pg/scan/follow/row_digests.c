@@ -1,7 +1,7 @@
 /*
- * pg/scan/follow/row_digests.c: the row digests of a data file; see follow.h.
+ * pg/scan/follow/row_digests.c: the row digests of a data file; see row_digests.h.
  */
-#include "pg/scan/follow/follow.h"
+#include "pg/scan/follow/row_digests.h"
 
 #include "lake/moved_rows/file_digests.h"
 #include "pg/catalog/key/key.h"

@@ -1,7 +1,7 @@
 /*
- * pg/server/storage/cache_file.c: see storage.h.
+ * pg/server/storage/cache_file.c: see cache_file.h.
  */
-#include "pg/server/storage/storage.h"
+#include "pg/server/storage/cache_file.h"
 
 #include <fcntl.h>
 #include <pthread.h>

@@ -12,6 +12,7 @@
 
 #include "pg/server/net.h"
 #include "pg/server/settings.h"
+#include "pg/server/storage/cache_file.h"
 #include "pg/server/version.h"
 #include "store/driver.h"
 

@@ -29,17 +29,4 @@ extern bool bifang_store_put(BfStore *store, const char *path, const char *text,
  * `elevel`. */
 extern bool bifang_has_parquet_magic(BfFileRef file, int elevel);
 
-/* ---- the cache on disk ---- */
-
-/* The file of the cache on disk, whose content is store/remote/cache.h's.
- *
- * By default it is in the data directory, under a name that base backups and pg_rewind leave out.
- * It may be removed at any time. Its callbacks run on scan threads too, so they use a plain
- * descriptor and nothing of the server's. */
-
-/* The file in that directory, or with "" in the data directory. It is opened at its first use. */
-extern const BfCacheFile *bifang_cache_file(const char *directory);
-/* Empties the file, for all processes. Warns if it cannot. */
-extern void bifang_cache_file_empty(const char *directory);
-
 #endif

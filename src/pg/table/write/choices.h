@@ -30,21 +30,4 @@ extern BfDataPlace bifang_data_place(BfArena *a, const BifangTable *t);
  * a table of an outside catalog that is the server's own warehouse. */
 extern BfDataPlace bifang_load_place(BfArena *a, const BifangTable *t);
 
-/* ---- partitioning and order ---- */
-
-/* options/layout.h has the grammar of their elements. */
-
-/* Elements as a List of char *. */
-extern List *bifang_partition_list(ArrayType *elements);
-extern List *bifang_partition_split(const char *text);
-
-/* The spec over a schema whose field ids are set; palloc'd. Raises for unknown columns, unknown
- * transforms and types that a transform does not take. */
-extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
-/* Returns a spec as such a text, or NULL if it has no fields, or one that cannot be written so. */
-extern char *bifang_partition_text(const BfSchema *schema, const BfIceSpec *spec);
-extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
-/* The table's order as such a text, or NULL if it has none. */
-extern char *bifang_sort_order_text(const BfIceTable *t);
-
 #endif

@@ -1,7 +1,7 @@
 /*
- * pg/table/write/partition.c: see choices.h.
+ * pg/table/write/partition.c: see partition.h.
  */
-#include "pg/table/write/choices.h"
+#include "pg/table/write/partition.h"
 
 #include "catalog/pg_type.h"
 #include "lib/stringinfo.h"

@@ -16,6 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/ingest/capture/describe.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 

@@ -12,6 +12,7 @@
 #include "miscadmin.h"
 #include "utils/typcache.h"
 
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
 

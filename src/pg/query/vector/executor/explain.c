@@ -8,6 +8,7 @@
 
 #include "engine/pipeline/operator.h"
 #include "pg/query/executor/node.h"
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/version.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"

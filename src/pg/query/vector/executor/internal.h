@@ -11,6 +11,8 @@
 #include "pg/query/vector/executor/sink.h"
 #include "pg/query/vector/node/node.h"
 
+#include "pg/query/vector/fragment/engine.h"
+
 /* A substitute while it runs. Only the topmost, which returns rows, uses more than `node`. */
 struct BifangTopNode
 {

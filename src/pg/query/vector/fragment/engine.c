@@ -5,11 +5,12 @@
  * order that one could rely on. So all that threads use is in a context outside of the query's. It
  * goes after the threads have been joined, when the query's context goes.
  */
-#include "pg/query/vector/fragment/fragment.h"
+#include "pg/query/vector/fragment/engine.h"
 
 #include "utils/memutils.h"
 
 #include "engine/pipeline/driver.h"
+#include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"

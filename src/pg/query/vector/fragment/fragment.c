@@ -3,6 +3,7 @@
  */
 #include "pg/query/vector/fragment/fragment.h"
 
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/lists.h"
 
 BifangFragment *

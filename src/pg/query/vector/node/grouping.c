@@ -12,6 +12,7 @@
 #include "catalog/pg_operator_d.h"
 
 #include "engine/group/group.h"
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
 

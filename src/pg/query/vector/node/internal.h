@@ -10,6 +10,8 @@
 #include "engine/operator/scan.h"
 #include "pg/query/vector/node/node.h"
 
+#include "pg/query/vector/fragment/engine.h"
+
 extern const BifangNodeKind bifang_aggregate_kind;
 extern const BifangNodeKind bifang_cte_kind;
 extern const BifangNodeKind bifang_join_kind;

@@ -11,6 +11,7 @@
 #include "utils/uuid.h"
 
 #include "engine/join/top.h"
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
 

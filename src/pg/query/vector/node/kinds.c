@@ -6,6 +6,7 @@
 #include "miscadmin.h"
 
 #include "pg/query/executor/node.h"
+#include "pg/query/vector/fragment/engine.h"
 
 const BifangNodeKind *
 bifang_node_kind(const Plan *plan)

@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "engine/operator/materialize.h"
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/lists.h"
 
 Bitmapset *

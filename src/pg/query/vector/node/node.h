@@ -16,6 +16,7 @@
 
 #include "nodes/extensible.h"
 
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/dependence.h"
 #include "pg/query/vector/fragment/keys.h"
 

@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "engine/sort/sort.h"
+#include "pg/query/vector/fragment/engine.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 

@@ -1,14 +1,12 @@
 /*
- * pg/ddl/options/apply.h: options whose change is applied to existing lake tables at once.
+ * pg/ddl/options/alter_branch.h: applies a change of the option logical_files to existing tables.
  */
-#ifndef BIFANG_PG_DDL_OPTIONS_APPLY_H
-#define BIFANG_PG_DDL_OPTIONS_APPLY_H
+#ifndef BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H
+#define BIFANG_PG_DDL_OPTIONS_ALTER_BRANCH_H
 
 #include "postgres.h"
 
-#include "nodes/parsenodes.h"
-
-/* ---- alter_branch.c ---- */
+#include "nodes/pg_list.h"
 
 /* Do the options of a command (DefElem *) add, set or drop logical_files? */
 extern bool bifang_logical_files_is_among(List *options);
@@ -17,11 +15,5 @@ extern bool bifang_logical_files_is_among(List *options);
 extern void bifang_logical_files_altered(Oid relid);
 /* After any ALTER SERVER: the same for its tables that have no such option themselves. */
 extern void bifang_logical_files_server_altered(Oid serverid, List *changes);
-
-/* ---- share_files.c ---- */
-
-/* After ALTER SERVER: if it has set file_mode, the directories that this database made for the
- * server's tables get that mode. A rollback does not take it back. */
-extern void bifang_share_files(Oid serverid, List *changes);
 
 #endif

@@ -1,0 +1,18 @@
+/*
+ * pg/ddl/tables/managed.h: checks who may make a foreign table the owner of a lake table.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_MANAGED_H
+#define BIFANG_PG_DDL_TABLES_MANAGED_H
+
+#include "postgres.h"
+
+#include "pg/catalog/option/options.h"
+
+/* Raises 42501 if the catalog is shared with the server, and not the current user's. */
+extern void bifang_check_catalog_owner(const BifangOptions *o);
+/* Checks a foreign table that claims a lake table which it did not make. Raises unless the current
+ * user could call bifang.drop_table() or is restoring its own table, or if another foreign table
+ * owns the lake table. */
+extern void bifang_check_new_owner(Oid relid);
+
+#endif

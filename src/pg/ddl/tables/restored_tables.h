@@ -1,0 +1,22 @@
+/*
+ * pg/ddl/tables/restored_tables.h: keeps a lake table while a restore drops and creates its foreign
+ * table.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_RESTORED_TABLES_H
+#define BIFANG_PG_DDL_TABLES_RESTORED_TABLES_H
+
+#include "postgres.h"
+
+#include "pg/catalog/tables/tables.h"
+
+/* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
+extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
+/* Is the foreign table being restored in the place of a managed one, which the current user has
+ * dropped in this session? */
+extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
+/* Under a dump's settings: has this session kept the lake table of a managed table? */
+extern bool bifang_restored_table_was_managed(const BifangLakeTable *row);
+/* Raises if a script binds a new foreign table to the rows of a managed one that it has dropped. */
+extern void bifang_restored_table_check(const BifangLakeTable *row);
+
+#endif

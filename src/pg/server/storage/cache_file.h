@@ -1,0 +1,21 @@
+/*
+ * pg/server/storage/cache_file.h: the file of the cache on disk, whose content is
+ * store/remote/cache.h's.
+ *
+ * By default it is in the data directory, under a name that base backups and pg_rewind leave out.
+ * It may be removed at any time. Its callbacks run on scan threads too, so they use a plain
+ * descriptor and nothing of the server's.
+ */
+#ifndef BIFANG_PG_SERVER_STORAGE_CACHE_FILE_H
+#define BIFANG_PG_SERVER_STORAGE_CACHE_FILE_H
+
+#include "postgres.h"
+
+#include "store/store.h"
+
+/* The file in that directory, or with "" in the data directory. It is opened at its first use. */
+extern const BfCacheFile *bifang_cache_file(const char *directory);
+/* Empties the file, for all processes. Warns if it cannot. */
+extern void bifang_cache_file_empty(const char *directory);
+
+#endif

@@ -1,0 +1,17 @@
+/*
+ * pg/table/unpublished.h: whether branch main lacks committed rows or deletes.
+ */
+#ifndef BIFANG_PG_TABLE_UNPUBLISHED_H
+#define BIFANG_PG_TABLE_UNPUBLISHED_H
+
+#include "postgres.h"
+
+#include "pg/catalog/tables/tables.h"
+
+/* Does the table have committed rows or deletes that branch main lacks? Takes no lock and checks no
+ * privilege. It reads the current metadata file, unless that is cached. */
+extern bool bifang_has_unpublished(const BifangLakeTable *row);
+/* The same for the rows and deletes that an earlier snapshot shows. */
+extern bool bifang_main_lacks(Oid relid, Snapshot then);
+
+#endif
