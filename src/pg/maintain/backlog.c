@@ -24,13 +24,13 @@
 #include "utils/timestamp.h"
 #include "lake/write/layout.h"
 
+#include "options/maintenance.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/gc/sweep.h"
 #include "pg/maintain/inputs.h"
 #include "pg/maintain/internal.h"
-#include "pg/maintain/lake.h"
 #include "pg/maintain/release.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/stored_rows.h"
@@ -265,7 +265,7 @@ add_lake_upkeep(BfBacklog *b, const BifangOptions *o, const BifangLakeTable *row
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
 	if (bf_ice_can_commit(lake->table, &err) != BF_OK)
 		return false;
-	maintained = bifang_table_is_maintained(o->lake_maintenance, lake->table->metadata);
+	maintained = bf_table_is_maintained(o->lake_maintenance, lake->table->metadata);
 	if (maintained)
 		add_files(b, arena, lake);
 	add_history(b, arena, row->id, lake->table, maintained);

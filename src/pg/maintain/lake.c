@@ -28,7 +28,6 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
-#include "iceberg/spec/shared.h"
 #include "lake/maintain/damage.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
@@ -399,12 +398,4 @@ bifang_settle(PG_FUNCTION_ARGS)
 		settled += n;
 	}
 	PG_RETURN_INT32(settled);
-}
-
-bool
-bifang_table_is_maintained(BfMaintenance option, const BfIceMetadata *m)
-{
-	if (!bf_ice_is_local_copy(m) || option == BF_MAINTENANCE_ON)
-		return true;
-	return option == BF_MAINTENANCE_AUTO && bf_ice_property(m, BF_ICE_LOCAL_CREATED) != NULL;
 }

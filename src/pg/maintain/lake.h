@@ -60,8 +60,4 @@ extern void bifang_check_is_oldest(Oid relid, const char *hint);
 /* The name that regclass shows. */
 extern char *bifang_relation_text(Oid relid);
 
-/* Do we compact the table, expire its snapshots and remove its files? Only local copies can opt
- * out. */
-extern bool bifang_table_is_maintained(BfMaintenance option, const BfIceMetadata *m);
-
 #endif

@@ -11,6 +11,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 #include "lake/maintain/times.h"
+#include "options/maintenance.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/gc/outside_files.h"
@@ -51,7 +52,7 @@ may_change_main(const BifangTable *t)
 	const BfIceMetadata *m = t->ice->metadata;
 
 	return !bf_ice_is_local_copy(m) ||
-		   (bifang_table_is_maintained(t->options.lake_maintenance, m) &&
+		   (bf_table_is_maintained(t->options.lake_maintenance, m) &&
 			bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true) && !bifang_intents_exist(t->row.id));
 }
 

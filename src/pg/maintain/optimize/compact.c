@@ -15,6 +15,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "options/maintenance.h"
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
@@ -178,7 +179,7 @@ bifang_compact_concurrently(Oid relid)
 		bifang_compaction_only_indexes(&c.read.options, &c.read.row, c.read.ice->metadata);
 	possible = (bifang_enable_concurrent_compaction || c.only_indexes) &&
 			   bifang_pointer_first_left() == NULL &&
-			   bifang_table_is_maintained(c.read.options.lake_maintenance, c.read.ice->metadata);
+			   bf_table_is_maintained(c.read.options.lake_maintenance, c.read.ice->metadata);
 	if (possible)
 		stage(&c, snap);
 	bifang_uploads_end(uploads);

@@ -26,6 +26,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "options/maintenance.h"
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"
@@ -168,7 +169,7 @@ prepare_passes(void *arg, BifangUpdate *update)
 	if (o->log.n_done > 0)
 		commit_log(o);
 	if (o->request->rewrite != BF_REWRITE_NONE &&
-		bifang_table_is_maintained(o->t.options.lake_maintenance, o->t.ice->metadata))
+		bf_table_is_maintained(o->t.options.lake_maintenance, o->t.ice->metadata))
 		compact(o);
 	else if (o->request->rewrite > BF_REWRITE_DUE)
 		ereport(NOTICE,
