@@ -85,6 +85,7 @@ joined('correlations', map { "SELECT id, (SELECT count(*) FROM $_) FROM o" }
 	't WHERE (t.k = o.k AND v = 1) OR (price > 9 AND t.k = o.k AND v = 2)', 't WHERE o.k = t.k AND t.name = o.name AND o.v > 2',
 	't WHERE t.ts::date = o.ts::date', q{t WHERE date_trunc('week', t.ts) = date_trunc('week', o.ts) AND t.ts > date '2026-01-20'},
 	't WHERE t.name = o.name COLLATE "C"', 't JOIN plain p ON p.id = t.id AND p.k = o.k');
+joined('a variance', 'SELECT id, (SELECT var_pop(v) FROM t WHERE t.k = o.k) FROM o');
 joined('an aggregate in the condition of a join', 'SELECT o.id, t.id FROM o JOIN t ON t.k = o.k AND t.ts = (SELECT max(ts) FROM t u WHERE u.k = o.k)');
 
 my @tests = ('EXISTS (SELECT FROM t WHERE t.k = o.k AND price > 11)', 'NOT EXISTS (SELECT 1 FROM parts p WHERE p.k = o.k AND p.v = o.v LIMIT 1)',
