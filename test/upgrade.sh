@@ -17,7 +17,7 @@ build() {
 	rm -rf "$dir"
 	mkdir -p "$dir"
 	git archive "$commit" | tar -xf - -C "$dir" &&
-		make -s -j"${JOBS:-2}" -C "$dir" PG_CONFIG="$PG_CONFIG" with_llvm=no \
+		MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$dir" PG_CONFIG="$PG_CONFIG" with_llvm=no \
 			PG_CFLAGS='-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE' all-lib &&
 		chmod -R a+rX "$dir" && echo "$commit $("$PG_CONFIG" --version)" >"$dir/built"
 }

@@ -18,21 +18,21 @@ typedef struct Pin
 	char bytes[FLEXIBLE_ARRAY_MEMBER];
 } Pin;
 
-typedef struct Group
+typedef struct PinGroup
 {
-	struct Group *next;
+	struct PinGroup *next;
 	Snapshot snap; /* NULL = of the transaction */
 	MemoryContext cxt;
 	Pin *pins;
 	MemoryContextCallback gone;
-} Group;
+} PinGroup;
 
-static Group *groups;
+static PinGroup *groups;
 
 static void
 forget(void *arg)
 {
-	for (Group **g = &groups; *g != NULL; g = &(*g)->next)
+	for (PinGroup **g = &groups; *g != NULL; g = &(*g)->next)
 		if (*g == arg)
 		{
 			*g = (*g)->next;
@@ -40,19 +40,19 @@ forget(void *arg)
 		}
 }
 
-static Group *
+static PinGroup *
 find_group(Snapshot snap)
 {
-	for (Group *g = groups; g != NULL; g = g->next)
+	for (PinGroup *g = groups; g != NULL; g = g->next)
 		if (g->snap == snap)
 			return g;
 	return NULL;
 }
 
-static Group *
+static PinGroup *
 new_group(Snapshot snap, MemoryContext cxt)
 {
-	Group *g = MemoryContextAllocZero(cxt, sizeof *g);
+	PinGroup *g = MemoryContextAllocZero(cxt, sizeof *g);
 
 	Assert(find_group(snap) == NULL);
 	g->snap = snap;
@@ -66,10 +66,10 @@ new_group(Snapshot snap, MemoryContext cxt)
 }
 
 /* NULL: nothing is kept for it. */
-static Group *
+static PinGroup *
 group_of(Snapshot snap)
 {
-	Group *g;
+	PinGroup *g;
 
 	if (snap == NULL || !IsTransactionState())
 		return NULL;
@@ -89,7 +89,7 @@ bifang_pins_begin(Snapshot snap, MemoryContext cxt)
 MemoryContext
 bifang_pins_context(Snapshot snap, MemoryContext otherwise)
 {
-	const Group *g = group_of(snap);
+	const PinGroup *g = group_of(snap);
 
 	return g != NULL ? g->cxt : otherwise;
 }
@@ -97,7 +97,7 @@ bifang_pins_context(Snapshot snap, MemoryContext otherwise)
 const char *
 bifang_pin_get(Snapshot snap, const char *key, Size *n)
 {
-	const Group *g = group_of(snap);
+	const PinGroup *g = group_of(snap);
 
 	for (const Pin *p = g == NULL ? NULL : g->pins; p != NULL; p = p->next)
 		if (strcmp(p->key, key) == 0)
@@ -111,7 +111,7 @@ bifang_pin_get(Snapshot snap, const char *key, Size *n)
 void
 bifang_pin_put(Snapshot snap, const char *key, const char *bytes, Size n)
 {
-	Group *g = group_of(snap);
+	PinGroup *g = group_of(snap);
 	Pin *p;
 
 	if (g == NULL)

@@ -157,17 +157,17 @@ typedef enum RowState
 
 /* The rows of a batch that are in the range of one bitmap, by row and then by their order in the
  * batch. */
-typedef struct Group
+typedef struct FileRows
 {
 	BifangRowToDelete **rows;
 	int n;
 	uint8 *states; /* RowState, by a row's place in the range */
 	CommandId cid; /* the statement's */
-} Group;
+} FileRows;
 
 /* Advances to the next group; the first call gets an empty one. Returns false at the end. */
 static bool
-next_group(Group *g, BifangRowToDelete **end)
+next_group(FileRows *g, BifangRowToDelete **end)
 {
 	g->rows += g->n;
 	g->n = bf_delete_group_size(g->rows, end);
@@ -177,13 +177,13 @@ next_group(Group *g, BifangRowToDelete **end)
 static void
 note_taker(void *arg, int64 row, const BifangTaker *taker)
 {
-	uint8 *state = &((Group *) arg)->states[row % BF_DELETE_RANGE_ROWS];
+	uint8 *state = &((FileRows *) arg)->states[row % BF_DELETE_RANGE_ROWS];
 
-	*state = Max(*state, taker->own && taker->cid == ((Group *) arg)->cid ? ROW_OWN : ROW_BUSY);
+	*state = Max(*state, taker->own && taker->cid == ((FileRows *) arg)->cid ? ROW_OWN : ROW_BUSY);
 }
 
 static void
-find_states(BifangRowDeleter *t, Group *g, int64 low, int64 high, Snapshot seen)
+find_states(BifangRowDeleter *t, FileRows *g, int64 low, int64 high, Snapshot seen)
 {
 	const int64 source = g->rows[0]->source.key;
 
@@ -197,7 +197,7 @@ find_states(BifangRowDeleter *t, Group *g, int64 low, int64 high, Snapshot seen)
 
 /* Marks the rows that can be taken, and moves *stop back to a row that another transaction has. */
 static void
-check_group(BifangRowDeleter *t, Group *g, Snapshot seen, BifangRowToDelete **stop)
+check_group(BifangRowDeleter *t, FileRows *g, Snapshot seen, BifangRowToDelete **stop)
 {
 	const bool is_whole = of_source(t, g->rows[0]->source)->is_whole;
 
@@ -242,7 +242,7 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 	BIFANG_CALL(bf_delete_batch_sort, bifang_host(), rows, &n, sorted);
 	stop = rows + n;
 	bifang_latch_all_rows(t->like.table_id);
-	for (Group g = {sorted, 0, states, t->cid}; next_group(&g, sorted + n);)
+	for (FileRows g = {sorted, 0, states, t->cid}; next_group(&g, sorted + n);)
 		check_group(t, &g, seen, &stop);
 	for (int i = 0; i < n; i++)
 	{
@@ -250,7 +250,7 @@ bifang_deleter_try_all(BifangRowDeleter *t, BifangRowToDelete *rows, int n, int6
 		rows[i].ordinal = ordinal == BIFANG_AS_LISTED ? rows[i].ordinal : ordinal;
 		ordinal += ordinal >= 0 && rows[i].taken;
 	}
-	for (Group g = {sorted}; next_group(&g, sorted + n);)
+	for (FileRows g = {sorted}; next_group(&g, sorted + n);)
 	{
 		int n_taken = 0;
 
