@@ -12,23 +12,29 @@
 #include "engine/compute/expr.h"
 #include "engine/compute/numbers.h"
 
-/* Up to here every integer is a double. */
+/* A double represents every integer up to this value exactly. */
 #define BF_EXACT_DOUBLE_MAX ((INT64_C(1) << 53) - 1)
-/* The digits of the greatest power of ten that an INT lane holds. */
+/* Exponent of the greatest power of ten that fits in an INT lane. */
 #define BF_LANE_DIGITS_MAX 18
 
-/* The caller sets the first three members, and the others to 0. */
+/*
+ * State for adding expressions to a program. The caller sets the first three members, and zeroes
+ * the others.
+ */
 typedef struct BfBuilder
 {
 	BfArena *arena;
 	BfProgram *program;
-	bool single_byte; /* texts have one byte for each character, and are not UTF-8 */
+	bool single_byte; /* true if texts have one byte for each character, and are not UTF-8 */
 	BfStatus status;
 	BfError err;
 } BfBuilder;
 
 extern int32_t bf_emit(BfBuilder *b, BfExpr e);
-/* Returns false, and fails the builder, unless the status is BF_OK. b->err has the error. */
+/*
+ * Records a failed status in the builder, and returns true if nothing has failed so far. The error
+ * must be in b->err.
+ */
 extern bool bf_builder_check(BfBuilder *b, BfStatus status);
 
 /* ---- values ---- */
@@ -42,51 +48,58 @@ extern int32_t bf_emit_if(BfBuilder *b, BfLaneKind kind, int32_t condition, int3
 
 /* ---- conditions, which are TRUTH ---- */
 
-/* NOT, IS_TRUE or IS_NULL. */
+/* Emits the unary test `op` of x: NOT, IS_TRUE or IS_NULL. */
 extern int32_t bf_emit_test(BfBuilder *b, BfOp op, int32_t x);
-/* EQUAL, LESS or AND. */
+/* Emits `x op y`, where op is EQUAL, LESS or AND. */
 extern int32_t bf_emit_relation(BfBuilder *b, BfOp op, int32_t x, int32_t y);
 extern int32_t bf_emit_not_if(BfBuilder *b, int32_t truth, bool negate);
-/* AND, or with `is_or` OR. */
+/* Emits x AND y, or with `is_or` x OR y. */
 extern int32_t bf_emit_junction(BfBuilder *b, bool is_or, int32_t x, int32_t y);
-/* x IS DISTINCT FROM y, where `equal` is x = y. */
+/* Emits x IS DISTINCT FROM y, where `equal` is x = y. */
 extern int32_t bf_emit_distinct(BfBuilder *b, int32_t equal, int32_t x, int32_t y);
-/* x IN (...) for n values of x's kind, which is INT or BYTES. A NULL among them counts as in SQL.
+/*
+ * Emits x IN (...) for n values of x's kind, which is INT or BYTES. A NULL among them counts as in
+ * SQL.
  */
 extern int32_t bf_emit_in(BfBuilder *b, int32_t x, const BfCell *values, int32_t n);
-/* The condition that a boolean in an INT lane stands for. */
+/* Converts a boolean that is stored in an INT lane to a condition. */
 extern int32_t bf_emit_truth(BfBuilder *b, int32_t boolean);
 
 /* ---- numbers ---- */
 
-/* With one argument, y is x. */
+/* Emits the math function f(x, y). For a function of one argument, pass x as y too. */
 extern int32_t bf_emit_math(BfBuilder *b, BfMath f, BfLaneKind kind, int32_t x, int32_t y);
-/* Arithmetic of INTs, with a result from low to high. */
+/* Emits `x op y` on INTs. A result outside low to high counts as an overflow. */
 extern int32_t
 bf_emit_within(BfBuilder *b, BfOp op, int32_t x, int32_t y, int64_t low, int64_t high);
-/* Arithmetic of INTs, with a result from -most - 1 to most. */
+/* Emits `x op y` on INTs. A result outside -most - 1 to most counts as an overflow. */
 extern int32_t bf_emit_arithmetic(BfBuilder *b, BfOp op, int32_t x, int32_t y, int64_t most);
-/* An INT that must lie from -most - 1 to most. */
+/* Emits the INT x with a check that it lies between -most - 1 and most. */
 extern int32_t bf_emit_at_most(BfBuilder *b, int32_t x, int64_t most);
-/* An INT that must have no more digits. */
+/* Emits the INT x with a check that it has at most `digits` decimal digits. */
 extern int32_t bf_emit_of_digits(BfBuilder *b, int32_t x, int digits);
-/* An INT times 10^digits. */
+/* Emits the INT x multiplied by 10^digits. */
 extern int32_t bf_emit_scaled(BfBuilder *b, int32_t x, int digits);
-/* Reads a constant as the start of a BfStep. Returns false for BF_EXPR_NONE, for an INT whose size
- * is not below `most`, and for a FLOAT so large that a product of it might overflow. */
+/*
+ * Converts a constant expression to the lower bound of a step (BfStep.start). Returns false for
+ * BF_EXPR_NONE, for an INT whose absolute value is not below `most`, and for a FLOAT so large that
+ * multiplying it might overflow.
+ */
 extern bool
 bf_step_start(const BfBuilder *b, int32_t constant, bool is_float, int64_t most, int64_t *out);
-/* x * 10^shift / y, rounded in that way. The scaled dividend must have at most `precision` digits.
+/*
+ * Emits x * 10^shift / y, with the rounding mode `way`. The scaled dividend must have at most
+ * `precision` digits.
  */
 extern int32_t
 bf_emit_quotient(BfBuilder *b, BfMath way, int32_t x, int32_t y, int shift, int precision);
-/* An INT as a FLOAT, which with `single` has 32 bits. */
+/* Converts an INT to a FLOAT, rounded to 32 bits if `single` is set. */
 extern int32_t bf_emit_as_float(BfBuilder *b, int32_t x, bool single);
-/* The same for the unscaled digits of a decimal. */
+/* Converts an unscaled decimal to the FLOAT x / 10^scale, rounded to 32 bits with `single`. */
 extern int32_t bf_emit_decimal_as_float(BfBuilder *b, int32_t x, int scale, bool single);
-/* Arithmetic of FLOATs. */
+/* Emits `x op y` on FLOATs, rounded to 32 bits if `single` is set. */
 extern int32_t bf_emit_floats(BfBuilder *b, BfOp op, int32_t x, int32_t y, bool single);
-/* The value of the step that x lies in. */
+/* Emits a step function: finds the step whose range contains x, and yields its value. */
 extern int32_t bf_emit_step(BfBuilder *b, int32_t x, const BfStep *steps, size_t n);
 
 #endif

@@ -10,7 +10,10 @@
 
 #include "engine/build/builder.h"
 
-/* With more digits behind the point, too few of 64 bits are left for those before it. */
+/*
+ * Greatest scale of a numeric in an INT lane. A greater scale would leave too few of the 64 bits
+ * for the digits before the point.
+ */
 #define BF_DECIMAL_LANE_SCALE_MAX 10
 
 /* An expression with the scale of its values. */
@@ -18,29 +21,37 @@ typedef struct BfScaled
 {
 	int32_t expr;
 	BfLaneKind kind;
-	int scale; /* 0 unless it is an INT */
-	/* Some rows show fewer digits than the scale, as `COALESCE(price, 0)` does. `digits` is then
-	 * the expression that says how many. */
+	int scale; /* digits behind the point; 0 unless the kind is INT */
+	/*
+	 * True if the display scale varies by row, as in `COALESCE(price, 0)`. `digits` is then the
+	 * expression for each row's display scale.
+	 */
 	bool ragged;
 	int32_t digits;
 } BfScaled;
 
-/* The expression for the number of digits that each row shows behind the point. */
+/* Emits each row's display scale: the number of digits shown behind the point. */
 extern int32_t bf_emit_digits(BfBuilder *b, BfScaled x);
-/* An input, whose overflow lane and digits follow its own lane. */
+/*
+ * Emits a numeric input. `lane` has the unscaled values, the next lane the values that overflow 64
+ * bits, and with `ragged` a third lane the display scales.
+ */
 extern BfScaled bf_emit_decimal_input(BfBuilder *b, int32_t lane, int scale, bool ragged);
-/* The reverse: sets the two or, with `ragged`, three lanes of a result of that scale. Returns false
- * if the program is full. */
+/*
+ * Sets `lanes` to the expressions that output x at `scale`: the unscaled value, the overflow lane,
+ * and with `ragged` the display scale. Returns false if the program is full.
+ */
 extern bool bf_emit_decimal_lanes(BfBuilder *b, BfScaled x, int scale, bool ragged, int32_t *lanes);
 
+/* Converts a numeric to the arbitrary-precision form, in a BYTES lane. */
 extern BfScaled bf_emit_general(BfBuilder *b, BfScaled x);
-/* A function of two numerics of any form. With one argument, y is x. */
+/* Emits f(x, y) on numerics in INT or BYTES lanes. For one argument, pass x as y too. */
 extern BfScaled bf_emit_numeric(BfBuilder *b, BfNumericFunction f, BfScaled x, BfScaled y);
-/* BF_OP_ADD to BF_OP_MODULO of two numerics. */
+/* Emits `x op y` on numerics, where op is one of BF_OP_ADD to BF_OP_MODULO. */
 extern BfScaled bf_emit_decimal_arithmetic(BfBuilder *b, BfOp op, BfScaled x, BfScaled y);
-/* A numeric that is rounded to so many digits behind the point, unscaled. */
+/* Emits x rounded to `digits` places behind the point, as an unscaled INT. */
 extern int32_t bf_emit_rounded(BfBuilder *b, BfMath way, BfScaled x, int digits);
-/* x where the condition is true, and else y. Both are of one kind, or are numerics. */
+/* Emits CASE WHEN condition THEN x ELSE y. Both must have one lane kind, or be numerics. */
 extern BfScaled bf_emit_choice(BfBuilder *b, int32_t condition, BfScaled x, BfScaled y);
 
 #endif

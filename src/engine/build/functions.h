@@ -18,11 +18,11 @@ typedef struct BfNamedFunction
 {
 	const char *name;
 	BfCallKind kind;
-	const char *formula;	   /* NULL: the value is the call's first result */
-	const char *exact_formula; /* for integers and numerics; NULL: the same */
+	const char *formula; /* computes the value from the call's results; NULL: take the first */
+	const char *exact_formula; /* the formula for integers and numerics; NULL: use `formula` */
 } BfNamedFunction;
 
-/* Finds an aggregate, or a function that only windows have. NULL: the engine has none. */
+/* Looks up an aggregate or a window function by its SQL name. Returns NULL if it is unsupported. */
 extern const BfNamedFunction *bf_function_named(const char *name, bool is_aggregate);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * engine/build/member_pred.h: which parts of a member (json/pred.h) may pass a condition on a call
- * that converts it.
+ * engine/build/member_pred.h: turns a condition on a converted JSON member, such as
+ * (doc->>'n')::int < 5, into a pushdown predicate on the member's typed parts (json/pred.h).
  */
 #ifndef BF_ENGINE_BUILD_MEMBER_PRED_H
 #define BF_ENGINE_BUILD_MEMBER_PRED_H
@@ -8,19 +8,20 @@
 #include "engine/compute/json.h"
 #include "json/pred.h"
 
-/* The value that a member is compared with, in the forms that the call's function needs. */
+/* The constant that a JSON member is compared with, as a float and as scaled integers. */
 typedef struct BfMemberNumber
 {
 	double as_float;
-	BfFloor floors[2]; /* for the parts INTEGER and DECIMAL */
-	int64_t most;	   /* of the call's integer type; 0: it has 64 bits */
+	BfFloor floors[2]; /* the value rounded down, for the parts INTEGER and DECIMAL */
+	int64_t most;	   /* greatest value of the call's integer type; 0 for 64 bits */
 } BfMemberNumber;
 
+/* These return a predicate for the rows in which `call op value` may be true or fail. */
 extern BfPred *bf_member_pred_number(BfPathPlace at, const BfJsonCall *call, BfPredKind op,
 									 const BfMemberNumber *n);
 extern BfPred *
 bf_member_pred_boolean(BfPathPlace at, const BfJsonCall *call, BfPredKind op, bool value);
-/* IS NULL, or else IS NOT NULL. */
+/* Returns the predicate for IS NULL, or without `is_null` IS NOT NULL, of the call's result. */
 extern BfPred *bf_member_pred_null(BfPathPlace at, const BfJsonCall *call, bool is_null);
 
 #endif

@@ -14,7 +14,7 @@
 #define BF_DAY_SECONDS INT64_C(86400)
 #define BF_DAY_US (BF_DAY_SECONDS * BF_SECOND_US)
 #define BF_DAYS_1970_TO_2000 INT64_C(10957)
-/* The first finite timestamp, and the first that is too late. */
+/* The range of PostgreSQL's finite timestamps. The end is exclusive. */
 #define BF_TIMESTAMP_MIN INT64_C(-211813488000000000)
 #define BF_TIMESTAMP_END INT64_C(9223371331200000000)
 /* The timestamps for which bf_zone_granule holds: the years 1980 to 2099. */
@@ -40,15 +40,18 @@ typedef struct BfZoneRules
 	int64_t fixed_offset;
 } BfZoneRules;
 
-/* A timestamp plus microseconds, if that is a finite timestamp. */
+/* Emits a timestamp plus `by` microseconds, with a check that the result is a finite timestamp. */
 extern int32_t bf_emit_shift(BfBuilder *b, int32_t time, int32_t by);
-/* A time of UTC as a local time, or the reverse. With no zone, it stays as it is. */
+/* Emits the conversion from UTC to local time, or the reverse. A NULL zone changes nothing. */
 extern int32_t bf_emit_zone(BfBuilder *b, int32_t time, const BfZoneRules *zone, bool to_local);
 
-/* The greatest divisor of `seconds` that also divides each offset of the zone, and each moment at
- * which the offset changes: an hour for Berlin, half an hour for Kolkata. 0: there is none. */
+/*
+ * Returns the greatest divisor of `seconds` that also divides each offset of the zone, and each
+ * moment at which the offset changes: an hour for Berlin, half an hour for Kolkata. Returns 0 if
+ * the zone's rules cannot be read.
+ */
 extern int64_t bf_zone_granule(const BfZoneRules *zone, int64_t seconds);
-/* The greatest common divisor of two granules, of which 0 stands for none yet. */
+/* Returns the greatest common divisor of two lengths of time. An argument of 0 is ignored. */
 extern int64_t bf_common_granule(int64_t a, int64_t b);
 
 #endif
