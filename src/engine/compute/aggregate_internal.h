@@ -1,5 +1,5 @@
 /*
- * engine/compute/aggregate_internal.h: what the files of aggregate.h share.
+ * engine/compute/aggregate_internal.h: private declarations of the hash aggregation (aggregate.h).
  */
 #ifndef BF_ENGINE_COMPUTE_AGGREGATE_INTERNAL_H
 #define BF_ENGINE_COMPUTE_AGGREGATE_INTERNAL_H
@@ -13,31 +13,33 @@ typedef union BfiWord
 	double f;
 } BfiWord;
 
+/* One accumulator of an aggregation, with its running state for all groups. */
 typedef struct BfiFold
 {
 	BfFoldKind kind;
 	bool floats;
 	bool texts;
-	BfBuffer *results; /* BfiWord by group, or BfView; empty for COUNT */
-	BfBuffer *extras;  /* BF_STATE_EXTRA by group; empty for folds that have none */
-	/* int64_t by group: the rows without a value. It ends at the last group that has one. */
+	BfBuffer *results; /* each group's running result, a BfiWord or BfView; empty for COUNT */
+	BfBuffer *extras;  /* each group's BF_STATE_EXTRA; empty if the accumulator has none */
+	/* Each group's number of rows without a value, as int64_t. Trailing zeros are not stored. */
 	BfBuffer *missed;
-	const BfLane *values;			  /* of the batch; NULL: none */
-	uint64_t rows[BF_VALIDITY_WORDS]; /* the batch's rows that the accumulator takes */
-	int64_t *missed_rows;			  /* for states of rows; NULL before the first */
-	BfBuffer *seen;					  /* see aggregate_pick.c */
+	const BfLane *values; /* the argument's values in the current batch; NULL without an argument */
+	uint64_t rows[BF_VALIDITY_WORDS]; /* bitmap of the batch's rows to accumulate */
+	/* Buffer for BF_STATE_MISSED when single rows become states; NULL until needed. */
+	int64_t *missed_rows;
+	BfBuffer *seen; /* cache of the (group, dictionary code) pairs that were compared already */
 	uint64_t seen_epoch;
-	BfArena *shown; /* of the last states of numerics; NULL before the first */
+	BfArena *shown; /* holds the numeric sums that were last output; NULL until needed */
 } BfiFold;
 
-/* An accumulator that keeps NULLs does not count its values. Its result is NULL if it has had
- * none. */
+/* True if the accumulator does not count its values, but has a NULL result until it gets one. */
 static inline bool
 bfi_fold_keeps_nulls(const BfiFold *f)
 {
 	return f->kind == BF_FOLD_PICK || f->kind == BF_FOLD_NUMERIC;
 }
 
+/* True if the accumulator computes a variance or a covariance. */
 static inline bool
 bfi_fold_spreads(const BfiFold *f)
 {
@@ -47,16 +49,16 @@ bfi_fold_spreads(const BfiFold *f)
 struct BfAggregate
 {
 	BfAggregation what;
-	BfArena *home;	   /* borrowed: the maker's */
-	BfArena *arena;	   /* owned by the maker's; of groups and buffers */
-	BfGroups *groups;  /* NULL: no row has come */
-	BfBuffer *counts;  /* int64_t by group */
-	BfArena *texts;	   /* owned by `arena`; of picks */
-	BfBuffer *leaders; /* see aggregate_pick.c */
+	BfArena *home;	   /* the creator's arena; borrowed */
+	BfArena *arena;	   /* holds the groups and buffers; a child of `home` */
+	BfGroups *groups;  /* hash table of the group keys; NULL before the first row */
+	BfBuffer *counts;  /* each group's number of rows, as int64_t */
+	BfArena *texts;	   /* holds the texts that BF_FOLD_PICK keeps; a child of `arena` */
+	BfBuffer *leaders; /* each group's best row in the batch, plus 1, for BF_FOLD_PICK */
 	BfiFold *folds;
-	BfLane *lanes;				 /* of states */
-	BfLaneRoom *rooms;			 /* by key, likewise; without data until they are needed */
-	uint32_t ids[BF_BATCH_ROWS]; /* the groups of the batch's rows */
+	BfLane *lanes;				 /* output lanes for partial states (states.h) */
+	BfLaneRoom *rooms;			 /* output buffer for each key lane; allocated on first use */
+	uint32_t ids[BF_BATCH_ROWS]; /* group number of each row of the batch */
 };
 
 #define BFI_COUNTS(buffer) ((int64_t *) (void *) (buffer)->data)
@@ -66,10 +68,10 @@ extern BfStatus bfi_aggregate_begin(BfAggregate *g, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows,
 						  int32_t n, BfError *err) BF_MUST_CHECK;
-/* Computes the keys, and the values and rows of the folds. */
+/* Evaluates the group keys for a batch, and sets `values` and `rows` of each accumulator. */
 extern BfStatus bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int32_t n,
 									  const BfLane **keys, BfError *err) BF_MUST_CHECK;
-/* Folds f->values, of f->rows, into the groups `ids`. Not for a count or a spread. */
+/* Accumulates f->values of the rows f->rows into the groups `ids`. Not for counts or variances. */
 extern BfStatus
 bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Adds f->values to the sums of a BF_FOLD_NUMERIC. */
@@ -77,14 +79,16 @@ extern BfStatus
 bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_aggregate_numerics(BfAggregate *g, BfiFold *f, uint32_t first, int32_t n,
 									   BfLane *out, BfError *err) BF_MUST_CHECK;
-/* Adds a batch to a BF_FOLD_SPREAD, before the batch is counted. If f->values are results of other
- * groups, `states` has those groups. For rows it is NULL. */
+/*
+ * Adds a batch to a variance accumulator (BF_FOLD_SPREAD), before the batch is counted. If
+ * f->values are results of other groups, `states` has those groups. For rows it is NULL.
+ */
 extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
 										  int32_t n, BfError *err) BF_MUST_CHECK;
-/* Folds f->values of all picks, of these rows, into the groups g->ids. */
+/* Updates all BF_FOLD_PICK accumulators with their values in `rows`, whose groups are g->ids. */
 extern BfStatus
 bfi_aggregate_pick(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
-/* The results of n groups. It uses f->rows. */
+/* Returns a lane with a BF_FOLD_PICK's results for n groups from `first` on. Overwrites f->rows. */
 extern BfLane bfi_aggregate_picked(BfiFold *f, uint32_t first, int32_t n);
 
 #endif

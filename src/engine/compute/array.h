@@ -23,30 +23,35 @@ typedef struct BfArrayLayout
 {
 	uint32_t type;
 	BfLaneKind kind;
-	int16_t length; /* -1: it varies */
+	int16_t length; /* bytes of one element; -1 for a variable length */
 	int16_t alignment;
 } BfArrayLayout;
 
 typedef struct BfArrayReader
 {
 	const BfArrayLayout *layout;
-	const uint8_t *bitmap; /* NULL: no element is NULL */
+	const uint8_t *bitmap; /* the array's null bitmap; NULL if no element is NULL */
 	const uint8_t *at;
 	int64_t next;
 	int64_t n;
 } BfArrayReader;
 
-/* The array comes from the server or from a writer, and is not checked. */
+/*
+ * Returns a reader at the array's first element. The array comes from the server or from a writer,
+ * and is not checked.
+ */
 extern BfArrayReader bf_array_read(const BfArrayLayout *layout, BfView array);
-/* Puts the next n elements into a room from that row on, where all bits of validity must be set.
- * Bytes are borrowed from the array. */
+/*
+ * Copies the next n elements into the lane buffer `room`, starting at `row`. The validity bits of
+ * those rows must be set already. Bytes are borrowed from the array.
+ */
 extern void bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row);
 
 typedef struct BfArrayWriter
 {
 	const BfArrayLayout *layout;
 	BfBuffer *to;
-	size_t bitmap; /* its position there; 0: there is none */
+	size_t bitmap; /* offset of the null bitmap in `to`; 0 without a bitmap */
 	int64_t next;
 } BfArrayWriter;
 

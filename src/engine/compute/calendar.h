@@ -13,13 +13,15 @@ typedef enum BfCalendarField
 	BF_CALENDAR_QUARTER,
 	BF_CALENDAR_MONTH,
 	BF_CALENDAR_DAY,
-	BF_CALENDAR_DOW,	/* Sunday is 0 */
-	BF_CALENDAR_ISODOW, /* Sunday is 7 */
+	BF_CALENDAR_DOW,	/* day of the week; Sunday is 0 */
+	BF_CALENDAR_ISODOW, /* day of the week; Sunday is 7 */
 	BF_CALENDAR_DOY,
-	BF_CALENDAR_WEEK, /* of ISO 8601, as is the next */
+	BF_CALENDAR_WEEK, /* week number of ISO 8601 */
 	BF_CALENDAR_ISOYEAR,
-	/* The days until the same day value.v.i months later, or until that month's last. A second
-	 * argument of 32 bits takes the place of that number. */
+	/*
+	 * Number of days that adding value.v.i months adds to a date; a day beyond the target month
+	 * becomes its last day. A second argument, of 32 bits, replaces value.v.i.
+	 */
 	BF_CALENDAR_DAYS_OF_MONTHS,
 	/* The first day of a period, in days since 2000. */
 	BF_CALENDAR_YEAR_START,
@@ -30,7 +32,7 @@ typedef enum BfCalendarField
 	/* These fields need microseconds as their input. */
 	BF_CALENDAR_HOUR,
 	BF_CALENDAR_MINUTE,
-	BF_CALENDAR_MICROSECOND /* of the minute */
+	BF_CALENDAR_MICROSECOND /* microseconds since the start of the minute */
 } BfCalendarField;
 
 #endif

@@ -14,7 +14,10 @@
 #define BFI_FIRST_DAY (-730119)
 #define BFI_END_DAY 2921940
 
-/* Of a day in those years, for the fields that need nothing else. */
+/*
+ * Returns a date field of `day`, which counts from 2000 and lies in the years 1 to 9999. Not for
+ * BF_CALENDAR_DAYS_OF_MONTHS or the time of day.
+ */
 extern int64_t bfi_calendar_field(BfCalendarField field, int64_t day);
 
 #endif

@@ -17,11 +17,15 @@
 typedef struct BfColumn
 {
 	BfLaneKind kind;
-	BfBuffer values;  /* by row, 8 bytes or a uint32_t code; empty while the column is absent */
-	BfBuffer valid;	  /* by row, a byte; empty while no row is NULL */
-	BfBuffer entries; /* BfView */
-	BfMap known;	  /* the codes of the first entries */
-	int64_t low;	  /* INT: all values lie between */
+	/*
+	 * Each row's 8-byte value or uint32_t dictionary code; empty while the column is absent (all
+	 * NULL).
+	 */
+	BfBuffer values;
+	BfBuffer valid;	  /* a validity byte for each row; empty while no row is NULL */
+	BfBuffer entries; /* the dictionary of a BYTES column, an array of BfView */
+	BfMap known;	  /* maps the dictionary's first texts to their codes, to deduplicate them */
+	int64_t low;	  /* `low` and `high` bound the values of an INT column */
 	int64_t high;
 	uint64_t epoch;
 } BfColumn;
@@ -31,11 +35,13 @@ typedef struct BfColumns
 	BfArena *texts;
 	int32_t n_columns;
 	BfColumn *list;
-	uint32_t n;		   /* with row 0 */
-	uint32_t expected; /* rows for which memory is taken at once; the caller may set it */
+	uint32_t n;		   /* number of rows, including the placeholder row 0 */
+	uint32_t expected; /* number of rows to preallocate; the caller may set it */
 } BfColumns;
 
-/* The dictionaries of its input that one writer has already copied. */
+/*
+ * One writer's state for appending: which entries of its input's dictionaries are copied already.
+ */
 typedef struct BfColumnsWriter BfColumnsWriter;
 
 extern BfStatus
@@ -46,10 +52,11 @@ extern BfStatus bf_columns_writer_new(BfArena *a, int32_t n_columns, BfColumnsWr
 extern void bf_columns_clear(BfColumns *c, bool release);
 extern size_t bf_columns_bytes(const BfColumns *c);
 
-/* Adds the rows that count. */
+/* Appends the chunk's selected rows. */
 extern BfStatus bf_columns_append(BfColumns *c, BfColumnsWriter *w, const BfChunk *chunk,
 								  BfError *err) BF_MUST_CHECK;
 
+/* True if the column stores nothing, because all its rows are NULL. */
 static inline bool
 bf_column_is_absent(const BfColumn *c)
 {
@@ -86,15 +93,18 @@ bf_column_view(const BfColumn *c, uint32_t row)
 	return bf_column_entries(c)[bf_column_codes(c)[row]];
 }
 
-/* The value in a row, which must not be row 0. */
+/* Returns the value in a row, which must not be row 0. */
 extern BfCell bf_column_cell(const BfColumn *c, uint32_t row);
 
-/* Makes a lane of n rows. `may_lack`: a row that counts may be 0. See bf_lane_gather for `room`. */
+/*
+ * Gathers the n listed rows of a column into a lane. With `may_lack`, the row number 0 yields NULL.
+ * See bf_lane_gather for `room`.
+ */
 extern BfStatus
 bf_column_fetch(BfArena *a, const BfColumn *c, const uint32_t *rows, int32_t n, bool may_lack,
 				BfLaneRoom *room, BfLane *out, BfError *err) BF_MUST_CHECK;
 
-/* Makes chunks of all columns. */
+/* Reusable buffers for building an output chunk. */
 typedef struct BfFetcher
 {
 	BfArena *arena;
@@ -105,11 +115,14 @@ typedef struct BfFetcher
 
 extern BfStatus
 bf_fetcher_init(BfArena *a, int32_t n_lanes, BfFetcher *f, BfError *err) BF_MUST_CHECK;
-/* Fetches the listed rows into f->chunk, or without a list the rows from `first` on. */
+/* Gathers n rows into f->chunk: the listed `rows`, or if that is NULL the rows from `first` on. */
 extern BfStatus bf_columns_fetch(const BfColumns *c, const uint32_t *rows, uint32_t first,
 								 int32_t n, BfFetcher *f, BfError *err) BF_MUST_CHECK;
 
-/* Makes f->chunk dense. Its lanes are f->lanes, and none of them is in f->rooms yet. */
+/*
+ * Removes the unselected rows from f->chunk. Its lanes must be f->lanes, and must not use the
+ * buffers f->rooms yet.
+ */
 extern BfStatus bf_fetcher_compact(BfFetcher *f, int32_t n_lanes, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * engine/compute/firsts.h: which rows may be among the first N of their group; see top.h.
+ * engine/compute/firsts.h: a prefilter for the top N rows of each group; see top.h.
  *
  * When the groups fill their memory they are forgotten, which only lets more rows pass. If they
  * have dropped few rows, many rows pass unseen before the next try.
@@ -12,10 +12,10 @@
 
 typedef struct BfFirsts BfFirsts;
 
-/* `order` needs no heap. */
+/* Creates a filter for the first order->limit rows of each group. order->heap need not be set. */
 extern BfStatus bf_firsts_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max,
 							  BfFirsts **out, BfError *err) BF_MUST_CHECK;
-/* Sees the rows whose bits are set, and clears those that are out. */
+/* Ranks the selected rows by `key`, and deselects rows that cannot be in their group's top N. */
 extern BfStatus bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key,
 								 int32_t n, uint64_t *rows, BfError *err) BF_MUST_CHECK;
 extern void bf_firsts_forget(BfFirsts *f);

@@ -29,7 +29,7 @@ bf_float_sum_add(double *sum, double x, bool single)
 	return BF_LIKELY(!isinf(*sum)) || isinf(before) || isinf(x);
 }
 
-/* Some values, by their number, their sum and the sum of their squared deviations. */
+/* The state of a variance: the count, the sum and the sum of squared deviations of the values. */
 typedef struct BfSpread
 {
 	double n;
@@ -37,7 +37,7 @@ typedef struct BfSpread
 	double deviations;
 } BfSpread;
 
-/* How far the means of the two lie apart, times both their numbers. */
+/* Returns the difference between the means of two states, multiplied by both of their counts. */
 static inline double
 bf_spread_gap(BfSpread s, BfSpread more)
 {
@@ -45,7 +45,10 @@ bf_spread_gap(BfSpread s, BfSpread more)
 					   : more.sum * s.n - s.sum * more.n;
 }
 
-/* `between` is what the gap adds to the deviations. */
+/*
+ * Adds the state `more` to *s. `between` is the term that the difference of their means adds to the
+ * squared deviations. Returns false on overflow.
+ */
 static inline bool
 bf_spread_add(BfSpread *s, BfSpread more, double between)
 {
@@ -61,7 +64,7 @@ bf_spread_add(BfSpread *s, BfSpread more, double between)
 	return !isfinite(before.sum) || !isfinite(more.sum);
 }
 
-/* The method of Youngs and Cramer. */
+/* Merges two variance states by the method of Youngs and Cramer. Returns false on overflow. */
 static inline bool
 bf_spread_merge(BfSpread *s, BfSpread more)
 {

@@ -14,27 +14,27 @@
 /* A Bloom filter. */
 typedef struct BfHashFilter
 {
-	uint64_t *words; /* NULL: it lets all rows pass */
+	uint64_t *words; /* the filter's bits; NULL lets all rows pass */
 	uint64_t mask;
 } BfHashFilter;
 
-/* Sets hashes[i] for the rows whose bits are set, and may change those of the other n rows. */
+/* Hashes the keys of each selected row i into hashes[i]. The rest of the n hashes are undefined. */
 extern void bf_hash_rows(const BfLane *const *keys, int32_t n_keys, uint64_t seed,
 						 const uint64_t *rows, int32_t n, int64_t *hashes);
 
-/* Which of n equal ranges of hashes has this one? */
+/* Maps a hash to one of n equal ranges, and returns the range's number. */
 static inline uint32_t
 bf_hash_range(int64_t hash, uint32_t n)
 {
 	return (uint32_t) (((uint64_t) hash >> 32) * n >> 32);
 }
 
-/* An empty filter for about so many hashes. */
+/* Initializes an empty Bloom filter, sized for about n hashes. */
 extern BfStatus bf_hash_filter_init(BfArena *a, int64_t n, size_t bytes_max, BfHashFilter *out,
 									BfError *err) BF_MUST_CHECK;
 extern void
 bf_hash_filter_add(BfHashFilter *f, const int64_t *hashes, const uint64_t *rows, int32_t n);
-/* Clears most of the rows whose hashes have not been added. */
+/* Deselects the rows whose hashes are not in the Bloom filter. False positives stay selected. */
 extern void
 bf_hash_filter_narrow(const BfHashFilter *f, const int64_t *hashes, uint64_t *rows, int32_t n);
 

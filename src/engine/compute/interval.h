@@ -15,21 +15,21 @@ typedef struct BfInterval
 {
 	int64_t us;
 	int32_t days;
-	int32_t months; /* at an end of its range, the interval may be infinite */
+	int32_t months; /* number of months; INT32_MIN or INT32_MAX may mean an infinite interval */
 } BfInterval;
 
 typedef enum BfIntervalFunction
 {
-	/* The result is an INT. An interval that may be infinite has none. */
+	/* These extract one part as an INT. An interval that may be infinite gives BF_ERR_VALUE. */
 	BF_INTERVAL_MONTHS,
 	BF_INTERVAL_DAYS,
 	BF_INTERVAL_US,
-	/* The result is BYTES. */
-	BF_INTERVAL_MAKE, /* of those three INTs, which must fit */
-	BF_INTERVAL_KEY	  /* the span, for memcmp */
+	/* These functions return BYTES. */
+	BF_INTERVAL_MAKE, /* builds an interval from months, days and microseconds, which must fit */
+	BF_INTERVAL_KEY	  /* the interval's total length, as a sort key for memcmp */
 } BfIntervalFunction;
 
-/* The value of a NULL row may have any length, and then counts as 0. */
+/* Decodes an interval from a lane. Bytes of another length, as a NULL row may have, give zero. */
 static inline BfInterval
 bf_interval_of(BfView bytes)
 {

@@ -18,29 +18,29 @@
 
 typedef enum BfJsonFunction
 {
-	/* BYTES */
+	/* These functions return BYTES. */
 	BF_JSON_VALUE,	 /* a JSON text of the value */
-	BF_JSON_AS_TEXT, /* as ->> gives it */
+	BF_JSON_AS_TEXT, /* the value as the operator ->> returns it */
 	BF_JSON_TYPEOF,
 	BF_JSON_AS_NUMERIC,
 	BF_JSON_AS_UUID,
-	BF_JSON_KEY, /* equal bytes for equal values; its argument is a stored jsonb, and no text */
-	/* INT */
+	BF_JSON_KEY, /* a key whose bytes are equal for equal values; takes binary jsonb, not text */
+	/* These functions return an INT. */
 	BF_JSON_AS_INT,
 	BF_JSON_AS_BOOLEAN,
-	BF_JSON_LENGTH, /* of an array */
-	BF_JSON_TEST,	/* 1, 0, or NULL for unknown */
-	/* FLOAT */
+	BF_JSON_LENGTH, /* number of elements of an array */
+	BF_JSON_TEST,	/* result of the call's `test`: 1, 0, or NULL for unknown */
+	/* These functions return a FLOAT. */
 	BF_JSON_AS_DOUBLE,
 	BF_JSON_AS_REAL
 } BfJsonFunction;
 
-/* The way from a JSON value to a value of SQL. */
+/* How a JSON value is converted to an SQL value. */
 typedef enum BfJsonConversion
 {
-	BF_JSON_BY_TEXT,	 /* the type reads the result of ->> */
+	BF_JSON_BY_TEXT,	 /* the SQL type parses the text that ->> returns */
 	BF_JSON_BY_CAST,	 /* a cast of jsonb */
-	BF_JSON_BY_NULL_CAST /* the same, where JSON's null becomes NULL */
+	BF_JSON_BY_NULL_CAST /* a cast of jsonb that turns JSON's null into SQL's NULL */
 } BfJsonConversion;
 
 typedef struct BfJsonCall
@@ -48,14 +48,16 @@ typedef struct BfJsonCall
 	BfJsonFunction function;
 	BfJsonConversion conversion;
 	const BfJsonTest *test;
-	/* The members in the lanes. For texts, the tree is the beginning of the path, or NULL if the
-	 * texts have been checked and have no blanks around them. */
+	/*
+	 * The JSON members that the input lanes hold. If the documents are texts, the tree is the
+	 * beginning of the path, or NULL if the texts are validated and have no blanks around them.
+	 */
 	const BfMemberTree *tree;
 	int32_t first_input;
-	int32_t node; /* the member at which the steps begin */
+	int32_t node; /* the node of `tree` at which the path `steps` begins */
 	int32_t n_steps;
 	const BfJsonStep *steps;
-	bool keeps_text; /* the documents are json, and no jsonb */
+	bool keeps_text; /* true if the documents have the type json, not jsonb */
 	bool is_lax;	 /* the path is that of JSON_VALUE, which takes only strings and numbers */
 } BfJsonCall;
 
@@ -65,14 +67,14 @@ bf_json_result_kind(BfJsonFunction f)
 	return f < BF_JSON_AS_INT ? BF_LANE_BYTES : f < BF_JSON_AS_DOUBLE ? BF_LANE_INT : BF_LANE_FLOAT;
 }
 
-/* The kind of a member lane, counted from the first one. */
+/* Returns the kind of a JSON member lane. `lane` counts from the first member lane. */
 static inline BfLaneKind
 bf_member_lane_kind(int32_t lane)
 {
 	return lane % BF_MEMBER_PARTS <= BF_MEMBER_DECIMAL ? BF_LANE_INT : BF_LANE_BYTES;
 }
 
-/* A row of member lanes, as the argument of bf_member_in_lanes, which is a BfMemberOf. */
+/* One row of the JSON member lanes; the argument of the BfMemberOf callback bf_member_in_lanes. */
 typedef struct BfMemberRow
 {
 	const BfLane *lanes;

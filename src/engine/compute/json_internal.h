@@ -1,5 +1,5 @@
 /*
- * engine/compute/json_internal.h: what the files of json.h share.
+ * engine/compute/json_internal.h: private declarations of the JSON functions (json.h).
  */
 #ifndef BF_ENGINE_COMPUTE_JSON_INTERNAL_H
 #define BF_ENGINE_COMPUTE_JSON_INTERNAL_H
@@ -7,10 +7,13 @@
 #include "engine/compute/internal.h"
 #include "engine/compute/json.h"
 
-/* From this length on, a value is worth a check for a cancel. */
+/* A value of more bytes than this is long enough to check for query cancellation first. */
 #define BFI_JSON_LONG_BYTES 1024
 
-/* A processor stalls if it loads a whole view whose two fields it has just stored. */
+/*
+ * Copies a view field by field. A processor stalls if it loads a whole view whose two fields it has
+ * just stored.
+ */
 static inline void
 bfi_copy_view(BfView *to, const BfView *from)
 {
@@ -18,7 +21,7 @@ bfi_copy_view(BfView *to, const BfView *from)
 	to->len = from->len;
 }
 
-/* Gets the value in a row of one part's lane, which is not NULL there. */
+/* Reads a JSON member's value from the lane of one typed part. The row must not be NULL. */
 static inline void
 bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row, BfMemberValue *out)
 {
@@ -29,7 +32,9 @@ bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row, BfMemberValue *ou
 	bfi_copy_view(&out->text, &text);
 }
 
-/* Sets `out` to those of the rows that have a value in the lane. Returns false if there is none. */
+/*
+ * Sets the bitmap `out` to the `rows` that are not NULL in the lane. Returns false if it is empty.
+ */
 static inline bool
 bfi_rows_with_value(const BfLane *l, const uint64_t *rows, int32_t n, uint64_t *out)
 {
@@ -40,7 +45,7 @@ bfi_rows_with_value(const BfLane *l, const uint64_t *rows, int32_t n, uint64_t *
 	return any != 0;
 }
 
-/* A test's answers, as a bit for each row. */
+/* The three-valued results of a JSON test, as bitmaps of rows. */
 typedef struct BfiJsonAnswers
 {
 	uint64_t yes[BF_VALIDITY_WORDS];
@@ -52,31 +57,42 @@ typedef struct BfiJsonTesting
 	const BfMemberTree *tree;
 	const BfLane *lanes;
 	int32_t n;
-	uint64_t declined[BF_VALIDITY_WORDS]; /* bits are only added */
+	/* Rows that the host must test itself; bits are only added. */
+	uint64_t declined[BF_VALIDITY_WORDS];
 } BfiJsonTesting;
 
-/* Tests a member in these rows, none of which lacks it. Other rows get no bit. */
+/*
+ * Applies a JSON test to the member `node` in the selected rows, which must all have that member.
+ * Other rows get no bit in `out`.
+ */
 extern void bfi_json_test_lanes(BfiJsonTesting *s, const BfJsonTest *t, int32_t node,
 								const uint64_t *rows, BfiJsonAnswers *out);
 
-/* The memory of one operation. */
+/* Working memory of one BF_OP_JSON expression. */
 struct BfiJsons
 {
-	BfArena *arena; /* owned by the program's; has the bytes of a batch's results */
+	BfArena *arena; /* holds a batch's results; a child of the program's arena */
 	uint64_t batch;
 	BfBuffer *text;
-	BfMemberPicker *picker;			/* NULL unless texts are checked here */
-	struct BfiJsonEntries *entries; /* NULL before the first dictionary */
-	BfLaneRoom found;				/* the texts at the end of the steps */
+	/* Validates JSON texts and finds the path; NULL if they need no validation. */
+	BfMemberPicker *picker;
+	/* Cached results for a dictionary's entries; NULL until needed. */
+	struct BfiJsonEntries *entries;
+	BfLaneRoom found; /* buffer for the JSON texts found at the end of the path */
 };
 
-/* The key of BF_JSON_KEY. The room has three times the value's bytes, and 16 more. */
+/*
+ * Computes BF_JSON_KEY: bytes that are equal for equal jsonb values. `room` must have 3 * jsonb.len
+ * + 16 bytes.
+ */
 extern BfView bfi_jsonb_key(BfView jsonb, uint8_t *room);
 
-/* Makes the row doubtful, or fails if the program is strict. */
+/* Marks the row for the host to compute instead, or fails if the program is strict. */
 extern BfStatus bfi_json_decline(BfiNode *node, int64_t row, BfError *err) BF_MUST_CHECK;
-/* Puts the function of one part's values into the node's room, for these rows, which all have a
- * value. BF_JSON_VALUE declines a string that needs escapes. */
+/*
+ * Applies the node's function to one typed part of a JSON member, and writes the results to the
+ * node's buffer. No selected row may be NULL. BF_JSON_VALUE declines a string that needs escapes.
+ */
 extern BfStatus bfi_json_convert(BfiNode *node, const BfLane *values, BfMemberPart part,
 								 const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 

@@ -1,13 +1,16 @@
 /*
- * engine/compute/narrow.h: a batch with only the rows that its feed still has.
+ * engine/compute/narrow.h: applies a feed's row selection to the batch that it was loaded from.
  */
 #ifndef BF_ENGINE_COMPUTE_NARROW_H
 #define BF_ENGINE_COMPUTE_NARROW_H
 
 #include "engine/compute/feed.h"
 
-/* *out borrows the batch's vectors and `selected`. Returns false, and sets nothing, if the feed has
- * all of the batch's rows. */
+/*
+ * Sets *out to the batch with only the rows that are still selected in the feed. *out borrows the
+ * batch's vectors and `selected`. Returns false, and sets nothing, if the feed has all of the
+ * batch's rows.
+ */
 static inline bool
 bf_feed_narrow_batch(const BfFeed *f, const BfBatch *b, uint64_t *selected, BfBatch *out)
 {

@@ -1,5 +1,5 @@
 /*
- * engine/compute/numbers.h: the functions of BF_OP_MATH, the ways to round of BF_OP_QUOTIENT and
+ * engine/compute/numbers.h: the functions of BF_OP_MATH, the rounding modes of BF_OP_QUOTIENT and
  * BF_OP_DECIMAL, and the steps of BF_OP_STEP.
  *
  * They are PostgreSQL's. Where PostgreSQL raises an error, or has special rules for NaN and the
@@ -12,11 +12,11 @@
 
 typedef enum BfMath
 {
-	/* These functions take FLOATs, and also name the ways to round. */
+	/* These functions take FLOATs, and also name the rounding modes. */
 	BF_MATH_TRUNC,
 	BF_MATH_FLOOR,
 	BF_MATH_CEIL,
-	BF_MATH_ROUND, /* a tie of FLOATs goes to the even number, one of decimals away from zero */
+	BF_MATH_ROUND, /* rounds to nearest; ties go to even for FLOATs, away from zero for decimals */
 	/* These functions take an INT or a FLOAT. */
 	BF_MATH_NEGATE,
 	BF_MATH_ABS,
@@ -27,8 +27,8 @@ typedef enum BfMath
 	BF_MATH_LOG10,
 	BF_MATH_EXP,
 	BF_MATH_POWER,
-	BF_MATH_CANONICAL,	 /* one form for 0 and -0, and one for all NaNs */
-	BF_MATH_NEAREST_INT, /* the result is an INT */
+	BF_MATH_CANONICAL,	 /* normalizes -0 to 0, and all NaNs to one bit pattern */
+	BF_MATH_NEAREST_INT, /* rounds a FLOAT to the nearest INT */
 	/* These functions take two INTs. The result is NULL only if both are. */
 	BF_MATH_LEAST,
 	BF_MATH_GREATEST
@@ -40,29 +40,31 @@ typedef enum BfMath
  */
 typedef enum BfNumericFunction
 {
-	/* The result is a numeric. */
+	/* These functions return a numeric. */
 	BF_NUMERIC_OF_INT,
-	BF_NUMERIC_PARSE, /* of a text; as an INT, of one without a point */
+	BF_NUMERIC_PARSE, /* parses a text; for an INT result, the text must have no point */
 	BF_NUMERIC_ADD,
 	BF_NUMERIC_SUBTRACT,
 	BF_NUMERIC_MULTIPLY,
 	BF_NUMERIC_DIVIDE,
 	BF_NUMERIC_ABS,
-	BF_NUMERIC_ROOT,  /* at the scale of its argument */
-	BF_NUMERIC_ROUND, /* in the way value.v.i, to the scale in the second argument */
-	BF_NUMERIC_KEY,	  /* BYTES for memcmp */
-	/* The result is an INT. */
-	BF_NUMERIC_COMPARE, /* one of the two may be an INT lane */
-	BF_NUMERIC_TO_INT,	/* rounded in the way value.v.i to the scale `high`; unscaled */
-	BF_NUMERIC_HASH,	/* unscaled where that is exact at the scale `high` */
+	BF_NUMERIC_ROOT,  /* square root, at the scale of its argument */
+	BF_NUMERIC_ROUND, /* rounds in the mode value.v.i, to the scale in the second argument */
+	BF_NUMERIC_KEY,	  /* a sort key for memcmp, as BYTES */
+	/* These functions return an INT. */
+	BF_NUMERIC_COMPARE, /* three-way comparison; one argument may be an INT lane */
+	BF_NUMERIC_TO_INT,	/* the unscaled value, rounded in the mode value.v.i to the scale `high` */
+	BF_NUMERIC_HASH, /* a hash, which is the unscaled value if that is exact at the scale `high` */
 	BF_NUMERIC_TO_FLOAT
 } BfNumericFunction;
 
-/* Steps are in ascending order, and the last only marks the end. Outside them there is
- * BF_ERR_VALUE. */
+/*
+ * One step of a step function: arguments from `start` up to the next step map to `value`. Steps are
+ * in ascending order, and the last only marks the end. An argument outside them gives BF_ERR_VALUE.
+ */
 typedef struct BfStep
 {
-	int64_t start; /* an INT, or the bf_float_rank of a FLOAT */
+	int64_t start; /* lower bound: an INT, or the bf_float_rank of a FLOAT */
 	int64_t value;
 } BfStep;
 

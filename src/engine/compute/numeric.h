@@ -18,7 +18,7 @@
 #include "base/arena.h"
 #include "base/bytes.h"
 
-/* Room for the bytes of any BfDecimal. */
+/* Size of a buffer that can hold any BfDecimal as a stored numeric. */
 #define BF_NUMERIC_BYTES 32
 #define BF_DECIMAL_SCALE_MAX 38
 
@@ -30,9 +30,10 @@ typedef struct BfDecimal
 } BfDecimal;
 
 /*
- * A numeric of a fixed scale stands in an INT lane, unscaled. If it does not lie strictly between
- * the extremes of 64 bits, or is not finite, the lane has the extreme on its side. Its bytes then
- * stand in a second lane, the overflow lane, which is NULL for all other rows.
+ * True if a value in an INT lane marks a numeric that does not fit there. A numeric of a fixed
+ * scale stands in an INT lane, unscaled. If it does not lie strictly between the extremes of 64
+ * bits, or is not finite, the lane has the extreme on its side. Its bytes then stand in a second
+ * lane, the overflow lane, which is NULL for all other rows.
  */
 static inline bool
 bf_numeric_overflows(int64_t unscaled)
@@ -40,17 +41,26 @@ bf_numeric_overflows(int64_t unscaled)
 	return unscaled == INT64_MIN || unscaled == INT64_MAX;
 }
 
-/* Returns the value for such an INT lane. A numeric of a greater scale overflows. */
+/*
+ * Returns numeric * 10^scale for an INT lane. Returns INT64_MIN or INT64_MAX if the value does not
+ * fit, is not finite, or has a greater scale.
+ */
 extern int64_t bf_numeric_unscale(BfView numeric, int32_t scale);
 
-/* Returns -1 if the numeric is not finite. */
+/* Returns the numeric's display scale, or -1 if it is not finite. */
 extern int32_t bf_numeric_scale(BfView numeric);
-/* Returns false if the numeric is not finite or too long. */
+/*
+ * Converts a stored numeric to a 128-bit decimal. Returns false if the numeric is not finite or too
+ * long.
+ */
 extern bool bf_numeric_decode(BfView numeric, BfDecimal *out);
-/* Writes at most BF_NUMERIC_BYTES. */
+/* Writes value / 10^scale as a stored numeric, in at most BF_NUMERIC_BYTES. */
 extern BfView bf_numeric_encode_parts(bf_i128 value, int32_t scale, uint8_t *to);
 
-/* A decimal that is passed whole goes through memory, which stalls the processor. */
+/*
+ * Writes a decimal as a stored numeric. It is inline because a struct argument goes through memory,
+ * which stalls the processor.
+ */
 static inline BfView
 bf_numeric_encode(BfDecimal d, uint8_t *to)
 {
@@ -63,34 +73,39 @@ extern bool bf_decimal_parse(BfView text, BfDecimal *out);
 /* Changes the sign in place, unless the numeric is 0 or not finite. */
 extern void bf_numeric_negate(uint8_t *numeric, uint32_t len);
 
-/* Returns -1, 0 or 1. NaN is the greatest. */
+/* Compares two numerics, and returns -1, 0 or 1. NaN is the greatest. */
 extern int bf_numeric_compare(BfView a, BfView b);
-/* Writes at most numeric.len + 2 bytes that memcmp orders, and that are equal for equal values. */
+/* Writes a memcmp sort key of at most numeric.len + 2 bytes. Equal values get equal keys. */
 extern BfView bf_numeric_key(BfView numeric, uint8_t *to);
 
-/* These have PostgreSQL's scales and rounding. They return false if the result is too long. */
+/*
+ * Arithmetic with PostgreSQL's scales and rounding. Each returns false if the result is too long.
+ */
 extern bool bf_decimal_rescale(BfDecimal *d, int32_t greater_scale);
 extern bool bf_decimal_add(BfDecimal a, BfDecimal b, BfDecimal *out);
 extern bool bf_decimal_multiply(BfDecimal a, BfDecimal b, BfDecimal *out);
-/* Division also returns false for a divisor of 0. */
+/* Divides a by b. Returns false if the result is too long, or if b is 0. */
 extern bool bf_decimal_divide(BfDecimal a, BfDecimal b, BfDecimal *out);
-/* The square root, rounded to the scale of its argument. */
+/* Computes the square root, rounded to the scale of its argument. */
 extern bool bf_decimal_root(BfDecimal a, BfDecimal *out);
 extern bool bf_decimal_to_float(BfDecimal d, double *out);
 
-/* An exact sum. All zeros is the sum of nothing. */
+/* An exact running sum of numerics. A zeroed struct is the empty sum. */
 typedef struct BfNumericSum
 {
 	bf_i128 value;
 	int32_t scale;
 	bool any;
-	BfBuffer *rest; /* the terms that `value` could not take, as one numeric; may be NULL */
+	BfBuffer *rest; /* sum of the terms that did not fit in `value`, as a numeric; may be NULL */
 } BfNumericSum;
 
-/* `a` gets the memory for long sums. */
+/* Adds a numeric to the sum. A sum that outgrows 128 bits allocates from `a`. */
 extern BfStatus
 bf_numeric_sum_add(BfArena *a, BfNumericSum *sum, BfView numeric, BfError *err) BF_MUST_CHECK;
-/* The result is in `a`, or in `room`, which has BF_NUMERIC_BYTES. */
+/*
+ * Returns the sum as a stored numeric. The result is in `a`, or in `room`, which has
+ * BF_NUMERIC_BYTES.
+ */
 extern BfStatus bf_numeric_sum_result(BfArena *a, const BfNumericSum *sum, uint8_t *room,
 									  BfView *out, BfError *err) BF_MUST_CHECK;
 

@@ -30,7 +30,7 @@ typedef struct BfiNumeric
 	const uint8_t *digits;
 } BfiNumeric;
 
-/* An empty view, as a NULL has it, reads as zero. */
+/* Splits a stored numeric into its parts. An empty view, as in a NULL row, reads as zero. */
 static inline BfiNumeric
 bfi_numeric_parts(BfView v)
 {
@@ -61,7 +61,7 @@ bfi_numeric_is_finite(const BfiNumeric *n)
 	return n->class >= BFI_NUMERIC_NEGATIVE && n->class <= BFI_NUMERIC_POSITIVE;
 }
 
-/* Returns 0 outside the stored digits. */
+/* Returns the i-th digit of base 10000, or 0 outside the stored digits. */
 static inline int32_t
 bfi_numeric_digit(const BfiNumeric *n, int32_t i)
 {
@@ -73,12 +73,17 @@ extern uint32_t bfi_numeric_put_head(const BfiNumeric *n, uint8_t *to);
 /* Writes a finite numeric with its digits, which may lie in `to` behind the longest header. */
 extern BfView bfi_numeric_put(const BfiNumeric *n, uint8_t *to);
 
-/* The scale, weight and number of digits that suffice for the sum of two finite numerics. */
+/*
+ * Returns the scale, weight and number of digits that suffice for the sum of two finite numerics.
+ */
 extern BfiNumeric bfi_numeric_frame_of_sum(const BfiNumeric *x, const BfiNumeric *y);
-/* Completes such a frame. */
+/* Computes x + y into `sum`, which comes from bfi_numeric_frame_of_sum, and the buffer `digits`. */
 extern void
 bfi_numeric_add(const BfiNumeric *x, const BfiNumeric *y, BfiNumeric *sum, uint8_t *digits);
-/* PostgreSQL's scale for a quotient, from the weights and first digits of dividend and divisor. */
+/*
+ * Returns PostgreSQL's scale for a quotient, from the weights and first digits of dividend and
+ * divisor.
+ */
 extern int32_t
 bfi_quotient_scale(const int32_t weights[2], const uint32_t firsts[2], int32_t at_least);
 

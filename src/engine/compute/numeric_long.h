@@ -16,7 +16,7 @@
 /* Applies BF_NUMERIC_ADD, _SUBTRACT, _MULTIPLY, _DIVIDE or _ABS. It also returns false for a
  * divisor of 0. */
 extern bool bf_long_apply(BfNumericFunction f, BfView a, BfView b, uint8_t *to, BfView *out);
-/* The scale may be greater than the numeric's, or negative. */
+/* Rounds a numeric in the mode `way`. The scale may be negative, or greater than the numeric's. */
 extern bool bf_long_round(BfView numeric, int64_t scale, BfMath way, uint8_t *to, BfView *out);
 extern bool bf_long_to_float(BfView numeric, double *out);
 

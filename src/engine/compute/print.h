@@ -7,21 +7,26 @@
 #ifndef BF_ENGINE_COMPUTE_PRINT_H
 #define BF_ENGINE_COMPUTE_PRINT_H
 
-#define BF_NAME_SHORT 1	 /* three letters */
-#define BF_NAME_PADDED 2 /* with blanks to nine letters */
+#define BF_NAME_SHORT 1	 /* abbreviate a month's or day's name to three letters */
+#define BF_NAME_PADDED 2 /* pad the name with blanks to nine letters */
 #define BF_NAME_UPPER 4
 #define BF_NAME_LOWER 8
 
 typedef enum BfPrint
 {
 	/* These functions take an INT. */
-	BF_PRINT_DECIMAL, /* of the scale `high` */
-	/* Microseconds since 2000 in the years 1 to 9999, by the pattern value.v.view. The text is the
-	 * same within each `high` microseconds. */
+	BF_PRINT_DECIMAL, /* prints an unscaled decimal whose scale is the expression's `high` */
+	/*
+	 * Prints a timestamp (microseconds since 2000, in the years 1 to 9999) by the pattern
+	 * value.v.view. The text is the same within each `high` microseconds.
+	 */
 	BF_PRINT_TIME,
-	BF_PRINT_OFFSET, /* of a zone, in microseconds: +01, -03:30; with `single`, +01:00 */
-	/* The shortest digits that give the FLOAT back, which with `single` has 32 bits. A number that
-	 * PostgreSQL writes with an exponent has no result. */
+	/* Prints a zone's offset, given in microseconds: +01, -03:30; with `single`, +01:00. */
+	BF_PRINT_OFFSET,
+	/*
+	 * Prints the shortest digits that read back as the same FLOAT, which with `single` has 32 bits.
+	 * A number that PostgreSQL writes with an exponent has no result.
+	 */
 	BF_PRINT_FLOAT,
 	/* These functions take BYTES. */
 	BF_PRINT_NUMERIC,
@@ -38,10 +43,10 @@ typedef enum BfTimeItem
 	BF_ITEM_MONTH,
 	BF_ITEM_MONTH_NAME,
 	BF_ITEM_ISOWEEK,
-	BF_ITEM_WEEK, /* the first begins with the year */
+	BF_ITEM_WEEK, /* week of the year, where week 1 begins on January 1 */
 	BF_ITEM_DOY,
 	BF_ITEM_DAY,
-	BF_ITEM_DOW, /* Sunday is 1 */
+	BF_ITEM_DOW, /* day of the week; Sunday is 1 */
 	BF_ITEM_ISODOW,
 	BF_ITEM_DAY_NAME,
 	/* These items change within a day, each one at least as often as those before it. */
@@ -52,7 +57,7 @@ typedef enum BfTimeItem
 	BF_ITEM_SECOND,
 	BF_ITEM_MILLISECOND,
 	BF_ITEM_MICROSECOND,
-	BF_ITEM_FRACTION /* a point and digits without zeros at their end, or nothing */
+	BF_ITEM_FRACTION /* fraction of a second, with its point and no trailing zeros; empty for 0 */
 } BfTimeItem;
 
 #endif

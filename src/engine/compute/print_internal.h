@@ -1,16 +1,19 @@
 /*
- * engine/compute/print_internal.h: what print_values.c offers to print.c.
+ * engine/compute/print_internal.h: prints single values as text (print_values.c), for print.c.
  */
 #ifndef BF_ENGINE_COMPUTE_PRINT_INTERNAL_H
 #define BF_ENGINE_COMPUTE_PRINT_INTERNAL_H
 
 #include "engine/compute/expr.h"
 
-/* The room that one text of the expression needs. */
+/* Returns the most bytes that the expression prints for one value. */
 extern size_t bfi_print_bytes_max(const BfExpr *e);
-/* These return the end of the text, or NULL if there is no result. */
+/* Prints v / 10^scale. Returns the end of the text, or NULL if the host must print the value. */
 extern uint8_t *bfi_print_decimal(uint8_t *to, bf_i128 v, int32_t scale);
-/* For all functions but BF_PRINT_NUMERIC. */
+/*
+ * Prints one row of x with the expression's function, which must not be BF_PRINT_NUMERIC. Returns
+ * the end of the text, or NULL if the host must print the value.
+ */
 extern uint8_t *bfi_print_value(uint8_t *to, const BfExpr *e, const BfLane *x, int32_t row);
 
 #endif

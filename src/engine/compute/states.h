@@ -1,5 +1,5 @@
 /*
- * engine/compute/states.h: the states of a batch of groups, as lanes.
+ * engine/compute/states.h: the partial aggregate states of a batch of groups, as lanes.
  *
  * This is the one form in which groups leave an aggregate: to be merged into another, written to
  * partitions, pruned, or made rows. The lanes are, in this order:
@@ -15,29 +15,38 @@
 
 typedef enum BfStatePart
 {
-	BF_STATE_RESULT, /* may be NULL if no value was folded; 0 for a count; all that a pick has */
-	BF_STATE_EXTRA,	 /* a sum of INT: times 2^64; a spread: the bits of the squared deviations */
-	BF_STATE_MISSED, /* the group's rows that the fold has left out */
+	/*
+	 * The running result; may be NULL without values, and is 0 for a count. BF_FOLD_PICK uses only
+	 * this part.
+	 */
+	BF_STATE_RESULT,
+	/*
+	 * The part of an INT sum beyond 64 bits, in units of 2^64; for a variance, the sum of squared
+	 * deviations as a double's bits.
+	 */
+	BF_STATE_EXTRA,
+	BF_STATE_MISSED, /* number of the group's rows that the accumulator has skipped */
 	BF_STATE_PARTS
 } BfStatePart;
 
 typedef struct BfStates
 {
 	int32_t n_keys;
-	int32_t n; /* 0: there are no more */
+	int32_t n; /* number of states in the batch; 0 at the end */
 	uint64_t rows[BF_VALIDITY_WORDS];
-	const BfLane *lanes; /* borrowed */
+	const BfLane *lanes; /* the keys, the row counts and the accumulators' parts; borrowed */
 } BfStates;
 
+/* One accumulator's state for one group, as bf_states_result decodes it. */
 typedef struct BfFolded
 {
-	bf_i128 sum; /* of INT */
+	bf_i128 sum; /* the full 128-bit result of a sum of INTs */
 	union
 	{
 		int64_t i;
 		double f;
 	};
-	double deviations; /* of a spread: the sum of their squares */
+	double deviations; /* sum of squared deviations, for a variance */
 } BfFolded;
 
 static inline int32_t
@@ -52,7 +61,10 @@ bf_states_part(const BfStates *s, int32_t fold, BfStatePart part)
 	return &s->lanes[bf_states_lanes(s->n_keys, fold) + (int32_t) part];
 }
 
-/* Returns how many values were folded; of none, *out means nothing. */
+/*
+ * Reads the state of accumulator `fold` in one row. Returns the number of accumulated values; if
+ * that is 0, *out is undefined.
+ */
 static inline int64_t
 bf_states_result(const BfStates *s, int32_t row, int32_t fold, BfFolded *out)
 {

@@ -26,35 +26,42 @@
 #define BF_CASE_PAGE_BYTES (256 * BF_CASE_ENTRY_BYTES)
 #define BF_CASE_UNKNOWN 255
 
-/* The first argument is the text. */
+/* The functions of texts. The first argument of each is the text. */
 typedef enum BfTextFunction
 {
-	/* INT */
+	/* These functions return an INT. */
 	BF_TEXT_LENGTH,
-	BF_TEXT_POSITION,	/* of a part */
-	BF_TEXT_MATCH,		/* 1 if it matches a pattern of LIKE, else 0 */
-	BF_TEXT_REGEX_TEST, /* the same for automata of engine/regex/regex.h */
-	BF_TEXT_TIME,		/* by bf_iso_parse (vec/iso.h), whose kind is the second argument */
-	/* BYTES */
-	BF_TEXT_SUBSTRING, /* from a start, and perhaps of a length */
+	BF_TEXT_POSITION, /* position of a substring, from 1; 0 if it does not occur */
+	BF_TEXT_MATCH,	  /* 1 if the text matches a pattern of LIKE, else 0 */
+	/* 1 if the text matches a compiled regular expression (engine/regex/regex.h), else 0. */
+	BF_TEXT_REGEX_TEST,
+	/* Parses a date or time with bf_iso_parse (vec/iso.h); the second argument is its BfKind. */
+	BF_TEXT_TIME,
+	/* These functions return BYTES. */
+	BF_TEXT_SUBSTRING, /* substring(text, start [, length]) */
 	BF_TEXT_LEFT,
 	BF_TEXT_RIGHT,
 	BF_TEXT_SPLIT_PART,
-	BF_TEXT_TRIM_LEFT, /* of these characters, which are ASCII */
+	BF_TEXT_TRIM_LEFT, /* ltrim(text, characters), for ASCII characters */
 	BF_TEXT_TRIM_RIGHT,
-	BF_TEXT_CASE,	/* by a case table; UTF-8 only */
-	BF_TEXT_LIMIT,	/* the text, which must not have more characters */
-	BF_TEXT_CONCAT, /* of all arguments */
-	BF_TEXT_JOIN,	/* concat_ws: the text stands between those other arguments that are not NULL */
-	BF_TEXT_JOIN_SOME, /* the same, but NULL if all of them are */
+	BF_TEXT_CASE,	/* converts to upper or lower case by a case table; UTF-8 only */
+	BF_TEXT_LIMIT,	/* the text itself; fails if it has more characters than the second argument */
+	BF_TEXT_CONCAT, /* concatenates all arguments */
+	BF_TEXT_JOIN,	/* concat_ws, with the first argument as the separator */
+	BF_TEXT_JOIN_SOME, /* concat_ws, but NULL if all arguments after the separator are NULL */
 	BF_TEXT_MD5,
-	BF_TEXT_UUID,		 /* its 16 bytes */
-	BF_TEXT_JSON_STRING, /* in quotes, and escaped */
+	BF_TEXT_UUID,		 /* parses a UUID into its 16 bytes */
+	BF_TEXT_JSON_STRING, /* quotes and escapes the text as a JSON string */
 	BF_TEXT_REPLACE,
-	/* These functions take automata. This one gives the part with that number of the first match,
-	 * which is empty if there is no match. */
+	/*
+	 * Returns a capturing group of the first match, or an empty text without a match. Its further
+	 * arguments are the compiled regular expression and the group's number.
+	 */
 	BF_TEXT_REGEX_PART,
-	/* In the replacement, a zero byte and the number of a part stand for that part. */
+	/*
+	 * These replace the first match, or all matches, of a compiled regular expression. In the
+	 * replacement, a zero byte and a group's number stand for that capturing group.
+	 */
 	BF_TEXT_REGEX_REPLACE,
 	BF_TEXT_REGEX_REPLACE_ALL
 } BfTextFunction;

@@ -8,27 +8,30 @@
 #include "engine/compute/internal.h"
 
 #define BFI_TEXT_BLOCK_BYTES_MIN ((size_t) 16 << 10)
-/* Beyond so many bytes of results a batch is better done row by row, which keeps none. */
+/*
+ * Most bytes of text results for a batch. Beyond this, computing row by row is better, since that
+ * keeps no results.
+ */
 #define BFI_TEXT_RESULT_BYTES_MAX ((size_t) 64 << 20)
 
 struct BfiTexts
 {
-	BfArena *arena; /* owned by the program's; has the bytes of results */
-	uint8_t *at;	/* the rest of its last block */
+	BfArena *arena; /* holds the results; a child of the program's arena */
+	uint8_t *at;	/* start of the free space in the arena's last block */
 	size_t left;
-	uint64_t batch; /* that flat results are of; 0: they are of entries */
+	uint64_t batch; /* the batch that the results belong to; 0 if they belong to a dictionary */
 	BfBuffer *entries;
-	BfBuffer *pieces; /* of a result whose length is not known beforehand */
+	BfBuffer *pieces; /* scratch for a result whose length is not known beforehand */
 	uint64_t input_epoch;
 	uint64_t epoch;
 };
 
-/* Does nothing if the node has its memory. */
+/* Allocates the node's memory for text results, unless it exists already. */
 extern BfStatus bfi_texts_prepare(BfArena *a, BfiNode *node, BfError *err) BF_MUST_CHECK;
-/* Forgets all results. */
+/* Frees all text results, and starts collecting the results of `batch`. */
 extern void bfi_texts_start_over(BfiTexts *t, uint64_t batch);
 
-/* Room for results of at most n bytes at t->at. */
+/* Ensures that n bytes can be written at t->at. BF_ERR_VALUE: the results are too large. */
 static inline BfStatus
 bfi_texts_reserve(BfiTexts *t, size_t n, BfError *err)
 {
@@ -44,7 +47,7 @@ bfi_texts_reserve(BfiTexts *t, size_t n, BfError *err)
 	return BF_OK;
 }
 
-/* The result ends there. */
+/* Returns the text written from t->at up to `end`, and advances t->at past it. */
 static inline BfView
 bfi_texts_finish(BfiTexts *t, uint8_t *end)
 {
@@ -56,7 +59,10 @@ bfi_texts_finish(BfiTexts *t, uint8_t *end)
 	return result;
 }
 
-/* Short texts are copied in two pieces that overlap, which costs less than a call. */
+/*
+ * Copies bytes to `to`, and returns the end of the copy. Short texts are copied in two pieces that
+ * overlap, which costs less than a call.
+ */
 static inline uint8_t *
 bfi_text_put(uint8_t *to, BfView bytes)
 {
@@ -96,16 +102,16 @@ bfi_text_hex(const uint8_t *from, uint8_t *to)
 	bf_store64le(to, w + '0' * ones + ((w + 6 * ones) >> 4 & ones) * ('a' - '0' - 10));
 }
 
-/* text_batch.c: the functions that take many rows at once. */
+/* The arguments of a text function that takes many rows at once (text_batch.c). */
 typedef struct BfiTextRows
 {
 	const BfLane *const *args;
-	const uint64_t *rows; /* whose result is wanted, and is not NULL */
+	const uint64_t *rows; /* bitmap of the rows whose result is wanted and not NULL */
 	int32_t n;
 } BfiTextRows;
 
 extern bool bfi_text_takes_batches(const BfExpr *e);
-/* BF_ERR_VALUE is about all of the rows. */
+/* Computes a text function for all selected rows at once. BF_ERR_VALUE applies to all of them. */
 extern BfStatus bfi_text_batch(const BfExpr *e, BfiTexts *t, const BfiTextRows *in, BfView *out,
 							   BfError *err) BF_MUST_CHECK;
 
