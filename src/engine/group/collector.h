@@ -16,41 +16,47 @@
 #include "engine/compute/aggregate.h"
 #include "engine/spill/parts.h"
 
+/* The settings of a collector. */
 typedef struct BfCollecting
 {
 	BfAggregation what;
-	BfPartsShape shape; /* without a spool, there is only one group */
+	BfPartsShape shape; /* layout of the partitions; has no spool if there is only one group */
 	bool in_order;
-	bool keeps_rows;				 /* for percentiles: all rows go to the partitions directly */
-	bool skips_nulls;				 /* of the last key */
-	bool skips_rows;				 /* only the sets take them */
-	const struct BfCollecting *sets; /* borrowed; the program and memory are this one's */
+	bool keeps_rows;  /* true to bypass the hash table, because percentiles need every row */
+	bool skips_nulls; /* true to ignore rows whose last key is NULL */
+	bool skips_rows;  /* true if rows go only to the collectors of `sets` */
+	/*
+	 * A collector's settings for each set of distinct values; borrowed. The program and the memory
+	 * budget come from this struct.
+	 */
+	const struct BfCollecting *sets;
 	int32_t n_sets;
 } BfCollecting;
 
 typedef struct BfCollector
 {
 	BfCollecting how;
-	BfArena *arena; /* owned by the maker's, as is the next */
+	BfArena *arena; /* holds the hash table; like parts_arena, a child of the creator's arena */
 	BfArena *parts_arena;
 	BfAggregate *table;
-	BfParts *parts; /* NULL: nothing has been moved */
+	BfParts *parts; /* the partitions; NULL until groups or rows are moved there */
 	int64_t rows_in_table;
-	int64_t rows_to_pass; /* that will go to the partitions directly */
+	/* Number of further rows that bypass the table and go to the partitions. */
+	int64_t rows_to_pass;
 	struct BfCollector **sets;
 } BfCollector;
 
 extern BfStatus bf_collector_new(BfArena *a, const BfCollecting *how, BfCollector **out,
 								 BfError *err) BF_MUST_CHECK;
-/* Takes rows of the program's batch. */
+/* Aggregates the selected rows of the program's current batch. */
 extern BfStatus
 bf_collector_take(BfCollector *c, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_collector_add(BfCollector *c, const BfStates *s, BfError *err) BF_MUST_CHECK;
-/* Takes the table of a collector without partitions. */
+/* Merges the hash table of `from`, which must have no partitions, into c. */
 extern BfStatus bf_collector_merge(BfCollector *c, BfCollector *from, BfError *err) BF_MUST_CHECK;
-/* Is the table too large, and can partitions help? */
+/* True if the hash table exceeds its memory, and has enough groups for partitioning to help. */
 extern bool bf_collector_overflows(const BfCollector *c);
-/* Afterwards all groups are in the partitions, which can be read. */
+/* Moves all groups from the hash table to the partitions, which can then be read. */
 extern BfStatus bf_collector_flush(BfCollector *c, BfError *err) BF_MUST_CHECK;
 /* Forgets the groups and frees the partitions. */
 extern void bf_collector_reset(BfCollector *c);

@@ -21,18 +21,21 @@
 typedef struct BfGrouping
 {
 	int32_t n_keys;
-	const int32_t *keys; /* lanes */
+	const int32_t *keys; /* the input lane of each grouping key */
 	int32_t n_calls;
 	const BfCall *calls;
-	int32_t n_sets;		  /* grouping sets; 0: all keys make the one */
-	const uint32_t *sets; /* a bit for each key that the set has */
-	bool in_order;		  /* each group takes its rows in their order, as sums of floats need */
-	BfUnseen *unseen;	  /* its NULLs are by lane; may be NULL */
-	BfGroupCache *cache;  /* may be NULL; it is not used where groups cannot be merged */
+	int32_t n_sets;		  /* number of grouping sets; 0 for a plain GROUP BY of all keys */
+	const uint32_t *sets; /* for each grouping set, a bitmask of its keys */
+	bool in_order;	  /* true to aggregate each group's rows in input order, as float sums need */
+	BfUnseen *unseen; /* rows that the scans only counted, with NULL counts by lane; may be NULL */
+	/* Cache of each file's groups; may be NULL, and is unused where groups cannot be merged. */
+	BfGroupCache *cache;
 } BfGrouping;
 
-/* The operator's lanes are the keys, with grouping sets the set's number, and the results of the
- * calls. A set without keys has a group even without rows. */
+/*
+ * Creates the grouping operator. The operator's lanes are the keys, with grouping sets the set's
+ * number, and the results of the calls. A set without keys has a group even without rows.
+ */
 extern BfStatus bf_group_new(BfOperator *input, const BfGrouping *how, BfOperator **out,
 							 BfError *err) BF_MUST_CHECK;
 

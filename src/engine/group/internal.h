@@ -1,5 +1,5 @@
 /*
- * engine/group/internal.h: what the files of group.h share.
+ * engine/group/internal.h: private declarations of the grouping operator (group.h).
  *
  *   group.c (the stages) --> stage.c (one sink) --> collector.c, merger.c --> percentile.c
  *           --> calls.c (calls as folds)        --> results.c, sets.c
@@ -16,7 +16,10 @@
 
 #define BFI_CALL_FOLDS_MAX 3
 
-/* The calls as folds of a program, whose inputs are the lanes of the rows. */
+/*
+ * A grouping's aggregate calls, translated to accumulators over a program that reads the input's
+ * lanes.
+ */
 typedef struct BfiAccumulators
 {
 	BfAggregation what;
@@ -24,12 +27,12 @@ typedef struct BfiAccumulators
 	BfValueSet *sets;
 	int32_t n_calls;
 	const BfCall *calls;
-	int32_t (*folds)[BFI_CALL_FOLDS_MAX]; /* by call; -1: none */
+	int32_t (*folds)[BFI_CALL_FOLDS_MAX]; /* each call's accumulator numbers; -1 if unused */
 	bool has_percentiles;
-	bool needs_owner; /* for a collation */
+	bool needs_owner; /* true if a collation can only be called on the owner's thread */
 } BfiAccumulators;
 
-/* The calls' lanes stand `shift` lanes later in the input. */
+/* Translates the grouping's calls to accumulators. `shift` is added to the calls' lane numbers. */
 extern BfStatus
 bfi_accumulators_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
 					  BfiAccumulators *out, BfError *err) BF_MUST_CHECK;
@@ -40,7 +43,7 @@ typedef struct BfiResults BfiResults;
 
 extern BfStatus bfi_results_new(BfArena *a, const BfiAccumulators *accumulators, int32_t n_lanes,
 								BfiResults **out, BfError *err) BF_MUST_CHECK;
-/* Makes the operator's lanes, which borrow from the states. */
+/* Finalizes partial states into the operator's output lanes, which borrow from the states. */
 extern BfStatus
 bfi_results_make(BfiResults *r, const BfStates *s, const BfLane **out, BfError *err) BF_MUST_CHECK;
 
@@ -48,47 +51,58 @@ bfi_results_make(BfiResults *r, const BfStates *s, const BfLane **out, BfError *
 
 typedef struct BfiMerger BfiMerger;
 
-/* The inputs were written in this way. All is borrowed. */
+/*
+ * Creates a merger of the partitions that collectors with the settings `how` have written. All
+ * arguments are borrowed.
+ */
 extern BfStatus bfi_merger_new(BfArena *a, const BfCollecting *how, BfParts *const *inputs,
 							   int32_t n_inputs, BfiMerger **out, BfError *err) BF_MUST_CHECK;
 extern void bfi_merger_begin(BfiMerger *m, int32_t part);
-/* out->n = 0 at the partition's end. */
+/* Returns the partition's next batch of merged groups. out->n is 0 at the end. */
 extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MUST_CHECK;
 
-/* aggregate_cache.c
- * -------------------------------------------------------------------------------------- */
+/* aggregate_cache.c --------------------------------------------------------------------------- */
 
+/* The grouping's operators and callbacks that the aggregate cache works with. */
 typedef struct BfiRecalling
 {
 	BfGroupCache *cache;
 	bool in_order;
-	BfOperator *of_file; /* gives the states of the input's rows */
+	BfOperator *of_file; /* the operator that aggregates one file's rows into partial states */
 	BfOperator *whole;
-	BfConsume add;					   /* hands states to that */
-	BfConsume take;					   /* likewise rows of the input */
-	void (*rewind)(BfOperator *whole); /* its input will start anew, with the same filters */
+	BfConsume add;	/* adds partial states to the main grouping, `whole` */
+	BfConsume take; /* adds input rows to the main grouping, `whole` */
+	/* Prepares a restart of the input, with the same runtime filters. */
+	void (*rewind)(BfOperator *whole);
 } BfiRecalling;
 
-/* Adds the groups of the files that it takes by themselves, and in order also the rows between
- * them. The input is running at the call, and has the remaining rows afterwards. */
+/*
+ * Adds the groups of the files that are cached or aggregated separately to the main grouping, and
+ * with `in_order` also the rows between those files. The input is running at the call, and has the
+ * remaining rows afterwards.
+ */
 extern BfStatus bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err) BF_MUST_CHECK;
 
 /* stage.c ------------------------------------------------------------------------------------- */
 
+/* The settings of one stage of hash aggregation. */
 typedef struct BfiStaging
 {
 	BfiAccumulators accumulators;
-	bool takes_states; /* in place of rows */
-	bool gives_states; /* in place of results */
+	bool takes_states; /* true if the input has partial states instead of rows */
+	bool gives_states; /* true if the output has partial states instead of final results */
 	bool in_order;
 	BfUnseen *unseen;
 	BfGroupCache *cache;
-	/* The grouping sets without keys get a group. Their number is the last key. */
+	/*
+	 * The grouping sets; a set without keys gets a group even without rows. The last key is the
+	 * set's number.
+	 */
 	int32_t n_sets;
 	const uint32_t *sets;
 } BfiStaging;
 
-/* `shape`: of its chunks. It is borrowed. */
+/* Creates one stage of hash aggregation. `shape` describes its output, and is borrowed. */
 extern BfStatus bfi_stage_new(BfOperator *input, const BfiStaging *how, BfShape shape,
 							  BfOperator **out, BfError *err) BF_MUST_CHECK;
 

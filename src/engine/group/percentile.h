@@ -11,7 +11,10 @@
 #include "engine/compute/aggregate.h"
 #include "engine/spill/parts.h"
 
-/* Sets the results of the table's percentiles. The reader is at the partition. */
+/*
+ * Computes the percentiles of all groups in the table, and stores them there. The reader must be
+ * positioned at the table's partition.
+ */
 extern BfStatus bf_percentiles_select(BfArena *a, const BfAggregation *what, BfAggregate *table,
 									  BfPartsReader *reader, BfError *err) BF_MUST_CHECK;
 #endif

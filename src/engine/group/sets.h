@@ -16,26 +16,35 @@
 
 typedef struct BfValueSet
 {
-	const int32_t *values; /* borrowed; numbers of expressions */
-	int32_t n_values;	   /* several make a row, which is never NULL */
-	int32_t fold;		   /* the first of its own */
+	const int32_t *values; /* the expressions whose distinct values are collected; borrowed */
+	int32_t n_values;	   /* number of `values`; several form a row value, which is never NULL */
+	int32_t fold;		   /* the first accumulator of the main aggregation that this set feeds */
 	bool of_mode;
 } BfValueSet;
 
 typedef struct BfRollUp BfRollUp;
 
+/* Describes the aggregation that finds a set's distinct values in each group of `whole`. */
 extern BfStatus bf_set_aggregation(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
 								   BfAggregation *out, BfError *err) BF_MUST_CHECK;
-/* Do all folds belong to the sets? */
+/*
+ * True if the sets of distinct values feed all accumulators, so that only the sets need the rows.
+ */
 extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, int32_t n);
 
-/* Sets the lanes of states that have NULL keys and no rows. */
+/* Fills `lanes` with the partial states of empty groups, whose keys are NULL. */
 extern void bf_states_of_nothing(const BfAggregation *what, BfLane *lanes);
 
-/* Each thread needs its own roll-up. The set is borrowed. */
+/*
+ * Creates a roll-up, which turns a set's distinct values into partial states of the aggregation
+ * `whole`. Each thread needs its own roll-up. The set is borrowed.
+ */
 extern BfStatus bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
 							   BfRollUp **out, BfError *err) BF_MUST_CHECK;
-/* The result borrows from the set's groups, and stays until the next call. */
+/*
+ * Converts a batch of a set's distinct values to partial states of the main aggregation. The result
+ * borrows from the set's groups, and stays until the next call.
+ */
 extern BfStates bf_roll_up(BfRollUp *r, const BfStates *of_set);
 
 #endif
