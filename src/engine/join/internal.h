@@ -1,5 +1,5 @@
 /*
- * engine/join/internal.h: what the files of join.h share.
+ * engine/join/internal.h: private declarations of the hash join (join.h).
  *
  *   join.c (the operator) --> build.c (its sink), partitions.c --> probe.c --> table.c, find.c
  */
@@ -43,7 +43,7 @@ bfi_join_key_equals(const BfColumn *c, uint32_t stored, const BfLane *key, int64
 			   : bf_load64le(bf_column_words(c) + stored) == bf_load64le(key->data.ints + row);
 }
 
-/* The slot of the row's key, or else a free one. */
+/* Returns the hash table slot that holds the row's key, or the free slot where the key belongs. */
 static inline uint32_t *
 bfi_join_slot(const BfJoinTable *t, int64_t hash, const BfLane *const *keys, int64_t row)
 {
@@ -62,7 +62,7 @@ bfi_join_slot(const BfJoinTable *t, int64_t hash, const BfLane *const *keys, int
 
 /* build.c: the sink of the build side. ------------------------------------------------------- */
 
-/* Partitions of one side, from all its writers. */
+/* The spilled partitions of one side of a join, with one BfParts for each worker. */
 typedef struct BfiJoinSide
 {
 	BfPartsShape shape;
@@ -74,24 +74,31 @@ typedef struct BfiJoinBuild
 {
 	BfOperator op;
 	const BfJoining *how;
-	/* The members of one run. */
+	/* The members from here on are reset each time the operator starts. */
 	BfJoinTable *table;
-	size_t held_bytes;	 /* of the budget */
-	bool failed;		 /* the table may have half a chunk; that worker has the error */
-	atomic_bool spilled; /* the rows are in `side` instead */
-	bool gave_up;		 /* there are too many rows, which have gone back to the input (pause.h) */
+	size_t held_bytes; /* bytes reserved from the query's memory budget */
+	/* True if an insert failed and may have left half a chunk; that worker has the error. */
+	bool failed;
+	atomic_bool spilled; /* true if the rows are in the partitions of `side`, not in `table` */
+	/*
+	 * True if the rows were too many and went back to the input (pause.h), so the join swaps its
+	 * sides.
+	 */
+	bool gave_up;
 	BfiJoinSide side;
-	BfHashFilter hashes; /* of the spilled rows' keys */
+	BfHashFilter hashes; /* Bloom filter of the spilled rows' keys */
 	atomic_bool has_rows;
 	atomic_bool has_null_key;
 	int32_t n_filters;
-	BfRuntimeFilter *filters; /* by key */
+	BfRuntimeFilter *filters; /* a runtime filter for each join key */
 } BfiJoinBuild;
 
 extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJoinBuild **out,
 								   BfError *err) BF_MUST_CHECK;
-/* Makes a filter for each key of an indexed table, for the first input of `maker`. A filter that
- * would not pay has no maker. */
+/*
+ * Makes a runtime filter for each key of an indexed table, for the first input of `maker`. A filter
+ * that would not pay has no maker.
+ */
 extern BfStatus bfi_join_filters_new(BfArena *a, const BfJoinTable *t, const BfOperator *maker,
 									 BfRuntimeFilter **out, BfError *err) BF_MUST_CHECK;
 
@@ -99,21 +106,28 @@ extern BfStatus bfi_join_filters_new(BfArena *a, const BfJoinTable *t, const BfO
 
 typedef struct BfiProber BfiProber;
 
-/* One pass of a partition that is joined with one part of its table after another. */
+/* One pass over a partition's probe rows, when its build rows are loaded a portion at a time. */
 typedef struct BfiJoinPass
 {
-	uint64_t *matched; /* the chunk's rows that have had a match; it is updated. NULL: one pass. */
+	/*
+	 * Bitmap of the chunk's rows matched so far, which the pass updates; NULL if there is only one
+	 * pass.
+	 */
+	uint64_t *matched;
 	bool is_last;
 } BfiJoinPass;
 
 extern BfStatus bfi_prober_new(BfArena *a, BfOperator *join, const BfiJoinBuild *build,
 							   BfiProber **out, BfError *err) BF_MUST_CHECK;
-/* The chunk must stay until all its results are given. */
+/* Starts probing the table with a chunk, which must stay valid until all results are returned. */
 extern BfStatus bfi_prober_begin(BfiProber *p, const BfJoinTable *t, const BfChunk *chunk,
 								 BfiJoinPass pass, BfError *err) BF_MUST_CHECK;
-/* *out = NULL: all results are given. */
+/* Returns the next chunk of join results, or NULL when the probe chunk is exhausted. */
 extern BfStatus bfi_prober_next(BfiProber *p, const BfChunk **out, BfError *err) BF_MUST_CHECK;
-/* After all probes: gives rows of the table by themselves, from *row on and before `end`. */
+/*
+ * Returns the next build rows that an outer, semi or anti join outputs without a partner, from *row
+ * up to `end`. All probes must have ended.
+ */
 extern BfStatus bfi_prober_build_rows(BfiProber *p, const BfJoinTable *t, int64_t *row, int64_t end,
 									  const BfChunk **out, BfError *err) BF_MUST_CHECK;
 
@@ -125,11 +139,11 @@ extern BfStatus
 bfi_part_joiner_new(BfArena *a, const BfiJoinBuild *build, const BfiJoinSide *probe,
 					BfiProber *prober, BfiPartJoiner **out, BfError *err) BF_MUST_CHECK;
 extern void bfi_part_joiner_begin(BfiPartJoiner *j, int32_t part);
-/* *out = NULL at the partition's end. */
+/* Returns the partition's next chunk of join results, or NULL at the end. */
 extern BfStatus
 bfi_part_joiner_next(BfiPartJoiner *j, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 
-/* Does a row of the probe side without a match come out? */
+/* True if the join outputs probe rows that have no match. */
 static inline bool
 bfi_join_keeps_unmatched(const BfJoining *how)
 {

@@ -27,13 +27,13 @@
 #define BF_JOIN_MARK (-1)
 #define BF_JOIN_NO_LANE (-2)
 
-/* The rows of one side that come out by themselves, with NULLs for the other side. */
+/* Selects the rows of one side that a join outputs unpaired, with NULLs for the other side. */
 typedef enum BfJoinRows
 {
 	BF_JOIN_NONE,
 	BF_JOIN_MATCHED,
 	BF_JOIN_UNMATCHED,
-	BF_JOIN_MARKED /* all */
+	BF_JOIN_MARKED /* all rows, each with a flag (BF_JOIN_MARK) for whether it has a match */
 } BfJoinRows;
 
 typedef struct BfJoinLane
@@ -42,9 +42,11 @@ typedef struct BfJoinLane
 	int32_t lane;
 } BfJoinLane;
 
-/* The test implies `start <= at_most` and `reach >= at_least`, where start and reach are lanes of
- * the build side. Each key's rows are then sorted by start, and searched. The lanes are INT or
- * FLOAT. Either bound may be BF_JOIN_NO_LANE. */
+/*
+ * The bounds of a range join. The test implies `start <= at_most` and `reach >= at_least`, where
+ * start and reach are lanes of the build side. Each key's rows are then sorted by start, and
+ * searched. The lanes are INT or FLOAT. Either bound may be BF_JOIN_NO_LANE.
+ */
 typedef struct BfJoinRange
 {
 	int32_t start;
@@ -62,22 +64,30 @@ typedef struct BfJoining
 	BfJoinRows probe_rows;
 	BfJoinRows build_rows;
 	int32_t n_keys;
-	const int32_t *probe_keys; /* lanes */
+	const int32_t *probe_keys; /* the probe side's lane for each join key */
 	const int32_t *build_keys;
 	int32_t n_outputs;
 	const BfJoinLane *outputs;
 	int32_t n_tested;
-	const BfJoinLane *tested; /* the inputs of the test */
+	const BfJoinLane *tested; /* the lanes that the join condition `test` reads */
 	BfEvaluation test;
-	const BfJoinRange *range; /* may be NULL */
-	bool null_aware;   /* the mark is NULL where IN is: no match, but a NULL key on either side */
-	bool keeps_table;  /* the build side's rows are the same in each run */
-	bool never_spills; /* the probe side must keep its order, whatever the table takes */
-	/* With more rows on the build side, the sides are reversed. 0: never. It counts only for an
-	 * inner join with keys that may spill, and has neither a range nor a top. */
+	const BfJoinRange *range; /* the bounds of a range join; NULL for other joins */
+	/*
+	 * True for IN's semantics: the mark is NULL if a row has no match, but a key on either side is
+	 * NULL.
+	 */
+	bool null_aware;
+	bool keeps_table; /* true to reuse the hash table in rescans, since its rows do not change */
+	/* True to keep the probe rows' order, even if the table exceeds the budget. */
+	bool never_spills;
+	/*
+	 * Number of build rows above which the join swaps its sides. 0: never. It counts only for an
+	 * inner join with keys that may spill, and has neither a range nor a top.
+	 */
 	double build_rows_max;
 	double build_rows_expected;
-	const BfJoinTop *top; /* only for bf_top_join_new (top.h); else NULL */
+	/* Order and limit of the matches, for bf_top_join_new (top.h); else NULL. */
+	const BfJoinTop *top;
 } BfJoining;
 
 extern BfStatus bf_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how,

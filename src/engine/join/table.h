@@ -20,25 +20,33 @@ typedef struct BfJoinRanks BfJoinRanks;
 
 typedef struct BfJoinTable
 {
-	const BfJoining *how; /* borrowed */
+	const BfJoining *how; /* the join's description; borrowed */
 	BfColumns *columns;
-	BfArena *arena; /* of the index */
+	BfArena *arena; /* holds the index */
 	uint64_t seed;
-	uint64_t epoch;	 /* differs for each index */
-	uint32_t *slots; /* a row, by the key's distance from `low` or by its hash */
+	uint64_t epoch;	 /* identifies this build of the index */
+	uint32_t *slots; /* each key's first row, indexed by key - low or by the key's hash */
 	uint64_t n_slots;
-	uint32_t row_mask; /* a hashed slot has bits of the hash above these */
+	/* A slot's bits for the row number; in a hashed slot, the others hold hash bits. */
+	uint32_t row_mask;
 	bool direct;
-	int64_t low; /* of a single INT key */
+	int64_t low; /* `low` and `high` bound the key, if it is a single INT */
 	int64_t high;
-	uint64_t *present; /* a bit by that distance, which spares most look-ups; may be NULL */
-	BfJoinSpan *spans; /* by row; NULL: each key has one row, or one is as good as all */
+	/* Bitmap of the keys, by key - low, which spares most look-ups; may be NULL. */
+	uint64_t *present;
+	/*
+	 * Each key's range of `members`, indexed by its first row; NULL if keys are unique or one match
+	 * suffices.
+	 */
+	BfJoinSpan *spans;
 	uint32_t *members;
-	int64_t *starts;		/* by member, for a range; as ranks */
-	int64_t *reaches;		/* the greatest so far in its span */
-	BfJoinRanks *ranks;		/* of a top join, which always has spans */
-	atomic_bool *matched;	/* by row; NULL unless the build side's rows come out by themselves */
-	atomic_uint *n_matched; /* by a span's row, if it has `matched` and spans */
+	int64_t *starts;	/* for a range join, each member's start as an order-preserving integer */
+	int64_t *reaches;	/* for a range join, the running maximum of the reach within each span */
+	BfJoinRanks *ranks; /* index of the bounded lane in a top join, which always has spans */
+	/* For each row, whether it had a match; NULL unless build rows are output unpaired. */
+	atomic_bool *matched;
+	/* Number of matched rows in each span, indexed like `spans`; may be NULL. */
+	atomic_uint *n_matched;
 } BfJoinTable;
 
 extern BfStatus bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape,
@@ -48,16 +56,21 @@ extern size_t bf_join_table_bytes(const BfJoinTable *t);
 extern BfStatus bf_join_table_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
 extern void bf_join_table_forget_matches(BfJoinTable *t);
 
-/* Clears the rows without a key of the table. Sets matches[i] to the first row of the key for the
- * others, and to 0 for all the rest of the n rows. */
+/*
+ * Looks up the keys of the selected rows, and deselects the rows without a match. Sets matches[i]
+ * to the table's first row with that key, and to 0 for all the rest of the n rows.
+ */
 extern void bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows,
 							   int32_t n, uint32_t *matches);
 
-/* The members of a span that can lie in the range. */
+/* For a range join, narrows a key's span to the members that can satisfy both bounds. */
 extern BfJoinSpan
 bf_join_table_narrow(const BfJoinTable *t, BfJoinSpan span, int64_t at_least, int64_t at_most);
 
-/* Returns whether the row had no match so far. Any thread may call this. */
+/*
+ * Marks a build row as matched, and returns true if this is its first match. Any thread may call
+ * this.
+ */
 static inline bool
 bf_join_table_note(const BfJoinTable *t, uint32_t row)
 {
@@ -65,8 +78,10 @@ bf_join_table_note(const BfJoinTable *t, uint32_t row)
 		   !atomic_exchange_explicit(&t->matched[row], true, memory_order_relaxed);
 }
 
-/* Sets `keys` to the key lanes of a chunk, and returns whether a row that counts has a NULL there.
- * `keyed` gets the rows that have none. */
+/*
+ * Sets `keys` to the chunk's key lanes, and `keyed` to the selected rows without a NULL key.
+ * Returns true if any selected row has a NULL key.
+ */
 extern bool bf_join_keys(const BfChunk *chunk, const int32_t *lanes, int32_t n_keys,
 						 const BfLane **keys, uint64_t *keyed);
 

@@ -24,25 +24,33 @@
 #include "engine/join/join.h"
 #include "engine/sort/order.h"
 
-/* The greatest sum of the offset and the count. */
+/* Greatest OFFSET plus LIMIT that a top-N join supports. */
 #define BF_JOIN_TOP_MAX BF_BATCH_ROWS
 
 struct BfJoinTop
 {
-	BfOrder order; /* of the build side's lanes; rows that tie come in any order */
+	BfOrder order; /* order of the matches, over the build side's lanes; ties come in any order */
 	int32_t offset;
-	int32_t count; /* at least 1 */
-	/* A lane of the build side and one of the probe side, or BF_JOIN_NO_LANE twice. Both have one
-	 * kind, and BYTES are ordered by memcmp. A row with NULL there has no match. */
+	int32_t count; /* most matches for each probe row (LIMIT); at least 1 */
+	/*
+	 * The build side's lane and the probe side's lane of the join's inequality, or BF_JOIN_NO_LANE
+	 * twice. Both have one kind, and BYTES are ordered by memcmp. A row with NULL there has no
+	 * match.
+	 */
 	int32_t bounded;
 	int32_t bound;
-	bool from_below;	 /* a match has bounded >= bound; else bounded <= bound */
-	bool strict;		 /* and they differ */
-	bool keeps_order;	 /* of the probe rows, and within each that of its matches */
-	bool build_is_small; /* by the estimates, so that the probe side need not be read first */
+	bool from_below; /* true if the condition is bounded >= bound; false for bounded <= bound */
+	bool strict;	 /* true if the inequality is < or >, so that equal values do not match */
+	/* True to output the probe rows in their order, each with its matches in order. */
+	bool keeps_order;
+	/* True if the build side is estimated so small that the probe side need not be read first. */
+	bool build_is_small;
 };
 
-/* `how->top` is set. No row of the build side comes out by itself, and the table is not kept. */
+/*
+ * Creates a top-N or as-of join. `how->top` must be set; `build_rows`, `keeps_table` and `range`
+ * must not.
+ */
 extern BfStatus bf_top_join_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
 								BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -1,5 +1,6 @@
 /*
- * engine/join/top_internal.h: what the files of top.h share, also with those of join.h.
+ * engine/join/top_internal.h: private declarations of the top-N join (top.h), which the hash join
+ * (join.h) also uses.
  */
 #ifndef BF_ENGINE_JOIN_TOP_INTERNAL_H
 #define BF_ENGINE_JOIN_TOP_INTERNAL_H
@@ -15,26 +16,28 @@ bfi_top_drop_nulls(const BfChunk *chunk, int32_t lane, uint64_t *rows)
 		rows[w] &= bf_lane_valid(&chunk->lanes[lane], w);
 }
 
-/* top_table.c: a table whose spans are in the order. It has no NULL in the bounded lane. ----- */
+/* top_table.c: a join table with each key's rows sorted, and no NULL in the bounded lane. ---- */
 
-/* Beside the hash index, a row takes so much while the table is indexed. */
+/* Bytes that a top join needs for each row while it indexes the table, beside the hash index. */
 #define BFI_TOP_BYTES_PER_ROW (BF_ORDER_BYTES_PER_ROW + 16)
 
-/* Sets *rows to the table's rows in the order. They stay until bfi_top_index is called. */
+/* Sets *rows to the table's row numbers in the join's sort order; valid until bfi_top_index. */
 extern BfStatus bfi_top_sort(BfJoinTable *t, const uint32_t **rows, BfError *err) BF_MUST_CHECK;
-/* Completes the index of a table that has its spans. */
+/* Builds a top join's index of the bounded lane, once each key's rows are sorted into spans. */
 extern BfStatus bfi_top_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
 
-/* The matches of one probe row that are still to be given. */
+/* An iterator over the remaining matches of one probe row. */
 typedef struct BfiTopMatches
 {
-	BfJoinSpan span; /* its first member is the next match */
-	int64_t limit;	 /* the greatest rank that the row's bound admits */
+	BfJoinSpan span; /* the remaining candidates; the first is the next match */
+	int64_t limit; /* the probe row's bound, as the greatest rank (ordering number) that matches */
 	int32_t left;
 } BfiTopMatches;
 
-/* Takes the results of bf_join_table_find. Clears the rows without a match, and sets `matches` for
- * the others. */
+/*
+ * Finds each probe row's first match, given the `heads` from bf_join_table_find. Deselects the rows
+ * without a match, and sets `matches` for the others.
+ */
 extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint32_t *heads,
 						 uint64_t *rows, BfiTopMatches *matches);
 /* Goes on to the next match. Returns false if there is none. */
@@ -42,28 +45,36 @@ extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 
 /* top_slots.c -------------------------------------------------------------------------------- */
 
-/* The bounds of a key's probe rows cut its build rows into slots. A row belongs to the slot of the
- * nearest bound that admits it, and finding that bound is itself an as-of join. A probe row admits
- * whole slots, so only the first rows of each can matter.
+/*
+ * The probe side's keys and bounds, which serve to drop build rows early. The bounds of a key's
+ * probe rows cut its build rows into slots. A row belongs to the slot of the nearest bound that
+ * admits it, and finding that bound is itself an as-of join. A probe row admits whole slots, so
+ * only the first rows of each can matter.
  *
  * If there are too many bounds, each key gets only its nearest and its furthest. All rows of the
- * second slot matter then. */
+ * second slot matter then.
+ */
 typedef struct BfiTopSlots
 {
-	BfJoinTable *table; /* a slot is a row; NULL: the budget has no room even for the keys */
-	uint32_t n_ranked;	/* from this slot on, all rows matter */
-	size_t held_bytes;	/* of the budget */
+	BfJoinTable *table; /* has a row for each slot; NULL if not even the keys fit in the budget */
+	/* Number of slots that need only their top rows; later slots need all rows. */
+	uint32_t n_ranked;
+	size_t held_bytes; /* bytes reserved from the query's memory budget */
 } BfiTopSlots;
 
-/* Reads all of `probe`, which has the keys as its first lanes and then the bound. `how` joins the
- * build side with the slots. */
+/*
+ * Builds the slots from all rows of `probe`, whose lanes are the keys and then the bound. `how`
+ * joins the build side with the slots.
+ */
 extern BfStatus bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoining *how,
 								   BfiTopSlots *slots, BfError *err) BF_MUST_CHECK;
 
 /* top_reducer.c ------------------------------------------------------------------------------ */
 
-/* Passes on those rows of `build` that can be among the matches of `probe`, and some others. It
- * makes its slots when it starts. */
+/*
+ * Creates an operator that drops rows of `build` that cannot be among the top matches of `probe`.
+ * Some such rows may pass. It makes its slots when it starts.
+ */
 extern BfStatus bfi_top_reducer_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
 									BfOperator **out, BfError *err) BF_MUST_CHECK;
 
@@ -71,14 +82,20 @@ extern BfStatus bfi_top_reducer_new(BfOperator *probe, BfOperator *build, const 
 
 typedef struct BfiTopMerger BfiTopMerger;
 
-/* The merger uses the table and the prober until it has given its last row. */
+/*
+ * Creates a sort-merge join for partitions that do not fit in memory. The merger uses the table and
+ * the prober until it has given its last row.
+ */
 extern BfStatus
 bfi_top_merger_new(BfArena *a, BfOperator *join, BfJoinTable *table, BfiProber *prober,
 				   BfiTopMerger **out, BfError *err) BF_MUST_CHECK;
 /* Takes rows of the probe side (0) or of the build side (1). */
 extern BfStatus
 bfi_top_merger_add(BfiTopMerger *m, int side, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
-/* *out = NULL at the end. The merger then takes the rows of another partition. */
+/*
+ * Returns the next chunk of join results, or NULL at the end. The merger then takes the rows of
+ * another partition.
+ */
 extern BfStatus
 bfi_top_merger_next(BfiTopMerger *m, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 
