@@ -12,11 +12,14 @@
 /* The host's pruning of partitions. */
 typedef struct BfInputChoice
 {
-	/* Called at each start. Sets a flag for each input that has no row. */
+	/* Sets pruned[i] for each input that can have no row. Called each time the Append starts. */
 	BfStatus (*prune)(struct BfInputChoice *c, bool *pruned, BfError *err);
 } BfInputChoice;
 
-/* The inputs have this shape, which is borrowed. `choice` is borrowed too, and may be NULL. */
+/*
+ * Creates an Append of n inputs, which all have the borrowed `shape`. `choice` is borrowed too, and
+ * may be NULL.
+ */
 extern BfStatus bf_append_new(BfEngine *e, BfOperator *const *inputs, int32_t n, BfShape shape,
 							  BfInputChoice *choice, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -1,8 +1,9 @@
 /*
  * engine/operator/call.h: a function of many rows, as an aggregate or a window computes it.
  *
- * Arguments are lanes, and results are lanes too. Whatever else SQL asks for, such as an average
- * or a FILTER, is an expression before or behind. NULL arguments are left out, unless it says so.
+ * Arguments are lanes, and results are lanes too. Whatever else SQL asks for, such as an average or
+ * a FILTER, is an expression before or behind. NULL arguments are left out, unless a call's comment
+ * says otherwise.
  */
 #ifndef BF_ENGINE_OPERATOR_CALL_H
 #define BF_ENGINE_OPERATOR_CALL_H
@@ -16,24 +17,32 @@
 typedef enum BfCallKind
 {
 	/* These calls work in groups and in windows. */
-	BF_CALL_COUNT, /* of a lane's values, or without one of rows */
-	BF_CALL_SUM,   /* of INT, with an overflow lane as second result; of FLOAT; of numerics */
-	BF_CALL_MIN,   /* a second lane is the overflow lane of the first, and has a result too */
+	BF_CALL_COUNT, /* counts a lane's non-NULL values, or without a lane the rows */
+	/* Sums INTs, FLOATs or numerics; an INT sum's second result is its overflow lane. */
+	BF_CALL_SUM,
+	/* The least value; a second lane is the overflow lane of the first, and has a result too. */
+	BF_CALL_MIN,
 	BF_CALL_MAX,
-	BF_CALL_SPREAD, /* of FLOAT: the count, the sum and the squared deviations */
+	BF_CALL_SPREAD, /* variance state of FLOATs: the count, the sum and the squared deviations */
 	/* These calls work only in groups. */
-	BF_CALL_PAIRED, /* of x and y: the count, sum and deviations of each, and their co-deviations */
+
+	/*
+	 * Regression state of x and y: the count, sum and deviations of each, and their co-deviations.
+	 */
+	BF_CALL_PAIRED,
 	/* Any value of the group. Adjacent calls take theirs from the same row. */
 	BF_CALL_ANY,
 	BF_CALL_BIT_AND,
 	BF_CALL_BIT_OR,
 	BF_CALL_BIT_XOR,
 	BF_CALL_PERCENTILE,
-	BF_CALL_COUNT_DISTINCT, /* of one lane's values; of several lanes, NULLs count too */
+	BF_CALL_COUNT_DISTINCT, /* counts distinct values; with several lanes, NULLs count too */
 	BF_CALL_MODE,
-	/* Adjacent keys make an order, and have no results. The first has a second lane, which is NULL
-	 * in the rows that do not count. The calls behind them give the first row's values, NULL or
-	 * not. */
+	/*
+	 * A sort key for choosing each group's first row; it has no result. Adjacent keys form one
+	 * order. The first key has a second lane, which is NULL in rows to ignore. The BF_CALL_FIRST
+	 * calls after the keys return the first row's values, even NULLs.
+	 */
 	BF_CALL_FIRST_KEY,
 	BF_CALL_FIRST,
 	/* These calls work only in windows. */
@@ -42,18 +51,17 @@ typedef enum BfCallKind
 	BF_CALL_DENSE_RANK,
 	BF_CALL_PERCENT_RANK,
 	BF_CALL_CUME_DIST,
-	BF_CALL_NTILE,	   /* of `number` buckets */
-	BF_CALL_NEW_PEERS, /* 1 in the first row of its peers, else NULL */
-	/* These give all their lanes of another row, NULL or not. */
-	BF_CALL_SHIFTED, /* `number` rows later in the partition */
-	BF_CALL_NTH,	 /* of the frame, from 0 */
+	BF_CALL_NTILE,	   /* ntile with `number` buckets */
+	BF_CALL_NEW_PEERS, /* 1 in the first row of each peer group, else NULL */
+	/* These calls return their lanes' values from another row, even NULLs. */
+	BF_CALL_SHIFTED, /* lead or lag: the row `number` rows later in the partition */
+	BF_CALL_NTH,	 /* nth_value: row `number` of the frame, counted from 0 */
 	BF_CALL_LAST,
-	/* These are of the whole partition, and are NULL in all its rows but the last. */
-	BF_CALL_FRACTION,  /* like a discrete percentile, of rows that are sorted with their NULLs last
-						*/
-	BF_CALL_CONCAT,	   /* of texts, and the delimiters before them */
-	BF_CALL_ARRAY,	   /* of a lane, NULL or not, in the rows where the second is not NULL */
-	BF_CALL_JSON_ARRAY /* the same of texts of JSON, as one such text */
+	/* These calls aggregate the whole partition, and are NULL in all its rows but the last. */
+	BF_CALL_FRACTION, /* percentile_disc, over rows that are sorted with NULLs last */
+	BF_CALL_CONCAT,	  /* string_agg: takes the texts, and the delimiter before each */
+	BF_CALL_ARRAY, /* array_agg of the first lane, with NULLs, where the second lane is not NULL */
+	BF_CALL_JSON_ARRAY /* json_agg of JSON texts, with the same arguments as BF_CALL_ARRAY */
 } BfCallKind;
 
 typedef struct BfCall
@@ -61,22 +69,27 @@ typedef struct BfCall
 	BfCallKind kind;
 	int32_t n_lanes;
 	int32_t lanes[BF_CALL_LANES_MAX];
-	int32_t scale;	  /* of a sum of INT */
+	int32_t scale;	  /* decimal scale of the values in a sum of INTs */
 	bool single;	  /* a sum of FLOAT is rounded to 32 bits at each step */
-	bool descending;  /* the order of a percentile, a mode or a key */
-	bool nulls_first; /* a key */
-	bool continuous;  /* a percentile */
+	bool descending;  /* sort direction of a percentile, a mode or a BF_CALL_FIRST_KEY */
+	bool nulls_first; /* true if a BF_CALL_FIRST_KEY sorts NULLs first */
+	bool continuous;  /* true for percentile_cont, false for percentile_disc */
 	double fraction;
 	int64_t number;
-	const BfCollation *collation; /* of BYTES that are compared; borrowed. NULL: memcmp. */
+	const BfCollation *collation; /* compares BYTES values; borrowed; NULL means memcmp */
 	BfArrayLayout array;
 } BfCall;
 
-/* Sets the kinds of its results, and returns their number, which is at most BF_CALL_LANES_MAX. */
+/*
+ * Sets the kinds of the call's result lanes, and returns their number, which is at most
+ * BF_CALL_LANES_MAX.
+ */
 extern int32_t bf_call_results(const BfCall *call, BfShape input, BfLaneKind *kinds);
 
-/* The two lanes of a sum of INT. `long_sum`: its numeric, if `sum` does not have all of it. Bytes
- * of the overflow lane are made in `a`. */
+/*
+ * Converts a 128-bit sum to two cells: the INT value, and the numeric for the overflow lane.
+ * `long_sum` is a further numeric to add, or NULL. Bytes of the overflow lane are made in `a`.
+ */
 extern BfStatus bf_call_split_sum(BfArena *a, int32_t scale, bf_i128 sum, const BfView *long_sum,
 								  BfCell *out, BfError *err) BF_MUST_CHECK;
 

@@ -8,7 +8,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* Beyond so many rows it stops hashing, and the sums mean nothing. */
+/* Most rows that are hashed. With more rows, the digest's sums are meaningless. */
 #define BF_DIGEST_ROWS_MAX 200000
 
 typedef struct BfDigest
@@ -17,7 +17,10 @@ typedef struct BfDigest
 	_Atomic uint64_t sums[2];
 } BfDigest;
 
-/* `digest` is borrowed, and begins anew with each run. */
+/*
+ * Creates an operator that passes its rows on and hashes them into `digest`. `digest` is borrowed,
+ * and begins anew with each run.
+ */
 extern BfStatus
 bf_digest_new(BfOperator *input, BfDigest *digest, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -13,39 +13,45 @@
 
 typedef struct BfFallback
 {
-	/* Runs on the owner's thread. Sets the results only if the row passes. Their bytes have to stay
-	 * until the next call. */
+	/*
+	 * Evaluates the condition and the results for one row in the host, on the owner's thread. Sets
+	 * the results only if the row passes. Their bytes have to stay until the next call.
+	 */
 	BfStatus (*row)(struct BfFallback *f, const BfLane *inputs, int32_t row, bool *passes,
 					BfCell *results, BfError *err);
 } BfFallback;
 
-/* A condition and results. All pointers are borrowed. The program's inputs are the lanes of the
- * chunks. */
+/*
+ * A filter condition and the result expressions to evaluate for each row. All pointers are
+ * borrowed. The program's inputs are the lanes of the chunks.
+ */
 typedef struct BfEvaluation
 {
-	const BfProgram *program; /* NULL: the host computes all rows */
+	const BfProgram *program; /* the compiled expressions; NULL if the host computes all rows */
 	bool has_condition;
 	int32_t condition;
 	const int32_t *results;
-	BfShape shape; /* of the results */
+	BfShape shape; /* number and kinds of the result lanes */
 	BfFallback *fallback;
 } BfEvaluation;
 
 typedef struct BfEvaluator BfEvaluator;
 
-/* Each worker needs its own evaluator. */
+/* Creates an evaluator. Each worker needs its own. */
 extern BfStatus bf_evaluator_new(BfArena *a, const BfEvaluation *what, BfCounters *count,
 								 BfEvaluator **out, BfError *err) BF_MUST_CHECK;
 
-/* Clears the rows that fail the condition, and makes the lanes of the results. */
+/* Deselects the chunk's rows that fail the condition, and computes the result lanes. */
 extern BfStatus
 bf_evaluate(BfEvaluator *v, BfChunk *chunk, BfLane *results, BfError *err) BF_MUST_CHECK;
 
-/* If long results have ended the last chunk early, returns the first of the rows that it has
- * cleared for that reason; else 0. */
+/* Returns the row at which to resume if large results cut the last chunk short, and else 0. */
 extern int32_t bf_evaluator_rest(const BfEvaluator *v);
 
-/* Returns the error of a row that the last chunk has ended at. It must precede each further one. */
+/*
+ * Returns the deferred error if a failing row cut the last chunk short. Call it before each further
+ * chunk.
+ */
 extern BfStatus bf_evaluator_check(const BfEvaluator *v, BfError *err) BF_MUST_CHECK;
 
 #endif

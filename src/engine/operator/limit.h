@@ -10,12 +10,12 @@
  * decide. */
 typedef struct BfRowRange
 {
-	/* *count = INT64_MAX: all that follow. */
+	/* Evaluates OFFSET and LIMIT. *count is INT64_MAX if there is no limit. */
 	BfStatus (*read)(struct BfRowRange *r, int64_t *offset, int64_t *count, BfError *err);
-	bool with_ties; /* for a sort: a limit above takes the peers of its last row too */
+	bool with_ties; /* true for WITH TIES: a sort below the limit must keep the last row's peers */
 } BfRowRange;
 
-/* The range is borrowed. */
+/* Creates the OFFSET and LIMIT operator. The range is borrowed. */
 extern BfStatus
 bf_limit_new(BfOperator *input, BfRowRange *range, BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -10,15 +10,18 @@
 
 #include "engine/pipeline/operator.h"
 
-/* Stands for a lane with the position of each row, where rows are held in order. */
+/* Pseudo lane number with which a reader asks for each row's position; needs `in_order`. */
 #define BF_MATERIALIZED_NUMBER (-1)
 
-/* The operator is read only through readers. It holds its rows as long as the engine lives, unless
- * the caller clears `keeps`. */
+/*
+ * Creates an operator that stores its input's rows, to be read only through
+ * bf_materialized_reader_new. It holds its rows as long as the engine lives, unless the caller
+ * clears `keeps`.
+ */
 extern BfStatus
 bf_materialize_new(BfOperator *input, bool in_order, BfOperator **out, BfError *err) BF_MUST_CHECK;
 
-/* A source of the listed lanes. The list is borrowed. */
+/* Creates a source that reads the listed lanes of the materialized rows. The list is borrowed. */
 extern BfStatus bf_materialized_reader_new(BfOperator *materialize, const int32_t *lanes, int32_t n,
 										   BfOperator **out, BfError *err) BF_MUST_CHECK;
 

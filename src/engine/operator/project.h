@@ -6,8 +6,10 @@
 
 #include "engine/operator/evaluator.h"
 
-/* The operator's lanes are the listed ones of the input, and then the results. The list is
- * borrowed. */
+/*
+ * Creates a filter and projection. The operator's lanes are the listed ones of the input, and then
+ * the results. The list is borrowed.
+ */
 extern BfStatus
 bf_project_new(BfOperator *input, const int32_t *kept, int32_t n_kept, const BfEvaluation *what,
 			   BfOperator **out, BfError *err) BF_MUST_CHECK;

@@ -12,22 +12,30 @@
 #include "engine/operator/scan.h"
 #include "engine/pipeline/driver.h"
 
-/* The host's side. Only the owner's thread calls it. */
+/* The host's callbacks that open and close splits. Only the owner's thread calls them. */
 typedef struct BfSplitSupply
 {
-	/* Sets the task's data to a BfScanSplit, and owner_only. The data stays NULL at the end. */
+	/*
+	 * Opens the next split. Sets the task's data to a BfScanSplit, and owner_only. The data stays
+	 * NULL at the end.
+	 */
 	BfStatus (*open)(struct BfSplitSupply *s, BfTask *task, BfError *err);
 	void (*close)(struct BfSplitSupply *s, BfScanSplit *split);
 } BfSplitSupply;
 
 typedef struct BfReadAhead BfReadAhead;
 
-/* The supply is borrowed. bf_read_ahead_halt or _end must be called before the arena is freed. */
+/*
+ * Creates a read-ahead queue with up to n_threads threads. The supply is borrowed.
+ * bf_read_ahead_halt or _end must be called before the arena is freed.
+ */
 extern BfStatus
 bf_read_ahead_new(BfArena *a, BfSplitSupply *supply, int32_t n_threads, BfStreamLimits limits,
 				  BfReadAhead **out, BfError *err) BF_MUST_CHECK;
-/* Each split comes once with a NULL batch, and then with each of its batches. A batch is valid
- * until the next call. *split is NULL at the end. */
+/*
+ * Returns the next batch and its split. Each split comes once with a NULL batch, and then with each
+ * of its batches. A batch is valid until the next call. *split is NULL at the end.
+ */
 extern BfStatus bf_read_ahead_next(BfReadAhead *r, BfScanSplit **split, const BfBatch **batch,
 								   BfError *err) BF_MUST_CHECK;
 /* Cancels and joins the threads, and calls nothing of the supply. */

@@ -12,32 +12,38 @@
 #include "engine/operator/evaluator.h"
 #include "read/reader.h"
 
-/* The head of a task's data. The host's own members follow it. */
+/* The data of one scan task: its open reader. The host's own members follow this struct. */
 typedef struct BfScanSplit
 {
 	BfReader *reader;
 } BfScanSplit;
 
-/* A lane that the feed cannot make itself. */
+/* A request that the host convert a batch's column to a lane, because the engine cannot. */
 typedef struct BfScanConversion
 {
 	BfScanSplit *split;
 	const BfBatch *batch;
-	BfFeed *feed; /* says which rows, and has the rooms and the lanes */
+	BfFeed *feed; /* has the rows to convert, and the buffers and lanes for the result */
 	int32_t input;
 	BfArena *bytes;
-	bool too_large; /* set by the host, for more than one row */
+	bool too_large; /* set by the host to ask for fewer rows at once; never for a single row */
 } BfScanConversion;
 
-/* The host's side. The owner's thread calls all but `narrow`. */
+/* The host's callbacks for a scan. All but `narrow` run on the owner's thread. */
 typedef struct BfScanSupply
 {
-	/* Plans the tasks, which may use the filters. Sets *rules to one for each input. */
+	/*
+	 * Plans the scan's tasks, and may prune by the runtime filters. Sets *rules to an array that
+	 * says how to load each input lane.
+	 */
 	BfStatus (*start)(struct BfScanSupply *s, const BfLaneFilter *filters, int32_t n_filters,
 					  const BfFeedRule **rules, BfError *err);
-	/* Sets the task's data, rows and owner_only. The data stays NULL at the end. */
+	/*
+	 * Opens the next scan task. Sets the task's data, rows and owner_only. The data stays NULL at
+	 * the end.
+	 */
 	BfStatus (*open)(struct BfScanSupply *s, BfDemand demand, BfTask *task, BfError *err);
-	/* Before each batch: lets the reader follow the filter of a top-N sort. */
+	/* Passes a top-N sort's current bound to the split's reader. Called before each batch. */
 	void (*narrow)(const struct BfScanSupply *s, BfScanSplit *split);
 	BfStatus (*convert)(struct BfScanSupply *s, BfScanConversion *c, BfError *err);
 	void (*close)(struct BfScanSupply *s, BfScanSplit *split);
@@ -48,20 +54,22 @@ typedef struct BfScanSupply
 typedef struct BfUnseen
 {
 	_Atomic int64_t rows;
-	_Atomic int64_t *nulls; /* by a number that the aggregate and the scans agree on */
+	/* NULL count of each column, indexed as BfScanning.unseen_numbers says. */
+	_Atomic int64_t *nulls;
 } BfUnseen;
 
 /* The columns and the condition of a scan. All pointers are borrowed. */
 typedef struct BfScanning
 {
 	BfScanSupply *supply;
-	BfShape inputs; /* of the feed; the first are the operator's lanes */
+	BfShape inputs; /* all lanes that the scan loads; the first n_outputs are its output */
 	int32_t n_outputs;
-	BfEvaluation test;	   /* over the inputs */
-	const int32_t *tested; /* the inputs that it needs */
+	BfEvaluation test;	   /* the filter condition, over the lanes of `inputs` */
+	const int32_t *tested; /* the input lanes that `test` reads */
 	int32_t n_tested;
-	BfUnseen *unseen;			   /* may be NULL */
-	const int32_t *unseen_numbers; /* by output; -1: its NULLs are not counted */
+	BfUnseen *unseen; /* receives the rows that readers only count; may be NULL */
+	/* Each output's index in unseen->nulls; -1: NULLs are not counted. */
+	const int32_t *unseen_numbers;
 } BfScanning;
 
 extern BfStatus

@@ -11,17 +11,21 @@
 
 typedef struct BfUnnesting
 {
-	int32_t n_kept;		  /* the first lanes of the input */
-	int32_t lane;		  /* of arrays, or an INT of counts; NULL counts as none */
-	BfArrayLayout layout; /* of arrays */
-	/* If this is set, the arrays and their elements are JSON texts as in json/walk.h. The
-	 * function gets a value that is no array, and returns the error. */
+	int32_t n_kept; /* number of leading input lanes that are passed through */
+	int32_t lane; /* input lane with the arrays, or with INT repeat counts; NULL means no element */
+	BfArrayLayout layout; /* element type and storage of the arrays */
+	/*
+	 * Callback that returns the error for a JSON value that is not an array. If it is set, the
+	 * arrays and their elements are JSON texts as in json/walk.h.
+	 */
 	BfFunction *refuse_json;
-	bool keeps_empty; /* a row without elements comes once, with NULLs */
+	bool keeps_empty; /* true to output a row without elements once, with NULLs */
 } BfUnnesting;
 
-/* The operator's lanes are the kept ones, the element's number from 1, and for arrays the
- * element. */
+/*
+ * Creates the unnest operator. The operator's lanes are the kept ones, the element's number from 1,
+ * and for arrays the element.
+ */
 extern BfStatus
 bf_unnest_new(BfOperator *input, BfUnnesting how, BfOperator **out, BfError *err) BF_MUST_CHECK;
 
