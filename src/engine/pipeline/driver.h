@@ -14,30 +14,39 @@
 
 #include "engine/pipeline/engine.h"
 
-/* Takes a chunk that has rows. No two calls with the same slot overlap. */
+/* A sink's callback that receives each non-empty chunk. No two calls with the same slot overlap. */
 typedef BfStatus (*BfConsume)(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err);
 
-/* Reads all of the input, and stops it. `in_order`: the owner consumes a stream, in slot 0. */
+/*
+ * Passes all chunks of the input to `consume`, and then stops the input. With `in_order`, the
+ * owner's thread consumes them in task order, in slot 0.
+ */
 extern BfStatus bf_drain(BfOperator *input, bool in_order, BfConsume consume, BfOperator *sink,
 						 BfError *err) BF_MUST_CHECK;
 
 typedef struct BfStream BfStream;
 
-/* `whole`: all rows will be read. Else threads start only once some chunks have been wanted. */
+/*
+ * Starts the input, and opens an ordered stream of its chunks. Set `whole` if all rows will be
+ * read; otherwise threads start only after the first few chunks.
+ */
 extern BfStatus
 bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfStreamLimits
 {
-	int32_t n_tasks;	/* that are open at once */
-	size_t queue_bytes; /* for the chunks of each task */
+	int32_t n_tasks;	/* most tasks that are open at once */
+	size_t queue_bytes; /* size limit of each task's queue of chunks */
 } BfStreamLimits;
 
 /* Opens a stream for an owner that has much to do with each chunk. The owner leaves all tasks to
  * threads if it can. */
 extern BfStatus bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out,
 										  BfError *err) BF_MUST_CHECK;
-/* The next chunk that has rows, or NULL at the end. A task's error comes after its earlier rows. */
+/*
+ * Returns the next non-empty chunk, or NULL at the end. A task's error comes after its earlier
+ * rows.
+ */
 extern BfStatus bf_stream_next(BfStream *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 /* Closes the stream and stops its input. *s may be NULL, and is NULL afterwards. */
 extern void bf_stream_close(BfStream **s);

@@ -1,5 +1,5 @@
 /*
- * engine/pipeline/engine.h: what the operators of one query share: memory, a budget and threads.
+ * engine/pipeline/engine.h: the memory, budget and threads that the operators of one query share.
  */
 #ifndef BF_ENGINE_PIPELINE_ENGINE_H
 #define BF_ENGINE_PIPELINE_ENGINE_H
@@ -10,19 +10,22 @@
 struct BfEngine
 {
 	const BfHost *host;
-	BfArena *arena; /* borrowed; has the operators */
-	BfSpool *spool; /* borrowed; NULL is enough for read_ahead.h */
-	/* The owner may set these before the first operator starts. */
-	int32_t n_workers; /* that may run tasks at once, with the owner */
+	BfArena *arena; /* holds the operators; borrowed */
+	/* The memory budget and temporary file; borrowed; may be NULL for read_ahead.h. */
+	BfSpool *spool;
+	/* Settings, which the owner may change before the first operator starts. */
+	int32_t n_workers; /* most threads that run tasks at once, including the owner's */
 	int64_t thread_rows_min;
 	bool timed;
 	bool uses_filters;
-	/* The owner's thread calls this between chunks; may be NULL. */
+	/*
+	 * Hook for the host's periodic work, called on the owner's thread between chunks; may be NULL.
+	 */
 	BfStatus (*tend)(BfEngine *e, BfError *err);
 	BfThreadPool *pool;
 };
 
-/* bf_engine_halt must be called before the arena is freed. */
+/* Creates the engine of one query. bf_engine_halt must be called before the arena is freed. */
 extern BfStatus
 bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err) BF_MUST_CHECK;
 
@@ -32,11 +35,11 @@ extern void bf_engine_rest(BfEngine *e);
 /* Cancels and joins the threads. Afterwards operators can only be stopped. */
 extern void bf_engine_halt(BfEngine *e);
 
-/* A sink holds this lock for short work on the data that its workers share. */
+/* Locks the data that a sink's workers share. Hold the lock only for short work. */
 extern void bf_engine_lock(BfEngine *e);
 extern void bf_engine_unlock(BfEngine *e);
 
-/* Each worker's part of an operator's working memory. */
+/* Returns each worker's share of an operator's working memory. */
 static inline size_t
 bf_engine_worker_bytes(const BfEngine *e)
 {
@@ -44,7 +47,7 @@ bf_engine_worker_bytes(const BfEngine *e)
 }
 
 extern bool bf_engine_is_halted(const BfEngine *e);
-/* The number of threads that the engine has now. */
+/* Returns the current number of threads in the engine's pool. */
 extern int32_t bf_engine_threads(const BfEngine *e);
 
 #endif

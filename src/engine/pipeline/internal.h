@@ -1,6 +1,6 @@
 /*
- * engine/pipeline/internal.h: what the owner's side (driver.c, work.c) and the threads' side
- * (pool.c) share.
+ * engine/pipeline/internal.h: private declarations that the owner's side (driver.c, work.c) and the
+ * threads' side (pool.c) share.
  *
  *   a job:  FREE --open_jobs--> WAITING --take--> RUNNING --step--> DONE --end_job--> FREE
  *                                  ^-------- its queue is full --------'
@@ -28,11 +28,12 @@ typedef struct BfiQueued
 	struct BfiQueued *next;
 	BfBuffer bytes;
 	int32_t n;
-	const BfChunk *chunk;  /* NULL: the bytes are a block */
-	struct BfiJob *lender; /* not NULL: the chunk is no copy, and this job pauses for it */
+	const BfChunk *chunk; /* the chunk itself; NULL if `bytes` holds it as a serialized block */
+	/* The job that pauses because its chunk was queued uncopied; else NULL. */
+	struct BfiJob *lender;
 } BfiQueued;
 
-/* A call that a thread waits for. */
+/* A call that a pool thread asks the owner's thread to make, and waits for. */
 typedef struct BfiRequest
 {
 	BfOwnerCall call;
@@ -47,48 +48,48 @@ typedef struct BfiJob
 	BfiJobState state;
 	BfTask task;
 	int64_t sequence;
-	int32_t slot; /* -1: it has not begun */
+	int32_t slot; /* selects the job's state in each operator; -1 until the job begins */
 	BfiRequest *request;
 	BfiQueued *first;
 	BfiQueued *last;
 	size_t queued_bytes;
-	bool lends;			/* a chunk to its queue or to the owner, so it must not go on */
-	size_t block_bytes; /* of the last one that it has queued */
+	bool lends; /* true while the queue or the owner uses an uncopied chunk, so the job must wait */
+	size_t block_bytes; /* size of the block that the job queued last */
 	BfStatus status;
 	BfError err;
 } BfiJob;
 
-/* A drain or a stream. */
+/* One execution of an operator's tasks: a drain into a sink, or an ordered stream (driver.h). */
 struct BfStream
 {
-	BfArena *arena; /* has all of it */
+	BfArena *arena; /* holds this struct and its jobs */
 	BfOperator *input;
-	BfConsume consume; /* NULL: it is a stream */
+	BfConsume consume; /* the sink's callback in a drain; NULL in a stream */
 	BfOperator *sink;
-	BfStream *next; /* in the pool's list */
+	BfStream *next; /* next entry in the pool's list `runs` */
 	BfDemand demand;
-	bool delegates; /* the owner leaves to threads all that they can do */
+	bool delegates; /* true if the owner runs only the tasks that threads cannot */
 	size_t queue_bytes;
 	int32_t n_jobs;
 	BfiJob *jobs;
-	/* The owner's alone. */
+	/* Only the owner's thread uses the following members. */
 	int32_t n_open;
 	int64_t n_opened;
-	int64_t rows;  /* of the tasks so far */
-	int64_t steps; /* that the owner has taken */
+	int64_t rows;  /* estimated rows of the tasks opened so far */
+	int64_t steps; /* number of chunks that the owner has pulled itself */
 	bool exhausted;
-	bool waits;		 /* for the open jobs to end, before it asks for more */
-	BfiJob *own;	 /* the job that the owner is at */
-	BfiQueued *held; /* whose chunk the owner has given out */
+	bool waits;		 /* true if the open jobs must end before another task is requested */
+	BfiJob *own;	 /* the job that the owner's thread is running */
+	BfiQueued *held; /* the queue entry whose chunk was last returned to the caller */
 	BfFetcher out;
-	/* Under the pool's lock. */
-	bool shared;	/* threads may take its jobs */
-	uint64_t slots; /* of a drain: a bit for each that is in use */
+	/* The pool's lock protects the following members. */
+	bool shared;	/* true if pool threads may run the jobs */
+	uint64_t slots; /* bitmask of the state slots that a drain has in use */
 	atomic_bool stopping;
-	atomic_int attention; /* a job has ended or has a request */
+	atomic_int attention; /* nonzero if a job has ended or has a request for the owner */
 };
 
-/* The calls of bf_work_start. */
+/* The function that bf_work_start runs on the pool, and the progress of its calls. */
 typedef struct BfiPlainWork
 {
 	BfWorkFn fn;
@@ -102,14 +103,14 @@ struct BfThreadPool
 {
 	const BfHost *host;
 	pthread_mutex_t sink_lock;
-	pthread_mutex_t lock; /* of all that follows, and of the jobs */
+	pthread_mutex_t lock; /* protects all following members, and the jobs */
 	pthread_cond_t for_owner;
 	pthread_cond_t for_threads;
 	pthread_cond_t for_answers;
-	BfStream *runs; /* the newest first */
+	BfStream *runs; /* list of the open drains and streams, newest first */
 	BfiPlainWork plain;
 	int32_t n_threads;
-	int32_t n_blocked; /* in a request */
+	int32_t n_blocked; /* number of threads that wait for the owner to answer a request */
 	bool ending;
 	bool halted;
 	void *threads[BF_SLOTS_MAX];
@@ -120,7 +121,7 @@ struct BfThreadPool
 /* Makes the run's first waiting job a running one. Returns NULL if there is none for this worker.
  */
 extern BfiJob *bfi_pool_take(BfStream *run, bool owner);
-/* After a step: the job is done, or waits for a worker. */
+/* Releases a running job: marks it as done, or as waiting for a worker again. */
 extern void bfi_pool_leave(BfiJob *job, bool done);
 /* The owner waits for a signal from a thread, but no longer than a cancel may be delayed. */
 extern void bfi_pool_await_threads(BfThreadPool *p);

@@ -1,5 +1,5 @@
 /*
- * engine/pipeline/operator.h: what all operators have in common.
+ * engine/pipeline/operator.h: the interface that all operators implement.
  *
  * A query is a tree of operators, and any operator can be the input of any other. Rows are pulled
  * in chunks, one task at a time. A task is a share of the rows of one source, such as some row
@@ -28,56 +28,70 @@ typedef struct BfOperator BfOperator;
 
 typedef struct BfTask
 {
-	BfOperator *source; /* NULL: there is no task */
-	bool later;			/* then: ask again when all tasks so far have ended */
+	BfOperator *source; /* the operator that made the task; NULL if there is no task */
+	bool later;			/* true if there is no task yet: ask again when all open tasks have ended */
 	bool owner_only;
-	int64_t rows; /* about how many it reads */
-	/* The source's own; they start as 0. */
+	int64_t rows; /* estimated number of rows that the task reads */
+	/* The following members are for the source's private use, and start as 0. */
 	int64_t number;
 	int64_t position;
 	void *data;
 } BfTask;
 
-/* What the driver tells a source when it asks for a task. */
+/* Hints that the driver gives a source when it asks for a task. */
 typedef struct BfDemand
 {
-	bool idle;	  /* all earlier tasks have ended */
-	bool ordered; /* chunks wait in queues, so small tasks are better */
-	bool whole;	  /* all rows will be read */
+	bool idle;	  /* true if all earlier tasks have ended */
+	bool ordered; /* true if chunks wait in queues, so small tasks are better */
+	bool whole;	  /* true if all rows will be read */
 } BfDemand;
 
-/* One worker's part of an operator. The operator's own members follow it. */
+/* One worker's state in an operator. The operator's own members follow this struct. */
 typedef struct BfState
 {
-	BfArena *arena; /* has the state */
+	BfArena *arena; /* holds this state and the worker's buffers */
 	int32_t slot;
 	int64_t rows;
 	int64_t time_us;
-	BfFilterTrial *trials; /* by runtime filter */
+	BfFilterTrial *trials; /* observed selectivity of each runtime filter */
 	BfChunk filtered;
 } BfState;
 
-/* The owner's thread calls all but `begin`, `next` and the last two. Any but `next` may be NULL. */
+/*
+ * An operator's methods. All but `begin`, `next`, `copy_bytes` and `copy` run on the owner's
+ * thread. Any but `next` may be NULL.
+ */
 typedef struct BfMethods
 {
 	size_t state_bytes;
-	/* Does what must precede the first chunk. The default starts the first input. */
+	/*
+	 * Prepares a run of the operator, before its first chunk. The default starts the first input.
+	 */
 	BfStatus (*start)(BfOperator *op, BfError *err);
-	/* Fills a task that is all zeros. The default asks the first input. */
+	/* Describes the next task in *task, which is zeroed. The default asks the first input. */
 	BfStatus (*next_task)(BfOperator *op, BfDemand demand, BfTask *task, BfError *err);
-	/* Prepares a state that is all zeros. */
+	/* Initializes one worker's state, which is zeroed. */
 	BfStatus (*begin)(BfOperator *op, BfState *state, BfError *err);
-	/* Gives the task's next chunk, or NULL at its end. It returns soon, if need be with no row. */
+	/*
+	 * Returns the task's next chunk, or NULL at its end. It must return soon, with an empty chunk
+	 * if necessary.
+	 */
 	BfStatus (*next)(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out,
 					 BfError *err);
 	/* Ends a task that the operator has made or passed on. The task's source is told first. */
 	void (*end_task)(BfOperator *op, BfTask *task);
-	/* Forgets the run, before its states and its memory are freed. */
+	/* Cleans up when the operator stops, before its worker states and memory are freed. */
 	void (*stop)(BfOperator *op);
-	/* Hands a filter of one of its lanes to the inputs. Returns false if its own rows need it. */
+	/*
+	 * Pushes a runtime filter on an output lane down to the inputs. Returns false if the filter
+	 * must still be applied to this operator's output.
+	 */
 	bool (*push_filter)(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
-	/* Only for an operator whose chunks have more than lanes. A stream's queue calls these two, on
-	 * any thread, in place of its own copy of the lanes. SIZE_MAX: the chunk cannot be copied. */
+	/*
+	 * These measure and copy a chunk that carries more than lanes; other operators leave them NULL.
+	 * A stream's queue calls these two, on any thread, in place of its own copy of the lanes.
+	 * SIZE_MAX: the chunk cannot be copied.
+	 */
 	size_t (*copy_bytes)(const BfChunk *chunk);
 	const BfChunk *(*copy)(const BfChunk *chunk, const BfTask *task, void *to);
 } BfMethods;
@@ -87,14 +101,14 @@ typedef struct BfCounters
 {
 	int64_t starts;
 	int64_t rows;
-	int64_t time_us;   /* with its inputs, of all threads together */
-	int64_t threads;   /* the most that have helped with one of its tasks' runs */
-	int64_t reversals; /* the runs in which a join has exchanged its sides */
+	int64_t time_us;   /* time spent here and in the inputs, summed over all threads */
+	int64_t threads;   /* greatest number of pool threads in any run of the operator's tasks */
+	int64_t reversals; /* number of runs in which a join swapped its build and probe sides */
 	_Atomic int64_t spilled_bytes;
 	_Atomic int64_t partitioned_rows;
-	_Atomic int64_t filtered_rows; /* by runtime filters */
-	_Atomic int64_t rejected_rows; /* by its condition */
-	_Atomic int64_t fallback_rows; /* that the host has computed */
+	_Atomic int64_t filtered_rows; /* rows removed by runtime filters */
+	_Atomic int64_t rejected_rows; /* rows removed by the operator's condition */
+	_Atomic int64_t fallback_rows; /* rows that the host had to compute one by one */
 } BfCounters;
 
 struct BfOperator
@@ -105,20 +119,24 @@ struct BfOperator
 	int32_t n_inputs;
 	BfOperator **inputs;
 	BfOperator *parent;
-	bool keeps; /* its run outlasts those of its parents, because its rows never change */
+	/* True if the operator keeps running when its parent stops, as its rows never change. */
+	bool keeps;
 	BfCounters count;
-	/* The members of one run. */
-	BfArena *arena; /* only the owner's thread allocates there; NULL: it is not running */
+	/* The members from here on last for one run, from start to stop. */
+	BfArena *arena; /* the run's memory, for the owner's thread only; NULL while not running */
 	int32_t n_filters;
 	BfLaneFilter filters[BF_FILTERS_MAX];
 	BfState *states[BF_SLOTS_MAX];
 };
 
-/* Makes an operator for a constructor. It has `bytes` of zeros, and lives as long as the engine. */
+/*
+ * Allocates a zeroed struct of `bytes` that begins with a BfOperator, and links it to its inputs.
+ * It lives as long as the engine.
+ */
 extern BfStatus
 bf_operator_new(BfEngine *e, const BfMethods *methods, size_t bytes, BfOperator *const *inputs,
 				int32_t n_inputs, void *out, BfError *err) BF_MUST_CHECK;
-/* Gives the operator a shape, whose kinds the constructor fills in. */
+/* Sets the number of the operator's output lanes. The caller fills in their *kinds. */
 extern BfStatus
 bf_operator_shape(BfOperator *op, int32_t n_lanes, BfLaneKind **kinds, BfError *err) BF_MUST_CHECK;
 
@@ -129,12 +147,15 @@ extern BfStatus
 bf_operator_next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_operator_next(BfOperator *op, int32_t slot, BfTask *task, const BfChunk **out,
 								 BfError *err) BF_MUST_CHECK;
-/* Makes the state if the slot has none. */
+/* Returns the operator's worker state for a slot in *out, and creates it on first use. */
 extern BfStatus
 bf_operator_state(BfOperator *op, int32_t slot, void *out, BfError *err) BF_MUST_CHECK;
-/* Ends its run and those of its inputs. No task of theirs may be running. */
+/*
+ * Stops the operator and its inputs, and frees the memory of their runs. No task of theirs may be
+ * running.
+ */
 extern void bf_operator_stop(BfOperator *op);
-/* Frees its states, and counts their rows. */
+/* Frees the operator's worker states, and adds their rows and time to its counters. */
 extern void bf_operator_drop_states(BfOperator *op);
 
 /* Lets the operator drop the rows that fail the filter, as early as it can, until it is stopped. */

@@ -1,5 +1,6 @@
 /*
- * engine/pipeline/runtime_filter.h: what an operator knows of the rows that it will drop.
+ * engine/pipeline/runtime_filter.h: filters with which sources drop early the rows that an operator
+ * above them would drop.
  *
  * A hash join knows the keys of its table, and a top-N sort the worst value that is still good
  * enough. Both hand that down to the sources (bf_operator_push_filter). A filter may let any row
@@ -14,23 +15,23 @@
 #include "engine/compute/hash.h"
 #include "engine/compute/key_set.h"
 
-/* The most filters of one operator, which ignores further ones. */
+/* Most runtime filters that one operator applies; further filters are ignored. */
 #define BF_FILTERS_MAX 16
 
 typedef struct BfRuntimeFilter
 {
 	const struct BfOperator *maker;
-	/* Values of an INT lane outside these fail. A top-N sort narrows one while threads read it. */
+	/* The range of INT values that pass. A top-N sort tightens one bound while threads read it. */
 	_Atomic int64_t low;
 	_Atomic int64_t high;
 	atomic_bool nulls_pass;
-	bool narrows;	 /* it is of a top-N sort */
-	bool descending; /* then: `low` rises */
-	/* The members of a join's filter. */
-	const int64_t *values; /* all keys, if they are few; else NULL */
+	bool narrows;	 /* true for a top-N sort's filter, whose range shrinks during the run */
+	bool descending; /* true if the top-N sort raises `low`; else it lowers `high` */
+	/* Only a join's filter uses the following members. */
+	const int64_t *values; /* the list of the join's keys, if they are few; else NULL */
 	int32_t n_values;
-	BfIntKeySet set;	 /* without bits, the range is all that is known */
-	BfHashFilter hashes; /* of a BYTES lane */
+	BfIntKeySet set;	 /* bitmap of the join's INT keys; without bits, only the range is tested */
+	BfHashFilter hashes; /* Bloom filter of the join's keys, for a BYTES lane */
 } BfRuntimeFilter;
 
 typedef struct BfLaneFilter
@@ -39,22 +40,29 @@ typedef struct BfLaneFilter
 	const BfRuntimeFilter *filter;
 } BfLaneFilter;
 
-/* One worker's experience with a filter. One that drops few rows rests for some chunks. */
+/*
+ * A filter's selectivity as one worker sees it. A filter that drops few rows is skipped for `rest`
+ * chunks.
+ */
 typedef struct BfFilterTrial
 {
 	int32_t rest;
-	int32_t passed; /* of 1024 rows, in the last chunk */
+	int32_t passed; /* rows that passed in the last chunk, per 1024 */
 } BfFilterTrial;
 
+/* Counts a chunk, and returns true if the filter should be applied to it. */
 static inline bool
 bf_filter_trial_is_due(BfFilterTrial *t)
 {
 	return t->rest-- <= 0;
 }
 
-/* Equal for two filters of joins only if they let the same values pass. */
+/* Returns a hash of a join's filter. Filters with equal hashes let the same values pass. */
 extern uint64_t bf_runtime_filter_digest(const BfRuntimeFilter *f, uint64_t seed);
-/* Clears rows of the chunk, and counts it anew. The lane need not be one of the chunk's. */
+/*
+ * Deselects the chunk's rows whose value in `lane` fails the filter, and updates n_selected. The
+ * lane need not be one of the chunk's.
+ */
 extern void bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane,
 									 BfFilterTrial *trial, BfChunk *chunk);
 

@@ -17,7 +17,7 @@
 
 typedef struct BfThreadPool BfThreadPool;
 
-/* An idle pool, which has no threads. It must be idle when the arena is freed. */
+/* Creates an idle pool, which has no threads. It must be idle when the arena is freed. */
 extern BfStatus bf_thread_pool_new(BfArena *a, BfThreadPool **out, BfError *err) BF_MUST_CHECK;
 
 /* Starts up to n calls, numbered from 1, on an idle pool. Returns how many it has started. */
