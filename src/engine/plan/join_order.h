@@ -17,7 +17,9 @@
 #include "base/arena.h"
 
 #define BF_JOIN_RELS_MAX 63
-/* The cost of a row in the hash table, and of one that probes it, in calls of an operator. */
+/*
+ * The costs of inserting a row into a hash table and of probing it, in units of an operator call.
+ */
 #define BF_BUILD_ROW_COST 2.0
 #define BF_PROBE_ROW_COST 0.5
 
@@ -28,12 +30,12 @@ typedef uint64_t BfRelSet;
 typedef struct BfJoinKey
 {
 	BfRelSet rels;
-	double values; /* different ones in the whole table; 0: unknown */
-	double rows;   /* after the table's own conditions */
-	double tuples; /* before them */
+	double values; /* number of distinct values in the whole table; 0 if unknown */
+	double rows;   /* the table's rows after its own conditions */
+	double tuples; /* the table's rows before its own conditions */
 } BfJoinKey;
 
-/* Keys that are all equal. */
+/* An equivalence class: join keys that must all be equal. */
 typedef struct BfJoinEquality
 {
 	BfRelSet all;
@@ -49,7 +51,7 @@ typedef enum BfSpecialJoinKind
 	BF_SPECIAL_ANTI
 } BfSpecialJoinKind;
 
-/* A join that is no inner one, with the relations that each of its sides must have. */
+/* An outer, semi or anti join, with the relations that each of its sides must contain. */
 typedef struct BfSpecialJoin
 {
 	BfSpecialJoinKind kind;
@@ -57,12 +59,13 @@ typedef struct BfSpecialJoin
 	BfRelSet right;
 } BfSpecialJoin;
 
-/* The arrays are borrowed. */
+/* The relations of a query and the join conditions between them. The arrays are borrowed. */
 typedef struct BfJoinGraph
 {
 	int32_t n_rels;
 	double rows[BF_JOIN_RELS_MAX];
-	BfRelSet lateral[BF_JOIN_RELS_MAX]; /* the relations that each one refers to */
+	/* For each relation, the relations that it references laterally. */
+	BfRelSet lateral[BF_JOIN_RELS_MAX];
 	int32_t n_equalities;
 	BfJoinEquality *equalities;
 	int32_t n_conditions;
@@ -75,12 +78,12 @@ typedef struct BfJoinTree
 {
 	BfRelSet rels;
 	double rows;
-	int32_t n_crossed; /* joins without an equality */
+	int32_t n_crossed; /* number of joins in the tree that have no equality */
 	double cost;
-	const struct BfJoinTree *sides[2]; /* NULL: it is one relation */
+	const struct BfJoinTree *sides[2]; /* the join's two inputs; NULL for a single relation */
 } BfJoinTree;
 
-/* *out is NULL if no legal tree was found. */
+/* Chooses a join tree for the graph. *out is NULL if no legal tree was found. */
 extern BfStatus
 bf_join_order(BfArena *a, const BfJoinGraph *g, const BfJoinTree **out, BfError *err) BF_MUST_CHECK;
 
