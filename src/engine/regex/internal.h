@@ -1,5 +1,5 @@
 /*
- * engine/regex/internal.h: what the files of regex.h share.
+ * engine/regex/internal.h: private declarations of the regular expression engine (regex.h).
  *
  *   parse.c (pattern to positions) --> automata.c (sets of positions to states) --> match.c
  *
@@ -17,31 +17,34 @@
 
 #define BFI_POSITIONS_MAX 256
 #define BFI_SEGMENTS_MAX (2 * BF_REGEX_PARTS)
-/* Bytes from this one on begin a character that is not ASCII. */
+/* The least lead byte of a multibyte UTF-8 character. */
 #define BFI_FIRST_LEAD 0xc0
-/* The numbers of the first two rows of states. */
+/*
+ * The first two rows of the transition table: no match is possible, and a character's classes must
+ * be looked up.
+ */
 #define BFI_DEAD 0
 #define BFI_UNKNOWN 1
 
-/* A set of positions, or of bytes. */
+/* A set of 256 bits, for positions in a pattern or for byte values. */
 typedef struct BfiBits
 {
 	uint64_t words[4];
 } BfiBits;
 
-/* A part of the pattern. */
+/* A subexpression of the pattern, with the positions at which its matches can begin and end. */
 typedef struct BfiFragment
 {
 	BfiBits first;
 	BfiBits last;
-	bool nullable; /* it matches the empty text */
+	bool nullable; /* true if the fragment matches the empty text */
 } BfiFragment;
 
 typedef struct BfiRegexSegment
 {
 	BfiFragment fragment;
-	int32_t start; /* its first position; they are numbered from left to right */
-	int32_t group; /* the capturing group that it is; 0: none */
+	int32_t start; /* the segment's first position; positions are numbered from left to right */
+	int32_t group; /* number of the capturing group that the segment is, or 0 */
 } BfiRegexSegment;
 
 typedef struct BfiPattern
@@ -49,42 +52,48 @@ typedef struct BfiPattern
 	int32_t n_positions;
 	BfiBits bytes[BFI_POSITIONS_MAX];
 	BfiBits follow[BFI_POSITIONS_MAX];
-	/* Positions that give the opposite answer for the first byte of a member of a class. */
+	/*
+	 * For each character class, the positions whose `bytes` test is inverted for the first byte of
+	 * a character in that class.
+	 */
 	BfiBits of_class[BF_REGEX_CLASSES];
 	int32_t n_segments;
 	BfiRegexSegment segments[BFI_SEGMENTS_MAX];
 	bool at_start;
 	bool at_end;
-	bool inexact; /* the positions do not tell what the caller asks for */
+	/* True if automata of these positions could not give the requested result exactly. */
+	bool inexact;
 } BfiPattern;
 
 /*
- * The automata begin with this. A state is the index of its row in `table`. A row has the flags,
- * then the next state in a column for each set of like bytes; columns count from 1. The members of
- * the classes follow the table.
+ * A compiled pattern: a header and the transition table of its automata. A state is the index of
+ * its row in `table`. A row has the flags, then the next state in a column for each set of like
+ * bytes; columns count from 1. The members of the classes follow the table.
  */
 typedef struct BfiAutomata
 {
 	uint8_t columns[256];
-	uint8_t lead_columns[1 << BF_REGEX_CLASSES][256 - BFI_FIRST_LEAD]; /* by a bit for each class */
-	uint32_t members_at[BF_REGEX_CLASSES]; /* bytes from the start of this struct */
-	uint8_t classes;					   /* a bit for each that the pattern has */
-	uint16_t unknown;					   /* the state of the row BFI_UNKNOWN */
+	/* Table column for a UTF-8 lead byte, by the bitmask of its character's classes. */
+	uint8_t lead_columns[1 << BF_REGEX_CLASSES][256 - BFI_FIRST_LEAD];
+	uint32_t members_at[BF_REGEX_CLASSES]; /* byte offset of each class's bitmap from this struct */
+	uint8_t classes;  /* bitmask of the character classes that the pattern uses */
+	uint16_t unknown; /* the state that means a character's classes must be looked up */
 	bool at_start;
 	bool at_end;
-	uint8_t n_segments;					 /* up to the last group that is asked for */
-	uint8_t groups[BFI_SEGMENTS_MAX];	 /* by segment */
-	uint16_t whole;						 /* first states: of the pattern, ... */
-	uint16_t segments[BFI_SEGMENTS_MAX]; /* ... of each segment, ... */
-	uint16_t rests[BFI_SEGMENTS_MAX];	 /* ... and of all segments behind it */
+	uint8_t n_segments; /* number of segments, up to the last requested capturing group */
+	uint8_t groups[BFI_SEGMENTS_MAX];	 /* each segment's capturing group, or 0 */
+	uint16_t whole;						 /* start state for the whole pattern */
+	uint16_t segments[BFI_SEGMENTS_MAX]; /* start state for each segment */
+	/* Start state for the rest of the pattern after each segment. */
+	uint16_t rests[BFI_SEGMENTS_MAX];
 	uint16_t table[];
 } BfiAutomata;
 
 #define BFI_STATE_ACCEPTS 1
-#define BFI_STATE_FINAL 2 /* no further byte changes the answer */
+#define BFI_STATE_FINAL 2 /* flag of a state in which no further byte changes the result */
 #define BFI_STATE_UNKNOWN 4
 
-/* Sets all of `out` but the automata. */
+/* Parses a regular expression into `pattern`, and sets all members of `out` but the automata. */
 extern BfStatus bfi_regex_parse(BfArena *a, BfView text, const BfRegexOptions *options,
 								BfiPattern *pattern, BfRegex *out, BfError *err) BF_MUST_CHECK;
 
@@ -123,7 +132,7 @@ bfi_bits_any(BfiBits b)
 	return (b.words[0] | b.words[1] | b.words[2] | b.words[3]) != 0;
 }
 
-/* One fragment behind the other. Their positions are not linked. */
+/* Returns the concatenation of two fragments. It does not update their positions' follow sets. */
 static inline BfiFragment
 bfi_fragment_then(BfiFragment a, BfiFragment b)
 {

@@ -17,30 +17,34 @@
 
 #include "base/bytes.h"
 
-/* The whole match, and the groups that a replacement can name. */
+/* Number of parts of a match: the whole match, and the groups \1 to \9. */
 #define BF_REGEX_PARTS 10
 
-/* The classes of characters, such as \w and [:alpha:]. Their members depend on the collation. */
+/* Number of character classes, such as \w and [:alpha:]. Their members depend on the collation. */
 #define BF_REGEX_CLASSES 5
-/* The members of a class are a bitmap of the code points below this, the lowest bit first. */
+/* End of the code points that a character class's bitmap covers. The lowest bit comes first. */
 #define BF_REGEX_CODE_END 0x20000
 #define BF_REGEX_MEMBERS_BYTES (BF_REGEX_CODE_END / 8)
 
 typedef struct BfRegexOptions
 {
-	bool ignore_case;	/* ASCII letters must have the cases that they have in C */
-	bool ascii_classes; /* classes have the members that they have in C, ... */
-	const uint8_t *members[BF_REGEX_CLASSES]; /* ... or else these; borrowed; NULL: not known */
-	uint32_t parts; /* a bit for each part that bf_regex_find has to give; 0: only test */
+	bool ignore_case;	/* match case-insensitively; ASCII letters must have the C locale's cases */
+	bool ascii_classes; /* true if character classes have the C locale's members */
+	/*
+	 * Each class's bitmap of code points, unless ascii_classes is set; borrowed; NULL if unknown.
+	 */
+	const uint8_t *members[BF_REGEX_CLASSES];
+	uint32_t parts; /* bitmask of the groups that bf_regex_find must report; 0 to test only */
 } BfRegexOptions;
 
 typedef struct BfRegex
 {
 	int32_t n_groups;
-	BfView like;	 /* a pattern of BF_OP_LIKE that matches at least the same texts ... */
-	bool like_exact; /* ... or exactly those */
-	BfView automata; /* empty: they would be too large, or not exact */
-	uint32_t lacks;	 /* a bit for each class whose members the automata need and did not get */
+	BfView like;	 /* a prefilter: a BF_OP_LIKE pattern that matches at least the same texts */
+	bool like_exact; /* true if `like` matches exactly the same texts as the expression */
+	BfView automata; /* the compiled automata; empty if they would be too large or inexact */
+	/* Bitmask of the character classes whose bitmaps are needed but were not given. */
+	uint32_t lacks;
 } BfRegex;
 
 typedef struct BfRegexPart
@@ -53,30 +57,36 @@ typedef enum BfRegexAnswer
 {
 	BF_REGEX_NO,
 	BF_REGEX_YES,
-	/* A character is beyond the bitmaps of the classes, or the search takes too long. */
+	/*
+	 * The host must decide. A character is beyond the bitmaps of the classes, or the search takes
+	 * too long.
+	 */
 	BF_REGEX_UNKNOWN
 } BfRegexAnswer;
 
-/* One text, and the steps that all searches in it may still take. */
+/* The state of searching one text, with the budget of steps that is left for all its searches. */
 typedef struct BfRegexSearch
 {
-	const void *automata; /* borrowed */
-	BfView text;		  /* borrowed */
+	const void *automata; /* the compiled pattern; borrowed */
+	BfView text;		  /* the text to search; borrowed */
 	int64_t steps;
 	BfRegexPart parts[BF_REGEX_PARTS];
 } BfRegexSearch;
 
-/* The name of a class in brackets, such as "[:alpha:]". */
+/* Returns the name of a character class in brackets, such as "[:alpha:]". */
 extern const char *bf_regex_class_name(int32_t number);
 
-/* BF_ERR_UNSUPPORTED: the pattern is not in the subset. */
+/* Compiles a pattern. Fails with BF_ERR_UNSUPPORTED if it is outside the supported syntax. */
 extern BfStatus bf_regex_compile(BfArena *a, BfView pattern, const BfRegexOptions *options,
 								 BfRegex *out, BfError *err) BF_MUST_CHECK;
 
 extern void bf_regex_begin(BfRegexSearch *s, const void *automata, BfView text);
-/* Tests for a match, with automata that have no parts. */
+/* Tests whether the text has a match. The pattern must be compiled with `parts` = 0. */
 extern BfRegexAnswer bf_regex_test(BfRegexSearch *s);
-/* Finds the first match that starts at this byte or later, with automata that have parts. */
+/*
+ * Finds the first match at byte `from` or later, and sets s->parts. The pattern must be compiled
+ * with nonzero `parts`.
+ */
 extern BfRegexAnswer bf_regex_find(BfRegexSearch *s, uint32_t from);
 
 #endif
