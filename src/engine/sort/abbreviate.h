@@ -14,11 +14,13 @@
 
 typedef struct BfAbbreviator BfAbbreviator;
 
-/* Adds the new keys to *order, and their lanes to the end of *shape. *out = NULL: there are none.
+/*
+ * Creates an abbreviator, and adds the abbreviated keys to *order and their lanes to the end of
+ * *shape. *out is NULL if no key can be abbreviated.
  */
 extern BfStatus bf_abbreviator_new(BfArena *a, BfOrder *order, BfShape *shape, BfAbbreviator **out,
 								   BfError *err) BF_MUST_CHECK;
-/* Replaces *chunk by one that has the new lanes too, and stays until the next call. */
+/* Replaces *chunk by a chunk that also has the abbreviated keys, valid until the next call. */
 extern BfStatus
 bf_abbreviator_extend(BfAbbreviator *b, const BfChunk **chunk, BfError *err) BF_MUST_CHECK;
 

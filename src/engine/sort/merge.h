@@ -7,7 +7,7 @@
 #include "engine/sort/order.h"
 #include "engine/spill/tape.h"
 
-/* Some blocks of a tape that is flushed. */
+/* A sorted run: a range of blocks on a flushed tape. */
 typedef struct BfRun
 {
 	const BfTape *tape;
@@ -17,11 +17,13 @@ typedef struct BfRun
 
 typedef struct BfMerge BfMerge;
 
-/* Of rows that tie, those of an earlier run come first. If the order needs the owner, only the
- * owner's thread may use the merge. */
+/*
+ * Creates a merge of n sorted runs. Of rows that tie, those of an earlier run come first. If the
+ * order needs the owner, only the owner's thread may use the merge.
+ */
 extern BfStatus bf_merge_new(BfArena *a, BfOrder order, BfShape shape, const BfRun *runs, int32_t n,
 							 BfMerge **out, BfError *err) BF_MUST_CHECK;
-/* *out = NULL at the end. */
+/* Returns the next chunk of merged rows, or NULL at the end. */
 extern BfStatus bf_merge_next(BfMerge *m, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 
 #endif

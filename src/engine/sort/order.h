@@ -9,9 +9,12 @@
 #include "engine/compute/aggregate.h"
 #include "engine/compute/columns.h"
 
-/* Beside its columns, the sort needs so much for each row. */
+/* Bytes of working memory that the sort needs for each row, beside the row's columns. */
 #define BF_ORDER_BYTES_PER_ROW 32
-/* A word has so many bytes of a text. Texts that are alike up to that depth are compared. */
+/*
+ * The radix sort takes WORD_BYTES of a text at a time. Texts that share their first DEPTH_MAX bytes
+ * are sorted by comparison.
+ */
 #define BF_ORDER_WORD_BYTES 7
 #define BF_ORDER_DEPTH_MAX 70
 
@@ -20,18 +23,19 @@ typedef struct BfSortKey
 	int32_t lane;
 	bool descending;
 	bool nulls_first;
-	const BfCollation *collation; /* of BYTES; borrowed. NULL: the order of memcmp. */
+	const BfCollation *collation; /* compares BYTES values; borrowed; NULL means memcmp */
 } BfSortKey;
 
 typedef struct BfOrder
 {
 	int32_t n_keys;
-	const BfSortKey *keys; /* borrowed */
+	const BfSortKey *keys; /* the sort keys, most significant first; borrowed */
 } BfOrder;
 
+/* True if a key's collation can only be called on the owner's thread. */
 extern bool bf_order_needs_owner(BfOrder order);
 
-/* Sets *result below 0 if the first value comes before the second, and to 0 if neither does. */
+/* Compares two texts by a sort key. *result is negative if a comes first, and 0 if they tie. */
 static inline BfStatus
 bf_order_compare_texts(const BfSortKey *key, BfView a, BfView b, int *result, BfError *err)
 {
@@ -42,8 +46,10 @@ bf_order_compare_texts(const BfSortKey *key, BfView a, BfView b, int *result, Bf
 	return BF_OK;
 }
 
-/* A number that orders texts which are equal before `depth`: their next seven bytes, and how many
- * are left, up to eight. */
+/*
+ * Returns a number that orders texts which are equal before `depth`: their next seven bytes, and
+ * how many are left, up to eight.
+ */
 static inline uint64_t
 bf_order_text_word(BfView text, uint32_t depth)
 {
@@ -58,7 +64,7 @@ bf_order_text_word(BfView text, uint32_t depth)
 	return word;
 }
 
-/* Compares a row of some lanes with a row of other lanes, with the same result. */
+/* Compares two rows by all sort keys. *result is negative if a's comes first, and 0 if they tie. */
 extern BfStatus bf_order_compare(BfOrder order, const BfLane *a, int32_t a_row, const BfLane *b,
 								 int32_t b_row, int *result, BfError *err) BF_MUST_CHECK;
 
@@ -66,8 +72,7 @@ typedef struct BfOrderer BfOrderer;
 
 extern BfStatus
 bf_orderer_new(BfArena *a, BfOrder order, BfOrderer **out, BfError *err) BF_MUST_CHECK;
-/* Sets *rows to the numbers of all rows in order. Rows that tie keep theirs. Any thread may call
- * it. */
+/* Sorts the rows stably, and sets *rows to their numbers in order. Any thread may call it. */
 extern BfStatus bf_orderer_sort(BfOrderer *o, const BfColumns *columns, const uint32_t **rows,
 								BfError *err) BF_MUST_CHECK;
 extern void bf_orderer_release(BfOrderer *o);

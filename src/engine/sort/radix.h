@@ -13,7 +13,7 @@ typedef struct __attribute__((packed, aligned(4))) BfSortItem
 	uint32_t row;
 } BfSortItem;
 
-/* `scratch` is as long as `items`. */
+/* Sorts the items stably by `word`. `scratch` must have room for n items. */
 extern void bf_radix_sort(BfSortItem *items, BfSortItem *scratch, size_t n);
 
 #endif

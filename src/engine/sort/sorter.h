@@ -18,8 +18,8 @@ typedef struct BfSorting
 	BfSpool *spool;
 	_Atomic int64_t *spilled;
 	size_t bytes_max;
-	int64_t limit;	/* at least so many of the first rows are given; INT64_MAX: all */
-	bool with_ties; /* and all rows that tie with the last of those */
+	int64_t limit;	/* number of leading rows that must be output; INT64_MAX for all */
+	bool with_ties; /* true to also output the rows that tie with the last row within the limit */
 } BfSorting;
 
 typedef struct BfSorter BfSorter;
@@ -29,17 +29,21 @@ bf_sorter_new(BfArena *a, const BfSorting *how, BfSorter **out, BfError *err) BF
 extern BfStatus bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
 /* Takes over the rows and the memory budget of another sorter, which must not be freed. */
 extern BfStatus bf_sorter_absorb(BfSorter *s, BfSorter *from, BfError *err) BF_MUST_CHECK;
-/* Gives the sorted rows, once all have been added. *out = NULL at the end. See bf_merge_new for the
- * thread. */
+/*
+ * Returns the next chunk of sorted rows, or NULL at the end. All rows must have been added. If a
+ * collation needs the owner's thread, only that thread may call this.
+ */
 extern BfStatus bf_sorter_next(BfSorter *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 /* Forgets the rows, but keeps the memory. */
 extern void bf_sorter_reset(BfSorter *s);
 
-/* Sets *worst to the worst INT of the first key that can still be among the limit's rows. Returns
- * false if any can. */
+/*
+ * Sets *worst to the worst INT of the first key that can still be among the limit's rows. Returns
+ * false if there is no such bound.
+ */
 extern bool bf_sorter_bound(const BfSorter *s, int64_t *worst);
 
-/* The number of rows that the sorter holds. */
+/* Returns the number of rows that the sorter holds. */
 extern int64_t bf_sorter_rows(const BfSorter *s);
 
 #endif
