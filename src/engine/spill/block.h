@@ -14,7 +14,7 @@
 
 #include "engine/compute/chunk.h"
 
-/* Takes the rows of a chunk apart into blocks. */
+/* A cursor that serializes the selected rows of a chunk into blocks. */
 typedef struct BfBlockCutter
 {
 	const BfLane *lanes;
@@ -26,12 +26,17 @@ typedef struct BfBlockCutter
 
 extern void bf_block_cutter_init(BfBlockCutter *c, const BfChunk *chunk, int32_t n_lanes);
 
-/* While next < n: replaces the buffer's content by a block of the next rows. It has at most
- * `rows_max` rows, and texts of about `text_bytes_max` at most. Sets *n to its rows. */
+/*
+ * Serializes the next rows as one block, which replaces the buffer's content. Call it while c->next
+ * < c->n. It has at most `rows_max` rows, and texts of about `text_bytes_max` at most. Sets *n to
+ * its rows.
+ */
 extern BfStatus bf_block_cut(BfBlockCutter *c, int32_t rows_max, size_t text_bytes_max,
 							 BfBuffer *out, int32_t *n, BfError *err) BF_MUST_CHECK;
 
-/* Makes one lane of a block of n rows, which borrows from the block. See bf_lane_gather for `room`.
+/*
+ * Decodes one lane of a block of n rows. The lane borrows from the block. See bf_lane_gather for
+ * `room`.
  */
 extern BfStatus bf_block_lane(BfArena *a, const uint8_t *block, int32_t lane, int32_t n,
 							  BfLaneRoom *room, BfLane *out, BfError *err) BF_MUST_CHECK;

@@ -18,9 +18,9 @@
 
 typedef struct BfPartsShape
 {
-	BfSpool *spool;			  /* borrowed */
-	_Atomic int64_t *spilled; /* counts the bytes that go to its file */
-	const BfLaneKind *kinds;  /* borrowed; by lane, none of them TRUTH */
+	BfSpool *spool;			  /* the query's memory budget and temporary file; borrowed */
+	_Atomic int64_t *spilled; /* counter of the bytes written to the temporary file */
+	const BfLaneKind *kinds;  /* the kind of each lane, never TRUTH; borrowed */
 	int32_t n_lanes;
 	int32_t n_keys;
 	int32_t n_parts;
@@ -32,14 +32,14 @@ typedef struct BfPartsReader BfPartsReader;
 
 extern BfStatus
 bf_parts_new(BfArena *a, const BfPartsShape *shape, BfParts **out, BfError *err) BF_MUST_CHECK;
-/* Adds those of n rows whose bits are set. */
+/* Appends each selected row to the partition that the hash of its keys chooses. */
 extern BfStatus bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 							   BfError *err) BF_MUST_CHECK;
 /* Adds rows like bf_parts_write, but the partitions are ranges of these hashes
  * (engine/compute/hash.h). */
 extern BfStatus bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes,
 									  const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Empties and frees the writer's buffers. More rows may follow. */
+/* Makes all written rows readable, and frees the writer's buffers. More rows may follow. */
 extern BfStatus bf_parts_flush(BfParts *p, BfError *err) BF_MUST_CHECK;
 extern int64_t bf_parts_rows(const BfParts *p);
 
@@ -49,9 +49,12 @@ typedef struct BfPartSize
 	size_t bytes;
 } BfPartSize;
 
-/* The size of one partition in all BfParts of the list, which are flushed. */
+/* Returns the total size of one partition over all BfParts of the list, which must be flushed. */
 extern BfPartSize bf_parts_size(BfParts *const *list, int32_t n, int32_t part);
-/* The number of partitions for so many bytes, if a writer's buffers may take `buffer_bytes`. */
+/*
+ * Chooses the number of partitions for `bytes` of rows, if a writer's buffers may take
+ * `buffer_bytes`.
+ */
 extern int32_t bf_parts_count_for(double bytes, size_t buffer_bytes);
 
 extern BfStatus bf_parts_reader_new(BfArena *a, const BfPartsShape *shape, BfPartsReader **out,
@@ -60,7 +63,7 @@ extern BfStatus bf_parts_reader_new(BfArena *a, const BfPartsShape *shape, BfPar
 extern void bf_parts_seek(BfPartsReader *r, BfParts *const *list, int32_t n, int32_t part);
 /* Makes the reader start its partition again. */
 extern void bf_parts_rewind(BfPartsReader *r);
-/* The partition's next rows, which stay until the next call. *n = 0: there are no more. */
+/* Returns the partition's next rows, which are valid until the next call. *n is 0 at the end. */
 extern BfStatus
 bf_parts_read(BfPartsReader *r, const BfLane **lanes, int32_t *n, BfError *err) BF_MUST_CHECK;
 

@@ -16,12 +16,15 @@
 #include "base/arena.h"
 
 #define BF_SPOOL_FREE_MAX 4096
-/* Stored bytes may be read up to so far beyond their end. */
+/* Padding behind stored data: a reader may load this many bytes past the end. */
 #define BF_SPOOL_SPARE_BYTES 8
 
 typedef struct BfSpoolFile
 {
-	/* Runs on the owner's thread, before the first write. It may be called again. */
+	/*
+	 * Creates the temporary file, on the owner's thread, before the first write. It may be called
+	 * more than once.
+	 */
 	BfStatus (*create)(void *file, BfError *err);
 	BfStatus (*write)(struct BfSpoolFile *f, int64_t at, const void *bytes, size_t n, BfError *err);
 	BfStatus (*read)(struct BfSpoolFile *f, int64_t at, void *bytes, size_t n, BfError *err);
@@ -29,52 +32,62 @@ typedef struct BfSpoolFile
 
 typedef struct BfSpool
 {
-	/* Set by the owner. */
-	BfSpoolFile *file; /* borrowed */
-	size_t node_bytes; /* what one operator adds to the budget */
+	/* The spool's creator sets the following members. */
+	BfSpoolFile *file; /* the host's callbacks for the temporary file; borrowed */
+	size_t node_bytes; /* one operator's contribution to the budget `bytes_max` */
 	size_t bytes_max;
-	/* The spool's own. */
+	/* The following members are the spool's private state. */
 	atomic_size_t bytes;
-	atomic_size_t stored_bytes; /* of those */
+	atomic_size_t stored_bytes; /* the part of `bytes` that holds sequentially stored rows */
 	atomic_bool has_file;
 	_Atomic int64_t file_bytes;
-	atomic_bool locked; /* guards the next two */
+	atomic_bool locked; /* spinlock for the list of free extents, `n_free` and `free` */
 	int32_t n_free;
 	int64_t free[BF_SPOOL_FREE_MAX];
 } BfSpool;
 
-/* The memory that an operator may use while it reads its input, or works on its partitions. */
+/*
+ * Returns the memory that an operator may use while it reads its input, or works on its partitions.
+ */
 extern size_t bf_spool_working_bytes(const BfSpool *s);
 
-/* Lets a table that has *held bytes grow to `wanted`. Returns false if the budget forbids that. */
+/*
+ * Changes a table's memory reservation from *held bytes to `wanted`. Returns false if the budget
+ * does not allow the growth.
+ */
 extern bool bf_spool_resize(BfSpool *s, size_t *held, size_t wanted);
 
 extern size_t bf_spool_extent_bytes(const BfSpool *s);
-/* Returns the position of an extent of the file that nobody else uses. */
+/* Allocates an extent of the temporary file, and returns its offset. */
 extern int64_t bf_spool_take_extent(BfSpool *s);
 extern void bf_spool_give_extent(BfSpool *s, int64_t position);
 
 /* The place of stored bytes, in memory or in the file. */
 typedef struct BfPlace
 {
-	const uint8_t *memory; /* NULL: they are in the file */
+	const uint8_t *memory; /* address of the bytes; NULL if they are in the temporary file */
 	int64_t position;
 	size_t bytes;
 } BfPlace;
 
-/* Stores bytes for one thread. Its memory and extents are given back with its arena. */
+/*
+ * One thread's writer, which stores bytes in memory or, beyond the budget, in the temporary file.
+ * Its memory and file space are released with its arena.
+ */
 typedef struct BfSpoolWriter BfSpoolWriter;
 
-/* The writer may use `own_bytes` outside the budget. *spilled counts the bytes that go to the
- * file. */
+/*
+ * Creates a writer, which may use `own_bytes` of memory outside the budget. *spilled counts the
+ * bytes that go to the file.
+ */
 extern BfStatus
 bf_spool_writer_new(BfArena *a, BfSpool *s, size_t own_bytes, _Atomic int64_t *spilled,
 					BfSpoolWriter **out, BfError *err) BF_MUST_CHECK;
-/* The writer takes no more of the budget than that. */
+/* Limits the writer's share of the memory budget to `bytes_max`. */
 extern void bf_spool_writer_limit(BfSpoolWriter *w, size_t bytes_max);
 extern BfStatus bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfPlace *out,
 							 BfError *err) BF_MUST_CHECK;
-/* Afterwards all that was put can be read. */
+/* Writes buffered bytes to the temporary file, so that all stored bytes can be read. */
 extern BfStatus bf_spool_flush(BfSpoolWriter *w, BfError *err) BF_MUST_CHECK;
 
 #endif

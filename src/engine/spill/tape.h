@@ -11,17 +11,17 @@
 
 typedef struct BfTapeShape
 {
-	BfSpool *spool;			  /* borrowed */
-	_Atomic int64_t *spilled; /* counts the bytes that go to its file */
+	BfSpool *spool;			  /* the query's memory budget and temporary file; borrowed */
+	_Atomic int64_t *spilled; /* counter of the bytes written to the temporary file */
 	int32_t n_lanes;
-	int32_t block_rows; /* at most */
-	size_t own_bytes;	/* see bf_spool_writer_new */
+	int32_t block_rows; /* most rows in one block */
+	size_t own_bytes;	/* memory that the tape may use outside the budget */
 } BfTapeShape;
 
 typedef struct BfTapeBlock
 {
 	BfPlace place;
-	int64_t first; /* the number of its first row in the tape */
+	int64_t first; /* position of the block's first row in the tape */
 	int32_t n;
 } BfTapeBlock;
 
@@ -29,16 +29,16 @@ typedef struct BfTape
 {
 	BfTapeShape shape;
 	BfSpoolWriter *writer;
-	BfBuffer *blocks; /* BfTapeBlock */
+	BfBuffer *blocks; /* directory of the blocks, an array of BfTapeBlock */
 	BfBuffer *scratch;
 	int64_t n_rows;
 } BfTape;
 
 extern BfStatus
 bf_tape_new(BfArena *a, BfTapeShape shape, BfTape **out, BfError *err) BF_MUST_CHECK;
-/* Appends the rows that count. */
+/* Appends the chunk's selected rows. */
 extern BfStatus bf_tape_write(BfTape *t, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
-/* More rows may follow. */
+/* Makes all written rows readable. More rows may follow. */
 extern BfStatus bf_tape_flush(BfTape *t, BfError *err) BF_MUST_CHECK;
 
 static inline int64_t
@@ -47,7 +47,7 @@ bf_tape_length(const BfTape *t)
 	return (int64_t) (t->blocks->len / sizeof(BfTapeBlock));
 }
 
-/* The block moves when more rows are written. */
+/* Returns a block's directory entry. The pointer is valid until more rows are written. */
 static inline const BfTapeBlock *
 bf_tape_block(const BfTape *t, int64_t number)
 {
@@ -67,7 +67,7 @@ typedef struct BfTapeReader
 
 extern BfStatus
 bf_tape_reader_init(BfArena *a, int32_t n_lanes, BfTapeReader *r, BfError *err) BF_MUST_CHECK;
-/* The result is r->out.chunk. */
+/* Reads and decodes one block into r->out.chunk. */
 extern BfStatus bf_tape_read(BfTapeReader *r, const BfSpool *spool, const BfTapeBlock *block,
 							 BfError *err) BF_MUST_CHECK;
 
