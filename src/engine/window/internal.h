@@ -1,5 +1,5 @@
 /*
- * engine/window/internal.h: what the files of window.h share.
+ * engine/window/internal.h: private declarations of the window operator (window.h).
  *
  *   window.c (the operator) --> frames.c, functions.c --> sliding.c --> sheet.c
  */
@@ -8,38 +8,42 @@
 
 #include "engine/window/sheet.h"
 
-/* Rows of the sheet from `first` on and before `end`, for each row of a chunk. */
+/* For each row of a chunk, a range of the window's sorted rows; `end` is exclusive. */
 typedef struct BfiSpans
 {
 	int64_t first[BF_BATCH_ROWS];
 	int64_t end[BF_BATCH_ROWS];
 } BfiSpans;
 
-/* The partitions, peers and frames of the rows of one chunk after another. Both ends of a frame
- * only move on. */
+/*
+ * The window partition, peer group and frame of each row of the current chunk. Both ends of a frame
+ * only move forward.
+ */
 typedef struct BfiFrames
 {
 	BfSheet *sheet;
-	int64_t first; /* row of the chunk */
+	int64_t first; /* position of the chunk's first row among the sorted rows */
 	int32_t n;
 	BfiSpans partitions;
 	BfiSpans peers;
-	BfiSpans frames; /* only if a call needs them */
+	BfiSpans frames; /* each row's frame; computed only if a function needs frames */
 	bool has_frames;
-	BfSheetCursor edges[2];	 /* for the chunk, and ahead of it */
-	BfSheetCursor values[3]; /* for a range: of the row, and at both ends */
-	int64_t reached[2];		 /* by those ends */
+	/* Cursors on the partition and peer boundaries: in the chunk, and ahead of it. */
+	BfSheetCursor edges[2];
+	/* Cursors on a RANGE frame's key: at the start, the end and the current row. */
+	BfSheetCursor values[3];
+	int64_t reached[2]; /* the rows that a RANGE frame's start and end have advanced to */
 } BfiFrames;
 
 extern BfStatus bfi_frames_new(BfSheet *sheet, BfiFrames **out, BfError *err) BF_MUST_CHECK;
-/* Starts again, for a sheet that has been filled anew. */
+/* Restarts at the first row, after the row store has been refilled. */
 extern void bfi_frames_rewind(BfiFrames *f);
 /* Finds the frames of the next n rows. */
 extern void bfi_frames_advance(BfiFrames *f, int32_t n);
 
 typedef struct BfiSliding BfiSliding;
 
-/* One call of one worker. */
+/* One worker's state for one window function. */
 typedef struct BfiFunction
 {
 	const BfCall *call;
@@ -47,24 +51,26 @@ typedef struct BfiFunction
 	int32_t n_results;
 	BfLaneKind kinds[BF_CALL_LANES_MAX];
 	BfLaneRoom *rooms;
-	BfSheetCursor *cursors; /* by lane of the call */
-	BfArena *bytes;			/* of the chunk's results */
+	BfSheetCursor *cursors; /* a cursor for each argument lane */
+	BfArena *bytes;			/* holds the variable-length results of the current chunk */
 	BfBuffer *scratch;
-	int64_t rank;		 /* the dense one of the last row */
-	BfiSliding *sliding; /* of an aggregate; else NULL */
+	int64_t rank;		 /* dense_rank of the previous row */
+	BfiSliding *sliding; /* state of an aggregate over a moving frame; NULL for other functions */
 } BfiFunction;
 
 extern BfStatus bfi_function_init(BfiFrames *frames, const BfCall *call, BfiFunction *f,
 								  BfError *err) BF_MUST_CHECK;
 extern void bfi_function_rewind(BfiFunction *f);
-/* Makes the lanes of its results for the frames' chunk. */
+/* Computes the window function's result lanes for the current chunk. */
 extern BfStatus bfi_function_compute(BfiFunction *f, BfLane *out, BfError *err) BF_MUST_CHECK;
 
 /* sliding.c: aggregates over frames. */
 extern BfStatus bfi_sliding_new(BfiFunction *f, BfError *err) BF_MUST_CHECK;
 extern void bfi_sliding_rewind(BfiSliding *s);
-/* Fills the function's rooms. Of min and max, it sets `rows` to those that have the results
- * instead, and to -1 where there is none. */
+/*
+ * Computes an aggregate over each row's frame, into f->rooms. For min and max, it instead sets
+ * `rows` to the positions of the rows with the results, or -1 for NULL.
+ */
 extern BfStatus bfi_sliding_compute(BfiFunction *f, int64_t *rows, BfError *err) BF_MUST_CHECK;
 
 #endif

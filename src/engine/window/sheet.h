@@ -1,6 +1,6 @@
 /*
- * engine/window/sheet.h: sorted rows that can be fetched by their numbers, from memory or from a
- * file.
+ * engine/window/sheet.h: a window's row store, called a sheet: sorted rows that can be fetched by
+ * position, from memory or from a file.
  *
  * Beside the rows, a sheet notes where partitions and peers begin. A cursor reads one lane, and is
  * fast while it stays near its last two places. A cursor that fails reads NULLs from then on, and
@@ -12,7 +12,7 @@
 #include "engine/spill/tape.h"
 #include "engine/window/window.h"
 
-/* The kinds of groups that can begin at a row. */
+/* The boundary at a row: whether a peer group or a window partition begins there. */
 typedef enum BfSheetEdge
 {
 	BF_EDGE_NONE,
@@ -20,7 +20,7 @@ typedef enum BfSheetEdge
 	BF_EDGE_PARTITION
 } BfSheetEdge;
 
-/* A cursor with this lane reads where partitions and peers begin. */
+/* Pseudo lane number for a cursor that reads where partitions and peer groups begin. */
 #define BF_SHEET_EDGES (-1)
 
 typedef struct BfSheet
@@ -30,13 +30,13 @@ typedef struct BfSheet
 	BfTapeShape tape_shape;
 	BfArena *arena;
 	BfArena *of_rows;
-	BfTape *rows; /* NULL: it is empty */
+	BfTape *rows; /* the stored rows; NULL before the first bf_sheet_clear */
 	BfTape *edges;
 	int64_t n_partitions;
-	bool *has_values; /* by lane: it is not absent in all rows */
-	bool *stored;	  /* by lane */
+	bool *has_values; /* for each lane, false if it was absent (all NULL) in every chunk */
+	bool *stored;	  /* for each lane, true if the output, a function or the frame needs it */
 	BfLane *lanes;
-	BfColumns *last; /* the keys of the last row */
+	BfColumns *last; /* the sort keys of the row that was added last */
 	BfColumnsWriter *writer;
 	BfFetcher last_row;
 	BfStatus status;
@@ -56,7 +56,7 @@ typedef struct BfSheetCursor
 {
 	BfSheet *sheet;
 	int32_t lane;
-	BfSheetPage *page; /* of the last row */
+	BfSheetPage *page; /* the entry of `pages` with the row that was read last */
 	BfSheetPage pages[2];
 } BfSheetCursor;
 
@@ -65,16 +65,17 @@ extern BfStatus bf_sheet_new(BfArena *a, const BfWindowing *how, BfShape shape,
 extern BfStatus bf_sheet_clear(BfSheet *s, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_sheet_add(BfSheet *s, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_sheet_finish(BfSheet *s, BfError *err) BF_MUST_CHECK;
-/* Returns the failure of any cursor. */
+/* Returns the first error that any cursor of the row store has had, or BF_OK. */
 extern BfStatus bf_sheet_check(const BfSheet *s, BfError *err) BF_MUST_CHECK;
 
 extern BfStatus
 bf_sheet_cursor_init(BfSheet *s, int32_t lane, BfSheetCursor *c, BfError *err) BF_MUST_CHECK;
-/* Must precede its use after the sheet has been filled anew. */
+/* Drops the cursor's cached pages. Call it after the row store has been refilled. */
 extern void bf_sheet_cursor_forget(BfSheetCursor *c);
+/* Makes the page that contains `row` the cursor's current page, and loads it if needed. */
 extern void bf_sheet_turn_page(BfSheetCursor *c, int64_t row);
 
-/* Returns the row's number in c->page->lane. */
+/* Moves the cursor to a row, and returns the row's index in c->page->lane. */
 static inline int32_t
 bf_sheet_seek(BfSheetCursor *c, int64_t row)
 {
@@ -83,7 +84,7 @@ bf_sheet_seek(BfSheetCursor *c, int64_t row)
 	return (int32_t) (row - c->page->first);
 }
 
-/* The bytes of the cell stay until the cursor has moved on by two pages. */
+/* Returns the value in a row. Its bytes are valid until the cursor has changed pages twice. */
 static inline BfCell
 bf_sheet_cell(BfSheetCursor *c, int64_t row)
 {

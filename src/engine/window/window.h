@@ -17,35 +17,41 @@ typedef enum BfFrameUnit
 {
 	BF_FRAME_UNBOUNDED,
 	BF_FRAME_ROWS,
-	BF_FRAME_PEERS, /* those of the current row */
-	BF_FRAME_RANGE	/* of the first key behind the partition's, an INT */
+	BF_FRAME_PEERS, /* the bound is the edge of the current row's peer group */
+	BF_FRAME_RANGE	/* RANGE with an offset, on the first ORDER BY key, which must be an INT */
 } BfFrameUnit;
 
 typedef struct BfFrameBound
 {
 	BfFrameUnit unit;
-	int64_t offset; /* negative for PRECEDING */
+	int64_t offset; /* distance from the current row; negative for PRECEDING */
 } BfFrameBound;
 
 /* The partitions, order, frame and calls of a window. All pointers are borrowed. */
 typedef struct BfWindowing
 {
 	BfOrder order;
-	int32_t n_partition_keys; /* the first keys; they are equal when their bits are */
-	bool sorted;			  /* the input is in that order, and the result stays so */
-	bool stable;			  /* else: rows that tie keep the input's order */
-	int32_t n_kept;			  /* the first lanes of the input */
+	int32_t n_partition_keys; /* number of leading keys that form PARTITION BY; compared bitwise */
+	bool sorted;			  /* true if the input is already in `order`, which the output keeps */
+	bool stable;			  /* true if the sort must keep rows that tie in their input order */
+	int32_t n_kept;			  /* number of leading input lanes that are passed through */
 	BfFrameBound start;
 	BfFrameBound end;
-	int64_t infinity; /* of the key of a range, whose -infinity is one less than the negative; 0:
-						 none */
+	/*
+	 * The value that means infinity in a RANGE frame's key, or 0 if the type has none; -infinity is
+	 * ~infinity.
+	 */
+	int64_t infinity;
 	int32_t n_calls;
 	const BfCall *calls;
-	int32_t first_rows; /* only so many of each partition, and their peers, are wanted; 0: all */
+	int32_t first_rows; /* number of rows needed of each partition, plus their peers; 0: all */
 	double bytes_expected;
 } BfWindowing;
 
-/* The operator's lanes are the kept ones, and the results of the calls. */
+/*
+ * Creates the window operator. The operator's lanes are the kept ones, and the results of the
+ * calls.
+ */
 extern BfStatus bf_window_new(BfOperator *input, const BfWindowing *how, BfOperator **out,
 							  BfError *err) BF_MUST_CHECK;
 
