@@ -8,7 +8,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/identifier.h"
 
-/* The caller provides the room. */
+/* A list of column changes. The caller allocates the array `all`, with n_max elements. */
 typedef struct BfIceChangeList
 {
 	BfIceColumnChange *all;
@@ -16,25 +16,25 @@ typedef struct BfIceChangeList
 	int32_t n_max;
 } BfIceChangeList;
 
-/* Returns the new change, whose field the caller fills in. */
+/* Appends a change for the field `id`, and returns it. The caller fills in its `field`. */
 extern BfIceColumnChange *
 bf_ice_changes_add(BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id);
-/* The first change of that kind for the field, or NULL. */
+/* Returns the first change of this kind for the field `id`, or NULL. */
 extern const BfIceColumnChange *
 bf_ice_changes_find(const BfIceChangeList *list, BfIceColumnChangeKind kind, int32_t id);
 
-/* Does the field leave its name to another one? */
+/* True if the list drops or renames the field, so that another field can take its name. */
 extern bool bf_ice_changes_free_name(const BfIceChangeList *list, int32_t id);
 
-/* How a field takes a new type. */
+/* The comparison of a field's current type with a new type. */
 typedef struct BfIceRetyping
 {
-	BfType from; /* of the values, or of the elements of lists on both sides */
+	BfType from; /* the current type; the element type if both sides are lists */
 	BfType to;
-	bool is_nested; /* those values have fields of their own, which is_same does not compare */
-	bool is_exact;	/* it is the field that a new column of that type would get */
-	bool is_same;	/* the field takes the new type as it is */
-	bool is_wider;	/* it takes it after a promotion */
+	bool is_nested; /* true if `from` has nested fields, which is_same does not compare */
+	bool is_exact;	/* true if the types are equal at every depth */
+	bool is_same;	/* true if `from` equals `to`, so the field needs no change */
+	bool is_wider;	/* true if Iceberg can promote `from` to `to` */
 } BfIceRetyping;
 
 extern BfIceRetyping bf_ice_retyping(const BfField *from, const BfField *to);
@@ -43,33 +43,39 @@ extern BfStatus
 bf_ice_require_fields(BfArena *a, const BfIceTable *t, const int32_t *ids, int32_t n,
 					  const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* Do the fields have the same type at every depth, and their structs the same names of members? */
+/* True if the fields have the same types at every depth, and the same names of struct members. */
 extern bool bf_ice_same_type(const BfField *a, const BfField *b);
 
 typedef struct BfIceNewColumn
 {
-	int32_t field_id; /* that the column has had; 0: it is new */
+	int32_t field_id; /* the column's current field id; 0 for a new column */
 	const BfField *wanted;
 	bool is_renamed;
 	bool is_retyped;
-	const BfIceColumnChange *add; /* the result: the change that gives it a new field, or NULL */
+	/* Output: the change that gives the column a new field, or NULL. */
+	const BfIceColumnChange *add;
 } BfIceNewColumn;
 
 typedef struct BfIceRedefinition
 {
-	BfIceNewColumn *columns; /* other fields stay, unless a column needs their name */
+	/* The wanted columns; other fields stay, unless a column needs their name. */
+	BfIceNewColumn *columns;
 	int32_t n_columns;
-	const int32_t *dropped; /* field ids */
+	const int32_t *dropped; /* ids of the fields to drop */
 	int32_t n_dropped;
-	/* No file has a row. Only then is a field replaced whose type Iceberg cannot change, and the
-	 * fields of `old_key` become optional. */
+	/*
+	 * True if the table's files have no rows. Only then is a field replaced whose type Iceberg
+	 * cannot change, and the fields of `old_key` become optional.
+	 */
 	bool is_empty;
 	BfIceIdentifier old_key;
 } BfIceRedefinition;
 
-/* The room that the list needs. */
+/* Returns the most changes that bf_ice_plan_redefinition can put into its list. */
 extern int32_t bf_ice_redefinition_changes_max(const BfIceRedefinition *r);
-/* Replaces the list's changes. Returns NULL, or a column whose type cannot change under its rows.
+/*
+ * Fills the list with the changes that turn `schema` into the wanted columns. Returns NULL on
+ * success, or a column whose type cannot change because the table has rows.
  */
 extern const BfIceNewColumn *
 bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfIceChangeList *list);
@@ -77,31 +83,37 @@ bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfI
 /* A part of the table's layout that could not move to a column's new field. */
 typedef struct BfIceLeftOut
 {
-	const char *layout; /* "partitioning", "sort order" or "key column" */
+	const char *layout; /* the removed part: "partitioning", "sort order" or "key column" */
 	const char *column;
-	const char *transform; /* NULL for the key column */
-	bool is_dropped;	   /* otherwise the column's new type does not suit */
+	const char *transform; /* the partition or sort transform; NULL for the key column */
+	bool is_dropped;	   /* true if the column was dropped; false if its new type is unsuitable */
 	struct BfIceLeftOut *next;
 } BfIceLeftOut;
 
 typedef struct BfIceLayoutMove
 {
-	bool (*can_be_key)(BfType type); /* for the property BF_ICE_KEY_FIELD_ID */
-	BfIceLeftOut *left_out;			 /* the result, in the arena */
+	/* Tests if a type suits the key column (BF_ICE_KEY_FIELD_ID). */
+	bool (*can_be_key)(BfType type);
+	BfIceLeftOut *left_out; /* output: the parts of the layout that were removed; in the arena */
 } BfIceLayoutMove;
 
-/* Like bf_ice_change_columns, for a planned list, but the layout refuses no change.
+/*
+ * Commits the changes from bf_ice_plan_redefinition. Unlike bf_ice_change_columns, it adapts the
+ * table's layout instead of refusing a change that affects the layout.
  *
  * The default spec, the sort order and the key column move from a dropped field to the one that is
  * added in front of it. A dropped field that a spec of some snapshot needs is retired
  * (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition field
  * whose name a column takes is renamed, except in a local copy, since no catalog lets a spec
- * change. */
+ * change.
+ */
 extern BfStatus bf_ice_redefine_columns(BfArena *a, const BfIceTable *t,
 										const BfIceChangeList *list, BfIceLayoutMove *move,
 										const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* Can metadata hold the field's initial default? It has no form for NaN, for example. */
+/*
+ * True if table metadata can represent the field's initial default. NaN has no form, for example.
+ */
 extern bool bf_ice_holds_default(BfArena *a, const BfField *f);
 
 #endif

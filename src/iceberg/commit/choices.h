@@ -1,8 +1,8 @@
 /*
- * iceberg/commit/choices.h: what a table's owner has chosen, by its format version and its write
- * properties (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
+ * iceberg/commit/choices.h: how writes follow a table's format version and its write properties
+ * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
  *
- * A choice is followed, or the write is refused with BF_ERR_UNSUPPORTED and the property's name.
+ * A setting is followed, or the write is refused with BF_ERR_UNSUPPORTED and the property's name.
  *
  *   format-version                    followed; version 1 has no delete files, so no DELETE or
  * UPDATE write.data.path                   followed where it is local write.object-storage.enabled
@@ -23,25 +23,32 @@
 #define BF_ICE_DATA_PATH "write.data.path"
 #define BF_ICE_METADATA_PATH "write.metadata.path"
 #define BF_ICE_GC_ENABLED "gc.enabled"
-/* A table gets it, as "true", with the first variant that we give it. */
+/*
+ * Table property that enables variant shredding. We set it to "true" when we add the table's first
+ * variant column.
+ */
 #define BF_ICE_SHRED_VARIANTS "write.parquet.shred-variants"
 
-/* Can new rows become files as the table wants them? `only`: the one property that is looked at;
- * NULL = all. */
+/*
+ * Checks that we can write new files as the table's properties demand. `only` restricts the check
+ * to one property; NULL checks all.
+ */
 extern BfStatus
 bf_ice_check_choices(BfArena *a, const BfIceTable *t, const char *only, BfError *err) BF_MUST_CHECK;
-/* May rows be deleted, or updated, by delete files? */
+/* Checks that the table allows DELETE, or with `update` UPDATE, by means of delete files. */
 extern BfStatus
 bf_ice_check_row_changes(const BfIceMetadata *m, bool update, BfError *err) BF_MUST_CHECK;
 
-/* The local directory of new data and delete files. *key = the property that names it; NULL: it is
- * the table's directory `data`. */
+/*
+ * Returns the directory for new data and delete files. *key is the property that sets it, or NULL
+ * for the default, the table's directory `data`.
+ */
 extern BfStatus bf_ice_data_dir(BfArena *a, const BfIceTable *t, const char **dir, const char **key,
 								BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_ice_parquet_codec(const BfIceMetadata *m, BfCodec *out, BfError *err) BF_MUST_CHECK;
 
-/* Does the table ask for a short history, and can it be thinned? */
+/* True if the table's property asks for a short snapshot history, and the table can be thinned. */
 extern bool bf_ice_has_short_history(const BfIceMetadata *m);
 
 #endif

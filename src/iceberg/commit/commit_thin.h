@@ -56,12 +56,17 @@
  * history.expire.min-snapshots-to-keep raises it. */
 #define BF_ICE_RECENT_SNAPSHOTS 150
 
-/* A table property that takes the place of BF_ICE_DELETE_OLD_METADATA in our own tables. With that
- * one, another engine's commit would delete metadata files that backups still need. */
+/*
+ * Table property that lets our garbage removal delete old metadata files. In our own tables it
+ * replaces BF_ICE_DELETE_OLD_METADATA, under which another engine's commit would delete metadata
+ * files that backups still need.
+ */
 #define BF_ICE_SWEEP_OLD_METADATA "bifang.sweep-old-metadata"
 
-/* Does a manifest's name say that it lists only files which garbage removal finds by their names?
- * Then garbage removal need not read it. */
+/*
+ * True if a manifest's name marks it as listing only files that garbage removal recognizes by their
+ * names. Garbage removal need not read such a manifest.
+ */
 extern bool bf_ice_lists_own_files(const char *name);
 
 /* One maintenance job, which has committed in a transaction that is still open. */
@@ -69,37 +74,51 @@ typedef struct BfIceRoutine
 {
 	int64_t heads_sequence; /* bf_ice_heads_sequence() before the job */
 	const char *seen_path;	/* the newest metadata file that other transactions can see */
-	int64_t age_ms;			/* rule 2; below 0: the job's snapshots are only marked */
-	const BfIceAt *fixed;	/* rule 1: the points to which foreign tables are fixed */
+	int64_t age_ms;		  /* younger snapshots are kept (rule 2); negative: mark, but do not thin */
+	const BfIceAt *fixed; /* the snapshots that foreign tables are pinned to, which are kept */
 	int32_t n_fixed;
-	bool is_short;		  /* counts bound the history */
-	bool is_asked;		  /* a user has called for the job */
-	bool is_for_load;	  /* it is the flush for another engine's load */
-	bool has_archive;	  /* the caller stores archived snapshots; else they are kept */
-	bool sweeps_metadata; /* the table is to get BF_ICE_SWEEP_OLD_METADATA */
+	bool is_short;	  /* true if the table has a short history, bounded by snapshot counts */
+	bool is_asked;	  /* true if a user requested the job */
+	bool is_for_load; /* true if the job is a flush because another engine loads the table */
+	/* True if the caller stores archived snapshots; else they stay in the metadata. */
+	bool has_archive;
+	/* True to replace BF_ICE_DELETE_OLD_METADATA by BF_ICE_SWEEP_OLD_METADATA. */
+	bool sweeps_metadata;
 } BfIceRoutine;
 
-/* The greater sequence number of the heads of main and bifang; 0 if there are none. */
+/* Returns the greater sequence number of the heads of main and bifang; 0 if there are none. */
 extern int64_t bf_ice_heads_sequence(const BfIceMetadata *m);
-/* Commits a barrier after the job's snapshots, if one is due. Else *metadata_path = NULL. */
+/*
+ * Commits a barrier, a snapshot without changes up to which history may be thinned, after the job's
+ * snapshots. *metadata_path is NULL if no barrier is due.
+ */
 extern BfStatus bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfIceThinning
 {
-	/* NULL: nothing was done, because the job made no snapshot or because other commits lie between
-	 * its snapshots and the earlier heads. */
+	/*
+	 * The new metadata file. NULL if nothing was done, because the job made no snapshot or because
+	 * other commits lie between its snapshots and the earlier heads.
+	 */
 	const char *metadata_path;
-	bool follows_seen; /* it takes the place of the job's own metadata files */
-	/* Those of them that are to be removed. Drafts (store/outbox.h) are dropped instead, and so are
-	 * the drafts of thinned snapshots. */
+	/* True if the new file directly follows seen_path, replacing the job's own metadata files. */
+	bool follows_seen;
+	/*
+	 * The job's intermediate metadata files, which the caller removes. Drafts (store/outbox.h) are
+	 * dropped instead, and so are the drafts of thinned snapshots.
+	 */
 	const char **unseen_paths;
 	int32_t n_unseen;
-	BfIceArchived *archived; /* to be stored by the transaction that moves the pointer */
+	/* Snapshots to archive, in the transaction that updates the catalog's metadata pointer. */
+	BfIceArchived *archived;
 	int32_t n_archived;
 } BfIceThinning;
 
-/* Marks the job's snapshots and thins the history. */
+/*
+ * Marks the job's snapshots as routine, and writes metadata without the routine snapshots that no
+ * rule keeps.
+ */
 extern BfStatus bf_ice_thin(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 							BfIceThinning *out, BfError *err) BF_MUST_CHECK;
 

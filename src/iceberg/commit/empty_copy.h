@@ -6,9 +6,11 @@
 
 #include "iceberg/table/table.h"
 
-/* The properties for a table that takes over the rows of `m` in another directory. They are those
- * of `m` that say nothing of its files, snapshots or ledgers, and our own among `fresh`, which a
- * new table would get. The strings are borrowed. */
+/*
+ * Returns the properties for a table that takes over the rows of `m` in another directory. They are
+ * those of `m` that say nothing of its files, snapshots or ledgers, and our own among `fresh`,
+ * which a new table would get. The strings are borrowed.
+ */
 extern BfStatus
 bf_ice_properties_of_copy(BfArena *a, const BfIceMetadata *m, const BfIceProperties *fresh,
 						  BfIceProperties *out, BfError *err) BF_MUST_CHECK;

@@ -7,19 +7,24 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/spec/identifier.h"
 
-/* bf_ice_create for a schema that has its field ids. The identifier's fields must be required. */
+/*
+ * Creates a table like bf_ice_create, with identifier fields, from a schema that has its field ids.
+ * The identifier's fields must be required.
+ */
 extern BfStatus
 bf_ice_create_identified(BfArena *a, BfStore *store, const char *dir, const char *location,
 						 const BfSchema *schema, const BfIceIdentifier *identifier,
 						 const BfIceSpec *spec, const BfIceProperties *properties,
 						 const char **metadata_path, BfError *err) BF_MUST_CHECK;
-/* Makes these top-level fields required, and the identifier of the current schema. An empty one
- * removes the identifier. The caller knows that no row has NULL in them. */
+/*
+ * Makes the given top-level fields required, and the identifier fields of the current schema. An
+ * empty list removes the identifier. The caller ensures that the fields have no NULLs.
+ */
 extern BfStatus
 bf_ice_set_identifier(BfArena *a, const BfIceTable *t, const BfIceIdentifier *identifier,
 					  const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* For the files of this folder: sets or removes the list in the JSON of a schema. */
+/* Sets or removes "identifier-field-ids" in the JSON of a schema. Only for this folder. */
 extern BfStatus
 bf_ice_identify_schema(void *schema, const BfIceIdentifier *identifier, BfError *err) BF_MUST_CHECK;
 

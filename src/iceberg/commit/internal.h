@@ -1,5 +1,6 @@
 /*
- * iceberg/commit/internal.h: what the files of this folder share.
+ * iceberg/commit/internal.h: private declarations for writing manifests, manifest lists and
+ * metadata.
  */
 #ifndef BF_ICEBERG_COMMIT_FOLDER_H
 #define BF_ICEBERG_COMMIT_FOLDER_H
@@ -12,12 +13,14 @@
 typedef struct BfiPartitionSummary
 {
 	bool contains_null;
-	int contains_nan; /* -1 = not known */
-	BfView lower;	  /* ptr NULL = none */
+	int contains_nan; /* 1 if a partition value is NaN, 0 if none is, -1 if unknown */
+	BfView lower;	  /* serialized lower bound of the partition values; ptr is NULL if absent */
 	BfView upper;
 } BfiPartitionSummary;
 
-/* A manifest for a list: one that was read (summaries NULL) or a new one. */
+/*
+ * An entry of a manifest list to write: a new manifest, or an existing one (`summaries` is NULL).
+ */
 typedef struct BfiListEntry
 {
 	BfIceManifest manifest;
@@ -27,15 +30,18 @@ typedef struct BfiListEntry
 
 extern BfStatus
 bfi_json_text(BfArena *a, const json_t *json, const char **out, BfError *err) BF_MUST_CHECK;
-/* A line of a manifest. Sequence numbers -1 are left out: they are inherited from the list. */
+/*
+ * A manifest entry to write. A sequence number of -1 is omitted, and so inherited from the manifest
+ * list.
+ */
 typedef struct BfiNewEntry
 {
 	BfIceStatus status;
 	int64_t snapshot_id;
 	int64_t sequence_number;
 	int64_t file_sequence_number;
-	const BfIceNewFile *file; /* of the manifest's spec */
-	bool has_row_ids;		  /* version 3; else they are inherited from the list */
+	const BfIceNewFile *file; /* the data or delete file; must have the manifest's partition spec */
+	bool has_row_ids; /* true if first_row_id is set (version 3); else row ids are inherited */
 	int64_t first_row_id;
 } BfiNewEntry;
 
@@ -43,20 +49,22 @@ extern BfStatus
 bfi_manifest_bytes(BfArena *a, const BfIceMetadata *m, const BfIceSpec *spec,
 				   const BfiNewEntry *entries, int32_t n, BfView *out, BfError *err) BF_MUST_CHECK;
 
-/* Java orders UUIDs as signed numbers and the specification as bytes, so no range of them is right
- * for both. A manifest with such a range gets no summaries: bounds that are null mean "all NULL".
+/*
+ * Removes a manifest's partition summaries if they contain a range of UUIDs. Java orders UUIDs as
+ * signed numbers and the specification as bytes, so no range is right for both. Omitting only the
+ * bounds would mean "all NULL".
  */
 extern BfStatus
 bfi_forget_uuid_ranges(const BfIceMetadata *m, BfiListEntry *e, BfError *err) BF_MUST_CHECK;
 
-/* Whose list it is. */
+/* The header of a manifest list, which identifies the list's snapshot. */
 typedef struct BfiListHeader
 {
-	int32_t format_version; /* of the table */
+	int32_t format_version; /* the table's Iceberg format version */
 	int64_t snapshot_id;
-	int64_t parent_id; /* -1 = none */
+	int64_t parent_id; /* id of the parent snapshot, or -1 */
 	int64_t sequence_number;
-	int64_t first_row_id; /* version 3 */
+	int64_t first_row_id; /* first row id that the snapshot assigns; only in version 3 */
 } BfiListHeader;
 
 extern BfStatus
@@ -65,68 +73,85 @@ bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n,
 
 /* commit_branch.c */
 
+/* The manifests and logical files of the branch bifang, while a commit is built. */
 typedef struct BfiBranch
 {
 	BfArena *arena;
 	const BfIceTable *table;
-	const BfIceSnapshot *main;		  /* NULL: has none */
-	const BfIceSnapshot *branch_head; /* NULL: no such branch yet */
-	BfiListEntry *list;				  /* the branch's next manifest list: logical, main's, new */
+	const BfIceSnapshot *main; /* head of the branch main; NULL if main has no snapshot */
+	/* Head of the branch bifang; NULL if the branch does not exist yet. */
+	const BfIceSnapshot *branch_head;
+	/*
+	 * The branch's next manifest list: manifests of logical files, then main's, then new manifests.
+	 */
+	BfiListEntry *list;
 	int32_t n_list;
 	int32_t n_logical_manifests;
 	int32_t list_capacity;
-	BfIceDataFile *logical; /* its logical files, old then new */
+	BfIceDataFile *logical; /* the branch's logical files, existing before new */
 	int32_t n_logical;
 	int32_t logical_capacity;
-	const char *main_dir; /* of a local copy: for the manifests of main; NULL = not known yet */
+	/* In a local copy, the directory for main's manifests; NULL until known. */
+	const char *main_dir;
 	BfCoverage parquet;
 	BfCoverage covered;
 } BfiBranch;
 
-/* Fills the list, with room for more entries, and the logical files. */
+/*
+ * Reads the current manifests of both branches into b->list, with space for `room` more, and the
+ * logical files into b->logical.
+ */
 extern BfStatus bfi_branch_collect(BfiBranch *b, int32_t room, BfError *err) BF_MUST_CHECK;
-/* Adds new logical files after checking that none of their entries is there; then fills the
- * coverages (`given` NULL: covered is what the branch has). */
+/*
+ * Adds new logical files, after checking that the table has none of their ledger entries yet. Then
+ * sets b->parquet and b->covered; a non-NULL `given` is used as b->covered.
+ */
 extern BfStatus bfi_branch_add(BfiBranch *b, const BfIceNewFile *files, int32_t n_files,
 							   const BfCoverage *given, BfError *err) BF_MUST_CHECK;
 
 /* commit_create.c */
 
-/* "bucket[16]"; not for unknown transforms. */
+/* Formats a transform as metadata spells it, such as "bucket[16]". The transform must be known. */
 extern BfStatus
 bfi_transform_text(BfArena *a, BfTransform t, const char **out, BfError *err) BF_MUST_CHECK;
 
 /* commit_names.c */
 
-/* Refuses the names of new and renamed columns that other engines cannot take. `before`: the table
- * that gets the schema; NULL = a new one. */
+/*
+ * Refuses names of new and renamed columns that other engines cannot handle. `before` is the
+ * table's current metadata, or NULL for a new table.
+ */
 extern BfStatus bfi_check_names(BfArena *a, const BfIceMetadata *before, const BfSchema *schema,
 								BfError *err) BF_MUST_CHECK;
-/* Refuses the names that version 3 gives to columns of its own in data files. */
+/* Refuses column names that format version 3 reserves for row lineage in data files. */
 extern BfStatus
 bfi_check_lineage_names(const BfField *fields, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Is it the full name of the column, or of a field in it? */
+/* True if `name` is the full name of the column, or of a field nested in it. */
 extern bool bfi_name_is_in_column(const BfField *column, const char *name);
-/* A new entry of a name mapping, with those of the fields in `f`. */
+/* Builds the name mapping entry for the field `f`, including its nested fields. */
 extern BfStatus
 bfi_mapping_json(const BfField *f, const char *name, json_t **out, BfError *err) BF_MUST_CHECK;
-/* Would two partition fields have one name in a manifest, as "a b" and a_x20b? */
+/* True if two partition field names become one Avro name in a manifest, as "a b" and a_x20b do. */
 extern bool bfi_same_avro_name(const char *x, const char *y);
 
 /* commit_metadata.c */
 
-/* A random (version 4) uuid in its text form. */
+/* Generates a random (version 4) uuid in its text form. */
 extern BfStatus
 bfi_uuid(const BfHost *host, char out[BF_UUID_TEXT_BYTES], BfError *err) BF_MUST_CHECK;
-/* Writes the tree as <dir>/<version, 5 digits>-<uuid>.metadata.json; *path = the file. */
+/*
+ * Writes the JSON `root` as <dir>/<version, 5 digits>-<uuid>.metadata.json, and returns its path.
+ */
 extern BfStatus
 bfi_metadata_publish(BfArena *a, BfStore *store, const char *dir, int64_t version,
 					 const json_t *root, const char **path, BfError *err) BF_MUST_CHECK;
-/* Gives a version 1 tree the lists of schemas, specs and sort orders, which it need not have, in
- * place of its keys for the current schema and spec. */
+/*
+ * Prepares version 1 metadata for editing: replaces its keys for the current schema and spec by the
+ * lists of schemas, specs and sort orders, which version 1 need not have.
+ */
 extern BfStatus bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host, json_t *root,
 									  BfError *err) BF_MUST_CHECK;
-/* Puts those keys back. */
+/* Restores version 1's keys for the current schema and spec, after bfi_metadata_begin_v1. */
 extern BfStatus bfi_metadata_end_v1(json_t *root, BfError *err) BF_MUST_CHECK;
 
 /* Sets BF_ICE_SHRED_VARIANTS in the metadata, unless it has a value. */

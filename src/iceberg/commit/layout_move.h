@@ -1,5 +1,6 @@
 /*
- * iceberg/commit/layout_move.h: the layout of a table follows columns that get new fields.
+ * iceberg/commit/layout_move.h: updates a table's partition spec, sort order and key column when
+ * columns get new field ids.
  */
 #ifndef BF_ICEBERG_COMMIT_LAYOUT_MOVE_H
 #define BF_ICEBERG_COMMIT_LAYOUT_MOVE_H
@@ -7,7 +8,7 @@
 #include "iceberg/commit/change_list.h"
 #include "iceberg/commit/commit_internal.h"
 
-/* The field that the list adds in place of the dropped one, or NULL. */
+/* Returns the field that the list adds in place of the dropped field `id`, or NULL. */
 extern const BfField *bfi_successor(const BfIceChangeList *list, int32_t id);
 /* Changes the default spec, the sort order and the key column in c->root, so that none has a field
  * that the list drops. `schema` is the new one. */

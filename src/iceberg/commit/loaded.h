@@ -15,7 +15,7 @@
 
 typedef struct BfIceLoadedFile
 {
-	BfIceNewFile is; /* with a resolved path */
+	BfIceNewFile is; /* the data file, with a resolved path */
 	BfRange entries;
 } BfIceLoadedFile;
 
@@ -28,7 +28,10 @@ typedef struct BfIceLoaded
 	int64_t time_ms;
 } BfIceLoaded;
 
-/* The files have rows, and one spec. */
+/*
+ * Writes the manifest of a direct load to `path`. The files must be non-empty, and share one
+ * partition spec.
+ */
 extern BfStatus
 bf_ice_loaded_write(BfArena *a, const BfIceTable *t, const char *path, const BfIceNewFile *files,
 					int32_t n_files, int64_t time_ms, BfError *err) BF_MUST_CHECK;

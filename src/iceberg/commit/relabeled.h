@@ -1,5 +1,5 @@
 /*
- * iceberg/commit/relabeled.h: the snapshots that are older than the new name of an enum's label.
+ * iceberg/commit/relabeled.h: tracks which snapshots predate the rename of an enum label.
  *
  * Rows store the names of labels, so a rename writes them again. The table property
  * bifang.relabeled-ms has the timestamp of main's first snapshot with the newest names.
@@ -9,10 +9,12 @@
 
 #include "iceberg/table/table.h"
 
-/* Records that main's head has the newest names. *metadata_path = NULL: nothing has changed. */
+/*
+ * Records that main's head has the current enum labels. *metadata_path is NULL if nothing changed.
+ */
 extern BfStatus bf_ice_note_relabeled(BfArena *a, const BfIceTable *t, const char **metadata_path,
 									  BfError *err) BF_MUST_CHECK;
-/* Is the point a past state that may have former names? */
+/* True if `at` is a past state whose rows may have enum labels from before a rename. */
 extern bool bf_ice_has_former_labels(const BfIceMetadata *m, const BfIcePoint *at);
 
 #endif

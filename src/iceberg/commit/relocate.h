@@ -6,7 +6,10 @@
 
 #include "iceberg/table/table.h"
 
-/* A property of the tables that may have files in the directories of copies. */
+/*
+ * Table property that bf_ice_relocate sets: the table may have files in the directories of its
+ * copies (spec/location.h).
+ */
 #define BF_ICE_RELOCATED "bifang.relocated"
 
 /* Writes the next metadata file below `dir`, which is the table's root or one of its copies'
