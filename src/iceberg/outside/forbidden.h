@@ -9,16 +9,22 @@
 typedef enum BfIceForbidden
 {
 	BF_ICE_ALL_ALLOWED,
-	BF_ICE_OUR_SUMMARY_KEY, /* a summary says which rows of the log a snapshot has */
+	/* A reserved summary key; such keys record a snapshot's rows of the log. */
+	BF_ICE_OUR_SUMMARY_KEY,
 	BF_ICE_OUR_PROPERTY,
 	BF_ICE_PATH_PROPERTY
 } BfIceForbidden;
 
-/* Finds the first *key that `next` sets although a client may not. `base` is NULL for a new table.
+/*
+ * Finds the first *key that `next` sets but that is forbidden to clients. `base` is NULL for a new
+ * table.
  */
 extern BfIceForbidden bf_ice_find_forbidden(const BfIceMetadata *base, const BfIceMetadata *next,
 											bool may_set_paths, const char **key);
-/* The same with a message for the client: BF_ERR_AUTH for a path, and otherwise BF_ERR_VALUE. */
+/*
+ * Fails with a message for the client if `next` sets a forbidden key: BF_ERR_AUTH for a path
+ * property, and otherwise BF_ERR_VALUE.
+ */
 extern BfStatus bf_ice_check_keys(const BfIceMetadata *base, const BfIceMetadata *next,
 								  bool may_set_paths, BfError *err) BF_MUST_CHECK;
 

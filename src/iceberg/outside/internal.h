@@ -1,5 +1,5 @@
 /*
- * iceberg/outside/internal.h: what the files of this folder share.
+ * iceberg/outside/internal.h: private declarations of the three-way merge (outside.h).
  */
 #ifndef BF_ICEBERG_OUTSIDE_INTERNAL_H
 #define BF_ICEBERG_OUTSIDE_INTERNAL_H
@@ -7,49 +7,66 @@
 #include "iceberg/outside/outside.h"
 #include "iceberg/serve/internal.h"
 
-/* What other engines see of us. This stands in summaries, beside BF_ICE_OUTSIDE_WRITER. */
+/*
+ * Summary key of a delivered snapshot: the ledger entries that it has as Parquet. Other engines see
+ * it, beside BF_ICE_OUTSIDE_WRITER.
+ */
 #define BFI_OUTSIDE_COVERED "bifang_fdw.covered"
-/* In the summary of an append that take_back.c has made again: the id that it first had. */
+/* Summary key of an append that take_back.c has re-applied: the original snapshot's id. */
 #define BFI_OUTSIDE_CARRIED "bifang_fdw.carried-snapshot-id"
-/* These two are properties, with the local copy's uuid behind them. The first has the id of its
- * last snapshot, and 0 in a table that it has just created. */
+/*
+ * Prefixes of two table properties, which end with a local copy's uuid. LAST is the id of the
+ * copy's last delivered snapshot, or 0 in a table that the copy has just created. COVERED_BY lists
+ * the ledger entries that this snapshot covers.
+ */
 #define BFI_OUTSIDE_LAST "bifang_fdw.last-snapshot."
 #define BFI_OUTSIDE_COVERED_BY "bifang_fdw.covered."
 #define BFI_KEY_BYTES 96
 
-/* One merge. The trees are as bfi_local_tree gives them. */
+/* The state of one three-way merge. Its JSON trees come from bfi_local_tree. */
 typedef struct BfiMerge
 {
 	BfArena *arena;
 	BfIceMerge *how;
-	const BfIceTable *old; /* the local copy */
+	const BfIceTable *old; /* the local copy before the merge */
 	const BfIceMetadata *base;
 	const BfIceMetadata *outside;
-	bool is_new; /* the base was never in the catalog */
+	bool is_new; /* true if the table was not yet in the catalog when the base was made */
 	const json_t *old_tree;
 	const json_t *base_tree;
-	json_t *root;					   /* the result, which begins as a copy of `outside` */
-	BfIceTable table;				   /* the result as parsed last */
-	const char *replaced;			   /* BF_ICE_LOCAL_REPLACED of the result; NULL = none */
-	const BfIceSnapshot *removed_head; /* of the old main, if this merge finds it removed */
-	bool lost_definitions;			   /* FORCE: what was written under ours cannot stay */
+	json_t *root;		  /* the merged metadata, which begins as a copy of `outside` */
+	BfIceTable table;	  /* `root` as bfi_merge_parse last parsed it */
+	const char *replaced; /* the result's value of the property BF_ICE_LOCAL_REPLACED, or NULL */
+	/* main's former head, if this merge finds that an engine removed main. */
+	const BfIceSnapshot *removed_head;
+	/*
+	 * True if our schema, spec or sort order was discarded or renumbered, so that snapshots written
+	 * under it cannot stay.
+	 */
+	bool lost_definitions;
 } BfiMerge;
 
 /* definitions.c */
 
-/* NULL = the tree has none of that id. */
+/* Returns the schema, partition spec or sort order with this id in the metadata `root`, or NULL. */
 extern json_t *bfi_definition_find(const BfiDefinition *d, const json_t *root, int64_t id);
-/* Do two definitions have the same fields, and with `defaults` the same default values? */
+/*
+ * True if two schemas, specs or sort orders have the same fields, and with `defaults` the same
+ * default values.
+ */
 extern bool bfi_same_fields(const json_t *x, const json_t *y, bool defaults);
-/* Definitions, properties and the format version. */
+/* Merges our schemas, partition specs, sort orders, properties and format version into m->root. */
 extern BfStatus bfi_merge_definitions(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
-/* adopt.c: the snapshots of `outside` get the keys that the local copy knows of them. */
+/* Validates the catalog's snapshots, and gives them the local copy's summary keys (adopt.c). */
 extern BfStatus bfi_merge_adopt(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
 /* abandoned.c */
 
-/* The three states that tell which snapshots are abandoned. */
+/*
+ * The three versions of the metadata that show which delivered snapshots this database has
+ * forgotten (abandoned) in a failover or restore.
+ */
 typedef struct BfiHistories
 {
 	const BfIceMetadata *local;
@@ -63,53 +80,78 @@ bfi_merge_histories(const BfiMerge *m)
 	return (BfiHistories){m->old->metadata, m->base, m->outside};
 }
 
-/* A number in a snapshot's summary; 0 = there is none. */
+/* Returns the integer under `key` in a snapshot's summary, or 0 if there is none. */
 extern int64_t bfi_summary_number(const BfIceSnapshot *s, const char *key);
+/* True if the local copy or its base has the snapshot. */
 extern bool bfi_histories_know(BfiHistories h, int64_t snapshot_id);
-/* Is it a known snapshot of ours that another database has made again (take_back.c)? */
+/* True if `s` is another database's re-applied copy (take_back.c) of a known snapshot of ours. */
 extern bool bfi_is_our_carried(BfiHistories h, const BfIceSnapshot *s);
+/* True if this database delivered the snapshot, and then lost it in a failover or restore. */
 extern bool bfi_is_abandoned(BfiHistories h, const BfIceSnapshot *s);
-/* Adds the entries of our log that the snapshot has through abandoned ones to a coverage's text. */
+/*
+ * Adds to the coverage text *covered the ledger entries that `s` inherits from abandoned snapshots,
+ * which this database delivered and then lost in a failover or restore.
+ */
 extern BfStatus bfi_cover_abandoned(const BfiMerge *m, const BfIceSnapshot *s, const char **covered,
 									BfError *err) BF_MUST_CHECK;
 
-/* take_back.c: takes the abandoned snapshots off the result's main, and makes how->take_back. */
+/*
+ * Rolls the merged main back past our abandoned snapshots, which this database lost in a failover
+ * or restore. Sets how->take_back to the request that does so in the catalog (take_back.c).
+ */
 extern BfStatus bfi_merge_take_back(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
-/* request.c: the update that sets main, which keeps the rules of retention that it has in `tree`.
+/*
+ * Appends a set-snapshot-ref update that points main at `id`, and keeps the retention settings that
+ * main has in `tree` (request.c).
  */
 extern BfStatus
 bfi_request_set_main(json_t *updates, const json_t *tree, int64_t id, BfError *err) BF_MUST_CHECK;
 
-/* lost.c: has our snapshot lost a file, or a definition that it needs in the metadata `now`? */
+/*
+ * Sets *out if our undelivered snapshot has lost a file, or needs a schema or partition spec that
+ * the metadata `now` does not support (lost.c).
+ */
 extern BfStatus bfi_local_is_lost(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s,
 								  const BfIceMetadata *now, bool *out, BfError *err) BF_MUST_CHECK;
 
-/* note.c: the note that main was seen set back. *covered = NULL: there is none. */
+/*
+ * These read and write the marker file which records that main was rolled back, with main's
+ * coverage at that time (note.c). *covered is NULL if there is no marker.
+ */
 extern BfStatus bfi_local_read_note(BfArena *a, const BfIceTable *t, const char **covered,
 									BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_local_write_note(BfArena *a, const BfIceTable *t, const char *covered,
 									 BfError *err) BF_MUST_CHECK;
 
-/* numbering.c. These change the trees of a local copy and of its base. */
+/*
+ * These split a new table's schema into a seed, whose field ids all catalogs assign alike, and a
+ * later change (numbering.c). The first cuts the base's schema to the ids up to `seed`. The second
+ * puts that schema before the local copy's full schema.
+ */
 
 extern BfStatus bfi_local_cut_to_seed(json_t *base, int32_t seed, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_local_grow_from_seed(json_t *local, const json_t *base, BfError *err) BF_MUST_CHECK;
-/* If the catalog has created the table with other ids, ours become changes to deliver. */
+/*
+ * If the catalog created the table with other field ids than ours, turns our schemas and specs into
+ * changes that are still to be delivered.
+ */
 extern BfStatus
 bfi_merge_numbering(BfiMerge *m, json_t *ours, json_t *base, BfError *err) BF_MUST_CHECK;
 
-/* order.c: our snapshots of main that the base lacks, oldest first. */
+/* Lists our snapshots of main that the base lacks, oldest first (order.c). */
 extern BfStatus
 bfi_local_undelivered(BfArena *a, const BfIceMetadata *local, const BfIceMetadata *base,
 					  const BfIceSnapshot ***out, int32_t *n, BfError *err) BF_MUST_CHECK;
 
-/* rebase.c: puts those that `outside` lacks too on top of its main. */
+/* Rebases our snapshots that the catalog lacks onto the catalog's main (rebase.c). */
 extern BfStatus bfi_merge_rebase(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
-/* replay.c: makes the changes of our snapshot again on m->table, with that sequence number. A
- * compaction is left out if another writer has changed one of its inputs. */
+/*
+ * Re-applies the changes of our snapshot to m->table, with a new sequence number (replay.c). A
+ * compaction is left out if another writer has changed one of its inputs.
+ */
 extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t sequence_number,
 								 BfError *err) BF_MUST_CHECK;
 /* Adds the files that a snapshot of m->table has appended to that table's main, as a new snapshot.
@@ -119,20 +161,23 @@ bfi_merge_append_again(BfiMerge *m, int64_t snapshot_id, BfError *err) BF_MUST_C
 
 /* tree.c */
 
-/* A copy of the tree that has the keys of version 2, whatever its version. */
+/* Copies the metadata's JSON. The copy has the keys of version 2, even for a version 1 table. */
 extern BfStatus
 bfi_local_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err) BF_MUST_CHECK;
-/* The reverse, and parsed. */
+/* Parses a copy of a tree from bfi_local_tree, after restoring the keys of a version 1 table. */
 extern BfStatus
 bfi_local_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
-/* The id in the property BFI_OUTSIDE_LAST; -1 = there is none. */
+/*
+ * Returns the id of the local copy's last delivered snapshot, from the property BFI_OUTSIDE_LAST;
+ * -1 if that is missing.
+ */
 extern int64_t bfi_local_last(const BfIceMetadata *outside, const char *local_uuid);
 /* Parses m->root into m->table. */
 extern BfStatus bfi_merge_parse(BfiMerge *m, BfError *err) BF_MUST_CHECK;
-/* Makes the snapshot the head of main; -1 = none. With `ms` >= 0 the snapshot log says so. */
+/* Sets the head of main to `id`, or to none with -1. With `ms` >= 0, adds a snapshot log entry. */
 extern BfStatus
 bfi_local_set_main(json_t *root, int64_t id, int64_t ms, BfError *err) BF_MUST_CHECK;
-/* The snapshot's own JSON. */
+/* Returns the snapshot's object within the metadata's JSON. */
 extern json_t *bfi_local_snapshot_json(const BfIceMetadata *m, const BfIceSnapshot *s);
 
 #endif

@@ -38,43 +38,48 @@
 typedef struct BfIceOutside
 {
 	const BfIceMetadata *metadata;
-	const char *location; /* of its metadata file; "" = not told; NULL = it is yet to be created */
-	const char *version;  /* differs between any two states; NULL in a base that was read */
+	/*
+	 * The metadata file; "" if the catalog does not tell, NULL if the table is yet to be created.
+	 */
+	const char *location;
+	/* A token that changes with each commit; NULL in a base read from its file. */
+	const char *version;
 } BfIceOutside;
 
-/* Behind the name of the base, for the note that main was seen set back since. */
+/* Suffix to the base file's name, for the marker that main was rolled back since that base. */
 #define BF_ICE_LOCAL_NOTE_SUFFIX ".rollback"
 
 typedef struct BfIceLocalCopy
 {
 	BfIceTable table;
 	BfIceOutside base;
-	bool one_snapshot; /* no request may have more */
+	bool one_snapshot; /* true if a commit request may add only one snapshot */
 } BfIceLocalCopy;
 
 typedef enum BfIceMergeMode
 {
-	BF_ICE_MERGE_SYNC, /* the local copy is the newest one */
-	BF_ICE_MERGE_READ, /* the local copy may be old: its later snapshots are left out */
-	BF_ICE_MERGE_FORCE /* our changes that conflict are given up */
+	BF_ICE_MERGE_SYNC, /* merge into the newest version of the local copy */
+	/* Merge for a reader, whose local copy may be old; our later snapshots are left out. */
+	BF_ICE_MERGE_READ,
+	BF_ICE_MERGE_FORCE /* resolve conflicts by discarding our changes */
 } BfIceMergeMode;
 
-/* One of our snapshots that publishes deletes needs them for another parent. */
+/* A request to write the delete files of one of our snapshots again, for a new parent snapshot. */
 typedef struct BfIceRepublishing
 {
 	BfArena *arena;
-	const BfIceTable *table; /* whose main is that parent */
+	const BfIceTable *table; /* the table whose head of main is the new parent */
 	const BfIceSnapshot *snapshot;
-	int64_t seen;	 /* the catalog's last sequence number when the snapshot fitted */
-	const char *dir; /* as BfIceMerge.manifest_dir */
-	bool is_forced;	 /* the rows that are in no conflict are deleted in any case */
+	int64_t seen;	 /* the catalog's last sequence number when the snapshot was last valid */
+	const char *dir; /* directory for the new files; NULL for the table's own */
+	bool is_forced;	 /* true to delete the rows without a conflict, even if others conflict */
 
-	/* Results. */
+	/* The callback sets the following members. */
 	BfIceDeleting deleting;
-	const char *conflict; /* NULL = none */
+	const char *conflict; /* message that describes a conflict, or NULL */
 } BfIceRepublishing;
 
-/* A ledger of the table, as this database has it. */
+/* A ledger of the table's log, with the length and creation time that this database knows. */
 typedef struct BfIceOwnLedger
 {
 	int64_t id;
@@ -88,61 +93,93 @@ typedef struct BfIceOwnLog
 	int32_t n;
 } BfIceOwnLog;
 
+/* The options and results of bf_ice_local_merge. */
 typedef struct BfIceMerge
 {
 	BfIceMergeMode mode;
-	bool discard;			  /* FORCE: so are all that are not delivered yet */
-	const char *manifest_dir; /* READ: for rebased snapshots; NULL = the table's */
-	bool may_note;			  /* a rollback is noted in the local copy's directory */
-	bool is_result;			  /* `outside` is the answer to a commit, which cannot be late */
-	bool takes_back; /* READ: the local copy is the newest one, so later snapshots are abandoned */
-	BfIceOwnLog log; /* FORCE */
+	bool discard; /* in mode FORCE, discard all undelivered changes, not only conflicts */
+	/* In mode READ, where rebased snapshots are written; NULL: the table's directory. */
+	const char *manifest_dir;
+	bool may_note;	/* true if a rollback marker may be written in the local copy's directory */
+	bool is_result; /* true if `outside` is the response to a commit, and so cannot be stale */
+	/*
+	 * In mode READ, true if the local copy is current, so unknown snapshots with its uuid are
+	 * abandoned, and are rolled back.
+	 */
+	bool takes_back;
+	/* In mode FORCE, our ledgers, to compute the coverage of abandoned snapshots. */
+	BfIceOwnLog log;
 	BfStatus (*republish)(void *arg, BfIceRepublishing *r, BfError *err);
 	void *republish_arg;
 
-	/* Results. */
-	const BfIceSnapshot *returned; /* as in BfIceFork; the caller knows of later deletes */
+	/* The merge sets the following members. */
+
+	/*
+	 * Our newest snapshot that was rolled back and is on main again, or NULL; the caller checks for
+	 * later deletes.
+	 */
+	const BfIceSnapshot *returned;
 	int64_t
-		later_id; /* READ: a snapshot with the local copy's uuid that it does not know; 0 = none */
+		/*
+		 * In mode READ, id of a snapshot that has the local copy's uuid but is unknown to it; 0 if
+		 * none.
+		 */
+		later_id;
 	const char *take_back; /* the request that takes abandoned snapshots off main; NULL = none */
-	/* The local copy stays as it is: the answer is late, or that snapshot cannot be left out. */
+	/*
+	 * True if nothing was merged: the catalog's answer is stale, or the snapshot `later_id` cannot
+	 * be left out.
+	 */
 	bool unchanged;
-	int32_t n_given_up; /* FORCE: snapshots and changes of definitions */
+	int32_t n_given_up; /* number of snapshots and definition changes that mode FORCE discarded */
 	/* The first undelivered snapshot that has lost a file, and all later ones. They are left out,
 	 * so the caller has to publish their changes again. Borrowed from the old local copy. */
 	const BfIceSnapshot **withdrawn;
 	int32_t n_withdrawn;
 } BfIceMerge;
 
-/* Is it a property, or a key of a summary, that begins with "bifang."? */
+/* True if a property or summary key begins with our reserved prefix "bifang.". */
 extern bool bf_ice_key_is_ours(const char *key);
-/* Does a property of that name stay in the local copy? No writer may bring it from outside. */
+/* True if the property exists only in the local copy, and no outside writer may set it. */
 extern bool bf_ice_property_is_private(const char *key);
 
-/* Is it the table of this local copy, and not another one of the same name? `uuid` is the table's
- * in the catalog, or NULL if the local copy has not seen it yet. */
+/*
+ * True if the catalog's table belongs to this local copy, and is not another table of the same
+ * name. `uuid` is the table's in the catalog, or NULL if the local copy has not seen it yet.
+ */
 extern bool
 bf_ice_outside_is_of(const BfIceOutside *outside, const char *local_uuid, const char *uuid);
-/* Is it a state from before the base, as a read replica may give? */
+/* True if the catalog's answer is older than the base, as a read replica's may be. */
 extern bool bf_ice_outside_is_late(const BfIceOutside *outside, const BfIceOutside *base);
-/* The id of the last snapshot that the catalog got with the local copy's uuid, if the local copy
- * has never known it; 0 = there is none. */
+/*
+ * Returns the id of the last snapshot that the catalog got with the local copy's uuid, if the local
+ * copy has never known it; 0 = there is none.
+ */
 extern int64_t bf_ice_last_abandoned(const BfIceLocalCopy *local, const BfIceMetadata *outside);
-/* Does the log have every row that abandoned snapshots have added? */
+/*
+ * Sets *out if our log has every row that was added by abandoned snapshots, which this database
+ * delivered and then forgot in a failover or restore.
+ */
 extern BfStatus
 bf_ice_abandoned_are_in_log(BfArena *a, const BfIceLocalCopy *local, const BfIceMetadata *outside,
 							BfIceOwnLog log, bool *out, BfError *err) BF_MUST_CHECK;
 
-/* Writes the first local copy of an existing table into `dir`, with private properties of its own.
+/*
+ * Writes the first local copy of an existing catalog table into the directory of `in`, with the
+ * private properties `own`.
  */
 extern BfStatus bf_ice_local_attach(BfArena *a, const BfIceTable *in, const BfIceOutside *outside,
 									const BfIceProperties *own, const char **metadata_path,
 									BfError *err) BF_MUST_CHECK;
-/* Gives ids to the fields of a new table whose catalog numbers them too (numbering.c). Returns the
- * last id that the table is created with, or 0 if it is created whole. */
+/*
+ * Assigns field ids to a new table so that they survive the catalog's renumbering (numbering.c).
+ * Returns the seed: the highest field id in the create request, or 0 if that has the whole schema.
+ */
 extern int32_t bf_ice_local_number_fields(BfSchema *schema);
-/* Makes a new table the local copy of one that is yet to be created. `location` may be NULL, and
- * `seed` is that last id. */
+/*
+ * Turns a new table into the local copy of a table that the catalog is yet to create. `location`
+ * may be NULL, and `seed` is the result of bf_ice_local_number_fields.
+ */
 extern BfStatus
 bf_ice_local_begin(BfArena *a, const BfIceTable *t, const char *location, int32_t seed,
 				   const char **metadata_path, BfError *err) BF_MUST_CHECK;
@@ -150,49 +187,61 @@ bf_ice_local_begin(BfArena *a, const BfIceTable *t, const char *location, int32_
  */
 extern BfStatus bf_ice_local_relocate(BfArena *a, BfIceLocalCopy *local, const char *location,
 									  BfError *err) BF_MUST_CHECK;
-/* Reads the base of `t`, which is borrowed. */
+/* Opens `t` as a local copy, by reading its base: the catalog's last known state. Borrows `t`. */
 extern BfStatus
 bf_ice_local_open(BfArena *a, const BfIceTable *t, BfIceLocalCopy *out, BfError *err) BF_MUST_CHECK;
-/* Changes *local copy in memory. It writes only delete files, manifests, their lists and that note.
+/*
+ * Merges the catalog's state `outside` into *local, in memory. It writes only delete files,
+ * manifests, manifest lists and the rollback marker.
  */
 extern BfStatus bf_ice_local_merge(BfArena *a, BfIceLocalCopy *local, const BfIceOutside *outside,
 								   BfIceMerge *how, BfError *err) BF_MUST_CHECK;
-/* Would a merge withdraw one of the oldest n_max undelivered snapshots? It asks the store for each
- * of their files. */
+/*
+ * Sets *out if one of the oldest n_max undelivered snapshots has lost a file, so that a merge would
+ * withdraw it. It asks the store for each of their files.
+ */
 extern BfStatus bf_ice_local_has_lost(BfArena *a, const BfIceLocalCopy *local, int32_t n_max,
 									  bool *out, BfError *err) BF_MUST_CHECK;
 /* Removes the files of all undelivered snapshots, so that the next merge withdraws those. It does
  * nothing if `outside` has got a snapshot of the local copy. */
 extern BfStatus bf_ice_local_lose(BfArena *a, const BfIceLocalCopy *local,
 								  const BfIceOutside *outside, BfError *err) BF_MUST_CHECK;
-/* Writes it as the table's next metadata file. */
+/* Writes the local copy as the table's next metadata file, together with its base. */
 extern BfStatus bf_ice_local_save(BfArena *a, const BfIceLocalCopy *local,
 								  const char **metadata_path, BfError *err) BF_MUST_CHECK;
 /* Adds a private property to the text that bf_ice_local_view gives of a merged local copy. */
 extern BfStatus bf_ice_local_annotate(BfIceLocalCopy *merged, const char *key, const char *value,
 									  BfError *err) BF_MUST_CHECK;
 extern bool bf_ice_is_withdrawn(const BfIceMerge *how, int64_t snapshot_id);
-/* Annotates it with `first` and the ids of the withdrawn snapshots that have changes, by commas. */
+/*
+ * Sets the private property `key` to a comma-separated list: `first`, then the ids of the withdrawn
+ * snapshots that delete or update rows.
+ */
 extern BfStatus
 bf_ice_local_name_withdrawn(BfArena *a, BfIceLocalCopy *merged, const BfIceMerge *how,
 							const char *key, int64_t first, BfError *err) BF_MUST_CHECK;
-/* The text of a metadata file that can lie anywhere, and is only for reading. */
+/* Returns the local copy as self-contained, read-only metadata JSON that can be stored anywhere. */
 extern BfStatus bf_ice_local_view(BfArena *a, const BfIceLocalCopy *local, const char **out,
 								  BfError *err) BF_MUST_CHECK;
 
-/* Does the step from one state of a local copy to the next change what other engines see? */
+/* True if two states of a local copy differ in anything that must be delivered to the catalog. */
 extern bool bf_ice_local_has_news(const BfIceMetadata *old, const BfIceMetadata *next);
 
-/* The next request as the REST protocol has it, {"requirements": [...], "updates": [...]}, with one
- * snapshot, or with a delete and the rows that replace it. *out = NULL: the base has everything. */
+/*
+ * Builds the next commit request as the REST protocol has it, {"requirements": [...], "updates":
+ * [...]}, with one snapshot, or with a delete and the rows that replace it. *out is NULL if nothing
+ * is left to deliver.
+ */
 extern BfStatus bf_ice_local_request(BfArena *a, const BfIceLocalCopy *local, const char **out,
 									 BfError *err) BF_MUST_CHECK;
-/* The body of the REST request that creates the table. */
+/* Builds the body of the REST request that creates the table. */
 extern BfStatus bf_ice_local_creation(BfArena *a, const BfIceLocalCopy *local, const char *name,
 									  const char **out, BfError *err) BF_MUST_CHECK;
 
-/* For catalogs that only keep a pointer, these two do what a REST server does, and write the
- * metadata file. *location is that file, as the catalog has to record it. */
+/*
+ * These apply a commit request or create the table, and write the metadata file, for catalogs that
+ * only store a pointer. *location is that file, as the catalog has to record it.
+ */
 extern BfStatus
 bf_ice_local_write_update(BfArena *a, const BfIceLocalCopy *local, const char *request,
 						  const char **location, BfError *err) BF_MUST_CHECK;
