@@ -1,5 +1,5 @@
 /*
- * iceberg/plan/internal.h: what this folder shares with the other folders of iceberg/.
+ * iceberg/plan/internal.h: manifest helpers of the planner, for the other folders of iceberg/.
  */
 #ifndef BF_ICEBERG_PLAN_FOLDER_H
 #define BF_ICEBERG_PLAN_FOLDER_H
@@ -9,11 +9,11 @@
 
 /* table_plan.c */
 
-/* Indexes of the manifests in `from` whose path is not in `in`. */
+/* Returns the indexes of the manifests in `from` whose path is not in `in`. */
 extern BfStatus bfi_manifests_missing(BfArena *a, const BfIceManifest *from, int32_t n_from,
 									  const BfIceManifest *in, int32_t n_in, int32_t **out,
 									  int32_t *n, BfError *err) BF_MUST_CHECK;
-/* True when the list tells that the manifest has no live entry. */
+/* True if the manifest list's counts show that the manifest has no live entry. */
 extern bool bfi_manifest_is_empty(const BfIceManifest *m);
 
 #endif
