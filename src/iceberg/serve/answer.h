@@ -10,15 +10,18 @@
 
 #include "iceberg/table/table.h"
 
+/* Reads the table's metadata file as it is stored, without the private branch. */
 extern BfStatus
 bf_ice_serve_read(BfArena *a, const BfIceTable *t, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 
-/* What a client gets in place of the file as it is. */
+/* Options that filter a table's metadata for one client. */
 typedef struct BfIceView
 {
-	bool refs_only; /* only the snapshots that a branch or a tag names */
-	/* Not 0: the client takes the last snapshot before a time of its own, whatever main says. It
-	 * gets no time later than this one, and no branch bifang. */
+	bool refs_only; /* true to send only the snapshots that a branch or a tag references */
+	/*
+	 * Latest timestamp to send, or 0 for no limit. It serves clients that pick the last snapshot
+	 * before a time of their own, ignoring main. They also do not get the branch bifang.
+	 */
 	int64_t latest_ms;
 } BfIceView;
 
@@ -26,26 +29,27 @@ typedef struct BfIceView
 extern BfStatus bf_ice_serve_view(const json_t *parameters, int64_t now_ms, BfIceView *out,
 								  BfError *err) BF_MUST_CHECK;
 
-/* The file as JSON text. */
+/* Returns the table's metadata file as JSON text, filtered by `view`. */
 extern BfStatus bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceView view, BfView *out,
 									   BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_ice_serve_text(BfArena *a, const BfIceMetadata *m, BfView *out, BfError *err) BF_MUST_CHECK;
 
-/* What stands around a table's metadata in the specification's LoadTableResult. */
+/* The members of a REST LoadTableResult other than the table's metadata. */
 typedef struct BfIceAnswer
 {
-	const char *metadata_uri; /* NULL: the table is only staged */
-	const char *table_uri;	  /* NULL: the answer is that of a commit, which has no "config" */
-	const char *credentials;  /* a JSON object, or NULL */
+	const char *metadata_uri; /* location of the metadata file; NULL if the table is only staged */
+	/* The table's location; NULL in a commit's response, which has no "config". */
+	const char *table_uri;
+	const char *credentials; /* vended storage credentials as a JSON object, or NULL */
 } BfIceAnswer;
 
-/* The result is *before, the metadata and *after. */
+/* Builds the JSON text that goes before and after the metadata in a LoadTableResult. */
 extern BfStatus bf_ice_serve_loaded(BfArena *a, const BfIceAnswer *l, const char **before,
 									const char **after, BfError *err) BF_MUST_CHECK;
-/* The header ETag of that result, with its quotes. NULL if there is no memory. */
+/* Returns the ETag of a LoadTableResult, with its quotes; NULL if out of memory. */
 extern const char *bf_ice_serve_etag(BfArena *a, const char *metadata_path, bool refs_only);
-/* The specification's LoadCredentialsResponse. */
+/* Builds the JSON of a REST LoadCredentialsResponse. */
 extern BfStatus bf_ice_serve_loaded_credentials(BfArena *a, const BfIceAnswer *l, const char **out,
 												BfError *err) BF_MUST_CHECK;
 

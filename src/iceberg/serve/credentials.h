@@ -8,8 +8,12 @@
 
 #include "store/s3/vend.h"
 
+/* Returns the paths within a table that vended credentials may read and write. */
 extern BfS3Scope bf_ice_serve_scope(bool may_write);
-/* The JSON object with the keys as a client's configuration. `renewal_path` may be NULL. */
+/*
+ * Formats vended S3 credentials as the JSON object of a client's configuration. `renewal_path` is
+ * the endpoint that refreshes them, or NULL.
+ */
 extern BfStatus
 bf_ice_serve_credentials(BfArena *a, const BfS3Vended *keys, const BfStoreSettings *s,
 						 const char *renewal_path, const char **out, BfError *err) BF_MUST_CHECK;

@@ -23,7 +23,7 @@ typedef enum BfIceServeError
 
 typedef struct BfIceErrorKind
 {
-	int status; /* of HTTP */
+	int status; /* the HTTP status code */
 	const char *type;
 } BfIceErrorKind;
 

@@ -1,5 +1,6 @@
 /*
- * iceberg/serve/internal.h: what the files of this folder share with each other and with outside/.
+ * iceberg/serve/internal.h: declarations for applying REST requests to metadata; outside/ uses them
+ * too.
  *
  * A set of ids, and an index of items by their ids, is a JSON object with the ids as its keys.
  * Jansson hashes those and keeps their order, so no update has to search a list.
@@ -17,7 +18,7 @@ typedef struct BfiIdKey
 	char text[24];
 } BfiIdKey;
 
-/* NULL if the member is missing or null. */
+/* Returns a member of a JSON object, or NULL if it is missing or JSON's null. */
 static inline json_t *
 bfi_tree_member(const json_t *object, const char *key)
 {
@@ -26,9 +27,9 @@ bfi_tree_member(const json_t *object, const char *key)
 	return json_is_null(value) ? NULL : value;
 }
 
-/* 0 where the key is missing. */
+/* Returns an integer member of a JSON object, or 0 if it is missing or invalid. */
 extern int64_t bfi_tree_number(const json_t *object, const char *key);
-/* An empty object that belongs to the arena. */
+/* Creates an empty JSON object that is freed with the arena. */
 extern BfStatus bfi_tree_new(BfArena *a, json_t **out, BfError *err) BF_MUST_CHECK;
 extern BfiIdKey bfi_id_key(int64_t id);
 extern bool bfi_tree_has_id(const json_t *ids, int64_t id);
@@ -37,14 +38,17 @@ extern BfStatus bfi_tree_note_id(json_t *ids, int64_t id, BfError *err) BF_MUST_
 /* Indexes the items of a list by their member `id`. */
 extern BfStatus bfi_tree_index(BfArena *a, const json_t *list, const char *id, json_t **out,
 							   BfError *err) BF_MUST_CHECK;
-/* The reverse: the items of an index become the list under `key`. */
+/* Stores the items of an index from bfi_tree_index as the array `key` of `root`. */
 extern BfStatus
 bfi_tree_set_list(json_t *root, const char *key, json_t *index, BfError *err) BF_MUST_CHECK;
 /* Takes a set of snapshots out of the tree, with their refs, statistics and log entries. */
 extern BfStatus
 bfi_tree_remove_snapshots(BfArena *a, json_t *root, const json_t *ids, BfError *err) BF_MUST_CHECK;
 
-/* Shapes are stricter than spec/metadata.h, because Java's library has to read what we accept. */
+/*
+ * The JSON types that a request's members must have. The checks are stricter than those of
+ * spec/metadata.h, because Java's library must be able to read all metadata that we accept.
+ */
 typedef enum BfiJsonShape
 {
 	BFI_INT,
@@ -60,7 +64,7 @@ typedef enum BfiJsonShape
 	BFI_ANY
 } BfiJsonShape;
 
-/* A list of these ends with a NULL key. */
+/* An expected member of a JSON object. An array of these ends with a NULL key. */
 typedef struct BfiMember
 {
 	const char *key;
@@ -68,30 +72,40 @@ typedef struct BfiMember
 	bool required;
 } BfiMember;
 
-/* `what` names the object in messages. Members that are not listed are not looked at. */
+/*
+ * Checks the presence and types of the listed members of a JSON object, and ignores other members.
+ * `what` names the object in messages.
+ */
 extern BfStatus bfi_shape_check(const json_t *object, const char *what, const BfiMember *members,
 								BfError *err) BF_MUST_CHECK;
-/* Makes the listed members of `to` those of `from`. The values are shared. */
+/*
+ * Copies the listed members to `to`, sharing their values. A member that `from` lacks is removed.
+ */
 extern BfStatus bfi_shape_copy(const json_t *from, const BfiMember *members, json_t *to,
 							   BfError *err) BF_MUST_CHECK;
 /* Checks an object, and returns a new one with only the listed members that are not null. */
 extern BfStatus bfi_shape_take(BfArena *a, const json_t *from, const char *what,
 							   const BfiMember *members, json_t **out, BfError *err) BF_MUST_CHECK;
 
-/* canonical.c: definitions in the one form in which they are stored and compared. */
+/* canonical.c: the normal form in which schemas, specs and sort orders are stored and compared. */
 
 /* The fresh field ids of a new table. */
 typedef struct BfiNumbering
 {
-	json_t *new_ids; /* by the request's ids */
+	json_t *new_ids; /* maps the request's field ids to the assigned ids */
 	int32_t last_id;
 } BfiNumbering;
 
-/* The results lack the definition's own id. `numbering` is NULL if the field ids stay. A schema
- * fills it, and the other two look their columns up in it. */
+/*
+ * Returns a schema in canonical form, without its schema id. With a `numbering`, the fields get
+ * fresh ids, which are recorded there; with NULL they keep their ids.
+ */
 extern BfStatus bfi_canonical_schema(BfArena *a, const json_t *from, BfiNumbering *numbering,
 									 json_t **out, BfError *err) BF_MUST_CHECK;
-/* The result also lacks the ids of the partition fields. */
+/*
+ * These return a partition spec or a sort order in canonical form, without its own id or partition
+ * field ids. Source ids are translated by `numbering`, unless that is NULL.
+ */
 extern BfStatus bfi_canonical_spec(BfArena *a, const json_t *from, BfiNumbering *numbering,
 								   json_t **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_canonical_order(BfArena *a, const json_t *from, BfiNumbering *numbering,
@@ -115,12 +129,13 @@ typedef struct BfiDefinition
 	const char *list;
 	const char *id;
 	const char *current;
-	const char *last_id; /* of fields; NULL = there is none */
-	const char *add;	 /* the action, and its member */
+	const char *last_id; /* metadata key of the last assigned field id; NULL for sort orders */
+	const char *add; /* name of the adding action, such as "add-schema"; `added` is its member */
 	const char *added;
-	const char *set; /* the action, and its member */
+	/* Name of the action that sets the current definition; `set_id` is its member. */
+	const char *set;
 	const char *set_id;
-	const char *last_assigned; /* the member of the requirement for last_id */
+	const char *last_assigned; /* member of the commit requirement that asserts `last_id` */
 } BfiDefinition;
 
 enum
@@ -133,13 +148,14 @@ enum
 
 extern const BfiDefinition bfi_definitions[BFI_N_DEFINITIONS];
 
-/* The definitions of one kind, while updates are applied. */
+/* All schemas, all partition specs or all sort orders of a table, while updates are applied. */
 typedef struct BfiDefinitions
 {
 	json_t *by_id;
-	json_t *ids_by_text; /* by their canonical JSON; NULL until one is added */
+	/* Maps a definition's canonical JSON to its id; NULL until a definition is added. */
+	json_t *ids_by_text;
 	int64_t next_id;
-	int64_t last_added; /* -1 = the request has added none */
+	int64_t last_added; /* id of the definition that the request added last, or -1 */
 } BfiDefinitions;
 
 enum
@@ -154,36 +170,42 @@ enum
 typedef struct BfiBuilder
 {
 	BfArena *arena;
-	const BfIceMetadata *base; /* NULL = the table is new */
+	const BfIceMetadata *base; /* the metadata before the request; NULL for a new table */
 	json_t *root;
 	uint32_t effects;
-	BfiNumbering *numbering; /* NULL = the request's field ids stay */
+	BfiNumbering *numbering; /* fresh field ids of a new table; NULL keeps the request's ids */
 	BfiDefinitions definitions[BFI_N_DEFINITIONS];
-	bool has_new_layout; /* another schema, spec or sort order is the current one */
+	bool has_new_layout; /* true if the current schema, spec or sort order has changed */
 	json_t *added;		 /* the timestamps of the request's snapshots, by id */
-	json_t *removed;	 /* a set of snapshots */
-	json_t *statistics[BFI_N_STATISTICS]; /* by snapshot id */
-	json_t *keys;						  /* encryption keys by id; NULL until one is named */
+	json_t *removed;	 /* ids of the snapshots that the request removes */
+	json_t *statistics[BFI_N_STATISTICS]; /* table and partition statistics files, by snapshot id */
+	json_t *keys; /* encryption keys by id; NULL until an update touches a key */
 } BfiBuilder;
 
-/* Applies one update. `kind` is one of the enumerations above, where an action has variants. */
+/*
+ * Applies one update of a commit request. If a function serves several actions, `kind` selects the
+ * target, such as BFI_SCHEMAS or BFI_TABLE_STATISTICS.
+ */
 typedef BfStatus BfiAction(BfiBuilder *b, int kind, const json_t *update, BfError *err);
 
 extern BfStatus bfi_definitions_begin(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_definitions_end(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
-/* NULL = it does not exist. */
+/* Returns the current schema, spec or sort order, as `kind` selects; NULL if it does not exist. */
 extern json_t *bfi_definitions_current(const BfiBuilder *b, int kind);
 extern BfiAction bfi_add_definition, bfi_set_definition, bfi_remove_definitions;
 
 /* snapshots.c */
 
 extern BfStatus bfi_snapshots_begin(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
-/* Also sets last-updated-ms, which no entry of the snapshot log may pass. */
+/*
+ * Writes main's head, the snapshot log and the statistics to b->root, and drops the removed
+ * snapshots. Also sets last-updated-ms, which no entry of the snapshot log may pass.
+ */
 extern BfStatus bfi_snapshots_end(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
 extern BfiAction bfi_add_snapshot, bfi_remove_snapshots, bfi_set_ref, bfi_remove_ref;
 extern BfiAction bfi_set_statistics, bfi_remove_statistics;
 
-/* requirements.c: the builder has no changes yet. */
+/* Checks a commit's requirements, before any update has been applied (requirements.c). */
 extern BfStatus
 bfi_requirements_check(const BfiBuilder *b, const json_t *list, BfError *err) BF_MUST_CHECK;
 

@@ -7,25 +7,32 @@
 
 #include "base/arena.h"
 
-/* One spelling for s3a:// and s3://. NULL stays NULL, and so does a path that has none. */
+/*
+ * Returns a path's canonical spelling, in which s3a:// and s3:// are the same. NULL, and a path
+ * without a canonical form, are returned unchanged.
+ */
 extern const char *bf_ice_serve_canonical(BfArena *a, const char *path);
-/* Is the path free of empty parts, "." and ".."? */
+/* True if the path has no empty component, "." or "..". */
 extern bool bf_ice_serve_is_plain(const char *path, const char *canonical);
-/* Does the directory contain that of the table with this metadata file, or lie within it? Both are
- * canonical. */
+/*
+ * True if `dir` contains the directory of the table with this metadata file, or lies within it.
+ * Both paths must be canonical.
+ */
 extern bool bf_ice_serve_overlaps_table(const char *dir, const char *metadata_path);
 
-/* The directories of a server, as its options spell them. */
+/* The directories of a foreign server, as its options spell them. */
 typedef struct BfIceServerDirs
 {
 	const char *warehouse;
-	const char *offload; /* may be NULL */
+	const char *offload; /* directory of the offload files; may be NULL */
 	const char *live;
 	const char *data; /* PostgreSQL's data directory */
 } BfIceServerDirs;
 
-/* Is the canonical path <warehouse>/<namespace>/<table>, where no other table can come to lie
- * within it? The embedded warehouse has its tables one level higher. */
+/*
+ * True if the canonical path is <warehouse>/<namespace>/<table>, so that no other table can come to
+ * lie within it. The embedded warehouse has its tables one level higher.
+ */
 extern bool bf_ice_serve_is_table_place(BfArena *a, const BfIceServerDirs *server, const char *dir);
 
 #endif

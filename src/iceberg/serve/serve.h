@@ -18,23 +18,25 @@
 
 #include "iceberg/table/table.h"
 
-/* What a commit changes, by the privilege that SQL asks for such a change. */
+/* The kinds of change that a commit makes, grouped by the SQL privilege that they need. */
 typedef enum BfIceCommitEffect
 {
-	/* It adds snapshots, sets a branch to one of those, or sets the statistics of one of
-	 * those or of main's head. */
+	/*
+	 * The commit adds snapshots, points a branch at an added snapshot, or sets the statistics of an
+	 * added snapshot or of main's head.
+	 */
 	BF_ICE_CHANGES_ROWS = 1,
-	/* It changes anything else: columns, layout, properties, location, refs or history. */
+	/* The commit changes columns, layout, properties, location, refs, history or other metadata. */
 	BF_ICE_CHANGES_TABLE = 2
 } BfIceCommitEffect;
 
 typedef struct BfIceUpdated
 {
-	BfIceMetadata *metadata; /* the base itself if effects is 0 */
-	uint32_t effects;		 /* BfIceCommitEffect; 0 = the request changes nothing */
+	BfIceMetadata *metadata; /* the updated metadata; the base itself if effects is 0 */
+	uint32_t effects;		 /* bitmask of BfIceCommitEffect; 0 if the request changes nothing */
 } BfIceUpdated;
 
-/* Parses a request's body, which must be an object, within the bounds of metadata. */
+/* Parses a request's body, which must be a JSON object within the size limits of table metadata. */
 extern BfStatus bf_ice_serve_parse(BfArena *a, const void *bytes, size_t n, json_t **out,
 								   BfError *err) BF_MUST_CHECK;
 
@@ -53,8 +55,10 @@ extern BfStatus
 bf_ice_serve_update(BfArena *a, const BfIceMetadata *base, const char *base_location,
 					const json_t *request, BfIceUpdated *out, BfError *err) BF_MUST_CHECK;
 
-/* Adds the properties that `m` lacks, but for the key `except`. Only the tree is changed, which is
- * what gets written. */
+/*
+ * Adds the default properties that `m` lacks, other than the key `except`. It changes only m->json,
+ * from which the file is written.
+ */
 extern BfStatus bf_ice_serve_add_defaults(const BfIceMetadata *m, BfIceProperties defaults,
 										  const char *except, BfError *err) BF_MUST_CHECK;
 

@@ -1,12 +1,13 @@
 /*
- * iceberg/serve/validate.h: what an engine's commit does to rows, through REST or JDBC.
+ * iceberg/serve/validate.h: examines how another engine's commit, through REST or JDBC, affects
+ * rows.
  */
 #ifndef BF_ICEBERG_SERVE_VALIDATE_H
 #define BF_ICEBERG_SERVE_VALIDATE_H
 
 #include "iceberg/table/history.h"
 
-/* The snapshots that next adds to base's main. */
+/* Returns the snapshots that main has gained between `base` and `next`. */
 extern BfIceSince bf_ice_serve_new_on_main(const BfIceMetadata *base, const BfIceMetadata *next);
 
 /* Returns true if every row of base's current schema is a valid row of next's. It is not if a field
