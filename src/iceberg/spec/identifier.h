@@ -15,9 +15,12 @@ typedef struct BfIceIdentifier
 	int32_t ids[BF_ICE_IDENTIFIER_MAX];
 } BfIceIdentifier;
 
-/* Of the current schema. A list that is too long, or is no list of field ids, counts as empty. */
+/*
+ * Returns the identifier fields of the current schema. A list that is too long, or is no list of
+ * field ids, counts as empty.
+ */
 extern BfIceIdentifier bf_ice_identifier(const BfIceMetadata *m);
-/* The order of the fields does not count, because other engines keep them as a set. */
+/* True if both have the same fields, in any order, because other engines keep them as a set. */
 extern bool bf_ice_identifier_equal(const BfIceIdentifier *a, const BfIceIdentifier *b);
 
 #endif

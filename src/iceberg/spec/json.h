@@ -10,17 +10,23 @@
 
 #include "iceberg/spec/metadata.h"
 
-/* Within the bounds of metadata.h. The tree is freed with the arena; `what` is for messages. */
+/*
+ * Parses JSON text, within the size limits of metadata.h. The tree is freed with the arena; `what`
+ * is for messages.
+ */
 extern BfStatus bf_ice_json_load(BfArena *a, BfView text, const char *what, json_t **out,
 								 BfError *err) BF_MUST_CHECK;
-/* The text of a tree, which it takes over; NULL means that Jansson could not make the tree. */
+/*
+ * Serializes a JSON tree, and takes ownership of it. A NULL `json`, from a failed Jansson
+ * constructor, gives an error.
+ */
 extern BfStatus
 bf_ice_json_take(BfArena *a, json_t *json, const char **out, BfError *err) BF_MUST_CHECK;
-/* `root` is borrowed. */
+/* Parses table metadata from a JSON tree. `root` is borrowed. */
 extern BfStatus
 bf_ice_json_metadata(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 
-/* NULL unless the member is a string. */
+/* Returns a string member of a JSON object, or NULL if it is missing or has another type. */
 static inline const char *
 bf_ice_json_text(const json_t *object, const char *key)
 {

@@ -9,8 +9,11 @@
 
 #include "iceberg/spec/metadata.h"
 
-/* Frees the history's part of the tree; nobody may have borrowed from a snapshot yet. `a` is the
- * metadata's arena. *text_bytes is the size of the remaining tree as JSON text. */
+/*
+ * Frees the snapshots and both logs in the metadata's JSON tree. No caller may hold a pointer to a
+ * snapshot's strings yet. `a` is the metadata's arena. *text_bytes is the size of the remaining
+ * tree as JSON text.
+ */
 extern BfStatus bf_ice_metadata_make_lean(BfArena *a, BfIceMetadata *m, size_t *text_bytes,
 										  BfError *err) BF_MUST_CHECK;
 

@@ -10,11 +10,13 @@
 
 #include "base/status.h"
 
-/* Properties that are often set, and those with a similar name. NULL ends the list. */
+/* Names of commonly set table properties, and of similarly named properties. NULL ends the list. */
 extern const char *const bf_ice_common_properties[];
 
-/* Returns what the value must be, such as "true or false". NULL: the value is right, or the
- * property has no rule. */
+/*
+ * Validates a property's value. Returns a description of the valid values, such as "true or false",
+ * or NULL if the value is valid or the property has no rule.
+ */
 extern const char *bf_ice_property_expects(const char *key, const char *value);
 
 #endif

@@ -12,24 +12,36 @@
 #include "iceberg/spec/metadata.h"
 
 /* Properties of the local copy, which no other engine sees. */
-#define BF_ICE_LOCAL_BASE "bifang.mirror.base"		   /* name of the file with the base */
-#define BF_ICE_LOCAL_VERSION "bifang.mirror.version"   /* BfIceOutside.version of the base */
-#define BF_ICE_LOCAL_SEQUENCE "bifang.mirror.sequence" /* last sequence number of the base */
-#define BF_ICE_LOCAL_UUID "bifang.mirror.uuid"		   /* missing until the catalog has the table */
-#define BF_ICE_LOCAL_LOCATION "bifang.mirror.location" /* missing until it is known */
-#define BF_ICE_LOCAL_CREATED "bifang.mirror.created"   /* the table was created from here */
-#define BF_ICE_LOCAL_HOME "bifang.mirror.home" /* of a view: the local copy's own directory */
-#define BF_ICE_LOCAL_VIEW "bifang.mirror.view" /* of a view: the directory that it lies in */
-/* The coverage and the head that the catalog's main had when an engine last removed it. */
+
+/* Name of the file with the base, which is the catalog's last known state. */
+#define BF_ICE_LOCAL_BASE "bifang.mirror.base"
+/* The catalog's version token (BfIceOutside.version) for the base. */
+#define BF_ICE_LOCAL_VERSION "bifang.mirror.version"
+/* The last sequence number in the catalog's last known state. */
+#define BF_ICE_LOCAL_SEQUENCE "bifang.mirror.sequence"
+/* The table's uuid in the catalog; missing until the catalog has the table. */
+#define BF_ICE_LOCAL_UUID "bifang.mirror.uuid"
+/* The table's location in the catalog; missing until it is known. */
+#define BF_ICE_LOCAL_LOCATION "bifang.mirror.location"
+/* Set if this database created the table in the catalog. */
+#define BF_ICE_LOCAL_CREATED "bifang.mirror.created"
+/* In read-only metadata from bf_ice_local_view, the local copy's own directory. */
+#define BF_ICE_LOCAL_HOME "bifang.mirror.home"
+/* In read-only metadata from bf_ice_local_view, the directory of that metadata. */
+#define BF_ICE_LOCAL_VIEW "bifang.mirror.view"
+/*
+ * Properties that record main's covered ledger entries and head snapshot from when an engine last
+ * removed main, as it does to replace the table.
+ */
 #define BF_ICE_LOCAL_REPLACED "bifang.mirror.replaced"
 #define BF_ICE_LOCAL_REPLACED_HEAD "bifang.mirror.replaced-head"
 
 #define BF_ICE_LOCAL_BASE_SUFFIX ".catalog.json"
 
-/* In the summaries of the snapshots that a local copy delivers: its uuid. */
+/* Summary key of the snapshots that a local copy delivers. Its value is the local copy's uuid. */
 #define BF_ICE_OUTSIDE_WRITER "bifang_fdw.mirror"
 
-/* In the local copy's copy of a snapshot that another writer made. */
+/* Summary key that marks, in a local copy, the snapshots that other writers made. */
 #define BF_ICE_FOREIGN "bifang.foreign"
 
 static inline bool
@@ -50,12 +62,13 @@ bf_ice_is_foreign(const BfIceSnapshot *s)
 	return bf_ice_summary(s, BF_ICE_FOREIGN) != NULL;
 }
 
-/* The directory under which other engines expect the table's files. BF_ERR_UNSUPPORTED: it is a
- * local copy of a table that its catalog has not created yet. */
+/*
+ * Returns the directory under which other engines expect the table's files. BF_ERR_UNSUPPORTED: it
+ * is a local copy of a table that its catalog has not created yet.
+ */
 extern BfStatus bf_ice_table_dir(const BfIceMetadata *m, const BfLocation *l, const char **out,
 								 BfError *err) BF_MUST_CHECK;
-/* Completes the location of a table that was just parsed. Does nothing unless it is a local copy.
- */
+/* Adds a local copy's directories from its properties to *l. Does nothing for other tables. */
 extern BfStatus
 bf_ice_locate_shared(BfArena *a, const BfIceMetadata *m, BfLocation *l, BfError *err) BF_MUST_CHECK;
 
