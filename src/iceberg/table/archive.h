@@ -16,18 +16,18 @@ typedef struct BfIceArchived
 	int64_t id;
 	int64_t sequence_number;
 	int64_t made_ms;
-	int64_t replaced_ms; /* until then main had the same rows */
-	bool is_step;		 /* it is no state of the table, but a part of a flush */
-	const char *json;	 /* as the metadata had it */
+	int64_t replaced_ms; /* the time until which main had this snapshot's rows */
+	bool is_step;		 /* true for an intermediate snapshot of a flush, which is no table state */
+	const char *json;	 /* the snapshot's JSON from the table metadata */
 } BfIceArchived;
 
 extern BfStatus bf_ice_archived_snapshot(BfArena *a, const BfIceArchived *archived,
 										 const BfIceSnapshot **out, BfError *err) BF_MUST_CHECK;
-/* The point of the past at which that snapshot was main's head. */
+/* Returns the time travel point at which the archived snapshot was main's head. */
 extern BfStatus
 bf_ice_archived_point(BfArena *a, const BfIceTable *t, const BfIceArchived *archived,
 					  BfIcePoint *out, BfError *err) BF_MUST_CHECK;
-/* Is the snapshot an ancestor of main's head? Else a rollback has taken it back. */
+/* True if the archived snapshot is an ancestor of main's head; false if it was rolled back. */
 extern bool bf_ice_archived_is_on_main(const BfIceMetadata *m, const BfIceArchived *archived);
 
 #endif

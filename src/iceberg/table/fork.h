@@ -1,5 +1,5 @@
 /*
- * iceberg/table/fork.h: how main has moved between two states of a table, if not straight ahead.
+ * iceberg/table/fork.h: detects whether main was rolled back between two states of a table.
  *
  *            .--- dropped --- from          main as it was
  *   common -<
@@ -14,25 +14,30 @@
 
 typedef enum BfIceMove
 {
-	BF_ICE_MOVE_AHEAD,	/* the head descends from `from` */
-	BF_ICE_MOVE_BACK,	/* it does not */
-	BF_ICE_MOVE_UNKNOWN /* the snapshots that would tell have expired */
+	BF_ICE_MOVE_AHEAD,	/* main's new head descends from its old head */
+	BF_ICE_MOVE_BACK,	/* main was rolled back: the old head is not an ancestor */
+	BF_ICE_MOVE_UNKNOWN /* the snapshots that would link both heads have expired */
 } BfIceMove;
 
-/* The snapshots are borrowed from the old state. */
+/*
+ * Describes how main has moved between two states. The snapshots are borrowed from the old state.
+ */
 typedef struct BfIceFork
 {
 	BfIceMove move;
-	/* BACK: the sequence number of the common ancestor, or a lower one. */
+	/* After a rollback, the sequence number of the common ancestor, or a lower bound for it. */
 	int64_t common_sequence;
-	/* BACK: the newest dropped snapshot that has deletes of ours; NULL = none is known. */
+	/* The newest rolled-back snapshot that has deletes of ours; NULL if none is known. */
 	const BfIceSnapshot *publisher;
-	bool incomplete; /* BACK: some dropped snapshots have expired */
-	/* The newest snapshot of ours that main had lost, and has again; NULL = none. */
+	bool incomplete; /* true if some rolled-back snapshots have expired */
+	/* Our newest snapshot that had been rolled back and is on main again, or NULL. */
 	const BfIceSnapshot *returned;
 } BfIceFork;
 
-/* `from` is a snapshot of `old`, or NULL if main had none. */
+/*
+ * Finds how main has moved from its head `from` in `old` to its head in `next`. `from` is NULL if
+ * main had no snapshot.
+ */
 extern BfStatus bf_ice_fork(BfArena *a, const BfIceMetadata *old, const BfIceSnapshot *from,
 							const BfIceMetadata *next, BfIceFork *out, BfError *err) BF_MUST_CHECK;
 

@@ -6,8 +6,10 @@
 
 #include "iceberg/spec/metadata.h"
 
-/* The column that had that id, or with 0 that name, in the newest schema that has one; NULL = none
- * had. */
+/*
+ * Returns the column with this field id, or if that is 0 with this name, from the newest schema
+ * that has it. Returns NULL if no schema does.
+ */
 extern const BfField *
 bf_ice_former_column(const BfIceMetadata *m, int32_t field_id, const char *name);
 extern bool bf_ice_column_had_name(const BfIceMetadata *m, int32_t field_id, const char *name);

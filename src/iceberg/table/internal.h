@@ -1,5 +1,6 @@
 /*
- * iceberg/table/internal.h: what this folder shares with the other folders of iceberg/.
+ * iceberg/table/internal.h: helpers for loading tables and computing coverage, for the other
+ * folders of iceberg/.
  */
 #ifndef BF_ICEBERG_TABLE_FOLDER_H
 #define BF_ICEBERG_TABLE_FOLDER_H
@@ -10,23 +11,26 @@
 
 /* table.c */
 
-/* The number in a metadata file's name, -1 when it has none. */
+/* Returns the version number in a metadata file's name, or -1 if it has none. */
 extern int64_t bfi_metadata_version(const char *name);
-/* Those that the snapshot's list names, or, without a list, the snapshot itself. */
+/* Reads a snapshot's manifests from its manifest list, or without one from the snapshot itself. */
 extern BfStatus
 bfi_snapshot_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, BfIoCounters *io,
 					   BfIceManifest **out, int32_t *n, BfError *err) BF_MUST_CHECK;
-/* The greatest id of a current column that has taken the place of another field, or 0. */
+/* Returns the greatest field id of a current column that has replaced another field, or 0. */
 extern int32_t bfi_last_replacing_field(const BfIceMetadata *m);
-/* Starts to fetch a manifest from a store, for reads while the arena lives. */
+/* Starts to prefetch a manifest from its store. Reads can use the result while the arena lives. */
 extern void bfi_manifest_announce(BfArena *a, const BfIceTable *t, const BfIceManifest *m);
 
 /* draft.c */
 
-/* The copy belongs to the arena. It shares the items of the lists of snapshots and of both logs. */
+/*
+ * Copies metadata JSON for editing. The copy belongs to the arena, and shares the items of the
+ * snapshot list and of both logs with the original.
+ */
 extern BfStatus
 bfi_metadata_copy(BfArena *a, json_t *root, json_t **out, BfError *err) BF_MUST_CHECK;
-/* Replaces an item of such a list by a copy, which may be changed. */
+/* Replaces a shared list item (see bfi_metadata_copy) by a private copy, which may be changed. */
 extern BfStatus
 bfi_metadata_unshare(json_t *list, size_t i, json_t **out, BfError *err) BF_MUST_CHECK;
 
@@ -36,32 +40,41 @@ extern BfStatus bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, Bf
 
 /* table_coverage.c */
 
-/* Shares range sets with x and y. */
+/* Computes the union of two sets of ledger entries. The result shares range sets with x and y. */
 extern BfStatus bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y,
 								   BfCoverage *out, BfError *err) BF_MUST_CHECK;
-/* One range of one logical file, while they are collected. */
+/* A range of ledger entries that one logical file references. */
 typedef struct BfiNamedRange
 {
 	int64_t ledger_id;
 	BfRange range;
-	uint64_t file; /* which file, as the collector numbers them */
+	uint64_t file; /* identifies the logical file, in the caller's numbering */
 } BfiNamedRange;
 
-/* By ledger, by first entry, by last, by file. */
+/* Sorts the ranges by ledger, first entry, last entry and file. */
 extern void bfi_named_sort(BfiNamedRange *named, int64_t n);
-/* What sorted ranges, which may overlap, name together; uses them up. */
+/* Computes the union of sorted ranges, which may overlap, as a coverage. Overwrites the array. */
 extern BfStatus bfi_named_coverage(BfArena *a, BfiNamedRange *named, int64_t n, BfCoverage *out,
 								   BfError *err) BF_MUST_CHECK;
-/* What the logical ones among the files name; an entry in two of them is corrupt. */
+/*
+ * Computes the ledger entries that the logical files among `files` reference. An entry in two files
+ * is BF_ERR_CORRUPT.
+ */
 extern BfStatus bfi_coverage_of_files(BfArena *a, const BfIceDataFile *files, int32_t n_files,
 									  BfCoverage *out, BfError *err) BF_MUST_CHECK;
 
-/* boundary.c: its first rule, in the new tree `root` of the metadata m. */
+/*
+ * Records a snapshot's Parquet coverage in its own summary wherever the table property would give a
+ * different coverage (rule 1 of boundary.h). `root` is the JSON that succeeds the metadata m.
+ */
 extern BfStatus bfi_commit_keep_boundary(BfArena *a, const BfIceMetadata *m, const json_t *root,
 										 BfError *err) BF_MUST_CHECK;
 
-/* As bf_ice_find_metadata(). With `passed`, a file with a catalog's naming and a higher number goes
- * before the version hint, and only then *passed is set, to the hint's file. */
+/*
+ * Finds a table's current metadata file, like bf_ice_find_metadata(). If `passed` is not NULL, a
+ * file with a catalog's naming and a higher number wins over the version hint. Only then is *passed
+ * set, to the hint's file.
+ */
 extern BfStatus
 bfi_find_metadata(BfArena *a, BfStore *store, const char *dir_or_file, const char **passed,
 				  const char **out, BfError *err) BF_MUST_CHECK;

@@ -14,8 +14,11 @@
 
 #include "iceberg/table/table.h"
 
-/* Returns BF_ERR_CONFLICT if a snapshot that `next` adds to `old` has such a file, or one that
- * cannot be examined. It reads manifests only if a column of `old` has replaced a field. */
+/*
+ * Returns BF_ERR_CONFLICT if a snapshot that `next` adds to `old` has a file written before a
+ * column changed its type, or a file that cannot be examined. It reads manifests only if a column
+ * of `old` has replaced a field.
+ */
 extern BfStatus bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old,
 										 const BfIceTable *next, BfError *err) BF_MUST_CHECK;
 

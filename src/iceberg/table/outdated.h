@@ -1,5 +1,6 @@
 /*
- * iceberg/table/outdated.h: what we wrote under definitions that another engine has taken away.
+ * iceberg/table/outdated.h: detects our files whose schema or partition spec another engine has
+ * removed or replaced.
  *
  * Other engines know nothing of logical files, loads and undelivered snapshots. Their expiry may
  * remove the partition spec or the schema of those as unused, and CREATE OR REPLACE TABLE may give
@@ -12,10 +13,12 @@
 #include "iceberg/spec/manifest.h"
 #include "iceberg/spec/metadata.h"
 
-/* Are files of the schema `then` unfit for the schema `now`? NULL is a schema that was removed. */
+/* True if files of the schema `then` cannot be read under `now`. A removed `then` is NULL. */
 extern bool bf_ice_schema_is_outdated(const BfSchema *then, const BfSchema *now);
-/* Is it a manifest of a snapshot of the branch bifang that the table cannot use any more? The rows
- * that it names are live until the next commit. */
+/*
+ * True if a manifest of the branch bifang is unusable, because its partition spec or schema is gone
+ * or incompatible. Its rows count as live log rows until the next commit.
+ */
 extern bool bf_ice_manifest_is_outdated(const BfIceMetadata *m, const BfIceSnapshot *s,
 										const BfIceManifest *of);
 

@@ -28,8 +28,11 @@
 #include "iceberg/table/table.h"
 
 #define BF_ICE_PRIVATE_BRANCH "bifang.private-branch"
-/* A property of the tables that we first wrote with release 0.5 or later. The others have a visible
- * branch unless an option asks for a private one. */
+/*
+ * Table property that makes the branch bifang private by default. Tables that we first wrote with
+ * release 0.5 or later have it. Others have a visible branch unless an option asks for a private
+ * one.
+ */
 #define BF_ICE_PRIVATE_BY_DEFAULT "bifang.private-by-default"
 #define BF_ICE_PRIVATE_DIR "_bifang"
 #define BF_ICE_PRIVATE_PREFIX "_"
@@ -41,17 +44,19 @@ bf_ice_is_private(const BfIceMetadata *m)
 	return bf_ice_property(m, BF_ICE_PRIVATE_BRANCH) != NULL;
 }
 
-/* 0 = the table names no such file. */
+/* Returns the number in the name of the private branch's file, or 0 if there is no such file. */
 static inline int64_t
 bf_ice_private_number(const BfIceMetadata *m)
 {
 	return bf_ice_property_number(m, BF_ICE_PRIVATE_BRANCH, 1, INT64_MAX, 0);
 }
 
-/* The subdirectory for files that no public manifest names. No other engine knows the directory of
- * a local copy, so that needs none. */
+/*
+ * Returns the subdirectory for files that no public manifest references. For a local copy it is
+ * "metadata", since no other engine knows a local copy's directory.
+ */
 extern const char *bf_ice_private_dir(const BfIceTable *t);
-/* Where release 0.4 had a file of that subdirectory. */
+/* Returns the path that a private file had in release 0.4, in the directory `metadata`. */
 extern BfStatus bf_ice_private_former_path(BfArena *a, const BfIceTable *t, const char *path,
 										   const char **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_ice_private_path(BfArena *a, const BfIceTable *t, int64_t number,

@@ -10,24 +10,32 @@
 
 #include "iceberg/table/table.h"
 
-/* As bf_ice_find_metadata(), but passes a version hint that a catalog has left behind. */
+/*
+ * Finds the metadata file to register, like bf_ice_find_metadata(), but ignores a version hint that
+ * a catalog's later commits have made stale.
+ */
 extern BfStatus bf_ice_find_to_register(BfArena *a, BfStore *store, const char *dir_or_file,
 										const char **out, BfError *err) BF_MUST_CHECK;
 
-/* The greatest id of a ledger that the plan covers and the log lacks; 0 = there is none. */
+/* Returns the greatest id of a ledger that the plan covers and the log lacks, or 0. */
 extern int64_t bf_ice_last_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log);
-/* A logical file whose ledger the log lacks; NULL = there is none. */
+/* Returns a logical file of the plan whose ledger the log lacks, or NULL. */
 extern const BfIceDataFile *
 bf_ice_file_of_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log);
 
-/* Is the table's file another one than `last`, with which it was dropped? A writer that numbers
- * its files v1, v2 and so on commits each of them by its name, so among those none is. */
+/*
+ * True if the table's metadata file differs from `last`, its file when it was dropped. Two files
+ * named v1, v2 and so on never count as different, since their writer commits each file by its
+ * name.
+ */
 extern bool bf_ice_is_other_file(const BfIceTable *t, const char *last);
 
-/* A dropped table's file lacks the deletes that came after it, but the log keeps the rows that came
- * after it. If there are both, an updated row may be there twice, and *last is the path of the
- * table's last metadata file. Otherwise, and if that file is lost or damaged, *last is NULL.
- * `last_name` is that file's name, or NULL for the newest file of the directory. */
+/*
+ * Detects whether registering an older metadata file of a dropped table may duplicate updated rows.
+ * The file lacks later deletes, while the log keeps later rows. If both exist, *last is the path of
+ * the table's last metadata file. Otherwise, or if that file is lost or damaged, *last is NULL.
+ * `last_name` is that file's name, or NULL for the newest file of the directory.
+ */
 extern BfStatus
 bf_ice_find_later_deletes(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
 						  const BfCoverage *log, const char *last_name, const char **last,
