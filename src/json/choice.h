@@ -1,5 +1,5 @@
 /*
- * json/choice.h: which members of some documents are worth a column.
+ * json/choice.h: chooses the members of JSON documents that get columns of their own.
  *
  * The paths of a sample are counted, and a member is chosen if all of this holds:
  *
@@ -23,35 +23,39 @@
 #define BF_CHOICE_NAME_BYTES_MAX 255
 #define BF_CHOICE_DOCUMENTS_MIN 200
 
-/* The values that a member has in the sample. */
+/* Statistics on the values of one JSON member in the sampled documents. */
 typedef struct BfMemberCounts
 {
 	int32_t n;
-	int32_t kinds[BF_JSON_OBJECT + 1]; /* by bf_json_kind */
-	int32_t parts[BF_MEMBER_PARTS];	   /* by bf_member_part_of */
-	int32_t scale_max;				   /* most digits after the point in the part DECIMAL */
-	int64_t bytes;					   /* of the values that are no objects */
+	int32_t kinds[BF_JSON_OBJECT + 1]; /* number of values of each JSON type (bf_json_kind) */
+	int32_t parts[BF_MEMBER_PARTS]; /* number of values for each typed column (bf_member_part_of) */
+	int32_t scale_max;				/* most digits after the point in the part DECIMAL */
+	int64_t bytes;					/* total size of the values other than objects */
 } BfMemberCounts;
 
 typedef struct BfMemberChoice
 {
-	/* It has node 0 alone if nothing was chosen. No node is `whole`, and the nodes inside one
-	 * ascend by the bytes of their names. */
+	/*
+	 * The chosen members; only node 0 if nothing was chosen. No node is `whole`, and siblings are
+	 * sorted by the bytes of their names.
+	 */
 	BfMemberTree tree;
-	BfMemberCounts *counts; /* by node */
+	BfMemberCounts *counts; /* statistics for each node of `tree` */
 } BfMemberChoice;
 
 typedef struct BfMemberLimits
 {
-	int32_t members;	 /* at most BF_CHOICE_MEMBERS_MAX */
-	int32_t rarity;		 /* 1 in so many documents must have a member */
-	uint32_t path_bytes; /* of all keys that lead to a member */
+	int32_t members;	 /* most members to choose; at most BF_CHOICE_MEMBERS_MAX */
+	int32_t rarity;		 /* a member must occur in at least 1 of this many documents */
+	uint32_t path_bytes; /* greatest total length of the keys on a member's path */
 } BfMemberLimits;
 
-/* They add nothing to the rules above. */
+/* The loosest limits, under which only the fixed rules at the top of this file apply. */
 extern const BfMemberLimits bf_member_widest_limits;
 
-/* Chooses members of n texts, which need not be JSON. The result lives in `a` and borrows nothing.
+/*
+ * Chooses the members that deserve columns, from a sample of n texts, which need not be valid JSON.
+ * The result lives in `a` and borrows nothing.
  */
 extern BfStatus
 bf_member_choose(BfArena *a, const BfView *documents, int32_t n, BfMemberLimits limits,

@@ -25,13 +25,18 @@
 #define BF_JSONB_HAS_END 0x80000000U
 #define BF_JSONB_STRIDE 32
 
-/* Writes the numeric of a number that is long or has an exponent, and moves *to behind it. */
+/*
+ * Callback that converts a JSON number which is long or has an exponent to a numeric at *to, and
+ * advances *to.
+ */
 typedef BfStatus (*BfJsonbNumber)(BfView text, char **to, BfError *err);
 
-/* The most bytes that an array or object takes which was picked from that text, with a length word
- * before it. The result is a multiple of 8. */
+/*
+ * Returns an upper bound on the jsonb size, with its length word, of the array or object that was
+ * parsed from `text`. The result is a multiple of 8.
+ */
 extern size_t bf_jsonb_room(const BfJsonNode *nodes, BfView text);
-/* Writes an array or object at *to, which is 4-byte aligned, and moves *to behind it. */
+/* Writes an array or object as jsonb at *to, which must be 4-byte aligned, and advances *to. */
 extern BfStatus bf_jsonb_write(const BfJsonNode *nodes, BfJsonbNumber any_number, char **to,
 							   BfError *err) BF_MUST_CHECK;
 

@@ -31,7 +31,7 @@
 #define BF_MEMBER_DECIMAL_SCALE 7
 #define BF_MEMBER_DECIMAL_ONE 10000000
 #define BF_MEMBER_DECIMAL_SHIFT 3
-/* The longest text of a number in the parts INTEGER and DECIMAL. */
+/* Buffer size for the text of any number in the parts INTEGER and DECIMAL. */
 #define BF_MEMBER_NUMBER_BYTES 24
 
 typedef enum BfMemberPart
@@ -46,9 +46,9 @@ typedef enum BfMemberPart
 typedef struct BfMemberNode
 {
 	BfView name;	 /* the key in its parent, without escapes */
-	int32_t parent;	 /* -1 for node 0 */
-	int32_t n_nodes; /* this node and all that are inside it */
-	bool whole;		 /* the text of an object is wanted too; such a node has none inside it */
+	int32_t parent;	 /* index of the enclosing object's node; -1 for the root, node 0 */
+	int32_t n_nodes; /* number of nodes in this subtree, including this node */
+	bool whole;		 /* true if an object's full text is wanted; such a node has no children */
 } BfMemberNode;
 
 typedef struct BfMemberTree
@@ -57,19 +57,19 @@ typedef struct BfMemberTree
 	BfMemberNode *nodes;
 } BfMemberTree;
 
-/* One part of one member of a table's column, as a field of a predicate. */
+/* One typed column (part) of one JSON member of a table's column, for use in a predicate. */
 typedef struct BfMemberColumn
 {
-	int32_t field; /* the documents, as an index into the schema of the scan's projection */
+	int32_t field; /* index of the JSON column in the schema of the scan's projection */
 	int32_t n_names;
 	const BfView *names;
 	BfMemberPart part;
-	bool whole; /* as in BfMemberNode; a predicate takes either text of an object */
+	bool whole; /* true if objects have their full text instead of "{}"; predicates accept both */
 } BfMemberColumn;
 
-extern const BfView bf_member_object; /* "{}" */
+extern const BfView bf_member_object; /* the text "{}", the placeholder for an object */
 
-/* Returns the digits of a value of the part DECIMAL, and sets how many follow the point. */
+/* Decodes a value of the part DECIMAL: returns its unscaled digits, and sets *scale. */
 static inline int64_t
 bf_member_unscaled(int64_t decimal, int *scale)
 {
@@ -89,7 +89,7 @@ bf_member_unscaled(int64_t decimal, int *scale)
 	}
 }
 
-/* The length tells a member vector from a struct that is read as JSON. */
+/* The type of a member vector. Its `length` distinguishes it from a struct that is read as JSON. */
 #define BF_MEMBER_VECTOR_TYPE ((BfType){.kind = BF_KIND_STRUCT, .length = BF_MEMBER_PARTS})
 
 static inline bool
@@ -98,7 +98,7 @@ bf_is_member_vector(const BfVector *v)
 	return v->type.kind == BF_KIND_STRUCT && v->type.length == BF_MEMBER_PARTS;
 }
 
-/* Can a column of the type have its members in columns? */
+/* True if the type can hold JSON documents, whose members may be split into columns. */
 static inline bool
 bf_type_holds_documents(BfType type)
 {
@@ -114,27 +114,33 @@ extern int32_t bf_member_child(const BfMemberTree *tree, int32_t parent, BfView 
 typedef struct BfMemberHit
 {
 	int32_t node;
-	BfView text; /* as the JSON part would hold it */
+	BfView text; /* the member's JSON text; "{}" for an object unless the node is `whole` */
 } BfMemberHit;
 
-/* Finds a tree's members in one pass, which also checks the syntax of the whole document. It serves
- * one thread, and borrows the tree. */
+/*
+ * A parser that finds a tree's members in one pass, and checks the syntax of the whole document. It
+ * serves one thread, and borrows the tree.
+ */
 typedef struct BfMemberPicker BfMemberPicker;
 
 extern BfStatus bf_member_picker_new(BfArena *a, const BfMemberTree *tree, BfMemberPicker **out,
 									 BfError *err) BF_MUST_CHECK;
-/* Sets *hits to the members that the document has, in no order, until the next call. Returns their
- * number, or 0 if it declines. It declines all that jsonb refuses, except invalid UTF-8, which is
- * the caller's concern. It also declines a key of the tree that repeats, and extreme depths, keys
- * and numbers. */
+/*
+ * Sets *hits to the members that the document has, in any order; they are valid until the next
+ * call. Returns their number, or 0 if it declines. It declines all that jsonb refuses, except
+ * invalid UTF-8, which is the caller's concern. It also declines a key of the tree that repeats,
+ * and extreme depths, keys and numbers.
+ */
 extern int32_t bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits);
-/* Would a picker that wants the whole document take it? */
+/* True if the text is valid JSON within the limits of bf_member_pick. */
 extern bool bf_json_is_usual(BfView text);
-/* Did an object at this node have a key that the tree lacks, in any document so far? */
+/* True if, in any document so far, the object at this node had a key that the tree lacks. */
 extern bool bf_member_picker_met_others(const BfMemberPicker *p, int32_t node);
 
-/* Returns the best part for the text of a hit, and sets *number for INTEGER and DECIMAL. The value
- * of the part STRING is made by bf_json_string (walk.h). */
+/*
+ * Returns the typed column (part) that best holds a JSON value, and sets *number for INTEGER and
+ * DECIMAL. The value of the part STRING is made by bf_json_string (walk.h).
+ */
 extern BfMemberPart bf_member_part_of(BfView text, int64_t *number);
 
 /* ---- from members to documents ---- */
@@ -143,10 +149,11 @@ extern BfMemberPart bf_member_part_of(BfView text, int64_t *number);
 typedef struct BfMemberValue
 {
 	BfMemberPart part;
-	int64_t number; /* INTEGER and DECIMAL */
-	BfView text;	/* STRING and JSON */
+	int64_t number; /* the value, if the part is INTEGER or DECIMAL */
+	BfView text;	/* the value, if the part is STRING or JSON */
 } BfMemberValue;
 
+/* Callback that returns the current row's value of the member `node`. */
 typedef BfMemberValue (*BfMemberOf)(const void *arg, int32_t node);
 
 /* Writes the text of a number, and returns its end. */
@@ -155,7 +162,7 @@ extern uint8_t *bf_member_print_number(BfMemberPart part, int64_t number, uint8_
  * members. */
 extern BfStatus bf_member_text(const BfMemberTree *tree, int32_t node, BfMemberOf of,
 							   const void *arg, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* The same for the document in a row of a member vector, which must not be NULL. */
+/* Appends the JSON text of the document in one row of a member vector. The row must not be NULL. */
 extern BfStatus bf_member_vector_text(const BfMemberTree *tree, const BfVector *v, int32_t row,
 									  BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

@@ -10,11 +10,14 @@
 #include "json/members.h"
 #include "json/test.h"
 
-/* A mask of the words of JSON. */
+/* The bit for the JSON literal NULL, FALSE or TRUE in a mask `words`. */
 #define BF_JSON_WORD(kind) (1U << BF_JSON_##kind)
 #define BF_JSON_BOOLEANS (BF_JSON_WORD(FALSE) | BF_JSON_WORD(TRUE))
 
-/* The fields of one predicate, in the maker's arena. The caller sets only the maker. */
+/*
+ * The JSON member columns that one predicate refers to, in the maker's arena. The caller sets only
+ * the maker.
+ */
 typedef struct BfMemberFields
 {
 	BfPredMaker *maker;
@@ -31,30 +34,46 @@ typedef struct BfPathPlace
 	const BfView *names;
 } BfPathPlace;
 
-/* The name's bytes are borrowed until the predicate is complete. */
+/*
+ * Returns the path extended by the key `name`. The name's bytes are borrowed until the predicate is
+ * complete.
+ */
 extern BfPathPlace bf_place_inside(BfPathPlace at, BfView name);
-/* The field of a part, which is added if it is new. */
+/*
+ * Returns the predicate's column for one typed part of the member, and registers it if it is new.
+ */
 extern BfPredColumn bf_place_column(BfPathPlace at, BfMemberPart part);
-/* Either predicate may be NULL. */
+/* Returns x OR y. If either is NULL, returns the other. */
 extern BfPred *bf_place_either(BfPathPlace at, BfPred *x, BfPred *y);
 
 extern BfPred *bf_place_has(BfPathPlace at, BfMemberPart part);
-/* All parts before `end` are NULL. */
+/* Returns the predicate that the member's typed columns before the part `end` are all NULL. */
 extern BfPred *bf_place_lacks(BfPathPlace at, BfMemberPart end);
-/* The member is in a part for numbers or strings, or else any text of JSON but the words that are
- * not in the mask. */
+/*
+ * Returns the predicate that the member has a value. The literals null, false and true count only
+ * if they are in the mask `words`.
+ */
 extern BfPred *bf_place_has_value(BfPathPlace at, unsigned words);
-/* The part JSON has any text but the words that are not in the mask. */
+/*
+ * Returns the predicate that the member's part JSON has a value. The literals null, false and true
+ * count only if they are in the mask `words`.
+ */
 extern BfPred *bf_place_has_json(BfPathPlace at, unsigned words);
 extern BfPred *bf_place_json(BfPathPlace at, BfPredKind op, const char *text);
 
 extern BfPred *bf_place_integers(BfPathPlace at, BfNumberSpan span);
-/* `floors` has the value for the parts INTEGER and DECIMAL. */
+/*
+ * Returns the predicate `member op value` for numbers. `floors` has the value at the scales of the
+ * parts INTEGER and DECIMAL.
+ */
 extern BfPred *bf_place_numbers(BfPathPlace at, BfPredKind op, const BfFloor *floors);
-/* The numbers whose floats may compare so with a value. */
+/* Returns a predicate for the numbers that may satisfy `op value` once they are cast to floats. */
 extern BfPred *bf_place_floats(BfPathPlace at, BfPredKind op, double value);
-/* What is no string and may print as the text. With NULL: as any text. */
+/*
+ * Returns a predicate for the non-string values that may print as `text`, or with NULL as any text.
+ */
 extern BfPred *bf_place_prints_as(BfPathPlace at, const char *text);
+/* Returns a predicate for the rows whose member may pass the test. */
 extern BfPred *bf_place_may_pass(BfPathPlace at, const BfJsonTest *test);
 
 #endif

@@ -28,7 +28,7 @@
 #include "json/members.h"
 #include "vec/pred_make.h"
 
-/* No test may be deeper, since it is followed by recursion. */
+/* Greatest nesting depth of a test, which is evaluated recursively. */
 #define BF_JSON_TEST_DEPTH_MAX 100
 
 typedef enum BfJsonTestKind
@@ -51,20 +51,20 @@ typedef struct BfJsonTest
 	BfJsonTestKind kind;
 	const struct BfJsonTest *x;
 	const struct BfJsonTest *y;
-	BfJsonKind type; /* that IS_KIND asks for, or that the scalar of COMPARE has */
-	BfPredKind op;	 /* BF_PRED_EQ to BF_PRED_GE */
-	BfView text;	 /* a key, a string without escapes, or a number without an exponent */
-	/* That number, as the parts INTEGER and DECIMAL count: times 1, and times 10^7. */
+	BfJsonKind type; /* the JSON type that IS_KIND tests for, or of COMPARE's scalar */
+	BfPredKind op;	 /* the operator of COMPARE: BF_PRED_EQ to BF_PRED_GE */
+	BfView text; /* the operand: a key, a string without escapes, or a number without an exponent */
+	/* COMPARE's number at the scales of the parts INTEGER and DECIMAL: times 1, and times 10^7. */
 	BfFloor floors[2];
 } BfJsonTest;
 
-/* In this order AND is the least of two answers, and OR the greatest. */
+/* The result of a test, ordered so that AND is the minimum of two results, and OR the maximum. */
 typedef enum BfJsonAnswer
 {
 	BF_JSON_NO,
 	BF_JSON_UNKNOWN,
 	BF_JSON_YES,
-	BF_JSON_DECLINED /* the server must decide */
+	BF_JSON_DECLINED /* the value is unusual, so PostgreSQL must evaluate the test */
 } BfJsonAnswer;
 
 /* Makes a comparison with a number, whose text it borrows. */

@@ -10,7 +10,7 @@
 #include "json/members.h"
 #include "json/walk.h"
 
-/* Of a value that is not missing. */
+/* Returns the JSON type of a member's value, which must not be missing. */
 static inline BfJsonKind
 bf_member_kind(const BfMemberValue *v)
 {
@@ -19,24 +19,29 @@ bf_member_kind(const BfMemberValue *v)
 										 : BF_JSON_NUMBER;
 }
 
-/* A step of `->` has a key or a position, and a step of `#>` may have both. */
+/*
+ * One step of a JSON path. A step of `->` has a key or a position, and a step of `#>` may have
+ * both.
+ */
 typedef struct BfJsonStep
 {
 	bool has_key;
 	bool has_position;
 	BfView key;
-	int32_t position; /* a negative one counts from the end */
+	int32_t position; /* array index; a negative index counts from the end */
 } BfJsonStep;
 
 /* Makes the step for a name of `#>`, which it borrows. Returns false if PostgreSQL might read the
  * name as a number in another way. */
 extern bool bf_json_step_of_name(const char *name, BfJsonStep *out);
 
-/* Moves a value along a step; it may become missing. With `lax`, the step is one of an SQL/JSON
- * path. Returns false if it declines. */
+/*
+ * Replaces *value by its child at one path step; the result may be missing. With `lax`, the step
+ * belongs to an SQL/JSON path. Returns false if PostgreSQL must decide.
+ */
 extern bool bf_json_follow(BfMemberValue *value, const BfJsonStep *step, bool lax);
 
-/* Does jsonb print the value as it is written? */
+/* True if a round trip through jsonb leaves the value's text unchanged. */
 extern bool bf_json_prints_as_written(BfView value);
 
 #endif

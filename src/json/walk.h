@@ -1,5 +1,5 @@
 /*
- * json/walk.h: the parts of a JSON value that has been checked.
+ * json/walk.h: iterates over the elements and members of validated JSON text.
  *
  * A value is its text, without blanks around it. These functions stay within any bytes that they
  * get, but their results have a meaning only for text that the picker (members.h) has taken.
@@ -16,7 +16,7 @@ typedef struct BfJsonWalk
 	bool is_object;
 } BfJsonWalk;
 
-/* A string is BF_JSON_STRING, with or without escapes. */
+/* Returns the JSON type of a value. A string is BF_JSON_STRING, with or without escapes. */
 static inline BfJsonKind
 bf_json_kind(BfView value)
 {
@@ -32,7 +32,7 @@ bf_json_kind(BfView value)
 	}
 }
 
-/* Begins at the first part of an array or an object. */
+/* Returns an iterator over an array's elements or an object's members. */
 static inline BfJsonWalk
 bf_json_walk(BfView value)
 {
@@ -62,11 +62,11 @@ bf_json_has_escapes(BfView string)
 	return string.len > 0 && memchr(string.ptr, '\\', string.len) != NULL;
 }
 
-/* Writes the characters of a string into string.len bytes at most, and returns them. */
+/* Unquotes and unescapes a JSON string into `room`, which needs string.len bytes. */
 extern BfView bf_json_string(BfView string, uint8_t *room);
-/* Compares the characters of a string with a text, by their bytes. */
+/* Compares the unescaped content of a JSON string with a plain text, bytewise. */
 extern int bf_json_string_compare(BfView string, BfView text);
-/* Appends a text as a string, with the escapes that PostgreSQL prints. */
+/* Appends a text as a JSON string, with the escapes that PostgreSQL prints. */
 extern BfStatus bf_json_append_string(BfBuffer *out, BfView text, BfError *err) BF_MUST_CHECK;
 
 #endif
