@@ -20,14 +20,17 @@
 
 typedef uint32_t BfiMd5Words __attribute__((vector_size(BFI_REGISTER_BYTES)));
 
-/* The text is followed by the byte 0x80, zeros, and its number of bits in 8 bytes. */
+/*
+ * Returns the number of 64-byte blocks of a text with its padding: the byte 0x80, zeros, and the
+ * length in bits in 8 bytes.
+ */
 static inline uint32_t
 bfi_md5_blocks(BfView text)
 {
 	return (uint32_t) (((uint64_t) text.len + 8) / BFI_MD5_BLOCK_BYTES + 1);
 }
 
-/* `to` is all zeros. */
+/* Copies one block of the padded text to `to`, which must be zeroed. */
 static inline void
 bfi_md5_block(BfView text, uint32_t block, uint8_t *to)
 {
@@ -42,11 +45,11 @@ bfi_md5_block(BfView text, uint32_t block, uint8_t *to)
 		bf_store64le(to + BFI_MD5_BLOCK_BYTES - 8, (uint64_t) text.len * 8);
 }
 
-/* Adds a block to the state of the texts that have all bits set in `open`. */
+/* Runs MD5's 64 steps on one block of each text whose word in the mask `open` is all ones. */
 static inline BFI_TARGET void
 bfi_md5_steps(BfiMd5Words *state, const BfiMd5Words *words, const BfiMd5Words *open)
 {
-	/* The whole part of 2^32 * |sin(i + 1)|. */
+	/* MD5's constants: the integer part of 2^32 * |sin(i + 1)|. */
 	static const uint32_t sines[64] = {
 		0xd76aa478, 0xe8c7b756, 0x242070db, 0xc1bdceee, 0xf57c0faf, 0x4787c62a, 0xa8304613,
 		0xfd469501, 0x698098d8, 0x8b44f7af, 0xffff5bb1, 0x895cd7be, 0x6b901122, 0xfd987193,
@@ -84,7 +87,7 @@ bfi_md5_steps(BfiMd5Words *state, const BfiMd5Words *words, const BfiMd5Words *o
 	state[3] += d & *open;
 }
 
-/* Of at most BFI_MD5_TEXTS. */
+/* Computes the MD5 digests of at most BFI_MD5_TEXTS texts in parallel. */
 static inline BFI_TARGET void
 bfi_md5_together(const BfView *texts, int32_t n, uint8_t *digests)
 {
