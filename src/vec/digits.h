@@ -6,7 +6,7 @@
 
 #include "vec/type.h"
 
-/* Decimal digits that every value of an integer kind fits in; 0 = not an integer. */
+/* Returns the decimal digits that suffice for every value of an integer kind; 0 for other kinds. */
 static inline int32_t
 bf_integer_digits(BfKind k)
 {

@@ -8,7 +8,7 @@
 
 #include "vec/batch.h"
 
-/* Says whether any of the rows is NULL. */
+/* Fills `isnull` for n rows from `first` on. Returns true if any of them is NULL. */
 static inline bool
 bf_vector_null_flags(const BfVector *v, int32_t first, int32_t n, bool *isnull)
 {

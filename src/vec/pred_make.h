@@ -15,32 +15,32 @@
 
 #include "vec/pred.h"
 
-/* Beyond every value of every type, with room for calculations behind it. */
+/* Stands for infinity: greater than every value of every type, with headroom for arithmetic. */
 #define BF_NUMBER_INFINITY (((bf_i128) 3) << 125)
-/* The ends of a span that is open on that side. */
+/* The bounds of a BfNumberSpan that is unbounded below or above. */
 #define BF_SPAN_NO_LOW (-(((bf_i128) 7) << 124))
 #define BF_SPAN_NO_HIGH (((bf_i128) 7) << 124)
 
-/* The caller sets the first two members, and the others to 0. */
+/* State for building predicates. The caller sets the first two members, and zeroes the others. */
 typedef struct BfPredMaker
 {
 	BfArena *arena;
 	BfError *err;
 	BfStatus status;
-	BfPred unknown; /* stands for the nodes that could not be made */
+	BfPred unknown; /* the UNKNOWN node that is returned after an allocation failure */
 } BfPredMaker;
 
 /* A column as it is stored, and how its values may differ from those that a query sees. */
 typedef struct BfPredColumn
 {
-	int32_t field; /* its number in the BfPred */
+	int32_t field; /* the column's field number in the BfPred */
 	BfType type;
-	bool loses;		 /* a stored value that is not NULL may be read as NULL */
-	bool changes;	 /* a stored text may be read as another one */
-	bool is_literal; /* a stored string is the text of a value, and not its bytes */
+	bool loses;		 /* true if a stored value that is not NULL may be read as NULL */
+	bool changes;	 /* true if a query may see a different text than the stored text */
+	bool is_literal; /* true if values are stored as their SQL text, not as their raw bytes */
 } BfPredColumn;
 
-/* A number as the whole number at or below it. */
+/* A number rounded down to an integer, with a flag for whether the rounding was exact. */
 typedef struct BfFloor
 {
 	bf_i128 floor;
@@ -49,52 +49,69 @@ typedef struct BfFloor
 
 typedef struct BfNumberSpan
 {
-	bf_i128 low; /* both ends are included */
+	bf_i128 low; /* lower bound; both `low` and `high` are inclusive */
 	bf_i128 high;
-	bool outside; /* the numbers that are not in the span are meant */
+	bool outside; /* true to select the numbers outside the bounds instead */
 } BfNumberSpan;
 
-/* The operator that is true where this one is false. */
+/* Returns the negation of a comparison operator, such as >= for <. */
 extern BfPredKind bf_pred_negated(BfPredKind op);
-/* Has the predicate a comparison, from BF_PRED_LT to BF_PRED_GE? */
+/* True if the predicate contains a range comparison: <, <=, > or >=. */
 extern bool bf_pred_has_range(const BfPred *pred);
 
-/* FALSE, TRUE or UNKNOWN. */
+/* Returns a constant predicate: FALSE, TRUE or UNKNOWN. */
 extern BfPred *bf_pred_constant(BfPredMaker *m, BfPredKind kind);
-/* AND or OR. The array is copied, and a single child stands for itself. */
+/* Returns the AND or OR of n predicates. The array is copied; a single child is returned itself. */
 extern BfPred *bf_pred_join(BfPredMaker *m, BfPredKind kind, BfPred *const *children, int32_t n);
-/* The same for two children. If one is NULL, the other stands alone. */
+/* Returns the AND or OR of x and y. If either is NULL, returns the other. */
 extern const BfPred *
 bf_pred_pair(BfPredMaker *m, BfPredKind kind, const BfPred *x, const BfPred *y);
 extern BfPred *bf_pred_null_test(BfPredMaker *m, const BfPredColumn *c, bool is_null);
-/* A leaf with copies of n values, which have the column's type. Their bytes are borrowed. */
+/*
+ * Returns a comparison of the column with n values of its type, which are copied. Their bytes are
+ * borrowed.
+ */
 extern BfPred *bf_pred_leaf(BfPredMaker *m, const BfPredColumn *c, BfPredKind kind,
 							const BfValue *values, int32_t n);
-/* ANY or ALL of comparisons with the elements of an array, as IN or NOT_IN where it can. The array
- * of leaves is overwritten. */
+/*
+ * Combines the comparisons with an array's elements by ANY or ALL, as IN or NOT_IN where possible.
+ * The array of leaves is overwritten.
+ */
 extern BfPred *
 bf_pred_quantified(BfPredMaker *m, const BfPredColumn *c, bool any, BfPred **leaves, int32_t n);
 
-/* These give a number times 10^scale. NaN is above all numbers. */
+/* These round n * 10^scale, or a double, down to an integer. NaN is above all numbers. */
 extern BfFloor bf_floor_of_int(int64_t n, int scale);
 extern BfFloor bf_floor_of_double(double d);
-/* Of digits with a sign and a point, or of "Infinity", "-Infinity" or "NaN". */
+/*
+ * Parses a number, multiplies it by 10^scale and rounds down. The text has digits with an optional
+ * sign and point, or is "Infinity", "-Infinity" or "NaN".
+ */
 extern BfFloor bf_floor_of_text(const char *text, int scale);
-/* The whole numbers x for which `x op value`. */
+/* Returns the span of the integers x that satisfy `x op value`. */
 extern BfNumberSpan bf_number_span(BfPredKind op, BfFloor value);
 
-/* For a column of integers or decimals, whose unscaled values are in the span. */
+/* Returns the predicate that an integer or decimal column's unscaled value is in the span. */
 extern BfPred *bf_pred_numbers(BfPredMaker *m, const BfPredColumn *c, BfNumberSpan span);
-/* For a column of dates or times. The span has microseconds since 1970, or since midnight. A date
- * counts as its midnight, and nanoseconds are rounded down. */
+/*
+ * Returns the predicate that a date or time column's value is in the span. The span has
+ * microseconds since 1970, or since midnight. A date counts as its midnight, and nanoseconds are
+ * rounded down.
+ */
 extern BfPred *bf_pred_times(BfPredMaker *m, const BfPredColumn *c, BfNumberSpan span);
-/* For a column of floats. */
+/* Returns the predicate `column op d` for a column of floats. */
 extern BfPred *bf_pred_float(BfPredMaker *m, const BfPredColumn *c, BfPredKind op, double d);
-/* `op` may also be BF_PRED_PREFIX. The bytes are copied. */
+/*
+ * Returns the predicate `column op bytes` for a text or binary column. `op` may also be
+ * BF_PRED_PREFIX. The bytes are copied.
+ */
 extern BfPred *bf_pred_bytes(BfPredMaker *m, const BfPredColumn *c, BfPredKind op, BfView bytes);
-/* The prefix of a pattern of LIKE, or equality if the pattern has no wildcard. */
+/* Returns a predicate for LIKE: a prefix test, or equality if the pattern has no wildcard. */
 extern BfPred *bf_pred_like(BfPredMaker *m, const BfPredColumn *c, BfView pattern);
-/* UNKNOWN, with n > 0 texts of which a list must have one, for an index. */
+/*
+ * Returns an UNKNOWN predicate with a hint for an index: the list column must contain one of the n
+ * > 0 texts.
+ */
 extern BfPred *bf_pred_has(BfPredMaker *m, const BfPredColumn *c, const BfView *texts, int32_t n);
 
 #endif

@@ -25,12 +25,14 @@
 typedef struct BfServerNumeric
 {
 	bool negative;
-	int weight; /* of the first digit, in powers of 10000 */
+	int weight; /* exponent of the first digit, in powers of 10000 */
 	int n_digits;
-	const char *digits; /* int16_t each, not aligned */
+	const char *digits; /* the digits of base 10000, as unaligned int16_t */
 } BfServerNumeric;
 
-/* False for NaN and the infinities. */
+/*
+ * Splits a stored numeric into sign, weight and digits. Returns false for NaN and the infinities.
+ */
 static inline bool
 bf_server_numeric_parts(const char *data, int size, BfServerNumeric *out)
 {
@@ -61,14 +63,17 @@ bf_server_numeric_parts(const char *data, int size, BfServerNumeric *out)
 	return true;
 }
 
-/* Prices and the like, in 64 bits. false: it is another, good or not. */
+/*
+ * Fast path that converts a short numeric to the unscaled 64-bit value of the decimal type t. If it
+ * returns false, bf_server_numeric_unscaled must decide whether the number fits.
+ */
 static inline bool
 bf_server_numeric_small(const char *data, int size, BfType t, int64_t *out)
 {
 	BfServerNumeric parts;
 	int64_t sum = 0;
 	int16_t digit;
-	int exponent; /* of ten, of the last digit, at the wanted scale */
+	int exponent; /* power of ten of the last digit, at the wanted scale */
 
 	if (!bf_server_numeric_parts(data, size, &parts))
 		return false;
@@ -90,7 +95,10 @@ bf_server_numeric_small(const char *data, int size, BfType t, int64_t *out)
 	return sum < bf_powers_of_ten[t.precision];
 }
 
-/* Any number. Returns false, with the end of a sentence about the type, if it does not fit. */
+/*
+ * Converts any numeric to the unscaled value of decimal(precision, scale). If it does not fit,
+ * returns false, and *why ends a sentence about the type, such as "has fewer digits".
+ */
 extern bool bf_server_numeric_unscaled(const char *data, int size, int precision, int scale,
 									   bf_i128 *out, const char **why);
 

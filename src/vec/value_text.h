@@ -8,8 +8,10 @@
 #include "vec/type.h"
 
 extern size_t bf_value_text_bytes(const BfValue *v);
-/* Writes at most so many bytes, with a NUL. Returns false for floats, strings, and values that have
- * no such text. */
+/*
+ * Writes the value as NUL-terminated text into a buffer of bf_value_text_bytes(v). Returns false
+ * for floats, strings, and values that have no such text.
+ */
 extern bool bf_value_text(const BfValue *v, char *out);
 
 #endif
