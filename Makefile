@@ -109,6 +109,8 @@ $(PG_OBJS): %.o: $(SRC)%.c $(PRECOMPILED) | requirements
 	$(if $(PROGRESS),@echo compiling $@)
 	$(CCACHE) $(COMPILE.c) $(USE_PRECOMPILED) -o $@ $<
 
+.PHONY: precompiled
+precompiled: $(PRECOMPILED)
 USE_PRECOMPILED = -include $(PRECOMPILED)
 $(PRECOMPILED): | requirements
 	@mkdir -p $(@D) && printf '#include "%s.h"\n' $(PRECOMPILED_HEADERS) >$@
@@ -118,7 +120,7 @@ ifeq ($(IS_GCC),yes)
 # ccache needs this flag and these settings to cache with a precompiled header.
 USE_PRECOMPILED += -fpch-preprocess
 export CCACHE_SLOPPINESS ?= pch_defines,time_macros
-$(PG_OBJS): $(PRECOMPILED).gch
+$(PG_OBJS) precompiled: $(PRECOMPILED).gch
 $(PRECOMPILED).gch: $(PRECOMPILED)
 	$(CCACHE) $(COMPILE.c) -x c-header -o $@ $<
 endif
@@ -158,5 +160,5 @@ print-%:
 %: %.o
 -include $(wildcard $(OBJS:.o=.d) $(REST_SRC:.c=.d) $(PRECOMPILED).d)
 ifeq ($(SRC),)
-include test/test.mk test/checks.mk
+include test/test.mk test/core.mk test/bench.mk
 endif

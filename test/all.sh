@@ -1,12 +1,8 @@
 #!/bin/bash
-# Runs a suite of steps. A failure does not keep the other steps from running. The last line is the sum:
-# `N passed, N failed, N skipped`. Full output is in build/test/<step>.log.
-#   test/all.sh [quick]             make test
-#   test/all.sh sanitized           make test-sanitized: unit tests and fuzz replay under the sanitizers
-#   test/all.sh slow                make test-slow: the TAP files of test/tap/slow.txt
-#   PG=18 test/all.sh sql           make test-sql: the SQL and differential tests, on that server
-#   test/all.sh postgres            make test-postgres: PostgreSQL's own suites on lake tables
-#   SANITIZE=thread test/all.sh server   make test-races, and with address make test-memory
+# Runs the steps of a suite of test/suites.txt, on the extension that `make stage` has built. A failure does not keep the
+# other steps from running. The last line is the sum: `N passed, N failed, N skipped`. Full output is in $OUT/test/<step>.log.
+#   test/all.sh main|checked|sources|sanitized|sql|postgres|server     see the functions of these names
+#   test/all.sh tap [ARGUMENT ...]  test/tap.sh, with a sum
 #   ONLY="step ..." test/all.sh     some steps
 #   WITHOUT="step ..." test/all.sh  all other steps
 # The sum counts tests. Builds and lints count only when they fail. A step that could not do anything
@@ -103,43 +99,46 @@ installcheck() {
 	return $rc
 }
 
-make="make --no-print-directory -j${JOBS:-2}"
-lints="layers entrance interfaces formats objects outside names kinds files style headers words cases manual format"
+make="make --no-print-directory -j${JOBS:-$(nproc)}"
 
-# The core is compiled twice, strictly and into the extension, and the extension once, with assertions.
-quick() {
-	local lint
-	# With the tool that TAP needs, which shares objects with the unit tests.
-	step core work $make core large-table
+# The steps of a suite run beside each other, because much of their time is waiting.
+main() {
+	step programs work build_programs unit large_table || return
+	run unit build/core/unit &
 	{
-		run unit $make unit-release
-		run lint-needs test/lint/needs.sh build/core/core.so
-		for lint in $lints; do run "lint-$lint" test/lint/"$lint".*; done
+		run regress test/regress.sh
+		run isolation test/isolation.sh
 	} &
-	# Mutants rot where nobody sees that their lines have moved.
-	step mutants-fit work $make mutants-check
-	step package sum test/tools/package.sh check
-	if CHECKED=1 step stage work $make stage; then
-		step objects-pg work test/lint/objects.pl build/pg-checked
-		step symbols work test/lint/symbols.sh build/pg-checked/bifang_fdw.so
-		step docs work test/tools/docs.sh check
-		# The steps run beside each other, because much of their time is waiting.
-		{
-			run diff test/diff/run.sh
-			run regress test/regress.sh
-			run installcheck installcheck
-			run isolation test/isolation.sh
-			run demo env ROWS=100000 SERVER=demo_test KEEP=0 test/tools/demo/run.sh
-		} &
-		step tap tap test/tap.sh --quick
-		wait
-		add diff sum
-		add demo work
-		for name in regress installcheck isolation; do add $name regress; done
-	fi
+	step tap tap test/tap.sh --main
 	wait
 	add unit sum
-	for lint in needs $lints; do add "lint-$lint" work; done
+	for name in regress isolation; do add $name regress; done
+}
+
+checked() {
+	step objects-pg work test/lint/objects.pl "$OUT/pg"
+	step symbols work test/lint/symbols.sh "$OUT/pg/bifang_fdw.so"
+	step docs work test/tools/docs.sh check
+	{
+		run diff test/diff/run.sh
+		run regress test/regress.sh
+		run installcheck installcheck
+		run isolation test/isolation.sh
+		run demo env ROWS=100000 SERVER=demo_test KEEP=0 test/tools/demo/run.sh
+	} &
+	step tap-quick tap test/tap.sh --quick
+	wait
+	add diff sum
+	add demo work
+	for name in regress installcheck isolation; do add $name regress; done
+}
+
+sources() {
+	step core work $make check-core
+	# Mutants rot where nobody sees that their lines have moved.
+	step mutants-fit work test/mutants/run.pl --check
+	step package sum test/tools/package.sh check
+	step harness sum test/harness.sh
 }
 
 sanitized() {
@@ -150,8 +149,8 @@ sanitized() {
 	add unit-sanitized sum
 }
 
-slow() {
-	CHECKED=1 step stage work $make stage && step tap-slow tap test/tap.sh --slow
+tap() {
+	step tap tap test/tap.sh "$@"
 }
 
 # What depends most on the server's version: the planner, DDL and logical decoding.
@@ -160,7 +159,6 @@ sql() {
 		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
 	# The vector engine builds plan nodes, slots and Datums of its own.
 	[ "${PG:-}" != cassert ] || files+=(scan/threads queries/{functions,regexes,aggregate_cache,long_numerics,guards})
-	step stage work $make stage || return
 	{
 		run diff test/diff/run.sh
 		run regress test/regress.sh
@@ -181,7 +179,6 @@ no_complaints() {
 
 postgres() {
 	local mode
-	CHECKED=1 step stage work $make stage || return
 	for mode in log vectors isolation; do run "postgres-$mode" test/postgres/run.sh $mode & done
 	wait
 	for mode in log vectors isolation; do add "postgres-$mode" sum; done
@@ -197,14 +194,13 @@ server() {
 	local files=(queries/joins catalogs/rest stores/s3)
 	[ "$SANITIZE" = thread ] || files=(queries/joins scan/threads catalogs/{rest,hive_sql})
 	rm -f "$RUN"/reports/*
-	step stage work $make stage || return
 	TAP_JOBS=2 step "tap-$SANITIZE" tap test/tap.sh "${files[@]}"
 	step "reports-$SANITIZE" work no_reports
 }
 
-case ${1:-quick} in
-	quick | sanitized | slow | sql | server | postgres) "${1:-quick}" ;;
-	*) die "quick, sanitized, slow, sql, server or postgres" ;;
+case ${1:-main} in
+	main | checked | sources | sanitized | tap | sql | server | postgres) "${@:-main}" ;;
+	*) die "main, checked, sources, sanitized, tap, sql, server or postgres" ;;
 esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"

@@ -201,6 +201,7 @@ if [ -z "$duckdb" ] && [ -n "$peers" ]; then
 fi
 
 if wanted unit && [ -n "$peers" ]; then
+	build_programs unit
 	step unit "$peers" test/interop/iceberg_check.py build/core/unit $duckdb
 fi
 if wanted parquet; then
@@ -208,7 +209,7 @@ if wanted parquet; then
 	writers=$(venv writers)
 	if [ -z "$writers" ]; then
 		skip "parquet: readers cannot be installed: $(tail -1 build/venv/writers.log)"
-	elif make -s parquet-write CORE_CC="${CORE_CC:-gcc}" >"$logs/interop-parquet-build.log" 2>&1; then
+	elif build_programs parquet_write >"$logs/interop-parquet-build.log" 2>&1; then
 		# shellcheck disable=SC2046
 		step parquet "$writers" test/interop/parquet_check.py build/core/parquet_write $(spark_python)
 	else

@@ -1,8 +1,8 @@
 # Sourced by the test scripts: where things are, and who runs the server.
 #
 #   ROOT     the checkout
-#   OUT      where objects and logs go: $ROOT/build, or $ROOT/build/18 if PG=18 chooses that server, or
-#            $ROOT/build/thread if SANITIZE=thread (or address) chooses a sanitizer
+#   OUT      where objects and logs go: $ROOT/build, then /18 if PG=18 chooses that server, then /checked if
+#            CHECKED=1 chooses assertions, or /thread if SANITIZE=thread (or address) chooses a sanitizer
 #   RUN      where servers and their binaries live: $OUT, or a directory elsewhere when the
 #            server's user can't enter the checkout; build/stage and build/servers lead there
 #   STAGE    a copy of the server's tree with the extension installed
@@ -12,9 +12,14 @@
 # ($BIFANG_TEST_USER, default postgres). Anyone else runs it as themselves.
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-OUT=$ROOT/build${PG:+/$PG}${SANITIZE:+/$SANITIZE}
+FLAVOR=${SANITIZE:-${CHECKED:+checked}}
+OUT=$ROOT/build${PG:+/$PG}${FLAVOR:+/$FLAVOR}
 PG_CONFIG=${PG_CONFIG:-pg_config}
-if [ -n "${PG:-}" ]; then PG_CONFIG=$("$ROOT/test/tools/postgres.sh" "$PG") || exit; fi
+if [ -n "${PG:-}" ]; then
+	# A script that clears PG gets the default server again.
+	export -n PG_CONFIG
+	PG_CONFIG=$("$ROOT/test/tools/postgres.sh" "$PG") || exit
+fi
 
 if [ "$(id -u)" = 0 ]; then
 	SERVER_USER=${BIFANG_TEST_USER:-postgres}
@@ -35,6 +40,11 @@ as_server() {
 	else
 		"$@"
 	fi
+}
+
+# Builds programs of test/core.mk into build/core. Suites that run side by side may need the same one.
+build_programs() {
+	flock -o "$ROOT/build/programs.lock" make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$ROOT" "${@/#/build/core/}"
 }
 
 # No test finds the machine's own cloud identity, or reaches a cloud's login. A test that needs one names its scripted peer.

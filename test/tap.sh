@@ -5,13 +5,14 @@
 #   TAP_BAIL=1 test/tap.sh          each file ends at its first failure
 #   TAP_DIR=name test/tap.sh        works in a directory of that name, for a run beside another one
 #   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
+#   test/tap.sh --main              the files that test/tap/main.txt lists
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
 
 tests=$ROOT/test/tap/t
 
 listed() {
-	grep "$@" -Ff <(sed -n 's|^[a-z].*\.pl$|/t/&|p' "$ROOT/test/tap/slow.txt")
+	grep "${@:2}" -Ff <(sed -n 's|^[a-z].*\.pl$|/t/&|p' "$ROOT/test/tap/$1.txt")
 }
 
 files_of() {
@@ -38,8 +39,8 @@ name_of() {
 all=$(ls "$tests"/*/*.pl 2>/dev/null)
 case ${1:-} in
 	"") files=$all ;;
-	--quick) files=$(listed -v <<<"$all") ;;
-	--slow) files=$(listed <<<"$all") ;;
+	--quick) files=$(listed slow -v <<<"$all") ;;
+	--slow | --main) files=$(listed "${1#--}" <<<"$all") ;;
 	*) files=$(files_of "$@") || exit 1 ;;
 esac
 [ -n "$files" ] || {
@@ -57,7 +58,7 @@ mkdir -p "$dir/tmp"
 cp -r "$ROOT/test/tap/." "$dir/"
 for f in $files; do cp "$f" "$dir/t/$(name_of "$f")"; done
 cp -r "$ROOT/README.md" "$ROOT/docs" "$dir/"
-make --no-print-directory -r -s -C "$ROOT" large-table >/dev/null || die "the tool for large tables cannot be built"
+build_programs large_table >/dev/null || die "the tool for large tables cannot be built"
 cp "$ROOT/build/core/large_table" "$dir/tmp/"
 chmod -R a+rX "$dir"
 if [ "$(id -u)" = 0 ]; then chown -R "$SERVER_USER" "$dir"; fi

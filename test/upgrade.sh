@@ -50,7 +50,7 @@ if [ ${#built[@]} -gt 0 ]; then
 	cp -r test/upgrade "$releases/"
 	chmod -R a+rX "$releases"
 	BIFANG_RELEASES=$releases BIFANG_VERSIONS="${built[*]}" BIFANG_STAGE=$STAGE \
-		test/tap.sh test/upgrade/*.pl >"$log" 2>&1 || status=1
+		TAP_DIR=tap-upgrade test/tap.sh test/upgrade/*.pl >"$log" 2>&1 || status=1
 fi
 skips=$(grep -cE '^ok .*# skip|^1\.\.0 # SKIP' "$log")
 passed=$(grep '^ok ' "$log" | grep -vc '# skip')

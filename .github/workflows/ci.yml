@@ -1,4 +1,4 @@
-# Runs .ci/run, which installs what it needs, on the Debian release that the project is tested on.
+# Runs the suites of .ci/run, each in a job of its own, on the Debian release that the project is tested on.
 name: CI
 
 on:
@@ -14,9 +14,24 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  list:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "suites=$(test/tools/suite.sh list ci | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  suite:
+    needs: list
+    name: ${{ matrix.suite }}
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     container:
       image: debian:12
       # The tests kill servers, and the first process has to reap their children.
@@ -29,4 +44,10 @@ jobs:
           # The upgrade tests build earlier releases from their commits.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: test/tools/deps.sh peers
+      # Other versions of PostgreSQL, and MinIO, come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make ${{ matrix.suite }}

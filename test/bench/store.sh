@@ -1,7 +1,7 @@
 #!/bin/bash
 # make bench-store: Iceberg tables on an S3 endpoint that adds 30 ms to each request, beside DuckDB, Polars and ClickHouse.
 #   test/bench/store.sh [counts] [times] [memory]      default: all
-#   RUNS=5   SCALE=1   SCAN_GB=10   PEERS (where the engines are installed: build/stores)
+#   RUNS=5   SCALE=1   SCAN_GB=10   PEERS (where the engines are installed: build/peers)
 # It fails above 5 round trips, the fewest requests of another engine, 1.2 times the needed bytes or 300 MB, and with any warm request.
 # It also fails if a cold query takes over 0.8 of the best other time, or a warm one over 1.1 times that on local files.
 # Counts do not depend on the machine's load; times need a quiet one.

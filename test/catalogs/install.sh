@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # For run.sh and sharing.sh to read: what both need, and Iceberg's REST server in $PEERS. Ends the caller if that cannot be had.
 cd "$ROOT" || exit 2
-PEERS=${PEERS:-$ROOT/build/catalogs}
 # shellcheck source=test/stores/install.sh
 . test/stores/install.sh
 

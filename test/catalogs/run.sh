@@ -2,9 +2,8 @@
 # Real catalogs on loopback, with the warehouse on MinIO: `make test-catalogs`. Not part of `make test`.
 #   test/catalogs/run.sh [catalog ...]     rest seaweedfs hive hive-lock-free; default: all
 #   test/catalogs/run.sh quick             rest with 60 steps, fewer faults and no Spark: for CI
-#   test/catalogs/run.sh install           only installs what the quick passes of stores, catalogs and bifang_rest need
 #   BIFANG_SEED, BIFANG_STEPS              of the random run (1, 300)
-#   PEERS                                  where the servers and Python's packages are installed (build/catalogs)
+#   PEERS                                  where the servers and Python's packages are installed (build/peers)
 #   NO_SPARK=1                             PyIceberg is the only other engine
 # It needs Java, Maven, Python and micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
@@ -13,10 +12,7 @@
 . "$ROOT/test/catalogs/install.sh"
 
 install_minio || skip "MinIO and SeaweedFS cannot be installed with micromamba"
-if [ "$*" = install ]; then
-	install_pyiceberg && install_engines
-	exit
-elif [ "$*" = quick ]; then
+if [ "$*" = quick ]; then
 	install_pyiceberg || skip "PyIceberg cannot be installed"
 	export QUICK=1 NO_SPARK=1 BIFANG_STEPS=${BIFANG_STEPS:-60}
 	python=quick-py

@@ -3,7 +3,7 @@
 #   test/catalogs/sharing.sh [quick]       quick: for 120 seconds
 #   DURATION                               in seconds (900); each catalog must take 20 compactions, or one in a shorter run
 #   BIFANG_SEED                            (1)
-#   PEERS                                  where Spark, DuckDB and the REST server are installed (build/catalogs)
+#   PEERS                                  where Spark, DuckDB and the REST server are installed (build/peers)
 #   NO_COMPACTION=1                        Spark does all but that
 # It needs Java, Maven and Python. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The long tests of change data: `make test-changes`. Not part of `make test`.
 #   test/changes/run.sh [part ...]    crashes: mirrors under pgbench and kill -9; debezium: its embedded engine. Default: both.
-#   PEERS                             where Debezium is installed (build/stores)
+#   PEERS                             where Debezium is installed (build/peers)
 # Debezium needs Java 17 and Maven. Without them it is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"

@@ -8,7 +8,7 @@ trap 'rm -rf "$copy"' EXIT
 
 mkdir -p "$copy/test" "$copy/sql"
 cp -r .clang-format Makefile src docs ./*.md LICENSE "$copy/"
-cp -r test/lint test/unit test/*.mk "$copy/test/"
+cp -r test/lint test/unit test/tools test/*.mk test/suites.txt "$copy/test/"
 mkdir "$copy/test/fuzz"
 cp test/fuzz/*.[ch] "$copy/test/fuzz/"
 cp sql/*.sql "$copy/sql/"

@@ -130,7 +130,7 @@ sub wanted {
 sub commands {
 	my ($test) = @_;
 	my ($kind, @args) = split ' ', $test;
-	my $make = "make --no-print-directory -r -s -j$jobs CORE_CC='$work/cc'";
+	my $make = "make --no-print-directory -s -j$jobs CC='$work/cc' CORE_CC='$work/cc'";
 	my @stage = ("CC='$work/cc' MAKEFLAGS='CC=$work/cc' JOBS=$jobs test/tools/stage.sh");
 	my $args = join ' ', map { m{^[\w.=*/-]+$} ? $_ : return } @args;
 	my %known = (
@@ -172,6 +172,8 @@ sub run {
 	if ($pid == 0) {
 		setpgid(0, 0);
 		chdir $tree or die "$tree: $!\n";
+		# The copies have one build, and their own compiler calls ccache.
+		@ENV{qw(CHECKED CCACHE)} = ('', '');
 		open STDIN, '<', '/dev/null';
 		open STDOUT, '>>', $log or die "$log: $!\n";
 		open STDERR, '>&', \*STDOUT;

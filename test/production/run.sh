@@ -8,7 +8,7 @@
 #   MOMENTS                             how many points in time are recovered (20)
 #   GRACE_SECONDS                       bifang.garbage_grace of the run that is recovered, which takes twice as long (420)
 #   BIFANG_SEED                         the seed of the random choices; default: a new one
-#   PEERS                               where MinIO and Python's packages are installed (build/stores)
+#   PEERS                               where MinIO and Python's packages are installed (build/peers)
 # It needs Python, apt and micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -40,7 +40,7 @@ unpack_tools() {
 
 # stage_for VERSION: builds the extension for another server, and prints the directory of that server's programs.
 stage_for() {
-	CHECKED='' PG=$1 COPT=-g0 test/tools/stage.sh >&2 && PG=$1 bash -c '. test/lib.sh && echo "$PGBIN"'
+	CHECKED='' PG=$1 test/tools/stage.sh >&2 && CHECKED='' PG=$1 bash -c '. test/lib.sh && echo "$PGBIN"'
 }
 
 # Chooses the two servers of pg_upgrade. PostgreSQL 18 is built as in .ci/run.
@@ -50,8 +50,6 @@ stage_upgrade() {
 	OLD_PGBIN=$PGBIN
 	NEW_PGBIN=$(stage_for 18) || return
 	if grep -q pg_attver "$OLD_PGBIN/postgres" && ! grep -q pg_attver "$NEW_PGBIN/postgres"; then
-		mkdir -p build/15.18/pg
-		(cd build/18/pg && find src -name '*.o' ! -path 'src/pg/*' -exec cp -u --parents -t ../../15.18/pg {} +)
 		OLD_PGBIN=$(stage_for 15.18)
 	fi
 }

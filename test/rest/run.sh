@@ -6,7 +6,7 @@
 #   REST_COMMITS                    how many commits each engine must see (200)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
 #   STEPS                           only these steps of an engine: reads documents writes crashes tokens
-#   PEERS                           where the engines are installed (build/catalogs)
+#   PEERS                           where the engines are installed (build/peers)
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # For run.sh and the benchmark to read: installs real stores and other engines into $PEERS. Each function fails if its
 # package cannot be had. The environment keeps every AWS SDK away from instance metadata and from the user's own keys.
-export PEERS=${PEERS:-$ROOT/build/stores}
+export PEERS=${PEERS:-$ROOT/build/peers}
 export AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null SPARK_LOCAL_IP=127.0.0.1
 mkdir -p "$PEERS"
 
@@ -18,7 +18,7 @@ install_engines() {
 		'pyiceberg[pyarrow,pyiceberg-core,sql-sqlite]==0.12.*' pytz psycopg2-binary
 }
 
-# All that the quick passes need. Both lanes of CI can ask for it at once, and for MinIO too.
+# All that the quick passes need. Two suites can ask for it at once, and for MinIO too.
 install_pyiceberg() {
 	flock 7
 	install_python quick-py 'pyiceberg[pyarrow,pyiceberg-core]==0.12.*' psycopg2-binary

@@ -2,7 +2,7 @@
 # Real stores on loopback: `make test-stores`. Not part of `make test`.
 #   test/stores/run.sh [part ...]    minio seaweedfs azurite hdfs gcs spark; default: all. Spark reads from MinIO.
 #   test/stores/run.sh quick         MinIO with PyIceberg as the only other engine, and without the corpus: for CI
-#   PEERS                            where the servers and engines are installed (build/stores)
+#   PEERS                            where the servers and engines are installed (build/peers)
 # It needs Python, and for its parts micromamba, npm, Go, Java and Maven. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -27,6 +27,7 @@ for part in "$@"; do
 	if "install_$part"; then parts+=("$part"); else parts+=("missing:$part"); fi
 done
 
+build_programs unit || exit 1
 test/tools/server.sh start stores fresh bifang.worker=off bifang.garbage_grace=0 >/dev/null || exit 1
 trap 'test/tools/server.sh drop stores >/dev/null' EXIT
 eval "$(test/tools/server.sh env stores)"

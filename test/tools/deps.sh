@@ -1,13 +1,13 @@
 #!/bin/bash
 # Installs the Debian packages that building and testing need, or says which command would.
-#   test/tools/deps.sh build|test|deb|linters [check]
-# `build` is what building and the demo need, `test` (the default) the tests' own on top, `deb` what
+#   test/tools/deps.sh build|test|peers|deb|linters [check]
+# `build` is what building and the demo need, `test` (the default) the tests' own on top, `peers` what installs other engines, `deb` what
 # makes Debian packages, `linters` the linters (ruff by pip, into build/linters). With `check` it only tells whether something is missing.
 for=test
-case ${1:-} in build | test | deb | linters) for=$1 && shift ;; esac
+case ${1:-} in build | test | peers | deb | linters) for=$1 && shift ;; esac
 
 if ! command -v apt-get >/dev/null; then
-	echo "deps: no apt here. Needed: PostgreSQL 15 or later with server headers and pg_regress, and the" \
+	echo "deps: no apt here. Needed: PostgreSQL 15 to 19 with server headers and pg_regress, and the" \
 		"development files of zstd, lz4, snappy, zlib, brotli, jansson, xxhash, roaring, libpq," \
 		"librdkafka, libcurl, expat; for bifang_rest libmicrohttpd and GnuTLS; for tests IPC::Run (Perl) and util-linux"
 	exit 0
@@ -22,8 +22,17 @@ else
 	sudo=no
 fi
 
+installed() {
+	dpkg-query -W -f '${db:Status-Status}\n' "$1" 2>/dev/null | grep -qx installed
+}
+
+# dpkg answers much faster than apt.
+available() {
+	installed "$1" || apt-cache show "$1" >/dev/null 2>&1
+}
+
 # A new machine or image has no list of packages yet.
-if [ "$sudo" != no ] && ! apt-cache show zlib1g-dev >/dev/null 2>&1; then
+if [ "$sudo" != no ] && ! available zlib1g-dev; then
 	echo "deps: ${sudo:+$sudo }apt-get update"
 	$sudo apt-get update -qq || exit 1
 fi
@@ -36,7 +45,7 @@ else
 fi
 major=${PG_MAJOR:-${major:-15}}
 if [ "$major" -lt 15 ]; then
-	echo "deps: PostgreSQL 15 or later is needed, and here is $major. The PostgreSQL project's own packages" \
+	echo "deps: PostgreSQL 15 to 19 is needed, and here is $major. The PostgreSQL project's own packages" \
 		"(PGDG) have it; then: make deps PG_MAJOR=17"
 	exit 1
 fi
@@ -46,24 +55,29 @@ packages="gcc make libc6-dev util-linux procps
 	libzstd-dev liblz4-dev libsnappy-dev zlib1g-dev libbrotli-dev libjansson-dev libxxhash-dev
 	libpq-dev libicu-dev librdkafka-dev libcurl4-openssl-dev libexpat1-dev libmicrohttpd-dev libgnutls28-dev"
 if [ "$for" = deb ]; then packages="$packages build-essential debhelper postgresql-server-dev-all"; fi
+if [ "$for" = peers ]; then
+	packages="$packages python3-venv curl bzip2"
+	command -v javac >/dev/null || packages="$packages default-jdk-headless"
+	command -v mvn >/dev/null || packages="$packages maven"
+fi
 if [ "$for" = linters ]; then
 	packages="$packages git libroaring-dev clang-tidy shellcheck libperl-critic-perl python3-venv"
 fi
 if [ "$for" = test ]; then
 	packages="$packages git spin bsdextrautils libipc-run-perl libroaring-dev"
 	# The layout is checked with the release that Debian 12 has, where there is one.
-	if apt-cache show clang-format-14 >/dev/null 2>&1; then packages="$packages clang-format-14"; fi
+	if available clang-format-14; then packages="$packages clang-format-14"; fi
 	# The manual's example with pg_partman is run.
-	if apt-cache show "postgresql-$major-partman" >/dev/null 2>&1; then packages="$packages postgresql-$major-partman"; fi
+	if available "postgresql-$major-partman"; then packages="$packages postgresql-$major-partman"; fi
 	# A mirror follows a table that pg_repack rewrites.
-	if apt-cache show "postgresql-$major-repack" >/dev/null 2>&1; then packages="$packages postgresql-$major-repack"; fi
+	if available "postgresql-$major-repack"; then packages="$packages postgresql-$major-repack"; fi
 	# Translated statements are tested beside pgaudit's hooks.
-	if apt-cache show "postgresql-$major-pgaudit" >/dev/null 2>&1; then packages="$packages postgresql-$major-pgaudit"; fi
+	if available "postgresql-$major-pgaudit"; then packages="$packages postgresql-$major-pgaudit"; fi
 fi
 
 missing=
 for p in $packages; do
-	dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null | grep -qx installed || missing="$missing $p"
+	installed "$p" || missing="$missing $p"
 done
 # Debian 12 has no package of ruff.
 finish() {

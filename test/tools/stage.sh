@@ -2,6 +2,7 @@
 # Builds the extension out of the source tree and installs it into a private copy of the server, so
 # that nothing of the system changes. The copy works because PostgreSQL finds its files relative to
 # its own programs. Safe to call from several shells at once.
+#   test/tools/stage.sh [objects|core]     only compiles: everything, or the core
 set -e
 . "$(dirname "$0")/../lib.sh"
 
@@ -29,12 +30,10 @@ flock 9
 
 # With CHECKED the assertions of both worlds are compiled in; the server has what they call. A warning
 # is a failure then, and -O1 saves a third of the time.
-objects=$OUT/pg flags=${COPT:-}
-if [ -n "$CHECKED" ]; then
-	objects=$OUT/pg-checked flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -O1 -g1"
-fi
+objects=$OUT/pg flags=
+[ -z "$CHECKED" ] || flags="-DUSE_ASSERT_CHECKING -DBF_DEBUG -Werror -O1"
 if [ -n "${SANITIZE:-}" ]; then
-	objects=$OUT/pg flags="-fsanitize=$SANITIZE -O1 -g1 -fno-omit-frame-pointer -DUSE_ASSERT_CHECKING -DBF_DEBUG"
+	flags="-fsanitize=$SANITIZE -O1 -fno-omit-frame-pointer -DUSE_ASSERT_CHECKING -DBF_DEBUG"
 	[ "$SANITIZE" != address ] || flags="$flags -DBF_ARENA_MALLOC"
 fi
 # The copy has no headers, and comes first in the path of whoever has evaluated `server.sh env`.
@@ -43,18 +42,27 @@ PATH=${PATH//"$PGBIN:"/}
 # would find what `make` has left beside the sources.
 mkdir -p "$objects"
 echo "include $ROOT/Makefile" >"$objects/Makefile"
-# Only what joins, threads and the clients of stores and catalogs run is compiled again, which halves the time.
+build() {
+	make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
+		PG_CONFIG="$PG_CONFIG" COPT="$flags ${COPT:-}" "$@" 9>&-
+}
 if [ -n "${SANITIZE:-}" ]; then
+	# Only what joins, threads and the clients of stores and catalogs run is compiled again, which halves the time.
 	SANITIZE='' CHECKED=1 "$ROOT/test/tools/stage.sh" objects 9>&-
-	(cd "${OUT%/*}/pg-checked" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|lake/policy)/' |
+	# The copies must be newer than the precompiled header.
+	build precompiled
+	(cd "${OUT%/*}/checked/pg" && find src -name '*.o' | grep -E '^src/(avro|iceberg|log|pg|lake/policy)/' |
 		grep -vE '^src/pg/(expr/compute|ingest/mirror|scan/read|server|table/commit)/' | xargs cp -u --parents -t "$objects")
+elif [ -n "${PG:-}" ]; then
+	# The core includes nothing of the server, so all versions share the default server's objects.
+	PG='' "$ROOT/test/tools/stage.sh" core 9>&-
+	(cd "$ROOT/build/$FLAVOR/pg" && ar t core.a | xargs cp -u --parents -t "$objects")
 fi
-# Without -r, make spends two seconds on looking for built-in rules.
-make --no-print-directory -r -s -j"${JOBS:-2}" -C "$objects" SRC="$ROOT/" PROGRESS=1 \
-	PG_CONFIG="$PG_CONFIG" COPT="$flags" all-lib rest 9>&- | show_progress 9>&-
+targets=(all-lib rest)
+[ "${1:-}" != core ] || targets=(core.a)
+build "${targets[@]}" | show_progress 9>&-
 [ "${PIPESTATUS[0]}" = 0 ] || die "the extension does not build"
-# Other tests may be using the stage.
-[ "${1:-}" != objects ] || exit 0
+[ $# = 0 ] || exit 0
 
 # conda-forge's server finds its files only where it was installed.
 if [ -n "${PG:-}" ] && [ -d "${PG_CONFIG%/bin/*}/conda-meta" ]; then
@@ -87,8 +95,10 @@ if [ -n "${SANITIZE:-}" ] && [ ! -e "$PGBIN/postgres.plain" ]; then
 fi
 [ -z "${SANITIZE:-}" ] || install -d -o "$SERVER_USER" "$RUN/reports"
 
-# By rename, so that a running server keeps the library that it has mapped.
+# Another suite may be using the stage, so only files that differ are written. A rename lets a running server keep
+# the library that it has mapped.
 put() {
+	! cmp -s "$2" "$3" || return 0
 	install -m "$1" "$2" "$3.new.$$"
 	mv -f "$3.new.$$" "$3"
 }
@@ -100,12 +110,8 @@ for sql in "$ROOT"/sql/bifang_fdw--*.sql; do
 done
 
 # What the server itself reads in tests has to be where its user can go.
-if [ -d "$ROOT/test/data" ]; then
-	mkdir -p "$RUN/data"
-	cp -a "$ROOT/test/data/." "$RUN/data/"
-	# Files that the sources don't have any more would turn up in globs.
-	(cd "$RUN/data" && find . -type f -print0) | while IFS= read -r -d '' file; do
-		[ -e "$ROOT/test/data/$file" ] || rm -f "$RUN/data/$file"
-	done
+if ! diff -rq "$ROOT/test/data" "$RUN/data" >/dev/null 2>&1; then
+	rm -rf "$RUN/data"
+	cp -a "$ROOT/test/data" "$RUN/data"
 	chmod -R a+rX "$RUN/data"
 fi

@@ -2,8 +2,8 @@
 # Says what `make demo` is about to install and build. It runs before PostgreSQL is there, so it does not use lib.sh.
 cd "$(dirname "$0")/../../.." || exit 2
 
-# A full build was measured at 8 minutes on two cores.
-core_minutes=16
+# A full build was measured at 3 to 4 minutes on two cores.
+core_minutes=8
 jobs=${JOBS:-2}
 
 echo "make demo runs a private PostgreSQL under build/, on up to 2 GB of disk. It touches no existing cluster."
@@ -14,7 +14,7 @@ if missing=$(test/tools/deps.sh build check | grep -v 'apt-get update$'); [ -n "
 else
 	echo "   Nothing is missing."
 fi
-if [ -e "build${PG:+/$PG}/pg/bifang_fdw.so" ]; then
+if [ -e "build${PG:+/$PG}${CHECKED:+/checked}/pg/bifang_fdw.so" ]; then
 	echo "2. Compile the files that have changed since the last build."
 else
 	echo "2. Build the extension. That takes about $(((core_minutes + jobs - 1) / jobs)) min on $jobs cores, the first time only."
