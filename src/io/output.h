@@ -8,6 +8,7 @@
 #ifndef BF_IO_OUTPUT_H
 #define BF_IO_OUTPUT_H
 
+#include "base/host.h"
 #include "io/publish.h"
 
 typedef struct BfOutput
@@ -20,5 +21,9 @@ typedef struct BfOutput
 extern BfOutput bf_output_publish(BfPublish *p);
 /* BF_ERR_LIMIT at the buffer's bytes_max. */
 extern BfOutput bf_output_buffer(BfBuffer *b);
+
+/* As BfHost.copy_range, by reading and writing. */
+extern BfStatus bf_copy_by_hand(const BfHost *h, int from, int64_t from_pos, int to, int64_t to_pos,
+								int64_t len, BfError *err) BF_MUST_CHECK;
 
 #endif

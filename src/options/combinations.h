@@ -1,12 +1,15 @@
 /*
- * options/combinations.h: whether options, each of which is valid, fit together.
+ * options/combinations.h: whether options, each of which is valid, fit together and apply to a
+ * table.
  */
 #ifndef BF_OPTIONS_COMBINATIONS_H
 #define BF_OPTIONS_COMBINATIONS_H
 
+#include "iceberg/spec/shared.h"
 #include "options/options.h"
 
 #include "options/formats.h"
+#include "options/words.h"
 
 /* The options that one object was given. An array of these ends with a NULL name. */
 typedef struct BfGivenOption
@@ -44,5 +47,9 @@ typedef struct BfHiveAddress
 /* Parses "thrift://host:9083,thrift://other:9083" into a list in the refusal's arena. */
 extern BfStatus
 bf_hive_addresses(const char *uris, BfHiveAddress **first, BfRefusal *r) BF_MUST_CHECK;
+
+/* Do we compact the table, expire its snapshots and remove its files? Only local copies can opt
+ * out. */
+extern bool bf_table_is_maintained(BfMaintenance option, const BfIceMetadata *m);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * scan/statistics.h: the statistics of a table's columns, without reading anything.
+ * scan/statistics.h: a table's number of rows and the statistics of its columns, without reading
+ * anything.
  *
  * They come from the manifests and footers that are in the caches, and from Iceberg's statistics
  * files. Footers know more than manifests do, if a column still has the type that it had when the
@@ -8,7 +9,9 @@
 #ifndef BF_SCAN_STATISTICS_H
 #define BF_SCAN_STATISTICS_H
 
+#include "iceberg/table/table.h"
 #include "manifest/pins.h"
+#include "manifest/work.h"
 #include "scan/summary.h"
 
 typedef struct BfStatisticsColumn
@@ -57,5 +60,10 @@ extern BfStatus
 bf_statistics_lake_version(const BfStatisticsLake *from, uint64_t *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_statistics_of_lake(const BfStatisticsLake *from, BfStatistics *k, BfError *err) BF_MUST_CHECK;
+
+/* From the tasks of a plan that may have left files out. `main` is its snapshot, and may be NULL.
+ */
+extern double
+bf_scan_table_rows(const BfScanTotals *t, const BfIcePlanCounters *c, const BfIceSnapshot *main);
 
 #endif

@@ -82,4 +82,9 @@ extern BfStatus
 bf_inputs_of_partitions(BfArena *a, const BfIceSpec *spec, const BfPartitions *partitions,
 						BfInputs *out, BfError *err) BF_MUST_CHECK;
 
+/* The bytes that are announced of a file of that size. */
+extern int64_t bf_input_prefetch_bytes(int64_t file_size);
+/* The announcements last as long as the arena. */
+extern void bf_input_prefetch(BfArena *a, const BfIceTable *t, const BfIceDataFile *f);
+
 #endif

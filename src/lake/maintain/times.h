@@ -1,11 +1,13 @@
 /*
- * lake/maintain/times.h: when a table's commits were, in microseconds since 2000 as PostgreSQL
- * counts.
+ * lake/maintain/times.h: the times of a table's commits and of a file's rows, in microseconds since
+ * 2000 as PostgreSQL counts.
  */
 #ifndef BF_LAKE_MAINTAIN_TIMES_H
 #define BF_LAKE_MAINTAIN_TIMES_H
 
 #include "iceberg/spec/metadata.h"
+#include "iceberg/table/table.h"
+#include "lake/policy/retention.h"
 
 /* The year 2000 in Unix time. */
 #define BF_SERVER_EPOCH_US INT64_C(946684800000000)
@@ -31,5 +33,9 @@ extern bool bf_change_may_precede_catalog(const BfIceMetadata *m, int64_t made_a
 
 /* The length of an interval, with months of 30 days. It is negative if it overflows. */
 extern int64_t bf_age_ms(int32_t months, int32_t days, int64_t us);
+
+/* The file's statistics are those of the retention's column. If that column is declared as a date,
+ * a value counts as the last microsecond of its day. */
+extern BfRetentionFile bf_file_ages(const BfIceDataFile *f, bool is_date);
 
 #endif

@@ -3,6 +3,8 @@
  */
 #include "log/ledger/live.h"
 
+#include <stdio.h>
+
 #define PIECE_BYTES_MAX ((size_t) 1 << 30)
 /* A short range fits without a copy for growth. */
 #define PIECE_BYTES_FIRST ((size_t) 32 << 10)
@@ -209,4 +211,26 @@ bool
 bf_live_walk_in_tail(const BfLiveWalk *w)
 {
 	return w->in_it;
+}
+
+#define PATH_BYTES 1024
+
+bool
+bf_segment_sizes(const BfHost *h, const char *dir, int64_t segment, int64_t sizes[BF_SEGMENT_FILES])
+{
+	static const char *const suffixes[BF_SEGMENT_FILES] = {"log", "index", "timeindex"};
+
+	for (int i = 0; i < BF_SEGMENT_FILES; i++)
+	{
+		char path[PATH_BYTES];
+		BfPathInfo info;
+		BfError ignored;
+
+		if (snprintf(path, sizeof path, "%s/%020lld.%s", dir, (long long) segment, suffixes[i]) >=
+				(int) sizeof path ||
+			h->stat(h, path, &info, &ignored) != BF_OK || info.kind != BF_PATH_FILE)
+			return false;
+		sizes[i] = info.size;
+	}
+	return true;
 }

@@ -11,6 +11,7 @@
 #ifndef BF_LOG_LIVE_H
 #define BF_LOG_LIVE_H
 
+#include "base/host.h"
 #include "log/ledger/keys.h"
 #include "log/ledger/writer.h"
 
@@ -66,5 +67,11 @@ extern BfStatus bf_ledger_settle(BfArena *a, BfLedgerWriter *w, const BfLogTail 
  * they are. To be read once, from its first entry to the end. */
 extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end,
 							   const BfLogTail **out, BfError *err) BF_MUST_CHECK;
+
+#define BF_SEGMENT_FILES 3
+
+/* Of .log, .index and .timeindex. Returns false if one cannot be told. */
+extern bool bf_segment_sizes(const BfHost *h, const char *dir, int64_t segment,
+							 int64_t sizes[BF_SEGMENT_FILES]);
 
 #endif

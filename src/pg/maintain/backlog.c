@@ -24,7 +24,7 @@
 #include "utils/timestamp.h"
 #include "lake/write/layout.h"
 
-#include "options/maintenance.h"
+#include "options/combinations.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/log/tail.h"

@@ -11,7 +11,7 @@
 #include "iceberg/commit/choices.h"
 #include "iceberg/commit/commit.h"
 #include "lake/maintain/times.h"
-#include "options/maintenance.h"
+#include "options/combinations.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/gc/outside_files.h"

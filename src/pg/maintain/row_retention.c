@@ -20,7 +20,7 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/table/columns.h"
-#include "lake/maintain/file_ages.h"
+#include "lake/maintain/times.h"
 #include "pg/catalog/feeds.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/spi.h"

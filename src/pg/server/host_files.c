@@ -15,7 +15,7 @@
 
 #include "utils/wait_event.h"
 
-#include "io/copy.h"
+#include "io/output.h"
 
 BfStatus
 bifang_host_check_regular(int fd, const char *path, BfError *err)

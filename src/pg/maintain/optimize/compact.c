@@ -15,7 +15,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "options/maintenance.h"
+#include "options/combinations.h"
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/keys.h"

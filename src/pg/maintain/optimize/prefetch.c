@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "lake/maintain/prefetch.h"
+#include "lake/maintain/inputs.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"

@@ -5,7 +5,7 @@
 
 #include "utils/memutils.h"
 
-#include "read/format/seen_row_groups.h"
+#include "read/format/seen_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

@@ -11,7 +11,7 @@
 
 #include "utils/memutils.h"
 
-#include "log/ledger/segment_sizes.h"
+#include "log/ledger/live.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/ledger/locks.h"

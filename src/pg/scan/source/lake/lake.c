@@ -12,7 +12,7 @@
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
 #include "manifest/pred.h"
-#include "scan/table_rows.h"
+#include "scan/statistics.h"
 
 /* ---- pins ---- */
 
