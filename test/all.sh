@@ -150,7 +150,7 @@ sanitized() {
 }
 
 tap() {
-	step tap tap test/tap.sh "$@"
+	step "${TAP_DIR:-tap}" tap test/tap.sh "$@"
 }
 
 # What depends most on the server's version: the planner, DDL and logical decoding.

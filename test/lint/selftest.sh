@@ -79,7 +79,7 @@ plant src/vec/plant_digraph.c 'an include is spelled' <<<'%:include "read/reader
 plant src/vec/plant_macro.c 'an include is spelled' <<<$'#define READER "read/reader.h"\n#include READER'
 plant src/vec/plant_next.c 'an include is spelled' <<<'#include_next "read/reader.h"'
 plant src/vec/plant_angle.c 'is spelled as a path below src, in quotes' <<<'#include <read/reader.h>'
-plant src/vec/plant_dots.c 'is spelled as a path below src, in quotes' <<<'#include "../exec/reader.h"'
+plant src/vec/plant_dots.c 'is spelled as a path below src, in quotes' <<<'#include "../read/reader.h"'
 plant src/vec/plant_near.c 'there is no src/batch.h' <<<'#include "batch.h"'
 plant src/vec/plant_after.c 'an include is spelled' <<<'/* here */ #include "read/reader.h"'
 plant src/iceberg/plant_neighbour.c '"read/reader.h" must not be included, iceberg is not above' <<<'#include "read/reader.h"'

@@ -1,5 +1,5 @@
 /* A copy by hand moves exactly its range, and a short source is an error. */
-#include "io/copy.h"
+#include "io/output.h"
 
 #include "unit/lib/runner.h"
 

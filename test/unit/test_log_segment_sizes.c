@@ -1,5 +1,5 @@
 /* A segment has sizes only if all its files are there. */
-#include "log/ledger/segment_sizes.h"
+#include "log/ledger/live.h"
 
 #include "unit/lib/runner.h"
 

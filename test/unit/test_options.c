@@ -2,7 +2,6 @@
 #include "options/combinations.h"
 #include "options/layout.h"
 #include "options/location.h"
-#include "options/maintenance.h"
 #include "unit/lib/runner.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))

@@ -4,7 +4,7 @@
 #include "log/ledger/served.h"
 #include "scan/chosen_rows.h"
 #include "scan/offload_files.h"
-#include "scan/table_rows.h"
+#include "scan/statistics.h"
 #include "unit/lib/runner.h"
 
 TEST(scan_entries_left)
