@@ -1,5 +1,6 @@
 /*
- * pg/server/activity.h: the totals of each foreign server of the cluster, in shared memory.
+ * pg/server/activity.h: the activity counters of each foreign server of the cluster, in shared
+ * memory.
  *
  * They are behind the view bifang.activity, and begin at 0 when PostgreSQL starts. A database's own
  * jobs count for the server InvalidOid. A server for which no room is left is not counted.
@@ -12,13 +13,18 @@
 #include "base/activity.h"
 #include "store/store.h"
 
-/* At the end of a transaction: adds its requests to the totals. */
+/* Adds the transaction's store requests to the shared totals. Called at the transaction's end. */
 extern void bifang_activity_count(void);
 
-/* bf_activity_of() for a server of this database, in a transaction. */
+/*
+ * Returns the counters of a foreign server of this database, as bf_activity_of() does. Needs a
+ * transaction.
+ */
 extern BfActivity *bifang_activity_of_server(Oid serverid);
-/* From now on the store's requests count for the server, at the end of each transaction. The store
- * lives as long as the process. */
+/*
+ * Attributes the store's future requests to the foreign server; they are counted at the end of each
+ * transaction. The store lives as long as the process.
+ */
 extern void bifang_activity_follow(BfStore *store, Oid serverid);
 
 /* Frees the totals of this database's dropped servers. */

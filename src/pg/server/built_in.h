@@ -8,17 +8,24 @@
 
 #include "nodes/pg_list.h"
 
-/* Does the expression call only built-in functions? Those leave nothing behind after an error. */
+/* True if the expression calls only built-in functions, which need no cleanup after an error. */
 extern bool bifang_is_built_in(const Node *e);
-/* Can an error of the expression be kept for later (bifang_defer_error)? */
+/* True if an error of the expression can be caught and reported later (bifang_defer_error). */
 extern bool bifang_may_defer_errors(const Node *e);
-/* Does the node itself fail for ordinary values, as a division, a cast of text or a user's function
- * does? */
+/*
+ * True if the node itself can fail for ordinary values, so that queries often guard it with a
+ * condition. Examples are a division, a cast of text and a user's function.
+ */
 extern bool bifang_is_often_guarded(Node *node);
-/* Is it a volatile function that only makes a value, and cannot notice what a statement has done?
+/*
+ * True for a volatile function that only generates a value, such as nextval() or random(), and
+ * cannot see the statement's changes.
  */
 extern bool bifang_is_generator(Oid function);
-/* The checks that the node runs as a cast to a domain. They live as long as the current context. */
+/*
+ * Returns the CHECK expressions that a cast to a domain runs, or NIL for any other node. They live
+ * as long as the current context.
+ */
 extern List *bifang_domain_checks_in(const Node *node);
 
 #endif

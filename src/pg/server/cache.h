@@ -1,5 +1,6 @@
 /*
- * pg/server/cache.h: what a backend keeps between statements, until a system catalog changes.
+ * pg/server/cache.h: values that a backend caches between statements, until a system catalog
+ * changes.
  *
  * The server reports changes of its catalogs, and this file counts them. A version is the sum of
  * the counters of some catalogs. Read it before reading the catalogs: a change may be reported in
@@ -29,11 +30,14 @@ typedef enum BifangWatched
 	BIFANG_WATCH_SCHEMAS = 1 << 7
 } BifangWatched;
 
-/* A number that grows when one of the watched catalogs changes. It is never 0. */
+/* Returns a number that grows when one of the watched catalogs changes. It is never 0. */
 extern uint64 bifang_cache_version(int watched);
 
-/* A static variable, of which the owner initializes the first two members. If it watches nothing,
- * the owner checks each value itself. */
+/*
+ * A backend's LRU cache of values by key. Declare it static, and initialize `watched`
+ * (BifangWatched bits) and `entries_max`. If it watches no catalog, the caller must validate each
+ * value itself.
+ */
 typedef struct BifangCache
 {
 	int watched;
@@ -48,8 +52,10 @@ typedef struct BifangCacheEntry
 	void *value;
 } BifangCacheEntry;
 
-/* Returns NULL if the key has no entry, or a stale one. An entry that is not pinned is valid until
- * the next call for its cache. */
+/*
+ * Returns the key's entry, or NULL if the entry is missing or stale. An entry that is not pinned is
+ * valid until the next call for its cache.
+ */
 extern BifangCacheEntry *bifang_cache_find(BifangCache *cache, const char *key);
 /* Adds or replaces the key's entry. The cache takes over `owned`, the memory context of the value,
  * unless that is NULL. */
@@ -58,20 +64,27 @@ extern BifangCacheEntry *bifang_cache_put(BifangCache *cache, const char *key, u
 /* Keeps an item of any BfLru until `cxt` is reset, even if it is evicted before. */
 extern void bifang_cache_pin(MemoryContext cxt, BfLru *lru, BfLruItem *item);
 
-/* Reads a system catalog past the server's caches. Returns a copy of each row's value in a column
- * of variable length, or NULL for a NULL. Without a column, it copies the fixed parts
- * (Form_pg_...). */
+/*
+ * Reads a system catalog directly, bypassing the syscache. Returns a copy of each row's value in a
+ * column of variable length, or NULL for a NULL. Without a column, it copies the fixed parts
+ * (Form_pg_...).
+ */
 extern List *
 bifang_system_scan(Oid catalog, Oid index, int n_keys, ScanKey keys, AttrNumber column);
-/* The fixed parts of the rows that have `oid` in `column`; without a column, of all rows. */
+/*
+ * Returns the fixed parts (Form_pg_...) of the system catalog's rows that have `oid` in `column`,
+ * or of all rows if `column` is invalid.
+ */
 extern List *bifang_system_rows(Oid catalog, Oid index, AttrNumber column, Oid oid);
-/* The Form_pg_depend of all that depends on an object, or on one of its columns. */
+/*
+ * Returns the Form_pg_depend of each object that depends on this object or on one of its columns.
+ */
 extern List *bifang_system_dependents(Oid catalog, Oid oid);
 
 /* A fact about an object, which is forgotten when the next statement begins. */
 typedef struct BifangNote
 {
-	const char *what; /* a literal */
+	const char *what; /* name of the fact; a string literal */
 	Oid object;
 	int64 number;
 } BifangNote;

@@ -10,21 +10,28 @@
 
 #include "postgres.h"
 
-/* The counter for the list of tables: which ones the database has, their options, and what they
- * have to tell an outside catalog. */
+/*
+ * Pseudo table id whose counter tracks the list of tables: which tables the database has, their
+ * options, and their undelivered changes for an outside catalog.
+ */
 #define BIFANG_CHANGED_LIST 0
-/* The counter by which a database asks for a look at its leases. */
+/* Pseudo table id whose counter a database increments to have the worker check its leases. */
 #define BIFANG_CHANGED_LEASES (-1)
 
-/* Notes whether the transaction has written anything, so it follows all writes before a commit. */
+/*
+ * Records whether the transaction has written anything. Call it before a commit, after all writes.
+ */
 extern void bifang_changed_before_commit(void);
-/* Tells the scheduler of the noted tables if the transaction was committed or prepared. */
+/*
+ * At a transaction's end, increments the change counters of the noted tables. Does so only with
+ * `kept`, which means that the transaction was committed or prepared.
+ */
 extern void bifang_changed_end(bool kept);
 /* Notes that the current transaction may change the table. */
 extern void bifang_changed_note(int64 table_id);
-/* Raises the counter at once. */
+/* Increments the table's change counter at once, without waiting for a commit. */
 extern void bifang_changed_tell(int64 table_id);
-/* Returns the table's counter. Without shared memory, each call returns another number. */
+/* Returns the table's change counter. Without shared memory, each call returns another number. */
 extern uint32 bifang_changed_count(Oid database, int64 table_id);
 
 #endif

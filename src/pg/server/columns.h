@@ -1,6 +1,6 @@
 /*
- * pg/server/columns.h: what PostgreSQL 18 lets columns and constraints be, asked in a way that
- * every version answers.
+ * pg/server/columns.h: tests for PostgreSQL 18's features of columns and constraints, which work on
+ * every version.
  */
 #ifndef BIFANG_PG_SERVER_COLUMNS_H
 #define BIFANG_PG_SERVER_COLUMNS_H
@@ -10,17 +10,22 @@
 #include "nodes/nodes.h"
 #include "utils/rel.h"
 
-/* The planner computes a virtual generated column. No source has it, and a row that is written has
- * NULL there. */
+/*
+ * True for a virtual generated column. The planner computes such a column: no data source stores
+ * it, and a written row has NULL there.
+ */
 static inline bool
 bifang_is_virtual(char attgenerated)
 {
 	return attgenerated != '\0' && attgenerated != ATTRIBUTE_GENERATED_STORED;
 }
 
-/* Raises 0A000 if a table that is to be written has such a column. */
+/* Raises 0A000 if a table that is to be written has a virtual generated column. */
 extern void bifang_refuse_virtual_columns(Relation rel);
-/* Has the column a validated NOT NULL constraint? One that is NOT VALID binds only new rows. */
+/*
+ * True if the column has a validated NOT NULL constraint. A NOT VALID constraint binds only new
+ * rows.
+ */
 extern bool bifang_has_no_nulls(Relation rel, AttrNumber attnum);
 extern bool bifang_check_is_enforced(const ConstrCheck *check);
 /* Does a RETURNING list, or a list of them, mention the old row? */

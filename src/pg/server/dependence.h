@@ -15,33 +15,40 @@
 
 typedef struct BifangDependence
 {
-	Bitmapset *params;	 /* the executor's parameters that get their values outside of it */
-	Bitmapset *subplans; /* the plan ids of all that it can run */
-	bool is_volatile;	 /* it calls a volatile function, or changes or locks rows */
+	Bitmapset *params;	 /* executor parameters that are set outside the plan or expression */
+	Bitmapset *subplans; /* plan ids of all subplans that can run */
+	bool is_volatile;	 /* a volatile function is called, or rows are changed or locked */
 	bool has_volatile_init_plan;
-	bool rehashes;		   /* it has a hashed subquery with parameters */
-	bool wants_guard;	   /* see bifang_is_often_guarded() */
-	bool reads_settings;   /* it calls a stable function */
-	bool sets_settings;	   /* it calls set_config() */
-	bool may_set_settings; /* it calls a user's volatile function */
+	bool rehashes; /* there is a hashed subquery with parameters */
+	/* An expression can fail for ordinary values (bifang_is_often_guarded). */
+	bool wants_guard;
+	bool reads_settings;   /* a stable function is called */
+	bool sets_settings;	   /* set_config() is called */
+	bool may_set_settings; /* a user's volatile function is called */
 } BifangDependence;
 
 extern void bifang_dependence_add(BifangDependence *to, BifangDependence more);
 
-/* Remembers the answers for the nodes of one statement, in the current memory context. */
+/* A cache of the dependencies of one statement's plan nodes, in the current memory context. */
 typedef struct BifangDependences BifangDependences;
 
 extern BifangDependences *bifang_dependences_new(const PlannedStmt *stmt);
-/* An init plan does not make a plan volatile, because it runs again only for new parameters. */
+/*
+ * Returns the parameters, subplans and kinds of functions that a plan's rows depend on. An init
+ * plan does not make a plan volatile, because it runs again only for new parameters.
+ */
 extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Plan *plan);
-/* The same for an expression, a list or NULL. */
+/*
+ * Returns the parameters, subplans and kinds of functions that `e` depends on. `e` is an
+ * expression, a list or NULL.
+ */
 extern BifangDependence bifang_expression_dependence(BifangDependences *all, const void *e);
 
-/* The node's own expressions, as a list that may contain lists and NULLs. */
+/* Returns the node's own expressions, as a list that may contain lists and NULLs. */
 extern List *bifang_plan_expressions(const Plan *plan);
-/* The places where a node has the plans below it, as a List of Plan **. */
+/* Returns the addresses of the node's pointers to its child plans, as a List of Plan **. */
 extern List *bifang_plan_children(Plan *plan);
-/* Has the expression a parameter of that kind? The walk does not enter subqueries. */
+/* True if the expression contains a Param of the given kind. The walk does not enter subqueries. */
 extern bool bifang_has_parameter(Node *e, ParamKind kind);
 
 #endif

@@ -13,10 +13,13 @@
 	"Set the foreign server's option \"warehouse\" to a shared directory or an object store, " \
 	"and call bifang.move_to_warehouse() for each table."
 
-/* Describes the danger to a warehouse or a table's directory, as a message does. NULL: it lies
- * outside the data directory, or the cluster has neither a standby nor a WAL archive. */
+/*
+ * Returns a message saying that the files in `dir`, a warehouse or a table's directory, do not
+ * reach the standby or the WAL archive. Returns NULL if `dir` is outside the data directory, or the
+ * cluster has neither.
+ */
 extern const char *bifang_embedded_danger(const char *dir);
-/* Gives that description as a WARNING, if there is one. */
+/* Reports the message of bifang_embedded_danger(), if any, as a WARNING. */
 extern void bifang_warn_of_embedded(const char *dir);
 
 #endif

@@ -10,7 +10,9 @@
 
 #include "postgres.h"
 
-/* Raises an error for such a build. */
+/*
+ * Raises an error if the loaded Jansson would call PostgreSQL's json_object() instead of its own.
+ */
 extern void bifang_jansson_check(void);
 
 #endif

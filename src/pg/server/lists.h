@@ -15,7 +15,10 @@
 
 #include "nodes/pg_list.h"
 
-/* The outer loop runs once. It exists because a `for` declares variables of only one type. */
+/*
+ * Implements the bifang_foreach loops: `var` takes the value `element` for each cell. The outer
+ * loop runs once. It exists because a `for` declares variables of only one type.
+ */
 #define bifang_foreach_as(type, var, list, element)                                         \
 	for (ForEachState var##__state = {(list), 0}; var##__state.i == 0; var##__state.i = -1) \
 		for (type var = 0;                                                                  \
@@ -23,10 +26,10 @@
 			 var##__state.i++)
 #define bifang_foreach_cell(var) list_nth_cell(var##__state.l, var##__state.i)
 
-/* `var` is a pointer to `type`. */
+/* Loops over a List of pointers. `var` is a pointer to `type`. */
 #define bifang_foreach(type, var, list) \
 	bifang_foreach_as(__typeof__(type) *, var, list, lfirst(bifang_foreach_cell(var)))
-/* The same, and asserts that each element is a node of that type. */
+/* Loops over a List of nodes, and asserts that each is of node type `type`. */
 #define bifang_foreach_node(type, var, list) \
 	bifang_foreach_as(__typeof__(type) *, var, list, lfirst_node(type, bifang_foreach_cell(var)))
 #define bifang_foreach_oid(var, list) \
@@ -34,7 +37,7 @@
 #define bifang_foreach_int(var, list) \
 	bifang_foreach_as(int, var, list, lfirst_int(bifang_foreach_cell(var)))
 
-/* For list_sort() of C strings, bytewise. */
+/* Compares two C strings bytewise, for list_sort(). */
 static inline int
 bifang_compare_texts(const ListCell *a, const ListCell *b)
 {

@@ -6,8 +6,10 @@
 
 #include "postgres.h"
 
-/* Is this the first call for that column in this database? When the memory for it is full or
- * missing, the answer is yes again. */
+/*
+ * True on the first call for a column of this database, in any backend. If the shared memory for
+ * this is full or missing, later calls return true too.
+ */
 extern bool bifang_once_for_column(Oid relid, int attnum);
 
 #endif

@@ -13,23 +13,31 @@
 
 typedef enum BifangSharedKind
 {
-	BIFANG_SHARED_ONCE,		/* once.c */
-	BIFANG_SHARED_STASHES,	/* stashes.c */
-	BIFANG_SHARED_THREADS,	/* threads.c */
-	BIFANG_SHARED_CHANGED,	/* changed.c */
-	BIFANG_SHARED_ACTIVITY, /* activity.c */
-	BIFANG_SHARED_LOADS,	/* scan/source/key_index.c */
+	BIFANG_SHARED_ONCE,		/* warnings that were given already (once.c) */
+	BIFANG_SHARED_STASHES,	/* state of the shared-memory caches (stashes.c) */
+	BIFANG_SHARED_THREADS,	/* number of running scan threads (threads.c) */
+	BIFANG_SHARED_CHANGED,	/* change counters of tables (changed.c) */
+	BIFANG_SHARED_ACTIVITY, /* activity counters of foreign servers (activity.c) */
+	BIFANG_SHARED_LOADS,	/* count of indexed direct loads (scan/source/key_index.c) */
 	BIFANG_SHARED_KINDS
 } BifangSharedKind;
 
-#define BIFANG_SHARED_ACTIVITY_BYTES 192 /* for each server */
+#define BIFANG_SHARED_ACTIVITY_BYTES 192 /* size of one foreign server's activity counters */
 
-/* For a preloaded library: reserves the larger sizes, before the server makes its shared memory. */
+/*
+ * Reserves shared memory for all counters, in the larger sizes that a preloaded library gets.
+ * Called before the server creates its shared memory.
+ */
 extern void bifang_shared_request(void);
-/* Called once that memory exists, also when the server starts over after a crash. */
+/*
+ * Attaches to all counters. Called once shared memory exists, also when the server restarts after a
+ * crash.
+ */
 extern void bifang_shared_attach_all(void);
-/* The counters of that kind, which begin at 0. NULL: there is no memory for them, which is logged
- * once in each backend. Raises no error. */
+/*
+ * Returns the shared counters of a kind, which begin at 0. NULL: there is no memory for them, which
+ * is logged once in each backend. Raises no error.
+ */
 extern void *bifang_shared(BifangSharedKind kind);
 extern Size bifang_shared_bytes(BifangSharedKind kind);
 

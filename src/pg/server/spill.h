@@ -1,8 +1,8 @@
 /*
  * pg/server/spill.h: records in a temporary file, which are found again by a hash.
  *
- * Only an index stays in memory, with 11 to 22 bytes for each record. It tells most misses without
- * reading the file.
+ * Only an index stays in memory, with 11 to 22 bytes for each record. It detects most misses
+ * without reading the file.
  */
 #ifndef BIFANG_PG_SERVER_SPILL_H
 #define BIFANG_PG_SERVER_SPILL_H
@@ -11,12 +11,15 @@
 
 typedef struct BifangSpill BifangSpill;
 
-/* The spill belongs to the current memory context and resource owner. */
+/* Creates an empty spill file, which belongs to the current memory context and resource owner. */
 extern BifangSpill *bifang_spill_new(void);
 extern void bifang_spill_free(BifangSpill *s);
 
 extern void bifang_spill_put(BifangSpill *s, uint32 hash, const void *record, uint32 bytes);
-/* Removes the record with that hash that matches, and returns it, palloc'd. NULL: there is none. */
+/*
+ * Removes the record that has this hash and passes `matches`, and returns it, palloc'd. NULL: there
+ * is none.
+ */
 extern void *
 bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
 /* Returns a copy of the only record with that hash, which must exist. */

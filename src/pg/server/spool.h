@@ -9,11 +9,14 @@
 
 #include "engine/spill/spool.h"
 
-/* Threads may use the spool while `cxt` exists. Its users' arenas must be freed before `cxt`. */
+/*
+ * Creates a spool over a temporary file. Threads may use the spool while `cxt` exists. Its users'
+ * arenas must be freed before `cxt`.
+ */
 extern BfSpool *bifang_spool_new(MemoryContext cxt);
-/* Tells the server how large the file has become. */
+/* Tells PostgreSQL how large the spool's temporary file has become. */
 extern BfStatus bifang_spool_tend(BfSpool *s, BfError *err) BF_MUST_CHECK;
-/* Deletes the file. No thread may be using it. */
+/* Deletes the spool's temporary file. No thread may be using it. */
 extern void bifang_spool_end(BfSpool *s);
 
 #endif

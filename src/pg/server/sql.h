@@ -12,7 +12,10 @@ extern char *bifang_qualified_name(Oid relid);
 /* Changes a setting until the current GUC nest level ends. */
 extern void bifang_capture_set(const char *setting, const char *value);
 
-/* Fixes the settings that text output and look-ups depend on, likewise. */
+/*
+ * Sets the settings that text output and name look-ups depend on to fixed values, until the current
+ * GUC nest level ends.
+ */
 extern void bifang_capture_fix_settings(void);
 
 /* The value that a setting has while generated statements run. */
@@ -20,8 +23,8 @@ typedef struct BifangFixedSetting
 {
 	const char *name;
 	const char *value;
-	bool here;	/* for statements in this server */
-	bool there; /* for a connection to another one */
+	bool here;	/* applies to statements in this server */
+	bool there; /* applies to connections to another server */
 } BifangFixedSetting;
 
 /* The settings of generated statements. The list ends with a row whose name is NULL. */

@@ -1,6 +1,6 @@
 /*
- * pg/server/storage/cache_file.h: the file of the cache on disk, whose content is
- * store/remote/cache.h's.
+ * pg/server/storage/cache_file.h: the file of the disk cache for remote objects.
+ * store/remote/cache.h defines its content.
  *
  * By default it is in the data directory, under a name that base backups and pg_rewind leave out.
  * It may be removed at any time. Its callbacks run on scan threads too, so they use a plain
@@ -13,9 +13,12 @@
 
 #include "store/store.h"
 
-/* The file in that directory, or with "" in the data directory. It is opened at its first use. */
+/*
+ * Returns the disk cache's file in `directory`, or in the data directory if that is "". It is
+ * opened at its first use.
+ */
 extern const BfCacheFile *bifang_cache_file(const char *directory);
-/* Empties the file, for all processes. Warns if it cannot. */
+/* Empties the disk cache's file, for all processes. Warns if it cannot. */
 extern void bifang_cache_file_empty(const char *directory);
 
 #endif

@@ -12,21 +12,32 @@
 
 #include "store/store.h"
 
-/* The stores' host, with the current values of the settings. It lives as long as the backend. */
+/*
+ * Returns the callbacks and limits that all stores share, with the current values of the settings.
+ * It lives as long as the backend.
+ */
 extern BfStoreHost *bifang_store_host(void);
-/* A SHA-256 of the text, as BfStoreConfig.principal wants it. Palloc'd. */
+/* Returns the text's SHA-256 in hex, palloc'd, as BfStoreConfig.principal needs it. */
 extern char *bifang_store_principal(const char *text, size_t n);
-/* The same access with counters of its own, in `cxt`. It borrows the original's configuration. */
+/*
+ * Returns a copy of the store with request counters of its own, in `cxt`. It borrows the original's
+ * configuration.
+ */
 extern BfStore *bifang_store_copy(MemoryContext cxt, const BfStore *store);
 
-/* These raise the store's errors. `store` may be NULL for local paths. */
+/*
+ * Look up a file's status, and remove files. Both raise the store's errors. `store` may be NULL for
+ * local paths.
+ */
 extern BfStoreInfo bifang_store_stat(BfStore *store, const char *path);
 extern void bifang_store_remove(BfStore *store, const List *paths);
 /* Writes the text as a whole file. Returns false if the file exists and `how` forbids that. */
 extern bool bifang_store_put(BfStore *store, const char *path, const char *text, BfStoreCreate how);
 
-/* Is it a file that begins or ends as Parquet files do? A file that cannot be read is reported at
- * `elevel`. */
+/*
+ * True if the file begins or ends with Parquet's magic bytes. A file that cannot be read is
+ * reported at `elevel`.
+ */
 extern bool bifang_has_parquet_magic(BfFileRef file, int elevel);
 
 #endif
