@@ -2,7 +2,8 @@
  * pg/convert/declared.h: the PostgreSQL types that a lake table's columns were declared with.
  *
  * Several PostgreSQL types are stored as one Iceberg type: text, jsonb and numeric are all strings.
- * A column whose type IMPORT would not arrive at by itself has it in a table property:
+ * If IMPORT would choose another type for a column, the declared type is recorded in a table
+ * property:
  *
  *     bifang.declared-type.<field id> = jsonb
  *
@@ -20,12 +21,18 @@
 #include "options/words.h"
 
 extern char *bifang_declared_key(int32 field_id);
-/* Returns the property's value in UTF-8, or NULL if the field needs no property. */
+/*
+ * Returns the value of the field's declared-type property in UTF-8, or NULL if the field needs no
+ * property.
+ */
 extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod, bool is_literal);
-/* The recorded type as SQL; NULL if there is none that can be used. Sets the column's option. */
+/*
+ * Returns the field's declared PostgreSQL type as SQL, or NULL if no usable type is recorded. Sets
+ * *lake_type to the column's option lake_type.
+ */
 extern char *
 bifang_declared_type(const BfIceMetadata *m, const BfField *field, BfLakeType *lake_type);
-/* A type as SQL, with a pair of brackets for each dimension of an array. */
+/* Returns a type as SQL, with a pair of brackets for each dimension of an array. */
 extern char *bifang_type_sql(Oid typid, int32 typmod, int n_dims);
 
 #endif

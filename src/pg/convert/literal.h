@@ -8,30 +8,34 @@
  *     TimeZone 'UTC'          bytea_output 'hex'          xmloption 'content'     array_nulls on
  *     search_path 'pg_catalog, pg_temp'                   quote_all_identifiers off
  *
- * Changing a setting takes longer than converting most values. So only those are changed that
- * matter to the type and that the session has otherwise.
+ * Changing a setting takes longer than converting most values. So a setting is changed only if it
+ * matters to the type and has another value in the session.
  *
  * SQL that is printed and parsed again is printed with BIFANG_LITERAL_STYLES, and parsed with at
  * least BIFANG_LITERAL_INPUT. Both steps have the same role, search path and other settings.
  *
  * Equal values may have different strings ('1 day' and '24:00:00'), and the order of the strings is
- * not the type's. Whoever compares stored values therefore lists the types for which that is right.
+ * not the type's. Code that compares stored values therefore lists the types for which that is
+ * right.
  */
 #ifndef BIFANG_PG_CONVERT_LITERAL_H
 #define BIFANG_PG_CONVERT_LITERAL_H
 
 #include "postgres.h"
 
-/* What the text of a type depends on, as bits. */
+/* Bits for the groups of settings that a type's text form depends on. */
 #define BIFANG_LITERAL_STYLES 1 /* settings that only choose between spellings */
 #define BIFANG_LITERAL_TIMES 2	/* the time zone, and the order of day and month */
 #define BIFANG_LITERAL_MONEY 4
 #define BIFANG_LITERAL_NAMES 8	/* the search path */
-#define BIFANG_LITERAL_INPUT 16 /* of the styles, only xmloption and array_nulls */
+#define BIFANG_LITERAL_INPUT 16 /* only the settings for parsing: xmloption and array_nulls */
 
-/* Returns the bits that the type's text depends on, which are never 0. */
+/* Returns the BIFANG_LITERAL_* bits of the settings that the type's text depends on; never 0. */
 extern int bifang_literal_needs(Oid typid);
-/* Fixes those settings until bifang_literal_end, whose argument it returns, or until an abort. */
+/*
+ * Sets the settings in `needs` to their fixed values, until bifang_literal_end or an abort. Returns
+ * the argument for bifang_literal_end.
+ */
 extern int bifang_literal_begin(int needs);
 extern void bifang_literal_end(int level);
 
