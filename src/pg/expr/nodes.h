@@ -40,29 +40,41 @@ bifang_view_of_varlena(Datum d)
 	return (BfView){(const uint8 *) VARDATA_ANY(v), VARSIZE_ANY_EXHDR(v)};
 }
 
-/* These return NULL if the expression is no constant, or is NULL. */
+/*
+ * Return the expression as a Const, or the value of a text constant. Both return NULL unless it is
+ * a non-null constant.
+ */
 extern const Const *bifang_constant(const Expr *e);
 extern const char *bifang_constant_text(const Expr *e);
-/* These take a call or an operator. For other nodes they return InvalidOid and NIL. */
+/*
+ * Return the function and the arguments of a function call or an operator. For other nodes they
+ * return InvalidOid and NIL.
+ */
 extern Oid bifang_function_of(const Expr *e);
 extern List *bifang_arguments_of(const Expr *e);
 
-/* A constant of any numeric type. */
+/* Makes a constant of any numeric type. */
 extern Expr *bifang_number(Oid type, int64 value);
 extern Expr *bifang_null_like(const Expr *e);
 extern Expr *bifang_function_call(Oid function, List *args);
-/* An operator of pg_catalog over two values of one type. */
+/* Makes a call of pg_catalog's operator `name` on two values of one type. */
 extern Expr *bifang_operation(const char *name, Expr *x, Expr *y);
-/* Returns NULL if there is no such cast, or if it would check a domain. */
+/*
+ * Makes an explicit cast of `e` to `type`. Returns NULL if there is no such cast, or if it would
+ * check a domain.
+ */
 extern Expr *bifang_cast(Expr *e, Oid type);
 extern Expr *bifang_null_check(Expr *e, NullTestType test);
 extern Expr *bifang_truth_check(Expr *e, BoolTestType test);
-/* CASE; without a condition it is `then`, and `otherwise` may be NULL. */
+/*
+ * Makes CASE WHEN condition THEN then ELSE otherwise END. Returns `then` if `condition` is NULL.
+ * `otherwise` may be NULL.
+ */
 extern Expr *bifang_either(Expr *condition, Expr *then, Expr *otherwise);
 extern Expr *bifang_coalesce(Expr *x, Expr *y);
-/* The expression without the casts that change no bit. */
+/* Returns the expression without its outer binary-compatible casts (RelabelType). */
 extern Expr *bifang_bare(const Expr *e);
-/* Returns false unless the expression is an integer constant that is not NULL. */
+/* Sets *out to the value of a non-null integer constant. Returns false for any other expression. */
 extern bool bifang_integer_of(const Expr *e, int64 *out);
 extern bool bifang_has_lateral_subquery(const Query *q);
 

@@ -11,20 +11,23 @@
 #include "engine/compute/json.h"
 #include "json/test.h"
 
-/* `value ? key`, for all of these C strings or for any. */
+/* Builds the test `value ? key`, for all of the keys (C strings) or for any. */
 extern const BfJsonTest *bifang_test_keys(const List *keys, bool all);
-/* `value @> pattern` */
+/* Builds the test `value @> pattern`. */
 extern const BfJsonTest *bifang_test_contains(Datum pattern);
-/* `value = scalar`, or `value <> scalar` */
+/* Builds the test `value = scalar`, or with `negate` `value <> scalar`. */
 extern const BfJsonTest *bifang_test_equals(Datum scalar, bool negate);
-/* `value @@ path` if `is_predicate`, and else `value @? path` */
+/* Builds the test `value @@ path` if `is_predicate`, and else `value @? path`. */
 extern const BfJsonTest *bifang_test_path(Datum path, bool is_predicate);
 
 /* Appends the BfJsonSteps of a lax path that has only keys and positions. Returns false for any
  * other path. */
 extern bool bifang_steps_of_path(Datum path, List **steps);
 
-/* Returns the keys, as BfJsonSteps, below which lies all that any path looks at. */
+/*
+ * Returns the leading keys of an SQL/JSON path, as BfJsonSteps. The path reads nothing outside the
+ * value at these keys.
+ */
 extern List *bifang_prefix_of_path(Datum path);
 
 #endif

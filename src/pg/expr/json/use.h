@@ -1,5 +1,6 @@
 /*
- * pg/expr/json/use.h: an expression that takes something from a JSON document, taken apart.
+ * pg/expr/json/use.h: decomposes an expression that reads from a JSON document into a "use": a
+ * source, steps and a function.
  *
  *   (doc -> 'order' ->> 'total')::int     source doc, steps order and total, function AS_INT
  *   doc -> 'tags' ? 'new'                 source doc, step tags, function TEST
@@ -20,26 +21,33 @@
 
 typedef struct BifangJsonUse
 {
-	Expr *source;	 /* of type json or jsonb; no step can be taken from it */
-	List *steps;	 /* BfJsonStep * */
-	BfJsonCall call; /* without its tree, node and steps */
-	Oid type;		 /* of the result */
+	Expr *source;	 /* the document: json or jsonb, and not itself a step into another */
+	List *steps;	 /* BfJsonStep *: the keys and array positions that lead to the value */
+	BfJsonCall call; /* the function applied to the value; its tree, node and steps are unset */
+	Oid type;		 /* type of the result */
 } BifangJsonUse;
 
-/* Returns false if the expression is no use. A source alone is none. */
+/*
+ * Decomposes an expression that reads from a JSON document into *out. Returns false for any other
+ * expression, including a bare document.
+ */
 extern bool bifang_json_use(Expr *e, BifangJsonUse *out);
-/* Makes a use of any expression of type jsonb, with that function. */
+/* Decomposes any jsonb expression into a source and steps, with `function` applied to its value. */
 extern BifangJsonUse bifang_json_use_of_value(Expr *jsonb, BfJsonFunction function);
-/* For a function of a constant SQL/JSON path, makes a use of the value below which the path stays.
- * Returns false for other expressions. Such a use says only which members are needed. */
+/*
+ * For a function of a constant SQL/JSON path, sets *out to the member that contains everything the
+ * path reads. Returns false for other expressions. The result says only which members are needed.
+ */
 extern bool bifang_json_use_of_path(Expr *e, BifangJsonUse *out);
-/* Does the expression have a use anywhere? */
+/*
+ * True if any part of the expression reads from a JSON document, as bifang_json_use recognizes it.
+ */
 extern bool bifang_json_is_used(const Node *e);
-/* Is it the text of a member, cast to a date or a timestamp? */
+/* True if the expression casts the text of a JSON member to a date or a timestamp. */
 extern bool bifang_json_is_time(const Node *e);
-/* Does the expression have such a cast anywhere? */
+/* True if any part of the expression casts the text of a JSON member to a date or a timestamp. */
 extern bool bifang_json_has_time(const Node *e);
-/* Is it jsonb_array_elements, or its text form? */
+/* True if the expression calls jsonb_array_elements or jsonb_array_elements_text. */
 extern bool bifang_json_is_elements(const Expr *e);
 
 /* Returns the members of the source on which the result depends. A path is a List of String. If a

@@ -27,7 +27,7 @@
 typedef struct BifangMonotonicStep
 {
 	BfMonotonicStep is;
-	BifangPushValue *name; /* of the unit or zone; NULL: none, or the session's zone */
+	BifangPushValue *name; /* name of the unit or time zone; NULL: none, or the session's zone */
 } BifangMonotonicStep;
 
 extern BifangMonotonicStep *bifang_step_new(BfStepKind kind, Expr *name);
@@ -35,11 +35,17 @@ extern BifangMonotonicStep *bifang_step_new(BfStepKind kind, Expr *name);
  */
 extern Node *bifang_steps_add(List **steps, const Expr *e);
 extern bool bifang_steps_have(const List *steps, BfStepKind kind);
-/* Once the units and zones of the steps are evaluated: are all known, and is each step
- * monotonic? */
+/*
+ * True if all units and time zones of the steps are known, and each step is monotonic. They must
+ * have been evaluated.
+ */
 extern bool bifang_steps_are_usable(const List *steps);
 
-/* Below the earliest threshold the result is less than `result`. From the latest on it is not. */
+/*
+ * Returns the column value at which the steps' result reaches `result`: the earliest possible
+ * threshold, or with `latest` the latest. Below the earliest threshold the result is less than
+ * `result`. From the latest on it is not.
+ */
 extern bf_i128 bifang_steps_threshold(const List *steps, bf_i128 result, bool latest);
 
 #endif
