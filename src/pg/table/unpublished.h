@@ -11,7 +11,7 @@
 /* Does the table have committed rows or deletes that branch main lacks? Takes no lock and checks no
  * privilege. It reads the current metadata file, unless that is cached. */
 extern bool bifang_has_unpublished(const BifangLakeTable *row);
-/* The same for the rows and deletes that an earlier snapshot shows. */
+/* True if branch main lacks rows or deletes that are visible to the earlier snapshot `then`. */
 extern bool bifang_main_lacks(Oid relid, Snapshot then);
 
 #endif

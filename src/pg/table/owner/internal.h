@@ -18,30 +18,35 @@
 struct BifangLease
 {
 	ItemPointerData row;
-	const char *origin; /* the database; a copy of it in this cluster passes over the row */
+	const char *origin; /* identifies the database; a copy of it in this cluster ignores the row */
 	const char *warehouse;
 	const char *name;
 	const char *holder; /* the node that last held the lease and wrote the row */
 	const char *node;	/* the node that wrote the row */
 	int64 timeline;
 	BfLeaseRecord known;
-	TimestampTz since; /* of the state */
-	const char *error; /* of the last look; NULL: none */
+	TimestampTz since; /* when the lease entered its state */
+	const char *error; /* error of the last check of the lease; NULL: none */
 	int64 number;	   /* the transaction that inserted the row */
 	Oid serverid;	   /* the server that has or had the warehouse; InvalidOid: it was dropped */
 };
 
-/* The latest rows of this database, ordered by warehouse and name. A row whose server was dropped
- * is left out, unless it is the last one of its name. */
+/*
+ * Returns the latest lease rows of this database, ordered by warehouse and name. A row whose server
+ * was dropped is left out, unless it is the last one of its name.
+ */
 extern List *bifang_lease_rows(void);
 /* Did this node write the row, and in this timeline? */
 extern bool bifang_lease_is_own_row(const BifangLease *l);
-/* Inserts or updates the row as this node's. */
+/* Inserts or updates the lease's row, stamped with this node and its timeline. */
 extern void bifang_lease_store(BifangLease *l);
-/* Updates the row, which stays that of the node that wrote it. */
+/* Updates the lease's row without changing its node and timeline. */
 extern void bifang_lease_update(const BifangLease *l);
 extern void bifang_lease_delete(const BifangLease *l);
-/* Takes the lock for updates until the transaction ends. It does not keep out new rows. */
+/*
+ * Locks bifang.lease against other updaters until the transaction ends. Inserts are not blocked.
+ * Without `wait`, returns false if the lock is busy.
+ */
 extern bool bifang_leases_lock(bool wait);
 
 /* ---- lease_files.c ---- */
@@ -53,23 +58,32 @@ typedef struct BifangLeaseFiles
 	BfStore *store;
 	const char *warehouse;
 	const char *dir;
-	/* The rest is the result of the last look. */
+	/* The members below hold the state that bifang_lease_look last read from the warehouse. */
 	BfLeaseLook look;
 	char holder[BIFANG_NODE_BYTES];
-	int64 run;		  /* the postmaster that wrote the beat, by its start */
-	int64 former_run; /* the one before */
+	int64 run;		  /* start time of the postmaster that wrote the heartbeat */
+	int64 former_run; /* start time of the previous postmaster that wrote it */
 } BifangLeaseFiles;
 
-/* Neither makes a request. The first look begins with the row's term, or with term 0. */
+/*
+ * Locate a lease's files, from its row or from an ownership marker, without a request. The first
+ * bifang_lease_look begins at the row's term, or for a marker at term 0.
+ */
 extern BifangLeaseFiles bifang_lease_files(const BifangLease *l);
 extern BifangLeaseFiles
 bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *warehouse);
 
-/* These raise the store's errors. */
+/*
+ * Test whether a later term exists, read the latest term and its heartbeat, and write the next
+ * heartbeat. All three raise the store's errors.
+ */
 extern bool bifang_lease_has_later_term(const BifangLeaseFiles *f);
 extern void bifang_lease_look(BifangLeaseFiles *f);
 extern void bifang_lease_renew(const BifangLeaseFiles *f);
-/* Creates the term after the look's. Returns false if another server was first. */
+/*
+ * Takes the lease by creating the file of the term after f->look.term. Returns false if another
+ * server was first.
+ */
 extern bool bifang_lease_create_term(BifangLeaseFiles *f, bool begins_line);
 
 #endif

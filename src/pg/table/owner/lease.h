@@ -1,5 +1,6 @@
 /*
- * pg/table/owner/lease.h: does this server own what the database has outside of itself?
+ * pg/table/owner/lease.h: leases, which decide whether this server owns the database's external
+ * resources, such as the files in a warehouse.
  *
  * README.md has the protocol.
  */
@@ -13,24 +14,37 @@
 #include "log/ledger/owner_marker.h"
 #include "lake/policy/lease.h"
 
-/* ---- the question (lease.c) ---- */
+/* ---- ownership tests (lease.c) ---- */
 
-/* The name under which this server owns new things. A successor inherits it, and a copy does not.
- * It is stored with the thing, beside bifang_catalog_origin(). */
+/*
+ * Returns the lease name under which this server owns new external resources. A successor inherits
+ * it, and a copy does not. It is stored with the resource, beside bifang_catalog_origin().
+ */
 extern const char *bifang_lease_name(void);
-/* Does this server own what was stored under that name? `place` is a warehouse, or a path in one.
- * The answer comes from the warehouse, at the cost of one request, whose error is raised. */
+/*
+ * True if this server holds the lease `name`, and so owns the resources stored under that name.
+ * `place` is a warehouse, or a path in one. The answer comes from the warehouse, at the cost of one
+ * request, whose error is raised.
+ */
 extern bool bifang_lease_is_held(const char *name, const char *place);
-/* While the context lives, a store that has confirmed a lease is not asked again. */
+/*
+ * Caches the confirmations of leases. While the context lives, a store that has confirmed a lease
+ * is not asked again.
+ */
 extern void bifang_leases_remember(MemoryContext cxt);
 
 /* The functions below make no request. A `place` of NULL stands for all warehouses. */
 
-/* Has this server a lease of that warehouse in that state? One that the worker has not looked at
- * since a promotion or restore counts as waiting. Among all warehouses, one that cannot be reached
- * does not count. */
+/*
+ * True if this server has a lease of the warehouse in the given state. A lease that the worker has
+ * not checked since a promotion or restore counts as waiting. If `place` is NULL, unreachable
+ * warehouses are ignored.
+ */
 extern bool bifang_lease_has_state(const char *place, BfLeaseState state);
-/* Did this server take a lease there from another one within bifang.garbage_grace? */
+/*
+ * True if this server took over the warehouse's lease from another server within
+ * bifang.garbage_grace.
+ */
 extern bool bifang_lease_is_recent(const char *place);
 /* Does the catalog have a lease of that warehouse, or of that name, in any state? */
 extern bool bifang_lease_exists(const char *place);
@@ -38,38 +52,49 @@ extern bool bifang_lease_is_known(const char *name);
 /* Begins a lease of the warehouse under this server's name, unless there is one or the warehouse is
  * embedded. */
 extern void bifang_lease_begin(const char *warehouse);
-/* A name for a directory that only the marker's owner has. */
+/* Returns a directory name that is unique to the owner in an ownership marker. */
 extern char *bifang_lease_id(const BfOwnerMarker *m);
 
 /* ---- the time after a promotion (../claim.c) ---- */
 
-/* Is the worker about to decide who owns the place? */
+/* True if the worker is about to decide which server owns the warehouse at `place`. */
 extern bool bifang_lease_is_undecided(const char *place);
-/* Waits for that decision, or raises an error that names `what`. */
+/*
+ * Waits until the worker has decided which server owns the warehouse. After a timeout, or in a
+ * background worker, raises an error that names `what`.
+ */
 extern void bifang_lease_await_decision(const char *place, const char *what);
 
 /* ---- changes of the holder (succession.c) ---- */
 
-/* The time between two looks at a lease. */
+/* Returns the time between two checks of a lease by the worker. */
 extern int64 bifang_lease_interval_us(void);
 
 typedef struct BifangLease BifangLease;
 
-/* The leases that need looks, palloc'd. */
+/* Returns the leases that the worker must check periodically, palloc'd. */
 extern List *bifang_leases_to_keep(void);
-/* Looks at one of them, and renews, awaits, takes or gives it up. A failure is recorded. */
+/*
+ * Checks a lease in its warehouse, and renews it, waits for it, takes it or gives it up. A failure
+ * is recorded.
+ */
 extern void bifang_lease_keep(const BifangLease *lease);
 
 /* Adds the lease that a table's marker names to a list for bifang_leases_adopt(). */
 extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid,
 									  const char *warehouse);
-/* Waits until these leases and the database's own have lapsed, and takes the latter. Raises if one
- * is renewed. With `force` it does not wait. */
+/*
+ * Waits until the leases in `foreign` and the database's own have expired, and takes the database's
+ * own. Raises if a lease is renewed. With `force` it does not wait.
+ */
 extern void bifang_leases_adopt(const List *foreign, bool force);
 
 /* ---- this node (node.c) ---- */
 
-/* What tells this data directory from a copy of it; lives as long as the backend. */
+/*
+ * Returns a text that distinguishes this data directory from any copy of it. The text lives as long
+ * as the backend.
+ */
 extern const char *bifang_mark_identity(void);
 /* Notes in the data directory that it has received WAL from a server, if that is so. */
 extern void bifang_note_streaming(void);

@@ -1,5 +1,5 @@
 /*
- * pg/table/write/choices.h: what a lake table's properties ask of its writers
+ * pg/table/write/choices.h: enforces the table properties that constrain writers
  * (iceberg/commit/choices.h), with the server's privileges and errors.
  */
 #ifndef BIFANG_PG_TABLE_WRITE_CHOICES_H
@@ -14,20 +14,32 @@
 #include "iceberg/spec/sort_order.h"
 #include "pg/table/table.h"
 
-/* Raises an error that names a property which cannot be followed. `only`: the one property that is
- * looked at; NULL = all, and the catalog too. */
+/*
+ * Raises an error if a table property asks for a way of writing that is not supported. `only` names
+ * the one property to check; NULL checks all, and that the catalog accepts commits.
+ */
 extern void bifang_choices_check(const BifangTable *t, const char *only);
-/* The same for a DELETE or an UPDATE. */
+/*
+ * Raises an error if the table's properties or its catalog forbid a DELETE, or with `update` an
+ * UPDATE.
+ */
 extern void bifang_choices_check_change(const BifangTable *t, bool update);
-/* The writes that release 0.2 allowed and the table refuses, each as "DELETE: table property ...",
- * in the database's encoding. For a table of a later release, only refusals that stop new rows. */
+/*
+ * Returns the writes that release 0.2 allowed and the table refuses, each as "DELETE: table
+ * property ...", in the database's encoding. For a table of a later release, only refusals that
+ * stop new rows.
+ */
 extern List *bifang_choices_refused(const BifangTable *t);
 
-/* Where new data and delete files go. If a property names the directory, the table's owner needs
- * the privileges to read and write the server's files. */
+/*
+ * Returns where new data and delete files go. If a property names the directory, the table's owner
+ * needs the privileges to read and write the server's files.
+ */
 extern BfDataPlace bifang_data_place(BfArena *a, const BifangTable *t);
-/* Where the files of a direct load wait for a snapshot, safe from the removal of orphan files. For
- * a table of an outside catalog that is the server's own warehouse. */
+/*
+ * Returns where the files of a direct load are kept until a snapshot references them, safe from the
+ * removal of orphan files. For a table of an outside catalog that is the server's own warehouse.
+ */
 extern BfDataPlace bifang_load_place(BfArena *a, const BifangTable *t);
 
 #endif

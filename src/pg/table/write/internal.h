@@ -10,46 +10,54 @@
 
 #include "pg/table/write/modify.h"
 
-/* A statement's way from the log to loads. Times are counted in full buffers of all statements. */
+/*
+ * State that decides when a statement switches from writing the log to direct loads. Its clock
+ * counts the buffers that all statements have filled.
+ */
 typedef struct BifangLoading
 {
-	BifangLoadSpec spec; /* without `to`: the rows stay in the log */
+	BifangLoadSpec spec; /* how to begin a load; if spec.to is NULL, the rows stay in the log */
 	ModifyTableState *node;
 	double expected_rows;
-	int64 n_logged;	  /* rows since the last load; a full buffer of wide rows counts as a batch */
-	int64 logs_since; /* when n_logged was 0 */
-	int64 filled_at;  /* when its last buffer was full; 0: none was */
-	BifangLoad *open; /* NULL: rows go to the log */
-	List *all;		  /* BifangLoad *: that one, and the sealed ones */
+	/* Rows logged since the last load; a full buffer of wide rows counts as a batch. */
+	int64 n_logged;
+	int64 logs_since; /* the clock when n_logged was last 0 */
+	int64 filled_at;  /* the clock when the statement last filled a buffer; 0: never */
+	BifangLoad *open; /* the load that receives rows; NULL: rows go to the log */
+	List *all;		  /* BifangLoad *: the open load and the sealed loads */
 } BifangLoading;
 
 /* A statement that writes a table. */
 struct BifangModify
 {
 	dlist_node node;
-	bool linked; /* in `running` */
+	bool linked; /* the statement is in bifang_running_writes */
 	MemoryContextCallback unlink_on_reset;
 	const BifangWriteRules *rules;
 	EState *estate;
-	BifangChanger *changer; /* NULL: it only inserts */
-	BifangKeyGuard *guard;	/* NULL: the table has no primary key, or it only deletes */
-	bool guard_rests;		/* a load has ended the guard, and the log needs another one */
+	BifangChanger *changer; /* state of an UPDATE or DELETE; NULL: the statement only inserts */
+	/* Enforces the primary key; NULL if there is none, or the statement only deletes. */
+	BifangKeyGuard *guard;
+	/* A direct load has ended the key guard; writing to the log needs a new guard. */
+	bool guard_rests;
 	List *key_columns;
-	bool does_update;	  /* it has ON CONFLICT DO UPDATE with old values */
-	BifangModify *routed; /* of an UPDATE: rows that come from other partitions */
+	bool does_update;	  /* the statement has ON CONFLICT DO UPDATE that uses old values */
+	BifangModify *routed; /* writes the rows that an UPDATE moves here from other partitions */
 
 	/* Where the rows go. */
-	BifangSink *sink; /* of a table that is none of the lake; then nothing else is set */
+	/* Receives the rows if the target is not a lake table; then nothing else is set. */
+	BifangSink *sink;
 	Oid relid;
 	const BifangBinding *to;
 	CommandId cid;
 	SubTransactionId subid;
-	BifangWriter *writer; /* NULL before the first row */
-	BifangBuffer *buffer; /* NULL: of a DELETE, or the statement has ended */
+	BifangWriter *writer; /* appends to the log; NULL before the first row */
+	/* Rows not yet written; NULL for a DELETE, or after the statement's end. */
+	BifangBuffer *buffer;
 
 	BifangLoading loading;
 
-	/* For EXPLAIN. */
+	/* Counters for EXPLAIN. */
 	int64 n_loaded;
 	int64 n_in_chunks;
 	int64 n_rows;
@@ -59,7 +67,10 @@ struct BifangModify
 /* The statements that are running in this backend, outermost first. */
 extern dlist_head bifang_running_writes;
 
-/* The one after `m`, or the first for NULL. Returns NULL after the last. */
+/*
+ * Returns the running write statement after `m`, or the first if `m` is NULL. Returns NULL after
+ * the last.
+ */
 static inline BifangModify *
 bifang_next_write(const BifangModify *m)
 {
@@ -70,10 +81,13 @@ bifang_next_write(const BifangModify *m)
 
 /* Empties the buffer into the open load, or into the log. */
 extern void bifang_modify_write_out(BifangModify *m);
-/* The same for a full buffer, which counts as so many rows, and may begin a load. */
+/* Writes out a full buffer, which counts as `rows` rows, and may switch to a direct load first. */
 extern void bifang_modify_write_full(BifangModify *m, int32 rows);
 extern void bifang_modify_seal_loads(BifangModify *m);
-/* Seals and frees them, in the statement's own subtransaction, where they cannot be lost. */
+/*
+ * Seals and frees the statement's direct loads. Call it in the statement's own subtransaction,
+ * where they cannot be lost.
+ */
 extern void bifang_modify_end_loads(BifangModify *m);
 
 #endif

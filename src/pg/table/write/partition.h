@@ -12,19 +12,24 @@
 #include "iceberg/spec/sort_order.h"
 #include "iceberg/table/table.h"
 
-/* options/layout.h has the grammar of the elements of both. */
+/* options/layout.h has the grammar of the elements of partition specs and sort orders. */
 
-/* Elements as a List of char *. */
+/* Return the elements of a text array, or of a comma-separated text, as a List of char *. */
 extern List *bifang_partition_list(ArrayType *elements);
 extern List *bifang_partition_split(const char *text);
 
-/* The spec over a schema whose field ids are set; palloc'd. Raises for unknown columns, unknown
- * transforms and types that a transform does not take. */
+/*
+ * Builds a partition spec, palloc'd, from its elements and a schema whose field ids are set. Raises
+ * for unknown columns, unknown transforms and types that a transform does not take.
+ */
 extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
-/* Returns a spec as such a text, or NULL if it has no fields, or one that cannot be written so. */
+/*
+ * Returns a partition spec as text, or NULL if it has no fields, or a field that the grammar cannot
+ * express.
+ */
 extern char *bifang_partition_text(const BfSchema *schema, const BfIceSpec *spec);
 extern BfIceSortOrder *bifang_sort_order(const BfSchema *schema, List *elements);
-/* The table's order as such a text, or NULL if it has none. */
+/* Returns the table's sort order as text, or NULL if it has none. */
 extern char *bifang_sort_order_text(const BfIceTable *t);
 
 #endif
