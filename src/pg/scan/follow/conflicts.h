@@ -10,9 +10,12 @@
 
 #include "iceberg/table/table.h"
 
-/* Does nothing on a standby, and raises no error if the directory cannot be written. */
+/*
+ * Records that the table conflicts with its outside catalog, and why. Does nothing on a standby,
+ * and raises no error if the directory cannot be written.
+ */
 extern void bifang_store_catalog_conflict(const BfIceTable *t, const char *why);
-/* The reason of any stored conflict that still holds for the local copy. */
+/* Returns the reason of any stored conflict that still holds for the local copy. */
 extern const char *bifang_stored_conflict(const BfIceTable *t, int64 table_id, Snapshot snap);
 
 #endif

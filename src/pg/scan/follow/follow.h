@@ -1,5 +1,6 @@
 /*
- * pg/scan/follow/follow.h: deletes follow their rows through the rewrites of other engines.
+ * pg/scan/follow/follow.h: finds the rows of pending deletes again after another engine has
+ * rewritten their files. Such rows are called displaced.
  *
  * The core finds the rows (lake/moved_rows/follow.h). Nothing is stored here but a conflict
  * (conflicts.c), so this works on a standby.
@@ -16,47 +17,59 @@
 typedef struct BifangFollowing
 {
 	const BifangLake *lake;
-	Oid relid; /* whose owner reads the files; may be invalid */
+	Oid relid; /* the foreign table whose owner reads the files; may be invalid */
 	int64 table_id;
 	const List *changes;
 	Snapshot snap;
-	/* The changes fitted the table at that sequence number. -1: each tells what it has seen. */
+	/*
+	 * A sequence number at which the changes' row positions were valid. -1: each change records its
+	 * own.
+	 */
 	int64 seen;
-	/* Other changes, committed or not. Of equal rows, those that they have taken are chosen last.
+	/*
+	 * Other changes, committed or not. Of equal rows, the rows that these changes have deleted are
+	 * chosen last.
 	 */
 	const List *spared;
 } BifangFollowing;
 
-/* A displaced row at its new place. */
+/* The new position of a row whose data file another engine has rewritten. */
 typedef struct BifangFoundRow
 {
 	BifangSource source;
-	const BfIceDataFile *file; /* NULL: the row is in the log again */
+	const BfIceDataFile *file; /* the row's new data file; NULL: the row is in the log again */
 	int64 ordinal;
 	BfDigestedRow digest;
 } BifangFoundRow;
 
-/* A change with displaced rows. */
+/* A change with rows that another engine's rewrite has moved. */
 typedef struct BifangDisplaced
 {
 	const BifangChange *change;
 	bool has_lost_file;
 	BfDigestRecord record;
-	List *found; /* BifangFoundRow * */
-	List *whole; /* instead: const BfIceDataFile *, of which it takes all rows */
+	List *found; /* BifangFoundRow *: the new positions of the rows */
+	/* Instead of `found`: the files (const BfIceDataFile *) that the change deletes whole. */
+	List *whole;
 } BifangDisplaced;
 
 typedef struct BifangFollowed
 {
-	List *displaced;	  /* BifangDisplaced * */
-	List *places;		  /* the found rows, as a list for bifang_touched_with */
-	const char *conflict; /* the first; NULL = none. The rows in conflict are left out above. */
+	List *displaced; /* BifangDisplaced *: the changes whose rows have moved */
+	List *places;	 /* the found rows, as a list for bifang_touched_with */
+	/* Reason of the first conflict, or NULL. The lists above omit the rows in conflict. */
+	const char *conflict;
 } BifangFollowed;
 
-/* The result lives in the current context. */
+/*
+ * Finds the new positions of the changes' rows after other engines' rewrites. The result lives in
+ * the current context.
+ */
 extern BifangFollowed bifang_follow(const BifangFollowing *in);
-/* The same for the pending changes of a local copy or a view of one, without `displaced`. The
- * session remembers the result. Any other table has no displaced rows. */
+/*
+ * Runs bifang_follow for the pending changes of a local copy, or of a view of one, and leaves
+ * `displaced` empty. The session remembers the result. Any other table has no displaced rows.
+ */
 extern BifangFollowed
 bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot snap);
 

@@ -11,9 +11,15 @@
 #include "pg/catalog/cache.h"
 #include "read/row_digest/record.h"
 
-/* Rows are identified by the primary key if the table has one, and else by values. */
+/*
+ * Returns how the table's row digests are computed. Rows are identified by the primary key if the
+ * table has one, and else by values.
+ */
 extern BfDigestScheme bifang_digest_scheme(int64 table_id, const BfSchema *schema, Snapshot snap);
-/* As bf_file_digest_record (lake/moved_rows/file_digests.h), in the current context. */
+/*
+ * Returns a digest record for a data file, still without digests, in the current memory context.
+ * See bf_file_digest_record (lake/moved_rows/file_digests.h).
+ */
 extern BfDigestRecord bifang_digest_record(const BifangLake *lake, const BfDigestScheme *scheme,
 										   const BfIceDataFile *f, int64 seen);
 

@@ -8,8 +8,11 @@
 
 #include "pg/scan/read/import.h"
 
-/* As bifang_import_begin, for the usual columns of a log. With the
- * option value, the members of its schemas are columns too. `topic` is UTF-8, or NULL. */
+/*
+ * Begins to import a table with the standard columns of a log, as bifang_import_begin does. With
+ * the option "value", the members of the value's schemas become columns too. `topic` is UTF-8, or
+ * NULL.
+ */
 extern bool bifang_records_import_begin(BifangImport *im, const char *table, const char *topic,
 										const BfSchema *usual);
 

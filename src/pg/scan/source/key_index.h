@@ -5,7 +5,7 @@
  *       \-> each run (catalog/key/runs.h)   --> file, position --+--> is the row still there?
  *
  * The index says where a key has been stored, and knows nothing of deletes. A place counts only if
- * the table's current state has its file, and no delete file, bitmap or pending change takes its
+ * the table's current state has its file, and no delete file, bitmap or pending change deletes its
  * row. So DELETE and other engines' deletes and rewrites cannot make the index wrong. They can only
  * leave data files that no run has, and those are listed.
  *
@@ -25,20 +25,24 @@
 typedef struct BifangIndexedRun
 {
 	BifangKeyRun run;
-	int32 *in_plan; /* for each of its files; -1: it is gone, or an older run has it too */
+	/*
+	 * For each file of the run, its index in the plan; -1: the file is gone, or an older run has it
+	 * too.
+	 */
+	int32 *in_plan;
 	int32 n_live_files;
 	int64 n_live_rows;
-	bool in_log; /* it is the run of a load that has not moved to main */
+	bool in_log; /* the run indexes a direct load that has not moved to main */
 } BifangIndexedRun;
 
 /* How far the index covers one state of the table. */
 typedef struct BifangKeyCover
 {
-	bool has_log; /* every row of the log has its entry */
+	bool has_log; /* every row of the log has an index entry */
 	int32 n_runs;
 	BifangIndexedRun *runs;
 	int32 n_unindexed;
-	int32 *unindexed; /* indexes into the plan: the data files that no run has */
+	int32 *unindexed; /* indexes into the plan: the data files that the key index lacks */
 	int64 unindexed_rows;
 } BifangKeyCover;
 
@@ -47,16 +51,19 @@ typedef struct BifangKeyIndex
 	BifangKey key;
 	Oid relid;
 	const BifangLake *lake;
-	Snapshot snap; /* borrowed */
+	Snapshot snap; /* the snapshot that searches use; borrowed */
 	const BifangKeyCover *cover;
 	struct BifangKeyCache *cache;
-	const List *followed; /* as BifangFollowed.places (lake/moved_rows/follow.h) */
-	/* Between bifang_key_index_begin and bifang_key_index_end. */
+	/* New positions of deleted rows that another engine has moved (BifangFollowed.places). */
+	const List *followed;
+	/* These members are valid between bifang_key_index_begin and bifang_key_index_end. */
 	BifangKeyEntries *entries;
 	BifangIndexed blocks;
 	BifangDeleted *deleted;
 	bool writes;
-	/* Of a writer: the runs of loads that the snapshot lacks (keys/load.h). */
+	/*
+	 * For a writer: the index runs of direct loads that its snapshot does not show (keys/load.h).
+	 */
 	List *late_runs; /* BifangKeyRun * */
 	int64 loads_seen;
 	int64 own_load; /* the ledger whose run is not searched; 0 = none */
@@ -69,37 +76,51 @@ typedef struct BifangKeyPlace
 {
 	BifangSource source;
 	int64 row;
-	int32 file;			   /* index into the plan; -1: it is a ledger */
-	BifangKeyEntry *entry; /* NULL: it is in a run */
+	int32 file;			   /* the data file's index in the plan; -1: the row is in a ledger */
+	BifangKeyEntry *entry; /* the key's index entry; NULL: the key was found in a run */
 	BifangRowFate fate;
 	TransactionId running; /* a transaction that is inserting or deleting the row; else invalid */
 } BifangKeyPlace;
 
-/* `lake` is the table's newest state under the snapshot, and `key` is resolved for its schema.
- * Lives in the current context, and holds no relation open. */
+/*
+ * Returns the primary key index of a table. `lake` is the table's newest state under the snapshot,
+ * and `key` is resolved for its schema. The result lives in the current context, and holds no
+ * relation open.
+ */
 extern BifangKeyIndex *
 bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapshot snap);
-/* With `writes`, searches see what other transactions have done since the snapshot, or are doing.
+/*
+ * Opens the index's relations for searching. With `writes`, searches see what other transactions
+ * have done since the snapshot, or are doing.
  */
 extern void bifang_key_index_begin(BifangKeyIndex *x, bool writes);
 extern void bifang_key_index_end(BifangKeyIndex *x);
-/* BifangKeyPlace *, palloc'd. A place may come twice, and its ledger may be BIFANG_KEY_UNPLACED. */
+/*
+ * Returns the places at which the key was stored, as palloc'd BifangKeyPlace *. A place may come
+ * twice, and its ledger may be BIFANG_KEY_UNPLACED.
+ */
 extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
-/* Is that entry of a ledger a row of the table? */
+/* True if the ledger's entry is a live row of the table. */
 extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry);
-/* Does a run have the data file? */
+/* True if the keys of the data file are in a run of the index. */
 extern bool bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f);
 
 /* ---- many keys (key_walk.c) ---- */
 
 typedef struct BifangKeyWalk BifangKeyWalk;
 
-/* The index must have begun. The walk finds the rows that its snapshot shows. With `is_late` it
- * finds the places that others have added since, or are adding, whatever has become of them. */
+/*
+ * Begins a search for many keys in ascending order, after bifang_key_index_begin. The walk finds
+ * the rows that its snapshot shows. With `is_late` it finds the places that other transactions have
+ * added since, or are adding, whatever has become of them.
+ */
 extern BifangKeyWalk *bifang_key_walk_begin(BifangKeyIndex *x, bool is_late);
-/* Can a greater key than the last one be found? */
+/* True if the index may have a key greater than the last key searched. */
 extern bool bifang_key_walk_has_more(const BifangKeyWalk *w);
-/* Each key must be greater than the last. The BifangKeyPlace * are valid until the next call. */
+/*
+ * Returns the places of a key. Each key must be greater than the last. The BifangKeyPlace * are
+ * valid until the next call.
+ */
 extern List *bifang_key_walk_find(BifangKeyWalk *w, const BfPkKey *key);
 /* Is the row deleted or lost under the index's snapshot? */
 extern bool bifang_key_walk_is_gone(BifangKeyWalk *w, const BifangKeyPlace *p);
@@ -108,10 +129,10 @@ extern void bifang_key_walk_end(BifangKeyWalk *w);
 extern BifangSource bifang_key_index_source(const BifangKeyIndex *x, int32 file);
 /* Has the row moved to another place, or has the lake deleted it? */
 extern bool bifang_key_index_has_lost(const BifangKeyIndex *x, const BifangKeyPlace *p);
-/* The runs of loads that the snapshot lacks, as BifangKeyRun *. */
+/* Returns the index runs of direct loads that the snapshot does not show, as BifangKeyRun *. */
 extern const List *bifang_key_index_late_runs(BifangKeyIndex *x);
 
-/* Tells writers that a load has inserted its run. */
+/* Notifies concurrent writers that a direct load has added a run to a key index. */
 extern void bifang_key_index_announce_load(void);
 
 #endif

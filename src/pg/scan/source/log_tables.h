@@ -14,7 +14,10 @@
 #include "read/value/decode.h"
 #include "pg/scan/read/scan.h"
 
-/* The server's registry, for that source. */
+/*
+ * Returns a client of the foreign server's schema registry, for the record keys or values that `of`
+ * describes.
+ */
 extern BfRegistry *bifang_values_registry(const BifangOptions *o, const BfValueSource *of);
 /* Does the column of a log's table read a part of the key or value, and not all of it? */
 extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
@@ -25,17 +28,23 @@ extern void bifang_records_check_columns(Oid relid);
  * the attribute numbers of the primary key. */
 extern void bifang_records_as_changes(BifangScan *s, const List *key);
 
-/* Is given the bad records that the scans of one table with one snapshot meet. It may raise. */
+/*
+ * A callback for the bad records that the scans of one table under one snapshot find. It may raise
+ * an error.
+ */
 typedef struct BifangRecordsWatcher
 {
 	Oid relid;
 	Snapshot snap;
 	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
 	void *arg;
-	int64 *schema_ids; /* for bf_value_doubts_continue */
+	int64 *schema_ids; /* schema ids that earlier scans assumed (bf_value_doubts_continue) */
 } BifangRecordsWatcher;
 
-/* For as long as the memory context lives. The table's kind must use no threads. */
+/*
+ * Installs the callback for bad records for as long as `cxt` lives. The table's source type must
+ * use no threads.
+ */
 extern void bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher);
 
 #endif

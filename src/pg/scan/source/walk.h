@@ -26,14 +26,17 @@
 #include "read/format/table_markers.h"
 #include "pg/server/storage/listing.h"
 
-/* The files and directories that match an absolute pattern. */
+/* Returns the files and directories that match an absolute pattern. */
 extern List *
 bifang_walk_pattern(BifangListing *listing, const char *pattern, bool hide, int elevel);
-/* The files and directories in a directory, without hidden ones. */
+/* Returns the files and directories in a directory, without hidden ones. */
 extern List *bifang_walk_directory(BifangListing *listing, const char *dir, int elevel);
-/* The files among the paths, and all files that are not hidden below the directories among them. */
+/*
+ * Returns the files among the paths, and all files that are not hidden below the directories among
+ * them.
+ */
 extern List *bifang_walk_trees(BifangListing *listing, List *paths, int elevel);
-/* Where a local symbolic link leads, without further links; false: the path is no such link. */
+/* Resolves a local symbolic link fully into `target`. Returns false if the path is no such link. */
 extern bool bifang_link_target(const char *path, char target[BF_LINK_TARGET_BYTES]);
 
 #endif

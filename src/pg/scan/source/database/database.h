@@ -1,7 +1,7 @@
 /*
  * pg/scan/source/database/database.h: another PostgreSQL server, which mirrors follow.
  *
- * It is a kind only for its options. No table of it is scanned.
+ * It is a source type only for its options. No table of it is scanned.
  */
 #ifndef BIFANG_PG_SCAN_DATABASE_DATABASE_H
 #define BIFANG_PG_SCAN_DATABASE_DATABASE_H
