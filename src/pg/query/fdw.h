@@ -9,7 +9,7 @@
 #include "access/parallel.h"
 #include "foreign/fdwapi.h"
 
-/* planner/plan.c, planner/analyze.c */
+/* Planning and ANALYZE (planner/plan.c, planner/analyze.c). */
 extern void bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
 extern void bifangGetForeignPaths(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid);
 extern ForeignScan *
@@ -18,14 +18,17 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 extern bool
 bifangAnalyzeForeignTable(Relation relation, AcquireSampleRowsFunc *func, BlockNumber *totalpages);
 
-/* executor/node.c, rows.c and explain.c. With `locks_rows`, the statement locks the scan's rows. */
+/*
+ * Running and explaining a scan (executor/node.c, rows.c and explain.c). With `locks_rows`, the
+ * statement locks the scan's rows.
+ */
 extern void bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows);
 extern TupleTableSlot *bifangIterateForeignScan(ForeignScanState *node);
 extern void bifangReScanForeignScan(ForeignScanState *node);
 extern void bifang_node_end(ForeignScanState *node);
 extern void bifangExplainForeignScan(ForeignScanState *node, struct ExplainState *es);
 
-/* executor/parallel.c */
+/* Parallel scans (executor/parallel.c). */
 extern bool bifangIsForeignScanParallelSafe(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte);
 extern Size bifangEstimateDSMForeignScan(ForeignScanState *node, ParallelContext *pcxt);
 extern void
@@ -36,7 +39,7 @@ extern void
 bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *coordinate);
 extern void bifangShutdownForeignScan(ForeignScanState *node);
 
-/* Attribute numbers of the relation that the expression has, ascending. */
+/* Returns the attribute numbers of the relation that the expression refers to, ascending. */
 extern List *bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid);
 
 #endif

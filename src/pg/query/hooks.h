@@ -1,5 +1,6 @@
 /*
- * pg/query/hooks.h: what the planner's and the executor's hooks do. Only pg/entry calls these.
+ * pg/query/hooks.h: the functions behind the planner's and the executor's hooks. Only pg/entry
+ * calls these.
  */
 #ifndef BIFANG_PG_QUERY_HOOKS_H
 #define BIFANG_PG_QUERY_HOOKS_H
@@ -9,7 +10,10 @@
 #include "optimizer/planner.h"
 #include "utils/selfuncs.h"
 
-/* Both run once, when the library is loaded. */
+/*
+ * Register the invalidation of cached statistics, and the plan node for sorted scans. Both run
+ * once, when the library is loaded.
+ */
 extern void bifang_statistics_init(void);
 extern void bifang_sorted_init(void);
 
@@ -18,26 +22,37 @@ typedef bool (*BifangPlanTest)(const PlannedStmt *planned, bool scrolls);
 extern PlannedStmt *
 bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
 					   planner_hook_type planner, BifangPlanTest is_refused);
-/* Gives a column that nobody has analyzed the statistics that its files have. False: none. */
+/*
+ * Supplies planner statistics from file metadata for a column that was never analyzed. Returns
+ * false if there are none.
+ */
 extern bool bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum,
 								  VariableStatData *var);
-/* The average width of such a column, or 0. */
+/* Returns a column's average width according to file metadata, or 0 if it is unknown. */
 extern int32 bifang_average_width(Oid relid, AttrNumber attnum);
 /* Adds a path that needs no sort if the table's rows are stored in the query's order. */
 extern void bifang_add_sorted_path(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
 /* Takes the parallel paths away from a scan that threads will read. */
 extern void bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
-/* Adds a hash join at its cost on vectors, and removes loops that a wrong estimate would ruin. */
+/*
+ * Adds a hash join path at its vectorized cost, and removes nested loops that a wrong estimate
+ * would make very slow.
+ */
 extern void bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer,
 								  RelOptInfo *inner, JoinType type, JoinPathExtraData *extra);
 /* Chooses the order of joins on vectors. Returns NULL to leave the search to the server. */
 extern RelOptInfo *bifang_search_joins(PlannerInfo *root, List *rels);
 
-/* Could a part of the plan run on vectors? Every statement of the session is asked. */
+/* True if a part of the plan might run vectorized. Called for every statement of the session. */
 extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);
-/* Returns a copy of the plan with such parts replaced, in the current memory context. */
+/*
+ * Returns a copy of the plan with vectorized nodes where possible, in the current memory context.
+ */
 extern PlannedStmt *bifang_vectors_rewrite(const PlannedStmt *planned, int eflags);
-/* Would the executor read the candidates of a top join, which it does again for each row? */
+/*
+ * True if a top join (a subquery with ORDER BY and LIMIT, as a join) would be left to PostgreSQL's
+ * executor, which rereads all candidates for each outer row.
+ */
 extern bool bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls);
 
 #endif

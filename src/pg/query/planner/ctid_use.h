@@ -16,16 +16,22 @@
 
 struct ResultRelInfo;
 
-/* Checks the query of a scan that has these clauses. Raises 0A000. */
+/*
+ * Raises 0A000 if the query uses the scan's ctid in a way that could identify the wrong row.
+ * `clauses` are the scan's conditions.
+ */
 extern void
 bifang_check_ctid_use(PlannerInfo *root, RelOptInfo *rel, const BifangOptions *o, List *clauses);
-/* Checks the RETURNING list of a statement that changes the foreign table. */
+/* Raises an error if a statement that changes the foreign table has ctid in its RETURNING list. */
 extern void bifang_check_ctid_returned(PlannerInfo *root, Index result_relation);
 /* Refuses system columns for a row that is written with RETURNING. The executor would take xmin,
  * xmax and the like from a tuple header that nobody has filled. A parent's statement may still
  * return them for heap rows. */
 extern void bifang_check_header_returned(const struct ResultRelInfo *rri);
-/* Has a finished RETURNING list a system column of the target, other than tableoid and `except`? */
+/*
+ * True if a planned RETURNING list refers to a system column of the target, other than tableoid and
+ * `except`.
+ */
 extern bool bifang_reads_header(Node *returning, AttrNumber except);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * pg/query/planner/members.h: the members of columns that a query needs.
+ * pg/query/planner/members.h: the members of jsonb and composite columns that a query needs.
  */
 #ifndef BIFANG_PG_QUERY_PLANNER_MEMBERS_H
 #define BIFANG_PG_QUERY_PLANNER_MEMBERS_H
@@ -10,19 +10,25 @@
 
 #include "pg/scan/read/scan.h"
 
-/* Returns a List of paths for each attribute, or NIL if all of its value is needed. The paths are
- * those of pg/expr/json/use.h. */
+/*
+ * Returns, for each attribute, a List of the member paths that the query needs, or NIL if it needs
+ * the whole value. The paths are those of pg/expr/json/use.h.
+ */
 extern List *bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs, List *clauses);
 
-/* Returns the members of a scan's column that can stand for it in these conditions of the scan, or
- * NULL if there are none. */
+/*
+ * Returns the members of a scan's column that suffice to evaluate these conditions of the scan, or
+ * NULL if there are none.
+ */
 extern const BfMemberTree *bifang_members_tested(const BifangColumn *c, List *conditions);
 
 /* Does the expression need only members of that column, or nothing of it? */
 extern bool bifang_members_suffice(Node *e, const Var *column);
 
-/* Is this a generic plan, in which a key, a pattern or a path is a parameter? It needs whole
- * documents, where a custom plan would not. */
+/*
+ * True for a generic plan in which a JSON key, pattern or path is a parameter. It needs whole
+ * documents, where a custom plan would not.
+ */
 extern bool bifang_members_lack_parameters(PlannerInfo *root, const RelOptInfo *rel);
 
 #endif

@@ -43,14 +43,19 @@
 
 /* Can an expression raise an error for some rows only? Columns of outer queries count too. */
 extern bool bifang_may_fail(Node *node, void *context);
-/* Can the expression fail for ordinary values, as a division, a cast of text or a user's function
- * can? People put conditions before those, but not before a sum that might overflow. */
+/*
+ * Can the expression fail for ordinary values, as a division, a cast of text or a user's function
+ * can? Users guard such expressions with conditions, but not a sum that might overflow.
+ */
 extern bool bifang_wants_guard(Node *node, void *context);
 /* Does the expression convert a parameter, or divide by one, which can fail for all rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);
-/* A copy of a planned expression of an UPDATE or DELETE, for the rows that its scan has found. */
+/*
+ * Returns a copy of a planned expression of an UPDATE or DELETE, without the subqueries that run
+ * only to recheck concurrently updated rows.
+ */
 extern Node *bifang_without_rechecks(Node *node, void *context);
-/* Is it the subquery that has the candidates of a top join? */
+/* True if the entry is the generated subquery that supplies the candidate rows of a top join. */
 extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * pg/query/vector/executor/internal.h: what the files of this folder share.
+ * pg/query/vector/executor/internal.h: declarations shared by the files that put vectorized nodes
+ * into a plan and run them.
  *
  *   rewrite.c --> statement.c, jit.c      before the plan starts
  *   custom_scan.c   --> explain.c               while it runs
@@ -13,18 +14,23 @@
 
 #include "pg/query/vector/fragment/engine.h"
 
-/* A substitute while it runs. Only the topmost, which returns rows, uses more than `node`. */
+/*
+ * Execution state of a vectorized plan node. Only the topmost, which returns rows, uses more than
+ * `node`.
+ */
 struct BifangTopNode
 {
-	BifangNode node; /* first: it stands for the whole */
+	BifangNode node; /* the base struct; must be first */
 	BifangFragment *fragment;
-	const BifangField **fields; /* by column */
-	ExprState **defaults;		/* by column: NULL, or what takes the field's place */
+	const BifangField **fields; /* for each column, the field that has its values */
+	/* For each column, an expression that replaces the field, or NULL. */
+	ExprState **defaults;
 	bool has_defaults;
-	struct WholeRow **rows; /* by column: NULL, or how the fields make it */
+	/* For each column, how to build it as a whole row from fields, or NULL. */
+	struct WholeRow **rows;
 	BfStream *stream;
-	BfChunk rest; /* the rows of the current chunk that nobody has had */
-	int32 row;	  /* the last one that was returned */
+	BfChunk rest; /* the rows of the current chunk that are not consumed yet */
+	int32 row;	  /* the chunk's row that was returned last */
 	bool is_offered;
 	bool ended;
 	void *taker;
@@ -32,10 +38,13 @@ struct BifangTopNode
 
 /* statement.c: finds the parameters that never change, and the CTEs that vectors can share. */
 extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
-/* jit.c: the flags that the executor's own part of the plan is worth. */
+/* jit.c: returns the JIT flags that the cost of the plan's non-vectorized part justifies. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);
-/* writes.c: returns a Result over a copy of the statement's input, or NULL if the input stays as it
- * is. *defaults gets, by column, NULL or an expression that the copy has lost. */
+/*
+ * writes.c: returns a Result over a copy of the statement's input, or NULL if the input stays as it
+ * is. *defaults gets, by column, NULL or a default such as nextval() that was removed from the
+ * copy.
+ */
 extern Plan *
 bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults);
 /* custom_scan.c */
@@ -44,7 +53,10 @@ extern bool bifang_top_has_rows(BifangTopNode *s);
 extern Node *bifang_substitute_state(CustomScan *plan);
 
 /* explain.c */
-/* Gives the operators' counts to the nodes that the executor has not run. */
+/*
+ * Copies the operators' row counts and times to the instrumentation of their plan nodes, for
+ * EXPLAIN ANALYZE.
+ */
 extern void bifang_count_nodes(const BifangEngine *e);
 extern void
 bifang_explain_substitute(CustomScanState *node, List *ancestors, struct ExplainState *es);

@@ -2,8 +2,8 @@
  * pg/query/vector/executor/sink.h: the input of a statement that writes, as chunks.
  *
  * The node "Vector Write" stands below ModifyTable, and gives it rows like any other node. A table
- * that needs no rows takes them out of the node's chunks instead. The rows that it leaves still go
- * to the executor, which converts them or raises their errors.
+ * that can write whole chunks takes its rows directly from the node's chunks instead. The rows that
+ * it leaves still go to the executor, which converts them or raises their errors.
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_EXECUTOR_SINK_H
 #define BIFANG_PG_QUERY_VECTOR_EXECUTOR_SINK_H
@@ -18,22 +18,31 @@
 typedef struct BifangTopNode BifangTopNode;
 typedef struct BifangChunkTest BifangChunkTest;
 
-/* Returns NULL if the plan is no such node. */
+/* Returns the plan state as a "Vector Write" node, or NULL if it is another node. */
 extern BifangTopNode *bifang_sink_of(PlanState *ps);
-/* The lanes of a column. NULL: it is a default such as nextval(), which the backend computes when
- * the row is read. Such a column is never NULL. */
+/*
+ * Returns the field that has a column's vectors. NULL: the column is a default such as nextval(),
+ * which the backend computes when the row is read. Such a column is never NULL.
+ */
 extern const BifangField *bifang_sink_field(const BifangTopNode *n, AttrNumber column);
 extern bool bifang_sink_has_defaults(const BifangTopNode *n);
 extern int32 bifang_sink_lanes(const BifangTopNode *n);
-/* A place for the state of whoever takes the chunks; NULL at first. */
+/*
+ * Returns the address of a pointer in which the consumer of the chunks keeps its state; that
+ * pointer is NULL at first.
+ */
 extern void **bifang_sink_taker(BifangTopNode *n);
-/* A value of the current chunk, in the current memory context. */
+/* Returns a value of the current chunk, in the current memory context. */
 extern NullableDatum bifang_sink_datum(const BifangTopNode *n, AttrNumber column, int32 row);
 
-/* The rows that the executor has not had of the current chunk, or the next chunk. NULL: the rows
- * have ended, or this chunk was offered before. */
+/*
+ * Returns the current chunk's rows that the executor has not received, or else the next chunk.
+ * NULL: the rows have ended, or this chunk was offered before.
+ */
 extern const BfChunk *bifang_sink_offer(BifangTopNode *n);
-/* The executor will not get the listed rows. */
+/*
+ * Marks the listed rows of the offered chunk as consumed, so that the executor does not get them.
+ */
 extern void bifang_sink_take(BifangTopNode *n, const uint16 *rows, int32 count);
 
 /* Compiles conditions over the columns. Returns NULL if only the executor can test them. */

@@ -15,11 +15,12 @@
 /* The operator that gives the rows of a plan node. */
 typedef struct BifangBuilt
 {
-	PlanState *node; /* NULL: it only keeps rows */
+	PlanState *node; /* the plan node; NULL: the operator only materializes rows */
 	BfOperator *op;
-	int plan_id;	  /* of a subplan whose rows it keeps; else 0 */
-	BfOperator *kept; /* has its rows for all runs and readers; may be NULL */
-	List *fields;	  /* of those rows, by column */
+	int plan_id; /* id of the subplan whose rows are materialized; else 0 */
+	/* Operator that materializes the rows for all runs and readers; may be NULL. */
+	BfOperator *kept;
+	List *fields; /* the fields of the materialized rows, by column */
 	bool in_order;
 } BifangBuilt;
 
@@ -28,7 +29,7 @@ typedef struct BifangEngine
 	BfEngine *core;
 	EState *estate;
 	MemoryContext cxt;
-	List *built;   /* BifangBuilt *, inputs first */
+	List *built;   /* BifangBuilt *: all operators, each after its inputs */
 	List *streams; /* BfStream ** of the nodes that return rows */
 	BifangScanGroup scans;
 	bool has_parsed_times; /* the server may have cast a member such as "now" to a time */
@@ -37,9 +38,9 @@ typedef struct BifangEngine
 
 /* Returns the engine of the execution, and makes it at the first call. */
 extern BifangEngine *bifang_engine_of(EState *estate);
-/* Adds what PostgreSQL would allow a node that keeps rows to the budget. */
+/* Raises the engine's memory budget by PostgreSQL's allowance for one node that stores rows. */
 extern void bifang_engine_allow_node(BifangEngine *e);
-/* Returns NULL if no operator has been built for the node. */
+/* Returns the operator that was built for the plan node, or NULL if there is none. */
 extern BifangBuilt *bifang_engine_built(const BifangEngine *e, const PlanState *node);
 /* Stops all operators and threads. The counters are then complete. */
 extern void bifang_engine_stop(BifangEngine *e);

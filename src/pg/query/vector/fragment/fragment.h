@@ -4,9 +4,9 @@
  *
  *   lanes of an operator -> fields -> outputs
  *
- * A field is a column that lanes have. An output is a column of the plan node, as an expression
- * over the fields. It is computed only when an operator needs its values, so a chain of projections
- * becomes one, and an output that nobody needs costs nothing.
+ * A field is a column whose values are in lanes (dense vectors). An output is a column of the plan
+ * node, as an expression over the fields. It is computed only when an operator needs its values, so
+ * a chain of projections becomes one, and an output that nobody needs costs nothing.
  *
  * In the expressions that these functions take, a Var of INDEX_VAR stands for a field, and any
  * other for an output. Everything is allocated in the engine's context, which must be the current.
@@ -28,10 +28,10 @@
 typedef struct BifangFragment
 {
 	BifangEngine *engine;
-	ScanState *host; /* the node that runs its calls of the server */
+	ScanState *host; /* the plan node under which expressions call PostgreSQL */
 	BfOperator *op;
-	List *fields;  /* BifangField * */
-	List *outputs; /* Expr *, by column number; NULL for one that is not needed */
+	List *fields;  /* BifangField *: the columns that `op` produces */
+	List *outputs; /* the node's columns, as Expr * over the fields; NULL for an unneeded column */
 	bool in_order; /* each run gives its rows in the same order, which is the executor's */
 } BifangFragment;
 
@@ -43,54 +43,85 @@ extern Expr *bifang_fragment_add(BifangFragment *f, BifangField field);
 extern Expr *bifang_fragment_append(BifangFragment *f, BifangField field);
 /* Adds an output, and returns a Var for it. */
 extern Expr *bifang_fragment_output(BifangFragment *f, Expr *e);
-/* The field that a Var stands for. */
+/* Returns the field that a Var stands for. */
 extern const BifangField *bifang_fragment_field(const BifangFragment *f, const Expr *var);
-/* The shape of the fragment's fields, which must follow each other from lane 0 on. */
+/*
+ * Returns the number and kinds of the lanes of the fragment's fields, which must be consecutive
+ * from lane 0.
+ */
 extern BfShape bifang_fragment_shape(const BifangFragment *f);
-/* Puts the outputs in place of their Vars. It takes an expression or a list, and NULL. */
+/*
+ * Returns `e` with each Var of an output replaced by the output's expression. `e` is an expression,
+ * a list or NULL.
+ */
 extern void *bifang_fragment_resolve(const BifangFragment *f, void *e);
-/* Leaves n outputs, and of those only these columns. */
+/* Truncates the outputs to the first n, and sets each that is not in `columns` to NULL. */
 extern void bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *columns, int n);
 
-/* Marks the RowExpr that stands for a table's whole row. The server gives none this format. */
+/*
+ * Marks the RowExpr that stands for a table's whole row. The server never gives a RowExpr this
+ * format.
+ */
 #define BIFANG_WHOLE_ROW COERCE_SQL_SYNTAX
-/* If the output is such a row, its columns become new outputs in its place, so that only rows that
- * are left in the end are put together. Returns the row over those outputs, or else NULL. */
+/*
+ * If the output is a whole-row reference (BIFANG_WHOLE_ROW), replaces it with one output for each
+ * column, so that only surviving rows are assembled. Returns the row over those outputs, or else
+ * NULL.
+ */
 extern RowExpr *bifang_fragment_open_row(BifangFragment *f, int column);
-/* Forgets the last fields that no output needs, and returns the number of the others' lanes. */
+/* Drops the trailing fields that no output needs, and returns the number of remaining lanes. */
 extern int32 bifang_fragment_cut(BifangFragment *f);
 
 /* projection.c */
 
-/* Drops the rows that fail the conditions, and makes fields of the expressions. Returns Vars for
- * those, and NULL for NULL. The fields that the outputs need come first, and others are dropped. */
+/*
+ * Drops the rows that fail the conditions, and makes fields of the expressions. Returns a Var for
+ * each expression, or NULL for a NULL element. The fields that the outputs need come first, and
+ * others are dropped.
+ */
 extern List *bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs);
-/* Makes fields of the expressions, and of the outputs too. */
+/* Computes the expressions and all outputs into fields. Returns a Var for each expression. */
 extern List *bifang_fragment_compute_all(BifangFragment *f, List *exprs);
-/* Computes these outputs now, and those that have grown large. Each use of an output copies its
- * expression, so a chain of projections would otherwise grow exponentially. */
+/*
+ * Computes the outputs in `columns` into fields at once, and any output whose expression has grown
+ * large. Each use of an output copies its expression, so a chain of projections would otherwise
+ * grow exponentially.
+ */
 extern void bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns);
-/* Makes these fields of the outputs that are not NULL, in their order. */
+/*
+ * Computes the outputs that are not NULL, in order, into the representations that `fields` gives.
+ */
 extern void bifang_fragment_conform(BifangFragment *f, const List *fields);
 /* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */
 extern Expr *bifang_fragment_extend(BifangFragment *f, Expr *e);
-/* The same for a jsonb, whose field then has its text. */
+/*
+ * Adds a field with the text of a jsonb expression, and keeps all other fields. Returns a Var for
+ * it.
+ */
 extern Expr *bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb);
-/* Adds a lane behind the operator's others, and returns its number. */
+/*
+ * Appends a lane with a surrogate of the field's values, such as a comparable key, and returns the
+ * lane's number.
+ */
 extern int32 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how);
 
-/* evaluation.c. The expressions are over the fields. If *results is NIL, it gets the fields in
- * which the values come. Else the values get those forms. */
+/*
+ * evaluation.c: compiles conditions and expressions over the fragment's fields. If *results is NIL,
+ * it is set to the fields of the results. Otherwise the results take the forms of the fields in it.
+ */
 extern BfEvaluation
 bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List **results);
 extern BifangCompiler *bifang_fragment_compiler(const BifangFragment *f);
 
-/* The columns that the Vars of an expression or a list stand for. `varno` 0: any. */
+/*
+ * Returns `found` plus the column numbers of the Vars in an expression or a list. Only Vars of
+ * `varno` count, unless that is 0.
+ */
 extern Bitmapset *bifang_columns_of(const void *e, int varno, Bitmapset *found);
-/* An IntList as an array. */
+/* Returns an IntList as a palloc'd array. */
 extern int32 *bifang_numbers_of(const List *list);
 
-/* The position of the first equal expression in the list, or -1. */
+/* Returns the position of the first equal expression in the list, or -1. */
 extern int bifang_position_in(const List *list, const void *e);
 
 #endif

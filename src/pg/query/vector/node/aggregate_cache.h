@@ -6,8 +6,8 @@
  *                                             or an Append <- projections <- such scans and others
  *
  * A file's key has the expressions on that path with their parameters, the settings and the role, a
- * digest of each hashed side, the columns, the conditions that the file's bounds leave open, and
- * the file with its deletes. A large file at the edge of a window counts as several, which are
+ * digest of each hashed side, the columns, the conditions that the file's bounds do not decide, and
+ * the file with its deletes. A large file at the edge of a time window counts as several, which are
  * sections of its row groups.
  *
  * A threshold is a comparison of a column with a time inside an aggregate, as in
@@ -22,80 +22,109 @@
 
 typedef struct BifangCachedScan
 {
-	BifangTaskChoice choice; /* first: it stands for the whole */
+	BifangTaskChoice choice; /* the base struct; must be first */
 	struct BifangGroupCache *cache;
 	PlanState *ps;
-	List *exprs;	/* of the nodes between it and the Append, without its conditions */
-	int branch;		/* of the Append */
-	List *path;		/* the nodes from the aggregate's input to it, without the Append */
-	BfOperator *op; /* NULL: it is not read on vectors */
-	/* The members of one run. */
-	bool is_wanted;	  /* the Append has not pruned it */
-	List *units;	  /* BfScanUnit *: all, with sections in place of a file at an edge */
-	int32 first_file; /* of the cache's; negative: they are not listed */
+	/* Expressions of the nodes between the scan and the Append, without the scan's conditions. */
+	List *exprs;
+	int branch;		/* the scan's position among the Append's inputs */
+	List *path;		/* the nodes from the aggregate's input to the scan, without the Append */
+	BfOperator *op; /* the scan's operator; NULL: the scan is not vectorized */
+	/* The members below are set anew for each run. */
+	bool is_wanted; /* the Append has not pruned the scan */
+	/* BfScanUnit *: all tasks; a file at the edge of a time window is split into sections. */
+	List *units;
+	/* Index of the scan's first file in the cache's list; negative: its files are not listed. */
+	int32 first_file;
 } BifangCachedScan;
 
 typedef struct BifangThreshold
 {
 	OpExpr *test;
-	const Var *column;	/* of the aggregate's input */
-	OpExpr *fixed;		/* with the time as a constant; NULL: it has none */
-	const char *digest; /* of that, with the settings */
+	const Var *column;	/* the compared column of the aggregate's input */
+	OpExpr *fixed;		/* `test` with its time evaluated to a constant; NULL if unavailable */
+	const char *digest; /* hash of `fixed` and the settings */
 } BifangThreshold;
 
 typedef struct BifangGroupCache
 {
-	BfGroupCache core; /* first: it stands for the whole */
+	BfGroupCache core; /* the base struct; must be first */
 	BifangNode *aggregate;
-	List *exprs;		  /* of the aggregate and the path that all sources share */
-	StringInfoData forms; /* what the lanes on that path mean */
-	List *digests;		  /* BfDigest * */
-	PlanState *append;	  /* may be NULL */
+	List *exprs; /* expressions of the aggregate and of the nodes that all scans share */
+	/* Key text for the types and representations of the vectors below the aggregate. */
+	StringInfoData forms;
+	List *digests;	   /* BfDigest * of the hashed side of each join */
+	PlanState *append; /* the Append above the scans; may be NULL */
 	List *sources;
 	List *thresholds;
-	/* The members of one run. */
+	/* The members below are set anew for each run. */
 	MemoryContext cxt;
-	List *files;   /* BfScanUnit *, of core.files */
-	List *of_file; /* their sources */
-	List *places;  /* their numbers among those sources' units */
+	List *files;   /* BfScanUnit *: the task of each element of core.files */
+	List *of_file; /* for each file, its BifangCachedScan */
+	List *places;  /* for each file, its index in its scan's `units` */
 } BifangGroupCache;
 
-/* Gives the aggregate and each node on the path their `cache`, unless the input is of another
- * shape. It is called before the input is built. `exprs` are the aggregate's keys and calls. */
+/*
+ * Creates the aggregate cache, and sets `cache` in the aggregate and in each node down to the
+ * scans. Does nothing if the plan's shape is unsuitable. It is called before the input is built.
+ * `exprs` are the aggregate's keys and calls.
+ */
 extern void bifang_group_cache_begin(BifangNode *aggregate, List *exprs);
 
 /* aggregate_cache_files.c */
 
-/* Returns the cache's source for a scan, or NULL if there is none. `m` may be NULL. */
+/* Returns the cache's state for a scan, or NULL if there is none. `m` may be NULL. */
 extern BifangCachedScan *bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps);
-/* The `list` method of the core's cache. */
+/* Starts the wanted scans and lists their files. Implements BfGroupCache.list. */
 extern BfStatus bifang_group_cache_list(BfGroupCache *core, BfError *err);
-/* When the Append starts: adds the inputs that this run leaves out. */
+/*
+ * Marks in `pruned` the Append's inputs that the cache does not need in this run. Called when the
+ * Append starts.
+ */
 extern void bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs);
-/* The two methods of a source's BifangTaskChoice. */
+/*
+ * Tell a scan whether the cache chooses its tasks in this run, and which. They implement
+ * BifangTaskChoice.
+ */
 extern bool bifang_group_cache_is_reading(const BifangTaskChoice *choice);
 extern BfScanList bifang_group_cache_units(const BifangTaskChoice *choice);
 
 /* aggregate_cache_key.c */
 
-/* Notes what the lanes of the fragment's fields and outputs mean. */
+/*
+ * Adds the types and representations of the fragment's fields, and its outputs, to the cache key.
+ */
 extern void bifang_group_cache_add_fragment(BifangGroupCache *m, const BifangFragment *f);
-/* Adds a digest of the side that a join on the path hashes. */
+/* Adds a digest of the rows of a join's hashed side to the cache key. */
 extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f);
-/* Sets the stash, and the keys of those files whose groups can be kept. */
+/*
+ * Attaches the shared-memory cache, and computes the key of each file whose groups can be cached.
+ */
 extern void bifang_group_cache_make_keys(BifangGroupCache *m);
 
 /* aggregate_cache_thresholds.c */
 
-/* Returns the expressions with a placeholder for each threshold. */
+/*
+ * Returns the expressions with a placeholder for each threshold (a comparison of a column with a
+ * time).
+ */
 extern List *bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs);
 /* Makes the scan note for each file whether its bounds decide the thresholds. */
 extern void bifang_group_cache_ask(const BifangCachedScan *source);
-/* The bits of u->matches, and both bits of each threshold that is decided. */
+/*
+ * Returns the bits of the conditions that the file's bounds decide: u->matches, with both the true
+ * and the false bit of each decided threshold.
+ */
 extern uint32 bifang_group_cache_settled(const BfScanUnit *u);
-/* The digest of a threshold in this run; NULL as bifang_group_cache_write's false. */
+/*
+ * Returns a hash of a threshold with its current time and settings, or NULL if it cannot be part of
+ * a cache key.
+ */
 extern char *bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpExpr *test);
-/* Appends what the unit's key has for the thresholds, whose digests in this run are given. */
+/*
+ * Appends each threshold to a task's cache key: its outcome if the file's bounds decide it, and
+ * else its digest in this run, from `digests`.
+ */
 extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m,
 												const List *digests, const BfScanUnit *u);
 
@@ -104,14 +133,25 @@ extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGrou
 /* Is the expression computed by safe functions, and from nothing that changes while the plan
  * runs? */
 extern bool bifang_group_cache_is_fixed(Node *e);
-/* Evaluates a fixed expression in the current memory context, which may raise an error. */
+/*
+ * Evaluates an expression that passes bifang_group_cache_is_fixed in the current memory context,
+ * which may raise an error.
+ */
 extern Const *bifang_group_cache_value(Node *e, PlanState *ps);
-/* Appends an expression or a list, with the values of all that does not depend on a row. False: the
- * text would not decide its results. Evaluating may raise an error. */
+/*
+ * Appends an expression or a list to a cache key, with the parts that depend on no row evaluated.
+ * Returns false if that text would not determine the results. Evaluating may raise an error.
+ */
 extern bool bifang_group_cache_write(StringInfo key, void *e, PlanState *ps);
-/* Appends the settings that functions depend on. Some read them when they are compiled. */
+/*
+ * Appends to a cache key the settings that functions depend on. Some read them when they are
+ * compiled.
+ */
 extern void bifang_group_cache_write_settings(StringInfo key);
-/* Appends the role, and the scan's options and columns. False: as above. */
+/*
+ * Appends the role, and the scan's options and columns, to a cache key. Returns false if a column's
+ * type makes caching unsafe.
+ */
 extern bool bifang_group_cache_write_scan(StringInfo key, const BifangScan *s);
 
 #endif

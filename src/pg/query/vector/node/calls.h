@@ -14,7 +14,8 @@
 typedef struct BifangCall
 {
 	BfCallKind kind;
-	const char *formula; /* over the results of its kind; NULL: the result is the first */
+	/* Computes the value from the results of `kind`; NULL: it is the first result. */
+	const char *formula;
 	Oid type;
 	Oid collation;
 	List *args;
@@ -23,21 +24,29 @@ typedef struct BifangCall
 	List *order;	 /* BifangRowKey *: ORDER BY, WITHIN GROUP, or the keys of DISTINCT */
 	bool distinct;
 	bool continuous;
-	List *fractions; /* Const *, of a percentile */
+	List *fractions; /* Const *: the fractions of a percentile */
 	int64 number;
-	Oid function; /* the server's, if it has a formula */
+	Oid function; /* PostgreSQL's function, if the call has a formula */
 } BifangCall;
 
 /* calls.c */
 
-/* The call for a node of bifang_find_calls(). Returns NULL if vectors cannot compute it. */
+/*
+ * Translates an aggregate or window function from bifang_find_calls() into a call. Returns NULL if
+ * vectors cannot compute it.
+ */
 extern BifangCall *bifang_call_of(Node *node);
-/* Appends the different Aggrefs or WindowFuncs of an expression or a list. Where it can, it takes
- * (array_agg(x ORDER BY y))[1] as a whole. */
+/*
+ * Appends the distinct Aggrefs or WindowFuncs of an expression or a list. Where it can, it takes
+ * (array_agg(x ORDER BY y))[1] as a whole.
+ */
 extern List *bifang_find_calls(void *e, List *found);
-/* The position of a node among those, or -1. */
+/* Returns the position of a node in a result of bifang_find_calls(), or -1. */
 extern int bifang_call_position(const List *nodes, const Node *node);
-/* Returns NULL, or which of those vectors cannot compute. */
+/*
+ * Returns the name of the first aggregate or window function that cannot be vectorized, or NULL if
+ * all can.
+ */
 extern const char *bifang_calls_refusal(const List *nodes);
 extern bool bifang_call_adds_floats(const BifangCall *call);
 /* Does the call need each group's rows together, and so a window? */
@@ -45,20 +54,29 @@ extern bool bifang_call_sorts(const BifangCall *call);
 
 /* results.c */
 
-/* The calls of one operator of the core. */
+/* The aggregate or window calls that one operator of the engine computes. */
 typedef struct BifangCalls
 {
 	BifangFragment *input;
-	BifangFragment *results; /* gets a field for each */
-	int32 n_lanes;			 /* of the operator so far */
-	List *list;				 /* BfCall * */
+	BifangFragment *results; /* gets a field for each call's result */
+	int32 n_lanes;			 /* number of the operator's output lanes so far */
+	List *list;				 /* BfCall *: the calls added so far */
 } BifangCalls;
 
-/* The expressions that must be fields. */
+/*
+ * Returns the call's argument expressions, which must be computed into fields before the call is
+ * added.
+ */
 extern List *bifang_call_arguments(const BifangCall *call);
-/* `vars` are those fields. Returns the call's value, as an expression over the results. */
+/*
+ * Adds a call to the operator. `vars` are the fields computed from bifang_call_arguments(). Returns
+ * the call's value, as an expression over the results.
+ */
 extern Expr *bifang_calls_add(BifangCalls *all, const BifangCall *call, List *vars);
-/* Adds a call that gives a field of one of the rows, and returns its value. */
+/*
+ * Adds a call that picks the field `var` from one row of each group or frame, and returns an
+ * expression for its value.
+ */
 extern Expr *bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var);
 extern const BfCall *bifang_calls_array(const BifangCalls *all);
 
@@ -66,29 +84,39 @@ extern const BfCall *bifang_calls_array(const BifangCalls *all);
 
 typedef struct BifangWindow
 {
-	List *partition; /* BifangRowKey *, as is the next */
+	List *partition; /* PARTITION BY; this and `order` are lists of BifangRowKey * */
 	List *order;
 	List *calls;
-	BfWindowing how; /* only its flags, its frame and its expectations */
+	BfWindowing how; /* the operator's options; only flags, frame and estimates are set */
 } BifangWindow;
 
-/* Adds an output for each call, and returns Vars for them. Of the others, only `kept` stay. */
+/*
+ * Adds a window operator with an output for each call, and returns Vars for them. Of the earlier
+ * outputs, only `kept` stay.
+ */
 extern List *bifang_add_window(BifangFragment *f, const BifangWindow *w, const Bitmapset *kept);
 
 /* grouping.c */
 
 typedef struct BifangGrouping
 {
-	List *keys;	  /* BifangRowKey * */
-	List *sets;	  /* Bitmapset * of positions among the keys; NIL: there are no grouping sets */
+	List *keys; /* BifangRowKey *: the GROUP BY keys */
+	/*
+	 * For each grouping set, a bitmapset * of positions among the keys; NIL: there are no grouping
+	 * sets.
+	 */
+	List *sets;
 	List *others; /* Expr * that have one value in each group */
 	List *calls;
-	BifangFooters *footers;			/* may be NULL */
-	double bytes_expected;			/* of the input */
-	struct BifangGroupCache *cache; /* may be NULL */
+	BifangFooters *footers;			/* lets scans answer from file metadata; may be NULL */
+	double bytes_expected;			/* estimated size of the input */
+	struct BifangGroupCache *cache; /* the aggregate cache; may be NULL */
 } BifangGrouping;
 
-/* The outputs become the keys, the others, the calls, and with grouping sets the set's number. */
+/*
+ * Adds a grouping operator. The fragment's outputs become g->keys, g->others, g->calls, and with
+ * grouping sets the set's number.
+ */
 extern void bifang_add_group(BifangFragment *f, const BifangGrouping *g);
 
 static inline double

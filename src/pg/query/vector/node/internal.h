@@ -1,5 +1,5 @@
 /*
- * pg/query/vector/node/internal.h: what the kinds of nodes share.
+ * pg/query/vector/node/internal.h: declarations shared by the vectorized plan nodes.
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_NODE_INTERNAL_H
 #define BIFANG_PG_QUERY_VECTOR_NODE_INTERNAL_H
@@ -21,7 +21,9 @@ extern const BifangNodeKind bifang_setop_kind;
 extern const BifangNodeKind bifang_sort_kind;
 extern const BifangNodeKind bifang_unique_kind;
 extern const BifangNodeKind bifang_unnest_kind;
-/* All that decides the rows of such a node, over the columns of its input. */
+/*
+ * Returns all expressions that determine the rows of an unnest node, over the columns of its input.
+ */
 extern List *bifang_unnest_exprs(const Plan *plan);
 extern const BifangNodeKind bifang_window_kind;
 
@@ -30,7 +32,7 @@ extern const BifangNodeKind bifang_window_kind;
 extern BifangFragment *bifang_input(BifangNode *n, int input, Bitmapset *columns);
 /* Sets the demands of a node that reads all of its inputs before it gives a row. */
 extern void bifang_reads_all(BifangSubstitute *s, bool ordered);
-/* The expressions of these columns of a plan, and NULL for the others. */
+/* Returns the plan's target expressions, with NULL for each column that is not in `columns`. */
 extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
 /* Keeps the rows that pass the conditions, and makes the targets the fragment's outputs. */
 extern BifangFragment *
@@ -38,12 +40,12 @@ bifang_finish(BifangNode *n, BifangFragment *f, List *conditions, List *targets)
 
 /* plans.c */
 
-/* A Var for a column of a node's input. */
+/* Makes a Var for a column of a node's input. */
 extern Expr *bifang_column_of(const Plan *input, AttrNumber column);
-/* BifangRowKey * for columns of a node's input. `ops` may be NULL. */
+/* Makes a BifangRowKey * for each of n columns of a node's input. `ops` may be NULL. */
 extern List *bifang_keys_of(const Plan *input, int n, const AttrNumber *columns, const Oid *ops,
 							const Oid *collations);
-/* These return NULL, or why lanes cannot have the keys. */
+/* Return why the keys cannot be compared, or sorted, on vectors; NULL if they can. */
 extern const char *bifang_equality_refusal(const List *keys, int lanes_max);
 extern const char *bifang_order_refusal(const List *keys);
 extern bool bifang_has_subplan(const void *e);
@@ -51,16 +53,24 @@ extern bool bifang_has_subplan(const void *e);
 /* sort.c */
 
 extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
-/* Keeps the order of a node whose input is sorted by n keys. Sets s->order if the rows have to be
- * sorted again. Returns NULL or a refusal. */
+/*
+ * Keeps the order of a node whose input is sorted by n keys. Sets s->order if the rows have to be
+ * sorted again. Returns NULL, or why the node cannot be vectorized.
+ */
 extern const char *bifang_restore_order(BifangSubstitute *s, int n_keys);
 
-/* limit.c: `raises` errors for negative numbers. */
+/*
+ * limit.c: returns the row range that evaluates a Limit's OFFSET and LIMIT. With `raises`, a
+ * negative value is an error.
+ */
 extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool raises);
 
 /* scan.c */
 
-/* The aggregate above some scans, which count rows for it that they never read. */
+/*
+ * State through which scans give an aggregate row counts from file metadata, without reading the
+ * rows.
+ */
 struct BifangFooters
 {
 	BfUnseen unseen;
@@ -68,21 +78,30 @@ struct BifangFooters
 	List *numbers; /* int32 *: a column's number, which the aggregate replaces with its lane */
 };
 
-/* Returns NULL if the scan has to give rows. */
+/*
+ * Builds the operators of a scan. Returns NULL if the scan cannot be vectorized and must return
+ * rows.
+ */
 extern BifangFragment *
 bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
-/* rows.c; with `rewinds`, the plan is rescanned before it is read. */
+/*
+ * rows.c: builds an operator that collects the rows of an ordinary plan node into vectors. With
+ * `rewinds`, the plan is rescanned before it is read.
+ */
 extern BifangFragment *
 bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
 
 /* append.c */
 
-/* The PlanStates below an Append or a MergeAppend. */
+/* Returns the PlanStates below an Append or a MergeAppend. */
 extern List *bifang_append_inputs(const PlanState *ps);
 extern BifangFragment *
 bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
-/* The fragments have outputs where `like` has expressions. `choice` may be NULL. */
+/*
+ * Builds the concatenation (UNION ALL) of the fragments. The fragments have outputs where `like`
+ * has expressions. `choice` may be NULL.
+ */
 extern BifangFragment *
 bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice *choice);
 
@@ -92,7 +111,7 @@ bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice 
 extern void bifang_materialize(BifangFragment *f, BifangBuilt *built, bool ordered);
 extern BifangFragment *
 bifang_read_materialized(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns);
-/* The rows of a hashed subplan. */
+/* Returns a fragment that reads the materialized rows of a hashed subplan. */
 extern BifangFragment *bifang_build_subplan(BifangNode *n, const SubPlan *subplan);
 extern Bitmapset *bifang_all_columns(const Plan *plan);
 
@@ -103,25 +122,31 @@ extern Bitmapset *bifang_all_columns(const Plan *plan);
 typedef struct BifangJoin
 {
 	BifangFragment *sides[2];
-	Bitmapset *columns[2]; /* that come out */
+	Bitmapset *columns[2]; /* the columns of each side that the join returns */
 	BfJoinRows rows[2];
 	bool pairs;
 	int build;		  /* the side that is hashed */
-	List *equalities; /* OpExpr *, with an argument for each side */
+	List *equalities; /* the join keys: OpExpr *, with an argument for each side */
 	List *conditions;
-	double build_rows_max; /* see BfJoining */
+	/* Number of hashed rows above which the sides are swapped; see BfJoining. */
+	double build_rows_max;
 	bool null_aware;
 	bool keeps_table;
-	struct BifangGroupCache *cache; /* wants a digest of the hashed side; may be NULL */
-	bool keeps_order;				/* of the first side, which is not hashed */
+	/* Aggregate cache that wants a digest of the hashed side; may be NULL. */
+	struct BifangGroupCache *cache;
+	/* The join keeps the row order of the first side, which is not hashed. */
+	bool keeps_order;
 	double build_rows;
-	const BifangSubstitute *top; /* of a top join; else NULL */
-	int n_first;				 /* is set: the second side's columns follow so many */
+	const BifangSubstitute *top; /* the plan node of a top join; else NULL */
+	int n_first;				 /* result: number of outputs before the second side's columns */
 } BifangJoin;
 
-/* The last output is the mark, if there is one. */
+/*
+ * Builds the operators of a join. For a mark join, the last output says whether the row has a
+ * match.
+ */
 extern BifangFragment *bifang_build_join(BifangJoin *j);
-/* An expression or a list over the sides, as one over the outputs of the join. */
+/* Rewrites an expression or a list over the two sides so that it refers to the join's outputs. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
 
 /* join.c */
@@ -131,8 +156,9 @@ extern BifangFragment *bifang_build_join_node(BifangNode *n, Bitmapset *columns)
 
 extern bool
 bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement, bool is_guarded);
-/* Joins the fragment with the subplans of a list of expressions, and puts their marks in their
- * place.
+/*
+ * Adds a mark join to the fragment for each subplan in the expressions. Returns the expressions
+ * with each subplan replaced by its join's boolean result.
  */
 extern List *bifang_mark_subplans(BifangNode *n, BifangFragment **f, List *exprs);
 

@@ -20,36 +20,41 @@
 #include "pg/server/dependence.h"
 #include "pg/query/vector/fragment/keys.h"
 
-/* Below this cost, the executor is done before an engine has been set up. */
+/*
+ * Minimum cost of a plan that is vectorized. Below this cost, the executor is done before an engine
+ * has been set up.
+ */
 #define BIFANG_VECTOR_COST_MIN 100.0
 
 typedef struct BifangStatement
 {
 	PlannedStmt *stmt;
 	BifangDependences *dependences;
-	BifangDependence whole;		/* of all its plans together */
-	Bitmapset *fixed_params;	/* that keep their first value */
-	Bitmapset *volatile_params; /* whose init plans are volatile */
-	Bitmapset *shared_ctes;		/* plan ids; all their readers are substitutes */
-	Bitmapset *ordered_ctes;	/* of those: a reader needs their order */
-	Bitmapset *sorted_ctes;		/* of those: a reader needs their sorts too */
-	Bitmapset *early_ctes;		/* of the shared ones: a reader may stop early */
-	bool asks_for_order;		/* it may have an ORDER BY that its rows must follow */
+	BifangDependence whole;		/* the dependencies of all the statement's plans together */
+	Bitmapset *fixed_params;	/* parameters that keep their first value */
+	Bitmapset *volatile_params; /* parameters whose init plans are volatile */
+	Bitmapset *shared_ctes;		/* plan ids of the CTEs whose readers are all vectorized */
+	Bitmapset *ordered_ctes;	/* shared CTEs whose row order a reader needs */
+	/* Shared CTEs whose reader needs their order, so that their sorts cannot be skipped. */
+	Bitmapset *sorted_ctes;
+	Bitmapset *early_ctes; /* shared CTEs that a reader may not read to the end */
+	bool asks_for_order;   /* the statement may have an ORDER BY that its rows must follow */
 } BifangStatement;
 
-/* What the nodes above ask of a node. */
+/* The requirements that a plan node's ancestors place on it. */
 typedef struct BifangNodeDemands
 {
 	BifangStatement *statement;
-	bool on_vectors;	/* its parent takes chunks */
-	bool ordered;		/* the order of its rows matters */
-	bool stops_early;	/* not all of its rows may be wanted */
-	bool repeats;		/* it may run more than once */
-	bool scrolls;		/* it must run backwards, or return to a mark */
-	bool rechecked;		/* it runs again for single rows that others have changed */
-	const Limit *limit; /* that takes its first rows; may be NULL */
+	bool on_vectors;	/* the parent consumes chunks of vectors, not rows */
+	bool ordered;		/* the order of the node's rows matters */
+	bool stops_early;	/* the parent may stop before the last row */
+	bool repeats;		/* the node may run more than once */
+	bool scrolls;		/* the node must run backwards, or return to a mark */
+	bool rechecked;		/* the node reruns for single rows that were changed concurrently */
+	const Limit *limit; /* the Limit that takes the node's first rows; may be NULL */
 	Bitmapset *unused;	/* columns that a join above does not need */
-	bool spares_sorts;	/* its order matters only in that stored rows should stay in place */
+	/* Sorts may be skipped: order matters only in that rows should keep their stored order. */
+	bool spares_sorts;
 } BifangNodeDemands;
 
 /* Must the rows come in the order that the sort of a window, of DISTINCT or of groups gives them?
@@ -68,19 +73,27 @@ typedef struct BifangSubstitute
 	CustomScanMethods methods;
 	const BifangNodeKind *kind;
 	BifangNodeDemands place;
-	bool keeps; /* its rows are the same in each run, and are computed once */
-	/* `accept` finds these set as for a node that passes its input's rows on. */
+	bool keeps; /* the node's rows are the same in each run, and are computed once */
+	/*
+	 * The node's inputs and the demands on each. Before `accept`, they are preset as for a node
+	 * that passes its input's rows on.
+	 */
 	int n_inputs;
 	Plan **inputs[2];
 	BifangNodeDemands below[2];
-	Plan *recheck; /* runs in its place for a row that another transaction has changed; or NULL */
-	bool has_whole_rows; /* it is the input of an UPDATE or a DELETE */
-	/* The kind's own. */
-	List *order;	  /* BifangRowKey *, over the first input */
-	bool presorted;	  /* the input comes in the order that the server's node needs */
-	bool swapped;	  /* a join's table has the outer input */
-	const Limit *top; /* of a top join, whose order is over its second input; else NULL */
-	OpExpr *bound;	  /* its comparison, with the first input's side first; may be NULL */
+	/* Plan that runs instead for a row that another transaction has changed; or NULL. */
+	Plan *recheck;
+	bool has_whole_rows; /* the node is the input of an UPDATE or a DELETE */
+	/* The members below are used only by some kinds of node. */
+	List *order;	/* sort keys: BifangRowKey *, over the first input */
+	bool presorted; /* the input comes in the order that the server's node needs */
+	bool swapped;	/* the join hashes its outer input */
+	/*
+	 * For a top join (ORDER BY and LIMIT over the second input, per outer row), its Limit; else
+	 * NULL.
+	 */
+	const Limit *top;
+	OpExpr *bound; /* a top join's inequality, with the first input's side first; may be NULL */
 } BifangSubstitute;
 
 typedef struct BifangNode
@@ -88,24 +101,27 @@ typedef struct BifangNode
 	CustomScanState css;
 	const BifangSubstitute *substitute;
 	BifangEngine *engine;
-	struct BifangGroupCache
-		*cache; /* of the aggregate that it is or feeds (aggregate_cache.h); may be NULL */
+	/* Cache of the aggregate that this node is or feeds (aggregate_cache.h); may be NULL. */
+	struct BifangGroupCache *cache;
 } BifangNode;
 
 typedef struct BifangFooters BifangFooters;
 
-/* What a node needs of its input. */
+/* The data that a node needs from its input. */
 typedef struct BifangWant
 {
 	Bitmapset *columns;
-	BifangFooters *footers; /* only the number of rows and the extremes matter; else NULL */
+	BifangFooters *footers; /* set if only row counts, minima and maxima are needed; else NULL */
 } BifangWant;
 
 struct BifangNodeKind
 {
 	const char *name;
-	bool is_active; /* it gains by vectors even if its parent takes rows */
-	/* Returns NULL, or why the server has to run the node. */
+	bool is_active; /* the node gains from vectors even if its parent consumes rows */
+	/*
+	 * Decides whether the node can be vectorized. Returns NULL if so, and else the reason against
+	 * it.
+	 */
 	const char *(*accept)(BifangSubstitute *s);
 	BifangFragment *(*build)(BifangNode *n, Bitmapset *columns);
 };
@@ -116,7 +132,7 @@ bifang_replaced_node(const BifangSubstitute *s)
 	return s->scan.scan.plan.lefttree;
 }
 
-/* Returns NULL if the plan is no substitute. */
+/* Returns the plan as a vectorized node, or NULL if it is another node. */
 static inline const BifangSubstitute *
 bifang_substitute_of(const Plan *plan)
 {
@@ -125,22 +141,25 @@ bifang_substitute_of(const Plan *plan)
 	return IsA(plan, CustomScan) && s->scan.methods == &s->methods ? s : NULL;
 }
 
-/* project.c: the top of a statement that writes (executor/sink.h). */
+/* project.c: the node "Vector Write", which feeds ModifyTable (executor/sink.h). */
 extern const BifangNodeKind bifang_write_kind;
 
 /* kinds.c */
 
-/* Returns NULL if vectors have nothing for such a node. */
+/* Returns the vectorized implementation for a plan node, or NULL if there is none. */
 extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
-/* Builds the operators of a plan that the node reads, or of the node itself. */
+/* Builds the operators of `ps`, which is an input of `reader` or that node itself. */
 extern BifangFragment *
 bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
 
 /* plans.c */
 
-/* The places where a node has its inputs, as a List of Plan **. */
+/* Returns the addresses of the node's pointers to its input plans, as a List of Plan **. */
 extern List *bifang_plan_inputs(Plan *plan);
-/* Must the plan's inputs stay as they are? Workers or another extension run them. */
+/*
+ * True if the plan's inputs must not be replaced, because parallel workers or another extension run
+ * them.
+ */
 static inline bool
 bifang_plan_is_closed(const Plan *plan)
 {
@@ -151,10 +170,15 @@ bifang_plan_is_closed(const Plan *plan)
 extern bool bifang_plan_is_our_scan(const Plan *plan);
 /* Does the plan read one of our tables? `subplans` are those of its statement. */
 extern bool bifang_plan_reads_ours(Plan *plan, const List *subplans);
-/* The known order of a plan's rows, over its columns. NULL stands for a key that it lacks. */
+/*
+ * Returns the known sort order of a plan's rows, as BifangRowKey *. An element is NULL if the key
+ * is not among the plan's columns.
+ */
 extern List *bifang_order_of_plan(const Plan *plan);
-/* Returns NULL, or why vectors cannot compute an expression or a list there. With `marks`, it may
- * have hashed subplans. */
+/*
+ * Returns why an expression or a list cannot be vectorized under the demands `place`, or NULL if it
+ * can. With `marks`, it may have hashed subplans.
+ */
 extern const char *
 bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool marks);
 
@@ -164,24 +188,35 @@ bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool ma
 extern bool bifang_plan_has_effects(const BifangStatement *s, const Plan *plan);
 /* Can the node's own conditions call a volatile function? */
 extern bool bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan);
-/* Has the plan a parameter that can change, so that it may run again? */
+/* True if the plan has a parameter that can change, so that it may run again. */
 extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);
 /* Are the plan's rows, and the values of `exprs` over them, the same in each run? `exprs` is an
  * expression, a list or NULL. */
 extern bool bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs);
-/* The columns of the node that must be computed even if nobody reads them. */
+/*
+ * Returns the node's columns that have side effects, and so must be computed even if they are not
+ * read.
+ */
 extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Plan *plan);
-/* After `accept`: returns NULL if the substitute calls volatile functions as often as the executor.
+/*
+ * Returns why vectorizing the node would change how often volatile functions are called, or NULL if
+ * it would not. Called after `accept`.
  */
 extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 
-/* append.c: is it an Append or a MergeAppend that the node above builds, if that is on vectors? */
+/*
+ * append.c: true for an Append or a MergeAppend that its vectorized parent builds as part of
+ * itself.
+ */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
-/* top_join.c: is it a loop that the planner expects to run on vectors? */
+/*
+ * top_join.c: recognize the scan of a top join's candidates, and the nested loop that the planner
+ * expects to run as a top join.
+ */
 extern bool bifang_scans_candidates(const Plan *plan, const List *rtable);
 extern bool bifang_is_top_join(const Plan *plan, const List *rtable);
 extern const BifangNodeKind bifang_top_join_kind;
-/* calls.c */
+/* calls.c: true if the aggregate can be computed on vectors. */
 extern bool bifang_aggregate_is_supported(Aggref *a);
 
 #endif

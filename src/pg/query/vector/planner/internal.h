@@ -22,7 +22,7 @@ extern bool bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel);
 
 /* joins.c */
 
-/* May the query's joins be changed? */
+/* True if the extension may change the query's join methods and order. */
 extern bool bifang_plans_joins(const PlannerInfo *root);
 
 #endif
