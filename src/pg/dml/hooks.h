@@ -1,5 +1,6 @@
 /*
- * pg/dml/hooks.h: what changes of rows do at the server's events. Only pg/entry calls these.
+ * pg/dml/hooks.h: the planner, executor and transaction hooks of statements that write. Only
+ * pg/entry calls these.
  */
 #ifndef BIFANG_PG_DML_HOOKS_H
 #define BIFANG_PG_DML_HOOKS_H
@@ -11,29 +12,38 @@
 
 #include "pg/server/version.h"
 
-/* Once, when the library is loaded. */
+/* Registers the overlay's custom scan. Called once, when the library is loaded. */
 extern void bifang_overlay_init(void);
 /* The wrapper's GetForeignRelSize. For a table that a topic feeds with changes, it plans the
  * overlay of the changes that are not ingested yet. */
 extern void bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid);
 
-/* Has the statement a large UPDATE or DELETE that can take its rows in batches? */
+/*
+ * True if the statement needs a batch node (change/batch.h): it has a large UPDATE or DELETE that
+ * can work in batches, or one with BEFORE row triggers.
+ */
 extern bool bifang_batch_needs_nodes(const PlannedStmt *stmt);
-/* Returns a copy of the plan with the node that takes them, in the current memory context. */
+/* Returns a copy of the plan with batch nodes added, in the current memory context. */
 extern PlannedStmt *bifang_batch_add_nodes(const PlannedStmt *stmt);
 
 /* Locks the tables that the statement changes against compaction, renews its snapshot if rows have
  * moved, and calls `next`. */
 extern void
 bifang_change_start_executor(QueryDesc *query, int eflags, ExecutorStart_hook_type next);
-/* Both call `next` under that snapshot. */
+/*
+ * The ExecutorRun and ExecutorFinish hooks. They call `next` under the statement's snapshot, which
+ * bifang_change_start_executor may have renewed.
+ */
 extern void
 bifang_change_run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS, ExecutorRun_hook_type next);
 extern void bifang_change_finish_executor(QueryDesc *query, ExecutorFinish_hook_type next);
 
 /* Frees the direct loads that the transaction has left open. */
 extern void bifang_loads_free(void);
-/* The loads of a subtransaction pass to its parent, or are freed if it aborts. */
+/*
+ * Ends a subtransaction's direct loads. The loads of a subtransaction pass to its parent, or are
+ * freed if it aborts.
+ */
 extern void bifang_loads_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);
 
 #endif

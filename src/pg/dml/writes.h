@@ -10,22 +10,30 @@
 
 /* ---- this folder's parts of BifangWriteRules ---- */
 
-/* keys/unique.c */
+/*
+ * Creates the guard that enforces the primary key for a statement; NULL if the table has no key
+ * (keys/unique.c).
+ */
 extern BifangKeyGuard *
 bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);
-/* load/load.c */
+/* Begins a direct load, or returns NULL if none is possible (load/load.c). */
 extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
 
 /* ---- keys/upsert_load.c ---- */
 
-/* For an INSERT with a plan whose guard skips or replaces rows. `planned` is the result of
- * bifang_batch_plan, or NIL. */
+/*
+ * Sets up DO UPDATE and bulk upserts for a planned INSERT whose key guard skips or replaces rows.
+ * `planned` is the result of bifang_batch_plan, or NIL.
+ */
 extern void
 bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const List *planned);
 
 /* ---- load/chunks.c ---- */
 
-/* After a row of a large INSERT: takes as many of the next rows as it can from the engine. */
+/*
+ * Writes as many of an INSERT's next rows as possible directly from the engine's chunks. Called
+ * after a row of a large INSERT.
+ */
 extern void bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri);
 
 #endif

@@ -5,8 +5,8 @@
  * rows. It is either written into the table, or laid over the table for one query.
  *
  * A change can leave columns out because they are unchanged, as logical decoding does with TOASTed
- * values. They come from the key's previous change, or else from the table's row when needed. A
- * row that lacks them is no fault if a later change replaces or deletes it.
+ * values. They come from the key's previous change, or else from the table's row when needed. A row
+ * that lacks them is not an error if a later change replaces or deletes it.
  */
 #ifndef BIFANG_PG_DML_APPLY_DELTA_H
 #define BIFANG_PG_DML_APPLY_DELTA_H
@@ -23,9 +23,10 @@ typedef struct BifangDeltaEntry BifangDeltaEntry;
 
 typedef struct BifangDeltaSpec
 {
-	Relation table;				   /* borrowed */
-	const BifangWriteRules *rules; /* NULL: the delta is never applied to the table */
-	TupleDesc desc;				   /* describes the rows, and begins with the table's columns */
+	Relation table; /* the lake table that the changes are for; borrowed */
+	/* How the table is written; NULL: the delta is never applied to the table. */
+	const BifangWriteRules *rules;
+	TupleDesc desc; /* describes the rows, and begins with the table's columns */
 	/* The snapshot of a query, which reads the table as `userid`. NULL: the delta is for writing,
 	 * and stays within maintenance_work_mem. */
 	Snapshot snap;
@@ -46,27 +47,36 @@ typedef struct BifangDeltaSource
 	int64 time;
 } BifangDeltaSource;
 
-/* The delta lives as long as the current memory context. */
+/* Creates an empty delta. The delta lives as long as the current memory context. */
 extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
 
-/* `row` is a virtual slot, which may be overwritten. `unchanged` has attribute numbers. `old_key`
- * is a row with the key before the change, or NULL if the change keeps the key. */
+/*
+ * Adds an inserted or updated row to the delta. `row` is a virtual slot, which may be overwritten.
+ * `unchanged` has the attribute numbers of the columns that the change omits. `old_key` is a row
+ * with the key before the change, or NULL if the change keeps the key.
+ */
 extern void bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 							 const Bitmapset *unchanged, TupleTableSlot *old_key);
 extern void bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);
 extern void bifang_delta_truncate(BifangDelta *d);
 
-/* Has the row's key a change that comes from another partition? The key may have NULLs. */
+/*
+ * True if the delta has a change of the row's key from another partition. The key may have NULLs.
+ */
 extern bool bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row);
 
 /* Writes the delta into its table, and empties it. */
 extern void bifang_delta_write(BifangDelta *d);
 
-/* Does the delta replace or delete the table's row with these key values? NULL: a row without a
- * key. */
+/*
+ * Does the delta replace or delete the table's row with these key values? `key` is NULL for a row
+ * without a key.
+ */
 extern bool bifang_delta_hides(BifangDelta *d, const Datum *key);
-/* The next row of an origin, or NULL. *cursor begins as NULL. Unchanged columns that are not among
- * `wanted` may be NULL. The row lives until the next call. */
+/*
+ * Returns the delta's next row from `origin`, or NULL at the end. *cursor begins as NULL. Unchanged
+ * columns that are not among `wanted` may be NULL. The row lives until the next call.
+ */
 extern TupleTableSlot *bifang_delta_next_row(BifangDelta *d, int32 origin, const Bitmapset *wanted,
 											 BifangDeltaEntry **cursor);
 

@@ -12,8 +12,8 @@
  *     all partitions are read again from the time of the event.
  *   - Records that precede it may arrive after it. The mark remembers it, and they are left out.
  *
- * The mark also remembers each partition's BfEventTrust. A tombstone that is not trusted is
- * ignored, with a warning.
+ * The mark (the stored ingest position) also remembers each partition's BfEventTrust. A tombstone
+ * that is not trusted is ignored, with a warning.
  */
 #ifndef BIFANG_PG_DML_APPLY_EVENTS_H
 #define BIFANG_PG_DML_APPLY_EVENTS_H
@@ -31,30 +31,41 @@ typedef struct BifangEvents
 	BifangDelta *delta;
 	TupleDesc desc; /* describes the delta's rows */
 	int32 origin;
-	/* By attribute number of the feed, from 1 on: that of its column in `desc`; 0: it is not read.
+	/*
+	 * Maps each attribute number of the feed, from 1, to its column in `desc`; 0: the column is not
+	 * read.
 	 */
 	const AttrNumber *attnums;
-	BifangFeedPast past; /* stored with the ingest offsets, and kept up to date */
+	/* State from earlier records; stored with the ingest offsets, and kept up to date. */
+	BifangFeedPast past;
 
-	/* Results. */
-	bool *has_value; /* NULL, or by column of `desc`: set where a row had a value */
+	/* The members below are the results of bifang_events_read. */
+	bool *has_value; /* for each column of `desc`, set if any row had a value; may be NULL */
 	int64 n_changes;
-	int64 n_rows;	/* changes that are no deletes or truncates */
+	int64 n_rows;	/* number of changes other than deletes and truncates */
 	bool rereading; /* the records that are being read are also read at another time */
 } BifangEvents;
 
 extern bool bifang_feed_has_changes(const BifangOptions *feed, Relation table);
-/* For BifangEvents.attnums: the feed's columns that are columns of the table, by name. */
+/* Maps the feed's columns to the table's columns of the same name, for BifangEvents.attnums. */
 extern AttrNumber *bifang_events_columns(Relation feed, Relation table);
-/* Reads what a scan of the feed reads under the snapshot, which must have pins (server/pins.h). */
+/*
+ * Reads the feed's records into e->delta, as a scan under e->snap would see them. The snapshot must
+ * have pins (server/pins.h).
+ */
 extern void bifang_events_read(BifangEvents *e);
-/* For an ingest that has left records in the topic, after bifang_events_read. Does one of those
- * have a key that the delta has from another partition? The table keeps no times, so the two could
- * not be ordered later. */
+/*
+ * True if a record that the ingest has left in the topic has a key that the delta has from another
+ * partition. The table keeps no times, so the two changes could not be ordered later. Call it after
+ * bifang_events_read.
+ */
 extern bool bifang_events_rest_has_moved_key(BifangEvents *e);
 /* Is it an error if the table lacks the row that a change takes its unchanged columns from? */
 extern bool bifang_events_need_rows(const BifangOptions *feed);
-/* For BifangDeltaSpec.row_is_missing. */
+/*
+ * Reports that the table has no row to supply a change's unchanged columns, as an error or a
+ * warning by the feed's options. For BifangDeltaSpec.row_is_missing.
+ */
 extern void bifang_events_lack_row(const BifangOptions *feed, const char *key);
 
 #endif

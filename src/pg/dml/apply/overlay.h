@@ -3,7 +3,7 @@
  * query.
  *
  * The server reads a fed table as an Append of the lake table and its feeds. If the feeds have
- * changes (events.h), both sides use one delta of all records behind the marks:
+ * changes (events.h), both sides use one delta of all records after the ingest offsets:
  *
  *   Append
  *     -> Foreign Scan on orders              Filter: bifang.is_current(...), for keys not in it
@@ -22,11 +22,13 @@ typedef struct BifangOverlay
 {
 	BifangDelta *delta;
 	List *feeds;   /* BifangOptions *; the position of a feed is its origin in the delta */
-	List *attnums; /* of each feed, as BifangEvents has them */
+	List *attnums; /* each feed's column mapping, as in BifangEvents.attnums */
 } BifangOverlay;
 
-/* Reads the feeds, unless a caller with the same arguments has. The overlay lives as long as `cxt`,
- * and the table must stay open while it is used. `userid` may be InvalidOid for the current user.
+/*
+ * Returns the changes in the table's feeds that are not ingested yet. Calls with the same arguments
+ * share one result. The overlay lives as long as `cxt`, and the table must stay open while it is
+ * used. `userid` may be InvalidOid for the current user.
  */
 extern const BifangOverlay *
 bifang_overlay_of(Relation table, Snapshot snap, Oid userid, MemoryContext cxt);

@@ -14,26 +14,37 @@
 
 typedef struct BifangRowWriter BifangRowWriter;
 
-/* What becomes of a row whose key exists. */
+/* The action for a new row whose key already exists. */
 typedef enum BifangWriting
 {
-	BIFANG_WRITING_CHANGES, /* it replaces the other one */
-	BIFANG_WRITING_COPY,	/* it is an error */
-	BIFANG_WRITING_MISSING	/* it is skipped */
+	BIFANG_WRITING_CHANGES, /* the new row replaces the existing row */
+	BIFANG_WRITING_COPY,	/* a duplicate key is an error */
+	BIFANG_WRITING_MISSING	/* the new row is skipped */
 } BifangWriting;
 
-/* `rel` is open with RowExclusiveLock. Slots have its descriptor. The writer begins and ends under
- * one resource owner. It checks constraints, but fires no triggers and checks no privileges. */
+/*
+ * Begins to write rows to a lake table. `rel` is open with RowExclusiveLock. Slots have its
+ * descriptor. The writer begins and ends under one resource owner. It checks constraints, but fires
+ * no triggers and checks no privileges.
+ */
 extern BifangRowWriter *
 bifang_row_writer_begin(Relation rel, const BifangWriteRules *rules, BifangWriting how);
-/* For BIFANG_WRITING_COPY, before the first row: the rows may become a direct load. */
+/*
+ * Allows the writer to switch to a direct load. Only for BIFANG_WRITING_COPY, before the first row.
+ */
 extern void bifang_row_writer_allow_load(BifangRowWriter *w, double expected_rows);
 extern void bifang_row_writer_put(BifangRowWriter *w, TupleTableSlot *row);
-/* For a row that the table has had. It computes no generated column, and checks only the key. */
+/*
+ * Writes a row again that was read from the table. It computes no generated column, and checks only
+ * the key.
+ */
 extern void bifang_row_writer_put_again(BifangRowWriter *w, TupleTableSlot *row);
-/* Reads only the key's columns. A key that the table lacks is no error. */
+/*
+ * Deletes the row that has the slot's key. Reads only the key's columns. A key that the table lacks
+ * is no error.
+ */
 extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
-/* Makes the changes visible to later commands. */
+/* Frees the writer, and makes the changes visible to later commands. */
 extern void bifang_row_writer_end(BifangRowWriter *w);
 
 /* Raises if rows that are read through the foreign table and written again would lose something.

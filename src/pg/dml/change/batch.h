@@ -1,8 +1,9 @@
 /*
  * pg/dml/change/batch.h: a large DELETE or UPDATE takes its rows in batches, as bitmaps.
  *
- * A row must be taken before RETURNING or a trigger reports it. So a node below ModifyTable
- * reads the plan ahead, and the rows are taken before the executor gets them:
+ * To take a row is to record its deletion, which locks it. A row must be taken before RETURNING or
+ * a trigger reports it. So a node below ModifyTable reads the plan ahead, and the rows are taken
+ * before the executor gets them:
  *
  *   plan --rows--> buffer --one by one--> ModifyTable --> change.c
  *                    '--> row_deleter.h, all that come before the first row that somebody else has
@@ -27,25 +28,39 @@
 
 typedef struct BifangBatch BifangBatch;
 
-/* The plan node's custom_private is one int, which is false if nobody may read ahead. */
+/*
+ * Methods of the plan node that batches rows. Its custom_private is one int, which is false if the
+ * input must not be read ahead.
+ */
 extern const CustomScanMethods bifang_batch_methods;
 
-/* Begins batches for one of the node's tables. `n_added` counts the new rows of an UPDATE, and is
- * NULL for a DELETE. Returns NULL where there are no batches. The result lives in the executor's
- * memory. */
+/*
+ * Enables deleting in batches for one of the statement's target tables. `n_added` counts the new
+ * rows of an UPDATE, and is NULL for a DELETE. Returns NULL where there are no batches. The result
+ * lives in the executor's memory.
+ */
 extern BifangBatch *bifang_batch_begin(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter,
 									   const int64 *n_added);
-/* For a table with BEFORE row triggers: the executor gets no row that the deleter has taken. */
+/*
+ * Makes the batch node skip the rows that the statement has already changed. For a table with
+ * BEFORE row triggers.
+ */
 extern void bifang_batch_drop_changed(ModifyTableState *node, Oid relid, BifangRowDeleter *deleter);
-/* Whoever else reads the input ahead, and decides which rows the executor gets. */
+/*
+ * A callback that reads the input ahead in place of the batch node, and decides which rows the
+ * executor gets.
+ */
 typedef struct BifangRowSource
 {
 	TupleTableSlot *(*next)(struct BifangRowSource *source, PlanState *input);
 } BifangRowSource;
 
-/* With a NULL source, nobody reads ahead. Returns false if the statement has no such node. */
+/*
+ * Lets `source` read the statement's input instead of the batch node; NULL disables reading ahead.
+ * Returns false if the statement has no batch node that may read ahead.
+ */
 extern bool bifang_batch_hand_over(ModifyTableState *node, BifangRowSource *source);
-/* Is the row that the executor has got last taken already? */
+/* True if a batch has already deleted the row that the executor received last. */
 extern bool bifang_batch_has_taken(const BifangBatch *b);
 
 #endif

@@ -9,9 +9,11 @@
 
 #include "pg/scan/follow/follow.h"
 
-/* Stores the new places of displaced rows as copies of their changes. The lake
- * must be the table's state for whoever sees the copies. Returns false if no change has lost its
- * file. */
+/*
+ * Stores the new positions of changed rows that another engine has moved, as copies of their
+ * changes. `lake` must be the table's state for every transaction that sees the copies. Returns
+ * false if no change has lost its file.
+ */
 extern bool bifang_store_displaced_rows(const BifangLake *lake, const BifangFollowed *followed);
 
 #endif

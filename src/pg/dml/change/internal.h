@@ -1,5 +1,5 @@
 /*
- * pg/dml/change/internal.h: what the files of this folder share.
+ * pg/dml/change/internal.h: declarations shared by the files that implement UPDATE and DELETE.
  */
 #ifndef BIFANG_PG_DML_CHANGE_INTERNAL_H
 #define BIFANG_PG_DML_CHANGE_INTERNAL_H
@@ -15,46 +15,63 @@
 #include "read/row_digest/record.h"
 #include "pg/dml/change/row_deleter.h"
 
-/* batch_order.c */
+/*
+ * batch_order.c: sorts the input of a large UPDATE or DELETE by row position, once it proves
+ * scattered.
+ */
 typedef struct BifangRowOrder
 {
-	/* Columns of the input; the other members are zeroed at first. */
+	/* The input's ctid column. The caller sets this and `table`, and zeroes the other members. */
 	AttrNumber ctid;
-	AttrNumber table; /* invalid if the statement has one table */
+	AttrNumber table; /* the input's tableoid column; invalid if the statement has one table */
 	BfScatter scatter;
-	Tuplesortstate *sorted; /* the node ends it; NULL: rows come as the input gives them */
+	/*
+	 * Sort of the remaining input, which the plan node ends; NULL: rows come as the input gives
+	 * them.
+	 */
+	Tuplesortstate *sorted;
 	TupleTableSlot *slot;
 } BifangRowOrder;
 
-/* The next row, or NULL at the end. */
+/* Returns the next input row, from the sort if one was begun, or NULL at the end. */
 extern TupleTableSlot *bifang_row_order_next(BifangRowOrder *o, PlanState *input);
-/* Is called for each row of a lake table. */
+/* Records a row's position, to detect scattered input. Called for each row of a lake table. */
 extern void bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row);
 
-/* rewrite_conflicts.c */
+/* rewrite_conflicts.c: a statement that changes or locks rows, as the conflict check needs it. */
 typedef struct BifangClaimant
 {
 	int64 table_id;
-	int64 seen;			/* the result of bifang_change_seen */
-	int64 statement_id; /* 0: the statement only locks rows */
+	/* The outside catalog's sequence number that the statement saw (bifang_change_seen). */
+	int64 seen;
+	int64 statement_id; /* id of the statement's changes; 0: the statement only locks rows */
 	Snapshot snap;
-	bool is_upsert; /* the statement has met other upserts at the key already */
-	bool shares;	/* its locks are those of FOR SHARE */
+	/* The statement is an upsert, which the key index has already checked against other upserts. */
+	bool is_upsert;
+	bool shares; /* the statement takes FOR SHARE locks */
 } BifangClaimant;
 
-/* Finds the digests of the rows that others have deleted since the snapshot, or hold locks on, in
- * another state of the table. */
+/*
+ * Finds the digests of the rows that other transactions have deleted since the snapshot, or hold
+ * locks on, in another state of the table.
+ */
 extern void bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out);
-/* Raises if one of the statement's rows is among them. */
+/*
+ * Raises a serialization failure if one of the statement's rows is in `rivals`, the result of
+ * bifang_rewrite_conflicts_find.
+ */
 extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own);
 
-/* snapshot.c: adds our tables whose rows the plan node updates or deletes. It may be NULL. */
+/* snapshot.c: adds our tables whose rows the plan node updates or deletes. `plan` may be NULL. */
 extern List *
 bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan *plan);
 
 /* whole_files.c */
 
-/* Deletes the files that the statement covers. Does nothing for another kind of plan. */
+/*
+ * Lets a DELETE drop whole data files whose rows all match its conditions. Does nothing if the plan
+ * is not a suitable scan.
+ */
 extern void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter);
 

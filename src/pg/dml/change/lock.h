@@ -11,10 +11,12 @@
 
 #include "foreign/fdwapi.h"
 
-/* Warns if the rows of another kind of scan should be locked, which cannot be done. */
+/* Warns if the query asks to lock the rows of a scan that does not support row locks. */
 extern void bifang_lock_warn(const ScanState *node);
-/* The query has returned its last row, and will lock no more. A driver's portal stays open until
- * its next statement, and must not keep the worker waiting. */
+/*
+ * Lets compaction proceed once a query has returned its last row and will lock no more. A driver's
+ * portal stays open until its next statement, and must not keep the worker waiting.
+ */
 extern void bifang_lock_after_last_row(const EState *estate);
 
 #endif

@@ -18,8 +18,10 @@
 
 typedef struct BifangMoves BifangMoves;
 
-/* The result lives until bifang_moves_free or the transaction's abort. `seen` is the result of
- * bifang_change_seen for the state that is written. */
+/*
+ * Creates an empty record of moved rows. The result lives until bifang_moves_free or the
+ * transaction's abort. `seen` is the result of bifang_change_seen for the state that is written.
+ */
 extern BifangMoves *bifang_moves_new(int64 table_id, int64 seen, int n_inputs);
 extern void bifang_moves_free(BifangMoves *m);
 extern void bifang_moves_set_input(BifangMoves *m, int input, BifangSource source);
@@ -31,16 +33,22 @@ extern void bifang_moves_add_file(BifangMoves *m, BifangSource file, int64 rows)
 /* Forgets the noted rows that are assigned to no file. */
 extern void bifang_moves_take_back(BifangMoves *m);
 
-/* Names the written rows of each input whose deletes have been published since. A DELETE of their
- * whole file does not delete them again. */
+/*
+ * Records, for each input, the written rows whose deletes have been published since. A DELETE of
+ * their whole file does not delete them again.
+ */
 extern void bifang_moves_set_gone(BifangMoves *m, const BfRows *by_input);
-/* Adds the new positions of some rows of each input to a set for each new file. Rows that were not
- * written are left out. */
+/*
+ * Translates row positions in each input (`by_input`) to positions in each new file, which it adds
+ * to `by_file`. Rows that were not written are left out.
+ */
 extern void bifang_moves_trace(const BifangMoves *m, const BfRows *by_input, BfRows *by_file);
 
-/* Copies the changes that have no copy yet: those of committed transactions, or with `running` all,
- * while no statement may change the table. Returns false if the new files cannot be used: a change
- * has deleted a row of a rewritten file that is in no new one, or large inputs were deleted whole.
+/*
+ * Copies the changes of moved rows to the new positions, unless they have a copy. It covers
+ * committed transactions, and with `running` open ones too; then no statement may be changing the
+ * table. Returns false if the new files cannot be used: a change has deleted a row of a rewritten
+ * file that is in no new one, or large inputs were deleted whole.
  */
 extern bool bifang_moves_follow(BifangMoves *m, bool running);
 

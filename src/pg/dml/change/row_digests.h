@@ -13,9 +13,12 @@
 
 typedef struct BifangRowDigester BifangRowDigester;
 
-/* `seen` is the table as the snapshot shows it. `key` has one row of the key's columns whenever a
- * row is added, or is NULL. All is borrowed. NULL: the table is in no outside catalog, and the
- * functions below accept that. */
+/*
+ * Creates the collector of digests for the rows that a statement changes. `seen` is the table as
+ * the snapshot shows it. `key` has one row of the key's columns whenever a row is added, or is
+ * NULL. All arguments are borrowed. Returns NULL if the table is in no outside catalog; the
+ * functions below accept that.
+ */
 extern BifangRowDigester *
 bifang_digester_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, CommandId cid);
 extern void bifang_digester_add_change(BifangRowDigester *m, const BifangChange *c);

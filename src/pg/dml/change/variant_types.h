@@ -17,13 +17,21 @@
 
 typedef struct BifangVariantGuard BifangVariantGuard;
 
-/* `assigned` is as ExecGetUpdatedCols returns it, and `snap` is the scan's. Returns NULL if the
- * statement carries no variant over. The guard lives in the current context. */
+/*
+ * Creates the check that an UPDATE does not change the types inside variant values. `assigned` is
+ * as ExecGetUpdatedCols returns it, and `snap` is the scan's. Returns NULL if the statement carries
+ * no variant over. The guard lives in the current context.
+ */
 extern BifangVariantGuard *
 bifang_variant_guard_new(const BifangBinding *to, const Bitmapset *assigned, Snapshot snap);
-/* Raises if the row cannot be updated. The guard may be NULL. */
+/*
+ * Raises if updating the row would change a type inside one of its variants. The guard may be NULL.
+ */
 extern void bifang_variant_guard_check(BifangVariantGuard *g, BifangSource source, int64 row);
-/* The same for all rows of all data files, deleted ones too. */
+/*
+ * Raises if any row of any data file, even a deleted row, has a variant with a type that jsonb
+ * lacks.
+ */
 extern void bifang_variant_guard_check_all(BifangVariantGuard *g);
 
 #endif

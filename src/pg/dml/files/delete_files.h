@@ -14,12 +14,15 @@ typedef struct BifangDeleteFiles
 {
 	BfArena *arena; /* holds the results */
 	const BifangTable *t;
-	const char *dir; /* NULL: where the table has its data files */
-	/* The files stay if the transaction is rolled back, because a catalog may have got them. */
+	const char *dir; /* directory for the delete files; NULL: that of the table's data files */
+	/*
+	 * If true, the files stay if the transaction is rolled back, because a catalog may have got
+	 * them.
+	 */
 	bool outlast_abort;
 } BifangDeleteFiles;
 
-/* Writes the delete file of the data file `thinned->recorded`, and describes it there. */
+/* Writes the delete file of the data file `thinned->recorded`, and describes it in *thinned. */
 extern void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned);
 /* Writes a delete file for each touched file of the plan, which includes the positions of the

@@ -16,21 +16,27 @@ typedef struct BifangFileWriter BifangFileWriter;
 
 typedef struct BifangFileWriterSpec
 {
-	const BfIceTable *table; /* borrowed, like the layout */
+	const BfIceTable *table; /* the table to write; borrowed, like the layout */
 	const BfFileLayout *layout;
 	BfDataPlace place;
 	int64 target_bytes;
 	BifangMoves *moves; /* is told the origin of each written row; may be NULL */
-	BfBuffer *order;	/* gets the `row` of each of those origins, as an int32; may be NULL */
-	/* A statement's writer encodes on threads. It may get rows within a subtransaction of one of
-	 * the statement's functions, so the caller says when an abort is to remove the files. */
+	BfBuffer *order;	/* gets the `row` of each written row's origin, as an int32; may be NULL */
+	/*
+	 * True if the writer belongs to a statement, and so encodes on threads. It may get rows within
+	 * a subtransaction of one of the statement's functions, so the caller says when an abort is to
+	 * remove the files.
+	 */
 	bool of_statement;
 } BifangFileWriterSpec;
 
-/* The table's layout within bifang.optimize_memory. `lineage`: rows have ids, and keep them. */
+/*
+ * Computes the layout of the table's new data files, within bifang.optimize_memory. `lineage`: rows
+ * have ids, and keep them.
+ */
 extern void bifang_file_layout(BfArena *a, const BfIceTable *t, bool lineage, BfFileLayout *out);
 
-/* The writer lives in the current memory context. */
+/* Creates a writer of data files in the current memory context. */
 extern BifangFileWriter *bifang_file_writer_new(const BifangFileWriterSpec *spec);
 /* Adds rows of the current partition. `origins` has an element for each row of the batch. */
 extern void
@@ -39,7 +45,7 @@ bifang_file_writer_put(BifangFileWriter *w, const BfBatch *batch, const BfInputR
 extern void bifang_file_writer_end_partition(BifangFileWriter *w);
 /* Describes the next complete file, without its partition, in `a`. False: there is no other. */
 extern bool bifang_file_writer_next(BifangFileWriter *w, BfArena *a, BfIceNewFile *out);
-/* The files that are complete are removed if the current subtransaction aborts. */
+/* Registers the completed files for removal if the current subtransaction aborts. */
 extern void bifang_file_writer_watch(BifangFileWriter *w);
 /* Drops the rows of a partition that was not ended. */
 extern void bifang_file_writer_drop_rows(BifangFileWriter *w);

@@ -1,5 +1,5 @@
 /*
- * pg/dml/keys/internal.h: what the files of this folder share.
+ * pg/dml/keys/internal.h: declarations shared by the files that enforce and index primary keys.
  */
 #ifndef BIFANG_PG_DML_KEYS_INTERNAL_H
 #define BIFANG_PG_DML_KEYS_INTERNAL_H
@@ -23,23 +23,33 @@
 
 /* merge.c */
 
-/* The caller had the lock of the index before it opened `x`, which is out of date afterwards. With
- * `purge`, no key of a file that is gone stays. */
+/*
+ * Merges sorted runs of the key index. The caller must have locked the index before it opened `x`,
+ * which is out of date afterwards. With `purge`, no key of a file that is gone stays.
+ */
 extern void bifang_keys_merge(const BifangKeyIndex *x, bool purge);
 
 /* rights.c */
 
-/* An INSERT that replaces rows needs the UPDATE privilege on the table that it names. It is refused
- * under row-level security, because no policy is applied to the old row. */
+/*
+ * Raises unless the user may replace rows. An INSERT that replaces rows needs the UPDATE privilege
+ * on the table that it names. It is refused under row-level security, because no policy is applied
+ * to the old row.
+ */
 extern void bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri);
-/* How many of its first check options may see the old row? The owner of their view, and of each
- * view inside that, must be allowed to read the table. */
+/*
+ * Returns how many of the leading WITH CHECK OPTIONs may be evaluated on the old row. The owner of
+ * their view, and of each view inside that, must be allowed to read the table.
+ */
 extern int bifang_keys_options_of_readers(EState *estate, ResultRelInfo *rri);
-/* Raises if the old row fails one of those. */
+/* Raises if the old row fails one of the first n_options WITH CHECK OPTIONs. */
 extern void
 bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old, int n_options);
 
-/* Raises 23505. As for a heap, it shows the values only to a user who may read their columns. */
+/*
+ * Raises a unique violation (23505) for the slot's key. As for a heap, it shows the values only to
+ * a user who may read their columns.
+ */
 extern void
 bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
 							 const TupleTableSlot *slot) BIFANG_NORETURN;
@@ -47,22 +57,28 @@ extern void bifang_keys_refuse_null(ResultRelInfo *rri, AttrNumber attnum) BIFAN
 
 /* rows.c */
 
-/* `ledger_id` is 0 for a row of a data file. Rows with a NULL in their key are left out. */
+/*
+ * Callback that receives the key and the position of each row. `ledger_id` is 0 for a row of a data
+ * file. Rows with a NULL in their key are left out.
+ */
 typedef void (*BifangKeyVisit)(void *arg, const BfPkKey *key, int64 ledger_id, int64 row);
 
-/* Visits the rows of a data file. `file` is an index into the plan. */
+/* Calls `visit` with the key of each row of a data file. `file` is an index into the plan. */
 extern void
 bifang_keys_visit_file(const BifangKeyIndex *x, int32 file, BifangKeyVisit visit, void *arg);
 /* Visits the entries of all ledgers that are neither in Parquet, nor lost, nor truncated. */
 extern void bifang_keys_visit_log(const BifangKeyIndex *x, BifangKeyVisit visit, void *arg);
-/* The same for one ledger. A new load needs no list of what is touched. */
+/*
+ * Calls `visit` with the keys of one ledger's entries that are not in Parquet, lost or truncated.
+ * `touched` has the pending changes, and may be NIL for a new load.
+ */
 extern void bifang_keys_visit_ledger(const BifangKeyIndex *x, const BifangLedger *l,
 									 const List *touched, BifangKeyVisit visit, void *arg);
 
-/* sort.c */
+/* sort.c: a sort of primary keys that can spill to disk. */
 typedef struct BifangKeySort BifangKeySort;
 
-/* The sort gets one of so many equal shares of the memory. Equal keys keep their order. */
+/* Begins a sort of keys that may use maintenance_work_mem / shares. Equal keys keep their order. */
 extern BifangKeySort *bifang_key_sort_begin(int shares);
 extern void bifang_key_sort_put(BifangKeySort *s, const BfPkItem *item);
 /* Goes to the first item, after the last put. */
@@ -71,15 +87,24 @@ extern void bifang_key_sort_rewind(BifangKeySort *s);
 extern bool bifang_key_sort_next(BifangKeySort *s, BfPkItem *out);
 extern void bifang_key_sort_end(BifangKeySort *s);
 
-/* unbound_columns.c */
+/*
+ * unbound_columns.c: the lake table's columns that the foreign table lacks, which an upsert would
+ * erase.
+ */
 typedef struct BifangUnbound BifangUnbound;
 
-/* Lives in the current memory context. NULL: the foreign table has all columns. */
+/*
+ * Finds the lake table's columns that the foreign table lacks, or returns NULL if there are none.
+ * The result lives in the current memory context.
+ */
 extern BifangUnbound *bifang_unbound_find(const BifangBinding *to, const BifangKeyIndex *x);
-/* Raises if that row has such a value. */
+/*
+ * Raises if the row has a value in a column that the foreign table lacks, which an upsert would
+ * erase.
+ */
 extern void bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p);
 
-/* do_update.c */
+/* do_update.c: execution state of ON CONFLICT DO UPDATE. */
 typedef struct BifangDoUpdate
 {
 	ModifyTableState *node;
@@ -87,22 +112,29 @@ typedef struct BifangDoUpdate
 	/* The old row must be locked before the clause runs, which may keep it or have effects. */
 	bool locks_first;
 	bool has_insert_triggers;
-	TupleTableSlot *returned; /* NULL: RETURNING needs no xmax */
+	/* Slot for a returned row with its xmax; NULL: RETURNING needs no xmax. */
+	TupleTableSlot *returned;
 } BifangDoUpdate;
 
-/* The result lives in the executor's memory. */
+/* Creates the state of ON CONFLICT DO UPDATE, in the executor's memory. */
 extern BifangDoUpdate *bifang_do_update_new(ModifyTableState *node, ResultRelInfo *rri);
 
-/* The slot that the caller fills with the old row. */
+/* Returns the slot that the caller fills with the old row. */
 static inline TupleTableSlot *
 bifang_do_update_old(const BifangDoUpdate *d)
 {
 	return d->rri->ri_onConflict->oc_Existing;
 }
 
-/* Returns the new version, or NULL if the old row stays. */
+/*
+ * Evaluates DO UPDATE for a proposed row and the old row. Returns the new version, or NULL if the
+ * old row stays.
+ */
 extern TupleTableSlot *bifang_do_update_apply(BifangDoUpdate *d, TupleTableSlot *proposed);
-/* The row is the statement's next one. Returns it as the executor is to get it. */
+/*
+ * Finishes an inserted or updated row, and arranges the matching AFTER triggers. Returns the slot
+ * for the executor, with xmax set if RETURNING needs it.
+ */
 extern TupleTableSlot *
 bifang_do_update_done(BifangDoUpdate *d, TupleTableSlot *row, bool is_updated);
 
@@ -111,18 +143,20 @@ bifang_do_update_done(BifangDoUpdate *d, TupleTableSlot *row, bool is_updated);
 /* Latches the key once no other transaction inserts or deletes a row of it, and returns its
  * BifangKeyPlace *. `newest` is the statement's own entry of the key, and may be NULL. */
 extern List *bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest);
-/* Then waits for `running`, if that is valid. */
+/* Releases the key's latch, and then waits for transaction `running`, if that is valid. */
 extern void bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running);
 
-/* What unique.c, which admits single rows, shares with upsert_set.c. */
+/* State shared by unique.c, which checks single rows, and upsert_set.c. */
 
-/* The rows in the statement's buffer. */
+/* The key index's bookkeeping for the rows in the statement's write buffer. */
 typedef struct BifangBuffered
 {
 	int32 n;
 	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
-	List *claims;	   /* Claim * of the buffered rows, if the table has partitions */
-	List *placed;	   /* Claim * that got their places in another subtransaction */
+	/* Index entries (Claim *) of the buffered rows, if the table has partitions. */
+	List *claims;
+	/* Index entries (Claim *) whose row positions were set in another subtransaction. */
+	List *placed;
 	bool replaces[BF_BATCH_ROWS];
 } BifangBuffered;
 
@@ -135,43 +169,50 @@ typedef struct BifangGuard
 	ResultRelInfo *rri;
 	BifangKey key;
 	BfOnConflict action;
-	BifangDoUpdate *do_update; /* NULL: no old row is looked at */
+	BifangDoUpdate *do_update; /* state of DO UPDATE; NULL: no old row is read */
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
-	List *own_loads; /* int64 *: the ledgers of the statement's sets */
+	List *own_loads; /* int64 *: the ledgers of the statement's bulk upserts */
 
 	/* These members are set while the guard is open. */
 	BifangKeyIndex *index;
-	BifangUnbound *unbound; /* NULL: no value can be erased */
+	BifangUnbound *unbound; /* columns that the foreign table lacks; NULL: no value can be erased */
 	BifangVariantGuard *variants;
 	MemoryContext row_cxt;
 	BfArena *bytes;
 	BfVector *values; /* one row of each column of the key */
 	const BfIcePlan
-		*shown;		/* the files that the transaction's snapshot shows; NULL: not needed yet */
-	BfMap newest;	/* a repeated key -> BifangKeyEntry *, with an invalid tid if unknown */
-	bool repeats;	/* the entry of the row at hand is to be remembered */
+		*shown; /* the files that the transaction's snapshot shows; NULL: not needed yet */
+	/* Maps a repeated key to its newest BifangKeyEntry *, with an invalid tid if unknown. */
+	BfMap newest;
+	bool repeats;	/* the current row's index entry is to be remembered in `newest` */
 	bool *is_shown; /* by file of the index's plan: is it known to be in `shown`? */
 	BifangFetch fetch;
-	BifangKeyPlace fetched; /* the row that do_update's slot for old rows has; source 0: none */
+	BifangKeyPlace fetched; /* position of the row in do_update's old-row slot; source 0: none */
 
 	BifangBuffered buffered;
 } BifangGuard;
 
 /* Keeps rows from moving, and opens the index of the table's newest state, unless it is open. */
 extern void bifang_guard_open(BifangGuard *u);
-/* `has_changed`: rows were deleted without the guard's own deleter. */
+/*
+ * Closes the key index, and lets rows move again. `has_changed`: rows were deleted without the
+ * guard's own deleter.
+ */
 extern void bifang_guard_close(BifangGuard *u, bool has_changed);
 /* Encodes the slot's key. Returns a column of the key that is NULL, or else InvalidAttrNumber. */
 extern AttrNumber bifang_guard_key(BifangGuard *u, const TupleTableSlot *slot, BfPkKey *out);
-/* Raises if the statement may not act on these BifangKeyPlace *, which have one key. */
+/*
+ * Raises if an upsert may not act on the existing rows of one key (BifangKeyPlace *): DO UPDATE
+ * would affect a row twice, or the transaction's snapshot does not show a row.
+ */
 extern void bifang_guard_check_found(BifangGuard *u, const List *rows);
 /* Raises if the row cannot be deleted, or replaced. */
 extern void bifang_guard_check_taken(BifangGuard *u, const BifangKeyPlace *p, bool is_replaced);
 
 /* upsert_set.c */
 
-/* What becomes of a proposed row. */
+/* The outcome for a row that an upsert proposes. */
 typedef enum BifangProposedFate
 {
 	BIFANG_PROPOSED_SKIPPED = -1,
@@ -189,27 +230,37 @@ typedef struct BifangUpsertSet
 
 	/* These members are set by the search, and live in `cxt`. */
 	MemoryContext cxt;
-	bool needs_rows;		/* a key is NULL or has several rows, or a load does not pay */
-	int32 *fates;			/* by number; for a row that was written, its ordinal in the load */
-	BifangKeySort *keys;	/* the items' rows are numbers */
-	BifangKeySort *matches; /* read by bifang_upsert_set_next_match */
-	Tuplesortstate *old;	/* of DO UPDATE; else NULL */
+	/*
+	 * Rows must be handled one by one: a key is NULL or has several rows, or a load does not pay.
+	 */
+	bool needs_rows;
+	/* BifangProposedFate of each proposed row; for a written row, its ordinal in the load. */
+	int32 *fates;
+	BifangKeySort *keys; /* the proposed keys; an item's `row` is the proposed row's number */
+	/* Existing rows with a proposed key, for bifang_upsert_set_next_match. */
+	BifangKeySort *matches;
+	Tuplesortstate *old; /* the old rows for DO UPDATE; else NULL */
 	TupleTableSlot *old_row;
 } BifangUpsertSet;
 
-/* Opens the guard, and finds the old rows. */
+/* Opens the key guard, and finds the existing rows that have the proposed keys. */
 extern void bifang_upsert_set_search(BifangUpsertSet *s);
-/* Drops what the search has found, if anything. */
+/* Frees the results of bifang_upsert_set_search, if any. */
 extern void bifang_upsert_set_forget(BifangUpsertSet *s);
 
 /* Goes to the first proposed row and to the first old one. */
 extern void bifang_upsert_set_rewind(BifangUpsertSet *s);
 /* Reads the next proposed row into s->row. */
 extern void bifang_upsert_set_next_row(BifangUpsertSet *s);
-/* Gives DO UPDATE and its guard the old row of that number, if there is one. Numbers ascend. */
+/*
+ * Fills DO UPDATE's old-row slot with the match of proposed row `number`, if there is one. Calls
+ * must have ascending numbers.
+ */
 extern void bifang_upsert_set_offer_old(BifangUpsertSet *s, int32 number);
-/* The next old row by place, and the number that meets it. Source 0 stands for the set itself, with
- * numbers as rows. */
+/*
+ * Gets the next matched old row, in position order, and the number of its proposed row. Returns
+ * false at the end. Source 0 means that the match is itself a proposed row, whose number is p->row.
+ */
 extern bool bifang_upsert_set_next_match(BifangUpsertSet *s, BifangKeyPlace *p, int32 *number);
 
 #endif

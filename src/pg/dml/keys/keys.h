@@ -16,34 +16,40 @@
 
 /* ---- columns.c: the columns of a foreign table that hold the key ---- */
 
-/* The attribute numbers of the key's columns, in key order; NIL if the table has no key. */
+/* Returns the attribute numbers of the key's columns, in key order; NIL if the table has no key. */
 extern List *bifang_key_attnums(Relation rel);
 /* Finds the key of a table that the caller has locked, for t's schema. False: it has none. */
 extern bool bifang_keys_of_table(const BifangTable *t, BifangKey *out);
 /* Declares the identifier fields as the key, if the foreign table has the option primary_key and
  * the lake table has no key here yet. That waits for the table's writers. */
 extern void bifang_keys_adopt(const BifangTable *t);
-/* The column that is bound to the field. Raises if there is none. */
+/* Returns the column that is bound to the field. Raises if there is none. */
 extern AttrNumber bifang_keys_need_column(Relation rel, const BfField *field);
 /* Can a column of this type be in a key only with the option lake_type 'literal'? The collation may
  * be InvalidOid. */
 extern bool bifang_key_needs_literal(Oid typid, int32 typmod, Oid collation);
-/* Raises unless two values of the column are equal exactly if their stored forms are, or the column
- * has that option. */
+/*
+ * Raises unless two values of the column are equal exactly if their stored forms are, or the column
+ * has the option lake_type 'literal'.
+ */
 extern void bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field);
 
 /* ---- build.c: keeping the key's index up to date ---- */
 
-/* Indexes whatever the index lacks, and returns the index of the table's newest state. The caller
- * keeps rows from moving, and unregisters the result's snapshot. Raises if the table has lost a
- * column of the key. */
+/*
+ * Indexes all rows that the key index lacks, and returns the index of the table's newest state. The
+ * caller keeps rows from moving, and unregisters the result's snapshot. Raises if the table has
+ * lost a column of the key.
+ */
 extern BifangKeyIndex *bifang_keys_complete(const BifangOptions *o, const BifangKey *key);
 /* For optimize: indexes new files and merges runs. If rows have `moved` from the log, it removes
  * their entries. Does nothing if the table has no key, or another transaction is building its
  * index. */
 extern void bifang_keys_maintain(const BifangOptions *o, int64 table_id, bool moved);
-/* For erasing rows: like bifang_keys_maintain, but it waits for that transaction, and leaves no key
- * of a row that has moved from the log or whose file is gone. */
+/*
+ * For erasing rows: like bifang_keys_maintain, but it waits for a transaction that is building the
+ * index, and leaves no key of a row that has moved from the log or whose file is gone.
+ */
 extern void bifang_keys_purge(const BifangOptions *o, int64 table_id);
 /* For a compaction, before it locks the table: indexes files that this transaction will add. */
 extern void bifang_keys_index_new(const BifangOptions *o, int64 table_id, const BfIceTable *t,
@@ -51,14 +57,18 @@ extern void bifang_keys_index_new(const BifangOptions *o, int64 table_id, const 
 
 /* ---- verify.c: comparing the index with the rows ---- */
 
-/* The data files whose runs do not have exactly their keys, as indexes into the plan. */
+/*
+ * Returns the data files whose index runs do not have exactly their keys, as indexes into the plan.
+ */
 extern List *bifang_keys_wrong_files(const BifangKeyIndex *x);
-/* The number of rows of the log that cannot be found by their keys. */
+/* Returns the number of rows of the log that cannot be found by their keys. */
 extern int64 bifang_keys_missing_entries(BifangKeyIndex *x);
 
-/* duplicates.c: makes the key of an outside catalog's table unique again, after deletes were given
- * up. The table is locked for maintenance. Of each key that has a row in the log or in an
- * undelivered file, only the newest such row stays. Returns the number of deleted rows. */
+/*
+ * duplicates.c: makes the key of an outside catalog's table unique again, after deletes were
+ * discarded. The table is locked for maintenance. Of each key that has a row in the log or in an
+ * undelivered file, only the newest such row stays. Returns the number of deleted rows.
+ */
 extern int64 bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id);
 
 /* unique.c: deletes the row that has the slot's key. False: there is none. */

@@ -22,9 +22,15 @@
 /* Checks and indexes the load's keys, and may wait for other writers. Raises for a key that exists
  * or is NULL. */
 extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);
-/* The second step, and the wait of the third. */
+/*
+ * Makes a load's run of keys visible to other writers, and waits for the key searches that are
+ * under way.
+ */
 extern void bifang_keys_announce(BifangRunWriter *run, int64 table_id, int64 ledger_id);
-/* Raises for the row: for a NULL in its key, or else as a duplicate. */
+/*
+ * Raises the key violation of a loaded row: a not-null violation if its key has a NULL, and else a
+ * unique violation.
+ */
 extern void bifang_keys_refuse_loaded(const BifangLoadSpec *spec, const BifangKey *key,
 									  const BfIceTable *t, const BifangLedger *ledger, int64 entry);
 

@@ -3,7 +3,8 @@
  * and write properties.
  *
  * Partitions that come one after the other are written as they come. Once they are mixed, the rows
- * wait in a sort until the last one has come. So do those of a partition of a table with an order.
+ * wait in a sort until the last one has come. If the table has a sort order, each partition's rows
+ * are sorted too.
  */
 #ifndef BIFANG_PG_DML_LOAD_FILES_H
 #define BIFANG_PG_DML_LOAD_FILES_H
@@ -16,14 +17,18 @@
 
 typedef struct BifangLoadFiles BifangLoadFiles;
 
-/* All calls must be made in one memory context. The table is borrowed. Returns NULL if data files
- * have other columns than the table. */
+/*
+ * Creates the writer of a direct load's data files. All calls must be made in one memory context.
+ * The table is borrowed. Returns NULL if data files have other columns than the table.
+ */
 extern BifangLoadFiles *bifang_load_files_new(const BifangTable *t, bool wants_order);
 extern void bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch);
-/* Completes the files after the last row, and returns them, all durable. *order is as that of a
- * BifangLoad. */
+/*
+ * Completes the files after the last row, and returns them, all durable. *order maps each entry to
+ * its input row, as BifangLoad.order does.
+ */
 extern const BfIceNewFile *bifang_load_files_end(BifangLoadFiles *f, int32 *n, const int32 **order);
-/* The files that are complete are removed if the current subtransaction aborts. */
+/* Registers the completed files for removal if the current subtransaction aborts. */
 extern void bifang_load_files_watch(BifangLoadFiles *f);
 /* Stops the threads, and must be called before the memory context is freed. Raises nothing. */
 extern void bifang_load_files_stop(BifangLoadFiles *f);
