@@ -1,5 +1,6 @@
 /*
- * pg/outside/attach.h: the metadata of new local copies, and the intents of DDL.
+ * pg/outside/attach.h: creates the local copies of outside catalogs' tables, and queues DDL for
+ * those catalogs as intents.
  */
 #ifndef BIFANG_PG_OUTSIDE_ATTACH_H
 #define BIFANG_PG_OUTSIDE_ATTACH_H
@@ -19,19 +20,27 @@ extern const char *bifang_outside_begin(const BifangOptions *o, const char *meta
 										const char *name, int32 seed);
 /* Raises if the catalog is known to refuse a new table of the options' name. */
 extern void bifang_outside_check_creation(const BifangOptions *o);
-/* Has the catalog yet to create the row's table, and at another location than the options give? */
+/*
+ * True if the catalog has yet to create the table, and would do so at another location than the
+ * options give.
+ */
 extern bool bifang_outside_needs_relocation(const BifangOptions *o, const BifangLakeTable *row);
 /* Arranges that the catalog creates the table at the options' location. */
 extern void bifang_outside_relocate(const BifangOptions *o);
-/* Notes that the table's outside catalog has to do the same. `to` is a rename's new name. Raises if
- * the catalog cannot. Returns false if the catalog is not told, as for a drop in a database's copy.
+/*
+ * Queues an operation on the table, such as a rename or a drop, for delivery to its outside
+ * catalog. `to` is a rename's new name. Raises if the catalog cannot perform it. Returns false if
+ * the catalog is not told, as for a drop in a database's copy.
  */
 extern bool bifang_outside_intend(const BifangOptions *o, const BifangLakeTable *row,
 								  BifangIntentKind kind, BifangName to);
 
-/* The newest undelivered drop of a table with the options' name; NULL = none. */
+/* Returns the newest undelivered drop of a table with the options' name; NULL = none. */
 extern const BifangIntent *bifang_outside_waiting_drop(const BifangOptions *o);
-/* Replaces an undelivered drop. Returns false if it has been delivered meanwhile. */
+/*
+ * Replaces an undelivered drop with a new drop, with or without purge. Returns false if it has been
+ * delivered meanwhile.
+ */
 extern bool
 bifang_outside_replace_drop(const BifangOptions *o, const BifangIntent *waiting, bool purge);
 

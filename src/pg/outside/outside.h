@@ -13,7 +13,7 @@
 #include "pg/catalog/work/intents.h"
 #include "pg/table/table.h"
 
-/* What bifang.sync() may give up. */
+/* The changes that bifang.sync() may discard. */
 typedef enum BifangDiscard
 {
 	BIFANG_DISCARD_NOTHING,
@@ -24,17 +24,23 @@ typedef enum BifangDiscard
 
 /* load.c */
 
-/* The table of that name in the options' catalog. False: there is none, or a drop or rename that is
- * not delivered yet has taken it from that name. */
+/*
+ * Loads the table that the options name from their outside catalog. False: there is none, or a drop
+ * or rename that is not delivered yet has taken it from that name.
+ */
 extern bool bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside *out);
-/* For work on a row without a foreign table: the options of its server, with the user whose mapping
- * opens its store. Raises if that server has no outside catalog. */
+/*
+ * Returns the options for a lake table without a foreign table: its server's options, with the user
+ * whose mapping opens its store. Raises if that server has no outside catalog.
+ */
 extern BifangOptions bifang_outside_options(const BifangLakeTable *row);
 
 /* view.c */
 
-/* The metadata file that shows the local copy's table under the snapshot, with the commits of other
- * engines. With `newest`, raises if one of those conflicts with a pending change. */
+/*
+ * Returns the metadata file that shows the local copy's table under the snapshot, with the commits
+ * of other engines. With `newest`, raises if one of those commits conflicts with a pending change.
+ */
 extern const char *
 bifang_outside_view(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap, bool newest);
 extern void bifang_outside_init(void);
@@ -47,17 +53,31 @@ extern void bifang_outside_remove_old_views(void);
 /* Brings the commits of other engines into the local copy, in the caller's transaction. If there
  * are any, it locks the table for maintenance and returns true. */
 extern bool bifang_outside_follow(const BifangOptions *o);
-/* The same for a foreign table. */
+/*
+ * Brings the commits of other engines into the local copy of a foreign table
+ * (bifang_outside_follow).
+ */
 extern void bifang_outside_follow_table(Oid relid);
-/* The same without an error if the catalog is down, or in conflict with the local copy. */
+/*
+ * Brings the commits of other engines into a foreign table's local copy, but only logs the error if
+ * the catalog is down or in conflict.
+ */
 extern void bifang_outside_try_to_follow(Oid relid);
-/* A registered snapshot under which the local copy has the data files of all pending changes.
- * Raises if another engine has changed them meanwhile. The table is locked for maintenance. */
+/*
+ * Returns a registered snapshot under which the local copy has the data files of all pending
+ * changes. Raises if another engine has changed them meanwhile. The table is locked for
+ * maintenance.
+ */
 extern Snapshot bifang_outside_snapshot_to_publish(Oid relid);
-/* Takes the snapshots of lost commits off the catalog's main, whatever rows they have. */
+/*
+ * Removes the snapshots of commits that a restore has lost from the catalog's branch main, whatever
+ * rows they have.
+ */
 extern void bifang_outside_discard_later(const BifangOptions *o);
-/* Follows the catalog in spite of conflicts, and lets this transaction publish the pending changes.
- * Returns how many of the local copy's changes were given up. */
+/*
+ * Merges the catalog's commits in spite of conflicts, and lets this transaction publish the pending
+ * changes. Returns how many of the local copy's changes were discarded.
+ */
 extern int32 bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard);
 
 /* withdraw.c */
@@ -67,8 +87,11 @@ extern uint64 bifang_outside_withdrawals;
 
 /* deliver.c */
 
-/* Delivers the intent, with its role's user mapping, and deletes it together with those that it
- * settles. Raises if the catalog refuses, or if the outcome stays unknown. */
+/*
+ * Sends a queued operation to the outside catalog, with its role's user mapping. Then deletes this
+ * intent and all intents that it settles. Raises if the catalog refuses, or if the outcome stays
+ * unknown.
+ */
 extern void bifang_outside_deliver(const BifangIntent *intent);
 
 #endif
