@@ -1,5 +1,5 @@
 /*
- * pg/maintain/internal.h: what the files of this folder share.
+ * pg/maintain/internal.h: declarations shared by the maintenance jobs.
  */
 #ifndef BIFANG_PG_MAINTAIN_INTERNAL_H
 #define BIFANG_PG_MAINTAIN_INTERNAL_H
@@ -14,24 +14,31 @@
 
 /* first_commit.c */
 
-/* The table on which a commit to the branch is made: t->ice, or a copy that begins private. */
+/*
+ * Returns the table to base a commit to the branch on: t->ice, or a copy with begins_private set if
+ * this is our first commit to another engine's table, whose logical files are then private.
+ */
 extern const BfIceTable *bifang_commit_base(const BifangTable *t);
 
 /* release_commit.c */
 
-/* Releases the ledgers that can go now, open ones too. The caller has begun work on the table.
- * False: there was none. */
+/*
+ * Releases the ledgers that are not needed any more, open ones too. The caller has begun work on
+ * the table. False: there was none.
+ */
 extern bool bifang_release_ledgers(Oid relid, TimestampTz started_at);
 
 /* row_retention.c */
 
-/* When the job is due; DT_NOEND: never. It is due at once if something is wrong, and then reports
- * that. */
+/*
+ * Returns when the job that deletes expired rows is due; DT_NOEND: never. It is due at once if
+ * something is wrong, and then reports that.
+ */
 extern TimestampTz bifang_retention_due(const BifangOptions *o, const BifangLakeTable *row);
 
 /* statistics.c */
 
-/* The time since which the foreign table needs ANALYZE; DT_NOEND if it does not. */
+/* Returns the time since which the foreign table needs ANALYZE; DT_NOEND if it does not. */
 extern TimestampTz bifang_analyze_due(Oid relid, const BifangLakeTable *row);
 
 #endif

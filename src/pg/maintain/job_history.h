@@ -8,22 +8,27 @@
 
 #include "pg/table/table.h"
 
-/* These two calls bracket a job, which moves the pointer of no other table. They keep the history
- * that the job makes small, and take no lock. */
+/*
+ * State for keeping a job's snapshot history short. bifang_job_history_begin and _end bracket the
+ * job, and take no lock. The job must commit to no other table.
+ */
 typedef struct BifangJobHistory
 {
-	Oid relid;		  /* InvalidOid: the job's history stays as it is made */
+	Oid relid;		  /* the job's table; InvalidOid: the job's history stays as it is made */
 	bool is_asked;	  /* a user has called for the job */
-	bool is_for_load; /* it is the flush for another engine's load */
+	bool is_for_load; /* the job is a flush for another engine that loads the table */
 	struct BifangUploads *uploads;
 } BifangJobHistory;
 
 extern BifangJobHistory bifang_job_history_begin(Oid relid);
-/* The same for bifang.flush(), whose snapshots last until they expire. */
+/* Begins the history of a user's bifang.flush(), whose snapshots last until they expire. */
 extern BifangJobHistory bifang_job_history_begin_asked(Oid relid);
 extern BifangJobHistory bifang_job_history_begin_for_load(Oid relid);
 extern void bifang_job_history_end(const BifangJobHistory *history);
-/* Is a flush one snapshot, and the history bounded by counts (iceberg/commit/commit_thin.h)? */
+/*
+ * True if the table's flushes make one snapshot each, and its history is bounded by counts
+ * (iceberg/commit/commit_thin.h).
+ */
 extern bool bifang_history_is_short(const BifangTable *t);
 
 #endif

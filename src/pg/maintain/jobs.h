@@ -9,21 +9,29 @@
 #include "pg/catalog/option/options.h"
 #include "pg/table/table.h"
 
-/* optimize/compact.c: compacts the table beside its flushes. It runs within
+/*
+ * optimize/compact.c: compacts the table concurrently with its flushes. It runs within
  * bifang_concurrent_move_begin, and the caller has taken BIFANG_TABLE_MAINTAIN once. Returns false
- * if the table has to be compacted under that lock, by bifang.optimize(). */
+ * if the table has to be compacted under that lock, by bifang.optimize().
+ */
 extern bool bifang_compact_concurrently(Oid relid);
 /* retention.c: expires the snapshots that the worker's job would. Checks rights, and takes the
  * locks. */
 extern void bifang_expire_as_worker(Oid relid);
-/* statistics.c: analyzes the table, and gives way as soon as somebody waits for its lock. Returns
- * false if somebody else has the table. */
+/*
+ * statistics.c: analyzes the table, and cancels itself as soon as another session waits for its
+ * lock. Returns false if the lock is busy.
+ */
 extern bool bifang_analyze_job(Oid relid);
-/* row_retention.c: deletes the rows that are too old. Returns false if somebody else has the table.
+/*
+ * row_retention.c: deletes the rows that are too old. Returns false if another session has the
+ * table locked.
  */
 extern bool bifang_retention_job(Oid relid, int64 table_id);
-/* The column that tells a row's age, in a table with the option retention. Raises if the job cannot
- * run on the table. */
+/*
+ * Returns the column that tells a row's age, in a table with the option retention. Raises if the
+ * job cannot run on the table.
+ */
 extern AttrNumber bifang_retention_column(const BifangOptions *o);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * pg/maintain/gc/internal.h: what the files of this folder share.
+ * pg/maintain/gc/internal.h: declarations shared by the files that remove unreferenced files.
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_INTERNAL_H
 #define BIFANG_PG_MAINTAIN_GC_INTERNAL_H
@@ -20,54 +20,68 @@
 
 /* named.c */
 
-/* Offload files and directories of the ledgers, metadata and directories of tables. The live files
- * of an offloaded ledger are in its row but are not needed for it: they count only if `all`. */
+/*
+ * Returns the set of files that the catalog references: the ledgers' offload files and directories,
+ * and the tables' metadata and directories. An offloaded ledger does not need its live files, so
+ * they count only with `all`.
+ */
 extern HTAB *bifang_named(List *ledgers, bool all);
-/* A BifangIsNamed; `named` is what bifang_named gave. */
+/* True if the file is in `named`, a result of bifang_named. Implements BifangIsNamed. */
 extern bool bifang_is_named(void *named, BifangFileId id);
 
 /* unnamed.c */
 
-/* One search through a table's directory. */
+/* State of one search for orphan files in a table's directory. */
 typedef struct BifangFileSearch
 {
 	BfFileSearch core;
 	BifangGarbageRun *run;
 	const BifangLakeTable *row;
-	bool is_ours;		/* else nothing is searched */
-	List *offload_dirs; /* char * */
+	bool is_ours;		/* this database may remove the table's files; else nothing is searched */
+	List *offload_dirs; /* the directories of offload files, as char * */
 	List *kept_loads;	/* char *: load files that stay, although the catalog lacks their ledgers */
 	bool complete;		/* cleared if something could not be read, so that files may be missed */
 } BifangFileSearch;
 
 extern BifangFileSearch
 bifang_file_search(BifangGarbageRun *run, const BifangLakeTable *row, const BfIceTable *t);
-/* The names in a directory. Where it cannot be read: none, and a warning. */
+/* Returns the names in a directory, or NIL and a warning if it cannot be read. */
 extern List *bifang_names_to_sweep(BifangFileSearch *files, const char *dir);
-/* In a table's directory that is ours, in the order in which they are to go; char *, palloc'd. A
- * transaction that still runs may be about to name them. */
+/*
+ * Returns the unreferenced files in a table directory that we own, in the order of removal, as
+ * palloc'd char *. A running transaction may be about to reference them.
+ */
 extern List *bifang_unnamed_files(BifangFileSearch *files);
-/* The directories in which this database wrote as a copy, before it adopted the table. */
+/* Returns the directories in which this database wrote as a copy, before it adopted the table. */
 extern List *bifang_former_directories(const BfIceTable *t);
 
-/* file_queue.c */
+/* file_queue.c: a table's files that are queued for removal. */
 typedef struct BifangFileQueue
 {
-	List *rows;			   /* BifangGarbage * */
-	BifangWriters writers; /* the table's writers before its pointer was read */
+	List *rows;			   /* BifangGarbage *: the queued files */
+	BifangWriters writers; /* the table's writers before its metadata pointer was read */
 } BifangFileQueue;
 
-/* Reads a slice of the table's queue. Must be called before the table's pointer is read. */
+/*
+ * Reads a slice of the table's removal queue. Must be called before the table's metadata pointer is
+ * read.
+ */
 extern BifangFileQueue bifang_file_queue_of(int64 table_id, BfSlice slice);
-/* Searches the table, and moves each file one step on. Returns the beginning of the earliest grace
- * period that has not led to a removal yet; DT_NOEND = there is none. */
+/*
+ * Searches the table for unreferenced files, and advances each one step towards its removal.
+ * Returns the beginning of the earliest grace period that has not led to a removal yet; DT_NOEND =
+ * there is none.
+ */
 extern TimestampTz bifang_file_queue_advance(BifangFileQueue *waiting, BifangFileSearch *files);
-/* The queued files of no table, which earlier releases have left; BifangGarbage *. */
+/* Returns the queued files of no table, which earlier releases have left; BifangGarbage *. */
 extern List *bifang_stray_files(void);
 
 /* orphans.c */
 
-/* These remove what bifang_orphan_ledgers and bifang_orphan_offloads find. */
+/*
+ * Remove the orphan ledgers and offload files that bifang_orphan_ledgers and bifang_orphan_offloads
+ * find.
+ */
 extern void bifang_remove_orphan_ledgers(BifangGarbageRun *run);
 extern void bifang_remove_orphan_offloads(BifangFileSearch *files);
 
@@ -81,14 +95,16 @@ extern void bifang_purge_dropped_tables(BifangGarbageRun *run);
 /* Removes the path. Returns true if nothing of ours is there any more. Raises a store's errors. */
 extern bool
 bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g);
-/* Tells why a path stays. */
+/* Reports in a NOTICE why a path is not removed. */
 extern void bifang_notice_path_stays(const char *path, const char *fmt, ...) BF_PRINTF(2, 3);
 
 /* store_objects.c */
 
-/* Removes the objects below a part of a table's directory that have a name which we or other
- * Iceberg writers make, and that no row names. If only the ownership marker is left of the table
- * then, it goes too. The caller has checked the marker. Raises the store's errors. */
+/*
+ * Removes the objects below `part` of a table's directory that no catalog row references, if their
+ * names look like ours or another Iceberg writer's. If only the ownership marker is left of the
+ * table then, it goes too. The caller has checked the marker. Raises the store's errors.
+ */
 extern void
 bifang_remove_table_part(BfStore *store, const char *part, HTAB *named, BifangRemoved *out);
 

@@ -1,9 +1,9 @@
 /*
- * pg/maintain/gc/run.h: one run of garbage removal, in one transaction: what it knows and what went
- * wrong.
+ * pg/maintain/gc/run.h: the state and the failures of one run of garbage removal, in one
+ * transaction.
  *
- * A run does not end at a failure. It goes on with what does not depend on the failed part, and
- * asks no server again that has not answered once.
+ * A run does not end at a failure. It goes on with the work that does not depend on the failed
+ * part, and skips a server that has once failed to answer.
  */
 #ifndef BIFANG_PG_MAINTAIN_GC_RUN_H
 #define BIFANG_PG_MAINTAIN_GC_RUN_H
@@ -18,8 +18,8 @@
 typedef struct BifangGarbageRun
 {
 	MemoryContext cxt;
-	FullTransactionId horizon; /* no snapshot is older */
-	HTAB *named;			   /* NULL until something is to be removed */
+	FullTransactionId horizon; /* the oldest transaction that any snapshot still needs */
+	HTAB *named;			   /* the referenced files; NULL until something is to be removed */
 	List *strays;			   /* queued files that belong to no table yet (file_queue.c) */
 	List *silent;			   /* servers that have not answered */
 	ErrorData *failure;		   /* the first outage, or else the first failure; NULL = none */
@@ -29,10 +29,10 @@ typedef struct BifangGarbageRun
 
 /* Begins a run, which lives in the current memory context. */
 extern BifangGarbageRun bifang_garbage_run(void);
-/* The set of the files that the catalog's rows reference (named.c). */
+/* Returns the set of the files that the catalog's rows reference (named.c). */
 extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
 
-/* Can no snapshot of this cluster lead to the path any more? */
+/* True if no snapshot of this cluster can still reach the queued path. */
 extern bool bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g);
 /* Has the path been queued for bifang.garbage_grace? Every queued path waits for this, so that
  * backups of that age can be restored. */

@@ -12,18 +12,20 @@
 
 typedef struct BifangOptimizeRequest
 {
-	int64 target_bytes; /* 0 = as the table says */
+	int64 target_bytes; /* target size of new files; 0 = the table's setting */
 	BfRewrite rewrite;
-	bool flush;		 /* all rows are committed first, and the table is never skipped */
-	bool is_routine; /* as in a worker, another engine's table keeps that engine's files */
-	struct BifangCommitResult *committed; /* gets the result of that commit; may be NULL */
-	bool is_thinned; /* the caller has begun a job's history (jobs.h), as a worker always has */
+	bool flush; /* all rows are committed first, and the table is never skipped */
+	/* As in a worker: in another engine's table, that engine's files are not rewritten. */
+	bool is_routine;
+	/* Gets the result of the commit that `flush` asks for; may be NULL. */
+	struct BifangCommitResult *committed;
+	bool is_thinned; /* the caller has called bifang_job_history_begin, as a worker always has */
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult
 {
-	int32 tables;	   /* that have changed */
-	int64 snapshot_id; /* of the last of them */
+	int32 tables;	   /* number of tables that have changed */
+	int64 snapshot_id; /* new snapshot of the last changed table */
 	int32 files;
 	int64 rows;
 	int64 bytes;
@@ -31,12 +33,20 @@ typedef struct BifangOptimizeResult
 	int32 rewritten_to;
 } BifangOptimizeResult;
 
-/* Checks rights, takes the locks, and adds to `sum`. */
+/*
+ * Optimizes one table, and adds the counts to `sum`. Checks privileges and takes the locks itself.
+ */
 extern void
 bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeResult *sum);
-/* The row that bifang.optimize() returns. That of bifang.flush() has its first columns. */
+/*
+ * Builds the result row of bifang.optimize(), or of bifang.flush(), which has only the first
+ * columns.
+ */
 extern Datum bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeResult *r);
-/* Puts all rows and deletes on main, those of this transaction too. Raises for a guest. */
+/*
+ * Flushes all rows and deletes to branch main, including this transaction's. Raises for a
+ * registered table.
+ */
 extern void bifang_flush_own_rows(Oid relid);
 
 #endif
