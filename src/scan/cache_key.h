@@ -10,10 +10,13 @@
 #include "read/reader.h"
 #include "manifest/work.h"
 
-/* The table, who reads it, and the columns that are read. */
+/* Appends to a cache key the table's UUID, the store's principal, and the columns that are read. */
 extern BfStatus bf_scan_key_of_columns(const BfIceTable *t, const BfProjection *columns,
 									   BfBuffer *key, BfError *err) BF_MUST_CHECK;
-/* A whole data file or a section of it, with its delete files. */
+/*
+ * Appends to a cache key the identity of a whole data file or a section of it, with its delete
+ * files.
+ */
 extern BfStatus bf_scan_key_of_unit(const BfScanUnit *u, BfBuffer *key, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -15,7 +15,10 @@
 #define BF_COUNTER_LIST_MAX 13
 #define BF_COUNTER_LISTS_MAX 14
 
-/* It has only int64_t members, so that the counters of several readers can be added. */
+/*
+ * Counters of the work that a scan has done. The struct has only int64_t members, so that the
+ * counters of several readers can be added.
+ */
 typedef struct BfReadCounters
 {
 	int64_t units_read;
@@ -41,8 +44,8 @@ typedef struct BfReadCounters
 	{
 		int64_t by_filter;
 		int64_t by_join;
-		int64_t one_by_one; /* rows that the host has tested */
-	} removed;				/* rows that vectors have dropped */
+		int64_t one_by_one; /* rows that the host has tested one at a time */
+	} removed;				/* rows that vectorized filters have removed */
 } BfReadCounters;
 
 typedef struct BfNamedCounter
@@ -61,8 +64,8 @@ typedef struct BfCounterList
 typedef enum BfCounterTopic
 {
 	BF_COUNTERS_PARQUET,
-	BF_COUNTERS_PRUNED,	 /* row groups */
-	BF_COUNTERS_SKIPPED, /* pages */
+	BF_COUNTERS_PRUNED,	 /* row groups that were pruned */
+	BF_COUNTERS_SKIPPED, /* pages that were skipped */
 	BF_COUNTERS_DOCUMENTS,
 	BF_COUNTERS_LOG,
 	BF_COUNTERS_DELETES,
@@ -77,8 +80,10 @@ extern void bf_read_counters_add(BfReadCounters *to, const BfReadCounters *from)
 /* Adds a store's counters and resets them. Threads may go on counting there meanwhile. */
 extern void bf_read_counters_take_store(BfReadCounters *to, BfStoreCounters *from);
 extern BfCounterList bf_read_counters_list(const BfReadCounters *n, BfCounterTopic topic);
-/* All that EXPLAIN ANALYZE shows of a scan, in order. A list without a title is a single count.
- * Returns how many. */
+/*
+ * Fills `out` with the counters that EXPLAIN ANALYZE shows for a scan, in order. A list without a
+ * title is a single count. Returns the number of lists.
+ */
 extern int bf_read_counters_shown(const BfReadCounters *n, const BfScanList *work,
 								  bool has_row_groups, BfCounterList out[BF_COUNTER_LISTS_MAX]);
 

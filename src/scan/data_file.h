@@ -14,25 +14,36 @@
 #define BF_SCAN_METADATA_BYTES_MAX ((size_t) 1 << 30)
 #define BF_SCAN_READER_BYTES_MAX ((size_t) 2 << 30)
 
-/* Applies no deletes. Verifies checksums and the manifest's row count. `columns` is borrowed. */
+/*
+ * Opens a reader for a data file. Applies no deletes. Verifies checksums and the manifest's row
+ * count. `columns` is borrowed.
+ */
 extern BfStatus
 bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 				  const BfProjection *columns, BfReader **out, BfError *err) BF_MUST_CHECK;
-/* The same with a filter, whose ranges of rows spare reading but do not narrow a file without row
- * groups. */
+/*
+ * Opens a reader as bf_scan_data_file does, with a filter. The filter's row ranges save reading,
+ * but a file without row groups returns rows outside them too.
+ */
 extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 										   const BfProjection *columns, const BfRowFilter *what,
 										   BfReader **out, BfError *err) BF_MUST_CHECK;
-/* Ranges that a reader is asked for to get these rows. They include small gaps. */
+/* Computes the row ranges to request from a reader to get `rows`. The ranges include small gaps. */
 extern BfStatus
 bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
-/* Sets the row groups that a task reads of a file with n_groups of them. `once` is the filter of a
- * reader without the rescan cache, and becomes the read's filter if it is such a reader. */
+/*
+ * Sets the row groups that a task reads of a file with n_groups of them. `once` is the filter of a
+ * reader without the rescan cache, and becomes the read's filter if the read does not use that
+ * cache.
+ */
 extern void bf_scan_choose_row_groups(const BfScanUnit *u, int32_t n_groups, bool tapers,
 									  bool last_first, BfFileRead *read, BfRowFilter *once);
 
-/* Starts to fetch what opening a remote file will read, for as long as `a` lives. Of a lake table's
- * file `f`, also its own delete files or all of them. The only error is a cancel. */
+/*
+ * Starts to fetch the bytes that opening a remote file will read, for as long as `a` lives. For a
+ * lake table's file `f`, also fetches the delete files that apply only to it, or with `all_deletes`
+ * all that apply. The only error is a cancel.
+ */
 extern BfStatus
 bf_scan_prefetch_file(BfArena *a, const BfFileFormat *format, const BfFileAccess *access,
 					  const BfIceDataFile *f, bool all_deletes, BfError *err) BF_MUST_CHECK;

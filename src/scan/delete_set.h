@@ -13,17 +13,25 @@
 
 typedef struct BfDeleteSet BfDeleteSet;
 
-/* The set ends with `a`. The table and the counters are borrowed, and the counters may be NULL. */
+/*
+ * Creates a cache of a table's delete files, which lives as long as `a`. The table and the counters
+ * are borrowed, and the counters may be NULL.
+ */
 extern BfStatus
 bf_delete_set_new(BfArena *a, const BfIceTable *table, bool verify_checksums, BfIoCounters *io,
 				  BfDeleteCounters *count, BfDeleteSet **out, BfError *err) BF_MUST_CHECK;
-/* Call it before the plan is freed whose files the set was asked for. */
+/* Drops the set's references into the current plan. Call it before that plan is freed. */
 extern void bf_delete_set_replan(BfDeleteSet *s);
-/* *out is in `a`, or NULL if no row of the file is deleted. With `count`, deletes beyond the file's
- * end are counted. */
+/*
+ * Loads the deletes that apply to a data file. *out is in `a`, or NULL if no row of the file is
+ * deleted. With `count`, deletes beyond the file's end are counted.
+ */
 extern BfStatus bf_delete_set_of(BfDeleteSet *s, BfArena *a, const BfIceDataFile *f, bool count,
 								 BfDeletes **out, BfError *err) BF_MUST_CHECK;
-/* Adds the deleted positions to `out`. The data file is read only if it has equality deletes. */
+/*
+ * Adds the positions of the data file's deleted rows to `out`. The data file is read only if it has
+ * equality deletes.
+ */
 extern BfStatus
 bf_delete_set_rows(BfDeleteSet *s, const BfIceDataFile *f, BfRows *out, BfError *err) BF_MUST_CHECK;
 

@@ -1,8 +1,8 @@
 /*
  * scan/kafka_pins.h: the partitions of a topic as the sources of a scan.
  *
- * The pins' own bytes are witnesses: the moment's, and behind it those that partitions have of
- * their own.
+ * BfScanPins.own holds probe records (BfKafkaWitness): first that of the topic's pinned offsets
+ * (BfKafkaMoment), and then optionally one for each partition.
  */
 #ifndef BF_SCAN_KAFKA_PINS_H
 #define BF_SCAN_KAFKA_PINS_H
@@ -11,22 +11,27 @@
 #include "read/readers/broker/kafka_ingest.h"
 #include "manifest/pins.h"
 
-/* A guess. */
+/* Assumed size of a Kafka record, for estimates. */
 #define BF_TOPIC_RECORD_BYTES 100
 
-/* `of_each` has a witness for each partition, or is NULL. */
+/*
+ * Fills `pins` with a source for each partition, with the offset ranges of `m`. `of_each` has a
+ * probe record for each partition, or is NULL.
+ */
 extern BfStatus
 bf_kafka_pins_fill(BfArena *a, const char *topic, const BfKafkaMoment *m,
 				   const BfKafkaWitness *of_each, BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 extern int64_t bf_kafka_piece_rows(const BfScanPins *pins);
-/* The partition's own witness, or else with `or_moments` that of the moment. Its partition is -1 if
- * there is none. */
+/*
+ * Returns the partition's probe record, or failing that and with `or_moments`, the whole topic's.
+ * Its partition is -1 if there is none.
+ */
 extern BfKafkaWitness
 bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_moments);
-/* Lets each partition begin no later than its first record of that time. */
+/* Moves each partition's start offset back, if needed, to its first record of time `time_ms`. */
 extern BfStatus bf_kafka_pins_reach_back(BfScanPins *pins, const BfIngestTopic *topic,
 										 int64_t time_ms, BfError *err) BF_MUST_CHECK;
-/* Lets each partition go from its present end to that of the moment. */
+/* Changes each partition's range to run from its current end offset to the end offset in `all`. */
 extern void bf_kafka_pins_read_rest(BfScanPins *pins, const BfKafkaMoment *all);
 /* Sets the first offset, the bytes and the likely rows of a broker's partition directory, by the
  * names and sizes of its segments. `bytes_of` gives -1 for a file that is gone. */

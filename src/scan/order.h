@@ -12,21 +12,24 @@
 
 typedef struct BfOrderProof BfOrderProof;
 
-/* The position of a value in the order. Ranks ascend in both directions. */
+/* Returns a value's rank, which ascends along the sort order, also if that is descending. */
 static inline int64_t
 bf_order_rank(int64_t value, bool descending)
 {
 	return descending ? ~value : value;
 }
 
-/* The list is borrowed. */
+/* Begins a check that the list's tasks hold their rows in order. The list is borrowed. */
 extern BfStatus bf_order_proof_new(BfArena *a, BfScanList *list, bool descending,
 								   BfOrderProof **out, BfError *err) BF_MUST_CHECK;
 /* Adds the task's next n values, of which those in `rows` count. `valid` may be NULL. Returns false
  * if one is out of order. */
 extern bool bf_order_proof_add(BfOrderProof *p, const BfScanUnit *task, const int64_t *values,
 							   const uint64_t *valid, const uint64_t *rows, int32_t n);
-/* Arranges the list's tasks. Returns false, and leaves the list as it is, if two overlap. */
+/*
+ * Sorts the list's tasks so that the whole scan is in order. Returns false, and leaves the list as
+ * it is, if two overlap.
+ */
 extern bool bf_order_proof_arrange(BfOrderProof *p);
 
 #endif

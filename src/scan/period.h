@@ -10,7 +10,7 @@
 
 #include "vec/type.h"
 
-/* Farther from 1970 than any time. */
+/* Stands for infinity: farther from 1970 than any time. */
 #define BF_TIME_ENDLESS (((bf_i128) 1) << 90)
 /* The days since 1970 between which thresholds are searched. PostgreSQL's functions of times do not
  * overflow there. */
@@ -36,11 +36,16 @@ typedef enum BfPeriod
 	BF_PERIOD_COUNT
 } BfPeriod;
 
-/* Is there such a function that never decreases? With `extracts` it gives the period's number, and
- * else its start. The number of a month starts again each year. */
+/*
+ * True if date_trunc for the period, or with `extracts` extract, never decreases with time. For
+ * example, the extracted month starts again each year.
+ */
 extern bool bf_period_is_monotonic(BfPeriod period, bool extracts);
-/* The first time whose result is at least `result`. Beyond the searched days, the answer errs to
- * the late side with `latest`, and else to the early side. */
+/*
+ * Returns the first time at which date_trunc, or with `extracts` extract, gives at least `result`.
+ * Beyond the searched days, the answer errs to the late side with `latest`, and else to the early
+ * side.
+ */
 extern bf_i128 bf_period_threshold(BfPeriod period, bool extracts, bf_i128 result, bool latest);
 
 /* The factors of a sum of fields, such as year * 100 + month. */
@@ -52,13 +57,19 @@ typedef struct BfCalendarSum
 	int64_t day;
 } BfCalendarSum;
 
-/* Does the sum never decrease? A field must outweigh all that start again when it changes. */
+/*
+ * True if the sum never decreases with time. Each field must outweigh all smaller fields that start
+ * again when it changes.
+ */
 extern bool bf_calendar_sum_is_monotonic(const BfCalendarSum *sum);
 extern bf_i128 bf_calendar_sum_threshold(const BfCalendarSum *sum, bf_i128 result, bool latest);
-/* Of the microseconds since 1970, which may have been made a double of seconds. */
+/*
+ * Returns the first time at which extract(epoch) reaches `result`, in microseconds since 1970. It
+ * allows for the rounding of the seconds to a double.
+ */
 extern bf_i128 bf_epoch_threshold(bf_i128 result, bool latest);
 
-/* ---- functions of such results, which count in millionths ---- */
+/* ---- functions of extracted numbers, which count in millionths ---- */
 
 #define BF_MILLIONTHS 1000000
 #define BF_MILLIONTHS_SCALE 6
@@ -69,17 +80,22 @@ typedef enum BfNumberFunction
 	BF_NUMBER_FLOOR,
 	BF_NUMBER_CEIL,
 	BF_NUMBER_TRUNC,
-	BF_NUMBER_ROUND, /* a tie may go either way */
-	/* These take a whole operand, which must be positive for the last two. */
+	BF_NUMBER_ROUND, /* rounds to the nearest integer; a tie may go either way */
+	/*
+	 * The functions below take an integer operand, which must be positive for MULTIPLY and DIVIDE.
+	 */
 	BF_NUMBER_ADD,
 	BF_NUMBER_MULTIPLY,
-	BF_NUMBER_DIVIDE /* without the rest */
+	BF_NUMBER_DIVIDE /* integer division */
 } BfNumberFunction;
 
-/* The least argument whose result is at least `result`. In doubt it errs as the functions above. */
+/*
+ * Returns the least argument for which `f` gives at least `result`. If that is uncertain, it errs
+ * high with `latest`, and else low.
+ */
 extern bf_i128
 bf_number_threshold(BfNumberFunction f, int64_t operand, bf_i128 result, bool latest);
-/* The least whole number that has at least so many millionths. */
+/* Converts millionths to a whole number, rounding up. */
 extern bf_i128 bf_whole_threshold(bf_i128 result);
 
 /* ---- steps, of which pg/expr/push/monotonic.h makes whole expressions ---- */
@@ -92,7 +108,7 @@ typedef enum BfStepKind
 	BF_STEP_PART,  /* a field of a timestamp that never starts again, such as the year */
 	BF_STEP_SUM,   /* a sum of fields of a timestamp */
 	BF_STEP_EPOCH,
-	BF_STEP_NUMBER,	   /* a function of the result of those three */
+	BF_STEP_NUMBER,	   /* a numeric function of the result of PART, SUM or EPOCH */
 	BF_STEP_TO_LOCAL,  /* timestamptz to timestamp */
 	BF_STEP_FROM_LOCAL /* timestamp to timestamptz */
 } BfStepKind;
@@ -105,7 +121,7 @@ typedef struct BfMonotonicStep
 	int64_t operand;
 } BfMonotonicStep;
 
-/* Local time less UTC. */
+/* The least and the greatest UTC offset (local time minus UTC) of a time zone near some time. */
 typedef struct BfZoneOffsets
 {
 	int64_t least;
@@ -118,10 +134,16 @@ bf_step_has_unit(BfStepKind kind)
 	return kind == BF_STEP_TRUNC || kind == BF_STEP_PART;
 }
 
-/* The threshold of a step that needs no zone. `unit` counts only if the step has one. */
+/*
+ * Returns the least argument at which a step without a time zone reaches `result`. `unit` counts
+ * only if the step has one.
+ */
 extern bf_i128
 bf_step_threshold(const BfMonotonicStep *s, BfPeriod unit, bf_i128 result, bool latest);
-/* The threshold of a step to or from local time, by the zone's offsets near the result. */
+/*
+ * Returns the least argument at which a conversion to or from local time reaches `result`, by the
+ * zone's offsets near that time.
+ */
 extern bf_i128
 bf_step_zone_threshold(BfStepKind kind, BfZoneOffsets o, bf_i128 result, bool latest);
 

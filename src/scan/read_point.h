@@ -14,16 +14,21 @@
 typedef struct BfReadPointToken
 {
 	BfPosition position;
-	int64_t n_entries; /* of the remainder, with the deleted ones */
-	int64_t n_pending; /* changes */
+	/* Number of ledger entries that main does not cover, including deleted entries. */
+	int64_t n_entries;
+	int64_t n_pending; /* number of pending changes */
 } BfReadPointToken;
 
-/* Returns false if the text, which is overwritten, is no token. A number that is too large becomes
- * -1, which equals no count. */
+/*
+ * Parses the token of a read point. Returns false if the text, which is overwritten, is no token. A
+ * number that is too large becomes -1, which equals no count.
+ */
 extern bool bf_read_point_parse(BfArena *a, char *text, BfReadPointToken *out);
 
-/* Adds the entries of the token's ledgers that main does not cover to its count. Ledgers that main
- * has whole are left out, which keeps the token short. */
+/*
+ * Adds the entries of the token's ledgers that main does not cover to its count. Ledgers that main
+ * covers entirely are left out, which keeps the token short.
+ */
 extern BfStatus
 bf_read_point_count_entries(BfArena *a, const BfScanPins *pins, const BfCoverage *covered,
 							BfReadPointToken *token, BfError *err) BF_MUST_CHECK;

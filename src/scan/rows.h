@@ -11,46 +11,53 @@
 #include "base/map.h"
 #include "manifest/work.h"
 
-/* Some rows of a task's batch. */
+/* A selection of rows from one batch of a scan task. */
 typedef struct BfTaskRows
 {
 	const BfScanUnit *task;
 	const BfBatch *batch;
-	int32_t lineage_vector; /* has row_id, and the next one the sequence number; -1: none has */
-	const uint16_t *list;	/* NULL: all rows from `first` on */
+	/* Index of the row_id vector, which the sequence number's follows; -1: none. */
+	int32_t lineage_vector;
+	const uint16_t *list; /* the selected rows; NULL: all rows from `first` on */
 	int32_t first;
 	int32_t n;
 } BfTaskRows;
 
-/* Sets the values of a metadata column that is no text. A time has microseconds since `epoch_ms`.
+/*
+ * Computes the values of a non-text metadata column for the rows. A time has microseconds since
+ * `epoch_ms`.
  */
 extern void bf_fact_numbers(const BfTaskRows *rows, BfFact fact, int64_t epoch_ms, int64_t *values,
 							bool *is_null);
 
-/* How many of the `n` remaining rows of a batch the server converts at once, as a slice. The scan
- * keeps *rows_max between calls; it is 0 at first. */
+/*
+ * Returns how many of the `n` remaining rows of a batch the server converts at once, as a slice.
+ * The scan keeps *rows_max between calls; it is 0 at first.
+ */
 extern int32_t bf_slice_rows(int32_t *rows_max, int32_t n, int32_t n_columns);
 
 #define BF_BLOCK_ROWS 32768
 
-/* The rows of one block. */
+/* The stretch of rows in a file or ledger that one ctid block number stands for. */
 typedef struct BfRowBlock
 {
-	int64_t source; /* a ledger, or the hash of a file */
+	int64_t source; /* a ledger's id, or the hash of a file's path */
 	int64_t first_row;
-	const char *file; /* NULL: it is a ledger */
+	const char *file; /* the data file's path; NULL for a ledger */
 } BfRowBlock;
 
 typedef struct BfRowBlocks
 {
 	BfMap numbers;
-	BfBuffer *blocks; /* BfRowBlock */
-	uint32_t last;	  /* the number that was found last */
+	BfBuffer *blocks; /* array of BfRowBlock, by block number */
+	uint32_t last;	  /* the block number that was found last */
 } BfRowBlocks;
 
 extern BfStatus bf_row_blocks_init(BfArena *a, BfRowBlocks *b, BfError *err) BF_MUST_CHECK;
-/* The number of the row's block, which is new if it has to be. The path is copied.
- * BF_ERR_CONFLICT: two files have the same hash. */
+/*
+ * Finds the block number for a row, and assigns a new number if needed. The path is copied.
+ * BF_ERR_CONFLICT: two files have the same hash.
+ */
 extern BfStatus bf_row_blocks_find(BfRowBlocks *b, int64_t source, const char *file, int64_t row,
 								   uint32_t *number, BfError *err) BF_MUST_CHECK;
 extern BfRowBlock bf_row_blocks_at(const BfRowBlocks *b, uint32_t number);

@@ -1,5 +1,5 @@
 /*
- * scan/sections.h: a data file as runs of its row groups.
+ * scan/sections.h: splits a data file into sections of consecutive row groups.
  *
  * The aggregate cache keeps a result for each section. That pays at the edge of a time window, and
  * while rows of the file are being deleted.
@@ -12,21 +12,27 @@
 
 typedef struct BfSectionRule
 {
-	const BfSchema *schema; /* that the conditions are about */
-	int32_t n_fields;		/* of the table; the metadata columns come behind them */
+	const BfSchema *schema; /* the schema that the conditions refer to */
+	int32_t n_fields;		/* number of the table's fields; the metadata columns follow them */
 	uint32_t prune;
-	uint32_t conditions;			  /* the bits of BfScanUnit.matches that are asked for */
-	const BfPred *const *misses;	  /* by bit: matches the rows that fail the condition */
-	const BfRowFilter *member_misses; /* likewise, for the conditions that are on members */
-	int64_t rows_min;				  /* of a section */
-	bool is_changing;				  /* rows of the file are being deleted */
+	uint32_t conditions; /* the bits of BfScanUnit.matches that are asked for */
+	/* For each condition's bit, a predicate for the rows that fail the condition. */
+	const BfPred *const *misses;
+	/* For each condition on a member, by bit, a filter for the rows that fail it. */
+	const BfRowFilter *member_misses;
+	int64_t rows_min; /* minimum number of rows in a section */
+	bool is_changing; /* rows of the file are being deleted */
 } BfSectionRule;
 
-/* Returns the bits of the conditions that are on members. Manifests know nothing of members, so
- * only its footer can settle such a window for a file. */
+/*
+ * Returns the bits of the conditions that are on members. Manifests know nothing of members, so
+ * only a file's footer can decide such a condition.
+ */
 extern uint32_t bf_scan_member_windows(const BfRowFilter *member_misses);
-/* Cuts the task of a whole data file with row groups. *n is 0 if that gains nothing. The task
- * itself gets the bits of the conditions on members that all its rows fulfil. */
+/*
+ * Splits the task of a whole data file with row groups into *n sections. *n is 0 if that gains
+ * nothing. The task itself gets the bits of the conditions on members that all its rows fulfil.
+ */
 extern BfStatus
 bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const BfSectionRule *rule,
 				 BfScanUnit **out, int32_t *n, BfError *err) BF_MUST_CHECK;

@@ -21,7 +21,10 @@ typedef enum BfServedColumn
 	BF_SERVED_COLUMNS
 } BfServedColumn;
 
-/* Values in PostgreSQL's binary form. A NULL has no pointer. */
+/*
+ * One row of bifang.serve_manifest(), in PostgreSQL's binary format. An SQL null has a NULL
+ * pointer.
+ */
 typedef struct BfServedRow
 {
 	BfView values[BF_SERVED_COLUMNS];
@@ -29,26 +32,33 @@ typedef struct BfServedRow
 
 typedef struct BfServedManifest
 {
-	BfArena *arena;		/* for all results */
-	const char *server; /* its name */
+	BfArena *arena;		/* holds all results */
+	const char *server; /* name of the foreign server */
 	const char *table_dir;
 	bool wants_deletes;
 	BfScanPins *pins; /* gets the ledgers, and has room for all */
 } BfServedManifest;
 
-/* A data file, or else the last ledger of the pins. */
+/*
+ * A parsed row of the manifest. It describes a data file, or if `file` is NULL, the ledger that was
+ * last added to the pins.
+ */
 typedef struct BfServedPart
 {
 	const char *file;
 	bool has_deletes;
 	bool is_truncated;
-	BfView deleted; /* as bf_rows_write has them, unless it is truncated; borrowed from the row */
+	/* The deleted rows in bf_rows_write's format, unless is_truncated; borrowed from the row. */
+	BfView deleted;
 } BfServedPart;
 
-/* `first` has only NULLs if there are no rows. */
+/*
+ * Reads the path of the metadata file from the manifest's first row. `first` has only NULLs if
+ * there are no rows.
+ */
 extern BfStatus bf_served_metadata(BfArena *a, const BfServedRow *first, const char **path,
 								   BfError *err) BF_MUST_CHECK;
-/* Takes one of the other rows. */
+/* Parses a row after the first into *out. A ledger is also added to m->pins. */
 extern BfStatus bf_served_part(const BfServedManifest *m, const BfServedRow *row, BfServedPart *out,
 							   BfError *err) BF_MUST_CHECK;
 

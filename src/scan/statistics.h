@@ -16,16 +16,17 @@
 
 typedef struct BfStatisticsColumn
 {
-	/* Asked. */
-	int16_t attnum;		/* the caller's number */
-	const char *name;	/* UTF-8 */
-	int32_t occurrence; /* among columns of that name */
-	int32_t field_id;	/* 0 = by name */
-	/* Answered. */
-	const BfField *field; /* lives as long as `arena`; NULL = nothing is known */
+	/* Inputs, which identify the column. */
+	int16_t attnum;		/* the caller's number for the column */
+	const char *name;	/* the column's name in UTF-8 */
+	int32_t occurrence; /* which of several columns with that name is meant */
+	int32_t field_id;	/* Iceberg field id; 0 = find the column by name */
+	/* Results: the column's statistics. */
+	/* The column's field; lives as long as `arena`; NULL = nothing is known. */
+	const BfField *field;
 	BfColumnSummary *summary;
-	int64_t distinct;	   /* different values of the whole table; -1 = nobody has counted them */
-	int64_t distinct_rows; /* the table had so many rows then; -1 = unknown */
+	int64_t distinct;	   /* number of distinct values in the whole table; -1 = unknown */
+	int64_t distinct_rows; /* the table's row count when `distinct` was computed; -1 = unknown */
 } BfStatisticsColumn;
 
 typedef struct BfStatistics
@@ -52,7 +53,7 @@ typedef struct BfStatisticsLake
 	BfIceCache *manifests;
 } BfStatisticsLake;
 
-/* A version is a number that changes whenever the statistics could be others. */
+/* Returns a number that changes whenever the files' statistics may have changed. */
 extern uint64_t bf_statistics_files_version(const BfStatisticsFiles *from);
 extern BfStatus
 bf_statistics_of_files(const BfStatisticsFiles *from, BfStatistics *k, BfError *err) BF_MUST_CHECK;
@@ -61,7 +62,9 @@ bf_statistics_lake_version(const BfStatisticsLake *from, uint64_t *out, BfError 
 extern BfStatus
 bf_statistics_of_lake(const BfStatisticsLake *from, BfStatistics *k, BfError *err) BF_MUST_CHECK;
 
-/* From the tasks of a plan that may have left files out. `main` is its snapshot, and may be NULL.
+/*
+ * Estimates the whole table's row count from the tasks of a plan that may have pruned files. `main`
+ * is its snapshot, and may be NULL.
  */
 extern double
 bf_scan_table_rows(const BfScanTotals *t, const BfIcePlanCounters *c, const BfIceSnapshot *main);

@@ -17,17 +17,24 @@ typedef struct BfVariantTags
 	BfArena *arena;
 	BfSchema schema;
 	BfProjection columns;
-	/* A file's number and a window's number -> for each row 1 + the first column with a tagged
-	 * value, or 0, as int16_t; NULL if no row has one. Before the window is read, -1 - the rows
-	 * that were read alone. */
+	/*
+	 * Cached results, by file number and window number. A value points to an int16_t for each row:
+	 * 1 + the first column with a non-JSON type, or 0. It is NULL if no row has such a type. Until
+	 * the window is read, the value is -1 minus the number of rows that were read alone.
+	 */
 	BfMap windows;
 } BfVariantTags;
 
-/* Borrows `fields`, which are the fields of the schema to look at. */
+/*
+ * Initializes a search for variant values of types that JSON lacks. Borrows `fields`, which are the
+ * fields of the schema to look at.
+ */
 extern BfStatus bf_variant_tags_init(BfVariantTags *t, BfArena *a, const BfSchema *schema,
 									 const int32_t *fields, int32_t n, BfError *err) BF_MUST_CHECK;
-/* *field is the first of them that has such a value in the row, or -1. `number` stands for the
- * file. */
+/*
+ * Sets *field to the first searched field in which the row has a value of a type that JSON lacks,
+ * or to -1. `number` identifies the file in the cache.
+ */
 extern BfStatus
 bf_variant_tags_find(BfVariantTags *t, const BfIceTable *table, const BfIceDataFile *f,
 					 int32_t number, int64_t row, int32_t *field, BfError *err) BF_MUST_CHECK;
