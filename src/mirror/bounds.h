@@ -1,8 +1,9 @@
 /*
- * mirror/bounds.h: the bounds of a source's partition, as a condition on the mirror.
+ * mirror/bounds.h: turns the bounds of a source table's partition into an SQL condition that
+ * selects the partition's rows in the mirror.
  *
- * A condition is SQL with \1<attribute number of the source>\2 for each column, so it outlives a
- * rename. Only constants of a source's text get into it.
+ * A condition writes each column as \1<attribute number in the source>\2, so it survives a rename.
+ * Of the text that the source sends, only constants get into a condition.
  */
 #ifndef BF_MIRROR_BOUNDS_H
 #define BF_MIRROR_BOUNDS_H
@@ -13,31 +14,44 @@
 #define BF_BOUND_COLUMN_BEGIN '\1'
 #define BF_BOUND_COLUMN_END '\2'
 
-/* A source, and how its mirror stores the columns. */
+/* A partitioned source table, and the columns whose bounds can be tested in its mirror. */
 typedef struct BfSourcePartitions
 {
 	const BfSourceShape *shape;
-	BfSourceIds for_lists;	/* the columns whose equal values are equal in the mirror too */
-	BfSourceIds for_ranges; /* the columns whose values also have the same order there */
+	/* columns usable for list bounds: equal values stay equal in the mirror */
+	BfSourceIds for_lists;
+	BfSourceIds for_ranges; /* columns usable for range bounds: values also keep their order */
 	bool maps_values;		/* the mirror replaces values that the lake cannot hold */
 } BfSourcePartitions;
 
-/* These functions append nothing if the mirror's values do not tell the rows. They read bounds as
- * pg_get_expr() writes them with standard_conforming_strings. Stored conditions are compared by
- * their text, so that must not change. */
+/*
+ * The next two functions build conditions from partition bounds. They append nothing if the
+ * mirror's values cannot identify the partition's rows. They read bounds as pg_get_expr() writes
+ * them with standard_conforming_strings. Stored conditions are compared as text, so the output must
+ * not change.
+ */
 
-/* Appends the condition of one leaf. A leaf below exact bounds, such as one of a day's hash
- * partitions, has the condition of those if all leaves there are `together`. */
+/*
+ * Appends the condition that selects the rows of one leaf partition. If only an ancestor's bounds
+ * can be expressed, as for a hash partition of one day, the leaf gets the ancestor's condition,
+ * provided that `together` lists all leaves below that ancestor.
+ */
 extern BfStatus bf_leaf_sql(BfSourcePartitions b, const BfSourceLeaf *leaf, BfSourceIds together,
 							BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the condition of the leaves with these OIDs. */
+/* Appends the condition that selects the rows of the leaf partitions with these OIDs. */
 extern BfStatus
 bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
-/* Reads the column at a BF_BOUND_COLUMN_BEGIN of a condition. NULL: the shape lacks it. */
+/*
+ * Returns the column that a condition refers to at `at`, or NULL if the shape lacks that column.
+ * `at` points to a BF_BOUND_COLUMN_BEGIN, and *behind is set to the text after the reference.
+ */
 extern const BfSourceColumn *
 bf_bound_column(const BfSourceShape *shape, const char *at, const char **behind);
-/* Appends the condition for its columns' successors (renumber.h), or nothing if one has none. */
+/*
+ * Appends the condition with its attribute numbers translated from `old` to `now` (renumber.h).
+ * Appends nothing if one of its columns has no successor in `now`.
+ */
 extern BfStatus
 bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now,
 				   BfBuffer *out, BfError *err) BF_MUST_CHECK;

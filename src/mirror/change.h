@@ -7,14 +7,17 @@
 #include "mirror/pgoutput.h"
 #include "mirror/shape.h"
 
-/* Fills the unchanged values of the new row from the old one, as far as that has them. */
+/* Fills in the new row's unchanged TOAST values from the old row, where the old row has them. */
 extern void bf_change_complete(BfPgChange *change, int32_t n);
-/* Puts a row of the layout into `values`, in the order of the shape's columns, by the positions
- * from bf_shape_place. A column that was added later has its initial value. Returns `values`. */
+/*
+ * Reorders the decoded row `sent` into `values`, in the order of the shape's columns. `positions`
+ * comes from bf_shape_place(). A column that is newer than the row gets its initial default.
+ * Returns `values`.
+ */
 extern BfPgValue *
 bf_change_arrange(const BfPgLayout *layout, const int *positions, const BfPgValue *sent,
 				  const BfSourceShape *shape, BfPgValue *values);
-/* Are the values at these positions known in both rows, and the same? */
+/* True if both rows have the same known, non-NULL values at these column positions. */
 extern bool bf_change_keeps(const BfPgValue *old, const BfPgValue *now, BfSourceIds positions);
 extern bool bf_value_is_ascii(const BfPgValue *text);
 

@@ -1,26 +1,28 @@
 /*
- * mirror/entries.h: the events whose older writers a mirror must know of.
+ * mirror/entries.h: tracks the source's transactions that began before certain catalog events.
  *
- * The stream lacks what a transaction wrote before its table entered the publication. What it wrote
- * before the mirror saw a column's type, or that type's present labels and members, may have other
- * texts. Each of these three events is an entry.
+ * The replication stream lacks the rows that a transaction wrote before its table entered the
+ * publication. Values may have an outdated text form if they were written before the mirror saw the
+ * column's type, or saw that type's current enum labels and composite members. Each of these three
+ * events is called an entry.
  *
- * Mirrors store their entries as two numbers each: a hash of the event, and a transaction id that
- * is above those of its writers, or 0 once a copy has awaited them.
+ * A mirror stores two numbers for each entry: a hash of the event, and a transaction id that is
+ * above the ids of all older writers. The id becomes 0 once a copy has waited for those writers.
  */
 #ifndef BF_MIRROR_ENTRIES_H
 #define BF_MIRROR_ENTRIES_H
 
 #include "mirror/shape.h"
 
-/* Which entries a copy waits for. */
+/* The kinds of catalog events whose older writing transactions a copy must wait for. */
 typedef enum BfAwaited
 {
 	BF_AWAITS_NOTHING,
-	BF_AWAITS_LEAVES, /* those into the publication */
+	BF_AWAITS_LEAVES, /* only the addition of a leaf table to the publication */
 	BF_AWAITS_ALL
 } BfAwaited;
 
+/* A mirror's stored (event hash, transaction id) pairs, with the shape that they refer to. */
 typedef struct BfEntries
 {
 	BfSourceIds numbers;
@@ -28,27 +30,33 @@ typedef struct BfEntries
 	BfAwaited awaited;
 } BfEntries;
 
-/* How many numbers the shape's entries can take. */
+/* Returns the length of the array that bf_entries_renew() needs for this shape. */
 extern int32_t bf_entries_room(const BfSourceShape *shape);
-/* Returns the shape's entries, in `room`. One that was missing gets the id `next` if it is awaited,
- * or if it is of a type and new since `stored`. That may be NULL. */
+/*
+ * Rebuilds the (event hash, transaction id) pairs for e->shape in `room`, and returns them. An
+ * event without a pair gets the id `next` if a copy must wait for it, or if it concerns a type and
+ * is newer than the shape `stored`. `stored` may be NULL.
+ */
 extern BfSourceIds
 bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next, uint32_t *room);
-/* Must a copy of the leaf still wait? */
+/* True if a copy of the leaf table must still wait for older writing transactions. */
 extern bool bf_entries_are_open(const BfEntries *e, const BfSourceLeaf *leaf);
-/* The newest id of the awaited entries; 0: their wait is over. */
+/* Returns the id below which transactions must end before a copy starts; 0 if the wait is over. */
 extern uint32_t bf_entries_newest(const BfEntries *e);
-/* Ends the wait for the awaited entries. */
+/* Records that the transactions which a copy had to wait for have ended. */
 extern void bf_entries_close(const BfEntries *e);
 
-/* For which writers an event is news. */
+/* The transactions that may have written rows before a catalog change: all, or the older ones. */
 typedef struct BfUnaware
 {
 	bool all;
-	uint32_t below; /* 0: no other is */
+	uint32_t below; /* transactions below this id are affected; 0: none, unless `all` is set */
 } BfUnaware;
 
-/* Why a column's values may have texts that are not, or mean something else, by now. */
+/*
+ * A column whose decoded values may have an outdated text form. It names the transactions that
+ * predate the column's type, and those that predate the type's current labels or members.
+ */
 typedef struct BfDoubt
 {
 	const BfSourceColumn *column;
@@ -56,11 +64,13 @@ typedef struct BfDoubt
 	BfUnaware of_parts;
 } BfDoubt;
 
-/* For changes that take the rows of `old` to a shape with this column. Returns false if every value
- * is certain. */
+/*
+ * Finds the transactions that may have written column `c` in an outdated text form, for a mirror
+ * whose rows have the shape `old`. Returns false if no value needs a check.
+ */
 extern bool
 bf_doubt_of(BfSourceIds entries, const BfSourceShape *old, const BfSourceColumn *c, BfDoubt *out);
-/* Does the text mean now what it meant to the transaction `xid`? */
+/* True if a value that transaction `xid` wrote as `text` certainly has the same meaning today. */
 extern bool bf_doubt_allows(const BfDoubt *d, const char *text, uint32_t xid);
 
 #endif

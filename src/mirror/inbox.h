@@ -17,21 +17,24 @@ typedef struct BfInbox BfInbox;
 
 typedef struct BfInboxChunk
 {
-	BfView bytes;	  /* with a NULL pointer, they are in the file */
-	int64_t position; /* in the file */
+	BfView bytes; /* the chunk's data; the pointer is NULL if the chunk was spilled to the file */
+	int64_t position; /* the offset of a spilled chunk in the file */
 } BfInboxChunk;
 
 extern BfStatus
 bf_inbox_new(BfArena *a, int64_t memory_bytes, BfInbox **out, BfError *err) BF_MUST_CHECK;
-/* Adds a message. A layout stays for all later changes of its table. If spill->bytes is not empty,
- * the caller must write them to the file. They stay valid until the inbox is changed again. */
+/*
+ * Adds a message to its table's queue. A Relation ('R') message applies to all later changes of its
+ * table. If spill->bytes is not empty, the caller must write those bytes to the spill file. They
+ * stay valid until the inbox is changed again.
+ */
 extern BfStatus bf_inbox_put(BfInbox *in, uint32_t xid, BfView message, BfInboxChunk *spill,
 							 BfError *err) BF_MUST_CHECK;
 /* The size of all messages in the queues. */
 extern int64_t bf_inbox_bytes(const BfInbox *in);
-/* Gets a chunk of the table's queue by its number, from 0. False: the queue has fewer. */
+/* Gets a chunk of the table's queue by its number, from 0. Returns false past the last chunk. */
 extern bool bf_inbox_chunk(const BfInbox *in, uint32_t relid, size_t number, BfInboxChunk *out);
-/* Empties the queues. The file is written from its start again. */
+/* Empties the queues. Later chunks overwrite the spill file from its start. */
 extern void bf_inbox_clear(BfInbox *in);
 
 /* Takes the first message off *chunk. At the chunk's end, message->ptr is NULL. */

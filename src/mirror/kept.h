@@ -1,7 +1,9 @@
 /*
- * mirror/kept.h: the stored condition for the rows that a mirror keeps of dropped partitions.
+ * mirror/kept.h: the stored SQL condition that selects the rows of dropped partitions, for a mirror
+ * that keeps such rows.
  *
- * Each partition's condition follows a mark with its OID. NULL keeps no rows.
+ * Each partition's condition follows a marker: an SQL comment with the partition's OID. A NULL
+ * condition means that no rows are kept.
  */
 #ifndef BF_MIRROR_KEPT_H
 #define BF_MIRROR_KEPT_H
@@ -10,23 +12,27 @@
 #include "mirror/shape.h"
 
 #define BF_KEPT_MARK "/* %u */"
-/* The kept rows without those of a condition. */
+/* Format of the SQL for the rows that meet a first condition, but not a second. */
 #define BF_KEPT_WITHOUT "(%s) AND (%s) IS NOT TRUE"
-/* The kept rows that have a value in the column of that number; see bounds.h. */
+/* Format of the SQL for the kept rows that are not NULL in a column, given by number (bounds.h). */
 #define BF_KEPT_WITH_VALUE "(%s) AND \1%d\2::text IS NOT NULL"
 
-/* Was the leaf a partition in `old`, and is none in `now`? See bf_shape_has_dropped(). */
+/* True if the leaf was a partition in `old`, but is not in `now`. See bf_shape_has_dropped(). */
 extern bool bf_kept_leaf_is_gone(const BfSourceShape *old, const BfSourceShape *now,
 								 const BfSourceLeaf *leaf, bool by_bounds);
-/* Appends the condition for the kept rows and those of another dropped leaf. */
+/* Appends the condition `kept`, extended by the `condition` of a newly dropped partition. */
 extern BfStatus bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out,
 							BfError *err) BF_MUST_CHECK;
+
+/* True if the condition `kept`, which may be NULL, has the marker of this partition. */
 extern bool bf_kept_has(const char *kept, uint32_t leaf);
-/* Appends `kept` without the marks of a leaf that the source has again. The rows of `condition` are
- * then kept only for other leaves. */
+/*
+ * Appends the condition `kept` without a partition that the source has attached again. Rows that
+ * meet that partition's `condition` are then kept only if another dropped partition covers them.
+ */
 extern BfStatus bf_kept_return(const char *kept, uint32_t leaf, const char *condition,
 							   BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Could the kept rows and those of the condition be the same, judging by their text? */
+/* True if the conditions `kept` and `condition` may select common rows, judging by their text. */
 extern bool bf_kept_may_meet(const char *kept, const char *condition);
 
 #endif

@@ -33,104 +33,117 @@
 
 #include "base/bytes.h"
 
-#define BF_PGOUTPUT_HEAD_BYTES 5 /* the kind and the table of a message */
+#define BF_PGOUTPUT_HEAD_BYTES 5 /* size of a message's kind byte and table OID */
 #define BF_PGOUTPUT_STATUS_BYTES 34
 
 typedef enum BfPgValueKind
 {
 	BF_PG_VALUE_NULL = 'n',
-	BF_PG_VALUE_UNCHANGED = 'u', /* a large value that an UPDATE has left alone */
+	BF_PG_VALUE_UNCHANGED = 'u', /* a TOASTed value that an UPDATE has not changed */
 	BF_PG_VALUE_TEXT = 't',
 	BF_PG_VALUE_DATUM = 'd',
-	BF_PG_VALUE_UNREADABLE = 'x' /* too large for a message, or not in the reader's encoding */
+	/* a value too large for a message, or invalid in the reader's encoding */
+	BF_PG_VALUE_UNREADABLE = 'x'
 } BfPgValueKind;
 
 typedef struct BfPgValue
 {
 	BfPgValueKind kind;
 	int32_t length;
-	char *data; /* borrowed from the message; text ends with a zero byte */
+	char *data; /* the value's bytes, borrowed from the message; text ends with a zero byte */
 } BfPgValue;
 
 typedef struct BfPgColumn
 {
 	const char *name;
 	uint32_t typid;
-	bool is_logged; /* it belongs to the replica identity */
+	bool is_logged; /* the column belongs to the replica identity */
 } BfPgColumn;
 
-/* The columns that the following changes of a table have. */
+/* A decoded Relation ('R') message: the columns of the table's following changes. */
 typedef struct BfPgLayout
 {
 	uint32_t relid;
 	int32_t n;
 	BfPgColumn *columns;
-	const char *name; /* the table's */
+	const char *name; /* the table's name */
 } BfPgLayout;
 
 typedef struct BfPgChange
 {
-	char old_kind; /* 'K' or 'O'; 0: there is no old row */
+	char old_kind; /* 'K': `old` has the key; 'O': it has the whole row; 0: no old row */
 	bool has_new;
-	BfPgValue *old; /* the caller's, each with room for the layout's columns */
+	/* the old and new rows; the caller allocates both, with room for the layout's columns */
+	BfPgValue *old;
 	BfPgValue *new;
 } BfPgChange;
 
-/* The table that a message is about. */
+/* Reads the OID of the table that a message is about. */
 extern BfStatus bf_pgoutput_relid(BfView message, uint32_t *out, BfError *err) BF_MUST_CHECK;
-/* The partition that a 'P' names. */
+/* Reads the partition's OID from a partition ('P') message. */
 extern BfStatus bf_pgoutput_partition(BfView message, uint32_t *out, BfError *err) BF_MUST_CHECK;
-/* The layout in a 'P', without columns if it logs none: such a partition takes only inserts. */
+/*
+ * Reads the column layout from a partition ('P') message. The result has no columns if the
+ * partition has no replica identity: such a partition accepts only inserts.
+ */
 extern BfStatus bf_pgoutput_partition_layout(BfArena *a, BfView message, BfPgLayout *out,
 											 BfError *err) BF_MUST_CHECK;
-/* Reads an 'R'. The names are copied into the arena. */
+/* Decodes a Relation ('R') message. The names are copied into the arena. */
 extern BfStatus
 bf_pgoutput_layout(BfArena *a, BfView message, BfPgLayout *out, BfError *err) BF_MUST_CHECK;
-/* Reads an 'I', 'U' or 'D' whose rows have `n` columns. It writes a zero byte behind each text, so
- * the message needs one spare byte at its end, and can be read only once. */
+/*
+ * Decodes an Insert, Update or Delete message whose rows have `n` columns. It writes a zero byte
+ * behind each text, so the message needs one spare byte at its end, and can be read only once.
+ */
 extern BfStatus bf_pgoutput_change(char *message, uint32_t length, int32_t n, bool allows_datums,
 								   BfPgChange *out, BfError *err) BF_MUST_CHECK;
 
 /* ---- frames ---- */
 
+/* A decoded frame of the replication protocol. */
 typedef struct BfPgFrame
 {
-	char kind;	  /* 'k', or the kind of the message in a 'w'; 0: a frame to be skipped */
-	uint64_t lsn; /* 'k': the server has decoded up to it; 'B', 'C': where the commit record begins,
-					 ends */
-	int64_t time; /* 'B', 'C': of the commit */
-	uint32_t xid; /* 'B' */
-	bool wants_reply; /* 'k' */
-	uint32_t relid;	  /* 'R', 'I', 'U', 'D' */
-	BfView body;	  /* of these four, the whole message; 'T': four bytes for each table */
+	/* 'k' for a keepalive, or the kind of the message in a 'w' frame; 0: skip the frame */
+	char kind;
+	/* keepalive: the end of the decoded WAL; Begin, Commit: the start, end of the commit record */
+	uint64_t lsn;
+	int64_t time;	  /* the commit time, in Begin and Commit */
+	uint32_t xid;	  /* the transaction's id, in Begin */
+	bool wants_reply; /* a keepalive asks for a status update */
+	uint32_t relid;	  /* the table's OID, in Relation, Insert, Update and Delete */
+	/* the whole 'R', 'I', 'U' or 'D' message; in Truncate, the 4-byte OIDs of the tables */
+	BfView body;
 } BfPgFrame;
 
 extern BfStatus bf_pgoutput_frame(BfView bytes, BfPgFrame *out, BfError *err) BF_MUST_CHECK;
-/* Writes a status in which `applied` is also the written position. */
+/* Encodes a standby status update. `applied` is also sent as the written position. */
 extern void bf_pgoutput_status(uint64_t applied, uint64_t flushed, int64_t time, bool wants_reply,
 							   uint8_t out[BF_PGOUTPUT_STATUS_BYTES]);
 
-/* ---- the texts of a message, for a change of encoding ---- */
+/* ---- iterating over a message's strings, to convert their encoding ---- */
 
-/* An iterator. It begins with only `message` set, which is an 'R', 'I', 'U' or 'D'. */
+/*
+ * An iterator over the names and text values in an 'R', 'I', 'U' or 'D' message. Initialize it with
+ * only `message` set.
+ */
 typedef struct BfPgTexts
 {
 	BfView message;
 	uint32_t offset;
-	int32_t n_names;	  /* that have been returned */
-	int32_t columns_left; /* of the layout, or of the current row */
+	int32_t n_names;	  /* number of names returned so far */
+	int32_t columns_left; /* unread columns of the layout, or of the current row */
 } BfPgTexts;
 
 typedef struct BfPgText
 {
-	BfView before; /* the bytes since the last text, without the kind and length of this one */
+	BfView before; /* the bytes since the previous text, without this text's kind and length */
 	enum
 	{
 		BF_PG_TEXT_END, /* the message has no further text */
 		BF_PG_TEXT_NAME,
 		BF_PG_TEXT_VALUE
 	} kind;
-	BfView text; /* a name lacks its zero byte */
+	BfView text; /* the name or value, without a terminating zero byte */
 } BfPgText;
 
 extern BfStatus bf_pgoutput_next_text(BfPgTexts *texts, BfPgText *out, BfError *err) BF_MUST_CHECK;
@@ -143,8 +156,11 @@ bf_pgoutput_copy_room(int32_t n, BfView line)
 	return line.len + ((size_t) n + 2) * BF_PGOUTPUT_HEAD_BYTES;
 }
 
-/* Writes a line of COPY's text format, without its line feed, as an 'I' with `n` values. Missing
- * fields are empty. `out` has bf_pgoutput_copy_room() bytes. Returns the message's length. */
+/*
+ * Converts a line of COPY's text format, without its line feed, into an Insert message with `n`
+ * values. Missing fields are empty. `out` has bf_pgoutput_copy_room() bytes. Returns the message's
+ * length.
+ */
 extern size_t bf_pgoutput_from_copy(uint32_t relid, int32_t n, BfView line, uint8_t *out);
 
 #endif

@@ -16,7 +16,7 @@
 
 #include "mirror/shape.h"
 
-/* As in pg_class.relreplident. */
+/* The kinds of replica identity, as in pg_class.relreplident. */
 #define BF_IDENTITY_DEFAULT 'd'
 #define BF_IDENTITY_FULL 'f'
 #define BF_IDENTITY_INDEX 'i'
@@ -30,46 +30,60 @@ typedef struct BfPublishedTable
 	char identity;
 	bool is_published;
 	bool has_primary_key;
-	uint32_t index; /* that is its identity, or was before it became FULL; 0: none */
+	uint32_t index; /* OID of the replica identity index, now or before we set FULL; 0: none */
 	const char *index_name;
 	bool may_be_full;
-	bool has_key_of_root; /* its own identity, if it has one, is the key of the mirrored table */
+	/* the table's own replica identity, if any, is the key of the mirrored root table */
+	bool has_key_of_root;
 	const char *version;
-	bool had_nothing; /* it has, or had before it became FULL, REPLICA IDENTITY NOTHING */
+	bool had_nothing; /* the table has REPLICA IDENTITY NOTHING, or had it before we set FULL */
 } BfPublishedTable;
 
-/* What a mirror needs to find the row of an UPDATE or DELETE. */
+/* The replica identity that a mirror needs to find the row of an UPDATE or DELETE. */
 typedef enum BfIdentityNeed
 {
 	BF_NEEDS_NOTHING, /* the table is not mirrored */
 	BF_NEEDS_KEY,
-	BF_NEEDS_SAME_KEY, /* the mirror leaves out columns, which another key might have */
+	/* the present key, since another key might use columns that the mirror excludes */
+	BF_NEEDS_SAME_KEY,
 	BF_NEEDS_ROWS
 } BfIdentityNeed;
 
 typedef struct BfIdentityChoice
 {
 	char identity;
-	bool unless_others; /* it keeps its identity if another publication depends on it */
+	bool unless_others; /* skip the change if another publication depends on the present identity */
 } BfIdentityChoice;
 
-/* `was_made_full`: the publication's comment lists the table. */
+/*
+ * Chooses the replica identity that the table should have. `was_made_full` says that we have set it
+ * to FULL, so the publication's comment lists the table.
+ */
 extern BfIdentityChoice
 bf_publication_choose(const BfPublishedTable *t, BfIdentityNeed need, bool was_made_full);
-/* Would its UPDATE and DELETE work in a publication, if it had that identity? */
+/* True if UPDATE and DELETE would work on the table if it were published with this identity. */
 extern bool bf_publication_is_safe(const BfPublishedTable *t, char identity);
 
-/* The comment begins with this, and each number of its list follows a space. */
+/* Start of the COMMENT on our publication. A list of OIDs follows, each after a space. */
 #define BF_PUBLICATION_COMMENT "bifang_fdw gives these relations their replica identity back:"
 
-/* Returns BfPublishedTable.had_nothing, by the comment's list. */
+/*
+ * True if the table has REPLICA IDENTITY NOTHING, or had it before we set FULL. `listed` has the
+ * OIDs in the publication's comment.
+ */
 extern bool bf_publication_had_nothing(const BfPublishedTable *t, BfSourceIds listed);
-/* The OID that is the second word of a set's history, which may be NULL. 0: it has none. */
+/*
+ * Returns the publication's OID, which is the second word of BifangMirrorSet.history. Returns 0 if
+ * `history` is NULL or has no such word.
+ */
 extern uint32_t bf_publication_of_history(const char *history);
-/* Appends the statement that gives the table an identity. */
+/* Appends the ALTER TABLE statement that sets the table's replica identity. */
 extern BfStatus bf_publication_identity_sql(const BfPublishedTable *t, char identity, BfBuffer *out,
 											BfError *err) BF_MUST_CHECK;
-/* The same, and the statement that stores the list in the comment of the quoted publication. */
+/*
+ * Appends the statements that set the table's replica identity and store the OIDs `listed` in the
+ * publication's comment. `publication` is a quoted name.
+ */
 extern BfStatus
 bf_publication_change_sql(const BfPublishedTable *t, char identity, const char *publication,
 						  BfSourceIds listed, BfBuffer *out, BfError *err) BF_MUST_CHECK;

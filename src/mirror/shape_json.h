@@ -10,7 +10,10 @@
 #include "base/arena.h"
 #include "mirror/shape.h"
 
-/* The shape lacks its `json`, its columns lack targets, and the names of its leaves are plain. */
+/*
+ * Parses a shape. Its `json` and its columns' targets stay unset, and the names of its leaves are
+ * neither qualified nor quoted.
+ */
 extern BfStatus
 bf_shape_read(BfArena *a, const char *json, BfSourceShape *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus

@@ -19,24 +19,26 @@ typedef enum BfRowSide
 {
 	BF_SIDE_SOURCE,
 	BF_SIDE_MIRROR,
-	BF_SIDE_KEPT,	 /* in the mirror, and perhaps of a dropped partition */
-	BF_SIDE_REMOVED, /* from a mirror without a key, by a change */
+	BF_SIDE_KEPT,	 /* a mirror's row that may belong to a dropped partition */
+	BF_SIDE_REMOVED, /* a row that a change removes from a mirror without a key */
 	BF_SIDES
 } BfRowSide;
 
-/* The rows of one key. It begins with zeros. */
+/* Counts the source's and the mirror's rows that have one key. Initialize it with zeros. */
 typedef struct BfTally
 {
 	int64_t n[BF_SIDES];
 	uint64_t hash;
-	int64_t unmatched; /* the source's rows with that hash, less the mirror's */
+	int64_t unmatched; /* number of the source's rows with `hash`, minus the mirror's */
 	bool differs;
 } BfTally;
 
-/* Writes the item, for which `out` needs strlen(key) + 1 + BF_TALLY_TAIL_BYTES bytes. */
+/* Encodes a row's sort item. `out` needs strlen(key) + 1 + BF_TALLY_TAIL_BYTES bytes. */
 extern void bf_tally_item(const char *key, uint64_t hash, BfRowSide side, char *out);
 extern void bf_tally_add(BfTally *t, const char *item);
-/* Returns "extra", "missing" or "different", or NULL if the mirror has the source's rows. */
+/*
+ * Returns how the mirror differs for this key: "extra", "missing", "different", or NULL if equal.
+ */
 extern const char *bf_tally_difference(const BfTally *t);
 
 #endif

@@ -8,10 +8,13 @@
 
 #include "base/status.h"
 
-/* A row is recent if its xmin is among so many ids from a given one on. A frozen row keeps its
- * xmin, so after a wraparound it may count as recent. But no row ever changes its side. */
+/*
+ * Width of the window of recent transactions: a row is recent if its xmin is among this many ids
+ * from a given id on. A frozen row keeps its xmin, so after a wraparound it may count as recent.
+ * But no row ever changes between recent and old.
+ */
 #define BF_RECENT_XIDS (UINT32_C(1) << 30)
-#define BF_FIRST_XID 3 /* lower ids stand for no transaction */
+#define BF_FIRST_XID 3 /* the first normal transaction id */
 
 static inline bool
 bf_xid_is_recent(uint32_t xid, uint32_t since)
