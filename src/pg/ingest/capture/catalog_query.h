@@ -16,20 +16,21 @@
 	" 'rules', j ->> 'daticurules', 'deterministic', true) FROM pg_database d, to_jsonb(d) j,"   \
 	" coalesce(j ->> 'datlocprovider', 'c') provider WHERE datname = current_database()"
 
-/* Texts are SQL, quoted by the caller. */
+/* Parameters of a query of the source's catalog. The caller quotes the strings that are SQL. */
 typedef struct BifangCatalogQuery
 {
-	int32_t version;		 /* of the source, as 150004 */
-	const char *relids;		 /* an array of the tables' OIDs; NULL: all tables of `schema` */
-	const char *schema;		 /* a literal */
-	const char *publication; /* a literal; NULL: changes are decoded without one */
-	const char *cluster;	 /* begins with the source's system identifier; NULL: it is not known */
-	bool only_published;	 /* tables outside the publication are left out */
+	int32_t version;	/* the source's server version, such as 150004 */
+	const char *relids; /* an array of the tables' OIDs; NULL: all tables of `schema` */
+	const char *schema; /* the schema's name, as an SQL literal */
+	/* the publication's name, as an SQL literal; NULL: changes are decoded without one */
+	const char *publication;
+	const char *cluster; /* text that begins with the source's system identifier; NULL: unknown */
+	bool only_published; /* tables outside the publication are left out */
 } BifangCatalogQuery;
 
-/* A query with one JSON text for each table, by ascending OID. */
+/* Returns a query that gives each table's shape as JSON text, by ascending OID. */
 extern char *bifang_catalog_query_shapes(const BifangCatalogQuery *q);
-/* A much cheaper query with one text, which any DDL of these tables changes. */
+/* Returns a cheap query for a digest of the tables' catalog rows. Any DDL on them changes it. */
 extern char *bifang_catalog_query_digest(const BifangCatalogQuery *q);
 
 #endif

@@ -20,17 +20,19 @@ typedef struct BifangDecoder BifangDecoder;
  * can fail. */
 extern void
 bifang_decoder_new(BifangUpstream *u, const char *slot, const List *leaves, BifangDecoder **out);
-/* Does the decoder pass on the changes of all these leaves, in the files that they have now? */
+/* True if the decoder's filter passes the changes of all these tables, in their current files. */
 extern bool bifang_decoder_has(const BifangDecoder *d, const List *leaves);
-/* Lets this process's decoder fill its inbox. The WAL must be flushed up to the limit's end.
- * Returns why the slot will never get beyond a change, or NULL. */
+/*
+ * Decodes WAL into the inbox of this process's decoder. The WAL must be flushed up to limit->end.
+ * Returns NULL, or the reason why the slot is stuck for good at a change.
+ */
 extern const char *bifang_decoder_read(const BifangReadLimit *limit);
 extern void bifang_decoder_confirm(const BifangDecoder *d);
-/* The bytes of WAL that a new decoder would have to read again. */
+/* Returns the bytes of WAL that a new decoder would have to read again. */
 extern int64 bifang_decoder_backlog(const BifangDecoder *d);
 extern void bifang_decoder_free(BifangDecoder *d, bool after_error);
 
-/* The server looks this function up by name. */
+/* Entry point of the logical decoding output plugin. The server looks it up by name. */
 extern PGDLLEXPORT void _PG_output_plugin_init(OutputPluginCallbacks *callbacks);
 
 #endif

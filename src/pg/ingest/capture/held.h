@@ -14,12 +14,14 @@
 
 /* Stores the changes that the inbox has for the mirror. `now` is its source's shape, or NULL. */
 extern void bifang_held_add(BifangMirror *m, BifangInbox *in, Jsonb *now);
-/* Visits the chunks that are held for the mirror, and then those in the inbox. */
+/* Calls `visit` for each chunk of the mirror's changes: first the stored ones, then the inbox's. */
 extern void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);
+
+/* True if the mirror has unapplied changes, stored or in the inbox. */
 extern bool bifang_held_exist(const BifangMirror *m, BifangInbox *in);
 extern void bifang_held_forget(BifangMirror *m);
-/* Deletes the held changes of all mirrors. */
+/* Deletes all rows of bifang.held_change, the unapplied changes of all mirrors. */
 extern void bifang_held_forget_all(void);
 
 #endif

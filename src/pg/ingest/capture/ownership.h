@@ -1,5 +1,6 @@
 /*
- * pg/ingest/capture/ownership.h: may this server use the slot of a schema's set?
+ * pg/ingest/capture/ownership.h: decides whether this server may use the replication slot of a
+ * mirrored schema.
  *
  * The set's `holder` is "<origin> <name>". The origin is the database whose OIDs the set has. The
  * name is that of pg/table/owner/lease.h, so a slot on another server goes with the lease of the
@@ -12,23 +13,23 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Makes this server the set's holder. The caller stores the set. */
+/* Records this server as the owner of the set's replication slot. The caller stores the set. */
 extern void bifang_set_make_ours(BifangMirrorSet *set);
-/* Gives the set a name that no server has. */
+/* The lease name that no server has. bifang_set_disown() stores it, so the set has no owner. */
 #define BIFANG_NO_HOLDER "none"
 extern void bifang_set_disown(BifangMirrorSet *set);
-/* Returns the name in the set's holder, or NULL if the set has another origin. */
+/* Returns the lease name in set->holder, or NULL if the set is not of the database `origin`. */
 extern const char *bifang_set_lease_name(const BifangMirrorSet *set, const char *origin);
 /* Returns the warehouse of the set's mirrors, or NULL if a copy of the database has dropped one of
  * the set's servers. */
 extern const char *bifang_set_warehouse(const BifangMirrorSet *set);
-/* Does this server own the set now? For a remote source, the answer costs a request. */
+/* True if this server owns the set. For a remote source, checking the lease costs a request. */
 extern bool bifang_set_is_ours(const BifangMirrorSet *set);
-/* Is this server about to inherit the set, or to find that it is a copy? */
+/* True while it is open whether this server inherits the warehouse's lease or is only a copy. */
 extern bool bifang_set_is_undecided(const BifangMirrorSet *set);
-/* Lets a session wait for that, if the source is remote. */
+/* Waits until it is known whether this server owns the set. Returns at once for a local source. */
 extern void bifang_set_await_decision(const BifangMirrorSet *set);
-/* Raises unless this server owns the set, once that is decided. */
+/* Raises unless this server owns the set. It first waits if the ownership is still undecided. */
 extern void bifang_set_check_ours(const BifangMirrorSet *set);
 
 #endif

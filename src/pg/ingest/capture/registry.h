@@ -1,5 +1,5 @@
 /*
- * pg/ingest/capture/registry.h: which sets of mirrors the database has.
+ * pg/ingest/capture/registry.h: reads and stores the database's sets of mirrors.
  *
  * A schema's set is a row of bifang.schema_mirror, with rows of bifang.schema_mirror_table. They
  * change only under BIFANG_SET_STREAM (locks.h).
@@ -15,10 +15,10 @@
 extern List *bifang_schema_sets(void);
 /* Returns the schema's set with its mirrors, or NULL. */
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
-/* The schema of the set that has the table; InvalidOid: none has. */
+/* Returns the mirrored schema that this foreign table is a mirror in, or InvalidOid. */
 extern Oid bifang_schema_of_mirror(Oid target);
 
-/* Stores a set of either kind. That is possible once after it was read. */
+/* Stores a schema's set or a single mirror. Read the set again before storing it a second time. */
 extern void bifang_set_store(BifangMirrorSet *set);
 /* Stores the name that the set's schema is about to get. */
 extern void bifang_set_rename(const BifangMirrorSet *set, const char *schema);

@@ -1,6 +1,6 @@
 /*
- * pg/ingest/capture/set.h: mirrors, and the sets of them that share a replication slot and a
- * moment.
+ * pg/ingest/capture/set.h: the state of mirrors, and of sets of mirrors. The mirrors of a set share
+ * one replication slot and one WAL position.
  *
  * bifang.mirror_schema() makes a set with a mirror for each table of a schema.
  * bifang.create_mirror() makes a single mirror, which is a set of one.
@@ -21,11 +21,11 @@
 
 typedef enum BifangMirrorState
 {
-	BIFANG_MIRROR_FOLLOWING, /* it shows the source's state at the set's position */
-	BIFANG_MIRROR_WAITING,	 /* its changes could not be applied, and are held (held.h) */
-	BIFANG_MIRROR_OUTDATED,	 /* it needs a copy, so its changes are not held */
-	BIFANG_MIRROR_COPYING,	 /* another process copies it, and its changes are held */
-	BIFANG_MIRROR_DROPPED,	 /* its source is gone */
+	BIFANG_MIRROR_FOLLOWING, /* the mirror shows the source as of the set's WAL position */
+	BIFANG_MIRROR_WAITING,	 /* its changes could not be applied, and are stored (held.h) */
+	BIFANG_MIRROR_OUTDATED,	 /* the mirror needs a new copy, so its changes are discarded */
+	BIFANG_MIRROR_COPYING,	 /* another process copies the source; changes are stored */
+	BIFANG_MIRROR_DROPPED,	 /* the source table is gone */
 	BIFANG_MIRROR_LEFT_OUT,
 	BIFANG_MIRROR_STATES
 } BifangMirrorState;
@@ -33,53 +33,60 @@ typedef enum BifangMirrorState
 /* Which columns and rows of its source a mirror has. */
 typedef struct BifangMirrored
 {
-	Datum stored; /* the shape as jsonb, perhaps toasted; 0: there is none */
+	Datum stored; /* the source's shape as jsonb, perhaps toasted; 0: there is none */
 	List *targets;
-	List *fields;		  /* the targets' fields in the lake table; NIL: release 0.4 stored none */
-	BfSourceShape *shape; /* see bifang_mirror_shape() */
-	bool by_names;		  /* the shape's numbers, and the targets, may mean other columns by now */
-	List *left_out;		  /* String: columns that stay out, whether the source has them or not */
-	const char *kept;	  /* a condition of mirror/bounds.c, for rows of dropped partitions */
-	List *pending;		  /* leaves of the shape whose rows it lacks */
-	/* The last copy has the transactions of this snapshot, in these leaves. NIL: no change that is
-	 * still to be applied is older. */
+	/* the Iceberg field id of each column of the shape; NIL if release 0.4 stored the mirror */
+	List *fields;
+	BfSourceShape *shape; /* `stored` in parsed form, cached by bifang_mirror_shape() */
+	/* match columns by name: the stored attribute numbers and targets may be stale */
+	bool by_names;
+	List *left_out;	  /* names (String) of excluded columns, whether the source has them or not */
+	const char *kept; /* condition for the rows kept of dropped partitions (mirror/kept.h) */
+	List *pending;	  /* OIDs of the leaf partitions that are not copied yet */
+	/*
+	 * The snapshot of the last copy, and the leaves that it copied. Their changes that the snapshot
+	 * sees are skipped. NIL once all changes still to be applied are newer.
+	 */
 	List *copied_under;
 	List *copied;
 } BifangMirrored;
 
 typedef struct BifangFailures
 {
-	int32 failures; /* in a row */
+	int32 failures; /* number of consecutive failures */
 	TimestampTz retry_at;
 	const char *error;
 } BifangFailures;
 
+/* The state of one mirror: a lake table that follows a source table. */
 typedef struct BifangMirror
 {
-	Oid schema;		  /* the schema of its set */
-	const char *name; /* the name of its source; NULL for a single mirror */
+	Oid schema;		  /* the target schema, which identifies the mirror's set */
+	const char *name; /* the source table's name; NULL for a single mirror */
 	Oid source;
-	Oid target; /* InvalidOid: it was never copied */
+	Oid target; /* the mirror's foreign table; InvalidOid before the first copy */
 	BifangMirrorState state;
 	List *leaves; /* the OIDs of the tables whose changes are read */
 	BifangMirrored has;
-	XLogRecPtr applied_lsn; /* its own position, while it does not follow the set */
+	XLogRecPtr applied_lsn; /* the mirror's own WAL position, while it is not FOLLOWING */
 	TimestampTz applied_at;
 	int64 held_bytes;
 	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
 	BifangFailures trouble;
-	const char *follows;	/* of a single mirror; see singles.h */
-	List *entries;			/* whose writers a copy awaits; see mirror/writers.c */
-	TimestampTz copy_began; /* when it has last entered the state COPYING */
-	int32 restarts;			/* copies in a row that the source has changed under */
-	List *seen;				/* which columns of its source stay out; see mirror/exclude.c */
-	List *partitions; /* all that a round or a call has last seen; they inherit what stays out */
+	const char *follows; /* whether a single mirror follows its source's name or OID (singles.h) */
+	List *entries; /* catalog events whose older writers a copy waits for (mirror/entries.h) */
+	TimestampTz copy_began; /* when the mirror last entered the state COPYING */
+	int32 restarts;			/* consecutive copies that failed because the source was altered */
+	/* the source's column names, marked + (included) or - (excluded); see mirror/exclude.c */
+	List *seen;
+	/* OIDs of the source's partitions as last seen; they inherit its exclusions */
+	List *partitions;
 
-	/* Not stored. */
-	ItemPointerData row; /* invalid: it is not stored yet */
+	/* The remaining members are not stored in the catalog. */
+	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */
 	bool is_changed;
 	bool is_removed;
-	bool ends; /* the changes at hand are its last */
+	bool ends; /* the source is gone, so the changes in this round are the mirror's last */
 	int n_copies;
 } BifangMirror;
 
@@ -88,36 +95,41 @@ typedef struct BifangMirroring
 {
 	const char *source_schema;
 	Oid server;
-	Oid source_server;		 /* InvalidOid: the source is in this database */
-	const char *publication; /* that the user has given; NULL: the set has one of the slot's name */
-	List *exclude;			 /* String */
-	List *admit;			 /* String; counts only during the call */
-	Datum options;			 /* jsonb */
-	bool replaces;			 /* counts only during the call, although release 0.4 stored it */
+	Oid source_server; /* the source's foreign server; InvalidOid: the source is in this database */
+	/* the user's publication; NULL: the set has its own, named after the slot */
+	const char *publication;
+	List *exclude; /* patterns (String) of the tables and columns to leave out */
+	List *admit; /* patterns (String) of left-out tables and columns to include again; not stored */
+	Datum options; /* table options for the mirrors, as jsonb */
+	/* take over existing lake tables; applies only to this call, though release 0.4 stored it */
+	bool replaces;
 } BifangMirroring;
 
-/* How the slot stood when the set was stored. */
+/* The replication slot's status and lag at the time when the set was stored. */
 typedef struct BifangSlotReport
 {
 	const char *status;
 	int64 lag_bytes;
 	int64 wal_bytes;
-	XLogRecPtr wal_end; /* not stored; invalid: the source was not asked */
+	/* the end of the source's WAL; not stored, and invalid if the source was not asked */
+	XLogRecPtr wal_end;
 } BifangSlotReport;
 
+/* Mirrors that share a replication slot and advance together. */
 typedef struct BifangMirrorSet
 {
-	Oid schema; /* InvalidOid: it is a single mirror */
+	Oid schema; /* the schema that has the mirrors; InvalidOid for a single mirror */
 	Oid owner;
 	BifangMirroring asked;
-	const char *holder; /* whom the slot serves; see ownership.h */
+	const char *holder; /* the database and server that own the slot; see ownership.h */
 	const char *slot;
-	const char *history;	/* identifies the source's WAL; NULL: there is no slot yet */
-	XLogRecPtr slot_start;	/* no two slots of the set have the same */
-	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before it */
-	TimestampTz applied_at; /* when the source had that state */
+	const char *history; /* identifies the source's WAL; NULL: there is no slot yet */
+	/* the slot's first position, which tells it from the set's former slots */
+	XLogRecPtr slot_start;
+	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before this LSN */
+	TimestampTz applied_at; /* when the source was at applied_lsn */
 	bool caught_up;			/* the last run read the WAL to its end */
-	const char *digest;		/* the digest of the source's catalog then */
+	const char *digest;		/* the digest of the source's catalog at applied_lsn */
 	BifangSlotReport report;
 	const char *error;
 	BfMirrorRelease release;
@@ -125,13 +137,13 @@ typedef struct BifangMirrorSet
 	const char *server_name;
 	const char *source_server_name;
 
-	/* Not stored. */
-	List *mirrors; /* BifangMirror * */
+	/* The remaining members are not stored in the set's catalog row. */
+	List *mirrors; /* the set's mirrors (BifangMirror *) */
 	ItemPointerData row;
-	bool is_committed; /* another transaction has stored this version */
+	bool is_committed; /* the catalog row was written by a committed transaction, not by this one */
 } BifangMirrorSet;
 
-/* A position that a set has stored, and the slot in which it counts. */
+/* A WAL position that a set has stored. `schema` and `slot_start` identify its slot. */
 typedef struct BifangSetPosition
 {
 	Oid schema;
@@ -146,7 +158,7 @@ bifang_set_position(const BifangMirrorSet *set)
 }
 
 extern const BfSetRules *bifang_set_rules(const BifangMirrorSet *set);
-/* The release of a set that is made now. */
+/* Returns the release whose rules a new set gets, by the installed version of the extension. */
 extern BfMirrorRelease bifang_mirror_release(void);
 
 static inline bool
@@ -155,7 +167,7 @@ bifang_set_is_local(const BifangMirrorSet *set)
 	return !OidIsValid(set->asked.source_server);
 }
 
-/* The OID that names the set's locks. */
+/* Returns the key of the set's locks: the OID of its schema, or of a single mirror's table. */
 static inline Oid
 bifang_set_id(const BifangMirrorSet *set)
 {
@@ -163,16 +175,16 @@ bifang_set_id(const BifangMirrorSet *set)
 								   : ((const BifangMirror *) linitial(set->mirrors))->target;
 }
 
-/* The mirror's stored shape, with the targets of its columns; NULL if it has none. */
+/* Returns the stored shape of the mirror's source, with its column mapping, or NULL if none. */
 extern BfSourceShape *bifang_mirror_shape(BifangMirror *m);
 extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
 /* Does the mirror need a copy of its whole source, or of new leaves? */
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
-/* Are the mirror's changes applied or held? */
+/* True if the mirror's decoded changes are applied or stored for later, rather than discarded. */
 extern bool bifang_mirror_takes_changes(const BifangMirror *m);
 /* Warns that the mirror's rows are replaced, because another table has the name of its source. */
 extern void bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name);
-/* The mirror with that foreign table, or NULL. */
+/* Returns the set's mirror whose foreign table is `target`, or NULL. */
 extern BifangMirror *bifang_set_mirror(const BifangMirrorSet *set, Oid target);
 
 /* Does the snapshot see the transaction? A snapshot of a source is a list of OIDs: xmin, xmax, and

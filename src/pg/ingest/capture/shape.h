@@ -11,16 +11,18 @@
 
 #include "mirror/shape.h"
 
-/* Parses a shape. None of its columns has a target yet. */
+/* Parses a shape from jsonb. Its columns are not mapped to the mirror's yet (`target` is 0). */
 extern BfSourceShape *bifang_shape_parse(Jsonb *json);
-/* A member of a JSON object as text; NULL if it is null. */
+/* Returns a scalar member of a JSON object as text, or NULL if it is null or missing. */
 extern char *bifang_shape_member(Jsonb *json, const char *key);
-/* Returns a stored shape in which a member of the column at that position has this JSON. */
+/*
+ * Returns a copy of a jsonb shape, with `key` of the column at `position` set to the JSON `value`.
+ */
 extern Datum bifang_shape_with(Datum stored, int position, const char *key, const char *value);
 extern bool bifang_json_equal(const Jsonb *a, const Jsonb *b);
 
 extern List *bifang_shape_leaf_oids(const BfSourceShape *shape);
-/* Converts a list of integers or of OIDs. */
+/* Converts a List of integers or OIDs to a BfSourceIds. */
 extern BfSourceIds bifang_source_ids(const List *list);
 /* Raises if the table cannot be mirrored. */
 extern void bifang_shape_check(const BfSourceShape *shape);

@@ -24,7 +24,10 @@ extern BifangMirrorSet *bifang_single_new(Oid source, Oid target);
 extern void bifang_single_store(const BifangMirrorSet *set);
 /* Deletes the row, and drops the slot when the transaction commits. */
 extern void bifang_single_drop(const BifangMirrorSet *set);
-/* If the mirror follows the name, and another table has it now, that one becomes the source. */
+/*
+ * Switches a mirror that follows its source's name to the table that has taken that name. Returns
+ * true if the source has changed; the mirror then needs a new copy.
+ */
 extern bool bifang_single_follow_name(BifangMirrorSet *set);
 
 #endif

@@ -23,13 +23,13 @@ typedef enum BifangSlotState
 {
 	BIFANG_SLOT_USABLE,
 	BIFANG_SLOT_MISSING,
-	BIFANG_SLOT_FOREIGN, /* of another database or plugin */
+	BIFANG_SLOT_FOREIGN, /* the slot belongs to another database or plugin */
 	BIFANG_SLOT_INVALIDATED
 } BifangSlotState;
 
 /* Raises, with a hint, if the server's configuration does not allow mirrors. */
 extern void bifang_slot_check_server(void);
-/* The same, and if no slot is free. */
+/* Raises if the server's configuration does not allow mirrors, or no replication slot is free. */
 extern void bifang_slot_check_room(void);
 /* Returns a random name that no other slot has, on any server. */
 extern char *bifang_slot_new_name(void);
@@ -39,12 +39,14 @@ extern char *bifang_slot_new_name(void);
 extern char *bifang_slot_create(XLogRecPtr *start);
 /* Drops the slot after the commit, unless it is missing or foreign by then. */
 extern void bifang_slot_drop_at_commit(const char *name);
-/* Drops the slot at once, for a slot that is of no use whatever becomes of the transaction. */
+/*
+ * Drops the slot at once. Use it for a slot that is useless whether or not the transaction commits.
+ */
 extern void bifang_slot_drop_now(const char *name);
 
-/* *confirmed is set for a usable slot. */
+/* Returns the state of the named slot. For a usable slot, *confirmed gets its confirmed LSN. */
 extern BifangSlotState bifang_slot_state(const char *name, XLogRecPtr *confirmed);
-/* The names of this database's persistent slots that mirrors have created. */
+/* Returns the names of this database's persistent slots that mirrors have created. */
 extern List *bifang_slot_names(void);
 
 #endif

@@ -13,8 +13,11 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Returns the position that the slot may learn now: `stored`, which is durable here, or that of an
- * earlier call, or InvalidXLogRecPtr. It does not wait. */
+/*
+ * Returns the position that may be confirmed to the source's slot without outrunning this server's
+ * standbys. That is `stored`, which is durable here, or the position of an earlier call, or
+ * InvalidXLogRecPtr. It does not wait.
+ */
 extern XLogRecPtr bifang_standbys_position(BifangSetPosition stored);
 
 #endif

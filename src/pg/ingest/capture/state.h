@@ -1,6 +1,5 @@
 /*
- * pg/ingest/capture/state.h: takes a mirror to another state, and drops what that state does not
- * keep.
+ * pg/ingest/capture/state.h: the state transitions of a mirror.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_STATE_H
 #define BIFANG_PG_INGEST_CAPTURE_STATE_H
@@ -9,10 +8,13 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Leaving the state FOLLOWING fixes the mirror's moment at the set's. */
+/*
+ * Changes the mirror's state, and discards the data that the new state does not need. A mirror that
+ * leaves FOLLOWING records the set's current position as its own.
+ */
 extern void
 bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirrorState state);
-/* If the copier has the mirror, its copy begins again. */
+/* Abandons the mirror's background copy, if one is under way, so that the copy starts over. */
 extern void bifang_mirror_cancel_copy(const BifangMirrorSet *set, BifangMirror *m);
 
 #endif

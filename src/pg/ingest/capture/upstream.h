@@ -17,7 +17,7 @@
 
 typedef struct BifangUpstream BifangUpstream;
 
-/* Reading stops between two transactions. */
+/* Limits for one read of changes. Reading stops only between two transactions. */
 typedef struct BifangReadLimit
 {
 	XLogRecPtr end;
@@ -25,72 +25,91 @@ typedef struct BifangReadLimit
 	TimestampTz deadline;
 } BifangReadLimit;
 
-/* Which rows of a source are read; see mirror/transactions.h. */
+/* A filter on the xmin of a source's rows; see mirror/transactions.h. */
 typedef struct BifangRowAge
 {
-	TransactionId since; /* invalid: all */
-	bool is_recent;		 /* the recent rows, or else the others */
+	TransactionId since; /* the first transaction that counts as recent; invalid: read all rows */
+	bool is_recent;		 /* true selects the recent rows, and false the older rows */
 } BifangRowAge;
 
-/* A leaf whose changes the source is to send. */
+/* A table to be published on the source, and the replica identity that its mirror needs. */
 typedef struct BifangWantedLeaf
 {
 	Oid relid;
 	BfIdentityNeed need;
 } BifangWantedLeaf;
 
-/* The rows of a leaf from one place up to another. Items count from 1, so 0 begins a page. */
+/* A request for a leaf table's rows in a ctid range. Items count from 1, so 0 begins a page. */
 typedef struct BifangPageRange
 {
-	const BfSourceShape *shape; /* columns without a target come as NULL */
+	const BfSourceShape *shape; /* the columns to read; unmirrored columns come as NULL */
 	const BfSourceLeaf *leaf;
 	BifangRowAge age;
 	ItemPointerData first;
 	ItemPointerData end;
-	BifangInbox *rows; /* gets an 'I' for each row, with the shape's columns; NULL: only measure */
+	/* gets an Insert message with the shape's columns for each row; NULL: only measure the leaf */
+	BifangInbox *rows;
 
-	/* Results. */
+	/* Output: the size of the whole leaf table. */
 	int64 leaf_pages;
-	int64 leaf_bytes; /* with its TOAST table */
+	int64 leaf_bytes; /* the leaf's size, including its TOAST table */
 } BifangPageRange;
 
 typedef struct BifangUpstreamCalls
 {
-	/* Returns the first column of each row as a String. With `in_snapshot` the query runs under the
-	 * snapshot of begin_snapshot. */
+	/*
+	 * Runs a query on the source, and returns the first column of each row as a String. With
+	 * `in_snapshot` the query runs under the snapshot of begin_snapshot.
+	 */
 	List *(*query)(BifangUpstream *u, const char *sql, bool in_snapshot);
-	/* Would a new upstream of the current user have the same connection? Raises if that user could
-	 * have none. */
+	/*
+	 * True if the connection can be reused: the current user would connect with the same
+	 * parameters. Raises if that user may not connect.
+	 */
 	bool (*is_current)(BifangUpstream *u, const BifangMirrorSet *set);
 	/* Raises if the source cannot serve a new set. */
 	void (*check)(BifangUpstream *u, const BifangMirrorSet *set);
 
-	/* Why the slot cannot go on from the set's position; NULL: it can. */
+	/* Returns the reason why the slot cannot continue from the set's position, or NULL. */
 	const char *(*slot_problem)(BifangUpstream *u, BifangMirrorSet *set);
 	/* Replaces the set's slot, and sets its position. It waits for the source's transactions. */
 	void (*create_slot)(BifangUpstream *u, BifangMirrorSet *set);
-	/* Makes the source send the changes of these leaves (BifangWantedLeaf *). Returns DefElem: the
-	 * OID of a leaf for which that has failed, and why. NULL: it sends all. */
+	/*
+	 * Makes the source publish these leaves (BifangWantedLeaf *). Returns a DefElem for each
+	 * failure, with the leaf's OID and the reason. The callback is NULL if the source needs no
+	 * publication.
+	 */
 	List *(*publish)(BifangUpstream *u, const List *leaves);
-	/* Removes all that the set has on the source. NULL: that goes with the set's rows. */
+	/*
+	 * Drops the set's slot and publication on the source. The callback is NULL if deleting the
+	 * set's rows does that.
+	 */
 	void (*leave)(BifangUpstream *u, BifangMirrorSet *set);
 
-	/* The end of the WAL. `is_exact`: it is behind every commit that a snapshot has seen. */
+	/*
+	 * Returns the end of the WAL. With `is_exact` it is past every commit that a snapshot has seen.
+	 */
 	XLogRecPtr (*position)(BifangUpstream *u, BifangMirrorSet *set, bool is_exact);
-	/* Puts changes of at least these leaves into the inbox, from `reached` on. Returns why the
-	 * slot will never get beyond a change, or NULL. */
+	/*
+	 * Reads the changes of at least these leaves into the inbox, from u->reached on. Returns NULL,
+	 * or the reason why the slot is stuck for good at a change.
+	 */
 	const char *(*read)(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
 						const BifangReadLimit *limit);
-	/* Lets go of the slot. */
+	/* Stops decoding, and releases the replication slot. */
 	void (*end_reading)(BifangUpstream *u);
-	/* The source may forget the transactions before `confirmed`. */
+	/* Advances the slot to u->confirmed, so that the source may free older WAL. */
 	void (*confirm)(BifangUpstream *u);
 
-	/* Begins a snapshot (set.h) that sees every transaction that was read. NIL: it would have to
-	 * wait for longer. */
+	/*
+	 * Opens a snapshot that sees every transaction read so far, and returns its transaction ids
+	 * (set.h). Returns NIL if that would take longer than `patience_ms`.
+	 */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
-	/* Reads a range of pages into an empty inbox. False: a lock is in the way, and the inbox is
-	 * still empty. Raises if the leaf is not as the shape says. */
+	/*
+	 * Reads a range of pages into an empty inbox. Returns false, with the inbox still empty, if the
+	 * table is locked. Raises if the leaf does not match the shape.
+	 */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
 	void (*end_snapshot)(BifangUpstream *u);
 
@@ -102,32 +121,36 @@ struct BifangUpstream
 {
 	const BifangUpstreamCalls *calls;
 	MemoryContext cxt;
-	int version;			 /* of the server, as PG_VERSION_NUM */
-	const char *publication; /* NULL: the changes are decoded without one */
-	Oid gives_way;			 /* the set whose BIFANG_SET_ALTER ends a wait; InvalidOid: none */
+	int version;			 /* the source's server version, as PG_VERSION_NUM */
+	const char *publication; /* the publication's name; NULL: changes are decoded without one */
+	/* waits fail when another process locks this set with BIFANG_SET_ALTER; InvalidOid: never */
+	Oid gives_way;
 	BifangInbox *inbox;
-	XLogRecPtr reached;	 /* all transactions that committed before it were read; 0: not begun */
-	const char *history; /* the set's, at `reached`; NULL: it stays as it is */
-	bool hides_truncate; /* no message tells of a TRUNCATE */
+	XLogRecPtr reached;	 /* all commits before this LSN were read; 0: reading has not begun */
+	const char *history; /* the value for BifangMirrorSet.history at `reached`; NULL: unchanged */
+	bool hides_truncate; /* the publication does not publish TRUNCATE */
 	XLogRecPtr confirmed;
 	TimestampTz last_commit;		   /* the time of the last commit that was read */
-	int64 n_changes;				   /* changes that the last read has found */
-	struct BifangSourceTables *tables; /* describe.c */
-	TimestampTz publish_at; /* when `publish` is due although no table has changed; 0: it is not */
+	int64 n_changes;				   /* number of changes that the last read found */
+	struct BifangSourceTables *tables; /* the shapes that bifang_describe() has cached */
+	TimestampTz publish_at; /* when to call `publish` again even if no table changes; 0: never */
 	bool has_published;		/* a table has entered the publication since `tables` were read */
 };
 
-/* Lets the source forget its WAL before the position. That must be committed here, and is made
- * durable first. Another server may be told an earlier position (standbys.h). */
+/*
+ * Confirms a stored position to the slot, so that the source may free older WAL. The position must
+ * be committed here, and is made durable first. A remote source may be told an earlier position
+ * (standbys.h).
+ */
 extern void bifang_upstream_confirm(BifangUpstream *u, BifangSetPosition stored);
 /* Raises a lock timeout if somebody waits to change or drop the set, or to make its slot. */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
-/* Raises what `fetch` does for a table that has changed. */
+/* Raises the serialization failure for a source table that was altered while it was read. */
 extern void bifang_upstream_refuse_changed(const BfSourceShape *shape) BIFANG_NORETURN;
 /* Raises unless the role may read all rows of a table of this database. */
 extern void bifang_source_check_rights(Oid relid, Oid role);
 
-/* These make an upstream, whose `cxt` and `inbox` the caller sets. */
+/* These create an upstream for a local or a remote source. The caller sets `cxt` and `inbox`. */
 extern BifangUpstream *bifang_local_upstream(void);
 extern BifangUpstream *bifang_remote_upstream(const BifangMirrorSet *set);
 

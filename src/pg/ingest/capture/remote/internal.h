@@ -1,5 +1,5 @@
 /*
- * pg/ingest/capture/remote/internal.h: what the files of a source on another server share.
+ * pg/ingest/capture/remote/internal.h: private declarations for mirroring from another server.
  *
  *   wire.c          connections that wait without blocking interrupts
  *   remote.c        the table of functions, and the slot
@@ -16,23 +16,28 @@
 #include "pg/ingest/capture/upstream.h"
 #include "pg/catalog/remote/remote_connection.h"
 
+/* A connection to a remote source, whose waits serve interrupts. */
 typedef struct BifangWire
 {
 	struct BifangRemoteSource *source;
 	bool is_replication;
-	struct pg_conn *conn;	  /* NULL until it is used */
-	struct pg_result *result; /* the last one; owned */
-	char *data;				  /* likewise, of a COPY */
-	bool is_busy;			  /* an error has ended an exchange, if a later one finds this */
-	bool is_patient;		  /* the answer may take any time */
+	struct pg_conn *conn;	  /* the libpq connection; NULL until its first use */
+	struct pg_result *result; /* the last result; owned */
+	char *data;				  /* the last message of a COPY; owned */
+	/* a query is in progress; if the next query finds this set, an error broke the connection */
+	bool is_busy;
+	bool is_patient; /* wait for the answer without a timeout */
 } BifangWire;
 
-/* The last transaction with changes that was read. A source that was put back to an earlier moment
- * lacks it, or has later ones that were not read. */
+/*
+ * The last transaction with changes that was read from the source. It reveals a source that was
+ * restored to an earlier point: that source lacks it, or has later ones that were not read.
+ */
 typedef struct BifangLastCommit
 {
-	XLogRecPtr lsn;	  /* where its commit record begins */
-	TimestampTz time; /* 0: it is not known, but committed before `lsn` */
+	XLogRecPtr lsn; /* the start of the commit record */
+	/* the commit time; 0: the transaction is unknown, but committed before `lsn` */
+	TimestampTz time;
 } BifangLastCommit;
 
 #define BIFANG_HISTORY_BYTES 128
@@ -41,103 +46,121 @@ typedef struct BifangRemoteSource
 {
 	BifangUpstream upstream;
 	BifangRemoteParams params;
-	BifangMirrorSet claim; /* what bifang_set_check_ours() needs of the set */
-	TimestampTz owned_at;  /* when that check last passed */
+	BifangMirrorSet claim; /* a copy of the set's members that bifang_set_check_ours() needs */
+	TimestampTz owned_at;  /* when the ownership of the set was last verified */
 	bool owns_publication;
-	bool wants_full;  /* all tables of its own publication get REPLICA IDENTITY FULL */
-	bool reads_money; /* its connections send money as the locale C writes it */
+	bool wants_full;  /* all tables of the set's own publication get REPLICA IDENTITY FULL */
+	bool reads_money; /* the connections set lc_monetary to C */
 	bool is_standby;
 	BifangWire control;
 	BifangWire stream;
 	BifangWire snapshot;
-	int publish_failures; /* in a row */
+	int publish_failures; /* consecutive failures to update the publication */
 
-	char origin[BIFANG_HISTORY_BYTES]; /* the history without its last commit */
+	/* identifies the source's WAL: `history` without the last commit */
+	char origin[BIFANG_HISTORY_BYTES];
 	char history[2 * BIFANG_HISTORY_BYTES];
 	BifangLastCommit last;
 
-	/* The state of the stream. */
+	/* The state of the replication stream. */
 	bool is_streaming;
 	NameData slot;
-	int encoding;			 /* the encoding of the stream's texts */
-	int unanswered_ms;		 /* after so long without a status, the server may end the stream */
-	TimestampTz answered_at; /* when the server last got a status */
-	XLogRecPtr told;		 /* the position that the server has as confirmed */
+	int encoding;	   /* the encoding of the stream's texts */
+	int unanswered_ms; /* time without a status update after which the source may disconnect */
+	TimestampTz answered_at; /* when the last status update was sent */
+	XLogRecPtr told;		 /* the confirmed position that was last sent to the source */
 } BifangRemoteSource;
 
-/* wire.c */
+/* wire.c: connections to the source. */
 
-/* Several statements may stand in `sql`. Returns the last result, or the first error. */
+/* Runs one or more statements. Returns the last result, or the first error without raising it. */
 extern struct pg_result *bifang_wire_try(BifangWire *w, const char *sql);
-/* Raises the error. */
+/* Runs one or more statements, and returns the last result. Raises the source's error. */
 extern struct pg_result *bifang_wire_run(BifangWire *w, const char *sql);
-/* Is the last result an error with that SQLSTATE? 0: with any. */
+/* True if the last result is an error with this SQLSTATE; 0 matches any error. */
 extern bool bifang_wire_failed(const BifangWire *w, int sqlstate);
-/* The SQLSTATE of that error. */
+/* Returns the SQLSTATE of the last result, which is an error. */
 extern int bifang_wire_sqlstate(const BifangWire *w);
 extern void bifang_wire_raise(const BifangWire *w);
-/* The message of that error. */
+/* Returns the message of the connection's last error. */
 extern char *bifang_wire_error(const BifangWire *w);
-/* Of the last result, palloc'd; "" if it is NULL or missing. */
+/* Returns a palloc'd copy of a field of the last result; "" if it is NULL or missing. */
 extern char *bifang_wire_value(const BifangWire *w, int row, int column);
 extern void bifang_wire_close(BifangWire *w);
 
-/* An exchange in steps: bifang_wire_next() gives each result, and then NULL. */
+/* Sends a query without waiting. bifang_wire_next() then returns each result, and finally NULL. */
 extern void bifang_wire_send(BifangWire *w, const char *sql);
 extern struct pg_result *bifang_wire_next(BifangWire *w);
-/* The length of the next message of a COPY, which is in w->data. 0: none came in that time; -1:
- * the COPY has ended. A negative time is the server's option timeout, after which it raises. */
+/*
+ * Receives the next COPY message into w->data, and returns its length. Returns 0 if none came
+ * within `wait_ms`, and -1 if the COPY has ended. With a negative `wait_ms` it waits for the
+ * foreign server's option timeout, and then raises.
+ */
 extern int bifang_wire_receive(BifangWire *w, int wait_ms);
-/* Messages of a COPY are sent together, by the next flush. */
+/* Queues a COPY message. bifang_wire_flush() sends the queued messages together. */
 extern void bifang_wire_put(BifangWire *w, const char *data, int length);
 extern void bifang_wire_flush(BifangWire *w);
+
+/* Raises the error for a source that has not answered within its timeout. */
 extern void bifang_wire_refuse_silence(const BifangWire *w);
 extern XLogRecPtr bifang_parse_lsn(const char *text);
-/* From the text of a pg_snapshot. */
+/* Parses the text of a pg_snapshot into a list: xmin, xmax and the running transactions. */
 extern List *bifang_parse_xids(const char *text);
 
-/* stream.c */
+/* stream.c: the replication protocol. */
 
 /* Raises unless this server still owns the slot and the publication. */
 extern void bifang_remote_check_ours(BifangRemoteSource *s);
-/* Runs a command on the replication connection, when the slot's last reader has let go of it. */
+/*
+ * Runs a replication command on the slot. While the slot is in use it retries, and after some
+ * attempts terminates the slot's former reader.
+ */
 extern void bifang_remote_use_slot(BifangRemoteSource *s, const char *slot, const char *command);
 extern const char *bifang_remote_read(BifangUpstream *u, const BifangMirrorSet *set,
 									  const List *leaves, const BifangReadLimit *limit);
 extern void bifang_remote_confirm(BifangUpstream *u);
 extern void bifang_remote_end_reading(BifangUpstream *u);
-/* Sets s->last and the upstream's history. */
+/* Records the last commit that was read, in s->last and in the upstream's history. */
 extern void bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last);
-/* Reads again what lies between the slot's position and the set's, before anything is confirmed.
- * Returns why the slot cannot go on, or NULL if it has the transactions that were read before. */
+/*
+ * Verifies that the source still has the transactions that were applied, by reading again from the
+ * slot's position to the set's. Call it before anything is confirmed. Returns NULL, or the reason
+ * why the slot is unusable.
+ */
 extern const char *
 bifang_remote_reread(BifangRemoteSource *s, const BifangMirrorSet *set, XLogRecPtr confirmed);
 
-/* recode.c */
+/* recode.c: conversion between encodings. */
 
-/* Writes a layout or a change with texts in this database's
- * encoding. A value that has none there becomes unreadable, and a name empty. */
+/*
+ * Copies a message to `to`, converting its strings from `encoding` to this database's. A value that
+ * cannot be converted is marked unreadable, and such a name becomes empty.
+ */
 extern void bifang_remote_recode(BfView message, int encoding, StringInfo to);
 
-/* publication.c */
+/* publication.c: the publication on the source. */
 
-/* Sets the upstream's publication: a given one, the one that the set's history names, or a name for
- * the next one. */
+/*
+ * Chooses the name of the upstream's publication: the user's, the publication in the set's history,
+ * or a name for a new publication.
+ */
 extern void bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set);
-/* The publication's OID as text; "" if there is none. Raises if a given one does not publish all
- * changes. */
+/*
+ * Returns the publication's OID as text, or "" if our own does not exist. Raises if the user's is
+ * missing, or if the publication omits inserts, updates or deletes.
+ */
 extern char *bifang_publication_find(BifangRemoteSource *s);
 extern void bifang_publication_create(BifangRemoteSource *s);
 extern void bifang_publication_drop(BifangRemoteSource *s);
 extern List *bifang_remote_publish(BifangUpstream *u, const List *leaves);
 
-/* fetch.c */
+/* fetch.c: snapshots, and reading rows for a copy. */
 
 extern List *bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms);
 extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f);
 extern void bifang_remote_end_snapshot(BifangUpstream *u);
 
-/* Is the slot of this name invalid, and what has it confirmed? */
+/* A query that returns whether the named slot is invalidated, and its confirmed position. */
 #define BIFANG_SOURCE_SLOT_SQL                                                   \
 	"SELECT wal_status = 'lost' OR restart_lsn IS NULL"                          \
 	" OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL, confirmed_flush_lsn" \
