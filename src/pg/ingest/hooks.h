@@ -1,5 +1,6 @@
 /*
- * pg/ingest/hooks.h: what feeds and mirrors do at the server's events. Only pg/entry calls these.
+ * pg/ingest/hooks.h: the callbacks of feeds and mirrors for the server's hooks. Only pg/entry calls
+ * them.
  */
 #ifndef BIFANG_PG_INGEST_HOOKS_H
 #define BIFANG_PG_INGEST_HOOKS_H

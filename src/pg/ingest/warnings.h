@@ -1,7 +1,7 @@
 /*
  * pg/ingest/warnings.h: keeps the warnings of an ingest for the view bifang.lag.
  *
- * Nobody reads what the worker warns of, and the doubtful values stay in the table. So every
+ * Nobody reads a worker's warnings, and the doubtful values stay in the table. So every
  * WARNING of an ingest is stored with its rows, until bifang.forget_warnings() removes it.
  */
 #ifndef BIFANG_PG_INGEST_WARNINGS_H
@@ -9,7 +9,10 @@
 
 #include "postgres.h"
 
-/* Calls `work`, and returns its result. The caller has the lake table for maintenance. */
+/*
+ * Calls `work`, stores the warnings that it raises for the lake table, and returns its result. The
+ * caller holds the table's maintenance lock.
+ */
 extern int64 bifang_keep_warnings(int64 table_id, int64 (*work)(void *arg), void *arg);
 
 #endif

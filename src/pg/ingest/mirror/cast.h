@@ -14,22 +14,30 @@
 
 typedef struct BifangRowCast BifangRowCast;
 
-/* The shape must have its targets. Raises if a column has no cast. */
+/*
+ * Prepares the conversion of source rows to rows of `target`. The shape's columns must be mapped to
+ * the mirror's. Raises if a column has no cast.
+ */
 extern BifangRowCast *
 bifang_row_cast_new(const BifangMirrorSet *set, const BfSourceShape *shape, Relation target);
-/* `values` are in the order of the shape's columns. The result is a virtual slot that lives until
- * the next call. Unchanged values are NULL in it, and are added to *unchanged. */
+/*
+ * Converts a source row, whose `values` are in the order of the shape's columns. Returns a virtual
+ * slot that lives until the next call. Unchanged TOAST values are NULL in it, and their attribute
+ * numbers are added to *unchanged.
+ */
 extern TupleTableSlot *
 bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchanged);
-/* Converts only the key, into a slot of its own. NULL: a part of the key is missing. */
+/* Converts only a row's key columns, into a separate slot. Returns NULL if one is missing. */
 extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values);
-/* The positions of the key's columns among the shape's. */
+/* Returns the indexes of the key's columns in the shape's array of columns. */
 extern const List *bifang_row_cast_key_positions(const BifangRowCast *cast);
-/* After an error: did it come from a value? */
+/* True if the error being handled was raised while a value was converted. */
 extern bool bifang_row_cast_has_failed(const BifangRowCast *cast);
 
-/* For an ErrorContextCallback while rows are written: tells of the option bad_values. `arg` points
- * to the cast, which may be NULL. */
+/*
+ * An error context callback for writing rows, which adds a hint about the option bad_values. `arg`
+ * points to the cast, which may be NULL.
+ */
 extern void bifang_hint_at_bad_values(void *arg);
 
 #endif

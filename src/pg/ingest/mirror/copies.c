@@ -149,7 +149,7 @@ call_copier(BifangRun *r)
 /* ---- copies under one snapshot ---- */
 
 static List *
-put_off(const BifangRun *r, const List *mirrors)
+postpone_copies(const BifangRun *r, const List *mirrors)
 {
 	if (OidIsValid(r->asked))
 		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE),
@@ -176,7 +176,7 @@ begin_copies(BifangRun *r, const List *mirrors)
 		sources = lappend_oid(sources, m->source);
 	snapshot = r->upstream->calls->begin_snapshot(r->upstream, r->patience_ms);
 	if (snapshot == NIL)
-		return put_off(r, mirrors);
+		return postpone_copies(r, mirrors);
 	tables = bifang_describe_in_snapshot(r->upstream, r->set, sources);
 	bifang_foreach (BifangMirror, m, mirrors)
 	{

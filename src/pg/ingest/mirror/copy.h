@@ -11,46 +11,61 @@
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirror/staging.h"
 
-/* Copies above this size are left to the copier. */
+/* Size above which a table is copied by a separate background process, the copier. */
 #define BIFANG_SMALL_COPY_BYTES (16 << 20)
 
+/* One copy of a source table, or of its new partitions, into a mirror. */
 typedef struct BifangCopy
 {
 	BifangRun *run;
-	BifangMirror *mirror; /* it is not changed before bifang_copy_record() */
-	Jsonb *json;		  /* its source under the snapshot; NULL: that is gone */
+	BifangMirror *mirror; /* the mirror to fill; unchanged until bifang_copy_record() */
+	Jsonb *json;		  /* the source's shape under `snapshot`; NULL if the table is gone */
 	List *snapshot;
-	const BifangStaging
-		*staged;		 /* has the rows of that snapshot; NULL: they come from the source */
-	XLogRecPtr position; /* of another server, after the snapshot was taken */
+	/* the staging table with the snapshot's rows; NULL: read the source directly */
+	const BifangStaging *staged;
+	XLogRecPtr position; /* a remote source's WAL position just after the snapshot was taken */
 
-	/* Results. */
+	/* The remaining members are set by the copy. */
 	BifangPlan *plan;
 	Oid target;
-	Oid shadow; /* see target.h */
+	Oid shadow; /* the shadow table that the rows are written through, if any (target.h) */
 	List *leaves;
 	int64 bytes;
 	int64 rows;
 	TimestampTz began;
 } BifangCopy;
 
-/* Sets the copy's leaves, and returns its shape. Raises unless the mirror's changes fit that. */
+/*
+ * Sets c->leaves, and returns the source's shape under the copy's snapshot. Raises if that shape
+ * does not match the changes that are read for the mirror.
+ */
 extern BfSourceShape *bifang_copy_check(BifangCopy *c);
-/* bifang_types_provide() for the copy's shape. `m` is its mirror, or its staging table as one. */
+/*
+ * Creates or updates the enums and collations that the copy needs (bifang_types_provide). `m` is
+ * the copy's mirror, or its staging table presented as a mirror.
+ */
 extern void bifang_copy_provide_types(const BifangCopy *c, BifangMirror *m);
 
-/* The three phases take a BifangCopy. The first sets its bytes. */
+/* First phase of a BifangCopy: measures the source, and sets `bytes`. */
 extern void bifang_copy_measure(void *copy);
-/* Queries see the mirror's old rows meanwhile, unless a small one gets other columns. */
+/*
+ * Second phase of a BifangCopy: writes the rows. Queries see the mirror's old rows meanwhile, but
+ * must wait if the columns of a small mirror change.
+ */
 extern void bifang_copy_rows(void *copy);
-/* Queries of the mirror may have to wait from here to the commit. */
+/*
+ * Last phase of a BifangCopy: gives the foreign table its final columns. Queries of the mirror may
+ * have to wait from here to the commit.
+ */
 extern void bifang_copy_finish(void *copy);
-/* Notes a finished copy in its mirror `m`, which may have been read again. */
+/* Records a finished copy in the mirror's state `m`, which may be a newer read of c->mirror. */
 extern void bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror *m);
 
 /* Creates the foreign table of a new mirror, and sets the copy's plan and target. */
 extern void bifang_copy_create_table(BifangCopy *c);
-/* Writes the rows that the cursor reads, or those of c->staged. The table has the shape's targets.
+/*
+ * Writes the source's rows at the cursor, or the rows of c->staged, into table `relid`. The shape's
+ * columns must be mapped to that table.
  */
 extern void bifang_copy_write(BifangCopy *c, const BfSourceShape *shape, Oid relid,
 							  BifangSourceCursor *at, BifangWriting how);

@@ -11,7 +11,7 @@
 /* Applies the changes to a mirror without a key, in which equal rows are
  * interchangeable. */
 extern void bifang_replay_by_values(BifangReplay *r, Relation target);
-/* The text of a row's mirrored columns, as ROW(...)::text has it. */
+/* State for formatting a row's mirrored columns as ROW(...)::text does. */
 typedef struct BifangRowText BifangRowText;
 extern BifangRowText *bifang_row_text_new(const BfSourceShape *shape, Relation target);
 extern char *bifang_row_text(BifangRowText *t, TupleTableSlot *row);

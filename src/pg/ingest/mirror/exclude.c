@@ -155,7 +155,10 @@ bifang_exclude_left_out(BifangMirror *m)
 	return names;
 }
 
-/* The numbers of another table mean nothing. After a lost slot they count only for a new name. */
+/*
+ * Returns the earlier choice to include or exclude a column. Columns are matched by attnum, or by
+ * name if the table was replaced. After a lost slot, attnum only detects renames.
+ */
 static const char *
 former_mark(const BifangMirror *m, const List *marks, Oid marked, const BfSourceShape *now,
 			const BfSourceColumn *c)

@@ -1,5 +1,5 @@
 /*
- * pg/ingest/mirror/internal.h: what the files of this folder share.
+ * pg/ingest/mirror/internal.h: private declarations of the code that copies and updates mirrors.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_INTERNAL_H
 #define BIFANG_PG_INGEST_MIRROR_INTERNAL_H
@@ -19,306 +19,381 @@
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirror/run.h"
 
-/* bounds.c */
+/* bounds.c: partition bounds as conditions on a mirror's rows. */
 
-/* The condition for a leaf's rows. NULL: the mirror's values do not tell them, as for a hash or an
- * expression. The shape must have its targets. */
+/*
+ * Returns the condition that selects a leaf partition's rows in the mirror. Returns NULL if the
+ * mirror's values cannot identify them, as with a hash or an expression key. The shape's columns
+ * must be mapped to the mirror's.
+ */
 extern char *bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid target);
-/* The same for the leaves with these OIDs. */
+/*
+ * Returns the condition for the rows of the leaves with these OIDs, from their bounds or by
+ * negating the bounds of all other leaves. Returns NULL if neither works.
+ */
 extern char *bifang_bounds_of_some(const BfSourceShape *shape, const List *leaves, Oid target);
-/* The same, but NULL if one of them is vague. */
+/* Returns the condition for these leaves' rows by their own bounds; NULL if any is unusable. */
 extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves, Oid target);
-/* Those of the leaves whose own bounds do not tell their rows from those of other leaves, such as a
- * default partition. */
+/*
+ * Returns the leaves in `together` whose own bounds do not identify their rows, such as a default
+ * partition.
+ */
 extern List *bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target);
 
-/* The condition as SQL, with the names of the mirror's columns. */
+/* Returns a stored condition as executable SQL, with the names of the mirror's columns. */
 extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);
 /* Deletes the mirror's rows that meet the condition. */
 extern void bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target);
 /* Compiles the condition for ExecQual(), with a row of the mirror as the scan tuple. */
 extern ExprState *
 bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target);
-/* Gives the columns of the condition their numbers in another shape. NULL gives NULL. */
+/* Returns the condition with its attribute numbers translated to `now`. NULL gives NULL. */
 extern char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 
-/* plan.c */
+/* plan.c: planning a mirror's columns and key. */
 
-/* The target of a column that was left out, and is to be mirrored from now on. */
+/* Value of BfSourceColumn.target for an excluded column that is to be mirrored from now on. */
 #define BIFANG_TARGET_ADMITTED (-1)
 
 typedef struct BifangPlannedColumn
 {
-	AttrNumber attnum;	  /* 0: it is new */
-	const char *old_name; /* NULL likewise */
+	AttrNumber attnum;	  /* the column's number in the mirror; 0 for a new column */
+	const char *old_name; /* the column's present name; NULL for a new column */
 	const char *name;
 	BifangColumnType type;
-	BfSourceColumn *source; /* NULL: it has none */
-	const char *initial;	/* of a new column: the value that the mirror's rows have, or NULL */
+	BfSourceColumn *source; /* the source column that fills it, or NULL */
+	const char *initial;	/* a new column's value in the mirror's existing rows, or NULL */
 	bool is_dropped;
 	bool is_retyped;
-	bool is_variant;	  /* its owner has given it lake_type 'variant', and it stays jsonb */
-	bool is_computed;	  /* generated, or a metadata column */
-	BifangRedefined lake; /* target.c */
+	bool is_variant;	  /* the owner has set lake_type 'variant', and the column stays jsonb */
+	bool is_computed;	  /* the column is generated, or a metadata column */
+	BifangRedefined lake; /* the change to the Iceberg field; set by target.c */
 } BifangPlannedColumn;
 
+/* The columns and the key that a mirror is to have, and the work needed to get there. */
 typedef struct BifangPlan
 {
-	BfSourceShape *shape; /* target.c sets its targets */
-	List *columns;		  /* BifangPlannedColumn * */
-	List *key;			  /* the columns of the key */
+	BfSourceShape *shape; /* the source's new shape; target.c maps its columns */
+	List *columns;		  /* the mirror's present and new columns (BifangPlannedColumn *) */
+	List *key;			  /* the elements of `columns` that form the primary key */
 	List *left_out;
 	const char *kept;
-	List *fields;	  /* as in BifangMirrored; bifang_target_find_fields() brings them up to date */
+	/* the Iceberg field id of each column of the shape; see bifang_target_find_fields() */
+	List *fields;
 	const char *name; /* the foreign table's new name; NULL: it keeps its name */
 	bool alters;	  /* the mirror's columns or its key change */
 	bool needs_copy;
-	bool types_go;	  /* the former types of its columns are about to be dropped */
-	bool needs_empty; /* the lake table can change so only without rows */
+	bool types_go;	  /* the columns' former types are about to be dropped */
+	bool needs_empty; /* the lake table must be emptied before this change */
 } BifangPlan;
 
-/* Makes the plan, and changes nothing. The mirror's foreign table must be locked, if it has one. */
+/*
+ * Plans the changes that make a mirror's definition match the source's shape `json`; applies none.
+ * The mirror's foreign table must be locked, if it has one.
+ */
 extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
-/* The key as the value of the option primary_key; NULL: there is none. */
+/* Returns the planned key as the value of the option primary_key, or NULL without a key. */
 extern char *bifang_plan_key(const BifangPlan *p);
 
-/* run.c */
+/* run.c: the connection to the source, and failures of one mirror. */
 
 /* Connects to the set's source. The upstream's memory is a child of `parent`. */
 extern BifangUpstream *bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent);
-/* Checks the slot when the upstream is new. Returns why it is lost, "" if there is none yet, or
- * NULL. */
+/*
+ * Checks the replication slot before a new upstream's first read. Returns NULL if it is usable, ""
+ * if the set has no slot yet, or else the reason why the slot is lost.
+ */
 extern const char *bifang_round_open(BifangRun *r);
-/* Raises the error if the runner has asked for this mirror. Otherwise the mirror is tried again
- * later, after a pause that grows with its failures and with the time since `began`. */
+/*
+ * Records a mirror's failure, and schedules a retry after a pause that grows with its failures and
+ * with the time since `began`. Raises the error instead if the mirror is r->asked.
+ */
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
-/* Is it of a lock, a conflict or a connection, so that another attempt may succeed? */
+/* True if the error is transient: a lock timeout, a transaction conflict or a lost connection. */
 extern bool bifang_error_is_passing(const ErrorData *error);
-/* Counts a failure, and sets the time of the next attempt. With `error` NULL the work begins, and
- * counts as failed until it has ended. */
+/*
+ * Counts a failure, and sets the time of the next attempt. Pass a NULL `error` when work begins, so
+ * that it counts as failed until it has ended.
+ */
 extern void bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began);
 /* Brings the source's publication up to date with the mirrors. */
 extern void bifang_round_publish(BifangRun *r);
-/* For a warning that a process gives once for each table. `told` is a static list. */
+/*
+ * Adds the table to the static list `told`, and returns true if it was new. A process uses this to
+ * warn only once for each table.
+ */
 extern bool bifang_is_first_time(List **told, Oid relid);
-/* Calls `work`, and keeps its warnings for the mirror. */
+/* Calls `work`, and stores its warnings for the mirror `target`, to be shown in bifang.lag. */
 extern void bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
-/* The same in a subtransaction. Returns its error, or NULL. */
+/* Runs bifang_mirror_work() in a subtransaction. Returns the error, or NULL. */
 extern ErrorData *
 bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
 
-/* members.c */
+/* members.c: matching a set's mirrors to the source's tables. */
 
-/* `is_same`: neither the source's catalog nor the patterns have changed since the last time. */
+/*
+ * Adds, renames and ends the set's mirrors to match the source's tables. `is_same` says that
+ * neither the source's catalog nor the exclude patterns have changed since the last call.
+ */
 extern void
 bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables, bool is_same);
-/* A mirror whose foreign table was dropped is made again. */
+/* Finds the mirrors whose foreign tables were dropped, and marks them to be created again. */
 extern void bifang_members_check_targets(BifangMirrorSet *set);
-/* Makes the lake table that has the source's name in the set's schema its mirror, if there is one.
- * The next copy replaces its rows. Raises if its owner would get rows that it may not read. */
+/*
+ * Turns an existing lake table into the mirror of `t`, if the set's schema has one of that name.
+ * The next copy replaces its rows. Raises if its owner would get rows that it may not read.
+ */
 extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
 
-/* exclude.c */
+/* exclude.c: excluded tables and columns. */
 
-/* `column` is NULL to ask for the whole table. */
+/* True if an exclude pattern matches the column, or the whole table if `column` is NULL. */
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
-/* Raises for a pattern that is malformed, and warns of one that matches nothing. */
+/* Checks the exclude patterns: raises if one is malformed, and warns if one matches nothing. */
 extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
-/* Warns of the excluded columns of a mirror that no round will alter. */
+/* Warns if a mirror that has stopped following its source still has excluded columns. */
 extern void bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m);
-/* Warns of a column that no pattern names, and that stays out because others do. */
+/*
+ * Warns that a new column is left out, although no pattern names it, because others are excluded.
+ */
 extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
-/* Marks the columns of the table that stay out. The mirror still has its former source. */
+/* Records in m->seen which columns of `now` are excluded. Call it before m->source is updated. */
 extern void
 bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now);
-/* Is the column marked so, or newer than the marks? */
+/* True if m->seen marks the column as excluded, or was recorded before the column existed. */
 extern bool bifang_exclude_has_seen_out(const BifangMirror *m, int attnum);
-/* String: the names of the columns that the mirror leaves out, apart from the set's patterns. */
+/* Returns the names (String) of the columns that the mirror leaves out, apart from the patterns. */
 extern List *bifang_exclude_left_out(BifangMirror *m);
-/* Lets in the table and the columns that the call admits, unless a pattern excludes them. */
+/*
+ * Includes the table and columns that the argument `admit` names, unless a pattern excludes them.
+ */
 extern void bifang_exclude_admit(const BifangMirrorSet *set, BifangMirror *m);
 
-/* follow.c */
+/* follow.c: applying one mirror's changes. */
 
-/* Applies the mirror's changes, or holds them, or finds that it needs a copy. */
+/* Applies the mirror's changes. If it cannot, it stores them for later or asks for a new copy. */
 extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
-/* The mirror's source is gone. */
+/* Moves a mirror whose source is gone to the state DROPPED. */
 extern void bifang_follow_end(BifangRun *r, BifangMirror *m);
-/* Alters the foreign tables for which the run has deferred that. */
+/* Makes the changes to foreign tables that were deferred to the end of the pass (r->deferred). */
 extern void bifang_follow_finish(BifangRun *r);
 
-/* initial_values.c */
+/* initial_values.c: the defaults of added columns. */
 
-/* Writes the initial values of the plan's new columns into the table, which has those columns.
- * Returns whether it has written rows. */
+/*
+ * Fills the plan's new columns with their defaults in the existing rows; the table already has
+ * those columns. Returns whether it has written rows.
+ */
 extern bool bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid);
 
-/* copies.c */
+/* copies.c: scheduling table copies. */
 
-/* Makes the copies that are due and are the runner's. False: no further pass is needed. */
+/*
+ * Makes the table copies that are due, or hands large ones to the copier process. Returns true if
+ * the round must read and apply changes once more.
+ */
 extern bool bifang_copies_make(BifangRun *r);
-/* Makes a step of the copier's copies. True: they are complete. Then the run holds
- * BIFANG_SET_STREAM, and has read the set again. */
+/*
+ * Makes one step of the copier's large copies, and returns true when they are complete. The run
+ * then holds BIFANG_SET_STREAM, and has read the set again.
+ */
 extern bool bifang_copies_make_large(BifangRun *r);
-/* The mirror needs a copy, which this run does not make. */
+/* Marks the mirror as needing a new copy, and leaves that copy to a later run. */
 extern void bifang_copy_later(const BifangMirrorSet *set, BifangMirror *m);
-/* The copier's mirrors begin again. */
+/* Abandons all background copies of the set, so that they start over. */
 extern void bifang_copies_cancel(const BifangMirrorSet *set);
 
-/* read.c */
+/* read.c: scanning a source table. */
 
-/* Reads a range of pages, and waits for a locked leaf as long as the runner may. */
+/* Reads a range of the source's pages. It waits up to r->patience_ms for a locked table. */
 extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
 
-/* Which rows of a source are read. Reading moves it on. */
+/* The position and the limits of a scan of a source table. bifang_read_source() advances it. */
 typedef struct BifangSourceCursor
 {
 	const List *leaves;
 	BifangRowAge age;
-	int leaf; /* an index into the leaves; their number at the end */
+	int leaf; /* index of the current leaf; the length of `leaves` at the end */
 	BlockNumber page;
-	int64 bytes; /* of the table, that it has passed */
-	/* It stops at the next page beyond `bytes_min` once that time has come, or beyond `bytes_max`.
+	int64 bytes; /* bytes of the table scanned so far */
+	/*
+	 * The scan stops at the next page past `bytes_min` once `until` has come, or past `bytes_max`.
 	 */
-	int64 bytes_min; /* 0: it stops only at the end */
+	int64 bytes_min; /* the least value of `bytes` at which to stop; 0: scan to the end */
 	TimestampTz until;
 	int64 bytes_max;
 } BifangSourceCursor;
 
-/* Calls `take` for each row under the upstream's snapshot. The columns of `shape` have their
- * targets. Returns the number of rows. */
+/*
+ * Scans the source under the upstream's snapshot, and calls `take` with each row converted for
+ * `target`. The shape's columns must be mapped to that table. Returns the number of rows.
+ */
 extern int64
 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
 				   Relation target, BifangRowFn take, void *arg);
 
-/* The same for rows in an inbox, under the shape's OID. Their texts are of the mirror's types. */
+/*
+ * Calls `take` for each row that the inbox has under the shape's OID, converted for `target`. The
+ * values must be in the text form of the mirror's types.
+ */
 extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows,
 							 Relation target, BifangRowFn take, void *arg);
 
-/* schema_calls.c */
+/* schema_calls.c: the SQL functions for mirrored schemas. */
 
-/* Raises unless the current user may change the schema's set. Takes all its locks. */
+/* Takes all locks of the schema's set, and returns it. Raises unless the user may change it. */
 extern BifangMirrorSet *bifang_set_take(Oid schema);
 /* Deletes the set, and its slot and publication on the source. */
 extern void bifang_set_end(BifangMirrorSet *set);
-/* bifang.ingest() of one of its mirrors; `reload`: after a new copy. */
+/* Runs bifang.ingest() for a mirror of the schema. With `reload`, the source is copied again. */
 extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload);
 
-/* single_calls.c */
+/* single_calls.c: the SQL functions for single mirrors. */
 
 /* Returns the table's set, and raises if the table is no single mirror. */
 extern BifangMirrorSet *bifang_single_existing(Oid relid);
 
-/* writers.c */
+/* writers.c: waiting for the source's older transactions. */
 
-/* Waits as long as the runner may. Returns whether the writers of some entry have ended just now.
+/*
+ * Waits, up to r->patience_ms, for the source's transactions that must end before these mirrors are
+ * copied (mirror/entries.h). Returns true if this call has completed such a wait.
  */
 extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
-/* Returns the OIDs of the shape's leaves whose writers have not ended. */
+/* Returns the OIDs of the leaves whose copy must still wait for older writing transactions. */
 extern List *
 bifang_writers_left(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape);
-/* Call it before the mirror takes the shape. Writers that are older may have its types' former
- * texts. */
+/*
+ * Records that the shape has new enum labels or composite members, because older transactions may
+ * have written the former text form. Call it before the mirror takes the shape.
+ */
 extern void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape);
-/* Has this transaction changed the texts of a type of the mirror's source? Until its commit, new
- * writers have the former texts too. */
+/*
+ * True if this transaction has altered an enum or composite type of the mirror's source. Until it
+ * commits, even new transactions write the former text form.
+ */
 extern bool bifang_writers_need_commit(const BifangRun *r, BifangMirror *m);
 
-/* dropped_partitions.c */
+/* dropped_partitions.c: the rows that are kept of dropped partitions. */
 
-/* Forgets the kept rows if the mirror's option does not ask for them. */
+/* Forgets the rows kept of dropped partitions, unless the option dropped_partitions is 'keep'. */
 extern void bifang_kept_rows_choose(BifangMirror *m);
 /* Warns that changes of a dropped partition were not applied, if the mirror keeps such rows. */
 extern void bifang_kept_rows_warn(Oid target);
 extern bool bifang_mirror_keeps_rows(Oid target);
-/* Reads the kept rows as rows of the plan's shape. Partitions that were dropped since the mirror's
- * shape are added to the plan's kept rows first. NULL: there are none. */
+/*
+ * Saves the rows kept of dropped partitions before a copy, as rows of the plan's shape. Partitions
+ * that were dropped since the mirror's stored shape are added to p->kept first. Returns NULL if no
+ * rows are kept.
+ */
 extern BifangInbox *bifang_kept_rows_take(BifangMirror *m, BifangPlan *p);
-/* Call it before a leaf that is new to the mirror is copied. A leaf that comes back replaces its
- * kept rows. */
+/*
+ * Updates p->kept before a partition that is new to the mirror is copied. A partition that was
+ * attached again replaces the rows that were kept of it.
+ */
 extern void bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf);
-/* Writes the kept rows back after a copy. A row is left out if the source has its key, or without a
- * key an equal row. */
+/*
+ * Writes the saved rows of dropped partitions back after a copy. A row is left out if the source
+ * has its key, or without a key an equal row.
+ */
 extern void
 bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid);
 
-/* limits.c */
+/* limits.c: substitutes for values that the lake cannot hold. */
 typedef struct BifangValueLimits BifangValueLimits;
 
-/* Prepares the mapping of a column's values. NULL: none of them is mapped. */
+/*
+ * Prepares the replacement of a column's values that the lake cannot hold (option bad_values).
+ * Returns NULL if no value is replaced.
+ */
 extern BifangValueLimits *bifang_value_limits(Form_pg_attribute att, BfBadValues how);
 /* Returns the value itself if the lake can hold it, and otherwise its substitute. */
 extern Datum bifang_value_map(const BifangValueLimits *l, Datum value, bool *isnull);
-/* Is it a finite value that gets, or already is, the substitute of another value? */
+/* True if a finite value collides with the substitute for another value, such as infinity. */
 extern bool bifang_value_is_limit(const BifangValueLimits *l, Datum value);
 
-/* views.c */
+/* views.c: views that depend on a mirror. */
 
-/* The views that read the table, directly or through other views. Each comes after the views that
- * it reads. */
+/*
+ * Returns the views that read the table, directly or through other views. Each comes after the
+ * views that it reads.
+ */
 extern List *bifang_views_on(Oid relid);
 /* Removes the dependencies of the views, which the caller has locked. Returns their definitions. */
 extern List *bifang_views_detach(const List *views);
-/* `retyped` has two OIDs for each column that has changed: its former type, and its new one. */
+/*
+ * Restores the views that bifang_views_detach() has detached. `retyped` has two OIDs for each
+ * changed column: its former type and its new type.
+ */
 extern void bifang_views_attach(const List *views, const List *definitions, const List *retyped,
 								const BifangPlan *p);
-/* Would DROP COLUMN need CASCADE? */
+/* True if other objects depend on the column, so that DROP COLUMN would need CASCADE. */
 extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 
-/* types.c */
+/* types.c: the types and collations of a mirror's columns. */
 
 /* Creates and alters the enums and collations that the columns of a schema's mirror need. Returns
  * whether a label was renamed. */
 extern bool bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
-/* Warns if the mirror lacks the column's type or collation, and so compares otherwise. */
+/* Warns if the mirror lacks the column's type or collation, and so may compare differently. */
 extern void bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
-/* Returns false if bifang_types_provide() would have nothing to do. */
+/* True if the shape has an enum or a missing collation, so bifang_types_provide() may have work. */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
-/* Is it a user's own range or composite type? */
+/* True if the column has a user-defined range or composite type. */
 extern bool bifang_type_is_made_of_others(const BfSourceColumn *c);
-/* `had` is the column's type so far, or InvalidOid. */
+/* Chooses the mirror's type for a source column. `had` is its type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);
-/* The built-in type for a column of this database whose own type is in the way of a command. */
+/*
+ * Returns a built-in substitute for a local column's type, when the mirror's use of it blocks DDL.
+ */
 extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
-/* Is it the type that a column of the mirror's stored shape has had? */
+/* True if `typid` is the type of the stored source column `old`, even if a restore changed OIDs. */
 extern bool bifang_type_was_of_source(const BifangMirror *m, const BfSourceColumn *old, Oid typid);
-/* Returns the type itself if it is no array. */
+/* Returns the element type of an array type, and any other type unchanged. */
 extern Oid bifang_element_of(Oid typid);
-/* Returns one type for all whose values convert and compare alike, such as int and bigint. */
+/* Returns a representative of the types that convert and compare alike, such as bigint for int. */
 extern Oid bifang_type_family(Oid typid);
 
-/* enums.c */
+/* enums.c: local copies of the source's enums. */
 
 extern bool bifang_enum_is_copy(Oid typid);
-/* The type with the name that the schema's copy of the enum is to have, or InvalidOid. */
+/* Returns the schema's type that has the name meant for the enum's local copy, or InvalidOid. */
 extern Oid bifang_enum_named(Oid schema, const BfSourceType *type);
-/* The schema's copy of the enum, or else `had` if that has its labels. InvalidOid: neither is
- * there. */
+/*
+ * Returns a local enum with all labels of the source's: the schema's copy, or else the type `had`.
+ * Returns InvalidOid if neither fits.
+ */
 extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
-/* `had` has stood for the type so far, or is InvalidOid. Returns whether a label was renamed. */
+/*
+ * Creates or updates the schema's copy of the column's enum. `had` is the local type used so far,
+ * or InvalidOid. Returns whether a label was renamed.
+ */
 extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored);
-/* Has the source given the name that a label has in the shape to another label? */
+/* True if the source has passed the name of one of the shape's enum labels to another label. */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
-/* Renames a copy that has the name which a table is to get. */
+/* Frees `name` in the schema, by renaming the local copy of an enum that has this name. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
-/* Gives a copy the column's labels. Returns whether one was renamed. */
+/* Updates a local enum's labels to match the source column's. Returns whether one was renamed. */
 extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
 
-/* relabel.c */
+/* relabel.c: renaming enum labels in stored rows. */
 
-/* Gives the rows the new names of their labels. The two columns are as in mirror/labels.h. */
+/* Rewrites renamed enum labels in a mirror's column. `old` and `now` are as in mirror/labels.h. */
 extern void bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 								const BfSourceColumn *now);
-/* Does so for the single mirrors that store the enum itself, before the command renames a label. */
+/* Rewrites a label in the single mirrors that use this enum, before ALTER TYPE renames it. */
 extern void bifang_enum_relabel_singles(Oid typid, const AlterEnumStmt *command);
-/* Does so for the mirrors that apply no changes, because their views get a new label at once.
- * `is_same`: the source's catalog has not changed since the last pass. False: a lock has put that
- * off, also for the views. Raises if it would be put off only for the rows. */
+/*
+ * Rewrites renamed enum labels in the mirrors that apply no changes, because their views get a new
+ * label at once. `is_same` says that the source's catalog has not changed since the last pass.
+ * Returns false if a lock has postponed the rename for both rows and views. Raises if it would be
+ * postponed only for the rows.
+ */
 extern bool bifang_enums_relabel_idle(const BifangRun *r, bool is_same);
 
 #endif

@@ -10,23 +10,25 @@
 
 typedef struct BifangLeafChanges
 {
+	/* copy again the partitions whose bounds do not identify their rows */
 	bool is_wary;
 
-	/* Results. */
-	bool is_routed;
-	List *added;		  /* the leaves that are new */
-	List *counted;		  /* the leaves whose changes count */
-	List *pending;		  /* those that need a copy */
-	const char *doubtful; /* a condition for the rows that need wary routing; NULL: none does */
+	/* The remaining members are set by bifang_partitions_follow(). */
+	bool is_routed; /* changes are assigned to partitions by their values */
+	List *added;	/* OIDs of the new leaf partitions */
+	List *counted;	/* OIDs of the leaves whose changes are applied */
+	List *pending;	/* OIDs of the leaves that need a copy */
+	/* a condition for rows of uncertain partition, which force a retry with `is_wary`; or NULL */
+	const char *doubtful;
 } BifangLeafChanges;
 
-/* Warns if other tables inherit from the source, unless some did in `old`. That may be NULL. */
+/* Warns if tables inherit from the source, unless some did in `old`, which may be NULL. */
 extern void bifang_warn_of_heirs(Oid target, const BfSourceShape *old, const BfSourceShape *now);
 /* Deletes or keeps the rows of dropped partitions. Call it before the foreign table is altered, and
  * before any change: another leaf may have got rows within their bounds since. */
 extern void bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p,
 									 BifangLeafChanges *out);
-/* Gives the replay its tests, for changes that come as those of the root. */
+/* Sets the replay's row filters, which assign changes published via the root to partitions. */
 extern void
 bifang_partitions_route(const BifangLeafChanges *leaves, BifangReplay *replay, Relation target);
 

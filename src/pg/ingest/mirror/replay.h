@@ -1,5 +1,5 @@
 /*
- * pg/ingest/mirror/replay.h: reads a mirror's changes, held and new, as rows of the mirror.
+ * pg/ingest/mirror/replay.h: converts a mirror's stored and newly decoded changes into its rows.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_REPLAY_H
 #define BIFANG_PG_INGEST_MIRROR_REPLAY_H
@@ -15,40 +15,48 @@
 #include "pg/ingest/mirror/cast.h"
 #include "pg/ingest/mirror/internal.h"
 
-/* The error of a change that has not all that is needed to apply it. */
+/* The SQLSTATE raised when a change cannot be applied, so that the mirror needs a new copy. */
 #define BIFANG_NEEDS_COPY ERRCODE_FDW_INCONSISTENT_DESCRIPTOR_INFORMATION
 
+/* The parameters for reading one mirror's changes as rows. */
 typedef struct BifangReplay
 {
 	const BifangRun *run;
 	const BifangMirror *mirror;
 	const BfSourceShape *old;
-	const BfSourceShape *now; /* with its targets */
-	List *skipped;			  /* leaves whose changes do not count */
-	List *until;			  /* a snapshot, if only the transactions that it sees count */
-	/* Where changes do not name their leaves, tests of their rows stand in for lists of leaves. */
-	ExprState *counted;	 /* NULL: every row counts */
-	ExprState *uncopied; /* for transactions that the last copy has; NULL: no row counts */
+	const BfSourceShape *now; /* the source's current shape, mapped to the mirror's columns */
+	List *skipped;			  /* OIDs of the leaves whose changes are ignored */
+	List *until;			  /* only transactions that this snapshot sees are replayed; NIL: all */
+	/* Row filters that replace the lists of leaves when changes do not name their partition. */
+	ExprState *counted; /* selects the rows to apply; NULL: all */
+	/* selects the rows to apply from transactions that the last copy saw; NULL: none */
+	ExprState *uncopied;
 	ExprState
-		*doubtful; /* such a row sets `has_doubts` and raises BIFANG_NEEDS_COPY; NULL: none does */
+		/*
+		 * selects rows of uncertain partition, which set `has_doubts` and raise BIFANG_NEEDS_COPY;
+		 * NULL: none
+		 */
+		*doubtful;
 	bool has_doubts;
 	BifangRowCast *cast;
 	int64 n_changes;
 } BifangReplay;
 
-/* Does a 'P' name a partition that neither shape has? It needs no cast. */
+/*
+ * True if the changes name a partition that came and went between the shapes r->old and r->now.
+ * r->cast need not be set.
+ */
 extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
-/* Puts the changes of a mirror with a key into a delta. */
+/* Adds the changes of a mirror with a key to `delta`, as upserts and deletes. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
 /* Puts a delete into the delta for each row that the changes remove or replace. Raises
  * BIFANG_NEEDS_COPY if there is one, and the mirror has no key. */
 extern void bifang_replay_removals(BifangReplay *r, BifangDelta *delta);
-/* For a mirror without a key: passes on the rows that the changes remove, or those that they add.
- */
+/* Calls `take` for each row that the changes remove, or else add. For a mirror without a key. */
 extern void bifang_replay_rows(BifangReplay *r, bool removed, BifangRowFn take, void *arg);
-/* The row_is_missing of a BifangDeltaSpec. It raises BIFANG_NEEDS_COPY. */
+/* The callback BifangDeltaSpec.row_is_missing for mirrors. It raises BIFANG_NEEDS_COPY. */
 extern void bifang_replay_lacks_row(void *arg, int32 origin, const char *key);
-/* Raises BIFANG_NEEDS_COPY. */
+/* Raises BIFANG_NEEDS_COPY: the changes cannot be applied, for the reason `why`. */
 extern void bifang_replay_refuse(const char *why);
 
 #endif

@@ -190,7 +190,10 @@ check_target(Oid relid, bool replace)
 				 errhint("Pass replace => true to replace its rows with those of the source.")));
 }
 
-/* Later, a mirror whose key is not unique takes the source's. At first that is a mistake. */
+/*
+ * Refuses a new mirror whose key is not unique in the source. An existing mirror takes the
+ * source's key instead.
+ */
 static void
 check_key(const BfSourceShape *shape, Oid relid)
 {

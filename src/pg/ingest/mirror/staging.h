@@ -13,43 +13,50 @@
 
 #include "pg/ingest/mirror/internal.h"
 
+/* A staging table and the progress of its copy: a row of bifang.mirror_copy. */
 typedef struct BifangStaging
 {
 	Oid table;
 	Oid source;
-	TimestampTz copy_began; /* as its mirror has it */
-	Datum shape;			/* jsonb: of the first snapshot, or else of the last */
+	TimestampTz copy_began; /* the mirror's copy_began, which ties this table to one copy */
+	/* the source's shape (jsonb) at the first snapshot, or at the last once complete */
+	Datum shape;
 	List *targets;
 	List *first_snapshot;
-	List *last_snapshot; /* NIL: rows are still missing */
-	int32 leaf;			 /* these are as in BifangSourceCursor */
+	List *last_snapshot; /* the snapshot of the final step; NIL while rows are still missing */
+	int32 leaf;			 /* with `page`, where the next step resumes; see BifangSourceCursor */
 	int64 page;
 	int64 bytes;
 	int64 bytes_read;
 	ItemPointerData row;
 } BifangStaging;
 
-/* False before the extension's update. */
+/* True if bifang.mirror_copy exists. It is missing until the extension is updated. */
 extern bool bifang_staging_is_possible(void);
 extern bool bifang_staging_becomes_mirror(const BifangMirrorSet *set, const BifangMirror *m);
-/* NULL: the mirror has none. */
+/* Returns the staging table of the mirror's current copy, or NULL. */
 extern BifangStaging *bifang_staging_of(const BifangMirror *m);
-/* Makes a staging table with the plan's columns, or of `created`, the table of a new mirror. */
+/*
+ * Creates a staging table with the plan's columns. If `created`, the table of a new mirror, is
+ * valid, that table is used instead.
+ */
 extern BifangStaging *
 bifang_staging_new(const BifangMirrorSet *set, const BifangMirror *m, BifangPlan *p, Oid created);
-/* The staging table as a mirror of the same source. */
+/* Returns a copy of `m` that has the staging table as its target. */
 extern BifangMirror bifang_staging_as_mirror(const BifangStaging *s, const BifangMirror *m);
 extern void bifang_staging_set_shape(BifangStaging *s, const BfSourceShape *shape);
-/* That is possible once after it was read. */
+/* Stores the row of bifang.mirror_copy. Read it again before storing it a second time. */
 extern void bifang_staging_store(const BifangStaging *s);
 
-/* Calls `take` for each row, as a row of `target`, which has the shape's targets. */
+/*
+ * Calls `take` for each staged row, as a row of `target`, to which the shape's columns are mapped.
+ */
 extern void bifang_staging_read(const BifangStaging *s, const BfSourceShape *shape, Relation target,
 								BifangRowFn take, void *arg);
 /* Makes the staging table the new mirror, and returns its plan. */
 extern BifangPlan *
 bifang_staging_release(const BifangRun *r, const BifangStaging *s, const BifangMirror *m);
-/* Drops the set's staging tables that no longer count, unless they are in use. */
+/* Drops the staging tables of the set's finished or abandoned copies, unless they are in use. */
 extern void bifang_staging_sweep(const BifangMirrorSet *set);
 
 #endif

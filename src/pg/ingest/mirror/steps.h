@@ -8,19 +8,24 @@
 
 #include "pg/ingest/mirror/copy.h"
 
-/* After so many restarts a copy has one step, which fewer migrations disturb. */
+/* Number of restarts after which a copy runs in one transaction, which DDL disturbs less. */
 #define BIFANG_COPY_RESTARTS_MAX 3
 
-/* Is the copy, which has been measured, to be made in steps? */
+/* True if the copy is to be split into several transactions. It must have been measured. */
 extern bool bifang_steps_are_needed(const BifangCopy *c);
-/* Makes the next step of a BifangCopy, under its snapshot. */
+/* Copies the next part of the source into the staging table, under the BifangCopy's snapshot. */
 extern void bifang_steps_make(void *copy);
-/* A step of another server's table may commit when the set has stored this position, which is
- * behind all commits of the step's snapshot. */
+/*
+ * Waits until the set has stored `position`, which is past all commits that a step's snapshot sees.
+ * Only then may a step of a remote table's copy commit.
+ */
 extern void bifang_steps_await_follower(const BifangRun *r, XLogRecPtr position);
 /* Takes BIFANG_SET_STREAM, and reads the run's set again. */
 extern void bifang_copier_take_stream(BifangRun *r);
-/* Returns the mirror as the set has it now. Raises unless its changes were held all along. */
+/*
+ * Returns the mirror `was` in the newly read set `now`. Raises if its copy was interrupted, because
+ * changes may then have been discarded.
+ */
 extern BifangMirror *bifang_still_copying(const BifangMirrorSet *now, const BifangMirror *was);
 
 #endif

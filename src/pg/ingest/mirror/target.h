@@ -1,5 +1,5 @@
 /*
- * pg/ingest/mirror/target.h: the foreign table of a mirror.
+ * pg/ingest/mirror/target.h: creates, alters and locks the foreign table of a mirror.
  *
  * Altering a foreign table keeps its queries out until the commit, which long work must not.
  * Such work changes the lake table, and writes its rows, through a shadow table: a second foreign
@@ -14,34 +14,37 @@
 
 #include "pg/ingest/mirror/internal.h"
 
-/* The functions that make or alter a table set the targets of the plan's shape to its columns. */
+/* The functions that create or alter a table also map the columns of the plan's shape to it. */
 
 /* Creates the foreign table. `options` are DefElem. */
 extern Oid
 bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, List *options);
-/* Alters the foreign table and its lake table. If the plan needs that, the caller has emptied the
- * lake. */
+/*
+ * Alters the foreign table and its lake table by the plan. With p->needs_empty, the caller must
+ * have emptied the lake table.
+ */
 extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
-/* May the current user write the table through a shadow table? That has no constraints. */
+/* True if the current user can write the table through a shadow table, which has no constraints. */
 extern bool bifang_shadow_is_possible(Oid relid, bool needs_checks);
-/* Alters only the lake table, and returns the shadow table. */
+/* Alters only the lake table, and returns a new foreign table (the shadow) to write it through. */
 extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
+
+/* Drops the shadow table, and gives the mirror's foreign table the planned columns. */
 extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
 extern void bifang_target_rename(Oid relid, const char *name);
 
 /* Locks tables. Background work never stands in a lock's queue for long, because queries would wait
  * behind it. */
 extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode);
-/* Waits for the transactions that use the table now, as long as the runner may, and without a lock.
- */
+/* Waits up to r->patience_ms for the transactions that are using the table. It takes no lock. */
 extern void bifang_target_await_users(const BifangRun *r, Oid relid);
-/* DefElem: the options that the user has given for the set's foreign tables. */
+/* Returns the options (DefElem) that the user has given for the set's foreign tables. */
 extern List *bifang_set_options(const BifangMirrorSet *set);
 /* Adds or sets options; a DefElem without a value drops one. */
 extern void bifang_target_set_options(Oid relid, const List *options);
-/* Sets the plan's fields, once the foreign table has its columns. */
+/* Looks up the Iceberg field ids for p->fields. The foreign table must have the planned columns. */
 extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
-/* Raises if background work adds or removes rows of the table that is to become a mirror. */
+/* Raises if the table has a Kafka feed or a retention, and so cannot become a mirror. */
 extern void bifang_target_check_idle(Oid relid);
 
 #endif
