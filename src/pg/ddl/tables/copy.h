@@ -10,13 +10,17 @@
 
 #include "utils/relcache.h"
 
-/* The SQL of an expression over a table's columns, printed as literal.h says. */
+/* Deparses an expression over a table's columns, under the fixed output settings of literal.h. */
 extern char *bifang_expression_text(Oid relid, Node *expression);
-/* Likewise the first column of a query about the relation $1 (char *), without its NULLs. The
- * query's own names are those of pg_catalog. */
+/*
+ * Runs a catalog query with `relid` as $1, and returns the non-NULL values of its first column
+ * (char *), printed under the settings of literal.h. The query's names are resolved in pg_catalog.
+ */
 extern List *bifang_definition_texts(Oid relid, const char *query);
-/* The column list for CREATE TABLE. Generated columns become plain ones unless `generated`.
- * `source` is the relation that has the columns, or NULL for those of a query. */
+/*
+ * Returns the column list for a CREATE TABLE statement. Generated columns become plain ones unless
+ * `generated`. `source` is the relation that has the columns, or NULL for those of a query.
+ */
 extern char *bifang_column_definitions(TupleDesc desc, Relation source, bool generated);
 /* Creates a foreign table and its lake table, which must be new. `options` is a jsonb object. */
 extern Oid bifang_create_lake_table(Oid schema, const char *name, const char *columns,

@@ -9,14 +9,16 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/tables.h"
 
-/* Deletes the table's row and alias. The caller holds BIFANG_TABLE_DROP. */
+/* Deletes a lake table's catalog row and alias. The caller holds the lock BIFANG_TABLE_DROP. */
 extern void bifang_remove_from_catalog(const BifangLakeTable *row);
 /* Deletes the table's key, bad records and warnings. */
 extern void bifang_forget_table(int64 table_id);
-/* Call it just before a foreign table of this wrapper is dropped. The lake table of a managed table
- * is dropped with it; of any other a NOTICE says that it stays. */
+/*
+ * Drops the lake table of a managed foreign table; for any other, a NOTICE says that the lake table
+ * stays. Call it just before a foreign table of this wrapper is dropped.
+ */
 extern void bifang_follow_drop(Oid relid);
-/* What DROP FOREIGN TABLE does to the lake table of a managed table. */
+/* Drops a managed table's lake table as DROP FOREIGN TABLE does: its files are purged later. */
 extern void bifang_drop_managed(const BifangOptions *o);
 
 #endif

@@ -14,8 +14,11 @@
  * IMPORT FOREIGN SCHEMA would declare, or raises. A declared table of text files gets only the
  * options. */
 extern void bifang_infer_columns(const BifangOptions *o);
-/* Before ALTER ... OPTIONS runs: an inferred option that it changes becomes the user's, and ADD
- * sets it. A new location or format drops the others. */
+/*
+ * Adjusts an ALTER ... OPTIONS for the options that were inferred from files, before it runs. An
+ * inferred option that it changes becomes the user's, and ADD acts as SET. A new location or format
+ * drops the other inferred options.
+ */
 extern void bifang_overrule_inferred(Oid relid, List *commands);
 
 #endif

@@ -18,16 +18,19 @@
 
 #include "nodes/parsenodes.h"
 
-/* Each word is that of the statement which declared the key. */
+/* The strings in a key's placeholder CHECK constraint, which say how the key was declared. */
 #define BIFANG_WORD_PRIMARY "primary key"
 #define BIFANG_WORD_UNIQUE "unique"
 #define BIFANG_KEY_CHECK(word) "CHECK ('" word "'::pg_catalog.text IS NOT NULL) NO INHERIT"
 
-/* The names of the table's constraints of that kind (char *). It takes no lock. */
+/*
+ * Returns the names (char *) of the CHECK constraints that stand for the table's key. No lock is
+ * taken.
+ */
 extern List *bifang_key_names(Oid relid);
-/* The oids of the schema's foreign tables that have one with that name. */
+/* Returns the OIDs of the schema's foreign tables whose key has this constraint name. */
 extern List *bifang_key_tables(Oid schema, const char *name);
-/* That constraint, as the parser makes it. */
+/* Builds the parse tree of the always-true CHECK constraint that carries a key's name. */
 extern Constraint *bifang_key_name_constraint(const char *name, bool is_primary);
 /* Did PRIMARY KEY declare the table's key? False for UNIQUE, and for a key without a name. */
 extern bool bifang_key_is_primary(Oid relid);

@@ -19,15 +19,15 @@
 
 #include "pg/table/table.h"
 
-/* Does a command change one of the three options (DefElem *)? */
+/* True if the options (DefElem *) include partition_by, key_column or primary_key. */
 extern bool bifang_layout_is_among(const List *options);
-/* Has the foreign table a lake table that can be changed from here? */
+/* True if the foreign table is bound to a lake table that this database can change. */
 extern bool bifang_layout_can_change(Oid relid);
 /* Applies the changes (DefElem *) of an ALTER ... OPTIONS to the lake table. */
 extern void bifang_layout_altered(Oid relid, const List *options);
 /* Raises if a foreign table's options differ from the existing lake table that it is bound to. */
 extern void bifang_layout_bind(const BifangOptions *o, const BifangLakeTable *row);
-/* Rewrites the options after columns were renamed or dropped. */
+/* Updates partition_by, key_column and primary_key after columns were renamed or dropped. */
 extern void bifang_layout_renew_options(Oid relid);
 
 #endif

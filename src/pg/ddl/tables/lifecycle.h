@@ -10,29 +10,32 @@
 #include "iceberg/spec/metadata.h"
 #include "pg/catalog/tables/aliases.h"
 
-/* A directory in the warehouse that does not exist. That of a staged table has a random part,
- * because another table can get the name before it. */
-extern char *bifang_new_table_directory(const BifangOptions *o, bool is_staged);
-/* The directory in which the tables of a namespace get theirs. */
-extern char *bifang_namespace_directory(const BifangOptions *o, const char *ns);
-/* The properties that every new table in the warehouse gets. */
-extern BfIceProperties bifang_default_properties(const BifangOptions *o);
-/* Gives a new metadata file its catalog row, and with `marks` its directory the ownership marker.
+/*
+ * Returns an unused directory in the warehouse for a new table. A staged table's directory has a
+ * random part, because another table can take the name first.
  */
+extern char *bifang_new_table_directory(const BifangOptions *o, bool is_staged);
+/* Returns the parent directory of a namespace's table directories. */
+extern char *bifang_namespace_directory(const BifangOptions *o, const char *ns);
+/* Returns the Iceberg properties that every new table in the warehouse gets. */
+extern BfIceProperties bifang_default_properties(const BifangOptions *o);
+/* Inserts a new table's catalog row. With `marks`, its directory gets the ownership marker. */
 extern void bifang_enter_table(const BifangOptions *o, BifangLakeTable *row,
 							   const char *metadata_path, bool marks);
 
-/* Set by bifang.register_table() with a warning that rows may be wrong. Its reader clears it. */
+/* True after bifang.register_table() has warned that rows may be wrong. The reader resets it. */
 extern bool bifang_registered_in_doubt;
 
-/* Locks the table and its foreign tables, which follow it. *row gets the new row. */
+/* Renames a lake table, and rebinds its foreign tables, locking them all. *row gets the new row. */
 extern void bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangName to);
 
-/* The caller holds BIFANG_TABLE_DROP. Files that are not marked as this database's stay, also with
- * `purge`. */
+/*
+ * Drops a lake table for a client of the REST catalog. The caller holds BIFANG_TABLE_DROP. Files
+ * without this database's ownership marker stay, even with `purge`.
+ */
 extern void bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purge);
 
-/* Has the foreign table the option "managed"? */
+/* True if the foreign table has the option "managed", and so owns its lake table. */
 extern bool bifang_owns_lake_table(Oid relid);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * pg/ddl/tables/local_columns.h: when DROP COLUMN and RENAME COLUMN change the foreign table
- * alone.
+ * pg/ddl/tables/local_columns.h: decides whether DROP COLUMN and RENAME COLUMN change only the
+ * foreign table.
  */
 #ifndef BIFANG_PG_DDL_LOCAL_COLUMNS_H
 #define BIFANG_PG_DDL_LOCAL_COLUMNS_H
@@ -9,10 +9,12 @@
 
 #include "pg/table/table.h"
 
-/* By the option alter_columns. Without the option: whether version 0.1, in which both commands were
- * local, made the lake table. */
+/*
+ * True if DROP COLUMN and RENAME COLUMN leave the lake table unchanged. The option alter_columns
+ * decides. Without it, this is true for lake tables of version 0.1, where both commands were local.
+ */
 extern bool bifang_columns_are_local(const BifangTable *t);
-/* Another foreign table that reads this top-level column of the lake table; InvalidOid if none. */
+/* Returns another foreign table that reads this top-level field, or InvalidOid. */
 extern Oid bifang_column_other_user(const BifangTable *t, const BfField *field);
 
 #endif

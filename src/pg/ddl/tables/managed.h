@@ -8,7 +8,7 @@
 
 #include "pg/catalog/option/options.h"
 
-/* Raises 42501 if the catalog is shared with the server, and not the current user's. */
+/* Raises 42501 if the server only shares its catalog, and the user does not own that catalog. */
 extern void bifang_check_catalog_owner(const BifangOptions *o);
 /* Checks a foreign table that claims a lake table which it did not make. Raises unless the current
  * user could call bifang.drop_table() or is restoring its own table, or if another foreign table

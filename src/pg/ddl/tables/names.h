@@ -37,26 +37,32 @@ bifang_name_equal(BifangName a, BifangName b)
 extern bool bifang_lookup_now(const BifangOptions *o, BifangLakeTable *row);
 
 extern BifangName bifang_name_of_relation(Oid relid);
-/* Finds the lake table with this SQL name. */
+/* Finds the lake table that a new foreign table of this name would be bound to. */
 extern bool bifang_name_find(const char *catalog, BifangName name, BifangLakeTable *row);
-/* Makes `name` the table's SQL name. The table that had it is left without one. */
+/* Makes `name` the lake table's SQL name (its alias). A table that had the name loses it. */
 extern void bifang_name_give(const BifangLakeTable *row, BifangName name);
-/* Takes this SQL name from the table that has it. */
+/* Removes this SQL name (alias) from whichever lake table has it. */
 extern void bifang_name_give_up(const char *catalog, BifangName name);
-/* The foreign table of release 0.2 that withholds the lake table's SQL name, or InvalidOid.
- * `ns_given`: the new table names the namespace by an option, so schemas do not matter. */
+/*
+ * Returns the renamed foreign table of release 0.2 that keeps new tables from binding to this lake
+ * table by name, or InvalidOid. `ns_given` says that the new table has the option namespace, so
+ * schemas do not matter.
+ */
 extern Oid bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given);
-/* Records that the lake table's name in the catalog is its SQL name, which is then not withheld. */
+/* Records the lake table's catalog name as its SQL name, so that no table of 0.2 can block it. */
 extern void bifang_name_confirm(const BifangLakeTable *row);
-/* Before a foreign table is dropped: the name that it had must not be withheld by others. */
+/*
+ * Keeps the name of a foreign table that is about to be dropped bound to its lake table, even if
+ * renamed tables of release 0.2 use that lake table too.
+ */
 extern void bifang_name_outlive(Oid relid);
-/* The wanted name, or that name with the first number that no lake table has: orders_2. */
+/* Returns the wanted name if no lake table has it, or else adds the first free number: orders_2. */
 extern const char *bifang_name_unused(const char *catalog, BifangName wanted);
 
 /* Looks up the lake table of a foreign table of this wrapper, and fills in its options. Returns
  * false where a query would raise an error, so that DROP and RENAME of a broken table work. */
 extern bool bifang_find_bound(Oid relid, BifangOptions *o, BifangLakeTable *row);
-/* The oids of the foreign tables, of any server, whose options name the lake table. */
+/* Returns the OIDs of the foreign tables, of any server, whose options name the lake table. */
 extern List *bifang_bound_tables(const BifangLakeTable *row);
 
 #endif

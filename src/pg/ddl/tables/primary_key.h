@@ -14,27 +14,32 @@
 #include "iceberg/spec/identifier.h"
 #include "pg/table/table.h"
 
-/* The fields that the option names, which become required. The schema has its field ids. */
+/*
+ * Returns a new table's identifier fields from the option primary_key, and marks them as required.
+ * The schema must have its field ids.
+ */
 extern BfIceIdentifier bifang_primary_key_of_new(const BifangOptions *o, BfSchema *schema);
-/* Gives the new lake table that key, and an empty index. */
+/* Records the primary key of a new lake table, with an empty index. */
 extern void
 bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSchema *schema);
-/* For a foreign table that is bound to an existing lake table. Raises if the option names other
- * columns than that table's key. Otherwise the key is enforced from now on. */
+/*
+ * Starts to enforce the key of an existing lake table when a foreign table is bound to it. Raises
+ * if the option primary_key names other columns than that key.
+ */
 extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row);
-/* Describes a key that several rows have, as "(id)=(7) is duplicated ...". NULL: there is none. */
+/* Looks for a duplicate key. Returns a text such as "(id)=(7) is duplicated ...", or NULL. */
 extern char *bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is);
-/* After columns were renamed: makes the option name the key's columns again. */
+/* Updates the option primary_key after the key's columns were renamed. */
 extern void bifang_primary_key_renew_option(Oid relid);
 
-/* bifang.set_primary_key(), unless the table has that key. */
+/* Sets the primary key as bifang.set_primary_key() does, unless the table has that key already. */
 extern void bifang_primary_key_alter(Oid relid, const char *columns);
-/* bifang.set_primary_key() for a table of which no file has a row. */
+/* Sets the primary key without checking any rows. No file of the table may have a row. */
 extern void bifang_primary_key_of_empty(Oid relid, const char *columns);
-/* Before an ALTER TABLE: removes the key if the command drops its name (key_name.h) or a column. */
+/* Removes the primary key before an ALTER TABLE that drops its constraint or one of its columns. */
 extern void bifang_key_drop_by_name(const Node *command);
 
-/* A format for the condition that more than so many of the columns are NULL. */
+/* Format of a WHERE clause for the rows in which more than %d of the listed columns are NULL. */
 #define BIFANG_MORE_NULLS_SQL "WHERE pg_catalog.num_nulls(%s) OPERATOR(pg_catalog.>) %d"
 
 #endif

@@ -11,18 +11,20 @@
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
-/* Has a query of the table with this WHERE or HAVING a row? It reads the newest rows, whatever
- * point in time the session reads at, and the planner does not rely on constraints. */
+/*
+ * True if a query of the table with this WHERE or HAVING clause returns a row. It reads the newest
+ * rows, whatever point in time the session reads at, and the planner does not rely on constraints.
+ */
 extern bool bifang_has_row(Oid relid, const char *clause);
-/* Likewise runs a whole query, and returns its first value as text, or NULL if there is no row. */
+/* Runs a query on the newest rows. Returns its first value as text, or NULL if there is no row. */
 extern char *bifang_first_text(Oid relid, const char *query);
-/* Has the foreign table any row? */
+/* True if the foreign table currently has at least one row. */
 extern bool bifang_has_any_row(Oid relid);
 /* Opens the lake table as it is now, also under an older transaction snapshot. */
 extern void bifang_open_newest(Oid relid, BifangTable *t);
-/* Gives all queries those settings, until the caller's nesting level of settings ends. */
+/* Turns off time travel and constraint exclusion until the caller's GUC nesting level ends. */
 extern void bifang_read_newest_rows(void);
-/* Gives them the settings and the role of bifang_has_row, until bifang_become_again. */
+/* Switches to the settings and role with which DDL reads a table, until bifang_become_again(). */
 extern BifangIdentitySwitch bifang_probe_begin(Oid relid);
 
 typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
@@ -30,8 +32,10 @@ typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
 extern void bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 							BifangRowFn take, void *arg);
 
-/* No engine reads a file that lacks a required column, even if all of its rows are deleted. `id` 0:
- * of a new column. */
+/*
+ * True if no data file lacks the field with this id; 0 stands for a new field. No engine reads a
+ * file that lacks a required field, even if all of its rows are deleted.
+ */
 extern bool bifang_field_is_in_all_files(const BifangTable *t, int32 id);
 
 #endif

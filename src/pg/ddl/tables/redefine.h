@@ -1,5 +1,5 @@
 /*
- * pg/ddl/tables/redefine.h: gives a lake table the columns that its foreign table has got with
+ * pg/ddl/tables/redefine.h: makes a lake table's schema match a foreign table that was altered with
  * bifang.create_on_ddl off.
  *
  * Unlike ALTER it reads no row, never binds a new column to an old field, and replaces a field
@@ -21,37 +21,39 @@ typedef struct BifangColumnType
 	Oid typid;
 	int32 typmod;
 	int n_dims;
-	Oid collation;	 /* InvalidOid: the type's */
+	Oid collation;	 /* the column's collation; InvalidOid: the type's default */
 	bool is_literal; /* the column has the option lake_type 'literal' */
 } BifangColumnType;
 
 typedef struct BifangRedefined
 {
 	AttrNumber attnum;
-	int32 field_id; /* 0: the column is new; afterwards, the field that it has */
+	int32 field_id; /* the Iceberg field, or 0 for a new column; updated by bifang_redefine() */
 	bool is_renamed;
 	bool is_retyped;
-	/* Of a new column: the text of the value that existing rows have, or NULL. It becomes NULL if
-	 * the field takes it as its initial default; otherwise the caller must write it. */
+	/*
+	 * The text of a new column's value in existing rows, or NULL. It becomes NULL if the field
+	 * takes it as its initial default; otherwise the caller must write it.
+	 */
 	const char *initial;
 } BifangRedefined;
 
 typedef struct BifangRedefinition
 {
 	Oid relid;
-	List *columns;	 /* BifangRedefined *; the others stay as they are */
-	List *dropped;	 /* field ids */
-	bool is_empty;	 /* all rows are deleted; only then a field is replaced, and the key is set */
-	const char *key; /* as for the option primary_key; NULL: none */
-	bool keeps_key;	 /* the key has none of the columns, and stays as it is */
+	List *columns;	 /* the columns to redefine (BifangRedefined *); others stay */
+	List *dropped;	 /* ids of the Iceberg fields to drop */
+	bool is_empty;	 /* all rows are deleted, which allows replacing fields and setting the key */
+	const char *key; /* the new value of the option primary_key; NULL: no key */
+	bool keeps_key;	 /* the primary key has none of these columns, and stays as it is */
 } BifangRedefinition;
 
 extern void bifang_redefine(const BifangRedefinition *r);
-/* Brings the options of another foreign table of a redefined lake table up to date. */
+/* Updates a foreign table's key, layout and index options after its lake table was redefined. */
 extern void bifang_redefine_options(Oid relid, const char *key);
-/* Can rows of the one type stay as they are under the other? */
+/* True if a column can change between these types without rewriting the stored rows. */
 extern bool bifang_type_keeps_rows(BifangColumnType from, BifangColumnType to, bool is_key);
-/* The id of the column's field; 0: the lake table has none. */
+/* Returns the id of the column's Iceberg field, or 0 if the lake table has none. */
 extern int32 bifang_field_of_column(Oid relid, AttrNumber attnum);
 extern void bifang_bind_field(Oid relid, AttrNumber attnum, int32 field_id);
 /* Records the column's SQL type in the lake table; see convert/declared.h. */

@@ -8,7 +8,10 @@
 
 #include "pg/catalog/tables/aliases.h"
 
-/* After RENAME or SET SCHEMA of a foreign table of this wrapper, or a RENAME of its schema. */
+/*
+ * Updates the lake table's name or alias after its foreign table was renamed or moved, or the
+ * table's schema was renamed. `old` is the former name.
+ */
 extern void bifang_follow_rename(Oid relid, BifangName old);
 
 #endif

@@ -14,22 +14,31 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/restoring.h"
 
-/* As bifang_restoring_find, but also NULL if the table has got its lake table by other means than
- * the restore, such as bifang.undrop_table(). */
+/*
+ * Returns the table's restore state, as bifang_restoring_find() does. Returns NULL also if the
+ * table has got its lake table by other means, such as bifang.undrop_table().
+ */
 extern BifangRestoring *bifang_renew_state(Oid relid);
 /* Does the outside catalog lack the table? Raises if the catalog gives no answer. */
 extern bool bifang_renew_is_lost(const BifangOptions *o);
-/* Does the table still need a new lake table, and can it get one? `r` may be NULL. */
+/* True if a table being restored still needs a new lake table and can get one. `r` may be NULL. */
 extern bool bifang_renew_is_due(const BifangRestoring *r);
-/* Is called when a table's rows arrive. If the table shows an earlier state or a branch of its lake
- * table, it becomes a read-only table that is due for a lake table of its own. Returns the
- * state that follows `before`, which may be NULL. */
+/*
+ * Turns a restored table that shows an old snapshot or a branch into a read-only table that needs
+ * its own lake table. Call it when the table's rows arrive. Returns the new restore state; `before`
+ * may be NULL.
+ */
 extern const BifangRestoring *bifang_renew_detach_past(const BifangRestoring *before);
-/* Gives the table a new lake table, unless another job has. An awaiting table takes along the
- * current user's other awaiting tables of its server and its dump. Without `for_rows` the tables
- * stay empty, and their state ends. */
+/*
+ * Creates a new lake table for a restored foreign table, unless another restore job has. If the
+ * table is AWAITING, the user's other such tables of the same server and dump get theirs too.
+ * Without `for_rows` the tables stay empty, and their restore ends.
+ */
 extern void bifang_renew(Oid relid, bool for_rows);
-/* Lets a twin load its lake table, unless another job has chosen first. Returns its new state. */
+/*
+ * Chooses this foreign table, among several with the same columns, to load their common lake table,
+ * unless another restore job has chosen first. Returns its new restore state.
+ */
 extern const BifangRestoring *bifang_renew_choose_twin(Oid relid);
 
 #endif

@@ -26,16 +26,22 @@
 
 #include "pg/catalog/option/formats.h"
 
-/* Called before the rows of a dump's bifang.iceberg_tables are loaded. */
+/* Records that this session is about to load a dump's rows of bifang.iceberg_tables. */
 extern void bifang_restore_expect_catalog(void);
-/* Is asked before each INSERT or COPY into a lake table. Returns a sink that takes the rows
- * instead, or NULL. `whole_table` is true for COPY. */
+/*
+ * Prepares an INSERT or COPY into a lake table that may be under restore. Returns a sink that
+ * discards the rows if they must not be loaded, or else NULL. `whole_table` is true for COPY.
+ */
 extern BifangSink *bifang_restore_sink(Relation rel, bool whole_table);
-/* Called before a change that no dump makes. It ends the table's state. In the session that has
- * restored a schema without data, the tables get empty lake tables first. */
+/*
+ * Ends a table's restore state, before a change that no dump makes. In the session that has
+ * restored a schema without data, the tables get empty lake tables first.
+ */
 extern void bifang_restore_end(Oid relid);
-/* Is asked before columns are altered. True: the statement is part of a dump's DROP or CREATE of
- * the foreign table, and must not reach a lake table. */
+/*
+ * True if the running ALTER of columns is part of a dump's DROP or CREATE of the foreign table, and
+ * so must not change a lake table.
+ */
 extern bool bifang_restore_defines(Oid relid);
 
 #endif

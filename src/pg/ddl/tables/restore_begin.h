@@ -6,9 +6,11 @@
 
 #include "postgres.h"
 
-/* Is the running CREATE FOREIGN TABLE of this table a dump's? */
+/* True if the running CREATE FOREIGN TABLE of this table comes from a dump. */
 extern bool bifang_restore_creates(Oid relid);
-/* Begins the state of such a table, which names a lake table of this database. */
+/*
+ * Records the restore state of a dump's new foreign table that names a lake table of this database.
+ */
 extern void bifang_restore_begin(Oid relid);
 
 #endif

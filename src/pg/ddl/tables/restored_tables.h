@@ -9,12 +9,14 @@
 
 #include "pg/catalog/tables/tables.h"
 
-/* Called when a foreign table is dropped. True: a restore does it, and the lake table stays. */
+/* True if a restore is dropping the foreign table. The lake table is then recorded as kept. */
 extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
 /* Is the foreign table being restored in the place of a managed one, which the current user has
  * dropped in this session? */
 extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
-/* Under a dump's settings: has this session kept the lake table of a managed table? */
+/*
+ * True if a dump is running, and this session has dropped a managed table but kept this lake table.
+ */
 extern bool bifang_restored_table_was_managed(const BifangLakeTable *row);
 /* Raises if a script binds a new foreign table to the rows of a managed one that it has dropped. */
 extern void bifang_restored_table_check(const BifangLakeTable *row);
