@@ -1,5 +1,5 @@
 /*
- * pg/ddl/events.h: the commands that rename and drop foreign tables.
+ * pg/ddl/events.h: watches for the DDL commands that rename and drop foreign tables.
  */
 #ifndef BIFANG_PG_DDL_EVENTS_H
 #define BIFANG_PG_DDL_EVENTS_H
@@ -10,7 +10,7 @@
 
 /* Has an event trigger seen a DDL command begin in this transaction? */
 extern bool bifang_ddl_has_begun(void);
-/* For object_access_hook: follows a dropped table, and notes the names of altered ones. */
+/* The object_access_hook of DDL: handles a dropped table, and records altered tables' old names. */
 extern void
 bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int column, void *arg);
 

@@ -13,11 +13,17 @@
 /* Calls attach(sql), which attaches a table in the place of a partition with the same bounds. The
  * caller vouches for the table's rows, so neither it nor the default partition is scanned. */
 extern void bifang_attach_unchecked(Oid relid, void (*attach)(const char *sql), const char *sql);
-/* A partition's constraint in a form that can be printed; NULL: it has none. */
+/* Returns a partition's constraint in a form that keeps COLLATE when deparsed, or NULL if none. */
 extern Node *bifang_partition_condition(Oid relid);
-/* Raises 23514 if rows violate a new constraint. The command's foreign tables must be bound. */
+/*
+ * Validates the constraints that a DDL command has added, and raises 23514 if a row violates one.
+ * The command's foreign tables must already be bound to their lake tables.
+ */
 extern void bifang_validate_constraints(const Node *command);
-/* Likewise for the checks that use one of the columns, as pull_varattnos has them. NULL: all. */
+/*
+ * Raises 23514 if a row violates a CHECK constraint that uses one of the columns. `columns` is in
+ * the form of pull_varattnos(); NULL means all columns.
+ */
 extern void bifang_validate_checks(Oid relid, const Bitmapset *columns);
 
 #endif

@@ -1,5 +1,6 @@
 /*
- * pg/ddl/columns/noted.h: the columns that foreign tables had when a command began, for evolve.c.
+ * pg/ddl/columns/noted.h: records the columns of foreign tables at the start of a DDL command, so
+ * that evolve.c can find the changes.
  */
 #ifndef BIFANG_PG_DDL_COLUMNS_NOTED_H
 #define BIFANG_PG_DDL_COLUMNS_NOTED_H
@@ -14,16 +15,16 @@
 /* A column of a foreign table. A dropped column and a metadata column have no name. */
 typedef struct BifangNotedColumn
 {
-	const char *name;	  /* by which it is looked for in the lake, in UTF-8 */
-	bool named;			  /* by an option */
-	int32 field_id;		  /* its option, 0 = none */
-	BfLakeType lake_type; /* its option */
+	const char *name;	  /* the column's name in the lake table, in UTF-8 */
+	bool named;			  /* the name comes from the option column_name */
+	int32 field_id;		  /* the option field_id; 0 if it is not set */
+	BfLakeType lake_type; /* the option lake_type */
 	Oid typid;
 	int32 typmod;
 	int n_dims;
 	Oid collation;
 	bool not_null;
-	const Node *default_expr; /* NULL = none */
+	const Node *default_expr; /* the DEFAULT expression, or NULL */
 } BifangNotedColumn;
 
 typedef struct BifangNotedColumns
@@ -31,7 +32,8 @@ typedef struct BifangNotedColumns
 	Oid relid;
 	int n;
 	BifangNotedColumn *all;
-	struct BifangRewrite *rewrite; /* has the rows, if the command converts their values */
+	/* the table rewrite in progress, if the command converts values */
+	struct BifangRewrite *rewrite;
 } BifangNotedColumns;
 
 static inline bool
@@ -41,16 +43,18 @@ bifang_noted_is_literal(const BifangNotedColumn *c)
 }
 
 extern bool bifang_noted_same_type(const BifangNotedColumn *a, const BifangNotedColumn *b);
-/* The lake's column; NULL = it has none. */
+/* Returns the lake table's field for the column, or NULL if it has none. */
 extern const BfField *bifang_noted_field(const BifangTable *t, const BifangNotedColumn *c);
 
-/* Is it the foreign table of a lake table that statements here can change? */
+/* True if the relation is a foreign table whose column changes are applied to a lake table. */
 extern bool bifang_columns_reach_lake(Oid relid);
 extern BifangNotedColumns *bifang_columns_now(Oid relid);
-/* When a command starts: locks the tables whose columns it may change, and notes their columns.
- * Returns their BifangNotedColumns. */
+/*
+ * Locks the tables whose columns a starting command may change, and records their columns. Returns
+ * a list of BifangNotedColumns.
+ */
 extern List *bifang_columns_note(const Node *command);
-/* When it ends: returns those BifangNotedColumns, and forgets them. */
+/* Returns the list that bifang_columns_note() recorded for this command, and forgets it. */
 extern List *bifang_columns_before(const Node *command);
 
 #endif

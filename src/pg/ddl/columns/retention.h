@@ -8,8 +8,10 @@
 
 #include "nodes/nodes.h"
 
-/* The option retention_column follows a renamed column. Raises if the command has left a
- * table with a retention that the worker cannot apply. */
+/*
+ * Updates the option retention_column after a command has renamed that column. Raises if the
+ * command has left a table with a retention that the worker cannot apply.
+ */
 extern void bifang_retention_follow(const Node *command);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * pg/ddl/columns/retype.h: ALTER COLUMN ... TYPE.
+ * pg/ddl/columns/retype.h: applies ALTER COLUMN ... TYPE to a lake table.
  *
  * The stored values stay if reading them as the new type gives what a cast would have made of them,
  * or an error. Otherwise the rows are written again (rewrite.h), into a new field if Iceberg cannot
@@ -16,31 +16,41 @@
 #include "pg/ddl/columns/noted.h"
 #include "pg/table/table.h"
 
+/* Compares an Iceberg field with the field that the column's new type would get. */
 extern BfIceRetyping bifang_retyping(const BfField *field, const BifangNotedColumn *now);
-/* Why the values of a field that takes the new type cannot stay, as a sentence; NULL: they can. */
+/*
+ * Returns a sentence on why the stored values cannot be read as the new type, or NULL if they can.
+ */
 extern const char *bifang_retype_obstacle(const BifangTable *t, const BifangNotedColumn *before,
 										  const BifangNotedColumn *now);
 
-/* When a command starts: begins the rewrite of each BifangNotedColumns that needs one. PostgreSQL
- * refuses USING on foreign tables, so that is taken out of the command. */
+/*
+ * Begins a rewrite of each table (BifangNotedColumns) whose type changes need one, at the start of
+ * a command. Removes USING from the command, because PostgreSQL refuses it on foreign tables.
+ */
 extern void bifang_retype_begin(Node *command, const List *tables);
-/* When it ends without such a rewrite: a TargetEntry with the cast's value for each column of a
- * managed table that now shows stored text in another spelling. */
+/*
+ * Finds the retyped columns of a managed table whose stored strings read differently from the
+ * cast's result, such as '1e3' after numeric became text. Returns a TargetEntry with the correct
+ * value for each. Call it at the end of a command that began no rewrite.
+ */
 extern List *
 bifang_retype_respellings(const BifangNotedColumns *table, const BifangNotedColumns *after);
 
-/* What replaced fields can have again only when all files have them. */
+/* The constraints to restore on replaced Iceberg fields, once all data files have those fields. */
 typedef struct BifangReplaced
 {
-	int32 *required; /* field ids */
+	int32 *required; /* ids of the fields that become required again */
 	int32 n_required;
-	const char *key; /* as for the option primary_key; NULL: the key has stayed */
+	const char *key; /* the primary key to restore, as option text; NULL: it has stayed */
 } BifangReplaced;
 
-/* When it ends, for a table whose rewrite has deleted the rows: replaces the fields that do not fit
- * their new types, and changes `before` as if they always had those. */
+/*
+ * Replaces the Iceberg fields that cannot take their columns' new types, and updates `before` to
+ * match. Call it at the end of the command, after the rewrite has deleted the rows.
+ */
 extern BifangReplaced bifang_retype_fields(BifangNotedColumns *before);
-/* After the rewrite. */
+/* Restores NOT NULL and the primary key on the replaced fields, after the rows are rewritten. */
 extern void bifang_retype_end(Oid relid, BifangReplaced *replaced);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * pg/ddl/columns/rewrite.h: ALTER TABLE writes all rows of a lake table again.
+ * pg/ddl/columns/rewrite.h: rewrites all rows of a lake table for ALTER TABLE, in four steps.
  *
  *   1. begin   The rows go into a temporary file, with their new values.
  *   2. extend  They get the values of columns that the command has added since.
@@ -22,15 +22,20 @@ typedef struct BifangRewrite BifangRewrite;
 /* Takes the locks of bifang_rewrite_begin, and raises if that would refuse the foreign table. */
 extern void bifang_rewrite_check(Relation rel);
 
-/* `values` has a TargetEntry for each column that gets a new value, which may refer to the row as
- * it is now. The columns in `unread` (AttrNumber) have no value yet. The result lives in the
- * current memory context. */
+/*
+ * Begins a table rewrite: reads all rows into a temporary file. `values` has a TargetEntry for each
+ * column that gets a new value, which may refer to the row as it is now. The columns in `unread`
+ * (AttrNumber) have no value yet. The result lives in the current memory context.
+ */
 extern BifangRewrite *bifang_rewrite_begin(const AlterTableStmt *command, Oid relid,
 										   const List *values, const List *unread);
 extern void bifang_rewrite_extend(BifangRewrite *r, const List *values);
 extern void bifang_rewrite_empty(const BifangRewrite *r);
-/* Computes the stored generated columns in `generated` (AttrNumber). As in PostgreSQL, other such
- * columns keep their values, and only the constraints of changed columns are checked. */
+/*
+ * Finishes a table rewrite: writes the saved rows back, and computes the stored generated columns
+ * in `generated` (AttrNumber). As in PostgreSQL, other such columns keep their values, and only the
+ * constraints of changed columns are checked.
+ */
 extern void bifang_rewrite_end(BifangRewrite *r, const List *generated);
 
 #endif

@@ -9,8 +9,10 @@
 
 #include "nodes/pg_list.h"
 
-/* The oids of the writable lake tables among a table and its descendants, which it locks. NIL for
- * InvalidOid. */
+/*
+ * Locks a table and its descendants, and returns the OIDs of the writable lake tables among them.
+ * Returns NIL for InvalidOid.
+ */
 extern List *bifang_lake_family(Oid parent);
 /* Raises 0A000 if a subcommand could leave wrong rows in a lake table. */
 extern void bifang_check_subcommands(const Node *command);

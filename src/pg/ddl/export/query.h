@@ -13,19 +13,23 @@
 typedef struct BifangQuery
 {
 	SPIPlanPtr plan;
-	TupleDesc desc;	  /* with the dimensions of arrays */
-	List *relids;	  /* of the relations that it reads */
-	const char *text; /* without a trailing semicolon */
+	TupleDesc desc;	  /* the result's columns, with attndims set for arrays */
+	List *relids;	  /* OIDs of the relations that the query reads */
+	const char *text; /* the query's text, without a trailing semicolon */
 } BifangQuery;
 
-/* Raises unless the text is one SELECT, VALUES or TABLE statement. The plan lives until
- * bifang_spi_end(). */
+/*
+ * Prepares a query through SPI. Raises unless the text is one SELECT, VALUES or TABLE statement.
+ * The plan lives until bifang_spi_end().
+ */
 extern BifangQuery bifang_query_prepare(const char *text);
 
-/* The dimensions that an array column was declared with. `source` has the column, or is NULL. */
+/* Returns an array column's declared number of dimensions. `source` is its relation, or NULL. */
 extern int bifang_declared_dimensions(Relation source, Form_pg_attribute att);
-/* A result has no dimensions of arrays. These take them from the columns and constructors that the
- * query names. */
+/*
+ * These return a query's result columns with attndims, which PostgreSQL leaves unset. The
+ * dimensions are taken from the columns and array constructors that the query names.
+ */
 extern TupleDesc bifang_query_result(Query *query);
 extern TupleDesc bifang_prepared_result(CachedPlanSource *source);
 

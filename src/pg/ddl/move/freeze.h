@@ -11,9 +11,12 @@
 
 #include "utils/snapshot.h"
 
-/* The query gives the columns that are not generated. The table is empty, has no dropped column,
- * and was created by this subtransaction. Its constraints are checked, but its indexes stay as they
- * are. It runs after bifang_spi_begin(), and returns the number of rows. */
+/*
+ * Inserts a query's rows into a heap table as frozen tuples, and returns their number. The query
+ * gives the columns that are not generated. The table must be empty, have no dropped column, and
+ * have been created by this subtransaction. Its constraints are checked, but its indexes are not
+ * updated. Call it after bifang_spi_begin().
+ */
 extern int64 bifang_insert_frozen(Oid relid, const char *query, Snapshot snap);
 
 #endif

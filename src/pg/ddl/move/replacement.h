@@ -15,15 +15,18 @@ typedef struct BifangReplacement
 {
 	Oid partition;
 	Oid parent;
-	const char *server;		 /* NULL: the replacement is a heap table */
-	Datum options;			 /* of a lake table, as jsonb */
-	Oid relid;				 /* from bifang_replacement_create on */
-	const char *on_conflict; /* the option that it gets after the copy; NULL: the default */
+	const char *server;		 /* the foreign server of a new lake table; NULL for a heap table */
+	Datum options;			 /* the options of a new lake table, as jsonb */
+	Oid relid;				 /* the new table; set by bifang_replacement_create() */
+	const char *on_conflict; /* the option on_conflict to set after the copy; NULL: the default */
 } BifangReplacement;
 
 /* Raises if the partition or its parent has something that the replacement could not keep. */
 extern void bifang_replacement_check(const BifangReplacement *t);
-/* The part of that check which other engines can change: a heap table would get all values. */
+/*
+ * Raises if moving the partition to the heap would lose values of its lake table. This is the part
+ * of bifang_replacement_check() whose result other engines can change.
+ */
 extern void bifang_replacement_check_values(const BifangReplacement *t);
 extern void bifang_replacement_create(BifangReplacement *t);
 /* Builds the indexes of a heap table, once it has its rows. */

@@ -10,10 +10,12 @@
 
 /* Do the options of a command (DefElem *) add, set or drop logical_files? */
 extern bool bifang_logical_files_is_among(List *options);
-/* Applies that option after such a command on the foreign table. Dropping the option brings the
- * branch back. */
+/*
+ * Applies a changed option logical_files to the foreign table's lake table. Dropping the option
+ * brings the branch of logical files back.
+ */
 extern void bifang_logical_files_altered(Oid relid);
-/* After any ALTER SERVER: the same for its tables that have no such option themselves. */
+/* Applies an ALTER SERVER's change of logical_files, if any, to the tables without that option. */
 extern void bifang_logical_files_server_altered(Oid serverid, List *changes);
 
 #endif

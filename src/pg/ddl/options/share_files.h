@@ -8,8 +8,10 @@
 
 #include "nodes/pg_list.h"
 
-/* After ALTER SERVER: if it has set file_mode, the directories that this database made for the
- * server's tables get that mode. A rollback does not take it back. */
+/*
+ * Applies the file_mode that an ALTER SERVER has set, if any, to the directories that this database
+ * made for the server's tables. A rollback does not undo that.
+ */
 extern void bifang_share_files(Oid serverid, List *changes);
 
 #endif

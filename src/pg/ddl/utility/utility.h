@@ -18,16 +18,21 @@ typedef struct BifangUtility
 	ParamListInfo params;
 	QueryEnvironment *env;
 	DestReceiver *dest;
-	QueryCompletion *completion; /* may be NULL */
+	QueryCompletion *completion; /* receives the command tag and row count; may be NULL */
 } BifangUtility;
 
-/* Runs a copy of the statement, which it may change. Returns false if the statement concerns no
- * table of this wrapper, and has not run. */
+/*
+ * A handler that runs a utility statement for lake tables. It gets a copy of the statement, which
+ * it may change. Returns false, without running it, if it concerns no table of this wrapper.
+ */
 typedef bool (*BifangTranslation)(const BifangUtility *u, Node *stmt);
 
-/* Returns NULL for a kind of statement that this folder never translates. */
+/* Returns the handler for this kind of utility statement, or NULL if there is none. */
 extern BifangTranslation bifang_utility_translation(const Node *stmt);
-/* Runs another statement in the place of this one. Other hooks expect one such call. */
+/*
+ * Passes `stmt` to the next ProcessUtility hook in place of the user's statement. Other hooks
+ * expect one such call.
+ */
 extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
 
 /* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts.
