@@ -15,20 +15,19 @@
 
 typedef struct BifangDropped
 {
-	BifangLakeTable table; /* as it stood in the catalog */
+	BifangLakeTable table; /* the table's catalog row at the time of the drop */
 	TimestampTz dropped_at;
 	ItemPointerData row;
 } BifangDropped;
 
 extern void bifang_dropped_insert(const BifangLakeTable *t);
-/* All dropped tables as of now, as BifangDropped *. Before ALTER EXTENSION UPDATE there are none.
- */
+/* Returns all dropped tables (BifangDropped *). Before ALTER EXTENSION UPDATE there are none. */
 extern List *bifang_dropped_tables(void);
-/* The table of that name which was dropped last; NULL if there is none. */
+/* Returns the most recently dropped table of this name, or NULL. */
 extern const BifangDropped *bifang_dropped_last(const char *catalog, BifangName name);
-/* The hint that tells how to bring back the options' lake table; NULL if undrop_table() cannot. */
+/* Returns a hint on how to bring back the options' lake table; NULL if undrop_table() cannot. */
 extern const char *bifang_dropped_hint(const BifangOptions *o, const char *catalog);
-/* Deletes the row. Returns false if another transaction has done so. */
+/* Deletes the row of bifang.dropped_table. Returns false if another transaction has done so. */
 extern bool bifang_dropped_take(const BifangDropped *d);
 
 #endif

@@ -11,12 +11,14 @@
 
 #include "postgres.h"
 
-/* Forgets the numbers of an earlier restore. */
+/* Empties bifang.replaced_id of the ids that an earlier restore has recorded. */
 extern void bifang_replaced_reset(void);
 extern void bifang_replaced_add(int64 table_id);
-/* Deletes all rows of replaced tables that have arrived, except those of bifang.iceberg_tables. */
+/* Deletes the catalog rows restored so far for replaced tables, except in bifang.iceberg_tables. */
 extern void bifang_replaced_sweep(void);
-/* Makes new tables, ledgers and intents take numbers that the dump's catalog does not have. */
+/*
+ * Advances the id sequences of tables, ledgers and intents, to avoid the ids in a dump's catalog.
+ */
 extern void bifang_replaced_avoid_ids(void);
 
 #endif

@@ -25,55 +25,63 @@
 #include "nodes/pg_list.h"
 #include "storage/itemptr.h"
 
-#define BIFANG_RESTORING_AWAITING 'a' /* it has no lake table, or that of the dump's catalog */
-#define BIFANG_RESTORING_KEPT 'k'	  /* its lake table was there before the restore */
-#define BIFANG_RESTORING_LOADING 'l'  /* it has a new lake table for the dump's rows */
-#define BIFANG_RESTORING_SECOND 's'	  /* another foreign table loads its new lake table */
-#define BIFANG_RESTORING_TWIN 't'	  /* it or another with the same columns will load */
-#define BIFANG_RESTORING_UNLOADED 'u' /* see bifang_restoring_unloaded() */
-#define BIFANG_RESTORING_DISTURBED                                 \
-	'd' /* the dump's rows would replace another session's changes \
-		 */
+/* the table has no lake table yet, or only the one in the dump's catalog */
+#define BIFANG_RESTORING_AWAITING 'a'
+#define BIFANG_RESTORING_KEPT 'k'	 /* the lake table existed before the restore */
+#define BIFANG_RESTORING_LOADING 'l' /* a new lake table takes the dump's rows */
+#define BIFANG_RESTORING_SECOND 's'	 /* another foreign table loads the new lake table */
+/* this table or another with the same columns will load the new lake table */
+#define BIFANG_RESTORING_TWIN 't'
+#define BIFANG_RESTORING_UNLOADED 'u' /* the restore ended without the table's rows */
+/* another session has changed the table, and the dump's rows would replace its changes */
+#define BIFANG_RESTORING_DISTURBED 'd'
 
 typedef struct BifangRestoring
 {
 	Oid relid;
 	char state;
-	int64 table_id;		/* the kept or new lake table, or 0 */
+	int64 table_id;		/* id of the existing or new lake table, or 0 */
 	bool takes_catalog; /* the catalog was empty at CREATE, so a dump's catalog can follow */
 	int64 creator;		/* the session that ran CREATE */
 	int64 loader;		/* the session that loaded the dump's catalog, or 0 */
 	ItemPointerData row;
 } BifangRestoring;
 
-/* This session's number, as `creator` and `loader` have it. */
+/* Returns the id of this session, as stored in BifangRestoring.creator and .loader. */
 extern int64 bifang_restoring_session(void);
 
-/* Returns NULL if the table is not being restored. */
+/* Returns the table's restore state, or NULL if it is not being restored. */
 extern BifangRestoring *bifang_restoring_find(Oid relid);
-/* BifangRestoring * of all tables that are. */
+/* Returns the states (BifangRestoring *) of all tables that are being restored. */
 extern List *bifang_restoring_all(void);
-/* The hint for a table that lacks its lake table, or NULL if it is not being restored. */
+/* Returns the hint for a table without a lake table, or NULL if it is not being restored. */
 extern const char *bifang_restoring_hint(Oid relid);
-/* The row of a table whose restore has ended with the lake table of the dump's catalog, or NULL. */
+/*
+ * Returns the state of a table whose restore ended without rows, so that it uses the lake table in
+ * the dump's catalog. Returns NULL for any other table.
+ */
 extern const BifangRestoring *bifang_restoring_unloaded(Oid relid);
-/* Has the table a new lake table that it loads, or may load? */
+/* True if the dump's rows go, or may go, through this foreign table into a new lake table. */
 extern bool bifang_restoring_loads(const BifangRestoring *r);
 /* Has a running restore made this lake table? */
 extern bool bifang_restoring_made(int64 table_id);
-/* Inserts a new row, or updates one that was read. */
+/* Stores a table's restore state: inserts a new row, or updates the row that was read. */
 extern void bifang_restoring_write(const BifangRestoring *r);
-/* Ends a table's state. Returns false if it has none, or if another transaction is changing it. */
+/* Deletes a table's restore state. False if it has none, or another transaction is changing it. */
 extern bool bifang_restoring_end(Oid relid);
 
-/* Makes this session a loader, and returns its number. */
+/* Marks this session as the one that loads a dump's catalog, and returns the session's id. */
 extern int64 bifang_restoring_begin_data(void);
-/* Called when a dump sets a sequence of the catalog. It does nothing unless the session is a
- * loader. */
+/*
+ * Ends this session's load of a dump's catalog, if it has begun one. It is called when the dump
+ * sets a sequence of the catalog.
+ */
 extern void bifang_restoring_end_data(void);
 
-/* Takes turns with the other jobs of a restore, until the transaction ends. Whichever comes last
- * sees what the others did. A job that has changed nothing can unlock. */
+/*
+ * Takes the lock that serializes the jobs of a parallel restore, until the transaction ends. Each
+ * holder sees the work of the earlier ones. A job that has changed nothing can unlock early.
+ */
 extern void bifang_restoring_lock(void);
 extern void bifang_restoring_unlock(void);
 

@@ -14,15 +14,18 @@
 
 /* Stores the digests of a change's rows. Commands after `cid` see them. */
 extern void bifang_row_digests_insert(int64 change_id, const BfDigestRecord *r, CommandId cid);
-/* Returns false if the change has no digests. `out` may be NULL. */
+/* Reads the digests of a change's rows into *out, which may be NULL. False if it has none. */
 extern bool
 bifang_row_digests_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out);
 extern void bifang_row_digests_delete(int64 change_id);
 
-/* The digests of locked rows have a negative number in place of a change's id. They are deleted at
- * once, so others find them for as long as the subtransaction runs, as in row_locks.h. */
+/*
+ * Stores the digests of rows that this transaction has locked, under a negative number in place of
+ * a change's id. The tuples are deleted at once, so others find them only while the subtransaction
+ * runs, as in row_locks.h.
+ */
 extern void bifang_row_digests_lock(int64 table_id, bool exclusive, const BfDigestRecord *r);
-/* The digests of the rows that other transactions have locked, as BfDigestRecord *. */
+/* Returns the digests (BfDigestRecord *) of the rows that other transactions have locked. */
 extern List *bifang_row_digests_of_locks(BfArena *a, int64 table_id, bool exclusive);
 
 #endif

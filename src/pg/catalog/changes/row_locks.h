@@ -18,13 +18,13 @@
 typedef struct BifangRowLock
 {
 	int64 table_id;
-	int64 source; /* the key of a BifangSource */
+	int64 source; /* the row's ledger or data file, as BifangSource.key */
 	int64 row;
 	FullTransactionId holder;
 	bool exclusive;
 } BifangRowLock;
 
-/* The table and its index, open for one statement. */
+/* A handle of bifang.row_lock and its index, open for one statement. */
 typedef struct BifangRowLocks BifangRowLocks;
 
 extern BifangRowLocks *bifang_row_locks_open(void);
@@ -32,10 +32,10 @@ extern void bifang_row_locks_close(BifangRowLocks *l);
 /* Returns another running transaction whose lock excludes the wanted one, or an invalid id. The
  * caller has latched the row (table/ledger/locks.h) until it has locked or deleted it. */
 extern TransactionId bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted);
-/* Rows `low` to `high` that other running transactions have locked, as BifangRowLock *. */
+/* Returns the locks (BifangRowLock *) of other running transactions on rows `low` to `high`. */
 extern List *
 bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int64 low, int64 high);
-/* Locks the row for the current subtransaction, whatever `holder` says. */
+/* Locks the row for the current subtransaction. wanted->holder is ignored. */
 extern void bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted);
 
 /* Returns all locks in force, as BifangRowLock *, for a job that moves rows while no statement runs

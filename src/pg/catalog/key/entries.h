@@ -18,7 +18,7 @@
 #include "log/rangeset.h"
 #include "pg/catalog/key/key.h"
 
-/* The ledger id of an entry whose row is still buffered, and so has no entry number yet. */
+/* The ledger id in the index entry of a row that is still buffered, and so has no position yet. */
 #define BIFANG_KEY_UNPLACED 0
 
 typedef struct BifangKeyEntry
@@ -27,41 +27,48 @@ typedef struct BifangKeyEntry
 	int64 entry;
 	ItemPointerData tid;
 	TransactionId xmin;
-	CommandId cmin;		   /* if this transaction has made it; else invalid */
-	TransactionId running; /* another transaction that is inserting it; else invalid */
-	bool is_remembered;	   /* a writer has kept it since making it, and has not searched for it */
+	CommandId cmin;		   /* the inserting command, if of this transaction; else invalid */
+	TransactionId running; /* another transaction that is still inserting the entry, if any */
+	bool is_remembered;	   /* the entry comes from its writer's memory, not from an index search */
 } BifangKeyEntry;
 
-/* The table and its index, open for one statement. */
+/* A handle of bifang.key_entry and its index, open for one statement. */
 typedef struct BifangKeyEntries BifangKeyEntries;
 
 extern BifangKeyEntries *bifang_key_entries_open(int64 table_id, bool writes);
 extern void bifang_key_entries_close(BifangKeyEntries *e);
-/* The key's entries, as BifangKeyEntry *. A NULL snapshot also finds uncommitted ones. */
+/* Returns a key's index entries (BifangKeyEntry *). A NULL snapshot also finds uncommitted ones. */
 extern List *bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap);
-/* Raises *key to the next key that has an entry under `snap`, which `except` does not show.
- * `except` may be NULL. False: there is none. */
+/*
+ * Advances *key to the first key at or above it with an entry that `snap` sees and `except` does
+ * not. `except` may be NULL. Returns false if there is no such key.
+ */
 extern bool
 bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapshot except);
 extern ItemPointerData bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key,
 											  int64 ledger_id, int64 entry, CommandId cid);
 /* Deletes an entry, unless another transaction is deleting it or has done so. */
 extern void bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid);
-/* Removes the entries of the covered rows that the snapshot shows. NULL covers all rows. */
+/* Deletes the visible index entries of the log rows in `covered`, or of all rows if it is NULL. */
 extern void bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot snap);
 
-/* A row of bifang.key_index. */
+/* The state of a table's primary key index: a row of bifang.key_index. */
 typedef struct BifangKeyState
 {
-	int64 generation; /* no other version of any such row has this number */
+	int64 generation; /* a version number, unique among all versions of all these rows */
 	int64 format;
-	const char *moved; /* a coverage as text: the only rows that may lack an entry */
+	const char *moved; /* the log rows that may lack an index entry, as the text of a BfCoverage */
 } BifangKeyState;
 
 extern bool bifang_key_state_find(int64 table_id, Snapshot snap, BifangKeyState *out);
-/* Replaces the table's state. The caller has the index's lock, or the table's exclusive lock. */
+/*
+ * Replaces the table's row of bifang.key_index. The caller has the index's lock, or the table's
+ * exclusive lock.
+ */
 extern void bifang_key_state_set(const BifangKey *key, const BfCoverage *moved);
-/* Removes the entries and the state, under the table's exclusive lock. */
+/*
+ * Deletes the table's rows of bifang.key_entry and bifang.key_index. It needs the exclusive lock.
+ */
 extern void bifang_key_entries_drop(int64 table_id);
 
 /* Room for a key as a bytea, so that it needs no allocation. */

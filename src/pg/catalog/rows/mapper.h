@@ -1,5 +1,5 @@
 /*
- * pg/catalog/rows/mapper.h: rows of the extension's tables as structs, by a list of their members.
+ * pg/catalog/rows/mapper.h: maps the rows of the extension's tables to C structs and back.
  *
  * A file describes its table once, with a member of a struct for each column. It then looks rows up
  * by the leading columns of an index, and gets structs:
@@ -29,33 +29,37 @@
 
 /* ---- descriptions ---- */
 
-/* A member's offset, and its size, which an assertion compares with the column's. */
+/* Packs a struct member's offset and size. An assertion compares the size with the column's. */
 #define BIFANG_MEMBER(type, member) (offsetof(type, member) | sizeof(((type *) 0)->member) << 16)
 
-/* These can be added to a member with |. */
-#define BIFANG_AS_PATH (1 << 24)	  /* a path in UTF-8, stored as rows.h describes */
-#define BIFANG_AS_TEXT (2 << 24)	  /* a C string for a bytea */
-#define BIFANG_AS_VIEW (3 << 24)	  /* a BfView for a bytea; it is written, but not read */
-#define BIFANG_AS_DATUM (4 << 24)	  /* a Datum for an array */
-#define BIFANG_AS_PRESENCE (5 << 24)  /* a bool: the column is not NULL; it is written as NULL */
-#define BIFANG_NULL_IF_ZERO (6 << 24) /* a number that is NULL unless it is positive */
+/* Conversions between a column and its member. Add one to BIFANG_MEMBER() with |. */
+#define BIFANG_AS_PATH (1 << 24)  /* a path in UTF-8, stored as rows.h describes */
+#define BIFANG_AS_TEXT (2 << 24)  /* a bytea column as a C string */
+#define BIFANG_AS_VIEW (3 << 24)  /* a bytea column from a BfView; written, but not read */
+#define BIFANG_AS_DATUM (4 << 24) /* an array column as a Datum, not as a List */
+/* a bool that says the column is not NULL; always written as NULL */
+#define BIFANG_AS_PRESENCE (5 << 24)
+#define BIFANG_NULL_IF_ZERO (6 << 24) /* a number that is written as NULL unless positive */
 #define BIFANG_NULL_IF_NEGATIVE (7 << 24)
-/* These stand in place of a member. The column is not read, and is written as NULL or as now. */
+/* Placeholders for a column without a member. It is written as NULL, or as the current time. */
 #define BIFANG_NO_MEMBER (8 << 24)
 #define BIFANG_NOW (9 << 24)
 
-/* For a cursor that reads single values and deletes, the table's name is enough. */
+/*
+ * The mapping between a catalog table's columns and a struct's members. A cursor that only reads
+ * single values and deletes needs only `table`.
+ */
 typedef struct BifangFields
 {
 	const char *table;
-	Size size; /* of the struct */
-	Size row;  /* offset of the ItemPointerData that gets the row's place, or BIFANG_NO_MEMBER */
+	Size size; /* size of the struct */
+	Size row;  /* offset of the member that gets the row's TID, or BIFANG_NO_MEMBER */
 	int n;
-	const Size *offsets; /* by column */
-	int n_required; /* reading raises an error if the table has fewer columns; 0: any will do */
+	const Size *offsets; /* a BIFANG_MEMBER() for each column */
+	int n_required;		 /* least number of columns; reading a table with fewer raises an error */
 } BifangFields;
 
-/* For a table that must have all its columns. */
+/* Initializes a BifangFields for a table that must have all the listed columns. */
 #define BIFANG_FIELDS(table, type, row, columns)                                \
 	{                                                                           \
 		table, sizeof(type), row, lengthof(columns), columns, lengthof(columns) \
@@ -66,7 +70,7 @@ typedef struct BifangFields
 /* A condition on one column of an index. */
 typedef struct BifangKeyMatch
 {
-	Oid type; /* InvalidOid ends the list */
+	Oid type; /* the type of the compared value; InvalidOid ends the list of conditions */
 	int64 low;
 	int64 high;
 	const char *text;
@@ -84,28 +88,35 @@ typedef struct BifangKeyMatch
 typedef enum BifangSees
 {
 	BIFANG_SEES_LATEST,
-	BIFANG_SEES_WORK,		/* bifang_work_snapshot() */
-	BIFANG_SEES_CATALOG,	/* GetCatalogSnapshot() */
-	BIFANG_SEES_UNCOMMITTED /* the cursor's dirty snapshot */
+	BIFANG_SEES_WORK,		/* the snapshot of bifang_work_snapshot() */
+	BIFANG_SEES_CATALOG,	/* the catalog snapshot, from GetCatalogSnapshot() */
+	BIFANG_SEES_UNCOMMITTED /* a dirty snapshot, which sees uncommitted rows too */
 } BifangSees;
 
 typedef struct BifangLookup
 {
-	const char *index;	   /* NULL: all rows, in no order */
-	BifangKeyMatch key[3]; /* for the index's leading columns */
-	Snapshot snap;		   /* NULL: `sees` decides */
+	const char *index;	   /* name of the index to scan; NULL: all rows, in no order */
+	BifangKeyMatch key[3]; /* conditions on the index's leading columns */
+	Snapshot snap;		   /* the snapshot to read with; NULL: `sees` chooses one */
 	BifangSees sees;
-	LOCKMODE lock; /* kept to the transaction's end; NoLock: AccessShareLock while reading */
+	/* table lock to keep until the transaction ends; NoLock: AccessShareLock while reading */
+	LOCKMODE lock;
 	bool backward;
 } BifangLookup;
 
-/* The first row. Returns false, and leaves *out alone, if there is none. `out` may be NULL. */
+/*
+ * Reads the first matching row into *out, which may be NULL. Returns false, and leaves *out alone,
+ * if there is none.
+ */
 extern bool bifang_fields_find(const BifangFields *f, const BifangLookup *lookup, void *out);
-/* All rows, palloc'd. */
+/* Returns all matching rows, as a list of palloc'd structs. */
 extern List *bifang_fields_list(const BifangFields *f, const BifangLookup *lookup);
-/* The latest rows, palloc'd: all, or those that have the OID in that column. NIL if the extension's
- * version has no such table. *is_own, unless NULL: this transaction wrote the last row. With
- * a description of no columns, the list has NULL for each row. */
+/*
+ * Returns the latest rows that have `oid` in `column`, or all rows for InvalidAttrNumber, as
+ * palloc'd structs. Returns NIL if the extension's version has no such table. *is_own, unless NULL,
+ * tells whether this transaction wrote the last row. If `f` maps no columns, the list has NULL for
+ * each row.
+ */
 extern List *bifang_fields_read(const BifangFields *f, const char *index, AttrNumber column,
 								Oid oid, bool *is_own);
 
@@ -141,7 +152,7 @@ extern void bifang_cursor_close(BifangCursor *c);
 
 /* ---- writing ---- */
 
-/* Commands after `cid` see the row. Returns its place. */
+/* Inserts a struct as a row that commands after `cid` see, and returns its TID. */
 extern ItemPointerData
 bifang_fields_insert_at(const BifangFields *f, const void *object, CommandId cid);
 extern void bifang_fields_insert(const BifangFields *f, const void *object);
@@ -151,14 +162,16 @@ extern int64 bifang_fields_delete_all(const BifangFields *f, const BifangLookup 
  * changed the row, or, without `wait`, has locked it. */
 extern bool bifang_fields_take(const BifangFields *f, const void *object, bool wait);
 
-/* An array of text, oid or int4 as a list, without its nulls. A text is a String. */
+/* Converts an array of text, oid or int4 to a List, without its nulls. A text becomes a String. */
 extern List *bifang_array_list(Datum array, Oid element);
 
-/* The functions below end the command, so the next look-up sees their effect. */
+/* The functions below increment the command counter, so the next look-up sees their effect. */
 
-/* Inserts or updates. Afterwards the struct's row is not known any more. */
+/*
+ * Updates the struct's row, or inserts one if it has no TID. The struct's TID is stale afterwards.
+ */
 extern void bifang_fields_write(const BifangFields *f, const void *object);
-/* The same, with the name that the schema in the first column is about to get. */
+/* Writes as bifang_fields_write() does, but with a schema's future name in the first column. */
 extern void bifang_fields_write_in(const BifangFields *f, const void *object, const char *schema);
 extern void bifang_fields_delete(const BifangFields *f, const void *object);
 

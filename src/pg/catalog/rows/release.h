@@ -8,7 +8,7 @@
 
 #define BIFANG_VERSION "0.6"
 
-/* 100 * major + minor of the extension's version. */
+/* A version of the extension, as 100 * major + minor. */
 typedef enum BifangRelease
 {
 	BIFANG_RELEASE_UNKNOWN,

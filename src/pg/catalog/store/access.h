@@ -1,5 +1,6 @@
 /*
- * pg/catalog/store/access.h: whose user mapping opens a store.
+ * pg/catalog/store/access.h: opens object stores. The kind of access decides whose user mapping
+ * gives the credentials:
  *
  *   a query                         that of the querying user, or of the view's owner
  *   writes to a foreign table       that of its owner
@@ -17,29 +18,42 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/storage.h"
 
-/* The foreign tables of that server which name the row, oldest first; palloc'd. */
+/*
+ * Returns the OIDs of the server's foreign tables that name this lake table, oldest first;
+ * palloc'd.
+ */
 extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
-/* The user for work on a catalog row of that server. */
+/* Returns the role whose user mapping on the server is used for work on this lake table. */
 extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
 
-/* The store of o->userid, or o->store if that is set. */
+/* Returns the object store with the credentials of o->userid, or o->store if that is set. */
 extern BfStore *bifang_store_of(const BifangOptions *o);
-/* The store of the owner of o->relid, or of o->userid if the options are those of a server. */
+/*
+ * Returns the store with the credentials of the table's owner; for a server's options, of
+ * o->userid.
+ */
 extern BfStore *bifang_store_of_owner(const BifangOptions *o);
-/* The store for work on a catalog row. Returns NULL if the row's catalog has no server. */
+/* Returns the object store for work on a lake table, or NULL if its catalog has no server. */
 extern BfStore *bifang_store_of_row(const BifangLakeTable *row);
-/* The store for a path below some server's warehouse or offload_location, whose table may be gone.
- * Returns NULL for a local path, and if no server has the path. */
+/*
+ * Returns the object store for a path below some server's warehouse or offload_location, even if
+ * its table is gone. Returns NULL for a local path, and if no server has the path.
+ */
 extern BfStore *bifang_store_of_place(const char *path);
 extern Oid bifang_server_of_place(const char *path);
-/* A server with that warehouse, if possible one with a user mapping; InvalidOid if none has it. */
+/* Returns a server with this warehouse, preferably one with a user mapping, or InvalidOid. */
 extern Oid bifang_server_of_warehouse(const char *warehouse);
-/* The store for the files of a warehouse that belong to no table. The mapping is that of the
- * server's owner, or else that of the oldest table's owner who has one. */
+/*
+ * Returns the object store for a warehouse's files that belong to no table. It uses the user
+ * mapping of the server's owner, or else of the owner of the oldest table whose owner has a
+ * mapping.
+ */
 extern BfStore *bifang_store_of_warehouse(Oid serverid);
-/* The store for a path that the current user passes to a function. The server is the one whose
- * warehouse or allowed_locations cover the path, or else the only one on which the user has a
- * store's credentials. Returns NULL for a local path. Raises if there is no such server. */
+/*
+ * Returns the object store for a path that the current user passes to a function. The server is the
+ * one whose warehouse or allowed_locations cover the path, or else the only one on which the user
+ * has a store's credentials. Returns NULL for a local path. Raises if there is no such server.
+ */
 extern BfStore *bifang_store_of_argument(const char *path);
 
 #endif

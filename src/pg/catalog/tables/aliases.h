@@ -14,12 +14,12 @@
 typedef struct BifangName
 {
 	const char *ns;
-	const char *name; /* NULL: the table has no SQL name */
+	const char *name; /* the table's name; NULL if a lake table has no SQL name */
 } BifangName;
 
-/* The table's alias, or else its name in the catalog. */
+/* Returns the lake table's alias, or else its name in the catalog. */
 extern BifangName bifang_alias_of(const BifangLakeTable *t);
-/* The number of the table that has this alias, or 0. */
+/* Returns the id of the lake table that has this alias, or 0. */
 extern int64 bifang_alias_holder(const char *catalog, BifangName alias);
 extern void bifang_alias_set(int64 table_id, const char *catalog, BifangName alias);
 extern void bifang_alias_delete(int64 table_id);

@@ -19,22 +19,26 @@
 extern bool bifang_archive_exists(void);
 extern void bifang_archive_insert(int64 table_id, const BfIceArchived *snapshot);
 
-/* These return a palloc'd snapshot, or NULL. With `snap` NULL they see the latest rows. */
+/*
+ * Returns the archived Iceberg snapshot with this id, palloc'd, or NULL. In all look-ups of the
+ * archive, a NULL `snap` reads the latest rows.
+ */
 
 extern const BfIceArchived *bifang_archive_by_id(int64 table_id, int64 id, Snapshot snap);
-/* The first one from that sequence number on. */
+/* Returns the first archived snapshot from this sequence number on, palloc'd, or NULL. */
 extern const BfIceArchived *
 bifang_archive_from(int64 table_id, int64 sequence_number, Snapshot snap);
-/* The last state of the table up to that time. */
+/* Returns the archived snapshot with the table's last state up to time `ms`, palloc'd, or NULL. */
 extern const BfIceArchived *bifang_archive_at(int64 table_id, int64 ms, Snapshot snap);
 
-/* All of a table, oldest first; BfIceArchived *. */
+/* Returns all archived snapshots of a table (BfIceArchived *), oldest first. */
 extern List *bifang_archive_list(int64 table_id, Snapshot snap);
-/* Deletes those that were replaced more than `age_ms` ago, and that lie before all of main's
- * snapshots in the metadata. Returns their number. */
+/*
+ * Deletes the archived snapshots that were superseded more than `age_ms` ago, and that precede all
+ * of main's snapshots in the metadata. Returns their number.
+ */
 extern int32 bifang_archive_expire(int64 table_id, const BfIceMetadata *m, int64 age_ms);
-/* Deletes those of tables that have left the catalog, and that bifang.undrop_table() cannot bring
- * back. */
+/* Deletes the archived snapshots of dropped tables that bifang.undrop_table() cannot bring back. */
 extern void bifang_archive_forget_tables(void);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * pg/catalog/tables/catalog_reads.h: what a reader of a table needs of the table's catalog.
+ * pg/catalog/tables/catalog_reads.h: the callbacks through which a table's reader uses its catalog.
  *
- * There is one row for each kind of catalog. The rows are in pg/outside/, which stands above, and
- * are made known when the library is loaded, like those of the source types (option/formats.h).
+ * Each kind of catalog has one set of callbacks. They are in the higher layer pg/outside/, and are
+ * registered when the library is loaded, like the source types (option/formats.h).
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_CATALOG_READS_H
 #define BIFANG_PG_CATALOG_TABLES_CATALOG_READS_H
@@ -14,14 +14,16 @@
 
 typedef struct BifangCatalogReads
 {
-	/* The metadata file that includes the commits of other engines. NULL for the local catalog. */
+	/*
+	 * Returns the metadata file that includes other engines' commits. Unset for the local catalog.
+	 */
 	const char *(*view)(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap,
 						bool newest);
-	/* The table's store, with what the catalog vends. NULL: the catalog vends nothing. */
+	/* Returns the table's store with vended credentials. Unset if the catalog vends none. */
 	BfStore *(*store)(const BifangOptions *o, Oid userid, BfStore *own);
 } BifangCatalogReads;
 
-/* `rows` is indexed by the option catalog, and is kept. */
+/* Registers the callbacks. The array is indexed by the option catalog, and is not copied. */
 extern void bifang_catalog_reads_set(const BifangCatalogReads *rows);
 extern const BifangCatalogReads *bifang_catalog_reads(const BifangOptions *o);
 

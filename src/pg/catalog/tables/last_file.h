@@ -10,9 +10,12 @@
 
 #include "postgres.h"
 
-/* The file's path; NULL if there is no such row. Raises if the snapshot is older than the drop. */
+/*
+ * Returns the path of a dropped table's last metadata file, or NULL if none is recorded. Raises if
+ * the transaction's snapshot is older than the drop.
+ */
 extern const char *bifang_last_file(const char *key);
-/* With NULL for `path`, the row is deleted. */
+/* Records the last metadata file of a dropped table. A NULL `path` deletes the record. */
 extern void bifang_last_file_set(const char *key, const char *path);
 
 #endif

@@ -10,23 +10,23 @@
 
 #include "read/value/decode.h"
 
-/* A selection among the bad records of one lake table. */
+/* A filter that selects some bad Kafka records of one lake table. */
 typedef struct BifangBadRecords
 {
 	int64 table_id;
-	const char *topic; /* NULL: all, whatever their partition and offset */
+	const char *topic; /* the records' topic; NULL: all topics, partitions and offsets */
 	int32 partition;
 	int64 first_offset;
-	int64 before; /* TimestampTz: those that were ingested earlier */
+	int64 before; /* only records ingested before this TimestampTz */
 } BifangBadRecords;
 
-/* False until the extension is updated to a version that has the table. */
+/* True if bifang.bad_record exists. It is missing until the extension is updated. */
 extern bool bifang_bad_records_are_kept(void);
 extern void bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
 									 const BfBadRecord *record);
 /* Deletes the selected records, and returns their number. */
 extern int64 bifang_bad_records_delete(const BifangBadRecords *which);
-/* Gives a table copies of all records of another. */
+/* Copies one lake table's rows of bifang.bad_record to another lake table. */
 extern void bifang_bad_records_copy(int64 from_table_id, int64 to_table_id);
 
 #endif

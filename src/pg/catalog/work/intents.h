@@ -1,6 +1,6 @@
 /*
- * pg/catalog/work/intents.h: rows of bifang.catalog_intent: what outside catalogs have yet to be
- * told.
+ * pg/catalog/work/intents.h: rows of bifang.catalog_intent, the outbox of changes that are still to
+ * be sent to outside catalogs.
  *
  * A transaction that changes a local copy inserts a row, and its commit is flushed whatever
  * synchronous_commit says. Only committed rows are delivered, and a row is deleted in the
@@ -18,36 +18,45 @@
 
 typedef enum BifangIntentKind
 {
-	BIFANG_INTENT_COMMIT, /* delivers the local copy's state, and may create the table */
+	BIFANG_INTENT_COMMIT, /* sends the local metadata to the catalog, and may create the table */
 	BIFANG_INTENT_RENAME,
 	BIFANG_INTENT_DROP,
 	BIFANG_INTENT_PURGE
 } BifangIntentKind;
 
+/* A change that is still to be delivered to an outside catalog. */
 typedef struct BifangIntent
 {
 	int64 id;
 	BifangIntentKind kind;
-	BifangLakeTable table;	  /* as it was called then; without its metadata location */
-	const char *outside_uuid; /* of a drop; NULL = the local copy had not seen it yet */
-	BifangName to;			  /* of a rename */
-	Oid role;				  /* whose user mapping is used */
-	const char *error;		  /* of the last attempt; NULL = none */
+	BifangLakeTable table; /* the table, by its name at the time; without its metadata location */
+	/* a dropped table's uuid in the outside catalog; NULL if it was not known yet */
+	const char *outside_uuid;
+	BifangName to;	   /* the new name, for a rename */
+	Oid role;		   /* the role whose user mapping is used for the delivery */
+	const char *error; /* the error of the last delivery attempt, or NULL */
 	ItemPointerData row;
 } BifangIntent;
 
-/* The intent's role is the foreign table's owner, or the current user if there is no table. */
+/*
+ * Queues a change for an outside catalog. It will be delivered as the foreign table's owner, or as
+ * the current user if there is no foreign table.
+ */
 extern void bifang_intent_insert(const BifangIntent *intent, const BifangOptions *o);
-/* The table's intents, as BifangIntent *, oldest first. The table 0 stands for all tables. */
+/*
+ * Returns a table's undelivered catalog changes (BifangIntent *), oldest first; 0: of all tables.
+ */
 extern List *bifang_intents(int64 table_id);
 extern bool bifang_intents_exist(int64 table_id);
 
-/* The caller has the table locked for maintenance. */
+/* Removes a change from the queue. The caller holds the table's maintenance lock. */
 extern void bifang_intent_delete(const BifangIntent *intent);
 extern void bifang_intent_set_error(const BifangIntent *intent, const char *error);
 
-/* The numbers of the tables for which this transaction has inserted rows, as int64 *. A
- * subtransaction may have taken the rows back. */
+/*
+ * Returns the ids (int64 *) of the tables for which this transaction has queued catalog changes. A
+ * subtransaction may have rolled those changes back.
+ */
 extern List *bifang_intents_made(void);
 
 #endif
