@@ -8,11 +8,13 @@
 
 #include "pg/ddl/utility/utility.h"
 
-/* The BifangTranslation of VACUUM, which flushes, compacts and expires lake tables. */
+/*
+ * Handles VACUUM (as a BifangTranslation): flushes and compacts lake tables, and expires snapshots.
+ */
 extern bool bifang_vacuum(const BifangUtility *u, Node *stmt);
-/* Warns pg_dump, at its first query, of what a dump has of lake tables. */
+/* Warns pg_dump, at its first query, about which parts of lake tables a dump contains. */
 extern void bifang_warn_of_dump(void);
-/* Follows a starting statement that sets a sequence of a dump's catalog. */
+/* Tracks a restore's progress, if the starting statement is a dump's setval() of our sequences. */
 extern void bifang_dumps_note_statement(const PlannedStmt *stmt);
 
 #endif

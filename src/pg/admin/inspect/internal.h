@@ -1,5 +1,6 @@
 /*
- * pg/admin/inspect/internal.h: what the files of this folder share.
+ * pg/admin/inspect/internal.h: private declarations of the functions that inspect tables and
+ * servers.
  */
 #ifndef BIFANG_PG_ADMIN_INSPECT_INTERNAL_H
 #define BIFANG_PG_ADMIN_INSPECT_INTERNAL_H
@@ -14,64 +15,74 @@
 #include "store/access_check.h"
 #include "vec/type.h"
 
-/* short_timeout.c */
+/* short_timeout.c: limits the wait for servers that do not answer. */
 extern bool bifang_server_is_silent(Oid serverid);
-/* Call it after a failure. The server counts as silent if more than wait_ms have passed since it
- * was asked. */
+/*
+ * Marks a server as unresponsive for this statement, if a failed request that started at `began`
+ * took more than `wait_ms`.
+ */
 extern void bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms);
 
-/* As bifang_attempt(), but with a short store_timeout. Returns why the work failed
- * or was not begun, or NULL. */
+/*
+ * Runs `work` as bifang_attempt() does, with a short store_timeout. Returns NULL, or the reason why
+ * it failed or was skipped.
+ */
 extern const char *
 bifang_attempt_with_short_timeout(Oid serverid, void (*work)(void *arg), void *arg);
 
-/* visible.c */
+/* visible.c: the columns and paths that a role may see. */
 
-/* Does the current user have USAGE on the server? Then it can bind a table to every column. */
+/*
+ * True if the user may see all columns of the lake table. USAGE on the server allows that, since it
+ * lets the user bind a table to every column; a table at a location needs pg_read_server_files.
+ */
 extern bool bifang_sees_all_columns(const BifangOptions *o);
-/* Is the field with this id a column of the foreign table, or are all columns visible? */
+/* True if the user may see this field: the foreign table has it, or all columns are visible. */
 extern bool bifang_sees_field(const BifangOptions *o, const BfSchema *schema, int32 id);
 
-/* What a monitoring role sees in place of a message, which may quote a table's values. */
+/* The text shown to a monitoring role in place of a message, which may quote a table's values. */
 #define BIFANG_HIDDEN "(hidden)"
 /* Runs `work` on a table. If the current user may monitor the table but not read it, `work` has the
  * owner's rights, the functions above show no path and no column, and an error keeps only its
  * SQLSTATE. */
 extern void bifang_inspect(Oid relid, void (*work)(void *arg), void *arg);
-/* Is `work` running for such a role? */
+/* True while bifang_inspect() runs for a role that may monitor the table but not read it. */
 extern bool bifang_inspects_for_monitor(void);
-/* bifang_show_each() under bifang_inspect(). */
+/* Runs bifang_show_each() for an SQL function, with the access rules of bifang_inspect(). */
 extern Datum
 bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o));
 
-/* The next columns, with paths as far as the caller may see them. */
+/*
+ * Appends values to the current result row. Paths are shown only as far as the user may see them.
+ */
 extern void bifang_show_values(BifangShow *r, BfShownRow row);
-/* The same as a whole row, unless there are no values. */
+/* Adds the values as a complete result row. Does nothing if there are none. */
 extern void bifang_show_row(BifangShow *r, BfShownRow row);
 
-/* check_server.c and its parts */
+/* check_server.c and its parts: the state and the steps of bifang.check_server(). */
 typedef struct BifangServerCheck
 {
 	BifangShow rows;
-	BifangOptions options; /* the server's */
-	const char *read_only; /* why nothing may be written; NULL = it may */
-	const char *part;	   /* the first column of the next rows */
-	const char *target;	   /* their second column, in the database's encoding */
+	BifangOptions options; /* the options of the server being checked */
+	const char *read_only; /* why write tests are skipped; NULL if they may run */
+	const char *part;	   /* the component being checked, for the result's first column */
+	/* the address being checked, for the second column; in the database's encoding */
+	const char *target;
 
-	/* A table of an outside catalog that could be loaded; `table.location` NULL = none. UTF-8. */
+	/* A sample table loaded from the outside catalog, in UTF-8; `location` is NULL if none. */
 	struct
 	{
 		const char *ns;
 		const char *name;
 		const char *location;
-		const char *file; /* NULL = the catalog names none */
+		const char *file; /* the table's metadata file; NULL if the catalog names none */
 	} table;
 } BifangServerCheck;
 
-/* Each adds a row. Texts are in the database's encoding. */
+/* These add a result row for a passed or skipped check. Texts are in the database's encoding. */
 extern void bifang_step_passed(BifangServerCheck *t, BfAccessStep step, const char *remark);
 extern void bifang_step_skipped(BifangServerCheck *t, BfAccessStep step, const char *why);
-/* `hint` may be NULL, and serves an error that has no hint of its own. */
+/* Adds a result row for a failed check. `hint`, or NULL, is used if the error has no hint. */
 extern void bifang_step_failed(BifangServerCheck *t, BfAccessStep step, const ErrorData *error,
 							   const char *hint);
 

@@ -9,7 +9,10 @@
 
 #include "postgres.h"
 
-/* The caller has begun work on the table. */
+/*
+ * Repairs a table that has lost deletion vectors, delete files or its private branch's manifests.
+ * The caller has called bifang_table_begin_work().
+ */
 extern void bifang_repair_private_files(Oid relid);
 
 #endif

@@ -6,9 +6,11 @@
 
 #include "postgres.h"
 
-/* Grants SELECT on the newer dumped tables to each role that may read all those of an earlier
- * release. A role from which one of those was withheld gets nothing. An update names both kinds of
- * roles. The caller is a superuser. */
+/*
+ * Grants SELECT on the extension's newer dumped tables to each role that may read all dumped tables
+ * of an earlier release. A role that was denied one of them gets nothing. With `updating`, messages
+ * name both kinds of roles. The caller is a superuser.
+ */
 extern void bifang_dumpers_extend(bool updating);
 
 #endif

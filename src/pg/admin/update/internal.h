@@ -1,5 +1,5 @@
 /*
- * pg/admin/update/internal.h: what the files of this folder share.
+ * pg/admin/update/internal.h: private declarations for ALTER EXTENSION UPDATE and older dumps.
  */
 #ifndef BIFANG_PG_ADMIN_UPDATE_INTERNAL_H
 #define BIFANG_PG_ADMIN_UPDATE_INTERNAL_H
@@ -9,30 +9,34 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/server/error.h"
 
-/* releases.c */
+/* releases.c: the release that made a table, and its compatibility options. */
 
-/* The release that made the foreign table. */
+/* Returns the release of the extension under which the foreign table was created. */
 extern BifangRelease bifang_release_of_table(Oid relid);
-/* The transaction that brought the database to a release after the first, or created it there. */
+/* Returns the transaction that installed, or updated to, a release. Not for the first release. */
 extern TransactionId bifang_release_began_in(BifangRelease release);
 
-/* Gives a table of that release or an earlier one the options for the rules that ended with that
- * release. Returns false if it needs none, or has them. */
+/*
+ * Sets the options that keep a table's behavior as it was up to release `last`. Returns false if
+ * the table needs none, or has them.
+ */
 extern bool bifang_release_keep_rules(Oid relid, BifangRelease last);
-/* Takes those options away again. */
+/* Removes the compatibility options that bifang_release_keep_rules() sets. */
 extern void bifang_release_drop_rules(Oid relid, BifangRelease last);
 
-/* update_guard.c */
+/* update_guard.c: checks that an update is safe. */
 
 /* Raises 55006 if a session of this database may still have the previous library, or if a prepared
  * transaction may have written to the extension's tables. Version 0.1 released its locks on them
  * early, so with `from_first_version` every prepared transaction of the database counts. */
 extern void bifang_update_check(bool from_first_version);
 
-/* For the metadata file of a table that may own ledgers of version 0.1. */
+/*
+ * Fails the update because the metadata file of a table that may own ledgers of 0.1 is unreadable.
+ */
 extern void bifang_update_refuse_unreadable(const char *path) BIFANG_NORETURN;
 
-/* releases.c: the release that added a table or sequence to those that pg_dump takes along. */
+/* Returns the release in which pg_dump began to dump this table or sequence (in releases.c). */
 extern int bifang_release_of_dumped(const char *name);
 
 #endif

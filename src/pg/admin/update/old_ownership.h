@@ -7,8 +7,11 @@
 
 #include "postgres.h"
 
-/* Marks the directories that this database made and that its catalog names or has queued for
- * removal. A directory that has a marker, or cannot be reached, is left alone. Returns how many. */
+/*
+ * Writes ownership markers into the directories that this database made and that its catalog names
+ * or has queued for removal. Skips a directory that has a marker or cannot be reached. Returns the
+ * number of markers written.
+ */
 extern int32 bifang_old_markers_replace(void);
 
 #endif

@@ -7,13 +7,16 @@
 
 #include "postgres.h"
 
-/* For the update to 0.3: DROP COLUMN and RENAME COLUMN stay local for tables of 0.1. */
+/* Keeps DROP and RENAME COLUMN from changing the lake tables of 0.1. Part of the update to 0.3. */
 extern void bifang_old_tables_of_first(void);
-/* For the update to 0.4: tables of 0.2 and earlier get its rules, and their lake tables get their
- * SQL names back. A WARNING names each table that behaves differently all the same. */
+/*
+ * Makes tables of 0.2 and earlier keep the rules of 0.2, and gives their lake tables their SQL
+ * names back, in the update to 0.4. A WARNING names each table that behaves differently all the
+ * same.
+ */
 extern void bifang_old_tables_of_second(void);
 
-/* Tables of 0.3 and before keep their large writes in the log. */
+/* Makes tables of 0.3 and earlier keep sending large writes through the log. */
 extern void bifang_old_tables_of_third(void);
 
 #endif
