@@ -1,5 +1,5 @@
 /*
- * pg/worker/scheduler.h: what the files of the scheduler share.
+ * pg/worker/scheduler.h: private declarations of the scheduler of background maintenance.
  */
 #ifndef BIFANG_PG_WORKER_SCHEDULER_H
 #define BIFANG_PG_WORKER_SCHEDULER_H
@@ -10,39 +10,44 @@
 
 extern BfRoster bifang_roster;
 
-/* roster.c */
+/* roster.c: the databases that get background work. */
 
-/* Brings the databases up to date with pg_database. With an oid, only that one counts. */
+/* Refreshes the scheduler's list of databases from pg_database. A valid `only` limits it to one. */
 extern void bifang_roster_find_databases(Oid only);
-/* Is the database being dropped, renamed, moved or copied, which waits until nobody is connected to
- * it? */
+/*
+ * True if a command that needs the database free of connections is dropping, renaming, moving or
+ * copying it.
+ */
 extern bool bifang_database_is_wanted(Oid database);
-/* Closes all databases, and forgets those that have no worker. */
+/* Stops scheduling work for all databases, and forgets the databases that have no worker. */
 extern void bifang_roster_give_up(void);
 
-/* leases.c */
+/* leases.c: periodic checks of warehouse leases. */
 
-/* Returns when the server is a primary. On a standby it notes that the server streams. */
+/* Waits until the server is a primary. Meanwhile it records that the standby is streaming. */
 extern void bifang_await_promotion(void);
-/* Starts the looks at leases that are due, and returns when the next one is. */
+/* Starts the checks of warehouse leases that are due, and returns the time of the next check. */
 extern int64 bifang_leases_tend(int64 now);
-/* Has a look ended that may have decided a lease? Its tables then do not wait for the nap's end. */
+/*
+ * True if a check has ended since the last call that may have decided who holds a lease. The
+ * lease's tables are then scheduled at once, without waiting for the end of the nap time.
+ */
 extern bool bifang_leases_take_news(void);
-/* Must the pool leave a worker slot free for those looks? */
+/* True if the pool must leave a background worker slot free for the checks of leases. */
 extern bool bifang_leases_need_slot(void);
 
-/* pool.c */
+/* pool.c: the worker processes. */
 
-/* Takes the outcomes that have come, and carries out steps until there is none. Returns when the
- * next one is. */
-extern int64 bifang_pool_work(int64 now);
-/* Ends the workers of closed databases, or of all, whatever they are doing. */
-extern void bifang_pool_terminate(bool all);
-/* Call it after a reload. Each worker then leaves when its task is done, so that later tasks get
- * new settings.
+/*
+ * Collects the workers' results, and then starts, assigns and stops workers as needed. Returns the
+ * time at which to call it again.
  */
+extern int64 bifang_pool_work(int64 now);
+/* Terminates the busy workers of databases that are closed to scheduling, or of all databases. */
+extern void bifang_pool_terminate(bool all);
+/* Makes each worker exit after its task, so that later tasks get the reloaded configuration. */
 extern void bifang_pool_renew(void);
-/* Is there no worker, and could the last one not be started? */
+/* True if the pool has no worker, and the last attempt to start one failed. */
 extern bool bifang_pool_is_stuck(void);
 
 #endif
