@@ -1,5 +1,5 @@
 /*
- * pg/rest/internal.h: what the files of this folder share.
+ * pg/rest/internal.h: private declarations of the Iceberg REST catalog's operations.
  */
 #ifndef BIFANG_PG_REST_INTERNAL_H
 #define BIFANG_PG_REST_INTERNAL_H
@@ -10,7 +10,7 @@
 #include "pg/rest/request.h"
 #include "pg/table/table.h"
 
-/* privileges.c */
+/* privileges.c: a role's rights on tables. */
 typedef enum BifangRestRight
 {
 	BIFANG_REST_NONE,
@@ -22,45 +22,55 @@ typedef enum BifangRestRight
 
 typedef struct BifangRestTable
 {
-	/* Opened with the role's own user mapping. The options are the server's, with the name. */
+	/*
+	 * The table, opened with the role's user mapping. Its options are the server's, plus its name.
+	 */
 	BifangTable table;
 	BifangRestRight right;
-	List *foreign_tables; /* the oids of those that show the table's current state */
-	bool is_read_only;	  /* all of them have the option read_only */
+	List *foreign_tables; /* OIDs of the foreign tables that show the table's current state */
+	bool is_read_only;	  /* all these foreign tables have the option read_only */
 } BifangRestTable;
 
 /* Returns true if the role has SELECT on the table at all. It reads no file. */
 extern bool bifang_rest_is_visible(const BifangRest *r, const BifangLakeTable *row);
 
-/* Looks up the row as of now. */
+/* Looks up a table's catalog row under the latest snapshot. Returns false if there is none. */
 extern bool bifang_rest_find(const BifangRest *r, BifangName name, BifangLakeTable *row);
 /* Opens the table's newest state. Refuses the request unless the role may read the table. */
 extern BifangRestTable *bifang_rest_open(BifangRest *r, BifangName name);
-/* The same without the metadata, which may be damaged. The right holds only from ALTER upward. */
+/*
+ * Opens a table as bifang_rest_open() does, but does not read its metadata, which may be damaged.
+ * The result's `right` is reliable only from BIFANG_REST_ALTER upward.
+ */
 extern BifangRestTable *bifang_rest_open_row(BifangRest *r, BifangName name);
-/* Both refuse the request unless the role has the right. `action` completes "may not". */
+/*
+ * These refuse the request unless the role has the right on the table, or USAGE on the server.
+ * `action` follows "may not" in the message.
+ */
 extern void bifang_rest_require(BifangRest *r, const BifangRestTable *t, BifangRestRight right,
 								const char *action);
 extern void bifang_rest_require_usage(BifangRest *r, const char *action);
 
-/* credentials.c */
+/* credentials.c: vended storage credentials. */
 
-/* Returns the members of a StorageCredential's "config" for the table in that directory, as a JSON
- * object. NULL: the server vends nothing there. The caller has checked the role's right. */
+/*
+ * Vends storage credentials for a table's directory, as the JSON object of a StorageCredential's
+ * "config". Returns NULL if the server vends none there. The caller has checked the role's right.
+ */
 extern const char *bifang_rest_vend(BifangRest *r, const char *table_dir, bool may_write);
 
-/* flush.c */
+/* flush.c: flushing a table before an engine loads it. */
 extern bool bifang_rest_needs_flush(const BifangRestTable *t);
-/* The operation of bifang.rest_flush(). */
+/* Implements bifang.rest_flush(): flushes the table that the request names. */
 extern void bifang_rest_flush_table(BifangRest *r);
 
-/* flush_worker.c */
+/* flush_worker.c: flushing in a background worker. */
 
 /* Starts a background worker that flushes the table and commits, and waits for it. Raises the
  * worker's error. Both wait for locks, and this function for a free slot, until lock_timeout. */
 extern void bifang_rest_flush_in_worker(Oid relid);
 
-/* The argument is shared memory. */
+/* Entry point of the flush worker. `arg` is the handle of the DSM segment with its request. */
 extern PGDLLEXPORT void bifang_rest_flush_main(Datum arg);
 
 /*
@@ -70,8 +80,10 @@ extern PGDLLEXPORT void bifang_rest_flush_main(Datum arg);
  * without USAGE on the server sees only the namespaces of the tables that it sees.
  */
 
-/* The tables in that namespace and below it, as BifangLakeTable * with only their names. NULL
- * stands for the root. */
+/*
+ * Returns the tables that the role sees in and below a namespace, as BifangLakeTable * with only
+ * their names. A NULL `ns` stands for the root.
+ */
 extern List *bifang_rest_visible_tables(const BifangRest *r, const char *ns);
 extern bool bifang_rest_sees_namespace(const BifangRest *r, const char *ns);
 /* Refuses the request unless the role sees the namespace. */
@@ -79,41 +91,46 @@ extern void bifang_rest_require_namespace(BifangRest *r, const char *ns);
 /* Returns true if the namespace has a table, a view or another namespace in it, for any role. */
 extern bool bifang_rest_has_members(const BifangRest *r, const char *ns);
 
-/* load.c: a table's metadata as an answer. */
+/* load.c: responses that contain a table's metadata. */
 
 /* Answers with the protocol's LoadTableResult for the table's current state. */
 extern void bifang_rest_put_table(BifangRest *r, const BifangRestTable *t);
-/* The same for metadata in memory, which the role may change. `metadata_path` is NULL for a staged
- * table. `table_dir` is NULL in the answer to a commit, which has no credentials. */
+/*
+ * Answers with a LoadTableResult for metadata in memory, of a table that the role may change.
+ * `metadata_path` is NULL for a staged table. `table_dir` is NULL in the answer to a commit, which
+ * has no credentials.
+ */
 extern void bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m,
 									 const char *metadata_path, const char *table_dir);
-/* Makes the directories of a local table in which engines write. */
+/* Creates the data and metadata directories of a local table, for engines to write into. */
 extern BfStatus bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err);
-/* The current metadata file as other engines see it, without the private branch. */
+/* Returns the table's current metadata as other engines see it, without the private branch. */
 extern BfIceMetadata *bifang_rest_public_metadata(const BifangRest *r, const BifangTable *t);
 
-/* namespaces.c: namespaces as the operations on tables need them. */
+/* namespaces.c: the namespace functions that operations on tables use. */
 
 /* Refuses the request unless a table can be put into the namespace: it exists, or the database has
  * a schema of that name. */
 extern void bifang_rest_enter_namespace(BifangRest *r, const char *ns);
-/* Lets a namespace outlive its last table. Returns false if it did so already. */
+/*
+ * Stores a namespace, so that it outlives its last table. Returns false if it was stored already.
+ */
 extern bool bifang_rest_keep_namespace(const BifangRest *r, const char *ns);
 
-/* tables.c: a new table of an engine enters the catalog. */
+/* tables.c: adds a table that an engine creates to the catalog. */
 
-/* Waits for another request that creates a table of this name. Returns true if the table exists. */
+/* Locks a table name against concurrent creation. Returns true if the table exists. */
 extern bool bifang_rest_lock_name(const BifangRest *r, BifangName name);
 /* Refuses the request unless the role may create a table of this name, and none has it. */
 extern void bifang_rest_check_new_name(BifangRest *r, BifangName name);
 /* Checks the paths of a table's first metadata, writes it, and inserts the catalog's row. */
 extern BifangLakeTable bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m);
 
-/* locations.c */
+/* locations.c: checks of the paths and properties that an engine sends. */
 typedef struct BifangRestDirectory
 {
 	const char *path;
-	/* It lies in the warehouse and has nobody else's files, so it may be marked as ours. */
+	/* The directory is in the warehouse and has no foreign files, so it may be marked as ours. */
 	bool is_new;
 } BifangRestDirectory;
 
@@ -121,8 +138,11 @@ typedef struct BifangRestDirectory
  * there. `table_id` is that table, or 0 for a new one. `uuid` may be NULL. */
 extern BifangRestDirectory
 bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id, const char *uuid);
-/* An engine writes the files of a staged table before the table's commit, and nothing is stored
- * until then. So the uuid that the engine sends back has to show that the directory was empty. */
+/*
+ * Signs a staged table's uuid, as proof that its directory was empty. The engine writes files there
+ * before its commit, and nothing is stored until then, so the uuid that it sends back must carry
+ * that proof.
+ */
 extern void bifang_rest_sign_uuid(BfIceMetadata *m, const char *dir);
 /* Refuses the request if the table's files lie elsewhere than its metadata says. An engine would
  * write to the old place. */
@@ -143,29 +163,29 @@ extern void bifang_rest_check_files(BifangRest *r, const BfLocation *location,
  * sets the status unless that is 200, or 204 for an empty answer.
  */
 
-/* listing.c */
+/* listing.c: the operations that list namespaces and tables. */
 extern void bifang_rest_list_namespaces(BifangRest *r);
 extern void bifang_rest_list_tables(BifangRest *r);
 
-/* namespaces.c */
+/* namespaces.c: the operations on a namespace. */
 extern void bifang_rest_create_namespace(BifangRest *r);
 extern void bifang_rest_load_namespace(BifangRest *r);
 extern void bifang_rest_namespace_exists(BifangRest *r);
 extern void bifang_rest_drop_namespace(BifangRest *r);
 extern void bifang_rest_update_properties(BifangRest *r);
 
-/* load.c */
+/* load.c: the operations that read a table. */
 extern void bifang_rest_load_table(BifangRest *r);
 extern void bifang_rest_table_exists(BifangRest *r);
 extern void bifang_rest_load_credentials(BifangRest *r);
 
-/* tables.c */
+/* tables.c: the operations that create, rename and drop tables. */
 extern void bifang_rest_create_table(BifangRest *r);
 extern void bifang_rest_register_table(BifangRest *r);
 extern void bifang_rest_rename_table(BifangRest *r);
 extern void bifang_rest_drop_table(BifangRest *r);
 
-/* commit.c */
+/* commit.c: the operations that commit changes. */
 extern void bifang_rest_update_table(BifangRest *r);
 extern void bifang_rest_commit_transaction(BifangRest *r);
 

@@ -11,8 +11,10 @@
 #include "lib/stringinfo.h"
 #include "utils/builtins.h"
 
-/* The server has functions with the names of two of Jansson's. So its declarations come first, and
- * this header comes before all others that include Jansson. */
+/*
+ * Avoids a name clash: PostgreSQL and Jansson have two function names in common. So the server's
+ * declarations come first, and this header comes before all others that include Jansson.
+ */
 #define json_object bifang_jansson_object_is_not_called
 #include <jansson.h>
 #undef json_object
@@ -24,36 +26,41 @@
 #include "pg/server/error.h"
 #include "pg/server/spi.h"
 
+/* One request of the REST catalog, and its response. */
 typedef struct BifangRest
 {
-	BfArena *arena; /* lasts as long as the call */
+	BfArena *arena; /* memory that lasts as long as the call */
 	const json_t *parameters;
-	const json_t *body; /* NULL: the operation takes none */
+	const json_t *body; /* the parsed request body; NULL if the operation takes none */
 
-	BifangOptions server; /* the warehouse */
+	BifangOptions server; /* the options of the foreign server that is the request's warehouse */
 	BifangCatalog catalog;
 	List *servers;	   /* the oids of all servers that use the catalog */
 	bool has_usage;	   /* the role has USAGE on the server */
-	bool owns_catalog; /* it has the rights of the role whose server owns the catalog */
+	bool owns_catalog; /* the role has the rights of the owner of the catalog's server */
 
-	int status; /* of HTTP */
+	int status; /* the response's HTTP status */
 	const char *etag;
 	StringInfoData answer;
 } BifangRest;
 
-/* Makes the error the answer. */
+/* Replaces the response with the protocol's error object and its HTTP status. */
 extern void bifang_rest_set_error(BifangRest *r, BfIceServeError error, const char *message);
-/* The same, and ends the operation, whose changes are rolled back. Iceberg's clients show the
- * message as it is, so it is a sentence with a capital letter. */
+/*
+ * Sets an error response and aborts the operation, whose changes are rolled back. Iceberg's clients
+ * show the message as it is, so it is a sentence with a capital letter.
+ */
 extern void bifang_rest_refuse(BifangRest *r, BfIceServeError error, const char *format, ...)
 	pg_attribute_printf(3, 4) BIFANG_NORETURN;
-/* Refuses the request if the core has found fault with it. Other failures are raised. */
+/*
+ * Turns a core function's conflict or bad-input status into an error response. Raises other errors.
+ */
 extern void bifang_rest_check(BifangRest *r, BfStatus status, const BfError *err);
 
-/* For an operation that has to see what others commit while it waits. */
+/* Refuses the request outside READ COMMITTED, for operations that must see concurrent commits. */
 extern void bifang_rest_require_read_committed(BifangRest *r);
 
-/* The server's options, as those of a foreign table that is bound to this name. */
+/* Returns the options that a foreign table of the request's server with this name would have. */
 static inline BifangOptions
 bifang_rest_options(const BifangRest *r, BifangName name)
 {
@@ -66,13 +73,13 @@ bifang_rest_options(const BifangRest *r, BifangName name)
 
 /* ---- reading ---- */
 
-/* A member that must be a string. */
+/* Returns a string member of a JSON object. Refuses the request if it is missing or no string. */
 extern char *bifang_rest_text(BifangRest *r, const json_t *object, const char *key);
-/* An array of levels as one name with dots, which is the form that the catalog stores. */
+/* Joins a JSON array of namespace levels with dots, which is the form that the catalog stores. */
 extern char *bifang_rest_namespace(BifangRest *r, const json_t *levels);
-/* The protocol's TableIdentifier. */
+/* Parses the protocol's TableIdentifier. */
 extern BifangName bifang_rest_identifier(BifangRest *r, const json_t *identifier);
-/* The namespace, and the table, that the request's path names. */
+/* These return the namespace, and the table, that the request's URL path names. */
 extern char *bifang_rest_path_namespace(BifangRest *r);
 extern BifangName bifang_rest_path_table(BifangRest *r);
 
@@ -81,7 +88,7 @@ extern BifangName bifang_rest_path_table(BifangRest *r);
 /* Both append a JSON value to the answer: a string, and the array of a namespace's levels. */
 extern void bifang_rest_put_text(BifangRest *r, const char *text);
 extern void bifang_rest_put_namespace(BifangRest *r, const char *ns);
-/* A local path or a URI, in UTF-8, as the location that engines take. NULL stays NULL. */
+/* Returns a UTF-8 path as a URI for engines: a local path gets file://. NULL stays NULL. */
 extern const char *bifang_rest_location(const char *path);
 
 /* ---- the catalog's tables ---- */
