@@ -1,5 +1,5 @@
 /*
- * pg/entry/internal.h: what the files of this folder share.
+ * pg/entry/internal.h: private declarations of the hooks and callbacks that PostgreSQL calls.
  */
 #ifndef BIFANG_PG_ENTRY_INTERNAL_H
 #define BIFANG_PG_ENTRY_INTERNAL_H
@@ -10,9 +10,9 @@
 
 /* The hooks and transaction callbacks. Each is installed once, at load. */
 
-/* hooks.c */
+/* hooks.c: installs the planner, executor, utility and other hooks. */
 extern void bifang_install_hooks(void);
-/* xact.c */
+/* xact.c: registers the callbacks for the ends of transactions. */
 extern void bifang_install_transaction_callbacks(void);
 
 /* insert.c: the wrapper's callbacks for statements that write. */
@@ -26,7 +26,7 @@ extern TupleTableSlot *bifangExecForeignInsert(EState *estate, ResultRelInfo *rr
 											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
 extern TupleTableSlot *bifangExecForeignUpdate(EState *estate, ResultRelInfo *rri,
 											   TupleTableSlot *slot, TupleTableSlot *plan_slot);
-/* Also ends what bifangBeginForeignInsert has begun. */
+/* Ends a write that bifangBeginForeignModify() or bifangBeginForeignInsert() has begun. */
 extern void bifangEndForeignModify(EState *estate, ResultRelInfo *rri);
 extern void bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs);
 extern void bifangExplainForeignModify(ModifyTableState *mtstate, ResultRelInfo *rri,
