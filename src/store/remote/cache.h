@@ -13,8 +13,8 @@
  *   record   a checksum (8) for each block of 8 KiB, then the bytes
  *
  * An object is divided into regions of 1 MiB, and a record holds a range of one region. Its slot is
- * in the bucket of its tag, a hash of the object's key and the region. Places in the ring only
- * grow, so a record is alive while the head is less than one round ahead of it.
+ * in the bucket of its tag, a hash of the object's key and the region. Ring positions only
+ * increase, so a record is valid while the head is less than one lap ahead of it.
  *
  * Nothing is synced, and readers take no lock. Each block is verified when it is read, with a
  * checksum that depends on the object's key and size and on the block's position. So bytes that are
@@ -25,23 +25,26 @@
 
 #include "store/store.h"
 
-/* An object in the cache. Its key is a part of a cryptographic hash that includes the principal. */
+/* Identifies one object in the disk cache. The key is taken from a SHA-256 of the principal, the
+ * URI and the version. */
 typedef struct BfCached
 {
-	const BfCacheFile *file; /* NULL: nothing is cached */
+	const BfCacheFile *file; /* the cache file; NULL if this object is not cached */
 	int64_t bytes_max;
 	uint64_t key[2];
 	int64_t size;
 } BfCached;
 
-/* A file that can change is cached only under a version that the caller has got from the store. */
+/* Computes a file's identity in the disk cache. A mutable file is cached only if `ref` has a
+ * version from the store. */
 extern BfStatus
 bf_cache_of(BfArena *a, const BfFileRef *ref, BfCached *out, BfError *err) BF_MUST_CHECK;
-/* Is there a slot for every byte of the range? The bytes themselves are not verified. */
+/* True if the cache's index covers every byte of the range. The data itself is not verified. */
 extern bool bf_cache_has(const BfCached *c, BfStoreRange range);
-/* Returns how many bytes from `pos` on it has filled in. The rest of `buf` may be changed. */
+/* Reads cached bytes at `pos` into `buf`, and returns their number. The rest of `buf` may be
+ * overwritten. */
 extern size_t bf_cache_read(const BfCached *c, int64_t pos, uint8_t *buf, size_t len);
-/* The size of an object whose first byte is cached, or BF_STORE_SIZE_UNKNOWN. */
+/* Returns the size of an object whose first byte is cached, or BF_STORE_SIZE_UNKNOWN. */
 extern int64_t bf_cache_size(const BfCached *c);
 extern void bf_cache_put(const BfCached *c, int64_t pos, BfView bytes);
 

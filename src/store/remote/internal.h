@@ -26,77 +26,86 @@ typedef enum BfiChunkState
 	BFI_CHUNK_READY
 } BfiChunkState;
 
+/* A node of a doubly linked list of chunks. */
 typedef struct BfiLink
 {
 	struct BfiLink *before;
 	struct BfiLink *after;
 } BfiLink;
 
+/* The prefetch state of one remote object, shared by all open files that read it. */
 typedef struct BfiObject
 {
-	struct BfiObject *next; /* in its bucket */
+	struct BfiObject *next; /* next object in the same hash bucket */
 	BfiFetcher *fetcher;
-	BfArena *arena; /* owned; the object and its chunks are in it */
-	int32_t users;	/* open files, and threads that step its chunks */
+	BfArena *arena; /* holds this struct and its chunks; owned */
+	int32_t users;	/* reference count: open files, and threads that advance its chunks */
 	BfTarget to;
 	BfUri uri;
 	int64_t size;
 	bool immutable;
-	atomic_bool wrong_size;				/* an answer has shown that */
-	char version[BF_STORE_VERSION_MAX]; /* "" until it is known */
+	atomic_bool wrong_size;				/* a response has shown that `size` is wrong */
+	char version[BF_STORE_VERSION_MAX]; /* the ETag; "" until it is known */
 	BfCached cached;
-	BfBuffer *chunks; /* pointers, by position; the ranges do not overlap */
+	BfBuffer *chunks; /* BfiFetchedRange pointers, sorted by position; the ranges do not overlap */
 } BfiObject;
 
-/* One request for a range. */
+/* One HTTP request for a byte range of an object, and its result. */
 typedef struct BfiRangeRequest
 {
-	struct BfiRangeRequest *next; /* among those to be freed */
-	BfArena *arena;				  /* owned; the job is in it */
+	struct BfiRangeRequest *next; /* next in the list of requests to be freed */
+	BfArena *arena;				  /* holds this struct; owned */
 	BfRemote *request;
 	BfStoreRange range;
 	BfView bytes;
 	BfError error;
 } BfiRangeRequest;
 
+/* A chunk: a byte range of an object that one request prefetches. */
 typedef struct BfiFetchedRange
 {
-	BfiLink link; /* in the fetcher's list for its state */
+	BfiLink link; /* node in the fetcher's list of chunks with the same state */
 	BfiObject *object;
 	BfStoreRange range;
-	int64_t wanted;	  /* bytes of it that were announced; the rest are gaps */
-	int64_t consumed; /* bytes that were read */
-	int64_t used_at;  /* on the fetcher's clock */
+	int64_t wanted;	  /* bytes that readers asked to prefetch; the rest are merged gaps */
+	int64_t consumed; /* bytes that readers have read from the chunk */
+	int64_t used_at;  /* time of last use, counted in bytes read through the fetcher */
 	BfiChunkState state;
 	int32_t pins;
-	bool busy;
-	bool continues;		  /* it is a later piece of one announced range */
-	bool on_disk;		  /* it was, when it was announced */
-	bool dropped;		  /* it has been read from and freed, so it is not fetched whole again */
-	BfiRangeRequest *job; /* owned; NULL before its first step */
+	bool busy;		/* a thread is advancing `job` */
+	bool continues; /* the chunk is a later piece of a long range that was split */
+	bool on_disk;	/* the disk cache had the range when the prefetch was requested */
+	/* The chunk was read from and evicted, so it is not fetched whole again. */
+	bool dropped;
+	BfiRangeRequest *job; /* the request for the chunk; owned; NULL before its first step */
 } BfiFetchedRange;
 
-/* schedule.c. Finds or makes the object that equals `like` in target, size and version. */
+/* schedule.c. Finds or creates the shared object with the target, size and version of `like`, and
+ * takes a reference to it. */
 extern BfStatus
 bfi_fetch_attach(const BfiObject *like, BfiObject **out, BfError *err) BF_MUST_CHECK;
-/* Never waits, and does not touch the store. */
+/* Releases a reference to the object; the last reference frees it. Never waits, and does not touch
+ * the store. */
 extern void bfi_fetch_detach(BfiObject *o);
-/* Ranges that cannot be recorded for lack of memory are left to the reads. */
+/* Queues a range for prefetching. If memory is short, the range is fetched only when it is read. */
 extern void bfi_fetch_announce(BfiObject *o, BfStoreRange range);
-/* Starts what the budget allows, and takes the answers that have come. */
+/* Starts as many queued requests as the memory budget allows, and collects finished responses. */
 extern void bfi_fetch_advance(BfiFetcher *f);
-/* The chunk that has the byte, pinned. Otherwise NULL, and *len is cut at the next chunk. With
- * `in_flight`, only a chunk that is running or ready counts. */
+/* Pins and returns the chunk that contains byte `pos`. If there is none, returns NULL and shortens
+ * *len to end at the next chunk. With `in_flight`, only a running or ready chunk counts. */
 extern BfiFetchedRange *bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight);
 extern bool bfi_fetch_is_ready(const BfiFetchedRange *c);
 extern bool bfi_fetch_is_announced(const BfiObject *o, int64_t pos);
-/* A chunk whose error has `failed` a read is fetched anew by the next one. */
+/* Unpins a chunk after a read. Pass `failed` if the chunk's error failed the read, so that the next
+ * read fetches the range again. */
 extern void bfi_fetch_unpin(BfiFetchedRange *c, size_t bytes_read, bool failed);
 extern int64_t bfi_fetch_chunk_bytes(const BfiObject *o);
 
-/* job.c. NULL: there is no memory. Any other failure is in the job. */
+/* job.c. Creates the request for a range. Returns NULL if out of memory; any other failure is
+ * stored in the request's `error`. */
 extern BfiRangeRequest *bfi_job_new(BfiObject *o, BfStoreRange range);
-/* Tells whether it is done. Not under the lock. */
+/* Advances the request without blocking, and returns true if it is done. `hurry` moves it to the
+ * front of the queue. The caller must not hold the host's lock. */
 extern bool bfi_job_step(BfiRangeRequest *job, BfiObject *o, bool hurry);
 
 #endif

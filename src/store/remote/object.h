@@ -7,38 +7,42 @@
 
 #include "store/remote/request.h"
 
-/* What the answer to a request for a range says. */
+/* The data and object metadata in the response to a range request. */
 typedef struct BfObjectPart
 {
-	BfView bytes;	  /* fewer than were asked for at the end of the object */
+	BfView bytes;	  /* the data; shorter than requested if the object ends first */
 	BfStoreInfo info; /* the size may be BF_STORE_SIZE_UNKNOWN, and the version "" */
 } BfObjectPart;
 
+/* Builds a GET request for a byte range, without sending it. */
 extern BfStatus bf_object_ask_range(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out,
 									BfError *err) BF_MUST_CHECK;
-/* Of such a request that is done. */
+/* Extracts the data and metadata from a finished request of bf_object_ask_range. */
 extern BfStatus bf_object_take_range(const BfRemote *r, BfStoreRange range, BfObjectPart *out,
 									 BfError *err) BF_MUST_CHECK;
-/* The first bytes, and always the size. A missing object is BF_ERR_NOTFOUND. `r` is the request. */
+/* Fetches an object's first `len` bytes and its size, and sets *r to the request. A missing object
+ * is BF_ERR_NOTFOUND. */
 extern BfStatus bf_object_first(BfArena *a, BfTarget to, int64_t len, BfRemote **r,
 								BfObjectPart *out, BfError *err) BF_MUST_CHECK;
-/* As the driver's stat. If the object exists, *answer has its headers. */
+/* Returns an object's size, time and version, like BfStoreDriver.stat. If the object exists,
+ * *answer has its headers. */
 extern BfStatus bf_object_stat(BfArena *a, BfTarget to, BfStoreInfo *info, BfHttpResponse *answer,
 							   BfError *err) BF_MUST_CHECK;
-/* One DELETE for each, several at once. `to.uri` is not used. */
+/* Deletes the objects with one DELETE request each, several at a time. `to.uri` is ignored. */
 extern BfStatus bf_object_remove_each(BfTarget to, const char *query, const BfUri *uris, int32_t n,
 									  BfError *err) BF_MUST_CHECK;
 
-/* Fills in an entry of a listing from its texts; the time and the ETag may be NULL. */
+/* Parses an object's size, modification time and ETag into *info. `time` and `etag` may be NULL. */
 extern BfStatus bf_object_describe(const char *size, const char *time, const char *etag,
 								   BfStoreInfo *info, BfError *err) BF_MUST_CHECK;
-/* Hands on a listed key, or with `info` NULL a common prefix, by its name below `prefix`. */
+/* Calls `each` for one listed key, with its name relative to `prefix`. With `info` NULL, the key is
+ * a common prefix (a directory). */
 extern BfStatus
 bf_object_list_entry(BfArena *a, const char *prefix, const char *key, const BfStoreInfo *info,
 					 BfStoreEntry each, void *arg, BfError *err) BF_MUST_CHECK;
 
-/* Lists one page. It reads *marker, which is NULL at first, and sets it to that of the next page or
- * to NULL. The arena is that of the page. */
+/* Callback that fetches one page of a listing. *marker is the continuation token, NULL at first;
+ * the callback sets it for the next page, or to NULL at the end. Each page has its own arena. */
 typedef BfStatus (*BfListPage)(void *arg, BfArena *a, const char **marker, BfError *err);
 
 extern BfStatus

@@ -4,8 +4,8 @@
  * Parts have equal sizes, as R2 demands, and several are sent while the next is filled.
  *
  * A resent request can conflict with its own first attempt, whose answer was lost. So each upload
- * has a random mark, which is stored with the object, and after a conflict the mark tells whose
- * object it is.
+ * has a random id (`mark`), which is stored with the object, and after a conflict the id shows
+ * which upload wrote the object.
  */
 #ifndef BF_STORE_REMOTE_UPLOAD_H
 #define BF_STORE_REMOTE_UPLOAD_H
@@ -19,33 +19,36 @@ typedef struct BfUpload
 	BfTarget to;
 	BfStoreCreate how;
 	char mark[2 * BF_UPLOAD_MARK_BYTES + 1];
-	int64_t size;	 /* of the parts so far */
-	int32_t n_parts; /* numbered from 1 */
-	BfBuffer *id;	 /* what `begin` got from the store */
-	BfBuffer *parts; /* the list that `complete` sends */
+	int64_t size;	 /* total bytes of the parts so far */
+	int32_t n_parts; /* number of parts so far; parts are numbered from 1 */
+	BfBuffer *id;	 /* the upload id that `begin` got from the store */
+	BfBuffer *parts; /* the list of parts that `complete` sends */
 } BfUpload;
 
-/* Each step gets an arena of its own for its requests. */
+/* A store's callbacks for single-request and multipart uploads. Each call gets its own arena for
+ * its requests. */
 struct BfUploadSteps
 {
 	BfStatus (*put)(BfUpload *u, BfArena *a, BfView bytes, BfError *err);
-	/* Makes one request that does the same for a unique name, and does not send it. May be NULL. */
+	/* Builds, without sending it, one request that uploads a whole object with a unique name. May
+	 * be NULL. */
 	BfStatus (*ask_put)(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out, BfError *err);
-	BfStatus (*begin)(BfUpload *u, BfArena *a, BfError *err); /* may be NULL */
-	/* Makes the request, and does not send it. */
+	/* Starts a multipart upload; may be NULL. */
+	BfStatus (*begin)(BfUpload *u, BfArena *a, BfError *err);
+	/* Builds the request that uploads one part, without sending it. */
 	BfStatus (*part)(BfUpload *u, BfArena *a, int32_t number, BfView bytes, BfRemote **out,
 					 BfError *err);
-	/* Called in the order of the parts. May be NULL. */
+	/* Records the response to an uploaded part. Called in the order of the parts. May be NULL. */
 	BfStatus (*part_done)(BfUpload *u, int32_t number, const BfRemote *r, BfError *err);
 	BfStatus (*complete)(BfUpload *u, BfArena *a, BfError *err);
-	/* Makes the request that discards the parts. May be NULL. */
+	/* Builds the request that discards the uploaded parts. May be NULL. */
 	BfStatus (*undo)(BfUpload *u, BfArena *a, BfRemote **out, BfError *err);
-	bool put_needs_undo; /* a failed `put` leaves something behind */
-	const char *mark_header;
+	bool put_needs_undo;	 /* a failed `put` leaves data behind, which `undo` must remove */
+	const char *mark_header; /* the metadata header that stores BfUpload.mark with the object */
 	int32_t parts_at_once;
 };
 
-/* The members of BfStoreDriver. */
+/* The write callbacks of BfStoreDriver for HTTP stores; store/driver.h describes them. */
 extern BfStatus bf_upload_create(BfArena *a, BfStore *store, const BfUri *uri, BfStoreCreate how,
 								 void **writer, BfError *err) BF_MUST_CHECK;
 extern BfStatus
@@ -59,9 +62,11 @@ extern void bf_upload_abort(void *writer, bool may_wait);
 	.create = bf_upload_create, .write = bf_upload_write, .finish = bf_upload_finish, \
 	.send = bf_upload_send, .step = bf_upload_step, .abort = bf_upload_abort
 
-/* The outcome of the finished request that makes the object appear. */
+/* Checks the response to the request that creates the object. A conflict with an earlier attempt of
+ * the same upload counts as success. */
 extern BfStatus bf_upload_outcome(const BfUpload *u, const BfRemote *r, BfError *err) BF_MUST_CHECK;
-/* For a store that takes no condition: BF_ERR_CONFLICT if the object must be new, and exists. */
+/* Returns BF_ERR_CONFLICT if the object must be new but exists. For stores without conditional
+ * writes. */
 extern BfStatus bf_upload_check_absent(const BfUpload *u, BfArena *a, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_upload_conflict(BfError *err);
 
