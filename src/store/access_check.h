@@ -1,5 +1,5 @@
 /*
- * store/access_check.h: tries each right that a directory needs, and tells which one is missing.
+ * store/access_check.h: tests each permission needed on a directory, and reports the missing ones.
  *
  * Writing is tried with a small file of a random name, ".bifang-check-<hex>", and only after the
  * store has agreed to remove that name. A check also removes such files that a crash has left.
@@ -19,27 +19,28 @@ typedef enum BfAccessStep
 	BF_ACCESS_STEPS
 } BfAccessStep;
 
-/* With neither a reason nor an error, the step has succeeded. */
+/* The outcome of one step of the check. The step succeeded if neither member is set. */
 typedef struct BfAccessResult
 {
-	const char *skipped; /* why it was not tried */
+	const char *skipped; /* why the step was not tried; NULL if it was */
 	BfError failure;
 } BfAccessResult;
 
+/* The inputs and results of bf_store_check_access. */
 typedef struct BfAccessCheck
 {
 	BfStore *store;
 	const char *dir;
-	/* A file that exists. It is read in place of a listing, which is then not needed. May be NULL.
-	 */
+	/* An existing file, which the check reads instead of listing the directory. May be NULL. */
 	const char *known_file;
-	const char *read_only; /* why nothing may be written; NULL = it may */
+	const char *read_only; /* the reason to skip the write and remove steps; NULL = run them */
 
 	BfAccessResult results[BF_ACCESS_STEPS];
-	const char *written; /* the check's file while it may exist, in the arena */
+	const char *written; /* URI of the test file while that file may exist; in the arena */
 } BfAccessCheck;
 
-/* Fails only for a cancel or for lack of memory. The caller then removes `written`. */
+/* Runs the steps on t->dir and records each outcome in t->results. The call itself fails only on a
+ * cancel or for lack of memory. The caller must then remove the file t->written. */
 extern BfStatus bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * store/internal.h: what store.c asks of outbox.c.
+ * store/internal.h: the functions of outbox.c that only store.c calls.
  */
 #ifndef BF_STORE_INTERNAL_H
 #define BF_STORE_INTERNAL_H
@@ -7,26 +7,27 @@
 #include "store/driver.h"
 #include "store/outbox.h"
 
-/* How an outbox gets its files to their store. */
+/* The callbacks with which an outbox uploads its files. */
 typedef struct BfiUploader
 {
-	/* *running is NULL if the file is durable already. The bytes live as long as the arena. */
+	/* Starts the upload of a whole file. *running is NULL if the file is durable already. The bytes
+	 * live as long as the arena. */
 	BfStatus (*send)(BfArena *a, BfStore *store, const char *uri, BfView bytes,
 					 BfStoreWriter **running, BfError *err);
-	/* Takes that upload further, and does not wait. */
+	/* Advances an upload that `send` started, without blocking. */
 	BfStatus (*step)(BfStoreWriter *w, bool *done, BfError *err);
 } BfiUploader;
 
 extern BfStatus bfi_outbox_open(BfArena *a, BfStoreHost *host, BfiUploader uploader, bool holds,
 								BfOutbox **out, BfError *err) BF_MUST_CHECK;
-/* Starts the upload of a copy of the bytes. */
+/* Copies the bytes into the store's outbox, and starts to upload them as the file `uri`. */
 extern BfStatus
 bfi_outbox_send(BfStore *store, const char *uri, BfView bytes, BfError *err) BF_MUST_CHECK;
-/* Opens a copy of the file for bfi_outbox_driver. *file is NULL if the outbox lacks it. Any thread
- * may ask for a file that is no draft. */
+/* Opens an in-memory copy of a file in the outbox, to be read through bfi_outbox_driver. *file is
+ * NULL if the outbox lacks the file. Any thread may open a file that is not a draft. */
 extern BfStatus bfi_outbox_open_file(BfArena *a, const BfFileRef *ref, void **file, int64_t *size,
 									 BfError *err) BF_MUST_CHECK;
-/* After bf_outbox_wait, for a file that is removed. */
+/* Drops the outbox's copy of a file that is being deleted. Call bf_outbox_wait first. */
 extern void bfi_outbox_forget(const BfStore *store, const char *uri);
 
 extern const BfStoreDriver bfi_outbox_driver;

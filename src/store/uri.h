@@ -14,17 +14,19 @@
 
 typedef struct BfUri
 {
-	const char *text;	   /* borrowed: the whole name, for messages */
-	const char *scheme;	   /* in lower case; "" for a local path */
+	const char *text;	   /* the whole URI or path, for messages; borrowed */
+	const char *scheme;	   /* the scheme in lower case; "" for a local path */
 	const char *authority; /* the bucket, container@account or host:port; "" for a local path */
-	const char *key;	   /* without the first slash, perhaps empty; a local path as it is */
-	/* Of the driver that the store has found for it (driver.h); NULL from bf_uri_parse. */
+	/* The path without its first slash, perhaps empty; a local path is kept whole. */
+	const char *key;
+	/* The HTTP protocol of the URI's driver (driver.h). store.c sets it; bf_uri_parse leaves it
+	 * NULL. */
 	const struct BfProtocol *protocol;
 } BfUri;
 
 /* Does the name begin with a scheme and "://"? */
 extern bool bf_is_uri(const char *name);
-/* BF_ERR_VALUE for a URI without authority. */
+/* Splits a URI or local path into its parts. A URI without an authority is BF_ERR_VALUE. */
 extern BfStatus bf_uri_parse(BfArena *a, const char *name, BfUri *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -9,8 +9,8 @@
 
 #include "store/driver.h"
 
-/* In front of the temporary name of a file whose own is long. Base backups leave such files out;
- * they would fail at a path of more than 99 bytes. */
+/* Prefix for the temporary name of a file whose final name is long. Base backups skip files with
+ * this prefix; they would fail on a path of more than 99 bytes. */
 #define BF_PUBLISH_HIDDEN "pgsql_tmp."
 
 extern const BfStoreDriver bf_store_local;

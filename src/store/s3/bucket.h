@@ -12,29 +12,32 @@
 
 #include "store/remote/upload.h"
 
-/* As the driver's list. */
+/* Lists a bucket's keys below the URI; implements BfStoreDriver.list. */
 extern BfStatus bf_bucket_list(BfArena *a, BfStore *store, const BfUri *uri, bool recursive,
 							   BfStoreEntry each, void *arg, BfError *err) BF_MUST_CHECK;
 
-/* Make the requests that describe the object, to which a driver adds its headers. */
+/* The bf_bucket_ask_* functions build an upload's requests without sending them, so that a driver
+ * can add its own headers. */
 extern BfStatus bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out,
 								  BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_ask_begin(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
+/* Runs the request of bf_bucket_ask_begin, and stores the UploadId in u->id. */
 extern BfStatus bf_bucket_run_begin(BfUpload *u, BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_ask_complete(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
 
-/* Members of BfUploadSteps. */
+/* The multipart upload callbacks `part`, `part_done` and `undo` of BfUploadSteps. */
 extern BfStatus bf_bucket_part(BfUpload *u, BfArena *a, int32_t number, BfView bytes,
 							   BfRemote **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_part_done(BfUpload *u, int32_t number, const BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_bucket_undo(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
 
-/* The part of a protocol's judge that both have: errors that pass, and a clock that is wrong. */
+/* Applies the retry rules that S3 and GCS share: retries transient errors, and corrects clock
+ * skew. */
 extern void bf_bucket_judge(BfRemote *r, BfHttpVerdict *verdict);
-/* The time by the store's clock, as far as that is known. */
+/* Returns the current Unix time, corrected by the known skew of the store's clock. */
 extern int64_t bf_bucket_now_us(const BfRemote *r, BfArena *a);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * store/s3/internal.h: what the files of the S3 driver share.
+ * store/s3/internal.h: declarations that the files of the S3 driver share.
  */
 #ifndef BF_STORE_S3_INTERNAL_H
 #define BF_STORE_S3_INTERNAL_H
@@ -7,19 +7,20 @@
 #include "net/aws/identity.h"
 #include "store/s3/bucket.h"
 
-/* protocol.c: members of BfProtocol. */
+/* protocol.c: S3's BfProtocol callbacks, which set the URL, sign a request and decide on
+ * retries. */
 extern BfStatus bfi_s3_address(BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_s3_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *credentials,
 								 BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_s3_judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err) BF_MUST_CHECK;
 extern bool bfi_s3_has_bucket_in_host(const BfStoreSettings *s, const char *bucket);
-/* Whose keys sign the request. */
+/* Returns the AWS identity whose keys sign the request. */
 extern BfAwsIdentity bfi_s3_identity(const BfRemote *r, const BfStoreCredentials *c);
 
 /* encryption.c */
 
-/* Adds the headers that the attempt needs. Refuses a new object that cannot be encrypted as asked.
- */
+/* Adds the server-side encryption headers to an attempt. Fails if a new object cannot be encrypted
+ * as required. */
 extern BfStatus bfi_s3_encrypt(BfRemote *r, BfArena *a, const BfStoreCredentials *credentials,
 							   BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;
 extern void bfi_s3_judge_encryption(BfRemote *r, BfHttpVerdict *verdict);

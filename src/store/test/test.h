@@ -1,8 +1,8 @@
 /*
  * store/test/test.h: a store for tests, with the scheme bifang-test.
  *
- * It has what an object store has and no more: no rename, no directories, versions, and listings in
- * no particular order. Object bifang-test://B/K is the local file <test_dir>/B/K, so that all
+ * It behaves like an object store: objects have versions, listings are unordered, and there are no
+ * renames or directories. Object bifang-test://B/K is the local file <test_dir>/B/K, so that all
  * processes share it and a test can look into it. If the file <test_dir>/B.key exists, the bucket
  * serves only the s3_access_key_id that it holds.
  *
@@ -26,12 +26,13 @@ typedef struct BfStoreFaults
 {
 	int64_t latency_ms;
 	bool down;
-	int64_t fail; /* 0 = no request */
+	int64_t fail; /* number of the request that fails; 0 = none */
 	int64_t lose;
 	int64_t stall;
 } BfStoreFaults;
 
-/* Returns false if the text is no such list. NULL is the empty list. */
+/* Parses a list of faults such as "latency=5,fail=3". Returns false if it is malformed. NULL is the
+ * empty list. */
 extern bool bf_store_test_faults(const char *text, BfStoreFaults *out);
 
 extern const BfStoreDriver bf_store_test;
