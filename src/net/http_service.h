@@ -18,17 +18,20 @@ typedef struct BfHttpService
 {
 	const BfNetHost *net;
 	BfHttpSettings settings;
-	const BfTokenSource *tokens; /* borrowed; NULL = the settings have the credentials */
+	/* Source of bearer tokens; borrowed; NULL if `settings` has the credentials. */
+	const BfTokenSource *tokens;
 	int32_t n_urls;
-	const char **urls; /* each ends with a slash */
-	int32_t current;   /* the one that was asked last */
+	const char **urls; /* the service's base URLs, each with a trailing slash */
+	int32_t current;   /* index of the URL that was tried last */
 } BfHttpService;
 
-/* `urls` is a list of plain URLs (bf_http_next_url). The settings' texts are borrowed. */
+/* Initializes the client of a service. `urls` is a list of plain URLs (bf_http_next_url). The
+ * settings' texts are borrowed. */
 extern BfStatus
 bf_http_service_init(BfHttpService *s, const BfNetHost *net, BfArena *a, const char *urls,
 					 const BfHttpSettings *settings, BfError *err) BF_MUST_CHECK;
-/* `path` follows the address. Gives the last answer or error, whatever its status. */
+/* Sends a GET for `path`, relative to the base URL, with retries and failover. Returns the last
+ * error or response, whatever its HTTP status. */
 extern BfStatus bf_http_service_get(BfHttpService *s, BfArena *a, const char *path,
 									BfHttpResponse *out, BfError *err) BF_MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /*
- * net/memo.h: short texts that a process remembers about other systems.
+ * net/memo.h: a small per-process cache of strings that describe remote systems.
  *
  * Examples are the region of a bucket, the active namenode, and temporary credentials. Any thread
  * may use it. It keeps the entries that were used last, and may forget any.
@@ -10,9 +10,10 @@
 #include "base/arena.h"
 #include "net/outside.h"
 
-/* A copy in the arena; NULL = unknown. A NULL key, as bf_arena_printf may give, is unknown. */
+/* Returns a copy of the cached value in the arena, or NULL on a miss. A NULL key, as from a failed
+ * bf_arena_printf, is a miss. */
 extern char *bf_memo_get(const BfNetHost *net, BfArena *a, const char *key);
-/* Does nothing if the key or the value is NULL. */
+/* Caches a value under a key. Does nothing if the key or the value is NULL. */
 extern void bf_memo_put(const BfNetHost *net, const char *key, const char *value);
 
 #endif

@@ -7,7 +7,8 @@
 #include "base/arena.h"
 #include "net/outside.h"
 
-/* The content without spaces at its end. *out = NULL: there is no such file. */
+/* Reads a small text file, and strips trailing white space. Sets *out to NULL if the file does not
+ * exist. */
 extern BfStatus bf_net_read_text(const BfNetHost *net, BfArena *a, const char *path,
 								 const char **out, BfError *err) BF_MUST_CHECK;
 

@@ -20,22 +20,23 @@
 
 typedef struct BfAwsIdentity
 {
-	BfAwsKeys keys;		  /* given keys; access_key_id may be NULL */
-	bool of_server;		  /* without given keys, the server's own identity may be used */
-	const char *role_arn; /* AssumeRole with those keys; NULL = none */
+	BfAwsKeys keys;		  /* explicitly configured keys; access_key_id is NULL if there are none */
+	bool of_server;		  /* if `keys` is unset, the server's own identity may be used */
+	const char *role_arn; /* an IAM role to assume with the base keys, or NULL */
 	const char *external_id;
-	const char *policy;		  /* only for bf_aws_limited_keys to set */
-	const char *sts_endpoint; /* for that AssumeRole; NULL = the region's */
+	const char *policy;		  /* session policy; only bf_aws_limited_keys sets it */
+	const char *sts_endpoint; /* STS endpoint for AssumeRole; NULL = the region's endpoint */
 	const char *region;
-	BfHttpSettings http; /* for that AssumeRole: its certificates and proxy */
+	BfHttpSettings http; /* certificates and proxy for the AssumeRole request */
 } BfAwsIdentity;
 
-/* Any thread may call it. `refused` is NULL, or the keys that a service has just rejected, which
- * are then renewed unless that has happened meanwhile. Having no keys is BF_ERR_AUTH. */
+/* Returns the identity's current signing keys, fetching or renewing them if needed. Any thread may
+ * call it. `refused` is NULL, or the keys that a service has just rejected, which are then renewed
+ * unless that has happened meanwhile. Having no keys is BF_ERR_AUTH. */
 extern BfStatus bf_aws_keys(const BfNetHost *net, BfArena *a, const BfAwsIdentity *identity,
 							const BfAwsKeys *refused, BfAwsKeys *out, BfError *err) BF_MUST_CHECK;
-/* Keys of a session that can do only what the policy, a JSON text, allows. Stores other than
- * Amazon's may need no role for it. The keys have at least half of their life left. */
+/* Returns temporary keys that are restricted by a JSON session policy. Stores other than Amazon's
+ * may need no role for it. The keys have at least half of their life left. */
 extern BfStatus bf_aws_limited_keys(const BfNetHost *net, BfArena *a, const BfAwsIdentity *identity,
 									const char *policy, BfAwsKeys *out, int64_t *expires_us,
 									BfError *err) BF_MUST_CHECK;

@@ -8,7 +8,7 @@
 
 #define BF_AWS_DEFAULT_REGION "us-east-1"
 
-/* Can it stand in a host name and in a signature? NULL cannot. */
+/* True if the text is safe as a region name in a host name and a signature. False for NULL. */
 static inline bool
 bf_aws_is_region(const char *region)
 {

@@ -10,7 +10,8 @@
 
 #include "base/bytes.h"
 
-/* `address` has 4 bytes (IPv4) or 16 (IPv6) in network order; any other length is refused. */
+/* True if requests must not connect to this IP address. `address` has 4 bytes (IPv4) or 16 (IPv6)
+ * in network order; any other length is refused. */
 extern bool bf_http_address_is_refused(BfView address);
 
 #endif

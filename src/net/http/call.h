@@ -8,9 +8,9 @@
  *     BF_TRY(bf_http_call(&call, a, err));
  *     if (call.response.status == 200) ...
  *
- * Any status is an answer. Network errors and the statuses 408, 429, 500, 502, 503 and 504 are
- * retried after a pause that doubles from 100 ms to 15 s, with jitter, or after Retry-After. When
- * the attempts are used up, the last answer or error is the result.
+ * A response with any HTTP status gives BF_OK. Network errors and the statuses 408, 429, 500, 502,
+ * 503 and 504 are retried after a pause that doubles from 100 ms to 15 s, with jitter, or after
+ * Retry-After. When the attempts are used up, the last answer or error is the result.
  *
  * 307 and 308 are followed, and for GET and HEAD also 301, 302 and 303, but never from https to
  * http. Another origin is followed only if `judge` says so, and gets no credentials: `authorize` is
@@ -27,56 +27,59 @@
 
 typedef struct BfHttpCall BfHttpCall;
 
+/* The next action after an attempt has ended. */
 typedef enum BfHttpVerdict
 {
-	BF_HTTP_FINAL,
-	BF_HTTP_RETRY,	/* after a pause */
-	BF_HTTP_RESEND, /* at once, because something was corrected; it does not count as an attempt */
-	BF_HTTP_FOLLOW	/* the default for a redirect to the same origin */
+	BF_HTTP_FINAL,	/* accept the response or error as the result */
+	BF_HTTP_RETRY,	/* try again after a pause */
+	BF_HTTP_RESEND, /* send a corrected request at once; does not count as an attempt */
+	BF_HTTP_FOLLOW	/* follow the redirect; the default within the same origin */
 } BfHttpVerdict;
 
-/* Zeroed by the caller, who sets the first members. */
+/* An HTTP request across its retries and redirects. The caller zeroes the struct and sets the
+ * members from `net` to `arg`. */
 struct BfHttpCall
 {
 	const BfNetHost *net;
 	BfHttpRequest request;
-	int32_t attempts_max; /* 0 = 1 */
-	int32_t repeat_ms;	  /* send a twin after so long without a byte; 0 = never */
+	int32_t attempts_max; /* maximum number of attempts; 0 means 1 */
+	/* Send a duplicate (hedged) request after this long without a byte; 0 = never. */
+	int32_t repeat_ms;
 	/* Adds credentials to a copy of the request, before each attempt. May be NULL. */
 	BfStatus (*authorize)(BfHttpCall *call, BfArena *a, BfHttpRequest *attempt, BfError *err);
-	/* May change the default verdict on call->response, whose status is 0 after a network error,
-	 * and may change call->request for the next attempt. May be NULL. */
+	/* May override the decision whether to retry after call->response, whose status is 0 after a
+	 * network error, and may change call->request for the next attempt. May be NULL. */
 	BfStatus (*judge)(BfHttpCall *call, BfHttpVerdict *verdict, BfError *err);
 	void *arg;
 
 	bool done;
-	BfHttpResponse response; /* lives until bf_http_call_end */
-	int32_t n_sent;			 /* requests, with redirects and twins */
-	int32_t n_retried;		 /* of those: retries, resends and twins */
+	BfHttpResponse response; /* the last response; valid until bf_http_call_end */
+	int32_t n_sent;			 /* requests sent, including redirects and hedged requests */
+	int32_t n_retried;		 /* retries, resends and hedged requests among n_sent */
 	int32_t n_unknown;		 /* attempts that the server may have acted on without saying so */
 	int64_t bytes_received;
 
-	/* Private. */
+	/* The remaining members are private to call.c. */
 	BfHttpTransfer *transfers[2];
-	BfHttpTransfer *redirect; /* has the Location that is being followed */
+	BfHttpTransfer *redirect; /* the transfer whose Location header is being followed */
 	const char *location;
 	int32_t n_failed;
 	int32_t n_resent;
 	int32_t n_redirects;
-	bool has_twin;
+	bool has_twin; /* a hedged request was sent for this attempt */
 	int64_t resume_us;
 };
 
 /* Runs the call to its end. The response lives as long as the arena; the call need not. */
 extern BfStatus bf_http_call(BfHttpCall *call, BfArena *a, BfError *err) BF_MUST_CHECK;
 
-/* Starts the call or takes it further, without waiting. It sets call->done, also on failure. */
+/* Starts or advances the call, without waiting. Sets call->done when the call ends or fails. */
 extern BfStatus bf_http_call_step(BfHttpCall *call, BfError *err) BF_MUST_CHECK;
-/* Lets it pass the queued requests that nobody waits for yet. */
+/* Moves the call ahead of the queued requests that nobody waits for yet. */
 extern void bf_http_call_hurry(BfHttpCall *call);
-/* Steps and waits until it is done. */
+/* Runs the call, blocking until it is done. */
 extern BfStatus bf_http_call_finish(BfHttpCall *call, BfError *err) BF_MUST_CHECK;
-/* Stops it and frees the response. It may be called at any time, and more than once. */
+/* Cancels the call and frees the response. It may be called at any time, and more than once. */
 extern void bf_http_call_end(BfHttpCall *call);
 
 #endif

@@ -12,17 +12,17 @@
 
 extern BfStatus bf_digest_sha256(const BfNetHost *net, BfView data, uint8_t out[BF_SHA256_BYTES],
 								 BfError *err) BF_MUST_CHECK;
-/* BF_ERR_UNSUPPORTED where OpenSSL runs in FIPS mode. */
+/* Computes the MD5 of the data. Returns BF_ERR_UNSUPPORTED if OpenSSL runs in FIPS mode. */
 extern BfStatus bf_digest_md5(const BfNetHost *net, BfView data, uint8_t out[BF_MD5_BYTES],
 							  BfError *err) BF_MUST_CHECK;
-/* HMAC with SHA-256. `out` may be the key's memory. */
+/* Computes HMAC-SHA256. `out` may overlap the key. */
 extern BfStatus bf_digest_hmac(const BfNetHost *net, BfView key, BfView data,
 							   uint8_t out[BF_SHA256_BYTES], BfError *err) BF_MUST_CHECK;
 /* Signs the SHA-256 of the data with a private key in PEM, as RS256 does with an RSA key. A key
  * that is damaged, encrypted or longer than 4096 bits is BF_ERR_VALUE. */
 extern BfStatus bf_digest_sign(const BfNetHost *net, BfArena *a, const char *pem, BfView data,
 							   BfView *signature, BfError *err) BF_MUST_CHECK;
-/* 2 * n lower-case digits and a NUL. */
+/* Writes n bytes as 2 * n lower-case hexadecimal digits and a NUL. */
 extern void bf_digest_hex(char *out, const uint8_t *digest, size_t n);
 
 extern BfStatus

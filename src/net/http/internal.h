@@ -1,5 +1,5 @@
 /*
- * net/http/internal.h: a transfer, as the files of this folder share it.
+ * net/http/internal.h: the state of an HTTP transfer, shared by the files of this folder.
  */
 #ifndef BF_NET_HTTP_INTERNAL_H
 #define BF_NET_HTTP_INTERNAL_H
@@ -9,6 +9,7 @@
 
 #include "net/http/transfer.h"
 
+/* The functions of libcurl, which is loaded at first use. */
 typedef struct BfiCurl
 {
 	__typeof__(curl_global_init) *global_init;
@@ -29,23 +30,24 @@ typedef struct BfiCurl
 	__typeof__(curl_multi_wakeup) *wakeup;
 } BfiCurl;
 
-/* Until `done` is set, only the atomic members are for the caller to look at. */
+/* One HTTP attempt, run by the transfer thread. Until `done` is set, the caller may read only the
+ * atomic members. */
 struct BfHttpTransfer
 {
 	const BfNetHost *net;
 	const BfiCurl *curl;
-	BfArena *arena;		  /* owned; the transfer itself is in it */
-	BfHttpTransfer *next; /* in the queue, or among the running ones */
-	atomic_int users;	  /* the caller and the transfer thread */
+	BfArena *arena;		  /* holds this struct; owned */
+	BfHttpTransfer *next; /* next transfer in the queue or in the running list */
+	atomic_int users;	  /* reference count: the caller and the transfer thread */
 	atomic_bool dropped;
 	atomic_bool done;
-	_Atomic int64_t active_us; /* when it began, or last received a byte; 0: it is queued */
+	_Atomic int64_t active_us; /* time of the start or of the last received byte; 0 while queued */
 
-	CURL *handle;			 /* owned */
+	CURL *handle;			 /* libcurl's easy handle; owned */
 	struct curl_slist *sent; /* owned: the request's headers */
 	bool link_local;
 	bool refused_address;
-	int64_t range_first; /* what is left to skip if the server ignores the range */
+	int64_t range_first; /* bytes still to skip if the server ignores the Range header */
 	int64_t range_len;
 	size_t bytes_max;
 	bool has_enough; /* the rest of the body is not wanted */
@@ -55,10 +57,11 @@ struct BfHttpTransfer
 	BfBuffer *body;
 	BfHttpResponse response;
 	CURLcode code;
-	BfError error; /* of a callback */
+	BfError error; /* the error raised in a libcurl callback, if any */
 };
 
-/* easy.c. Makes t->handle, which has copies of all that it needs. */
+/* easy.c. Creates the libcurl handle t->handle for a request, copying all data that the handle
+ * needs. */
 extern BfStatus
 bfi_http_easy_prepare(BfHttpTransfer *t, const BfHttpRequest *r, BfError *err) BF_MUST_CHECK;
 /* Completes t->response when libcurl is done with the handle. */

@@ -20,7 +20,7 @@ typedef struct BfAwsKeys
 {
 	const char *access_key_id;
 	const char *secret_access_key;
-	const char *session_token; /* NULL = none */
+	const char *session_token; /* the token of temporary keys, or NULL */
 } BfAwsKeys;
 
 /* Signs the host, the body and all headers that the request has. Adds x-amz-date,
@@ -29,12 +29,14 @@ extern BfStatus bf_sigv4_sign(const BfNetHost *net, BfArena *a, const BfAwsKeys 
 							  const char *service, const char *region, int64_t now_us,
 							  BfHttpRequest *request, BfError *err) BF_MUST_CHECK;
 
-/* Signs a GET of the URL, which has a query already, by further parameters of that query. */
+/* Presigns a GET of *url by appending query parameters. The URL must already have a query
+ * string. */
 extern BfStatus bf_sigv4_sign_url(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys,
 								  const char *service, const char *region, int64_t now_us,
 								  int32_t life_s, const char **url, BfError *err) BF_MUST_CHECK;
 
-/* The same as GOOG4-HMAC-SHA256 for Google Cloud Storage, with x-goog- headers. */
+/* Signs a request for Google Cloud Storage: like bf_sigv4_sign, but with GOOG4-HMAC-SHA256 and
+ * x-goog- headers. */
 extern BfStatus
 bf_sigv4_sign_google(const BfNetHost *net, BfArena *a, const BfAwsKeys *keys, int64_t now_us,
 					 BfHttpRequest *request, BfError *err) BF_MUST_CHECK;

@@ -17,38 +17,42 @@
 
 typedef struct BfHttpTransfer BfHttpTransfer;
 
-/* What is known of a transfer that got no answer. */
+/* Details of a transfer that failed without a response. */
 typedef struct BfHttpFailure
 {
-	bool may_pass; /* another attempt may succeed */
-	bool was_sent; /* the server may have acted on it */
+	bool may_pass; /* the failure may be transient, so a retry may succeed */
+	bool was_sent; /* the request was sent, so the server may have acted on it */
 } BfHttpFailure;
 
 /* Raises the number of connections towards n, as far as the host has file descriptors. Transfers
  * beyond that number wait in a queue. */
 extern void bf_http_reserve_connections(const BfNetHost *net, int32_t n);
 
-/* Copies the request. */
+/* Queues a copy of the request for the transfer thread, and returns without waiting. */
 extern BfStatus bf_http_transfer_start(const BfNetHost *net, const BfHttpRequest *request,
 									   BfHttpTransfer **out, BfError *err) BF_MUST_CHECK;
-/* Moves it to the front of the queue, because somebody waits for it. */
+/* Moves the transfer to the front of the queue, because a caller waits for it. */
 extern void bf_http_transfer_hurry(BfHttpTransfer *t);
 extern bool bf_http_transfer_is_done(const BfHttpTransfer *t);
-/* For how long nothing has arrived; 0 while it is queued. */
+/* Returns the time since the transfer started or last received a byte; 0 while it is queued. */
 extern int64_t bf_http_transfer_silence_us(const BfHttpTransfer *t);
-/* Of one that is done. The response lives as long as the transfer. */
+/* Returns the response or error of a finished transfer. The response lives as long as the
+ * transfer. */
 extern BfStatus bf_http_transfer_result(const BfHttpTransfer *t, BfHttpResponse *out,
 										BfHttpFailure *failure, BfError *err) BF_MUST_CHECK;
-/* Stops it if it still runs. NULL is allowed. */
+/* Releases the transfer, cancelling it if it still runs. `t` may be NULL. */
 extern void bf_http_transfer_drop(BfHttpTransfer *t);
-/* Lets it run to its end, if the process lives that long, and ignores the result. */
+/* Releases the transfer but lets it run to its end, if the process lives that long, and ignores the
+ * result. */
 extern void bf_http_transfer_detach(BfHttpTransfer *t);
 
-/* Counts the transfers of the process that have ended. Read it before looking at any. */
+/* Returns the number of this process's transfers that have ended. Read it before polling any
+ * transfer, and pass it to bf_http_wait. */
 extern uint64_t bf_http_transfers_ended(void);
-/* Raises that count, for a thread that has taken results which others wait for. */
+/* Increments bf_http_transfers_ended, which wakes the threads in bf_http_wait. Call it after
+ * collecting results that other threads wait for. */
 extern void bf_http_wake_waiters(const BfNetHost *net);
-/* Waits until that count is beyond `seen`, but no more than some milliseconds. */
+/* Waits until bf_http_transfers_ended exceeds `seen`, but for at most a few milliseconds. */
 extern BfStatus bf_http_wait(const BfNetHost *net, uint64_t seen, BfError *err) BF_MUST_CHECK;
 
 #endif

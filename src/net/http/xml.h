@@ -12,19 +12,19 @@
 typedef struct BfXml
 {
 	const char *name;
-	const char *text; /* "" for an element that has children */
+	const char *text; /* the element's text; "" if it has children */
 	struct BfXml *parent;
-	struct BfXml *first; /* child */
+	struct BfXml *first; /* first child element */
 	struct BfXml *last;
-	struct BfXml *next; /* sibling */
+	struct BfXml *next; /* next sibling element */
 } BfXml;
 
-/* BF_ERR_CORRUPT if it is no XML. */
+/* Parses a document into a tree in the arena. Malformed XML is BF_ERR_CORRUPT. */
 extern BfStatus bf_xml_parse(const BfNetHost *net, BfArena *a, BfView document, const BfXml **root,
 							 BfError *err) BF_MUST_CHECK;
-/* The first element at a path such as "Properties/Etag"; NULL = none. `from` may be NULL. */
+/* Returns the first element at a path such as "Properties/Etag", or NULL. `from` may be NULL. */
 extern const BfXml *bf_xml_find(const BfXml *from, const char *path);
-/* Its text; NULL if it is missing or empty. */
+/* Returns the text of the first element at the path; NULL if that element is missing or empty. */
 extern const char *bf_xml_text(const BfXml *from, const char *path);
 /* Appends <name>text</name>. The text must have no control characters. */
 extern BfStatus

@@ -20,37 +20,40 @@ typedef struct BfiTokenFetch
 	const BfTokenSource *source;
 	const BfLogin *login;
 	int64_t began_us;
-	const char *wanted;		  /* for messages: "an OAuth token" */
-	const char *hint;		  /* for a refusal */
-	bool asks_azure_instance; /* Azure's instance metadata service, whose requests hold no secret */
+	const char *wanted; /* the token's name in error messages, such as "an OAuth token" */
+	const char *hint;	/* the error hint to give if the issuer refuses */
+	/* The issuer is Azure's instance metadata service, whose requests hold no secret. */
+	bool asks_azure_instance;
 } BfiTokenFetch;
 
-/* request.c */
+/* request.c. True if the login uses the database server's own cloud identity. */
 extern bool bfi_token_is_of_server(const BfLogin *login);
-/* BF_ERR_AUTH, with the attempt's hint. */
+/* Returns BF_ERR_AUTH with the message "could not get <f->wanted>: <why>" and f->hint. */
 extern BfStatus bfi_token_fail(const BfiTokenFetch *f, const char *why, BfError *err);
-/* The answer must be a JSON object, which lives as long as the arena. */
+/* Sends a request to the token issuer. The response must be a JSON object, which lives as long as
+ * the arena. */
 extern BfStatus bfi_token_ask(const BfiTokenFetch *f, BfHttpRequest *request, json_t **answer,
 							  BfError *err) BF_MUST_CHECK;
-/* Posts the fields that have a value, and reads OAuth's answer. */
+/* Posts the non-NULL fields as a form, and parses the OAuth token response into *out. */
 extern BfStatus
 bfi_token_post(const BfiTokenFetch *f, BfHttpRequest *request, const BfHttpHeader *fields,
 			   size_t n_fields, BfLease *out, BfError *err) BF_MUST_CHECK;
-/* Gets OAuth's answer from a service of the machine, whose address may be link-local. */
+/* Gets an OAuth token from the machine's metadata service, whose address may be link-local. */
 extern BfStatus bfi_token_ask_machine(const BfiTokenFetch *f, const char *url, BfHttpHeader header,
 									  BfLease *out, BfError *err) BF_MUST_CHECK;
-/* NULL: the text is no JSON object. */
+/* Parses a JSON object, which lives as long as the arena. Returns NULL for any other text. */
 extern json_t *bfi_token_json(BfArena *a, BfView text);
-/* NULL: the object has no such string. */
+/* Returns a string member of a JSON object, or NULL if there is no such string. */
 extern const char *bfi_token_member(const json_t *object, const char *name);
-/* Without spaces at its end. A missing file is BF_ERR_AUTH. */
+/* Reads a credentials file, and strips trailing white space. A missing file is BF_ERR_AUTH. */
 extern BfStatus bfi_token_read_file(const BfiTokenFetch *f, const char *path, const char **out,
 									BfError *err) BF_MUST_CHECK;
-/* RFC 4648, section 5, without padding. */
+/* Encodes bytes as base64url (RFC 4648, section 5), without padding. */
 extern BfStatus
 bfi_token_base64url(BfArena *a, BfView bytes, const char **out, BfError *err) BF_MUST_CHECK;
 
-/* One file for each issuer. */
+/* Each of these functions fetches a new token from one kind of issuer, and has its own source
+ * file. */
 extern BfStatus bfi_token_from_oauth(BfiTokenFetch *f, BfLease *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_token_from_azure(BfiTokenFetch *f, BfLease *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_token_from_google(BfiTokenFetch *f, BfLease *out, BfError *err) BF_MUST_CHECK;
