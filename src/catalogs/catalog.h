@@ -1,5 +1,5 @@
 /*
- * catalogs/catalog.h: what the clients of all catalogs have in common.
+ * catalogs/catalog.h: the types and helpers that all catalog clients share.
  */
 #ifndef BF_CATALOGS_CATALOG_H
 #define BF_CATALOGS_CATALOG_H
@@ -8,7 +8,7 @@
 
 #include "base/arena.h"
 
-/* Both in UTF-8. Dots separate the levels of a namespace. */
+/* A table's namespace and name, in UTF-8. Dots separate the levels of a namespace. */
 typedef struct BfCatalogName
 {
 	const char *ns;
@@ -21,8 +21,9 @@ bf_catalog_same_name(BfCatalogName x, BfCatalogName y)
 	return strcmp(x.ns, y.ns) == 0 && strcmp(x.table, y.table) == 0;
 }
 
-/* May a catalog take two spellings for one name? Only it knows the case of letters beyond ASCII, so
- * those may be any letters, and so may all that follows them. */
+/* True if a case-insensitive catalog might treat the two names as equal. Only the catalog knows how
+ * it folds non-ASCII letters, so once both names reach such a letter, the rest is assumed to
+ * match. */
 extern bool bf_catalog_spelled_alike(const char *x, const char *y);
 
 typedef struct BfCatalogNames
@@ -43,23 +44,23 @@ typedef enum BfCatalogChange
 typedef enum BfCatalogOutcome
 {
 	BF_CATALOG_COMMITTED,
-	BF_CATALOG_CONFLICT, /* the catalog has not taken it, and never will */
-	BF_CATALOG_UNKNOWN	 /* the catalog may have taken it, or may still do so */
+	BF_CATALOG_CONFLICT, /* the catalog has not applied the change, and never will */
+	BF_CATALOG_UNKNOWN	 /* the catalog may have applied the change, or may still do so */
 } BfCatalogOutcome;
 
-/* What became of a request that changes something. */
+/* The outcome of a request that changes a catalog. */
 typedef struct BfCatalogAnswer
 {
 	BfCatalogOutcome outcome;
-	const char *reason; /* unless it is committed */
-	const char *hint;	/* static; may be NULL */
+	const char *reason; /* why the change failed or is in doubt; not set if it committed */
+	const char *hint;	/* a static error hint, or NULL */
 } BfCatalogAnswer;
 
-/* Copies the name. More than a million are BF_ERR_LIMIT. */
+/* Appends a copy of a name to the list. More than a million names are BF_ERR_LIMIT. */
 extern BfStatus bf_catalog_names_add(BfArena *a, BfCatalogNames *names, const char *name,
 									 size_t len, BfError *err) BF_MUST_CHECK;
-/* Turns the failure of a request that was sent into an unknown outcome. A cancel stays a failure.
- */
+/* Converts the error *err of a request that was already sent into the outcome BF_CATALOG_UNKNOWN. A
+ * cancel remains an error. */
 extern BfStatus bf_catalog_unknown(BfArena *a, BfCatalogAnswer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -1,8 +1,8 @@
 /*
  * catalogs/hive/hive.h: Iceberg tables in a Hive Metastore, from version 2.3 on.
  *
- * A table's parameter metadata_location is its pointer. A commit compares and swaps it, in the way
- * that all writers of the table must share:
+ * A table's parameter metadata_location points to its current metadata file. A commit compares and
+ * swaps it, in the way that all writers of the table must share:
  *
  *   with locks      lock, check_lock while waiting, get_table_req, heartbeat, alter, unlock
  *   without locks   get_table_req, alter; the server compares the old value (HIVE-26882)
@@ -21,38 +21,42 @@ typedef struct BfHive
 {
 	BfWire wire;
 	const BfNetHost *net;
-	const char *user;  /* owns new tables and locks */
-	int32_t timeout_s; /* of the wait for a lock */
+	const char *user;  /* the user name recorded as the owner of new tables and locks */
+	int32_t timeout_s; /* longest wait for a table lock */
 } BfHive;
 
+/* The arguments of a commit, which compares and swaps a table's metadata location. */
 typedef struct BfHiveSwap
 {
 	const char *old_location;
 	const char *new_location;
 	bool locks;
-	/* Marks our lock. Only one process at a time commits under one such name, so another lock with
-	 * it was left by a crash, and is released. */
+	/* The agent name that identifies our metastore lock. Only one process at a time commits under a
+	 * given name, so another lock with this name was left by a crash, and is released. */
 	const char *agent;
 } BfHiveSwap;
 
-/* Results are in the arena. BF_ERR_NOTFOUND: there is no such database or table. */
+/* The functions below allocate results in the arena, and return BF_ERR_NOTFOUND for a missing
+ * database or table. */
 
-/* All tables of the database, also those that are not Iceberg's. */
+/* Lists all tables of the Hive database `ns`, including non-Iceberg tables. */
 extern BfStatus bf_hive_list(const BfHive *h, BfArena *a, const char *ns, BfCatalogNames *out,
 							 BfError *err) BF_MUST_CHECK;
-/* *location = NULL: it is another kind of table. */
+/* Returns the location of a table's current metadata file, or NULL if it is not an Iceberg
+ * table. */
 extern BfStatus bf_hive_load(const BfHive *h, BfArena *a, BfCatalogName name, const char **location,
 							 BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_hive_commit(const BfHive *h, BfArena *a, BfCatalogName name, const BfHiveSwap *swap,
 			   BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
-/* `location` is the file of `m`. Creates a missing database too. */
+/* Creates a table whose metadata `m` is stored in the file `location`. Creates a missing database
+ * too. */
 extern BfStatus
 bf_hive_create(const BfHive *h, BfArena *a, BfCatalogName name, const BfIceMetadata *m,
 			   const char *location, BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_hive_rename(const BfHive *h, BfArena *a, BfCatalogName from, BfCatalogName to,
 							   BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
-/* The files stay. */
+/* Drops a table from the metastore, without deleting its files. */
 extern BfStatus bf_hive_drop(const BfHive *h, BfArena *a, BfCatalogName name,
 							 BfCatalogAnswer *answer, BfError *err) BF_MUST_CHECK;
 

@@ -35,7 +35,7 @@ typedef enum BfWireType
 	BF_WIRE_LIST = 15
 } BfWireType;
 
-/* A connection. `receive` gives at least one byte, or fails. */
+/* The transport for Thrift calls. `receive` gives at least one byte, or fails. */
 typedef struct BfWire
 {
 	BfStatus (*send)(void *arg, BfView bytes, BfError *err);
@@ -43,32 +43,34 @@ typedef struct BfWire
 	void *arg;
 } BfWire;
 
-/* A value that was received. Its type is BF_WIRE_STOP if it is missing. */
+/* A received Thrift value, still encoded. A missing value has the type BF_WIRE_STOP. */
 typedef struct BfWireValue
 {
 	BfWireType type;
 	BfView bytes;
 } BfWireValue;
 
-/* The fields of a struct, or the items of a list or map; keys and values take turns. */
+/* An iterator over the fields of a struct or the items of a list or map. A map's keys and values
+ * alternate. */
 typedef struct BfWireItems
 {
 	BfView rest;
-	BfWireType types[2]; /* of a list or map */
-	int64_t n_left;		 /* -1 = it is a struct */
-	int16_t id;			 /* of the last field */
+	BfWireType types[2]; /* a list's element type, or a map's key and value types */
+	int64_t n_left;		 /* number of remaining items; -1 for a struct */
+	int16_t id;			 /* id of the struct field that was returned last */
 } BfWireItems;
 
-/* Of any other value there are none. */
+/* Returns an iterator over a struct or container. For any other value the iterator is empty. */
 extern BfWireItems bf_wire_items(BfWireValue of);
 extern bool bf_wire_next(BfWireItems *items, BfWireValue *out);
 extern BfWireValue bf_wire_field(BfWireValue of, int16_t id);
-/* Empty unless it is a string. */
+/* Returns the bytes of a string value, or an empty view for any other type. */
 extern BfView bf_wire_string(BfWireValue v);
-/* 0 unless it is an i32 or i64. */
+/* Returns the value of an i32 or i64, or 0 for any other type. */
 extern int64_t bf_wire_number(BfWireValue v);
 
-/* A call that is being written. After the first failure nothing is added, and the call fails. */
+/* A Thrift call that is being serialized. After the first failure nothing is added, and the call
+ * fails. */
 typedef struct BfWireCall
 {
 	BfArena *arena;
@@ -77,19 +79,20 @@ typedef struct BfWireCall
 	BfError error;
 } BfWireCall;
 
-/* The arguments follow, as fields. */
+/* Starts a call of the method `name`. Add its arguments as fields with bf_wire_put_*. */
 extern void bf_wire_begin(BfWireCall *c, BfArena *a, const char *name);
-/* With the id 0 these write an item of a list or map instead of a field. */
+/* The bf_wire_put_* functions append the field `id`. With id 0, they append an item of a list or
+ * map. */
 extern void bf_wire_put_text(BfWireCall *c, int16_t id, const char *text);
 extern void bf_wire_put_number(BfWireCall *c, int16_t id, BfWireType type, int64_t n);
 extern void bf_wire_put_value(BfWireCall *c, int16_t id, BfWireValue v);
 extern void bf_wire_put_struct(BfWireCall *c, int16_t id);
 extern void bf_wire_put_end(BfWireCall *c);
 extern void bf_wire_put_list(BfWireCall *c, int16_t id, BfWireType type, int32_t n);
-/* Of texts to texts. */
+/* Starts a map<string, string> with n entries. */
 extern void bf_wire_put_map(BfWireCall *c, int16_t id, int32_t n);
-/* *out is the result struct: field 0 is the value, and any other one an exception. A method that
- * the server lacks is BF_ERR_UNSUPPORTED. */
+/* Sends the call and receives its reply. *out is the result struct: field 0 is the value, and any
+ * other one an exception. A method that the server lacks is BF_ERR_UNSUPPORTED. */
 extern BfStatus
 bf_wire_call(BfWireCall *c, const BfWire *wire, BfWireValue *out, BfError *err) BF_MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /*
- * catalogs/rest/internal.h: a session, and one exchange with the catalog.
+ * catalogs/rest/internal.h: the state of a REST catalog session and of one request.
  */
 #ifndef BF_CATALOGS_REST_INTERNAL_H
 #define BF_CATALOGS_REST_INTERNAL_H
@@ -7,71 +7,78 @@
 #include "catalogs/rest/rest.h"
 #include "net/http/call.h"
 
-/* Scan threads renew credentials, so the arena is under the host's lock. All else is fixed once the
- * session is configured. */
+/* One user's session with a REST catalog. Scan threads renew credentials, so the arena is under the
+ * host's lock. All else is fixed once the session is configured. */
 struct BfRest
 {
 	BfArena *arena;
 	const BfNetHost *net;
-	/* bf_http_call, unless a test plays the catalog. */
+	/* Runs an HTTP call: bf_http_call, unless a test mocks the catalog. */
 	BfStatus (*exchange)(BfHttpCall *call, BfArena *a, BfError *err);
 	BfRestSettings settings;
-	BfHttpRequest extra;   /* has the settings' headers */
-	const char *root;	   /* the URI without a slash at its end */
-	const char *base;	   /* root, /v1 and the prefix; NULL = not configured yet */
-	const char *separator; /* between the levels of a namespace, encoded */
-	json_t *endpoints;	   /* an array; NULL = not told */
-	json_t *defaults;	   /* of the configuration; may be NULL */
+	BfHttpRequest extra; /* holds the headers parsed from settings.headers */
+	const char *root;	 /* the catalog's URI without a trailing slash */
+	/* The base URL, <root>/v1/<prefix>; NULL until the configuration is fetched. */
+	const char *base;
+	const char *separator; /* the URL-encoded separator of namespace levels */
+	/* JSON array of the supported endpoints; NULL if the catalog lists none. */
+	json_t *endpoints;
+	json_t *defaults; /* the "defaults" of the catalog's configuration; may be NULL */
 	json_t *overrides;
-	bool without_role; /* the catalog refuses the role its configuration, so the keys sign */
+	/* Sign with the base AWS keys, because the catalog denied the assumed role access to its
+	 * configuration. */
+	bool without_role;
 };
 
+/* One request to a REST catalog, and its response. */
 typedef struct BfiRestCall
 {
 	BfRest *rest;
-	const char *method; /* NULL = GET */
+	const char *method; /* the HTTP method; NULL = GET */
 	const char *url;
-	const char *body; /* JSON; may be NULL */
+	const char *body; /* the JSON request body, or NULL */
 	const char *etag;
-	const char *table_token;	  /* is tried before the session's login; may be NULL */
-	const BfHttpRequest *headers; /* has more headers; may be NULL */
-	bool changes;				  /* it is sent once */
-	bool without_role;			  /* as the session's, for this call */
+	const char *table_token;	  /* a per-table token to try before the session's login, or NULL */
+	const BfHttpRequest *headers; /* holds additional request headers; may be NULL */
+	bool changes;				  /* the request changes the catalog, so it is not retried */
+	bool without_role;			  /* sign this call with the base AWS keys, not the assumed role */
 
-	/* Results. */
+	/* The results, which bfi_rest_call sets. */
 	BfHttpResponse response;
 	bool may_have_acted;
 
-	/* Private. */
-	const char *token; /* that was sent last */
-	BfAwsKeys keys;	   /* that signed last */
+	/* The remaining members are private to the login code. */
+	const char *token; /* the bearer token of the last attempt */
+	BfAwsKeys keys;	   /* the AWS keys that signed the last attempt */
 } BfiRestCall;
 
 /* exchange.c */
 
 #define BFI_REST_READ_ATTEMPTS 3
 
-/* A request with the session's settings and without credentials. */
+/* Returns an HTTP call with the session's settings and without credentials. */
 extern BfHttpCall
 bfi_rest_new_call(const BfRest *r, const char *method, const char *url, size_t bytes_max);
 extern BfStatus
 bfi_rest_run_call(const BfRest *r, BfHttpCall *call, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* NULL: the body is no JSON. */
+/* Parses a response's body as JSON. Returns NULL if the body is not JSON. */
 extern json_t *bfi_rest_json_if_any(BfArena *a, const BfHttpResponse *response);
 
-/* session.c. Any status is an answer. These may run on any thread. */
+/* session.c, whose functions may run on any thread. Sends the request with the session's
+ * credentials. A response with any HTTP status gives BF_OK. */
 extern BfStatus bfi_rest_call(BfiRestCall *call, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* The JSON object of a successful answer, or the refusal. */
+/* Sends the request and returns the response's JSON object. A status other than 200 is an error,
+ * whose message names the action `what`. */
 extern BfStatus bfi_rest_ask(BfiRestCall *call, BfArena *a, const char *what, json_t **out,
 							 BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_rest_configure(BfRest *r, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* Does the configuration list it? `otherwise`: it has no list. */
+/* True if the catalog's configuration lists the endpoint. Returns `otherwise` if it lists none. */
 extern bool bfi_rest_has_endpoint(const BfRest *r, const char *endpoint, bool otherwise);
 
 /* refusal.c */
 
-/* Makes an error of an answer that is no success; `what` is "load the table". Only the catalog's
- * own 404 is BF_ERR_NOTFOUND. */
+/* Converts an unsuccessful response into an error. `what` names the action, such as "load the
+ * table". Only a 404 from the catalog itself is BF_ERR_NOTFOUND. */
 extern BfStatus
 bfi_rest_refusal(const BfiRestCall *call, BfArena *a, const char *what, BfError *err);
 

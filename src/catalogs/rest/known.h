@@ -1,8 +1,8 @@
 /*
- * catalogs/rest/known.h: what a session keeps of each table between requests: its vendor, its token
- * for commits, and its stores.
+ * catalogs/rest/known.h: a session's cache of per-table state: the vended credentials, the token
+ * for commits, and the stores.
  *
- * Unlike the session itself, this is for one thread.
+ * Unlike the session itself, the cache is not thread-safe.
  */
 #ifndef BF_CATALOGS_REST_KNOWN_H
 #define BF_CATALOGS_REST_KNOWN_H
@@ -11,38 +11,40 @@
 #include "iceberg/outside/outside.h"
 #include "store/store.h"
 
-/* It begins with `tables` NULL. Nothing is freed before the arena, since stores stay in use. */
+/* A session's cache of per-table credentials and stores. Initialize `tables` to NULL. Entries live
+ * as long as the arena, since their stores stay in use. */
 typedef struct BfRestKnown
 {
-	BfArena *arena; /* not the session's own */
+	BfArena *arena; /* holds the entries; must not be the session's arena */
 	BfRest *rest;
 	struct BfRestKnownTable *tables;
 } BfRestKnown;
 
-/* A store with what the catalog vends for one table. */
+/* Describes a store that uses the credentials which the catalog vends for one table. */
 typedef struct BfRestStoreSpec
 {
 	BfCatalogName name;
-	const BfStore *own; /* borrowed for good: the user's settings and credentials */
-	const char *own_dirs[BF_REST_OWN_DIRS]; /* the first is not NULL */
+	const BfStore *own; /* the user's own settings and credentials; must outlive the cache */
+	/* Directories of the extension's own files; the first must not be NULL. */
+	const char *own_dirs[BF_REST_OWN_DIRS];
 	bool keeps_own_keys;
 } BfRestStoreSpec;
 
 extern BfStatus bf_rest_known_vendor(BfRestKnown *k, BfCatalogName name, BfRestVendor **out,
 									 BfError *err) BF_MUST_CHECK;
-/* The store that was added with the same name, own store and first directory; NULL if there is
- * none. */
+/* Returns the cached store with the same `name`, `own` and own_dirs[0] as the spec, or NULL. */
 extern BfStore *bf_rest_known_store(const BfRestKnown *k, const BfRestStoreSpec *spec);
 extern BfStatus
 bf_rest_known_add_store(BfRestKnown *k, const BfRestStoreSpec *spec, const char *principal,
 						BfStore **out, BfError *err) BF_MUST_CHECK;
 
-/* Takes the credentials and the token out of the answer to a load. *out has no metadata if its
- * version is `known`, which may be NULL. */
+/* Caches the credentials and token of a loadTable response, and returns the table's state in *out.
+ * The metadata is omitted if its version equals `known`, which may be NULL. */
 extern BfStatus
 bf_rest_known_take_load(BfRestKnown *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
 						const char *known, BfIceOutside *out, BfError *err) BF_MUST_CHECK;
-/* As bf_rest_create and bf_rest_commit. *result gets the new state if the catalog tells it. */
+/* These functions wrap bf_rest_create and bf_rest_commit, and save or send the table's token.
+ * *result gets the table's new state if the response has it. */
 extern BfStatus
 bf_rest_known_create(BfRestKnown *k, BfArena *a, BfCatalogName name, const char *request,
 					 BfCatalogAnswer *answer, BfIceOutside *result, BfError *err) BF_MUST_CHECK;

@@ -4,7 +4,7 @@
  *
  * A BfRest is one user's session: the catalog's configuration, which the first call fetches, and an
  * OAuth token, which is renewed before it expires and once after 401 or 419. Requests that only
- * read are retried. Those that change something are sent once, and say what became of them. After
+ * read are retried. Requests that change the catalog are sent once, and report their outcome. After
  * 429, which the catalog has not acted on, any request is repeated for as long as the timeout.
  *
  * No error has a token or a secret in it. Any thread may use a session, with an arena of its own.
@@ -16,63 +16,70 @@
 #include "iceberg/spec/json.h"
 #include "net/token/token.h"
 
-/* Texts are NULL where there is none. */
+/* The connection settings of a REST catalog. Unset strings are NULL. */
 typedef struct BfRestSettings
 {
 	const char *uri;
 	const char *warehouse;
 	const char *ca_file;
 	const char *proxy;
-	const char *headers; /* as for bf_rest_parse_headers; only the catalog's origin gets them */
-	int32_t timeout_s;	 /* for each request */
+	/* Extra headers as "name: value, ..."; sent only to the catalog's origin. */
+	const char *headers;
+	int32_t timeout_s; /* timeout of each request */
 
-	const char *token; /* a fixed one */
-	BfLogin login;	   /* is used instead; without a URL, OAuth asks the catalog's own endpoint */
-	const char *aws_service; /* requests are signed for it by login.aws, and carry no token */
+	const char *token; /* a fixed bearer token */
+	/* If set, obtains tokens and overrides `token`; without a URL, OAuth uses the catalog's own
+	 * endpoint. */
+	BfLogin login;
+	/* If set, requests carry no token but are signed for this AWS service with login.aws. */
+	const char *aws_service;
 
 	bool delegation; /* asks for vended credentials and remote signing */
 } BfRestSettings;
 
 typedef struct BfRest BfRest;
 
-/* The answer to a load, a creation or a commit. */
+/* The catalog's response to loading, creating or committing to a table. */
 typedef struct BfRestTable
 {
-	bool unchanged;		  /* the table has the given ETag, and nothing else is set */
-	const char *etag;	  /* NULL = none */
-	const char *location; /* of the metadata file; "" = not told */
-	json_t *body;		  /* all of it; NULL = the catalog has sent none */
+	bool unchanged;		  /* the table still has the caller's ETag; no other member is set */
+	const char *etag;	  /* the response's ETag, or NULL */
+	const char *location; /* location of the metadata file; "" if the response has none */
+	json_t *body;		  /* the whole JSON response; NULL if the catalog sent none */
 	json_t *metadata;
-	const char *token; /* for the table's commits; NULL = none */
+	const char *token; /* a bearer token for commits to this table, or NULL */
 } BfRestTable;
 
 /* Reads "name: value, name: value" into the headers of *out. */
 extern BfStatus
 bf_rest_parse_headers(BfArena *a, const char *list, BfHttpRequest *out, BfError *err) BF_MUST_CHECK;
 
-/* The session lives in the arena, and borrows the settings' texts. No request is made yet. */
+/* Creates a session, which lives in the arena, and borrows the settings' texts. No request is made
+ * yet. */
 extern BfStatus bf_rest_new(BfArena *a, const BfNetHost *net, const BfRestSettings *settings,
 							BfRest **out, BfError *err) BF_MUST_CHECK;
 
 /* Has the catalog's configuration been fetched? */
 extern bool bf_rest_is_configured(const BfRest *r);
-/* *out = false: the configuration lists the catalog's routes, and has none for that change. */
+/* Sets *out to whether the catalog supports this kind of change. It is false if the configuration
+ * lists endpoints, but none for the change. */
 extern BfStatus
 bf_rest_takes(BfRest *r, BfArena *a, BfCatalogChange change, bool *out, BfError *err) BF_MUST_CHECK;
 
-/* Results are in the arena that is given. BF_ERR_NOTFOUND: there is no such namespace or table. */
+/* Lists the tables of a namespace. This and the following functions allocate results in `a`, and
+ * return BF_ERR_NOTFOUND for a missing namespace or table. */
 
 extern BfStatus bf_rest_list(BfRest *r, BfArena *a, const char *ns, BfCatalogNames *out,
 							 BfError *err) BF_MUST_CHECK;
-/* `etag` may be NULL. */
+/* Loads a table's metadata. If `etag` is not NULL and still matches, only out->unchanged is set. */
 extern BfStatus bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag,
 							 BfRestTable *out, BfError *err) BF_MUST_CHECK;
-/* `request` has requirements and updates. `token` is of the table's last load, or NULL. *out is
- * set if it is committed. */
+/* Commits to a table. `request` is the JSON with requirements and updates. `token` comes from the
+ * table's last load, or is NULL. *out is set if the commit succeeds. */
 extern BfStatus
 bf_rest_commit(BfRest *r, BfArena *a, BfCatalogName name, const char *token, const char *request,
 			   BfCatalogAnswer *answer, BfRestTable *out, BfError *err) BF_MUST_CHECK;
-/* Likewise. Creates missing namespaces too. */
+/* Creates a table from the JSON `request`, and any missing namespaces. *out is set on success. */
 extern BfStatus
 bf_rest_create(BfRest *r, BfArena *a, const char *ns, const char *request, BfCatalogAnswer *answer,
 			   BfRestTable *out, BfError *err) BF_MUST_CHECK;

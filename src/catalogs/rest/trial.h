@@ -1,22 +1,24 @@
 /*
- * catalogs/rest/trial.h: requests that try a right in a REST catalog, and change nothing.
+ * catalogs/rest/trial.h: requests that test a permission in a REST catalog, and change nothing.
  *
- * A missing right is BF_ERR_AUTH.
+ * A missing permission is BF_ERR_AUTH.
  */
 #ifndef BF_CATALOGS_REST_TRIAL_H
 #define BF_CATALOGS_REST_TRIAL_H
 
 #include "catalogs/rest/rest.h"
 
-/* Makes a request even if the session has its configuration already. */
+/* Tests that the catalog accepts the login. Sends a request even if the session is already
+ * configured. */
 extern BfStatus bf_rest_try_login(BfRest *r, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* The first page of the namespaces at the top. */
+/* Lists the top-level namespaces; fetches only the first page. */
 extern BfStatus
 bf_rest_namespaces(BfRest *r, BfArena *a, BfCatalogNames *out, BfError *err) BF_MUST_CHECK;
-/* Sends a commit without updates, whose requirement no table meets. */
+/* Tests the permission to commit, by sending a commit with no updates and an impossible
+ * requirement. */
 extern BfStatus
 bf_rest_try_commit(BfRest *r, BfArena *a, BfCatalogName name, BfError *err) BF_MUST_CHECK;
-/* `name` is that of no table. */
+/* Tests the permission to drop tables, by dropping `name`, which must not exist. */
 extern BfStatus
 bf_rest_try_drop(BfRest *r, BfArena *a, BfCatalogName name, BfError *err) BF_MUST_CHECK;
 

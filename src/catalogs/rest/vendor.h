@@ -1,7 +1,7 @@
 /*
- * catalogs/rest/vendor.h: a store's credentials that a REST catalog gives out for one table.
+ * catalogs/rest/vendor.h: the storage credentials that a REST catalog vends for one table.
  *
- * For a URI they are, in this order:
+ * The credentials for a URI are the first of these that exist:
  *
  *   1. the entry of storage-credentials with the longest prefix that has keys for that store
  *   2. the user's own, below the directories that we keep our own files in, unless the table's
@@ -14,9 +14,9 @@
  * The region, the signer and the encryption are looked up in the same places. Encryption applies
  * with the user's own keys too.
  *
- * Every load of the table brings new ones. They are also renewed five minutes before they expire,
- * and when a store refuses them. They go only to the endpoint of the user's options, and the token
- * goes only to a signer at the catalog's own origin.
+ * Every load of the table brings new credentials. They are also renewed five minutes before they
+ * expire, and when a store refuses them. They go only to the endpoint of the user's options, and
+ * the token goes only to a signer at the catalog's own origin.
  */
 #ifndef BF_CATALOGS_REST_VENDOR_H
 #define BF_CATALOGS_REST_VENDOR_H
@@ -28,24 +28,28 @@
 
 typedef struct BfRestVendor BfRestVendor;
 
-/* It lives as long as the session. No request is made yet. */
+/* Creates the provider of one table's vended credentials. It lives as long as the session. No
+ * request is made yet. */
 extern BfStatus
 bf_rest_vendor_new(BfRest *r, BfCatalogName name, BfRestVendor **out, BfError *err) BF_MUST_CHECK;
-/* Takes the credentials out of the answer to a load. */
+/* Saves the credentials of a loadTable response in the provider. */
 extern BfStatus
 bf_rest_vendor_offer(BfRestVendor *v, BfArena *a, const BfRestTable *t, BfError *err) BF_MUST_CHECK;
 
-/* What a BfStoreVendor's functions get as their argument. All of it is borrowed. */
+/* The argument of the BfStoreVendor callbacks for a table of a REST catalog. All pointers are
+ * borrowed. */
 typedef struct BfRestAccess
 {
 	BfRestVendor *vendor;
-	const BfStoreConfig *own;				/* the user's settings and credentials */
-	const char *own_dirs[BF_REST_OWN_DIRS]; /* each may be NULL */
-	bool keeps_own_keys;					/* only the catalog's encryption counts */
+	const BfStoreConfig *own; /* the user's settings and credentials */
+	/* Directories of the extension's own files; each may be NULL. */
+	const char *own_dirs[BF_REST_OWN_DIRS];
+	/* Use the user's credentials, and take only the encryption settings from the catalog. */
+	bool keeps_own_keys;
 } BfRestAccess;
 
-/* By the last load, do files at the URI need another encryption than the catalog's configuration
- * asks for? The configuration is all that is known before a table is created. */
+/* Sets *out if the table's last load requires an encryption at the URI that differs from the
+ * catalog-wide configuration. Before a table is created, only that configuration is known. */
 extern BfStatus bf_rest_vendor_adds_encryption(BfRestVendor *v, BfArena *a, const char *uri,
 											   bool *out, BfError *err) BF_MUST_CHECK;
 

@@ -14,28 +14,29 @@
 
 typedef enum BfSqlStatement
 {
-	/* Without arguments: the names of some catalogs. */
+	/* Selects the names of the first few catalogs. Takes no arguments. */
 	BF_SQL_CATALOGS,
-	/* Namespace and name of some tables. */
+	/* Selects the namespace and name of a few tables. */
 	BF_SQL_SAMPLE,
 
-	/* With the namespace. */
-	BF_SQL_NAMES, /* of its tables */
-	BF_SQL_ROWS,  /* name, metadata location and type of its tables and views */
+	/* The next two statements take the namespace as $2. */
+	BF_SQL_NAMES, /* selects the names of the namespace's tables */
+	BF_SQL_ROWS,  /* selects name, metadata location and type of each table and view */
 
-	/* With the namespace and the name. */
-	BF_SQL_ROW,	 /* metadata location and type */
-	BF_SQL_LOAD, /* the metadata location of a table */
+	/* The remaining statements take the namespace as $2 and the table name as $3. */
+	BF_SQL_ROW,	 /* selects the metadata location and type of a table or view */
+	BF_SQL_LOAD, /* selects the metadata location of a table */
 
-	/* The same; these return a row if they have changed one. */
-	BF_SQL_CREATE, /* with the metadata location */
-	BF_SQL_COMMIT, /* with the new one and the old one */
-	BF_SQL_RENAME, /* with the new namespace and name */
+	/* The statements that write return a row if they have changed the catalog. */
+	BF_SQL_CREATE, /* inserts a table with the metadata location $4 */
+	BF_SQL_COMMIT, /* sets the metadata location to $4 if it is still $5 */
+	BF_SQL_RENAME, /* moves a table to the namespace $4 and the name $5 */
 	BF_SQL_DROP
 } BfSqlStatement;
 
-/* `schema` has the catalog's table, and may be NULL. With `is_served`, $1 is a foreign server of
- * that database instead, which only BF_SQL_ROWS and BF_SQL_ROW can ask. */
+/* Appends the SQL text of a statement. `schema` qualifies the table iceberg_tables, and may be
+ * NULL. With `is_served`, the statement reads bifang.serve_tables() instead, and $1 names a foreign
+ * server of that database; only BF_SQL_ROWS and BF_SQL_ROW support this. */
 extern BfStatus bf_sql_catalog_statement(BfSqlStatement which, const char *schema, bool is_served,
 										 BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
