@@ -1,5 +1,5 @@
 /*
- * options/advice.h: what to do if a catalog refuses a step of bifang.check_server().
+ * options/advice.h: hints for when a catalog refuses a step of bifang.check_server().
  */
 #ifndef BF_OPTIONS_ADVICE_H
 #define BF_OPTIONS_ADVICE_H
@@ -7,7 +7,8 @@
 #include "options/options.h"
 #include "store/access_check.h"
 
-/* `is_remote`: the catalog is that of another database. NULL if there is no advice. */
+/* Returns the hint for a failed step of the catalog check, or NULL. `is_remote` means that the
+ * catalog belongs to another database. */
 extern const char *bf_catalog_advice(const BfTableOptions *o, bool is_remote, BfAccessStep step);
 
 #endif

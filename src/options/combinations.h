@@ -1,6 +1,5 @@
 /*
- * options/combinations.h: whether options, each of which is valid, fit together and apply to a
- * table.
+ * options/combinations.h: checks that individually valid options fit together and apply to a table.
  */
 #ifndef BF_OPTIONS_COMBINATIONS_H
 #define BF_OPTIONS_COMBINATIONS_H
@@ -11,29 +10,33 @@
 #include "options/formats.h"
 #include "options/words.h"
 
-/* The options that one object was given. An array of these ends with a NULL name. */
+/* One option of a server, user mapping or table, as written. An array of them ends with a NULL
+ * name. */
 typedef struct BfGivenOption
 {
 	const char *name;
 	const char *value;
 } BfGivenOption;
 
-/* Returns NULL if the option is not among them. */
+/* Returns the value of the named option, or NULL if it was not given. */
 extern const char *bf_given_value(const BfGivenOption *given, const char *name);
 
-/* Comes before the check of each value, which would refuse the word as an unknown one. */
+/* Rejects catalog_auth 'kerberos' as unsupported. Call it before validating single values, which
+ * would only report an unknown word. */
 extern BfStatus
 bf_options_refuse_kerberos(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
-/* The options by which a server names its catalog. */
+/* Checks that a server's catalog options are complete and fit its type of catalog. */
 extern BfStatus bf_options_check_catalog(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
-/* For a user mapping: incomplete credentials would fail only at the first request. */
+/* Checks that a user mapping's credentials are complete; otherwise only the first request would
+ * fail. */
 extern BfStatus
 bf_options_check_credentials(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
-/* A table of a catalog is found by its pointer, so it cannot have a location. */
+/* Rejects "location" together with "namespace" or "table": a catalog supplies the location of its
+ * tables. */
 extern BfStatus bf_options_check_place(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
-/* The options that say how the values and keys of records are decoded. */
+/* Checks the options that say how the values and keys of records are decoded. */
 extern BfStatus bf_options_check_records(const BfTableOptions *o, BfRefusal *r) BF_MUST_CHECK;
-/* Those, and the options that say where a foreign table's rows are. */
+/* Checks a foreign table's options for its location, snapshot and record decoding. */
 extern BfStatus bf_options_check_table(const BfTableOptions *o, const BfTableFormat *format,
 									   const char *table, BfRefusal *r) BF_MUST_CHECK;
 
@@ -48,8 +51,8 @@ typedef struct BfHiveAddress
 extern BfStatus
 bf_hive_addresses(const char *uris, BfHiveAddress **first, BfRefusal *r) BF_MUST_CHECK;
 
-/* Do we compact the table, expire its snapshots and remove its files? Only local copies can opt
- * out. */
+/* True if this extension compacts the table, expires its snapshots and removes its files. Only a
+ * table of an outside catalog, whose metadata is a local copy, can opt out. */
 extern bool bf_table_is_maintained(BfMaintenance option, const BfIceMetadata *m);
 
 #endif

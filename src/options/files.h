@@ -1,5 +1,5 @@
 /*
- * options/files.h: from what users write to the options of file readers and writers.
+ * options/files.h: converts SQL options to the settings of file readers and writers.
  */
 #ifndef BF_OPTIONS_FILES_H
 #define BF_OPTIONS_FILES_H
@@ -9,10 +9,10 @@
 #include "options/options.h"
 #include "options/refusal.h"
 
-/* The codec of a Parquet file. */
+/* Looks up a Parquet compression codec by name. */
 extern BfStatus bf_options_codec(const char *name, BfCodec *out, BfRefusal *r) BF_MUST_CHECK;
-/* For CSV and JSON files. The caller adds `json`, `null`, the code page and the directory of zones.
- */
+/* Converts table options to the settings of the CSV and JSON readers. The caller adds `json`,
+ * `null`, the code page and the time zone directory. */
 extern BfStatus
 bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r) BF_MUST_CHECK;
 /* Removes a name from a value of the option inferred_options. Returns whether it was there. */

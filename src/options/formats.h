@@ -6,43 +6,45 @@
 
 #include "options/options.h"
 
-/* Options that only the formats which read files take. */
+/* Groups of options that apply only to file formats, as bit flags. */
 typedef enum BfOptionGroup
 {
-	BF_OPTIONS_CHECKSUMS = 1 << 0,	 /* verify_checksums */
-	BF_OPTIONS_PLAIN_FILES = 1 << 1, /* which files of a location count, and their directories */
-	BF_OPTIONS_TEXT = 1 << 2,		 /* encodings, and the spelling of values */
-	BF_OPTIONS_DELIMITED = 1 << 3,	 /* delimiter, quotes and header */
-	BF_OPTIONS_MEMBERS = 1 << 4		 /* columns that are members of objects */
+	BF_OPTIONS_CHECKSUMS = 1 << 0, /* the option verify_checksums */
+	/* Options that select a location's files and interpret their directories. */
+	BF_OPTIONS_PLAIN_FILES = 1 << 1,
+	BF_OPTIONS_TEXT = 1 << 2,	   /* options for encodings and value formats */
+	BF_OPTIONS_DELIMITED = 1 << 3, /* options for the delimiter, quotes and header */
+	BF_OPTIONS_MEMBERS = 1 << 4	   /* options that map members of objects to columns */
 } BfOptionGroup;
 
-/* The server's struct has these members under the same names. */
+/* The properties of a table format. This is a macro so that the PostgreSQL layer's struct can have
+ * the same members. */
 #define BF_TABLE_FORMAT_MEMBERS                                                               \
-	const char *name;		/* the option's word: "kafka_log" */                              \
-	const char *is;			/* what a table of it is: "plain Parquet files" */                \
-	const char *location;	/* what option location names; NULL = it has none */              \
+	const char *name;		/* value of option "format": "kafka_log" */                       \
+	const char *is;			/* description, such as "plain Parquet files" */                  \
+	const char *location;	/* describes option "location"; NULL if not accepted */           \
 	bool lake;				/* an Iceberg table, in the catalog unless there is a location */ \
-	bool log;				/* records of a log, in topics */                                 \
-	bool transactions;		/* of producers: records may be aborted, or not committed yet */  \
-	bool cluster;			/* rows are asked of brokers, by the backend itself */            \
+	bool log;				/* rows are the records of a log's topics */                      \
+	bool transactions;		/* records may be in aborted or open producer transactions */     \
+	bool cluster;			/* the backend itself fetches the rows from brokers */            \
 	uint32_t option_groups; /* BfOptionGroup bits */                                          \
-	bool needs_location;	/* without one there is no table */                               \
+	bool needs_location;	/* option "location" is required */                               \
 	bool values;			/* values of records can be decoded into columns */               \
 	bool ledgers;			/* a topic is a list of ledgers */                                \
-	bool database;			/* a server of it is a source of mirrors, and has no foreign tables */
+	bool database;			/* the server is a source of mirrors, and has no foreign tables */
 
 typedef struct BfTableFormat
 {
 	BF_TABLE_FORMAT_MEMBERS
 } BfTableFormat;
 
-/* In the following, `all` has all formats and ends with NULL. */
+/* In the functions below, `all` is the NULL-terminated array of all formats. */
 
-/* Refuses an option that means nothing for the format. */
+/* Rejects an option that does not apply to the format. */
 extern BfStatus bf_option_check_format(const BfTableFormat *const *all, const BfOption *d,
 									   const BfTableFormat *format, BfRefusal *r) BF_MUST_CHECK;
 
-/* Two columns of bifang.options(). */
+/* Two columns of bifang.options(): where an option may be set, and its description. */
 typedef struct BfOptionTexts
 {
 	const char *places;

@@ -1,5 +1,5 @@
 /*
- * options/layout.h: how SQL writes the partitioning and the order of a lake table.
+ * options/layout.h: the SQL syntax for the partitioning and sort order of a lake table.
  *
  *   sorted := element [ ASC | DESC ] [ NULLS FIRST | NULLS LAST ]      as in ORDER BY
  *   element := column | transform '(' argument [ ',' argument ] ')'
@@ -14,15 +14,16 @@
 #include "iceberg/spec/metadata.h"
 #include "options/refusal.h"
 
-/* Cuts off the first element of a list. *rest becomes NULL after the last. */
+/* Returns the first element of the comma-separated list *rest, and advances *rest, to NULL after
+ * the last element. */
 extern BfView bf_layout_next(const char **rest);
 
-/* Its texts are in the refusal's arena. */
+/* One parsed partition field or sort key. Its strings are in the BfRefusal's arena. */
 typedef struct BfLayoutElement
 {
-	const char *transform_text; /* as Iceberg spells it */
+	const char *transform_text; /* the transform as Iceberg spells it, such as "bucket[16]" */
 	BfTransform transform;
-	const char *column; /* without quotes, in the case in which it was written */
+	const char *column; /* the column name without quotes, in its original case */
 	bool is_quoted;
 	bool descending;
 	bool nulls_first;
@@ -30,10 +31,12 @@ typedef struct BfLayoutElement
 
 extern BfStatus
 bf_layout_parse(const char *text, bool is_sorted, BfLayoutElement *out, BfRefusal *r) BF_MUST_CHECK;
-/* Refuses the spec's last field, which `text` has made, if Iceberg calls it redundant. */
+/* Rejects the partition spec's last field, parsed from `text`, if Iceberg considers it
+ * redundant. */
 extern BfStatus
 bf_layout_check_last(const BfIceSpec *spec, const char *text, BfRefusal *r) BF_MUST_CHECK;
-/* Appends an element. The transform is a known one, and `column` has the quotes that it needs. */
+/* Appends the SQL form of a transform of a column. The transform must be known, and `column`
+ * already quoted if necessary. */
 extern BfStatus bf_layout_print(BfTransform transform, const char *column, BfBuffer *out,
 								BfError *err) BF_MUST_CHECK;
 

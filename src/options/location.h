@@ -9,12 +9,12 @@
 #include "options/refusal.h"
 
 extern bool bf_location_is_valid(const char *text, bool may_be_uri);
-/* The same with a refusal, whose message calls the text `what`. A refused URI is not repeated,
- * because it may hold a secret. */
+/* Validates a path or URI, and fills *r if it is invalid. `what` names the value in the message. A
+ * rejected URI is not quoted, because it may hold a secret. */
 extern BfStatus
 bf_location_check(const char *text, bool may_be_uri, const char *what, BfRefusal *r) BF_MUST_CHECK;
-/* Rewrites a valid text in place, and returns it. A path loses file: and repeated slashes, a URI
- * gets its scheme in lower case, and both lose trailing slashes. */
+/* Normalizes a valid location in place, and returns it. A path loses file: and repeated slashes, a
+ * URI gets its scheme in lower case, and both lose trailing slashes. */
 extern char *bf_location_normalize(char *text);
 
 #endif

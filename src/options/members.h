@@ -10,16 +10,17 @@
 typedef struct BfRecordColumn
 {
 	const BfColumnOptions *options;
-	const char *sql_name; /* for messages */
-	const char *name;	  /* by which it is looked for, in UTF-8 */
-	bool is_bytes;		  /* it is of type bytea */
+	const char *sql_name; /* the column's SQL name, for messages */
+	const char *name;	  /* the name to look up in the record, in UTF-8 */
+	bool is_bytes;		  /* the column has type bytea */
 } BfRecordColumn;
 
-/* Does the column read a change event's row, even if the record has a column of that name? */
+/* True if the column reads a field of a change event's row, which hides any built-in record column
+ * of the same name. */
 extern bool
 bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co, const char *name);
-/* The path is NULL if the column is no part of the key or value. It is an option's own text, or in
- * the refusal's arena. */
+/* Determines which member of a record's key or value a column reads. out->path is NULL if it reads
+ * none; otherwise it points into the options or into the BfRefusal's arena. */
 extern BfStatus
 bf_column_member(const BfTableOptions *o, const BfSchema *log, int32_t value_field,
 				 const BfRecordColumn *c, BfValueMember *out, BfRefusal *r) BF_MUST_CHECK;

@@ -2,7 +2,7 @@
  * options/options.h: the rows of list.h as one table: finding, parsing and checking options.
  *
  * The validator, hints for misspelt names, bifang.options() and the structs of list.h all come from
- * it.
+ * this table.
  */
 #ifndef BF_OPTIONS_OPTIONS_H
 #define BF_OPTIONS_OPTIONS_H
@@ -11,8 +11,8 @@
 #include "options/refusal.h"
 #include "options/spelling.h"
 
-/* Where an option may stand. Each place has its own struct of values: BfTableOptions for servers,
- * tables and IMPORT, BfColumnOptions, BfLoginOptions. */
+/* The kinds of SQL object on which an option may be set. Each place has its own struct of values:
+ * BfTableOptions for servers, tables and IMPORT, BfColumnOptions, BfLoginOptions. */
 typedef enum BfOptionPlace
 {
 	BF_ON_SERVER = 1,
@@ -22,7 +22,7 @@ typedef enum BfOptionPlace
 	BF_ON_MAPPING = 16
 } BfOptionPlace;
 
-/* The tables that make use of an option. A source type belongs to several scopes. */
+/* The kinds of table to which an option applies. A source type belongs to several scopes. */
 typedef enum BfOptionScope
 {
 	BF_SCOPE_ALL = 0,
@@ -46,70 +46,74 @@ typedef enum BfOptionScope
 typedef enum BfOptionSetter
 {
 	BF_SETTER_ANYONE,
-	BF_SETTER_READERS, /* of the server's files */
+	BF_SETTER_READERS, /* roles that may read the server's files */
 	BF_SETTER_SUPERUSERS
 } BfOptionSetter;
 
-/* What is left to the server, which knows its encodings, source types and SQL types. */
+/* The part of parsing an option that is left to the PostgreSQL layer, which knows the encodings,
+ * source types and SQL types. */
 typedef enum BfOptionRest
 {
 	BF_REST_NONE,
-	BF_REST_LOCATION, /* normalize a copy (location.h), and convert it to UTF-8 */
-	BF_REST_UTF8,	  /* convert it to UTF-8 */
-	BF_REST_ENCODING, /* look the encoding up; nothing was stored */
-	BF_REST_FORMAT,	  /* look the source type up */
-	BF_REST_INT8,	  /* this one and the following: check the text when the option is set */
-	BF_REST_TIME,
-	BF_REST_AGE,
-	BF_REST_GOOGLE_KEY
+	BF_REST_LOCATION,  /* normalize a copy of the value (location.h), and convert it to UTF-8 */
+	BF_REST_UTF8,	   /* convert the value to UTF-8 */
+	BF_REST_ENCODING,  /* look up the named encoding; the core has stored no value */
+	BF_REST_FORMAT,	   /* look up the named source type */
+	BF_REST_INT8,	   /* validate the value as a bigint when the option is set */
+	BF_REST_TIME,	   /* validate the value as a timestamptz when it is set */
+	BF_REST_AGE,	   /* validate the value as an interval when it is set */
+	BF_REST_GOOGLE_KEY /* validate the value as a service account key when it is set */
 } BfOptionRest;
 
 typedef struct BfOption BfOption;
 
+/* One allowed value of an enumerated option. */
 typedef struct BfOptionWord
 {
-	const char *text; /* NULL at the end */
+	const char *text; /* the keyword; NULL ends an array */
 	int value;
 } BfOptionWord;
 
 typedef struct BfOptionType
 {
-	const char *kind; /* as bifang.options() says it; NULL: the words */
+	const char *kind; /* the type's name in bifang.options(); NULL = show `words` instead */
 	BfAmountUnit unit;
 	const BfOptionWord *words;
-	/* Stores what the text means. It may point into the text. */
+	/* Parses `value` and stores the result at `at`. The result may point into `value`. */
 	BfStatus (*take)(const BfOption *d, const char *value, void *at, BfRefusal *r);
-	/* What else is looked at when the option is set; or NULL. */
+	/* Additional validation that runs when the option is set. May be NULL. */
 	BfStatus (*check)(const BfOption *d, const char *value, BfRefusal *r);
 	BfOptionRest rest;
 } BfOptionType;
 
 struct BfOption
 {
-	const char *name; /* NULL at the table's end */
+	const char *name; /* the option's SQL name; NULL ends the table */
 	const BfOptionType *type;
-	int places;
-	const char *value; /* default; NULL = none or `told` */
-	const char *told;  /* what is done without it, for bifang.options() */
+	int places;		   /* BfOptionPlace bits */
+	const char *value; /* the default value; NULL if there is none, or if `told` describes it */
+	const char *told;  /* describes the default behaviour, for bifang.options() */
 	BfOptionSetter setter;
 	BfOptionScope scope;
 	const char *about;
-	size_t offset; /* in the struct of its places */
+	size_t offset; /* offset of the value in BfTableOptions, BfColumnOptions or BfLoginOptions */
 };
 
 extern const BfOption bf_options[];
 
-/* Returns NULL if none of the places has the option. */
+/* Finds an option by name among the BfOptionPlace bits `places`. Returns NULL if there is none. */
 extern const BfOption *bf_option_find(const char *name, int places);
-/* The same with a refusal, whose hint suggests what was meant. The place 0 has no options. */
+/* Finds an option by name, or fills *r with an error whose hint suggests the intended option. Place
+ * 0 has no options. */
 extern BfStatus
 bf_option_expect(const char *name, int place, const BfOption **out, BfRefusal *r) BF_MUST_CHECK;
-/* "server", "foreign table" and so on. */
+/* Returns the name of a BfOptionPlace: "server", "foreign table" and so on. */
 extern const char *bf_option_place_text(int place);
-/* Finds the value among the words, in any case. */
+/* Finds `value` among an enumerated option's keywords, ignoring case. */
 extern BfStatus bf_option_word(const BfOption *d, const BfOptionWord *words, const char *value,
 							   const BfOptionWord **out, BfRefusal *r) BF_MUST_CHECK;
-/* Returns "a", "b" or "c", or NULL if memory is exhausted. */
+/* Formats the keywords for a message, in the form "a", "b" or "c". Returns NULL if out of
+ * memory. */
 extern const char *bf_option_words_text(BfArena *a, const BfOptionWord *words);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * options/refusal.h: why a text that a user has written is refused.
+ * options/refusal.h: the error report for an invalid option or argument.
  *
- * A BfError has one short text. A refusal has the three parts of a message to a user, of any
- * length, because they repeat what the user wrote. They are in the encoding of that text.
+ * A BfError has one short text. A refusal has a message, a detail and a hint of any length, because
+ * they quote the user's input. They are in the encoding of that input.
  */
 #ifndef BF_OPTIONS_REFUSAL_H
 #define BF_OPTIONS_REFUSAL_H
@@ -11,19 +11,20 @@
 
 typedef enum BfRefusalKind
 {
-	BF_REFUSED_VALUE,	/* of an option */
+	BF_REFUSED_VALUE,	/* the option's value is invalid */
 	BF_REFUSED_NAME,	/* the option is unknown, or out of place */
 	BF_REFUSED_MISSING, /* another option is needed */
 	BF_REFUSED_UNSUPPORTED,
-	BF_REFUSED_ARGUMENT /* a text that is not only used as an option */
+	BF_REFUSED_ARGUMENT /* an invalid value that need not come from an option */
 } BfRefusalKind;
 
 typedef struct BfRefusal
 {
-	BfArena *arena; /* given by the caller, for the texts and for results */
+	BfArena *arena; /* set by the caller; holds the messages and any results */
 	BfRefusalKind kind;
-	const char *message; /* NULL: the failure is not the text's fault, and `err` has it */
-	const char *detail;	 /* may be NULL, as the hint may */
+	/* The primary message; NULL if the input is not at fault, and `err` has the error. */
+	const char *message;
+	const char *detail; /* the DETAIL text; this and `hint` may be NULL */
 	const char *hint;
 	BfError err;
 } BfRefusal;

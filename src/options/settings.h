@@ -12,27 +12,28 @@
 
 typedef struct BfReadSettings
 {
-	bool planner_statistics; /* bifang.planner_statistics: what files say of columns */
+	bool planner_statistics; /* plan with the column statistics in data files */
 
-	/* Where in their history lake tables are read that don't say so themselves; "" = now. */
+	/* Time travel for lake tables that have no such option of their own; "" = the current state. */
 	char *as_of_snapshot;
 	char *as_of_timestamp;
 	char *ref;
 	char *changes_since;
 
-	/* bifang.enable_header_walk: open transactions of a Kafka log are found by headers of batches
-	 */
+	/* Find the open transactions of a Kafka log from batch headers alone. */
 	bool enable_header_walk;
-	/* bifang.enable_rocketmq_indexes: what they rule out of a commit log is not read */
+	/* Use RocketMQ's indexes to skip parts of a commit log. */
 	bool enable_rocketmq_indexes;
 
-	/* bifang.remote_fetch_size */
+	/* bifang.remote_fetch_size: the size of the live rows that one request fetches from a remote
+	 * server. */
 	int remote_fetch_kb;
 } BfReadSettings;
 
 typedef struct BfPruneSettings
 {
-	/* See bf_settings_prune_flags. */
+	/* Each flag enables one way of skipping data; bf_settings_prune_flags turns them into a bit
+	 * mask. */
 	bool prune_partitions;
 	bool prune_manifests;
 	bool prune_row_groups;
@@ -45,7 +46,7 @@ typedef struct BfPruneSettings
 
 typedef struct BfEngineSettings
 {
-	/* What is done on vectors instead of the executor's rows; the settings have the same names. */
+	/* Switches of the vectorized engine. Each member holds the setting bifang.<member name>. */
 	bool vector_aggregates;
 	bool spare_jit;
 	bool vector_joins;
@@ -79,17 +80,20 @@ typedef struct BfWriteSettings
 	bool enable_file_deletes;
 	bool enable_delete_bitmaps;
 
-	int ledger_kb_max; /* bifang.ledger_size_max: a fuller ledger is closed */
+	int ledger_kb_max; /* bifang.ledger_size_max: the size at which a ledger is closed */
 	char *log_storage; /* bifang.log_storage: "wal" or "files" */
-	int tail_kb;	   /* bifang.tail_limit: smaller transactions go to the tail */
-	bool write_cache;  /* bifang.write_cache: bindings and ends are kept */
+	/* bifang.tail_limit: smaller transactions are stored in the table bifang.tail. */
+	int tail_kb;
+	/* Writers reuse a table's options, columns and metadata between statements. */
+	bool write_cache;
 	bool change_cache;
 
-	/* How far the lake may be behind, for tables whose options don't say: bifang.lag_... */
+	/* bifang.lag_*: limits on the rows not yet committed to the lake, unless a table's options set
+	 * them. */
 	int lag_kb_max;
 	int lag_rows_max;
 	int lag_age_max_s;
-	char *lag_action; /* "warn", "wait" or "error" */
+	char *lag_action; /* reaction to an exceeded lag limit: "warn", "wait" or "error" */
 
 	char *log_compression;
 } BfWriteSettings;
@@ -98,10 +102,10 @@ typedef struct BfCacheSettings
 {
 	int metadata_cache_kb; /* bifang.metadata_cache: decoded manifests of a backend */
 	int footer_cache_kb;   /* bifang.footer_cache: footers of Parquet files */
-	int page_cache_kb;	   /* bifang.page_cache: their pages */
+	int page_cache_kb;	   /* bifang.page_cache: decompressed Parquet pages */
 	int rescan_kb;		   /* bifang.rescan_memory: rows of scans that run again */
 
-	/* Of all backends together; the settings have the same names. */
+	/* Sizes of the shared-memory caches; each setting is bifang.<member name without _kb>. */
 	int aggregate_cache_kb;
 	int predicate_cache_kb;
 	int shared_page_cache_kb;
@@ -114,22 +118,24 @@ typedef struct BfTransferSettings
 	int store_cache_kb;
 	char *store_cache_directory;
 	bool enable_store_cache;
-	char *test_store; /* bifang.test_store: see store/test/test.h */
+	char *test_store; /* directory of the test store (store/test/test.h) */
 	char *test_store_faults;
 } BfTransferSettings;
 
 typedef struct BfMaintenanceSettings
 {
-	/* bifang.optimize_spool: interleaved partitions of a ledger are sorted, not read one by one */
+	/* Read a ledger once and sort its rows by partition, instead of reading it once per
+	 * partition. */
 	bool optimize_spool;
 
-	int job_kb_max;		 /* bifang.job_size_max: see pg/maintain/portion.h */
-	int garbage_grace_s; /* bifang.garbage_grace: age of left-overs that go */
+	/* bifang.job_size_max: the most log data that one maintenance job processes. */
+	int job_kb_max;
+	int garbage_grace_s; /* bifang.garbage_grace: how long unreferenced files are kept */
 
 	bool enable_background_uploads;
 	bool enable_concurrent_compaction;
 
-	/* What the background worker is asked for: bifang.worker and bifang.worker_... */
+	/* Settings of the background workers: bifang.worker and bifang.worker_*. */
 	bool worker;
 	int worker_naptime_s;
 	int max_workers;
@@ -169,7 +175,7 @@ typedef enum BfSettingType
 	BF_SETTING_TEXT
 } BfSettingType;
 
-/* What a text must be. */
+/* The validation that applies to the value of a string setting. */
 typedef enum BfSettingCheck
 {
 	BF_SETTING_CHECK_NONE,
@@ -183,38 +189,40 @@ typedef enum BfSettingCheck
 	BF_SETTING_CHECKS
 } BfSettingCheck;
 
+/* The definition of one configuration parameter (GUC). */
 typedef struct BfSetting
 {
 	const char *name;
 	const char *about;
-	const char *more; /* a second sentence, or NULL */
+	const char *more; /* the long description that follows `about`, or NULL */
 	BfSettingType type;
-	size_t offset;	   /* of its value in BfSettings */
-	bool administered; /* by superusers alone */
-	bool configured;   /* in the configuration alone, for processes that no session starts */
+	size_t offset;	   /* offset of the value in BfSettings */
+	bool administered; /* only superusers may change the setting */
+	bool configured;   /* can be set only in the server's configuration, not in a session */
 
-	/* Of a flag. */
-	bool on;
-	bool chooses_kernels;
-	uint32_t prune; /* BF_PRUNE_... that the flag stands for; results never depend on it */
+	/* Members for boolean settings. */
+	bool on;			  /* the default value */
+	bool chooses_kernels; /* a change selects the SIMD kernels again */
+	uint32_t prune;		  /* the BF_PRUNE_* bit that the setting enables; never affects results */
 
-	/* Of a number, which counts units of 1024 bytes unless one of the next three is set. */
+	/* Members for integer settings. The unit is 1024 bytes unless one of the next three flags is
+	 * set. */
 	bool seconds;
 	bool milliseconds;
 	bool plain; /* a number without a unit */
-	int size;
+	int size;	/* the default value */
 	int least;
 	int most;
 
-	/* Of a text. */
-	const char *initial; /* NULL = "" */
+	/* Members for string settings. */
+	const char *initial; /* the default value; NULL = "" */
 	BfSettingCheck check;
 } BfSetting;
 
-/* The last row has no name. */
+/* The definitions of all settings. A row with a NULL name ends the array. */
 extern const BfSetting bf_settings[];
 
-/* BF_PRUNE_* of the settings bifang.enable_... */
+/* Returns the BF_PRUNE_* bits of the pruning settings (bifang.enable_*) that are on. */
 extern uint32_t bf_settings_prune_flags(const BfSettings *values);
 
 #endif

@@ -1,6 +1,5 @@
 /*
- * options/store_config.h: from the options of a server and a user mapping to a store's
- * configuration.
+ * options/store_config.h: builds a BfStoreConfig from server and user mapping options.
  */
 #ifndef BF_OPTIONS_STORE_CONFIG_H
 #define BF_OPTIONS_STORE_CONFIG_H
@@ -8,11 +7,12 @@
 #include "options/list.h"
 #include "store/config.h"
 
-/* Appends a text that differs for any two configurations that differ. With `o` NULL it describes
- * only the credentials, and is empty if there are none. */
+/* Appends a serialization of the storage options that is unique to the configuration. With `o` NULL
+ * it describes only the credentials, and is empty if there are none. */
 extern BfStatus bf_store_options_describe(const BfTableOptions *o, const BfLoginOptions *login,
 										  BfBuffer *text, BfError *err) BF_MUST_CHECK;
-/* Fills the settings and the credentials, with copies of the texts in the arena. */
+/* Copies the storage options into out->settings and out->credentials. The strings go into the
+ * arena. */
 extern BfStatus
 bf_store_options_copy(BfArena *a, const BfTableOptions *o, const BfLoginOptions *login,
 					  BfStoreConfig *out, BfError *err) BF_MUST_CHECK;
