@@ -9,35 +9,36 @@
 
 typedef enum BfiCallKind
 {
-	BFI_CALL_PING,	/* does the server accept connections? 204 or 503 */
-	BFI_CALL_LOGIN, /* 204 as soon as the pool has a connection with this login */
+	BFI_CALL_PING,	/* tests whether PostgreSQL accepts connections; replies 204 or 503 */
+	BFI_CALL_LOGIN, /* tests a login; replies 204 once the pool has a connection with it */
 	/* The other kinds call bifang.rest_request or bifang.rest_flush. */
 	BFI_CALL_READ,
 	BFI_CALL_FLUSH,
-	BFI_CALL_CHANGE /* never sent a second time, unless the first has certainly failed */
+	BFI_CALL_CHANGE /* a write; resent only if the first attempt has certainly failed */
 } BfiCallKind;
 
-/* All pointers are borrowed until `done` is called. */
+/* One request for the connection pool to run in PostgreSQL. All pointers are borrowed until `done`
+ * is called. */
 typedef struct BfiCall
 {
 	BfiCallKind kind;
 	const BfApiLogin *login;
-	const char *warehouse; /* may be NULL */
+	const char *warehouse; /* the foreign server that the request names, or NULL */
 	const char *operation;
 	const char *parameters;
 	BfView body;
-	const char *table_key; /* may be NULL */
+	const char *table_key; /* identifies the request's table; NULL if it names none */
 	bool is_commit;
 	BfiReply *reply;
 	void (*done)(void *owner);
 	void *owner;
 
-	/* The pool sets the rest. */
-	uint64_t submitted; /* an event of clock.h */
-	uint64_t sent;		/* likewise; 0: it has not reached a server */
+	/* The connection pool sets the remaining members. */
+	uint64_t submitted; /* bfi_clock_event() when the call was submitted */
+	uint64_t sent;		/* bfi_clock_event() when the call was sent; 0 = not sent */
 	int64_t deadline_ms;
 	bool login_failed;
-	bool lost_once;
+	bool lost_once; /* a connection broke after the call was sent on it */
 	bool logged_in_again;
 	struct BfiCall *next;
 } BfiCall;

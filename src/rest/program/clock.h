@@ -6,11 +6,12 @@
 
 #include <stdint.h>
 
-/* Milliseconds of the monotonic clock. */
+/* Returns the time of the monotonic clock, in milliseconds. */
 extern int64_t bfi_clock_ms(void);
 extern int64_t bfi_clock_after(int32_t seconds);
 
-/* A number from 1 on that is greater at each call. It orders events within one millisecond. */
+/* Returns the next event sequence number, starting at 1. It orders events even within one
+ * millisecond. */
 extern uint64_t bfi_clock_event(void);
 
 #endif

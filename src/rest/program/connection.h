@@ -31,52 +31,61 @@ typedef enum BfiConnectionEvent
 {
 	BFI_EVENT_NONE,
 	BFI_EVENT_CONNECTED,
-	BFI_EVENT_REFUSED, /* see bfi_connection_refusal */
+	BFI_EVENT_REFUSED, /* connecting failed; bfi_connection_refusal gives the reason */
 	BFI_EVENT_ANSWERED,
-	BFI_EVENT_BROKEN /* in the state RUNNING, the server may have run the call */
+	/* The connection was lost; if it was RUNNING, the server may have run the call. */
+	BFI_EVENT_BROKEN
 } BfiConnectionEvent;
 
 typedef struct BfiConnection
 {
 	BfiConnectionState state;
 	int epoll_fd;
-	struct pg_conn *pg; /* owned */
+	struct pg_conn *pg; /* the libpq connection; owned */
 	BfApiLogin login;
-	BfHostSearch search;	/* after the login, `at` is the connection's host */
-	bool is_greeting;		/* the login has succeeded, and the server takes note of it */
-	BfiCall *call;			/* borrowed */
-	struct pg_result *held; /* owned: the first row of a large answer that waits for memory */
-	int64_t since_ms;		/* when it was opened, became idle, or began a call or a wait */
-	uint64_t opened;		/* an event of clock.h */
+	/* Progress through the host list; after login, search.at is the connected host. */
+	BfHostSearch search;
+	bool is_greeting; /* logged in, and waiting for the initial checkLogin query */
+	BfiCall *call;	  /* the call that is running; borrowed */
+	/* The first row of a large result, held until memory is available; owned. */
+	struct pg_result *held;
+	/* When the connection was opened, became idle, or began a call or a wait. */
+	int64_t since_ms;
+	uint64_t opened; /* bfi_clock_event() when the connection was opened */
 
-	/* These are the pool's. */
-	bool is_new; /* no call has had the chance to take it */
-	const BfiCall
-		*claimed_by;		  /* the waiting call that counts on it, during one pass of the queue */
-	bool is_obsolete;		  /* it is closed when it is idle */
-	int64_t no_more_until_ms; /* the server has refused a further connection for this login */
+	/* The connection pool maintains the remaining members. */
+	bool is_new; /* no waiting call has had a chance to use the connection yet */
+	/* The waiting call that has reserved this connection, during one pass over the queue. */
+	const BfiCall *claimed_by;
+	bool is_obsolete; /* close the connection as soon as it is idle */
+	/* Until this time, open no more connections for this login, because the server refused the last
+	 * attempt. */
+	int64_t no_more_until_ms;
 } BfiConnection;
 
-/* The socket joins the epoll set, with the connection's address as its data. The search begins at
- * `first_host`. BFI_ANY_HOST is the first of the list, or the one behind a host that was just
- * silent. */
+/* A value for `first_host`: start at the first host of the list, or after a host that recently
+ * timed out. */
 #define BFI_ANY_HOST (-1)
+/* Starts to connect, trying the hosts from index `first_host` on. The socket joins the epoll set,
+ * with `c` as its data. */
 extern BfiConnectionEvent
 bfi_connection_open(BfiConnection *c, int epoll_fd, int32_t first_host, const BfApiLogin *login);
 extern void bfi_connection_close(BfiConnection *c);
 
 extern BfiConnectionEvent bfi_connection_send(BfiConnection *c, BfiCall *call);
 
-/* For when the socket is ready, or bfi_connection_is_ready says so. */
+/* Continues the login or the running call. Call it when the socket is ready or
+ * bfi_connection_is_ready is true. */
 extern BfiConnectionEvent bfi_connection_advance(BfiConnection *c);
 /* Goes on to the next host if the present one has not accepted the login in time. */
 extern BfiConnectionEvent bfi_connection_check_host(BfiConnection *c);
-/* Can the connection have work that its socket does not announce? */
+/* True if bfi_connection_advance may make progress even without an event on the socket. */
 extern bool bfi_connection_is_ready(const BfiConnection *c);
 
-/* What a client is told of a connection that was refused, or that is still being made. */
+/* Sets the client's error reply for a connection attempt that failed or has not finished. */
 extern void bfi_connection_refusal(const BfiConnection *c, BfiReply *reply);
-/* Does such a connection show that the server is up? */
+/* True if a connection attempt, even a failed or unfinished attempt, shows that PostgreSQL is
+ * up. */
 extern bool bfi_connection_has_reached_server(const BfiConnection *c);
 
 #endif

@@ -9,20 +9,22 @@
 
 struct pg_conn;
 
-/* The servers that the string names, itself or through libpq's variables and service files. */
+/* The PostgreSQL hosts that the connection string names, directly or through libpq's variables and
+ * service files. */
 typedef struct BfiServers
 {
 	BfHostLists lists;
-	int64_t patience_ms; /* for each of them to accept a login */
-	bool is_ordered;	 /* libpq passes over a server only if that is unfit */
+	int64_t patience_ms; /* how long each host may take to accept a login */
+	bool is_ordered;	 /* libpq tries the hosts in order, and skips only unsuitable hosts */
 } BfiServers;
 
-/* Checks and keeps the string, which must name a database, and must have no login. */
+/* Validates and saves the connection string, which must name a database and have no user or
+ * password. */
 extern BfStatus bfi_conninfo_start(BfArena *a, const char *conninfo, BfError *err) BF_MUST_CHECK;
 extern const BfiServers *bfi_conninfo_servers(void);
 
-/* PQconnectStartParams, for the hosts that the search has left. An empty password stays empty,
- * whatever password files there are. */
+/* Starts a non-blocking libpq connection to the hosts that `search` has yet to try. An empty
+ * password stays empty, whatever password files there are. */
 extern struct pg_conn *bfi_conninfo_connect(const BfHostSearch *search, const BfApiLogin *login);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * rest/program/exchange.h: one request, from its head to its reply.
+ * rest/program/exchange.h: handles one HTTP request, from its headers to its reply.
  *
  * The caller makes three steps: bfi_exchange_begin with the head, bfi_exchange_add for each piece
  * of the body, and bfi_exchange_run. After the first and the last step the request may be waiting;
@@ -15,34 +15,37 @@
 #include "rest/protocol/series.h"
 
 #define BFI_BODY_BYTES_MAX ((size_t) 8 << 20)
-/* The body of a request for a token is kept before any login is checked. */
+/* Size limit for the body of a token request. It is small because that body is buffered before any
+ * login is checked. */
 #define BFI_FORM_BYTES_MAX ((size_t) 16 * 1024)
 
 typedef struct BfiExchange
 {
-	BfArena *arena; /* owned, and holds this struct */
+	BfArena *arena; /* holds this struct; owned */
 	const BfiOptions *options;
-	BfApiHead head; /* borrowed from the caller, but for the target */
+	BfApiHead head; /* the request line and headers; borrowed, except for head.target */
 	uint64_t arrived;
 	int64_t arrived_ms;
 	BfApiRequest request;
-	BfApiLogin login; /* the role is "" until it is known */
+	BfApiLogin login; /* the client's login; the role is "" until it is known */
 	BfBuffer body;
 	BfApiNesting nesting;
 	BfiCall call;
-	BfApiLoad load;	   /* only of DuckDB */
-	int64_t series_ms; /* when the transaction of that load can have begun */
+	BfApiLoad load;	   /* this loadTable request; tracked only for DuckDB clients */
+	int64_t series_ms; /* earliest possible start of the DuckDB transaction that loads the table */
 	BfiFlushWaiter waiter;
 	BfiReply reply;
-	const char *why_stale; /* not NULL: the load gives the last flushed state */
+	/* Why the reply has the last flushed state instead of the latest commits, or NULL. */
+	const char *why_stale;
 	bool is_waiting;
 	void (*wake)(void *owner);
 	void *owner;
 } BfiExchange;
 
-/* Returns NULL if there is no memory. The caller sets `wake`, `owner` and the rest of `head`. */
+/* Creates the state of a request. Returns NULL if there is no memory. The caller sets `wake`,
+ * `owner` and the rest of `head`. */
 extern BfiExchange *bfi_exchange_new(const BfiOptions *options, const char *target);
-/* The request must not be waiting. */
+/* Frees the request's state. x->is_waiting must be false. */
 extern void bfi_exchange_free(BfiExchange *x);
 
 extern void bfi_exchange_begin(BfiExchange *x, bool has_body);

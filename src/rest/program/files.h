@@ -6,7 +6,8 @@
 
 #include "base/bytes.h"
 
-/* A NUL follows the content. A secret file is refused if every user can read or write it. */
+/* Reads a whole file into the arena, and appends a NUL. A secret file is refused if every user can
+ * read or write it. */
 extern BfStatus bfi_file_read(BfArena *a, const char *path, bool is_secret, BfView *out,
 							  BfError *err) BF_MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /*
- * rest/program/flush.h: loads that wait for a flush of their table, and share it.
+ * rest/program/flush.h: lets concurrent loadTable requests share one flush of their table.
  *
  * A load must see every transaction that committed before the request arrived. So it needs a flush
  * that was sent after that moment. A table has at most one flush at a time, with the login of one
@@ -11,24 +11,26 @@
 #include "rest/program/call.h"
 #include "rest/protocol/routes.h"
 
-/* All pointers are borrowed until `done` is called. */
+/* A loadTable request that waits for a flush of its table. All pointers are borrowed until `done`
+ * is called. */
 typedef struct BfiFlushWaiter
 {
 	const BfApiRequest *request;
 	const BfApiLogin *login;
-	uint64_t arrived; /* an event of clock.h */
+	uint64_t arrived; /* bfi_clock_event() when the request arrived */
 	int32_t timeout_s;
 	int64_t deadline_ms;
-	BfiReply *reply; /* gets 204 with the table's id as its ETag, or why the table is not fresh */
+	BfiReply *reply; /* receives 204 with the table's id as its ETag, or the flush's error */
 	void (*done)(void *owner);
 	void *owner;
 	struct BfiFlushWaiter *next;
 } BfiFlushWaiter;
 
-/* `done` is called once, possibly before this function returns. */
+/* Registers a request to wait for a flush of its table. `done` is called once, possibly before this
+ * function returns. */
 extern void bfi_flush_wait(BfiFlushWaiter *waiter);
 
-/* Ends the waits that are past their deadline. Their flush goes on. */
+/* Times out the waiters that are past their deadline. The flush itself continues. */
 extern void bfi_flush_work(void);
 
 #endif

@@ -11,8 +11,9 @@ typedef struct BfiLogEntry
 	const char *client;
 	const char *role;
 	const char *method;
-	const char *target; /* its query string is left out, since it can hold a password */
-	int32_t status;		/* 0: the client got no answer from us */
+	/* The request's URL; the query string is not logged, since it can hold a password. */
+	const char *target;
+	int32_t status; /* the HTTP status; 0 if this program sent no response */
 	size_t bytes;
 	int64_t duration_ms;
 	const char *note;

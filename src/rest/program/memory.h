@@ -1,6 +1,6 @@
 /*
- * rest/program/memory.h: the allocators of arenas and buffers, which count what clients can make
- * large. The hosts have nothing but memory.
+ * rest/program/memory.h: allocators that account for the memory which clients can make the program
+ * use. Their BfHost structs have only the memory callbacks.
  */
 #ifndef BF_REST_PROGRAM_MEMORY_H
 #define BF_REST_PROGRAM_MEMORY_H
@@ -10,14 +10,15 @@
 typedef enum BfiMemoryUse
 {
 	BFI_MEMORY_OTHER,
-	BFI_MEMORY_BODIES, /* allocations fail beyond the bound of all requests' bodies */
+	BFI_MEMORY_BODIES, /* request bodies; allocations fail beyond a limit on their total size */
 	BFI_MEMORY_ANSWERS
 } BfiMemoryUse;
 
 extern void bfi_memory_start(void);
 extern const BfHost *bfi_memory(BfiMemoryUse use);
 
-/* False while so many answers wait for their clients that no further large one should be read. */
+/* True if another large result may be read from PostgreSQL. False while unsent responses use too
+ * much memory. */
 extern bool bfi_memory_admits_answer(void);
 
 #endif

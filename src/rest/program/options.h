@@ -8,7 +8,7 @@
 
 #define BFI_REST_VERSION "0.6"
 
-/* Texts point into argv, and are NULL if the option is not given. */
+/* The parsed command line. Strings point into argv, and are NULL if the option is not given. */
 typedef struct BfiOptions
 {
 	const char *conninfo;

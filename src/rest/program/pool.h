@@ -9,7 +9,7 @@
 #include "rest/program/call.h"
 #include "rest/program/options.h"
 
-/* The pool's sockets join the epoll set, with data that is not NULL. */
+/* Initializes the connection pool. Its sockets join the epoll set, with non-NULL event data. */
 extern BfStatus
 bfi_db_pool_start(BfArena *a, const BfiOptions *options, int epoll_fd, BfError *err) BF_MUST_CHECK;
 
@@ -18,15 +18,16 @@ extern bool bfi_db_pool_is_full(const BfApiLogin *login);
 /* Has PostgreSQL accepted this login for a connection that is still open? */
 extern bool bfi_db_pool_knows(const BfApiLogin *login);
 
-/* The call's `done` is called once, by a later bfi_db_pool_work, when its reply has a status. */
+/* Queues a call. The call's `done` is called once, by a later bfi_db_pool_work, when its reply has
+ * a status. */
 extern void bfi_db_pool_submit(BfiCall *call);
 
-/* For the data of an epoll event. */
+/* Handles an epoll event on a socket of the pool. `data` is the event's data pointer. */
 extern void bfi_db_pool_event(void *data);
-/* Keeps deadlines, starts waiting calls and reports finished ones. */
+/* Enforces timeouts, starts waiting calls, and runs the `done` callbacks of finished calls. */
 extern void bfi_db_pool_work(void);
 
-/* Closes all connections. Every call fails, also those that are submitted afterwards. */
+/* Closes all connections. All pending and future calls fail. */
 extern void bfi_db_pool_stop(void);
 
 #endif

@@ -8,11 +8,11 @@
 
 typedef struct BfiReply
 {
-	int32_t status; /* 0: there is no answer yet */
-	BfBuffer body;	/* owned */
+	int32_t status; /* the HTTP status; 0 until there is a reply */
+	BfBuffer body;	/* the response body; owned */
 	char etag[256];
-	char message[512]; /* of an error, as the client sees it */
-	char cause[512];   /* only for the log, which shows it in place of the message */
+	char message[512]; /* the error message that the client sees */
+	char cause[512];   /* the internal cause of an error, logged in place of `message` */
 } BfiReply;
 
 extern void bfi_reply_init(BfiReply *reply);
@@ -25,7 +25,8 @@ bfi_reply_body(const BfiReply *reply)
 	return (BfView){reply->body.data, (uint32_t) reply->body.len};
 }
 
-/* Each of these replaces the reply. The arguments must not point into it. */
+/* These functions overwrite the reply with an error or a copy. Their arguments must not point into
+ * the reply. */
 extern void
 bfi_reply_fail(BfiReply *reply, int32_t status, const char *format, ...) BF_PRINTF(3, 4);
 extern void

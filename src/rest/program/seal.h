@@ -17,12 +17,14 @@
 
 #include "rest/protocol/login.h"
 
-/* `key_file` may be NULL. */
+/* Sets up the key that encrypts tokens: from `key_file`, or at random if that is NULL. */
 extern BfStatus bfi_seal_start(BfArena *a, const char *key_file, BfError *err) BF_MUST_CHECK;
 
+/* Creates an access token that holds the encrypted login. */
 extern BfStatus bfi_seal_login(BfArena *a, const BfApiLogin *login, int32_t lifetime_s,
 							   const char **token, BfError *err) BF_MUST_CHECK;
-/* A token that has expired, was changed or has another key is BF_ERR_AUTH. */
+/* Decrypts the login in an access token. A token that has expired, was changed or has another key
+ * is BF_ERR_AUTH. */
 extern BfStatus
 bfi_seal_open(BfArena *a, const char *token, BfApiLogin *login, BfError *err) BF_MUST_CHECK;
 

@@ -14,10 +14,11 @@
 struct pg_conn;
 struct pg_result;
 
-/* Returns false if the connection is broken. */
+/* Sends the call's SQL statement. Returns false if the connection is broken. */
 extern bool bfi_statement_send(struct pg_conn *pg, const BfiCall *call);
 
-/* The size of the whole answer if the result is a row, and otherwise 0. */
+/* Returns the total size of the response of which this row is a piece; 0 if the result is not a
+ * row. */
 extern size_t bfi_statement_answer_size(const struct pg_result *result);
 
 /* Adds a row to the call's reply, or replaces the reply with an SQL error. Returns false if the

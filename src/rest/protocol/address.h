@@ -12,7 +12,7 @@
 
 typedef struct BfApiAddress
 {
-	char host[48]; /* without brackets; inet_pton has yet to check it */
+	char host[48]; /* the IP address without brackets; not yet validated by inet_pton */
 	bool is_ipv6;
 	uint16_t port;
 } BfApiAddress;

@@ -6,8 +6,8 @@
 
 #include "base/bytes.h"
 
-/* Appends the answer for the client. It is the server's answer without "warehouse", and with that
- * warehouse's prefix and the list of endpoints. */
+/* Appends the getConfig response for the client: PostgreSQL's response without "warehouse", plus
+ * that warehouse's URL prefix and the list of endpoints. */
 extern BfStatus
 bf_api_config(BfArena *a, BfView from_server, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

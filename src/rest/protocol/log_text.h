@@ -1,5 +1,5 @@
 /*
- * rest/protocol/log_text.h: a caller's text as a field of a log line.
+ * rest/protocol/log_text.h: escapes a client's text for a log line.
  */
 #ifndef BF_REST_PROTOCOL_LOG_TEXT_H
 #define BF_REST_PROTOCOL_LOG_TEXT_H

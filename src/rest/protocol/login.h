@@ -1,6 +1,6 @@
 /*
- * rest/protocol/login.h: who a caller claims to be, from the header Authorization or from the form
- * of a request for a token. Only PostgreSQL decides whether the claim is true.
+ * rest/protocol/login.h: parses a client's credentials from the header Authorization or from the
+ * form of a request for a token. Only PostgreSQL decides whether they are valid.
  *
  * A token is requested in one of these ways. The parameters can also be in the query string, where
  * some releases of ClickHouse put them.
@@ -19,7 +19,8 @@
 #define BF_API_ROLE_BYTES 64
 #define BF_API_PASSWORD_BYTES 1024
 
-/* Neither text is empty, and zero bytes fill the rest of each array. */
+/* A PostgreSQL role and its password. Neither text is empty, and zero bytes fill the rest of each
+ * array. */
 typedef struct BfApiLogin
 {
 	char role[BF_API_ROLE_BYTES];
@@ -28,20 +29,21 @@ typedef struct BfApiLogin
 
 typedef struct BfApiCredentials
 {
-	const char *token; /* NULL: the caller has sent a login */
+	const char *token; /* the access token; NULL if the client sent a role and password */
 	BfApiLogin login;
 } BfApiCredentials;
 
 extern BfStatus
 bf_api_login_set(BfApiLogin *login, BfView role, BfView password, BfError *err) BF_MUST_CHECK;
-/* Takes the same time whatever the passwords are. */
+/* True if two logins are equal. The passwords are compared in constant time. */
 extern bool bf_api_login_same(const BfApiLogin *a, const BfApiLogin *b);
 
-/* `header` is the value of Authorization, or NULL. */
+/* Parses the value of the Authorization header into a token or a login. `header` may be NULL. */
 extern BfStatus bf_api_authorization(BfArena *a, const char *header, BfApiCredentials *out,
 									 BfError *err) BF_MUST_CHECK;
 
-/* A malformed form is BF_ERR_VALUE, and another grant type is BF_ERR_UNSUPPORTED. */
+/* Extracts the credentials from an OAuth token request. A malformed form is BF_ERR_VALUE, and
+ * another grant type is BF_ERR_UNSUPPORTED. */
 extern BfStatus bf_api_token_request(BfArena *a, const char *header, BfView form,
 									 BfApiCredentials *out, BfError *err) BF_MUST_CHECK;
 

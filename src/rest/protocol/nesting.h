@@ -8,10 +8,11 @@
 
 #include "base/bytes.h"
 
-/* A struct within a struct takes three levels of a schema's JSON. */
+/* The maximum JSON nesting depth of a request body. A struct within a struct takes three levels of
+ * a schema's JSON. */
 #define BF_API_NESTING_MAX 256
 
-/* All zero before the first piece. */
+/* The state of the JSON depth check. Zero it before the first piece. */
 typedef struct BfApiNesting
 {
 	int32_t depth;
@@ -19,7 +20,8 @@ typedef struct BfApiNesting
 	bool after_backslash;
 } BfApiNesting;
 
-/* Returns false as soon as the text is nested more than BF_API_NESTING_MAX deep. */
+/* Scans the next piece of a JSON text. Returns false as soon as the text is nested more than
+ * BF_API_NESTING_MAX deep. */
 extern bool bf_api_nesting_add(BfApiNesting *nesting, BfView piece);
 
 #endif

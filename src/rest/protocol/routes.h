@@ -7,7 +7,7 @@
  *
  * Clients encode names differently. Java up to 1.11 writes a space in a path as "+", and all
  * clients that encode names write a plus sign as %2B, so "+" is read as a space. Two clients are
- * told by their User-Agent: ClickHouse does not encode a plus sign, and PyIceberg encodes the
+ * recognized by their User-Agent: ClickHouse does not encode a plus sign, and PyIceberg encodes the
  * parameter "parent" twice.
  */
 #ifndef BF_REST_PROTOCOL_ROUTES_H
@@ -37,7 +37,7 @@ typedef struct BfApiRoute
 	BfApiKind kind;
 } BfApiRoute;
 
-/* The parts of a request's head that matter, as they came. An absent header is NULL. */
+/* The request line and the relevant headers, as received. An absent header is NULL. */
 typedef struct BfApiHead
 {
 	const char *method;
@@ -51,20 +51,22 @@ typedef struct BfApiHead
 
 typedef struct BfApiRequest
 {
-	const BfApiRoute *route; /* NULL: there is none for this method and path */
-	char allow[32];			 /* in that case the methods that the path has, for the header Allow */
-	BfView query;			 /* borrowed from the target */
-	const char *warehouse;	 /* NULL: the request names none */
+	const BfApiRoute *route; /* the matching route; NULL if none has this method and path */
+	char allow[32];			 /* if `route` is NULL, the path's methods, for the Allow header */
+	BfView query;			 /* the query string; points into the request's target */
+	const char *warehouse;	 /* the foreign server that the request names, or NULL */
 	const char *names;		 /* the namespace and table, as members of a JSON object; may be "" */
-	const char *members;	 /* all parameters in that form */
-	const char *table_key;	 /* the same for all requests of one table; NULL: it names no table */
+	const char *members;	 /* all request parameters, as members of a JSON object */
+	/* A key that all requests for one table share; NULL if no table is named. */
+	const char *table_key;
 } BfApiRequest;
 
-/* A name or parameter that is not valid is BF_ERR_VALUE. */
+/* Finds a request's route and decodes its parameters. An invalid name or parameter is
+ * BF_ERR_VALUE. */
 extern BfStatus
 bf_api_route(BfArena *a, const BfApiHead *head, BfApiRequest *out, BfError *err) BF_MUST_CHECK;
 
-/* The route of that number, or NULL after the last one. */
+/* Returns the route at an index of the route table, or NULL past the end. */
 extern const BfApiRoute *bf_api_route_at(size_t number);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * rest/protocol/series.h: which loads of a client can belong to one transaction.
+ * rest/protocol/series.h: estimates which loadTable requests belong to one client transaction.
  *
  * The protocol has no transactions for reading. An engine loads each table of a transaction once,
  * so a series is a client's latest loads of different tables, each soon after the answer to the
@@ -10,19 +10,20 @@
 
 #include <stdint.h>
 
-/* The longest pause before a load of a series, also before its first one. */
+/* The longest pause assumed between two table loads of one transaction, and before its first
+ * load. */
 #define BF_API_SERIES_PAUSE_MS 5000
 #define BF_API_SERIES_LOADS 1024
 
 typedef struct BfApiLoad
 {
-	uint64_t client; /* a hash */
-	uint64_t table;	 /* a hash */
+	uint64_t client; /* hash of the client's Authorization header */
+	uint64_t table;	 /* hash of the table's key */
 	int64_t arrived_ms;
 	int64_t answered_ms;
 } BfApiLoad;
 
-/* The latest loads of all clients. All zero before the first one. */
+/* A ring buffer of the latest loadTable requests of all clients. Zero it before use. */
 typedef struct BfApiSeries
 {
 	BfApiLoad loads[BF_API_SERIES_LOADS];
@@ -31,7 +32,7 @@ typedef struct BfApiSeries
 
 /* Returns the earliest time at which the transaction of a load can have begun. */
 extern int64_t bf_api_series_begin(const BfApiSeries *s, const BfApiLoad *load);
-/* Notes an answered load. */
+/* Records a loadTable request that has been answered. */
 extern void bf_api_series_add(BfApiSeries *s, const BfApiLoad *load);
 
 #endif

@@ -24,7 +24,8 @@ typedef struct BfApiToken
 
 extern BfStatus
 bf_api_token_write(BfArena *a, BfApiToken token, const char **out, BfError *err) BF_MUST_CHECK;
-/* Takes only a text that bf_api_token_write could have made. Any other is BF_ERR_AUTH. */
+/* Parses an access token. Any text that bf_api_token_write could not have produced is
+ * BF_ERR_AUTH. */
 extern BfStatus
 bf_api_token_read(BfArena *a, const char *text, BfApiToken *out, BfError *err) BF_MUST_CHECK;
 

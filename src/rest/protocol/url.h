@@ -30,7 +30,8 @@ extern bool bf_api_is_text(BfView text);
 extern BfStatus bf_api_decode(BfArena *a, BfView text, bool plus_is_space, const char **out,
 							  BfError *err) BF_MUST_CHECK;
 
-/* The decoded value of a key in a query string or form, or NULL. A repeated key is an error. */
+/* Returns the decoded value of a key in a query string or form, or NULL. A repeated key is an
+ * error. */
 extern BfStatus bf_api_form_value(BfArena *a, BfView form, const char *key, const char **out,
 								  BfError *err) BF_MUST_CHECK;
 
