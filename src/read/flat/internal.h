@@ -1,5 +1,5 @@
 /*
- * read/flat/internal.h: shared inside the folder.
+ * read/flat/internal.h: declarations shared by the files of the CSV and JSON reader.
  */
 #ifndef BF_READ_FLAT_INTERNAL_H
 #define BF_READ_FLAT_INTERNAL_H
@@ -9,11 +9,11 @@
 #include "read/value/internal.h"
 #include "io/stream.h"
 
-/* As many as a spreadsheet has. */
+/* Maximum number of cells in a record, as in a spreadsheet. */
 #define BFI_CELLS_MAX 16384
 #define BFI_BELOW_HEADER_MAX 2
 #define BFI_SCRATCH_BYTES_MAX ((size_t) 256 << 20)
-/* As a delimiter: each line is one cell. */
+/* The delimiter value that makes each line a single cell. */
 #define BFI_NO_DELIMITER '\n'
 
 /* ---- input.c ---- */
@@ -39,15 +39,16 @@ typedef struct BfiTextInput
 	BfiTextEncoding encoding;
 	BfBuffer *window;
 	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
-	/* While a code page's bytes are valid UTF-8 too: their characters beyond ASCII; else -1. */
+	/* Number of non-ASCII characters so far, as long as a code page's bytes are also valid UTF-8;
+	 * otherwise -1. */
 	int64_t n_like_utf8;
-	int32_t utf8_rest; /* continuation bytes that the last of them still needs */
+	int32_t utf8_rest; /* continuation bytes that the last UTF-8 character still needs */
 	bool after_letter; /* the last byte was a letter of ASCII */
 	BfBuffer
 		*held; /* text behind `end` that may be the file's last lines; NULL: none are skipped */
 } BfiTextInput;
 
-/* Reads a file a second time, forward only. It begins as zeros. */
+/* Finds line numbers for errors by reading the file a second time, forward only. Starts zeroed. */
 typedef struct BfiLineCounter
 {
 	BfiTextInput in;
@@ -55,35 +56,37 @@ typedef struct BfiLineCounter
 	uint8_t before; /* the byte before in.pos */
 } BfiLineCounter;
 
-/* With the head of the file in the window. */
+/* Opens a file's text, and reads its beginning into the window. */
 extern BfStatus bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options,
 							   BfiTextInput *in, BfError *err) BF_MUST_CHECK;
-/* With an empty window, over a range of a file whose offsets are those of its text. */
+/* Opens a byte range of a file, with an empty window. The file's offsets must equal those of its
+ * decoded text. */
 extern BfStatus bfi_input_open_range(BfArena *a, const BfiTextInput *whole, BfStoreRange range,
 									 BfiTextInput *in, BfError *err) BF_MUST_CHECK;
 extern bool bfi_input_can_seek(const BfiTextInput *in);
-/* From now on, the text ends before the last lines that the options skip. */
+/* Makes the text end before the lines that option skip_last_lines skips. */
 extern BfStatus bfi_input_hide_last_lines(BfArena *a, BfiTextInput *in, BfError *err) BF_MUST_CHECK;
-/* Drops the text before `pos`, and adds about as much as is left, or `bytes` if that is more.
- * Pointers into the window become invalid. */
+/* Refills the window. Drops the text before `pos`, and adds about as much as is left, or `bytes` if
+ * that is more. Pointers into the window become invalid. */
 extern BfStatus bfi_input_more(BfiTextInput *in, size_t bytes, BfError *err) BF_MUST_CHECK;
 /* Adds the file and the line of that place in the window to a BF_ERR_CORRUPT, which becomes
  * BF_ERR_VALUE, or to a BF_ERR_LIMIT. */
 extern BfStatus
 bfi_input_blame(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
-/* The same for an offset in the text. */
+/* Adds the file and the line at a text offset to an error, like bfi_input_blame(). */
 extern BfStatus
 bfi_input_blame_offset(const BfiTextInput *in, int64_t offset, BfError *err) BF_MUST_CHECK;
-/* The same with a counter that serves many errors, in the order of their offsets. */
+/* Adds the file and line to an error, reusing one line counter for many errors. Offsets must
+ * ascend. */
 extern BfStatus bfi_input_blame_next(BfArena *a, const BfiTextInput *in, BfiLineCounter *counter,
 									 int64_t offset, BfError *err) BF_MUST_CHECK;
-/* As bfi_input_blame, with a new error. */
+/* Returns a new error with this text and hint, and with the file and line of `at`. */
 extern BfStatus bfi_input_fail(const BfiTextInput *in, const uint8_t *at, const char *text,
 							   const char *hint, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_input_too_long(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
-/* NULL if this part of the window is UTF-8 without zero bytes. Else the place, for which the caller
- * blames the error. */
+/* Checks that a part of the window is UTF-8 without zero bytes, and returns NULL if so. Otherwise
+ * it sets *err and returns the bad byte's address, for bfi_input_blame(). */
 extern const uint8_t *bfi_input_bad_text(const BfiTextInput *in, BfView text, BfError *err);
 
 static inline size_t
@@ -98,7 +101,7 @@ bfi_input_offset(const BfiTextInput *in, const uint8_t *at)
 	return in->end_offset - (in->end - at);
 }
 
-/* The window's end, if it has no line end from p on. */
+/* Returns the next line end from p on, or the window's end if there is none. */
 static inline const uint8_t *
 bfi_line_end(const uint8_t *p)
 {
@@ -114,7 +117,7 @@ bfi_input_can_grow(const BfiTextInput *in)
 	return !in->at_end && bfi_input_left(in) <= 2 * (size_t) in->options->record_bytes_max;
 }
 
-/* What a search for the beginning of a record has found. */
+/* The result of a search for the beginning of a record. */
 typedef enum BfiCut
 {
 	BFI_CUT_FOUND,
@@ -124,9 +127,10 @@ typedef enum BfiCut
 
 /* ---- list.c ---- */
 
-/* The first item, without blanks around it. *rest becomes NULL after the last. */
+/* Returns the next item of a comma-separated list, trimmed. *rest becomes NULL after the last. */
 extern BfView bfi_list_next(const char **rest);
-/* Unless it is there already. false: there is no room, or it cannot be an item. */
+/* Adds an item to a comma-separated list, unless it is there already. Returns false if there is no
+ * room, or if the text cannot be an item. */
 extern bool bfi_list_add(char list[BF_FLAT_LIST_BYTES], BfView item);
 
 /* ---- split.c ---- */
@@ -144,18 +148,19 @@ typedef struct BfiDialect
 
 typedef struct BfiCell
 {
-	const uint8_t *ptr; /* without the quotes */
+	const uint8_t *ptr; /* the cell's text, without the quotes */
 	uint32_t len;
 	bool quoted;
 	bool escaped;
-	uint8_t told_kind; /* a BfKind: what the options make of a word in a sample; else 0 */
+	/* The BfKind that date_format or number_symbols gives a sampled text; otherwise 0. */
+	uint8_t told_kind;
 } BfiCell;
 
 typedef struct BfiRecord
 {
 	const uint8_t *start;
-	const uint8_t *end; /* its line end, or where splitting has stopped */
-	int32_t n;			/* of cells; the first BFI_CELLS_MAX are stored */
+	const uint8_t *end; /* the record's line end, or where splitting has stopped */
+	int32_t n;			/* number of cells; the first BFI_CELLS_MAX are stored */
 	BfiCell *cells;
 } BfiRecord;
 
@@ -167,10 +172,10 @@ typedef enum BfiSplit
 	BFI_SPLIT_STRAY		/* text follows a closing quote */
 } BfiSplit;
 
-/* The record at r->start, which is before the window's end, into r->cells. */
+/* Splits the record at r->start into r->cells. r->start must be before the window's end. */
 extern BfiSplit bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r);
-/* Has a misplaced quote joined rows in a record of a wrong width? It has if all the record's lines
- * have the table's width, and has not if at most half of them do. */
+/* Whether a misplaced quote has joined several rows into a record of the wrong width. It has if all
+ * the record's lines have the table's width, and has not if at most half of them do. */
 typedef enum BfiJoined
 {
 	BFI_JOINS_NOTHING,
@@ -182,19 +187,20 @@ extern BfiJoined bfi_csv_joined(const BfiLayout *l, const BfiRecord *r);
 /* Ends a record that breaks the grammar, joins rows or is too long, at its first line end.
  * BFI_CUT_NONE: even that line is too long. */
 extern BfiCut bfi_csv_recover(const BfiTextInput *in, BfiRecord *r);
-/* A place in the window at which a record begins, whatever came before the window. `cells` is room.
- */
+/* Finds a position in the window at which a record begins, whatever came before the window. `cells`
+ * is scratch space. */
 extern BfiCut
 bfi_csv_cut(const BfiLayout *l, const BfiTextInput *in, BfiCell *cells, const uint8_t **out);
-/* Without escapes; in `a` if it had any. */
+/* Returns a cell's unescaped text, which is allocated in `a` if the cell had escapes. */
 extern BfStatus bfi_cell_text(BfArena *a, const BfiDialect *d, const BfiCell *c, BfView *out,
 							  BfError *err) BF_MUST_CHECK;
-/* Without blanks and no-break spaces at both ends. */
+/* Returns a cell's text without blanks and no-break spaces at both ends. */
 extern BfView bfi_cell_trimmed(const BfiCell *c);
-/* Has it nothing but blanks and delimiters? */
+/* True if the record has only blanks and delimiters. */
 extern bool bfi_record_is_empty(const BfiRecord *r);
 
-/* As in COPY, quotes make a text of the NULL string. Other types are the caller's matter. */
+/* True if the cell stands for NULL. As in COPY, a quoted NULL string is a value in a text column.
+ * The caller says by `is_text` which types count as text. */
 static inline bool
 bfi_cell_is_null(const BfFlatOptions *o, const BfiCell *c, bool is_text)
 {
@@ -219,74 +225,83 @@ bfi_skip_line_ends(const uint8_t *p, const uint8_t *end)
 
 /* ---- spelling.c ---- */
 
-/* A number with that decimal separator, and perhaps with groups of thousands, as one with a point
- * and no groups. */
+/* Rewrites a number that has this decimal separator, and perhaps thousands separators, with a
+ * decimal point and no grouping. Returns false if the text is no such number. */
 extern bool bfi_number_respell(BfView text, uint8_t separator, char out[BFI_SCALAR_BYTES]);
-/* The only decimal separator with which the text is a number; else 0. */
+/* Returns the only decimal separator with which the text is a number; else 0. */
 extern uint8_t bfi_number_separator(BfView text);
-/* Is it a number that would lose something as one, like a postal code with a leading zero? */
+/* True if storing the text as a number would lose information, such as a postal code's leading
+ * zero. */
 extern bool bfi_number_is_code(BfView text);
-/* The only order of day and month with which the text is a date; else BF_DATES_UNORDERED. */
+/* Returns the only order of day and month with which the text is a date; else
+ * BF_DATES_UNORDERED. */
 extern BfDateOrder bfi_date_order(BfView text);
-/* Is it one date with the day first, and another with the month first? */
+/* Is the text one date with the day first, and another with the month first? */
 extern bool bfi_date_is_ambiguous(BfView text);
-/* Is it a timestamp at another time than midnight? */
+/* True if the text is a timestamp with a time other than midnight. */
 extern bool bfi_has_time_of_day(BfView text, BfiTimeRules rules);
-/* The number between the signs and symbols of an amount; empty if it has no digit. */
+/* Returns the number between the signs and symbols of an amount; empty if it has no digit. */
 extern BfView bfi_money_number(BfView text);
 
-/* Three numbers of which the first is no year. */
+/* A date of three numbers that does not begin with the year. */
 typedef struct BfiDateParts
 {
 	BfView all;
 	BfView numbers[3];
 } BfiDateParts;
 
-/* Moves *d, which begins as zeros, to the next one in an array or a range. */
+/* Advances *d to the next date that does not begin with the year, in the text of an array or range.
+ * *d starts zeroed. */
 extern bool bfi_date_next(BfView text, BfiDateParts *d);
-/* The type that a text suggests, of those of BfFlatGuess. */
+/* Returns the type that a text suggests, one of the types listed at BfFlatGuess.schema. */
 extern BfKind bfi_text_kind(BfView text);
-/* A number that bfi_text_kind() calls a string, such as 007, 1e5 or Infinity. */
+/* True for a number that bfi_text_kind() calls a string, such as 007, 1e5 or Infinity. */
 extern bool bfi_may_be_number(BfView text);
-/* Could a column of dates or times read it? `of_day`: the column is no date, and takes epochs. */
+/* True if a date or time column could read the text. `of_day` means that the column is not a date,
+ * and accepts epoch numbers. */
 extern bool bfi_may_be_time(BfView text, bool of_day);
-/* Is it NA or another usual word for a missing value? */
+/* Is the text NA or another usual word for a missing value? */
 extern bool bfi_is_null_word(BfView text);
-/* Has it digits and no letters, as codes and amounts of money do? */
+/* True if the text has digits and no letters, as codes and amounts of money do. */
 extern bool bfi_is_figure(BfView text);
-/* Do two such texts differ only in their numbers and signs? */
+/* Do two codes or amounts (see bfi_is_figure) differ only in their numbers and signs? */
 extern bool bfi_figures_are_alike(BfView a, BfView b);
-/* The same for names that differ only in case, blanks, underscores, hyphens and points. */
+/* Hashes a column name, ignoring case, blanks, underscores, hyphens and points. */
 extern int64_t bfi_name_hash(BfView name);
 
 /* ---- symbols.c ---- */
 
-/* The number between symbols of that list, in `room`. Any other text is returned as it is. */
+/* Strips the listed symbols from a number, and returns the result in `room`. Any other text is
+ * returned unchanged. */
 extern BfView bfi_number_unwrap(const char *symbols, BfView text, char room[BFI_SCALAR_BYTES]);
-/* Is it a number with a currency, a percent sign or brackets? Then they are added to the list. */
+/* True if the text is a number with a currency, a percent sign or brackets. These symbols are then
+ * added to the list. */
 extern bool bfi_number_find_symbols(BfView text, char list[BF_FLAT_LIST_BYTES]);
 
 /* ---- date_format.c ---- */
 
-/* The text in ISO's order, in `room`, if it matches the format; else `ptr` is NULL. */
+/* Rewrites a date that matches the format in ISO order, in `room`. The result's `ptr` is NULL if it
+ * does not match. */
 extern BfView bfi_date_reformat(const char *format, BfView text, char room[BFI_SCALAR_BYTES]);
-/* Does it begin with three numbers of which the first is no year? */
+/* True if the text begins with three numbers and the first is not a year, so that the order of day
+ * and month matters. */
 extern bool bfi_date_needs_order(BfView text);
 
 /* ---- obstacles.c ---- */
 
-/* Notes a value that is text. Returns whether it is a word, which nothing reads as another type. */
+/* Records a value that made a column text. Returns true if no option or declared type would read it
+ * as anything else. */
 extern bool bfi_obstacles_note(BfFlatObstacles *o, const BfFlatOptions *options, BfView text);
 
-/* ---- lines.c: what a line is, by its values and those below it ---- */
+/* ---- lines.c: telling a header line from data ---- */
 
 typedef struct BfiSample
 {
 	const BfFlatOptions *options;
-	BfiRecord *records; /* not empty ones; one that breaks the grammar has no cells */
+	BfiRecord *records; /* the sampled non-empty records; a malformed record has no cells */
 	int32_t n;
-	int32_t empty_width; /* of the widest empty record above them */
-	bool has_all;		 /* of the file's records */
+	int32_t empty_width; /* cell count of the widest empty record above the sample */
+	bool has_all;		 /* the sample has all of the file's records */
 } BfiSample;
 
 typedef enum BfiReading
@@ -297,61 +312,66 @@ typedef enum BfiReading
 } BfiReading;
 
 extern bool bfi_cell_is_blank(const BfiCell *c);
-/* As bfi_text_kind, with what bfi_line_tell_kinds has found. */
+/* Returns the type that a cell suggests, taking bfi_line_tell_kinds() into account. */
 extern BfKind bfi_cell_kind(const BfiCell *c);
-/* Marks the words that the options date_format and number_symbols make values of. */
+/* Sets `told_kind` of the text cells that the options date_format and number_symbols turn into
+ * dates or numbers. */
 extern void bfi_line_tell_kinds(const BfFlatOptions *o, BfiRecord *r);
-/* A number, a time, a boolean or a UUID. */
+/* True if the cell is a number, a time, a boolean or a UUID. */
 extern bool bfi_cell_is_typed(const BfiCell *c);
-/* Neither blank nor typed. */
+/* True if the cell is plain text: neither blank nor typed. */
 extern bool bfi_cell_is_word(const BfiCell *c);
-/* 0 if it is none. */
+/* Returns the year from 1900 to 2100 that the cell holds, or 0. */
 extern int64_t bfi_cell_year(const BfiCell *c);
-/* Has the record too many values for a title? */
+/* True if the record has too many non-blank cells to be a title line. */
 extern bool bfi_line_fills(const BfiRecord *r, int32_t width);
 extern bool bfi_line_has_values(const BfiSample *s, int32_t at);
 extern bool bfi_line_has_word_above_values(const BfiSample *s, int32_t at);
-/* Of a record that has values, without regard to its words. */
+/* Classifies a record that has typed values as header or data, ignoring its text cells. */
 extern BfiReading bfi_line_reading_of_values(const BfiSample *s, int32_t at);
+/* Classifies a sampled record as header or data. */
 extern BfiReading bfi_line_reading(const BfiSample *s, int32_t at);
-/* Does more speak for a header than that the record has only words? */
+/* True if there is more evidence for a header than that the record has only text. */
 extern bool bfi_line_is_sure_header(const BfiSample *s, int32_t at);
 
 /* ---- titles.c ---- */
 
-/* What stands above a header that has names of the table. */
+/* The kinds of lines that can precede a header with the table's column names. */
 typedef enum BfiAbove
 {
 	BFI_ABOVE_TITLES,
 	BFI_ABOVE_ROWS,		   /* the header has moved below rows, as in a sorted file */
 	BFI_ABOVE_EITHER,	   /* a line can be a title or a row */
-	BFI_ABOVE_OTHER_HEADER /* with rows of its own */
+	BFI_ABOVE_OTHER_HEADER /* another header, with rows of its own */
 } BfiAbove;
 
-/* Sets *line to the first record that is no title. */
+/* Classifies the lines above the header. Sets *line to the first record that is no title. */
 extern BfiAbove
 bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, int32_t *line);
-/* The first title that could be read as a row, or -1. A single cell counts only if a row has no
- * more. */
+/* Returns the first title that could be read as a row, or -1. A single cell counts only if a row
+ * has no more. */
 extern int32_t bfi_title_that_fits(const BfiSample *s, const BfFlatTable *table, int32_t header);
 
 /* ---- top.c ---- */
 
-/* What stands above the records of a CSV file. */
+/* Describes the lines that were skipped at the top of a CSV file. */
 typedef struct BfiTop
 {
-	uint8_t delimiter;	   /* of Excel's line "sep=;"; 0: there is none */
-	int32_t n_lines;	   /* that the input was moved over */
-	int64_t header_offset; /* of a skipped line that has the table's names; else -1 */
+	uint8_t delimiter; /* delimiter of Excel's line "sep=;"; 0: there is none */
+	int32_t n_lines;   /* number of lines skipped */
+	/* Offset of a skipped line that has the table's column names; otherwise -1. */
+	int64_t header_offset;
 	bool header_is_comment;
-	bool header_can_go; /* it is the last skipped line, and has the names in the table's order */
+	/* The header is the last skipped line, and has the names in the table's order. */
+	bool header_can_go;
 } BfiTop;
 
-/* `names` has the positions of the table's names by their hashes. Of those, `n_needed` must be in
- * the file. */
+/* Skips Excel's "sep=" line and the lines of option skip_lines, and notes a header among them.
+ * `names` maps the hashes of the table's column names to their positions. `n_needed` of the columns
+ * must be in the file. */
 extern BfStatus bfi_top_skip(BfiTextInput *in, const BfMap *names, int32_t n_needed, BfiTop *out,
 							 BfError *err) BF_MUST_CHECK;
-/* CRLF is one. */
+/* Counts the line ends from p to `end`. CRLF counts once. */
 extern int32_t bfi_count_line_ends(const uint8_t *p, const uint8_t *end);
 
 /* ---- layout.c ---- */
@@ -359,28 +379,29 @@ extern int32_t bfi_count_line_ends(const uint8_t *p, const uint8_t *end);
 struct BfiLayout
 {
 	BfiDialect dialect;
-	BfView header; /* a copy of its line; ptr NULL: there is none */
-	BfView
-		below_header[BFI_BELOW_HEADER_MAX]; /* copies of its further lines, if they are no data */
-	bool header_is_like_data;				/* so a record that equals it is a row */
-	/* To know it in another order: the sum of its names' hashes, and the initials that they have.
-	 */
+	BfView header; /* a copy of the header line; ptr is NULL without a header */
+	/* Copies of the header's further lines, if they are not data. */
+	BfView below_header[BFI_BELOW_HEADER_MAX];
+	bool header_is_like_data; /* the header looks like data, so a record that equals it is a row */
+	/* The sum of the hashes of the header's names, and their initials. They identify a repeated
+	 * header in another order. */
 	uint64_t header_sum;
 	bool header_initials[128];
-	int32_t n_title_lines;	/* with empty ones; 0 if no record is a title */
-	bool is_usual;			/* its delimiter and header are those of BfFlatUsual */
-	bool has_fitting_title; /* that could be read as a row */
-	int64_t title_offset;	/* of the first such one */
-	int32_t n_cells;		/* of each record; 0: the file is empty */
+	/* Number of title lines, including empty lines; 0 if no record is a title. */
+	int32_t n_title_lines;
+	bool is_usual;			/* the file's delimiter and header match BfFlatUsual */
+	bool has_fitting_title; /* a title line could also be read as a row */
+	int64_t title_offset;	/* offset of the first title that could be a row */
+	int32_t n_cells;		/* number of cells of each record; 0: the file is empty */
 	bool by_position;
 	bool doubts_header;
-	bool has_comma;		/* as a decimal separator */
-	bool doubts_point;	/* it may be from a place where points group thousands */
-	const char **names; /* by cell; "" for none */
+	bool has_comma;		/* the file uses a decimal comma */
+	bool doubts_point;	/* the file may come from a locale where points group thousands */
+	const char **names; /* column name of each cell; "" for none */
 	/* The first records of data. They point into the window, until that moves. */
 	BfiRecord *sample;
 	int32_t n_sample;
-	bool has_all_records; /* in the sample */
+	bool has_all_records; /* the sample covers the whole file */
 };
 
 static inline bool
@@ -389,11 +410,11 @@ bfi_layout_fits(const BfiLayout *l, const BfFlatOptions *o, const BfiRecord *r)
 	return r->n == l->n_cells || (r->n < l->n_cells && o->allows_missing);
 }
 
-/* Leaves the input at the first record of data. */
+/* Detects a CSV file's dialect, titles and header. Leaves the input at the first record of data. */
 extern BfStatus bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable *table,
 								BfiLayout *out, BfError *err) BF_MUST_CHECK;
 
-/* Has the record the names of the header, in any order and spelling? */
+/* True if the record has the header's names, in any order and spelling. */
 extern bool bfi_layout_is_like_header(const BfiLayout *l, const BfiRecord *r);
 
 /* ---- column.c ---- */
@@ -410,34 +431,35 @@ typedef enum BfiShortcut
 /* A column of the table in one file. */
 typedef struct BfiFlatColumn
 {
-	BfiMemberColumn put; /* without a vector, it is not read */
+	BfiMemberColumn put; /* the output column; without a vector, the column is not read */
 	BfValueMember member;
 	bool in_file;
-	int32_t cell; /* of a CSV record; -1: none */
-	/* JSON. */
-	const BfJsonNode *node; /* in the current record; NULL: none */
+	int32_t cell; /* index of its cell in a CSV record; -1 for none */
+	/* State for JSON files. */
+	const BfJsonNode *node; /* the column's value in the current record; NULL: none */
 	int64_t name_hash;
-	bool has_rival; /* another column has another name with that hash */
+	bool has_rival; /* a column with a different name has the same name_hash */
 	const BfFlatLiteral *literal;
 	BfiShortcut shortcut;
-	uint8_t separator;		  /* of decimals; 0: unknown */
-	bool doubts_point;		  /* without a separator, 1.234 is ambiguous */
-	bool has_usual_separator; /* no value of its own has decided */
+	uint8_t separator;		  /* decimal separator; 0 if unknown */
+	bool doubts_point;		  /* 1.234 is ambiguous while `separator` is unknown */
+	bool has_usual_separator; /* `separator` comes from BfFlatUsual, not from the column's values */
 	BfFlatPoint point;
 	bool is_inferred;
 	bool may_have_total;
 	const BfFlatOptions *options;
-	/* Of the sample without its last record, if the column is inferred. */
+	/* Sum of an inferred column over the sample without its last record, to detect a row of
+	 * totals. */
 	double sum;
-	int32_t n_terms; /* other than 0 */
+	int32_t n_terms; /* number of nonzero values in `sum` */
 } BfiFlatColumn;
 
-/* What the columns of a file share. */
+/* Conversion state that all columns of a file share. */
 typedef struct BfiFlatValues
 {
-	BfValueSeen seen; /* first: what the source has */
+	BfValueSeen seen; /* the callbacks that `source` points to; must be first */
 	bool doubts_unit;
-	bool is_ambiguous; /* the error is a question about the table, and no fault of one record */
+	bool is_ambiguous; /* the current error is an ambiguity of the table, not a bad record */
 	BfiSource source;
 	BfiZones zones;
 } BfiFlatValues;
@@ -447,25 +469,29 @@ extern BfStatus bfi_flat_values_init(BfArena *a, const BfFlatOptions *options, B
 extern BfStatus
 bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColumn *of_table,
 					 BfiFlatValues *v, BfiFlatColumn *c, BfError *err) BF_MUST_CHECK;
-/* Lets the sample settle what the options leave open. */
+/* Infers from the sample the column's settings that the options leave open. */
 extern BfStatus
 bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err) BF_MUST_CHECK;
-/* Then lets the table's other files settle the rest, unless one of the columns contradicts them. */
+/* Fills the settings that bfi_flat_column_learn() left open from the table's usual layout, unless a
+ * column contradicts that layout. */
 extern void bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout);
-/* Of a string, without quotes and escapes, until the next record is read. Else as in the file. */
+/* Returns a JSON node's text. A string is unquoted and unescaped, and valid until the next record
+ * is read. Other values are as in the file. */
 extern BfView bfi_member_text(const BfiSource *s, const BfJsonNode *n);
-/* From c->node. */
+/* Converts the JSON value c->node, and stores it in a row of the column's vector. */
 extern BfStatus bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
-/* From a cell that is not NULL. The row is marked as valid already. */
+/* Converts a non-NULL cell, and stores it in a row of the column's vector. The row is marked as
+ * valid already. */
 extern BfStatus
 bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err) BF_MUST_CHECK;
 
 /* ---- literal.c ---- */
 
-/* May replace the text of an amount of money or of dates. */
+/* A callback that may replace the text of an amount of money or of dates. */
 typedef BfStatus (*BfiVisitor)(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err);
 
-/* Visits those in a text of that shape, and puts it together again in the arena of the batch. */
+/* Calls `visit` for the amounts of money and the dates in a literal of this shape, and reassembles
+ * the literal in the batch's arena. */
 extern BfStatus bfi_literal_visit(BfiFlatColumn *c, const BfFlatLiteral *shape, BfiVisitor visit,
 								  BfView *text, BfError *err) BF_MUST_CHECK;
 
@@ -473,13 +499,14 @@ extern BfStatus bfi_literal_visit(BfiFlatColumn *c, const BfFlatLiteral *shape, 
 
 typedef struct BfiTotals
 {
-	int64_t summed_offset; /* of the record before which the columns' sums end */
+	int64_t summed_offset; /* offset of the record before which the columns' sums end */
 	bool has_blank_firsts; /* one of the summed records begins with a blank cell */
-	bool repeats_label;	   /* that record begins like one of the summed ones */
-	int64_t offset;		   /* of the latest record, if that looks like totals; else -1 */
+	bool repeats_label;	   /* the record at summed_offset begins like one of the summed ones */
+	int64_t offset;		   /* offset of the latest record, if that looks like totals; else -1 */
 } BfiTotals;
 
-/* While the sample is valid, and after the columns have learned from it. */
+/* Sums the sample's numeric columns, to detect a row of totals later. Call it while the sample is
+ * valid, after bfi_flat_column_learn(). */
 extern void bfi_totals_learn(BfFlatFile *f);
 /* Would the record be a row of totals if it were the last? Never without inferred columns. */
 extern bool bfi_totals_match(const BfFlatFile *f, const BfiRecord *r);
@@ -488,20 +515,22 @@ extern bool bfi_totals_match(const BfFlatFile *f, const BfiRecord *r);
 
 typedef struct BfiBadRecords
 {
-	int64_t offset; /* of the record that the current error is about; -1: the error ends the scan */
-	int64_t *count; /* may be NULL */
-	BfVector *reasons; /* NULL: the query does not read them */
+	/* Offset of the record that the current error is about; -1: the error ends the scan. */
+	int64_t offset;
+	int64_t *count;	   /* counter of bad records; may be NULL */
+	BfVector *reasons; /* output vector of error messages; NULL if the query does not read it */
 	BfiLineCounter lines;
 } BfiBadRecords;
 
-/* For an error at that place of the record that begins at `start`. The input is behind the record.
- */
+/* Reports an error at `at` in the record that begins at `start`. It becomes a bad record if the
+ * options allow that, and otherwise gets its file and line. The input must be past the record. */
 extern BfStatus bfi_record_blame(BfFlatFile *f, const uint8_t *start, const uint8_t *at,
 								 BfError *err) BF_MUST_CHECK;
-/* After a failure: was it only a bad record, so that reading can go on? */
+/* True if the last failure was only a bad record, so that reading can continue. Clears that
+ * state. */
 extern bool bfi_record_was_bad(BfFlatFile *f);
-/* After a failure: makes row *n_rows what the options want for a bad record, and counts it if it
- * stays. Any other error is returned. */
+/* Handles a failed record as option bad_records says: skips it, or makes row *n_rows NULL and
+ * increments *n_rows. Any other error is returned. */
 extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 
 /* ---- envelope.c ---- */
@@ -509,18 +538,20 @@ extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err)
 /* A search through the JSON documents around the arrays of rows. */
 typedef struct BfiEnvelope
 {
-	BfiPath path;	   /* without steps, there are no such documents */
-	int64_t depth;	   /* of open objects and arrays */
-	int32_t n_on_path; /* those of them that the path leads through */
-	int64_t index;	   /* of the next element, if the innermost of these is an array; else -1 */
+	BfiPath path;	   /* path to the arrays; has no steps if no document encloses the rows */
+	int64_t depth;	   /* number of open objects and arrays */
+	int32_t n_on_path; /* number of open containers that lie on the path */
+	/* Index of the next element, if the innermost container on the path is an array; otherwise
+	 * -1. */
+	int64_t index;
 	bool name_matches; /* the last string was the path's next step */
 	bool value_matches;
 	bool in_string;
 	bool is_escaped;
-	bool has_array; /* in this document */
+	bool has_array; /* the array was found in the current document */
 } BfiEnvelope;
 
-/* Moves to the opening bracket of the next array. Without *found, the window has none. */
+/* Moves to the opening bracket of the next array. *found is false if the window has none. */
 extern BfStatus bfi_envelope_seek(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 
 /* ---- csv.c, json.c ---- */
@@ -550,29 +581,31 @@ struct BfFlatFile
 	bool checks_cells;
 	BfiBadRecords bad;
 	BfiEnvelope envelope;
-	bool has_json_lines; /* its rows are in no array */
+	bool has_json_lines; /* the rows are top-level values, not elements of an array */
 	BfiJsonPlace place;
-	int64_t *member_hashes; /* of the JSON record's names, in their order; NULL: not needed yet */
+	/* Hashes of the JSON record's names, in their order; NULL: not needed yet. */
+	int64_t *member_hashes;
 };
 
-/* Both of the *_next functions read a record from the window, and never move the window. Without
- * *found, it has no further complete record. */
+/* Prepares a CSV file for reading: finds its layout and the cell of each column. */
 
 extern BfStatus bfi_csv_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
-/* Into f->record. */
+/* Reads the next CSV record into f->record, without moving the window. *found is false if the
+ * window has no further complete record. */
 extern BfStatus bfi_csv_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 /* Fills the vectors of the wanted columns from the window. */
 extern BfStatus bfi_csv_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 
 extern BfStatus bfi_json_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
-/* Into f->values.source.top. */
+/* Reads the next JSON record into f->values.source.top, without moving the window. *found is false
+ * if the window has no further complete record. */
 extern BfStatus bfi_json_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
-/* Sets c->node, in the current record. */
+/* Sets c->node to the column's value in the current JSON record. */
 extern BfStatus bfi_json_find_member(BfFlatFile *f, BfiFlatColumn *c, BfError *err) BF_MUST_CHECK;
-/* bfi_name_hash() for members. */
+/* Hashes the name of a JSON member for loose matching, like bfi_name_hash(). */
 extern int64_t bfi_json_name_hash(BfView name);
-/* As bfi_csv_cut. */
+/* Finds a position in the window at which a JSON record begins, whatever came before the window. */
 extern BfiCut bfi_json_cut(const BfiTextInput *in, const uint8_t **out);
 
 #endif
