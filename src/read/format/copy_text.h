@@ -10,9 +10,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Has the path that suffix, in upper or lower case? */
+/* True if the path ends with the suffix, ignoring case. */
 extern bool bf_copy_has_suffix(const char *path, const char *suffix);
-/* Returns the length of the escaped value, and writes it without a NUL unless `to` is NULL. */
+/* Escapes a value for COPY's text format. Returns the length of the escaped value, and writes it
+ * without a NUL unless `to` is NULL. */
 extern size_t bf_copy_escape(const char *value, char *to);
 
 #endif

@@ -6,9 +6,9 @@
 
 #include "read/format/format.h"
 
-/* The format of a data file that a plan has accepted, and that is no logical file. */
+/* Returns the format of a data file that a plan has accepted, and that is no logical file. */
 extern const BfFileFormat *bf_file_format_of(const BfIceDataFile *f);
-/* The format of the data files that we write. */
+/* Returns the format of the data files that we write. */
 extern const BfFileFormat *bf_file_format_written(void);
 /* Finds the footer of a file with that path and size in the cache, without a look at the file.
  * *out serves for statistics only, and only until the cache changes. */

@@ -28,10 +28,10 @@ typedef struct BfHiveKey
 {
 	const char *directory; /* the path component as it is written */
 	const char *name;
-	BfView value;	  /* decoded and terminated; ptr NULL = the value is NULL */
+	BfView value;	  /* the decoded, NUL-terminated value; ptr is NULL for SQL NULL */
 	bool may_be_null; /* the value is the word null */
 	bool below;		  /* the directory lies below the layout's base */
-	bool wins;		  /* it takes precedence over a column of the file */
+	bool wins;		  /* the key takes precedence over a column of the file */
 } BfHiveKey;
 
 /* The keys in the path of a file, outermost first. */
@@ -45,9 +45,11 @@ typedef struct BfHiveKeys
 extern bool bf_hive_is_key(const char *name);
 extern BfStatus bf_hive_keys(BfArena *a, const BfHiveLayout *layout, const char *path,
 							 BfHiveKeys *out, BfError *err) BF_MUST_CHECK;
-/* The innermost key of that name, ignoring case if none matches exactly; NULL if there is none. */
+/* Returns the innermost key of that name, ignoring case if none matches exactly; NULL if there is
+ * none. */
 extern const BfHiveKey *bf_hive_find(BfHiveKeys keys, const char *name);
-/* Some writers spell NULL as an empty value or as the word. For text, those are ordinary values. */
+/* True if the key's value is empty or the word null, which some writers use for NULL. In a text
+ * column, both are ordinary values. */
 extern bool bf_hive_spells_null(const BfHiveKey *key);
 /* Widens `kind`, which starts as BF_KIND_NULL, to a type that also holds the key's value. */
 extern BfKind bf_hive_infer(BfKind kind, const BfHiveKey *key);

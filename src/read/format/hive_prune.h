@@ -7,8 +7,8 @@
 #include "read/format/hive.h"
 #include "vec/pred.h"
 
-/* A key's value is the lower and the upper bound of its column in all files below the directory.
- * Returns false for NaN, which bounds nothing. */
+/* Builds column statistics from a partition key. A key's value is the lower and the upper bound of
+ * its column in all files below the directory. Returns false for NaN, which bounds nothing. */
 extern bool bf_hive_key_stats(const BfHiveKey *key, const BfValue *value, BfColumnStats *out);
 
 #endif

@@ -9,11 +9,12 @@
 
 #define BF_PATTERN_WILDCARDS "*?[\\"
 
-/* The length of a URI's scheme and bucket, which have no wildcards; 0 for a local path. */
+/* Returns the length of a URI's scheme and bucket, which have no wildcards; 0 for a local path. */
 extern size_t bf_pattern_root(const char *pattern);
-/* The length of the directories at the start of a pattern that have no wildcard. */
+/* Returns the length of the directories at the start of a pattern that have no wildcard. */
 extern size_t bf_pattern_base(const char *pattern);
-/* What a location is, told from the path of one of its files. A pattern is BF_PATH_MISSING. */
+/* Returns whether a location is a file or a directory, judging by the path of one of its files. A
+ * pattern gives BF_PATH_MISSING. */
 extern BfPathKind bf_pattern_kind(const char *location, const char *path);
 /* Turns each directory of two stars into one of a single star, in place. Returns the pattern. */
 extern char *bf_pattern_of_one_depth(char *pattern);

@@ -14,11 +14,11 @@ typedef struct BfSchemaUnion BfSchemaUnion;
 /* Can a column whose type is `as` read values of type `from`? */
 typedef bool (*BfTypeReads)(BfType from, BfType as);
 
-/* In which files a column is, and what made it text. */
+/* Records which files have a column, and why it was inferred as text. */
 typedef struct BfColumnPresence
 {
-	int32_t n_files;	   /* that have it, in themselves or in their path */
-	int32_t first_without; /* the first file that lacks it; -1: none does */
+	int32_t n_files;	   /* number of files with the column, in their data or their path */
+	int32_t first_without; /* the first file that lacks the column; -1: none does */
 	BfFlatObstacles obstacles;
 	int32_t first_obstacle; /* the file that has obstacles.first */
 } BfColumnPresence;
@@ -26,19 +26,21 @@ typedef struct BfColumnPresence
 typedef struct BfUnionResult
 {
 	BfSchema schema; /* the files' columns, and then the keys of their directories */
-	const BfColumnPresence *presence; /* by field */
+	const BfColumnPresence *presence; /* for each field, which files have it */
 	int32_t n_file_columns;
-	int32_t n_files; /* that have columns */
+	int32_t n_files; /* number of files that have columns */
 	bool is_uneven;	 /* a file lacks one of the columns, and that matters in its format */
 } BfUnionResult;
 
-/* The set is borrowed. Of `declared` it needs only the options. */
+/* Starts an empty union of the schemas of the set's files. The set is borrowed. Only the options of
+ * set->declared are used. */
 extern BfStatus bf_schema_union_new(BfArena *a, const BfFileSet *set, BfTypeReads reads,
 									BfSchemaUnion **out, BfError *err) BF_MUST_CHECK;
 /* Adds the set's next file, and returns that file's own schema in `scratch`. */
 extern BfStatus bf_schema_union_add(BfSchemaUnion *u, BfArena *scratch, BfFileSchema *own,
 									BfError *err) BF_MUST_CHECK;
-/* BF_ERR_VALUE if the format needs common columns, and a file has none. */
+/* Returns the combined schema. Fails with BF_ERR_VALUE if the format needs common columns and a
+ * file shares none. */
 extern BfStatus
 bf_schema_union_finish(BfSchemaUnion *u, BfUnionResult *out, BfError *err) BF_MUST_CHECK;
 

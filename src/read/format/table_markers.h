@@ -9,11 +9,11 @@
 
 #define BF_LINK_TARGET_BYTES 4096
 
-/* How the search looks at paths. Neither call fails. */
+/* Callbacks through which the search examines paths. Neither fails. */
 typedef struct BfMarkerProbe
 {
 	bool (*is_directory)(void *arg, const char *path);
-	/* False: the path is no local symbolic link. The target has no further links. */
+	/* Resolves a local symbolic link completely. Returns false if the path is not such a link. */
 	bool (*follow_link)(const char *path, char target[BF_LINK_TARGET_BYTES]);
 	void *arg;
 } BfMarkerProbe;
@@ -23,13 +23,14 @@ typedef struct BfTableMarkers
 	/* The first table that was found; format NULL: there is none. */
 	const char *format;
 	const char *dir;
-	const char *log; /* the name of the directory that marks it; NULL for Iceberg */
-	/* The directories of Spark's streams that were passed before it. */
+	const char *log; /* the name of the directory that marks the table; NULL for Iceberg */
+	/* The output directories of Spark streams that were found before the first table. */
 	BfNames streams;
 } BfTableMarkers;
 
-/* Searches the directories above the sorted paths, and above the targets of links among them. An
- * Iceberg table is recognized only if the paths include its metadata files. */
+/* Looks for a Delta Lake, Hudi or Iceberg table in the directories above the sorted paths, and
+ * above the targets of links among them. An Iceberg table is recognized only if the paths include
+ * its metadata files. */
 extern BfStatus bf_find_table_markers(BfArena *a, const BfMarkerProbe *probe, BfNames paths,
 									  BfTableMarkers *out, BfError *err) BF_MUST_CHECK;
 

@@ -25,7 +25,8 @@ typedef struct BfChosenOptions
 	int32_t n;
 } BfChosenOptions;
 
-/* It begins with the first three members set. */
+/* Accumulates the layouts of a new table's text files. The caller sets the first three members and
+ * zeroes the rest. */
 typedef struct BfLayoutChoice
 {
 	BfArena *arena;
@@ -34,10 +35,10 @@ typedef struct BfLayoutChoice
 	BfFileSchema all; /* the first CSV file's layout, and the spellings of all */
 	bool has_delimiters;
 	bool has_headers;
-	bool has_titles; /* of several lengths */
-	BfMap commas;	 /* by BfFlatSpelling's column: has one of the files a decimal comma there? */
-	int64_t n_without_comma; /* of those columns */
-	/* The first file with each doubt; NULL: none has it. */
+	bool has_titles; /* the files differ in their number of title lines */
+	BfMap commas;	 /* maps a column's name hash to whether any file has a decimal comma in it */
+	int64_t n_without_comma; /* number of columns in `commas` without a decimal comma */
+	/* For each kind of uncertain guess, the first file that needed it, or NULL. */
 	const char *without_header;
 	const char *doubted_header;
 	const char *second_header;
@@ -46,10 +47,10 @@ typedef struct BfLayoutChoice
 	const char *single_object;
 } BfLayoutChoice;
 
-/* `file` is borrowed. */
+/* Adds the layout that was inferred for one file. `file` is borrowed. */
 extern BfStatus bf_layout_choice_add(BfLayoutChoice *c, const char *file, const BfFileSchema *own,
 									 BfError *err) BF_MUST_CHECK;
-/* Adds the options, and one notice that has them and the doubts. */
+/* Chooses the table's options, and adds one notice that lists them and the uncertain guesses. */
 extern BfStatus
 bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOptions *out,
 						BfNotices *notices, BfError *err) BF_MUST_CHECK;
