@@ -18,38 +18,39 @@
 
 #define BF_DELETE_RANGE_ROWS 16384
 #define BF_DELETE_BITMAP_BYTES_MAX (3 + BF_DELETE_RANGE_ROWS / 8)
-/* Fewer rows of a range get a record each, so that a range has few bitmaps to search. */
+/* Minimum number of deleted rows in a range for which a bitmap is written. Fewer rows get a catalog
+ * record each, so that a range has few bitmaps to search. */
 #define BF_DELETE_BITMAP_ROWS_MIN 8
 
 typedef struct BfRowAndSuccessor
 {
 	int64_t row;
-	int64_t ordinal; /* of the row's successor; -1 = it has none */
+	int64_t ordinal; /* ordinal of the row's new version; -1 if it has none */
 } BfRowAndSuccessor;
 
-/* The rows ascend within one range, and all or none have successors. Returns how many of the
- * first ones fit the bitmap, whose successors count from that of rows[0]. `room` has
- * BF_DELETE_BITMAP_BYTES_MAX bytes. */
+/* Encodes deleted rows as a bitmap in `room`, which has BF_DELETE_BITMAP_BYTES_MAX bytes. Returns
+ * how many of the first rows fit. The rows must ascend within one range, and all or none have
+ * successors (new versions). Successors are stored relative to that of rows[0]. */
 extern int bf_delete_bitmap_write(const BfRowAndSuccessor *rows, int n, uint8_t *room, BfView *out);
 
 typedef struct BfDeleteBitmapReader
 {
-	BfView bitmap; /* borrowed */
+	BfView bitmap; /* the encoded bitmap; borrowed */
 	BfRowAndSuccessor base;
 	int64_t low;
 	int64_t high;
 	uint32_t at;	   /* the next byte of the bitmap */
-	uint32_t bits;	   /* the unread bits of the byte before it */
-	int64_t row;	   /* of that byte's bit 0, or the next row of a run */
+	uint32_t bits;	   /* the unread bits of the byte before `at` */
+	int64_t row;	   /* row number of bit 0 of `bits`, or the next row of a run */
 	int64_t run_end;   /* one past the run's last wanted row */
-	int64_t successor; /* of the next row */
+	int64_t successor; /* ordinal of the next row's new version */
 } BfDeleteBitmapReader;
 
 /* Begins to read the rows from `low` to `high`. `base` is the range's first row and the catalog's
  * ordinal. Returns false if the bytes are no bitmap. */
 extern bool bf_delete_bitmap_open(BfDeleteBitmapReader *r, BfView bitmap, BfRowAndSuccessor base,
 								  int64_t low, int64_t high);
-/* Returns false after the last row. */
+/* Reads the next deleted row into *out. Returns false after the last row. */
 extern bool bf_delete_bitmap_next(BfDeleteBitmapReader *r, BfRowAndSuccessor *out);
 
 #endif

@@ -9,11 +9,12 @@
 
 #include "read/delete/delete_bitmap.h"
 
-/* Where rows are kept. */
+/* The data file or ledger that stores a row. */
 typedef struct BfRowSource
 {
-	int64_t key;	  /* the ledger; below 0 a hash of the file */
-	const char *file; /* from the table's directory, which may move; NULL = it is a ledger */
+	int64_t key; /* the ledger's id, or a negative hash of the file */
+	/* Path relative to the table's directory, which may move; NULL for a ledger. */
+	const char *file;
 } BfRowSource;
 
 /* A row of a batch. */
@@ -25,23 +26,27 @@ typedef struct BfRowToDelete
 	bool taken;
 } BfRowToDelete;
 
-/* Other statements wait while a batch is taken, so it writes about this many records at most. */
+/* Approximate limit on the catalog records that one batch of deletes writes. Other statements wait
+ * while a batch is recorded. */
 #define BF_DELETE_BATCH_RECORDS_MAX 2048
 
-/* Fills `sorted` with pointers to the first *n rows, by place and then by their order in the batch.
- * Lowers *n where the rows lie so far apart that they would need too many records. */
+/* Fills `sorted` with pointers to the first *n rows, sorted by source, by row number and then by
+ * their order in the batch. Lowers *n where the rows lie so far apart that they would need too many
+ * records. */
 extern BfStatus bf_delete_batch_sort(const BfHost *host, BfRowToDelete *rows, int *n,
 									 BfRowToDelete **sorted, BfError *err) BF_MUST_CHECK;
-/* The size of the group that begins at `sorted`; 0 at the end. */
+/* Returns the number of rows from `sorted` on that lie in the range of one bitmap; 0 at the end. */
 extern int bf_delete_group_size(BfRowToDelete *const *sorted, BfRowToDelete *const *end);
 
-/* In the detail of new entries: an upsert has inserted this entry, and replaced no row. */
+/* Marks an entry in bf_successors_detail() that an upsert has inserted without replacing a row. */
 #define BF_NO_SUCCESSOR (-1)
 
-/* `replaces` says which of n new rows are successors; NULL: all are. */
+/* Returns how many of n new rows replace an old row. `replaces` has a flag for each; NULL means
+ * all. */
 extern int32_t bf_successors_count(const bool *replaces, int32_t n);
-/* The detail has the number of the row in each of n entries, or BF_NO_SUCCESSOR. `order` lists the
- * rows as they were written; NULL: in their own order. `room` holds n numbers. */
+/* Builds the array that maps each of n new ledger entries to the number of its row in the batch, or
+ * to BF_NO_SUCCESSOR. `order` lists the rows as they were written; NULL means in their own order.
+ * `room` holds n numbers. */
 extern BfView
 bf_successors_detail(const int32_t *order, int32_t n, const bool *replaces, int32_t *room);
 

@@ -11,15 +11,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A run of fewer rows is short. */
+/* A run of rows in one block counts as short if it has fewer rows than this. */
 #define BF_SCATTER_RUN_ROWS 256
-/* A statement with fewer short runs keeps its order, by which it may avoid deadlocks. */
+/* Number of short runs above which deletes may be sorted. A statement with fewer short runs keeps
+ * its order, by which it may avoid deadlocks. */
 #define BF_SCATTER_RUNS_MIN 4096
 
-/* Zeroed at first. */
+/* Measures how scattered a statement's deleted rows are. Starts zeroed. */
 typedef struct BfScatter
 {
-	int64_t block; /* of the last row */
+	int64_t block; /* block of the last row */
 	int64_t run_rows;
 	int64_t n_short_runs;
 	int64_t first_block;

@@ -19,7 +19,8 @@
 
 #include "read/key_index/key.h"
 
-/* A block is searched from its start. Eight of this size fill a page of PostgreSQL. */
+/* Size of an index block. A block is searched from its start. Eight of this size fill a page of
+ * PostgreSQL. */
 #define BF_PK_BLOCK_BYTES 936
 
 typedef struct BfPkItem
@@ -29,7 +30,7 @@ typedef struct BfPkItem
 	int64_t row;
 } BfPkItem;
 
-/* Zeroed, it is empty. */
+/* An index block that is being filled. A zeroed struct is empty. */
 typedef struct BfPkBlock
 {
 	size_t len;
@@ -37,7 +38,8 @@ typedef struct BfPkBlock
 	uint8_t bytes[BF_PK_BLOCK_BYTES];
 } BfPkBlock;
 
-/* The key is not below the last one. False: the block is full, and has not changed. */
+/* Appends an item, whose key must not be below the last key. Returns false, and changes nothing, if
+ * the block is full. */
 extern bool bf_pk_block_add(BfPkBlock *b, const BfPkItem *item);
 
 /* Reads the item at the cursor. *item is the one before it, or zeroed at the start of a block. */

@@ -14,22 +14,23 @@
 /* The fences of a run that is being written. */
 typedef struct BfPkFences
 {
-	BfPkKey *all; /* borrowed: room for BF_PK_FENCES_MAX */
+	BfPkKey *all; /* the fence keys; borrowed: room for BF_PK_FENCES_MAX */
 	int32_t n;
 	int32_t stride; /* blocks from one fence to the next */
 } BfPkFences;
 
 extern BfPkFences bf_pk_fences_begin(BfPkKey *room);
-/* Is called after each block, with the number of blocks so far. When the room is full, every other
- * fence is dropped. */
+/* Records a block's last key as a fence, once in `stride` blocks. Call it after each block, with
+ * the number of blocks so far. When the room is full, every other fence is dropped. */
 extern void bf_pk_fences_add_block(BfPkFences *f, int32_t n_blocks, const BfPkKey *last);
 
-/* `room` has as many bytes as the n keys. */
+/* Serializes n fence keys into `room`, which must be as large as the `fences` array. */
 extern BfView bf_pk_fences_write(const BfPkKey *fences, int32_t n, uint8_t *room);
-/* Returns the number of fences before the first damaged one. With `out` NULL, it only counts. */
+/* Deserializes fence keys. Returns the number of fences before the first damaged one. With `out`
+ * NULL, it only counts. */
 extern int32_t bf_pk_fences_read(BfView bytes, BfPkKey *out);
 
-/* `room` has as many bytes as the n keys. */
+/* Serializes the keys of n files into `room`, which needs 8 bytes for each. */
 extern BfView bf_pk_files_write(const int64_t *files, int32_t n, uint8_t *room);
 extern void bf_pk_files_read(const uint8_t *bytes, int32_t n, int64_t *out);
 

@@ -30,20 +30,23 @@ typedef struct BfPkKey
 	uint8_t bytes[BF_PK_BYTES_MAX];
 } BfPkKey;
 
+/* True if a column of this type can be part of an indexed key. */
 extern bool bf_pk_takes(BfType type);
-/* Types with the same number give a value the same bytes. */
+/* Returns a number for the type's key encoding. Types with the same number give a value the same
+ * bytes. */
 extern int32_t bf_pk_class(BfType type);
-/* Finds the n fields of a key in the schema. Keys with another *format have other bytes. Returns
- * false if a field is missing, or has a type that no key takes. */
+/* Finds the n fields of a key in the schema. *format gets a hash that identifies the key's
+ * encoding. Returns false if a field is missing, or has a type that no key takes. */
 extern bool bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fields,
 						  int64_t *format);
-/* The value is not NULL, and is of a type that a key takes. */
+/* Appends one column's encoded value to a key. The value must be non-NULL, and of a type that
+ * bf_pk_takes() accepts. */
 extern BfStatus bf_pk_append(BfBuffer *key, const BfValue *v, BfError *err) BF_MUST_CHECK;
-/* Replaces the bytes of `key` by those of n such values. *is_whole is false if one of them is NULL.
- */
+/* Encodes n column values as a key, replacing the content of `key`. *is_whole is false if a value
+ * is NULL. */
 extern BfStatus bf_pk_encode(BfBuffer *key, const BfValue *values, int32_t n, bool *is_whole,
 							 BfError *err) BF_MUST_CHECK;
-/* As memcmp, and a prefix comes first. */
+/* Compares two keys like memcmp. A prefix sorts first. */
 extern int bf_pk_compare(const BfPkKey *a, const BfPkKey *b);
 
 #endif

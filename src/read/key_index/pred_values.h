@@ -6,27 +6,30 @@
 
 #include "vec/pred.h"
 
-/* More values than a look-up is made for, or any value at all. */
+/* The count that stands for an unrestricted column, or for too many values for an index look-up. */
 #define BF_PK_ANY_VALUE 100001
 
 typedef struct BfPkValues
 {
 	int32_t field;
 	BfType type;
-	const BfValue **all; /* point into the predicate; may repeat */
+	const BfValue **all; /* the allowed values, which point into the predicate and may repeat */
 	int32_t n;
 } BfPkValues;
 
-/* How many values of the column the rows that pass may have, up to BF_PK_ANY_VALUE. */
+/* Returns how many values the predicate allows for the column, up to BF_PK_ANY_VALUE. */
 extern int64_t bf_pk_count_values(const BfPred *p, const BfPkValues *column);
-/* Lists them, if they are fewer than that. */
+/* Lists the values that the predicate allows in column->all. They must be fewer than
+ * BF_PK_ANY_VALUE. */
 extern BfStatus
 bf_pk_list_values(BfArena *a, const BfPred *p, BfPkValues *column, BfError *err) BF_MUST_CHECK;
 
-/* Sets up the n columns of a key, and counts the combinations of their values likewise. */
+/* Initializes the n columns of a key, and returns how many combinations of values the predicate
+ * allows, up to BF_PK_ANY_VALUE. */
 extern int64_t bf_pk_count_keys(const BfPred *p, const BfSchema *schema, const int32_t *fields,
 								int32_t n, BfPkValues *columns);
-/* The combination with that number, of columns whose values are listed. */
+/* Sets `out` to the combination of key values with this number. bf_pk_list_values() must have
+ * filled the columns. */
 extern void bf_pk_nth_values(const BfPkValues *columns, int32_t n, int64_t number, BfValue *out);
 
 #endif

@@ -10,7 +10,8 @@
 
 #include "read/reader.h"
 
-/* The projection, in which such columns have ids that `stored` lacks. *out may be `wanted`. */
+/* Returns a projection in which columns whose type changed incompatibly have ids that `stored`
+ * lacks, so that old rows have no value for them. *out may be `wanted`. */
 extern BfStatus bf_exec_hide_retyped(BfArena *a, const BfSchema *stored, const BfProjection *wanted,
 									 const BfProjection **out, BfError *err) BF_MUST_CHECK;
 

@@ -13,25 +13,25 @@
 
 #include "read/row_digest/row_digest.h"
 
-/* The table's state when the digests were made is part of the record. */
+/* The row digests of one change, with the table's state at the time when they were computed. */
 typedef struct BfDigestRecord
 {
 	BfDigestScheme scheme;
 	bool has_values;
-	uint64_t shape;		   /* of the schema, up to the scheme's last_id */
+	uint64_t shape;		   /* bf_digest_shape() of the schema, up to the scheme's last_id */
 	int64_t seen;		   /* the catalog's last sequence number */
-	int64_t file_sequence; /* of the snapshot that added the data file */
+	int64_t file_sequence; /* sequence number of the snapshot that added the data file */
 	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
-	BfDigestedRows digests; /* by row */
+	BfDigestedRows digests; /* the digests, sorted by row */
 } BfDigestRecord;
 
 extern BfStatus
 bf_digest_record_write(const BfDigestRecord *r, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_digest_record_read(BfArena *a, BfView bytes, BfDigestRecord *out, BfError *err) BF_MUST_CHECK;
-/* NULL: that row has none. */
+/* Returns the digests of a row, or NULL if it has none. */
 extern const BfDigestedRow *bf_digests_find(BfDigestedRows digests, int64_t row);
-/* Leaves out the digests of these rows. */
+/* Removes the digests of the given rows from the list. */
 extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
 /* Appends the digests of these rows to *out, which has room for all of the rows. */
 extern BfStatus bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,

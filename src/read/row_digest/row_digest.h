@@ -31,17 +31,19 @@ typedef enum BfDigestKind
 /* How digests are made. It has no padding, and unused members are 0, so memcmp compares two. */
 typedef struct BfDigestScheme
 {
-	int32_t kind;	 /* BfDigestKind */
-	int32_t last_id; /* the initial defaults of later fields are no values of the row */
+	int32_t kind; /* BfDigestKind */
+	/* Highest field id when the scheme was made; initial defaults of later fields are not
+	 * digested. */
+	int32_t last_id;
 	int32_t n_key;
 	int32_t key_ids[BF_DIGEST_KEY_MAX];
 } BfDigestScheme;
 
 typedef struct BfDigestedRow
 {
-	int64_t row; /* position or entry */
+	int64_t row; /* position in a data file, or entry in a ledger */
 	BfRowDigest identity;
-	BfRowDigest values; /* where they were asked for */
+	BfRowDigest values; /* digest of all values; set only if requested */
 } BfDigestedRow;
 
 typedef struct BfDigestedRows
@@ -50,15 +52,15 @@ typedef struct BfDigestedRows
 	int64_t n;
 } BfDigestedRows;
 
-/* The greatest field id at any depth. */
+/* Returns the greatest field id at any depth. */
 extern int32_t bf_digest_last_id(const BfSchema *schema);
-/* A number that changes when one of the fields up to `last_id` is dropped, or its digests change.
- */
+/* Returns a hash of the schema that changes when a field up to `last_id` is dropped, or its digests
+ * change. */
 extern uint64_t bf_digest_shape(const BfSchema *schema, int32_t last_id);
 /* Fits a scheme to a later schema, so that schemes with the same results become equal. False: a
  * column of the key is gone. */
 extern bool bf_digest_scheme_fit(BfDigestScheme *scheme, const BfSchema *schema);
-/* The identity of a row of the vectors of a key's columns. */
+/* Returns the digest of a row's primary key. `cols` has the vectors of the key's columns. */
 extern BfRowDigest
 bf_digest_of_key(const BfDigestScheme *scheme, const BfVector *cols, int32_t row);
 
@@ -67,16 +69,18 @@ typedef struct BfDigestRequest
 {
 	const BfDigestScheme *scheme;
 	bool values;
-	const BfRows *rows;			   /* NULL = all */
-	const BfRowDigest *identities; /* ascending; only rows that have one of these. NULL = any */
+	const BfRows *rows; /* the rows to digest; NULL = all */
+	/* Sorted identities to which the result is restricted; NULL = any. */
+	const BfRowDigest *identities;
 	int64_t n_identities;
-	int64_t first_row_id; /* of the file; -1 = its rows have none */
+	int64_t first_row_id; /* first row id of the file; -1 = its rows have none */
 } BfDigestRequest;
 
-/* The columns that the reader has to give. */
+/* Builds the projection that a reader needs for the requested digests. */
 extern BfStatus bf_digest_columns(BfArena *a, const BfDigestRequest *m, const BfSchema *schema,
 								  BfProjection *out, BfError *err) BF_MUST_CHECK;
-/* The digests come in the reader's order, and live in `a`. */
+/* Computes the requested digests of a reader's rows. The digests come in the reader's order, and
+ * live in `a`. */
 extern BfStatus bf_digests_read(BfArena *a, const BfDigestRequest *m, const BfProjection *columns,
 								BfReader *reader, BfDigestedRows *out, BfError *err) BF_MUST_CHECK;
 

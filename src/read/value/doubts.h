@@ -1,5 +1,6 @@
 /*
- * read/value/doubts.h: collects what the decoders of one scan have had to assume, on any thread.
+ * read/value/doubts.h: collects the assumptions that one scan's decoders had to make, on any
+ * thread.
  */
 #ifndef BF_READ_VALUE_DOUBTS_H
 #define BF_READ_VALUE_DOUBTS_H
@@ -12,21 +13,22 @@
 
 typedef struct BfValueDoubts
 {
-	BfValueSeen calls; /* first: what the decoders have */
-	/* Of values and of keys, the first two ids that were assumed; -1 = none yet. */
+	BfValueSeen calls; /* the callbacks that decoders get; must be first */
+	/* The first two schema ids for which a schema was assumed, for values and for keys; -1 = none
+	 * yet. */
 	_Atomic int64_t ids[2][2];
-	const char *_Atomic doubted[BF_DOUBTS]; /* the first such column */
+	const char *_Atomic doubted[BF_DOUBTS]; /* the first column with each kind of doubt */
 } BfValueDoubts;
 
 extern void bf_value_doubts_init(BfValueDoubts *d);
-/* For a scan that continues earlier ones: `last` has the ids of values and of keys for which they
- * assumed a schema, or -1. They count as met, and are replaced by this scan's. */
+/* Carries assumed schema ids over from earlier scans. `last` has their ids for values and for keys,
+ * or -1. These count as seen, and are replaced by this scan's ids. */
 extern void bf_value_doubts_continue(BfValueDoubts *d, int64_t last[2]);
 
-/* The warning of a doubt. */
+/* Adds the warning that a column's values may have been misread. */
 extern void bf_value_tell_doubt(BfValueDoubt doubt, const char *column, BfNotices *out);
-/* The warnings of assumed ids. `failure` is NULL, or says why the registry at `object` could not be
- * asked. */
+/* Adds the warnings about schema ids for which a schema was assumed. `failure` is NULL, or says why
+ * the registry at `object` could not be asked. */
 extern void bf_value_tell_of_ids(BfValueDoubts *seen, bool of_key, const char *object,
 								 const char *failure, BfNotices *out);
 

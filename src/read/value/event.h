@@ -18,7 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* What Debezium writes for a large value that an UPDATE left as it was. */
+/* The placeholder that Debezium writes for a large value that an UPDATE left as it was. */
 #define BF_EVENT_PLACEHOLDER "__debezium_unavailable_value"
 
 typedef enum BfEventKind
@@ -26,25 +26,26 @@ typedef enum BfEventKind
 	BF_EVENT_ROW,
 	BF_EVENT_DELETE,
 	BF_EVENT_TRUNCATE,
-	BF_EVENT_OLD_KEY,		   /* of the row that follows with the same entry, unless that is bad */
-	BF_EVENT_UNREAD_TOMBSTONE, /* its key has a format that no option names */
+	/* The previous key of the row that follows with the same entry, unless that is bad. */
+	BF_EVENT_OLD_KEY,
+	BF_EVENT_UNREAD_TOMBSTONE, /* a tombstone whose key has a format that no option names */
 	BF_EVENT_NONE			   /* the record changes nothing */
 } BfEventKind;
 
-/* What the record's key has to do with the primary key. */
+/* How a Kafka record's key relates to the table's primary key. */
 typedef enum BfEventKey
 {
 	BF_EVENT_KEY_UNKNOWN,
-	BF_EVENT_KEY_SAME,	/* a tombstone with it would delete the record's row */
-	BF_EVENT_KEY_OTHER, /* it would delete another row */
+	BF_EVENT_KEY_SAME,	/* a tombstone with this key would delete the record's row */
+	BF_EVENT_KEY_OTHER, /* a tombstone with this key would delete another row */
 	BF_EVENT_KEY_USED	/* the delete has no row, so the record's key stands for the primary key */
 } BfEventKey;
 
 /* Orders the changes of different partitions. Each part is negative if it is unknown. */
 typedef struct BfEventOrder
 {
-	int64_t timestamp_ms; /* of the record */
-	int64_t lsn;		  /* in the source database */
+	int64_t timestamp_ms; /* timestamp of the record */
+	int64_t lsn;		  /* log position in the source database */
 	int64_t event_ns;	  /* when the connector made the event */
 } BfEventOrder;
 
@@ -56,7 +57,7 @@ typedef struct BfEvent
 	BfEventOrder order;
 	BfEventKind kind;
 	BfEventKey key;
-	uint32_t key_hash; /* of the bytes of the record's key; the same in every release */
+	uint32_t key_hash; /* hash of the bytes of the record's key; the same in every release */
 } BfEvent;
 
 /* A producer's clock, or a broker's, can put records of different partitions out of order by this
@@ -70,20 +71,22 @@ extern bool bf_event_precedes(const BfEventOrder *a, const BfEventOrder *b);
 #define BF_EVENT_EXCESS_MAX 100
 
 /*
- * What the records of one partition have shown of their keys. A tombstone names its row only by the
- * record's key, so it would delete the wrong row where that is not the primary key. It is trusted
- * unless such records prevail of late, or the last record with its own key was one. So a stray
- * record costs a topic few deletes. All zero: there is no doubt.
+ * Tracks whether the record keys of one partition match the primary key. A tombstone names its row
+ * only by the record's key, so a mismatch would delete the wrong row. A tombstone is trusted unless
+ * mismatches have recently prevailed, or the last record with its key was a mismatch. So a stray
+ * record costs a topic few deletes. A zeroed struct trusts all tombstones.
  */
 typedef struct BfEventTrust
 {
-	int32_t excess; /* of records with another key, over those with the same key since */
+	int32_t excess; /* number of records with a mismatched key, less the matching records since */
 	int32_t n_keys;
-	uint32_t keys[BF_EVENT_DOUBTED_KEYS]; /* their last hashes, the oldest first */
+	uint32_t keys[BF_EVENT_DOUBTED_KEYS]; /* hashes of the latest mismatched keys, oldest first */
 } BfEventTrust;
 
+/* Records whether a change's record key matched the primary key. */
 extern void bf_event_trust_note(BfEventTrust *t, const BfEvent *change);
-/* Can the change be applied? Only one that uses the record's key may not. */
+/* True if the change can be applied. Only a delete that relies on the record's key can be
+ * refused. */
 extern bool bf_event_is_trusted(const BfEventTrust *t, const BfEvent *change);
 
 #endif

@@ -7,7 +7,8 @@
 
 #include "read/value/ingest_offsets.h"
 
-/* The caller keeps all but `n_ignored` up to date. */
+/* The state of one pass over a topic's change events. The caller keeps all but `n_ignored` up to
+ * date. */
 typedef struct BfEventPass
 {
 	/* The last truncate's offset in its partition; -1: it is before the ingest offset. */

@@ -11,13 +11,14 @@
 
 typedef struct BfRegistryUser
 {
-	const BfHost *host; /* must last as long as the process */
+	const BfHost *host; /* provides memory and the clock; must last as long as the process */
 	uint32_t server;
 	uint32_t role;
-	uint64_t version; /* of servers and logins, before this one was read */
+	/* Version of the server and login definitions, taken before this login was read. */
+	uint64_t version;
 } BfRegistryUser;
 
-/* `who` is borrowed. */
+/* Returns the callbacks through which this user accesses the process's cache. `who` is borrowed. */
 extern BfRegistryCache bf_registry_cache(BfRegistryUser *who);
 
 #endif
