@@ -14,7 +14,7 @@ typedef struct BfFinding
 	const char *text;
 } BfFinding;
 
-/* A list in the order of finding. It begins with only `arena` set. */
+/* A list of findings in the order of discovery. Initialize it with only `arena` set. */
 typedef struct BfFindings
 {
 	BfArena *arena;
@@ -32,9 +32,9 @@ typedef struct BfShortText
 	char text[256];
 } BfShortText;
 
-/* "ledger 7" */
+/* Returns a finding's subject for a ledger, such as "ledger 7". */
 extern BfShortText bf_ledger_subject(int64_t id);
-/* "0-4, 9-9", and ", ..." after about 200 characters. */
+/* Formats ranges as in "0-4, 9-9". The text is cut with ", ..." after about 200 characters. */
 extern BfShortText bf_ranges_text(const BfRangeSet *s);
 
 #endif

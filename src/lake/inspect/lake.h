@@ -24,25 +24,27 @@ typedef struct BfLedgerExtent
 typedef struct BfLakeCheck
 {
 	const BfIceTable *table;
-	const BfLedgerExtent *ledgers; /* that the database has, by ascending id */
+	const BfLedgerExtent *ledgers; /* the ledgers that the database has, by ascending id */
 	int32_t n_ledgers;
-	BfArena *scratch; /* is reset for each file */
+	BfArena *scratch; /* temporary memory, reset for each file */
 	/* Results, in the arena of the findings. */
 	BfFindings findings;
 	BfIceAudit audit;
 } BfLakeCheck;
 
-/* Sets `audit`, and finds the first four kinds of problems. Fails if a manifest cannot be read. */
+/* Sets `audit`, and finds lost files, overlaps, entries beyond a ledger's end and dangling ledgers.
+ * Fails if a manifest cannot be read. */
 extern BfStatus bf_inspect_lake(BfLakeCheck *c, BfError *err) BF_MUST_CHECK;
-/* Reads the footers of the data files whose names `is_ours` accepts, unless the table asks for such
- * encodings. `table_sql` is the table as an argument of the call that the finding suggests. */
+/* Warns of data files with encodings that Spark refuses. Reads the footers of the data files whose
+ * names `is_ours` accepts, unless the table asks for such encodings. `table_sql` is the table as an
+ * argument of the call that the finding suggests. */
 extern BfStatus bf_inspect_encodings(BfLakeCheck *c, bool (*is_ours)(const char *name),
 									 const char *table_sql, BfError *err) BF_MUST_CHECK;
 /* Finds out whether another engine has removed the file of the private branch. */
 extern BfStatus bf_inspect_private_branch(BfLakeCheck *c, BfError *err) BF_MUST_CHECK;
 
-/* Reads the manifests of main's head, or of both branches. Past the cache, which may still have the
- * files. */
+/* Checks that the manifests of main's head, or of both branches, can be read. Bypasses the cache,
+ * which may still have lost files. */
 extern BfStatus
 bf_inspect_head(BfArena *a, const BfIceTable *t, bool with_branch, BfError *err) BF_MUST_CHECK;
 

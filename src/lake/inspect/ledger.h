@@ -10,7 +10,7 @@
 #include "log/ledger/writer.h"
 #include "log/offload/gone.h"
 
-/* Where a ledger is stored, and what was acknowledged of it. */
+/* A ledger's storage location, and its acknowledged end. */
 typedef struct BfStoredLedger
 {
 	BfLedgerPlace place;
@@ -18,7 +18,8 @@ typedef struct BfStoredLedger
 	const BfLogTail *tail; /* the entries from files_entry on */
 	int64_t files_entry;
 	int64_t end_entry;
-	int64_t end_position; /* of the entries before files_entry, in the last live file */
+	/* Byte position in the last live file at which the entries before files_entry end. */
+	int64_t end_position;
 } BfStoredLedger;
 
 /* Verifies the checksum of each batch that has these entries, that no entry is missing, and that
@@ -26,28 +27,31 @@ typedef struct BfStoredLedger
  */
 extern BfStatus bf_inspect_batches(BfArena *a, const BfStoredLedger *l, const BfRangeSet *entries,
 								   const char **problem, BfError *err) BF_MUST_CHECK;
-/* Reads a live ledger from `entry` to its end. Sets *intact_end also if it fails. */
+/* Reads a live ledger from `entry` to its end. Sets *intact_end to the end of the readable entries,
+ * even on failure. */
 extern BfStatus bf_inspect_tail(BfArena *a, const BfStoredLedger *l, int64_t entry,
 								int64_t *intact_end, BfError *err) BF_MUST_CHECK;
 /* Finds the place behind the last whole batch in a ledger's directory. */
 extern BfStatus
 bf_inspect_end(BfArena *a, const char *dir, BfLedgerEnd *end, BfError *err) BF_MUST_CHECK;
 
-/* Without its schema no entry can be read. Adds all entries to the empty list then. */
+/* Checks that the ledger's schema can be read. If not, no entry is readable, so all are added to
+ * the empty list `gone`. */
 extern BfStatus bf_inspect_schema(BfArena *a, const BfStoredLedger *l, BfGoneList *gone,
 								  BfError *err) BF_MUST_CHECK;
-/* Of entries that are gone, those that nobody knew of and Parquet does not have. Adds them to
+/* Returns the entries of `gone` that are neither known losses nor in Parquet, and adds them to
  * `known`. */
 extern BfStatus
 bf_inspect_new_losses(BfArena *a, BfRange gone, const BfRangeSet *in_parquet, BfRangeSet *known,
 					  BfRangeSet *out, BfError *err) BF_MUST_CHECK;
 
-/* Its bytes are read past every cache. */
+/* Describes a ledger's storage from its catalog row. Reads through the result bypass every
+ * cache. */
 extern BfStoredLedger bf_stored_ledger(BfStore *store, const BfLedgerRow *l, const BfLogTail *tail);
 
 /* Does the path exist, and was it last changed at least that long ago? */
 extern bool bf_inspect_is_older(BfArena *a, BfStore *store, const char *path, int64_t age_us);
-/* Adds the number of the reader's entries that had come by then. */
+/* Adds to *n the number of the reader's entries with a timestamp up to `until_ms`. */
 extern BfStatus
 bf_inspect_count_until(BfReader *reader, int64_t until_ms, int64_t *n, BfError *err) BF_MUST_CHECK;
 

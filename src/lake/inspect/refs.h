@@ -7,7 +7,8 @@
 #include "iceberg/spec/metadata.h"
 
 extern bool bf_inspect_shows_ref(const BfIceMetadata *m, const BfIceRef *ref);
-/* The names of those that point at the snapshot, comma-separated; NULL if there is none. */
+/* Returns the comma-separated names of the branches and tags that point at the snapshot, or
+ * NULL. */
 extern BfStatus bf_inspect_refs_at(BfArena *a, const BfIceMetadata *m, int64_t snapshot_id,
 								   const char **out, BfError *err) BF_MUST_CHECK;
 /* Lists the newest snapshots of main in which another engine deleted or replaced rows, at most

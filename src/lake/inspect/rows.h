@@ -1,5 +1,5 @@
 /*
- * lake/inspect/rows.h: the result rows of the functions that list what is stored.
+ * lake/inspect/rows.h: the result rows of the functions that list files, snapshots and batches.
  *
  * Each function here gives the columns of the SQL function that it names, in their order. Texts are
  * borrowed, or in the arena. A row without values is not shown.
@@ -16,14 +16,14 @@
 
 typedef enum BfShownKind
 {
-	BF_SHOWN_TEXT, /* UTF-8 out of a file; may be NULL */
-	BF_SHOWN_PATH, /* a text of which not every role may see the directory */
+	BF_SHOWN_TEXT, /* UTF-8 text read from a file; may be NULL */
+	BF_SHOWN_PATH, /* a path, whose directory is hidden from some roles */
 	BF_SHOWN_BOOL,
 	BF_SHOWN_INT32,
 	BF_SHOWN_INT64,
-	BF_SHOWN_COUNT,	  /* negative means unknown */
-	BF_SHOWN_TIME_MS, /* since 1970; likewise */
-	BF_SHOWN_RANGES	  /* those of the row */
+	BF_SHOWN_COUNT,	  /* a count; negative means unknown */
+	BF_SHOWN_TIME_MS, /* milliseconds since 1970; negative means unknown */
+	BF_SHOWN_RANGES	  /* the entry ranges in BfShownRow.ranges */
 } BfShownKind;
 
 typedef struct BfShownValue
@@ -42,34 +42,37 @@ typedef struct BfShownRow
 
 /* ---- a table's files ---- */
 
-/* What bifang.manifest() is about. */
+/* The table state from which the rows of bifang.manifest() are made. */
 typedef struct BfShownTiers
 {
 	const BfIcePlan *plan;
-	BfCoverage lost; /* what repair() found to be gone */
+	BfCoverage lost; /* the entries that repair() found to be lost */
 } BfShownTiers;
 
+/* Builds the row of bifang.manifest() for a data file or logical file. */
 extern BfStatus bf_shown_tier_of_file(BfArena *a, const BfShownTiers *t, const BfIceDataFile *f,
 									  BfShownRow *out, BfError *err) BF_MUST_CHECK;
+/* Builds the row of bifang.manifest() for a ledger's live entries. */
 extern BfStatus
 bf_shown_tier_of_ledger(BfArena *a, const BfShownTiers *t, int64_t id, int64_t end_entry,
 						const char *path, BfShownRow *out, BfError *err) BF_MUST_CHECK;
-/* bifang.files() */
+/* Builds a result row of bifang.files(). */
 extern BfStatus bf_shown_file(BfArena *a, const BfIceMetadata *m, const BfIceDataFile *f,
 							  BfHiddenFields hidden, BfShownRow *out, BfError *err) BF_MUST_CHECK;
-/* bifang.partitions() */
+/* Builds a result row of bifang.partitions(). */
 extern BfShownRow bf_shown_partition(const BfPartitionTotal *sum);
-/* bifang.manifests() */
+/* Builds a result row of bifang.manifests(). */
 extern BfShownRow bf_shown_manifest(const BfIceManifest *m);
 
 /* ---- a table's history ---- */
 
-/* bifang.snapshots(), up to the summary. */
+/* Builds a result row of bifang.snapshots(), up to the summary. */
 extern BfStatus bf_shown_snapshot(BfArena *a, const BfIceMetadata *m, const BfIceSnapshot *s,
 								  BfShownRow *out, BfError *err) BF_MUST_CHECK;
 
-/* Keys such as "partitions.country=DE" have values of columns. A writer can add any other text, so
- * a role that only monitors the table gets nothing but Iceberg's counters. */
+/* Selects the keys of a snapshot's summary that a role may see. Keys such as
+ * "partitions.country=DE" have values of columns. A writer can add any other text, so a role that
+ * only monitors the table gets nothing but Iceberg's counters. */
 typedef enum BfSummaryKeys
 {
 	BF_SUMMARY_COUNTERS,
@@ -77,36 +80,36 @@ typedef enum BfSummaryKeys
 	BF_SUMMARY_ALL
 } BfSummaryKeys;
 
-/* The summary as a JSON object. */
+/* Appends a snapshot's summary as a JSON object. */
 extern BfStatus bf_shown_summary(const BfIceSnapshot *s, BfSummaryKeys keys, BfBuffer *out,
 								 BfError *err) BF_MUST_CHECK;
-/* bifang.refs() */
+/* Builds a result row of bifang.refs(). */
 extern BfShownRow bf_shown_ref(const BfIceMetadata *m, const BfIceRef *ref);
-/* bifang.history(), for an entry of the snapshot log. */
+/* Builds a result row of bifang.history(), for an entry of the snapshot log. */
 extern BfShownRow bf_shown_history(const BfIceMetadata *m, int32_t entry);
-/* The same row for an archived snapshot. */
+/* Builds a result row of bifang.history() for an archived snapshot. */
 extern BfShownRow bf_shown_archived(const BfIceSnapshot *s, bool is_on_main);
 
 /* ---- files by their paths ---- */
 
-/* bifang.parquet_metadata(), up to the bounds. */
+/* Builds a result row of bifang.parquet_metadata(), up to the bounds. */
 extern BfShownRow bf_shown_chunk(const BfParquetFile *f, const char *path, int32_t row_group,
 								 const BfParquetChunkInfo *c);
-/* bifang.offload_file() */
+/* Builds a result row of bifang.offload_file(). */
 extern BfShownRow bf_shown_offload(const BfOffloadInfo *info);
 
-/* bifang.log_segment(). The path of a `.log` file shows its batches only; the walk itself always
- * takes the directory. */
+/* An iterator over the rows of bifang.log_segment(). The path of a `.log` file shows its batches
+ * only; the walk itself always takes the directory. */
 typedef struct BfShownBatches
 {
 	BfLogWalk *walk;
-	const char *only; /* that path, or NULL */
+	const char *only; /* the only .log file to show, or NULL for all */
 	int64_t first_offset;
 } BfShownBatches;
 
 extern BfStatus bf_shown_batches_begin(BfArena *a, const char *path, BfShownBatches *out,
 									   BfError *err) BF_MUST_CHECK;
-/* The row has no values at the end. */
+/* Builds the row for the next batch. The row has no values at the end. */
 extern BfStatus bf_shown_batches_next(const BfHost *h, BfShownBatches *b, BfShownRow *out,
 									  BfError *err) BF_MUST_CHECK;
 
