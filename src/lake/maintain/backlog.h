@@ -1,6 +1,6 @@
 /*
- * lake/maintain/backlog.h: the parts of a table's backlog (lake/policy/policy.h) that its metadata
- * tells.
+ * lake/maintain/backlog.h: the parts of a table's backlog (lake/policy/policy.h) that follow from
+ * its metadata.
  *
  * All times count as in times.h.
  */
@@ -12,14 +12,13 @@
 #include "lake/maintain/inputs.h"
 #include "lake/policy/task.h"
 
-/* Adds the logical files to b->log. *oldest has the first of their entries; NULL = there is none.
- */
+/* Adds the plan's logical files to b->log. *oldest is the file with the earliest entry, or NULL. */
 extern BfStatus
 bf_backlog_add_logical(BfBacklog *b, BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 					   const BfLogicalFile **oldest, BfError *err) BF_MUST_CHECK;
 /* Sets b->unpublished, once the uncommitted rows are known. */
 extern void bf_backlog_add_waiting(BfBacklog *b, const BfLakeDigest *d);
-/* Notes which entries of a ledger the lake has. */
+/* Records in the metadata summary which entries of a ledger the lake covers. */
 extern void bf_digest_add_coverage(BfLakeDigest *d, int64_t ledger_id, const BfRangeSet *covered);
 
 /* Adds the snapshots that might expire; without `maintained`, only those of our private branch.
@@ -27,26 +26,29 @@ extern void bf_digest_add_coverage(BfLakeDigest *d, int64_t ledger_id, const BfR
 extern void bf_backlog_add_snapshots(BfBacklog *b, const BfIceMetadata *m, const BfIceExpiry *rule,
 									 bool maintained, int64_t now);
 
-/* An engine's DELETE or MERGE fails if a compaction comes between its load and its commit. That
- * load's flush, or the engine's previous statement, is just what makes a compaction due. So the
- * worker waits, unless PostgreSQL or the engines write steadily. Returns the end of that wait. */
+/* Returns the time until which compaction should wait for other engines, or 0. An engine's DELETE
+ * or MERGE fails if a compaction commits between its load of the table and its commit. That load's
+ * flush, or the engine's previous statement, often makes a compaction due. So the worker waits,
+ * unless PostgreSQL or the engines write steadily. */
 extern int64_t bf_engines_work_until(const BfBacklog *b, const BfIceMetadata *m, int64_t now);
-/* Adds the files whose compaction is due. After `quiet_us` without a commit, more can be. */
+/* Adds the files whose compaction is due. After `quiet_us` without a commit, more files can become
+ * due. */
 extern void bf_backlog_add_files(BfBacklog *b, const BfIceMetadata *m, const BfInputs *due,
 								 int64_t quiet_us, int64_t now);
 
-/* The rows of a snapshot, by its summary. */
+/* Returns a snapshot's row count according to its summary, less its position deletes. */
 extern double bf_snapshot_rows(const BfIceSnapshot *s);
-/* The rows of the plan's files that were committed after that time. */
+/* Counts the rows of the plan's files that were committed after `time`. */
 extern BfStatus bf_rows_newer_than(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 								   int64_t time, double *out, BfError *err) BF_MUST_CHECK;
 
-/* Adds a ledger to the open or the closed ones. */
+/* Adds a ledger to the backlog's totals of open or closed ledgers. */
 extern void bf_backlog_add_ledger(BfBacklog *b, const BfLedgerRow *l);
-/* Adds those rows of a ledger that the lake does not name. */
+/* Adds to the backlog a ledger's rows that are not yet committed to the lake. */
 extern void
 bf_backlog_add_uncommitted(BfBacklog *b, const BfLedgerRow *l, int64_t rows, int64_t since);
-/* The entries that bf_digest_add_coverage() has noted. The last is -1 if there are none. */
+/* Returns the ledger's entries that bf_digest_add_coverage() has recorded. The range's `last` is -1
+ * if there are none. */
 extern BfRange bf_digest_coverage(const BfLakeDigest *d, int64_t ledger_id);
 
 #endif

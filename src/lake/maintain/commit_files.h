@@ -1,13 +1,14 @@
 /*
- * lake/maintain/commit_files.h: files of commits that don't count, or not any more.
+ * lake/maintain/commit_files.h: finds the orphan files of failed and expired commits.
  *
- * A commit writes manifests, a manifest list and a metadata file, and counts when the catalog's
- * pointer moves. One that is rolled back, lost in a crash, or comes second leaves them behind:
+ * A commit writes manifests, a manifest list and a metadata file, and takes effect when the
+ * catalog's pointer moves. A commit that is rolled back, crashes or loses a race leaves them
+ * behind. A file is an orphan in these cases:
  *
  *   00007-<uuid>.metadata.json   when the catalog or the metadata's log names another file of its
- *                                number, or none that is as high. Older ones than the log goes back
- *                                may have counted once: they stay unless the table's property
- *                                write.metadata.delete-after-commit.enabled says that they go,
+ *                                number, or none that is as high. Files older than the log may once
+ *                                have been current. They are deleted only with the table's property
+ *                                write.metadata.delete-after-commit.enabled,
  *                                which is the default of our own tables
  *   snap-<id>-1-<uuid>.avro      when no snapshot names it
  *   <uuid>-m0.avro               when no manifest list of any snapshot names it
@@ -18,12 +19,13 @@
  *                                rollback
  *   any of these, unfinished     with the ".tmp.<digits>" of io/publish.h
  *
- * The same goes for lists and manifests of snapshots that have expired. A ledger's vector or the
- * commit marker in `metadata` is release 0.4's, and goes once the private directory has its name.
- * The metadata file that a copy marker (commit_marker.h) names stays, with its lists and manifests.
+ * Lists and manifests of expired snapshots are orphans too. A ledger's vector or the commit marker
+ * in `metadata` was written by release 0.4, and is deleted once the private directory has a file of
+ * that name. The metadata file that a copy marker (commit_marker.h) names stays, with its lists and
+ * manifests.
  *
- * Only names as we make them are looked at. A manifest list is read only if there is a manifest
- * whose own commit is not among the snapshots: where nothing failed, none is.
+ * Only file names of the forms that we write are considered. A manifest list is read only if there
+ * is a manifest whose own commit is not among the snapshots, so none is read if no commit failed.
  */
 #ifndef BF_LAKE_MAINTAIN_COMMIT_FILES_H
 #define BF_LAKE_MAINTAIN_COMMIT_FILES_H
@@ -35,11 +37,11 @@
 extern BfStatus bf_search_commit_files(BfFileSearch *s, const char *dir, const char *private_dir,
 									   BfNames *out, BfError *err) BF_MUST_CHECK;
 
-/* By its name. */
+/* True if the file's name is that of a manifest. */
 extern bool bf_is_manifest(const char *path);
-/* Is it the name of a commit's file through which a search finds no other file? */
+/* True for the name of a commit's file that leads the orphan search to no other file. */
 extern bool bf_commit_file_stands_alone(const char *name);
-/* The number with which the name of a metadata file begins. */
+/* Returns the number with which the name of a metadata file begins. */
 extern int64_t bf_metadata_version(const char *path);
 
 #endif

@@ -16,8 +16,8 @@
 
 #include "io/source.h"
 
-/* The marker's text; NULL if there is no such file, and "" if it cannot be read. Fails only for a
- * cancel and for an error of a store. */
+/* Reads a commit marker. *text is NULL if there is no such file, and "" if it cannot be read. Fails
+ * only for a cancel and for an error of a store. */
 extern BfStatus bf_commit_marker_read(BfArena *a, BfStore *store, const char *path,
 									  const char **text, BfError *err) BF_MUST_CHECK;
 
@@ -26,16 +26,16 @@ extern BfStatus bf_copy_marker_write(BfArena *a, BfStore *store, const char *tab
 extern BfStatus bf_copy_markers_remove(BfArena *a, BfStore *store, const char *table_dir,
 									   BfError *err) BF_MUST_CHECK;
 
-/* A file in a local directory. */
+/* The paths of a marker file in a local directory. */
 typedef struct BfMarkerFile
 {
 	const char *dir;
 	const char *path;
-	const char *next; /* the name under which a new text is written */
+	const char *next; /* temporary path of new content, before it is renamed */
 } BfMarkerFile;
 
-/* Both are durable when they return. Of two replacements at once the older may win, or the file may
- * be left empty: both only say less. */
+/* Replace or remove a marker file, durably. Of two concurrent replacements the older may win, or
+ * the file may be left empty. Either outcome only gives a recovery less information. */
 extern BfStatus bf_marker_replace(const BfHost *h, const BfMarkerFile *f, const char *text,
 								  BfError *err) BF_MUST_CHECK;
 extern BfStatus

@@ -1,5 +1,5 @@
 /*
- * lake/maintain/directories.h: the names of a table's directory, and of what lies in it.
+ * lake/maintain/directories.h: the names of a table's directory, and of its contents.
  */
 #ifndef BF_LAKE_MAINTAIN_DIRECTORIES_H
 #define BF_LAKE_MAINTAIN_DIRECTORIES_H
@@ -12,20 +12,21 @@
  * unless something else is in it. The one with the commit marker comes last. */
 #define BF_TABLE_PARTS 5
 extern const char *const bf_table_parts[BF_TABLE_PARTS];
-/* Does the path end with the name of such a subdirectory? */
+/* Does the path end with the name of one of bf_table_parts? */
 extern bool bf_is_table_part(const char *path);
 
 /* The name of a copy's directory of hard links (pg/table/linked_copy.h) is this and seven digits.
  */
 #define BF_LINKED_COPY_PREFIX "+"
 
-/* A name as a part of a path that any file system and URI takes as it is. Returns whether the name
- * had to be changed. */
+/* Converts a name to a path component that any file system and URI takes as it is. Returns whether
+ * the name had to be changed. */
 extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);
 /* Of two offload files <ledger>-<attempt>.bfo, was the first left by a transaction that did not
  * commit? Attempts are counted anew in each directory. */
 extern bool bf_offload_is_earlier(const char *path, const char *other);
-/* "12" or "12-1" with the given end, perhaps not finished: 12; anything else: -1. */
+/* Returns the ledger id in a file name such as "12" or "12-1" plus the suffix, even if the file is
+ * unfinished. Returns -1 for other names. */
 extern int64_t bf_ledger_of_name(const char *name, const char *suffix);
 
 /* Returns true if the local directory can be listed, and has no segment of a log. */
@@ -38,10 +39,10 @@ extern void bf_directory_remove_with_marker(const BfHost *host, const char *dir)
 /* Removes up to n directories above a local path, while they are empty. Cuts `path` on its way. */
 extern void bf_directory_remove_parents(const BfHost *host, char *path, int n);
 
-/* The oid that is the name of a database's directory, 0 for any other name. */
+/* Returns the oid that is the name of a database's directory, 0 for any other name. */
 extern uint32_t bf_database_of_name(const char *name);
 
-/* Gives the marker of release 0.1 its present name, if there is such a file. */
+/* Gives the ownership marker of release 0.1 its present name, if there is such a file. */
 extern BfStatus bf_directory_rename_marker(const BfHost *host, const char *old, const char *now,
 										   BfError *err) BF_MUST_CHECK;
 

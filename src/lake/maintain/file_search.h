@@ -2,9 +2,10 @@
  * lake/maintain/file_search.h: the search of a table's directory for files that nothing needs any
  * more.
  *
- * A search only finds paths. A transaction that still runs may be about to name them, and something
- * may have named them until just now. A file or directory that cannot be read does not end a
- * search: it is noted in `failures`, and the files that it might name are left out of the result.
+ * A search only finds paths. A transaction that still runs may be about to reference them, and
+ * metadata may have referenced them until just now. A file or directory that cannot be read does
+ * not end a search: it is noted in `failures`, and the files that it might reference are left out
+ * of the result.
  */
 #ifndef BF_LAKE_MAINTAIN_FILE_SEARCH_H
 #define BF_LAKE_MAINTAIN_FILE_SEARCH_H
@@ -15,39 +16,43 @@
 typedef struct BfSearchFailure
 {
 	BfError err;
-	bool is_of_directory; /* else it is of metadata, which bifang.check() reports */
+	/* A directory was unreadable; otherwise metadata, which bifang.check() reports. */
+	bool is_of_directory;
 	struct BfSearchFailure *next;
 } BfSearchFailure;
 
 typedef struct BfFileSearch
 {
 	/* Given by the caller. */
-	BfArena *arena; /* gets all results */
+	BfArena *arena; /* holds all results */
 	const BfIceTable *t;
-	const char *metadata_path; /* the current one */
-	BfNames former_dirs;	   /* those in which this database wrote while it was a copy */
+	const char *metadata_path; /* the table's current metadata file */
+	BfNames former_dirs;	   /* directories in which this database wrote while it was a copy */
 	bool has_origin;		   /* bifang_fdw has created the table */
-	uint64_t seed;			   /* of hash tables */
-	int64_t grace_us;		   /* younger files stay */
-	BfSlice slice;			   /* files of other slices may be missed */
+	uint64_t seed;			   /* seed of hash tables */
+	int64_t grace_us;		   /* the grace period; younger files are kept */
+	BfSlice slice;			   /* the slice to search; files of other slices may be missed */
 
 	BfListing *listing;
-	int64_t young_since_us;	   /* of the oldest file that was too young; INT64_MAX = none was */
-	BfSearchFailure *failures; /* oldest first; the caller may take them */
+	/* Modification time of the oldest file that was too young; INT64_MAX = none was. */
+	int64_t young_since_us;
+	/* The read failures so far, oldest first; the caller may take them. */
+	BfSearchFailure *failures;
 } BfFileSearch;
 
-/* Sets the members that the caller does not give. Makes no request. */
+/* Initializes the members that the caller does not set. Sends no request to the store. */
 extern BfStatus bf_search_begin(BfFileSearch *s, BfError *err) BF_MUST_CHECK;
 /* Notes the failure in *err and returns BF_OK. A cancel, a lack of memory and an outage of the
  * store are returned instead. */
 extern BfStatus bf_search_failed(BfFileSearch *s, bool is_of_directory, BfError *err) BF_MUST_CHECK;
-/* The names in a directory; none if it cannot be read. */
+/* Lists the names in a directory; none if it cannot be read. */
 extern BfStatus
 bf_search_names(BfFileSearch *s, const char *dir, BfNames *out, BfError *err) BF_MUST_CHECK;
-/* Makes no request for a file that was listed. A local file that cannot be examined is missing. */
+/* Gets a path's kind, size and time. Makes no request for a file that was listed. A local file that
+ * cannot be examined is missing. */
 extern BfStatus
 bf_search_stat(BfFileSearch *s, const char *path, BfPathInfo *out, BfError *err) BF_MUST_CHECK;
-/* Is it a file, and has nobody changed it for the grace period? */
+/* Sets *out if the path is a file that has not changed for the grace period. */
 extern BfStatus
 bf_search_is_past_grace(BfFileSearch *s, const char *path, bool *out, BfError *err) BF_MUST_CHECK;
 

@@ -1,5 +1,6 @@
 /*
- * lake/maintain/inputs.h: what optimize reads, partition by partition.
+ * lake/maintain/inputs.h: chooses the log ranges and data files that optimize reads, groups them by
+ * partition, and prefetches the files.
  */
 #ifndef BF_LAKE_MAINTAIN_INPUTS_H
 #define BF_LAKE_MAINTAIN_INPUTS_H
@@ -8,32 +9,33 @@
 #include "lake/policy/compact.h"
 #include "lake/write/partitions.h"
 
-/* A data file, or what main does not have of a logical one. */
+/* One input of optimize: a data file, or the entries of a logical file that main lacks. */
 typedef struct BfInput
 {
-	const BfIceDataFile *file; /* borrowed from the plan */
-	const void *ledger;		   /* the row of its BfInputLedger; NULL: a data file */
-	BfRangeSet ranges;		   /* that can be read; perhaps none */
-	int64_t lost;			   /* entries that bifang.repair() has given up */
-	BfView partition;		   /* spec and values as bytes (vec/key.h) */
+	const BfIceDataFile *file; /* the data file or logical file; borrowed from the plan */
+	const void *ledger;		   /* BfInputLedger.row of its ledger; NULL for a data file */
+	BfRangeSet ranges;		   /* the ledger entries that can be read; perhaps none */
+	int64_t lost;			   /* number of entries that bifang.repair() has given up */
+	BfView partition;		   /* partition spec and values as bytes (vec/key.h) */
 	bool is_outdated;		   /* its rows move into the current partitioning */
 } BfInput;
 
-/* By partition, and in each in the order in which rows came. */
+/* The inputs of a job, sorted by partition and then by the arrival of their rows. */
 typedef struct BfInputs
 {
 	BfInput *all;
 	int32_t n;
-	int64_t lost;		 /* of all */
-	int64_t next_ledger; /* the first that is left for another job; 0 = none is */
+	int64_t lost;		 /* total number of lost entries in the inputs */
+	int64_t next_ledger; /* the first ledger that is left for another job; 0 = none is */
 } BfInputs;
 
-/* How many from `start` on are of one partition. */
+/* Returns the number of inputs from `start` on that belong to the same partition. */
 extern int32_t bf_inputs_partition(const BfInputs *inputs, int32_t start);
 
 /* ---- the log ---- */
 
-/* May a job that has taken so many bytes take more? `bytes_max` 0 = it has no limit. */
+/* True if a job that has `taken` bytes of input may add `more`. The first input always fits. A
+ * `bytes_max` of 0 means no limit. */
 static inline bool
 bf_portion_fits(int64_t bytes_max, int64_t taken, int64_t more)
 {
@@ -44,19 +46,20 @@ bf_portion_fits(int64_t bytes_max, int64_t taken, int64_t more)
 typedef struct BfInputLedger
 {
 	int64_t id;
-	const char *lost; /* as a text of log/rangeset.h; may be NULL */
-	const void *row;  /* the caller's */
+	const char *lost; /* the lost entries, as a text of log/rangeset.h; may be NULL */
+	const void *row;  /* the caller's catalog row of the ledger; opaque here */
 } BfInputLedger;
 
 typedef struct BfLogChoice
 {
-	const BfInputLedger *ledgers; /* all of the table's, by id */
+	const BfInputLedger *ledgers; /* all ledgers of the table, sorted by id */
 	int32_t n_ledgers;
-	int64_t first_ledger; /* earlier ones are left out */
-	int64_t bytes_max;	  /* whole ledgers are taken as long as they fit; 0 = all are */
+	int64_t first_ledger; /* the lowest ledger id to include */
+	int64_t bytes_max;	  /* size limit, applied to whole ledgers; 0 = none */
 } BfLogChoice;
 
-/* Stops at a logical file whose ledger is unknown, and returns it in *stray, which else is NULL. */
+/* Chooses the logical files whose entries are to become Parquet. Stops at a logical file whose
+ * ledger is unknown, and returns it in *stray, which else is NULL. */
 extern BfStatus
 bf_inputs_of_log(BfArena *a, const BfIcePlan *plan, const BfLogChoice *choice, BfInputs *out,
 				 const BfIceDataFile **stray, BfError *err) BF_MUST_CHECK;
@@ -66,12 +69,13 @@ bf_inputs_of_log(BfArena *a, const BfIcePlan *plan, const BfLogChoice *choice, B
 typedef struct BfFileChoice
 {
 	BfCompactRule rule;
-	bool only_ours; /* the files of other engines stay */
+	bool only_ours; /* compact only our own files, not those of other engines */
 	/* A snapshot whose files were just written; -1 = none. A partition is left out if only such
 	 * files would be read. */
 	int64_t fresh;
 } BfFileChoice;
 
+/* Chooses the data files to compact. */
 extern BfStatus
 bf_inputs_of_files(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 				   const BfFileChoice *choice, BfInputs *out, BfError *err) BF_MUST_CHECK;
@@ -82,9 +86,11 @@ extern BfStatus
 bf_inputs_of_partitions(BfArena *a, const BfIceSpec *spec, const BfPartitions *partitions,
 						BfInputs *out, BfError *err) BF_MUST_CHECK;
 
-/* The bytes that are announced of a file of that size. */
+/* Returns how many bytes of an input file are prefetched: all of a small file, and the footer of a
+ * large one. */
 extern int64_t bf_input_prefetch_bytes(int64_t file_size);
-/* The announcements last as long as the arena. */
+/* Starts to prefetch a data file and its own delete files. The prefetches last as long as the
+ * arena. */
 extern void bf_input_prefetch(BfArena *a, const BfIceTable *t, const BfIceDataFile *f);
 
 #endif

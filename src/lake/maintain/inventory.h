@@ -18,7 +18,7 @@ typedef struct BfInventory BfInventory;
 
 typedef struct BfSlice
 {
-	const BfInventory *inventory; /* NULL: the only slice, which has all files */
+	const BfInventory *inventory; /* the sliced listing; NULL for a single slice with all files */
 	int32_t number;
 } BfSlice;
 
@@ -27,7 +27,7 @@ typedef struct BfSlice
 extern BfStatus bf_inventory_new(BfArena *a, BfStore *store, const char *table_dir,
 								 bool (*stands_alone)(const char *name), BfInventory **out,
 								 BfError *err) BF_MUST_CHECK;
-/* The number of slices; 1 for NULL. */
+/* Returns the number of slices; 1 for NULL. */
 extern int32_t bf_inventory_slices(const BfInventory *inventory);
 
 extern bool bf_slice_has(BfSlice slice, const char *path);

@@ -1,8 +1,8 @@
 /*
  * lake/maintain/late_deletes.h: the rows that were deleted while a compaction wrote its files.
  *
- * The table's state tells which they are, not its history: what an input's position deletes have
- * now, less what they had when it was read.
+ * They are computed from the table's state, not its history: an input's current position deletes,
+ * less the deletes that it had when it was read.
  */
 #ifndef BF_LAKE_MAINTAIN_LATE_DELETES_H
 #define BF_LAKE_MAINTAIN_LATE_DELETES_H
@@ -10,7 +10,7 @@
 #include "read/filter/rows.h"
 #include "iceberg/commit/commit.h"
 
-/* A new file of a compaction, as a plan would have it. */
+/* Describes a compaction's new file as an entry of a scan plan. */
 extern BfIceDataFile bf_file_as_planned(const BfIceNewFile *f);
 /* Finds the inputs in a later plan, by their paths. found[i] is NULL if the plan lacks inputs[i].
  */

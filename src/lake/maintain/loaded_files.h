@@ -12,14 +12,16 @@
 #include "iceberg/commit/loaded.h"
 #include "lake/maintain/inputs.h"
 
-/* Can any file of a load move, whose ledger has that number and that schema? */
+/* Sets *out if files of the direct load with this ledger and schema can move to main without a
+ * rewrite. */
 extern BfStatus bf_load_can_move(BfArena *a, const BfIceTable *t, int64_t ledger_id,
 								 int32_t schema_id, bool *out, BfError *err) BF_MUST_CHECK;
-/* Can this file of such a load? It must be there, and the input must have all its entries. */
+/* Sets *out if one file of a direct load can move to main without a rewrite. The file must exist,
+ * and the input must have all its entries. Check bf_load_can_move() first. */
 extern BfStatus bf_loaded_file_can_move(BfArena *a, const BfIceTable *t, const BfInput *input,
 										const BfRows *deleted, const BfIceLoadedFile *f, bool *out,
 										BfError *err) BF_MUST_CHECK;
-/* Copies its bytes to a new file of the table's store. */
+/* Copies a loaded file to a new file of the table's store. */
 extern BfStatus bf_loaded_file_copy(BfArena *a, const BfIceTable *t, const BfIceNewFile *f,
 									const char *to, BfError *err) BF_MUST_CHECK;
 

@@ -9,28 +9,32 @@
 
 #define BF_OWNER_MARKER_BYTES_MAX 8192
 
-/* The markers that were fetched from stores. Setting `first` to NULL forgets them. */
+/* A cache of the ownership markers that were fetched from stores. Setting `first` to NULL forgets
+ * them. */
 typedef struct BfKnownMarkers
 {
-	BfArena *arena; /* NULL: nothing is remembered */
+	BfArena *arena; /* holds the cached markers; NULL disables the cache */
 	struct BfKnownMarker *first;
 } BfKnownMarkers;
 
-/* Remembers markers until the arena ends, which `known` outlives. */
+/* Enables the cache of markers until the arena is freed. `known` must outlive the arena. */
 extern BfStatus
 bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* A local marker is also found under its old name. */
+/* Reads a directory's ownership marker, from the cache if possible. A local marker is also found
+ * under its old name. */
 extern BfStatus bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store,
 									  const char *dir, BfView *bytes, BfError *err) BF_MUST_CHECK;
 
-/* A marker is replaced and never changed, so equal stamps mean the same text. */
+/* Identifies one version of an ownership marker's file. A marker is replaced and never changed, so
+ * equal stamps mean the same text. */
 typedef struct BfMarkerStamp
 {
 	char path[1024];
 	BfPathInfo file;
 } BfMarkerStamp;
 
-/* False: the directory is not local, has no marker under today's name, or has too long a path. */
+/* Gets the stamp of a directory's ownership marker. Returns false if the directory is not local,
+ * has no marker under the current name, or has too long a path. */
 extern bool bf_marker_stamp(const BfHost *host, const char *dir, BfMarkerStamp *out);
 extern bool bf_marker_stamp_equal(const BfMarkerStamp *a, const BfMarkerStamp *b);
 

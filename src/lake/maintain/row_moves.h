@@ -22,11 +22,11 @@ typedef struct BfMovedWalk
 {
 	const int64_t *file_rows; /* borrowed: the number of rows of each new file */
 	int32_t file;
-	int64_t position; /* of the next run's first row, counted from the start of that file */
+	int64_t position; /* position of the next run's first row, counted from the start of `file` */
 } BfMovedWalk;
 
-/* Passes the next run. Each of its rows that is in by_input[run.input] is added to the set of its
- * new file, under its position there. */
+/* Maps selected rows of the next run to their new positions. Each of its rows that is in
+ * by_input[run.input] is added to the set of its new file, under its position there. */
 extern BfStatus bf_moved_trace(BfMovedWalk *w, BfMovedRun run, const BfRows *by_input,
 							   BfRows *by_file, BfError *err) BF_MUST_CHECK;
 

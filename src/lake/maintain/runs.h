@@ -18,21 +18,23 @@ typedef struct BfInputRun
 	int32_t input;
 } BfInputRun;
 
-/* The number of runs if the inputs, which are of the log, lie so interleaved that sorting their
- * rows is cheaper than reading each by itself; else 0. */
+/* Returns the number of runs of consecutive entries, if the log inputs are so interleaved that
+ * sorting their rows is cheaper than reading each input separately. Otherwise *out is 0. */
 extern BfStatus
 bf_runs_count(BfArena *a, const BfInputs *inputs, int64_t *out, BfError *err) BF_MUST_CHECK;
-/* Fills room for that number, input by input. */
+/* Lists the runs, input by input. `runs` has room for the count from bf_runs_count(). */
 extern void bf_runs_list(const BfInputs *inputs, BfInputRun *runs);
-/* By ledger and entry. */
+/* Compares two runs by ledger and entry. */
 extern int bf_runs_compare(const BfInputRun *x, const BfInputRun *y);
-/* The entries of sorted runs of one ledger, in room for as many ranges. */
+/* Merges sorted runs of one ledger into a set of entry ranges. `room` holds one range for each
+ * run. */
 extern BfRangeSet bf_runs_entries(const BfInputRun *run, const BfInputRun *end, BfRange *room);
-/* Sets the places of a batch's selected rows, whose entries lie in these sorted runs. Returns the
- * run at which the next batch begins its search. */
+/* Sets the origins (input and row number) of a batch's selected rows, whose entries lie in these
+ * sorted runs. Returns the run at which the next batch begins its search. */
 extern const BfInputRun *bf_runs_place_rows(const BfInputRun *run, const BfInputRun *end,
 											const BfBatch *batch, BfInputRow *places);
-/* Sets the places of all rows of a batch that was read from one of the inputs alone. */
+/* Sets the origins (input and row number) of all rows of a batch that was read from one of the
+ * inputs alone. */
 extern void bf_input_place_rows(const BfInputs *inputs, const BfInput *input, const BfBatch *batch,
 								BfInputRow *places);
 

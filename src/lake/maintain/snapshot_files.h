@@ -10,12 +10,12 @@
 #include "base/names.h"
 #include "iceberg/table/table.h"
 
-/* The files of the snapshots that `before` has and `after` lacks, unless `after` still needs them.
- */
+/* Lists the files of the snapshots that `before` has and `after` lacks, unless `after` still needs
+ * them. */
 extern BfStatus
 bf_files_of_lost_snapshots(BfArena *a, const BfIceTable *before, const BfIceMetadata *after,
 						   uint64_t seed, BfNames *out, BfError *err) BF_MUST_CHECK;
-/* Takes the paths that a snapshot may need out of *paths. */
+/* Removes from *paths the files that a snapshot may still need. */
 extern BfStatus bf_files_spare_needed(BfArena *a, const BfIceTable *t, uint64_t seed,
 									  BfNames *paths, BfError *err) BF_MUST_CHECK;
 

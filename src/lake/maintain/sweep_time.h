@@ -1,5 +1,5 @@
 /*
- * lake/maintain/sweep_time.h: when a table's garbage is looked for again.
+ * lake/maintain/sweep_time.h: schedules a table's next garbage collection.
  *
  * pg/maintain/gc/sweep.h describes sweeps and searches. Times count as in times.h, and 0 means now.
  */
@@ -11,11 +11,13 @@
 typedef struct BfSweepRecord
 {
 	int64_t table_id;
-	const char *swept_metadata; /* the table's pointer at the last sweep */
+	const char *swept_metadata; /* the table's metadata location at the last sweep */
 	int64_t swept_at;
-	const char *searched_metadata; /* at the last sweep that listed its files */
+	/* The metadata location at the last sweep that listed its files. */
+	const char *searched_metadata;
 	int64_t searched_at;
-	int64_t waiting_since; /* the earliest grace period that still runs; BF_TIME_NEVER = none */
+	/* Start of the earliest grace period that still runs; BF_TIME_NEVER = none. */
+	int64_t waiting_since;
 } BfSweepRecord;
 
 typedef struct BfSweepRule
@@ -25,10 +27,11 @@ typedef struct BfSweepRule
 	int64_t now;
 } BfSweepRule;
 
-/* `pointer` is the table's current metadata location. */
+/* Returns the time at which the next sweep for garbage is due. `pointer` is the table's current
+ * metadata location. */
 extern int64_t
 bf_sweep_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer);
-/* When a sweep has to list all files. */
+/* Returns the time at which a sweep must next list all of the table's files. */
 extern int64_t
 bf_sweep_search_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer);
 

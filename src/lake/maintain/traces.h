@@ -1,12 +1,12 @@
 /*
- * lake/maintain/traces.h: what a table's metadata says about our earlier work on it.
+ * lake/maintain/traces.h: finds evidence of our own earlier commits in a table's metadata.
  */
 #ifndef BF_LAKE_MAINTAIN_TRACES_H
 #define BF_LAKE_MAINTAIN_TRACES_H
 
 #include "iceberg/table/table.h"
 
-/* Have we ever committed rows to it, or given it a private branch? */
+/* Have we ever committed rows to the table, or given it a private branch? */
 extern bool bf_has_our_commits(const BfIceMetadata *m);
 /* Does a local copy have a snapshot with deletes that its catalog lacks? Such a snapshot may have
  * to be written again from its changes. */

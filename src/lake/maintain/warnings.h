@@ -1,5 +1,5 @@
 /*
- * lake/maintain/warnings.h: which warnings of a table's jobs are kept as one.
+ * lake/maintain/warnings.h: detects duplicate warnings of a table's jobs.
  */
 #ifndef BF_LAKE_MAINTAIN_WARNINGS_H
 #define BF_LAKE_MAINTAIN_WARNINGS_H
