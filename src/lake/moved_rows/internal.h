@@ -1,5 +1,5 @@
 /*
- * lake/moved_rows/internal.h: what the files of this folder share.
+ * lake/moved_rows/internal.h: declarations shared by the search for moved rows.
  */
 #ifndef BF_LAKE_MOVED_ROWS_INTERNAL_H
 #define BF_LAKE_MOVED_ROWS_INTERNAL_H
@@ -12,13 +12,14 @@
 #include "scan/data_file.h"
 #include "scan/delete_set.h"
 
-/* The arrays have an element for each displaced row, so only the host limits them. */
+/* Memory limit of the search. The arrays have an element for each displaced row, so only the host
+ * limits them. */
 #define BFI_FOLLOW_BYTES_MAX (SIZE_MAX / 2)
 
 typedef struct BfiTakenRow
 {
 	int64_t row;
-	int64_t ordinal; /* of its successor; -1 = it has none */
+	int64_t ordinal; /* ordinal of the row's new version; -1 if it has none */
 } BfiTakenRow;
 
 /* A change whose rows may be displaced. */
@@ -26,24 +27,27 @@ typedef struct BfiCandidate
 {
 	BfFollowChange *change;
 	BfDigestRecord record;
-	const BfIceDataFile *file; /* NULL: it is gone */
+	const BfIceDataFile *file; /* the change's data file; NULL if the table has dropped it */
 	int64_t seen;
-	BfIceOthers others; /* what other engines have done since then */
-	BfiTakenRow *rows;	/* the displaced ones */
+	BfIceOthers others; /* summary of other engines' commits after `seen` */
+	BfiTakenRow *rows;	/* the change's displaced rows */
 	int64_t n_rows;
 	bool has_digests;
 	bool is_settled;
-	bool was_set_back;	 /* main no longer descends from the snapshot that added the file */
-	BfCoverage returned; /* entries that main had then, and that are in the log again */
+	bool was_set_back; /* main no longer descends from the snapshot that added the file */
+	/* Entries that main had at the time of the change, and that are in the log again. */
+	BfCoverage returned;
 } BfiCandidate;
 
 typedef struct BfiDisplacedRow
 {
-	BfiCandidate *of; /* NULL: the row is settled */
+	BfiCandidate *of; /* the change that the row belongs to; NULL once the row is settled */
 	BfiTakenRow is;
 	BfDigestedRow digest;
-	const BfIceSnapshot *deleter; /* of another engine; NULL = none is known */
-	/* Other rows with its identity that the searches have met. */
+	/* Another engine's snapshot that deleted the row; NULL if unknown. */
+	const BfIceSnapshot *deleter;
+	/* Whether the searches found another row with this identity that is still free, or already
+	 * deleted. */
 	bool has_met_other;
 	bool has_met_taken;
 } BfiDisplacedRow;
@@ -52,17 +56,18 @@ typedef struct BfiDisplacedRow
 typedef struct BfiMatch
 {
 	BfDigestedRow digest;
-	int64_t key;			   /* of its file or ledger */
-	const BfIceDataFile *file; /* NULL: it is in the log */
+	int64_t key;			   /* key of its file or ledger */
+	const BfIceDataFile *file; /* the row's data file; NULL if the row is in the log */
 	int64_t order;
-	bool is_taken; /* by one of the changes, or by a delete of the log */
+	bool is_taken; /* already deleted by one of the changes, or by a delete of the log */
 	bool is_spared;
 	bool is_claimed;
 } BfiMatch;
 
 typedef struct BfiMatches
 {
-	BfiMatch *all; /* by identity, and then in the order in which they are chosen */
+	/* The matches, sorted by identity, and then in the order in which they are chosen. */
+	BfiMatch *all;
 	int64_t n;
 	int64_t n_max;
 } BfiMatches;
@@ -70,29 +75,29 @@ typedef struct BfiMatches
 /* The data files of a snapshot of main. */
 typedef struct BfiSnapshotFiles
 {
-	const BfIcePlan *plan; /* NULL: its manifests are gone */
+	const BfIcePlan *plan; /* the snapshot's files; NULL: its manifests are gone */
 	BfMap by_key;
 } BfiSnapshotFiles;
 
-/* The rows that the lake deletes, of the files of one snapshot that were asked for. */
+/* A cache of the rows that delete files remove from one snapshot's data files, filled on demand. */
 typedef struct BfiDeletedRows
 {
 	BfDeleteSet *set;
-	BfMap by_file; /* its address -> BfRows * */
+	BfMap by_file; /* address of a data file -> BfRows * */
 } BfiDeletedRows;
 
 struct BfFollow
 {
 	BfFollowInput in;
 	BfArena *arena;
-	BfiCandidate *candidates; /* in the order of the changes */
+	BfiCandidate *candidates; /* the changes to examine, in their original order */
 	int32_t n_candidates;
-	BfiDeletedRows deleted; /* of the plan */
-	BfMap snapshots;		/* an id -> BfiSnapshotFiles * */
-	BfMap places;			/* a key -> BfFollowPlace * */
+	BfiDeletedRows deleted; /* deleted rows of the current plan's files */
+	BfMap snapshots;		/* snapshot id -> BfiSnapshotFiles * */
+	BfMap places;			/* file or ledger key -> BfFollowPlace * */
 	BfFollowPlace **places_end;
 	int64_t n_found_max;
-	int64_t n_whole_rows; /* that were digested in files that are deleted whole */
+	int64_t n_whole_rows; /* number of rows that were digested in files that are deleted whole */
 	BfFollowResult out;
 };
 
@@ -102,7 +107,7 @@ bfi_follow_key(const BfFollow *f, const BfIceDataFile *file)
 	return f->in.supply->file_key(f->in.table, file->path);
 }
 
-/* The pointer that a map has for the key; NULL if it has none. */
+/* Returns the pointer that a map has for the key; NULL if it has none. */
 static inline void *
 bfi_follow_find(const BfMap *map, int64_t key)
 {
@@ -116,12 +121,12 @@ bfi_follow_find(const BfMap *map, int64_t key)
 /* Makes room for `more` elements behind the first n of an array, whose address `array` is. */
 extern BfStatus bfi_follow_grow(BfArena *a, void *array, size_t size, int64_t n, int64_t more,
 								int64_t *n_max, BfError *err) BF_MUST_CHECK;
-/* Finds the place in the result, or adds it. */
+/* Finds or adds the result's entry for a file or ledger. */
 extern BfStatus bfi_follow_place(BfFollow *f, const BfIceDataFile *file, int64_t key,
 								 BfFollowPlace **out, BfError *err) BF_MUST_CHECK;
 
-/* sort.c: as bf_sort, but polls for a cancellation. `compare` must tell all elements apart, and an
- * element has at most 128 bytes. */
+/* sort.c: sorts like bf_sort, but polls for a cancellation. `compare` must tell all elements apart,
+ * and an element has at most 128 bytes. */
 extern BfStatus bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size,
 								BfCompare compare, BfError *err) BF_MUST_CHECK;
 
@@ -131,15 +136,15 @@ extern BfStatus bfi_follow_index(const BfFollow *f, BfArena *a, const BfIcePlan 
 								 BfMap *by_key, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_follow_snapshot(BfFollow *f, const BfIceSnapshot *snapshot,
 									const BfiSnapshotFiles **out, BfError *err) BF_MUST_CHECK;
-/* The snapshots after `seen` that remove files or rows and still have their parent, oldest first.
- * NULL ends the array. */
+/* Returns the snapshots after `seen` that remove files or rows and still have their parent, oldest
+ * first. NULL ends the array. */
 extern BfStatus bfi_follow_removers(BfFollow *f, int64_t seen, const BfIceSnapshot ***out,
 									BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_deleted_rows_begin(const BfFollow *f, BfArena *a, BfiDeletedRows *out,
 									   BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_deleted_rows_of(const BfFollow *f, BfiDeletedRows *d, const BfIceDataFile *file,
 									const BfRows **out, BfError *err) BF_MUST_CHECK;
-/* As bf_file_digests, if the file may be read. */
+/* Checks that the file may be read, and computes its row digests with bf_file_digests(). */
 extern BfStatus
 bfi_follow_digests(const BfFollow *f, BfArena *a, const BfIceDataFile *file,
 				   const BfDigestRequest *what, BfDigestedRows *out, BfError *err) BF_MUST_CHECK;
@@ -148,8 +153,8 @@ bfi_follow_digests(const BfFollow *f, BfArena *a, const BfIceDataFile *file,
  * merged them only with each other. Sets is_settled of those candidates. */
 extern BfStatus bfi_follow_whole_files(BfFollow *f, BfError *err) BF_MUST_CHECK;
 
-/* history.c: sets the deleters of the rows, whose identities `what` has. *is_known is false if a
- * state that is needed to find them all has expired. */
+/* history.c: finds the snapshot that deleted each row. `what` has the rows' identities. *is_known
+ * is false if a state that is needed to find them all has expired. */
 extern BfStatus
 bfi_follow_deleters(BfFollow *f, const BfDigestRequest *what, int64_t seen, BfiDisplacedRow *rows,
 					int64_t n, bool *is_known, BfError *err) BF_MUST_CHECK;
@@ -160,8 +165,9 @@ extern BfStatus bfi_follow_examine(BfFollow *f, BfError *err) BF_MUST_CHECK;
 
 /* search.c */
 
-/* Searches the files that were added after that sequence number, or with `older` the other files
- * and the entries `returned`. Rows that the lake has deleted are left out. */
+/* Finds the rows with the requested identities. It searches the files added after sequence number
+ * `seen`, or with `older` the other files and the log entries `returned`. Rows that the lake has
+ * deleted are left out. */
 extern BfStatus
 bfi_follow_search(BfFollow *f, BfArena *a, const BfDigestRequest *what, int64_t seen, bool older,
 				  const BfCoverage *returned, BfiMatches *out, BfError *err) BF_MUST_CHECK;

@@ -23,23 +23,26 @@ typedef struct BfRowConflict
 	int64_t change_id;
 	int64_t lane;
 	int64_t sequence_number;
-	const char *why; /* NULL: there is no conflict */
+	const char *why; /* the reason; NULL: there is no conflict */
 } BfRowConflict;
 
-/* A directory that cannot be written is no error. */
+/* Stores a row conflict in its file. A directory that cannot be written is no error. */
 extern BfStatus bf_conflict_store_rows(BfArena *a, const BfIceTable *t, const BfRowConflict *c,
 									   BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_conflict_store_catalog(BfArena *a, const BfIceTable *t, const char *why,
 										  BfError *err) BF_MUST_CHECK;
 
-/* There is none if main was set back to before the other engine's snapshot. */
+/* Reads the stored row conflict. There is none if main was set back to before the other engine's
+ * snapshot. */
 extern BfStatus bf_conflict_of_rows(BfArena *a, const BfIceTable *t, BfRowConflict *out,
 									BfError *err) BF_MUST_CHECK;
-/* *why is NULL unless the local copy still has the base of the stored conflict. */
+/* Reads the stored catalog conflict. *why is NULL unless the local copy still has the base of the
+ * stored conflict. */
 extern BfStatus bf_conflict_of_catalog(BfArena *a, const BfIceTable *t, const char **why,
 									   BfError *err) BF_MUST_CHECK;
 
-/* A published change is in conflict only while its snapshot is undelivered. */
+/* True if the change can still be in conflict: it is unpublished, or its snapshot has not reached
+ * the outside catalog. */
 extern bool bf_conflict_is_unsettled(const BfIceMetadata *m, const BfChangeRow *c);
 
 #endif
