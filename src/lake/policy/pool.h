@@ -3,7 +3,7 @@
  * interrupted.
  *
  * The caller owns the databases, servers and tables, carries out each step of bf_pool_next(), and
- * tells what has become of it. Like policy.h, this reads no clock and waits for nothing.
+ * reports the outcome. Like policy.h, this reads no clock and waits for nothing.
  *
  * A worker serves one database and does one job at a time. A table has at most one urgent and one
  * background job (policy.h) running. These rules keep one table's trouble away from the others:
@@ -28,37 +28,38 @@
 
 typedef struct BfPoolTable BfPoolTable;
 
-/* A store with its catalog, or a cluster of brokers. It begins as zeros. */
+/* Scheduling state of a foreign server: a store with its catalog, or a cluster of brokers. Starts
+ * zeroed. */
 typedef struct BfPoolServer
 {
 	int32_t n_running;
-	int32_t n_urgent; /* of those */
+	int32_t n_urgent; /* number of running jobs that are urgent */
 	int32_t silences; /* jobs in a row that got no answer; above 0 there is an outage */
 	int64_t silent_since;
-	int64_t silent_at; /* the last of them ended */
-	int64_t pause;	   /* from then on */
-	int64_t quick_at;  /* it answered a job within a second */
+	int64_t silent_at; /* when the last unanswered job ended */
+	int64_t pause;	   /* time from silent_at until the next probe */
+	int64_t quick_at;  /* when the server last answered a job within a second */
 } BfPoolServer;
 
 typedef struct BfPoolJob
 {
-	BfPoolTable *table; /* NULL: none */
+	BfPoolTable *table; /* the job's table; NULL if there is no job */
 	BfJobKind kind;
 	BfPoolServer *server;
 	int64_t due;
 	bool slow; /* a background job or a probe */
 } BfPoolJob;
 
-/* It begins as zeros. */
+/* Scheduling state of a database. Starts zeroed. */
 typedef struct BfPoolDatabase
 {
 	struct BfPoolDatabase *next;
 	BfPoolTable *tables;
 	bool closed; /* none of its jobs may start */
-	/* The pool's own. */
+	/* The remaining members are private to the pool. */
 	BfPoolJob first;
 	int64_t next_due;
-	int64_t waiting_since; /* 0: no job waits for a worker */
+	int64_t waiting_since; /* since when a job has waited for a worker; 0 if none waits */
 } BfPoolDatabase;
 
 struct BfPoolTable
@@ -66,13 +67,13 @@ struct BfPoolTable
 	BfPoolTable *next;
 	BfPoolDatabase *database;
 	BfPoolServer *server;
-	BfPoolServer *source; /* of its ingests; NULL: the same */
+	BfPoolServer *source; /* the server that it ingests from; NULL means `server` */
 	BfPolicyTable policy;
-	int64_t wake; /* nothing is due before; whoever changes `policy` sets it to 0 */
-	/* The pool's own; they begin as zeros. */
+	int64_t wake; /* earliest time at which a job can be due; set it to 0 after changing `policy` */
+	/* The remaining members are private to the pool, and start zeroed. */
 	bool urgent_runs;
 	bool background_runs;
-	uint32_t last_urgent; /* as a BfJobSet */
+	uint32_t last_urgent; /* the urgent job that started last, as a BfJobSet */
 	uint8_t interrupted[BF_JOB_COUNT];
 };
 
@@ -90,30 +91,32 @@ typedef struct BfPoolWorker
 	BfPoolDatabase *database;
 	BfPoolJob job;
 	int64_t started;
-	int64_t since;			/* its job began or ended */
-	int64_t interrupted_at; /* 0: its job was not */
+	int64_t since;			/* when its job began or ended */
+	int64_t interrupted_at; /* when its job was interrupted; 0 if it was not */
 } BfPoolWorker;
 
-/* It begins as zeros but for `size` and `nap`. */
+/* The pool of maintenance workers. Starts zeroed, except for `size` and `nap`. */
 typedef struct BfPool
 {
-	int32_t size; /* workers that there may be, at least one */
+	int32_t size; /* maximum number of workers, at least one */
 	int64_t nap;  /* a database keeps an idle worker for a job that is due within this time */
 	BfPoolDatabase *databases;
 	BfPoolWorker workers[BF_POOL_WORKERS_MAX];
-	/* The pool's own. */
-	int64_t refused_at;		/* a worker could not be started */
-	int64_t starving_since; /* 0: no urgent job waits, or one has just started */
-	int64_t slow_since;		/* 0: no slow job waits, or one has just started */
+	/* The remaining members are private to the pool. */
+	int64_t refused_at; /* when a worker last failed to start */
+	/* Since when urgent jobs have waited; 0 if none waits, or one has just started. */
+	int64_t starving_since;
+	/* Since when slow jobs have waited; 0 if none waits, or one has just started. */
+	int64_t slow_since;
 } BfPool;
 
 typedef enum BfPoolAction
 {
-	BF_POOL_SLEEP,	  /* until `wake`, or until something happens */
-	BF_POOL_START,	  /* a worker for the job; then bf_pool_began() or bf_pool_refused() */
-	BF_POOL_ASSIGN,	  /* the job to the worker; then bf_pool_began() */
-	BF_POOL_DISMISS,  /* the idle worker; bf_pool_gone() when it has left */
-	BF_POOL_INTERRUPT /* the worker's job; repeated each second until that has ended */
+	BF_POOL_SLEEP,	  /* sleep until `wake`, or until something happens */
+	BF_POOL_START,	  /* start a worker for the job; then bf_pool_began() or bf_pool_refused() */
+	BF_POOL_ASSIGN,	  /* give the job to the worker; then bf_pool_began() */
+	BF_POOL_DISMISS,  /* stop the idle worker; bf_pool_gone() when it has left */
+	BF_POOL_INTERRUPT /* cancel the worker's job; repeated each second until that has ended */
 } BfPoolAction;
 
 typedef struct BfPoolStep
@@ -127,24 +130,27 @@ typedef struct BfPoolStep
 typedef enum BfJobEnd
 {
 	BF_END_DONE,
-	BF_END_POSTPONED, /* somebody else was at the table */
+	BF_END_POSTPONED, /* another process was working on the table */
 	BF_END_INTERRUPTED,
 	BF_END_FAILED,
-	BF_END_UNANSWERED /* it failed because its server did not answer */
+	BF_END_UNANSWERED /* the job failed because its server did not answer */
 } BfJobEnd;
 
+/* Decides the next step that the caller must carry out. */
 extern BfPoolStep bf_pool_next(BfPool *p, int64_t now);
 extern void bf_pool_began(BfPool *p, const BfPoolStep *step, int64_t now);
-/* There is no room for another process. The pool shrinks until the caller sets its size again. */
+/* Reports that there is no room for another process. The pool shrinks until the caller sets its
+ * size again. */
 extern void bf_pool_refused(BfPool *p, int64_t now);
 extern void bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now);
-/* A job that it still had has failed. */
+/* Reports that a worker has exited. Its running job, if any, counts as failed. */
 extern void bf_pool_gone(BfPool *p, int32_t worker, int64_t now);
 
-/* A job that began at that time got no answer. Returns the pause that begins, or 0. */
+/* Records that the server did not answer a job that started at `began`. Returns the length of the
+ * pause that begins, or 0. */
 extern int64_t bf_pool_note_silence(BfPoolServer *s, int64_t began, int64_t now);
 extern bool bf_pool_has_outage(const BfPoolServer *s, int64_t now);
-extern int32_t bf_pool_count(const BfPool *p, const BfPoolDatabase *of /* NULL: of all */);
+extern int32_t bf_pool_count(const BfPool *p, const BfPoolDatabase *of /* NULL: all databases */);
 
 /* Is a database closed, or does any have a worker? */
 extern bool bf_pool_needs_watching(const BfPool *p);

@@ -22,26 +22,28 @@
 
 typedef struct BfRetentionFile
 {
-	int64_t oldest; /* -BF_RETENTION_FAR: unknown */
-	int64_t newest; /* BF_RETENTION_FAR: unknown */
+	int64_t oldest; /* lower bound of the rows' times; -BF_RETENTION_FAR: unknown */
+	int64_t newest; /* upper bound of the rows' times; BF_RETENTION_FAR: unknown */
 	bool exact;		/* the bounds are known, and no row of the file is deleted */
 } BfRetentionFile;
 
-/* Both functions sort the files. */
+/* A table's retention rule and its files. bf_retention_cutoff() and bf_retention_wait() sort the
+ * files. */
 typedef struct BfRetention
 {
-	int64_t age;   /* for which rows are kept */
-	int64_t limit; /* as of now */
+	int64_t age;   /* how long rows are kept */
+	int64_t limit; /* rows before this time are currently too old */
 	BfRetentionFile *files;
 	int32_t n_files;
 } BfRetention;
 
+/* Returns the time before which this run deletes rows. */
 extern int64_t bf_retention_cutoff(const BfRetention *r);
-/* The time until the next run; BF_TIME_NEVER without files. The last run that succeeded began
- * `last_run_ago`, or that is BF_TIME_NEVER. */
+/* Returns the time until the next run, or BF_TIME_NEVER without files. `last_run_ago` is the time
+ * since the last successful run began, or BF_TIME_NEVER. */
 extern int64_t bf_retention_wait(const BfRetention *r, int64_t last_run_ago);
 
-/* Could a user have meant this valid text of an interval otherwise than the server reads it? */
+/* True if a valid interval text is easily misread, such as '6M' (minutes) or '90' (seconds). */
 extern bool bf_retention_age_is_ambiguous(const char *age);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * lake/policy/roster.h: the databases, servers and tables that the scheduler knows, and when it
- * has them looked at.
+ * lake/policy/roster.h: the databases, servers and tables that the scheduler knows, and when they
+ * are surveyed. A survey is a job of kind BF_JOB_LOOK, or "look".
  *
  *   a database --look--> its list --> a table --look--> its backlog --> jobs (pool.h)
  *
@@ -16,22 +16,23 @@
 #include "base/bytes.h"
 #include "lake/policy/task.h"
 
-/* What bf_roster_count() has found among the tables of one server. */
+/* Totals over the tables of one server, set by bf_roster_count(). */
 typedef struct BfRosterCounts
 {
 	int64_t tables;
 	int64_t failing_tables;
 	int64_t overdue_jobs;
-	int64_t unpublished_since; /* 0: nothing waits */
+	int64_t unpublished_since; /* time of the oldest unpublished change; 0 if none */
 } BfRosterCounts;
 
-/* Each of these three begins with the struct that pool.h has for it. */
+/* The scheduler's record of a foreign server. Like BfRosterTable and BfRosterDatabase, it begins
+ * with its struct of pool.h. */
 typedef struct BfRosterServer
 {
 	BfPoolServer pool;
 	struct BfRosterServer *next;
 	BfServerName is;
-	int64_t unreported_us; /* the caller's: how long its jobs have run */
+	int64_t unreported_us; /* run time of its jobs since the last bf_roster_report() */
 	BfRosterCounts counts;
 } BfRosterServer;
 
@@ -40,11 +41,13 @@ typedef struct BfRosterTable
 	BfPoolTable pool;
 	BfJobSubject subject;
 	BfSurvey seen;
-	BfJobSetback setbacks[2]; /* of urgent jobs, and of background jobs */
+	/* The last conflict with a statement, for urgent and for background jobs. */
+	BfJobSetback setbacks[2];
 	uint64_t definition;
-	uint32_t changes;  /* its counter before the last look */
-	uint32_t renewals; /* how often something has called for a look at its metadata */
-	bool is_listed;	   /* by the last list; otherwise it goes when its jobs have ended */
+	uint32_t changes;  /* the table's change counter before the last survey */
+	uint32_t renewals; /* number of requests to read its metadata again */
+	/* The database's last list had the table; otherwise it is removed when its jobs end. */
+	bool is_listed;
 } BfRosterTable;
 
 typedef struct BfRosterDatabase
@@ -53,21 +56,21 @@ typedef struct BfRosterDatabase
 	uint32_t oid;
 	BfBuffer index; /* BfRosterTable *, by ascending table_id */
 	BfRosterServer *servers;
-	BfRosterTable *own; /* stands for the jobs of the database itself */
-	bool is_found;		/* the caller's: the database still exists */
-	int32_t n_absent;	/* lists in a row that found no extension */
+	BfRosterTable *own; /* a pseudo-table for the jobs of the database itself */
+	bool is_found;		/* set by the caller: the database still exists */
+	int32_t n_absent;	/* number of surveys in a row that found no extension */
 } BfRosterDatabase;
 
-/* The caller sets all but `pool.databases`. */
+/* The scheduler's state. The caller sets all but `pool.databases`. */
 typedef struct BfRoster
 {
 	BfPool pool;
 	const BfHost *host;
-	BfPolicyLimits defaults; /* for a table before its first look, and for a database */
+	BfPolicyLimits defaults; /* limits for a table before its first survey, and for a database */
 	int64_t list_interval;
 } BfRoster;
 
-/* What was known of a table when a task began. */
+/* A table's counters at the time when a task began. */
 typedef struct BfRosterStamp
 {
 	uint32_t changes;
@@ -77,24 +80,25 @@ typedef struct BfRosterStamp
 /* Returns the counter of a table's changes. Table 0 is the list of the database. */
 typedef uint32_t (*BfChangeCounter)(uint32_t database, int64_t table_id);
 
-/* Finds the database, or adds it with a look that is due. */
+/* Finds the database, or adds it with a survey that is due. */
 extern BfStatus bf_roster_database(BfRoster *r, uint32_t oid, int64_t now, BfRosterDatabase **out,
 								   BfError *err) BF_MUST_CHECK;
 /* Frees a database that has no worker. */
 extern void bf_roster_forget(BfRoster *r, BfRosterDatabase *d);
-/* Makes a look due at each table that has changed; with `all`, at every table and its metadata. */
+/* Schedules a survey of each table that has changed; with `all`, of every table and its
+ * metadata. */
 extern void bf_roster_notice(BfRoster *r, BfChangeCounter counter, bool all, int64_t now);
 
-/* The task for a job that begins now. The stamp is for bf_roster_learn(). */
+/* Returns the task for a job that begins now. The stamp is for bf_roster_learn(). */
 extern BfJobTask
 bf_roster_task(const BfPoolJob *job, BfChangeCounter counter, BfRosterStamp *stamp);
-/* Takes in the task's outcome, after bf_pool_ended(). */
+/* Updates the roster from a task's outcome. Call it after bf_pool_ended(). */
 extern BfStatus bf_roster_learn(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp,
 								const BfJobOutcome *o, int64_t now, BfError *err) BF_MUST_CHECK;
 
 /* Sets the counts of the database's servers. */
 extern void bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now);
-/* Publishes the figures of each server in its totals. */
+/* Publishes each server's statistics in the shared totals. */
 extern void bf_roster_report(const BfRoster *r, BfActivities totals, int64_t now);
 
 /* Clears `is_found` of all databases. */
@@ -102,7 +106,7 @@ extern void bf_roster_lose_databases(BfRoster *r);
 /* Tells the pool that the worker's job has ended. Returns whether a pause of its server begins. */
 extern bool bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t now);
 
-/* A table for a database's list that has no server yet, and no past jobs. */
+/* Returns a new entry for a database's list of tables, without a server or past jobs. */
 extern BfListedTable bf_roster_listed_table(int64_t table_id, const char *ns, const char *name);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * lake/policy/task.h: what the scheduler and a worker tell each other.
+ * lake/policy/task.h: the messages between the scheduler and a worker.
  *
  * None of these structs has a pointer, so they pass through shared memory as they are.
  */
@@ -12,55 +12,58 @@
 
 #define BF_DIGEST_LEDGERS 32
 
-/* All that a backlog needs of one state of a table's metadata. */
+/* A summary of one version of a table's metadata, sufficient to compute its backlog. */
 typedef struct BfLakeDigest
 {
-	uint64_t pointer;	   /* a hash of the metadata's location */
-	bool is_whole;		   /* false: the coverage did not fit, and the metadata has to be read */
-	int64_t parquet_below; /* ledgers below this are done */
+	uint64_t pointer; /* a hash of the metadata's location */
+	/* The summary is complete; if the coverage did not fit, the metadata must be read. */
+	bool is_whole;
+	int64_t parquet_below; /* ledgers below this id are entirely in Parquet */
 	BfBacklogPart waiting; /* rows of logical files; since: when the oldest was acknowledged */
 	int32_t n_ledgers;
 	struct
 	{
 		int64_t id;
-		int64_t last; /* the lake names the entries up to this one */
+		int64_t last; /* the last entry that the lake covers */
 	} ledgers[BF_DIGEST_LEDGERS];
 } BfLakeDigest;
 
-/* What a table's next job has to know of one that gave way. All zeros: no job gave way. */
+/* Tells a table's next job about a job that yielded to user statements. All zeros if none
+ * yielded. */
 typedef struct BfJobSetback
 {
-	uint64_t statement;	 /* that was in the way; 0: no single one */
+	uint64_t statement;	 /* the statement that was in the way; 0: no single one */
 	int64_t patience_ms; /* how long the next job waits for running statements */
 } BfJobSetback;
 
 typedef struct BfServerName
 {
-	uint32_t oid; /* 0: none */
+	uint32_t oid; /* the foreign server's OID; 0: none */
 	char name[BF_NAME_BYTES];
 } BfServerName;
 
 /* A lake table that is maintained, through one of its foreign tables. */
 typedef struct BfJobSubject
 {
-	int64_t table_id;			  /* 0: the database */
-	uint32_t relid;				  /* 0: it only has something to deliver */
-	char name[2 * BF_NAME_BYTES]; /* for messages */
+	int64_t table_id; /* the lake table's id; 0 for the database itself */
+	uint32_t relid;	  /* the foreign table's OID; 0 if only deliveries to a catalog remain */
+	char name[2 * BF_NAME_BYTES]; /* the table's name, for messages */
 	BfServerName server;
-	bool outside; /* it is in an outside catalog */
+	bool outside; /* the table is in an outside catalog */
 } BfJobSubject;
 
-/* The result of the last look at a table. The next look starts from it. */
+/* The result of a table's last survey for pending work. The next survey starts from it. */
 typedef struct BfSurvey
 {
 	BfBacklog backlog;
 	BfPolicyLimits limits;
 	BfLakeDigest digest;
-	BfServerName source;	 /* the server of a topic that feeds the table */
-	int64_t whole_at;		 /* from then on a look reads the metadata, even if that is the same */
-	int64_t followed_at;	 /* when its outside catalog was last asked */
-	int32_t follows_in_vain; /* times in a row that this catalog had no news */
-	bool lags;				 /* the lake is further behind than it may be */
+	BfServerName source; /* the server of a topic that feeds the table */
+	int64_t whole_at;	 /* time from which a survey rereads the metadata even if it is unchanged */
+	int64_t followed_at; /* when its outside catalog was last asked */
+	/* Number of polls in a row that found nothing new in the outside catalog. */
+	int32_t follows_in_vain;
+	bool lags; /* the lake lags by more than the allowed limit */
 } BfSurvey;
 
 typedef struct BfJobTask
@@ -76,33 +79,34 @@ typedef struct BfJobTask
 typedef struct BfListedTable
 {
 	BfJobSubject subject;
-	uint64_t definition;	/* a hash of all that DDL can change about its maintenance */
-	uint64_t pointer;		/* as in BfLakeDigest */
-	int64_t undelivered_at; /* BF_TIME_NEVER: it has no intents */
+	uint64_t definition; /* a hash of all that DDL can change about its maintenance */
+	uint64_t pointer;	 /* a hash of the metadata's location */
+	/* When delivery to its catalog is due; BF_TIME_NEVER: it has no intents. */
+	int64_t undelivered_at;
 	BfJobPast past[BF_JOB_COUNT];
 } BfListedTable;
 
 typedef struct BfJobOutcome
 {
 	BfJobEnd end;
-	bool unanswered;   /* the job is done, but a server did not answer the look */
-	bool looked;	   /* `seen` is new */
+	bool unanswered;   /* the job is done, but a server did not answer the survey */
+	bool looked;	   /* the table was surveyed, so `seen` is new */
 	bool gone;		   /* the foreign table does not show that lake table any more */
-	int32_t idle;	   /* as in BfJobPast */
+	int32_t idle;	   /* the new value of BfJobPast.idle */
 	BfJobSet needless; /* jobs that had failed, and that the table does not need any more */
 	BfJobSetback setback;
 	BfSurvey seen;
-	/* After a look at the database. The database itself is in the list, which is empty if there is
-	 * no extension to work for. */
+	/* The tables that a survey of the database found. The database itself is in the list, which is
+	 * empty if there is no extension to work for. */
 	int32_t n_listed;
 	BfListedTable listed[];
 } BfJobOutcome;
 
-/* When the table's outside catalog is next asked for other engines' commits. */
+/* Returns when the table's outside catalog is next asked for other engines' commits. */
 extern int64_t bf_survey_next_follow(const BfSurvey *s);
-/* Records that this catalog was asked. */
+/* Records a poll of the table's outside catalog. */
 extern void bf_survey_followed(BfSurvey *s, bool had_news, int64_t now);
-/* When the table needs its next look, even if no session reports a change. */
+/* Returns when the table needs its next survey, even if no session reports a change. */
 extern int64_t bf_survey_next_look(const BfSurvey *s, bool is_outside, int64_t now);
 
 #endif
