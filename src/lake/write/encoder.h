@@ -13,12 +13,12 @@
 
 typedef struct BfEncoder BfEncoder;
 
-/* `files` was made from `what`, and gets its rows only from the encoder. It uses up to `n_threads`
- * beside the caller's. */
+/* Creates a parallel Parquet encoder. `files` was made from `what`, and gets its rows only from the
+ * encoder. It uses up to `n_threads` beside the caller's. */
 extern BfStatus bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what,
 							   int32_t n_threads, BfEncoder **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
-/* Gives all rows to the files. No thread runs afterwards. */
+/* Writes all buffered rows to the files. No thread runs afterwards. */
 extern BfStatus bf_encoder_drain(BfEncoder *e, BfError *err) BF_MUST_CHECK;
 /* Cancels the threads, and waits for them. Must be called before the arena is freed, unless the
  * encoder was drained. */

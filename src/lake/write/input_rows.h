@@ -23,15 +23,16 @@ typedef struct BfInputRow
 	int64_t input;
 } BfInputRow;
 
-/* Appends a row's item. Without an order, the place's input is the group. *number counts the rows.
- */
+/* Appends a row, encoded as a sort item. Without an order, rows are grouped by place->input.
+ * *number counts the rows. */
 extern BfStatus bf_sort_item_append(BfBuffer *item, const BfIceSortOrder *order, BfValue *number,
 									const BfBatch *batch, int32_t row, const BfInputRow *place,
 									BfError *err) BF_MUST_CHECK;
 /* Adds an item's row to the batch, which points into the item afterwards. */
 extern BfStatus bf_sort_item_take(BfArena *a, BfBatch *batch, BfView item, BfInputRow *place,
 								  BfError *err) BF_MUST_CHECK;
-/* The batch's rows of one input, or those of all others. `bits` gets the selection. */
+/* Returns the batch restricted to the rows of input `number`, or with `others` to all other rows.
+ * `bits` holds the selection. */
 extern BfBatch bf_rows_of_input(const BfInputRow *places, const BfBatch *batch, int64_t number,
 								bool others, uint64_t *bits);
 

@@ -12,13 +12,14 @@
 
 typedef struct BfKeySort BfKeySort;
 
-/* The spool is borrowed, and the sort has its file alone. No key may be a prefix of another. */
+/* Creates an external sort of index items. The spool is borrowed, and nothing else may use its
+ * file. No key may be a prefix of another. */
 extern BfStatus bf_key_sort_new(BfArena *a, BfSpool *spool, size_t memory_bytes, BfKeySort **out,
 								BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_key_sort_put(BfKeySort *s, const BfPkItem *item, BfError *err) BF_MUST_CHECK;
 /* Goes to the first item. No item can be put afterwards. */
 extern BfStatus bf_key_sort_rewind(BfKeySort *s, BfError *err) BF_MUST_CHECK;
-/* *found is false after the last item. */
+/* Reads the next item in key order. *found is false after the last item. */
 extern BfStatus
 bf_key_sort_next(BfKeySort *s, BfPkItem *out, bool *found, BfError *err) BF_MUST_CHECK;
 

@@ -1,8 +1,9 @@
 /*
- * lake/write/lane_vectors.h: the engine's lanes as vectors of a lake table's columns.
+ * lake/write/lane_vectors.h: converts the engine's dense vectors (lanes) to vectors of a lake
+ * table's columns.
  *
- * This is the way back of engine/compute/feed.h, by the same rules. Nothing is clamped or rounded.
- * A value that the column cannot hold exactly is declined, and the host converts it or raises the
+ * This is the inverse of engine/compute/feed.h, by the same rules. Nothing is clamped or rounded. A
+ * value that the column cannot hold exactly is declined, and the host converts it or raises the
  * error.
  */
 #ifndef BF_LAKE_WRITE_LANE_VECTORS_H
@@ -10,19 +11,21 @@
 
 #include "engine/compute/feed.h"
 
-/* The lanes that have one column's values. */
+/* The engine's vectors (lanes) that hold one column's values. */
 typedef struct BfLaneSource
 {
-	BfFeedRule rule; /* by which a scan would have made them */
+	BfFeedRule rule; /* the rule by which a scan would have filled the lanes */
 	int32_t lane;
-	bool is_numeric; /* in either of its forms (engine/compute/numeric.h) */
-	bool ragged;	 /* the third lane of a numeric says how many digits it shows */
+	/* The column is a numeric, in either of its forms (engine/compute/numeric.h). */
+	bool is_numeric;
+	bool ragged; /* the third lane of a numeric says how many digits it shows */
 } BfLaneSource;
 
 /* Can the source fill a column of this type? A numeric also fills a string, with its text. */
 extern bool bf_lane_source_fills(const BfLaneSource *s, BfType type);
 
-/* How many of the n listed rows have together at most `bytes_max` in the lanes of bytes. */
+/* Returns a number of leading rows, out of the n listed, whose variable-length values total at most
+ * `bytes_max`. */
 extern int32_t bf_lanes_rows_within(const BfLane *lanes, int32_t n_lanes, const uint16_t *rows,
 									int32_t n, size_t bytes_max);
 
@@ -32,12 +35,13 @@ typedef struct BfLaneRows
 	const BfLane *lanes;
 	const uint16_t *rows;
 	int32_t n;
-	int32_t at;		/* the vector's row that gets the first */
-	BfArena *bytes; /* for texts that are made or copied */
+	int32_t at;		/* position in the vector of the first added row */
+	BfArena *bytes; /* arena for texts that are made or copied */
 	bool borrows;	/* the vector is used before the lanes change, so bytes need no copy */
 } BfLaneRows;
 
-/* Returns false if a value is declined, or memory is short. */
+/* Converts rows of the engine's lanes into a column's vector. Returns false if a value does not fit
+ * exactly, or memory is short. */
 extern bool bf_vector_of_lanes(const BfLaneSource *s, const BfLaneRows *from, BfVector *to);
 
 #endif

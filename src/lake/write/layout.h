@@ -1,5 +1,5 @@
 /*
- * lake/write/layout.h: what a table asks of its new data files
+ * lake/write/layout.h: a table's settings for new data files
  * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
  */
 #ifndef BF_LAKE_WRITE_LAYOUT_H
@@ -24,24 +24,25 @@ typedef struct BfFileLayout
 	bool lineage;
 	BfParquetWriteOptions parquet;
 	BfIceSortOrder order;
-	size_t sort_bytes;			 /* of memory, for sorting rows into that order */
+	size_t sort_bytes;			 /* memory for sorting rows into `order` */
 	BfIceMetricsColumn *metrics; /* the columns that manifests describe */
 	int32_t n_metrics;
 } BfFileLayout;
 
-/* `lineage`: rows have ids, and keep them. Of `memory_bytes`, half is for sorting and an eighth for
- * a row group, whose buffers may be twice as large as their content. The rest is left to readers
- * and compression. The layout borrows from the table. */
+/* Derives the settings for new data files from the table's properties. `lineage`: rows have ids,
+ * and keep them. Of `memory_bytes`, half is for sorting and an eighth for a row group, whose
+ * buffers may be twice as large as their content. The rest is left to readers and compression. The
+ * layout borrows from the table. */
 extern BfStatus bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_bytes,
 							   BfFileLayout *out, BfError *err) BF_MUST_CHECK;
 
-/* The manifest entry of a file that was written by the layout, without its partition. `schema` is
- * the table's. */
+/* Builds the manifest entry of a file that was written by the layout, without its partition.
+ * `schema` is the table's. */
 extern BfStatus
 bf_file_layout_entry(BfArena *a, const BfFileLayout *layout, const BfSchema *schema,
 					 const BfDataFile *file, BfIceNewFile *out, BfError *err) BF_MUST_CHECK;
 
-/* The size that the table wants of its data files. */
+/* Returns the table's target size of data files. */
 extern int64_t bf_target_file_bytes(const BfIceMetadata *m);
 
 #endif

@@ -20,8 +20,8 @@
 
 typedef struct BfLogicalFiles
 {
-	/* The columns that tell a row's partition, with its entry. NULL: the table has no partitions.
-	 */
+	/* The projection of the partition source columns, with entry numbers. NULL for an unpartitioned
+	 * table. */
 	const BfProjection *sources;
 	/* The files of all ledgers that were ended; valid until the next call. */
 	BfIceNewFile *files;
@@ -35,24 +35,27 @@ typedef struct BfLogicalFiles
 	const BfIceSpec *spec;
 	const BfSchema *source_schema;
 	BfBuffer *file_bytes;
-	BfPartitions *partitions; /* of the current ledger */
-	BfBuffer
-		*runs; /* its BfLedgerShare, ascending; they name partitions, and after its end files */
-	int32_t first_file; /* its first file */
+	BfPartitions *partitions; /* partitions of the current ledger */
+	/* The current ledger's BfLedgerShare array, ascending; the owners are partitions, and files
+	 * once the ledger is ended. */
+	BfBuffer *runs;
+	int32_t first_file; /* index of the current ledger's first file */
 	BfIceMetricsColumn *metrics;
 	int32_t n_metrics;
 	int64_t metrics_bytes_left;
 } BfLogicalFiles;
 
-/* Everything lives in the arena. The table is borrowed. */
+/* Initializes an empty set of logical files. Everything lives in the arena. The table is
+ * borrowed. */
 extern BfStatus bf_logical_files_init(BfArena *a, const BfIceTable *t, BfLogicalFiles *out,
 									  BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_logical_files_begin_ledger(BfLogicalFiles *l, BfError *err) BF_MUST_CHECK;
 
-/* For a table without partitions. */
+/* Adds ranges of the current ledger's entries, for a table without partitions. */
 extern BfStatus bf_logical_files_add_ranges(BfLogicalFiles *l, const BfRangeSet *ranges,
 											BfError *err) BF_MUST_CHECK;
-/* Reads all rows of a reader of `sources`. BF_ERR_VALUE: a row fits no partition. */
+/* Adds each row of a reader of `sources` to its partition. BF_ERR_VALUE: a row fits no
+ * partition. */
 extern BfStatus
 bf_logical_files_add_rows(BfLogicalFiles *l, BfReader *reader, BfError *err) BF_MUST_CHECK;
 /* Adds those entries of a direct load whose files have the table's current spec. */
@@ -60,11 +63,12 @@ extern BfStatus
 bf_logical_files_add_load(BfLogicalFiles *l, BfArena *scratch, const BfIceLoaded *load,
 						  const BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
 
-/* `name` has all but the ranges. A file's size is estimated as `row_bytes` for each row. */
+/* Makes the current ledger's logical files. `name` is their template, without ranges. A file's size
+ * is estimated as `row_bytes` for each row. */
 extern BfStatus bf_logical_files_end_ledger(BfLogicalFiles *l, BfLogicalFile name, double row_bytes,
 											BfError *err) BF_MUST_CHECK;
 
-/* Where the current ledger's rows are. */
+/* The storage location of the current ledger. */
 typedef struct BfLedgerBytes
 {
 	BfLedgerPlace place;

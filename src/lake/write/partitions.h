@@ -8,9 +8,9 @@
 #include "iceberg/spec/metadata.h"
 #include "vec/batch.h"
 
-/* The partition of a row: spec->n_fields values, and the same as bytes appended to `key`, equal
- * for equal partitions. Columns of the batch are those of `schema` in its order; a source column
- * that it lacks counts as NULL. Views point into the batch. */
+/* Computes the partition of a row: spec->n_fields values, and the same as bytes appended to `key`,
+ * equal for equal partitions. Columns of the batch are those of `schema` in its order; a source
+ * column that it lacks counts as NULL. Views point into the batch. */
 extern BfStatus
 bf_partition_of_row(const BfIceSpec *spec, const BfSchema *schema, const BfBatch *batch,
 					int32_t row, BfValue *values, BfBuffer *key, BfError *err) BF_MUST_CHECK;
@@ -21,19 +21,21 @@ extern BfStatus bf_partition_copy(BfArena *a, const BfValue *values, int32_t n, 
 /* Numbers the partitions of any number of rows from 0, in the order in which they first appear. */
 typedef struct BfPartitions BfPartitions;
 
-/* The spec and the schema are borrowed. With `are_new`, a row is refused unless a writer may make
- * its partition (bf_transform_check_result); rows that the table has already are not. */
+/* Creates an empty numbering of partitions. The spec and the schema are borrowed. With `are_new`, a
+ * row is refused unless a writer may make its partition (bf_transform_check_result). Pass false for
+ * rows that the table already has. */
 extern BfStatus bf_partitions_new(BfArena *a, const BfIceSpec *spec, const BfSchema *schema,
 								  bool are_new, BfPartitions **out, BfError *err) BF_MUST_CHECK;
+/* Returns the number of a row's partition, adding the partition if it is new. */
 extern BfStatus bf_partitions_number(BfPartitions *p, const BfBatch *batch, int32_t row,
 									 int64_t *out, BfError *err) BF_MUST_CHECK;
-/* The same for the values of the spec's fields. */
+/* Returns the number of the partition with these field values, adding it if it is new. */
 extern BfStatus bf_partitions_number_values(BfPartitions *p, const BfValue *values, int64_t *out,
 											BfError *err) BF_MUST_CHECK;
 extern int64_t bf_partitions_count(const BfPartitions *p);
-/* The spec's values of a partition, which live as long as the arena. */
+/* Returns the spec's values of a partition, which live as long as the arena. */
 extern BfValue *bf_partitions_values(const BfPartitions *p, int64_t number);
-/* The bytes that tell the partition from all others. */
+/* Returns the bytes that tell the partition from all others. */
 extern BfView bf_partitions_key(const BfPartitions *p, int64_t number);
 
 #endif
