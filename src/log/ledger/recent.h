@@ -19,18 +19,18 @@ typedef struct BfRecentLedger
 	int64_t files_entry;
 } BfRecentLedger;
 
-/* Begins as zeroes. */
+/* The ledger that this process wrote last, for each of a few tables. Starts zeroed. */
 typedef struct BfRecentLedgers
 {
 	BfRecentLedger tables[BF_RECENT_TABLES_MAX];
 	unsigned int turn;
 } BfRecentLedgers;
 
-/* Returns zeroes if the table has none. */
+/* Returns the table's ledger that this process wrote last, or zeroes if none is known. */
 extern BfRecentLedger bf_recent_ledger(const BfRecentLedgers *all, int64_t table_id);
 /* Does the ledger end where this process left it? */
 extern bool bf_recent_is_as_left(const BfRecentLedgers *all, const BfLedgerRow *l);
-/* Notes where a commit has left the ledger. */
+/* Records a ledger's end after a commit of this process. */
 extern void bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left);
 
 #endif

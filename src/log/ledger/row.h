@@ -19,40 +19,42 @@ typedef struct BfLedgerRow
 	int64_t table_id;
 	char state;
 	int32_t schema_id;
-	uint32_t timeline;		/* on which it was made; 0 = in another catalog */
-	const char *table_uuid; /* of the table when the ledger was made, as all of its name */
+	uint32_t timeline; /* the timeline on which it was made; 0 if it was made in another catalog */
+	/* The table's UUID when the ledger was made; the three names below are from then too. */
+	const char *table_uuid;
 	const char *catalog;
 	const char *ns;
 	const char *table;
 	const char *live_dir;	  /* the ledger's own directory */
-	bool in_wal;			  /* all of it is in the tail, and there is no such directory */
-	const char *offload_path; /* NULL unless offloaded */
+	bool in_wal;			  /* all entries are in the tail, and live_dir does not exist */
+	const char *offload_path; /* the offload file; NULL unless offloaded */
 	const char *origin;		  /* database that may write it: "<system identifier>/<database oid>" */
 	int64_t end_entry;		  /* visible end: entries 0 .. end_entry-1 count */
 	int64_t files_entry;  /* entries 0 .. files_entry-1 are in its files, the others in the tail */
 	int64_t end_segment;  /* base entry of the segment that holds the files' end */
 	int64_t end_position; /* byte position in that segment */
-	int64_t tail_bytes;	  /* what the tail takes (pg/catalog/log/tail.h) */
-	int64_t created_at;	  /* TimestampTz */
-	int64_t closed_at;	  /* 0 = it is open */
+	int64_t tail_bytes;	  /* size of the tail (pg/catalog/log/tail.h) */
+	int64_t created_at;	  /* creation time, as a TimestampTz */
+	int64_t closed_at;	  /* closing time; 0 while the ledger is open */
 	const char *lost;	  /* entries that are gone for good, as ranges; NULL = none */
 	bool released; /* trimmed, without an end; stands for all older ones (pg/maintain/release.h) */
 } BfLedgerRow;
 
-/* The edges of a ledger's states; nothing leads back. */
+/* True if a ledger may go from state `from` to state `to`. No transition leads back. */
 extern bool bf_ledger_may_become(char from, char to);
 extern bool bf_ledger_has_rows(const BfLedgerRow *l);
-/* The offload file of a ledger, or else its directory. */
+/* Returns the offload file of a ledger, or else its directory. */
 extern BfFileRef bf_ledger_file(BfStore *store, const BfLedgerRow *l);
-/* The same file without caching, for checks that its bytes are still there. */
+/* Returns the ledger's offload file or directory without caching, for checks that its bytes are
+ * still there. */
 extern BfFileRef bf_ledger_file_uncached(BfStore *store, const BfLedgerRow *l);
-/* Bytes of so many of its rows, on average. */
+/* Estimates the size in bytes of this many of the ledger's rows. */
 extern int64_t bf_ledger_bytes_of(const BfLedgerRow *l, int64_t rows);
-/* What a row takes in the ledger's last segment and tail, on average. */
+/* Returns the average size of a row in the ledger's last segment and tail. */
 extern double bf_ledger_row_bytes(const BfLedgerRow *l);
-/* The offload file of a ledger, or else its directory, by name. */
+/* Returns the path of a ledger's offload file, or else of its directory. */
 extern const char *bf_ledger_path(const BfLedgerRow *l);
-/* Gives a ledger the ends that a later snapshot shows. */
+/* Copies the end positions from a later version of the ledger's catalog row. */
 extern void bf_ledger_take_ends(BfLedgerRow *l, const BfLedgerRow *latest);
 
 #endif

@@ -10,8 +10,8 @@
 #include "log/ledger/live.h"
 #include "log/rangeset.h"
 
-/* Appends the text of a request for the ranges from entry `first` on, which they contain, and a
- * NUL. */
+/* Appends a NUL-terminated request for the ranges from entry `first` on. The ranges must contain
+ * `first`. */
 extern BfStatus
 bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* Appends the answer's batches from *at on that begin no later than entry `last`, and moves *at
@@ -19,7 +19,8 @@ bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *
 extern BfStatus bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out,
 							   BfError *err) BF_MUST_CHECK;
 
-/* The other side: appends the walk's batches, at least one, until the answer has enough bytes. */
+/* Builds an answer in the serving database: appends the walk's batches, at least one, until the
+ * answer has enough bytes. */
 extern BfStatus
 bf_served_answer(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

@@ -10,11 +10,11 @@
 
 typedef struct BfRocketTopics
 {
-	BfMap known;   /* the caller initializes it; its arena gets the names */
-	BfNames names; /* in the order in which they were found */
+	BfMap known; /* the set of topics found; the caller initializes it; its arena gets the names */
+	BfNames names; /* the topics' names, in the order in which they were found */
 } BfRocketTopics;
 
-/* After a failure, the topics that were found until then are there. */
+/* Adds the topics of a RocketMQ store. After a failure, the topics found so far remain. */
 extern BfStatus
 bf_rocket_add_topics(BfRocketTopics *t, BfRocketStore *store, BfError *err) BF_MUST_CHECK;
 
