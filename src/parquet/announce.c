@@ -1,6 +1,6 @@
 /*
- * Which bytes of a remote file a scan is about to read. Nothing here changes what is read, so what
- * cannot be found out is left for the reader to fetch, or to report.
+ * Prefetches the bytes of a remote file that a scan is about to read. Prefetching never changes the
+ * result. If a range cannot be determined, the reader fetches it later or reports the error.
  */
 #include "parquet/internal.h"
 

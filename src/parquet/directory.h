@@ -50,8 +50,8 @@
  *     rows      {"a": 7}  {}  {}  {"a": 9}  {"a": 4}
  *     presence  gaps 0 2 0, or bits 1 0 0 1 1         chunk  7 9 4
  *
- * The documents are the truth. A reader uses them alone if the version is unknown or a checksum of
- * the directory is wrong, as it is after another program has changed the footer.
+ * The documents are authoritative. A reader uses them alone if the version is unknown or a checksum
+ * of the directory is wrong, as it is after another program has changed the footer.
  */
 #ifndef BF_PARQUET_DIRECTORY_H
 #define BF_PARQUET_DIRECTORY_H
@@ -100,7 +100,7 @@ _Static_assert(sizeof(BfiDirectoryTrailer) == 24 && sizeof(BfiDirectoryEntry) ==
 typedef enum BfiPartForm
 {
 	BFI_PART_CHUNK,	  /* the bytes are a ColumnChunk of Parquet's Thrift */
-	BFI_PART_CONSTANT /* they are the only value: a text, or the 8 bytes of a number */
+	BFI_PART_CONSTANT /* the bytes are the only value: a text, or the 8 bytes of a number */
 } BfiPartForm;
 
 typedef enum BfiPresenceForm

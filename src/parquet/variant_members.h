@@ -24,34 +24,36 @@
 
 #define BFI_VARIANT_INT64_DIGITS 18
 
-/* A leaf that members share. */
+/* A Parquet leaf column of a variant, which several members may share. */
 typedef struct BfiVariantLeaf
 {
 	int32_t index;
-	bool has_values;   /* false: only its levels are read */
-	BfiColumn *column; /* NULL: it has not been read */
+	bool has_values;   /* its values are needed; otherwise only its levels are read */
+	BfiColumn *column; /* the column's reader; NULL until it is first read */
 	bool is_open;
-	int64_t row; /* the first of the batch that the column has; -1: none */
+	int64_t row; /* first row of the batch that `column` holds; -1 for none */
 } BfiVariantLeaf;
 
 typedef struct BfiVariantMember
 {
-	const BfMemberColumn *path; /* borrowed */
+	const BfMemberColumn *path; /* the member's path; borrowed */
 	bool whole;
-	bool has_values;	   /* more is wanted than which rows have a document */
-	int32_t n_shredded;	   /* names that lead to the pair */
-	BfiVariantLeaf *value; /* each of the three may be NULL */
-	BfiVariantLeaf *typed; /* of a primitive type */
-	BfiVariantLeaf *guide; /* its levels tell where the documents and the typed objects are */
-	int16_t object_def;	   /* the level of a typed object; 0: the pair has none */
-	bool needs_text;	   /* it is a shredded array, or an object without a guide */
-	bool in_text;		   /* in this row group */
-	int64_t row;		   /* the first of the batch that `parts` have; -1: none */
+	bool has_values;	   /* values are needed, not only which rows have a document */
+	int32_t n_shredded;	   /* number of path steps that lead through shredded members */
+	BfiVariantLeaf *value; /* the binary `value` column; may be NULL, like `typed` and `guide` */
+	BfiVariantLeaf *typed; /* the typed_value column, if it is of a primitive type */
+	/* A leaf whose levels tell where the documents and the typed objects are. */
+	BfiVariantLeaf *guide;
+	int16_t object_def; /* definition level of a typed object; 0: the pair has none */
+	bool needs_text;	/* the member is a shredded array, or an object without a guide */
+	bool in_text;		/* in this row group, the member must be read from the text */
+	int64_t row;		/* first row of the batch that `parts` hold; -1 for none */
 	BfVector parts[BF_MEMBER_PARTS];
-	BfVector rooms[BF_MEMBER_PARTS]; /* without buffers until a value needs them */
-	uint32_t *codes;				 /* of the JSON part; NULL until it needs them */
-	BfArena *texts;					 /* owned; of the batch */
-	size_t text_bytes;				 /* in `texts` */
+	/* Storage for `parts`, without buffers until a value needs them. */
+	BfVector rooms[BF_MEMBER_PARTS];
+	uint32_t *codes;   /* dictionary codes of the JSON part; NULL until it needs them */
+	BfArena *texts;	   /* holds the current batch's strings; owned */
+	size_t text_bytes; /* bytes allocated in `texts` */
 	BfiVariantRoom room;
 } BfiVariantMember;
 
@@ -59,8 +61,8 @@ typedef struct BfiVariantMembers
 {
 	BfiShared shared;
 	const BfiShape *shape;
-	const BfMemberColumn *wanted; /* borrowed */
-	BfiVariantMember **member_of; /* by wanted part */
+	const BfMemberColumn *wanted; /* the requested parts; borrowed */
+	BfiVariantMember **member_of; /* the member of each requested part */
 	int32_t n_parts;
 	BfiVariantMember *members;
 	int32_t n_members;
@@ -68,8 +70,8 @@ typedef struct BfiVariantMembers
 	int32_t n_leaves;
 	BfiVariantLeaf *metadata;
 	int32_t rg;
-	int32_t *announced; /* scratch: leaves */
-	BfBuffer *text;		/* scratch */
+	int32_t *announced; /* scratch list of the leaves to prefetch */
+	BfBuffer *text;		/* scratch buffer for JSON text */
 	BfVector words;		/* the dictionary of JSON parts */
 	uint64_t documents[BF_VALIDITY_WORDS];
 } BfiVariantMembers;
@@ -83,7 +85,7 @@ bfi_variant_is_looked_up(const BfiVariantMember *member)
 /* Returns the part that has all values of the typed column and no others, or BF_MEMBER_PARTS. */
 extern BfMemberPart
 bfi_variant_own_part(const BfiVariantMembers *m, const BfiVariantMember *member);
-/* Returns false if the part DECIMAL cannot hold a decimal. */
+/* Encodes a decimal for the part DECIMAL. Returns false if it does not fit. */
 static inline bool
 bfi_variant_decimal(const BfValue *v, int64_t *out)
 {
@@ -102,7 +104,8 @@ bfi_variant_decimal(const BfValue *v, int64_t *out)
 	return true;
 }
 
-/* Sets *out to NULL if the field is no variant that can be read. */
+/* Creates a reader of a variant's members. Sets *out to NULL if the field is no variant that can be
+ * read. */
 extern BfStatus bfi_variant_members_new(BfArena *a, const BfiShared *shared, int32_t field,
 										const BfMemberColumn *parts, int32_t n_parts,
 										BfiVariantMembers **out, BfError *err) BF_MUST_CHECK;

@@ -17,9 +17,10 @@
 
 #define BF_VARIANT_TAG 0xff
 #define BF_VARIANT_DIGITS_MAX 38
-/* The document itself is level 1. */
+/* Maximum nesting depth of a variant. The document itself is level 1. */
 #define BF_VARIANT_DEPTH_MAX 100
-/* Of the text of a new document. It bounds the memory of the flush that writes the document. */
+/* Maximum size of the text of a new document. It bounds the memory of the flush that writes the
+ * document. */
 #define BF_VARIANT_BYTES_MAX (16 << 20)
 #define BF_VARIANT_PATH_BYTES 200
 
@@ -32,7 +33,7 @@ bf_variant_check(BfView text, char path[BF_VARIANT_PATH_BYTES], BfError *err) BF
 /* Sets `keeps_types` of all variants in the fields. Changed fields are copies in the arena. */
 extern BfStatus
 bf_variant_keep_types(BfArena *a, BfField **fields, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Has a variant in this row of the field's vector a tagged value? */
+/* True if a variant in this row of the field's vector contains a tagged (non-JSON) value. */
 extern bool bf_variant_has_tags(const BfField *field, const BfVector *v, int32_t row);
 
 #endif

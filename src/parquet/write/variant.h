@@ -19,32 +19,32 @@
 /* A value of the document. Node 0 is the document, so 0 also ends a list of parts. */
 typedef struct BfiVariantNode
 {
-	BfiVariantBasic basic; /* short texts count as primitives */
-	uint32_t at;		   /* of a primitive's encoding in the document's bytes */
-	uint32_t size;		   /* of the encoding; of a container without its header */
+	BfiVariantBasic basic; /* the basic type; short texts count as primitives */
+	uint32_t at;		   /* offset of a primitive's encoding in the document's bytes */
+	uint32_t size;		   /* size of the encoding; for a container, without its header */
 	uint32_t n_parts;
-	uint32_t first; /* part; members are in the order of their names */
-	uint32_t next;	/* part of the same container */
-	uint32_t name;	/* of a member, as a number of the dictionary */
+	uint32_t first; /* first child node; members are sorted by name */
+	uint32_t next;	/* next child node of the same container */
+	uint32_t name;	/* a member's name, as an index into the dictionary */
 } BfiVariantNode;
 
 /* The key of a member. */
 typedef struct BfiVariantKey
 {
-	uint64_t prefix; /* the first 8 bytes, big-endian */
+	uint64_t prefix; /* the name's first 8 bytes, big-endian */
 	BfView name;
-	uint32_t at; /* of the name in the document's bytes */
+	uint32_t at; /* offset of the name in the document's bytes */
 	uint32_t node;
 	uint32_t parent;
 } BfiVariantKey;
 
-/* The buffers serve one document after another. */
+/* A parsed JSON document. Its buffers are reused for the next document. */
 typedef struct BfiVariantDocument
 {
-	BfBuffer *nodes; /* BfiVariantNode, each before its parts */
-	BfBuffer *keys;	 /* BfiVariantKey */
+	BfBuffer *nodes; /* array of BfiVariantNode, each before its children */
+	BfBuffer *keys;	 /* array of BfiVariantKey, one for each object member */
 	BfBuffer *names; /* BfView: the dictionary, sorted */
-	BfBuffer *bytes; /* primitives and names */
+	BfBuffer *bytes; /* the bytes of encoded primitives and names */
 	uint32_t id_size;
 } BfiVariantDocument;
 
@@ -62,7 +62,8 @@ bfi_variant_name(const BfiVariantDocument *d, uint32_t name)
 
 extern BfStatus
 bfi_variant_document_new(BfArena *a, BfiVariantDocument *d, BfError *err) BF_MUST_CHECK;
-/* Fills the nodes, keys and bytes. Objects have no parts yet, and containers no sizes. */
+/* Parses a JSON text into the document's nodes, keys and bytes. Objects have no parts yet, and
+ * containers no sizes. */
 extern BfStatus bfi_variant_parse(BfiVariantDocument *d, BfView text, BfError *err) BF_MUST_CHECK;
 /* Parses a text, and completes the document. */
 extern BfStatus bfi_variant_read(BfiVariantDocument *d, BfView text, BfError *err) BF_MUST_CHECK;
@@ -80,7 +81,7 @@ extern BfStatus bfi_variant_encode(const BfiVariantDocument *d, const BfiVariant
 extern BfStatus bfi_variant_columns(BfArena *a, BfiVariantDocument *d, const BfMemberTree *members,
 									const BfView *sample, int32_t n_sample, BfField *group,
 									BfError *err) BF_MUST_CHECK;
-/* Makes the group's vector, in the arena, of a flat vector of texts. */
+/* Converts a flat vector of JSON texts to the vector of the variant's group, in the arena. */
 extern BfStatus
 bfi_variant_vector(BfArena *a, BfiVariantDocument *d, const BfField *group, const BfVector *texts,
 				   BfVector *out, BfError *err) BF_MUST_CHECK;
@@ -89,25 +90,26 @@ bfi_variant_vector(BfArena *a, BfiVariantDocument *d, const BfField *group, cons
 
 typedef struct BfiVariantRows BfiVariantRows;
 
-/* Sets *out to NULL if the schema has no variant that lacks its columns. The schema and the options
- * are borrowed. */
+/* Creates the buffer that holds rows until the shredded members are chosen. Sets *out to NULL if
+ * the schema has no variant that lacks its columns. The schema and the options are borrowed. */
 extern BfStatus
 bfi_variant_rows_new(BfArena *a, const BfSchema *schema, const BfParquetWriteOptions *options,
 					 BfiVariantRows **out, BfError *err) BF_MUST_CHECK;
-/* Copies a row. If *is_full is set, the rows have to be taken before the next one comes. */
+/* Copies a row into the buffer. If *is_full is set, the buffer must be drained before the next
+ * row. */
 extern BfStatus bfi_variant_rows_hold(BfiVariantRows *r, const BfBatch *batch, int32_t row,
 									  bool *is_full, BfError *err) BF_MUST_CHECK;
-/* Makes the file's schema of the rows that are held. It is called once, before rows are taken. */
+/* Chooses the file's schema from the buffered rows. It is called once, before rows are taken. */
 extern BfStatus
 bfi_variant_rows_choose(BfiVariantRows *r, const BfSchema **out, BfError *err) BF_MUST_CHECK;
-/* Takes the next held rows, as a batch of that schema, until the next call. The last has no rows.
- * *text_bytes is the size that their variants had as texts. */
+/* Returns the next buffered rows as a batch of the file's schema, valid until the next call. The
+ * last batch has no rows. *text_bytes is the size that their variants had as texts. */
 extern BfStatus bfi_variant_rows_next(BfiVariantRows *r, BfBatch *out, size_t *text_bytes,
 									  BfError *err) BF_MUST_CHECK;
-/* The number of held rows, and about their bytes in the file. `r` may be NULL. */
+/* Return the number of buffered rows, and their estimated size in the file. `r` may be NULL. */
 extern int64_t bfi_variant_rows_count(const BfiVariantRows *r);
 extern size_t bfi_variant_rows_bytes(const BfiVariantRows *r);
-/* Makes the first leaf of each variant stand for all of it, as writer.h describes. */
+/* Makes the metrics of each variant's first leaf describe the whole variant; see writer.h. */
 extern void bfi_variant_metrics(const BfParquetWriter *w, BfParquetColumnMetrics *columns);
 
 #endif
