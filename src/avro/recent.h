@@ -9,10 +9,10 @@
 
 #include <jansson.h>
 
-/* A new reference to the tree of exactly that text, which nobody may change. NULL: it is unknown.
- */
+/* Returns a new reference to the cached JSON tree of exactly this schema text, or NULL. The tree
+ * must not be changed. */
 extern json_t *bfi_avro_recent_tree(const char *text, size_t n);
-/* Takes a reference of its own, unless the text is long. */
+/* Caches a schema's JSON tree, unless the text is long. The cache takes its own reference. */
 extern void bfi_avro_remember_tree(const char *text, size_t n, json_t *tree);
 
 #endif
