@@ -10,16 +10,17 @@
 
 typedef struct BfDecompressor BfDecompressor;
 
-/* GZIP, ZSTD or NONE, by the first four bytes of a file. */
+/* Returns GZIP, ZSTD or NONE, by the first four bytes of a file. */
 extern BfCodec bf_codec_of_magic(const uint8_t *p, size_t n);
 
-/* It is freed with the arena. */
+/* Creates a streaming decompressor for gzip or zstd. It is freed with the arena. */
 extern BfStatus
 bf_decompressor_new(BfArena *a, BfCodec c, BfDecompressor **out, BfError *err) BF_MUST_CHECK;
-/* Takes bytes of `in` and writes *n <= room bytes. If it does neither, it needs more input. */
+/* Decompresses one step. Takes bytes of `in` and writes *n <= room bytes. If it does neither, it
+ * needs more input. */
 extern BfStatus bf_decompressor_step(BfDecompressor *d, BfCursor *in, uint8_t *to, size_t room,
 									 size_t *n, BfError *err) BF_MUST_CHECK;
-/* After the last input: fails if that ends inside a member or frame. */
+/* Checks, after the last input, that the stream did not end inside a gzip member or zstd frame. */
 extern BfStatus bf_decompressor_finish(const BfDecompressor *d, BfError *err) BF_MUST_CHECK;
 
 #endif
