@@ -1,9 +1,11 @@
 /*
- * io/output.h: where bytes go that are written one after the other.
+ * io/output.h: the destination of a format's writer, and a portable copy between files.
  *
- * What a writer of a format needs of its file, so that it does not matter whether that is one on
- * disk (bf_output_publish), memory (bf_output_buffer), or something that is yet to come. Names,
- * durability and what becomes of a file that fails half-way are the business of whoever made it.
+ * A BfOutput takes bytes in sequence, so that a writer need not know whether they go to a file
+ * (bf_output_publish) or to memory (bf_output_buffer). Its creator is responsible for the file's
+ * name, its durability, and the cleanup after a failure.
+ *
+ * bf_copy_by_hand() copies a range of a file with plain reads and writes.
  */
 #ifndef BF_IO_OUTPUT_H
 #define BF_IO_OUTPUT_H
