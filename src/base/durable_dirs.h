@@ -1,8 +1,8 @@
 /*
  * base/durable_dirs.h: directories whose name a process knows to be durable.
  *
- * That a directory is there says nothing: whoever made it may have failed to sync its parent, or be
- * about to. Rather too few than too many: one more sync does no harm.
+ * An existing directory need not be durable: its creator may have failed to sync its parent, or be
+ * about to. The set may forget directories, because an extra sync does no harm.
  */
 #ifndef BF_BASE_DURABLE_DIRS_H
 #define BF_BASE_DURABLE_DIRS_H
@@ -16,17 +16,17 @@ typedef struct BfDurableDir
 {
 	uint64_t device;
 	uint64_t inode;
-	uint32_t path_hash; /* inodes are used again */
+	uint32_t path_hash; /* hash of the path, because inodes are reused */
 } BfDurableDir;
 
-/* Zeroed, it is empty. */
+/* A set of directories that are known to be durable. A zeroed struct is empty. */
 typedef struct BfDurableDirs
 {
 	BfDurableDir all[BF_DURABLE_DIRS_MAX];
 	uint32_t next;
 } BfDurableDirs;
 
-/* In a full set, the directory replaces the oldest one. */
+/* Adds a directory to the set. In a full set, the directory replaces the oldest one. */
 extern void bf_durable_dirs_add(BfDurableDirs *dirs, BfDurableDir key);
 extern bool bf_durable_dirs_have(const BfDurableDirs *dirs, BfDurableDir key);
 

@@ -22,20 +22,21 @@ typedef struct BfHostLists
 	const char *port;
 } BfHostLists;
 
-/* Hosts are numbered from 0, and the first one follows the last. */
+/* The state of a connection attempt over a list of hosts. Hosts are numbered from 0, and the first
+ * one follows the last. */
 typedef struct BfHostSearch
 {
-	BfHostLists all; /* borrowed */
-	int32_t first;	 /* of the hosts that libpq was given */
+	BfHostLists all; /* the complete host lists; borrowed */
+	int32_t first;	 /* the first of the hosts that libpq was given */
 	int32_t n_given;
 	int32_t at; /* the host that libpq was last seen at */
 	int64_t patience_ms;
-	int64_t deadline_ms; /* of that host */
+	int64_t deadline_ms; /* when the attempt at host `at` times out */
 } BfHostSearch;
 
 typedef enum BfHostVerdict
 {
-	BF_HOST_WAIT,	  /* until the deadline */
+	BF_HOST_WAIT,	  /* keep waiting until the deadline */
 	BF_HOST_TRY_NEXT, /* connect anew, with the lists of bf_host_search_list */
 	BF_HOST_NONE_LEFT
 } BfHostVerdict;
@@ -46,12 +47,13 @@ bf_host_search_begin(BfHostLists all, int32_t first, int64_t patience_ms, int64_
 /* Notes libpq's present host, as PQhost and PQport tell it. Another host gets a new deadline. */
 extern void
 bf_host_search_note(BfHostSearch *s, const char *host, const char *port, int64_t now_ms);
-/* Passes over the present host if its time is up. */
+/* Decides whether to keep waiting, and skips the current host if its deadline has passed. */
 extern BfHostVerdict bf_host_search_judge(BfHostSearch *s, int64_t now_ms);
 
-/* The room that the next function needs for a list. */
+/* Returns the buffer size that bf_host_search_list() needs for a list. */
 extern size_t bf_host_list_bytes(const char *list);
-/* Returns what libpq is to get in place of one of the search's lists: `out`, or the list itself. */
+/* Returns one of the search's lists reduced to the remaining hosts, for libpq. The result is `out`,
+ * or the list itself. */
 extern const char *bf_host_search_list(const BfHostSearch *s, const char *list, char *out);
 
 #endif

@@ -83,7 +83,7 @@ bf_json_code_point(const uint8_t *p, const uint8_t *end, uint32_t *code)
 	return p + 12;
 }
 
-/* `unicode` says whether escapes \uXXXX are taken. */
+/* Reads a JSON string. `unicode` says whether escapes \uXXXX are accepted. */
 static BF_JSON_INLINED const uint8_t *
 bf_json_string_token(const uint8_t *p, const uint8_t *end, bool unicode, BfJsonNode *out)
 {

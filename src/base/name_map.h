@@ -8,14 +8,14 @@
 
 #include "base/map.h"
 
-/* NULL = absent. */
+/* Returns a pointer to the name's value, or NULL if it is absent. */
 static inline int64_t *
 bf_map_find_name(const BfMap *m, const char *name)
 {
 	return bf_map_find(m, name, strlen(name), bf_map_hash(m, name, strlen(name)));
 }
 
-/* Copies the name. One that is there already keeps its value. */
+/* Adds a copy of the name with this value. An existing name keeps its old value. */
 static inline BfStatus
 bf_map_add_name(BfMap *m, const char *name, int64_t value, BfError *err)
 {

@@ -6,7 +6,7 @@
 
 #include "base/arena.h"
 
-/* Zeroed, it is empty. */
+/* A growable list of strings. A zeroed struct is empty. */
 typedef struct BfNames
 {
 	const char **all;
@@ -17,21 +17,21 @@ typedef struct BfNames
 /* Appends the name without copying it. A NULL counts as an allocation of `a` that has failed. */
 extern BfStatus
 bf_names_add(BfArena *a, BfNames *names, const char *name, BfError *err) BF_MUST_CHECK;
-/* Bytewise. */
+/* Sorts the names bytewise. */
 extern void bf_names_sort(BfNames *names);
 
-/* The part after the last slash, or the whole path if it has none. */
+/* Returns the part after the last slash, or the whole path if it has none. */
 extern const char *bf_path_name(const char *path);
-/* The length of the path without its last parts. A path without a slash stays whole. */
+/* Returns the length of the path without its last parts. A path without a slash stays whole. */
 extern size_t bf_path_length_above(const char *path, int n_parts);
 /* Are two paths equal up to their last slashes? */
 extern bool bf_path_same_directory(const char *x, const char *y);
 /* Does the path begin with the directory and a slash? Only the texts are compared. */
 extern bool bf_path_is_below(const char *dir, const char *path);
-/* The same, but the directory itself counts too. No path is within NULL. */
+/* True if the path is the directory or lies below it. False if `dir` is NULL. */
 extern bool bf_path_is_within(const char *dir, const char *path);
 
-/* The position of the value among words that end with NULL; -1: it is none of them. */
+/* Returns the position of the value among words that end with NULL; -1: it is none of them. */
 extern int bf_word_number(const char *value, const char *const *words);
 
 #endif

@@ -11,7 +11,7 @@
 
 typedef BfStatus (*BfOwnerCall)(void *arg, BfError *err);
 
-/* The way from one thread to its owner. */
+/* The channel through which a thread sends calls to the host program's thread. */
 typedef struct BfRelay
 {
 	BfStatus (*send)(struct BfRelay *relay, BfOwnerCall call, void *arg, BfError *err);

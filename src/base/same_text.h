@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* NULL equals only NULL. */
+/* True if two strings are equal. NULL equals only NULL. */
 static inline bool
 bf_same_text(const char *a, const char *b)
 {

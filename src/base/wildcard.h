@@ -7,7 +7,8 @@
 #include "base/status.h"
 
 extern bool bf_wildcard_match(const char *pattern, const char *name);
-/* The same, but ? stands for any byte, and ASCII letters match in either case. */
+/* Matches a name against a pattern in which * stands for any text and ? for any byte. ASCII letters
+ * match in either case. */
 extern bool bf_wildcard_match_loosely(const char *pattern, const char *name);
 
 #endif
