@@ -1,5 +1,5 @@
 /*
- * What the tests of the engine share: tables of cells, random plans, and the check of a plan.
+ * Shared code of the engine's tests: tables of cells, random plans, and the check of a plan.
  *
  * A node is an operator together with the rows that a naive model expects of it. Each generator
  * takes any node as its input, so operators can be stacked at will.
@@ -30,7 +30,7 @@
 
 /* Tables -------------------------------------------------------------------------------------- */
 
-/* The lanes of a random table. Only one with numerics has the last three. */
+/* The lanes of a random table. Only a table with numerics has the last three. */
 enum
 {
 	TEST_ID,
@@ -49,10 +49,10 @@ typedef struct TestTable
 	BfLaneKind kinds[TEST_LANES_MAX];
 	bool has_numerics;
 	int32_t n;
-	BfBuffer *cells; /* row by row; NULL before the first */
+	BfBuffer *cells; /* the cells, row by row; NULL before the first row */
 } TestTable;
 
-/* Zeros that last until the case ends. */
+/* Allocates zeroed memory that lasts until the test case ends. */
 extern void *test_alloc(size_t bytes);
 #define TEST_NEW(type, n) ((type *) test_alloc(sizeof(type) * (size_t) (n)))
 extern BfArena *test_case_arena(void);
@@ -62,7 +62,7 @@ extern void test_case_end(void);
 extern void test_must(BfStatus status);
 extern int32_t test_below(int32_t n);
 extern bool test_one_in(int32_t n);
-/* Mostly small, and sometimes more than a chunk. */
+/* Returns a random row count: mostly small, and sometimes more than a chunk. */
 extern int32_t test_size(void);
 
 static inline BfCell *
@@ -71,22 +71,23 @@ test_row(const TestTable *t, int32_t row)
 	return (BfCell *) (void *) t->cells->data + (size_t) row * (size_t) t->n_lanes;
 }
 
-/* Its cells are NULL. Earlier rows may move. */
+/* Appends a row of NULL cells, and returns it. Earlier rows may move. */
 extern BfCell *test_add_row(TestTable *t);
 extern TestTable *test_random_table(int32_t n, bool numerics);
-/* About n rows of `from`, of which some are changed, with their lanes in reverse. */
+/* Returns about n rows of `from`, of which some are changed, with their lanes in reverse. */
 extern TestTable *test_sample(const TestTable *from, int32_t n);
-/* A random lane of that kind; -1: there is none. */
+/* Returns a random lane of that kind; -1: there is none. */
 extern int32_t test_lane_of(const TestTable *t, BfLaneKind kind);
 extern BfCell test_numeric(BfDecimal d);
-/* Sets an INT and its overflow cell. */
+/* Stores a decimal as an INT cell and its overflow cell. */
 extern void test_split(BfDecimal d, BfCell *out);
 
-/* Shorter texts come first. It fails the test unless the owner asks. */
+/* A collation that sorts shorter texts first. It fails the test if a thread other than the owner's
+ * calls it. */
 extern const BfCollation test_collation;
 extern int test_compare(const BfSortKey *key, BfLaneKind kind, BfCell a, BfCell b);
 extern int test_compare_rows(const TestTable *t, BfOrder order, const BfCell *a, const BfCell *b);
-/* The numbers of the rows, in a stable order. */
+/* Returns the table's row numbers, stably sorted by `order`. */
 extern int32_t *test_sorted(const TestTable *t, BfOrder order);
 extern BfSortKey test_random_key(const TestTable *t, int32_t lane);
 
@@ -104,12 +105,12 @@ struct TestNode
 	TestTable rows;
 	uint64_t in_order; /* the lanes in which a stream gives the rows in the model's order */
 	uint64_t inexact;  /* the FLOAT lanes that depend on rounding */
-	BfOperator *op;	   /* of the last engine */
+	BfOperator *op;	   /* the node's operator in the latest engine */
 };
 
 extern TestNode *test_node(TestMake make, void *how, TestNode *input);
 
-/* What a test source does beside giving rows, and what it has seen. */
+/* The settings, hook and counters of a test source. */
 typedef struct TestSource
 {
 	uint64_t seed;
@@ -122,10 +123,11 @@ typedef struct TestSource
 	_Atomic int32_t rows_read;
 } TestSource;
 
-/* Its chunks vary in their lengths, gaps and dictionaries, and each frees the one before it. */
+/* Returns a source node for a table. Its chunks vary in their lengths, gaps and dictionaries, and
+ * each frees the one before it. */
 extern TestNode *test_source(const TestTable *t);
 
-/* The chunks of a range of rows, as such a source makes them. */
+/* Cuts a range of rows into chunks, as test_source() does. */
 typedef struct TestCutter TestCutter;
 
 extern BfStatus test_cutter_new(BfArena *a, const TestTable *t, TestCutter **out, BfError *err);
@@ -133,7 +135,8 @@ extern BfStatus
 test_cutter_seek(TestCutter *c, int32_t first, int32_t end, uint64_t seed, BfError *err);
 extern BfStatus test_cutter_next(TestCutter *c, const BfChunk **out, BfError *err);
 
-/* `last`: nothing stands on it, so its results may depend on rounding. */
+/* Makes a random node above `input`. `last` means that it is the plan's root, so its results may
+ * depend on rounding. */
 typedef TestNode *(*TestGenerator)(TestNode *input, bool last);
 
 extern TestNode *test_rows(const TestTable *t);
@@ -157,18 +160,20 @@ extern TestNode *test_random_window(TestNode *input, bool last);
 
 /* Aggregates ---------------------------------------------------------------------------------- */
 
-/* The model of a call that takes rows one by one. All zeros but `call` and `table` has none. */
+/* The naive model of an aggregate call, fed row by row. Starts zeroed except for `call` and
+ * `table`. */
 typedef struct TestFold
 {
 	const BfCall *call;
 	const TestTable *table;
 	int64_t n;
 	BfDecimal sum;
-	double sums[5]; /* of x, x * x, y, y * y and x * y */
+	double sums[5]; /* sums of x, x * x, y, y * y and x * y */
 	BfCell best[2];
 } TestFold;
 
-/* One of those up to BF_CALL_SPREAD. Returns false if the table has no lane for it. */
+/* Makes a random aggregate call of a kind up to BF_CALL_SPREAD. Returns false if the table has no
+ * lane for it. */
 extern bool test_random_fold(const TestTable *t, BfCallKind kind, BfCall *call);
 extern void test_fold_add(TestFold *f, const BfCell *row);
 extern void test_fold_result(const TestFold *f, BfCell *out);
@@ -177,8 +182,9 @@ extern void test_fold_result(const TestFold *f, BfCell *out);
 
 typedef struct TestEngine
 {
-	BfSpoolFile file; /* first: it stands for the whole */
-	int handle;		  /* -1: there is no file */
+	/* The spill file's callbacks; first, so that they can cast it to this struct. */
+	BfSpoolFile file;
+	int handle; /* handle of the spill file; -1 if there is none */
 	const char *path;
 	TestHost host;
 	BfSpool spool;
@@ -189,7 +195,7 @@ typedef struct TestEngine
 extern TestEngine *test_engine(int32_t n_workers, bool tiny);
 /* Makes the operators of the node and of its inputs. */
 extern BfStatus test_build(TestEngine *t, TestNode *node);
-/* Halts and frees it, and expects that all has been given back. */
+/* Halts and frees the engine, and checks that it has leaked nothing. */
 extern void test_engine_end(TestEngine *t);
 /* Reads all rows as a stream or a drain, and compares them with the model's. */
 extern BfStatus test_read(const TestNode *node, bool stream);
@@ -197,7 +203,7 @@ extern BfStatus test_read(const TestNode *node, bool stream);
 /* Reads the node with one worker and several, with a large budget and a tiny one, after a restart,
  * and with a fault. Returns whether it has spilled. */
 extern bool test_check(TestNode *node);
-/* The same with one random setting. */
+/* Checks the node against its model, with one random setting of test_check(). */
 extern void test_check_once(TestNode *node);
 /* Checks the generator's nodes on random tables. It must spill on a large one, if there is one. */
 extern void test_generator(TestGenerator generate, int small_rounds, int large_rounds);

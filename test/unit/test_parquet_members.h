@@ -1,6 +1,6 @@
 /*
- * Generated documents, files of them, and what a reader of their members must give. The unit tests
- * and the fuzz target share this. A file has the columns `id`, which is the row's number, and
+ * Generated documents, files of them, and the expected results of reading their members. The unit
+ * tests and the fuzz target share this. A file has the columns `id`, which is the row's number, and
  * `doc`.
  */
 #ifndef TEST_UNIT_TEST_PARQUET_MEMBERS_H
@@ -22,23 +22,23 @@ typedef struct Docs
 	uint64_t (*random)(void *arg);
 	void *arg;
 	int32_t n;
-	BfView *texts; /* the pointer is NULL for a NULL */
+	BfView *texts; /* the documents; ptr is NULL for SQL NULL */
 } Docs;
 
 typedef struct DocsQuery
 {
 	BfMemberNode nodes[DOCS_NODES_MAX];
-	BfMemberTree tree; /* no nodes: the texts are wanted */
+	BfMemberTree tree; /* the members to read; without nodes, the whole texts */
 	BfView names[2];
-	BfMemberColumn columns[2]; /* a part, and the declined documents */
+	BfMemberColumn columns[2]; /* the filtered columns: a part, and the declined documents */
 	BfValue value;
 	BfPred leaves[2];
 	BfPred *children[2];
 	BfPred pred;
 	BfRowFilter filter;
 	BfParquetCounters counters;
-	int64_t n_rows;	   /* that came out */
-	const char *wrong; /* the first broken promise */
+	int64_t n_rows;	   /* number of rows returned */
+	const char *wrong; /* describes a wrong result; NULL if there was none */
 } DocsQuery;
 
 static inline int
@@ -92,7 +92,8 @@ docs_object(Docs *d, int32_t row, BfBuffer *b, BfError *err)
 	return bf_text_put(b, "}", err);
 }
 
-/* One in `odd` documents is NULL, no object, or one that the picker declines. */
+/* Generates n documents. One in `odd` documents is NULL, no object, or one that the picker
+ * declines. */
 static inline BfStatus
 docs_make(BfArena *a, Docs *d, int32_t n, int odd, BfError *err)
 {
@@ -180,7 +181,8 @@ docs_want(DocsQuery *q, const char *name, const char *inner, bool whole)
 	q->nodes[0] = (BfMemberNode){.parent = -1, .n_nodes = q->tree.n};
 }
 
-/* A part is compared with the value, or the document is one that was declined. */
+/* Sets the query's filter: a member's part is compared with the value, and declined documents
+ * always pass. */
 static inline void
 docs_where(DocsQuery *q, const char *name, BfMemberPart part, BfPredKind kind, BfValue value)
 {
@@ -221,7 +223,7 @@ docs_any_query(Docs *d, DocsQuery *q)
 		docs_where(q, names[docs_below(d, 10)], part, kinds[docs_below(d, 5)], value);
 }
 
-/* ---- what must come out ---- */
+/* ---- expected results ---- */
 
 /* Sets *out to a part of a node in a document, and returns false if the document is declined.
  * Without `room` each value is in the part JSON, as that of a member from the text is. */
@@ -348,7 +350,7 @@ docs_open(BfArena *a, const BfBuffer *bytes, BfParquetFile **out, BfError *err)
 	return bf_parquet_open(a, source, NULL, out, err);
 }
 
-/* Where the directory's trailer begins, in a file that has one. */
+/* Returns the offset of the member directory's trailer, in a file that has one. */
 static inline size_t
 docs_trailer(const BfBuffer *bytes)
 {

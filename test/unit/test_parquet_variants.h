@@ -1,6 +1,6 @@
 /*
- * What the unit tests and the fuzz target of variants share: a file of texts, and the comparison of
- * its members and their statistics with the members of its texts.
+ * Shared code of the unit tests and the fuzz target of variants: a file of texts, and the
+ * comparison of its members and their statistics with the members of its texts.
  */
 #ifndef TEST_UNIT_TEST_PARQUET_VARIANTS_H
 #define TEST_UNIT_TEST_PARQUET_VARIANTS_H
@@ -23,7 +23,8 @@
 			return bf_error(err, BF_ERR_CONFLICT, "does not hold: %s", #condition); \
 	} while (0)
 
-/* A text without a pointer is NULL. The rows come in batches of `batch_rows`. */
+/* Writes JSON texts as a Parquet file with one variant column. A text without a pointer is NULL.
+ * The rows come in batches of `batch_rows`. */
 static inline BfStatus
 variants_write(BfArena *a, const BfView *texts, int32_t n, int32_t batch_rows,
 			   const BfParquetWriteOptions *options, BfBuffer **out, BfError *err)
@@ -113,12 +114,12 @@ typedef struct VariantMembers
 	BfMemberColumn parts[VARIANT_PARTS];
 	BfMemberPicker *picker;
 	BfParquetMembers *reader;
-	bool is_read[VARIANT_NODES]; /* in this row group */
+	bool is_read[VARIANT_NODES]; /* whether each node is read from columns in this row group */
 	BfVector vectors[VARIANT_PARTS];
 	BfColumnStats stats[VARIANT_PARTS];
 	const BfParquetPages *pages[VARIANT_PARTS];
-	int64_t n_compared; /* values */
-	int64_t n_bounded;	/* of those, by statistics */
+	int64_t n_compared; /* number of values compared */
+	int64_t n_bounded;	/* number of compared values that had bounds in statistics */
 } VariantMembers;
 
 static inline BfStatus
@@ -173,7 +174,8 @@ variant_part_equals(BfMemberPart part, const BfValue *v, BfView text)
 		(BfView){room, (uint32_t) (bf_member_print_number(part, v->v.i64, room) - room)}, text);
 }
 
-/* `row` counts in the row group, and `at` in the batch. */
+/* Compares one row's members and statistics with its document. `row` counts in the row group, and
+ * `at` in the batch. */
 static inline BfStatus
 variant_compare_row(VariantMembers *m, BfView document, int64_t row, int32_t at, BfError *err)
 {

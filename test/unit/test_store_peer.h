@@ -16,16 +16,17 @@
 extern BfStore *peer_start(void);
 extern const char *peer_url(void);
 extern void peer_script(const char *commands);
-/* The requests since the last call, one on each line, with their headers. */
+/* Returns the requests since the last call, one on each line, with their headers. */
 extern const char *peer_log(void);
 extern int count_of(const char *text, const char *part);
 
-/* Bytes that differ by position and seed; they live as long as the test. */
+/* Returns bytes that differ by position and seed; they live as long as the test. */
 extern BfView some_bytes(int64_t n, uint64_t seed);
 extern BfStatus put_file(BfStore *store, const char *uri, BfStoreCreate how, BfView bytes);
-/* Reads all of it. Other bytes than these are a failure of the test. */
+/* Reads a whole file, and fails the test unless it has exactly these bytes. */
 extern BfStatus expect_file(BfFileRef ref, BfView bytes);
-/* Sorted names with spaces between them, and a slash behind a directory. */
+/* Returns a store's listing: sorted names with spaces between them, and a slash behind a
+ * directory. */
 extern const char *listing_of(BfStore *store, const char *prefix, bool recursive);
 
 #endif

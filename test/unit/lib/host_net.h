@@ -7,10 +7,11 @@
 
 #include "net/outside.h"
 
-/* It has no errands. */
+/* Returns the network host for tests. It has no cancellable background calls. */
 extern const BfNetHost *test_net_host(void);
 
-/* All that it has for an environment: names and values in turn, and a NULL. They are borrowed. */
+/* Sets the host's whole environment: alternating names and values, ended by NULL. The array is
+ * borrowed. */
 extern void test_net_environment(const char *const *pairs);
 
 #endif
