@@ -59,8 +59,8 @@ typedef struct BfCatalogAnswer
 /* Appends a copy of a name to the list. More than a million names are BF_ERR_LIMIT. */
 extern BfStatus bf_catalog_names_add(BfArena *a, BfCatalogNames *names, const char *name,
 									 size_t len, BfError *err) BF_MUST_CHECK;
-/* Converts the error *err of a request that was already sent into the outcome BF_CATALOG_UNKNOWN. A
- * cancel remains an error. */
+/* Converts the error *err of a request that was already sent into the outcome BF_CATALOG_UNKNOWN.
+ * BF_ERR_CANCEL and BF_ERR_HOST remain errors. */
 extern BfStatus bf_catalog_unknown(BfArena *a, BfCatalogAnswer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

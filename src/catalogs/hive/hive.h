@@ -36,8 +36,9 @@ typedef struct BfHiveSwap
 	const char *agent;
 } BfHiveSwap;
 
-/* The functions below allocate results in the arena, and return BF_ERR_NOTFOUND for a missing
- * database or table. */
+/* The functions below allocate results in the arena, and return BF_ERR_NOTFOUND if a database or
+ * table that they read is missing. A change that the metastore refuses, such as dropping a missing
+ * table, is BF_CATALOG_CONFLICT. */
 
 /* Lists all tables of the Hive database `ns`, including non-Iceberg tables. */
 extern BfStatus bf_hive_list(const BfHive *h, BfArena *a, const char *ns, BfCatalogNames *out,

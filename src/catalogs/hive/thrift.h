@@ -56,7 +56,7 @@ typedef struct BfWireItems
 {
 	BfView rest;
 	BfWireType types[2]; /* a list's element type, or a map's key and value types */
-	int64_t n_left;		 /* number of remaining items; -1 for a struct */
+	int64_t n_left;		 /* items left, with two for each map entry; -1 for a struct */
 	int16_t id;			 /* id of the struct field that was returned last */
 } BfWireItems;
 

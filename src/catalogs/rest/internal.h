@@ -40,8 +40,10 @@ typedef struct BfiRestCall
 	const char *etag;
 	const char *table_token;	  /* a per-table token to try before the session's login, or NULL */
 	const BfHttpRequest *headers; /* holds additional request headers; may be NULL */
-	bool changes;				  /* the request changes the catalog, so it is not retried */
-	bool without_role;			  /* sign this call with the base AWS keys, not the assumed role */
+	/* The request changes the catalog, so it is resent only after status 429 or rejected
+	 * credentials. */
+	bool changes;
+	bool without_role; /* sign this call with the base AWS keys, not the assumed role */
 
 	/* The results, which bfi_rest_call sets. */
 	BfHttpResponse response;

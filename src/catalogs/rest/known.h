@@ -24,7 +24,8 @@ typedef struct BfRestKnown
 typedef struct BfRestStoreSpec
 {
 	BfCatalogName name;
-	const BfStore *own; /* the user's own settings and credentials; must outlive the cache */
+	/* The user's own settings and credentials; borrowed, and must outlive the cache. */
+	const BfStore *own;
 	/* Directories of the extension's own files; the first must not be NULL. */
 	const char *own_dirs[BF_REST_OWN_DIRS];
 	bool keeps_own_keys;

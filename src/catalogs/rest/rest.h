@@ -66,8 +66,8 @@ extern bool bf_rest_is_configured(const BfRest *r);
 extern BfStatus
 bf_rest_takes(BfRest *r, BfArena *a, BfCatalogChange change, bool *out, BfError *err) BF_MUST_CHECK;
 
-/* Lists the tables of a namespace. This and the following functions allocate results in `a`, and
- * return BF_ERR_NOTFOUND for a missing namespace or table. */
+/* The functions below allocate results in `a`. Listing a missing namespace or loading a missing
+ * table is BF_ERR_NOTFOUND. A change to a missing table is BF_CATALOG_CONFLICT. */
 
 extern BfStatus bf_rest_list(BfRest *r, BfArena *a, const char *ns, BfCatalogNames *out,
 							 BfError *err) BF_MUST_CHECK;
@@ -75,11 +75,13 @@ extern BfStatus bf_rest_list(BfRest *r, BfArena *a, const char *ns, BfCatalogNam
 extern BfStatus bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag,
 							 BfRestTable *out, BfError *err) BF_MUST_CHECK;
 /* Commits to a table. `request` is the JSON with requirements and updates. `token` comes from the
- * table's last load, or is NULL. *out is set if the commit succeeds. */
+ * table's last load, or is NULL. *out gets the table's new state if the commit succeeds and the
+ * response has that state; otherwise out->metadata is NULL. */
 extern BfStatus
 bf_rest_commit(BfRest *r, BfArena *a, BfCatalogName name, const char *token, const char *request,
 			   BfCatalogAnswer *answer, BfRestTable *out, BfError *err) BF_MUST_CHECK;
-/* Creates a table from the JSON `request`, and any missing namespaces. *out is set on success. */
+/* Creates a table from the JSON `request`, and any missing namespaces. *out gets the new table's
+ * state if the response has it; otherwise out->metadata is NULL. */
 extern BfStatus
 bf_rest_create(BfRest *r, BfArena *a, const char *ns, const char *request, BfCatalogAnswer *answer,
 			   BfRestTable *out, BfError *err) BF_MUST_CHECK;

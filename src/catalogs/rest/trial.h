@@ -11,7 +11,7 @@
 /* Tests that the catalog accepts the login. Sends a request even if the session is already
  * configured. */
 extern BfStatus bf_rest_try_login(BfRest *r, BfArena *a, BfError *err) BF_MUST_CHECK;
-/* Lists the top-level namespaces; fetches only the first page. */
+/* Lists the top-level namespaces; fetches only the first page, and omits names with a dot. */
 extern BfStatus
 bf_rest_namespaces(BfRest *r, BfArena *a, BfCatalogNames *out, BfError *err) BF_MUST_CHECK;
 /* Tests the permission to commit, by sending a commit with no updates and an impossible

@@ -48,8 +48,9 @@ typedef struct BfRestAccess
 	bool keeps_own_keys;
 } BfRestAccess;
 
-/* Sets *out if the table's last load requires an encryption at the URI that differs from the
- * catalog-wide configuration. Before a table is created, only that configuration is known. */
+/* Sets *out if the table's last load requires an encryption at the URI that is unsupported, or
+ * differs from the catalog-wide configuration. Before a table is created, only that configuration
+ * is known. */
 extern BfStatus bf_rest_vendor_adds_encryption(BfRestVendor *v, BfArena *a, const char *uri,
 											   bool *out, BfError *err) BF_MUST_CHECK;
 
