@@ -63,8 +63,8 @@ typedef struct BfiConnection
 	int64_t no_more_until_ms;
 } BfiConnection;
 
-/* A value for `first_host`: start at the first host of the list, or after a host that recently
- * timed out. */
+/* A value for `first_host`: start at the first host of the list, but if a host has recently timed
+ * out, at the host that follows it. */
 #define BFI_ANY_HOST (-1)
 /* Starts to connect, trying the hosts from index `first_host` on. The socket joins the epoll set,
  * with `c` as its data. */

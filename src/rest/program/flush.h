@@ -20,7 +20,9 @@ typedef struct BfiFlushWaiter
 	uint64_t arrived; /* bfi_clock_event() when the request arrived */
 	int32_t timeout_s;
 	int64_t deadline_ms;
-	BfiReply *reply; /* receives 204 with the table's id as its ETag, or the flush's error */
+	/* Receives 204 with the table's id as its ETag, or the error of a failed flush or a timed-out
+	 * wait. */
+	BfiReply *reply;
 	void (*done)(void *owner);
 	void *owner;
 	struct BfiFlushWaiter *next;

@@ -17,8 +17,8 @@ struct pg_result;
 /* Sends the call's SQL statement. Returns false if the connection is broken. */
 extern bool bfi_statement_send(struct pg_conn *pg, const BfiCall *call);
 
-/* Returns the total size of the response of which this row is a piece; 0 if the result is not a
- * row. */
+/* Returns the total size of the response of which this row is a piece; 0 if the result is not a row
+ * of bifang.rest_request. */
 extern size_t bfi_statement_answer_size(const struct pg_result *result);
 
 /* Adds a row to the call's reply, or replaces the reply with an SQL error. Returns false if the

@@ -38,7 +38,8 @@ bf_api_login_set(BfApiLogin *login, BfView role, BfView password, BfError *err) 
 /* True if two logins are equal. The passwords are compared in constant time. */
 extern bool bf_api_login_same(const BfApiLogin *a, const BfApiLogin *b);
 
-/* Parses the value of the Authorization header into a token or a login. `header` may be NULL. */
+/* Parses the value of the Authorization header into a token or a login. A NULL `header` is
+ * BF_ERR_AUTH. */
 extern BfStatus bf_api_authorization(BfArena *a, const char *header, BfApiCredentials *out,
 									 BfError *err) BF_MUST_CHECK;
 

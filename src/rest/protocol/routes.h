@@ -56,7 +56,8 @@ typedef struct BfApiRequest
 	BfView query;			 /* the query string; points into the request's target */
 	const char *warehouse;	 /* the foreign server that the request names, or NULL */
 	const char *names;		 /* the namespace and table, as members of a JSON object; may be "" */
-	const char *members;	 /* all request parameters, as members of a JSON object */
+	/* `names` and the operation's other parameters, as members of a JSON object. */
+	const char *members;
 	/* A key that all requests for one table share; NULL if no table is named. */
 	const char *table_key;
 } BfApiRequest;
