@@ -27,8 +27,8 @@ extern BfStatus
 bf_options_refuse_kerberos(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
 /* Checks that a server's catalog options are complete and fit its type of catalog. */
 extern BfStatus bf_options_check_catalog(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
-/* Checks that a user mapping's credentials are complete; otherwise only the first request would
- * fail. */
+/* Checks that a user mapping's credentials are complete. Without this check, a missing option would
+ * go unnoticed until the first request. */
 extern BfStatus
 bf_options_check_credentials(const BfGivenOption *options, BfRefusal *r) BF_MUST_CHECK;
 /* Rejects "location" together with "namespace" or "table": a catalog supplies the location of its

@@ -6,7 +6,7 @@
 
 #include "options/options.h"
 
-/* Groups of options that apply only to file formats, as bit flags. */
+/* Groups of options that apply only to table formats that read files, as bit flags. */
 typedef enum BfOptionGroup
 {
 	BF_OPTIONS_CHECKSUMS = 1 << 0, /* the option verify_checksums */
@@ -22,7 +22,7 @@ typedef enum BfOptionGroup
 #define BF_TABLE_FORMAT_MEMBERS                                                               \
 	const char *name;		/* value of option "format": "kafka_log" */                       \
 	const char *is;			/* description, such as "plain Parquet files" */                  \
-	const char *location;	/* describes option "location"; NULL if not accepted */           \
+	const char *location;	/* describes option "location"; NULL if there is none */          \
 	bool lake;				/* an Iceberg table, in the catalog unless there is a location */ \
 	bool log;				/* rows are the records of a log's topics */                      \
 	bool transactions;		/* records may be in aborted or open producer transactions */     \

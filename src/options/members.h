@@ -20,7 +20,8 @@ typedef struct BfRecordColumn
 extern bool
 bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co, const char *name);
 /* Determines which member of a record's key or value a column reads. out->path is NULL if it reads
- * none; otherwise it points into the options or into the BfRefusal's arena. */
+ * none, and "" for the whole decoded key or value; otherwise it points into the options or into the
+ * BfRefusal's arena. */
 extern BfStatus
 bf_column_member(const BfTableOptions *o, const BfSchema *log, int32_t value_field,
 				 const BfRecordColumn *c, BfValueMember *out, BfRefusal *r) BF_MUST_CHECK;

@@ -12,7 +12,8 @@
 
 typedef struct BfReadSettings
 {
-	bool planner_statistics; /* plan with the column statistics in data files */
+	/* bifang.planner_statistics: plan with the column statistics in a table's files. */
+	bool planner_statistics;
 
 	/* Time travel for lake tables that have no such option of their own; "" = the current state. */
 	char *as_of_snapshot;
@@ -82,7 +83,8 @@ typedef struct BfWriteSettings
 
 	int ledger_kb_max; /* bifang.ledger_size_max: the size at which a ledger is closed */
 	char *log_storage; /* bifang.log_storage: "wal" or "files" */
-	/* bifang.tail_limit: smaller transactions are stored in the table bifang.tail. */
+	/* bifang.tail_limit: with log_storage "files", the rows of smaller transactions are stored in
+	 * the table bifang.tail. */
 	int tail_kb;
 	/* Writers reuse a table's options, columns and metadata between statements. */
 	bool write_cache;
@@ -128,7 +130,8 @@ typedef struct BfMaintenanceSettings
 	 * partition. */
 	bool optimize_spool;
 
-	/* bifang.job_size_max: the most log data that one maintenance job processes. */
+	/* bifang.job_size_max: the most log data that one commit, offload or optimize processes.
+	 * pg/maintain/portion.h has the details. */
 	int job_kb_max;
 	int garbage_grace_s; /* bifang.garbage_grace: how long unreferenced files are kept */
 
@@ -198,7 +201,8 @@ typedef struct BfSetting
 	BfSettingType type;
 	size_t offset;	   /* offset of the value in BfSettings */
 	bool administered; /* only superusers may change the setting */
-	bool configured;   /* can be set only in the server's configuration, not in a session */
+	/* Can be set only in the server's configuration, as for processes that no session starts. */
+	bool configured;
 
 	/* Members for boolean settings. */
 	bool on;			  /* the default value */
