@@ -40,7 +40,8 @@ typedef struct BfAccessCheck
 } BfAccessCheck;
 
 /* Runs the steps on t->dir and records each outcome in t->results. The call itself fails only on a
- * cancel or for lack of memory. The caller must then remove the file t->written. */
+ * cancel, a host error or lack of memory. The caller must then remove the file t->written, if that
+ * is set. */
 extern BfStatus bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -110,8 +110,9 @@ typedef struct BfStoreConfig
 	BfStoreCredentials credentials; /* fixed credentials; ignored if `vendor` is set */
 	/* Provider of changing credentials; unset if vendor.get is NULL. */
 	BfStoreVendor vendor;
-	/* A fingerprint of the settings and credentials: a SHA-256 in hexadecimal, which reveals no
-	 * secret. It is part of every cache key for this store. */
+	/* A fingerprint of the settings and credentials: a SHA-256 in hexadecimal, which is equal only
+	 * if they are all equal, and reveals no secret. It is part of every cache key for this
+	 * store. */
 	const char *principal;
 } BfStoreConfig;
 

@@ -51,8 +51,8 @@ typedef struct BfStoreDriver
 	BfStatus (*send)(void *writer, BfView bytes, BfError *err);
 	BfStatus (*step)(void *writer, bool *done, BfError *err);
 	/* Discards an unfinished file; called once unless finish succeeded. It waits for the store only
-	 * with `may_wait`, which is true right after write or finish failed, and false when the arena
-	 * is freed. */
+	 * with `may_wait`, which is true right after write or finish failed, but false after a cancel
+	 * and when the arena is freed. */
 	void (*abort)(void *writer, bool may_wait);
 
 	/* Returns a file's size, time and version. A missing file, or a mere key prefix, gives BF_OK

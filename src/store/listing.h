@@ -18,7 +18,7 @@ typedef struct BfListed
 {
 	const char *path;
 	BfPathInfo info;
-	const char *version; /* the object's ETag, or NULL */
+	const char *version; /* the object's version, usually its ETag; or NULL */
 	bool listed;		 /* true if the list at `first` has all of the directory's children */
 	bool linked;		 /* true if this entry is in its parent's list of children */
 	struct BfListed *first;

@@ -64,7 +64,7 @@ typedef struct BfStoreCounters
 {
 	_Atomic int64_t requests; /* requests sent, including retries */
 	_Atomic int64_t retries;
-	_Atomic int64_t errors; /* requests that failed and were not retried further */
+	_Atomic int64_t errors; /* requests that failed for good, other than for a missing file */
 	_Atomic int64_t bytes_fetched;
 	_Atomic int64_t bytes_sent;
 	_Atomic int64_t cache_hits; /* ranges that the disk cache served */
@@ -88,8 +88,9 @@ typedef struct BfFileRef
 	/* True if the file's content never changes, as with the files that a manifest names. Such a
 	 * file is cached by its URI, and the store is not asked whether it changed. */
 	bool immutable;
-	/* The ETag of a mutable file, from the same stat or list call as `size`; NULL = unknown. The
-	 * file is cached under this version, and reading another version is BF_ERR_CONFLICT. */
+	/* The version of a mutable file (usually its ETag), from the same stat or list call as `size`;
+	 * NULL = unknown. The file is cached under this version, and reading another version is
+	 * BF_ERR_CONFLICT. */
 	const char *version;
 } BfFileRef;
 

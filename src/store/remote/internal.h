@@ -45,7 +45,7 @@ typedef struct BfiObject
 	int64_t size;
 	bool immutable;
 	atomic_bool wrong_size;				/* a response has shown that `size` is wrong */
-	char version[BF_STORE_VERSION_MAX]; /* the ETag; "" until it is known */
+	char version[BF_STORE_VERSION_MAX]; /* usually the ETag; "" until it is known */
 	BfCached cached;
 	BfBuffer *chunks; /* BfiFetchedRange pointers, sorted by position; the ranges do not overlap */
 } BfiObject;
@@ -87,12 +87,14 @@ bfi_fetch_attach(const BfiObject *like, BfiObject **out, BfError *err) BF_MUST_C
 /* Releases a reference to the object; the last reference frees it. Never waits, and does not touch
  * the store. */
 extern void bfi_fetch_detach(BfiObject *o);
-/* Queues a range for prefetching. If memory is short, the range is fetched only when it is read. */
+/* Queues a range for prefetching. A range that cannot be recorded for lack of memory is fetched
+ * only when it is read. */
 extern void bfi_fetch_announce(BfiObject *o, BfStoreRange range);
 /* Starts as many queued requests as the memory budget allows, and collects finished responses. */
 extern void bfi_fetch_advance(BfiFetcher *f);
-/* Pins and returns the chunk that contains byte `pos`. If there is none, returns NULL and shortens
- * *len to end at the next chunk. With `in_flight`, only a running or ready chunk counts. */
+/* Pins and returns the chunk that contains byte `pos`. Returns NULL if there is none or it is
+ * `dropped`, and with `in_flight` unless it is running or ready. Either way, *len is shortened so
+ * that it crosses no chunk boundary. */
 extern BfiFetchedRange *bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight);
 extern bool bfi_fetch_is_ready(const BfiFetchedRange *c);
 extern bool bfi_fetch_is_announced(const BfiObject *o, int64_t pos);

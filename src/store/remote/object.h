@@ -35,8 +35,8 @@ extern BfStatus bf_object_remove_each(BfTarget to, const char *query, const BfUr
 /* Parses an object's size, modification time and ETag into *info. `time` and `etag` may be NULL. */
 extern BfStatus bf_object_describe(const char *size, const char *time, const char *etag,
 								   BfStoreInfo *info, BfError *err) BF_MUST_CHECK;
-/* Calls `each` for one listed key, with its name relative to `prefix`. With `info` NULL, the key is
- * a common prefix (a directory). */
+/* Calls `each` for one listed key, with its name relative to `prefix`. Skips directory markers.
+ * With `info` NULL, the key is a common prefix (a directory). */
 extern BfStatus
 bf_object_list_entry(BfArena *a, const char *prefix, const char *key, const BfStoreInfo *info,
 					 BfStoreEntry each, void *arg, BfError *err) BF_MUST_CHECK;

@@ -15,7 +15,8 @@
 #define BF_REMOTE_REQUESTS_MAX 64
 #define BF_REMOTE_GAP_BYTES (INT64_C(16) << 10)
 #define BF_REMOTE_CORRECTIONS_MAX 3
-/* The value of BfRemote.code for a response with status 200 whose XML body is truncated. */
+/* The value of BfRemote.code for a response with status 200 whose XML body is empty, truncated or
+ * malformed. */
 #define BF_REMOTE_CUT_SHORT "an incomplete answer"
 
 typedef struct BfProtocol BfProtocol;
@@ -116,8 +117,8 @@ extern bool bf_remote_succeeded(const BfRemote *r);
 /* True if the response is a 404 for a missing object, as opposed to a missing bucket. */
 extern bool bf_remote_is_missing(const BfRemote *r);
 extern bool bf_remote_code_is(const BfRemote *r, const char *code);
-/* Returns BF_ERR_UNSUPPORTED for a write that needs the encryption which the catalog's `property`
- * requires. */
+/* Returns BF_ERR_UNSUPPORTED, with a message that the catalog's `property` requires an unsupported
+ * encryption. For requests that create an object. */
 extern BfStatus bf_remote_refuse_encryption(const char *property, BfError *err);
 /* Converts an unsuccessful response into an error, and returns the error's code. */
 extern BfStatus bf_remote_failure(const BfRemote *r, BfError *err);

@@ -21,7 +21,7 @@ typedef struct BfUpload
 	char mark[2 * BF_UPLOAD_MARK_BYTES + 1];
 	int64_t size;	 /* total bytes of the parts so far */
 	int32_t n_parts; /* number of parts so far; parts are numbered from 1 */
-	BfBuffer *id;	 /* the upload id that `begin` got from the store */
+	BfBuffer *id;	 /* "uploadId=...", with the id that `begin` got from the store */
 	BfBuffer *parts; /* the list of parts that `complete` sends */
 } BfUpload;
 

@@ -22,7 +22,8 @@ extern BfStatus bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemot
 								  BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_ask_begin(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
-/* Runs the request of bf_bucket_ask_begin, and stores the UploadId in u->id. */
+/* Runs the request of bf_bucket_ask_begin, and stores the query parameter "uploadId=..." in
+ * u->id. */
 extern BfStatus bf_bucket_run_begin(BfUpload *u, BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_ask_complete(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;

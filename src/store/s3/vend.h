@@ -11,7 +11,7 @@
 
 /* The paths that vended keys may access. Each member is a NULL-terminated list of patterns below
  * the directory, with `*` for any text. NULL is an empty list. The keys can also list the
- * directory. */
+ * directory; without `writable`, only its data/ and metadata/. */
 typedef struct BfS3Scope
 {
 	const char *const *readable; /* paths that may be read; must not be empty */
