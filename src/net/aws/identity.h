@@ -24,8 +24,9 @@ typedef struct BfAwsIdentity
 	bool of_server;		  /* if `keys` is unset, the server's own identity may be used */
 	const char *role_arn; /* an IAM role to assume with the base keys, or NULL */
 	const char *external_id;
-	const char *policy;		  /* session policy; only bf_aws_limited_keys sets it */
-	const char *sts_endpoint; /* STS endpoint for AssumeRole; NULL = the region's endpoint */
+	const char *policy; /* session policy; only bf_aws_limited_keys sets it */
+	/* STS endpoint for AssumeRole; NULL = AWS_ENDPOINT_URL_STS, or else the region's endpoint. */
+	const char *sts_endpoint;
 	const char *region;
 	BfHttpSettings http; /* certificates and proxy for the AssumeRole request */
 } BfAwsIdentity;

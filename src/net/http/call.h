@@ -59,7 +59,7 @@ struct BfHttpCall
 	int32_t n_unknown;		 /* attempts that the server may have acted on without saying so */
 	int64_t bytes_received;
 
-	/* The remaining members are private to call.c. */
+	/* Only call.c writes the remaining members. */
 	BfHttpTransfer *transfers[2];
 	BfHttpTransfer *redirect; /* the transfer whose Location header is being followed */
 	const char *location;

@@ -96,8 +96,8 @@ extern BfStatus
 bf_http_encode(BfBuffer *out, BfView text, const char *kept, BfError *err) BF_MUST_CHECK;
 /* Returns `text` percent-encoded as by bf_http_encode, in the arena; NULL if out of memory. */
 extern char *bf_http_encoded(BfArena *a, const char *text, const char *kept);
-/* Returns `text` percent-decoded, or NULL if out of memory. A percent sign without two hexadecimal
- * digits is kept. */
+/* Returns `text` percent-decoded, or NULL if out of memory. %00, and a percent sign without two
+ * hexadecimal digits, are kept. */
 extern char *bf_http_decoded(BfArena *a, BfView text, bool plus_is_space);
 
 /* Formats a Unix time as an HTTP date: "Sun, 06 Nov 1994 08:49:37 GMT". */

@@ -46,8 +46,8 @@ extern void bf_http_transfer_drop(BfHttpTransfer *t);
  * result. */
 extern void bf_http_transfer_detach(BfHttpTransfer *t);
 
-/* Returns the number of this process's transfers that have ended. Read it before polling any
- * transfer, and pass it to bf_http_wait. */
+/* Returns a counter that increases whenever a transfer of this process ends. Read it before polling
+ * any transfer, and pass it to bf_http_wait. */
 extern uint64_t bf_http_transfers_ended(void);
 /* Increments bf_http_transfers_ended, which wakes the threads in bf_http_wait. Call it after
  * collecting results that other threads wait for. */
