@@ -19,9 +19,13 @@ typedef struct BfiFold
 	BfFoldKind kind;
 	bool floats;
 	bool texts;
-	BfBuffer *results; /* each group's running result, a BfiWord or BfView; empty for COUNT */
-	BfBuffer *extras;  /* each group's BF_STATE_EXTRA; empty if the accumulator has none */
-	/* Each group's number of rows without a value, as int64_t. Trailing zeros are not stored. */
+	/* Each group's running result, a BfiWord, BfView or BfNumericSum; empty for COUNT. */
+	BfBuffer *results;
+	BfBuffer *extras; /* each group's BF_STATE_EXTRA; empty if the accumulator has none */
+	/*
+	 * Each group's number of rows without a value, as int64_t. Groups past the buffer's end have
+	 * none.
+	 */
 	BfBuffer *missed;
 	const BfLane *values; /* the argument's values in the current batch; NULL without an argument */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* bitmap of the batch's rows to accumulate */
@@ -53,7 +57,7 @@ struct BfAggregate
 	BfArena *arena;	   /* holds the groups and buffers; a child of `home` */
 	BfGroups *groups;  /* hash table of the group keys; NULL before the first row */
 	BfBuffer *counts;  /* each group's number of rows, as int64_t */
-	BfArena *texts;	   /* holds the texts that BF_FOLD_PICK keeps; a child of `arena` */
+	BfArena *texts;	   /* holds picked texts and long numeric sums; a child of `arena` */
 	BfBuffer *leaders; /* each group's best row in the batch, plus 1, for BF_FOLD_PICK */
 	BfiFold *folds;
 	BfLane *lanes;				 /* output lanes for partial states (states.h) */
@@ -71,7 +75,10 @@ bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint6
 /* Evaluates the group keys for a batch, and sets `values` and `rows` of each accumulator. */
 extern BfStatus bfi_aggregate_compute(BfAggregate *g, const uint64_t *rows, int32_t n,
 									  const BfLane **keys, BfError *err) BF_MUST_CHECK;
-/* Accumulates f->values of the rows f->rows into the groups `ids`. Not for counts or variances. */
+/*
+ * Accumulates f->values of the rows f->rows into the groups `ids`. Only for integer and float sums,
+ * minima, maxima and bit operations.
+ */
 extern BfStatus
 bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Adds f->values to the sums of a BF_FOLD_NUMERIC. */
@@ -80,8 +87,8 @@ bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err)
 extern BfStatus bfi_aggregate_numerics(BfAggregate *g, BfiFold *f, uint32_t first, int32_t n,
 									   BfLane *out, BfError *err) BF_MUST_CHECK;
 /*
- * Adds a batch to a variance accumulator (BF_FOLD_SPREAD), before the batch is counted. If
- * f->values are results of other groups, `states` has those groups. For rows it is NULL.
+ * Adds a batch to a variance or covariance accumulator, before the batch is counted. If f->values
+ * are results of other groups, `states` has those groups. For rows it is NULL.
  */
 extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
 										  int32_t n, BfError *err) BF_MUST_CHECK;

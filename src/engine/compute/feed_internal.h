@@ -10,9 +10,15 @@
 /* Loads a lane whose bytes must be built from the vector: numerics, an overflow lane, or arrays. */
 extern bool bfi_feed_make(BfFeed *f, int32_t input, const BfVector *v);
 
-/* Loads a lane with the vector's values as they are stored. */
+/*
+ * Loads a lane with the vector's own values, adding the rule's `plus` to integers. Returns false if
+ * a value does not fit the rule.
+ */
 extern bool bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v);
-/* Loads the lanes of all JSON members of a member vector, starting at input `first`. */
+/*
+ * Loads the lanes of all JSON members of the rule's tree, starting at input `first`. `v` is a
+ * member vector or a vector of JSON texts.
+ */
 extern bool bfi_feed_members(BfFeed *f, int32_t first, const BfVector *v);
 extern bool bfi_feed_are_texts(const BfFeedRule *rule, const BfView *texts, int32_t n);
 

@@ -8,7 +8,7 @@
 
 /* Returns the most bytes that the expression prints for one value. */
 extern size_t bfi_print_bytes_max(const BfExpr *e);
-/* Prints v / 10^scale. Returns the end of the text, or NULL if the host must print the value. */
+/* Prints v / 10^scale, and returns the end of the text. */
 extern uint8_t *bfi_print_decimal(uint8_t *to, bf_i128 v, int32_t scale);
 /*
  * Prints one row of x with the expression's function, which must not be BF_PRINT_NUMERIC. Returns

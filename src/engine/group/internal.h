@@ -102,7 +102,10 @@ typedef struct BfiStaging
 	const uint32_t *sets;
 } BfiStaging;
 
-/* Creates one stage of hash aggregation. `shape` describes its output, and is borrowed. */
+/*
+ * Creates one stage of hash aggregation. `shape` describes its output, unless that has partial
+ * states, and is borrowed.
+ */
 extern BfStatus bfi_stage_new(BfOperator *input, const BfiStaging *how, BfShape shape,
 							  BfOperator **out, BfError *err) BF_MUST_CHECK;
 

@@ -125,8 +125,8 @@ extern BfStatus bfi_prober_begin(BfiProber *p, const BfJoinTable *t, const BfChu
 /* Returns the next chunk of join results, or NULL when the probe chunk is exhausted. */
 extern BfStatus bfi_prober_next(BfiProber *p, const BfChunk **out, BfError *err) BF_MUST_CHECK;
 /*
- * Returns the next build rows that an outer, semi or anti join outputs without a partner, from *row
- * up to `end`. All probes must have ended.
+ * Returns the next build rows that an outer, semi or anti join outputs by themselves (the matched
+ * or the unmatched rows, as `build_rows` says), from *row up to `end`. All probes must have ended.
  */
 extern BfStatus bfi_prober_build_rows(BfiProber *p, const BfJoinTable *t, int64_t *row, int64_t end,
 									  const BfChunk **out, BfError *err) BF_MUST_CHECK;

@@ -35,8 +35,8 @@ typedef struct BfiTopMatches
 } BfiTopMatches;
 
 /*
- * Finds each probe row's first match, given the `heads` from bf_join_table_find. Deselects the rows
- * without a match, and sets `matches` for the others.
+ * Finds each probe row's first match after the join's offset, given the `heads` from
+ * bf_join_table_find. Deselects the rows without a match, and sets `matches` for the others.
  */
 extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint32_t *heads,
 						 uint64_t *rows, BfiTopMatches *matches);
@@ -57,7 +57,7 @@ extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 typedef struct BfiTopSlots
 {
 	BfJoinTable *table; /* has a row for each slot; NULL if not even the keys fit in the budget */
-	/* Number of slots that need only their top rows; later slots need all rows. */
+	/* The first slot that needs all of its rows; earlier slots need only their top rows. */
 	uint32_t n_ranked;
 	size_t held_bytes; /* bytes reserved from the query's memory budget */
 } BfiTopSlots;

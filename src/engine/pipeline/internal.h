@@ -48,7 +48,7 @@ typedef struct BfiJob
 	BfiJobState state;
 	BfTask task;
 	int64_t sequence;
-	int32_t slot; /* selects the job's state in each operator; -1 until the job begins */
+	int32_t slot; /* selects the job's state in each operator; set when a worker takes the job */
 	BfiRequest *request;
 	BfiQueued *first;
 	BfiQueued *last;
@@ -76,7 +76,7 @@ struct BfStream
 	int32_t n_open;
 	int64_t n_opened;
 	int64_t rows;  /* estimated rows of the tasks opened so far */
-	int64_t steps; /* number of chunks that the owner has pulled itself */
+	int64_t steps; /* number of times that the owner itself has advanced a stream's first job */
 	bool exhausted;
 	bool waits;		 /* true if the open jobs must end before another task is requested */
 	BfiJob *own;	 /* the job that the owner's thread is running */

@@ -17,7 +17,7 @@
 
 #define BFI_POSITIONS_MAX 256
 #define BFI_SEGMENTS_MAX (2 * BF_REGEX_PARTS)
-/* The least lead byte of a multibyte UTF-8 character. */
+/* Bytes from this value on are taken as the first byte of a multibyte UTF-8 character. */
 #define BFI_FIRST_LEAD 0xc0
 /*
  * The first two rows of the transition table: no match is possible, and a character's classes must

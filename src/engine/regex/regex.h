@@ -34,7 +34,11 @@ typedef struct BfRegexOptions
 	 * Each class's bitmap of code points, unless ascii_classes is set; borrowed; NULL if unknown.
 	 */
 	const uint8_t *members[BF_REGEX_CLASSES];
-	uint32_t parts; /* bitmask of the groups that bf_regex_find must report; 0 to test only */
+	/*
+	 * Bitmask of the groups that bf_regex_find must report, with bit 0 for the whole match; 0 to
+	 * test only.
+	 */
+	uint32_t parts;
 } BfRegexOptions;
 
 typedef struct BfRegex
