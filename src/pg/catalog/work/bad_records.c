@@ -8,6 +8,7 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
+#include "pg/server/version.h"
 
 typedef struct Row
 {
@@ -21,6 +22,9 @@ typedef struct Row
 	bool skipped;
 	TimestampTz ingested_at;
 } Row;
+
+#define KEY_COLUMN 5
+#define VALUE_COLUMN 6
 
 #define AT(member) BIFANG_MEMBER(Row, member)
 static const Size columns[] = {AT(table_id),
@@ -89,6 +93,19 @@ bifang_bad_records_delete(const BifangBadRecords *which)
 	return n;
 }
 
+/* Returns a bytea column of the current row, which the mapper writes but does not read. */
+static BfView
+bytes_of(const BifangCursor *c, AttrNumber column)
+{
+	const Datum value = bifang_cursor_value(c, column);
+	const bytea *bytes;
+
+	if (value == 0)
+		return (BfView){NULL, 0};
+	bytes = DatumGetByteaPP(value);
+	return (BfView){(const uint8_t *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)};
+}
+
 void
 bifang_bad_records_copy(int64 from_table_id, int64 to_table_id)
 {
@@ -101,8 +118,13 @@ bifang_bad_records_copy(int64 from_table_id, int64 to_table_id)
 									   .lock = RowExclusiveLock});
 	while (bifang_cursor_next(&c, &row))
 	{
+		const BifangScratch scratch = bifang_scratch_begin("bifang bad record");
+
 		row.table_id = to_table_id;
+		row.key = bytes_of(&c, KEY_COLUMN);
+		row.value = bytes_of(&c, VALUE_COLUMN);
 		bifang_fields_insert(&fields, &row);
+		bifang_scratch_end(scratch);
 		pfree(row.topic);
 		pfree(row.reason);
 	}

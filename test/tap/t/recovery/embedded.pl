@@ -76,9 +76,9 @@ sql(<<~"SQL");
 
 	CREATE TABLE fed (id int) USING bifang;
 	CREATE SERVER bus FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers');
-	CREATE FOREIGN TABLE topic (value text) SERVER bus OPTIONS (topic 'orders');
+	CREATE FOREIGN TABLE topic (value text, key text) SERVER bus OPTIONS (topic 'orders');
 	CREATE FOREIGN TABLE feed () INHERITS (fed) SERVER bus OPTIONS (topic 'orders', value 'json', feeds_parent 'true', bad_records 'skip');
-	INSERT INTO topic VALUES ('{"id": 1}'), ('no JSON');
+	INSERT INTO topic VALUES ('{"id": 1}', NULL), ('no JSON', 'k'), (repeat('long ', 9999), NULL);
 	SELECT bifang.ingest('fed');
 	INSERT INTO topic VALUES ('{"id": 2}');
 
@@ -135,7 +135,8 @@ is(sql($definition), $defined, 'and their definitions');
 is(said($reader, 'TABLE total; COMMIT'), '69999', 'an older snapshot still has the rows');
 like(said($writer, 'INSERT INTO keyed VALUES (20)'), qr/duplicate key/, 'the key holds, also for a session that knew the old table');
 is(sql('SET ROLE plain; SELECT count(*) FROM keyed'), '69999', 'privileges stay');
-is(sql('SELECT count(*) FROM bifang.bad_records'), '1', 'bad records stay');
+is(sql(q{SELECT key, encode(substr(value, 1, 7), 'escape'), length(value) FROM bifang.bad_records ORDER BY 3}), "\\x6b|no JSON|7\n|long lo|49995",
+	'bad records stay, with their keys and values');
 is(sql(join ';', map { "DROP FOREIGN TABLE $_; CREATE FOREIGN TABLE $_ (i int) SERVER lake; TABLE $_" } qw(former renamed)), "1\n2", 'SQL names stay');
 is_deeply(reports(), [ ('') x 4 ], 'the reports have ended');
 
