@@ -134,7 +134,7 @@ sub commands {
 	my @stage = ("CC='$work/cc' MAKEFLAGS='CC=$work/cc' JOBS=$jobs test/tools/stage.sh");
 	my $args = join ' ', map { m{^[\w.=*/-]+$} ? $_ : return } @args;
 	my %known = (
-		unit => [ ["$make build/core/unit"], "build/core/unit $args" ],
+		unit => [ ["$make build/core/unit"], "BIFANG_ALL_ROUNDS=1 build/core/unit $args" ],
 		'unit-debug' => [ ["$make build/unit/run"], "build/unit/run $args" ],
 		fuzz => [ [ "$make build/fuzz/replay-$args TARGET=$args" ], "$make fuzz-replay TARGET=$args" ],
 		regress => [ \@stage, "test/regress.sh $args" ],

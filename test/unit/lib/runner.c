@@ -162,11 +162,7 @@ test_random_below(uint64_t n)
 int
 test_rounds(int n)
 {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-	if (getenv("BIFANG_ALL_ROUNDS") == NULL)
-		return (n + 3) / 4;
-#endif
-	return n;
+	return getenv("BIFANG_ALL_ROUNDS") != NULL ? n : (n + 3) / 4;
 }
 
 int

@@ -36,8 +36,7 @@ extern const char *test_corpus(void);
 /* Reproducible random numbers: seeded per test from $BIFANG_SEED (default 1). */
 extern uint64_t test_random(void);
 extern uint64_t test_random_below(uint64_t n);
-/* Of n rounds that differ by chance alone: all over optimised objects, a quarter under the
- * sanitizers, unless $BIFANG_ALL_ROUNDS is set. */
+/* Of n rounds that differ by chance alone: a quarter, unless $BIFANG_ALL_ROUNDS is set. */
 extern int test_rounds(int n);
 /* The step of a loop over all positions or sizes: 1 where all rounds run, and else 5. */
 extern int test_stride(void);
