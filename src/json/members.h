@@ -133,9 +133,9 @@ extern BfStatus bf_member_picker_new(BfArena *a, const BfMemberTree *tree, BfMem
  */
 extern int32_t bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits);
 /* True if the text is valid JSON within the limits of bf_member_pick. */
-extern bool bf_json_is_usual(BfView text);
+extern bool bf_json_is_supported(BfView text);
 /* True if, in any document so far, the object at this node had a key that the tree lacks. */
-extern bool bf_member_picker_met_others(const BfMemberPicker *p, int32_t node);
+extern bool bf_member_picker_saw_other_keys(const BfMemberPicker *p, int32_t node);
 
 /*
  * Returns the typed column (part) that best holds a JSON value, and sets *number for INTEGER and

@@ -210,7 +210,7 @@ bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits)
 }
 
 bool
-bf_json_is_usual(BfView text)
+bf_json_is_supported(BfView text)
 {
 	const uint8_t *at = text.ptr;
 	uint8_t first;
@@ -223,7 +223,7 @@ bf_json_is_usual(BfView text)
 }
 
 bool
-bf_member_picker_met_others(const BfMemberPicker *p, int32_t node)
+bf_member_picker_saw_other_keys(const BfMemberPicker *p, int32_t node)
 {
 	return p->seen[node].met_others;
 }

@@ -94,7 +94,7 @@ join(BfPathPlace at, BfPredKind kind, BfPred *x, BfPred *y)
 }
 
 BfPred *
-bf_place_either(BfPathPlace at, BfPred *x, BfPred *y)
+bf_place_or(BfPathPlace at, BfPred *x, BfPred *y)
 {
 	return join(at, BF_PRED_OR, x, y);
 }
@@ -163,16 +163,16 @@ bf_place_has_json(BfPathPlace at, unsigned words)
 static BfPred *
 has_number(BfPathPlace at)
 {
-	return bf_place_either(at, bf_place_has(at, BF_MEMBER_INTEGER),
-						   bf_place_has(at, BF_MEMBER_DECIMAL));
+	return bf_place_or(at, bf_place_has(at, BF_MEMBER_INTEGER),
+					   bf_place_has(at, BF_MEMBER_DECIMAL));
 }
 
 BfPred *
 bf_place_has_value(BfPathPlace at, unsigned words)
 {
-	BfPred *typed = bf_place_either(at, has_number(at), bf_place_has(at, BF_MEMBER_STRING));
+	BfPred *typed = bf_place_or(at, has_number(at), bf_place_has(at, BF_MEMBER_STRING));
 
-	return bf_place_either(at, typed, bf_place_has_json(at, words));
+	return bf_place_or(at, typed, bf_place_has_json(at, words));
 }
 
 /* ---- numbers ---- */
@@ -200,8 +200,8 @@ decimals_in(BfPathPlace at, BfNumberSpan span)
 BfPred *
 bf_place_numbers(BfPathPlace at, BfPredKind op, const BfFloor *floors)
 {
-	return bf_place_either(at, bf_place_integers(at, bf_number_span(op, floors[BF_MEMBER_INTEGER])),
-						   decimals_in(at, bf_number_span(op, floors[BF_MEMBER_DECIMAL])));
+	return bf_place_or(at, bf_place_integers(at, bf_number_span(op, floors[BF_MEMBER_INTEGER])),
+					   decimals_in(at, bf_number_span(op, floors[BF_MEMBER_DECIMAL])));
 }
 
 static BfNumberSpan
@@ -220,8 +220,8 @@ span_near(BfPredKind op, double value, double factor)
 BfPred *
 bf_place_floats(BfPathPlace at, BfPredKind op, double value)
 {
-	return bf_place_either(at, bf_place_integers(at, span_near(op, value, 1)),
-						   decimals_in(at, span_near(op, value, BF_MEMBER_DECIMAL_ONE)));
+	return bf_place_or(at, bf_place_integers(at, span_near(op, value, 1)),
+					   decimals_in(at, span_near(op, value, BF_MEMBER_DECIMAL_ONE)));
 }
 
 /* A number or a word prints in one way, so equality with a text finds it. */
@@ -234,7 +234,7 @@ bf_place_prints_as(BfPathPlace at, const char *text)
 	unsigned words = 0;
 
 	if (text == NULL)
-		return bf_place_either(at, has_number(at), bf_place_has_json(at, BF_JSON_BOOLEANS));
+		return bf_place_or(at, has_number(at), bf_place_has_json(at, BF_JSON_BOOLEANS));
 	part = bf_member_part_of(view_of(text), &number);
 	if (part == BF_MEMBER_INTEGER)
 		p = bf_place_integers(at, (BfNumberSpan){.low = number, .high = number});
@@ -247,7 +247,7 @@ bf_place_prints_as(BfPathPlace at, const char *text)
 		p = bf_place_has(at, BF_MEMBER_DECIMAL);
 	else if (strcmp(text, "true") == 0 || strcmp(text, "false") == 0)
 		words = text[0] == 't' ? BF_JSON_WORD(TRUE) : BF_JSON_WORD(FALSE);
-	return bf_place_either(at, p, bf_place_has_json(at, words));
+	return bf_place_or(at, p, bf_place_has_json(at, words));
 }
 
 /* ---- tests ---- */
@@ -266,7 +266,7 @@ may_compare(BfPathPlace at, const BfJsonTest *t)
 		typed = bf_place_numbers(at, t->op, t->floors);
 	else if (t->type == BF_JSON_STRING)
 		typed = bytes_test(at, BF_MEMBER_STRING, t->op, t->text);
-	return bf_place_either(at, typed, bf_place_has_json(at, words));
+	return bf_place_or(at, typed, bf_place_has_json(at, words));
 }
 
 BfPred *
@@ -282,14 +282,14 @@ bf_place_may_pass(BfPathPlace at, const BfJsonTest *t)
 		case BF_JSON_TEST_KEY: return bf_place_may_pass(bf_place_inside(at, t->text), t->x);
 		case BF_JSON_TEST_ELEMENTS: return bf_place_json(at, BF_PRED_PREFIX, "[");
 		case BF_JSON_TEST_UNWRAP:
-			return bf_place_either(at, bf_place_may_pass(at, t->x),
-								   bf_place_json(at, BF_PRED_PREFIX, "["));
+			return bf_place_or(at, bf_place_may_pass(at, t->x),
+							   bf_place_json(at, BF_PRED_PREFIX, "["));
 		case BF_JSON_TEST_IS_KIND:
 			return bf_place_json(at, BF_PRED_PREFIX, t->type == BF_JSON_ARRAY ? "[" : "{");
 		case BF_JSON_TEST_COMPARE: return may_compare(at, t);
 		case BF_JSON_TEST_STARTS_WITH:
-			return bf_place_either(at, bytes_test(at, BF_MEMBER_STRING, BF_PRED_PREFIX, t->text),
-								   bf_place_has_json(at, 0));
+			return bf_place_or(at, bytes_test(at, BF_MEMBER_STRING, BF_PRED_PREFIX, t->text),
+							   bf_place_has_json(at, 0));
 		default: return bf_place_has_value(at, BF_JSON_BOOLEANS | BF_JSON_WORD(NULL));
 	}
 }

@@ -44,7 +44,7 @@ extern BfPathPlace bf_place_inside(BfPathPlace at, BfView name);
  */
 extern BfPredColumn bf_place_column(BfPathPlace at, BfMemberPart part);
 /* Returns x OR y. If either is NULL, returns the other. */
-extern BfPred *bf_place_either(BfPathPlace at, BfPred *x, BfPred *y);
+extern BfPred *bf_place_or(BfPathPlace at, BfPred *x, BfPred *y);
 
 extern BfPred *bf_place_has(BfPathPlace at, BfMemberPart part);
 /* Returns the predicate that the member's typed columns before the part `end` are all NULL. */

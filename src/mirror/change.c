@@ -32,7 +32,7 @@ bf_change_arrange(const BfPgLayout *layout, const int *positions, const BfPgValu
 }
 
 bool
-bf_change_keeps(const BfPgValue *old, const BfPgValue *now, BfSourceIds positions)
+bf_change_values_equal(const BfPgValue *old, const BfPgValue *now, BfSourceIds positions)
 {
 	for (int32_t i = 0; i < positions.n; i++)
 	{

@@ -11,14 +11,15 @@
 extern void bf_change_complete(BfPgChange *change, int32_t n);
 /*
  * Reorders the decoded row `sent` into `values`, in the order of the shape's columns. `positions`
- * comes from bf_shape_place(). A column that is newer than the row gets its initial default.
+ * comes from bf_shape_map_columns(). A column that is newer than the row gets its initial default.
  * Returns `values`.
  */
 extern BfPgValue *
 bf_change_arrange(const BfPgLayout *layout, const int *positions, const BfPgValue *sent,
 				  const BfSourceShape *shape, BfPgValue *values);
 /* True if both rows have the same known, non-NULL values at these column positions. */
-extern bool bf_change_keeps(const BfPgValue *old, const BfPgValue *now, BfSourceIds positions);
+extern bool
+bf_change_values_equal(const BfPgValue *old, const BfPgValue *now, BfSourceIds positions);
 extern bool bf_value_is_ascii(const BfPgValue *text);
 
 #endif

@@ -47,7 +47,7 @@ bf_copy_pace(uint32_t first_page, int64_t pages, int64_t bytes, int32_t block_by
 bool
 bf_copy_pace_next(BfCopyPace *p)
 {
-	const BfHeapPlace at = p->end;
+	const BfHeapTid at = p->end;
 	const int64_t pages = at.item == 0 ? p->items / PAGE_ITEMS : 0;
 	const int64_t items = pages > 0 ? pages * PAGE_ITEMS : least(p->items, PAGE_ITEMS - at.item);
 
@@ -57,7 +57,7 @@ bf_copy_pace_next(BfCopyPace *p)
 	if (at.item + p->items < PAGE_ITEMS)
 		p->end.item = (uint16_t) (at.item + p->items);
 	else
-		p->end = (BfHeapPlace){(uint32_t) least(at.page + greatest(pages, 1), PAGE_MAX), 0};
+		p->end = (BfHeapTid){(uint32_t) least(at.page + greatest(pages, 1), PAGE_MAX), 0};
 	p->bytes = items * p->page_bytes / PAGE_ITEMS;
 	return true;
 }
@@ -81,7 +81,7 @@ int64_t
 bf_retry_pause_ms(int32_t failures, bool passes, int64_t attempt_ms)
 {
 	const int64_t doubled_ms = (int64_t) RETRY_MS
-							   << (passes ? least(failures, BF_PASSING_DOUBLINGS_MAX)
+							   << (passes ? least(failures, BF_TRANSIENT_DOUBLINGS_MAX)
 										  : least(failures + 2, RETRY_DOUBLINGS_MAX));
 
 	return least(greatest(doubled_ms, passes ? 0 : RETRY_PAUSES * attempt_ms), RETRY_MS_MAX);

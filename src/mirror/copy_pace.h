@@ -10,18 +10,18 @@
 #include "base/status.h"
 
 /* A tuple position (ctid) in a heap table. Items count from 1, so item 0 is the start of a page. */
-typedef struct BfHeapPlace
+typedef struct BfHeapTid
 {
 	uint32_t page;
 	uint16_t item;
-} BfHeapPlace;
+} BfHeapTid;
 
 /* The position and the chunk size of a table's copy. */
 typedef struct BfCopyPace
 {
 	/* The current chunk: the tuples from `first` up to, but not including, `end`. */
-	BfHeapPlace first;
-	BfHeapPlace end;
+	BfHeapTid first;
+	BfHeapTid end;
 	int64_t bytes; /* the chunk's estimated share of the table's size */
 	/* Private to copy_pace.c: the table's size, and the current and largest chunk size in items. */
 	int64_t pages;
@@ -51,7 +51,7 @@ typedef struct BfCopyStep
 
 extern BfCopyStep bf_copy_step(int64_t table_bytes, int64_t least_bytes);
 
-#define BF_PASSING_DOUBLINGS_MAX 4
+#define BF_TRANSIENT_DOUBLINGS_MAX 4
 
 /*
  * Returns the backoff before a mirror's next attempt, given the number of earlier failures.

@@ -146,7 +146,7 @@ is_open(const BfEntries *e, uint32_t entry)
 }
 
 bool
-bf_entries_are_open(const BfEntries *e, const BfSourceLeaf *leaf)
+bf_copy_must_wait(const BfEntries *e, const BfSourceLeaf *leaf)
 {
 	for (int32_t i = e->shape->n_leaves; i < count_awaited(e->shape, e->awaited); i++)
 		if (is_open(e, entry_at(e->shape, i, NULL)))
@@ -184,18 +184,20 @@ bf_entries_close(const BfEntries *e)
 /* ---- doubts ---- */
 
 bool
-bf_doubt_of(BfSourceIds entries, const BfSourceShape *old, const BfSourceColumn *c, BfDoubt *out)
+bf_stale_text_check(BfSourceIds entries, const BfSourceShape *old, const BfSourceColumn *c,
+					BfStaleTextCheck *out)
 {
 	const BfSourceColumn *before = bf_shape_column(old, c->attnum);
 
-	*out = (BfDoubt){c,
-					 {of_type(old, before) != of_type(old, c), id_of(entries, of_type(old, c))},
-					 {of_parts(old, before) != of_parts(old, c), id_of(entries, of_parts(old, c))}};
+	*out = (BfStaleTextCheck){
+		c,
+		{of_type(old, before) != of_type(old, c), id_of(entries, of_type(old, c))},
+		{of_parts(old, before) != of_parts(old, c), id_of(entries, of_parts(old, c))}};
 	return out->of_parts.all || out->of_type.below != 0 || out->of_parts.below != 0;
 }
 
 static bool
-is_unaware(BfUnaware u, uint32_t xid)
+is_unaware(BfOlderWriters u, uint32_t xid)
 {
 	return u.all || (u.below != 0 && precedes(xid, u.below));
 }
@@ -204,7 +206,7 @@ is_unaware(BfUnaware u, uint32_t xid)
  * column's new type were changed. For a label that was added to a known type, the order of the ids
  * stands for that of the commits, or each use of two new labels would cost a copy. */
 static bool
-is_recent(const BfDoubt *d, const char *part, uint32_t xid)
+is_recent(const BfStaleTextCheck *d, const char *part, uint32_t xid)
 {
 	const char *label = bf_part_label(part);
 
@@ -215,7 +217,7 @@ is_recent(const BfDoubt *d, const char *part, uint32_t xid)
 
 /* A label can have taken the name of another one only if both have changed. */
 static bool
-may_be_reused(const BfDoubt *d, const char *part, uint32_t xid)
+may_be_reused(const BfStaleTextCheck *d, const char *part, uint32_t xid)
 {
 	int32_t n_recent = 0;
 
@@ -239,7 +241,8 @@ is_text_of(const char *text, const char *end, bool has_escapes, const char *labe
 }
 
 static bool
-allows_label(const BfDoubt *d, const char *text, const char *end, bool has_escapes, uint32_t xid)
+allows_label(const BfStaleTextCheck *d, const char *text, const char *end, bool has_escapes,
+			 uint32_t xid)
 {
 	const BfSourceTexts parts = d->column->type_parts;
 
@@ -262,7 +265,7 @@ end_of_quoted(const char *text)
 }
 
 bool
-bf_doubt_allows(const BfDoubt *d, const char *text, uint32_t xid)
+bf_text_is_current(const BfStaleTextCheck *d, const char *text, uint32_t xid)
 {
 	if (!is_unaware(d->of_type, xid) && !is_unaware(d->of_parts, xid))
 		return true;

@@ -40,37 +40,37 @@ extern int32_t bf_entries_room(const BfSourceShape *shape);
 extern BfSourceIds
 bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next, uint32_t *room);
 /* True if a copy of the leaf table must still wait for older writing transactions. */
-extern bool bf_entries_are_open(const BfEntries *e, const BfSourceLeaf *leaf);
+extern bool bf_copy_must_wait(const BfEntries *e, const BfSourceLeaf *leaf);
 /* Returns the id below which transactions must end before a copy starts; 0 if the wait is over. */
 extern uint32_t bf_entries_newest(const BfEntries *e);
 /* Records that the transactions which a copy had to wait for have ended. */
 extern void bf_entries_close(const BfEntries *e);
 
 /* The transactions that may have written rows before a catalog change: all, or the older ones. */
-typedef struct BfUnaware
+typedef struct BfOlderWriters
 {
 	bool all;
 	uint32_t below; /* transactions below this id are affected; 0: none, unless `all` is set */
-} BfUnaware;
+} BfOlderWriters;
 
 /*
  * A column whose decoded values may have an outdated text form. It names the transactions that
  * predate the column's type, and those that predate the type's current labels or members.
  */
-typedef struct BfDoubt
+typedef struct BfStaleTextCheck
 {
 	const BfSourceColumn *column;
-	BfUnaware of_type;
-	BfUnaware of_parts;
-} BfDoubt;
+	BfOlderWriters of_type;
+	BfOlderWriters of_parts;
+} BfStaleTextCheck;
 
 /*
  * Finds the transactions that may have written column `c` in an outdated text form, for a mirror
  * whose rows have the shape `old`. Returns false if no value needs a check.
  */
-extern bool
-bf_doubt_of(BfSourceIds entries, const BfSourceShape *old, const BfSourceColumn *c, BfDoubt *out);
+extern bool bf_stale_text_check(BfSourceIds entries, const BfSourceShape *old,
+								const BfSourceColumn *c, BfStaleTextCheck *out);
 /* True if a value that transaction `xid` wrote as `text` certainly has the same meaning today. */
-extern bool bf_doubt_allows(const BfDoubt *d, const char *text, uint32_t xid);
+extern bool bf_text_is_current(const BfStaleTextCheck *d, const char *text, uint32_t xid);
 
 #endif

@@ -37,7 +37,8 @@ bf_kept_has(const char *kept, uint32_t leaf)
 
 /* A leaf's condition has no OR outside parentheses. */
 BfStatus
-bf_kept_return(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out, BfError *err)
+bf_kept_reattach(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out,
+				 BfError *err)
 {
 	char mark[MARK_BYTES];
 
@@ -49,7 +50,7 @@ bf_kept_return(const char *kept, uint32_t leaf, const char *condition, BfBuffer 
 }
 
 bool
-bf_kept_may_meet(const char *kept, const char *condition)
+bf_kept_may_overlap(const char *kept, const char *condition)
 {
 	return kept != NULL && (strstr(kept, "IS NOT TRUE") != NULL || strstr(kept, condition) != NULL);
 }

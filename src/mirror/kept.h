@@ -30,9 +30,9 @@ extern bool bf_kept_has(const char *kept, uint32_t leaf);
  * Appends the condition `kept` without a partition that the source has attached again. Rows that
  * meet that partition's `condition` are then kept only if another dropped partition covers them.
  */
-extern BfStatus bf_kept_return(const char *kept, uint32_t leaf, const char *condition,
-							   BfBuffer *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_kept_reattach(const char *kept, uint32_t leaf, const char *condition,
+								 BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* True if the conditions `kept` and `condition` may select common rows, judging by their text. */
-extern bool bf_kept_may_meet(const char *kept, const char *condition);
+extern bool bf_kept_may_overlap(const char *kept, const char *condition);
 
 #endif

@@ -288,8 +288,8 @@ is_column(const BfSourceColumn *c, const BfPgColumn *sent)
 }
 
 bool
-bf_shape_place(const BfSourceShape *old, const BfSourceShape *now, const BfPgLayout *layout,
-			   int32_t *positions)
+bf_shape_map_columns(const BfSourceShape *old, const BfSourceShape *now, const BfPgLayout *layout,
+					 int32_t *positions)
 {
 	const BfSourceIds before = order_of(old, layout->relid);
 	const BfSourceIds after = order_of(now, layout->relid);

@@ -205,8 +205,8 @@ bf_shape_follows(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds
  * a change that was made between the shapes `old` and `now`. Returns false if the mapping is not
  * certain.
  */
-extern bool bf_shape_place(const BfSourceShape *old, const BfSourceShape *now,
-						   const BfPgLayout *layout, int32_t *positions);
+extern bool bf_shape_map_columns(const BfSourceShape *old, const BfSourceShape *now,
+								 const BfPgLayout *layout, int32_t *positions);
 /* Returns the default that all rows of `old` have in the added column `c`, or NULL if unknown. */
 extern const char *bf_shape_initial_value(const BfSourceShape *old, const BfSourceColumn *c);
 /* Has one and the same index kept these columns unique in both shapes? */

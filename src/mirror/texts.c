@@ -133,7 +133,7 @@ bf_leaf_select_sql(const BfSourceShape *shape, const BfSourceLeaf *leaf, BfBuffe
 }
 
 BfStatus
-bf_pages_condition(int version, BfHeapPlace first, BfHeapPlace end, BfBuffer *out, BfError *err)
+bf_pages_condition(int version, BfHeapTid first, BfHeapTid end, BfBuffer *out, BfError *err)
 {
 	if (version >= VERSION_WITH_TID_RANGES)
 		return bf_buffer_printf(out, err, RANGE_SQL, first.page, first.item, end.page, end.item);

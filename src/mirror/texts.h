@@ -43,7 +43,7 @@ extern BfStatus bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStored
 extern BfStatus bf_leaf_select_sql(const BfSourceShape *shape, const BfSourceLeaf *leaf,
 								   BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /* Appends a ctid condition for the rows in [first, end), for a server of that version. */
-extern BfStatus bf_pages_condition(int version, BfHeapPlace first, BfHeapPlace end, BfBuffer *out,
+extern BfStatus bf_pages_condition(int version, BfHeapTid first, BfHeapTid end, BfBuffer *out,
 								   BfError *err) BF_MUST_CHECK;
 /*
  * Appends " AND" and an xmin condition for the rows written from transaction `since` on, or without

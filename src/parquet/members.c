@@ -85,9 +85,9 @@ bf_parquet_members_set_sparse(BfParquetMembers *m)
 }
 
 int32_t
-bf_parquet_members_room(BfParquetMembers *m)
+bf_parquet_members_batch_limit(BfParquetMembers *m)
 {
-	return m->variant != NULL ? bfi_variant_members_room(m->variant) : BF_BATCH_ROWS;
+	return m->variant != NULL ? bfi_variant_members_batch_limit(m->variant) : BF_BATCH_ROWS;
 }
 
 static BfStatus
@@ -283,14 +283,14 @@ chunk_range(const BfParquetMembers *m, int32_t i)
 }
 
 int64_t
-bf_parquet_members_announce(const BfParquetMembers *m, const bool *wanted)
+bf_parquet_members_prefetch(const BfParquetMembers *m, const bool *wanted)
 {
 	BfStoreRange ranges[RANGES_MAX];
 	int64_t bytes = 0;
 	int32_t n = 0;
 
 	if (m->variant != NULL)
-		return bfi_variant_members_announce(m->variant, wanted);
+		return bfi_variant_members_prefetch(m->variant, wanted);
 	for (int32_t i = 0; i < m->n_parts; i++)
 	{
 		const Part *p = &m->parts[i];

@@ -44,7 +44,7 @@ bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemb
 extern void bf_parquet_members_set_sparse(BfParquetMembers *m);
 /* Returns the row limit for the next batch, since members of variants may become long texts. It is
  * called once before each batch. */
-extern int32_t bf_parquet_members_room(BfParquetMembers *m);
+extern int32_t bf_parquet_members_batch_limit(BfParquetMembers *m);
 /* Goes to the start of any row group. After a failure every part is BF_MEMBER_IN_TEXT. */
 extern BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err) BF_MUST_CHECK;
@@ -70,7 +70,7 @@ bf_parquet_member_read(BfParquetMembers *m, int32_t i, int64_t row, int32_t n, c
 
 /* For remote files: prefetches all bytes of the parts whose `wanted` is set, and returns their
  * size. */
-extern int64_t bf_parquet_members_announce(const BfParquetMembers *m, const bool *wanted);
+extern int64_t bf_parquet_members_prefetch(const BfParquetMembers *m, const bool *wanted);
 /* True if the chunk of part i has a page index, and too many values for a dictionary. */
 extern bool bf_parquet_member_has_many_values(const BfParquetMembers *m, int32_t i);
 

@@ -214,7 +214,7 @@ bfi_variant_members_seek(BfiVariantMembers *m, int32_t rg)
 }
 
 int32_t
-bfi_variant_members_room(BfiVariantMembers *m)
+bfi_variant_members_batch_limit(BfiVariantMembers *m)
 {
 	int32_t room = BF_BATCH_ROWS;
 
@@ -240,7 +240,7 @@ add_announced(BfiLeaves *all, const BfiVariantLeaf *l)
 
 /* The binary values beside typed objects are mostly other members, and are seldom read. */
 int64_t
-bfi_variant_members_announce(const BfiVariantMembers *m, const bool *wanted)
+bfi_variant_members_prefetch(const BfiVariantMembers *m, const bool *wanted)
 {
 	BfiLeaves all = {m->shared.file, m->announced, 0};
 

@@ -110,13 +110,13 @@ extern BfStatus bfi_variant_members_new(BfArena *a, const BfiShared *shared, int
 										const BfMemberColumn *parts, int32_t n_parts,
 										BfiVariantMembers **out, BfError *err) BF_MUST_CHECK;
 extern void bfi_variant_members_seek(BfiVariantMembers *m, int32_t rg);
-extern int32_t bfi_variant_members_room(BfiVariantMembers *m);
+extern int32_t bfi_variant_members_batch_limit(BfiVariantMembers *m);
 extern BfMemberPlace bfi_variant_member_place(const BfiVariantMembers *m, int32_t i);
 extern BfStatus bfi_variant_member_read(BfiVariantMembers *m, int32_t i, int64_t row, int32_t n,
 										BfVector *out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_variant_member_dictionary(BfiVariantMembers *m, int32_t i, const BfVector **out,
 											  BfError *err) BF_MUST_CHECK;
-extern int64_t bfi_variant_members_announce(const BfiVariantMembers *m, const bool *wanted);
+extern int64_t bfi_variant_members_prefetch(const BfiVariantMembers *m, const bool *wanted);
 
 extern bool bfi_variant_member_stats(const BfiVariantMembers *m, int32_t i, BfColumnStats *out);
 extern BfStatus bfi_variant_member_pages(const BfiVariantMembers *m, BfArena *a, int32_t i,

@@ -70,8 +70,8 @@ bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_momen
 }
 
 BfStatus
-bf_kafka_pins_reach_back(BfScanPins *pins, const BfIngestTopic *topic, int64_t time_ms,
-						 BfError *err)
+bf_kafka_pins_rewind_to_time(BfScanPins *pins, const BfIngestTopic *topic, int64_t time_ms,
+							 BfError *err)
 {
 	for (int32_t p = 0; p < BF_MIN(pins->n_sources, topic->m.n_partitions); p++)
 	{

@@ -29,8 +29,8 @@ extern int64_t bf_kafka_piece_rows(const BfScanPins *pins);
 extern BfKafkaWitness
 bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_moments);
 /* Moves each partition's start offset back, if needed, to its first record of time `time_ms`. */
-extern BfStatus bf_kafka_pins_reach_back(BfScanPins *pins, const BfIngestTopic *topic,
-										 int64_t time_ms, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_kafka_pins_rewind_to_time(BfScanPins *pins, const BfIngestTopic *topic,
+											 int64_t time_ms, BfError *err) BF_MUST_CHECK;
 /* Changes each partition's range to run from its current end offset to the end offset in `all`. */
 extern void bf_kafka_pins_read_rest(BfScanPins *pins, const BfKafkaMoment *all);
 /* Sets the first offset, the bytes and the likely rows of a broker's partition directory, by the

@@ -90,7 +90,7 @@ stop_in_ranges(void *ranges, uint64_t entry, BfError *err)
 }
 
 BfStatus
-bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out, BfError *err)
+bf_entries_overlap(const BfRangeSet *ranges, const BfRows *entries, bool *out, BfError *err)
 {
 	BfRangeSet set = *ranges;
 	const BfStatus status = bf_rows_visit(entries, stop_in_ranges, &set, err);

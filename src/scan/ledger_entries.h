@@ -21,8 +21,8 @@ bf_entries_left(BfArena *a, int64_t end, const BfRangeSet *lost, const BfRangeSe
 extern BfStatus bf_entries_except(const BfRangeSet *ranges, const BfRows *except, BfRows *out,
 								  BfError *err) BF_MUST_CHECK;
 /* Does one of the entries lie in the ranges? */
-extern BfStatus bf_entries_meet(const BfRangeSet *ranges, const BfRows *entries, bool *out,
-								BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_entries_overlap(const BfRangeSet *ranges, const BfRows *entries, bool *out,
+								   BfError *err) BF_MUST_CHECK;
 /*
  * Begins the set of rows that some changes delete from one source. It starts with the serialized
  * rows `told` that another database has sent, or else with the entries that the change `truncated`

@@ -60,7 +60,7 @@ open_file(LoadReader *r, const BfIceLoadedFile *f, BfError *err)
 	r->filter.rows = bf_rangeset_count(&wanted) < f->is.record_count ? &r->positions : NULL;
 	BF_TRY(bf_file_open(r->arena, bf_file_format_written(), access, &file, err));
 	BF_TRY(bf_file_expect_rows(file, f->is.record_count, err));
-	BF_TRY(bf_exec_hide_retyped(r->arena, file->schema, r->columns, &read.projection, err));
+	BF_TRY(bf_hide_retyped_columns(r->arena, file->schema, r->columns, &read.projection, err));
 	read.end_group = file->n_groups;
 	return bf_file_read(r->arena, file, &read, &r->rows, err);
 }

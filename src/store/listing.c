@@ -223,7 +223,7 @@ bf_listing_stat(BfListing *l, const char *path, BfPathInfo *out, BfError *err)
 }
 
 BfStatus
-bf_listing_note(BfListing *l, const char *dir, const char *name, BfPathInfo info, BfError *err)
+bf_listing_add(BfListing *l, const char *dir, const char *name, BfPathInfo info, BfError *err)
 {
 	BfListed *parent;
 

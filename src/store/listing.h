@@ -39,7 +39,7 @@ bf_listing_stat(BfListing *l, const char *path, BfPathInfo *out, BfError *err) B
 /* Returns the cached entry for a path, or NULL. Makes no request. `l` may be NULL. */
 extern const BfListed *bf_listing_find(const BfListing *l, const char *path);
 /* Adds the object dir/name, which the caller has listed itself, to the cache. */
-extern BfStatus bf_listing_note(BfListing *l, const char *dir, const char *name, BfPathInfo info,
-								BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_listing_add(BfListing *l, const char *dir, const char *name, BfPathInfo info,
+							   BfError *err) BF_MUST_CHECK;
 
 #endif

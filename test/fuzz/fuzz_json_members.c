@@ -130,7 +130,7 @@ bf_fuzz_json_members(const uint8_t *data, size_t size)
 	if (size > INPUT_BYTES_MAX)
 		return -1;
 	survive(text);
-	if (!bf_json_is_usual(text) || !bf_kernels()->is_text(data, size) ||
+	if (!bf_json_is_supported(text) || !bf_kernels()->is_text(data, size) ||
 		(expected = parse(text)) == NULL)
 		return 0;
 	check_value(bf_json_trim(text), expected);

@@ -82,13 +82,13 @@ load(BfCatalogName name, const char *etag, BfError *err)
 	FUZZ_CHECK(session.status == (t.unchanged ? 304 : 200) && (!t.unchanged || etag != NULL));
 	if (t.unchanged)
 		return BF_OK;
-	BF_TRY(bf_rest_vendor_offer(session.access.vendor, session.arena, &t, err));
+	BF_TRY(bf_rest_vendor_update(session.access.vendor, session.arena, &t, err));
 	if (bf_ice_json_metadata(session.arena, t.metadata, &metadata, &ignored) != BF_OK)
 		return BF_OK;
 	now = (BfIceOutside){metadata, t.location, NULL};
-	FUZZ_CHECK(!bf_ice_outside_is_late(&now, &now));
-	FUZZ_CHECK(session.seen.metadata == NULL || !bf_ice_outside_is_late(&now, &session.seen) ||
-			   !bf_ice_outside_is_late(&session.seen, &now));
+	FUZZ_CHECK(!bf_ice_outside_is_stale(&now, &now));
+	FUZZ_CHECK(session.seen.metadata == NULL || !bf_ice_outside_is_stale(&now, &session.seen) ||
+			   !bf_ice_outside_is_stale(&session.seen, &now));
 	session.seen = now;
 	return BF_OK;
 }

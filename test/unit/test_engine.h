@@ -172,7 +172,7 @@ typedef struct TestFold
 	BfCell best[2];
 } TestFold;
 
-/* Makes a random aggregate call of a kind up to BF_CALL_SPREAD. Returns false if the table has no
+/* Makes a random aggregate call of a kind up to BF_CALL_VARIANCE. Returns false if the table has no
  * lane for it. */
 extern bool test_random_fold(const TestTable *t, BfCallKind kind, BfCall *call);
 extern void test_fold_add(TestFold *f, const BfCell *row);

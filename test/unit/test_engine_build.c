@@ -104,7 +104,7 @@ TEST(engine_build_numbers_and_sets)
 	EXPECT_EQ(int_of(b, bf_emit_quotient(b, BF_MATH_ROUND, seven, eight, 2, 16)), 88);
 	EXPECT_EQ(int_of(b, bf_emit_quotient(b, BF_MATH_ROUND, seven, eight, 2, 2)), NO_VALUE);
 	EXPECT_EQ(bf_emit_scaled(b, bf_emit_int(b, 10), BF_LANE_DIGITS_MAX), BF_EXPR_NONE);
-	EXPECT_EQ(int_of(b, bf_emit_at_most(b, eight, 7)), NO_VALUE);
+	EXPECT_EQ(int_of(b, bf_emit_range_check(b, eight, 7)), NO_VALUE);
 	EXPECT(lane_of(b, bf_emit_decimal_as_float(b, seven, 1, false))->data.floats[0] == 0.7);
 	EXPECT_EQ(truth_of(b, bf_emit_in(b, seven, set, 3)), 1);
 	EXPECT_EQ(truth_of(b, bf_emit_in(b, eight, set, 2)), 0);
@@ -142,7 +142,7 @@ TEST(engine_build_decimals)
 TEST(engine_build_names_functions)
 {
 	EXPECT_EQ(bf_function_named("avg", true)->kind, BF_CALL_SUM);
-	EXPECT_EQ(bf_function_named("lead", false)->kind, BF_CALL_SHIFTED);
+	EXPECT_EQ(bf_function_named("lead", false)->kind, BF_CALL_LEAD_LAG);
 	EXPECT(bf_function_named("rank", true) == NULL && bf_function_named("xmlagg", true) == NULL);
 }
 

@@ -68,7 +68,7 @@ TEST(engine_driver_ends_each_task_and_starts_again)
 		EXPECT(node->op->count.starts == run && node->op->count.rows == run * ROWS);
 		EXPECT(node->op->count.threads > 0 && node->op->count.threads <= 3);
 		if (run == 2)
-			bf_engine_rest(t->engine);
+			bf_engine_release_threads(t->engine);
 	}
 	finish(t);
 }

@@ -21,19 +21,19 @@ random_call(const TestTable *t, bool in_order, bool last, BfCall *call)
 {
 	const BfCallKind kind = (BfCallKind) test_below(BF_CALL_MODE + 3) % (BF_CALL_MODE + 1);
 
-	if (kind <= BF_CALL_SPREAD)
+	if (kind <= BF_CALL_VARIANCE)
 	{
 		const bool found = test_random_fold(t, kind, call);
 
 		call->single = found && in_order && kind == BF_CALL_SUM &&
 					   t->kinds[call->lanes[0]] == BF_LANE_FLOAT && test_one_in(2);
-		return found && (last || kind != BF_CALL_SPREAD);
+		return found && (last || kind != BF_CALL_VARIANCE);
 	}
 	*call = (BfCall){
 		kind, 1, {test_below(t->n_lanes), test_below(t->n_lanes)}, .descending = test_one_in(2)};
 	switch (kind)
 	{
-		case BF_CALL_PAIRED:
+		case BF_CALL_REGRESSION:
 			*call = (BfCall){
 				kind, 2, .lanes = {test_lane_of(t, BF_LANE_FLOAT), test_lane_of(t, BF_LANE_FLOAT)}};
 			return last && call->lanes[0] >= 0;
@@ -182,7 +182,8 @@ group_node(Group *g, TestNode *input)
 		to->n_lanes += bf_call_results(call, (BfShape){t->n_lanes, t->kinds}, to->kinds + lanes[i]);
 		for (int32_t k = lanes[i]; k < to->n_lanes; k++)
 			if (to->kinds[k] == BF_LANE_FLOAT &&
-				(call->kind == BF_CALL_SPREAD || call->kind == BF_CALL_PAIRED || call->continuous))
+				(call->kind == BF_CALL_VARIANCE || call->kind == BF_CALL_REGRESSION ||
+				 call->continuous))
 				node->inexact |= UINT64_C(1) << k;
 	}
 	for (int32_t set = 0; set == 0 || set < g->how.n_sets; set++)
@@ -266,7 +267,7 @@ TEST(engine_group_percentiles_of_a_large_group)
 TEST(engine_group_counts_unseen_rows)
 {
 	_Atomic int64_t nulls[TEST_SMALL + 1] = {[TEST_TEXT] = 30};
-	BfUnseen unseen = {1000, nulls};
+	BfCountedRows unseen = {1000, nulls};
 	Group g = {{.n_calls = 2, .unseen = &unseen},
 			   .calls = {{.kind = BF_CALL_COUNT}, {BF_CALL_COUNT, 1, .lanes = {TEST_TEXT}}}};
 	TestNode *node = group_node(&g, test_source(test_random_table(100, false)));

@@ -340,7 +340,7 @@ start_scan(BfScanSupply *supply, const BfLaneFilter *filters, int32_t n_filters,
 }
 
 static BfStatus
-open_piece(BfScanSupply *supply, BfDemand demand, BfTask *task, BfError *err)
+open_piece(BfScanSupply *supply, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Scan *s = (Scan *) supply;
 	const int32_t first = s->next;
@@ -448,7 +448,7 @@ TEST(engine_scan_counts_unseen_rows)
 {
 	static const int32_t numbers[] = {-1, 1, -1, -1, -1};
 	_Atomic int64_t nulls[2] = {0};
-	BfUnseen unseen = {0, nulls};
+	BfCountedRows unseen = {0, nulls};
 	TestNode *node = test_scan(test_random_table(300, false));
 	TestEngine *t = test_engine(3, false);
 

@@ -209,9 +209,9 @@ other_row(const Place *p, const BfCall *call)
 		call->kind == BF_CALL_NTH ? p->frame[0] + call->number : p->frame[1] - 1;
 	int32_t n = 0;
 
-	if (call->kind == BF_CALL_SHIFTED)
+	if (call->kind == BF_CALL_LEAD_LAG)
 		return p->at + call->number < p->n ? p->at + call->number : -1;
-	if (call->kind != BF_CALL_FRACTION)
+	if (call->kind != BF_CALL_SORTED_PERCENTILE)
 		return in_frame >= p->frame[0] && in_frame < p->frame[1] ? in_frame : -1;
 	while (p->at == p->n - 1 && n < p->n && !row_at(p, n)[call->lanes[0]].is_null)
 		n++;
@@ -301,7 +301,7 @@ model_partition(Place *p, const int32_t *lanes, TestTable *to)
 			folded[1] = p->frame[0];
 		for (int32_t i = 0; i < how->n_calls; i++)
 		{
-			if (how->calls[i].kind > BF_CALL_SPREAD)
+			if (how->calls[i].kind > BF_CALL_VARIANCE)
 			{
 				compute(p, &how->calls[i], row + lanes[i]);
 				continue;
@@ -343,7 +343,7 @@ window_node(Window *w, TestNode *input)
 		lanes[i] = to->n_lanes;
 		to->n_lanes +=
 			bf_call_results(&w->calls[i], (BfShape){t->n_lanes, t->kinds}, to->kinds + lanes[i]);
-		node->inexact |= w->calls[i].kind == BF_CALL_SPREAD ? UINT64_C(4) << lanes[i] : 0;
+		node->inexact |= w->calls[i].kind == BF_CALL_VARIANCE ? UINT64_C(4) << lanes[i] : 0;
 	}
 	for (int32_t first = 0, end = 0; first < t->n; first = end)
 	{
@@ -360,20 +360,20 @@ static bool
 random_call(const TestTable *t, bool last, BfCall *call)
 {
 	const BfCallKind kind =
-		(BfCallKind) (test_one_in(2) ? test_below(BF_CALL_SPREAD + 1)
+		(BfCallKind) (test_one_in(2) ? test_below(BF_CALL_VARIANCE + 1)
 									 : BF_CALL_ROW_NUMBER +
 										   test_below(BF_CALL_ARRAY - BF_CALL_ROW_NUMBER + 1));
 
-	if (kind <= BF_CALL_SPREAD)
-		return test_random_fold(t, kind, call) && (last || kind != BF_CALL_SPREAD);
+	if (kind <= BF_CALL_VARIANCE)
+		return test_random_fold(t, kind, call) && (last || kind != BF_CALL_VARIANCE);
 	*call = (BfCall){kind,
-					 kind < BF_CALL_SHIFTED	 ? 0
+					 kind < BF_CALL_LEAD_LAG ? 0
 					 : kind < BF_CALL_CONCAT ? 1 + test_below(2)
 											 : 2,
 					 .lanes = {test_below(t->n_lanes), test_below(t->n_lanes)},
 					 .fraction = test_below(5) / 4.0, .number = test_below(5)};
-	call->number += kind == BF_CALL_NTILE ? 1 : kind == BF_CALL_SHIFTED ? -2 : 0;
-	call->number *= kind == BF_CALL_SHIFTED && test_one_in(4) ? 2500 : 1;
+	call->number += kind == BF_CALL_NTILE ? 1 : kind == BF_CALL_LEAD_LAG ? -2 : 0;
+	call->number *= kind == BF_CALL_LEAD_LAG && test_one_in(4) ? 2500 : 1;
 	for (int i = 0; kind == BF_CALL_CONCAT && i < 2; i++)
 		call->lanes[i] = test_lane_of(t, BF_LANE_BYTES);
 	if (kind == BF_CALL_ARRAY)

@@ -181,7 +181,7 @@ TEST(spill_one_long_text_does_not_cut_its_chunk_into_single_rows)
 {
 	static const uint8_t letters[600000];
 	static BfView texts[BF_BATCH_ROWS];
-	static BfBlockCutter cutter;
+	static BfBlockEncoder cutter;
 	BfLane lane = {BF_LANE_BYTES, .data.views = texts};
 	BfArena *a = bf_arena_new(test_host(), "test", SIZE_MAX);
 	int32_t blocks = 0;
@@ -192,8 +192,8 @@ TEST(spill_one_long_text_does_not_cut_its_chunk_into_single_rows)
 		texts[i] = (BfView){letters, i == 3000 ? sizeof letters : 0};
 	bf_chunk_set(&chunk, &lane, BF_BATCH_ROWS);
 	REQUIRE_OK(bf_buffer_new(a, SIZE_MAX, &block, &test_err));
-	for (bf_block_cutter_init(&cutter, &chunk, 1); cutter.next < cutter.n; blocks++)
-		REQUIRE_OK(bf_block_cut(&cutter, BF_BATCH_ROWS, 1000, block, &(int32_t){0}, &test_err));
+	for (bf_block_encoder_init(&cutter, &chunk, 1); cutter.next < cutter.n; blocks++)
+		REQUIRE_OK(bf_block_encode(&cutter, BF_BATCH_ROWS, 1000, block, &(int32_t){0}, &test_err));
 	EXPECT_EQ(blocks, 3);
 	bf_arena_free(a);
 }

@@ -345,7 +345,7 @@ test_random_fold(const TestTable *t, BfCallKind kind, BfCall *call)
 	*call = (BfCall){kind, 1, {test_below(t->n_lanes)}, .scale = TEST_SCALE};
 	if (kind == BF_CALL_COUNT)
 		call->n_lanes = test_below(2);
-	else if (kind == BF_CALL_SPREAD)
+	else if (kind == BF_CALL_VARIANCE)
 		call->lanes[0] = test_lane_of(t, BF_LANE_FLOAT);
 	else if (numerics == 1)
 		*call = (BfCall){kind, 2, {TEST_DECIMAL, TEST_OVERFLOW}, .scale = TEST_SCALE};
@@ -399,7 +399,7 @@ test_fold_add(TestFold *f, const BfCell *row)
 {
 	const BfCall *call = f->call;
 	const BfCell x = call->n_lanes > 0 ? row[call->lanes[0]] : (BfCell){0};
-	const BfCell y = call->kind == BF_CALL_PAIRED ? row[call->lanes[1]] : (BfCell){0};
+	const BfCell y = call->kind == BF_CALL_REGRESSION ? row[call->lanes[1]] : (BfCell){0};
 	const double terms[] = {x.v.f, x.v.f * x.v.f, y.v.f, y.v.f * y.v.f, x.v.f * y.v.f};
 
 	if (x.is_null || y.is_null)
@@ -440,17 +440,19 @@ test_fold_result(const TestFold *f, BfCell *out)
 	const BfLaneKind kind = f->table->kinds[call->lanes[0]];
 	const double *sums = f->sums;
 
-	if (call->kind == BF_CALL_COUNT || call->kind == BF_CALL_SPREAD || call->kind == BF_CALL_PAIRED)
+	if (call->kind == BF_CALL_COUNT || call->kind == BF_CALL_VARIANCE ||
+		call->kind == BF_CALL_REGRESSION)
 		*out++ = (BfCell){.v.i = f->n};
-	for (int k = 0; k < (call->kind == BF_CALL_SPREAD) + 2 * (call->kind == BF_CALL_PAIRED); k++)
+	for (int k = 0; k < (call->kind == BF_CALL_VARIANCE) + 2 * (call->kind == BF_CALL_REGRESSION);
+		 k++)
 	{
 		*out++ = (BfCell){f->n == 0, .v.f = sums[2 * k]};
 		*out++ = deviations_of(f, sums[2 * k + 1], sums[2 * k], sums[2 * k]);
 	}
-	if (call->kind == BF_CALL_PAIRED)
+	if (call->kind == BF_CALL_REGRESSION)
 		*out = deviations_of(f, sums[4], sums[0], sums[2]);
-	if (f->n == 0 || call->kind == BF_CALL_COUNT || call->kind == BF_CALL_SPREAD ||
-		call->kind == BF_CALL_PAIRED)
+	if (f->n == 0 || call->kind == BF_CALL_COUNT || call->kind == BF_CALL_VARIANCE ||
+		call->kind == BF_CALL_REGRESSION)
 		return;
 	if (call->kind != BF_CALL_SUM)
 		memcpy(out, f->best, (size_t) call->n_lanes * sizeof *out);
@@ -630,7 +632,7 @@ start_source(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-open_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+open_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Source *s = (Source *) op;
 	const int32_t left = s->table->n - s->next;

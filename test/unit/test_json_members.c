@@ -48,8 +48,8 @@ TEST(json_picker_declines_what_jsonb_refuses)
 		"1e9999", "{} x"};
 
 	EACH(i, refused)
-	EXPECT(!bf_json_is_usual(TEXT(refused[i])));
-	EXPECT(bf_json_is_usual(TEXT(" [\"\\ud83d\\ude00\", {\"\": -1.0e+3}]\n")));
+	EXPECT(!bf_json_is_supported(TEXT(refused[i])));
+	EXPECT(bf_json_is_supported(TEXT(" [\"\\ud83d\\ude00\", {\"\": -1.0e+3}]\n")));
 }
 
 #define ANY_OF(array) (array)[test_random_below(sizeof(array) / sizeof *(array))]

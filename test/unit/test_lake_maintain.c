@@ -153,7 +153,7 @@ TEST(maintain_data_files)
 	write_at("data/" OURS("6"), now_s());
 	REQUIRE_OK(bf_search_data_files(&s, (BfNames){0}, &found, &test_err));
 	EXPECT_STR(names_of(found), OURS("4") " " OURS("5"));
-	REQUIRE_OK(bf_search_spare(&s, (BfNames){&loaded, 1, 1}, &found, &test_err));
+	REQUIRE_OK(bf_search_exclude_needed(&s, (BfNames){&loaded, 1, 1}, &found, &test_err));
 	EXPECT_STR(names_of(found), OURS("5"));
 
 	REQUIRE(remove(t->metadata->snapshots.all[0].manifest_list + strlen("file://")) == 0);
@@ -176,7 +176,7 @@ TEST(maintain_snapshot_files)
 	EXPECT_EQ(lost.n, 2 + 2 + 3);
 	REQUIRE_OK(bf_files_of_lost_snapshots(test_arena(), t, t->metadata, 0, &lost, &test_err));
 	EXPECT_EQ(lost.n, 0);
-	REQUIRE_OK(bf_files_spare_needed(test_arena(), t, 0, &asked, &test_err));
+	REQUIRE_OK(bf_files_exclude_needed(test_arena(), t, 0, &asked, &test_err));
 	EXPECT_STR(names_of(asked), OURS("4"));
 }
 

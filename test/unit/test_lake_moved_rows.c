@@ -73,12 +73,12 @@ none_taken(void *arg, const BfIceDataFile *file, int64_t ledger_id, BfRows *take
 	return BF_OK;
 }
 
-static const BfFollowSupply supply = {.file_key = file_key,
-									  .check_file = check_file,
-									  .scheme = by_values,
-									  .stored_digests = none_stored,
-									  .visit_rows = visit_rows,
-									  .taken_rows = none_taken};
+static const BfFollowCallbacks supply = {.file_key = file_key,
+										 .check_file = check_file,
+										 .scheme = by_values,
+										 .stored_digests = none_stored,
+										 .visit_rows = visit_rows,
+										 .taken_rows = none_taken};
 
 static MakeFile
 data_file(const char *name, const int64_t *values, int32_t n)

@@ -8,13 +8,13 @@ promoted_at(int64_t beat)
 {
 	BfLeaseRecord lease = {.state = BF_LEASE_HELD};
 
-	(void) bf_lease_step(&lease, BF_LEASE_STREAMED, &(BfLeaseLook){.beat = beat});
+	(void) bf_lease_step(&lease, BF_LEASE_STREAMED, &(BfLeasePoll){.beat = beat});
 	return lease;
 }
 
 /* Returns after how many equal looks the lease is taken, or 0 for never. */
 static int
-looks_until_taken(BfLeaseRecord lease, BfLeaseLook look)
+looks_until_taken(BfLeaseRecord lease, BfLeasePoll look)
 {
 	for (int n = 1; n < 100; n++)
 		if (bf_lease_step(&lease, BF_LEASE_OWN, &look) == BF_LEASE_TAKE)
@@ -26,7 +26,7 @@ TEST(policy_lease_first_look)
 {
 	static const struct
 	{
-		BfLeaseLook look;
+		BfLeasePoll look;
 		BfLeaseState before;
 		BfLeaseOrigin origin;
 		BfLeaseAction action;
@@ -61,10 +61,10 @@ TEST(policy_lease_waiting)
 	BfLeaseRecord failed = promoted_at(7);
 
 	failed.silent_looks = -1;
-	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 7}) == 4);
-	EXPECT(looks_until_taken(failed, (BfLeaseLook){.beat = 7}) == 5);
-	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 12}) == 5);
-	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.beat = 13}) == 0);
-	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .beat = 20}) == 5);
-	EXPECT(looks_until_taken(promoted_at(7), (BfLeaseLook){.term = 1, .line = 1}) == 0);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeasePoll){.beat = 7}) == 4);
+	EXPECT(looks_until_taken(failed, (BfLeasePoll){.beat = 7}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeasePoll){.beat = 12}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeasePoll){.beat = 13}) == 0);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeasePoll){.term = 1, .beat = 20}) == 5);
+	EXPECT(looks_until_taken(promoted_at(7), (BfLeasePoll){.term = 1, .line = 1}) == 0);
 }

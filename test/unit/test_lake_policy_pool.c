@@ -142,7 +142,7 @@ take_steps(World *w)
 		if (step.action == BF_POOL_START && n >= w->slots)
 			bf_pool_refused(&w->pool, w->now);
 		else if (step.action == BF_POOL_DISMISS)
-			bf_pool_gone(&w->pool, step.worker, w->now);
+			bf_pool_worker_exited(&w->pool, step.worker, w->now);
 		else if (step.action == BF_POOL_INTERRUPT)
 		{
 			w->n_interrupted++;

@@ -42,7 +42,7 @@ look(BfRoster *r, BfRosterTable *t, const BfJobOutcome *o)
 	BfRosterStamp stamp;
 
 	EXPECT_EQ(bf_roster_task(&job, counter, &stamp).subject.table_id, t->subject.table_id);
-	REQUIRE_OK(bf_roster_learn(r, &job, stamp, o, NOW, &test_err));
+	REQUIRE_OK(bf_roster_apply_outcome(r, &job, stamp, o, NOW, &test_err));
 }
 
 /* Lists the database itself, and the tables whose bits are set, in descending order. */

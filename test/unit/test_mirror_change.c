@@ -21,7 +21,7 @@ TEST(mirror_change)
 	EXPECT(row[0].kind == BF_PG_VALUE_UNCHANGED && row[1].kind == BF_PG_VALUE_NULL &&
 		   row[2].data == text.data);
 	for (uint32_t i = 0; i < 3; i++)
-		EXPECT_EQ(bf_change_keeps(row, row, (BfSourceIds){1, &i}), i == 2);
+		EXPECT_EQ(bf_change_values_equal(row, row, (BfSourceIds){1, &i}), i == 2);
 	shape.columns[0].initial.text = shape.columns[1].initial.text = "five";
 	(void) bf_change_arrange(&(BfPgLayout){.n = 2}, positions, change.new, &shape, row);
 	EXPECT(row[0].kind == BF_PG_VALUE_UNCHANGED && row[1].kind == BF_PG_VALUE_TEXT &&

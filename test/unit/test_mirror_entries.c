@@ -26,23 +26,23 @@ TEST(entries_are_awaited_once)
 
 	EXPECT(bf_entries_room(&shape) == 6 && bf_entries_renew(&e, &shape, 50, room[0]).n == 0);
 	e.numbers = bf_entries_renew(&e, NULL, 50, room[0]);
-	EXPECT(e.numbers.n == 4 && !bf_entries_are_open(&e, &leaf));
+	EXPECT(e.numbers.n == 4 && !bf_copy_must_wait(&e, &leaf));
 	e.awaited = BF_AWAITS_LEAVES;
 	e.numbers = bf_entries_renew(&e, &shape, 60, room[1]);
-	EXPECT(bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 60);
+	EXPECT(bf_copy_must_wait(&e, &leaf) && bf_entries_newest(&e) == 60);
 	bf_entries_close(&e);
-	EXPECT(!bf_entries_are_open(&e, &leaf));
+	EXPECT(!bf_copy_must_wait(&e, &leaf));
 	e.awaited = BF_AWAITS_ALL;
-	EXPECT(bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 50);
+	EXPECT(bf_copy_must_wait(&e, &leaf) && bf_entries_newest(&e) == 50);
 	/* The ids have wrapped around. */
 	e.numbers = bf_entries_renew(&e, &shape, UINT32_MAX - 5, room[2]);
 	EXPECT(bf_entries_newest(&e) == UINT32_MAX - 5);
 	bf_entries_close(&e);
-	EXPECT(!bf_entries_are_open(&e, &leaf) && bf_entries_newest(&e) == 0);
+	EXPECT(!bf_copy_must_wait(&e, &leaf) && bf_entries_newest(&e) == 0);
 	/* Another table has other writers. */
 	e.shape =
 		&(BfSourceShape){.relid = 7, .n_columns = 1, .columns = &c, .n_leaves = 1, .leaves = &leaf};
-	EXPECT(bf_entries_are_open(&e, &leaf));
+	EXPECT(bf_copy_must_wait(&e, &leaf));
 }
 
 TEST(entries_doubt_the_labels_that_may_be_reused)
@@ -53,21 +53,21 @@ TEST(entries_doubt_the_labels_that_may_be_reused)
 	const BfSourceShape now = {.n_columns = 1, .columns = &c};
 	const BfSourceIds none = {0};
 	uint32_t room[4];
-	BfDoubt d;
+	BfStaleTextCheck d;
 
-	EXPECT(!bf_doubt_of(none, &now, &c, &d) && bf_doubt_of(none, &old, &c, &d));
-	EXPECT(bf_doubt_allows(&d, "a:b", 9) && !bf_doubt_allows(&d, "a:b", 8));
-	EXPECT(bf_doubt_allows(&d, "red", 8) && !bf_doubt_allows(&d, "re", 9));
+	EXPECT(!bf_stale_text_check(none, &now, &c, &d) && bf_stale_text_check(none, &old, &c, &d));
+	EXPECT(bf_text_is_current(&d, "a:b", 9) && !bf_text_is_current(&d, "a:b", 8));
+	EXPECT(bf_text_is_current(&d, "red", 8) && !bf_text_is_current(&d, "re", 9));
 	/* In a new column, the order of the ids tells nothing. */
-	EXPECT(bf_doubt_of(none, &(BfSourceShape){0}, &c, &d));
-	EXPECT(bf_doubt_allows(&d, "red", 9) && !bf_doubt_allows(&d, "a:b", 9));
-	EXPECT(
-		bf_doubt_of(bf_entries_renew(&(BfEntries){none, &now, BF_AWAITS_NOTHING}, &old, 20, room),
-					&now, &c, &d));
-	EXPECT(!bf_doubt_allows(&d, "gone", 19) && bf_doubt_allows(&d, "gone", 20));
+	EXPECT(bf_stale_text_check(none, &(BfSourceShape){0}, &c, &d));
+	EXPECT(bf_text_is_current(&d, "red", 9) && !bf_text_is_current(&d, "a:b", 9));
+	EXPECT(bf_stale_text_check(
+		bf_entries_renew(&(BfEntries){none, &now, BF_AWAITS_NOTHING}, &old, 20, room), &now, &c,
+		&d));
+	EXPECT(!bf_text_is_current(&d, "gone", 19) && bf_text_is_current(&d, "gone", 20));
 	c.n_dims = 1;
-	EXPECT(bf_doubt_allows(&d, "{{red,NULL},{a:b,\"x \\\"y\"}}", 9));
-	EXPECT(!bf_doubt_allows(&d, "{red,\"NULL\"}", 9) && !bf_doubt_allows(&d, "{\"x \\", 9));
+	EXPECT(bf_text_is_current(&d, "{{red,NULL},{a:b,\"x \\\"y\"}}", 9));
+	EXPECT(!bf_text_is_current(&d, "{red,\"NULL\"}", 9) && !bf_text_is_current(&d, "{\"x \\", 9));
 }
 
 TEST(entries_forget_a_wait_that_a_rename_has_followed)
@@ -77,15 +77,15 @@ TEST(entries_forget_a_wait_that_a_rename_has_followed)
 	const BfSourceShape now = {.n_columns = 1, .columns = &c};
 	BfEntries e = {{0}, &(BfSourceShape){.n_columns = 1, .columns = &awaited}, BF_AWAITS_ALL};
 	uint32_t room[2][4];
-	BfDoubt d;
+	BfStaleTextCheck d;
 
 	e.numbers = bf_entries_renew(&e, NULL, 8, room[0]);
 	bf_entries_close(&e);
 	e = (BfEntries){e.numbers, &now, BF_AWAITS_NOTHING};
-	EXPECT(bf_doubt_of(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
-	EXPECT(!bf_doubt_allows(&d, "a", 10) && bf_doubt_allows(&d, "a", 20));
+	EXPECT(bf_stale_text_check(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
+	EXPECT(!bf_text_is_current(&d, "a", 10) && bf_text_is_current(&d, "a", 20));
 	/* Labels that are only added leave the wait as it is. */
 	c = enum_of(TEXTS("1:7:a", "2:9:b", "3:9:c"), TEXTS("b", "c"));
-	EXPECT(bf_doubt_of(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
-	EXPECT(bf_doubt_allows(&d, "b", 10));
+	EXPECT(bf_stale_text_check(bf_entries_renew(&e, NULL, 20, room[1]), &now, &c, &d));
+	EXPECT(bf_text_is_current(&d, "b", 10));
 }

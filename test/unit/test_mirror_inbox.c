@@ -84,7 +84,7 @@ TEST(copy_pace_leaves_no_gap)
 	{
 		const int64_t pages = (int64_t) test_random_below(300);
 		BfCopyPace p = bf_copy_pace(0, pages, pages << test_random_below(28), 8192);
-		BfHeapPlace reached = {0, 0};
+		BfHeapTid reached = {0, 0};
 
 		for (; bf_copy_pace_next(&p); reached = p.end)
 		{

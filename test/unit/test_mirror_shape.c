@@ -57,7 +57,7 @@ placed(const BfSourceShape *old, const BfSourceShape *now, const char *letters)
 	for (int32_t i = 0; i < layout.n; i++)
 		columns[i] =
 			(BfPgColumn){.name = bf_arena_strndup(test_arena(), letters + i, 1), .typid = 23};
-	if (!bf_shape_place(old, now, &layout, positions))
+	if (!bf_shape_map_columns(old, now, &layout, positions))
 		return "?";
 	for (int32_t i = 0; i < layout.n; i++)
 		text[i] = (char) (positions[i] < 0 ? '-' : '0' + positions[i]);

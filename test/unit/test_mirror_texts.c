@@ -43,8 +43,8 @@ TEST(mirror_texts_of_statements)
 		"{7,8,0,9,0,0}", bf_leaves_array,
 		&(BfSourceShape){.n_leaves = 2,
 						 .leaves = (BfSourceLeaf[]){{.relid = 7, .filenode = 8}, {.relid = 9}}});
-	EXPECT_TEXT("ctid >= '(1,0)' AND ctid < '(2,5)'", bf_pages_condition, 140000,
-				(BfHeapPlace){1, 0}, (BfHeapPlace){2, 5});
+	EXPECT_TEXT("ctid >= '(1,0)' AND ctid < '(2,5)'", bf_pages_condition, 140000, (BfHeapTid){1, 0},
+				(BfHeapTid){2, 5});
 	EXPECT_TEXT("", bf_age_condition, 0, true);
 	EXPECT_TEXT("0/3000000", bf_timeline_end, history, 1);
 	EXPECT_TEXT("1/A0", bf_timeline_end, history, 2);
@@ -169,8 +169,8 @@ TEST(mirror_texts_of_returning_leaves)
 	const char *kept = "/* 1 */ a OR /* 12 */ b OR /* 1 */ c AND d";
 
 	EXPECT_TEXT("(x OR y) IS NOT TRUE AND a OR /* 12 */ b OR (x OR y) IS NOT TRUE AND c AND d",
-				bf_kept_return, kept, 1, "x OR y");
-	EXPECT_TEXT("/* 1 */ a OR (x) IS NOT TRUE AND b OR /* 1 */ c AND d", bf_kept_return, kept, 12,
+				bf_kept_reattach, kept, 1, "x OR y");
+	EXPECT_TEXT("/* 1 */ a OR (x) IS NOT TRUE AND b OR /* 1 */ c AND d", bf_kept_reattach, kept, 12,
 				"x");
-	EXPECT_TEXT(kept, bf_kept_return, kept, 2, "x");
+	EXPECT_TEXT(kept, bf_kept_reattach, kept, 2, "x");
 }

@@ -325,19 +325,19 @@ TEST(parquet_write_variant_is_bounded_by_its_text)
 	REQUIRE_OK(bf_parquet_members_seek(m, 0, &test_err));
 	for (int32_t row = 0; row < 100; row += v.n)
 	{
-		const int32_t n = bf_parquet_members_room(m);
+		const int32_t n = bf_parquet_members_batch_limit(m);
 
 		REQUIRE((size_t) n * texts->len <= 8 << 20);
 		REQUIRE_OK(bf_parquet_member_read(m, 0, row, n, NULL, &v, &test_err));
 	}
 	/* While a filter leaves the member unread, the last measure holds. */
 	for (int i = 0; i < 12; i++)
-		REQUIRE((size_t) bf_parquet_members_room(m) * texts->len <= 8 << 20);
+		REQUIRE((size_t) bf_parquet_members_batch_limit(m) * texts->len <= 8 << 20);
 	/* Without a measure, batches grow only a little. */
 	REQUIRE_OK(bf_parquet_members_new(a, f, 0, &member, 1, 0, NULL, &m, &test_err));
 	REQUIRE_OK(bf_parquet_members_seek(m, 0, &test_err));
 	for (int i = 0; i < 12; i++)
-		EXPECT_EQ(bf_parquet_members_room(m), i == 0 ? 32 : 256);
+		EXPECT_EQ(bf_parquet_members_batch_limit(m), i == 0 ? 32 : 256);
 }
 
 TEST(parquet_variant_batches_recover_from_a_large_document)

@@ -54,7 +54,7 @@ counts(const BfFileFormat *format, const char *location, BfFileRef file)
 {
 	bool does = false;
 
-	EXPECT(bf_file_counts(test_host(), format, location, file, &does, &test_err) == BF_OK);
+	EXPECT(bf_file_belongs_to_set(test_host(), format, location, file, &does, &test_err) == BF_OK);
 	return does;
 }
 

@@ -7,11 +7,11 @@ TEST(exec_kafka_ingest_witness)
 {
 	char *texts[] = {"7:ab:c", "-1:0:c", "9:ab:c", "7:ab", "7::c", ""};
 	const BfIngestOffsets mark = {6, (int64_t[]){9, 9, 9, 9, 9, 9}, .witnesses = texts};
-	const BfKafkaWitness w = bf_ingest_witness(&mark, 0);
+	const BfKafkaWitness w = bf_ingest_probe_record(&mark, 0);
 
 	EXPECT(w.partition == 0 && w.offset == 7 && w.end == 9 && w.hash == 0xab);
 	for (int32_t p = 1; p <= mark.n; p++)
-		EXPECT_EQ(bf_ingest_witness(&mark, p).partition, -1);
+		EXPECT_EQ(bf_ingest_probe_record(&mark, p).partition, -1);
 }
 
 /* None of these partitions has a witness, so the brokers are not asked. */

@@ -101,14 +101,14 @@ TEST(digests_meet_rivals_in_other_files)
 
 	memset(&row.values, 1, sizeof row.values);
 	bf_map_init(&rivals, test_arena(), 0);
-	REQUIRE_OK(bf_digest_rivals_add(&rivals, &r, &test_err));
-	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	REQUIRE_OK(bf_digest_concurrent_add(&rivals, &r, &test_err));
+	REQUIRE_OK(bf_digest_concurrent_overlap(&rivals, &r, &met, &test_err));
 	EXPECT(!met);
 	r.file_sequence++;
-	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	REQUIRE_OK(bf_digest_concurrent_overlap(&rivals, &r, &met, &test_err));
 	EXPECT(met);
 	r.scheme.kind = BF_DIGEST_VALUES;
-	REQUIRE_OK(bf_digest_rivals_meet(&rivals, &r, &met, &test_err));
+	REQUIRE_OK(bf_digest_concurrent_overlap(&rivals, &r, &met, &test_err));
 	EXPECT(!met);
 }
 

@@ -19,9 +19,9 @@ TEST(scan_entries_left)
 	EXPECT_EQ(left.n, 0);
 	REQUIRE_OK(bf_entries_left(test_arena(), 10, &lost, &covered, &left, &test_err));
 	REQUIRE_OK(bf_buffer_new(test_arena(), 100, &text, &test_err));
-	REQUIRE_OK(bf_served_request(&left, 1, text, &test_err));
+	REQUIRE_OK(bf_remote_batches_request(&left, 1, text, &test_err));
 	EXPECT_STR((const char *) text->data, "1-1_4-5_8-9");
-	EXPECT_FAIL(bf_served_take(text, &at, 9, text, &test_err), BF_ERR_CORRUPT, -1);
+	EXPECT_FAIL(bf_remote_batches_take(text, &at, 9, text, &test_err), BF_ERR_CORRUPT, -1);
 }
 
 TEST(scan_entries_except)
@@ -86,10 +86,10 @@ TEST(scan_entries_meet)
 
 	bf_rows_init(&entries, test_arena());
 	REQUIRE_OK(bf_rows_add_range(&entries, 4, 7, &test_err));
-	REQUIRE_OK(bf_entries_meet(&ranges, &entries, &meet, &test_err));
+	REQUIRE_OK(bf_entries_overlap(&ranges, &entries, &meet, &test_err));
 	EXPECT(!meet);
 	REQUIRE_OK(bf_rows_add(&entries, 8, &test_err));
-	REQUIRE_OK(bf_entries_meet(&ranges, &entries, &meet, &test_err));
+	REQUIRE_OK(bf_entries_overlap(&ranges, &entries, &meet, &test_err));
 	EXPECT(meet);
 }
 

@@ -118,8 +118,8 @@ TEST(stored_recent_ledgers)
 	BfRecentLedgers all = {0};
 
 	for (int64_t table = 1; table <= BF_RECENT_TABLES_MAX + 1; table++)
-		bf_recent_leave(&all, (BfRecentLedger){table, 100 + table, 0, 0});
-	bf_recent_leave(&all, (BfRecentLedger){2, 7, 0, 0});
+		bf_recent_record_end(&all, (BfRecentLedger){table, 100 + table, 0, 0});
+	bf_recent_record_end(&all, (BfRecentLedger){2, 7, 0, 0});
 	EXPECT_EQ(bf_recent_ledger(&all, 1).ledger_id, 0);
 	EXPECT_EQ(bf_recent_ledger(&all, 2).ledger_id, 7);
 	EXPECT_EQ(bf_recent_ledger(&all, 3).ledger_id, 103);
@@ -150,9 +150,9 @@ TEST(recent_ledger_is_as_left)
 	EXPECT(!bf_recent_is_as_left(&all, &l));
 	for (int i = 0; i < 3; i++)
 	{
-		bf_recent_leave(&all, others[i]);
+		bf_recent_record_end(&all, others[i]);
 		EXPECT(!bf_recent_is_as_left(&all, &l));
 	}
-	bf_recent_leave(&all, (BfRecentLedger){2, 7, 30, 20});
+	bf_recent_record_end(&all, (BfRecentLedger){2, 7, 30, 20});
 	EXPECT(bf_recent_is_as_left(&all, &l));
 }

@@ -15,9 +15,9 @@ typedef struct Store
 	BfStore store;
 } Store;
 
-typedef struct BfRestKnownTable
+typedef struct BfRestCachedTable
 {
-	struct BfRestKnownTable *next;
+	struct BfRestCachedTable *next;
 	BfCatalogName name;
 	BfRestVendor *vendor;
 	BfBuffer *token; /* for commits, from the last load, with its NUL; empty if there is none */
@@ -25,7 +25,7 @@ typedef struct BfRestKnownTable
 } Table;
 
 static Table *
-find_table(const BfRestKnown *k, BfCatalogName name)
+find_table(const BfRestTableCache *k, BfCatalogName name)
 {
 	for (Table *t = k->tables; t != NULL; t = t->next)
 		if (strcmp(t->name.table, name.table) == 0 && strcmp(t->name.ns, name.ns) == 0)
@@ -34,7 +34,7 @@ find_table(const BfRestKnown *k, BfCatalogName name)
 }
 
 static BfStatus
-table_of(BfRestKnown *k, BfCatalogName name, Table **out, BfError *err)
+table_of(BfRestTableCache *k, BfCatalogName name, Table **out, BfError *err)
 {
 	Table *t;
 
@@ -52,7 +52,7 @@ table_of(BfRestKnown *k, BfCatalogName name, Table **out, BfError *err)
 }
 
 BfStatus
-bf_rest_known_vendor(BfRestKnown *k, BfCatalogName name, BfRestVendor **out, BfError *err)
+bf_rest_cache_vendor(BfRestTableCache *k, BfCatalogName name, BfRestVendor **out, BfError *err)
 {
 	Table *t;
 
@@ -64,7 +64,7 @@ bf_rest_known_vendor(BfRestKnown *k, BfCatalogName name, BfRestVendor **out, BfE
 /* ---- stores ---- */
 
 BfStore *
-bf_rest_known_store(const BfRestKnown *k, const BfRestStoreSpec *spec)
+bf_rest_cache_find_store(const BfRestTableCache *k, const BfRestStoreSpec *spec)
 {
 	const Table *t = find_table(k, spec->name);
 
@@ -76,7 +76,7 @@ bf_rest_known_store(const BfRestKnown *k, const BfRestStoreSpec *spec)
 }
 
 BfStatus
-bf_rest_known_add_store(BfRestKnown *k, const BfRestStoreSpec *spec, const char *principal,
+bf_rest_cache_add_store(BfRestTableCache *k, const BfRestStoreSpec *spec, const char *principal,
 						BfStore **out, BfError *err)
 {
 	BfArena *a = k->arena;
@@ -140,20 +140,20 @@ keep_token(Table *t, const char *token, BfError *err)
 }
 
 BfStatus
-bf_rest_known_take_load(BfRestKnown *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
-						const char *known, BfIceOutside *out, BfError *err)
+bf_rest_cache_record_load(BfRestTableCache *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
+						  const char *known, BfIceOutside *out, BfError *err)
 {
 	Table *table;
 
 	BF_TRY(table_of(k, name, &table, err));
-	BF_TRY(bf_rest_vendor_offer(table->vendor, a, t, err));
+	BF_TRY(bf_rest_vendor_update(table->vendor, a, t, err));
 	BF_TRY(keep_token(table, t->token, err));
 	return outside_of(a, t, known, out, err);
 }
 
 BfStatus
-bf_rest_known_create(BfRestKnown *k, BfArena *a, BfCatalogName name, const char *request,
-					 BfCatalogAnswer *answer, BfIceOutside *result, BfError *err)
+bf_rest_cache_create_table(BfRestTableCache *k, BfArena *a, BfCatalogName name, const char *request,
+						   BfCatalogAnswer *answer, BfIceOutside *result, BfError *err)
 {
 	BfRestTable t;
 	Table *table;
@@ -165,8 +165,8 @@ bf_rest_known_create(BfRestKnown *k, BfArena *a, BfCatalogName name, const char 
 }
 
 BfStatus
-bf_rest_known_commit(BfRestKnown *k, BfArena *a, BfCatalogName name, const char *request,
-					 BfCatalogAnswer *answer, BfIceOutside *result, BfError *err)
+bf_rest_cache_commit_table(BfRestTableCache *k, BfArena *a, BfCatalogName name, const char *request,
+						   BfCatalogAnswer *answer, BfIceOutside *result, BfError *err)
 {
 	const char *token;
 	BfRestTable t;

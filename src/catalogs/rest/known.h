@@ -13,12 +13,12 @@
 
 /* A session's cache of per-table credentials and stores. Initialize `tables` to NULL. Entries live
  * as long as the arena, since their stores stay in use. */
-typedef struct BfRestKnown
+typedef struct BfRestTableCache
 {
 	BfArena *arena; /* holds the entries; must not be the session's arena */
 	BfRest *rest;
-	struct BfRestKnownTable *tables;
-} BfRestKnown;
+	struct BfRestCachedTable *tables;
+} BfRestTableCache;
 
 /* Describes a store that uses the credentials which the catalog vends for one table. */
 typedef struct BfRestStoreSpec
@@ -31,26 +31,26 @@ typedef struct BfRestStoreSpec
 	bool keeps_own_keys;
 } BfRestStoreSpec;
 
-extern BfStatus bf_rest_known_vendor(BfRestKnown *k, BfCatalogName name, BfRestVendor **out,
+extern BfStatus bf_rest_cache_vendor(BfRestTableCache *k, BfCatalogName name, BfRestVendor **out,
 									 BfError *err) BF_MUST_CHECK;
 /* Returns the cached store with the same `name`, `own` and own_dirs[0] as the spec, or NULL. */
-extern BfStore *bf_rest_known_store(const BfRestKnown *k, const BfRestStoreSpec *spec);
+extern BfStore *bf_rest_cache_find_store(const BfRestTableCache *k, const BfRestStoreSpec *spec);
 extern BfStatus
-bf_rest_known_add_store(BfRestKnown *k, const BfRestStoreSpec *spec, const char *principal,
+bf_rest_cache_add_store(BfRestTableCache *k, const BfRestStoreSpec *spec, const char *principal,
 						BfStore **out, BfError *err) BF_MUST_CHECK;
 
 /* Caches the credentials and token of a loadTable response, and returns the table's state in *out.
  * The metadata is omitted if its version equals `known`, which may be NULL. */
 extern BfStatus
-bf_rest_known_take_load(BfRestKnown *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
-						const char *known, BfIceOutside *out, BfError *err) BF_MUST_CHECK;
+bf_rest_cache_record_load(BfRestTableCache *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
+						  const char *known, BfIceOutside *out, BfError *err) BF_MUST_CHECK;
 /* These functions wrap bf_rest_create and bf_rest_commit, and save or send the table's token.
  * *result gets the table's new state if the response has it. */
-extern BfStatus
-bf_rest_known_create(BfRestKnown *k, BfArena *a, BfCatalogName name, const char *request,
-					 BfCatalogAnswer *answer, BfIceOutside *result, BfError *err) BF_MUST_CHECK;
-extern BfStatus
-bf_rest_known_commit(BfRestKnown *k, BfArena *a, BfCatalogName name, const char *request,
-					 BfCatalogAnswer *answer, BfIceOutside *result, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_cache_create_table(BfRestTableCache *k, BfArena *a, BfCatalogName name,
+										   const char *request, BfCatalogAnswer *answer,
+										   BfIceOutside *result, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_cache_commit_table(BfRestTableCache *k, BfArena *a, BfCatalogName name,
+										   const char *request, BfCatalogAnswer *answer,
+										   BfIceOutside *result, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -63,8 +63,8 @@ extern BfStatus bf_rest_new(BfArena *a, const BfNetHost *net, const BfRestSettin
 extern bool bf_rest_is_configured(const BfRest *r);
 /* Sets *out to whether the catalog supports this kind of change. It is false if the configuration
  * lists endpoints, but none for the change. */
-extern BfStatus
-bf_rest_takes(BfRest *r, BfArena *a, BfCatalogChange change, bool *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_supports(BfRest *r, BfArena *a, BfCatalogChange change, bool *out,
+								 BfError *err) BF_MUST_CHECK;
 
 /* The functions below allocate results in `a`. Listing a missing namespace or loading a missing
  * table is BF_ERR_NOTFOUND. A change to a missing table is BF_CATALOG_CONFLICT. */

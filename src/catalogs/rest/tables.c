@@ -162,7 +162,7 @@ bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag, BfRest
 /* ---- changing ---- */
 
 BfStatus
-bf_rest_takes(BfRest *r, BfArena *a, BfCatalogChange change, bool *out, BfError *err)
+bf_rest_supports(BfRest *r, BfArena *a, BfCatalogChange change, bool *out, BfError *err)
 {
 	static const char *const routes[] = {[BF_CATALOG_CREATE] = "POST " TABLES_ROUTE,
 										 [BF_CATALOG_COMMIT] = "POST " TABLES_ROUTE "/{table}",
@@ -335,7 +335,7 @@ bf_rest_rename(BfRest *r, BfArena *a, BfCatalogName from, BfCatalogName to, BfCa
 	BfiRestCall call = {.rest = r, .method = "POST"};
 	bool takes;
 
-	BF_TRY(bf_rest_takes(r, a, BF_CATALOG_RENAME, &takes, err));
+	BF_TRY(bf_rest_supports(r, a, BF_CATALOG_RENAME, &takes, err));
 	if (!takes)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the catalog cannot rename tables");
 	BF_TRY(ensure_namespace(r, a, to.ns, answer, err));

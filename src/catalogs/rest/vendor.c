@@ -21,7 +21,7 @@ struct BfRestVendor
 {
 	BfRest *rest;
 	BfCatalogName name;
-	BfBuffer *grant; /* the members of a load that bf_rest_vendor_offer names; empty = none yet */
+	BfBuffer *grant; /* the members of a load that bf_rest_vendor_update names; empty = none yet */
 	int64_t granted_us;
 };
 
@@ -96,7 +96,7 @@ keep(BfRestVendor *v, BfArena *a, json_t *grant, BfError *err)
 }
 
 BfStatus
-bf_rest_vendor_offer(BfRestVendor *v, BfArena *a, const BfRestTable *t, BfError *err)
+bf_rest_vendor_update(BfRestVendor *v, BfArena *a, const BfRestTable *t, BfError *err)
 {
 	return keep(v, a,
 				json_pack("{s:O*, s:O*, s:O*, s:O*}", "location",
@@ -135,7 +135,7 @@ renew(BfRestVendor *v, BfArena *a, json_t *old, BfError *err)
 		!bfi_rest_has_endpoint(v->rest, CREDENTIALS_ENDPOINT, false))
 	{
 		BF_TRY(bf_rest_load(v->rest, a, v->name, NULL, &t, err));
-		return bf_rest_vendor_offer(v, a, &t, err);
+		return bf_rest_vendor_update(v, a, &t, err);
 	}
 	call.table_token = bf_ice_json_text(json_object_get(old, "config"), "token");
 	BF_TRY(bfi_rest_table_url(v->rest, a, v->name, &call.url, err));

@@ -33,8 +33,8 @@ typedef struct BfRestVendor BfRestVendor;
 extern BfStatus
 bf_rest_vendor_new(BfRest *r, BfCatalogName name, BfRestVendor **out, BfError *err) BF_MUST_CHECK;
 /* Saves the credentials of a loadTable response in the provider. */
-extern BfStatus
-bf_rest_vendor_offer(BfRestVendor *v, BfArena *a, const BfRestTable *t, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_rest_vendor_update(BfRestVendor *v, BfArena *a, const BfRestTable *t,
+									  BfError *err) BF_MUST_CHECK;
 
 /* The argument of the BfStoreVendor callbacks for a table of a REST catalog. All pointers are
  * borrowed. */

@@ -191,13 +191,13 @@ bf_emit_arithmetic(BfBuilder *b, BfOp op, int32_t x, int32_t y, int64_t most)
 }
 
 int32_t
-bf_emit_at_most(BfBuilder *b, int32_t x, int64_t most)
+bf_emit_range_check(BfBuilder *b, int32_t x, int64_t most)
 {
 	return most == INT64_MAX ? x : bf_emit_arithmetic(b, BF_OP_ADD, x, bf_emit_int(b, 0), most);
 }
 
 int32_t
-bf_emit_of_digits(BfBuilder *b, int32_t x, int digits)
+bf_emit_precision_check(BfBuilder *b, int32_t x, int digits)
 {
 	const int64_t most =
 		digits > BF_LANE_DIGITS_MAX ? INT64_MAX : (int64_t) bf_power_of_ten(digits) - 1;
@@ -228,7 +228,7 @@ bf_emit_quotient(BfBuilder *b, BfMath way, int32_t x, int32_t y, int shift, int 
 {
 	BfExpr e = {BF_OP_QUOTIENT, BF_LANE_INT, 2, .low = way};
 
-	e.args[0] = bf_emit_of_digits(b, bf_emit_scaled(b, x, shift > 0 ? shift : 0), precision);
+	e.args[0] = bf_emit_precision_check(b, bf_emit_scaled(b, x, shift > 0 ? shift : 0), precision);
 	e.args[1] = bf_emit_scaled(b, y, shift < 0 ? -shift : 0);
 	return bf_emit(b, e);
 }
@@ -251,7 +251,7 @@ bf_emit_decimal_as_float(BfBuilder *b, int32_t x, int scale, bool single)
 {
 	if (single && scale > SINGLE_SCALE_MAX)
 		return BF_EXPR_NONE;
-	x = bf_emit_as_float(b, bf_emit_at_most(b, x, BF_EXACT_DOUBLE_MAX), false);
+	x = bf_emit_as_float(b, bf_emit_range_check(b, x, BF_EXACT_DOUBLE_MAX), false);
 	return bf_emit_floats(b, BF_OP_DIVIDE, x, bf_emit_float(b, (double) bf_power_of_ten(scale)),
 						  single);
 }

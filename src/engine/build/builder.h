@@ -75,9 +75,9 @@ bf_emit_within(BfBuilder *b, BfOp op, int32_t x, int32_t y, int64_t low, int64_t
 /* Emits `x op y` on INTs. A result outside -most - 1 to most counts as an overflow. */
 extern int32_t bf_emit_arithmetic(BfBuilder *b, BfOp op, int32_t x, int32_t y, int64_t most);
 /* Emits the INT x with a check that it lies between -most - 1 and most. */
-extern int32_t bf_emit_at_most(BfBuilder *b, int32_t x, int64_t most);
+extern int32_t bf_emit_range_check(BfBuilder *b, int32_t x, int64_t most);
 /* Emits the INT x with a check that it has at most `digits` decimal digits. */
-extern int32_t bf_emit_of_digits(BfBuilder *b, int32_t x, int digits);
+extern int32_t bf_emit_precision_check(BfBuilder *b, int32_t x, int digits);
 /* Emits the INT x multiplied by 10^digits. */
 extern int32_t bf_emit_scaled(BfBuilder *b, int32_t x, int digits);
 /*

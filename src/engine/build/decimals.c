@@ -67,7 +67,7 @@ of_unscaled(BfBuilder *b, BfScaled x, int32_t unscaled)
 
 /* The large values of an input are in its overflow lane already. */
 BfScaled
-bf_emit_general(BfBuilder *b, BfScaled x)
+bf_emit_as_numeric(BfBuilder *b, BfScaled x)
 {
 	const BfExpr *e;
 	int32_t overflow;
@@ -92,8 +92,8 @@ bf_emit_numeric(BfBuilder *b, BfNumericFunction f, BfScaled x, BfScaled y)
 							: f == BF_NUMERIC_COMPARE ? BF_LANE_INT
 													  : BF_LANE_BYTES;
 
-	x = x.ragged ? bf_emit_general(b, x) : x;
-	y = y.ragged ? bf_emit_general(b, y) : y;
+	x = x.ragged ? bf_emit_as_numeric(b, x) : x;
+	y = y.ragged ? bf_emit_as_numeric(b, y) : y;
 	return (BfScaled){.expr = bf_emit(b, (BfExpr){BF_OP_NUMERIC,
 												  kind,
 												  2,
@@ -178,7 +178,7 @@ bf_emit_choice(BfBuilder *b, int32_t condition, BfScaled x, BfScaled y)
 	if (x.expr == BF_EXPR_NONE || y.expr == BF_EXPR_NONE)
 		return none;
 	if (x.kind != y.kind)
-		return bf_emit_choice(b, condition, bf_emit_general(b, x), bf_emit_general(b, y));
+		return bf_emit_choice(b, condition, bf_emit_as_numeric(b, x), bf_emit_as_numeric(b, y));
 	t.expr = bf_emit_if(b, t.kind, condition, at_scale(b, x, t.scale), at_scale(b, y, t.scale));
 	t.ragged = x.ragged || y.ragged || (x.scale != y.scale && !is_null(b, x) && !is_null(b, y));
 	if (t.ragged)

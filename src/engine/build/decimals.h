@@ -44,7 +44,7 @@ extern BfScaled bf_emit_decimal_input(BfBuilder *b, int32_t lane, int scale, boo
 extern bool bf_emit_decimal_lanes(BfBuilder *b, BfScaled x, int scale, bool ragged, int32_t *lanes);
 
 /* Converts a numeric to the arbitrary-precision form, in a BYTES lane. */
-extern BfScaled bf_emit_general(BfBuilder *b, BfScaled x);
+extern BfScaled bf_emit_as_numeric(BfBuilder *b, BfScaled x);
 /* Emits f(x, y) on numerics in INT or BYTES lanes. For one argument, pass x as y too. */
 extern BfScaled bf_emit_numeric(BfBuilder *b, BfNumericFunction f, BfScaled x, BfScaled y);
 /* Emits `x op y` on numerics, where op is one of BF_OP_ADD to BF_OP_MODULO. */

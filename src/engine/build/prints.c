@@ -25,7 +25,7 @@ bf_emit_decimal_text(BfBuilder *b, BfScaled x)
 {
 	if (x.kind == BF_LANE_INT && !x.ragged)
 		return print(b, BF_PRINT_DECIMAL, x.expr, x.scale, false);
-	return print(b, BF_PRINT_NUMERIC, bf_emit_general(b, x).expr, 0, false);
+	return print(b, BF_PRINT_NUMERIC, bf_emit_as_numeric(b, x).expr, 0, false);
 }
 
 int32_t

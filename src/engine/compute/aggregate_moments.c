@@ -10,38 +10,38 @@
 
 /* Spreads ------------------------------------------------------------------------------------- */
 
-static inline BfSpread
+static inline BfVarianceState
 spread_of_group(const BfiFold *f, uint32_t group, double n)
 {
-	return (BfSpread){n, BFI_RESULTS(f)[group].f,
-					  ((const double *) (void *) f->extras->data)[group]};
+	return (BfVarianceState){n, BFI_RESULTS(f)[group].f,
+							 ((const double *) (void *) f->extras->data)[group]};
 }
 
 static inline void
-store_spread(const BfiFold *f, uint32_t group, BfSpread s)
+store_spread(const BfiFold *f, uint32_t group, BfVarianceState s)
 {
 	BFI_RESULTS(f)[group].f = s.sum;
 	((double *) (void *) f->extras->data)[group] = s.deviations;
 }
 
-static inline BfSpread
+static inline BfVarianceState
 spread_of_row(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t row)
 {
 	BfFolded r;
 	int64_t n;
 
 	if (states == NULL)
-		return (BfSpread){1, f->values->data.floats[row], 0};
+		return (BfVarianceState){1, f->values->data.floats[row], 0};
 	n = bf_states_result(states, (int32_t) row, (int32_t) (f - g->folds), &r);
-	return (BfSpread){(double) n, r.f, r.deviations};
+	return (BfVarianceState){(double) n, r.f, r.deviations};
 }
 
 static inline bool
 add_pair(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t row, double before)
 {
 	const uint32_t group = g->ids[row];
-	BfSpread own[PAIRED_FOLDS];
-	BfSpread more[PAIRED_FOLDS];
+	BfVarianceState own[PAIRED_FOLDS];
+	BfVarianceState more[PAIRED_FOLDS];
 	double gaps[2];
 	double scale;
 	bool fits = true;
@@ -51,11 +51,11 @@ add_pair(const BfAggregate *g, const BfiFold *f, const BfStates *states, int64_t
 		own[k] = spread_of_group(f + k, group, before);
 		more[k] = spread_of_row(g, f + k, states, row);
 	}
-	gaps[0] = bf_spread_gap(own[0], more[0]);
-	gaps[1] = bf_spread_gap(own[1], more[1]);
+	gaps[0] = bf_variance_mean_gap(own[0], more[0]);
+	gaps[1] = bf_variance_mean_gap(own[1], more[1]);
 	scale = 1.0 / ((before + more->n) * before * more->n);
 	for (int k = 0; k < 2; k++)
-		fits &= bf_spread_add(&own[k], more[k], gaps[k] * gaps[k] * scale);
+		fits &= bf_variance_add(&own[k], more[k], gaps[k] * gaps[k] * scale);
 	own[2].deviations = before > 0
 							? own[2].deviations + (more[2].deviations + gaps[0] * gaps[1] * scale)
 							: more[2].deviations;
@@ -133,10 +133,10 @@ add_paired_rows(const BfAggregate *g, const BfiFold *f, int32_t n)
 }
 
 static inline bool
-add_single(const BfiFold *f, uint32_t group, double before, BfSpread more)
+add_single(const BfiFold *f, uint32_t group, double before, BfVarianceState more)
 {
-	BfSpread own = spread_of_group(f, group, before);
-	const bool fits = bf_spread_merge(&own, more);
+	BfVarianceState own = spread_of_group(f, group, before);
+	const bool fits = bf_variance_merge(&own, more);
 
 	store_spread(f, group, own);
 	return fits;
@@ -165,7 +165,7 @@ bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, in
 			const int32_t i = w * 64 + __builtin_ctzll(left);
 			const uint32_t group = g->ids[i];
 			const double before = (double) (counts[group] - missed[group]);
-			const BfSpread more = spread_of_row(g, f, states, i);
+			const BfVarianceState more = spread_of_row(g, f, states, i);
 
 			if (more.n > 0)
 				fits &= f->kind == BF_FOLD_PAIRED ? add_pair(g, f, states, i, before)

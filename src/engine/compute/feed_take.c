@@ -89,7 +89,7 @@ static bool
 are_taken(const BfFeedRule *rule, const BfView *texts, const uint64_t *valid, int32_t n)
 {
 	for (int32_t i = 0; rule->bytes == BF_FEED_JSON && i < n; i++)
-		if (bf_valid(valid, i) && !bf_json_is_usual(texts[i]))
+		if (bf_valid(valid, i) && !bf_json_is_supported(texts[i]))
 			return false;
 	return bfi_feed_are_texts(rule, texts, n);
 }

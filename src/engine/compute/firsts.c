@@ -12,7 +12,7 @@
 #define BYPASS_FACTOR 16
 #define GROUPS_MAX ((uint32_t) 1 << 30)
 
-struct BfFirsts
+struct BfGroupTopFilter
 {
 	BfTop order;
 	int32_t n_keys;
@@ -28,10 +28,10 @@ struct BfFirsts
 };
 
 BfStatus
-bf_firsts_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max, BfFirsts **out,
-			  BfError *err)
+bf_group_top_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max,
+				 BfGroupTopFilter **out, BfError *err)
 {
-	BfFirsts *f;
+	BfGroupTopFilter *f;
 
 	BF_NEW(a, f, 1, err);
 	f->order = *order;
@@ -43,7 +43,7 @@ bf_firsts_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max, 
 }
 
 void
-bf_firsts_forget(BfFirsts *f)
+bf_group_top_reset(BfGroupTopFilter *f)
 {
 	bf_arena_rewind(f->arena, (BfArenaMark){0});
 	f->groups = NULL;
@@ -51,7 +51,7 @@ bf_firsts_forget(BfFirsts *f)
 }
 
 static bool
-is_full(const BfFirsts *f)
+is_full(const BfGroupTopFilter *f)
 {
 	return f->groups != NULL &&
 		   (bf_arena_bytes(f->arena) + bf_groups_bytes(f->groups) + f->heaps->len > f->bytes_max ||
@@ -59,7 +59,8 @@ is_full(const BfFirsts *f)
 }
 
 static BfStatus
-find_heaps(BfFirsts *f, const BfLane *const *keys, const uint64_t *rows, int32_t n, BfError *err)
+find_heaps(BfGroupTopFilter *f, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+		   BfError *err)
 {
 	size_t words;
 
@@ -78,8 +79,8 @@ find_heaps(BfFirsts *f, const BfLane *const *keys, const uint64_t *rows, int32_t
 }
 
 BfStatus
-bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key, int32_t n,
-				 uint64_t *rows, BfError *err)
+bf_group_top_narrow(BfGroupTopFilter *f, const BfLane *const *group_keys, const BfLane *key,
+					int32_t n, uint64_t *rows, BfError *err)
 {
 	const size_t limit = (size_t) f->order.limit;
 	uint64_t seen[BF_VALIDITY_WORDS];
@@ -90,7 +91,7 @@ bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key
 	{
 		f->rows_to_pass =
 			f->n_dropped * ROWS_PER_DROP_MAX < f->n_seen ? f->n_seen * BYPASS_FACTOR : 0;
-		bf_firsts_forget(f);
+		bf_group_top_reset(f);
 	}
 	f->rows_to_pass -= n_rows;
 	if (n_rows == 0 || f->rows_to_pass > 0)

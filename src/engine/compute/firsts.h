@@ -10,14 +10,15 @@
 #include "engine/compute/groups.h"
 #include "engine/compute/top.h"
 
-typedef struct BfFirsts BfFirsts;
+typedef struct BfGroupTopFilter BfGroupTopFilter;
 
 /* Creates a filter for the first order->limit rows of each group. order->heap need not be set. */
-extern BfStatus bf_firsts_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max,
-							  BfFirsts **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_group_top_new(BfArena *a, const BfTop *order, int32_t n_keys, size_t bytes_max,
+								 BfGroupTopFilter **out, BfError *err) BF_MUST_CHECK;
 /* Ranks the selected rows by `key`, and deselects rows that cannot be in their group's top N. */
-extern BfStatus bf_firsts_narrow(BfFirsts *f, const BfLane *const *group_keys, const BfLane *key,
-								 int32_t n, uint64_t *rows, BfError *err) BF_MUST_CHECK;
-extern void bf_firsts_forget(BfFirsts *f);
+extern BfStatus
+bf_group_top_narrow(BfGroupTopFilter *f, const BfLane *const *group_keys, const BfLane *key,
+					int32_t n, uint64_t *rows, BfError *err) BF_MUST_CHECK;
+extern void bf_group_top_reset(BfGroupTopFilter *f);
 
 #endif

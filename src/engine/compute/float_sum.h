@@ -30,16 +30,16 @@ bf_float_sum_add(double *sum, double x, bool single)
 }
 
 /* The state of a variance: the count, the sum and the sum of squared deviations of the values. */
-typedef struct BfSpread
+typedef struct BfVarianceState
 {
 	double n;
 	double sum;
 	double deviations;
-} BfSpread;
+} BfVarianceState;
 
 /* Returns the difference between the means of two states, multiplied by both of their counts. */
 static inline double
-bf_spread_gap(BfSpread s, BfSpread more)
+bf_variance_mean_gap(BfVarianceState s, BfVarianceState more)
 {
 	return more.n == 1 ? more.sum * (s.n + 1) - (s.sum + more.sum)
 					   : more.sum * s.n - s.sum * more.n;
@@ -50,9 +50,9 @@ bf_spread_gap(BfSpread s, BfSpread more)
  * squared deviations. Returns false on overflow.
  */
 static inline bool
-bf_spread_add(BfSpread *s, BfSpread more, double between)
+bf_variance_add(BfVarianceState *s, BfVarianceState more, double between)
 {
-	const BfSpread before = *s;
+	const BfVarianceState before = *s;
 
 	s->n += more.n;
 	s->sum += more.sum;
@@ -66,11 +66,11 @@ bf_spread_add(BfSpread *s, BfSpread more, double between)
 
 /* Merges two variance states by the method of Youngs and Cramer. Returns false on overflow. */
 static inline bool
-bf_spread_merge(BfSpread *s, BfSpread more)
+bf_variance_merge(BfVarianceState *s, BfVarianceState more)
 {
-	const double gap = bf_spread_gap(*s, more);
+	const double gap = bf_variance_mean_gap(*s, more);
 
-	return bf_spread_add(s, more, gap * gap / ((s->n + more.n) * s->n * more.n));
+	return bf_variance_add(s, more, gap * gap / ((s->n + more.n) * s->n * more.n));
 }
 
 #endif

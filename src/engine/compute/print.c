@@ -53,7 +53,7 @@ print_flat(BfiNode *node, const BfLane *x, const BfiTextCall *call, BfError *err
 	BfView *views = node->room.data;
 
 	if (node->texts->batch != call->batch)
-		bfi_texts_start_over(node->texts, call->batch);
+		bfi_texts_reset(node->texts, call->batch);
 	memset(views, 0, (size_t) call->n * sizeof *views);
 	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
 		for (uint64_t left = node->rows[w] & bf_lane_valid(x, w); left != 0; left &= left - 1)
@@ -86,7 +86,7 @@ begin_batch(BfiNode *node, BfError *err)
 		p->flat = FLAT_BATCHES;
 	if (p->flat > 0 || (count_entries(t) > 0 && count_entries(t) <= ENTRIES_MAX))
 		return BF_OK;
-	bfi_texts_start_over(t, 0);
+	bfi_texts_reset(t, 0);
 	memset(p->codes, 0, sizeof p->codes);
 	p->n_rows = 0;
 	return bf_buffer_append(t->entries, &(BfView){0}, sizeof(BfView), err);

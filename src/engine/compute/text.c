@@ -572,7 +572,7 @@ bfi_texts_prepare(BfArena *a, BfiNode *node, BfError *err)
 }
 
 void
-bfi_texts_start_over(BfiTexts *t, uint64_t batch)
+bfi_texts_reset(BfiTexts *t, uint64_t batch)
 {
 	bf_arena_reset(t->arena);
 	t->at = NULL;
@@ -612,7 +612,7 @@ compute_entries(BfiNode *node, const BfLane *x, BfCell *cells, int32_t n, BfErro
 	int32_t done;
 
 	if (t->batch != 0 || t->input_epoch != x->epoch)
-		bfi_texts_start_over(t, 0);
+		bfi_texts_reset(t, 0);
 	t->input_epoch = x->epoch;
 	done = (int32_t) (t->entries->len / size);
 	if (done < x->n_entries)
@@ -655,7 +655,7 @@ compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err
 	uint64_t rows[BF_VALIDITY_WORDS];
 
 	if (node->texts->batch != call->batch)
-		bfi_texts_start_over(node->texts, call->batch);
+		bfi_texts_reset(node->texts, call->batch);
 	memset(node->room.data, 0, (size_t) call->n * value_size(e));
 	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
 		rows[w] = node->rows[w] & bf_lane_valid(&node->lane, w);

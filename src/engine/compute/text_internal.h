@@ -29,7 +29,7 @@ struct BfiTexts
 /* Allocates the node's memory for text results, unless it exists already. */
 extern BfStatus bfi_texts_prepare(BfArena *a, BfiNode *node, BfError *err) BF_MUST_CHECK;
 /* Frees all text results, and starts collecting the results of `batch`. */
-extern void bfi_texts_start_over(BfiTexts *t, uint64_t batch);
+extern void bfi_texts_reset(BfiTexts *t, uint64_t batch);
 
 /* Ensures that n bytes can be written at t->at. BF_ERR_VALUE: the results are too large. */
 static inline BfStatus

@@ -25,7 +25,7 @@ typedef enum Kind
 typedef struct Run
 {
 	BfOperator sink; /* first: it stands for the whole, as the sink of a drain */
-	const BfiRecalling *how;
+	const BfiGroupCacheRun *how;
 	BfFetcher out;
 	BfBuffer *block;
 	BfBuffer *entry;
@@ -88,16 +88,16 @@ consume(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err)
 {
 	static const uint8_t zeros[8];
 	Run *r = (Run *) sink;
-	BfBlockCutter cutter;
+	BfBlockEncoder cutter;
 
 	r->groups_left -= chunk->n_selected;
-	bf_block_cutter_init(&cutter, chunk, r->how->of_file->shape.n_lanes);
+	bf_block_encoder_init(&cutter, chunk, r->how->of_file->shape.n_lanes);
 	while (r->groups_left >= 0 && cutter.next < cutter.n)
 	{
 		int64_t head[2];
 		int32_t n;
 
-		BF_TRY(bf_block_cut(&cutter, BF_BATCH_ROWS, BLOCK_TEXT_BYTES, r->block, &n, err));
+		BF_TRY(bf_block_encode(&cutter, BF_BATCH_ROWS, BLOCK_TEXT_BYTES, r->block, &n, err));
 		BF_TRY(bf_buffer_append(r->block, zeros, -r->block->len % sizeof zeros, err));
 		head[0] = n;
 		head[1] = (int64_t) r->block->len;
@@ -134,7 +134,7 @@ read_file(Run *r, const BfCachedFile *f, bool keeps, BfError *err)
 }
 
 static bool
-takes_all_apart(const BfiRecalling *how)
+takes_all_apart(const BfiGroupCacheRun *how)
 {
 	return how->cache->adds_floats && (how->in_order || !how->cache->has_threads);
 }
@@ -201,7 +201,7 @@ digest_of_filters(const BfOperator *op)
 }
 
 BfStatus
-bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err)
+bfi_group_cache_run(BfArena *a, const BfiGroupCacheRun *how, BfError *err)
 {
 	BfGroupCache *m = how->cache;
 	Run *r;

@@ -234,7 +234,7 @@ static BfStatus
 add_call(Builder *b, const BfCall *call, int32_t *folds, BfError *err)
 {
 	static const BfFoldKind plain[] = {[BF_CALL_COUNT] = BF_FOLD_COUNT,
-									   [BF_CALL_SPREAD] = BF_FOLD_SPREAD,
+									   [BF_CALL_VARIANCE] = BF_FOLD_SPREAD,
 									   [BF_CALL_BIT_AND] = BF_FOLD_BIT_AND,
 									   [BF_CALL_BIT_OR] = BF_FOLD_BIT_OR,
 									   [BF_CALL_BIT_XOR] = BF_FOLD_BIT_XOR};
@@ -246,7 +246,7 @@ add_call(Builder *b, const BfCall *call, int32_t *folds, BfError *err)
 		case BF_CALL_SUM: add_sum(b, call, folds); break;
 		case BF_CALL_MIN:
 		case BF_CALL_MAX: add_extreme(b, call, folds); break;
-		case BF_CALL_PAIRED: add_paired(b, call, folds); break;
+		case BF_CALL_REGRESSION: add_paired(b, call, folds); break;
 		case BF_CALL_ANY:
 			folds[0] = add_pick(
 				b, argument(b, call, 0),

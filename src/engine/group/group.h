@@ -26,8 +26,9 @@ typedef struct BfGrouping
 	const BfCall *calls;
 	int32_t n_sets;		  /* number of grouping sets; 0 for a plain GROUP BY of all keys */
 	const uint32_t *sets; /* for each grouping set, a bitmask of its keys */
-	bool in_order;	  /* true to aggregate each group's rows in input order, as float sums need */
-	BfUnseen *unseen; /* rows that the scans only counted, with NULL counts by lane; may be NULL */
+	bool in_order; /* true to aggregate each group's rows in input order, as float sums need */
+	BfCountedRows
+		*unseen; /* rows that the scans only counted, with NULL counts by lane; may be NULL */
 	/* Cache of each file's groups; may be NULL, and is unused where groups cannot be merged. */
 	BfGroupCache *cache;
 } BfGrouping;

@@ -64,7 +64,7 @@ extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MU
 /* aggregate_cache.c --------------------------------------------------------------------------- */
 
 /* The grouping's operators and callbacks that the aggregate cache works with. */
-typedef struct BfiRecalling
+typedef struct BfiGroupCacheRun
 {
 	BfGroupCache *cache;
 	bool in_order;
@@ -74,14 +74,15 @@ typedef struct BfiRecalling
 	BfConsume take; /* adds input rows to the main grouping, `whole` */
 	/* Prepares a restart of the input, with the same runtime filters. */
 	void (*rewind)(BfOperator *whole);
-} BfiRecalling;
+} BfiGroupCacheRun;
 
 /*
  * Adds the groups of the files that are cached or aggregated separately to the main grouping, and
  * with `in_order` also the rows between those files. The input is running at the call, and has the
  * remaining rows afterwards.
  */
-extern BfStatus bfi_recall(BfArena *a, const BfiRecalling *how, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_group_cache_run(BfArena *a, const BfiGroupCacheRun *how, BfError *err) BF_MUST_CHECK;
 
 /* stage.c ------------------------------------------------------------------------------------- */
 
@@ -92,7 +93,7 @@ typedef struct BfiStaging
 	bool takes_states; /* true if the input has partial states instead of rows */
 	bool gives_states; /* true if the output has partial states instead of final results */
 	bool in_order;
-	BfUnseen *unseen;
+	BfCountedRows *unseen;
 	BfGroupCache *cache;
 	/*
 	 * The grouping sets; a set without keys gets a group even without rows. The last key is the

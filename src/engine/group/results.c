@@ -141,8 +141,8 @@ add_call(BfiResults *r, const BfCall *call, const int32_t *folds, BfError *err)
 		case BF_CALL_FIRST:
 		case BF_CALL_COUNT_DISTINCT:
 		case BF_CALL_MODE: add_as_it_is(r, folds[0]); return BF_OK;
-		case BF_CALL_SPREAD:
-		case BF_CALL_PAIRED:
+		case BF_CALL_VARIANCE:
+		case BF_CALL_REGRESSION:
 			BF_TRY(add_count(r, folds[0], err));
 			for (int32_t i = 0; i < BFI_CALL_FOLDS_MAX && folds[i] >= 0; i++)
 			{

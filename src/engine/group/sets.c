@@ -47,7 +47,7 @@ neutral(const BfAggregation *whole, int32_t fold)
 }
 
 void
-bf_states_of_nothing(const BfAggregation *what, BfLane *lanes)
+bf_states_init_empty(const BfAggregation *what, BfLane *lanes)
 {
 	for (int32_t i = 0; i < bf_states_lanes(what->n_keys, what->n_folds); i++)
 		lanes[i] =
@@ -66,7 +66,7 @@ bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set, Bf
 	BF_NEW(a, r, 1, err);
 	r->set = set;
 	BF_NEW(a, r->lanes, n_lanes, err);
-	bf_states_of_nothing(whole, r->lanes);
+	bf_states_init_empty(whole, r->lanes);
 	*out = r;
 	return BF_OK;
 }

@@ -33,7 +33,7 @@ extern BfStatus bf_set_aggregation(BfArena *a, const BfAggregation *whole, const
 extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, int32_t n);
 
 /* Fills `lanes` with the partial states of empty groups, whose keys are NULL. */
-extern void bf_states_of_nothing(const BfAggregation *what, BfLane *lanes);
+extern void bf_states_init_empty(const BfAggregation *what, BfLane *lanes);
 
 /*
  * Creates a roll-up, which turns a set's distinct values into partial states of the aggregation

@@ -20,7 +20,7 @@ typedef struct Stage
 	BfCollecting *of_sets;
 	struct Stage **sets;
 	struct Stage *whole; /* of a set; else NULL */
-	BfiRecalling recalling;
+	BfiGroupCacheRun recalling;
 	/* Once the rows have ended. */
 	BfAggregate *table; /* NULL: the groups are in the inputs */
 	BfParts *inputs[BF_SLOTS_MAX];
@@ -130,7 +130,7 @@ add_empty_groups(Stage *g, BfError *err)
 	State *s;
 
 	BF_NEW(g->op.arena, lanes, bf_states_lanes(what->n_keys, what->n_folds), err);
-	bf_states_of_nothing(what, lanes);
+	bf_states_init_empty(what, lanes);
 	states.lanes = lanes;
 	BF_TRY(collecting_state(g, 0, &s, err));
 	if (what->n_keys == 0)
@@ -148,7 +148,7 @@ static BfStatus
 add_unseen(const Stage *g, BfError *err)
 {
 	const BfAggregation *what = &g->collecting.what;
-	BfUnseen *unseen = g->how.unseen;
+	BfCountedRows *unseen = g->how.unseen;
 	const int64_t rows = atomic_exchange(&unseen->rows, 0);
 	int64_t *values;
 
@@ -235,7 +235,7 @@ start(BfOperator *op, BfError *err)
 	share_memory(g);
 	g->rolling = -1;
 	if (g->how.cache != NULL)
-		BF_TRY(bfi_recall(op->arena, &g->recalling, err));
+		BF_TRY(bfi_group_cache_run(op->arena, &g->recalling, err));
 	BF_TRY(bf_drain(op->inputs[0], g->how.in_order, consume, op, err));
 	if (g->how.cache != NULL)
 		g->how.cache->is_running = false;
@@ -257,7 +257,7 @@ start(BfOperator *op, BfError *err)
 /* Giving -------------------------------------------------------------------------------------- */
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Stage *g = (Stage *) op;
 
@@ -406,8 +406,8 @@ bfi_stage_new(BfOperator *input, const BfiStaging *how, BfShape shape, BfOperato
 	if (how->cache != NULL)
 		BF_TRY(make_stage(input->engine, input, &of_file, &part, err));
 	BF_TRY(make_stage(input->engine, input, how, &g, err));
-	g->recalling = (BfiRecalling){how->cache, how->in_order, (BfOperator *) part, &g->op,
-								  add_states, consume,		 rewind_input};
+	g->recalling = (BfiGroupCacheRun){how->cache, how->in_order, (BfOperator *) part, &g->op,
+									  add_states, consume,		 rewind_input};
 	if (!how->gives_states)
 		g->op.shape = shape;
 	*out = &g->op;

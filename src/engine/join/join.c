@@ -127,7 +127,7 @@ start(BfOperator *op, BfError *err)
 	const BfiJoinBuild *b = j->build;
 
 	if (b->op.arena != NULL && !b->spilled)
-		bf_join_table_forget_matches(b->table);
+		bf_join_table_reset_matches(b->table);
 	BF_TRY(bf_operator_start(&j->build->op, err));
 	if (b->gave_up)
 		BF_TRY(reverse(j, err));
@@ -188,7 +188,7 @@ cut_own_task(Join *j, BfTask *task)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Join *j = (Join *) op;
 	const bool has_own = j->build->spilled || j->how.build_rows != BF_JOIN_NONE;

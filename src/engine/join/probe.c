@@ -305,7 +305,7 @@ join_in_place(BfiProber *p, const BfChunk **out, BfError *err)
 		BF_EACH_ROW(p->open, n, p->heads[i] &= -(uint32_t) bf_valid(p->matched, (int32_t) i));
 	}
 	if (p->table->matched != NULL)
-		BF_EACH_ROW(p->matched, n, (void) bf_join_table_note(p->table, p->heads[i]));
+		BF_EACH_ROW(p->matched, n, (void) bf_join_table_mark_matched(p->table, p->heads[i]));
 	if (!p->how->pairs)
 		return give_rows(p, out, err);
 	p->phase = PHASE_DONE;
@@ -380,7 +380,7 @@ note_matches(BfiProber *p, int32_t n)
 	for (int32_t i = 0; p->how->probe_rows != BF_JOIN_NONE && i < n; i++)
 		bf_validity_set(p->matched, p->probe_rows[i], true);
 	for (int32_t i = 0; t->matched != NULL && i < n; i++)
-		if (bf_join_table_note(t, p->build_rows[i]) && t->n_matched != NULL)
+		if (bf_join_table_mark_matched(t, p->build_rows[i]) && t->n_matched != NULL)
 			atomic_fetch_add_explicit(&t->n_matched[p->heads[p->probe_rows[i]]], 1,
 									  memory_order_relaxed);
 	for (int32_t w = 0; p->quota != UINT32_MAX && w < bf_lane_words(p->chunk->n); w++)

@@ -286,7 +286,7 @@ bf_join_table_index(BfJoinTable *t, BfError *err)
 }
 
 void
-bf_join_table_forget_matches(BfJoinTable *t)
+bf_join_table_reset_matches(BfJoinTable *t)
 {
 	for (uint32_t row = 0; t->matched != NULL && row < t->columns->n; row++)
 	{

@@ -54,7 +54,7 @@ extern BfStatus bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shap
 /* Estimates the memory that the table takes once it is indexed. */
 extern size_t bf_join_table_bytes(const BfJoinTable *t);
 extern BfStatus bf_join_table_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
-extern void bf_join_table_forget_matches(BfJoinTable *t);
+extern void bf_join_table_reset_matches(BfJoinTable *t);
 
 /*
  * Looks up the keys of the selected rows, and deselects the rows without a match. Sets matches[i]
@@ -72,7 +72,7 @@ bf_join_table_narrow(const BfJoinTable *t, BfJoinSpan span, int64_t at_least, in
  * this.
  */
 static inline bool
-bf_join_table_note(const BfJoinTable *t, uint32_t row)
+bf_join_table_mark_matched(const BfJoinTable *t, uint32_t row)
 {
 	return !atomic_load_explicit(&t->matched[row], memory_order_relaxed) &&
 		   !atomic_exchange_explicit(&t->matched[row], true, memory_order_relaxed);

@@ -63,7 +63,7 @@ start_probe(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_probe_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_probe_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	return bf_operator_next_task(((Probe *) op)->from, demand, task, err);
 }
@@ -147,7 +147,7 @@ start_result(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_result_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_result_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	return bf_operator_next_task(((Result *) op)->from, demand, task, err);
 }

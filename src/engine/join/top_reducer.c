@@ -175,7 +175,7 @@ start(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	return has_no_slot((Reducer *) op) ? BF_OK
 									   : bf_operator_next_task(op->inputs[0], demand, task, err);

@@ -29,13 +29,13 @@ start(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Append *a = (Append *) op;
 
 	for (; a->current < op->n_inputs; a->current++)
 	{
-		BfDemand own = demand;
+		BfTaskHints own = demand;
 
 		own.idle = a->n_open[a->current] == 0;
 		if (!a->pruned[a->current])

@@ -16,11 +16,11 @@ bf_call_results(const BfCall *call, BfShape input, BfLaneKind *kinds)
 	switch (call->kind)
 	{
 		case BF_CALL_SUM: kinds[1] = BF_LANE_BYTES; return kinds[0] == BF_LANE_INT ? 2 : 1;
-		case BF_CALL_SPREAD:
-		case BF_CALL_PAIRED:
+		case BF_CALL_VARIANCE:
+		case BF_CALL_REGRESSION:
 			for (int32_t i = 0; i < PAIRED_RESULTS; i++)
 				kinds[i] = i == 0 ? BF_LANE_INT : BF_LANE_FLOAT;
-			return call->kind == BF_CALL_SPREAD ? SPREAD_RESULTS : PAIRED_RESULTS;
+			return call->kind == BF_CALL_VARIANCE ? SPREAD_RESULTS : PAIRED_RESULTS;
 		case BF_CALL_PERCENTILE: kinds[0] = call->continuous ? BF_LANE_FLOAT : kinds[0]; return 1;
 		case BF_CALL_FIRST_KEY: return 0;
 		case BF_CALL_PERCENT_RANK:

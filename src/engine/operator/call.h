@@ -23,13 +23,13 @@ typedef enum BfCallKind
 	/* The least value; a second lane is the overflow lane of the first, and has a result too. */
 	BF_CALL_MIN,
 	BF_CALL_MAX,
-	BF_CALL_SPREAD, /* variance state of FLOATs: the count, the sum and the squared deviations */
+	BF_CALL_VARIANCE, /* variance state of FLOATs: the count, the sum and the squared deviations */
 	/* These calls work only in groups. */
 
 	/*
 	 * Regression state of x and y: the count, sum and deviations of each, and their co-deviations.
 	 */
-	BF_CALL_PAIRED,
+	BF_CALL_REGRESSION,
 	/* Any value of the group. Adjacent calls take theirs from the same row. */
 	BF_CALL_ANY,
 	BF_CALL_BIT_AND,
@@ -54,12 +54,12 @@ typedef enum BfCallKind
 	BF_CALL_NTILE,	   /* ntile with `number` buckets */
 	BF_CALL_NEW_PEERS, /* 1 in the first row of each peer group, else NULL */
 	/* These calls return their lanes' values from another row, even NULLs. */
-	BF_CALL_SHIFTED, /* lead or lag: the row `number` rows later in the partition */
-	BF_CALL_NTH,	 /* nth_value: row `number` of the frame, counted from 0 */
+	BF_CALL_LEAD_LAG, /* lead or lag: the row `number` rows later in the partition */
+	BF_CALL_NTH,	  /* nth_value: row `number` of the frame, counted from 0 */
 	BF_CALL_LAST,
 	/* These calls aggregate the whole partition, and are NULL in all its rows but the last. */
-	BF_CALL_FRACTION, /* percentile_disc, over rows that are sorted with NULLs last */
-	BF_CALL_CONCAT,	  /* string_agg: takes the texts, and the delimiter before each */
+	BF_CALL_SORTED_PERCENTILE, /* percentile_disc, over rows that are sorted with NULLs last */
+	BF_CALL_CONCAT,			   /* string_agg: takes the texts, and the delimiter before each */
 	BF_CALL_ARRAY, /* array_agg of the first lane, with NULLs, where the second lane is not NULL */
 	BF_CALL_JSON_ARRAY /* json_agg of JSON texts, with the same arguments as BF_CALL_ARRAY */
 } BfCallKind;

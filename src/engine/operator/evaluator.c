@@ -76,7 +76,7 @@ end_chunk_at(BfChunk *chunk, int32_t row)
 }
 
 int32_t
-bf_evaluator_rest(const BfEvaluator *v)
+bf_evaluator_resume_row(const BfEvaluator *v)
 {
 	return v == NULL ? 0 : v->rest;
 }

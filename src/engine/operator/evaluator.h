@@ -46,7 +46,7 @@ extern BfStatus
 bf_evaluate(BfEvaluator *v, BfChunk *chunk, BfLane *results, BfError *err) BF_MUST_CHECK;
 
 /* Returns the row at which to resume if large results cut the last chunk short, and else 0. */
-extern int32_t bf_evaluator_rest(const BfEvaluator *v);
+extern int32_t bf_evaluator_resume_row(const BfEvaluator *v);
 
 /*
  * Returns the deferred error if a failing row cut the last chunk short. Call it before each further

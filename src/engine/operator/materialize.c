@@ -153,7 +153,7 @@ cut_task(Reader *r, BfTask *task)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Reader *r = (Reader *) op;
 	Materialize *m = r->from;

@@ -100,7 +100,7 @@ find_inner(Pause *p, Phase phase, bool must_have_begun)
 
 /* Sets *out to NULL if there is none, or if it has to wait. */
 static BfStatus
-next_inner(Pause *p, BfDemand demand, Inner **out, bool *later, BfError *err)
+next_inner(Pause *p, BfTaskHints demand, Inner **out, bool *later, BfError *err)
 {
 	BfTask task;
 
@@ -126,7 +126,7 @@ next_inner(Pause *p, BfDemand demand, Inner **out, bool *later, BfError *err)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Pause *p = (Pause *) op;
 	Inner *i;

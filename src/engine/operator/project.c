@@ -39,7 +39,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	const Project *p = (const Project *) op;
 	State *s = (State *) state;
 	BfChunk *chunk = &s->out.chunk;
-	const int32_t rest = bf_evaluator_rest(s->evaluator);
+	const int32_t rest = bf_evaluator_resume_row(s->evaluator);
 
 	BF_TRY(bf_evaluator_check(s->evaluator, err));
 	if (rest == 0)

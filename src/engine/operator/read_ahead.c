@@ -33,7 +33,7 @@ parcel_of(const BfChunk *chunk)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	BfSplitSupply *supply = ((BfReadAhead *) op)->supply;
 

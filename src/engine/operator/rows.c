@@ -60,7 +60,7 @@ start(BfOperator *op, BfError *err)
 
 /* The task's number is the size of its next chunk, and 0 at its end. */
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	(void) err;
 	if (!((Rows *) op)->has_given_task)

@@ -43,7 +43,7 @@ start(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Scan *scan = (Scan *) op;
 
@@ -141,7 +141,7 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 static BfStatus
 apply_filters(State *s, BfOperator *op, BfError *err)
 {
-	BfFilterTrial *trials = s->state.trials;
+	BfFilterSelectivity *trials = s->state.trials;
 	const int32_t before = s->chunk.n_selected;
 	int32_t order[BF_FILTERS_MAX];
 	int32_t n = 0;
@@ -150,7 +150,7 @@ apply_filters(State *s, BfOperator *op, BfError *err)
 	{
 		int32_t at = n;
 
-		if (!bf_filter_trial_is_due(&trials[i]))
+		if (!bf_runtime_filter_is_due(&trials[i]))
 			continue;
 		for (n++; at > 0 && trials[order[at - 1]].passed > trials[i].passed; at--)
 			order[at] = order[at - 1];

@@ -42,7 +42,7 @@ typedef struct BfScanSupply
 	 * Opens the next scan task. Sets the task's data, rows and owner_only. The data stays NULL at
 	 * the end.
 	 */
-	BfStatus (*open)(struct BfScanSupply *s, BfDemand demand, BfTask *task, BfError *err);
+	BfStatus (*open)(struct BfScanSupply *s, BfTaskHints demand, BfTask *task, BfError *err);
 	/* Passes a top-N sort's current bound to the split's reader. Called before each batch. */
 	void (*narrow)(const struct BfScanSupply *s, BfScanSplit *split);
 	BfStatus (*convert)(struct BfScanSupply *s, BfScanConversion *c, BfError *err);
@@ -51,12 +51,12 @@ typedef struct BfScanSupply
 } BfScanSupply;
 
 /* The rows that readers have only counted (BfBatch.n_unseen), for an aggregate above. */
-typedef struct BfUnseen
+typedef struct BfCountedRows
 {
 	_Atomic int64_t rows;
 	/* NULL count of each column, indexed as BfScanning.unseen_numbers says. */
 	_Atomic int64_t *nulls;
-} BfUnseen;
+} BfCountedRows;
 
 /* The columns and the condition of a scan. All pointers are borrowed. */
 typedef struct BfScanning
@@ -67,7 +67,7 @@ typedef struct BfScanning
 	BfEvaluation test;	   /* the filter condition, over the lanes of `inputs` */
 	const int32_t *tested; /* the input lanes that `test` reads */
 	int32_t n_tested;
-	BfUnseen *unseen; /* receives the rows that readers only count; may be NULL */
+	BfCountedRows *unseen; /* receives the rows that readers only count; may be NULL */
 	/* Each output's index in unseen->nulls; -1: NULLs are not counted. */
 	const int32_t *unseen_numbers;
 } BfScanning;

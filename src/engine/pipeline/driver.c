@@ -85,7 +85,7 @@ open_run(BfOperator *input, BfStreamLimits limits, bool whole, BfStream **out, B
 		bf_arena_free(a);
 		return bf_failed_(err->code);
 	}
-	(*out)->demand = (BfDemand){.ordered = true, .whole = whole};
+	(*out)->demand = (BfTaskHints){.ordered = true, .whole = whole};
 	return BF_OK;
 }
 

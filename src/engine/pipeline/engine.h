@@ -30,7 +30,7 @@ extern BfStatus
 bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err) BF_MUST_CHECK;
 
 /* Lets the threads end if they have nothing to do. Others are started when there is work again. */
-extern void bf_engine_rest(BfEngine *e);
+extern void bf_engine_release_threads(BfEngine *e);
 
 /* Cancels and joins the threads. Afterwards operators can only be stopped. */
 extern void bf_engine_halt(BfEngine *e);

@@ -67,7 +67,7 @@ struct BfStream
 	BfConsume consume; /* the sink's callback in a drain; NULL in a stream */
 	BfOperator *sink;
 	BfStream *next; /* next entry in the pool's list `runs` */
-	BfDemand demand;
+	BfTaskHints demand;
 	bool delegates; /* true if the owner runs only the tasks that threads cannot */
 	size_t queue_bytes;
 	int32_t n_jobs;

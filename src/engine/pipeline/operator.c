@@ -75,7 +75,7 @@ bf_operator_start(BfOperator *op, BfError *err)
 }
 
 BfStatus
-bf_operator_next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+bf_operator_next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	BF_TRY(bf_operator_start(op, err));
 	*task = (BfTask){0};
@@ -102,7 +102,7 @@ bf_operator_state(BfOperator *op, int32_t slot, void *out, BfError *err)
 		op->states[slot] = memset(s, 0, bytes + BF_FILTERS_MAX * sizeof *s->trials);
 		s->arena = a;
 		s->slot = slot;
-		s->trials = (BfFilterTrial *) (void *) ((uint8_t *) s + bytes);
+		s->trials = (BfFilterSelectivity *) (void *) ((uint8_t *) s + bytes);
 		if (op->methods->begin != NULL)
 			BF_TRY(op->methods->begin(op, s, err));
 	}
@@ -117,7 +117,7 @@ filter_chunk(BfOperator *op, BfState *s, const BfChunk *chunk)
 {
 	s->filtered = *chunk;
 	for (int32_t i = 0; i < op->n_filters; i++)
-		if (op->methods->push_filter != NULL || bf_filter_trial_is_due(&s->trials[i]))
+		if (op->methods->push_filter != NULL || bf_runtime_filter_is_due(&s->trials[i]))
 			bf_runtime_filter_narrow(op->filters[i].filter, &chunk->lanes[op->filters[i].lane],
 									 &s->trials[i], &s->filtered);
 	op->count.filtered_rows += chunk->n_selected - s->filtered.n_selected;

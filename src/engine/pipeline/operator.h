@@ -39,12 +39,12 @@ typedef struct BfTask
 } BfTask;
 
 /* Hints that the driver gives a source when it asks for a task. */
-typedef struct BfDemand
+typedef struct BfTaskHints
 {
 	bool idle;	  /* true if all earlier tasks have ended */
 	bool ordered; /* true if chunks wait in queues, so small tasks are better */
 	bool whole;	  /* true if all rows will be read */
-} BfDemand;
+} BfTaskHints;
 
 /* One worker's state in an operator. The operator's own members follow this struct. */
 typedef struct BfState
@@ -53,7 +53,7 @@ typedef struct BfState
 	int32_t slot;
 	int64_t rows;
 	int64_t time_us;
-	BfFilterTrial *trials; /* observed selectivity of each runtime filter */
+	BfFilterSelectivity *trials; /* observed selectivity of each runtime filter */
 	BfChunk filtered;
 } BfState;
 
@@ -69,7 +69,7 @@ typedef struct BfMethods
 	 */
 	BfStatus (*start)(BfOperator *op, BfError *err);
 	/* Describes the next task in *task, which is zeroed. The default asks the first input. */
-	BfStatus (*next_task)(BfOperator *op, BfDemand demand, BfTask *task, BfError *err);
+	BfStatus (*next_task)(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err);
 	/* Initializes one worker's state, which is zeroed. */
 	BfStatus (*begin)(BfOperator *op, BfState *state, BfError *err);
 	/*
@@ -144,7 +144,7 @@ bf_operator_shape(BfOperator *op, int32_t n_lanes, BfLaneKind **kinds, BfError *
 extern BfStatus bf_operator_start(BfOperator *op, BfError *err) BF_MUST_CHECK;
 /* Gets the next task, and starts the operator if need be. */
 extern BfStatus
-bf_operator_next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err) BF_MUST_CHECK;
+bf_operator_next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_operator_next(BfOperator *op, int32_t slot, BfTask *task, const BfChunk **out,
 								 BfError *err) BF_MUST_CHECK;
 /* Returns the operator's worker state for a slot in *out, and creates it on first use. */

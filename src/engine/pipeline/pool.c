@@ -123,7 +123,7 @@ enqueue(BfiJob *job, BfiQueued *q, BfStatus status)
 }
 
 static BfStatus
-queue_block(BfiJob *job, BfBlockCutter *cutter, BfError *err)
+queue_block(BfiJob *job, BfBlockEncoder *cutter, BfError *err)
 {
 	BfiQueued *q;
 	BfStatus status;
@@ -131,7 +131,7 @@ queue_block(BfiJob *job, BfBlockCutter *cutter, BfError *err)
 	BF_TRY(new_queued(job->run->input->engine->host, &q, err));
 	status = bf_buffer_reserve(&q->bytes, job->block_bytes, err);
 	if (status == BF_OK)
-		status = bf_block_cut(cutter, BF_BATCH_ROWS, QUEUED_TEXT_BYTES, &q->bytes, &q->n, err);
+		status = bf_block_encode(cutter, BF_BATCH_ROWS, QUEUED_TEXT_BYTES, &q->bytes, &q->n, err);
 	job->block_bytes = q->bytes.len;
 	return enqueue(job, q, status);
 }
@@ -161,13 +161,13 @@ static BfStatus
 deliver(BfiJob *job, const BfChunk *chunk, BfError *err)
 {
 	const BfStream *run = job->run;
-	BfBlockCutter cutter;
+	BfBlockEncoder cutter;
 
 	if (run->consume != NULL)
 		return run->consume(run->sink, job->slot, chunk, err);
 	if (run->input->methods->copy != NULL)
 		return queue_copy(job, chunk, err);
-	bf_block_cutter_init(&cutter, chunk, run->input->shape.n_lanes);
+	bf_block_encoder_init(&cutter, chunk, run->input->shape.n_lanes);
 	while (cutter.next < cutter.n)
 		BF_TRY(queue_block(job, &cutter, err));
 	return BF_OK;
@@ -352,7 +352,7 @@ bf_thread_pool_new(BfArena *a, BfThreadPool **out, BfError *err)
 /* The engine ---------------------------------------------------------------------------------- */
 
 void
-bf_engine_rest(BfEngine *e)
+bf_engine_release_threads(BfEngine *e)
 {
 	for (const BfStream *run = e->pool->runs; run != NULL; run = run->next)
 		if (run->shared)

@@ -28,7 +28,7 @@ narrow_to_range(const BfRuntimeFilter *f, const BfLane *lane, BfChunk *chunk)
 }
 
 void
-bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane, BfFilterTrial *trial,
+bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane, BfFilterSelectivity *trial,
 						 BfChunk *chunk)
 {
 	const int32_t before = chunk->n_selected;

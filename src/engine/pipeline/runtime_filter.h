@@ -44,15 +44,15 @@ typedef struct BfLaneFilter
  * A filter's selectivity as one worker sees it. A filter that drops few rows is skipped for `rest`
  * chunks.
  */
-typedef struct BfFilterTrial
+typedef struct BfFilterSelectivity
 {
 	int32_t rest;
 	int32_t passed; /* rows that passed in the last chunk, per 1024 */
-} BfFilterTrial;
+} BfFilterSelectivity;
 
 /* Counts a chunk, and returns true if the filter should be applied to it. */
 static inline bool
-bf_filter_trial_is_due(BfFilterTrial *t)
+bf_runtime_filter_is_due(BfFilterSelectivity *t)
 {
 	return t->rest-- <= 0;
 }
@@ -64,6 +64,6 @@ extern uint64_t bf_runtime_filter_digest(const BfRuntimeFilter *f, uint64_t seed
  * lane need not be one of the chunk's.
  */
 extern void bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane,
-									 BfFilterTrial *trial, BfChunk *chunk);
+									 BfFilterSelectivity *trial, BfChunk *chunk);
 
 #endif

@@ -96,7 +96,7 @@ start(BfOperator *op, BfError *err)
 }
 
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Sort *sort = (Sort *) op;
 

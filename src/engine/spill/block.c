@@ -65,7 +65,7 @@ width_for(int64_t low, int64_t high)
 /* Writing ------------------------------------------------------------------------------------- */
 
 void
-bf_block_cutter_init(BfBlockCutter *c, const BfChunk *chunk, int32_t n_lanes)
+bf_block_encoder_init(BfBlockEncoder *c, const BfChunk *chunk, int32_t n_lanes)
 {
 	c->lanes = chunk->lanes;
 	c->n_lanes = n_lanes;
@@ -189,7 +189,7 @@ bytes_of_row(const BfLane *l, int32_t row)
 
 /* Returns the row, among the next n, with which their texts pass the limit; n if none does. */
 static int32_t
-first_row_beyond(const BfBlockCutter *c, int32_t n, size_t bytes_max)
+first_row_beyond(const BfBlockEncoder *c, int32_t n, size_t bytes_max)
 {
 	size_t bytes = 0;
 
@@ -206,7 +206,7 @@ first_row_beyond(const BfBlockCutter *c, int32_t n, size_t bytes_max)
 
 /* How many of the next n rows have texts of so many bytes? At least one. */
 static int32_t
-rows_that_fit(const BfBlockCutter *c, int32_t n, size_t bytes_max)
+rows_that_fit(const BfBlockEncoder *c, int32_t n, size_t bytes_max)
 {
 	for (;;)
 	{
@@ -227,8 +227,8 @@ rows_that_fit(const BfBlockCutter *c, int32_t n, size_t bytes_max)
 }
 
 BfStatus
-bf_block_cut(BfBlockCutter *c, int32_t rows_max, size_t text_bytes_max, BfBuffer *out, int32_t *n,
-			 BfError *err)
+bf_block_encode(BfBlockEncoder *c, int32_t rows_max, size_t text_bytes_max, BfBuffer *out,
+				int32_t *n, BfError *err)
 {
 	const uint16_t *list = c->list + c->next;
 	void *heads;

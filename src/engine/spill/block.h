@@ -15,24 +15,24 @@
 #include "engine/compute/chunk.h"
 
 /* A cursor that serializes the selected rows of a chunk into blocks. */
-typedef struct BfBlockCutter
+typedef struct BfBlockEncoder
 {
 	const BfLane *lanes;
 	int32_t n_lanes;
 	int32_t next;
 	int32_t n;
 	uint16_t list[BF_BATCH_ROWS];
-} BfBlockCutter;
+} BfBlockEncoder;
 
-extern void bf_block_cutter_init(BfBlockCutter *c, const BfChunk *chunk, int32_t n_lanes);
+extern void bf_block_encoder_init(BfBlockEncoder *c, const BfChunk *chunk, int32_t n_lanes);
 
 /*
  * Serializes the next rows as one block, which replaces the buffer's content. Call it while c->next
  * < c->n. It has at most `rows_max` rows, and texts of about `text_bytes_max` at most. Sets *n to
  * its rows.
  */
-extern BfStatus bf_block_cut(BfBlockCutter *c, int32_t rows_max, size_t text_bytes_max,
-							 BfBuffer *out, int32_t *n, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_block_encode(BfBlockEncoder *c, int32_t rows_max, size_t text_bytes_max,
+								BfBuffer *out, int32_t *n, BfError *err) BF_MUST_CHECK;
 
 /*
  * Decodes one lane of a block of n rows. The lane borrows from the block. See bf_lane_gather for

@@ -47,7 +47,7 @@ typedef struct Chunk
 {
 	struct Chunk *next;
 	const Layout *layout;
-	BfPlace place;
+	BfSpoolAddress place;
 	int32_t n;
 } Chunk;
 

@@ -244,13 +244,13 @@ put_in_file(BfSpoolWriter *w, const uint8_t *bytes, size_t n, int64_t *position,
 }
 
 BfStatus
-bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfPlace *out, BfError *err)
+bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfSpoolAddress *out, BfError *err)
 {
 	uint8_t *memory;
 
 	BF_TRY(take_memory(w, (n + 2 * BF_SPOOL_SPARE_BYTES - 1) & ~(size_t) (BF_SPOOL_SPARE_BYTES - 1),
 					   &memory, err));
-	*out = (BfPlace){.memory = memory, .bytes = n};
+	*out = (BfSpoolAddress){.memory = memory, .bytes = n};
 	if (memory == NULL)
 		return put_in_file(w, bytes, n, &out->position, err);
 	memcpy(memory, bytes, n);

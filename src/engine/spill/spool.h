@@ -63,12 +63,12 @@ extern int64_t bf_spool_take_extent(BfSpool *s);
 extern void bf_spool_give_extent(BfSpool *s, int64_t position);
 
 /* The place of stored bytes, in memory or in the file. */
-typedef struct BfPlace
+typedef struct BfSpoolAddress
 {
 	const uint8_t *memory; /* address of the bytes; NULL if they are in the temporary file */
 	int64_t position;
 	size_t bytes;
-} BfPlace;
+} BfSpoolAddress;
 
 /*
  * One thread's writer, which stores bytes in memory or, beyond the budget, in the temporary file.
@@ -85,7 +85,7 @@ bf_spool_writer_new(BfArena *a, BfSpool *s, size_t own_bytes, _Atomic int64_t *s
 					BfSpoolWriter **out, BfError *err) BF_MUST_CHECK;
 /* Limits the writer's share of the memory budget to `bytes_max`. */
 extern void bf_spool_writer_limit(BfSpoolWriter *w, size_t bytes_max);
-extern BfStatus bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfPlace *out,
+extern BfStatus bf_spool_put(BfSpoolWriter *w, const uint8_t *bytes, size_t n, BfSpoolAddress *out,
 							 BfError *err) BF_MUST_CHECK;
 /* Writes buffered bytes to the temporary file, so that all stored bytes can be read. */
 extern BfStatus bf_spool_flush(BfSpoolWriter *w, BfError *err) BF_MUST_CHECK;

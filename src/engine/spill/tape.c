@@ -23,15 +23,15 @@ bf_tape_write(BfTape *t, const BfChunk *chunk, BfError *err)
 {
 	const size_t text_bytes_max =
 		bf_spool_extent_bytes(t->shape.spool) / 2 * (size_t) t->shape.block_rows / BF_BATCH_ROWS;
-	BfBlockCutter cutter;
+	BfBlockEncoder cutter;
 
-	bf_block_cutter_init(&cutter, chunk, t->shape.n_lanes);
+	bf_block_encoder_init(&cutter, chunk, t->shape.n_lanes);
 	while (cutter.next < cutter.n)
 	{
 		BfTapeBlock block = {.first = t->n_rows};
 
-		BF_TRY(
-			bf_block_cut(&cutter, t->shape.block_rows, text_bytes_max, t->scratch, &block.n, err));
+		BF_TRY(bf_block_encode(&cutter, t->shape.block_rows, text_bytes_max, t->scratch, &block.n,
+							   err));
 		BF_TRY(bf_spool_put(t->writer, t->scratch->data, t->scratch->len, &block.place, err));
 		BF_TRY(bf_buffer_append(t->blocks, &block, sizeof block, err));
 		t->n_rows += block.n;

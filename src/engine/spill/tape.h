@@ -20,7 +20,7 @@ typedef struct BfTapeShape
 
 typedef struct BfTapeBlock
 {
-	BfPlace place;
+	BfSpoolAddress place;
 	int64_t first; /* position of the block's first row in the tape */
 	int32_t n;
 } BfTapeBlock;

@@ -22,8 +22,8 @@ bfi_frames_new(BfSheet *sheet, BfiFrames **out, BfError *err)
 	f->sheet = sheet;
 	f->has_frames = false;
 	for (const BfCall *call = how->calls; call < how->calls + how->n_calls; call++)
-		f->has_frames |=
-			call->kind <= BF_CALL_SPREAD || call->kind == BF_CALL_NTH || call->kind == BF_CALL_LAST;
+		f->has_frames |= call->kind <= BF_CALL_VARIANCE || call->kind == BF_CALL_NTH ||
+						 call->kind == BF_CALL_LAST;
 	for (int i = 0; i < 2; i++)
 		BF_TRY(bf_sheet_cursor_init(sheet, BF_SHEET_EDGES, &f->edges[i], err));
 	for (int i = 0; has_range(how) && i < 3; i++)
@@ -39,9 +39,9 @@ bfi_frames_rewind(BfiFrames *f)
 	f->first = f->reached[0] = f->reached[1] = 0;
 	f->n = 0;
 	for (int i = 0; i < 2; i++)
-		bf_sheet_cursor_forget(&f->edges[i]);
+		bf_sheet_cursor_reset(&f->edges[i]);
 	for (int i = 0; i < 3; i++)
-		bf_sheet_cursor_forget(&f->values[i]);
+		bf_sheet_cursor_reset(&f->values[i]);
 }
 
 /* The first row from this one on that has such an edge, or the sheet's end. */

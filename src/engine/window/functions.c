@@ -24,14 +24,14 @@ bfi_function_init(BfiFrames *frames, const BfCall *call, BfiFunction *f, BfError
 		BF_TRY(bf_sheet_cursor_init(sheet, call->lanes[i], &f->cursors[i], err));
 	BF_TRY(bf_arena_child(a, "results of a window", SIZE_MAX, &f->bytes, err));
 	BF_TRY(bf_buffer_new(a, RESULT_BYTES_MAX, &f->scratch, err));
-	return call->kind <= BF_CALL_SPREAD ? bfi_sliding_new(f, err) : BF_OK;
+	return call->kind <= BF_CALL_VARIANCE ? bfi_sliding_new(f, err) : BF_OK;
 }
 
 void
 bfi_function_rewind(BfiFunction *f)
 {
 	for (int32_t i = 0; i < f->call->n_lanes; i++)
-		bf_sheet_cursor_forget(&f->cursors[i]);
+		bf_sheet_cursor_reset(&f->cursors[i]);
 	if (f->sliding != NULL)
 		bfi_sliding_rewind(f->sliding);
 }
@@ -104,9 +104,9 @@ find_rows(BfiFunction *f, int64_t *rows)
 
 	for (int32_t i = 0; i < w->n; i++)
 	{
-		const int64_t row = kind == BF_CALL_SHIFTED ? w->first + i + f->call->number
-							: kind == BF_CALL_NTH	? within->first[i] + f->call->number
-							: kind == BF_CALL_LAST	? within->end[i] - 1
+		const int64_t row = kind == BF_CALL_LEAD_LAG ? w->first + i + f->call->number
+							: kind == BF_CALL_NTH	 ? within->first[i] + f->call->number
+							: kind == BF_CALL_LAST	 ? within->end[i] - 1
 							: w->first + i + 1 == within->end[i]
 								? fraction_of(f, within->first[i], within->end[i])
 								: -1;
@@ -234,7 +234,7 @@ bfi_function_compute(BfiFunction *f, BfLane *out, BfError *err)
 {
 	const BfCallKind kind = f->call->kind;
 	const bool fetches = kind == BF_CALL_MIN || kind == BF_CALL_MAX ||
-						 (kind >= BF_CALL_SHIFTED && kind <= BF_CALL_FRACTION);
+						 (kind >= BF_CALL_LEAD_LAG && kind <= BF_CALL_SORTED_PERCENTILE);
 	int64_t rows[BF_BATCH_ROWS];
 
 	bf_arena_reset(f->bytes);

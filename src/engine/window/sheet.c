@@ -159,7 +159,7 @@ bf_sheet_cursor_init(BfSheet *s, int32_t lane, BfSheetCursor *c, BfError *err)
 }
 
 void
-bf_sheet_cursor_forget(BfSheetCursor *c)
+bf_sheet_cursor_reset(BfSheetCursor *c)
 {
 	c->pages[0].end = c->pages[1].end = 0;
 }
@@ -186,7 +186,7 @@ load_page(BfSheetCursor *c, int64_t row, BfError *err)
 }
 
 void
-bf_sheet_turn_page(BfSheetCursor *c, int64_t row)
+bf_sheet_load_page(BfSheetCursor *c, int64_t row)
 {
 	BfSheet *s = c->sheet;
 

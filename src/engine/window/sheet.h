@@ -71,16 +71,16 @@ extern BfStatus bf_sheet_check(const BfSheet *s, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_sheet_cursor_init(BfSheet *s, int32_t lane, BfSheetCursor *c, BfError *err) BF_MUST_CHECK;
 /* Drops the cursor's cached pages. Call it after the row store has been refilled. */
-extern void bf_sheet_cursor_forget(BfSheetCursor *c);
+extern void bf_sheet_cursor_reset(BfSheetCursor *c);
 /* Makes the page that contains `row` the cursor's current page, and loads it if needed. */
-extern void bf_sheet_turn_page(BfSheetCursor *c, int64_t row);
+extern void bf_sheet_load_page(BfSheetCursor *c, int64_t row);
 
 /* Moves the cursor to a row, and returns the row's index in c->page->lane. */
 static inline int32_t
 bf_sheet_seek(BfSheetCursor *c, int64_t row)
 {
 	if (BF_UNLIKELY(row < c->page->first || row >= c->page->end))
-		bf_sheet_turn_page(c, row);
+		bf_sheet_load_page(c, row);
 	return (int32_t) (row - c->page->first);
 }
 

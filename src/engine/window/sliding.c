@@ -30,7 +30,7 @@ struct BfiSliding
 	int64_t end;
 	int64_t count;
 	bf_i128 sum;
-	BfSpread floats;
+	BfVarianceState floats;
 	BfNumericSum numerics;
 	int32_t scale; /* the greatest of theirs */
 	int64_t n_of_scale;
@@ -69,7 +69,7 @@ start_over(BfiSliding *s, int64_t row)
 	s->first = s->end = row;
 	s->count = 0;
 	s->sum = 0;
-	s->floats = (BfSpread){.sum = s->function->call->kind == BF_CALL_SUM ? -0.0 : 0};
+	s->floats = (BfVarianceState){.sum = s->function->call->kind == BF_CALL_SUM ? -0.0 : 0};
 	s->numerics = (BfNumericSum){0};
 	s->scale = 0;
 	s->n_of_scale = 0;
@@ -83,8 +83,8 @@ bfi_sliding_rewind(BfiSliding *s)
 
 	for (int i = 0; i < 2; i++)
 	{
-		bf_sheet_cursor_forget(&s->heads[i]);
-		bf_sheet_cursor_forget(&s->best[i]);
+		bf_sheet_cursor_reset(&s->heads[i]);
+		bf_sheet_cursor_reset(&s->best[i]);
 	}
 	s->is_long = call->kind == BF_CALL_SUM &&
 				 (s->kind == BF_LANE_BYTES ||
@@ -250,7 +250,7 @@ static BfStatus
 slide_floats(BfiFunction *f, BfError *err)
 {
 	const BfiSpans *frames = &f->frames->frames;
-	const bool spreads = f->call->kind == BF_CALL_SPREAD;
+	const bool spreads = f->call->kind == BF_CALL_VARIANCE;
 	BfiSliding *s = f->sliding;
 
 	for (int32_t i = 0; i < f->frames->n; i++)
@@ -264,7 +264,7 @@ slide_floats(BfiFunction *f, BfError *err)
 			BF_TRY(note_work(s, err));
 			s->count += !cell.is_null;
 			if (!cell.is_null &&
-				!(spreads ? bf_spread_merge(&s->floats, (BfSpread){1, cell.v.f, 0})
+				!(spreads ? bf_variance_merge(&s->floats, (BfVarianceState){1, cell.v.f, 0})
 						  : bf_float_sum_add(&s->floats.sum, cell.v.f, f->call->single)))
 				return bf_float_overflow(err);
 		}

@@ -30,7 +30,7 @@ typedef struct State
 	BfState state;
 	/* For the rows that come; NULL until needed. */
 	BfParts *parts;
-	BfFirsts *firsts;
+	BfGroupTopFilter *firsts;
 	/* For tasks; likewise. */
 	BfPartsReader *reader;
 	BfSorter *sorter;
@@ -53,10 +53,10 @@ drop_later_rows(const Window *w, State *s, const BfChunk *chunk, const BfLane *c
 		key->collation != NULL)
 		return BF_OK;
 	if (s->firsts == NULL)
-		BF_TRY(bf_firsts_new(
+		BF_TRY(bf_group_top_new(
 			s->state.arena, &(BfTop){key->descending, key->nulls_first, .limit = w->how.first_rows},
 			w->how.n_partition_keys, w->worker_bytes, &s->firsts, err));
-	return bf_firsts_narrow(s->firsts, keys, &chunk->lanes[key->lane], chunk->n, rows, err);
+	return bf_group_top_narrow(s->firsts, keys, &chunk->lanes[key->lane], chunk->n, rows, err);
 }
 
 static BfStatus
@@ -129,7 +129,7 @@ start(BfOperator *op, BfError *err)
 		const State *s = (const State *) op->states[slot];
 
 		if (s != NULL && s->firsts != NULL)
-			bf_firsts_forget(s->firsts);
+			bf_group_top_reset(s->firsts);
 		if (s == NULL || s->parts == NULL)
 			continue;
 		BF_TRY(bf_parts_flush(s->parts, err));
@@ -142,7 +142,7 @@ start(BfOperator *op, BfError *err)
 
 /* Sorted rows are in the sheet of slot 0, so their task works with that state. */
 static BfStatus
-next_task(BfOperator *op, BfDemand demand, BfTask *task, BfError *err)
+next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	Window *w = (Window *) op;
 	State *first = w->how.sorted ? (State *) op->states[0] : NULL;

@@ -55,9 +55,10 @@ bfi_is_abandoned(BfiHistories h, const BfIceSnapshot *s)
 static int64_t
 last_abandoned(BfiHistories h)
 {
-	const int64_t last = bfi_local_last(h.outside, h.local->uuid);
+	const int64_t last = bfi_last_delivered_id(h.outside, h.local->uuid);
 
-	return last > 0 && last != bfi_local_last(h.base, h.local->uuid) && !bfi_histories_know(h, last)
+	return last > 0 && last != bfi_last_delivered_id(h.base, h.local->uuid) &&
+				   !bfi_histories_know(h, last)
 			   ? last
 			   : 0;
 }

@@ -63,8 +63,8 @@ is_our_carried(const Adoption *x, const BfIceSnapshot *s)
 static const BfIceSnapshot *
 former_head(const Adoption *x)
 {
-	int64_t last = bfi_local_last(x->m->outside, x->old->uuid);
-	bool is_new = last != bfi_local_last(x->m->base, x->old->uuid);
+	int64_t last = bfi_last_delivered_id(x->m->outside, x->old->uuid);
+	bool is_new = last != bfi_last_delivered_id(x->m->base, x->old->uuid);
 	const BfIceSnapshot *known = is_new ? bf_ice_snapshot(x->old, last) : NULL;
 
 	return known != NULL ? known : bf_ice_snapshot(x->old, x->m->base->snapshots.current_id);
@@ -201,10 +201,10 @@ validate_last(const Adoption *x, BfError *err)
 {
 	const BfIceMetadata *outside = x->m->outside;
 	BfIceMerge *how = x->m->how;
-	int64_t last = bfi_local_last(outside, x->old->uuid);
+	int64_t last = bfi_last_delivered_id(outside, x->old->uuid);
 	BfIceFork fork;
 
-	if (last <= 0 || last == bfi_local_last(x->m->base, x->old->uuid) ||
+	if (last <= 0 || last == bfi_last_delivered_id(x->m->base, x->old->uuid) ||
 		bf_ice_snapshot(x->old, last) != NULL || how->mode == BF_ICE_MERGE_FORCE)
 		return BF_OK;
 	BF_TRY(bf_ice_fork(x->m->arena, x->old, former_head(x), outside, &fork, err));
@@ -259,9 +259,9 @@ validate_rollback(Adoption *x, BfError *err)
 	if (fork.returned != NULL && bf_ice_snapshot(m->base, fork.returned->id) != NULL)
 		m->how->returned = fork.returned;
 	if (fork.move == BF_ICE_MOVE_UNKNOWN)
-		BF_TRY(bfi_local_read_note(m->arena, m->old, &x->noted, err));
+		BF_TRY(bfi_read_rollback_marker(m->arena, m->old, &x->noted, err));
 	if (fork.move == BF_ICE_MOVE_BACK && m->how->may_note)
-		BF_TRY(bfi_local_write_note(m->arena, m->old, find_covered(x, head), err));
+		BF_TRY(bfi_write_rollback_marker(m->arena, m->old, find_covered(x, head), err));
 	if (m->how->mode == BF_ICE_MERGE_FORCE)
 		return BF_OK;
 	if (x->noted != NULL)
@@ -315,7 +315,7 @@ adopt_all(Adoption *x, BfError *err)
 		BF_TRY(bf_check_cancel(bf_arena_host(x->m->arena), err));
 		x->covered[i] = find_covered(x, s);
 		if (bf_ice_is_of_bifang(s) && s->id != outside->snapshots.current_id)
-			BF_TRY(bfi_tree_note_id(logical, s->id, err));
+			BF_TRY(bfi_tree_add_id(logical, s->id, err));
 		BF_TRY(bfi_json_child(json_array_get(json_object_get(root, "snapshots"), (size_t) i),
 							  "summary", false, &summary, err));
 		BF_TRY(adopt_summary(x, i, summary, err));

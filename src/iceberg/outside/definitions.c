@@ -304,7 +304,7 @@ keeps_public_properties(const BfIceMetadata *from, const BfIceMetadata *to)
 }
 
 bool
-bf_ice_local_has_news(const BfIceMetadata *old, const BfIceMetadata *next)
+bf_ice_local_needs_delivery(const BfIceMetadata *old, const BfIceMetadata *next)
 {
 	for (int i = 0; i < BFI_N_DEFINITIONS; i++)
 		if (bfi_tree_number(old->json, bfi_definitions[i].current) !=

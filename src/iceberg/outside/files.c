@@ -15,10 +15,10 @@
 #include "iceberg/table/private.h"
 
 bool
-bf_ice_outside_is_of(const BfIceOutside *outside, const char *local_uuid, const char *uuid)
+bf_ice_outside_is_same_table(const BfIceOutside *outside, const char *local_uuid, const char *uuid)
 {
 	return uuid != NULL ? strcmp(outside->metadata->uuid, uuid) == 0
-						: bfi_local_last(outside->metadata, local_uuid) >= 0;
+						: bfi_last_delivered_id(outside->metadata, local_uuid) >= 0;
 }
 
 /* ---- reading ---- */

@@ -119,10 +119,10 @@ extern BfStatus bfi_local_is_lost(BfArena *a, const BfIceTable *t, const BfIceSn
  * These read and write the marker file which records that main was rolled back, with main's
  * coverage at that time (note.c). *covered is NULL if there is no marker.
  */
-extern BfStatus bfi_local_read_note(BfArena *a, const BfIceTable *t, const char **covered,
-									BfError *err) BF_MUST_CHECK;
-extern BfStatus bfi_local_write_note(BfArena *a, const BfIceTable *t, const char *covered,
-									 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_read_rollback_marker(BfArena *a, const BfIceTable *t, const char **covered,
+										 BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_write_rollback_marker(BfArena *a, const BfIceTable *t, const char *covered,
+										  BfError *err) BF_MUST_CHECK;
 
 /*
  * These split a new table's schema into a seed, whose field ids all catalogs assign alike, and a
@@ -171,7 +171,7 @@ bfi_local_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_
  * Returns the id of the local copy's last delivered snapshot, from the property BFI_OUTSIDE_LAST;
  * -1 if that is missing.
  */
-extern int64_t bfi_local_last(const BfIceMetadata *outside, const char *local_uuid);
+extern int64_t bfi_last_delivered_id(const BfIceMetadata *outside, const char *local_uuid);
 /* Parses m->root into m->table. */
 extern BfStatus bfi_merge_parse(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 /* Sets the head of main to `id`, or to none with -1. With `ms` >= 0, adds a snapshot log entry. */

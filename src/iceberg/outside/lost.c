@@ -94,8 +94,8 @@ bfi_local_is_lost(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s, const
 }
 
 BfStatus
-bf_ice_local_has_lost(BfArena *a, const BfIceLocalCopy *local, int32_t n_max, bool *out,
-					  BfError *err)
+bf_ice_local_has_lost_files(BfArena *a, const BfIceLocalCopy *local, int32_t n_max, bool *out,
+							BfError *err)
 {
 	const BfIceMetadata *m = local->table.metadata;
 	const BfIceSnapshot **ours;
@@ -171,15 +171,15 @@ remove_parts(BfArena *a, Inspection *x, BfError *err)
 }
 
 BfStatus
-bf_ice_local_lose(BfArena *a, const BfIceLocalCopy *local, const BfIceOutside *outside,
-				  BfError *err)
+bf_ice_local_remove_undelivered(BfArena *a, const BfIceLocalCopy *local,
+								const BfIceOutside *outside, BfError *err)
 {
 	const BfIceMetadata *m = local->table.metadata;
 	Inspection x = {.table = &local->table};
 	const BfIceSnapshot **ours;
 	int32_t n;
 
-	if (bfi_local_last(outside->metadata, m->uuid) > 0)
+	if (bfi_last_delivered_id(outside->metadata, m->uuid) > 0)
 		return BF_OK;
 	BF_TRY(bfi_local_undelivered(a, m, local->base.metadata, &ours, &n, err));
 	BF_TRY(bf_arena_child(a, "manifest entry", BF_ICE_RECORD_BYTES_MAX, &x.scratch, err));

@@ -82,7 +82,7 @@ keep_expiry(BfiMerge *m, BfError *err)
 			json_object_del(json_object_get(m->root, "refs"), m->base->refs.all[i].name);
 	for (int32_t i = 0; i < m->base->snapshots.n; i++)
 		if (bf_ice_snapshot(old, m->base->snapshots.all[i].id) == NULL)
-			BF_TRY(bfi_tree_note_id(ids, m->base->snapshots.all[i].id, err));
+			BF_TRY(bfi_tree_add_id(ids, m->base->snapshots.all[i].id, err));
 	return bfi_tree_remove_snapshots(m->arena, m->root, ids, err);
 }
 
@@ -136,7 +136,7 @@ bf_ice_local_merge(BfArena *a, BfIceLocalCopy *local, const BfIceOutside *outsid
 	json_t *old_tree, *base_tree;
 
 	how->unchanged = how->mode != BF_ICE_MERGE_FORCE && !how->is_result &&
-					 bf_ice_outside_is_late(outside, &local->base);
+					 bf_ice_outside_is_stale(outside, &local->base);
 	if (how->unchanged)
 		return BF_OK;
 	BF_TRY(check_counters(&m, err));

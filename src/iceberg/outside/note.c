@@ -12,14 +12,14 @@ static BfStatus
 note_path(BfArena *a, const BfIceTable *t, const char **out, BfError *err)
 {
 	BF_TRY_PTR(a, *out,
-			   bf_arena_printf(a, "%s/metadata/%s" BF_ICE_LOCAL_NOTE_SUFFIX, t->location.found,
+			   bf_arena_printf(a, "%s/metadata/%s" BF_ICE_ROLLBACK_SUFFIX, t->location.found,
 							   bf_ice_property(t->metadata, BF_ICE_LOCAL_BASE)),
 			   err);
 	return BF_OK;
 }
 
 BfStatus
-bfi_local_read_note(BfArena *a, const BfIceTable *t, const char **covered, BfError *err)
+bfi_read_rollback_marker(BfArena *a, const BfIceTable *t, const char **covered, BfError *err)
 {
 	const char *path;
 	BfStoreInfo info;
@@ -39,7 +39,7 @@ bfi_local_read_note(BfArena *a, const BfIceTable *t, const char **covered, BfErr
 
 /* A reader may lack the right to write there. */
 BfStatus
-bfi_local_write_note(BfArena *a, const BfIceTable *t, const char *covered, BfError *err)
+bfi_write_rollback_marker(BfArena *a, const BfIceTable *t, const char *covered, BfError *err)
 {
 	const char *path, *text;
 

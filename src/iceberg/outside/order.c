@@ -42,7 +42,7 @@ has_in_log(const BfIceOutside *x, const BfIceOutside *earlier)
 }
 
 bool
-bf_ice_outside_is_late(const BfIceOutside *outside, const BfIceOutside *base)
+bf_ice_outside_is_stale(const BfIceOutside *outside, const BfIceOutside *base)
 {
 	const BfIceMetadata *x = outside->metadata, *known = base->metadata;
 

@@ -47,7 +47,7 @@ typedef struct BfIceOutside
 } BfIceOutside;
 
 /* Suffix to the base file's name, for the marker that main was rolled back since that base. */
-#define BF_ICE_LOCAL_NOTE_SUFFIX ".rollback"
+#define BF_ICE_ROLLBACK_SUFFIX ".rollback"
 
 typedef struct BfIceLocalCopy
 {
@@ -148,9 +148,9 @@ extern bool bf_ice_property_is_private(const char *key);
  * name. `uuid` is the table's in the catalog, or NULL if the local copy has not seen it yet.
  */
 extern bool
-bf_ice_outside_is_of(const BfIceOutside *outside, const char *local_uuid, const char *uuid);
+bf_ice_outside_is_same_table(const BfIceOutside *outside, const char *local_uuid, const char *uuid);
 /* True if the catalog's answer is older than the base, as a read replica's may be. */
-extern bool bf_ice_outside_is_late(const BfIceOutside *outside, const BfIceOutside *base);
+extern bool bf_ice_outside_is_stale(const BfIceOutside *outside, const BfIceOutside *base);
 /*
  * Returns the id of the last snapshot that the catalog got with the local copy's uuid, if the local
  * copy has never known it; 0 = there is none.
@@ -200,12 +200,13 @@ extern BfStatus bf_ice_local_merge(BfArena *a, BfIceLocalCopy *local, const BfIc
  * Sets *out if one of the oldest n_max undelivered snapshots has lost a file, so that a merge would
  * withdraw it. It asks the store for each of their files.
  */
-extern BfStatus bf_ice_local_has_lost(BfArena *a, const BfIceLocalCopy *local, int32_t n_max,
-									  bool *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_ice_local_has_lost_files(BfArena *a, const BfIceLocalCopy *local, int32_t n_max,
+											bool *out, BfError *err) BF_MUST_CHECK;
 /* Removes the files of all undelivered snapshots, so that the next merge withdraws those. It does
  * nothing if `outside` has got a snapshot of the local copy. */
-extern BfStatus bf_ice_local_lose(BfArena *a, const BfIceLocalCopy *local,
-								  const BfIceOutside *outside, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_ice_local_remove_undelivered(BfArena *a, const BfIceLocalCopy *local,
+								const BfIceOutside *outside, BfError *err) BF_MUST_CHECK;
 /* Writes the local copy as the table's next metadata file, together with its base. */
 extern BfStatus bf_ice_local_save(BfArena *a, const BfIceLocalCopy *local,
 								  const char **metadata_path, BfError *err) BF_MUST_CHECK;
@@ -225,7 +226,7 @@ extern BfStatus bf_ice_local_view(BfArena *a, const BfIceLocalCopy *local, const
 								  BfError *err) BF_MUST_CHECK;
 
 /* True if two states of a local copy differ in anything that must be delivered to the catalog. */
-extern bool bf_ice_local_has_news(const BfIceMetadata *old, const BfIceMetadata *next);
+extern bool bf_ice_local_needs_delivery(const BfIceMetadata *old, const BfIceMetadata *next);
 
 /*
  * Builds the next commit request as the REST protocol has it, {"requirements": [...], "updates":

@@ -83,7 +83,7 @@ replay(BfiMerge *m, const BfIceSnapshot *s, BfError *err)
 BfStatus
 bfi_merge_rebase(BfiMerge *m, BfError *err)
 {
-	int64_t last = bfi_local_last(m->outside, m->old->metadata->uuid);
+	int64_t last = bfi_last_delivered_id(m->outside, m->old->metadata->uuid);
 	const BfIceSnapshot **ours;
 	int32_t n, first = 0;
 

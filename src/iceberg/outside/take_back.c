@@ -40,7 +40,7 @@ static BfStatus
 find_line(const BfiMerge *m, Line *line, BfError *err)
 {
 	const BfiHistories h = bfi_merge_histories(m);
-	const int64_t last = bfi_local_last(m->base, h.local->uuid);
+	const int64_t last = bfi_last_delivered_id(m->base, h.local->uuid);
 	int64_t id = m->outside->snapshots.current_id;
 	int32_t n = 0;
 

@@ -59,7 +59,7 @@ bfi_local_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err)
 }
 
 int64_t
-bfi_local_last(const BfIceMetadata *outside, const char *local_uuid)
+bfi_last_delivered_id(const BfIceMetadata *outside, const char *local_uuid)
 {
 	char key[BFI_KEY_BYTES];
 

@@ -39,20 +39,20 @@ bf_ice_serve_text(BfArena *a, const BfIceMetadata *m, BfView *out, BfError *err)
 }
 
 BfStatus
-bf_ice_serve_view(const json_t *parameters, int64_t now_ms, BfIceView *out, BfError *err)
+bf_ice_serve_view(const json_t *parameters, int64_t now_ms, BfIceMetadataFilter *out, BfError *err)
 {
 	const int64_t age_ms = json_integer_value(json_object_get(parameters, "clientAgeMs"));
 	const char *snapshots = bf_ice_json_text(parameters, "snapshots");
 
-	*out = (BfIceView){.refs_only = snapshots != NULL && strcmp(snapshots, "refs") == 0,
-					   .latest_ms = age_ms > 0 && age_ms < now_ms ? now_ms - age_ms : 0};
+	*out = (BfIceMetadataFilter){.refs_only = snapshots != NULL && strcmp(snapshots, "refs") == 0,
+								 .latest_ms = age_ms > 0 && age_ms < now_ms ? now_ms - age_ms : 0};
 	if (snapshots != NULL && !out->refs_only && strcmp(snapshots, "all") != 0)
 		BF_FAIL(err, BF_ERR_VALUE, "\"snapshots\" must be all or refs");
 	return BF_OK;
 }
 
 static BfStatus
-choose_snapshots(BfArena *a, const BfIceMetadata *m, BfIceView view, BfError *err)
+choose_snapshots(BfArena *a, const BfIceMetadata *m, BfIceMetadataFilter view, BfError *err)
 {
 	json_t *all = json_object_get(m->json, "snapshots"), *kept = json_array();
 	int64_t *value;
@@ -99,7 +99,8 @@ hide_later_times(const BfIceMetadata *m, int64_t latest_ms, BfError *err)
 }
 
 BfStatus
-bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceView view, BfView *out, BfError *err)
+bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceMetadataFilter view, BfView *out,
+					   BfError *err)
 {
 	BfIceMetadata *m;
 
@@ -115,7 +116,7 @@ bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceView view, BfView *
 }
 
 static BfStatus
-put_credentials(BfBuffer *b, const BfIceAnswer *l, BfError *err)
+put_credentials(BfBuffer *b, const BfIceLoadResult *l, BfError *err)
 {
 	BF_TRY(bf_text_put(b, "\"storage-credentials\":[", err));
 	if (l->credentials != NULL)
@@ -128,7 +129,7 @@ put_credentials(BfBuffer *b, const BfIceAnswer *l, BfError *err)
 }
 
 static BfStatus
-before_metadata(BfArena *a, const BfIceAnswer *l, const char **out, BfError *err)
+before_metadata(BfArena *a, const BfIceLoadResult *l, const char **out, BfError *err)
 {
 	BfBuffer *b;
 
@@ -146,7 +147,7 @@ before_metadata(BfArena *a, const BfIceAnswer *l, const char **out, BfError *err
 
 /* Older clients look for credentials only in "config". */
 BfStatus
-bf_ice_serve_loaded(BfArena *a, const BfIceAnswer *l, const char **before, const char **after,
+bf_ice_serve_loaded(BfArena *a, const BfIceLoadResult *l, const char **before, const char **after,
 					BfError *err)
 {
 	BfBuffer *b;
@@ -176,7 +177,8 @@ bf_ice_serve_etag(BfArena *a, const char *metadata_path, bool refs_only)
 }
 
 BfStatus
-bf_ice_serve_loaded_credentials(BfArena *a, const BfIceAnswer *l, const char **out, BfError *err)
+bf_ice_serve_loaded_credentials(BfArena *a, const BfIceLoadResult *l, const char **out,
+								BfError *err)
 {
 	BfBuffer *b;
 

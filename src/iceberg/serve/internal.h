@@ -34,7 +34,7 @@ extern BfStatus bfi_tree_new(BfArena *a, json_t **out, BfError *err) BF_MUST_CHE
 extern BfiIdKey bfi_id_key(int64_t id);
 extern bool bfi_tree_has_id(const json_t *ids, int64_t id);
 /* Adds an id to a set. */
-extern BfStatus bfi_tree_note_id(json_t *ids, int64_t id, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_tree_add_id(json_t *ids, int64_t id, BfError *err) BF_MUST_CHECK;
 /* Indexes the items of a list by their member `id`. */
 extern BfStatus bfi_tree_index(BfArena *a, const json_t *list, const char *id, json_t **out,
 							   BfError *err) BF_MUST_CHECK;

@@ -175,7 +175,7 @@ bfi_remove_snapshots(BfiBuilder *b, int kind, const json_t *update, BfError *err
 		if (!exists(b, id))
 			continue;
 		b->effects |= BF_ICE_CHANGES_TABLE;
-		BF_TRY(bfi_tree_note_id(b->removed, id, err));
+		BF_TRY(bfi_tree_add_id(b->removed, id, err));
 	}
 	return BF_OK;
 }

@@ -28,7 +28,7 @@ bfi_tree_has_id(const json_t *ids, int64_t id)
 }
 
 BfStatus
-bfi_tree_note_id(json_t *ids, int64_t id, BfError *err)
+bfi_tree_add_id(json_t *ids, int64_t id, BfError *err)
 {
 	return bfi_json_set(ids, bfi_id_key(id).text, json_true(), err);
 }

@@ -63,7 +63,7 @@ bf_ice_flush_end(const BfIceMetadata *m, const BfIceSnapshot *s)
 }
 
 static void
-add_snapshot(BfIceOthers *o, const BfIceSnapshot *s)
+add_snapshot(BfIceOtherCommits *o, const BfIceSnapshot *s)
 {
 	const BfIceEffect effect = bf_ice_effect(s);
 
@@ -79,16 +79,16 @@ add_snapshot(BfIceOthers *o, const BfIceSnapshot *s)
 		o->culprit = s;
 }
 
-BfIceOthers
+BfIceOtherCommits
 bf_ice_others_since(const BfIceMetadata *m, int64_t sequence_number)
 {
 	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
-	BfIceOthers o = {.before = -1};
+	BfIceOtherCommits o = {.before = -1};
 	int64_t oldest = INT64_MAX;
 
 	/* Version 1 has no sequence numbers. */
 	if (m->format_version == 1)
-		return (BfIceOthers){.is_cut = true, .before = -1};
+		return (BfIceOtherCommits){.is_cut = true, .before = -1};
 	for (int32_t steps = 0; s != NULL && steps < m->snapshots.n; steps++)
 	{
 		if (s->sequence_number <= sequence_number)

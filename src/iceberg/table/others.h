@@ -8,7 +8,7 @@
 #include "iceberg/table/table.h"
 
 /* A summary of other engines' commits to main after some sequence number. */
-typedef struct BfIceOthers
+typedef struct BfIceOtherCommits
 {
 	/* The newest snapshot that deletes or updates rows, or else the newest that rewrites files;
 	 * NULL = there is none. */
@@ -20,9 +20,9 @@ typedef struct BfIceOthers
 	bool has_unknown_parent; /* true if the parent of a snapshot that updates rows has expired */
 	bool is_cut;	/* true if snapshots in the range have expired, so their changes are unknown */
 	int64_t before; /* sequence number of main's last snapshot before the range; -1 if unknown */
-} BfIceOthers;
+} BfIceOtherCommits;
 
-extern BfIceOthers bf_ice_others_since(const BfIceMetadata *m, int64_t sequence_number);
+extern BfIceOtherCommits bf_ice_others_since(const BfIceMetadata *m, int64_t sequence_number);
 
 /* True if the snapshot's summary suggests an update: it adds rows in place of deleted rows. */
 extern bool bf_ice_updates_rows(const BfIceSnapshot *s);
@@ -34,7 +34,7 @@ extern const BfIceSnapshot *bf_ice_flush_end(const BfIceMetadata *m, const BfIce
 
 /* True if other engines may have deleted or updated a row. */
 static inline bool
-bf_ice_others_change_rows(const BfIceOthers *o)
+bf_ice_others_change_rows(const BfIceOtherCommits *o)
 {
 	return o->deletes || o->is_cut;
 }

@@ -9,8 +9,8 @@
 #define RANGES_TEXT_ENOUGH 200
 
 BfStatus
-bf_found(BfFindings *f, BfError *err, const char *severity, const char *subject, const char *fmt,
-		 ...)
+bf_findings_add(BfFindings *f, BfError *err, const char *severity, const char *subject,
+				const char *fmt, ...)
 {
 	char text[TEXT_BYTES_MAX];
 	BfFinding *one;

@@ -23,8 +23,9 @@ typedef struct BfFindings
 } BfFindings;
 
 /* Adds a finding. `severity` is a literal, and the other texts are copied. */
-extern BfStatus bf_found(BfFindings *f, BfError *err, const char *severity, const char *subject,
-						 const char *fmt, ...) BF_PRINTF(5, 6) BF_MUST_CHECK;
+extern BfStatus
+bf_findings_add(BfFindings *f, BfError *err, const char *severity, const char *subject,
+				const char *fmt, ...) BF_PRINTF(5, 6) BF_MUST_CHECK;
 
 /* A short text by value, so that it can be an argument without an allocation. */
 typedef struct BfShortText

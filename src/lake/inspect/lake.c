@@ -37,8 +37,8 @@ check_logical_file(BfLakeCheck *c, const BfIceAuditFile *f, BfError *err)
 	BF_TRY(outside_parquet(c, f->log->ledger_id, &f->log->ranges, &rest, err));
 	if (rest.n == 0)
 		return BF_OK;
-	return bf_found(&c->findings, err, "error", bf_ledger_subject(f->log->ledger_id).text,
-					"dangling: named by \"%s\" but not a ledger of this database", f->path);
+	return bf_findings_add(&c->findings, err, "error", bf_ledger_subject(f->log->ledger_id).text,
+						   "dangling: named by \"%s\" but not a ledger of this database", f->path);
 }
 
 static BfStatus
@@ -53,13 +53,13 @@ check_file(void *arg, const BfIceAuditFile *f, BfError *err)
 		return check_logical_file(c, f, err);
 	BF_TRY(bf_store_stat(c->scratch, c->table->location.store, f->path, &info, err));
 	if (info.file.kind != BF_PATH_FILE)
-		return bf_found(&c->findings, err, "error", subject, "lost: \"%s\" does not exist",
-						f->path);
+		return bf_findings_add(&c->findings, err, "error", subject, "lost: \"%s\" does not exist",
+							   f->path);
 	if (f->file_size <= 0 || info.file.size == f->file_size)
 		return BF_OK;
-	return bf_found(&c->findings, err, "error", subject,
-					"lost: \"%s\" has %lld bytes, the manifest says %lld", f->path,
-					(long long) info.file.size, (long long) f->file_size);
+	return bf_findings_add(&c->findings, err, "error", subject,
+						   "lost: \"%s\" has %lld bytes, the manifest says %lld", f->path,
+						   (long long) info.file.size, (long long) f->file_size);
 }
 
 /* ---- entries ---- */
@@ -71,14 +71,14 @@ check_overlaps(BfLakeCheck *c, BfError *err)
 	const BfCoverage *twice = &c->audit.twice;
 
 	if (c->audit.n_doubled > 0)
-		BF_TRY(bf_found(&c->findings, err, "error", "data file",
-						"overlap: \"%s\" is named twice; there are %lld such names",
-						c->audit.doubled, (long long) c->audit.n_doubled));
+		BF_TRY(bf_findings_add(&c->findings, err, "error", "data file",
+							   "overlap: \"%s\" is named twice; there are %lld such names",
+							   c->audit.doubled, (long long) c->audit.n_doubled));
 	for (int32_t i = 0; i < twice->n; i++)
-		BF_TRY(bf_found(&c->findings, err, "error",
-						bf_ledger_subject(twice->items[i].ledger_id).text,
-						"overlap: entries %s are named by two logical files",
-						bf_ranges_text(&twice->items[i].ranges).text));
+		BF_TRY(bf_findings_add(&c->findings, err, "error",
+							   bf_ledger_subject(twice->items[i].ledger_id).text,
+							   "overlap: entries %s are named by two logical files",
+							   bf_ranges_text(&twice->items[i].ranges).text));
 	return BF_OK;
 }
 
@@ -93,9 +93,9 @@ check_beyond(BfLakeCheck *c, const BfLedgerExtent *l, const BfRangeSet *covered,
 	BF_TRY(bf_rangeset_subtract(c->scratch, covered, &have, &beyond, err));
 	if (beyond.n == 0)
 		return BF_OK;
-	return bf_found(&c->findings, err, "error", bf_ledger_subject(l->id).text,
-					"beyond: entries %s are covered but the end is %lld",
-					bf_ranges_text(&beyond).text, (long long) l->end_entry);
+	return bf_findings_add(&c->findings, err, "error", bf_ledger_subject(l->id).text,
+						   "beyond: entries %s are covered but the end is %lld",
+						   bf_ranges_text(&beyond).text, (long long) l->end_entry);
 }
 
 static BfStatus
@@ -106,9 +106,10 @@ check_dangling(BfLakeCheck *c, int64_t id, const BfRangeSet *covered, BfError *e
 	BF_TRY(outside_parquet(c, id, covered, &rest, err));
 	if (rest.n == 0)
 		return BF_OK;
-	return bf_found(&c->findings, err, "error", bf_ledger_subject(id).text,
-					"dangling: entries %s are covered but it is not a ledger of this database",
-					bf_ranges_text(&rest).text);
+	return bf_findings_add(
+		&c->findings, err, "error", bf_ledger_subject(id).text,
+		"dangling: entries %s are covered but it is not a ledger of this database",
+		bf_ranges_text(&rest).text);
 }
 
 BfStatus
@@ -219,10 +220,11 @@ bf_inspect_encodings(BfLakeCheck *c, bool (*is_ours)(const char *name), const ch
 	BF_TRY(bf_ice_audit(c->findings.arena, c->table, check_encoding, &r, &ignored, err));
 	if (r.n_files == 0)
 		return BF_OK;
-	return bf_found(&c->findings, err, "warning", "data file",
-					"encoding: Spark's Iceberg reader refuses %lld of the data files; write them "
-					"again with bifang.optimize(%s, rewrite => 'all'); \"%s\" has %s",
-					(long long) r.n_files, table_sql, r.path, r.encoding);
+	return bf_findings_add(
+		&c->findings, err, "warning", "data file",
+		"encoding: Spark's Iceberg reader refuses %lld of the data files; write them "
+		"again with bifang.optimize(%s, rewrite => 'all'); \"%s\" has %s",
+		(long long) r.n_files, table_sql, r.path, r.encoding);
 }
 
 BfStatus
@@ -234,10 +236,11 @@ bf_inspect_private_branch(BfLakeCheck *c, BfError *err)
 	if (number == 0 || bf_ice_ref(c->table->metadata, BF_ICE_BRANCH_BIFANG) != NULL)
 		return BF_OK;
 	BF_TRY(bf_ice_private_path(c->findings.arena, c->table, number, &path, err));
-	return bf_found(&c->findings, err, "warning", "private branch",
-					"lost: \"%s\" does not exist; no row is lost, but the history of rows that "
-					"were not yet Parquet is",
-					path);
+	return bf_findings_add(
+		&c->findings, err, "warning", "private branch",
+		"lost: \"%s\" does not exist; no row is lost, but the history of rows that "
+		"were not yet Parquet is",
+		path);
 }
 
 BfStatus

@@ -84,7 +84,7 @@ kind_of(const char *name)
 		strncmp(name, BF_ICE_LEDGER_VECTOR_PREFIX, strlen(BF_ICE_LEDGER_VECTOR_PREFIX)) == 0)
 		return LEDGER_VECTOR;
 	if (ends_in(name, len, BF_ICE_PRIVATE_SUFFIX) || ends_in(name, len, BF_ICE_LOCAL_BASE_SUFFIX) ||
-		ends_in(name, len, BF_ICE_LOCAL_BASE_SUFFIX BF_ICE_LOCAL_NOTE_SUFFIX))
+		ends_in(name, len, BF_ICE_LOCAL_BASE_SUFFIX BF_ICE_ROLLBACK_SUFFIX))
 		return PRIVATE_BRANCH;
 	if (strcmp(name, BF_COMMIT_MARKER_FILE) == 0)
 		return COMMIT_MARKER;
@@ -283,7 +283,7 @@ name_private(Candidates *c, BfError *err)
 	if (bf_ice_is_local_copy(t->metadata))
 	{
 		BF_TRY_PTR(c->scratch, path,
-				   bf_arena_printf(c->scratch, "%s" BF_ICE_LOCAL_NOTE_SUFFIX,
+				   bf_arena_printf(c->scratch, "%s" BF_ICE_ROLLBACK_SUFFIX,
 								   bf_ice_property(t->metadata, BF_ICE_LOCAL_BASE)),
 				   err);
 		name_by_text(c, path, strlen(path));

@@ -238,7 +238,7 @@ bf_search_data_files(BfFileSearch *s, BfNames of_commits, BfNames *out, BfError 
 }
 
 BfStatus
-bf_search_spare(BfFileSearch *s, BfNames needed, BfNames *found, BfError *err)
+bf_search_exclude_needed(BfFileSearch *s, BfNames needed, BfNames *found, BfError *err)
 {
 	int32_t n = 0;
 	BfMap names;

@@ -18,7 +18,7 @@
 extern BfStatus
 bf_search_data_files(BfFileSearch *s, BfNames of_commits, BfNames *out, BfError *err) BF_MUST_CHECK;
 /* Removes from *found every path whose file name equals that of a `needed` path. */
-extern BfStatus
-bf_search_spare(BfFileSearch *s, BfNames needed, BfNames *found, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_search_exclude_needed(BfFileSearch *s, BfNames needed, BfNames *found,
+										 BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -163,7 +163,7 @@ bf_slice_names(BfArena *a, BfSlice slice, BfListing *listing, const char *dir, B
 			continue;
 		BF_TRY(bf_names_add(a, out, e->name, err));
 		if (e->is_file && bf_is_uri(dir))
-			BF_TRY(bf_listing_note(
+			BF_TRY(bf_listing_add(
 				listing, dir, e->name,
 				(BfPathInfo){.kind = BF_PATH_FILE, .size = e->size, .mtime_us = e->mtime_us}, err));
 	}

@@ -18,11 +18,11 @@ typedef struct BfKnownMarker
 static void
 forget(void *known)
 {
-	*(BfKnownMarkers *) known = (BfKnownMarkers){.arena = NULL};
+	*(BfMarkerCache *) known = (BfMarkerCache){.arena = NULL};
 }
 
 BfStatus
-bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err)
+bf_marker_cache_begin(BfMarkerCache *known, BfArena *a, BfError *err)
 {
 	BF_ASSERT(known->arena == NULL);
 	if (!bf_arena_on_cleanup(a, forget, known))
@@ -32,7 +32,7 @@ bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err)
 }
 
 static BfStatus
-remember(BfKnownMarkers *known, const BfStore *store, const char *dir, BfView bytes, BfError *err)
+remember(BfMarkerCache *known, const BfStore *store, const char *dir, BfView bytes, BfError *err)
 {
 	BfArena *a = known->arena;
 	Known *k;
@@ -47,7 +47,7 @@ remember(BfKnownMarkers *known, const BfStore *store, const char *dir, BfView by
 
 /* It may be renamed between the first two tries. */
 BfStatus
-bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store, const char *dir,
+bf_owner_marker_fetch(BfMarkerCache *known, BfArena *a, BfStore *store, const char *dir,
 					  BfView *bytes, BfError *err)
 {
 	static const char *const names[] = {BF_OWNER_FILE, BF_OLD_OWNER_FILE, BF_OWNER_FILE};

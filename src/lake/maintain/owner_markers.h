@@ -11,18 +11,17 @@
 
 /* A cache of the ownership markers that were fetched from stores. Setting `first` to NULL forgets
  * them. */
-typedef struct BfKnownMarkers
+typedef struct BfMarkerCache
 {
 	BfArena *arena; /* holds the cached markers; NULL disables the cache */
 	struct BfKnownMarker *first;
-} BfKnownMarkers;
+} BfMarkerCache;
 
 /* Enables the cache of markers until the arena is freed. `known` must outlive the arena. */
-extern BfStatus
-bf_known_markers_begin(BfKnownMarkers *known, BfArena *a, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_marker_cache_begin(BfMarkerCache *known, BfArena *a, BfError *err) BF_MUST_CHECK;
 /* Reads a directory's ownership marker, from the cache if possible. A local marker is also found
  * under its old name. */
-extern BfStatus bf_owner_marker_fetch(BfKnownMarkers *known, BfArena *a, BfStore *store,
+extern BfStatus bf_owner_marker_fetch(BfMarkerCache *known, BfArena *a, BfStore *store,
 									  const char *dir, BfView *bytes, BfError *err) BF_MUST_CHECK;
 
 /* Identifies one version of an ownership marker's file. A marker is replaced and never changed, so

@@ -127,7 +127,8 @@ may_name(const Files *f, const char *path, const char *canonical)
 }
 
 BfStatus
-bf_files_spare_needed(BfArena *a, const BfIceTable *t, uint64_t seed, BfNames *paths, BfError *err)
+bf_files_exclude_needed(BfArena *a, const BfIceTable *t, uint64_t seed, BfNames *paths,
+						BfError *err)
 {
 	int32_t n = 0;
 	Files f;

@@ -16,7 +16,7 @@ extern BfStatus
 bf_files_of_lost_snapshots(BfArena *a, const BfIceTable *before, const BfIceMetadata *after,
 						   uint64_t seed, BfNames *out, BfError *err) BF_MUST_CHECK;
 /* Removes from *paths the files that a snapshot may still need. */
-extern BfStatus bf_files_spare_needed(BfArena *a, const BfIceTable *t, uint64_t seed,
-									  BfNames *paths, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_files_exclude_needed(BfArena *a, const BfIceTable *t, uint64_t seed,
+										BfNames *paths, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -44,7 +44,7 @@ typedef void (*BfFollowRowVisit)(void *arg, int64_t row, int64_t ordinal);
 
 /* Callbacks that supply data from the caller's catalog. They add to row sets that are already
  * initialized. */
-typedef struct BfFollowSupply
+typedef struct BfFollowCallbacks
 {
 	/* Returns a negative number that stands for a data file. A ledger's key is its id. */
 	int64_t (*file_key)(const BfIceTable *t, const char *path);
@@ -67,7 +67,7 @@ typedef struct BfFollowSupply
 	/* Returns a reader of those entries of a ledger that are not lost; NULL if there is none. */
 	BfStatus (*ledger_rows)(void *arg, BfArena *a, int64_t ledger_id, const BfRangeSet *entries,
 							const BfProjection *columns, BfReader **out, BfError *err);
-} BfFollowSupply;
+} BfFollowCallbacks;
 
 /* The input of a search for moved rows. All pointers are borrowed. */
 typedef struct BfFollowInput
@@ -78,7 +78,7 @@ typedef struct BfFollowInput
 	int32_t n_changes;
 	BfIceCache *manifests; /* cache of manifests; may be NULL */
 	BfStash *shared;	   /* where digests of files are cached; may be NULL */
-	const BfFollowSupply *supply;
+	const BfFollowCallbacks *supply;
 	void *arg;
 } BfFollowInput;
 

@@ -29,8 +29,8 @@ typedef struct BfiCandidate
 	BfDigestRecord record;
 	const BfIceDataFile *file; /* the change's data file; NULL if the table has dropped it */
 	int64_t seen;
-	BfIceOthers others; /* summary of other engines' commits after `seen` */
-	BfiTakenRow *rows;	/* the change's displaced rows */
+	BfIceOtherCommits others; /* summary of other engines' commits after `seen` */
+	BfiTakenRow *rows;		  /* the change's displaced rows */
 	int64_t n_rows;
 	bool has_digests;
 	bool is_settled;

@@ -11,7 +11,7 @@ give_up(BfLeaseRecord *lease, BfLeaseState state)
 }
 
 static BfLeaseAction
-watch(BfLeaseRecord *lease, const BfLeaseLook *look)
+watch(BfLeaseRecord *lease, const BfLeasePoll *look)
 {
 	if (look->beat - lease->first_beat >= BF_LEASE_LIVING_BEATS)
 		return give_up(lease, BF_LEASE_COPY);
@@ -21,7 +21,7 @@ watch(BfLeaseRecord *lease, const BfLeaseLook *look)
 }
 
 BfLeaseAction
-bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeaseLook *look)
+bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look)
 {
 	if (bf_lease_is_given_up(lease))
 		return BF_LEASE_RECORD;

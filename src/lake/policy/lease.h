@@ -34,14 +34,14 @@ typedef struct BfLeaseRecord
 } BfLeaseRecord;
 
 /* The state of the lease that one poll found in the warehouse. */
-typedef struct BfLeaseLook
+typedef struct BfLeasePoll
 {
 	int64_t term; /* the latest term of the lease */
 	int64_t line; /* the last term that was adopted */
 	int64_t beat;
 	bool is_own;   /* the last term is this node's */
 	bool has_twin; /* another server has replaced a heartbeat that this one wrote */
-} BfLeaseLook;
+} BfLeasePoll;
 
 /* How the server obtained its lease record. */
 typedef enum BfLeaseOrigin
@@ -67,6 +67,6 @@ bf_lease_is_given_up(const BfLeaseRecord *lease)
 
 /* Updates the lease record from a poll, and returns the action that the server must take. */
 extern BfLeaseAction
-bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeaseLook *look);
+bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look);
 
 #endif

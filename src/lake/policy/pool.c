@@ -418,7 +418,7 @@ bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now)
 }
 
 void
-bf_pool_gone(BfPool *p, int32_t worker, int64_t now)
+bf_pool_worker_exited(BfPool *p, int32_t worker, int64_t now)
 {
 	if (p->workers[worker].state == BF_WORKER_BUSY)
 		bf_pool_ended(p, worker, BF_END_FAILED, now);

@@ -115,7 +115,7 @@ typedef enum BfPoolAction
 	BF_POOL_SLEEP,	  /* sleep until `wake`, or until something happens */
 	BF_POOL_START,	  /* start a worker for the job; then bf_pool_began() or bf_pool_refused() */
 	BF_POOL_ASSIGN,	  /* give the job to the worker; then bf_pool_began() */
-	BF_POOL_DISMISS,  /* stop the idle worker; bf_pool_gone() when it has left */
+	BF_POOL_DISMISS,  /* stop the idle worker; bf_pool_worker_exited() when it has left */
 	BF_POOL_INTERRUPT /* cancel the worker's job; repeated each second until that has ended */
 } BfPoolAction;
 
@@ -144,7 +144,7 @@ extern void bf_pool_began(BfPool *p, const BfPoolStep *step, int64_t now);
 extern void bf_pool_refused(BfPool *p, int64_t now);
 extern void bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now);
 /* Reports that a worker has exited. Its running job, if any, counts as failed. */
-extern void bf_pool_gone(BfPool *p, int32_t worker, int64_t now);
+extern void bf_pool_worker_exited(BfPool *p, int32_t worker, int64_t now);
 
 /* Records that the server did not answer a job that started at `began`. Returns the length of the
  * pause that begins, or 0. */

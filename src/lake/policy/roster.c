@@ -237,8 +237,8 @@ take_look(const BfRoster *r, BfRosterTable *t, BfRosterStamp stamp, const BfSurv
 }
 
 BfStatus
-bf_roster_learn(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp, const BfJobOutcome *o,
-				int64_t now, BfError *err)
+bf_roster_apply_outcome(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp,
+						const BfJobOutcome *o, int64_t now, BfError *err)
 {
 	BfRosterTable *t = (BfRosterTable *) job->table;
 	BfRosterDatabase *d = (BfRosterDatabase *) t->pool.database;

@@ -89,12 +89,13 @@ extern void bf_roster_forget(BfRoster *r, BfRosterDatabase *d);
  * metadata. */
 extern void bf_roster_notice(BfRoster *r, BfChangeCounter counter, bool all, int64_t now);
 
-/* Returns the task for a job that begins now. The stamp is for bf_roster_learn(). */
+/* Returns the task for a job that begins now. The stamp is for bf_roster_apply_outcome(). */
 extern BfJobTask
 bf_roster_task(const BfPoolJob *job, BfChangeCounter counter, BfRosterStamp *stamp);
 /* Updates the roster from a task's outcome. Call it after bf_pool_ended(). */
-extern BfStatus bf_roster_learn(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp,
-								const BfJobOutcome *o, int64_t now, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_roster_apply_outcome(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp,
+						const BfJobOutcome *o, int64_t now, BfError *err) BF_MUST_CHECK;
 
 /* Sets the counts of the database's servers. */
 extern void bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now);

@@ -31,7 +31,7 @@ bf_recent_is_as_left(const BfRecentLedgers *all, const BfLedgerRow *l)
 }
 
 void
-bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left)
+bf_recent_record_end(BfRecentLedgers *all, BfRecentLedger left)
 {
 	const int at = find(all, left.table_id);
 

@@ -31,6 +31,6 @@ extern BfRecentLedger bf_recent_ledger(const BfRecentLedgers *all, int64_t table
 /* Does the ledger end where this process left it? */
 extern bool bf_recent_is_as_left(const BfRecentLedgers *all, const BfLedgerRow *l);
 /* Records a ledger's end after a commit of this process. */
-extern void bf_recent_leave(BfRecentLedgers *all, BfRecentLedger left);
+extern void bf_recent_record_end(BfRecentLedgers *all, BfRecentLedger left);
 
 #endif

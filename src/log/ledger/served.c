@@ -10,7 +10,7 @@
 #define RANGES_ASKED_MAX 10000
 
 BfStatus
-bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *err)
+bf_remote_batches_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *err)
 {
 	int32_t at = bf_rangeset_seek(all, first);
 	BfRange begun = {first, all->ranges[at].last};
@@ -25,7 +25,8 @@ bf_served_request(const BfRangeSet *all, int64_t first, BfBuffer *out, BfError *
 }
 
 BfStatus
-bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out, BfError *err)
+bf_remote_batches_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out,
+					   BfError *err)
 {
 	size_t begin = *at;
 
@@ -43,7 +44,7 @@ bf_served_take(const BfBuffer *answer, size_t *at, int64_t last, BfBuffer *out, 
 }
 
 BfStatus
-bf_served_answer(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err)
+bf_remote_batches_answer(BfLiveWalk *walk, size_t enough, BfBuffer *out, BfError *err)
 {
 	do
 	{

@@ -184,7 +184,7 @@ step(BfHttpCall *call, BfError *err)
 	call->has_twin = true;
 	call->n_retried++;
 	BF_TRY(send_attempt(call, &t[1], err));
-	bf_http_transfer_hurry(t[1]);
+	bf_http_transfer_prioritize(t[1]);
 	return BF_OK;
 }
 
@@ -198,10 +198,10 @@ bf_http_call_step(BfHttpCall *call, BfError *err)
 }
 
 void
-bf_http_call_hurry(BfHttpCall *call)
+bf_http_call_prioritize(BfHttpCall *call)
 {
 	if (call->transfers[0] != NULL)
-		bf_http_transfer_hurry(call->transfers[0]);
+		bf_http_transfer_prioritize(call->transfers[0]);
 }
 
 BfStatus
@@ -214,7 +214,7 @@ bf_http_call_finish(BfHttpCall *call, BfError *err)
 		BF_TRY(bf_http_call_step(call, err));
 		if (call->done)
 			return BF_OK;
-		bf_http_call_hurry(call);
+		bf_http_call_prioritize(call);
 		BF_TRY(bf_http_wait(call->net, seen, err));
 	}
 }

@@ -76,7 +76,7 @@ extern BfStatus bf_http_call(BfHttpCall *call, BfArena *a, BfError *err) BF_MUST
 /* Starts or advances the call, without waiting. Sets call->done when the call ends or fails. */
 extern BfStatus bf_http_call_step(BfHttpCall *call, BfError *err) BF_MUST_CHECK;
 /* Moves the call ahead of the queued requests that nobody waits for yet. */
-extern void bf_http_call_hurry(BfHttpCall *call);
+extern void bf_http_call_prioritize(BfHttpCall *call);
 /* Runs the call, blocking until it is done. */
 extern BfStatus bf_http_call_finish(BfHttpCall *call, BfError *err) BF_MUST_CHECK;
 /* Cancels the call and frees the response. It may be called at any time, and more than once. */

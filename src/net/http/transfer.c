@@ -248,7 +248,7 @@ bf_http_transfer_start(const BfNetHost *net, const BfHttpRequest *request, BfHtt
 }
 
 void
-bf_http_transfer_hurry(BfHttpTransfer *t)
+bf_http_transfer_prioritize(BfHttpTransfer *t)
 {
 	if (atomic_load(&t->active_us) != 0)
 		return;

@@ -32,7 +32,7 @@ extern void bf_http_reserve_connections(const BfNetHost *net, int32_t n);
 extern BfStatus bf_http_transfer_start(const BfNetHost *net, const BfHttpRequest *request,
 									   BfHttpTransfer **out, BfError *err) BF_MUST_CHECK;
 /* Moves the transfer to the front of the queue, because a caller waits for it. */
-extern void bf_http_transfer_hurry(BfHttpTransfer *t);
+extern void bf_http_transfer_prioritize(BfHttpTransfer *t);
 extern bool bf_http_transfer_is_done(const BfHttpTransfer *t);
 /* Returns the time since the transfer started or last received a byte; 0 while it is queued. */
 extern int64_t bf_http_transfer_silence_us(const BfHttpTransfer *t);

@@ -131,7 +131,7 @@ bfi_token_from_azure(BfiTokenFetch *f, BfLease *out, BfError *err)
 							 .secret = f->login->secret,
 							 .scope = either(f->login->scope, STORAGE_SCOPE)};
 
-	if (bfi_token_is_of_server(f->login))
+	if (bfi_token_uses_server_identity(f->login))
 		return from_server(f, app, out, err);
 	f->wanted = "a token from Microsoft Entra";
 	f->hint = "Check the user mapping's options \"azure_tenant_id\", \"azure_client_id\" and "

@@ -249,7 +249,7 @@ from_server(BfiTokenFetch *f, BfLease *out, BfError *err)
 BfStatus
 bfi_token_from_google(BfiTokenFetch *f, BfLease *out, BfError *err)
 {
-	if (bfi_token_is_of_server(f->login))
+	if (bfi_token_uses_server_identity(f->login))
 		return from_server(f, out, err);
 	f->wanted = "a token from Google";
 	f->hint =

@@ -27,7 +27,7 @@ typedef struct BfiTokenFetch
 } BfiTokenFetch;
 
 /* request.c. True if the login uses the database server's own cloud identity. */
-extern bool bfi_token_is_of_server(const BfLogin *login);
+extern bool bfi_token_uses_server_identity(const BfLogin *login);
 /* Returns BF_ERR_AUTH with the message "could not get <f->wanted>: <why>" and f->hint. */
 extern BfStatus bfi_token_fail(const BfiTokenFetch *f, const char *why, BfError *err);
 /* Sends a request to the token issuer. The response must be a JSON object, which lives as long as

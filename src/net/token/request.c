@@ -29,7 +29,7 @@
 #define SECRET_PART_BYTES 4
 
 bool
-bfi_token_is_of_server(const BfLogin *login)
+bfi_token_uses_server_identity(const BfLogin *login)
 {
 	if (login->kind == BF_LOGIN_MSK)
 		return login->aws.of_server && login->aws.keys.access_key_id == NULL;
@@ -207,7 +207,7 @@ bfi_token_ask(const BfiTokenFetch *f, BfHttpRequest *request, json_t **answer, B
 	s->bytes_max = TEXT_BYTES_MAX;
 	s->timeout_s = request->link_local ? MACHINE_TIMEOUT_S : given->timeout_s;
 	/* A proxy, which an option names, must not see the server's identity. */
-	if (!bfi_token_is_of_server(f->login) ||
+	if (!bfi_token_uses_server_identity(f->login) ||
 		(!request->link_local && strncmp(request->url, "https:", strlen("https:")) == 0))
 	{
 		s->ca_file = given->ca_file;

@@ -115,7 +115,7 @@ bf_token_get(const BfNetHost *net, BfArena *a, const BfTokenSource *source, cons
 	BfLease lease;
 
 	BF_ASSERT(source->login.kind != BF_LOGIN_NONE && source->n_headers <= BF_HTTP_HEADERS_MAX);
-	if (bfi_token_is_of_server(&source->login) && !source->login.peer_is_trusted)
+	if (bfi_token_uses_server_identity(&source->login) && !source->login.peer_is_trusted)
 	{
 		(void) bf_error(err, BF_ERR_AUTH,
 						"a token of the server's own identity cannot be sent to an address that "

@@ -160,7 +160,7 @@ add_documents(BfArena *a, const BfView *texts, BfiMembersOut *m, BfError *err)
 			BF_TRY(add_hit(m, row, &hits[i], room, err));
 	}
 	for (int32_t i = 0; i < m->tree.n; i++)
-		if (!bf_member_picker_met_others(picker, i))
+		if (!bf_member_picker_saw_other_keys(picker, i))
 			m->flags[i] |= BFI_NODE_CLOSED;
 	return BF_OK;
 }

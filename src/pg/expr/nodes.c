@@ -110,7 +110,7 @@ bifang_truth_check(Expr *e, BoolTestType test)
 }
 
 Expr *
-bifang_either(Expr *condition, Expr *then, Expr *otherwise)
+bifang_case_when(Expr *condition, Expr *then, Expr *otherwise)
 {
 	CaseExpr *e;
 	CaseWhen *when;
@@ -142,7 +142,7 @@ bifang_coalesce(Expr *x, Expr *y)
 }
 
 Expr *
-bifang_bare(const Expr *e)
+bifang_strip_relabel(const Expr *e)
 {
 	while (IsA(e, RelabelType))
 		e = ((const RelabelType *) e)->arg;

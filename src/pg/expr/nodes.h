@@ -70,10 +70,10 @@ extern Expr *bifang_truth_check(Expr *e, BoolTestType test);
  * Makes CASE WHEN condition THEN then ELSE otherwise END. Returns `then` if `condition` is NULL.
  * `otherwise` may be NULL.
  */
-extern Expr *bifang_either(Expr *condition, Expr *then, Expr *otherwise);
+extern Expr *bifang_case_when(Expr *condition, Expr *then, Expr *otherwise);
 extern Expr *bifang_coalesce(Expr *x, Expr *y);
 /* Returns the expression without its outer binary-compatible casts (RelabelType). */
-extern Expr *bifang_bare(const Expr *e);
+extern Expr *bifang_strip_relabel(const Expr *e);
 /* Sets *out to the value of a non-null integer constant. Returns false for any other expression. */
 extern bool bifang_integer_of(const Expr *e, int64 *out);
 extern bool bifang_has_lateral_subquery(const Query *q);

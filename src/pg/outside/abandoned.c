@@ -68,7 +68,7 @@ prepare(void *arg, BifangUpdate *update)
 
 	BIFANG_CALL(bf_ice_local_open, a, t->ice, &x->local);
 	if (!bifang_search(&s, a) || s.loaded.outside.metadata == NULL ||
-		bf_ice_outside_is_late(&s.loaded.outside, &x->local.base) ||
+		bf_ice_outside_is_stale(&s.loaded.outside, &x->local.base) ||
 		bf_ice_last_abandoned(&x->local, s.loaded.outside.metadata) == 0)
 		return;
 	(void) bifang_table_claim(t->ice, &t->row);
@@ -110,7 +110,7 @@ done(void *arg, const BifangUpdate *update)
 }
 
 void
-bifang_outside_take_back(const BifangTable *t, bool has_consent)
+bifang_outside_remove_abandoned(const BifangTable *t, bool has_consent)
 {
 	TakingBack x = {t, has_consent};
 

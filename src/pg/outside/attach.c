@@ -103,7 +103,7 @@ bifang_outside_check_creation(const BifangOptions *o)
 {
 	const BifangIntent *drop = bifang_outside_waiting_drop(o);
 
-	bifang_catalog_check_takes(o, BF_CATALOG_CREATE, false);
+	bifang_catalog_check_supports(o, BF_CATALOG_CREATE, false);
 	if (drop == NULL || drop->error == NULL ||
 		strncmp(drop->error, BIFANG_REFUSAL, strlen(BIFANG_REFUSAL)) != 0)
 		return;
@@ -160,7 +160,7 @@ bifang_outside_relocate(const BifangOptions *o)
 	BIFANG_CALL(bf_ice_local_open, a, t.ice, &local);
 	BIFANG_CALL(bf_ice_local_relocate, a, &local, new_location(o, NULL));
 	bifang_outside_store(&t, a, &local);
-	(void) bifang_outside_intend(o, &t.row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	(void) bifang_outside_queue_intent(o, &t.row, BIFANG_INTENT_COMMIT, (BifangName){0});
 }
 
 /* ---- intents ---- */
@@ -168,7 +168,7 @@ bifang_outside_relocate(const BifangOptions *o)
 static void
 ask_about_renames(void *arg)
 {
-	(void) bifang_catalog_takes(arg, BF_CATALOG_RENAME, true);
+	(void) bifang_catalog_supports(arg, BF_CATALOG_RENAME, true);
 }
 
 /* A catalog that is down gets the rename later. */
@@ -180,9 +180,9 @@ check_rename(const BifangOptions *o, const BifangLakeTable *row, BifangName to)
 	renamed.ns = to.ns;
 	renamed.table = to.name;
 	(void) bifang_attempt(ask_about_renames, &renamed);
-	if (!bifang_catalog_takes(o, BF_CATALOG_RENAME, false) &&
+	if (!bifang_catalog_supports(o, BF_CATALOG_RENAME, false) &&
 		!bifang_outside_has_name(row, &renamed))
-		bifang_catalog_check_takes(o, BF_CATALOG_RENAME, false);
+		bifang_catalog_check_supports(o, BF_CATALOG_RENAME, false);
 }
 
 /* Why a dropped table stays in its catalog; NULL = it does not stay. */
@@ -191,8 +191,8 @@ reason_to_stay(const BifangOptions *o, const BfIceTable *t)
 {
 	if (bifang_table_is_copied_outside(t))
 		return "This database is a copy of the one that writes to it.";
-	if (!bifang_catalog_takes(o, BF_CATALOG_DROP,
-							  bf_ice_property(t->metadata, BIFANG_READ_ONLY_PROPERTY) != NULL))
+	if (!bifang_catalog_supports(o, BF_CATALOG_DROP,
+								 bf_ice_property(t->metadata, BIFANG_READ_ONLY_PROPERTY) != NULL))
 		return "The catalog is read-only.";
 	return NULL;
 }
@@ -200,7 +200,7 @@ reason_to_stay(const BifangOptions *o, const BfIceTable *t)
 static void
 check_purge(const BifangOptions *o)
 {
-	bifang_catalog_check_takes(o, BF_CATALOG_DROP, false);
+	bifang_catalog_check_supports(o, BF_CATALOG_DROP, false);
 	if (!bifang_catalog_kind(o)->purges)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("the catalog of server \"%s\" cannot purge tables",
@@ -209,8 +209,8 @@ check_purge(const BifangOptions *o)
 }
 
 bool
-bifang_outside_intend(const BifangOptions *o, const BifangLakeTable *row, BifangIntentKind kind,
-					  BifangName to)
+bifang_outside_queue_intent(const BifangOptions *o, const BifangLakeTable *row,
+							BifangIntentKind kind, BifangName to)
 {
 	BifangIntent intent = {.kind = kind, .table = *row, .to = to};
 	const BfIceTable *t;
@@ -305,7 +305,7 @@ is_local_copy_of(const BifangOptions *o, const BifangLakeTable *row, const BfIce
 			->metadata;
 
 	return bf_ice_is_local_copy(m) &&
-		   bf_ice_outside_is_of(outside, m->uuid, bf_ice_property(m, BF_ICE_LOCAL_UUID));
+		   bf_ice_outside_is_same_table(outside, m->uuid, bf_ice_property(m, BF_ICE_LOCAL_UUID));
 }
 
 static void

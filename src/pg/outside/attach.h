@@ -32,8 +32,8 @@ extern void bifang_outside_relocate(const BifangOptions *o);
  * catalog. `to` is a rename's new name. Raises if the catalog cannot perform it. Returns false if
  * the catalog is not told, as for a drop in a database's copy.
  */
-extern bool bifang_outside_intend(const BifangOptions *o, const BifangLakeTable *row,
-								  BifangIntentKind kind, BifangName to);
+extern bool bifang_outside_queue_intent(const BifangOptions *o, const BifangLakeTable *row,
+										BifangIntentKind kind, BifangName to);
 
 /* Returns the newest undelivered drop of a table with the options' name; NULL = none. */
 extern const BifangIntent *bifang_outside_waiting_drop(const BifangOptions *o);

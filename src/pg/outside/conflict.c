@@ -38,7 +38,7 @@ takes_covered(BfArena *a, const BifangChange *c, const BfRangeSet *covered, Snap
 	const BfRows *rows = c->kind == BIFANG_CHANGE_TRUNCATE ? bifang_truncated_entries(a, c, snap)
 														   : bifang_touched_rows(a, &one, snap);
 
-	return BIFANG_RESULT(bool, bf_entries_meet, covered, rows);
+	return BIFANG_RESULT(bool, bf_entries_overlap, covered, rows);
 }
 
 void

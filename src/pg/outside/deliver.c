@@ -81,14 +81,14 @@ load(Step *s)
 	BifangSearch search = bifang_search_for(&s->t.options, &s->t.row, s->local.table.metadata);
 	bool is_lost, found;
 
-	BIFANG_CALL(bf_ice_local_has_lost, s->arena, &s->local, PG_INT32_MAX, &is_lost);
+	BIFANG_CALL(bf_ice_local_has_lost_files, s->arena, &s->local, PG_INT32_MAX, &is_lost);
 	if (is_lost)
 		search.loaded.known = NULL;
 	found = bifang_search(&search, s->arena);
 	if (found && search.loaded.outside.metadata != NULL &&
 		bf_ice_last_abandoned(&s->local, search.loaded.outside.metadata) != 0)
 	{
-		bifang_outside_take_back(&s->t, false);
+		bifang_outside_remove_abandoned(&s->t, false);
 		search.loaded = (BifangLoaded){0};
 		found = bifang_search(&search, s->arena);
 	}
@@ -261,7 +261,7 @@ await_leaving(void *arg)
 	int n_waits = 0;
 
 	while (bifang_catalog_kind(s->options)->load(s->options, a, s->name, &loaded) &&
-		   bf_ice_outside_is_of(&loaded.outside, s->row->uuid, s->uuid) &&
+		   bf_ice_outside_is_same_table(&loaded.outside, s->row->uuid, s->uuid) &&
 		   bifang_outside_wait(s->options, &n_waits))
 		loaded = (BifangLoaded){0};
 }

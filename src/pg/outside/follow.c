@@ -44,7 +44,7 @@ is_late(const BifangTable *t, BfArena *a, const BfIceOutside *outside)
 	BfIceLocalCopy local;
 
 	BIFANG_CALL(bf_ice_local_open, a, t->ice, &local);
-	return bf_ice_outside_is_late(outside, &local.base);
+	return bf_ice_outside_is_stale(outside, &local.base);
 }
 
 /* Returns false if the catalog has the local copy's base or an older state, or lacks the table.
@@ -71,7 +71,7 @@ has_news(const BifangTable *t, BfArena *a, bool in_any_case, BfIceOutside *out)
 static void
 take_back(void *table)
 {
-	bifang_outside_take_back(table, false);
+	bifang_outside_remove_abandoned(table, false);
 }
 
 /* After a wait for the lock, the catalog is asked again, since the local copy's base may be newer.
@@ -167,11 +167,11 @@ bifang_outside_discard_later(const BifangOptions *o)
 	bifang_catalog_check_adopted();
 	bifang_options_check_write(o);
 	bifang_table_open_locked(&t, BIFANG_TABLE_MAINTAIN, CurrentMemoryContext);
-	bifang_outside_take_back(&t, true);
+	bifang_outside_remove_abandoned(&t, true);
 }
 
 int32
-bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard)
+bifang_outside_force_merge(const BifangOptions *o, BifangDiscard discard)
 {
 	BfIceMerge how = {.mode = BF_ICE_MERGE_FORCE, .discard = discard == BIFANG_DISCARD_ALL};
 	BifangTable t;

@@ -78,7 +78,7 @@ extern BfIceOwnLog bifang_outside_own_log(int64 table_id);
  * raises an error that says why they stay. The caller has locked the table for maintenance, and
  * loads it again afterwards.
  */
-extern void bifang_outside_take_back(const BifangTable *t, bool has_consent);
+extern void bifang_outside_remove_abandoned(const BifangTable *t, bool has_consent);
 
 /* withdraw.c */
 

@@ -75,7 +75,7 @@ takes_it_away(const BifangIntent *intent, const BifangOptions *o, const BfIceOut
 	if (intent->kind == BIFANG_INTENT_RENAME && strcmp(intent->to.ns, o->ns) == 0 &&
 		strcmp(intent->to.name, o->table) == 0)
 		return false;
-	return bf_ice_outside_is_of(outside, intent->table.uuid, intent->outside_uuid);
+	return bf_ice_outside_is_same_table(outside, intent->table.uuid, intent->outside_uuid);
 }
 
 /* Two spellings of one name would get two local copies, each without the other's rows in the log.
@@ -127,7 +127,7 @@ is_under(BifangSearch *s, BfArena *a, const BifangLakeTable *named)
 	s->name = bifang_outside_name(named->ns, named->name);
 	s->taken = bifang_catalog_kind(s->options)->load(s->options, a, s->name, &loaded);
 	if (!s->taken || (loaded.outside.metadata != NULL &&
-					  !bf_ice_outside_is_of(&loaded.outside, s->row->uuid, s->uuid)))
+					  !bf_ice_outside_is_same_table(&loaded.outside, s->row->uuid, s->uuid)))
 		return false;
 	s->taken = false;
 	s->loaded = loaded;
@@ -231,7 +231,7 @@ remove_unencrypted(const BifangTable *t, BfArena *a, const BfIceLocalCopy *local
 	BIFANG_CALL(bf_ice_data_dir, a, &local->table, &dir, &key);
 	if (!catalog->adds_encryption(&t->options, a, s.name, dir))
 		return false;
-	BIFANG_CALL(bf_ice_local_lose, a, local, outside);
+	BIFANG_CALL(bf_ice_local_remove_undelivered, a, local, outside);
 	return true;
 }
 

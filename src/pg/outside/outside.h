@@ -78,7 +78,7 @@ extern void bifang_outside_discard_later(const BifangOptions *o);
  * Merges the catalog's commits in spite of conflicts, and lets this transaction publish the pending
  * changes. Returns how many of the local copy's changes were discarded.
  */
-extern int32 bifang_outside_give_up(const BifangOptions *o, BifangDiscard discard);
+extern int32 bifang_outside_force_merge(const BifangOptions *o, BifangDiscard discard);
 
 /* withdraw.c */
 

@@ -25,7 +25,7 @@ bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable
 	if (!bifang_intents_exist(row->id))
 		return false;
 	BIFANG_CALL(bf_ice_local_open, a, t, &local);
-	return BIFANG_RESULT(bool, bf_ice_local_has_lost, a, &local, n_max);
+	return BIFANG_RESULT(bool, bf_ice_local_has_lost_files, a, &local, n_max);
 }
 
 void

@@ -29,8 +29,8 @@ static void
 put_result(BifangRest *r, const char *metadata_path, BfView metadata, const char *table_dir,
 		   const char *config)
 {
-	const BfIceAnswer loaded = {bifang_rest_location(metadata_path),
-								bifang_rest_location(table_dir), config};
+	const BfIceLoadResult loaded = {bifang_rest_location(metadata_path),
+									bifang_rest_location(table_dir), config};
 	const char *before;
 	const char *after;
 
@@ -86,7 +86,7 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 	const char *known = bf_ice_json_text(r->parameters, "ifNoneMatch");
 	const char *config = requested_credentials(r, bf_location_root(&ice->location), may_write(t));
 	BfError err = {0};
-	BfIceView view;
+	BfIceMetadataFilter view;
 	BfView text;
 
 	bifang_rest_check(r, bf_ice_serve_view(r->parameters, now_ms, &view, &err), &err);
@@ -137,8 +137,8 @@ bifang_rest_load_credentials(BifangRest *r)
 {
 	const BifangRestTable *t = bifang_rest_open(r, bifang_rest_path_table(r));
 	const char *table_dir = bf_location_root(&t->table.ice->location);
-	const BfIceAnswer loaded = {NULL, bifang_rest_location(table_dir),
-								bifang_rest_vend(r, table_dir, may_write(t))};
+	const BfIceLoadResult loaded = {NULL, bifang_rest_location(table_dir),
+									bifang_rest_vend(r, table_dir, may_write(t))};
 	const char *text;
 
 	BIFANG_CALL(bf_ice_serve_loaded_credentials, r->arena, &loaded, &text);

@@ -78,7 +78,7 @@ count(Followed *f)
 
 /* Servers with the same options share a store. */
 void
-bifang_activity_follow(BfStore *store, Oid serverid)
+bifang_activity_track_store(BfStore *store, Oid serverid)
 {
 	HASHCTL how = {.keysize = sizeof(BfStore *), .entrysize = sizeof(Followed)};
 	Followed *f;

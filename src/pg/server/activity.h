@@ -25,7 +25,7 @@ extern BfActivity *bifang_activity_of_server(Oid serverid);
  * Attributes the store's future requests to the foreign server; they are counted at the end of each
  * transaction. The store lives as long as the process.
  */
-extern void bifang_activity_follow(BfStore *store, Oid serverid);
+extern void bifang_activity_track_store(BfStore *store, Oid serverid);
 
 /* Frees the totals of this database's dropped servers. */
 extern void bifang_activity_forget_servers(void);

@@ -36,7 +36,7 @@ bifang_changed_note(int64 table_id)
 }
 
 void
-bifang_changed_tell(int64 table_id)
+bifang_changed_notify(int64 table_id)
 {
 	pg_atomic_uint32 *counters = bifang_shared(BIFANG_SHARED_CHANGED);
 

@@ -30,7 +30,7 @@ extern void bifang_changed_end(bool kept);
 /* Notes that the current transaction may change the table. */
 extern void bifang_changed_note(int64 table_id);
 /* Increments the table's change counter at once, without waiting for a commit. */
-extern void bifang_changed_tell(int64 table_id);
+extern void bifang_changed_notify(int64 table_id);
 /* Returns the table's change counter. Without shared memory, each call returns another number. */
 extern uint32 bifang_changed_count(Oid database, int64 table_id);
 

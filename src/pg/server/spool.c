@@ -128,7 +128,7 @@ tell_size(Spool *s)
 }
 
 BfStatus
-bifang_spool_tend(BfSpool *spool, BfError *err)
+bifang_spool_report_size(BfSpool *spool, BfError *err)
 {
 	Spool *s = (Spool *) spool;
 

@@ -15,7 +15,7 @@
  */
 extern BfSpool *bifang_spool_new(MemoryContext cxt);
 /* Tells PostgreSQL how large the spool's temporary file has become. */
-extern BfStatus bifang_spool_tend(BfSpool *s, BfError *err) BF_MUST_CHECK;
+extern BfStatus bifang_spool_report_size(BfSpool *s, BfError *err) BF_MUST_CHECK;
 /* Deletes the spool's temporary file. No thread may be using it. */
 extern void bifang_spool_end(BfSpool *s);
 

@@ -106,7 +106,7 @@ start_copier(Oid schema)
 static void
 ask_for_successor(int code, Datum arg)
 {
-	bifang_changed_tell(BIFANG_CHANGED_LIST);
+	bifang_changed_notify(BIFANG_CHANGED_LIST);
 }
 
 void
@@ -121,7 +121,7 @@ bifang_follower_main(Datum arg)
 		proc_exit(0);
 	before_shmem_exit(ask_for_successor, 0);
 	(void) bifang_in_transaction(await_creator, &a, "bifang: wait for bifang.mirror_schema()");
-	while (goes_on && bifang_worker && !bifang_database_is_wanted(MyDatabaseId))
+	while (goes_on && bifang_worker && !bifang_database_is_locked(MyDatabaseId))
 	{
 		goes_on = bifang_follower_step(f);
 		if (ConfigReloadPending)

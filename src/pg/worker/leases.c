@@ -105,7 +105,7 @@ tend(Keeper *k, int64 now)
 	k->requests = requests;
 	if (now >= k->started_at && now < k->started_at + interval)
 		return k->started_at + interval;
-	if (is_running(k) || k->looks_left == 0 || bifang_database_is_wanted(k->database))
+	if (is_running(k) || k->looks_left == 0 || bifang_database_is_locked(k->database))
 		return now + interval;
 	bifang_worker_describe(&w, "bifang_lease_main", "bifang lease", k->database);
 	w.bgw_notify_pid = MyProcPid;
@@ -203,7 +203,7 @@ bifang_lease_main(Datum arg)
 	bifang_worker_connect(DatumGetObjectId(arg));
 	if (bifang_in_transaction(find_leases, (void *) &leases, "bifang: find leases") != NULL ||
 		leases != NIL)
-		bifang_changed_tell(BIFANG_CHANGED_LEASES);
+		bifang_changed_notify(BIFANG_CHANGED_LEASES);
 	atomic_store(&bifang_store_host()->hurry_s, STORE_WAIT_S);
 	bifang_foreach (BifangLease, lease, leases)
 		(void) bifang_in_transaction(keep, lease, "bifang: look at a lease");

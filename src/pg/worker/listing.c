@@ -147,7 +147,7 @@ note_leases(void *listing)
 {
 	bifang_catalog_visit_tables(note_lease, listing);
 	if (bifang_leases_to_keep() != NIL)
-		bifang_changed_tell(BIFANG_CHANGED_LEASES);
+		bifang_changed_notify(BIFANG_CHANGED_LEASES);
 }
 
 static void

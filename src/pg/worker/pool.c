@@ -101,7 +101,7 @@ start_and_assign(const BfPoolStep *step, int64 now)
 {
 	const Oid database = database_of(&step->job);
 
-	if (bifang_database_is_wanted(database))
+	if (bifang_database_is_locked(database))
 		step->job.table->database->closed = true;
 	else if (start(&processes[step->worker], database))
 	{
@@ -141,7 +141,7 @@ finish(int32 worker, const BfJobOutcome *o, int64 now)
 	if (bf_roster_end_job(&bifang_roster, worker, o, now))
 		ereport(LOG, (errmsg("maintenance that needs server \"%s\" pauses for %d seconds",
 							 s->is.name, (int) (s->pool.pause / USECS_PER_SEC))));
-	BIFANG_CALL(bf_roster_learn, &bifang_roster, &w->job, processes[worker].stamp, o, now);
+	BIFANG_CALL(bf_roster_apply_outcome, &bifang_roster, &w->job, processes[worker].stamp, o, now);
 }
 
 static void
@@ -165,7 +165,7 @@ collect(int32 worker, int64 now)
 		return;
 	let_go(p);
 	pfree(p->handle);
-	bf_pool_gone(&bifang_roster.pool, worker, now);
+	bf_pool_worker_exited(&bifang_roster.pool, worker, now);
 }
 
 int64

@@ -26,7 +26,7 @@ BfRoster bifang_roster;
 /* ---- databases ---- */
 
 bool
-bifang_database_is_wanted(Oid database)
+bifang_database_is_locked(Oid database)
 {
 	LOCKTAG tag;
 
@@ -47,7 +47,7 @@ close_databases(void)
 		const bool has_workers = bf_pool_count(&bifang_roster.pool, &d->pool) > 0;
 
 		d->pool.closed =
-			!d->is_found || ((has_workers || d->pool.closed) && bifang_database_is_wanted(d->oid));
+			!d->is_found || ((has_workers || d->pool.closed) && bifang_database_is_locked(d->oid));
 		if (d->is_found || has_workers)
 		{
 			link = &d->pool.next;

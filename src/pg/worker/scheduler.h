@@ -18,7 +18,7 @@ extern void bifang_roster_find_databases(Oid only);
  * True if a command that needs the database free of connections is dropping, renaming, moving or
  * copying it.
  */
-extern bool bifang_database_is_wanted(Oid database);
+extern bool bifang_database_is_locked(Oid database);
 /* Stops scheduling work for all databases, and forgets the databases that have no worker. */
 extern void bifang_roster_give_up(void);
 

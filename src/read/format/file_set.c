@@ -82,8 +82,8 @@ has_extension_of(const char *path, const char *location)
 }
 
 BfStatus
-bf_file_counts(const BfHost *host, const BfFileFormat *format, const char *location, BfFileRef file,
-			   bool *out, BfError *err)
+bf_file_belongs_to_set(const BfHost *host, const BfFileFormat *format, const char *location,
+					   BfFileRef file, bool *out, BfError *err)
 {
 	const size_t n = format->is_text ? bf_file_uncompressed_length(file.uri) : strlen(file.uri);
 	const bool has_extension = length_without(file.uri, n, format->extensions) < n;

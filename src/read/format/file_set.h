@@ -30,8 +30,9 @@ extern size_t bf_file_stem_length(const BfFileFormat *format, const char *name);
  * names it, or if its extension says so. Other binary files count by their content. Other text
  * files count if they have no extension, or the location's own. A README or LICENSE counts only if
  * the location names it. */
-extern BfStatus bf_file_counts(const BfHost *host, const BfFileFormat *format, const char *location,
-							   BfFileRef file, bool *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_file_belongs_to_set(const BfHost *host, const BfFileFormat *format, const char *location,
+					   BfFileRef file, bool *out, BfError *err) BF_MUST_CHECK;
 /* Estimates the number of rows of an unopened file from its size. */
 extern int64_t bf_file_guess_rows(const BfFileFormat *format, const char *path, int64_t bytes);
 

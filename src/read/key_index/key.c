@@ -11,7 +11,7 @@
 #define FORMAT_FACTOR 1000003
 
 bool
-bf_pk_takes(BfType type)
+bf_pk_supports_type(BfType type)
 {
 	return type.kind == BF_KIND_BOOL || bf_exec_can_be_key(type);
 }
@@ -34,7 +34,7 @@ bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fi
 	{
 		const int32_t f = bf_schema_find_id(schema, ids[i]);
 
-		if (f < 0 || !bf_pk_takes(schema->fields[f].type))
+		if (f < 0 || !bf_pk_supports_type(schema->fields[f].type))
 			return false;
 		fields[i] = f;
 		hash = hash * FORMAT_FACTOR + (uint64_t) ids[i];
@@ -61,7 +61,7 @@ append_integer(BfBuffer *key, bf_i128 value, BfError *err)
 BfStatus
 bf_pk_append(BfBuffer *key, const BfValue *v, BfError *err)
 {
-	BF_NEVER(err, v->is_null || !bf_pk_takes(v->type));
+	BF_NEVER(err, v->is_null || !bf_pk_supports_type(v->type));
 	switch (bf_type_storage(v->type))
 	{
 		case BF_STORE_U8: return append_integer(key, v->v.u8 != 0, err);

@@ -31,7 +31,7 @@ typedef struct BfPkKey
 } BfPkKey;
 
 /* True if a column of this type can be part of an indexed key. */
-extern bool bf_pk_takes(BfType type);
+extern bool bf_pk_supports_type(BfType type);
 /* Returns a number for the type's key encoding. Types with the same number give a value the same
  * bytes. */
 extern int32_t bf_pk_class(BfType type);
@@ -40,7 +40,7 @@ extern int32_t bf_pk_class(BfType type);
 extern bool bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fields,
 						  int64_t *format);
 /* Appends one column's encoded value to a key. The value must be non-NULL, and of a type that
- * bf_pk_takes() accepts. */
+ * bf_pk_supports_type() accepts. */
 extern BfStatus bf_pk_append(BfBuffer *key, const BfValue *v, BfError *err) BF_MUST_CHECK;
 /* Encodes n column values as a key, replacing the content of `key`. *is_whole is false if a value
  * is NULL. */

@@ -10,7 +10,8 @@ static int64_t
 count_of_leaf(const BfPred *p, const BfPkValues *c)
 {
 	if (p->field != c->field || p->n_values < 1 || p->values[0].is_null ||
-		!bf_pk_takes(p->values[0].type) || bf_pk_class(p->values[0].type) != bf_pk_class(c->type))
+		!bf_pk_supports_type(p->values[0].type) ||
+		bf_pk_class(p->values[0].type) != bf_pk_class(c->type))
 		return BF_PK_ANY_VALUE;
 	return p->kind == BF_PRED_EQ ? 1 : BF_MIN(p->n_values, BF_PK_ANY_VALUE);
 }

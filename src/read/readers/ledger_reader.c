@@ -549,7 +549,7 @@ open_offloaded(BfArena *a, LedgerReader *r, BfFileRef ref, const BfLedgerWhere *
 		BF_TRY(bf_file_key(r->host, ref, &before, err));
 	BF_TRY(bf_offload_open(a, ref, r->counters, &file, err));
 	BF_TRY(bfi_ledger_offload_schema(a, file, r->schemas, &ledger, err));
-	BF_TRY(bf_exec_hide_retyped(a, ledger, r->projection, &r->projection, err));
+	BF_TRY(bf_hide_retyped_columns(a, ledger, r->projection, &r->projection, err));
 	BF_TRY(narrow(a, r, file, ledger, r->projection->schema, where, err));
 	BF_TRY(map_columns(a, r, ledger, r->projection, err));
 	BF_TRY(new_buffers(a, r, r->projection, err));
@@ -564,7 +564,7 @@ open_live(BfArena *a, LedgerReader *r, const BfLedgerWhere *where, BfError *err)
 	const BfSchema *ledger;
 
 	BF_TRY(bfi_ledger_live_schema(a, r->path, r->tail, r->schemas, &ledger, err));
-	BF_TRY(bf_exec_hide_retyped(a, ledger, r->projection, &r->projection, err));
+	BF_TRY(bf_hide_retyped_columns(a, ledger, r->projection, &r->projection, err));
 	BF_TRY(narrow(a, r, NULL, ledger, r->projection->schema, where, err));
 	BF_TRY(bf_live_walk_new(a, r->path, r->tail, r->want.ranges, r->counters, &r->log, err));
 	BF_TRY(map_columns(a, r, ledger, r->projection, err));

@@ -278,7 +278,7 @@ bfi_parquet_members_announce(const BfiParquetReader *r, BfiLook look, bool of_pr
 			d->marked[i] = of_pred ? d->in_pred[i]
 								   : !d->in_pred[i] && d->by_members[look] &&
 										 i <= validity_part(d) && !is_lacking(d, look, i);
-		bytes += bf_parquet_members_announce(d->readers[look], d->marked);
+		bytes += bf_parquet_members_prefetch(d->readers[look], d->marked);
 	}
 	return bytes;
 }

@@ -226,7 +226,7 @@ limit_batch(const BfiParquetReader *r)
 	for (const BfiDocuments *d = r->documents.all; d < r->documents.all + r->documents.n; d++)
 		if (d->readers[BFI_LOOK_HERE] != NULL)
 		{
-			const int32_t room = bf_parquet_members_room(d->readers[BFI_LOOK_HERE]);
+			const int32_t room = bf_parquet_members_batch_limit(d->readers[BFI_LOOK_HERE]);
 
 			n = BF_MIN(n, room);
 		}

@@ -33,8 +33,8 @@ is_retyped(const BfSchema *stored, const BfSchema *table, int32_t i)
 }
 
 BfStatus
-bf_exec_hide_retyped(BfArena *a, const BfSchema *stored, const BfProjection *wanted,
-					 const BfProjection **out, BfError *err)
+bf_hide_retyped_columns(BfArena *a, const BfSchema *stored, const BfProjection *wanted,
+						const BfProjection **out, BfError *err)
 {
 	const BfSchema *table = wanted->schema;
 	BfProjection *projection;

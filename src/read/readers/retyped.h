@@ -12,7 +12,8 @@
 
 /* Returns a projection in which columns whose type changed incompatibly have ids that `stored`
  * lacks, so that old rows have no value for them. *out may be `wanted`. */
-extern BfStatus bf_exec_hide_retyped(BfArena *a, const BfSchema *stored, const BfProjection *wanted,
-									 const BfProjection **out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bf_hide_retyped_columns(BfArena *a, const BfSchema *stored, const BfProjection *wanted,
+						const BfProjection **out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -64,7 +64,7 @@ digest_of(const BfDigestRecord *r, int64_t i)
 }
 
 BfStatus
-bf_digest_rivals_add(BfMap *rivals, const BfDigestRecord *r, BfError *err)
+bf_digest_concurrent_add(BfMap *rivals, const BfDigestRecord *r, BfError *err)
 {
 	for (int64_t i = 0; i < r->digests.n; i++)
 	{
@@ -80,7 +80,8 @@ bf_digest_rivals_add(BfMap *rivals, const BfDigestRecord *r, BfError *err)
 }
 
 BfStatus
-bf_digest_rivals_meet(const BfMap *rivals, const BfDigestRecord *own, bool *out, BfError *err)
+bf_digest_concurrent_overlap(const BfMap *rivals, const BfDigestRecord *own, bool *out,
+							 BfError *err)
 {
 	*out = false;
 	for (int64_t i = 0; !*out && i < own->digests.n; i++)

@@ -18,10 +18,10 @@ extern BfDigestedRows bf_digests_noted(const BfMap *notes, int64_t change_id);
 
 /* Adds the rows of another transaction's record, whose digests must live as long as the map. */
 extern BfStatus
-bf_digest_rivals_add(BfMap *rivals, const BfDigestRecord *r, BfError *err) BF_MUST_CHECK;
+bf_digest_concurrent_add(BfMap *rivals, const BfDigestRecord *r, BfError *err) BF_MUST_CHECK;
 /* Sets *out if a concurrent transaction has changed one of the record's rows in another file. Files
  * that one snapshot has added exist side by side, so their rows are different ones. */
-extern BfStatus bf_digest_rivals_meet(const BfMap *rivals, const BfDigestRecord *own, bool *out,
-									  BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_digest_concurrent_overlap(const BfMap *rivals, const BfDigestRecord *own,
+											 bool *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -59,7 +59,7 @@ judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
 static BfStatus
 ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out, BfError *err)
 {
-	BF_TRY(bf_bucket_ask_put(u, a, bytes, out, err));
+	BF_TRY(bf_bucket_put_request(u, a, bytes, out, err));
 	return bf_http_set_header(&(*out)->call.request, "x-goog-if-generation-match",
 							  u->how == BF_STORE_IF_ABSENT ? "0" : NULL, err);
 }
@@ -79,7 +79,7 @@ begin(BfUpload *u, BfArena *a, BfError *err)
 {
 	BfRemote *r;
 
-	BF_TRY(bf_bucket_ask_begin(u, a, &r, err));
+	BF_TRY(bf_bucket_begin_request(u, a, &r, err));
 	return bf_bucket_run_begin(u, r, err);
 }
 
@@ -89,7 +89,7 @@ complete(BfUpload *u, BfArena *a, BfError *err)
 	BfRemote *r;
 
 	BF_TRY(bf_upload_check_absent(u, a, err));
-	BF_TRY(bf_bucket_ask_complete(u, a, &r, err));
+	BF_TRY(bf_bucket_complete_request(u, a, &r, err));
 	BF_TRY(bf_remote_finish(r, err));
 	return bf_upload_outcome(u, r, err);
 }

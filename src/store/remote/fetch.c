@@ -124,7 +124,7 @@ announce(const File *f, BfStoreRange range)
 	range.pos = range.pos > f->first.len ? range.pos : f->first.len;
 	end = end < f->object->size ? end : f->object->size;
 	if (end > range.pos)
-		bfi_fetch_announce(f->object, (BfStoreRange){range.pos, end - range.pos});
+		bfi_fetch_enqueue(f->object, (BfStoreRange){range.pos, end - range.pos});
 }
 
 void
@@ -245,7 +245,7 @@ read_some(File *f, int64_t pos, uint8_t *buf, size_t *len, BfError *err)
 		atomic_fetch_add(&counters->cache_bytes, (int64_t) cached);
 		return BF_OK;
 	}
-	if (!bfi_fetch_is_announced(o, pos))
+	if (!bfi_fetch_has_chunk_at(o, pos))
 		announce_ahead(f, pos, asked);
 	c = bfi_fetch_pin(o, pos, len, false);
 	if (c != NULL)

@@ -5,7 +5,7 @@
  * that one request brings. All of it is under the host's lock, except that a chunk's job belongs to
  * the thread that has set `busy`, and that its bytes stay while it is pinned.
  *
- *   IDLE    -> QUEUED    bfi_fetch_announce, or a read of the chunk before it
+ *   IDLE    -> QUEUED    bfi_fetch_enqueue, or a read of the chunk before it
  *   QUEUED  -> RUNNING   bfi_fetch_advance, within the budget; at once if a read needs it
  *   RUNNING -> READY     bfi_fetch_advance; the job then has the bytes or an error
  *   READY   -> IDLE      when it has been read, or to make room
@@ -89,7 +89,7 @@ bfi_fetch_attach(const BfiObject *like, BfiObject **out, BfError *err) BF_MUST_C
 extern void bfi_fetch_detach(BfiObject *o);
 /* Queues a range for prefetching. A range that cannot be recorded for lack of memory is fetched
  * only when it is read. */
-extern void bfi_fetch_announce(BfiObject *o, BfStoreRange range);
+extern void bfi_fetch_enqueue(BfiObject *o, BfStoreRange range);
 /* Starts as many queued requests as the memory budget allows, and collects finished responses. */
 extern void bfi_fetch_advance(BfiFetcher *f);
 /* Pins and returns the chunk that contains byte `pos`. Returns NULL if there is none or it is
@@ -97,7 +97,7 @@ extern void bfi_fetch_advance(BfiFetcher *f);
  * that it crosses no chunk boundary. */
 extern BfiFetchedRange *bfi_fetch_pin(BfiObject *o, int64_t pos, size_t *len, bool in_flight);
 extern bool bfi_fetch_is_ready(const BfiFetchedRange *c);
-extern bool bfi_fetch_is_announced(const BfiObject *o, int64_t pos);
+extern bool bfi_fetch_has_chunk_at(const BfiObject *o, int64_t pos);
 /* Unpins a chunk after a read. Pass `failed` if the chunk's error failed the read, so that the next
  * read fetches the range again. */
 extern void bfi_fetch_unpin(BfiFetchedRange *c, size_t bytes_read, bool failed);

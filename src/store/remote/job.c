@@ -24,7 +24,7 @@ bfi_job_new(BfiObject *o, BfStoreRange range)
 	*job = (BfiRangeRequest){.arena = a, .range = range};
 	/* Where answers tell no size, one byte more shows whether the file ends here. */
 	range.len += o->to.protocol->range_query != NULL && range.pos + range.len == o->size;
-	if (bf_object_ask_range(a, o->to, range, &job->request, &job->error) != BF_OK)
+	if (bf_object_range_request(a, o->to, range, &job->request, &job->error) != BF_OK)
 		job->request = NULL;
 	return job;
 }
@@ -52,7 +52,7 @@ take_bytes(BfiRangeRequest *job, BfiObject *o, BfError *err)
 	int64_t size;
 	bool other_size;
 
-	BF_TRY(bf_object_take_range(job->request, job->range, &part, err));
+	BF_TRY(bf_object_range_result(job->request, job->range, &part, err));
 	size = part.info.file.size;
 	other_size = size != BF_STORE_SIZE_UNKNOWN && size != o->size;
 	if (has_other_version(o, part.info.version) || (other_size && !o->immutable))
@@ -84,6 +84,6 @@ bfi_job_step(BfiRangeRequest *job, BfiObject *o, bool hurry)
 		return true;
 	}
 	if (hurry)
-		bf_http_call_hurry(&job->request->call);
+		bf_http_call_prioritize(&job->request->call);
 	return false;
 }

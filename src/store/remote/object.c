@@ -57,7 +57,7 @@ bf_object_describe(const char *size, const char *time, const char *etag, BfStore
 }
 
 BfStatus
-bf_object_ask_range(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out, BfError *err)
+bf_object_range_request(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out, BfError *err)
 {
 	const char *text;
 	BfHttpRequest *request;
@@ -108,7 +108,7 @@ check_content_range(const BfHttpResponse *answer, BfStoreRange range, int64_t *s
 }
 
 BfStatus
-bf_object_take_range(const BfRemote *r, BfStoreRange range, BfObjectPart *out, BfError *err)
+bf_object_range_result(const BfRemote *r, BfStoreRange range, BfObjectPart *out, BfError *err)
 {
 	const BfHttpResponse *answer = &r->call.response;
 	const char *length = bf_http_header(answer, "Content-Length");
@@ -140,10 +140,10 @@ get_range(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **r, BfObjectPar
 		  BfError *err)
 {
 	*r = NULL;
-	BF_TRY(bf_object_ask_range(a, to, range, r, err));
+	BF_TRY(bf_object_range_request(a, to, range, r, err));
 	BF_ASSERT(*r != NULL);
 	BF_TRY(bf_remote_finish(*r, err));
-	return bf_object_take_range(*r, range, out, err);
+	return bf_object_range_result(*r, range, out, err);
 }
 
 BfStatus

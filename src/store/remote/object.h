@@ -15,11 +15,11 @@ typedef struct BfObjectPart
 } BfObjectPart;
 
 /* Builds a GET request for a byte range, without sending it. */
-extern BfStatus bf_object_ask_range(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out,
-									BfError *err) BF_MUST_CHECK;
-/* Extracts the data and metadata from a finished request of bf_object_ask_range. */
-extern BfStatus bf_object_take_range(const BfRemote *r, BfStoreRange range, BfObjectPart *out,
-									 BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_object_range_request(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out,
+										BfError *err) BF_MUST_CHECK;
+/* Extracts the data and metadata from a finished request of bf_object_range_request. */
+extern BfStatus bf_object_range_result(const BfRemote *r, BfStoreRange range, BfObjectPart *out,
+									   BfError *err) BF_MUST_CHECK;
 /* Fetches an object's first `len` bytes and its size, and sets *r to the request. A missing object
  * is BF_ERR_NOTFOUND. */
 extern BfStatus bf_object_first(BfArena *a, BfTarget to, int64_t len, BfRemote **r,

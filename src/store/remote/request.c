@@ -390,7 +390,7 @@ bf_remote_put_parameter(BfBuffer *query, const char *name, const char *value, Bf
 }
 
 const char *
-bf_remote_fact(BfTarget to, BfArena *a, const char *name)
+bf_remote_cache_key(BfTarget to, BfArena *a, const char *name)
 {
 	const char *principal = to.store->config.principal;
 

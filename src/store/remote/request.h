@@ -136,7 +136,7 @@ extern BfStatus bf_remote_put_parameter(BfBuffer *query, const char *name, const
 										BfError *err) BF_MUST_CHECK;
 /* Returns the net/memo.h key for a cached property of the target's bucket, such as its clock skew.
  * Returns NULL if out of memory or if the store has no principal. */
-extern const char *bf_remote_fact(BfTarget to, BfArena *a, const char *name);
+extern const char *bf_remote_cache_key(BfTarget to, BfArena *a, const char *name);
 /* Call before and after every wait for the store, to count the wait and report its wait event. */
 extern void bf_remote_waiting(BfStore *store, bool begins);
 /* Creates an arena for short-lived requests, usable on any thread. The caller frees it. */

@@ -381,7 +381,7 @@ cover(BfiObject *o, BfiFetchedRange piece, bool queued)
 }
 
 void
-bfi_fetch_announce(BfiObject *o, BfStoreRange range)
+bfi_fetch_enqueue(BfiObject *o, BfStoreRange range)
 {
 	BfiFetcher *f = o->fetcher;
 	int64_t n = (range.len - 1) / bfi_fetch_chunk_bytes(o) + 1;
@@ -600,7 +600,7 @@ bfi_fetch_is_ready(const BfiFetchedRange *c)
 }
 
 bool
-bfi_fetch_is_announced(const BfiObject *o, int64_t pos)
+bfi_fetch_has_chunk_at(const BfiObject *o, int64_t pos)
 {
 	BfiFetchedRange **chunks;
 	bool found;

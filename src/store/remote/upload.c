@@ -74,7 +74,7 @@ bf_upload_check_absent(const BfUpload *u, BfArena *a, BfError *err)
 
 	if (u->how != BF_STORE_IF_ABSENT)
 		return BF_OK;
-	BF_TRY(bf_object_ask_range(a, u->to, (BfStoreRange){0, 1}, &r, err));
+	BF_TRY(bf_object_range_request(a, u->to, (BfStoreRange){0, 1}, &r, err));
 	BF_TRY(bf_remote_finish(r, err));
 	if (bf_remote_succeeded(r) || r->call.response.status == 416)
 		return bf_upload_conflict(err);

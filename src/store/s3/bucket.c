@@ -112,7 +112,7 @@ describe(const BfUpload *u, BfRemote *r, BfError *err)
 }
 
 BfStatus
-bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out, BfError *err)
+bf_bucket_put_request(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out, BfError *err)
 {
 	BF_TRY(bf_remote_new(a, u->to, "PUT", NULL, out, err));
 	(*out)->call.request.body = bytes;
@@ -120,7 +120,7 @@ bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out, BfError
 }
 
 BfStatus
-bf_bucket_ask_begin(BfUpload *u, BfArena *a, BfRemote **out, BfError *err)
+bf_bucket_begin_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err)
 {
 	BF_TRY(bf_remote_new(a, u->to, "POST", "uploads=", out, err));
 	return describe(u, *out, err);
@@ -172,7 +172,7 @@ bf_bucket_part_done(BfUpload *u, int32_t number, const BfRemote *r, BfError *err
 }
 
 BfStatus
-bf_bucket_ask_complete(BfUpload *u, BfArena *a, BfRemote **out, BfError *err)
+bf_bucket_complete_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err)
 {
 	const char *list;
 
@@ -198,7 +198,7 @@ int64_t
 bf_bucket_now_us(const BfRemote *r, BfArena *a)
 {
 	const BfNetHost *net = r->call.net;
-	const char *text = bf_memo_get(net, a, bf_remote_fact(r->to, a, "clock"));
+	const char *text = bf_memo_get(net, a, bf_remote_cache_key(r->to, a, "clock"));
 	int64_t skew_us = 0;
 
 	if (text != NULL)
@@ -221,7 +221,7 @@ corrects_clock(BfRemote *r)
 		off_us > -SKEW_US_MAX)
 		return false;
 	bf_memo_put(
-		net, bf_remote_fact(r->to, r->arena, "clock"),
+		net, bf_remote_cache_key(r->to, r->arena, "clock"),
 		bf_arena_printf(r->arena, "%lld", (long long) (theirs_us - net->host->now_us(net->host))));
 	return true;
 }

@@ -18,15 +18,15 @@ extern BfStatus bf_bucket_list(BfArena *a, BfStore *store, const BfUri *uri, boo
 
 /* The bf_bucket_ask_* functions build an upload's requests without sending them, so that a driver
  * can add its own headers. */
-extern BfStatus bf_bucket_ask_put(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out,
-								  BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_bucket_put_request(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out,
+									  BfError *err) BF_MUST_CHECK;
 extern BfStatus
-bf_bucket_ask_begin(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
-/* Runs the request of bf_bucket_ask_begin, and stores the query parameter "uploadId=..." in
+bf_bucket_begin_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
+/* Runs the request of bf_bucket_begin_request, and stores the query parameter "uploadId=..." in
  * u->id. */
 extern BfStatus bf_bucket_run_begin(BfUpload *u, BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus
-bf_bucket_ask_complete(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
+bf_bucket_complete_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
 
 /* The multipart upload callbacks `part`, `part_done` and `undo` of BfUploadSteps. */
 extern BfStatus bf_bucket_part(BfUpload *u, BfArena *a, int32_t number, BfView bytes,

@@ -74,7 +74,7 @@ bfi_s3_address(BfRemote *r, BfError *err)
 	const BfStoreSettings *s = &r->to.store->config.settings;
 
 	BF_TRY(refuse_directory_bucket(r, err));
-	r->region = bf_memo_get(r->call.net, r->arena, bf_remote_fact(r->to, r->arena, "region"));
+	r->region = bf_memo_get(r->call.net, r->arena, bf_remote_cache_key(r->to, r->arena, "region"));
 	if (r->region == NULL)
 		r->region = s->s3_region != NULL ? s->s3_region : BF_AWS_DEFAULT_REGION;
 	if (!bf_aws_is_region(r->region))
@@ -90,7 +90,7 @@ static BfStatus
 take_region(BfRemote *r, const char *region, BfHttpRequest *attempt, BfError *err)
 {
 	if (!bf_aws_is_region(region) || strcmp(region, r->region) == 0 || r->n_corrections > 0 ||
-		bf_memo_get(r->call.net, r->arena, bf_remote_fact(r->to, r->arena, "region")) != NULL)
+		bf_memo_get(r->call.net, r->arena, bf_remote_cache_key(r->to, r->arena, "region")) != NULL)
 		return BF_OK;
 	BF_TRY_PTR(r->arena, r->region, bf_arena_strdup(r->arena, region), err);
 	BF_TRY(set_url(r, err));
@@ -203,7 +203,7 @@ bfi_s3_judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
 		return BF_OK;
 	}
 	r->n_corrections++;
-	bf_memo_put(r->call.net, bf_remote_fact(r->to, r->arena, "region"), region);
+	bf_memo_put(r->call.net, bf_remote_cache_key(r->to, r->arena, "region"), region);
 	BF_TRY_PTR(r->arena, r->region, bf_arena_strdup(r->arena, region), err);
 	*verdict = BF_HTTP_RESEND;
 	return set_url(r, err);

@@ -141,7 +141,7 @@ static BfStatus
 address(BfArena *a, BfTarget to, BfRemote **out, BfError *err)
 {
 	const BfNetHost *net = to.store->host->net;
-	const char *fact = bf_remote_fact(to, a, "region");
+	const char *fact = bf_remote_cache_key(to, a, "region");
 	const bool is_known =
 		to.store->config.settings.s3_region != NULL || bf_memo_get(net, a, fact) != NULL;
 	BfStoreInfo info;

@@ -29,7 +29,7 @@ static Condition
 condition_of(const BfUpload *u, BfArena *a)
 {
 	const char *known =
-		bf_memo_get(u->to.store->host->net, a, bf_remote_fact(u->to, a, "condition"));
+		bf_memo_get(u->to.store->host->net, a, bf_remote_cache_key(u->to, a, "condition"));
 
 	if (known != NULL)
 		return (Condition) known[0];
@@ -41,7 +41,7 @@ learn(const BfUpload *u, BfArena *a, Condition condition)
 {
 	char text[2] = {(char) condition, '\0'};
 
-	bf_memo_put(u->to.store->host->net, bf_remote_fact(u->to, a, "condition"), text);
+	bf_memo_put(u->to.store->host->net, bf_remote_cache_key(u->to, a, "condition"), text);
 }
 
 /* Buckets with object lock demand it. In FIPS mode there is none, and the signed hash remains. */
@@ -63,10 +63,10 @@ static BfStatus
 ask_last(BfUpload *u, BfArena *a, const BfView *bytes, bool conditional, BfRemote **r, BfError *err)
 {
 	if (bytes == NULL)
-		BF_TRY(bf_bucket_ask_complete(u, a, r, err));
+		BF_TRY(bf_bucket_complete_request(u, a, r, err));
 	else
 	{
-		BF_TRY(bf_bucket_ask_put(u, a, *bytes, r, err));
+		BF_TRY(bf_bucket_put_request(u, a, *bytes, r, err));
 		BF_TRY(add_md5(*r, err));
 	}
 	return bf_http_set_header(&(*r)->call.request, "If-None-Match", conditional ? "*" : NULL, err);
@@ -131,7 +131,7 @@ begin(BfUpload *u, BfArena *a, BfError *err)
 {
 	BfRemote *r;
 
-	BF_TRY(bf_bucket_ask_begin(u, a, &r, err));
+	BF_TRY(bf_bucket_begin_request(u, a, &r, err));
 	return bf_bucket_run_begin(u, r, err);
 }
 

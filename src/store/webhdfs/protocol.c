@@ -64,7 +64,7 @@ bfi_hdfs_address(BfRemote *r, BfError *err)
 {
 	const char *list = r->to.store->config.settings.hdfs_namenodes;
 	const char *known =
-		bf_memo_get(r->call.net, r->arena, bf_remote_fact(r->to, r->arena, "namenode"));
+		bf_memo_get(r->call.net, r->arena, bf_remote_cache_key(r->to, r->arena, "namenode"));
 	int64_t node = 0;
 
 	if (list == NULL && strcmp(r->to.uri->scheme, "hdfs") == 0)
@@ -147,7 +147,7 @@ bfi_hdfs_judge(BfRemote *r, BfHttpVerdict *verdict, BfError *err)
 	else if (!at_datanode && (answer->status == 0 || is_standby(r)))
 	{
 		r->node = (r->node + 1) % n;
-		bf_memo_put(r->call.net, bf_remote_fact(r->to, r->arena, "namenode"),
+		bf_memo_put(r->call.net, bf_remote_cache_key(r->to, r->arena, "namenode"),
 					bf_arena_printf(r->arena, "%d", r->node));
 		*verdict = ++r->n_corrections < n ? BF_HTTP_RESEND : BF_HTTP_RETRY;
 		return set_url(r, err);

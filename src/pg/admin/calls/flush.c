@@ -36,7 +36,7 @@ deliver_earlier(Oid relid)
 	bifang_options_get(relid, &o);
 	if (bifang_options_outside(&o) && bifang_catalog_lookup(&o, snap, &row) &&
 		bifang_intents_exist(row.id))
-		(void) bifang_outside_intend(&o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+		(void) bifang_outside_queue_intent(&o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 	UnregisterSnapshot(snap);
 }
 

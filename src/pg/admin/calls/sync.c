@@ -104,7 +104,7 @@ static void
 give_up(const BifangOptions *o, int64 table_id, BifangDiscard discard)
 {
 	const uint64 withdrawals = bifang_outside_withdrawals;
-	int32 n = bifang_outside_give_up(o, discard);
+	int32 n = bifang_outside_force_merge(o, discard);
 	BifangCommitResult ignored;
 	BifangLakeTable row;
 
@@ -120,7 +120,7 @@ give_up(const BifangOptions *o, int64 table_id, BifangDiscard discard)
 		flush_if_free(o->relid, table_id);
 	outdate_mirror(o->relid);
 	(void) bifang_lookup_now(o, &row);
-	(void) bifang_outside_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	(void) bifang_outside_queue_intent(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 }
 
 /* Raises a conflict of the pending changes, which is remembered then. */

@@ -45,7 +45,7 @@ static void
 check_unique(void *arg)
 {
 	BifangCheck *c = ((Checking *) arg)->c;
-	const char *doubled = bifang_primary_key_doubled(&c->t, &((Checking *) arg)->key.is);
+	const char *doubled = bifang_primary_key_find_duplicate(&c->t, &((Checking *) arg)->key.is);
 
 	if (doubled != NULL)
 		bifang_check_found(c, "error", SUBJECT,

@@ -150,7 +150,7 @@ rest_login(Probe *p)
 	enter(p);
 	add_bound_tables(p);
 	BIFANG_CALL(bf_rest_try_login, bifang_rest_session(p->o), p->arena);
-	if (p->check->read_only == NULL && !bifang_catalog_takes(p->o, BF_CATALOG_COMMIT, true))
+	if (p->check->read_only == NULL && !bifang_catalog_supports(p->o, BF_CATALOG_COMMIT, true))
 		p->check->read_only = "the catalog is read-only";
 }
 

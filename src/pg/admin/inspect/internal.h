@@ -16,12 +16,12 @@
 #include "vec/type.h"
 
 /* short_timeout.c: limits the wait for servers that do not answer. */
-extern bool bifang_server_is_silent(Oid serverid);
+extern bool bifang_server_is_unresponsive(Oid serverid);
 /*
  * Marks a server as unresponsive for this statement, if a failed request that started at `began`
  * took more than `wait_ms`.
  */
-extern void bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms);
+extern void bifang_note_if_unresponsive(Oid serverid, TimestampTz began, int wait_ms);
 
 /*
  * Runs `work` as bifang_attempt() does, with a short store_timeout. Returns NULL, or the reason why

@@ -237,7 +237,7 @@ bifang_serve_ranges(PG_FUNCTION_ARGS)
 	BIFANG_CALL(bf_exec_ledger_live_json, a, l->live_dir, tail, &schema);
 	BIFANG_CALL(bf_live_walk_new, a, l->live_dir, tail, &ranges, NULL, &walk);
 	BIFANG_CALL(bf_buffer_new, a, MaxAllocSize - VARHDRSZ, &batches);
-	BIFANG_CALL(bf_served_answer, walk, (size_t) enough, batches);
+	BIFANG_CALL(bf_remote_batches_answer, walk, (size_t) enough, batches);
 	Assert(batches->len > 0);
 	values[0] = bytes_datum(schema.ptr, schema.len);
 	values[1] = bytes_datum(batches->data, batches->len);

@@ -18,13 +18,13 @@
 #define SILENT "silent server"
 
 bool
-bifang_server_is_silent(Oid serverid)
+bifang_server_is_unresponsive(Oid serverid)
 {
 	return bifang_statement_has_note((BifangNote){SILENT, serverid});
 }
 
 void
-bifang_note_if_silent(Oid serverid, TimestampTz began, int wait_ms)
+bifang_note_if_unresponsive(Oid serverid, TimestampTz began, int wait_ms)
 {
 	if (TimestampDifferenceExceeds(began, GetCurrentTimestamp(), wait_ms))
 		bifang_statement_note((BifangNote){SILENT, serverid});
@@ -37,7 +37,7 @@ bifang_attempt_with_short_timeout(Oid serverid, void (*work)(void *arg), void *a
 	BfStoreHost *host = bifang_store_host();
 	const ErrorData *volatile error = NULL;
 
-	if (bifang_server_is_silent(serverid))
+	if (bifang_server_is_unresponsive(serverid))
 		return "the store does not answer";
 	PG_TRY();
 	{
@@ -52,6 +52,6 @@ bifang_attempt_with_short_timeout(Oid serverid, void (*work)(void *arg), void *a
 	if (error == NULL)
 		return NULL;
 	if (ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION)
-		bifang_note_if_silent(serverid, began, LONG_WAIT_MS);
+		bifang_note_if_unresponsive(serverid, began, LONG_WAIT_MS);
 	return error->message;
 }

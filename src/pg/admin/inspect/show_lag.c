@@ -77,12 +77,12 @@ see_feed(const BifangOptions *feed)
 	BifangOptions *hurried = memcpy(palloc(sizeof *feed), feed, sizeof *feed);
 	BifangFeedBacklog f;
 
-	if (bifang_server_is_silent(feed->serverid))
+	if (bifang_server_is_unresponsive(feed->serverid))
 		return (BifangFeedBacklog){.feed = feed, .problem = "the Kafka brokers do not answer"};
 	hurried->broker_timeout = Min(feed->broker_timeout, BROKER_WAIT_S);
 	f = bifang_backlog_of_feed(hurried);
 	if (f.problem != NULL)
-		bifang_note_if_silent(feed->serverid, began, hurried->broker_timeout * 1000);
+		bifang_note_if_unresponsive(feed->serverid, began, hurried->broker_timeout * 1000);
 	return f;
 }
 

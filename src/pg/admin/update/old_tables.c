@@ -40,7 +40,7 @@ tables_up_to(BifangRelease release)
 }
 
 void
-bifang_old_tables_of_first(void)
+bifang_old_tables_keep_0_1(void)
 {
 	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_1))
 		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_1);
@@ -224,7 +224,7 @@ look_at_lake_table(Oid relid)
 }
 
 void
-bifang_old_tables_of_second(void)
+bifang_old_tables_keep_0_2(void)
 {
 	const int level = NewGUCNestLevel();
 	List *tables = tables_up_to(BIFANG_RELEASE_0_2);
@@ -250,7 +250,7 @@ bifang_old_tables_of_second(void)
 }
 
 void
-bifang_old_tables_of_third(void)
+bifang_old_tables_keep_0_3(void)
 {
 	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_3))
 		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_3);

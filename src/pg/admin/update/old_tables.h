@@ -8,15 +8,15 @@
 #include "postgres.h"
 
 /* Keeps DROP and RENAME COLUMN from changing the lake tables of 0.1. Part of the update to 0.3. */
-extern void bifang_old_tables_of_first(void);
+extern void bifang_old_tables_keep_0_1(void);
 /*
  * Makes tables of 0.2 and earlier keep the rules of 0.2, and gives their lake tables their SQL
  * names back, in the update to 0.4. A WARNING names each table that behaves differently all the
  * same.
  */
-extern void bifang_old_tables_of_second(void);
+extern void bifang_old_tables_keep_0_2(void);
 
 /* Makes tables of 0.3 and earlier keep sending large writes through the log. */
-extern void bifang_old_tables_of_third(void);
+extern void bifang_old_tables_keep_0_3(void);
 
 #endif

@@ -113,7 +113,7 @@ bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int6
 }
 
 TransactionId
-bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted)
+bifang_row_locks_blocker(BifangRowLocks *l, const BifangRowLock *wanted)
 {
 	List *others =
 		bifang_row_locks_of_others(l, wanted->table_id, wanted->source, wanted->row, wanted->row);

@@ -31,7 +31,7 @@ extern BifangRowLocks *bifang_row_locks_open(void);
 extern void bifang_row_locks_close(BifangRowLocks *l);
 /* Returns another running transaction whose lock excludes the wanted one, or an invalid id. The
  * caller has latched the row (table/ledger/locks.h) until it has locked or deleted it. */
-extern TransactionId bifang_row_locks_rival(BifangRowLocks *l, const BifangRowLock *wanted);
+extern TransactionId bifang_row_locks_blocker(BifangRowLocks *l, const BifangRowLock *wanted);
 /* Returns the locks (BifangRowLock *) of other running transactions on rows `low` to `high`. */
 extern List *
 bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int64 low, int64 high);

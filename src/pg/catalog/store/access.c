@@ -99,7 +99,7 @@ store_of(Oid serverid, Oid userid)
 		entry = bifang_cache_put(&accesses, key, version, configured_store(serverid, userid), NULL);
 	store = entry->value;
 	store->host = bifang_store_host();
-	bifang_activity_follow(store, serverid);
+	bifang_activity_track_store(store, serverid);
 	return store;
 }
 
@@ -113,7 +113,7 @@ store_of_table(const BifangOptions *o, Oid userid)
 				 o->table != NULL;
 	BfStore *store = vends ? bifang_catalog_reads(o)->store(o, userid, own) : own;
 
-	bifang_activity_follow(store, o->serverid);
+	bifang_activity_track_store(store, o->serverid);
 	return store;
 }
 

@@ -454,7 +454,7 @@ bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row)
 		row->catalog = bifang_catalog_claim(o);
 		bifang_outside_refuse_second(o, row->catalog, &outside);
 		p = private_properties(o, 1);
-		if (!bifang_catalog_takes(o, BF_CATALOG_COMMIT, false))
+		if (!bifang_catalog_supports(o, BF_CATALOG_COMMIT, false))
 			add_property(&p, BIFANG_READ_ONLY_PROPERTY, "true");
 		bifang_enter_table(o, row,
 						   bifang_outside_attach(o, new_directory(o, o->warehouse), &outside,
@@ -506,7 +506,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	bifang_enter_table(o, &row, metadata_path, true);
 	if (key.n > 0)
 		bifang_primary_key_begin(row.id, &key, schema);
-	(void) bifang_outside_intend(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
+	(void) bifang_outside_queue_intent(o, &row, BIFANG_INTENT_COMMIT, (BifangName){0});
 	return row.uuid;
 }
 

@@ -136,7 +136,7 @@ static bool
 drop_outside(const Drop *d)
 {
 	if (d->is_readable)
-		return bifang_outside_intend(d->options, d->row, BIFANG_INTENT_DROP, (BifangName){0});
+		return bifang_outside_queue_intent(d->options, d->row, BIFANG_INTENT_DROP, (BifangName){0});
 	ereport(WARNING,
 			(errmsg("lake table %s.%s stays in its outside catalog", d->row->ns, d->row->name),
 			 errdetail("This database's copy of its metadata cannot be read."),
@@ -191,7 +191,7 @@ drop_with_files(const Drop *d)
 {
 	bifang_catalog_check_uuid(d->row, d->table->metadata->uuid);
 	check_purge(d->options, d->row, d->table);
-	(void) bifang_outside_intend(d->options, d->row, BIFANG_INTENT_PURGE, (BifangName){0});
+	(void) bifang_outside_queue_intent(d->options, d->row, BIFANG_INTENT_PURGE, (BifangName){0});
 	remove_for_good(d->row);
 	bifang_purge_table(d->row, d->table, GetCurrentTimestamp());
 }

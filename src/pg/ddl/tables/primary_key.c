@@ -207,7 +207,7 @@ check_in_all_files(const BifangTable *t, const BfField *field)
 	"HAVING pg_catalog.count(*) OPERATOR(pg_catalog.>) 1"
 
 char *
-bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is)
+bifang_primary_key_find_duplicate(const BifangTable *t, const BfIceIdentifier *is)
 {
 	const char *columns = check_columns(t->options.relid, t->ice->schema, is, false);
 	const char *keys = check_columns(t->options.relid, t->ice->schema, is, true);
@@ -232,7 +232,7 @@ check_rows(const BifangTable *t, const BfIceIdentifier *is)
 		ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),
 						errdetail("Key (%s) contains null values.", columns)));
-	doubled = bifang_primary_key_doubled(t, is);
+	doubled = bifang_primary_key_find_duplicate(t, is);
 	if (doubled != NULL)
 		ereport(ERROR, (errcode(ERRCODE_UNIQUE_VIOLATION),
 						errmsg("could not create the primary key of \"%s\"", get_rel_name(relid)),

@@ -28,7 +28,7 @@ bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSche
  */
 extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row);
 /* Looks for a duplicate key. Returns a text such as "(id)=(7) is duplicated ...", or NULL. */
-extern char *bifang_primary_key_doubled(const BifangTable *t, const BfIceIdentifier *is);
+extern char *bifang_primary_key_find_duplicate(const BifangTable *t, const BfIceIdentifier *is);
 /* Updates the option primary_key after the key's columns were renamed. */
 extern void bifang_primary_key_renew_option(Oid relid);
 

@@ -41,7 +41,7 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
 	bifang_refuse_running_insert(&t.row);
 	bound = bifang_bound_tables(&t.row);
-	(void) bifang_outside_intend(o, &t.row, BIFANG_INTENT_RENAME, to);
+	(void) bifang_outside_queue_intent(o, &t.row, BIFANG_INTENT_RENAME, to);
 	bifang_remove_from_catalog(&t.row);
 	*row = t.row;
 	row->uuid = t.uuid;

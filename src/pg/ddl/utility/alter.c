@@ -200,7 +200,8 @@ add_key(AlterTableStmt *alter, Oid relid)
 /* ---- the statement ---- */
 
 void
-bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid relid, BifangTyped how)
+bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid relid,
+						  BifangDdlSteps how)
 {
 	List *added = NIL;
 	bool adds_key;
@@ -214,7 +215,7 @@ bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid rel
 			added = lappend(added, cmd->def);
 	how.hint = bifang_utility_constraints_hint(added);
 	if (adds_key || how.finish != NULL)
-		bifang_utility_pass_typed(u, alter, how);
+		bifang_utility_pass_with_steps(u, alter, how);
 	else
 		bifang_utility_pass_hinted(u, alter, how.hint);
 }
@@ -229,6 +230,6 @@ bifang_utility_alter(const BifangUtility *u, Node *stmt)
 						  : InvalidOid;
 
 	if (OidIsValid(relid))
-		bifang_utility_alter_lake(u, alter, relid, (BifangTyped){0});
+		bifang_utility_alter_lake(u, alter, relid, (BifangDdlSteps){0});
 	return OidIsValid(relid);
 }

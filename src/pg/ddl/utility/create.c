@@ -137,7 +137,7 @@ bifang_utility_lake_options(const List *options, bool is_reset)
 typedef struct Creation
 {
 	RangeVar *name; /* with its schema */
-	BifangLiked liked;
+	BifangLikeExtras liked;
 	List *required;
 	BifangStep fill;
 } Creation;
@@ -167,7 +167,7 @@ finish_table(const BifangUtility *u, Node *stmt, void *arg)
 static void
 create_foreign(const BifangUtility *u, CreateForeignTableStmt *stmt, Creation c)
 {
-	BifangTyped how = {.arg = &c};
+	BifangDdlSteps how = {.arg = &c};
 
 	c.required = bifang_utility_declare_key(stmt);
 	if (c.liked.comments != NIL || c.liked.sort_order != NULL || c.required != NIL ||
@@ -184,7 +184,7 @@ create_foreign(const BifangUtility *u, CreateForeignTableStmt *stmt, Creation c)
 			(BifangHint){ERRCODE_WRONG_OBJECT_TYPE,
 						 "A table with lake partitions can have no unique index or foreign key. "
 						 "Give each partition a PRIMARY KEY instead."};
-	bifang_utility_pass_typed(u, stmt, how);
+	bifang_utility_pass_with_steps(u, stmt, how);
 }
 
 bool

@@ -197,7 +197,7 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 						index->if_not_exists ? ", skipping" : "")));
 	if (n.index != NULL && index->unique)
 		alter->cmds = key_of(index, n.index);
-	bifang_utility_alter_lake(u, alter, n.relid, (BifangTyped){.finish = add_index, .arg = &n});
+	bifang_utility_alter_lake(u, alter, n.relid, (BifangDdlSteps){.finish = add_index, .arg = &n});
 	return true;
 }
 
@@ -302,7 +302,7 @@ bifang_utility_drop_indexes(const BifangUtility *u, DropStmt *drop)
 								  "DROP INDEX CONCURRENTLY");
 	drop->objects = list_difference(drop->objects, ours);
 	drop->concurrent = false;
-	bifang_utility_pass_typed(u, drop, (BifangTyped){.start = drop_indexes, .arg = ours});
+	bifang_utility_pass_with_steps(u, drop, (BifangDdlSteps){.start = drop_indexes, .arg = ours});
 	return true;
 }
 
@@ -321,8 +321,8 @@ bifang_utility_rename_index(const BifangUtility *u, Node *stmt)
 	const Oid relid = rename->renameType == OBJECT_INDEX ? table_of(rename->relation) : InvalidOid;
 
 	if (OidIsValid(relid))
-		bifang_utility_pass_typed(u, begin_change(relid, lock_for(relid, rename->relation)),
-								  (BifangTyped){.start = rename_index, .arg = rename});
+		bifang_utility_pass_with_steps(u, begin_change(relid, lock_for(relid, rename->relation)),
+									   (BifangDdlSteps){.start = rename_index, .arg = rename});
 	return OidIsValid(relid);
 }
 
@@ -353,7 +353,8 @@ bifang_utility_ignore_index(const BifangUtility *u, Node *stmt)
 
 	if (!OidIsValid(relid))
 		return false;
-	bifang_utility_pass_typed(u, begin_change(relid, ShareUpdateExclusiveLock), (BifangTyped){0});
+	bifang_utility_pass_with_steps(u, begin_change(relid, ShareUpdateExclusiveLock),
+								   (BifangDdlSteps){0});
 	ereport(NOTICE, (errmsg("%s has no effect on index \"%s\" of a lake table",
 							CreateCommandName(stmt), name->relname)));
 	return true;

@@ -43,8 +43,8 @@ extern List *bifang_utility_require(const List *columns);
 /* A callback that runs within a DDL statement. `stmt` is the statement that PostgreSQL runs. */
 typedef void (*BifangStep)(const BifangUtility *u, Node *stmt, void *arg);
 
-/* Extra work to do within a DDL statement; see bifang_utility_pass_typed(). */
-typedef struct BifangTyped
+/* Extra work to do within a DDL statement; see bifang_utility_pass_with_steps(). */
+typedef struct BifangDdlSteps
 {
 	/* the tag of the statement's FOREIGN TABLE form, if the user's own form is the one that runs */
 	CommandTag foreign;
@@ -52,12 +52,12 @@ typedef struct BifangTyped
 	BifangStep start;  /* runs after the triggers of ddl_command_start; may be NULL */
 	BifangStep finish; /* runs once a new table is bound to its lake table; may be NULL */
 	void *arg;
-} BifangTyped;
+} BifangDdlSteps;
 
 /* Runs DDL as bifang_utility_pass() does, and calls the callbacks of `how` within the statement. */
-extern void bifang_utility_pass_typed(const BifangUtility *u, void *stmt, BifangTyped how);
+extern void bifang_utility_pass_with_steps(const BifangUtility *u, void *stmt, BifangDdlSteps how);
 /*
- * True if the extension's event triggers fire, so that the callbacks of a BifangTyped run within
+ * True if the extension's event triggers fire, so that the callbacks of a BifangDdlSteps run within
  * the statement. Otherwise they run after it.
  */
 extern bool bifang_utility_starts_within(void);
@@ -122,14 +122,14 @@ extern BifangHint bifang_utility_constraints_hint(const List *elements);
 /* like.c: the LIKE clause of CREATE TABLE. */
 
 /* The parts of CREATE TABLE ... (LIKE ...) that are applied after the new table exists. */
-typedef struct BifangLiked
+typedef struct BifangLikeExtras
 {
 	List *comments; /* the COMMENT statements to run (CommentStmt) */
 	const char *sort_order;
-} BifangLiked;
+} BifangLikeExtras;
 
 /* Replaces each LIKE with columns, constraints and options. */
-extern BifangLiked bifang_utility_expand_like(CreateForeignTableStmt *stmt);
+extern BifangLikeExtras bifang_utility_expand_like(CreateForeignTableStmt *stmt);
 /*
  * Adds the keys that PostgreSQL's own expansion of LIKE would miss. A heap table gets the key of a
  * lake table, and a foreign table gets a warning for each key. Returns false if nothing changed.
@@ -159,7 +159,7 @@ extern bool bifang_utility_drop_indexes(const BifangUtility *u, DropStmt *drop);
 
 extern bool bifang_utility_alter(const BifangUtility *u, Node *stmt);
 extern void bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid relid,
-									  BifangTyped how);
+									  BifangDdlSteps how);
 
 /* copy.c: the COPY statement. */
 

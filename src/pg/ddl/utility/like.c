@@ -299,7 +299,7 @@ sort_order_of(Oid source)
 }
 
 /* CREATE FOREIGN TABLE may name files, or a lake table that exists with another layout. */
-BifangLiked
+BifangLikeExtras
 bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 {
 	const bool is_new = bifang_option_in(stmt->options, "managed") != NULL;
@@ -307,7 +307,7 @@ bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 		has_key(stmt->base.tableElts) || bifang_option_in(stmt->options, "primary_key") != NULL;
 	List *elements = NIL;
 	List *indexes = NIL;
-	BifangLiked liked = {0};
+	BifangLikeExtras liked = {0};
 
 	bifang_foreach (TableLikeClause, like, stmt->base.tableElts)
 	{

@@ -107,9 +107,10 @@ bifang_utility_drop(const BifangUtility *u, Node *stmt)
 		drop->objects = list_difference_ptr(names, ours);
 		names = ours;
 	}
-	bifang_utility_pass_typed(
-		u, drop,
-		(BifangTyped){.foreign = CMDTAG_DROP_FOREIGN_TABLE, .start = drop_together, .arg = names});
+	bifang_utility_pass_with_steps(u, drop,
+								   (BifangDdlSteps){.foreign = CMDTAG_DROP_FOREIGN_TABLE,
+													.start = drop_together,
+													.arg = names});
 	return true;
 }
 

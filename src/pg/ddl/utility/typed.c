@@ -31,7 +31,7 @@ PG_FUNCTION_INFO_V1(bifang_on_typed_command);
 typedef struct Passing
 {
 	const BifangUtility *u;
-	BifangTyped todo; /* a step that has run is NULL */
+	BifangDdlSteps todo; /* a step that has run is NULL */
 	Node *stmt;
 	CommandTag typed;
 	CommandTag passed;
@@ -53,7 +53,7 @@ run_step(Passing *p, BifangStep *step)
 }
 
 void
-bifang_utility_pass_typed(const BifangUtility *u, void *stmt, BifangTyped how)
+bifang_utility_pass_with_steps(const BifangUtility *u, void *stmt, BifangDdlSteps how)
 {
 	Passing p = {u, how, stmt, CreateCommandTag(u->planned->utilityStmt), CreateCommandTag(stmt)};
 	Passing *outer = innermost;

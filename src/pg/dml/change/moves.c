@@ -143,7 +143,7 @@ seek_run(const BifangMoves *m, int64 run)
 }
 
 void
-bifang_moves_take_back(BifangMoves *m)
+bifang_moves_discard_unassigned(BifangMoves *m)
 {
 	m->last.n = 0;
 	m->n_loose = 0;

@@ -31,7 +31,7 @@ extern void bifang_moves_add_row(BifangMoves *m, BfInputRow from);
 /* Assigns the next `rows` noted rows to a new file. */
 extern void bifang_moves_add_file(BifangMoves *m, BifangSource file, int64 rows);
 /* Forgets the noted rows that are assigned to no file. */
-extern void bifang_moves_take_back(BifangMoves *m);
+extern void bifang_moves_discard_unassigned(BifangMoves *m);
 
 /*
  * Records, for each input, the written rows whose deletes have been published since. A DELETE of

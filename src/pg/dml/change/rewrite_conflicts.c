@@ -22,7 +22,7 @@ add_locked(BfMap *rivals, const BifangClaimant *c, bool exclusive)
 	bifang_foreach (BfDigestRecord, record,
 					bifang_row_digests_of_locks(rivals->arena, c->table_id, exclusive))
 		if (record->seen != c->seen)
-			BIFANG_CALL(bf_digest_rivals_add, rivals, record);
+			BIFANG_CALL(bf_digest_concurrent_add, rivals, record);
 }
 
 /* Returns the changes that the snapshot does not see. Their copies are included, because a row that
@@ -62,7 +62,7 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 		if (other->source.file != NULL && other->snapshot_id != c->seen &&
 			other->statement_id != c->statement_id &&
 			bifang_row_digests_find(a, other->id, &dirty, &r) && (r.has_values || !c->is_upsert))
-			BIFANG_CALL(bf_digest_rivals_add, out, &r);
+			BIFANG_CALL(bf_digest_concurrent_add, out, &r);
 	}
 	add_locked(out, c, true);
 	if (!c->shares)
@@ -72,7 +72,7 @@ bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out)
 void
 bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own)
 {
-	bool met = BIFANG_RESULT(bool, bf_digest_rivals_meet, rivals, own);
+	bool met = BIFANG_RESULT(bool, bf_digest_concurrent_overlap, rivals, own);
 
 	if (met)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),

@@ -28,7 +28,7 @@ bifang_row_is_free(const BifangRowDeleter *t, const BifangRowLock *wanted, Snaps
 {
 	if (bifang_deleted_find(t->deleted, wanted->table_id, wanted->source, wanted->row, seen, taker))
 		return false;
-	*taker = (BifangTaker){.running = bifang_row_locks_rival(t->locks, wanted)};
+	*taker = (BifangTaker){.running = bifang_row_locks_blocker(t->locks, wanted)};
 	return !TransactionIdIsValid(taker->running);
 }
 
@@ -225,7 +225,7 @@ lock_free_row(BifangRowDeleter *t, const BifangRowToDelete *w)
 {
 	const BifangRowLock wanted = {t->like.table_id, w->source.key, w->row, .exclusive = true};
 
-	(void) bifang_row_locks_rival(t->locks, &wanted);
+	(void) bifang_row_locks_blocker(t->locks, &wanted);
 	bifang_row_locks_take(t->locks, &wanted);
 }
 

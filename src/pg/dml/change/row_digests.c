@@ -253,7 +253,7 @@ check_conflicts(const BifangRowDigester *m)
 }
 
 bool
-bifang_digester_has_rivals(const BifangRowDigester *m, int64 table_id, Snapshot snap)
+bifang_digester_has_concurrent_changes(const BifangRowDigester *m, int64 table_id, Snapshot snap)
 {
 	BfMap rivals = {0};
 

@@ -26,7 +26,8 @@ extern void bifang_digester_add_row(BifangRowDigester *m, const BifangChange *c,
 extern void bifang_digester_add_lock(BifangRowDigester *m, const BifangRowLock *lock);
 /* Has a transaction that `snap` does not show changed or locked rows in another state of the table?
  */
-extern bool bifang_digester_has_rivals(const BifangRowDigester *m, int64 table_id, Snapshot snap);
+extern bool
+bifang_digester_has_concurrent_changes(const BifangRowDigester *m, int64 table_id, Snapshot snap);
 extern void bifang_digester_end(BifangRowDigester *m);
 
 /* Stores digests for the rows that a worker has moved (moves.h), and renews digests

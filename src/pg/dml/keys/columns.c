@@ -87,8 +87,8 @@ bifang_key_needs_literal(Oid typid, int32 typmod, Oid collation)
 	BfField *field = bifang_fields_new(1);
 
 	typid = getBaseTypeAndTypmod(typid, &typmod);
-	return bifang_type_try_stored(typid, typmod, 0, field) != NULL || !bf_pk_takes(field->type) ||
-		   !is_equal_as_stored(typid, typmod, field->type) ||
+	return bifang_type_try_stored(typid, typmod, 0, field) != NULL ||
+		   !bf_pk_supports_type(field->type) || !is_equal_as_stored(typid, typmod, field->type) ||
 		   (OidIsValid(collation) && !get_collation_isdeterministic(collation));
 }
 
@@ -101,7 +101,7 @@ bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field)
 
 	if (field->type.kind == BF_KIND_STRING && bifang_column_is_literal(att->attrelid, attnum))
 		return;
-	if (!bf_pk_takes(field->type) || !is_equal_as_stored(typid, typmod, field->type))
+	if (!bf_pk_supports_type(field->type) || !is_equal_as_stored(typid, typmod, field->type))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_DATATYPE_MISMATCH),

@@ -65,14 +65,14 @@ write_run(Check *c)
 		bifang_run_add(run, &item);
 		last = item.key;
 	}
-	bifang_keys_announce(run, c->key.table_id, c->ledger->id);
+	bifang_keys_publish_run(run, c->key.table_id, c->ledger->id);
 }
 
 void
-bifang_keys_announce(BifangRunWriter *run, int64 table_id, int64 ledger_id)
+bifang_keys_publish_run(BifangRunWriter *run, int64 table_id, int64 ledger_id)
 {
 	bifang_run_finish(run, &ledger_id, 1);
-	bifang_key_index_announce_load();
+	bifang_key_index_notify_load();
 	bifang_await_key_latches(table_id);
 }
 

@@ -26,7 +26,7 @@ extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *led
  * Makes a load's run of keys visible to other writers, and waits for the key searches that are
  * under way.
  */
-extern void bifang_keys_announce(BifangRunWriter *run, int64 table_id, int64 ledger_id);
+extern void bifang_keys_publish_run(BifangRunWriter *run, int64 table_id, int64 ledger_id);
 /*
  * Raises the key violation of a loaded row: a not-null violation if its key has a NULL, and else a
  * unique violation.

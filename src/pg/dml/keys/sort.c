@@ -42,7 +42,7 @@ void
 bifang_key_sort_rewind(BifangKeySort *s)
 {
 	BIFANG_CHECK(bf_key_sort_rewind(s->core, &s->err), &s->err);
-	BIFANG_CHECK(bifang_spool_tend(s->spool, &s->err), &s->err);
+	BIFANG_CHECK(bifang_spool_report_size(s->spool, &s->err), &s->err);
 }
 
 bool

@@ -532,7 +532,7 @@ try_update(Guard *u, const BifangKeyPlace *p, TupleTableSlot **row)
 	bifang_deleter_open(&u->deleter);
 	/* The holder of a lock may yet change the value that the clause would fail for. */
 	if (!u->do_update->locks_first)
-		taker.running = bifang_row_locks_rival(u->deleter.locks, &wanted);
+		taker.running = bifang_row_locks_blocker(u->deleter.locks, &wanted);
 	if (u->do_update->locks_first
 			? bifang_deleter_lock(&u->deleter, &wanted, u->index->snap, &taker)
 			: !TransactionIdIsValid(taker.running))
@@ -607,7 +607,8 @@ static void
 refuse_duplicate(const Guard *u, const TupleTableSlot *slot)
 {
 	if (ExecGetUpdatedCols(u->rri, u->estate) != NULL &&
-		bifang_digester_has_rivals(u->deleter.digester, u->key.table_id, snapshot_of(u)))
+		bifang_digester_has_concurrent_changes(u->deleter.digester, u->key.table_id,
+											   snapshot_of(u)))
 		bifang_rows_refuse();
 	bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
 }

@@ -164,7 +164,7 @@ write_run(const Claim *c)
 			last = (BfPkItem){item.key, 0, entry_of(c, item.row)};
 		repeats++;
 	}
-	bifang_keys_announce(run, u->key.table_id, c->load->ledger_id);
+	bifang_keys_publish_run(run, u->key.table_id, c->load->ledger_id);
 }
 
 static void

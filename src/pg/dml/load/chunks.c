@@ -323,7 +323,7 @@ void
 bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri)
 {
 	BifangTopNode *input = bifang_sink_of(outerPlanState(node));
-	Puller **p = input != NULL ? (Puller **) bifang_sink_taker(input) : NULL;
+	Puller **p = input != NULL ? (Puller **) bifang_sink_consumer_state(input) : NULL;
 	const BfChunk *chunk;
 
 	if (p == NULL || has_row_triggers(rri))

@@ -147,7 +147,7 @@ bifang_term_json(BifangCompiler *c, Expr *e)
 	t = (BifangTerm){emit_once(c, e, &use, use.call.function),
 					 bifang_form(exprType((Node *) e), -1)};
 	if (use.call.function == BF_JSON_AS_INT && t.form.type != INT8OID)
-		t.expr = bf_emit_at_most(c->builder, t.expr, bifang_greatest_of(t.form.type));
+		t.expr = bf_emit_range_check(c->builder, t.expr, bifang_greatest_of(t.form.type));
 	return t;
 }
 

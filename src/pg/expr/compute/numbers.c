@@ -112,8 +112,9 @@ declared(BifangCompiler *c, List *args)
 
 	if (t.form.kind != BF_LANE_INT)
 		return BIFANG_NO_TERM;
-	t.expr = bf_emit_of_digits(c->builder, rounded(c, BF_MATH_ROUND, linitial(args), t.form.scale),
-							   (typmod - VARHDRSZ) >> 16);
+	t.expr =
+		bf_emit_precision_check(c->builder, rounded(c, BF_MATH_ROUND, linitial(args), t.form.scale),
+								(typmod - VARHDRSZ) >> 16);
 	return t;
 }
 
@@ -137,7 +138,7 @@ static int32
 cast_to_integer(BifangCompiler *c, BifangTerm x, int64 most)
 {
 	if (x.form.kind == BF_LANE_FLOAT)
-		return bf_emit_at_most(
+		return bf_emit_range_check(
 			c->builder, bf_emit_math(c->builder, BF_MATH_NEAREST_INT, BF_LANE_INT, x.expr, x.expr),
 			most);
 	if (x.form.type == BOOLOID)
@@ -145,7 +146,7 @@ cast_to_integer(BifangCompiler *c, BifangTerm x, int64 most)
 	if (!bifang_term_is_exact(x))
 		return BF_EXPR_NONE;
 	return bifang_greatest_of(x.form.type) <= most ? x.expr
-												   : bf_emit_at_most(c->builder, x.expr, most);
+												   : bf_emit_range_check(c->builder, x.expr, most);
 }
 
 BifangTerm
@@ -157,8 +158,8 @@ bifang_term_cast(BifangCompiler *c, const FuncExpr *e)
 
 	if (e->funcid == F_INT2_NUMERIC || e->funcid == F_INT4_NUMERIC || e->funcid == F_INT8_NUMERIC)
 	{
-		t.expr = bf_emit_at_most(c->builder, rounded(c, BF_MATH_ROUND, linitial(e->args), 0),
-								 bifang_greatest_of(to));
+		t.expr = bf_emit_range_check(c->builder, rounded(c, BF_MATH_ROUND, linitial(e->args), 0),
+									 bifang_greatest_of(to));
 		return t;
 	}
 	if (to != NUMERICOID && t.form.kind != BF_LANE_FLOAT && bifang_greatest_of(to) == 0)
@@ -256,7 +257,7 @@ math(BifangCompiler *c, BfMath f, Oid type, List *args)
 	if (f == BF_MATH_SIGN && type == NUMERICOID)
 		return (BifangTerm){t.expr, bifang_form_numeric(0)};
 	if (bifang_greatest_of(type) > 0)
-		t.expr = bf_emit_at_most(c->builder, t.expr, bifang_greatest_of(type));
+		t.expr = bf_emit_range_check(c->builder, t.expr, bifang_greatest_of(type));
 	return t;
 }
 

@@ -16,7 +16,7 @@
 BifangTerm
 bifang_term_general(BifangCompiler *c, BifangTerm t)
 {
-	return bifang_numeric_term(bf_emit_general(c->builder, bifang_scaled(t)));
+	return bifang_numeric_term(bf_emit_as_numeric(c->builder, bifang_scaled(t)));
 }
 
 BifangTerm

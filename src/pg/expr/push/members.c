@@ -21,8 +21,7 @@ compare_text(BfPathPlace at, const BifangCond *c, Datum value)
 		p = bifang_push_pattern(at.all->maker, &strings, value, c->kind == BIFANG_COND_PREFIX);
 	else
 		p = bifang_push_compare(at.all->maker, &strings, c->cmp, value);
-	return bf_place_either(at, p,
-						   bf_place_prints_as(at, is_exact ? TextDatumGetCString(value) : NULL));
+	return bf_place_or(at, p, bf_place_prints_as(at, is_exact ? TextDatumGetCString(value) : NULL));
 }
 
 static BfPred *
@@ -72,15 +71,15 @@ bifang_push_member(BifangPushMembers *all, int32 field, const BifangCond *c, Dat
 		if (step->has_position)
 			return bf_pred_constant(at.all->maker, BF_PRED_UNKNOWN);
 		if (c->member->call.is_lax)
-			others = bf_place_either(at, others, bf_place_json(at, BF_PRED_PREFIX, "["));
+			others = bf_place_or(at, others, bf_place_json(at, BF_PRED_PREFIX, "["));
 		at = bf_place_inside(at, step->key);
 	}
 	if (c->kind == BIFANG_COND_TEST)
-		return bf_place_either(at, others, bf_place_may_pass(at, c->member->call.test));
+		return bf_place_or(at, others, bf_place_may_pass(at, c->member->call.test));
 	if (c->kind == BIFANG_COND_NULL || c->kind == BIFANG_COND_NOT_NULL)
-		return bf_place_either(
-			at, others, bf_member_pred_null(at, &c->member->call, c->kind == BIFANG_COND_NULL));
-	return bf_place_either(at, others, compare(at, c, value));
+		return bf_place_or(at, others,
+						   bf_member_pred_null(at, &c->member->call, c->kind == BIFANG_COND_NULL));
+	return bf_place_or(at, others, compare(at, c, value));
 }
 
 BfPred *
@@ -91,7 +90,7 @@ bifang_push_member_or_null(BifangPushMembers *all, int32 field, const BifangCond
 
 	bifang_foreach (const BfJsonStep, step, c->member->steps)
 		at = bf_place_inside(at, step->key);
-	return bf_place_either(at, matches, bf_place_lacks(at, BF_MEMBER_JSON));
+	return bf_place_or(at, matches, bf_place_lacks(at, BF_MEMBER_JSON));
 }
 
 /* Nothing is known of a document that stands whole in its own part STRING. */
@@ -103,7 +102,7 @@ bifang_push_members_finish(BifangPushMembers *all, BfPred *pred, BfRowFilter *fi
 	if (all->fields == NULL)
 		return;
 	while ((at.field = bms_next_member(all->fields, at.field)) >= 0)
-		pred = bf_place_either(at, pred, bf_place_has(at, BF_MEMBER_STRING));
+		pred = bf_place_or(at, pred, bf_place_has(at, BF_MEMBER_STRING));
 	filter->member_pred = pred;
 	filter->n_member_columns = all->parts.n;
 	filter->member_columns = all->parts.columns;

@@ -74,7 +74,7 @@ bifang_set_is_locked(Oid id, BifangSetLock lock)
 }
 
 bool
-bifang_set_is_wanted(Oid id, BifangSetLock lock)
+bifang_set_lock_has_waiters(Oid id, BifangSetLock lock)
 {
 	const LOCKTAG tag = tag_of(id, lock);
 

@@ -28,7 +28,7 @@ extern void bifang_set_release(Oid id, BifangSetLock lock);
 /* Does another process have the lock? */
 extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
 /* True if another process waits for a lock that this one took with bifang_set_claim(). */
-extern bool bifang_set_is_wanted(Oid id, BifangSetLock lock);
+extern bool bifang_set_lock_has_waiters(Oid id, BifangSetLock lock);
 
 /* Has this transaction made or altered the table? */
 extern bool bifang_table_is_altered(Oid relid);

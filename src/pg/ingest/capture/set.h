@@ -31,7 +31,7 @@ typedef enum BifangMirrorState
 } BifangMirrorState;
 
 /* Which columns and rows of its source a mirror has. */
-typedef struct BifangMirrored
+typedef struct BifangMirrorContents
 {
 	Datum stored; /* the source's shape as jsonb, perhaps toasted; 0: there is none */
 	List *targets;
@@ -49,7 +49,7 @@ typedef struct BifangMirrored
 	 */
 	List *copied_under;
 	List *copied;
-} BifangMirrored;
+} BifangMirrorContents;
 
 typedef struct BifangFailures
 {
@@ -67,7 +67,7 @@ typedef struct BifangMirror
 	Oid target; /* the mirror's foreign table; InvalidOid before the first copy */
 	BifangMirrorState state;
 	List *leaves; /* the OIDs of the tables whose changes are read */
-	BifangMirrored has;
+	BifangMirrorContents has;
 	XLogRecPtr applied_lsn; /* the mirror's own WAL position, while it is not FOLLOWING */
 	TimestampTz applied_at;
 	int64 held_bytes;
@@ -91,7 +91,7 @@ typedef struct BifangMirror
 } BifangMirror;
 
 /* The arguments of bifang.mirror_schema(). */
-typedef struct BifangMirroring
+typedef struct BifangMirrorSchemaArgs
 {
 	const char *source_schema;
 	Oid server;
@@ -103,7 +103,7 @@ typedef struct BifangMirroring
 	Datum options; /* table options for the mirrors, as jsonb */
 	/* take over existing lake tables; applies only to this call, though release 0.4 stored it */
 	bool replaces;
-} BifangMirroring;
+} BifangMirrorSchemaArgs;
 
 /* The replication slot's status and lag at the time when the set was stored. */
 typedef struct BifangSlotReport
@@ -120,7 +120,7 @@ typedef struct BifangMirrorSet
 {
 	Oid schema; /* the schema that has the mirrors; InvalidOid for a single mirror */
 	Oid owner;
-	BifangMirroring asked;
+	BifangMirrorSchemaArgs asked;
 	const char *holder; /* the database and server that own the slot; see ownership.h */
 	const char *slot;
 	const char *history; /* identifies the source's WAL; NULL: there is no slot yet */

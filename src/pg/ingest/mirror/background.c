@@ -119,7 +119,7 @@ static bool
 is_wanted_elsewhere(const BifangFollower *f)
 {
 	return bifang_set_is_locked(f->schema, BIFANG_SET_ALTER) ||
-		   (f->has_stream && bifang_set_is_wanted(f->schema, BIFANG_SET_STREAM));
+		   (f->has_stream && bifang_set_lock_has_waiters(f->schema, BIFANG_SET_STREAM));
 }
 
 /* Whoever has had the set meanwhile may have removed the cause of a failure. */

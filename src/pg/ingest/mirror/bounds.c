@@ -87,7 +87,7 @@ bifang_bounds_of(const BfSourceShape *shape, const BfSourceLeaf *leaf, Oid targe
 }
 
 List *
-bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target)
+bifang_leaves_without_bounds(const BfSourceShape *shape, const List *together, Oid target)
 {
 	const BfSourcePartitions bounds = bounds_for(shape, target);
 	const BfSourceIds ids = bifang_source_ids(together);

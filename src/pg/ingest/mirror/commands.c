@@ -159,7 +159,7 @@ try_to_alter(Altering *a)
 {
 	ErrorData *error = bifang_attempt(alter_mirror, a);
 
-	if (error != NULL && bifang_error_is_passing(error))
+	if (error != NULL && bifang_error_is_transient(error))
 		ReThrowError(error);
 	if (error != NULL)
 		ereport(

@@ -270,11 +270,12 @@ warn_of_omissions(void *copy)
 	for (const BfSourceColumn *at = shape->columns; at < shape->columns + shape->n_columns; at++)
 		if (c->mirror->has.stored == 0 && at->target > 0)
 			bifang_types_warn(c->run->set, at);
-		else if (c->mirror->has.stored == 0 && bifang_exclude_has_seen_out(c->mirror, at->attnum) &&
+		else if (c->mirror->has.stored == 0 &&
+				 bifang_column_is_marked_excluded(c->mirror, at->attnum) &&
 				 !bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
 				 !list_member(c->plan->left_out, makeString(pstrdup(at->name))))
 			bifang_exclude_warn(c->target, at);
-	bifang_warn_of_heirs(c->target, NULL, shape);
+	bifang_warn_of_child_tables(c->target, NULL, shape);
 }
 
 static void

@@ -165,11 +165,11 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 	{
 		const char *replaced = condition != NULL ? condition : "false";
 
-		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, leaf, replaced);
+		p->kept = BIFANG_TEXT(bf_kept_reattach, p->kept, leaf, replaced);
 		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, replaced, p->kept), p->shape, target);
 		(void) bifang_warn_of_shared_bounds(target, p, list_make1_oid(leaf));
 	}
-	if (condition != NULL && bf_kept_may_meet(p->kept, condition) &&
+	if (condition != NULL && bf_kept_may_overlap(p->kept, condition) &&
 		!has_rows(target, p->shape, condition))
 		p->kept = psprintf(BF_KEPT_WITHOUT, p->kept, condition);
 }
@@ -259,7 +259,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 					 "The USING clause and the time zone of the migration do not reach them.")));
 	/* Then a leaf with the OID of a kept one is another table. */
 	for (int i = 0; seems_restored(m, p->shape) && i < p->shape->n_leaves; i++)
-		p->kept = BIFANG_TEXT(bf_kept_return, p->kept, p->shape->leaves[i].relid, "false");
+		p->kept = BIFANG_TEXT(bf_kept_reattach, p->kept, p->shape->leaves[i].relid, "false");
 	for (int i = 0; i < p->shape->n_leaves; i++)
 		if (bf_kept_has(p->kept, p->shape->leaves[i].relid) ||
 			(bifang_mirror_shape(m) != NULL &&

@@ -135,7 +135,7 @@ mark_named(const List *marks, const char *name)
 }
 
 bool
-bifang_exclude_has_seen_out(const BifangMirror *m, int attnum)
+bifang_column_is_marked_excluded(const BifangMirror *m, int attnum)
 {
 	return m->seen != NIL && mark_at(m->seen, attnum)[0] != '+';
 }

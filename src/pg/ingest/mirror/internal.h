@@ -38,7 +38,8 @@ extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves
  * Returns the leaves in `together` whose own bounds do not identify their rows, such as a default
  * partition.
  */
-extern List *bifang_bounds_vague(const BfSourceShape *shape, const List *together, Oid target);
+extern List *
+bifang_leaves_without_bounds(const BfSourceShape *shape, const List *together, Oid target);
 
 /* Returns a stored condition as executable SQL, with the names of the mirror's columns. */
 extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);
@@ -112,7 +113,7 @@ extern const char *bifang_round_open(BifangRun *r);
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
 /* True if the error is transient: a lock timeout, a transaction conflict or a lost connection. */
-extern bool bifang_error_is_passing(const ErrorData *error);
+extern bool bifang_error_is_transient(const ErrorData *error);
 /*
  * Counts a failure, and sets the time of the next attempt. Pass a NULL `error` when work begins, so
  * that it counts as failed until it has ended.
@@ -163,7 +164,7 @@ extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
 extern void
 bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceShape *now);
 /* True if m->seen marks the column as excluded, or was recorded before the column existed. */
-extern bool bifang_exclude_has_seen_out(const BifangMirror *m, int attnum);
+extern bool bifang_column_is_marked_excluded(const BifangMirror *m, int attnum);
 /* Returns the names (String) of the columns that the mirror leaves out, apart from the patterns. */
 extern List *bifang_exclude_left_out(BifangMirror *m);
 /*
@@ -343,7 +344,7 @@ extern void bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *
 /* True if the shape has an enum or a missing collation, so bifang_types_provide() may have work. */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
 /* True if the column has a user-defined range or composite type. */
-extern bool bifang_type_is_made_of_others(const BfSourceColumn *c);
+extern bool bifang_type_is_range_or_composite(const BfSourceColumn *c);
 /* Chooses the mirror's type for a source column. `had` is its type so far, or InvalidOid. */
 extern BifangColumnType
 bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_key, Oid had);

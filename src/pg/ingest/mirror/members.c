@@ -328,7 +328,7 @@ bifang_members_check_targets(BifangMirrorSet *set)
 		m->is_removed = m->state == BIFANG_MIRROR_DROPPED;
 		if (m->state != BIFANG_MIRROR_LEFT_OUT)
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
-		m->has = (BifangMirrored){.left_out = bifang_exclude_left_out(m)};
+		m->has = (BifangMirrorContents){.left_out = bifang_exclude_left_out(m)};
 		m->target = InvalidOid;
 		m->is_changed = true;
 	}

@@ -22,7 +22,7 @@
 #define NO_BOUNDS "The rows of a partition cannot be told from the others."
 
 void
-bifang_warn_of_heirs(Oid target, const BfSourceShape *old, const BfSourceShape *now)
+bifang_warn_of_child_tables(Oid target, const BfSourceShape *old, const BfSourceShape *now)
 {
 	if (now->has_heirs && (old == NULL || !old->has_heirs))
 		ereport(
@@ -79,9 +79,10 @@ warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 static bool
 may_share_keys(const BifangRun *r, BifangMirror *m, const List *dropped)
 {
-	bifang_foreach_oid (leaf, list_length(dropped) > 1
-								  ? bifang_bounds_vague(bifang_mirror_shape(m), dropped, m->target)
-								  : NIL)
+	bifang_foreach_oid (
+		leaf, list_length(dropped) > 1
+				  ? bifang_leaves_without_bounds(bifang_mirror_shape(m), dropped, m->target)
+				  : NIL)
 		if (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf))
 			return true;
 	return false;
@@ -95,7 +96,7 @@ has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
 	const bool keeps =
 		bf_shape_leaf(now, now->relid) == NULL && (m->ends || bifang_mirror_keeps_rows(m->target));
 	const bool found = (keeps || now->via_root) &&
-					   bifang_replay_has_passing_leaf(&(BifangReplay){
+					   bifang_replay_has_transient_leaf(&(BifangReplay){
 						   .run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});
 
 	if (found && keeps)
@@ -126,8 +127,8 @@ plan_routing(BifangMirror *m, const BifangPlan *p, const List *gone, const List 
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
 	const List *lacking = list_difference_oid(bifang_shape_leaf_oids(p->shape), stayed);
-	List *vague = list_union_oid(bifang_bounds_vague(old, stayed, m->target),
-								 bifang_bounds_vague(p->shape, stayed, m->target));
+	List *vague = list_union_oid(bifang_leaves_without_bounds(old, stayed, m->target),
+								 bifang_leaves_without_bounds(p->shape, stayed, m->target));
 	const char *new_bounds = bifang_bounds_of_all(p->shape, lacking, m->target);
 
 	if (vague == NIL)
@@ -155,7 +156,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
-	bifang_warn_of_heirs(m->target, old, p->shape);
+	bifang_warn_of_child_tables(m->target, old, p->shape);
 	out->added = list_difference_oid(after, before);
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =
@@ -177,7 +178,7 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 						 bifang_shape_member(p->shape->json, "detaching") != NULL)))
 		bifang_kept_rows_warn(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
-	vague = out->is_routed ? bifang_bounds_vague(old, m->has.pending, m->target) : NIL;
+	vague = out->is_routed ? bifang_leaves_without_bounds(old, m->has.pending, m->target) : NIL;
 	dropped = list_concat(dropped, list_difference_oid(vague, after));
 	/* Dropped leaves come first, because another leaf may have taken over their keys. */
 	out->counted = dropped != NIL && drop_leaves(m, p, dropped) && !out->is_routed ? dropped : NIL;
@@ -201,7 +202,7 @@ test_for(const char *condition, const BifangReplay *replay, Relation target)
 void
 bifang_partitions_route(const BifangLeafChanges *leaves, BifangReplay *replay, Relation target)
 {
-	const BifangMirrored *has = &replay->mirror->has;
+	const BifangMirrorContents *has = &replay->mirror->has;
 	const List *uncopied = list_difference_oid(leaves->counted, has->copied);
 	const Oid relid = RelationGetRelid(target);
 	/* Without `doubtful`, rows of partitions that are gone must fail the test. */

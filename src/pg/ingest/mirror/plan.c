@@ -75,7 +75,7 @@ had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old
 	if (old->typid < FirstGenbkiObjectId)
 		return bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
 	return old->base >= FirstGenbkiObjectId && old->type_parts.n == 0 &&
-		   old->own_type.extension[0] == '\0' && !bifang_type_is_made_of_others(c);
+		   old->own_type.extension[0] == '\0' && !bifang_type_is_range_or_composite(c);
 }
 
 /* A dump and LIKE declare an array with one dimension, whatever it had. */
@@ -97,7 +97,7 @@ has_new_source(const BfSourceColumn *former, const BfSourceColumn *c, BifangColu
 {
 	return former == NULL || former->attnum != c->attnum ||
 		   (had.typid == TEXTOID && former->type_parts.n > 0 && !former->own_type.is_enum &&
-			!bifang_type_is_made_of_others(c));
+			!bifang_type_is_range_or_composite(c));
 }
 
 /* A column that was kept for a view may get another source. Its former one tells whether the owner
@@ -218,7 +218,7 @@ read_target(Planning *p)
 static List *
 targets_by_fields(const Planning *p)
 {
-	const BifangMirrored *has = &p->mirror->has;
+	const BifangMirrorContents *has = &p->mirror->has;
 	List *targets = NIL;
 	List *fields = NIL;
 
@@ -374,7 +374,8 @@ follow_old_columns(const Planning *p)
 
 		if (column == NULL)
 			continue;
-		if (c == NULL || is_excluded(p, c) || bifang_exclude_has_seen_out(p->mirror, c->attnum))
+		if (c == NULL || is_excluded(p, c) ||
+			bifang_column_is_marked_excluded(p->mirror, c->attnum))
 		{
 			p->plan->needs_copy |= c != NULL;
 			drop_column(p, column);
@@ -414,8 +415,9 @@ static bool
 is_wanted(const Planning *p, const BfSourceColumn *c, const BfSourceColumn *old)
 {
 	const bool is_listed = list_member(p->plan->left_out, makeString(pstrdup(c->name)));
-	const bool is_out = p->mirror->seen != NIL ? bifang_exclude_has_seen_out(p->mirror, c->attnum)
-											   : p->old != NULL && old == NULL && p->is_partial;
+	const bool is_out = p->mirror->seen != NIL
+							? bifang_column_is_marked_excluded(p->mirror, c->attnum)
+							: p->old != NULL && old == NULL && p->is_partial;
 	/* After a swap or a lost slot, only its number ties a column with a new name to `old`. */
 	const bool is_guess = old != NULL && p->old != p->stored && strcmp(old->name, c->name) != 0;
 
@@ -435,7 +437,8 @@ follow_new_column(const Planning *p, BfSourceColumn *c)
 
 	/* One that was kept for a view must not get what stays out. */
 	if (column != NULL && !p->keeps_definition &&
-		(old == NULL || old->target == 0 || bifang_exclude_has_seen_out(p->mirror, c->attnum)) &&
+		(old == NULL || old->target == 0 ||
+		 bifang_column_is_marked_excluded(p->mirror, c->attnum)) &&
 		!is_wanted(p, c, old))
 		return;
 	if (column != NULL && column->source != NULL && is_wanted(p, c, old))

@@ -26,7 +26,7 @@ typedef struct Reader
 	BifangRowFn take_row;
 	bool only_removed;
 	BfSourceIds key; /* positions of its columns */
-	List *doubts;	 /* BfDoubt * */
+	List *doubts;	 /* BfStaleTextCheck * */
 	List *bounded;	 /* positions of the columns that partition the source */
 	List *unlogged;	 /* String: columns that the identity of some partition has lacked */
 	List *detached;	 /* leaves that were changed while they were detached */
@@ -145,7 +145,7 @@ place_columns(Reader *r)
 	int n_logged = 0;
 
 	r->positions = palloc((Size) r->layout->n * sizeof *r->positions);
-	if (!bf_shape_place(r->replay->old, r->replay->now, r->layout, r->positions))
+	if (!bf_shape_map_columns(r->replay->old, r->replay->now, r->layout, r->positions))
 		bifang_replay_refuse("A change has columns that the table had only for a while.");
 	for (int i = 0; i < r->layout->n; i++)
 		n_logged += r->layout->columns[i].is_logged &&
@@ -166,12 +166,12 @@ place_columns(Reader *r)
 static void
 check_labels(const Reader *r, const BfPgValue *row, TransactionId xid)
 {
-	bifang_foreach (const BfDoubt, d, row != NULL ? r->doubts : NIL)
+	bifang_foreach (const BfStaleTextCheck, d, row != NULL ? r->doubts : NIL)
 	{
 		const BfPgValue *v = &row[d->column - r->replay->now->columns];
 
 		if (v->kind == BF_PG_VALUE_TEXT && v->data != d->column->initial.text &&
-			!bf_doubt_allows(d, v->data, xid))
+			!bf_text_is_current(d, v->data, xid))
 			bifang_replay_refuse("A value was written while its type was being altered.");
 	}
 }
@@ -186,9 +186,9 @@ find_special_columns(Reader *r)
 	for (int i = 0; i < replay->now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &replay->now->columns[i];
-		BfDoubt d;
+		BfStaleTextCheck d;
 
-		if (c->target > 0 && bf_doubt_of(entries, replay->old, c, &d))
+		if (c->target > 0 && bf_stale_text_check(entries, replay->old, c, &d))
 			r->doubts = lappend(r->doubts, bifang_copy_bytes(&d, sizeof d));
 		if (tests_rows && bf_shape_is_partitioned_by(replay->now, c))
 			r->bounded = lappend_int(r->bounded, i);
@@ -339,7 +339,7 @@ search_chunk(void *arg, const char *data, int length)
 }
 
 bool
-bifang_replay_has_passing_leaf(const BifangReplay *r)
+bifang_replay_has_transient_leaf(const BifangReplay *r)
 {
 	Search s = {r, was_copied(r, r->old->relid) && equal(r->mirror->has.copied, r->mirror->leaves)};
 
@@ -360,7 +360,7 @@ take_by_key(Reader *r)
 	Bitmapset *unchanged = NULL;
 	TupleTableSlot *row;
 
-	if (r->old != NULL && (r->new == NULL || !bf_change_keeps(r->old, r->new, r->key)))
+	if (r->old != NULL && (r->new == NULL || !bf_change_values_equal(r->old, r->new, r->key)))
 	{
 		old_key = bifang_row_cast_key(cast, r->old);
 		if (old_key == NULL)

@@ -46,7 +46,7 @@ typedef struct BifangReplay
  * True if the changes name a partition that came and went between the shapes r->old and r->now.
  * r->cast need not be set.
  */
-extern bool bifang_replay_has_passing_leaf(const BifangReplay *r);
+extern bool bifang_replay_has_transient_leaf(const BifangReplay *r);
 /* Adds the changes of a mirror with a key to `delta`, as upserts and deletes. */
 extern void bifang_replay_into(BifangReplay *r, BifangDelta *delta);
 /* Puts a delete into the delta for each row that the changes remove or replace. Raises

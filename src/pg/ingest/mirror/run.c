@@ -175,7 +175,7 @@ bifang_error_text(const ErrorData *error)
 }
 
 bool
-bifang_error_is_passing(const ErrorData *error)
+bifang_error_is_transient(const ErrorData *error)
 {
 	return error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
 		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK ||
@@ -187,12 +187,12 @@ void
 bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began)
 {
 	const TimestampTz now = GetCurrentTimestamp();
-	const bool passes = error != NULL && bifang_error_is_passing(error);
+	const bool passes = error != NULL && bifang_error_is_transient(error);
 
 	t->retry_at = TimestampTzPlusMilliseconds(
 		now, bf_retry_pause_ms(t->failures, passes, TimestampDifferenceMilliseconds(began, now)));
 	t->failures += t->failures < PG_INT16_MAX;
-	if (error != NULL && (!passes || t->failures > BF_PASSING_DOUBLINGS_MAX))
+	if (error != NULL && (!passes || t->failures > BF_TRANSIENT_DOUBLINGS_MAX))
 		t->error = bifang_error_text(error);
 }
 

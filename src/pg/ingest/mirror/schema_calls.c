@@ -183,10 +183,10 @@ server_argument(const char *name, bool is_source)
 }
 
 /* Arguments that are left out stay as they are in `old`. */
-static BifangMirroring
-arguments_of(FunctionCallInfo fcinfo, const BifangMirroring *old)
+static BifangMirrorSchemaArgs
+arguments_of(FunctionCallInfo fcinfo, const BifangMirrorSchemaArgs *old)
 {
-	BifangMirroring asked = *old;
+	BifangMirrorSchemaArgs asked = *old;
 
 	asked.source_schema = name_argument(fcinfo, ARG_SOURCE_SCHEMA);
 	asked.server = server_argument(name_argument(fcinfo, ARG_SERVER), false);
@@ -218,7 +218,7 @@ arguments_of(FunctionCallInfo fcinfo, const BifangMirroring *old)
 /* ---- bifang.mirror_schema() ---- */
 
 static void
-check_same_source(const BifangMirrorSet *set, const BifangMirroring *asked)
+check_same_source(const BifangMirrorSet *set, const BifangMirrorSchemaArgs *asked)
 {
 	if (strcmp(set->asked.source_schema, asked->source_schema) != 0 ||
 		set->asked.server != asked->server || set->asked.source_server != asked->source_server ||
@@ -317,7 +317,7 @@ Oid
 bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 {
 	BifangMirrorSet *set;
-	BifangMirroring asked;
+	BifangMirrorSchemaArgs asked;
 	const List *former;
 	bool has_changed;
 	bool is_ours;

@@ -99,7 +99,7 @@ bifang_staging_as_mirror(const BifangStaging *s, const BifangMirror *m)
 	BifangMirror staged = *m;
 
 	staged.target = s->table;
-	staged.has = (BifangMirrored){s->shape, s->targets, .left_out = m->has.left_out};
+	staged.has = (BifangMirrorContents){s->shape, s->targets, .left_out = m->has.left_out};
 	return staged;
 }
 

@@ -241,7 +241,7 @@ collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
 }
 
 bool
-bifang_type_is_made_of_others(const BfSourceColumn *c)
+bifang_type_is_range_or_composite(const BfSourceColumn *c)
 {
 	return c->base >= FirstGenbkiObjectId && !c->own_type.is_enum &&
 		   c->own_type.extension[0] == '\0';
@@ -256,7 +256,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	if (set->release == BF_MIRRORS_0_4)
 		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
 	/* A range or a composite type would keep commands from the types that it is made of. */
-	if (is_single && bifang_type_is_made_of_others(c))
+	if (is_single && bifang_type_is_range_or_composite(c))
 		return declared_type(c, is_key);
 	type = is_single ? (BifangColumnType){c->typid, c->typmod, c->n_dims}
 					 : with_base(c, base_here(set, c, had));
@@ -318,7 +318,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 		const bool had_type = before != NULL && before->base == c->base && before->target > 0;
 
 		if (bifang_is_excluded(set, m->name, c->name) ||
-			bifang_exclude_has_seen_out(m, c->attnum) ||
+			bifang_column_is_marked_excluded(m, c->attnum) ||
 			(before != NULL && before->target == 0 && old->relid == now->relid))
 			continue;
 		if (c->own_type.is_enum)

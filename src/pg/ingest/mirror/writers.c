@@ -62,7 +62,7 @@ bifang_writers_left(const BifangRun *r, const BifangMirror *m, const BfSourceSha
 	List *leaves = NIL;
 
 	for (const BfSourceLeaf *leaf = shape->leaves; leaf < shape->leaves + shape->n_leaves; leaf++)
-		if (bf_entries_are_open(&e, leaf))
+		if (bf_copy_must_wait(&e, leaf))
 			leaves = lappend_oid(leaves, leaf->relid);
 	return leaves;
 }

@@ -270,7 +270,7 @@ remove_or_collect(BifangGarbageRun *run, const BifangGarbage *g, List **objects)
 
 	if (!bf_is_uri(g->path))
 		return bifang_remove_garbage_path(run, NULL, g);
-	if (bifang_file_id(g->path, &id) && bifang_is_named(bifang_garbage_named(run), id))
+	if (bifang_file_id(g->path, &id) && bifang_is_named(bifang_garbage_referenced(run), id))
 		return false;
 	*objects = lappend(*objects, g->path);
 	run->removed_objects = true;

@@ -63,7 +63,7 @@ ask_catalog(void *arg)
 	BfNames paths = bifang_names_of_list(x->paths);
 
 	UnregisterSnapshot(snap);
-	BIFANG_CALL(bf_files_spare_needed, a, t, (uint64) MyStartTimestamp, &paths);
+	BIFANG_CALL(bf_files_exclude_needed, a, t, (uint64) MyStartTimestamp, &paths);
 	x->paths = bf_ice_property_bool(t->metadata, BF_ICE_GC_ENABLED, true)
 				   ? bifang_list_of_names(paths)
 				   : NIL;

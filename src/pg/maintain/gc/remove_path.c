@@ -79,7 +79,7 @@ remove_if_empty(const char *dir)
 static bool
 remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 {
-	HTAB *named = bifang_garbage_named(run);
+	HTAB *named = bifang_garbage_referenced(run);
 	bool part = g->is_dir && bf_is_table_part(g->path);
 	char *parent = bifang_parent_of(g->path);
 	const char *marked = part ? parent : g->path;
@@ -132,6 +132,6 @@ remove_path(BifangGarbageRun *run, const BifangGarbage *g)
 bool
 bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGarbage *g)
 {
-	return bf_is_uri(g->path) ? remove_remote(store, g, bifang_garbage_named(run))
+	return bf_is_uri(g->path) ? remove_remote(store, g, bifang_garbage_referenced(run))
 							  : remove_path(run, g);
 }

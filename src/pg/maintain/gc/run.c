@@ -43,7 +43,7 @@ bifang_garbage_run(void)
 }
 
 HTAB *
-bifang_garbage_named(BifangGarbageRun *run)
+bifang_garbage_referenced(BifangGarbageRun *run)
 {
 	MemoryContext old = MemoryContextSwitchTo(run->cxt);
 

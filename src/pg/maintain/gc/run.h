@@ -30,7 +30,7 @@ typedef struct BifangGarbageRun
 /* Begins a run, which lives in the current memory context. */
 extern BifangGarbageRun bifang_garbage_run(void);
 /* Returns the set of the files that the catalog's rows reference (named.c). */
-extern HTAB *bifang_garbage_named(BifangGarbageRun *run);
+extern HTAB *bifang_garbage_referenced(BifangGarbageRun *run);
 
 /* True if no snapshot of this cluster can still reach the queued path. */
 extern bool bifang_garbage_is_invisible(const BifangGarbageRun *run, const BifangGarbage *g);

@@ -122,7 +122,8 @@ leave_what_is_loaded(BifangFileSearch *files, BfNames *paths)
 	if (bifang_loaded_paths(files->row->id, files->core.t, files->kept_loads, &loaded, &err) ==
 		BF_OK)
 	{
-		check(files, bf_search_spare(&files->core, bifang_names_of_list(loaded), paths, &err),
+		check(files,
+			  bf_search_exclude_needed(&files->core, bifang_names_of_list(loaded), paths, &err),
 			  &err);
 		return;
 	}

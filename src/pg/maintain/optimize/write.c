@@ -137,7 +137,7 @@ static void
 note_files(const BifangPass *p, int first)
 {
 	if (first == p->n_files)
-		bifang_moves_take_back(p->moves);
+		bifang_moves_discard_unassigned(p->moves);
 	for (int i = first; i < p->n_files; i++)
 		bifang_moves_add_file(p->moves, bifang_source_of_file(p->lake->table, p->files[i].path),
 							  p->files[i].record_count);

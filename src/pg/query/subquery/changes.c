@@ -45,7 +45,7 @@ bifang_with_recheck(const Query *q, const Node *written, Node *joined)
 	is_fetched = bifang_operation(
 		"=", (Expr *) ctid,
 		(Expr *) makeConst(TIDOID, -1, 0, sizeof *none, PointerGetDatum(none), false, false));
-	e = (CaseExpr *) bifang_either(is_fetched, copyObjectImpl(written), (Expr *) joined);
+	e = (CaseExpr *) bifang_case_when(is_fetched, copyObjectImpl(written), (Expr *) joined);
 	e->location = RECHECK_LOCATION;
 	return (Node *) e;
 }

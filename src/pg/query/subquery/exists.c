@@ -165,7 +165,7 @@ is_unknown(const Membership *m)
 	Expr *y_is_null = bifang_null_check(copyObjectImpl(lsecond(sides)), IS_NULL);
 	Expr *has_rows = any_where(m, NULL);
 
-	return bifang_either(x_is_null, has_rows, any_where(m, (Node *) y_is_null));
+	return bifang_case_when(x_is_null, has_rows, any_where(m, (Node *) y_is_null));
 }
 
 Node *

@@ -90,8 +90,8 @@ short_text_of(Expr *member)
 	Const *empty =
 		makeConst(TEXTOID, -1, DEFAULT_COLLATION_OID, -1, CStringGetTextDatum(""), false, false);
 
-	return bifang_either(bifang_null_check(text_of(member), IS_NULL), (Expr *) empty,
-						 bifang_either(fits, text_of(member), NULL));
+	return bifang_case_when(bifang_null_check(text_of(member), IS_NULL), (Expr *) empty,
+							bifang_case_when(fits, text_of(member), NULL));
 }
 
 /* Returns NULL unless only the query's results need the whole document. */

@@ -158,7 +158,7 @@ extern bool bifang_query_streams(const Query *q);
 
 /* split.c */
 /* Returns a copy of an expression, with its Vars adjusted for a query nested `levels` deeper. */
-extern Node *bifang_moved(const void *node, int levels);
+extern Node *bifang_copy_for_sublevel(const void *node, int levels);
 /*
  * Removes the target list from `rows`, a copy of a subquery, and moves its correlated conditions to
  * *correlated. False: the rest is correlated too, or might fail for rows that the subquery would
@@ -170,7 +170,7 @@ extern Node *bifang_sublink(SubLinkType type, Query *q);
  * True if the pass allows a rewrite with this doubt factor (0: surely a gain). If so, records the
  * rewrite in the pass.
  */
-extern bool bifang_pass_dares(BifangRewritePass *pass, double doubt);
+extern bool bifang_pass_allows_rewrite(BifangRewritePass *pass, double doubt);
 /*
  * Adds `e` to the query's target list, or with `shares` reuses an equal target. Returns a Var for
  * it in range table entry `rtindex`.

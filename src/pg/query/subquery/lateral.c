@@ -68,10 +68,11 @@ comparison_of(Node *clause, List *tests, bool is_lateral)
 	inner = linitial(op->args);
 	type = select_common_type(NULL, op->args, NULL, NULL);
 	outer = lsecond(op->args) =
-		bifang_either(copyObjectImpl(bifang_conjunction(tests)), lsecond(op->args), NULL);
+		bifang_case_when(copyObjectImpl(bifang_conjunction(tests)), lsecond(op->args), NULL);
 	if (contain_vars_of_level((Node *) outer, 0) || bifang_may_fail((Node *) inner, NULL) ||
 		!bifang_is_built_in((Node *) outer) || !OidIsValid(type) ||
-		(is_lateral ? bifang_fails_within_range : bifang_may_fail)(bifang_moved(outer, -1), NULL))
+		(is_lateral ? bifang_fails_within_range
+					: bifang_may_fail)(bifang_copy_for_sublevel(outer, -1), NULL))
 		return NULL;
 	if (bifang_type_of(inner) != bifang_type_of(outer) && !bifang_is_integer(type) &&
 		!OidIsValid(op->inputcollid))
@@ -273,7 +274,7 @@ end_rewrite(Rewrite *r)
 	}
 	if (r->failed || (r->far != NULL && !place_far_bound(r)) || count < 1 ||
 		offset + count > BF_JOIN_TOP_MAX ||
-		!bifang_pass_dares(r->level->pass, r->is_doubtful ? BIFANG_DOUBT_FACTOR : 0))
+		!bifang_pass_allows_rewrite(r->level->pass, r->is_doubtful ? BIFANG_DOUBT_FACTOR : 0))
 		return false;
 	bifang_foreach (OpExpr, op, r->comparisons)
 	{
@@ -310,7 +311,7 @@ over_left_join(Node *node, Rewrite *r)
 
 	if (node != NULL &&
 		(IsA(node, Var) ? ((Var *) node)->varlevelsup > 0 : IsA(node, GroupingFunc)))
-		return bifang_moved(node, -1);
+		return bifang_copy_for_sublevel(node, -1);
 	if (node == NULL || (!IsA(node, Var) && !IsA(node, Aggref)))
 		return expression_tree_mutator(node, over_left_join, r);
 	column =
@@ -346,7 +347,7 @@ bifang_value_as_top_join(BifangLevel *level, const SubLink *link)
 		found =
 			bifang_joined_output(level->scope.query, r.top, makeBoolConst(true, false), JOIN_LEFT);
 	result = as_left_join(&r, result, &level->scope.query->jointree->fromlist);
-	return result == NULL ? NULL : (Node *) bifang_either((Expr *) found, (Expr *) result, NULL);
+	return result == NULL ? NULL : (Node *) bifang_case_when((Expr *) found, (Expr *) result, NULL);
 }
 
 /* array_agg() of the first result of a query's second entry, in that entry's order. */
@@ -403,7 +404,8 @@ bifang_array_as_top_join(BifangLevel *level, const SubLink *link)
 
 		keys->groupClause = add_key(keys->groupClause, keys, get_leftop(outer), false, false);
 		linitial(outer->args) = bifang_output_of(keys, 1, get_leftop(outer), true);
-		inner = (OpExpr *) bifang_operation("=", key, (Expr *) bifang_moved(get_leftop(outer), 1));
+		inner = (OpExpr *) bifang_operation(
+			"=", key, (Expr *) bifang_copy_for_sublevel(get_leftop(outer), 1));
 		inner->inputcollid = outer->inputcollid;
 		lfirst(lc) = inner;
 		arrays.comparisons = lappend(arrays.comparisons, outer);
@@ -452,7 +454,7 @@ rewrite_entry(Rewrite *r, RangeTblEntry *rte, List **left)
 	{
 		rte->subquery = bifang_query_over(NULL);
 		rte->subquery->rtable = rte->subquery->jointree->fromlist = NIL;
-		rte->subquery->targetList = (List *) bifang_moved(results, 1);
+		rte->subquery->targetList = (List *) bifang_copy_for_sublevel(results, 1);
 	}
 }
 

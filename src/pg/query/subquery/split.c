@@ -39,7 +39,7 @@ with_sides(const BifangEquality *e, Node *inner, Node *outer)
 }
 
 Node *
-bifang_moved(const void *node, int levels)
+bifang_copy_for_sublevel(const void *node, int levels)
 {
 	Node *copy = copyObjectImpl(node);
 
@@ -111,7 +111,7 @@ add_correlated(BifangUncorrelated *split, Node *clause)
 
 	if (!contain_vars_of_level(clause, 0))
 	{
-		split->tests = lappend(split->tests, bifang_moved(clause, -1));
+		split->tests = lappend(split->tests, bifang_copy_for_sublevel(clause, -1));
 		return can_move(llast(split->tests));
 	}
 	if (list_length(args) != 2)
@@ -119,7 +119,8 @@ add_correlated(BifangUncorrelated *split, Node *clause)
 	e.inner = is_correlated(linitial(args));
 	return !contain_vars_of_level(outer_side(&e), 0) &&
 		   bifang_split_add_equality(
-			   split, with_sides(&e, inner_side(&e), bifang_moved(outer_side(&e), -1)), e.inner);
+			   split, with_sides(&e, inner_side(&e), bifang_copy_for_sublevel(outer_side(&e), -1)),
+			   e.inner);
 }
 
 /* What all branches of a correlated OR have in common becomes conditions of its own. */
@@ -168,7 +169,7 @@ bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated 
 }
 
 bool
-bifang_pass_dares(BifangRewritePass *pass, double doubt)
+bifang_pass_allows_rewrite(BifangRewritePass *pass, double doubt)
 {
 	if (doubt > 0 && !pass->dares)
 		return false;
@@ -189,7 +190,7 @@ bifang_split_is_chosen(BifangLevel *level, const BifangUncorrelated *split)
 	bifang_foreach (const BifangEquality, equality, split->correlated ? split->equalities : NIL)
 		if (doubt == 0 && bifang_may_look_up(&scope, inner_side(equality)))
 			doubt = BIFANG_DOUBT_FACTOR;
-	return bifang_pass_dares(level->pass, doubt);
+	return bifang_pass_allows_rewrite(level->pass, doubt);
 }
 
 /* Only the keys that are needed --------------------------------------------------------------- */
@@ -250,8 +251,8 @@ restrict_keys(const Query *q, const BifangUncorrelated *split, JoinType type)
 	IncrementVarSublevelsUp((Node *) clauses, 2, 1);
 	bifang_foreach (const BifangEquality, e, split->equalities)
 		if (bms_equal(pull_varnos(NULL, outer_side(e)), bms_make_singleton(table)))
-			clauses = lappend(clauses, with_sides(e, bifang_moved(inner_side(e), 1),
-												  bifang_moved(outer_side(e), 0)));
+			clauses = lappend(clauses, with_sides(e, bifang_copy_for_sublevel(inner_side(e), 1),
+												  bifang_copy_for_sublevel(outer_side(e), 0)));
 	if (list_length(clauses) == n_conditions)
 		return;
 	ChangeVarNodes((Node *) clauses, table, 1, 0);
@@ -334,8 +335,8 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 	bifang_foreach (const BifangEquality, e, split->equalities)
 	{
 		key = add_key(q, split, e);
-		clauses =
-			lappend(clauses, with_sides(e, bifang_moved(key, 0), bifang_moved(outer_side(e), 0)));
+		clauses = lappend(clauses, with_sides(e, bifang_copy_for_sublevel(key, 0),
+											  bifang_copy_for_sublevel(outer_side(e), 0)));
 	}
 	Assert(key != NULL);
 	if (split->correlated)
@@ -354,11 +355,11 @@ bifang_split_join(Query *q, const BifangUncorrelated *split, JoinType type)
 Node *
 bifang_split_exists(const BifangUncorrelated *split)
 {
-	List *clauses = (List *) bifang_moved(split->tests, 1);
+	List *clauses = (List *) bifang_copy_for_sublevel(split->tests, 1);
 
 	bifang_foreach (const BifangEquality, e, split->equalities)
-		clauses = lappend(
-			clauses, with_sides(e, bifang_moved(inner_side(e), 0), bifang_moved(outer_side(e), 1)));
+		clauses = lappend(clauses, with_sides(e, bifang_copy_for_sublevel(inner_side(e), 0),
+											  bifang_copy_for_sublevel(outer_side(e), 1)));
 	split->rows->jointree->quals =
 		make_and_qual(split->rows->jointree->quals, bifang_conjunction(clauses));
 	return bifang_sublink(EXISTS_SUBLINK, split->rows);

@@ -151,8 +151,8 @@ ledger_rows(void *arg, BfArena *a, int64_t ledger_id, const BfRangeSet *entries,
 	return BIFANG_GUARD(*out = open_ledger(arg, a, ledger_id, entries, columns), err);
 }
 
-static const BfFollowSupply callbacks = {file_key,	 check_file,  new_scheme, stored_digests,
-										 visit_rows, single_rows, taken_rows, ledger_rows};
+static const BfFollowCallbacks callbacks = {file_key,	check_file,	 new_scheme, stored_digests,
+											visit_rows, single_rows, taken_rows, ledger_rows};
 
 /* ---- the input ---- */
 

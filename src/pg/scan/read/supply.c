@@ -145,7 +145,7 @@ stop(BfScanSupply *core)
 /* Small tables, such as partitions, get threads once the query has read enough. With a bound, each
  * worker has a share of every file's best row groups. */
 static void
-cut_splits(Supply *s, BfDemand demand)
+cut_splits(Supply *s, BfTaskHints demand)
 {
 	const int n_workers = s->spec.engine->n_workers;
 	const double rows = bifang_scan_thread_rows(s->scan);
@@ -162,7 +162,7 @@ cut_splits(Supply *s, BfDemand demand)
 }
 
 static void
-open_split(Supply *s, BfDemand demand, BfTask *task)
+open_split(Supply *s, BfTaskHints demand, BfTask *task)
 {
 	BifangSplit *split;
 
@@ -188,7 +188,7 @@ open_split(Supply *s, BfDemand demand, BfTask *task)
 }
 
 static BfStatus
-open_task(BfScanSupply *core, BfDemand demand, BfTask *task, BfError *err)
+open_task(BfScanSupply *core, BfTaskHints demand, BfTask *task, BfError *err)
 {
 	return BIFANG_GUARD(open_split((Supply *) core, demand, task), err);
 }

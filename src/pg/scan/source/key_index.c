@@ -313,7 +313,7 @@ add_of_run(const BifangKeyIndex *x, List *places, const BifangIndexedRun *run, c
 /* ---- loads ---- */
 
 void
-bifang_key_index_announce_load(void)
+bifang_key_index_notify_load(void)
 {
 	pg_atomic_uint32 *loads = bifang_shared(BIFANG_SHARED_LOADS);
 

@@ -133,6 +133,6 @@ extern bool bifang_key_index_has_lost(const BifangKeyIndex *x, const BifangKeyPl
 extern const List *bifang_key_index_late_runs(BifangKeyIndex *x);
 
 /* Notifies concurrent writers that a direct load has added a run to a key index. */
-extern void bifang_key_index_announce_load(void);
+extern void bifang_key_index_notify_load(void);
 
 #endif

@@ -134,7 +134,7 @@ bool
 bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file)
 {
 	CHECK_FOR_INTERRUPTS();
-	return BIFANG_RESULT(bool, bf_file_counts, bifang_host(), type, location, file);
+	return BIFANG_RESULT(bool, bf_file_belongs_to_set, bifang_host(), type, location, file);
 }
 
 List *

@@ -40,7 +40,7 @@ bifang_pinned_files(BfStore *store, const char *location, const char *what, Snap
 /* Pins the paths, and returns them as that function does. */
 extern List *bifang_pin_files(BifangListing *listing, const char *location, const char *what,
 							  Snapshot snap, List *paths);
-/* As bf_file_counts, raising its errors. */
+/* As bf_file_belongs_to_set, raising its errors. */
 extern bool bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file);
 /* Warns of the skipped files, if there are any; raises if the location has nothing else. */
 extern void bifang_report_other_files(const BfFileFormat *type, const char *location, List *skipped,

@@ -28,7 +28,7 @@ note_for_delivery(const BifangUpdate *update)
 	const BfIceMetadata *next =
 		bifang_lake_table(CurrentMemoryContext, update->store, update->metadata_path)->metadata;
 
-	if (!bf_ice_local_has_news(old, next))
+	if (!bf_ice_local_needs_delivery(old, next))
 		return;
 	bifang_catalog_check_commits(update->options, next);
 	if (old->format_version != next->format_version && bifang_intents_exist(update->base.id))
@@ -69,7 +69,7 @@ bifang_catalog_kind(const BifangOptions *o)
 /* ---- read-only catalogs ---- */
 
 bool
-bifang_catalog_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask)
+bifang_catalog_supports(const BifangOptions *o, BfCatalogChange change, bool may_ask)
 {
 	const BifangCatalogKind *kind = bifang_catalog_kind(o);
 
@@ -77,14 +77,14 @@ bifang_catalog_takes(const BifangOptions *o, BfCatalogChange change, bool may_as
 }
 
 void
-bifang_catalog_check_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask)
+bifang_catalog_check_supports(const BifangOptions *o, BfCatalogChange change, bool may_ask)
 {
 	static const char *const verbs[] = {[BF_CATALOG_CREATE] = "create",
 										[BF_CATALOG_COMMIT] = "write to",
 										[BF_CATALOG_RENAME] = "rename",
 										[BF_CATALOG_DROP] = "drop"};
 
-	if (bifang_catalog_takes(o, change, may_ask))
+	if (bifang_catalog_supports(o, change, may_ask))
 		return;
 	ereport(ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -100,8 +100,8 @@ void
 bifang_catalog_check_commits(const BifangOptions *o, const BfIceMetadata *m)
 {
 	if (bf_ice_is_local_copy(m))
-		bifang_catalog_check_takes(o, BF_CATALOG_COMMIT,
-								   bf_ice_property(m, BIFANG_READ_ONLY_PROPERTY) != NULL);
+		bifang_catalog_check_supports(o, BF_CATALOG_COMMIT,
+									  bf_ice_property(m, BIFANG_READ_ONLY_PROPERTY) != NULL);
 }
 
 /* ---- for the rows of outside catalogs ---- */

@@ -106,10 +106,10 @@ extern const BifangCatalogKind *bifang_catalog_kind(const BifangOptions *o);
 
 /* Returns false if the server's options or its outside catalog rule the change out. `may_ask`
  * allows a request to the catalog. */
-extern bool bifang_catalog_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask);
+extern bool bifang_catalog_supports(const BifangOptions *o, BfCatalogChange change, bool may_ask);
 /* Raises an error if the server's options or its outside catalog rule the change out. */
 extern void
-bifang_catalog_check_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask);
+bifang_catalog_check_supports(const BifangOptions *o, BfCatalogChange change, bool may_ask);
 /* Raises if the table is a local copy whose commits could not be delivered. It makes a request only
  * if the catalog took no commits when the local copy was made. */
 extern void bifang_catalog_check_commits(const BifangOptions *o, const BfIceMetadata *m);

@@ -674,8 +674,8 @@ bifang_writers_sync(void)
 static void
 leave_for_next(BifangWriter *w)
 {
-	bf_recent_leave(&recent, (BfRecentLedger){w->ledger.table_id, w->ledger.id, w->end.entry,
-											  w->end.files.entry});
+	bf_recent_record_end(&recent, (BfRecentLedger){w->ledger.table_id, w->ledger.id, w->end.entry,
+												   w->end.files.entry});
 }
 
 /* Runs in commit and abort: nothing here may raise. */

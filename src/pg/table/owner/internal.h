@@ -58,8 +58,9 @@ typedef struct BifangLeaseFiles
 	BfStore *store;
 	const char *warehouse;
 	const char *dir;
-	/* The members below hold the state that bifang_lease_look last read from the warehouse. */
-	BfLeaseLook look;
+	/* The members below hold the state that bifang_lease_read_state last read from the warehouse.
+	 */
+	BfLeasePoll look;
 	char holder[BIFANG_NODE_BYTES];
 	int64 run;		  /* start time of the postmaster that wrote the heartbeat */
 	int64 former_run; /* start time of the previous postmaster that wrote it */
@@ -67,7 +68,7 @@ typedef struct BifangLeaseFiles
 
 /*
  * Locate a lease's files, from its row or from an ownership marker, without a request. The first
- * bifang_lease_look begins at the row's term, or for a marker at term 0.
+ * bifang_lease_read_state begins at the row's term, or for a marker at term 0.
  */
 extern BifangLeaseFiles bifang_lease_files(const BifangLease *l);
 extern BifangLeaseFiles
@@ -78,7 +79,7 @@ bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *w
  * heartbeat. All three raise the store's errors.
  */
 extern bool bifang_lease_has_later_term(const BifangLeaseFiles *f);
-extern void bifang_lease_look(BifangLeaseFiles *f);
+extern void bifang_lease_read_state(BifangLeaseFiles *f);
 extern void bifang_lease_renew(const BifangLeaseFiles *f);
 /*
  * Takes the lease by creating the file of the term after f->look.term. Returns false if another

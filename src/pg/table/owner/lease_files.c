@@ -105,7 +105,7 @@ read_term(BifangLeaseFiles *f, int64 term)
 }
 
 void
-bifang_lease_look(BifangLeaseFiles *f)
+bifang_lease_read_state(BifangLeaseFiles *f)
 {
 	char *beat;
 
@@ -153,6 +153,6 @@ bifang_lease_create_term(BifangLeaseFiles *f, bool begins_line)
 	if (!put(f, path_of(f, "term", term),
 			 psprintf("%s " INT64_FORMAT "\n", bifang_mark_identity(), line), BF_STORE_IF_ABSENT))
 		return false;
-	f->look = (BfLeaseLook){.term = term, .line = line, .is_own = true};
+	f->look = (BfLeasePoll){.term = term, .line = line, .is_own = true};
 	return true;
 }

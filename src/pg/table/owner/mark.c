@@ -17,7 +17,7 @@
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/lease.h"
 
-static BfKnownMarkers fetched;
+static BfMarkerCache fetched;
 
 /* Writing ------------------------------------------------------------------------------------- */
 
@@ -110,7 +110,7 @@ void
 bifang_marks_remember(MemoryContext cxt)
 {
 	bifang_leases_remember(cxt);
-	BIFANG_CALL(bf_known_markers_begin, &fetched,
+	BIFANG_CALL(bf_marker_cache_begin, &fetched,
 				bifang_arena(cxt, "marks", BIFANG_ARENA_MAX_METADATA));
 }
 

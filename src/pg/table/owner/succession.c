@@ -132,7 +132,7 @@ look_and_act(void *arg)
 	BifangLeaseFiles files = bifang_lease_files(&l);
 	BfLeaseAction action;
 
-	bifang_lease_look(&files);
+	bifang_lease_read_state(&files);
 	action = bf_lease_step(&l.known, origin_of(&l), &files.look);
 	if (action == BF_LEASE_RENEW)
 		bifang_lease_renew(&files);
@@ -254,9 +254,9 @@ await_lapse(const List *watched)
 		wait_one_interval();
 		bifang_foreach (BifangLeaseFiles, f, watched)
 		{
-			const BfLeaseLook before = f->look;
+			const BfLeasePoll before = f->look;
 
-			bifang_lease_look(f);
+			bifang_lease_read_state(f);
 			if ((f->look.term != before.term || f->look.beat != before.beat) &&
 				!(f->look.is_own && (f->run == 0 || f->run == PgStartTime)))
 				refuse_living_owner(f);
@@ -298,13 +298,13 @@ reaches(void (*step)(void *files), BifangLeaseFiles *files, bool force)
 static void
 look(void *files)
 {
-	bifang_lease_look(files);
+	bifang_lease_read_state(files);
 }
 
 static void
 begin_line(void *files)
 {
-	bifang_lease_look(files);
+	bifang_lease_read_state(files);
 	if (!bifang_lease_create_term(files, true))
 		refuse_living_owner(files);
 }

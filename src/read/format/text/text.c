@@ -120,7 +120,8 @@ has_decimal_comma(BfFileSet *set, BfFileRef ref)
 	bool counts = false;
 	const bool has_comma =
 		a != NULL &&
-		bf_file_counts(set->host, set->format, set->location, ref, &counts, &ignored) == BF_OK &&
+		bf_file_belongs_to_set(set->host, set->format, set->location, ref, &counts, &ignored) ==
+			BF_OK &&
 		counts && open_head(a, &(BfFileAccess){.ref = ref, .set = set}, &file, &ignored) == BF_OK &&
 		bf_flat_has_comma(file);
 

@@ -56,7 +56,7 @@ known_of(const BfIngestOffsets *mark, int32_t partition)
 }
 
 BfKafkaWitness
-bf_ingest_witness(const BfIngestOffsets *mark, int32_t partition)
+bf_ingest_probe_record(const BfIngestOffsets *mark, int32_t partition)
 {
 	return known_of(mark, partition).last;
 }
@@ -133,8 +133,8 @@ bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough,
 }
 
 BfStatus
-bf_ingest_next_witness(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
-					   bool after_loss, const char **out, BfError *err)
+bf_ingest_next_probe_record(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
+							bool after_loss, const char **out, BfError *err)
 {
 	const BfRange offsets = {t->m.starts[partition], t->m.ends[partition] - 1};
 	Known k = known_of(mark, partition);

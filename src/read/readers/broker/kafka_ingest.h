@@ -25,7 +25,7 @@ typedef struct BfIngestTopic
 
 /* Returns the probe record that was stored for a partition. Its `partition` is -1 if there is
  * none. */
-extern BfKafkaWitness bf_ingest_witness(const BfIngestOffsets *mark, int32_t partition);
+extern BfKafkaWitness bf_ingest_probe_record(const BfIngestOffsets *mark, int32_t partition);
 /* Moves the start offsets in t->m to where ingesting resumes. *loss describes lost records, or is
  * NULL. With `thorough`, every partition's probe record is verified; otherwise only the first. */
 extern BfStatus bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough,
@@ -33,8 +33,8 @@ extern BfStatus bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark
 /* Returns the text of the probe record to store for a partition once t->m is ingested. It is taken
  * before the records are read, so that the next ingest detects any later change to them. */
 extern BfStatus
-bf_ingest_next_witness(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
-					   bool after_loss, const char **out, BfError *err) BF_MUST_CHECK;
+bf_ingest_next_probe_record(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
+							bool after_loss, const char **out, BfError *err) BF_MUST_CHECK;
 
 /* ---- the offset ranges of a topic's partitions ---- */
 

@@ -139,8 +139,8 @@ take_rows(BifangWire *w, const BifangPageRange *f)
 static char *
 pages_sql(const BifangUpstream *u, const BifangPageRange *f)
 {
-	const BfHeapPlace first = {ItemPointerGetBlockNumberNoCheck(&f->first), f->first.ip_posid};
-	const BfHeapPlace end = {ItemPointerGetBlockNumberNoCheck(&f->end), f->end.ip_posid};
+	const BfHeapTid first = {ItemPointerGetBlockNumberNoCheck(&f->first), f->first.ip_posid};
+	const BfHeapTid end = {ItemPointerGetBlockNumberNoCheck(&f->end), f->end.ip_posid};
 
 	return BIFANG_TEXT(bf_pages_condition, u->version, first, end);
 }

@@ -102,7 +102,7 @@ extern void bifang_wire_put(BifangWire *w, const char *data, int length);
 extern void bifang_wire_flush(BifangWire *w);
 
 /* Raises the error for a source that has not answered within its timeout. */
-extern void bifang_wire_refuse_silence(const BifangWire *w);
+extern void bifang_wire_raise_timeout(const BifangWire *w);
 extern XLogRecPtr bifang_parse_lsn(const char *text);
 /* Parses the text of a pg_snapshot into a list: xmin, xmax and the running transactions. */
 extern List *bifang_parse_xids(const char *text);

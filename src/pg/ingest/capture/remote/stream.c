@@ -398,7 +398,7 @@ read_stream(Reading *r, const BifangMirrorSet *set, const BifangReadLimit *limit
 		if (length > 0)
 			heard_at = now;
 		else if (TimestampDifferenceExceeds(heard_at, now, s->params.timeout * 1000))
-			bifang_wire_refuse_silence(&s->stream);
+			bifang_wire_raise_timeout(&s->stream);
 		if ((length == 0 && !has_asked) || bytes > ASK_BYTES)
 			send_status(s, length == 0);
 		has_asked = length == 0;

@@ -48,7 +48,7 @@ refuse_lost(const BifangWire *w)
 }
 
 void
-bifang_wire_refuse_silence(const BifangWire *w)
+bifang_wire_raise_timeout(const BifangWire *w)
 {
 	ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
 					errmsg("no answer from server \"%s\" within %d s", w->source->params.server,
@@ -79,7 +79,7 @@ await_input(BifangWire *w, int wait_ms)
 		if (now >= deadline && wait_ms >= 0)
 			return false;
 		if (now >= deadline && !w->is_patient)
-			bifang_wire_refuse_silence(w);
+			bifang_wire_raise_timeout(w);
 	}
 }
 

@@ -59,7 +59,7 @@ build_operators(State *s)
 	PlanState *ps = &s->node.css.ss.ps;
 	const int n = list_length(ps->plan->targetlist);
 	BifangFragment *f = bifang_build(&s->node, ps, &s->node.substitute->place,
-									 (BifangWant){bms_add_range(NULL, 1, n)});
+									 (BifangInputNeeds){bms_add_range(NULL, 1, n)});
 
 	s->rows = palloc0(n * sizeof *s->rows);
 	for (int i = 0; i < n; i++)
@@ -123,7 +123,7 @@ end_run(State *s)
 	bf_stream_close(&s->stream);
 	if (bf_engine_is_halted(s->node.engine->core))
 		BIFANG_CHECK(bf_error(&err, BF_ERR_CANCEL, "cancelled on request"), &err);
-	bf_engine_rest(s->node.engine->core);
+	bf_engine_release_threads(s->node.engine->core);
 	if (s->node.css.ss.ps.instrument != NULL)
 		bifang_count_nodes(s->node.engine);
 }

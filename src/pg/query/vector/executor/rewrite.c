@@ -99,7 +99,7 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 	below.stops_early =
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
 	below.repeats =
-		keeps_its_input(plan) && bifang_may_keep(place.statement, plan, NULL)
+		keeps_its_input(plan) && bifang_may_materialize(place.statement, plan, NULL)
 			? false
 			: place.repeats || (is_inner && (IsA(plan, NestLoop) || IsA(plan, RecursiveUnion)));
 	below.scrolls = (is_inner && IsA(plan, MergeJoin)) || (place.scrolls && !keeps_its_input(plan));
@@ -174,9 +174,9 @@ try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 	s->place = place;
 	s->place.unused =
 		bms_difference(place.unused, bifang_columns_with_effects(place.statement, plan));
-	s->keeps =
-		place.repeats && kind->is_active && !IsA(plan, CteScan) &&
-		bifang_may_keep(place.statement, plan, place.limit == NULL ? NIL : range_of(place.limit));
+	s->keeps = place.repeats && kind->is_active && !IsA(plan, CteScan) &&
+			   bifang_may_materialize(place.statement, plan,
+									  place.limit == NULL ? NIL : range_of(place.limit));
 	bifang_foreach (Plan *, input, bifang_plan_inputs(plan))
 	{
 		s->below[s->n_inputs] = (BifangNodeDemands){place.statement, true, place.ordered,

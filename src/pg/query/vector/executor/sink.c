@@ -43,7 +43,7 @@ bifang_sink_lanes(const BifangTopNode *n)
 }
 
 void **
-bifang_sink_taker(BifangTopNode *n)
+bifang_sink_consumer_state(BifangTopNode *n)
 {
 	return &n->taker;
 }

@@ -31,7 +31,7 @@ extern int32 bifang_sink_lanes(const BifangTopNode *n);
  * Returns the address of a pointer in which the consumer of the chunks keeps its state; that
  * pointer is NULL at first.
  */
-extern void **bifang_sink_taker(BifangTopNode *n);
+extern void **bifang_sink_consumer_state(BifangTopNode *n);
 /* Returns a value of the current chunk, in the current memory context. */
 extern NullableDatum bifang_sink_datum(const BifangTopNode *n, AttrNumber column, int32 row);
 

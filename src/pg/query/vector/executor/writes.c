@@ -50,7 +50,7 @@ drop_rechecks(Plan *plan)
 static bool
 is_generator(const Expr *e)
 {
-	const FuncExpr *call = (const FuncExpr *) bifang_bare(e);
+	const FuncExpr *call = (const FuncExpr *) bifang_strip_relabel(e);
 
 	if (IsA(call, CoerceViaIO))
 		return is_generator(((const CoerceViaIO *) call)->arg);

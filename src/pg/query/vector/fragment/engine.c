@@ -38,7 +38,7 @@ free_engine(void *arg)
 static BfStatus
 tend(BfEngine *core, BfError *err)
 {
-	return bifang_spool_tend(core->spool, err);
+	return bifang_spool_report_size(core->spool, err);
 }
 
 static BifangEngine *

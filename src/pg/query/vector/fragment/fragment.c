@@ -122,7 +122,7 @@ bifang_numbers_of(const List *list)
 }
 
 int32
-bifang_fragment_cut(BifangFragment *f)
+bifang_fragment_trim_fields(BifangFragment *f)
 {
 	f->fields = list_truncate(f->fields,
 							  Max(bms_prev_member(bifang_columns_of(f->outputs, 0, NULL), -1), 0));

@@ -70,7 +70,7 @@ extern void bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *colu
  */
 extern RowExpr *bifang_fragment_open_row(BifangFragment *f, int column);
 /* Drops the trailing fields that no output needs, and returns the number of remaining lanes. */
-extern int32 bifang_fragment_cut(BifangFragment *f);
+extern int32 bifang_fragment_trim_fields(BifangFragment *f);
 
 /* projection.c */
 
@@ -87,7 +87,7 @@ extern List *bifang_fragment_compute_all(BifangFragment *f, List *exprs);
  * large. Each use of an output copies its expression, so a chain of projections would otherwise
  * grow exponentially.
  */
-extern void bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns);
+extern void bifang_fragment_compute_outputs(BifangFragment *f, const Bitmapset *columns);
 /*
  * Computes the outputs that are not NULL, in order, into the representations that `fields` gives.
  */

@@ -14,7 +14,7 @@
 static bool
 is_field(const Expr *e)
 {
-	return IsA(bifang_bare(e), Var);
+	return IsA(bifang_strip_relabel(e), Var);
 }
 
 static List *
@@ -46,7 +46,7 @@ add_project(BifangFragment *f, const List *kept, const BfEvaluation *what)
 static BifangField
 relabelled(const BifangFragment *f, const Expr *e)
 {
-	const BifangField *from = bifang_fragment_field(f, bifang_bare(e));
+	const BifangField *from = bifang_fragment_field(f, bifang_strip_relabel(e));
 	BifangField field = bifang_field_of((const Node *) e);
 
 	field.form = field.form.type == from->form.type ? from->form : field.form;
@@ -58,7 +58,7 @@ relabelled(const BifangFragment *f, const Expr *e)
 static bool
 can_keep(const BifangFragment *f, const Expr *e, const BifangField *wanted)
 {
-	const BifangField *own = is_field(e) ? bifang_fragment_field(f, bifang_bare(e)) : NULL;
+	const BifangField *own = is_field(e) ? bifang_fragment_field(f, bifang_strip_relabel(e)) : NULL;
 
 	return own != NULL &&
 		   (wanted == NULL ||
@@ -86,8 +86,8 @@ project(BifangFragment *f, List *conditions, List *exprs, const List *wanted)
 		Expr *e = list_nth(exprs, i);
 
 		if (can_keep(f, e, wanted == NIL ? NULL : list_nth(wanted, i)))
-			kept =
-				append_lanes(kept, bifang_fragment_field(f, bifang_bare(e)), relabelled(f, e).lane);
+			kept = append_lanes(kept, bifang_fragment_field(f, bifang_strip_relabel(e)),
+								relabelled(f, e).lane);
 		else
 		{
 			computed = lappend(computed, e);
@@ -175,7 +175,7 @@ exceeds(Node *node, int *nodes_left)
 }
 
 void
-bifang_fragment_settle(BifangFragment *f, const Bitmapset *columns)
+bifang_fragment_compute_outputs(BifangFragment *f, const Bitmapset *columns)
 {
 	List *exprs = NIL;
 

@@ -225,7 +225,7 @@ grouping_value(const GroupingFunc *function, const Shape *s, int n_before)
 			bits = bits << 1 | (k < 0 || !bms_is_member(k, set));
 		}
 		if (bits != 0)
-			value = bifang_either(
+			value = bifang_case_when(
 				bifang_operation("=", (Expr *) output_var(n_before, (Node *) number), number),
 				bifang_number(INT4OID, bits), value);
 	}
@@ -290,7 +290,7 @@ build(BifangNode *n, Bitmapset *columns)
 							 bifang_row_key_exprs(n->substitute->order));
 	Shape s = {keys_of(plan), bifang_find_calls(exprs, NIL)};
 	BifangGrouping *g = &s.grouping;
-	BifangWant want = {
+	BifangInputNeeds want = {
 		bifang_columns_of(list_make2(exprs, bifang_row_key_exprs(g->keys)), 0, NULL)};
 	List *order = NIL;
 	BifangFragment *f;

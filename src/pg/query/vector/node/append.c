@@ -131,7 +131,8 @@ bifang_append_inputs(const PlanState *ps)
 }
 
 BifangFragment *
-bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
+					BifangInputNeeds want)
 {
 	PartitionPruneState *state = IsA(ps, AppendState) ? ((AppendState *) ps)->as_prune_state
 													  : ((MergeAppendState *) ps)->ms_prune_state;

@@ -37,15 +37,15 @@ form_of(const BifangCall *call)
 bool
 bifang_call_adds_floats(const BifangCall *call)
 {
-	return (call->kind == BF_CALL_SUM || call->kind == BF_CALL_SPREAD ||
-			call->kind == BF_CALL_PAIRED) &&
+	return (call->kind == BF_CALL_SUM || call->kind == BF_CALL_VARIANCE ||
+			call->kind == BF_CALL_REGRESSION) &&
 		   form_of(call).kind == BF_LANE_FLOAT;
 }
 
 bool
 bifang_call_sorts(const BifangCall *call)
 {
-	return call->distinct || call->kind >= BF_CALL_FRACTION;
+	return call->distinct || call->kind >= BF_CALL_SORTED_PERCENTILE;
 }
 
 /* The square of such a numeric may need more digits than the type has. The server's sum has more.
@@ -66,7 +66,7 @@ takes_its_type(const BifangCall *call)
 	switch (call->kind)
 	{
 		case BF_CALL_SUM:
-		case BF_CALL_SPREAD:
+		case BF_CALL_VARIANCE:
 			return bifang_is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
 				   (form.type == NUMERICOID && (call->kind == BF_CALL_SUM ||
 												!has_unbounded_column(linitial(call->args), NULL)));
@@ -181,7 +181,7 @@ takes_percentile(BifangCall *call, const Aggref *a)
 	call->continuous = strcmp(get_func_name(a->aggfnoid), "percentile_cont") == 0;
 	call->fractions = fractions_of(linitial(a->aggdirectargs));
 	if (form.kind == BF_LANE_BYTES || form.type == NUMERICOID)
-		call->kind = BF_CALL_FRACTION;
+		call->kind = BF_CALL_SORTED_PERCENTILE;
 	return call->fractions != NIL && (call->kind == BF_CALL_PERCENTILE || !call->continuous);
 }
 
@@ -250,11 +250,11 @@ call_of_window(const WindowFunc *w)
 	const int at = f != NULL && f->kind != BF_CALL_NTILE;
 
 	if (call == NULL || w->winagg)
-		return call != NULL && call->kind <= BF_CALL_SPREAD ? call : NULL;
+		return call != NULL && call->kind <= BF_CALL_VARIANCE ? call : NULL;
 	call->number = 1;
 	if (list_length(w->args) > at && !bifang_integer_of(list_nth(w->args, at), &call->number))
 		return NULL;
-	if (call->kind != BF_CALL_SHIFTED && call->number < 1)
+	if (call->kind != BF_CALL_LEAD_LAG && call->number < 1)
 		return NULL;
 	call->number = call->kind == BF_CALL_NTH	 ? call->number - 1
 				   : strcmp(f->name, "lag") == 0 ? -call->number

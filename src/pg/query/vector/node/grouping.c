@@ -34,13 +34,13 @@ filtered_order(const BifangCall *call)
 	List *order = NIL;
 
 	bifang_foreach (const BifangRowKey, key, call->order)
-		order =
-			lappend(order, bifang_row_key_new(bifang_either(call->filter, key->expr, NULL), key->op,
-											  key->collation,
-											  key->nulls_first && call->kind != BF_CALL_FRACTION));
+		order = lappend(
+			order, bifang_row_key_new(bifang_case_when(call->filter, key->expr, NULL), key->op,
+									  key->collation,
+									  key->nulls_first && call->kind != BF_CALL_SORTED_PERCENTILE));
 	if (call->filter == NULL || !call->distinct)
 		return order;
-	return lcons(bifang_row_key_new(bifang_either(call->filter, bifang_number(INT8OID, 1), NULL),
+	return lcons(bifang_row_key_new(bifang_case_when(call->filter, bifang_number(INT8OID, 1), NULL),
 									Int8LessOperator, InvalidOid, false),
 				 order);
 }
@@ -82,7 +82,8 @@ make_lists(BifangFragment *f, const BifangGrouping *g, const BifangCall *first)
 	List *values;
 
 	bifang_foreach (BifangCall, call, g->calls)
-		if (call->kind >= BF_CALL_FRACTION && !call->distinct && have_same_order(first, call))
+		if (call->kind >= BF_CALL_SORTED_PERCENTILE && !call->distinct &&
+			have_same_order(first, call))
 			calls = lappend(calls, call);
 	values = window_over_groups(f, g, filtered_order(first), calls);
 	bifang_foreach (BifangCall, call, calls)
@@ -101,7 +102,7 @@ sort_for_calls(BifangFragment *f, const BifangGrouping *g)
 				continue;
 			if (call->distinct)
 				drop_repeats(f, g, call);
-			if (call->kind >= BF_CALL_FRACTION)
+			if (call->kind >= BF_CALL_SORTED_PERCENTILE)
 				make_lists(f, g, call);
 		}
 }
@@ -143,13 +144,13 @@ key_value(BifangCalls *calls, const Expr *var, const Keys *keys, int k, bool has
 	field = is_whole ? field : (BifangField){of_lane, -1, InvalidOid, bifang_form(of_lane, -1)};
 	field.lane = lane;
 	return is_whole ? bifang_fragment_add(calls->results, field)
-					: bifang_either(bifang_null_check(bifang_fragment_add(calls->results, field),
-													  IS_NOT_NULL),
-									value, NULL);
+					: bifang_case_when(bifang_null_check(bifang_fragment_add(calls->results, field),
+														 IS_NOT_NULL),
+									   value, NULL);
 }
 
 /* Scans count NULLs by the lanes that their columns have here. */
-static BfUnseen *
+static BfCountedRows *
 unseen_of(BifangFragment *f, BifangFooters *footers, const List *columns)
 {
 	bifang_foreach (int32, number, footers->numbers)

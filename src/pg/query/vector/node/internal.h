@@ -73,7 +73,7 @@ extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool rais
  */
 struct BifangFooters
 {
-	BfUnseen unseen;
+	BfCountedRows unseen;
 	bool counts_values;
 	List *numbers; /* int32 *: a column's number, which the aggregate replaces with its lane */
 };
@@ -82,8 +82,8 @@ struct BifangFooters
  * Builds the operators of a scan. Returns NULL if the scan cannot be vectorized and must return
  * rows.
  */
-extern BifangFragment *
-bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
+extern BifangFragment *bifang_build_scan(BifangNode *n, PlanState *ps,
+										 const BifangNodeDemands *place, BifangInputNeeds want);
 
 /*
  * rows.c: builds an operator that collects the rows of an ordinary plan node into vectors. With
@@ -96,8 +96,8 @@ bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool r
 
 /* Returns the PlanStates below an Append or a MergeAppend. */
 extern List *bifang_append_inputs(const PlanState *ps);
-extern BifangFragment *
-bifang_build_append(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
+extern BifangFragment *bifang_build_append(BifangNode *n, PlanState *ps,
+										   const BifangNodeDemands *place, BifangInputNeeds want);
 /*
  * Builds the concatenation (UNION ALL) of the fragments. The fragments have outputs where `like`
  * has expressions. `choice` may be NULL.

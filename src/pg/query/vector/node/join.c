@@ -40,7 +40,8 @@ without_hidden(Node *node, Replacing *r)
 		return expression_tree_mutator(node, without_hidden, r);
 	bifang_foreach (const OpExpr, op, r->join->hashclauses)
 	{
-		const Var *key = (const Var *) bifang_bare(list_nth(op->args, hidden == INNER_VAR));
+		const Var *key =
+			(const Var *) bifang_strip_relabel(list_nth(op->args, hidden == INNER_VAR));
 		Expr *other = IsA(key, Var) && key->varattno == ((Var *) node)->varattno
 						  ? bifang_cast(list_nth(op->args, hidden != INNER_VAR), exprType(node))
 						  : NULL;
@@ -119,8 +120,8 @@ accept_node(BifangSubstitute *s)
 	s->below[1].ordered = false;
 	s->below[!s->swapped].stops_early = false;
 	s->below[!s->swapped].repeats &=
-		s->top != NULL ||
-		!bifang_may_keep(s->place.statement, *s->inputs[!s->swapped], keys_of(join, !s->swapped));
+		s->top != NULL || !bifang_may_materialize(s->place.statement, *s->inputs[!s->swapped],
+												  keys_of(join, !s->swapped));
 	for (int side = 0; side < 2; side++)
 		s->below[side].unused =
 			bms_difference(bifang_all_columns(*s->inputs[side]),

@@ -138,8 +138,8 @@ static bool
 compares_sides(const OpExpr *op, Expr **operands)
 {
 	const Var *x =
-		list_length(op->args) == 2 ? (const Var *) bifang_bare(linitial(op->args)) : NULL;
-	const Var *y = x == NULL ? NULL : (const Var *) bifang_bare(lsecond(op->args));
+		list_length(op->args) == 2 ? (const Var *) bifang_strip_relabel(linitial(op->args)) : NULL;
+	const Var *y = x == NULL ? NULL : (const Var *) bifang_strip_relabel(lsecond(op->args));
 
 	if (x == NULL || !IsA(x, Var) || !IsA(y, Var) || side_of(x) == side_of(y))
 		return false;
@@ -154,7 +154,8 @@ says_both_are_null(const Expr *e, const OpExpr *op)
 	List *args = is_andclause(e) ? ((const BoolExpr *) e)->args : NIL;
 
 	for (int i = 0; i < 2 && list_length(args) == 2; i++)
-		if (!list_member(args, bifang_null_check(bifang_bare(list_nth(op->args, i)), IS_NULL)))
+		if (!list_member(args,
+						 bifang_null_check(bifang_strip_relabel(list_nth(op->args, i)), IS_NULL)))
 			return false;
 	return list_length(args) == 2;
 }
@@ -314,7 +315,8 @@ add_bound(const BifangJoin *j, const OpExpr *op, BfJoinRange *range)
 		return;
 	for (int side = 0; side < 2; side++)
 		fields[side] = bifang_fragment_field(
-			j->sides[side], bifang_fragment_resolve(j->sides[side], bifang_bare(operands[side])));
+			j->sides[side],
+			bifang_fragment_resolve(j->sides[side], bifang_strip_relabel(operands[side])));
 	if (fields[0]->form.kind == BF_LANE_BYTES || fields[0]->form.kind != fields[1]->form.kind ||
 		fields[0]->form.scale != fields[1]->form.scale ||
 		!bifang_form_orders(&fields[0]->form, InvalidOid) ||

@@ -35,7 +35,8 @@ bifang_node_kind(const Plan *plan)
 }
 
 static BifangFragment *
-fragment_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+fragment_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place,
+			BifangInputNeeds want)
 {
 	const BifangSubstitute *substitute = bifang_substitute_of(ps->plan);
 	BifangFragment *f = NULL;
@@ -50,7 +51,8 @@ fragment_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, B
 }
 
 BifangFragment *
-bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place,
+			 BifangInputNeeds want)
 {
 	const BifangSubstitute *substitute = bifang_substitute_of(ps->plan);
 	const Plan *plan = substitute != NULL ? bifang_replaced_node(substitute) : ps->plan;
@@ -60,12 +62,12 @@ bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, 
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
-	f = fragment_of(reader, ps, place,
-					with_effects == NULL ? want
-										 : (BifangWant){bms_union(want.columns, with_effects)});
+	f = fragment_of(
+		reader, ps, place,
+		with_effects == NULL ? want : (BifangInputNeeds){bms_union(want.columns, with_effects)});
 	if (f == NULL)
 		return bifang_build_rows(reader, ps, want.columns, false);
-	bifang_fragment_settle(f, with_effects);
+	bifang_fragment_compute_outputs(f, with_effects);
 	if (with_effects != NULL)
 		bifang_fragment_drop_others(f, want.columns, list_length(f->outputs));
 	/* A join's filter would drop rows before these expressions are computed. */
@@ -84,7 +86,7 @@ BifangFragment *
 bifang_input(BifangNode *n, int input, Bitmapset *columns)
 {
 	return bifang_build(n, list_nth(n->css.custom_ps, input), &n->substitute->below[input],
-						(BifangWant){columns});
+						(BifangInputNeeds){columns});
 }
 
 void

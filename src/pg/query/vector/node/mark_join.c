@@ -71,11 +71,11 @@ bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement,
 {
 	Plan *plan = list_nth(statement->stmt->subplans, subplan->plan_id - 1);
 
-	if (!bifang_vector_joins || !subplan->useHashTable || !bifang_may_keep(statement, plan, NULL) ||
-		(is_guarded && plan_may_fail(plan)))
+	if (!bifang_vector_joins || !subplan->useHashTable ||
+		!bifang_may_materialize(statement, plan, NULL) || (is_guarded && plan_may_fail(plan)))
 		return false;
 	bifang_foreach_node (OpExpr, equality, equalities_of(subplan))
-		if (!IsA(bifang_bare(linitial(equality->args)), Var))
+		if (!IsA(bifang_strip_relabel(linitial(equality->args)), Var))
 			return false;
 	return subplan->unknownEqFalse || list_length(equalities_of(subplan)) == 1;
 }

@@ -63,7 +63,7 @@ kept_subplan(BifangNode *n, int plan_id, bool is_cte)
 	bifang_foreach (BifangBuilt, known, n->engine->built)
 		if (known->plan_id == plan_id)
 			return known;
-	f = is_cte ? bifang_build(n, ps, &place, (BifangWant){bifang_all_columns(ps->plan)})
+	f = is_cte ? bifang_build(n, ps, &place, (BifangInputNeeds){bifang_all_columns(ps->plan)})
 			   : bifang_build_rows(n, ps, bifang_all_columns(ps->plan), true);
 	built = palloc0(sizeof *built);
 	built->plan_id = plan_id;

@@ -108,11 +108,11 @@ typedef struct BifangNode
 typedef struct BifangFooters BifangFooters;
 
 /* The data that a node needs from its input. */
-typedef struct BifangWant
+typedef struct BifangInputNeeds
 {
 	Bitmapset *columns;
 	BifangFooters *footers; /* set if only row counts, minima and maxima are needed; else NULL */
-} BifangWant;
+} BifangInputNeeds;
 
 struct BifangNodeKind
 {
@@ -149,8 +149,8 @@ extern const BifangNodeKind bifang_write_kind;
 /* Returns the vectorized implementation for a plan node, or NULL if there is none. */
 extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
 /* Builds the operators of `ps`, which is an input of `reader` or that node itself. */
-extern BifangFragment *
-bifang_build(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place, BifangWant want);
+extern BifangFragment *bifang_build(BifangNode *reader, PlanState *ps,
+									const BifangNodeDemands *place, BifangInputNeeds want);
 
 /* plans.c */
 
@@ -192,7 +192,7 @@ extern bool bifang_conditions_have_effects(const BifangStatement *s, const Plan 
 extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);
 /* Are the plan's rows, and the values of `exprs` over them, the same in each run? `exprs` is an
  * expression, a list or NULL. */
-extern bool bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs);
+extern bool bifang_may_materialize(const BifangStatement *s, const Plan *plan, const void *exprs);
 /*
  * Returns the node's columns that have side effects, and so must be computed even if they are not
  * read.

@@ -160,7 +160,7 @@ passed_on(const Plan *plan, const BifangRowKey *key)
 {
 	bifang_foreach (const TargetEntry, target, key == NULL ? NIL : plan->targetlist)
 	{
-		const Var *var = (const Var *) bifang_bare(target->expr);
+		const Var *var = (const Var *) bifang_strip_relabel(target->expr);
 
 		if (IsA(var, Var) && var->varattno == ((const Var *) key->expr)->varattno &&
 			exprCollation((Node *) target->expr) == key->collation)

@@ -66,11 +66,11 @@ unfiltered_arguments(const BifangCall *call)
 		return list_make2(x, marker);
 	if (call->kind == BF_CALL_FIRST)
 		return list_concat(list_make2(x, marker), bifang_row_key_exprs(call->order));
-	if (call->kind == BF_CALL_PAIRED)
+	if (call->kind == BF_CALL_REGRESSION)
 		return list_make2(lsecond(call->args), x);
 	if (call->formula != NULL && call->type == FLOAT8OID)
 		return list_make1(bifang_cast(x, FLOAT8OID));
-	if (call->kind == BF_CALL_SPREAD)
+	if (call->kind == BF_CALL_VARIANCE)
 		return list_make2(x, square_of(x));
 	return lcons(call->continuous ? without_float_cast(x) : x, list_copy_tail(call->args, 1));
 }
@@ -82,7 +82,7 @@ bifang_call_arguments(const BifangCall *call)
 	ListCell *lc;
 
 	foreach (lc, args)
-		lfirst(lc) = bifang_either(call->filter, lfirst(lc), NULL);
+		lfirst(lc) = bifang_case_when(call->filter, lfirst(lc), NULL);
 	return args;
 }
 
@@ -217,8 +217,8 @@ add_distinct_count(BifangCalls *all, List *vars)
 	count = result_of_type(all, INT8OID, InvalidOid, add_call(all, call));
 	if (list_length(vars) > 1 || call.n_lanes == 1)
 		return count;
-	return bifang_either(bifang_operation("<", add_count(all, vars), add_count(all, NIL)),
-						 bifang_operation("-", count, bifang_number(INT8OID, 1)), count);
+	return bifang_case_when(bifang_operation("<", add_count(all, vars), add_count(all, NIL)),
+							bifang_operation("-", count, bifang_number(INT8OID, 1)), count);
 }
 
 static Expr *
@@ -227,7 +227,7 @@ add_percentile(BifangCalls *all, const BifangCall *call, List *vars, const Const
 	const Oid element = get_element_type(call->type);
 	BfCall how = {call->kind, .fraction = DatumGetFloat8(fraction->constvalue)};
 
-	if (call->kind == BF_CALL_FRACTION)
+	if (call->kind == BF_CALL_SORTED_PERCENTILE)
 		return bifang_calls_pick(all, how, linitial(vars));
 	how.descending = bifang_row_key_descends(linitial(call->order));
 	how.continuous = call->continuous;
@@ -248,8 +248,8 @@ add_percentiles(BifangCalls *all, const BifangCall *call, List *vars)
 	array->element_typeid = get_element_type(call->type);
 	array->array_collid = call->collation;
 	array->location = -1;
-	return bifang_either(bifang_null_check(linitial(array->elements), IS_NOT_NULL), (Expr *) array,
-						 NULL);
+	return bifang_case_when(bifang_null_check(linitial(array->elements), IS_NOT_NULL),
+							(Expr *) array, NULL);
 }
 
 static Expr *
@@ -259,8 +259,9 @@ add_of_other_row(BifangCalls *all, const BifangCall *call, List *vars)
 	Expr *value = bifang_calls_pick(all, how, linitial(vars));
 	if (call->otherwise == NULL)
 		return value;
-	return bifang_either(bifang_null_check(bifang_calls_pick(all, how, lsecond(vars)), IS_NOT_NULL),
-						 value, call->otherwise);
+	return bifang_case_when(
+		bifang_null_check(bifang_calls_pick(all, how, lsecond(vars)), IS_NOT_NULL), value,
+		call->otherwise);
 }
 
 /* `vars` are the value, the marker of the rows that count, and the keys. */
@@ -291,8 +292,8 @@ apply(char symbol, Expr *x, Expr *y)
 	const char name[] = {symbol, '\0'};
 
 	if (symbol == '?')
-		return bifang_either(bifang_operation("<>", y, bifang_number(bifang_type_of(y), 0)), x,
-							 NULL);
+		return bifang_case_when(bifang_operation("<>", y, bifang_number(bifang_type_of(y), 0)), x,
+								NULL);
 	return symbol == '|' ? bifang_coalesce(x, y) : bifang_operation(name, x, y);
 }
 
@@ -371,9 +372,10 @@ value_of_floats(const BifangCall *call, const List *results)
 	}
 	while (list_length(state->elements) < STATE_FLOATS_MIN)
 		state->elements = lappend(state->elements, float_of(0));
-	return bifang_either(list_length(tests) == 1 ? linitial(tests) : make_orclause(tests),
-						 bifang_function_call(final_function_of(call->function), list_make1(state)),
-						 value_of_formula(call, results));
+	return bifang_case_when(
+		list_length(tests) == 1 ? linitial(tests) : make_orclause(tests),
+		bifang_function_call(final_function_of(call->function), list_make1(state)),
+		value_of_formula(call, results));
 }
 
 /* Returns the results that the call's formula is over. */
@@ -412,9 +414,9 @@ add_value(BifangCalls *all, const BifangCall *call, List *vars)
 		case BF_CALL_MODE: return add_extreme(all, call, linitial(vars));
 		case BF_CALL_COUNT_DISTINCT: return add_distinct_count(all, vars);
 		case BF_CALL_FIRST: return add_first(all, call, vars);
-		case BF_CALL_FRACTION:
+		case BF_CALL_SORTED_PERCENTILE:
 		case BF_CALL_PERCENTILE: return add_percentiles(all, call, vars);
-		case BF_CALL_SHIFTED:
+		case BF_CALL_LEAD_LAG:
 		case BF_CALL_NTH:
 		case BF_CALL_LAST: return add_of_other_row(all, call, vars);
 		case BF_CALL_ARRAY: plain.array = bifang_array_layout(get_element_type(call->type)); break;

@@ -50,7 +50,7 @@ bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan)
 }
 
 bool
-bifang_may_keep(const BifangStatement *s, const Plan *plan, const void *exprs)
+bifang_may_materialize(const BifangStatement *s, const Plan *plan, const void *exprs)
 {
 	const BifangDependence rows = bifang_plan_dependence(s->dependences, plan);
 	const BifangDependence values = bifang_expression_dependence(s->dependences, exprs);

@@ -143,7 +143,8 @@ by_columns(Node *node, Relation rel)
 }
 
 BifangFragment *
-bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place, BifangWant want)
+bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
+				  BifangInputNeeds want)
 {
 	ForeignScanState *node = (ForeignScanState *) ps;
 	BifangScan *scan = bifang_scan_of(ps);

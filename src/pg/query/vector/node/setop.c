@@ -66,9 +66,9 @@ copies_of(const SetOp *op, Expr *all, Expr *right)
 	Expr *zero = bifang_number(INT8OID, 0);
 
 	if (op->cmd == SETOPCMD_INTERSECT || op->cmd == SETOPCMD_INTERSECT_ALL)
-		return bifang_either(bifang_operation("<", left, right), left, right);
+		return bifang_case_when(bifang_operation("<", left, right), left, right);
 	return op->cmd == SETOPCMD_EXCEPT
-			   ? bifang_either(bifang_operation("=", right, zero), left, zero)
+			   ? bifang_case_when(bifang_operation("=", right, zero), left, zero)
 			   : bifang_operation("-", left, right);
 }
 
@@ -109,7 +109,7 @@ build(BifangNode *n, Bitmapset *columns)
 																f, list_make1(copies))))
 									   ->lane};
 
-		how.n_kept = bifang_fragment_cut(f);
+		how.n_kept = bifang_fragment_trim_fields(f);
 		BIFANG_CALL(bf_unnest_new, f->op, how, &f->op);
 	}
 	if (n->substitute->order != NIL)

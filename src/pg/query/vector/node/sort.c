@@ -24,7 +24,7 @@ bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys)
 
 	for (int i = 0; i < list_length(keys); i++)
 		order = bifang_order_lanes(f, list_nth(vars, i), list_nth(keys, i), order);
-	BIFANG_CALL(bf_sort_new, f->op, bifang_order_of(order), bifang_fragment_cut(f), false,
+	BIFANG_CALL(bf_sort_new, f->op, bifang_order_of(order), bifang_fragment_trim_fields(f), false,
 				limit == NULL ? NULL : bifang_row_range(n, limit, false), &f->op);
 	bifang_engine_allow_node(n->engine);
 	f->in_order = true;

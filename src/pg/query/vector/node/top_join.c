@@ -60,7 +60,7 @@ over_join(Node *node, Place *at)
 						 &below);
 		return IsA(node, Var) && ((Var *) node)->varno == INNER_VAR
 				   ? node
-				   : (Node *) bifang_either(at->matched, (Expr *) node, NULL);
+				   : (Node *) bifang_case_when(at->matched, (Expr *) node, NULL);
 	}
 	row = makeNode(RowExpr);
 	row->row_typeid = var->vartype;

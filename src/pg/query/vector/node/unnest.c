@@ -213,7 +213,7 @@ build(BifangNode *n, Bitmapset *columns)
 		array = list_make1(bifang_fragment_extend_as_text(f, linitial(array)));
 	bifang_fragment_drop_others(f, kept, n_columns);
 	how.lane = bifang_fragment_field(f, linitial(bifang_fragment_compute_all(f, array)))->lane;
-	how.n_kept = bifang_fragment_cut(f);
+	how.n_kept = bifang_fragment_trim_fields(f);
 	BIFANG_CALL(bf_unnest_new, f->op, how, &f->op);
 	element.form = bifang_form(element.form.type, -1);
 	number = bifang_fragment_append(f, bifang_field_of(element_column(&u, true)));

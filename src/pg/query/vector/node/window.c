@@ -155,7 +155,7 @@ takes_other_row(WindowFunc *function)
 {
 	const BfCallKind kind = bifang_call_of((Node *) function)->kind;
 
-	return kind == BF_CALL_SHIFTED || kind == BF_CALL_NTH || kind == BF_CALL_LAST;
+	return kind == BF_CALL_LEAD_LAG || kind == BF_CALL_NTH || kind == BF_CALL_LAST;
 }
 
 static bool
@@ -201,9 +201,9 @@ with_late_arguments(Node *node, void *context)
 		return node;
 	has_row = bifang_null_check((Expr *) of_other_row((Node *) bifang_number(INT8OID, 1), function),
 								IS_NOT_NULL);
-	return (Node *) bifang_either(has_row,
-								  (Expr *) over_other_row(linitial(function->args), function),
-								  bifang_call_of(node)->otherwise);
+	return (Node *) bifang_case_when(has_row,
+									 (Expr *) over_other_row(linitial(function->args), function),
+									 bifang_call_of(node)->otherwise);
 }
 
 /* The node ------------------------------------------------------------------------------------ */

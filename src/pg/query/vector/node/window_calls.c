@@ -57,7 +57,7 @@ bifang_add_window(BifangFragment *f, const BifangWindow *w, const Bitmapset *kep
 	vars = bifang_fragment_compute(f, NIL, exprs);
 	results = *f;
 	results.fields = list_copy(f->fields);
-	calls.n_lanes = how.n_kept = bifang_fragment_cut(&results);
+	calls.n_lanes = how.n_kept = bifang_fragment_trim_fields(&results);
 	set_order(f, w, vars, &how);
 	bifang_foreach (const BifangCall, call, w->calls)
 	{

@@ -169,7 +169,7 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 	}
 	*witnesses = palloc((Size) a.topic.m.n_partitions * sizeof **witnesses);
 	for (int32 p = 0; p < a.topic.m.n_partitions; p++)
-		(*witnesses)[p] = bf_ingest_witness(&mark, p);
+		(*witnesses)[p] = bf_ingest_probe_record(&mark, p);
 	return a.topic.m;
 }
 
@@ -197,7 +197,8 @@ next_witness(Asking *a, const BifangFeedMark *mark, int32 p, bool after_loss)
 {
 	const char *text;
 
-	BIFANG_CALL_OF(a->topic.name, bf_ingest_next_witness, &a->topic, mark, p, after_loss, &text);
+	BIFANG_CALL_OF(a->topic.name, bf_ingest_next_probe_record, &a->topic, mark, p, after_loss,
+				   &text);
 	return pstrdup(text);
 }
 
@@ -299,7 +300,7 @@ bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms)
 {
 	Asking a = begin_asking(o, bifang_moment_of(o, w->snap));
 
-	BIFANG_CALL_OF(a.topic.name, bf_kafka_pins_reach_back, w->pins, &a.topic, time_ms);
+	BIFANG_CALL_OF(a.topic.name, bf_kafka_pins_rewind_to_time, w->pins, &a.topic, time_ms);
 	MemoryContextDelete(a.cxt);
 }
 

@@ -189,7 +189,7 @@ fetch(Tail *t, int64 first)
 	BfView batches;
 
 	t->answer->len = t->at = 0;
-	BIFANG_CALL(bf_served_request, &t->unit->ranges, first, t->answer);
+	BIFANG_CALL(bf_remote_batches_request, &t->unit->ranges, first, t->answer);
 	pg_lltoa(t->unit->ledger_id, ledger);
 	pg_lltoa((int64) bifang_remote_fetch_kb * 1024, enough);
 	answer = bifang_remote_fetch(
@@ -217,7 +217,7 @@ read_served(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 
 	if (t->at == t->answer->len)
 		BIFANG_GUARDED(status, fetch(t, first), err);
-	return status == BF_OK ? bf_served_take(t->answer, &t->at, last, out, err) : status;
+	return status == BF_OK ? bf_remote_batches_take(t->answer, &t->at, last, out, err) : status;
 }
 
 const BfLogTail *

@@ -19,7 +19,7 @@
 typedef struct Session
 {
 	char *key; /* all that it was made from */
-	BfRestKnown known;
+	BfRestTableCache known;
 } Session;
 
 /* In TopMemoryContext. No session is freed, since stores may still use one with old options. */
@@ -117,12 +117,12 @@ bifang_rest_store(const BifangOptions *o, Oid userid, BfStore *own)
 
 	of_user.userid = userid;
 	s = session_of(&of_user);
-	store = bf_rest_known_store(&s->known, &spec);
+	store = bf_rest_cache_find_store(&s->known, &spec);
 	if (store != NULL)
 		return store;
 	rights = psprintf("%s %s %zu:%s %s", own->config.principal, s->key, strlen(name.ns), name.ns,
 					  name.table);
-	BIFANG_CALL(bf_rest_known_add_store, &s->known, &spec,
+	BIFANG_CALL(bf_rest_cache_add_store, &s->known, &spec,
 				bifang_store_principal(rights, strlen(rights)), &store);
 	return store;
 }
@@ -165,10 +165,10 @@ rest_load(const BifangOptions *o, BfArena *a, BfCatalogName name, BifangLoaded *
 	io->outside = (BfIceOutside){.version = io->known};
 	if (t.unchanged)
 		return true;
-	check(
-		o,
-		bf_rest_known_take_load(&session_of(o)->known, a, name, &t, io->known, &io->outside, &err),
-		&err);
+	check(o,
+		  bf_rest_cache_record_load(&session_of(o)->known, a, name, &t, io->known, &io->outside,
+									&err),
+		  &err);
 	io->etag = t.etag;
 	return true;
 }
@@ -177,7 +177,7 @@ static BfCatalogAnswer
 rest_commit(const BifangUpdate *u)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "REST commit", BIFANG_ARENA_MAX_METADATA);
-	BfRestKnown *k = &session_of(u->options)->known;
+	BfRestTableCache *k = &session_of(u->options)->known;
 	BfCatalogAnswer answer;
 	const char *request;
 	BfError err = {0};
@@ -185,11 +185,12 @@ rest_commit(const BifangUpdate *u)
 	if (u->request == NULL)
 	{
 		BIFANG_CALL(bf_ice_local_creation, a, u->local, u->name.table, &request);
-		check(u->options, bf_rest_known_create(k, a, u->name, request, &answer, u->result, &err),
-			  &err);
+		check(u->options,
+			  bf_rest_cache_create_table(k, a, u->name, request, &answer, u->result, &err), &err);
 	}
 	else
-		check(u->options, bf_rest_known_commit(k, a, u->name, u->request, &answer, u->result, &err),
+		check(u->options,
+			  bf_rest_cache_commit_table(k, a, u->name, u->request, &answer, u->result, &err),
 			  &err);
 	return answer;
 }
@@ -225,7 +226,7 @@ rest_takes(const BifangOptions *o, BfCatalogChange change, bool may_ask)
 	if (!may_ask && !bf_rest_is_configured(rest))
 		return true;
 	a = bifang_arena(CurrentMemoryContext, "REST configuration", BIFANG_ARENA_MAX_METADATA);
-	check(o, bf_rest_takes(rest, a, change, &takes, &err), &err);
+	check(o, bf_rest_supports(rest, a, change, &takes, &err), &err);
 	bifang_arena_free(a);
 	return takes;
 }
@@ -237,7 +238,7 @@ rest_adds_encryption(const BifangOptions *o, BfArena *a, BfCatalogName name, con
 	BfError err = {0};
 	bool adds;
 
-	BIFANG_CALL(bf_rest_known_vendor, &session_of(o)->known, name, &v);
+	BIFANG_CALL(bf_rest_cache_vendor, &session_of(o)->known, name, &v);
 	check(o, bf_rest_vendor_adds_encryption(v, a, dir, &adds, &err), &err);
 	return adds;
 }
