@@ -85,7 +85,8 @@ bf_labels_json(const BfSourceColumn *now, BfBuffer *out, BfError *err) BF_MUST_C
 extern BfStatus
 bf_labels_update_sql(const BfSourceColumn *old, const BfSourceColumn *now,
 					 const BfLabeledColumn *at, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the condition `kept` (kept.h), with the column's renamed enum labels replaced. */
+/* Appends the condition `kept` (dropped_partitions.h), with the column's renamed enum labels
+ * replaced. */
 extern BfStatus bf_labels_rename_kept(const BfSourceColumn *old, const BfSourceColumn *now,
 									  const char *kept, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

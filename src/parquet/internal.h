@@ -273,7 +273,7 @@ bfi_offset_index(const BfParquetFile *f, BfArena *a, int32_t rg, const BfiColumn
 /* The page that has the row. */
 extern int32_t bfi_offset_index_find(const BfiOffsetIndex *index, int64_t row);
 
-/* ---- announcing (announce.c) ---- */
+/* ---- announcing (prefetch.c) ---- */
 
 /* PARQUET-816: parquet-mr up to 1.2.8 left the dictionary page's header out of the chunk's size. */
 #define BFI_CHUNK_END_SLACK 100

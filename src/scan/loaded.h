@@ -1,12 +1,12 @@
 /*
- * scan/loaded.h: entries of a direct load (iceberg/commit/loaded.h) as rows of its table.
+ * scan/loaded.h: entries of a direct load (iceberg/commit/load_file.h) as rows of its table.
  */
 #ifndef BF_SCAN_LOADED_H
 #define BF_SCAN_LOADED_H
 
 #include "read/filter/filter.h"
 #include "read/reader.h"
-#include "iceberg/commit/loaded.h"
+#include "iceberg/commit/load_file.h"
 #include "log/offload/gone.h"
 
 /*

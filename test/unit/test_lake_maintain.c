@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <sys/time.h>
 
-#include "iceberg/table/pace.h"
+#include "iceberg/table/commit_rate.h"
 #include "lake/maintain/commit_files.h"
 #include "lake/maintain/damage.h"
 #include "lake/maintain/data_files.h"
@@ -16,7 +16,7 @@
 #include "lake/maintain/snapshot_files.h"
 #include "lake/maintain/sweep_time.h"
 #include "lake/maintain/times.h"
-#include "lake/maintain/traces.h"
+#include "lake/maintain/own_commits.h"
 #include "lake/maintain/warnings.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"

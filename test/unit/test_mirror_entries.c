@@ -1,5 +1,5 @@
 /* Which writers a copy awaits, and which of their values a mirror doubts. */
-#include "mirror/entries.h"
+#include "mirror/older_writers.h"
 
 #include "unit/lib/runner.h"
 

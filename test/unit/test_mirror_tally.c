@@ -1,5 +1,5 @@
 /* The rows of a key are the same on both sides, or their difference has a name. */
-#include "mirror/tally.h"
+#include "mirror/row_compare.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "lake/moved_rows/follow.h"
 #include "mirror/bounds.h"
-#include "mirror/kept.h"
+#include "mirror/dropped_partitions.h"
 #include "mirror/labels.h"
 #include "mirror/publication.h"
 #include "unit/lib/runner.h"

@@ -1,7 +1,7 @@
 /* The entries that are left of a ledger, and the requests for them. */
 #include "scan/ledger_entries.h"
 
-#include "log/ledger/served.h"
+#include "log/ledger/remote_batches.h"
 #include "scan/chosen_rows.h"
 #include "scan/offload_files.h"
 #include "scan/statistics.h"

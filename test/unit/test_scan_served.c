@@ -1,5 +1,5 @@
 /* The rows in which another database describes a table. */
-#include "scan/served.h"
+#include "scan/remote_manifest.h"
 
 #include "unit/lib/runner.h"
 

@@ -3,7 +3,7 @@
  */
 #include "engine/window/window.h"
 
-#include "engine/compute/firsts.h"
+#include "engine/compute/group_top.h"
 #include "engine/pipeline/driver.h"
 #include "engine/sort/sorter.h"
 #include "engine/spill/parts.h"

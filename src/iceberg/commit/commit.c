@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "base/ascii.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/table/private.h"

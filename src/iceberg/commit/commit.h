@@ -31,7 +31,7 @@ bf_ice_create(BfArena *a, BfStore *store, const char *dir, const char *location,
 #define BF_ICE_RANGES_TEXT_MAX 600
 
 /* Is the table one that the next function can write? Whoever takes rows for it asks first, and asks
- * bf_ice_check_choices (choices.h). */
+ * bf_ice_check_choices (write_properties.h). */
 extern BfStatus bf_ice_can_commit(const BfIceTable *t, BfError *err) BF_MUST_CHECK;
 /* Appends logical files to the `bifang` branch (started from main's head when missing) in one
  * `append` snapshot, and sets bifang.covered in the summary and in the table properties to

@@ -1,7 +1,7 @@
 /*
  * New tables.
  */
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/commit/internal.h"
 

@@ -7,7 +7,7 @@
 #include "iceberg/commit/commit_internal.h"
 
 #include "base/map.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/table/history.h"
 
 typedef struct Deleting

@@ -1,6 +1,6 @@
 /* Properties of a table; no snapshot is made. */
 #include "base/ascii.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/columns.h"
 

@@ -9,7 +9,7 @@
  * Iceberg does not promote, columns that partitions, sort order or identifier ask for. A
  * redefinition changes the partitions and the sort order instead (layout_move.h).
  */
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 
 #include "iceberg/commit/commit_internal.h"

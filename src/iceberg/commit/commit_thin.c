@@ -5,7 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/sort.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/history.h"

@@ -49,7 +49,7 @@
 #ifndef BF_ICEBERG_COMMIT_THIN_H
 #define BF_ICEBERG_COMMIT_THIN_H
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/table/archive.h"
 
 /* The least number of main's snapshots that a short history keeps without a gap. The property

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/outside/outside.h"
 
 static bool

@@ -4,7 +4,7 @@
 #include "iceberg/serve/confine.h"
 
 #include "base/map.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/spec/json.h"
 #include "iceberg/table/internal.h"
 

@@ -4,7 +4,7 @@
 #include "iceberg/serve/serve.h"
 
 #include "base/ascii.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/internal.h"
 #include "iceberg/spec/json.h"
 

@@ -7,9 +7,9 @@
 
 #include "base/ascii.h"
 #include "base/minmax.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/table/history.h"
-#include "iceberg/table/pace.h"
+#include "iceberg/table/commit_rate.h"
 #include "lake/maintain/times.h"
 
 #define FAR_MS ((int64_t) 1 << 48)

@@ -9,7 +9,7 @@
 #define BF_LAKE_MAINTAIN_LOADED_FILES_H
 
 #include "read/filter/rows.h"
-#include "iceberg/commit/loaded.h"
+#include "iceberg/commit/load_file.h"
 #include "lake/maintain/inputs.h"
 
 /* Sets *out if files of the direct load with this ledger and schema can move to main without a

@@ -8,7 +8,7 @@
 #include "base/sort.h"
 #include "lake/moved_rows/file_digests.h"
 #include "lake/moved_rows/follow.h"
-#include "iceberg/table/others.h"
+#include "iceberg/table/other_commits.h"
 #include "scan/data_file.h"
 #include "scan/delete_set.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/spec/shared.h"
-#include "iceberg/table/others.h"
+#include "iceberg/table/other_commits.h"
 #include "io/publish.h"
 #include "io/source.h"
 

@@ -10,7 +10,7 @@
 #include "base/ascii.h"
 #include "base/minmax.h"
 #include "read/readers/lineage.h"
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/spec/identifier.h"
 #include "parquet/variant_text.h"
 

@@ -14,7 +14,7 @@
 
 #include "read/readers/ledger_bounds.h"
 #include "read/reader.h"
-#include "iceberg/commit/loaded.h"
+#include "iceberg/commit/load_file.h"
 #include "iceberg/spec/file_metrics.h"
 #include "lake/write/partitions.h"
 

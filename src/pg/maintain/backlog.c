@@ -9,7 +9,7 @@
  * prune what is older than the last end. Of a ledger of which the lake has nothing the oldest row
  * is as old as the ledger.
  */
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 #include "lake/maintain/backlog.h"
 #include "lake/maintain/times.h"

@@ -4,7 +4,7 @@
  */
 #include "pg/maintain/internal.h"
 
-#include "lake/maintain/traces.h"
+#include "lake/maintain/own_commits.h"
 #include "pg/catalog/rows/release.h"
 
 /* Is it another engine's table, to which we have never committed rows? Release 0.1 did not give its

@@ -12,7 +12,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/catalog/cache.h"

@@ -8,7 +8,7 @@
 #include "pg/dml/files/delete_files.h"
 #include "read/delete/write.h"
 #include "iceberg/table/history.h"
-#include "lake/maintain/traces.h"
+#include "lake/maintain/own_commits.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/rows/rows.h"

@@ -8,7 +8,7 @@
 #include "miscadmin.h"
 #include "utils/timestamp.h"
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 #include "lake/maintain/times.h"
 #include "options/combinations.h"

@@ -1,7 +1,7 @@
 /*
  * pg/outside/load.c: finding a local copy's table in its catalog, and merging the two.
  */
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/validate.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"

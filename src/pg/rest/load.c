@@ -5,7 +5,7 @@
 
 #include "access/xlog.h"
 
-#include "iceberg/serve/answer.h"
+#include "iceberg/serve/load_result.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 

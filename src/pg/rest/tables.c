@@ -11,7 +11,7 @@
 #include "miscadmin.h"
 #include "utils/builtins.h"
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/serve.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/lifecycle.h"

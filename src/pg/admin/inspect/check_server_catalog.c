@@ -7,7 +7,7 @@
  */
 #include "pg/admin/inspect/internal.h"
 
-#include "catalogs/rest/trial.h"
+#include "catalogs/rest/access_check.h"
 #include "options/advice.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/remote/remote.h"

@@ -19,7 +19,7 @@
 #include "utils/snapmgr.h"
 
 #include "read/readers/ledger_schema.h"
-#include "log/ledger/served.h"
+#include "log/ledger/remote_batches.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/lake.h"

@@ -7,7 +7,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
-#include "lake/maintain/traces.h"
+#include "lake/maintain/own_commits.h"
 #include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/keys/internal.h"

@@ -14,7 +14,7 @@
 #include "lib/ilist.h"
 #include "utils/memutils.h"
 
-#include "iceberg/commit/loaded.h"
+#include "iceberg/commit/load_file.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows/rows.h"

@@ -40,9 +40,10 @@ typedef struct BifangMirrorContents
 	BfSourceShape *shape; /* `stored` in parsed form, cached by bifang_mirror_shape() */
 	/* match columns by name: the stored attribute numbers and targets may be stale */
 	bool by_names;
-	List *left_out;	  /* names (String) of excluded columns, whether the source has them or not */
-	const char *kept; /* condition for the rows kept of dropped partitions (mirror/kept.h) */
-	List *pending;	  /* OIDs of the leaf partitions that are not copied yet */
+	List *left_out; /* names (String) of excluded columns, whether the source has them or not */
+	const char
+		*kept; /* condition for the rows kept of dropped partitions (mirror/dropped_partitions.h) */
+	List *pending; /* OIDs of the leaf partitions that are not copied yet */
 	/*
 	 * The snapshot of the last copy, and the leaves that it copied. Their changes that the snapshot
 	 * sees are skipped. NIL once all changes still to be applied are newer.
@@ -74,7 +75,8 @@ typedef struct BifangMirror
 	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
 	BifangFailures trouble;
 	const char *follows; /* whether a single mirror follows its source's name or OID (singles.h) */
-	List *entries; /* catalog events whose older writers a copy waits for (mirror/entries.h) */
+	List
+		*entries; /* catalog events whose older writers a copy waits for (mirror/older_writers.h) */
 	TimestampTz copy_began; /* when the mirror last entered the state COPYING */
 	int32 restarts;			/* consecutive copies that failed because the source was altered */
 	/* the source's column names, marked + (included) or - (excluded); see mirror/exclude.c */

@@ -11,7 +11,7 @@
 #include "nodes/execnodes.h"
 #include "nodes/pg_list.h"
 
-#include "mirror/kept.h"
+#include "mirror/dropped_partitions.h"
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/redefine.h"
@@ -260,7 +260,7 @@ extern BifangMirrorSet *bifang_single_existing(Oid relid);
 
 /*
  * Waits, up to r->patience_ms, for the source's transactions that must end before these mirrors are
- * copied (mirror/entries.h). Returns true if this call has completed such a wait.
+ * copied (mirror/older_writers.h). Returns true if this call has completed such a wait.
  */
 extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
 /* Returns the OIDs of the leaves whose copy must still wait for older writing transactions. */

@@ -9,7 +9,7 @@
 #include "utils/memutils.h"
 
 #include "mirror/change.h"
-#include "mirror/entries.h"
+#include "mirror/older_writers.h"
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/cast.h"

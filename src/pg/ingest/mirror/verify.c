@@ -3,7 +3,8 @@
  *
  * The source is read under a snapshot. The mirror is read as it is, with the changes of the
  * transactions that this snapshot sees laid over it. So nothing is written, and the set is held up
- * only while those changes are read. Both sides go into one sort, as the items of mirror/tally.h.
+ * only while those changes are read. Both sides go into one sort, as the items of
+ * mirror/row_compare.h.
  */
 #include "pg/ingest/mirror/internal.h"
 
@@ -17,7 +18,7 @@
 #include "utils/snapmgr.h"
 #include "utils/tuplesort.h"
 
-#include "mirror/tally.h"
+#include "mirror/row_compare.h"
 #include "pg/dml/apply/key_values.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"

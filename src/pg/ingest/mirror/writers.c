@@ -1,6 +1,6 @@
 /*
- * pg/ingest/mirror/writers.c: notes a mirror's entries (mirror/entries.h), and waits for their
- * writers.
+ * pg/ingest/mirror/writers.c: notes a mirror's entries (mirror/older_writers.h), and waits for
+ * their writers.
  *
  * A copy awaits each entry once, so later writers delay nothing, and the wait goes on where it was
  * in each round. A mirror that follows its types without a copy does not wait, but doubts the
@@ -14,7 +14,7 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-#include "mirror/entries.h"
+#include "mirror/older_writers.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/shape.h"

@@ -7,7 +7,7 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "lake/maintain/snapshot_files.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"

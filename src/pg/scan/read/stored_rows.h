@@ -3,7 +3,7 @@
  *
  * The core reads a data file (scan/data_file.h), once the owner's access to it is checked here. The
  * rows of a ledger are in its directory and tail, in its offload file, or in the Parquet files of a
- * direct load (iceberg/commit/loaded.h).
+ * direct load (iceberg/commit/load_file.h).
  */
 #ifndef BIFANG_PG_SCAN_READ_STORED_ROWS_H
 #define BIFANG_PG_SCAN_READ_STORED_ROWS_H

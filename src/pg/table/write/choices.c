@@ -7,7 +7,7 @@
 #include "miscadmin.h"
 #include "utils/acl.h"
 
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/private.h"
 #include "pg/server/attempt.h"

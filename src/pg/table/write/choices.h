@@ -1,6 +1,6 @@
 /*
  * pg/table/write/choices.h: enforces the table properties that constrain writers
- * (iceberg/commit/choices.h), with the server's privileges and errors.
+ * (iceberg/commit/write_properties.h), with the server's privileges and errors.
  */
 #ifndef BIFANG_PG_TABLE_WRITE_CHOICES_H
 #define BIFANG_PG_TABLE_WRITE_CHOICES_H

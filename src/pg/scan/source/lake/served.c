@@ -15,7 +15,7 @@
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 
-#include "log/ledger/served.h"
+#include "log/ledger/remote_batches.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/remote/remote_connection.h"
 #include "pg/server/encoding.h"
@@ -23,7 +23,7 @@
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
-#include "scan/served.h"
+#include "scan/remote_manifest.h"
 
 struct BifangServed
 {

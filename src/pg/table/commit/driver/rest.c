@@ -8,7 +8,7 @@
 
 #include "utils/memutils.h"
 
-#include "catalogs/rest/known.h"
+#include "catalogs/rest/table_cache.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"

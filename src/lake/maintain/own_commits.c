@@ -1,7 +1,7 @@
 /*
- * lake/maintain/traces.c: see traces.h.
+ * lake/maintain/own_commits.c: see own_commits.h.
  */
-#include "lake/maintain/traces.h"
+#include "lake/maintain/own_commits.h"
 
 #include <string.h>
 

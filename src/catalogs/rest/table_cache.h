@@ -1,11 +1,11 @@
 /*
- * catalogs/rest/known.h: a session's cache of per-table state: the vended credentials, the token
- * for commits, and the stores.
+ * catalogs/rest/table_cache.h: a session's cache of per-table state: the vended credentials, the
+ * token for commits, and the stores.
  *
  * Unlike the session itself, the cache is not thread-safe.
  */
-#ifndef BF_CATALOGS_REST_KNOWN_H
-#define BF_CATALOGS_REST_KNOWN_H
+#ifndef BF_CATALOGS_REST_TABLE_CACHE_H
+#define BF_CATALOGS_REST_TABLE_CACHE_H
 
 #include "catalogs/rest/vendor.h"
 #include "iceberg/outside/outside.h"

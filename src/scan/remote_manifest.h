@@ -1,11 +1,12 @@
 /*
- * scan/served.h: the rows of bifang.serve_manifest(), in which another database describes a table.
+ * scan/remote_manifest.h: the rows of bifang.serve_manifest(), in which another database describes
+ * a table.
  *
  * The first row names the metadata file. The ledgers follow by ascending id, and then the data
  * files with pending deletes. A failure's text says what is not understood.
  */
-#ifndef BF_SCAN_SERVED_H
-#define BF_SCAN_SERVED_H
+#ifndef BF_SCAN_REMOTE_MANIFEST_H
+#define BF_SCAN_REMOTE_MANIFEST_H
 
 #include "manifest/pins.h"
 

@@ -1,10 +1,10 @@
 /*
- * log/ledger/served.h: batches of a live ledger that another database serves.
+ * log/ledger/remote_batches.h: batches of a live ledger that another database serves.
  *
  * A request names ranges of entries, and its answer has whole batches of any of them, in order.
  */
-#ifndef BF_LOG_LEDGER_SERVED_H
-#define BF_LOG_LEDGER_SERVED_H
+#ifndef BF_LOG_LEDGER_REMOTE_BATCHES_H
+#define BF_LOG_LEDGER_REMOTE_BATCHES_H
 
 #include "base/bytes.h"
 #include "log/ledger/live.h"

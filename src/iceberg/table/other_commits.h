@@ -1,9 +1,9 @@
 /*
- * iceberg/table/others.h: other engines' changes to main since a sequence number, as far as the
- * summaries of snapshots tell.
+ * iceberg/table/other_commits.h: other engines' changes to main since a sequence number, as far as
+ * the summaries of snapshots tell.
  */
-#ifndef BF_ICEBERG_OTHERS_H
-#define BF_ICEBERG_OTHERS_H
+#ifndef BF_ICEBERG_TABLE_OTHER_COMMITS_H
+#define BF_ICEBERG_TABLE_OTHER_COMMITS_H
 
 #include "iceberg/table/table.h"
 

@@ -1,7 +1,7 @@
 /*
- * mirror/tally.c: see tally.h.
+ * mirror/row_compare.c: see row_compare.h.
  */
-#include "mirror/tally.h"
+#include "mirror/row_compare.h"
 
 #include <string.h>
 

@@ -1,11 +1,11 @@
 /*
- * engine/compute/firsts.h: a prefilter for the top N rows of each group; see top.h.
+ * engine/compute/group_top.h: a prefilter for the top N rows of each group; see top.h.
  *
  * When the groups fill their memory they are forgotten, which only lets more rows pass. If they
  * have dropped few rows, many rows pass unseen before the next try.
  */
-#ifndef BF_ENGINE_COMPUTE_FIRSTS_H
-#define BF_ENGINE_COMPUTE_FIRSTS_H
+#ifndef BF_ENGINE_COMPUTE_GROUP_TOP_H
+#define BF_ENGINE_COMPUTE_GROUP_TOP_H
 
 #include "engine/compute/groups.h"
 #include "engine/compute/top.h"

@@ -1,7 +1,7 @@
 /*
- * mirror/entries.c: see entries.h.
+ * mirror/older_writers.c: see older_writers.h.
  */
-#include "mirror/entries.h"
+#include "mirror/older_writers.h"
 
 #include "mirror/labels.h"
 #include "mirror/transactions.h"

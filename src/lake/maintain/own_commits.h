@@ -1,8 +1,8 @@
 /*
- * lake/maintain/traces.h: finds evidence of our own earlier commits in a table's metadata.
+ * lake/maintain/own_commits.h: finds evidence of our own earlier commits in a table's metadata.
  */
-#ifndef BF_LAKE_MAINTAIN_TRACES_H
-#define BF_LAKE_MAINTAIN_TRACES_H
+#ifndef BF_LAKE_MAINTAIN_OWN_COMMITS_H
+#define BF_LAKE_MAINTAIN_OWN_COMMITS_H
 
 #include "iceberg/table/table.h"
 

@@ -1,6 +1,6 @@
 /*
- * iceberg/commit/choices.h: how writes follow a table's format version and its write properties
- * (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
+ * iceberg/commit/write_properties.h: how writes follow a table's format version and its write
+ * properties (https://iceberg.apache.org/docs/latest/configuration/#write-properties).
  *
  * A setting is followed, or the write is refused with BF_ERR_UNSUPPORTED and the property's name.
  *
@@ -14,8 +14,8 @@
  * without a WAP id goes to main gc.enabled                        false refuses the expiry of
  * snapshots
  */
-#ifndef BF_ICEBERG_CHOICES_H
-#define BF_ICEBERG_CHOICES_H
+#ifndef BF_ICEBERG_COMMIT_WRITE_PROPERTIES_H
+#define BF_ICEBERG_COMMIT_WRITE_PROPERTIES_H
 
 #include "codec/codec.h"
 #include "iceberg/table/table.h"

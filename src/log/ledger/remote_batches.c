@@ -1,7 +1,7 @@
 /*
- * log/ledger/served.c: see served.h.
+ * log/ledger/remote_batches.c: see remote_batches.h.
  */
-#include "log/ledger/served.h"
+#include "log/ledger/remote_batches.h"
 
 #include "base/minmax.h"
 #include "log/kafka/batch.h"

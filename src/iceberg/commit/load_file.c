@@ -1,7 +1,7 @@
 /*
- * iceberg/commit/loaded.c: see loaded.h.
+ * iceberg/commit/load_file.c: see load_file.h.
  */
-#include "iceberg/commit/loaded.h"
+#include "iceberg/commit/load_file.h"
 
 #include <string.h>
 

@@ -1,8 +1,9 @@
 /*
- * iceberg/table/pace.h: measures the recent commit rate of a table, by its snapshots' timestamps.
+ * iceberg/table/commit_rate.h: measures the recent commit rate of a table, by its snapshots'
+ * timestamps.
  */
-#ifndef BF_ICEBERG_PACE_H
-#define BF_ICEBERG_PACE_H
+#ifndef BF_ICEBERG_TABLE_COMMIT_RATE_H
+#define BF_ICEBERG_TABLE_COMMIT_RATE_H
 
 #include "iceberg/table/table.h"
 

@@ -1,7 +1,7 @@
 /*
- * iceberg/table/others.c: see others.h.
+ * iceberg/table/other_commits.c: see other_commits.h.
  */
-#include "iceberg/table/others.h"
+#include "iceberg/table/other_commits.h"
 
 #include <string.h>
 

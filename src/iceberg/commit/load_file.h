@@ -1,5 +1,5 @@
 /*
- * iceberg/commit/loaded.h: the load file, which lists the Parquet files of a direct load.
+ * iceberg/commit/load_file.h: the load file, which lists the Parquet files of a direct load.
  *
  * A load is a ledger whose rows are in data files that no snapshot names yet. Its load file is an
  * Iceberg manifest of the table's format version and of one partition spec, outside every manifest
@@ -7,8 +7,8 @@
  * 0, 1, 2 and so on. In place of a snapshot id each entry has the time of the load, in milliseconds
  * since 1970.
  */
-#ifndef BF_ICEBERG_COMMIT_LOADED_H
-#define BF_ICEBERG_COMMIT_LOADED_H
+#ifndef BF_ICEBERG_COMMIT_LOAD_FILE_H
+#define BF_ICEBERG_COMMIT_LOAD_FILE_H
 
 #include "iceberg/spec/manifest.h"
 #include "iceberg/table/table.h"

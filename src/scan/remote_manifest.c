@@ -1,7 +1,7 @@
 /*
- * scan/served.c: see served.h.
+ * scan/remote_manifest.c: see remote_manifest.h.
  */
-#include "scan/served.h"
+#include "scan/remote_manifest.h"
 
 #include "log/rangeset.h"
 #include "store/store.h"

@@ -1,12 +1,12 @@
 /*
- * mirror/kept.h: the stored SQL condition that selects the rows of dropped partitions, for a mirror
- * that keeps such rows.
+ * mirror/dropped_partitions.h: the stored SQL condition that selects the rows of dropped
+ * partitions, for a mirror that keeps such rows.
  *
  * Each partition's condition follows a marker: an SQL comment with the partition's OID. A NULL
  * condition means that no rows are kept.
  */
-#ifndef BF_MIRROR_KEPT_H
-#define BF_MIRROR_KEPT_H
+#ifndef BF_MIRROR_DROPPED_PARTITIONS_H
+#define BF_MIRROR_DROPPED_PARTITIONS_H
 
 #include "base/bytes.h"
 #include "mirror/shape.h"

@@ -1,10 +1,11 @@
 /*
- * catalogs/rest/trial.h: requests that test a permission in a REST catalog, and change nothing.
+ * catalogs/rest/access_check.h: requests that test a permission in a REST catalog, and change
+ * nothing.
  *
  * A missing permission is BF_ERR_AUTH.
  */
-#ifndef BF_CATALOGS_REST_TRIAL_H
-#define BF_CATALOGS_REST_TRIAL_H
+#ifndef BF_CATALOGS_REST_ACCESS_CHECK_H
+#define BF_CATALOGS_REST_ACCESS_CHECK_H
 
 #include "catalogs/rest/rest.h"
 

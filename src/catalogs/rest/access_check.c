@@ -1,7 +1,7 @@
 /*
- * catalogs/rest/trial.c: see trial.h.
+ * catalogs/rest/access_check.c: see access_check.h.
  */
-#include "catalogs/rest/trial.h"
+#include "catalogs/rest/access_check.h"
 
 #include "catalogs/rest/internal.h"
 

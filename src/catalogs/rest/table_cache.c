@@ -1,7 +1,7 @@
 /*
- * catalogs/rest/known.c: see known.h.
+ * catalogs/rest/table_cache.c: see table_cache.h.
  */
-#include "catalogs/rest/known.h"
+#include "catalogs/rest/table_cache.h"
 
 #include "base/map.h"
 #include "iceberg/spec/json.h"

@@ -1,7 +1,7 @@
 /*
- * iceberg/serve/answer.c: see answer.h.
+ * iceberg/serve/load_result.c: see load_result.h.
  */
-#include "iceberg/serve/answer.h"
+#include "iceberg/serve/load_result.h"
 
 #include "base/map.h"
 #include "base/text.h"

@@ -1,10 +1,10 @@
 /*
- * iceberg/serve/answer.h: a table's metadata as other engines get it.
+ * iceberg/serve/load_result.h: a table's metadata as other engines get it.
  *
  * A loaded table has its private branch merged in, so these functions read the file again.
  */
-#ifndef BF_ICEBERG_ANSWER_H
-#define BF_ICEBERG_ANSWER_H
+#ifndef BF_ICEBERG_SERVE_LOAD_RESULT_H
+#define BF_ICEBERG_SERVE_LOAD_RESULT_H
 
 #include <jansson.h>
 

@@ -1,7 +1,7 @@
 /*
- * iceberg/commit/choices.c: see choices.h.
+ * iceberg/commit/write_properties.c: see write_properties.h.
  */
-#include "iceberg/commit/choices.h"
+#include "iceberg/commit/write_properties.h"
 
 #include "base/ascii.h"
 #include "iceberg/commit/internal.h"

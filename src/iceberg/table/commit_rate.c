@@ -1,7 +1,7 @@
 /*
- * iceberg/table/pace.c: see pace.h.
+ * iceberg/table/commit_rate.c: see commit_rate.h.
  */
-#include "iceberg/table/pace.h"
+#include "iceberg/table/commit_rate.h"
 
 #include "iceberg/table/history.h"
 #include "iceberg/table/internal.h"

@@ -1,5 +1,5 @@
 /*
- * mirror/tally.h: compares a mirror's rows with those of its source.
+ * mirror/row_compare.h: compares a mirror's rows with those of its source.
  *
  * Each row becomes an item, and sorting the items brings those of one key together:
  *
@@ -8,8 +8,8 @@
  * A table without a key has its whole row as the key. Two keys may have the same text, if their
  * values contain the separator.
  */
-#ifndef BF_MIRROR_TALLY_H
-#define BF_MIRROR_TALLY_H
+#ifndef BF_MIRROR_ROW_COMPARE_H
+#define BF_MIRROR_ROW_COMPARE_H
 
 #include "base/bytes.h"
 

@@ -1,9 +1,9 @@
 /*
- * engine/compute/firsts.c: see firsts.h.
+ * engine/compute/group_top.c: see group_top.h.
  *
  * Each group has a heap of N ranks, which is full from the start, of the worst rank there is.
  */
-#include "engine/compute/firsts.h"
+#include "engine/compute/group_top.h"
 
 #define BYTES_MIN ((size_t) 1 << 20)
 /* A table pays if it drops one of so many rows. If not, this many times its rows bypass the next.

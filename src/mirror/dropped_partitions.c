@@ -1,7 +1,7 @@
 /*
- * mirror/kept.c: see kept.h.
+ * mirror/dropped_partitions.c: see dropped_partitions.h.
  */
-#include "mirror/kept.h"
+#include "mirror/dropped_partitions.h"
 
 #include <stdio.h>
 #include <string.h>

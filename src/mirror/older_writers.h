@@ -1,5 +1,6 @@
 /*
- * mirror/entries.h: tracks the source's transactions that began before certain catalog events.
+ * mirror/older_writers.h: tracks the source's transactions that began before certain catalog
+ * events.
  *
  * The replication stream lacks the rows that a transaction wrote before its table entered the
  * publication. Values may have an outdated text form if they were written before the mirror saw the
@@ -9,8 +10,8 @@
  * A mirror stores two numbers for each entry: a hash of the event, and a transaction id that is
  * above the ids of all older writers. The id becomes 0 once a copy has waited for those writers.
  */
-#ifndef BF_MIRROR_ENTRIES_H
-#define BF_MIRROR_ENTRIES_H
+#ifndef BF_MIRROR_OLDER_WRITERS_H
+#define BF_MIRROR_OLDER_WRITERS_H
 
 #include "mirror/shape.h"
 
