@@ -49,7 +49,9 @@ typedef struct BfCostUnits
 	double rescan_bytes; /* the size of the rescan cache */
 } BfCostUnits;
 
-/* The planner's estimates for a scan. Members named "part" are fractions from 0 to 1. */
+/*
+ * The planner's estimates for a scan. Members whose names end in "part" are fractions from 0 to 1.
+ */
 typedef struct BfScanEstimate
 {
 	BfScanVolume files;

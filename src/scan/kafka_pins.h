@@ -28,7 +28,10 @@ extern int64_t bf_kafka_piece_rows(const BfScanPins *pins);
  */
 extern BfKafkaWitness
 bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_moments);
-/* Moves each partition's start offset back, if needed, to its first record of time `time_ms`. */
+/*
+ * Moves each partition's start offset back, if needed, to its first record at or after `time_ms`.
+ * Drops the probe records of single partitions.
+ */
 extern BfStatus bf_kafka_pins_rewind_to_time(BfScanPins *pins, const BfIngestTopic *topic,
 											 int64_t time_ms, BfError *err) BF_MUST_CHECK;
 /* Changes each partition's range to run from its current end offset to the end offset in `all`. */

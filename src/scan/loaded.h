@@ -10,10 +10,10 @@
 #include "log/offload/gone.h"
 
 /*
- * Opens a reader for entries of a direct load. Unlike a ledger's reader, it may return batches with
- * rows that are not selected. Of `where`, which may be NULL, only the predicate counts, and rows
- * that fail it may still come. An entry that no file has is BF_ERR_CORRUPT. All arguments are
- * borrowed.
+ * Opens a reader for one or more entries of a direct load. Unlike a ledger's reader, it may return
+ * batches with rows that are not selected. Of `where`, which may be NULL, only the predicate
+ * counts, and rows that fail it may still come. An entry that no file has is BF_ERR_CORRUPT. All
+ * arguments are borrowed.
  */
 extern BfStatus
 bf_scan_loaded(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const BfRangeSet *entries,

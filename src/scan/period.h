@@ -10,7 +10,7 @@
 
 #include "vec/type.h"
 
-/* Stands for infinity: farther from 1970 than any time. */
+/* A value that stands for infinity: farther from 1970 than any time. */
 #define BF_TIME_ENDLESS (((bf_i128) 1) << 90)
 /* The days since 1970 between which thresholds are searched. PostgreSQL's functions of times do not
  * overflow there. */
@@ -64,8 +64,9 @@ typedef struct BfCalendarSum
 extern bool bf_calendar_sum_is_monotonic(const BfCalendarSum *sum);
 extern bf_i128 bf_calendar_sum_threshold(const BfCalendarSum *sum, bf_i128 result, bool latest);
 /*
- * Returns the first time at which extract(epoch) reaches `result`, in microseconds since 1970. It
- * allows for the rounding of the seconds to a double.
+ * Returns the first time at which extract(epoch) reaches `result`, in microseconds since 1970.
+ * Where a double would round the seconds, the answer errs by a second: to the late side with
+ * `latest`, and else to the early side.
  */
 extern bf_i128 bf_epoch_threshold(bf_i128 result, bool latest);
 
@@ -142,7 +143,7 @@ extern bf_i128
 bf_step_threshold(const BfMonotonicStep *s, BfPeriod unit, bf_i128 result, bool latest);
 /*
  * Returns the least argument at which a conversion to or from local time reaches `result`, by the
- * zone's offsets near that time.
+ * zone's offsets near that time. If they differ, the answer errs high with `latest`, and else low.
  */
 extern bf_i128
 bf_step_zone_threshold(BfStepKind kind, BfZoneOffsets o, bf_i128 result, bool latest);

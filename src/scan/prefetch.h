@@ -50,8 +50,8 @@ bf_prefetch_new(BfArena *a, int32_t next, BfPrefetch **out, BfError *err) BF_MUS
 extern BfStatus bf_prefetch_advance(BfPrefetch *p, BfUnitOrder order, int32_t first_open,
 									BfError *err) BF_MUST_CHECK;
 /*
- * For a parallel scan: drops the finished task, and returns the next task that was claimed in
- * advance, or -1.
+ * Drops a parallel scan's finished task, and returns the next task that was claimed in advance, or
+ * -1.
  */
 extern int32_t bf_prefetch_pop(BfPrefetch *p);
 /* Claims a few more tasks in advance, for a parallel scan that is about to read task `number`. */

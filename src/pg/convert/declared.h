@@ -28,7 +28,7 @@ extern char *bifang_declared_key(int32 field_id);
 extern char *bifang_declared_value(const BfField *field, Oid typid, int32 typmod, bool is_literal);
 /*
  * Returns the field's declared PostgreSQL type as SQL, or NULL if no usable type is recorded. Sets
- * *lake_type to the column's option lake_type.
+ * *lake_type to the value that the column's option lake_type needs, even if it returns NULL.
  */
 extern char *
 bifang_declared_type(const BfIceMetadata *m, const BfField *field, BfLakeType *lake_type);

@@ -40,10 +40,7 @@ extern void bifang_change_finish_executor(QueryDesc *query, ExecutorFinish_hook_
 
 /* Frees the direct loads that the transaction has left open. */
 extern void bifang_loads_free(void);
-/*
- * Ends a subtransaction's direct loads. The loads of a subtransaction pass to its parent, or are
- * freed if it aborts.
- */
+/* Passes the direct loads of an ending subtransaction to its parent, or frees them if it aborts. */
 extern void bifang_loads_end_sub(SubTransactionId subid, SubTransactionId parent, bool abort);
 
 #endif

@@ -11,8 +11,9 @@
 /* ---- this folder's parts of BifangWriteRules ---- */
 
 /*
- * Creates the guard that enforces the primary key for a statement; NULL if the table has no key
- * (keys/unique.c).
+ * Creates the guard that enforces the primary key for a statement; NULL if the table has no key.
+ * Raises if the statement needs a key to resolve conflicts by, and there is none. See
+ * keys/unique.c.
  */
 extern BifangKeyGuard *
 bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, BifangKeyUse use);

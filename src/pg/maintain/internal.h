@@ -16,7 +16,9 @@
 
 /*
  * Returns the table to base a commit to the branch on: t->ice, or a copy with begins_private set if
- * this is our first commit to another engine's table, whose logical files are then private.
+ * this is our first commit to another engine's table, whose logical files are then private. It is
+ * t->ice if the option logical_files asks for a visible branch, or under the rules of an earlier
+ * release.
  */
 extern const BfIceTable *bifang_commit_base(const BifangTable *t);
 

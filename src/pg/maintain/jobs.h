@@ -10,22 +10,24 @@
 #include "pg/table/table.h"
 
 /*
- * optimize/compact.c: compacts the table concurrently with its flushes. It runs within
- * bifang_concurrent_move_begin, and the caller has taken BIFANG_TABLE_MAINTAIN once. Returns false
- * if the table has to be compacted under that lock, by bifang.optimize().
+ * Compacts the table concurrently with its flushes. It runs within bifang_concurrent_move_begin,
+ * and the caller has taken BIFANG_TABLE_MAINTAIN once. Returns false if the table has to be
+ * compacted under that lock, by bifang.optimize(). See optimize/compact.c.
  */
 extern bool bifang_compact_concurrently(Oid relid);
-/* retention.c: expires the snapshots that the worker's job would. Checks rights, and takes the
- * locks. */
+/*
+ * Expires the snapshots that the worker's job would. Checks rights, and takes the locks. See
+ * retention.c.
+ */
 extern void bifang_expire_as_worker(Oid relid);
 /*
- * statistics.c: analyzes the table, and cancels itself as soon as another session waits for its
- * lock. Returns false if the lock is busy.
+ * Analyzes the table, and cancels itself as soon as another session waits for its lock. Returns
+ * false if the lock is busy. See statistics.c.
  */
 extern bool bifang_analyze_job(Oid relid);
 /*
- * row_retention.c: deletes the rows that are too old. Returns false if another session has the
- * table locked.
+ * Deletes the rows that are too old. Returns false if another session has the table locked. See
+ * row_retention.c.
  */
 extern bool bifang_retention_job(Oid relid, int64 table_id);
 /*

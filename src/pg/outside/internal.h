@@ -62,8 +62,8 @@ extern void bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLo
 extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why) BIFANG_NORETURN;
 
 /*
- * view.c: true if the latest snapshot shows the same metadata location as `row`. A standby cannot
- * know.
+ * True if the latest snapshot shows the same metadata location as `row`. A standby cannot know. See
+ * view.c.
  */
 extern bool bifang_outside_is_newest(const BifangOptions *o, const BifangLakeTable *row);
 
@@ -105,8 +105,8 @@ extern void bifang_outside_check_log(const BifangLakeTable *row, BfStore *store,
 									 const char *metadata_path, const List *changes, Snapshot snap);
 
 /*
- * republish.c: writes the deletes of an undelivered snapshot again for its new parent, as
- * BfIceMerge.republish. `table` is a BifangTable with its options and row set.
+ * Writes the deletes of an undelivered snapshot again for its new parent, as BfIceMerge.republish.
+ * `table` is a BifangTable with its options and row set. See republish.c.
  */
 extern BfStatus
 bifang_outside_republish(void *table, BfIceRepublishing *r, BfError *err) BF_MUST_CHECK;

@@ -44,11 +44,16 @@ extern BifangOptions bifang_outside_options(const BifangLakeTable *row);
 extern const char *
 bifang_outside_view(const BifangOptions *o, const BifangLakeTable *row, Snapshot snap, bool newest);
 extern void bifang_outside_init(void);
-/* Before a commit, when cursors have been read to their ends: removes the temporary metadata that
- * no query needs any more. */
+/*
+ * Removes the temporary metadata that no query needs any more. Called before a commit, when cursors
+ * have been read to their ends.
+ */
 extern void bifang_outside_remove_old_views(void);
 
-/* follow.c. All of these do nothing for a table that is no local copy. */
+/*
+ * The functions below bring other engines' commits into a local copy. They do nothing for a table
+ * that is no local copy. See follow.c.
+ */
 
 /* Brings the commits of other engines into the local copy, in the caller's transaction. If there
  * are any, it locks the table for maintenance and returns true. */
@@ -59,8 +64,8 @@ extern bool bifang_outside_follow(const BifangOptions *o);
  */
 extern void bifang_outside_follow_table(Oid relid);
 /*
- * Brings the commits of other engines into a foreign table's local copy, but only logs the error if
- * the catalog is down or in conflict.
+ * Brings the commits of other engines into a foreign table's local copy, but only logs an error, as
+ * when the catalog is down or in conflict.
  */
 extern void bifang_outside_try_to_follow(Oid relid);
 /*

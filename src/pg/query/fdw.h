@@ -39,7 +39,10 @@ extern void
 bifangInitializeWorkerForeignScan(ForeignScanState *node, shm_toc *toc, void *coordinate);
 extern void bifangShutdownForeignScan(ForeignScanState *node);
 
-/* Returns the attribute numbers of the relation that the expression refers to, ascending. */
+/*
+ * Returns the attribute numbers of the relation that the expression refers to, ascending. A
+ * whole-row reference counts as all columns, and system columns are left out.
+ */
 extern List *bifang_attrs_of(Node *node, RelOptInfo *rel, Oid relid);
 
 #endif

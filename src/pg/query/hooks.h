@@ -28,7 +28,10 @@ bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo pa
  */
 extern bool bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNumber attnum,
 								  VariableStatData *var);
-/* Returns a column's average width according to file metadata, or 0 if it is unknown. */
+/*
+ * Returns the average width of a column that was never analyzed, according to file metadata, or 0
+ * if it is unknown.
+ */
 extern int32 bifang_average_width(Oid relid, AttrNumber attnum);
 /* Adds a path that needs no sort if the table's rows are stored in the query's order. */
 extern void bifang_add_sorted_path(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);

@@ -22,8 +22,9 @@ extern void bifang_activity_count(void);
  */
 extern BfActivity *bifang_activity_of_server(Oid serverid);
 /*
- * Attributes the store's future requests to the foreign server; they are counted at the end of each
- * transaction. The store lives as long as the process.
+ * Attributes the store's future requests to the foreign server, and has them counted at the end of
+ * this transaction. Call it in each transaction that uses the store. The store lives as long as the
+ * process.
  */
 extern void bifang_activity_track_store(BfStore *store, Oid serverid);
 

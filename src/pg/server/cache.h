@@ -30,7 +30,10 @@ typedef enum BifangWatched
 	BIFANG_WATCH_SCHEMAS = 1 << 7
 } BifangWatched;
 
-/* Returns a number that grows when one of the watched catalogs changes. It is never 0. */
+/*
+ * Returns a number that grows when one of the watched catalogs changes. It is 0 only if `watched`
+ * is 0.
+ */
 extern uint64 bifang_cache_version(int watched);
 
 /*

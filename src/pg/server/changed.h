@@ -24,7 +24,7 @@
 extern void bifang_changed_before_commit(void);
 /*
  * At a transaction's end, increments the change counters of the noted tables. Does so only with
- * `kept`, which means that the transaction was committed or prepared.
+ * `kept`, which means that the transaction was committed or prepared, and only if it has written.
  */
 extern void bifang_changed_end(bool kept);
 /* Notes that the current transaction may change the table. */

@@ -24,7 +24,7 @@ extern void *
 bifang_spill_take(BifangSpill *s, uint32 hash, bool (*matches)(void *arg, void *record), void *arg);
 /* Returns a copy of the only record with that hash, which must exist. */
 extern void *bifang_spill_get(BifangSpill *s, uint32 hash);
-/* Removes and returns the oldest record. */
+/* Removes and returns the oldest record, palloc'd. NULL: there is none. */
 extern void *bifang_spill_take_next(BifangSpill *s);
 
 #endif

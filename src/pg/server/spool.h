@@ -14,7 +14,10 @@
  * arenas must be freed before `cxt`.
  */
 extern BfSpool *bifang_spool_new(MemoryContext cxt);
-/* Tells PostgreSQL how large the spool's temporary file has become. */
+/*
+ * Tells PostgreSQL how large the spool's temporary file has become, if it has grown by more than
+ * one node's budget since the last report.
+ */
 extern BfStatus bifang_spool_report_size(BfSpool *s, BfError *err) BF_MUST_CHECK;
 /* Deletes the spool's temporary file. No thread may be using it. */
 extern void bifang_spool_end(BfSpool *s);

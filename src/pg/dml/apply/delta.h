@@ -31,8 +31,10 @@ typedef struct BifangDeltaSpec
 	 * and stays within maintenance_work_mem. */
 	Snapshot snap;
 	Oid userid;
-	/* Is called if the table has no row to take unchanged columns from. It raises, or returns to
-	 * leave them NULL. `key` describes the key. */
+	/*
+	 * Callback for a change whose unchanged columns have no row in the table to come from. It
+	 * raises, or returns to leave them NULL. `key` describes the key.
+	 */
 	void (*row_is_missing)(void *arg, int32 origin, const char *key);
 	void *arg;
 } BifangDeltaSpec;

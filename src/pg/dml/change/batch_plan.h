@@ -20,8 +20,9 @@
  */
 extern bool bifang_batch_is_planned(const List *planned);
 /*
- * True if writing a row runs a function, in a constraint or a trigger, that could notice rows being
- * deleted ahead of the executor. A trigger's WHEN always counts, because even that of an AFTER
+ * True if writing a row runs a function, in a constraint, a generated column or a trigger, that
+ * could notice rows being deleted ahead of the executor. With `with_triggers`, every trigger counts
+ * that is not an AFTER trigger. A trigger's WHEN always counts, because even that of an AFTER
  * trigger runs between two rows.
  */
 extern bool bifang_table_notices(Oid relid, CmdType operation, bool with_triggers);

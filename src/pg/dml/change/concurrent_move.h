@@ -25,7 +25,7 @@ extern void bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback);
 extern bool bifang_concurrent_move_is_on(int64 table_id);
 /*
  * Waits for the lock BIFANG_TABLE_MAINTAIN. Cancels the job if another session wants to alter or
- * drop the table.
+ * drop the table, or if the wait takes too long.
  */
 extern void bifang_concurrent_move_lock_table(Oid relid);
 /*

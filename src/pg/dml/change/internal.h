@@ -16,8 +16,8 @@
 #include "pg/dml/change/row_deleter.h"
 
 /*
- * batch_order.c: sorts the input of a large UPDATE or DELETE by row position, once it proves
- * scattered.
+ * Sorts the input of a large UPDATE or DELETE by row position, once it proves scattered. See
+ * batch_order.c.
  */
 typedef struct BifangRowOrder
 {
@@ -38,7 +38,9 @@ extern TupleTableSlot *bifang_row_order_next(BifangRowOrder *o, PlanState *input
 /* Records a row's position, to detect scattered input. Called for each row of a lake table. */
 extern void bifang_row_order_watch(BifangRowOrder *o, TupleTableSlot *row);
 
-/* rewrite_conflicts.c: a statement that changes or locks rows, as the conflict check needs it. */
+/*
+ * A statement that changes or locks rows, as the conflict check needs it. See rewrite_conflicts.c.
+ */
 typedef struct BifangClaimant
 {
 	int64 table_id;
@@ -62,7 +64,9 @@ extern void bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, B
  */
 extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own);
 
-/* snapshot.c: adds our tables whose rows the plan node updates or deletes. `plan` may be NULL. */
+/*
+ * Adds our tables whose rows the plan node updates or deletes. `plan` may be NULL. See snapshot.c.
+ */
 extern List *
 bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan *plan);
 
@@ -70,7 +74,8 @@ bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan
 
 /*
  * Lets a DELETE drop whole data files whose rows all match its conditions. Does nothing if the plan
- * is not a suitable scan.
+ * is not a suitable scan, if the DELETE is a top-level one with RETURNING, or if
+ * bifang.enable_file_deletes is off.
  */
 extern void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter);

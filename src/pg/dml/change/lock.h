@@ -11,7 +11,10 @@
 
 #include "foreign/fdwapi.h"
 
-/* Warns if the query asks to lock the rows of a scan that does not support row locks. */
+/*
+ * Warns if the query asks to lock the scan's rows. Call it only for a scan that does not support
+ * row locks.
+ */
 extern void bifang_lock_warn(const ScanState *node);
 /*
  * Lets compaction proceed once a query has returned its last row and will lock no more. A driver's

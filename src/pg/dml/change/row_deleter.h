@@ -57,13 +57,14 @@ extern void bifang_taker_successor(const BifangTaker *taker, BifangSuccessors *k
 extern void bifang_deleter_open(BifangRowDeleter *t);
 /*
  * Deletes a row. `ordinal` is the number of its new version, or -1. Returns false, and sets *taker,
- * if the row is already deleted or locked (bifang_row_is_free).
+ * if the row is already deleted or another transaction has locked it (bifang_row_is_free).
  */
 extern bool bifang_deleter_try(BifangRowDeleter *t, BifangSource source, int64 row, int64 ordinal,
 							   Snapshot seen, BifangTaker *taker);
 /*
- * Locks the row, or returns false if it is already deleted or locked. That needs only the members
- * `deleted`, `locks` and `digester`.
+ * Locks the row. Returns false, and sets *taker, if the row is already deleted or another
+ * transaction holds a conflicting lock. That needs only the members `deleted`, `locks` and
+ * `digester`.
  */
 extern bool bifang_deleter_lock(BifangRowDeleter *t, const BifangRowLock *wanted, Snapshot seen,
 								BifangTaker *taker);

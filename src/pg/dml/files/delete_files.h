@@ -25,8 +25,11 @@ typedef struct BifangDeleteFiles
 /* Writes the delete file of the data file `thinned->recorded`, and describes it in *thinned. */
 extern void
 bifang_delete_file_write(const BifangDeleteFiles *to, const BfRows *rows, BfIceThinned *thinned);
-/* Writes a delete file for each touched file of the plan, which includes the positions of the
- * file's earlier delete files. Fills in the members of `out` that concern data files. */
+/*
+ * Writes a delete file for each touched file of the plan that is not deleted whole. It includes the
+ * positions of the file's earlier delete files. Fills in the members of `out` that concern data
+ * files.
+ */
 extern void bifang_delete_files_write(const BifangDeleteFiles *to, const BfIcePlan *plan,
 									  const List *touched, Snapshot snap, BfIceDeleting *out);
 

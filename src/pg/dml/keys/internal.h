@@ -75,7 +75,7 @@ extern void bifang_keys_visit_log(const BifangKeyIndex *x, BifangKeyVisit visit,
 extern void bifang_keys_visit_ledger(const BifangKeyIndex *x, const BifangLedger *l,
 									 const List *touched, BifangKeyVisit visit, void *arg);
 
-/* sort.c: a sort of primary keys that can spill to disk. */
+/* A sort of primary keys that can spill to disk. See sort.c. */
 typedef struct BifangKeySort BifangKeySort;
 
 /* Begins a sort of keys that may use maintenance_work_mem / shares. Equal keys keep their order. */
@@ -88,8 +88,8 @@ extern bool bifang_key_sort_next(BifangKeySort *s, BfPkItem *out);
 extern void bifang_key_sort_end(BifangKeySort *s);
 
 /*
- * unbound_columns.c: the lake table's columns that the foreign table lacks, which an upsert would
- * erase.
+ * The lake table's columns that the foreign table lacks, which an upsert would erase. See
+ * unbound_columns.c.
  */
 typedef struct BifangUnbound BifangUnbound;
 
@@ -104,7 +104,7 @@ extern BifangUnbound *bifang_unbound_find(const BifangBinding *to, const BifangK
  */
 extern void bifang_unbound_check(BifangUnbound *u, const BifangKeyPlace *p);
 
-/* do_update.c: execution state of ON CONFLICT DO UPDATE. */
+/* Execution state of ON CONFLICT DO UPDATE. See do_update.c. */
 typedef struct BifangDoUpdate
 {
 	ModifyTableState *node;
@@ -231,7 +231,8 @@ typedef struct BifangUpsertSet
 	/* These members are set by the search, and live in `cxt`. */
 	MemoryContext cxt;
 	/*
-	 * Rows must be handled one by one: a key is NULL or has several rows, or a load does not pay.
+	 * Rows must be handled one by one, for example because a key is NULL, has several rows or is
+	 * changed by DO UPDATE, or because a load does not pay.
 	 */
 	bool needs_rows;
 	/* BifangProposedFate of each proposed row; for a written row, its ordinal in the load. */

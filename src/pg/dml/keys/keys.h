@@ -42,16 +42,19 @@ extern void bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfFi
  * lost a column of the key.
  */
 extern BifangKeyIndex *bifang_keys_complete(const BifangOptions *o, const BifangKey *key);
-/* For optimize: indexes new files and merges runs. If rows have `moved` from the log, it removes
+/*
+ * Indexes new files and merges runs, for optimize. If rows have `moved` from the log, it removes
  * their entries. Does nothing if the table has no key, or another transaction is building its
- * index. */
+ * index.
+ */
 extern void bifang_keys_maintain(const BifangOptions *o, int64 table_id, bool moved);
 /*
- * For erasing rows: like bifang_keys_maintain, but it waits for a transaction that is building the
- * index, and leaves no key of a row that has moved from the log or whose file is gone.
+ * Removes the keys of erased rows from the index. It works like bifang_keys_maintain, but waits for
+ * a transaction that is building the index, and leaves no key of a row that has moved from the log
+ * or whose file is gone.
  */
 extern void bifang_keys_purge(const BifangOptions *o, int64 table_id);
-/* For a compaction, before it locks the table: indexes files that this transaction will add. */
+/* Indexes files that this transaction will add. A compaction calls it before it locks the table. */
 extern void bifang_keys_index_new(const BifangOptions *o, int64 table_id, const BfIceTable *t,
 								  BfIceDataFile *files, int32 n);
 
@@ -65,13 +68,13 @@ extern List *bifang_keys_wrong_files(const BifangKeyIndex *x);
 extern int64 bifang_keys_missing_entries(BifangKeyIndex *x);
 
 /*
- * duplicates.c: makes the key of an outside catalog's table unique again, after deletes were
- * discarded. The table is locked for maintenance. Of each key that has a row in the log or in an
- * undelivered file, only the newest such row stays. Returns the number of deleted rows.
+ * Makes the key of an outside catalog's table unique again, after deletes were discarded. The table
+ * is locked for maintenance. Of each key that has a row in the log or in an undelivered file, only
+ * the newest such row stays. Returns the number of deleted rows. See duplicates.c.
  */
 extern int64 bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id);
 
-/* unique.c: deletes the row that has the slot's key. False: there is none. */
+/* Deletes the row that has the slot's key. False: there is none. See unique.c. */
 extern bool bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot);
 
 #endif

@@ -55,7 +55,7 @@ extern List *bifang_unnamed_files(BifangFileSearch *files);
 /* Returns the directories in which this database wrote as a copy, before it adopted the table. */
 extern List *bifang_former_directories(const BfIceTable *t);
 
-/* file_queue.c: a table's files that are queued for removal. */
+/* A table's files that are queued for removal. See file_queue.c. */
 typedef struct BifangFileQueue
 {
 	List *rows;			   /* BifangGarbage *: the queued files */

@@ -15,7 +15,10 @@ typedef struct BifangOptimizeRequest
 	int64 target_bytes; /* target size of new files; 0 = the table's setting */
 	BfRewrite rewrite;
 	bool flush; /* all rows are committed first, and the table is never skipped */
-	/* As in a worker: in another engine's table, that engine's files are not rewritten. */
+	/*
+	 * True for routine work, as in a worker: in another engine's table, that engine's files are not
+	 * rewritten.
+	 */
 	bool is_routine;
 	/* Gets the result of the commit that `flush` asks for; may be NULL. */
 	struct BifangCommitResult *committed;
@@ -44,8 +47,8 @@ bifang_optimize_table(Oid relid, const BifangOptimizeRequest *request, BifangOpt
  */
 extern Datum bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeResult *r);
 /*
- * Flushes all rows and deletes to branch main, including this transaction's. Raises for a
- * registered table.
+ * Flushes all rows and deletes to branch main, including this transaction's. Raises if the table's
+ * directory belongs to another database.
  */
 extern void bifang_flush_own_rows(Oid relid);
 

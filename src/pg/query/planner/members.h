@@ -18,7 +18,7 @@ extern List *bifang_members_plan(PlannerInfo *root, RelOptInfo *rel, List *attrs
 
 /*
  * Returns the members of a scan's column that suffice to evaluate these conditions of the scan, or
- * NULL if there are none.
+ * NULL if the whole value is needed.
  */
 extern const BfMemberTree *bifang_members_tested(const BifangColumn *c, List *conditions);
 

@@ -73,7 +73,7 @@ typedef struct BifangLevel
 	/* A condition can fail, and may rely on a subquery to exclude the failing rows. */
 	bool wants_guard;
 	bool runs_rarely; /* a subquery may run for few rows, however large the query's tables are */
-	List *done;		  /* sublinks.c: the subqueries that are left joins already */
+	List *done;		  /* the subqueries that are left joins already; see sublinks.c */
 } BifangLevel;
 
 /* An equality between a subquery and its query. The columns of both sides are of level 0. */
@@ -113,7 +113,10 @@ extern bool bifang_may_look_up(const BifangScope *scope, Node *key);
 /* True if WHERE CURRENT OF might work with a cursor for the query. */
 extern bool bifang_query_may_be_updated(const Query *q);
 
-/* traits.c; `context` is for the server's walkers, and may be NULL. */
+/*
+ * The functions below inspect and build parts of queries. `context` is for the server's walkers,
+ * and may be NULL. See traits.c.
+ */
 /* Appends the operands of a possibly nested AND to `list`, and returns the list. */
 extern List *bifang_conjuncts(Node *clause, List *list);
 extern Node *bifang_conjunction(List *clauses);
@@ -157,7 +160,10 @@ extern bool bifang_may_vary(Node *node, const BifangScope *scope);
 extern bool bifang_query_streams(const Query *q);
 
 /* split.c */
-/* Returns a copy of an expression, with its Vars adjusted for a query nested `levels` deeper. */
+/*
+ * Returns a copy of an expression, with its Vars adjusted for a query nested `levels` deeper. A
+ * negative number moves the expression outwards.
+ */
 extern Node *bifang_copy_for_sublevel(const void *node, int levels);
 /*
  * Removes the target list from `rows`, a copy of a subquery, and moves its correlated conditions to
@@ -180,8 +186,8 @@ extern Var *bifang_output_of(Query *q, int rtindex, Node *e, bool shares);
 extern void bifang_add_left_join(Query *q, List **left, RangeTblEntry *right, Node *quals);
 /*
  * Splits `rows`, a copy of a plain subquery, into its uncorrelated part and its correlations.
- * False: it has another correlation than equalities, or might fail for the rows of keys that the
- * query does not have.
+ * False: it has no equality with the query, has another correlation than equalities and tests of
+ * outer columns alone, or might fail for the rows of keys that the query does not have.
  */
 extern bool bifang_split_subquery(const BifangLevel *level, Query *rows, BifangUncorrelated *split);
 /*
@@ -211,11 +217,11 @@ extern Node *bifang_split_join(Query *q, const BifangUncorrelated *split, JoinTy
  */
 extern Node *bifang_split_exists(const BifangUncorrelated *split);
 
-/* lateral.c: rewrites the LATERAL subqueries in a FromExpr or a JoinExpr of the query. */
+/* Rewrites the LATERAL subqueries in a FromExpr or a JoinExpr of the query. See lateral.c. */
 extern void bifang_rewrite_laterals(BifangLevel *level, Node *tree);
 /*
- * aggregates.c: returns an aggregate's value from a column of a left join. Without a match, that is
- * 0 for count() and else NULL.
+ * Returns an aggregate's value from a column of a left join. Without a match, that is 0 for count()
+ * and else NULL. See aggregates.c.
  */
 extern Node *bifang_aggregate_of_no_rows(const Aggref *a, Var *column);
 
@@ -238,15 +244,18 @@ extern Node *bifang_in_as_left_join(BifangLevel *level, const SubLink *link, boo
 extern Node *bifang_exists_as_left_join(BifangLevel *level, const SubLink *link);
 
 /*
- * sublinks.c: rewrites the subqueries of the scope's query as joins. `limited`: the query's
- * consumer may stop early. `repeated`: the query may run many times.
+ * Rewrites the subqueries of the scope's query as joins. `limited`: the query's consumer may stop
+ * early. `repeated`: the query may run many times. See sublinks.c.
  */
 extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePass *pass,
 									  bool limited, bool repeated);
-/* ctes.c: pushes the conditions of each CTE's readers down into the CTE. */
+/*
+ * Copies the conditions of a CTE's readers into the CTE, for the columns that all its readers
+ * restrict. It works on the CTEs of the scope's query. See ctes.c.
+ */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
-/* unused.c: replaces the unread results of the subqueries in FROM with NULL. */
+/* Replaces the unread results of the subqueries in FROM with NULL. See unused.c. */
 extern void bifang_drop_unused_results(Query *q);
 
 /* changes.c */
@@ -260,7 +269,8 @@ extern Node *bifang_with_recheck(const Query *q, const Node *written, Node *join
 
 /* first_rows.c */
 /*
- * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown.
+ * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
+ * NULL, negative or greater than that.
  */
 extern int64 bifang_row_count(Node *clause, const BifangRewritePass *pass);
 /* True if the query returns whole JSON documents, with ORDER BY on a member and a LIMIT. */

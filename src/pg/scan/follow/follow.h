@@ -49,7 +49,7 @@ typedef struct BifangDisplaced
 	bool has_lost_file;
 	BfDigestRecord record;
 	List *found; /* BifangFoundRow *: the new positions of the rows */
-	/* Instead of `found`: the files (const BfIceDataFile *) that the change deletes whole. */
+	/* The files (const BfIceDataFile *) that the change deletes whole; used instead of `found`. */
 	List *whole;
 } BifangDisplaced;
 

@@ -24,7 +24,7 @@ extern BfCoverage bifang_ledgers_entries(BfArena *a, const List *ledgers);
 
 /*
  * Reads a load file, which lists the data files of a direct load. Raises if it names a file that
- * the foreign table's owner may not read.
+ * the foreign table's owner may not read, unless `relid` is invalid.
  */
 extern BfStatus bifang_load_file_read(BfArena *a, Oid relid, const BfIceTable *t, const char *path,
 									  BfIceLoaded **out, BfError *err) BF_MUST_CHECK;

@@ -19,7 +19,10 @@ typedef struct BifangLoading
 	BifangLoadSpec spec; /* how to begin a load; if spec.to is NULL, the rows stay in the log */
 	ModifyTableState *node;
 	double expected_rows;
-	/* Rows logged since the last load; a full buffer of wide rows counts as a batch. */
+	/*
+	 * Rows logged since the last attempt to begin a load; a full buffer of wide rows counts as a
+	 * batch.
+	 */
 	int64 n_logged;
 	int64 logs_since; /* the clock when n_logged was last 0 */
 	int64 filled_at;  /* the clock when the statement last filled a buffer; 0: never */

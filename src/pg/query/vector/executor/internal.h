@@ -36,14 +36,14 @@ struct BifangTopNode
 	void *taker;
 };
 
-/* statement.c: finds the parameters that never change, and the CTEs that vectors can share. */
+/* Finds the parameters that never change, and the CTEs that vectors can share. See statement.c. */
 extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
-/* jit.c: returns the JIT flags that the cost of the plan's non-vectorized part justifies. */
+/* Returns the JIT flags that the cost of the plan's non-vectorized part justifies. See jit.c. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);
 /*
- * writes.c: returns a Result over a copy of the statement's input, or NULL if the input stays as it
- * is. *defaults gets, by column, NULL or a default such as nextval() that was removed from the
- * copy.
+ * Returns a Result over a copy of the statement's input, or NULL if the input stays as it is.
+ * *defaults gets, by column, NULL or a default such as nextval() that was removed from the copy.
+ * See writes.c.
  */
 extern Plan *
 bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults);

@@ -90,6 +90,7 @@ extern List *bifang_fragment_compute_all(BifangFragment *f, List *exprs);
 extern void bifang_fragment_compute_outputs(BifangFragment *f, const Bitmapset *columns);
 /*
  * Computes the outputs that are not NULL, in order, into the representations that `fields` gives.
+ * The NULL outputs are removed from the list.
  */
 extern void bifang_fragment_conform(BifangFragment *f, const List *fields);
 /* Adds a field for an expression over the fields, which all stay. Returns a Var for it. */
@@ -106,8 +107,9 @@ extern Expr *bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb);
 extern int32 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how);
 
 /*
- * evaluation.c: compiles conditions and expressions over the fragment's fields. If *results is NIL,
- * it is set to the fields of the results. Otherwise the results take the forms of the fields in it.
+ * Compiles conditions and expressions over the fragment's fields. If *results is NIL, it is set to
+ * the fields of the results. Otherwise the results take the forms of the fields in it. See
+ * evaluation.c.
  */
 extern BfEvaluation
 bifang_evaluation(const BifangFragment *f, List *conditions, List *exprs, List **results);

@@ -27,8 +27,8 @@ extern List *bifang_row_key_exprs(const List *keys);
 extern bool bifang_row_key_equates(const BifangRowKey *key);
 extern bool bifang_row_key_orders(const BifangRowKey *key);
 /*
- * True if the key can be the last key of an order in which no two rows tie. That holds for a jsonb
- * too, although a sort would tell 1 from 1.0.
+ * True if the key orders by a jsonb member, with the type's own operator. Such a key can only be
+ * the last key of an order in which no two rows tie, because a sort would tell 1 from 1.0.
  */
 extern bool bifang_row_key_orders_groups(const BifangRowKey *key);
 extern bool bifang_row_key_descends(const BifangRowKey *key);
@@ -44,8 +44,8 @@ bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, 
 extern BfOrder bifang_order_of(const List *order);
 
 /*
- * collation.c: returns the comparator for a field of byte strings, or NULL if memcmp gives their
- * order.
+ * Returns the comparator for a field of byte strings, or NULL if memcmp gives their order. See
+ * collation.c.
  */
 extern const BfCollation *bifang_collation_of(const BifangField *field, Oid collation);
 

@@ -78,8 +78,9 @@ extern BifangCachedScan *bifang_group_cache_source(const BifangGroupCache *m, co
 /* Starts the wanted scans and lists their files. Implements BfGroupCache.list. */
 extern BfStatus bifang_group_cache_list(BfGroupCache *core, BfError *err);
 /*
- * Marks in `pruned` the Append's inputs that the cache does not need in this run. Called when the
- * Append starts.
+ * Marks in `pruned` the Append's inputs that the running cache does not need in this run. If the
+ * cache is not running, it notes which scans the Append has not pruned. Called when the Append
+ * starts.
  */
 extern void bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_inputs);
 /*
@@ -122,8 +123,8 @@ extern uint32 bifang_group_cache_settled(const BfScanUnit *u);
  */
 extern char *bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpExpr *test);
 /*
- * Appends each threshold to a task's cache key: its outcome if the file's bounds decide it, and
- * else its digest in this run, from `digests`.
+ * Appends each threshold to a task's cache key: its outcome if the file's bounds decide it and its
+ * digest is still BifangThreshold.digest, and else its digest in this run, from `digests`.
  */
 extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m,
 												const List *digests, const BfScanUnit *u);

@@ -60,8 +60,8 @@ extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
 extern const char *bifang_restore_order(BifangSubstitute *s, int n_keys);
 
 /*
- * limit.c: returns the row range that evaluates a Limit's OFFSET and LIMIT. With `raises`, a
- * negative value is an error.
+ * Returns the row range that evaluates a Limit's OFFSET and LIMIT. With `raises`, a negative value
+ * is an error. See limit.c.
  */
 extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool raises);
 
@@ -86,8 +86,8 @@ extern BifangFragment *bifang_build_scan(BifangNode *n, PlanState *ps,
 										 const BifangNodeDemands *place, BifangInputNeeds want);
 
 /*
- * rows.c: builds an operator that collects the rows of an ordinary plan node into vectors. With
- * `rewinds`, the plan is rescanned before it is read.
+ * Builds an operator that collects the rows of an ordinary plan node into vectors. With `rewinds`,
+ * the plan is rescanned before it is read. See rows.c.
  */
 extern BifangFragment *
 bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
@@ -128,7 +128,7 @@ typedef struct BifangJoin
 	int build;		  /* the side that is hashed */
 	List *equalities; /* the join keys: OpExpr *, with an argument for each side */
 	List *conditions;
-	/* Number of hashed rows above which the sides are swapped; see BfJoining. */
+	/* Number of hashed rows above which the sides may be swapped; 0: never; see BfJoining. */
 	double build_rows_max;
 	bool null_aware;
 	bool keeps_table;

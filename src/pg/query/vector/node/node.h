@@ -141,7 +141,7 @@ bifang_substitute_of(const Plan *plan)
 	return IsA(plan, CustomScan) && s->scan.methods == &s->methods ? s : NULL;
 }
 
-/* project.c: the node "Vector Write", which feeds ModifyTable (executor/sink.h). */
+/* The node "Vector Write", which feeds ModifyTable (executor/sink.h). See project.c. */
 extern const BifangNodeKind bifang_write_kind;
 
 /* kinds.c */
@@ -199,24 +199,25 @@ extern bool bifang_may_materialize(const BifangStatement *s, const Plan *plan, c
  */
 extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Plan *plan);
 /*
- * Returns why vectorizing the node would change how often volatile functions are called, or NULL if
- * it would not. Called after `accept`.
+ * Returns why vectorizing the node could change the statement's behaviour, or NULL if it could not.
+ * The reasons are volatile functions, a setting that the statement changes, and a hashed subquery
+ * that changes between runs. Called after `accept`.
  */
 extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 
 /*
- * append.c: true for an Append or a MergeAppend that its vectorized parent builds as part of
- * itself.
+ * True for an Append or a MergeAppend that its vectorized parent builds as part of itself. See
+ * append.c.
  */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
 /*
- * top_join.c: recognize the scan of a top join's candidates, and the nested loop that the planner
- * expects to run as a top join.
+ * Recognize the scan of a top join's candidates, and the nested loop that the planner expects to
+ * run as a top join. See top_join.c.
  */
 extern bool bifang_scans_candidates(const Plan *plan, const List *rtable);
 extern bool bifang_is_top_join(const Plan *plan, const List *rtable);
 extern const BifangNodeKind bifang_top_join_kind;
-/* calls.c: true if the aggregate can be computed on vectors. */
+/* True if the aggregate can be computed on vectors. See calls.c. */
 extern bool bifang_aggregate_is_supported(Aggref *a);
 
 #endif

@@ -17,7 +17,7 @@
 
 #include "engine/plan/join_order.h"
 
-/* relations.c: does a base relation or a join read one of our tables? */
+/* Does a base relation or a join read one of our tables? See relations.c. */
 extern bool bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel);
 
 /* joins.c */
