@@ -38,19 +38,24 @@ typedef struct BfSourcePartitions
  */
 extern BfStatus bf_leaf_sql(BfSourcePartitions b, const BfSourceLeaf *leaf, BfSourceIds together,
 							BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the condition that selects the rows of the leaf partitions with these OIDs. */
+/*
+ * Appends the condition that selects the rows of the leaf partitions with these OIDs, or nothing if
+ * the bounds of one of them cannot be expressed.
+ */
 extern BfStatus
 bf_leaves_sql(BfSourcePartitions b, BfSourceIds leaves, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 /*
- * Returns the column that a condition refers to at `at`, or NULL if the shape lacks that column.
- * `at` points to a BF_BOUND_COLUMN_BEGIN, and *behind is set to the text after the reference.
+ * Returns the source column that a partition's condition refers to at `at`, or NULL if the shape
+ * lacks that column. `at` points to a BF_BOUND_COLUMN_BEGIN, and *behind is set to the text after
+ * the reference.
  */
 extern const BfSourceColumn *
 bf_bound_column(const BfSourceShape *shape, const char *at, const char **behind);
 /*
- * Appends the condition with its attribute numbers translated from `old` to `now` (renumber.h).
- * Appends nothing if one of its columns has no successor in `now`.
+ * Appends a partition's condition with its attribute numbers translated from the table definition
+ * `old` to `now` (renumber.h). Appends nothing if one of its columns was dropped, or has both
+ * another name and another type.
  */
 extern BfStatus
 bf_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now,

@@ -1,5 +1,5 @@
 /*
- * mirror/change.h: the values of one changed row (pgoutput.h), in the order of a shape's columns.
+ * mirror/change.h: the values of one changed row (pgoutput.h), in the source table's column order.
  */
 #ifndef BF_MIRROR_CHANGE_H
 #define BF_MIRROR_CHANGE_H

@@ -8,7 +8,7 @@
 
 #define BF_COLLATION_NAME_BYTES 64
 
-/* True if the collation is C or POSIX, which every server has. */
+/* True if the collation is equivalent to C or POSIX, which every server has. */
 extern bool bf_collation_is_c(const BfSourceCollation *c);
 /* True if the collation sorts by code points. */
 extern bool bf_collation_is_bytewise(const BfSourceCollation *c);

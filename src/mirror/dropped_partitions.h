@@ -14,21 +14,31 @@
 #define BF_KEPT_MARK "/* %u */"
 /* Format of the SQL for the rows that meet a first condition, but not a second. */
 #define BF_KEPT_WITHOUT "(%s) AND (%s) IS NOT TRUE"
-/* Format of the SQL for the kept rows that are not NULL in a column, given by number (bounds.h). */
+/*
+ * Format of the SQL for the rows of dropped partitions that are not NULL in a column, given by
+ * number (bounds.h).
+ */
 #define BF_KEPT_WITH_VALUE "(%s) AND \1%d\2::text IS NOT NULL"
 
-/* True if the leaf was a partition in `old`, but is not in `now`. See bf_shape_has_dropped(). */
+/*
+ * True if the leaf was a partition in `old`, but is not in `now`. With `by_bounds`, a restored
+ * table's partition with the same bounds counts as that leaf.
+ */
 extern bool bf_kept_leaf_is_gone(const BfSourceShape *old, const BfSourceShape *now,
 								 const BfSourceLeaf *leaf, bool by_bounds);
-/* Appends the condition `kept`, extended by the `condition` of a newly dropped partition. */
+/*
+ * Appends `kept`, the SQL condition for the rows of dropped partitions, extended by the `condition`
+ * of a newly dropped partition.
+ */
 extern BfStatus bf_kept_add(const char *kept, uint32_t leaf, const char *condition, BfBuffer *out,
 							BfError *err) BF_MUST_CHECK;
 
-/* True if the condition `kept`, which may be NULL, has the marker of this partition. */
+/* True if `kept`, the condition for dropped partitions' rows, lists this leaf. False for NULL. */
 extern bool bf_kept_has(const char *kept, uint32_t leaf);
 /*
- * Appends the condition `kept` without a partition that the source has attached again. Rows that
- * meet that partition's `condition` are then kept only if another dropped partition covers them.
+ * Appends `kept`, the condition for dropped partitions' rows, without a partition that the source
+ * has attached again. Rows that meet that partition's `condition` are then kept only if another
+ * dropped partition covers them.
  */
 extern BfStatus bf_kept_reattach(const char *kept, uint32_t leaf, const char *condition,
 								 BfBuffer *out, BfError *err) BF_MUST_CHECK;

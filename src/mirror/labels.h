@@ -67,8 +67,10 @@ extern bool bf_labels_are_current(const BfSourceColumn *old, const BfSourceColum
 extern bool bf_labels_share_a_part(const BfSourceColumn *old, const BfSourceColumn *now);
 /* True if the local enum with this COMMENT has renamed a label that the mirror's rows still use. */
 extern bool bf_labels_are_newer(const char *comment, const BfSourceColumn *old);
-/* Returns the former name of a renamed label anywhere in the column's type, or NULL. With
- * `is_reused`, only a name that another label has now. */
+/*
+ * Returns the former name of a renamed enum label anywhere in the column's type, or NULL. With
+ * `is_reused`, a name counts only if another label has taken it.
+ */
 extern const char *
 bf_labels_former_name(const BfSourceColumn *old, const BfSourceColumn *now, bool is_reused);
 /*
@@ -80,13 +82,17 @@ bf_labels_reused_sql(const BfSourceShape *old, BfBuffer *out, BfError *err) BF_M
 /* Appends the column's type_parts (its enum labels and composite members) as a JSON array. */
 extern BfStatus
 bf_labels_json(const BfSourceColumn *now, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the statement that gives the mirror's rows the new labels, or nothing if none was
- * renamed. */
+/*
+ * Appends the statement that rewrites renamed enum labels in the mirror's rows, or nothing if no
+ * label was renamed.
+ */
 extern BfStatus
 bf_labels_update_sql(const BfSourceColumn *old, const BfSourceColumn *now,
 					 const BfLabeledColumn *at, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the condition `kept` (dropped_partitions.h), with the column's renamed enum labels
- * replaced. */
+/*
+ * Appends `kept`, the SQL condition for the rows of dropped partitions, with the column's renamed
+ * enum labels replaced.
+ */
 extern BfStatus bf_labels_rename_kept(const BfSourceColumn *old, const BfSourceColumn *now,
 									  const char *kept, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

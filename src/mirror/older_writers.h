@@ -23,7 +23,10 @@ typedef enum BfAwaited
 	BF_AWAITS_ALL
 } BfAwaited;
 
-/* A mirror's stored (event hash, transaction id) pairs, with the shape that they refer to. */
+/*
+ * The catalog changes of a mirror's source whose older writing transactions are tracked, as (event
+ * hash, transaction id) pairs, with the table definition that they refer to.
+ */
 typedef struct BfEntries
 {
 	BfSourceIds numbers;
@@ -31,12 +34,16 @@ typedef struct BfEntries
 	BfAwaited awaited;
 } BfEntries;
 
-/* Returns the length of the array that bf_entries_renew() needs for this shape. */
+/*
+ * Returns the array length that holds an (event hash, transaction id) pair for every catalog event
+ * of this table. bf_entries_renew() needs such an array.
+ */
 extern int32_t bf_entries_room(const BfSourceShape *shape);
 /*
- * Rebuilds the (event hash, transaction id) pairs for e->shape in `room`, and returns them. An
- * event without a pair gets the id `next` if a copy must wait for it, or if it concerns a type and
- * is newer than the shape `stored`. `stored` may be NULL.
+ * Updates the list of catalog events whose older writers are tracked, to match e->shape. Returns
+ * its (event hash, transaction id) pairs, built in `room`. An event without a pair gets the id
+ * `next` if a copy must wait for it, or if it concerns a type and is newer than the shape `stored`.
+ * `stored` may be NULL.
  */
 extern BfSourceIds
 bf_entries_renew(const BfEntries *e, const BfSourceShape *stored, uint32_t next, uint32_t *room);
@@ -67,7 +74,7 @@ typedef struct BfStaleTextCheck
 
 /*
  * Finds the transactions that may have written column `c` in an outdated text form, for a mirror
- * whose rows have the shape `old`. Returns false if no value needs a check.
+ * whose rows have the definition `old`. Returns false if no value needs a check.
  */
 extern bool bf_stale_text_check(BfSourceIds entries, const BfSourceShape *old,
 								const BfSourceColumn *c, BfStaleTextCheck *out);

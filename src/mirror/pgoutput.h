@@ -105,7 +105,10 @@ typedef struct BfPgFrame
 {
 	/* 'k' for a keepalive, or the kind of the message in a 'w' frame; 0: skip the frame */
 	char kind;
-	/* keepalive: the end of the decoded WAL; Begin, Commit: the start, end of the commit record */
+	/*
+	 * A WAL position: the end of the decoded WAL in a keepalive, the start of the commit record in
+	 * Begin, and the end of that record in Commit.
+	 */
 	uint64_t lsn;
 	int64_t time;	  /* the commit time, in Begin and Commit */
 	uint32_t xid;	  /* the transaction's id, in Begin */

@@ -44,7 +44,7 @@ typedef enum BfIdentityNeed
 {
 	BF_NEEDS_NOTHING, /* the table is not mirrored */
 	BF_NEEDS_KEY,
-	/* the present key, since another key might use columns that the mirror excludes */
+	/* the key must stay the same, since another might use columns that the mirror excludes */
 	BF_NEEDS_SAME_KEY,
 	BF_NEEDS_ROWS
 } BfIdentityNeed;

@@ -1,6 +1,6 @@
 /*
- * mirror/renumber.h: matches a stored shape's columns to a source table that was restored or
- * recreated, and so may have other attribute numbers.
+ * mirror/renumber.h: matches the columns of a stored table definition to a source table that was
+ * restored or recreated, and so may have other attribute numbers.
  */
 #ifndef BF_MIRROR_RENUMBER_H
 #define BF_MIRROR_RENUMBER_H

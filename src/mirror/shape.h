@@ -129,8 +129,8 @@ typedef struct BfSourceUnique
 typedef struct BfSourceShape
 {
 	/*
-	 * The shape as the server's jsonb. NULL if release 0.3 stored the shape, with only columns and
-	 * file nodes.
+	 * This table definition as the server's jsonb. NULL if release 0.3 stored it, with only columns
+	 * and file nodes.
 	 */
 	void *json;
 	uint32_t relid;
@@ -154,8 +154,9 @@ typedef struct BfSourceShape
 } BfSourceShape;
 
 /*
- * Computes leaf->order from leaf->attnums. A leaf that numbers its columns as the root does comes
- * without `attnums`, and gets the shape's. `room` must have space for leaf->attnums.n numbers.
+ * Computes a partition's column order, leaf->order, from leaf->attnums. A leaf that numbers its
+ * columns as the root does comes without `attnums`, and gets the shape's. `room` must have space
+ * for leaf->attnums.n numbers.
  */
 extern void bf_shape_order_leaf(const BfSourceShape *shape, BfSourceLeaf *leaf, uint32_t *room);
 
@@ -173,9 +174,9 @@ extern BfSourceIds bf_shape_key(const BfSourceShape *shape);
 /* Does an index keep these columns unique? */
 extern bool bf_shape_is_unique(const BfSourceShape *shape, BfSourceIds attnums);
 /*
- * True if the replica identity index of every leaf includes these columns; an empty list means the
- * whole row. This matters because a change that is published via the root names the root's
- * identity, but carries the columns of its leaf's.
+ * True unless a leaf has a replica identity index that lacks one of these columns; an empty list
+ * means the whole row. This matters because a change that is published via the root names the
+ * root's identity, but carries the columns of its leaf's.
  */
 extern bool bf_shape_leaves_log(const BfSourceShape *shape, BfSourceIds attnums);
 /* Returns a leaf whose decoded UPDATE and DELETE would lack one of these columns, or NULL. */
@@ -186,8 +187,9 @@ extern bool bf_shape_is_partitioned_by(const BfSourceShape *shape, const BfSourc
 /* Do the two leaves have the same bounds on their first `levels` levels? */
 extern bool bf_leaves_share_bounds(const BfSourceLeaf *a, const BfSourceLeaf *b, int32_t levels);
 /*
- * True if a callback accepts some part of the columns' types. `is_xid` gets the transaction that
- * last changed each enum label, and `is_composite` gets the OID of each composite type.
+ * True if a callback accepts an enum label or a composite type that the table's columns use.
+ * `is_xid` gets the transaction that last changed each enum label, and `is_composite` gets the OID
+ * of each composite type.
  */
 extern bool bf_shape_has_part_of(const BfSourceShape *shape, bool (*is_xid)(uint32_t xid),
 								 bool (*is_composite)(uint32_t typid));
@@ -195,21 +197,22 @@ extern bool bf_shape_has_part_of(const BfSourceShape *shape, bool (*is_xid)(uint
 /* ---- comparing two shapes of one table ---- */
 
 /*
- * True if a mirror can get from shape `old` to `now` by applying decoded changes, without a new
- * copy. `pending` lists the leaves that are not copied yet, which may have changed in any way.
+ * True if a mirror can get from the source's definition `old` to `now` by applying decoded changes,
+ * without a new copy. `pending` lists the leaves that are not copied yet, which may have changed in
+ * any way.
  */
 extern bool
 bf_shape_follows(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds pending);
 /*
  * Maps each column of `layout` to its index in `now`, or to -1 if it was dropped. The layout is of
- * a change that was made between the shapes `old` and `now`. Returns false if the mapping is not
- * certain.
+ * a change that was made between the table definitions `old` and `now`. Returns false if the
+ * mapping is not certain.
  */
 extern bool bf_shape_map_columns(const BfSourceShape *old, const BfSourceShape *now,
 								 const BfPgLayout *layout, int32_t *positions);
 /* Returns the default that all rows of `old` have in the added column `c`, or NULL if unknown. */
 extern const char *bf_shape_initial_value(const BfSourceShape *old, const BfSourceColumn *c);
-/* Has one and the same index kept these columns unique in both shapes? */
+/* Has one and the same index kept these columns unique in both versions of the table? */
 extern bool
 bf_shape_stayed_unique(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds attnums);
 /* Returns the enum label in an element of type_parts, or NULL if it describes a composite type. */
@@ -231,15 +234,15 @@ extern bool bf_shape_has_new_texts(const BfSourceShape *old, const BfSourceShape
 extern bool
 bf_shape_oid_is_reused(const BfSourceShape *old, const BfSourceShape *now, bool lost_slot);
 /*
- * True if a leaf partition of an older shape is missing from `now`. After a restore the leaves have
- * other OIDs, so `by_bounds` also accepts a leaf with the same bounds, and trusts an OID only
- * together with the name.
+ * True if a leaf partition of an older table definition is missing from `now`. After a restore the
+ * leaves have other OIDs, so `by_bounds` also accepts a leaf with the same bounds, and trusts an
+ * OID only together with the name.
  */
 extern bool
 bf_shape_has_dropped(const BfSourceShape *now, const BfSourceLeaf *leaf, bool by_bounds);
 /*
- * Copies the column mapping (`target`) from a shape that release 0.3 stored to `now`. Returns false
- * if the table has changed since then.
+ * Copies the column mapping (`target`) from a table definition that release 0.3 stored to `now`.
+ * Returns false if the table has changed since then.
  */
 extern bool bf_shape_take_targets(const BfSourceShape *old, BfSourceShape *now);
 /*

@@ -1,5 +1,6 @@
 /*
- * mirror/shape_json.h: reads a shape from the JSON that the query of a source's catalog gives.
+ * mirror/shape_json.h: parses a source table's definition from the JSON that the query of the
+ * source's catalog returns.
  *
  * The text is a jsonb as the server prints it, in any of its encodings. A member that is missing
  * counts as empty, or as 0. The results are allocated in the arena, and borrow nothing.
@@ -11,8 +12,8 @@
 #include "mirror/shape.h"
 
 /*
- * Parses a shape. Its `json` and its columns' targets stay unset, and the names of its leaves are
- * neither qualified nor quoted.
+ * Parses a source table's definition. Its `json` and its columns' targets stay unset, and the names
+ * of its leaves are neither qualified nor quoted.
  */
 extern BfStatus
 bf_shape_read(BfArena *a, const char *json, BfSourceShape *out, BfError *err) BF_MUST_CHECK;

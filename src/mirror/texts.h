@@ -21,8 +21,9 @@ extern BfStatus bf_collation_create_sql(const BfSourceCollation *c, const char *
 /* Appends the OIDs as an SQL constant of type oid[]. */
 extern BfStatus bf_oid_array(BfSourceIds oids, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 /*
- * These two append the int8[] literals in which release 0.3 stored a shape. Each column has its
- * number, type, modifier and target. Each leaf has its OID and its two file nodes.
+ * These two append the int8[] literals in which release 0.3 stored a source table's definition.
+ * Each column has its number, type, modifier and target. Each leaf has its OID and its two file
+ * nodes.
  */
 extern BfStatus
 bf_columns_array(const BfSourceShape *shape, BfBuffer *out, BfError *err) BF_MUST_CHECK;
@@ -35,7 +36,10 @@ typedef struct BfStoredNumbers
 	const int64_t *all;
 } BfStoredNumbers;
 
-/* Reads a shape's columns and leaves from the arrays of release 0.3. The columns get no names. */
+/*
+ * Reads a source table's columns and leaf partitions from the arrays of release 0.3. The columns
+ * get no names.
+ */
 extern BfStatus bf_shape_of_arrays(BfArena *a, BfStoredNumbers columns, BfStoredNumbers leaves,
 								   BfSourceShape *out, BfError *err) BF_MUST_CHECK;
 
