@@ -1,5 +1,5 @@
 /*
- * pg/ingest/capture/catalog_query.h: the SQL that asks a source for the shapes of its tables
+ * pg/ingest/capture/catalog_query.h: the SQL that asks a source for the definitions of its tables
  * (mirror/shape.h).
  *
  * It locks no table, and runs on PostgreSQL 13 and later.
@@ -28,7 +28,7 @@ typedef struct BifangCatalogQuery
 	bool only_published; /* tables outside the publication are left out */
 } BifangCatalogQuery;
 
-/* Returns a query that gives each table's shape as JSON text, by ascending OID. */
+/* Returns a query that selects each source table's definition as JSON text, by ascending OID. */
 extern char *bifang_catalog_query_shapes(const BifangCatalogQuery *q);
 /* Returns a cheap query for a digest of the tables' catalog rows. Any DDL on them changes it. */
 extern char *bifang_catalog_query_digest(const BifangCatalogQuery *q);

@@ -1,5 +1,6 @@
 /*
- * pg/ingest/capture/describe.h: the shapes of a set's tables, as the source's catalog has them.
+ * pg/ingest/capture/describe.h: reads the definitions (shapes) of mirrored tables from the source's
+ * catalog.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H
 #define BIFANG_PG_INGEST_CAPTURE_DESCRIBE_H
@@ -12,7 +13,7 @@ typedef struct BifangSourceTable
 {
 	Oid relid;
 	const char *name;
-	Jsonb *json; /* the table's shape, for bifang_shape_parse() */
+	Jsonb *json; /* the table's definition, for bifang_shape_parse() */
 } BifangSourceTable;
 
 typedef struct BifangSourceTables
@@ -24,16 +25,16 @@ typedef struct BifangSourceTables
 } BifangSourceTables;
 
 /*
- * Returns the current shapes of the set's source tables. The result is cached in u->tables while
- * the catalog's digest stays the same. A replaced result lives until the transaction ends.
+ * Returns the current definitions of the mirrors' source tables. The result is cached in u->tables
+ * while the catalog's digest stays the same. A replaced result lives until the transaction ends.
  */
 extern const BifangSourceTables *bifang_describe(BifangUpstream *u, const BifangMirrorSet *set);
-/* Returns the shapes of the given tables, as the upstream's open snapshot sees them. */
+/* Returns the definitions of the given tables, under the snapshot that is open on the source. */
 extern const BifangSourceTables *
 bifang_describe_in_snapshot(BifangUpstream *u, const BifangMirrorSet *set, const List *relids);
-/* Returns the shape of one table as jsonb, or NULL if `tables` lacks it. */
+/* Returns the definition of one source table as jsonb, or NULL if `tables` lacks it. */
 extern Jsonb *bifang_source_json(const BifangSourceTables *tables, Oid relid);
-/* Writes OIDs as SQL: '{1,2}'::oid[] */
+/* Returns the OIDs as an SQL constant: '{1,2}'::oid[] */
 extern char *bifang_oid_array(const List *oids);
 
 #endif

@@ -12,13 +12,19 @@
 #include "pg/ingest/capture/inbox.h"
 #include "pg/ingest/capture/set.h"
 
-/* Stores the changes that the inbox has for the mirror. `now` is its source's shape, or NULL. */
+/*
+ * Saves the mirror's newly decoded changes in bifang.held_change, to be applied later. `now` is its
+ * source table's current definition, or NULL.
+ */
 extern void bifang_held_add(BifangMirror *m, BifangInbox *in, Jsonb *now);
-/* Calls `visit` for each chunk of the mirror's changes: first the stored ones, then the inbox's. */
+/*
+ * Calls `visit` for each chunk of the mirror's changes: first the stored changes, then the newly
+ * decoded changes in `in`.
+ */
 extern void
 bifang_held_visit(const BifangMirror *m, BifangInbox *in, BifangChunkFn visit, void *arg);
 
-/* True if the mirror has unapplied changes, stored or in the inbox. */
+/* True if the mirror has unapplied changes, either stored or queued in `in`. */
 extern bool bifang_held_exist(const BifangMirror *m, BifangInbox *in);
 extern void bifang_held_forget(BifangMirror *m);
 /* Deletes all rows of bifang.held_change, the unapplied changes of all mirrors. */

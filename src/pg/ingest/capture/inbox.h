@@ -1,5 +1,6 @@
 /*
- * pg/ingest/capture/inbox.h: an inbox of changes (mirror/inbox.h) with its temporary file.
+ * pg/ingest/capture/inbox.h: per-table queues of decoded changes (mirror/inbox.h) that spill to a
+ * temporary file.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_INBOX_H
 #define BIFANG_PG_INGEST_CAPTURE_INBOX_H
@@ -11,7 +12,7 @@
 typedef struct BifangInbox BifangInbox;
 typedef void (*BifangChunkFn)(void *arg, const char *data, int length);
 
-/* Creates an empty inbox, which lives as long as the current memory context. */
+/* Creates empty queues for decoded changes, which live as long as the current memory context. */
 extern BifangInbox *bifang_inbox_new(void);
 /*
  * Queues a message of mirror/pgoutput.h. A Relation message applies to its table's later changes.

@@ -12,29 +12,33 @@
 
 typedef enum BifangSetLock
 {
-	BIFANG_SET_ALTER,	 /* held to change or drop the set; background work gives way to it */
+	BIFANG_SET_ALTER,	 /* held to change or drop the mirror set; workers yield to it */
 	BIFANG_SET_COPY,	 /* held to copy the mirrors in the state COPYING */
-	BIFANG_SET_STREAM,	 /* held to read the slot, or to change the set's rows */
-	BIFANG_SET_FOLLOWER, /* held by the background worker that applies the set's changes */
-	BIFANG_SET_RENEWAL	 /* held to make a new slot, which waits for the copier's transaction */
+	BIFANG_SET_STREAM,	 /* held to read the slot, or to update the mirrors' stored state */
+	BIFANG_SET_FOLLOWER, /* held by the background worker that applies the changes */
+	/* held to create a new slot, which waits for the transaction of a background table copy */
+	BIFANG_SET_RENEWAL
 } BifangSetLock;
 
-/* Takes a set's lock until the transaction ends. Without `wait`, returns false if it is taken. */
+/*
+ * Takes an advisory lock of a mirror set until the transaction ends. Without `wait`, returns false
+ * if another process has it.
+ */
 extern bool bifang_set_lock(Oid id, BifangSetLock lock, bool wait);
 extern void bifang_set_unlock(Oid id, BifangSetLock lock);
-/* Takes a set's lock for the session. Returns false at once if another process has it. */
+/* Takes a mirror set's lock for the session. Returns false at once if another process has it. */
 extern bool bifang_set_claim(Oid id, BifangSetLock lock);
 extern void bifang_set_release(Oid id, BifangSetLock lock);
-/* Does another process have the lock? */
+/* Does another process hold this advisory lock of the mirror set? */
 extern bool bifang_set_is_locked(Oid id, BifangSetLock lock);
-/* True if another process waits for a lock that this one took with bifang_set_claim(). */
+/* True if another process waits for a mirror set's lock that this one holds for the session. */
 extern bool bifang_set_lock_has_waiters(Oid id, BifangSetLock lock);
 
-/* Has this transaction made or altered the table? */
+/* True if this transaction may have created or altered the table: it has AccessExclusiveLock. */
 extern bool bifang_table_is_altered(Oid relid);
 /*
  * True if this transaction has written rows of the leaf, and has also altered or dropped the leaf
- * or its root.
+ * or its root, judging by the locks that it holds.
  */
 extern bool bifang_leaf_is_written_and_altered(Oid leaf, Oid root);
 

@@ -19,8 +19,10 @@ extern void bifang_message_check(BfStatus status, const BfError *err);
 extern Oid bifang_message_leaf(StringInfo message);
 /* Decodes the column layout in a Relation ('R') or partition ('P') message. */
 extern BfPgLayout *bifang_message_layout(StringInfo message);
-/* Reads a change, and raises unless its rows have `n` columns. This writes zero bytes into the
- * message. */
+/*
+ * Decodes an Insert, Update or Delete message, and raises unless its rows have `n` columns. This
+ * writes zero bytes into the message.
+ */
 extern void bifang_message_change(StringInfo message, int n, bool is_local, BfPgChange *change);
 
 extern void bifang_message_begin(StringInfo message, char kind, Oid relid);

@@ -13,23 +13,32 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Records this server as the owner of the set's replication slot. The caller stores the set. */
+/* Records this server as the owner of the mirrors' replication slot. The caller stores `set`. */
 extern void bifang_set_make_ours(BifangMirrorSet *set);
-/* The lease name that no server has. bifang_set_disown() stores it, so the set has no owner. */
+/* The server name that is stored for a mirror set that no server owns. */
 #define BIFANG_NO_HOLDER "none"
 extern void bifang_set_disown(BifangMirrorSet *set);
-/* Returns the lease name in set->holder, or NULL if the set is not of the database `origin`. */
+/*
+ * Returns the name under which the owner of the mirrors' slot holds the warehouse's lease. Returns
+ * "" for a local source, and NULL if the mirrors do not belong to the database `origin`.
+ */
 extern const char *bifang_set_lease_name(const BifangMirrorSet *set, const char *origin);
 /* Returns the warehouse of the set's mirrors, or NULL if a copy of the database has dropped one of
  * the set's servers. */
 extern const char *bifang_set_warehouse(const BifangMirrorSet *set);
-/* True if this server owns the set. For a remote source, checking the lease costs a request. */
+/*
+ * True if this server owns the mirrors' replication slot. For a remote source, checking the lease
+ * costs a request.
+ */
 extern bool bifang_set_is_ours(const BifangMirrorSet *set);
-/* True while it is open whether this server inherits the warehouse's lease or is only a copy. */
+/* True while it is unknown whether this server inherits the warehouse's lease or is only a copy. */
 extern bool bifang_set_is_undecided(const BifangMirrorSet *set);
-/* Waits until it is known whether this server owns the set. Returns at once for a local source. */
+/*
+ * Waits until it is known whether this server owns the mirrors' replication slot. Returns at once
+ * for a local source.
+ */
 extern void bifang_set_await_decision(const BifangMirrorSet *set);
-/* Raises unless this server owns the set. It first waits if the ownership is still undecided. */
+/* Raises unless this server owns the mirrors' slot. It first waits if that is still undecided. */
 extern void bifang_set_check_ours(const BifangMirrorSet *set);
 
 #endif

@@ -11,19 +11,24 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Returns the sets of all schemas (BifangMirrorSet *) as they are now, without their mirrors. */
+/* Returns the latest state of each mirrored schema (BifangMirrorSet *), without its mirrors. */
 extern List *bifang_schema_sets(void);
-/* Returns the schema's set with its mirrors, or NULL. */
+/* Returns the state of a mirrored schema with its mirrors, or NULL for any other schema. */
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* Returns the mirrored schema that this foreign table is a mirror in, or InvalidOid. */
 extern Oid bifang_schema_of_mirror(Oid target);
 
-/* Stores a schema's set or a single mirror. Read the set again before storing it a second time. */
+/*
+ * Stores the state of a mirrored schema or of a single mirror. Read it again before storing it a
+ * second time.
+ */
 extern void bifang_set_store(BifangMirrorSet *set);
-/* Stores the name that the set's schema is about to get. */
+/* Stores the name that the mirrors' schema is about to get. */
 extern void bifang_set_rename(const BifangMirrorSet *set, const char *schema);
-/* Deletes the rows of a schema's set. A slot of this database is dropped when the transaction
- * commits. */
+/*
+ * Deletes the catalog rows of a mirrored schema. A slot of this database is dropped when the
+ * transaction commits.
+ */
 extern void bifang_set_delete(BifangMirrorSet *set);
 
 #endif

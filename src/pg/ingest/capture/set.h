@@ -22,7 +22,7 @@
 typedef enum BifangMirrorState
 {
 	BIFANG_MIRROR_FOLLOWING, /* the mirror shows the source as of the set's WAL position */
-	BIFANG_MIRROR_WAITING,	 /* its changes could not be applied, and are stored (held.h) */
+	BIFANG_MIRROR_WAITING,	 /* the mirror's changes are stored (held.h), to be applied later */
 	BIFANG_MIRROR_OUTDATED,	 /* the mirror needs a new copy, so its changes are discarded */
 	BIFANG_MIRROR_COPYING,	 /* another process copies the source; changes are stored */
 	BIFANG_MIRROR_DROPPED,	 /* the source table is gone */
@@ -33,16 +33,16 @@ typedef enum BifangMirrorState
 /* Which columns and rows of its source a mirror has. */
 typedef struct BifangMirrorContents
 {
-	Datum stored; /* the source's shape as jsonb, perhaps toasted; 0: there is none */
+	Datum stored; /* the source's definition as jsonb, perhaps toasted; 0: there is none */
 	List *targets;
-	/* the Iceberg field id of each column of the shape; NIL if release 0.4 stored the mirror */
+	/* the Iceberg field id of each source column; NIL if release 0.4 stored the mirror */
 	List *fields;
 	BfSourceShape *shape; /* `stored` in parsed form, cached by bifang_mirror_shape() */
 	/* match columns by name: the stored attribute numbers and targets may be stale */
 	bool by_names;
 	List *left_out; /* names (String) of excluded columns, whether the source has them or not */
-	const char
-		*kept; /* condition for the rows kept of dropped partitions (mirror/dropped_partitions.h) */
+	/* condition for the rows kept of dropped partitions (mirror/dropped_partitions.h) */
+	const char *kept;
 	List *pending; /* OIDs of the leaf partitions that are not copied yet */
 	/*
 	 * The snapshot of the last copy, and the leaves that it copied. Their changes that the snapshot
@@ -72,13 +72,13 @@ typedef struct BifangMirror
 	XLogRecPtr applied_lsn; /* the mirror's own WAL position, while it is not FOLLOWING */
 	TimestampTz applied_at;
 	int64 held_bytes;
-	int64 copy_bytes; /* the size of the copy that is due; negative: not measured */
+	int64 copy_bytes; /* the size of the source data to copy; negative: not measured */
 	BifangFailures trouble;
 	const char *follows; /* whether a single mirror follows its source's name or OID (singles.h) */
-	List
-		*entries; /* catalog events whose older writers a copy waits for (mirror/older_writers.h) */
+	/* catalog events whose older writers a copy waits for (mirror/older_writers.h) */
+	List *entries;
 	TimestampTz copy_began; /* when the mirror last entered the state COPYING */
-	int32 restarts;			/* consecutive copies that failed because the source was altered */
+	int32 restarts; /* consecutive copies that failed, other than by an outage or a bad value */
 	/* the source's column names, marked + (included) or - (excluded); see mirror/exclude.c */
 	List *seen;
 	/* OIDs of the source's partitions as last seen; they inherit its exclusions */
@@ -88,17 +88,17 @@ typedef struct BifangMirror
 	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */
 	bool is_changed;
 	bool is_removed;
-	bool ends; /* the source is gone, so the changes in this round are the mirror's last */
+	bool ends; /* the source is gone, so the changes now read are the mirror's last */
 	int n_copies;
 } BifangMirror;
 
-/* The arguments of bifang.mirror_schema(). */
+/* The configuration of a mirrored schema, as given to bifang.mirror_schema(). */
 typedef struct BifangMirrorSchemaArgs
 {
 	const char *source_schema;
 	Oid server;
 	Oid source_server; /* the source's foreign server; InvalidOid: the source is in this database */
-	/* the user's publication; NULL: the set has its own, named after the slot */
+	/* the user's publication; NULL: the mirrors have their own, named after the slot */
 	const char *publication;
 	List *exclude; /* patterns (String) of the tables and columns to leave out */
 	List *admit; /* patterns (String) of left-out tables and columns to include again; not stored */
@@ -107,7 +107,7 @@ typedef struct BifangMirrorSchemaArgs
 	bool replaces;
 } BifangMirrorSchemaArgs;
 
-/* The replication slot's status and lag at the time when the set was stored. */
+/* The replication slot's status and lag at the time when the mirrors' state was stored. */
 typedef struct BifangSlotReport
 {
 	const char *status;
@@ -126,16 +126,16 @@ typedef struct BifangMirrorSet
 	const char *holder; /* the database and server that own the slot; see ownership.h */
 	const char *slot;
 	const char *history; /* identifies the source's WAL; NULL: there is no slot yet */
-	/* the slot's first position, which tells it from the set's former slots */
+	/* the slot's first position, which tells it from the mirrors' former slots */
 	XLogRecPtr slot_start;
 	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before this LSN */
 	TimestampTz applied_at; /* when the source was at applied_lsn */
-	bool caught_up;			/* the last run read the WAL to its end */
+	bool caught_up;			/* the last read of changes reached the end of the WAL */
 	const char *digest;		/* the digest of the source's catalog at applied_lsn */
 	BifangSlotReport report;
 	const char *error;
 	BfMirrorRelease release;
-	/* The servers' names when the set was last stored, because pg_upgrade changes their OIDs. */
+	/* The servers' names when this row was last stored, because pg_upgrade changes their OIDs. */
 	const char *server_name;
 	const char *source_server_name;
 
@@ -145,7 +145,7 @@ typedef struct BifangMirrorSet
 	bool is_committed; /* the catalog row was written by a committed transaction, not by this one */
 } BifangMirrorSet;
 
-/* A WAL position that a set has stored. `schema` and `slot_start` identify its slot. */
+/* A WAL position that a set of mirrors has stored. `schema` and `slot_start` identify its slot. */
 typedef struct BifangSetPosition
 {
 	Oid schema;
@@ -160,7 +160,7 @@ bifang_set_position(const BifangMirrorSet *set)
 }
 
 extern const BfSetRules *bifang_set_rules(const BifangMirrorSet *set);
-/* Returns the release whose rules a new set gets, by the installed version of the extension. */
+/* Returns the release whose rules new mirrors get, by the installed version of the extension. */
 extern BfMirrorRelease bifang_mirror_release(void);
 
 static inline bool
@@ -169,7 +169,7 @@ bifang_set_is_local(const BifangMirrorSet *set)
 	return !OidIsValid(set->asked.source_server);
 }
 
-/* Returns the key of the set's locks: the OID of its schema, or of a single mirror's table. */
+/* Returns a mirror set's lock key: the OID of its schema, or of a single mirror's table. */
 static inline Oid
 bifang_set_id(const BifangMirrorSet *set)
 {
@@ -177,10 +177,10 @@ bifang_set_id(const BifangMirrorSet *set)
 								   : ((const BifangMirror *) linitial(set->mirrors))->target;
 }
 
-/* Returns the stored shape of the mirror's source, with its column mapping, or NULL if none. */
+/* Returns the stored definition of the mirror's source, with its column mapping, or NULL. */
 extern BfSourceShape *bifang_mirror_shape(BifangMirror *m);
 extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
-/* Does the mirror need a copy of its whole source, or of new leaves? */
+/* Does the mirror need a copy of its whole source, or of new partitions? */
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
 /* True if the mirror's decoded changes are applied or stored for later, rather than discarded. */
 extern bool bifang_mirror_takes_changes(const BifangMirror *m);

@@ -11,18 +11,21 @@
 
 #include "pg/ingest/capture/set.h"
 
-/* Values of BifangMirror.follows. It is NULL in a row that 0.4 or 0.3 has stored. */
+/*
+ * Values of BifangMirror.follows: a mirror follows its source's name, or the table under any name.
+ * That member is NULL in a row that 0.4 or 0.3 has stored.
+ */
 #define BIFANG_FOLLOWS_NAME "name"
 #define BIFANG_FOLLOWS_TABLE "table"
 
-/* Returns all single mirrors (BifangMirrorSet *) as they are now. */
+/* Returns the latest state (BifangMirrorSet *) of each mirror from bifang.create_mirror(). */
 extern List *bifang_singles(void);
-/* Returns the table's set, or NULL if the table is no single mirror. */
+/* Returns the state of a mirror from bifang.create_mirror(), or NULL for any other table. */
 extern BifangMirrorSet *bifang_single_of(Oid target);
-/* Makes a single mirror that is not stored yet. */
+/* Returns the initial state of a new single-table mirror, without storing it. */
 extern BifangMirrorSet *bifang_single_new(Oid source, Oid target);
 extern void bifang_single_store(const BifangMirrorSet *set);
-/* Deletes the row, and drops the slot when the transaction commits. */
+/* Deletes the mirror's row of bifang.mirror, and drops its slot when the transaction commits. */
 extern void bifang_single_drop(const BifangMirrorSet *set);
 /*
  * Switches a mirror that follows its source's name to the table that has taken that name. Returns

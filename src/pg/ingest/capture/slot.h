@@ -37,10 +37,14 @@ extern char *bifang_slot_new_name(void);
  * transactions. Returns the slot's name. The slot decodes the transactions that commit from *start
  * on. */
 extern char *bifang_slot_create(XLogRecPtr *start);
-/* Drops the slot after the commit, unless it is missing or foreign by then. */
+/*
+ * Drops the slot after the commit, unless by then it is missing, or belongs to another database or
+ * plugin.
+ */
 extern void bifang_slot_drop_at_commit(const char *name);
 /*
- * Drops the slot at once. Use it for a slot that is useless whether or not the transaction commits.
+ * Drops the slot at once, and only warns if that fails. Use it for a slot that is useless whether
+ * or not the transaction commits.
  */
 extern void bifang_slot_drop_now(const char *name);
 

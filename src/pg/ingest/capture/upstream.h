@@ -67,12 +67,15 @@ typedef struct BifangUpstreamCalls
 	 * parameters. Raises if that user may not connect.
 	 */
 	bool (*is_current)(BifangUpstream *u, const BifangMirrorSet *set);
-	/* Raises if the source cannot serve a new set. */
+	/* Raises if the source cannot serve a new set of mirrors. */
 	void (*check)(BifangUpstream *u, const BifangMirrorSet *set);
 
-	/* Returns the reason why the slot cannot continue from the set's position, or NULL. */
+	/* Returns the reason why the slot cannot continue from the mirrors' position, or NULL. */
 	const char *(*slot_problem)(BifangUpstream *u, BifangMirrorSet *set);
-	/* Replaces the set's slot, and sets its position. It waits for the source's transactions. */
+	/*
+	 * Replaces the mirrors' replication slot, and sets their WAL position. It waits for the
+	 * source's transactions.
+	 */
 	void (*create_slot)(BifangUpstream *u, BifangMirrorSet *set);
 	/*
 	 * Makes the source publish these leaves (BifangWantedLeaf *). Returns a DefElem for each
@@ -81,8 +84,8 @@ typedef struct BifangUpstreamCalls
 	 */
 	List *(*publish)(BifangUpstream *u, const List *leaves);
 	/*
-	 * Drops the set's slot and publication on the source. The callback is NULL if deleting the
-	 * set's rows does that.
+	 * Drops the mirrors' slot and publication on the source. The callback is NULL if deleting the
+	 * mirrors' catalog rows does that.
 	 */
 	void (*leave)(BifangUpstream *u, BifangMirrorSet *set);
 
@@ -91,8 +94,8 @@ typedef struct BifangUpstreamCalls
 	 */
 	XLogRecPtr (*position)(BifangUpstream *u, BifangMirrorSet *set, bool is_exact);
 	/*
-	 * Reads the changes of at least these leaves into the inbox, from u->reached on. Returns NULL,
-	 * or the reason why the slot is stuck for good at a change.
+	 * Reads the changes of at least these leaf tables into u->inbox, from u->reached on. Returns
+	 * NULL, or the reason why the slot is stuck for good at a change.
 	 */
 	const char *(*read)(BifangUpstream *u, const BifangMirrorSet *set, const List *leaves,
 						const BifangReadLimit *limit);
@@ -107,13 +110,13 @@ typedef struct BifangUpstreamCalls
 	 */
 	List *(*begin_snapshot)(BifangUpstream *u, int patience_ms);
 	/*
-	 * Reads a range of pages into an empty inbox. Returns false, with the inbox still empty, if the
-	 * table is locked. Raises if the leaf does not match the shape.
+	 * Reads a range of pages into the empty queue f->rows. Returns false, with the queue still
+	 * empty, if the table is locked. Raises if the table's definition differs from f->shape.
 	 */
 	bool (*fetch)(BifangUpstream *u, BifangPageRange *f);
 	void (*end_snapshot)(BifangUpstream *u);
 
-	/* Closes the upstream. With `after_error` it raises nothing. */
+	/* Closes the connection to the source. With `after_error` it raises nothing. */
 	void (*close)(BifangUpstream *u, bool after_error);
 } BifangUpstreamCalls;
 
@@ -123,17 +126,20 @@ struct BifangUpstream
 	MemoryContext cxt;
 	int version;			 /* the source's server version, as PG_VERSION_NUM */
 	const char *publication; /* the publication's name; NULL: changes are decoded without one */
-	/* waits fail when another process locks this set with BIFANG_SET_ALTER; InvalidOid: never */
+	/*
+	 * The id of the mirror set for which this process yields: its waits fail when another process
+	 * wants to alter that set or to replace its slot. InvalidOid: it never yields.
+	 */
 	Oid gives_way;
 	BifangInbox *inbox;
 	XLogRecPtr reached;	 /* all commits before this LSN were read; 0: reading has not begun */
-	const char *history; /* the value for BifangMirrorSet.history at `reached`; NULL: unchanged */
+	const char *history; /* identifies the source's WAL up to `reached`; NULL: unchanged */
 	bool hides_truncate; /* the publication does not publish TRUNCATE */
 	XLogRecPtr confirmed;
 	TimestampTz last_commit;		   /* the time of the last commit that was read */
 	int64 n_changes;				   /* number of changes that the last read found */
-	struct BifangSourceTables *tables; /* the shapes that bifang_describe() has cached */
-	TimestampTz publish_at; /* when to call `publish` again even if no table changes; 0: never */
+	struct BifangSourceTables *tables; /* the cached definitions of the source's tables */
+	TimestampTz publish_at; /* when to update the publication even if no table changes; 0: never */
 	bool has_published;		/* a table has entered the publication since `tables` were read */
 };
 
@@ -143,14 +149,17 @@ struct BifangUpstream
  * (standbys.h).
  */
 extern void bifang_upstream_confirm(BifangUpstream *u, BifangSetPosition stored);
-/* Raises a lock timeout if somebody waits to change or drop the set, or to make its slot. */
+/*
+ * Makes a background worker yield: raises a lock timeout if another process wants to change or drop
+ * the mirror set, or to replace its slot.
+ */
 extern void bifang_upstream_give_way(const BifangUpstream *u);
 /* Raises the serialization failure for a source table that was altered while it was read. */
 extern void bifang_upstream_refuse_changed(const BfSourceShape *shape) BIFANG_NORETURN;
 /* Raises unless the role may read all rows of a table of this database. */
 extern void bifang_source_check_rights(Oid relid, Oid role);
 
-/* These create an upstream for a local or a remote source. The caller sets `cxt` and `inbox`. */
+/* These connect to a local or a remote source. The caller sets `cxt` and `inbox`. */
 extern BifangUpstream *bifang_local_upstream(void);
 extern BifangUpstream *bifang_remote_upstream(const BifangMirrorSet *set);
 

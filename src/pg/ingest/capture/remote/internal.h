@@ -46,10 +46,10 @@ typedef struct BifangRemoteSource
 {
 	BifangUpstream upstream;
 	BifangRemoteParams params;
-	BifangMirrorSet claim; /* a copy of the set's members that bifang_set_check_ours() needs */
-	TimestampTz owned_at;  /* when the ownership of the set was last verified */
+	BifangMirrorSet claim; /* a partial copy of the mirror set, to verify the slot's owner */
+	TimestampTz owned_at;  /* when the ownership of the slot was last verified */
 	bool owns_publication;
-	bool wants_full;  /* all tables of the set's own publication get REPLICA IDENTITY FULL */
+	bool wants_full;  /* all tables of our own publication get REPLICA IDENTITY FULL */
 	bool reads_money; /* the connections set lc_monetary to C */
 	bool is_standby;
 	BifangWire control;
@@ -71,7 +71,7 @@ typedef struct BifangRemoteSource
 	XLogRecPtr told;		 /* the confirmed position that was last sent to the source */
 } BifangRemoteSource;
 
-/* wire.c: connections to the source. */
+/* Connections to the source. See wire.c. */
 
 /* Runs one or more statements. Returns the last result, or the first error without raising it. */
 extern struct pg_result *bifang_wire_try(BifangWire *w, const char *sql);
@@ -107,7 +107,7 @@ extern XLogRecPtr bifang_parse_lsn(const char *text);
 /* Parses the text of a pg_snapshot into a list: xmin, xmax and the running transactions. */
 extern List *bifang_parse_xids(const char *text);
 
-/* stream.c: the replication protocol. */
+/* The replication protocol. See stream.c. */
 
 /* Raises unless this server still owns the slot and the publication. */
 extern void bifang_remote_check_ours(BifangRemoteSource *s);
@@ -120,17 +120,17 @@ extern const char *bifang_remote_read(BifangUpstream *u, const BifangMirrorSet *
 									  const List *leaves, const BifangReadLimit *limit);
 extern void bifang_remote_confirm(BifangUpstream *u);
 extern void bifang_remote_end_reading(BifangUpstream *u);
-/* Records the last commit that was read, in s->last and in the upstream's history. */
+/* Records the last commit that was read, in s->last and in s->upstream.history. */
 extern void bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last);
 /*
  * Verifies that the source still has the transactions that were applied, by reading again from the
- * slot's position to the set's. Call it before anything is confirmed. Returns NULL, or the reason
- * why the slot is unusable.
+ * slot's position to the mirrors' applied position. Call it before anything is confirmed. Returns
+ * NULL, or the reason why the slot is unusable.
  */
 extern const char *
 bifang_remote_reread(BifangRemoteSource *s, const BifangMirrorSet *set, XLogRecPtr confirmed);
 
-/* recode.c: conversion between encodings. */
+/* Conversion between encodings. See recode.c. */
 
 /*
  * Copies a message to `to`, converting its strings from `encoding` to this database's. A value that
@@ -138,10 +138,10 @@ bifang_remote_reread(BifangRemoteSource *s, const BifangMirrorSet *set, XLogRecP
  */
 extern void bifang_remote_recode(BfView message, int encoding, StringInfo to);
 
-/* publication.c: the publication on the source. */
+/* The publication on the source. See publication.c. */
 
 /*
- * Chooses the name of the upstream's publication: the user's, the publication in the set's history,
+ * Chooses the name of the publication on the source: the user's, our own that set->history records,
  * or a name for a new publication.
  */
 extern void bifang_publication_choose(BifangRemoteSource *s, const BifangMirrorSet *set);
@@ -154,7 +154,7 @@ extern void bifang_publication_create(BifangRemoteSource *s);
 extern void bifang_publication_drop(BifangRemoteSource *s);
 extern List *bifang_remote_publish(BifangUpstream *u, const List *leaves);
 
-/* fetch.c: snapshots, and reading rows for a copy. */
+/* Snapshots, and reading rows for a copy. See fetch.c. */
 
 extern List *bifang_remote_begin_snapshot(BifangUpstream *u, int patience_ms);
 extern bool bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f);
