@@ -7,16 +7,25 @@
 
 #include "postgres.h"
 
-/* Notes a warning of a running ingest. Returns false if the message is not to be logged. */
+/*
+ * Collects a warning of a running ingest, to be stored for bifang.lag. Returns false if the message
+ * is not to be logged.
+ */
 extern bool bifang_warnings_note(ErrorData *e);
 /* Keeps the routine messages of logical decoding out of the server's log. */
 extern void bifang_decoder_quieten(ErrorData *e);
 
 /* Is this backend applying the changes of a mirror, or copying one? */
 extern bool bifang_mirrors_are_running(void);
-/* Ends the single mirrors whose source or target is being dropped. */
+/*
+ * Ends the single mirrors whose source or target is being dropped. A mirror that follows its
+ * source's name goes on if another table has taken that name.
+ */
 extern void bifang_capture_follow_drop(Oid relid);
-/* Ends the mirrors of a dropped schema, and refuses to drop a server that mirrors use. */
+/*
+ * Ends the mirrors of a dropped schema, and refuses to drop a server that mirrors use. A dump's
+ * DROP SERVER ends those mirrors instead.
+ */
 extern void bifang_mirrors_follow_drop(Oid class, Oid object);
 
 /* Replication slots are not transactional, so these make them follow the transaction's outcome. */

@@ -24,15 +24,15 @@ extern BifangMirrorProgress bifang_mirror_progress(Oid target);
 extern List *bifang_mirrored_schemas(void);
 
 /*
- * Implements bifang.mirror_schema(), and takes that function's arguments. Returns the target
- * schema.
+ * Starts or reconfigures the mirroring of a schema, from the arguments of bifang.mirror_schema().
+ * Returns the target schema.
  */
 extern Oid bifang_mirror_define_schema(FunctionCallInfo fcinfo);
-/* Makes the next run copy the mirror's source again. Returns false if it is no active mirror. */
+/* Marks a mirror as needing a new copy of its source. Returns false if it is no active mirror. */
 extern bool bifang_mirror_outdate(Oid target);
 /* Raises if the current user could not mirror from that server. */
 extern void bifang_remote_upstream_try(Oid server, bool *logged_in);
-/* Drops the single mirrors whose tables are gone, and the slots that belong to no set. */
+/* Drops the single mirrors whose tables are gone, and the slots that no mirror uses. */
 extern void bifang_capture_sweep(void);
 /*
  * Returns the mirrored schemas that this database owned under its former identity, and does not own
@@ -53,8 +53,8 @@ extern void bifang_slots_drop_on_standby(void);
 /*
  * Records, in the update to 0.5, whether each single mirror follows its source's name or its table
  * (capture/singles.h). A WARNING names the mirrors whose rule 0.4 had changed, and the tables of
- * other roles that a schema's set may have taken over. `is_before_0_4` says which release made a
- * foreign table.
+ * other roles that bifang.mirror_schema() may have taken over. `is_before_0_4` says which release
+ * made a foreign table.
  */
 extern void bifang_mirrors_update(bool (*is_before_0_4)(Oid relid));
 

@@ -1,7 +1,7 @@
 /*
  * pg/ingest/warnings.h: keeps the warnings of an ingest for the view bifang.lag.
  *
- * Nobody reads a worker's warnings, and the doubtful values stay in the table. So every
+ * Nobody reads a worker's warnings, and the values that they warn of stay in the table. So every
  * WARNING of an ingest is stored with its rows, until bifang.forget_warnings() removes it.
  */
 #ifndef BIFANG_PG_INGEST_WARNINGS_H

@@ -7,7 +7,10 @@
 
 #include "postgres.h"
 
-/* Runs bifang.ingest(), with its checks and locks. Returns the number of ingested rows. */
+/*
+ * Writes new Kafka records or a mirror's changes into the table, with the checks and locks of
+ * bifang.ingest(). Returns the number of ingested rows.
+ */
 extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
 
 #endif

@@ -29,7 +29,7 @@ extern TupleTableSlot *
 bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchanged);
 /* Converts only a row's key columns, into a separate slot. Returns NULL if one is missing. */
 extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values);
-/* Returns the indexes of the key's columns in the shape's array of columns. */
+/* Returns the indexes of the key's columns in the source table's array of columns. */
 extern const List *bifang_row_cast_key_positions(const BifangRowCast *cast);
 /* True if the error being handled was raised while a value was converted. */
 extern bool bifang_row_cast_has_failed(const BifangRowCast *cast);

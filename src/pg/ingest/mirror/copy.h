@@ -19,7 +19,7 @@ typedef struct BifangCopy
 {
 	BifangRun *run;
 	BifangMirror *mirror; /* the mirror to fill; unchanged until bifang_copy_record() */
-	Jsonb *json;		  /* the source's shape under `snapshot`; NULL if the table is gone */
+	Jsonb *json;		  /* the source's definition under `snapshot`; NULL if it is gone */
 	List *snapshot;
 	/* the staging table with the snapshot's rows; NULL: read the source directly */
 	const BifangStaging *staged;
@@ -28,7 +28,7 @@ typedef struct BifangCopy
 	/* The remaining members are set by the copy. */
 	BifangPlan *plan;
 	Oid target;
-	Oid shadow; /* the shadow table that the rows are written through, if any (target.h) */
+	Oid shadow; /* a transient foreign table that the rows are written through, if any (target.h) */
 	List *leaves;
 	int64 bytes;
 	int64 rows;
@@ -36,8 +36,9 @@ typedef struct BifangCopy
 } BifangCopy;
 
 /*
- * Sets c->leaves, and returns the source's shape under the copy's snapshot. Raises if that shape
- * does not match the changes that are read for the mirror.
+ * Chooses the leaf tables to copy (c->leaves), and returns the source's definition under the copy's
+ * snapshot. Raises if the source is gone, cannot be mirrored, or does not match the changes that
+ * are read for the mirror.
  */
 extern BfSourceShape *bifang_copy_check(BifangCopy *c);
 /*
@@ -46,7 +47,10 @@ extern BfSourceShape *bifang_copy_check(BifangCopy *c);
  */
 extern void bifang_copy_provide_types(const BifangCopy *c, BifangMirror *m);
 
-/* First phase of a BifangCopy: measures the source, and sets `bytes`. */
+/*
+ * First phase of a BifangCopy: creates the enums and collations that the mirror needs, and stores
+ * the source's size in `bytes`.
+ */
 extern void bifang_copy_measure(void *copy);
 /*
  * Second phase of a BifangCopy: writes the rows. Queries see the mirror's old rows meanwhile, but

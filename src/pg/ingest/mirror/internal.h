@@ -19,7 +19,7 @@
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirror/run.h"
 
-/* bounds.c: partition bounds as conditions on a mirror's rows. */
+/* Partition bounds as conditions on a mirror's rows. See bounds.c. */
 
 /*
  * Returns the condition that selects a leaf partition's rows in the mirror. Returns NULL if the
@@ -41,18 +41,23 @@ extern char *bifang_bounds_of_all(const BfSourceShape *shape, const List *leaves
 extern List *
 bifang_leaves_without_bounds(const BfSourceShape *shape, const List *together, Oid target);
 
-/* Returns a stored condition as executable SQL, with the names of the mirror's columns. */
+/*
+ * Returns a stored partition condition as executable SQL, with the names of the mirror's columns.
+ */
 extern char *bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target);
 /* Deletes the mirror's rows that meet the condition. */
 extern void bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target);
 /* Compiles the condition for ExecQual(), with a row of the mirror as the scan tuple. */
 extern ExprState *
 bifang_bounds_compile(const char *condition, const BfSourceShape *shape, Relation target);
-/* Returns the condition with its attribute numbers translated to `now`. NULL gives NULL. */
+/*
+ * Returns a partition's condition with its attribute numbers translated from `old` to `now`, or
+ * NULL for NULL. Raises if `now` has lost one of its columns.
+ */
 extern char *
 bifang_bounds_renumber(const char *condition, const BfSourceShape *old, const BfSourceShape *now);
 
-/* plan.c: planning a mirror's columns and key. */
+/* Planning a mirror's columns and key. See plan.c. */
 
 /* Value of BfSourceColumn.target for an excluded column that is to be mirrored from now on. */
 #define BIFANG_TARGET_ADMITTED (-1)
@@ -75,12 +80,12 @@ typedef struct BifangPlannedColumn
 /* The columns and the key that a mirror is to have, and the work needed to get there. */
 typedef struct BifangPlan
 {
-	BfSourceShape *shape; /* the source's new shape; target.c maps its columns */
+	BfSourceShape *shape; /* the source's new definition; target.c maps its columns */
 	List *columns;		  /* the mirror's present and new columns (BifangPlannedColumn *) */
 	List *key;			  /* the elements of `columns` that form the primary key */
 	List *left_out;
 	const char *kept;
-	/* the Iceberg field id of each column of the shape; see bifang_target_find_fields() */
+	/* the Iceberg field id of each source column; see bifang_target_find_fields() */
 	List *fields;
 	const char *name; /* the foreign table's new name; NULL: it keeps its name */
 	bool alters;	  /* the mirror's columns or its key change */
@@ -90,25 +95,26 @@ typedef struct BifangPlan
 } BifangPlan;
 
 /*
- * Plans the changes that make a mirror's definition match the source's shape `json`; applies none.
- * The mirror's foreign table must be locked, if it has one.
+ * Plans the changes that make a mirror's definition match that of its source, `json`, without
+ * applying them. The mirror's foreign table must be locked, if it has one.
  */
 extern BifangPlan *bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
 /* Returns the planned key as the value of the option primary_key, or NULL without a key. */
 extern char *bifang_plan_key(const BifangPlan *p);
 
-/* run.c: the connection to the source, and failures of one mirror. */
+/* The connection to the source, and failures of one mirror. See run.c. */
 
-/* Connects to the set's source. The upstream's memory is a child of `parent`. */
+/* Connects to the mirrors' source. The result's memory context is a child of `parent`. */
 extern BifangUpstream *bifang_upstream_new(const BifangMirrorSet *set, MemoryContext parent);
 /*
- * Checks the replication slot before a new upstream's first read. Returns NULL if it is usable, ""
- * if the set has no slot yet, or else the reason why the slot is lost.
+ * Checks the replication slot before a new connection's first read. Returns NULL if it is usable,
+ * "" if the mirrors have no slot yet, or else the reason why the slot is lost.
  */
 extern const char *bifang_round_open(BifangRun *r);
 /*
  * Records a mirror's failure, and schedules a retry after a pause that grows with its failures and
- * with the time since `began`. Raises the error instead if the mirror is r->asked.
+ * with the time since `began`. Raises the error instead if the caller has named this mirror
+ * (r->asked).
  */
 extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const ErrorData *error,
 									  TimestampTz began);
@@ -128,11 +134,14 @@ extern void bifang_round_publish(BifangRun *r);
 extern bool bifang_is_first_time(List **told, Oid relid);
 /* Calls `work`, and stores its warnings for the mirror `target`, to be shown in bifang.lag. */
 extern void bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
-/* Runs bifang_mirror_work() in a subtransaction. Returns the error, or NULL. */
+/*
+ * Calls `work` in a subtransaction, and stores its warnings for the mirror `target`. Returns the
+ * error, or NULL.
+ */
 extern ErrorData *
 bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
 
-/* members.c: matching a set's mirrors to the source's tables. */
+/* Matching a set's mirrors to the source's tables. See members.c. */
 
 /*
  * Adds, renames and ends the set's mirrors to match the source's tables. `is_same` says that
@@ -140,7 +149,10 @@ bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), v
  */
 extern void
 bifang_members_reconcile(BifangMirrorSet *set, const BifangSourceTables *tables, bool is_same);
-/* Finds the mirrors whose foreign tables were dropped, and marks them to be created again. */
+/*
+ * Finds the mirrors whose foreign tables were dropped, and marks them to be created again, unless
+ * their sources are gone or excluded.
+ */
 extern void bifang_members_check_targets(BifangMirrorSet *set);
 /*
  * Turns an existing lake table into the mirror of `t`, if the set's schema has one of that name.
@@ -148,7 +160,7 @@ extern void bifang_members_check_targets(BifangMirrorSet *set);
  */
 extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
 
-/* exclude.c: excluded tables and columns. */
+/* Excluded tables and columns. See exclude.c. */
 
 /* True if an exclude pattern matches the column, or the whole table if `column` is NULL. */
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
@@ -157,7 +169,8 @@ extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceT
 /* Warns if a mirror that has stopped following its source still has excluded columns. */
 extern void bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m);
 /*
- * Warns that a new column is left out, although no pattern names it, because others are excluded.
+ * Warns that a new column is left out, although no pattern names it, because other columns of its
+ * table are excluded.
  */
 extern void bifang_exclude_warn(Oid target, const BfSourceColumn *c);
 /* Records in m->seen which columns of `now` are excluded. Call it before m->source is updated. */
@@ -168,20 +181,21 @@ extern bool bifang_column_is_marked_excluded(const BifangMirror *m, int attnum);
 /* Returns the names (String) of the columns that the mirror leaves out, apart from the patterns. */
 extern List *bifang_exclude_left_out(BifangMirror *m);
 /*
- * Includes the table and columns that the argument `admit` names, unless a pattern excludes them.
+ * Includes the left-out table and columns that bifang.mirror_schema()'s argument `admit` names,
+ * unless a pattern excludes them.
  */
 extern void bifang_exclude_admit(const BifangMirrorSet *set, BifangMirror *m);
 
-/* follow.c: applying one mirror's changes. */
+/* Applying one mirror's changes. See follow.c. */
 
 /* Applies the mirror's changes. If it cannot, it stores them for later or asks for a new copy. */
 extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
 /* Moves a mirror whose source is gone to the state DROPPED. */
 extern void bifang_follow_end(BifangRun *r, BifangMirror *m);
-/* Makes the changes to foreign tables that were deferred to the end of the pass (r->deferred). */
+/* Alters the foreign tables in r->deferred, which waited until all mirrors had their changes. */
 extern void bifang_follow_finish(BifangRun *r);
 
-/* initial_values.c: the defaults of added columns. */
+/* The defaults of added columns. See initial_values.c. */
 
 /*
  * Fills the plan's new columns with their defaults in the existing rows; the table already has
@@ -189,24 +203,24 @@ extern void bifang_follow_finish(BifangRun *r);
  */
 extern bool bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid);
 
-/* copies.c: scheduling table copies. */
+/* Scheduling table copies. See copies.c. */
 
 /*
- * Makes the table copies that are due, or hands large ones to the copier process. Returns true if
- * the round must read and apply changes once more.
+ * Copies the source tables whose mirrors need a copy, or leaves large tables to a background
+ * worker. Returns true if the caller must read and apply changes once more.
  */
 extern bool bifang_copies_make(BifangRun *r);
 /*
- * Makes one step of the copier's large copies, and returns true when they are complete. The run
- * then holds BIFANG_SET_STREAM, and has read the set again.
+ * Does one transaction's part of the background copy of large source tables, and returns true when
+ * that copy is complete. The caller then holds BIFANG_SET_STREAM, and r->set has been read again.
  */
 extern bool bifang_copies_make_large(BifangRun *r);
-/* Marks the mirror as needing a new copy, and leaves that copy to a later run. */
+/* Marks the mirror as needing a new copy, and leaves that copy to a later transaction. */
 extern void bifang_copy_later(const BifangMirrorSet *set, BifangMirror *m);
-/* Abandons all background copies of the set, so that they start over. */
+/* Abandons the background table copies of all these mirrors, so that they start over. */
 extern void bifang_copies_cancel(const BifangMirrorSet *set);
 
-/* read.c: scanning a source table. */
+/* Scanning a source table. See read.c. */
 
 /* Reads a range of the source's pages. It waits up to r->patience_ms for a locked table. */
 extern void bifang_read_pages(const BifangRun *r, BifangPageRange *f);
@@ -228,35 +242,45 @@ typedef struct BifangSourceCursor
 } BifangSourceCursor;
 
 /*
- * Scans the source under the upstream's snapshot, and calls `take` with each row converted for
- * `target`. The shape's columns must be mapped to that table. Returns the number of rows.
+ * Scans the source under its open snapshot, and calls `take` with each row converted for `target`.
+ * The shape's columns must be mapped to that table. Returns the number of rows.
  */
 extern int64
 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
 				   Relation target, BifangRowFn take, void *arg);
 
 /*
- * Calls `take` for each row that the inbox has under the shape's OID, converted for `target`. The
- * values must be in the text form of the mirror's types.
+ * Calls `take` for each row that is queued in `rows` for the table shape->relid, converted for
+ * `target`. The values must be in the text form of the mirror's types.
  */
 extern void bifang_read_rows(const BifangRun *r, const BfSourceShape *shape, BifangInbox *rows,
 							 Relation target, BifangRowFn take, void *arg);
 
-/* schema_calls.c: the SQL functions for mirrored schemas. */
+/* The SQL functions for mirrored schemas. See schema_calls.c. */
 
-/* Takes all locks of the schema's set, and returns it. Raises unless the user may change it. */
+/*
+ * Locks a mirrored schema against all other work, and returns its state. Raises unless the user may
+ * change it.
+ */
 extern BifangMirrorSet *bifang_set_take(Oid schema);
-/* Deletes the set, and its slot and publication on the source. */
+/*
+ * Stops mirroring a schema: deletes its stored state, and drops its slot and publication on the
+ * source. If a remote source fails, they stay, with a warning.
+ */
 extern void bifang_set_end(BifangMirrorSet *set);
-/* Runs bifang.ingest() for a mirror of the schema. With `reload`, the source is copied again. */
+/*
+ * Applies the pending changes of a mirrored schema, and returns the number of changes and copied
+ * rows. `target` is the mirror that the user has named, or InvalidOid for all. With `reload`, the
+ * named mirror's source is copied again.
+ */
 extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload);
 
-/* single_calls.c: the SQL functions for single mirrors. */
+/* The SQL functions for single mirrors. See single_calls.c. */
 
-/* Returns the table's set, and raises if the table is no single mirror. */
+/* Returns the state of a mirror from bifang.create_mirror(). Raises for any other table. */
 extern BifangMirrorSet *bifang_single_existing(Oid relid);
 
-/* writers.c: waiting for the source's older transactions. */
+/* Waiting for the source's older transactions. See writers.c. */
 
 /*
  * Waits, up to r->patience_ms, for the source's transactions that must end before these mirrors are
@@ -267,8 +291,9 @@ extern bool bifang_writers_await(const BifangRun *r, const List *mirrors);
 extern List *
 bifang_writers_left(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape);
 /*
- * Records that the shape has new enum labels or composite members, because older transactions may
- * have written the former text form. Call it before the mirror takes the shape.
+ * Records that the source's types have new enum labels or composite members, because older
+ * transactions may have written the former text form. Call it before `shape` is stored in the
+ * mirror.
  */
 extern void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape);
@@ -278,22 +303,26 @@ bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceSha
  */
 extern bool bifang_writers_need_commit(const BifangRun *r, BifangMirror *m);
 
-/* dropped_partitions.c: the rows that are kept of dropped partitions. */
+/* The rows that are kept of dropped partitions. See dropped_partitions.c. */
 
-/* Forgets the rows kept of dropped partitions, unless the option dropped_partitions is 'keep'. */
+/*
+ * Forgets the rows kept of dropped partitions, unless the option dropped_partitions is 'keep' or a
+ * new partition still awaits its copy.
+ */
 extern void bifang_kept_rows_choose(BifangMirror *m);
-/* Warns that changes of a dropped partition were not applied, if the mirror keeps such rows. */
+/* Warns that changes of a dropped partition may be missing, if the mirror keeps such rows. */
 extern void bifang_kept_rows_warn(Oid target);
 extern bool bifang_mirror_keeps_rows(Oid target);
 /*
- * Saves the rows kept of dropped partitions before a copy, as rows of the plan's shape. Partitions
- * that were dropped since the mirror's stored shape are added to p->kept first. Returns NULL if no
- * rows are kept.
+ * Saves the rows kept of dropped partitions before a copy, with the source's new columns.
+ * Partitions that were dropped since the mirror last stored its source's definition are added to
+ * p->kept first. Returns NULL if no rows are kept.
  */
 extern BifangInbox *bifang_kept_rows_take(BifangMirror *m, BifangPlan *p);
 /*
- * Updates p->kept before a partition that is new to the mirror is copied. A partition that was
- * attached again replaces the rows that were kept of it.
+ * Updates p->kept, the condition for the rows of dropped partitions, before a partition that is new
+ * to the mirror is copied. A partition that was attached again replaces the rows that were kept of
+ * it.
  */
 extern void bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf);
 /*
@@ -303,7 +332,7 @@ extern void bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf);
 extern void
 bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid);
 
-/* limits.c: substitutes for values that the lake cannot hold. */
+/* Substitutes for values that the lake cannot hold. See limits.c. */
 typedef struct BifangValueLimits BifangValueLimits;
 
 /*
@@ -316,7 +345,7 @@ extern Datum bifang_value_map(const BifangValueLimits *l, Datum value, bool *isn
 /* True if a finite value collides with the substitute for another value, such as infinity. */
 extern bool bifang_value_is_limit(const BifangValueLimits *l, Datum value);
 
-/* views.c: views that depend on a mirror. */
+/* Views that depend on a mirror. See views.c. */
 
 /*
  * Returns the views that read the table, directly or through other views. Each comes after the
@@ -334,14 +363,17 @@ extern void bifang_views_attach(const List *views, const List *definitions, cons
 /* True if other objects depend on the column, so that DROP COLUMN would need CASCADE. */
 extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 
-/* types.c: the types and collations of a mirror's columns. */
+/* The types and collations of a mirror's columns. See types.c. */
 
 /* Creates and alters the enums and collations that the columns of a schema's mirror need. Returns
  * whether a label was renamed. */
 extern bool bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json);
 /* Warns if the mirror lacks the column's type or collation, and so may compare differently. */
 extern void bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c);
-/* True if the shape has an enum or a missing collation, so bifang_types_provide() may have work. */
+/*
+ * True if the source table uses any enum, or a collation that this database lacks. Their local
+ * copies may then have to be created or altered.
+ */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
 /* True if the column has a user-defined range or composite type. */
 extern bool bifang_type_is_range_or_composite(const BfSourceColumn *c);
@@ -359,7 +391,7 @@ extern Oid bifang_element_of(Oid typid);
 /* Returns a representative of the types that convert and compare alike, such as bigint for int. */
 extern Oid bifang_type_family(Oid typid);
 
-/* enums.c: local copies of the source's enums. */
+/* Local copies of the source's enums. See enums.c. */
 
 extern bool bifang_enum_is_copy(Oid typid);
 /* Returns the schema's type that has the name meant for the enum's local copy, or InvalidOid. */
@@ -374,7 +406,7 @@ extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
  * or InvalidOid. Returns whether a label was renamed.
  */
 extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored);
-/* True if the source has passed the name of one of the shape's enum labels to another label. */
+/* True if the source has passed the name of one of the table's enum labels to another label. */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
 /* Frees `name` in the schema, by renaming the local copy of an enum that has this name. */
@@ -382,18 +414,21 @@ extern void bifang_enum_make_room(Oid schema, const char *name);
 /* Updates a local enum's labels to match the source column's. Returns whether one was renamed. */
 extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
 
-/* relabel.c: renaming enum labels in stored rows. */
+/* Renaming enum labels in stored rows. See relabel.c. */
 
-/* Rewrites renamed enum labels in a mirror's column. `old` and `now` are as in mirror/labels.h. */
+/*
+ * Rewrites renamed enum labels in a mirror's column. `old` is the source column as the mirror has
+ * stored it, and `now` is its current state.
+ */
 extern void bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 								const BfSourceColumn *now);
 /* Rewrites a label in the single mirrors that use this enum, before ALTER TYPE renames it. */
 extern void bifang_enum_relabel_singles(Oid typid, const AlterEnumStmt *command);
 /*
  * Rewrites renamed enum labels in the mirrors that apply no changes, because their views get a new
- * label at once. `is_same` says that the source's catalog has not changed since the last pass.
- * Returns false if a lock has postponed the rename for both rows and views. Raises if it would be
- * postponed only for the rows.
+ * label at once. `is_same` says that the source's catalog has not changed since changes were last
+ * applied. Returns false if a lock has postponed the rename for both rows and views. Raises if it
+ * would be postponed only for the rows.
  */
 extern bool bifang_enums_relabel_idle(const BifangRun *r, bool is_same);
 

@@ -18,7 +18,10 @@ typedef struct BifangLeafChanges
 	List *added;	/* OIDs of the new leaf partitions */
 	List *counted;	/* OIDs of the leaves whose changes are applied */
 	List *pending;	/* OIDs of the leaves that need a copy */
-	/* a condition for rows of uncertain partition, which force a retry with `is_wary`; or NULL */
+	/*
+	 * An SQL condition for the changed rows whose partition is uncertain, or NULL. Such a row
+	 * forces a retry that copies the partitions without usable bounds again (`is_wary`).
+	 */
 	const char *doubtful;
 } BifangLeafChanges;
 

@@ -1,9 +1,9 @@
 /*
- * pg/ingest/mirror/staging.h: the lake tables that collect a large copy over several transactions
- * (steps.c), and their rows of bifang.mirror_copy.
+ * pg/ingest/mirror/staging.h: the lake tables that collect the copy of a large source table over
+ * several transactions (steps.c), and their rows of bifang.mirror_copy.
  *
  * The staging table of a new mirror becomes that mirror. Any other is read into its mirror at the
- * end. A staging table counts only while its mirror stays in the state COPYING, because the
+ * end. A staging table is valid only while its mirror stays in the state COPYING, because the
  * mirror's changes are held for just that long.
  */
 #ifndef BIFANG_PG_INGEST_MIRROR_STAGING_H
@@ -19,12 +19,12 @@ typedef struct BifangStaging
 	Oid table;
 	Oid source;
 	TimestampTz copy_began; /* the mirror's copy_began, which ties this table to one copy */
-	/* the source's shape (jsonb) at the first snapshot, or at the last once complete */
+	/* the source's definition (jsonb) at the copy's first snapshot, or at the last once complete */
 	Datum shape;
 	List *targets;
 	List *first_snapshot;
-	List *last_snapshot; /* the snapshot of the final step; NIL while rows are still missing */
-	int32 leaf;			 /* with `page`, where the next step resumes; see BifangSourceCursor */
+	List *last_snapshot; /* the copy's final snapshot; NIL while rows are still missing */
+	int32 leaf;			 /* index of the leaf table in which the copy resumes, at `page` */
 	int64 page;
 	int64 bytes;
 	int64 bytes_read;
@@ -53,10 +53,10 @@ extern void bifang_staging_store(const BifangStaging *s);
  */
 extern void bifang_staging_read(const BifangStaging *s, const BfSourceShape *shape, Relation target,
 								BifangRowFn take, void *arg);
-/* Makes the staging table the new mirror, and returns its plan. */
+/* Turns the staging table into the new mirror, and returns its planned columns and key. */
 extern BifangPlan *
 bifang_staging_release(const BifangRun *r, const BifangStaging *s, const BifangMirror *m);
-/* Drops the staging tables of the set's finished or abandoned copies, unless they are in use. */
+/* Drops the staging tables of finished or abandoned table copies, unless they are in use. */
 extern void bifang_staging_sweep(const BifangMirrorSet *set);
 
 #endif

@@ -16,11 +16,12 @@ extern bool bifang_steps_are_needed(const BifangCopy *c);
 /* Copies the next part of the source into the staging table, under the BifangCopy's snapshot. */
 extern void bifang_steps_make(void *copy);
 /*
- * Waits until the set has stored `position`, which is past all commits that a step's snapshot sees.
- * Only then may a step of a remote table's copy commit.
+ * Waits until the mirrors have applied the WAL up to `position`, which is past all commits that the
+ * copy's snapshot sees. Only then may a part of a remote table's copy commit. Raises if no worker
+ * applies changes.
  */
 extern void bifang_steps_await_follower(const BifangRun *r, XLogRecPtr position);
-/* Takes BIFANG_SET_STREAM, and reads the run's set again. */
+/* Takes the lock for reading the slot (BIFANG_SET_STREAM), and reloads the mirrors' state. */
 extern void bifang_copier_take_stream(BifangRun *r);
 /*
  * Returns the mirror `was` in the newly read set `now`. Raises if its copy was interrupted, because

@@ -24,23 +24,32 @@ bifang_target_create(BifangPlan *p, Oid schema, const char *name, Oid server, Li
  * have emptied the lake table.
  */
 extern void bifang_target_alter(const BifangRun *r, BifangPlan *p, Oid relid);
-/* True if the current user can write the table through a shadow table, which has no constraints. */
+/*
+ * True if the current user can write the table through a transient second foreign table (shadow
+ * table), which has no constraints or generated columns.
+ */
 extern bool bifang_shadow_is_possible(Oid relid, bool needs_checks);
 /* Alters only the lake table, and returns a new foreign table (the shadow) to write it through. */
 extern Oid bifang_shadow_begin(BifangPlan *p, Oid relid);
 
-/* Drops the shadow table, and gives the mirror's foreign table the planned columns. */
+/* Drops the transient table `shadow`, and gives the mirror's foreign table the planned columns. */
 extern void bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow);
 extern void bifang_target_rename(Oid relid, const char *name);
 
 /* Locks tables. Background work never stands in a lock's queue for long, because queries would wait
  * behind it. */
 extern void bifang_target_lock(const BifangRun *r, const List *relids, LOCKMODE mode);
-/* Waits up to r->patience_ms for the transactions that are using the table. It takes no lock. */
+/*
+ * Waits up to r->patience_ms for the transactions that are using the table, and raises a lock
+ * timeout if one remains. It takes no lock.
+ */
 extern void bifang_target_await_users(const BifangRun *r, Oid relid);
-/* Returns the options (DefElem) that the user has given for the set's foreign tables. */
+/* Returns the options (DefElem) that the user has given for the mirrors' foreign tables. */
 extern List *bifang_set_options(const BifangMirrorSet *set);
-/* Adds or sets options; a DefElem without a value drops one. */
+/*
+ * Adds or sets options of a mirror's foreign table; a DefElem without a value drops one. The option
+ * namespace is left unchanged.
+ */
 extern void bifang_target_set_options(Oid relid, const List *options);
 /* Looks up the Iceberg field ids for p->fields. The foreign table must have the planned columns. */
 extern void bifang_target_find_fields(BifangPlan *p, Oid relid);
