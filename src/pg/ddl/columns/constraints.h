@@ -21,8 +21,8 @@ extern Node *bifang_partition_condition(Oid relid);
  */
 extern void bifang_validate_constraints(const Node *command);
 /*
- * Raises 23514 if a row violates a CHECK constraint that uses one of the columns. `columns` is in
- * the form of pull_varattnos(); NULL means all columns.
+ * Raises 23514 if a row violates a validated CHECK constraint that uses one of the columns.
+ * `columns` is in the form of pull_varattnos(); NULL means all columns.
  */
 extern void bifang_validate_checks(Oid relid, const Bitmapset *columns);
 

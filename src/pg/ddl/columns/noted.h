@@ -54,7 +54,10 @@ extern BifangNotedColumns *bifang_columns_now(Oid relid);
  * a list of BifangNotedColumns.
  */
 extern List *bifang_columns_note(const Node *command);
-/* Returns the list that bifang_columns_note() recorded for this command, and forgets it. */
+/*
+ * Returns the tables' columns (BifangNotedColumns) as they were at the start of this command, and
+ * forgets them. Returns NIL if bifang_columns_note() recorded none.
+ */
 extern List *bifang_columns_before(const Node *command);
 
 #endif

@@ -19,7 +19,7 @@
 
 typedef struct BifangRewrite BifangRewrite;
 
-/* Takes the locks of bifang_rewrite_begin, and raises if that would refuse the foreign table. */
+/* Takes the locks for a table rewrite, and raises if the foreign table cannot be rewritten. */
 extern void bifang_rewrite_check(Relation rel);
 
 /*

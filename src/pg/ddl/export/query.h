@@ -19,8 +19,8 @@ typedef struct BifangQuery
 } BifangQuery;
 
 /*
- * Prepares a query through SPI. Raises unless the text is one SELECT, VALUES or TABLE statement.
- * The plan lives until bifang_spi_end().
+ * Prepares a query through SPI. Raises unless the text is one SELECT, VALUES or TABLE statement
+ * with at least one column. The plan lives until bifang_spi_end().
  */
 extern BifangQuery bifang_query_prepare(const char *text);
 

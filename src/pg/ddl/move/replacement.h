@@ -21,7 +21,10 @@ typedef struct BifangReplacement
 	const char *on_conflict; /* the option on_conflict to set after the copy; NULL: the default */
 } BifangReplacement;
 
-/* Raises if the partition or its parent has something that the replacement could not keep. */
+/*
+ * Raises if the partition or its parent has an object or a value that the partition's new table, in
+ * the lake or on the heap, could not keep.
+ */
 extern void bifang_replacement_check(const BifangReplacement *t);
 /*
  * Raises if moving the partition to the heap would lose values of its lake table. This is the part

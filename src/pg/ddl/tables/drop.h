@@ -14,8 +14,9 @@ extern void bifang_remove_from_catalog(const BifangLakeTable *row);
 /* Deletes the table's key, bad records and warnings. */
 extern void bifang_forget_table(int64 table_id);
 /*
- * Drops the lake table of a managed foreign table; for any other, a NOTICE says that the lake table
- * stays. Call it just before a foreign table of this wrapper is dropped.
+ * Drops the lake table of a managed foreign table; the lake table stays, with a NOTICE, for any
+ * other writable table and during a restore. Call it just before a foreign table of this wrapper is
+ * dropped.
  */
 extern void bifang_follow_drop(Oid relid);
 /* Drops a managed table's lake table as DROP FOREIGN TABLE does: its files are purged later. */

@@ -10,9 +10,11 @@
 
 #include "pg/catalog/option/options.h"
 
-/* Gives a new foreign table that has neither columns nor a parent the columns and options that
+/*
+ * Gives a new foreign table that has neither columns nor a parent the columns and options that
  * IMPORT FOREIGN SCHEMA would declare, or raises. A declared table of text files gets only the
- * options. */
+ * options, and a table with compatibility '0.2' gets nothing.
+ */
 extern void bifang_infer_columns(const BifangOptions *o);
 /*
  * Adjusts an ALTER ... OPTIONS for the options that were inferred from files, before it runs. An

@@ -6,9 +6,10 @@
  *   key_column      bifang.set_key()              a property
  *   primary_key     bifang.set_primary_key()      the identifier fields (primary_key.h)
  *
- * The lake table counts. The options let a dump create it again, so they follow the functions and
- * renamed columns. Adding or setting an option calls its function. Dropping one changes nothing in
- * the lake, because it is also the way to bind the foreign table to another lake table.
+ * The lake table is authoritative. The options let a dump create it again, so they follow the
+ * functions and renamed columns. Adding or setting an option calls its function. Dropping one
+ * changes nothing in the lake, because it is also the way to bind the foreign table to another lake
+ * table.
  */
 #ifndef BIFANG_PG_DDL_TABLES_LAYOUT_H
 #define BIFANG_PG_DDL_TABLES_LAYOUT_H
@@ -23,9 +24,15 @@
 extern bool bifang_layout_is_among(const List *options);
 /* True if the foreign table is bound to a lake table that this database can change. */
 extern bool bifang_layout_can_change(Oid relid);
-/* Applies the changes (DefElem *) of an ALTER ... OPTIONS to the lake table. */
+/*
+ * Applies an ALTER's changes (DefElem *) of partition_by, key_column and primary_key to the lake
+ * table.
+ */
 extern void bifang_layout_altered(Oid relid, const List *options);
-/* Raises if a foreign table's options differ from the existing lake table that it is bound to. */
+/*
+ * Raises if a foreign table's partition_by, key_column or primary_key differs from the existing
+ * lake table that it is bound to. Otherwise starts to enforce that primary key.
+ */
 extern void bifang_layout_bind(const BifangOptions *o, const BifangLakeTable *row);
 /* Updates partition_by, key_column and primary_key after columns were renamed or dropped. */
 extern void bifang_layout_renew_options(Oid relid);

@@ -23,7 +23,10 @@ extern BfIceProperties bifang_default_properties(const BifangOptions *o);
 extern void bifang_enter_table(const BifangOptions *o, BifangLakeTable *row,
 							   const char *metadata_path, bool marks);
 
-/* True after bifang.register_table() has warned that rows may be wrong. The reader resets it. */
+/*
+ * True after bifang.register_table() has warned that rows may be wrong. The code that tests this
+ * flag resets it.
+ */
 extern bool bifang_registered_in_doubt;
 
 /* Renames a lake table, and rebinds its foreign tables, locking them all. *row gets the new row. */

@@ -8,11 +8,16 @@
 
 #include "pg/catalog/option/options.h"
 
-/* Raises 42501 if the server only shares its catalog, and the user does not own that catalog. */
+/*
+ * Raises 42501 if the server uses another server's catalog, and the user does not own that other
+ * server.
+ */
 extern void bifang_check_catalog_owner(const BifangOptions *o);
-/* Checks a foreign table that claims a lake table which it did not make. Raises unless the current
- * user could call bifang.drop_table() or is restoring its own table, or if another foreign table
- * owns the lake table. */
+/*
+ * Checks a foreign table that claims a lake table which it did not make. The current user must be
+ * allowed to call bifang.drop_table(), or be restoring its own table. Raises otherwise, and also if
+ * another foreign table owns the lake table.
+ */
 extern void bifang_check_new_owner(Oid relid);
 
 #endif

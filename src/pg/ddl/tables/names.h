@@ -49,7 +49,10 @@ extern void bifang_name_give_up(const char *catalog, BifangName name);
  * schemas do not matter.
  */
 extern Oid bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given);
-/* Records the lake table's catalog name as its SQL name, so that no table of 0.2 can block it. */
+/*
+ * Records the lake table's catalog name as its SQL name, unless it has an alias. A renamed foreign
+ * table of release 0.2 then cannot keep new tables from binding to it.
+ */
 extern void bifang_name_confirm(const BifangLakeTable *row);
 /*
  * Keeps the name of a foreign table that is about to be dropped bound to its lake table, even if

@@ -23,8 +23,8 @@ extern BfIceIdentifier bifang_primary_key_of_new(const BifangOptions *o, BfSchem
 extern void
 bifang_primary_key_begin(int64 table_id, const BfIceIdentifier *is, const BfSchema *schema);
 /*
- * Starts to enforce the key of an existing lake table when a foreign table is bound to it. Raises
- * if the option primary_key names other columns than that key.
+ * Starts to enforce the key of an existing lake table when a foreign table with the option
+ * primary_key is bound to it. Raises if the option names other columns than that key.
  */
 extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row);
 /* Looks for a duplicate key. Returns a text such as "(id)=(7) is duplicated ...", or NULL. */
@@ -32,7 +32,9 @@ extern char *bifang_primary_key_find_duplicate(const BifangTable *t, const BfIce
 /* Updates the option primary_key after the key's columns were renamed. */
 extern void bifang_primary_key_renew_option(Oid relid);
 
-/* Sets the primary key as bifang.set_primary_key() does, unless the table has that key already. */
+/*
+ * Makes these columns the primary key and checks the rows, unless the table has that key already.
+ */
 extern void bifang_primary_key_alter(Oid relid, const char *columns);
 /* Sets the primary key without checking any rows. No file of the table may have a row. */
 extern void bifang_primary_key_of_empty(Oid relid, const char *columns);

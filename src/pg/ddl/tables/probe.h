@@ -16,7 +16,10 @@
  * rows, whatever point in time the session reads at, and the planner does not rely on constraints.
  */
 extern bool bifang_has_row(Oid relid, const char *clause);
-/* Runs a query on the newest rows. Returns its first value as text, or NULL if there is no row. */
+/*
+ * Runs a query on the newest rows. Returns its first value as text ("" for an SQL NULL), or NULL if
+ * there is no row.
+ */
 extern char *bifang_first_text(Oid relid, const char *query);
 /* True if the foreign table currently has at least one row. */
 extern bool bifang_has_any_row(Oid relid);
@@ -33,8 +36,8 @@ extern void bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char
 							BifangRowFn take, void *arg);
 
 /*
- * True if no data file lacks the field with this id; 0 stands for a new field. No engine reads a
- * file that lacks a required field, even if all of its rows are deleted.
+ * True if it is certain that no data file lacks the field with this id; 0 stands for a new field.
+ * No engine reads a file that lacks a required field, even if all of its rows are deleted.
  */
 extern bool bifang_field_is_in_all_files(const BifangTable *t, int32 id);
 

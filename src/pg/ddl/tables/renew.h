@@ -15,7 +15,7 @@
 #include "pg/catalog/restoring.h"
 
 /*
- * Returns the table's restore state, as bifang_restoring_find() does. Returns NULL also if the
+ * Returns the table's restore state, or NULL if it is not being restored. Returns NULL also if the
  * table has got its lake table by other means, such as bifang.undrop_table().
  */
 extern BifangRestoring *bifang_renew_state(Oid relid);
@@ -31,8 +31,8 @@ extern bool bifang_renew_is_due(const BifangRestoring *r);
 extern const BifangRestoring *bifang_renew_detach_past(const BifangRestoring *before);
 /*
  * Creates a new lake table for a restored foreign table, unless another restore job has. If the
- * table is AWAITING, the user's other such tables of the same server and dump get theirs too.
- * Without `for_rows` the tables stay empty, and their restore ends.
+ * table had no lake table before the restore (AWAITING), the user's other such tables of the same
+ * server and dump get theirs too. Without `for_rows` the tables stay empty, and their restore ends.
  */
 extern void bifang_renew(Oid relid, bool for_rows);
 /*

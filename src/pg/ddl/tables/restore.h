@@ -35,7 +35,8 @@ extern void bifang_restore_expect_catalog(void);
 extern BifangSink *bifang_restore_sink(Relation rel, bool whole_table);
 /*
  * Ends a table's restore state, before a change that no dump makes. In the session that has
- * restored a schema without data, the tables get empty lake tables first.
+ * restored a schema without data, the tables get empty lake tables first. While a dump's catalog is
+ * being loaded the state lasts, and a table that awaits its rows is marked as DISTURBED.
  */
 extern void bifang_restore_end(Oid relid);
 /*

@@ -15,7 +15,8 @@ extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed)
  * dropped in this session? */
 extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
 /*
- * True if a dump is running, and this session has dropped a managed table but kept this lake table.
+ * True if a dump is being restored, and this session has dropped a managed table but kept this lake
+ * table.
  */
 extern bool bifang_restored_table_was_managed(const BifangLakeTable *row);
 /* Raises if a script binds a new foreign table to the rows of a managed one that it has dropped. */

@@ -16,7 +16,7 @@ typedef struct BifangHint
 	const char *text; /* the hint's text; NULL adds no hint */
 } BifangHint;
 
-/* command.c: running statements, and helpers to build them. */
+/* Running statements, and helpers to build them. See command.c. */
 
 /* Runs a further statement, as a subcommand. */
 extern void bifang_utility_pass_part(const BifangUtility *u, void *stmt);
@@ -38,7 +38,7 @@ extern List *bifang_utility_key_columns(Oid relid);
 /* Returns a SET NOT NULL subcommand (AlterTableCmd) for each of the columns. */
 extern List *bifang_utility_require(const List *columns);
 
-/* typed.c: extra steps within a DDL statement. */
+/* Extra steps within a DDL statement. See typed.c. */
 
 /* A callback that runs within a DDL statement. `stmt` is the statement that PostgreSQL runs. */
 typedef void (*BifangStep)(const BifangUtility *u, Node *stmt, void *arg);
@@ -54,7 +54,10 @@ typedef struct BifangDdlSteps
 	void *arg;
 } BifangDdlSteps;
 
-/* Runs DDL as bifang_utility_pass() does, and calls the callbacks of `how` within the statement. */
+/*
+ * Passes DDL to the next ProcessUtility hook, and calls the callbacks of `how` within the
+ * statement.
+ */
 extern void bifang_utility_pass_with_steps(const BifangUtility *u, void *stmt, BifangDdlSteps how);
 /*
  * True if the extension's event triggers fire, so that the callbacks of a BifangDdlSteps run within
@@ -64,7 +67,7 @@ extern bool bifang_utility_starts_within(void);
 
 /* Each function below that takes a `Node *stmt` and returns bool is a BifangTranslation. */
 
-/* create.c: CREATE TABLE and CREATE FOREIGN TABLE. */
+/* CREATE TABLE and CREATE FOREIGN TABLE. See create.c. */
 
 extern bool bifang_utility_create(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_create_foreign(const BifangUtility *u, Node *stmt);
@@ -84,7 +87,7 @@ extern void bifang_utility_create_lake(const BifangUtility *u, CreateStmt *stmt,
  */
 extern List *bifang_utility_lake_options(const List *options, bool is_reset);
 
-/* keys.c: PRIMARY KEY and UNIQUE. A table's `elements` are ColumnDef and Constraint nodes. */
+/* PRIMARY KEY and UNIQUE. A table's `elements` are ColumnDef and Constraint nodes. See keys.c. */
 
 #define BIFANG_UNIQUE_HINT                                                                      \
 	"A lake table has one key. UNIQUE becomes that key only if the table has no other and the " \
@@ -102,7 +105,8 @@ bifang_utility_choose_key(List **elements, const List *required, const char *tab
 /* Returns the names (String) of the table's NOT NULL columns. */
 extern List *bifang_utility_not_null(Oid relid);
 /*
- * Builds the CHECK constraint that carries the key's name. `freed` is as for bifang_index_name().
+ * Builds the CHECK constraint that carries the key's name. A generated name may be one of `freed`
+ * (char *), which are about to be dropped.
  */
 extern Constraint *
 bifang_utility_name_of_key(const Constraint *key, Oid schema, const char *table, const List *freed);
@@ -119,7 +123,7 @@ extern List *bifang_utility_declare_key(CreateForeignTableStmt *stmt);
 /* Returns a hint for the first constraint that PostgreSQL will refuse on a foreign table. */
 extern BifangHint bifang_utility_constraints_hint(const List *elements);
 
-/* like.c: the LIKE clause of CREATE TABLE. */
+/* The LIKE clause of CREATE TABLE. See like.c. */
 
 /* The parts of CREATE TABLE ... (LIKE ...) that are applied after the new table exists. */
 typedef struct BifangLikeExtras
@@ -132,22 +136,23 @@ typedef struct BifangLikeExtras
 extern BifangLikeExtras bifang_utility_expand_like(CreateForeignTableStmt *stmt);
 /*
  * Adds the keys that PostgreSQL's own expansion of LIKE would miss. A heap table gets the key of a
- * lake table, and a foreign table gets a warning for each key. Returns false if nothing changed.
+ * lake table, and a foreign table gets a warning for each key. Returns false if no LIKE clause is
+ * of either kind.
  */
 extern bool bifang_utility_complete_like(CreateStmt *stmt);
 
-/* create_as.c: CREATE TABLE AS. */
+/* CREATE TABLE AS. See create_as.c. */
 
 extern bool bifang_utility_create_as(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_explain(const BifangUtility *u, Node *stmt);
 
-/* tables.c: DROP, LOCK and COMMENT. */
+/* DROP, LOCK and COMMENT. See tables.c. */
 
 extern bool bifang_utility_drop(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_lock(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_comment(const BifangUtility *u, Node *stmt);
 
-/* index.c: statements on indexes. */
+/* Statements on indexes. See index.c. */
 
 extern bool bifang_utility_index(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_rename_index(const BifangUtility *u, Node *stmt);
@@ -155,17 +160,17 @@ extern bool bifang_utility_rename_index(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_ignore_index(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_drop_indexes(const BifangUtility *u, DropStmt *drop);
 
-/* alter.c: ALTER TABLE. */
+/* ALTER TABLE. See alter.c. */
 
 extern bool bifang_utility_alter(const BifangUtility *u, Node *stmt);
 extern void bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid relid,
 									  BifangDdlSteps how);
 
-/* copy.c: the COPY statement. */
+/* The COPY statement. See copy.c. */
 
 extern bool bifang_utility_copy(const BifangUtility *u, Node *stmt);
 
-/* staging.c: COPY through a temporary file. */
+/* COPY through a temporary file. See staging.c. */
 
 /* Runs a COPY whose file is in an object store, through a temporary file. */
 extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);

@@ -35,8 +35,10 @@ extern BifangTranslation bifang_utility_translation(const Node *stmt);
  */
 extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
 
-/* Gives INSERT ... ON CONFLICT (key) into a lake table the form that the planner accepts.
- * Adds the partitions on which that depends to *seen. */
+/*
+ * Rewrites a lake table's INSERT ... ON CONFLICT (key) into a form that the planner accepts. Adds
+ * the partitions on which that depends to *seen.
+ */
 extern void bifang_utility_translate_conflict(Query *query, List **seen);
 /* Adds a hint to the server's refusal of MERGE. */
 extern void bifang_utility_hint_at_merge(ErrorData *e);
