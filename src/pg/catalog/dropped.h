@@ -25,7 +25,10 @@ extern void bifang_dropped_insert(const BifangLakeTable *t);
 extern List *bifang_dropped_tables(void);
 /* Returns the most recently dropped table of this name, or NULL. */
 extern const BifangDropped *bifang_dropped_last(const char *catalog, BifangName name);
-/* Returns a hint on how to bring back the options' lake table; NULL if undrop_table() cannot. */
+/*
+ * Returns a hint on how to bring back the dropped lake table that `o` names, or NULL if
+ * undrop_table() cannot.
+ */
 extern const char *bifang_dropped_hint(const BifangOptions *o, const char *catalog);
 /* Deletes the row of bifang.dropped_table. Returns false if another transaction has done so. */
 extern bool bifang_dropped_take(const BifangDropped *d);

@@ -14,10 +14,14 @@
 /* Empties bifang.replaced_id of the ids that an earlier restore has recorded. */
 extern void bifang_replaced_reset(void);
 extern void bifang_replaced_add(int64 table_id);
-/* Deletes the catalog rows restored so far for replaced tables, except in bifang.iceberg_tables. */
+/*
+ * Deletes the catalog rows restored so far for the lake tables that a restore replaces with new
+ * ones, except in bifang.iceberg_tables.
+ */
 extern void bifang_replaced_sweep(void);
 /*
- * Advances the id sequences of tables, ledgers and intents, to avoid the ids in a dump's catalog.
+ * Advances the id sequences of tables, ledgers and queued catalog changes, to avoid the ids in a
+ * dump's catalog.
  */
 extern void bifang_replaced_avoid_ids(void);
 

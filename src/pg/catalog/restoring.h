@@ -63,7 +63,7 @@ extern const char *bifang_restoring_hint(Oid relid);
 extern const BifangRestoring *bifang_restoring_unloaded(Oid relid);
 /* True if the dump's rows go, or may go, through this foreign table into a new lake table. */
 extern bool bifang_restoring_loads(const BifangRestoring *r);
-/* Has a running restore made this lake table? */
+/* True if a running restore has created this lake table, and may also load its dump's catalog. */
 extern bool bifang_restoring_made(int64 table_id);
 /* Stores a table's restore state: inserts a new row, or updates the row that was read. */
 extern void bifang_restoring_write(const BifangRestoring *r);

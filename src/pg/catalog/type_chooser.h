@@ -8,8 +8,8 @@
 
 /*
  * Returns the role that chose a column's type: the table's owner, or the current role if there is
- * no table. Returns InvalidOid for a built-in type, and for a mirror, which has the types of its
- * source.
+ * no table. Returns InvalidOid for a built-in type, and for a mirror from bifang.create_mirror(),
+ * which has the types of its source.
  */
 extern Oid bifang_type_chooser(Oid relid, Oid typid);
 

@@ -10,12 +10,12 @@
 
 /* The hooks and transaction callbacks. Each is installed once, at load. */
 
-/* hooks.c: installs the planner, executor, utility and other hooks. */
+/* Installs the planner, executor, utility and other hooks. See hooks.c. */
 extern void bifang_install_hooks(void);
-/* xact.c: registers the callbacks for the ends of transactions. */
+/* Registers the callbacks for the ends of transactions. See xact.c. */
 extern void bifang_install_transaction_callbacks(void);
 
-/* insert.c: the wrapper's callbacks for statements that write. */
+/* The wrapper's callbacks for statements that write. See insert.c. */
 extern int bifangIsForeignRelUpdatable(Relation rel);
 extern List *bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relation,
 									 int subplan_index);

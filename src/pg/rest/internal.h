@@ -10,7 +10,7 @@
 #include "pg/rest/request.h"
 #include "pg/table/table.h"
 
-/* privileges.c: a role's rights on tables. */
+/* A role's rights on tables. See privileges.c. */
 typedef enum BifangRestRight
 {
 	BIFANG_REST_NONE,
@@ -39,8 +39,8 @@ extern bool bifang_rest_find(const BifangRest *r, BifangName name, BifangLakeTab
 /* Opens the table's newest state. Refuses the request unless the role may read the table. */
 extern BifangRestTable *bifang_rest_open(BifangRest *r, BifangName name);
 /*
- * Opens a table as bifang_rest_open() does, but does not read its metadata, which may be damaged.
- * The result's `right` is reliable only from BIFANG_REST_ALTER upward.
+ * Looks up a table and checks that the role may read it, but does not read its metadata, which may
+ * be damaged. The result's `right` is reliable only from BIFANG_REST_ALTER upward.
  */
 extern BifangRestTable *bifang_rest_open_row(BifangRest *r, BifangName name);
 /*
@@ -51,7 +51,7 @@ extern void bifang_rest_require(BifangRest *r, const BifangRestTable *t, BifangR
 								const char *action);
 extern void bifang_rest_require_usage(BifangRest *r, const char *action);
 
-/* credentials.c: vended storage credentials. */
+/* Vended storage credentials. See credentials.c. */
 
 /*
  * Vends storage credentials for a table's directory, as the JSON object of a StorageCredential's
@@ -59,12 +59,12 @@ extern void bifang_rest_require_usage(BifangRest *r, const char *action);
  */
 extern const char *bifang_rest_vend(BifangRest *r, const char *table_dir, bool may_write);
 
-/* flush.c: flushing a table before an engine loads it. */
+/* Flushing a table before an engine loads it. See flush.c. */
 extern bool bifang_rest_needs_flush(const BifangRestTable *t);
 /* Implements bifang.rest_flush(): flushes the table that the request names. */
 extern void bifang_rest_flush_table(BifangRest *r);
 
-/* flush_worker.c: flushing in a background worker. */
+/* Flushing in a background worker. See flush_worker.c. */
 
 /* Starts a background worker that flushes the table and commits, and waits for it. Raises the
  * worker's error. Both wait for locks, and this function for a free slot, until lock_timeout. */
@@ -74,7 +74,7 @@ extern void bifang_rest_flush_in_worker(Oid relid);
 extern PGDLLEXPORT void bifang_rest_flush_main(Datum arg);
 
 /*
- * listing.c: the tables and namespaces that a role sees.
+ * The tables and namespaces that a role sees. See listing.c.
  *
  * A namespace exists if it has properties or tables, or if a namespace below it exists. A role
  * without USAGE on the server sees only the namespaces of the tables that it sees.
@@ -91,7 +91,7 @@ extern void bifang_rest_require_namespace(BifangRest *r, const char *ns);
 /* Returns true if the namespace has a table, a view or another namespace in it, for any role. */
 extern bool bifang_rest_has_members(const BifangRest *r, const char *ns);
 
-/* load.c: responses that contain a table's metadata. */
+/* Responses that contain a table's metadata. See load.c. */
 
 /* Answers with the protocol's LoadTableResult for the table's current state. */
 extern void bifang_rest_put_table(BifangRest *r, const BifangRestTable *t);
@@ -104,10 +104,13 @@ extern void bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m,
 									 const char *metadata_path, const char *table_dir);
 /* Creates the data and metadata directories of a local table, for engines to write into. */
 extern BfStatus bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err);
-/* Returns the table's current metadata as other engines see it, without the private branch. */
+/*
+ * Returns the table's current metadata as other engines see it, without the Iceberg branch that is
+ * hidden from them.
+ */
 extern BfIceMetadata *bifang_rest_public_metadata(const BifangRest *r, const BifangTable *t);
 
-/* namespaces.c: the namespace functions that operations on tables use. */
+/* The namespace functions that operations on tables use. See namespaces.c. */
 
 /* Refuses the request unless a table can be put into the namespace: it exists, or the database has
  * a schema of that name. */
@@ -117,7 +120,7 @@ extern void bifang_rest_enter_namespace(BifangRest *r, const char *ns);
  */
 extern bool bifang_rest_keep_namespace(const BifangRest *r, const char *ns);
 
-/* tables.c: adds a table that an engine creates to the catalog. */
+/* Adding a table that an engine creates to the catalog. See tables.c. */
 
 /* Locks a table name against concurrent creation. Returns true if the table exists. */
 extern bool bifang_rest_lock_name(const BifangRest *r, BifangName name);
@@ -126,7 +129,7 @@ extern void bifang_rest_check_new_name(BifangRest *r, BifangName name);
 /* Checks the paths of a table's first metadata, writes it, and inserts the catalog's row. */
 extern BifangLakeTable bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m);
 
-/* locations.c: checks of the paths and properties that an engine sends. */
+/* Checks of the paths and properties that an engine sends. See locations.c. */
 typedef struct BifangRestDirectory
 {
 	const char *path;
@@ -163,29 +166,29 @@ extern void bifang_rest_check_files(BifangRest *r, const BfLocation *location,
  * sets the status unless that is 200, or 204 for an empty answer.
  */
 
-/* listing.c: the operations that list namespaces and tables. */
+/* The operations that list namespaces and tables. See listing.c. */
 extern void bifang_rest_list_namespaces(BifangRest *r);
 extern void bifang_rest_list_tables(BifangRest *r);
 
-/* namespaces.c: the operations on a namespace. */
+/* The operations on a namespace. See namespaces.c. */
 extern void bifang_rest_create_namespace(BifangRest *r);
 extern void bifang_rest_load_namespace(BifangRest *r);
 extern void bifang_rest_namespace_exists(BifangRest *r);
 extern void bifang_rest_drop_namespace(BifangRest *r);
 extern void bifang_rest_update_properties(BifangRest *r);
 
-/* load.c: the operations that read a table. */
+/* The operations that read a table. See load.c. */
 extern void bifang_rest_load_table(BifangRest *r);
 extern void bifang_rest_table_exists(BifangRest *r);
 extern void bifang_rest_load_credentials(BifangRest *r);
 
-/* tables.c: the operations that create, rename and drop tables. */
+/* The operations that create, rename and drop tables. See tables.c. */
 extern void bifang_rest_create_table(BifangRest *r);
 extern void bifang_rest_register_table(BifangRest *r);
 extern void bifang_rest_rename_table(BifangRest *r);
 extern void bifang_rest_drop_table(BifangRest *r);
 
-/* commit.c: the operations that commit changes. */
+/* The operations that commit changes. See commit.c. */
 extern void bifang_rest_update_table(BifangRest *r);
 extern void bifang_rest_commit_transaction(BifangRest *r);
 

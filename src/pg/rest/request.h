@@ -93,8 +93,10 @@ extern const char *bifang_rest_location(const char *path);
 
 /* ---- the catalog's tables ---- */
 
-/* Runs SQL with the rights of the extension's owner, as bifang_spi_internal does. The caller has
- * checked the role's privileges. Arguments end with NULL. */
+/*
+ * Runs SQL with the rights of the extension's owner, and returns its rows. The caller has checked
+ * the role's privileges. The parameters are strings, and end with NULL.
+ */
 extern BifangSpiRows bifang_rest_sql(const char *sql, ...) __attribute__((sentinel));
 
 #endif

@@ -10,9 +10,12 @@
 
 extern BfRoster bifang_roster;
 
-/* roster.c: the databases that get background work. */
+/* The databases that get background work. See roster.c. */
 
-/* Refreshes the scheduler's list of databases from pg_database. A valid `only` limits it to one. */
+/*
+ * Refreshes the scheduler's list of databases from pg_database. A valid `only` limits the list to
+ * that database. The list is not read while pg_database is locked.
+ */
 extern void bifang_roster_find_databases(Oid only);
 /*
  * True if a command that needs the database free of connections is dropping, renaming, moving or
@@ -22,7 +25,7 @@ extern bool bifang_database_is_locked(Oid database);
 /* Stops scheduling work for all databases, and forgets the databases that have no worker. */
 extern void bifang_roster_give_up(void);
 
-/* leases.c: periodic checks of warehouse leases. */
+/* Periodic checks of warehouse leases. See leases.c. */
 
 /* Waits until the server is a primary. Meanwhile it records that the standby is streaming. */
 extern void bifang_await_promotion(void);
@@ -36,7 +39,7 @@ extern bool bifang_leases_take_news(void);
 /* True if the pool must leave a background worker slot free for the checks of leases. */
 extern bool bifang_leases_need_slot(void);
 
-/* pool.c: the worker processes. */
+/* The worker processes. See pool.c. */
 
 /*
  * Collects the workers' results, and then starts, assigns and stops workers as needed. Returns the

@@ -15,7 +15,7 @@
 #include "store/access_check.h"
 #include "vec/type.h"
 
-/* short_timeout.c: limits the wait for servers that do not answer. */
+/* Short timeouts for servers that do not answer. See short_timeout.c. */
 extern bool bifang_server_is_unresponsive(Oid serverid);
 /*
  * Marks a server as unresponsive for this statement, if a failed request that started at `began`
@@ -24,13 +24,13 @@ extern bool bifang_server_is_unresponsive(Oid serverid);
 extern void bifang_note_if_unresponsive(Oid serverid, TimestampTz began, int wait_ms);
 
 /*
- * Runs `work` as bifang_attempt() does, with a short store_timeout. Returns NULL, or the reason why
- * it failed or was skipped.
+ * Runs `work` in a subtransaction, with a short store_timeout. Returns NULL, or the reason why it
+ * failed or was skipped.
  */
 extern const char *
 bifang_attempt_with_short_timeout(Oid serverid, void (*work)(void *arg), void *arg);
 
-/* visible.c: the columns and paths that a role may see. */
+/* The columns and paths that a role may see. See visible.c. */
 
 /*
  * True if the user may see all columns of the lake table. USAGE on the server allows that, since it
@@ -42,13 +42,17 @@ extern bool bifang_sees_field(const BifangOptions *o, const BfSchema *schema, in
 
 /* The text shown to a monitoring role in place of a message, which may quote a table's values. */
 #define BIFANG_HIDDEN "(hidden)"
-/* Runs `work` on a table. If the current user may monitor the table but not read it, `work` has the
- * owner's rights, the functions above show no path and no column, and an error keeps only its
- * SQLSTATE. */
+/*
+ * Runs `work` on a table. If the current user may monitor the table but not read it, `work` has the
+ * owner's rights, no path and no column is shown, and an error keeps only its SQLSTATE.
+ */
 extern void bifang_inspect(Oid relid, void (*work)(void *arg), void *arg);
 /* True while bifang_inspect() runs for a role that may monitor the table but not read it. */
 extern bool bifang_inspects_for_monitor(void);
-/* Runs bifang_show_each() for an SQL function, with the access rules of bifang_inspect(). */
+/*
+ * Implements a set-returning SQL function whose first argument is a table: `show` adds the result
+ * rows. A role that may only monitor the table sees no paths or columns; see bifang_inspect().
+ */
 extern Datum
 bifang_inspect_each(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o));
 
@@ -59,7 +63,7 @@ extern void bifang_show_values(BifangShow *r, BfShownRow row);
 /* Adds the values as a complete result row. Does nothing if there are none. */
 extern void bifang_show_row(BifangShow *r, BfShownRow row);
 
-/* check_server.c and its parts: the state and the steps of bifang.check_server(). */
+/* The state and the steps of bifang.check_server(). See check_server*.c. */
 typedef struct BifangServerCheck
 {
 	BifangShow rows;

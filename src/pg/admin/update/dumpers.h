@@ -9,7 +9,7 @@
 /*
  * Grants SELECT on the extension's newer dumped tables to each role that may read all dumped tables
  * of an earlier release. A role that was denied one of them gets nothing. With `updating`, messages
- * name both kinds of roles. The caller is a superuser.
+ * name the roles that got the grant, and the roles that did not. The caller is a superuser.
  */
 extern void bifang_dumpers_extend(bool updating);
 

@@ -9,11 +9,11 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/server/error.h"
 
-/* releases.c: the release that made a table, and its compatibility options. */
+/* The release that made a table, and its compatibility options. See releases.c. */
 
 /* Returns the release of the extension under which the foreign table was created. */
 extern BifangRelease bifang_release_of_table(Oid relid);
-/* Returns the transaction that installed, or updated to, a release. Not for the first release. */
+/* Returns the transaction that installed, or updated to, a release. `release` must be after 0.1. */
 extern TransactionId bifang_release_began_in(BifangRelease release);
 
 /*
@@ -21,10 +21,10 @@ extern TransactionId bifang_release_began_in(BifangRelease release);
  * the table needs none, or has them.
  */
 extern bool bifang_release_keep_rules(Oid relid, BifangRelease last);
-/* Removes the compatibility options that bifang_release_keep_rules() sets. */
+/* Removes the compatibility options that keep a table's behavior of release `last`. */
 extern void bifang_release_drop_rules(Oid relid, BifangRelease last);
 
-/* update_guard.c: checks that an update is safe. */
+/* The checks that an update is safe. See update_guard.c. */
 
 /* Raises 55006 if a session of this database may still have the previous library, or if a prepared
  * transaction may have written to the extension's tables. Version 0.1 released its locks on them

@@ -12,9 +12,15 @@
 
 #include "read/row_digest/record.h"
 
-/* Stores the digests of a change's rows. Commands after `cid` see them. */
+/*
+ * Stores the digests of the rows that a statement has updated or deleted. Commands after `cid` see
+ * them.
+ */
 extern void bifang_row_digests_insert(int64 change_id, const BfDigestRecord *r, CommandId cid);
-/* Reads the digests of a change's rows into *out, which may be NULL. False if it has none. */
+/*
+ * Reads the digests of the rows that a statement has updated or deleted into *out, which may be
+ * NULL. Returns false if the change has none.
+ */
 extern bool
 bifang_row_digests_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestRecord *out);
 extern void bifang_row_digests_delete(int64 change_id);
@@ -25,7 +31,10 @@ extern void bifang_row_digests_delete(int64 change_id);
  * runs, as in row_locks.h.
  */
 extern void bifang_row_digests_lock(int64 table_id, bool exclusive, const BfDigestRecord *r);
-/* Returns the digests (BfDigestRecord *) of the rows that other transactions have locked. */
+/*
+ * Returns the digests (BfDigestRecord *) of the rows that other transactions have locked in exactly
+ * this mode, exclusive or shared.
+ */
 extern List *bifang_row_digests_of_locks(BfArena *a, int64 table_id, bool exclusive);
 
 #endif

@@ -2,10 +2,11 @@
  * pg/catalog/changes/row_locks.h: rows of bifang.row_lock, one for each row that FOR UPDATE or FOR
  * SHARE has locked.
  *
- * A lock names a place, as bifang.deleted does, and counts while its holder runs. The holder is a
- * subtransaction, so a rollback to a savepoint frees the row, and a prepared transaction keeps it.
- * It deletes the tuple at once: others still find it until the transaction ends, and nobody has to
- * clean up. Only a worker's copies for moved rows outlive their holders, until its next job.
+ * A lock names a row's position, as bifang.deleted does, and counts while its holder runs. The
+ * holder is a subtransaction, so a rollback to a savepoint frees the row, and a prepared
+ * transaction keeps it. It deletes the tuple at once: others still find it until the transaction
+ * ends, and nobody has to clean up. Only a worker's copies for moved rows outlive their holders,
+ * until its next job.
  */
 #ifndef BIFANG_PG_CATALOG_CHANGES_ROW_LOCKS_H
 #define BIFANG_PG_CATALOG_CHANGES_ROW_LOCKS_H
@@ -38,8 +39,10 @@ bifang_row_locks_of_others(BifangRowLocks *l, int64 table_id, int64 source, int6
 /* Locks the row for the current subtransaction. wanted->holder is ignored. */
 extern void bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted);
 
-/* Returns all locks in force, as BifangRowLock *, for a job that moves rows while no statement runs
- * on the table. Copies whose holders have ended are deleted. */
+/*
+ * Returns all locks in force, as BifangRowLock *, for a job that moves rows while no statement runs
+ * on the table. Locks that were copied to moved rows are deleted if their holders have ended.
+ */
 extern List *bifang_row_locks_held(BifangRowLocks *l, int64 table_id);
 extern void bifang_row_locks_copy(BifangRowLocks *l, const BifangRowLock *at_new_place);
 extern void bifang_row_locks_drop(int64 table_id);

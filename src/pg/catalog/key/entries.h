@@ -47,7 +47,7 @@ extern bool
 bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapshot except);
 extern ItemPointerData bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key,
 											  int64 ledger_id, int64 entry, CommandId cid);
-/* Deletes an entry, unless another transaction is deleting it or has done so. */
+/* Deletes a key's index entry, unless another transaction is deleting it or has done so. */
 extern void bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid);
 /* Deletes the visible index entries of the log rows in `covered`, or of all rows if it is NULL. */
 extern void bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot snap);
@@ -55,7 +55,7 @@ extern void bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, 
 /* The state of a table's primary key index: a row of bifang.key_index. */
 typedef struct BifangKeyState
 {
-	int64 generation; /* a version number, unique among all versions of all these rows */
+	int64 generation; /* the row's version number, never used twice in bifang.key_index */
 	int64 format;
 	const char *moved; /* the log rows that may lack an index entry, as the text of a BfCoverage */
 } BifangKeyState;

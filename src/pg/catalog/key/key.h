@@ -22,7 +22,10 @@ typedef struct BifangKey
 	int64_t format; /* identifies the key's encoding; index rows of another format do not match */
 } BifangKey;
 
-/* Finds the key's fields. Returns false if one is missing, or has a type that no key takes. */
+/*
+ * Finds the key's fields. Returns false if one is missing, or has a type that a primary key does
+ * not allow.
+ */
 extern bool bifang_key_resolve(BifangKey *key, const BfSchema *schema);
 
 /* Raises the error for a lake table that has lost a column of its primary key. */

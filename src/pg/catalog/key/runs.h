@@ -36,8 +36,8 @@ typedef struct BifangKeyRun
 } BifangKeyRun;
 
 /*
- * True if the index run is of a direct load. Its only file is then the load's ledger, and its row
- * positions are ledger entries.
+ * True if the index run covers a direct load, a bulk insert straight into Parquet. Its only file is
+ * then the load's ledger, and its row positions are ledger entries.
  */
 static inline bool
 bifang_run_is_of_load(const BifangKeyRun *run)
@@ -52,7 +52,10 @@ bifang_run_is_of_load(const BifangKeyRun *run)
 extern List *bifang_key_runs(int64 table_id, Snapshot snap, bool whole);
 /* Inserts a row of bifang.key_run. Commands after `cid` see it, and so does the next command. */
 extern void bifang_key_run_insert(int64 table_id, const BifangKeyRun *run, CommandId cid);
-/* Deletes a run and its blocks. The caller has the index's lock, or the table's exclusive lock. */
+/*
+ * Deletes a sorted run of the key index and its blocks. The caller has the index's lock, or the
+ * table's exclusive lock.
+ */
 extern void bifang_key_run_delete(int64 table_id, int64 run_id);
 extern void bifang_key_runs_drop(int64 table_id);
 
@@ -78,8 +81,8 @@ typedef struct BifangRunReader
 } BifangRunReader;
 
 /*
- * Starts to read a run at the first key that is not below `from`, which is borrowed. The reader may
- * then end at any greater key. With `from` NULL, it reads the whole run.
+ * Starts to read a sorted run of the key index at the first key that is not below `from`, which is
+ * borrowed. The reader may then end at any greater key. With `from` NULL, it reads the whole run.
  */
 extern void bifang_run_begin(BifangRunReader *r, const BifangIndexed *b, const BifangKeyRun *run,
 							 const BfPkKey *from, Snapshot snap);
@@ -99,9 +102,12 @@ typedef struct BifangRunWriter BifangRunWriter;
 
 /* Starts to write a sorted run of the key index. Commands after `cid` will see it. */
 extern BifangRunWriter *bifang_run_create(const BifangKey *key, CommandId cid);
-/* Appends an item to the run. Items must be added in the order of their keys. */
+/* Appends an item to the key index's sorted run. Items must be added in the order of their keys. */
 extern void bifang_run_add(BifangRunWriter *w, const BfPkItem *item);
-/* Stores the run with its list of files, and frees the writer. The next command sees the run. */
+/*
+ * Stores the key index's sorted run with its list of files, and frees the writer. The next command
+ * sees the run.
+ */
 extern void bifang_run_finish(BifangRunWriter *w, int64 *files, int32 n_files);
 
 #endif

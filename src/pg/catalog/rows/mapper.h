@@ -6,8 +6,8 @@
  *
  *   #define AT(member) BIFANG_MEMBER(BifangWork, member)
  *   static const Size columns[] = {AT(table_id), AT(kind), ...};
- *   static const BifangFields fields = BIFANG_FIELDS("work", BifangWork, BIFANG_NO_MEMBER,
- * columns);
+ *   static const BifangFields fields =
+ *       BIFANG_FIELDS("work", BifangWork, BIFANG_NO_MEMBER, columns);
  *
  *   bifang_fields_find(&fields, &(BifangLookup){"work_pkey", {BIFANG_IS(id)}, snap}, &work);
  *
@@ -88,7 +88,7 @@ typedef struct BifangKeyMatch
 typedef enum BifangSees
 {
 	BIFANG_SEES_LATEST,
-	BIFANG_SEES_WORK,		/* the snapshot of bifang_work_snapshot() */
+	BIFANG_SEES_WORK,		/* the latest in READ COMMITTED, else the transaction's snapshot */
 	BIFANG_SEES_CATALOG,	/* the catalog snapshot, from GetCatalogSnapshot() */
 	BIFANG_SEES_UNCOMMITTED /* a dirty snapshot, which sees uncommitted rows too */
 } BifangSees;
@@ -171,7 +171,7 @@ extern List *bifang_array_list(Datum array, Oid element);
  * Updates the struct's row, or inserts one if it has no TID. The struct's TID is stale afterwards.
  */
 extern void bifang_fields_write(const BifangFields *f, const void *object);
-/* Writes as bifang_fields_write() does, but with a schema's future name in the first column. */
+/* Updates or inserts the struct's row, with a schema's future name in the first column. */
 extern void bifang_fields_write_in(const BifangFields *f, const void *object, const char *schema);
 extern void bifang_fields_delete(const BifangFields *f, const void *object);
 

@@ -29,8 +29,8 @@ extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
 /* Returns the object store with the credentials of o->userid, or o->store if that is set. */
 extern BfStore *bifang_store_of(const BifangOptions *o);
 /*
- * Returns the store with the credentials of the table's owner; for a server's options, of
- * o->userid.
+ * Returns the object store with the credentials of the table's owner. If `o` has only a server's
+ * options, the credentials are those of o->userid.
  */
 extern BfStore *bifang_store_of_owner(const BifangOptions *o);
 /* Returns the object store for work on a lake table, or NULL if its catalog has no server. */
@@ -52,7 +52,8 @@ extern BfStore *bifang_store_of_warehouse(Oid serverid);
 /*
  * Returns the object store for a path that the current user passes to a function. The server is the
  * one whose warehouse or allowed_locations cover the path, or else the only one on which the user
- * has a store's credentials. Returns NULL for a local path. Raises if there is no such server.
+ * has a store's credentials. Returns NULL for a local path. Raises if the user has USAGE on no such
+ * server.
  */
 extern BfStore *bifang_store_of_argument(const char *path);
 

@@ -17,7 +17,7 @@ typedef struct BifangBadRecords
 	const char *topic; /* the records' topic; NULL: all topics, partitions and offsets */
 	int32 partition;
 	int64 first_offset;
-	int64 before; /* only records ingested before this TimestampTz */
+	int64 before; /* selects records ingested before this TimestampTz */
 } BifangBadRecords;
 
 /* True if bifang.bad_record exists. It is missing until the extension is updated. */

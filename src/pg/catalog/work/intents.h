@@ -44,7 +44,8 @@ typedef struct BifangIntent
  */
 extern void bifang_intent_insert(const BifangIntent *intent, const BifangOptions *o);
 /*
- * Returns a table's undelivered catalog changes (BifangIntent *), oldest first; 0: of all tables.
+ * Returns a table's undelivered catalog changes (BifangIntent *), oldest first. A `table_id` of 0
+ * selects all tables.
  */
 extern List *bifang_intents(int64 table_id);
 extern bool bifang_intents_exist(int64 table_id);

@@ -15,7 +15,7 @@
 
 /* Stores a table's warning, replacing a similar earlier one. `hint` may be NULL. */
 extern void bifang_warning_store(int64 table_id, const char *message, const char *hint);
-/* Deletes the warnings that were last given before that time, and returns their number. */
+/* Deletes the warnings that were last raised before that time, and returns their number. */
 extern int64 bifang_warnings_delete(int64 table_id, TimestampTz before);
 
 #endif
