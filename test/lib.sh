@@ -42,6 +42,9 @@ as_server() {
 	fi
 }
 
+# The scripts call make with their own number of jobs. It would warn about those of a make above it.
+MAKEFLAGS=$(sed -E 's/(^| )(-j[0-9]*|--jobserver[^ ]*)//g' <<<"${MAKEFLAGS:-}")
+
 # Builds programs of test/core.mk into build/core. Suites that run side by side may need the same one.
 build_programs() {
 	flock -o "$ROOT/build/programs.lock" make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$ROOT" "${@/#/build/core/}"
