@@ -111,7 +111,9 @@ bifang_load_gone(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedger 
 		return;
 	if (bifang_load_file_read(a, relid, t, l->offload_path, &load, &err) != BF_OK)
 		load = NULL;
-	BIFANG_CALL(bf_scan_loaded_damage, a, t, load, l->offload_path, l->end_entry, entries, out);
+	/* Without a load, the call reads the failure from `err`. BIFANG_CALL would clear it. */
+	BIFANG_CHECK(
+		bf_scan_loaded_damage(a, t, load, l->offload_path, l->end_entry, entries, out, &err), &err);
 }
 
 /* ---- garbage ---- */

@@ -119,6 +119,12 @@ like(sql(q{SELECT what FROM bifang.check('hurt') WHERE severity = 'error'}), qr/
 sql(q{SELECT bifang.repair('hurt'); SELECT bifang.flush('hurt')});
 is(sql(q{SET bifang.ref = 'main'; SELECT count(*) BETWEEN 10000 AND 19999 FROM hurt}), 't', 'repair saves the other files');
 
+sql('CREATE FOREIGN TABLE unlisted (id int, s text) SERVER lake;' . load('unlisted', 1) . q{INSERT INTO unlisted VALUES (0, 'later')});
+truncate((files('lake/public/unlisted/_offload/*.load.avro'))[0], 20);
+like(sql(q{SELECT what FROM bifang.check('unlisted') WHERE severity = 'error'}), qr/^lost/m, "check names a damaged list of a load's files");
+sql(q{SELECT bifang.repair('unlisted')});
+is(sql('SELECT s FROM unlisted'), 'later', 'and repair makes the table readable');
+
 # As after a restore to an earlier time.
 sql('CREATE FOREIGN TABLE forgotten (id int, s text) SERVER lake;' . load('forgotten', 1) . q{DELETE FROM bifang.ledger WHERE table_name = 'forgotten';} . $collect);
 is(scalar(files('lake/public/forgotten/{data/*,_bifang/*.parquet,_offload/*}')), 2, 'a committed load that the catalog lacks keeps its files');
