@@ -19,6 +19,7 @@
 
 #define BLOCK_EXPANSION_MAX 255
 #define FRAME_MAGIC UINT32_C(0x184d2204)
+#define FRAME_HEADER_BYTES_MIN 7
 /* What LZ4F_decompress asks for when it waits for the next block's header. */
 #define BLOCK_HEADER_BYTES 4
 
@@ -211,7 +212,7 @@ bfi_lz4_frame_decompress(BfCodecContext *ctx, const uint8_t *src, size_t n, BfSi
 	}
 	/* Some old clients leave out the end mark: then all that is missing is the next block's header.
 	 */
-	if (hint != 0 && (hint != BLOCK_HEADER_BYTES || n <= LZ4F_HEADER_SIZE_MIN))
+	if (hint != 0 && (hint != BLOCK_HEADER_BYTES || n <= FRAME_HEADER_BYTES_MIN))
 		return bfi_codec_corrupt(err, BF_CODEC_LZ4_FRAME, "it ends too early");
 	return BF_OK;
 }

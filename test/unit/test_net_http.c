@@ -298,3 +298,27 @@ TEST(http_call_repeats_a_slow_request)
 	EXPECT_EQ(call.response.status, 200);
 	EXPECT_EQ(call.n_sent, 2);
 }
+
+static int64_t
+retry_after_of(const char *value)
+{
+	BfHttpCall call = call_of(SERVER(bf_arena_printf(
+		test_arena(), "HTTP/1.1 200 OK\r\nretry-after: %s\r\nConnection: close\r\n\r\n", value)));
+
+	return bf_http_call(&call, test_arena(), &test_err) == BF_OK ? call.response.retry_after_s : -1;
+}
+
+TEST(http_retry_after_has_seconds_or_a_date)
+{
+	char date[BF_HTTP_DATE_BYTES];
+	int64_t seconds;
+
+	EXPECT_EQ(retry_after_of("120"), 120);
+	EXPECT_EQ(retry_after_of("99999999999999999999"), INT32_MAX);
+	EXPECT_EQ(retry_after_of("-5"), 0);
+	EXPECT_EQ(retry_after_of("soon"), 0);
+	EXPECT_EQ(retry_after_of("Sun, 06 Nov 1994 08:49:37 GMT"), 0);
+	bf_http_date_text(date, test_host()->now_us(test_host()) / 1000000 + 1000);
+	seconds = retry_after_of(date);
+	EXPECT(seconds > 900 && seconds <= 1000);
+}

@@ -16,6 +16,9 @@
 /* Of libcurl 7.84 and 7.87. An older library refuses them, which does no harm. */
 #define INFO_CA_FILE ((CURLINFO) (CURLINFO_STRING + 61))
 #define OPTION_QUICK_EXIT ((CURLoption) (CURLOPTTYPE_LONG + 322))
+/* The codes for a refused certificate. From 7.62 on, libcurl uses the second for both cases. */
+#define CODE_WRONG_HOST_NAME ((CURLcode) 51)
+#define CODE_UNKNOWN_AUTHORITY ((CURLcode) 60)
 
 static curl_socket_t
 on_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *to)
@@ -298,21 +301,34 @@ without_login(BfArena *a, const char *url)
 						   host[n] == '@' ? host + n + 1 : host);
 }
 
+/* Reads the header Retry-After, which has seconds or a date. libcurl does so only from 7.66 on. */
+static int64_t
+retry_after_s(const BfHttpTransfer *t)
+{
+	const char *value = bf_http_header(&t->response, "Retry-After");
+	int64_t seconds;
+
+	if (value == NULL)
+		return 0;
+	if (bf_ascii_number(value, strlen(value), INT32_MAX, &seconds) > 0)
+		return seconds < 0 ? INT32_MAX : seconds;
+	seconds = t->curl->getdate(value, NULL) - t->net->host->now_us(t->net->host) / 1000000;
+	return seconds > 0 ? seconds : 0;
+}
+
 void
 bfi_http_easy_finish(BfHttpTransfer *t, CURLcode code)
 {
 	BfHttpResponse *r = &t->response;
-	curl_off_t retry_after_s = 0;
 	char *location = NULL;
 	long sent = 0;
 
-	(void) t->curl->getinfo(t->handle, CURLINFO_RETRY_AFTER, &retry_after_s);
 	(void) t->curl->getinfo(t->handle, CURLINFO_REDIRECT_URL, &location);
 	(void) t->curl->getinfo(t->handle, CURLINFO_REQUEST_SIZE, &sent);
 	t->code = t->has_enough ? CURLE_OK : code;
 	t->was_sent = sent > 0;
 	r->headers = t->headers;
-	r->retry_after_s = retry_after_s;
+	r->retry_after_s = retry_after_s(t);
 	r->location = location == NULL ? NULL : without_login(t->arena, location);
 	r->body = bf_http_text("");
 	if (t->body != NULL && t->error.code == BF_OK && bf_buffer_u8(t->body, 0, &t->error) == BF_OK)
@@ -329,9 +345,10 @@ bfi_http_easy_free(BfHttpTransfer *t)
 static bool
 may_pass(CURLcode code)
 {
-	return code != CURLE_PEER_FAILED_VERIFICATION && code != CURLE_SSL_CERTPROBLEM &&
-		   code != CURLE_SSL_CACERT_BADFILE && code != CURLE_URL_MALFORMAT &&
-		   code != CURLE_UNSUPPORTED_PROTOCOL && code != CURLE_WEIRD_SERVER_REPLY;
+	return code != CODE_WRONG_HOST_NAME && code != CODE_UNKNOWN_AUTHORITY &&
+		   code != CURLE_SSL_CERTPROBLEM && code != CURLE_SSL_CACERT_BADFILE &&
+		   code != CURLE_URL_MALFORMAT && code != CURLE_UNSUPPORTED_PROTOCOL &&
+		   code != CURLE_WEIRD_SERVER_REPLY;
 }
 
 BfStatus

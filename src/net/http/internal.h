@@ -26,8 +26,12 @@ typedef struct BfiCurl
 	__typeof__(curl_multi_remove_handle) *remove;
 	__typeof__(curl_multi_perform) *perform;
 	__typeof__(curl_multi_info_read) *info_read;
-	__typeof__(curl_multi_poll) *poll;
-	__typeof__(curl_multi_wakeup) *wakeup;
+	__typeof__(curl_version_info) *version_info;
+	__typeof__(curl_getdate) *getdate;
+	__typeof__(curl_multi_wait) *wait;
+	/* These two come with libcurl 7.68. With an older library, `wakeup` is NULL. */
+	__typeof__(curl_multi_wait) *poll;
+	CURLMcode (*wakeup)(CURLM *multi);
 } BfiCurl;
 
 /* One HTTP attempt, run by the transfer thread. Until `done` is set, the caller may read only the

@@ -7,11 +7,14 @@
 #include "net/http/internal.h"
 
 #define LIBRARY "libcurl.so.4"
+#define VERSION_MIN 0x073d00
 #define TRANSFER_BYTES_MAX ((size_t) 1 << 30)
 /* These need no reservation: the host has that many descriptors to spare. */
 #define CONNECTIONS_MIN 4
 #define WAIT_MS 10
 #define POLL_MS 1000
+/* How long a new transfer can stay in the queue if libcurl's wait cannot be interrupted. */
+#define SHORT_POLL_MS 2
 /* Dependent requests follow each other closely, and find the thread still there. */
 #define LINGER_MS 20
 
@@ -41,12 +44,23 @@ load(const BfNetHost *net, BfError *err)
 		{"curl_multi_init", &curl.multi_init},	  {"curl_multi_setopt", &curl.multi_setopt},
 		{"curl_multi_add_handle", &curl.add},	  {"curl_multi_remove_handle", &curl.remove},
 		{"curl_multi_perform", &curl.perform},	  {"curl_multi_info_read", &curl.info_read},
-		{"curl_multi_poll", &curl.poll},		  {"curl_multi_wakeup", &curl.wakeup},
+		{"curl_multi_wait", &curl.wait},		  {"curl_version_info", &curl.version_info},
+		{"curl_getdate", &curl.getdate},
 	};
+	static const BfNetFunction optional[] = {{"curl_multi_poll", &curl.poll},
+											 {"curl_multi_wakeup", &curl.wakeup}};
+	const curl_version_info_data *info;
+	BfError missing;
 
 	if (pool.multi != NULL)
 		return BF_OK;
 	BF_TRY(bf_net_load(net, LIBRARY, functions, sizeof functions / sizeof *functions, err));
+	info = curl.version_info(CURLVERSION_FIRST);
+	if (info->version_num < VERSION_MIN)
+		BF_FAIL(err, BF_ERR_UNSUPPORTED, "%s is too old: it has version %s, and 7.61 is needed",
+				LIBRARY, info->version);
+	if (bf_net_load(net, LIBRARY, optional, sizeof optional / sizeof *optional, &missing) != BF_OK)
+		curl.wakeup = NULL;
 	if (curl.global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK)
 		pool.multi = curl.multi_init();
 	if (pool.multi == NULL)
@@ -178,6 +192,36 @@ advance(void)
 	return pool.n_running < n_before;
 }
 
+/* Waits for a socket, or for wake_transfer_thread(). */
+static void
+wait_for_work(const BfNetHost *net)
+{
+	int n_ready = 0;
+
+	if (curl.wakeup != NULL)
+	{
+		(void) curl.poll(pool.multi, NULL, 0, pool.n_running > 0 ? POLL_MS : LINGER_MS, NULL);
+		return;
+	}
+	/* This returns at once while libcurl has no socket, so the host's wait has to follow. */
+	(void) curl.wait(pool.multi, NULL, 0, SHORT_POLL_MS, &n_ready);
+	if (n_ready > 0)
+		return;
+	net->lock();
+	if (pool.n_running > 0 || pool.first == NULL)
+		net->wait(pool.n_running > 0 ? 1 : LINGER_MS);
+	net->unlock();
+}
+
+static void
+wake_transfer_thread(const BfNetHost *net)
+{
+	if (curl.wakeup != NULL)
+		(void) curl.wakeup(pool.multi);
+	else
+		net->wake();
+}
+
 static void
 run_transfers(void *arg)
 {
@@ -188,7 +232,7 @@ run_transfers(void *arg)
 		admit(net);
 		if (advance())
 			continue;
-		(void) curl.poll(pool.multi, NULL, 0, pool.n_running > 0 ? POLL_MS : LINGER_MS, NULL);
+		wait_for_work(net);
 		if (pool.n_running > 0)
 			continue;
 		net->lock();
@@ -213,7 +257,7 @@ enqueue(BfHttpTransfer *t, BfError *err)
 	net->unlock();
 	if (!has_thread)
 		BF_FAIL(err, BF_ERR_NOMEM, "could not start a thread for HTTP requests");
-	(void) curl.wakeup(pool.multi);
+	wake_transfer_thread(net);
 	return BF_OK;
 }
 
@@ -296,7 +340,7 @@ bf_http_transfer_drop(BfHttpTransfer *t)
 			return;
 		}
 		atomic_store(&t->dropped, true);
-		(void) curl.wakeup(pool.multi);
+		wake_transfer_thread(t->net);
 	}
 	leave(t);
 }
