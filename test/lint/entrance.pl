@@ -6,6 +6,7 @@
 #   in %calls_upward, and the hooks of other extensions that pg/entry passes calls on to.
 # - Only pg/server connects to SPI.
 # - Only the engine's pool and the network clients start threads.
+# - Only pg/server/syscalls.c makes a call that a supported C library or kernel lacks.
 use strict;
 use warnings;
 use FindBin;
@@ -23,8 +24,13 @@ except('src/net/http/digest.c: crypto is a global pointer to a function; pass th
 # These only forget what they kept in the transaction's memory, in any order.
 my $forgets_memory = join '|', map { quotemeta "pg/$_.c" } qw(catalog/work/intents ddl/events scan/read/ctid scan/source/kafka/clients server/error);
 
+# Raw system calls, and names that glibc 2.28, musl 1.2.3 or Linux 4.18 lack. test/platforms/libc.sh finds any others.
+my $not_portable = join '|', qw(syscall statx STATX_\w+ renameat2 openat2 close_range closefrom gettid getdents64 p(?:read|write)v2
+	pidfd_\w+ epoll_pwait2 arc4random\w* mallinfo2? malloc_trim pthread_\w*clock(?:wait|lock|join_np) strerror_r);
+
 # Each rule has a pattern, the paths below src that may match it, and the complaint.
 my @rules = (
+	[qr/\b($not_portable)\b/, qr{^pg/server/syscalls\.c$}, 'is not portable; give it a fallback in pg/server/syscalls.c'],
 	[qr/(?<![\w.>])(\w+_hook)\b/, qr{^(?!pg/)|^pg/entry/}, 'is set outside pg/entry'],
 	[qr/\b(Register(?:Xact|SubXact|ResourceRelease)Callback)\b/, qr{^pg/entry/}, 'is called outside pg/entry'],
 	[qr/\b(MemoryContextRegisterResetCallback)\s*\(\s*(?:Top|Cur)TransactionContext/, $forgets_memory, 'acts as a transaction callback outside pg/entry'],

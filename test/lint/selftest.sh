@@ -174,6 +174,7 @@ plant src/pg/dml/plant3.c 'emit_log_hook is set outside pg/entry' <<<'void bifan
 for call in RegisterXactCallback RegisterSubXactCallback RegisterResourceReleaseCallback; do
 	plant "src/pg/table/$call.c" "$call is called outside pg/entry" <<<"void bifang_plant(void) { $call(end, NULL); }"
 done
+plant src/pg/server/plant.c 'statx is not portable' <<<'void bifang_plant(void) { statx(0, path, 0, 0, &st); }'
 plant src/pg/ddl/plant.c 'SPI_connect is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect(); }'
 plant src/pg/entry/plant.c 'SPI_connect_ext is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect_ext(0); }'
 plant src/pg/scan/plant.c 'pthread_create starts a thread' <<<'void bifang_plant(void) { pthread_create(&t, NULL, run, NULL); }'

@@ -79,7 +79,7 @@ let_others_enter(const char *dir, int mode)
 	if (stat(dir, &st) != 0)
 		return false;
 	return st.st_uid != geteuid() || (st.st_mode & search) == search ||
-		   chmod(dir, (st.st_mode & ALLPERMS) | search) == 0;
+		   chmod(dir, (st.st_mode & ~S_IFMT) | search) == 0;
 }
 
 void

@@ -4,8 +4,8 @@
 #include "pg/server/host.h"
 
 #include <locale.h>
-#include <sys/random.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "access/xact.h"
 #include "lib/ilist.h"

@@ -14,6 +14,7 @@
 
 #include "base/durable_dirs.h"
 #include "base/names.h"
+#include "pg/server/syscalls.h"
 
 static BfPathKind
 mode_kind(mode_t mode)
@@ -241,20 +242,11 @@ bifang_host_rename(const BfHost *h, const char *from, const char *to, BfError *e
 	return BF_OK;
 }
 
-/* link and unlink where the filesystem has no renameat2(RENAME_NOREPLACE). */
 BfStatus
 bifang_host_rename_new(const BfHost *h, const char *from, const char *to, BfError *err)
 {
-	int rc = renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE);
-
 	(void) h;
-	if (rc != 0 && (errno == EINVAL || errno == ENOSYS))
-	{
-		rc = link(from, to);
-		if (rc == 0)
-			rc = unlink(from);
-	}
-	if (rc == 0)
+	if (bifang_rename_no_replace(from, to))
 		return BF_OK;
 	if (errno == EEXIST)
 	{

@@ -9,7 +9,7 @@
 #define LIBRARY "libjansson.so.4"
 #define CLASHING_NAME "json_object"
 
-#if __ELF_NATIVE_CLASS == 32
+#if SIZEOF_VOID_P == 4
 #define SYMBOL_OF ELF32_R_SYM
 #else
 #define SYMBOL_OF ELF64_R_SYM

@@ -5,6 +5,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include "storage/fd.h"
 
 #include "pg/server/host.h"
+#include "pg/server/syscalls.h"
 #include "store/store.h"
 
 #define DEPTH_MAX 32
@@ -49,19 +51,13 @@ bifang_same_file(const char *a, const char *b)
 		   x.inode == y.inode;
 }
 
-/* Where the kernel doesn't number mounts (before 5.8), one of the same file system looks the same.
- */
 static bool
 same_mount(const char *a, const char *b)
 {
-	struct statx x, y;
+	BifangMount x, y;
 
-	if (statx(AT_FDCWD, a, 0, STATX_INO | STATX_MNT_ID, &x) != 0 ||
-		statx(AT_FDCWD, b, 0, STATX_INO | STATX_MNT_ID, &y) != 0)
-		return false;
-	if (x.stx_dev_major != y.stx_dev_major || x.stx_dev_minor != y.stx_dev_minor)
-		return false;
-	return (x.stx_mask & y.stx_mask & STATX_MNT_ID) == 0 || x.stx_mnt_id == y.stx_mnt_id;
+	return bifang_file_mount(a, &x) && bifang_file_mount(b, &y) && x.device == y.device &&
+		   x.id == y.id;
 }
 
 char *

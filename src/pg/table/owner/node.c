@@ -8,15 +8,13 @@
  */
 #include "pg/table/owner/lease.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "replication/walreceiver.h"
 #include "storage/fd.h"
 
 #include "pg/server/storage/storage.h"
+#include "pg/server/syscalls.h"
 
 /* A file that initdb makes and nobody writes again: whoever copies the data directory makes another
  * one. The time of its birth besides, where the file system tells it: inodes of two file systems
@@ -26,17 +24,15 @@ bifang_mark_identity(void)
 {
 	static char text[64];
 	char path[MAXPGPATH];
-	struct statx st;
+	BifangFileBirth birth;
 
 	if (text[0] != '\0')
 		return text;
 	snprintf(path, sizeof path, "%s/PG_VERSION", DataDir);
-	if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &st) != 0)
+	if (!bifang_file_birth(path, &birth))
 		ereport(ERROR, (errcode_for_file_access(), errmsg("could not stat file \"%s\": %m", path)));
-	if ((st.stx_mask & STATX_BTIME) == 0)
-		st.stx_btime = (struct statx_timestamp){0};
-	snprintf(text, sizeof text, "%llu-%lld.%09u", (unsigned long long) st.stx_ino,
-			 (long long) st.stx_btime.tv_sec, st.stx_btime.tv_nsec);
+	snprintf(text, sizeof text, "%llu-%lld.%09u", (unsigned long long) birth.inode,
+			 (long long) birth.seconds, birth.nanoseconds);
 	return text;
 }
 
