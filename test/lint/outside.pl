@@ -19,13 +19,13 @@ my %words = map { $_ => 1 } qw(if for while switch return sizeof defined offseto
 my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp strncmp strchr strrchr strstr
 	strspn strcspn strnlen snprintf vsnprintf bsearch
 	strtod strtof
-	isnan isinf isfinite signbit fabs fmin fmax nextafterf floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
+	isnan isinf isfinite signbit fabs fma fmin fmax nextafterf floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
 my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|net|store|iceberg|catalogs|rest)$/, qr/^json_/],
 	[qr/^base$/, qr/^XXH3_64bits/],
 	[qr/^(read|engine)$/, qr/^XXH3_128bits/],
-	[qr/^kernels$/, qr/^(_mm|__crc32c|v\w+_[su]\d+$)/],
+	[qr/^kernels$/, qr/^(_mm|__crc32c|__builtin_arm_crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
 	[qr/^(base|avro|net|store|parquet|read|engine|scan)$/, qr/^atomic_/],
 	# The libraries of net are loaded at first use: it knows the types of their functions, and calls none by name.

@@ -94,10 +94,10 @@ add_finite_pair(const Pairs *p, uint32_t group, int32_t row, double before)
 	const double scale = 1.0 / (n * before);
 	const double sum_x = p->sums[0][group].f + p->values[0][row];
 	const double sum_y = p->sums[1][group].f + p->values[1][row];
-	const double gap_x = p->values[0][row] * n - sum_x;
-	const double gap_y = p->values[1][row] * n - sum_y;
-	const double of_x = p->deviations[0][group] + gap_x * gap_x * scale;
-	const double of_y = p->deviations[1][group] + gap_y * gap_y * scale;
+	const double gap_x = bf_float_multiply_add(p->values[0][row], n, -sum_x);
+	const double gap_y = bf_float_multiply_add(p->values[1][row], n, -sum_y);
+	const double of_x = bf_float_multiply_add(gap_x * gap_x, scale, p->deviations[0][group]);
+	const double of_y = bf_float_multiply_add(gap_y * gap_y, scale, p->deviations[1][group]);
 
 	if (!isfinite(of_x + of_y))
 		return false;
@@ -105,7 +105,7 @@ add_finite_pair(const Pairs *p, uint32_t group, int32_t row, double before)
 	p->sums[1][group].f = sum_y;
 	p->deviations[0][group] = of_x;
 	p->deviations[1][group] = of_y;
-	p->deviations[2][group] += gap_x * gap_y * scale;
+	p->deviations[2][group] = bf_float_multiply_add(gap_x * gap_y, scale, p->deviations[2][group]);
 	return true;
 }
 

@@ -20,6 +20,23 @@ bf_float_overflow(BfError *err)
 	return bf_failed_(status);
 }
 
+/*
+ * Computes a * b + c, rounded as in the server.
+ *
+ * Where the CPU can fuse both steps into one rounding, as every ARM64 can, the server's compiler
+ * does so. This library is compiled with -ffp-contract=off, so that its results do not depend on
+ * inlining, and fuses only here. test/platforms/floats.sql compares the two.
+ */
+static inline double
+bf_float_multiply_add(double a, double b, double c)
+{
+#if defined(FP_FAST_FMA) || defined(__aarch64__) || defined(__FMA__)
+	return fma(a, b, c);
+#else
+	return a * b + c;
+#endif
+}
+
 static inline bool
 bf_float_sum_add(double *sum, double x, bool single)
 {
@@ -41,7 +58,7 @@ typedef struct BfVarianceState
 static inline double
 bf_variance_mean_gap(BfVarianceState s, BfVarianceState more)
 {
-	return more.n == 1 ? more.sum * (s.n + 1) - (s.sum + more.sum)
+	return more.n == 1 ? bf_float_multiply_add(more.sum, s.n + 1, -(s.sum + more.sum))
 					   : more.sum * s.n - s.sum * more.n;
 }
 

@@ -8,6 +8,8 @@
 
 #include <math.h>
 
+#include "engine/compute/float_sum.h"
+
 #define BUCKETS_MIN 4
 #define BUCKETS_MAX 4096
 /* Among so many ranks, a sample first narrows the search. */
@@ -329,7 +331,7 @@ first_target(const BfFold *fold, int64_t n)
 	{
 		t.wanted = (int64_t) floor(fold->fraction * (double) (n - 1));
 		if (t.wanted != (int64_t) ceil(fold->fraction * (double) (n - 1)))
-			t.between = fold->fraction * (double) (n - 1) - (double) t.wanted;
+			t.between = bf_float_multiply_add(fold->fraction, (double) (n - 1), -(double) t.wanted);
 	}
 	else if (n > 0 && fold->fraction > 0)
 		t.wanted = (int64_t) ceil(fold->fraction * (double) n) - 1;
@@ -379,7 +381,8 @@ finish_target(const Search *s, size_t target, BfError *err)
 	}
 	result = value_of(s, found);
 	if (t->between > 0)
-		result.v.f = result.v.f + t->between * (value_of(s, next).v.f - result.v.f);
+		result.v.f =
+			bf_float_multiply_add(t->between, value_of(s, next).v.f - result.v.f, result.v.f);
 	bf_aggregate_set_result(s->table, (uint32_t) (target / s->n_aims), s->aims[target % s->n_aims],
 							result.v.i);
 	return BF_OK;
