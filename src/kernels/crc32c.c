@@ -92,14 +92,22 @@ bfi_crc32c_scalar(uint32_t state, const uint8_t *p, size_t n)
 #define AVAILABLE __builtin_cpu_supports("sse4.2")
 #define FEED_WORD _mm_crc32_u64
 #define FEED_BYTE _mm_crc32_u8
-#elif defined(__aarch64__) && defined(__linux__) && !defined(__clang__)
-#include <arm_acle.h>
+#elif defined(__aarch64__) && defined(__linux__)
 #include <sys/auxv.h>
 
-#define TARGET __attribute__((target("+crc")))
 #define AVAILABLE (getauxval(AT_HWCAP) & HWCAP_CRC32)
+#ifdef __clang__
+/* Before clang 16, arm_acle.h offers the instructions only if the whole file may use them. */
+#define TARGET __attribute__((target("crc")))
+#define FEED_WORD(state, word) __builtin_arm_crc32cd((uint32_t) (state), word)
+#define FEED_BYTE __builtin_arm_crc32cb
+#else
+#include <arm_acle.h>
+
+#define TARGET __attribute__((target("+crc")))
 #define FEED_WORD(state, word) __crc32cd((uint32_t) (state), word)
 #define FEED_BYTE __crc32cb
+#endif
 #endif
 
 #ifdef TARGET
