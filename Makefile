@@ -25,7 +25,7 @@ PG_OBJS := $(PG_SRC:.c=.o)
 OBJS = $(CORE_OBJS) $(PG_OBJS)
 
 # The program bifang_rest, if its libraries are installed. The extension does not need it.
-HAVE_REST := $(shell $(CC) $(CPPFLAGS) -include microhttpd.h -include gnutls/crypto.h -E -x c /dev/null >/dev/null 2>&1 && echo yes)
+HAVE_REST := $(shell $(CC) $(CPPFLAGS) -E -x c $(SRC)src/rest/program/requirements.h >/dev/null 2>&1 && echo yes)
 REST_SRC := $(if $(HAVE_REST),$(call c_files,rest))
 REST_OBJS = $(REST_SRC:.c=.o) $(addprefix src/base/,arena.o bytes.o host_search.o map.o status.o text.o)
 REST_LIBS = -lmicrohttpd -lgnutls -lpq -ljansson -lxxhash -lm
@@ -50,10 +50,10 @@ PG_CFLAGS += $(if $(IS_GCC),-Wshadow=compatible-local)
 # PGXS puts COPT before these flags, where it could not override them.
 PG_CFLAGS += $(COPT)
 IS_GCC = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo yes)
-# Each multiplication and addition is rounded by itself, on every CPU. The tests are compiled with these flags too.
+# Each multiplication and addition is rounded by itself, except in bf_float_multiply_add(). The tests are compiled with these flags too.
 FLOAT_CFLAGS = -ffp-contract=off
 EXPORTS = $(SRC)src/pg/entry/exports.map
-SHLIB_LINK = $(CORE_LIBS) -lpq -pthread -Wl,-Bsymbolic-functions -Wl,--version-script=$(EXPORTS)
+SHLIB_LINK = $(CORE_LIBS) -lpq -ldl -pthread -Wl,-Bsymbolic-functions -Wl,--version-script=$(EXPORTS)
 
 # ccache is used where it is installed; `make CCACHE=` does without.
 ifeq ($(origin CCACHE),undefined)
@@ -142,7 +142,7 @@ install-rest: bifang_rest
 	$(INSTALL_PROGRAM) $< '$(DESTDIR)$(bindir)/bifang_rest'
 else
 rest:
-	@echo "bifang_rest is not built: the headers of libmicrohttpd and GnuTLS are missing (make deps)"
+	@echo "bifang_rest is not built: it needs the headers of libmicrohttpd 0.9.71 and GnuTLS 3.4, or later (make deps)"
 endif
 uninstall-rest:
 	rm -f '$(DESTDIR)$(bindir)/bifang_rest'

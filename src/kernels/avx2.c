@@ -43,7 +43,8 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	else if (width <= 16)
 		GROUPS(LOAD_TWICE(in));
 	else if (width <= BFI_UNPACK_WIDTH_MAX)
-		GROUPS(_mm256_loadu2_m128i((const void *) (in + half), (const void *) in));
+		GROUPS(_mm256_set_m128i(_mm_loadu_si128((const void *) (in + half)),
+								_mm_loadu_si128((const void *) in)));
 	else
 		bfi_kernels_scalar()->unpack(in, width, groups, out);
 }
