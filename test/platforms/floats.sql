@@ -34,7 +34,7 @@ END$$;
 -- In so small a table, the planner leaves a simple aggregate of a bare column to the executor.
 CREATE TABLE queries AS
 SELECT 'SELECT g, ' || e || ' FROM %s GROUP BY g' AS query FROM unnest(ARRAY[
-	'sum(-x)', 'avg(-x)', 'sum(x * y)', 'variance(-x)', 'stddev_pop(-y)', 'var_pop(r * r)',
+	'sum(-x)', 'avg(-x)', 'sum(x * y)', 'variance(-x)', 'stddev_pop(-y)', 'var_pop(r * y)',
 	'regr_sxx(y, x)', 'regr_syy(y, x)', 'regr_sxy(y, x)', 'regr_slope(y, x)', 'regr_intercept(y, x)', 'regr_r2(y, x)',
 	'corr(y, x)', 'covar_samp(y, x)',
 	'percentile_cont(0.37) WITHIN GROUP (ORDER BY x)', 'percentile_cont(0.9) WITHIN GROUP (ORDER BY y DESC)']) e
