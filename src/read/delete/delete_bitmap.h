@@ -39,15 +39,18 @@ typedef struct BfDeleteBitmapReader
 	BfRowAndSuccessor base;
 	int64_t low;
 	int64_t high;
-	uint32_t at;	   /* the next byte of the bitmap */
+	uint32_t at;	   /* offset of the next unread byte of the bitmap */
 	uint32_t bits;	   /* the unread bits of the byte before `at` */
 	int64_t row;	   /* row number of bit 0 of `bits`, or the next row of a run */
-	int64_t run_end;   /* one past the run's last wanted row */
+	int64_t run_end;   /* one past the last wanted row of the current run of consecutive rows */
 	int64_t successor; /* ordinal of the next row's new version */
 } BfDeleteBitmapReader;
 
-/* Begins to read the rows from `low` to `high`. `base` is the range's first row and the catalog's
- * ordinal. Returns false if the bytes are no bitmap. */
+/*
+ * Starts to read a bitmap's deleted rows from `low` to `high`. `base` has the first row of the
+ * bitmap's range, and the ordinal from which new row versions count. Returns false if the bytes are
+ * not a valid bitmap.
+ */
 extern bool bf_delete_bitmap_open(BfDeleteBitmapReader *r, BfView bitmap, BfRowAndSuccessor base,
 								  int64_t low, int64_t high);
 /* Reads the next deleted row into *out. Returns false after the last row. */

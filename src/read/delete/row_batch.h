@@ -17,7 +17,7 @@ typedef struct BfRowSource
 	const char *file;
 } BfRowSource;
 
-/* A row of a batch. */
+/* A row in a batch of deletes. */
 typedef struct BfRowToDelete
 {
 	BfRowSource source;
@@ -30,12 +30,17 @@ typedef struct BfRowToDelete
  * while a batch is recorded. */
 #define BF_DELETE_BATCH_RECORDS_MAX 2048
 
-/* Fills `sorted` with pointers to the first *n rows, sorted by source, by row number and then by
- * their order in the batch. Lowers *n where the rows lie so far apart that they would need too many
- * records. */
+/*
+ * Fills `sorted` with pointers to the first *n rows, sorted by source, by row number and then by
+ * their order in the batch. Lowers *n where the rows lie so far apart that they would need more
+ * than BF_DELETE_BATCH_RECORDS_MAX catalog records.
+ */
 extern BfStatus bf_delete_batch_sort(const BfHost *host, BfRowToDelete *rows, int *n,
 									 BfRowToDelete **sorted, BfError *err) BF_MUST_CHECK;
-/* Returns the number of rows from `sorted` on that lie in the range of one bitmap; 0 at the end. */
+/*
+ * Returns how many rows from `sorted` on belong in the same delete bitmap: they share a file or
+ * ledger, and a range of row numbers. Returns 0 at `end`.
+ */
 extern int bf_delete_group_size(BfRowToDelete *const *sorted, BfRowToDelete *const *end);
 
 /* Marks an entry in bf_successors_detail() that an upsert has inserted without replacing a row. */

@@ -11,16 +11,18 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A run of rows in one block counts as short if it has fewer rows than this. */
+/* Consecutive deletes in one block count as a short run if they are fewer than this. */
 #define BF_SCATTER_RUN_ROWS 256
-/* Number of short runs above which deletes may be sorted. A statement with fewer short runs keeps
- * its order, by which it may avoid deadlocks. */
+/*
+ * Number of short runs (a few consecutive deletes in one block) above which a statement's deletes
+ * may be sorted. Below it the statement keeps its order, by which it may avoid deadlocks.
+ */
 #define BF_SCATTER_RUNS_MIN 4096
 
 /* Measures how scattered a statement's deleted rows are. Starts zeroed. */
 typedef struct BfScatter
 {
-	int64_t block; /* block of the last row */
+	int64_t block; /* block of the row that was added last */
 	int64_t run_rows;
 	int64_t n_short_runs;
 	int64_t first_block;

@@ -14,7 +14,7 @@
 #include "read/value/decode.h"
 #include "io/source.h"
 
-/* The longest record, in UTF-8 and without its line end. */
+/* Maximum size of a CSV or JSON record, in UTF-8 and without its line end. */
 #define BF_FLAT_RECORD_BYTES_MAX ((uint32_t) 4 << 20)
 /* Files are divided into splits at multiples of this size. Finding the record boundary there can
  * take a read of the longest record. */
@@ -79,7 +79,7 @@ typedef struct BfFlatOptions
 	int64_t chunk_bytes;
 } BfFlatOptions;
 
-/* The kind of value in a STRING field, for types that the caller parses further. */
+/* The kind of value that a STRING field holds, for types that the caller parses further. */
 typedef enum BfFlatContent
 {
 	BF_FLAT_AS_TYPED, /* the field's own type describes the value */
@@ -89,7 +89,7 @@ typedef enum BfFlatContent
 	 * must have the point. */
 	BF_FLAT_MONEY,
 	BF_FLAT_DATES, /* a date, or arrays or ranges of dates; rewritten with the year first */
-	BF_FLAT_ARRAY, /* an array, whose single part describes every element */
+	BF_FLAT_ARRAY, /* an array; parts[0] describes every element */
 	BF_FLAT_RECORD /* a composite value or a range, with a part for each field */
 } BfFlatContent;
 
@@ -100,7 +100,7 @@ typedef struct BfFlatLiteral
 	const struct BfFlatLiteral *parts;
 } BfFlatLiteral;
 
-/* A column of the table. */
+/* A column of a foreign table over CSV or JSON files. */
 typedef struct BfFlatColumn
 {
 	BfField field; /* name and type, as in decode.h; not nested for CSV */
@@ -108,8 +108,8 @@ typedef struct BfFlatColumn
 	BfValueMember member; /* how the value is found; without a path, by the field's name */
 	bool in_path; /* a key=value directory gives its value, so the file may lack the column */
 	BfFlatLiteral literal;
-	bool is_inferred;  /* its numeric type was inferred, not declared by a user */
-	bool was_inferred; /* its type was inferred, even if a user has changed the type since */
+	bool is_inferred;  /* the column's numeric type was inferred, not declared by a user */
+	bool was_inferred; /* the column's type was inferred, even if a user has changed it since */
 	bool is_reason;	   /* the column shows why a record is bad, and is in no file */
 } BfFlatColumn;
 
@@ -136,7 +136,10 @@ typedef struct BfFlatFile BfFlatFile;
  * are borrowed. */
 extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, BfFlatFile **out,
 							 BfError *err) BF_MUST_CHECK;
-/* True if the CSV header, or one of the first JSON records, has the column. */
+/*
+ * True if the CSV header, or one of the first JSON records, has the column. Always true for the
+ * column that shows why a record is bad.
+ */
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
 /* True if it is an error for the file to lack a column of the table. */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
@@ -159,9 +162,11 @@ extern bool bf_flat_has_comma(const BfFlatFile *f);
  * separator. */
 extern void bf_flat_doubt_point(BfFlatFile *f);
 
-/* Creates the reader of one split; call it only once for an open file. `columns` has the table's
- * column for each field of the projection's schema, or -1 for a field that is its initial default
- * in all rows. The projection and `columns` are borrowed. */
+/*
+ * Creates the reader of one split; call it only once for an open file. `columns` has the table's
+ * column for each field of the projection's schema, or -1 for a field that has its initial default
+ * in all rows. The projection and `columns` are borrowed.
+ */
 extern BfStatus
 bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *columns,
 			   BfFlatPiece piece, BfReader **out, BfError *err) BF_MUST_CHECK;
@@ -176,7 +181,10 @@ typedef struct BfFlatObstacles
 {
 	int64_t n_values; /* count of numbers and dates, also in spellings that need an option */
 	int64_t n_words;
-	/* The first value that made the column text, after a blank; or "". */
+	/*
+	 * A value that made the column text, formatted for a message after a blank; or "". The first
+	 * value that no option would help with is preferred.
+	 */
 	char first[BF_FLAT_VALUE_BYTES];
 	/* The option values with which the column could be read as numbers or dates. */
 	char null_words[BF_FLAT_LIST_BYTES];
@@ -206,7 +214,7 @@ typedef struct BfFlatGuess
 	/* The inferred columns. Each has type NULL, BOOL, INT64, DECIMAL without a precision, DATE,
 	 * TIME, TIMESTAMP, TIMESTAMPTZ, UUID, STRING or JSON. */
 	BfSchema schema;
-	BfFlatObstacles *obstacles; /* for each field, why it is text */
+	BfFlatObstacles *obstacles; /* for each field, why it was inferred as text */
 	bool is_partial;			/* the file has more records than were sampled */
 	/* Results for CSV files. */
 	/* The detected delimiter; a line feed for a single column, 0 for an empty file. */
@@ -227,7 +235,9 @@ typedef struct BfFlatGuess
 	/* Results for JSON files. */
 	const char *array_name; /* path of an array that may hold the rows, quoted for SQL; or NULL */
 	bool *has_column;		/* for each declared column, whether the file has it */
-	/* For each declared column, whether it is a date with a number that looks like a year. */
+	/*
+	 * For each declared column, whether it is a date column with a number that looks like a year.
+	 */
 	bool *has_year;
 } BfFlatGuess;
 
@@ -245,7 +255,7 @@ extern bool bf_flat_same_name(const BfFlatOptions *options, const char *a, const
 /* Returns a type that can hold the values of both inferred types. */
 extern BfType bf_flat_wider(BfType a, BfType b);
 
-/* Is the item in a list like "a, b"? NULL is an empty list. */
+/* True if the item is in a comma-separated list like "a, b". NULL is an empty list. */
 extern bool bf_flat_list_has(const char *list, BfView item);
 extern bool bf_flat_is_date_format(const char *format);
 

@@ -26,12 +26,15 @@ typedef enum BfiTextEncoding
 	BFI_CODE_PAGE
 } BfiTextEncoding;
 
-/* A window that moves over a file's text. Eight line feeds stand behind `end`. */
+/*
+ * A sliding buffer (window) over a file's text in UTF-8. Eight line feeds follow `end` as
+ * sentinels.
+ */
 typedef struct BfiTextInput
 {
 	const uint8_t *pos; /* the first byte that is still needed */
 	const uint8_t *end;
-	bool at_end; /* no text follows the window */
+	bool at_end; /* the buffered text reaches the end of the input */
 	int64_t end_offset;
 	BfSource *source;
 	const BfFlatOptions *options;
@@ -39,13 +42,19 @@ typedef struct BfiTextInput
 	BfiTextEncoding encoding;
 	BfBuffer *window;
 	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
-	/* Number of non-ASCII characters so far, as long as a code page's bytes are also valid UTF-8;
-	 * otherwise -1. */
+	/*
+	 * Evidence that a file with a declared code page is really UTF-8: a weighted count of its valid
+	 * multibyte characters so far, or -1 once that is ruled out.
+	 */
 	int64_t n_like_utf8;
 	int32_t utf8_rest; /* continuation bytes that the last UTF-8 character still needs */
 	bool after_letter; /* the last byte was a letter of ASCII */
 	BfBuffer
-		*held; /* text behind `end` that may be the file's last lines; NULL: none are skipped */
+		/*
+		 * Text after `end`, held back because skip_last_lines may skip it; NULL if no lines are
+		 * skipped.
+		 */
+		*held;
 } BfiTextInput;
 
 /* Finds line numbers for errors by reading the file a second time, forward only. Starts zeroed. */
@@ -56,21 +65,27 @@ typedef struct BfiLineCounter
 	uint8_t before; /* the byte before in.pos */
 } BfiLineCounter;
 
-/* Opens a file's text, and reads its beginning into the window. */
+/* Opens a file's text, and reads its beginning into the input buffer. */
 extern BfStatus bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options,
 							   BfiTextInput *in, BfError *err) BF_MUST_CHECK;
-/* Opens a byte range of a file, with an empty window. The file's offsets must equal those of its
- * decoded text. */
+/*
+ * Opens a byte range of a file, with an empty input buffer. The file's offsets must equal those of
+ * its decoded text.
+ */
 extern BfStatus bfi_input_open_range(BfArena *a, const BfiTextInput *whole, BfStoreRange range,
 									 BfiTextInput *in, BfError *err) BF_MUST_CHECK;
 extern bool bfi_input_can_seek(const BfiTextInput *in);
 /* Makes the text end before the lines that option skip_last_lines skips. */
 extern BfStatus bfi_input_hide_last_lines(BfArena *a, BfiTextInput *in, BfError *err) BF_MUST_CHECK;
-/* Refills the window. Drops the text before `pos`, and adds about as much as is left, or `bytes` if
- * that is more. Pointers into the window become invalid. */
+/*
+ * Refills the input buffer. Drops the text before `pos`, and reads about as much as is left, or
+ * `bytes` if that is more. Pointers into the buffer become invalid.
+ */
 extern BfStatus bfi_input_more(BfiTextInput *in, size_t bytes, BfError *err) BF_MUST_CHECK;
-/* Adds the file and the line of that place in the window to a BF_ERR_CORRUPT, which becomes
- * BF_ERR_VALUE, or to a BF_ERR_LIMIT. */
+/*
+ * Adds the file name and the line number of `at` to *err, and returns its code. Only BF_ERR_LIMIT
+ * and BF_ERR_CORRUPT get a line number, and the latter becomes BF_ERR_VALUE.
+ */
 extern BfStatus
 bfi_input_blame(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
 /* Adds the file and the line at a text offset to an error, like bfi_input_blame(). */
@@ -85,8 +100,10 @@ extern BfStatus bfi_input_fail(const BfiTextInput *in, const uint8_t *at, const 
 							   const char *hint, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_input_too_long(const BfiTextInput *in, const uint8_t *at, BfError *err) BF_MUST_CHECK;
-/* Checks that a part of the window is UTF-8 without zero bytes, and returns NULL if so. Otherwise
- * it sets *err and returns the bad byte's address, for bfi_input_blame(). */
+/*
+ * Checks that a part of the buffered text is UTF-8 without zero bytes, and returns NULL if so.
+ * Otherwise it sets *err and returns the bad byte's address, for bfi_input_blame().
+ */
 extern const uint8_t *bfi_input_bad_text(const BfiTextInput *in, BfView text, BfError *err);
 
 static inline size_t
@@ -101,7 +118,7 @@ bfi_input_offset(const BfiTextInput *in, const uint8_t *at)
 	return in->end_offset - (in->end - at);
 }
 
-/* Returns the next line end from p on, or the window's end if there is none. */
+/* Returns the next line end from p on, or the end of the buffered text if there is none. */
 static inline const uint8_t *
 bfi_line_end(const uint8_t *p)
 {
@@ -110,7 +127,10 @@ bfi_line_end(const uint8_t *p)
 	return p;
 }
 
-/* May the window grow further while nothing is consumed? */
+/*
+ * True if more text can be buffered without consuming any: the input has not ended, and the buffer
+ * is within its size limit.
+ */
 static inline bool
 bfi_input_can_grow(const BfiTextInput *in)
 {
@@ -152,7 +172,10 @@ typedef struct BfiCell
 	uint32_t len;
 	bool quoted;
 	bool escaped;
-	/* The BfKind that date_format or number_symbols gives a sampled text; otherwise 0. */
+	/*
+	 * The BfKind of a sampled text cell under the options date_format and number_symbols; 0 if they
+	 * were not applied.
+	 */
 	uint8_t told_kind;
 } BfiCell;
 
@@ -172,7 +195,7 @@ typedef enum BfiSplit
 	BFI_SPLIT_STRAY		/* text follows a closing quote */
 } BfiSplit;
 
-/* Splits the record at r->start into r->cells. r->start must be before the window's end. */
+/* Splits the record at r->start into r->cells. r->start must be before in->end. */
 extern BfiSplit bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r);
 /* Whether a misplaced quote has joined several rows into a record of the wrong width. It has if all
  * the record's lines have the table's width, and has not if at most half of them do. */
@@ -184,11 +207,16 @@ typedef enum BfiJoined
 } BfiJoined;
 
 extern BfiJoined bfi_csv_joined(const BfiLayout *l, const BfiRecord *r);
-/* Ends a record that breaks the grammar, joins rows or is too long, at its first line end.
- * BFI_CUT_NONE: even that line is too long. */
+/*
+ * Recovers from a malformed or overlong CSV record by ending it at its first line end. Returns
+ * BFI_CUT_NONE if even that line is too long, and BFI_CUT_NEEDS_MORE if it is not completely
+ * buffered.
+ */
 extern BfiCut bfi_csv_recover(const BfiTextInput *in, BfiRecord *r);
-/* Finds a position in the window at which a record begins, whatever came before the window. `cells`
- * is scratch space. */
+/*
+ * Finds a position in the buffered text at which a CSV record begins, whether or not the text
+ * starts inside quotes. `cells` is scratch space.
+ */
 extern BfiCut
 bfi_csv_cut(const BfiLayout *l, const BfiTextInput *in, BfiCell *cells, const uint8_t **out);
 /* Returns a cell's unescaped text, which is allocated in `a` if the cell had escapes. */
@@ -250,15 +278,19 @@ typedef struct BfiDateParts
 	BfView numbers[3];
 } BfiDateParts;
 
-/* Advances *d to the next date that does not begin with the year, in the text of an array or range.
- * *d starts zeroed. */
+/*
+ * Advances *d to the next date that does not begin with the year, in the text of an array or range.
+ * *d starts zeroed. Returns false if there is no further date.
+ */
 extern bool bfi_date_next(BfView text, BfiDateParts *d);
 /* Returns the type that a text suggests, one of the types listed at BfFlatGuess.schema. */
 extern BfKind bfi_text_kind(BfView text);
 /* True for a number that bfi_text_kind() calls a string, such as 007, 1e5 or Infinity. */
 extern bool bfi_may_be_number(BfView text);
-/* True if a date or time column could read the text. `of_day` means that the column is not a date,
- * and accepts epoch numbers. */
+/*
+ * True if a date or time column could read the text. With `of_day`, for a column that has a time of
+ * day, epoch numbers count too.
+ */
 extern bool bfi_may_be_time(BfView text, bool of_day);
 /* Is the text NA or another usual word for a missing value? */
 extern bool bfi_is_null_word(BfView text);
@@ -266,7 +298,10 @@ extern bool bfi_is_null_word(BfView text);
 extern bool bfi_is_figure(BfView text);
 /* Do two codes or amounts (see bfi_is_figure) differ only in their numbers and signs? */
 extern bool bfi_figures_are_alike(BfView a, BfView b);
-/* Hashes a column name, ignoring case, blanks, underscores, hyphens and points. */
+/*
+ * Hashes a column name, ignoring case, blanks, underscores, hyphens, points, double quotes and
+ * backslashes.
+ */
 extern int64_t bfi_name_hash(BfView name);
 
 /* ---- symbols.c ---- */
@@ -312,14 +347,14 @@ typedef enum BfiReading
 } BfiReading;
 
 extern bool bfi_cell_is_blank(const BfiCell *c);
-/* Returns the type that a cell suggests, taking bfi_line_tell_kinds() into account. */
+/* Returns the type that a cell's text suggests, or its `told_kind` if the options have set that. */
 extern BfKind bfi_cell_kind(const BfiCell *c);
 /* Sets `told_kind` of the text cells that the options date_format and number_symbols turn into
  * dates or numbers. */
 extern void bfi_line_tell_kinds(const BfFlatOptions *o, BfiRecord *r);
 /* True if the cell is a number, a time, a boolean or a UUID. */
 extern bool bfi_cell_is_typed(const BfiCell *c);
-/* True if the cell is plain text: neither blank nor typed. */
+/* True if the cell is plain text: not blank, and no number, time, boolean or UUID. */
 extern bool bfi_cell_is_word(const BfiCell *c);
 /* Returns the year from 1900 to 2100 that the cell holds, or 0. */
 extern int64_t bfi_cell_year(const BfiCell *c);
@@ -327,11 +362,17 @@ extern int64_t bfi_cell_year(const BfiCell *c);
 extern bool bfi_line_fills(const BfiRecord *r, int32_t width);
 extern bool bfi_line_has_values(const BfiSample *s, int32_t at);
 extern bool bfi_line_has_word_above_values(const BfiSample *s, int32_t at);
-/* Classifies a record that has typed values as header or data, ignoring its text cells. */
+/*
+ * Classifies a sampled record as header or data by its numbers, dates and codes, ignoring its
+ * words.
+ */
 extern BfiReading bfi_line_reading_of_values(const BfiSample *s, int32_t at);
 /* Classifies a sampled record as header or data. */
 extern BfiReading bfi_line_reading(const BfiSample *s, int32_t at);
-/* True if there is more evidence for a header than that the record has only text. */
+/*
+ * True if sampled record `at` is clearly a header, as names above numbers are. Having only text is
+ * not enough.
+ */
 extern bool bfi_line_is_sure_header(const BfiSample *s, int32_t at);
 
 /* ---- titles.c ---- */
@@ -348,8 +389,10 @@ typedef enum BfiAbove
 /* Classifies the lines above the header. Sets *line to the first record that is no title. */
 extern BfiAbove
 bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, int32_t *line);
-/* Returns the first title that could be read as a row, or -1. A single cell counts only if a row
- * has no more. */
+/*
+ * Returns the first title line above the header that could be read as a row, or -1. A line with one
+ * non-blank cell counts only if some row of data also has just one.
+ */
 extern int32_t bfi_title_that_fits(const BfiSample *s, const BfFlatTable *table, int32_t header);
 
 /* ---- top.c ---- */
@@ -383,13 +426,15 @@ struct BfiLayout
 	/* Copies of the header's further lines, if they are not data. */
 	BfView below_header[BFI_BELOW_HEADER_MAX];
 	bool header_is_like_data; /* the header looks like data, so a record that equals it is a row */
-	/* The sum of the hashes of the header's names, and their initials. They identify a repeated
-	 * header in another order. */
+	/*
+	 * The sum of the hashes of the header's names, and the set of their initials. They detect a
+	 * repeated header with its names in another order.
+	 */
 	uint64_t header_sum;
 	bool header_initials[128];
 	/* Number of title lines, including empty lines; 0 if no record is a title. */
 	int32_t n_title_lines;
-	bool is_usual;			/* the file's delimiter and header match BfFlatUsual */
+	bool is_usual;			/* the file's delimiter and header match the table's recorded layout */
 	bool has_fitting_title; /* a title line could also be read as a row */
 	int64_t title_offset;	/* offset of the first title that could be a row */
 	int32_t n_cells;		/* number of cells of each record; 0: the file is empty */
@@ -398,7 +443,10 @@ struct BfiLayout
 	bool has_comma;		/* the file uses a decimal comma */
 	bool doubts_point;	/* the file may come from a locale where points group thousands */
 	const char **names; /* column name of each cell; "" for none */
-	/* The first records of data. They point into the window, until that moves. */
+	/*
+	 * The first records of data. They point into the input buffer, and are valid until it is
+	 * refilled.
+	 */
 	BfiRecord *sample;
 	int32_t n_sample;
 	bool has_all_records; /* the sample covers the whole file */
@@ -428,22 +476,23 @@ typedef enum BfiShortcut
 	BFI_AS_BYTES
 } BfiShortcut;
 
-/* A column of the table in one file. */
+/* The state for reading one table column from one CSV or JSON file. */
 typedef struct BfiFlatColumn
 {
 	BfiMemberColumn put; /* the output column; without a vector, the column is not read */
 	BfValueMember member;
 	bool in_file;
-	int32_t cell; /* index of its cell in a CSV record; -1 for none */
+	int32_t cell; /* index of the column's cell in a CSV record; -1 for none */
 	/* State for JSON files. */
 	const BfJsonNode *node; /* the column's value in the current record; NULL: none */
 	int64_t name_hash;
 	bool has_rival; /* a column with a different name has the same name_hash */
 	const BfFlatLiteral *literal;
 	BfiShortcut shortcut;
-	uint8_t separator;		  /* decimal separator; 0 if unknown */
-	bool doubts_point;		  /* 1.234 is ambiguous while `separator` is unknown */
-	bool has_usual_separator; /* `separator` comes from BfFlatUsual, not from the column's values */
+	uint8_t separator; /* decimal separator; 0 if unknown */
+	bool doubts_point; /* 1.234 is ambiguous while `separator` is unknown */
+	/* `separator` comes from the table's recorded layout, not from the column's values. */
+	bool has_usual_separator;
 	BfFlatPoint point;
 	bool is_inferred;
 	bool may_have_total;
@@ -459,7 +508,10 @@ typedef struct BfiFlatValues
 {
 	BfValueSeen seen; /* the callbacks that `source` points to; must be first */
 	bool doubts_unit;
-	bool is_ambiguous; /* the current error is an ambiguity of the table, not a bad record */
+	/*
+	 * The current error concerns an ambiguous value, so it ends the scan whatever bad_records says.
+	 */
+	bool is_ambiguous;
 	BfiSource source;
 	BfiZones zones;
 } BfiFlatValues;
@@ -469,11 +521,17 @@ extern BfStatus bfi_flat_values_init(BfArena *a, const BfFlatOptions *options, B
 extern BfStatus
 bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColumn *of_table,
 					 BfiFlatValues *v, BfiFlatColumn *c, BfError *err) BF_MUST_CHECK;
-/* Infers from the sample the column's settings that the options leave open. */
+/*
+ * Infers the column's decimal separator and date order from the sampled records, unless options set
+ * them.
+ */
 extern BfStatus
 bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err) BF_MUST_CHECK;
-/* Fills the settings that bfi_flat_column_learn() left open from the table's usual layout, unless a
- * column contradicts that layout. */
+/*
+ * Gives columns whose decimal separator or date order is still unknown the setting that was
+ * recorded at the table's creation. A setting is not used if the file or one of its columns
+ * contradicts it.
+ */
 extern void bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout);
 /* Returns a JSON node's text. A string is unquoted and unescaped, and valid until the next record
  * is read. Other values are as in the file. */
@@ -487,11 +545,13 @@ bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err) BF_M
 
 /* ---- literal.c ---- */
 
-/* A callback that may replace the text of an amount of money or of dates. */
+/* A callback that may rewrite *text, which holds an amount of money or dates. */
 typedef BfStatus (*BfiVisitor)(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err);
 
-/* Calls `visit` for the amounts of money and the dates in a literal of this shape, and reassembles
- * the literal in the batch's arena. */
+/*
+ * Calls `visit` for the amounts of money and the dates in an array, range or composite literal of
+ * this shape, and reassembles the literal in the batch's arena.
+ */
 extern BfStatus bfi_literal_visit(BfiFlatColumn *c, const BfFlatLiteral *shape, BfiVisitor visit,
 								  BfView *text, BfError *err) BF_MUST_CHECK;
 
@@ -508,7 +568,10 @@ typedef struct BfiTotals
 /* Sums the sample's numeric columns, to detect a row of totals later. Call it while the sample is
  * valid, after bfi_flat_column_learn(). */
 extern void bfi_totals_learn(BfFlatFile *f);
-/* Would the record be a row of totals if it were the last? Never without inferred columns. */
+/*
+ * True if the record would count as a row of totals, were it the file's last. Always false for a
+ * table without inferred columns.
+ */
 extern bool bfi_totals_match(const BfFlatFile *f, const BfiRecord *r);
 
 /* ---- bad_records.c ---- */
@@ -535,7 +598,7 @@ extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err)
 
 /* ---- envelope.c ---- */
 
-/* A search through the JSON documents around the arrays of rows. */
+/* The state of the search for the arrays of rows inside enclosing JSON documents. */
 typedef struct BfiEnvelope
 {
 	BfiPath path;	   /* path to the arrays; has no steps if no document encloses the rows */
@@ -551,7 +614,10 @@ typedef struct BfiEnvelope
 	bool has_array; /* the array was found in the current document */
 } BfiEnvelope;
 
-/* Moves to the opening bracket of the next array. *found is false if the window has none. */
+/*
+ * Advances the input to the opening bracket of the next JSON array of rows. *found is false if the
+ * buffered text has none.
+ */
 extern BfStatus bfi_envelope_seek(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 
 /* ---- csv.c, json.c ---- */
@@ -577,7 +643,8 @@ struct BfFlatFile
 	BfiLayout layout;
 	BfiRecord record;
 	BfiTotals totals;
-	int64_t checked_offset; /* the end of the window that checks_cells is about */
+	/* End offset of the buffered text for which `checks_cells` was computed. */
+	int64_t checked_offset;
 	bool checks_cells;
 	BfiBadRecords bad;
 	BfiEnvelope envelope;
@@ -590,22 +657,32 @@ struct BfFlatFile
 /* Prepares a CSV file for reading: finds its layout and the cell of each column. */
 
 extern BfStatus bfi_csv_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
-/* Reads the next CSV record into f->record, without moving the window. *found is false if the
- * window has no further complete record. */
+/*
+ * Reads the next CSV record into f->record, skipping empty records and repeated headers. *found is
+ * false if the input buffer has no further complete record; it is not refilled.
+ */
 extern BfStatus bfi_csv_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
-/* Fills the vectors of the wanted columns from the window. */
+/*
+ * Converts up to a batch of buffered CSV records into the vectors of the wanted columns, and sets
+ * *n_rows.
+ */
 extern BfStatus bfi_csv_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 
 extern BfStatus bfi_json_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
-/* Reads the next JSON record into f->values.source.top, without moving the window. *found is false
- * if the window has no further complete record. */
+/*
+ * Reads the next JSON record into f->values.source.top. *found is false if the input buffer has no
+ * further complete record; it is not refilled.
+ */
 extern BfStatus bfi_json_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 /* Sets c->node to the column's value in the current JSON record. */
 extern BfStatus bfi_json_find_member(BfFlatFile *f, BfiFlatColumn *c, BfError *err) BF_MUST_CHECK;
 /* Hashes the name of a JSON member for loose matching, like bfi_name_hash(). */
 extern int64_t bfi_json_name_hash(BfView name);
-/* Finds a position in the window at which a JSON record begins, whatever came before the window. */
+/*
+ * Finds a position in the buffered text at which a JSON record begins, whatever came before that
+ * text.
+ */
 extern BfiCut bfi_json_cut(const BfiTextInput *in, const uint8_t **out);
 
 #endif

@@ -19,7 +19,7 @@ struct BfFileSet
 	/* The table's declared columns and options, for a text format. */
 	BfFlatTable declared;
 	int32_t n_surveyed;		/* number of files whose heads were searched for decimal commas */
-	bool has_decimal_comma; /* a surveyed file has a decimal comma */
+	bool has_decimal_comma; /* one of the examined files has a decimal comma */
 };
 
 /* Returns the length of a file name without a compression suffix such as .gz. */

@@ -19,7 +19,7 @@
 #include "iceberg/table/table.h"
 
 typedef struct BfFileFormat BfFileFormat;
-typedef struct BfFileSet BfFileSet; /* defined in read/format/file_set.h */
+typedef struct BfFileSet BfFileSet; /* the plain files of one location; see file_set.h */
 
 typedef enum BfPartCoding
 {
@@ -32,21 +32,27 @@ typedef enum BfPartCoding
 typedef struct BfColumnPart
 {
 	BfColumnStats stats; /* bounds and counts; row_count must be known */
-	int64_t distinct;	 /* different values that are not NULL; -1 = unknown */
+	int64_t distinct;	 /* number of distinct non-NULL values; -1 = unknown */
 	int64_t bytes;		 /* encoded size before compression; -1 = unknown */
 	BfPartCoding coding;
 } BfColumnPart;
 
-/* The columns of one file. A text format guesses them, and says what it has assumed. */
+/*
+ * The columns of one file. For a text format they are inferred, and the struct also records the
+ * assumptions made.
+ */
 typedef BfFlatGuess BfFileSchema;
 
-/* How a file is opened. Every pointer is borrowed, and may be NULL. */
+/*
+ * Identifies a file to open, with its caches and counters. Every pointer is borrowed, and may be
+ * NULL.
+ */
 typedef struct BfFileAccess
 {
 	BfFileRef ref;
 	BfFooterCache *footers;
 	BfIoCounters *io;
-	BfFileSet *set; /* the set that a plain file belongs to; a text format needs it */
+	BfFileSet *set; /* the files of the same location, for a plain file; a text format needs them */
 } BfFileAccess;
 
 /* An open file. It lives in the arena that it was opened in. */
@@ -60,7 +66,7 @@ typedef struct BfOpenFile
 	int64_t n_rows_claimed; /* row count set by bf_file_expect_rows; -1: no number is expected */
 	bool needs_columns; /* a column that the file lacks is an error, unless an option allows it */
 	const BfError *notice; /* a notice for the user about an uncertain guess; may be NULL */
-	void *own;			   /* the format's handle */
+	void *own;			   /* the format's private state for the file */
 } BfOpenFile;
 
 /* A column of a foreign table over plain files. */
@@ -68,7 +74,7 @@ typedef struct BfFileColumn
 {
 	const char *name;	/* the column's name, in UTF-8 */
 	int32_t occurrence; /* position among the file's columns of that name, from 1 */
-	int32_t declared;	/* its number in BfFileSet.declared, for a text format */
+	int32_t declared;	/* the column's index in BfFileSet.declared, for a text format */
 } BfFileColumn;
 
 /* A request to read columns and rows of a file. The projection and the constants are borrowed by
@@ -105,7 +111,10 @@ typedef struct BfRowGroupCalls
 	/* Sets out[g] to whether the statistics of row group g allow a row that the filter matches. */
 	BfStatus (*may_match)(BfArena *a, const BfOpenFile *f, const BfFileRead *read, bool *out,
 						  BfError *err);
-	/* Starts to fetch what a reader of the remote file needs first, and sets *bytes to its size. */
+	/*
+	 * Starts to fetch the bytes that a reader of the remote file needs first, and sets *bytes to
+	 * their number.
+	 */
 	BfStatus (*prefetch)(BfArena *a, const BfOpenFile *f, const BfFileRead *read, int64_t *bytes,
 						 BfError *err);
 	/* Reports where JSON members are stored; see bf_file_member_places(). */
@@ -125,17 +134,17 @@ struct BfFileFormat
 	const char *extensions[6]; /* file extensions, the usual one first; NULL-terminated */
 	/* The format's code in manifests; BF_ICE_FORMAT_OTHER if Iceberg lacks it. */
 	BfIceFormat in_manifests;
-	/* Its files have no magic number and no types, and may be compressed as a whole. */
+	/* The format's files have no magic number and no types, and may be compressed as a whole. */
 	bool is_text;
 	bool is_sparse;			   /* any record may lack any column */
-	bool needs_common_columns; /* only the names of their columns show that files belong together */
+	bool needs_common_columns; /* files belong together only if they share column names */
 	/* True if scans cut the files into splits. If a plain file cannot be cut, its first split has
 	 * all rows. */
 	bool splits;
 
 	/* ---- plain files; NULL in a format that only Iceberg tables have ---- */
 
-	/* Does the content of the file show this format? NULL in a text format. */
+	/* Sets *out if the file's content is of this format. The callback is NULL in a text format. */
 	BfStatus (*recognize)(BfArena *a, BfFileRef ref, bool *out, BfError *err);
 	/* Reads or infers the columns of a file. `n_earlier` is the number of files of the set that
 	 * were examined before. */
@@ -159,12 +168,17 @@ struct BfFileFormat
 
 	/* ---- reading ---- */
 
-	/* Returns the bytes that opening a remote file will read; none if the length is 0. */
+	/*
+	 * Returns the byte range that opening a remote file will read, for prefetching; its length may
+	 * be 0.
+	 */
 	BfStoreRange (*first_read)(const BfFooterCache *footers, BfFileRef ref);
 	/* Opens the file and fills in *f, whose `format` and `access` are already set. */
 	BfStatus (*open)(BfArena *a, BfOpenFile *f, BfError *err);
-	/* Creates a reader of the file. Without row groups, the reader gives whole batches, and ignores
-	 * `filter` and `kept`. */
+	/*
+	 * Creates a reader of the file. Without row groups, the reader returns unfiltered batches, and
+	 * ignores `filter` and `kept`.
+	 */
 	BfStatus (*read)(BfArena *a, const BfOpenFile *f, const BfFileRead *read, BfReader **out,
 					 BfError *err);
 	const BfRowGroupCalls *row_groups; /* callbacks for row groups; NULL if the format has none */

@@ -6,7 +6,10 @@
 
 #include "read/format/format.h"
 
-/* Returns the format of a data file that a plan has accepted, and that is no logical file. */
+/*
+ * Returns the format of an Iceberg data file. The file must come from a scan plan, and must not be
+ * a logical file.
+ */
 extern const BfFileFormat *bf_file_format_of(const BfIceDataFile *f);
 /* Returns the format of the data files that we write. */
 extern const BfFileFormat *bf_file_format_written(void);

@@ -18,9 +18,9 @@
 
 typedef struct BfHiveLayout
 {
-	bool is_off;	  /* no directory is a key */
+	bool is_off;	  /* directory names are not read as partition keys */
 	bool always_wins; /* every key takes precedence over a column of the file */
-	size_t base;	  /* the length of the directories that the location itself names */
+	size_t base;	  /* length of the path prefix that the table's location names */
 	bool is_directory;
 } BfHiveLayout;
 
@@ -30,11 +30,11 @@ typedef struct BfHiveKey
 	const char *name;
 	BfView value;	  /* the decoded, NUL-terminated value; ptr is NULL for SQL NULL */
 	bool may_be_null; /* the value is the word null */
-	bool below;		  /* the directory lies below the layout's base */
+	bool below;		  /* the directory lies below those that the location names */
 	bool wins;		  /* the key takes precedence over a column of the file */
 } BfHiveKey;
 
-/* The keys in the path of a file, outermost first. */
+/* The Hive partition keys in the path of a file, outermost first. */
 typedef struct BfHiveKeys
 {
 	BfHiveKey *all;
@@ -48,8 +48,10 @@ extern BfStatus bf_hive_keys(BfArena *a, const BfHiveLayout *layout, const char 
 /* Returns the innermost key of that name, ignoring case if none matches exactly; NULL if there is
  * none. */
 extern const BfHiveKey *bf_hive_find(BfHiveKeys keys, const char *name);
-/* True if the key's value is empty or the word null, which some writers use for NULL. In a text
- * column, both are ordinary values. */
+/*
+ * True if the key's value is NULL, empty or the word null, which some writers use for NULL. In a
+ * text column, the last two are ordinary values.
+ */
 extern bool bf_hive_spells_null(const BfHiveKey *key);
 /* Widens `kind`, which starts as BF_KIND_NULL, to a type that also holds the key's value. */
 extern BfKind bf_hive_infer(BfKind kind, const BfHiveKey *key);

@@ -15,7 +15,7 @@
  * quoted from files. */
 typedef struct BfInference
 {
-	BfSchema schema; /* the files' columns, and then the keys of their directories */
+	BfSchema schema; /* the files' columns, and then their Hive partition keys */
 	bool is_uneven;	 /* some file lacks a column; see BfUnionResult */
 	BfChosenOptions options;
 	BfNotices notices;

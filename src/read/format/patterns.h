@@ -16,7 +16,7 @@ extern size_t bf_pattern_base(const char *pattern);
 /* Returns whether a location is a file or a directory, judging by the path of one of its files. A
  * pattern gives BF_PATH_MISSING. */
 extern BfPathKind bf_pattern_kind(const char *location, const char *path);
-/* Turns each directory of two stars into one of a single star, in place. Returns the pattern. */
+/* Replaces each `**` directory of a glob pattern by `*`, in place. Returns the pattern. */
 extern char *bf_pattern_of_one_depth(char *pattern);
 /* Is this "lost+found", or a name that Hadoop's tools treat as bookkeeping? Those begin with an
  * underscore, except for key=value directories whose key has no dot. */

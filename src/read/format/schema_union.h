@@ -20,12 +20,12 @@ typedef struct BfColumnPresence
 	int32_t n_files;	   /* number of files with the column, in their data or their path */
 	int32_t first_without; /* the first file that lacks the column; -1: none does */
 	BfFlatObstacles obstacles;
-	int32_t first_obstacle; /* the file that has obstacles.first */
+	int32_t first_obstacle; /* the file with the value that obstacles.first quotes */
 } BfColumnPresence;
 
 typedef struct BfUnionResult
 {
-	BfSchema schema; /* the files' columns, and then the keys of their directories */
+	BfSchema schema;				  /* the files' columns, and then their Hive partition keys */
 	const BfColumnPresence *presence; /* for each field, which files have it */
 	int32_t n_file_columns;
 	int32_t n_files; /* number of files that have columns */
@@ -39,8 +39,10 @@ extern BfStatus bf_schema_union_new(BfArena *a, const BfFileSet *set, BfTypeRead
 /* Adds the set's next file, and returns that file's own schema in `scratch`. */
 extern BfStatus bf_schema_union_add(BfSchemaUnion *u, BfArena *scratch, BfFileSchema *own,
 									BfError *err) BF_MUST_CHECK;
-/* Returns the combined schema. Fails with BF_ERR_VALUE if the format needs common columns and a
- * file shares none. */
+/*
+ * Returns the combined schema. Fails with BF_ERR_VALUE if the format needs common columns and a
+ * file shares none, unless the options let files lack columns.
+ */
 extern BfStatus
 bf_schema_union_finish(BfSchemaUnion *u, BfUnionResult *out, BfError *err) BF_MUST_CHECK;
 

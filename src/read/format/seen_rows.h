@@ -22,9 +22,15 @@ extern bool bf_seen_rows_get(const BfMap *seen, const BfFileKey *key, int64_t *r
 /* Adds an open file's row groups to its table's summary, until the sample is large enough. */
 extern BfStatus bf_seen_row_groups_add(BfMap *tables, int64_t table, const BfOpenFile *file,
 									   BfError *err) BF_MUST_CHECK;
-/* Estimates how many rows of the table must be decoded to fetch a single row. */
+/*
+ * Estimates how many rows of the table must be decoded to fetch a single row: a page with a page
+ * index, and otherwise a row group.
+ */
 extern double bf_seen_unit_rows(const BfMap *tables, int64_t table);
-/* True if files of the table were sampled, and all of them declare exact column bounds. */
+/*
+ * True if files of the table were sampled, and all of them declare exact bounds. Each file is
+ * judged by the first integer-like column with bounds in its first row group.
+ */
 extern bool bf_seen_exact_bounds(const BfMap *tables, int64_t table);
 
 #endif

@@ -9,7 +9,7 @@
 
 #define BF_LINK_TARGET_BYTES 4096
 
-/* Callbacks through which the search examines paths. Neither fails. */
+/* Callbacks through which the search for table formats examines paths. Neither fails. */
 typedef struct BfMarkerProbe
 {
 	bool (*is_directory)(void *arg, const char *path);
@@ -20,7 +20,10 @@ typedef struct BfMarkerProbe
 
 typedef struct BfTableMarkers
 {
-	/* The first table that was found; format NULL: there is none. */
+	/*
+	 * Name of the format of the first table found, whose directory is `dir`; NULL if none was
+	 * found.
+	 */
 	const char *format;
 	const char *dir;
 	const char *log; /* the name of the directory that marks the table; NULL for Iceberg */

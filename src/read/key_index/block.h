@@ -42,7 +42,10 @@ typedef struct BfPkBlock
  * the block is full. */
 extern bool bf_pk_block_add(BfPkBlock *b, const BfPkItem *item);
 
-/* Reads the item at the cursor. *item is the one before it, or zeroed at the start of a block. */
+/*
+ * Reads the index item at the cursor into *item. On entry *item must be the previous item, or
+ * zeroed at the start of a block.
+ */
 extern BfStatus bf_pk_block_next(BfCursor *c, BfPkItem *item, BfError *err) BF_MUST_CHECK;
 /* From the start of a block, reads up to the first item whose key is not below `key`. If there is
  * none, *found is false and the cursor is at the end. */

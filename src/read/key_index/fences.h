@@ -11,7 +11,10 @@
 
 #define BF_PK_FENCES_MAX 8192
 
-/* The fences of a run that is being written. */
+/*
+ * The fence keys (last keys of every `stride`-th block) of a sorted index run that is being
+ * written.
+ */
 typedef struct BfPkFences
 {
 	BfPkKey *all; /* the fence keys; borrowed: room for BF_PK_FENCES_MAX */
@@ -30,7 +33,7 @@ extern BfView bf_pk_fences_write(const BfPkKey *fences, int32_t n, uint8_t *room
  * NULL, it only counts. */
 extern int32_t bf_pk_fences_read(BfView bytes, BfPkKey *out);
 
-/* Serializes the keys of n files into `room`, which needs 8 bytes for each. */
+/* Serializes the 64-bit identifiers of n data files into `room`, which needs 8 bytes for each. */
 extern BfView bf_pk_files_write(const int64_t *files, int32_t n, uint8_t *room);
 extern void bf_pk_files_read(const uint8_t *bytes, int32_t n, int64_t *out);
 

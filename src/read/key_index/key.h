@@ -35,8 +35,10 @@ extern bool bf_pk_supports_type(BfType type);
 /* Returns a number for the type's key encoding. Types with the same number give a value the same
  * bytes. */
 extern int32_t bf_pk_class(BfType type);
-/* Finds the n fields of a key in the schema. *format gets a hash that identifies the key's
- * encoding. Returns false if a field is missing, or has a type that no key takes. */
+/*
+ * Finds the n fields of a key in the schema. *format gets a hash that identifies the key's
+ * encoding. Returns false if a field is missing, or has a type that cannot be indexed.
+ */
 extern bool bf_pk_resolve(const BfSchema *schema, const int32_t *ids, int32_t n, int32_t *fields,
 						  int64_t *format);
 /* Appends one column's encoded value to a key. The value must be non-NULL, and of a type that

@@ -13,7 +13,10 @@
 
 #include "read/row_digest/row_digest.h"
 
-/* The row digests of one change, with the table's state at the time when they were computed. */
+/*
+ * The digests (hashes) of the rows that one change deletes or updates, with the table's state when
+ * they were computed.
+ */
 typedef struct BfDigestRecord
 {
 	BfDigestScheme scheme;
@@ -21,7 +24,8 @@ typedef struct BfDigestRecord
 	uint64_t shape;		   /* bf_digest_shape() of the schema, up to the scheme's last_id */
 	int64_t seen;		   /* the catalog's last sequence number */
 	int64_t file_sequence; /* sequence number of the snapshot that added the data file */
-	const char *covered;   /* the entries of the log that main had, as log/rangeset.h writes them */
+	/* The log entries that main had as Parquet, in the text form of log/rangeset.h. */
+	const char *covered;
 	BfDigestedRows digests; /* the digests, sorted by row */
 } BfDigestRecord;
 
@@ -36,8 +40,11 @@ extern void bf_digests_remove(BfDigestedRows *digests, const BfRows *rows);
 /* Appends the digests of these rows to *out, which has room for all of the rows. */
 extern BfStatus bf_digests_pick(BfDigestedRows digests, const BfRows *rows, BfDigestedRows *out,
 								BfError *err) BF_MUST_CHECK;
-/* Gives the record digests that were made of another file. Unless the scheme has a key, their
- * values become their identities. Returns false if the rows then have no identity. */
+/*
+ * Sets the record's digests to those computed for another file. Unless the scheme has a primary
+ * key, rows are then identified by their value digests. Returns false if those are needed but
+ * missing.
+ */
 extern bool bf_digest_record_adopt(BfDigestRecord *r, BfDigestedRows digests, bool has_values);
 
 #endif

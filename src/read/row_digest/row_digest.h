@@ -28,10 +28,13 @@ typedef enum BfDigestKind
 	BF_DIGEST_VALUES
 } BfDigestKind;
 
-/* How digests are made. It has no padding, and unused members are 0, so memcmp compares two. */
+/*
+ * Says how rows are identified: by primary key, row id or all values. It has no padding, and unused
+ * members are 0, so memcmp compares two.
+ */
 typedef struct BfDigestScheme
 {
-	int32_t kind; /* BfDigestKind */
+	int32_t kind; /* the kind of row identity, a BfDigestKind */
 	/* Highest field id when the scheme was made; initial defaults of later fields are not
 	 * digested. */
 	int32_t last_id;
@@ -57,14 +60,16 @@ extern int32_t bf_digest_last_id(const BfSchema *schema);
 /* Returns a hash of the schema that changes when a field up to `last_id` is dropped, or its digests
  * change. */
 extern uint64_t bf_digest_shape(const BfSchema *schema, int32_t last_id);
-/* Fits a scheme to a later schema, so that schemes with the same results become equal. False: a
- * column of the key is gone. */
+/*
+ * Adapts a digest scheme to a later schema, so that schemes with the same results become equal.
+ * Returns false if a key column was dropped.
+ */
 extern bool bf_digest_scheme_fit(BfDigestScheme *scheme, const BfSchema *schema);
 /* Returns the digest of a row's primary key. `cols` has the vectors of the key's columns. */
 extern BfRowDigest
 bf_digest_of_key(const BfDigestScheme *scheme, const BfVector *cols, int32_t row);
 
-/* Which digests are wanted of a reader's rows. */
+/* Selects the rows of a reader to hash, and the digests to compute. */
 typedef struct BfDigestRequest
 {
 	const BfDigestScheme *scheme;

@@ -16,7 +16,10 @@ extern BfStatus bf_digests_note(BfMap *notes, int64_t change_id, const BfDigeste
  * recorded twice if a subtransaction that changed it was rolled back. */
 extern BfDigestedRows bf_digests_noted(const BfMap *notes, int64_t change_id);
 
-/* Adds the rows of another transaction's record, whose digests must live as long as the map. */
+/*
+ * Adds to `rivals` the digests of the rows that a concurrent transaction has changed. The digests
+ * must live as long as the map.
+ */
 extern BfStatus
 bf_digest_concurrent_add(BfMap *rivals, const BfDigestRecord *r, BfError *err) BF_MUST_CHECK;
 /* Sets *out if a concurrent transaction has changed one of the record's rows in another file. Files

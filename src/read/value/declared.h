@@ -32,7 +32,7 @@ typedef struct BfImportedRecords
 	BfValueFormat key;
 	BfValueFormat value;
 
-	/* Set by bf_value_import(). */
+	/* The imported table's columns; set by bf_value_import(). */
 	BfSchema schema;
 	BfImportedMember *columns; /* further properties of each field of `schema` */
 } BfImportedRecords;
@@ -40,19 +40,26 @@ typedef struct BfImportedRecords
 /* Returns the type of a column that has a whole key or value. The log's own field is of type
  * `stored`. */
 extern BfType bf_value_whole_type(BfValueFormat format, BfType stored);
-/* True if a member has this name or alias. ASCII letters match in either case. */
+/* True if a field of `members` has this name or alias. ASCII letters match in either case. */
 extern bool bf_value_declares(const BfSchema *members, const char *name);
-/* Returns the field that a column of this name reads, or -1 if the log's own schema decides. */
+/*
+ * Returns the index in spec->schema of the field that a column of this name reads. Returns -1 if
+ * the name must be looked up in the log's own schema.
+ */
 extern int32_t bf_value_column(const BfValueSpec *spec, const char *name);
-/* Chooses the columns of an imported table: the usual ones of its log, with the members in place of
- * the value. */
+/*
+ * Chooses the columns of an imported topic: the `usual` columns of its log, with the decoded
+ * members, if any, in place of the value column.
+ */
 extern BfStatus bf_value_import(BfArena *a, BfImportedRecords *r, const BfSchema *usual,
 								const BfValueColumns *members, BfError *err) BF_MUST_CHECK;
 /* True if a value that is written as plain text reads back unchanged with this format and
  * framing. */
 extern bool bf_value_is_written_as_text(BfValueFormat format, BfValueFraming framing, bool is_json);
-/* Makes the spec read changes (event.h). Its schema has room for two more fields, and it borrows
- * `changes`. */
+/*
+ * Configures the spec to decode records as change events (event.h). Its schema must have room for
+ * two more fields. Initializes and borrows `changes`.
+ */
 extern void bf_value_read_changes(BfValueSpec *spec, BfEnvelope envelope, int32_t n_key_columns,
 								  BfValueChanges *changes);
 

@@ -17,12 +17,16 @@ typedef struct BfValueDoubts
 	/* The first two schema ids for which a schema was assumed, for values and for keys; -1 = none
 	 * yet. */
 	_Atomic int64_t ids[2][2];
-	const char *_Atomic doubted[BF_DOUBTS]; /* the first column with each kind of doubt */
+	/* For each assumption that may have misread values, the first column it affected. */
+	const char *_Atomic doubted[BF_DOUBTS];
 } BfValueDoubts;
 
 extern void bf_value_doubts_init(BfValueDoubts *d);
-/* Carries assumed schema ids over from earlier scans. `last` has their ids for values and for keys,
- * or -1. These count as seen, and are replaced by this scan's ids. */
+/*
+ * Carries assumed schema ids over from earlier scans. `last` has their ids for values and for keys,
+ * or -1. If this scan assumed a schema too, the earlier id counts as seen, and `last` gets this
+ * scan's id.
+ */
 extern void bf_value_doubts_continue(BfValueDoubts *d, int64_t last[2]);
 
 /* Adds the warning that a column's values may have been misread. */

@@ -26,7 +26,10 @@ typedef enum BfEventKind
 	BF_EVENT_ROW,
 	BF_EVENT_DELETE,
 	BF_EVENT_TRUNCATE,
-	/* The previous key of the row that follows with the same entry, unless that is bad. */
+	/*
+	 * The old primary key of an updated row. The new row follows with the same entry, unless it
+	 * cannot be decoded.
+	 */
 	BF_EVENT_OLD_KEY,
 	BF_EVENT_UNREAD_TOMBSTONE, /* a tombstone whose key has a format that no option names */
 	BF_EVENT_NONE			   /* the record changes nothing */
@@ -41,7 +44,10 @@ typedef enum BfEventKey
 	BF_EVENT_KEY_USED	/* the delete has no row, so the record's key stands for the primary key */
 } BfEventKey;
 
-/* Orders the changes of different partitions. Each part is negative if it is unknown. */
+/*
+ * The times and positions that order change events of different partitions. Each member is negative
+ * if it is unknown.
+ */
 typedef struct BfEventOrder
 {
 	int64_t timestamp_ms; /* timestamp of the record */
@@ -49,8 +55,11 @@ typedef struct BfEventOrder
 	int64_t event_ns;	  /* when the connector made the event */
 } BfEventOrder;
 
-/* The value of a decoder's change field, which need not be aligned. One byte for each field of the
- * schema follows it: 1 if the record has the placeholder instead of a value. */
+/*
+ * Describes one change event. It is the value of a decoder's change field, where it need not be
+ * aligned. One byte for each field of the schema follows it: 1 if the record has
+ * BF_EVENT_PLACEHOLDER instead of a value.
+ */
 typedef struct BfEvent
 {
 	int64_t entry;
@@ -60,8 +69,11 @@ typedef struct BfEvent
 	uint32_t key_hash; /* hash of the bytes of the record's key; the same in every release */
 } BfEvent;
 
-/* A producer's clock, or a broker's, can put records of different partitions out of order by this
- * much. Beyond it the timestamps decide, so that a source whose LSNs start anew loses nothing. */
+/*
+ * Maximum time by which the clocks of producers or brokers may misorder records of different
+ * partitions. Beyond it the timestamps decide, so that a source whose LSNs start anew loses
+ * nothing.
+ */
 #define BF_EVENT_DISORDER_MS 60000
 
 /* Is `a` known to have happened before `b`? */

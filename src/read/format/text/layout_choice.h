@@ -32,7 +32,8 @@ typedef struct BfLayoutChoice
 	BfArena *arena;
 	const BfFlatOptions *options;
 	bool infers_columns;
-	BfFileSchema all; /* the first CSV file's layout, and the spellings of all */
+	/* The first CSV file's layout, with the decimal separators and date orders of all files. */
+	BfFileSchema all;
 	bool has_delimiters;
 	bool has_headers;
 	bool has_titles; /* the files differ in their number of title lines */
@@ -50,7 +51,10 @@ typedef struct BfLayoutChoice
 /* Adds the layout that was inferred for one file. `file` is borrowed. */
 extern BfStatus bf_layout_choice_add(BfLayoutChoice *c, const char *file, const BfFileSchema *own,
 									 BfError *err) BF_MUST_CHECK;
-/* Chooses the table's options, and adds one notice that lists them and the uncertain guesses. */
+/*
+ * Chooses the table's options, and adds one notice that lists them and the uncertain guesses, if
+ * there are any.
+ */
 extern BfStatus
 bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOptions *out,
 						BfNotices *notices, BfError *err) BF_MUST_CHECK;

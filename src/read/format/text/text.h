@@ -15,8 +15,10 @@ extern const BfFileFormat bf_format_json;
 /* With the option bad_records, a column of text with this name says why a record is bad. */
 #define BF_TEXT_REASON_COLUMN "value_error"
 
-/* Infers the layout of one file of the set, given the declared columns. `n_earlier` files were
- * surveyed before. */
+/*
+ * Infers the layout of one file of the set, given the declared columns. `n_earlier` files were
+ * examined before.
+ */
 extern BfStatus bf_text_survey(BfArena *a, BfFileSet *set, int32_t file, int32_t n_earlier,
 							   BfFileSchema *out, BfError *err) BF_MUST_CHECK;
 /* Returns a sentence that says which options would read the column as numbers or dates; NULL if out

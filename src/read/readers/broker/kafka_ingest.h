@@ -18,20 +18,28 @@ typedef struct BfIngestTopic
 	BfArena *arena; /* holds the returned strings */
 	const char *name;
 	BfKafkaClient *client;
-	/* Replaces the client, which a failed check of a probe record leaves unusable. */
+	/* Replaces the client, which is unusable after it has found that an ingested record changed. */
 	BfStatus (*reconnect)(struct BfIngestTopic *t, BfError *err);
 	BfKafkaMoment m;
 } BfIngestTopic;
 
-/* Returns the probe record that was stored for a partition. Its `partition` is -1 if there is
- * none. */
+/*
+ * Returns a partition's stored probe record: the offset and hash of an ingested record, used to
+ * detect a truncated or recreated topic. Its `partition` is -1 if there is none.
+ */
 extern BfKafkaWitness bf_ingest_probe_record(const BfIngestOffsets *mark, int32_t partition);
-/* Moves the start offsets in t->m to where ingesting resumes. *loss describes lost records, or is
- * NULL. With `thorough`, every partition's probe record is verified; otherwise only the first. */
+/*
+ * Moves the start offsets in t->m to where ingesting resumes. *loss describes lost records, or is
+ * NULL. With `thorough`, every partition is checked for still having its probe record (one of the
+ * last ingested); otherwise only the first that has one.
+ */
 extern BfStatus bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough,
 								   const char **loss, BfError *err) BF_MUST_CHECK;
-/* Returns the text of the probe record to store for a partition once t->m is ingested. It is taken
- * before the records are read, so that the next ingest detects any later change to them. */
+/*
+ * Returns the text of the probe record (a recent record's offset and hash) to store for a partition
+ * once t->m is ingested. It is taken before the records are read, so that the next ingest detects
+ * any later change to them.
+ */
 extern BfStatus
 bf_ingest_next_probe_record(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
 							bool after_loss, const char **out, BfError *err) BF_MUST_CHECK;
@@ -47,7 +55,10 @@ extern void bf_moment_limit(BfKafkaMoment *m, int64_t at_most);
 extern size_t bf_moment_bytes(const BfKafkaMoment *m);
 extern void *bf_moment_pack(const BfKafkaMoment *m, void *room);
 extern BfKafkaMoment bf_moment_unpack(void *packed);
-/* Caps each partition's end offset at its end in `other`. */
+/*
+ * Caps each partition's end offset at its end in `other`, or at 0 if `other` lacks the partition.
+ * Start offsets are lowered to match.
+ */
 extern void bf_moment_keep_within(BfKafkaMoment *m, const BfKafkaMoment *other);
 
 #endif
