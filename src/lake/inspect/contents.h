@@ -12,17 +12,19 @@
 /* Lists all files of the scan's snapshot, including files that a query could not read. */
 extern BfStatus bf_inspect_files(BfArena *a, const BfIceTable *t, BfIceScan scan, BfIcePlan **out,
 								 BfError *err) BF_MUST_CHECK;
-/* Lists the manifests of a snapshot, which may be NULL. */
+/* Lists the manifests in a snapshot's manifest list; none if `s` is NULL or has no list. */
 extern BfStatus bf_inspect_manifests(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s,
 									 BfIceManifest **out, int32_t *n, BfError *err) BF_MUST_CHECK;
 extern const char *bf_inspect_format_name(BfIceFormat format);
 
-/* Returns the entries that a query reads from a logical file: those that are neither Parquet nor
- * lost. */
+/*
+ * Returns the entries that a query reads from a logical file: those that are neither in Parquet yet
+ * nor lost.
+ */
 extern BfStatus
 bf_inspect_logical_entries(BfArena *a, const BfIcePlan *plan, const BfCoverage *lost,
 						   const BfLogicalFile *f, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
-/* Returns the entries of a ledger that are neither covered by the lake nor lost. */
+/* Returns the entries of a ledger that are neither committed to the Iceberg table nor lost. */
 extern BfStatus bf_inspect_live_entries(BfArena *a, const BfIcePlan *plan, const BfCoverage *lost,
 										int64_t ledger_id, int64_t end_entry, BfRangeSet *out,
 										BfError *err) BF_MUST_CHECK;
@@ -51,7 +53,7 @@ typedef struct BfPartitionTotal
 extern BfStatus
 bf_inspect_partition_text(BfArena *a, const BfIceMetadata *m, const BfIceDataFile *f,
 						  BfHiddenFields hidden, const char **out, BfError *err) BF_MUST_CHECK;
-/* Sums the plan's files by partition spec and text, in that order. */
+/* Sums the plan's files by partition. The totals are sorted by spec id and partition name. */
 extern BfStatus bf_inspect_partitions(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 									  BfHiddenFields hidden, BfPartitionTotal **out, int32_t *n,
 									  BfError *err) BF_MUST_CHECK;

@@ -32,19 +32,27 @@ typedef struct BfLakeCheck
 	BfIceAudit audit;
 } BfLakeCheck;
 
-/* Sets `audit`, and finds lost files, overlaps, entries beyond a ledger's end and dangling ledgers.
- * Fails if a manifest cannot be read. */
+/*
+ * Checks a table's metadata. Sets c->audit, and adds findings for lost files, duplicate files or
+ * entries, and references to ledgers or entries that do not exist. Fails if a manifest cannot be
+ * read.
+ */
 extern BfStatus bf_inspect_lake(BfLakeCheck *c, BfError *err) BF_MUST_CHECK;
 /* Warns of data files with encodings that Spark refuses. Reads the footers of the data files whose
  * names `is_ours` accepts, unless the table asks for such encodings. `table_sql` is the table as an
  * argument of the call that the finding suggests. */
 extern BfStatus bf_inspect_encodings(BfLakeCheck *c, bool (*is_ours)(const char *name),
 									 const char *table_sql, BfError *err) BF_MUST_CHECK;
-/* Finds out whether another engine has removed the file of the private branch. */
+/*
+ * Adds a warning if the file that stores the private (hidden) branch bifang is missing, as after
+ * another engine's cleanup.
+ */
 extern BfStatus bf_inspect_private_branch(BfLakeCheck *c, BfError *err) BF_MUST_CHECK;
 
-/* Checks that the manifests of main's head, or of both branches, can be read. Bypasses the cache,
- * which may still have lost files. */
+/*
+ * Checks that the manifests of main's head, and with `with_branch` of the branch bifang, can be
+ * read. Bypasses the cache, which may still have lost files.
+ */
 extern BfStatus
 bf_inspect_head(BfArena *a, const BfIceTable *t, bool with_branch, BfError *err) BF_MUST_CHECK;
 

@@ -49,10 +49,16 @@ typedef struct BfShownTiers
 	BfCoverage lost; /* the entries that repair() found to be lost */
 } BfShownTiers;
 
-/* Builds the row of bifang.manifest() for a data file or logical file. */
+/*
+ * Builds the row of bifang.manifest() for a data file or logical file. The row is empty for a
+ * logical file with no entries left to read.
+ */
 extern BfStatus bf_shown_tier_of_file(BfArena *a, const BfShownTiers *t, const BfIceDataFile *f,
 									  BfShownRow *out, BfError *err) BF_MUST_CHECK;
-/* Builds the row of bifang.manifest() for a ledger's live entries. */
+/*
+ * Builds the row of bifang.manifest() for a ledger's uncommitted (live) entries. The row is empty
+ * if there are none.
+ */
 extern BfStatus
 bf_shown_tier_of_ledger(BfArena *a, const BfShownTiers *t, int64_t id, int64_t end_entry,
 						const char *path, BfShownRow *out, BfError *err) BF_MUST_CHECK;
@@ -66,7 +72,7 @@ extern BfShownRow bf_shown_manifest(const BfIceManifest *m);
 
 /* ---- a table's history ---- */
 
-/* Builds a result row of bifang.snapshots(), up to the summary. */
+/* Builds a result row of bifang.snapshots(), without the summary column. */
 extern BfStatus bf_shown_snapshot(BfArena *a, const BfIceMetadata *m, const BfIceSnapshot *s,
 								  BfShownRow *out, BfError *err) BF_MUST_CHECK;
 
@@ -83,7 +89,7 @@ typedef enum BfSummaryKeys
 /* Appends a snapshot's summary as a JSON object. */
 extern BfStatus bf_shown_summary(const BfIceSnapshot *s, BfSummaryKeys keys, BfBuffer *out,
 								 BfError *err) BF_MUST_CHECK;
-/* Builds a result row of bifang.refs(). */
+/* Builds a result row of bifang.refs(). The row is empty for a ref that is not shown. */
 extern BfShownRow bf_shown_ref(const BfIceMetadata *m, const BfIceRef *ref);
 /* Builds a result row of bifang.history(), for an entry of the snapshot log. */
 extern BfShownRow bf_shown_history(const BfIceMetadata *m, int32_t entry);
@@ -92,7 +98,7 @@ extern BfShownRow bf_shown_archived(const BfIceSnapshot *s, bool is_on_main);
 
 /* ---- files by their paths ---- */
 
-/* Builds a result row of bifang.parquet_metadata(), up to the bounds. */
+/* Builds a result row of bifang.parquet_metadata(), without the columns for the bounds. */
 extern BfShownRow bf_shown_chunk(const BfParquetFile *f, const char *path, int32_t row_group,
 								 const BfParquetChunkInfo *c);
 /* Builds a result row of bifang.offload_file(). */

@@ -32,14 +32,19 @@
 
 #include "lake/maintain/file_search.h"
 
-/* Finds the files of commits that nothing in the table's metadata names, and that are superseded or
- * past the grace period. `dir` has the current metadata file. `private_dir` may be NULL. */
+/*
+ * Finds the orphan manifests, manifest lists and other metadata files that are superseded or past
+ * the grace period. `dir` has the current metadata file. `private_dir` may be NULL.
+ */
 extern BfStatus bf_search_commit_files(BfFileSearch *s, const char *dir, const char *private_dir,
 									   BfNames *out, BfError *err) BF_MUST_CHECK;
 
 /* True if the file's name is that of a manifest. */
 extern bool bf_is_manifest(const char *path);
-/* True for the name of a commit's file that leads the orphan search to no other file. */
+/*
+ * True if the name is that of a commit's file which the orphan search can judge alone, because it
+ * leads to no other file.
+ */
 extern bool bf_commit_file_stands_alone(const char *name);
 /* Returns the number with which the name of a metadata file begins. */
 extern int64_t bf_metadata_version(const char *path);

@@ -16,8 +16,11 @@
 
 #include "io/source.h"
 
-/* Reads a commit marker. *text is NULL if there is no such file, and "" if it cannot be read. Fails
- * only for a cancel and for an error of a store. */
+/*
+ * Reads a commit marker, the file with the name of the last committed metadata file. *text is NULL
+ * if there is no such file, and "" if it cannot be read. Fails only for a cancellation, an I/O
+ * error of an object store, or a lack of memory.
+ */
 extern BfStatus bf_commit_marker_read(BfArena *a, BfStore *store, const char *path,
 									  const char **text, BfError *err) BF_MUST_CHECK;
 

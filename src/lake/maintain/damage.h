@@ -8,8 +8,10 @@
 
 #include "log/ledger/row.h"
 
-/* True if the read error means that the ledger itself is damaged. `place` is its directory or its
- * offload file. The ledger of a direct load has data files too. */
+/*
+ * True if the read error means that the ledger itself is damaged. `place` is its directory or its
+ * offload file. With `is_load`, the ledger is a direct load, and errors in data files count too.
+ */
 extern bool bf_ledger_is_damaged(const char *place, bool is_load, const BfError *err);
 
 /* True if the read error means that the ledger of this catalog row is damaged. */

@@ -13,8 +13,10 @@
 
 #include "lake/maintain/file_search.h"
 
-/* Finds the orphan data files that are past the grace period. `of_commits` is
- * bf_search_commit_files' result. */
+/*
+ * Finds the orphan data files that are past the grace period. `of_commits` lists the orphan
+ * metadata files, from bf_search_commit_files().
+ */
 extern BfStatus
 bf_search_data_files(BfFileSearch *s, BfNames of_commits, BfNames *out, BfError *err) BF_MUST_CHECK;
 /* Removes from *found every path whose file name equals that of a `needed` path. */

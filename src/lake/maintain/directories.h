@@ -15,15 +15,19 @@ extern const char *const bf_table_parts[BF_TABLE_PARTS];
 /* Does the path end with the name of one of bf_table_parts? */
 extern bool bf_is_table_part(const char *path);
 
-/* The name of a copy's directory of hard links (pg/table/linked_copy.h) is this and seven digits.
+/*
+ * Prefix of the directory of hard links that a copy of the cluster uses; seven digits follow. See
+ * pg/table/linked_copy.h.
  */
 #define BF_LINKED_COPY_PREFIX "+"
 
 /* Converts a name to a path component that any file system and URI takes as it is. Returns whether
  * the name had to be changed. */
 extern bool bf_path_part(const char *name, char out[BF_PATH_PART_BYTES]);
-/* Of two offload files <ledger>-<attempt>.bfo, was the first left by a transaction that did not
- * commit? Attempts are counted anew in each directory. */
+/*
+ * True if the offload file `path` (<ledger>-<attempt>.bfo) is an earlier attempt than `other` in
+ * the same directory, and so was left by a transaction that did not commit.
+ */
 extern bool bf_offload_is_earlier(const char *path, const char *other);
 /* Returns the ledger id in a file name such as "12" or "12-1" plus the suffix, even if the file is
  * unfinished. Returns -1 for other names. */
@@ -36,7 +40,9 @@ extern bool bf_directory_has_only_marker(const BfHost *host, const char *dir);
 /* Removes a table's directory when nothing but our ownership marker is left in it. After a failure
  * the directory stays, as it does if something else is in it. */
 extern void bf_directory_remove_with_marker(const BfHost *host, const char *dir);
-/* Removes up to n directories above a local path, while they are empty. Cuts `path` on its way. */
+/*
+ * Removes up to n directories above a local path, while they are empty. Truncates `path` in place.
+ */
 extern void bf_directory_remove_parents(const BfHost *host, char *path, int n);
 
 /* Returns the oid that is the name of a database's directory, 0 for any other name. */

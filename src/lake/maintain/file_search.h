@@ -16,22 +16,24 @@
 typedef struct BfSearchFailure
 {
 	BfError err;
-	/* A directory was unreadable; otherwise metadata, which bifang.check() reports. */
+	/* True if a directory was unreadable; false if metadata was, which bifang.check() reports. */
 	bool is_of_directory;
 	struct BfSearchFailure *next;
 } BfSearchFailure;
 
 typedef struct BfFileSearch
 {
-	/* Given by the caller. */
+	/* The caller sets the members from here to `slice`. */
 	BfArena *arena; /* holds all results */
 	const BfIceTable *t;
 	const char *metadata_path; /* the table's current metadata file */
-	BfNames former_dirs;	   /* directories in which this database wrote while it was a copy */
-	bool has_origin;		   /* bifang_fdw has created the table */
-	uint64_t seed;			   /* seed of hash tables */
-	int64_t grace_us;		   /* the grace period; younger files are kept */
-	BfSlice slice;			   /* the slice to search; files of other slices may be missed */
+	/* Directories in which this database wrote while it was a copy of another cluster. */
+	BfNames former_dirs;
+	bool has_origin;  /* bifang_fdw has created the table */
+	uint64_t seed;	  /* seed of hash tables */
+	int64_t grace_us; /* the grace period; younger files are kept */
+	/* The subset of the table's files to search; other files may be missed. */
+	BfSlice slice;
 
 	BfListing *listing;
 	/* Modification time of the oldest file that was too young; INT64_MAX = none was. */
@@ -42,8 +44,10 @@ typedef struct BfFileSearch
 
 /* Initializes the members that the caller does not set. Sends no request to the store. */
 extern BfStatus bf_search_begin(BfFileSearch *s, BfError *err) BF_MUST_CHECK;
-/* Notes the failure in *err and returns BF_OK. A cancel, a lack of memory and an outage of the
- * store are returned instead. */
+/*
+ * Moves the error in *err to s->failures and returns BF_OK. A cancellation, a lack of memory and an
+ * outage of the store are returned instead.
+ */
 extern BfStatus bf_search_failed(BfFileSearch *s, bool is_of_directory, BfError *err) BF_MUST_CHECK;
 /* Lists the names in a directory; none if it cannot be read. */
 extern BfStatus

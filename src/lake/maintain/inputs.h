@@ -13,11 +13,12 @@
 typedef struct BfInput
 {
 	const BfIceDataFile *file; /* the data file or logical file; borrowed from the plan */
-	const void *ledger;		   /* BfInputLedger.row of its ledger; NULL for a data file */
-	BfRangeSet ranges;		   /* the ledger entries that can be read; perhaps none */
-	int64_t lost;			   /* number of entries that bifang.repair() has given up */
-	BfView partition;		   /* partition spec and values as bytes (vec/key.h) */
-	bool is_outdated;		   /* its rows move into the current partitioning */
+	/* The caller's catalog row of the input's ledger; NULL for a data file. */
+	const void *ledger;
+	BfRangeSet ranges; /* the ledger entries that can be read; perhaps none */
+	int64_t lost;	   /* number of entries that bifang.repair() has declared lost */
+	BfView partition;  /* partition spec and values as bytes (vec/key.h) */
+	bool is_outdated;  /* the input's rows must be repartitioned by the current spec */
 } BfInput;
 
 /* The inputs of a job, sorted by partition and then by the arrival of their rows. */
@@ -58,8 +59,10 @@ typedef struct BfLogChoice
 	int64_t bytes_max;	  /* size limit, applied to whole ledgers; 0 = none */
 } BfLogChoice;
 
-/* Chooses the logical files whose entries are to become Parquet. Stops at a logical file whose
- * ledger is unknown, and returns it in *stray, which else is NULL. */
+/*
+ * Chooses the logical files whose entries are to become Parquet. Stops at a logical file whose
+ * ledger is unknown, and returns it in *stray; otherwise *stray is NULL.
+ */
 extern BfStatus
 bf_inputs_of_log(BfArena *a, const BfIcePlan *plan, const BfLogChoice *choice, BfInputs *out,
 				 const BfIceDataFile **stray, BfError *err) BF_MUST_CHECK;
@@ -80,8 +83,11 @@ extern BfStatus
 bf_inputs_of_files(BfArena *a, const BfIceMetadata *m, const BfIcePlan *plan,
 				   const BfFileChoice *choice, BfInputs *out, BfError *err) BF_MUST_CHECK;
 
-/* Fills in the input of each partition, for which `out` has room. Its file has only the partition's
- * values, which are copied into the arena. */
+/*
+ * Creates a placeholder input for each of the first out->n partitions; the caller allocates
+ * out->all. Each input's file has only the spec id and the partition's values, which are copied
+ * into the arena.
+ */
 extern BfStatus
 bf_inputs_of_partitions(BfArena *a, const BfIceSpec *spec, const BfPartitions *partitions,
 						BfInputs *out, BfError *err) BF_MUST_CHECK;

@@ -18,21 +18,30 @@ typedef struct BfInventory BfInventory;
 
 typedef struct BfSlice
 {
-	const BfInventory *inventory; /* the sliced listing; NULL for a single slice with all files */
+	/* The listing that is divided into slices; NULL for one slice with all files. */
+	const BfInventory *inventory;
 	int32_t number;
 } BfSlice;
 
-/* Lists the subdirectories of `table_dir` that grow with each commit. `stands_alone` tells which
- * names of commits' files may be in any slice. */
+/*
+ * Lists the subdirectories of `table_dir` that grow with each commit. `stands_alone` tells which
+ * metadata files can be checked without other files, and so may go into any slice of the listing.
+ */
 extern BfStatus bf_inventory_new(BfArena *a, BfStore *store, const char *table_dir,
 								 bool (*stands_alone)(const char *name), BfInventory **out,
 								 BfError *err) BF_MUST_CHECK;
-/* Returns the number of slices; 1 for NULL. */
+/*
+ * Returns the number of slices into which the file listing is divided for separate searches; 1 for
+ * NULL.
+ */
 extern int32_t bf_inventory_slices(const BfInventory *inventory);
 
 extern bool bf_slice_has(BfSlice slice, const char *path);
-/* Returns the slice's names in a directory, and tells `listing` their sizes and times. Of a
- * directory that the inventory lacks, it returns all names. */
+/*
+ * Lists the file names of a directory that belong to this slice of the inventory. For an object
+ * store, also caches their sizes and times in `listing`. Of a directory that the inventory lacks,
+ * it lists all names.
+ */
 extern BfStatus bf_slice_names(BfArena *a, BfSlice slice, BfListing *listing, const char *dir,
 							   BfNames *out, BfError *err) BF_MUST_CHECK;
 

@@ -19,8 +19,10 @@ extern BfStatus bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inpu
 									BfError *err) BF_MUST_CHECK;
 /* Do two states of a file have the same position deletes? */
 extern bool bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile *y);
-/* Adds the rows that only `now` has to the empty set `added`. *is_superset is false if deleted rows
- * are back, because another engine has set main back. */
+/*
+ * Adds the rows that are deleted in `now` but not in `old` to the empty set `added`. *is_superset
+ * is false if deleted rows are back, because another engine has rolled main back.
+ */
 extern BfStatus bf_late_rows(const BfRows *now, const BfRows *old, BfRows *added, bool *is_superset,
 							 BfError *err) BF_MUST_CHECK;
 /* Makes an empty set of rows for each of n files. */

@@ -16,12 +16,15 @@
  * rewrite. */
 extern BfStatus bf_load_can_move(BfArena *a, const BfIceTable *t, int64_t ledger_id,
 								 int32_t schema_id, bool *out, BfError *err) BF_MUST_CHECK;
-/* Sets *out if one file of a direct load can move to main without a rewrite. The file must exist,
- * and the input must have all its entries. Check bf_load_can_move() first. */
+/*
+ * Sets *out if one file of a direct load can move to main without a rewrite. The file must exist
+ * with its recorded size, have the input's partition spec and no deleted row, and the input must
+ * have all its entries. Check bf_load_can_move() first.
+ */
 extern BfStatus bf_loaded_file_can_move(BfArena *a, const BfIceTable *t, const BfInput *input,
 										const BfRows *deleted, const BfIceLoadedFile *f, bool *out,
 										BfError *err) BF_MUST_CHECK;
-/* Copies a loaded file to a new file of the table's store. */
+/* Copies a data file of a direct load to the path `to` in the table's store. */
 extern BfStatus bf_loaded_file_copy(BfArena *a, const BfIceTable *t, const BfIceNewFile *f,
 									const char *to, BfError *err) BF_MUST_CHECK;
 

@@ -6,13 +6,17 @@
 
 #include "iceberg/table/table.h"
 
-/* Have we ever committed rows to the table, or given it a private branch? */
+/* Have we ever committed rows to the table, or given it a hidden (private) branch bifang? */
 extern bool bf_has_our_commits(const BfIceMetadata *m);
-/* Does a local copy have a snapshot with deletes that its catalog lacks? Such a snapshot may have
- * to be written again from its changes. */
+/*
+ * True if our local copy of an outside catalog's table has a snapshot with deletes that the catalog
+ * lacks. Such a snapshot may have to be written again from its changes.
+ */
 extern bool bf_has_undelivered_deletes(const BfIceMetadata *m);
-/* Did one of our commits that the catalog lacks add the data file? A compaction's files do not
- * count, because they have other engines' rows too. */
+/*
+ * True if the data file was added by a commit of ours that the outside catalog lacks. A
+ * compaction's files do not count, because they have other engines' rows too.
+ */
 extern bool bf_file_is_undelivered(const BfIceMetadata *m, const BfIceDataFile *f);
 
 #endif

@@ -32,8 +32,10 @@ typedef struct BfMarkerStamp
 	BfPathInfo file;
 } BfMarkerStamp;
 
-/* Gets the stamp of a directory's ownership marker. Returns false if the directory is not local,
- * has no marker under the current name, or has too long a path. */
+/*
+ * Gets the path and file status of a directory's ownership marker. Returns false if the directory
+ * is not local, has no marker under the current name, or has too long a path.
+ */
 extern bool bf_marker_stamp(const BfHost *host, const char *dir, BfMarkerStamp *out);
 extern bool bf_marker_stamp_equal(const BfMarkerStamp *a, const BfMarkerStamp *b);
 

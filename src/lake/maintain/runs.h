@@ -10,7 +10,7 @@
 #include "lake/maintain/inputs.h"
 #include "lake/write/input_rows.h"
 
-/* Consecutive entries of one input. */
+/* A run of consecutive ledger entries that belong to one input of a job. */
 typedef struct BfInputRun
 {
 	int64_t ledger_id;
@@ -22,12 +22,17 @@ typedef struct BfInputRun
  * sorting their rows is cheaper than reading each input separately. Otherwise *out is 0. */
 extern BfStatus
 bf_runs_count(BfArena *a, const BfInputs *inputs, int64_t *out, BfError *err) BF_MUST_CHECK;
-/* Lists the runs, input by input. `runs` has room for the count from bf_runs_count(). */
+/*
+ * Lists the runs of consecutive ledger entries, input by input. `runs` has room for the count from
+ * bf_runs_count().
+ */
 extern void bf_runs_list(const BfInputs *inputs, BfInputRun *runs);
-/* Compares two runs by ledger and entry. */
+/* Compares two runs of ledger entries by ledger id and first entry. */
 extern int bf_runs_compare(const BfInputRun *x, const BfInputRun *y);
-/* Merges sorted runs of one ledger into a set of entry ranges. `room` holds one range for each
- * run. */
+/*
+ * Merges sorted runs of one ledger's entries into a set of entry ranges. `room` holds one range for
+ * each run.
+ */
 extern BfRangeSet bf_runs_entries(const BfInputRun *run, const BfInputRun *end, BfRange *room);
 /* Sets the origins (input and row number) of a batch's selected rows, whose entries lie in these
  * sorted runs. Returns the run at which the next batch begins its search. */

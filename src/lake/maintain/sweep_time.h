@@ -11,9 +11,9 @@
 typedef struct BfSweepRecord
 {
 	int64_t table_id;
-	const char *swept_metadata; /* the table's metadata location at the last sweep */
+	const char *swept_metadata; /* the table's metadata location at the last garbage collection */
 	int64_t swept_at;
-	/* The metadata location at the last sweep that listed its files. */
+	/* The table's metadata location at the last garbage collection that listed its files. */
 	const char *searched_metadata;
 	int64_t searched_at;
 	/* Start of the earliest grace period that still runs; BF_TIME_NEVER = none. */
@@ -22,16 +22,18 @@ typedef struct BfSweepRecord
 
 typedef struct BfSweepRule
 {
-	int64_t interval_s; /* the shortest time between two sweeps */
+	int64_t interval_s; /* the shortest time between two garbage collections */
 	int64_t grace_s;
 	int64_t now;
 } BfSweepRule;
 
-/* Returns the time at which the next sweep for garbage is due. `pointer` is the table's current
- * metadata location. */
+/*
+ * Returns the time at which the next garbage collection is due. `pointer` is the table's current
+ * metadata location.
+ */
 extern int64_t
 bf_sweep_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer);
-/* Returns the time at which a sweep must next list all of the table's files. */
+/* Returns the time at which garbage collection must next list all of the table's files. */
 extern int64_t
 bf_sweep_search_due(const BfSweepRule *rule, const BfSweepRecord *last, const char *pointer);
 

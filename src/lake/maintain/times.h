@@ -24,14 +24,19 @@ typedef struct BfCommitTimes
 extern int64_t bf_snapshot_time(const BfIceSnapshot *s);
 extern BfStatus
 bf_commit_times(BfArena *a, const BfIceMetadata *m, BfCommitTimes *out, BfError *err) BF_MUST_CHECK;
-/* Returns the time of the commit with this sequence number, or of the next commit if its snapshot
- * has expired. Returns 0 (long ago) if all earlier snapshots have expired too. */
+/*
+ * Returns the time of the commit with this sequence number, or of the next commit if its snapshot
+ * has expired. Returns 0 (long ago) if all earlier snapshots have expired too, or if no snapshot is
+ * that new.
+ */
 extern int64_t bf_commit_time(const BfCommitTimes *t, int64_t sequence_number);
 /* True if a change made at `made_at` may have been published by a snapshot that has since
  * expired. */
 extern bool bf_change_may_be_forgotten(const BfIceMetadata *m, int64_t made_at);
-/* Can a change made at `made_at` have been published before the table came into a catalog, as by a
- * recovery from files? That catalog has the newest `n_known` published changes. */
+/*
+ * True if a delete or update made at `made_at` may have been published before the table entered its
+ * catalog, as by a recovery from files. That catalog has the newest `n_known` published changes.
+ */
 extern bool bf_change_may_precede_catalog(const BfIceMetadata *m, int64_t made_at, int64_t n_known);
 
 /* Returns an interval's length in milliseconds, with months of 30 days. The result is negative on

@@ -32,10 +32,16 @@ typedef struct BfFollowChange
 	bool is_update;
 	bool is_whole;	 /* the change deletes the whole file */
 	bool drops_file; /* the whole file is deleted by a DELETE, not by a TRUNCATE */
-	/* Set by bf_follow_new. */
+	/*
+	 * True if another engine may have moved or deleted the change's rows. bf_follow_new() sets this
+	 * and `has_lost_file`.
+	 */
 	bool may_be_displaced;
 	bool has_lost_file;
-	/* Set by bf_follow_run: the digests of its rows. NULL: none of them is displaced. */
+	/*
+	 * The digests of the change's rows, set by bf_follow_run(); NULL if none of the rows can have
+	 * moved.
+	 */
 	const BfDigestRecord *record;
 } BfFollowChange;
 
@@ -48,9 +54,9 @@ typedef struct BfFollowCallbacks
 {
 	/* Returns a negative number that stands for a data file. A ledger's key is its id. */
 	int64_t (*file_key)(const BfIceTable *t, const char *path);
-	/* May the data file and its delete files be read? */
+	/* Fails if the data file or its delete files must not be read. */
 	BfStatus (*check_file)(void *arg, const BfIceDataFile *file, BfError *err);
-	/* Returns the scheme of new digests. */
+	/* Returns how new digests identify the table's rows. */
 	BfStatus (*scheme)(void *arg, BfDigestScheme *out, BfError *err);
 	BfStatus (*stored_digests)(void *arg, BfArena *a, const BfFollowChange *c, BfDigestRecord *out,
 							   bool *found, BfError *err);
@@ -82,17 +88,17 @@ typedef struct BfFollowInput
 	void *arg;
 } BfFollowInput;
 
-/* A displaced row at its new place. */
+/* A row that we deleted or updated, at the position to which another engine has moved it. */
 typedef struct BfFollowRow
 {
 	const BfFollowChange *change;
 	const BfIceDataFile *file; /* the row's new file; NULL: the row is in the log again */
-	int64_t key;			   /* key of the file or ledger */
+	int64_t key;			   /* BfFollowCallbacks.file_key of the new file, or the ledger's id */
 	int64_t ordinal;
 	BfDigestedRow digest;
 } BfFollowRow;
 
-/* The found rows of one file or ledger. */
+/* The moved rows that were found in one file or ledger. */
 typedef struct BfFollowPlace
 {
 	const BfIceDataFile *file;
@@ -123,15 +129,22 @@ typedef struct BfFollowResult
 
 typedef struct BfFollow BfFollow;
 
-/* Finds the changes that may have displaced rows, and reads no file. *out is NULL if none may. */
+/*
+ * Starts a search for rows that we deleted or updated and another engine may have moved. Reads no
+ * file. *out is NULL if no change can be affected.
+ */
 extern BfStatus
 bf_follow_new(BfArena *a, const BfFollowInput *in, BfFollow **out, BfError *err) BF_MUST_CHECK;
-/* Searches for the displaced rows; call it only once. The result lives in the arena of
- * bf_follow_new(). */
+/*
+ * Finds the new positions of the moved rows, and any conflict; call it only once. The result lives
+ * in the arena of bf_follow_new().
+ */
 extern BfStatus bf_follow_run(BfFollow *f, BfFollowResult *out, BfError *err) BF_MUST_CHECK;
 
-/* Converts a catalog row of a change, which is borrowed. If `seen` is negative, the change's own
- * sequence number is used. */
+/*
+ * Converts the catalog row of a delete or update into input for the search for moved rows. `c` is
+ * borrowed. If `seen` is negative, c->snapshot_id is used as the sequence number.
+ */
 extern BfFollowChange bf_follow_change_of(const BfChangeRow *c, int64_t seen);
 
 /* Appends a description of the conflict. `operation` is that of the snapshot which caused it, in

@@ -12,8 +12,10 @@
 #include "scan/data_file.h"
 #include "scan/delete_set.h"
 
-/* Memory limit of the search. The arrays have an element for each displaced row, so only the host
- * limits them. */
+/*
+ * Memory limit of the search for moved rows. Its arrays have an element for each such row, so only
+ * the host limits them.
+ */
 #define BFI_FOLLOW_BYTES_MAX (SIZE_MAX / 2)
 
 typedef struct BfiTakenRow
@@ -22,7 +24,7 @@ typedef struct BfiTakenRow
 	int64_t ordinal; /* ordinal of the row's new version; -1 if it has none */
 } BfiTakenRow;
 
-/* A change whose rows may be displaced. */
+/* A delete or update of ours whose rows another engine may have moved or deleted. */
 typedef struct BfiCandidate
 {
 	BfFollowChange *change;
@@ -30,33 +32,39 @@ typedef struct BfiCandidate
 	const BfIceDataFile *file; /* the change's data file; NULL if the table has dropped it */
 	int64_t seen;
 	BfIceOtherCommits others; /* summary of other engines' commits after `seen` */
-	BfiTakenRow *rows;		  /* the change's displaced rows */
+	BfiTakenRow *rows;		  /* the change's rows that are gone from their old positions */
 	int64_t n_rows;
 	bool has_digests;
 	bool is_settled;
 	bool was_set_back; /* main no longer descends from the snapshot that added the file */
-	/* Entries that main had at the time of the change, and that are in the log again. */
+	/*
+	 * Ledger entries that main had as Parquet at the time of the change, but not at present, as
+	 * after a rollback.
+	 */
 	BfCoverage returned;
 } BfiCandidate;
 
 typedef struct BfiDisplacedRow
 {
-	BfiCandidate *of; /* the change that the row belongs to; NULL once the row is settled */
+	BfiCandidate *of; /* the row's change; NULL once the row needs no more searching */
 	BfiTakenRow is;
 	BfDigestedRow digest;
 	/* Another engine's snapshot that deleted the row; NULL if unknown. */
 	const BfIceSnapshot *deleter;
-	/* Whether the searches found another row with this identity that is still free, or already
-	 * deleted. */
+	/*
+	 * Whether the searches found another row with this identity that no change deletes
+	 * (has_met_other), or one that counts as deleted already (has_met_taken).
+	 */
 	bool has_met_other;
 	bool has_met_taken;
 } BfiDisplacedRow;
 
-/* A row that has one of the identities that are searched. */
+/* A row of the current table with the same identity (key, row id or values) as a moved row. */
 typedef struct BfiMatch
 {
 	BfDigestedRow digest;
-	int64_t key;			   /* key of its file or ledger */
+	/* BfFollowCallbacks.file_key of the row's file, or its ledger's id. */
+	int64_t key;
 	const BfIceDataFile *file; /* the row's data file; NULL if the row is in the log */
 	int64_t order;
 	bool is_taken; /* already deleted by one of the changes, or by a delete of the log */
@@ -118,15 +126,20 @@ bfi_follow_find(const BfMap *map, int64_t key)
 
 /* collect.c */
 
-/* Makes room for `more` elements behind the first n of an array, whose address `array` is. */
+/*
+ * Grows an array of n elements so that `more` fit. `array` is the address of the pointer to it, and
+ * *n_max its capacity.
+ */
 extern BfStatus bfi_follow_grow(BfArena *a, void *array, size_t size, int64_t n, int64_t more,
 								int64_t *n_max, BfError *err) BF_MUST_CHECK;
 /* Finds or adds the result's entry for a file or ledger. */
 extern BfStatus bfi_follow_place(BfFollow *f, const BfIceDataFile *file, int64_t key,
 								 BfFollowPlace **out, BfError *err) BF_MUST_CHECK;
 
-/* sort.c: sorts like bf_sort, but polls for a cancellation. `compare` must tell all elements apart,
- * and an element has at most 128 bytes. */
+/*
+ * Sorts like bf_sort(), but polls for a cancellation. `compare` must tell all elements apart, and
+ * an element has at most 128 bytes. See sort.c.
+ */
 extern BfStatus bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size,
 								BfCompare compare, BfError *err) BF_MUST_CHECK;
 
@@ -136,8 +149,10 @@ extern BfStatus bfi_follow_index(const BfFollow *f, BfArena *a, const BfIcePlan 
 								 BfMap *by_key, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_follow_snapshot(BfFollow *f, const BfIceSnapshot *snapshot,
 									const BfiSnapshotFiles **out, BfError *err) BF_MUST_CHECK;
-/* Returns the snapshots after `seen` that remove files or rows and still have their parent, oldest
- * first. NULL ends the array. */
+/*
+ * Returns main's snapshots after sequence number `seen` that remove files or rows and still have
+ * their parent, oldest first. NULL ends the array.
+ */
 extern BfStatus bfi_follow_removers(BfFollow *f, int64_t seen, const BfIceSnapshot ***out,
 									BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_deleted_rows_begin(const BfFollow *f, BfArena *a, BfiDeletedRows *out,
@@ -149,18 +164,25 @@ extern BfStatus
 bfi_follow_digests(const BfFollow *f, BfArena *a, const BfIceDataFile *file,
 				   const BfDigestRequest *what, BfDigestedRows *out, BfError *err) BF_MUST_CHECK;
 
-/* whole_files.c: follows files that are deleted whole without reading them, where a compaction has
- * merged them only with each other. Sets is_settled of those candidates. */
+/*
+ * Carries deletes of whole files over to the files that replaced them, if compactions have merged
+ * them only with each other. Reads no data file, and sets is_settled of those candidates. Does
+ * nothing if all of them have row digests. See whole_files.c.
+ */
 extern BfStatus bfi_follow_whole_files(BfFollow *f, BfError *err) BF_MUST_CHECK;
 
-/* history.c: finds the snapshot that deleted each row. `what` has the rows' identities. *is_known
- * is false if a state that is needed to find them all has expired. */
+/*
+ * Finds the other engine's snapshot that deleted each row. `what` has the rows' identities.
+ * *is_known is false if a snapshot that is needed to find them all has expired. See history.c.
+ */
 extern BfStatus
 bfi_follow_deleters(BfFollow *f, const BfDigestRequest *what, int64_t seen, BfiDisplacedRow *rows,
 					int64_t n, bool *is_known, BfError *err) BF_MUST_CHECK;
 
-/* candidates.c: gives the candidates their displaced rows and their digests, and drops those
- * without such rows. */
+/*
+ * Collects, for each candidate change, the rows that are gone from their old positions, and their
+ * digests. Drops changes of single rows that have no such row. See candidates.c.
+ */
 extern BfStatus bfi_follow_examine(BfFollow *f, BfError *err) BF_MUST_CHECK;
 
 /* search.c */
@@ -171,7 +193,7 @@ extern BfStatus bfi_follow_examine(BfFollow *f, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bfi_follow_search(BfFollow *f, BfArena *a, const BfDigestRequest *what, int64_t seen, bool older,
 				  const BfCoverage *returned, BfiMatches *out, BfError *err) BF_MUST_CHECK;
-/* Gives the matches in data files the digests of their values. */
+/* Computes digest.values, the hash of all columns, for the matches that lie in data files. */
 extern BfStatus bfi_follow_values(BfFollow *f, BfArena *a, const BfDigestScheme *scheme,
 								  BfiMatches *m, BfError *err) BF_MUST_CHECK;
 

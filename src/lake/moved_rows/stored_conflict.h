@@ -6,7 +6,7 @@
  * directory, and not in its transaction. The file is never removed. Its first line says what the
  * conflict depends on, and the rest is the reason.
  *
- *   metadata/_conflict.rows       change, lane, sequence number of the other engine's snapshot
+ *   metadata/_conflict.rows       change, writer slot, the other engine's sequence number
  *   metadata/_conflict.catalog    the name of the local copy's base
  *
  * The first file keeps the table stopped after the traces of the conflict have expired.
@@ -26,7 +26,10 @@ typedef struct BfRowConflict
 	const char *why; /* the reason; NULL: there is no conflict */
 } BfRowConflict;
 
-/* Stores a row conflict in its file. A directory that cannot be written is no error. */
+/*
+ * Records in a file that another engine's commit conflicts with our delete or update. A directory
+ * that cannot be written is no error.
+ */
 extern BfStatus bf_conflict_store_rows(BfArena *a, const BfIceTable *t, const BfRowConflict *c,
 									   BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_conflict_store_catalog(BfArena *a, const BfIceTable *t, const char *why,
@@ -36,8 +39,10 @@ extern BfStatus bf_conflict_store_catalog(BfArena *a, const BfIceTable *t, const
  * snapshot. */
 extern BfStatus bf_conflict_of_rows(BfArena *a, const BfIceTable *t, BfRowConflict *out,
 									BfError *err) BF_MUST_CHECK;
-/* Reads the stored catalog conflict. *why is NULL unless the local copy still has the base of the
- * stored conflict. */
+/*
+ * Reads the reason of the stored conflict with the outside catalog. *why is NULL if there is none,
+ * or if the catalog's last known state (the base) has changed since.
+ */
 extern BfStatus bf_conflict_of_catalog(BfArena *a, const BfIceTable *t, const char **why,
 									   BfError *err) BF_MUST_CHECK;
 

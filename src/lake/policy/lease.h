@@ -11,7 +11,10 @@
 
 /* A lease has lapsed when this many polls in a row have found its heartbeat unchanged. */
 #define BF_LEASE_SILENT_LOOKS 4
-/* The owner counts as alive after this many heartbeats since a standby's promotion. */
+/*
+ * A promoted standby stops waiting for the lease after this many further heartbeats, which show
+ * that the owner is alive.
+ */
 #define BF_LEASE_LIVING_BEATS 6
 
 /* This server's relation to a lease. The letters are stored in bifang.lease. */
@@ -19,7 +22,7 @@ typedef enum BfLeaseState
 {
 	BF_LEASE_HELD = 'h',
 	BF_LEASE_WAITING = 'w', /* a promoted standby watches the owner's heartbeat */
-	BF_LEASE_COPY = 'c',	/* this server is no successor of the owner */
+	BF_LEASE_COPY = 'c',	/* this server is a copy, and must not take over from the owner */
 	BF_LEASE_LOST = 'l'		/* another server has taken the lease from this one */
 } BfLeaseState;
 
@@ -37,7 +40,7 @@ typedef struct BfLeaseRecord
 typedef struct BfLeasePoll
 {
 	int64_t term; /* the latest term of the lease */
-	int64_t line; /* the last term that was adopted */
+	int64_t line; /* the last term that bifang.adopt() took */
 	int64_t beat;
 	bool is_own;   /* the last term is this node's */
 	bool has_twin; /* another server has replaced a heartbeat that this one wrote */

@@ -37,7 +37,7 @@ typedef struct BfPoolServer
 	int32_t silences; /* jobs in a row that got no answer; above 0 there is an outage */
 	int64_t silent_since;
 	int64_t silent_at; /* when the last unanswered job ended */
-	int64_t pause;	   /* time from silent_at until the next probe */
+	int64_t pause;	   /* time from silent_at until a job may try the server again */
 	int64_t quick_at;  /* when the server last answered a job within a second */
 } BfPoolServer;
 
@@ -47,7 +47,7 @@ typedef struct BfPoolJob
 	BfJobKind kind;
 	BfPoolServer *server;
 	int64_t due;
-	bool slow; /* a background job or a probe */
+	bool slow; /* a background job, or a job that tests a server during its outage */
 } BfPoolJob;
 
 /* Scheduling state of a database. Starts zeroed. */
@@ -55,7 +55,7 @@ typedef struct BfPoolDatabase
 {
 	struct BfPoolDatabase *next;
 	BfPoolTable *tables;
-	bool closed; /* none of its jobs may start */
+	bool closed; /* none of the database's jobs may start */
 	/* The remaining members are private to the pool. */
 	BfPoolJob first;
 	int64_t next_due;
@@ -67,7 +67,7 @@ struct BfPoolTable
 	BfPoolTable *next;
 	BfPoolDatabase *database;
 	BfPoolServer *server;
-	BfPoolServer *source; /* the server that it ingests from; NULL means `server` */
+	BfPoolServer *source; /* the server that the table ingests from; NULL means `server` */
 	BfPolicyTable policy;
 	int64_t wake; /* earliest time at which a job can be due; set it to 0 after changing `policy` */
 	/* The remaining members are private to the pool, and start zeroed. */
@@ -91,8 +91,8 @@ typedef struct BfPoolWorker
 	BfPoolDatabase *database;
 	BfPoolJob job;
 	int64_t started;
-	int64_t since;			/* when its job began or ended */
-	int64_t interrupted_at; /* when its job was interrupted; 0 if it was not */
+	int64_t since;			/* when the worker's job began or ended */
+	int64_t interrupted_at; /* when the worker's job was interrupted; 0 if it was not */
 } BfPoolWorker;
 
 /* The pool of maintenance workers. Starts zeroed, except for `size` and `nap`. */
@@ -106,7 +106,10 @@ typedef struct BfPool
 	int64_t refused_at; /* when a worker last failed to start */
 	/* Since when urgent jobs have waited; 0 if none waits, or one has just started. */
 	int64_t starving_since;
-	/* Since when slow jobs have waited; 0 if none waits, or one has just started. */
+	/*
+	 * Since when background jobs or retries during an outage have waited; 0 if none waits, or one
+	 * has just started.
+	 */
 	int64_t slow_since;
 } BfPool;
 
@@ -146,13 +149,15 @@ extern void bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now);
 /* Reports that a worker has exited. Its running job, if any, counts as failed. */
 extern void bf_pool_worker_exited(BfPool *p, int32_t worker, int64_t now);
 
-/* Records that the server did not answer a job that started at `began`. Returns the length of the
- * pause that begins, or 0. */
+/*
+ * Records that the server did not answer a job that started at `began`. Returns how long to wait
+ * before trying the server again, or 0 if no new pause begins.
+ */
 extern int64_t bf_pool_note_silence(BfPoolServer *s, int64_t began, int64_t now);
 extern bool bf_pool_has_outage(const BfPoolServer *s, int64_t now);
 extern int32_t bf_pool_count(const BfPool *p, const BfPoolDatabase *of /* NULL: all databases */);
 
-/* Is a database closed, or does any have a worker? */
+/* True if any worker exists, or any database is closed to new jobs. */
 extern bool bf_pool_needs_watching(const BfPool *p);
 extern bool bf_pool_has_busy_worker(const BfPool *p);
 

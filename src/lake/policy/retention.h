@@ -24,7 +24,7 @@ typedef struct BfRetentionFile
 {
 	int64_t oldest; /* lower bound of the rows' times; -BF_RETENTION_FAR: unknown */
 	int64_t newest; /* upper bound of the rows' times; BF_RETENTION_FAR: unknown */
-	bool exact;		/* the bounds are known, and no row of the file is deleted */
+	bool exact;		/* the bounds are known, and the file is a data file without deletes */
 } BfRetentionFile;
 
 /* A table's retention rule and its files. bf_retention_cutoff() and bf_retention_wait() sort the
@@ -37,10 +37,15 @@ typedef struct BfRetention
 	int32_t n_files;
 } BfRetention;
 
-/* Returns the time before which this run deletes rows. */
+/*
+ * Returns the time before which the retention job deletes rows. It is r->limit, or slightly earlier
+ * if that avoids deleting part of a file.
+ */
 extern int64_t bf_retention_cutoff(const BfRetention *r);
-/* Returns the time until the next run, or BF_TIME_NEVER without files. `last_run_ago` is the time
- * since the last successful run began, or BF_TIME_NEVER. */
+/*
+ * Returns the time until the next run of the retention job, or BF_TIME_NEVER without files.
+ * `last_run_ago` is the time since the last successful run began, or BF_TIME_NEVER.
+ */
 extern int64_t bf_retention_wait(const BfRetention *r, int64_t last_run_ago);
 
 /* True if a valid interval text is easily misread, such as '6M' (minutes) or '90' (seconds). */

@@ -32,7 +32,7 @@ typedef struct BfRosterServer
 	BfPoolServer pool;
 	struct BfRosterServer *next;
 	BfServerName is;
-	int64_t unreported_us; /* run time of its jobs since the last bf_roster_report() */
+	int64_t unreported_us; /* run time of the server's jobs since the last bf_roster_report() */
 	BfRosterCounts counts;
 } BfRosterServer;
 
@@ -44,8 +44,8 @@ typedef struct BfRosterTable
 	/* The last conflict with a statement, for urgent and for background jobs. */
 	BfJobSetback setbacks[2];
 	uint64_t definition;
-	uint32_t changes;  /* the table's change counter before the last survey */
-	uint32_t renewals; /* number of requests to read its metadata again */
+	uint32_t changes;  /* the table's change counter before the last check for pending work */
+	uint32_t renewals; /* number of requests to read the table's metadata again */
 	/* The database's last list had the table; otherwise it is removed when its jobs end. */
 	bool is_listed;
 } BfRosterTable;
@@ -58,7 +58,8 @@ typedef struct BfRosterDatabase
 	BfRosterServer *servers;
 	BfRosterTable *own; /* a pseudo-table for the jobs of the database itself */
 	bool is_found;		/* set by the caller: the database still exists */
-	int32_t n_absent;	/* number of surveys in a row that found no extension */
+	/* Number of checks in a row that found the database without the extension. */
+	int32_t n_absent;
 } BfRosterDatabase;
 
 /* The scheduler's state. The caller sets all but `pool.databases`. */
@@ -66,7 +67,8 @@ typedef struct BfRoster
 {
 	BfPool pool;
 	const BfHost *host;
-	BfPolicyLimits defaults; /* limits for a table before its first survey, and for a database */
+	/* Policy limits for a table whose own are not read yet, and for a database. */
+	BfPolicyLimits defaults;
 	int64_t list_interval;
 } BfRoster;
 
@@ -77,34 +79,50 @@ typedef struct BfRosterStamp
 	uint32_t renewals;
 } BfRosterStamp;
 
-/* Returns the counter of a table's changes. Table 0 is the list of the database. */
+/* Returns the counter of a table's changes. Table id 0 stands for the database's list of tables. */
 typedef uint32_t (*BfChangeCounter)(uint32_t database, int64_t table_id);
 
-/* Finds the database, or adds it with a survey that is due. */
+/*
+ * Finds the scheduler's record of a database, or adds one and schedules the listing of its tables.
+ */
 extern BfStatus bf_roster_database(BfRoster *r, uint32_t oid, int64_t now, BfRosterDatabase **out,
 								   BfError *err) BF_MUST_CHECK;
-/* Frees a database that has no worker. */
+/* Removes and frees the scheduler's record of a database, which must have no worker. */
 extern void bf_roster_forget(BfRoster *r, BfRosterDatabase *d);
-/* Schedules a survey of each table that has changed; with `all`, of every table and its
- * metadata. */
+/*
+ * Schedules a check for pending work of each table that has changed. With `all`, every table is
+ * checked and its metadata is read again.
+ */
 extern void bf_roster_notice(BfRoster *r, BfChangeCounter counter, bool all, int64_t now);
 
-/* Returns the task for a job that begins now. The stamp is for bf_roster_apply_outcome(). */
+/*
+ * Builds the message that tells a worker to do the job. *stamp gets the table's current counters,
+ * for bf_roster_apply_outcome().
+ */
 extern BfJobTask
 bf_roster_task(const BfPoolJob *job, BfChangeCounter counter, BfRosterStamp *stamp);
-/* Updates the roster from a task's outcome. Call it after bf_pool_ended(). */
+/*
+ * Updates the scheduler's tables and their backlogs from a task's outcome. Call it after
+ * bf_pool_ended().
+ */
 extern BfStatus
 bf_roster_apply_outcome(BfRoster *r, const BfPoolJob *job, BfRosterStamp stamp,
 						const BfJobOutcome *o, int64_t now, BfError *err) BF_MUST_CHECK;
 
-/* Sets the counts of the database's servers. */
+/*
+ * Recomputes `counts` of each of the database's servers: tables, failing tables, overdue jobs and
+ * the oldest unpublished change.
+ */
 extern void bf_roster_count(const BfRoster *r, BfRosterDatabase *d, int64_t now);
 /* Publishes each server's statistics in the shared totals. */
 extern void bf_roster_report(const BfRoster *r, BfActivities totals, int64_t now);
 
 /* Clears `is_found` of all databases. */
 extern void bf_roster_lose_databases(BfRoster *r);
-/* Tells the pool that the worker's job has ended. Returns whether a pause of its server begins. */
+/*
+ * Tells the pool that the worker's job has ended. Returns true if the job's server did not answer,
+ * and a pause before the next attempt begins.
+ */
 extern bool bf_roster_end_job(BfRoster *r, int32_t worker, const BfJobOutcome *o, int64_t now);
 
 /* Returns a new entry for a database's list of tables, without a server or past jobs. */

@@ -16,7 +16,10 @@
 typedef struct BfLakeDigest
 {
 	uint64_t pointer; /* a hash of the metadata's location */
-	/* The summary is complete; if the coverage did not fit, the metadata must be read. */
+	/*
+	 * True if the summary is complete. If the ledgers' committed ranges did not fit, the metadata
+	 * must be read.
+	 */
 	bool is_whole;
 	int64_t parquet_below; /* ledgers below this id are entirely in Parquet */
 	BfBacklogPart waiting; /* rows of logical files; since: when the oldest was acknowledged */
@@ -24,7 +27,7 @@ typedef struct BfLakeDigest
 	struct
 	{
 		int64_t id;
-		int64_t last; /* the last entry that the lake covers */
+		int64_t last; /* the ledger's last entry that is committed to the lake */
 	} ledgers[BF_DIGEST_LEDGERS];
 } BfLakeDigest;
 
@@ -46,21 +49,26 @@ typedef struct BfServerName
 typedef struct BfJobSubject
 {
 	int64_t table_id; /* the lake table's id; 0 for the database itself */
-	uint32_t relid;	  /* the foreign table's OID; 0 if only deliveries to a catalog remain */
+	/* The foreign table's OID; 0 if only commits remain to be sent to an outside catalog. */
+	uint32_t relid;
 	char name[2 * BF_NAME_BYTES]; /* the table's name, for messages */
 	BfServerName server;
 	bool outside; /* the table is in an outside catalog */
 } BfJobSubject;
 
-/* The result of a table's last survey for pending work. The next survey starts from it. */
+/*
+ * The result of the last check (survey) of a table for pending maintenance. The next check starts
+ * from it.
+ */
 typedef struct BfSurvey
 {
 	BfBacklog backlog;
 	BfPolicyLimits limits;
 	BfLakeDigest digest;
 	BfServerName source; /* the server of a topic that feeds the table */
-	int64_t whole_at;	 /* time from which a survey rereads the metadata even if it is unchanged */
-	int64_t followed_at; /* when its outside catalog was last asked */
+	/* Time from which the table's metadata is read again even if it is unchanged. */
+	int64_t whole_at;
+	int64_t followed_at; /* when the table's outside catalog was last polled */
 	/* Number of polls in a row that found nothing new in the outside catalog. */
 	int32_t follows_in_vain;
 	bool lags; /* the lake lags by more than the allowed limit */
@@ -79,9 +87,12 @@ typedef struct BfJobTask
 typedef struct BfListedTable
 {
 	BfJobSubject subject;
-	uint64_t definition; /* a hash of all that DDL can change about its maintenance */
+	uint64_t definition; /* a hash of the table's maintenance settings that DDL can change */
 	uint64_t pointer;	 /* a hash of the metadata's location */
-	/* When delivery to its catalog is due; BF_TIME_NEVER: it has no intents. */
+	/*
+	 * When the table's commits are due to be sent to its outside catalog; BF_TIME_NEVER if none are
+	 * pending.
+	 */
 	int64_t undelivered_at;
 	BfJobPast past[BF_JOB_COUNT];
 } BfListedTable;
@@ -89,15 +100,17 @@ typedef struct BfListedTable
 typedef struct BfJobOutcome
 {
 	BfJobEnd end;
-	bool unanswered;   /* the job is done, but a server did not answer the survey */
-	bool looked;	   /* the table was surveyed, so `seen` is new */
-	bool gone;		   /* the foreign table does not show that lake table any more */
-	int32_t idle;	   /* the new value of BfJobPast.idle */
+	bool unanswered;   /* the job is done, but a server did not answer the check for further work */
+	bool looked;	   /* the table was checked for pending work, so `seen` is new */
+	bool gone;		   /* the foreign table is gone, unmaintained, or bound to another lake table */
+	int32_t idle;	   /* number of runs of the job without progress, for BfJobPast.idle */
 	BfJobSet needless; /* jobs that had failed, and that the table does not need any more */
 	BfJobSetback setback;
 	BfSurvey seen;
-	/* The tables that a survey of the database found. The database itself is in the list, which is
-	 * empty if there is no extension to work for. */
+	/*
+	 * Number of tables in `listed`, after a job that lists a database's tables. The database itself
+	 * is in the list, which is empty if there is no extension to work for.
+	 */
 	int32_t n_listed;
 	BfListedTable listed[];
 } BfJobOutcome;
@@ -106,7 +119,10 @@ typedef struct BfJobOutcome
 extern int64_t bf_survey_next_follow(const BfSurvey *s);
 /* Records a poll of the table's outside catalog. */
 extern void bf_survey_followed(BfSurvey *s, bool had_news, int64_t now);
-/* Returns when the table needs its next survey, even if no session reports a change. */
+/*
+ * Returns when the table must next be checked for pending work, even if no session reports a
+ * change.
+ */
 extern int64_t bf_survey_next_look(const BfSurvey *s, bool is_outside, int64_t now);
 
 #endif

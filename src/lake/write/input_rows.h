@@ -16,7 +16,10 @@
 #include "iceberg/spec/sort_order.h"
 #include "vec/batch.h"
 
-/* A row of an input: its position in a data file, or its entry in a ledger. */
+/*
+ * The origin of a row: the number of a job's input, and the row's position in that data file or its
+ * entry in that ledger.
+ */
 typedef struct BfInputRow
 {
 	int64_t row;
@@ -28,7 +31,10 @@ typedef struct BfInputRow
 extern BfStatus bf_sort_item_append(BfBuffer *item, const BfIceSortOrder *order, BfValue *number,
 									const BfBatch *batch, int32_t row, const BfInputRow *place,
 									BfError *err) BF_MUST_CHECK;
-/* Adds an item's row to the batch, which points into the item afterwards. */
+/*
+ * Decodes a sort item: appends its row to the batch, which then points into the item, and sets
+ * *place to the row's origin.
+ */
 extern BfStatus bf_sort_item_take(BfArena *a, BfBatch *batch, BfView item, BfInputRow *place,
 								  BfError *err) BF_MUST_CHECK;
 /* Returns the batch restricted to the rows of input `number`, or with `others` to all other rows.

@@ -17,7 +17,7 @@ typedef struct BfKeySort BfKeySort;
 extern BfStatus bf_key_sort_new(BfArena *a, BfSpool *spool, size_t memory_bytes, BfKeySort **out,
 								BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_key_sort_put(BfKeySort *s, const BfPkItem *item, BfError *err) BF_MUST_CHECK;
-/* Goes to the first item. No item can be put afterwards. */
+/* Finishes sorting, and moves to the first item. No item can be added afterwards. */
 extern BfStatus bf_key_sort_rewind(BfKeySort *s, BfError *err) BF_MUST_CHECK;
 /* Reads the next item in key order. *found is false after the last item. */
 extern BfStatus

@@ -14,14 +14,17 @@
 /* The engine's vectors (lanes) that hold one column's values. */
 typedef struct BfLaneSource
 {
-	BfFeedRule rule; /* the rule by which a scan would have filled the lanes */
+	BfFeedRule rule; /* how a scan would convert the column to engine vectors */
 	int32_t lane;
 	/* The column is a numeric, in either of its forms (engine/compute/numeric.h). */
 	bool is_numeric;
-	bool ragged; /* the third lane of a numeric says how many digits it shows */
+	bool ragged; /* the numeric's display scale varies, and is in its third vector */
 } BfLaneSource;
 
-/* Can the source fill a column of this type? A numeric also fills a string, with its text. */
+/*
+ * Can these engine vectors be converted to a column of this type? A numeric also fills a string,
+ * with its text.
+ */
 extern bool bf_lane_source_fills(const BfLaneSource *s, BfType type);
 
 /* Returns a number of leading rows, out of the n listed, whose variable-length values total at most
@@ -29,7 +32,10 @@ extern bool bf_lane_source_fills(const BfLaneSource *s, BfType type);
 extern int32_t bf_lanes_rows_within(const BfLane *lanes, int32_t n_lanes, const uint16_t *rows,
 									int32_t n, size_t bytes_max);
 
-/* Rows that are added to a flat vector, which has room for a whole batch. */
+/*
+ * Selects rows of the engine's dense vectors (lanes) to append to a flat vector, which has room for
+ * a whole batch.
+ */
 typedef struct BfLaneRows
 {
 	const BfLane *lanes;
@@ -37,11 +43,14 @@ typedef struct BfLaneRows
 	int32_t n;
 	int32_t at;		/* position in the vector of the first added row */
 	BfArena *bytes; /* arena for texts that are made or copied */
-	bool borrows;	/* the vector is used before the lanes change, so bytes need no copy */
+	/* The result is used before the engine's vectors change, so bytes need no copy. */
+	bool borrows;
 } BfLaneRows;
 
-/* Converts rows of the engine's lanes into a column's vector. Returns false if a value does not fit
- * exactly, or memory is short. */
+/*
+ * Converts rows of the engine's dense vectors (lanes) into a column's vector. Returns false if a
+ * value does not fit exactly, or memory is short.
+ */
 extern bool bf_vector_of_lanes(const BfLaneSource *s, const BfLaneRows *from, BfVector *to);
 
 #endif

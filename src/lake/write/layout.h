@@ -14,7 +14,10 @@
 
 #define BF_TARGET_FILE_BYTES_MAX ((int64_t) 1 << 40)
 
-/* Table properties. The first is followed by a field's id; see pg/convert/declared.h. */
+/*
+ * Table properties for a column's declared PostgreSQL type (the field id follows the prefix; see
+ * pg/convert/declared.h), and for storing JSON members as columns.
+ */
 #define BF_DECLARED_TYPE_KEY "bifang.declared-type."
 #define BF_JSON_MEMBERS_KEY "write.parquet.json-members.enabled"
 
@@ -25,14 +28,16 @@ typedef struct BfFileLayout
 	BfParquetWriteOptions parquet;
 	BfIceSortOrder order;
 	size_t sort_bytes;			 /* memory for sorting rows into `order` */
-	BfIceMetricsColumn *metrics; /* the columns that manifests describe */
+	BfIceMetricsColumn *metrics; /* the columns whose metrics go into manifests */
 	int32_t n_metrics;
 } BfFileLayout;
 
-/* Derives the settings for new data files from the table's properties. `lineage`: rows have ids,
- * and keep them. Of `memory_bytes`, half is for sorting and an eighth for a row group, whose
- * buffers may be twice as large as their content. The rest is left to readers and compression. The
- * layout borrows from the table. */
+/*
+ * Derives the settings for new data files from the table's properties. With `lineage`, the files
+ * store their rows' ids. Of `memory_bytes`, half is for sorting and an eighth for a row group,
+ * whose buffers may be twice as large as their content. The rest is left to readers and
+ * compression. The layout borrows from the table.
+ */
 extern BfStatus bf_file_layout(BfArena *a, const BfIceTable *t, bool lineage, size_t memory_bytes,
 							   BfFileLayout *out, BfError *err) BF_MUST_CHECK;
 

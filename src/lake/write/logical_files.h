@@ -23,7 +23,7 @@ typedef struct BfLogicalFiles
 	/* The projection of the partition source columns, with entry numbers. NULL for an unpartitioned
 	 * table. */
 	const BfProjection *sources;
-	/* The files of all ledgers that were ended; valid until the next call. */
+	/* The logical files of all finished ledgers; valid until the next call. */
 	BfIceNewFile *files;
 	int32_t n_files;
 	int64_t rows;
@@ -36,8 +36,10 @@ typedef struct BfLogicalFiles
 	const BfSchema *source_schema;
 	BfBuffer *file_bytes;
 	BfPartitions *partitions; /* partitions of the current ledger */
-	/* The current ledger's BfLedgerShare array, ascending; the owners are partitions, and files
-	 * once the ledger is ended. */
+	/*
+	 * The current ledger's ranges of entries, as an ascending array of BfLedgerShare. Each range's
+	 * owner is a partition, or a file once the ledger is finished.
+	 */
 	BfBuffer *runs;
 	int32_t first_file; /* index of the current ledger's first file */
 	BfIceMetricsColumn *metrics;
@@ -54,11 +56,16 @@ extern BfStatus bf_logical_files_begin_ledger(BfLogicalFiles *l, BfError *err) B
 /* Adds ranges of the current ledger's entries, for a table without partitions. */
 extern BfStatus bf_logical_files_add_ranges(BfLogicalFiles *l, const BfRangeSet *ranges,
 											BfError *err) BF_MUST_CHECK;
-/* Adds each row of a reader of `sources` to its partition. BF_ERR_VALUE: a row fits no
- * partition. */
+/*
+ * Assigns each row's ledger entry to its partition. The reader must have the projection l->sources.
+ * Fails with BF_ERR_VALUE if a row fits no partition.
+ */
 extern BfStatus
 bf_logical_files_add_rows(BfLogicalFiles *l, BfReader *reader, BfError *err) BF_MUST_CHECK;
-/* Adds those entries of a direct load whose files have the table's current spec. */
+/*
+ * Assigns a direct load's entries within `ranges` to the partitions of their files, without reading
+ * rows. The caller ensures that the files have the table's current spec.
+ */
 extern BfStatus
 bf_logical_files_add_load(BfLogicalFiles *l, BfArena *scratch, const BfIceLoaded *load,
 						  const BfRangeSet *ranges, BfError *err) BF_MUST_CHECK;
@@ -76,9 +83,11 @@ typedef struct BfLedgerBytes
 	const BfLogTail *tail;
 } BfLedgerBytes;
 
-/* Reads the rows of the ledger's files, and gives each file its metrics. *all_read is set if every
+/*
+ * Reads the rows of the ledger's files, and gives each file its metrics. *all_read is set if every
  * row was read and is good. Files whose rows cannot be read get no metrics, and the last such error
  * is left in *passed_over. Only a cancel, a lack of memory and an error of the host are returned.
+ * Files also get no metrics once metrics_bytes_left is used up.
  */
 extern BfStatus
 bf_logical_files_measure(BfLogicalFiles *l, const BfLedgerBytes *from, bool *all_read,

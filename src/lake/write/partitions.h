@@ -21,9 +21,11 @@ extern BfStatus bf_partition_copy(BfArena *a, const BfValue *values, int32_t n, 
 /* Numbers the partitions of any number of rows from 0, in the order in which they first appear. */
 typedef struct BfPartitions BfPartitions;
 
-/* Creates an empty numbering of partitions. The spec and the schema are borrowed. With `are_new`, a
- * row is refused unless a writer may make its partition (bf_transform_check_result). Pass false for
- * rows that the table already has. */
+/*
+ * Creates an empty numbering of partitions. The spec and the schema are borrowed. With `are_new`, a
+ * row is refused if its partition values are not valid for new data (bf_transform_check_result).
+ * Pass false for rows that the table already has.
+ */
 extern BfStatus bf_partitions_new(BfArena *a, const BfIceSpec *spec, const BfSchema *schema,
 								  bool are_new, BfPartitions **out, BfError *err) BF_MUST_CHECK;
 /* Returns the number of a row's partition, adding the partition if it is new. */
@@ -33,7 +35,7 @@ extern BfStatus bf_partitions_number(BfPartitions *p, const BfBatch *batch, int3
 extern BfStatus bf_partitions_number_values(BfPartitions *p, const BfValue *values, int64_t *out,
 											BfError *err) BF_MUST_CHECK;
 extern int64_t bf_partitions_count(const BfPartitions *p);
-/* Returns the spec's values of a partition, which live as long as the arena. */
+/* Returns a partition's value for each field of the spec. The values live as long as the arena. */
 extern BfValue *bf_partitions_values(const BfPartitions *p, int64_t number);
 /* Returns the bytes that tell the partition from all others. */
 extern BfView bf_partitions_key(const BfPartitions *p, int64_t number);
