@@ -38,7 +38,7 @@ typedef struct BfIceRetyping
 } BfIceRetyping;
 
 extern BfIceRetyping bf_ice_retyping(const BfField *from, const BfField *to);
-/* Writes metadata in which the fields are required. */
+/* Writes a new metadata file in which the fields with these ids are required (NOT NULL). */
 extern BfStatus
 bf_ice_require_fields(BfArena *a, const BfIceTable *t, const int32_t *ids, int32_t n,
 					  const char **metadata_path, BfError *err) BF_MUST_CHECK;
@@ -80,7 +80,10 @@ extern int32_t bf_ice_redefinition_changes_max(const BfIceRedefinition *r);
 extern const BfIceNewColumn *
 bf_ice_plan_redefinition(const BfSchema *schema, const BfIceRedefinition *r, BfIceChangeList *list);
 
-/* A part of the table's layout that could not move to a column's new field. */
+/*
+ * A partition field, sort field or key column that was removed because its column was dropped or
+ * replaced.
+ */
 typedef struct BfIceLeftOut
 {
 	const char *layout; /* the removed part: "partitioning", "sort order" or "key column" */
@@ -102,9 +105,9 @@ typedef struct BfIceLayoutMove
  * table's layout instead of refusing a change that affects the layout.
  *
  * The default spec, the sort order and the key column move from a dropped field to the one that is
- * added in front of it. A dropped field that a spec of some snapshot needs is retired
- * (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition field
- * whose name a column takes is renamed, except in a local copy, since no catalog lets a spec
+ * added in front of it. A dropped field that a spec of some snapshot needs is retired, that is kept
+ * but hidden (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition
+ * field whose name a column takes is renamed, except in a local copy, since no catalog lets a spec
  * change.
  */
 extern BfStatus bf_ice_redefine_columns(BfArena *a, const BfIceTable *t,

@@ -11,8 +11,8 @@ extern BfStatus
 bf_ice_set_ledger_deletes(BfArena *a, const BfIceTable *t, const BfIceLedgerDeletes *d,
 						  const char **metadata_path, BfError *err) BF_MUST_CHECK;
 /*
- * Commits metadata without the private branch and its snapshots. The rows that the branch
- * referenced count as live log rows until the next commit (table/private.h).
+ * Commits metadata without the hidden (private) branch bifang and its snapshots. The rows that the
+ * branch referenced count as live log rows until the next commit (table/private.h).
  */
 extern BfStatus bf_ice_drop_private_branch(BfArena *a, const BfIceTable *t,
 										   const char **metadata_path, BfError *err) BF_MUST_CHECK;

@@ -52,8 +52,10 @@
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/table/archive.h"
 
-/* The least number of main's snapshots that a short history keeps without a gap. The property
- * history.expire.min-snapshots-to-keep raises it. */
+/*
+ * Minimum number of main's newest snapshots that are kept without a gap in a table with a short
+ * history (BF_ICE_FLUSH_HISTORY). The property history.expire.min-snapshots-to-keep raises it.
+ */
 #define BF_ICE_RECENT_SNAPSHOTS 150
 
 /*
@@ -69,28 +71,35 @@
  */
 extern bool bf_ice_lists_own_files(const char *name);
 
-/* One maintenance job, which has committed in a transaction that is still open. */
+/*
+ * Describes a maintenance job for the removal of old routine snapshots (thinning). The job has made
+ * its Iceberg commits in a transaction that is still open.
+ */
 typedef struct BfIceRoutine
 {
-	int64_t heads_sequence; /* bf_ice_heads_sequence() before the job */
+	int64_t heads_sequence; /* highest sequence number of the branch heads before the job */
 	const char *seen_path;	/* the newest metadata file that other transactions can see */
-	int64_t age_ms;		  /* younger snapshots are kept (rule 2); negative: mark, but do not thin */
+	/* Younger snapshots are kept; if negative, snapshots are marked but not removed. */
+	int64_t age_ms;
 	const BfIceAt *fixed; /* the snapshots that foreign tables are pinned to, which are kept */
 	int32_t n_fixed;
 	bool is_short;	  /* true if the table has a short history, bounded by snapshot counts */
 	bool is_asked;	  /* true if a user requested the job */
 	bool is_for_load; /* true if the job is a flush because another engine loads the table */
-	/* True if the caller stores archived snapshots; else they stay in the metadata. */
+	/* True if the caller can archive snapshots outside the metadata; otherwise those stay in it. */
 	bool has_archive;
-	/* True to replace BF_ICE_DELETE_OLD_METADATA by BF_ICE_SWEEP_OLD_METADATA. */
+	/*
+	 * True to leave the deletion of old metadata files to our garbage removal, by replacing
+	 * BF_ICE_DELETE_OLD_METADATA with BF_ICE_SWEEP_OLD_METADATA.
+	 */
 	bool sweeps_metadata;
 } BfIceRoutine;
 
 /* Returns the greater sequence number of the heads of main and bifang; 0 if there are none. */
 extern int64_t bf_ice_heads_sequence(const BfIceMetadata *m);
 /*
- * Commits a barrier, a snapshot without changes up to which history may be thinned, after the job's
- * snapshots. *metadata_path is NULL if no barrier is due.
+ * Commits a barrier, a snapshot without changes up to which old routine snapshots may be removed,
+ * after the job's snapshots. *metadata_path is NULL if no barrier is due.
  */
 extern BfStatus bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
@@ -105,8 +114,8 @@ typedef struct BfIceThinning
 	/* True if the new file directly follows seen_path, replacing the job's own metadata files. */
 	bool follows_seen;
 	/*
-	 * The job's intermediate metadata files, which the caller removes. Drafts (store/outbox.h) are
-	 * dropped instead, and so are the drafts of thinned snapshots.
+	 * The job's intermediate metadata files, which the caller removes. Files that still wait for
+	 * upload (store/outbox.h) are discarded instead, as are such files of removed snapshots.
 	 */
 	const char **unseen_paths;
 	int32_t n_unseen;
@@ -116,8 +125,8 @@ typedef struct BfIceThinning
 } BfIceThinning;
 
 /*
- * Marks the job's snapshots as routine, and writes metadata without the routine snapshots that no
- * rule keeps.
+ * Marks the job's snapshots as routine maintenance, and writes metadata without the marked
+ * snapshots that none of the rules at the top of this file keeps.
  */
 extern BfStatus bf_ice_thin(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 							BfIceThinning *out, BfError *err) BF_MUST_CHECK;

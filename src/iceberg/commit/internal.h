@@ -91,7 +91,9 @@ typedef struct BfiBranch
 	BfIceDataFile *logical; /* the branch's logical files, existing before new */
 	int32_t n_logical;
 	int32_t logical_capacity;
-	/* In a local copy, the directory for main's manifests; NULL until known. */
+	/*
+	 * The directory for main's manifests, if an outside catalog owns the table; NULL until known.
+	 */
 	const char *main_dir;
 	BfCoverage parquet;
 	BfCoverage covered;
@@ -154,7 +156,7 @@ extern BfStatus bfi_metadata_begin_v1(const BfIceMetadata *m, const BfHost *host
 /* Restores version 1's keys for the current schema and spec, after bfi_metadata_begin_v1. */
 extern BfStatus bfi_metadata_end_v1(json_t *root, BfError *err) BF_MUST_CHECK;
 
-/* Sets BF_ICE_SHRED_VARIANTS in the metadata, unless it has a value. */
+/* Enables variant shredding (BF_ICE_SHRED_VARIANTS) in the metadata, unless the property is set. */
 extern BfStatus bfi_shred_variants(json_t *root, BfError *err) BF_MUST_CHECK;
 
 #endif

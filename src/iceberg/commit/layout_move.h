@@ -14,8 +14,10 @@ extern const BfField *bfi_successor(const BfIceChangeList *list, int32_t id);
  * that the list drops. `schema` is the new one. */
 extern BfStatus bfi_move_layout(BfiCommit *c, const BfIceChangeList *list, const BfSchema *schema,
 								BfIceLayoutMove *move, BfError *err) BF_MUST_CHECK;
-/* Renames the partition fields in c->root that have the name of another column of `schema` than
- * their source. Manifests know a partition field by its id. */
+/*
+ * Renames the partition fields in c->root whose names clash with a column of `schema` other than
+ * their source. This is safe, because manifests identify a partition field by its id.
+ */
 extern BfStatus
 bfi_free_column_names(BfiCommit *c, const BfSchema *schema, BfError *err) BF_MUST_CHECK;
 

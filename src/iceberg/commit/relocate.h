@@ -7,14 +7,16 @@
 #include "iceberg/table/table.h"
 
 /*
- * Table property that bf_ice_relocate sets: the table may have files in the directories of its
- * copies (spec/location.h).
+ * Table property that bf_ice_relocate sets: the table may have files in directories written by
+ * copies of the cluster (spec/location.h).
  */
 #define BF_ICE_RELOCATED "bifang.relocated"
 
-/* Writes the next metadata file below `dir`, which is the table's root or one of its copies'
- * directories (spec/location.h). The private files that are named by a number go along. Every other
- * file is named by its path, and stays. */
+/*
+ * Writes the next metadata file below `dir`, which is the table's root or the directory of a copy
+ * of the cluster (spec/location.h). The hidden branch's file and the ledgers' deletion vectors are
+ * referenced by number, so they are copied there. Every other file is named by its path, and stays.
+ */
 extern BfStatus bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir,
 								const char **metadata_path, BfError *err) BF_MUST_CHECK;
 

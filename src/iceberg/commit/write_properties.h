@@ -48,7 +48,10 @@ extern BfStatus bf_ice_data_dir(BfArena *a, const BfIceTable *t, const char **di
 extern BfStatus
 bf_ice_parquet_codec(const BfIceMetadata *m, BfCodec *out, BfError *err) BF_MUST_CHECK;
 
-/* True if the table's property asks for a short snapshot history, and the table can be thinned. */
+/*
+ * True if the table's property asks for a short snapshot history, and the table allows it: its
+ * format version is at least 2, no outside catalog owns it, and gc.enabled is not false.
+ */
 extern bool bf_ice_has_short_history(const BfIceMetadata *m);
 
 #endif

@@ -8,11 +8,14 @@
 #include "iceberg/serve/internal.h"
 
 /*
- * Summary key of a delivered snapshot: the ledger entries that it has as Parquet. Other engines see
- * it, beside BF_ICE_OUTSIDE_WRITER.
+ * Summary key of a snapshot sent to an outside catalog: the ledger entries that it has as Parquet.
+ * Other engines see it, beside BF_ICE_OUTSIDE_WRITER.
  */
 #define BFI_OUTSIDE_COVERED "bifang_fdw.covered"
-/* Summary key of an append that take_back.c has re-applied: the original snapshot's id. */
+/*
+ * Summary key of an append that was re-applied after we rolled main back: the original snapshot's
+ * id. See take_back.c.
+ */
 #define BFI_OUTSIDE_CARRIED "bifang_fdw.carried-snapshot-id"
 /*
  * Prefixes of two table properties, which end with a local copy's uuid. LAST is the id of the
@@ -23,7 +26,10 @@
 #define BFI_OUTSIDE_COVERED_BY "bifang_fdw.covered."
 #define BFI_KEY_BYTES 96
 
-/* The state of one three-way merge. Its JSON trees come from bfi_local_tree. */
+/*
+ * The state of one three-way merge of our local copy, the catalog's current table and their common
+ * base. Its JSON trees come from bfi_local_tree.
+ */
 typedef struct BfiMerge
 {
 	BfArena *arena;
@@ -31,12 +37,16 @@ typedef struct BfiMerge
 	const BfIceTable *old; /* the local copy before the merge */
 	const BfIceMetadata *base;
 	const BfIceMetadata *outside;
-	bool is_new; /* true if the table was not yet in the catalog when the base was made */
+	bool is_new; /* true if the catalog did not have the table in its last known state */
 	const json_t *old_tree;
 	const json_t *base_tree;
-	json_t *root;		  /* the merged metadata, which begins as a copy of `outside` */
-	BfIceTable table;	  /* `root` as bfi_merge_parse last parsed it */
-	const char *replaced; /* the result's value of the property BF_ICE_LOCAL_REPLACED, or NULL */
+	json_t *root;	  /* the merged metadata, which begins as a copy of `outside` */
+	BfIceTable table; /* `root` as bfi_merge_parse last parsed it */
+	/*
+	 * The ledger entries that main had when the table was last replaced (BF_ICE_LOCAL_REPLACED), or
+	 * NULL.
+	 */
+	const char *replaced;
 	/* main's former head, if this merge finds that an engine removed main. */
 	const BfIceSnapshot *removed_head;
 	/*
@@ -82,15 +92,15 @@ bfi_merge_histories(const BfiMerge *m)
 
 /* Returns the integer under `key` in a snapshot's summary, or 0 if there is none. */
 extern int64_t bfi_summary_number(const BfIceSnapshot *s, const char *key);
-/* True if the local copy or its base has the snapshot. */
+/* True if the local copy or the catalog's last known state has the snapshot. */
 extern bool bfi_histories_know(BfiHistories h, int64_t snapshot_id);
 /* True if `s` is another database's re-applied copy (take_back.c) of a known snapshot of ours. */
 extern bool bfi_is_our_carried(BfiHistories h, const BfIceSnapshot *s);
 /* True if this database delivered the snapshot, and then lost it in a failover or restore. */
 extern bool bfi_is_abandoned(BfiHistories h, const BfIceSnapshot *s);
 /*
- * Adds to the coverage text *covered the ledger entries that `s` inherits from abandoned snapshots,
- * which this database delivered and then lost in a failover or restore.
+ * Adds to *covered, a list of ranges as text, the ledger entries that `s` inherits from abandoned
+ * snapshots, which this database delivered and then lost in a failover or restore.
  */
 extern BfStatus bfi_cover_abandoned(const BfiMerge *m, const BfIceSnapshot *s, const char **covered,
 									BfError *err) BF_MUST_CHECK;
@@ -109,15 +119,15 @@ extern BfStatus
 bfi_request_set_main(json_t *updates, const json_t *tree, int64_t id, BfError *err) BF_MUST_CHECK;
 
 /*
- * Sets *out if our undelivered snapshot has lost a file, or needs a schema or partition spec that
- * the metadata `now` does not support (lost.c).
+ * Sets *out if a snapshot of ours that the catalog lacks has lost a file, or needs a schema or
+ * partition spec that the metadata `now` does not support (lost.c).
  */
 extern BfStatus bfi_local_is_lost(BfArena *a, const BfIceTable *t, const BfIceSnapshot *s,
 								  const BfIceMetadata *now, bool *out, BfError *err) BF_MUST_CHECK;
 
 /*
- * These read and write the marker file which records that main was rolled back, with main's
- * coverage at that time (note.c). *covered is NULL if there is no marker.
+ * These read and write the marker file which records that main was rolled back, with the ledger
+ * entries that main had at that time (note.c). *covered is NULL if there is no marker.
  */
 extern BfStatus bfi_read_rollback_marker(BfArena *a, const BfIceTable *t, const char **covered,
 										 BfError *err) BF_MUST_CHECK;
@@ -140,7 +150,10 @@ bfi_local_grow_from_seed(json_t *local, const json_t *base, BfError *err) BF_MUS
 extern BfStatus
 bfi_merge_numbering(BfiMerge *m, json_t *ours, json_t *base, BfError *err) BF_MUST_CHECK;
 
-/* Lists our snapshots of main that the base lacks, oldest first (order.c). */
+/*
+ * Lists our snapshots of main that `base`, the catalog's last known state, lacks, oldest first
+ * (order.c).
+ */
 extern BfStatus
 bfi_local_undelivered(BfArena *a, const BfIceMetadata *local, const BfIceMetadata *base,
 					  const BfIceSnapshot ***out, int32_t *n, BfError *err) BF_MUST_CHECK;
@@ -150,12 +163,12 @@ extern BfStatus bfi_merge_rebase(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
 /*
  * Re-applies the changes of our snapshot to m->table, with a new sequence number (replay.c). A
- * compaction is left out if another writer has changed one of its inputs.
+ * compaction is left out if another writer has changed one of its inputs, or if it has delete files
+ * and the format version has changed.
  */
 extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t sequence_number,
 								 BfError *err) BF_MUST_CHECK;
-/* Adds the files that a snapshot of m->table has appended to that table's main, as a new snapshot.
- */
+/* Re-applies an append snapshot of m->table as a new snapshot on top of main. */
 extern BfStatus
 bfi_merge_append_again(BfiMerge *m, int64_t snapshot_id, BfError *err) BF_MUST_CHECK;
 
@@ -168,8 +181,8 @@ bfi_local_tree(BfArena *a, const BfIceMetadata *m, json_t **out, BfError *err) B
 extern BfStatus
 bfi_local_parse(BfArena *a, json_t *root, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 /*
- * Returns the id of the local copy's last delivered snapshot, from the property BFI_OUTSIDE_LAST;
- * -1 if that is missing.
+ * Returns the id of the last snapshot that the catalog got from this local copy, from the property
+ * BFI_OUTSIDE_LAST; -1 if that is missing.
  */
 extern int64_t bfi_last_delivered_id(const BfIceMetadata *outside, const char *local_uuid);
 /* Parses m->root into m->table. */

@@ -42,11 +42,14 @@ typedef struct BfIceOutside
 	 * The metadata file; "" if the catalog does not tell, NULL if the table is yet to be created.
 	 */
 	const char *location;
-	/* A token that changes with each commit; NULL in a base read from its file. */
+	/* A token that changes with each commit; NULL if this state was read from our saved file. */
 	const char *version;
 } BfIceOutside;
 
-/* Suffix to the base file's name, for the marker that main was rolled back since that base. */
+/*
+ * Suffix of the marker file which records that main was rolled back since the catalog's last known
+ * state. It is appended to the name of that state's file.
+ */
 #define BF_ICE_ROLLBACK_SUFFIX ".rollback"
 
 typedef struct BfIceLocalCopy
@@ -93,21 +96,25 @@ typedef struct BfIceOwnLog
 	int32_t n;
 } BfIceOwnLog;
 
-/* The options and results of bf_ice_local_merge. */
+/* The options and results of merging an outside catalog's table into our local copy. */
 typedef struct BfIceMerge
 {
 	BfIceMergeMode mode;
-	bool discard; /* in mode FORCE, discard all undelivered changes, not only conflicts */
+	/* In mode FORCE, discard all changes that the catalog lacks, not only conflicts. */
+	bool discard;
 	/* In mode READ, where rebased snapshots are written; NULL: the table's directory. */
 	const char *manifest_dir;
 	bool may_note;	/* true if a rollback marker may be written in the local copy's directory */
 	bool is_result; /* true if `outside` is the response to a commit, and so cannot be stale */
 	/*
-	 * In mode READ, true if the local copy is current, so unknown snapshots with its uuid are
-	 * abandoned, and are rolled back.
+	 * In mode READ, true if the local copy is current, so unknown snapshots with its uuid were lost
+	 * in a failover or restore, and are rolled back.
 	 */
 	bool takes_back;
-	/* In mode FORCE, our ledgers, to compute the coverage of abandoned snapshots. */
+	/*
+	 * In mode FORCE, our ledgers. They tell which entries are in the snapshots that this database
+	 * lost in a failover or restore.
+	 */
 	BfIceOwnLog log;
 	BfStatus (*republish)(void *arg, BfIceRepublishing *r, BfError *err);
 	void *republish_arg;
@@ -119,21 +126,23 @@ typedef struct BfIceMerge
 	 * later deletes.
 	 */
 	const BfIceSnapshot *returned;
-	int64_t
-		/*
-		 * In mode READ, id of a snapshot that has the local copy's uuid but is unknown to it; 0 if
-		 * none.
-		 */
-		later_id;
-	const char *take_back; /* the request that takes abandoned snapshots off main; NULL = none */
+	/* In mode READ, id of an unknown snapshot that has the local copy's uuid; 0 if none. */
+	int64_t later_id;
+	/*
+	 * The REST request that rolls back snapshots which we lost in a failover or restore; or NULL.
+	 */
+	const char *take_back;
 	/*
 	 * True if nothing was merged: the catalog's answer is stale, or the snapshot `later_id` cannot
 	 * be left out.
 	 */
 	bool unchanged;
 	int32_t n_given_up; /* number of snapshots and definition changes that mode FORCE discarded */
-	/* The first undelivered snapshot that has lost a file, and all later ones. They are left out,
-	 * so the caller has to publish their changes again. Borrowed from the old local copy. */
+	/*
+	 * Our first snapshot that the catalog lacks and that has lost a file, its schema or its spec,
+	 * and all later ones. They are left out, so the caller has to publish their changes again.
+	 * Borrowed from the old local copy.
+	 */
 	const BfIceSnapshot **withdrawn;
 	int32_t n_withdrawn;
 } BfIceMerge;
@@ -149,7 +158,10 @@ extern bool bf_ice_property_is_private(const char *key);
  */
 extern bool
 bf_ice_outside_is_same_table(const BfIceOutside *outside, const char *local_uuid, const char *uuid);
-/* True if the catalog's answer is older than the base, as a read replica's may be. */
+/*
+ * True if the catalog's answer is older than `base`, its last known state, as a read replica's may
+ * be.
+ */
 extern bool bf_ice_outside_is_stale(const BfIceOutside *outside, const BfIceOutside *base);
 /*
  * Returns the id of the last snapshot that the catalog got with the local copy's uuid, if the local
@@ -197,26 +209,34 @@ bf_ice_local_open(BfArena *a, const BfIceTable *t, BfIceLocalCopy *out, BfError 
 extern BfStatus bf_ice_local_merge(BfArena *a, BfIceLocalCopy *local, const BfIceOutside *outside,
 								   BfIceMerge *how, BfError *err) BF_MUST_CHECK;
 /*
- * Sets *out if one of the oldest n_max undelivered snapshots has lost a file, so that a merge would
- * withdraw it. It asks the store for each of their files.
+ * Sets *out if one of the oldest n_max snapshots that the catalog lacks has lost a file, so that a
+ * merge would discard it. It asks the store for each of their files.
  */
 extern BfStatus bf_ice_local_has_lost_files(BfArena *a, const BfIceLocalCopy *local, int32_t n_max,
 											bool *out, BfError *err) BF_MUST_CHECK;
-/* Removes the files of all undelivered snapshots, so that the next merge withdraws those. It does
- * nothing if `outside` has got a snapshot of the local copy. */
+/*
+ * Removes the files of all our snapshots that the catalog lacks, so that the next merge discards
+ * them. It does nothing if `outside` has got a snapshot of the local copy.
+ */
 extern BfStatus
 bf_ice_local_remove_undelivered(BfArena *a, const BfIceLocalCopy *local,
 								const BfIceOutside *outside, BfError *err) BF_MUST_CHECK;
-/* Writes the local copy as the table's next metadata file, together with its base. */
+/*
+ * Writes the local copy as the table's next metadata file, together with the catalog's last known
+ * state (the base).
+ */
 extern BfStatus bf_ice_local_save(BfArena *a, const BfIceLocalCopy *local,
 								  const char **metadata_path, BfError *err) BF_MUST_CHECK;
-/* Adds a private property to the text that bf_ice_local_view gives of a merged local copy. */
+/*
+ * Sets a property that is never sent to the catalog in a merged local copy's JSON, so that it
+ * appears in the text of bf_ice_local_view().
+ */
 extern BfStatus bf_ice_local_annotate(BfIceLocalCopy *merged, const char *key, const char *value,
 									  BfError *err) BF_MUST_CHECK;
 extern bool bf_ice_is_withdrawn(const BfIceMerge *how, int64_t snapshot_id);
 /*
- * Sets the private property `key` to a comma-separated list: `first`, then the ids of the withdrawn
- * snapshots that delete or update rows.
+ * Sets the private property `key` to a comma-separated list: `first`, then the ids of the snapshots
+ * that the merge discarded (how->withdrawn) and that delete or update rows.
  */
 extern BfStatus
 bf_ice_local_name_withdrawn(BfArena *a, BfIceLocalCopy *merged, const BfIceMerge *how,
@@ -229,9 +249,10 @@ extern BfStatus bf_ice_local_view(BfArena *a, const BfIceLocalCopy *local, const
 extern bool bf_ice_local_needs_delivery(const BfIceMetadata *old, const BfIceMetadata *next);
 
 /*
- * Builds the next commit request as the REST protocol has it, {"requirements": [...], "updates":
- * [...]}, with one snapshot, or with a delete and the rows that replace it. *out is NULL if nothing
- * is left to deliver.
+ * Builds the next REST commit request, {"requirements": [...], "updates": [...]}. Changes of
+ * definitions and properties go first, then snapshots, then expiry. A request adds one snapshot, or
+ * in a table with identifier fields perhaps a delete and the rows that replace it. *out is NULL if
+ * nothing is left to send.
  */
 extern BfStatus bf_ice_local_request(BfArena *a, const BfIceLocalCopy *local, const char **out,
 									 BfError *err) BF_MUST_CHECK;

@@ -87,7 +87,9 @@ extern BfStatus bfi_shape_copy(const json_t *from, const BfiMember *members, jso
 extern BfStatus bfi_shape_take(BfArena *a, const json_t *from, const char *what,
 							   const BfiMember *members, json_t **out, BfError *err) BF_MUST_CHECK;
 
-/* canonical.c: the normal form in which schemas, specs and sort orders are stored and compared. */
+/*
+ * The normal form in which schemas, specs and sort orders are stored and compared. See canonical.c.
+ */
 
 /* The fresh field ids of a new table. */
 typedef struct BfiNumbering
@@ -111,7 +113,7 @@ extern BfStatus bfi_canonical_spec(BfArena *a, const json_t *from, BfiNumbering 
 extern BfStatus bfi_canonical_order(BfArena *a, const json_t *from, BfiNumbering *numbering,
 									json_t **out, BfError *err) BF_MUST_CHECK;
 
-/* validate.c: the rules that Java's library applies whenever it loads a table. */
+/* The rules that Java's library applies whenever it loads a table. See validate.c. */
 
 /* Checks a canonical schema, and returns its highest field id. */
 extern BfStatus bfi_validate_schema(BfArena *a, const json_t *schema, int64_t format_version,
@@ -122,7 +124,10 @@ extern BfStatus bfi_validate_layout(BfArena *a, const BfIceMetadata *m, const js
 
 /* definitions.c */
 
-/* Schemas, partition specs and sort orders: their keys in metadata and in requests. */
+/*
+ * The JSON keys, in metadata and in REST requests, of one kind of definition: schemas, partition
+ * specs or sort orders.
+ */
 typedef struct BfiDefinition
 {
 	const char *what;
@@ -130,9 +135,10 @@ typedef struct BfiDefinition
 	const char *id;
 	const char *current;
 	const char *last_id; /* metadata key of the last assigned field id; NULL for sort orders */
-	const char *add; /* name of the adding action, such as "add-schema"; `added` is its member */
+	/* Name of the adding action, such as "add-schema"; `added` is the key of its definition. */
+	const char *add;
 	const char *added;
-	/* Name of the action that sets the current definition; `set_id` is its member. */
+	/* Name of the action that sets the current definition; `set_id` is the key of its id. */
 	const char *set;
 	const char *set_id;
 	const char *last_assigned; /* member of the commit requirement that asserts `last_id` */

@@ -10,7 +10,10 @@
 
 #include "iceberg/table/table.h"
 
-/* Reads the table's metadata file as it is stored, without the private branch. */
+/*
+ * Reads the table's metadata file as it is stored, without merging in the hidden (private) branch
+ * bifang.
+ */
 extern BfStatus
 bf_ice_serve_read(BfArena *a, const BfIceTable *t, BfIceMetadata **out, BfError *err) BF_MUST_CHECK;
 
@@ -25,7 +28,7 @@ typedef struct BfIceMetadataFilter
 	int64_t latest_ms;
 } BfIceMetadataFilter;
 
-/* Reads the request's parameters "snapshots" and "clientAgeMs". */
+/* Builds a client's metadata filter from the request's parameters "snapshots" and "clientAgeMs". */
 extern BfStatus bf_ice_serve_view(const json_t *parameters, int64_t now_ms,
 								  BfIceMetadataFilter *out, BfError *err) BF_MUST_CHECK;
 

@@ -31,7 +31,8 @@ typedef struct BfIceServerDirs
 
 /*
  * True if the canonical path is <warehouse>/<namespace>/<table>, so that no other table can come to
- * lie within it. The embedded warehouse has its tables one level higher.
+ * lie within it. Inside PostgreSQL's data directory, <warehouse>/<table> counts too. False if the
+ * path overlaps the live directory, or an offload directory that does not contain the warehouse.
  */
 extern bool bf_ice_serve_is_table_place(BfArena *a, const BfIceServerDirs *server, const char *dir);
 

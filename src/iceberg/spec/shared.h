@@ -15,7 +15,7 @@
 
 /* Name of the file with the base, which is the catalog's last known state. */
 #define BF_ICE_LOCAL_BASE "bifang.mirror.base"
-/* The catalog's version token (BfIceOutside.version) for the base. */
+/* The catalog's version token (BfIceOutside.version) for its last known state. */
 #define BF_ICE_LOCAL_VERSION "bifang.mirror.version"
 /* The last sequence number in the catalog's last known state. */
 #define BF_ICE_LOCAL_SEQUENCE "bifang.mirror.sequence"
@@ -30,15 +30,18 @@
 /* In read-only metadata from bf_ice_local_view, the directory of that metadata. */
 #define BF_ICE_LOCAL_VIEW "bifang.mirror.view"
 /*
- * Properties that record main's covered ledger entries and head snapshot from when an engine last
- * removed main, as it does to replace the table.
+ * Properties that record main's ledger entries and head snapshot from when an engine last removed
+ * main, as it does to replace the table.
  */
 #define BF_ICE_LOCAL_REPLACED "bifang.mirror.replaced"
 #define BF_ICE_LOCAL_REPLACED_HEAD "bifang.mirror.replaced-head"
 
 #define BF_ICE_LOCAL_BASE_SUFFIX ".catalog.json"
 
-/* Summary key of the snapshots that a local copy delivers. Its value is the local copy's uuid. */
+/*
+ * Summary key of the snapshots that our local copy sends to the outside catalog. Its value is the
+ * local copy's uuid.
+ */
 #define BF_ICE_OUTSIDE_WRITER "bifang_fdw.mirror"
 
 /* Summary key that marks, in a local copy, the snapshots that other writers made. */

@@ -16,13 +16,16 @@ extern const BfIceSnapshot *bf_ice_nth_addition(const BfIceMetadata *m, int32_t 
  */
 typedef struct BfIceEngineRun
 {
-	int32_t n; /* number of snapshots in the run; 0 if no other engine caused main's head */
+	int32_t n; /* number of consecutive snapshots; 0 if no other engine caused main's head */
 	const BfIceSnapshot *oldest;
 	const BfIceSnapshot *newest;
 	bool has_load;
 } BfIceEngineRun;
 
-/* Returns the latest run of other engines' activity on main, back to a pause of `pause_ms`. */
+/*
+ * Returns the latest consecutive snapshots of main that other engines have caused, back to a pause
+ * of `pause_ms`.
+ */
 extern BfIceEngineRun bf_ice_engine_run(const BfIceMetadata *m, int64_t pause_ms);
 
 #endif

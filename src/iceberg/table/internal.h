@@ -34,7 +34,10 @@ bfi_metadata_copy(BfArena *a, json_t *root, json_t **out, BfError *err) BF_MUST_
 extern BfStatus
 bfi_metadata_unshare(json_t *list, size_t i, json_t **out, BfError *err) BF_MUST_CHECK;
 
-/* private.c: gives a table that was just loaded its private branch. */
+/*
+ * Reads the file of the hidden (private) branch bifang into a table that was just loaded. A missing
+ * file is no error. See private.c.
+ */
 extern BfStatus bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io,
 								 BfError *err) BF_MUST_CHECK;
 
@@ -53,7 +56,7 @@ typedef struct BfiNamedRange
 
 /* Sorts the ranges by ledger, first entry, last entry and file. */
 extern void bfi_named_sort(BfiNamedRange *named, int64_t n);
-/* Computes the union of sorted ranges, which may overlap, as a coverage. Overwrites the array. */
+/* Computes the set of ledger entries in sorted ranges, which may overlap. Overwrites the array. */
 extern BfStatus bfi_named_coverage(BfArena *a, BfiNamedRange *named, int64_t n, BfCoverage *out,
 								   BfError *err) BF_MUST_CHECK;
 /*
@@ -64,8 +67,9 @@ extern BfStatus bfi_coverage_of_files(BfArena *a, const BfIceDataFile *files, in
 									  BfCoverage *out, BfError *err) BF_MUST_CHECK;
 
 /*
- * Records a snapshot's Parquet coverage in its own summary wherever the table property would give a
- * different coverage (rule 1 of boundary.h). `root` is the JSON that succeeds the metadata m.
+ * Records in each snapshot's own summary which ledger entries it has as Parquet, wherever the table
+ * property would say otherwise (rule 1 of boundary.h). `root` is the JSON that succeeds the
+ * metadata m.
  */
 extern BfStatus bfi_commit_keep_boundary(BfArena *a, const BfIceMetadata *m, const json_t *root,
 										 BfError *err) BF_MUST_CHECK;

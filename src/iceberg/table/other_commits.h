@@ -18,7 +18,11 @@ typedef struct BfIceOtherCommits
 	bool appends;			 /* true if a snapshot only adds rows */
 	bool replaces;			 /* true if the table was replaced, and has none of its earlier rows */
 	bool has_unknown_parent; /* true if the parent of a snapshot that updates rows has expired */
-	bool is_cut;	/* true if snapshots in the range have expired, so their changes are unknown */
+	/*
+	 * True if snapshots in the range have expired, so their changes are unknown; always in format
+	 * version 1.
+	 */
+	bool is_cut;
 	int64_t before; /* sequence number of main's last snapshot before the range; -1 if unknown */
 } BfIceOtherCommits;
 
@@ -28,7 +32,8 @@ extern BfIceOtherCommits bf_ice_others_since(const BfIceMetadata *m, int64_t seq
 extern bool bf_ice_updates_rows(const BfIceSnapshot *s);
 /*
  * Returns the last snapshot of another database's flush, which commits its deletes and its new rows
- * separately. That is the append that follows `s`, or else `s` itself.
+ * separately. That is that database's next snapshot after `s` if it is an append, or else `s`
+ * itself.
  */
 extern const BfIceSnapshot *bf_ice_flush_end(const BfIceMetadata *m, const BfIceSnapshot *s);
 

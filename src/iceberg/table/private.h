@@ -29,9 +29,9 @@
 
 #define BF_ICE_PRIVATE_BRANCH "bifang.private-branch"
 /*
- * Table property that makes the branch bifang private by default. Tables that we first wrote with
- * release 0.5 or later have it. Others have a visible branch unless an option asks for a private
- * one.
+ * Table property that hides the branch bifang from other engines by default. Tables that we first
+ * wrote with release 0.5 or later have it. Others have a visible branch unless an option asks for a
+ * private one.
  */
 #define BF_ICE_PRIVATE_BY_DEFAULT "bifang.private-by-default"
 #define BF_ICE_PRIVATE_DIR "_bifang"
@@ -44,7 +44,10 @@ bf_ice_is_private(const BfIceMetadata *m)
 	return bf_ice_property(m, BF_ICE_PRIVATE_BRANCH) != NULL;
 }
 
-/* Returns the number in the name of the private branch's file, or 0 if there is no such file. */
+/*
+ * Returns the number in the name of the file that stores the hidden branch bifang, or 0 if there is
+ * no such file.
+ */
 static inline int64_t
 bf_ice_private_number(const BfIceMetadata *m)
 {
@@ -56,7 +59,10 @@ bf_ice_private_number(const BfIceMetadata *m)
  * "metadata", since no other engine knows a local copy's directory.
  */
 extern const char *bf_ice_private_dir(const BfIceTable *t);
-/* Returns the path that a private file had in release 0.4, in the directory `metadata`. */
+/*
+ * Returns the path that a file of the directory _bifang had in release 0.4, in the directory
+ * `metadata`.
+ */
 extern BfStatus bf_ice_private_former_path(BfArena *a, const BfIceTable *t, const char *path,
 										   const char **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_ice_private_path(BfArena *a, const BfIceTable *t, int64_t number,

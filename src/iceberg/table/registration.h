@@ -17,7 +17,7 @@
 extern BfStatus bf_ice_find_to_register(BfArena *a, BfStore *store, const char *dir_or_file,
 										const char **out, BfError *err) BF_MUST_CHECK;
 
-/* Returns the greatest id of a ledger that the plan covers and the log lacks, or 0. */
+/* Returns the greatest id of a ledger that the plan has entries of and the log lacks, or 0. */
 extern int64_t bf_ice_last_unknown_ledger(const BfIcePlan *plan, const BfCoverage *log);
 /* Returns a logical file of the plan whose ledger the log lacks, or NULL. */
 extern const BfIceDataFile *
