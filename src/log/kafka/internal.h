@@ -104,8 +104,10 @@ extern BfStatus bfi_segment_check(BfiSegment *s, const BfBatchHeader *h, const u
 extern BfStatus
 bfi_segment_check_next(BfiSegment *s, const BfBatchHeader *h, BfError *err) BF_MUST_CHECK;
 extern void bfi_segment_advance(BfiSegment *s, const BfBatchHeader *h);
-/* Moves pos on to the batch that ends at or past `entry`, or to the end, by headers that confirm
- * each other. *n = batches that were passed. */
+/*
+ * Advances pos to the batch that ends at or past `entry`, or to the end. The skipped headers are
+ * checked against each other. *n is the number of skipped batches.
+ */
 extern BfStatus
 bfi_segment_pass(BfiSegment *s, int64_t entry, int64_t *n, BfError *err) BF_MUST_CHECK;
 
@@ -136,12 +138,17 @@ typedef struct BfiTrail BfiTrail;
 
 extern BfStatus bfi_trail_new(BfArena *a, BfiSegment *s, bool check_all, BfiTrail **out,
 							  BfError *err) BF_MUST_CHECK;
-/* Adds the batch at the segment's position to the trail of headers to verify. *batch gets the
- * checked bytes of a control batch, and NULL for other batches. */
+/*
+ * Adds the batch at the segment's position to the sequence of headers that are checked against each
+ * other. *batch gets the checked bytes of a control batch, and NULL for other batches.
+ */
 extern BfStatus bfi_trail_see(BfiTrail *t, const BfBatchHeader *h, const uint8_t **batch,
 							  BfError *err) BF_MUST_CHECK;
-/* Confirms the headers seen since the segment was opened, or since the last call. `next` is the
- * offset with which the log goes on; -1 = it is not known. */
+/*
+ * Finishes verifying the batch headers seen since the segment was opened, or since the last call.
+ * Batches that no other header confirms get their checksums verified. `next` is the offset with
+ * which the log goes on; -1 = it is not known.
+ */
 extern BfStatus bfi_trail_end(BfiTrail *t, int64_t next, BfError *err) BF_MUST_CHECK;
 
 /* ---- a segment's indexes (indexes.c); an unreadable index counts as absent ---- */

@@ -19,25 +19,33 @@ typedef struct BfLedgerRow
 	int64_t table_id;
 	char state;
 	int32_t schema_id;
-	uint32_t timeline; /* the timeline on which it was made; 0 if it was made in another catalog */
+	/* The WAL timeline of the ledger's creation; 0 if it was made in another catalog. */
+	uint32_t timeline;
 	/* The table's UUID when the ledger was made; the three names below are from then too. */
 	const char *table_uuid;
 	const char *catalog;
 	const char *ns;
 	const char *table;
-	const char *live_dir;	  /* the ledger's own directory */
-	bool in_wal;			  /* all entries are in the tail, and live_dir does not exist */
+	const char *live_dir; /* the ledger's own directory */
+	/* All entries are in the tail (catalog rows), and live_dir does not exist. */
+	bool in_wal;
 	const char *offload_path; /* the offload file; NULL unless offloaded */
-	const char *origin;		  /* database that may write it: "<system identifier>/<database oid>" */
-	int64_t end_entry;		  /* visible end: entries 0 .. end_entry-1 count */
-	int64_t files_entry;  /* entries 0 .. files_entry-1 are in its files, the others in the tail */
+	/* Database that may write the ledger: "<system identifier>/<database oid>". */
+	const char *origin;
+	int64_t end_entry; /* number of visible entries */
+	/* Entries below this are in the ledger's files, the others in its tail (catalog rows). */
+	int64_t files_entry;
 	int64_t end_segment;  /* base entry of the segment that holds the files' end */
-	int64_t end_position; /* byte position in that segment */
-	int64_t tail_bytes;	  /* size of the tail (pg/catalog/log/tail.h) */
+	int64_t end_position; /* byte position of the files' end in end_segment */
+	int64_t tail_bytes;	  /* size of the entries kept in catalog rows (pg/catalog/log/tail.h) */
 	int64_t created_at;	  /* creation time, as a TimestampTz */
 	int64_t closed_at;	  /* closing time; 0 while the ledger is open */
 	const char *lost;	  /* entries that are gone for good, as ranges; NULL = none */
-	bool released; /* trimmed, without an end; stands for all older ones (pg/maintain/release.h) */
+	/*
+	 * True for the last ledger that was removed because every snapshot has its rows as Parquet. Its
+	 * row is trimmed, has no end, and stands for all older ledgers too (pg/maintain/release.h).
+	 */
+	bool released;
 } BfLedgerRow;
 
 /* True if a ledger may go from state `from` to state `to`. No transition leads back. */
