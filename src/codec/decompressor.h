@@ -10,7 +10,7 @@
 
 typedef struct BfDecompressor BfDecompressor;
 
-/* Returns GZIP, ZSTD or NONE, by the first four bytes of a file. */
+/* Detects a file's compression from its first four bytes. Returns GZIP, ZSTD or NONE. */
 extern BfCodec bf_codec_of_magic(const uint8_t *p, size_t n);
 
 /* Creates a streaming decompressor for gzip or zstd. It is freed with the arena. */

@@ -17,8 +17,10 @@
 #include "json/members.h"
 #include "parquet/prune.h"
 
-/* A pseudo-part for the empty member path: a text column that is NULL exactly where the document is
- * NULL. */
+/*
+ * A special BfMemberPart for the empty member path, which requests a text column that is NULL
+ * exactly where the document is NULL.
+ */
 #define BF_PARQUET_DOCUMENTS BF_MEMBER_PARTS
 
 typedef struct BfParquetMembers BfParquetMembers;
@@ -33,9 +35,11 @@ typedef enum BfMemberPlace
 /* True if the file may store JSON members as columns in some row group. */
 extern bool bf_parquet_has_members(const BfParquetFile *f);
 
-/* Creates a reader of members of one JSON column. `field` is an index into the file's schema; the
- * parts' own `field` is ignored. The parts are borrowed. `prune` has BF_PRUNE_ flags, and
- * `counters` may be NULL. */
+/*
+ * Creates a reader of members of one JSON column. `field` is an index into the file's schema.
+ * `parts` lists the wanted member columns and is borrowed; their own `field` is ignored. `prune`
+ * has BF_PRUNE_ flags, and `counters` may be NULL.
+ */
 extern BfStatus
 bf_parquet_members_new(BfArena *a, BfParquetFile *f, int32_t field, const BfMemberColumn *parts,
 					   int32_t n_parts, uint32_t prune, BfParquetCounters *counters,
@@ -45,38 +49,57 @@ extern void bf_parquet_members_set_sparse(BfParquetMembers *m);
 /* Returns the row limit for the next batch, since members of variants may become long texts. It is
  * called once before each batch. */
 extern int32_t bf_parquet_members_batch_limit(BfParquetMembers *m);
-/* Goes to the start of any row group. After a failure every part is BF_MEMBER_IN_TEXT. */
+/*
+ * Positions the reader at the start of row group `rg`, in any order. After a failure every member
+ * column is BF_MEMBER_IN_TEXT.
+ */
 extern BfStatus
 bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err) BF_MUST_CHECK;
 
 extern BfMemberPlace bf_parquet_member_place(const BfParquetMembers *m, int32_t i);
-/* True if the member may be an object in some row. The JSON part then holds only "{}", even if the
- * part is `whole`. */
+/*
+ * True if the member may be an object in some row. Its JSON column then holds only "{}" for it,
+ * even if `whole` was requested.
+ */
 extern bool bf_parquet_member_has_objects(const BfParquetMembers *m, int32_t i);
-/* Gets the statistics of part i in the current row group, as bf_parquet_row_group_stats. The bytes
- * of bounds are valid until the next seek. */
+/*
+ * Gets the statistics of member column i in the current row group. Returns false if there are none.
+ * The bytes of bounds are valid until the next seek.
+ */
 extern bool bf_parquet_member_stats(const BfParquetMembers *m, int32_t i, BfColumnStats *out);
-/* Gets the page index of part i, as bf_parquet_pages. */
+/*
+ * Gets the page index of member column i in the current row group. *out is NULL if there is none.
+ */
 extern BfStatus bf_parquet_member_pages(BfParquetMembers *m, BfArena *a, int32_t i,
 										const BfParquetPages **out, BfError *err) BF_MUST_CHECK;
-/* Gets the dictionary of part i, as bf_parquet_scan_dictionary. */
+/*
+ * Gets the dictionary of member column i in the current row group. *out is NULL unless a dictionary
+ * has all of its values.
+ */
 extern BfStatus bf_parquet_member_dictionary(BfParquetMembers *m, int32_t i, const BfVector **out,
 											 BfError *err) BF_MUST_CHECK;
-/* Reads 0 < n <= BF_BATCH_ROWS rows of the row group, from `row` on. Rows whose bits are clear in
- * `rows` may be NULL; `rows` NULL wants all. The vector is valid until the part is read again. */
+/*
+ * Reads 0 < n <= BF_BATCH_ROWS values of member column i, from `row` of the row group on. Rows
+ * whose bits are clear in `rows` may be NULL; `rows` NULL wants all. The vector is valid until the
+ * column is read again.
+ */
 extern BfStatus
 bf_parquet_member_read(BfParquetMembers *m, int32_t i, int64_t row, int32_t n, const uint64_t *rows,
 					   BfVector *out, BfError *err) BF_MUST_CHECK;
 
-/* For remote files: prefetches all bytes of the parts whose `wanted` is set, and returns their
- * size. */
+/*
+ * For remote files: prefetches all bytes of the member columns whose `wanted` is set, and returns
+ * their size.
+ */
 extern int64_t bf_parquet_members_prefetch(const BfParquetMembers *m, const bool *wanted);
-/* True if the chunk of part i has a page index, and too many values for a dictionary. */
+/* True if the chunk of member column i has a page index, and too many values for a dictionary. */
 extern bool bf_parquet_member_has_many_values(const BfParquetMembers *m, int32_t i);
 
-/* Describes each stored part of a row group as a column chunk, in `a`. A path reads
+/*
+ * Describes each stored JSON member column of a row group as a column chunk, in `a`. A path reads
  * doc.user.id:integer. Its bytes include those that say which rows have a value, unless an earlier
- * part shares them. */
+ * column shares them.
+ */
 extern BfStatus
 bf_parquet_member_infos(const BfParquetFile *f, BfArena *a, int32_t rg,
 						const BfParquetChunkInfo **out, int32_t *n, BfError *err) BF_MUST_CHECK;

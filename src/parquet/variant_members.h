@@ -28,7 +28,7 @@
 typedef struct BfiVariantLeaf
 {
 	int32_t index;
-	bool has_values;   /* its values are needed; otherwise only its levels are read */
+	bool has_values;   /* the leaf's values are needed; otherwise only its levels are read */
 	BfiColumn *column; /* the column's reader; NULL until it is first read */
 	bool is_open;
 	int64_t row; /* first row of the batch that `column` holds; -1 for none */
@@ -44,14 +44,14 @@ typedef struct BfiVariantMember
 	BfiVariantLeaf *typed; /* the typed_value column, if it is of a primitive type */
 	/* A leaf whose levels tell where the documents and the typed objects are. */
 	BfiVariantLeaf *guide;
-	int16_t object_def; /* definition level of a typed object; 0: the pair has none */
-	bool needs_text;	/* the member is a shredded array, or an object without a guide */
+	int16_t object_def; /* definition level of a shredded object; 0 if typed_value is no object */
+	bool needs_text;	/* the member is a shredded array, or an object without a `guide` leaf */
 	bool in_text;		/* in this row group, the member must be read from the text */
 	int64_t row;		/* first row of the batch that `parts` hold; -1 for none */
 	BfVector parts[BF_MEMBER_PARTS];
 	/* Storage for `parts`, without buffers until a value needs them. */
 	BfVector rooms[BF_MEMBER_PARTS];
-	uint32_t *codes;   /* dictionary codes of the JSON part; NULL until it needs them */
+	uint32_t *codes;   /* dictionary codes of the member's JSON column; NULL until needed */
 	BfArena *texts;	   /* holds the current batch's strings; owned */
 	size_t text_bytes; /* bytes allocated in `texts` */
 	BfiVariantRoom room;
@@ -61,8 +61,8 @@ typedef struct BfiVariantMembers
 {
 	BfiShared shared;
 	const BfiShape *shape;
-	const BfMemberColumn *wanted; /* the requested parts; borrowed */
-	BfiVariantMember **member_of; /* the member of each requested part */
+	const BfMemberColumn *wanted; /* the requested member columns; borrowed */
+	BfiVariantMember **member_of; /* the member of each requested column */
 	int32_t n_parts;
 	BfiVariantMember *members;
 	int32_t n_members;
@@ -72,7 +72,7 @@ typedef struct BfiVariantMembers
 	int32_t rg;
 	int32_t *announced; /* scratch list of the leaves to prefetch */
 	BfBuffer *text;		/* scratch buffer for JSON text */
-	BfVector words;		/* the dictionary of JSON parts */
+	BfVector words;		/* the dictionary of the members' JSON columns */
 	uint64_t documents[BF_VALIDITY_WORDS];
 } BfiVariantMembers;
 
@@ -82,10 +82,16 @@ bfi_variant_is_looked_up(const BfiVariantMember *member)
 	return member->n_shredded < member->path->n_names;
 }
 
-/* Returns the part that has all values of the typed column and no others, or BF_MEMBER_PARTS. */
+/*
+ * Returns which of the member's output columns has exactly the values of its typed_value column, or
+ * BF_MEMBER_PARTS if none has.
+ */
 extern BfMemberPart
 bfi_variant_own_part(const BfiVariantMembers *m, const BfiVariantMember *member);
-/* Encodes a decimal for the part DECIMAL. Returns false if it does not fit. */
+/*
+ * Encodes a decimal for a member's DECIMAL column (json/members.h). Returns false if it does not
+ * fit.
+ */
 static inline bool
 bfi_variant_decimal(const BfValue *v, int64_t *out)
 {

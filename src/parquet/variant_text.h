@@ -24,13 +24,18 @@
 #define BF_VARIANT_BYTES_MAX (16 << 20)
 #define BF_VARIANT_PATH_BYTES 200
 
-/* Can the writer store this document exactly? The text is as jsonb prints it. BF_ERR_VALUE is a
- * number with too many digits, and BF_ERR_LIMIT a document that is too large or too deep. `path`
- * then says where, as in $."a"[2]; a long path is cut at a step. */
+/*
+ * Checks that a JSON document can be stored exactly as a variant. The text is as jsonb prints it.
+ * BF_ERR_VALUE is a number with too many digits, and BF_ERR_LIMIT a document that is too large or
+ * too deep. `path` then says where, as in $."a"[2]; a long path is cut at a step.
+ */
 extern BfStatus
 bf_variant_check(BfView text, char path[BF_VARIANT_PATH_BYTES], BfError *err) BF_MUST_CHECK;
 
-/* Sets `keeps_types` of all variants in the fields. Changed fields are copies in the arena. */
+/*
+ * Sets `keeps_types` of all variants in the fields, so that readers preserve values of non-JSON
+ * types. Changed fields are copies in the arena.
+ */
 extern BfStatus
 bf_variant_keep_types(BfArena *a, BfField **fields, int32_t n, BfError *err) BF_MUST_CHECK;
 /* True if a variant in this row of the field's vector contains a tagged (non-JSON) value. */

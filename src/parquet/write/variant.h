@@ -16,7 +16,10 @@
 
 /* ---- one document ---- */
 
-/* A value of the document. Node 0 is the document, so 0 also ends a list of parts. */
+/*
+ * A value in a parsed JSON document. Node 0 is the document itself, so 0 also ends a list of
+ * children.
+ */
 typedef struct BfiVariantNode
 {
 	BfiVariantBasic basic; /* the basic type; short texts count as primitives */
@@ -28,7 +31,7 @@ typedef struct BfiVariantNode
 	uint32_t name;	/* a member's name, as an index into the dictionary */
 } BfiVariantNode;
 
-/* The key of a member. */
+/* The key of an object member in a parsed JSON document. */
 typedef struct BfiVariantKey
 {
 	uint64_t prefix; /* the name's first 8 bytes, big-endian */
@@ -43,7 +46,7 @@ typedef struct BfiVariantDocument
 {
 	BfBuffer *nodes; /* array of BfiVariantNode, each before its children */
 	BfBuffer *keys;	 /* array of BfiVariantKey, one for each object member */
-	BfBuffer *names; /* BfView: the dictionary, sorted */
+	BfBuffer *names; /* array of BfView: the sorted dictionary of member names */
 	BfBuffer *bytes; /* the bytes of encoded primitives and names */
 	uint32_t id_size;
 } BfiVariantDocument;
@@ -62,12 +65,17 @@ bfi_variant_name(const BfiVariantDocument *d, uint32_t name)
 
 extern BfStatus
 bfi_variant_document_new(BfArena *a, BfiVariantDocument *d, BfError *err) BF_MUST_CHECK;
-/* Parses a JSON text into the document's nodes, keys and bytes. Objects have no parts yet, and
- * containers no sizes. */
+/*
+ * Parses a JSON text into the document's nodes, keys and bytes. Objects have no children yet, and
+ * containers no sizes.
+ */
 extern BfStatus bfi_variant_parse(BfiVariantDocument *d, BfView text, BfError *err) BF_MUST_CHECK;
-/* Parses a text, and completes the document. */
+/*
+ * Parses a JSON text into `d`, ready for encoding as a variant: objects have their members, and
+ * containers their sizes.
+ */
 extern BfStatus bfi_variant_read(BfiVariantDocument *d, BfView text, BfError *err) BF_MUST_CHECK;
-/* Takes the member that *link names out of its object. */
+/* Unlinks the member whose node number is *link from its object, and reduces the object's size. */
 extern void bfi_variant_remove(const BfiVariantDocument *d, BfiVariantNode *object, uint32_t *link);
 extern BfStatus bfi_variant_metadata(const BfiVariantDocument *d, BfArena *a, BfView *out,
 									 BfError *err) BF_MUST_CHECK;
@@ -76,8 +84,11 @@ extern BfStatus bfi_variant_encode(const BfiVariantDocument *d, const BfiVariant
 
 /* ---- the columns of a variant ---- */
 
-/* Sets the children of `group` to the columns for these members. Their types are the most frequent
- * ones in the sample. `members` NULL: the variant is not shredded. */
+/*
+ * Sets the children of `group` to the Parquet columns of a variant with these shredded members.
+ * Their types are the most frequent ones in the sample. `members` NULL: the variant is not
+ * shredded.
+ */
 extern BfStatus bfi_variant_columns(BfArena *a, BfiVariantDocument *d, const BfMemberTree *members,
 									const BfView *sample, int32_t n_sample, BfField *group,
 									BfError *err) BF_MUST_CHECK;
