@@ -48,17 +48,19 @@ typedef struct BfActivities
 	int n;
 } BfActivities;
 
-/* Returns a server's totals, or NULL if it has none. */
+/* Returns a foreign server's shared statistics, or NULL if it has none. */
 extern BfActivity *bf_activity_find(BfActivities t, uint32_t database, uint32_t server);
-/* Returns the server's totals, which are made if need be, and updates their name. If no slot is
- * free, the result is a stand-in that nobody reads. */
+/*
+ * Returns a foreign server's shared statistics, creating them if needed, and updates their name. If
+ * no slot is free, the result is a stand-in that nobody reads.
+ */
 extern BfActivity *
 bf_activity_of(BfActivities t, uint32_t database, uint32_t server, const char *name);
 /* Returns the OID of the slot's database, or 0 for a free slot. */
 extern uint32_t bf_activity_database(const BfActivity *a);
 
 extern void bf_activity_forget(BfActivity *a);
-/* Frees the totals of a database that is gone. */
+/* Frees the statistics slots of all foreign servers of a database. */
 extern void bf_activity_forget_database(BfActivities t, uint32_t database);
 
 #endif

@@ -44,7 +44,10 @@ typedef enum BfHostVerdict
 extern int32_t bf_host_count(const BfHostLists *lists);
 extern BfHostSearch
 bf_host_search_begin(BfHostLists all, int32_t first, int64_t patience_ms, int64_t now_ms);
-/* Notes libpq's present host, as PQhost and PQport tell it. Another host gets a new deadline. */
+/*
+ * Records the host that libpq is trying, from PQhost and PQport. A change of host restarts the
+ * deadline.
+ */
 extern void
 bf_host_search_note(BfHostSearch *s, const char *host, const char *port, int64_t now_ms);
 /* Decides whether to keep waiting, and skips the current host if its deadline has passed. */

@@ -26,8 +26,10 @@ bf_json_peek(const uint8_t **p, const uint8_t *end)
 	return 0;
 }
 
-/* Finds the next quote, backslash or control character. Of the bytes that borrow in the
- * subtractions, the first is such a character. */
+/*
+ * Returns the next quote, backslash or control character, or `end`. Tests eight bytes at once: the
+ * first byte that borrows in the subtractions is such a character.
+ */
 static BF_JSON_INLINED const uint8_t *
 bf_json_plain_run(const uint8_t *p, const uint8_t *end)
 {
@@ -47,7 +49,7 @@ bf_json_plain_run(const uint8_t *p, const uint8_t *end)
 	return p;
 }
 
-/* Returns the number of an escape \uXXXX, or -1 if there is none at p. */
+/* Returns the UTF-16 code unit of an escape \uXXXX, or -1 if there is none at p. */
 static inline int32_t
 bf_json_code_unit(const uint8_t *p, const uint8_t *end)
 {
@@ -66,7 +68,10 @@ bf_json_code_unit(const uint8_t *p, const uint8_t *end)
 	return unit;
 }
 
-/* Reads an escape \uXXXX, or two that are a surrogate pair. Declines zero and half a pair. */
+/*
+ * Decodes an escape \uXXXX, or a surrogate pair of them, into *code, and returns its end. Returns
+ * NULL for an invalid escape, U+0000 or half a pair.
+ */
 static inline const uint8_t *
 bf_json_code_point(const uint8_t *p, const uint8_t *end, uint32_t *code)
 {
@@ -83,7 +88,10 @@ bf_json_code_point(const uint8_t *p, const uint8_t *end, uint32_t *code)
 	return p + 12;
 }
 
-/* Reads a JSON string. `unicode` says whether escapes \uXXXX are accepted. */
+/*
+ * Reads a JSON string, and returns its end, or NULL if it is not accepted. `unicode` says whether
+ * escapes \uXXXX are accepted.
+ */
 static BF_JSON_INLINED const uint8_t *
 bf_json_string_token(const uint8_t *p, const uint8_t *end, bool unicode, BfJsonNode *out)
 {
@@ -143,7 +151,10 @@ bf_json_word_token(const uint8_t *p, const uint8_t *end, const char *letters, Bf
 	return (size_t) (end - p) >= n && memcmp(p, letters, n) == 0 ? p + n : NULL;
 }
 
-/* Reads any scalar. `first` is what bf_json_peek has returned. */
+/*
+ * Reads any JSON scalar, and returns its end, or NULL if it is not accepted. `first` is its first
+ * byte, from bf_json_peek().
+ */
 static BF_JSON_INLINED const uint8_t *
 bf_json_scalar_token(uint8_t first, const uint8_t *p, const uint8_t *end, bool unicode,
 					 BfJsonNode *out)

@@ -14,7 +14,7 @@ typedef struct BfNames
 	int32_t n_max;
 } BfNames;
 
-/* Appends the name without copying it. A NULL counts as an allocation of `a` that has failed. */
+/* Appends the name without copying it. A NULL name is reported as a failed allocation in `a`. */
 extern BfStatus
 bf_names_add(BfArena *a, BfNames *names, const char *name, BfError *err) BF_MUST_CHECK;
 /* Sorts the names bytewise. */
@@ -22,7 +22,10 @@ extern void bf_names_sort(BfNames *names);
 
 /* Returns the part after the last slash, or the whole path if it has none. */
 extern const char *bf_path_name(const char *path);
-/* Returns the length of the path without its last parts. A path without a slash stays whole. */
+/*
+ * Returns the length of the path without its last n_parts components. A path without a slash stays
+ * whole.
+ */
 extern size_t bf_path_length_above(const char *path, int n_parts);
 /* Are two paths equal up to their last slashes? */
 extern bool bf_path_same_directory(const char *x, const char *y);
@@ -31,7 +34,7 @@ extern bool bf_path_is_below(const char *dir, const char *path);
 /* True if the path is the directory or lies below it. False if `dir` is NULL. */
 extern bool bf_path_is_within(const char *dir, const char *path);
 
-/* Returns the position of the value among words that end with NULL; -1: it is none of them. */
+/* Returns the index of `value` in the NULL-terminated array `words`, or -1 if it is absent. */
 extern int bf_word_number(const char *value, const char *const *words);
 
 #endif

@@ -17,10 +17,13 @@ typedef struct BfRelay
 	BfStatus (*send)(struct BfRelay *relay, BfOwnerCall call, void *arg, BfError *err);
 } BfRelay;
 
-/* Sets the relay of the calling thread. A thread without one is taken for the owner. */
+/*
+ * Sets the channel through which the calling thread sends calls to the host program's thread. A
+ * thread without one runs such calls itself.
+ */
 extern void bf_owner_use_relay(BfRelay *relay);
 
-/* Makes the call on the owner's thread. */
+/* Runs call(arg) on the host program's thread, waits for it, and returns its status. */
 extern BfStatus bf_owner_call(BfOwnerCall call, void *arg, BfError *err) BF_MUST_CHECK;
 
 #endif
