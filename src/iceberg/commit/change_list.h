@@ -106,7 +106,7 @@ typedef struct BfIceLayoutMove
  *
  * The default spec, the sort order and the key column move from a dropped field to the one that is
  * added in front of it. A dropped field that a spec of some snapshot needs is retired, that is kept
- * but hidden (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition
+ * but unused (iceberg/table/columns.h), and a retired field that none needs is dropped. A partition
  * field whose name a column takes is renamed, except in a local copy, since no catalog lets a spec
  * change.
  */
