@@ -29,7 +29,7 @@ typedef struct BfMemberCounts
 	int32_t n;
 	int32_t kinds[BF_JSON_OBJECT + 1]; /* number of values of each JSON type (bf_json_kind) */
 	int32_t parts[BF_MEMBER_PARTS]; /* number of values for each typed column (bf_member_part_of) */
-	int32_t scale_max;				/* most digits after the point in the part DECIMAL */
+	int32_t scale_max;				/* most digits after the point among the DECIMAL values */
 	int64_t bytes;					/* total size of the values other than objects */
 } BfMemberCounts;
 

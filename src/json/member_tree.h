@@ -8,7 +8,7 @@
 #include "json/members.h"
 #include "vec/type.h"
 
-/* Most nodes of a member tree. More members would need too many lanes. */
+/* Most nodes of a member tree. More members would need too many columns. */
 #define BF_MEMBER_TREE_NODES_MAX 128
 
 /*
@@ -24,7 +24,7 @@ typedef BfStatus (*BfSpellName)(const char *name, const char **out, BfError *err
 
 /*
  * Prunes a struct field, which must be the caller's copy, to the wanted members. Their names must
- * end with a NUL.
+ * end with a NUL. At least one member stays, and a field with a default is not pruned.
  */
 extern BfStatus bf_members_narrow(BfArena *a, BfField *f, const BfMembers *wanted,
 								  BfSpellName spell, BfError *err) BF_MUST_CHECK;

@@ -31,7 +31,7 @@
 #define BF_MEMBER_DECIMAL_SCALE 7
 #define BF_MEMBER_DECIMAL_ONE 10000000
 #define BF_MEMBER_DECIMAL_SHIFT 3
-/* Buffer size for the text of any number in the parts INTEGER and DECIMAL. */
+/* Buffer size for the text of any number in a member's INTEGER or DECIMAL column. */
 #define BF_MEMBER_NUMBER_BYTES 24
 
 typedef enum BfMemberPart
@@ -69,7 +69,7 @@ typedef struct BfMemberColumn
 
 extern const BfView bf_member_object; /* the text "{}", the placeholder for an object */
 
-/* Decodes a value of the part DECIMAL: returns its unscaled digits, and sets *scale. */
+/* Decodes a value of a member's DECIMAL column: returns its unscaled digits, and sets *scale. */
 static inline int64_t
 bf_member_unscaled(int64_t decimal, int *scale)
 {
@@ -89,7 +89,10 @@ bf_member_unscaled(int64_t decimal, int *scale)
 	}
 }
 
-/* The type of a member vector. Its `length` distinguishes it from a struct that is read as JSON. */
+/*
+ * The type of a vector of shredded JSON documents. Its `length` distinguishes it from a struct that
+ * is read as JSON.
+ */
 #define BF_MEMBER_VECTOR_TYPE ((BfType){.kind = BF_KIND_STRUCT, .length = BF_MEMBER_PARTS})
 
 static inline bool
@@ -127,12 +130,12 @@ extern BfStatus bf_member_picker_new(BfArena *a, const BfMemberTree *tree, BfMem
 									 BfError *err) BF_MUST_CHECK;
 /*
  * Sets *hits to the members that the document has, in any order; they are valid until the next
- * call. Returns their number, or 0 if it declines. It declines all that jsonb refuses, except
- * invalid UTF-8, which is the caller's concern. It also declines a key of the tree that repeats,
- * and extreme depths, keys and numbers.
+ * call. Returns their number, or 0 if it declines the document, which PostgreSQL must then parse.
+ * It declines all that jsonb refuses, except invalid UTF-8, which is the caller's concern. It also
+ * declines a key of the tree that repeats, and extreme depths, keys and numbers.
  */
 extern int32_t bf_member_pick(BfMemberPicker *p, BfView text, const BfMemberHit **hits);
-/* True if the text is valid JSON within the limits of bf_member_pick. */
+/* True if the text is valid JSON without extreme nesting or numbers. UTF-8 is not checked. */
 extern bool bf_json_is_supported(BfView text);
 /* True if, in any document so far, the object at this node had a key that the tree lacks. */
 extern bool bf_member_picker_saw_other_keys(const BfMemberPicker *p, int32_t node);
@@ -162,7 +165,10 @@ extern uint8_t *bf_member_print_number(BfMemberPart part, int64_t number, uint8_
  * members. */
 extern BfStatus bf_member_text(const BfMemberTree *tree, int32_t node, BfMemberOf of,
 							   const void *arg, BfBuffer *out, BfError *err) BF_MUST_CHECK;
-/* Appends the JSON text of the document in one row of a member vector. The row must not be NULL. */
+/*
+ * Appends the JSON text of the document in one row of a vector of shredded members. The row must
+ * not be NULL.
+ */
 extern BfStatus bf_member_vector_text(const BfMemberTree *tree, const BfVector *v, int32_t row,
 									  BfBuffer *out, BfError *err) BF_MUST_CHECK;
 

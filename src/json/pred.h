@@ -15,8 +15,8 @@
 #define BF_JSON_BOOLEANS (BF_JSON_WORD(FALSE) | BF_JSON_WORD(TRUE))
 
 /*
- * The JSON member columns that one predicate refers to, in the maker's arena. The caller sets only
- * the maker.
+ * The JSON member columns that one predicate refers to, allocated in the arena of the predicate
+ * builder `maker`. The caller sets only `maker`.
  */
 typedef struct BfMemberFields
 {
@@ -55,16 +55,16 @@ extern BfPred *bf_place_lacks(BfPathPlace at, BfMemberPart end);
  */
 extern BfPred *bf_place_has_value(BfPathPlace at, unsigned words);
 /*
- * Returns the predicate that the member's part JSON has a value. The literals null, false and true
- * count only if they are in the mask `words`.
+ * Returns the predicate that the member's column of JSON texts has a value. The literals null,
+ * false and true count only if they are in the mask `words`.
  */
 extern BfPred *bf_place_has_json(BfPathPlace at, unsigned words);
 extern BfPred *bf_place_json(BfPathPlace at, BfPredKind op, const char *text);
 
 extern BfPred *bf_place_integers(BfPathPlace at, BfNumberSpan span);
 /*
- * Returns the predicate `member op value` for numbers. `floors` has the value at the scales of the
- * parts INTEGER and DECIMAL.
+ * Returns the predicate `member op value` for numbers. `floors` has the value times 1 and times
+ * 10^7, rounded down.
  */
 extern BfPred *bf_place_numbers(BfPathPlace at, BfPredKind op, const BfFloor *floors);
 /* Returns a predicate for the numbers that may satisfy `op value` once they are cast to floats. */

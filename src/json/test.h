@@ -54,7 +54,7 @@ typedef struct BfJsonTest
 	BfJsonKind type; /* the JSON type that IS_KIND tests for, or of COMPARE's scalar */
 	BfPredKind op;	 /* the operator of COMPARE: BF_PRED_EQ to BF_PRED_GE */
 	BfView text; /* the operand: a key, a string without escapes, or a number without an exponent */
-	/* COMPARE's number at the scales of the parts INTEGER and DECIMAL: times 1, and times 10^7. */
+	/* COMPARE's number times 1 and times 10^7, rounded down, for INTEGER and DECIMAL columns. */
 	BfFloor floors[2];
 } BfJsonTest;
 
@@ -67,7 +67,7 @@ typedef enum BfJsonAnswer
 	BF_JSON_DECLINED /* the value is unusual, so PostgreSQL must evaluate the test */
 } BfJsonAnswer;
 
-/* Makes a comparison with a number, whose text it borrows. */
+/* Returns the JSON test `value op number`. The number's text is borrowed. */
 extern BfJsonTest bf_json_test_number(BfPredKind op, const char *number);
 
 /* Tests a value that is not missing. An object must have all members that the test asks for. */

@@ -31,8 +31,10 @@ typedef struct BfJsonStep
 	int32_t position; /* array index; a negative index counts from the end */
 } BfJsonStep;
 
-/* Makes the step for a name of `#>`, which it borrows. Returns false if PostgreSQL might read the
- * name as a number in another way. */
+/*
+ * Builds a path step from one element of a `#>` path, which it borrows. Returns false if PostgreSQL
+ * might parse it as an array index that is not supported here, such as "+1".
+ */
 extern bool bf_json_step_of_name(const char *name, BfJsonStep *out);
 
 /*
@@ -41,7 +43,10 @@ extern bool bf_json_step_of_name(const char *name, BfJsonStep *out);
  */
 extern bool bf_json_follow(BfMemberValue *value, const BfJsonStep *step, bool lax);
 
-/* True if a round trip through jsonb leaves the value's text unchanged. */
+/*
+ * True if a round trip through jsonb leaves the value's text unchanged. Returns false in doubtful
+ * cases, such as \u escapes.
+ */
 extern bool bf_json_prints_as_written(BfView value);
 
 #endif

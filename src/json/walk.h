@@ -40,8 +40,10 @@ bf_json_walk(BfView value)
 	return (BfJsonWalk){value.ptr + 1, value.ptr + value.len, *value.ptr == '{'};
 }
 
-/* Sets the next element, or the next key with its value. The key is a string value, with its
- * quotes; for an array it may be NULL. Returns false at the end. */
+/*
+ * Reads the next element, or the next key with its value. The key is a string value, with its
+ * quotes; for an array it may be NULL. Returns false at the end.
+ */
 extern bool bf_json_next(BfJsonWalk *w, BfView *key, BfView *value);
 /* Finds the last member of an object that has the key, and returns the number of such members. */
 extern int32_t bf_json_find(BfView object, BfView key, BfView *value);

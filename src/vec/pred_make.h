@@ -68,8 +68,8 @@ extern const BfPred *
 bf_pred_pair(BfPredMaker *m, BfPredKind kind, const BfPred *x, const BfPred *y);
 extern BfPred *bf_pred_null_test(BfPredMaker *m, const BfPredColumn *c, bool is_null);
 /*
- * Returns a comparison of the column with n values of its type, which are copied. Their bytes are
- * borrowed.
+ * Returns a comparison of the column with n values of its type, which are copied and sorted. Their
+ * bytes are borrowed.
  */
 extern BfPred *bf_pred_leaf(BfPredMaker *m, const BfPredColumn *c, BfPredKind kind,
 							const BfValue *values, int32_t n);
@@ -85,10 +85,10 @@ extern BfFloor bf_floor_of_int(int64_t n, int scale);
 extern BfFloor bf_floor_of_double(double d);
 /*
  * Parses a number, multiplies it by 10^scale and rounds down. The text has digits with an optional
- * sign and point, or is "Infinity", "-Infinity" or "NaN".
+ * minus sign and point, or is "Infinity", "-Infinity" or "NaN".
  */
 extern BfFloor bf_floor_of_text(const char *text, int scale);
-/* Returns the span of the integers x that satisfy `x op value`. */
+/* Returns the range of the integers x that satisfy `x op value`. */
 extern BfNumberSpan bf_number_span(BfPredKind op, BfFloor value);
 
 /* Returns the predicate that an integer or decimal column's unscaled value is in the span. */

@@ -14,7 +14,7 @@
 
 /* A double represents every integer up to this value exactly. */
 #define BF_EXACT_DOUBLE_MAX ((INT64_C(1) << 53) - 1)
-/* Exponent of the greatest power of ten that fits in an INT lane. */
+/* Exponent of the greatest power of ten that fits in a 64-bit integer. */
 #define BF_LANE_DIGITS_MAX 18
 
 /*
@@ -59,10 +59,10 @@ extern int32_t bf_emit_junction(BfBuilder *b, bool is_or, int32_t x, int32_t y);
 extern int32_t bf_emit_distinct(BfBuilder *b, int32_t equal, int32_t x, int32_t y);
 /*
  * Emits x IN (...) for n values of x's kind, which is INT or BYTES. A NULL among them counts as in
- * SQL.
+ * SQL. Returns BF_EXPR_NONE if all values are NULL.
  */
 extern int32_t bf_emit_in(BfBuilder *b, int32_t x, const BfCell *values, int32_t n);
-/* Converts a boolean that is stored in an INT lane to a condition. */
+/* Converts a boolean that is stored as an integer to a condition (a TRUTH expression). */
 extern int32_t bf_emit_truth(BfBuilder *b, int32_t boolean);
 
 /* ---- numbers ---- */
@@ -81,9 +81,9 @@ extern int32_t bf_emit_precision_check(BfBuilder *b, int32_t x, int digits);
 /* Emits the INT x multiplied by 10^digits. */
 extern int32_t bf_emit_scaled(BfBuilder *b, int32_t x, int digits);
 /*
- * Converts a constant expression to the lower bound of a step (BfStep.start). Returns false for
- * BF_EXPR_NONE, for an INT whose absolute value is not below `most`, and for a FLOAT so large that
- * multiplying it might overflow.
+ * Converts a constant expression to the lower bound of a step function's range (BfStep.start).
+ * Returns false for BF_EXPR_NONE, for an INT whose absolute value is not below `most`, and for a
+ * FLOAT so large that multiplying it might overflow.
  */
 extern bool
 bf_step_start(const BfBuilder *b, int32_t constant, bool is_float, int64_t most, int64_t *out);

@@ -18,7 +18,8 @@ typedef struct BfNamedFunction
 {
 	const char *name;
 	BfCallKind kind;
-	const char *formula; /* computes the value from the call's results; NULL: take the first */
+	/* Postfix formula over the call's results, such as sum / count; NULL: take the first result. */
+	const char *formula;
 	const char *exact_formula; /* the formula for integers and numerics; NULL: use `formula` */
 } BfNamedFunction;
 

@@ -12,7 +12,7 @@
 typedef struct BfMemberNumber
 {
 	double as_float;
-	BfFloor floors[2]; /* the value rounded down, for the parts INTEGER and DECIMAL */
+	BfFloor floors[2]; /* the value times 1 and times 10^7, rounded down */
 	int64_t most;	   /* greatest value of the call's integer type; 0 for 64 bits */
 } BfMemberNumber;
 
@@ -21,7 +21,10 @@ extern BfPred *bf_member_pred_number(BfPathPlace at, const BfJsonCall *call, BfP
 									 const BfMemberNumber *n);
 extern BfPred *
 bf_member_pred_boolean(BfPathPlace at, const BfJsonCall *call, BfPredKind op, bool value);
-/* Returns the predicate for IS NULL, or without `is_null` IS NOT NULL, of the call's result. */
+/*
+ * Returns a predicate for the rows in which the JSON call's result may be NULL, or without
+ * `is_null` may be non-NULL.
+ */
 extern BfPred *bf_member_pred_null(BfPathPlace at, const BfJsonCall *call, bool is_null);
 
 #endif

@@ -12,7 +12,10 @@ extern int32_t bf_emit_decimal_text(BfBuilder *b, BfScaled x);
 /* Emits the cast of a float to text, with the shortest digits that read back as the same float. */
 extern int32_t bf_emit_float_text(BfBuilder *b, int32_t x, bool single);
 extern int32_t bf_emit_uuid_text(BfBuilder *b, int32_t x);
-/* Emits a boolean in an INT lane as "true" or "false", or with `is_short` as "t" or "f". */
+/*
+ * Emits the text of a boolean that is stored as an integer: "true" or "false", or with `is_short`
+ * as "t" or "f".
+ */
 extern int32_t bf_emit_boolean_text(BfBuilder *b, int32_t x, bool is_short);
 
 /*

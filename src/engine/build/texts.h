@@ -8,7 +8,7 @@
 #include "engine/compute/text.h"
 #include "engine/regex/regex.h"
 
-/* Returns the lane kind of a text function's result. */
+/* Returns the kind of a text function's result: INT or BYTES. */
 extern BfLaneKind bf_text_result_kind(BfTextFunction f);
 extern int32_t bf_emit_text(BfBuilder *b, BfTextFunction f, const int32_t *args, int32_t n_args);
 /* Emits f(text, bytes), whose second argument is a constant. */

@@ -17,7 +17,10 @@
 /* The range of PostgreSQL's finite timestamps. The end is exclusive. */
 #define BF_TIMESTAMP_MIN INT64_C(-211813488000000000)
 #define BF_TIMESTAMP_END INT64_C(9223371331200000000)
-/* The timestamps for which bf_zone_granule holds: the years 1980 to 2099. */
+/*
+ * The range in which a time zone's offsets and transitions are examined for their common divisor:
+ * the years 1980 to 2099.
+ */
 #define BF_GRANULE_FIRST_US (-7305 * BF_DAY_US)
 #define BF_GRANULE_LAST_US (36525 * BF_DAY_US - 1)
 
@@ -31,7 +34,10 @@ typedef struct BfZonePeriod
 	int64_t next_offset;
 } BfZonePeriod;
 
-/* The host's rules of a zone. Its functions return false if they cannot tell. */
+/*
+ * Callbacks that look up a time zone's UTC offsets in PostgreSQL. They return false if they cannot
+ * tell.
+ */
 typedef struct BfZoneRules
 {
 	bool (*period_at)(const struct BfZoneRules *z, int64_t time, BfZonePeriod *out);
@@ -47,8 +53,8 @@ extern int32_t bf_emit_zone(BfBuilder *b, int32_t time, const BfZoneRules *zone,
 
 /*
  * Returns the greatest divisor of `seconds` that also divides each offset of the zone, and each
- * moment at which the offset changes: an hour for Berlin, half an hour for Kolkata. Returns 0 if
- * the zone's rules cannot be read.
+ * moment at which the offset changes in the years 1980 to 2099: an hour for Berlin, half an hour
+ * for Kolkata. Returns 0 if the zone's rules cannot be read.
  */
 extern int64_t bf_zone_granule(const BfZoneRules *zone, int64_t seconds);
 /* Returns the greatest common divisor of two lengths of time. An argument of 0 is ignored. */

@@ -21,7 +21,11 @@ typedef struct BfiFold
 	bool texts;
 	/* Each group's running result, a BfiWord, BfView or BfNumericSum; empty for COUNT. */
 	BfBuffer *results;
-	BfBuffer *extras; /* each group's BF_STATE_EXTRA; empty if the accumulator has none */
+	/*
+	 * Each group's second word: a sum's carry, squared deviations, or whether a value was picked;
+	 * empty if unused.
+	 */
+	BfBuffer *extras;
 	/*
 	 * Each group's number of rows without a value, as int64_t. Groups past the buffer's end have
 	 * none.
@@ -29,7 +33,7 @@ typedef struct BfiFold
 	BfBuffer *missed;
 	const BfLane *values; /* the argument's values in the current batch; NULL without an argument */
 	uint64_t rows[BF_VALIDITY_WORDS]; /* bitmap of the batch's rows to accumulate */
-	/* Buffer for BF_STATE_MISSED when single rows become states; NULL until needed. */
+	/* Flags for the skipped rows, when single rows become partial states; NULL until needed. */
 	int64_t *missed_rows;
 	BfBuffer *seen; /* cache of the (group, dictionary code) pairs that were compared already */
 	uint64_t seen_epoch;
@@ -57,11 +61,11 @@ struct BfAggregate
 	BfArena *arena;	   /* holds the groups and buffers; a child of `home` */
 	BfGroups *groups;  /* hash table of the group keys; NULL before the first row */
 	BfBuffer *counts;  /* each group's number of rows, as int64_t */
-	BfArena *texts;	   /* holds picked texts and long numeric sums; a child of `arena` */
+	BfArena *texts;	   /* holds text results and long numeric sums; a child of `arena` */
 	BfBuffer *leaders; /* each group's best row in the batch, plus 1, for BF_FOLD_PICK */
 	BfiFold *folds;
-	BfLane *lanes;				 /* output lanes for partial states (states.h) */
-	BfLaneRoom *rooms;			 /* output buffer for each key lane; allocated on first use */
+	BfLane *lanes;				 /* output columns for partial states (states.h) */
+	BfLaneRoom *rooms;			 /* output buffer for each key column; allocated on first use */
 	uint32_t ids[BF_BATCH_ROWS]; /* group number of each row of the batch */
 };
 
@@ -92,10 +96,16 @@ extern BfStatus bfi_aggregate_numerics(BfAggregate *g, BfiFold *f, uint32_t firs
  */
 extern BfStatus bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states,
 										  int32_t n, BfError *err) BF_MUST_CHECK;
-/* Updates all BF_FOLD_PICK accumulators with their values in `rows`, whose groups are g->ids. */
+/*
+ * Updates the accumulators that keep each group's best value (BF_FOLD_PICK) from the selected
+ * `rows`, whose groups are g->ids.
+ */
 extern BfStatus
 bfi_aggregate_pick(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
-/* Returns a lane with a BF_FOLD_PICK's results for n groups from `first` on. Overwrites f->rows. */
+/*
+ * Returns a vector with the best values (BF_FOLD_PICK) of n groups from `first` on. Overwrites
+ * f->rows.
+ */
 extern BfLane bfi_aggregate_picked(BfiFold *f, uint32_t first, int32_t n);
 
 #endif

@@ -42,7 +42,7 @@ typedef struct BfArrayReader
  */
 extern BfArrayReader bf_array_read(const BfArrayLayout *layout, BfView array);
 /*
- * Copies the next n elements into the lane buffer `room`, starting at `row`. The validity bits of
+ * Copies the next n elements into the column buffer `room`, starting at `row`. The validity bits of
  * those rows must be set already. Bytes are borrowed from the array.
  */
 extern void bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row);

@@ -48,7 +48,7 @@ extern BfStatus
 bf_columns_new(BfArena *a, BfShape shape, BfColumns **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_columns_writer_new(BfArena *a, int32_t n_columns, BfColumnsWriter **out,
 									  BfError *err) BF_MUST_CHECK;
-/* Forgets the rows. With `release`, it also gives their memory back. */
+/* Removes all rows. With `release`, it also frees their memory. */
 extern void bf_columns_clear(BfColumns *c, bool release);
 extern size_t bf_columns_bytes(const BfColumns *c);
 
@@ -97,8 +97,8 @@ bf_column_view(const BfColumn *c, uint32_t row)
 extern BfCell bf_column_cell(const BfColumn *c, uint32_t row);
 
 /*
- * Gathers the n listed rows of a column into a lane. With `may_lack`, the row number 0 yields NULL.
- * See bf_lane_gather for `room`.
+ * Gathers the n listed rows of a column into a vector. With `may_lack`, the row number 0 yields
+ * NULL. `room` is the result's buffer, which is allocated in `a` on first use.
  */
 extern BfStatus
 bf_column_fetch(BfArena *a, const BfColumn *c, const uint32_t *rows, int32_t n, bool may_lack,

@@ -7,17 +7,20 @@
 
 #include "engine/compute/feed.h"
 
-/* Loads a lane whose bytes must be built from the vector: numerics, an overflow lane, or arrays. */
+/*
+ * Converts a reader's vector to the engine's column `input`, where new bytes must be built: for
+ * numerics, decimals beyond 64 bits, or arrays. Returns false on any failure.
+ */
 extern bool bfi_feed_make(BfFeed *f, int32_t input, const BfVector *v);
 
 /*
- * Loads a lane with the vector's own values, adding the rule's `plus` to integers. Returns false if
- * a value does not fit the rule.
+ * Loads the engine's column `input` with a reader's values, adding the BfFeedRule's `plus` to
+ * integers. Returns false if a value is out of range or is invalid text.
  */
 extern bool bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v);
 /*
- * Loads the lanes of all JSON members of the rule's tree, starting at input `first`. `v` is a
- * member vector or a vector of JSON texts.
+ * Loads the columns of all wanted JSON members, starting at input `first`. `v` has shredded members
+ * or JSON texts. Returns false if PostgreSQL must convert the batch.
  */
 extern bool bfi_feed_members(BfFeed *f, int32_t first, const BfVector *v);
 extern bool bfi_feed_are_texts(const BfFeedRule *rule, const BfView *texts, int32_t n);

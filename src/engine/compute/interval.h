@@ -29,7 +29,10 @@ typedef enum BfIntervalFunction
 	BF_INTERVAL_KEY	  /* the interval's total length, as a sort key for memcmp */
 } BfIntervalFunction;
 
-/* Decodes an interval from a lane. Bytes of another length, as a NULL row may have, give zero. */
+/*
+ * Decodes an interval from its stored bytes. Bytes of another length, as a NULL row may have, give
+ * zero.
+ */
 static inline BfInterval
 bf_interval_of(BfView bytes)
 {

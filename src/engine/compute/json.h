@@ -49,7 +49,7 @@ typedef struct BfJsonCall
 	BfJsonConversion conversion;
 	const BfJsonTest *test;
 	/*
-	 * The JSON members that the input lanes hold. If the documents are texts, the tree is the
+	 * The JSON members that the input columns hold. If the documents are texts, the tree is the
 	 * beginning of the path, or NULL if the texts are validated and have no blanks around them.
 	 */
 	const BfMemberTree *tree;
@@ -58,7 +58,7 @@ typedef struct BfJsonCall
 	int32_t n_steps;
 	const BfJsonStep *steps;
 	bool keeps_text; /* true if the documents have the type json, not jsonb */
-	bool is_lax;	 /* the path is that of JSON_VALUE, which takes only strings and numbers */
+	bool is_lax;	 /* the path is that of JSON_VALUE, which takes only scalars */
 } BfJsonCall;
 
 static inline BfLaneKind
@@ -67,14 +67,14 @@ bf_json_result_kind(BfJsonFunction f)
 	return f < BF_JSON_AS_INT ? BF_LANE_BYTES : f < BF_JSON_AS_DOUBLE ? BF_LANE_INT : BF_LANE_FLOAT;
 }
 
-/* Returns the kind of a JSON member lane. `lane` counts from the first member lane. */
+/* Returns the kind of a shredded JSON member's column. `lane` counts from the first of these. */
 static inline BfLaneKind
 bf_member_lane_kind(int32_t lane)
 {
 	return lane % BF_MEMBER_PARTS <= BF_MEMBER_DECIMAL ? BF_LANE_INT : BF_LANE_BYTES;
 }
 
-/* One row of the JSON member lanes; the argument of the BfMemberOf callback bf_member_in_lanes. */
+/* Identifies one row in the columns of shredded JSON members, for reading its values. */
 typedef struct BfMemberRow
 {
 	const BfLane *lanes;

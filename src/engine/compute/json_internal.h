@@ -21,7 +21,7 @@ bfi_copy_view(BfView *to, const BfView *from)
 	to->len = from->len;
 }
 
-/* Reads a JSON member's value from the lane of one typed part. The row must not be NULL. */
+/* Reads a JSON member's value from one of its typed columns. The row must not be NULL. */
 static inline void
 bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row, BfMemberValue *out)
 {
@@ -33,7 +33,8 @@ bfi_member_at(const BfLane *l, BfMemberPart part, int64_t row, BfMemberValue *ou
 }
 
 /*
- * Sets the bitmap `out` to the `rows` that are not NULL in the lane. Returns false if it is empty.
+ * Sets the bitmap `out` to the `rows` that are not NULL in the column. Returns false if it is
+ * empty.
  */
 static inline bool
 bfi_rows_with_value(const BfLane *l, const uint64_t *rows, int32_t n, uint64_t *out)
@@ -57,7 +58,7 @@ typedef struct BfiJsonTesting
 	const BfMemberTree *tree;
 	const BfLane *lanes;
 	int32_t n;
-	/* Rows that the host must test itself; bits are only added. */
+	/* Rows that PostgreSQL must test itself; bits are only added. */
 	uint64_t declined[BF_VALIDITY_WORDS];
 } BfiJsonTesting;
 
@@ -87,11 +88,15 @@ struct BfiJsons
  */
 extern BfView bfi_jsonb_key(BfView jsonb, uint8_t *room);
 
-/* Marks the row for the host to compute instead, or fails if the program is strict. */
+/*
+ * Marks the row for PostgreSQL to compute instead, or fails with BF_ERR_VALUE if the program has no
+ * row-by-row fallback.
+ */
 extern BfStatus bfi_json_decline(BfiNode *node, int64_t row, BfError *err) BF_MUST_CHECK;
 /*
- * Applies the node's function to one typed part of a JSON member, and writes the results to the
- * node's buffer. No selected row may be NULL. BF_JSON_VALUE declines a string that needs escapes.
+ * Applies the node's function to one typed column of a JSON member, and writes the results to the
+ * node's buffer. No selected row may be NULL. BF_JSON_VALUE leaves a string that needs escapes to
+ * PostgreSQL.
  */
 extern BfStatus bfi_json_convert(BfiNode *node, const BfLane *values, BfMemberPart part,
 								 const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;

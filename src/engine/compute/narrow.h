@@ -7,9 +7,9 @@
 #include "engine/compute/feed.h"
 
 /*
- * Sets *out to the batch with only the rows that are still selected in the feed. *out borrows the
- * batch's vectors and `selected`. Returns false, and sets nothing, if the feed has all of the
- * batch's rows.
+ * Sets *out to the batch with only the rows that are still selected in the feed (the engine's view
+ * of the batch). *out borrows the batch's vectors and `selected`. Returns false, and sets nothing,
+ * if the feed has all of the batch's rows.
  */
 static inline bool
 bf_feed_narrow_batch(const BfFeed *f, const BfBatch *b, uint64_t *selected, BfBatch *out)

@@ -35,8 +35,8 @@ typedef enum BfMath
 } BfMath;
 
 /*
- * The functions of BF_OP_NUMERIC, over BYTES lanes of numerics (numeric.h). Those with a numeric as
- * their result also take INT lanes, whose scales are `high` and, for the second, value.v.i.
+ * The functions of BF_OP_NUMERIC, over stored numerics (numeric.h). Functions that return a numeric
+ * also take scaled INTs, whose scales are `high` and, for the second, value.v.i.
  */
 typedef enum BfNumericFunction
 {
@@ -52,7 +52,7 @@ typedef enum BfNumericFunction
 	BF_NUMERIC_ROUND, /* rounds in the mode value.v.i, to the scale in the second argument */
 	BF_NUMERIC_KEY,	  /* a sort key for memcmp, as BYTES */
 	/* These functions return an INT. */
-	BF_NUMERIC_COMPARE, /* three-way comparison; one argument may be an INT lane */
+	BF_NUMERIC_COMPARE, /* three-way comparison; one argument may be a scaled INT */
 	BF_NUMERIC_TO_INT,	/* the unscaled value, rounded in the mode value.v.i to the scale `high` */
 	BF_NUMERIC_HASH, /* a hash, which is the unscaled value if that is exact at the scale `high` */
 	BF_NUMERIC_TO_FLOAT

@@ -30,10 +30,10 @@ typedef struct BfDecimal
 } BfDecimal;
 
 /*
- * True if a value in an INT lane marks a numeric that does not fit there. A numeric of a fixed
- * scale stands in an INT lane, unscaled. If it does not lie strictly between the extremes of 64
- * bits, or is not finite, the lane has the extreme on its side. Its bytes then stand in a second
- * lane, the overflow lane, which is NULL for all other rows.
+ * True if a value in an INT lane (a 64-bit column) marks a numeric that does not fit there. A
+ * numeric of a fixed scale stands in an INT lane, unscaled. If it does not lie strictly between the
+ * extremes of 64 bits, or is not finite, the lane has the extreme on its side. Its bytes then stand
+ * in a second lane, the overflow lane, which is NULL for all other rows.
  */
 static inline bool
 bf_numeric_overflows(int64_t unscaled)
@@ -42,8 +42,8 @@ bf_numeric_overflows(int64_t unscaled)
 }
 
 /*
- * Returns numeric * 10^scale for an INT lane. Returns INT64_MIN or INT64_MAX if the value does not
- * fit, is not finite, or has a greater scale.
+ * Returns numeric * 10^scale as a 64-bit integer. Returns INT64_MIN or INT64_MAX if the value does
+ * not fit, is not finite, or has a greater scale.
  */
 extern int64_t bf_numeric_unscale(BfView numeric, int32_t scale);
 
@@ -67,7 +67,10 @@ bf_numeric_encode(BfDecimal d, uint8_t *to)
 	return bf_numeric_encode_parts(d.value, d.scale, to);
 }
 
-/* Reads digits with an optional sign and point. Returns false for any other text. */
+/*
+ * Reads digits with an optional minus sign and point. Returns false for any other text, and for
+ * more than 38 digits.
+ */
 extern bool bf_decimal_parse(BfView text, BfDecimal *out);
 
 /* Changes the sign in place, unless the numeric is 0 or not finite. */
@@ -84,9 +87,12 @@ extern BfView bf_numeric_key(BfView numeric, uint8_t *to);
 extern bool bf_decimal_rescale(BfDecimal *d, int32_t greater_scale);
 extern bool bf_decimal_add(BfDecimal a, BfDecimal b, BfDecimal *out);
 extern bool bf_decimal_multiply(BfDecimal a, BfDecimal b, BfDecimal *out);
-/* Divides a by b. Returns false if the result is too long, or if b is 0. */
+/* Divides a by b. Returns false if b or the result is too long, or if b is 0. */
 extern bool bf_decimal_divide(BfDecimal a, BfDecimal b, BfDecimal *out);
-/* Computes the square root, rounded to the scale of its argument. */
+/*
+ * Computes the square root, rounded to the scale of its argument. Returns false if the argument is
+ * negative or too long.
+ */
 extern bool bf_decimal_root(BfDecimal a, BfDecimal *out);
 extern bool bf_decimal_to_float(BfDecimal d, double *out);
 

@@ -25,7 +25,7 @@ typedef enum BfPrint
 	BF_PRINT_OFFSET,
 	/*
 	 * Prints the shortest digits that read back as the same FLOAT, which with `single` has 32 bits.
-	 * A number that PostgreSQL writes with an exponent has no result.
+	 * A number that PostgreSQL writes with an exponent is left to PostgreSQL.
 	 */
 	BF_PRINT_FLOAT,
 	/* These functions take BYTES. */

@@ -12,7 +12,7 @@ extern size_t bfi_print_bytes_max(const BfExpr *e);
 extern uint8_t *bfi_print_decimal(uint8_t *to, bf_i128 v, int32_t scale);
 /*
  * Prints one row of x with the expression's function, which must not be BF_PRINT_NUMERIC. Returns
- * the end of the text, or NULL if the host must print the value.
+ * the end of the text, or NULL if PostgreSQL must print the value.
  */
 extern uint8_t *bfi_print_value(uint8_t *to, const BfExpr *e, const BfLane *x, int32_t row);
 

@@ -17,8 +17,8 @@
 /* Fewest rows of a cached file. A smaller file is scanned faster than aggregated separately. */
 #define BF_GROUP_CACHE_ROWS_MIN 8192
 /*
- * Fewest rows of a separately aggregated file if floats are summed. Unless threads leave the order
- * of the rows open, such a file is always aggregated by itself, so float sums are the same with the
+ * Fewest rows of a separately aggregated file if floats are summed. Unless threads make the order
+ * of the rows vary, such a file is always aggregated by itself, so float sums are the same with the
  * cache on or off.
  */
 #define BF_GROUP_CACHE_FLOAT_ROWS_MIN 50000
@@ -41,7 +41,9 @@ typedef struct BfGroupCache
 {
 	bool may_keep;
 	bool adds_floats;
-	/* The host's flag that results may vary between runs, which stops caching; may be NULL. */
+	/*
+	 * The host's flag that results may vary between executions, which stops caching; may be NULL.
+	 */
 	const bool *is_unrepeatable;
 	/*
 	 * Lists the input's files once it has started: sets the members from `stash` to `has_threads`.
@@ -65,14 +67,15 @@ typedef struct BfGroupCache
 	 */
 	int32_t rest_after;
 	int32_t rest_before;
-	uint64_t filters;	 /* hash of the runtime filters that were pushed down to the input */
-	int32_t n_idle_runs; /* number of consecutive runs that have neither used nor stored groups */
+	uint64_t filters; /* hash of the runtime filters that were pushed down to the input */
+	/* Number of consecutive executions that have neither used nor stored groups. */
+	int32_t n_idle_runs;
 	int64_t n_answered;
 	int64_t n_stored;
 	int64_t n_noted;
 } BfGroupCache;
 
-/* An iterator over the scan tasks of one input that the current run reads. */
+/* An iterator over the scan tasks of one input that the cached grouping's current pass reads. */
 typedef struct BfCacheTasks
 {
 	int32_t input;
@@ -81,20 +84,25 @@ typedef struct BfCacheTasks
 	int32_t file; /* index of the first file that may be at `place` or later */
 } BfCacheTasks;
 
-/* Sets follows_others of all files, which are in the order of their inputs and places. */
+/*
+ * Flags each file that unlisted rows may precede (follows_others). The files must be sorted by
+ * input and position.
+ */
 extern void bf_group_cache_link_files(BfGroupCache *c, bool has_several_inputs);
-/* True if the current run may read rows of this Append input. */
+/* True if the cached grouping's current pass may read rows of this Append input. */
 extern bool bf_group_cache_reads_input(const BfGroupCache *c, int32_t input);
 /*
- * Returns an iterator over the tasks that the current run reads of an input. The input must pass
+ * Returns an iterator over the tasks that the current pass reads of an input. The input must pass
  * bf_group_cache_reads_input; it has n tasks, and its files begin at `first_file`.
  */
 extern BfCacheTasks
 bf_group_cache_tasks(const BfGroupCache *c, int32_t input, int32_t first_file, int32_t n);
 /* Returns the position of the next scan task to read, or -1 at the end. */
 extern int32_t bf_group_cache_next_task(const BfGroupCache *c, BfCacheTasks *t);
-/* Removes each " :location N" from the text of an expression for a key, in place, and returns the
- * text. */
+/*
+ * Removes each " :location N" from a serialized expression that becomes part of a cache key, in
+ * place, and returns the text.
+ */
 extern char *bf_group_cache_drop_locations(char *text);
 
 #endif

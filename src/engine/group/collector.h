@@ -16,18 +16,19 @@
 #include "engine/compute/aggregate.h"
 #include "engine/spill/parts.h"
 
-/* The settings of a collector. */
+/* The settings of one thread's hash aggregation, which can spill to partitions. */
 typedef struct BfCollecting
 {
 	BfAggregation what;
-	BfPartsShape shape; /* layout of the partitions; has no spool if there is only one group */
+	/* Layout of the partitions; `spool` is NULL if there are neither keys nor percentiles. */
+	BfPartsShape shape;
 	bool in_order;
 	bool keeps_rows;  /* true to bypass the hash table, because percentiles need every row */
 	bool skips_nulls; /* true to ignore rows whose last key is NULL */
-	bool skips_rows;  /* true if rows go only to the collectors of `sets` */
+	bool skips_rows;  /* true if rows go only to the tables of distinct values, `sets` */
 	/*
-	 * A collector's settings for each set of distinct values; borrowed. The program and the memory
-	 * budget come from this struct.
+	 * The settings for collecting the distinct values of each count(DISTINCT) or mode; borrowed.
+	 * The program and the memory budget come from this struct.
 	 */
 	const struct BfCollecting *sets;
 	int32_t n_sets;

@@ -17,24 +17,24 @@
  * of a distinct count. */
 #define BF_GROUPING_KEYS_MAX (BF_GROUPS_KEYS_MAX - 1 - BF_CALL_LANES_MAX)
 
-/* The keys and calls of a grouping. All arrays are borrowed. */
+/* The keys and aggregate calls of a GROUP BY. All arrays are borrowed. */
 typedef struct BfGrouping
 {
 	int32_t n_keys;
-	const int32_t *keys; /* the input lane of each grouping key */
+	const int32_t *keys; /* the input column of each grouping key */
 	int32_t n_calls;
 	const BfCall *calls;
 	int32_t n_sets;		  /* number of grouping sets; 0 for a plain GROUP BY of all keys */
 	const uint32_t *sets; /* for each grouping set, a bitmask of its keys */
 	bool in_order; /* true to aggregate each group's rows in input order, as float sums need */
 	BfCountedRows
-		*unseen; /* rows that the scans only counted, with NULL counts by lane; may be NULL */
+		*unseen; /* rows that scans counted without reading, with NULL counts; may be NULL */
 	/* Cache of each file's groups; may be NULL, and is unused where groups cannot be merged. */
 	BfGroupCache *cache;
 } BfGrouping;
 
 /*
- * Creates the grouping operator. The operator's lanes are the keys, with grouping sets the set's
+ * Creates the grouping operator. Its output columns are the keys, with grouping sets the set's
  * number, and the results of the calls. A set without keys has a group even without rows.
  */
 extern BfStatus bf_group_new(BfOperator *input, const BfGrouping *how, BfOperator **out,

@@ -18,7 +18,7 @@
 
 /*
  * A grouping's aggregate calls, translated to accumulators over a program that reads the input's
- * lanes.
+ * columns.
  */
 typedef struct BfiAccumulators
 {
@@ -29,10 +29,12 @@ typedef struct BfiAccumulators
 	const BfCall *calls;
 	int32_t (*folds)[BFI_CALL_FOLDS_MAX]; /* each call's accumulator numbers; -1 if unused */
 	bool has_percentiles;
-	bool needs_owner; /* true if a collation can only be called on the owner's thread */
+	bool needs_owner; /* true if a collation can only be called on the main thread */
 } BfiAccumulators;
 
-/* Translates the grouping's calls to accumulators. `shift` is added to the calls' lane numbers. */
+/*
+ * Translates the grouping's calls to accumulators. `shift` is added to the calls' column numbers.
+ */
 extern BfStatus
 bfi_accumulators_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
 					  BfiAccumulators *out, BfError *err) BF_MUST_CHECK;
@@ -43,17 +45,17 @@ typedef struct BfiResults BfiResults;
 
 extern BfStatus bfi_results_new(BfArena *a, const BfiAccumulators *accumulators, int32_t n_lanes,
 								BfiResults **out, BfError *err) BF_MUST_CHECK;
-/* Finalizes partial states into the operator's output lanes, which borrow from the states. */
+/* Finalizes partial states into the operator's output columns, which borrow from the states. */
 extern BfStatus
 bfi_results_make(BfiResults *r, const BfStates *s, const BfLane **out, BfError *err) BF_MUST_CHECK;
 
-/* merger.c: aggregates one partition after another. ------------------------------------------- */
+/* ---- aggregates one partition after another (merger.c) ---- */
 
 typedef struct BfiMerger BfiMerger;
 
 /*
- * Creates a merger of the partitions that collectors with the settings `how` have written. All
- * arguments are borrowed.
+ * Creates a merger of the partitions that per-thread aggregations with the settings `how` have
+ * written. All arguments are borrowed.
  */
 extern BfStatus bfi_merger_new(BfArena *a, const BfCollecting *how, BfParts *const *inputs,
 							   int32_t n_inputs, BfiMerger **out, BfError *err) BF_MUST_CHECK;

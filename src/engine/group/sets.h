@@ -18,17 +18,22 @@ typedef struct BfValueSet
 {
 	const int32_t *values; /* the expressions whose distinct values are collected; borrowed */
 	int32_t n_values;	   /* number of `values`; several form a row value, which is never NULL */
-	int32_t fold;		   /* the first accumulator of the main aggregation that this set feeds */
+	/* The first accumulator of the main aggregation that these values feed. */
+	int32_t fold;
 	bool of_mode;
 } BfValueSet;
 
 typedef struct BfRollUp BfRollUp;
 
-/* Describes the aggregation that finds a set's distinct values in each group of `whole`. */
+/*
+ * Describes the aggregation that finds the distinct values of a count(DISTINCT) or mode in each
+ * group of `whole`.
+ */
 extern BfStatus bf_set_aggregation(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
 								   BfAggregation *out, BfError *err) BF_MUST_CHECK;
 /*
- * True if the sets of distinct values feed all accumulators, so that only the sets need the rows.
+ * True if all aggregates are count(DISTINCT) or mode, so that only their tables of distinct values
+ * need the rows.
  */
 extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, int32_t n);
 
@@ -36,14 +41,14 @@ extern bool bf_sets_suffice(const BfAggregation *whole, const BfValueSet *sets, 
 extern void bf_states_init_empty(const BfAggregation *what, BfLane *lanes);
 
 /*
- * Creates a roll-up, which turns a set's distinct values into partial states of the aggregation
- * `whole`. Each thread needs its own roll-up. The set is borrowed.
+ * Creates a roll-up, which turns the distinct values of a count(DISTINCT) or mode into partial
+ * states of the aggregation `whole`. Each thread needs its own roll-up. The set is borrowed.
  */
 extern BfStatus bf_roll_up_new(BfArena *a, const BfAggregation *whole, const BfValueSet *set,
 							   BfRollUp **out, BfError *err) BF_MUST_CHECK;
 /*
- * Converts a batch of a set's distinct values to partial states of the main aggregation. The result
- * borrows from the set's groups, and stays until the next call.
+ * Converts a batch of distinct (group, value) pairs to partial states of the main aggregation. The
+ * result borrows from `of_set`, and is valid until the next call.
  */
 extern BfStates bf_roll_up(BfRollUp *r, const BfStates *of_set);
 

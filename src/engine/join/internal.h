@@ -60,7 +60,7 @@ bfi_join_slot(const BfJoinTable *t, int64_t hash, const BfLane *const *keys, int
 	}
 }
 
-/* build.c: the sink of the build side. ------------------------------------------------------- */
+/* ---- the sink of the build side (build.c) ---- */
 
 /* The spilled partitions of one side of a join, with one BfParts for each worker. */
 typedef struct BfiJoinSide
@@ -96,13 +96,13 @@ typedef struct BfiJoinBuild
 extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJoinBuild **out,
 								   BfError *err) BF_MUST_CHECK;
 /*
- * Makes a runtime filter for each key of an indexed table, for the first input of `maker`. A filter
- * that would not pay has no maker.
+ * Makes a runtime filter for each key of an indexed table, to push down to the first input of the
+ * operator `maker`. A filter that is not worth applying has a NULL `maker`.
  */
 extern BfStatus bfi_join_filters_new(BfArena *a, const BfJoinTable *t, const BfOperator *maker,
 									 BfRuntimeFilter **out, BfError *err) BF_MUST_CHECK;
 
-/* probe.c: joins chunks with one table. ------------------------------------------------------ */
+/* ---- joins chunks with one table (probe.c) ---- */
 
 typedef struct BfiProber BfiProber;
 
@@ -131,7 +131,7 @@ extern BfStatus bfi_prober_next(BfiProber *p, const BfChunk **out, BfError *err)
 extern BfStatus bfi_prober_build_rows(BfiProber *p, const BfJoinTable *t, int64_t *row, int64_t end,
 									  const BfChunk **out, BfError *err) BF_MUST_CHECK;
 
-/* partitions.c: joins one partition of both sides. ------------------------------------------- */
+/* ---- joins one partition of both sides (partitions.c) ---- */
 
 typedef struct BfiPartJoiner BfiPartJoiner;
 

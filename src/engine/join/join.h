@@ -23,7 +23,7 @@
 #include "engine/operator/evaluator.h"
 
 #define BF_JOIN_KEYS_MAX 16
-/* BF_JOIN_MARK stands for a lane of the probe side that is 1 if the row has a match, and else 0. */
+/* Pseudo column number for a mark join's flag, which is 1 if the row has a match, and else 0. */
 #define BF_JOIN_MARK (-1)
 #define BF_JOIN_NO_LANE (-2)
 
@@ -43,9 +43,10 @@ typedef struct BfJoinLane
 } BfJoinLane;
 
 /*
- * The bounds of a range join. The test implies `start <= at_most` and `reach >= at_least`, where
- * start and reach are lanes of the build side. Each key's rows are then sorted by start, and
- * searched. The lanes are INT or FLOAT. Either bound may be BF_JOIN_NO_LANE.
+ * The bounds of a range join. The join condition implies `start <= at_most` and
+ * `reach >= at_least`, where start and reach are columns of the build side. Each key's rows are
+ * then sorted by start, and searched. The columns are INT or FLOAT. Either bound may be
+ * BF_JOIN_NO_LANE.
  */
 typedef struct BfJoinRange
 {
@@ -64,12 +65,12 @@ typedef struct BfJoining
 	BfJoinRows probe_rows;
 	BfJoinRows build_rows;
 	int32_t n_keys;
-	const int32_t *probe_keys; /* the probe side's lane for each join key */
+	const int32_t *probe_keys; /* the probe side's column for each join key */
 	const int32_t *build_keys;
 	int32_t n_outputs;
 	const BfJoinLane *outputs;
 	int32_t n_tested;
-	const BfJoinLane *tested; /* the lanes that the join condition `test` reads */
+	const BfJoinLane *tested; /* the columns that the join condition `test` reads */
 	BfEvaluation test;
 	const BfJoinRange *range; /* the bounds of a range join; NULL for other joins */
 	/*
@@ -82,11 +83,11 @@ typedef struct BfJoining
 	bool never_spills;
 	/*
 	 * Number of build rows above which the join swaps its sides. 0: never. It counts only for an
-	 * inner join with keys that may spill, and has neither a range nor a top.
+	 * inner join with keys that may spill, and is neither a range join nor a top-N join.
 	 */
 	double build_rows_max;
 	double build_rows_expected;
-	/* Order and limit of the matches, for bf_top_join_new (top.h); else NULL. */
+	/* Order and limit of each row's matches in a top-N join (top.h); else NULL. */
 	const BfJoinTop *top;
 } BfJoining;
 

@@ -40,12 +40,17 @@ typedef struct BfJoinTable
 	 */
 	BfJoinSpan *spans;
 	uint32_t *members;
-	int64_t *starts;	/* for a range join, each member's start as an order-preserving integer */
-	int64_t *reaches;	/* for a range join, the running maximum of the reach within each span */
-	BfJoinRanks *ranks; /* index of the bounded lane in a top join, which always has spans */
+	/*
+	 * For a range join, the range start of each row in `members`, as an order-preserving integer.
+	 */
+	int64_t *starts;
+	/* For a range join, the running maximum of the range ends among each key's rows. */
+	int64_t *reaches;
+	/* Index of the inequality's column in a top-N join, which always has `spans`. */
+	BfJoinRanks *ranks;
 	/* For each row, whether it had a match; NULL unless build rows are output unpaired. */
 	atomic_bool *matched;
-	/* Number of matched rows in each span, indexed like `spans`; may be NULL. */
+	/* Number of matched rows of each key, indexed like `spans`; may be NULL. */
 	atomic_uint *n_matched;
 } BfJoinTable;
 
@@ -63,7 +68,9 @@ extern void bf_join_table_reset_matches(BfJoinTable *t);
 extern void bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows,
 							   int32_t n, uint32_t *matches);
 
-/* For a range join, narrows a key's span to the members that can satisfy both bounds. */
+/*
+ * For a range join, narrows a key's range of build rows to the rows that can satisfy both bounds.
+ */
 extern BfJoinSpan
 bf_join_table_narrow(const BfJoinTable *t, BfJoinSpan span, int64_t at_least, int64_t at_most);
 
@@ -79,7 +86,7 @@ bf_join_table_mark_matched(const BfJoinTable *t, uint32_t row)
 }
 
 /*
- * Sets `keys` to the chunk's key lanes, and `keyed` to the selected rows without a NULL key.
+ * Sets `keys` to the chunk's key columns, and `keyed` to the selected rows without a NULL key.
  * Returns true if any selected row has a NULL key.
  */
 extern bool bf_join_keys(const BfChunk *chunk, const int32_t *lanes, int32_t n_keys,

@@ -29,13 +29,13 @@
 
 struct BfJoinTop
 {
-	BfOrder order; /* order of the matches, over the build side's lanes; ties come in any order */
+	BfOrder order; /* order of the matches, over the build side's columns; ties come in any order */
 	int32_t offset;
 	int32_t count; /* most matches for each probe row (LIMIT); at least 1 */
 	/*
-	 * The build side's lane and the probe side's lane of the join's inequality, or BF_JOIN_NO_LANE
-	 * twice. Both have one kind, and BYTES are ordered by memcmp. A row with NULL there has no
-	 * match.
+	 * The build side's column and the probe side's column of the join's inequality, or
+	 * BF_JOIN_NO_LANE twice. Both have one kind, and BYTES are ordered by memcmp. A row with NULL
+	 * there has no match.
 	 */
 	int32_t bounded;
 	int32_t bound;

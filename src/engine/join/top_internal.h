@@ -8,7 +8,7 @@
 #include "engine/join/internal.h"
 #include "engine/join/top.h"
 
-/* Clears the rows that have NULL in the lane, which may be BF_JOIN_NO_LANE. */
+/* Clears the rows that have NULL in the column, which may be BF_JOIN_NO_LANE. */
 static inline void
 bfi_top_drop_nulls(const BfChunk *chunk, int32_t lane, uint64_t *rows)
 {
@@ -16,14 +16,14 @@ bfi_top_drop_nulls(const BfChunk *chunk, int32_t lane, uint64_t *rows)
 		rows[w] &= bf_lane_valid(&chunk->lanes[lane], w);
 }
 
-/* top_table.c: a join table with each key's rows sorted, and no NULL in the bounded lane. ---- */
+/* ---- a join table with sorted rows, and no NULL in the `bounded` column (top_table.c) ---- */
 
-/* Bytes that a top join needs for each row while it indexes the table, beside the hash index. */
+/* Bytes that a top-N join needs for each row while it indexes the table, beside the hash index. */
 #define BFI_TOP_BYTES_PER_ROW (BF_ORDER_BYTES_PER_ROW + 16)
 
 /* Sets *rows to the table's row numbers in the join's sort order; valid until bfi_top_index. */
 extern BfStatus bfi_top_sort(BfJoinTable *t, const uint32_t **rows, BfError *err) BF_MUST_CHECK;
-/* Builds a top join's index of the bounded lane, once each key's rows are sorted into spans. */
+/* Builds a top-N join's index of its inequality's column, once each key's rows are sorted. */
 extern BfStatus bfi_top_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
 
 /* An iterator over the remaining matches of one probe row. */
@@ -35,8 +35,8 @@ typedef struct BfiTopMatches
 } BfiTopMatches;
 
 /*
- * Finds each probe row's first match after the join's offset, given the `heads` from
- * bf_join_table_find. Deselects the rows without a match, and sets `matches` for the others.
+ * Finds each probe row's first match after the join's offset, given its key's first build row in
+ * `heads`. Deselects the rows without a match, and sets `matches` for the others.
  */
 extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint32_t *heads,
 						 uint64_t *rows, BfiTopMatches *matches);
@@ -47,24 +47,30 @@ extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 
 /*
  * The probe side's keys and bounds, which serve to drop build rows early. The bounds of a key's
- * probe rows cut its build rows into slots. A row belongs to the slot of the nearest bound that
- * admits it, and finding that bound is itself an as-of join. A probe row admits whole slots, so
- * only the first rows of each can matter.
+ * probe rows cut its build rows into ranges, called slots. A row belongs to the slot of the nearest
+ * bound that admits it, and finding that bound is itself an as-of join. A probe row admits whole
+ * slots, so only the first rows of each can matter.
  *
  * If there are too many bounds, each key gets only its nearest and its furthest. All rows of the
  * second slot matter then.
  */
 typedef struct BfiTopSlots
 {
-	BfJoinTable *table; /* has a row for each slot; NULL if not even the keys fit in the budget */
-	/* The first slot that needs all of its rows; earlier slots need only their top rows. */
+	/*
+	 * Has a row for each slot (a probe key and bound); NULL if not even the keys fit in the budget.
+	 */
+	BfJoinTable *table;
+	/*
+	 * The first slot (range of build rows) that needs all of its rows; earlier slots need only
+	 * their top rows.
+	 */
 	uint32_t n_ranked;
 	size_t held_bytes; /* bytes reserved from the query's memory budget */
 } BfiTopSlots;
 
 /*
- * Builds the slots from all rows of `probe`, whose lanes are the keys and then the bound. `how`
- * joins the build side with the slots.
+ * Builds the table of probe keys and bounds (the slots) from all rows of `probe`, whose columns are
+ * the keys and then the bound. `how` joins the build side with the slots.
  */
 extern BfStatus bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoining *how,
 								   BfiTopSlots *slots, BfError *err) BF_MUST_CHECK;
@@ -73,23 +79,23 @@ extern BfStatus bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoinin
 
 /*
  * Creates an operator that drops rows of `build` that cannot be among the top matches of `probe`.
- * Some such rows may pass. It makes its slots when it starts.
+ * Some such rows may pass. It reads all of `probe` when it starts.
  */
 extern BfStatus bfi_top_reducer_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
 									BfOperator **out, BfError *err) BF_MUST_CHECK;
 
-/* top_merge.c: joins a partition whose table would not fit in memory. ------------------------ */
+/* ---- joins a partition whose table would not fit in memory (top_merge.c) ---- */
 
 typedef struct BfiTopMerger BfiTopMerger;
 
 /*
  * Creates a sort-merge join for partitions that do not fit in memory. The merger uses the table and
- * the prober until it has given its last row.
+ * the prober until it has returned its last row.
  */
 extern BfStatus
 bfi_top_merger_new(BfArena *a, BfOperator *join, BfJoinTable *table, BfiProber *prober,
 				   BfiTopMerger **out, BfError *err) BF_MUST_CHECK;
-/* Takes rows of the probe side (0) or of the build side (1). */
+/* Adds rows of the probe side (0) or of the build side (1) to the sort-merge join's input. */
 extern BfStatus
 bfi_top_merger_add(BfiTopMerger *m, int side, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
 /*

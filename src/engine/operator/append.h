@@ -9,7 +9,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* The host's pruning of partitions. */
+/* Callback for run-time partition pruning. */
 typedef struct BfInputChoice
 {
 	/* Sets pruned[i] for each input that can have no row. Called each time the Append starts. */

@@ -19,7 +19,7 @@ typedef struct BfDigest
 
 /*
  * Creates an operator that passes its rows on and hashes them into `digest`. `digest` is borrowed,
- * and begins anew with each run.
+ * and is reset each time the operator starts.
  */
 extern BfStatus
 bf_digest_new(BfOperator *input, BfDigest *digest, BfOperator **out, BfError *err) BF_MUST_CHECK;

@@ -14,7 +14,7 @@
 typedef struct BfFallback
 {
 	/*
-	 * Evaluates the condition and the results for one row in the host, on the owner's thread. Sets
+	 * Evaluates the condition and the results for one row in PostgreSQL, on the main thread. Sets
 	 * the results only if the row passes. Their bytes have to stay until the next call.
 	 */
 	BfStatus (*row)(struct BfFallback *f, const BfLane *inputs, int32_t row, bool *passes,
@@ -23,15 +23,15 @@ typedef struct BfFallback
 
 /*
  * A filter condition and the result expressions to evaluate for each row. All pointers are
- * borrowed. The program's inputs are the lanes of the chunks.
+ * borrowed. The program's inputs are the columns of the chunks.
  */
 typedef struct BfEvaluation
 {
-	const BfProgram *program; /* the compiled expressions; NULL if the host computes all rows */
+	const BfProgram *program; /* the compiled expressions; NULL if PostgreSQL computes all rows */
 	bool has_condition;
 	int32_t condition;
 	const int32_t *results;
-	BfShape shape; /* number and kinds of the result lanes */
+	BfShape shape; /* number and kinds of the result columns */
 	BfFallback *fallback;
 } BfEvaluation;
 
@@ -41,7 +41,7 @@ typedef struct BfEvaluator BfEvaluator;
 extern BfStatus bf_evaluator_new(BfArena *a, const BfEvaluation *what, BfCounters *count,
 								 BfEvaluator **out, BfError *err) BF_MUST_CHECK;
 
-/* Deselects the chunk's rows that fail the condition, and computes the result lanes. */
+/* Deselects the chunk's rows that fail the condition, and computes the result columns. */
 extern BfStatus
 bf_evaluate(BfEvaluator *v, BfChunk *chunk, BfLane *results, BfError *err) BF_MUST_CHECK;
 

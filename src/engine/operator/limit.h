@@ -6,8 +6,10 @@
 
 #include "engine/pipeline/operator.h"
 
-/* The range of the wanted rows. The host reads it when an operator starts, since parameters may
- * decide. */
+/*
+ * A query's OFFSET and LIMIT. They are evaluated each time an operator starts, since they may
+ * depend on parameters.
+ */
 typedef struct BfRowRange
 {
 	/* Evaluates OFFSET and LIMIT. *count is INT64_MAX if there is no limit. */

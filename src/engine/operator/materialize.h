@@ -10,7 +10,7 @@
 
 #include "engine/pipeline/operator.h"
 
-/* Pseudo lane number with which a reader asks for each row's position; needs `in_order`. */
+/* Pseudo column number with which a reader asks for each row's position; needs `in_order`. */
 #define BF_MATERIALIZED_NUMBER (-1)
 
 /*
@@ -21,7 +21,7 @@
 extern BfStatus
 bf_materialize_new(BfOperator *input, bool in_order, BfOperator **out, BfError *err) BF_MUST_CHECK;
 
-/* Creates a source that reads the listed lanes of the materialized rows. The list is borrowed. */
+/* Creates a source that reads the listed columns of the materialized rows. The list is borrowed. */
 extern BfStatus bf_materialized_reader_new(BfOperator *materialize, const int32_t *lanes, int32_t n,
 										   BfOperator **out, BfError *err) BF_MUST_CHECK;
 

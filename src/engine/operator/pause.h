@@ -13,8 +13,8 @@
 
 extern BfStatus bf_pause_new(BfOperator *input, BfOperator **out, BfError *err) BF_MUST_CHECK;
 /*
- * Returns a chunk's rows to the operator, and pauses it. The sink passes the slot in which it was
- * called. After the drain, the owner may use any slot.
+ * Returns a chunk's rows to the operator, and pauses it. The consumer passes its worker slot. Once
+ * bf_drain has returned, the main thread may use any slot.
  */
 extern BfStatus
 bf_pause_put_back(BfOperator *op, int32_t slot, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;

@@ -7,7 +7,7 @@
 #include "engine/operator/evaluator.h"
 
 /*
- * Creates a filter and projection. The operator's lanes are the listed ones of the input, and then
+ * Creates a filter and projection. Its output columns are the `kept` columns of the input, and then
  * the results. The list is borrowed.
  */
 extern BfStatus

@@ -12,7 +12,10 @@
 #include "engine/operator/scan.h"
 #include "engine/pipeline/driver.h"
 
-/* The host's callbacks that open and close splits. Only the owner's thread calls them. */
+/*
+ * The host's callbacks that open and close splits (the parts of a scan). Only the main thread calls
+ * them.
+ */
 typedef struct BfSplitSupply
 {
 	/*
@@ -26,7 +29,7 @@ typedef struct BfSplitSupply
 typedef struct BfReadAhead BfReadAhead;
 
 /*
- * Creates a read-ahead queue with up to n_threads threads. The supply is borrowed.
+ * Creates a read-ahead queue with up to n_threads threads. The callbacks in `supply` are borrowed.
  * bf_read_ahead_halt or _end must be called before the arena is freed.
  */
 extern BfStatus
@@ -38,9 +41,11 @@ bf_read_ahead_new(BfArena *a, BfSplitSupply *supply, int32_t n_threads, BfStream
  */
 extern BfStatus bf_read_ahead_next(BfReadAhead *r, BfScanSplit **split, const BfBatch **batch,
 								   BfError *err) BF_MUST_CHECK;
-/* Cancels and joins the threads, and calls nothing of the supply. */
+/* Cancels and joins the threads, but does not close the open splits. */
 extern void bf_read_ahead_halt(BfReadAhead *r);
-/* Halts, and closes the open splits. Returns the number of threads that have read. */
+/*
+ * Stops the threads, and closes the open splits. Returns the number of threads that it has stopped.
+ */
 extern int64_t bf_read_ahead_end(BfReadAhead *r);
 
 #endif

@@ -7,10 +7,10 @@
 
 #include "engine/pipeline/operator.h"
 
-/* The buffer into which the host puts rows. */
+/* The buffer into which PostgreSQL puts rows. */
 typedef struct BfRowBuffer BfRowBuffer;
 
-/* The host's callback that produces the rows. It runs on the owner's thread. */
+/* The host's callback that produces the rows. It runs on the main thread. */
 typedef struct BfRowSupply
 {
 	/* Adds rows until the buffer is full. Sets *ended if there are no more. */
@@ -18,10 +18,13 @@ typedef struct BfRowSupply
 } BfRowSupply;
 
 extern bool bf_row_buffer_is_full(const BfRowBuffer *b);
-/* Appends a row, given as one cell for each lane. The cells' bytes are copied. */
+/* Appends a row, given as one cell for each column. The cells' bytes are copied. */
 extern BfStatus bf_row_buffer_add(BfRowBuffer *b, const BfCell *cells, BfError *err) BF_MUST_CHECK;
 
-/* Creates a source of the host's rows. The shape and the supply are borrowed. */
+/*
+ * Creates an operator that outputs the rows of the callback `supply`. `shape` and `supply` are
+ * borrowed.
+ */
 extern BfStatus bf_rows_new(BfEngine *e, BfShape shape, BfRowSupply *supply, BfOperator **out,
 							BfError *err) BF_MUST_CHECK;
 

@@ -18,23 +18,26 @@ typedef struct BfScanSplit
 	BfReader *reader;
 } BfScanSplit;
 
-/* A request that the host convert a batch's column to a lane, because the engine cannot. */
+/*
+ * A request that PostgreSQL convert a batch's column to the engine's form, because the engine
+ * cannot.
+ */
 typedef struct BfScanConversion
 {
 	BfScanSplit *split;
 	const BfBatch *batch;
-	BfFeed *feed; /* has the rows to convert, and the buffers and lanes for the result */
+	BfFeed *feed; /* has the rows to convert, and the buffers and columns for the result */
 	int32_t input;
 	BfArena *bytes;
 	bool too_large; /* set by the host to ask for fewer rows at once; never for a single row */
 } BfScanConversion;
 
-/* The host's callbacks for a scan. All but `narrow` run on the owner's thread. */
+/* The host's callbacks for a scan. All but `narrow` run on the main thread. */
 typedef struct BfScanSupply
 {
 	/*
 	 * Plans the scan's tasks, and may prune by the runtime filters. Sets *rules to an array that
-	 * says how to load each input lane.
+	 * says how to load each input column.
 	 */
 	BfStatus (*start)(struct BfScanSupply *s, const BfLaneFilter *filters, int32_t n_filters,
 					  const BfFeedRule **rules, BfError *err);
@@ -50,7 +53,10 @@ typedef struct BfScanSupply
 	void (*stop)(struct BfScanSupply *s);
 } BfScanSupply;
 
-/* The rows that readers have only counted (BfBatch.n_unseen), for an aggregate above. */
+/*
+ * The rows that readers have counted without returning them (BfBatch.n_unseen), for an aggregate
+ * above.
+ */
 typedef struct BfCountedRows
 {
 	_Atomic int64_t rows;
@@ -62,10 +68,10 @@ typedef struct BfCountedRows
 typedef struct BfScanning
 {
 	BfScanSupply *supply;
-	BfShape inputs; /* all lanes that the scan loads; the first n_outputs are its output */
+	BfShape inputs; /* all columns that the scan loads; the first n_outputs are its output */
 	int32_t n_outputs;
-	BfEvaluation test;	   /* the filter condition, over the lanes of `inputs` */
-	const int32_t *tested; /* the input lanes that `test` reads */
+	BfEvaluation test;	   /* the filter condition, over the columns of `inputs` */
+	const int32_t *tested; /* the input columns that `test` reads */
 	int32_t n_tested;
 	BfCountedRows *unseen; /* receives the rows that readers only count; may be NULL */
 	/* Each output's index in unseen->nulls; -1: NULLs are not counted. */

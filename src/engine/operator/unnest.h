@@ -11,8 +11,9 @@
 
 typedef struct BfUnnesting
 {
-	int32_t n_kept; /* number of leading input lanes that are passed through */
-	int32_t lane; /* input lane with the arrays, or with INT repeat counts; NULL means no element */
+	int32_t n_kept; /* number of leading input columns that are passed through */
+	/* Input column with the arrays, or with INT repeat counts; NULL means no element. */
+	int32_t lane;
 	BfArrayLayout layout; /* element type and storage of the arrays */
 	/*
 	 * Callback that returns the error for a JSON value that is not an array. If it is set, the
@@ -23,8 +24,8 @@ typedef struct BfUnnesting
 } BfUnnesting;
 
 /*
- * Creates the unnest operator. The operator's lanes are the kept ones, the element's number from 1,
- * and for arrays the element.
+ * Creates the unnest operator. Its output columns are the first `n_kept` of the input, the
+ * element's number from 1, and for arrays the element.
  */
 extern BfStatus
 bf_unnest_new(BfOperator *input, BfUnnesting how, BfOperator **out, BfError *err) BF_MUST_CHECK;

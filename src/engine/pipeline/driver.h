@@ -14,12 +14,14 @@
 
 #include "engine/pipeline/engine.h"
 
-/* A sink's callback that receives each non-empty chunk. No two calls with the same slot overlap. */
+/*
+ * A sink's callback that receives each non-empty chunk. No two calls for one worker slot overlap.
+ */
 typedef BfStatus (*BfConsume)(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err);
 
 /*
- * Passes all chunks of the input to `consume`, and then stops the input. With `in_order`, the
- * owner's thread consumes them in task order, in slot 0.
+ * Passes all chunks of the input to `consume`, and then stops the input. With `in_order`, the main
+ * thread consumes them in task order, in slot 0.
  */
 extern BfStatus bf_drain(BfOperator *input, bool in_order, BfConsume consume, BfOperator *sink,
 						 BfError *err) BF_MUST_CHECK;
@@ -39,8 +41,10 @@ typedef struct BfStreamLimits
 	size_t queue_bytes; /* size limit of each task's queue of chunks */
 } BfStreamLimits;
 
-/* Opens a stream for an owner that has much to do with each chunk. The owner leaves all tasks to
- * threads if it can. */
+/*
+ * Opens an ordered stream of the input's chunks, for a caller that has much to do with each. The
+ * main thread leaves all tasks to pool threads if it can.
+ */
 extern BfStatus bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out,
 										  BfError *err) BF_MUST_CHECK;
 /*

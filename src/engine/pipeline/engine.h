@@ -13,14 +13,12 @@ struct BfEngine
 	BfArena *arena; /* holds the operators; borrowed */
 	/* The memory budget and temporary file; borrowed; may be NULL for read_ahead.h. */
 	BfSpool *spool;
-	/* Settings, which the owner may change before the first operator starts. */
-	int32_t n_workers; /* most threads that run tasks at once, including the owner's */
+	/* Settings, which the main thread may change before the first operator starts. */
+	int32_t n_workers; /* most threads that run tasks at once, including the main thread */
 	int64_t thread_rows_min;
 	bool timed;
 	bool uses_filters;
-	/*
-	 * Hook for the host's periodic work, called on the owner's thread between chunks; may be NULL.
-	 */
+	/* Hook for the host's periodic work, called on the main thread between chunks; may be NULL. */
 	BfStatus (*tend)(BfEngine *e, BfError *err);
 	BfThreadPool *pool;
 };
@@ -29,7 +27,10 @@ struct BfEngine
 extern BfStatus
 bf_engine_new(BfArena *a, BfSpool *spool, BfEngine **out, BfError *err) BF_MUST_CHECK;
 
-/* Lets the threads end if they have nothing to do. Others are started when there is work again. */
+/*
+ * Ends the pool's threads, unless an operator that is still being read uses them. New threads are
+ * started when there is work again.
+ */
 extern void bf_engine_release_threads(BfEngine *e);
 
 /* Cancels and joins the threads. Afterwards operators can only be stopped. */

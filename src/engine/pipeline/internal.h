@@ -33,7 +33,7 @@ typedef struct BfiQueued
 	struct BfiJob *lender;
 } BfiQueued;
 
-/* A call that a pool thread asks the owner's thread to make, and waits for. */
+/* A call that a pool thread asks the main thread to make, and waits for. */
 typedef struct BfiRequest
 {
 	BfOwnerCall call;
@@ -53,43 +53,49 @@ typedef struct BfiJob
 	BfiQueued *first;
 	BfiQueued *last;
 	size_t queued_bytes;
-	bool lends; /* true while the queue or the owner uses an uncopied chunk, so the job must wait */
+	/* True while the queue or the main thread uses an uncopied chunk, so the job must wait. */
+	bool lends;
 	size_t block_bytes; /* size of the block that the job queued last */
 	BfStatus status;
 	BfError err;
 } BfiJob;
 
-/* One execution of an operator's tasks: a drain into a sink, or an ordered stream (driver.h). */
+/*
+ * One execution of an operator's tasks: an unordered push into a sink (a drain), or an ordered
+ * stream (driver.h).
+ */
 struct BfStream
 {
 	BfArena *arena; /* holds this struct and its jobs */
 	BfOperator *input;
-	BfConsume consume; /* the sink's callback in a drain; NULL in a stream */
+	/* Receives each chunk on the thread that made it; NULL in an ordered stream. */
+	BfConsume consume;
 	BfOperator *sink;
 	BfStream *next; /* next entry in the pool's list `runs` */
 	BfTaskHints demand;
-	bool delegates; /* true if the owner runs only the tasks that threads cannot */
+	bool delegates; /* true if the main thread runs only the tasks that threads cannot */
 	size_t queue_bytes;
 	int32_t n_jobs;
 	BfiJob *jobs;
-	/* Only the owner's thread uses the following members. */
+	/* Only the main thread uses the following members. */
 	int32_t n_open;
 	int64_t n_opened;
-	int64_t rows;  /* estimated rows of the tasks opened so far */
-	int64_t steps; /* number of times that the owner itself has advanced a stream's first job */
+	int64_t rows; /* estimated rows of the tasks opened so far */
+	/* Number of times that the main thread itself has advanced a stream's first job. */
+	int64_t steps;
 	bool exhausted;
 	bool waits;		 /* true if the open jobs must end before another task is requested */
-	BfiJob *own;	 /* the job that the owner's thread is running */
+	BfiJob *own;	 /* the job that the main thread is running */
 	BfiQueued *held; /* the queue entry whose chunk was last returned to the caller */
 	BfFetcher out;
 	/* The pool's lock protects the following members. */
 	bool shared;	/* true if pool threads may run the jobs */
-	uint64_t slots; /* bitmask of the state slots that a drain has in use */
+	uint64_t slots; /* bitmask of the worker slots in use; matters only with `consume` */
 	atomic_bool stopping;
-	atomic_int attention; /* nonzero if a job has ended or has a request for the owner */
+	atomic_int attention; /* nonzero if a job has ended or has a request for the main thread */
 };
 
-/* The function that bf_work_start runs on the pool, and the progress of its calls. */
+/* A background function that the pool's threads call, and the progress of its calls. */
 typedef struct BfiPlainWork
 {
 	BfWorkFn fn;
@@ -107,10 +113,10 @@ struct BfThreadPool
 	pthread_cond_t for_owner;
 	pthread_cond_t for_threads;
 	pthread_cond_t for_answers;
-	BfStream *runs; /* list of the open drains and streams, newest first */
+	BfStream *runs; /* list of the executions in progress, newest first */
 	BfiPlainWork plain;
 	int32_t n_threads;
-	int32_t n_blocked; /* number of threads that wait for the owner to answer a request */
+	int32_t n_blocked; /* number of threads that wait for the main thread to answer a request */
 	bool ending;
 	bool halted;
 	void *threads[BF_SLOTS_MAX];
@@ -118,12 +124,15 @@ struct BfThreadPool
 
 /* The following functions need the pool's lock. */
 
-/* Makes the run's first waiting job a running one. Returns NULL if there is none for this worker.
+/*
+ * Claims the earliest waiting job that this worker may run, and marks it as running; in an
+ * unordered execution, the main thread prefers jobs that only it can run. Returns NULL if there is
+ * none for this worker.
  */
 extern BfiJob *bfi_pool_take(BfStream *run, bool owner);
 /* Releases a running job: marks it as done, or as waiting for a worker again. */
 extern void bfi_pool_leave(BfiJob *job, bool done);
-/* The owner waits for a signal from a thread, but no longer than a cancel may be delayed. */
+/* The main thread waits for a signal from a thread, but no longer than a cancel may be delayed. */
 extern void bfi_pool_await_threads(BfThreadPool *p);
 
 /* The following functions must be called without the lock. */
@@ -132,7 +141,7 @@ extern void bfi_pool_await_threads(BfThreadPool *p);
 extern bool bfi_pool_step(BfiJob *job);
 /* Starts threads for the jobs that wait. */
 extern void bfi_pool_grow(BfThreadPool *p, BfStream *run);
-/* Starts threads until the pool has n, or the host gives no more. */
+/* Starts threads until the pool has n, or no more can be started. */
 extern void bfi_pool_add_threads(BfThreadPool *p, int32_t n);
 /* Cancels all threads, and waits for their end. */
 extern void bfi_pool_join_threads(BfThreadPool *p);

@@ -58,14 +58,15 @@ typedef struct BfState
 } BfState;
 
 /*
- * An operator's methods. All but `begin`, `next`, `copy_bytes` and `copy` run on the owner's
- * thread. Any but `next` may be NULL.
+ * An operator's methods. All but `begin`, `next`, `copy_bytes` and `copy` run on the main thread.
+ * Any but `next` may be NULL.
  */
 typedef struct BfMethods
 {
 	size_t state_bytes;
 	/*
-	 * Prepares a run of the operator, before its first chunk. The default starts the first input.
+	 * Prepares an execution of the operator, before its first chunk. The default starts the first
+	 * input.
 	 */
 	BfStatus (*start)(BfOperator *op, BfError *err);
 	/* Describes the next task in *task, which is zeroed. The default asks the first input. */
@@ -83,14 +84,14 @@ typedef struct BfMethods
 	/* Cleans up when the operator stops, before its worker states and memory are freed. */
 	void (*stop)(BfOperator *op);
 	/*
-	 * Pushes a runtime filter on an output lane down to the inputs. Returns false if the filter
+	 * Pushes a runtime filter on an output column down to the inputs. Returns false if the filter
 	 * must still be applied to this operator's output.
 	 */
 	bool (*push_filter)(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
 	/*
-	 * These measure and copy a chunk that carries more than lanes; other operators leave them NULL.
-	 * A stream's queue calls these two, on any thread, in place of its own copy of the lanes.
-	 * SIZE_MAX: the chunk cannot be copied.
+	 * These measure and copy a chunk that carries more than columns; other operators leave them
+	 * NULL. A stream's queue calls these two, on any thread, in place of its own copy of the
+	 * columns. SIZE_MAX: the chunk cannot be copied.
 	 */
 	size_t (*copy_bytes)(const BfChunk *chunk);
 	const BfChunk *(*copy)(const BfChunk *chunk, const BfTask *task, void *to);
@@ -102,13 +103,13 @@ typedef struct BfCounters
 	int64_t starts;
 	int64_t rows;
 	int64_t time_us;   /* time spent here and in the inputs, summed over all threads */
-	int64_t threads;   /* greatest number of pool threads in any run of the operator's tasks */
-	int64_t reversals; /* number of runs in which a join swapped its build and probe sides */
+	int64_t threads;   /* greatest number of pool threads while the operator's tasks ran */
+	int64_t reversals; /* number of executions in which a join swapped its build and probe sides */
 	_Atomic int64_t spilled_bytes;
 	_Atomic int64_t partitioned_rows;
 	_Atomic int64_t filtered_rows; /* rows removed by runtime filters */
 	_Atomic int64_t rejected_rows; /* rows removed by the operator's condition */
-	_Atomic int64_t fallback_rows; /* rows that the host had to compute one by one */
+	_Atomic int64_t fallback_rows; /* rows that PostgreSQL had to compute one by one */
 } BfCounters;
 
 struct BfOperator
@@ -122,8 +123,8 @@ struct BfOperator
 	/* True if the operator keeps running when its parent stops, as its rows never change. */
 	bool keeps;
 	BfCounters count;
-	/* The members from here on last for one run, from start to stop. */
-	BfArena *arena; /* the run's memory, for the owner's thread only; NULL while not running */
+	/* The members from here on last for one execution, from start to stop. */
+	BfArena *arena; /* the execution's memory, for the main thread only; NULL while not running */
 	int32_t n_filters;
 	BfLaneFilter filters[BF_FILTERS_MAX];
 	BfState *states[BF_SLOTS_MAX];
@@ -136,7 +137,7 @@ struct BfOperator
 extern BfStatus
 bf_operator_new(BfEngine *e, const BfMethods *methods, size_t bytes, BfOperator *const *inputs,
 				int32_t n_inputs, void *out, BfError *err) BF_MUST_CHECK;
-/* Sets the number of the operator's output lanes. The caller fills in their *kinds. */
+/* Sets the number of the operator's output columns. The caller fills in their *kinds. */
 extern BfStatus
 bf_operator_shape(BfOperator *op, int32_t n_lanes, BfLaneKind **kinds, BfError *err) BF_MUST_CHECK;
 
@@ -151,16 +152,22 @@ extern BfStatus bf_operator_next(BfOperator *op, int32_t slot, BfTask *task, con
 extern BfStatus
 bf_operator_state(BfOperator *op, int32_t slot, void *out, BfError *err) BF_MUST_CHECK;
 /*
- * Stops the operator and its inputs, and frees the memory of their runs. No task of theirs may be
- * running.
+ * Stops the operator and its inputs, and frees their working memory. An operator with `keeps` stays
+ * running, with its inputs. No task of theirs may be running.
  */
 extern void bf_operator_stop(BfOperator *op);
 /* Frees the operator's worker states, and adds their rows and time to its counters. */
 extern void bf_operator_drop_states(BfOperator *op);
 
-/* Lets the operator drop the rows that fail the filter, as early as it can, until it is stopped. */
+/*
+ * Lets the operator drop the rows that fail the filter, as early as it can, until it is stopped.
+ * Does nothing if the operator is running already, or has `keeps`.
+ */
 extern void bf_operator_push_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
-/* The push_filter method of an operator that tests its filters itself. It only notes the filter. */
+/*
+ * The push_filter method of an operator that tests its filters itself. It adds the filter to
+ * op->filters if there is room, and returns true.
+ */
 extern bool bf_operator_keep_filter(BfOperator *op, int32_t lane, const BfRuntimeFilter *filter);
 
 /* A chunk without rows. */

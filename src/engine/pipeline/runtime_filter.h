@@ -25,13 +25,13 @@ typedef struct BfRuntimeFilter
 	_Atomic int64_t low;
 	_Atomic int64_t high;
 	atomic_bool nulls_pass;
-	bool narrows;	 /* true for a top-N sort's filter, whose range shrinks during the run */
+	bool narrows;	 /* true for a top-N sort's filter, whose range shrinks as rows arrive */
 	bool descending; /* true if the top-N sort raises `low`; else it lowers `high` */
 	/* Only a join's filter uses the following members. */
 	const int64_t *values; /* the list of the join's keys, if they are few; else NULL */
 	int32_t n_values;
 	BfIntKeySet set;	 /* bitmap of the join's INT keys; without bits, only the range is tested */
-	BfHashFilter hashes; /* Bloom filter of the join's keys, for a BYTES lane */
+	BfHashFilter hashes; /* Bloom filter of the join's keys, for a BYTES column */
 } BfRuntimeFilter;
 
 typedef struct BfLaneFilter
@@ -50,7 +50,7 @@ typedef struct BfFilterSelectivity
 	int32_t passed; /* rows that passed in the last chunk, per 1024 */
 } BfFilterSelectivity;
 
-/* Counts a chunk, and returns true if the filter should be applied to it. */
+/* True if the filter should be applied to the next chunk. Counts down the chunks to skip. */
 static inline bool
 bf_runtime_filter_is_due(BfFilterSelectivity *t)
 {

@@ -20,14 +20,22 @@ typedef struct BfThreadPool BfThreadPool;
 /* Creates an idle pool, which has no threads. It must be idle when the arena is freed. */
 extern BfStatus bf_thread_pool_new(BfArena *a, BfThreadPool **out, BfError *err) BF_MUST_CHECK;
 
-/* Starts up to n calls, numbered from 1, on an idle pool. Returns how many it has started. */
+/*
+ * Starts up to n background calls of fn, numbered from 1, on an idle pool. Returns how many it has
+ * started.
+ */
 extern int32_t bf_work_start(BfThreadPool *p, int32_t n, BfWorkFn fn, void *arg);
 /* Waits for the started calls, and cancels them if the host is cancelled. The pool may be idle. */
 extern void bf_work_wait(BfThreadPool *p);
-/* Cancels the calls that run and waits for them. The others are not made. The pool may be idle. */
+/*
+ * Cancels the calls that run and waits for them. Calls that have not begun are dropped. The pool
+ * may be idle.
+ */
 extern void bf_work_cancel(BfThreadPool *p);
 
-/* Makes up to n calls at once, number 0 on the caller's thread, and waits for all of them. */
+/*
+ * Calls fn on up to n threads at once, number 0 on the caller's thread, and waits for all of them.
+ */
 extern void bf_work_run(const BfHost *host, int32_t n, BfWorkFn fn, void *arg);
 
 #endif

@@ -80,10 +80,14 @@ typedef struct BfiAutomata
 	uint16_t unknown; /* the state that means a character's classes must be looked up */
 	bool at_start;
 	bool at_end;
-	uint8_t n_segments; /* number of segments, up to the last requested capturing group */
+	/*
+	 * Number of segments (pieces of the pattern between group boundaries), up to the last requested
+	 * capturing group.
+	 */
+	uint8_t n_segments;
 	uint8_t groups[BFI_SEGMENTS_MAX];	 /* each segment's capturing group, or 0 */
 	uint16_t whole;						 /* start state for the whole pattern */
-	uint16_t segments[BFI_SEGMENTS_MAX]; /* start state for each segment */
+	uint16_t segments[BFI_SEGMENTS_MAX]; /* start state for each piece of the pattern */
 	/* Start state for the rest of the pattern after each segment. */
 	uint16_t rests[BFI_SEGMENTS_MAX];
 	uint16_t table[];

@@ -46,7 +46,7 @@ typedef struct BfRegex
 	int32_t n_groups;
 	BfView like;	 /* a prefilter: a BF_OP_LIKE pattern that matches at least the same texts */
 	bool like_exact; /* true if `like` matches exactly the same texts as the expression */
-	BfView automata; /* the compiled automata; empty if they would be too large or inexact */
+	BfView automata; /* the compiled automata; empty if too large, inexact, or `lacks` is not 0 */
 	/* Bitmask of the character classes whose bitmaps are needed but were not given. */
 	uint32_t lacks;
 } BfRegex;
@@ -62,7 +62,7 @@ typedef enum BfRegexAnswer
 	BF_REGEX_NO,
 	BF_REGEX_YES,
 	/*
-	 * The host must decide. A character is beyond the bitmaps of the classes, or the search takes
+	 * PostgreSQL must decide. A character is beyond the bitmaps of the classes, or the search takes
 	 * too long.
 	 */
 	BF_REGEX_UNKNOWN

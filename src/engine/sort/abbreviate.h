@@ -15,7 +15,7 @@
 typedef struct BfAbbreviator BfAbbreviator;
 
 /*
- * Creates an abbreviator, and adds the abbreviated keys to *order and their lanes to the end of
+ * Creates an abbreviator, and adds the abbreviated keys to *order and their columns to the end of
  * *shape. *out is NULL if no key can be abbreviated.
  */
 extern BfStatus bf_abbreviator_new(BfArena *a, BfOrder *order, BfShape *shape, BfAbbreviator **out,

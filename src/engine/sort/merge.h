@@ -18,8 +18,8 @@ typedef struct BfRun
 typedef struct BfMerge BfMerge;
 
 /*
- * Creates a merge of n sorted runs. Of rows that tie, those of an earlier run come first. If the
- * order needs the owner, only the owner's thread may use the merge.
+ * Creates a merge of n sorted runs. Of rows that tie, those of an earlier run come first. If a
+ * collation needs the main thread, only that thread may use the merge.
  */
 extern BfStatus bf_merge_new(BfArena *a, BfOrder order, BfShape shape, const BfRun *runs, int32_t n,
 							 BfMerge **out, BfError *err) BF_MUST_CHECK;

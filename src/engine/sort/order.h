@@ -32,7 +32,7 @@ typedef struct BfOrder
 	const BfSortKey *keys; /* the sort keys, most significant first; borrowed */
 } BfOrder;
 
-/* True if a key's collation can only be called on the owner's thread. */
+/* True if a key's collation can only be called on the main thread. */
 extern bool bf_order_needs_owner(BfOrder order);
 
 /* Compares two texts by a sort key. *result is negative if a comes first, and 0 if they tie. */

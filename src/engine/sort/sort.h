@@ -12,7 +12,7 @@
 
 /*
  * Creates the sort operator. With a `range`, which is borrowed, it may omit the rows beyond OFFSET
- * and LIMIT. The operator's lanes are the first `n_kept` of the input.
+ * and LIMIT. Its output columns are the first `n_kept` of the input.
  */
 extern BfStatus bf_sort_new(BfOperator *input, BfOrder order, int32_t n_kept, bool stable,
 							BfRowRange *range, BfOperator **out, BfError *err) BF_MUST_CHECK;

@@ -31,10 +31,10 @@ extern BfStatus bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err) B
 extern BfStatus bf_sorter_absorb(BfSorter *s, BfSorter *from, BfError *err) BF_MUST_CHECK;
 /*
  * Returns the next chunk of sorted rows, or NULL at the end. All rows must have been added. If a
- * collation needs the owner's thread, only that thread may call this.
+ * collation needs the main thread, only that thread may call this.
  */
 extern BfStatus bf_sorter_next(BfSorter *s, const BfChunk **out, BfError *err) BF_MUST_CHECK;
-/* Forgets the rows, but keeps the memory. */
+/* Removes all rows, but keeps the memory. It does not reset a limit's bound. */
 extern void bf_sorter_reset(BfSorter *s);
 
 /*

@@ -27,16 +27,16 @@ typedef struct BfBlockEncoder
 extern void bf_block_encoder_init(BfBlockEncoder *c, const BfChunk *chunk, int32_t n_lanes);
 
 /*
- * Serializes the next rows as one block, which replaces the buffer's content. Call it while c->next
- * < c->n. It has at most `rows_max` rows, and texts of about `text_bytes_max` at most. Sets *n to
- * its rows.
+ * Serializes the next rows as one block, which replaces the buffer's content. Call it while
+ * `c->next < c->n`. The block has at most `rows_max` rows, and about `text_bytes_max` of text
+ * unless one row has more. Sets *n to its number of rows.
  */
 extern BfStatus bf_block_encode(BfBlockEncoder *c, int32_t rows_max, size_t text_bytes_max,
 								BfBuffer *out, int32_t *n, BfError *err) BF_MUST_CHECK;
 
 /*
- * Decodes one lane of a block of n rows. The lane borrows from the block. See bf_lane_gather for
- * `room`.
+ * Decodes one column of a block of n rows. The column borrows from the block. `room` is the
+ * result's buffer, which is allocated in `a` on first use.
  */
 extern BfStatus bf_block_lane(BfArena *a, const uint8_t *block, int32_t lane, int32_t n,
 							  BfLaneRoom *room, BfLane *out, BfError *err) BF_MUST_CHECK;

@@ -20,7 +20,7 @@ typedef struct BfPartsShape
 {
 	BfSpool *spool;			  /* the query's memory budget and temporary file; borrowed */
 	_Atomic int64_t *spilled; /* counter of the bytes written to the temporary file */
-	const BfLaneKind *kinds;  /* the kind of each lane, never TRUTH; borrowed */
+	const BfLaneKind *kinds;  /* the kind of each column, never TRUTH; borrowed */
 	int32_t n_lanes;
 	int32_t n_keys;
 	int32_t n_parts;
@@ -35,8 +35,10 @@ bf_parts_new(BfArena *a, const BfPartsShape *shape, BfParts **out, BfError *err)
 /* Appends each selected row to the partition that the hash of its keys chooses. */
 extern BfStatus bf_parts_write(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n,
 							   BfError *err) BF_MUST_CHECK;
-/* Adds rows like bf_parts_write, but the partitions are ranges of these hashes
- * (engine/compute/hash.h). */
+/*
+ * Appends each selected row to the partition that its precomputed hash chooses
+ * (engine/compute/hash.h).
+ */
 extern BfStatus bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes,
 									  const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Makes all written rows readable, and frees the writer's buffers. More rows may follow. */

@@ -22,8 +22,8 @@
 typedef struct BfSpoolFile
 {
 	/*
-	 * Creates the temporary file, on the owner's thread, before the first write. It may be called
-	 * more than once.
+	 * Creates the temporary file, on the main thread, before the first write. It may be called more
+	 * than once.
 	 */
 	BfStatus (*create)(void *file, BfError *err);
 	BfStatus (*write)(struct BfSpoolFile *f, int64_t at, const void *bytes, size_t n, BfError *err);

@@ -54,7 +54,10 @@ bf_tape_block(const BfTape *t, int64_t number)
 	return (const BfTapeBlock *) (const void *) t->blocks->data + number;
 }
 
-/* Sets *bytes to the block (block.h). If it is in the file, it is read into the buffer. */
+/*
+ * Sets *bytes to the serialized block (block.h). If it is in the temporary file, it is read into
+ * the buffer.
+ */
 extern BfStatus bf_tape_load(const BfSpool *spool, const BfTapeBlock *block, BfBuffer *buffer,
 							 const uint8_t **bytes, BfError *err) BF_MUST_CHECK;
 

@@ -51,7 +51,7 @@ typedef struct BfiFunction
 	int32_t n_results;
 	BfLaneKind kinds[BF_CALL_LANES_MAX];
 	BfLaneRoom *rooms;
-	BfSheetCursor *cursors; /* a cursor for each argument lane */
+	BfSheetCursor *cursors; /* a cursor for each argument column */
 	BfArena *bytes;			/* holds the variable-length results of the current chunk */
 	BfBuffer *scratch;
 	int64_t rank;		 /* dense_rank of the previous row */
@@ -61,10 +61,10 @@ typedef struct BfiFunction
 extern BfStatus bfi_function_init(BfiFrames *frames, const BfCall *call, BfiFunction *f,
 								  BfError *err) BF_MUST_CHECK;
 extern void bfi_function_rewind(BfiFunction *f);
-/* Computes the window function's result lanes for the current chunk. */
+/* Computes the window function's result columns for the current chunk. */
 extern BfStatus bfi_function_compute(BfiFunction *f, BfLane *out, BfError *err) BF_MUST_CHECK;
 
-/* sliding.c: aggregates over frames. */
+/* ---- aggregates over frames (sliding.c) ---- */
 extern BfStatus bfi_sliding_new(BfiFunction *f, BfError *err) BF_MUST_CHECK;
 extern void bfi_sliding_rewind(BfiSliding *s);
 /*

@@ -20,7 +20,7 @@ typedef enum BfSheetEdge
 	BF_EDGE_PARTITION
 } BfSheetEdge;
 
-/* Pseudo lane number for a cursor that reads where partitions and peer groups begin. */
+/* Pseudo column number for a cursor that reads where partitions and peer groups begin. */
 #define BF_SHEET_EDGES (-1)
 
 typedef struct BfSheet
@@ -33,8 +33,8 @@ typedef struct BfSheet
 	BfTape *rows; /* the stored rows; NULL before the first bf_sheet_clear */
 	BfTape *edges;
 	int64_t n_partitions;
-	bool *has_values; /* for each lane, false if it was absent (all NULL) in every chunk */
-	bool *stored;	  /* for each lane, true if the output, a function or the frame needs it */
+	bool *has_values; /* for each column, false if it was absent (all NULL) in every chunk */
+	bool *stored;	  /* for each column, true if the output, a function or the frame needs it */
 	BfLane *lanes;
 	BfColumns *last; /* the sort keys of the row that was added last */
 	BfColumnsWriter *writer;

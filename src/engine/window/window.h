@@ -27,14 +27,14 @@ typedef struct BfFrameBound
 	int64_t offset; /* distance from the current row; negative for PRECEDING */
 } BfFrameBound;
 
-/* The partitions, order, frame and calls of a window. All pointers are borrowed. */
+/* The partitions, order, frame and functions of a window. All pointers are borrowed. */
 typedef struct BfWindowing
 {
 	BfOrder order;
 	int32_t n_partition_keys; /* number of leading keys that form PARTITION BY; compared bitwise */
 	bool sorted;			  /* true if the input is already in `order`, which the output keeps */
 	bool stable;			  /* true if the sort must keep rows that tie in their input order */
-	int32_t n_kept;			  /* number of leading input lanes that are passed through */
+	int32_t n_kept;			  /* number of leading input columns that are passed through */
 	BfFrameBound start;
 	BfFrameBound end;
 	/*
@@ -49,8 +49,8 @@ typedef struct BfWindowing
 } BfWindowing;
 
 /*
- * Creates the window operator. The operator's lanes are the kept ones, and the results of the
- * calls.
+ * Creates the window operator. Its output columns are the first `n_kept` of the input, and the
+ * results of the calls.
  */
 extern BfStatus bf_window_new(BfOperator *input, const BfWindowing *how, BfOperator **out,
 							  BfError *err) BF_MUST_CHECK;
