@@ -3,8 +3,8 @@
 #   test/tools/postgres.sh 18
 #   test/tools/postgres.sh 15.18       that minor release, from conda-forge
 #   test/tools/postgres.sh cassert     a server with --enable-cassert, built from the source of the system's
-# It prefers the system's server. Otherwise it installs conda-forge's with micromamba, below
-# BIFANG_POSTGRES, where the server's user can read it. The exit code is 77 if neither is to be had.
+# It prefers the system's server. Otherwise it installs conda-forge's with micromamba, or for 19 Debian's packages, below
+# BIFANG_POSTGRES, where the server's user can read it. The exit code is 77 if none is to be had.
 major=$1
 [[ $major =~ ^([0-9]+(\.[0-9]+)?|cassert)$ ]] || {
 	echo "usage: test/tools/postgres.sh MAJOR|cassert" >&2
@@ -34,6 +34,43 @@ install_server() {
 	use_system_compiler && chmod -R a+rX "$prefix" && touch "$prefix/ready"
 }
 
+# A new major version is in experimental or unstable, beside its own libpq. Later it is only in testing or stable.
+download_packages() {
+	local get=("$(dirname "$0")/debian_packages.sh" "$prefix" "$(dpkg --print-architecture)")
+	local packages=("postgresql-$major" "postgresql-server-dev-$major!" 'libpq-dev!' 'libicu-dev!' patchelf)
+	"${get[@]}" 'unstable experimental' "${packages[@]}" "libpq5=$major*" ||
+		"${get[@]}" stable "${packages[@]}" || "${get[@]}" testing "${packages[@]}"
+}
+
+# The programs need a newer C library than the system's, so they get the loader and the libraries of their own tree.
+# The extension's other libraries come from the system.
+use_own_libraries() {
+	local loader program
+	loader=$(find "$prefix/usr/lib" -type f -name 'ld-linux*.so.*')
+	for program in "$home"/bin/* "$home"/lib/pgxs/src/test/{regress,isolation}/*; do
+		[ "$(head -c2 "$program")" != "#!" ] || continue
+		"$loader" --library-path "${loader%/*}" "$prefix/usr/bin/patchelf" \
+			--set-interpreter "$loader" --force-rpath --set-rpath "${loader%/*}" "$program" || return
+	done
+	# The system's linker cannot use this libpq.
+	rm "${loader%/*}"/libpq.{so,a}
+}
+
+unpack_server() {
+	local headers=$prefix/usr/include/postgresql/$major/server
+	rm -rf "$prefix"
+	download_packages 2>"$prefix.log" || {
+		echo "skipped: PostgreSQL $major needs the package postgresql-server-dev-$major, or a mirror of Debian; see $prefix.log" >&2
+		exit 77
+	}
+	use_own_libraries || return
+	# The system's compiler, C library and ICU may be older than the server's. Tests use the system's PostgreSQL::Test.
+	sed -i 's/ -Wmissing-variable-declarations//' "$home/lib/pgxs/src/Makefile.global" &&
+		sed -i -E -e '/define HAVE_TYPEOF_UNQUAL/d' -e 's/(HAVE_DECL_STRLC..) 1/\1 0/' "$headers/pg_config.h" &&
+		ln -s "$prefix/usr/include/unicode" "$headers/" &&
+		rm -r "$home/lib/pgxs/src/test/perl" && touch "$prefix/ready"
+}
+
 # Such a server also overwrites freed memory, and warns about a write past the end of a chunk.
 build_server() {
 	local source part
@@ -56,9 +93,13 @@ build_server() {
 	cd / && rm -rf "$prefix/objects" && chmod -R a+rX "$prefix" && touch "$prefix/ready"
 }
 
+case $major in
+	cassert) provide=build_server home=$prefix ;;
+	19) provide=unpack_server home=$prefix/usr/lib/postgresql/$major ;;
+	*) provide=install_server home=$prefix ;;
+esac
 if [ ! -e "$prefix/ready" ]; then
 	mkdir -p "${prefix%/*}" && exec 9>"$prefix.lock" && flock 9 || exit 1
-	if [ "$major" = cassert ]; then provide=build_server; else provide=install_server; fi
 	[ -e "$prefix/ready" ] || "$provide" || exit 1
 fi
-echo "$prefix/bin/pg_config"
+echo "$home/bin/pg_config"
