@@ -10,6 +10,7 @@
 #include "storage/latch.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
+#include "utils/tuplestore.h"
 #include "utils/wait_event.h"
 
 #include "pg/server/encoding.h"

@@ -6,6 +6,7 @@
 
 #include "postgres.h"
 
+#include "port/atomics.h"
 #include "storage/shm_mq.h"
 
 #include "pg/catalog/tables/tables.h"

@@ -10,6 +10,7 @@
 #include "access/xact.h"
 #include "catalog/pg_database.h"
 #include "storage/lmgr.h"
+#include "storage/lock.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"

@@ -3,6 +3,8 @@
  */
 #include "pg/catalog/rows/mapper.h"
 
+#include <limits.h>
+
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"

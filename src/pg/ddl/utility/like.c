@@ -35,7 +35,7 @@
 static const struct
 {
 	char *name;
-	bits32 part;
+	uint32 part;
 } copied_options[] = {{"partition_by", CREATE_TABLE_LIKE_STORAGE},
 					  {"key_column", CREATE_TABLE_LIKE_INDEXES},
 					  {"on_conflict", CREATE_TABLE_LIKE_INDEXES}};
@@ -78,7 +78,7 @@ static const struct
 static List *
 elements_of(const TableLikeClause *like, Oid relid)
 {
-	const bits32 has = like->options;
+	const uint32 has = like->options;
 	const char *text = linitial(bifang_definition_texts(
 		relid,
 		psprintf(ELEMENTS_SQL, has & CREATE_TABLE_LIKE_DEFAULTS, has & CREATE_TABLE_LIKE_GENERATED,
@@ -352,7 +352,7 @@ take_checks(TableLikeClause *like, Oid source)
 	bifang_foreach (Node, element, elements_of(like, source))
 		if (IsA(element, Constraint))
 			checks = lappend(checks, element);
-	like->options &= ~(bits32) CREATE_TABLE_LIKE_CONSTRAINTS;
+	like->options &= ~(uint32) CREATE_TABLE_LIKE_CONSTRAINTS;
 	return checks;
 }
 

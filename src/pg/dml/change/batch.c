@@ -3,6 +3,7 @@
  */
 #include "pg/dml/change/batch.h"
 
+#include "access/htup_details.h"
 #include "executor/executor.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"

@@ -3,6 +3,7 @@
  */
 #include "pg/dml/change/fetch.h"
 
+#include "access/htup_details.h"
 #include "utils/snapmgr.h"
 
 #include "pg/scan/read/ctid.h"

@@ -17,6 +17,7 @@
 
 #include "miscadmin.h"
 #include "storage/lmgr.h"
+#include "utils/tuplestore.h"
 
 #include "pg/dml/change/batch.h"
 #include "pg/dml/change/batch_plan.h"

@@ -9,6 +9,7 @@
  */
 #include "pg/dml/writes.h"
 
+#include "access/tupconvert.h"
 #include "executor/execPartition.h"
 #include "executor/executor.h"
 #include "mb/pg_wchar.h"

@@ -9,6 +9,7 @@
  */
 #include "pg/query/executor/internal.h"
 
+#include "executor/tuptable.h"
 #include "utils/fmgroids.h"
 
 #include "pg/expr/json/use.h"

@@ -3,6 +3,8 @@
  */
 #include "pg/scan/read/internal.h"
 
+#include "access/sysattr.h"
+#include "access/transam.h"
 #include "utils/builtins.h"
 
 #include "engine/compute/narrow.h"

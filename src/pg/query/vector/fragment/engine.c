@@ -7,6 +7,7 @@
  */
 #include "pg/query/vector/fragment/engine.h"
 
+#include "executor/instrument.h"
 #include "utils/memutils.h"
 
 #include "engine/pipeline/driver.h"
