@@ -33,7 +33,7 @@
 static shmem_request_hook_type next_shmem_request;
 static shmem_startup_hook_type next_shmem_startup;
 static planner_hook_type next_planner;
-static get_relation_info_hook_type next_relation_info;
+static typeof(BIFANG_RELATION_HOOK) next_relation_info;
 static get_relation_stats_hook_type next_relation_stats;
 static get_attavgwidth_hook_type next_average_width;
 static set_rel_pathlist_hook_type next_rel_paths;
@@ -67,16 +67,16 @@ on_shmem_startup(void)
 /* ---- planning ---- */
 
 static PlannedStmt *
-on_plan(Query *query, const char *text, int options, ParamListInfo params)
+on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 {
+	const BifangPlanner planner = {next_planner != NULL ? next_planner : standard_planner,
+								   BIFANG_PLAN_ARGUMENTS};
 	const int level = NewGUCNestLevel(); /* ends the setting of on_relation_info */
 	List *partitions = NIL;
 	PlannedStmt *stmt;
 
 	bifang_utility_translate_conflict(query, &partitions);
-	stmt = bifang_plan_subqueries(query, text, options, params,
-								  next_planner != NULL ? next_planner : standard_planner,
-								  bifang_vectors_leave_candidates);
+	stmt = bifang_plan_subqueries(query, &planner, bifang_vectors_leave_candidates);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
 	AtEOXact_GUC(true, level);
 	return stmt;
@@ -86,12 +86,15 @@ on_plan(Query *query, const char *text, int options, ParamListInfo params)
  * the planner must keep tests for NULL, also those of a parent, whose partitions it sees later. No
  * hook can hide one table from constraint exclusion, so that is off for the rest of the plan. */
 static void
-on_relation_info(PlannerInfo *root, Oid relid, bool is_parent, RelOptInfo *rel)
+on_relation_info(PlannerInfo *root, BIFANG_RELATION_PARAMETERS)
 {
+	const RangeTblEntry *rte = planner_rt_fetch(rel->relid, root);
+	const Oid relid = rte->relid;
+	bool is_parent = rte->inh;
 	const bool is_ours = OidIsValid(rel->serverid) && bifang_table_is_ours(relid);
 
 	if (next_relation_info != NULL)
-		next_relation_info(root, relid, is_parent, rel);
+		next_relation_info(root, BIFANG_RELATION_ARGUMENTS);
 	bifang_foreach (const IndexOptInfo, index, rel->indexlist)
 		is_parent &= !index->unique; /* such a parent has no foreign partition */
 	if (is_ours || is_parent)
@@ -267,7 +270,7 @@ bifang_install_hooks(void)
 		INSTALL(shmem_startup_hook, next_shmem_startup, on_shmem_startup);
 	}
 	INSTALL(planner_hook, next_planner, on_plan);
-	INSTALL(get_relation_info_hook, next_relation_info, on_relation_info);
+	INSTALL(BIFANG_RELATION_HOOK, next_relation_info, on_relation_info);
 	INSTALL(get_relation_stats_hook, next_relation_stats, on_relation_stats);
 	INSTALL(get_attavgwidth_hook, next_average_width, on_average_width);
 	INSTALL(set_rel_pathlist_hook, next_rel_paths, on_rel_paths);

@@ -16,6 +16,7 @@
 #include "pg/catalog/work/warnings.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lake.h"
+#include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_forget_warnings);
 
@@ -85,7 +86,7 @@ listen_to(Listener *l, int64 (*work)(void *arg), void *arg)
 int64
 bifang_keep_warnings(int64 table_id, int64 (*work)(void *arg), void *arg)
 {
-	Listener l = {CurrentMemoryContext, log_min_messages};
+	Listener l = {CurrentMemoryContext, BIFANG_LOG_MIN_MESSAGES};
 	int level = NewGUCNestLevel();
 	int64 result;
 

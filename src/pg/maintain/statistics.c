@@ -105,7 +105,7 @@ end_watch(void *arg)
 bool
 bifang_analyze_job(Oid relid)
 {
-	VacuumParams params = {.options = VACOPT_ANALYZE, .log_min_duration = -1};
+	VacuumParams params = {.options = VACOPT_ANALYZE, .BIFANG_ANALYZE_LOG_DURATION = -1};
 	MemoryContextCallback *at_end = palloc0(sizeof *at_end);
 	LOCKTAG analyzed;
 

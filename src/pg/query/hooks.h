@@ -17,11 +17,20 @@
 extern void bifang_statistics_init(void);
 extern void bifang_sorted_init(void);
 
+/* The next planner hook or the server's planner, with its arguments other than the query. */
+typedef struct BifangPlanner
+{
+	planner_hook_type plan;
+	const char *text;
+	int options;
+	ParamListInfo params;
+	struct ExplainState *explain; /* from PostgreSQL 19 on; NULL outside of EXPLAIN */
+} BifangPlanner;
+
 typedef bool (*BifangPlanTest)(const PlannedStmt *planned, bool scrolls);
 /* Plans the query with `planner`, with its correlated subqueries as joins where that is cheaper. */
 extern PlannedStmt *
-bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
-					   planner_hook_type planner, BifangPlanTest is_refused);
+bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused);
 /*
  * Supplies planner statistics from file metadata for a column that was never analyzed. Returns
  * false if there are none.

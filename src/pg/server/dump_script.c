@@ -13,6 +13,7 @@
 #include "utils/rls.h"
 
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 /* Has the session created or loaded a table since a script last began? */
 static bool is_past_drops;
@@ -143,7 +144,7 @@ bifang_dump_loads(Oid relid)
 		return false;
 	target = stmt->utilityStmt != NULL
 				 ? RangeVarGetRelid(((const CopyStmt *) stmt->utilityStmt)->relation, NoLock, true)
-				 : rt_fetch(linitial_int(stmt->resultRelations), stmt->rtable)->relid;
+				 : rt_fetch(bifang_plan_first_target(stmt), stmt->rtable)->relid;
 	return target == relid || (get_rel_relispartition(relid) &&
 							   list_member_oid(get_partition_ancestors(relid), target));
 }

@@ -1,5 +1,5 @@
 /*
- * pg/server/version.h: what differs between PostgreSQL 15 and 18, and nowhere else.
+ * pg/server/version.h: what differs between PostgreSQL 15 and 19, and nowhere else.
  */
 #ifndef BIFANG_PG_SERVER_VERSION_H
 #define BIFANG_PG_SERVER_VERSION_H
@@ -11,6 +11,7 @@
 #endif
 
 #if PG_VERSION_NUM >= 160000
+#include "nodes/miscnodes.h"
 #include "varatt.h"
 #endif
 #if PG_VERSION_NUM >= 180000
@@ -23,6 +24,7 @@
 #include "catalog/pg_foreign_server.h"
 #include "commands/vacuum.h"
 #include "executor/executor.h"
+#include "executor/instrument.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/pathnode.h"
@@ -73,12 +75,19 @@ bifang_scan_path(PlannerInfo *root, RelOptInfo *rel, double rows, Cost startup, 
 typedef TU_UpdateIndexes BifangIndexesDue;
 #define BIFANG_INDEXES_ALL TU_All
 #define BIFANG_INDEXES_NONE TU_None
-#define bifang_insert_index_tuples(rri, slot, estate, due) \
-	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL, (due) == TU_Summarizing)
 #else
 typedef bool BifangIndexesDue;
 #define BIFANG_INDEXES_ALL true
 #define BIFANG_INDEXES_NONE false
+#endif
+#if PG_VERSION_NUM >= 190000
+#define bifang_insert_index_tuples(rri, slot, estate, due)                                        \
+	ExecInsertIndexTuples(rri, estate, (due) == TU_Summarizing ? EIIT_ONLY_SUMMARIZING : 0, slot, \
+						  NIL, NULL)
+#elif PG_VERSION_NUM >= 160000
+#define bifang_insert_index_tuples(rri, slot, estate, due) \
+	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL, (due) == TU_Summarizing)
+#else
 #define bifang_insert_index_tuples(rri, slot, estate, due) \
 	ExecInsertIndexTuples(rri, slot, estate, false, false, NULL, NIL)
 #endif
@@ -281,14 +290,37 @@ bifang_wait_event(uint32 *known, const char *name)
 	XL_ROUTINE(.page_read = read_local_xlog_page, .segment_open = wal_segment_open, \
 			   .segment_close = wal_segment_close)
 
-#if PG_VERSION_NUM >= 170000
+#if PG_VERSION_NUM >= 190000
+#define bifang_slot_create_temporary(name) \
+	ReplicationSlotCreate(name, true, RS_TEMPORARY, false, false, false, false)
+#elif PG_VERSION_NUM >= 170000
 #define bifang_slot_create_temporary(name) \
 	ReplicationSlotCreate(name, true, RS_TEMPORARY, false, false, false)
+#else
+#define bifang_slot_create_temporary(name) ReplicationSlotCreate(name, true, RS_TEMPORARY, false)
+#endif
+
+#if PG_VERSION_NUM >= 190000
+typedef ReplOriginId BifangOriginId;
+#define bifang_slot_is_active(slot) ((slot)->active_proc != INVALID_PROC_NUMBER)
+#define bifang_slot_init_decoding(plugin)                                                     \
+	CreateInitDecodingContext(plugin, NIL, false, false, InvalidXLogRecPtr, BIFANG_LOCAL_WAL, \
+							  NULL, NULL, NULL)
+#define bifang_commit_time(txn) ((txn)->commit_time)
+#else
+typedef RepOriginId BifangOriginId;
+#define bifang_slot_is_active(slot) ((slot)->active_pid != 0)
+#define bifang_slot_init_decoding(plugin)                                                          \
+	CreateInitDecodingContext(plugin, NIL, false, InvalidXLogRecPtr, BIFANG_LOCAL_WAL, NULL, NULL, \
+							  NULL)
+#define bifang_commit_time(txn) ((txn)->xact_time.commit_time)
+#endif
+
+#if PG_VERSION_NUM >= 170000
 #define bifang_slot_allow_failover(slot) ((slot)->data.failover = true)
 #define bifang_slot_is_synced(slot) ((slot)->data.synced)
 #define bifang_decoded_tuple(logged) (logged)
 #else
-#define bifang_slot_create_temporary(name) ReplicationSlotCreate(name, true, RS_TEMPORARY, false)
 #define bifang_slot_allow_failover(slot) ((void) 0)
 #define bifang_slot_is_synced(slot) false
 #define bifang_decoded_tuple(logged) ((logged) != NULL ? &(logged)->tuple : NULL)
@@ -443,6 +475,129 @@ bifang_json_query_of(const Expr *e, BifangJsonQuery *out)
 #else
 #define bifang_is_json_behavior(node) false
 #define bifang_json_query_of(e, out) false
+#endif
+
+/* Calls that take flags or another argument from 19 on. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_heap_delete(rel, tid, cid, wait)                                  \
+	table_tuple_delete(rel, tid, cid, 0, InvalidSnapshot, InvalidSnapshot, wait, \
+					   &(TM_FailureData){0})
+#define bifang_heap_scan(rel, snap) table_beginscan(rel, snap, 0, NULL, SO_NONE)
+#define bifang_heap_scan_range(...) table_beginscan_tidrange(__VA_ARGS__, SO_NONE)
+#define bifang_plan_query(query, text, params) pg_plan_query(query, text, 0, params, NULL)
+#else
+#define bifang_heap_delete(rel, tid, cid, wait)                               \
+	table_tuple_delete(rel, tid, cid, InvalidSnapshot, InvalidSnapshot, wait, \
+					   &(TM_FailureData){0}, false)
+#define bifang_heap_scan(rel, snap) table_beginscan(rel, snap, 0, NULL)
+#define bifang_heap_scan_range(...) table_beginscan_tidrange(__VA_ARGS__)
+#define bifang_plan_query(query, text, params) pg_plan_query(query, text, 0, params)
+#endif
+
+/* Fields, variables and constants that have another name or form from 19 on. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_locale_handles(locale) (locale)
+#define BIFANG_ANALYZE_LOG_DURATION log_analyze_min_duration
+#define BIFANG_LOG_MIN_MESSAGES log_min_messages[MyBackendType]
+#define BIFANG_SIG_IGN PG_SIG_IGN
+#else
+#define bifang_locale_handles(locale) (&(locale)->info)
+#define BIFANG_ANALYZE_LOG_DURATION log_min_duration
+#define BIFANG_LOG_MIN_MESSAGES log_min_messages
+#define BIFANG_SIG_IGN SIG_IGN
+#endif
+
+/* Completes a descriptor from CreateTemplateTupleDesc(). From 19 on, it is unusable before. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_finish_descriptor(desc) TupleDescFinalize(desc)
+#else
+#define bifang_finish_descriptor(desc) ((void) (desc))
+#endif
+
+/* Conversions that raise no error. An overflow gives an infinity, and a bad LSN the invalid one. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_date_to_timestamptz(d) date2timestamptz_safe(d, BIFANG_SOFT_ERRORS)
+#define bifang_timestamp_to_timestamptz(t) timestamp2timestamptz_safe(t, BIFANG_SOFT_ERRORS)
+#define bifang_lsn_in(text) pg_lsn_in_safe(text, BIFANG_SOFT_ERRORS)
+#define BIFANG_SOFT_ERRORS ((Node *) &(ErrorSaveContext){T_ErrorSaveContext})
+#else
+#define bifang_date_to_timestamptz(d) date2timestamptz_opt_overflow(d, &(int){0})
+#define bifang_timestamp_to_timestamptz(t) timestamp2timestamptz_opt_overflow(t, &(int){0})
+#define bifang_lsn_in(text) pg_lsn_in_internal(text, &(bool){false})
+#endif
+
+/* A plan node's counters for EXPLAIN ANALYZE, and a way to set its startup and total time. */
+#if PG_VERSION_NUM >= 190000
+typedef NodeInstrumentation BifangInstrumentation;
+#define bifang_set_node_time(node, us)                          \
+	(INSTR_TIME_SET_ZERO((node)->startup),                      \
+	 INSTR_TIME_ADD_NANOSEC((node)->startup, NS_PER_US * (us)), \
+	 (node)->instr.total = (node)->startup)
+#else
+typedef Instrumentation BifangInstrumentation;
+#define bifang_set_node_time(node, us) ((node)->startup = (node)->total = (double) (us) / 1e6)
+#endif
+
+/* The tables that a plan writes or locks. From 19 on, a plan does not tell whether an UPDATE sets a
+ * partition key, so any UPDATE of a parent may move rows. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_plan_writes(stmt) ((stmt)->resultRelationRelids != NULL)
+#define bifang_plan_first_target(stmt) bms_next_member((stmt)->resultRelationRelids, -1)
+#define bifang_plan_forget_targets(stmt) \
+	((stmt)->resultRelationRelids = (stmt)->rowMarkRelids = NULL, (stmt)->rowMarks = NIL)
+#define bifang_may_move_rows(modify) \
+	((modify)->operation == CMD_UPDATE && (modify)->rootRelation != 0)
+#else
+#define bifang_plan_writes(stmt) ((stmt)->resultRelations != NIL)
+#define bifang_plan_first_target(stmt) linitial_int((stmt)->resultRelations)
+#define bifang_plan_forget_targets(stmt) ((stmt)->resultRelations = (stmt)->rowMarks = NIL)
+#define bifang_may_move_rows(modify) ((modify)->partColsUpdated)
+#endif
+
+/* The planner's arguments after the query: as parameters, as arguments, and from a BifangPlanner.
+ */
+#if PG_VERSION_NUM >= 190000
+#define BIFANG_PLAN_PARAMETERS \
+	const char *text, int options, ParamListInfo params, ExplainState *explain
+#define BIFANG_PLAN_ARGUMENTS text, options, params, explain
+#define bifang_call_planner(p, query) \
+	(p)->plan(query, (p)->text, (p)->options, (p)->params, (p)->explain)
+#else
+#define BIFANG_PLAN_PARAMETERS const char *text, int options, ParamListInfo params
+#define BIFANG_PLAN_ARGUMENTS text, options, params
+#define bifang_call_planner(p, query) (p)->plan(query, (p)->text, (p)->options, (p)->params)
+#endif
+
+/* The hook that sees each new relation of a plan. From 19 on, it also sees subqueries and the like.
+ */
+#if PG_VERSION_NUM >= 190000
+#define BIFANG_RELATION_HOOK build_simple_rel_hook
+#define BIFANG_RELATION_PARAMETERS RelOptInfo *rel, RangeTblEntry *entry
+#define BIFANG_RELATION_ARGUMENTS rel, entry
+#else
+#define BIFANG_RELATION_HOOK get_relation_info_hook
+#define BIFANG_RELATION_PARAMETERS Oid oid, bool inherits, RelOptInfo *rel
+#define BIFANG_RELATION_ARGUMENTS oid, inherits, rel
+#endif
+
+/* Paths of joins. From 19 on, each join has a mask of the allowed methods, and the planner may put
+ * partial aggregates below a join. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_initial_cost_nestloop(root, costs, type, ...) \
+	initial_cost_nestloop(root, costs, type, PGS_NESTLOOP_PLAIN, __VA_ARGS__)
+#define bifang_append_path(root, rel, paths) \
+	create_append_path(root, rel, (AppendPathInput){.subpaths = (paths)}, NIL, NULL, 0, false, -1)
+#define bifang_join_methods(join) (&(join)->pgs_mask)
+#define BIFANG_NESTED_LOOPS ((uint64) PGS_NESTLOOP_ANY)
+#define bifang_forbid_eager_aggregation(root) ((root)->agg_clause_list = NIL)
+#else
+#define bifang_initial_cost_nestloop(root, costs, type, ...) \
+	initial_cost_nestloop(root, costs, type, __VA_ARGS__)
+#define bifang_append_path(root, rel, paths) \
+	create_append_path(root, rel, paths, NIL, NIL, NULL, 0, false, -1)
+#define bifang_join_methods(join) (&(uint64){0})
+#define BIFANG_NESTED_LOOPS UINT64CONST(0)
+#define bifang_forbid_eager_aggregation(root) ((void) (root))
 #endif
 
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */

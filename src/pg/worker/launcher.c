@@ -155,7 +155,7 @@ bifang_launcher_main(Datum arg)
 
 	pqsignal(SIGHUP, SignalHandlerForConfigReload);
 	pqsignal(SIGTERM, SignalHandlerForShutdownRequest);
-	pqsignal(SIGINT, SIG_IGN);
+	pqsignal(SIGINT, BIFANG_SIG_IGN);
 	BackgroundWorkerUnblockSignals();
 	bifang_await_promotion();
 	BackgroundWorkerInitializeConnection(NULL, NULL, 0);

@@ -11,6 +11,7 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/host.h"
+#include "pg/server/version.h"
 
 /* A lock's tuple has so few digests that it is not toasted, since its own command deletes it. */
 #define LOCK_DIGESTS_MAX 32
@@ -103,14 +104,12 @@ bifang_row_digests_lock(int64 table_id, bool exclusive, const BfDigestRecord *r)
 	part.covered = "";
 	for (int64 done = 0; done < r->digests.n; done += part.digests.n)
 	{
-		TM_FailureData failure;
 		ItemPointerData tid;
 
 		part.digests =
 			(BfDigestedRows){r->digests.all + done, Min(r->digests.n - done, LOCK_DIGESTS_MAX)};
 		tid = insert(id_of_locks(table_id, exclusive), &part, cid);
-		if (table_tuple_delete(rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
-							   false) != TM_Ok)
+		if (bifang_heap_delete(rel, &tid, cid + 1, true) != TM_Ok)
 			elog(ERROR, "could not delete the marks of locked rows");
 	}
 	table_close(rel, NoLock);

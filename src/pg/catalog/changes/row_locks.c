@@ -13,6 +13,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/server/host.h"
+#include "pg/server/version.h"
 
 enum
 {
@@ -155,13 +156,11 @@ bifang_row_locks_take(BifangRowLocks *l, const BifangRowLock *wanted)
 {
 	const CommandId cid = GetCurrentCommandId(true);
 	ItemPointerData tid;
-	TM_FailureData failure;
 
 	if (covers(&l->own, wanted))
 		return;
 	tid = insert(l, wanted, GetCurrentFullTransactionId(), cid);
-	if (table_tuple_delete(l->rel, &tid, cid + 1, InvalidSnapshot, InvalidSnapshot, true, &failure,
-						   false) != TM_Ok)
+	if (bifang_heap_delete(l->rel, &tid, cid + 1, true) != TM_Ok)
 		elog(ERROR, "could not delete the tuple of a row lock");
 }
 

@@ -169,11 +169,8 @@ bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key, int64 ledger_id,
 void
 bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid)
 {
-	TM_FailureData failure;
-
 	Assert(e->inserter != NULL);
-	(void) table_tuple_delete(e->rel, tid, GetCurrentCommandId(true) + 1, InvalidSnapshot,
-							  InvalidSnapshot, false, &failure, false);
+	(void) bifang_heap_delete(e->rel, tid, GetCurrentCommandId(true) + 1, false);
 }
 
 void

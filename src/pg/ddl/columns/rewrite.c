@@ -33,6 +33,7 @@
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
+#include "pg/server/version.h"
 
 /* What a row is made of: another row, and expressions that refer to that. */
 typedef struct Projection
@@ -189,6 +190,7 @@ begin_file(BifangRewrite *r, TupleDesc desc, const List *values)
 		TupleDescInitEntry(kept, e->resno, NULL, exprType((Node *) e->expr), -1, 0);
 		r->changed = bms_add_member(r->changed, e->resno - FirstLowInvalidHeapAttributeNumber);
 	}
+	bifang_finish_descriptor(kept);
 	r->kept = begin_projection(kept, values);
 	r->rows = tuplestore_begin_heap(false, false, maintenance_work_mem);
 	bifang_progress_begin(BIFANG_COMMAND_ALTER, r->relid);

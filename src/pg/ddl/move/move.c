@@ -203,7 +203,7 @@ has_same_tuples(const Move *m)
 	Relation rel = relation_open(m->replacement.partition, NoLock);
 	Snapshot now = RegisterSnapshot(GetLatestSnapshot());
 	TupleTableSlot *slot = table_slot_create(rel, NULL);
-	TableScanDesc scan = table_beginscan(rel, now, 0, NULL);
+	TableScanDesc scan = bifang_heap_scan(rel, now);
 	bool all_seen = true;
 	int64 rows = 0;
 

@@ -22,6 +22,7 @@
 #include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
 #include "pg/convert/declared.h"
+#include "pg/server/version.h"
 #include "store/uri.h"
 
 #define PARQUET_OPTION "parquet"
@@ -47,6 +48,7 @@ columns_of(const CopyStmt *stmt, Relation rel)
 		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname),
 						   getBaseType(att->atttypid), -1, att->attndims);
 	}
+	bifang_finish_descriptor(columns);
 	return columns;
 }
 

@@ -9,6 +9,7 @@
 
 #include "pg/dml/apply/events.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 typedef struct Known
 {
@@ -52,6 +53,7 @@ widen(TupleDesc desc, Relation feed, AttrNumber *attnums)
 	for (int i = 1; i <= n_feed; i++)
 		if (attnums[i] > desc->natts)
 			TupleDescCopyEntry(wider, attnums[i], RelationGetDescr(feed), (AttrNumber) i);
+	bifang_finish_descriptor(wider);
 	return wider;
 }
 

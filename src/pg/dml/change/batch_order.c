@@ -12,6 +12,8 @@
 #include "executor/executor.h"
 #include "miscadmin.h"
 
+#include "pg/server/version.h"
+
 /* The ctid as one number, whose upper part is the block. */
 static int64
 ctid_of(const BifangRowOrder *o, TupleTableSlot *row)
@@ -49,6 +51,7 @@ sort_rest(BifangRowOrder *o, PlanState *input)
 	for (AttrNumber i = 1; i <= n; i++)
 		TupleDescCopyEntry(desc, i, columns, i);
 	TupleDescInitEntry(desc, (AttrNumber) (n + 1), NULL, INT8OID, -1, 0);
+	bifang_finish_descriptor(desc);
 	placed = ExecInitExtraTupleSlot(input->state, desc, &TTSOpsVirtual);
 	o->slot = ExecInitExtraTupleSlot(input->state, columns, &TTSOpsMinimalTuple);
 	o->sorted = tuplesort_begin_heap(desc, 1, &(AttrNumber){(int16) (n + 1)},

@@ -23,6 +23,7 @@
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 #define TAKES_EARLY "bifang takes rows early"
 
@@ -160,7 +161,7 @@ tables_written(const PlannedStmt *stmt, const ModifyTable *part)
 	const Index named = part->rootRelation != 0 ? part->rootRelation : part->nominalRelation;
 	List *tables = list_make1_oid(rt_fetch(named, stmt->rtable)->relid);
 
-	if (part->operation == CMD_INSERT || part->operation == CMD_MERGE || part->partColsUpdated)
+	if (part->operation == CMD_INSERT || part->operation == CMD_MERGE || bifang_may_move_rows(part))
 		return find_all_inheritors(linitial_oid(tables), AccessShareLock, NULL);
 	bifang_foreach_int (index, part->resultRelations)
 		tables = lappend_oid(tables, rt_fetch(index, stmt->rtable)->relid);

@@ -27,6 +27,7 @@
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/turn.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 /* A query that runs under another snapshot than its caller's. It lives in the executor's memory. */
 typedef struct Renewed
@@ -176,7 +177,7 @@ void
 bifang_change_start_executor(QueryDesc *query, int eflags, ExecutorStart_hook_type next)
 {
 	bool changes =
-		(query->plannedstmt->resultRelations != NIL || query->plannedstmt->rowMarks != NIL) &&
+		(bifang_plan_writes(query->plannedstmt) || query->plannedstmt->rowMarks != NIL) &&
 		!XactReadOnly && (eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0;
 	List *relids = changes ? targets_of(query->plannedstmt) : NIL;
 	int64 *table_ids;

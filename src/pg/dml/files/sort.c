@@ -18,6 +18,7 @@
 #include "utils/tuplesort.h"
 
 #include "pg/server/error.h"
+#include "pg/server/version.h"
 #include "vec/packed.h"
 
 /* A batch of wide rows ends early. */
@@ -50,6 +51,7 @@ bifang_sort_begin(BfArena *a, const BfFileLayout *layout)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang sorted rows", ALLOCSET_DEFAULT_SIZES);
 	s->places = palloc(sizeof *s->places * BF_BATCH_ROWS);
 	TupleDescInitEntry(desc, 1, "item", BYTEAOID, -1, 0);
+	bifang_finish_descriptor(desc);
 	s->slot = MakeSingleTupleTableSlot(desc, &TTSOpsMinimalTuple);
 	s->sort = tuplesort_begin_heap(desc, 1, (AttrNumber[]){1}, (Oid[]){ByteaLessOperator},
 								   (Oid[]){InvalidOid}, (bool[]){false},

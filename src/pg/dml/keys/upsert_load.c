@@ -27,6 +27,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/write/choices.h"
 
@@ -283,7 +284,7 @@ count_rows(const Upsert *up, const Claim *c)
 {
 	BifangGuard *u = up->set.guard;
 	MemoryContext caller = MemoryContextSwitchTo(u->estate->es_query_cxt);
-	Instrumentation *input = outerPlanState(up->node)->instrument;
+	BifangInstrumentation *input = outerPlanState(up->node)->instrument;
 
 	u->own_loads = lappend(u->own_loads, bifang_copy_bytes(&c->load->ledger_id, sizeof(int64)));
 	MemoryContextSwitchTo(caller);

@@ -15,6 +15,7 @@
 #include "utils/tuplestore.h"
 
 #include "pg/dml/change/statements.h"
+#include "pg/server/version.h"
 
 /* The sorts of keys, of matches and of old rows. */
 #define SORTS 3
@@ -224,6 +225,7 @@ fetch_old_rows(BifangUpsertSet *s)
 			TupleDescCopyEntry(desc, i, s->row->tts_tupleDescriptor, i);
 		else
 			TupleDescInitEntry(desc, i, NULL, INT8OID, -1, 0);
+	bifang_finish_descriptor(desc);
 	s->old = tuplesort_begin_heap(desc, 1, &(AttrNumber){(int16) (columns_of(s) + 1 + OLD_NUMBER)},
 								  (Oid[]){Int8LessOperator}, (Oid[]){InvalidOid}, (bool[]){false},
 								  maintenance_work_mem / SORTS, NULL, TUPLESORT_RANDOMACCESS);

@@ -167,7 +167,7 @@ prepare(Call *call, Expr *over, const BifangCompiler *c)
 	call->state = ExecInitExpr(over, &c->node->ps);
 	call->econtext = CreateExprContext(c->node->ps.state);
 	call->econtext->ecxt_scantuple = ExecStoreAllNullTuple(
-		MakeTupleTableSlot(ExecTypeFromExprList(call->arguments), &TTSOpsVirtual));
+		MakeSingleTupleTableSlot(ExecTypeFromExprList(call->arguments), &TTSOpsVirtual));
 }
 
 BifangTerm

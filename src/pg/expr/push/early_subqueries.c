@@ -73,7 +73,7 @@ statement_of(const Trial *t)
 	stmt->hasReturning = stmt->hasModifyingCTE = stmt->parallelModeNeeded = false;
 	stmt->jitFlags = 0;
 	stmt->planTree = t->plan;
-	stmt->resultRelations = stmt->rowMarks = NIL;
+	bifang_plan_forget_targets(stmt);
 	stmt->subplans = list_copy(stmt->subplans);
 	foreach (lc, stmt->subplans)
 		if (!bms_is_member(foreach_current_index(lc) + 1, t->needs.subplans))

@@ -12,6 +12,7 @@
 
 #include "pg/expr/nodes.h"
 #include "pg/expr/push/monotonic.h"
+#include "pg/server/version.h"
 #include "vec/server_time.h"
 
 static BfPred *
@@ -46,20 +47,17 @@ compare_number(BfPredMaker *m, const BifangPushColumn *c, const BifangComparison
 static bf_i128
 time_position(const BifangComparison *cmp, Datum value)
 {
-	int overflow;
-
 	switch (cmp->value_type)
 	{
 		case TIMEOID: return DatumGetTimeADT(value);
 		case DATEOID:
 			if (cmp->domain == TIMESTAMPTZOID && !DATE_NOT_FINITE(DatumGetDateADT(value)))
-				return bf_server_timestamp_us(
-					date2timestamptz_opt_overflow(DatumGetDateADT(value), &overflow));
+				return bf_server_timestamp_us(bifang_date_to_timestamptz(DatumGetDateADT(value)));
 			return bf_server_date_us(DatumGetDateADT(value));
 		case TIMESTAMPOID:
 			if (cmp->domain == TIMESTAMPTZOID && !TIMESTAMP_NOT_FINITE(DatumGetTimestamp(value)))
 				return bf_server_timestamp_us(
-					timestamp2timestamptz_opt_overflow(DatumGetTimestamp(value), &overflow));
+					bifang_timestamp_to_timestamptz(DatumGetTimestamp(value)));
 			return bf_server_timestamp_us(DatumGetTimestamp(value));
 		default: return bf_server_timestamp_us(DatumGetTimestampTz(value));
 	}

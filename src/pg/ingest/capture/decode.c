@@ -264,7 +264,7 @@ changes_rows(XLogReaderState *record)
  * A TOAST table may be newer than its table's file. Once its chunks have passed, their row must
  * pass too, or the server takes them for those of the next row, and fails or crashes. */
 static bool
-is_of_other_table(LogicalDecodingContext *ctx, RepOriginId origin)
+is_of_other_table(LogicalDecodingContext *ctx, BifangOriginId origin)
 {
 	XLogReaderState *record = ctx->reader;
 	const TransactionId xid = XLogRecGetXid(record);
@@ -290,7 +290,7 @@ on_begin(LogicalDecodingContext *ctx, ReorderBufferTXN *txn)
 static void
 on_commit(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, XLogRecPtr commit_lsn)
 {
-	decoder->upstream->last_commit = txn->xact_time.commit_time;
+	decoder->upstream->last_commit = bifang_commit_time(txn);
 }
 
 static void

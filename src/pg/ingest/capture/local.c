@@ -25,6 +25,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/server/spi.h"
+#include "pg/server/version.h"
 
 /* A slot that is not in use can be dropped, and its database too. */
 #define CHEAP_BACKLOG_BYTES (256 << 10)
@@ -244,7 +245,7 @@ read_pages(const BifangPageRange *f, Relation rel, Snapshot snap)
 
 	ItemPointerDec(&last);
 	initStringInfo(&message);
-	scan = table_beginscan_tidrange(rel, snap, &first, &last);
+	scan = bifang_heap_scan_range(rel, snap, &first, &last);
 	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, row))
 	{
 		MemoryContext caller = MemoryContextSwitchTo(row_cxt);

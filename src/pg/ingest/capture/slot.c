@@ -125,7 +125,7 @@ bifang_slots_drop_on_standby(void)
 	is_done = true;
 	bifang_foreach (const ReplicationSlot, slot, all_slots())
 		if (strcmp(NameStr(slot->data.plugin), BIFANG_OUTPUT_PLUGIN) == 0 && is_of_mirror(slot) &&
-			!bifang_slot_is_synced(slot) && slot->active_pid == 0)
+			!bifang_slot_is_synced(slot) && !bifang_slot_is_active(slot))
 		{
 			ereport(
 				LOG,
@@ -316,8 +316,7 @@ check_can_create(void)
 static XLogRecPtr
 find_start(void)
 {
-	LogicalDecodingContext *ctx = CreateInitDecodingContext(
-		BIFANG_OUTPUT_PLUGIN, NIL, false, InvalidXLogRecPtr, BIFANG_LOCAL_WAL, NULL, NULL, NULL);
+	LogicalDecodingContext *ctx = bifang_slot_init_decoding(BIFANG_OUTPUT_PLUGIN);
 
 	InvalidateCatalogSnapshot();
 	DecodingContextFindStartpoint(ctx);

@@ -190,7 +190,7 @@ copy_records(Relation rel, const BifangOptions *feed)
 													   sql, NULL, 0, NULL);
 	Copier c = {*None_Receiver, CreateExecutorState(), makeNode(ResultRelInfo)};
 	QueryDesc *query =
-		CreateQueryDesc(pg_plan_query(linitial(queries), sql, 0, NULL), sql, GetActiveSnapshot(),
+		CreateQueryDesc(bifang_plan_query(linitial(queries), sql, NULL), sql, GetActiveSnapshot(),
 						InvalidSnapshot, &c.receiver, NULL, NULL, 0);
 	int64 rows;
 

@@ -24,6 +24,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
 
 struct BifangRowText
 {
@@ -72,6 +73,7 @@ bifang_row_text_new(const BfSourceShape *shape, Relation target)
 		TupleDescInitEntry(t->desc, (AttrNumber) (i + 1), "value",
 						   TupleDescAttr(RelationGetDescr(target), t->attnums[i] - 1)->atttypid, -1,
 						   0);
+	bifang_finish_descriptor(t->desc);
 	t->desc = BlessTupleDesc(t->desc);
 	fmgr_info(F_RECORD_OUT, &t->output);
 	return t;

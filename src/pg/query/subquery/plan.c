@@ -76,10 +76,7 @@ visit(Node *node, const Visit *around)
 typedef struct Planning
 {
 	Query *query;
-	const char *text;
-	int options;
-	ParamListInfo params;
-	planner_hook_type planner;
+	BifangPlanner planner;
 	BifangPlanTest is_refused;
 } Planning;
 
@@ -90,12 +87,14 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 	Query *copy = copyObjectImpl(p->query);
 	PlannedStmt *stmt;
 
-	visit((Node *) copy, &(Visit){pass, .limited = (p->options & CURSOR_OPT_FAST_PLAN) != 0});
-	stmt = p->planner(pass->changed ? copy : p->query, p->text, p->options, p->params);
+	visit((Node *) copy,
+		  &(Visit){pass, .limited = (p->planner.options & CURSOR_OPT_FAST_PLAN) != 0});
+	stmt = bifang_call_planner(&p->planner, pass->changed ? copy : p->query);
 	stmt->dependsOnRole |= pass->changed; /* another role may lack the privileges of the joins */
-	if (!pass->has_candidates || !p->is_refused(stmt, (p->options & CURSOR_OPT_SCROLL) != 0))
+	if (!pass->has_candidates ||
+		!p->is_refused(stmt, (p->planner.options & CURSOR_OPT_SCROLL) != 0))
 		return stmt;
-	*pass = (BifangRewritePass){pass->dares, .params = p->params, .keeps_loops = true};
+	*pass = (BifangRewritePass){pass->dares, .params = p->planner.params, .keeps_loops = true};
 	return plan_form(p, pass);
 }
 
@@ -117,11 +116,11 @@ may_select(const BifangNeededPrivileges *p)
 }
 
 PlannedStmt *
-bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo params,
-					   planner_hook_type planner, BifangPlanTest is_refused)
+bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused)
 {
-	Planning p = {q, text, options, params, planner, is_refused};
-	BifangRewritePass all = {.dares = true, .params = params};
+	const int options = planner->options;
+	Planning p = {q, *planner, is_refused};
+	BifangRewritePass all = {.dares = true, .params = planner->params};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
 
@@ -129,19 +128,19 @@ bifang_plan_subqueries(Query *q, const char *text, int options, ParamListInfo pa
 	if (!bifang_subquery_joins || !has_subqueries((Node *) q, NULL) ||
 		!bifang_sources_of(&(BifangScope){q}, true).ours ||
 		((options & CURSOR_OPT_FAST_PLAN) != 0 && bifang_query_may_be_updated(q)))
-		return planner(q, text, options, params);
+		return bifang_call_planner(planner, q);
 	/* A cursor without SCROLL may go back if its plan can, and a join cannot. */
 	if ((options & (CURSOR_OPT_FAST_PLAN | CURSOR_OPT_NO_SCROLL)) == CURSOR_OPT_FAST_PLAN &&
-		ExecSupportsBackwardScan(planner(copyObjectImpl(q), text, options, params)->planTree))
-		p.options |= CURSOR_OPT_SCROLL;
+		ExecSupportsBackwardScan(bifang_call_planner(planner, copyObjectImpl(q))->planTree))
+		p.planner.options |= CURSOR_OPT_SCROLL;
 	joined = plan_form(&p, &all);
 	/* A join needs privileges also where the server would drop its subquery as unused. */
 	bifang_foreach (BifangNeededPrivileges, needed,
 					all.changed ? bifang_needed_privileges(joined) : NIL)
 		if (!may_select(needed))
-			return planner(q, text, options, params);
+			return bifang_call_planner(planner, q);
 	if (all.factor == 0)
 		return joined;
-	plain = plan_form(&p, &(BifangRewritePass){.params = params});
+	plain = plan_form(&p, &(BifangRewritePass){.params = planner->params});
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
 }

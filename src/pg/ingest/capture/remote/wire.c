@@ -266,10 +266,7 @@ bifang_wire_flush(BifangWire *w)
 XLogRecPtr
 bifang_parse_lsn(const char *text)
 {
-	bool is_bad = false;
-	const XLogRecPtr lsn = pg_lsn_in_internal(text, &is_bad);
-
-	return is_bad ? InvalidXLogRecPtr : lsn;
+	return bifang_lsn_in(text);
 }
 
 List *

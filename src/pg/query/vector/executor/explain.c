@@ -13,8 +13,6 @@
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
 
-#define US_PER_SECOND 1e6
-
 /* Counts -------------------------------------------------------------------------------------- */
 
 static bool
@@ -25,7 +23,7 @@ returns_rows(const PlanState *ps)
 }
 
 static void
-count_scan(BfReadCounters *count, const BfOperator *op, Instrumentation *instrument)
+count_scan(BfReadCounters *count, const BfOperator *op, BifangInstrumentation *instrument)
 {
 	while (op->n_inputs > 0)
 		op = op->inputs[0];
@@ -41,14 +39,14 @@ bifang_count_nodes(const BifangEngine *e)
 {
 	bifang_foreach (const BifangBuilt, b, e->built)
 	{
-		Instrumentation *instrument =
+		BifangInstrumentation *instrument =
 			b->node == NULL || returns_rows(b->node) ? NULL : b->node->instrument;
 
 		if (instrument == NULL)
 			continue;
 		instrument->nloops = (double) b->op->count.starts;
 		instrument->ntuples = (double) b->op->count.rows;
-		instrument->startup = instrument->total = (double) b->op->count.time_us / US_PER_SECOND;
+		bifang_set_node_time(instrument, b->op->count.time_us);
 		if (bifang_scan_of(b->node) != NULL)
 			count_scan(bifang_scan_counters(bifang_scan_of(b->node)), b->op, instrument);
 	}

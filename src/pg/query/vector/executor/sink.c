@@ -8,6 +8,7 @@
 #include "pg/query/vector/executor/internal.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 struct BifangChunkTest
 {
@@ -51,7 +52,7 @@ bifang_sink_consumer_state(BifangTopNode *n)
 const BfChunk *
 bifang_sink_offer(BifangTopNode *n)
 {
-	Instrumentation *instrument = n->node.css.ss.ps.instrument;
+	BifangInstrumentation *instrument = n->node.css.ss.ps.instrument;
 	bool found;
 
 	if (n->is_offered && n->rest.n_selected > 0)

@@ -8,10 +8,16 @@
 #include "pg/query/vector/fragment/keys.h"
 
 #include <dlfcn.h>
+#ifdef USE_ICU
+#include <unicode/ucol.h>
+#endif
 
+#include "access/htup_details.h"
 #include "catalog/pg_collation.h"
+#include "catalog/pg_database.h"
 #include "mb/pg_wchar.h"
 #include "utils/jsonb.h"
+#include "utils/syscache.h"
 #include "utils/varlena.h"
 
 #include "engine/compute/interval.h"
@@ -130,7 +136,7 @@ use_icu(Collation *c, pg_locale_t locale)
 		icu_sort_key = dlsym(RTLD_DEFAULT, CppAsString2(ucol_nextSortKeyPart));
 		icu_iterate = dlsym(RTLD_DEFAULT, CppAsString2(uiter_setUTF8));
 	}
-	c->icu = locale->info.icu.ucol;
+	c->icu = bifang_locale_handles(locale)->icu.ucol;
 	if (GetDatabaseEncoding() == PG_UTF8 && icu_compare != NULL && icu_sort_key != NULL &&
 		icu_iterate != NULL)
 		c->core = (BfCollation){compare_by_icu, false, abbreviate_by_icu};
@@ -165,6 +171,24 @@ compare_by_libc(const BfCollation *core, BfView a, BfView b, int *order, BfError
 	return BF_OK;
 }
 
+static char
+provider_of(Oid collation)
+{
+	const bool is_default = collation == DEFAULT_COLLATION_OID;
+	HeapTuple row = is_default ? SearchSysCache1(DATABASEOID, ObjectIdGetDatum(MyDatabaseId))
+							   : SearchSysCache1(COLLOID, ObjectIdGetDatum(collation));
+	char provider;
+
+	if (row == NULL)
+		elog(ERROR, "cache lookup failed for collation %u", collation);
+	if (is_default)
+		provider = ((Form_pg_database) GETSTRUCT(row))->datlocprovider;
+	else
+		provider = ((Form_pg_collation) GETSTRUCT(row))->collprovider;
+	ReleaseSysCache(row);
+	return provider;
+}
+
 /* Before PostgreSQL 18 the database's locale is that of the process, which threads do not use. */
 static void
 use_libraries(Collation *c)
@@ -177,10 +201,10 @@ use_libraries(Collation *c)
 		return;
 	if (locale == NULL && of_process == NULL)
 		of_process = duplocale(LC_GLOBAL_LOCALE);
-	if (locale != NULL && locale->provider == COLLPROVIDER_ICU)
+	if (locale != NULL && provider_of(c->oid) == COLLPROVIDER_ICU)
 		use_icu(c, locale);
-	else if (!is_c && (locale == NULL || locale->provider == COLLPROVIDER_LIBC))
-		c->libc = locale != NULL ? locale->info.lt : of_process;
+	else if (!is_c && (locale == NULL || provider_of(c->oid) == COLLPROVIDER_LIBC))
+		c->libc = locale != NULL ? bifang_locale_handles(locale)->lt : of_process;
 	if (is_c || c->libc != NULL)
 		c->core = (BfCollation){compare_by_libc, false};
 }

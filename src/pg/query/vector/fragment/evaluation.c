@@ -12,6 +12,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 typedef struct Fallback
 {
@@ -77,7 +78,8 @@ new_row(const BifangFragment *f)
 	bifang_foreach (const BifangField, field, f->fields)
 		TupleDescInitEntry(desc, (AttrNumber) (foreach_current_index(field) + 1), NULL, field->type,
 						   field->typmod, 0);
-	row->ecxt_scantuple = ExecStoreAllNullTuple(MakeTupleTableSlot(desc, &TTSOpsVirtual));
+	bifang_finish_descriptor(desc);
+	row->ecxt_scantuple = ExecStoreAllNullTuple(MakeSingleTupleTableSlot(desc, &TTSOpsVirtual));
 	return row;
 }
 

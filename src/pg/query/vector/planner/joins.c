@@ -182,13 +182,17 @@ static void
 merge_instead(PlannerInfo *root, RelOptInfo *join, const Sides *given, JoinPathExtraData *extra)
 {
 	const int level = NewGUCNestLevel();
+	uint64 *methods = bifang_join_methods(join);
+	const uint64 allowed = *methods;
 
 	join->pathlist = without_risks(root, join->pathlist, 0, true);
 	join->partial_pathlist = without_risks(root, join->partial_pathlist, 0, true);
 	(void) set_config_option("enable_nestloop", "off", PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE,
 							 true, 0, false);
+	*methods &= ~BIFANG_NESTED_LOOPS;
 	add_paths_to_joinrel(root, join, given->outer, given->inner, given->type, extra->sjinfo,
 						 extra->restrictlist);
+	*methods = allowed;
 	AtEOXact_GUC(true, level);
 }
 
@@ -214,13 +218,12 @@ add_top_join(PlannerInfo *root, RelOptInfo *join, const Sides *s, JoinPathExtraD
 		!is_plain(s->outer) || !bms_is_subset(PATH_REQ_OUTER(inner), s->outer->relids))
 		return;
 	join->pathlist = without_risks(root, join->pathlist, 0, true);
-	initial_cost_nestloop(root, &costs, s->type, outer, inner, extra);
+	bifang_initial_cost_nestloop(root, &costs, s->type, outer, inner, extra);
 	loop = (Path *) create_nestloop_path(root, join, s->type, &costs, extra, outer, inner,
 										 extra->restrictlist, NIL, NULL);
 	loop->startup_cost = Max(outer->total_cost + inner->total_cost, BIFANG_VECTOR_COST_MIN);
 	loop->total_cost = loop->startup_cost + loop->rows * BF_PROBE_ROW_COST * cpu_operator_cost;
-	add_path(join, (Path *) create_append_path(root, join, list_make1(loop), NIL, NIL, NULL, 0,
-											   false, -1));
+	add_path(join, (Path *) bifang_append_path(root, join, list_make1(loop)));
 }
 
 void

@@ -17,6 +17,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 typedef struct Graph
 {
@@ -204,5 +205,9 @@ is_for_vectors(PlannerInfo *root, const List *rels)
 RelOptInfo *
 bifang_search_joins(PlannerInfo *root, List *rels)
 {
-	return is_for_vectors(root, rels) ? search(root, rels) : NULL;
+	if (!is_for_vectors(root, rels))
+		return NULL;
+	/* A partial aggregate would leave itself and the joins above it to the executor. */
+	bifang_forbid_eager_aggregation(root);
+	return search(root, rels);
 }

@@ -31,6 +31,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/roles.h"
+#include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_parquet_schema);
 PG_FUNCTION_INFO_V1(bifang_preview_parquet);
@@ -204,6 +205,7 @@ describe_file(Reading *r, const char *path)
 		truncate_identifier(name, (int) strlen(name), false);
 		TupleDescInitEntry(r->desc, (AttrNumber) (i + 1), name, c->typid, c->typmod, 0);
 	}
+	bifang_finish_descriptor(r->desc);
 	r->desc = BlessTupleDesc(r->desc);
 }
 

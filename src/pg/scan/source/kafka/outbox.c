@@ -21,6 +21,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 /* Sending less than this is not worth a request for the topic's limit of a batch. */
 #define SMALL_BYTES 4096
@@ -67,6 +68,7 @@ bifang_outbox_new(void)
 	box->desc = CreateTemplateTupleDesc(COLUMNS);
 	for (int i = 0; i < COLUMNS; i++)
 		TupleDescInitEntry(box->desc, (AttrNumber) (i + 1), NULL, types[i], -1, 0);
+	bifang_finish_descriptor(box->desc);
 	box->records = tuplestore_begin_heap(false, false, work_mem);
 	return box;
 }
