@@ -175,7 +175,7 @@ bifang_may_break_constraints(Oid relid, List *query)
 	bifang_options_get(relid, &o);
 	return ((o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
 			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
-			c.has_not_null && tests_null((Node *) query, NULL)) ||
+			c.has_not_null && (query == NIL || tests_null((Node *) query, NULL))) ||
 		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
 							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
 }

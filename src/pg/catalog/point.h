@@ -29,7 +29,8 @@ typedef struct BifangPoint
 
 /* The point in the table's history that options or settings name. */
 extern BfIceAt bifang_point_wanted(const BifangOptions *o);
-/* Could the nodes in `query` ask for rows of the foreign table that break its constraints? */
+/* Could the nodes in `query` ask for rows of the foreign table that break its constraints? NIL
+ * stands for any query. */
 extern bool bifang_may_break_constraints(Oid relid, List *query);
 /* The current metadata file; NULL when the table exists nowhere. Palloc'd. */
 extern const char *bifang_metadata_path(const BifangOptions *o, Snapshot snap);

@@ -82,8 +82,7 @@ on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 	return stmt;
 }
 
-/* An earlier snapshot, a deleted row of the change feed and a bad record can break constraints. So
- * the planner must keep tests for NULL, also those of a parent, whose partitions it sees later. No
+/* An earlier snapshot, a deleted row of the change feed and a bad record can break constraints. No
  * hook can hide one table from constraint exclusion, so that is off for the rest of the plan. */
 static void
 on_relation_info(PlannerInfo *root, BIFANG_RELATION_PARAMETERS)
@@ -98,7 +97,7 @@ on_relation_info(PlannerInfo *root, BIFANG_RELATION_PARAMETERS)
 	bifang_foreach (const IndexOptInfo, index, rel->indexlist)
 		is_parent &= !index->unique; /* such a parent has no foreign partition */
 	if (is_ours || is_parent)
-		bifang_forget_not_null(rel);
+		bifang_expect_nulls(root, rel, relid);
 	if (is_ours &&
 		bifang_may_break_constraints(relid, list_make2(root->parse, root->append_rel_list)))
 	{

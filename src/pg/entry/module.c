@@ -30,6 +30,7 @@ _PG_init(void)
 	bifang_kinds_init();
 	bifang_write_init();
 	bifang_statistics_init();
+	bifang_not_null_init();
 
 	bifang_sorted_init();
 	bifang_threads_init();

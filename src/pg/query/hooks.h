@@ -16,6 +16,8 @@
  */
 extern void bifang_statistics_init(void);
 extern void bifang_sorted_init(void);
+/* Registers the callback that keeps NOT NULL hidden across an invalidation. Runs once, too. */
+extern void bifang_not_null_init(void);
 
 /* The next planner hook or the server's planner, with its arguments other than the query. */
 typedef struct BifangPlanner
@@ -26,6 +28,11 @@ typedef struct BifangPlanner
 	ParamListInfo params;
 	struct ExplainState *explain; /* from PostgreSQL 19 on; NULL outside of EXPLAIN */
 } BifangPlanner;
+
+/* Calls the planner, and keeps it from simplifying expressions by NOT NULL of our tables. */
+extern PlannedStmt *bifang_plan_with_nulls(const BifangPlanner *planner, Query *query);
+/* Makes the planner forget which columns of a new relation are NOT NULL. */
+extern void bifang_expect_nulls(PlannerInfo *root, RelOptInfo *rel, Oid relid);
 
 typedef bool (*BifangPlanTest)(const PlannedStmt *planned, bool scrolls);
 /* Plans the query with `planner`, with its correlated subqueries as joins where that is cheaper. */

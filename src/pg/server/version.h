@@ -600,6 +600,20 @@ typedef Instrumentation BifangInstrumentation;
 #define bifang_forbid_eager_aggregation(root) ((void) (root))
 #endif
 
+/* From 19 on, the planner folds expressions by NOT NULL before any hook sees the table. It reads
+ * each column's flag in the relation cache, and keeps the flags in a hash table by OID. */
+#if PG_VERSION_NUM >= 190000
+#define BIFANG_FOLDS_BY_NOT_NULL true
+#define bifang_set_not_null_valid(desc, i, valid)    \
+	(TupleDescCompactAttr(desc, i)->attnullability = \
+		 (valid) ? ATTNULLABLE_VALID : ATTNULLABLE_INVALID)
+#define bifang_not_null_hash(root) ((root)->glob->rel_notnullatts_hash)
+#else
+#define BIFANG_FOLDS_BY_NOT_NULL false
+#define bifang_set_not_null_valid(desc, i, valid) ((void) (desc))
+#define bifang_not_null_hash(root) ((HTAB *) NULL)
+#endif
+
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
 #define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
 

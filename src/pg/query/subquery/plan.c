@@ -89,7 +89,7 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 
 	visit((Node *) copy,
 		  &(Visit){pass, .limited = (p->planner.options & CURSOR_OPT_FAST_PLAN) != 0});
-	stmt = bifang_call_planner(&p->planner, pass->changed ? copy : p->query);
+	stmt = bifang_plan_with_nulls(&p->planner, pass->changed ? copy : p->query);
 	stmt->dependsOnRole |= pass->changed; /* another role may lack the privileges of the joins */
 	if (!pass->has_candidates ||
 		!p->is_refused(stmt, (p->planner.options & CURSOR_OPT_SCROLL) != 0))
@@ -128,17 +128,17 @@ bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is
 	if (!bifang_subquery_joins || !has_subqueries((Node *) q, NULL) ||
 		!bifang_sources_of(&(BifangScope){q}, true).ours ||
 		((options & CURSOR_OPT_FAST_PLAN) != 0 && bifang_query_may_be_updated(q)))
-		return bifang_call_planner(planner, q);
+		return bifang_plan_with_nulls(planner, q);
 	/* A cursor without SCROLL may go back if its plan can, and a join cannot. */
 	if ((options & (CURSOR_OPT_FAST_PLAN | CURSOR_OPT_NO_SCROLL)) == CURSOR_OPT_FAST_PLAN &&
-		ExecSupportsBackwardScan(bifang_call_planner(planner, copyObjectImpl(q))->planTree))
+		ExecSupportsBackwardScan(bifang_plan_with_nulls(planner, copyObjectImpl(q))->planTree))
 		p.planner.options |= CURSOR_OPT_SCROLL;
 	joined = plan_form(&p, &all);
 	/* A join needs privileges also where the server would drop its subquery as unused. */
 	bifang_foreach (BifangNeededPrivileges, needed,
 					all.changed ? bifang_needed_privileges(joined) : NIL)
 		if (!may_select(needed))
-			return bifang_call_planner(planner, q);
+			return bifang_plan_with_nulls(planner, q);
 	if (all.factor == 0)
 		return joined;
 	plain = plan_form(&p, &(BifangRewritePass){.params = planner->params});
