@@ -614,6 +614,26 @@ typedef Instrumentation BifangInstrumentation;
 #define bifang_not_null_hash(root) ((HTAB *) NULL)
 #endif
 
+/* SQL that came in 19: IGNORE NULLS, ON CONFLICT DO SELECT, ALTER CONSTRAINT ... ENFORCED for a
+ * CHECK, and REPACK. The target is NULL unless the statement is a REPACK of one table. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_ignores_nulls(function) ((function)->ignore_nulls == PARSER_IGNORE_NULLS)
+#define bifang_is_do_select(action) ((action) == ONCONFLICT_SELECT)
+#define bifang_enforces_constraint(cmd)                         \
+	((cmd)->subtype == AT_AlterConstraint &&                    \
+	 ((ATAlterConstraint *) (cmd)->def)->alterEnforceability && \
+	 ((ATAlterConstraint *) (cmd)->def)->is_enforced)
+#define bifang_repack_target(stmt) \
+	(IsA(stmt, RepackStmt) ? ((const RepackStmt *) (stmt))->relation : NULL)
+#define bifang_repack_options(stmt) (((const RepackStmt *) (stmt))->params)
+#else
+#define bifang_ignores_nulls(function) false
+#define bifang_is_do_select(action) false
+#define bifang_enforces_constraint(cmd) false
+#define bifang_repack_target(stmt) ((VacuumRelation *) NULL)
+#define bifang_repack_options(stmt) NIL
+#endif
+
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
 #define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
 

@@ -34,6 +34,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/version.h"
 
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;
@@ -183,7 +184,8 @@ validate_altered(const AlterTableStmt *stmt)
 
 	bifang_foreach (const AlterTableCmd, cmd, OidIsValid(relid) ? stmt->cmds : NIL)
 	{
-		checks |= cmd->subtype == AT_ValidateConstraint || adds_column_with(cmd, CONSTR_CHECK) ||
+		checks |= cmd->subtype == AT_ValidateConstraint || bifang_enforces_constraint(cmd) ||
+				  adds_column_with(cmd, CONSTR_CHECK) ||
 				  (cmd->subtype == AT_AddConstraint && is_valid_check((Constraint *) cmd->def));
 		if (adds_column_with(cmd, CONSTR_GENERATED))
 			check_family(relid, refuse_virtual_columns);

@@ -128,6 +128,11 @@ bifang_utility_translate_conflict(Query *query, List **seen)
 		bifang_utility_translate_conflict((Query *) cte->ctequery, seen);
 	if (tables == NIL)
 		return;
+	if (bifang_is_do_select(conflict->action))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("ON CONFLICT DO SELECT is not supported on foreign table \"%s\"",
+							   get_rel_name(linitial_oid(tables))),
+						errhint("Use ON CONFLICT DO NOTHING, and then SELECT the rows.")));
 	bifang_foreach_oid (table, tables)
 		if (!names_key(query, key_of(relid, table)))
 			ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),

@@ -4,6 +4,7 @@
 #include "pg/ddl/utility/utility.h"
 
 #include "pg/ddl/utility/internal.h"
+#include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_access_method);
 
@@ -33,6 +34,8 @@ bifang_utility_translation(const Node *stmt)
 	if ((IsA(stmt, AlterTableStmt) && ((const AlterTableStmt *) stmt)->objtype == OBJECT_INDEX) ||
 		(IsA(stmt, CommentStmt) && ((const CommentStmt *) stmt)->objtype == OBJECT_INDEX))
 		return bifang_utility_ignore_index;
+	if (bifang_repack_target(stmt) != NULL)
+		return bifang_utility_repack;
 	for (int i = 0; i < (int) lengthof(translations); i++)
 		if (translations[i].tag == nodeTag(stmt))
 			return translations[i].translate;

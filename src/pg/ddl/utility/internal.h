@@ -179,4 +179,8 @@ extern void bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, 
 /* Runs a query through COPY TO, and returns its result, which is a single number. */
 extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
 
+/* repack.c: the REPACK statement. */
+
+extern bool bifang_utility_repack(const BifangUtility *u, Node *stmt);
+
 #endif

@@ -31,7 +31,8 @@ static const char tree_sql[] =
 	" WHERE to_jsonb(i) ->> 'inhdetachpending' IS DISTINCT FROM 'true'),"
 	"pub_table AS ("
 	" SELECT r.oid, r.prrelid, to_jsonb(r) ->> 'prqual' IS NOT NULL AS has_filter,"
-	"  nullif(to_jsonb(r) -> 'prattrs', 'null') AS attnums"
+	"  nullif(to_jsonb(r) -> 'prattrs', 'null') AS attnums,"
+	"  to_jsonb(r) ->> 'prexcept' = 'true' AS is_excepted"
 	" FROM pg_publication_rel r JOIN pub p ON p.oid = r.prpubid),"
 	"nodes AS ("
 	" SELECT t.*, c.relname, c.relkind, c.relpersistence, c.relam, c.relfilenode, c.relreplident,"
@@ -43,7 +44,9 @@ static const char tree_sql[] =
 	"    UNION SELECT s.oid FROM pub_schema s JOIN pg_class a ON a.relnamespace = s.pnnspid"
 	"     WHERE a.oid = ANY (t.path)"
 	"    UNION SELECT d.xmin::text::oid FROM pub_schema s JOIN pg_depend d ON refobjid = pnnspid"
-	"     WHERE classid = 'pg_class'::regclass AND objid = ANY (t.path)) m (id)) AS published"
+	"     WHERE classid = 'pg_class'::regclass AND objid = ANY (t.path)) m (id)"
+	"   WHERE NOT EXISTS (SELECT FROM pub_table WHERE is_excepted"
+	"    AND prrelid = coalesce(pg_partition_root(t.oid)::oid, t.oid))) AS published"
 	" FROM tree t JOIN pg_class c ON c.oid = t.oid LEFT JOIN pub p ON true),";
 
 /* Its argument says whether stored generated columns are sent. */

@@ -243,7 +243,7 @@ call_of_first(const Node *node)
 static BifangCall *
 call_of_window(const WindowFunc *w)
 {
-	const BfNamedFunction *f = function_of(w->winfnoid, w->winagg);
+	const BfNamedFunction *f = bifang_ignores_nulls(w) ? NULL : function_of(w->winfnoid, w->winagg);
 	BifangCall *call =
 		f == NULL ? NULL
 				  : new_call(f, w->winfnoid, w->wintype, w->inputcollid, w->args, w->aggfilter);
