@@ -634,6 +634,10 @@ typedef Instrumentation BifangInstrumentation;
 #define bifang_repack_options(stmt) NIL
 #endif
 
+/* From 19 on, corr(), covar_*() and regr_*() notice a constant input, and give exact results for
+ * it. The vector engine's sums would have rounding errors there. */
+#define BIFANG_REGRESSIONS_NOTICE_CONSTANTS (PG_VERSION_NUM >= 190000)
+
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
 #define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
 

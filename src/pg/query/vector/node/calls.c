@@ -70,6 +70,8 @@ takes_its_type(const BifangCall *call)
 			return bifang_is_integer(form.type) || form.kind == BF_LANE_FLOAT ||
 				   (form.type == NUMERICOID && (call->kind == BF_CALL_SUM ||
 												!has_unbounded_column(linitial(call->args), NULL)));
+		case BF_CALL_REGRESSION:
+			return call->formula == NULL || !BIFANG_REGRESSIONS_NOTICE_CONSTANTS;
 		case BF_CALL_MIN:
 		case BF_CALL_MAX:
 			return form.type == NUMERICOID || form.type == INTERVALOID ||
