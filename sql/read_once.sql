@@ -4,6 +4,9 @@ SET client_min_messages = warning;
 \getenv data BIFANG_TEST_DATA
 CREATE SCHEMA ro;
 SET search_path = ro, public;
+\getenv root PG_ABS_SRCDIR
+\set helpers :root '/test/regress/helpers.sql'
+\i :helpers
 CREATE SERVER ro FOREIGN DATA WRAPPER bifang_fdw;
 SELECT current_setting('data_directory') || '/read_once' AS dir \gset
 -- Runs a command on the server, for what another program does there.
@@ -83,7 +86,7 @@ SELECT (SELECT count(*) FROM k) - :first AS before, shell(:'grow'), (SELECT coun
 SELECT shell(:'shrink');
 CREATE TABLE heap AS SELECT i FROM generate_series(1, 20000) i;
 ANALYZE heap;
-EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT i FROM heap UNION ALL SELECT "offset" FROM k) x;
+SELECT plan_lines('SELECT count(*) FROM (SELECT i FROM heap UNION ALL SELECT "offset" FROM k) x', false, unwanted => 'Subquery Scan');
 RESET max_parallel_workers_per_gather;
 
 -- Files of a directory.

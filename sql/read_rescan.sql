@@ -28,7 +28,7 @@ SET enable_memoize = off;
 -- A correlated subquery above Gather: what is below it does not depend on the outer row, and yet it
 -- runs for each.
 CREATE FUNCTION again(relation text, value text) RETURNS TABLE (line text) LANGUAGE sql AS $$
-	SELECT regexp_replace(l, '^[ >-]*|\(.*\)', '', 'g')
+	SELECT regexp_replace(l, '^[ >-]*|\(.*\)|expr_', '', 'g')
 	FROM plan_lines(format('SELECT g, (SELECT %s + g FROM %s) FROM generate_series(1, 4) g', value, relation), false, 'SubPlan|Gather|Parallel Foreign') l
 $$;
 SELECT again('own', 'count(*)');

@@ -31,7 +31,7 @@ my $not_portable = join '|', qw(syscall statx STATX_\w+ renameat2 openat2 close_
 # Each rule has a pattern, the paths below src that may match it, and the complaint.
 my @rules = (
 	[qr/\b($not_portable)\b/, qr{^pg/server/syscalls\.c$}, 'is not portable; give it a fallback in pg/server/syscalls.c'],
-	[qr/(?<![\w.>])(\w+_hook)\b/, qr{^(?!pg/)|^pg/entry/}, 'is set outside pg/entry'],
+	[qr/(?<![\w.>])(\w+_hook|BIFANG_\w+_HOOK)\b/, qr{^(?!pg/)|^pg/entry/|^pg/server/version[.]h}, 'is set outside pg/entry'],
 	[qr/\b(Register(?:Xact|SubXact|ResourceRelease)Callback)\b/, qr{^pg/entry/}, 'is called outside pg/entry'],
 	[qr/\b(MemoryContextRegisterResetCallback)\s*\(\s*(?:Top|Cur)TransactionContext/, $forgets_memory, 'acts as a transaction callback outside pg/entry'],
 	[qr/\b(load_external_function|lookup_external_function)\b/, qr{^pg/entry/}, 'calls by name, past the order of the folders'],

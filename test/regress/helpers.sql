@@ -21,7 +21,7 @@ END$$;
 -- A line of a plan without what depends on the server's version: the names of values that are known
 -- when the query runs, decimals of row counts, how deep a node lies.
 CREATE FUNCTION plan_line(line text) RETURNS text LANGUAGE sql AS $$
-	SELECT regexp_replace(regexp_replace(ltrim(line), '\$\d+|\(InitPlan \d+\)\.col\d+', '$n', 'g'),
+	SELECT regexp_replace(regexp_replace(ltrim(line), '\$\d+|\(InitPlan \w+\)\.col\d+', '$n', 'g'),
 		'(rows=\d+)\.00\M', '\1', 'g')
 $$;
 
@@ -34,7 +34,7 @@ BEGIN
 	FOR line IN EXECUTE format('EXPLAIN (ANALYZE %s, COSTS off%s) %s', run::int,
 		CASE WHEN run THEN ', TIMING off, SUMMARY off, BUFFERS off' END, query)
 	LOOP
-		CONTINUE WHEN line !~ wanted OR line ~ unwanted;
+		CONTINUE WHEN line !~ wanted OR line ~ unwanted OR line ~ '^ *Replaces: ';
 		RETURN NEXT plan_line(line);
 	END LOOP;
 END$$;

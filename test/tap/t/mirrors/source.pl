@@ -146,6 +146,21 @@ sub periods
 	return;
 }
 
+sub excepted_and_repacked
+{
+	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
+	app('CREATE TABLE sent (id int PRIMARY KEY); CREATE TABLE held (id int PRIMARY KEY); INSERT INTO sent VALUES (1); INSERT INTO held VALUES (1)');
+	$source->safe_psql('postgres', 'CREATE PUBLICATION most FOR ALL TABLES EXCEPT (TABLE shop.held)');
+	sql("SELECT bifang.mirror_schema($arguments, 'most')");
+	follows('sent', 'a publication with EXCEPT');
+	is(sql(q{SELECT to_regclass('copy.held')}), q{}, 'an excepted table gets no mirror');
+	app('INSERT INTO sent VALUES (2); RESET ROLE; REPACK (CONCURRENTLY) sent; DELETE FROM sent WHERE id = 1');
+	follows('sent', 'REPACK (CONCURRENTLY)');
+	$source->safe_psql('postgres', 'ALTER PUBLICATION most SET ALL TABLES');
+	await(q{SELECT state = 'following' FROM bifang.mirrors WHERE source_name = 'shop.held'});
+	return follows('held', 'a table that leaves EXCEPT');
+}
+
 rules();
 periods();
 reports();
@@ -160,4 +175,5 @@ overlapping('a given one', sub {
 	unseen($worker, 'CREATE TABLE jobs (id int PRIMARY KEY)', 'INSERT INTO jobs VALUES (1)');
 	app('ALTER PUBLICATION given ADD TABLE jobs');
 });
+excepted_and_repacked() if app('SHOW server_version_num') >= 190_000;
 done_testing();

@@ -33,6 +33,7 @@ my %VALUES = (
 	tid => [ '(9,1)', '(10,1)', '(9,10)' ], pg_lsn => [qw(9/0 10/0 9/A)], tsvector => [ 'b a', 'c', 'aa:1' ], tsquery => [ 'b & a', 'c', '!a' ], jsonpath => [ '$.a', '$[1]' ],
 	point => [ '(9,1)', '(10,1)' ], line => [ '{1,2,3}', '{2,1,0}' ], circle => [ '<(0,0),9>', '<(0,0),10>' ], xml => [ '<a/>', 'text' ], refcursor => [qw(b a)],
 	priority => [qw(low high medium)], 'priority[]' => [ '{high}', '{low,high}', '{}' ], 'public.colour' => [qw(red blue)], span => [ '9 days', '10 days' ]);
+$VALUES{oid8} = [ 9, 10, 11 ] if (run_command([ 'postgres', '--version' ]))[0] =~ /(\d+)/x && $1 >= 19;
 my @TYPES = sort keys %VALUES;
 
 sub sql { my ($sql) = @_; return said($here, $sql); }

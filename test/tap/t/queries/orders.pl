@@ -125,7 +125,7 @@ agree('nodes that rely on the sort of a window get it', 'in_any_order', 'Vector 
 	"SELECT word, n, jsonb_agg(n) OVER (ORDER BY word) -> -1, row_number() OVER (ORDER BY word) FROM ($counted WHERE id < 3000) s",
 	"SELECT word, jsonb_agg(n ORDER BY n) FROM ($counted) s GROUP BY word",
 	"$counted LIMIT 500");
-agree('stored rows stay in place', 'in_order', 'Vector Join', 'SELECT t.id, m FROM t LEFT JOIN (SELECT k, max(f) m FROM t GROUP BY 1) g USING (k)');
+agree('stored rows stay in place', 'in_order', 'Vector Join', 'SELECT t.id, m FROM t LEFT JOIN (SELECT k, max(f) m FROM t GROUP BY 1) g ON g.k = coalesce(t.k, -1)');
 is(sql(<<'SQL'), 't', 'a lake table gets its rows in the order of the statement');
 SET search_path = l;
 CREATE FOREIGN TABLE kept (word text, n bigint) SERVER lake;
@@ -159,9 +159,10 @@ agree('elements of rows that tie agree', 'in_any_order', 'Vector Aggregate',
 
 # ---- aggregates that share their work ----
 
-agree('correlations of the same pair, and of other pairs', 'in_any_order', 'Vector Aggregate',
+my $correlates = sql('SHOW server_version_num') < 190_000 ? 'Vector Aggregate' : 'Aggregate';
+agree('correlations of the same pair, and of other pairs', 'in_any_order', $correlates,
 	map { "SELECT corr(f, at), regr_slope(f, at), regr_slope(at, f), regr_sxy(f, id), corr(id, at), regr_syy(f, at) FILTER (WHERE id > 9) FROM t $_" } q{}, 'GROUP BY k');
-agree('also of infinite and of huge values', 'in_any_order', 'Vector Aggregate|overflow',
+agree('also of infinite and of huge values', 'in_any_order', "$correlates|overflow",
 	map { "SELECT corr(CASE id WHEN 500 THEN float8 '$_' ELSE f END, at) FROM t GROUP BY k" } qw(Infinity NaN 1e200));
 agree('percentiles share their passes over more values than fit', 'in_any_order', 'Vector Aggregate',
 	map { "SELECT percentile_cont(ARRAY[0, 0.1, 0.2, 0.33333, 0.5, 0.6, 0.7, 0.8, 0.999, 1]) WITHIN GROUP (ORDER BY hashint4(id * n)), "

@@ -1,4 +1,4 @@
-# The SQL that PostgreSQL 16, 17 and 18 added: each statement gives on a lake table what it gives on an ordinary one, or is refused.
+# The SQL that PostgreSQL 16 to 19 added: each statement gives on a lake table what it gives on an ordinary one, or is refused.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -156,6 +156,46 @@ gives(18, 'a virtual column of a Parquet table', "SELECT bifang.export_parquet('
 	CREATE TABLE h AS SELECT 0 AS v; UPDATE h SET v = g FROM t; COPY (TABLE h) TO STDOUT; ALTER TABLE t $expression TABLE t", '1 (1,2)|2 2 2 1|100');
 gives(18, 'a virtual column of a table that is only read', "CREATE TABLE! u (id int) ON!; INSERT INTO u VALUES (1); FLUSH! u;
 	CREATE TABLE! t $virtual ON! OPTIONS (\"table\" 'u', ref 'main'); ANALYZE t; TABLE t", '1|2');
+
+# Enough rows for the vector engine.
+my $many = q{CREATE TABLE! t (id int NOT NULL, k int NOT NULL, v int, b bytea, j jsonb) ON!;
+	INSERT INTO t SELECT i, i % 7, nullif(i % 3, 0) * i, decode(md5(i::text), 'hex'), jsonb_build_object('a', ' X' || i % 2) FROM generate_series(1, 30000) i;
+	FLUSH! t; CREATE TABLE! d (k int NOT NULL, name text) ON!; INSERT INTO d SELECT i, i % 2 FROM generate_series(0, 5) i; FLUSH! d; ANALYZE t, d;};
+my $grouped = 'SELECT name, sum(v), count(*) FROM t JOIN d USING (k) GROUP BY 1 ORDER BY 1';
+
+as_heap(19, 'IGNORE NULLS', $many . join q{}, map { "SELECT count(x), sum(x) FROM (SELECT $_ OVER (PARTITION BY k ORDER BY id) x FROM t) s;" }
+	map { ("$_ IGNORE NULLS", "$_ RESPECT NULLS") } 'lag(v)', 'lead(v, 2)', 'first_value(v)', 'last_value(v)', 'nth_value(v, 2)');
+as_heap(19, 'new plans of joins', "$many $grouped; CREATE TABLE h (k int NOT NULL); INSERT INTO h VALUES (1), (1), (2);
+	SELECT count(*) FROM t WHERE k NOT IN (TABLE h); SELECT count(*) FROM t WHERE coalesce(v, 1) NOT IN (TABLE h); SELECT count(*) FROM h WHERE k + 2 NOT IN (SELECT v FROM t);
+	SELECT count(*) FROM t LEFT JOIN h ON h.k < t.k WHERE h.k IS NULL; SELECT count(*) FROM d WHERE k IN (SELECT k FROM t); SET bifang.vector_joins = off; $grouped");
+unlike(results("$many EXPLAIN $grouped", 1), qr/Partial|!/x, 'no partial aggregate takes a join from the vector engine') if $major >= 19;
+as_heap(19, 'new functions and casts', $many . q{SELECT max(encode(b, 'base64url') COLLATE "C"), max(encode(b, 'base32hex') COLLATE "C"), max(b::uuid::bytea) FROM t;
+	SELECT max((k - 1)::int8::oid8), count(DISTINCT k::oid8) FROM t; SELECT sum(error_on_null(v)) FROM t; SELECT json_array(SELECT id FROM t WHERE k = 9);
+	SELECT count(*) FROM t WHERE j @@ '$.a.ltrim().lower() == "x1"'; SELECT count(*) FROM t WHERE j @? '$.a ? (@ == " x1".upper())'});
+as_heap(19, 'moments of a constant', $many . 'SELECT corr(x, id), regr_slope(id, x), covar_pop(x, id), variance(x) = 0 FROM (SELECT id, k * 0 + 0.1::float8 AS x FROM t) s');
+gives(19, 'ON CONFLICT DO SELECT', "$upserts INSERT INTO $_ VALUES (1, 11) ON CONFLICT (id) DO SELECT RETURNING v; SELECT v FROM t", '10 0A000 !') for qw(t p);
+as_heap(19, 'a CHECK that becomes ENFORCED', "CREATE TABLE p (id int CONSTRAINT c CHECK (id > 1) NOT ENFORCED) PARTITION BY LIST (id); $part INSERT INTO p VALUES (1);
+	ALTER TABLE p ALTER CONSTRAINT c ENFORCED; UPDATE t SET id = 2; ALTER TABLE p ALTER CONSTRAINT c ENFORCED; INSERT INTO t VALUES (1);
+	ALTER TABLE p ALTER CONSTRAINT c NOT ENFORCED; INSERT INTO t VALUES (1); TABLE p ORDER BY 1");
+as_heap(19, 'new options of COPY', "CREATE TABLE! t (id int, v int) ON!; COPY t FROM STDIN (HEADER 2, ON_ERROR set_null);\na\nb\n1\tx\n\\.\nCOPY t TO STDOUT (FORMAT json, FORCE_ARRAY)");
+gives(19, 'COPY of a partitioned table', "CREATE TABLE p (id int) PARTITION BY LIST (id); $part COPY p TO STDOUT", '42809 !');
+gives(19, 'REPACK', 'CREATE TABLE! t (id int) ON!; INSERT INTO t VALUES (1); REPACK t; REPACK (CONCURRENTLY) bifang.ledger; REPACK bifang.ledger; TABLE t', '1 42809 0A000 !');
+
+# The planner must not simplify a query by a NOT NULL that an earlier snapshot breaks.
+my $past = "CREATE TABLE p (id int, v int) PARTITION BY LIST (id); $part" . q{INSERT INTO t VALUES (1, NULL); FLUSH! t; SELECT clock_timestamp() AS earlier FROM pg_sleep(0.01) \gset
+	UPDATE t SET v = 1; FLUSH! t; ALTER TABLE p ALTER v SET NOT NULL; CREATE FUNCTION inlined() RETURNS SETOF t STABLE LANGUAGE sql AS 'TABLE t';
+	SET bifang.as_of_timestamp = :'earlier';};
+gives(15, "earlier NULLs in $_", "$past SELECT count(v), sum(coalesce(v, 5)) FROM $_; SELECT id FROM $_ WHERE v IS NULL; SELECT id FROM $_ WHERE v IS DISTINCT FROM 2;
+	SELECT count(*) FROM pg_am WHERE coalesce(oid::int, 0) NOT IN (SELECT v FROM $_)", '0|5 1 1 0') for 't', 'p', 'inlined()';
+gives(18, 'NOT NULL is valid after a plan and after a failed one', q{CREATE TABLE! t (v int NOT NULL) ON!; TABLE t; SELECT 1 / 0 FROM t; SELECT bifang.copy_table('lake', 'u', 't');
+	INSERT INTO u VALUES (NULL)}, '0 22012 23502 !');
+if ($major >= 19)
+{
+	$node->safe_psql('postgres', q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake; INSERT INTO wide VALUES (1e12);
+		CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null')});
+	my (undef, $out, $err) = outcome($node, 'SELECT count(n) FROM narrow;' x 2);
+	like("$err $out", qr/\A[^\n]*may\ overlook\ NULLs(?!.*WARNING).*\n0\z/sx, 'only the query that loads the library relies on NOT NULL, and warns');
+}
 
 if ($major >= 18)
 {
