@@ -12,7 +12,10 @@
 
 #include "pg/server/version.h"
 
-/* Registers the overlay's custom scan. Called once, when the library is loaded. */
+/*
+ * Registers the custom scan that returns a topic's changes that are not ingested yet. Called once,
+ * when the library is loaded.
+ */
 extern void bifang_overlay_init(void);
 /* The wrapper's GetForeignRelSize. For a table that a topic feeds with changes, it plans the
  * overlay of the changes that are not ingested yet. */

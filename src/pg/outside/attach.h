@@ -13,9 +13,11 @@
  * file. */
 extern const char *bifang_outside_attach(const BifangOptions *o, const char *dir,
 										 const BfIceOutside *outside, const BfIceProperties *own);
-/* Turns a table that was just made into the local copy of one that the catalog is to create. `name`
- * is the new table's directory below a warehouse, and `seed` is as for bf_ice_local_begin. Returns
- * the local copy's metadata file. */
+/*
+ * Turns a table that was just made into the local copy of one that the catalog is to create. `name`
+ * is the new table's directory below a warehouse, and `seed` is the result of numbering its fields
+ * (bf_ice_local_number_fields). Returns the local copy's metadata file.
+ */
 extern const char *bifang_outside_begin(const BifangOptions *o, const char *metadata_path,
 										const char *name, int32 seed);
 /* Raises if the catalog is known to refuse a new table of the options' name. */

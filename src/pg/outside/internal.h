@@ -48,7 +48,7 @@ bifang_search_for(const BifangOptions *o, const BifangLakeTable *row, const BfIc
  * Returns true if it is found. It waits for a table that the catalog is known to have had.
  */
 extern bool bifang_search(BifangSearch *s, BfArena *a);
-/* Raises the error for a table that bifang_search has not found in its catalog. */
+/* Raises the error for a table that was not found in its outside catalog. */
 extern void bifang_search_refuse(const BifangSearch *s) BIFANG_NORETURN;
 /* Opens the local copy of `t`, merges the catalog's state `outside` into it, and returns it. */
 extern BfIceLocalCopy
@@ -88,7 +88,9 @@ extern void bifang_outside_remove_abandoned(const BifangTable *t, bool has_conse
  */
 extern bool
 bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable *t, int32 n_max);
-/* Makes the changes of withdrawn snapshots pending again. `seen` is their base's sequence number.
+/*
+ * Makes the changes of withdrawn snapshots, which will never be delivered, pending again. `seen` is
+ * their base's sequence number.
  */
 extern void bifang_outside_withdraw(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
 									const BfIceMerge *how, int64 seen);

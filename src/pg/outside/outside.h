@@ -93,8 +93,8 @@ extern uint64 bifang_outside_withdrawals;
 /* deliver.c */
 
 /*
- * Sends a queued operation to the outside catalog, with its role's user mapping. Then deletes this
- * intent and all intents that it settles. Raises if the catalog refuses, or if the outcome stays
+ * Sends a queued operation to the outside catalog, with its role's user mapping. Then dequeues it,
+ * and all other operations that it settles. Raises if the catalog refuses, or if the outcome stays
  * unknown.
  */
 extern void bifang_outside_deliver(const BifangIntent *intent);

@@ -51,7 +51,7 @@ extern bool bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNum
 extern int32 bifang_average_width(Oid relid, AttrNumber attnum);
 /* Adds a path that needs no sort if the table's rows are stored in the query's order. */
 extern void bifang_add_sorted_path(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
-/* Takes the parallel paths away from a scan that threads will read. */
+/* Removes the parallel paths of a scan that threads will read. */
 extern void bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
 /*
  * Adds a hash join path at its vectorized cost, and removes nested loops that a wrong estimate
@@ -59,7 +59,9 @@ extern void bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const Rang
  */
 extern void bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer,
 								  RelOptInfo *inner, JoinType type, JoinPathExtraData *extra);
-/* Chooses the order of joins on vectors. Returns NULL to leave the search to the server. */
+/*
+ * Chooses the join order for vectorized execution. Returns NULL to leave the search to the server.
+ */
 extern RelOptInfo *bifang_search_joins(PlannerInfo *root, List *rels);
 
 /* True if a part of the plan might run vectorized. Called for every statement of the session. */
@@ -69,8 +71,8 @@ extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);
  */
 extern PlannedStmt *bifang_vectors_rewrite(const PlannedStmt *planned, int eflags);
 /*
- * True if a top join (a subquery with ORDER BY and LIMIT, as a join) would be left to PostgreSQL's
- * executor, which rereads all candidates for each outer row.
+ * True if a top-N join (a subquery with ORDER BY and LIMIT, as a join) would be left to
+ * PostgreSQL's executor, which rereads all candidates for each outer row.
  */
 extern bool bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls);
 

@@ -17,8 +17,8 @@
 extern void bifang_activity_count(void);
 
 /*
- * Returns the counters of a foreign server of this database, as bf_activity_of() does. Needs a
- * transaction.
+ * Returns the activity counters of a foreign server of this database, and claims a slot for them if
+ * needed. If none is free, it returns dummy counters. Needs a transaction.
  */
 extern BfActivity *bifang_activity_of_server(Oid serverid);
 /*
@@ -31,7 +31,7 @@ extern void bifang_activity_track_store(BfStore *store, Oid serverid);
 /* Frees the totals of this database's dropped servers. */
 extern void bifang_activity_forget_servers(void);
 
-/* Returns all slots for totals, also the free ones. */
+/* Returns the shared array of all servers' activity counters, including the free slots. */
 extern BfActivities bifang_activities(void);
 
 #endif

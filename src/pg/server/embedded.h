@@ -19,7 +19,7 @@
  * cluster has neither.
  */
 extern const char *bifang_embedded_danger(const char *dir);
-/* Reports the message of bifang_embedded_danger(), if any, as a WARNING. */
+/* Warns if `dir` is in the data directory, and its files would miss a standby or a WAL archive. */
 extern void bifang_warn_of_embedded(const char *dir);
 
 #endif

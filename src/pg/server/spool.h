@@ -10,8 +10,8 @@
 #include "engine/spill/spool.h"
 
 /*
- * Creates a spool over a temporary file. Threads may use the spool while `cxt` exists. Its users'
- * arenas must be freed before `cxt`.
+ * Creates a query's memory budget with its spill file (a spool). Threads may use the spool while
+ * `cxt` exists. Its users' arenas must be freed before `cxt`.
  */
 extern BfSpool *bifang_spool_new(MemoryContext cxt);
 /*

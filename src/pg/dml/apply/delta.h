@@ -49,7 +49,10 @@ typedef struct BifangDeltaSource
 	int64 time;
 } BifangDeltaSource;
 
-/* Creates an empty delta. The delta lives as long as the current memory context. */
+/*
+ * Creates an empty delta (the last change of each key). It lives as long as the current memory
+ * context.
+ */
 extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
 
 /*
@@ -67,7 +70,7 @@ extern void bifang_delta_truncate(BifangDelta *d);
  */
 extern bool bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row);
 
-/* Writes the delta into its table, and empties it. */
+/* Applies the collected changes to their table, and empties the delta. */
 extern void bifang_delta_write(BifangDelta *d);
 
 /*

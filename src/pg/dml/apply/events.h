@@ -42,16 +42,17 @@ typedef struct BifangEvents
 	/* The members below are the results of bifang_events_read. */
 	bool *has_value; /* for each column of `desc`, set if any row had a value; may be NULL */
 	int64 n_changes;
-	int64 n_rows;	/* number of changes other than deletes and truncates */
-	bool rereading; /* the records that are being read are also read at another time */
+	int64 n_rows; /* number of changes other than deletes and truncates */
+	/* The records are also read in another pass, so this pass does not count them. */
+	bool rereading;
 } BifangEvents;
 
 extern bool bifang_feed_has_changes(const BifangOptions *feed, Relation table);
 /* Maps the feed's columns to the table's columns of the same name, for BifangEvents.attnums. */
 extern AttrNumber *bifang_events_columns(Relation feed, Relation table);
 /*
- * Reads the feed's records into e->delta, as a scan under e->snap would see them. The snapshot must
- * have pins (server/pins.h).
+ * Reads the topic's change events into e->delta, as a scan under e->snap would see them. The
+ * topic's offsets must be pinned for the snapshot (server/pins.h).
  */
 extern void bifang_events_read(BifangEvents *e);
 /*

@@ -48,8 +48,8 @@ extern char *bifang_row_key_describe(const BifangKeyColumns *k, const Datum *key
 extern char *bifang_row_key_text(const BifangKeyColumns *k, TupleTableSlot *row);
 
 /*
- * Callback for each row that bifang_row_keys_fetch finds. `row` has the key and the wanted columns,
- * until the function returns. False ends the scan.
+ * Callback for each row that a look-up by primary keys finds. `row` has the key and the wanted
+ * columns, until the function returns. False ends the scan.
  */
 typedef bool (*BifangFoundFn)(void *arg, const Datum *key, const TupleTableSlot *row);
 

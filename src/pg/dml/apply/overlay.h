@@ -21,7 +21,7 @@
 typedef struct BifangOverlay
 {
 	BifangDelta *delta;
-	List *feeds;   /* BifangOptions *; the position of a feed is its origin in the delta */
+	List *feeds;   /* BifangOptions *; a feed's position is the `origin` of its changes */
 	List *attnums; /* each feed's column mapping, as in BifangEvents.attnums */
 } BifangOverlay;
 

@@ -18,7 +18,7 @@
  * state of the table's last job. It is updated for the next one, and must outlive an error.
  *
  * If `setback` is NULL, a user's session runs the job. It waits for running statements until
- * lock_timeout, and raises 55P03 where a worker gives way.
+ * lock_timeout, and raises 55P03 where a worker would cancel itself.
  */
 extern void bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback);
 /* True if this backend is running a job that moves the table's rows. */
@@ -44,7 +44,10 @@ extern void bifang_concurrent_move_finish(void);
  */
 extern bool bifang_concurrent_move_abort(void);
 
-/* Ends the job with an error, so that it is tried again later. */
+/*
+ * Cancels the flush or compaction with an error, in favour of concurrent writers, so that it is
+ * tried again later.
+ */
 extern BIFANG_NORETURN void bifang_give_way(void);
 /* Cancels the job if the statement that made the previous job yield is still running. */
 extern void bifang_give_way_if_blocked(void);

@@ -59,8 +59,8 @@ typedef struct BifangClaimant
  */
 extern void bifang_rewrite_conflicts_find(BfArena *a, const BifangClaimant *c, BfMap *out);
 /*
- * Raises a serialization failure if one of the statement's rows is in `rivals`, the result of
- * bifang_rewrite_conflicts_find.
+ * Raises a serialization failure if one of the statement's rows is in `rivals`, the digests of the
+ * rows that other transactions have deleted or locked.
  */
 extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRecord *own);
 

@@ -102,8 +102,8 @@ extern bool bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int6
 extern void bifang_deleter_note(BifangRowDeleter *t, int64 ledger_id, int64 first,
 								const int32 *order, int32 n, const bool *replaces);
 /*
- * Stores the row positions from bifang_deleter_note in the catalog. Call it in the statement's own
- * subtransaction.
+ * Stores the noted positions of the statement's new row versions in the catalog. Call it in the
+ * statement's own subtransaction.
  */
 extern void bifang_deleter_record(BifangRowDeleter *t);
 extern void bifang_deleter_end(BifangRowDeleter *t);

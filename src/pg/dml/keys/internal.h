@@ -81,7 +81,7 @@ typedef struct BifangKeySort BifangKeySort;
 /* Begins a sort of keys that may use maintenance_work_mem / shares. Equal keys keep their order. */
 extern BifangKeySort *bifang_key_sort_begin(int shares);
 extern void bifang_key_sort_put(BifangKeySort *s, const BfPkItem *item);
-/* Goes to the first item, after the last put. */
+/* Positions the sort at its first key. Call it after all keys are added. */
 extern void bifang_key_sort_rewind(BifangKeySort *s);
 /* Returns the next item. False: there are no more. */
 extern bool bifang_key_sort_next(BifangKeySort *s, BfPkItem *out);
@@ -140,8 +140,11 @@ bifang_do_update_done(BifangDoUpdate *d, TupleTableSlot *row, bool is_updated);
 
 /* unique.c */
 
-/* Latches the key once no other transaction inserts or deletes a row of it, and returns its
- * BifangKeyPlace *. `newest` is the statement's own entry of the key, and may be NULL. */
+/*
+ * Takes the key's short-term lock once no other transaction inserts or deletes a row of it, and
+ * returns the positions of its rows, as BifangKeyPlace *. `newest` is the statement's own entry of
+ * the key, and may be NULL.
+ */
 extern List *bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest);
 /* Releases the key's latch, and then waits for transaction `running`, if that is valid. */
 extern void bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running);
@@ -193,7 +196,10 @@ typedef struct BifangGuard
 	BifangBuffered buffered;
 } BifangGuard;
 
-/* Keeps rows from moving, and opens the index of the table's newest state, unless it is open. */
+/*
+ * Blocks jobs that move rows, and opens the primary key index of the table's newest state, unless
+ * it is open.
+ */
 extern void bifang_guard_open(BifangGuard *u);
 /*
  * Closes the key index, and lets rows move again. `has_changed`: rows were deleted without the
@@ -244,12 +250,12 @@ typedef struct BifangUpsertSet
 	TupleTableSlot *old_row;
 } BifangUpsertSet;
 
-/* Opens the key guard, and finds the existing rows that have the proposed keys. */
+/* Opens the primary key index, and finds the existing rows that have the proposed keys. */
 extern void bifang_upsert_set_search(BifangUpsertSet *s);
-/* Frees the results of bifang_upsert_set_search, if any. */
+/* Frees the sorted keys and the matching old rows of a bulk upsert, if any. */
 extern void bifang_upsert_set_forget(BifangUpsertSet *s);
 
-/* Goes to the first proposed row and to the first old one. */
+/* Rewinds a bulk upsert to its first proposed row and its first matching old row. */
 extern void bifang_upsert_set_rewind(BifangUpsertSet *s);
 /* Reads the next proposed row into s->row. */
 extern void bifang_upsert_set_next_row(BifangUpsertSet *s);

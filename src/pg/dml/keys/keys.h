@@ -14,7 +14,7 @@
 #include "pg/table/table.h"
 #include "pg/table/write/modify.h"
 
-/* ---- columns.c: the columns of a foreign table that hold the key ---- */
+/* ---- the columns of a foreign table that hold the key (columns.c) ---- */
 
 /* Returns the attribute numbers of the key's columns, in key order; NIL if the table has no key. */
 extern List *bifang_key_attnums(Relation rel);
@@ -34,7 +34,7 @@ extern bool bifang_key_needs_literal(Oid typid, int32 typmod, Oid collation);
  */
 extern void bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfField *field);
 
-/* ---- build.c: keeping the key's index up to date ---- */
+/* ---- keeping the key's index up to date (build.c) ---- */
 
 /*
  * Indexes all rows that the key index lacks, and returns the index of the table's newest state. The
@@ -43,9 +43,9 @@ extern void bifang_keys_check_column(Relation rel, AttrNumber attnum, const BfFi
  */
 extern BifangKeyIndex *bifang_keys_complete(const BifangOptions *o, const BifangKey *key);
 /*
- * Indexes new files and merges runs, for optimize. If rows have `moved` from the log, it removes
- * their entries. Does nothing if the table has no key, or another transaction is building its
- * index.
+ * Adds new files to the key index and merges its sorted runs, for optimize. If rows have `moved`
+ * from the log, it removes their entries. Does nothing if the table has no key, or another
+ * transaction is building its index.
  */
 extern void bifang_keys_maintain(const BifangOptions *o, int64 table_id, bool moved);
 /*
@@ -58,10 +58,11 @@ extern void bifang_keys_purge(const BifangOptions *o, int64 table_id);
 extern void bifang_keys_index_new(const BifangOptions *o, int64 table_id, const BfIceTable *t,
 								  BfIceDataFile *files, int32 n);
 
-/* ---- verify.c: comparing the index with the rows ---- */
+/* ---- comparing the index with the rows (verify.c) ---- */
 
 /*
- * Returns the data files whose index runs do not have exactly their keys, as indexes into the plan.
+ * Returns the data files for which the key index does not have exactly their keys, as indexes into
+ * the plan.
  */
 extern List *bifang_keys_wrong_files(const BifangKeyIndex *x);
 /* Returns the number of rows of the log that cannot be found by their keys. */

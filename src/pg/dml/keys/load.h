@@ -23,8 +23,8 @@
  * or is NULL. */
 extern void bifang_keys_load(const BifangLoadSpec *spec, const BifangLedger *ledger);
 /*
- * Makes a load's run of keys visible to other writers, and waits for the key searches that are
- * under way.
+ * Makes a direct load's sorted keys visible to other writers, and waits for the key searches that
+ * are under way.
  */
 extern void bifang_keys_publish_run(BifangRunWriter *run, int64 table_id, int64 ledger_id);
 /*

@@ -40,7 +40,8 @@ extern BifangJsonUse bifang_json_use_of_value(Expr *jsonb, BfJsonFunction functi
  */
 extern bool bifang_json_use_of_path(Expr *e, BifangJsonUse *out);
 /*
- * True if any part of the expression reads from a JSON document, as bifang_json_use recognizes it.
+ * True if any part of the expression reads from a JSON document by constant keys, patterns or
+ * paths.
  */
 extern bool bifang_json_is_used(const Node *e);
 /* True if the expression casts the text of a JSON member to a date or a timestamp. */

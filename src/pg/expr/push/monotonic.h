@@ -31,7 +31,9 @@ typedef struct BifangMonotonicStep
 } BifangMonotonicStep;
 
 extern BifangMonotonicStep *bifang_step_new(BfStepKind kind, Expr *name);
-/* Appends the steps of a call or an operator, and returns its argument. NULL: it is not monotonic.
+/*
+ * Decomposes a function call or an operator into monotonic steps, which it appends, and returns its
+ * argument. Returns NULL if the function is not monotonic.
  */
 extern Node *bifang_steps_add(List **steps, const Expr *e);
 extern bool bifang_steps_have(const List *steps, BfStepKind kind);

@@ -26,7 +26,10 @@
  * they count only with `all`.
  */
 extern HTAB *bifang_named(List *ledgers, bool all);
-/* True if the file is in `named`, a result of bifang_named. Implements BifangIsNamed. */
+/*
+ * True if the file is in `named`, the set of files that the catalog references. Implements
+ * BifangIsNamed.
+ */
 extern bool bifang_is_named(void *named, BifangFileId id);
 
 /* unnamed.c */
@@ -78,10 +81,7 @@ extern List *bifang_stray_files(void);
 
 /* orphans.c */
 
-/*
- * Remove the orphan ledgers and offload files that bifang_orphan_ledgers and bifang_orphan_offloads
- * find.
- */
+/* Remove the ledger directories, and the offload files, that lost transactions have left behind. */
 extern void bifang_remove_orphan_ledgers(BifangGarbageRun *run);
 extern void bifang_remove_orphan_offloads(BifangFileSearch *files);
 

@@ -27,7 +27,7 @@ typedef struct BifangGarbageRun
 	bool removed_objects; /* objects of a table in a store were removed */
 } BifangGarbageRun;
 
-/* Begins a run, which lives in the current memory context. */
+/* Begins a round of garbage removal, whose state lives in the current memory context. */
 extern BifangGarbageRun bifang_garbage_run(void);
 /* Returns the set of the files that the catalog's rows reference (named.c). */
 extern HTAB *bifang_garbage_referenced(BifangGarbageRun *run);
@@ -41,7 +41,10 @@ extern bool bifang_garbage_has_waited(const BifangGarbage *g);
  * Moves the beginning of the recovery window (pg/catalog/work/window.h) past them. */
 extern List *bifang_garbage_take(List *due);
 
-/* Notes a failure and reports it at `elevel`. Raises a cancel, a lack of memory and an outage. */
+/*
+ * Notes a failure and reports it at `elevel`. A cancel, a lack of memory or a store's outage is
+ * raised as an error instead.
+ */
 extern void bifang_garbage_failed(BifangGarbageRun *run, int elevel, const BfError *err);
 /* Calls `work`, which needs the store of `path` on that server. False: it has failed, with a
  * warning, or was not tried. */

@@ -22,7 +22,8 @@ typedef struct BifangOptimizeRequest
 	bool is_routine;
 	/* Gets the result of the commit that `flush` asks for; may be NULL. */
 	struct BifangCommitResult *committed;
-	bool is_thinned; /* the caller has called bifang_job_history_begin, as a worker always has */
+	/* The caller keeps the snapshot history short (job_history.h), as a worker always does. */
+	bool is_thinned;
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult

@@ -52,11 +52,14 @@ typedef struct BifangRewritePass
 	/* The pass also rewrites subqueries that may be much cheaper than their joins. */
 	bool dares;
 	bool changed; /* the pass has made a rewrite */
-	/* Greatest factor by which a rewrite may seem costlier and still win; 0: none was doubtful. */
+	/*
+	 * Greatest factor by which a rewrite may seem costlier and still win; 0: all rewrites surely
+	 * gain.
+	 */
 	double factor;
 	ParamListInfo params; /* parameter values of a custom plan; may be NULL */
-	bool keeps_loops;	  /* the pass rewrites no subquery as a top join */
-	bool has_candidates;  /* the pass has rewritten a subquery as a top join */
+	bool keeps_loops;	  /* the pass rewrites no subquery as a top-N join */
+	bool has_candidates;  /* the pass has rewritten a subquery as a top-N join */
 } BifangRewritePass;
 
 /* A query whose own subqueries are being rewritten. */
@@ -173,8 +176,8 @@ extern Node *bifang_copy_for_sublevel(const void *node, int levels);
 extern bool bifang_take_correlation(const BifangLevel *level, Query *rows, List **correlated);
 extern Node *bifang_sublink(SubLinkType type, Query *q);
 /*
- * True if the pass allows a rewrite with this doubt factor (0: surely a gain). If so, records the
- * rewrite in the pass.
+ * True if the pass allows a rewrite that may lose: `doubt` is the factor by which it may seem
+ * costlier and still win, or 0 for a sure gain. If it is allowed, records the rewrite in the pass.
  */
 extern bool bifang_pass_allows_rewrite(BifangRewritePass *pass, double doubt);
 /*
@@ -276,8 +279,8 @@ extern int64 bifang_row_count(Node *clause, const BifangRewritePass *pass);
 /* True if the query returns whole JSON documents, with ORDER BY on a member and a LIMIT. */
 extern bool bifang_wants_first_documents(const Query *q);
 /*
- * For a query that passes bifang_wants_first_documents, adds a condition that finds the first rows
- * by reading only the ordering member, where that pays.
+ * For a query of whole JSON documents with ORDER BY on a member and a LIMIT, adds a condition that
+ * finds the first rows by reading only the ordering member, where that pays.
  */
 extern void bifang_find_first_documents(Query *q, BifangRewritePass *pass);
 

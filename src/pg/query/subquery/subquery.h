@@ -55,7 +55,7 @@ extern bool bifang_fails_by_parameter(Node *node, void *context);
  * only to recheck concurrently updated rows.
  */
 extern Node *bifang_without_rechecks(Node *node, void *context);
-/* True if the entry is the generated subquery that supplies the candidate rows of a top join. */
+/* True if the entry is the generated subquery that supplies the candidate rows of a top-N join. */
 extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
 
 #endif

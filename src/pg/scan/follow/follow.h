@@ -56,7 +56,7 @@ typedef struct BifangDisplaced
 typedef struct BifangFollowed
 {
 	List *displaced; /* BifangDisplaced *: the changes whose rows have moved */
-	List *places;	 /* the found rows, as a list for bifang_touched_with */
+	List *places;	 /* the rows' new positions, by file or ledger (bifang_touched_with) */
 	/* Reason of the first conflict, or NULL. The lists above omit the rows in conflict. */
 	const char *conflict;
 } BifangFollowed;
@@ -67,8 +67,9 @@ typedef struct BifangFollowed
  */
 extern BifangFollowed bifang_follow(const BifangFollowing *in);
 /*
- * Runs bifang_follow for the pending changes of a local copy, or of a view of one, and leaves
- * `displaced` empty. The session remembers the result. Any other table has no displaced rows.
+ * Finds where other engines have moved the rows of pending changes, in the local copy of an outside
+ * catalog's table or in a view of it. Leaves `displaced` empty. The session remembers the result.
+ * For any other table the result is empty.
  */
 extern BifangFollowed
 bifang_follow_pending(const BfIceTable *t, Oid relid, int64 table_id, Snapshot snap);

@@ -38,8 +38,8 @@ bifang_ledger_rows(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedge
 				   BfError *err) BF_MUST_CHECK;
 
 /*
- * Reads the given entries of a load, and lists the entries whose files are missing or damaged.
- * Raises other errors.
+ * Reads the given entries of a direct load, and lists the entries whose files are missing or
+ * damaged. Raises other errors.
  */
 struct BfGoneList;
 extern void bifang_load_gone(BfArena *a, Oid relid, const BfIceTable *t, const BifangLedger *l,

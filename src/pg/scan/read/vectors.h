@@ -51,10 +51,10 @@ typedef struct BifangTopN
 	bool of_all; /* no condition drops a row that has a value in the column */
 } BifangTopN;
 
-/* Lets an operator above read a planned scan in several runs, each with some of its tasks. */
+/* Lets an operator above read a planned scan in several passes, each with some of its tasks. */
 typedef struct BifangTaskChoice
 {
-	/* True if the current run reads only the chosen tasks. The scan then keeps its plan. */
+	/* True if the current pass reads only the chosen tasks. The scan then keeps its plan. */
 	bool (*applies)(const struct BifangTaskChoice *c);
 	BfScanList (*tasks)(const struct BifangTaskChoice *c);
 	BifangScan *scan; /* the scan while it is running; else NULL */
@@ -67,7 +67,7 @@ typedef struct BifangScanGroup
 	bool failed; /* the query's memory is being freed, so no scan may be touched */
 } BifangScanGroup;
 
-/* The arguments of bifang_scan_supply. All pointers are borrowed. */
+/* Configures how a scan feeds the vector engine. All pointers are borrowed. */
 typedef struct BifangSupplySpec
 {
 	const BfEngine *engine;
@@ -75,10 +75,10 @@ typedef struct BifangSupplySpec
 	EState *estate;
 	BifangScanGroup *group;
 	const List *columns; /* BifangColumn *: the columns to read */
-	const List *fields;	 /* BifangField *, one for each column, with consecutive lanes */
+	const List *fields;	 /* BifangField *, one for each column, in consecutive vectors */
 	int32 n_lanes;
 	BifangTopN top;
-	BifangTaskChoice *choice; /* chooses the tasks of each run; may be NULL */
+	BifangTaskChoice *choice; /* chooses the tasks of each pass; may be NULL */
 } BifangSupplySpec;
 
 /*

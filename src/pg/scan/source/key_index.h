@@ -26,13 +26,13 @@ typedef struct BifangIndexedRun
 {
 	BifangKeyRun run;
 	/*
-	 * For each file of the run, its index in the plan; -1: the file is gone, or an older run has it
-	 * too.
+	 * For each data file of this sorted run of keys, its index in the scan plan; -1: the file is
+	 * gone, or an older run has it too.
 	 */
 	int32 *in_plan;
 	int32 n_live_files;
 	int64 n_live_rows;
-	bool in_log; /* the run indexes a direct load that has not moved to main */
+	bool in_log; /* the keys are of a direct load that has not moved to branch main */
 } BifangIndexedRun;
 
 /* How far the index covers one state of the table. */
@@ -62,22 +62,23 @@ typedef struct BifangKeyIndex
 	BifangDeleted *deleted;
 	bool writes;
 	/*
-	 * For a writer: the index runs of direct loads that its snapshot does not show (keys/load.h).
+	 * For a writer: the sorted key runs of direct loads that its snapshot does not show
+	 * (keys/load.h).
 	 */
 	List *late_runs; /* BifangKeyRun * */
 	int64 loads_seen;
-	int64 own_load; /* the ledger whose run is not searched; 0 = none */
+	int64 own_load; /* ledger of the direct load whose keys are not searched; 0 = none */
 	BfMap ends;		/* a writer's cache of where ledgers ended before its statement */
-	bool only_log;	/* a walk leaves out the runs of data files */
+	bool only_log;	/* a search for many keys skips the keys of data files */
 } BifangKeyIndex;
 
-/* A place at which the key was stored. */
+/* The position of a row that has, or had, a given primary key. */
 typedef struct BifangKeyPlace
 {
 	BifangSource source;
 	int64 row;
 	int32 file;			   /* the data file's index in the plan; -1: the row is in a ledger */
-	BifangKeyEntry *entry; /* the key's index entry; NULL: the key was found in a run */
+	BifangKeyEntry *entry; /* the key's index entry; NULL: it was found in a sorted run */
 	BifangRowFate fate;
 	TransactionId running; /* a transaction that is inserting or deleting the row; else invalid */
 } BifangKeyPlace;
@@ -96,13 +97,13 @@ bifang_key_index(const BifangKey *key, Oid relid, const BifangLake *lake, Snapsh
 extern void bifang_key_index_begin(BifangKeyIndex *x, bool writes);
 extern void bifang_key_index_end(BifangKeyIndex *x);
 /*
- * Returns the places at which the key was stored, as palloc'd BifangKeyPlace *. A place may come
- * twice, and its ledger may be BIFANG_KEY_UNPLACED.
+ * Returns the row positions at which the key was stored, as palloc'd BifangKeyPlace *. A position
+ * may come twice, and its ledger may be BIFANG_KEY_UNPLACED.
  */
 extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
 /* True if the ledger's entry is a live row of the table. */
 extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry);
-/* True if the keys of the data file are in a run of the index. */
+/* True if the primary key index has the keys of the data file. */
 extern bool bifang_key_index_covers(const BifangKeyIndex *x, const BfIceDataFile *f);
 
 /* ---- many keys (key_walk.c) ---- */
@@ -111,15 +112,15 @@ typedef struct BifangKeyWalk BifangKeyWalk;
 
 /*
  * Begins a search for many keys in ascending order, after bifang_key_index_begin. The walk finds
- * the rows that its snapshot shows. With `is_late` it finds the places that other transactions have
+ * the rows that its snapshot shows. With `is_late` it finds the rows that other transactions have
  * added since, or are adding, whatever has become of them.
  */
 extern BifangKeyWalk *bifang_key_walk_begin(BifangKeyIndex *x, bool is_late);
 /* True if the index may have a key greater than the last key searched. */
 extern bool bifang_key_walk_has_more(const BifangKeyWalk *w);
 /*
- * Returns the places of a key. Each key must be greater than the last. The BifangKeyPlace * are
- * valid until the next call.
+ * Returns the row positions of a key. Each key must be greater than the last. The BifangKeyPlace *
+ * are valid until the next call.
  */
 extern List *bifang_key_walk_find(BifangKeyWalk *w, const BfPkKey *key);
 /* Is the row deleted or lost under the index's snapshot? */
@@ -127,12 +128,14 @@ extern bool bifang_key_walk_is_gone(BifangKeyWalk *w, const BifangKeyPlace *p);
 extern void bifang_key_walk_end(BifangKeyWalk *w);
 
 extern BifangSource bifang_key_index_source(const BifangKeyIndex *x, int32 file);
-/* Has the row moved to another place, or has the lake deleted it? */
+/* True if an indexed position is stale: the row has moved to Parquet, or is deleted in the lake. */
 extern bool bifang_key_index_has_lost(const BifangKeyIndex *x, const BifangKeyPlace *p);
-/* Returns the index runs of direct loads that the snapshot does not show, as BifangKeyRun *. */
+/*
+ * Returns the sorted key runs of direct loads that the snapshot does not show, as BifangKeyRun *.
+ */
 extern const List *bifang_key_index_late_runs(BifangKeyIndex *x);
 
-/* Notifies concurrent writers that a direct load has added a run to a key index. */
+/* Notifies concurrent writers that a direct load has added its keys to a key index. */
 extern void bifang_key_index_notify_load(void);
 
 #endif

@@ -24,8 +24,10 @@ extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute
 /* Warns of the columns of a new foreign table that probably do not read what was meant. */
 extern void bifang_records_check_columns(Oid relid);
 
-/* Makes a pinned scan read changes: it gets a last column of type bytea with a BfEvent. `key` has
- * the attribute numbers of the primary key. */
+/*
+ * Makes a scan of a topic, whose offsets are already fixed, decode change events: it gets a last
+ * column of type bytea with a BfEvent. `key` has the attribute numbers of the primary key.
+ */
 extern void bifang_records_as_changes(BifangScan *s, const List *key);
 
 /*

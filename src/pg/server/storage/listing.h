@@ -14,7 +14,7 @@
 
 typedef struct BifangListing BifangListing;
 
-/* Makes an empty listing in the current memory context, without a request. */
+/* Creates an empty cache of directory listings in the current memory context, without a request. */
 extern BifangListing *bifang_listing(BfStore *store);
 extern BfStore *bifang_listing_store(const BifangListing *l);
 
@@ -23,8 +23,8 @@ extern BfNames bifang_names_of_list(const List *list);
 /* Converts BfNames to a List of char *. The strings are copied. */
 extern List *bifang_list_of_names(BfNames names);
 /*
- * List the names in a directory, as bf_directory_names and bf_directory_keys do. With `deep`, the
- * caller will list the subdirectories too.
+ * List the names in a directory, sorted. The second function is for object stores, and includes
+ * keys with extra slashes. With `deep`, the caller will list the subdirectories too.
  */
 extern BfStatus bifang_listing_read(BifangListing *l, const char *dir, bool deep, List **names,
 									BfError *err) BF_MUST_CHECK;

@@ -17,7 +17,7 @@
  * It lives as long as the backend.
  */
 extern BfStoreHost *bifang_store_host(void);
-/* Returns the text's SHA-256 in hex, palloc'd, as BfStoreConfig.principal needs it. */
+/* Returns the text's SHA-256 in hex, palloc'd, as a fingerprint of a store's credentials. */
 extern char *bifang_store_principal(const char *text, size_t n);
 /*
  * Returns a copy of the store with request counters of its own, in `cxt`. It borrows the original's

@@ -75,8 +75,8 @@ extern BifangLeaseFiles
 bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *warehouse);
 
 /*
- * Test whether a later term exists, read the latest term and its heartbeat, and write the next
- * heartbeat. All three raise the store's errors.
+ * Test whether a later term (a holder's tenure of the lease) exists, read the latest term and its
+ * heartbeat, and write the next heartbeat. All three raise the store's errors.
  */
 extern bool bifang_lease_has_later_term(const BifangLeaseFiles *f);
 extern void bifang_lease_read_state(BifangLeaseFiles *f);

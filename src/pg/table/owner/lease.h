@@ -80,7 +80,10 @@ extern List *bifang_leases_to_keep(void);
  */
 extern void bifang_lease_keep(const BifangLease *lease);
 
-/* Adds the lease that a table's marker names to a list for bifang_leases_adopt(). */
+/*
+ * Adds the lease in a table's ownership marker to `foreign`, the other owners' leases that must
+ * expire before an adoption, and returns the list.
+ */
 extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid serverid,
 									  const char *warehouse);
 /*

@@ -27,7 +27,7 @@ typedef struct BifangLoading
 	int64 logs_since; /* the clock when n_logged was last 0 */
 	int64 filled_at;  /* the clock when the statement last filled a buffer; 0: never */
 	BifangLoad *open; /* the load that receives rows; NULL: rows go to the log */
-	List *all;		  /* BifangLoad *: the open load and the sealed loads */
+	List *all;		  /* BifangLoad *: the open direct load and the completed ones */
 } BifangLoading;
 
 /* A statement that writes a table. */
@@ -82,13 +82,13 @@ bifang_next_write(const BifangModify *m)
 	return next != &bifang_running_writes.head ? dlist_container(BifangModify, node, next) : NULL;
 }
 
-/* Empties the buffer into the open load, or into the log. */
+/* Writes the buffered rows to the open direct load, or into the log. */
 extern void bifang_modify_write_out(BifangModify *m);
 /* Writes out a full buffer, which counts as `rows` rows, and may switch to a direct load first. */
 extern void bifang_modify_write_full(BifangModify *m, int32 rows);
 extern void bifang_modify_seal_loads(BifangModify *m);
 /*
- * Seals and frees the statement's direct loads. Call it in the statement's own subtransaction,
+ * Completes and frees the statement's direct loads. Call it in the statement's own subtransaction,
  * where they cannot be lost.
  */
 extern void bifang_modify_end_loads(BifangModify *m);

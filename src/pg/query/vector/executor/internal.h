@@ -36,7 +36,10 @@ struct BifangTopNode
 	void *taker;
 };
 
-/* Finds the parameters that never change, and the CTEs that vectors can share. See statement.c. */
+/*
+ * Finds the parameters that never change, and the CTEs that vectorized nodes can share. See
+ * statement.c.
+ */
 extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
 /* Returns the JIT flags that the cost of the plan's non-vectorized part justifies. See jit.c. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);

@@ -18,7 +18,7 @@ typedef struct BifangBuilt
 	PlanState *node; /* the plan node; NULL: the operator only materializes rows */
 	BfOperator *op;
 	int plan_id; /* id of the subplan whose rows are materialized; else 0 */
-	/* Operator that materializes the rows for all runs and readers; may be NULL. */
+	/* Operator that materializes the rows for all rescans and readers; may be NULL. */
 	BfOperator *kept;
 	List *fields; /* the fields of the materialized rows, by column */
 	bool in_order;

@@ -32,22 +32,25 @@ typedef struct BifangFragment
 	BfOperator *op;
 	List *fields;  /* BifangField *: the columns that `op` produces */
 	List *outputs; /* the node's columns, as Expr * over the fields; NULL for an unneeded column */
-	bool in_order; /* each run gives its rows in the same order, which is the executor's */
+	bool in_order; /* each execution returns its rows in the same order, which is the executor's */
 } BifangFragment;
 
-/* Makes a fragment that has no operator yet. */
+/* Creates an empty fragment (the vectorized form of a plan node's rows), without an operator. */
 extern BifangFragment *bifang_fragment_new(BifangEngine *engine, ScanState *host);
-/* Adds a field, and returns a Var for it. */
+/* Adds a field (a column held in vectors), and returns a Var for it. */
 extern Expr *bifang_fragment_add(BifangFragment *f, BifangField field);
-/* Adds a field in the lanes behind those of the last field, and returns a Var for it. */
+/*
+ * Adds a field (a materialized column) in the vectors after those of the last field, and returns a
+ * Var for it.
+ */
 extern Expr *bifang_fragment_append(BifangFragment *f, BifangField field);
-/* Adds an output, and returns a Var for it. */
+/* Adds an output column, which is computed only when needed, and returns a Var for it. */
 extern Expr *bifang_fragment_output(BifangFragment *f, Expr *e);
-/* Returns the field that a Var stands for. */
+/* Returns the materialized column that a Var stands for. */
 extern const BifangField *bifang_fragment_field(const BifangFragment *f, const Expr *var);
 /*
- * Returns the number and kinds of the lanes of the fragment's fields, which must be consecutive
- * from lane 0.
+ * Returns the number and kinds of the vectors of the fragment's fields, which must be consecutive
+ * from vector 0.
  */
 extern BfShape bifang_fragment_shape(const BifangFragment *f);
 /*
@@ -69,15 +72,15 @@ extern void bifang_fragment_drop_others(BifangFragment *f, const Bitmapset *colu
  * NULL.
  */
 extern RowExpr *bifang_fragment_open_row(BifangFragment *f, int column);
-/* Drops the trailing fields that no output needs, and returns the number of remaining lanes. */
+/* Drops the trailing fields that no output needs, and returns the number of remaining vectors. */
 extern int32 bifang_fragment_trim_fields(BifangFragment *f);
 
 /* projection.c */
 
 /*
- * Drops the rows that fail the conditions, and makes fields of the expressions. Returns a Var for
- * each expression, or NULL for a NULL element. The fields that the outputs need come first, and
- * others are dropped.
+ * Drops the rows that fail the conditions, and computes the expressions into fields (materialized
+ * columns). Returns a Var for each expression, or NULL for a NULL element. The fields that the
+ * outputs need come first, and others are dropped.
  */
 extern List *bifang_fragment_compute(BifangFragment *f, List *conditions, List *exprs);
 /* Computes the expressions and all outputs into fields. Returns a Var for each expression. */
@@ -101,8 +104,8 @@ extern Expr *bifang_fragment_extend(BifangFragment *f, Expr *e);
  */
 extern Expr *bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb);
 /*
- * Appends a lane with a surrogate of the field's values, such as a comparable key, and returns the
- * lane's number.
+ * Appends a vector with a surrogate of the field's values, such as a comparable key, and returns
+ * the vector's number.
  */
 extern int32 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how);
 

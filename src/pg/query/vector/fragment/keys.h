@@ -7,7 +7,7 @@
 #include "engine/sort/order.h"
 #include "pg/query/vector/fragment/fragment.h"
 
-/* Maximum number of lanes that one grouping or sort key needs. */
+/* Maximum number of vectors that one grouping or sort key needs. */
 #define BIFANG_KEY_LANES_MAX 2
 
 typedef struct BifangRowKey
@@ -34,11 +34,13 @@ extern bool bifang_row_key_orders_groups(const BifangRowKey *key);
 extern bool bifang_row_key_descends(const BifangRowKey *key);
 
 /*
- * Appends to an IntList the lanes whose bits are equal for equal values of the field. It may add a
- * lane to the fragment.
+ * Appends to an IntList the vectors whose bits are equal for equal values of the field. It may add
+ * a vector to the fragment.
  */
 extern List *bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lanes);
-/* Appends a BfSortKey * for each lane that orders the field. It may add a lane to the fragment. */
+/*
+ * Appends a BfSortKey * for each vector that orders the field. It may add a vector to the fragment.
+ */
 extern List *
 bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order);
 extern BfOrder bifang_order_of(const List *order);

@@ -30,7 +30,7 @@ typedef struct BifangCachedScan
 	int branch;		/* the scan's position among the Append's inputs */
 	List *path;		/* the nodes from the aggregate's input to the scan, without the Append */
 	BfOperator *op; /* the scan's operator; NULL: the scan is not vectorized */
-	/* The members below are set anew for each run. */
+	/* The members below are set anew for each execution. */
 	bool is_wanted; /* the Append has not pruned the scan */
 	/* BfScanUnit *: all tasks; a file at the edge of a time window is split into sections. */
 	List *units;
@@ -57,7 +57,7 @@ typedef struct BifangGroupCache
 	PlanState *append; /* the Append above the scans; may be NULL */
 	List *sources;
 	List *thresholds;
-	/* The members below are set anew for each run. */
+	/* The members below are set anew for each execution. */
 	MemoryContext cxt;
 	List *files;   /* BfScanUnit *: the task of each element of core.files */
 	List *of_file; /* for each file, its BifangCachedScan */
@@ -110,21 +110,25 @@ extern void bifang_group_cache_make_keys(BifangGroupCache *m);
  * time).
  */
 extern List *bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs);
-/* Makes the scan note for each file whether its bounds decide the thresholds. */
+/*
+ * Makes the scan note for each file whether its bounds decide the comparisons of a column with a
+ * time inside the aggregates.
+ */
 extern void bifang_group_cache_ask(const BifangCachedScan *source);
 /*
  * Returns the bits of the conditions that the file's bounds decide: u->matches, with both the true
- * and the false bit of each decided threshold.
+ * and the false bit of each decided comparison with a time.
  */
 extern uint32 bifang_group_cache_settled(const BfScanUnit *u);
 /*
- * Returns a hash of a threshold with its current time and settings, or NULL if it cannot be part of
- * a cache key.
+ * Returns a hash of a comparison of a column with a time, including the time's current value and
+ * settings, or NULL if it cannot be part of a cache key.
  */
 extern char *bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpExpr *test);
 /*
- * Appends each threshold to a task's cache key: its outcome if the file's bounds decide it and its
- * digest is still BifangThreshold.digest, and else its digest in this run, from `digests`.
+ * Appends each comparison of a column with a time to a task's cache key: its outcome if the file's
+ * bounds decide it and its digest is still BifangThreshold.digest, and else its digest in this run,
+ * from `digests`.
  */
 extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m,
 												const List *digests, const BfScanUnit *u);
@@ -135,8 +139,8 @@ extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGrou
  * runs? */
 extern bool bifang_group_cache_is_fixed(Node *e);
 /*
- * Evaluates an expression that passes bifang_group_cache_is_fixed in the current memory context,
- * which may raise an error.
+ * Evaluates an expression that is constant while the plan runs (bifang_group_cache_is_fixed) to a
+ * Const in the current memory context. May raise an error.
  */
 extern Const *bifang_group_cache_value(Node *e, PlanState *ps);
 /*

@@ -32,8 +32,8 @@ typedef struct BifangCall
 /* calls.c */
 
 /*
- * Translates an aggregate or window function from bifang_find_calls() into a call. Returns NULL if
- * vectors cannot compute it.
+ * Translates an aggregate or window function from bifang_find_calls() into the engine's form.
+ * Returns NULL if it cannot be vectorized.
  */
 extern BifangCall *bifang_call_of(Node *node);
 /*
@@ -41,7 +41,7 @@ extern BifangCall *bifang_call_of(Node *node);
  * (array_agg(x ORDER BY y))[1] as a whole.
  */
 extern List *bifang_find_calls(void *e, List *found);
-/* Returns the position of a node in a result of bifang_find_calls(), or -1. */
+/* Returns the position of an aggregate or window function in the list `nodes`, or -1. */
 extern int bifang_call_position(const List *nodes, const Node *node);
 /*
  * Returns the name of the first aggregate or window function that cannot be vectorized, or NULL if
@@ -59,7 +59,7 @@ typedef struct BifangCalls
 {
 	BifangFragment *input;
 	BifangFragment *results; /* gets a field for each call's result */
-	int32 n_lanes;			 /* number of the operator's output lanes so far */
+	int32 n_lanes;			 /* number of the operator's output vectors so far */
 	List *list;				 /* BfCall *: the calls added so far */
 } BifangCalls;
 

@@ -30,7 +30,10 @@ extern const BifangNodeKind bifang_window_kind;
 /* kinds.c */
 
 extern BifangFragment *bifang_input(BifangNode *n, int input, Bitmapset *columns);
-/* Sets the demands of a node that reads all of its inputs before it gives a row. */
+/*
+ * Declares that the node reads its inputs to the end before it returns a row, and whether their
+ * order matters.
+ */
 extern void bifang_reads_all(BifangSubstitute *s, bool ordered);
 /* Returns the plan's target expressions, with NULL for each column that is not in `columns`. */
 extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
@@ -75,7 +78,7 @@ struct BifangFooters
 {
 	BfCountedRows unseen;
 	bool counts_values;
-	List *numbers; /* int32 *: a column's number, which the aggregate replaces with its lane */
+	List *numbers; /* int32 *: a column's number, which the aggregate replaces with its vector's */
 };
 
 /*
@@ -107,7 +110,7 @@ bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice 
 
 /* materialize.c */
 
-/* Computes the fragment's rows once, for all runs and readers. */
+/* Computes the fragment's rows once, for all rescans and readers. */
 extern void bifang_materialize(BifangFragment *f, BifangBuilt *built, bool ordered);
 extern BifangFragment *
 bifang_read_materialized(BifangNode *n, const BifangBuilt *built, const Bitmapset *columns);
@@ -137,7 +140,7 @@ typedef struct BifangJoin
 	/* The join keeps the row order of the first side, which is not hashed. */
 	bool keeps_order;
 	double build_rows;
-	const BifangSubstitute *top; /* the plan node of a top join; else NULL */
+	const BifangSubstitute *top; /* the plan node of a top-N join; else NULL */
 	int n_first;				 /* result: number of outputs before the second side's columns */
 } BifangJoin;
 

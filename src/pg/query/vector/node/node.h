@@ -73,7 +73,7 @@ typedef struct BifangSubstitute
 	CustomScanMethods methods;
 	const BifangNodeKind *kind;
 	BifangNodeDemands place;
-	bool keeps; /* the node's rows are the same in each run, and are computed once */
+	bool keeps; /* the node's rows are the same in each rescan, and are computed once */
 	/*
 	 * The node's inputs and the demands on each. Before `accept`, they are preset as for a node
 	 * that passes its input's rows on.
@@ -89,11 +89,11 @@ typedef struct BifangSubstitute
 	bool presorted; /* the input comes in the order that the server's node needs */
 	bool swapped;	/* the join hashes its outer input */
 	/*
-	 * For a top join (ORDER BY and LIMIT over the second input, per outer row), its Limit; else
+	 * For a top-N join (ORDER BY and LIMIT over the second input, per outer row), its Limit; else
 	 * NULL.
 	 */
 	const Limit *top;
-	OpExpr *bound; /* a top join's inequality, with the first input's side first; may be NULL */
+	OpExpr *bound; /* a top-N join's inequality, with the first input's side first; may be NULL */
 } BifangSubstitute;
 
 typedef struct BifangNode
@@ -190,8 +190,10 @@ extern bool bifang_plan_has_effects(const BifangStatement *s, const Plan *plan);
 extern bool bifang_conditions_have_effects(const BifangStatement *s, const Plan *plan);
 /* True if the plan has a parameter that can change, so that it may run again. */
 extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *plan);
-/* Are the plan's rows, and the values of `exprs` over them, the same in each run? `exprs` is an
- * expression, a list or NULL. */
+/*
+ * Are the plan's rows, and the values of `exprs` over them, the same in each rescan? `exprs` is an
+ * expression, a list or NULL.
+ */
 extern bool bifang_may_materialize(const BifangStatement *s, const Plan *plan, const void *exprs);
 /*
  * Returns the node's columns that have side effects, and so must be computed even if they are not
@@ -201,7 +203,7 @@ extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Pl
 /*
  * Returns why vectorizing the node could change the statement's behaviour, or NULL if it could not.
  * The reasons are volatile functions, a setting that the statement changes, and a hashed subquery
- * that changes between runs. Called after `accept`.
+ * that changes between rescans. Called after `accept`.
  */
 extern const char *bifang_effects_refusal(const BifangSubstitute *s);
 
@@ -211,8 +213,8 @@ extern const char *bifang_effects_refusal(const BifangSubstitute *s);
  */
 extern bool bifang_appends_on_vectors(const Plan *plan, const BifangNodeDemands *place);
 /*
- * Recognize the scan of a top join's candidates, and the nested loop that the planner expects to
- * run as a top join. See top_join.c.
+ * Recognize the scan of a top-N join's candidates, and the nested loop that the planner expects to
+ * run as a top-N join. See top_join.c.
  */
 extern bool bifang_scans_candidates(const Plan *plan, const List *rtable);
 extern bool bifang_is_top_join(const Plan *plan, const List *rtable);
