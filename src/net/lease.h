@@ -38,8 +38,10 @@ typedef struct BfLeaseSource
  * rejected. That lease is renewed, unless another caller has done so meanwhile. */
 extern BfStatus bf_lease_get(const BfNetHost *net, BfArena *a, const BfLeaseSource *source,
 							 const char *refused, BfLease *out, BfError *err) BF_MUST_CHECK;
-/* Sets the shared-memory cache in which processes share their leases. With NULL, the default, each
- * process caches its own. */
+/*
+ * Sets the shared-memory cache in which processes share expiring credentials. With NULL, the
+ * default, each process caches its own.
+ */
 extern void bf_lease_share(const BfNetHost *net, BfStash *stash);
 
 #endif

@@ -34,7 +34,10 @@ typedef struct BfChangeRow
 	BfView detail;
 	/* Sequence number of the branch's snapshot that published the change; 0 = pending. */
 	int64_t sequence_number;
-	/* Main's snapshot at publication; while pending, the result of bifang_change_seen. */
+	/*
+	 * Main's snapshot at publication; while pending, the outside catalog's sequence number that the
+	 * statement saw (bifang_change_seen).
+	 */
 	int64_t snapshot_id;
 	int64_t made_at; /* when the change was made, as a TimestampTz */
 	/* The members below are set only in the lists of pending and of published changes. */
@@ -82,8 +85,10 @@ bf_change_drops_file(const BfChangeRow *c)
 
 /* Returns a copy of the change for rows that have moved to `file`, ready to be inserted. */
 extern BfChangeRow bf_change_copy(const BfChangeRow *c, BfRowSource file);
-/* Finds the next range of an AFTER change's entries that have replaced a row. `order` is the
- * change's detail, and *at begins as 0. */
+/*
+ * Finds the next range of an AFTER change's entries that have replaced a row, or returns false if
+ * none is left. `order` is the change's detail, and *at begins as 0.
+ */
 extern bool
 bf_change_next_successors(const BfChangeRow *c, BfView order, int64_t *at, BfRange *out);
 /* Returns `digest` with the change added. The order of the changes does not matter. */

@@ -13,9 +13,9 @@
 extern BfStatus bf_scan_add_file_rows(BfScanList *l, const BfIceDataFile *f, BfRangeSet rows,
 									  BfError *err) BF_MUST_CHECK;
 /*
- * Adds a scan task for the entries in `rows` that the pinned ledger has and that are not lost.
- * `ledger` may be NULL. An entry beyond its end belongs to a row that a running statement has just
- * added.
+ * Adds a scan task for the entries in `rows` that the ledger has for this scan and that are not
+ * lost. `ledger` may be NULL. An entry beyond its end belongs to a row that a running statement has
+ * just added.
  */
 extern BfStatus bf_scan_add_ledger_rows(BfScanList *l, const BfScanLedger *ledger, BfRangeSet rows,
 										BfError *err) BF_MUST_CHECK;

@@ -61,7 +61,7 @@ typedef struct BfScanEstimate
 	double matches;	  /* rows that pass the predicate */
 	double file_part; /* fraction of the files' rows that is decoded */
 	double log_part;  /* fraction of the logs' rows that is decoded */
-	/* Fraction of the cached rows that a rescan looks at; needed only with > 2 runs. */
+	/* Fraction of the cached rows that a rescan looks at; needed only if `runs` > 2. */
 	double cached_part;
 	double runs;
 	double keys;	  /* number of primary keys that the predicate names; 0: it allows any */
@@ -83,7 +83,7 @@ typedef struct BfScanCost
  * rows.
  */
 extern BfScanVolume bf_scan_volume(const BfScanList *l, bool of_logs, double rows);
-/* Returns the cost of one run of the scan. */
+/* Returns the cost of one execution of the scan. */
 extern BfScanCost bf_scan_cost(const BfScanEstimate *e, const BfCostUnits *units);
 /*
  * Returns the parallel divisor, as for the server's own scans: the number of workers plus the
@@ -95,10 +95,11 @@ extern double bf_scan_processes(int workers, bool leader_helps);
  * `bytes` in whole pages, or 0 if there is none.
  */
 extern void bf_scan_pins_estimate(BfScanPins *pins, double rows, double bytes, int64_t page_bytes);
-/* Estimates the rows of the whole list, if units 0, step, 2 * step ... had `seen` rows. */
+/* Estimates the rows of the whole task list, if tasks 0, step, 2 * step ... had `seen` rows. */
 extern double bf_scan_rows_by_sample(const BfScanList *l, int32_t step, double seen);
 /*
- * Return the number of rows of all pinned sources, and of all pinned ledgers, before any predicate.
+ * Return the number of rows of all the scan's sources (files or partitions), and of all its
+ * ledgers, before any predicate.
  */
 extern double bf_scan_source_rows(const BfScanPins *pins);
 extern double bf_scan_ledger_rows(const BfScanPins *pins);

@@ -22,8 +22,9 @@ extern BfStatus
 bf_scan_data_file(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 				  const BfProjection *columns, BfReader **out, BfError *err) BF_MUST_CHECK;
 /*
- * Opens a reader as bf_scan_data_file does, with a filter. The filter's row ranges save reading,
- * but a file without row groups returns rows outside them too.
+ * Opens a filtered reader for a data file. Applies no deletes, and verifies checksums and the
+ * manifest's row count. The filter's row ranges save reading, but a file without row groups returns
+ * rows outside them too.
  */
 extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, const BfIceDataFile *f,
 										   const BfProjection *columns, const BfRowFilter *what,

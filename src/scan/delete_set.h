@@ -20,7 +20,10 @@ typedef struct BfDeleteSet BfDeleteSet;
 extern BfStatus
 bf_delete_set_new(BfArena *a, const BfIceTable *table, bool verify_checksums, BfIoCounters *io,
 				  BfDeleteCounters *count, BfDeleteSet **out, BfError *err) BF_MUST_CHECK;
-/* Drops the set's references into the current plan. Call it before that plan is freed. */
+/*
+ * Drops the delete file cache's references into the current plan. Call it before that plan is
+ * freed.
+ */
 extern void bf_delete_set_replan(BfDeleteSet *s);
 /*
  * Loads the deletes that apply to a data file. *out is in `a`, or NULL if no row of the file is

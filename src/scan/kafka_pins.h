@@ -15,16 +15,16 @@
 #define BF_TOPIC_RECORD_BYTES 100
 
 /*
- * Fills `pins` with a source for each partition, with the offset ranges of `m`. `of_each` has a
- * probe record for each partition, or is NULL.
+ * Fills the scan's source list `pins` with the topic's partitions and the offset ranges of `m`.
+ * `of_each` has a probe record (which detects a replaced log) for each partition, or is NULL.
  */
 extern BfStatus
 bf_kafka_pins_fill(BfArena *a, const char *topic, const BfKafkaMoment *m,
 				   const BfKafkaWitness *of_each, BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 extern int64_t bf_kafka_piece_rows(const BfScanPins *pins);
 /*
- * Returns the partition's probe record, or failing that and with `or_moments`, the whole topic's.
- * Its partition is -1 if there is none.
+ * Returns the partition's probe record (which detects a replaced log), or failing that and with
+ * `or_moments`, the whole topic's. Its partition is -1 if there is none.
  */
 extern BfKafkaWitness
 bf_kafka_pinned_witness(const BfScanPins *pins, int32_t partition, bool or_moments);

@@ -20,7 +20,7 @@ extern bool bf_scan_offloads_fit(const char *x, const char *y);
  */
 extern BfStatus bf_scan_offload_pin(BfArena *a, BfStore *store, const char *path, BfScanLedger *out,
 									BfError *err) BF_MUST_CHECK;
-/* Adds scan tasks for all entries of the pinned offload files. */
+/* Adds scan tasks for all entries of the offload files that `pins` lists. */
 extern BfStatus
 bf_scan_plan_offloads(BfScanList *list, const BfScanPins *pins, BfError *err) BF_MUST_CHECK;
 

@@ -22,8 +22,10 @@ bf_order_rank(int64_t value, bool descending)
 /* Begins a check that the list's tasks hold their rows in order. The list is borrowed. */
 extern BfStatus bf_order_proof_new(BfArena *a, BfScanList *list, bool descending,
 								   BfOrderProof **out, BfError *err) BF_MUST_CHECK;
-/* Adds the task's next n values, of which those in `rows` count. `valid` may be NULL. Returns false
- * if one is out of order. */
+/*
+ * Checks the order of the task's next n values, as selected by `rows`. `valid` may be NULL. Returns
+ * false if a value is NULL or out of order.
+ */
 extern bool bf_order_proof_add(BfOrderProof *p, const BfScanUnit *task, const int64_t *values,
 							   const uint64_t *valid, const uint64_t *rows, int32_t n);
 /*

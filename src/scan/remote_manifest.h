@@ -42,7 +42,7 @@ typedef struct BfServedManifest
 
 /*
  * A parsed row of the manifest. It describes a data file, or if `file` is NULL, the ledger that was
- * last added to the pins.
+ * last added to BfServedManifest.pins.
  */
 typedef struct BfServedPart
 {

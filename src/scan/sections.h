@@ -18,25 +18,26 @@ typedef struct BfSectionRule
 	uint32_t conditions; /* the bits of BfScanUnit.matches that are asked for */
 	/* For each condition's bit, a predicate for the rows that fail the condition. */
 	const BfPred *const *misses;
-	/* For each condition on a member, by bit, a filter for the rows that fail it. */
+	/* For each condition on a JSON member, by bit, a filter for the rows that fail it. */
 	const BfRowFilter *member_misses;
 	int64_t rows_min; /* minimum number of rows in a section */
 	bool is_changing; /* rows of the file are being deleted */
 } BfSectionRule;
 
 /*
- * Returns the bits of the conditions that are on members. Manifests know nothing of members, so
- * only a file's footer can decide such a condition.
+ * Returns the bits of the conditions that are on JSON members. Manifests know nothing of members,
+ * so only a file's footer can decide such a condition.
  */
 extern uint32_t bf_scan_member_windows(const BfRowFilter *member_misses);
 /*
- * Splits the task of a whole data file with row groups into *n sections. *n is 0 if that gains
- * nothing. The task itself gets the bits of the conditions on members that all its rows fulfil.
+ * Splits the task of a whole data file into *n sections of consecutive row groups. *n is 0 if that
+ * gains nothing. The task itself gets the bits of the conditions on JSON members that all its rows
+ * fulfil.
  */
 extern BfStatus
 bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const BfSectionRule *rule,
 				 BfScanUnit **out, int32_t *n, BfError *err) BF_MUST_CHECK;
-/* Gives each of a file's sections the digest of its deleted rows. */
+/* Stores in each of a file's sections (ranges of row groups) a hash of its deleted rows. */
 extern void bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRows *deleted);
 
 #endif

@@ -26,7 +26,7 @@ typedef struct BfAccessResult
 	BfError failure;
 } BfAccessResult;
 
-/* The inputs and results of bf_store_check_access. */
+/* The inputs and results of a test of the permissions on a directory. */
 typedef struct BfAccessCheck
 {
 	BfStore *store;

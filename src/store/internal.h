@@ -7,7 +7,7 @@
 #include "store/driver.h"
 #include "store/outbox.h"
 
-/* The callbacks with which an outbox uploads its files. */
+/* The callbacks with which the outbox (the background upload queue) uploads its files. */
 typedef struct BfiUploader
 {
 	/* Starts the upload of a whole file. *running is NULL if the file is durable already. The bytes
@@ -20,11 +20,15 @@ typedef struct BfiUploader
 
 extern BfStatus bfi_outbox_open(BfArena *a, BfStoreHost *host, BfiUploader uploader, bool holds,
 								BfOutbox **out, BfError *err) BF_MUST_CHECK;
-/* Copies the bytes into the store's outbox, and starts to upload them as the file `uri`. */
+/*
+ * Copies the bytes into the background upload queue, and starts to upload them as the file `uri`.
+ */
 extern BfStatus
 bfi_outbox_send(BfStore *store, const char *uri, BfView bytes, BfError *err) BF_MUST_CHECK;
-/* Opens an in-memory copy of a file in the outbox, to be read through bfi_outbox_driver. *file is
- * NULL if the outbox lacks the file. Any thread may open a file that is not a draft. */
+/*
+ * Opens an in-memory copy of a file in the outbox, to be read through bfi_outbox_driver. *file is
+ * NULL if the outbox lacks the file. Any thread may open a file whose upload is not deferred.
+ */
 extern BfStatus bfi_outbox_open_file(BfArena *a, const BfFileRef *ref, void **file, int64_t *size,
 									 BfError *err) BF_MUST_CHECK;
 /* Drops the outbox's copy of a file that is being deleted. Call bf_outbox_wait first. */

@@ -35,15 +35,17 @@ typedef struct BfDraft
 	BfCleanup release;
 } BfDraft;
 
-/* Opens the process's outbox; none may be open yet. With `holds`, it accepts drafts. Freeing the
- * arena closes it without waiting, and drops the files that are not durable yet. The files' stores
- * must live as long as the arena. */
+/*
+ * Opens the process's background upload queue; none may be open yet. With `holds`, it accepts
+ * drafts (deferred uploads). Freeing the arena closes it without waiting, and drops the files that
+ * are not durable yet. The files' stores must live as long as the arena.
+ */
 extern BfStatus bf_outbox_open(BfArena *a, BfStoreHost *host, bool holds, BfOutbox **out,
 							   BfError *err) BF_MUST_CHECK;
 /* Uploads all files of the outbox and waits until they are durable. `o` may be NULL. */
 extern BfStatus bf_outbox_wait(BfOutbox *o, BfError *err) BF_MUST_CHECK;
 
-/* Returns the process's open outbox, or NULL if there is none or `store` is NULL. */
+/* Returns the process's background upload queue, or NULL if there is none or `store` is NULL. */
 static inline BfOutbox *
 bf_outbox_of(const BfStore *store)
 {
@@ -55,20 +57,27 @@ extern bool bf_outbox_holds(const BfStore *store);
 /* Adds a copy of the bytes as a draft, whose upload is deferred. Requires bf_outbox_holds. */
 extern BfStatus
 bf_outbox_hold_bytes(BfStore *store, const char *uri, BfView bytes, BfError *err) BF_MUST_CHECK;
-/* Adds an unserialized draft. It is uploaded only after all earlier files are durable, since
- * readers may find it by listing. The outbox owns draft.object, even on failure. Requires
- * bf_outbox_holds. */
+/*
+ * Adds an unserialized file as a draft, whose upload is deferred. It is uploaded only after all
+ * earlier files are durable, since readers may find it by listing. The outbox owns draft.object,
+ * even on failure. Requires bf_outbox_holds.
+ */
 extern BfStatus
 bf_outbox_hold(BfStore *store, const char *uri, BfDraft draft, BfError *err) BF_MUST_CHECK;
-/* True if the file is a draft whose upload has not started. */
+/* True if the file's upload is deferred and has not started. */
 extern bool bf_outbox_is_held(const BfStore *store, const char *uri);
-/* Returns the draft that bf_outbox_hold stored for the URI, or NULL. The result is valid until
- * another file is added to the outbox. */
+/*
+ * Returns the in-memory form of a file that was added unserialized (bf_outbox_hold), or NULL. The
+ * result is valid until another file is added to the outbox.
+ */
 extern const BfDraft *bf_outbox_draft(const BfStore *store, const char *uri);
 
-/* Marks a draft as still needed, so that the next bf_outbox_sweep does not discard it. */
+/* Marks a deferred upload as still needed, so that the next bf_outbox_sweep does not discard it. */
 extern void bf_outbox_keep(const BfStore *store, const char *uri);
-/* Discards the drafts whose URIs begin with the prefix, unless bf_outbox_keep marked them. */
+/*
+ * Discards the deferred uploads whose URIs begin with the prefix, unless bf_outbox_keep marked
+ * them. Clears all marks.
+ */
 extern void bf_outbox_sweep(const BfStore *store, const char *prefix);
 
 #endif

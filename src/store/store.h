@@ -113,8 +113,10 @@ typedef enum BfStoreCreate
 	/* bf_store_finish returns BF_ERR_CONFLICT if another writer's file has the name. */
 	BF_STORE_IF_ABSENT,
 	BF_STORE_REPLACE,
-	/* Like BF_STORE_IF_ABSENT, for a name that no other writer can choose. An open outbox may
-	 * upload the file in the background. */
+	/*
+	 * Creates a file that must not exist, under a name that no other writer can choose. An open
+	 * outbox may upload the file in the background.
+	 */
 	BF_STORE_UNIQUE
 } BfStoreCreate;
 

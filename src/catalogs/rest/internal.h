@@ -66,8 +66,10 @@ bfi_rest_run_call(const BfRest *r, BfHttpCall *call, BfArena *a, BfError *err) B
 /* Parses a response's body as JSON. Returns NULL if the body is not JSON. */
 extern json_t *bfi_rest_json_if_any(BfArena *a, const BfHttpResponse *response);
 
-/* session.c, whose functions may run on any thread. Sends the request with the session's
- * credentials. A response with any HTTP status gives BF_OK. */
+/*
+ * Sends the request with the session's credentials. A response with any HTTP status gives BF_OK.
+ * See session.c, whose functions may run on any thread.
+ */
 extern BfStatus bfi_rest_call(BfiRestCall *call, BfArena *a, BfError *err) BF_MUST_CHECK;
 /* Sends the request and returns the response's JSON object. A status other than 200 is an error,
  * whose message names the action `what`. */

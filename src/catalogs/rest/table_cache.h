@@ -44,8 +44,10 @@ bf_rest_cache_add_store(BfRestTableCache *k, const BfRestStoreSpec *spec, const 
 extern BfStatus
 bf_rest_cache_record_load(BfRestTableCache *k, BfArena *a, BfCatalogName name, const BfRestTable *t,
 						  const char *known, BfIceOutside *out, BfError *err) BF_MUST_CHECK;
-/* These functions wrap bf_rest_create and bf_rest_commit, and save or send the table's token.
- * *result gets the table's new state if the response has it. */
+/*
+ * These functions create a table and cache its token, or commit to a table with its cached token.
+ * *result gets the table's new state if the response has it.
+ */
 extern BfStatus bf_rest_cache_create_table(BfRestTableCache *k, BfArena *a, BfCatalogName name,
 										   const char *request, BfCatalogAnswer *answer,
 										   BfIceOutside *result, BfError *err) BF_MUST_CHECK;

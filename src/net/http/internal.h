@@ -64,8 +64,10 @@ struct BfHttpTransfer
 	BfError error; /* the error raised in a libcurl callback, if any */
 };
 
-/* easy.c. Creates the libcurl handle t->handle for a request, copying all data that the handle
- * needs. */
+/*
+ * Creates the libcurl handle t->handle for a request, copying all data that the handle needs. See
+ * easy.c.
+ */
 extern BfStatus
 bfi_http_easy_prepare(BfHttpTransfer *t, const BfHttpRequest *r, BfError *err) BF_MUST_CHECK;
 /* Completes t->response when libcurl is done with the handle. */

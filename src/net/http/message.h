@@ -94,7 +94,10 @@ extern bool bf_http_url_same_origin(const char *a, const char *b);
 /* Appends `text` percent-encoded. A-Za-z0-9-._~ and the characters in `kept` stay unchanged. */
 extern BfStatus
 bf_http_encode(BfBuffer *out, BfView text, const char *kept, BfError *err) BF_MUST_CHECK;
-/* Returns `text` percent-encoded as by bf_http_encode, in the arena; NULL if out of memory. */
+/*
+ * Returns `text` percent-encoded, except for A-Za-z0-9-._~ and `kept`, in the arena; NULL if out of
+ * memory.
+ */
 extern char *bf_http_encoded(BfArena *a, const char *text, const char *kept);
 /* Returns `text` percent-decoded, or NULL if out of memory. %00, and a percent sign without two
  * hexadecimal digits, are kept. */

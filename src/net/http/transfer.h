@@ -52,7 +52,10 @@ extern uint64_t bf_http_transfers_ended(void);
 /* Increments bf_http_transfers_ended, which wakes the threads in bf_http_wait. Call it after
  * collecting results that other threads wait for. */
 extern void bf_http_wake_waiters(const BfNetHost *net);
-/* Waits until bf_http_transfers_ended exceeds `seen`, but for at most a few milliseconds. */
+/*
+ * Waits until another transfer ends (bf_http_transfers_ended exceeds `seen`), but for at most a few
+ * milliseconds.
+ */
 extern BfStatus bf_http_wait(const BfNetHost *net, uint64_t seen, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -26,7 +26,7 @@ typedef struct BfiTokenFetch
 	bool asks_azure_instance;
 } BfiTokenFetch;
 
-/* request.c. True if the login uses the database server's own cloud identity. */
+/* True if the login uses the database server's own cloud identity. See request.c. */
 extern bool bfi_token_uses_server_identity(const BfLogin *login);
 /* Returns BF_ERR_AUTH with the message "could not get <f->wanted>: <why>" and f->hint. */
 extern BfStatus bfi_token_fail(const BfiTokenFetch *f, const char *why, BfError *err);

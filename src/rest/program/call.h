@@ -34,8 +34,8 @@ typedef struct BfiCall
 	void *owner;
 
 	/* The connection pool sets the remaining members. */
-	uint64_t submitted; /* bfi_clock_event() when the call was submitted */
-	uint64_t sent;		/* bfi_clock_event() when the call was sent; 0 = not sent */
+	uint64_t submitted; /* event sequence number from when the call was submitted */
+	uint64_t sent;		/* event sequence number from when the call was sent; 0 = not sent */
 	int64_t deadline_ms;
 	bool login_failed;
 	bool lost_once; /* a connection broke after the call was sent on it */

@@ -51,7 +51,7 @@ typedef struct BfiConnection
 	struct pg_result *held;
 	/* When the connection was opened, became idle, or began a call or a wait. */
 	int64_t since_ms;
-	uint64_t opened; /* bfi_clock_event() when the connection was opened */
+	uint64_t opened; /* event sequence number from when the connection was opened */
 
 	/* The connection pool maintains the remaining members. */
 	bool is_new; /* no waiting call has had a chance to use the connection yet */

@@ -17,7 +17,7 @@ typedef struct BfiFlushWaiter
 {
 	const BfApiRequest *request;
 	const BfApiLogin *login;
-	uint64_t arrived; /* bfi_clock_event() when the request arrived */
+	uint64_t arrived; /* event sequence number from when the request arrived */
 	int32_t timeout_s;
 	int64_t deadline_ms;
 	/* Receives 204 with the table's id as its ETag, or the error of a failed flush or a timed-out

@@ -6,7 +6,9 @@
 
 #include "store/remote/request.h"
 
-/* protocol.c: Azure's BfProtocol callbacks, which set a request's URL and add its credentials. */
+/*
+ * Azure's BfProtocol callbacks, which set a request's URL and add its credentials. See protocol.c.
+ */
 extern BfStatus bfi_azure_address(BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_azure_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *c,
 									BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;

@@ -25,8 +25,10 @@
 
 #include "store/store.h"
 
-/* Identifies one object in the disk cache. The key is taken from a SHA-256 of the principal, the
- * URI and the version. */
+/*
+ * Identifies one object in the disk cache. The key is taken from a SHA-256 of the credentials'
+ * fingerprint, the URI and the version.
+ */
 typedef struct BfCached
 {
 	const BfCacheFile *file; /* the cache file; NULL if this object is not cached */

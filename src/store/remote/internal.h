@@ -80,8 +80,10 @@ typedef struct BfiFetchedRange
 	BfiRangeRequest *job; /* the request for the chunk; owned; NULL before its first step */
 } BfiFetchedRange;
 
-/* schedule.c. Finds or creates the shared object with the target, size and version of `like`, and
- * takes a reference to it. */
+/*
+ * Finds or creates the shared object with the target, size and version of `like`, and takes a
+ * reference to it. See schedule.c.
+ */
 extern BfStatus
 bfi_fetch_attach(const BfiObject *like, BfiObject **out, BfError *err) BF_MUST_CHECK;
 /* Releases a reference to the object; the last reference frees it. Never waits, and does not touch
@@ -103,8 +105,10 @@ extern bool bfi_fetch_has_chunk_at(const BfiObject *o, int64_t pos);
 extern void bfi_fetch_unpin(BfiFetchedRange *c, size_t bytes_read, bool failed);
 extern int64_t bfi_fetch_chunk_bytes(const BfiObject *o);
 
-/* job.c. Creates the request for a range. Returns NULL if out of memory; any other failure is
- * stored in the request's `error`. */
+/*
+ * Creates the request for a range. Returns NULL if out of memory; any other failure is stored in
+ * the request's `error`. See job.c.
+ */
 extern BfiRangeRequest *bfi_job_new(BfiObject *o, BfStoreRange range);
 /* Advances the request without blocking, and returns true if it is done. `hurry` moves it to the
  * front of the queue. The caller must not hold the host's lock. */

@@ -11,13 +11,13 @@
 typedef struct BfObjectPart
 {
 	BfView bytes;	  /* the data; shorter than requested if the object ends first */
-	BfStoreInfo info; /* the size may be BF_STORE_SIZE_UNKNOWN, and the version "" */
+	BfStoreInfo info; /* the object's size and version, which may be BF_STORE_SIZE_UNKNOWN and "" */
 } BfObjectPart;
 
 /* Builds a GET request for a byte range, without sending it. */
 extern BfStatus bf_object_range_request(BfArena *a, BfTarget to, BfStoreRange range, BfRemote **out,
 										BfError *err) BF_MUST_CHECK;
-/* Extracts the data and metadata from a finished request of bf_object_range_request. */
+/* Extracts the data and metadata from a finished GET of a byte range. */
 extern BfStatus bf_object_range_result(const BfRemote *r, BfStoreRange range, BfObjectPart *out,
 									   BfError *err) BF_MUST_CHECK;
 /* Fetches an object's first `len` bytes and its size, and sets *r to the request. A missing object

@@ -106,7 +106,10 @@ extern BfStatus bf_remote_step(BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_remote_finish(BfRemote *r, BfError *err) BF_MUST_CHECK;
 /* Runs the request to its end, and turns an unsuccessful response into an error. */
 extern BfStatus bf_remote_run(BfRemote *r, BfError *err) BF_MUST_CHECK;
-/* Runs the request like bf_remote_run, and parses the response as XML with the root `root_name`. */
+/*
+ * Runs the request to its end, and parses the response as XML with the root `root_name`. Any other
+ * response is an error.
+ */
 extern BfStatus bf_remote_run_xml(BfRemote *r, const char *root_name, const BfXml **root,
 								  BfError *err) BF_MUST_CHECK;
 /* Returns a copy of the request with credentials added, which can be sent later without the

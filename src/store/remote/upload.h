@@ -43,8 +43,9 @@ struct BfUploadSteps
 	BfStatus (*complete)(BfUpload *u, BfArena *a, BfError *err);
 	/* Builds the request that discards the uploaded parts. May be NULL. */
 	BfStatus (*undo)(BfUpload *u, BfArena *a, BfRemote **out, BfError *err);
-	bool put_needs_undo;	 /* a failed `put` leaves data behind, which `undo` must remove */
-	const char *mark_header; /* the metadata header that stores BfUpload.mark with the object */
+	bool put_needs_undo; /* a failed `put` leaves data behind, which `undo` must remove */
+	/* The metadata header that stores the upload's random id with the object. */
+	const char *mark_header;
 	int32_t parts_at_once;
 };
 

@@ -16,14 +16,18 @@
 extern BfStatus bf_bucket_list(BfArena *a, BfStore *store, const BfUri *uri, bool recursive,
 							   BfStoreEntry each, void *arg, BfError *err) BF_MUST_CHECK;
 
-/* The bf_bucket_ask_* functions build an upload's requests without sending them, so that a driver
- * can add its own headers. */
+/*
+ * The bf_bucket_*_request functions build an upload's requests without sending them, so that a
+ * driver can add its own headers.
+ */
 extern BfStatus bf_bucket_put_request(BfUpload *u, BfArena *a, BfView bytes, BfRemote **out,
 									  BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_begin_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;
-/* Runs the request of bf_bucket_begin_request, and stores the query parameter "uploadId=..." in
- * u->id. */
+/*
+ * Runs the request that begins a multipart upload, and stores the query parameter "uploadId=..." in
+ * u->id.
+ */
 extern BfStatus bf_bucket_run_begin(BfUpload *u, BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus
 bf_bucket_complete_request(BfUpload *u, BfArena *a, BfRemote **out, BfError *err) BF_MUST_CHECK;

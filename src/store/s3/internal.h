@@ -7,8 +7,10 @@
 #include "net/aws/identity.h"
 #include "store/s3/bucket.h"
 
-/* protocol.c: S3's BfProtocol callbacks, which set the URL, sign a request and decide on
- * retries. */
+/*
+ * S3's BfProtocol callbacks, which set the URL, sign a request and decide on retries. See
+ * protocol.c.
+ */
 extern BfStatus bfi_s3_address(BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_s3_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *credentials,
 								 BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;

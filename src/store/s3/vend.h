@@ -24,7 +24,7 @@ typedef struct BfS3Scope
 /* The temporary keys and S3 settings with which a client reaches the directory. */
 typedef struct BfS3Vended
 {
-	const char *access_key_id; /* NULL if no keys were issued */
+	const char *access_key_id; /* the temporary key's id; NULL if no keys were issued */
 	const char *secret_access_key;
 	const char *session_token;
 	int64_t expires_us; /* expiry of the keys, as Unix time */

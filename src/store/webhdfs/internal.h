@@ -8,7 +8,7 @@
 
 #include "store/remote/upload.h"
 
-/* protocol.c: the BfProtocol callbacks of WebHDFS; store/remote/request.h describes them. */
+/* The BfProtocol callbacks of WebHDFS; store/remote/request.h describes them. See protocol.c. */
 extern BfStatus bfi_hdfs_address(BfRemote *r, BfError *err) BF_MUST_CHECK;
 extern BfStatus bfi_hdfs_authorize(BfRemote *r, BfArena *a, const BfStoreCredentials *c,
 								   BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;
