@@ -157,10 +157,11 @@ tap() {
 	step "${TAP_DIR:-tap}" tap test/tap.sh "$@"
 }
 
-# What depends most on the server's version: the planner, DDL and logical decoding.
+# What depends most on the server's version: the planner, DDL and logical decoding. Arguments replace its TAP files.
 sql() {
 	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns} mirrors/{single,migrations,types,source,standby}
 		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
+	[ $# = 0 ] || files=("$@")
 	# The vector engine builds plan nodes, slots and Datums of its own.
 	[ "${PG:-}" != cassert ] || files+=(scan/threads queries/{functions,regexes,aggregate_cache,long_numerics,guards})
 	{
