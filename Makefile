@@ -62,7 +62,8 @@ endif
 
 # The server's headers are a hundred times as long as a file of src/pg, so the common ones are parsed only once.
 # utils/builtins.h cannot be among them: its json_object() clashes with that of Jansson.
-PRECOMPILED = build/include/precompiled.h
+# An absolute path keeps a VPATH build from taking the header of a build in the source tree.
+PRECOMPILED = $(if $(VPATH),$(CURDIR)/)build/include/precompiled.h
 PRECOMPILED_HEADERS = postgres fmgr funcapi miscadmin executor/executor foreign/foreign mb/pg_wchar parser/parsetree \
 	$(addprefix access/,htup_details relation table tableam transam xact xlog) \
 	$(addprefix catalog/,namespace pg_class pg_inherits pg_type) $(addprefix commands/,defrem explain vacuum) \
@@ -112,7 +113,7 @@ $(PG_OBJS): %.o: $(SRC)%.c $(PRECOMPILED) | requirements
 .PHONY: precompiled
 precompiled: $(PRECOMPILED)
 USE_PRECOMPILED = -include $(PRECOMPILED)
-$(PRECOMPILED): | requirements
+$(PRECOMPILED): $(SRC)Makefile | requirements
 	@mkdir -p $(@D) && printf '#include "%s.h"\n' $(PRECOMPILED_HEADERS) >$@
 
 # Another compiler reads the header as text: clang refuses a precompiled one whose flags or times differ.

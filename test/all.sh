@@ -135,6 +135,7 @@ checked() {
 
 sources() {
 	step core work $make check-core
+	grep -s '^SKIPPED' "$logs/core.log"
 	# Mutants rot where nobody sees that their lines have moved.
 	step mutants-fit work test/mutants/run.pl --check
 	step package sum test/tools/package.sh check

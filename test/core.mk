@@ -107,20 +107,23 @@ $(PRODUCT_CORE): always
 
 PROGRAMS = $(addprefix $(BUILD)/core/,unit large_table parquet_write kernels)
 $(PROGRAMS): $(PRODUCT_CORE)
+	@mkdir -p $(@D)
 	$(CORE_CC) $(filter %.o,$^) $(PRODUCT_CORE) $(if $(filter %/unit,$@),$(TEST_LIBS),$(CORE_LIBS)) -o $@
 
-core_objects = $(1:%.c=$(BUILD)/core/%.o)
-$(BUILD)/core/test/bench/%.o: CORE_CFLAGS += -O2
-$(BUILD)/core/test/unit/lib/%.o: CORE_CFLAGS += -O2
+# Their own objects are apart from those of `make core`, which another suite may be compiling.
+program_objects = $(1:%.c=$(BUILD)/programs/%.o)
+$(BUILD)/programs/%.o: %.c
+	@mkdir -p $(@D)
+	$(CCACHE) $(CORE_CC) $(CORE_CFLAGS) -Wno-maybe-uninitialized $(if $(filter test/unit/test_%,$<),-O0,-O2) -MMD -MP -c $< -o $@
 
-$(BUILD)/core/unit: $(call core_objects,$(filter-out $(CORE_SRC),$(UNIT_SRC))) $(BUILD)/core/sources
+$(BUILD)/core/unit: $(call program_objects,$(filter-out $(CORE_SRC),$(UNIT_SRC))) $(BUILD)/core/sources
 # Makes Iceberg tables with very many files.
-$(BUILD)/core/large_table: $(call core_objects,test/bench/large_table.c test/unit/lib/parquet_make.c \
+$(BUILD)/core/large_table: $(call program_objects,test/bench/large_table.c test/unit/lib/parquet_make.c \
 	test/unit/test_iceberg_make.c test/unit/lib/host_posix.c)
 # Rewrites a Parquet file.
-$(BUILD)/core/parquet_write: $(call core_objects,test/bench/parquet_write.c test/unit/lib/host_posix.c)
+$(BUILD)/core/parquet_write: $(call program_objects,test/bench/parquet_write.c test/unit/lib/host_posix.c)
 # Measures the SIMD kernels.
-$(BUILD)/core/kernels: $(call core_objects,test/bench/kernels.c)
+$(BUILD)/core/kernels: $(call program_objects,test/bench/kernels.c)
 
 .PHONY: unit-release large-table parquet-write
 unit-release: $(BUILD)/core/unit ## Unit tests of the core as users get it (FILTER=name)
@@ -157,5 +160,5 @@ coverage: $(BUILD)/coverage/unit $(BUILD)/coverage/fuzz ## Line coverage of the 
 
 # Only the targets of this file need its thousands of dependency files.
 ifneq ($(filter $(BUILD)/% unit% fuzz% core lint check-core coverage large-table parquet-write bench%,$(MAKECMDGOALS)),)
--include $(shell find $(addprefix $(BUILD)/,unit core libfuzzer coverage) -name '*.d' 2>/dev/null)
+-include $(shell find $(addprefix $(BUILD)/,unit core programs libfuzzer coverage) -name '*.d' 2>/dev/null)
 endif

@@ -52,7 +52,8 @@ copy() {
 	fi
 	[ "$1" = . ] || fail "COPY $1 is not understood"
 	git ls-files -co --exclude-standard -z | tar --null -T - -cf - | tar -xf - -C "$tree$2"
-	[ -z "${OBJECTS:-}" ] || (cd "$OBJECTS" && find src -name '*.o' -exec cp --parents -t "$tree$2" {} +)
+	[ -z "${OBJECTS:-}" ] || (cd "$OBJECTS" && cp -r --parents build/include/precompiled.h{,.gch} "$tree$2" &&
+		find src -name '*.o' -exec cp --parents -t "$tree$2" {} +)
 }
 
 # The workers write the rows as Parquet, and the libraries that the extension loads on demand are there.

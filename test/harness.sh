@@ -34,7 +34,8 @@ for major in 14 20; do
 done
 
 mkdir "$work/tree" && cp --parents -t "$work/tree" .gitignore .ci/run test/test.mk test/tools/suite.sh && cd "$work/tree" || exit 2
-echo 'include test/test.mk' >Makefile
+# The variables that the real Makefile exports must not part a target's results from those that CI reports.
+{ grep '^export ' "$root/Makefile" && echo 'include test/test.mk'; } >Makefile
 ln -s /bin/true test/tools/deps.sh
 cat >test/suites.txt <<'LIST'
 flaky   busy  echo flaky >>../ran; [ ! -e ../hang ] || sleep 600; [ -e ../mended ] && echo '2 passed, 0 failed, 0 skipped'

@@ -253,6 +253,7 @@ if wanted sql || wanted kafka; then
 	segments=$(test/tools/server.sh data interop)/bifang/live
 fi
 if wanted kafka; then
+	build_programs unit
 	step kafka-unit sh test/interop/kafka_dump.sh
 	step kafka-sql sh test/interop/kafka_dump.sh "$segments"
 fi

@@ -21,7 +21,7 @@ list() {
 # Prints the variables of the environment that the tests mention, such as PG or PARTS. They may change what a suite runs.
 settings() {
 	local name
-	compgen -e | grep -vxE '_|AGAIN|HOME|JOBS|OLDPWD|PATH|PWD|SHELL|SHLVL|TAP_JOBS|TERM|USER' |
+	compgen -e | grep -vxE '_|AGAIN|CCACHE.*|CI|CI_SECONDS|HOME|JOBS|OLDPWD|PATH|PWD|SHELL|SHLVL|TAP_JOBS|TERM|USER' |
 		git grep -Ihow -Ff - -- Makefile test ':!test/data' ':!test/fuzz/seeds' | sort -u | while read -r name; do
 		[ -z "${!name}" ] || echo "$name=${!name}"
 	done
