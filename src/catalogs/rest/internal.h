@@ -54,7 +54,7 @@ typedef struct BfiRestCall
 	BfAwsKeys keys;	   /* the AWS keys that signed the last attempt */
 } BfiRestCall;
 
-/* exchange.c */
+/* ---- HTTP calls to the catalog (exchange.c) ---- */
 
 #define BFI_REST_READ_ATTEMPTS 3
 
@@ -79,14 +79,14 @@ extern BfStatus bfi_rest_configure(BfRest *r, BfArena *a, BfError *err) BF_MUST_
 /* True if the catalog's configuration lists the endpoint. Returns `otherwise` if it lists none. */
 extern bool bfi_rest_has_endpoint(const BfRest *r, const char *endpoint, bool otherwise);
 
-/* refusal.c */
-
-/* Converts an unsuccessful response into an error. `what` names the action, such as "load the
- * table". Only a 404 from the catalog itself is BF_ERR_NOTFOUND. */
+/*
+ * Converts an unsuccessful response into an error. `what` names the action, such as "load the
+ * table". Only a 404 from the catalog itself is BF_ERR_NOTFOUND. See refusal.c.
+ */
 extern BfStatus
 bfi_rest_refusal(const BfiRestCall *call, BfArena *a, const char *what, BfError *err);
 
-/* tables.c */
+/* Builds the URL of a table in the catalog. See tables.c. */
 extern BfStatus bfi_rest_table_url(BfRest *r, BfArena *a, BfCatalogName name, const char **out,
 								   BfError *err) BF_MUST_CHECK;
 

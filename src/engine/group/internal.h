@@ -12,7 +12,7 @@
 #include "engine/group/sets.h"
 #include "engine/pipeline/driver.h"
 
-/* calls.c ------------------------------------------------------------------------------------- */
+/* ---- translating aggregate calls to accumulators (calls.c) ---- */
 
 #define BFI_CALL_FOLDS_MAX 3
 
@@ -39,7 +39,7 @@ extern BfStatus
 bfi_accumulators_init(BfArena *a, const BfGrouping *how, BfShape input, int32_t shift,
 					  BfiAccumulators *out, BfError *err) BF_MUST_CHECK;
 
-/* results.c ----------------------------------------------------------------------------------- */
+/* ---- final results of complete groups (results.c) ---- */
 
 typedef struct BfiResults BfiResults;
 
@@ -63,7 +63,7 @@ extern void bfi_merger_begin(BfiMerger *m, int32_t part);
 /* Returns the partition's next batch of merged groups. out->n is 0 at the end. */
 extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MUST_CHECK;
 
-/* aggregate_cache.c --------------------------------------------------------------------------- */
+/* ---- grouping with the aggregate cache (aggregate_cache.c) ---- */
 
 /* The grouping's operators and callbacks that the aggregate cache works with. */
 typedef struct BfiGroupCacheRun
@@ -86,7 +86,7 @@ typedef struct BfiGroupCacheRun
 extern BfStatus
 bfi_group_cache_run(BfArena *a, const BfiGroupCacheRun *how, BfError *err) BF_MUST_CHECK;
 
-/* stage.c ------------------------------------------------------------------------------------- */
+/* ---- stages of hash aggregation (stage.c) ---- */
 
 /* The settings of one stage of hash aggregation. */
 typedef struct BfiStaging

@@ -43,7 +43,7 @@ extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint3
 /* Goes on to the next match. Returns false if there is none. */
 extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 
-/* top_slots.c -------------------------------------------------------------------------------- */
+/* ---- the probe side's keys and bounds (top_slots.c) ---- */
 
 /*
  * The probe side's keys and bounds, which serve to drop build rows early. The bounds of a key's
@@ -75,11 +75,9 @@ typedef struct BfiTopSlots
 extern BfStatus bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoining *how,
 								   BfiTopSlots *slots, BfError *err) BF_MUST_CHECK;
 
-/* top_reducer.c ------------------------------------------------------------------------------ */
-
 /*
  * Creates an operator that drops rows of `build` that cannot be among the top matches of `probe`.
- * Some such rows may pass. It reads all of `probe` when it starts.
+ * Some such rows may pass. It reads all of `probe` when it starts. See top_reducer.c.
  */
 extern BfStatus bfi_top_reducer_new(BfOperator *probe, BfOperator *build, const BfJoining *how,
 									BfOperator **out, BfError *err) BF_MUST_CHECK;

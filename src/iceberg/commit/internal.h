@@ -8,7 +8,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/plan/internal.h"
 
-/* commit_avro.c */
+/* ---- encoding manifests and manifest lists (commit_avro.c) ---- */
 
 typedef struct BfiPartitionSummary
 {
@@ -71,7 +71,7 @@ extern BfStatus
 bfi_manifest_list_bytes(BfArena *a, const BfiListEntry *entries, int32_t n,
 						const BfiListHeader *header, BfView *out, BfError *err) BF_MUST_CHECK;
 
-/* commit_branch.c */
+/* ---- the manifests of the branch bifang (commit_branch.c) ---- */
 
 /* The manifests and logical files of the branch bifang, while a commit is built. */
 typedef struct BfiBranch
@@ -111,13 +111,14 @@ extern BfStatus bfi_branch_collect(BfiBranch *b, int32_t room, BfError *err) BF_
 extern BfStatus bfi_branch_add(BfiBranch *b, const BfIceNewFile *files, int32_t n_files,
 							   const BfCoverage *given, BfError *err) BF_MUST_CHECK;
 
-/* commit_create.c */
-
-/* Formats a transform as metadata spells it, such as "bucket[16]". The transform must be known. */
+/*
+ * Formats a transform as metadata spells it, such as "bucket[16]". The transform must be known. See
+ * commit_create.c.
+ */
 extern BfStatus
 bfi_transform_text(BfArena *a, BfTransform t, const char **out, BfError *err) BF_MUST_CHECK;
 
-/* commit_names.c */
+/* ---- checking and mapping field names (commit_names.c) ---- */
 
 /*
  * Refuses names of new and renamed columns that other engines cannot handle. `before` is the
@@ -136,7 +137,7 @@ bfi_mapping_json(const BfField *f, const char *name, json_t **out, BfError *err)
 /* True if two partition field names become one Avro name in a manifest, as "a b" and a_x20b do. */
 extern bool bfi_same_avro_name(const char *x, const char *y);
 
-/* commit_metadata.c */
+/* ---- writing metadata JSON (commit_metadata.c) ---- */
 
 /* Generates a random (version 4) uuid in its text form. */
 extern BfStatus

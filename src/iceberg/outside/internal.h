@@ -56,7 +56,7 @@ typedef struct BfiMerge
 	bool lost_definitions;
 } BfiMerge;
 
-/* definitions.c */
+/* ---- merging schemas, specs, sort orders and properties (definitions.c) ---- */
 
 /* Returns the schema, partition spec or sort order with this id in the metadata `root`, or NULL. */
 extern json_t *bfi_definition_find(const BfiDefinition *d, const json_t *root, int64_t id);
@@ -71,7 +71,7 @@ extern BfStatus bfi_merge_definitions(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 /* Validates the catalog's snapshots, and gives them the local copy's summary keys (adopt.c). */
 extern BfStatus bfi_merge_adopt(BfiMerge *m, BfError *err) BF_MUST_CHECK;
 
-/* abandoned.c */
+/* ---- snapshots lost in a failover or restore (abandoned.c), and the steps of a merge ---- */
 
 /*
  * The three versions of the metadata that show which delivered snapshots this database has
@@ -172,7 +172,7 @@ extern BfStatus bfi_merge_replay(BfiMerge *m, const BfIceSnapshot *s, int64_t se
 extern BfStatus
 bfi_merge_append_again(BfiMerge *m, int64_t snapshot_id, BfError *err) BF_MUST_CHECK;
 
-/* tree.c */
+/* ---- the JSON tree of a local copy's metadata (tree.c) ---- */
 
 /* Copies the metadata's JSON. The copy has the keys of version 2, even for a version 1 table. */
 extern BfStatus

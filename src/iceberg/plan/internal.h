@@ -7,7 +7,7 @@
 #include "iceberg/plan/cache.h"
 #include "iceberg/table/internal.h"
 
-/* table_plan.c */
+/* ---- choosing the manifests to read (table_plan.c) ---- */
 
 /* Returns the indexes of the manifests in `from` whose path is not in `in`. */
 extern BfStatus bfi_manifests_missing(BfArena *a, const BfIceManifest *from, int32_t n_from,

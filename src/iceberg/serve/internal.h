@@ -11,7 +11,7 @@
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/serve/serve.h"
 
-/* tree.c */
+/* ---- JSON trees of requests and metadata (tree.c) ---- */
 
 typedef struct BfiIdKey
 {
@@ -122,7 +122,7 @@ extern BfStatus bfi_validate_schema(BfArena *a, const json_t *schema, int64_t fo
 extern BfStatus bfi_validate_layout(BfArena *a, const BfIceMetadata *m, const json_t *order,
 									BfError *err) BF_MUST_CHECK;
 
-/* definitions.c */
+/* ---- updates of schemas, partition specs and sort orders (definitions.c) ---- */
 
 /*
  * The JSON keys, in metadata and in REST requests, of one kind of definition: schemas, partition
@@ -200,7 +200,7 @@ extern BfStatus bfi_definitions_end(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
 extern json_t *bfi_definitions_current(const BfiBuilder *b, int kind);
 extern BfiAction bfi_add_definition, bfi_set_definition, bfi_remove_definitions;
 
-/* snapshots.c */
+/* ---- updates of snapshots, refs and statistics (snapshots.c) ---- */
 
 extern BfStatus bfi_snapshots_begin(BfiBuilder *b, BfError *err) BF_MUST_CHECK;
 /*

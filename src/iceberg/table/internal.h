@@ -9,7 +9,7 @@
 #include "iceberg/table/boundary.h"
 #include "iceberg/table/ledger_deletes.h"
 
-/* table.c */
+/* ---- loading a table's metadata (table.c) ---- */
 
 /* Returns the version number in a metadata file's name, or -1 if it has none. */
 extern int64_t bfi_metadata_version(const char *name);
@@ -22,7 +22,7 @@ extern int32_t bfi_last_replacing_field(const BfIceMetadata *m);
 /* Starts to prefetch a manifest from its store. Reads can use the result while the arena lives. */
 extern void bfi_manifest_announce(BfArena *a, const BfIceTable *t, const BfIceManifest *m);
 
-/* draft.c */
+/* ---- editable copies of metadata (draft.c) ---- */
 
 /*
  * Copies metadata JSON for editing. The copy belongs to the arena, and shares the items of the
@@ -41,7 +41,7 @@ bfi_metadata_unshare(json_t *list, size_t i, json_t **out, BfError *err) BF_MUST
 extern BfStatus bfi_private_load(BfArena *a, BfArena *scratch, BfIceTable *t, BfIoCounters *io,
 								 BfError *err) BF_MUST_CHECK;
 
-/* table_coverage.c */
+/* ---- the ledger entries that logical files reference (table_coverage.c) ---- */
 
 /* Computes the union of two sets of ledger entries. The result shares range sets with x and y. */
 extern BfStatus bfi_coverage_union(BfArena *a, const BfCoverage *x, const BfCoverage *y,

@@ -124,7 +124,7 @@ bfi_follow_find(const BfMap *map, int64_t key)
 	return found != NULL ? (void *) (intptr_t) *found : NULL;
 }
 
-/* collect.c */
+/* ---- collecting a search's results (collect.c) ---- */
 
 /*
  * Grows an array of n elements so that `more` fit. `array` is the address of the pointer to it, and
@@ -143,7 +143,7 @@ extern BfStatus bfi_follow_place(BfFollow *f, const BfIceDataFile *file, int64_t
 extern BfStatus bfi_follow_sort(const BfHost *host, void *base, int64_t n, size_t size,
 								BfCompare compare, BfError *err) BF_MUST_CHECK;
 
-/* snapshots.c */
+/* ---- the data files and deleted rows of snapshots (snapshots.c) ---- */
 
 extern BfStatus bfi_follow_index(const BfFollow *f, BfArena *a, const BfIcePlan *plan,
 								 BfMap *by_key, BfError *err) BF_MUST_CHECK;
@@ -185,7 +185,7 @@ bfi_follow_deleters(BfFollow *f, const BfDigestRequest *what, int64_t seen, BfiD
  */
 extern BfStatus bfi_follow_examine(BfFollow *f, BfError *err) BF_MUST_CHECK;
 
-/* search.c */
+/* ---- finding rows by their identities (search.c) ---- */
 
 /* Finds the rows with the requested identities. It searches the files added after sequence number
  * `seen`, or with `older` the other files and the log entries `returned`. Rows that the lake has

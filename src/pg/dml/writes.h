@@ -20,20 +20,16 @@ bifang_keys_new_guard(BifangModify *m, EState *estate, ResultRelInfo *rri, Bifan
 /* Begins a direct load, or returns NULL if none is possible (load/load.c). */
 extern BifangLoad *bifang_load_new(const BifangLoadSpec *spec);
 
-/* ---- keys/upsert_load.c ---- */
-
 /*
  * Sets up DO UPDATE and bulk upserts for a planned INSERT whose key guard skips or replaces rows.
- * `planned` is the result of bifang_batch_plan, or NIL.
+ * `planned` is the result of bifang_batch_plan, or NIL. See keys/upsert_load.c.
  */
 extern void
 bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const List *planned);
 
-/* ---- load/chunks.c ---- */
-
 /*
  * Writes as many of an INSERT's next rows as possible directly from the engine's chunks. Called
- * after a row of a large INSERT.
+ * after a row of a large INSERT. See load/chunks.c.
  */
 extern void bifang_pull_chunks(ModifyTableState *node, ResultRelInfo *rri);
 

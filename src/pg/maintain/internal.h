@@ -12,35 +12,30 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/table/table.h"
 
-/* first_commit.c */
-
 /*
  * Returns the table to base a commit to the branch on: t->ice, or a copy with begins_private set if
  * this is our first commit to another engine's table, whose logical files are then private. It is
  * t->ice if the option logical_files asks for a visible branch, or under the rules of an earlier
- * release.
+ * release. See first_commit.c.
  */
 extern const BfIceTable *bifang_commit_base(const BifangTable *t);
 
-/* release_commit.c */
-
 /*
  * Releases the ledgers that are not needed any more, open ones too. The caller has begun work on
- * the table. False: there was none.
+ * the table. False: there was none. See release_commit.c.
  */
 extern bool bifang_release_ledgers(Oid relid, TimestampTz started_at);
 
-/* row_retention.c */
-
 /*
  * Returns when the job that deletes expired rows is due; DT_NOEND: never. It is due at once if
- * something is wrong, and then reports that.
+ * something is wrong, and then reports that. See row_retention.c.
  */
 extern TimestampTz bifang_retention_due(const BifangOptions *o, const BifangLakeTable *row);
 
-/* statistics.c */
-
-/* Returns the time since which the foreign table needs ANALYZE; DT_NOEND if it does not. */
+/*
+ * Returns the time since which the foreign table needs ANALYZE; DT_NOEND if it does not. See
+ * statistics.c.
+ */
 extern TimestampTz bifang_analyze_due(Oid relid, const BifangLakeTable *row);
 
 #endif

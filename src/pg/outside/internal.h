@@ -27,7 +27,7 @@ typedef struct BifangSearch
 	bool taken; /* the table was not found, and another table has that name */
 } BifangSearch;
 
-/* load.c */
+/* ---- finding a table in its catalog, and merging it with the local copy (load.c) ---- */
 
 extern BfCatalogName bifang_outside_name(const char *ns, const char *table);
 /* True if a catalog that ignores case could treat the table names in `o` and `row` as equal. */
@@ -67,20 +67,17 @@ extern void bifang_outside_conflict(const BifangLakeTable *row, const char *why)
  */
 extern bool bifang_outside_is_newest(const BifangOptions *o, const BifangLakeTable *row);
 
-/* own_log.c */
-
+/* Lists the table's ledgers under the latest MVCC snapshot. See own_log.c. */
 extern BfIceOwnLog bifang_outside_own_log(int64 table_id);
-
-/* abandoned.c */
 
 /*
  * Removes the snapshots of commits that this database has lost from the catalog's branch main, or
  * raises an error that says why they stay. The caller has locked the table for maintenance, and
- * loads it again afterwards.
+ * loads it again afterwards. See abandoned.c.
  */
 extern void bifang_outside_remove_abandoned(const BifangTable *t, bool has_consent);
 
-/* withdraw.c */
+/* ---- withdrawing undelivered snapshots that have lost files (withdraw.c) ---- */
 
 /*
  * Has one of the oldest n_max undelivered snapshots lost a file? Then the local copy needs a merge,
@@ -95,7 +92,7 @@ bifang_outside_has_lost(const BifangLakeTable *row, BfArena *a, const BfIceTable
 extern void bifang_outside_withdraw(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
 									const BfIceMerge *how, int64 seen);
 
-/* conflict.c */
+/* ---- conflicts with other engines' commits (conflict.c) ---- */
 
 /*
  * Returns the greatest sequence number of the catalog that a change of a data file has seen; -1 =

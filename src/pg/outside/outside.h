@@ -22,7 +22,7 @@ typedef enum BifangDiscard
 	BIFANG_DISCARD_LATER /* the catalog's snapshots of commits that a restore has lost */
 } BifangDiscard;
 
-/* load.c */
+/* ---- finding a table in its catalog (load.c) ---- */
 
 /*
  * Loads the table that the options name from their outside catalog. False: there is none, or a drop
@@ -35,7 +35,7 @@ extern bool bifang_outside_find(const BifangOptions *o, BfArena *a, BfIceOutside
  */
 extern BifangOptions bifang_outside_options(const BifangLakeTable *row);
 
-/* view.c */
+/* ---- the version of a table that a query reads (view.c) ---- */
 
 /*
  * Returns the metadata file that shows the local copy's table under the snapshot, with the commits
@@ -85,17 +85,16 @@ extern void bifang_outside_discard_later(const BifangOptions *o);
  */
 extern int32 bifang_outside_force_merge(const BifangOptions *o, BifangDiscard discard);
 
-/* withdraw.c */
-
-/* Counts the merges of this process that have put undelivered rows back into the log. */
+/*
+ * Counts the merges of this process that have put undelivered rows back into the log. See
+ * withdraw.c.
+ */
 extern uint64 bifang_outside_withdrawals;
-
-/* deliver.c */
 
 /*
  * Sends a queued operation to the outside catalog, with its role's user mapping. Then dequeues it,
  * and all other operations that it settles. Raises if the catalog refuses, or if the outcome stays
- * unknown.
+ * unknown. See deliver.c.
  */
 extern void bifang_outside_deliver(const BifangIntent *intent);
 

@@ -16,7 +16,7 @@
 /* The delimiter value that makes each line a single cell. */
 #define BFI_NO_DELIMITER '\n'
 
-/* ---- input.c ---- */
+/* ---- reading a file's text as UTF-8 (input.c) ---- */
 
 typedef enum BfiTextEncoding
 {
@@ -145,7 +145,7 @@ typedef enum BfiCut
 	BFI_CUT_NONE
 } BfiCut;
 
-/* ---- list.c ---- */
+/* ---- lists in option values (list.c) ---- */
 
 /* Returns the next item of a comma-separated list, trimmed. *rest becomes NULL after the last. */
 extern BfView bfi_list_next(const char **rest);
@@ -153,7 +153,7 @@ extern BfView bfi_list_next(const char **rest);
  * room, or if the text cannot be an item. */
 extern bool bfi_list_add(char list[BF_FLAT_LIST_BYTES], BfView item);
 
-/* ---- split.c ---- */
+/* ---- splitting CSV into records and cells (split.c) ---- */
 
 typedef struct BfiLayout BfiLayout;
 
@@ -251,7 +251,7 @@ bfi_skip_line_ends(const uint8_t *p, const uint8_t *end)
 	return p;
 }
 
-/* ---- spelling.c ---- */
+/* ---- numbers, dates and names as people write them (spelling.c) ---- */
 
 /* Rewrites a number that has this decimal separator, and perhaps thousands separators, with a
  * decimal point and no grouping. Returns false if the text is no such number. */
@@ -304,7 +304,7 @@ extern bool bfi_figures_are_alike(BfView a, BfView b);
  */
 extern int64_t bfi_name_hash(BfView name);
 
-/* ---- symbols.c ---- */
+/* ---- currencies, percent signs and brackets around numbers (symbols.c) ---- */
 
 /* Strips the listed symbols from a number, and returns the result in `room`. Any other text is
  * returned unchanged. */
@@ -313,7 +313,7 @@ extern BfView bfi_number_unwrap(const char *symbols, BfView text, char room[BFI_
  * added to the list. */
 extern bool bfi_number_find_symbols(BfView text, char list[BF_FLAT_LIST_BYTES]);
 
-/* ---- date_format.c ---- */
+/* ---- the option date_format (date_format.c) ---- */
 
 /* Rewrites a date that matches the format in ISO order, in `room`. The result's `ptr` is NULL if it
  * does not match. */
@@ -322,7 +322,7 @@ extern BfView bfi_date_reformat(const char *format, BfView text, char room[BFI_S
  * and month matters. */
 extern bool bfi_date_needs_order(BfView text);
 
-/* ---- obstacles.c ---- */
+/* ---- why an inferred column is text (obstacles.c) ---- */
 
 /* Records a value that made a column text. Returns true if no option or declared type would read it
  * as anything else. */
@@ -375,7 +375,7 @@ extern BfiReading bfi_line_reading(const BfiSample *s, int32_t at);
  */
 extern bool bfi_line_is_sure_header(const BfiSample *s, int32_t at);
 
-/* ---- titles.c ---- */
+/* ---- title lines above a header (titles.c) ---- */
 
 /* The kinds of lines that can precede a header with the table's column names. */
 typedef enum BfiAbove
@@ -395,7 +395,7 @@ bfi_lines_above(const BfiSample *s, const BfFlatTable *table, int32_t header, in
  */
 extern int32_t bfi_title_that_fits(const BfiSample *s, const BfFlatTable *table, int32_t header);
 
-/* ---- top.c ---- */
+/* ---- skipping lines at the top of a CSV file (top.c) ---- */
 
 /* Describes the lines that were skipped at the top of a CSV file. */
 typedef struct BfiTop
@@ -417,7 +417,7 @@ extern BfStatus bfi_top_skip(BfiTextInput *in, const BfMap *names, int32_t n_nee
 /* Counts the line ends from p to `end`. CRLF counts once. */
 extern int32_t bfi_count_line_ends(const uint8_t *p, const uint8_t *end);
 
-/* ---- layout.c ---- */
+/* ---- detecting a CSV file's delimiter and header (layout.c) ---- */
 
 struct BfiLayout
 {
@@ -465,7 +465,7 @@ extern BfStatus bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable 
 /* True if the record has the header's names, in any order and spelling. */
 extern bool bfi_layout_is_like_header(const BfiLayout *l, const BfiRecord *r);
 
-/* ---- column.c ---- */
+/* ---- converting cells and JSON members to column values (column.c) ---- */
 
 typedef enum BfiShortcut
 {
@@ -543,7 +543,7 @@ extern BfStatus bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
 extern BfStatus
 bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err) BF_MUST_CHECK;
 
-/* ---- literal.c ---- */
+/* ---- array, range and composite literals (literal.c) ---- */
 
 /* A callback that may rewrite *text, which holds an amount of money or dates. */
 typedef BfStatus (*BfiVisitor)(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err);
@@ -555,7 +555,7 @@ typedef BfStatus (*BfiVisitor)(BfiFlatColumn *c, BfFlatContent content, BfView *
 extern BfStatus bfi_literal_visit(BfiFlatColumn *c, const BfFlatLiteral *shape, BfiVisitor visit,
 								  BfView *text, BfError *err) BF_MUST_CHECK;
 
-/* ---- totals.c ---- */
+/* ---- detecting a final row of totals (totals.c) ---- */
 
 typedef struct BfiTotals
 {
@@ -574,7 +574,7 @@ extern void bfi_totals_learn(BfFlatFile *f);
  */
 extern bool bfi_totals_match(const BfFlatFile *f, const BfiRecord *r);
 
-/* ---- bad_records.c ---- */
+/* ---- the option bad_records (bad_records.c) ---- */
 
 typedef struct BfiBadRecords
 {
@@ -596,7 +596,7 @@ extern bool bfi_record_was_bad(BfFlatFile *f);
  * increments *n_rows. Any other error is returned. */
 extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 
-/* ---- envelope.c ---- */
+/* ---- arrays of rows inside JSON documents (envelope.c) ---- */
 
 /* The state of the search for the arrays of rows inside enclosing JSON documents. */
 typedef struct BfiEnvelope
@@ -620,7 +620,7 @@ typedef struct BfiEnvelope
  */
 extern BfStatus bfi_envelope_seek(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 
-/* ---- csv.c, json.c ---- */
+/* ---- reading CSV and JSON records as rows (csv.c, json.c) ---- */
 
 typedef enum BfiJsonPlace
 {

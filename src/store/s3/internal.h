@@ -19,7 +19,7 @@ extern bool bfi_s3_has_bucket_in_host(const BfStoreSettings *s, const char *buck
 /* Returns the AWS identity whose keys sign the request. */
 extern BfAwsIdentity bfi_s3_identity(const BfRemote *r, const BfStoreCredentials *c);
 
-/* encryption.c */
+/* ---- server-side encryption (encryption.c) ---- */
 
 /* Adds the server-side encryption headers to an attempt. Fails if a new object cannot be encrypted
  * as required. */
@@ -27,7 +27,8 @@ extern BfStatus bfi_s3_encrypt(BfRemote *r, BfArena *a, const BfStoreCredentials
 							   BfHttpRequest *attempt, BfError *err) BF_MUST_CHECK;
 extern void bfi_s3_judge_encryption(BfRemote *r, BfHttpVerdict *verdict);
 
-/* write.c */
+/* ---- uploading and removing objects (write.c) ---- */
+
 extern const BfUploadSteps bfi_s3_upload;
 extern BfStatus
 bfi_s3_remove(BfTarget to, const BfUri *uris, int32_t n, BfError *err) BF_MUST_CHECK;

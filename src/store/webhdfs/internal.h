@@ -25,7 +25,7 @@ bfi_hdfs_describe(const json_t *status, BfStoreInfo *info, BfError *err) BF_MUST
 extern BfStatus
 bfi_hdfs_status(BfArena *a, BfTarget to, BfStoreInfo *info, BfError *err) BF_MUST_CHECK;
 
-/* write.c */
+/* The steps that upload a file to HDFS. See write.c. */
 extern const BfUploadSteps bfi_hdfs_upload;
 
 #endif

@@ -70,12 +70,10 @@ extern void bifang_rewrite_conflicts_check(const BfMap *rivals, const BfDigestRe
 extern List *
 bifang_add_changed_tables(List *relids, const PlannedStmt *statement, const Plan *plan);
 
-/* whole_files.c */
-
 /*
  * Lets a DELETE drop whole data files whose rows all match its conditions. Does nothing if the plan
  * is not a suitable scan, if the DELETE is a top-level one with RETURNING, or if
- * bifang.enable_file_deletes is off.
+ * bifang.enable_file_deletes is off. See whole_files.c.
  */
 extern void
 bifang_delete_whole_files(ModifyTableState *node, ResultRelInfo *rri, BifangRowDeleter *deleter);

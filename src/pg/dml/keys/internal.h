@@ -21,15 +21,13 @@
 #include "pg/table/binding.h"
 #include "pg/table/write/modify.h"
 
-/* merge.c */
-
 /*
  * Merges sorted runs of the key index. The caller must have locked the index before it opened `x`,
- * which is out of date afterwards. With `purge`, no key of a file that is gone stays.
+ * which is out of date afterwards. With `purge`, no key of a file that is gone stays. See merge.c.
  */
 extern void bifang_keys_merge(const BifangKeyIndex *x, bool purge);
 
-/* rights.c */
+/* ---- privilege checks and errors for key violations (rights.c) ---- */
 
 /*
  * Raises unless the user may replace rows. An INSERT that replaces rows needs the UPDATE privilege
@@ -55,7 +53,7 @@ bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const 
 							 const TupleTableSlot *slot) BIFANG_NORETURN;
 extern void bifang_keys_refuse_null(ResultRelInfo *rri, AttrNumber attnum) BIFANG_NORETURN;
 
-/* rows.c */
+/* ---- reading the keys of stored rows (rows.c) ---- */
 
 /*
  * Callback that receives the key and the position of each row. `ledger_id` is 0 for a row of a data
@@ -138,7 +136,7 @@ extern TupleTableSlot *bifang_do_update_apply(BifangDoUpdate *d, TupleTableSlot 
 extern TupleTableSlot *
 bifang_do_update_done(BifangDoUpdate *d, TupleTableSlot *row, bool is_updated);
 
-/* unique.c */
+/* ---- keeping the primary key unique (unique.c) ---- */
 
 /*
  * Takes the key's short-term lock once no other transaction inserts or deletes a row of it, and
@@ -216,7 +214,7 @@ extern void bifang_guard_check_found(BifangGuard *u, const List *rows);
 /* Raises if the row cannot be deleted, or replaced. */
 extern void bifang_guard_check_taken(BifangGuard *u, const BifangKeyPlace *p, bool is_replaced);
 
-/* upsert_set.c */
+/* ---- matching an upsert's proposed rows with old rows (upsert_set.c) ---- */
 
 /* The outcome for a row that an upsert proposes. */
 typedef enum BifangProposedFate

@@ -18,7 +18,7 @@
 #include "pg/table/ledger/locks.h"
 #include "store/store.h"
 
-/* named.c */
+/* ---- paths that catalog rows reference (named.c) ---- */
 
 /*
  * Returns the set of files that the catalog references: the ledgers' offload files and directories,
@@ -32,7 +32,7 @@ extern HTAB *bifang_named(List *ledgers, bool all);
  */
 extern bool bifang_is_named(void *named, BifangFileId id);
 
-/* unnamed.c */
+/* ---- files that no snapshot needs (unnamed.c) ---- */
 
 /* State of one search for orphan files in a table's directory. */
 typedef struct BifangFileSearch
@@ -79,18 +79,16 @@ extern TimestampTz bifang_file_queue_advance(BifangFileQueue *waiting, BifangFil
 /* Returns the queued files of no table, which earlier releases have left; BifangGarbage *. */
 extern List *bifang_stray_files(void);
 
-/* orphans.c */
+/* ---- ledgers and offload files left by lost transactions (orphans.c) ---- */
 
 /* Remove the ledger directories, and the offload files, that lost transactions have left behind. */
 extern void bifang_remove_orphan_ledgers(BifangGarbageRun *run);
 extern void bifang_remove_orphan_offloads(BifangFileSearch *files);
 
-/* purge.c */
-
-/* Purges the managed tables that were dropped more than bifang.garbage_grace ago. */
+/* Purges the managed tables that were dropped more than bifang.garbage_grace ago. See purge.c. */
 extern void bifang_purge_dropped_tables(BifangGarbageRun *run);
 
-/* remove_path.c */
+/* ---- removing one garbage path (remove_path.c) ---- */
 
 /* Removes the path. Returns true if nothing of ours is there any more. Raises a store's errors. */
 extern bool
@@ -98,12 +96,11 @@ bifang_remove_garbage_path(BifangGarbageRun *run, BfStore *store, const BifangGa
 /* Reports in a NOTICE why a path is not removed. */
 extern void bifang_notice_path_stays(const char *path, const char *fmt, ...) BF_PRINTF(2, 3);
 
-/* store_objects.c */
-
 /*
  * Removes the objects below `part` of a table's directory that no catalog row references, if their
  * names look like ours or another Iceberg writer's. If only the ownership marker is left of the
- * table then, it goes too. The caller has checked the marker. Raises the store's errors.
+ * table then, it goes too. The caller has checked the marker. Raises the store's errors. See
+ * store_objects.c.
  */
 extern void
 bifang_remove_table_part(BfStore *store, const char *part, HTAB *named, BifangRemoved *out);

@@ -96,7 +96,8 @@ typedef struct BifangUncorrelated
 	bool correlated;
 } BifangUncorrelated;
 
-/* sources.c */
+/* ---- the tables that a query reads (sources.c) ---- */
+
 /* Returns the OIDs of the entry's table and of all its partitions or children. */
 extern List *bifang_entry_tables(const RangeTblEntry *rte);
 /* Finds the query of a subquery in FROM, or of a CTE that the server will treat as one. */
@@ -162,7 +163,8 @@ extern bool bifang_may_vary(Node *node, const BifangScope *scope);
 /* Can the query return its first rows before it has read all? */
 extern bool bifang_query_streams(const Query *q);
 
-/* split.c */
+/* ---- turning correlated subqueries into joins (split.c) ---- */
+
 /*
  * Returns a copy of an expression, with its Vars adjusted for a query nested `levels` deeper. A
  * negative number moves the expression outwards.
@@ -261,7 +263,8 @@ extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass
 /* Replaces the unread results of the subqueries in FROM with NULL. See unused.c. */
 extern void bifang_drop_unused_results(Query *q);
 
-/* changes.c */
+/* ---- subqueries of UPDATE and DELETE (changes.c) ---- */
+
 /* Is the query an UPDATE or DELETE whose targets are all our tables? */
 extern bool bifang_query_changes_ours(const Query *q);
 /*
@@ -270,7 +273,8 @@ extern bool bifang_query_changes_ours(const Query *q);
  */
 extern Node *bifang_with_recheck(const Query *q, const Node *written, Node *joined);
 
-/* first_rows.c */
+/* ---- finding the first rows before reading whole documents (first_rows.c) ---- */
+
 /*
  * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
  * NULL, negative or greater than that.

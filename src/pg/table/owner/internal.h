@@ -12,7 +12,7 @@
 #include "pg/table/owner/lease.h"
 #include "store/store.h"
 
-/* ---- lease_rows.c ---- */
+/* ---- the table bifang.lease (lease_rows.c) ---- */
 
 /* A row of bifang.lease. */
 struct BifangLease
@@ -49,7 +49,7 @@ extern void bifang_lease_delete(const BifangLease *l);
  */
 extern bool bifang_leases_lock(bool wait);
 
-/* ---- lease_files.c ---- */
+/* ---- a lease's files in the warehouse (lease_files.c) ---- */
 
 #define BIFANG_NODE_BYTES 64
 

@@ -50,12 +50,14 @@ extern int bifang_jit_flags(const PlannedStmt *stmt);
  */
 extern Plan *
 bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults);
-/* custom_scan.c */
+/* ---- the executor's node for a vectorized plan (custom_scan.c) ---- */
+
 /* Reads chunks until `rest` has a row. False: the rows have ended. */
 extern bool bifang_top_has_rows(BifangTopNode *s);
 extern Node *bifang_substitute_state(CustomScan *plan);
 
-/* explain.c */
+/* ---- EXPLAIN output (explain.c) ---- */
+
 /*
  * Copies the operators' row counts and times to the instrumentation of their plan nodes, for
  * EXPLAIN ANALYZE.

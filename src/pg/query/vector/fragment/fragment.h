@@ -75,7 +75,7 @@ extern RowExpr *bifang_fragment_open_row(BifangFragment *f, int column);
 /* Drops the trailing fields that no output needs, and returns the number of remaining vectors. */
 extern int32 bifang_fragment_trim_fields(BifangFragment *f);
 
-/* projection.c */
+/* ---- computing expressions as fields (projection.c) ---- */
 
 /*
  * Drops the rows that fail the conditions, and computes the expressions into fields (materialized

@@ -71,7 +71,7 @@ typedef struct BifangGroupCache
  */
 extern void bifang_group_cache_begin(BifangNode *aggregate, List *exprs);
 
-/* aggregate_cache_files.c */
+/* ---- splitting a scan into files (aggregate_cache_files.c) ---- */
 
 /* Returns the cache's state for a scan, or NULL if there is none. `m` may be NULL. */
 extern BifangCachedScan *bifang_group_cache_source(const BifangGroupCache *m, const PlanState *ps);
@@ -90,7 +90,7 @@ extern void bifang_group_cache_prune(BifangGroupCache *m, bool *pruned, int n_in
 extern bool bifang_group_cache_is_reading(const BifangTaskChoice *choice);
 extern BfScanList bifang_group_cache_units(const BifangTaskChoice *choice);
 
-/* aggregate_cache_key.c */
+/* ---- the files' cache keys (aggregate_cache_key.c) ---- */
 
 /*
  * Adds the types and representations of the fragment's fields, and its outputs, to the cache key.
@@ -103,7 +103,7 @@ extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f
  */
 extern void bifang_group_cache_make_keys(BifangGroupCache *m);
 
-/* aggregate_cache_thresholds.c */
+/* ---- comparisons of a column with a time (aggregate_cache_thresholds.c) ---- */
 
 /*
  * Returns the expressions with a placeholder for each threshold (a comparison of a column with a
@@ -133,7 +133,7 @@ extern char *bifang_group_cache_threshold_digest(const BifangGroupCache *m, OpEx
 extern void bifang_group_cache_write_thresholds(StringInfo key, const BifangGroupCache *m,
 												const List *digests, const BfScanUnit *u);
 
-/* aggregate_cache_text.c */
+/* ---- expressions, settings and scans as text for cache keys (aggregate_cache_text.c) ---- */
 
 /* Is the expression computed by safe functions, and from nothing that changes while the plan
  * runs? */

@@ -29,7 +29,7 @@ typedef struct BifangCall
 	Oid function; /* PostgreSQL's function, if the call has a formula */
 } BifangCall;
 
-/* calls.c */
+/* ---- supported aggregates and window functions (calls.c) ---- */
 
 /*
  * Translates an aggregate or window function from bifang_find_calls() into the engine's form.
@@ -52,7 +52,7 @@ extern bool bifang_call_adds_floats(const BifangCall *call);
 /* Does the call need each group's rows together, and so a window? */
 extern bool bifang_call_sorts(const BifangCall *call);
 
-/* results.c */
+/* ---- the arguments and results of calls (results.c) ---- */
 
 /* The aggregate or window calls that one operator of the engine computes. */
 typedef struct BifangCalls
@@ -80,7 +80,7 @@ extern Expr *bifang_calls_add(BifangCalls *all, const BifangCall *call, List *va
 extern Expr *bifang_calls_pick(BifangCalls *all, BfCall how, const Expr *var);
 extern const BfCall *bifang_calls_array(const BifangCalls *all);
 
-/* window_calls.c */
+/* ---- adding a window to a fragment (window_calls.c) ---- */
 
 typedef struct BifangWindow
 {
@@ -96,7 +96,7 @@ typedef struct BifangWindow
  */
 extern List *bifang_add_window(BifangFragment *f, const BifangWindow *w, const Bitmapset *kept);
 
-/* grouping.c */
+/* ---- grouping a fragment's rows (grouping.c) ---- */
 
 typedef struct BifangGrouping
 {

@@ -27,7 +27,7 @@ extern const BifangNodeKind bifang_unnest_kind;
 extern List *bifang_unnest_exprs(const Plan *plan);
 extern const BifangNodeKind bifang_window_kind;
 
-/* kinds.c */
+/* ---- a node's inputs and outputs (kinds.c) ---- */
 
 extern BifangFragment *bifang_input(BifangNode *n, int input, Bitmapset *columns);
 /*
@@ -41,7 +41,7 @@ extern List *bifang_targets(const Plan *plan, const Bitmapset *columns);
 extern BifangFragment *
 bifang_finish(BifangNode *n, BifangFragment *f, List *conditions, List *targets);
 
-/* plans.c */
+/* ---- inspecting plans and their expressions (plans.c) ---- */
 
 /* Makes a Var for a column of a node's input. */
 extern Expr *bifang_column_of(const Plan *input, AttrNumber column);
@@ -53,7 +53,7 @@ extern const char *bifang_equality_refusal(const List *keys, int lanes_max);
 extern const char *bifang_order_refusal(const List *keys);
 extern bool bifang_has_subplan(const void *e);
 
-/* sort.c */
+/* ---- sorting (sort.c) ---- */
 
 extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
 /*
@@ -68,7 +68,7 @@ extern const char *bifang_restore_order(BifangSubstitute *s, int n_keys);
  */
 extern BfRowRange *bifang_row_range(BifangNode *n, const Limit *limit, bool raises);
 
-/* scan.c */
+/* ---- scans as sources of rows (scan.c) ---- */
 
 /*
  * State through which scans give an aggregate row counts from file metadata, without reading the
@@ -95,7 +95,7 @@ extern BifangFragment *bifang_build_scan(BifangNode *n, PlanState *ps,
 extern BifangFragment *
 bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
 
-/* append.c */
+/* ---- Append and MergeAppend (append.c) ---- */
 
 /* Returns the PlanStates below an Append or a MergeAppend. */
 extern List *bifang_append_inputs(const PlanState *ps);
@@ -108,7 +108,7 @@ extern BifangFragment *bifang_build_append(BifangNode *n, PlanState *ps,
 extern BifangFragment *
 bifang_union_of(BifangNode *n, List *fragments, const List *like, BfInputChoice *choice);
 
-/* materialize.c */
+/* ---- rows that are computed once (materialize.c) ---- */
 
 /* Computes the fragment's rows once, for all rescans and readers. */
 extern void bifang_materialize(BifangFragment *f, BifangBuilt *built, bool ordered);
@@ -118,7 +118,7 @@ bifang_read_materialized(BifangNode *n, const BifangBuilt *built, const Bitmapse
 extern BifangFragment *bifang_build_subplan(BifangNode *n, const SubPlan *subplan);
 extern Bitmapset *bifang_all_columns(const Plan *plan);
 
-/* join_sides.c */
+/* ---- the hash join of two fragments (join_sides.c) ---- */
 
 /* A join of two fragments. In its expressions, OUTER_VAR is the first side, and INNER_VAR the
  * second. */
@@ -152,10 +152,10 @@ extern BifangFragment *bifang_build_join(BifangJoin *j);
 /* Rewrites an expression or a list over the two sides so that it refers to the join's outputs. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
 
-/* join.c */
+/* Builds the fragment that computes these columns of a HashJoin. See join.c. */
 extern BifangFragment *bifang_build_join_node(BifangNode *n, Bitmapset *columns);
 
-/* mark_join.c */
+/* ---- hashed subplans as mark joins (mark_join.c) ---- */
 
 extern bool
 bifang_subplan_is_mark(const SubPlan *subplan, const BifangStatement *statement, bool is_guarded);

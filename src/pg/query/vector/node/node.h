@@ -144,7 +144,7 @@ bifang_substitute_of(const Plan *plan)
 /* The node "Vector Write", which feeds ModifyTable (executor/sink.h). See project.c. */
 extern const BifangNodeKind bifang_write_kind;
 
-/* kinds.c */
+/* ---- choosing a node's kind, and building a plan (kinds.c) ---- */
 
 /* Returns the vectorized implementation for a plan node, or NULL if there is none. */
 extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
@@ -152,7 +152,7 @@ extern const BifangNodeKind *bifang_node_kind(const Plan *plan);
 extern BifangFragment *bifang_build(BifangNode *reader, PlanState *ps,
 									const BifangNodeDemands *place, BifangInputNeeds want);
 
-/* plans.c */
+/* ---- inspecting finished plans (plans.c) ---- */
 
 /* Returns the addresses of the node's pointers to its input plans, as a List of Plan **. */
 extern List *bifang_plan_inputs(Plan *plan);
@@ -182,7 +182,7 @@ extern List *bifang_order_of_plan(const Plan *plan);
 extern const char *
 bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool marks);
 
-/* reuse.c */
+/* ---- when rows may be reused, dropped or read ahead (reuse.c) ---- */
 
 /* Can computing a row call a volatile function? Then no row may be read ahead. */
 extern bool bifang_plan_has_effects(const BifangStatement *s, const Plan *plan);

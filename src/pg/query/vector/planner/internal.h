@@ -20,9 +20,7 @@
 /* Does a base relation or a join read one of our tables? See relations.c. */
 extern bool bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel);
 
-/* joins.c */
-
-/* True if the extension may change the query's join methods and order. */
+/* True if the extension may change the query's join methods and order. See joins.c. */
 extern bool bifang_plans_joins(const PlannerInfo *root);
 
 #endif
