@@ -28,7 +28,7 @@ typedef struct BfChangeFeed
 	 * says why.
 	 */
 	bool is_unknown;
-	BfIceSince branch; /* the snapshots of the branch bifang since the position */
+	BfIceSince branch; /* a summary of the branch bifang's snapshots since the position */
 	/* The members below are private to change_feed.c. */
 	BfMap on_main; /* ids of main's snapshots since the position */
 	struct BfFeedState *states;

@@ -12,8 +12,10 @@
 
 /* A value that stands for infinity: farther from 1970 than any time. */
 #define BF_TIME_ENDLESS (((bf_i128) 1) << 90)
-/* The days since 1970 between which thresholds are searched. PostgreSQL's functions of times do not
- * overflow there. */
+/*
+ * The range of days since 1970 that is searched for a threshold: the first time at which a function
+ * such as date_trunc reaches a given result. PostgreSQL's functions of times do not overflow there.
+ */
 #define BF_PERIOD_DAY_MIN INT64_C(-1789043)
 #define BF_PERIOD_DAY_MAX INT64_C(100010957)
 

@@ -95,8 +95,7 @@ bfi_segment_header(BfiSegment *s, BfBatchHeader *h, bool *end, BfError *err) BF_
 /* Reads all bytes of the batch at pos, valid until the next call; the CRC has been checked. */
 extern BfStatus bfi_segment_fetch(BfiSegment *s, const BfBatchHeader *h, const uint8_t **batch,
 								  BfError *err) BF_MUST_CHECK;
-/* Reads and verifies the batch at pos without counting it as read. Used when its header says to
- * skip it. */
+/* Reads and verifies the batch at pos without counting it as read. */
 extern BfStatus bfi_segment_check(BfiSegment *s, const BfBatchHeader *h, const uint8_t **batch,
 								  BfError *err) BF_MUST_CHECK;
 /* Checks the batch at pos against the next batch, whose base offset alone can show that its own is

@@ -18,7 +18,11 @@ typedef enum BifangDumpForm
 	BIFANG_DUMP_NONE,
 	/* DROP of one object or default, before anything is created or loaded. */
 	BIFANG_DUMP_DROP,
-	BIFANG_DUMP_CREATE_LAKE,  /* CREATE FOREIGN TABLE with columns, "namespace" and "table" */
+	/*
+	 * CREATE FOREIGN TABLE with the options "namespace" and "table", and with columns or pg_dump's
+	 * line breaks.
+	 */
+	BIFANG_DUMP_CREATE_LAKE,
 	BIFANG_DUMP_CREATE_FILES, /* any other CREATE FOREIGN TABLE, with pg_dump's line breaks */
 	BIFANG_DUMP_COLUMN,		  /* ALTER of the options or the default of one column */
 	BIFANG_DUMP_ROWS,		  /* COPY FROM without options, or INSERT of VALUES */

@@ -26,10 +26,12 @@ struct BfFileSet
 extern size_t bf_file_uncompressed_length(const char *name);
 /* Returns the length of a file name without the format's extension and a compression suffix. */
 extern size_t bf_file_stem_length(const BfFileFormat *format, const char *name);
-/* Sets *out to whether a file belongs to the location's file set. A file counts if the location
- * names it, or if its extension says so. Other binary files count by their content. Other text
- * files count if they have no extension, or the location's own. A README or LICENSE counts only if
- * the location names it. */
+/*
+ * Sets *out to whether a file belongs to the location's file set. A file always counts if the
+ * location names it. In a binary format, other files count by their extension or their content. In
+ * a text format, they count if they have the format's extension, the location's or none, except for
+ * names such as README and LICENSE, bare or with .txt.
+ */
 extern BfStatus
 bf_file_belongs_to_set(const BfHost *host, const BfFileFormat *format, const char *location,
 					   BfFileRef file, bool *out, BfError *err) BF_MUST_CHECK;

@@ -19,7 +19,8 @@ typedef struct BifangLoadFiles BifangLoadFiles;
 
 /*
  * Creates the writer of a direct load's data files. All calls must be made in one memory context.
- * The table is borrowed. Returns NULL if data files have other columns than the table.
+ * The table is borrowed. Returns NULL if the table has a field of BF_KIND_NULL, or no default
+ * partition spec.
  */
 extern BifangLoadFiles *bifang_load_files_new(const BifangTable *t, bool wants_order);
 extern void bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch);

@@ -30,7 +30,11 @@ typedef struct BifangRun
 	Oid asked;
 	bool copies_all; /* this process copies even large tables; it holds BIFANG_SET_COPY */
 	bool renews_slot;
-	int64 at_most;	 /* number of changes after which reading stops at the next commit */
+	/*
+	 * A read stops between two transactions once it has this many changes. The limit is ignored
+	 * when the read must reach the source's current position, for example after DDL.
+	 */
+	int64 at_most;
 	int patience_ms; /* how long to wait for a source's locks; negative: for ever */
 
 	const BifangSourceTables *tables; /* the source's tables at the mirrors' WAL position */

@@ -106,8 +106,9 @@ extern void bifang_group_cache_make_keys(BifangGroupCache *m);
 /* ---- comparisons of a column with a time (aggregate_cache_thresholds.c) ---- */
 
 /*
- * Returns the expressions with a placeholder for each threshold (a comparison of a column with a
- * time).
+ * Records the thresholds (comparisons of a column with a time) in m->thresholds, up to
+ * THRESHOLDS_MAX distinct ones. Returns the expressions with a placeholder for each recorded
+ * threshold.
  */
 extern List *bifang_group_cache_find_thresholds(BifangGroupCache *m, List *exprs);
 /*
