@@ -151,7 +151,7 @@ sub excepted_and_repacked
 	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
 	app('CREATE TABLE sent (id int PRIMARY KEY); CREATE TABLE held (id int PRIMARY KEY); INSERT INTO sent VALUES (1); INSERT INTO held VALUES (1)');
 	$source->safe_psql('postgres', 'CREATE PUBLICATION most FOR ALL TABLES EXCEPT (TABLE shop.held)');
-	sql("SELECT bifang.mirror_schema($arguments, 'most')");
+	like(($lake->psql('postgres', "SELECT bifang.mirror_schema($arguments, 'most')"))[2], qr/WARNING:.*EXCEPT/sx, 'a publication of all tables gets a warning');
 	follows('sent', 'a publication with EXCEPT');
 	is(sql(q{SELECT to_regclass('copy.held')}), q{}, 'an excepted table gets no mirror');
 	app('INSERT INTO sent VALUES (2); RESET ROLE; REPACK (CONCURRENTLY) sent; DELETE FROM sent WHERE id = 1');

@@ -21,6 +21,7 @@
 #define VERSION_MIN 130000
 #define VERSION_WITH_STANDBYS 160000
 #define VERSION_WITH_FAILOVER 170000
+#define VERSION_WITH_EXCEPT 190000
 #define REPLAY_LOOK_MS 5
 #define REPLAY_LOOKS_MAX 400
 
@@ -106,6 +107,23 @@ check_standby_names(BifangRemoteSource *s)
 			"Name its standbys in that setting.");
 }
 
+/* A table that enters and leaves EXCEPT between two rounds leaves no trace in the catalog. */
+static void
+check_exceptions(BifangUpstream *u)
+{
+	if (u->version >= VERSION_WITH_EXCEPT &&
+		query(u,
+			  psprintf("SELECT 1 FROM pg_publication WHERE puballtables AND pubname = %s",
+					   quote_literal_cstr(u->publication)),
+			  false) != NIL)
+		ereport(WARNING,
+				(errmsg("publication \"%s\" can leave out changes unnoticed", u->publication),
+				 errdetail("If a table is in its EXCEPT list only for a while, the mirror can miss "
+						   "the changes of that time."),
+				 errhint("Use a publication FOR TABLES IN SCHEMA, or never add a mirrored table to "
+						 "EXCEPT.")));
+}
+
 static void
 check(BifangUpstream *u, const BifangMirrorSet *set)
 {
@@ -128,6 +146,7 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 									"mirrors are then copied again."),
 						  errhint("Set hot_standby_feedback = on there.")));
 	(void) bifang_publication_find(s);
+	check_exceptions(u);
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 }
 
