@@ -80,7 +80,8 @@ SQL
 }
 
 # With nested loops off, PostgreSQL 19 does not materialize the inner side of a loop that it cannot avoid, and so makes more calls.
-sql(q{UPDATE results SET expected = answer('h', replace(query, 'place <=', 'place + 0 <=')) WHERE got <> expected});
+sql(q{UPDATE results SET expected = answer('h', replace(query, 'place <=', 'place + 0 <=')) WHERE got <> expected})
+	if sql('SHOW server_version_num') >= 190_000;
 is(sql('SELECT number, query, expected, got FROM results WHERE got <> expected ORDER BY length(query) LIMIT ' . ($ENV{SHOWN} // 5)), q{},
 	"all queries give the twins' rows and calls (seed $seed)");
 is(sql(q{SELECT query, expected FROM results WHERE expected ~ '^error' LIMIT 3}), q{}, 'all queries have an answer');

@@ -41,7 +41,7 @@ computed('division of integers', q{}, each_of([qw(i l odd_l)], '@ / 7', '@ % 10'
 computed('powers', q{}, 'sqrt(abs(d))', 'ln(abs(d) + 1)', 'log(id)', 'exp(f)', 'power(d, 2)', 'id ^ f', 'sqrt(d * 0)');
 computed('buckets', q{}, each_of([qw(i n d f)], 'width_bucket(@, -10, 20, 30)', 'width_bucket(@, 0, 1, 200)', 'width_bucket(@, -7, -2, 1)'), 'width_bucket(d, -0.3, 0.7, 10)');
 computed('GREATEST and LEAST', q{}, (map { ("least($_)", "greatest($_)") } 's, i', 'i, l, NULL', 'd, -d', 'odd_d, f', 'day, ts', 'few COLLATE "C", many'),
-	'-least(n, m, 0)', '-greatest(n, m, 0)');
+	'-least(n, m, 0)', '-greatest(n, m, 0)', sql('SHOW server_version_num') < 190_000 ? ('least(n, m, 0)', 'greatest(n, m, 0)') : ());
 computed('NaN and infinities', q{}, each_of(['odd_d'], @rounding, '- @', 'sqrt(abs(@))'));
 computed('IS DISTINCT FROM', q{}, 's IS DISTINCT FROM i % 7', 'n IS NOT DISTINCT FROM m', q{few IS DISTINCT FROM 'k1'}, 'odd_d IS DISTINCT FROM odd_d + 0');
 computed('IN lists', q{},

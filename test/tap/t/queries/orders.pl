@@ -125,7 +125,8 @@ agree('nodes that rely on the sort of a window get it', 'in_any_order', 'Vector 
 	"SELECT word, n, jsonb_agg(n) OVER (ORDER BY word) -> -1, row_number() OVER (ORDER BY word) FROM ($counted WHERE id < 3000) s",
 	"SELECT word, jsonb_agg(n ORDER BY n) FROM ($counted) s GROUP BY word",
 	"$counted LIMIT 500");
-agree('stored rows stay in place', 'in_order', 'Vector Join', 'SELECT t.id, m FROM t LEFT JOIN (SELECT k, max(f) m FROM t GROUP BY 1) g ON g.k = coalesce(t.k, -1)');
+agree('stored rows stay in place', 'in_order', 'Vector Join', 'SELECT t.id, m FROM t LEFT JOIN (SELECT k, max(f) m FROM t GROUP BY 1) g '
+	. (sql('SHOW server_version_num') < 190_000 ? 'USING (k)' : 'ON g.k = coalesce(t.k, -1)'));
 is(sql(<<'SQL'), 't', 'a lake table gets its rows in the order of the statement');
 SET search_path = l;
 CREATE FOREIGN TABLE kept (word text, n bigint) SERVER lake;

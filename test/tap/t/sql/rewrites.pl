@@ -346,7 +346,8 @@ unlike(sql('EXPLAIN SELECT FROM ages WHERE c < 0'), qr/Foreign\ Scan/x, 'a const
 is(sql(q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake OPTIONS (managed 'true'); INSERT INTO wide VALUES (1e12);
 	CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null');
 	SELECT count(*) FROM (TABLE narrow UNION ALL TABLE narrow) t WHERE n IS NULL}), 2, 'NOT NULL excludes no table that reads a misfit as NULL');
-is(sql(q{LOAD 'bifang_fdw'; CREATE FUNCTION lacks(int) RETURNS bool IMMUTABLE RETURN $1 IS NULL; SELECT count(*) FROM (SELECT lacks(n) AS b FROM narrow UNION ALL SELECT lacks(n) FROM narrow) t WHERE b}),
+my $load_on_19 = sql('SHOW server_version_num') < 190_000 ? q{} : q{LOAD 'bifang_fdw';};
+is(sql($load_on_19 . q{CREATE FUNCTION lacks(int) RETURNS bool IMMUTABLE RETURN $1 IS NULL; SELECT count(*) FROM (SELECT lacks(n) AS b FROM narrow UNION ALL SELECT lacks(n) FROM narrow) t WHERE b}),
 	2, '... also if a member of a union has the test in a function');
 is(sql(q{CREATE TABLE months (m int NOT NULL); CREATE FOREIGN TABLE later (CHECK (m = 2)) INHERITS (months) SERVER lake OPTIONS (format 'csv', location '/nowhere/2.csv', bad_records 'null');
 	SELECT count(*) FROM months WHERE m = 1}), 0, 'a check excludes such a table from a query that has no test for NULL');
