@@ -4,8 +4,8 @@
 #   TAP_JOBS=4 test/tap.sh          how many run at once; much of their time is waiting
 #   TAP_BAIL=1 test/tap.sh          each file ends at its first failure
 #   TAP_DIR=name test/tap.sh        works in a directory of that name, for a run beside another one
-#   test/tap.sh --quick | --slow    all but the files that test/tap/slow.txt lists; only those
-#   test/tap.sh --main              the files that test/tap/main.txt lists
+#   test/tap.sh --main | --slow     the files that test/tap/main.txt or slow.txt lists
+#   test/tap.sh --quick             all other files
 # They start servers, so they run as the server's user, from copies where that user can go.
 . "$(dirname "$0")/lib.sh"
 
@@ -39,7 +39,7 @@ name_of() {
 all=$(ls "$tests"/*/*.pl 2>/dev/null)
 case ${1:-} in
 	"") files=$all ;;
-	--quick) files=$(listed slow -v <<<"$all") ;;
+	--quick) files=$(listed slow -v <<<"$all" | listed main -v) ;;
 	--slow | --main) files=$(listed "${1#--}" <<<"$all") ;;
 	*) files=$(files_of "$@") || exit 1 ;;
 esac

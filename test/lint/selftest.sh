@@ -214,7 +214,7 @@ sed -i 's/\[worker => qw(server/& convert/' test/lint/Layers.pm
 planted+=('test/lint/Layers.pm:|pg/worker may use pg/convert, and does not')
 plant src/pg/worker/plant.h 'BifangMirrorSet is another type' <<<'typedef struct BifangMirrorSet { int a; } BifangMirrorSet;'
 plant src/lake/write/plant.h 'BfFileLayout is another type' <<<'typedef int BfFileLayout;'
-plant src/lake/write/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
+plant src/vec/plant2.h 'BfReader is another type' <<<'typedef int BfReader, BfOther;'
 plant src/pg/worker/plant.c 'BifangMoves is another type' <<<'struct BifangMoves { int a; };'
 judge test/lint/interfaces.pl
 
