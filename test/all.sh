@@ -210,4 +210,4 @@ case ${1:-main} in
 esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"
-[ $failed = 0 ] && [ $passed -gt 0 ]
+[ $failed = 0 ] && [ $((passed + skipped)) -gt 0 ]

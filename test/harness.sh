@@ -33,6 +33,10 @@ for major in 14 20; do
 	is "$major is refused in one line, before anything is compiled" "$(sed "s/.*supports PostgreSQL.* belongs to $major;.*/refused/" "$work/out")" refused
 done
 
+# mktemp's directory is private, like /root, so root's servers need another place.
+mkdir -p "$work/private/test" && cp test/lib.sh "$work/private/test"
+is 'staging finds a place outside a private checkout' "$(ran bash -ec ". $work/private/test/lib.sh; rm -r \"\$RUN\"")" '0 '
+
 mkdir "$work/tree" && cp --parents -t "$work/tree" .gitignore .ci/run test/test.mk test/tools/suite.sh && cd "$work/tree" || exit 2
 # The variables that the real Makefile exports must not part a target's results from those that CI reports.
 { grep '^export ' "$root/Makefile" && echo 'include test/test.mk'; } >Makefile
@@ -51,7 +55,7 @@ git init -q . && commit
 is 'CI goes on after a failure, and leaves out the long suites' "$(ran .ci/run)" '1 flaky good missing other'
 is 'CI ends with the sum' "$(tail -1 "$work/out")" '4 passed, 1 failed'
 touch ../hang
-is 'a suite that does not end fails' "$(CI_SECONDS=3 ran .ci/run | cut -c1) $(grep -c '^FAILED flaky' "$work/out")" '1 1'
+is 'a suite that does not end fails' "$(CI_SECONDS=3 ran .ci/run | cut -c1) $(grep -c '^flaky .* 1 failed' "$work/out")" '1 1'
 mv ../hang ../mended
 is 'CI resumes with the suites that failed or were skipped' "$(ran .ci/run)" '0 flaky missing'
 is 'kept results count' "$(tail -1 "$work/out")" '6 passed, 0 failed'

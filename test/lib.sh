@@ -63,7 +63,7 @@ find_run_dir() {
 		id "$SERVER_USER" >/dev/null 2>&1 ||
 			die "PostgreSQL does not run as root, and there is no user $SERVER_USER: make deps, or useradd --system $SERVER_USER"
 		if ! as_server test -x "$OUT" -a -r "$OUT"; then
-			RUN=$(cat "$OUT/run.path" 2>/dev/null)
+			RUN=$(cat "$OUT/run.path" 2>/dev/null || true)
 			if [ -z "$RUN" ] || [ ! -d "$RUN" ]; then
 				RUN=$(mktemp -d -t bifang.XXXXXXXX)
 				chmod 711 "$RUN"

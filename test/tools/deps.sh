@@ -32,9 +32,9 @@ available() {
 }
 
 # A new machine or image has no list of packages yet.
-if [ "$sudo" != no ] && ! available zlib1g-dev; then
+if [ "$sudo" != no ] && ! compgen -G '/var/lib/apt/lists/*_Packages*' >/dev/null; then
 	echo "deps: ${sudo:+$sudo }apt-get update"
-	$sudo apt-get update -qq || exit 1
+	$sudo apt-get update -qq || available zlib1g-dev || exit 1
 fi
 
 # The server that is there, else the distribution's.

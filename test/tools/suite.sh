@@ -92,20 +92,21 @@ run() {
 
 # Repeats a log's failures with their indented diagnostics, or else its end.
 show_failures() {
-	[ -e "$1" ] || return 0
 	awk '!/^    / { shows = /^FAIL(ED)? / } shows' "$1" | head -60 | grep -a '' || tail -15 "$1" | sed 's/^/    /'
 }
 
 report() {
 	local dir name outcome p f s seconds passed=0 failed=0 skipped=0 failures=()
 	dir=$(results_directory)
+	echo "Results in $dir, with these variables set: $(settings | cut -d= -f1 | xargs)"
 	for name in $(list "$@"); do
-		outcome=unfinished p=0 f=1 s=0 seconds=0
+		outcome='not run' p=0 f=1 s=0 seconds=0
+		[ ! -e "$dir/$name.log" ] || outcome=unfinished
 		[ ! -s "$dir/$name" ] || read -r outcome p f s seconds <"$dir/$name"
 		printf '%-22s %-10s %6d passed %4d failed %4d skipped %5d s\n' "$name" "$outcome" "$p" "$f" "$s" "$seconds"
 		grep -asE '^(SKIPPED|skipped: )' "$dir/$name.log" | sed 's/^/    /'
 		passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
-		((f == 0)) || failures+=("$name")
+		((f == 0)) || [ "$outcome" = 'not run' ] || failures+=("$name")
 	done
 	for name in "${failures[@]}"; do
 		echo "FAILED $name: see $dir/$name.log"
