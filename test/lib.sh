@@ -50,6 +50,9 @@ build_programs() {
 	flock -o "$ROOT/build/programs.lock" make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$ROOT" "${@/#/build/core/}"
 }
 
+# Maven ends before Java's optimizing compiler would pay off.
+export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1}
+
 # No test finds the machine's own cloud identity, or reaches a cloud's login. A test that needs one names its scripted peer.
 unset AZURE_{TENANT_ID,CLIENT_ID,CLIENT_SECRET,FEDERATED_TOKEN_FILE} IDENTITY_{ENDPOINT,HEADER} GOOGLE_APPLICATION_CREDENTIALS
 export AZURE_AUTHORITY_HOST=http://127.0.0.1:1 AZURE_POD_IDENTITY_AUTHORITY_HOST=http://127.0.0.1:1 GCE_METADATA_HOST=127.0.0.1:1

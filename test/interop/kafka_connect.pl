@@ -21,7 +21,7 @@ my $plain = join ', ', map { "$_->[0] $_->[1]" } @columns;
 for my $how ([qw(true BASE64)], [qw(true NUMERIC)], [qw(false BASE64)], [qw(false NUMERIC)])
 {
 	my $topic = lc join '_', 't', @$how;
-	my ($lines, $errors) = run_command([ 'java', '-cp', "$ENV{CONNECT_JARS}/*", "$ENV{CONNECT_JARS}/ConnectRecords.java", @$how ]);
+	my ($lines, $errors) = run_command([ 'java', '-XX:TieredStopAtLevel=1', '-cp', "$ENV{CONNECT_JARS}/*", "$ENV{CONNECT_JARS}/ConnectRecords.java", @$how ]);
 	my $members = join ', ', map { "$_->[0] $_->[1] OPTIONS (member '$_->[2]'" . ($how->[0] eq 'false' && $_->[3] ? ", $_->[3])" : ')') } @columns;
 
 	die $errors if $lines eq q{};

@@ -28,7 +28,7 @@ for log in $(find "$@" -name '*.log' | sort); do
 	rc=0
 	# --index-sanity-check alone does not compare entries with the log; both runs together do all.
 	for options in "--print-data-log" "--index-sanity-check"; do
-		java -Xmx512m -XX:+UseSerialGC -cp "$work/jars-$version/*" kafka.tools.DumpLogSegments \
+		java -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work/jars-$version/*" kafka.tools.DumpLogSegments \
 			$options --files "$files" >"$work/out" 2>"$work/err" || rc=1
 		grep -v -e SLF4J -e log4j -e StatusLogger "$work/err" >"$work/complaints" || true
 		grep -e 'isvalid: false' -e 'ismatch' -e '^Mismatches' -e 'timestamp mismatch' -e 'not found' \
