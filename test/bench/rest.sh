@@ -12,4 +12,4 @@ if [ ! -x "$PGBIN/bifang_rest" ]; then
 	exit 0
 fi
 [ $# -gt 0 ] || set -- load crowd writers memory hour
-PATH=$PGBIN:$PATH exec python3 -B -u test/bench/rest.py "$@"
+PATH=$PGBIN:$PATH exec python3 -u test/bench/rest.py "$@"

@@ -32,4 +32,4 @@ eval "$(test/tools/server.sh env catalogs)"
 WORK=$ROOT/build/test/catalogs
 rm -rf "$WORK"
 mkdir -p "$WORK"
-WORK=$WORK "$PEERS/$python/bin/python" -B test/catalogs/random_run.py "$@"
+WORK=$WORK "$PEERS/$python/bin/python" test/catalogs/random_run.py "$@"

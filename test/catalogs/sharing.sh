@@ -27,4 +27,4 @@ WORK=$RUN/test/sharing
 rm -rf "$WORK"
 mkdir -p "$WORK"
 install -d -m 777 "$WORK/lake"
-WORK=$WORK DURATION=${DURATION:-900} "$PEERS/shared-py/bin/python" -B test/catalogs/sharing_run.py
+WORK=$WORK DURATION=${DURATION:-900} "$PEERS/shared-py/bin/python" test/catalogs/sharing_run.py

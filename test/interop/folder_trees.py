@@ -139,7 +139,7 @@ def differences(tree, columns, location):
 def check(engine, python, directory):
     """Yields whether each case passed."""
     subprocess.run(
-        ["env", "TZ=UTC", "LC_ALL=C.UTF-8", python, "-B", __file__, "--write", engine, directory],
+        ["env", "TZ=UTC", "LC_ALL=C.UTF-8", python, __file__, "--write", engine, directory],
         check=True,
     )
     subprocess.run(["chmod", "-R", "a+rX", directory], check=True)

@@ -73,4 +73,4 @@ trap 'exit 1' INT TERM
 chown "$SERVER_USER" "$WORK"
 mkdir -p "$LOGS"
 export WORK LOGS PGBIN OLD_PGBIN NEW_PGBIN SERVER_USER
-PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/quick-py/bin/python" -B test/production/main.py "$@"
+PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/quick-py/bin/python" test/production/main.py "$@"

@@ -151,7 +151,7 @@ class Engine:
         python = PEERS / "spark-py/bin/python" if name == "spark" else sys.executable
         self.name = name
         with open(LOGS / f"{name}.log", "a") as log:
-            self.process = subprocess.Popen([python, "-B", HERE / "engine.py", name], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
+            self.process = subprocess.Popen([python, HERE / "engine.py", name], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
 
     def run(self, statement: str) -> dict[str, Any]:
         print(json.dumps(statement), file=self.process.stdin, flush=True)

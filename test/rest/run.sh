@@ -60,7 +60,7 @@ eval "$(test/tools/server.sh env rest)"
 LOGS=$OUT/test/rest
 rm -rf "$LOGS"
 mkdir -p "$LOGS"
-WORK=$WORK LOGS=$LOGS PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/store-py/bin/python" -B "test/rest/$script" "$@"
+WORK=$WORK LOGS=$LOGS PYTHONPATH=$ROOT/test/interop:$ROOT/test/stores "$PEERS/store-py/bin/python" "test/rest/$script" "$@"
 status=$?
 cp "$(test/tools/server.sh log rest)" "$LOGS/server.log"
 exit $status

@@ -102,7 +102,7 @@ def check_engines(store, metadata, want, with_spark):
         report("pyiceberg reads from S3", pyiceberg_summary(metadata, keys), sorted(want))
         return
     for engine, python in readers.items():
-        run = subprocess.run([python, "-B", Path(__file__).resolve().with_name("engines.py"), engine, store.endpoint, metadata, SUMMARY],
+        run = subprocess.run([python, Path(__file__).resolve().with_name("engines.py"), engine, store.endpoint, metadata, SUMMARY],
                              stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=servers.WORK)
         report(f"{engine} reads from S3", sorted(json.loads(run.stdout)["rows"]) if run.stdout else run.stderr[-1500:], sorted(want))
 

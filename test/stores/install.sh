@@ -7,10 +7,7 @@ mkdir -p "$PEERS"
 
 # install_python NAME PACKAGE...
 install_python() {
-	local dir=$PEERS/$1
-	shift
-	[ "$(cat "$dir/complete" 2>/dev/null)" = "$*" ] && return
-	python3 -m venv "$dir" && "$dir/bin/pip" install -q --disable-pip-version-check "$@" && echo "$*" >"$dir/complete"
+	"$ROOT/test/tools/venv.sh" "$PEERS/$1" "${@:2}"
 }
 
 install_engines() {
@@ -18,11 +15,10 @@ install_engines() {
 		'pyiceberg[pyarrow,pyiceberg-core,sql-sqlite]==0.12.*' pytz psycopg2-binary
 }
 
-# All that the quick passes need. Two suites can ask for it at once, and for MinIO too.
+# All that the quick passes need.
 install_pyiceberg() {
-	flock 7
 	install_python quick-py 'pyiceberg[pyarrow,pyiceberg-core]==0.12.*' psycopg2-binary
-} 7>"$PEERS/quick-py.lock"
+}
 
 # install_jars NAME GROUP:ARTIFACT:VERSION...
 install_jars() {
@@ -42,6 +38,7 @@ install_jars() {
 		echo "$*" >"$dir/complete"
 }
 
+# Two suites can ask for MinIO at once.
 install_minio() {
 	flock 7
 	[ -x "$PEERS/stores/bin/minio" ] ||

@@ -34,4 +34,4 @@ eval "$(test/tools/server.sh env stores)"
 export WORK=$ROOT/build/test/stores
 rm -rf "$WORK"
 mkdir -p "$WORK"
-"$PEERS/$python/bin/python" -B test/stores/check.py "${parts[@]}"
+"$PEERS/$python/bin/python" test/stores/check.py "${parts[@]}"
