@@ -7,7 +7,8 @@
 # Ends with `N passed, N failed, N skipped`, where a file is one test.
 cd "$(dirname "$0")/../.." || exit 2
 PATH=$PATH:$PWD/build/linters/bin
-PG_CONFIG=${PG_CONFIG:-pg_config}
+server_headers=$("${PG_CONFIG:-pg_config}" --includedir-server)
+client_headers=$("${PG_CONFIG:-pg_config}" --includedir)
 
 new_files() {
 	{ git ls-files -co --exclude-standard 2>/dev/null || find . -path ./build -prune -o -type f -printf '%P\n'; } |
@@ -19,12 +20,12 @@ tidy() {
 
 	case $1 in
 		src/pg/*)
-			flags+=(-isystem "$("$PG_CONFIG" --includedir-server)" -isystem "$("$PG_CONFIG" --includedir)")
+			flags+=(-isystem "$server_headers" -isystem "$client_headers")
 			flags+=(-DUSE_ASSERT_CHECKING -include postgres.h)
 			;;
-		src/rest/program/*) flags+=(-isystem "$("$PG_CONFIG" --includedir)") ;;
+		src/rest/program/*) flags+=(-isystem "$client_headers") ;;
 	esac
-	if [ -n "$SINCE" ] && git cat-file -e "$SINCE:$1" 2>/dev/null && git diff --quiet "$SINCE" -- "$1"; then
+	if [ -n "$SINCE" ] && git cat-file blob "$SINCE:$1" 2>/dev/null | cmp -s - "$1"; then
 		checks=('--checks=-clang-analyzer-*')
 	fi
 	# With assertions the analyzer knows what the code may rely on. Its default budget of 225,000 states
@@ -32,26 +33,39 @@ tidy() {
 	clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 
+# lint FILE ...: takes one file, or several of Perl. If several fail together, each is judged alone.
 lint() {
-	local said
+	local said file
 
 	if said=$(case $1 in
 		*.[ch]) tidy "$1" ;;
 		*.py) ruff check --quiet --no-cache "$1" ;;
 		*.sh) shellcheck "$1" ;;
-		*.p[lm]) perlcritic --quiet --profile .perlcriticrc "$1" ;;
+		*.p[lm]) perlcritic --quiet --profile .perlcriticrc "$@" ;;
 	esac 2>&1); then
-		echo "ok $1"
+		printf 'ok %s\n' "$@"
+	elif (($# > 1)); then
+		for file; do lint "$file"; done
 	else
 		printf 'FAIL %s\n%s\n' "$1" "$said"
 	fi
 }
 
+# in_batches SIZE: lints the files that the standard input names.
+in_batches() {
+	grep . | xargs -r -d '\n' -n "$1" -P "${JOBS:-2}" bash -c 'lint "$@"' -
+}
+
 export -f tidy lint
-export PG_CONFIG SINCE=${SINCE:-}
-results=$(if [ $# = 0 ]; then new_files; else printf '%s\n' "$@"; fi | while read -r file; do
+export server_headers client_headers SINCE=${SINCE:-}
+files=$(if [ $# = 0 ]; then new_files; else printf '%s\n' "$@"; fi | while read -r file; do
 	[ ! -e "$file" ] || echo "$file"
-done | xargs -r -d '\n' -n 1 -P "${JOBS:-2}" bash -c "lint \"\$1\"" -)
+done)
+# perlcritic takes as long to start as to read a file.
+results=$(
+	grep '\.p[lm]$' <<<"$files" | in_batches 20
+	grep -v '\.p[lm]$' <<<"$files" | in_batches 1
+)
 failed=$(grep -c '^FAIL ' <<<"$results")
 grep -v '^ok ' <<<"$results"
 echo "$(grep -c '^ok ' <<<"$results") passed, $failed failed, 0 skipped"
