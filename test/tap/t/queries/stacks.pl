@@ -29,6 +29,8 @@ CREATE TABLE l.parts (LIKE h.parts) PARTITION BY RANGE (id);
 ALTER TABLE l.parts ATTACH PARTITION l.old FOR VALUES FROM (0) TO (5000);
 CREATE TABLE l.recent PARTITION OF l.parts DEFAULT;
 INSERT INTO l.parts SELECT * FROM h.parts WHERE id >= 5000;
+-- Without this index, the twins of top_join would take most of the time.
+CREATE INDEX ON h.parts (k, id);
 ANALYZE;
 ANALYZE l.t, l.old, l.docs;
 CREATE FUNCTION answer(schema text, query text) RETURNS text LANGUAGE plpgsql SET search_path = public AS $$
