@@ -10,9 +10,11 @@ releases=$RUN/releases
 log=$OUT/test/upgrade.log
 mkdir -p "$releases" "$(dirname "$log")"
 
+compiler="$(make -s --no-print-directory print-CCACHE print-CC PG_CONFIG="$PG_CONFIG" | xargs)"
+
 # compile DIR FLAGS ARGUMENT...: releases need make's built-in rules, which our MAKEFLAGS would switch off.
 compile() {
-	MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$1" PG_CONFIG="$PG_CONFIG" with_llvm=no PG_CFLAGS="-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE $2" "${@:3}"
+	MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$1" PG_CONFIG="$PG_CONFIG" CC="$compiler" with_llvm=no PG_CFLAGS="-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE $2" "${@:3}"
 }
 
 # Compiles a release's src/pg with today's precompiled headers. A few files clash with those, and are left to the plain build.
@@ -21,7 +23,7 @@ compile_with_precompiled() {
 	mapfile -t objects < <(find "$1/src/pg" -name '*.c' -printf 'src/pg/%P\n' | sed 's/c$/o/')
 	cp "$OUT/pg/build/include/precompiled.h" "$1/" &&
 		compile "$1" '' --eval "%.h.gch: %.h; \$(COMPILE.c) -o \$@ \$<" precompiled.h.gch &&
-		compile "$1" '-include precompiled.h' -k "${objects[@]}"
+		compile "$1" '-include precompiled.h -fpch-preprocess' -k "${objects[@]}"
 }
 
 # Without optimization, which is three times quicker. The build is kept for the next run.
