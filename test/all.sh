@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs the steps of a suite of test/suites.txt, on the extension that `make stage` has built. A failure does not keep the
 # other steps from running. The last line is the sum: `N passed, N failed, N skipped`. Full output is in $OUT/test/<step>.log.
-#   test/all.sh main|checked|sources|unit|sanitized|sql|postgres|server     see the functions of these names
+#   test/all.sh main|checked|sources|unit|sanitized|fuzz|sql|postgres|server     see the functions of these names
 #   test/all.sh tap [ARGUMENT ...]  test/tap.sh, with a sum
 #   ONLY="step ..." test/all.sh     some steps
 #   WITHOUT="step ..." test/all.sh  all other steps
@@ -147,11 +147,11 @@ unit() {
 }
 
 sanitized() {
-	step sanitized-build work $make build/unit/run || return
-	run unit-sanitized $make unit &
+	step sanitized-build work $make build/unit/run && step unit-sanitized sum build/unit/run
+}
+
+fuzz() {
 	step fuzz-replay sum $make fuzz-replay
-	wait
-	add unit-sanitized sum
 }
 
 tap() {
@@ -205,8 +205,8 @@ server() {
 }
 
 case ${1:-main} in
-	main | checked | sources | unit | sanitized | tap | sql | server | postgres) "${@:-main}" ;;
-	*) die "main, checked, sources, unit, sanitized, tap, sql, server or postgres" ;;
+	main | checked | sources | unit | sanitized | fuzz | tap | sql | server | postgres) "${@:-main}" ;;
+	*) die "main, checked, sources, unit, sanitized, fuzz, tap, sql, server or postgres" ;;
 esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"
