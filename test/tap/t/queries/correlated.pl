@@ -8,7 +8,7 @@ use Test::More;
 use Correlated 'correlated_query';
 use Lake;
 
-my $n = $ENV{QUERIES} // 1000;
+my $n = $ENV{QUERIES} // 2000;
 my $seed = $ENV{SEED} // 1;
 my $chunk = 125;
 my $node = new_lake('correlated', jit => 'off', fsync => 'off', log_statement => 'none', restart_after_crash => 'on', max_parallel_workers_per_gather => 0,

@@ -9,7 +9,7 @@ use Lake;
 use Queries qw(columns rows);
 use Repeats 'repeating_query';
 
-my $n = $ENV{QUERIES} // 1000;
+my $n = $ENV{QUERIES} // 2000;
 my $seed = $ENV{SEED} // 1;
 my $chunk = 250;
 my $node = new_lake('repeats', jit => 'off', fsync => 'off', log_statement => 'none', restart_after_crash => 'on', 'bifang.thread_rows_min' => 0,
