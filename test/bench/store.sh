@@ -15,7 +15,9 @@ if ! install_engines; then
 	echo "SKIPPED: the other engines cannot be installed from PyPI"
 	exit 0
 fi
-export DATA=$RUN/bench-store/scale-${SCALE:-1} PYTHONPATH=$ROOT/test/stores:$ROOT/test/bench PYTHONDONTWRITEBYTECODE=1
+# No peer should compile a module inside a timed query.
+"$PEERS/store-py/bin/python" -m compileall -qq "$PEERS/store-py/lib"
+export DATA=$RUN/bench-store/scale-${SCALE:-1} PYTHONPATH=$ROOT/test/stores:$ROOT/test/bench
 "$PEERS/store-py/bin/python" test/bench/store_data.py "${SCALE:-1}" || exit 1
 chmod -R a+rX "$RUN/bench-store"
 test/tools/server.sh start store fresh bifang.worker=off work_mem=64MB jit=off >/dev/null || exit 1
