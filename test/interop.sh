@@ -102,7 +102,7 @@ venv() {
 	local dir=$ROOT/build/venv/$1 names
 	read -ra names <<<"${packages[$1]}"
 	mkdir -p "$(dirname "$dir")"
-	timeout 900 test/tools/venv.sh "$dir" "${names[@]}" >>"$dir.log" 2>&1 && echo "$dir/bin/python"
+	timeout --verbose 900 test/tools/venv.sh "$dir" "${names[@]}" >>"$dir.log" 2>&1 && echo "$dir/bin/python"
 }
 
 served=

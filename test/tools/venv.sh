@@ -10,14 +10,16 @@ python=python3
 if /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null; then python=/usr/bin/python3; fi
 
 # once FUNCTION DIR PACKAGE ...: calls the function with the other arguments, unless it has filled DIR with these packages before.
+# An environment does not survive a move or another version of Python, so it is made again then.
 once() (
 	mkdir -p "$(dirname "$2")"
 	exec 9>"$2.lock"
 	flock 9
-	[ "$(cat "$2/complete" 2>/dev/null)" != "${*:3}" ] || exit 0
+	contents="$("$python" --version) ${*:2}"
+	[ "$(cat "$2/complete" 2>/dev/null)" != "$contents" ] || exit 0
 	rm -rf "$2"
 	"$@"
-	echo "${*:3}" >"$2/complete"
+	echo "$contents" >"$2/complete"
 )
 
 make_installer() {
