@@ -14,7 +14,7 @@ compiler="$(make -s --no-print-directory print-CCACHE print-CC PG_CONFIG="$PG_CO
 
 # compile DIR FLAGS ARGUMENT...: releases need make's built-in rules, which our MAKEFLAGS would switch off.
 compile() {
-	MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$1" PG_CONFIG="$PG_CONFIG" CC="$compiler" with_llvm=no PG_CFLAGS="-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE $2" "${@:3}"
+	MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$1" PG_CONFIG="$PG_CONFIG" CC="$compiler" CCACHE= with_llvm=no PG_CFLAGS="-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE $2" "${@:3}"
 }
 
 # Compiles a release's src/pg with today's precompiled headers. A few files clash with those, and are left to the plain build.
